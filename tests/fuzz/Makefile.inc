@@ -1,0 +1,93 @@
+# SPDX-License-Identifier: MIT
+# One target for each decoder, and one for nodes that talk.
+#
+# A target is tests/fuzz/fuzz_<name>.c with its inputs in tests/fuzz/corpus/<name>/, which
+# `make check` replays. With --enable-fuzzers --enable-sanitizers and CC=clang it is built
+# with libFuzzer instead, and `make fuzz` runs each for TIME seconds. An input that
+# breaks one is left in the folder fuzz/; once the cause is mended it joins the corpus.
+#
+# To add one, name it in FUZZ_TARGETS and say below what it is made of and links.
+
+FUZZ_TARGETS = \
+	tests/fuzz/fuzz_control \
+	tests/fuzz/fuzz_conversation \
+	tests/fuzz/fuzz_datagram \
+	tests/fuzz/fuzz_invitation \
+	tests/fuzz/fuzz_keyring \
+	tests/fuzz/fuzz_message \
+	tests/fuzz/fuzz_sealed_stream \
+	tests/fuzz/fuzz_sealer \
+	tests/fuzz/fuzz_stream
+
+TIME = 300
+FUZZ_NODE = tests/fuzz/cast.c tests/fuzz/cast.h tests/fuzz/steps.h tests/fuzz/subject.c \
+	tests/fuzz/subject.h
+FUZZ_SEAL = tests/fuzz/steady.c tests/fuzz/steady.h
+FUZZ_SEAL_LIBS = libseal.la libcore.la libbase.la
+
+if FUZZERS
+FUZZ_MAIN = tests/fuzz/fuzz.h
+FUZZ_LINK = $(AM_LDFLAGS) -fsanitize=fuzzer
+
+fuzz: $(FUZZ_TARGETS)
+	$(AM_V_at)for target in $(FUZZ_TARGETS); do \
+		name=$${target#tests/fuzz/fuzz_}; \
+		$(MKDIR_P) fuzz/$$name; \
+		$$target -max_total_time=$(TIME) -len_control=0 -timeout=20 \
+			-artifact_prefix=fuzz/$$name- fuzz/$$name \
+			$(top_srcdir)/tests/fuzz/corpus/$$name || exit 1; \
+	done
+else
+FUZZ_MAIN = tests/fuzz/fuzz.h tests/fuzz/replay.c
+FUZZ_LINK = $(AM_LDFLAGS)
+TESTS += $(FUZZ_TARGETS)
+
+fuzz:
+	@echo 'no libFuzzer: see --enable-fuzzers of configure' >&2; exit 1
+endif
+.PHONY: fuzz fuzz-seeds
+
+check_PROGRAMS += $(FUZZ_TARGETS) tests/fuzz/seeds
+tests_fuzz_fuzz_control_SOURCES = tests/fuzz/fuzz_control.c $(FUZZ_MAIN)
+tests_fuzz_fuzz_control_CFLAGS = $(AM_CFLAGS) $(LIBEVENT_CFLAGS) $(JANSSON_CFLAGS)
+tests_fuzz_fuzz_control_LDFLAGS = $(FUZZ_LINK)
+tests_fuzz_fuzz_control_LDADD = libcontrol.la libconf.la libcore.la $(LIBEVENT_LIBS) $(JANSSON_LIBS)
+tests_fuzz_fuzz_conversation_SOURCES = tests/fuzz/fuzz_conversation.c tests/fuzz/alter.c \
+	tests/fuzz/alter.h tests/fuzz/cast.c tests/fuzz/cast.h $(FUZZ_MAIN)
+tests_fuzz_fuzz_conversation_LDFLAGS = $(FUZZ_LINK)
+tests_fuzz_fuzz_conversation_LDADD = libconf.la libcore.la
+tests_fuzz_fuzz_datagram_SOURCES = tests/fuzz/fuzz_datagram.c $(FUZZ_NODE) $(FUZZ_MAIN)
+tests_fuzz_fuzz_datagram_LDFLAGS = $(FUZZ_LINK)
+tests_fuzz_fuzz_datagram_LDADD = libconf.la libcore.la
+tests_fuzz_fuzz_invitation_SOURCES = tests/fuzz/fuzz_invitation.c $(FUZZ_MAIN)
+tests_fuzz_fuzz_invitation_CFLAGS = $(AM_CFLAGS) $(LIBEVENT_CFLAGS) $(JANSSON_CFLAGS)
+tests_fuzz_fuzz_invitation_LDFLAGS = $(FUZZ_LINK)
+tests_fuzz_fuzz_invitation_LDADD = libdaemon.la libconf.la libseal.la libcore.la libbase.la
+tests_fuzz_fuzz_keyring_SOURCES = tests/fuzz/fuzz_keyring.c $(FUZZ_MAIN)
+tests_fuzz_fuzz_keyring_LDFLAGS = $(FUZZ_LINK)
+tests_fuzz_fuzz_keyring_LDADD = $(FUZZ_SEAL_LIBS)
+tests_fuzz_fuzz_message_SOURCES = tests/fuzz/fuzz_message.c $(FUZZ_MAIN)
+tests_fuzz_fuzz_message_LDFLAGS = $(FUZZ_LINK)
+tests_fuzz_fuzz_message_LDADD = libconf.la libcore.la
+tests_fuzz_fuzz_sealed_stream_SOURCES = tests/fuzz/fuzz_sealed_stream.c $(FUZZ_SEAL) \
+	$(FUZZ_MAIN)
+tests_fuzz_fuzz_sealed_stream_LDFLAGS = $(FUZZ_LINK)
+tests_fuzz_fuzz_sealed_stream_LDADD = $(FUZZ_SEAL_LIBS)
+tests_fuzz_fuzz_sealer_SOURCES = tests/fuzz/fuzz_sealer.c $(FUZZ_SEAL) $(FUZZ_MAIN)
+tests_fuzz_fuzz_sealer_LDFLAGS = $(FUZZ_LINK)
+tests_fuzz_fuzz_sealer_LDADD = $(FUZZ_SEAL_LIBS)
+tests_fuzz_fuzz_stream_SOURCES = tests/fuzz/fuzz_stream.c $(FUZZ_NODE) $(FUZZ_MAIN)
+tests_fuzz_fuzz_stream_LDFLAGS = $(FUZZ_LINK)
+tests_fuzz_fuzz_stream_LDADD = libconf.la libcore.la
+
+# The seeds in the corpora of datagram, message and stream, from the golden packets and
+# from nodes that talk. Run it after a change of the format.
+tests_fuzz_seeds_SOURCES = tests/fuzz/seeds.c tests/fuzz/cast.c tests/fuzz/cast.h \
+	tests/fuzz/steps.h $(GOLDEN)
+tests_fuzz_seeds_CPPFLAGS = $(AM_CPPFLAGS) -I$(top_srcdir)/tests/unit
+tests_fuzz_seeds_LDADD = libconf.la libcore.la
+
+fuzz-seeds: tests/fuzz/seeds
+	$(AM_V_at)srcdir='$(top_srcdir)' tests/fuzz/seeds '$(top_srcdir)/tests/fuzz/corpus'
+
+EXTRA_DIST += tests/fuzz/corpus tests/golden

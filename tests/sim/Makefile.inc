@@ -1,0 +1,104 @@
+# SPDX-License-Identifier: MIT
+# Scenarios in the virtual network.
+#
+# Each file states its physics. `make sweep SEEDS=10000`: random faults by seed, at
+# length.
+
+SIM_TESTS = \
+	tests/sim/test_apart \
+	tests/sim/test_zones \
+	tests/sim/test_settled \
+	tests/sim/test_borders \
+	tests/sim/test_clocks \
+	tests/sim/test_cluster \
+	tests/sim/test_copies \
+	tests/sim/test_crashes \
+	tests/sim/test_demers \
+	tests/sim/test_heavy_loss \
+	tests/sim/test_history \
+	tests/sim/test_large \
+	tests/sim/test_leave \
+	tests/sim/test_load \
+	tests/sim/test_mass_death \
+	tests/sim/test_mass_restart \
+	tests/sim/test_memory \
+	tests/sim/test_one_way \
+	tests/sim/test_reconcile \
+	tests/sim/test_restart \
+	tests/sim/test_scalecube \
+	tests/sim/test_shock \
+	tests/sim/test_sim_options \
+	tests/sim/test_spread \
+	tests/sim/test_stall \
+	tests/sim/test_sweep \
+	tests/sim/test_synced \
+	tests/sim/test_world
+
+SIM_LIBS = tests/unit/librun.la libsim.la libcore.la libbase.la $(CHECK_LIBS)
+
+if HAVE_CHECK
+check_PROGRAMS += $(SIM_TESTS)
+TESTS += $(SIM_TESTS)
+
+tests_sim_test_settled_SOURCES = tests/sim/test_settled.c tests/sim/scene.h
+tests_sim_test_settled_LDADD = $(SIM_LIBS)
+tests_sim_test_zones_SOURCES = tests/sim/test_zones.c tests/sim/scene.h
+tests_sim_test_zones_LDADD = $(SIM_LIBS)
+tests_sim_test_apart_SOURCES = tests/sim/test_apart.c tests/sim/scene.h
+tests_sim_test_apart_LDADD = $(SIM_LIBS)
+tests_sim_test_borders_SOURCES = tests/sim/test_borders.c
+tests_sim_test_borders_LDADD = $(SIM_LIBS)
+tests_sim_test_clocks_SOURCES = tests/sim/test_clocks.c tests/sim/scene.h
+tests_sim_test_clocks_LDADD = $(SIM_LIBS)
+tests_sim_test_cluster_SOURCES = tests/sim/test_cluster.c
+tests_sim_test_cluster_LDADD = $(SIM_LIBS)
+tests_sim_test_copies_SOURCES = tests/sim/test_copies.c tests/sim/scene.h
+tests_sim_test_copies_LDADD = $(SIM_LIBS)
+tests_sim_test_crashes_SOURCES = tests/sim/test_crashes.c tests/sim/scene.h
+tests_sim_test_crashes_LDADD = $(SIM_LIBS)
+tests_sim_test_demers_SOURCES = tests/sim/test_demers.c tests/sim/scene.h
+tests_sim_test_demers_LDADD = $(SIM_LIBS) -lm
+tests_sim_test_heavy_loss_SOURCES = tests/sim/test_heavy_loss.c tests/sim/scene.h
+tests_sim_test_heavy_loss_LDADD = $(SIM_LIBS)
+tests_sim_test_large_SOURCES = tests/sim/test_large.c tests/sim/scene.h
+tests_sim_test_large_LDADD = $(SIM_LIBS)
+tests_sim_test_leave_SOURCES = tests/sim/test_leave.c tests/sim/scene.h
+tests_sim_test_leave_LDADD = $(SIM_LIBS)
+tests_sim_test_history_SOURCES = tests/sim/test_history.c tests/sim/scene.h
+tests_sim_test_history_LDADD = $(SIM_LIBS)
+tests_sim_test_load_SOURCES = tests/sim/test_load.c
+tests_sim_test_load_LDADD = $(SIM_LIBS)
+tests_sim_test_mass_death_SOURCES = tests/sim/test_mass_death.c tests/sim/scene.h
+tests_sim_test_mass_death_LDADD = $(SIM_LIBS)
+tests_sim_test_mass_restart_SOURCES = tests/sim/test_mass_restart.c tests/sim/scene.h
+tests_sim_test_mass_restart_LDADD = $(SIM_LIBS)
+tests_sim_test_memory_SOURCES = tests/sim/test_memory.c
+tests_sim_test_memory_LDADD = $(SIM_LIBS)
+tests_sim_test_one_way_SOURCES = tests/sim/test_one_way.c tests/sim/scene.h
+tests_sim_test_one_way_LDADD = $(SIM_LIBS)
+tests_sim_test_reconcile_SOURCES = tests/sim/test_reconcile.c tests/sim/scene.h
+tests_sim_test_reconcile_LDADD = $(SIM_LIBS)
+tests_sim_test_restart_SOURCES = tests/sim/test_restart.c tests/sim/scene.h
+tests_sim_test_restart_LDADD = $(SIM_LIBS)
+tests_sim_test_scalecube_SOURCES = tests/sim/test_scalecube.c
+tests_sim_test_scalecube_LDADD = $(SIM_LIBS)
+tests_sim_test_shock_SOURCES = tests/sim/test_shock.c
+tests_sim_test_shock_LDADD = $(SIM_LIBS)
+tests_sim_test_sim_options_SOURCES = tests/sim/test_sim_options.c
+tests_sim_test_sim_options_LDADD = $(SIM_LIBS) -lm
+tests_sim_test_spread_SOURCES = tests/sim/test_spread.c tests/sim/scene.h
+tests_sim_test_spread_LDADD = $(SIM_LIBS)
+tests_sim_test_stall_SOURCES = tests/sim/test_stall.c tests/sim/scene.h
+tests_sim_test_stall_LDADD = $(SIM_LIBS)
+tests_sim_test_sweep_SOURCES = tests/sim/test_sweep.c
+tests_sim_test_sweep_LDADD = $(SIM_LIBS)
+tests_sim_test_synced_SOURCES = tests/sim/test_synced.c tests/sim/scene.h
+tests_sim_test_synced_LDADD = $(SIM_LIBS)
+tests_sim_test_world_SOURCES = tests/sim/test_world.c tests/sim/scene.h
+tests_sim_test_world_LDADD = $(SIM_LIBS)
+endif HAVE_CHECK
+
+SEEDS = 10000
+sweep: rumor-sim$(EXEEXT)
+	$(AM_V_at)./rumor-sim$(EXEEXT) sweep --seeds $(SEEDS)
+.PHONY: sweep

@@ -1,0 +1,134 @@
+# SPDX-License-Identifier: MIT
+# Real daemons, driven by scripts.
+#
+# `make check-system`: minutes long and partly for root, so not in `make check`.
+
+SYSTEM_TESTS = \
+	tests/hosts/addresses.test \
+	tests/hosts/clocks.test \
+	tests/hosts/crowds.test \
+	tests/hosts/disks.test \
+	tests/hosts/firewalls.test \
+	tests/hosts/invite.test \
+	tests/hosts/names.test \
+	tests/hosts/restless.test \
+	tests/hosts/rotation.test \
+	tests/hosts/services.test \
+	tests/system/apart.test \
+	tests/system/broken-disk.test \
+	tests/system/clock.test \
+	tests/system/completions.test \
+	tests/system/concurrent-writes.test \
+	tests/system/control.test \
+	tests/system/copied-state.test \
+	tests/system/crowded.test \
+	tests/system/diff.test \
+	tests/system/disk-full.test \
+	tests/system/dump-load.test \
+	tests/system/durable.test \
+	tests/system/events.test \
+	tests/system/examples.test \
+	tests/system/five-nodes.test \
+	tests/system/garbage.test \
+	tests/system/host-name.test \
+	tests/system/install.test \
+	tests/system/json-rpc.test \
+	tests/system/keys.test \
+	tests/system/kill-restart.test \
+	tests/system/large-values.test \
+	tests/system/library.test \
+	tests/system/late-seed.test \
+	tests/system/lifetimes.test \
+	tests/system/lock.test \
+	tests/system/loss.test \
+	tests/system/many.test \
+	tests/system/memory.test \
+	tests/system/monitoring.test \
+	tests/system/old-state.test \
+	tests/system/overload.test \
+	tests/system/page.test \
+	tests/system/partition.test \
+	tests/system/power-loss.test \
+	tests/system/reload.test \
+	tests/system/rules.test \
+	tests/system/audit.test \
+	tests/system/replay.test \
+	tests/system/scale.test \
+	tests/system/secrets.test \
+	tests/system/settled.test \
+	tests/system/slow-links.test \
+	tests/system/state-folder.test \
+	tests/system/stop.test \
+	tests/system/stranger.test \
+	tests/system/stuck-log.test \
+	tests/system/told.test \
+	tests/system/two-daemons.test \
+	tests/system/udp-blocked.test \
+	tests/system/verdict.test \
+	tests/system/wait.test \
+	tests/system/watch.test \
+	tests/system/watchers.test \
+	tests/system/web.test \
+	tests/system/zones.test
+
+# Those that take a build with sanitizers through most of its code.
+SANITIZED_SYSTEM_TESTS = \
+	tests/hosts/rotation.test \
+	tests/system/control.test \
+	tests/system/five-nodes.test \
+	tests/system/garbage.test \
+	tests/system/library.test \
+	tests/system/replay.test \
+	tests/system/two-daemons.test \
+	tests/system/web.test
+
+# The packages on hosts that boot systemd: make check-system SYSTEM_TESTS='$(BOOTED_TESTS)'.
+# tests/system/packages.test makes them, in the directory $PACKAGES.
+BOOTED_TESTS = \
+	tests/systemd/boot.test \
+	tests/systemd/one-host.test \
+	tests/systemd/service.test \
+	tests/systemd/upgrade.test
+
+# Not among them, since they take minutes: make check-system SYSTEM_TESTS=...
+MEASURING_TESTS = tests/system/redis.test tests/system/seal-cost.test tests/system/write-cost.test
+
+EXTRA_DIST += $(SYSTEM_TESTS) tests/system/packages.test $(BOOTED_TESTS) $(MEASURING_TESTS) \
+	tests/hosts/README.md tests/hosts/lib.sh tests/hosts/name-server tests/system/lib.sh \
+	tests/systemd/lib.sh tests/systemd/README.md tests/systemd/hosts tests/systemd/tree \
+	tests/tap.sh tests/views.sh tests/bare/run \
+	tools/copy-sources tools/daemons.sh tools/packages.sh tools/plot tools/reconcile-others
+
+EXTRA_PROGRAMS = tests/system/acks tests/system/load tests/system/raise \
+	tests/system/rate tests/system/spread tests/system/stranger tests/system/told \
+	tests/system/trickle tests/system/watchers
+MEASURE = tests/system/measure.c tests/system/measure.h
+tests_system_acks_SOURCES = tests/system/acks.c $(MEASURE)
+tests_system_load_SOURCES = tests/system/load.c $(MEASURE)
+tests_system_raise_SOURCES = tests/system/raise.c
+tests_system_raise_CFLAGS = $(AM_CFLAGS) $(JANSSON_CFLAGS)
+tests_system_raise_LDADD = libclient.la libbase.la $(JANSSON_LIBS)
+tests_system_rate_SOURCES = tests/system/rate.c $(MEASURE)
+tests_system_spread_SOURCES = tests/system/spread.c $(MEASURE)
+tests_system_stranger_SOURCES = tests/system/stranger.c $(MEASURE)
+tests_system_stranger_LDADD = libbase.la
+tests_system_told_SOURCES = tests/system/told.c $(MEASURE)
+tests_system_trickle_SOURCES = tests/system/trickle.c $(MEASURE)
+tests_system_watchers_SOURCES = tests/system/watchers.c
+tests_system_watchers_CFLAGS = $(AM_CFLAGS) $(JANSSON_CFLAGS)
+tests_system_watchers_LDADD = libclient.la libbase.la $(JANSSON_LIBS)
+
+# Preloaded, so it is neither linked to anything nor hardened.
+PRELOADED = tests/system/broken.so tests/system/skew.so
+$(PRELOADED): tests/system/%.so: tests/system/%.c
+	$(AM_V_CC)$(MKDIR_P) tests/system && $(CC) -std=c17 -D_GNU_SOURCE -O2 -fPIC \
+		-shared -o $@ $<
+EXTRA_DIST += tests/system/broken.c tests/system/skew.c tests/system/state-0.1.tar.gz \
+	tests/system/state-lmdb.tar.gz
+CLEANFILES += $(PRELOADED)
+
+check-system: all tests/system/acks tests/system/load tests/system/raise \
+	tests/system/rate tests/system/spread tests/system/stranger tests/system/told \
+	tests/system/trickle tests/system/watchers $(C_EXAMPLES) $(PRELOADED)
+	$(AM_V_at)$(MAKE) $(AM_MAKEFLAGS) check-TESTS TESTS='$(SYSTEM_TESTS)'
+.PHONY: check-system

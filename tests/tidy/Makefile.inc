@@ -1,0 +1,26 @@
+# SPDX-License-Identifier: MIT
+# Rules that the sources keep.
+
+TIDY_TESTS = \
+	tests/tidy/banned.test \
+	tests/tidy/conf-documented.test \
+	tests/tidy/docs.test \
+	tests/tidy/files.test \
+	tests/tidy/format.test \
+	tests/tidy/golden.test \
+	tests/tidy/headers.test \
+	tests/tidy/includes.test \
+	tests/tidy/layers.test \
+	tests/tidy/library.test \
+	tests/tidy/manuals.test \
+	tests/tidy/options.test \
+	tests/tidy/scripts.test \
+	tests/tidy/security.test \
+	tests/tidy/sim-options.test \
+	tests/tidy/state.test \
+	tests/tidy/units.test
+TESTS += $(TIDY_TESTS)
+check_PROGRAMS += tests/tidy/conf_keys
+tests_tidy_conf_keys_SOURCES = tests/tidy/conf_keys.c
+tests_tidy_conf_keys_LDADD = libconf.la libcore.la
+EXTRA_DIST += $(TIDY_TESTS) tests/tidy/code.awk tests/tidy/includes.awk tests/tidy/lib.sh
