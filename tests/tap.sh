@@ -63,7 +63,8 @@ equal()
 	fi
 }
 
-# empty NAME TEXT: passes when there is no text, which otherwise says what is wrong
+# empty NAME TEXT: passes when there is no text, which otherwise says what is wrong. For
+# the output of a command use silent, which also checks its exit status.
 empty()
 {
 	if [ -z "$2" ]; then
@@ -71,6 +72,31 @@ empty()
 	else
 		fail "$1" "$2"
 	fi
+}
+
+# silent NAME COMMAND...: passes when the command succeeds and prints nothing. It runs in a
+# subshell that exits at the first failure, also within a function, pipeline or $(...), so
+# a tool that crashes cannot pass for one that found nothing. Do not call it as a condition
+# (after "if", "!", or before "&&" and "||"), where bash disables that exit.
+silent()
+{
+	local name=$1 output status
+	shift
+	output=$(
+		exec 2>&1
+		set -e -o pipefail
+		shopt -s inherit_errexit
+		"$@"
+	)
+	status=$?
+	[ $status -eq 0 ] || output+="${output:+$'\n'}$1 exited with status $status"
+	empty "$name" "$output"
+}
+
+# matches GREP_ARGUMENT...: grep for use under silent; finding no match is not a failure
+matches()
+{
+	grep "$@" || [ $? -eq 1 ]
 }
 
 # finish: to be called at the end of each test; without it the plan is missing. What
