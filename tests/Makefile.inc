@@ -18,3 +18,5 @@ include tests/sim/Makefile.inc
 include tests/fuzz/Makefile.inc
 include tests/system/Makefile.inc
 include tests/tidy/Makefile.inc
+include tests/compat/Makefile.inc
+include tests/portability/Makefile.inc

@@ -8,7 +8,7 @@ BUILD_PACKAGES=(
 )
 TEST_PACKAGES=(
 	check chromium chromium-driver clang clang-format curl debhelper debootstrap fish
-	gdb iproute2 jq lintian mandoc nftables python3 rpm rpmlint shellcheck socat
+	gdb git iproute2 jq libconfuse-dev lintian mandoc nftables python3 rpm rpmlint shellcheck socat
 	systemd-container xz-utils zsh
 )
 

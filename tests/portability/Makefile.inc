@@ -1,0 +1,2 @@
+# SPDX-License-Identifier: MIT
+# Builds for other word sizes and C libraries.
