@@ -24,3 +24,4 @@ check_PROGRAMS += tests/tidy/conf_keys
 tests_tidy_conf_keys_SOURCES = tests/tidy/conf_keys.c
 tests_tidy_conf_keys_LDADD = libconf.la libcore.la
 EXTRA_DIST += $(TIDY_TESTS) tests/tidy/code.awk tests/tidy/includes.awk tests/tidy/lib.sh
+EXTRA_DIST += .clang-tidy
