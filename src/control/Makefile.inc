@@ -5,6 +5,7 @@ libcontrol_la_SOURCES = \
 	src/control/audit.c src/control/audit.h \
 	src/control/call.c src/control/call.h \
 	src/control/caller.c src/control/caller.h \
+	src/control/compat.c src/control/compat.h \
 	src/control/connection.c src/control/connection.h \
 	src/control/control.h \
 	src/control/diff.c \

@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "base/now.h"
 #include "control/call.h"
+#include "control/compat.h"
 #include "control/failure.h"
 #include "control/methods.h"
 #include "control/reply.h"
@@ -65,6 +66,7 @@ write_item(struct call *call, const struct discrepancy *item)
 		reply_string(reply, "name", item->member);
 		reply_hex(reply, "id", item->key);
 		reply_close(reply, '}');
+		compat_write_diff_member(item->key, reply);
 	}
 	write_version(reply, "ours", item->ours);
 	write_version(reply, "theirs", item->theirs);

@@ -8,6 +8,7 @@
 #include <event2/buffer.h>
 
 #include "base/address.h"
+#include "control/compat.h"
 #include "control/reply.h"
 #include "gossip/types.h"
 
@@ -148,7 +149,7 @@ static const struct figure table[] = {
 		"Copies of writes that were not sent since too many waited."},
 
 	{"drops", NULL, AT(status.drops[0]), NUMBER, DROPS, "rumord_drops_total",
-		"What came in and was not taken, and what could not be sent, by reason."},
+		"What came in and was not taken, and what could not be sent, by reason. The reasons clock, quota and conflict are deprecated and always 0."},
 
 	{"repair", "started", AT(status.exchanges_started), NUMBER, ONE, "rumord_repairs_started_total",
 		"Streams to make the state equal to that of another node."},
@@ -351,6 +352,7 @@ figures_write_part(const struct figures *figures, const char *part, struct reply
 			write_value(figure, name_of(figure, i),
 				find(figure, figures, i), reply);
 	}
+	compat_write_part(figures, part, reply);
 	if (is_object)
 		reply_close(reply, '}');
 }
@@ -440,7 +442,10 @@ figures_write_metrics(const struct figures *figures, struct evbuffer *text)
 			is_counter(figure->metric) ? "counter" : "gauge");
 		for (size_t i = 0; i < count; i++)
 			put_sample(figure, figures, i, text);
+		if (figure->series == DROPS)
+			compat_write_drop_samples(figure->metric, text);
 	}
+	compat_write_metrics(figures, text);
 }
 
 /* --- for the service manager --- */

@@ -3,6 +3,7 @@
 
 #include "base/address.h"
 #include "base/bytes.h"
+#include "control/compat.h"
 #include "control/verdict.h"
 #include "gossip/types.h"
 
@@ -80,5 +81,6 @@ member_write(const struct member_view *view, struct now now, const char *name,
 		reply_uint(reply, "gone_ms", view->gone_ms);
 		reply_uint(reply, "forget_ms", view->forget_ms);
 	}
+	compat_write_member(view, reply);
 	reply_close(reply, '}');
 }

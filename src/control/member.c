@@ -2,6 +2,7 @@
 #include "base/address.h"
 #include "base/bytes.h"
 #include "control/call.h"
+#include "control/compat.h"
 #include "control/failure.h"
 #include "control/item.h"
 #include "control/methods.h"
@@ -68,8 +69,10 @@ member_join(struct call *call)
 
 		reply_open(reply, NULL, '{');
 		reply_text(reply, "address", json_string_value(address));
-		if (errors[i] != ERR_OK)
+		if (errors[i] != ERR_OK) {
 			reply_text(reply, "reason", err_name(errors[i]));
+			compat_write_join_error(errors[i], reply);
+		}
 		reply_close(reply, '}');
 	}
 	reply_close(reply, ']');

@@ -6,6 +6,7 @@
 #include "base/err.h"
 #include "control/access.h"
 #include "control/call.h"
+#include "control/compat.h"
 #include "control/figures.h"
 #include "control/methods.h"
 #include "control/params.h"
@@ -53,6 +54,7 @@ write_node(const struct figures *figures, struct reply *reply)
 	reply_text(reply, "version", host->software);
 	reply_uint(reply, "uptime_ms",
 		now_ms > host->started_ms ? now_ms - host->started_ms : 0);
+	compat_write_instance(status->start, reply);
 	reply_close(reply, '}');
 }
 

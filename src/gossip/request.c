@@ -288,6 +288,7 @@ node_status(const struct node *node, struct status *ret_status)
 		.exchanges_done = node->exchanges.done,
 		.records_applied = node->merge.applied,
 		.records_duplicate = node->merge.duplicates,
+		.last_stamp_ms = hlc_stamp_ms(node->hlc.last),
 		.clock_offset_ms = clock_skew_offset_ms(&node->clock_skew, node->now),
 		.clock_is_off = node->clock_skew.is_off,
 		.write_rate_max = node->settings.write_rate_max,

@@ -276,6 +276,7 @@ struct status {
 	uint64_t records_applied; /* from other nodes */
 	uint64_t records_duplicate;
 	uint64_t write_rate_max; /* 0 = any number */
+	uint64_t last_stamp_ms;  /* wall clock of the newest timestamp seen */
 	int64_t clock_offset_ms; /* median estimate of the others' clocks minus ours */
 	bool clock_is_off;       /* and that is too far to be well */
 };

@@ -47,6 +47,7 @@ UNIT_TESTS = \
 	tests/unit/test_join_strangers \
 	tests/unit/test_control \
 	tests/unit/test_control_batch \
+	tests/unit/test_control_compat \
 	tests/unit/test_control_diff \
 	tests/unit/test_control_ephemeral \
 	tests/unit/test_control_flow \
@@ -362,6 +363,9 @@ tests_unit_test_control_kv_SOURCES = tests/unit/test_control_kv.c $(CONTROL_WORL
 tests_unit_test_control_kv_CFLAGS = $(UNIT_CONTROL_CFLAGS)
 tests_unit_test_control_kv_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=node_status,--wrap=node_next_member
 tests_unit_test_control_kv_LDADD = $(UNIT_CONTROL_LIBS)
+tests_unit_test_control_compat_SOURCES = tests/unit/test_control_compat.c $(CONTROL_WORLD) $(SAMPLE)
+tests_unit_test_control_compat_CFLAGS = $(UNIT_CONTROL_CFLAGS)
+tests_unit_test_control_compat_LDADD = $(UNIT_CONTROL_LIBS)
 tests_unit_test_control_node_SOURCES = tests/unit/test_control_node.c $(CONTROL_WORLD)
 tests_unit_test_control_node_CFLAGS = $(UNIT_CONTROL_CFLAGS)
 tests_unit_test_control_node_LDADD = $(UNIT_CONTROL_LIBS)
