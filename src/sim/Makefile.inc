@@ -6,6 +6,10 @@ libsim_la_SOURCES = \
 	src/daemon/cgroup.c src/daemon/cgroup.h \
 	src/sim/chaos.c src/sim/chaos.h \
 	src/sim/cluster.c src/sim/cluster.h \
+	src/sim/compat.c src/sim/compat.h \
+	src/sim/compat_panel.c src/sim/compat_panel.h \
+	src/sim/compat_plot.c src/sim/compat_plot.h \
+	src/sim/compat_rivals.c src/sim/compat_rivals.h \
 	src/sim/death_check.c src/sim/death_check.h \
 	src/sim/disk.c src/sim/disk.h \
 	src/sim/history.c src/sim/history.h \

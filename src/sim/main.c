@@ -54,8 +54,7 @@ run(enum command_id command, int count, const char *const *arguments)
 	memory_limit(available);
 	if (command == COMMAND_SWEEP)
 		return sweep_all(&options);
-	scenario_run(commands[command], &options);
-	return 0;
+	return scenario_run(commands[command], &options);
 }
 
 int

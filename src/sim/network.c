@@ -9,6 +9,7 @@
 #include "base/err.h"
 #include "base/hash.h"
 #include "base/mem.h"
+#include "sim/compat.h"
 
 void
 network_init(struct network *network, uint64_t seed)
@@ -96,6 +97,7 @@ delay_parse(const char *text, enum units units, struct delay *ret_delay)
 	const struct units_range range = {.units = units};
 	struct delay delay = {.kind = DELAY_UNIFORM};
 	const char *colon = strchr(text, ':');
+	char buffer[COMPAT_TEXT_SIZE];
 	char first[32];
 	enum err err;
 
@@ -108,10 +110,12 @@ delay_parse(const char *text, enum units units, struct delay *ret_delay)
 		return ERR_INVALID;
 	snprintf(first, sizeof(first), "%.*s",
 		(int)(colon == NULL ? strlen(text) : (size_t)(colon - text)), text);
-	err = units_parse(&range, first, &delay.a_us, NULL);
+	err = units_parse(
+		&range, compat_number(units, first, buffer), &delay.a_us, NULL);
 	delay.b_us = delay.a_us;
 	if (err == ERR_OK && colon != NULL)
-		err = units_parse(&range, colon + 1, &delay.b_us, NULL);
+		err = units_parse(&range, compat_number(units, colon + 1, buffer),
+			&delay.b_us, NULL);
 	if (err != ERR_OK || delay.b_us < delay.a_us)
 		return ERR_INVALID;
 	*ret_delay = delay;

@@ -13,6 +13,8 @@
 #include "conf/keys.h"
 #include "conf/value.h"
 #include "gossip/settings.h"
+#include "sim/compat.h"
+#include "wire/limits.h"
 
 #define ON(command) (1u << COMMAND_##command)
 #define ON_ALL ((1u << COMMAND_COUNT) - 1)
@@ -34,7 +36,9 @@ static bool
 read_number(const struct units_range *range, const char *text, uint64_t *ret_number)
 {
 	char reason[UNITS_REASON_SIZE];
+	char buffer[COMPAT_TEXT_SIZE];
 
+	text = compat_number(range->units, text, buffer);
 	if (units_parse(range, text, ret_number, reason) == ERR_OK)
 		return true;
 	fprintf(stderr, "rumor-sim: %s\n", reason);
@@ -45,12 +49,12 @@ read_number(const struct units_range *range, const char *text, uint64_t *ret_num
 static bool
 read_share(const char *text, void *field)
 {
-	const char *digits_end = text + strspn(text, "0123456789.");
+	const char *digits_end = text + strspn(text, "0123456789.eE+-");
 	char *end;
 	double percent = strtod(text, &end);
 
-	if (end != digits_end || end == text || percent > 100 ||
-		(*end != '\0' && strcmp(end, "%") != 0))
+	if (end != digits_end || end == text || strchr("+-", *text) != NULL ||
+		percent > 100 || (*end != '\0' && strcmp(end, "%") != 0))
 		return false;
 	*(double *)field = percent / 100;
 	return true;
@@ -191,8 +195,9 @@ static bool
 read_set(const char *text, void *field)
 {
 	struct options *options = field;
+	char buffer[COMPAT_TEXT_SIZE];
 
-	conf_set(options->conf, text);
+	conf_set(options->conf, compat_setting(text, buffer));
 	return true;
 }
 
@@ -291,6 +296,8 @@ static const struct option {
 	{"--writers", "N", "0", ON(LOAD), {COUNT(writers)}, "nodes that write; 0 for all"},
 	{"--slow", "N:SIZE", NULL, ON(LOAD), {COUNT(slow), SIZE(slow_bytes_per_s)}, "nodes that can send only so many bytes a second"},
 	{"--ways", "", NULL, ON(BROADCAST) | ON(SHOCK), {VALUE(read_flag, ways)}, "tell by way of whom the slowest write of each run came"},
+	{"--few-views", "", NULL, ON(BROADCAST) | ON(IDLE), {VALUE(compat_read_few_views, views)}, "deprecated: the same as --views few"},
+	{"--svg", "FILE", NULL, ON(BROADCAST) | ON(RECONCILE), {VALUE(compat_read_svg, svg)}, "deprecated: draw the result"},
 	{"--json", "", NULL, ON_ALL, {VALUE(read_flag, json)}, "one JSON object a row"},
 	{"--force", "", NULL, ON_ALL, {VALUE(read_flag, force)}, "run though there may not be enough memory"},
 	{"--seeds", "N", "5", ON_NETWORK & ~ON(IDLE), {POSITIVE(seeds)}, "runs"},
@@ -409,6 +416,8 @@ find_contradiction(const struct options *options)
 
 	if (options->nodes > NODE_COUNT_MAX)
 		return "too many nodes";
+	if (options->value_size > WIRE_VALUE_LEN_MAX)
+		return "--size is above the maximum, 1MiB";
 	if (faulty > nodes - (options->crash > 0 ? 2 : 0))
 		return "too few nodes are left without a fault";
 	if (options->rate != 0 && options->writers + options->slow > options->nodes)

@@ -62,7 +62,8 @@ struct options {
 	uint64_t seeds;
 	uint64_t seed; /* the first */
 	bool json;
-	bool force; /* begin even if there is too little memory */
+	const char *svg; /* the file to draw into, NULL for none */
+	bool force;      /* begin even if there is too little memory */
 
 	/* of single commands */
 	uint64_t updates;

@@ -17,6 +17,7 @@
 #include "gossip/state/sketch.h"
 #include "gossip/state/store.h"
 #include "sim/cluster.h"
+#include "sim/compat_rivals.h"
 #include "sim/scenario.h"
 #include "sim/world.h"
 #include "wire/header.h"
@@ -155,9 +156,10 @@ put(struct world *world, size_t host, const struct record_view *view)
 }
 
 /* Puts records directly into both stores: some on both hosts, the others on one of
- * them, by chance. Returns the size of the latter as they travel. */
+ * them, by chance. Notes that host in `holders`, and returns the size of
+ * these records as they travel. */
 static uint64_t
-diverge(struct trial *trial)
+diverge(struct trial *trial, uint8_t *holders)
 {
 	const struct options *options = trial->options;
 	struct world *world = trial->world;
@@ -174,15 +176,18 @@ diverge(struct trial *trial)
 	prng_init(&prng, ~trial->seed);
 	for (uint64_t i = 0; i < options->records + trial->difference; i++) {
 		bool common = i < options->records;
+		uint8_t host = common ? 0 : (uint8_t)prng_below(&prng, 2);
 
 		snprintf(key, sizeof(key), "record/%08" PRIu64, i);
 		view.key = bytes_of_string(key);
 		view.writer = hash_pair(i % options->writers, trial->seed, 0) | 1;
-		put(world, common ? 0 : (size_t)prng_below(&prng, 2), &view);
-		if (common)
+		put(world, host, &view);
+		if (common) {
 			put(world, 1, &view);
-		else
+		} else {
+			holders[i - options->records] = host;
 			bytes += record_len(&view);
+		}
 	}
 	free(value);
 	return bytes;
@@ -244,13 +249,18 @@ collect(struct trial *trial, const struct trace *trace, uint64_t value_bytes,
 static void
 run(struct trial *trial)
 {
-	uint64_t value_bytes = diverge(trial);
+	uint8_t *holders = mem_new((size_t)trial->difference + 1);
+	uint64_t value_bytes = diverge(trial, holders);
 	struct trace trace = {.observer = {.seen = on_seen}};
+	struct rivals rivals;
 
+	rivals = rivals_measure(trial, holders);
+	free(holders);
 	table_init(&trace.depths);
 	world_observe(trial->world, &trace.observer);
 	collect(trial, &trace, value_bytes,
 		cluster_wait(trial->world, world_agrees, trial->world->network.now_us));
+	rivals_report(trial, &rivals);
 	world_unobserve(trial->world, &trace.observer);
 	table_fini(&trace.depths);
 }

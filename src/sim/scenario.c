@@ -13,6 +13,7 @@
 #include "base/hash.h"
 #include "base/mem.h"
 #include "sim/cluster.h"
+#include "sim/compat_plot.h"
 
 /* --- columns --- */
 
@@ -67,6 +68,15 @@ trial_summary(struct trial *trial, const char *name)
 	return summarize(find_column(trial, name));
 }
 
+void
+trial_curve(struct trial *trial, const char *name, double points[CURVE_POINT_COUNT])
+{
+	struct sample *sample = &find_column(trial, name)->sample;
+
+	for (int i = 0; i < CURVE_POINT_COUNT; i++)
+		points[i] = sample_quantile(sample, (i + 0.5) / CURVE_POINT_COUNT);
+}
+
 /* --- the report --- */
 
 #define CELL_SIZE 32
@@ -82,16 +92,15 @@ write_cell(char text[CELL_SIZE], double value, int digits, const char *none)
 }
 
 static void
-print_curve(struct column *column)
+print_curve(struct trial *row, const struct column *column)
 {
-	for (int i = 0; i < CURVE_POINT_COUNT; i++) {
-		double rank = (i + 0.5) / CURVE_POINT_COUNT;
-		char text[CELL_SIZE];
+	double points[CURVE_POINT_COUNT];
+	char text[CELL_SIZE];
 
+	trial_curve(row, column->name, points);
+	for (int i = 0; i < CURVE_POINT_COUNT; i++)
 		printf("%c%s", i == 0 ? '[' : ',',
-			write_cell(text, sample_quantile(&column->sample, rank),
-				column->digits, "null"));
-	}
+			write_cell(text, points[i], column->digits, "null"));
 	printf("]");
 }
 
@@ -105,7 +114,7 @@ print_json(struct trial *row)
 
 		printf(",\"%s\":", column->name);
 		if (column->summary == SUMMARY_CURVE)
-			print_curve(column);
+			print_curve(row, column);
 		else
 			printf("%s", write_cell(text, summarize(column), column->digits,
 					     "null"));
@@ -210,12 +219,13 @@ trial_fini(struct trial *trial)
 		sample_fini(&trial->columns[i].sample);
 }
 
-void
+int
 scenario_run(const struct scenario *scenario, const struct options *options)
 {
 	size_t count = options->strategy_count * options->difference_count;
 	struct trial *rows = mem_new_array(count, sizeof(*rows));
 	double simulated_s = 0;
+	int status = 0;
 
 	if (!options->json) {
 		printf("rumor-sim %s", scenario->name);
@@ -242,10 +252,13 @@ scenario_run(const struct scenario *scenario, const struct options *options)
 		print_table(rows, count);
 		print_cost(simulated_s);
 	}
+	if (options->svg != NULL && !compat_plot(rows, count))
+		status = 1;
 	for (size_t i = 0; i < count; i++) {
 		if (scenario->conclude != NULL && !options->json)
 			scenario->conclude(&rows[i]);
 		trial_fini(&rows[i]);
 	}
 	free(rows);
+	return status;
 }

@@ -51,6 +51,10 @@ void trial_add(struct trial *trial, const char *name, enum summary summary, int 
 /* The figure that a column shows. The column must exist. */
 double trial_summary(struct trial *trial, const char *name);
 
+/* The points of a SUMMARY_CURVE column, which must exist. */
+void trial_curve(
+	struct trial *trial, const char *name, double points[CURVE_POINT_COUNT]);
+
 struct scenario {
 	const char *name;
 	const char *help;
@@ -80,8 +84,8 @@ extern const struct scenario partition_scenario;
 extern const struct scenario reconcile_scenario;
 extern const struct scenario shock_scenario;
 
-/* Does all runs and prints the report. */
-void scenario_run(const struct scenario *scenario, const struct options *options);
+/* Does all runs and prints the report. Returns the exit status. */
+int scenario_run(const struct scenario *scenario, const struct options *options);
 
 /* Shows on a terminal that this share of a long run is done, 0 to 1. At 1 the line is
  * empty again. */

@@ -25,6 +25,7 @@ SIM_TESTS = \
 	tests/sim/test_one_way \
 	tests/sim/test_reconcile \
 	tests/sim/test_restart \
+	tests/sim/test_rivals \
 	tests/sim/test_scalecube \
 	tests/sim/test_shock \
 	tests/sim/test_sim_options \
@@ -80,6 +81,8 @@ tests_sim_test_reconcile_SOURCES = tests/sim/test_reconcile.c tests/sim/scene.h
 tests_sim_test_reconcile_LDADD = $(SIM_LIBS)
 tests_sim_test_restart_SOURCES = tests/sim/test_restart.c tests/sim/scene.h
 tests_sim_test_restart_LDADD = $(SIM_LIBS)
+tests_sim_test_rivals_SOURCES = tests/sim/test_rivals.c
+tests_sim_test_rivals_LDADD = $(SIM_LIBS)
 tests_sim_test_scalecube_SOURCES = tests/sim/test_scalecube.c
 tests_sim_test_scalecube_LDADD = $(SIM_LIBS)
 tests_sim_test_shock_SOURCES = tests/sim/test_shock.c
@@ -97,6 +100,9 @@ tests_sim_test_synced_LDADD = $(SIM_LIBS)
 tests_sim_test_world_SOURCES = tests/sim/test_world.c tests/sim/scene.h
 tests_sim_test_world_LDADD = $(SIM_LIBS)
 endif HAVE_CHECK
+
+TESTS += tests/sim/deprecated.test
+EXTRA_DIST += tests/sim/deprecated.test
 
 SEEDS = 10000
 sweep: rumor-sim$(EXEEXT)
