@@ -7,10 +7,15 @@ BUILD_PACKAGES=(
 	libjansson-dev liblmdb-dev libsodium-dev libtool libxxhash-dev make pkg-config
 )
 TEST_PACKAGES=(
-	check chromium chromium-driver clang clang-format curl debhelper debootstrap fish
-	gdb git iproute2 jq libconfuse-dev lintian mandoc nftables python3 rpm rpmlint shellcheck socat
-	systemd-container xz-utils zsh
+	abigail-tools binutils ca-certificates check chromium chromium-driver clang
+	clang-format clang-tidy curl debhelper debootstrap e2fsprogs fish gdb git iproute2 jq
+	libclang-rt-dev libconfuse-dev lintian mandoc nftables perl procps python3 rpm rpmlint
+	shellcheck socat systemd systemd-container xz-utils zsh
 )
+
+# Node.js often comes from another source, whose package includes npm and conflicts with
+# Debian's.
+command -v npm >/dev/null || TEST_PACKAGES+=(npm)
 
 # Tests need programs of these, but not the services that installing them would start.
 UNPACKED_PACKAGES=(prometheus)
