@@ -21,7 +21,9 @@ packages=${PACKAGES:-$top/packages}
 tree=${rumord_hosts_tree:-}
 # The test's own, in which all hosts are.
 work=/run/hosts
-group=/sys/fs/cgroup/rumord-hosts.$$
+# A process id is unique only within its PID namespace.
+groups=/sys/fs/cgroup/rumord-hosts-$(stat -Lc %i /proc/self/ns/pid)
+group=$groups.$$
 declare -A ip=()
 # The test itself, as the hosts see it.
 gateway=10.117.0.254
@@ -69,7 +71,7 @@ end_group()
 remove_old_groups()
 {
 	local old
-	for old in /sys/fs/cgroup/rumord-hosts.*; do
+	for old in "$groups".*; do
 		[ -e "/proc/${old##*.}" ] || end_group "$old"
 	done
 }
