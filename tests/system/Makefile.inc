@@ -127,8 +127,11 @@ EXTRA_DIST += tests/system/broken.c tests/system/skew.c tests/system/state-0.1.t
 	tests/system/state-lmdb.tar.gz
 CLEANFILES += $(PRELOADED)
 
+# check-TESTS would build all of check_PROGRAMS, most of which only `make check` runs.
 check-system: all tests/system/acks tests/system/load tests/system/raise \
 	tests/system/rate tests/system/spread tests/system/stranger tests/system/told \
 	tests/system/trickle tests/system/watchers $(C_EXAMPLES) $(PRELOADED)
-	$(AM_V_at)$(MAKE) $(AM_MAKEFLAGS) check-TESTS TESTS='$(SYSTEM_TESTS)'
+	$(AM_V_at)$(MAKE) $(AM_MAKEFLAGS) check-TESTS TESTS='$(SYSTEM_TESTS)' \
+		check_PROGRAMS="$$(printf '%s\n' $(check_PROGRAMS) | \
+			grep -vE '^tests/(unit|sim|fuzz)/' | xargs)"
 .PHONY: check-system
