@@ -13,6 +13,9 @@ AM_TESTS_ENVIRONMENT = \
 	builddir='$(abs_top_builddir)'; export builddir; \
 	CK_DEFAULT_TIMEOUT="$${CK_DEFAULT_TIMEOUT-60}"; export CK_DEFAULT_TIMEOUT;
 
+TESTS += tests/stages.test
+EXTRA_DIST += tests/allowed-skips tests/stages.sh tests/stages.test
+
 include tests/unit/Makefile.inc
 include tests/sim/Makefile.inc
 include tests/fuzz/Makefile.inc

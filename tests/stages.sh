@@ -1,0 +1,159 @@
+# shellcheck shell=bash disable=SC2154
+# SPDX-License-Identifier: MIT
+# Runs the stages of ./run-tests and judges their results. Sourced.
+#
+# The caller sets $top, the source tree, $out, the directory for builds and logs, and $keep,
+# which is yes if $out is to stay after a successful run.
+
+# A deadline against hangs, for all stages together.
+minutes_max=45
+
+passed=0 failed=0 skipped=0 stage_count=0
+declare -A stage_pid=() stage_log=()
+
+# --- results, as automake prints them ---
+
+# total LOG RESULT...: the sum of the lines "# RESULT: N" in the summaries
+total()
+{
+	awk -v results=" ${*:2} " '
+		$1 == "#" && sub(/:$/, "", $2) && index(results, " " $2 " ") { sum += $3 }
+		END { print sum + 0 }' "$1"
+}
+
+# skips LOG: "TEST: REASON" for each skipped test or case
+skips()
+{
+	sed -nE 's/^SKIP: ([^ ]+)( .*# SKIP ?| - |$)/\1: /p' "$1"
+}
+
+# objections LOG: why a stage fails although none of its tests did
+objections()
+{
+	[ "$(total "$1" PASS XFAIL)" -gt 0 ] || echo "this stage ran no test"
+	[ "${CI:-}" = true ] || return 0
+	[ "$(skips "$1" | wc -l)" -eq "$(total "$1" SKIP)" ] ||
+		echo "the log does not name each skipped test"
+	skips "$1" | sort -u | while IFS= read -r skip; do
+		grep -qxF -- "$skip" "$top/tests/allowed-skips" ||
+			echo "not in tests/allowed-skips: $skip"
+	done
+}
+
+# explain LOG DIRECTORY: which tests failed and what they printed, or how the build ended
+explain()
+{
+	local suite=$2/test-suite.log
+	if [ "$(total "$1" FAIL XPASS ERROR)" -eq 0 ]; then
+		tail -n 60 "$1"
+		echo "--- that was the end of $1"
+		return
+	fi
+	grep -E '^(FAIL|XPASS|ERROR): ' "$1" | head -n 50
+	# The tests of `make distcheck` run in the unpacked tarball.
+	for suite in "$2"/*/_build/sub/test-suite.log "$suite"; do
+		[ ! -e "$suite" ] || break
+	done
+	grep -vE '^(ok|(PASS|SKIP|FAIL|XPASS|ERROR):) ' "$suite" | head -n 150
+	echo "--- more in $suite"
+}
+
+# --- stages ---
+
+# print_name NAME: begins a line of the report
+print_name()
+{
+	printf '%-48s' "$1"
+}
+
+# print_time SECONDS [RESULT]: ends it
+print_time()
+{
+	printf '%5d s%s\n' "$1" "${2:+   $2}"
+}
+
+stop_stages()
+{
+	[ ${#stage_pid[@]} -gt 0 ] || return 0
+	kill "${stage_pid[@]}" 2>/dev/null
+	wait "${stage_pid[@]}"
+}
+trap 'stop_stages; exit 1' INT TERM HUP
+
+# finish_run STATUS: prints the totals and exits
+finish_run()
+{
+	stop_stages
+	[ "$1" -eq 0 ] || [ $failed -gt 0 ] || failed=1
+	[ "$1" -ne 0 ] || [ "$keep" = yes ] || rm -rf "$out"
+	print_name total
+	print_time $SECONDS
+	echo "$passed passed, $failed failed, $skipped skipped"
+	exit "$1"
+}
+
+# start_stage NAME DIRECTORY COMMAND...
+start_stage()
+{
+	local name=$1 directory=$out/$2 seconds=$((minutes_max * 60 - SECONDS))
+	shift 2
+	stage_count=$((stage_count + 1))
+	stage_log[$name]=$out/$stage_count-${name//[^a-z0-9]/-}.log
+	mkdir -p "$directory"
+	# To timeout, 0 means no limit.
+	(cd "$directory" && exec timeout --kill-after=20 $((seconds > 0 ? seconds : 1)) \
+		bash -euo pipefail -c '"$@"' bash "$@") >"${stage_log[$name]}" 2>&1 </dev/null &
+	stage_pid[$name]=$!
+}
+
+# await_stage NAME DIRECTORY KIND: exits if the stage fails
+await_stage()
+{
+	local name=$1 kind=$3 log=${stage_log[$1]} began=$SECONDS status=0 result='' objections=''
+	print_name "$name"
+	wait "${stage_pid[$name]}" || status=$?
+	unset 'stage_pid[$name]'
+	if [ "$kind" != build ]; then
+		result="$(total "$log" PASS XFAIL) passed"
+		failed=$((failed + $(total "$log" FAIL XPASS ERROR)))
+		[ $status -ne 0 ] || objections=$(objections "$log")
+	fi
+	if [ "$kind" = tests ]; then
+		passed=$((passed + $(total "$log" PASS XFAIL)))
+		skipped=$((skipped + $(total "$log" SKIP)))
+	fi
+	[ $status -eq 0 ] && [ -z "$objections" ] && [ $failed -eq 0 ] || result=FAILED
+	print_time $((SECONDS - began)) "$result"
+	sed -n 's/^SKIP: /    skipped: /p' "$log"
+	[ "$result" = FAILED ] || return 0
+	if [ -n "$objections" ]; then
+		echo "$objections"
+	else
+		explain "$log" "$out/$2"
+	fi
+	finish_run 1
+}
+
+# stage NAME DIRECTORY KIND COMMAND...: runs the command in that directory of $out, and exits
+# if it fails. KIND is one of:
+#   build    only the exit status counts
+#   tests    it must also run a test, and in CI skip none that is not allowed
+#   repeat   the same, for tests that an earlier stage has added to the totals
+stage()
+{
+	start_stage "$1" "$2" "${@:4}"
+	await_stage "$1" "$2" "$3"
+}
+
+# start_build NAME DIRECTORY COMMAND...: a build beside the following stages. It only gets
+# processor time that they leave unused, so it must not run tests, which have deadlines.
+start_build()
+{
+	start_stage "$1" "$2" chrt --idle 0 bash -euo pipefail -c '"$@"' bash "${@:3}"
+}
+
+# await_build NAME: the time that it prints is the wait for the rest of the build
+await_build()
+{
+	await_stage "$1" . build
+}
