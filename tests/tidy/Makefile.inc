@@ -8,6 +8,7 @@ TIDY_TESTS = \
 	tests/tidy/files.test \
 	tests/tidy/format.test \
 	tests/tidy/golden.test \
+	tests/tidy/harness.test \
 	tests/tidy/headers.test \
 	tests/tidy/includes.test \
 	tests/tidy/layers.test \
@@ -23,5 +24,7 @@ TESTS += $(TIDY_TESTS)
 check_PROGRAMS += tests/tidy/conf_keys
 tests_tidy_conf_keys_SOURCES = tests/tidy/conf_keys.c
 tests_tidy_conf_keys_LDADD = libconf.la libcore.la
-EXTRA_DIST += $(TIDY_TESTS) tests/tidy/code.awk tests/tidy/includes.awk tests/tidy/lib.sh
-EXTRA_DIST += .clang-tidy
+EXTRA_DIST += $(TIDY_TESTS) .clang-tidy \
+	tests/tidy/code.awk \
+	tests/tidy/includes.awk \
+	tests/tidy/lib.sh
