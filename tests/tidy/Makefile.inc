@@ -3,13 +3,16 @@
 
 TIDY_TESTS = \
 	tests/tidy/banned.test \
+	tests/tidy/clang-tidy.test \
 	tests/tidy/conf-documented.test \
 	tests/tidy/docs.test \
+	tests/tidy/eslint.test \
 	tests/tidy/files.test \
 	tests/tidy/format.test \
 	tests/tidy/golden.test \
 	tests/tidy/harness.test \
 	tests/tidy/headers.test \
+	tests/tidy/history.test \
 	tests/tidy/includes.test \
 	tests/tidy/layers.test \
 	tests/tidy/library.test \
@@ -26,5 +29,12 @@ tests_tidy_conf_keys_SOURCES = tests/tidy/conf_keys.c
 tests_tidy_conf_keys_LDADD = libconf.la libcore.la
 EXTRA_DIST += $(TIDY_TESTS) .clang-tidy \
 	tests/tidy/code.awk \
+	tests/tidy/eslint/.npmrc \
+	tests/tidy/eslint/eslint.config.mjs \
+	tests/tidy/eslint/package-lock.json \
+	tests/tidy/eslint/package.json \
+	tests/tidy/flags.mk \
+	tests/tidy/history.awk \
+	tests/tidy/history.sh \
 	tests/tidy/includes.awk \
 	tests/tidy/lib.sh
