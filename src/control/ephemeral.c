@@ -8,6 +8,7 @@
 
 #include "base/err.h"
 #include "base/mem.h"
+#include "control/compat.h"
 #include "control/reply.h"
 
 static struct bytes
@@ -42,7 +43,7 @@ ephemeral_has_room(const struct ephemeral_keys *keys, struct bytes key)
 	return keys->count < keys->count_max || (bound != NULL && bound->owner == keys);
 }
 
-void
+struct ephemeral_key *
 ephemeral_bind(struct ephemeral_keys *keys, struct bytes key, struct version version)
 {
 	struct ephemeral_key *bound = mem_new(sizeof(*bound) + key.len);
@@ -56,6 +57,7 @@ ephemeral_bind(struct ephemeral_keys *keys, struct bytes key, struct version ver
 	tree_insert(keys->all, &bound->node);
 	LIST_INSERT_HEAD(&keys->bound, bound, entry);
 	keys->count++;
+	return bound;
 }
 
 static void
@@ -142,11 +144,14 @@ ephemeral_lose(struct tree *all, struct bytes key)
 void
 ephemeral_tell(struct ephemeral_keys *keys, struct reply *reply)
 {
+	uint8_t space[FULL_KEY_SIZE];
 	struct ephemeral_key *key;
 
 	while ((key = LIST_FIRST(&keys->lost)) != NULL) {
 		reply_begin_notification(reply, "kv.lost");
-		reply_string(reply, "key", text_of(key));
+		reply_string(reply, "key",
+			key->is_named_self ? compat_self_key(text_of(key), space)
+					   : text_of(key));
 		reply_end(reply);
 		LIST_REMOVE(key, entry);
 		free(key);

@@ -24,6 +24,7 @@ struct ephemeral_key {
 	struct ephemeral_keys *owner;
 	struct version version; /* that the connection wrote */
 	size_t len;
+	bool is_named_self; /* a fact that the client wrote as "@self/NAME" */
 	uint8_t key[];
 };
 
@@ -49,8 +50,8 @@ void ephemeral_fini(struct ephemeral_keys *keys);
 bool ephemeral_has_room(const struct ephemeral_keys *keys, struct bytes key);
 
 /* Binds a key that the connection has just written at that version; there must be
- * room. */
-void ephemeral_bind(
+ * room. Returns the binding, which `keys` owns. */
+struct ephemeral_key *ephemeral_bind(
 	struct ephemeral_keys *keys, struct bytes key, struct version version);
 
 /* The connection `writer` has written or deleted the key, which is bound to none now.

@@ -16,7 +16,7 @@ item_write(const struct item *item, bool keys_only, struct now now, struct reply
 	if (!keys_only)
 		reply_value(reply, item->value);
 	reply_text(reply, "version", version_format(item->version, version));
-	if (item->is_ephemeral)
+	if (item->is_ephemeral || compat_is_ephemeral_fact(item))
 		reply_bool(reply, "ephemeral", true);
 	if (keys_only)
 		return;

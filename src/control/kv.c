@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "base/now.h"
 #include "control/call.h"
+#include "control/compat.h"
 #include "control/control.h"
 #include "control/ephemeral.h"
 #include "control/failure.h"
@@ -245,12 +246,26 @@ is_durable(const struct call *call)
 	return call->args.durable || call->control->host.is_always_durable;
 }
 
+static bool
+is_fact(const struct call *call)
+{
+	return call->args.key.data[0] == '@';
+}
+
+static uint64_t
+ttl_of(const struct call *call)
+{
+	return is_fact(call) ? compat_fact_ttl_ms(call) : call->args.ttl_ms;
+}
+
 enum err
 kv_answer_write(struct call *call, struct version version)
 {
 	struct bytes key = call->args.key;
 
-	if (call->args.ephemeral)
+	if (is_fact(call))
+		compat_bind_fact(call, version);
+	else if (call->args.ephemeral)
 		ephemeral_bind(call->ephemeral, key, version);
 	else
 		ephemeral_unbind(call->ephemeral, key);
@@ -269,11 +284,11 @@ check_ephemeral(struct call *call)
 		return failure_set(&call->failure, ERR_INVALID,
 			"an ephemeral key lives as long as the connection; leave out "
 			"ttl_ms");
-	if (args->key.data[0] == '@')
+	if (is_fact(call) && args->wait.data != NULL)
 		return failure_set(&call->failure, ERR_INVALID,
-			"a fact lives as long as its node and cannot be ephemeral; "
-			"use a key without \"@\"");
-	if (!ephemeral_has_room(call->ephemeral, args->key))
+			"a fact cannot be a lock; use a key without \"@\"");
+	if (is_fact(call) ? !compat_has_room_for_fact(call)
+			  : !ephemeral_has_room(call->ephemeral, args->key))
 		return failure_set(&call->failure, ERR_QUOTA,
 			"a connection holds at most %zu ephemeral keys "
 			"(control.ephemeral_count_max)",
@@ -311,10 +326,10 @@ kv_write_of(const struct call *call)
 	return (struct write){
 		.key = args->key,
 		.value = args->value_b64.data != NULL ? args->value_b64 : args->value,
-		.ttl_ms = args->ttl_ms,
+		.ttl_ms = ttl_of(call),
 		.if_version = args->if_version,
 		.if_absent = args->if_absent,
-		.is_ephemeral = args->ephemeral,
+		.is_ephemeral = args->ephemeral && !is_fact(call),
 	};
 }
 
@@ -336,7 +351,7 @@ touch(struct call *call, struct version *ret_version)
 {
 	struct touch touch = {
 		.key = call->args.key,
-		.ttl_ms = call->args.ttl_ms,
+		.ttl_ms = ttl_of(call),
 		.if_version = call->args.if_version,
 	};
 

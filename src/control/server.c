@@ -13,6 +13,7 @@
 #include "base/err.h"
 #include "base/mem.h"
 #include "control/caller.h"
+#include "control/compat.h"
 #include "control/connection.h"
 #include "control/ephemeral.h"
 #include "control/watch.h"
@@ -148,6 +149,7 @@ await_return(struct control *control)
 	};
 	control->return_end = evtimer_new(control->base, on_return_end, control);
 	ephemeral_bind_rest(&control->returning, control->host.node);
+	compat_init(control);
 	if (control->returning.count > 0)
 		event_add(control->return_end, &return_time);
 }
@@ -200,6 +202,7 @@ control_free(struct control *control)
 	ephemeral_release(&control->returning, NULL, (struct now){0});
 	ephemeral_fini(&control->returning);
 	event_free(control->return_end);
+	compat_fini(control);
 	feed_fini(&control->feed);
 	free(control);
 }

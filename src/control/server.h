@@ -54,6 +54,7 @@ struct control {
 	struct ephemeral_keys returning; /* from before a reload; their clients may
 					    connect again for them */
 	struct event *return_end;        /* when the time for that is over */
+	struct event *renewal;           /* of ephemeral facts, see control/compat.h */
 	struct feed feed;      /* what has changed, for connections that watch */
 	size_t watching_count; /* of these connections */
 	bool was_asked;        /* since the last control_expects_requests() */

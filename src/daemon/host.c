@@ -141,6 +141,7 @@ host_start(struct daemon *daemon)
 		.reload_report = host_reload_report,
 		.listening = {daemon->handover.listening[0],
 			daemon->handover.listening[1]},
+		.is_reloaded = daemon->handover.start != 0,
 		.reload_has_failed = daemon->handover.is_return,
 		.keys = key_changes_host(&daemon->keys),
 		.audit = host_audit,

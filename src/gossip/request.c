@@ -106,6 +106,7 @@ describe(const struct node *node, const struct record *record, struct item *ret_
 		.origin = origin_of(node, record),
 		.modified_ms = hlc_stamp_ms(record->stamp),
 		.expires_ms = view.life_ms == 0 ? 0 : node->now.wall_ms + view.left_ms,
+		.life_ms = view.life_ms,
 		.is_ephemeral = record->kind == RECORD_EPHEMERAL,
 		.place = record,
 	};

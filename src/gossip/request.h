@@ -34,6 +34,7 @@ struct item {
 	const char *origin;   /* name of the node that wrote it, "" when unknown */
 	uint64_t modified_ms; /* wall clock of the writer */
 	uint64_t expires_ms;  /* wall clock, 0 = never */
+	uint64_t life_ms;     /* the TTL that it was written with, 0 = none */
 	bool is_ephemeral;
 	const struct record *place; /* for node_following() */
 	bool is_gap; /* this key is not shown, and neither are many before it: see
@@ -44,6 +45,7 @@ struct touch {
 	struct bytes key;
 	uint64_t ttl_ms;           /* from now on, 0 = for ever */
 	struct version if_version; /* the version the key must have, stamp 0 = any */
+	bool is_renewal; /* by the daemon itself, so exempt from `write_rate_max` */
 };
 
 struct write {

@@ -115,17 +115,25 @@ read_write(const struct node *node, const struct write *write,
 /* --- writing --- */
 
 static enum err
-write_key(struct node *node, struct record_view *view, struct version *ret_version)
+write_unmetered(
+	struct node *node, struct record_view *view, struct version *ret_version)
 {
 	uint64_t hash;
-	enum err err = own_writes_admit(&node->own_writes, node->now.mono_us);
+	enum err err;
 
 	assert(!node->self.is_leaving);
-	if (err == ERR_OK)
-		err = own_write(&node->own_writes, view, node->now, &hash);
+	err = own_write(&node->own_writes, view, node->now, &hash);
 	if (err == ERR_OK && ret_version != NULL)
 		*ret_version = (struct version){view->stamp, hash};
 	return err;
+}
+
+static enum err
+write_key(struct node *node, struct record_view *view, struct version *ret_version)
+{
+	enum err err = own_writes_admit(&node->own_writes, node->now.mono_us);
+
+	return err == ERR_OK ? write_unmetered(node, view, ret_version) : err;
 }
 
 enum err
@@ -195,7 +203,8 @@ node_touch(struct node *node, const struct touch *touch, struct now now,
 	/* The stamp is only just above, so that a write of another node meanwhile
 	 * counts more. */
 	view.stamp = touched->stamp + (touched->stamp != UINT64_MAX);
-	return write_key(node, &view, ret_version);
+	return touch->is_renewal ? write_unmetered(node, &view, ret_version)
+				 : write_key(node, &view, ret_version);
 }
 
 void

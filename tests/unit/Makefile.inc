@@ -48,6 +48,7 @@ UNIT_TESTS = \
 	tests/unit/test_control \
 	tests/unit/test_control_batch \
 	tests/unit/test_control_compat \
+	tests/unit/test_control_compat_facts \
 	tests/unit/test_control_diff \
 	tests/unit/test_control_ephemeral \
 	tests/unit/test_control_flow \
@@ -363,6 +364,9 @@ tests_unit_test_control_kv_SOURCES = tests/unit/test_control_kv.c $(CONTROL_WORL
 tests_unit_test_control_kv_CFLAGS = $(UNIT_CONTROL_CFLAGS)
 tests_unit_test_control_kv_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=node_status,--wrap=node_next_member
 tests_unit_test_control_kv_LDADD = $(UNIT_CONTROL_LIBS)
+tests_unit_test_control_compat_facts_SOURCES = tests/unit/test_control_compat_facts.c $(CONTROL_WORLD)
+tests_unit_test_control_compat_facts_CFLAGS = $(UNIT_CONTROL_CFLAGS)
+tests_unit_test_control_compat_facts_LDADD = $(UNIT_CONTROL_LIBS)
 tests_unit_test_control_compat_SOURCES = tests/unit/test_control_compat.c $(CONTROL_WORLD) $(SAMPLE)
 tests_unit_test_control_compat_CFLAGS = $(UNIT_CONTROL_CFLAGS)
 tests_unit_test_control_compat_LDADD = $(UNIT_CONTROL_LIBS)

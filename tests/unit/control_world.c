@@ -193,6 +193,7 @@ world_start(struct world *world)
 		.keys = world->keys,
 		.reload = reload,
 		.listening = {world->listening[0], world->listening[1]},
+		.is_reloaded = world->is_reloaded,
 		.reload_report = reload_report,
 		.audit = audit,
 		.software = "0.0.1",
