@@ -43,6 +43,13 @@ Summary:        Client library of the gossip daemon rumord
 This library reads and changes the state that rumord shares, through the daemon
 on the same host, and tells a program of changes.
 
+%package compat-libs
+Summary:        Client library of the gossip daemon rumord, interface of 0.1
+
+%description compat-libs
+This deprecated library runs programs that were linked with release 0.1 of
+librumor. Programs that are built with rumord-devel use rumord-libs.
+
 %package devel
 Summary:        Client library of the gossip daemon rumord, for development
 Requires:       %{name}-libs%{?_isa} = %{version}-%{release}
@@ -122,6 +129,10 @@ systemd-sysusers rumor-web.conf
 %files libs
 %license LICENSE
 %{_libdir}/librumor.so.1*
+
+%files compat-libs
+%license LICENSE
+%{_libdir}/librumor.so.0*
 
 %files devel
 %{_includedir}/rumor.h

@@ -1,26 +1,62 @@
 # SPDX-License-Identifier: MIT
-noinst_LTLIBRARIES += libclient.la
-libclient_la_SOURCES = \
+
+# What librumor.so.1 and librumor.so.0 share.
+noinst_LTLIBRARIES += libclientcore.la
+libclientcore_la_SOURCES = \
 	src/client/call.c \
 	src/client/call.h \
 	src/client/connection.c \
 	src/client/connection.h \
 	src/client/keys.c \
+	src/client/keys.h \
 	src/client/session.c \
 	src/client/session.h \
 	src/client/standing.c \
 	src/client/standing.h \
 	src/client/watch.c \
 	src/client/watch.h
-libclient_la_CPPFLAGS = $(AM_CPPFLAGS) \
+libclientcore_la_CPPFLAGS = $(AM_CPPFLAGS) \
 	-DSOCKET_PATH_DEFAULT='"$(runstatedir)/rumord/control.sock"'
+libclientcore_la_CFLAGS = $(AM_CFLAGS) $(JANSSON_CFLAGS)
+
+noinst_LTLIBRARIES += libclient.la
+libclient_la_SOURCES = src/client/current.c
 libclient_la_CFLAGS = $(AM_CFLAGS) $(JANSSON_CFLAGS)
+libclient_la_LIBADD = libclientcore.la
+
+# Both libraries export the same names. With -Bsymbolic-functions each calls its own
+# functions when a process has loaded both.
+LIBRUMOR_LINK_FLAGS = $(AM_LDFLAGS) -no-undefined -Wl,-Bsymbolic-functions
 
 lib_LTLIBRARIES += librumor.la
 librumor_la_SOURCES =
 librumor_la_LIBADD = libclient.la libbase.la $(JANSSON_LIBS)
-librumor_la_LDFLAGS = $(AM_LDFLAGS) -export-symbols-regex '^rumor_' \
-	-version-info 1:0:0 -no-undefined
+librumor_la_LDFLAGS = $(LIBRUMOR_LINK_FLAGS) -export-symbols-regex '^rumor_' \
+	-version-info 1:0:0
+
+# librumor.so.0, for programs that were linked with release 0.1. libtool does not install
+# it, because that would replace librumor.so and librumor.la.
+COMPAT_REVISION = 1
+COMPAT_LIBRARY = librumor.so.0.0.$(COMPAT_REVISION)
+noinst_LTLIBRARIES += compat/librumor.la
+compat_librumor_la_SOURCES = src/client/compat.c
+compat_librumor_la_CFLAGS = $(AM_CFLAGS) $(JANSSON_CFLAGS)
+compat_librumor_la_LIBADD = libclientcore.la libbase.la $(JANSSON_LIBS)
+compat_librumor_la_LDFLAGS = $(LIBRUMOR_LINK_FLAGS) -rpath '$(libdir)' \
+	-export-symbols $(srcdir)/src/client/compat.sym -version-info 0:$(COMPAT_REVISION):0
+EXTRA_compat_librumor_la_DEPENDENCIES = src/client/compat.sym
+EXTRA_DIST += src/client/compat.sym
+
+install-exec-hook: install-compat-library
+install-compat-library: compat/librumor.la
+	if $(LIBTOOL) --features | grep '^enable shared' >/dev/null; then \
+		$(INSTALL_PROGRAM) compat/.libs/$(COMPAT_LIBRARY) '$(DESTDIR)$(libdir)' && \
+		ln -sf $(COMPAT_LIBRARY) '$(DESTDIR)$(libdir)/librumor.so.0'; \
+	fi
+uninstall-local: uninstall-compat-library
+uninstall-compat-library:
+	rm -f '$(DESTDIR)$(libdir)/$(COMPAT_LIBRARY)' '$(DESTDIR)$(libdir)/librumor.so.0'
+.PHONY: install-compat-library uninstall-compat-library
 
 include_HEADERS += src/client/rumor.h
 
@@ -35,3 +71,7 @@ src/client/rumor.pc: $(srcdir)/src/client/rumor.pc.in Makefile
 		-e 's|@includedir[@]|$(includedir)|g' \
 		-e 's|@libdir[@]|$(libdir)|g' \
 		$(srcdir)/src/client/rumor.pc.in >$@.tmp && mv $@.tmp $@
+
+# tests/compat/abi.test compiles these with the header of each release.
+EXTRA_DIST += tests/abi/both.c tests/abi/calls-0.1.c \
+	tests/abi/calls-0.2.c tests/abi/probe.h tests/abi/soname-0.c

@@ -2,15 +2,10 @@
 #include "client/call.h"
 
 #include <errno.h>
-#include <limits.h>
 
 #include "client/connection.h"
 #include "client/session.h"
 #include "client/standing.h"
-
-/* How much longer than the daemon a call waits, because only the daemon can say what it
- * was waiting for. */
-#define MARGIN_MS 1000
 
 /* --- errors --- */
 
@@ -279,35 +274,4 @@ rumor_set_notification_handler(
 {
 	rumor->handler = handler;
 	rumor->handler_context = context;
-}
-
-/* Returns how long to wait for the answer. */
-static unsigned
-choose_timeout(const struct rumor *rumor, const json_t *params)
-{
-	json_int_t asked_ms = json_integer_value(json_object_get(params, "timeout_ms"));
-
-	return asked_ms > 0 && asked_ms < INT_MAX - MARGIN_MS &&
-			       asked_ms + MARGIN_MS > rumor->timeout_ms
-		       ? (unsigned)asked_ms + MARGIN_MS
-		       : rumor->timeout_ms;
-}
-
-enum rumor_result
-rumor_call(struct rumor *rumor, const char *method, json_t *params, json_t **ret_result)
-{
-	struct standing *key = NULL;
-	enum rumor_result result;
-
-	session_enter(rumor);
-	result = call_begin(rumor);
-	if (result == RUMOR_OK)
-		result = ephemeral_begin(rumor, method, params, &key);
-	if (result == RUMOR_OK)
-		result = call_queue(rumor, method, params);
-	if (result == RUMOR_OK)
-		result = call_wait(
-			rumor, rumor->id, choose_timeout(rumor, params), ret_result);
-	ephemeral_end(rumor, method, params, key, result == RUMOR_OK);
-	return session_leave(rumor, result);
 }

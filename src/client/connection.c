@@ -73,13 +73,13 @@ add_descriptor(struct rumor *rumor, int fd)
 {
 	struct epoll_event event = {.events = EPOLLIN};
 
-	return epoll_ctl(rumor->epoll_fd, EPOLL_CTL_ADD, fd, &event) == 0;
+	return rumor->epoll_fd < 0 ||
+	       epoll_ctl(rumor->epoll_fd, EPOLL_CTL_ADD, fd, &event) == 0;
 }
 
 bool
 connection_init(struct rumor *rumor)
 {
-	rumor->fd = -1;
 	rumor->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
 	rumor->timer_fd = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK);
 	return rumor->epoll_fd >= 0 && rumor->timer_fd >= 0 &&
@@ -109,6 +109,8 @@ connection_wake(struct rumor *rumor, uint64_t time_ms)
 		.events = awaits_room ? EPOLLIN | EPOLLOUT : EPOLLIN,
 	};
 
+	if (rumor->epoll_fd < 0)
+		return;
 	if (time_ms != rumor->wake_ms)
 		timerfd_settime(rumor->timer_fd, TFD_TIMER_ABSTIME, &timer, NULL);
 	rumor->wake_ms = time_ms;
@@ -159,8 +161,8 @@ result_of_errno(int error)
 	return error == EACCES || error == EPERM ? RUMOR_DENIED : RUMOR_UNREACHABLE;
 }
 
-static enum rumor_result
-connect_to(struct rumor *rumor, const char *path, uint64_t deadline_ms)
+enum rumor_result
+connection_open_path(struct rumor *rumor, const char *path, uint64_t deadline_ms)
 {
 	int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
 
@@ -185,14 +187,15 @@ connection_open(struct rumor *rumor, uint64_t deadline_ms)
 	int folder_len = slash == NULL ? 0 : (int)(slash + 1 - rumor->path);
 	/* A path that does not fit is too long for a socket, too. */
 	char beside[2 * sizeof(((struct sockaddr_un *)0)->sun_path)];
-	enum rumor_result result = connect_to(rumor, rumor->path, deadline_ms);
+	enum rumor_result result =
+		connection_open_path(rumor, rumor->path, deadline_ms);
 
 	rumor->error = errno;
 	rumor->is_read_only = false;
 	if (result == RUMOR_DENIED) {
 		snprintf(beside, sizeof(beside), "%.*s" READ_ONLY_NAME, folder_len,
 			rumor->path);
-		if (connect_to(rumor, beside, deadline_ms) == RUMOR_OK)
+		if (connection_open_path(rumor, beside, deadline_ms) == RUMOR_OK)
 			rumor->is_read_only = true;
 	}
 	return rumor->is_read_only ? RUMOR_OK : result;
@@ -204,7 +207,8 @@ connection_close(struct rumor *rumor, int error)
 	if (rumor->fd >= 0) {
 		/* If the program has forked, the other process has the socket, too.
 		 * Without this it would remain in there, and open. */
-		epoll_ctl(rumor->epoll_fd, EPOLL_CTL_DEL, rumor->fd, NULL);
+		if (rumor->epoll_fd >= 0)
+			epoll_ctl(rumor->epoll_fd, EPOLL_CTL_DEL, rumor->fd, NULL);
 		shutdown(rumor->fd, SHUT_RDWR);
 		close(rumor->fd);
 		rumor->error = error;

@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: MIT */
+#include "client/keys.h"
+
 #include <stdlib.h>
 
 #include "base/base64.h"
+#include "base/bytes.h"
+#include "base/err.h"
 #include "client/call.h"
 #include "client/rumor.h"
 #include "client/session.h"
@@ -171,7 +175,7 @@ number_or_none(uint64_t number)
 }
 
 enum rumor_result
-rumor_set(struct rumor *rumor, const struct rumor_write *write, char **ret_version)
+keys_set(struct rumor *rumor, const struct rumor_write *write, char **ret_version)
 {
 	json_error_t error;
 	json_t *answer;

@@ -2,10 +2,7 @@
 #include "client/session.h"
 
 #include <errno.h>
-#include <poll.h>
 #include <stdlib.h>
-#include <sys/socket.h>
-#include <unistd.h>
 
 #include "base/backoff.h"
 #include "base/bytes.h"
@@ -44,7 +41,8 @@ session_free(struct rumor *rumor)
 }
 
 enum rumor_result
-rumor_open(const char *path, unsigned timeout_ms, struct rumor **ret_rumor)
+session_open(const char *path, unsigned timeout_ms, session_opener open_connection,
+	struct rumor **ret_rumor)
 {
 	struct rumor *rumor = calloc(1, sizeof(*rumor));
 	enum rumor_result result = RUMOR_UNREACHABLE;
@@ -54,10 +52,9 @@ rumor_open(const char *path, unsigned timeout_ms, struct rumor **ret_rumor)
 	rumor_set_timeout(rumor, timeout_ms);
 	rumor->path = strdup(rumor_socket_path(path));
 	rumor->error = ENOMEM;
-	if (!connection_init(rumor))
-		rumor->error = errno;
-	else if (rumor->path != NULL)
-		result = connection_open(rumor, monotonic_ms() + rumor->timeout_ms);
+	rumor->fd = rumor->timer_fd = rumor->epoll_fd = -1;
+	if (rumor->path != NULL)
+		result = open_connection(rumor, monotonic_ms() + rumor->timeout_ms);
 	if (result == RUMOR_OK) {
 		*ret_rumor = rumor;
 		return result;
@@ -70,37 +67,10 @@ rumor_open(const char *path, unsigned timeout_ms, struct rumor **ret_rumor)
 	return result;
 }
 
-/* Ends the connection, and waits for the daemon to end it too, which it does after it
- * has deleted the ephemeral keys. */
-static void
-release_keys(struct rumor *rumor)
-{
-	struct pollfd end = {.fd = rumor->fd, .events = POLLIN};
-	uint64_t deadline_ms = monotonic_ms() + rumor->timeout_ms;
-	uint64_t time_ms;
-	char rest[4096];
-
-	shutdown(end.fd, SHUT_WR);
-	while ((time_ms = monotonic_ms()) < deadline_ms &&
-		poll(&end, 1, (int)(deadline_ms - time_ms)) >= 0 &&
-		recv(end.fd, rest, sizeof(rest), MSG_DONTWAIT) != 0) {
-	}
-}
-
 void
-rumor_close(struct rumor *rumor)
+session_close(struct rumor *rumor)
 {
-	bool has_keys = false;
-
-	if (rumor == NULL)
-		return;
 	session_enter(rumor);
-	for (struct standing *it = rumor->standing; it != NULL; it = it->next) {
-		has_keys |= !it->is_ended && it->watch.handler == NULL;
-		it->is_ended = true; /* no handler is called any more */
-	}
-	if (has_keys && rumor->fd >= 0)
-		release_keys(rumor);
 	connection_close(rumor, 0);
 	rumor->is_closed = true;
 	session_leave(rumor, RUMOR_OK);
@@ -110,12 +80,6 @@ void
 rumor_set_timeout(struct rumor *rumor, unsigned timeout_ms)
 {
 	rumor->timeout_ms = timeout_ms > 0 ? timeout_ms : RUMOR_TIMEOUT_MS;
-}
-
-int
-rumor_fd(const struct rumor *rumor)
-{
-	return rumor->epoll_fd;
 }
 
 bool

@@ -1,0 +1,112 @@
+/* SPDX-License-Identifier: MIT */
+
+/*
+ * The functions of rumor.h that differ between librumor.so.1 and librumor.so.0, which
+ * links compat.c instead of this file. The libraries share all other files.
+ */
+#include <errno.h>
+#include <limits.h>
+#include <poll.h>
+#include <sys/socket.h>
+
+#include "client/call.h"
+#include "client/connection.h"
+#include "client/keys.h"
+#include "client/rumor.h"
+#include "client/session.h"
+#include "client/standing.h"
+
+/* How much longer than the daemon a call waits, because only the daemon can say what it
+ * was waiting for. */
+#define MARGIN_MS 1000
+
+static enum rumor_result
+open_connection(struct rumor *rumor, uint64_t deadline_ms)
+{
+	if (connection_init(rumor))
+		return connection_open(rumor, deadline_ms);
+	rumor->error = errno;
+	return RUMOR_UNREACHABLE;
+}
+
+enum rumor_result
+rumor_open(const char *path, unsigned timeout_ms, struct rumor **ret_rumor)
+{
+	return session_open(path, timeout_ms, open_connection, ret_rumor);
+}
+
+/* Ends the connection, and waits for the daemon to end it too, which it does after it
+ * has deleted the ephemeral keys. */
+static void
+release_keys(struct rumor *rumor)
+{
+	struct pollfd end = {.fd = rumor->fd, .events = POLLIN};
+	uint64_t deadline_ms = monotonic_ms() + rumor->timeout_ms;
+	uint64_t time_ms;
+	char rest[4096];
+
+	shutdown(end.fd, SHUT_WR);
+	while ((time_ms = monotonic_ms()) < deadline_ms &&
+		poll(&end, 1, (int)(deadline_ms - time_ms)) >= 0 &&
+		recv(end.fd, rest, sizeof(rest), MSG_DONTWAIT) != 0) {
+	}
+}
+
+void
+rumor_close(struct rumor *rumor)
+{
+	bool has_keys = false;
+
+	if (rumor == NULL)
+		return;
+	for (struct standing *it = rumor->standing; it != NULL; it = it->next) {
+		has_keys |= !it->is_ended && it->watch.handler == NULL;
+		it->is_ended = true; /* no handler is called any more */
+	}
+	if (has_keys && rumor->fd >= 0)
+		release_keys(rumor);
+	session_close(rumor);
+}
+
+int
+rumor_fd(const struct rumor *rumor)
+{
+	return rumor->epoll_fd;
+}
+
+enum rumor_result
+rumor_set(struct rumor *rumor, const struct rumor_write *write, char **ret_version)
+{
+	return keys_set(rumor, write, ret_version);
+}
+
+/* Returns how long to wait for the answer. */
+static unsigned
+choose_timeout(const struct rumor *rumor, const json_t *params)
+{
+	json_int_t asked_ms = json_integer_value(json_object_get(params, "timeout_ms"));
+
+	return asked_ms > 0 && asked_ms < INT_MAX - MARGIN_MS &&
+			       asked_ms + MARGIN_MS > rumor->timeout_ms
+		       ? (unsigned)asked_ms + MARGIN_MS
+		       : rumor->timeout_ms;
+}
+
+enum rumor_result
+rumor_call(struct rumor *rumor, const char *method, json_t *params, json_t **ret_result)
+{
+	struct standing *key = NULL;
+	enum rumor_result result;
+
+	session_enter(rumor);
+	result = call_begin(rumor);
+	if (result == RUMOR_OK)
+		result = ephemeral_begin(rumor, method, params, &key);
+	if (result == RUMOR_OK)
+		result = call_queue(rumor, method, params);
+	if (result == RUMOR_OK)
+		result = call_wait(
+			rumor, rumor->id, choose_timeout(rumor, params), ret_result);
+	ephemeral_end(rumor, method, params, key, result == RUMOR_OK);
+	return session_leave(rumor, result);
+}
