@@ -20,8 +20,8 @@ raise_once(struct rumor *rumor, const char *key)
 
 	if (result != RUMOR_OK && result != RUMOR_NEGATIVE)
 		return result;
-	snprintf(next, sizeof(next), "%ld",
-		value != NULL ? strtol(value, NULL, 10) + 1 : 1);
+	snprintf(next, sizeof(next), "%lld",
+		value != NULL ? strtoll(value, NULL, 10) + 1 : 1);
 
 	struct rumor_write write = {
 		.key = key,

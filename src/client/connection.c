@@ -41,6 +41,14 @@ left_ms(uint64_t deadline_ms)
 	return time_ms < deadline_ms ? deadline_ms - time_ms : 0;
 }
 
+int
+poll_timeout_ms(uint64_t deadline_ms)
+{
+	uint64_t wait_ms = left_ms(deadline_ms);
+
+	return wait_ms < INT_MAX ? (int)wait_ms : INT_MAX;
+}
+
 char *
 queue_reserve(struct queue *queue, size_t len)
 {
@@ -48,6 +56,8 @@ queue_reserve(struct queue *queue, size_t len)
 
 	if (queue->size - queue->end >= len)
 		return queue->data + queue->end;
+	if (len > SIZE_MAX / 2 - used)
+		return NULL;
 	if (queue->start > 0) {
 		memmove(queue->data, queue->data + queue->start, used);
 		queue->start = 0;
@@ -247,11 +257,11 @@ connection_wait(struct rumor *rumor, uint64_t deadline_ms)
 		.fd = rumor->fd,
 		.events = (short)(is_sending ? POLLIN | POLLOUT : POLLIN),
 	};
-	uint64_t wait_ms = left_ms(deadline_ms);
+	int wait_ms = poll_timeout_ms(deadline_ms);
 	char text[64];
 
 	if (wait_ms > 0) {
-		poll(&ready, 1, wait_ms < INT_MAX ? (int)wait_ms : INT_MAX);
+		poll(&ready, 1, wait_ms);
 		return RUMOR_OK;
 	}
 	/* If the daemon never reads, the queue would grow with each request that times

@@ -24,6 +24,11 @@ struct queue {
 /* Returns the time on the monotonic clock. */
 uint64_t monotonic_ms(void);
 
+/* Returns the time until the deadline, as far as poll(2) can wait; 0 once it has
+ * passed.
+ */
+int poll_timeout_ms(uint64_t deadline_ms);
+
 /* Returns room for `len` more bytes at the end, or NULL if memory is short. The caller
  * writes there and then increases `end`. */
 char *queue_reserve(struct queue *queue, size_t len);

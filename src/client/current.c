@@ -42,12 +42,12 @@ release_keys(struct rumor *rumor)
 {
 	struct pollfd end = {.fd = rumor->fd, .events = POLLIN};
 	uint64_t deadline_ms = monotonic_ms() + rumor->timeout_ms;
-	uint64_t time_ms;
+	int wait_ms;
 	char rest[4096];
 
 	shutdown(end.fd, SHUT_WR);
-	while ((time_ms = monotonic_ms()) < deadline_ms &&
-		poll(&end, 1, (int)(deadline_ms - time_ms)) >= 0 &&
+	while ((wait_ms = poll_timeout_ms(deadline_ms)) > 0 &&
+		poll(&end, 1, wait_ms) >= 0 &&
 		recv(end.fd, rest, sizeof(rest), MSG_DONTWAIT) != 0) {
 	}
 }

@@ -27,7 +27,7 @@
 static bool
 is_better_as_text(struct bytes value)
 {
-	size_t len = value.len;
+	uint64_t len = value.len; /* up to six times as much */
 
 	if (!bytes_is_utf8(value) || memchr(value.data, '\0', value.len) != NULL)
 		return false;

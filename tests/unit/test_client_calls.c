@@ -5,6 +5,7 @@
 
 #include "base/mem.h"
 #include "client/call.h"
+#include "client/connection.h"
 #include "client_side.h"
 #include "run.h"
 
@@ -148,6 +149,20 @@ START_TEST(an_answer_that_does_not_come_is_a_timeout)
 }
 END_TEST
 
+/* On a 32-bit system, a request of 2 GiB is that large. */
+START_TEST(a_queue_whose_size_would_overflow_does_not_grow)
+{
+	struct queue queue = {0};
+
+	ck_assert_ptr_nonnull(queue_reserve(&queue, 16));
+	queue.end += 16;
+	ck_assert_ptr_null(queue_reserve(&queue, SIZE_MAX / 2));
+	ck_assert_ptr_null(queue_reserve(&queue, SIZE_MAX));
+	ck_assert_uint_eq(queue.end, 16);
+	free(queue.data);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -162,5 +177,6 @@ main(void)
 	tcase_add_test(tcase, neither_side_waits_for_the_other_to_read);
 	tcase_add_test(tcase, a_daemon_that_goes_away_ends_all_of_them);
 	tcase_add_test(tcase, an_answer_that_does_not_come_is_a_timeout);
+	tcase_add_test(tcase, a_queue_whose_size_would_overflow_does_not_grow);
 	return run_suite(suite);
 }
