@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 noinst_LTLIBRARIES += libconf.la
 libconf_la_SOURCES = \
+	src/conf/compat.c src/conf/compat.h \
 	src/conf/conf.c src/conf/conf.h \
 	src/conf/keys.c src/conf/keys.h \
 	src/conf/load.c src/conf/load.h \

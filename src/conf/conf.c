@@ -10,6 +10,7 @@
 #include "base/address.h"
 #include "base/bytes.h"
 #include "base/mem.h"
+#include "conf/compat.h"
 #include "conf/rule.h"
 #include "conf/value.h"
 
@@ -155,7 +156,8 @@ conf_assign(struct conf *conf, const struct conf_key *key, const char *text, boo
 	if (key == NULL)
 		return;
 	source = &conf->sources[key - conf_keys];
-	value = append(adds ? conf_text(conf, key) : "", text);
+	value = append(adds ? conf_text(conf, key) : "",
+		compat_value(conf, key, text, origin));
 	if ((adds && !conf_key_is_list(key)) ||
 		value_parse(key, value, conf, reason) != ERR_OK) {
 		conf_tell(conf, LOG_ERR, "%s: %s: %s", origin, key->name, reason);

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/mem.h"
+#include "conf/compat.h"
 #include "conf/keys.h"
 
 static void
@@ -37,7 +38,7 @@ load_file(struct conf *conf, const char *path, bool must_exist)
 		conf_tell(conf, LOG_ERR, "%s: has a NUL byte, so it is not a text file",
 			path);
 	else
-		conf_read(conf, path, text);
+		compat_read(conf, path, text);
 	fclose(file);
 	free(text);
 }

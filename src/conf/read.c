@@ -118,7 +118,7 @@ put(struct reader *reader, char character)
 static void
 read_variable(struct reader *reader)
 {
-	char name[NAME_SIZE];
+	char name[WORD_SIZE];
 	size_t len = strcspn(reader->at, "}\n");
 
 	if (reader->at[len] != '}' || len >= sizeof(name)) {

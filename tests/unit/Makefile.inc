@@ -39,6 +39,7 @@ UNIT_TESTS = \
 	tests/unit/test_stream_sync_lists \
 	tests/unit/test_stream_sync_model \
 	tests/unit/test_conf \
+	tests/unit/test_conf_compat \
 	tests/unit/test_conf_files \
 	tests/unit/test_invitation \
 	tests/unit/test_join \
@@ -323,6 +324,8 @@ tests_unit_test_stream_sync_lists_SOURCES = tests/unit/test_stream_sync_lists.c 
 tests_unit_test_stream_sync_lists_LDADD = $(UNIT_CORE_LIBS)
 tests_unit_test_stream_sync_model_SOURCES = tests/unit/test_stream_sync_model.c $(EXCHANGE_BENCH)
 tests_unit_test_stream_sync_model_LDADD = $(UNIT_CORE_LIBS)
+tests_unit_test_conf_compat_SOURCES = tests/unit/test_conf_compat.c $(CONF_FIXTURE)
+tests_unit_test_conf_compat_LDADD = $(UNIT_CORE_LIBS)
 tests_unit_test_conf_SOURCES = tests/unit/test_conf.c $(CONF_FIXTURE)
 tests_unit_test_conf_LDADD = $(UNIT_CORE_LIBS)
 tests_unit_test_conf_files_SOURCES = tests/unit/test_conf_files.c $(CONF_FIXTURE)

@@ -1,0 +1,181 @@
+/* SPDX-License-Identifier: MIT */
+#include "conf/compat.h"
+
+#include <ctype.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+#include <syslog.h>
+
+#include "base/err.h"
+#include "base/mem.h"
+#include "base/units.h"
+#include "conf/load.h"
+
+/* --- syntax --- */
+
+/* Rewrites libconfuse syntax, which 0.1 used, into the current one. Line numbers stay
+ * the same, and the output is at most twice as long as the input. */
+struct translation {
+	const char *from;
+	char *to;
+};
+
+static bool
+is_at(const struct translation *text, const char *start)
+{
+	return strncmp(text->from, start, strlen(start)) == 0;
+}
+
+/* Copies `len` bytes, or fewer at the end of the text. */
+static void
+copy(struct translation *text, size_t len)
+{
+	for (; len > 0 && *text->from != '\0'; len--)
+		*text->to++ = *text->from++;
+}
+
+/* Copies up to and including `end`, or to the end of the text. */
+static void
+copy_through(struct translation *text, const char *end)
+{
+	while (*text->from != '\0' && !is_at(text, end))
+		copy(text, 1);
+	copy(text, strlen(end));
+}
+
+/* In 0.1 a backslash escapes a quote, a backslash or a newline. The result is in double
+ * quotes, where these three escapes mean the same. */
+static void
+translate_single_quoted(struct translation *text)
+{
+	text->from++;
+	*text->to++ = '"';
+	while (*text->from != '\0' && *text->from != '\'') {
+		if (is_at(text, "\\'") || is_at(text, "\\\\") || is_at(text, "\\\n")) {
+			copy(text, 2);
+			continue;
+		}
+		if (strchr("\\\"$", *text->from) != NULL)
+			*text->to++ = '\\';
+		copy(text, 1);
+	}
+	if (*text->from != '\0') {
+		text->from++;
+		*text->to++ = '"';
+	}
+}
+
+/* In 0.1 "\x" without a hexadecimal digit is "x". */
+static void
+translate_double_quoted(struct translation *text)
+{
+	copy(text, 1);
+	while (*text->from != '\0' && *text->from != '"')
+		if (is_at(text, "${"))
+			copy_through(text, "}");
+		else if (is_at(text, "\\x") && !isxdigit((unsigned char)text->from[2]))
+			text->from++;
+		else
+			copy(text, *text->from == '\\' ? 2 : 1);
+	copy(text, 1);
+}
+
+/* In 0.1 an unquoted variable is a word of its own, which a comment or the next key can
+ * follow directly. */
+static void
+translate_variable(struct translation *text)
+{
+	copy_through(text, "}");
+
+	const char *end = text->from + strcspn(text->from, " \t\r\n{}=,");
+
+	if (is_at(text, "//") ||
+		(end > text->from && end[strspn(end, " \t\r\n")] == '='))
+		*text->to++ = ' ';
+}
+
+static void
+copy_word(struct translation *text)
+{
+	do
+		copy(text, 1);
+	while (strchr(" \t\r\n{}()=+,*#'\"", *text->from) == NULL &&
+		!is_at(text, "/*"));
+}
+
+/* The caller frees the result. */
+static char *
+translate(const char *original)
+{
+	char *result = mem_new_array(strlen(original) + 1, 2);
+	struct translation text = {original, result};
+
+	while (*text.from != '\0') {
+		if (is_at(&text, "#") || is_at(&text, "//")) {
+			copy_through(&text, "\n");
+		} else if (is_at(&text, "/*")) {
+			copy(&text, 2);
+			copy_through(&text, "*/");
+		} else if (is_at(&text, "'")) {
+			translate_single_quoted(&text);
+		} else if (is_at(&text, "\"")) {
+			translate_double_quoted(&text);
+		} else if (is_at(&text, "${")) {
+			translate_variable(&text);
+		} else if (strchr(" \t\r\n{}()=+,*", *text.from) != NULL) {
+			copy(&text, 1);
+		} else {
+			copy_word(&text);
+		}
+	}
+	return result;
+}
+
+static bool
+is_valid(const char *text)
+{
+	struct conf *trial = conf_new();
+
+	conf_read(trial, "", text);
+
+	bool has_error = trial->has_error;
+
+	conf_free(trial);
+	return !has_error;
+}
+
+void
+compat_read(struct conf *conf, const char *path, const char *text)
+{
+	char *translated = translate(text);
+
+	if (strcmp(translated, text) != 0 && !is_valid(text) && is_valid(translated)) {
+		conf_tell(conf, LOG_WARNING,
+			"%s: warning: this file uses the deprecated quoting rules of "
+			"version 0.1; see DEPRECATED in rumord.conf(5)",
+			path);
+		text = translated;
+	}
+	conf_read(conf, path, text);
+	free(translated);
+}
+
+/* --- values --- */
+
+const char *
+compat_value(struct conf *conf, const struct conf_key *key, const char *text,
+	const char *origin)
+{
+	static const struct units_range too_few = {UNITS_COUNT, "1", "7"};
+	uint64_t count;
+
+	if (strcmp(key->name, "control.connection_count_max") != 0 ||
+		units_parse(&too_few, text, &count, NULL) != ERR_OK)
+		return text;
+	conf_tell(conf, LOG_WARNING,
+		"%s: warning: %s: %.60s is below the minimum; using %s", origin,
+		key->name, text, key->min);
+	return key->min;
+}

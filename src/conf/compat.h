@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include "conf/conf.h"
+#include "conf/keys.h"
+
+/*
+ * Deprecated syntax and values of version 0.1, see the section DEPRECATED of
+ * rumord.conf(5). A configuration that is valid without them never changes its meaning.
+ */
+
+/* As conf_read(). If the text is only valid in the syntax of 0.1, it is read that way,
+ * with a warning. */
+void compat_read(struct conf *conf, const char *path, const char *text);
+
+/* Returns `text`, or with a warning its replacement if only 0.1 accepted this value. */
+const char *compat_value(struct conf *conf, const struct conf_key *key,
+	const char *text, const char *origin);
