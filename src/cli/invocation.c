@@ -8,6 +8,7 @@
 #include "base/err.h"
 #include "base/mem.h"
 #include "base/units.h"
+#include "cli/compat.h"
 #include "cli/report.h"
 #include "cli/words.h"
 
@@ -57,6 +58,7 @@ read_number(const struct invocation *invocation, const struct option_entry *entr
 	char reason[UNITS_REASON_SIZE];
 	uint64_t number = 0;
 
+	argument = compat_number(entry, argument);
 	if ((entry->kind != OPTION_TTL || strcmp(argument, "none") != 0) &&
 		units_parse(&ranges[entry->kind], argument, &number, reason) != ERR_OK)
 		return report_usage(invocation, "--%s: %s", entry->name, reason);
@@ -198,6 +200,7 @@ invocation_init(struct invocation *invocation, int argc, char **argv)
 		turn_into_help(invocation);
 		return RUMOR_OK;
 	}
+	compat_read_separator(invocation);
 
 	enum rumor_result result = read_operands(invocation);
 

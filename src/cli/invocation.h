@@ -14,7 +14,8 @@ struct invocation {
 	json_t *options; /* the argument of each by its name, see invocation_option() */
 	const struct option_entry *unfinished; /* the last option, if its argument is
 						  missing */
-	json_t *params; /* of the command's method, from operands and options */
+	bool has_abbreviation; /* an option was abbreviated, see cli/compat.h */
+	json_t *params;        /* of the command's method, from operands and options */
 	unsigned timeout_ms;
 	struct rumor *rumor; /* NULL until daemon_connect() */
 };

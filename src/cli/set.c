@@ -6,6 +6,7 @@
 #include "base/bytes.h"
 #include "cli/child.h"
 #include "cli/command.h"
+#include "cli/compat.h"
 #include "cli/daemon.h"
 #include "cli/input.h"
 #include "cli/invocation.h"
@@ -130,6 +131,8 @@ read_value(struct invocation *invocation)
 	struct buffer value;
 
 	if (invocation->operand_count == 2) {
+		if (invocation->command_line == NULL)
+			compat_warn_of_literal(invocation->operands[1]);
 		put_value(invocation, bytes_of_string(invocation->operands[1]));
 		return RUMOR_OK;
 	}

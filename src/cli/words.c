@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "cli/compat.h"
 #include "cli/report.h"
 #include "client/rumor.h"
 
@@ -102,6 +103,10 @@ read_name(struct invocation *invocation, char *const **at)
 	const struct option_entry *entry = words_find_option(invocation, given);
 	const char *equals = strchr(given, '=');
 
+	if (entry == NULL) {
+		entry = compat_find_option(invocation, given);
+		invocation->has_abbreviation = true;
+	}
 	if (entry == NULL)
 		return refuse_option(invocation, given);
 	if (entry->argument == NULL && equals != NULL) {
@@ -172,7 +177,8 @@ word_kind(const struct invocation *invocation, char *const *at, bool has_separat
 		return is_text && (has_separator || at[1] == NULL) ? WORD_OPERAND
 								   : WORD_SEPARATOR;
 	}
-	if (has_separator || (is_text && !is_option(invocation, word)))
+	if (has_separator || (is_text && !is_option(invocation, word) &&
+				     !compat_is_option(invocation, at)))
 		return WORD_OPERAND;
 	return WORD_OPTION;
 }

@@ -3,6 +3,8 @@
 #
 # To add one, name it in UNIT_TESTS and say below what it is made of and links.
 
+libcli_la_SOURCES += src/cli/compat.c src/cli/compat.h
+
 UNIT_TESTS = \
 	tests/unit/test_access \
 	tests/unit/test_audit \
@@ -21,6 +23,7 @@ UNIT_TESTS = \
 	tests/unit/test_child \
 	tests/unit/test_cli \
 	tests/unit/test_cli_cluster \
+	tests/unit/test_cli_compat \
 	tests/unit/test_cli_dump \
 	tests/unit/test_cli_events \
 	tests/unit/test_cli_keys \
@@ -274,6 +277,9 @@ tests_unit_test_child_LDADD = $(UNIT_CLI_LIBS)
 tests_unit_test_cli_SOURCES = tests/unit/test_cli.c $(PROGRAM)
 tests_unit_test_cli_CFLAGS = $(UNIT_CLIENT_CFLAGS)
 tests_unit_test_cli_LDADD = $(UNIT_CLI_LIBS)
+tests_unit_test_cli_compat_SOURCES = tests/unit/test_cli_compat.c $(PROGRAM)
+tests_unit_test_cli_compat_CFLAGS = $(UNIT_CLIENT_CFLAGS)
+tests_unit_test_cli_compat_LDADD = $(UNIT_CLI_LIBS)
 tests_unit_test_cli_cluster_SOURCES = tests/unit/test_cli_cluster.c $(PROGRAM)
 tests_unit_test_cli_cluster_CFLAGS = $(UNIT_CLIENT_CFLAGS)
 tests_unit_test_cli_cluster_LDADD = $(UNIT_CLI_LIBS)

@@ -151,7 +151,7 @@ END_TEST
 
 START_TEST(a_value_is_taken_as_it_is)
 {
-	static const char *const values[] = {"-", "--", "@/etc/hostname", "-5", "",
+	static const char *const values[] = {"--", "@/nowhere/file", "-5", "",
 		"-----BEGIN CERTIFICATE-----", "a=b", "$(id)"};
 
 	for (size_t i = 0; i < sizeof(values) / sizeof(values[0]); i++) {
@@ -179,7 +179,7 @@ END_TEST
 START_TEST(set_says_what_would_have_been_right)
 {
 	static const struct {
-		const char *arguments[6];
+		const char *arguments[7];
 		const char *error;
 	} cases[] = {
 		{{"set", "a", "-v"},
@@ -190,8 +190,9 @@ START_TEST(set_says_what_would_have_been_right)
 		{{"set", "a", "b", "c"}, "c is one argument too many"},
 		{{"set", "a", "--", "b", "c"}, "c is one argument too many"},
 		{{"set", "a", "b", "--", "c"}, "-- PROGRAM needs --ephemeral"},
-		{{"set", "a", "--ephemeral", "--", "c"}, "needs VALUE before --"},
-		{{"set", "a", "b", "--ephemeral", "--"}, "needs a program after --"},
+		{{"set", "a", "--ephemeral", "--", "c", "d"}, "needs VALUE before --"},
+		{{"set", "--ephemeral", "--", "a", "b", "c"},
+			"c is one argument too many"},
 	};
 
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
