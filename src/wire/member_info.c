@@ -52,6 +52,7 @@ member_info_write(struct writer *writer, const struct member_info *info)
 	write_blob(writer, info->name);
 	write_blob(writer, info->zone);
 	write_blob(writer, info->software);
+	write_raw(writer, info->extension);
 }
 
 static bool
@@ -76,7 +77,8 @@ member_info_read(struct bytes value, struct member_info *ret_info)
 	info.name = read_blob(&reader, WIRE_NAME_LEN_MAX);
 	info.zone = read_blob(&reader, WIRE_NAME_LEN_MAX);
 	info.software = read_blob(&reader, WIRE_SOFTWARE_LEN_MAX);
-	if (reader.failed || reader_left(&reader) != 0 || claim > CLAIM_LEFT)
+	info.extension = read_raw(&reader, reader_left(&reader));
+	if (reader.failed || value.len > MEMBER_INFO_LEN_MAX || claim > CLAIM_LEFT)
 		return ERR_MALFORMED;
 	if (info.name.len == 0 || info.start == 0 || address_is_none(&info.address))
 		return ERR_MALFORMED;

@@ -24,10 +24,11 @@ struct member_info {
 	struct bytes name;
 	struct bytes zone;
 	struct bytes software;
+	struct bytes extension; /* fields of later feature levels; not interpreted */
 };
 
-/* The most bytes that member_info_write() writes. */
-#define MEMBER_INFO_LEN_MAX 256
+/* The longest value, extension included. Its record fits in the smallest datagram. */
+#define MEMBER_INFO_LEN_MAX 384
 
 void member_info_write(struct writer *writer, const struct member_info *info);
 

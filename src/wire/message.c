@@ -10,6 +10,11 @@
  * out. */
 #define STAMP_COUNTER_BITS 16
 
+/* The shortest encodings of a state summary and of a tombstone. Fewer bytes at the end
+ * of a body are an extension. */
+#define SUMMARY_LEN_MIN (8 + 1 + 6)
+#define TOMBSTONE_LEN_MIN (WIRE_KEY_HASH_SIZE + 8 + 1)
+
 /* Passes over the fields of a body, and writes or reads each of them. */
 struct codec {
 	struct writer *writer; /* NULL to read */
@@ -88,7 +93,7 @@ code_ack(const struct codec *codec, struct message *message)
 	code_u32(codec, &message->ping.probe);
 	code_varint(codec, &message->ping.wall_ms, UINT64_MAX);
 	if (codec->writer == NULL)
-		message->ping.agrees = reader_left(codec->reader) == 0;
+		message->ping.agrees = reader_left(codec->reader) < SUMMARY_LEN_MIN;
 	if (message->ping.agrees)
 		return;
 	code_summary(codec, &message->ping.state);
@@ -161,9 +166,8 @@ code_hashes(const struct codec *codec, struct message *message)
 	code_rest(codec, &hashes->bytes);
 	if (codec->writer == NULL) {
 		hashes->count = hashes->bytes.len / sizeof(uint64_t);
-		if (hashes->bytes.len % sizeof(uint64_t) != 0 ||
-			hashes->count > WIRE_HASH_COUNT_MAX)
-			codec->reader->failed = true;
+		hashes->bytes.len = hashes->count * sizeof(uint64_t);
+		codec->reader->failed |= hashes->count > WIRE_HASH_COUNT_MAX;
 	}
 }
 
@@ -176,8 +180,10 @@ code_tombstones(const struct codec *codec, struct message *message)
 	code_rest(codec, &message->tombstones);
 	if (codec->writer == NULL) {
 		entries = reader_of(message->tombstones);
-		while (tombstone_next(&entries, &tombstone))
+		while (reader_left(&entries) >= TOMBSTONE_LEN_MIN &&
+			tombstone_next(&entries, &tombstone))
 			continue;
+		message->tombstones.len = entries.pos;
 		codec->reader->failed |= entries.failed;
 	}
 }
@@ -406,7 +412,8 @@ message_read(struct reader *reader, size_t body_len_max, struct message *ret_mes
 	ret_message->type = (enum message_type)type;
 	if (message_bodies[type] != NULL)
 		message_bodies[type](&(struct codec){.reader = &body}, ret_message);
-	return body.failed || reader_left(&body) != 0 ? MESSAGE_BAD : MESSAGE_TAKEN;
+	/* Bytes that remain are fields of a later feature level. */
+	return body.failed ? MESSAGE_BAD : MESSAGE_TAKEN;
 }
 
 /* --- lists of hashes --- */

@@ -9,7 +9,8 @@
 
 /*
  * The decoders alone. Each gets the whole input. The format leaves no choice in how
- * anything is written, so whatever is read must give back its own bytes when written.
+ * anything is written, so whatever is read must give back its own bytes when written,
+ * apart from an extension at the end of a message body.
  */
 
 static void
@@ -76,6 +77,26 @@ try_tombstones(struct bytes input, uint8_t *data)
 	}
 }
 
+static struct bytes
+body_of(struct bytes message)
+{
+	struct reader reader = reader_of(message);
+
+	read_u8(&reader);
+	return read_blob(&reader, WIRE_BODY_LEN_MAX);
+}
+
+static void
+must_write_back_body(const struct writer *writer, struct bytes read)
+{
+	struct bytes written = body_of(writer_bytes(writer));
+	struct bytes body = body_of(read);
+
+	MUST(!writer->failed && writer->data[0] == read.data[0]);
+	MUST(written.len <= body.len);
+	MUST(bytes_equal(written, bytes_of(body.data, written.len)));
+}
+
 /* Bodies of up to that length. */
 static void
 try_messages(struct bytes input, uint8_t *data, size_t body_len_max)
@@ -97,7 +118,7 @@ try_messages(struct bytes input, uint8_t *data, size_t body_len_max)
 		if (result == MESSAGE_SKIPPED)
 			continue;
 		message_write(&writer, &message);
-		must_write_back(
+		must_write_back_body(
 			&writer, bytes_of(input.data + start, reader.pos - start));
 	}
 }

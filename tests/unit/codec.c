@@ -52,6 +52,7 @@ assert_same_info(const struct member_info *a, const struct member_info *b)
 	assert_same_bytes(a->name, b->name);
 	assert_same_bytes(a->zone, b->zone);
 	assert_same_bytes(a->software, b->software);
+	assert_same_bytes(a->extension, b->extension);
 }
 
 static void

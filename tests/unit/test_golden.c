@@ -46,11 +46,14 @@ START_TEST(every_type_has_a_body_like_a_golden_one)
 
 		for (int i = 0; i < GOLDEN_MESSAGE_COUNT; i++) {
 			struct golden golden = golden_load(golden_messages[i].name);
+			uint8_t data[2 * GOLDEN_LEN_MAX];
 			struct message back;
 
 			golden.data[0] = (uint8_t)type;
 			is_shown |= decode_message(golden_bytes(&golden), &back) ==
-				    MESSAGE_TAKEN;
+					    MESSAGE_TAKEN &&
+				    encode_message(data, sizeof(data), &back).len ==
+					    golden.len;
 		}
 		ck_assert_msg(is_shown, "type %zu", type);
 	}
@@ -121,8 +124,17 @@ END_TEST
 
 /* --- packets that are cut or changed --- */
 
+static struct bytes
+body_of(struct bytes message)
+{
+	struct reader reader = reader_of(message);
+
+	read_u8(&reader);
+	return read_blob(&reader, WIRE_BODY_LEN_MAX);
+}
+
 /* Reads one message. One that is taken must be what its bytes say and nothing else:
- * encoding it gives them back. */
+ * encoding it gives its body back, apart from an extension at the end. */
 static enum message_result
 read_strictly(struct bytes bytes)
 {
@@ -132,9 +144,14 @@ read_strictly(struct bytes bytes)
 	enum message_result result =
 		message_read(&reader, WIRE_DATAGRAM_SIZE_MAX, &message);
 
-	if (result == MESSAGE_TAKEN)
-		assert_same_bytes(encode_message(data, sizeof(data), &message),
-			bytes_of(bytes.data, reader.pos));
+	if (result == MESSAGE_TAKEN) {
+		struct bytes body =
+			body_of(encode_message(data, sizeof(data), &message));
+
+		ck_assert_uint_eq(data[0], bytes.data[0]);
+		ck_assert_uint_le(body.len, body_of(bytes).len);
+		assert_same_bytes(body, bytes_of(body_of(bytes).data, body.len));
+	}
 	if (result == MESSAGE_PARTIAL)
 		ck_assert_uint_eq(reader.pos, 0);
 	return result;

@@ -145,15 +145,19 @@ START_TEST(one_cut_short_is_refused)
 }
 END_TEST
 
-START_TEST(trailing_bytes_are_refused)
+START_TEST(trailing_bytes_are_an_extension_up_to_the_limit)
 {
-	uint8_t data[MEMBER_INFO_LEN_MAX] = {0};
+	static const uint8_t zeros[MEMBER_INFO_LEN_MAX];
+	uint8_t data[MEMBER_INFO_LEN_MAX];
 	struct member_info info = sample();
-	struct bytes written = write_info(data, sizeof(data), &info);
-	struct member_info back;
+	size_t room = sizeof(data) - write_info(data, sizeof(data), &info).len;
 
-	ck_assert_int_eq(member_info_read(bytes_of(data, written.len + 1), &back),
-		ERR_MALFORMED);
+	for (size_t len = 0; len <= room; len++) {
+		info.extension = bytes_of(zeros, len);
+		assert_survives(&info);
+	}
+	info.extension = bytes_of(zeros, room + 1);
+	assert_refused(&info);
 }
 END_TEST
 
@@ -289,7 +293,7 @@ main(void)
 	tcase_add_test(good, names_may_be_of_any_script);
 	tcase_add_test(good, the_short_id_is_never_0);
 	tcase_add_test(bad, one_cut_short_is_refused);
-	tcase_add_test(bad, trailing_bytes_are_refused);
+	tcase_add_test(bad, trailing_bytes_are_an_extension_up_to_the_limit);
 	tcase_add_test(bad, unknown_claims_are_refused);
 	tcase_add_test(bad, unknown_families_are_refused);
 	tcase_add_test(bad, a_name_a_port_and_a_start_are_needed);

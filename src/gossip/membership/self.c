@@ -52,6 +52,28 @@ life_of(enum member_claim claim, uint64_t forget_after_ms)
 	return 0;
 }
 
+static const struct record *
+find_record(const struct self *self, const struct member *member)
+{
+	return store_find(
+		self->store, SPACE_MEMBERS, bytes_of(member->id, NODE_ID_SIZE));
+}
+
+/* Nodes of all feature levels must write the same bytes when they declare a death, so
+ * the record keeps the fields that this one does not know. */
+static struct bytes
+extension_of(const struct self *self, const struct member *member)
+{
+	const struct record *record = find_record(self, member);
+	struct member_info info;
+
+	if (member == self->members->self || record == NULL ||
+		record->stamp != member->stamp ||
+		member_info_read(record_value(record), &info) != ERR_OK)
+		return bytes_of(NULL, 0);
+	return info.extension;
+}
+
 enum err
 self_write_member(const struct self *self, struct member *member,
 	enum member_claim claim, struct now now)
@@ -68,6 +90,7 @@ self_write_member(const struct self *self, struct member *member,
 	enum err err;
 
 	assert(claim != CLAIM_DEAD || member != self->members->self);
+	info.extension = extension_of(self, member);
 	member_info_write(&writer, &info);
 	assert(!writer.failed);
 	view.value = writer_bytes(&writer);
@@ -99,8 +122,7 @@ void
 self_send_member(
 	const struct self *self, const struct member *member, const struct address *to)
 {
-	const struct record *record = store_find(
-		self->store, SPACE_MEMBERS, bytes_of(member->id, NODE_ID_SIZE));
+	const struct record *record = find_record(self, member);
 
 	if (record != NULL) {
 		struct record_view view = record_view(self->store, record);
