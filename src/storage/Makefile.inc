@@ -3,6 +3,7 @@ noinst_LTLIBRARIES += libstorage.la
 libstorage_la_SOURCES = \
 	src/storage/folder.c src/storage/folder.h \
 	src/storage/import.c src/storage/import.h \
+	src/storage/import_receipt.c src/storage/import_receipt.h \
 	src/storage/journal.c src/storage/journal.h \
 	src/storage/storage.c src/storage/storage.h
 libstorage_la_CFLAGS = $(AM_CFLAGS) $(LMDB_CFLAGS)

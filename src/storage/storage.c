@@ -20,13 +20,11 @@
 #include "base/thread.h"
 #include "storage/folder.h"
 #include "storage/import.h"
+#include "storage/import_receipt.h"
 #include "storage/journal.h"
 
 #define FILE_NAME "state.journal"
 #define NEW_FILE_NAME "state.journal.new"
-
-/* Another file of version 0.1. */
-#define OLD_MARK_NAME "mark"
 
 /* A batch is written when it has so many bytes. */
 #define BATCH_SIZE ((size_t)4 << 20)
@@ -45,6 +43,7 @@ struct storage {
 	char *path;
 	char *new_path;
 	bool was_closed; /* the folder could not be opened by storage_open() */
+	char warning[STORAGE_REASON_SIZE];
 	enum kept table; /* whose rows are being read; KEPT_COUNT for none */
 	struct sorted_rows rows;
 	int fd; /* an eventfd: the thread has finished an attempt to write */
@@ -63,6 +62,9 @@ struct storage {
 			    * first
 			    */
 	uint64_t failures_in_a_row;
+	bool is_importing; /* the rows are from the database, which has no receipt yet
+			    */
+	uint64_t import_fingerprint;
 
 	/* Shared, protected by the mutex. */
 	pthread_mutex_t mutex;
@@ -96,6 +98,41 @@ storage_new(const char *folder)
 	return storage;
 }
 
+/* There is no journal. */
+static enum err
+load_database(struct storage *storage, char reason[STORAGE_REASON_SIZE])
+{
+	const struct folder *folder = &storage->folder;
+	enum err err;
+
+	if (import_status(folder, false, &storage->import_fingerprint) == IMPORT_DONE) {
+		explain(storage->warning,
+			"%s/" IMPORT_FILE " is not imported a second time, because its "
+			"keys may be outdated; to import it anyway, stop rumord and "
+			"remove " FILE_NAME " and " IMPORT_RECEIPT_FILE,
+			folder->path);
+		return explain_load(reason, ERR_NOT_FOUND, storage->path);
+	}
+	err = import_load(&storage->journals[0], folder, reason);
+	storage->is_importing = err == ERR_OK;
+	return err;
+}
+
+/* There is a journal, which takes precedence. */
+static void
+check_database(struct storage *storage)
+{
+	uint64_t fingerprint;
+
+	if (import_status(&storage->folder, true, &fingerprint) == IMPORT_PENDING)
+		explain(storage->warning,
+			"%s/" IMPORT_FILE
+			" has changes by rumord 0.1 that are not in " FILE_NAME
+			", and is ignored; to import it, stop rumord and "
+			"move " FILE_NAME " away; otherwise remove " IMPORT_FILE,
+			storage->folder.path);
+}
+
 static enum err
 load_journals(struct storage *storage, char reason[STORAGE_REASON_SIZE])
 {
@@ -103,9 +140,10 @@ load_journals(struct storage *storage, char reason[STORAGE_REASON_SIZE])
 	enum err err = journal_load(&storage->journals[0], storage->path);
 
 	if (err == ERR_NOT_FOUND)
-		return import_load(&storage->journals[0], &storage->folder, reason);
+		return load_database(storage, reason);
 	if (err != ERR_OK)
 		return explain_load(reason, err, storage->path);
+	check_database(storage);
 	/* Only a rewrite that was cut short leaves both files. */
 	err = journal_load(new_journal, storage->new_path);
 	storage->is_rewriting = err == ERR_OK;
@@ -148,6 +186,8 @@ open_state(struct storage *storage, char reason[STORAGE_REASON_SIZE])
 		storage->is_rewriting || journal_is_long(&storage->journals[0]);
 	if (err == ERR_OK && !state->is_lost)
 		err = check_writable(storage->path, reason);
+	if (err == ERR_OK && !state->is_lost)
+		import_receipt_commit(folder);
 	return err == ERR_NOT_FOUND ? ERR_OK : err;
 }
 
@@ -163,6 +203,12 @@ storage_open(const char *folder, char reason[STORAGE_REASON_SIZE],
 	else
 		storage_close(storage);
 	return err;
+}
+
+const char *
+storage_warning(const struct storage *storage)
+{
+	return storage->warning[0] == '\0' ? NULL : storage->warning;
 }
 
 /* --- reading --- */
@@ -352,15 +398,20 @@ begin_new_journal(struct storage *storage, char reason[STORAGE_REASON_SIZE])
 static enum err
 end_new_journal(struct storage *storage)
 {
-	int folder = storage->folder.fd;
-	enum err err = journal_complete(&storage->journals[1], storage->path, folder);
+	const struct folder *folder = &storage->folder;
+	enum err err = storage->is_importing ? import_receipt_prepare(folder,
+						       storage->import_fingerprint)
+					     : ERR_OK;
 
+	if (err == ERR_OK)
+		err = journal_complete(
+			&storage->journals[1], storage->path, folder->fd);
 	if (err != ERR_OK)
 		return err;
 	storage->journals[0] = storage->journals[1];
-	storage->is_rewriting = storage->was_closed = false;
-	if (unlinkat(folder, IMPORT_FILE, 0) == 0)
-		unlinkat(folder, OLD_MARK_NAME, 0);
+	if (storage->is_importing)
+		import_receipt_commit(folder);
+	storage->is_rewriting = storage->was_closed = storage->is_importing = false;
 	return ERR_OK;
 }
 

@@ -32,6 +32,10 @@ struct storage;
 MUST_CHECK enum err storage_open(const char *folder, char reason[STORAGE_REASON_SIZE],
 	struct storage **ret_storage);
 
+/* Returns what the operator should know about a database of version 0.1 that is in the
+ * directory but was not read, or NULL. */
+const char *storage_warning(const struct storage *storage);
+
 /* Checks the state in a folder without changing it, and counts its rows. Returns the
  * errors of storage_open(), and ERR_NOT_FOUND if there is no state. */
 MUST_CHECK enum err storage_verify(const char *folder, char reason[STORAGE_REASON_SIZE],
