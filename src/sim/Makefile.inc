@@ -30,6 +30,7 @@ libsim_la_SOURCES = \
 	src/sim/streams.c src/sim/streams.h \
 	src/sim/sweep.c src/sim/sweep.h \
 	src/sim/traffic.c src/sim/traffic.h \
+	src/sim/workload.c src/sim/workload.h \
 	src/sim/world.c src/sim/world.h
 
 bin_PROGRAMS += rumor-sim

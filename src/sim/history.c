@@ -14,23 +14,13 @@
 #include "gossip/types.h"
 #include "sim/disk.h"
 #include "sim/recording.h"
+#include "sim/workload.h"
 #include "sim/world.h"
 #include "wire/header.h"
 #include "wire/record.h"
 
-/* One write in so many is a delete, touches a value, has a time to live, is large, or
- * is a fact. */
-#define DELETE_EVERY 4
-#define TOUCH_EVERY 8
-#define TTL_EVERY 4
-#define LARGE_EVERY 16
-#define LARGE_VALUE_SIZE 40000
+/* One write in so many is a fact. */
 #define FACT_EVERY 4
-
-/* Half of the times to live last longer than any run, the others end during it. */
-#define TTL_LONG_MS (24 * 3600 * SECOND_MS)
-#define TTL_MIN_MS 500
-#define TTL_SPREAD_MS (20 * SECOND_MS)
 
 /* Hosts drop an expired value at slightly different times, so it is not compared in its
  * last thousandth, nor in its last seconds. */
@@ -243,52 +233,19 @@ note(struct history *history, const struct host *host, const struct entry *entry
 	history->last[entry->key] = history->entry_count;
 }
 
-static uint64_t
-draw_ttl_ms(struct prng *prng)
-{
-	if (prng_below(prng, TTL_EVERY) != 0)
-		return 0;
-	if (prng_below(prng, 2) == 0)
-		return TTL_LONG_MS;
-	return TTL_MIN_MS + prng_below(prng, TTL_SPREAD_MS);
-}
-
-/* The number of the write as text. Some values are too large for a datagram. */
-static struct bytes
-draw_value(
-	const struct history *history, char value[LARGE_VALUE_SIZE], struct prng *prng)
-{
-	size_t len = (size_t)snprintf(
-		value, LARGE_VALUE_SIZE, "%zu", history->entry_count + 1);
-
-	if (prng_below(prng, LARGE_EVERY) == 0) {
-		memset(value + len, '.', LARGE_VALUE_SIZE - len);
-		len = LARGE_VALUE_SIZE;
-	}
-	return bytes_of(value, len);
-}
-
 static enum err
 write_somehow(struct history *history, struct host *host, struct entry *entry,
 	struct prng *prng)
 {
-	char value[LARGE_VALUE_SIZE];
-	struct input input = {
-		.kind = INPUT_SET,
-		.key = bytes_of_string(history->names[entry->key]),
-		.ret_version = &entry->version,
-	};
+	char value[WORKLOAD_VALUE_SIZE];
+	struct input input = workload_draw(
+		history->entry_count + 1, is_fact(entry->key), value, prng);
 
-	input.number = draw_ttl_ms(prng);
-	input.bytes = draw_value(history, value, prng);
-	entry->deletes = prng_below(prng, DELETE_EVERY) == 0;
-	if (entry->deletes)
-		input.kind = INPUT_DELETE;
-	else
+	input.key = bytes_of_string(history->names[entry->key]);
+	input.ret_version = &entry->version;
+	entry->deletes = input.kind == INPUT_DELETE;
+	if (!entry->deletes)
 		entry->life_us = input.number * MS_US;
-	if (!entry->deletes && !is_fact(entry->key) &&
-		prng_below(prng, TOUCH_EVERY) == 0)
-		input.kind = INPUT_TOUCH;
 	return host_ask(host, input);
 }
 
@@ -536,10 +493,8 @@ is_outdone(const struct history *history, unsigned key, struct version version)
 static size_t
 find_value(const struct history *history, struct bytes value)
 {
-	size_t number = 0;
+	size_t number = workload_number(value);
 
-	for (size_t i = 0; i < value.len && value.data[i] != '.'; i++)
-		number = 10 * number + (size_t)(value.data[i] - '0');
 	return number <= history->entry_count ? number : 0;
 }
 
