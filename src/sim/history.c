@@ -153,6 +153,22 @@ find_entry(const struct history *history, unsigned key, struct version version)
 	return number;
 }
 
+/* The same for a value. A node may write a fact again with a higher stamp, so a fact is
+ * also recognized by its value. */
+static size_t
+find_value(const struct history *history, unsigned key, struct version version,
+	struct bytes value)
+{
+	size_t number = find_entry(history, key, version);
+
+	if (number != 0 || !is_fact(key))
+		return number;
+	number = workload_number(value);
+	return number <= history->entry_count && history->entries[number].key == key
+		       ? number
+		       : 0;
+}
+
 /* Whether its tombstone may be gone as well, so that older values may come back. */
 static bool
 is_over(const struct history *history, const struct entry *entry)
@@ -270,6 +286,21 @@ history_write(struct history *history, struct host *host, struct prng *prng)
 
 /* --- losing --- */
 
+/* What a running host holds if it shows that item. */
+static struct holding
+holding_of(const struct history *history, const struct host *host, unsigned key,
+	const struct item *item)
+{
+	uint64_t left_ms = item->expires_ms - host->node->now.wall_ms;
+
+	return (struct holding){
+		.entry = find_value(history, key, item->version, item->value),
+		.stands = true,
+		.ends_us =
+			item->expires_ms == 0 ? 0 : time_us(history) + left_ms * MS_US,
+	};
+}
+
 static struct holding
 look_at(const struct history *history, const struct host *host, unsigned key)
 {
@@ -285,12 +316,13 @@ look_at(const struct history *history, const struct host *host, unsigned key)
 			version.hash = record_hash(
 				&view, header_cluster(host->settings.cluster));
 	} else if (read_key(history, host, key, true, &item)) {
-		version = item.version;
+		return holding_of(history, host, key, &item);
 	} else {
 		version.stamp = store_stamp(
 			&host->node->store, &(struct record_view){.key = name});
 	}
-	return (struct holding){find_entry(history, key, version), version.hash != 0};
+	return (struct holding){.entry = find_value(history, key, version, view.value),
+		.stands = version.hash != 0};
 }
 
 void
@@ -335,8 +367,10 @@ history_age(struct history *history, const struct host *host)
 			entry->late_us += (uint64_t)-host->aged_ms * MS_US;
 		else if (!is_held(history, held->entry, host, true))
 			entry->early_us += (uint64_t)host->aged_ms * MS_US;
-		if (host->aged_ms > 0)
+		if (host->aged_ms > 0) {
+			entry->aged_us += (uint64_t)host->aged_ms * MS_US;
 			*held = (struct holding){0};
+		}
 	}
 }
 
@@ -381,6 +415,19 @@ history_lose(struct history *history, const struct host *host)
 
 /* --- at any time --- */
 
+/* Whether the value has expired on this host, earlier than elsewhere because of a wrong
+ * clock at a restart, and its tombstone is not needed any more. */
+static bool
+has_expired_early(const struct history *history, const struct holding *held)
+{
+	const struct entry *entry = &history->entries[held->entry];
+	uint64_t now_us = time_us(history) + HISTORY_MARGIN_US;
+
+	return held->ends_us != 0 && now_us >= held->ends_us &&
+	       now_us + entry->aged_us >= end_us(entry) &&
+	       now_us >= entry->older_until_us;
+}
+
 static bool
 follow_key(struct history *history, const struct host *host, unsigned key)
 {
@@ -399,9 +446,10 @@ follow_key(struct history *history, const struct host *host, unsigned key)
 		return fail(history, host, key, "is there after its time");
 	before = version_of(history, &history->entries[held->entry]);
 	if (held->entry != 0 && compare(item.version, before) < 0 &&
-		compare(before, highest_version(history, key, is_over)) > 0)
+		compare(before, highest_version(history, key, is_over)) > 0 &&
+		!has_expired_early(history, held))
 		return fail(history, host, key, "has gone back");
-	*held = (struct holding){number, true};
+	*held = holding_of(history, host, key, &item);
 	return true;
 }
 
@@ -490,14 +538,6 @@ is_outdone(const struct history *history, unsigned key, struct version version)
 	return false;
 }
 
-static size_t
-find_value(const struct history *history, struct bytes value)
-{
-	size_t number = workload_number(value);
-
-	return number <= history->entry_count ? number : 0;
-}
-
 static bool
 check_key(struct history *history, const struct host *host, unsigned key)
 {
@@ -509,7 +549,9 @@ check_key(struct history *history, const struct host *host, unsigned key)
 			       highest_version(history, key, may_be_gone)) ||
 		       fail(history, host, key, "is gone");
 	number = find_entry(history, key, item.version);
-	if (number == 0 && (!is_fact(key) || find_value(history, item.value) == 0))
+	/* A renamed host takes over the facts of its former name. */
+	if (number == 0 && (!is_fact(key) || workload_number(item.value) == 0 ||
+				   workload_number(item.value) > history->entry_count))
 		return fail(history, host, key, "is what nobody wrote");
 	/* Hosts may differ while a value expires. */
 	return may_be_gone(history, &history->entries[number]) ||

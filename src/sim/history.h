@@ -55,6 +55,7 @@ struct entry {
 	 * while it was down. */
 	uint64_t early_us;
 	uint64_t late_us;
+	uint64_t aged_us; /* it may expire so much earlier on single hosts, likewise */
 	uint64_t older_until_us; /* until then values that it replaced must not come
 				    back */
 	size_t before;           /* of the same key: its number, 0 = none */
@@ -62,8 +63,9 @@ struct entry {
 
 /* The write that a host has of a key. */
 struct holding {
-	size_t entry; /* its number, 0 = none that is known */
-	bool stands;  /* false when the host only has a tombstone for it */
+	size_t entry;     /* its number, 0 = none that is known */
+	bool stands;      /* false when the host only has a tombstone for it */
+	uint64_t ends_us; /* when the host expires it; 0 for never or unknown */
 };
 
 struct history {

@@ -4,6 +4,8 @@
  * sweep must tell of is made up: hosts are cut off, or the history says what was not
  * so.
  */
+#include "base/mem.h"
+#include "gossip/node_parts.h"
 #include "scene.h"
 #include "sim/history.h"
 
@@ -16,12 +18,26 @@ static struct world *world;
 static struct history history;
 
 static void
-setup(void)
+set_up_world(bool keeps)
 {
 	struct path path = scene_local();
 
-	world = scene_new(&path, HOST_COUNT, 1);
+	world = world_new(&path, 1);
+	world->settings.keeps = keeps;
+	scene_fill(world, HOST_COUNT);
 	history_init(&history, world);
+}
+
+static void
+setup(void)
+{
+	set_up_world(false);
+}
+
+static void
+setup_with_disks(void)
+{
+	set_up_world(true);
 }
 
 static void
@@ -152,6 +168,88 @@ START_TEST(what_a_host_loses_before_anybody_has_it_is_excused)
 }
 END_TEST
 
+/* The first host is cut off, so that no other host gets its writes. */
+START_TEST(a_fact_that_is_lost_after_it_got_a_new_stamp_is_excused)
+{
+	struct host *host = world->hosts[0];
+	const struct entry *entry;
+	struct record_view view;
+	struct prng prng;
+
+	prng_init(&prng, 1);
+	host->side = 1;
+	do {
+		history_write(&history, host, &prng);
+		entry = &history.entries[history.entry_count];
+	} while (entry->key < HISTORY_SHARED_COUNT || entry->deletes);
+	view = record_view(&host->node->store,
+		store_find(&host->node->store, SPACE_KEYS,
+			bytes_of_string(history.names[entry->key])));
+	view.stamp++;
+	ck_assert_int_eq(
+		own_write(&host->node->own_writes, &view, host_now(host), NULL),
+		ERR_OK);
+	history_look(&history);
+	history_lose(&history, host);
+	ck_assert(!entry->excused);
+	host_crash(host);
+	history_lose(&history, host);
+	ck_assert(entry->excused);
+}
+END_TEST
+
+/* Makes the host show an older write of the key, and adds that to the history. */
+static void
+bring_back_older(struct host *host, struct entry newer)
+{
+	struct store *store = &host->node->store;
+	struct record_view view = {
+		.kind = RECORD_SHARED,
+		.stamp = newer.version.stamp - 1,
+		.writer = 1,
+		.key = bytes_of_string(history.names[newer.key]),
+	};
+
+	history.entries = mem_grow(history.entries, ++history.entry_count,
+		&history.entry_size, sizeof(newer));
+	history.entries[history.entry_count] = (struct entry){
+		.version = {view.stamp, store_hash(store, &view)},
+		.key = newer.key,
+		.before = history.last[newer.key],
+	};
+	history.last[newer.key] = history.entry_count;
+	ck_assert_int_eq(
+		store_apply(store, &view, store_hash(store, &view)), STORE_APPLIED);
+}
+
+/* A host reboots with a clock that is almost a day ahead, so a value with a TTL of a
+ * day expires there seconds later. In the second case the history does not learn of the
+ * wrong clock, and in the third the value had replaced one that must not come back yet.
+ */
+START_TEST(only_a_wrong_clock_excuses_a_value_that_expires_early)
+{
+	struct entry *entry = set_one(true);
+	struct host *host = world->hosts[HOST_COUNT - 1];
+
+	entry->older_until_us = _i == 2 ? 3600 * SECOND_US : 0;
+	host->side = 1;
+	host_stop(host);
+	host_boot(host);
+	host_set_clock(host, (int64_t)(entry->life_us / MS_US) - 5000);
+	history_look(&history);
+	host_restart(host);
+	if (_i != 1)
+		history_age(&history, host);
+	ck_assert_msg(history_check(&history), "%s", history.fault);
+	world_run(world, 6 * SECOND_US);
+	bring_back_older(host, *entry);
+	if (_i == 0)
+		ck_assert_msg(history_check(&history), "%s", history.fault);
+	else
+		expect_fault(history_check(&history), "has gone back");
+}
+END_TEST
+
 int
 main(void)
 {
@@ -165,5 +263,10 @@ main(void)
 	tcase_add_test(tcase, a_write_that_is_missing_is_told);
 	tcase_add_test(tcase, what_nobody_wrote_is_told);
 	tcase_add_test(tcase, what_a_host_loses_before_anybody_has_it_is_excused);
+	tcase_add_test(tcase, a_fact_that_is_lost_after_it_got_a_new_stamp_is_excused);
+	tcase = add_case(suite, "disks");
+	tcase_add_checked_fixture(tcase, setup_with_disks, teardown);
+	tcase_add_loop_test(
+		tcase, only_a_wrong_clock_excuses_a_value_that_expires_early, 0, 3);
 	return run_suite(suite);
 }
