@@ -246,6 +246,80 @@ START_TEST(a_newcomer_takes_the_zone_of_a_region_that_is_left_alone)
 }
 END_TEST
 
+/* Round trips of 13 to 38 ms are never alike, so every search for a zone fails. */
+static void
+add_with_jitter(size_t count)
+{
+	world->paths.usual.delay = delay_uniform(6500, 19000);
+	add(count, 0);
+	cluster_introduce(world, VIEWS_ALL);
+}
+
+static size_t measurement_count;
+
+/* Counts the measurements that the first host starts in a turn. */
+static void
+count_measurements(struct observer *observer, const struct host *host,
+	const struct host *peer, enum sight sight, struct bytes bytes)
+{
+	static uint64_t counted_us;
+	const struct probe *probe;
+	size_t cursor = 0;
+
+	(void)observer;
+	(void)peer;
+	(void)bytes;
+	if (sight != SIGHT_ENDED || host->index != 0 ||
+		counted_us == host->node->now.mono_us)
+		return;
+	counted_us = host->node->now.mono_us;
+	while ((probe = table_next(&host->node->probes.by_number, &cursor)) != NULL)
+		measurement_count +=
+			probe->kind == PROBE_MEASURE && probe->sent_us == counted_us;
+}
+
+static struct observer counter = {.seen = count_measurements};
+
+START_TEST(repeated_searches_for_a_zone_send_little_at_a_time)
+{
+	size_t total = 0;
+
+	add_with_jitter(12);
+	world_run(world, 20 * SECOND_US);
+	world_observe(world, &counter);
+	for (int i = 0; i < 20; i++) {
+		measurement_count = 0;
+		world_run(world, 9 * SECOND_US);
+		ck_assert_uint_le(measurement_count, 16);
+		total += measurement_count;
+	}
+	ck_assert_uint_gt(total, 0);
+}
+END_TEST
+
+/* Every fifth round begins late. Searches of 12 rounds with 4 pings each must still
+ * end, and be at least 15, 30, 60, 120 and 240 s apart. */
+START_TEST(searches_for_a_zone_back_off_on_a_busy_host)
+{
+	struct host *host;
+
+	add_with_jitter(12);
+	host = world->hosts[0];
+	measurement_count = 0;
+	world_observe(world, &counter);
+	for (int i = 0; i < 80; i++) {
+		world_run(world, 4 * SECOND_US);
+		world_run_to(
+			world, host_when(host, host->node->probes.round_at_us) - 1);
+		host_stall(host);
+		world_run(world, 10 * MS_US);
+		host_resume(host);
+	}
+	ck_assert_uint_gt(measurement_count, 0);
+	ck_assert_uint_le(measurement_count, (size_t)5 * 12 * 4);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -263,5 +337,7 @@ main(void)
 	tcase_add_test(tcase, zones_that_are_near_each_other_merge);
 	tcase_add_test(tcase, a_host_that_restarts_keeps_its_zone);
 	tcase_add_test(tcase, a_newcomer_takes_the_zone_of_a_region_that_is_left_alone);
+	tcase_add_test(tcase, repeated_searches_for_a_zone_send_little_at_a_time);
+	tcase_add_test(tcase, searches_for_a_zone_back_off_on_a_busy_host);
 	return run_suite(suite);
 }

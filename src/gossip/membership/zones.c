@@ -29,6 +29,10 @@
 /* A search takes so many rounds at most. */
 #define ROUND_COUNT_MAX 12
 
+/* After a search has failed, the next ones measure only in one of so many rounds. They
+ * will probably fail too, and should not dominate the traffic of an idle node. */
+#define RETRY_ROUND_COUNT 3
+
 /* The time until the next search. It doubles with each one. */
 #define REST_US (15 * SECOND_US)
 #define REST_MAX_US (3600 * SECOND_US)
@@ -110,6 +114,7 @@ static void
 take(struct zones *zones, struct bytes zone, struct now now)
 {
 	rest(zones, now);
+	zones->has_failed = false;
 	zones->look_at_us += REVIEW_US;
 	self_set_zone(zones->self, zone, now);
 }
@@ -229,13 +234,20 @@ look_for_zone(struct zones *zones, struct now now)
 		take(zones, bytes_of_string(survey.near_zone), now);
 		return;
 	}
+	if (zones->skip_count > 0) {
+		zones->skip_count--;
+		return;
+	}
+	zones->skip_count = zones->has_failed ? RETRY_ROUND_COUNT - 1 : 0;
 	search = look_at_first(zones, &survey, now);
 	is_over = ++zones->round_count == ROUND_COUNT_MAX;
 	if (search.far_count >= FAR_COUNT && !survey.is_alone &&
-		(search.is_certain || is_over))
+		(search.is_certain || is_over)) {
 		found(zones, survey.first, now);
-	else if (is_over)
+	} else if (is_over) {
+		zones->has_failed = true;
 		rest(zones, now);
+	}
 }
 
 /* Whether a neighbour may be far, or somebody has a measured zone. */
@@ -279,6 +291,4 @@ zones_on_round(struct zones *zones, uint64_t late_us, struct now now)
 		review(zones, now);
 	else if (late_us < BUSY_US && is_in_doubt(zones))
 		look_for_zone(zones, now);
-	else
-		zones->round_count = 0;
 }

@@ -18,6 +18,9 @@
  * record once more. While all members are near, nobody has a zone, and nothing is sent
  * for it. Who is near nobody needs no zone.
  *
+ * A search takes a limited number of rounds. After one has failed, as on a network with
+ * much jitter, the next ones are slower and ever further apart.
+ *
  * A zone stays when the member goes that it is named after. Of two zones that turn out
  * to be near each other the one that comes first in the order of bytes remains. A node
  * that finds only far members in its zone, because its host has moved, leaves it.
@@ -28,6 +31,8 @@ struct zones {
 	struct probes *probes;
 	struct self *self;
 	size_t round_count;  /* for how many rounds this node has looked for a zone */
+	size_t skip_count;   /* rounds to skip before the next one that measures */
+	bool has_failed;     /* the last search found no zone */
 	uint64_t rest_count; /* how often it has found none, or taken one */
 	uint64_t look_at_us; /* when to look next */
 };
