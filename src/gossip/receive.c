@@ -43,6 +43,8 @@ static void
 on_state(struct node *node, const struct arrival *arrival,
 	const struct state_summary *state, const struct probe_answer *answer)
 {
+	if (state->synced)
+		own_writes_on_contact(&node->own_writes, node->members.self->short_id);
 	if (arrival->member->told_dead && may_ask(node, arrival))
 		self_send_member(&node->self, arrival->member, arrival->from);
 	anti_entropy_on_state(

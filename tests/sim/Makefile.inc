@@ -30,6 +30,7 @@ SIM_TESTS = \
 	tests/sim/test_shock \
 	tests/sim/test_sim_options \
 	tests/sim/test_spread \
+	tests/sim/test_stale_facts \
 	tests/sim/test_stall \
 	tests/sim/test_sweep \
 	tests/sim/test_synced \
@@ -91,6 +92,8 @@ tests_sim_test_sim_options_SOURCES = tests/sim/test_sim_options.c
 tests_sim_test_sim_options_LDADD = $(SIM_LIBS) -lm
 tests_sim_test_spread_SOURCES = tests/sim/test_spread.c tests/sim/scene.h
 tests_sim_test_spread_LDADD = $(SIM_LIBS)
+tests_sim_test_stale_facts_SOURCES = tests/sim/test_stale_facts.c tests/sim/scene.h
+tests_sim_test_stale_facts_LDADD = $(SIM_LIBS)
 tests_sim_test_stall_SOURCES = tests/sim/test_stall.c tests/sim/scene.h
 tests_sim_test_stall_LDADD = $(SIM_LIBS)
 tests_sim_test_sweep_SOURCES = tests/sim/test_sweep.c

@@ -7,9 +7,13 @@
  */
 #define SEED_COUNT 24
 
-START_TEST(a_random_run_heals)
+/* Seeds that have found faults. Each of these also has a test of its own, because a
+ * seed gives another run when the protocol changes. */
+static const uint64_t known_seeds[] = {100328, 900103, 900107, 900369, 900493};
+
+static void
+expect_healing(uint64_t seed)
 {
-	uint64_t seed = (uint64_t)_i;
 	struct options options;
 	struct sweep_result result;
 
@@ -18,6 +22,17 @@ START_TEST(a_random_run_heals)
 	ck_assert_msg(result.fault[0] == '\0',
 		"%s: repeat it by rumor-sim sweep --seeds 1 --seed %llu", result.fault,
 		(unsigned long long)seed);
+}
+
+START_TEST(a_random_run_heals)
+{
+	expect_healing((uint64_t)_i);
+}
+END_TEST
+
+START_TEST(a_run_that_has_found_a_fault_heals)
+{
+	expect_healing(known_seeds[_i]);
 }
 END_TEST
 
@@ -43,6 +58,8 @@ main(void)
 	TCase *tcase = add_case(suite, "sweep");
 
 	tcase_add_loop_test(tcase, a_random_run_heals, 1, SEED_COUNT + 1);
+	tcase_add_loop_test(tcase, a_run_that_has_found_a_fault_heals, 0,
+		sizeof(known_seeds) / sizeof(known_seeds[0]));
 	tcase_add_test(tcase, the_same_seed_gives_the_same_random_run);
 	return run_suite(suite);
 }

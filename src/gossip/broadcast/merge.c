@@ -2,6 +2,7 @@
 #include "gossip/broadcast/merge.h"
 
 #include <assert.h>
+#include <string.h>
 
 #include "base/bytes.h"
 #include "gossip/broadcast/plumtree.h"
@@ -54,9 +55,8 @@ hops_here(const struct source *source)
 					     : (uint8_t)(source->hops + 1);
 }
 
-/* The fact of this node itself that the record would replace or delete: it comes from a
- * node that has its name or had it before, or deletes what was written since this
- * start. NULL when there is none. */
+/* The fact of this node that the record would delete, or replace with a value written
+ * under another id. NULL when there is none. */
 static const struct record *
 find_contradicted(const struct merge *merge, const struct record_view *view)
 {
@@ -67,29 +67,47 @@ find_contradicted(const struct merge *merge, const struct record_view *view)
 		!bytes_equal(key_owner_name(view->key), bytes_of_string(self->name)))
 		return NULL;
 	held = store_find(merge->store, SPACE_KEYS, view->key);
-	if (held == NULL || held->writer != self->short_id ||
-		held->stamp > view->stamp ||
-		(view->deleted && held->stamp <= merge->settings->stamp_last))
+	if (held == NULL || held->writer != self->short_id || held->stamp > view->stamp)
 		return NULL;
 	return held;
 }
 
-/* Refuses a record that contradicts what this node says of itself, and writes the own
- * fact anew with a higher stamp. */
+/* Whether the record is a later write of this host than the fact that it holds, as
+ * after a restore from a backup or a snapshot. */
+static bool
+is_later_write(const struct merge *merge, const struct record_view *view,
+	const struct record *held)
+{
+	const struct member *writer = members_find(merge->members, view->writer);
+
+	return view->stamp >= held->terms->defended_below &&
+	       (view->deleted || writer == NULL ||
+		       strcmp(writer->name, merge->members->self->name) == 0);
+}
+
+/* Refuses a record that contradicts a fact of this node, and writes the later of the
+ * two values as its own. The stamp is only just higher, so that any later write wins.
+ */
 static bool
 is_refuted(struct merge *merge, const struct record_view *view, struct now now)
 {
 	const struct record *held = find_contradicted(merge, view);
 	const struct member *namesake;
+	bool is_later;
 
 	if (held == NULL)
 		return false;
 	assert(held->kind == RECORD_FACT);
+	is_later = is_later_write(merge, view, held);
+	if (is_later && (view->deleted || (view->life_ms != 0 && view->left_ms == 0)))
+		return false;
 	namesake = members_find_namesake(merge->members, merge->members->self);
 	if (namesake == NULL) {
-		struct record_view own = record_view(merge->store, held);
+		struct record_view own =
+			is_later ? *view : record_view(merge->store, held);
 
-		own.stamp = hlc_issue(merge->hlc, now.wall_ms, view->stamp);
+		own.writer = held->writer;
+		own.stamp = view->stamp + (view->stamp != UINT64_MAX);
 		own_write_again(merge->own_writes, &own, now);
 	}
 	/* A namesake that was never heard may be what an earlier installation has left.
@@ -130,12 +148,12 @@ merge_record(struct merge *merge, const struct record_view *view, uint64_t hash,
 		return STORE_REFUSED;
 	}
 	hlc_observe(merge->hlc, view->stamp);
-	if (is_refuted(merge, view, now))
-		return STORE_REFUSED;
 	if (!can_take(merge, view, &info, source)) {
 		merge_drop_stray(merge, DROP_FLOOD, &source->address, now);
 		return STORE_REFUSED;
 	}
+	if (is_refuted(merge, view, now))
+		return STORE_REFUSED;
 	result = store_apply(merge->store, view, hash);
 	if (result == STORE_KNOWN)
 		merge->duplicates++;

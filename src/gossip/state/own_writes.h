@@ -14,12 +14,20 @@
  * Local programs may write so much a second, which may come all at once. Records of
  * other nodes are never refused for their rate, since the node that passes them on is
  * not the one that wrote them.
+ *
+ * A fact that a program writes can get a lower stamp than an earlier record of the same
+ * host: the clock may be behind after a reinstallation or a snapshot restore. So the
+ * fact is defended against the records that already existed when it was written. Their
+ * stamps are at most the clock of the first synced member that is heard after the
+ * write. A record with a higher stamp is a later write that this node has lost, and
+ * wins.
  */
 struct own_writes {
 	struct store *store;
 	struct news_list *news;
 	struct hlc *hlc;
 	struct budget writes; /* of local programs */
+	size_t open_count;    /* facts that await own_writes_on_contact(), at most */
 };
 
 /* Counts a write of a program against the limit. ERR_RATE when the limit is reached. */
@@ -29,6 +37,11 @@ MUST_CHECK enum err own_writes_admit(struct own_writes *own_writes, uint64_t now
  * it ends in this turn, or when another record counts more. */
 void own_write_again(
 	struct own_writes *own_writes, struct record_view *view, struct now now);
+
+/* The clock has just observed that of a synced member. This sets the limit up to which
+ * the facts written since the last call are defended. `self` is the short id of this
+ * node. */
+void own_writes_on_contact(struct own_writes *own_writes, uint64_t self);
 
 /* Applies a record of this node and has it spread. A view without a stamp is given a
  * new one. `ret_hash` may be NULL. ERR_CONFLICT when the record that the key holds has

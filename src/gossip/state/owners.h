@@ -21,10 +21,11 @@ struct record;
 struct terms {
 	struct timer timer; /* no longer compared, then ended */
 	struct record *record;
-	uint64_t life_ms;       /* 0 = for ever */
-	uint64_t end_ms;        /* monotonic; 0 = never */
-	uint64_t tomb_until_ms; /* monotonic; see store_bury() */
-	struct owner *owner;    /* NULL when it has none */
+	uint64_t life_ms;        /* 0 = for ever */
+	uint64_t end_ms;         /* monotonic; 0 = never */
+	uint64_t tomb_until_ms;  /* monotonic; see store_bury() */
+	uint64_t defended_below; /* of a fact of this node; see own_writes.h */
+	struct owner *owner;     /* NULL when it has none */
 	LIST_ENTRY(terms) entry;
 };
 
