@@ -11,6 +11,7 @@
 #include "base/units.h"
 #include "cli/report.h"
 #include "cli/words.h"
+#include "client/rumor.h"
 
 /* --- abbreviated options --- */
 

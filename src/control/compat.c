@@ -16,6 +16,7 @@
 #include "control/reply.h"
 #include "control/server.h"
 #include "gossip/request.h"
+#include "gossip/types.h"
 
 /* The clock offset above which `clock_off` becomes true. */
 #define CLOCK_DRIFT_MS 5000

@@ -6,6 +6,7 @@
 #include "base/bytes.h"
 #include "base/err.h"
 #include "gossip/request.h"
+#include "gossip/types.h"
 
 struct call;
 struct control;

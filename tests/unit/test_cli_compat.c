@@ -115,7 +115,7 @@ parse(const char *const *arguments)
 		if (invocation.command_line != NULL)
 			fprintf(stream, " | %s", invocation.command_line[0]);
 	}
-	fclose(stream);
+	ck_assert_int_eq(fclose(stream), 0);
 	invocation_fini(&invocation);
 	while (argc > 0)
 		free(argv[--argc]);
