@@ -13,7 +13,7 @@
 
 /* States are compared each second, and again after 0.2 s; then the repair itself may
  * get lost. */
-#define MISSED_MAX_MS 3500
+#define MISSED_MAX_MS 3000
 
 static void
 expect_no_write_is_missed_for_long(size_t host_count, uint64_t seed)
