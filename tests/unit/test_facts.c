@@ -229,6 +229,27 @@ START_TEST(facts_follow_their_node_to_another_name)
 }
 END_TEST
 
+/* The fact under the former name stays, and has less time left at each look. */
+START_TEST(a_fact_with_a_ttl_is_taken_over_only_once)
+{
+	struct bytes key = bytes_of_string("@renamed/role");
+	uint64_t hash;
+
+	set("@self/role", "web", 3600 * SECOND_MS);
+	start_again("renamed");
+	part_from_former();
+	go_on(KNOWN_US);
+	expect("@renamed/role", "web");
+	hash = store_find(&bench.node->store, SPACE_KEYS, key)->hash;
+	for (int i = 0; i < 20; i++) {
+		set("other", "changes the state", 0);
+		go_on(5 * SECOND_US);
+		ck_assert_uint_eq(
+			store_find(&bench.node->store, SPACE_KEYS, key)->hash, hash);
+	}
+}
+END_TEST
+
 START_TEST(under_the_same_name_nothing_is_written_again)
 {
 	const struct record *record;
@@ -290,6 +311,7 @@ add_another_name(Suite *suite)
 
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
 	tcase_add_test(tcase, facts_follow_their_node_to_another_name);
+	tcase_add_test(tcase, a_fact_with_a_ttl_is_taken_over_only_once);
 	tcase_add_test(tcase, under_the_same_name_nothing_is_written_again);
 	tcase_add_test(tcase, facts_of_who_has_the_old_name_are_left_alone);
 	tcase_add_test(tcase, facts_of_an_original_that_ends_are_left_alone);

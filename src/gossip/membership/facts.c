@@ -63,6 +63,7 @@ take_over(struct facts *facts, const struct record *record, struct now now)
 	uint8_t bytes[WIRE_KEY_LEN_MAX];
 	struct writer writer = writer_of(bytes, sizeof(bytes));
 	struct record_view view = record_view(facts->store, record);
+	const struct record *held;
 
 	assert(record->kind == RECORD_FACT);
 	if (!rename_key(facts, view.key, &writer))
@@ -70,6 +71,10 @@ take_over(struct facts *facts, const struct record *record, struct now now)
 	view.key = writer_bytes(&writer);
 	view.writer = facts->members->self->short_id;
 	view.stamp += view.stamp != UINT64_MAX;
+	/* A second copy would have a shorter TTL and so another hash, which may win. */
+	held = store_find(facts->store, SPACE_KEYS, view.key);
+	if (held != NULL && held->writer == view.writer && held->stamp == view.stamp)
+		return;
 	own_write_again(facts->own_writes, &view, now);
 }
 
