@@ -16,8 +16,8 @@
 
 #include "../unit/run.h"
 
-#define RUN_US (40 * SECOND_US)
-#define SEED_COUNT 10
+#define RUN_US (60 * SECOND_US)
+#define SEED_COUNT 20
 
 /* The first keys are counters, the others locks. */
 #define COUNTER_COUNT 3
