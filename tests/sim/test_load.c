@@ -54,7 +54,7 @@ START_TEST(a_hundred_hosts_take_280_writes_a_second_and_stay_fresh)
 {
 	run_load(100, 287, 5 * SECOND_US, 0, 1);
 	ck_assert_double_ge(trial_summary(&trial, "written_per_s"), 280);
-	ck_assert_double_le(trial_summary(&trial, "stale_p99_ms"), 300);
+	ck_assert_double_le(trial_summary(&trial, "stale_p99_ms"), 250);
 	ck_assert_double_le(trial_summary(&trial, "copies"), 1.02);
 	ck_assert_double_le(trial_summary(&trial, "equal_max_s"), 1);
 }
