@@ -2,6 +2,12 @@
 # Compatibility with every release, which tests/compat/release builds from git history:
 # make check-system SYSTEM_TESTS='$(COMPAT_TESTS)'
 
-COMPAT_TESTS =
+COMPAT_TESTS = \
+	tests/compat/abi.test \
+	tests/compat/data.test \
+	tests/compat/programs.test \
+	tests/compat/upgrade.test
 
-EXTRA_DIST += $(COMPAT_TESTS) tests/compat/release
+EXTRA_DIST += $(COMPAT_TESTS) tests/compat/README.md tests/compat/derive.sh \
+	tests/compat/facts.jq tests/compat/lib.sh tests/compat/observe \
+	tests/compat/plan.awk tests/compat/probes tests/compat/release tests/compat/schema.jq

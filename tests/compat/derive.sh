@@ -1,0 +1,162 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: MIT
+# What a release says about its own interface, in its --help, rpc.describe and manual pages:
+# probes derived from that, and the parts of it that no written probe uses. Sourced.
+# shellcheck disable=SC2154 # $prefix and $work come from lib.sh
+
+# invocations RELEASE: each program of the release, and each of its commands
+invocations()
+{
+	local name
+	for name in rumord rumor-web rumor; do
+		! program "$1" "$name" >/dev/null || echo "$name"
+	done
+	"$(program "$1" rumor)" --help | awk '/^  [a-z]/ { print "rumor", $1 }'
+	"$(program "$1" rumor-sim)" --help | awk -F : '/^rumor-sim / { print $1 }'
+}
+
+# options RELEASE PROGRAM [COMMAND]: "LONG SHORT [ARGUMENT]" of each, with "-" for no SHORT
+options()
+{
+	local path
+	path=$(program "$1" "$2")
+	if [ "$2" = rumor-sim ]; then
+		"$path" --help | sed -n "/^rumor-sim $3:/,/^\$/p"
+	else
+		"$path" "${@:3}" --help
+	fi | sed -nE 's/^ +((-.), )?(--[a-z-]+)( [A-Z]+)?.*/\3 -\2\4/p' | sed 's/ --/ -/'
+}
+
+# option_probes RELEASE PROGRAM [COMMAND]: it accepts each option, in each spelling. If the
+# release takes abbreviations, those are all prefixes that are unique in the release.
+option_probes()
+{
+	local abbreviates=0
+	! exits 0 "$(program "$1" "$2")" "${@:3}" --hel || abbreviates=1
+	echo "2 - ${*:2} --no-such-option --help"
+	options "$@" | awk -v command="${*:2}" -v abbreviates=$abbreviates '
+		{ long[NR] = $1; short[NR] = $2; argument[NR] = $3 == "" ? "" : " 1s" }
+		function step(option, i) { print "0 - " command " " option argument[i] " --help" }
+		function is_unique(start, i, j) {
+			for (j in long)
+				if (j != i && index(long[j], start) == 1)
+					return 0
+			return 1
+		}
+		END {
+			for (i = 1; i <= NR; i++) {
+				step(long[i], i)
+				if (short[i] != "-")
+					step(short[i], i)
+				if (argument[i] != "")
+					print "0 - " command " " long[i] "=1s --help"
+				for (n = 3; abbreviates && n < length(long[i]); n++)
+					if (is_unique(substr(long[i], 1, n), i))
+						step(substr(long[i], 1, n), i)
+			}
+			exit NR == 0
+		}'
+}
+
+# settings RELEASE: KEY=VALUE for the default and both ends of the range of each key
+settings()
+{
+	awk '
+		/^\.It Cm [a-z]+\./ {
+			key = $3
+			getline
+			gsub(/,|\.$/, "")
+			if ($1 != "Default:" || (NF != 2 && NF != 6))
+				exit 1
+			print key "=" ($2 == "empty" ? "" : $2)
+			if (NF == 6)
+				print key "=" $4 "\n" key "=" $6
+		}
+		END { if (key == "") exit 1 }' "${prefix[$1]}/share/man/man5/rumord.conf.5"
+}
+
+# setting_probes RELEASE: each of these is accepted and, if the release can print its
+# configuration, read as the same value
+setting_probes()
+{
+	local one arguments prints=
+	! exits 0 "$(program "$1" rumord)" --print-config --help || prints=yes
+	settings "$1" | while read -r one; do
+		# Other keys make room for the ends of these ranges.
+		case $one in
+		failure.probe_interval=*) arguments="failure.probe_timeout{,_min}=1ms" ;;
+		failure.probe_timeout=*)
+			arguments="failure.probe_{interval=10min,timeout_min=1ms}" ;;
+		failure.probe_timeout_min=*) arguments="failure.probe_{interval,timeout}=10min" ;;
+		control.line_size_max=4KiB) # plus the smallest value in base64
+			one=control.line_size_max=4184 arguments=limits.value_size_max=64 ;;
+		control.connection_count_max=*) arguments=control.connections_per_user_max=1 ;;
+		control.connections_per_user_max=*) arguments=control.connection_count_max=16384 ;;
+		limits.clock_drift_max=*) arguments=limits.ephemeral_life=1d ;;
+		*) arguments= ;;
+		esac
+		arguments="-c /dev/null ${arguments:+--set=$arguments }--set '$one'"
+		if [ -n "$prints" ]; then
+			echo "0 text setting ${one%%=*} $arguments"
+		else
+			echo "0 - rumord --check $arguments"
+		fi
+	done
+}
+
+# derive RELEASE DIRECTORY: writes a probe file there for each program
+derive()
+{
+	local name command
+	mkdir "$2"
+	invocations "$1" | while read -r name command; do
+		[ "$name" != rumor-sim ] || continue
+		[ -e "$2/$name.probes" ] || echo "[each option in --help]" >"$2/$name.probes"
+		option_probes "$1" "$name" ${command:+"$command"} >>"$2/$name.probes"
+	done
+	{
+		echo "[each key in rumord.conf(5), at its default and the ends of its range]"
+		setting_probes "$1"
+	} >>"$2/rumord.probes"
+}
+
+# unused_options RELEASE TRACE: the commands and options that no probe has put to work
+unused_options()
+{
+	local name command long short
+	invocations "$1" | while read -r name command; do
+		matches -aE "^\++ (spawn \w+ )?$name( -[^ ]+ [^ ]+)* ${command:+$command( |$)}" \
+			"$2" | matches -av ' --help$' >"$work/uses"
+		[ -s "$work/uses" ] || echo "$name $command"
+		options "$1" "$name" ${command:+"$command"} | while read -r long short _; do
+			case $command:$long in
+			*:--help | ?*:--socket | ?*:--timeout) continue ;;
+			esac
+			[ "$short" != - ] || short=$long
+			grep -aqE -e " ($long|$short)( |=|$)" "$work/uses" ||
+				echo "$name $command $long"
+		done
+	done
+}
+
+# unused_params DESCRIPTION REQUESTS: the methods and params that no probe has sent
+unused_params()
+{
+	jq -nr --slurpfile description "$1" '
+		[$description[0].methods[] | .name, "\(.name) \(.params.properties | keys[])"] -
+		[inputs | .method, "\(.method) \(.params // {} | keys[])"] | .[]' "$2"
+}
+
+# unseen_errors RELEASE DIRECTORY: the error reasons of rumor-control(7) that no probe has
+# provoked there. The exceptions need a race, a wrong clock or a second user.
+unseen_errors()
+{
+	local reason
+	cat "$2"/*.facts >"$work/facts"
+	sed -n '/^\.Ss Errors/,/^\.Sh/p' "${prefix[$1]}/share/man/man7/rumor-control.7" |
+		awk '/^\.Va [a-z_]+ [:,]$/ { print $2 }' |
+		grep -vxE 'busy|clock|denied|left|unknown' |
+		while read -r reason; do
+			grep -qxF ".error.data.reason = \"$reason\"" "$work/facts" || echo "$reason"
+		done
+}

@@ -1,0 +1,85 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: MIT
+# tests/system/lib.sh, with the programs of the releases beside those of this build. Sourced.
+#
+# A VERSION is the number of a release, or "this" for this build.
+
+# shellcheck source=tests/system/lib.sh
+. "$(dirname "${BASH_SOURCE[0]}")/../system/lib.sh"
+
+compat=$top/tests/compat
+[ -e "$top/.git" ] || skip_all "the releases are built from git history, which a tarball lacks"
+
+bail_out()
+{
+	echo "Bail out! $1"
+	exit 1
+}
+
+declare -A prefix=()
+declare -A this=([rumor]=$RUMOR [rumord]=$RUMORD [rumor-sim]=$build/rumor-sim
+	[rumor-web]=$RUMOR_WEB)
+releases=$("$compat/release" --list) || bail_out "cannot list the releases"
+for release in $releases; do
+	prefix[$release]=$("$compat/release" "$release") ||
+		bail_out "cannot build release $release"
+done
+
+# program VERSION NAME: prints its path; fails if that version has no such program
+program()
+{
+	local path
+	if [ "$1" = this ]; then
+		echo "${this[$2]}"
+		return
+	fi
+	for path in "${prefix[$1]}"/{bin,sbin}/"$2"; do
+		[ -x "$path" ] && echo "$path" && return
+	done
+}
+
+# use VERSION: from now on launch, start and on run the programs of that version
+use()
+{
+	RUMORD=$(program "$1" rumord)
+	RUMOR=$(program "$1" rumor)
+}
+
+# is_current VERSION: whether it has the wire protocol, the encryption and the state format
+# of this build, so that both can form a cluster and open each other's state
+is_current()
+{
+	[ "$1" != 0.1 ]
+}
+
+# spawn NAME COMMAND...: runs it in the background, with its output in NAME.out and NAME.log
+spawn()
+{
+	local name=$1
+	shift
+	: >"$work/$name.out"
+	"$@" </dev/null >>"$work/$name.out" 2>>"$work/$name.log" &
+	pid[$name]=$!
+}
+
+# shows NAME REGEX: waits until a line of its output matches
+shows()
+{
+	wait_until 30 grep -aqE -e "$2" "$work/$1.out"
+}
+
+# reap NAME: waits until it exits, and returns its exit status
+reap()
+{
+	local one=${pid[$1]}
+	wait_until 30 ended "$1" || kill -9 "$one"
+	unset "pid[$1]"
+	wait "$one"
+}
+
+# terminate NAME: as reap, after SIGTERM
+terminate()
+{
+	kill "${pid[$1]}"
+	reap "$1"
+}
