@@ -104,6 +104,7 @@ send_hashes(struct walk *walk, struct hash_set sender, struct hash_set receiver,
 
 /* The sets differ among the 2^`bits` hashes from `begin` on. */
 static void
+// NOLINTNEXTLINE(misc-no-recursion): at most 16 levels, one for each 4 bits
 send_range(struct walk *walk, struct hash_set sender, struct hash_set receiver,
 	uint64_t begin, unsigned bits, size_t depth)
 {

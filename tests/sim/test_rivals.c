@@ -3,7 +3,7 @@
 
 #include "../unit/run.h"
 
-#define MANY 4096
+#define MANY ((size_t)4096)
 
 static uint64_t ours[MANY];
 static uint64_t theirs[MANY];
