@@ -38,6 +38,9 @@
 #define IS_SANITIZED false
 #endif
 
+/* What a process can address: a 32-bit kernel keeps a quarter for itself. */
+#define ADDRESS_SPACE_SIZE ((uint64_t)SIZE_MAX / 4 * 3)
+
 /* From here on it is told how much will be taken. */
 #define MUCH (256 * MIB)
 
@@ -51,6 +54,7 @@ memory_needed(const struct options *options)
 			 (double)(options->records + options->writes);
 	double value_size = (double)options->value_size;
 	double node_size;
+	double size;
 
 	/* The halves of a cluster hand each other what they wrote all at once. */
 	if (options->writes != 0)
@@ -66,7 +70,8 @@ memory_needed(const struct options *options)
 		node_size += FULL_NODE_SIZE + nodes * MEMBER_SIZE;
 	if (options->command == COMMAND_SWEEP)
 		node_size += (duration_s + SWEEP_REST_S) * INPUT_SIZE;
-	return (uint64_t)(PROGRAM_SIZE + nodes * node_size);
+	size = PROGRAM_SIZE + nodes * node_size;
+	return size < (double)UINT64_MAX ? (uint64_t)size : UINT64_MAX;
 }
 
 /* Of the whole machine. */
@@ -97,6 +102,8 @@ memory_available(void)
 		available = cgroup.limit < cgroup.used ? 0 : cgroup.limit - cgroup.used;
 	if (getrlimit(RLIMIT_AS, &space) == 0 && space.rlim_cur < available)
 		available = space.rlim_cur;
+	if (available > ADDRESS_SPACE_SIZE)
+		available = ADDRESS_SPACE_SIZE;
 	/* The system needs some for its tables. */
 	return available - available / 16;
 }

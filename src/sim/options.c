@@ -420,7 +420,9 @@ find_contradiction(const struct options *options)
 		return "--size is above the maximum, 1MiB";
 	if (faulty > nodes - (options->crash > 0 ? 2 : 0))
 		return "too few nodes are left without a fault";
-	if (options->rate != 0 && options->writers + options->slow > options->nodes)
+	if (options->rate != 0 &&
+		(options->slow > options->nodes ||
+			options->writers > options->nodes - options->slow))
 		return "there are not so many nodes";
 	if (options->command == COMMAND_SHOCK && options->nodes < 3)
 		return "this takes at least 3 nodes";

@@ -43,10 +43,14 @@ struct trace {
 	double host_us[2];   /* processor time since the first message */
 };
 
+/* Not clock(), which wraps after 36 minutes where clock_t has 32 bits. */
 static double
 processor_us(void)
 {
-	return (double)clock() * (1e6 / CLOCKS_PER_SEC);
+	struct timespec time = {0};
+
+	clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &time);
+	return (double)time.tv_sec * 1e6 + (double)time.tv_nsec / 1e3;
 }
 
 /* --- what is said --- */

@@ -113,6 +113,19 @@ START_TEST(what_does_not_fit_is_refused_unless_forced)
 }
 END_TEST
 
+START_TEST(estimates_beyond_the_word_size_do_not_wrap)
+{
+	const char *above_32_bits[] = {"--records", "4294967297"};
+	const char *above_64_bits[] = {"--records", "18446744073709551615"};
+
+	ck_assert(parse(COMMAND_RECONCILE, 2, above_32_bits));
+	ck_assert(!memory_suffices(&options, 1000 * GIB));
+	ck_assert(parse(COMMAND_RECONCILE, 2, above_64_bits));
+	ck_assert_uint_eq(memory_needed(&options), UINT64_MAX);
+	ck_assert_uint_lt(memory_available(), SIZE_MAX);
+}
+END_TEST
+
 START_TEST(a_limit_of_the_process_counts)
 {
 	struct rlimit usual;
@@ -142,6 +155,7 @@ main(void)
 	tcase_add_test(
 		tcase, large_clusters_are_given_few_views_where_that_changes_nothing);
 	tcase_add_test(tcase, what_does_not_fit_is_refused_unless_forced);
+	tcase_add_test(tcase, estimates_beyond_the_word_size_do_not_wrap);
 	tcase_add_test(tcase, a_limit_of_the_process_counts);
 	return run_suite(suite);
 }

@@ -138,6 +138,19 @@ START_TEST(what_a_command_does_not_know_is_refused)
 	ck_assert(!is_taken(COMMAND_BROADCAST, "--rtt", "0,80;80"));
 	ck_assert(!is_taken(COMMAND_JOIN, "--nodes", "3"));
 	ck_assert(!is_taken(COMMAND_FAILURE, "--crash", "99"));
+	ck_assert(!is_taken(COMMAND_LOAD, "--slow", "101:1000"));
+	ck_assert(!is_taken(COMMAND_LOAD, "--size", "4GiB"));
+}
+END_TEST
+
+START_TEST(counts_whose_sum_wraps_are_refused)
+{
+	const char *arguments[] = {
+		"--writers", "2", "--slow", "18446744073709551615:1"};
+	struct options options;
+
+	options_init(&options, COMMAND_LOAD);
+	ck_assert(!options_parse(&options, 4, arguments));
 }
 END_TEST
 
@@ -169,6 +182,7 @@ main(void)
 	tcase_add_test(tcase, shares_are_percents_up_to_a_hundred);
 	tcase_add_test(tcase, nodes_that_know_few_others_are_told_their_zones);
 	tcase_add_test(tcase, what_a_command_does_not_know_is_refused);
+	tcase_add_test(tcase, counts_whose_sum_wraps_are_refused);
 	tcase_add_test(tcase, quantiles_are_values_of_the_sample);
 	return run_suite(suite);
 }
