@@ -18,6 +18,12 @@ enum kept {
 
 #define ROW_KEY_LEN_MAX 512
 
+/* A row of KEPT_OWN in a state that was imported from version 0.1. For each member it
+ * has the writer id of 0.1 and the short id, both u64, in the order of the writer ids.
+ */
+#define OLD_WRITERS_KEY "old writers"
+#define OLD_WRITER_SIZE 16
+
 struct row {
 	enum kept table;
 	bool removed;     /* whether it is there or not; `value` is empty */

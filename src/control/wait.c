@@ -92,7 +92,8 @@ look_at_key(const struct call *call, char missing[FAILURE_TEXT_SIZE])
 		wrong = "does not exist";
 	else if (args->fact.data == NULL && !has_wanted_value(call, &item))
 		wrong = "has another value";
-	else if (!is_newer(item.version, args->newer))
+	else if (!is_newer(item.version,
+			 node_resolve_version(call_node(call), item.key, args->newer)))
 		wrong = "has no newer version";
 	if (wrong != NULL)
 		add(missing, "the key %.*s %s", (int)args->key.len,

@@ -12,6 +12,7 @@
 
 #include "base/clock.h"
 #include "base/kept.h"
+#include "base/mem.h"
 #include "base/pack.h"
 #include "daemon/log.h"
 #include "gossip/types.h"
@@ -106,7 +107,10 @@ read_identity(struct persistence *persistence, struct bytes row)
 	if (name.len > 0)
 		memcpy(persistence->name, name.data, name.len);
 	else
-		log_message(LOG_NOTICE, "bringing over the state of version 0.1 in %s",
+		log_message(LOG_NOTICE,
+			"importing the state of version 0.1 in %s; state.mdb is kept "
+			"for a "
+			"downgrade",
 			persistence->path);
 	return ERR_OK;
 }
@@ -126,6 +130,19 @@ read_clock(struct persistence *persistence, struct bytes row)
 	clock->up_ms = then.up_ms;
 	clock->off_ms = then.off_ms + persistence->away_ms;
 	return ERR_OK;
+}
+
+static void
+read_old_writers(struct persistence *persistence, struct bytes row)
+{
+	persistence->old_writers = mem_copy(row.data, row.len);
+	persistence->old_writers_size = row.len;
+}
+
+static struct bytes
+old_writers(const struct persistence *persistence)
+{
+	return bytes_of(persistence->old_writers, persistence->old_writers_size);
 }
 
 static bool
@@ -185,6 +202,8 @@ read_own_rows(struct persistence *persistence)
 			err = read_clock(persistence, row.value);
 		else if (bytes_equal(row.key, bytes_of_string(CLUSTER_KEY)))
 			cluster = row.value;
+		else if (bytes_equal(row.key, bytes_of_string(OLD_WRITERS_KEY)))
+			read_old_writers(persistence, row.value);
 	if (err != ERR_OK)
 		return refuse_rows(persistence);
 	return cluster.len == 0 ? ERR_OK : check_cluster(persistence, cluster);
@@ -216,10 +235,13 @@ persistence_open(
 	/* If the disk hangs now this message says what the daemon is waiting for. */
 	log_message(LOG_INFO, "reading the state in %s", persistence->path);
 	err = storage_open(persistence->path, reason, &persistence->storage);
-	if (err == ERR_OK)
-		return read_own_rows(persistence);
-	log_message(LOG_ERR, "%s", reason);
-	return err;
+	if (err != ERR_OK) {
+		log_message(LOG_ERR, "%s", reason);
+		return err;
+	}
+	if (storage_warning(persistence->storage) != NULL)
+		log_message(LOG_WARNING, "%s", storage_warning(persistence->storage));
+	return read_own_rows(persistence);
 }
 
 enum err
@@ -267,6 +289,7 @@ restore_rows(struct persistence *persistence)
 	enum err err = ERR_OK;
 	struct row row;
 
+	node_set_old_writers(persistence->node, old_writers(persistence));
 	for (int table = KEPT_TOMBSTONE; table < KEPT_COUNT; table++)
 		while (err == ERR_OK &&
 			storage_next(persistence->storage, (enum kept)table, &row))
@@ -358,6 +381,8 @@ begin_rewrite(struct persistence *persistence, bool is_partial)
 	persistence->state.is_lost = persistence->state.is_long = false;
 	node_tell_all(persistence->node);
 	storage_begin_rewrite(persistence->storage);
+	if (persistence->old_writers != NULL)
+		put_own(persistence, OLD_WRITERS_KEY, old_writers(persistence));
 }
 
 /* Adds some rows to the batch. Commits it when there are no more rows, when it is large
@@ -496,6 +521,7 @@ persistence_close(struct persistence *persistence, struct now now)
 	if (persistence->wake != NULL)
 		event_free(persistence->wake);
 	storage_close(persistence->storage);
+	free(persistence->old_writers);
 	*persistence = (struct persistence){0};
 	return complete;
 }

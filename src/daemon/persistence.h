@@ -27,7 +27,7 @@ enum storage_sync {
  * turn of the event loop, until there are no more or enough for one commit.
  *
  * The daemon adds three rows of its own: the id and name of the node, the name of its
- * cluster, and the clocks of the state.
+ * cluster, and the clocks of the state. An imported state has OLD_WRITERS_KEY too.
  */
 struct persistence {
 	struct storage *storage; /* NULL if nothing is saved */
@@ -41,6 +41,8 @@ struct persistence {
 	uint64_t stale_since_ms; /* wall clock time of the last commit, 0 for none */
 	uint64_t away_ms;        /* how long ago that was */
 	bool is_foreign;         /* it belongs to another cluster, but has no keys */
+	void *old_writers;       /* the value of OLD_WRITERS_KEY, or NULL */
+	size_t old_writers_size;
 
 	struct node *node;
 	struct event *wake;         /* the storage or a timer; NULL before the start */

@@ -32,6 +32,10 @@ void node_free(struct node *node);
 MUST_CHECK enum err node_restore(
 	struct node *node, const struct row *row, struct now now);
 
+/* Provides the value of the row OLD_WRITERS_KEY, which the node borrows for as long as
+ * it answers requests. */
+void node_set_old_writers(struct node *node, struct bytes old_writers);
+
 /* All rows were taken back. Members that were alive then count as alive until they do
  * not answer, and some are asked at once what has changed since. */
 void node_restored(struct node *node, struct now now);

@@ -81,6 +81,7 @@ struct node {
 	struct promises promises;
 	struct settlings settlings;
 
+	struct bytes old_writers; /* see compat.h */
 	uint64_t asked_us; /* when a member last pinged this node, or there was none */
 	bool is_unasked;   /* for long, though others answer */
 	struct output output; /* the last datagram handed out */

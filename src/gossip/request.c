@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include "gossip/compat.h"
 #include "gossip/node_parts.h"
 
 #include <assert.h>
@@ -90,6 +91,9 @@ origin_of(const struct node *node, const struct record *record)
 			? members_find_start(&node->members, record->writer)
 			: members_find(&node->members, record->writer);
 
+	if (origin == NULL)
+		origin = members_find(
+			&node->members, compat_find_writer(node, record->writer));
 	return origin == NULL ? "" : origin->name;
 }
 

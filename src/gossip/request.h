@@ -65,6 +65,11 @@ struct write {
 struct bytes node_full_key(
 	const struct node *node, struct bytes key, uint8_t space[FULL_KEY_SIZE]);
 
+/* If the version is the one that rumord 0.1 reported for the record of that full key,
+ * returns the version that the record has now. Returns any other version unchanged. */
+struct version node_resolve_version(
+	const struct node *node, struct bytes key, struct version version);
+
 /* ERR_NOT_FOUND when absent, expired, deleted, or a fact of a node that is not alive
  * and `all` is not set. ERR_INVALID for a key that breaks the rules. */
 MUST_CHECK enum err node_get(

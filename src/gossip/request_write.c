@@ -57,6 +57,7 @@ check_condition(const struct node *node, struct bytes key, struct version if_ver
 	if (if_version.stamp == 0 && !if_absent)
 		return ERR_OK;
 	record = find_shown(node, key);
+	if_version = node_resolve_version(node, key, if_version);
 	if (if_absent && record != NULL)
 		return ERR_CONFLICT;
 	if (if_version.stamp != 0 &&
@@ -244,6 +245,7 @@ node_settle(struct node *node, const struct settle *settle, struct now now,
 		err = own_writes_admit(&node->own_writes, now.mono_us);
 	if (err != ERR_OK)
 		return err;
+	task.version = node_resolve_version(node, task.view.key, task.version);
 	*ret_settling = settling_new(&node->settlings, &task, now);
 	return ERR_OK;
 }

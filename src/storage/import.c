@@ -104,7 +104,7 @@ set_ages(const struct renewal *renewal, struct record_view *record, uint64_t exp
 		record->left_ms = record->life_ms;
 }
 
-/* Old records also have an id of their writer, which is not needed any more. */
+/* A shared key keeps its old writer id, which gossip/compat.h translates. */
 static enum err
 read_record(const struct renewal *renewal, struct bytes row, struct record_view *record)
 {
@@ -184,6 +184,17 @@ renew_info(struct bytes value, struct member_info *ret_info)
 	return ERR_OK;
 }
 
+static void
+note_writer(struct renewal *renewal, uint64_t writer, uint64_t short_id)
+{
+	struct writer entry = writer_of(
+		buffer_reserve(&renewal->writers, OLD_WRITER_SIZE), OLD_WRITER_SIZE);
+
+	write_u64(&entry, writer);
+	write_u64(&entry, short_id);
+	buffer_commit(&renewal->writers, OLD_WRITER_SIZE);
+}
+
 static enum err
 renew_member(struct renewal *renewal, struct record_view *record, struct row *row)
 {
@@ -192,8 +203,9 @@ renew_member(struct renewal *renewal, struct record_view *record, struct row *ro
 	struct member_info info;
 	enum err err = renew_info(record->value, &info);
 
-	if (err != ERR_OK)
-		return err;
+	if (err != ERR_OK || record->key.len != WIRE_ID_SIZE)
+		return ERR_MALFORMED;
+	note_writer(renewal, info.start, short_id_of(record->key.data));
 	member_info_write(&writer, &info);
 	if (info.claim != CLAIM_ALIVE)
 		record->life_ms = record->left_ms = GONE_LIFE_MS;
@@ -306,6 +318,36 @@ copy_table(MDB_cursor *cursor, enum kept table, const struct seal *seal,
 	return err == ERR_OK ? journal_append(journal, &batch, false) : err;
 }
 
+static int
+compare_writers(const void *a, const void *b)
+{
+	struct reader first = reader_of(bytes_of(a, OLD_WRITER_SIZE));
+	struct reader second = reader_of(bytes_of(b, OLD_WRITER_SIZE));
+	uint64_t left = read_u64(&first);
+	uint64_t right = read_u64(&second);
+
+	return (left > right) - (left < right);
+}
+
+static enum err
+append_writers(struct renewal *renewal, struct journal *journal)
+{
+	const struct row row = {
+		.table = KEPT_OWN,
+		.key = bytes_of_string(OLD_WRITERS_KEY),
+		.value = buffer_bytes(&renewal->writers),
+	};
+	struct buffer batch;
+
+	if (row.value.len == 0)
+		return ERR_OK;
+	qsort(renewal->writers.data, row.value.len / OLD_WRITER_SIZE, OLD_WRITER_SIZE,
+		compare_writers);
+	buffer_init(&batch, SIZE_MAX / 2);
+	journal_put(&batch, &row);
+	return journal_append(journal, &batch, false);
+}
+
 static enum err
 copy_rows(MDB_txn *txn, const char *path)
 {
@@ -324,6 +366,7 @@ copy_rows(MDB_txn *txn, const char *path)
 		!read_seal(txn, tree, &seal))
 		return ERR_MALFORMED;
 	buffer_init(&renewal.value, SIZE_MAX / 2);
+	buffer_init(&renewal.writers, SIZE_MAX / 2);
 	err = journal_create(&journal, path);
 	for (int table = 0; table < KEPT_COUNT && err == ERR_OK; table++) {
 		const char *name = names[seal.version == OLD_VERSION][table];
@@ -333,7 +376,7 @@ copy_rows(MDB_txn *txn, const char *path)
 			return ERR_MALFORMED;
 		err = copy_table(cursor, (enum kept)table, &seal, &renewal, &journal);
 	}
-	return err;
+	return err == ERR_OK ? append_writers(&renewal, &journal) : err;
 }
 
 static enum err

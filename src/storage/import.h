@@ -25,6 +25,7 @@ MUST_CHECK enum err import_load(struct journal *journal, const struct folder *fo
 /*
  * Converts the rows of version 0.1 to those of gossip/state/disk_rows.h. The new
  * records depend on nothing but the old ones, so all nodes of a cluster get the same.
+ * They must stay byte for byte those that version 0.2 makes.
  * Deleted keys become tombstones that live for the full time from now on, because
  * version 0.1 saved their end by the wall clock.
  */
@@ -33,6 +34,8 @@ struct renewal {
 	uint64_t away_ms;    /* how long ago the last commit was */
 	struct digest key;   /* of the last row, if that is a tombstone */
 	struct buffer value; /* of the last row */
+	struct buffer
+		writers; /* of all members so far, see OLD_WRITERS_KEY; unsorted */
 };
 
 /* Replaces an old row by the new one, which is valid until the next call. The rows of

@@ -18,6 +18,7 @@ set_up(void)
 {
 	renewal = (struct renewal){.wall_ms = NOW_MS};
 	buffer_init(&renewal.value, SIZE_MAX / 2);
+	buffer_init(&renewal.writers, SIZE_MAX / 2);
 	writer = writer_of(data, sizeof(data));
 }
 
@@ -25,6 +26,7 @@ static void
 tear_down(void)
 {
 	buffer_fini(&renewal.value);
+	buffer_fini(&renewal.writers);
 }
 
 /* As version 0.1 wrote a record, up to its value; `expires_ms` 0 for never. */
