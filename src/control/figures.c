@@ -72,6 +72,8 @@ static const struct figure table[] = {
 		"Other live members known to have the same state."},
 	{".node", "synced", AT(status.synced), NUMBER, ONE, "rumord_synced",
 		"1 when the node holds all that the others held at its start, or there is none to join."},
+	{".node", "feature_level", AT(status.feature_level), NUMBER, ONE, "rumord_feature_level",
+		"Highest protocol feature level that all remembered members support."},
 	{".node", "leaving", AT(status.leaving), NUMBER, ONE, "rumord_leaving",
 		"1 when the node leaves the cluster."},
 	{".node", "insecure", AT(strain.is_insecure), NUMBER, ONE, "rumord_insecure",

@@ -70,6 +70,7 @@ member_write(const struct member_view *view, struct now now, const char *name,
 	reply_word(reply, "start", view->start);
 	reply_text(reply, "zone", view->zone);
 	reply_text(reply, "version", view->software);
+	reply_uint(reply, "feature_level", view->feature_level);
 	reply_bool(reply, "self", view->is_self);
 	reply_bool(reply, "name_conflict", view->name_conflict);
 	reply_bool(reply, "missed", view->is_missed);

@@ -256,6 +256,13 @@ drop_name(enum drop drop)
 	return names[drop];
 }
 
+unsigned
+node_feature_level(const struct node *node)
+{
+	return node->exchanges.synced ? roster_feature_level(&node->roster)
+				      : WIRE_FEATURES_MIN;
+}
+
 void
 node_status(const struct node *node, struct status *ret_status)
 {
@@ -297,6 +304,7 @@ node_status(const struct node *node, struct status *ret_status)
 		.clock_offset_ms = clock_skew_offset_ms(&node->clock_skew, node->now),
 		.clock_is_off = node->clock_skew.is_off,
 		.write_rate_max = node->settings.write_rate_max,
+		.feature_level = node_feature_level(node),
 	};
 	ret_status->left_out_count =
 		roster_left_out(&node->roster, ret_status->left_out);

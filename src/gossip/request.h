@@ -150,6 +150,7 @@ struct member_view {
 	const char *name;
 	const char *zone;
 	const char *software; /* version of the daemon */
+	unsigned feature_level;
 	struct address address;
 	enum member_state state;
 	uint64_t start; /* random, new at each start of the member */
@@ -283,6 +284,7 @@ struct status {
 	uint64_t records_applied; /* from other nodes */
 	uint64_t records_duplicate;
 	uint64_t write_rate_max; /* 0 = any number */
+	unsigned feature_level;  /* that all remembered members are known to support */
 	uint64_t last_stamp_ms;  /* wall clock of the newest timestamp seen */
 	int64_t clock_offset_ms; /* median estimate of the others' clocks minus ours */
 	bool clock_is_off;       /* and that is too far to be well */

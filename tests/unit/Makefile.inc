@@ -87,6 +87,7 @@ UNIT_TESTS = \
 	tests/unit/test_exchange \
 	tests/unit/test_exchanges \
 	tests/unit/test_facts \
+	tests/unit/test_feature_levels \
 	tests/unit/test_fetches \
 	tests/unit/test_file_writer \
 	tests/unit/test_folder \
@@ -436,6 +437,9 @@ tests_unit_test_exchanges_LDADD = $(UNIT_CORE_LIBS)
 tests_unit_test_facts_SOURCES = tests/unit/test_facts.c \
 	tests/unit/rows.c tests/unit/rows.h $(BENCH)
 tests_unit_test_facts_LDADD = $(UNIT_CORE_LIBS)
+tests_unit_test_feature_levels_SOURCES = tests/unit/test_feature_levels.c $(CODEC) \
+	$(GOLDEN_MESSAGES) $(ROSTER_BENCH)
+tests_unit_test_feature_levels_LDADD = $(UNIT_CORE_LIBS)
 tests_unit_test_fetches_SOURCES = tests/unit/test_fetches.c $(BENCH)
 tests_unit_test_fetches_LDADD = $(UNIT_CORE_LIBS)
 tests_unit_test_folder_SOURCES = tests/unit/test_folder.c

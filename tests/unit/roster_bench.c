@@ -74,6 +74,8 @@ hear_at(struct word word, unsigned at)
 	info.address = sample_address(at);
 	if (word.start != 0)
 		info.start = word.start;
+	if (word.level != 0)
+		info.features = word.level;
 	if (word.zone != NULL)
 		info.zone = bytes_of_string(word.zone);
 	view = sample_member(stamp, word.about, &info, &space);

@@ -31,6 +31,7 @@ struct word {
 	uint64_t stamp;   /* 0 for one above that of the word that the node holds */
 	bool is_read;     /* in the state of member 6, rather than told as news */
 	const char *zone; /* NULL for that of sample.h */
+	uint8_t level;    /* feature level; 0 for that of sample.h */
 };
 
 /* A member record comes from member 6. */

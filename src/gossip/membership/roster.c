@@ -332,6 +332,20 @@ roster_left_out(const struct roster *roster, char ret_name[NODE_NAME_LEN_MAX + 1
 	return count;
 }
 
+unsigned
+roster_feature_level(const struct roster *roster)
+{
+	unsigned level = WIRE_FEATURES;
+	struct member_info info;
+
+	for (const struct record *record = first_record(roster); record != NULL;
+		record = store_following(record))
+		if (member_info_read(record_value(record), &info) == ERR_OK &&
+			info.features < level)
+			level = info.features;
+	return level;
+}
+
 void
 roster_on_stranger(struct roster *roster, uint64_t start)
 {

@@ -97,6 +97,11 @@ void roster_tick(struct roster *roster, struct now now);
 size_t roster_left_out(
 	const struct roster *roster, char ret_name[NODE_NAME_LEN_MAX + 1]);
 
+/* Returns the highest feature level that all remembered members support. Members that
+ * are dead, have left or are left out count until their record expires or is deleted,
+ * because they can return without an upgrade. */
+unsigned roster_feature_level(const struct roster *roster);
+
 /* Has all nodes forget a member that is gone, which frees it. ERR_CONFLICT when another
  * record about it counts more. */
 MUST_CHECK enum err roster_forget(
