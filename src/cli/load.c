@@ -205,8 +205,11 @@ fill_batch(struct load *load)
 	enum rumor_result result = RUMOR_OK;
 
 	while (result == RUMOR_OK && !load_batch_is_full(&load->batch)) {
-		int first = getc(load->file);
+		int first;
 
+		do
+			first = getc(load->file);
+		while (first == ' ' || first == '\t' || first == '\r');
 		if (first == EOF)
 			return check_end(load);
 		load->line++;

@@ -429,6 +429,9 @@ static const struct {
 	{BEGIN "{\"key\":\"a\",\"value\":\"1\",\"expires\":5}\n",
 		"rumor: standard input:2: \"expires\" is not a time such as "
 		"2026-11-23T18:42:07.123Z\n"},
+	{" \t{\"dump\":\"begin\",\"format\":3}\n",
+		"rumor: standard input:1: format 3 is not known to this rumor, which "
+		"reads 1\n"},
 	{"{\"dump\":\"begin\",\"format\":2}\n",
 		"rumor: standard input:1: format 2 is not known to this rumor, which "
 		"reads 1\n"},
