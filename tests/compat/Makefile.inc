@@ -5,6 +5,8 @@
 COMPAT_TESTS = \
 	tests/compat/abi.test \
 	tests/compat/data.test \
+	tests/compat/feature-level.test \
+	tests/compat/import.test \
 	tests/compat/programs.test \
 	tests/compat/upgrade.test
 
