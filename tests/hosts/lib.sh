@@ -341,8 +341,8 @@ behind_nat()
 # may_preload: ends the test where faults and clocks cannot be had
 may_preload()
 {
-	[ -f "$build/tests/system/skew.so" ] || skip_all "no skew.so"
-	[ -f "$build/tests/system/broken.so" ] || skip_all "no broken.so"
+	[ -f "$build/tests/system/skew.so" ] || abort "skew.so is built"
+	[ -f "$build/tests/system/broken.so" ] || abort "broken.so is built"
 	! ldd "$RUMORD" "$build/.libs/rumord" 2>/dev/null | grep -q libasan ||
 		skip_all "nothing can be preloaded before the sanitizers"
 }

@@ -25,10 +25,21 @@ if [ -z "${RUMOR:-}" ] && [ -x "$build/.libs/rumor" ]; then
 fi
 RUMOR=${RUMOR:-$build/rumor}
 RUMOR_WEB=${RUMOR_WEB:-$build/rumor-web}
-export ASAN_OPTIONS="${ASAN_OPTIONS-detect_leaks=1}" UBSAN_OPTIONS=print_stacktrace=1
+# By default the sanitizers exit with 1, which from rumor means "not found".
+export ASAN_OPTIONS="${ASAN_OPTIONS-detect_leaks=1}:exitcode=99"
+export UBSAN_OPTIONS=print_stacktrace=1:exitcode=99
 
-[ -x "$RUMORD" ] || skip_all "no $RUMORD"
-[ -x "$RUMOR" ] || skip_all "no $RUMOR"
+# abort NAME [DIAGNOSTIC]: fails and ends the test, which cannot continue without this
+abort()
+{
+	fail "$@"
+	finish
+	exit 1
+}
+
+for program in "$RUMORD" "$RUMOR"; do
+	[ -x "$program" ] || abort "$program is built"
+done
 command -v jq >/dev/null || skip_all "no jq"
 
 work=$(mktemp -d "${TMPDIR:-/tmp}/rumord-test.XXXXXX")
@@ -150,6 +161,23 @@ on()
 	local name=$1
 	shift
 	RUMOR_SOCKET=$work/$name.sock "$RUMOR" "$@"
+}
+
+# start_recorder: records all packets in $work/recording, in the process $recorder
+start_recorder()
+{
+	: >"$work/recorder"
+	"$build/tests/system/stranger" record "$work/recording" >"$work/recorder" &
+	recorder=$!
+	wait_until 20 test -s "$work/recorder" && return
+	kill "$recorder" 2>/dev/null
+	abort "the packet recorder starts"
+}
+
+stop_recorder()
+{
+	kill "$recorder"
+	wait "$recorder" || fail "the packet recorder runs until it is stopped"
 }
 
 # --- apart from this host ---
