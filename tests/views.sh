@@ -14,10 +14,27 @@ exits()
 	[ "$got" -eq "$want" ]
 }
 
+# equal_outputs NAME WANTED GOT: as equal, for the output of two commands. Commands that
+# fail print the same, so WANTED must not be empty, nor the null that jq makes of nothing.
+equal_outputs()
+{
+	case $2 in
+	'' | null) fail "$1" "there is nothing to compare with" ;;
+	*) equal "$@" ;;
+	esac
+}
+
 # reads NAME KEY VALUE: whether that daemon has that value
 reads()
 {
-	[ "$(on "$1" get "$2" 2>/dev/null)" = "$3" ]
+	local value
+	value=$(on "$1" get "$2" 2>/dev/null) && [ "$value" = "$3" ]
+}
+
+# lists_none NAME PREFIX: whether that daemon responds, and has no such key
+lists_none()
+{
+	exits 1 on "$1" list --keys "$2"
 }
 
 absent()
@@ -53,24 +70,38 @@ status_of()
 	on "$1" status --json | jq -r "$2"
 }
 
-# same_state NAMES: whether all have the same fingerprint
-same_state()
+# deaths NAMES: who considers whom dead, and who does not respond
+deaths()
 {
-	local name
-	[ "$(for name in $1; do status_of "$name" .fingerprint; done 2>/dev/null | sort -u |
-		wc -l)" -eq 1 ]
-}
-
-# view NAMES: all keys and members that each of them has, to be compared
-view()
-{
-	local name
+	local name members
 	for name in $1; do
-		echo "$name:"
-		on "$name" list --json | jq -c '[.key, .value, .version]'
-		on "$name" members --json | jq -c '[.name, .id, .state, .address]' | sort
+		members=$(on "$name" members --json) && jq -r --arg by "$name" \
+			'select(.state == "dead") | "\(.name) is dead to \($by)"' <<<"$members" ||
+			echo "$name does not list its members"
 	done
 }
+
+# same_state NAMES: whether all respond, with the same fingerprint
+same_state()
+{
+	local name first='' fingerprint
+	for name in $1; do
+		fingerprint=$(status_of "$name" '.fingerprint // empty' 2>/dev/null)
+		[ -n "$fingerprint" ] && [ "$fingerprint" = "${first:=$fingerprint}" ] || return 1
+	done
+}
+
+# view NAMES: all keys and members that each of them has, to be compared; fails if one does
+# not respond or has no keys
+view()
+(
+	set -o pipefail
+	for name in $1; do
+		echo "$name:"
+		on "$name" list --json | jq -c '[.key, .value, .version]' || exit
+		on "$name" members --json | jq -c '[.name, .id, .state, .address]' | sort || exit
+	done
+)
 
 # each SECONDS NAMES COMMAND [ARGUMENT...]: waits until `COMMAND NAME ARGUMENT...`
 # succeeds for every name; the time is for all together

@@ -240,7 +240,7 @@ logged()
 {
 	local name
 	for name in $2; do
-		grep -E -- "$1" "$work/$name.log" | sed "s/^/$name: /"
+		matches -E -- "$1" "$work/$name.log" | sed "s/^/$name: /"
 	done
 }
 
@@ -253,8 +253,7 @@ taken_for_dead()
 quiet()
 {
 	sleep "$1"
-	empty "nobody is suspected" \
-		"$(logged 'does not answer|is dead|took this node for dead' "$2")"
+	silent "nobody is suspected" logged 'does not answer|is dead|took this node for dead' "$2"
 }
 
 # writes NAME KEY VALUE: whether that daemon takes it

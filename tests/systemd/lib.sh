@@ -231,13 +231,19 @@ follow()
 	in_host "$name" systemd-run --quiet --unit="$file" \
 		--property="StandardOutput=file:/root/$file" rumor watch "$@"
 	wait_until 10 grep -qx ready "$(root_of "$name")/root/$file" ||
-		diag "nobody watches on $name"
+		fail "the watch on $name starts"
 }
 
 # followed NAME FILE: what has changed since
 followed()
 {
 	sed '1,/^ready$/d; /^ready$/d' "$(root_of "$1")/root/$2"
+}
+
+# member_changes NAME: what `follow NAME members --members` has shown, except live members
+member_changes()
+{
+	followed "$1" members | matches -v $'\talive$'
 }
 
 is_running()
