@@ -17,6 +17,7 @@ lib_LTLIBRARIES =
 noinst_LTLIBRARIES =
 include_HEADERS =
 check_PROGRAMS =
+EXTRA_PROGRAMS =
 dist_check_SCRIPTS =
 TESTS =
 
@@ -40,6 +41,7 @@ include systemd/Makefile.inc
 include docs/Makefile.inc
 include examples/Makefile.inc
 include tests/Makefile.inc
+include bench/Makefile.inc
 
 # Files with install paths in them are made at make time, so that every path
 # variable is fully expanded.

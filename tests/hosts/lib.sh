@@ -23,6 +23,7 @@ scenarios()
 	local one running=0
 	if [ ${#arguments[@]} -gt 0 ]; then
 		own_network
+		scenario=${arguments[0]}
 		"${arguments[@]}"
 		[ ${#servers[@]} -eq 0 ] || kill "${servers[@]}"
 		stop_all
@@ -212,28 +213,6 @@ power_off()
 }
 
 # --- what is right ---
-
-# stopwatch: starts to count the time for `within`
-stopwatch()
-{
-	now_ms
-	watch_ms=$ms
-}
-
-# within MS NAME COMMAND...: passes when the command succeeds by then
-within()
-{
-	local max_ms=$1 what=$2 status=0
-	shift 2
-	"$@" || status=$?
-	now_ms
-	if [ $status -eq 0 ] && [ $((ms - watch_ms)) -le "$max_ms" ]; then
-		pass "$what"
-	else
-		fail "$what" "status $status after $((ms - watch_ms)) of $max_ms ms: $*"
-	fi
-	diag "$what: $((ms - watch_ms)) ms"
-}
 
 # logged PATTERN NAMES: what of that these have logged, with their names
 logged()

@@ -90,25 +90,23 @@ BOOTED_TESTS = \
 	tests/systemd/service.test \
 	tests/systemd/upgrade.test
 
-# Not among them, since they take minutes: make check-system SYSTEM_TESTS=...
-MEASURING_TESTS = tests/system/redis.test tests/system/seal-cost.test tests/system/write-cost.test
-
-EXTRA_DIST += $(SYSTEM_TESTS) tests/system/packages.test $(BOOTED_TESTS) $(MEASURING_TESTS) \
+EXTRA_DIST += $(SYSTEM_TESTS) tests/system/packages.test $(BOOTED_TESTS) \
 	tests/hosts/README.md tests/hosts/lib.sh tests/hosts/name-server tests/system/lib.sh \
 	tests/systemd/lib.sh tests/systemd/README.md tests/systemd/hosts tests/systemd/tree \
-	tests/tap.sh tests/views.sh tests/bare/run \
+	tests/figures.sh tests/tap.sh tests/views.sh tests/bare/run \
 	tools/copy-sources tools/daemons.sh tools/packages.sh tools/plot tools/reconcile-others
 
-EXTRA_PROGRAMS = tests/system/acks tests/system/load tests/system/raise \
-	tests/system/rate tests/system/spread tests/system/stranger tests/system/told \
-	tests/system/trickle tests/system/watchers
+SYSTEM_TOOLS = tests/system/acks tests/system/load tests/system/raise \
+	tests/system/spread tests/system/stranger tests/system/told tests/system/trickle \
+	tests/system/watchers
+EXTRA_PROGRAMS += $(SYSTEM_TOOLS)
+CLEANFILES += $(SYSTEM_TOOLS)
 MEASURE = tests/system/measure.c tests/system/measure.h
 tests_system_acks_SOURCES = tests/system/acks.c $(MEASURE)
 tests_system_load_SOURCES = tests/system/load.c $(MEASURE)
 tests_system_raise_SOURCES = tests/system/raise.c
 tests_system_raise_CFLAGS = $(AM_CFLAGS) $(JANSSON_CFLAGS)
 tests_system_raise_LDADD = libclient.la libbase.la $(JANSSON_LIBS)
-tests_system_rate_SOURCES = tests/system/rate.c $(MEASURE)
 tests_system_spread_SOURCES = tests/system/spread.c $(MEASURE)
 tests_system_stranger_SOURCES = tests/system/stranger.c $(MEASURE)
 tests_system_stranger_LDADD = libbase.la
@@ -128,9 +126,7 @@ EXTRA_DIST += tests/system/broken.c tests/system/skew.c tests/system/state-0.1.t
 CLEANFILES += $(PRELOADED)
 
 # check-TESTS would build all of check_PROGRAMS, most of which only `make check` runs.
-check-system: all tests/system/acks tests/system/load tests/system/raise \
-	tests/system/rate tests/system/spread tests/system/stranger tests/system/told \
-	tests/system/trickle tests/system/watchers $(C_EXAMPLES) $(PRELOADED)
+check-system: all $(SYSTEM_TOOLS) $(C_EXAMPLES) $(PRELOADED)
 	$(AM_V_at)$(MAKE) $(AM_MAKEFLAGS) check-TESTS TESTS='$(SYSTEM_TESTS)' \
 		check_PROGRAMS="$$(printf '%s\n' $(check_PROGRAMS) | \
 			grep -vE '^tests/(unit|sim|fuzz)/' | xargs)"

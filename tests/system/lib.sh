@@ -16,6 +16,8 @@ build=${builddir:-$PWD}
 . "$top/tools/daemons.sh"
 # shellcheck source=tests/views.sh
 . "$top/tests/views.sh"
+# shellcheck source=tests/figures.sh
+. "$top/tests/figures.sh"
 
 RUMORD=${RUMORD:-$build/rumord}
 # Without libtool's script in between, which takes longer than most commands.
@@ -161,6 +163,18 @@ on()
 	local name=$1
 	shift
 	RUMOR_SOCKET=$work/$name.sock "$RUMOR" "$@"
+}
+
+# traffic NAMES: the datagrams that they have received together, and the bytes that they have
+# sent, with the headers of IP and UDP; prints nothing if one does not respond
+traffic()
+{
+	local name
+	for name in $1; do
+		on "$name" status --json
+	done | jq -rs --argjson count "$(wc -w <<<"$1")" 'select(length == $count) | map(.traffic) |
+		"\(map(.datagrams_in) | add) \(map(.datagram_bytes_out + 28 * .datagrams_out +
+			.stream_bytes_out) | add)"'
 }
 
 # start_recorder: records all packets in $work/recording, in the process $recorder

@@ -15,6 +15,8 @@ top=${srcdir:-$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)}
 . "$top/tools/daemons.sh"
 # shellcheck source=tests/views.sh
 . "$top/tests/views.sh"
+# shellcheck source=tests/figures.sh
+. "$top/tests/figures.sh"
 
 # Where ./package left the packages.
 packages=${PACKAGES:-$top/packages}
