@@ -8,7 +8,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/err.h"
 #include "conf/keys.h"
+#include "sim/options.h"
 
 /* Doubles hold every integer up to this one exactly. */
 #define NUMBER_MAX 9e15

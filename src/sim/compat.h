@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
+#include <stdbool.h>
+
 #include "base/units.h"
-#include "sim/options.h"
 
 /*
  * Deprecated command line forms of rumor-sim 0.1. The rest of its interface is in

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "sim/compat_panel.h"
+#include "sim/options.h"
 
 #define TITLE_SIZE 160
 

@@ -6,7 +6,9 @@
 
 #include "base/mem.h"
 #include "base/pack.h"
+#include "base/table.h"
 #include "gossip/node_parts.h"
+#include "gossip/state/store.h"
 
 /* Sizes of the fields in the messages that are modelled, in bytes. */
 #define HASH_SIZE 8

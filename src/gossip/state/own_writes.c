@@ -5,6 +5,7 @@
 
 #include "gossip/state/key.h"
 #include "gossip/state/news.h"
+#include "gossip/state/owners.h"
 #include "gossip/state/store.h"
 
 /* The `defended_below` of a fact until a member is heard. */
