@@ -329,6 +329,30 @@ START_TEST(a_fact_that_another_had_under_this_name_is_outdone)
 }
 END_TEST
 
+START_TEST(a_later_fact_is_taken_over_unless_another_name_wrote_it)
+{
+	struct version version = set("@self/role", "web", false);
+	struct record_view other = bench_write(&bench, 2, "@n1/role", "db");
+	uint64_t self = bench.node->members.self->short_id;
+	const struct record *held;
+
+	own_writes_on_contact(&bench.node->own_writes, self);
+	other.kind = RECORD_FACT;
+	other.stamp = version.stamp + 1000;
+	take(&other);
+	ck_assert(holds("@n1/role", "web"));
+
+	/* An id that this node does not know. */
+	other.writer = sample_short_id(9);
+	other.stamp += 1000;
+	take(&other);
+	ck_assert(holds("@n1/role", "db"));
+	held = store_find(&bench.node->store, SPACE_KEYS, other.key);
+	ck_assert_uint_eq(held->writer, self);
+	ck_assert_uint_eq(held->stamp, other.stamp + 1);
+}
+END_TEST
+
 /* --- members --- */
 
 static struct record_view
@@ -542,6 +566,7 @@ add_own(Suite *suite)
 
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
 	tcase_add_test(tcase, a_fact_that_another_had_under_this_name_is_outdone);
+	tcase_add_test(tcase, a_later_fact_is_taken_over_unless_another_name_wrote_it);
 }
 
 static void
