@@ -10,6 +10,8 @@ AM_SILENT_RULES([yes])
 
 AC_PROG_CC
 AC_USE_SYSTEM_EXTENSIONS
+# The size of time_t stays that of the system, because libevent takes struct timeval.
+AC_SYS_LARGEFILE
 AM_PROG_AR
 AC_PROG_SED
 LT_INIT([disable-static])
@@ -46,6 +48,34 @@ PKG_CHECK_MODULES([SODIUM], [libsodium >= 1.0.18])
 PKG_CHECK_MODULES([XXHASH], [libxxhash >= 0.8.0])
 PKG_CHECK_MODULES([CHECK], [check >= 0.15.2], [have_check=yes], [have_check=no])
 AM_CONDITIONAL([HAVE_CHECK], [test "$have_check" = yes])
+
+AC_CHECK_FUNCS([mallinfo2 malloc_trim])
+AC_CHECK_HEADER([sys/queue.h], [],
+  [AC_MSG_ERROR([sys/queue.h is missing; on Alpine Linux, install bsd-compat-headers])])
+AC_CHECK_HEADER([linux/rtnetlink.h], [],
+  [AC_MSG_ERROR([the kernel headers are missing; on Alpine Linux, install linux-headers])])
+
+# A mismatch links without a warning, and then every timer is wrong.
+AC_CACHE_CHECK([whether libevent has the same time_t], [rumord_cv_libevent_time_t],
+  [saved_CFLAGS=$CFLAGS saved_LIBS=$LIBS
+   CFLAGS="$CFLAGS $LIBEVENT_CFLAGS" LIBS="$LIBEVENT_LIBS $LIBS"
+   AC_RUN_IFELSE([AC_LANG_PROGRAM([[
+       #include <string.h>
+       #include <event2/event.h>
+     ]], [[
+       struct timeval now[2];
+
+       memset(now, 0xff, sizeof(now));
+       event_base_gettimeofday_cached(event_base_new(), now);
+       return now[0].tv_usec == -1 || now[1].tv_sec != -1 ? 42 : 0;
+     ]])],
+     [rumord_cv_libevent_time_t=yes],
+     [AS_IF([test "$ac_status" = 42],
+        [rumord_cv_libevent_time_t=no], [rumord_cv_libevent_time_t=unknown])],
+     [rumord_cv_libevent_time_t=unknown])
+   CFLAGS=$saved_CFLAGS LIBS=$saved_LIBS])
+AS_IF([test "$rumord_cv_libevent_time_t" = no],
+  [AC_MSG_ERROR([libevent was built with another size of time_t; use the same _TIME_BITS for both])])
 
 # Below the prefix, where systemd looks as well. What it names itself may be in /lib: a
 # link on most hosts, which a copy of the installed tree would replace by a folder.

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "base/mem.h"
+#include "base/size.h"
 #include "cli/child.h"
 #include "cli/command.h"
 #include "cli/daemon.h"
@@ -282,7 +283,7 @@ run(struct invocation *invocation)
 		.if_absent = true,
 		.ephemeral = true,
 		.wait = RUMOR_MAJORITY,
-		.members = (size_t)member_count,
+		.members = size_clamp((uint64_t)member_count),
 	};
 	loop_init(&lock.loop, invocation);
 	result = acquire(&lock, wait_ms > 0 ? loop_now() + (uint64_t)wait_ms : 0);

@@ -26,6 +26,7 @@
 #define WORD(member, ctype) CONF_WORD, FIELD(member, ctype)
 #define COUNT(member) CONF_COUNT, FIELD(member, size_t)
 #define SIZE(member) CONF_SIZE, FIELD(member, size_t)
+#define LARGE_SIZE(member) CONF_LARGE_SIZE, FIELD(member, uint64_t)
 #define DURATION(member) CONF_DURATION_US, FIELD(member##_us, uint64_t)
 #define LONG_DURATION(member) CONF_DURATION_MS, FIELD(member##_ms, uint64_t)
 
@@ -89,7 +90,7 @@ const struct conf_key conf_keys[] = {
 
 	{"limits.key_size_max", SIZE(settings.key_size_max), "512", "16", "512"},
 	{"limits.value_size_max", SIZE(settings.value_size_max), "1MiB", "64", "1MiB"},
-	{"limits.state_size_max", SIZE(settings.state_size_max), "1GiB", "1MiB", "1TiB"},
+	{"limits.state_size_max", LARGE_SIZE(settings.state_size_max), "1GiB", "1MiB", "1TiB"},
 	{"limits.member_count_max", COUNT(settings.member_count_max), "16384", "2", "65536"},
 	{"limits.write_rate_max", COUNT(settings.write_rate_max), "0", "0", "10000000"},
 	{"limits.stream_count_max", COUNT(settings.stream_count_max), "64", "2", "4096"},

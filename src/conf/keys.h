@@ -21,6 +21,7 @@ enum conf_type {
 	CONF_RULES,       /* struct control_rules, a list */
 	CONF_COUNT,       /* size_t; from here on they are numbers */
 	CONF_SIZE,        /* size_t, in bytes */
+	CONF_LARGE_SIZE,  /* uint64_t, in bytes; for a maximum beyond 32 bits */
 	CONF_DURATION_US, /* uint64_t, in microseconds */
 	CONF_DURATION_MS, /* uint64_t, in milliseconds */
 };

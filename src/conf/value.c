@@ -9,6 +9,7 @@
 #include "base/bytes.h"
 #include "base/endpoint.h"
 #include "base/mem.h"
+#include "base/size.h"
 #include "base/units.h"
 #include "conf/conf.h"
 #include "conf/rule.h"
@@ -210,6 +211,7 @@ parse_number(const struct conf_key *key, const char *text, void *field, char *re
 	static const enum units units[] = {
 		[CONF_COUNT] = UNITS_COUNT,
 		[CONF_SIZE] = UNITS_SIZE,
+		[CONF_LARGE_SIZE] = UNITS_SIZE,
 		[CONF_DURATION_US] = UNITS_DURATION,
 		[CONF_DURATION_MS] = UNITS_DURATION,
 	};
@@ -218,12 +220,12 @@ parse_number(const struct conf_key *key, const char *text, void *field, char *re
 
 	if (units_parse(&range, text, &number, reason) != ERR_OK)
 		return ERR_INVALID;
-	if (key->type == CONF_DURATION_US)
+	if (key->type == CONF_LARGE_SIZE || key->type == CONF_DURATION_US)
 		*(uint64_t *)field = number;
 	else if (key->type == CONF_DURATION_MS)
 		*(uint64_t *)field = number / 1000;
-	else /* no machine has more than its SIZE_MAX */
-		*(size_t *)field = (size_t)number == number ? (size_t)number : SIZE_MAX;
+	else
+		*(size_t *)field = size_clamp(number);
 	return ERR_OK;
 }
 
@@ -242,6 +244,7 @@ value_parse(const struct conf_key *key, const char *text, void *conf,
 		[CONF_RULES] = parse_rules,
 		[CONF_COUNT] = parse_number,
 		[CONF_SIZE] = parse_number,
+		[CONF_LARGE_SIZE] = parse_number,
 		[CONF_DURATION_US] = parse_number,
 		[CONF_DURATION_MS] = parse_number,
 	};

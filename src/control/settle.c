@@ -5,6 +5,7 @@
 #include "base/bytes.h"
 #include "base/err.h"
 #include "base/mem.h"
+#include "base/size.h"
 #include "base/now.h"
 #include "control/call.h"
 #include "control/failure.h"
@@ -138,7 +139,7 @@ kv_settle(struct call *call)
 	struct settle settle = {
 		.write = kv_write_of(call),
 		.asks_all = bytes_equal(args->wait, bytes_of_string("all")),
-		.member_count = (size_t)args->members,
+		.member_count = size_clamp(args->members),
 	};
 	struct work work = {
 		.timeout_ms =

@@ -6,6 +6,7 @@
 #include <syslog.h>
 
 #include "conf/conf.h"
+#include "base/size.h"
 #include "daemon/log.h"
 
 /* The state, the log, sockets that listen, and what libraries open. */
@@ -30,7 +31,7 @@ raise_limit(size_t count)
 		return count;
 	limit.rlim_cur = limit.rlim_max;
 	(void)setrlimit(RLIMIT_NOFILE, &limit);
-	return limit.rlim_max;
+	return size_clamp(limit.rlim_max);
 }
 
 void

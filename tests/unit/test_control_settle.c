@@ -160,6 +160,18 @@ START_TEST(a_client_that_leaves_ends_what_it_began)
 }
 END_TEST
 
+START_TEST(a_member_count_beyond_32_bits_is_no_quorum_of_one)
+{
+	int fd = world_begin(&world, SETTLE(",\"members\":4294967297"));
+
+	tick();
+	pass_ms(6000);
+	tick();
+	expect_error(fd, 4, "unsettled", "nothing was written");
+	ck_assert(!is_there());
+}
+END_TEST
+
 START_TEST(how_to_wait_needs_a_wait)
 {
 	ck_assert_int_eq(world_code(&world, "kv.set",
@@ -187,5 +199,6 @@ main(void)
 	tcase_add_test(core, a_lock_that_is_not_confirmed_is_deleted);
 	tcase_add_test(core, a_client_that_leaves_ends_what_it_began);
 	tcase_add_test(core, how_to_wait_needs_a_wait);
+	tcase_add_test(core, a_member_count_beyond_32_bits_is_no_quorum_of_one);
 	return run_suite(suite);
 }

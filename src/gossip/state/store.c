@@ -7,6 +7,7 @@
 #include "base/err.h"
 #include "base/kept.h"
 #include "base/mem.h"
+#include "base/size.h"
 #include "base/now.h"
 #include "gossip/state/dirty.h"
 
@@ -43,8 +44,8 @@ node_key(const struct tree_node *node)
 /* --- making --- */
 
 void
-store_init(
-	struct store *store, uint64_t seed, size_t size_max, uint64_t tombstone_life_ms)
+store_init(struct store *store, uint64_t seed, uint64_t size_max,
+	uint64_t tombstone_life_ms)
 {
 	*store = (struct store){
 		.seed = seed,
@@ -56,7 +57,7 @@ store_init(
 	table_init(&store->by_hash);
 	owners_init(&store->owners);
 	heap_init(&store->ends);
-	tombstones_init(&store->tombstones, size_max / TOMBSTONE_SHARE);
+	tombstones_init(&store->tombstones, size_clamp(size_max / TOMBSTONE_SHARE));
 	TAILQ_INIT(&store->deletes);
 	sketch_init(&store->sketch, seed);
 }

@@ -101,7 +101,7 @@ struct store {
 	size_t live_count[SPACE_COUNT];
 	uint64_t freed_count; /* records that have gone since the start */
 	size_t size;          /* bytes of all keys and values */
-	size_t size_max;
+	uint64_t size_max;
 	uint64_t tombstone_life_ms;
 	uint64_t sweep_at_ms;
 	struct dirty *dirty; /* told of what changes, for the disk; NULL for nobody */
@@ -111,7 +111,7 @@ struct store {
 
 /* `seed` keys the hashes and must be the same on all nodes of a cluster. `size_max` is
  * the limit for all keys and values, in bytes; tombstones may take a tenth of it. */
-void store_init(struct store *store, uint64_t seed, size_t size_max,
+void store_init(struct store *store, uint64_t seed, uint64_t size_max,
 	uint64_t tombstone_life_ms);
 void store_fini(struct store *store);
 

@@ -249,10 +249,11 @@ store_has_room(const struct store *store, struct bytes key, size_t value_len)
 bool
 store_can_take(const struct store *store, const struct record_view *view)
 {
-	size_t limit =
+	uint64_t limit =
 		store->size_max > OTHERS_SIZE_MIN ? store->size_max : OTHERS_SIZE_MIN;
 	size_t freed = size_under(store, space_of(view->kind), view->key);
-	size_t size = store->size + RECORD_SIZE * table_count(&store->by_hash);
+	uint64_t size =
+		store->size + (uint64_t)RECORD_SIZE * table_count(&store->by_hash);
 
 	return view->deleted || view->key.len + view->value.len <= freed ||
 	       size <= OTHERS_FACTOR * limit;
