@@ -20,8 +20,10 @@ libbase_la_SOURCES = \
 	src/base/patience.c src/base/patience.h \
 	src/base/prng.c src/base/prng.h \
 	src/base/shares.c src/base/shares.h \
+	src/base/size.h \
 	src/base/table.c src/base/table.h \
 	src/base/thread.c src/base/thread.h \
+	src/base/timestamp.c src/base/timestamp.h \
 	src/base/tree.c src/base/tree.h \
 	src/base/units.c src/base/units.h
 libbase_la_CFLAGS = $(AM_CFLAGS) $(XXHASH_CFLAGS)

@@ -44,7 +44,6 @@ libcli_la_SOURCES = \
 	src/cli/report.c src/cli/report.h \
 	src/cli/set.c \
 	src/cli/status.c \
-	src/cli/timestamp.c src/cli/timestamp.h \
 	src/cli/touch.c \
 	src/cli/version.c \
 	src/cli/wait.c src/cli/wait.h \

@@ -8,7 +8,8 @@
 #include "cli/invocation.h"
 #include "cli/output.h"
 #include "cli/report.h"
-#include "cli/timestamp.h"
+#include "base/clock.h"
+#include "base/timestamp.h"
 #include "client/rumor.h"
 
 struct dump {
@@ -42,7 +43,7 @@ write_header(struct invocation *invocation, const char *prefix, struct dump *dum
 	write_line(json_pack("{ss si ss ss ss ss* so*}", "dump", "begin", "format",
 		DUMP_FORMAT, "cluster", field_text(node, "cluster"), "node",
 		field_text(node, "name"), "time",
-		timestamp_format(timestamp_now(), time), "prefix",
+		timestamp_format(clock_wall_ms(), time), "prefix",
 		is_whole ? NULL : prefix, "count",
 		is_whole ? json_integer((json_int_t)dump->total) : NULL));
 	json_decref(status);

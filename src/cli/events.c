@@ -8,7 +8,8 @@
 
 #include "base/mem.h"
 #include "cli/report.h"
-#include "cli/timestamp.h"
+#include "base/clock.h"
+#include "base/timestamp.h"
 
 enum rumor_result
 event_check_name(const struct invocation *invocation)
@@ -27,7 +28,7 @@ event_make_id(char id[EVENT_ID_SIZE])
 	/* Without random numbers the time alone has to do. */
 	if (getrandom(&number, sizeof(number), 0) < 0)
 		number = 0;
-	snprintf(id, EVENT_ID_SIZE, "%s-%08x", timestamp_format(timestamp_now(), time),
+	snprintf(id, EVENT_ID_SIZE, "%s-%08x", timestamp_format(clock_wall_ms(), time),
 		number);
 }
 

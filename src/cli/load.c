@@ -13,7 +13,8 @@
 #include "cli/load_batch.h"
 #include "cli/output.h"
 #include "cli/report.h"
-#include "cli/timestamp.h"
+#include "base/size.h"
+#include "base/timestamp.h"
 
 /* How many refused keys are reported one by one. A daemon that is full could refuse a
  * million. */
@@ -437,8 +438,9 @@ run(struct invocation *invocation)
 			{
 				.invocation = invocation,
 				.node = field_text(info, "node"),
-				.value_len_max = field_count(
-					json_object_get(info, "limits"), "value_bytes"),
+				.value_len_max = size_clamp(
+					field_count(json_object_get(info, "limits"),
+						"value_bytes")),
 				.overwrites = prefix != NULL ||
 					      invocation_has(invocation, "overwrite"),
 				.is_dry_run = invocation_has(invocation, "dry-run"),

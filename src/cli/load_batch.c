@@ -10,7 +10,8 @@
 #include "base/mem.h"
 #include "cli/daemon.h"
 #include "cli/report.h"
-#include "cli/timestamp.h"
+#include "base/clock.h"
+#include "base/timestamp.h"
 #include "client/call.h"
 
 /* Two times of expiry with a smaller difference are considered equal. The daemon is
@@ -79,7 +80,7 @@ load_batch_add(
 			batch->value_len_max);
 		refuse(entry, reason);
 	}
-	if (has_expired(entry, timestamp_now()))
+	if (has_expired(entry, clock_wall_ms()))
 		finish(entry, FATE_EXPIRED);
 }
 
@@ -113,7 +114,7 @@ send_request(const struct load_batch *batch, const char *method, json_t *params)
 static enum rumor_result
 ask(const struct load_batch *batch, struct entry *entry)
 {
-	uint64_t now_ms = timestamp_now();
+	uint64_t now_ms = clock_wall_ms();
 	json_t *params;
 
 	if (entry->step == STEP_READ) {

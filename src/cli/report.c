@@ -9,7 +9,7 @@
 
 #include "base/bytes.h"
 #include "cli/escape.h"
-#include "cli/timestamp.h"
+#include "base/clock.h"
 
 #define TEXT_SIZE 2048
 
@@ -88,7 +88,7 @@ report_failure(const struct invocation *invocation, enum rumor_result result,
 void
 report_progress(const char *what, uint64_t count, uint64_t done, uint64_t total)
 {
-	uint64_t now_ms = timestamp_now();
+	uint64_t now_ms = clock_wall_ms();
 
 	/* If the clock was set back the difference is a large number. */
 	if (now_ms - progress_time_ms < REDRAW_INTERVAL_MS)

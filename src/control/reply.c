@@ -4,12 +4,10 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <time.h>
 
 #include "base/base64.h"
+#include "base/timestamp.h"
 #include "base/now.h"
-
-#define WALL_MS_MAX UINT64_C(253402300799999) /* the end of the year 9999 */
 
 size_t
 reply_len(const struct reply *reply)
@@ -277,34 +275,12 @@ reply_us_as_ms(struct reply *reply, const char *name, uint64_t time_us)
 	put_text(reply, text);
 }
 
-/* Writes `count` digits and then the character that follows them. */
-static char *
-append_digits(char *text, unsigned value, size_t count, char next)
-{
-	for (size_t i = count; i-- > 0; value /= 10)
-		text[i] = (char)('0' + value % 10);
-	text[count] = next;
-	return text + count + 1;
-}
-
 void
 reply_time(struct reply *reply, const char *name, uint64_t wall_ms)
 {
-	uint64_t shown_ms = wall_ms < WALL_MS_MAX ? wall_ms : WALL_MS_MAX;
-	time_t seconds = (time_t)(shown_ms / SECOND_MS);
-	struct tm parts;
-	char text[sizeof("9999-12-31T23:59:59.999Z")];
-	char *end = text;
+	char text[TIMESTAMP_TEXT_SIZE];
 
-	gmtime_r(&seconds, &parts);
-	end = append_digits(end, (unsigned)parts.tm_year + 1900, 4, '-');
-	end = append_digits(end, (unsigned)parts.tm_mon + 1, 2, '-');
-	end = append_digits(end, (unsigned)parts.tm_mday, 2, 'T');
-	end = append_digits(end, (unsigned)parts.tm_hour, 2, ':');
-	end = append_digits(end, (unsigned)parts.tm_min, 2, ':');
-	end = append_digits(end, (unsigned)parts.tm_sec, 2, '.');
-	end = append_digits(end, (unsigned)(shown_ms % SECOND_MS), 3, 'Z');
-	reply_string(reply, name, bytes_of(text, (size_t)(end - text)));
+	reply_text(reply, name, timestamp_format(wall_ms, text));
 }
 
 void

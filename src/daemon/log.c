@@ -7,7 +7,6 @@
 #include <limits.h>
 #include <poll.h>
 #include <pthread.h>
-#include <semaphore.h>
 #include <stdatomic.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -15,10 +14,12 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <syslog.h>
-#include <time.h>
 #include <unistd.h>
 
+#include "base/clock.h"
+#include "base/now.h"
 #include "base/thread.h"
+#include "base/timestamp.h"
 
 /* What is longer is cut: a pipe takes no more in one piece. */
 #define LINE_SIZE PIPE_BUF
@@ -27,14 +28,13 @@
 #define ROOM_SIZE (128 * 1024)
 
 /* How long the end of the process waits for whoever reads. */
-#define FLUSH_SECONDS 1
+#define FLUSH_US SECOND_US
 
 static struct {
 	pthread_once_t once;
 	int to; /* the pipe to the thread; standard error when there is no thread */
 	int from;
 	atomic_uint_fast64_t waiting; /* lines that the thread has not written */
-	sem_t written;                /* posted after each time that it has written */
 	atomic_uint_fast64_t dropped;
 	uint64_t dropped_told; /* in the log itself; only the thread uses it */
 	int level_max;
@@ -74,17 +74,12 @@ static const char *const level_names[] = {"emergency", "alert", "critical", "err
 static size_t
 print_head(char line[LINE_SIZE], int level)
 {
-	struct timespec now;
-	struct tm parts;
-	size_t len;
+	char time[TIMESTAMP_TEXT_SIZE];
 
 	if (logging.is_journal)
 		return (size_t)snprintf(line, LINE_SIZE, "<%d>", level);
-	clock_gettime(CLOCK_REALTIME, &now);
-	gmtime_r(&now.tv_sec, &parts);
-	len = strftime(line, LINE_SIZE, "%Y-%m-%dT%H:%M:%S", &parts);
-	return len + (size_t)snprintf(line + len, LINE_SIZE - len,
-			     ".%03ldZ %s: ", now.tv_nsec / 1000000, level_names[level]);
+	return (size_t)snprintf(line, LINE_SIZE,
+		"%s %s: ", timestamp_format(clock_wall_ms(), time), level_names[level]);
 }
 
 /* --- the thread --- */
@@ -151,7 +146,6 @@ run(void *context)
 		if (done == len && logging.dropped != logging.dropped_told)
 			write_notice();
 		logging.waiting -= count_lines(text, len);
-		sem_post(&logging.written);
 	}
 	return context;
 }
@@ -166,7 +160,6 @@ start(void)
 	if (pipe2(ends, O_CLOEXEC) != 0)
 		return;
 	logging.from = ends[0];
-	sem_init(&logging.written, 0, 0);
 	if (fcntl(ends[1], F_SETFL, O_NONBLOCK) == 0 &&
 		thread_start(&thread, run, NULL) == 0) {
 		pthread_detach(thread);
@@ -246,11 +239,8 @@ log_dropped_count(void)
 void
 log_flush(void)
 {
-	struct timespec until;
-	int failed = 0;
+	uint64_t until_us = clock_us(CLOCK_MONOTONIC) + FLUSH_US;
 
-	clock_gettime(CLOCK_MONOTONIC, &until);
-	until.tv_sec += FLUSH_SECONDS;
-	while (failed == 0 && logging.waiting != 0)
-		failed = sem_clockwait(&logging.written, CLOCK_MONOTONIC, &until);
+	while (logging.waiting != 0 && clock_us(CLOCK_MONOTONIC) < until_us)
+		poll(NULL, 0, 1);
 }

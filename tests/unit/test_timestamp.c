@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/timestamp.h"
+#include "base/timestamp.h"
 
 #include <stddef.h>
+#include <string.h>
+#include <time.h>
 
 #include "run.h"
 
@@ -12,6 +14,10 @@ static const struct {
 	{"1970-01-01T00:00:00.000Z", 0},
 	{"2023-11-14T22:13:20.123Z", UINT64_C(1700000000123)},
 	{"2024-02-29T00:00:00.000Z", UINT64_C(1709164800000)},
+	{"2038-01-19T03:14:08.000Z", UINT64_C(2147483648000)},
+	{"2100-03-01T00:00:00.000Z", UINT64_C(4107542400000)},
+	{"2106-02-07T06:28:16.000Z", UINT64_C(4294967296000)},
+	{"2400-02-29T23:59:59.999Z", UINT64_C(13574649599999)},
 	{"9999-12-31T23:59:59.999Z", UINT64_C(253402300799999)},
 };
 
@@ -23,6 +29,30 @@ START_TEST(a_time_is_written_and_read_alike)
 	ck_assert_str_eq(timestamp_format(cases[_i].wall_ms, text), cases[_i].text);
 	ck_assert(timestamp_parse(cases[_i].text, &wall_ms));
 	ck_assert_uint_eq(wall_ms, cases[_i].wall_ms);
+}
+END_TEST
+
+/* The C library is the reference as far as its time_t goes. */
+START_TEST(every_day_of_500_years_is_that_of_the_c_library)
+{
+	for (uint64_t seconds = 0; seconds < UINT64_C(500) * 365 * 86400;
+		seconds += 86399) {
+		time_t narrow = (time_t)seconds;
+		char text[TIMESTAMP_TEXT_SIZE];
+		char wanted[TIMESTAMP_TEXT_SIZE];
+		uint64_t wall_ms;
+		struct tm parts;
+
+		timestamp_format(seconds * 1000, text);
+		if (!timestamp_parse(text, &wall_ms) || wall_ms != seconds * 1000)
+			ck_abort_msg("%s is not read as it was written", text);
+		if ((uint64_t)narrow != seconds)
+			continue;
+		strftime(wanted, sizeof(wanted), "%Y-%m-%dT%H:%M:%S.000Z",
+			gmtime_r(&narrow, &parts));
+		if (strcmp(text, wanted) != 0)
+			ck_abort_msg("%s should be %s", text, wanted);
+	}
 }
 END_TEST
 
@@ -81,6 +111,7 @@ main(void)
 
 	tcase_add_loop_test(tcase, a_time_is_written_and_read_alike, 0,
 		(int)(sizeof(cases) / sizeof(cases[0])));
+	tcase_add_test(tcase, every_day_of_500_years_is_that_of_the_c_library);
 	tcase_add_test(tcase, decimals_may_be_fewer_or_missing);
 	tcase_add_loop_test(tcase, what_is_no_such_time_is_refused, 0,
 		(int)(sizeof(bad) / sizeof(bad[0])));
