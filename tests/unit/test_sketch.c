@@ -138,6 +138,22 @@ START_TEST(the_places_of_an_item_are_known)
 }
 END_TEST
 
+/* These gaps are so close to a whole number that the 80 bits of an x87 give another
+ * one. */
+START_TEST(a_gap_is_computed_with_the_precision_of_a_double)
+{
+	static volatile uint64_t states[] = {
+		UINT64_C(0x16b3937aeb3f2965), UINT64_C(0x4f6555e374c15a1f)};
+	struct sketch_walk near = {.state = states[0], .at = 1};
+	struct sketch_walk far = {.state = states[1], .at = 148};
+
+	sketch_walk_on(&near);
+	sketch_walk_on(&far);
+	ck_assert_uint_eq((size_t)near.at, 5);
+	ck_assert_uint_eq((size_t)far.at, 199);
+}
+END_TEST
+
 START_TEST(more_symbols_begin_with_the_same_ones)
 {
 	sketch_reset(&other, SKETCH_LENGTH, 1);
@@ -433,6 +449,7 @@ main(void)
 	tcase_add_test(
 		symbols, an_item_is_in_symbol_i_with_probability_1_of_1_and_half_i);
 	tcase_add_test(symbols, the_places_of_an_item_are_known);
+	tcase_add_test(symbols, a_gap_is_computed_with_the_precision_of_a_double);
 	tcase_add_test(symbols, more_symbols_begin_with_the_same_ones);
 	tcase_add_test(symbols, a_part_of_the_symbols_is_changed_like_all);
 	tcase_add_checked_fixture(ranges, set_up, tear_down);

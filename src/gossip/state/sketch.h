@@ -74,13 +74,17 @@ struct sketch_walk sketch_walk(const struct sketch *sketch, uint64_t item);
 
 /* Goes on to the next symbol. The gap is (1.5 + i) · ((1 − u)^(−1/2) − 1), rounded up,
  * for a u uniform in [0, 1). It takes only basic operations and sqrt(), which are
- * exact, so that all machines draw the same. */
+ * exact, so that all machines draw the same. Each result is assigned, which rounds it
+ * to a double where the FPU computes with more bits (x87). */
 static inline void
 sketch_walk_on(struct sketch_walk *walk)
 {
 	double left = 1 - (double)(prng_step(&walk->state) >> 11) * 0x1p-53;
+	double root = sqrt(left);
+	double inverse = 1 / root;
+	double gap = (1.5 + walk->at) * (inverse - 1);
 
-	walk->at += ceil((1.5 + walk->at) * (1 / sqrt(left) - 1));
+	walk->at += ceil(gap);
 }
 
 /* Adds what is in `other`, or takes it out: with exclusive or both are the same. */
