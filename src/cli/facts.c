@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include <ctype.h>
+#include <errno.h>
 #include <float.h>
+#include <inttypes.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -33,6 +35,10 @@ struct facts {
 	bool has_json;
 	enum aggregate aggregate; /* AGGREGATE_COUNT: each fact is printed */
 	long double numbers[AGGREGATE_COUNT];
+	/* The sum, minimum and maximum are exact while all values are integers of 64
+	 * bits. A long double has only 53 on 32-bit ARM. */
+	int64_t integers[AGGREGATE_COUNT];
+	bool is_inexact;
 	json_t *nodes; /* an object whose names are the nodes that have it */
 	enum rumor_result result;
 };
@@ -55,6 +61,24 @@ read_number(const char *text, size_t text_len, long double *ret_number)
 }
 
 static void
+add_integer(struct facts *facts, const char *text, bool is_first)
+{
+	int64_t *integers = facts->integers;
+	int64_t integer;
+	char *end;
+
+	errno = 0;
+	integer = strtoll(text, &end, 10);
+	if (errno != 0 || end[strspn(end, " \t\r\n")] != '\0' ||
+		__builtin_add_overflow(integers[SUM], integer, &integers[SUM]))
+		facts->is_inexact = true;
+	if (is_first || integer < integers[MIN])
+		integers[MIN] = integer;
+	if (is_first || integer > integers[MAX])
+		integers[MAX] = integer;
+}
+
+static void
 add_value(struct facts *facts, const char *node, const char *value, size_t value_len)
 {
 	long double *numbers = facts->numbers;
@@ -66,6 +90,8 @@ add_value(struct facts *facts, const char *node, const char *value, size_t value
 			facts->name, node, value);
 		return;
 	}
+	if (facts->aggregate != COUNT)
+		add_integer(facts, value, is_first);
 	numbers[COUNT]++;
 	numbers[SUM] += number;
 	numbers[AVG] = numbers[SUM] / numbers[COUNT];
@@ -107,13 +133,18 @@ take_fact(void *context, const json_t *item)
 static void
 write_aggregate(const struct facts *facts)
 {
-	long double number = facts->numbers[facts->aggregate];
+	enum aggregate aggregate = facts->aggregate;
+	char text[LDBL_DIG + 32];
 
-	if (facts->has_json)
-		output_line(
-			"{\"%s\":%.*Lg}", aggregates[facts->aggregate], DIGITS, number);
+	if (aggregate == COUNT || aggregate == AVG || facts->is_inexact)
+		snprintf(
+			text, sizeof(text), "%.*Lg", DIGITS, facts->numbers[aggregate]);
 	else
-		output_line("%.*Lg", DIGITS, number);
+		snprintf(text, sizeof(text), "%" PRId64, facts->integers[aggregate]);
+	if (facts->has_json)
+		output_line("{\"%s\":%s}", aggregates[aggregate], text);
+	else
+		output_line("%s", text);
 }
 
 static enum rumor_result

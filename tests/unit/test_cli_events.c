@@ -49,6 +49,7 @@ START_TEST(only_numbers_are_computed_with)
 		{TWO_FACTS("0.1", "0.2"), "0.3\n"},
 		{TWO_FACTS("-1.5", " 1e3\\n"), "998.5\n"},
 		{TWO_FACTS("9007199254740993", "1"), "9007199254740994\n"},
+		{TWO_FACTS("9223372036854775806", "1"), "9223372036854775807\n"},
 		{TWO_FACTS("1", ""), NULL},
 		{TWO_FACTS("1", "inf"), NULL},
 		{TWO_FACTS("1", "0x10"), NULL},
