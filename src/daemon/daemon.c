@@ -4,7 +4,6 @@
 #include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <malloc.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -39,12 +38,6 @@
 #include "net/udp.h"
 #include "seal/sealer.h"
 #include "storage/storage.h"
-
-/* Larger blocks go back to the system as soon as they are freed. */
-#define LARGE_BLOCK_SIZE (256 * 1024)
-
-/* Less free memory than this is kept for later. */
-#define FREE_SIZE_MAX ((size_t)1 << 20)
 
 /* Who has connected before a reload can send a request and is answered, but not for
  * ever. Who connects later waits for the program that comes. */
@@ -282,9 +275,7 @@ on_timer(evutil_socket_t fd, short what, void *context)
 	(void)what;
 	driver_update_time(&daemon->driver);
 	tell_manager(daemon);
-	/* Free memory between blocks in use stays with the process otherwise. */
-	if (mallinfo2().fordblks > FREE_SIZE_MAX)
-		malloc_trim(0);
+	memory_trim();
 }
 
 static void
@@ -429,9 +420,6 @@ run(struct conf *conf, struct handover *handover, char *argv[])
 	enum err err;
 	bool complete;
 
-	/* Otherwise malloc raises the limit with each large block that is freed. */
-	mallopt(M_MMAP_THRESHOLD, LARGE_BLOCK_SIZE);
-	mallopt(M_TRIM_THRESHOLD, 4 * LARGE_BLOCK_SIZE);
 	log_set_level(LOG_ERR + conf->log.level);
 	memory_guard();
 	if (!conf->security.insecure)

@@ -3,7 +3,6 @@
 
 #include <inttypes.h>
 #include <malloc.h>
-#include <pthread.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -21,8 +20,11 @@
 
 #define MIB ((uint64_t)1 << 20)
 
-/* Of threads. All of it counts as asked for, used or not. */
-#define STACK_SIZE ((size_t)1 << 20)
+/* Larger blocks go back to the system as soon as they are freed. */
+#define LARGE_BLOCK_SIZE (256 * 1024)
+
+/* Less free memory than this is kept for later. */
+#define FREE_SIZE_MAX ((size_t)1 << 20)
 
 /* Sanitizers ask for far more than they use. */
 #ifdef SANITIZED
@@ -100,16 +102,25 @@ wipe_and_free(void *memory)
 void
 memory_init(void)
 {
-	pthread_attr_t attributes;
-
 	at_quick_exit(on_exhausted);
 	/* What libraries do without memory is tried by nobody. */
 	event_set_mem_functions(allocate, resize, free);
 	json_set_alloc_funcs(allocate, wipe_and_free);
-	pthread_attr_init(&attributes);
-	pthread_attr_setstacksize(&attributes, STACK_SIZE);
-	pthread_setattr_default_np(&attributes);
-	pthread_attr_destroy(&attributes);
+#ifdef M_MMAP_THRESHOLD
+	/* Otherwise malloc raises the limit with each large block that is freed. */
+	mallopt(M_MMAP_THRESHOLD, LARGE_BLOCK_SIZE);
+	mallopt(M_TRIM_THRESHOLD, 4 * LARGE_BLOCK_SIZE);
+#endif
+}
+
+/* The allocator of musl has no such call, and releases free pages by itself. */
+void
+memory_trim(void)
+{
+#if defined(HAVE_MALLINFO2) && defined(HAVE_MALLOC_TRIM)
+	if (mallinfo2().fordblks > FREE_SIZE_MAX)
+		malloc_trim(0);
+#endif
 }
 
 void

@@ -14,6 +14,9 @@ void memory_init(void);
  * when little is left: at the start, and from time to time. */
 void memory_guard(void);
 
+/* Returns free memory between blocks in use to the system. */
+void memory_trim(void);
+
 /* From now on the system writes no core dump of this process, and only root can read
  * its memory, trace it or look into its folder in /proc. */
 void memory_hide(void);

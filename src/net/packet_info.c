@@ -5,24 +5,23 @@
 
 #include "net/sockaddr.h"
 
+/* The buffer has room for one control message, and no other kind is enabled. */
 struct address
 packet_info_read(const struct msghdr *header)
 {
-	struct msghdr copy = *header;
+	struct cmsghdr *item = CMSG_FIRSTHDR(header);
 	struct in_pktinfo ipv4;
 	struct in6_pktinfo ipv6;
 
-	for (struct cmsghdr *item = CMSG_FIRSTHDR(&copy); item != NULL;
-		item = CMSG_NXTHDR(&copy, item)) {
-		if (item->cmsg_level == IPPROTO_IP && item->cmsg_type == IP_PKTINFO) {
-			memcpy(&ipv4, CMSG_DATA(item), sizeof(ipv4));
-			return sockaddr_ip(AF_INET, &ipv4.ipi_addr, 0);
-		}
-		if (item->cmsg_level == IPPROTO_IPV6 &&
-			item->cmsg_type == IPV6_PKTINFO) {
-			memcpy(&ipv6, CMSG_DATA(item), sizeof(ipv6));
-			return sockaddr_ip(AF_INET6, &ipv6.ipi6_addr, 0);
-		}
+	if (item == NULL)
+		return (struct address){0};
+	if (item->cmsg_level == IPPROTO_IP && item->cmsg_type == IP_PKTINFO) {
+		memcpy(&ipv4, CMSG_DATA(item), sizeof(ipv4));
+		return sockaddr_ip(AF_INET, &ipv4.ipi_addr, 0);
+	}
+	if (item->cmsg_level == IPPROTO_IPV6 && item->cmsg_type == IPV6_PKTINFO) {
+		memcpy(&ipv6, CMSG_DATA(item), sizeof(ipv6));
+		return sockaddr_ip(AF_INET6, &ipv6.ipi6_addr, 0);
 	}
 	return (struct address){0};
 }
@@ -34,10 +33,10 @@ write_item(struct msghdr *header, void *control, int level, int type, const void
 	struct cmsghdr *item = control;
 
 	header->msg_control = control;
-	header->msg_controllen = CMSG_SPACE(size);
+	header->msg_controllen = (socklen_t)CMSG_SPACE(size);
 	item->cmsg_level = level;
 	item->cmsg_type = type;
-	item->cmsg_len = CMSG_LEN(size);
+	item->cmsg_len = (socklen_t)CMSG_LEN(size);
 	memcpy(CMSG_DATA(item), info, size);
 }
 
