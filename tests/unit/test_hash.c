@@ -76,6 +76,26 @@ START_TEST(a_pair_hashes_as_its_sixteen_bytes)
 }
 END_TEST
 
+START_TEST(pieces_hash_as_the_whole)
+{
+	static uint8_t data[5000];
+	struct prng prng;
+
+	prng_init(&prng, SEED);
+	for (size_t i = 0; i < sizeof(data); i++)
+		data[i] = (uint8_t)prng_next(&prng);
+	for (size_t len = 0; len <= sizeof(data); len += 1 + len / 16) {
+		size_t cut = (size_t)prng_below(&prng, len + 1);
+		struct hasher *hasher = hasher_new(len);
+
+		hasher_add(hasher, bytes_of(data, cut));
+		hasher_add(hasher, bytes_of(data + cut, len - cut));
+		ck_assert_uint_eq(
+			hasher_finish(hasher), hash_bytes(bytes_of(data, len), len));
+	}
+}
+END_TEST
+
 int
 main(void)
 {
@@ -88,5 +108,6 @@ main(void)
 	tcase_add_test(tcase, no_bytes_hash_the_same_wherever_they_are);
 	tcase_add_test(tcase, pairs_have_golden_hashes);
 	tcase_add_test(tcase, a_pair_hashes_as_its_sixteen_bytes);
+	tcase_add_test(tcase, pieces_hash_as_the_whole);
 	return run_suite(suite);
 }
