@@ -140,11 +140,11 @@ START_TEST(long_use_keeps_order_and_bounds_memory)
 	prng_init(&prng, 1);
 	for (size_t step = 0; step < 5000; step++) {
 		size_t room = 1000 - buffer_len(&buffer);
-		size_t len = prng_below(&prng, room + 1);
+		size_t len = (size_t)prng_below(&prng, room + 1);
 		uint8_t *data = buffer_reserve(&buffer, len);
 
 		ck_assert_ptr_nonnull(data);
-		len = prng_below(&prng, len + 1);
+		len = (size_t)prng_below(&prng, len + 1);
 		for (size_t i = 0; i < len; i++)
 			data[i] = in++;
 		buffer_commit(&buffer, len);
@@ -152,7 +152,7 @@ START_TEST(long_use_keeps_order_and_bounds_memory)
 
 		struct bytes bytes = buffer_bytes(&buffer);
 
-		len = prng_below(&prng, bytes.len + 1);
+		len = (size_t)prng_below(&prng, bytes.len + 1);
 		for (size_t i = 0; i < len; i++)
 			wrong += bytes.data[i] != out++;
 		buffer_consume(&buffer, len);

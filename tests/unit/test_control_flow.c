@@ -137,7 +137,7 @@ START_TEST(a_client_that_does_not_read_is_not_read_from)
 	/* What waits here and in the socket, and one answer beyond. */
 	ck_assert_uint_lt(answered * value_len, CALL_OUTPUT_SIZE_MAX + 1000000);
 
-	char *answer = world_read_lines(&world, fd, answered + 20);
+	char *answer = world_read_lines(&world, fd, (size_t)answered + 20);
 
 	strrchr(answer, '\n')[1] = '\0';
 

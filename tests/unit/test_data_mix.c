@@ -49,7 +49,7 @@ write_somewhere(void)
 	static const char *const keys[KEY_COUNT] = {
 		"a", "b", "c", "d", "@self/a", "@self/b"};
 	unsigned number = some_node();
-	size_t key = prng_below(&prng, KEY_COUNT);
+	size_t key = (size_t)prng_below(&prng, KEY_COUNT);
 	struct write write = {
 		.key = bytes_of_string(keys[key]),
 		.value = bytes_of_string(sample_name((unsigned)prng_below(&prng, 99))),
@@ -154,7 +154,7 @@ expect_quiet(void)
 
 	for (unsigned i = 1; i <= NODE_COUNT; i++) {
 		node_status(lan.nodes[i], &status);
-		applied[i] = status.records_applied;
+		applied[i] = (size_t)status.records_applied;
 	}
 	lan_run_ms(&lan, MENDED_MS);
 	ck_assert_uint_eq(lan.stream_count, stream_count);

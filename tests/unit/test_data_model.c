@@ -91,7 +91,7 @@ static void
 write_somewhere(void)
 {
 	unsigned number = some_node();
-	struct written written = {.key = prng_below(&prng, KEY_COUNT)};
+	struct written written = {.key = (unsigned)prng_below(&prng, KEY_COUNT)};
 	struct write write = {
 		.key = bytes_of_string(sample_name((unsigned)written.key)),
 		.value = bytes_of(&write_count, sizeof(write_count)),

@@ -422,7 +422,7 @@ START_TEST(two_live_nodes_of_one_name_are_shown_and_not_fought_over)
 	ck_assert_int_eq(lan_state(&lan, 1, 2), MEMBER_ALIVE);
 	ck_assert_int_eq(lan_state(&lan, 1, 4), MEMBER_ALIVE);
 	ck_assert_uint_ge(lan.notices[1][NOTICE_NAME_CONFLICT], 1);
-	before = lan.nodes[1]->merge.applied;
+	before = (size_t)lan.nodes[1]->merge.applied;
 	lan_run_ms(&lan, LONG_MS);
 	ck_assert_uint_eq(lan.nodes[1]->merge.applied, before);
 }

@@ -433,7 +433,7 @@ START_TEST(random_bytes_end_the_stream_or_wait_for_more)
 	prng_init(&prng, 1);
 	for (int i = 0; i < 3000; i++) {
 		uint32_t stream = bench_accept(&bench, 2);
-		size_t len = prng_below(&prng, 200);
+		size_t len = (size_t)prng_below(&prng, 200);
 
 		if (i % 2 == 0)
 			say_header(2);

@@ -176,7 +176,7 @@ START_TEST(random_use_agrees_with_a_naive_queue)
 
 	prng_init(&prng, 1);
 	for (size_t step = 1; step <= 20000; step++) {
-		size_t i = prng_below(&prng, TIMER_COUNT);
+		size_t i = (size_t)prng_below(&prng, TIMER_COUNT);
 		uint64_t at = prng_below(&prng, 100);
 
 		switch (prng_below(&prng, 4)) {

@@ -183,7 +183,7 @@ receive(struct process *process, struct mail *mail, struct prng *prng)
 	if (mail->count == 0)
 		return;
 
-	size_t i = prng_below(prng, mail->count);
+	size_t i = (size_t)prng_below(prng, mail->count);
 	uint64_t stamp = mail->stamps[i];
 
 	mail->stamps[i] = mail->stamps[--mail->count];

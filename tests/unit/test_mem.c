@@ -74,7 +74,7 @@ START_TEST(an_array_grows_by_one_element_and_more)
 	size_t size = 0;
 
 	for (uint64_t i = 0; i < 1000; i++) {
-		numbers = mem_grow(numbers, i, &size, sizeof(*numbers));
+		numbers = mem_grow(numbers, (size_t)i, &size, sizeof(*numbers));
 		ck_assert_uint_gt(size, i);
 		numbers[i] = i;
 	}
@@ -120,7 +120,7 @@ START_TEST(without_memory_the_process_ends)
 #ifdef SANITIZED
 	exit(MEM_EXHAUSTED);
 #endif
-	free(mem_new((size_t)1 << 60));
+	free(mem_new(SIZE_MAX - 4095));
 }
 END_TEST
 

@@ -60,7 +60,7 @@ set_up_feedback(uint64_t feedback)
 {
 	set_up(STRATEGY_PUSH);
 	settings.fanout = 1;
-	settings.feedback = feedback;
+	settings.feedback = (size_t)feedback;
 }
 
 static void

@@ -175,7 +175,7 @@ START_TEST(damaged_datagrams_do_no_harm)
 	prng_init(&prng, (uint64_t)_i);
 	bench_join_up_to(&bench, 4);
 	for (int i = 0; i < 20000; i++) {
-		size_t flips = prng_below(&prng, 4);
+		size_t flips = (size_t)prng_below(&prng, 4);
 		struct record_view view =
 			bench_write(&bench, 2, sample_name((unsigned)i % 9), "v");
 		struct message message = {
@@ -195,7 +195,8 @@ START_TEST(damaged_datagrams_do_no_harm)
 			datagram[WIRE_HEADER_SIZE +
 				 prng_below(&prng, writer.len - WIRE_HEADER_SIZE)] ^=
 				(uint8_t)(1 << prng_below(&prng, 8));
-		receive(bytes_of(datagram, writer.len - prng_below(&prng, 8) / 7));
+		receive(bytes_of(
+			datagram, writer.len - (size_t)prng_below(&prng, 8) / 7));
 		if (i % 100 == 0)
 			bench_pass_us(&bench, 10 * MS_US);
 		if (i % 1000 == 0)
@@ -490,7 +491,7 @@ START_TEST(the_links_become_a_tree)
 		lan_run_ms(&lan, 500);
 	}
 	for (unsigned i = 1; i <= LAN_NODE_COUNT_MAX; i++)
-		duplicates[i] = lan.nodes[i]->merge.duplicates;
+		duplicates[i] = (size_t)lan.nodes[i]->merge.duplicates;
 	for (unsigned i = 0; i < 20; i++) {
 		lan_set(&lan, 1, "k", sample_name(i));
 		lan_run_ms(&lan, 500);

@@ -269,7 +269,7 @@ START_TEST(nothing_is_lost_or_reordered)
 
 	prng_init(&prng, 1);
 	for (int round = 0; round < 500; round++) {
-		size_t burst = prng_below(&prng, 200);
+		size_t burst = (size_t)prng_below(&prng, 200);
 
 		for (size_t i = 0; i < burst; i++) {
 			unsigned to = 1 + (unsigned)prng_below(&prng, 5);

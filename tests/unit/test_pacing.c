@@ -26,7 +26,7 @@ init_with(uint64_t rate)
 {
 	struct settings settings = sample_settings(1);
 
-	settings.byte_budget = rate;
+	settings.byte_budget = (size_t)rate;
 	settings.probe_interval_us = 3600 * SECOND_US;
 	bench_init(&bench, &settings);
 	bench.node->probes.round_at_us = UINT64_MAX;

@@ -331,7 +331,7 @@ START_TEST(random_bytes_parse_only_in_canonical_form)
 		uint64_t random[2] = {prng_next(&prng), prng_next(&prng)};
 		uint8_t data[10];
 		struct reader reader =
-			reader_of(bytes_of(random, 1 + prng_below(&prng, 16)));
+			reader_of(bytes_of(random, 1 + (size_t)prng_below(&prng, 16)));
 		struct writer writer = writer_of(data, sizeof(data));
 		uint64_t value = read_varint(&reader);
 

@@ -344,7 +344,7 @@ START_TEST(after_many_changes_all_is_as_it_was_given)
 			bool removes = next_random(&random) % (round % 3 + 2) == 0;
 			size_t len = next_random(&random) % 10 == 0 ? 5000 : 200;
 
-			len = next_random(&random) % len;
+			len = (size_t)(next_random(&random) % len);
 			snprintf(text, sizeof(text), "%u/%0*u", n % 7, 20, n);
 			model[n] = removes ? 0 : (unsigned)len + 1;
 			if (removes) {

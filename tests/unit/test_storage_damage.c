@@ -193,7 +193,7 @@ START_TEST(a_flipped_bit_is_noticed)
 
 	for (size_t i = 0; i < DAMAGES; i++) {
 		size_t size = i % 3 == 0 ? HEAD_SIZE : file_size;
-		size_t bit = next_random(&random) % (8 * size);
+		size_t bit = (size_t)(next_random(&random) % (8 * size));
 		bool is_used = bit / 8 < HEAD_SIZE || bit / 8 >= ROWS_AT;
 
 		file[bit / 8] ^= (uint8_t)(1U << bit % 8);
@@ -250,9 +250,10 @@ START_TEST(overwritten_ranges_lose_nothing_in_silence)
 	uint8_t *copy = mem_new(file_size);
 
 	for (size_t i = 0; i < DAMAGES / 3; i++) {
-		size_t from = next_random(&random) % file_size;
-		size_t len = 1 + next_random(&random) % (i % 2 == 0 ? 40 : 8000);
-		size_t other = next_random(&random) % file_size;
+		size_t from = (size_t)(next_random(&random) % file_size);
+		size_t len =
+			1 + (size_t)(next_random(&random) % (i % 2 == 0 ? 40 : 8000));
+		size_t other = (size_t)(next_random(&random) % file_size);
 
 		memcpy(copy, file, file_size);
 		for (size_t j = from; j < from + len && j < file_size; j++) {
@@ -285,8 +286,8 @@ START_TEST(blocks_that_change_places_lose_nothing_in_silence)
 	uint8_t *copy = mem_new(file_size);
 
 	for (size_t i = 0; i < DAMAGES / 3; i++) {
-		size_t from = next_random(&random) % count * block;
-		size_t to = next_random(&random) % count * block;
+		size_t from = (size_t)(next_random(&random) % count) * block;
+		size_t to = (size_t)(next_random(&random) % count) * block;
 
 		memcpy(copy, file, file_size);
 		memcpy(copy + to, file + from, block);

@@ -58,11 +58,11 @@ plan_shared(struct plan *plan, size_t number)
 {
 	bool ends = prng_below(&prng, 3) == 0;
 
-	plan->key = prng_below(&prng, KEY_COUNT);
+	plan->key = (size_t)prng_below(&prng, KEY_COUNT);
 	snprintf(plan->name, sizeof(plan->name), "k%zu", plan->key);
 	plan->view = sample_shared(1 + (unsigned)prng_below(&prng, 3),
 		2 + 2 * prng_below(&prng, RECORD_COUNT), plan->name, "");
-	plan->view.value = bytes_of(VALUE, prng_below(&prng, sizeof(VALUE)));
+	plan->view.value = bytes_of(VALUE, (size_t)prng_below(&prng, sizeof(VALUE)));
 	plan->view.tomb_ms = TOMBSTONE_LIFE_MS;
 	plan->end_ms = 0;
 	if (ends) {

@@ -126,7 +126,7 @@ run_against_model(struct model *model, size_t steps, uint64_t seed)
 
 	prng_init(&prng, seed);
 	for (size_t step = 0; step < steps; step++) {
-		size_t i = prng_below(&prng, model->key_count);
+		size_t i = (size_t)prng_below(&prng, model->key_count);
 		bool grows = step / 1000 % 2 == 0;
 		char *value =
 			prng_below(&prng, 4) < (grows ? 3 : 1) ? &targets[i] : NULL;
@@ -138,7 +138,7 @@ run_against_model(struct model *model, size_t steps, uint64_t seed)
 		model->count -= (before != NULL);
 		model->values[i] = value;
 		wrong += table_count(&table) != model->count;
-		i = prng_below(&prng, model->key_count);
+		i = (size_t)prng_below(&prng, model->key_count);
 		wrong += table_find(&table, model->keys[i]) != model->values[i];
 		table_check(&table);
 		if (step % 64 == 0)
@@ -182,7 +182,7 @@ END_TEST
 START_TEST(a_large_table_keeps_everything)
 {
 	const uint64_t count = 100000;
-	char *targets = mem_new(count);
+	char *targets = mem_new((size_t)count);
 	size_t wrong = 0;
 
 	for (uint64_t key = 0; key < count; key++)
@@ -276,14 +276,14 @@ START_TEST(nothing_is_lost_or_found_twice_while_values_move)
 	for (size_t key = 0; key < count; key++)
 		is_in[key] = true;
 	for (size_t steps = 0; table.old.count > 0; steps++) {
-		size_t key = prng_below(&prng, MOVING_COUNT);
+		size_t key = (size_t)prng_below(&prng, MOVING_COUNT);
 		bool puts = steps % 4 == 0;
 		void *before = puts ? table_put(&table, key, &targets[key])
 				    : table_remove(&table, key);
 
 		wrong += (before == &targets[key]) != is_in[key];
 		is_in[key] = puts;
-		key = prng_below(&prng, MOVING_COUNT);
+		key = (size_t)prng_below(&prng, MOVING_COUNT);
 		wrong += (table_find(&table, key) == &targets[key]) != is_in[key];
 		table_check(&table);
 		if (steps == 100) {

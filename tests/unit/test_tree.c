@@ -204,7 +204,8 @@ static struct item
 random_item(struct prng *prng)
 {
 	static const uint8_t letters[] = {0x00, '/', 'a', 0xff};
-	struct item item = {.key_len = prng_below(prng, sizeof(item.key) + 1)};
+	struct item item = {
+		.key_len = (unsigned)prng_below(prng, sizeof(item.key) + 1)};
 
 	for (size_t i = 0; i < item.key_len; i++)
 		item.key[i] = letters[prng_below(prng, sizeof(letters))];
