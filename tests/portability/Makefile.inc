@@ -1,2 +1,25 @@
 # SPDX-License-Identifier: MIT
 # Builds for other word sizes and C libraries.
+
+EXTRA_DIST += tests/portability/README.md tests/portability/build \
+	tests/portability/cluster.test tests/portability/glibc_symbols.c \
+	tests/portability/sysroot
+
+UNIT_TESTS += tests/portability/test_word_size
+
+if HAVE_CHECK
+tests_portability_test_word_size_SOURCES = tests/portability/test_word_size.c
+tests_portability_test_word_size_CFLAGS = $(UNIT_NET_CFLAGS)
+tests_portability_test_word_size_LDADD = $(UNIT_CORE_LIBS) $(LIBEVENT_LIBS)
+endif HAVE_CHECK
+
+# The unit tests alone. Only the libraries are optimised, to save build time.
+check-unit: all
+	$(AM_V_at)$(MAKE) $(AM_MAKEFLAGS) check CFLAGS='$(CFLAGS) -O0 -U_FORTIFY_SOURCE' \
+		check_PROGRAMS='$(UNIT_TESTS)' TESTS='$(UNIT_TESTS)'
+
+# OTHER_BUILDS names directories that tests/portability/build has made.
+check-portability: all
+	$(AM_V_at)OTHER_BUILDS='$(OTHER_BUILDS)' $(MAKE) $(AM_MAKEFLAGS) check-TESTS \
+		TESTS=tests/portability/cluster.test
+.PHONY: check-unit check-portability
