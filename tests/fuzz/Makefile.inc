@@ -3,8 +3,9 @@
 #
 # A target is tests/fuzz/fuzz_<name>.c with its inputs in tests/fuzz/corpus/<name>/, which
 # `make check` replays. With --enable-fuzzers --enable-sanitizers and CC=clang it is built
-# with libFuzzer instead, and `make fuzz` runs each for TIME seconds. An input that
-# breaks one is left in the folder fuzz/; once the cause is mended it joins the corpus.
+# with libFuzzer instead: `make check-fuzz` runs each briefly from a fixed seed, and `make fuzz`
+# for TIME seconds. An input that breaks one is left in the directory fuzz/; once the cause is
+# fixed it joins the corpus.
 #
 # To add one, name it in FUZZ_TARGETS and say below what it is made of and links.
 
@@ -37,15 +38,21 @@ fuzz: $(FUZZ_TARGETS)
 			-artifact_prefix=fuzz/$$name- fuzz/$$name \
 			$(top_srcdir)/tests/fuzz/corpus/$$name || exit 1; \
 	done
+
+check-fuzz: $(FUZZ_TARGETS)
+	$(AM_V_at)$(MAKE) $(AM_MAKEFLAGS) check-TESTS TESTS='$(FUZZ_TARGETS)' check_PROGRAMS= \
+		LOG_COMPILER='$(top_srcdir)/tests/fuzz/short-run'
 else
 FUZZ_MAIN = tests/fuzz/fuzz.h tests/fuzz/replay.c
 FUZZ_LINK = $(AM_LDFLAGS)
 TESTS += $(FUZZ_TARGETS)
 
-fuzz:
+fuzz check-fuzz:
 	@echo 'no libFuzzer: see --enable-fuzzers of configure' >&2; exit 1
 endif
-.PHONY: fuzz fuzz-seeds
+
+fuzz-targets: $(FUZZ_TARGETS)
+.PHONY: check-fuzz fuzz fuzz-seeds fuzz-targets
 
 check_PROGRAMS += $(FUZZ_TARGETS) tests/fuzz/seeds
 tests_fuzz_fuzz_control_SOURCES = tests/fuzz/fuzz_control.c $(FUZZ_MAIN)
@@ -90,4 +97,4 @@ tests_fuzz_seeds_LDADD = libconf.la libcore.la
 fuzz-seeds: tests/fuzz/seeds
 	$(AM_V_at)srcdir='$(top_srcdir)' tests/fuzz/seeds '$(top_srcdir)/tests/fuzz/corpus'
 
-EXTRA_DIST += tests/fuzz/corpus tests/golden
+EXTRA_DIST += tests/fuzz/corpus tests/fuzz/short-run tests/golden
