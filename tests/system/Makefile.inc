@@ -78,8 +78,11 @@ SANITIZED_SYSTEM_TESTS = \
 	tests/system/five-nodes.test \
 	tests/system/garbage.test \
 	tests/system/library.test \
+	tests/system/lock.test \
+	tests/system/reload.test \
 	tests/system/replay.test \
 	tests/system/two-daemons.test \
+	tests/system/watch.test \
 	tests/system/web.test
 
 # The packages on hosts that boot systemd: make check-system SYSTEM_TESTS='$(BOOTED_TESTS)'.
