@@ -132,5 +132,5 @@ CLEANFILES += $(PRELOADED)
 check-system: all $(SYSTEM_TOOLS) $(C_EXAMPLES) $(PRELOADED)
 	$(AM_V_at)$(MAKE) $(AM_MAKEFLAGS) check-TESTS TESTS='$(SYSTEM_TESTS)' \
 		check_PROGRAMS="$$(printf '%s\n' $(check_PROGRAMS) | \
-			grep -vE '^tests/(unit|sim|fuzz)/' | xargs)"
+			grep -vE '^tests/(unit|sim|fuzz|portability)/' | xargs)"
 .PHONY: check-system
