@@ -3,6 +3,8 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <netdb.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -102,6 +104,24 @@ on_connection(struct event_base *base, void *context)
 }
 
 /* --- listening --- */
+
+#ifndef __GLIBC__
+/* libevent 2.1 asks for the name of each peer, and exits if it gets none. Only glibc
+ * has one for a Unix socket. Nothing in this program uses the name, so this function
+ * takes the place of the one in the C library. */
+int
+getnameinfo(const struct sockaddr *restrict address, socklen_t address_size,
+	char *restrict host, socklen_t host_size, char *restrict service,
+	socklen_t service_size, int flags)
+{
+	(void)address;
+	(void)address_size;
+	(void)flags;
+	snprintf(host, host_size, "unknown");
+	snprintf(service, service_size, "0");
+	return 0;
+}
+#endif
 
 /* Returns NULL with errno. */
 static struct evconnlistener *
