@@ -239,7 +239,7 @@ START_TEST(a_full_sketch_fits_in_every_packet)
 {
 	struct address address = sample_address(2);
 	static const size_t record_counts[] = {100, 200, 20000};
-	char key[16];
+	char key[24];
 
 	for (size_t i = 0, made = 0; i < 3; i++) {
 		for (; made < record_counts[i]; made++) {

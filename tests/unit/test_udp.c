@@ -59,10 +59,17 @@ is_refused(const struct mmsghdr *header)
 	       *(const char *)slice->iov_base == 'x';
 }
 
+/* The C libraries declare the flags of these two calls differently. */
+#ifdef __GLIBC__
+#define FLAGS int
+#else
+#define FLAGS unsigned
+#endif
+
 /* As the kernel has it: stops at the first that is refused, fails if that is the first.
  */
 int
-sendmmsg(int fd, struct mmsghdr *headers, unsigned count, int flags)
+sendmmsg(int fd, struct mmsghdr *headers, unsigned count, FLAGS flags)
 {
 	unsigned good_count = 0;
 
@@ -80,7 +87,7 @@ sendmmsg(int fd, struct mmsghdr *headers, unsigned count, int flags)
 }
 
 int
-recvmmsg(int fd, struct mmsghdr *headers, unsigned count, int flags,
+recvmmsg(int fd, struct mmsghdr *headers, unsigned count, FLAGS flags,
 	struct timespec *timeout)
 {
 	if (!host.input_is_endless)
