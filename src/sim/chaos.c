@@ -430,7 +430,8 @@ draw_settings(struct settings *settings, uint64_t seed)
 	if (settings->tombstone_life_ms == usual.tombstone_life_ms)
 		settings->tombstone_life_ms = pick(seed ^ 0xdead, lives_ms, 4);
 	if (settings->packet_size_max == usual.packet_size_max)
-		settings->packet_size_max = pick(seed ^ 0x9ac4, packet_sizes, 3);
+		settings->packet_size_max =
+			(size_t)pick(seed ^ 0x9ac4, packet_sizes, 3);
 	settings->keeps = pick(seed ^ 0xd15c, keeps, 4);
 }
 

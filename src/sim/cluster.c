@@ -11,6 +11,7 @@
 #include "base/err.h"
 #include "base/hash.h"
 #include "base/mem.h"
+#include "base/size.h"
 #include "base/now.h"
 #include "gossip/broadcast/merge.h"
 #include "gossip/membership/borders.h"
@@ -227,7 +228,8 @@ cluster_add(struct world *world, const struct options *options)
 	char zone[32];
 
 	if (slow)
-		world->settings.byte_budget = options->slow_bytes_per_s / 10 * 9;
+		world->settings.byte_budget =
+			size_clamp(options->slow_bytes_per_s / 10 * 9);
 	if (options->zones != 0) {
 		snprintf(
 			zone, sizeof(zone), "z%" PRIu64, world->count % options->zones);

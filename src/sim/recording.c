@@ -99,7 +99,7 @@ take(struct node *node, const struct input *input)
 	if (input->kind == INPUT_OUTPUT)
 		node_take_output(node);
 	else if (input->kind == INPUT_FILL)
-		node_stream_fill(node, input->stream, filled, input->number);
+		node_stream_fill(node, input->stream, filled, (size_t)input->number);
 	else
 		while (node_next_row(node, &row))
 			;

@@ -89,7 +89,7 @@ write_all(struct world *world, struct spread *spread, const struct options *opti
 {
 	for (uint64_t i = 0; i < count; i++) {
 		spread_write(spread, (size_t)prng_below(prng, options->nodes),
-			options->value_size);
+			(size_t)options->value_size);
 		world_run(world, options->interval_us / 2 +
 					 prng_below(prng, options->interval_us + 1));
 	}

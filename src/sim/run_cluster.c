@@ -121,7 +121,7 @@ write_apart(struct world *world, const struct options *options, uint64_t seed)
 			world, begin_us + i * options->duration_us / options->writes);
 		snprintf(key, sizeof(key), "write/%" PRIu64, i);
 		cluster_write(world, (size_t)prng_below(&prng, options->nodes), key,
-			options->value_size);
+			(size_t)options->value_size);
 	}
 	world_run_to(world, begin_us + options->duration_us);
 }

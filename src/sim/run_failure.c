@@ -131,7 +131,7 @@ run_once(struct trial *trial)
 	double each = (double)options->nodes * (double)options->duration_us / 1e6;
 
 	heap_init(&run.turns);
-	run.timers = mem_new_array(options->nodes, sizeof(*run.timers));
+	run.timers = mem_new_array((size_t)options->nodes, sizeof(*run.timers));
 	prng_init(&run.prng, ~trial->seed);
 	death_check_init(&run.deaths, run.world);
 	degrade(&run);

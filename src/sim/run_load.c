@@ -64,7 +64,7 @@ write_for(struct trial *trial, struct spread *spread, struct queues *queues,
 		world_run_to(world, (uint64_t)at_us);
 		spread_write(spread,
 			(size_t)(options->nodes - 1 - prng_below(prng, writers)),
-			options->value_size);
+			(size_t)options->value_size);
 	}
 	world_run_to(world, end_us);
 }
@@ -120,7 +120,7 @@ run(struct trial *trial)
 	write_for(trial, &spread, &queues, &prng, WARMUP_US);
 	spread_fini(&spread);
 	bytes = world->network.bytes_sent;
-	spread_init(&spread, world, options->slow);
+	spread_init(&spread, world, (size_t)options->slow);
 	write_for(trial, &spread, &queues, &prng, options->duration_us);
 	bytes = world->network.bytes_sent - bytes;
 	collect_rates(trial, &spread);

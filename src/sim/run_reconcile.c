@@ -58,7 +58,7 @@ processor_us(void)
 static void
 note_said(struct trace *trace, size_t host, struct bytes bytes, size_t len)
 {
-	uintptr_t depth = trace->depth[host] + 1;
+	uintptr_t depth = (uintptr_t)trace->depth[host] + 1;
 
 	if (len == 0 || trace->equal)
 		return;
@@ -167,14 +167,14 @@ diverge(struct trial *trial, uint8_t *holders)
 {
 	const struct options *options = trial->options;
 	struct world *world = trial->world;
-	uint8_t *value = mem_new(options->value_size + 1);
+	uint8_t *value = mem_new((size_t)options->value_size + 1);
 	uint64_t bytes = 0;
 	struct prng prng;
 	char key[32];
 	struct record_view view = {
 		.kind = RECORD_SHARED,
 		.stamp = host_now(world->hosts[0]).wall_ms << 16,
-		.value = bytes_of(value, options->value_size),
+		.value = bytes_of(value, (size_t)options->value_size),
 	};
 
 	prng_init(&prng, ~trial->seed);

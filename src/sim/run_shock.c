@@ -55,18 +55,19 @@ write_before(struct run *run)
 {
 	spread_init(&run->before, run->world, 0);
 	for (uint64_t i = 0; i < run->options->warmup; i++) {
-		spread_write(
-			&run->before, draw_host(run)->index, run->options->value_size);
+		spread_write(&run->before, draw_host(run)->index,
+			(size_t)run->options->value_size);
 		pause_writes(run);
 	}
-	spread_write(&run->before, run->writer->index, run->options->value_size);
+	spread_write(
+		&run->before, run->writer->index, (size_t)run->options->value_size);
 	world_run_until(run->world, spread_is_complete, &run->before, DRAIN_US);
 }
 
 static void
 write_first(struct run *run)
 {
-	spread_write(&run->after, run->writer->index, run->options->value_size);
+	spread_write(&run->after, run->writer->index, (size_t)run->options->value_size);
 }
 
 static void
@@ -77,7 +78,7 @@ write_next(struct run *run)
 	do
 		host = draw_host(run);
 	while (host->node == NULL || link_crosses(host, run->writer));
-	spread_write(&run->after, host->index, run->options->value_size);
+	spread_write(&run->after, host->index, (size_t)run->options->value_size);
 }
 
 /* --- what breaks --- */

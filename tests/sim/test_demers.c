@@ -70,7 +70,7 @@ static void
 set_feedback(uint64_t feedback)
 {
 	for (size_t i = 0; i < HOST_COUNT; i++)
-		world->hosts[i]->node->settings.feedback = feedback;
+		world->hosts[i]->node->settings.feedback = (size_t)feedback;
 }
 
 static void

@@ -235,7 +235,7 @@ stop_or_start(void)
 static void
 cut_one_way(const struct host *from)
 {
-	size_t to = prng_below(&scene.prng, scene.world->count);
+	size_t to = (size_t)prng_below(&scene.prng, scene.world->count);
 
 	paths_own(&scene.world->paths, from->index, to)->cut = true;
 }
@@ -290,7 +290,7 @@ set_up_with(uint64_t seed)
 	scene.world = world_new(&path, seed);
 	scene.world->settings.keeps = true;
 	world_observe(scene.world, &observer);
-	scene_fill(scene.world, 3 + prng_below(&scene.prng, 5));
+	scene_fill(scene.world, 3 + (size_t)prng_below(&scene.prng, 5));
 	scene.program_count = 2 * scene.world->count;
 	for (size_t i = 0; i < scene.program_count; i++)
 		scene.programs[i].host = scene.world->hosts[i / 2];
@@ -307,7 +307,7 @@ step(void)
 		look_at_program(&scene.programs[i]);
 	if (program->host->node == NULL || program->settling != NULL)
 		return;
-	program->key = prng_below(&scene.prng, KEY_COUNT);
+	program->key = (size_t)prng_below(&scene.prng, KEY_COUNT);
 	if (is_lock(program->key))
 		use_lock(program);
 	else
