@@ -5,7 +5,8 @@ dist_monitoring_DATA = docs/monitoring/alerts.yml docs/monitoring/dashboard.json
 
 EXTRA_DIST += docs/operations.md docs/monitoring/alerts-test.yml docs/pictures/overview.svg \
 	docs/pictures/page-dark.webp docs/pictures/page-light.webp
-EXTRA_DIST += docs/architecture.md docs/protocol.md docs/variants.md docs/variants.svg \
+EXTRA_DIST += docs/architecture.md docs/compatibility.md docs/protocol.md \
+	docs/variants.md docs/variants.svg \
 	docs/reconciliation.md docs/reconciliation.svg \
 	docs/decisions/0001-failure-detection.md \
 	docs/decisions/0003-plumtree-links.md \
