@@ -266,7 +266,7 @@ recover(struct control *control, struct bytes key, struct version version)
 void
 compat_init(struct control *control)
 {
-	uint8_t space[FULL_KEY_SIZE];
+	uint8_t space[FULL_KEY_SIZE] = {0};
 	struct bytes key = bytes_of(space, 0);
 	struct item item;
 

@@ -51,7 +51,8 @@ fail_limit(struct call *call, enum err err)
 			status.value_size_max, status.key_size_max);
 	if (err == ERR_QUOTA)
 		return failure_set(&call->failure, err,
-			"the state would pass %zu bytes (limits.state_size_max): "
+			"the state would pass %" PRIu64
+			" bytes (limits.state_size_max): "
 			"delete keys, or raise the limit",
 			status.state_size_max);
 	return failure_set(&call->failure, err,

@@ -261,7 +261,7 @@ struct status {
 	uint64_t
 		tombstones_left_out; /* forgotten before their time, for want of room */
 	size_t state_size;           /* bytes of keys and values */
-	size_t state_size_max;
+	uint64_t state_size_max;
 	size_t backlog_size;      /* bytes of records that wait for the byte budget */
 	uint64_t copies_left_out; /* of records, since too many waited */
 	size_t key_size_max;

@@ -75,7 +75,7 @@ struct settings {
 
 	size_t key_size_max; /* of keys written here */
 	size_t value_size_max;
-	size_t state_size_max;
+	uint64_t state_size_max;
 	size_t member_count_max;
 	size_t stream_count_max;
 	size_t fetch_count_max; /* large records on their way in at a time */
