@@ -191,7 +191,8 @@ refuse_rows(const struct persistence *persistence)
 static enum err
 read_own_rows(struct persistence *persistence)
 {
-	struct bytes cluster = {0};
+	uint8_t name[NODE_NAME_LEN_MAX];
+	struct writer cluster = writer_of(name, sizeof(name));
 	enum err err = ERR_OK;
 	struct row row;
 
@@ -201,12 +202,13 @@ read_own_rows(struct persistence *persistence)
 		else if (bytes_equal(row.key, bytes_of_string(CLOCK_KEY)))
 			err = read_clock(persistence, row.value);
 		else if (bytes_equal(row.key, bytes_of_string(CLUSTER_KEY)))
-			cluster = row.value;
+			write_raw(&cluster, row.value);
 		else if (bytes_equal(row.key, bytes_of_string(OLD_WRITERS_KEY)))
 			read_old_writers(persistence, row.value);
-	if (err != ERR_OK)
+	if (err != ERR_OK || cluster.failed)
 		return refuse_rows(persistence);
-	return cluster.len == 0 ? ERR_OK : check_cluster(persistence, cluster);
+	return cluster.len == 0 ? ERR_OK
+				: check_cluster(persistence, writer_bytes(&cluster));
 }
 
 /* --- opening --- */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "storage/folder.h"
 
+#include <endian.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <pwd.h>
@@ -79,6 +80,13 @@ explain_load(char reason[STORAGE_REASON_SIZE], enum err err, const char *path)
 		explain(reason,
 			"%s is of a newer format than this version of rumord reads",
 			path);
+	if (err == ERR_FOREIGN)
+		explain(reason,
+			"%s was written on a host with another byte order (%s-endian); "
+			"run `rumor dump` on such a host, and `rumor load` here with "
+			"an "
+			"empty state directory",
+			path, BYTE_ORDER == LITTLE_ENDIAN ? "big" : "little");
 	if (err == ERR_MALFORMED)
 		explain(reason,
 			"%s is damaged, or its disk cannot read it; move it away to "

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include "storage/import.h"
 
+#include <byteswap.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -420,6 +422,30 @@ copy_in_child(const struct folder *folder, const char *from, const char *to)
 	return WIFEXITED(status) ? (enum err)WEXITSTATUS(status) : ERR_MALFORMED;
 }
 
+/* An LMDB file begins with a page number of one word, 8 bytes of the page header, and a
+ * magic number. LMDB reads only files with the word size and byte order of the host. */
+static bool
+is_foreign_database(const char *path)
+{
+	const uint32_t magic = 0xbeefc0de;
+	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
+	uint32_t start[5];
+	bool is_read;
+
+	if (fd < 0)
+		return false;
+	is_read = read(fd, start, sizeof(start)) == (ssize_t)sizeof(start);
+	close(fd);
+	for (size_t word_size = 4; is_read && word_size <= 8; word_size *= 2) {
+		uint32_t found = start[(word_size + 8) / sizeof(start[0])];
+
+		if (found == bswap_32(magic) ||
+			(found == magic && word_size != sizeof(size_t)))
+			return true;
+	}
+	return false;
+}
+
 enum err
 import_load(struct journal *journal, const struct folder *folder,
 	char reason[STORAGE_REASON_SIZE])
@@ -438,6 +464,16 @@ import_load(struct journal *journal, const struct folder *folder,
 		err = journal_load(journal, to);
 	journal->path = NULL;
 	err = explain_load(reason, err, from);
+	if (err == ERR_MALFORMED && is_foreign_database(from)) {
+		explain(reason,
+			"%s was written on a host with another word size or byte "
+			"order; run "
+			"`rumor dump` on such a host, and `rumor load` here with an "
+			"empty "
+			"state directory",
+			from);
+		err = ERR_FOREIGN;
+	}
 	if (fd >= 0)
 		close(fd);
 	free(from);

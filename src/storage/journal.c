@@ -2,12 +2,12 @@
 #include "storage/journal.h"
 
 #include <assert.h>
+#include <byteswap.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/mman.h>
 #include <sys/random.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -15,16 +15,14 @@
 #include "base/bytes.h"
 #include "base/hash.h"
 #include "base/mem.h"
+#include "storage/file_window.h"
+#include "storage/journal_format.h"
 
 #define FILE_MODE 0640
 
 /* "rumord" and a line break, which changes if somebody copies the file as text. */
 #define MAGIC UINT64_C(0x0a0d64726f6d7572)
 #define FORMAT_VERSION 3
-
-/* The head has a block of its own: a power cut while the disk writes a batch can damage
- * the whole block that it is writing. */
-#define FIRST_BATCH 4096
 
 /* How many zeros are written behind the last batch when the file has to grow. */
 #define ROOM_SIZE ((size_t)256 << 10)
@@ -33,20 +31,12 @@
  * before it is long. With more a start would take longer. */
 #define ADDED_SIZE_MAX (UINT64_C(32) << 20)
 
-/* Comes before the rows of a batch. */
-struct batch_head {
-	uint64_t sum;    /* checksum of the fields below and the rows */
-	uint32_t size;   /* of the rows */
-	uint32_t tables; /* a bit for each table that has rows in this batch */
-};
+/* How much is read at once to check a file. */
+#define CHECK_SIZE ((size_t)256 << 10)
 
-/* Comes before the key and the value of a row. */
-struct row_head {
-	uint32_t value_len;
-	uint16_t key_len;
-	uint8_t table;
-	uint8_t removed;
-};
+static_assert(sizeof(struct journal_head) == 48, "the head has no padding");
+static_assert(sizeof(struct batch_head) == 16, "a batch head has no padding");
+static_assert(sizeof(struct row_head) == 8, "a row head has no padding");
 
 static uint64_t
 head_sum(const struct journal_head *head)
@@ -148,7 +138,7 @@ journal_put(struct buffer *batch, const struct row *row)
 	uint8_t *room;
 
 	assert(row->key.len > 0 && row->key.len <= UINT16_MAX);
-	assert(row->value.len <= UINT32_MAX / 2);
+	assert(row->value.len <= JOURNAL_VALUE_LEN_MAX);
 	batch_head_of(batch)->tables |= 1U << row->table;
 	room = add_room(batch, sizeof(head) + row->key.len + row->value.len);
 	memcpy(room, &head, sizeof(head));
@@ -271,67 +261,93 @@ journal_is_long(const struct journal *journal)
 
 /* --- reading --- */
 
-/* If the disk cannot read a part of the file, access to the map kills the process. So
- * the file is read with read() first, which returns an error. */
-static bool
-is_readable(int fd)
-{
-	uint8_t data[32768];
-	ssize_t len;
-
-	do
-		len = read(fd, data, sizeof(data));
-	while (len > 0);
-	return len == 0;
-}
-
+/* A damaged head can claim 4 GiB of rows, so a large batch is hashed in pieces. */
 static enum err
-map_file(struct journal *journal, int fd)
+read_batch_sum(const struct journal *journal, struct file_window *window, uint64_t size,
+	uint64_t *ret_sum)
 {
-	struct stat status;
-	void *map;
+	uint64_t at = journal->end + sizeof(uint64_t);
+	uint64_t end = journal->end + size;
+	struct hasher *hasher;
+	const uint8_t *data;
+	uint64_t sum;
 
-	if (fstat(fd, &status) != 0 || !S_ISREG(status.st_mode) ||
-		status.st_size < FIRST_BATCH || !is_readable(fd))
+	if (size <= CHECK_SIZE) {
+		data = file_window_read(window, journal->end, (size_t)size);
+		if (data == NULL)
+			return ERR_MALFORMED;
+		*ret_sum = batch_sum(journal, journal->end, data, (size_t)size);
+		return ERR_OK;
+	}
+	hasher = hasher_new(journal->head.salt + journal->end);
+	while (at < end) {
+		size_t len = end - at < CHECK_SIZE ? (size_t)(end - at) : CHECK_SIZE;
+
+		data = file_window_read(window, at, len);
+		if (data == NULL)
+			break;
+		hasher_add(hasher, bytes_of(data, len));
+		at += len;
+	}
+	sum = hasher_finish(hasher);
+	if (at < end)
 		return ERR_MALFORMED;
-	map = mmap(NULL, (size_t)status.st_size, PROT_READ, MAP_PRIVATE, fd, 0);
-	if (map == MAP_FAILED)
-		return ERR_IO;
-	journal->map = map;
-	journal->map_size = (size_t)status.st_size;
+	*ret_sum = sum;
 	return ERR_OK;
 }
 
-static bool
-is_batch(const struct journal *journal, uint64_t at, struct batch_head *ret_head)
+/* Moves the end of the journal over each batch that has the right checksum. */
+static enum err
+check_batches(struct journal *journal, struct file_window *window, uint64_t file_size)
 {
-	size_t left = journal->map_size - at;
+	journal->end = FIRST_BATCH;
+	while (file_size - journal->end >= sizeof(struct batch_head)) {
+		struct batch_head head;
+		const uint8_t *data =
+			file_window_read(window, journal->end, sizeof(head));
+		uint64_t size;
+		uint64_t sum;
 
-	if (left < sizeof(*ret_head))
-		return false;
-	memcpy(ret_head, journal->map + at, sizeof(*ret_head));
-	return ret_head->size <= left - sizeof(*ret_head) &&
-	       ret_head->sum == batch_sum(journal, at, journal->map + at,
-					sizeof(*ret_head) + ret_head->size);
+		if (data == NULL)
+			return ERR_MALFORMED;
+		memcpy(&head, data, sizeof(head));
+		size = (uint64_t)sizeof(head) + head.size;
+		if (size > file_size - journal->end)
+			break;
+		if (read_batch_sum(journal, window, size, &sum) != ERR_OK)
+			return ERR_MALFORMED;
+		if (sum != head.sum)
+			break;
+		journal->end += size;
+	}
+	return journal->end < journal->head.flushed ? ERR_MALFORMED : ERR_OK;
 }
 
 static enum err
-check_map(struct journal *journal)
+check_contents(struct journal *journal, struct file_window *window)
 {
-	struct journal_head *head = &journal->head;
-	struct batch_head batch;
+	struct journal_head head;
+	struct stat status;
+	const uint8_t *data;
 
-	memcpy(head, journal->map, sizeof(*head));
-	if (head->magic != MAGIC)
+	if (fstat(window->fd, &status) != 0 || !S_ISREG(status.st_mode))
 		return ERR_MALFORMED;
-	if (head->version > FORMAT_VERSION)
+	data = file_window_read(window, 0, sizeof(head));
+	if (data == NULL)
+		return ERR_MALFORMED;
+	memcpy(&head, data, sizeof(head));
+	if (head.magic == bswap_64(MAGIC))
+		return ERR_FOREIGN;
+	if (status.st_size < FIRST_BATCH)
+		return ERR_MALFORMED;
+	journal->head = head;
+	if (head.magic != MAGIC)
+		return ERR_MALFORMED;
+	if (head.version > FORMAT_VERSION)
 		return ERR_VERSION;
-	if (head->sum != head_sum(head))
+	if (head.sum != head_sum(&head))
 		return ERR_MALFORMED;
-	journal->end = FIRST_BATCH;
-	while (is_batch(journal, journal->end, &batch))
-		journal->end += sizeof(batch) + batch.size;
-	return journal->end < head->flushed ? ERR_MALFORMED : ERR_OK;
+	return check_batches(journal, window, (uint64_t)status.st_size);
 }
 
 enum err
@@ -339,15 +355,17 @@ journal_load(struct journal *journal, const char *path)
 {
 	/* O_NONBLOCK: opening a FIFO would wait for a writer. */
 	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
+	struct file_window window;
 	enum err err;
 
 	*journal = (struct journal){.path = path};
 	if (fd < 0)
 		return errno == ENOENT ? ERR_NOT_FOUND : ERR_IO;
-	err = map_file(journal, fd);
-	close(fd);
-	if (err == ERR_OK)
-		err = check_map(journal);
+	journal->is_loaded = true;
+	journal->fd = fd;
+	file_window_init(&window, fd, CHECK_SIZE);
+	err = check_contents(journal, &window);
+	file_window_fini(&window);
 	if (err != ERR_OK)
 		journal_unload(journal);
 	return err;
@@ -356,149 +374,7 @@ journal_load(struct journal *journal, const char *path)
 void
 journal_unload(struct journal *journal)
 {
-	if (journal->map != NULL)
-		munmap((void *)(uintptr_t)journal->map, journal->map_size);
-	journal->map = NULL;
-}
-
-/* --- the current rows --- */
-
-struct sorted_row {
-	const uint8_t *at; /* its position in the journal */
-	size_t number;     /* if two rows have the same key the higher number counts */
-};
-
-/* Returns where the row ends. */
-static const uint8_t *
-read_row(const uint8_t *at, struct row *ret_row)
-{
-	const uint8_t *key = at + sizeof(struct row_head);
-	struct row_head head;
-
-	memcpy(&head, at, sizeof(head));
-	*ret_row = (struct row){
-		.table = (enum kept)head.table,
-		.removed = head.removed,
-		.key = bytes_of(key, head.key_len),
-		.value = bytes_of(key + head.key_len, head.value_len),
-	};
-	return key + head.key_len + head.value_len;
-}
-
-static int
-compare_keys(const struct sorted_row *one, const struct sorted_row *other)
-{
-	struct row row;
-	struct row other_row;
-
-	read_row(one->at, &row);
-	read_row(other->at, &other_row);
-	return bytes_compare(row.key, other_row.key);
-}
-
-static int
-compare(const void *a, const void *b)
-{
-	const struct sorted_row *one = a;
-	const struct sorted_row *other = b;
-	int order = compare_keys(one, other);
-
-	return order != 0
-		       ? order
-		       : (one->number > other->number) - (one->number < other->number);
-}
-
-static void
-add_row(struct sorted_rows *sorted, const uint8_t *at)
-{
-	sorted->rows = mem_grow(
-		sorted->rows, sorted->count, &sorted->size, sizeof(*sorted->rows));
-	sorted->rows[sorted->count] = (struct sorted_row){at, sorted->count};
-	sorted->count++;
-}
-
-static void
-add_rows(struct sorted_rows *sorted, enum kept table, const struct journal *journal)
-{
-	uint64_t batch = FIRST_BATCH;
-
-	while (batch < journal->end) {
-		struct batch_head head;
-		const uint8_t *at = journal->map + batch + sizeof(head);
-		const uint8_t *end;
-
-		memcpy(&head, journal->map + batch, sizeof(head));
-		end = at + head.size;
-		/* Most batches have no row of most tables. */
-		while ((head.tables & 1U << table) != 0 && at < end) {
-			struct row row;
-			const uint8_t *next = read_row(at, &row);
-
-			if (row.table == table)
-				add_row(sorted, at);
-			at = next;
-		}
-		batch += sizeof(head) + head.size;
-	}
-}
-
-static struct sorted_row *
-merge(const struct sorted_row *rows, size_t middle, size_t count)
-{
-	struct sorted_row *merged = mem_new_array(count, sizeof(*merged));
-	size_t left = 0;
-	size_t right = middle;
-
-	for (size_t i = 0; i < count; i++) {
-		bool is_left =
-			right == count ||
-			(left < middle && compare(&rows[left], &rows[right]) < 0);
-
-		merged[i] = rows[is_left ? left++ : right++];
-	}
-	return merged;
-}
-
-void
-sorted_rows_init(
-	struct sorted_rows *sorted, enum kept table, const struct journal journals[2])
-{
-	struct sorted_row *merged;
-	size_t middle = 1;
-
-	*sorted = (struct sorted_rows){0};
-	add_rows(sorted, table, &journals[0]);
-	add_rows(sorted, table, &journals[1]);
-	while (middle < sorted->count &&
-		compare(&sorted->rows[middle - 1], &sorted->rows[middle]) < 0)
-		middle++;
-	if (middle >= sorted->count)
-		return;
-	qsort(sorted->rows + middle, sorted->count - middle, sizeof(*sorted->rows),
-		compare);
-	merged = merge(sorted->rows, middle, sorted->count);
-	free(sorted->rows);
-	sorted->rows = merged;
-}
-
-void
-sorted_rows_fini(struct sorted_rows *sorted)
-{
-	free(sorted->rows);
-	*sorted = (struct sorted_rows){0};
-}
-
-bool
-sorted_rows_next(struct sorted_rows *sorted, struct row *ret_row)
-{
-	while (sorted->next < sorted->count) {
-		const struct sorted_row *row = &sorted->rows[sorted->next++];
-
-		if (sorted->next < sorted->count && compare_keys(row, row + 1) == 0)
-			continue;
-		read_row(row->at, ret_row);
-		if (!ret_row->removed)
-			return true;
-	}
-	return false;
+	if (journal->is_loaded)
+		close(journal->fd);
+	journal->is_loaded = false;
 }

@@ -14,7 +14,7 @@
  * short: a wrong checksum in the flushed part means that the file is damaged, while a
  * wrong batch behind it is dropped, because nobody was told that it is on disk.
  *
- * Integers are in the byte order of the host.
+ * Integers are in the byte order of the host. The word size makes no difference.
  */
 struct journal {
 	const char *path; /* borrowed */
@@ -33,8 +33,9 @@ struct journal {
 	uint64_t size; /* of the file, as far as it is known to have zeros from there on
 			*/
 
-	const uint8_t *map; /* the file while it is read, or NULL */
-	size_t map_size;
+	bool is_loaded;
+	int fd;             /* for reading, while it is loaded */
+	bool is_unreadable; /* a row could not be read after it was loaded */
 };
 
 /* --- writing: errors are ERR_IO with errno, and the same call can be tried again ---
@@ -61,31 +62,11 @@ bool journal_is_long(const struct journal *journal);
 
 /* --- reading --- */
 
-/* Maps the file for reading and checks all of it. Returns ERR_NOT_FOUND, ERR_VERSION if
- * it has a newer format, ERR_MALFORMED if it is damaged or the disk cannot read it, or
- * ERR_IO with errno if it cannot be opened. */
+/* Opens the file for reading (storage/sorted_rows.h) and checks all of it. Returns
+ * ERR_NOT_FOUND, ERR_VERSION if it has a newer format, ERR_FOREIGN if it has the other
+ * byte order, ERR_MALFORMED if it is damaged or the disk cannot read it, or ERR_IO with
+ * errno if it cannot be opened. */
 MUST_CHECK enum err journal_load(struct journal *journal, const char *path);
 
-/* Unmaps the file, so that rows which were read are not valid any more. */
+/* Closes the file, if it is loaded. */
 void journal_unload(struct journal *journal);
-
-/*
- * The current rows of one table, in key order. A rewrite puts the rows into a journal
- * in this order, so only those that were appended later have to be sorted.
- */
-struct sorted_rows {
-	struct sorted_row *rows;
-	size_t count;
-	size_t size; /* how many there is room for */
-	size_t next;
-};
-
-/* Sorts the rows of both journals. If a key is in both, the row of the second counts.
- */
-void sorted_rows_init(
-	struct sorted_rows *sorted, enum kept table, const struct journal journals[2]);
-void sorted_rows_fini(struct sorted_rows *sorted);
-
-/* Returns the next row, which is valid until its journal is unloaded; false at the end.
- */
-bool sorted_rows_next(struct sorted_rows *sorted, struct row *ret_row);

@@ -22,6 +22,7 @@
 #include "storage/import.h"
 #include "storage/import_receipt.h"
 #include "storage/journal.h"
+#include "storage/sorted_rows.h"
 
 #define FILE_NAME "state.journal"
 #define NEW_FILE_NAME "state.journal.new"
@@ -45,7 +46,7 @@ struct storage {
 	bool was_closed; /* the folder could not be opened by storage_open() */
 	char warning[STORAGE_REASON_SIZE];
 	enum kept table; /* whose rows are being read; KEPT_COUNT for none */
-	struct sorted_rows rows;
+	struct sorted_rows *rows;
 	int fd; /* an eventfd: the thread has finished an attempt to write */
 	pthread_t thread;
 	bool has_thread;
@@ -82,6 +83,7 @@ static struct storage *
 storage_new(const char *folder)
 {
 	struct storage *storage = mem_new(sizeof(*storage));
+	pthread_condattr_t attributes;
 
 	*storage = (struct storage){
 		.folder = {.path = mem_copy_string(folder), .fd = -1},
@@ -94,7 +96,10 @@ storage_new(const char *folder)
 	storage->new_path = folder_file(&storage->folder, NEW_FILE_NAME);
 	buffer_init(&storage->batch, SIZE_MAX / 2);
 	pthread_mutex_init(&storage->mutex, NULL);
-	pthread_cond_init(&storage->changed, NULL);
+	pthread_condattr_init(&attributes);
+	pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
+	pthread_cond_init(&storage->changed, &attributes);
+	pthread_condattr_destroy(&attributes);
 	return storage;
 }
 
@@ -217,17 +222,29 @@ bool
 storage_next(struct storage *storage, enum kept table, struct row *ret_row)
 {
 	if (storage->table != table) {
-		sorted_rows_fini(&storage->rows);
-		sorted_rows_init(&storage->rows, table, storage->journals);
+		sorted_rows_free(storage->rows);
+		storage->rows = sorted_rows_new(table, storage->journals);
 		storage->table = table;
 	}
-	return sorted_rows_next(&storage->rows, ret_row);
+	return sorted_rows_next(storage->rows, ret_row);
+}
+
+/* storage_next() also returns false after a read error, with rows missing. */
+static enum err
+check_reading(const struct storage *storage, char reason[STORAGE_REASON_SIZE])
+{
+	if (storage->journals[0].is_unreadable)
+		return explain_load(reason, ERR_MALFORMED, storage->path);
+	if (storage->journals[1].is_unreadable)
+		return explain_load(reason, ERR_MALFORMED, storage->new_path);
+	return ERR_OK;
 }
 
 static void
 end_reading(struct storage *storage)
 {
-	sorted_rows_fini(&storage->rows);
+	sorted_rows_free(storage->rows);
+	storage->rows = NULL;
 	journal_unload(&storage->journals[0]);
 	journal_unload(&storage->journals[1]);
 }
@@ -246,6 +263,7 @@ storage_verify(
 		ret_rows[table] = 0;
 		while (storage_next(storage, (enum kept)table, &row))
 			ret_rows[table]++;
+		err = check_reading(storage, reason);
 	}
 	storage_close(storage);
 	return err;
@@ -323,8 +341,7 @@ wait_until(struct storage *storage, uint64_t at_us)
 		.tv_nsec = (long)(at_us % SECOND_US * 1000),
 	};
 
-	pthread_cond_clockwait(
-		&storage->changed, &storage->mutex, CLOCK_MONOTONIC, &time);
+	pthread_cond_timedwait(&storage->changed, &storage->mutex, &time);
 }
 
 /* The first failure may be of an attempt that began before this call, so the disk gets
@@ -536,9 +553,12 @@ run(void *context)
 enum err
 storage_start(struct storage *storage, char reason[STORAGE_REASON_SIZE])
 {
+	enum err err = check_reading(storage, reason);
 	int error;
 
 	end_reading(storage);
+	if (err != ERR_OK)
+		return err;
 	error = thread_start(&storage->thread, run, storage);
 	storage->has_thread = error == 0;
 	if (error == 0)

@@ -44,8 +44,9 @@ MUST_CHECK enum err storage_verify(const char *folder, char reason[STORAGE_REASO
 /* --- reading: before storage_start() --- */
 
 /* Returns the rows of the table one after another, in key order, and false at the end.
- * They are valid until storage_start(). A call for another table than the last one
- * starts at the first row of that table. */
+ * A row is valid until the next call. A call for another table than the last one
+ * starts at the first row of that table. A read error ends the rows early, and
+ * storage_start() then returns ERR_MALFORMED. */
 bool storage_next(struct storage *storage, enum kept table, struct row *ret_row);
 
 /* --- writing: after storage_start() --- */

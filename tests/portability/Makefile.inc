@@ -5,9 +5,12 @@ EXTRA_DIST += tests/portability/README.md tests/portability/build \
 	tests/portability/cluster.test tests/portability/glibc_symbols.c \
 	tests/portability/sysroot
 
-UNIT_TESTS += tests/portability/test_word_size
+UNIT_TESTS += tests/portability/test_journal_file tests/portability/test_word_size
 
 if HAVE_CHECK
+tests_portability_test_journal_file_SOURCES = tests/portability/test_journal_file.c \
+	$(STORAGE_FOLDER)
+tests_portability_test_journal_file_LDADD = $(UNIT_STORAGE_LIBS)
 tests_portability_test_word_size_SOURCES = tests/portability/test_word_size.c
 tests_portability_test_word_size_CFLAGS = $(UNIT_NET_CFLAGS)
 tests_portability_test_word_size_LDADD = $(UNIT_CORE_LIBS) $(LIBEVENT_LIBS)

@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <stddef.h>
+#include <stdint.h>
+
+/*
+ * Reads a file of any size through a buffer. A memory map would limit the file to the
+ * address space, and would turn a read error into SIGBUS.
+ */
+struct file_window {
+	int fd;       /* borrowed */
+	size_t ahead; /* each read asks for at least this many bytes */
+	uint8_t *data;
+	size_t size; /* of `data` */
+	uint64_t at; /* the offset of `data` in the file */
+	size_t len;  /* how much of `data` is valid */
+};
+
+void file_window_init(struct file_window *window, int fd, size_t ahead);
+void file_window_fini(struct file_window *window);
+
+/* Returns `len` bytes from offset `at`, which are valid until the next call. Returns
+ * NULL if the file ends before their end or cannot be read. */
+const uint8_t *file_window_read(struct file_window *window, uint64_t at, size_t len);

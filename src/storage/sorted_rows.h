@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include "base/kept.h"
+#include "storage/journal.h"
+
+/*
+ * The current rows of one table, in key order. A rewrite puts the rows into a journal
+ * in this order, so most are read straight from the file. Only the keys of rows that
+ * were appended out of order are held in memory, each once and until it has been
+ * returned.
+ */
+struct sorted_rows;
+
+/* Sorts the rows of both journals, which must stay loaded until sorted_rows_free(). One
+ * that is not loaded has no rows. If a key is in both, the row of the second counts. */
+struct sorted_rows *sorted_rows_new(enum kept table, struct journal journals[2]);
+void sorted_rows_free(struct sorted_rows *sorted);
+
+/* Returns the next row, which is valid until the next call. Returns false at the end,
+ * and after a read error, which sets `is_unreadable` of the journal. */
+bool sorted_rows_next(struct sorted_rows *sorted, struct row *ret_row);
