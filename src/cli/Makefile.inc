@@ -10,6 +10,7 @@ libcli_la_SOURCES = \
 	src/cli/child.c src/cli/child.h \
 	src/cli/cli.c src/cli/cli.h \
 	src/cli/command.c src/cli/command.h \
+	src/cli/compat.c src/cli/compat.h \
 	src/cli/complete.c \
 	src/cli/daemon.c src/cli/daemon.h \
 	src/cli/del.c \

@@ -3,8 +3,6 @@
 #
 # To add one, name it in UNIT_TESTS and say below what it is made of and links.
 
-libcli_la_SOURCES += src/cli/compat.c src/cli/compat.h
-
 UNIT_TESTS = \
 	tests/unit/test_access \
 	tests/unit/test_audit \
