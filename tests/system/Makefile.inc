@@ -97,7 +97,7 @@ EXTRA_DIST += $(SYSTEM_TESTS) tests/system/packages.test $(BOOTED_TESTS) \
 	tests/hosts/README.md tests/hosts/lib.sh tests/hosts/name-server tests/system/lib.sh \
 	tests/systemd/lib.sh tests/systemd/README.md tests/systemd/hosts tests/systemd/tree \
 	tests/figures.sh tests/tap.sh tests/views.sh tests/bare/run \
-	tools/copy-sources tools/daemons.sh tools/packages.sh tools/plot tools/reconcile-others
+	tools/copy-sources tools/daemons.sh tools/packages.sh
 
 SYSTEM_TOOLS = tests/system/acks tests/system/load tests/system/raise \
 	tests/system/spread tests/system/stranger tests/system/told tests/system/trickle \
