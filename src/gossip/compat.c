@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: MIT */
 #include "gossip/compat.h"
 
+#include "base/bytes.h"
 #include "base/kept.h"
 #include "base/pack.h"
 #include "gossip/node.h"
 #include "gossip/node_parts.h"
 #include "gossip/request.h"
+#include "gossip/state/store.h"
+#include "gossip/types.h"
 
 void
 node_set_old_writers(struct node *node, struct bytes old_writers)

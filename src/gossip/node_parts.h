@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
+#include "base/bytes.h"
 #include "base/now.h"
 #include "base/prng.h"
 #include "gossip/broadcast/merge.h"

@@ -1,5 +1,4 @@
 /* SPDX-License-Identifier: MIT */
-#include "gossip/compat.h"
 #include "gossip/node_parts.h"
 
 #include <assert.h>
@@ -8,8 +7,10 @@
 #include "base/bytes.h"
 #include "base/err.h"
 #include "base/kept.h"
+#include "gossip/compat.h"
 #include "gossip/request.h"
 #include "gossip/state/key.h"
+#include "wire/limits.h"
 #include "gossip/state/owners.h"
 #include "wire/record.h"
 

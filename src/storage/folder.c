@@ -83,9 +83,8 @@ explain_load(char reason[STORAGE_REASON_SIZE], enum err err, const char *path)
 	if (err == ERR_FOREIGN)
 		explain(reason,
 			"%s was written on a host with another byte order (%s-endian); "
-			"run `rumor dump` on such a host, and `rumor load` here with "
-			"an "
-			"empty state directory",
+			"run `rumor dump` on such a host, and `rumor load` here "
+			"with an empty state directory",
 			path, BYTE_ORDER == LITTLE_ENDIAN ? "big" : "little");
 	if (err == ERR_MALFORMED)
 		explain(reason,

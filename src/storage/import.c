@@ -467,10 +467,8 @@ import_load(struct journal *journal, const struct folder *folder,
 	if (err == ERR_MALFORMED && is_foreign_database(from)) {
 		explain(reason,
 			"%s was written on a host with another word size or byte "
-			"order; run "
-			"`rumor dump` on such a host, and `rumor load` here with an "
-			"empty "
-			"state directory",
+			"order; run `rumor dump` on such a host, and `rumor load` "
+			"here with an empty state directory",
 			from);
 		err = ERR_FOREIGN;
 	}

@@ -12,6 +12,7 @@
 #include "gossip/outputs.h"
 #include "gossip/state/store.h"
 #include "gossip/types.h"
+#include "wire/limits.h"
 #include "wire/member_info.h"
 
 /* How often to look for whom to forget, to take, and to await no longer. */
