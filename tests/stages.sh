@@ -30,8 +30,12 @@ skips()
 # objections LOG: why a stage fails although none of its tests did
 objections()
 {
+	if [ "${CI:-}" != true ]; then
+		# Without root or git history, all tests of a stage may be skipped.
+		[ "$(total "$1" PASS XFAIL SKIP)" -gt 0 ] || echo "this stage ran no test"
+		return 0
+	fi
 	[ "$(total "$1" PASS XFAIL)" -gt 0 ] || echo "this stage ran no test"
-	[ "${CI:-}" = true ] || return 0
 	[ "$(skips "$1" | wc -l)" -eq "$(total "$1" SKIP)" ] ||
 		echo "the log does not name each skipped test"
 	skips "$1" | sort -u | while IFS= read -r skip; do
