@@ -56,6 +56,12 @@ daemon_leave(void *context)
 
 	if (daemon->leaving)
 		return;
+	/* The reload cannot be cancelled any more. The signal is blocked, so it stays
+	 * pending until the new program handles it. */
+	if (daemon->begins_anew) {
+		kill(getpid(), SIGTERM);
+		return;
+	}
 	daemon->leaving = true;
 	service_stopping();
 	log_message(LOG_INFO, "leaving");
