@@ -321,8 +321,6 @@ may_preload()
 {
 	[ -f "$build/tests/system/skew.so" ] || abort "skew.so is built"
 	[ -f "$build/tests/system/broken.so" ] || abort "broken.so is built"
-	! ldd "$RUMORD" "$build/.libs/rumord" 2>/dev/null | grep -q libasan ||
-		skip_all "nothing can be preloaded before the sanitizers"
 }
 
 # clock SECONDS NAMES: how far their wall clocks are ahead of the right time, from now on;

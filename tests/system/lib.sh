@@ -29,6 +29,8 @@ RUMOR=${RUMOR:-$build/rumor}
 RUMOR_WEB=${RUMOR_WEB:-$build/rumor-web}
 # By default the sanitizers exit with 1, which from rumor means "not found".
 export ASAN_OPTIONS="${ASAN_OPTIONS-detect_leaks=1}:exitcode=99"
+# Some tests preload a library, which then comes before the sanitizer's.
+ASAN_OPTIONS+=:verify_asan_link_order=0
 export UBSAN_OPTIONS=print_stacktrace=1:exitcode=99
 
 # abort NAME [DIAGNOSTIC]: fails and ends the test, which cannot continue without this
