@@ -24,9 +24,11 @@ struct place {
 };
 
 /* The last row with a key, if it came out of order. It replaces a row with the same key
- * that is in order, because that can only have come earlier. */
+ * that is in order, because that can only have come earlier. A small value is copied
+ * during the scan, which saves a system call for each row. */
 struct late_row {
 	struct place place;
+	uint16_t value_room; /* the value follows the key if it fits in so many bytes */
 	uint8_t key[];
 };
 
@@ -50,6 +52,7 @@ struct sorted_rows {
 	size_t late_count;
 	size_t late_size;
 	size_t late_next;
+	struct late_row *taken; /* the last one, which the caller may still use */
 	struct file_window lookups[JOURNAL_COUNT];
 };
 
@@ -184,6 +187,24 @@ compare_late(const void *a, const void *b)
 	return bytes_compare(late_key(*(void *const *)a), late_key(*(void *const *)b));
 }
 
+static bool
+has_value(const struct late_row *late)
+{
+	return late->place.head.value_len <= late->value_room;
+}
+
+/* Returns the key of the row, followed by its value; NULL after a read error. */
+static const uint8_t *
+read_row(struct sorted_rows *sorted, struct file_window *window,
+	const struct place *place)
+{
+	const uint8_t *row = file_window_read(
+		window, place->at, (size_t)place->head.key_len + place->head.value_len);
+
+	sorted->journals[place->journal].is_unreadable |= row == NULL;
+	return row;
+}
+
 static void
 add_late(struct sorted_rows *sorted, struct table *by_hash, const struct place *place,
 	const uint8_t *key)
@@ -197,7 +218,11 @@ add_late(struct sorted_rows *sorted, struct table *by_hash, const struct place *
 		!bytes_equal(late_key(late), bytes))
 		hash++;
 	if (late == NULL) {
-		late = mem_new(sizeof(*late) + bytes.len);
+		size_t room =
+			place->head.value_len < LOOKUP_SIZE ? place->head.value_len : 0;
+
+		late = mem_new(sizeof(*late) + bytes.len + room);
+		late->value_room = (uint16_t)room;
 		memcpy(late->key, key, bytes.len);
 		table_put(by_hash, hash, late);
 		sorted->late = mem_grow(sorted->late, sorted->late_count,
@@ -205,16 +230,19 @@ add_late(struct sorted_rows *sorted, struct table *by_hash, const struct place *
 		sorted->late[sorted->late_count++] = late;
 	}
 	late->place = *place;
+	if (!has_value(late))
+		return;
+	key = read_row(sorted, &sorted->scan.window, place);
+	if (key != NULL)
+		memcpy(late->key, key, bytes.len + place->head.value_len);
 }
 
-static struct place
+static const struct late_row *
 take_late(struct sorted_rows *sorted)
 {
-	struct late_row *late = sorted->late[sorted->late_next++];
-	struct place place = late->place;
-
-	free(late);
-	return place;
+	free(sorted->taken);
+	sorted->taken = sorted->late[sorted->late_next++];
+	return sorted->taken;
 }
 
 /* --- both together --- */
@@ -252,6 +280,7 @@ sorted_rows_free(struct sorted_rows *sorted)
 		return;
 	while (sorted->late_next < sorted->late_count)
 		take_late(sorted);
+	free(sorted->taken);
 	free(sorted->late);
 	for (size_t i = 0; i < JOURNAL_COUNT; i++)
 		file_window_fini(&sorted->lookups[i]);
@@ -273,9 +302,9 @@ find_ordered(struct sorted_rows *sorted)
 		}
 }
 
-/* Takes the row with the lowest key. Returns the window to read it through; NULL at the
- * end. */
-static struct file_window *
+/* Takes the row with the lowest key. Returns that key, followed by the value; NULL at
+ * the end. */
+static const uint8_t *
 take_lowest(struct sorted_rows *sorted, struct place *ret_place)
 {
 	const struct late_row *late = sorted->late_next < sorted->late_count
@@ -294,30 +323,26 @@ take_lowest(struct sorted_rows *sorted, struct place *ret_place)
 		sorted->has_ordered = false;
 	if (order < 0) {
 		*ret_place = sorted->scan.ordered;
-		return &sorted->scan.window;
+		return read_row(sorted, &sorted->scan.window, ret_place);
 	}
-	*ret_place = take_late(sorted);
-	return &sorted->lookups[ret_place->journal];
+	late = take_late(sorted);
+	*ret_place = late->place;
+	return has_value(late) ? late->key
+			       : read_row(sorted, &sorted->lookups[ret_place->journal],
+					 ret_place);
 }
 
 bool
 sorted_rows_next(struct sorted_rows *sorted, struct row *ret_row)
 {
-	struct file_window *window;
 	struct place place;
 	const uint8_t *key;
 
 	do
-		window = take_lowest(sorted, &place);
-	while (window != NULL && place.head.removed);
-	if (window == NULL)
+		key = take_lowest(sorted, &place);
+	while (key != NULL && place.head.removed);
+	if (key == NULL)
 		return false;
-	key = file_window_read(
-		window, place.at, (size_t)place.head.key_len + place.head.value_len);
-	if (key == NULL) {
-		sorted->journals[place.journal].is_unreadable = true;
-		return false;
-	}
 	*ret_row = (struct row){
 		.table = sorted->table,
 		.key = bytes_of(key, place.head.key_len),
