@@ -13,6 +13,7 @@ libcontrol_la_SOURCES = \
 	src/control/failure.c src/control/failure.h \
 	src/control/feed.c src/control/feed.h \
 	src/control/figures.c src/control/figures.h \
+	src/control/invitation.c src/control/invitation.h \
 	src/control/item.c src/control/item.h \
 	src/control/keys.c src/control/keys.h \
 	src/control/kv.c src/control/kv.h \

@@ -5,6 +5,7 @@
 #include "base/endpoint.h"
 #include "base/err.h"
 #include "base/now.h"
+#include "control/invitation.h"
 #include "control/keys.h"
 #include "control/settings.h"
 #include "gossip/request.h"
@@ -118,6 +119,7 @@ struct control_host {
 	void (*strain)(void *context, struct strain *ret_strain);
 
 	struct key_host keys;
+	struct invitation_host invitations;
 
 	bool is_always_durable; /* no write is answered before it is on disk */
 	const char *software;   /* version */

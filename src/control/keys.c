@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "control/keys.h"
 
-#include <string.h>
-
 #include "base/bytes.h"
 #include "base/mem.h"
 #include "base/now.h"
@@ -85,22 +83,6 @@ keys_list(struct call *call)
 	return ERR_OK;
 }
 
-enum err
-cluster_invite(struct call *call)
-{
-	const struct key_host *host = key_host(call);
-	char text[INVITATION_SIZE];
-	char reason[KEY_REASON_SIZE];
-	enum err err = host->invite(host->context, text, reason);
-
-	if (err != ERR_OK)
-		return failure_set(&call->failure, err, "%s", reason);
-	reply_text(call_begin(call), "invitation", text);
-	call_end(call);
-	explicit_bzero(text, sizeof(text));
-	return ERR_OK;
-}
-
 /* --- changes, which are answered when they are on disk --- */
 
 static enum err
@@ -122,9 +104,6 @@ await_change(struct call *call)
 	}
 	if (err != ERR_OK)
 		return failure_set(&call->failure, err, "%s", reason);
-	/* An invitation that was accepted counts from the next start on. */
-	if (call->method->handler == cluster_accept)
-		return server_reload(call);
 	call_begin(call);
 	call_end(call);
 	return ERR_OK;
@@ -143,12 +122,6 @@ change(struct call *call, enum key_change change, struct bytes text)
 		return failure_set(&call->failure, err, "%s", reason);
 	call->work = mem_copy(&number, sizeof(number));
 	return await_change(call);
-}
-
-enum err
-cluster_accept(struct call *call)
-{
-	return change(call, KEY_CHANGE_ACCEPT, call->args.invitation);
 }
 
 enum err

@@ -26,7 +26,6 @@ enum key_change {
 	KEY_CHANGE_ADD,    /* adds the key in the text, a line as in a key file */
 	KEY_CHANGE_USE,    /* seals with the spare key that the text names */
 	KEY_CHANGE_REMOVE, /* removes the key that the text names */
-	KEY_CHANGE_ACCEPT, /* takes the invitation in the text, at the next start */
 };
 
 #define KEY_REASON_SIZE 512
@@ -54,9 +53,4 @@ struct key_host {
 	 * being written. The daemon calls control_wake() after that. */
 	enum err (*outcome)(
 		void *context, uint64_t number, char reason[KEY_REASON_SIZE]);
-
-	/* Writes a line that has all that another host needs to join, the secrets too.
-	 */
-	enum err (*invite)(void *context, char text[INVITATION_SIZE],
-		char reason[KEY_REASON_SIZE]);
 };

@@ -2,6 +2,7 @@
 # All but main(), so that tests can link it.
 noinst_LTLIBRARIES += libdaemon.la
 libdaemon_la_SOURCES = \
+	src/daemon/accept.c src/daemon/accept.h \
 	src/daemon/cgroup.c src/daemon/cgroup.h \
 	src/daemon/clock_row.c src/daemon/clock_row.h \
 	src/daemon/daemon.c src/daemon/daemon.h src/daemon/daemon_parts.h \

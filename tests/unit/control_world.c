@@ -191,6 +191,7 @@ world_start(struct world *world)
 		.is_always_durable = world->is_always_durable,
 		.commit = commit,
 		.keys = world->keys,
+		.invitations = world->invitations,
 		.reload = reload,
 		.listening = {world->listening[0], world->listening[1]},
 		.is_reloaded = world->is_reloaded,

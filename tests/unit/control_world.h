@@ -26,8 +26,9 @@ struct world {
 	bool is_always_durable;
 	struct disk disk; /* what the host says of its disk */
 	struct strain strain;
-	struct key_host keys;        /* none, unless a test sets it */
-	struct reload_report reload; /* its result, unless a test has another */
+	struct key_host keys;               /* none, unless a test sets it */
+	struct invitation_host invitations; /* likewise */
+	struct reload_report reload;        /* its result, unless a test has another */
 	size_t reload_count;
 	int listening[2]; /* sockets from before a reload; -1 for none */
 	bool is_reloaded;

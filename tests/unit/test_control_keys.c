@@ -58,15 +58,6 @@ host_outcome(void *context, uint64_t number, char reason[KEY_REASON_SIZE])
 	return outcome;
 }
 
-static enum err
-host_invite(void *context, char text[INVITATION_SIZE], char reason[KEY_REASON_SIZE])
-{
-	(void)context;
-	(void)reason;
-	snprintf(text, INVITATION_SIZE, "rumor-1 x");
-	return ERR_OK;
-}
-
 static void
 set_up(void)
 {
@@ -76,7 +67,6 @@ set_up(void)
 		.heard_with = host_heard_with,
 		.change = host_change,
 		.outcome = host_outcome,
-		.invite = host_invite,
 	};
 	world_start(&world);
 }
@@ -138,25 +128,6 @@ START_TEST(a_change_is_answered_when_it_is_on_disk)
 	check_error(answer, 7, "io");
 	json_decref(answer);
 	close(client);
-}
-END_TEST
-
-START_TEST(an_invitation_is_accepted_by_a_new_start)
-{
-	json_t *result = world_result(&world, "cluster.invite", "{}");
-
-	ck_assert_str_eq(text_at(result, "invitation"), "rumor-1 x");
-	json_decref(result);
-	world_do(&world, "cluster.accept", "{\"invitation\":\"rumor-1 x\"}");
-	ck_assert_int_eq(changed, KEY_CHANGE_ACCEPT);
-	ck_assert_uint_eq(world.reload_count, 1);
-	world.reload = (struct reload_report){
-		.result = ERR_INVALID,
-		.messages = (char *[]){(char[]){"the disk refuses"}},
-		.message_count = 1,
-	};
-	ck_assert_int_eq(
-		world_code(&world, "cluster.accept", "{\"invitation\":\"x\"}"), 7);
 }
 END_TEST
 
@@ -224,7 +195,6 @@ main(void)
 	tcase_add_test(tcase, keys_are_told_with_who_lacks_the_best);
 	tcase_add_test(tcase, changes_reach_the_host);
 	tcase_add_test(tcase, a_change_is_answered_when_it_is_on_disk);
-	tcase_add_test(tcase, an_invitation_is_accepted_by_a_new_start);
 	tcase_add_test(tcase, a_reload_is_answered_with_what_changes);
 	tcase_add_test(tcase, nobody_reads_keys_on_the_read_only_socket);
 	return run_suite(suite);
