@@ -3,10 +3,6 @@
 
 #include <signal.h>
 
-/* The defaults of C libraries range from 128 KiB (musl) to 8 MiB (glibc), and all of a
- * stack counts against RLIMIT_DATA, whether it is used or not. */
-#define STACK_SIZE ((size_t)1 << 20)
-
 int
 thread_start(pthread_t *thread, void *(*run)(void *context), void *context)
 {
@@ -22,7 +18,7 @@ thread_start(pthread_t *thread, void *(*run)(void *context), void *context)
 	sigdelset(&blocked, SIGSEGV);
 	pthread_sigmask(SIG_SETMASK, &blocked, &before);
 	pthread_attr_init(&attributes);
-	pthread_attr_setstacksize(&attributes, STACK_SIZE);
+	pthread_attr_setstacksize(&attributes, THREAD_STACK_SIZE);
 	error = pthread_create(thread, &attributes, run, context);
 	pthread_attr_destroy(&attributes);
 	pthread_sigmask(SIG_SETMASK, &before, NULL);

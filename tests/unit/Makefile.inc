@@ -559,6 +559,7 @@ tests_unit_test_request_diff_LDADD = $(UNIT_CORE_LIBS)
 tests_unit_test_resolver_SOURCES = tests/unit/test_resolver.c $(LOOP)
 tests_unit_test_resolver_CFLAGS = $(UNIT_NET_CFLAGS)
 tests_unit_test_resolver_LDADD = $(UNIT_NET_LIBS)
+tests_unit_test_resolver_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=thread_start
 tests_unit_test_roster_SOURCES = tests/unit/test_roster.c $(ROSTER_BENCH)
 tests_unit_test_roster_LDADD = $(UNIT_CORE_LIBS)
 tests_unit_test_roster_copies_SOURCES = tests/unit/test_roster_copies.c $(LAN) $(ROSTER_BENCH)

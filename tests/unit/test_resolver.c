@@ -2,22 +2,25 @@
 #include "net/resolver.h"
 
 #include <dlfcn.h>
+#include <errno.h>
 #include <netdb.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/socket.h>
 
 #include <event2/event.h>
 
+#include "base/mem.h"
 #include "loop.h"
 #include "run.h"
 
-#define ANSWER_COUNT_MAX 128
+#define ANSWER_COUNT_MAX (2 * RESOLVER_QUESTION_COUNT_MAX + 2)
 
 struct answer {
 	char name[64];
-	struct address addresses[RESOLVER_ADDRESS_COUNT_MAX];
+	struct address *addresses;
 	size_t count;
 	char why[128]; /* "" for none */
 };
@@ -70,16 +73,17 @@ await_waiting(unsigned count)
 	pthread_mutex_unlock(&waiting_mutex);
 }
 
-/* Twenty addresses, each of them twice. */
+/* `count` addresses from 10.0.0.0 on, each of them twice. */
 static int
-look_up_many(const struct addrinfo *hints, struct addrinfo **ret_infos)
+look_up_many(
+	unsigned long count, const struct addrinfo *hints, struct addrinfo **ret_infos)
 {
 	struct addrinfo **end = ret_infos;
 
-	for (int i = 0; i < 40; i++) {
-		char text[32];
+	for (unsigned long i = 0; i < 2 * count; i++) {
+		char text[64];
 
-		snprintf(text, sizeof(text), "192.0.2.%d", 1 + i / 2);
+		snprintf(text, sizeof(text), "10.0.%lu.%lu", i / 2 / 256, i / 2 % 256);
 
 		int error = system_lookup()(text, NULL, hints, end);
 
@@ -98,11 +102,26 @@ getaddrinfo(const char *host, const char *service, const struct addrinfo *hints,
 		wait_at_gate();
 		host = "127.0.0.1";
 	}
-	if (strcmp(host, "many") == 0)
-		return look_up_many(hints, ret_infos);
+	if (strncmp(host, "many", 4) == 0)
+		return look_up_many(strtoul(host + 4, NULL, 10), hints, ret_infos);
 	if (strcmp(host, "failing") == 0)
 		return EAI_AGAIN;
 	return system_lookup()(host, service, hints, ret_infos);
+}
+
+/* --- the system's limit on threads --- */
+
+static bool refuses_threads;
+static unsigned attempt_count;
+
+int __real_thread_start(pthread_t *thread, void *(*run)(void *), void *context);
+int __wrap_thread_start(pthread_t *thread, void *(*run)(void *), void *context);
+
+int
+__wrap_thread_start(pthread_t *thread, void *(*run)(void *), void *context)
+{
+	attempt_count++;
+	return refuses_threads ? EAGAIN : __real_thread_start(thread, run, context);
 }
 
 /* --- asking --- */
@@ -118,7 +137,8 @@ on_answer(void *context, const char *name, const struct address *addresses,
 	ck_assert((count == 0) == (why != NULL));
 	snprintf(answer->name, sizeof(answer->name), "%s", name);
 	snprintf(answer->why, sizeof(answer->why), "%s", why != NULL ? why : "");
-	memcpy(answer->addresses, addresses, count * sizeof(*addresses));
+	if (count != 0)
+		answer->addresses = mem_copy(addresses, count * sizeof(*addresses));
 	answer->count = count;
 	if (asked_in_handler != NULL) {
 		ck_assert_int_eq(resolver_ask(resolver, asked_in_handler, 1), ERR_OK);
@@ -157,6 +177,46 @@ assert_answer(size_t index, const char *name, const char *address)
 }
 
 static void
+ask_slow_names(unsigned count)
+{
+	char name[32];
+
+	for (unsigned i = 0; i < count; i++) {
+		snprintf(name, sizeof(name), "slow%u.test", i);
+		ask(name);
+	}
+}
+
+static void
+ask_literals(unsigned count)
+{
+	char name[32];
+
+	for (unsigned i = 0; i < count; i++) {
+		snprintf(name, sizeof(name), "10.0.%u.%u", i / 256, i % 256);
+		ask(name);
+	}
+}
+
+/* Returns which of the addresses of look_up_many() it is. */
+static unsigned
+number_of(const struct address *address)
+{
+	return address->ip[2] * 256U + address->ip[3];
+}
+
+static void
+assert_no_question_is_answered_twice(void)
+{
+	size_t twice_count = 0;
+
+	for (size_t i = 0; i < answer_count; i++)
+		for (size_t k = 0; k < i; k++)
+			twice_count += strcmp(answers[i].name, answers[k].name) == 0;
+	ck_assert_uint_eq(twice_count, 0);
+}
+
+static void
 set_up(void)
 {
 	base = event_base_new();
@@ -168,6 +228,8 @@ tear_down(void)
 {
 	resolver_free(resolver);
 	event_base_free(base);
+	for (size_t i = 0; i < answer_count; i++)
+		free(answers[i].addresses);
 }
 
 /* --- tests --- */
@@ -247,15 +309,39 @@ START_TEST(the_reason_is_the_one_of_the_system)
 }
 END_TEST
 
-START_TEST(no_address_comes_twice_nor_too_many)
+START_TEST(every_address_of_a_name_comes_once)
 {
-	ask("many:80");
+	ask("many1024:80");
 	ck_assert(answers_come(1));
-	ck_assert_uint_eq(answers[0].count, RESOLVER_ADDRESS_COUNT_MAX);
-	for (unsigned i = 0; i < RESOLVER_ADDRESS_COUNT_MAX; i++) {
-		ck_assert_uint_eq(answers[0].addresses[i].ip[3], 1 + i);
+	ck_assert_uint_eq(answers[0].count, 1024);
+	for (unsigned i = 0; i < 1024; i++) {
+		ck_assert_uint_eq(number_of(&answers[0].addresses[i]), i);
 		ck_assert_uint_eq(answers[0].addresses[i].port, 80);
 	}
+}
+END_TEST
+
+/* The chance that 20 samples miss any address is below 1e-20. */
+START_TEST(repeated_lookups_cover_a_name_with_too_many_addresses)
+{
+	size_t last_seen[1100] = {0};
+	size_t seen_count = 0;
+
+	for (size_t round = 1; round <= 20 && seen_count < 1100; round++) {
+		const struct answer *answer = &answers[round - 1];
+
+		ask("many1100");
+		ck_assert(answers_come(round));
+		ck_assert_uint_eq(answer->count, RESOLVER_ADDRESS_COUNT_MAX);
+		for (size_t i = 0; i < answer->count; i++) {
+			size_t *seen = &last_seen[number_of(&answer->addresses[i])];
+
+			ck_assert_uint_ne(*seen, round);
+			seen_count += *seen == 0;
+			*seen = round;
+		}
+	}
+	ck_assert_uint_eq(seen_count, 1100);
 }
 END_TEST
 
@@ -264,11 +350,11 @@ START_TEST(a_slow_name_holds_up_neither_the_loop_nor_other_names)
 	pthread_mutex_lock(&gate);
 	ask("slow");
 	ask("192.0.2.1");
-	ask("many:80");
+	ask("many20:80");
 	await_waiting(1);
 	ck_assert(answers_come(2));
 	assert_answer(0, "192.0.2.1", "192.0.2.1:7117");
-	ck_assert_str_eq(answers[1].name, "many:80");
+	ck_assert_str_eq(answers[1].name, "many20:80");
 	pthread_mutex_unlock(&gate);
 	ck_assert(answers_come(3));
 	assert_answer(2, "slow", "127.0.0.1:7117");
@@ -293,18 +379,64 @@ END_TEST
 
 START_TEST(too_many_questions_are_refused_and_the_rest_answered)
 {
-	char name[32];
+	const size_t count = RESOLVER_QUESTION_COUNT_MAX;
 
 	pthread_mutex_lock(&gate);
-	for (int i = 0; i < RESOLVER_QUESTION_COUNT_MAX; i++) {
-		snprintf(name, sizeof(name), "slow%d.test", i);
-		ask(name);
-	}
+	ask_slow_names(RESOLVER_QUESTION_COUNT_MAX);
+	ck_assert_int_eq(resolver_ask(resolver, "localhost", 7117), ERR_BUSY);
+	ask_literals(RESOLVER_QUESTION_COUNT_MAX);
 	ck_assert_int_eq(resolver_ask(resolver, "192.0.2.1", 7117), ERR_BUSY);
 	pthread_mutex_unlock(&gate);
-	ck_assert(answers_come(RESOLVER_QUESTION_COUNT_MAX));
+	ck_assert(answers_come(2 * count));
 	ask("192.0.2.1");
-	ck_assert(answers_come(RESOLVER_QUESTION_COUNT_MAX + 1));
+	ask("localhost");
+	ck_assert(answers_come(2 * count + 2));
+	assert_no_question_is_answered_twice();
+}
+END_TEST
+
+START_TEST(names_wait_for_a_thread_and_addresses_for_nothing)
+{
+	pthread_mutex_lock(&gate);
+	ask_slow_names(256);
+	await_waiting(RESOLVER_THREAD_COUNT_MAX);
+	ask_literals(256);
+	ck_assert(answers_come(256));
+	ck_assert_uint_eq(attempt_count, RESOLVER_THREAD_COUNT_MAX);
+	ask_slow_names(256);
+	pthread_mutex_unlock(&gate);
+	ck_assert(answers_come(512));
+	loop_settle(base);
+	ck_assert_uint_eq(answer_count, 512);
+	assert_no_question_is_answered_twice();
+}
+END_TEST
+
+START_TEST(a_name_waits_if_the_system_has_no_further_thread)
+{
+	pthread_mutex_lock(&gate);
+	ask("slow");
+	refuses_threads = true;
+	ask("many1");
+	ask("many1:80");
+	loop_settle(base);
+	ck_assert_uint_eq(answer_count, 0);
+	refuses_threads = false;
+	pthread_mutex_unlock(&gate);
+	ck_assert(answers_come(3));
+	for (size_t i = 0; i < 3; i++)
+		ck_assert_uint_eq(answers[i].count, 1);
+}
+END_TEST
+
+START_TEST(without_any_thread_each_name_gets_the_error)
+{
+	refuses_threads = true;
+	ask_slow_names(3);
+	ck_assert(answers_come(3));
+	for (size_t i = 0; i < 3; i++)
+		ck_assert_str_eq(answers[i].why, strerror(EAGAIN));
+	assert_no_question_is_answered_twice();
 }
 END_TEST
 
@@ -320,7 +452,7 @@ END_TEST
 
 START_TEST(freeing_drops_what_is_not_answered)
 {
-	ask("slow");
+	ask_slow_names(2 * RESOLVER_THREAD_COUNT_MAX);
 	ask("192.0.2.1");
 	ask("localhost");
 	resolver_free(resolver);
@@ -360,10 +492,14 @@ main(void)
 	tcase_add_test(tcase, nonsense_is_refused_and_not_asked);
 	tcase_add_test(tcase, a_name_that_does_not_exist_has_no_address_but_a_reason);
 	tcase_add_test(tcase, the_reason_is_the_one_of_the_system);
-	tcase_add_test(tcase, no_address_comes_twice_nor_too_many);
+	tcase_add_test(tcase, every_address_of_a_name_comes_once);
+	tcase_add_test(tcase, repeated_lookups_cover_a_name_with_too_many_addresses);
 	tcase_add_test(tcase, a_slow_name_holds_up_neither_the_loop_nor_other_names);
 	tcase_add_test(tcase, the_same_text_is_asked_once_until_answered);
 	tcase_add_test(tcase, too_many_questions_are_refused_and_the_rest_answered);
+	tcase_add_test(tcase, names_wait_for_a_thread_and_addresses_for_nothing);
+	tcase_add_test(tcase, a_name_waits_if_the_system_has_no_further_thread);
+	tcase_add_test(tcase, without_any_thread_each_name_gets_the_error);
 	tcase_add_test(tcase, the_handler_may_ask_again);
 	tcase_add_test(tcase, freeing_drops_what_is_not_answered);
 	tcase_add_test(tcase, freeing_does_not_wait_for_a_stuck_name);
