@@ -32,6 +32,7 @@ libcontrol_la_SOURCES = \
 	src/control/socket_file.c src/control/socket_file.h \
 	src/control/status.c \
 	src/control/verdict.c src/control/verdict.h \
+	src/control/verdict_keys.c src/control/verdict_keys.h \
 	src/control/wait.c \
 	src/control/watch.c src/control/watch.h
 libcontrol_la_CFLAGS = $(AM_CFLAGS) $(LIBEVENT_CFLAGS) $(JANSSON_CFLAGS)

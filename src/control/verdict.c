@@ -9,6 +9,7 @@
 #include "base/address.h"
 #include "base/units.h"
 #include "control/figures.h"
+#include "control/verdict_keys.h"
 #include "gossip/types.h"
 
 /* A node younger than this may still find others. */
@@ -70,8 +71,6 @@ say(struct verdict *verdict, enum reason reason, const char *format, ...)
 	va_start(args, format);
 	vsnprintf(text + len, REASON_TEXT_SIZE - len, format, args);
 	va_end(args);
-	if (reasons[reason].is_problem)
-		verdict->is_ok = false;
 }
 
 static void
@@ -127,8 +126,8 @@ is_without_others(const struct status *status)
 	return status->members[MEMBER_ALIVE] + status->members[MEMBER_SUSPECT] <= 1;
 }
 
-static bool
-is_lately(const struct figures *figures, const struct stray *stray)
+bool
+verdict_is_recent(const struct figures *figures, const struct stray *stray)
 {
 	return stray->at_us != 0 && figures->now.mono_us - stray->at_us < LATELY_US;
 }
@@ -142,46 +141,6 @@ is_alone(const struct figures *figures)
 	return is_without_others(status) && status->up_us >= YOUNG_US &&
 	       !status->leaving &&
 	       (figures->groups[REASON_DEAD_MEMBERS].count > 0 || !status->synced);
-}
-
-/* Somebody is there, but does not hear this node. If this one has others, they may be
- * those who were left behind with it, so either host may have to be brought in. */
-static void
-judge_keys(struct verdict *verdict, const struct figures *figures)
-{
-	const struct strain *strain = &figures->strain;
-	bool has_other_key = is_lately(figures, &strain->other_key);
-	char from[ADDRESS_TEXT_SIZE];
-
-	address_format_host(
-		has_other_key ? &strain->other_key.from : &strain->open.from, from);
-	if (strain->is_insecure)
-		say(verdict, REASON_INSECURE,
-			"anybody who reaches this host can read and change everything "
-			"(security.insecure = true)");
-	if (strain->is_insecure && has_other_key)
-		say(verdict, REASON_OTHER_KEY,
-			"%s seals its traffic, so it and this host do not hear each "
-			"other: set security.insecure to the same value on both",
-			from);
-	else if (has_other_key && !is_alone(figures))
-		say(verdict, REASON_OTHER_KEY,
-			"%s has another key or another cluster.name than this host: "
-			"to bring it in, run here: rumor invite | ssh HOST sudo rumor "
-			"accept; to bring this host in there, run that there",
-			from);
-	else if (has_other_key)
-		say(verdict, REASON_KEY,
-			"%s has another key or another cluster.name than this host: "
-			"to join it, run there: rumor invite | ssh %s sudo rumor "
-			"accept",
-			from, figures->status.name);
-	else if (!strain->is_insecure && is_lately(figures, &strain->open))
-		say(verdict, is_alone(figures) ? REASON_KEY : REASON_OTHER_KEY,
-			"%s does not seal its traffic, so it and this host do not hear "
-			"each other: remove security.insecure there, or install this "
-			"version of rumord",
-			from);
 }
 
 static void
@@ -238,7 +197,7 @@ judge_presence(struct verdict *verdict, const struct figures *figures)
 			"other nodes answer, but none asks for this one: either they "
 			"have no place for it, which their rumor status tells, or a "
 			"firewall lets in nothing but answers");
-	judge_keys(verdict, figures);
+	verdict_judge_keys(verdict, figures, is_alone(figures));
 	judge_alone(verdict, figures);
 	judge_not_synced(verdict, figures);
 }
@@ -292,13 +251,13 @@ judge_strays(struct verdict *verdict, const struct figures *figures)
 	const struct status *status = &figures->status;
 	char address[ADDRESS_TEXT_SIZE];
 
-	if (is_lately(figures, &status->foreign))
+	if (verdict_is_recent(figures, &status->foreign))
 		say(verdict, REASON_OTHER_CLUSTER,
 			"packets of another cluster come from %s, and are dropped: "
 			"should it belong here, set cluster.name = %s there",
 			address_format(&status->foreign.from, address),
 			status->cluster);
-	if (is_lately(figures, &status->outdated))
+	if (verdict_is_recent(figures, &status->outdated))
 		say(verdict, REASON_OTHER_VERSION,
 			"packets of another version of the protocol come from %s, and "
 			"are dropped: install the same version of rumord there and "
@@ -403,4 +362,7 @@ verdict_reach(struct verdict *verdict, const struct figures *figures)
 	judge_state(verdict, &figures->status);
 	judge_resources(verdict, figures);
 	judge_time(verdict, figures);
+	for (size_t i = 0; i < REASON_COUNT; i++)
+		if (reasons[i].is_problem && verdict->texts[i][0] != '\0')
+			verdict->is_ok = false;
 }

@@ -58,6 +58,10 @@ struct verdict {
 };
 
 struct figures;
+struct stray;
+
+/* Whether a dropped packet is recent enough to be reported. */
+bool verdict_is_recent(const struct figures *figures, const struct stray *stray);
 
 /* Reads all figures but `figures->verdict`. */
 void verdict_reach(struct verdict *verdict, const struct figures *figures);
