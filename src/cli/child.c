@@ -19,6 +19,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/now.h"
+#include "base/pid1.h"
 #include "cli/report.h"
 #include "client/rumor.h"
 
@@ -237,6 +238,7 @@ become_guard(const struct child_setup *setup, int leash)
 	/* Another name, so that `killall rumor` leaves somebody to clean up. */
 	prctl(PR_SET_NAME, "rumor-guard");
 	prctl(PR_SET_CHILD_SUBREAPER, 1);
+	pid1_pause_reaping();
 	sigfillset(&signals);
 	sigprocmask(SIG_SETMASK, &signals, NULL);
 	sigemptyset(&signals);
@@ -334,6 +336,7 @@ child_wait(struct child *child)
 	if (recv(child->fd, &status, sizeof(status), 0) != sizeof(status))
 		status = SIGKILL;
 	close(child->fd);
+	/* In process 1 the kernel reaps the guard, and this only waits for its end. */
 	waitpid(child->guard, NULL, 0);
 	child_init(child);
 	return WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/pid1.h"
 #include "cli/daemon.h"
 #include "cli/invocation.h"
 #include "cli/output.h"
@@ -33,6 +34,7 @@ cli_main(int argc, char **argv)
 {
 	struct invocation invocation;
 
+	pid1_init();
 	occupy_standard_files();
 	signal(SIGPIPE, SIG_IGN);
 

@@ -12,6 +12,7 @@
 
 #include "base/clock.h"
 #include "base/now.h"
+#include "base/pid1.h"
 
 #include "cli/report.h"
 
@@ -150,16 +151,9 @@ loop_pass_signal(const struct loop *loop)
 void
 loop_end_by_signal(struct loop *loop)
 {
-	sigset_t signals;
-
 	if (child_runs(&loop->child)) {
 		child_stop(&loop->child);
 		child_wait(&loop->child);
 	}
-	sigemptyset(&signals);
-	sigaddset(&signals, loop->signal);
-	signal(loop->signal, SIG_DFL);
-	raise(loop->signal);
-	sigprocmask(SIG_UNBLOCK, &signals, NULL);
-	abort();
+	pid1_exit_by_signal(loop->signal);
 }

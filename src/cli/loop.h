@@ -62,5 +62,5 @@ enum event loop_next(struct loop *loop);
 void loop_pass_signal(const struct loop *loop);
 
 /* Stops the program, waits for its end, and then ends this process by the last signal,
- * as if it had never been caught. */
+ * as if it had never been caught; see pid1_exit_by_signal(). */
 _Noreturn void loop_end_by_signal(struct loop *loop);

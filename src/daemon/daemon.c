@@ -18,6 +18,7 @@
 #include "base/clock.h"
 #include "base/err.h"
 #include "base/now.h"
+#include "base/pid1.h"
 #include "conf/conf.h"
 #include "control/control.h"
 #include "daemon/daemon_parts.h"
@@ -495,6 +496,7 @@ daemon_main(int argc, char *argv[])
 	struct handover handover = handover_take();
 	enum daemon_exit result = DAEMON_STOPPED;
 
+	pid1_init();
 	open_standard_streams();
 	memory_init();
 	switch (handover.is_return ? take_back(&handover, conf)

@@ -20,6 +20,7 @@
 #include "base/bytes.h"
 #include "base/err.h"
 #include "base/mem.h"
+#include "base/pid1.h"
 #include "conf/conf.h"
 #include "conf/keys.h"
 #include "control/control.h"
@@ -229,6 +230,7 @@ forget_child(struct reload *reload)
 	close(reload->output);
 	close(reload->mistakes);
 	reload->ended = NULL;
+	pid1_resume_reaping();
 }
 
 static void
@@ -250,7 +252,7 @@ on_ended(evutil_socket_t signal, short what, void *context)
 
 	(void)signal;
 	(void)what;
-	/* Those of checks that were given up come as well. */
+	/* Checks that were given up come as well, and orphans in process 1. */
 	while ((child = waitpid(-1, &status, WNOHANG)) > 0 && child != reload->child)
 		;
 	if (child <= 0)
@@ -311,6 +313,7 @@ reload_check(struct reload *reload)
 	clear(&reload->report);
 	reload->output = memfd_create("configuration", MFD_CLOEXEC);
 	reload->mistakes = memfd_create("mistakes", MFD_CLOEXEC);
+	pid1_pause_reaping();
 	reload->ended = event_new(reload->driver->base, SIGCHLD, EV_SIGNAL | EV_PERSIST,
 		on_ended, reload);
 	reload->late = evtimer_new(reload->driver->base, on_late, reload);

@@ -21,6 +21,7 @@
 #include "base/kept.h"
 #include "base/now.h"
 #include "base/pack.h"
+#include "base/pid1.h"
 #include "wire/limits.h"
 #include "wire/member_info.h"
 #include "wire/record.h"
@@ -458,8 +459,11 @@ import_load(struct journal *journal, const struct folder *folder,
 	snprintf(to, sizeof(to), "/proc/self/fd/%d", fd);
 	if (err == ERR_OK && access(from, F_OK) != 0)
 		err = errno == ENOENT ? ERR_NOT_FOUND : ERR_IO;
-	if (err == ERR_OK)
+	if (err == ERR_OK) {
+		pid1_pause_reaping();
 		err = copy_in_child(folder, from, to);
+		pid1_resume_reaping();
+	}
 	if (err == ERR_OK)
 		err = journal_load(journal, to);
 	journal->path = NULL;

@@ -11,6 +11,7 @@
 #include <event2/event.h>
 
 #include "base/address.h"
+#include "base/pid1.h"
 #include "daemon/log.h"
 #include "daemon/service.h"
 #include "web/http.h"
@@ -81,6 +82,9 @@ int
 web_main(int argc, char *argv[])
 {
 	struct options options;
+
+	pid1_init();
+
 	enum options_result result = options_read(argc, argv, &options);
 	int status = result == OPTIONS_BAD ? 2 : 0;
 
