@@ -55,8 +55,9 @@ struct conf {
 	} cluster;
 
 	struct {
-		const char *key_file; /* "" for the one beside the state */
-		int insecure;         /* 1: nothing is sealed */
+		const char *key_file;     /* "" for the one beside the state */
+		int key_file_permissions; /* an enum key_file_permissions */
+		int insecure;             /* 1: nothing is sealed */
 	} security;
 
 	struct {

@@ -55,6 +55,7 @@ const struct conf_key conf_keys[] = {
 	{"control.pending_count_max", COUNT(control.pending_count_max), "64", "1", "65536"},
 
 	{"security.key_file", TEXT(security.key_file), "", "0", "1024"},
+	{"security.key_file_permissions", WORD(security.key_file_permissions, int), "strict", "strict, relaxed", NULL},
 	{"security.insecure", WORD(security.insecure, int), "false", "false, true", NULL},
 
 	{"storage.path", TEXT(storage.path), RUMORD_STATE_DIR, "1", "1024"},

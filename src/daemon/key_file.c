@@ -25,7 +25,8 @@ static const char heading[] = "# Who holds a key of this file can enter the clus
 
 /* Root may let a group read a file that it owns. */
 static enum err
-check_rights(int fd, const char *path, char *reason)
+check_rights(
+	int fd, const char *path, enum key_file_permissions permissions, char *reason)
 {
 	struct stat status;
 
@@ -42,10 +43,20 @@ check_rights(int fd, const char *path, char *reason)
 			path, (uintmax_t)status.st_uid, (uintmax_t)geteuid(), path);
 		return ERR_INVALID;
 	}
-	if ((status.st_mode & (status.st_uid == 0 ? 0027 : 0077)) != 0) {
+	if ((status.st_mode & S_IWOTH) != 0) {
 		explain(reason,
-			"others can read or write the key file %s (mode %04o); if "
-			"nobody did, use: chown %ju %s; chmod 600 %s",
+			"the key file %s is world-writable (mode %04o); if nobody "
+			"changed or read it, use: chmod 600 %s",
+			path, (unsigned)status.st_mode & 07777, path);
+		return ERR_INVALID;
+	}
+	if (permissions == KEY_FILE_STRICT &&
+		(status.st_mode & (status.st_uid == 0 ? 0027 : 0077)) != 0) {
+		explain(reason,
+			"others can read or write the key file %s (mode %04o); for a "
+			"secret mounted in a container, set "
+			"security.key_file_permissions = relaxed; otherwise, if nobody "
+			"did, use: chown %ju %s; chmod 600 %s",
 			path, (unsigned)status.st_mode & 07777, (uintmax_t)geteuid(),
 			path, path);
 		return ERR_INVALID;
@@ -118,10 +129,8 @@ read_open(int fd, const char *path, struct keyring *keyring, char *reason)
 {
 	char *text;
 	ssize_t len;
-	enum err err = check_rights(fd, path, reason);
+	enum err err;
 
-	if (err != ERR_OK)
-		return err;
 	text = sodium_malloc(FILE_SIZE_MAX + 1);
 	if (text == NULL)
 		abort();
@@ -152,8 +161,8 @@ explain_closed(const char *path, char *reason)
 }
 
 enum err
-key_file_read(
-	const char *path, struct keyring *keyring, char reason[STORAGE_REASON_SIZE])
+key_file_read(const char *path, enum key_file_permissions permissions,
+	struct keyring *keyring, char reason[STORAGE_REASON_SIZE])
 {
 	/* Something else than a file must not make the daemon wait. */
 	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
@@ -165,7 +174,9 @@ key_file_read(
 	}
 	if (fd < 0)
 		return explain_closed(path, reason);
-	err = read_open(fd, path, keyring, reason);
+	err = check_rights(fd, path, permissions, reason);
+	if (err == ERR_OK)
+		err = read_open(fd, path, keyring, reason);
 	close(fd);
 	return err;
 }

@@ -8,16 +8,23 @@ struct keyring;
 
 /*
  * The file with the keys of the cluster: one in each line, as in seal/keyring.h, with
- * comments that begin with "#". Nobody but its owner can read it.
+ * comments that begin with "#". The daemon writes it with mode 0600.
  *
  * On an error `reason` gets a sentence for operators that says what to do.
  */
 
+/* The values of security.key_file_permissions. */
+enum key_file_permissions {
+	KEY_FILE_STRICT,  /* the owner, and read access for the group of root's file */
+	KEY_FILE_RELAXED, /* anything but world-writable */
+};
+
 /* Adds the keys in the file to the keyring. Returns ERR_NOT_FOUND if there is no file,
- * ERR_INVALID if it has no keys or others could have read them, ERR_IO or ERR_DENIED if
- * it cannot be read. */
-MUST_CHECK enum err key_file_read(
-	const char *path, struct keyring *keyring, char reason[STORAGE_REASON_SIZE]);
+ * ERR_INVALID if it has no keys or the wrong owner or mode, ERR_IO or ERR_DENIED if it
+ * cannot be read. */
+MUST_CHECK enum err key_file_read(const char *path,
+	enum key_file_permissions permissions, struct keyring *keyring,
+	char reason[STORAGE_REASON_SIZE]);
 
 /* Adds the keys in the text of such a file, which `path` names for messages. Returns
  * ERR_INVALID if there are none, or something else. */

@@ -53,15 +53,38 @@ find_file(struct keys *keys)
 		keys->path = mem_format("%s/" FILE_NAME, keys->folder);
 }
 
+static enum err
+read_file(struct keys *keys, char *reason)
+{
+	return key_file_read(keys->path,
+		(enum key_file_permissions)keys->conf->security.key_file_permissions,
+		keys->keyring, reason);
+}
+
+/* What to do about a key file that cannot be written. One that the configuration names
+ * is often read-only by design. */
+static const char *
+write_advice(const struct keys *keys, enum err result)
+{
+	if (keys->conf->security.key_file[0] != '\0')
+		return "; if the key file is provisioned, for example as a Kubernetes "
+		       "Secret, change it at its source and reload rumord: see "
+		       "\"Changing the key\" in rumord(8)";
+	if (result == ERR_DENIED)
+		return "; edit the key file, or move it to a directory that rumord can "
+		       "write to";
+	return "";
+}
+
 /* The disk is tried again later. */
 static void
-tell_refused(struct keys *keys, const char *reason)
+tell_refused(struct keys *keys, enum err result, const char *reason)
 {
-	if (!keys->is_refused)
+	if (!keys->has_warned)
 		log_message(LOG_WARNING,
-			"new keys of the cluster cannot be kept, trying on: %s",
-			reason);
-	keys->is_refused = true;
+			"new keys of the cluster cannot be kept, retrying: %s%s",
+			reason, write_advice(keys, result));
+	keys->has_warned = true;
 	keys->is_changed = true;
 }
 
@@ -83,7 +106,7 @@ make_first(struct keys *keys, char *reason)
 	sodium_free(file.text);
 	if (err == ERR_DUPLICATE) {
 		keyring_remove(keyring, keyring_at(keyring, 0)->name);
-		return key_file_read(keys->path, keyring, reason);
+		return read_file(keys, reason);
 	}
 	if (err == ERR_OK)
 		log_message(LOG_NOTICE,
@@ -93,7 +116,8 @@ make_first(struct keys *keys, char *reason)
 	/* A full disk keeps nobody from running. But who has named the file
 	 * wants the key that belongs there, and no other. */
 	if (err == ERR_IO && keys->conf->security.key_file[0] == '\0') {
-		tell_refused(keys, why);
+		tell_refused(keys, err, why);
+		keys->is_refused = true;
 		return ERR_OK;
 	}
 	if (err != ERR_OK)
@@ -127,7 +151,7 @@ keys_open(struct keys *keys, const struct conf *conf, const char *folder)
 		return err;
 	}
 	file_clean(keys->path);
-	err = key_file_read(keys->path, keys->keyring, reason);
+	err = read_file(keys, reason);
 	if (err == ERR_NOT_FOUND)
 		err = make_first(keys, reason);
 	if (err != ERR_OK)
@@ -146,6 +170,7 @@ take_next(struct keys *keys)
 	const struct key *best;
 
 	keys->is_refused = false;
+	keys->has_warned = false;
 	keyring_keep(keys->next);
 	keyring_replace(keys->keyring, keys->next);
 	best = keyring_best(keys->keyring);
@@ -161,12 +186,10 @@ end_change(struct keys *keys, enum err result, const char *reason)
 		keys->change_is_open = false;
 		keys->change_result = result;
 		explain(keys->change_reason, "%s%s", reason,
-			result == ERR_DENIED ? "; change the key file by hand, or have "
-					       "it in a folder that rumord can write to"
-					     : "");
+			result != ERR_OK ? write_advice(keys, result) : "");
 		control_wake(keys->driver->control);
 	} else if (result != ERR_OK) {
-		tell_refused(keys, reason);
+		tell_refused(keys, result, reason);
 		keys->look_us = keys->driver->now.mono_us + RETRY_INTERVAL_US;
 	}
 }

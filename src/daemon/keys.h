@@ -31,7 +31,8 @@ struct keys {
 	struct file_writer *writer;
 	struct keyring *next; /* being written, then it replaces the keyring */
 	bool is_changed;      /* by other members, and that is not on disk yet */
-	bool is_refused;      /* by the disk, which is tried again */
+	bool is_refused;      /* the first key is not on disk yet */
+	bool has_warned;      /* that the file cannot be written, which is retried */
 	bool is_replaced;     /* by those of an invitation, from the next start on */
 	uint64_t outdated;    /* the name of a key that nobody used at the last look */
 	uint64_t look_us;     /* when to look for such changes again */

@@ -33,6 +33,7 @@ SYSTEM_TESTS = \
 	tests/system/host-name.test \
 	tests/system/install.test \
 	tests/system/json-rpc.test \
+	tests/system/key_secret.test \
 	tests/system/keys.test \
 	tests/system/kill-restart.test \
 	tests/system/large-values.test \

@@ -19,6 +19,7 @@ static char folder[] = "/tmp/test_key_file.XXXXXX";
 static char path[64];
 static char reason[STORAGE_REASON_SIZE];
 static struct keyring *keyring;
+static enum key_file_permissions permissions;
 
 static void
 set_up(void)
@@ -26,6 +27,7 @@ set_up(void)
 	ck_assert_ptr_nonnull(mkdtemp(folder));
 	snprintf(path, sizeof(path), "%s/key", folder);
 	keyring = keyring_new("test");
+	permissions = KEY_FILE_STRICT;
 }
 
 static void
@@ -51,7 +53,8 @@ put(const char *text, mode_t mode)
 static void
 expect_refused(const char *part)
 {
-	ck_assert_int_eq(key_file_read(path, keyring, reason), ERR_INVALID);
+	ck_assert_int_eq(
+		key_file_read(path, permissions, keyring, reason), ERR_INVALID);
 	ck_assert_msg(strstr(reason, part) != NULL, "%s", reason);
 }
 
@@ -65,7 +68,7 @@ START_TEST(what_was_written_is_read)
 	text = key_file_text(keyring);
 	put(text, 0600);
 	sodium_free(text);
-	ck_assert_int_eq(key_file_read(path, read, reason), ERR_OK);
+	ck_assert_int_eq(key_file_read(path, permissions, read, reason), ERR_OK);
 	ck_assert_uint_eq(keyring_count(read), 2);
 	for (size_t i = 0; i < 2; i++)
 		ck_assert_uint_eq(
@@ -78,7 +81,7 @@ END_TEST
 START_TEST(a_key_may_stand_alone)
 {
 	put("\n# a comment\n  " SECRET "\r\n", 0400);
-	ck_assert_int_eq(key_file_read(path, keyring, reason), ERR_OK);
+	ck_assert_int_eq(key_file_read(path, permissions, keyring, reason), ERR_OK);
 	ck_assert_uint_eq(keyring_at(keyring, 0)->number, 1);
 }
 END_TEST
@@ -92,6 +95,28 @@ START_TEST(a_file_that_others_can_open_is_refused)
 		expect_refused("chmod 600");
 	}
 	ck_assert_uint_eq(keyring_count(keyring), 0);
+}
+END_TEST
+
+START_TEST(relaxed_permissions_accept_the_modes_of_a_secret)
+{
+	static const mode_t modes[] = {0644, 0444, 0440, 0660, 0664, 0400};
+
+	put(SECRET, 0644);
+	expect_refused("security.key_file_permissions = relaxed");
+	permissions = KEY_FILE_RELAXED;
+	for (size_t i = 0; i < sizeof(modes) / sizeof(modes[0]); i++) {
+		struct keyring *read = keyring_new("test");
+
+		ck_assert_int_eq(chmod(path, modes[i]), 0);
+		ck_assert_int_eq(
+			key_file_read(path, permissions, read, reason), ERR_OK);
+		ck_assert_uint_eq(keyring_count(read), 1);
+		keyring_free(read);
+	}
+	ck_assert_int_eq(chmod(path, 0666), 0);
+	expect_refused("world-writable");
+	ck_assert_ptr_null(strstr(reason, "relaxed"));
 }
 END_TEST
 
@@ -118,7 +143,8 @@ END_TEST
 
 START_TEST(what_is_no_file_is_refused)
 {
-	ck_assert_int_eq(key_file_read(path, keyring, reason), ERR_NOT_FOUND);
+	ck_assert_int_eq(
+		key_file_read(path, permissions, keyring, reason), ERR_NOT_FOUND);
 	ck_assert_int_eq(mkdir(path, 0700), 0);
 	expect_refused("is not a file");
 	ck_assert_int_eq(rmdir(path), 0);
@@ -131,7 +157,7 @@ END_TEST
 START_TEST(two_keys_are_both_read)
 {
 	put("1 " SECRET "\n7 " OTHER " by-hand", 0600);
-	ck_assert_int_eq(key_file_read(path, keyring, reason), ERR_OK);
+	ck_assert_int_eq(key_file_read(path, permissions, keyring, reason), ERR_OK);
 	ck_assert_uint_eq(keyring_best(keyring)->number, 7);
 	ck_assert_int_eq(keyring_best(keyring)->kind, KEY_BY_HAND);
 }
@@ -148,6 +174,7 @@ main(void)
 	tcase_add_test(tcase, a_key_may_stand_alone);
 	tcase_add_test(tcase, two_keys_are_both_read);
 	tcase_add_test(tcase, a_file_that_others_can_open_is_refused);
+	tcase_add_test(tcase, relaxed_permissions_accept_the_modes_of_a_secret);
 	tcase_add_test(tcase, a_file_without_a_key_is_refused);
 	tcase_add_test(tcase, what_is_no_file_is_refused);
 	return run_suite(suite);
