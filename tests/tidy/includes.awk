@@ -34,7 +34,7 @@ function read_header(line,    name, words)
 		promised["struct " words[2]] = promised["struct " words[2]] " " header
 	} else if (is_enum && match(line, /^\t[A-Z][A-Z_0-9]*/)) {
 		declare(substr(line, 2, RLENGTH - 1))
-	} else if (line ~ /^[a-zA-Z]/ && match(line, /[a-z_0-9]+\(/)) {
+	} else if (line ~ /^[a-zA-Z_]/ && match(line, /[a-z_0-9]+\(/)) {
 		name = substr(line, RSTART, RLENGTH - 1)
 		if (name != "__attribute__")
 			declare(name)
