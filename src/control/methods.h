@@ -60,8 +60,8 @@ enum err rpc_describe(struct call *call);
 /* How many prefixes kv.list and kv.watch take at once. */
 #define PREFIX_COUNT_MAX 64
 
-/* How many addresses member.join takes at once. */
-#define JOIN_COUNT_MAX 64
+/* How many addresses member.join takes at once: as many as cluster.join. */
+#define JOIN_COUNT_MAX 256
 
 /* The longest time that cluster.diff and cluster.wait may take, and the usual one. */
 #define DIFF_TIMEOUT_MS_MAX 60000
