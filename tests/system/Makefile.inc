@@ -49,6 +49,7 @@ SYSTEM_TESTS = \
 	tests/system/overload.test \
 	tests/system/page.test \
 	tests/system/partition.test \
+	tests/system/pid1.test \
 	tests/system/power-loss.test \
 	tests/system/reload.test \
 	tests/system/rules.test \
