@@ -9,6 +9,8 @@ libclientcore_la_SOURCES = \
 	src/client/connection.h \
 	src/client/keys.c \
 	src/client/keys.h \
+	src/client/node_state.c \
+	src/client/node_state.h \
 	src/client/session.c \
 	src/client/session.h \
 	src/client/standing.c \
@@ -32,7 +34,7 @@ lib_LTLIBRARIES += librumor.la
 librumor_la_SOURCES =
 librumor_la_LIBADD = libclient.la libbase.la $(JANSSON_LIBS)
 librumor_la_LDFLAGS = $(LIBRUMOR_LINK_FLAGS) -export-symbols-regex '^rumor_' \
-	-version-info 1:0:0
+	-version-info 2:0:1
 
 # librumor.so.0, for programs that were linked with release 0.1. libtool does not install
 # it, because that would replace librumor.so and librumor.la.

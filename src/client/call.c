@@ -167,7 +167,10 @@ answer_read(struct rumor *rumor, const json_t *answer, json_t **ret_result)
 {
 	const json_t *error = json_object_get(answer, "error");
 	json_t *result = json_object_get(answer, "result");
+	const json_t *body = result != NULL ? result : json_object_get(error, "data");
 
+	if (json_is_true(json_object_get(body, "incomplete")))
+		rumor->is_incomplete = rumor->was_incomplete = true;
 	if (json_is_object(error)) {
 		return fail(rumor, answer_result(answer),
 			string_or(json_object_get(error, "data"), "reason", "unknown"),

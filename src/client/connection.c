@@ -17,6 +17,7 @@
 #include "base/clock.h"
 #include "base/now.h"
 #include "client/call.h"
+#include "client/node_state.h"
 #include "client/session.h"
 
 #define READ_SIZE_MIN ((size_t)16 << 10)
@@ -232,8 +233,8 @@ connection_close(struct rumor *rumor, int error)
 	rumor->searched_len = 0;
 	rumor->answered_id = rumor->id;
 	rumor->first_id = rumor->id + 1;
-	rumor->is_synced = false;
-	rumor->sync_id = 0;
+	rumor->node = (struct node_state){0};
+	rumor->status_id = 0;
 	rumor->refusal_count = 0;
 }
 

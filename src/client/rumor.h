@@ -90,6 +90,11 @@ enum rumor_result rumor_process(struct rumor *rumor);
 const char *rumor_error_text(const struct rumor *rumor);
 const char *rumor_error_reason(const struct rumor *rumor);
 
+/* Returns whether the last call was answered by a node that is not initialized, and
+ * found no key, listed keys or members, or wrote with `if_absent`. The cluster may then
+ * have keys and members that the result lacks. */
+bool rumor_is_incomplete(const struct rumor *rumor);
+
 /* --- keys --- */
 
 /* Reads the value of a key; free() it. It is followed by a NUL that is not counted.
@@ -183,19 +188,31 @@ struct rumor_watch {
 
 /* Calls the handler for all that is there, then once with RUMOR_READY, and returns. If
  * the daemon has just started, waits for it to receive what the cluster holds, but not
- * longer than the timeout.
+ * longer than the timeout. If the node is not initialized by then, returns RUMOR_OK
+ * without having called the handler: rumor_process() does that once it is.
  *
  * After that rumor_process() calls it for each change; other calls keep changes for
  * rumor_process(). Of several changes of one key only the last may be told.
  *
  * After a restart of the daemon, or another loss of the connection, only what is
  * different is told, and RUMOR_READY again. Nothing is told as gone because the daemon
- * is away or does not have all keys yet.
+ * is away or does not have all keys yet. If it has lost its state, what it lacks is
+ * not gone until it has synced from a peer.
  *
  * `ret_id` may be NULL; it is set before the handler is called. If this fails there is
  * no watch. */
 enum rumor_result rumor_watch(
 	struct rumor *rumor, const struct rumor_watch *watch, unsigned *ret_id);
+
+enum rumor_watch_state {
+	RUMOR_WATCH_NONE = 0, /* there is no watch with this id */
+	RUMOR_WATCH_WAITING,  /* for the daemon or its sync; RUMOR_READY will follow */
+	RUMOR_WATCH_HOLDING,  /* changes are reported, but deletions wait for a peer */
+	RUMOR_WATCH_CURRENT,
+};
+
+/* Returns the state of a watch, without asking the daemon. */
+enum rumor_watch_state rumor_watch_status(const struct rumor *rumor, unsigned id);
 
 /* Ends a watch: its handler is not called any more. Does nothing if there is none with
  * this id. */

@@ -88,6 +88,12 @@ rumor_is_read_only(const struct rumor *rumor)
 	return rumor->is_read_only;
 }
 
+bool
+rumor_is_incomplete(const struct rumor *rumor)
+{
+	return rumor->is_incomplete;
+}
+
 /* --- connecting again --- */
 
 void
@@ -141,7 +147,8 @@ plan(struct rumor *rumor)
 void
 session_enter(struct rumor *rumor)
 {
-	rumor->depth++;
+	if (rumor->depth++ == 0)
+		rumor->is_incomplete = false;
 }
 
 enum rumor_result

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "client/connection.h"
+#include "client/node_state.h"
 #include "client/rumor.h"
 
 /*
@@ -39,9 +40,9 @@ struct rumor {
 
 	/* What has to go on. */
 	struct standing *standing;
-	unsigned watch_id;  /* of the last watch */
-	bool is_synced;     /* the daemon has all keys, so watches can be renewed */
-	json_int_t sync_id; /* of the request that asks for this, 0 if there is none */
+	unsigned watch_id;      /* of the last watch */
+	struct node_state node; /* as last reported on this connection */
+	json_int_t status_id; /* of the request that asks for it, 0 if there is none */
 	json_t *refusal; /* the answer to a standing request that has failed, or NULL */
 	uint64_t again_ms;   /* when to try again what has failed, 0 if nothing has */
 	unsigned loss_count; /* attempts to connect since the last answer */
@@ -53,6 +54,8 @@ struct rumor {
 	void *handler_context;
 	unsigned depth; /* calls in progress: more than one if a handler makes calls */
 	bool is_closed; /* will be freed when no call is in progress */
+	bool is_incomplete;  /* a response to the last call was marked so */
+	bool was_incomplete; /* any response so far */
 	char error_text[512];
 	char error_reason[64];
 };

@@ -6,6 +6,7 @@
 
 #include "client/call.h"
 #include "client/connection.h"
+#include "client/node_state.h"
 #include "client/session.h"
 #include "client/watch.h"
 
@@ -60,7 +61,23 @@ find_request(const struct rumor *rumor, json_int_t id)
 	while (standing != NULL && standing->request != id)
 		standing = standing->next;
 	/* Those that were not sent on this connection have lower ids, or none. */
-	return id >= rumor->first_id ? standing : NULL;
+	return id != 0 && id >= rumor->first_id ? standing : NULL;
+}
+
+bool
+standing_is_sent(const struct rumor *rumor, const struct standing *standing)
+{
+	return standing->request != 0 && standing->request >= rumor->first_id;
+}
+
+/* Whether this request was that of a watch that has begun again. */
+static bool
+is_superseded(const struct rumor *rumor, json_int_t id)
+{
+	for (const struct standing *it = rumor->standing; it != NULL; it = it->next)
+		if (id != 0 && it->former_request == id)
+			return true;
+	return false;
 }
 
 /* --- sending --- */
@@ -68,7 +85,7 @@ find_request(const struct rumor *rumor, json_int_t id)
 static void
 send_request(struct rumor *rumor, struct standing *standing)
 {
-	if (is_watch(standing) && !watch_begin(&standing->watch))
+	if (is_watch(standing) && !watch_begin(&standing->watch, &rumor->node))
 		session_retry_later(rumor, &rumor->refusal_count);
 	else if (call_queue(rumor, standing->method, standing->params) == RUMOR_OK)
 		standing->request = rumor->id;
@@ -76,62 +93,109 @@ send_request(struct rumor *rumor, struct standing *standing)
 		session_retry_later(rumor, &rumor->refusal_count);
 }
 
-/* The daemon answers at once, since other calls on this connection wait meanwhile. */
-static void
-ask_whether_synced(struct rumor *rumor)
+bool
+standing_cancel(struct rumor *rumor, const struct standing *standing)
 {
-	json_t *params = json_pack("{sb si}", "synced", 1, "timeout_ms", 1);
+	json_t *params = json_pack("{sI}", "id", standing->request);
+	bool is_queued =
+		params != NULL && call_queue(rumor, "kv.unwatch", params) == RUMOR_OK;
 
-	if (params != NULL && call_queue(rumor, "cluster.wait", params) == RUMOR_OK)
-		rumor->sync_id = rumor->id;
-	else
-		session_retry_later(rumor, &rumor->refusal_count);
 	json_decref(params);
+	return is_queued;
+}
+
+/* Sends the request of a watch if the state of the node allows it. Returns false if the
+ * watch still waits for that state to change. */
+static bool
+advance_watch(struct rumor *rumor, struct standing *standing)
+{
+	if (standing_is_sent(rumor, standing)) {
+		if (!watch_needs_peer(&standing->watch))
+			return true;
+		/* Notifications can lag behind the status, so only a new listing shows
+		 * what the peer did not have. */
+		if (!rumor->node.is_from_peer || !rumor->node.is_synced ||
+			!standing_cancel(rumor, standing))
+			return false;
+		standing->former_request = standing->request;
+		standing->request = 0;
+	}
+	if (!watch_can_begin(&standing->watch, &rumor->node))
+		return false;
+	send_request(rumor, standing);
+	return true;
+}
+
+/* Sends what can be sent. Returns false if a watch is left waiting. */
+static bool
+advance(struct rumor *rumor)
+{
+	bool is_done = true;
+
+	json_decref(rumor->refusal);
+	rumor->refusal = NULL;
+	for (struct standing *it = rumor->standing; it != NULL; it = it->next) {
+		if (it->is_ended || it->has_condition)
+			continue;
+		if (is_watch(it))
+			is_done &= advance_watch(rumor, it);
+		else if (!standing_is_sent(rumor, it))
+			send_request(rumor, it);
+	}
+	return is_done;
 }
 
 void
 standing_send(struct rumor *rumor)
 {
-	bool needs_sync = false;
-
-	json_decref(rumor->refusal);
-	rumor->refusal = NULL;
-	for (struct standing *it = rumor->standing; it != NULL; it = it->next) {
-		if (it->is_ended || it->has_condition || it->request >= rumor->first_id)
-			continue;
-		if (is_watch(it) && !rumor->is_synced)
-			needs_sync = true;
-		else
-			send_request(rumor, it);
-	}
-	if (needs_sync && rumor->sync_id == 0)
-		ask_whether_synced(rumor);
+	if (advance(rumor) || rumor->status_id != 0)
+		return;
+	/* cluster.wait would hold up the other calls on this connection. */
+	if (call_queue(rumor, "cluster.status", NULL) == RUMOR_OK)
+		rumor->status_id = rumor->id;
+	else
+		session_retry_later(rumor, &rumor->refusal_count);
 }
 
 /* --- receiving --- */
 
+static void
+take_refusal(struct rumor *rumor, json_t *answer)
+{
+	json_decref(rumor->refusal);
+	rumor->refusal = json_incref(answer);
+	session_retry_later(rumor, &rumor->refusal_count);
+}
+
+static void
+take_status(struct rumor *rumor, json_t *answer)
+{
+	rumor->status_id = 0;
+	if (answer_result(answer) != RUMOR_OK) {
+		take_refusal(rumor, answer);
+		return;
+	}
+	node_state_read(&rumor->node, json_object_get(answer, "result"));
+	if (!advance(rumor))
+		session_retry_later(rumor, &rumor->refusal_count);
+}
+
 void
 standing_take_answer(struct rumor *rumor, json_int_t id, json_t *answer)
 {
-	enum rumor_result result = answer_result(answer);
 	struct standing *standing = find_request(rumor, id);
 
-	if (id == rumor->sync_id) {
-		rumor->sync_id = 0;
-		rumor->is_synced = result != RUMOR_TIMEOUT;
-		if (rumor->is_synced)
-			standing_send(rumor);
-		else
-			session_retry_later(rumor, &rumor->refusal_count);
+	if (id == rumor->status_id) {
+		take_status(rumor, answer);
 	} else if (standing == NULL || standing->is_ended) {
 		return;
-	} else if (result != RUMOR_OK) {
+	} else if (answer_result(answer) != RUMOR_OK) {
 		standing->request = 0;
-		json_decref(rumor->refusal);
-		rumor->refusal = json_incref(answer);
-		session_retry_later(rumor, &rumor->refusal_count);
+		take_refusal(rumor, answer);
 	} else if (is_watch(standing) && !watch_complete(&standing->watch)) {
 		connection_close(rumor, ENOMEM);
+	} else if (watch_needs_peer(&standing->watch)) {
+		session_retry_later(rumor, &rumor->refusal_count);
 	}
 }
 
@@ -158,10 +222,12 @@ standing_take_news(struct rumor *rumor, const char *method, json_t *params)
 			standing->is_lost = true;
 		return standing != NULL;
 	}
-	standing =
-		find_request(rumor, json_integer_value(json_object_get(params, "id")));
+
+	json_int_t id = json_integer_value(json_object_get(params, "id"));
+
+	standing = find_request(rumor, id);
 	if (standing == NULL || !is_watch(standing))
-		return false;
+		return is_superseded(rumor, id);
 	if (standing->is_ended)
 		return true;
 	/* The next connection begins with what is different from what was told. */

@@ -16,8 +16,9 @@ struct standing {
 	json_t *params;
 	json_int_t request; /* its id; it was sent on this connection if that is at
 			       least `first_id` */
-	bool is_ended;      /* will be removed when no handler is running, and */
-	json_int_t end_id;  /* the request that ends it was answered */
+	json_int_t former_request; /* that of a watch before it began again */
+	bool is_ended;             /* will be removed when no handler is running, and */
+	json_int_t end_id;         /* the request that ends it was answered */
 
 	struct watch watch; /* has no handler if this is an ephemeral key */
 	bool has_condition; /* so the key must not be written again */
@@ -30,8 +31,15 @@ struct standing *standing_add(struct rumor *rumor, const char *method, json_t *p
 /* Frees those that have ended. */
 void standing_sweep(struct rumor *rumor);
 
+/* Whether the request was sent on this connection. */
+bool standing_is_sent(const struct rumor *rumor, const struct standing *standing);
+
+/* Queues the request that ends a watch in the daemon. False if memory is short. */
+bool standing_cancel(struct rumor *rumor, const struct standing *standing);
+
 /* Queues the requests that were not sent on this connection. Watches wait until the
- * daemon is synced, because until then it may lack keys, or have old values. */
+ * daemon is synced, because until then it may lack keys, or have old values. Asks
+ * for its status if a watch waits for that, or for a sync from a peer. */
 void standing_send(struct rumor *rumor);
 
 /* Handles the answer to a request that no call waits for. */

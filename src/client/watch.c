@@ -19,24 +19,60 @@ watch_fini(struct watch *watch)
 {
 	json_decref(watch->told);
 	json_decref(watch->news);
+	json_decref(watch->withheld);
 }
 
 bool
-watch_begin(struct watch *watch)
+watch_can_begin(const struct watch *watch, const struct node_state *node)
+{
+	return node->is_synced || (node->is_initialized && watch->stale_after_ms != 0 &&
+					  monotonic_ms() >= watch->stale_after_ms);
+}
+
+/* Decides what it means if the listing lacks a name. False if memory is short. */
+static bool
+expect(struct watch *watch, const char *name, const struct node_state *node)
+{
+	const char *source = string_or(watch->withheld, name, watch->node.id);
+
+	if (!watch->never_withholds && !node_state_succeeds(node, source)) {
+		return json_object_set_new_nocheck(
+			       watch->withheld, name, json_string(source)) == 0;
+	}
+	json_object_del(watch->withheld, name);
+	return json_object_set_new_nocheck(watch->news, name, json_null()) == 0;
+}
+
+bool
+watch_begin(struct watch *watch, const struct node_state *node)
 {
 	const char *name;
 	json_t *version;
-	bool has_memory = true;
 
 	json_object_clear(watch->news);
-	json_object_foreach(watch->told, name, version)
-	{
-		if (json_object_set_new_nocheck(watch->news, name, json_null()) != 0)
-			has_memory = false;
-	}
 	watch->is_held = json_object_size(watch->told) > 0;
 	watch->is_ready = false;
-	return has_memory;
+	json_object_foreach(watch->told, name, version)
+	{
+		if (!expect(watch, name, node))
+			return false;
+	}
+	watch->node = *node;
+	watch->awaits_peer = false;
+	return true;
+}
+
+void
+watch_await_peer(struct rumor *rumor, struct watch *watch)
+{
+	watch->awaits_peer = true;
+	session_retry_later(rumor, &rumor->refusal_count);
+}
+
+bool
+watch_needs_peer(const struct watch *watch)
+{
+	return watch->awaits_peer || json_object_size(watch->withheld) > 0;
 }
 
 /* Returns what is different whenever a key or a member is different, as a new
@@ -72,6 +108,7 @@ watch_take(struct watch *watch, json_t *params)
 		return false;
 	/* This is the id of a request that the program has not seen. */
 	json_object_del(params, "id");
+	json_object_del(watch->withheld, name);
 	if (!is_told)
 		return json_object_set_nocheck(watch->news, name, params) == 0;
 	json_object_del(watch->news, name);
@@ -82,6 +119,7 @@ bool
 watch_complete(struct watch *watch)
 {
 	watch->is_held = false;
+	watch->stale_after_ms = 0;
 	return json_object_set_new_nocheck(watch->news, READY, json_true()) == 0;
 }
 
@@ -234,20 +272,32 @@ add_watch(struct rumor *rumor, const struct rumor_watch *watch, json_t *params)
 		.keys_only = watch->keys_only,
 		.told = json_object(),
 		.news = json_object(),
-		.tells_at_once = true,
+		.withheld = json_object(),
 	};
-	standing->is_ended =
-		standing->watch.told == NULL || standing->watch.news == NULL;
+	standing->is_ended = standing->watch.told == NULL ||
+			     standing->watch.news == NULL ||
+			     standing->watch.withheld == NULL;
 	return standing->is_ended ? NULL : standing;
 }
 
-/* Waits until the daemon has all keys: perhaps it has just started, like this program.
- * If that takes too long, what it has is better than nothing. */
 static enum rumor_result
-await_keys(struct rumor *rumor)
+read_status(struct rumor *rumor)
 {
-	json_t *params = json_pack(
-		"{sb sI}", "synced", 1, "timeout_ms", (json_int_t)rumor->timeout_ms);
+	json_t *status = NULL;
+	enum rumor_result result = rumor_call(rumor, "cluster.status", NULL, &status);
+
+	if (result == RUMOR_OK)
+		node_state_read(&rumor->node, status);
+	json_decref(status);
+	return result;
+}
+
+/* Gives a daemon that has just started time to sync. Its status has the outcome. */
+static enum rumor_result
+await_sync(struct rumor *rumor, unsigned timeout_ms)
+{
+	json_t *params =
+		json_pack("{sb sI}", "synced", 1, "timeout_ms", (json_int_t)timeout_ms);
 	json_t *answer = NULL;
 	enum rumor_result result =
 		params != NULL ? rumor_call(rumor, "cluster.wait", params, &answer)
@@ -255,21 +305,27 @@ await_keys(struct rumor *rumor)
 
 	json_decref(params);
 	json_decref(answer);
-	rumor->is_synced = result == RUMOR_OK;
-	return result == RUMOR_UNREACHABLE ? result : RUMOR_OK;
+	return result == RUMOR_UNREACHABLE ? result : read_status(rumor);
 }
 
-/* Tells all that is there. */
+/* Tells all that is there, or leaves that to rumor_process() if it is too early. */
 static enum rumor_result
 start(struct rumor *rumor, struct standing *standing)
 {
 	struct watch *watch = &standing->watch;
 	json_t *answer;
-	enum rumor_result result =
-		call_queue(rumor, standing->method, standing->params);
+	enum rumor_result result;
 
+	if (!watch_can_begin(watch, &rumor->node)) {
+		session_retry_later(rumor, &rumor->refusal_count);
+		return fail(rumor, RUMOR_OK, "", "");
+	}
+	result = watch_begin(watch, &rumor->node)
+			 ? call_queue(rumor, standing->method, standing->params)
+			 : fail_memory(rumor);
 	if (result != RUMOR_OK)
 		return result;
+	watch->tells_at_once = true;
 	standing->request = rumor->id;
 	result = call_wait(rumor, rumor->id, rumor->timeout_ms, &answer);
 	if (result != RUMOR_OK)
@@ -284,9 +340,11 @@ start(struct rumor *rumor, struct standing *standing)
 }
 
 enum rumor_result
-rumor_watch(struct rumor *rumor, const struct rumor_watch *watch, unsigned *ret_id)
+watch_start(struct rumor *rumor, const struct rumor_watch *watch, unsigned block_ms,
+	unsigned stale_ms, unsigned *ret_id)
 {
 	enum rumor_result result;
+	bool has_waited;
 	json_t *params;
 
 	if (watch->handler == NULL)
@@ -296,14 +354,22 @@ rumor_watch(struct rumor *rumor, const struct rumor_watch *watch, unsigned *ret_
 		return RUMOR_INVALID;
 	session_enter(rumor);
 	result = call_begin(rumor);
-	if (result == RUMOR_OK && !rumor->is_synced)
-		result = await_keys(rumor);
+	if (result == RUMOR_OK && !rumor->node.is_synced)
+		result = read_status(rumor);
+	has_waited = !rumor->node.is_synced;
+	if (result == RUMOR_OK && has_waited)
+		result = await_sync(rumor, block_ms);
 	if (result == RUMOR_OK) {
 		struct standing *standing = add_watch(rumor, watch, params);
 		unsigned id = rumor->watch_id;
 
 		if (ret_id != NULL)
 			*ret_id = id;
+		if (standing != NULL && has_waited) {
+			standing->watch.has_waited = true;
+			standing->watch.stale_after_ms =
+				stale_ms > 0 ? monotonic_ms() - block_ms + stale_ms : 0;
+		}
 		result = standing != NULL ? start(rumor, standing) : fail_memory(rumor);
 		if (result != RUMOR_OK)
 			rumor_unwatch(rumor, id);
@@ -312,25 +378,54 @@ rumor_watch(struct rumor *rumor, const struct rumor_watch *watch, unsigned *ret_
 	return session_leave(rumor, result);
 }
 
-void
-rumor_unwatch(struct rumor *rumor, unsigned id)
+enum rumor_result
+rumor_watch(struct rumor *rumor, const struct rumor_watch *watch, unsigned *ret_id)
+{
+	return watch_start(rumor, watch, rumor->timeout_ms, rumor->timeout_ms, ret_id);
+}
+
+static struct standing *
+find_standing(const struct rumor *rumor, unsigned id)
 {
 	struct standing *it = rumor->standing;
 
 	while (it != NULL && (it->is_ended || it->watch.id != id))
 		it = it->next;
-	if (it == NULL || id == 0)
+	return id != 0 ? it : NULL;
+}
+
+struct watch *
+watch_find(const struct rumor *rumor, unsigned id)
+{
+	struct standing *standing = find_standing(rumor, id);
+
+	return standing != NULL ? &standing->watch : NULL;
+}
+
+enum rumor_watch_state
+rumor_watch_status(const struct rumor *rumor, unsigned id)
+{
+	const struct standing *standing = find_standing(rumor, id);
+
+	if (standing == NULL)
+		return RUMOR_WATCH_NONE;
+	if (!standing_is_sent(rumor, standing) || !standing->watch.is_ready)
+		return RUMOR_WATCH_WAITING;
+	return json_object_size(standing->watch.withheld) > 0 ? RUMOR_WATCH_HOLDING
+							      : RUMOR_WATCH_CURRENT;
+}
+
+void
+rumor_unwatch(struct rumor *rumor, unsigned id)
+{
+	struct standing *it = find_standing(rumor, id);
+
+	if (it == NULL)
 		return;
 	session_enter(rumor);
 	it->is_ended = true;
-	if (it->request >= rumor->first_id) {
-		json_t *params = json_pack("{sI}", "id", it->request);
-
-		/* Without memory the daemon goes on, and what it says is ignored. */
-		if (params != NULL &&
-			call_queue(rumor, "kv.unwatch", params) == RUMOR_OK)
-			it->end_id = rumor->id;
-		json_decref(params);
-	}
+	/* Without memory the daemon goes on, and what it says is ignored. */
+	if (standing_is_sent(rumor, it) && standing_cancel(rumor, it))
+		it->end_id = rumor->id;
 	session_leave(rumor, RUMOR_OK);
 }

@@ -1,11 +1,15 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
+#include "client/node_state.h"
 #include "client/rumor.h"
 
 /*
  * What a program was told, and what is new. After a loss of the connection the daemon
  * tells all again, and only what is different becomes news.
+ *
+ * A daemon that has lost its state knows nothing about what it lacks. Such deletions
+ * are withheld until it has synced from a peer, and then the watch begins again.
  */
 struct standing;
 
@@ -23,13 +27,42 @@ struct watch {
 	bool is_ready;   /* RUMOR_READY was told on this connection */
 	bool is_telling; /* the handler is running */
 	bool tells_at_once;
+
+	struct node_state node; /* when the watch last began */
+	json_t *withheld;       /* the names in `told` that this state has not had, each
+				   with the id of the last state that had it */
+	bool never_withholds;   /* may be set */
+	bool awaits_peer;       /* see watch_await_peer() */
+
+	/* For the first listing. */
+	bool has_waited;         /* the daemon was not synced at first */
+	uint64_t stale_after_ms; /* from then on it need only be initialized; 0 = never
+				  */
 };
 
 void watch_fini(struct watch *watch);
 
-/* Has to be called before the request is sent: what was told is considered as gone
- * until the daemon tells it again. False if memory is short. */
-bool watch_begin(struct watch *watch);
+/* Like rumor_watch(), but blocks for at most `block_ms`, and accepts the data of an
+ * initialized node that is not synced after `stale_ms`, or never if that is 0. */
+enum rumor_result watch_start(struct rumor *rumor, const struct rumor_watch *watch,
+	unsigned block_ms, unsigned stale_ms, unsigned *ret_id);
+
+/* Returns NULL if there is no such watch. Valid until it is ended. */
+struct watch *watch_find(const struct rumor *rumor, unsigned id);
+
+/* Whether the request can be sent to a daemon in this state. */
+bool watch_can_begin(const struct watch *watch, const struct node_state *node);
+
+/* Has to be called before the request is sent: what was told is considered as gone, or
+ * is withheld, until the daemon tells it again. False if memory is short. */
+bool watch_begin(struct watch *watch, const struct node_state *node);
+
+/* For a handler that withholds deletions itself: begins the watch again, and so repeats
+ * RUMOR_READY, once the node has synced from a peer. */
+void watch_await_peer(struct rumor *rumor, struct watch *watch);
+
+/* Whether the watch has to begin again after a sync from a peer. */
+bool watch_needs_peer(const struct watch *watch);
 
 /* Handles a notification. False if it is not valid or memory is short. */
 bool watch_take(struct watch *watch, json_t *params);

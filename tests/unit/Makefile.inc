@@ -31,6 +31,7 @@ UNIT_TESTS = \
 	tests/unit/test_client \
 	tests/unit/test_client_calls \
 	tests/unit/test_client_keys \
+	tests/unit/test_client_lost_state \
 	tests/unit/test_client_restart \
 	tests/unit/test_client_watch \
 	tests/unit/test_hlc \
@@ -309,6 +310,9 @@ tests_unit_test_client_calls_LDADD = $(UNIT_CLIENT_LIBS)
 tests_unit_test_client_keys_SOURCES = tests/unit/test_client_keys.c $(CLIENT_SIDE)
 tests_unit_test_client_keys_CFLAGS = $(UNIT_CLIENT_CFLAGS)
 tests_unit_test_client_keys_LDADD = $(UNIT_CLIENT_LIBS)
+tests_unit_test_client_lost_state_SOURCES = tests/unit/test_client_lost_state.c $(TOLD)
+tests_unit_test_client_lost_state_CFLAGS = $(UNIT_CLIENT_CFLAGS)
+tests_unit_test_client_lost_state_LDADD = $(UNIT_CLIENT_LIBS)
 tests_unit_test_client_restart_SOURCES = tests/unit/test_client_restart.c $(TOLD)
 tests_unit_test_client_restart_CFLAGS = $(UNIT_CLIENT_CFLAGS)
 tests_unit_test_client_restart_LDADD = $(UNIT_CLIENT_LIBS)

@@ -28,7 +28,7 @@ begin(const char *const *answers)
 	fake.answers = answers;
 	fake_daemon_start(&fake);
 	ck_assert_int_eq(rumor_open(fake.path, 0, &rumor), RUMOR_OK);
-	rumor->is_synced = true;
+	rumor->node.is_synced = true;
 }
 
 void

@@ -61,7 +61,7 @@ END_TEST
 START_TEST(who_waits_for_a_lock_does_so_while_the_daemon_is_stopped)
 {
 	struct run run = RUN_WITH(
-		ANSWERS(INFO, RESULT(2, "{\"waited_ms\":0}"),
+		ANSWERS(INFO, RESULT(2, "{\"synced\":true}"),
 			RESULT(3, "{\"count\":0}"),
 			ERROR(4, 7, "left", "this node is leaving"), RESULT(5, HELD)),
 		"lock", "--wait", "10s", "k", "--", "echo", "run");

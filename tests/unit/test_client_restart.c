@@ -15,7 +15,7 @@ START_TEST(after_a_restart_only_what_is_different_is_told)
 {
 	begin(ANSWERS(SET(1, "a", "1", "7") SET(1, "b", "2", "8") SET(1, "c", "3", "9")
 			      WATCHED(1),
-		HANG_UP, DONE(3),
+		HANG_UP, SYNCED(3),
 		SET(4, "c", "4", "10") SET(4, "d", "5", "11") SET(4, "a", "1", "7")
 			WATCHED(4),
 		SET(4, "d", "6", "12") DONE(5)));
@@ -34,18 +34,15 @@ START_TEST(after_a_restart_only_what_is_different_is_told)
 	ASSERT_TOLD("d=6 ");
 	ck_assert_int_eq(rumor_fd(rumor), fd);
 	end();
-	ck_assert_ptr_nonnull(strstr(fake.requests[2],
-		"\"cluster.wait\",\"params\":{\"synced\":true,\"timeout_ms\":1}"));
+	ck_assert_ptr_nonnull(strstr(fake.requests[2], "\"cluster.status\""));
 	ck_assert_ptr_nonnull(strstr(fake.requests[3], "\"kv.watch\""));
 }
 END_TEST
 
 START_TEST(a_daemon_that_is_not_synced_is_asked_again)
 {
-	begin(ANSWERS(SET(1, "a", "1", "7") WATCHED(1), HANG_UP,
-		ERROR(3, 4, "timeout", "not all is here"),
-		ERROR(4, 4, "timeout", "not all is here"), DONE(5),
-		SET(6, "a", "1", "7") WATCHED(6)));
+	begin(ANSWERS(SET(1, "a", "1", "7") WATCHED(1), HANG_UP, UNSYNCED(3),
+		UNSYNCED(4), SYNCED(5), SET(6, "a", "1", "7") WATCHED(6)));
 	watch_as(NULL);
 	ck_assert_int_eq(call("x"), RUMOR_UNREACHABLE);
 	told[0] = '\0';
@@ -59,7 +56,7 @@ END_TEST
 START_TEST(half_an_answer_makes_nothing_gone)
 {
 	begin(ANSWERS(SET(1, "a", "1", "7") SET(1, "b", "2", "8") WATCHED(1), HANG_UP,
-		DONE(3), SET(4, "a", "3", "9"), HANG_UP, DONE(6),
+		SYNCED(3), SET(4, "a", "3", "9"), HANG_UP, SYNCED(6),
 		SET(7, "b", "2", "8") SET(7, "a", "3", "9") WATCHED(7)));
 	watch_as(NULL);
 	ck_assert_int_eq(call("x"), RUMOR_UNREACHABLE);
@@ -78,7 +75,7 @@ END_TEST
 
 START_TEST(a_watch_that_is_refused_after_a_restart_is_tried_again)
 {
-	begin(ANSWERS(WATCHED(1), HANG_UP, DONE(3), ERROR(4, 7, "quota", "too many"),
+	begin(ANSWERS(WATCHED(1), HANG_UP, SYNCED(3), ERROR(4, 7, "quota", "too many"),
 		DONE(5), WATCHED(5)));
 	watch_as(NULL);
 	ck_assert_int_eq(call("x"), RUMOR_UNREACHABLE);

@@ -21,6 +21,16 @@
 	"{\"jsonrpc\":\"2.0\",\"method\":\"kv.lost\",\"params\":{\"key\":\"" key \
 	"\"}}\n"
 
+/* Results of cluster.status, of a node with the state `state`. */
+#define STATUS(id, state, flags) \
+	RESULT(id, "{\"node\":{\"state_id\":\"" state "\"}," flags "}")
+#define UNINITIALIZED(id) STATUS(id, "new", "\"synced\":false,\"initialized\":false")
+#define UNSYNCED(id) STATUS(id, "", "\"synced\":false,\"initialized\":true")
+#define ALONE(id, state) STATUS(id, state, "\"synced\":true,\"synced_from_peer\":false")
+#define JOINED(id, state) STATUS(id, state, "\"synced\":true,\"synced_from_peer\":true")
+#define SYNCED(id) ALONE(id, "")
+#define NOT_IN_TIME(id) ERROR(id, 4, "timeout", "not synced")
+
 #define WATCHED(id) RESULT(id, "{\"count\":1}")
 #define DONE(id) RESULT(id, "{}")
 #define VALUE(id, value) RESULT(id, "{\"value\":\"" value "\",\"version\":\"1\"}")

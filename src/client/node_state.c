@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: MIT */
+#include "client/node_state.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "client/call.h"
+
+static bool
+flag_or(const json_t *status, const char *name, bool otherwise)
+{
+	const json_t *flag = json_object_get(status, name);
+
+	return flag != NULL ? json_is_true(flag) : otherwise;
+}
+
+static json_int_t
+count_of(const json_t *object, const char *name)
+{
+	return json_integer_value(json_object_get(object, name));
+}
+
+static const char *
+find_message(const json_t *status, const char *word, const char *otherwise)
+{
+	const json_t *reasons =
+		json_object_get(json_object_get(status, "verdict"), "reasons");
+
+	for (size_t i = 0; i < json_array_size(reasons); i++) {
+		const json_t *reason = json_array_get(reasons, i);
+
+		if (strcmp(string_or(reason, "reason", ""), word) == 0)
+			return string_or(reason, "message", otherwise);
+	}
+	return otherwise;
+}
+
+void
+node_state_read(struct node_state *state, const json_t *status)
+{
+	const json_t *node = json_object_get(status, "node");
+	bool is_synced = flag_or(status, "synced", false);
+
+	/* The defaults are the closest that release 0.2 reports. */
+	*state = (struct node_state){
+		.is_initialized = flag_or(status, "initialized", is_synced),
+		.is_synced = is_synced,
+		.is_from_peer = flag_or(status, "synced_from_peer",
+			is_synced && count_of(status, "agree") > 0),
+		.is_isolated =
+			flag_or(status, "stale", false) ||
+			count_of(json_object_get(status, "members"), "alive") <= 1,
+		.has_tombstones = count_of(status, "tombstones") > 0,
+	};
+	snprintf(state->id, sizeof(state->id), "%s",
+		string_or(node, "state_id", string_or(node, "id", "")));
+	if (!is_synced) {
+		snprintf(state->reason, sizeof(state->reason), "%s",
+			find_message(status, "uninitialized",
+				find_message(status, "not-synced",
+					"initial sync in progress")));
+	}
+}
+
+bool
+node_state_succeeds(const struct node_state *state, const char *id)
+{
+	return state->is_from_peer || strcmp(state->id, id) == 0 ||
+	       (id[0] == '\0' && state->has_tombstones);
+}

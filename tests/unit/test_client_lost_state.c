@@ -1,0 +1,182 @@
+/* SPDX-License-Identifier: MIT */
+#include <string.h>
+
+#include "client/session.h"
+#include "client_side.h"
+#include "run.h"
+#include "told.h"
+
+/* A daemon of release 0.2, which has a node id and no `initialized`. */
+#define OLD(id, node, synced, agree)                                     \
+	RESULT(id, "{\"node\":{\"id\":\"" node "\"},\"synced\":" #synced \
+		   ",\"agree\":" #agree "}")
+
+#define A(id) SET(id, "a", "1", "7")
+#define B(id) SET(id, "b", "2", "8")
+
+static unsigned
+begin_watch(const char *const *answers)
+{
+	begin(answers);
+	rumor->node.is_synced = false;
+	return watch_as(NULL);
+}
+
+/* Makes the daemon hang up, which takes one request. */
+static void
+restart(void)
+{
+	ck_assert_int_eq(call("x"), RUMOR_UNREACHABLE);
+	told[0] = '\0';
+	process_until("ready ");
+}
+
+START_TEST(a_watch_waits_until_the_node_is_initialized)
+{
+	unsigned id = begin_watch(ANSWERS(UNINITIALIZED(1), NOT_IN_TIME(2),
+		UNINITIALIZED(3), UNINITIALIZED(4), JOINED(5, "new"), A(6) WATCHED(6)));
+
+	ASSERT_TOLD("");
+	ck_assert_int_eq(rumor_watch_status(rumor, id), RUMOR_WATCH_WAITING);
+	process_until("ready ");
+	ASSERT_TOLD("a=1 ready ");
+	ck_assert_int_eq(rumor_watch_status(rumor, id), RUMOR_WATCH_CURRENT);
+	ck_assert(!is_readable(100));
+	end();
+}
+END_TEST
+
+START_TEST(a_waiting_watch_can_be_ended)
+{
+	unsigned id = begin_watch(
+		ANSWERS(UNINITIALIZED(1), NOT_IN_TIME(2), UNINITIALIZED(3)));
+
+	rumor_unwatch(rumor, id);
+	ck_assert_int_eq(rumor_watch_status(rumor, id), RUMOR_WATCH_NONE);
+	ck_assert(is_readable(5000));
+	ck_assert_int_eq(rumor_process(rumor), RUMOR_OK);
+	end();
+	ck_assert_uint_eq(fake.request_count, 3);
+}
+END_TEST
+
+/* The watch with the id 5 still reports when it has been replaced. */
+START_TEST(deletions_wait_for_a_sync_from_a_peer)
+{
+	unsigned id = begin_watch(
+		ANSWERS(ALONE(1, "old"), A(2) B(2) WATCHED(2), HANG_UP, ALONE(4, "new"),
+			SET(5, "c", "3", "9") WATCHED(5), GONE(5, "c") ALONE(6, "new"),
+			JOINED(7, "new"), A(5) DONE(8), A(9) WATCHED(9)));
+
+	rumor_set_notification_handler(rumor, take_notification, NULL);
+	restart();
+	ASSERT_TOLD("c=3 ready ");
+	ck_assert_int_eq(rumor_watch_status(rumor, id), RUMOR_WATCH_HOLDING);
+	process_until("ready ");
+	ASSERT_TOLD("-c -b ready ");
+	ck_assert_int_eq(rumor_watch_status(rumor, id), RUMOR_WATCH_CURRENT);
+	end();
+	ck_assert_ptr_nonnull(
+		strstr(fake.requests[7], "unwatch\",\"params\":{\"id\":5}"));
+}
+END_TEST
+
+/* Only `b` is seen in the new state. Then the old one is restored, without `a`. */
+START_TEST(a_key_is_gone_if_the_state_that_had_it_lacks_it)
+{
+	begin_watch(ANSWERS(ALONE(1, "old"), A(2) B(2) WATCHED(2), HANG_UP,
+		ALONE(4, "new"), B(5) WATCHED(5), HANG_UP, ALONE(7, "new"), WATCHED(8),
+		HANG_UP, ALONE(10, "old"), WATCHED(11)));
+	restart();
+	ASSERT_TOLD("ready ");
+	told[0] = '\0';
+	/* The daemon hangs up on the requests for its status. */
+	process_until("ready ");
+	ASSERT_TOLD("-b ready ");
+	process_until("ready ");
+	ASSERT_TOLD("-a ready ");
+	end();
+}
+END_TEST
+
+START_TEST(members_are_withheld_too)
+{
+	const struct rumor_watch watch = {.members = true, .handler = take_change};
+
+	begin(ANSWERS(
+		MEMBER(1,
+			"\"member\":{\"id\":\"1\",\"name\":\"n1\",\"state\":\"alive\"}")
+			WATCHED(1),
+		HANG_UP, ALONE(3, "new"), WATCHED(4), JOINED(5, "new"), DONE(6),
+		WATCHED(7)));
+	ck_assert_int_eq(rumor_watch(rumor, &watch, NULL), RUMOR_OK);
+	restart();
+	ASSERT_TOLD("ready ");
+	process_until("ready ");
+	ASSERT_TOLD("-n1 ready ");
+	end();
+}
+END_TEST
+
+START_TEST(a_daemon_of_0_2_is_judged_by_its_sync_and_its_peers)
+{
+	begin_watch(ANSWERS(OLD(1, "x", false, 0), NOT_IN_TIME(2),
+		OLD(3, "x", false, 0), OLD(4, "x", true, 0), A(5) WATCHED(5), HANG_UP,
+		OLD(7, "y", true, 0), WATCHED(8), OLD(9, "y", true, 1), DONE(10),
+		WATCHED(11)));
+	ASSERT_TOLD("");
+	process_until("a=1 ready ");
+	restart();
+	ASSERT_TOLD("ready ");
+	process_until("ready ");
+	ASSERT_TOLD("-a ready ");
+	end();
+}
+END_TEST
+
+static bool
+ignore_item(void *context, const json_t *item)
+{
+	(void)context;
+	(void)item;
+	return true;
+}
+
+START_TEST(a_read_says_whether_it_is_incomplete)
+{
+	void *value;
+	size_t value_len;
+
+	begin(ANSWERS(
+		"{\"id\":1,\"error\":{\"code\":1,\"data\":{\"incomplete\":true}}}\n",
+		ERROR(2, 1, "not_found", "no such key"),
+		RESULT(3, "{\"items\":[],\"next\":\"a\",\"incomplete\":true}"),
+		RESULT(4, "{\"items\":[]}")));
+	ck_assert_int_eq(
+		rumor_get(rumor, "a", &value, &value_len, NULL), RUMOR_NEGATIVE);
+	ck_assert(rumor_is_incomplete(rumor));
+	ck_assert_int_eq(
+		rumor_get(rumor, "a", &value, &value_len, NULL), RUMOR_NEGATIVE);
+	ck_assert(!rumor_is_incomplete(rumor));
+	ck_assert_int_eq(rumor_list_objects(rumor, NULL, ignore_item, NULL), RUMOR_OK);
+	ck_assert(rumor_is_incomplete(rumor));
+	end();
+}
+END_TEST
+
+int
+main(void)
+{
+	Suite *suite = suite_create("client_lost_state");
+	TCase *tcase = add_case(suite, "lost_state");
+
+	tcase_add_checked_fixture(tcase, set_up_watches, tear_down);
+	tcase_add_test(tcase, a_watch_waits_until_the_node_is_initialized);
+	tcase_add_test(tcase, a_waiting_watch_can_be_ended);
+	tcase_add_test(tcase, deletions_wait_for_a_sync_from_a_peer);
+	tcase_add_test(tcase, a_key_is_gone_if_the_state_that_had_it_lacks_it);
+	tcase_add_test(tcase, members_are_withheld_too);
+	tcase_add_test(tcase, a_daemon_of_0_2_is_judged_by_its_sync_and_its_peers);
+	tcase_add_test(tcase, a_read_says_whether_it_is_incomplete);
+	return run_suite(suite);
+}
