@@ -19,6 +19,7 @@ libcli_la_SOURCES = \
 	src/cli/escape.c src/cli/escape.h \
 	src/cli/folder.c src/cli/folder.h \
 	src/cli/event.c \
+	src/cli/event_queue.c src/cli/event_queue.h \
 	src/cli/events.c src/cli/events.h \
 	src/cli/facts.c \
 	src/cli/follow.c src/cli/follow.h \
@@ -45,6 +46,7 @@ libcli_la_SOURCES = \
 	src/cli/report.c src/cli/report.h \
 	src/cli/set.c \
 	src/cli/status.c \
+	src/cli/subscription.c src/cli/subscription.h \
 	src/cli/touch.c \
 	src/cli/version.c \
 	src/cli/wait.c src/cli/wait.h \

@@ -8,17 +8,22 @@
 
 #include "base/buffer.h"
 #include "base/bytes.h"
+#include "base/clock.h"
 #include "base/err.h"
 #include "base/mem.h"
+#include "base/now.h"
+#include "base/timestamp.h"
 #include "cli/child.h"
 #include "cli/command.h"
 #include "cli/daemon.h"
+#include "cli/event_queue.h"
 #include "cli/events.h"
 #include "cli/invocation.h"
 #include "cli/loop.h"
 #include "cli/report.h"
-#include "cli/wait.h"
+#include "cli/subscription.h"
 #include "client/rumor.h"
+#include "client/watch.h"
 
 /* Every host of the cluster gets a copy of each answer. */
 #define ANSWER_LEN_MAX ((size_t)64 << 10)
@@ -36,9 +41,12 @@ struct answerer {
 	struct invocation *invocation;
 	const char *name;
 	struct loop loop;
-	json_t *seen;    /* the keys of all events that there are */
-	json_t *waiting; /* events to run the program for, by their keys */
-	bool is_ready;   /* what was there at the start has been told */
+	struct subscription subscription;
+	struct event_queue queue;
+	uint64_t started_ms; /* on the clock of uptime_ms() */
+	bool is_ready;       /* what was there at the start has been told */
+	bool was_isolated;   /* so there may have been more */
+	bool is_announced;
 
 	/* The question for which the program runs. */
 	char *id; /* NULL for an event, which needs no answer */
@@ -56,35 +64,70 @@ root_of(const char *key)
 	return is_question ? QUESTION_ROOT : EVENT_ROOT;
 }
 
+/* Like the TTL of a key, this includes the time in which the host is suspended. */
+static uint64_t
+uptime_ms(void)
+{
+	return clock_us(CLOCK_BOOTTIME) / MS_US;
+}
+
+/* Whether an event was sent after the start of this command, by its timestamp. The TTL
+ * gives the time on the daemon's clock; without one this returns `otherwise`. */
+static bool
+is_after_start(const struct answerer *answerer, const json_t *event, bool otherwise)
+{
+	uint64_t modified_ms;
+	uint64_t expires_ms;
+
+	if (!timestamp_parse(field_text(event, "modified"), &modified_ms) ||
+		!timestamp_parse(field_text(event, "expires"), &expires_ms))
+		return otherwise;
+	return modified_ms + (uptime_ms() - answerer->started_ms) >=
+	       expires_ms - field_count(event, "ttl_ms");
+}
+
+/* Whether the program has to run for an event that is seen for the first time. The
+ * first listing separates old events from new ones without any clock, unless it came
+ * late or from a node that was cut off. */
+static bool
+is_due(const struct answerer *answerer, const struct watch *watch, const json_t *event)
+{
+	if (!answerer->is_ready)
+		return watch->has_waited && is_after_start(answerer, event, false);
+	if (!answerer->was_isolated || is_after_start(answerer, event, true))
+		return true;
+	report(RUMOR_OK, "skipping %s, which is older than this command",
+		field_text(event, "key"));
+	return false;
+}
+
 /* Each key is an event of its own, so it counts once, even if it is written again. */
 static void
 on_event(void *context, const struct rumor_change *change)
 {
 	struct answerer *answerer = context;
+	const struct watch *watch =
+		watch_find(answerer->invocation->rumor, answerer->subscription.id);
 	const char *key = change->key;
 
-	if (change->kind == RUMOR_READY)
+	if (change->kind == RUMOR_READY && !answerer->is_ready) {
 		answerer->is_ready = true;
+		answerer->was_isolated = watch->node.is_isolated;
+	}
 	if (key == NULL || event_rest(key, root_of(key), answerer->name) == NULL)
 		return;
-	if (change->kind == RUMOR_GONE) {
-		json_object_del(answerer->seen, key);
-		json_object_del(answerer->waiting, key);
-	} else if (json_object_get(answerer->seen, key) == NULL) {
-		json_object_set_new_nocheck(answerer->seen, key, json_true());
-		if (answerer->is_ready) {
-			json_object_set_new_nocheck(
-				answerer->waiting, key, json_deep_copy(change->object));
-		}
-	}
+	if (change->kind == RUMOR_GONE)
+		event_queue_remove(
+			&answerer->queue, key, !watch->is_ready, uptime_ms());
+	else if (event_queue_see(&answerer->queue, change->object, uptime_ms()) &&
+		 is_due(answerer, watch, change->object))
+		event_queue_push(&answerer->queue, change->object);
 }
 
-/* Watches for events and questions, and tells others that this program answers them:
- * in this order, so that it has seen every question of those who know. */
+/* Watches for events and questions. */
 static enum rumor_result
 start(struct answerer *answerer)
 {
-	struct rumor *rumor = answerer->invocation->rumor;
 	char *prefixes[] = {
 		mem_format(EVENT_ROOT "%s/", answerer->name),
 		mem_format(QUESTION_ROOT "%s/", answerer->name),
@@ -95,13 +138,28 @@ start(struct answerer *answerer)
 		.handler = on_event,
 		.context = answerer,
 	};
-	json_t *info = NULL;
-	enum rumor_result result = rumor_watch(rumor, &watch, NULL);
+	enum rumor_result result = subscription_start(
+		&answerer->subscription, answerer->invocation, &watch);
 
 	free(prefixes[0]);
 	free(prefixes[1]);
-	if (result == RUMOR_OK)
-		result = rumor_call(rumor, "server.info", NULL, &info);
+	return result;
+}
+
+/* Tells others that this program answers: only when the watch is ready, so that it sees
+ * every question of those who know. If the daemon is away, the next call retries. */
+static enum rumor_result
+announce(struct answerer *answerer)
+{
+	struct rumor *rumor = answerer->invocation->rumor;
+	json_t *info = NULL;
+	enum rumor_result result;
+
+	if (answerer->is_announced ||
+		rumor_watch_status(rumor, answerer->subscription.id) !=
+			RUMOR_WATCH_CURRENT)
+		return RUMOR_OK;
+	result = rumor_call(rumor, "server.info", NULL, &info);
 	if (result == RUMOR_OK) {
 		char *key = mem_format(ANSWERING_ROOT "%s/%s", answerer->name,
 			field_text(info, "node"));
@@ -115,8 +173,9 @@ start(struct answerer *answerer)
 		free(key);
 	}
 	json_decref(info);
-	return result == RUMOR_OK
-		       ? result
+	answerer->is_announced = result == RUMOR_OK;
+	return result == RUMOR_OK || result == RUMOR_UNREACHABLE
+		       ? RUMOR_OK
 		       : report_failure(answerer->invocation, result, answerer->name);
 }
 
@@ -164,18 +223,17 @@ start_program(struct answerer *answerer, const json_t *event)
 static void
 run_next(struct answerer *answerer)
 {
-	void *first = json_object_iter(answerer->waiting);
-
-	if (first == NULL || child_runs(&answerer->loop.child))
+	if (!answerer->is_announced || child_runs(&answerer->loop.child))
 		return;
 
-	const char *key = json_object_iter_key(first);
-	json_t *event = json_incref(json_object_iter_value(first));
+	json_t *event = event_queue_pop(&answerer->queue, uptime_ms());
+	const char *key = field_text(event, "key");
 
+	if (event == NULL)
+		return;
 	if (strcmp(root_of(key), QUESTION_ROOT) == 0)
 		answerer->id =
 			mem_copy_string(event_rest(key, QUESTION_ROOT, answerer->name));
-	json_object_del(answerer->waiting, key);
 	start_program(answerer, event);
 	json_decref(event);
 }
@@ -264,8 +322,12 @@ answer(struct answerer *answerer)
 	struct loop *loop = &answerer->loop;
 	enum rumor_result result = start(answerer);
 
+	if (result == RUMOR_OK)
+		result = announce(answerer);
 	loop_catch_signals(loop);
 	while (result == RUMOR_OK && !loop->is_lost) {
+		run_next(answerer);
+
 		enum event event = loop_next(loop);
 
 		if (event == EVENT_SIGNAL)
@@ -274,7 +336,9 @@ answer(struct answerer *answerer)
 			take_output(answerer);
 		else if (event == EVENT_END)
 			finish_program(answerer);
-		run_next(answerer);
+		result = subscription_check(&answerer->subscription);
+		if (result == RUMOR_OK)
+			result = announce(answerer);
 	}
 	if (result != RUMOR_OK)
 		return result;
@@ -288,28 +352,22 @@ run(struct invocation *invocation)
 	struct answerer answerer = {
 		.invocation = invocation,
 		.name = invocation->operands[0],
+		.subscription = {.needs_sync = true, .never_withholds = true},
+		.started_ms = uptime_ms(),
 	};
-	json_t *synced = json_pack("{sb}", "synced", 1);
 	enum rumor_result result = event_check_name(invocation);
 
-	/* Before, all that happened while this host was away would be new. If it takes
-	 * long, the first call says so. */
 	if (result == RUMOR_OK)
-		result = wait_for(invocation, synced, invocation->timeout_ms, NULL);
-	if (result == RUMOR_TIMEOUT)
-		result = wait_for(invocation, synced, WAIT_MS_MAX, NULL);
-	json_decref(synced);
+		result = daemon_await(invocation, invocation->timeout_ms);
 	if (result != RUMOR_OK)
 		return result;
-	answerer.seen = json_object();
-	answerer.waiting = json_object();
+	event_queue_init(&answerer.queue);
 	buffer_init(&answerer.answer, ANSWER_LEN_MAX);
 	loop_init(&answerer.loop, invocation);
 	result = answer(&answerer);
 	loop_fini(&answerer.loop);
 	buffer_fini(&answerer.answer);
-	json_decref(answerer.waiting);
-	json_decref(answerer.seen);
+	event_queue_fini(&answerer.queue);
 	free(answerer.id);
 	return result;
 }

@@ -14,6 +14,7 @@
 #include "cli/output.h"
 #include "cli/report.h"
 #include "client/rumor.h"
+#include "client/session.h"
 
 struct question {
 	const char *name;
@@ -122,6 +123,22 @@ is_answered(const struct question *question)
 	return true;
 }
 
+/* A node that is not initialized cannot say that nobody answers. */
+static enum rumor_result
+watch_now(struct invocation *invocation, const struct rumor_watch *watch)
+{
+	struct rumor *rumor = invocation->rumor;
+	unsigned id;
+	enum rumor_result result = rumor_watch(rumor, watch, &id);
+
+	if (result != RUMOR_OK)
+		return report_failure(invocation, result, NULL);
+	if (rumor_watch_status(rumor, id) != RUMOR_WATCH_WAITING)
+		return RUMOR_OK;
+	return report(RUMOR_TIMEOUT, "cannot ask before this node is initialized: %s",
+		rumor->node.reason);
+}
+
 /* Watches who answers such questions, and then the answers to this one. */
 static enum rumor_result
 watch(struct invocation *invocation, struct question *question, const char *id)
@@ -140,13 +157,13 @@ watch(struct invocation *invocation, struct question *question, const char *id)
 		.handler = on_answer,
 		.context = question,
 	};
-	enum rumor_result result = rumor_watch(invocation->rumor, &answerers, NULL);
+	enum rumor_result result = watch_now(invocation, &answerers);
 
 	if (result == RUMOR_OK)
-		result = rumor_watch(invocation->rumor, &answers, NULL);
+		result = watch_now(invocation, &answers);
 	free(prefix);
 	free(fact);
-	return result == RUMOR_OK ? result : report_failure(invocation, result, NULL);
+	return result;
 }
 
 /* Asks, and prints answers until there are all or the time is over. */

@@ -13,6 +13,7 @@
 #include "cli/loop.h"
 #include "cli/output.h"
 #include "cli/report.h"
+#include "client/session.h"
 
 /* The time between two attempts to reach a daemon that does not run. */
 #define PAUSE_MS 50
@@ -96,6 +97,18 @@ daemon_call(struct invocation *invocation)
 		output_json(answer);
 	json_decref(answer);
 	return result;
+}
+
+void
+daemon_warn_if_incomplete(const struct invocation *invocation)
+{
+	if (invocation->rumor == NULL || !invocation->rumor->was_incomplete)
+		return;
+	/* Keeps the order if standard error is the same terminal. */
+	output_flush();
+	report(RUMOR_OK,
+		"warning: this node is not initialized, so its cluster may have "
+		"keys and members that it lacks (see rumor status)");
 }
 
 enum rumor_result

@@ -26,6 +26,10 @@ enum rumor_result daemon_ask(struct invocation *invocation, const char *method,
  * described at `struct command`. Errors are those of daemon_ask(). */
 enum rumor_result daemon_call(struct invocation *invocation);
 
+/* Warns if a result that the command has received may lack keys or members, because the
+ * node is not initialized. */
+void daemon_warn_if_incomplete(const struct invocation *invocation);
+
 /* The `show` of commands that write a key: with --verbose prints the new version. */
 enum rumor_result daemon_show_version(
 	struct invocation *invocation, const json_t *result);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/dump.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "cli/command.h"
@@ -8,11 +9,16 @@
 #include "cli/invocation.h"
 #include "cli/output.h"
 #include "cli/report.h"
+#include "cli/wait.h"
 #include "base/clock.h"
 #include "base/timestamp.h"
+#include "client/node_state.h"
 #include "client/rumor.h"
 
 struct dump {
+	const char *path; /* NULL for standard output */
+	struct node_state node;
+	bool has_shared_key; /* one that is not a fact */
 	uint64_t count;
 	uint64_t total; /* 0 if unknown */
 };
@@ -25,13 +31,36 @@ write_line(json_t *line)
 	json_decref(line);
 }
 
+/* A file may be the only backup, so for that the node has to be initialized. */
+static enum rumor_result
+read_status(struct invocation *invocation, struct dump *dump, json_t **ret_status)
+{
+	enum rumor_result result =
+		daemon_ask(invocation, "cluster.status", NULL, ret_status);
+
+	if (result != RUMOR_OK)
+		return result;
+	node_state_read(&dump->node, *ret_status);
+	if (dump->node.is_initialized || dump->path == NULL)
+		return RUMOR_OK;
+	json_decref(*ret_status);
+	result = wait_for_sync(invocation);
+	if (result != RUMOR_OK) {
+		return report(result,
+			"%s was not written: this node is not initialized", dump->path);
+	}
+	result = daemon_ask(invocation, "cluster.status", NULL, ret_status);
+	if (result == RUMOR_OK)
+		node_state_read(&dump->node, *ret_status);
+	return result;
+}
+
 static enum rumor_result
 write_header(struct invocation *invocation, const char *prefix, struct dump *dump)
 {
 	json_t *status;
 	char time[TIMESTAMP_TEXT_SIZE];
-	enum rumor_result result =
-		daemon_ask(invocation, "cluster.status", NULL, &status);
+	enum rumor_result result = read_status(invocation, dump, &status);
 
 	if (result != RUMOR_OK)
 		return result;
@@ -40,12 +69,14 @@ write_header(struct invocation *invocation, const char *prefix, struct dump *dum
 	bool is_whole = prefix[0] == '\0';
 
 	dump->total = is_whole ? field_count(status, "keys") : 0;
-	write_line(json_pack("{ss si ss ss ss ss* so*}", "dump", "begin", "format",
-		DUMP_FORMAT, "cluster", field_text(node, "cluster"), "node",
+	write_line(json_pack("{ss si ss ss ss ss* so* ss* so*}", "dump", "begin",
+		"format", DUMP_FORMAT, "cluster", field_text(node, "cluster"), "node",
 		field_text(node, "name"), "time",
 		timestamp_format(clock_wall_ms(), time), "prefix",
 		is_whole ? NULL : prefix, "count",
-		is_whole ? json_integer((json_int_t)dump->total) : NULL));
+		is_whole ? json_integer((json_int_t)dump->total) : NULL, "state_id",
+		dump->node.id[0] != '\0' ? dump->node.id : NULL, "incomplete",
+		dump->node.is_initialized ? NULL : json_true()));
 	json_decref(status);
 	return RUMOR_OK;
 }
@@ -68,8 +99,37 @@ write_item(void *context, const json_t *item)
 		json_object_set(line, names[i], json_object_get(item, names[i]));
 	write_line(line);
 	dump->count++;
+	dump->has_shared_key |= field_text(item, "key")[0] != '@';
 	report_progress("dumped", dump->count, dump->count, dump->total);
 	return !output_failed();
+}
+
+/* Whether the file is a dump with shared keys that this node may never have had. */
+static bool
+has_unknown_keys(const struct dump *dump)
+{
+	FILE *file = fopen(dump->path, "re");
+
+	if (file == NULL)
+		return false;
+
+	json_t *line = json_loadf(file, JSON_DISABLE_EOF_CHECK, NULL);
+	bool is_foreign =
+		strcmp(field_text(line, "dump"), "begin") == 0 &&
+		!node_state_succeeds(&dump->node, field_text(line, "state_id"));
+	bool has_key = false;
+
+	while (is_foreign && !has_key && line != NULL) {
+		json_decref(line);
+		line = json_loadf(file, JSON_DISABLE_EOF_CHECK, NULL);
+
+		const char *key = field_text(line, "key");
+
+		has_key = key[0] != '\0' && key[0] != '@';
+	}
+	json_decref(line);
+	fclose(file);
+	return has_key;
 }
 
 static enum rumor_result
@@ -78,10 +138,11 @@ run(struct invocation *invocation)
 	const char *path = invocation_option(invocation, "output");
 	const char *prefix =
 		invocation->operand_count > 0 ? invocation->operands[0] : "";
-	struct dump dump = {0};
+	struct dump dump = {
+		.path = path != NULL && strcmp(path, "-") != 0 ? path : NULL};
 	enum rumor_result result = RUMOR_OK;
 
-	if (path != NULL && strcmp(path, "-") != 0)
+	if (dump.path != NULL)
 		result = output_to_file(path);
 	if (result == RUMOR_OK)
 		result = write_header(invocation, prefix, &dump);
@@ -93,11 +154,22 @@ run(struct invocation *invocation)
 	report_progress_end();
 	if (result != RUMOR_OK)
 		return report_failure(invocation, result, NULL);
+	if (rumor_is_incomplete(invocation->rumor) &&
+		(dump.node.is_initialized || dump.path != NULL))
+		return report(
+			RUMOR_UNREACHABLE, "rumord lost its state during the dump");
 	write_line(
 		json_pack("{ss sI}", "dump", "end", "count", (json_int_t)dump.count));
 	if (dump.count == 0 && prefix[0] != '\0') {
 		return report(RUMOR_NEGATIVE,
 			"no key begins with %s (to write a file, use -o)", prefix);
+	}
+	if (dump.path != NULL && !dump.has_shared_key && has_unknown_keys(&dump)) {
+		return report(RUMOR_CONFLICT,
+			"%s was not replaced: it has keys, and this node has a new, "
+			"empty "
+			"state. Load the file, or remove it first",
+			path);
 	}
 	return RUMOR_OK;
 }

@@ -14,5 +14,8 @@
  * `count` in the first line is approximate and only used to show progress. If only keys
  * with a prefix are dumped, the line has `prefix` instead. Items are those of kv.list,
  * without `ttl_ms`, which would be wrong by the time they are loaded.
+ *
+ * The first line has "incomplete":true if the node was not initialized, and `state_id`,
+ * by which `dump -o` recognizes a file from before the node lost its state.
  */
 #define DUMP_FORMAT 1

@@ -18,6 +18,10 @@
 #define LIST_NAME ".rumor-mirror"
 #define TEMPORARY_NAME ".rumor-mirror.new"
 
+/* A line "INODE NAME" has the source of the last such line before it. Release 0.2 skips
+ * these lines. */
+#define SOURCE_WORD "state "
+
 /* The list is written anew when it has this many lines more than twice what it needs.
  */
 #define STALE_LINE_COUNT 100
@@ -56,6 +60,33 @@ write_file(int fd, struct bytes content)
 
 /* --- the list --- */
 
+static void
+write_source(FILE *stream, const char **last, const char *source)
+{
+	if (strcmp(*last, source) != 0)
+		fprintf(stream, SOURCE_WORD "%s\n", source);
+	*last = source;
+}
+
+static void
+remember_source(struct folder *folder, const char *source)
+{
+	json_decref(folder->source);
+	folder->source = json_string_nocheck(source);
+}
+
+static void
+remember(struct folder *folder, const char *name, json_int_t inode)
+{
+	if (inode == 0) {
+		json_object_del(folder->made, name);
+		json_object_del(folder->sources, name);
+	} else {
+		json_object_set_new_nocheck(folder->made, name, json_integer(inode));
+		json_object_set_nocheck(folder->sources, name, folder->source);
+	}
+}
+
 /* Writes the list over the old one. After a crash in between there can be lines of
  * both. */
 static bool
@@ -64,14 +95,17 @@ write_list(struct folder *folder)
 	char *text = NULL;
 	size_t text_len = 0;
 	FILE *stream = open_memstream(&text, &text_len);
+	const char *source = "";
 	const char *name;
 	json_t *inode;
 
 	json_object_foreach(folder->made, name, inode)
 	{
+		write_source(stream, &source, folder_source_of(folder, name));
 		fprintf(stream, "%" JSON_INTEGER_FORMAT " %s\n",
 			json_integer_value(inode), name);
 	}
+	write_source(stream, &source, json_string_value(folder->source));
 	fclose(stream);
 
 	bool is_done = lseek(folder->list, 0, SEEK_SET) == 0 &&
@@ -91,12 +125,7 @@ note(struct folder *folder, const char *name, ino_t inode)
 	bool is_done = write_file(folder->list, bytes_of_string(line));
 
 	free(line);
-	if (inode == 0) {
-		json_object_del(folder->made, name);
-	} else {
-		json_object_set_new_nocheck(
-			folder->made, name, json_integer((json_int_t)inode));
-	}
+	remember(folder, name, (json_int_t)inode);
 	if (++folder->line_count <=
 		2 * json_object_size(folder->made) + STALE_LINE_COUNT)
 		return is_done;
@@ -119,13 +148,10 @@ read_lines(struct folder *folder, char *line)
 		json_int_t inode = (json_int_t)strtoumax(line, &name, 10);
 
 		*end = '\0';
-		if (name[0] != ' ' || name[1] == '\0')
-			continue;
-		if (inode == 0)
-			json_object_del(folder->made, name + 1);
-		else
-			json_object_set_new_nocheck(
-				folder->made, name + 1, json_integer(inode));
+		if (strncmp(line, SOURCE_WORD, strlen(SOURCE_WORD)) == 0)
+			remember_source(folder, line + strlen(SOURCE_WORD));
+		else if (name[0] == ' ' && name[1] != '\0')
+			remember(folder, name + 1, inode);
 	}
 }
 
@@ -177,6 +203,8 @@ folder_open(struct folder *folder, const char *path)
 			RUMOR_INVALID, "cannot open %s: %s", path, strerror(errno));
 	}
 	folder->made = json_object();
+	folder->sources = json_object();
+	remember_source(folder, "");
 
 	enum rumor_result result = open_list(folder);
 
@@ -192,6 +220,43 @@ folder_close(struct folder *folder)
 		close(folder->list);
 	close(folder->fd);
 	json_decref(folder->made);
+	json_decref(folder->sources);
+	json_decref(folder->source);
+}
+
+/* --- sources --- */
+
+bool
+folder_set_source(struct folder *folder, const char *source)
+{
+	if (strcmp(json_string_value(folder->source), source) == 0)
+		return true;
+
+	char *line = mem_format(SOURCE_WORD "%s\n", source);
+	bool is_done = write_file(folder->list, bytes_of_string(line));
+
+	free(line);
+	remember_source(folder, source);
+	folder->line_count++;
+	return is_done;
+}
+
+const char *
+folder_source_of(const struct folder *folder, const char *name)
+{
+	const char *source = json_string_value(json_object_get(folder->sources, name));
+
+	return source != NULL ? source : "";
+}
+
+bool
+folder_adopt(struct folder *folder, const char *name)
+{
+	const json_t *inode = json_object_get(folder->made, name);
+
+	return inode == NULL ||
+	       json_equal(json_object_get(folder->sources, name), folder->source) ||
+	       note(folder, name, (ino_t)json_integer_value(inode));
 }
 
 /* --- names --- */

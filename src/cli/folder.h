@@ -11,7 +11,8 @@
  * A folder of files that a command keeps, beside others that it leaves alone. It knows
  * its own, also after a restart, by a list in the hidden file .rumor-mirror: their
  * names and inodes. So a file that somebody else has put in place of one is not taken
- * for it.
+ * for it. The list also has the source of each file: the id of the node's state in
+ * which its key was last seen.
  *
  * A name is a path below the folder. Nothing outside is ever touched: symbolic links
  * are not followed, and names that lead elsewhere are refused.
@@ -23,6 +24,8 @@ struct folder {
 	int list;          /* descriptor of the list, which is locked */
 	json_t *made;      /* the inode of each file, and of each subfolder with a slash
 			      after its name */
+	json_t *sources;   /* the source of each name in `made` */
+	json_t *source;    /* of what is written now */
 	size_t line_count; /* of the list; for each name the last one counts */
 };
 
@@ -38,6 +41,17 @@ bool folder_can_have(const char *name);
 /* Whether the folder has made a file or subfolder of this name. */
 bool folder_has(const struct folder *folder, const char *name);
 bool folder_has_subfolder(const struct folder *folder, const char *name);
+
+/* Sets the source of the files that are written or adopted from now on. False, with
+ * errno set, if the disk fails. */
+bool folder_set_source(struct folder *folder, const char *source);
+
+/* Returns the source of a file; "" if none is recorded. */
+const char *folder_source_of(const struct folder *folder, const char *name);
+
+/* Gives a file of the folder the current source; does nothing for other names. Fails
+ * like folder_set_source(). */
+bool folder_adopt(struct folder *folder, const char *name);
 
 /* Makes a file or replaces it whole. Sets `*ret_is_new` unless it has this content. If
  * there can be no such file, or somebody else's is there with another content, returns

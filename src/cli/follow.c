@@ -24,6 +24,7 @@ struct following {
 	bool is_due;               /* the next run, as soon as none is under way */
 	bool has_failed;           /* the last run */
 	bool is_back;              /* the daemon, which was away since the last run */
+	bool was_withholding;      /* deletions, during the last run */
 	unsigned run_count;
 	bool is_ready; /* what was there at the start has been told */
 	enum rumor_result result;
@@ -48,12 +49,14 @@ on_change(void *context, const struct rumor_change *change)
 	struct following *following = context;
 	const struct follower *follower = following->follower;
 	bool is_ready = change->kind == RUMOR_READY;
+	bool was_ready = following->is_ready;
 	char *row = NULL;
 	size_t row_len = 0;
 
-	following->is_back |= is_ready && following->is_ready;
+	following->is_back |= is_ready && was_ready;
+	following->is_ready |= is_ready;
 	if (follower->ends_after_first &&
-		(!following->is_ready || is_ready || following->has_ended))
+		(!was_ready || is_ready || following->has_ended))
 		return;
 	if (following->result != RUMOR_OK)
 		return;
@@ -67,6 +70,8 @@ on_change(void *context, const struct rumor_change *change)
 		following->has_ended = follower->ends_after_first;
 	} else if (row_len > 0 && !is_ready) {
 		keep_row(following, change->key, bytes_of(row, row_len));
+	} else if (row_len > 0 && was_ready && follower->has_ready_rows) {
+		keep_row(following, "", bytes_of(row, row_len));
 	}
 	free(row);
 }
@@ -86,18 +91,25 @@ repeat_failed(struct following *following)
 static void
 run_program(struct following *following)
 {
+	size_t withheld_count =
+		subscription_withheld_count(following->follower->subscription);
 	char number[32];
-	const char *const environment[] = {number, NULL};
+	char withheld[48];
+	const char *const environment[] = {number, withheld, NULL};
 	char *input = NULL;
 	size_t input_len = 0;
 	const char *key;
 	json_t *row;
 
-	if (child_runs(&following->loop.child))
+	if (!following->is_ready || child_runs(&following->loop.child) ||
+		subscription_awaits_sync(following->follower->subscription))
 		return;
 	repeat_failed(following);
+	/* The program may have put off its work, and no key has to change for this. */
+	following->is_due |= following->was_withholding && withheld_count == 0;
 	if (!following->is_due)
 		return;
+	following->was_withholding = withheld_count > 0;
 	following->is_due = following->has_failed = following->is_back = false;
 	following->loop.alarm_ms = 0;
 
@@ -110,6 +122,7 @@ run_program(struct following *following)
 	following->last_rows = following->rows;
 	following->rows = json_object();
 	snprintf(number, sizeof(number), "RUMOR_RUN=%u", ++following->run_count);
+	snprintf(withheld, sizeof(withheld), "RUMOR_WITHHELD=%zu", withheld_count);
 	child_start(
 		&following->loop.child, &(struct child_setup){
 						.command_line = following->command_line,
@@ -156,29 +169,28 @@ take_event(struct following *following)
 	case EVENT_INPUT:
 	case EVENT_DAEMON:
 		output_flush();
+		if (following->result == RUMOR_OK)
+			following->result =
+				subscription_check(following->follower->subscription);
 		break;
 	}
-	run_program(following);
+	if (following->result == RUMOR_OK && !following->has_ended)
+		run_program(following);
 }
 
-/* Tells what is there at the start. */
+/* Tells what is there at the start, unless the node is not ready for that. */
 static enum rumor_result
 start(struct following *following, struct invocation *invocation)
 {
 	struct rumor_watch watch = following->follower->watch;
-
-	uint64_t until_ms = loop_now() + invocation->timeout_ms;
 	enum rumor_result result;
 
 	watch.handler = on_change;
 	watch.context = following;
-	/* The daemon may be stopped before it has all keys, and started again. */
-	do
-		result = rumor_watch(invocation->rumor, &watch, NULL);
-	while (result == RUMOR_UNREACHABLE && daemon_pause(until_ms));
+	result = subscription_start(
+		following->follower->subscription, invocation, &watch);
 	if (result != RUMOR_OK)
-		return report_failure(invocation, result, NULL);
-	following->is_ready = true;
+		return result;
 	output_flush();
 	run_program(following);
 	return following->result;

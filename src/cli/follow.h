@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "cli/invocation.h"
+#include "cli/subscription.h"
 #include "client/rumor.h"
 
 /*
@@ -16,12 +17,15 @@ struct follower {
 	struct rumor_watch watch; /* without handler and context */
 	bool ends_after_first;    /* after the first change or run; without one at the
 				     start */
+	struct subscription *subscription; /* which follow() starts */
 
-	/* Called for each change, to write its row or nothing. Ends the follower with
-	 * what it returns unless that is RUMOR_OK. */
+	/* Called for each change, to write its row or nothing. For a RUMOR_READY after
+	 * the first, a program gets the rows if `has_ready_rows` is set. Ends the
+	 * follower with what it returns unless that is RUMOR_OK. */
 	enum rumor_result (*write_row)(
 		void *context, const struct rumor_change *change, FILE *row);
 	void *context;
+	bool has_ready_rows;
 };
 
 /* Returns the exit status, once the follower ends. */

@@ -13,6 +13,7 @@
 #include "cli/load_batch.h"
 #include "cli/output.h"
 #include "cli/report.h"
+#include "cli/wait.h"
 #include "base/size.h"
 #include "base/timestamp.h"
 
@@ -74,6 +75,11 @@ take_header(struct load *load, const json_t *line)
 			"%s:%" PRIu64 ": format %" JSON_INTEGER_FORMAT
 			" is not known to this rumor, which reads %d",
 			load->name, load->line, format, DUMP_FORMAT);
+	}
+	if (load->prefix != NULL && field_is_true(line, "incomplete")) {
+		return refuse_line(load,
+			"this dump is from a node that was not "
+			"initialized; --mirror would remove the keys that it lacks");
 	}
 	load->has_begun = true;
 	return RUMOR_OK;
@@ -415,18 +421,44 @@ check_prefix(const struct invocation *invocation, const char *prefix)
 	return RUMOR_OK;
 }
 
+/* A node that is not initialized does not know which keys to keep or to remove. Without
+ * --mirror this consists of plain writes, which remain available. */
+static enum rumor_result
+await_keys(struct invocation *invocation, const json_t *info)
+{
+	bool is_mirror = invocation_has(invocation, "mirror");
+	enum rumor_result result;
+
+	if (!json_is_false(json_object_get(info, "initialized")) ||
+		invocation_has(invocation, "dry-run") ||
+		(invocation_has(invocation, "overwrite") && !is_mirror))
+		return RUMOR_OK;
+	result = wait_for_sync(invocation);
+	if (result != RUMOR_TIMEOUT)
+		return result;
+	if (is_mirror)
+		return report(
+			result, "nothing was loaded: this node is not initialized");
+	return report(RUMOR_OK, "warning: loading anyway; this replaces the values of "
+				"keys that the cluster has and this node lacks");
+}
+
 static enum rumor_result
 run(struct invocation *invocation)
 {
 	const char *path = invocation->operands[0];
 	const char *prefix = invocation_option(invocation, "mirror");
-	json_t *info;
+	json_t *info = NULL;
 	enum rumor_result result = check_prefix(invocation, prefix);
 
 	if (result == RUMOR_OK)
 		result = daemon_ask(invocation, "server.info", NULL, &info);
-	if (result != RUMOR_OK)
+	if (result == RUMOR_OK)
+		result = await_keys(invocation, info);
+	if (result != RUMOR_OK) {
+		json_decref(info);
 		return result;
+	}
 
 	struct load load = {
 		.file = input_open(path),

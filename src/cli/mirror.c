@@ -13,7 +13,13 @@
 #include "cli/follow.h"
 #include "cli/invocation.h"
 #include "cli/report.h"
+#include "cli/subscription.h"
+#include "client/node_state.h"
 #include "client/rumor.h"
+#include "client/watch.h"
+
+/* The source of files of release 0.2 that the node knew nothing about. */
+#define SOURCE_LOST "lost"
 
 struct mirror {
 	struct rumor *rumor;
@@ -24,6 +30,15 @@ struct mirror {
 	json_t *names;      /* those that are there at the start; NULL after it */
 	json_t *blocked;   /* those that cannot be files, since others are below them */
 	json_t *postponed; /* those that found no room before old files were removed */
+
+	/* Deletions are withheld here instead of in the watch, since files outlive it.
+	 */
+	struct subscription subscription;
+	bool never_withholds;
+	json_t *missing; /* the names whose keys the node lacks, but may never have had
+			  */
+	bool knows_old_files; /* the node has the key of a file without a source */
+	char ready_id[STATE_ID_SIZE]; /* of the state at the last RUMOR_READY */
 };
 
 static void
@@ -137,59 +152,135 @@ remove_file(struct mirror *mirror, const char *name)
 	return result;
 }
 
-/* Removes the files of keys that went while no mirror ran. */
 static enum rumor_result
-remove_old(struct mirror *mirror)
+report_list(const struct mirror *mirror)
 {
-	json_t *made = json_copy(mirror->folder.made);
+	return report(RUMOR_INVALID, "cannot write in %s: %s", mirror->folder.path,
+		strerror(errno));
+}
+
+/* Whether a key that the node lacks has been deleted. */
+static bool
+is_deleted(const struct mirror *mirror, const struct node_state *node, const char *name)
+{
+	const char *source = folder_has(&mirror->folder, name)
+				     ? folder_source_of(&mirror->folder, name)
+				     : mirror->ready_id;
+
+	return mirror->never_withholds || node_state_succeeds(node, source) ||
+	       (source[0] == '\0' && mirror->knows_old_files);
+}
+
+/* Removes the file of a key that the node lacks, or notes it as missing. */
+static enum rumor_result
+take_absence(struct mirror *mirror, const struct node_state *node, const char *name,
+	FILE *row)
+{
+	if (!is_deleted(mirror, node, name)) {
+		json_object_set_new_nocheck(mirror->missing, name, json_true());
+		return RUMOR_OK;
+	}
+	json_object_del(mirror->missing, name);
+	if (mirror->has_program) {
+		fprintf(row, "gone\t%.*s%s\n", (int)mirror->skipped_len, mirror->prefix,
+			name);
+	}
+	return remove_file(mirror, name);
+}
+
+/* Removes the files of keys that went while no mirror ran, or were missing before. */
+static enum rumor_result
+remove_old(struct mirror *mirror, const struct node_state *node, FILE *row)
+{
+	json_t *old = json_copy(
+		mirror->names != NULL ? mirror->folder.made : mirror->missing);
 	enum rumor_result result = RUMOR_OK;
 	const char *name;
-	json_t *inode;
+	json_t *value;
 
-	json_object_foreach(made, name, inode)
+	json_object_foreach(old, name, value)
 	{
 		if (result == RUMOR_OK && name[strlen(name) - 1] != '/' &&
 			json_object_get(mirror->names, name) == NULL)
-			result = remove_file(mirror, name);
+			result = take_absence(mirror, node, name, row);
 	}
-	json_decref(made);
+	json_decref(old);
 	json_decref(mirror->names);
 	mirror->names = NULL;
 	return result;
 }
 
-/* All that is there at the start has been told. */
-static enum rumor_result
-finish_start(struct mirror *mirror)
+/* Records that the node has the keys of all files but the missing ones. */
+static bool
+record_sources(struct mirror *mirror, const struct node_state *node)
 {
-	enum rumor_result result = remove_old(mirror);
+	struct folder *folder = &mirror->folder;
+	json_t *made = json_copy(folder->made);
+	bool is_done = true;
+	const char *name;
+	json_t *value;
+
+	json_object_foreach(mirror->missing, name, value)
+	{
+		if (is_done && folder_source_of(folder, name)[0] == '\0')
+			is_done = folder_set_source(folder, SOURCE_LOST) &&
+				  folder_adopt(folder, name);
+	}
+	is_done = is_done && folder_set_source(folder, node->id);
+	json_object_foreach(made, name, value)
+	{
+		if (is_done && json_object_get(mirror->missing, name) == NULL)
+			is_done = folder_adopt(folder, name);
+	}
+	json_decref(made);
+	return is_done;
+}
+
+/* The node has listed all its keys: at the start, after a restart, or after the sync
+ * that missing keys have waited for. */
+static enum rumor_result
+take_ready(struct mirror *mirror, struct watch *watch, FILE *row)
+{
+	const struct node_state node = watch->node;
+	enum rumor_result result = remove_old(mirror, &node, row);
 	const char *name;
 	json_t *value;
 
 	json_object_foreach(mirror->postponed, name, value) if (result == RUMOR_OK)
 		result = put_again(mirror, name);
 	json_object_clear(mirror->postponed);
-	return result;
+	if (result != RUMOR_OK)
+		return result;
+	if (!record_sources(mirror, &node))
+		return report_list(mirror);
+	if (json_object_size(mirror->missing) > 0) {
+		watch_await_peer(mirror->rumor, watch);
+		if (strcmp(mirror->ready_id, node.id) != 0) {
+			report(RUMOR_OK,
+				"this node has a new state that lacks the keys of "
+				"files in "
+				"%s (%zu); they are kept until it has synced from a "
+				"peer. "
+				"If this is a new cluster, run with --no-hold",
+				mirror->folder.path, json_object_size(mirror->missing));
+		}
+	}
+	memcpy(mirror->ready_id, node.id, sizeof(node.id));
+	return RUMOR_OK;
 }
 
 static enum rumor_result
-write_row(void *context, const struct rumor_change *change, FILE *row)
+take_key(struct mirror *mirror, const struct rumor_change *change, FILE *row)
 {
-	struct mirror *mirror = context;
-	const char *name;
+	const char *name = change->key + mirror->skipped_len;
 	bool is_new = false;
 	enum rumor_result result;
 
-	if (change->kind == RUMOR_READY)
-		return mirror->names != NULL ? finish_start(mirror) : RUMOR_OK;
-	name = change->key + mirror->skipped_len;
-	if (change->kind == RUMOR_GONE) {
-		if (mirror->has_program)
-			fprintf(row, "gone\t%s\n", change->key);
-		return remove_file(mirror, name);
-	}
 	if (mirror->names != NULL)
 		json_object_set_new(mirror->names, name, json_true());
+	json_object_del(mirror->missing, name);
+	mirror->knows_old_files |= folder_has(&mirror->folder, name) &&
+				   folder_source_of(&mirror->folder, name)[0] == '\0';
 	result = folder_can_have(name) ? make_way(mirror, name) : RUMOR_OK;
 	if (result == RUMOR_OK) {
 		result = put(mirror, name, bytes_of(change->value, change->value_len),
@@ -197,7 +288,25 @@ write_row(void *context, const struct rumor_change *change, FILE *row)
 	}
 	if (is_new && mirror->has_program)
 		fprintf(row, "set\t%s\n", change->key);
-	return result;
+	return result != RUMOR_OK || folder_adopt(&mirror->folder, name)
+		       ? result
+		       : report_list(mirror);
+}
+
+static enum rumor_result
+write_row(void *context, const struct rumor_change *change, FILE *row)
+{
+	struct mirror *mirror = context;
+	struct watch *watch = watch_find(mirror->rumor, mirror->subscription.id);
+
+	if (!folder_set_source(&mirror->folder, watch->node.id))
+		return report_list(mirror);
+	if (change->kind == RUMOR_READY)
+		return take_ready(mirror, watch, row);
+	if (change->kind == RUMOR_SET)
+		return take_key(mirror, change, row);
+	return take_absence(
+		mirror, &watch->node, change->key + mirror->skipped_len, row);
 }
 
 static enum rumor_result
@@ -209,11 +318,15 @@ run(struct invocation *invocation)
 		.has_program = invocation->command_line != NULL,
 		.prefix = prefix,
 		.skipped_len = slash != NULL ? (size_t)(slash + 1 - prefix) : 0,
+		.subscription = {.never_withholds = true},
+		.never_withholds = invocation_has(invocation, "no-hold"),
 	};
 	const struct follower follower = {
 		.watch = {.prefixes = &prefix, .prefix_count = 1},
+		.subscription = &mirror.subscription,
 		.write_row = write_row,
 		.context = &mirror,
+		.has_ready_rows = true,
 	};
 	enum rumor_result result = daemon_await(invocation, invocation->timeout_ms);
 
@@ -227,10 +340,12 @@ run(struct invocation *invocation)
 	mirror.names = json_object();
 	mirror.blocked = json_object();
 	mirror.postponed = json_object();
+	mirror.missing = json_object();
 	result = follow(invocation, &follower);
 	json_decref(mirror.names);
 	json_decref(mirror.blocked);
 	json_decref(mirror.postponed);
+	json_decref(mirror.missing);
 	folder_close(&mirror.folder);
 	return result;
 }
@@ -238,6 +353,8 @@ run(struct invocation *invocation)
 static const struct option_entry options[] = {
 	{.name = "overwrite",
 		.summary = "replace files that this command has not made, too"},
+	{.name = "no-hold",
+		.summary = "remove files even if the node has lost its state"},
 	{0},
 };
 

@@ -40,6 +40,18 @@ wait_for(struct invocation *invocation, json_t *params, unsigned timeout_ms,
 	return RUMOR_OK;
 }
 
+enum rumor_result
+wait_for_sync(struct invocation *invocation)
+{
+	unsigned timeout_ms = invocation->timeout_ms;
+	json_t *params = json_pack("{sb}", "synced", 1);
+	enum rumor_result result = wait_for(invocation, params,
+		timeout_ms < WAIT_MS_MAX ? timeout_ms : WAIT_MS_MAX, NULL);
+
+	json_decref(params);
+	return result;
+}
+
 static enum rumor_result
 run(struct invocation *invocation)
 {

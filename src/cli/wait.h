@@ -13,3 +13,6 @@
  * may be NULL; otherwise it is a new reference. */
 enum rumor_result wait_for(struct invocation *invocation, json_t *params,
 	unsigned timeout_ms, json_t **ret_answer);
+
+/* Calls wait_for() until the node is synced, for up to --timeout. */
+enum rumor_result wait_for_sync(struct invocation *invocation);

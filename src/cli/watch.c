@@ -8,6 +8,7 @@
 #include "cli/follow.h"
 #include "cli/invocation.h"
 #include "cli/report.h"
+#include "cli/subscription.h"
 #include "client/rumor.h"
 
 /* The form of the rows. */
@@ -71,6 +72,9 @@ run(struct invocation *invocation)
 		.has_keys = invocation_has(invocation, "keys"),
 		.has_null = invocation_has(invocation, "null"),
 	};
+	struct subscription subscription = {
+		.never_withholds = invocation_has(invocation, "no-hold"),
+	};
 	const struct follower follower = {
 		.watch =
 			{
@@ -80,6 +84,7 @@ run(struct invocation *invocation)
 				.keys_only = rows.has_keys,
 			},
 		.ends_after_first = invocation_has(invocation, "once"),
+		.subscription = &subscription,
 		.write_row = write_row,
 		.context = &rows,
 	};
@@ -98,6 +103,8 @@ static const struct option_entry options[] = {
 	{.name = "null",
 		.letter = '0',
 		.summary = "end each row with a NUL instead of a newline"},
+	{.name = "no-hold",
+		.summary = "report keys as gone even if the state was lost"},
 	OPTION_JSON,
 	{0},
 };

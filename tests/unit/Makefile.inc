@@ -83,6 +83,7 @@ UNIT_TESTS = \
 	tests/unit/test_err \
 	tests/unit/test_escape \
 	tests/unit/test_estimate \
+	tests/unit/test_event_queue \
 	tests/unit/test_exchange \
 	tests/unit/test_exchanges \
 	tests/unit/test_facts \
@@ -444,6 +445,9 @@ tests_unit_test_feature_levels_SOURCES = tests/unit/test_feature_levels.c $(CODE
 tests_unit_test_feature_levels_LDADD = $(UNIT_CORE_LIBS)
 tests_unit_test_fetches_SOURCES = tests/unit/test_fetches.c $(BENCH)
 tests_unit_test_fetches_LDADD = $(UNIT_CORE_LIBS)
+tests_unit_test_event_queue_SOURCES = tests/unit/test_event_queue.c
+tests_unit_test_event_queue_CFLAGS = $(UNIT_CLIENT_CFLAGS)
+tests_unit_test_event_queue_LDADD = $(UNIT_CLI_LIBS)
 tests_unit_test_folder_SOURCES = tests/unit/test_folder.c
 tests_unit_test_folder_CFLAGS = $(UNIT_CLIENT_CFLAGS)
 tests_unit_test_folder_LDADD = $(UNIT_CLI_LIBS)

@@ -13,7 +13,9 @@
 	"\"time\":\"2026-11-23T18:42:07.123Z\",\"count\":2}\n"
 #define END(count) "{\"dump\":\"end\",\"count\":" #count "}\n"
 #define INFO RESULT(1, "{\"node\":\"web1\",\"limits\":{\"value_bytes\":1024}}")
-#define STATUS RESULT(1, "{\"node\":{\"name\":\"web1\",\"cluster\":\"c\"},\"keys\":2}")
+#define STATUS                                                                  \
+	RESULT(1, "{\"node\":{\"name\":\"web1\",\"cluster\":\"c\"},\"keys\":2," \
+		  "\"synced\":true}")
 
 /* The answer to kv.get, with what is compared. */
 #define THERE(id, value, version) \
