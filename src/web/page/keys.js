@@ -163,18 +163,18 @@ async function ask(after, signal) {
 	return result;
 }
 
-// Returns the rows, and whether there are more. What has begun to fill a row and goes on
-// after an answer is passed over.
+// Returns the rows, whether there are more, and whether the node may lack keys. What has
+// begun to fill a row and goes on after an answer is passed over.
 async function readRows(signal) {
 	const rows = [];
 	let after = '';
 
 	for (let i = 0; i < steps * REQUEST_COUNT && rows.length < steps * ROW_COUNT; i++) {
-		const {items, next} = await ask(after, signal);
+		const {items, next, incomplete} = await ask(after, signal);
 
 		items.forEach(item => addItem(rows, item));
 		if (next === undefined)
-			return [rows, false];
+			return [rows, false, incomplete];
 		after = next;
 		if (rows.at(-1)?.folder) {
 			rows.at(-1).isCut = true;
@@ -204,11 +204,12 @@ async function read() {
 	const {signal} = startReading();
 
 	try {
-		const [rows, hasMore] = await readRows(signal);
+		const [rows, hasMore, isIncomplete] = await readRows(signal);
 
 		showRows(rows);
 		more.hidden = !hasMore;
-		say(rows.length === 0 && prefix === '' ? 'There are no keys yet.'
+		say(isIncomplete ? 'This node is not initialized, so keys may be missing.'
+			: rows.length === 0 && prefix === '' ? 'There are no keys yet.'
 			: rows.length === 0 ? `No key begins with ${prefix}`
 			: hasValues ? '' : 'Values are switched off (rumor-web --no-values).');
 	} catch (error) {

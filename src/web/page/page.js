@@ -50,9 +50,12 @@ function showDown(who, why) {
 			`This page goes on by itself as soon as there is an answer.${last}`);
 }
 
-function aboutMembers({members: {alive, suspect, dead}, node: {name, cluster}}) {
+function aboutMembers({members: {alive, suspect, dead}, node: {name, cluster}, initialized}) {
 	const all = alive + suspect + dead;
 
+	if (initialized === false)
+		return `${name} has not received the state of its cluster yet, ` +
+			'so members and keys may be missing below.';
 	if (all === 1)
 		return `${name} is the only member of its cluster. To bring another host in, ` +
 			'run here: rumor invite | ssh HOST sudo rumor accept';
