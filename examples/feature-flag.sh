@@ -4,6 +4,9 @@
 # removes old files unless somebody has said `rumor set feature/cleanup off`.
 set -euo pipefail
 
+# Until the node has synced, a flag that is set would seem to be absent.
+rumor wait --synced
+
 # In an assignment a failure ends the script. In `if [ "$(rumor get ...)" = on ]` it would
 # not: without a daemon the flag would seem to be off.
 cleanup=$(rumor get --default on feature/cleanup)

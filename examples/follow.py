@@ -11,11 +11,27 @@ import sys
 
 daemon = socket.socket(socket.AF_UNIX)
 daemon.connect(os.environ.get("RUMOR_SOCKET", "/run/rumord/control.sock"))
-request = {"jsonrpc": "2.0", "id": 1, "method": "kv.watch", "params": {"prefix": sys.argv[1]}}
-daemon.sendall(json.dumps(request).encode() + b"\n")
-for line in daemon.makefile(encoding="utf-8"):
-    message = json.loads(line)
-    if message.get("method") == "kv.changed":
+messages = map(json.loads, daemon.makefile(encoding="utf-8"))
+
+
+def send(method, **params):
+    request = {"jsonrpc": "2.0", "id": method, "method": method, "params": params}
+    daemon.sendall(json.dumps(request).encode() + b"\n")
+
+
+# Until the node has synced it may lack keys, so the watch begins only after that.
+send("cluster.wait", synced=True, timeout_ms=5000)
+for message in messages:
+    error = message.get("error")
+    if error and error["data"]["reason"] == "timeout":
+        print("waiting:", error["message"], file=sys.stderr)
+        send("cluster.wait", synced=True, timeout_ms=3600000)
+    elif error:
+        sys.exit(error["message"])
+    elif message.get("id") == "cluster.wait":
+        send("kv.watch", prefix=sys.argv[1])
+    elif message.get("method") == "kv.changed":
         change = message["params"]
         value = "is gone" if "gone" in change else "= " + change.get("value", "(binary)")
         print(change["key"], value, flush=True)
+sys.exit("rumord closed the connection")

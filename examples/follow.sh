@@ -3,9 +3,21 @@
 # Prints each setting that begins with PREFIX, and again whenever it changes, with nothing
 # but socat and jq: follow.sh PREFIX. Where rumor is installed, use `rumor watch PREFIX`.
 socket=${RUMOR_SOCKET:-/run/rumord/control.sock}
-request='{jsonrpc: "2.0", id: 1, method: "kv.watch", params: {prefix: env.prefix}}'
+wait='{"jsonrpc":"2.0","id":1,"method":"cluster.wait","params":{"synced":true,"timeout_ms":5000}}'
+watch='{jsonrpc: "2.0", id: 1, method: "kv.watch", params: {prefix: env.prefix}}'
 show='select(.method == "kv.changed").params |
 	if .gone then "\(.key) is gone" else "\(.key) = \(.value // "(binary)")" end'
 
-prefix=$1 jq -nc "$request" |
+# Until the node has synced it may lack keys, so the watch begins only after that.
+said=
+while :; do
+	response=$(echo "$wait" | socat -t 10 STDIO "UNIX-CONNECT:$socket") || exit
+	[ "$(printf %s "$response" | jq -r .error.data.reason)" = timeout ] || break
+	[ -n "$said" ] || printf %s "$response" | jq -r '"waiting: " + .error.message' >&2
+	said=yes
+done
+
+prefix=$1 jq -nc "$watch" |
 	socat STDIO,ignoreeof "UNIX-CONNECT:$socket" | jq -r --unbuffered "$show"
+echo "rumord closed the connection" >&2
+exit 1

@@ -11,6 +11,10 @@
 set -euo pipefail
 file=$1
 
+# A node that has lost its state, or has yet to sync, does not know all servers.
+[ "${RUMOR_WITHHELD:-0}" -eq 0 ] || exit 0
+rumor wait --synced
+
 # If there is no server, or no daemon, the script ends here and the old file stays.
 servers=$(rumor list --values web/)
 {

@@ -14,6 +14,10 @@ set -euo pipefail
 own_address=$1
 shift
 
+# A node that has lost its state, or has yet to sync, would find only its own server.
+[ "${RUMOR_WITHHELD:-0}" -eq 0 ] || exit 0
+rumor wait --synced
+
 primary=$(rumor list --json db/ | jq -rs 'min_by(.version).value')
 if [ "$primary" = "$own_address" ]; then
 	"$@" primary

@@ -9,6 +9,10 @@
 set -euo pipefail
 file=$1 port=$2
 
+# A node that has lost its state, or has yet to sync, does not know all hosts.
+[ "${RUMOR_WITHHELD:-0}" -eq 0 ] || exit 0
+rumor wait --synced
+
 rumor members --json --state alive,suspect,dead | jq -s --arg port "$port" 'map({
 	targets: [.address | sub(":[0-9]+$"; ":" + $port)],
 	labels: {host: .name, zone: .zone}
