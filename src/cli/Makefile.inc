@@ -5,6 +5,7 @@ libcli_la_SOURCES = \
 	src/cli/accept.c \
 	src/cli/answer.c \
 	src/cli/ask.c \
+	src/cli/bootstrap.c \
 	src/cli/call.c \
 	src/cli/candidates.c src/cli/candidates.h \
 	src/cli/child.c src/cli/child.h \

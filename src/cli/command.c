@@ -7,37 +7,38 @@
 #include "cli/report.h"
 
 /* Each command is `struct command command_NAME` in the file of its name. */
-#define COMMANDS(ROW) \
-	ROW(get)      \
-	ROW(set)      \
-	ROW(touch)    \
-	ROW(del)      \
-	ROW(list)     \
-	ROW(facts)    \
-	ROW(dump)     \
-	ROW(load)     \
-	ROW(event)    \
-	ROW(ask)      \
-	ROW(answer)   \
-	ROW(watch)    \
-	ROW(mirror)   \
-	ROW(lock)     \
-	ROW(members)  \
-	ROW(status)   \
-	ROW(wait)     \
-	ROW(reach)    \
-	ROW(diff)     \
-	ROW(invite)   \
-	ROW(accept)   \
-	ROW(keys)     \
-	ROW(join)     \
-	ROW(forget)   \
-	ROW(reload)   \
-	ROW(leave)    \
-	ROW(metrics)  \
-	ROW(call)     \
-	ROW(complete) \
-	ROW(help)     \
+#define COMMANDS(ROW)  \
+	ROW(get)       \
+	ROW(set)       \
+	ROW(touch)     \
+	ROW(del)       \
+	ROW(list)      \
+	ROW(facts)     \
+	ROW(dump)      \
+	ROW(load)      \
+	ROW(event)     \
+	ROW(ask)       \
+	ROW(answer)    \
+	ROW(watch)     \
+	ROW(mirror)    \
+	ROW(lock)      \
+	ROW(members)   \
+	ROW(status)    \
+	ROW(wait)      \
+	ROW(reach)     \
+	ROW(diff)      \
+	ROW(invite)    \
+	ROW(accept)    \
+	ROW(keys)      \
+	ROW(join)      \
+	ROW(forget)    \
+	ROW(reload)    \
+	ROW(bootstrap) \
+	ROW(leave)     \
+	ROW(metrics)   \
+	ROW(call)      \
+	ROW(complete)  \
+	ROW(help)      \
 	ROW(version)
 
 #define DECLARE(name) extern const struct command command_##name;

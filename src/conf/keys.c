@@ -41,6 +41,7 @@ const struct conf_key conf_keys[] = {
 
 	{"cluster.name", NAME(cluster), "default", "1", "64"},
 	{"cluster.join", SEEDS(cluster.join), "", NULL, NULL},
+	{"cluster.bootstrap", WORD(settings.bootstrap, enum bootstrap), "auto", "auto, never", NULL},
 	{"cluster.join_interval", DURATION(settings.join_interval), "2s", "100ms", "1h"},
 	{"cluster.rejoin_interval", DURATION(settings.rejoin_interval), "30s", "100ms", "1d"},
 

@@ -23,6 +23,7 @@ libcontrol_la_SOURCES = \
 	src/control/seats.c src/control/seats.h \
 	src/control/queue.c src/control/queue.h \
 	src/control/reach.c \
+	src/control/readiness.c src/control/readiness.h \
 	src/control/reload.c src/control/reload.h \
 	src/control/reply.c src/control/reply.h \
 	src/control/selection.c src/control/selection.h \

@@ -72,6 +72,11 @@ static const struct figure table[] = {
 		"Other live members known to have the same state."},
 	{".node", "synced", AT(status.synced), NUMBER, ONE, "rumord_synced",
 		"1 when the node holds all that the others held at its start, or there is none to join."},
+	{".node", "initialized", AT(status.initialized), NUMBER, ONE, "rumord_initialized",
+		"1 when the state has been bootstrapped, or has had a complete sync from an initialized peer."},
+	{".node", "synced_from_peer", AT(status.synced_from_peer), NUMBER, ONE, NULL, NULL},
+	{".node", "stale", AT(status.stale), NUMBER, ONE, "rumord_stale",
+		"1 when the node serves its own data, because none of the peers and seeds that it knows answers."},
 	{".node", "feature_level", AT(status.feature_level), NUMBER, ONE, "rumord_feature_level",
 		"Highest protocol feature level that all remembered members support."},
 	{".node", "leaving", AT(status.leaving), NUMBER, ONE, "rumord_leaving",
@@ -225,6 +230,28 @@ figures_add_member(struct figures *figures, const struct member_view *view)
 	forget_stray(&figures->strain.open, view);
 }
 
+/* A peer that counts towards the quorum is a dead member, also without a record. */
+static void
+add_lost_peers(struct figures *figures, const struct node *node)
+{
+	struct remembered_peer peer;
+	struct member_view view;
+	size_t cursor = 0;
+
+	while (node_next_peer(node, &cursor, &peer)) {
+		if (peer.state == PEER_LIVE)
+			continue;
+		figures->lost[figures->lost_count] = peer;
+		add_if(&figures->groups[REASON_DEAD_MEMBERS],
+			figures->status.synced && peer.state == PEER_MISSING &&
+				!node_get_member(node, peer.id, &view),
+			&(struct member_view){
+				.name = figures->lost[figures->lost_count].name,
+				.gone_ms = peer.lost_ms});
+		figures->lost_count++;
+	}
+}
+
 void
 figures_take(struct figures *figures, const struct control *control)
 {
@@ -247,6 +274,7 @@ figures_take(struct figures *figures, const struct control *control)
 		figures->status.drops[drop] += figures->strain.drops[drop];
 	while (node_next_member(host->node, &cursor, &view))
 		figures_add_member(figures, &view);
+	add_lost_peers(figures, host->node);
 	verdict_reach(&figures->verdict, figures);
 }
 

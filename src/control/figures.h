@@ -31,6 +31,8 @@ struct figures {
 	bool is_running;        /* always true, for the metric rumord_info */
 	bool is_kept;           /* whether the state is on disk */
 	struct group groups[REASON_COUNT];
+	struct remembered_peer lost[PEER_COUNT_MAX];
+	size_t lost_count;
 	struct verdict verdict;
 };
 

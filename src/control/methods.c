@@ -191,6 +191,8 @@ const struct method method_table[] = {
 		"leaves the cluster and stops the daemon"},
 	{"cluster.status", ACCESS_STATUS, cluster_status, none,
 		"the node, its state, and all it counts"},
+	{"cluster.bootstrap", ACCESS_ADMIN, cluster_bootstrap, none,
+		"starts a new cluster on an uninitialized node"},
 	{"cluster.diff", ACCESS_READ, cluster_diff, diff_params,
 		"what another member holds otherwise, as a stream"},
 	{"cluster.wait", ACCESS_STATUS, cluster_wait, wait_params,

@@ -36,6 +36,7 @@ enum err member_watch(struct call *call);
 enum err member_join(struct call *call);
 enum err member_forget(struct call *call);
 enum err member_leave(struct call *call);
+enum err cluster_bootstrap(struct call *call);
 enum err cluster_status(struct call *call);
 enum err cluster_diff(struct call *call);
 enum err cluster_wait(struct call *call);

@@ -11,6 +11,7 @@
 #include "control/failure.h"
 #include "control/kv.h"
 #include "control/methods.h"
+#include "control/readiness.h"
 #include "gossip/request.h"
 #include "gossip/types.h"
 
@@ -55,7 +56,10 @@ fail_unsettled(struct call *call, const struct settled *settled)
 	struct status status;
 
 	node_status(call_node(call), &status);
-	if (status.members[MEMBER_ALIVE] < settled->enough)
+	if (!status.synced)
+		failure_set(&call->failure, ERR_TIMEOUT, "nothing was written: %s",
+			readiness_explain(&status));
+	else if (status.members[MEMBER_ALIVE] < settled->enough)
 		failure_set(&call->failure, ERR_TIMEOUT,
 			"nothing was written: it takes %zu members, but only %zu "
 			"can be reached; those that are gone for good count until they "

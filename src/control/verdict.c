@@ -9,6 +9,7 @@
 #include "base/address.h"
 #include "base/units.h"
 #include "control/figures.h"
+#include "control/readiness.h"
 #include "control/verdict_keys.h"
 #include "gossip/types.h"
 
@@ -36,6 +37,7 @@ const struct reason_kind reasons[REASON_COUNT] = {
 	[REASON_NO_ADDRESS] = {"no-address", true},
 	[REASON_KEY] = {"key", true},
 	[REASON_ALONE] = {"alone", true},
+	[REASON_UNINITIALIZED] = {"uninitialized", true},
 	[REASON_MEMORY] = {"memory", true},
 	[REASON_DISK] = {"disk", true},
 	[REASON_STATE_FULL] = {"state-full", true},
@@ -48,6 +50,7 @@ const struct reason_kind reasons[REASON_COUNT] = {
 	[REASON_SAME_NAME] = {"same-name", true},
 	[REASON_SUSPECTS] = {"suspects", false},
 	[REASON_NOT_SYNCED] = {"not-synced", false},
+	[REASON_STALE] = {"stale", false},
 	[REASON_INSECURE] = {"insecure", false},
 	[REASON_OTHER_KEY] = {"other-key", false},
 	[REASON_OTHER_CLUSTER] = {"other-cluster", false},
@@ -132,15 +135,20 @@ verdict_is_recent(const struct figures *figures, const struct stray *stray)
 	return stray->at_us != 0 && figures->now.mono_us - stray->at_us < LATELY_US;
 }
 
-/* A node without seeds that has never known others is alone by choice. */
+/* A node without seeds that has never known others is alone by choice, and so is one
+ * whose peers have left or were forgotten. */
 static bool
 is_alone(const struct figures *figures)
 {
 	const struct status *status = &figures->status;
+	bool has_never_joined =
+		status->stale && !status->synced_from_peer && figures->lost_count == 0;
 
 	return is_without_others(status) && status->up_us >= YOUNG_US &&
 	       !status->leaving &&
-	       (figures->groups[REASON_DEAD_MEMBERS].count > 0 || !status->synced);
+	       (figures->groups[REASON_DEAD_MEMBERS].count > 0 || has_never_joined ||
+		       (!status->synced && status->sync_state != SYNC_BOOTSTRAPPING &&
+			       status->sync_state != SYNC_PASSIVE));
 }
 
 static void
@@ -167,18 +175,50 @@ judge_alone(struct verdict *verdict, const struct figures *figures)
 }
 
 static void
+say_lost_peers(
+	struct verdict *verdict, const struct figures *figures, enum reason reason)
+{
+	char address[ADDRESS_TEXT_SIZE];
+
+	for (size_t i = 0; i < figures->lost_count && i < GROUP_NAMED_MAX; i++)
+		say(verdict, reason, "%s%s at %s",
+			i == 0 ? "; remembered peers: " : ", ", figures->lost[i].name,
+			address_format(&figures->lost[i].address, address));
+	if (figures->lost_count > GROUP_NAMED_MAX)
+		say(verdict, reason, " and %zu more",
+			figures->lost_count - GROUP_NAMED_MAX);
+}
+
+static void
 judge_not_synced(struct verdict *verdict, const struct figures *figures)
 {
+	const struct status *status = &figures->status;
 	uint64_t since_ms = figures->disk.stale_since_ms;
 	char time[UNITS_TEXT_SIZE];
 
-	if (figures->status.synced)
+	if (status->synced)
 		return;
-	say(verdict, REASON_NOT_SYNCED, "what the others hold is not all here yet");
-	if (since_ms != 0 && since_ms < figures->now.wall_ms)
+	if (readiness_is_blocked(status) && status->up_us >= YOUNG_US) {
+		say(verdict, REASON_UNINITIALIZED, "%s", readiness_explain(status));
+		say_lost_peers(verdict, figures, REASON_UNINITIALIZED);
 		say(verdict, REASON_NOT_SYNCED,
-			", but what the disk had, which is %s old",
+			"watches, locks and quorum writes wait for the first sync");
+		return;
+	}
+	say(verdict, REASON_NOT_SYNCED, "%s", readiness_explain(status));
+	if (status->initialized && since_ms != 0 && since_ms < figures->now.wall_ms)
+		say(verdict, REASON_NOT_SYNCED, "; its stored data is %s old",
 			units_round_duration(figures->now.wall_ms - since_ms, time));
+}
+
+static void
+judge_stale(struct verdict *verdict, const struct figures *figures)
+{
+	if (!figures->status.stale || figures->status.leaving)
+		return;
+	say(verdict, REASON_STALE, "the data may be stale, because no %s answers",
+		figures->lost_count == 0 ? "seed in cluster.join" : "peer");
+	say_lost_peers(verdict, figures, REASON_STALE);
 }
 
 static void
@@ -200,6 +240,7 @@ judge_presence(struct verdict *verdict, const struct figures *figures)
 	verdict_judge_keys(verdict, figures, is_alone(figures));
 	judge_alone(verdict, figures);
 	judge_not_synced(verdict, figures);
+	judge_stale(verdict, figures);
 }
 
 /* --- the others --- */

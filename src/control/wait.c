@@ -10,6 +10,7 @@
 #include "control/call.h"
 #include "control/failure.h"
 #include "control/methods.h"
+#include "control/readiness.h"
 #include "control/reply.h"
 #include "gossip/request.h"
 #include "gossip/settings.h"
@@ -168,7 +169,7 @@ look(const struct call *call, char missing[FAILURE_TEXT_SIZE])
 	node_status(call_node(call), &status);
 	if (!status.synced &&
 		(args->synced || args->gone.data != NULL || args->fact.data != NULL))
-		add(missing, "not all is here yet that the others held at the start");
+		add(missing, "%s", readiness_explain(&status));
 	if (status.members[MEMBER_ALIVE] < args->members)
 		add(missing, "%zu of %" PRIu64 " members are alive",
 			status.members[MEMBER_ALIVE], args->members);

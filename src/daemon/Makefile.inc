@@ -20,6 +20,8 @@ libdaemon_la_SOURCES = \
 	src/daemon/memory.c src/daemon/memory.h \
 	src/daemon/notices.c src/daemon/notices.h \
 	src/daemon/options.c src/daemon/options.h \
+	src/daemon/own_rows.c src/daemon/own_rows.h \
+	src/daemon/peers_file.c src/daemon/peers_file.h \
 	src/daemon/persistence.c src/daemon/persistence.h \
 	src/daemon/reload.c src/daemon/reload.h \
 	src/daemon/service.c src/daemon/service.h \

@@ -225,9 +225,10 @@ start_node(struct daemon *daemon)
 		settings.name = name;
 	}
 	settings.software = PACKAGE_VERSION;
-	settings.seed_count = daemon->conf->cluster.join.count;
+	settings.seed_count = driver_seed_count(&daemon->driver);
 	persistence_name(persistence, settings.name);
 	settings.identity = persistence->identity;
+	settings.init = persistence->init;
 	settings.stamp_last = persistence->clock.stamp;
 	settings.up_ms = persistence->clock.up_ms;
 	settings.off_ms = persistence->clock.off_ms;

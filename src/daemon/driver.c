@@ -61,6 +61,26 @@ plan_tick(struct driver *driver)
 
 /* --- what the node wants done --- */
 
+static bool
+is_repeated(const struct conf_seeds *seeds, size_t index)
+{
+	for (size_t i = 0; i < index; i++)
+		if (strcmp(seeds->items[i], seeds->items[index]) == 0)
+			return true;
+	return false;
+}
+
+size_t
+driver_seed_count(const struct driver *driver)
+{
+	const struct conf_seeds *seeds = &driver->conf->cluster.join;
+	size_t count = 0;
+
+	for (size_t i = 0; i < seeds->count; i++)
+		count += !is_repeated(seeds, i);
+	return count;
+}
+
 static void
 resolve_seeds(struct driver *driver)
 {
@@ -68,7 +88,9 @@ resolve_seeds(struct driver *driver)
 
 	for (size_t i = 0; i < seeds->count; i++) {
 		const char *seed = seeds->items[i];
-		enum err err = resolver_ask(driver->resolver, seed, WIRE_PORT);
+		enum err err = is_repeated(seeds, i) ? ERR_OK
+						     : resolver_ask(driver->resolver,
+							       seed, WIRE_PORT);
 
 		if (err != ERR_OK)
 			log_message(LOG_WARNING, "cannot resolve %s: %s", seed,

@@ -56,6 +56,9 @@ MUST_CHECK enum err driver_open(
  * answer. */
 struct address driver_address(const struct driver *driver);
 
+/* Returns the number of different values in cluster.join; each is resolved once. */
+size_t driver_seed_count(const struct driver *driver);
+
 /* Starts a node with these settings, on the open sockets, from the state on disk, which
  * is open as well. */
 MUST_CHECK enum err driver_start(

@@ -76,6 +76,9 @@ static const struct {
 	[NOTICE_CLOCK_WELL] = {LOG_NOTICE,
 		"the clock of this host is near the others' again"},
 	[NOTICE_SYNCED] = {LOG_INFO, "this node holds what %m at %a has"},
+	[NOTICE_STALE] = {LOG_WARNING,
+		"no other node answers: serving the stored data, which may be stale"},
+	[NOTICE_BOOTSTRAPPED] = {LOG_NOTICE, "bootstrapped a new cluster"},
 	[NOTICE_BROUGHT_BACK] = {LOG_WARNING,
 		"after a long absence this node had %n keys that %m did not have: "
 		"delete those again that had been deleted meanwhile"},

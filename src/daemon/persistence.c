@@ -12,19 +12,13 @@
 
 #include "base/clock.h"
 #include "base/kept.h"
-#include "base/mem.h"
-#include "base/pack.h"
 #include "daemon/log.h"
+#include "daemon/own_rows.h"
 #include "gossip/types.h"
 #include "wire/member_info.h"
 
 /* The value of storage.path that saves nothing. */
 #define PATH_NONE "none"
-
-/* The keys of the rows that the daemon adds. */
-#define IDENTITY_KEY "identity"
-#define CLUSTER_KEY "cluster"
-#define CLOCK_KEY "clock"
 
 /* If nothing changes for so long the clocks are saved alone. */
 #define CLOCK_INTERVAL_US (600 * SECOND_US)
@@ -53,162 +47,6 @@ identity_new(void)
 	fill_random(&identity.start, sizeof(identity.start));
 	identity.start |= 1;
 	return identity;
-}
-
-/* --- the rows that the daemon adds --- */
-
-static void
-put_own(struct persistence *persistence, const char *key, struct bytes value)
-{
-	const struct row row = {
-		.table = KEPT_OWN,
-		.key = bytes_of_string(key),
-		.value = value,
-	};
-
-	storage_put(persistence->storage, &row);
-}
-
-static void
-put_own_rows(struct persistence *persistence)
-{
-	const struct identity *identity = &persistence->identity;
-	struct clock_row clock = persistence->clock;
-	uint8_t data[NODE_ID_SIZE + 8 + NODE_NAME_LEN_MAX];
-	struct writer writer = writer_of(data, sizeof(data));
-
-	write_raw(&writer, bytes_of(identity->id, NODE_ID_SIZE));
-	write_u64(&writer, identity->former);
-	write_raw(&writer, bytes_of_string(persistence->name));
-	clock.stamp = node_stamp(persistence->node);
-	clock.wall_ms = persistence->now.wall_ms;
-	clock.boot_ms = persistence->now.mono_us / MS_US;
-	clock.up_ms = node_up_ms(persistence->node);
-	put_own(persistence, IDENTITY_KEY, writer_bytes(&writer));
-	put_own(persistence, CLUSTER_KEY,
-		bytes_of_string(persistence->conf->settings.cluster));
-	put_own(persistence, CLOCK_KEY, bytes_of(&clock, sizeof(clock)));
-}
-
-static enum err
-read_identity(struct persistence *persistence, struct bytes row)
-{
-	struct identity *identity = &persistence->identity;
-	struct reader reader = reader_of(row);
-	struct bytes id = read_raw(&reader, NODE_ID_SIZE);
-	uint64_t former = read_u64(&reader);
-	struct bytes name = read_raw(&reader, reader_left(&reader));
-
-	if (reader.failed || name.len > NODE_NAME_LEN_MAX)
-		return ERR_MALFORMED;
-	memcpy(identity->id, id.data, NODE_ID_SIZE);
-	identity->former = former;
-	/* Only version 0.1 saved no name. */
-	if (name.len > 0)
-		memcpy(persistence->name, name.data, name.len);
-	else
-		log_message(LOG_NOTICE,
-			"importing the state of version 0.1 in %s; state.mdb is kept "
-			"for a "
-			"downgrade",
-			persistence->path);
-	return ERR_OK;
-}
-
-static enum err
-read_clock(struct persistence *persistence, struct bytes row)
-{
-	struct clock_row *clock = &persistence->clock;
-	struct clock_row then;
-
-	if (row.len != sizeof(then))
-		return ERR_MALFORMED;
-	memcpy(&then, row.data, sizeof(then));
-	persistence->stale_since_ms = then.wall_ms;
-	persistence->away_ms = clock_row_gap_ms(&then, clock);
-	clock->stamp = then.stamp;
-	clock->up_ms = then.up_ms;
-	clock->off_ms = then.off_ms + persistence->away_ms;
-	return ERR_OK;
-}
-
-static void
-read_old_writers(struct persistence *persistence, struct bytes row)
-{
-	persistence->old_writers = mem_copy(row.data, row.len);
-	persistence->old_writers_size = row.len;
-}
-
-static struct bytes
-old_writers(const struct persistence *persistence)
-{
-	return bytes_of(persistence->old_writers, persistence->old_writers_size);
-}
-
-static bool
-has_keys(struct storage *storage)
-{
-	struct row row;
-
-	return storage_next(storage, KEPT_KEY, &row) ||
-	       storage_next(storage, KEPT_TOMBSTONE, &row);
-}
-
-/* Refuses a state with keys of another cluster. */
-static enum err
-check_cluster(struct persistence *persistence, struct bytes name)
-{
-	if (bytes_equal(name, bytes_of_string(persistence->conf->settings.cluster)))
-		return ERR_OK;
-	persistence->is_foreign = !has_keys(persistence->storage);
-	if (persistence->is_foreign) {
-		log_message(LOG_NOTICE,
-			"%s was of cluster %.*s and has no keys: it is of cluster %s "
-			"now",
-			persistence->path, (int)name.len, (const char *)name.data,
-			persistence->conf->settings.cluster);
-		return ERR_OK;
-	}
-	log_message(LOG_ERR,
-		"%s has the keys of cluster %.*s, and cluster.name is %s: set "
-		"cluster.name back, or move the folder away or name another one in "
-		"storage.path to start without them",
-		persistence->path, (int)name.len, (const char *)name.data,
-		persistence->conf->settings.cluster);
-	return ERR_INVALID;
-}
-
-static enum err
-refuse_rows(const struct persistence *persistence)
-{
-	log_message(LOG_ERR,
-		"%s has rows that this rumord cannot read: move the folder away to "
-		"start as a new node",
-		persistence->path);
-	return ERR_MALFORMED;
-}
-
-static enum err
-read_own_rows(struct persistence *persistence)
-{
-	uint8_t name[NODE_NAME_LEN_MAX];
-	struct writer cluster = writer_of(name, sizeof(name));
-	enum err err = ERR_OK;
-	struct row row;
-
-	while (err == ERR_OK && storage_next(persistence->storage, KEPT_OWN, &row))
-		if (bytes_equal(row.key, bytes_of_string(IDENTITY_KEY)))
-			err = read_identity(persistence, row.value);
-		else if (bytes_equal(row.key, bytes_of_string(CLOCK_KEY)))
-			err = read_clock(persistence, row.value);
-		else if (bytes_equal(row.key, bytes_of_string(CLUSTER_KEY)))
-			write_raw(&cluster, row.value);
-		else if (bytes_equal(row.key, bytes_of_string(OLD_WRITERS_KEY)))
-			read_old_writers(persistence, row.value);
-	if (err != ERR_OK || cluster.failed)
-		return refuse_rows(persistence);
-	return cluster.len == 0 ? ERR_OK
-				: check_cluster(persistence, writer_bytes(&cluster));
 }
 
 /* --- opening --- */
@@ -243,7 +81,7 @@ persistence_open(
 	}
 	if (storage_warning(persistence->storage) != NULL)
 		log_message(LOG_WARNING, "%s", storage_warning(persistence->storage));
-	return read_own_rows(persistence);
+	return own_rows_read(persistence);
 }
 
 enum err
@@ -291,7 +129,7 @@ restore_rows(struct persistence *persistence)
 	enum err err = ERR_OK;
 	struct row row;
 
-	node_set_old_writers(persistence->node, old_writers(persistence));
+	node_set_old_writers(persistence->node, own_rows_old_writers(persistence));
 	for (int table = KEPT_TOMBSTONE; table < KEPT_COUNT; table++)
 		while (err == ERR_OK &&
 			storage_next(persistence->storage, (enum kept)table, &row))
@@ -308,6 +146,9 @@ take_state(struct persistence *persistence)
 	const struct storage_state *state = &persistence->state;
 
 	storage_state(persistence->storage, &persistence->state);
+	if (!state->busy && !state->failing)
+		persistence->init_saved = persistence->init_given;
+	persistence->peers.is_due |= state->is_lost && !before.is_lost;
 	if (state->failing && !before.failing)
 		log_message(LOG_ERR, "%s; going on in memory, and trying again",
 			state->reason);
@@ -320,6 +161,13 @@ take_state(struct persistence *persistence)
 			persistence->path);
 }
 
+/* A bootstrap or a first sync is committed at once. */
+static bool
+has_new_init(const struct persistence *persistence)
+{
+	return persistence->init_given != node_init_state(persistence->node);
+}
+
 static bool
 has_rows(const struct persistence *persistence)
 {
@@ -327,7 +175,7 @@ has_rows(const struct persistence *persistence)
 
 	return changes.told != changes.noted || changes.lost ||
 	       persistence->state.is_lost || persistence->is_rewriting ||
-	       persistence->is_due;
+	       persistence->is_due || has_new_init(persistence);
 }
 
 static bool
@@ -342,7 +190,7 @@ due_us(const struct persistence *persistence)
 {
 	const struct conf *conf = persistence->conf;
 
-	if (persistence->is_filling || is_hurried(persistence))
+	if (persistence->is_filling || is_hurried(persistence) || has_new_init(persistence))
 		return 0;
 	if (!has_rows(persistence))
 		return persistence->given_us + CLOCK_INTERVAL_US;
@@ -365,7 +213,7 @@ commit(struct persistence *persistence, bool is_all)
 	};
 
 	if (is_all) {
-		put_own_rows(persistence);
+		own_rows_put(persistence);
 		persistence->is_rewriting = persistence->is_partial = false;
 		persistence->is_due = false;
 	}
@@ -383,8 +231,7 @@ begin_rewrite(struct persistence *persistence, bool is_partial)
 	persistence->state.is_lost = persistence->state.is_long = false;
 	node_tell_all(persistence->node);
 	storage_begin_rewrite(persistence->storage);
-	if (persistence->old_writers != NULL)
-		put_own(persistence, OLD_WRITERS_KEY, old_writers(persistence));
+	own_rows_put_old_writers(persistence);
 }
 
 /* Adds some rows to the batch. Commits it when there are no more rows, when it is large
@@ -442,6 +289,7 @@ persistence_turn(struct persistence *persistence, struct now now)
 	if (!persistence->state.busy && due_us(persistence) <= now.mono_us)
 		fill(persistence);
 	plan(persistence);
+	peers_file_turn(&persistence->peers, now.mono_us);
 }
 
 static void
@@ -471,12 +319,14 @@ persistence_start(struct persistence *persistence, struct event_base *base,
 	if (storage == NULL)
 		return ERR_OK;
 	if (!persistence->is_foreign && restore_rows(persistence) != ERR_OK)
-		return refuse_rows(persistence);
+		return own_rows_refuse(persistence);
 	err = storage_start(storage, reason);
 	if (err != ERR_OK) {
 		log_message(LOG_ERR, "%s", reason);
 		return err;
 	}
+	peers_file_start(&persistence->peers, persistence->path,
+		persistence->conf->settings.cluster, base, node);
 	node_restored(node, now);
 	storage_state(storage, &persistence->state);
 	if (persistence->state.is_lost || persistence->is_foreign)
@@ -520,6 +370,7 @@ persistence_close(struct persistence *persistence, struct now now)
 			"members have it",
 			persistence->state.failing ? persistence->state.reason
 						   : "not all was written in time");
+	peers_file_close(&persistence->peers, complete);
 	if (persistence->wake != NULL)
 		event_free(persistence->wake);
 	storage_close(persistence->storage);
@@ -559,6 +410,7 @@ persistence_disk(const struct persistence *persistence, struct disk *ret_disk)
 		.failing = state->failing,
 		.reason = state->reason,
 		.committed = state->flushed,
+		.is_initialized = persistence->init_saved > INIT_NONE,
 		.commit_count = state->commit_count,
 		.failure_count = state->failure_count,
 		.commit_last_us = state->commit_last_us,

@@ -7,6 +7,7 @@
 #include "conf/conf.h"
 #include "control/control.h"
 #include "daemon/clock_row.h"
+#include "daemon/peers_file.h"
 #include "gossip/node.h"
 #include "gossip/settings.h"
 #include "storage/storage.h"
@@ -26,8 +27,7 @@ enum storage_sync {
  * state has changed and the storage is idle, it takes rows from the node, some in each
  * turn of the event loop, until there are no more or enough for one commit.
  *
- * The daemon adds three rows of its own: the id and name of the node, the name of its
- * cluster, and the clocks of the state. An imported state has OLD_WRITERS_KEY too.
+ * The daemon adds rows of its own (own_rows.h), and a file with the remembered peers.
  */
 struct persistence {
 	struct storage *storage; /* NULL if nothing is saved */
@@ -38,6 +38,7 @@ struct persistence {
 	struct identity identity;
 	char name[NODE_NAME_LEN_MAX + 1]; /* "" if there was no state */
 	struct clock_row clock;
+	enum init_state init;
 	uint64_t stale_since_ms; /* wall clock time of the last commit, 0 for none */
 	uint64_t away_ms;        /* how long ago that was */
 	bool is_foreign;         /* it belongs to another cluster, but has no keys */
@@ -45,6 +46,9 @@ struct persistence {
 	size_t old_writers_size;
 
 	struct node *node;
+	struct peers_file peers;
+	enum init_state init_given; /* to the storage, */
+	enum init_state init_saved; /* and known to be on disk */
 	struct event *wake;         /* the storage or a timer; NULL before the start */
 	uint64_t wake_us;           /* when the timer ends */
 	struct now now;             /* of the current turn */

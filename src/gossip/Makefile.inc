@@ -5,6 +5,7 @@ libcore_la_SOURCES += \
 	src/gossip/compat.c src/gossip/compat.h \
 	src/gossip/node.c src/gossip/node.h \
 	src/gossip/node_parts.h \
+	src/gossip/node_storage.c \
 	src/gossip/outbox.c src/gossip/outbox.h \
 	src/gossip/outputs.c src/gossip/outputs.h \
 	src/gossip/receive.c \
@@ -37,6 +38,7 @@ libcore_la_SOURCES += \
 	src/gossip/membership/own_address.c src/gossip/membership/own_address.h \
 	src/gossip/membership/probe.c src/gossip/membership/probe.h \
 	src/gossip/membership/relays.c src/gossip/membership/relays.h \
+	src/gossip/membership/remembered.c src/gossip/membership/remembered.h \
 	src/gossip/membership/roster.c src/gossip/membership/roster.h \
 	src/gossip/membership/routes.c src/gossip/membership/routes.h \
 	src/gossip/membership/clock_skew.c src/gossip/membership/clock_skew.h \
@@ -66,6 +68,8 @@ libcore_la_SOURCES += \
 	src/gossip/sync/anti_entropy.c src/gossip/sync/anti_entropy.h \
 	src/gossip/sync/peer.c src/gossip/sync/peer.h \
 	src/gossip/sync/places.c src/gossip/sync/places.h \
+	src/gossip/sync/readiness.c src/gossip/sync/readiness.h \
+	src/gossip/sync/seeds.c src/gossip/sync/seeds.h \
 	src/gossip/sync/state_diff.c src/gossip/sync/state_diff.h \
 	src/gossip/sync/transfer.c src/gossip/sync/transfer.h \
 	src/gossip/settle/poll.c src/gossip/settle/poll.h \

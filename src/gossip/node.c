@@ -8,7 +8,6 @@
 #include "base/bytes.h"
 #include "base/err.h"
 #include "base/heap.h"
-#include "base/kept.h"
 #include "base/mem.h"
 #include "base/table.h"
 #include "gossip/broadcast/pacing.h"
@@ -16,6 +15,7 @@
 #include "gossip/membership/routes.h"
 #include "gossip/node.h"
 #include "gossip/sync/peer.h"
+#include "gossip/sync/seeds.h"
 #include "wire/limits.h"
 
 /* With how many symbols the state of a suspect is compared. */
@@ -60,6 +60,7 @@ init_state(struct node *node)
 	table_set_seed(&node->store.by_hash, prng_next(&node->prng));
 	table_set_seed(&node->store.owners.by_id, prng_next(&node->prng));
 	members_init(&node->members, settings->member_count_max);
+	node->members.remembered.life_ms = settings->tombstone_life_ms;
 	table_set_seed(&node->members.by_short_id, prng_next(&node->prng));
 	table_set_seed(&node->members.by_start, prng_next(&node->prng));
 	outputs_init(&node->outputs);
@@ -175,8 +176,6 @@ init_reconciliation(struct node *node)
 		.pacing = &node->plumtree.pacing,
 		.compare_at_us = DEADLINE_NONE,
 	};
-	join_init(&node->join, settings, &host, &node->exchanges, &node->outputs,
-		&node->prng);
 }
 
 static void
@@ -211,7 +210,7 @@ node_new(const struct settings *settings, struct now now)
 	assert(settings->address.port != 0);
 	assert(settings->identity.start != 0);
 	node->now = now;
-	node->asked_us = now.mono_us;
+	node->asked_us = node->round_us = now.mono_us;
 	copy_settings(node, settings);
 	init_state(node);
 	init_dissemination(node);
@@ -220,6 +219,7 @@ node_new(const struct settings *settings, struct now now)
 	init_settling(node);
 	self_start(&node->self, now);
 	assert(node->members.self != NULL);
+	join_init(&node->join, &node->settings, &node->exchanges, &node->prng);
 	return node;
 }
 
@@ -230,6 +230,7 @@ node_free(struct node *node)
 		return;
 	settlings_fini(&node->settlings);
 	promises_fini(&node->promises);
+	join_fini(&node->join);
 	exchanges_fini(&node->exchanges);
 	fetches_fini(&node->fetches);
 	reach_fini(&node->reach);
@@ -258,66 +259,6 @@ node_turn(struct node *node, struct now now)
 	if (!node->probes.is_synced)
 		node->plumtree.recent.synced_us = now.mono_us;
 	store_tick(&node->store, now.mono_us / MS_US);
-}
-
-/* --- what was kept --- */
-
-enum err
-node_restore(struct node *node, const struct row *row, struct now now)
-{
-	uint64_t stamp;
-	enum err err;
-
-	node_turn(node, now);
-	assert(node->members.count == 1);
-	err = disk_rows_restore(&node->disk_rows, row, &stamp);
-	hlc_observe(&node->hlc, stamp);
-	if (err == ERR_OK && row->table == KEPT_MEMBER)
-		zones_restore(&node->zones, row, now);
-	return err;
-}
-
-void
-node_restored(struct node *node, struct now now)
-{
-	const struct settings *settings = &node->settings;
-
-	assert(node->members.count == 1);
-	node_turn(node, now);
-	roster_restore(&node->roster, now);
-	join_restore(&node->join, now.mono_us);
-	if (settings->away_ms > settings->tombstone_life_ms)
-		node->exchanges.away_ms = settings->away_ms;
-}
-
-bool
-node_next_row(struct node *node, struct row *ret_row)
-{
-	return disk_rows_next(&node->disk_rows, ret_row);
-}
-
-struct changes
-node_changes(const struct node *node)
-{
-	return node->disk_rows.dirty.changes;
-}
-
-void
-node_tell_all(struct node *node)
-{
-	disk_rows_tell_all(&node->disk_rows);
-}
-
-uint64_t
-node_stamp(const struct node *node)
-{
-	return node->hlc.last;
-}
-
-uint64_t
-node_up_ms(const struct node *node)
-{
-	return disk_rows_up_ms(&node->disk_rows);
 }
 
 /* --- time --- */
@@ -387,10 +328,9 @@ on_failed(struct node *node, const struct probe_failure *failure)
 	struct member *member = members_find(&node->members, failure->target);
 
 	/* A member's address is only this node's own when the member is not there. */
-	if (failure->kind == PROBE_SEED && failure->is_reflected) {
-		join_on_self(&node->join, &failure->address);
-	} else if (failure->kind == PROBE_SEED) {
-		join_on_answer(&node->join, &failure->address, 0);
+	if (failure->kind == PROBE_SEED) {
+		seeds_on_answer(&node->join.seeds, &failure->address,
+			failure->is_reflected ? node->header.sender : 0);
 	} else if (failure->kind == PROBE_PATH) {
 		if (member == NULL || !routes_on_silence(member))
 			return;
@@ -417,7 +357,8 @@ node_tick(struct node *node, struct now now)
 		suspicions_delay(&node->suspicions, &node->members, late_us);
 	if (node->probes.round_at_us != round_at_us) {
 		measure_neighbours(node);
-		join_try_dead(&node->join, now.mono_us);
+		join_on_round(&node->join, now.mono_us - node->round_us);
+		node->round_us = now.mono_us;
 		zones_on_round(&node->zones, now.mono_us - round_at_us, now);
 	}
 	while (probes_next_failed(&node->probes, &failure))
@@ -533,7 +474,7 @@ node_seed(struct node *node, const struct address *addresses, size_t count,
 {
 	assert(count == 0 || addresses[0].port != 0);
 	node_turn(node, now);
-	join_looked_up(&node->join, addresses, count);
+	seeds_on_resolved(&node->join.seeds, addresses, count);
 }
 
 void
@@ -586,10 +527,10 @@ node_check(const struct node *node)
 	mongering_check(&node->mongering);
 	promises_check(&node->promises);
 	settlings_check(&node->settlings);
+	seeds_check(&node->join.seeds);
 	assert(node->exchanges.synced == node->probes.is_synced);
 	assert(node->outputs.first <= node->outputs.count);
-	assert(node->join.seed_count <= SEED_COUNT_MAX);
-	assert(node->join.lookup.self_count <= node->join.lookup.found_count);
+	assert(!node->exchanges.synced || node->exchanges.readiness.init != INIT_NONE);
 	assert(node->anti_entropy.doubtful != 0 ||
 		node->anti_entropy.compare_at_us == DEADLINE_NONE);
 	assert(node->suspicions.timers.count ==

@@ -36,8 +36,12 @@ MUST_CHECK enum err node_restore(
  * it answers requests. */
 void node_set_old_writers(struct node *node, struct bytes old_writers);
 
-/* All rows were taken back. Members that were alive then count as alive until they do
- * not answer, and some are asked at once what has changed since. */
+/* Takes back a peer that node_next_peer() once gave. NULL stands for peers that could
+ * not be read, and only keeps the node from bootstrapping. */
+void node_restore_peer(struct node *node, const struct remembered_peer *peer);
+
+/* All rows and peers were taken back. Members that were alive then count as alive until
+ * they do not answer, and some are asked at once what has changed since. */
 void node_restored(struct node *node, struct now now);
 
 /* --- datagrams and time --- */
@@ -104,6 +108,12 @@ void node_tell_all(struct node *node);
  * stamp known so far, and for how long nodes have run on this state. */
 uint64_t node_stamp(const struct node *node);
 uint64_t node_up_ms(const struct node *node);
+
+/* To be kept as well, but never before all rows that have changed until now. */
+enum init_state node_init_state(const struct node *node);
+
+/* Changes when the peers that node_next_peer() gives have to be kept again. */
+uint64_t node_peers_version(const struct node *node);
 
 /* --- outputs --- */
 

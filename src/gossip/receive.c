@@ -15,6 +15,8 @@
 #include "gossip/node.h"
 #include "gossip/state/key.h"
 #include "gossip/sync/calls.h"
+#include "gossip/sync/readiness.h"
+#include "gossip/sync/seeds.h"
 #include "wire/limits.h"
 #include "wire/member_info.h"
 #include "wire/message.h"
@@ -49,6 +51,7 @@ on_state(struct node *node, const struct arrival *arrival,
 		self_send_member(&node->self, arrival->member, arrival->from);
 	anti_entropy_on_state(
 		&node->anti_entropy, arrival->member, state, answer, node->now);
+	join_on_state(&node->join, arrival->member);
 }
 
 static void
@@ -58,7 +61,8 @@ on_ping(struct node *node, const struct arrival *arrival, const struct message *
 	probes_answer(
 		&node->probes, arrival->from, arrival->member, message, node->now);
 	if (arrival->member == NULL) {
-		join_on_stranger(&node->join, arrival->from, node->now.mono_us);
+		readiness_on_state(&node->exchanges, NULL, &message->ping.state);
+		seeds_on_stranger(&node->join.seeds, arrival->from);
 		return;
 	}
 	node->asked_us = node->now.mono_us;
@@ -144,13 +148,15 @@ on_ack(struct node *node, const struct arrival *arrival, const struct message *m
 
 	if (!message->ping.agrees)
 		hlc_observe(&node->hlc, state->stamp);
-	if (is_answer)
+	if (is_answer) {
 		learn_address(node, arrival, seen);
+		readiness_on_state(&node->exchanges, NULL, state);
+	}
 	if (is_answer && answer.kind == PROBE_SEED)
-		join_on_answer(&node->join, &answer.address, arrival->start);
+		seeds_on_answer(&node->join.seeds, &answer.address, arrival->start);
 	/* Somebody who was known may have started again. */
 	else if (member == NULL)
-		join_on_stranger(&node->join, arrival->from, node->now.mono_us);
+		seeds_on_stranger(&node->join.seeds, arrival->from);
 	if (!is_answer)
 		return;
 	if (answer.is_repeated)

@@ -184,6 +184,14 @@ bool node_next_member(
 bool node_get_member(const struct node *node, const uint8_t id[NODE_ID_SIZE],
 	struct member_view *ret_view);
 
+/* Visits the remembered peers in no order: start with `*cursor` 0. False at the end. */
+bool node_next_peer(
+	const struct node *node, size_t *cursor, struct remembered_peer *ret_peer);
+
+/* Initializes the state as it is, which starts a new cluster; does nothing if it is
+ * initialized. ERR_CONFLICT when an initialized member answers. */
+MUST_CHECK enum err node_bootstrap(struct node *node, struct now now);
+
 /* Has all nodes forget the members of that name, or the one with that id in hexadecimal
  * digits, with their facts; live ones of that name stay. ERR_NOT_FOUND when there is
  * none, ERR_CONFLICT when all that there are may be alive. */
@@ -254,6 +262,11 @@ struct status {
 	bool leaving;
 	bool synced; /* holds all that a synced member held when this node started, or
 			is alone by choice */
+	bool initialized;      /* see sync/readiness.h */
+	bool synced_from_peer; /* in any start, and from a cluster older than this state
+				*/
+	bool stale; /* synced, but none of the others that it knows answers */
+	enum sync_state sync_state;
 	size_t members[MEMBER_STATE_COUNT]; /* this node among them */
 	size_t agree_count; /* other live members known to have the same fingerprint */
 	size_t key_count;   /* live shared and owned keys */

@@ -5,6 +5,7 @@
 
 #include "base/bytes.h"
 #include "base/err.h"
+#include "gossip/membership/remembered.h"
 #include "gossip/request.h"
 #include "gossip/sync/exchange.h"
 #include "gossip/sync/state_diff.h"
@@ -101,14 +102,62 @@ node_get_member(const struct node *node, const uint8_t id[NODE_ID_SIZE],
 	return true;
 }
 
+bool
+node_next_peer(
+	const struct node *node, size_t *cursor, struct remembered_peer *ret_peer)
+{
+	if (*cursor >= node->members.remembered.count)
+		return false;
+	*ret_peer = node->members.remembered.peers[(*cursor)++];
+	return true;
+}
+
+enum err
+node_bootstrap(struct node *node, struct now now)
+{
+	node_turn(node, now);
+	return join_bootstrap(&node->join);
+}
+
+/* Forgets remembered peers whose records have expired, and returns how many. The delete
+ * makes the other nodes forget them too. */
+static size_t
+forget_peers(struct node *node, struct bytes text)
+{
+	const struct remembered *list = &node->members.remembered;
+	size_t count = 0;
+
+	for (size_t i = list->count; i-- > 0;) {
+		struct remembered_peer peer = list->peers[i];
+		struct member member = {.name = peer.name};
+		struct record_view view = {
+			.kind = RECORD_MEMBER,
+			.deleted = true,
+			.key = bytes_of(peer.id, NODE_ID_SIZE),
+		};
+
+		memcpy(member.id, peer.id, NODE_ID_SIZE);
+		if (!member_is_called(&member, text) ||
+			members_find(&node->members, short_id_of(peer.id)) != NULL)
+			continue;
+		/* A node without the state cannot tell whether the peer is alive. */
+		if (node->exchanges.synced)
+			(void)!own_write(&node->own_writes, &view, node->now, NULL);
+		remembered_forget(&node->members, short_id_of(peer.id));
+		count++;
+	}
+	return count;
+}
+
 enum err
 node_forget(struct node *node, struct bytes member, struct now now, size_t *ret_count)
 {
 	struct members *members = &node->members;
 	bool is_any_live = false;
-	size_t count = 0;
+	size_t count;
 
 	node_turn(node, now);
+	count = forget_peers(node, member);
 	for (size_t i = members->count; i-- > 0;) {
 		struct member *one = members->sorted[i];
 

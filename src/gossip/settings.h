@@ -22,6 +22,20 @@ enum strategy {
 	STRATEGY_PULL,      /* asked for from one by chance */
 };
 
+/* When a node may start a new cluster: cluster.bootstrap. */
+enum bootstrap {
+	BOOTSTRAP_AUTO,
+	BOOTSTRAP_NEVER,
+};
+
+/* How a state came to be initialized. The numbers are stored with it. */
+enum init_state {
+	INIT_UNRECORDED, /* it is new, or from a release that did not record this */
+	INIT_NONE,
+	INIT_LOCAL,  /* by a bootstrap, or without the tombstones of an older cluster */
+	INIT_JOINED, /* it has had a complete sync from such a cluster */
+};
+
 /* Who this node is. */
 struct identity {
 	uint8_t id[NODE_ID_SIZE]; /* random, kept by the caller: see OUTPUT_IDENTITY */
@@ -40,9 +54,12 @@ struct settings {
 	size_t seed_count;      /* names and addresses in cluster.join */
 	uint64_t join_interval_us;
 	uint64_t rejoin_interval_us;
+	enum bootstrap bootstrap;
+	bool has_new_key; /* the key of the cluster was generated at this start */
 
-	bool keeps;          /* whether node_next_row() is to tell */
-	uint64_t stamp_last; /* the largest stamp known when the state was kept */
+	enum init_state init; /* as it was kept */
+	bool keeps;           /* whether node_next_row() is to tell */
+	uint64_t stamp_last;  /* the largest stamp known when the state was kept */
 	uint64_t up_ms;   /* for how long nodes ran on the state before this start, */
 	uint64_t off_ms;  /* and for how long none did, */
 	uint64_t away_ms; /* the last time */

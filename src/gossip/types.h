@@ -4,6 +4,7 @@
 #include "base/address.h"
 #include "base/bytes.h"
 #include "base/err.h"
+#include "gossip/settings.h"
 
 /*
  * What the parts of a node and those who use it both speak of. gossip/node.h and
@@ -48,6 +49,8 @@ enum notice_kind {
 	NOTICE_CLOCK_OFF,     /* this host's clock is `count` ms from most others' */
 	NOTICE_CLOCK_WELL,    /* it is near them again */
 	NOTICE_SYNCED,        /* this node holds what the cluster held at its start */
+	NOTICE_STALE,         /* it counts as synced, although no other node answers */
+	NOTICE_BOOTSTRAPPED,  /* it has started a new cluster */
 	NOTICE_BROUGHT_BACK,  /* after a long absence `count` records of this node were
 				 new  to `member`: some of them may have been deleted */
 	NOTICE_LEAVE_DONE,    /* enough members know that this node leaves; stop now */
@@ -84,6 +87,39 @@ enum member_state {
 	MEMBER_DEAD,
 	MEMBER_LEFT,
 	MEMBER_STATE_COUNT, /* not a state */
+};
+
+/* --- remembered peers, see membership/remembered.h --- */
+
+#define PEER_COUNT_MAX 32
+
+enum peer_state {
+	PEER_LIVE,
+	PEER_MISSING, /* it has died, and counts towards the quorum */
+	PEER_DEAD,    /* it no longer counts */
+	PEER_LEFT,
+	PEER_STATE_COUNT, /* not a state */
+};
+
+struct remembered_peer {
+	uint8_t id[NODE_ID_SIZE];
+	char name[NODE_NAME_LEN_MAX + 1];
+	struct address address;
+	enum peer_state state;
+	uint64_t lost_ms; /* for how long nodes have run on this host without it */
+};
+
+/* --- why a node is not synced --- */
+
+enum sync_state {
+	SYNC_DONE,
+	SYNC_FETCHING,      /* a member answers from which it can sync */
+	SYNC_REJECTING,     /* the keys of that member exceed the limits of this node */
+	SYNC_COLLECTING,    /* it is initialized, and no synced member answers */
+	SYNC_BOOTSTRAPPING, /* it, or a member, is about to start a new cluster */
+	SYNC_NO_SEED,       /* uninitialized, as below; its seeds do not answer */
+	SYNC_SEEKING,       /* it or a member knows of a cluster that does not answer */
+	SYNC_PASSIVE,       /* cluster.bootstrap forbids it to start one */
 };
 
 /* --- what came in and was not taken --- */

@@ -171,6 +171,8 @@ disk_copy(struct disk *disk, const struct disk *other)
 	copy_rows(&disk->rows, &other->rows);
 	disk->clocks = disk->clocks_committed = other->clocks_committed;
 	disk->identity = other->identity;
+	memcpy(disk->peers, other->peers, sizeof(disk->peers));
+	disk->peer_count = other->peer_count;
 }
 
 static bool

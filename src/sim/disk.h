@@ -6,6 +6,7 @@
 #include "base/tree.h"
 #include "gossip/node.h"
 #include "gossip/settings.h"
+#include "gossip/types.h"
 #include "wire/record.h"
 
 /* Clocks that are kept with the rows. The next life of the host learns from them for
@@ -14,6 +15,7 @@ struct disk_clocks {
 	uint64_t stamp;
 	uint64_t up_ms;
 	uint64_t off_ms;
+	enum init_state init;
 	uint64_t boot; /* 0 for a disk that was never used */
 	struct now now;
 	uint64_t true_us; /* time of the world, which the node never sees */
@@ -30,6 +32,8 @@ struct disk {
 	uint64_t commit_at_us; /* DEADLINE_NONE when nothing has changed */
 	struct identity
 		identity; /* committed at once, also when nothing else is kept */
+	struct remembered_peer peers[PEER_COUNT_MAX]; /* committed at once */
+	size_t peer_count;
 	struct disk_clocks clocks;
 	struct disk_clocks clocks_committed;
 };

@@ -105,6 +105,15 @@ take(struct node *node, const struct input *input)
 			;
 }
 
+static void
+restore_peer(struct node *node, struct bytes bytes)
+{
+	struct remembered_peer peer;
+
+	memcpy(&peer, bytes.data, sizeof(peer));
+	node_restore_peer(node, &peer);
+}
+
 enum err
 input_give(struct node *node, const struct input *input)
 {
@@ -114,10 +123,14 @@ input_give(struct node *node, const struct input *input)
 		.value = input->bytes,
 	};
 	uint32_t stream;
+	size_t count;
 
 	switch (input->kind) {
 	case INPUT_RESTORE:
 		return node_restore(node, &row, input->now);
+	case INPUT_RESTORE_PEER:
+		restore_peer(node, input->bytes);
+		break;
 	case INPUT_RESTORED:
 		node_restored(node, input->now);
 		break;
@@ -150,6 +163,10 @@ input_give(struct node *node, const struct input *input)
 	case INPUT_DELETE:
 	case INPUT_TOUCH:
 		return write_key(node, input);
+	case INPUT_BOOTSTRAP:
+		return node_bootstrap(node, input->now);
+	case INPUT_FORGET:
+		return node_forget(node, input->key, input->now, &count);
 	}
 	return ERR_OK;
 }

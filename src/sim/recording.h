@@ -11,7 +11,8 @@
 #include "gossip/settings.h"
 
 enum input_kind {
-	INPUT_RESTORE, /* the row of `table`, `key` and `bytes` */
+	INPUT_RESTORE,      /* the row of `table`, `key` and `bytes` */
+	INPUT_RESTORE_PEER, /* `bytes` are a struct remembered_peer */
 	INPUT_RESTORED,
 	INPUT_DATAGRAM, /* `bytes` from `address` */
 	INPUT_TICK,
@@ -26,6 +27,8 @@ enum input_kind {
 	INPUT_SET,    /* `key` to `bytes`, for `number` ms */
 	INPUT_DELETE,
 	INPUT_TOUCH,
+	INPUT_BOOTSTRAP,
+	INPUT_FORGET, /* the member that `key` names */
 };
 
 /* One call on a node. */

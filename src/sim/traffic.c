@@ -78,6 +78,15 @@ keep_rows(struct host *host)
 	recording_add(host->recording, &(struct input){.kind = INPUT_ROWS});
 	while (node_next_row(host->node, &row))
 		disk_put(&host->disk, &row, &clocks, host->world->network.now_us);
+	if (!host->settings.keeps)
+		return;
+	/* The daemon commits at once when this changes. */
+	if (clocks.init != host->disk.clocks_committed.init) {
+		host->disk.clocks = clocks;
+		disk_commit(&host->disk);
+	}
+	if (host->peers_version != node_peers_version(host->node))
+		host_save_peers(host);
 }
 
 static void

@@ -182,10 +182,24 @@ host_clocks(const struct host *host)
 		.stamp = node_stamp(host->node),
 		.up_ms = node_up_ms(host->node),
 		.off_ms = host->settings.off_ms,
+		.init = node_init_state(host->node),
 		.boot = host->boot,
 		.now = host_now(host),
 		.true_us = host->world->network.now_us,
 	};
+}
+
+void
+host_save_peers(struct host *host)
+{
+	struct disk *disk = &host->disk;
+	size_t cursor = 0;
+
+	host->peers_version = node_peers_version(host->node);
+	disk->peer_count = 0;
+	while (disk->peer_count < PEER_COUNT_MAX &&
+		node_next_peer(host->node, &cursor, &disk->peers[disk->peer_count]))
+		disk->peer_count++;
 }
 
 static void
@@ -196,6 +210,7 @@ set_clocks(struct host *host, struct now now)
 
 	host->settings.stamp_last = then->stamp;
 	host->settings.up_ms = then->up_ms;
+	host->settings.init = then->init;
 	host->settings.off_ms = then->off_ms + off_ms;
 	host->aged_ms = 0;
 	if (then->boot != 0)
@@ -220,6 +235,10 @@ restore(struct host *host)
 		assert(err == ERR_OK);
 		(void)err;
 	}
+	for (size_t i = 0; i < host->disk.peer_count; i++)
+		host_give(host, (struct input){.kind = INPUT_RESTORE_PEER,
+					.bytes = bytes_of(&host->disk.peers[i],
+						sizeof(host->disk.peers[i]))});
 	host_give(host, (struct input){.kind = INPUT_RESTORED});
 }
 
@@ -238,6 +257,7 @@ host_restart(struct host *host)
 	if (host->world->records)
 		host->recording = recording_new(&host->settings, now);
 	host->node = node_new(&host->settings, now);
+	host->peers_version = 0;
 	if (host->settings.keeps)
 		restore(host);
 	traffic_settle(host);
@@ -261,6 +281,8 @@ world_add(struct world *world)
 	disk_init(&host->disk);
 	disk_init(&host->saved);
 	disk_init(&host->snapshot.disk);
+	host->disk.clocks.init = host->disk.clocks_committed.init =
+		world->settings.init;
 	draw_id(world, host->disk.identity.id);
 	host->saved.identity = host->disk.identity;
 	host->boot = draw_boot(world);
@@ -335,8 +357,10 @@ check_disk(const struct host *host)
 void
 host_stop(struct host *host)
 {
-	if (host->settings.keeps)
+	if (host->settings.keeps) {
 		host->disk.clocks = host_clocks(host);
+		host_save_peers(host);
+	}
 	disk_commit(&host->disk);
 	host_crash(host);
 }
@@ -371,6 +395,18 @@ host_replace_disk(struct host *host, struct disk *disk)
 	}
 	disk_commit_due(disk, host->world->network.now_us);
 	disk_copy(&host->disk, disk);
+}
+
+void
+host_lose_journal(struct host *host)
+{
+	struct remembered_peer peers[PEER_COUNT_MAX];
+	size_t count = host->disk.peer_count;
+
+	memcpy(peers, host->disk.peers, sizeof(peers));
+	host_replace_disk(host, NULL);
+	memcpy(host->disk.peers, peers, sizeof(peers));
+	host->disk.peer_count = count;
 }
 
 void

@@ -117,6 +117,7 @@ struct host {
 	struct disk saved;           /* a backup */
 	struct recording *recording; /* of this life; NULL unless the world records */
 	struct snapshot snapshot;
+	uint64_t peers_version; /* of the remembered peers on its disk */
 	int64_t aged_ms; /* by how much the state was taken for too old at the last
 			    start, because a clock was wrong; negative for too young */
 
@@ -149,6 +150,9 @@ uint64_t host_when(const struct host *host, uint64_t mono_us);
 /* The clocks to be kept on the disk of a running host. */
 struct disk_clocks host_clocks(const struct host *host);
 
+/* Writes the remembered peers of a running host to its disk. */
+void host_save_peers(struct host *host);
+
 /* Gives a node an input, at the time by its clocks, and records it. Returns what
  * input_give() does. */
 enum err host_give(struct host *host, struct input input);
@@ -174,6 +178,9 @@ void host_crash(struct host *host);
 /* The disk of a host that is down becomes a copy of what is committed on another one,
  * id included, or for NULL an empty one, with which a new node starts. */
 void host_replace_disk(struct host *host, struct disk *disk);
+
+/* A host that is down loses its state and its id, but not its remembered peers. */
+void host_lose_journal(struct host *host);
 
 /* The node of a host that is down gets a new name and so a new id. */
 void host_rename(struct host *host);

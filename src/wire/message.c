@@ -59,12 +59,18 @@ code_rest(const struct codec *codec, struct bytes *field)
 		*field = read_raw(codec->reader, reader_left(codec->reader));
 }
 
+/* An uninitialized node sends this minus its claim as the time. Every release ignores
+ * such times, which are after the year 4000. */
+#define TIME_END (UINT64_C(1) << 48)
+
 static void
 code_summary(const struct codec *codec, struct state_summary *state)
 {
 	code_u64(codec, &state->fingerprint);
 	if (codec->writer != NULL) {
-		uint64_t time = state->stamp >> STAMP_COUNTER_BITS;
+		uint64_t time = state->init == INIT_CLAIM_DONE
+					? state->stamp >> STAMP_COUNTER_BITS
+					: TIME_END - state->init;
 
 		write_varint(codec->writer, state->record_count << 1 | state->synced);
 		write_u32(codec->writer, (uint32_t)time);
@@ -76,7 +82,11 @@ code_summary(const struct codec *codec, struct state_summary *state)
 		time |= (uint64_t)read_u16(codec->reader) << 32;
 		state->record_count = count >> 1;
 		state->synced = (count & 1) != 0;
-		state->stamp = time << STAMP_COUNTER_BITS;
+		state->init = TIME_END - time < INIT_CLAIM_COUNT
+				      ? (enum init_claim)(TIME_END - time)
+				      : INIT_CLAIM_DONE;
+		state->stamp =
+			state->init == INIT_CLAIM_DONE ? time << STAMP_COUNTER_BITS : 0;
 	}
 }
 

@@ -68,12 +68,23 @@ enum message_type {
 	MESSAGE_TYPE_COUNT,
 };
 
+/* Whether the state of a node is initialized and, if not, what the node waits for. */
+enum init_claim {
+	INIT_CLAIM_DONE,
+	INIT_CLAIM_SEEKING, /* for a cluster of which it knows that it exists */
+	INIT_CLAIM_PASSIVE, /* for another node or the operator to bootstrap */
+	INIT_CLAIM_WILLING, /* it may bootstrap */
+	INIT_CLAIM_COUNT,   /* not a claim */
+};
+
 /* A summary of a node's state, which is part of each PING and ACK. */
 struct state_summary {
 	uint64_t fingerprint;
 	uint64_t record_count;
 	uint64_t stamp; /* the largest one seen, rounded up to a millisecond */
 	bool synced;    /* it has all that the cluster held when it started */
+	enum init_claim
+		init; /* any but INIT_CLAIM_DONE is sent in place of the stamp */
 };
 
 /* A symbol of a sketch. It covers some hashes of the set. */

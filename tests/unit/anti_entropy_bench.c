@@ -14,6 +14,7 @@ set_up_with(size_t packet_size_max)
 {
 	struct settings settings = sample_settings(1);
 
+	settings.init = INIT_JOINED;
 	settings.repair_interval_us = REPAIR_INTERVAL_US;
 	settings.packet_size_max = packet_size_max;
 	bench_init(&bench, &settings);

@@ -356,7 +356,8 @@ START_TEST(a_timeout_tells_what_was_missing)
 	pass_ms(1);
 	end_turn();
 	expect_timeout(fd,
-		"not all is here yet that the others held at the start; 2 "
+		"this node has just started, and is looking for peers with newer data; "
+		"2 "
 		"of 3 members are alive; 0 of 1 other live members have told the same "
 		"state; the key a has another value");
 }

@@ -114,10 +114,18 @@ take_step(void)
 static void
 mend_all(void)
 {
+	bool is_any_initialized = false;
+
 	lan.mute = false;
 	for (unsigned a = 1; a <= NODE_COUNT; a++)
 		for (unsigned b = a + 1; b <= NODE_COUNT; b++)
 			lan_cut(&lan, a, b, false);
+	/* Nothing is kept, so the restarts may have lost every initialized state. */
+	for (unsigned i = 1; i <= NODE_COUNT; i++)
+		is_any_initialized |= node_init_state(lan.nodes[i]) != INIT_NONE;
+	if (!is_any_initialized)
+		ck_assert_int_eq(
+			node_bootstrap(lan.nodes[1], lan_now(&lan, 1)), ERR_OK);
 	lan_run_ms(&lan, MENDED_MS);
 }
 

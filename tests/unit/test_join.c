@@ -51,11 +51,18 @@ tear_down(void)
 	bench_fini(&bench);
 }
 
+static size_t
+pending(void)
+{
+	return join->seeds.count - join->seeds.state_count[SEED_TRIED];
+}
+
 /* Of contact alone. */
 static void
 pass_us(uint64_t us)
 {
 	bench.time_us += us;
+	node_turn(bench.node, bench_now(&bench));
 	join_tick(join, bench_now(&bench));
 	bench_take(&bench);
 }
@@ -118,10 +125,10 @@ static void
 reflect(void)
 {
 	reflect_from(1);
-	ck_assert_uint_eq(join->seed_count, 1);
-	for (int i = 0; i < 1000 && join->seed_count != 0; i++)
+	ck_assert_uint_eq(pending(), 1);
+	for (int i = 0; i < 1000 && pending() != 0; i++)
 		bench_pass_us(&bench, 5 * MS_US);
-	ck_assert_uint_eq(join->seed_count, 0);
+	ck_assert_uint_eq(pending(), 0);
 }
 
 static size_t
@@ -262,6 +269,7 @@ END_TEST
 
 START_TEST(a_node_in_company_looks_for_its_seeds_now_and_then)
 {
+	readiness_set(join->exchanges, INIT_JOINED, true);
 	bench_join_up_to(&bench, 2);
 	pass_us(0);
 	expect_interval(REJOIN_INTERVAL_US);
@@ -270,6 +278,7 @@ END_TEST
 
 START_TEST(who_has_lost_all_others_is_lonely)
 {
+	readiness_set(join->exchanges, INIT_JOINED, true);
 	pass_us(0);
 	expect_growing_intervals();
 	bench_join_up_to(&bench, 2);
@@ -327,7 +336,7 @@ START_TEST(a_seed_that_does_not_answer_is_tried_over_a_stream)
 	struct address address = sample_address(2);
 
 	ask(2, 2);
-	join_on_answer(join, &address, 0);
+	seeds_on_answer(&join->seeds, &address, 0);
 	pass_us(0);
 	expect_opened(2);
 }
@@ -381,6 +390,7 @@ START_TEST(which_seed_is_asked_first_is_a_matter_of_chance)
 		init_with_randomness(true, i);
 		for (unsigned j = 2; j <= 4; j++)
 			seed(j);
+		node_turn(bench.node, bench_now(&bench));
 		join_tick(join, bench_now(&bench));
 		do
 			output = node_take_output(bench.node);
@@ -400,7 +410,7 @@ START_TEST(a_seed_told_twice_is_asked_once)
 {
 	for (int i = 0; i < 3; i++)
 		seed(2);
-	ck_assert_uint_eq(join->seed_count, 1);
+	ck_assert_uint_eq(pending(), 1);
 }
 END_TEST
 
@@ -408,7 +418,7 @@ START_TEST(more_seeds_than_there_is_room_for_are_left_out)
 {
 	for (unsigned i = 2; i < 2 * SEED_COUNT_MAX; i++)
 		seed(i);
-	ck_assert_uint_eq(join->seed_count, SEED_COUNT_MAX);
+	ck_assert_uint_eq(pending(), SEED_COUNT_MAX);
 }
 END_TEST
 
@@ -419,7 +429,7 @@ START_TEST(who_was_not_known_by_the_first_seed_is_contacted_a_little_later)
 	expect_opened(2);
 	for (unsigned i = 3; i <= 5; i++)
 		answer(i);
-	exchanges_set_synced(join->exchanges, true);
+	readiness_set(join->exchanges, INIT_JOINED, true);
 	bench_join_up_to(&bench, 3);
 	ck_assert_uint_le(join_deadline(join), bench_now(&bench).mono_us + SETTLE_US);
 	pass_us(SETTLE_US - 1);
@@ -433,7 +443,7 @@ START_TEST(who_was_not_known_by_the_first_seed_is_contacted_a_little_later)
 		ck_assert(output->kind != OUTPUT_STREAM_OPEN ||
 			  !address_equal(&output->address, &third));
 	}
-	ck_assert_uint_eq(join->seed_count, 0);
+	ck_assert_uint_eq(pending(), 0);
 }
 END_TEST
 
@@ -468,7 +478,7 @@ START_TEST(a_seed_that_is_a_live_member_is_left_alone)
 	numbers[2] = sent_message(sent, MESSAGE_PING, 9).ping.probe;
 	answer(2);
 	ck_assert_uint_eq(opened(), 0);
-	ck_assert_uint_eq(join->seed_count, 0);
+	ck_assert_uint_eq(pending(), 0);
 }
 END_TEST
 
@@ -488,7 +498,7 @@ START_TEST(a_node_is_no_seed_of_its_own)
 	reflect();
 	pass_us(0);
 	ck_assert_uint_eq(opened(), 0);
-	ck_assert_uint_eq(join->seed_count, 0);
+	ck_assert_uint_eq(pending(), 0);
 }
 END_TEST
 

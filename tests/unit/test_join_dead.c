@@ -32,7 +32,8 @@ static void
 pass_interval(void)
 {
 	bench.time_us += PROBE_INTERVAL_US;
-	join_try_dead(&bench.node->join, bench_now(&bench).mono_us);
+	node_turn(bench.node, bench_now(&bench));
+	join_on_round(&bench.node->join, SECOND_US);
 	bench_take(&bench);
 }
 

@@ -28,11 +28,18 @@ tear_down(void)
 	bench_fini(&bench);
 }
 
+static size_t
+pending(void)
+{
+	return join->seeds.count - join->seeds.state_count[SEED_TRIED];
+}
+
 /* Of contact alone. */
 static void
 pass_us(uint64_t us)
 {
 	bench.time_us += us;
+	node_turn(bench.node, bench_now(&bench));
 	join_tick(join, bench_now(&bench));
 	bench_take(&bench);
 }
@@ -49,7 +56,7 @@ ping_from_port(unsigned number, uint16_t port)
 	struct address address = sample_address(number);
 
 	address.port = port;
-	join_on_stranger(join, &address, bench_now(&bench).mono_us);
+	seeds_on_stranger(&join->seeds, &address);
 }
 
 /* It has lost its state, and they know of it from before. */
@@ -64,7 +71,7 @@ END_TEST
 /* Else both would open a stream, and the newcomer get the whole state twice. */
 START_TEST(who_is_the_first_lets_newcomers_join_by_themselves)
 {
-	exchanges_set_synced(&bench.node->exchanges, true);
+	readiness_set(&bench.node->exchanges, INIT_JOINED, true);
 	ping_from(2);
 	pass_us(SETTLE_US - 1);
 	ck_assert_uint_eq(sent_count(sent, MESSAGE_PING, 0), 0);
@@ -76,7 +83,7 @@ END_TEST
 /* It may just be new, and its record on its way. */
 START_TEST(who_knows_others_asks_strangers_after_a_moment)
 {
-	exchanges_set_synced(&bench.node->exchanges, true);
+	readiness_set(&bench.node->exchanges, INIT_JOINED, true);
 	bench_join_up_to(&bench, 2);
 	bench_tell(&bench, 3, &(struct message){.type = MESSAGE_PING});
 	bench_tell(&bench, 4, &(struct message){.type = MESSAGE_PING});
@@ -96,10 +103,10 @@ START_TEST(a_stranger_that_does_not_answer_is_left_alone)
 	ping_from(2);
 	pass_us(0);
 	ck_assert_uint_eq(sent_count(sent, MESSAGE_PING, 2), 1);
-	join_on_answer(join, &address, 0);
+	seeds_on_answer(&join->seeds, &address, 0);
 	pass_us(10 * SECOND_US);
 	ck_assert_uint_eq(sent_output_count(sent, OUTPUT_STREAM_OPEN), 0);
-	ck_assert_uint_eq(join->seed_count, 0);
+	ck_assert_uint_eq(pending(), 0);
 }
 END_TEST
 
@@ -111,10 +118,10 @@ START_TEST(strangers_of_one_host_keep_out_neither_others_nor_seeds)
 
 	for (unsigned i = 1; i <= 1000; i++)
 		ping_from_port(2, (uint16_t)i);
-	ck_assert_uint_le(join->seed_count, SEED_COUNT_MAX / 2);
+	ck_assert_uint_le(pending(), HINT_COUNT_MAX);
 	ping_from(3);
-	for (size_t i = 0; i < join->seed_count; i++)
-		count += address_equal(&join->seeds[i].address, &other);
+	for (size_t i = 0; i < pending(); i++)
+		count += address_equal(&join->seeds.items[i].address, &other);
 	ck_assert_uint_eq(count, 1);
 	node_seed(bench.node, &seed, 1, bench_now(&bench));
 	pass_us(0);

@@ -37,6 +37,15 @@ assert_survives(const struct message *message)
 
 /* --- what must survive: each runs with every extreme number --- */
 
+/* The highest times stand for the claims of an uninitialized node. */
+static uint64_t
+state_stamp(uint64_t extreme)
+{
+	uint64_t time_max = (UINT64_C(1) << 48) - INIT_CLAIM_COUNT;
+
+	return (extreme >> 16 < time_max ? extreme >> 16 : time_max) << 16;
+}
+
 START_TEST(pings_and_acks_survive)
 {
 	uint64_t extreme = extremes[_i];
@@ -45,7 +54,7 @@ START_TEST(pings_and_acks_survive)
 		.ping = {.probe = (uint32_t)extreme,
 			.state = {.fingerprint = extreme,
 				.record_count = extreme >> 1,
-				.stamp = extreme >> 16 << 16,
+				.stamp = state_stamp(extreme),
 				.synced = extreme % 2 != 0},
 			.wall_ms = extreme,
 			.seen = ipv4},
@@ -169,8 +178,13 @@ START_TEST(states_survive)
 		.type = MESSAGE_STATE,
 		.state = {.fingerprint = extreme,
 			.record_count = extreme >> 1,
-			.stamp = extreme >> 16 << 16,
+			.stamp = state_stamp(extreme),
 			.synced = extreme % 2 == 0},
+	});
+	assert_survives(&(struct message){
+		.type = MESSAGE_STATE,
+		.state = {.fingerprint = extreme,
+			.init = (enum init_claim)(_i % INIT_CLAIM_COUNT)},
 	});
 }
 END_TEST

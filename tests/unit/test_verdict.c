@@ -19,6 +19,8 @@ set_up(void)
 			{
 				.cluster = "prod",
 				.synced = true,
+				.initialized = true,
+				.synced_from_peer = true,
 				.members = {[MEMBER_ALIVE] = 3},
 				.state_size_max = 1024 * 1024,
 				.member_count_max = 16384,
@@ -59,6 +61,14 @@ expect_nothing(void)
 		ck_assert_str_eq(verdict.texts[i], "");
 }
 
+static void
+unsync(enum sync_state state)
+{
+	figures.status.synced = false;
+	figures.status.initialized = state == SYNC_COLLECTING;
+	figures.status.sync_state = state;
+}
+
 START_TEST(a_node_that_is_well_has_no_reasons)
 {
 	add("web1", MEMBER_ALIVE, (struct member_view){.is_self = true});
@@ -92,7 +102,7 @@ START_TEST(another_key_is_told_with_what_helps)
 		"bring it in, run here: rumor invite | ssh HOST sudo rumor accept; to "
 		"bring this host in there, run that there");
 	figures.status.members[MEMBER_ALIVE] = 1;
-	figures.status.synced = false;
+	unsync(SYNC_COLLECTING);
 	verdict_reach(&verdict, &figures);
 	ck_assert_str_eq(verdict.texts[REASON_KEY],
 		"10.0.0.1 has another key or another cluster.name than this host: to "
@@ -163,7 +173,7 @@ START_TEST(who_is_alone_is_told_whom_it_has_asked)
 
 	figures.status.members[MEMBER_ALIVE] = 1;
 	expect_nothing();
-	figures.status.synced = false;
+	unsync(SYNC_COLLECTING);
 	figures.disk.stale_since_ms = 0;
 	figures.strain.seeds = seeds;
 	figures.strain.seeds_unknown = seeds_unknown;
@@ -181,7 +191,7 @@ END_TEST
 START_TEST(who_has_just_started_is_not_alone_yet)
 {
 	figures.status.members[MEMBER_ALIVE] = 1;
-	figures.status.synced = false;
+	unsync(SYNC_COLLECTING);
 	figures.status.up_us = SECOND_US - 1;
 	verdict_reach(&verdict, &figures);
 	ck_assert(verdict.is_ok);
@@ -356,11 +366,10 @@ END_TEST
 
 START_TEST(an_old_state_is_told_until_the_others_are_heard)
 {
-	figures.status.synced = false;
+	unsync(SYNC_COLLECTING);
 	figures.disk.stale_since_ms = figures.now.wall_ms - 3600000;
-	expect(REASON_NOT_SYNCED, "what the others hold is not all here yet, but what "
-				  "the disk had, which "
-				  "is 1h0m old");
+	expect(REASON_NOT_SYNCED, "this node has just started, and is looking for "
+				  "peers with newer data; its stored data is 1h0m old");
 }
 END_TEST
 

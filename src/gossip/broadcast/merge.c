@@ -149,6 +149,7 @@ merge_record(struct merge *merge, const struct record_view *view, uint64_t hash,
 	}
 	hlc_observe(merge->hlc, view->stamp);
 	if (!can_take(merge, view, &info, source)) {
+		merge->rejected_keys += view->kind != RECORD_MEMBER;
 		merge_drop_stray(merge, DROP_FLOOD, &source->address, now);
 		return STORE_REFUSED;
 	}

@@ -27,6 +27,7 @@ struct merge {
 	struct news_list *news;
 	struct outputs *outputs;
 	uint64_t drops[DROP_COUNT];
+	uint64_t rejected_keys; /* because the state is too large */
 	uint64_t applied;
 	uint64_t duplicates;
 	struct stray foreign;  /* from another cluster */

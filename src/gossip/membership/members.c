@@ -323,6 +323,7 @@ begin_life(struct member *member, const struct member_info *info)
 	member->agreement_known = false;
 	member->gap = 0;
 	member->is_synced = false;
+	member->init = INIT_CLAIM_DONE;
 	member->is_taken = false;
 	member->repair_at_us = 0;
 	member->repair_count = 0;

@@ -7,9 +7,11 @@
 #include "base/prng.h"
 #include "base/table.h"
 #include "gossip/membership/crossings.h"
+#include "gossip/membership/remembered.h"
 #include "gossip/settings.h"
 #include "gossip/types.h"
 #include "wire/member_info.h"
+#include "wire/message.h"
 
 /* Measured zones begin with it, configured ones do not; see zones.h. */
 #define ZONE_MEASURED '~'
@@ -65,9 +67,12 @@ struct member {
 	uint64_t told_fingerprint; /* the last one, if any */
 	uint64_t told_us;          /* when */
 	uint64_t gap; /* what the two fingerprints differed in then, 0 = nothing */
-	uint64_t gap_since_us; /* since when they differ in the same */
-	bool is_synced;        /* as it said with its fingerprint */
-	bool is_taken;         /* its state was taken since this node started */
+	uint64_t gap_since_us;    /* since when they differ in the same */
+	bool is_synced;           /* as it said with its fingerprint */
+	enum init_claim init;     /* likewise */
+	bool was_uninitialized;   /* so its state may have come from this node */
+	bool has_sent_tombstones; /* to this node, while it was initialized */
+	bool is_taken;            /* its state was taken since this node started */
 	bool is_missed; /* it did not answer when this node took the state of all others
 			 */
 	uint64_t repair_at_us;              /* the next repair is not to begin before */
@@ -93,6 +98,7 @@ struct members {
 	struct budget demand;          /* what all of them may have this node send */
 	struct budget stranger_demand; /* what all others may */
 	struct crossings crossings;
+	struct remembered remembered;
 	struct dirty *shown; /* told of members that programs may see otherwise; NULL
 				for nobody */
 };

@@ -73,8 +73,9 @@ probes_summary(const struct probes *probes)
 	return (struct state_summary){
 		.fingerprint = probes->store->fingerprint,
 		.record_count = probes->store->sketch.item_count,
-		.stamp = hlc_told(probes->hlc),
+		.stamp = probes->init == INIT_CLAIM_DONE ? hlc_told(probes->hlc) : 0,
 		.synced = probes->is_synced,
+		.init = probes->init,
 	};
 }
 
@@ -130,7 +131,7 @@ static bool
 is_same_state(const struct state_summary *a, const struct state_summary *b)
 {
 	return a->fingerprint == b->fingerprint && a->record_count == b->record_count &&
-	       a->stamp == b->stamp && a->synced == b->synced;
+	       a->stamp == b->stamp && a->synced == b->synced && a->init == b->init;
 }
 
 void
@@ -290,19 +291,22 @@ probes_start(struct probes *probes, enum probe_kind kind, const struct member *m
 }
 
 static uint64_t
-repeat_interval_us(const struct probes *probes, enum probe_kind kind)
+repeat_interval_us(const struct probes *probes, const struct probe *probe)
 {
-	return probe_time_us(probes, kind) / probes->settings->probe_attempts;
+	return probe_time_us(probes, probe->kind) /
+	       (probe->is_brief ? 2 : probes->settings->probe_attempts);
 }
 
 void
-probes_ask(struct probes *probes, const struct address *address, uint64_t now_us)
+probes_ask(struct probes *probes, const struct address *address, bool is_brief,
+	uint64_t now_us)
 {
 	struct probe *probe = probe_new(probes, PROBE_SEED, 0, address, now_us);
 
+	probe->is_brief = is_brief;
 	probe->end_us = now_us + probe_time_us(probes, PROBE_SEED);
 	heap_set(&probes->timers, &probe->timer,
-		now_us + repeat_interval_us(probes, PROBE_SEED));
+		now_us + repeat_interval_us(probes, probe));
 }
 
 /* --- answers --- */
@@ -424,7 +428,7 @@ look_at_silent(struct probes *probes, struct probe *probe, uint64_t now_us)
 static void
 ping_again(struct probes *probes, struct probe *probe, uint64_t now_us)
 {
-	uint64_t next_us = now_us + repeat_interval_us(probes, probe->kind);
+	uint64_t next_us = now_us + repeat_interval_us(probes, probe);
 
 	assert(is_repeated(probe->kind) && now_us < probe->end_us);
 	if (!probe->indirect && accuses(probe->kind) && probe->kind != PROBE_VERIFY)

@@ -61,6 +61,7 @@ struct probe {
 	enum probe_kind kind;
 	bool indirect;     /* others were asked, or the ping was repeated */
 	bool is_there;     /* PROBE_PATH: the member's own address has answered */
+	bool is_brief;     /* see probes_ask() */
 	bool is_reflected; /* one of its pings came back */
 	uint64_t target;   /* short id; 0 for any node at that address */
 	struct address address;
@@ -89,7 +90,8 @@ struct probes {
 	struct members *members;
 	const struct store *store;
 	const struct hlc *hlc;
-	bool is_synced; /* as the others are told */
+	bool is_synced;       /* as the others are told */
+	enum init_claim init; /* likewise */
 	struct outbox *outbox;
 	struct prng *prng;
 	struct health health;
@@ -127,8 +129,11 @@ struct state_summary probes_summary(const struct probes *probes);
 void probes_start(struct probes *probes, enum probe_kind kind,
 	const struct member *member, uint64_t now_us);
 
-/* Pings an address, to learn whether some node is there. */
-void probes_ask(struct probes *probes, const struct address *address, uint64_t now_us);
+/* Pings an address, to learn whether some node is there. A brief probe pings only
+ * twice: a node that has restarted drops the first ping, which is encrypted for its
+ * last start. */
+void probes_ask(struct probes *probes, const struct address *address, bool is_brief,
+	uint64_t now_us);
 
 /* Answers a ping that came from that address, and from that member or somebody unknown
  * (NULL). */

@@ -6,6 +6,7 @@
 #include "base/bytes.h"
 #include "base/heap.h"
 #include "gossip/membership/overlay.h"
+#include "gossip/membership/remembered.h"
 #include "gossip/membership/routes.h"
 #include "gossip/membership/self.h"
 #include "gossip/membership/suspicion.h"
@@ -56,6 +57,7 @@ set_live(struct roster *roster, struct member *member)
 			tell(roster, NOTICE_MEMBER_REFUTED, member);
 		return;
 	}
+	remembered_note(roster->members, member);
 	tell(roster, NOTICE_MEMBER_JOINED, member);
 	if (members_find_namesake(roster->members, member) != NULL)
 		tell(roster, NOTICE_NAME_CONFLICT, member);
@@ -72,6 +74,7 @@ set_gone(struct roster *roster, struct member *member, enum member_state state)
 	member_set_state(roster->members, member, state);
 	member_set_awaited(roster->members, member, 0);
 	overlay_remove(roster->overlay, member);
+	remembered_note(roster->members, member);
 	if (before != state)
 		tell(roster,
 			state == MEMBER_LEFT ? NOTICE_MEMBER_LEFT : NOTICE_MEMBER_DEAD,
@@ -390,6 +393,7 @@ forget(struct roster *roster, struct member *member)
 {
 	if (member_is_live(member))
 		set_gone(roster, member, MEMBER_DEAD);
+	remembered_forget(roster->members, member->short_id);
 	members_remove(roster->members, member);
 }
 
@@ -495,6 +499,8 @@ take_removal(struct roster *roster, const struct record_view *view, struct now n
 		self_announce(roster->self, now);
 	else if (member != NULL)
 		forget(roster, member);
+	else
+		remembered_forget(roster->members, short_id_of(view->key.data));
 }
 
 static bool

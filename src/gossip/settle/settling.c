@@ -10,6 +10,7 @@
 #include "base/mem.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/probe.h"
+#include "gossip/membership/remembered.h"
 #include "gossip/membership/self.h"
 #include "gossip/outputs.h"
 #include "gossip/settle/promises.h"
@@ -96,21 +97,6 @@ settlings_fini(struct settlings *settlings)
 
 /* --- how many are enough --- */
 
-/* A dead member whose name a live one has is the same host, installed anew. */
-static size_t
-count_members(const struct members *members)
-{
-	size_t count = members->live_count;
-
-	for (size_t i = 0; i < members->count; i++) {
-		const struct member *member = members->sorted[i];
-
-		count += member->state == MEMBER_DEAD &&
-			 members_find_namesake(members, member) == NULL;
-	}
-	return count;
-}
-
 static size_t
 enough(const struct settlings *settlings, const struct settling_task *task)
 {
@@ -120,7 +106,7 @@ enough(const struct settlings *settlings, const struct settling_task *task)
 	size_t most;
 
 	if (count == 0)
-		count = count_members(members);
+		count = remembered_cluster_size(members);
 	else if (count < live)
 		count = live;
 	most = count / 2 + 1;

@@ -9,6 +9,7 @@
 #include "gossip/membership/members.h"
 #include "gossip/state/sketch.h"
 #include "gossip/state/sketch_decoder.h"
+#include "gossip/sync/readiness.h"
 #include "gossip/sync/stream_sync.h"
 
 /* The shortest time between two streams that this node opens for repairs. */
@@ -241,7 +242,7 @@ static void
 on_agreement(struct anti_entropy *anti_entropy, struct member *member)
 {
 	assert(member->gap == 0);
-	exchanges_note_taken(anti_entropy->exchanges, member, member->is_synced);
+	readiness_on_agreement(anti_entropy->exchanges, member);
 	member->is_missed = false;
 	member->repair_at_us = 0;
 	member->repair_count = 0;
@@ -295,7 +296,7 @@ anti_entropy_on_state(struct anti_entropy *anti_entropy, struct member *member,
 		member->gap = gap;
 		member->gap_since_us = now.mono_us;
 	}
-	member->is_synced = state->synced;
+	readiness_on_state(anti_entropy->exchanges, member, state);
 	if (gap == 0) {
 		on_agreement(anti_entropy, member);
 		return;

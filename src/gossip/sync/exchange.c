@@ -37,6 +37,7 @@ exchange_new(const struct exchange_host *host, uint32_t stream,
 	exchange->opened_us = host->now->mono_us;
 	patience_begin(&exchange->patience, exchange->opened_us);
 	exchange->outgoing = outgoing;
+	exchange->rejected_before = host->merge->rejected_keys;
 	exchange->peer.host = host;
 	exchange->peer.source.address = *address;
 	exchange->peer.source.streamed = true;

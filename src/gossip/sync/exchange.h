@@ -41,6 +41,7 @@ struct exchange {
 	bool is_gathered; /* records can be sent; see exchanges.h */
 	bool goes_on;     /* it was interrupted, so that others get their turn */
 	struct state_summary state;      /* of the peer at the start */
+	uint64_t rejected_before;        /* keys that this node had rejected by then */
 	struct stream_sync *stream_sync; /* NULL if it is a transfer */
 	struct transfer *transfer;
 };

@@ -33,13 +33,6 @@
 #define DIFF_TIME_US (60 * SECOND_US)
 
 void
-exchanges_set_synced(struct exchanges *exchanges, bool synced)
-{
-	exchanges->synced = synced;
-	exchanges->host.probes->is_synced = synced;
-}
-
-void
 exchanges_init(struct exchanges *exchanges, const struct exchange_host *host,
 	struct self *self, struct roster *roster, struct outputs *outputs,
 	const struct settings *settings)
@@ -52,8 +45,9 @@ exchanges_init(struct exchanges *exchanges, const struct exchange_host *host,
 		.count_max = settings->stream_count_max,
 		.size_max = STREAMS_SIZE_MAX,
 		.gathered_at_us = DEADLINE_NONE,
+		.readiness = {.init = INIT_NONE,
+			.may_bootstrap = settings->bootstrap == BOOTSTRAP_AUTO},
 	};
-	exchanges_set_synced(exchanges, settings->seed_count == 0);
 	budget_init(&exchanges->told, TOLD_RATE_MAX, SECOND_US);
 	table_init(&exchanges->by_stream);
 }
@@ -255,18 +249,6 @@ exchanges_connected(struct exchanges *exchanges, uint32_t stream)
 	wake(exchanges, exchange);
 }
 
-void
-exchanges_note_taken(struct exchanges *exchanges, struct member *member, bool is_synced)
-{
-	assert(member != exchanges->host.members->self);
-	member->is_taken = true;
-	if (exchanges->synced || !is_synced)
-		return;
-	exchanges_set_synced(exchanges, true);
-	outputs_notice(
-		exchanges->outputs, NOTICE_SYNCED, member->name, &member->address);
-}
-
 /* After a long absence, reports how many records only this node had. They may have been
  * deleted in the meantime, and the tombstones forgotten. */
 static void
@@ -299,8 +281,7 @@ finish(struct exchanges *exchanges, const struct exchange *exchange)
 	if (exchange->outgoing)
 		roster_admit(exchanges->roster, peer);
 	roster_on_reached(exchanges->roster, peer, *exchanges->host.now);
-	if (!exchange->peer.awaits)
-		exchanges_note_taken(exchanges, peer, exchange->state.synced);
+	readiness_on_exchange(exchanges, peer, exchange);
 	tell_brought_back(exchanges, exchange, peer->name);
 }
 

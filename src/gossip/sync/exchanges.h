@@ -9,6 +9,7 @@
 #include "base/table.h"
 #include "gossip/membership/members.h"
 #include "gossip/sync/peer.h"
+#include "gossip/sync/readiness.h"
 
 struct exchange;
 struct task;
@@ -34,7 +35,8 @@ struct exchanges {
 	struct budget told;      /* see exchanges_start() */
 	uint64_t gather_from_us; /* when the first newcomer of a group arrived */
 	uint64_t gathered_at_us; /* when the group is complete, or DEADLINE_NONE */
-	bool synced;             /* see join.h */
+	bool synced;             /* see readiness.h */
+	struct readiness readiness;
 	uint64_t away_ms; /* how long this node was away, if longer than tombstones are
 			     kept; 0 otherwise, and once reported */
 	uint64_t opened;
@@ -61,16 +63,8 @@ bool exchanges_open(struct exchanges *exchanges, const struct address *address,
 struct exchange *exchanges_start(struct exchanges *exchanges,
 	const struct address *address, const struct task *task);
 
-/* Notes that this node has everything that the member has, after an exchange or because
- * their states are the same. If the member is synced, this node is synced, too. */
-void exchanges_note_taken(
-	struct exchanges *exchanges, struct member *member, bool is_synced);
-
 /* Ends an exchange that this node has opened. */
 void exchanges_abort(struct exchanges *exchanges, uint32_t stream);
-
-/* Sets whether this node is synced, see join.h, and will tell so to the others. */
-void exchanges_set_synced(struct exchanges *exchanges, bool synced);
 
 /* Returns whether a repair with this member is in progress, whoever opened the stream.
  * The member has already sent its header. */

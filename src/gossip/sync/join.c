@@ -2,205 +2,147 @@
 #include "gossip/sync/join.h"
 
 #include <assert.h>
-#include <string.h>
 
 #include "base/backoff.h"
-#include "base/bytes.h"
 #include "base/heap.h"
-#include "base/shares.h"
 #include "gossip/membership/members.h"
+#include "gossip/membership/probe.h"
+#include "gossip/membership/remembered.h"
 #include "gossip/outputs.h"
+#include "gossip/settings.h"
+#include "gossip/state/store.h"
+#include "gossip/sync/readiness.h"
 #include "gossip/sync/stream_sync.h"
-#include "gossip/types.h"
+#include "wire/member_info.h"
+#include "wire/message.h"
 
-/* How many dead members all live members together try in a probe interval. */
-#define DEAD_CONTACT_COUNT 4
+/* How many live members together look for a dead member in a probe interval, and for
+ * lost peers and missing seeds. */
+#define SEEKER_COUNT 4
 
-/* How long to wait for one seed before the next is asked, and how long seeds have to
- * become known as members before they are contacted, too. */
-#define ANSWER_US (300 * MS_US)
-#define SETTLE_US (1 * SECOND_US)
+/* How often they resolve missing seeds, and try one lost peer. */
+#define QUICK_INTERVAL_US (2 * SECOND_US)
+#define LOST_INTERVAL_US (15 * SECOND_US)
+
+/* How many lost peers a node that is not synced tries in a probe interval. */
+#define LOST_BATCH_COUNT 4
 
 /* If no seed has answered for this time, it is reported. */
 #define ALONE_US (10 * SECOND_US)
 
-/* How many members from before the start are tried, and the size of the first sketch
- * for comparing states with them. */
+/* How many members from before the start are tried. */
 #define KNOWN_COUNT_MAX 16
-#define SYMBOL_COUNT 256
 
 /* How often to look for a synced member, and how long after the start this node can
  * become synced without one. */
 #define SYNC_INTERVAL_US (100 * MS_US)
 #define SYNC_FIRST_US (5 * SECOND_US)
 
+/* How long to wait for another node to collect the states: so long, and some more for
+ * each member. That node may be unable to finish. */
+#define LEADER_TIME_US (30 * SECOND_US)
+#define LEADER_TIME_EACH_US (1 * SECOND_US)
+
+/* How often a load balancer is dialled until then. */
+#define REDIAL_INTERVAL_US (200 * MS_US)
+
 /* The time until the seeds are looked up again. It doubles each time. */
 #define JOIN_AGAIN_US (200 * MS_US)
 
+static uint64_t
+now_us(const struct join *join)
+{
+	return join->exchanges->host.now->mono_us;
+}
+
+static bool
+is_initialized(const struct join *join)
+{
+	return join->exchanges->readiness.init != INIT_NONE;
+}
+
+/* Returns whether there were other nodes before this start. */
+static bool
+had_peers(const struct join *join)
+{
+	return join->seeds.is_restored || remembered_sought_count(join->members) != 0;
+}
+
+/* --- the start --- */
+
+/* A state of an earlier release counts as initialized if it holds anything. */
+static enum init_state
+stored_init(const struct join *join)
+{
+	const struct store *store = join->exchanges->host.store;
+
+	if (join->settings->init != INIT_UNRECORDED)
+		return join->settings->init;
+	if (join->seeds.is_restored)
+		return INIT_JOINED;
+	return store->live_count[SPACE_KEYS] + store->tombstones.count != 0 ? INIT_LOCAL
+									    : INIT_NONE;
+}
+
+static void
+begin(struct join *join)
+{
+	const struct readiness *readiness = &join->exchanges->readiness;
+	enum init_state init = stored_init(join);
+	bool is_single = join->settings->seed_count == 0 && !had_peers(join);
+
+	if (init == INIT_NONE && is_single && readiness->may_bootstrap && !readiness->knows_cluster)
+		init = INIT_LOCAL;
+	readiness_set(join->exchanges, init, is_single && init != INIT_NONE);
+}
+
 void
 join_init(struct join *join, const struct settings *settings,
-	const struct exchange_host *host, struct exchanges *exchanges,
-	struct outputs *outputs, struct prng *prng)
+	struct exchanges *exchanges, struct prng *prng)
 {
-	uint64_t now_us = host->now->mono_us;
+	uint64_t start_us = exchanges->host.now->mono_us;
 
 	*join = (struct join){
 		.settings = settings,
-		.members = host->members,
-		.probes = host->probes,
+		.members = exchanges->host.members,
 		.exchanges = exchanges,
-		.outputs = outputs,
 		.prng = prng,
-		.seeds_at_us = settings->seed_count != 0 ? now_us : DEADLINE_NONE,
-		.alone_us = now_us,
-		.start_us = now_us,
-		.sync_at_us = now_us + SYNC_INTERVAL_US,
+		.start_us = start_us,
+		.seeds_at_us = settings->seed_count != 0 ? start_us : DEADLINE_NONE,
+		.alone_us = start_us,
+		.sync_at_us = start_us + SYNC_INTERVAL_US,
 	};
-}
-
-/* --- seeds --- */
-
-static struct seed *
-find_seed(struct join *join, const struct address *address)
-{
-	for (size_t i = 0; i < join->seed_count; i++)
-		if (address_equal(&join->seeds[i].address, address))
-			return &join->seeds[i];
-	return NULL;
-}
-
-/* Adds a seed. Returns NULL if there are too many. */
-static struct seed *
-add_seed(struct join *join, const struct address *address)
-{
-	struct seed *seed = find_seed(join, address);
-
-	assert(join->seed_count <= SEED_COUNT_MAX);
-	if (seed != NULL || join->seed_count == SEED_COUNT_MAX)
-		return seed;
-	seed = &join->seeds[join->seed_count++];
-	*seed = (struct seed){.address = *address};
-	return seed;
-}
-
-static void
-remove_seed(struct join *join, struct seed *seed)
-{
-	assert(seed < join->seeds + join->seed_count);
-	*seed = join->seeds[--join->seed_count];
+	seeds_init(&join->seeds, settings, exchanges, prng);
+	/* A stored state that is uninitialized may have members: see join_restore(). */
+	if (settings->init == INIT_NONE)
+		readiness_set(exchanges, INIT_NONE, false);
+	else
+		begin(join);
 }
 
 void
-join_looked_up(struct join *join, const struct address *addresses, size_t count)
+join_fini(struct join *join)
 {
-	join->lookup.done_count++;
-	join->lookup.has_failed |= count == 0;
-	for (size_t i = 0; i < count; i++) {
-		struct seed *seed = add_seed(join, &addresses[i]);
+	seeds_fini(&join->seeds);
+}
 
-		if (seed == NULL || seed->is_listed)
+/* Tries the next lost peers that have no member record. The others are tried as dead
+ * members, or have left a moment ago. */
+static void
+try_lost(struct join *join, size_t count, enum seed_kind kind)
+{
+	const struct remembered *list = &join->members->remembered;
+
+	for (size_t i = 0; i < list->count && count > 0; i++) {
+		const struct remembered_peer *peer =
+			&list->peers[join->lost_next++ % list->count];
+
+		if (!remembered_is_sought(join->members, peer) ||
+			members_find(join->members, short_id_of(peer->id)) != NULL)
 			continue;
-		seed->is_listed = true;
-		seed->is_stranger = false;
-		join->lookup.found_count++;
+		seeds_try(&join->seeds, &peer->address, kind);
+		count--;
 	}
-}
-
-/* Returns whether a seed is, or could be, another node. */
-static bool
-has_others(const struct join *join)
-{
-	return join->lookup.has_failed ||
-	       join->lookup.done_count < join->settings->seed_count ||
-	       join->lookup.self_count < join->lookup.found_count;
-}
-
-void
-join_on_self(struct join *join, const struct address *address)
-{
-	struct seed *seed = find_seed(join, address);
-
-	if (seed == NULL)
-		return;
-	join->lookup.self_count += seed->is_listed;
-	assert(join->lookup.self_count <= join->lookup.found_count);
-	remove_seed(join, seed);
-	if (!has_others(join) && !join->restored)
-		exchanges_set_synced(join->exchanges, true);
-}
-
-/* Returns whether the node with this start is a live member. While this node is
- * joining, members from before the start do not count, because they may have more than
- * it has. */
-static bool
-is_known(const struct join *join, uint64_t start)
-{
-	const struct member *member = members_find_start(join->members, start);
-	bool from_before = join->restored && !join->exchanges->synced;
-
-	return !from_before && member != NULL && member_is_live(member);
-}
-
-void
-join_on_answer(struct join *join, const struct address *address, uint64_t start)
-{
-	struct seed *seed = find_seed(join, address);
-
-	if (seed == NULL)
-		return;
-	if (start == 0 && seed->is_stranger) {
-		remove_seed(join, seed);
-		return;
-	}
-	seed->start = start;
-	seed->state = SEED_FOUND;
-}
-
-/* Returns the stranger that gives way to one with that address, or NULL. */
-static struct seed *
-find_last_stranger(struct join *join, const struct address *address)
-{
-	struct shares shares = {0};
-	struct seed *last;
-
-	for (size_t i = 0; i < join->seed_count; i++) {
-		struct seed *seed = &join->seeds[i];
-
-		if (seed->is_stranger)
-			shares_add_thing(
-				&shares, address_host(&seed->address), 1, 0, seed);
-	}
-	last = shares_find_last(&shares, address_host(address));
-	shares_fini(&shares);
-	return last;
-}
-
-static void
-add_stranger(struct join *join, const struct address *address)
-{
-	if (find_seed(join, address) != NULL)
-		return;
-	if (join->seed_count >= STRANGER_COUNT_MAX) {
-		struct seed *last = find_last_stranger(join, address);
-
-		if (last == NULL)
-			return;
-		remove_seed(join, last);
-	}
-	add_seed(join, address)->is_stranger = true;
-}
-
-/* A newcomer can ping before its member record arrives here. So it is only contacted
- * after a moment, if it is still unknown then. */
-void
-join_on_stranger(struct join *join, const struct address *address, uint64_t now_us)
-{
-	if (members_are_full(join->members) ||
-		(join->members->count > 1 && !join->exchanges->synced))
-		return;
-	if (join->exchanges->synced && join->seed_count == 0)
-		join->tried_us = now_us;
-	add_stranger(join, address);
 }
 
 /* Returns whether to try a member: one that was alive or, if there is none, any other,
@@ -215,18 +157,16 @@ is_to_be_tried(const struct join *join, const struct member *member)
 }
 
 void
-join_restore(struct join *join, uint64_t now_us)
+join_restore(struct join *join)
 {
 	const struct members *members = join->members;
 	size_t live_count = members_other_live_count(members);
 	size_t count = live_count == 0 ? members->count - 1 : live_count;
 	size_t wanted = count < KNOWN_COUNT_MAX ? count : KNOWN_COUNT_MAX;
 
-	join->restored = count != 0;
-	/* The others may have more. */
-	if (join->restored)
-		exchanges_set_synced(join->exchanges, false);
-	join->tried_us = now_us;
+	join->seeds.is_restored = count != 0;
+	join->seeds.tried_us = now_us(join);
+	begin(join);
 	/* Selects `wanted` of the `count` members that are left, all with the same
 	 * probability. */
 	for (size_t i = 0; wanted > 0; i++) {
@@ -236,82 +176,14 @@ join_restore(struct join *join, uint64_t now_us)
 		if (!is_to_be_tried(join, member) ||
 			prng_below(join->prng, count--) >= wanted)
 			continue;
-		add_seed(join, &member->address);
+		seeds_try(&join->seeds, &member->address, SEED_PEER);
 		wanted--;
 	}
+	if (live_count == 0)
+		try_lost(join, PEER_COUNT_MAX, SEED_PEER);
 }
 
-/* Returns when to ping or contact the next seed. A synced node first gives unknown
- * seeds some time to become known. */
-static uint64_t
-next_seed_at_us(const struct join *join)
-{
-	bool is_any_new = false;
-	bool is_any_found = false;
-
-	for (size_t i = 0; i < join->seed_count; i++) {
-		is_any_new |= join->seeds[i].state == SEED_NEW;
-		is_any_found |= join->seeds[i].state == SEED_FOUND;
-	}
-	if (!is_any_new && !is_any_found)
-		return DEADLINE_NONE;
-	if (join->exchanges->synced)
-		return join->tried_us + SETTLE_US;
-	return !is_any_new && exchanges_are_opening(join->exchanges)
-		       ? join->tried_us + ANSWER_US
-		       : 0;
-}
-
-/* Pings new seeds in a random order, so that nodes that join at the same time do not
- * all fetch the state from the same one. */
-static void
-ask_seeds(struct join *join, uint64_t now_us)
-{
-	size_t count = join->seed_count;
-	size_t start = count == 0 ? 0 : (size_t)prng_below(join->prng, count);
-
-	for (size_t i = 0; i < count; i++) {
-		struct seed *seed = &join->seeds[(start + i) % count];
-
-		if (seed->state != SEED_NEW)
-			continue;
-		seed->state = SEED_ASKED;
-		probes_ask(join->probes, &seed->address, now_us);
-	}
-}
-
-/* Returns how to begin an exchange that fetches the whole state. */
-static size_t
-symbol_count(const struct join *join)
-{
-	return join->restored ? SYMBOL_COUNT : EXCHANGE_TELL;
-}
-
-/* Contacts unknown seeds. A node that is joining contacts one at a time. */
-static void
-contact_seeds(struct join *join, uint64_t now_us)
-{
-	bool is_joining = !join->exchanges->synced;
-	size_t i = 0;
-
-	while (i < join->seed_count) {
-		struct seed seed = join->seeds[i];
-
-		if (seed.state != SEED_FOUND) {
-			i++;
-			continue;
-		}
-		if (is_joining && exchanges_are_opening(join->exchanges) &&
-			now_us < join->tried_us + ANSWER_US)
-			return;
-		remove_seed(join, &join->seeds[i]);
-		if (is_known(join, seed.start))
-			continue;
-		join->tried_us = now_us;
-		(void)!exchanges_open(
-			join->exchanges, &seed.address, symbol_count(join));
-	}
-}
+/* --- looking for others --- */
 
 /* Returns a random dead member; NULL if there is none. */
 static const struct member *
@@ -332,60 +204,93 @@ draw_dead(struct join *join)
 	}
 }
 
-void
-join_try_dead(struct join *join, uint64_t now_us)
+static void
+try_dead(struct join *join)
 {
 	size_t live = join->members->live_count;
 	const struct member *member = NULL;
 
-	if (live <= DEAD_CONTACT_COUNT ||
-		prng_below(join->prng, live) < DEAD_CONTACT_COUNT)
+	if (live <= SEEKER_COUNT || prng_below(join->prng, live) < SEEKER_COUNT)
 		member = draw_dead(join);
 	if (member != NULL)
-		probes_start(join->probes, PROBE_CONTACT, member, now_us);
+		probes_start(join->exchanges->host.probes, PROBE_CONTACT, member,
+			now_us(join));
+}
+
+/* Returns whether `*at_us` has come, and then moves it on by the interval. Rounds do
+ * not begin exactly on time, so half of one is tolerated. */
+static bool
+is_due(const struct join *join, uint64_t *at_us, uint64_t interval_us)
+{
+	if (now_us(join) + join->settings->probe_interval_us / 2 < *at_us)
+		return false;
+	*at_us = now_us(join) + interval_us;
+	return true;
+}
+
+void
+join_on_round(struct join *join, uint64_t elapsed_us)
+{
+	struct members *members = join->members;
+	bool is_cut_off =
+		members->live_count == 1 && remembered_cluster_size(members) > 1;
+
+	remembered_tick(members, elapsed_us / MS_US, join->exchanges->synced);
+	try_dead(join);
+	if (!join->exchanges->synced) {
+		if (members->live_count == 1 || !is_initialized(join))
+			try_lost(join, LOST_BATCH_COUNT, SEED_PEER);
+		return;
+	}
+	if (members_place(members, members->self) >= SEEKER_COUNT)
+		return;
+	if (is_due(join, &join->lost_at_us, LOST_INTERVAL_US) || is_cut_off)
+		try_lost(join, 1, SEED_HINT);
+	if (is_due(join, &join->redial_at_us, join->settings->rejoin_interval_us))
+		seeds_redial(&join->seeds);
+	/* A node that is alone looks up its seeds often anyway. */
+	if (join->fail_count == 0 && seeds_are_missing(&join->seeds) &&
+		is_due(join, &join->quick_at_us, QUICK_INTERVAL_US))
+		seeds_look_up(&join->seeds, true);
 }
 
 /* Reports that no seed answers, but only after a while: when a new cluster is started,
  * the first node is always alone for a moment. */
 static void
-tell_alone(struct join *join, bool alone, uint64_t now_us)
+tell_alone(struct join *join, bool alone)
 {
-	if (!alone || !has_others(join)) {
-		join->alone_us = now_us;
+	if (!alone || seeds_are_self(&join->seeds)) {
+		join->alone_us = now_us(join);
 		join->told_alone = false;
-	} else if (!join->told_alone && now_us - join->alone_us >= ALONE_US) {
+	} else if (!join->told_alone && now_us(join) - join->alone_us >= ALONE_US) {
 		join->told_alone = true;
-		outputs_notice(join->outputs, NOTICE_UNANSWERED, "", NULL);
+		outputs_notice(join->exchanges->outputs, NOTICE_UNANSWERED, "", NULL);
 	}
 }
 
 static void
-begin_lookup(struct join *join)
-{
-	memset(&join->lookup, 0, sizeof(join->lookup));
-	for (size_t i = 0; i < join->seed_count; i++)
-		join->seeds[i].is_listed = false;
-	outputs_bytes(join->outputs, OUTPUT_RESOLVE, bytes_of(NULL, 0));
-}
-
-static void
-look_up_seeds(struct join *join, uint64_t now_us)
+look_up_seeds(struct join *join)
 {
 	const struct settings *settings = join->settings;
 	bool alone = join->members->live_count <= 1 ||
-		     (join->restored && !join->exchanges->synced);
+		     (join->seeds.is_restored && !join->exchanges->synced);
+	/* Other uninitialized nodes are no company. */
+	bool hurries = alone || (!is_initialized(join) &&
+					join_sync_state(join) != SYNC_FETCHING &&
+					join_sync_state(join) != SYNC_REJECTING);
 	uint64_t interval_us =
-		alone ? backoff_us(JOIN_AGAIN_US, settings->join_interval_us,
-				join->fail_count)
-		      : settings->rejoin_interval_us;
+		hurries ? backoff_us(JOIN_AGAIN_US, settings->join_interval_us,
+				  join->fail_count)
+			: settings->rejoin_interval_us;
 
-	tell_alone(join, alone, now_us);
-	begin_lookup(join);
-	join->fail_count = alone ? join->fail_count + 1 : 0;
+	tell_alone(join, alone && !join->exchanges->readiness.is_rejecting);
+	seeds_look_up(&join->seeds, false);
+	join->fail_count = hurries ? join->fail_count + 1 : 0;
+	join->quick_at_us = now_us(join) + QUICK_INTERVAL_US;
 	/* A random part keeps nodes that were started together from doing this at the
 	 * same time. */
-	join->seeds_at_us =
-		now_us + interval_us - prng_below(join->prng, interval_us / 4 + 1);
+	join->seeds_at_us = now_us(join) + interval_us -
+			    prng_below(join->prng, interval_us / 4 + 1);
 }
 
 /* --- becoming synced --- */
@@ -397,48 +302,83 @@ has_answered(const struct join *join, const struct member *member)
 	       member->heard_us != 0;
 }
 
-/* Returns a synced member that answers or, if there is none, the node with the smallest
- * id. Returns NULL if that is this node. */
-static const struct member *
-find_leader(const struct join *join)
+/* The members that answer. */
+struct survey {
+	size_t count;
+	const struct member *synced;  /* any that is; NULL for none, as below */
+	const struct member *untaken; /* any whose state this node may lack */
+	/* For each claim, the one with the smallest id. */
+	const struct member *first[INIT_CLAIM_COUNT];
+};
+
+static struct survey
+take_survey(const struct join *join)
 {
 	const struct members *members = join->members;
-	const struct member *first = members->self;
+	struct survey survey = {0};
 
-	for (size_t i = 0; i < members->live_count; i++) {
+	for (size_t i = 0; i < members->live_count && survey.synced == NULL; i++) {
 		const struct member *member = members->live[i];
+		const struct member **first = &survey.first[member->init];
 
 		if (!has_answered(join, member))
 			continue;
+		survey.count++;
 		if (member->is_synced)
-			return member;
-		if (member->short_id < first->short_id)
-			first = member;
+			survey.synced = member;
+		if (!member->is_taken && survey.untaken == NULL)
+			survey.untaken = member;
+		if (*first == NULL || member->short_id < (*first)->short_id)
+			*first = member;
 	}
-	return first == members->self ? NULL : first;
+	return survey;
 }
 
-/* Fetches the state of the next member that answers. Returns false if this node has the
- * state of all of them. `*ret_count` is how many members answer. */
-static bool
-take_next(struct join *join, size_t *ret_count)
+static enum sync_state
+judge(const struct join *join, const struct survey *survey)
+{
+	const struct readiness *readiness = &join->exchanges->readiness;
+
+	if (readiness->is_rejecting)
+		return SYNC_REJECTING;
+	if (survey->synced != NULL)
+		return SYNC_FETCHING;
+	if (is_initialized(join))
+		return SYNC_COLLECTING;
+	if (survey->first[INIT_CLAIM_DONE] != NULL)
+		return SYNC_FETCHING;
+	if (readiness->knows_cluster || survey->first[INIT_CLAIM_SEEKING] != NULL)
+		return SYNC_SEEKING;
+	if (!readiness->may_bootstrap)
+		return survey->first[INIT_CLAIM_WILLING] != NULL ? SYNC_BOOTSTRAPPING
+								 : SYNC_PASSIVE;
+	return survey->count != 0 || seeds_are_self(&join->seeds) ? SYNC_BOOTSTRAPPING
+								  : SYNC_NO_SEED;
+}
+
+enum sync_state
+join_sync_state(const struct join *join)
+{
+	struct survey survey;
+
+	if (join->exchanges->synced)
+		return SYNC_DONE;
+	survey = take_survey(join);
+	return judge(join, &survey);
+}
+
+bool
+join_is_stale(const struct join *join)
 {
 	const struct members *members = join->members;
 
-	*ret_count = 0;
-	for (size_t i = 0; i < members->live_count; i++) {
-		const struct member *member = members->live[i];
-
-		if (!has_answered(join, member))
-			continue;
-		++*ret_count;
-		if (member->is_taken)
-			continue;
-		(void)!exchanges_open(
-			join->exchanges, &member->address, symbol_count(join));
-		return true;
-	}
-	return false;
+	for (size_t i = 0; i < members->live_count; i++)
+		if (has_answered(join, members->live[i]) || members->live[i]->is_taken)
+			return false;
+	return join->exchanges->synced &&
+	       (members->remembered.count != 0 ||
+		       (join->settings->seed_count != 0 &&
+			       !seeds_are_self(&join->seeds)));
 }
 
 /* Becomes synced without a synced member: this node has collected all that the members
@@ -447,6 +387,7 @@ static void
 become_first(struct join *join)
 {
 	const struct members *members = join->members;
+	bool bootstraps = !is_initialized(join);
 
 	assert(!join->exchanges->synced);
 	for (size_t i = 0; i < members->count; i++) {
@@ -457,31 +398,106 @@ become_first(struct join *join)
 				    member->state != MEMBER_LEFT &&
 				    !has_answered(join, member);
 	}
-	exchanges_set_synced(join->exchanges, true);
-	outputs_notice(join->outputs, NOTICE_SYNCED, "", NULL);
+	readiness_set(join->exchanges,
+		bootstraps ? INIT_LOCAL : join->exchanges->readiness.init, true);
+	outputs_notice(join->exchanges->outputs,
+		bootstraps            ? NOTICE_BOOTSTRAPPED
+		: join_is_stale(join) ? NOTICE_STALE
+				      : NOTICE_SYNCED,
+		"", NULL);
+}
+
+enum err
+join_bootstrap(struct join *join)
+{
+	struct survey survey = take_survey(join);
+
+	if (is_initialized(join))
+		return ERR_OK;
+	if (survey.synced != NULL || survey.first[INIT_CLAIM_DONE] != NULL)
+		return ERR_CONFLICT;
+	remembered_release(join->members);
+	become_first(join);
+	return ERR_OK;
 }
 
 static void
-seek_sync(struct join *join, uint64_t now_us)
+sync_with(struct join *join, const struct member *member)
 {
-	const struct member *leader = find_leader(join);
-	size_t count;
+	if (now_us(join) >= join->exchanges->readiness.retry_at_us)
+		(void)!exchanges_open(join->exchanges, &member->address,
+			seeds_symbol_count(&join->seeds));
+}
 
-	assert(!join->exchanges->synced);
-	/* A node that has been alone for long looks less often. */
-	join->sync_at_us =
-		now_us + (join->members->live_count > 1 ||
-						 now_us - join->start_us < SYNC_FIRST_US
-					 ? SYNC_INTERVAL_US
-					 : SECOND_US);
-	if (leader != NULL && leader->is_synced)
-		(void)!exchanges_open(
-			join->exchanges, &leader->address, symbol_count(join));
-	else if (leader != NULL)
-		probes_start(join->probes, PROBE_MEASURE, leader, now_us);
-	else if (now_us - join->start_us >= SYNC_FIRST_US && !take_next(join, &count) &&
-		 (count != 0 || join->restored))
+/* Nobody else is to be expected by a host that has always been the only one, and nobody
+ * else has a key that was generated at this start. */
+static bool
+has_waited(const struct join *join)
+{
+	return now_us(join) - join->start_us >= SYNC_FIRST_US ||
+	       (!had_peers(join) && seeds_are_self(&join->seeds) &&
+		       (is_initialized(join) || join->settings->has_new_key));
+}
+
+/* Leaves it to the node with the smallest id to collect the states, or does so. */
+static void
+elect(struct join *join, const struct survey *survey)
+{
+	enum init_claim claim = join->exchanges->host.probes->init;
+	const struct member *leader =
+		survey->first[is_initialized(join) ? claim : INIT_CLAIM_WILLING];
+	uint64_t limit_us = LEADER_TIME_US + LEADER_TIME_EACH_US * join->members->count;
+
+	if (claim == INIT_CLAIM_PASSIVE ||
+		(leader != NULL && leader->short_id < join->members->self->short_id &&
+			now_us(join) - join->start_us < limit_us))
+		probes_start(join->exchanges->host.probes, PROBE_MEASURE, leader,
+			now_us(join));
+	else if (has_waited(join) && survey->untaken != NULL)
+		sync_with(join, survey->untaken);
+	else if (has_waited(join))
 		become_first(join);
+}
+
+static void
+seek_sync(struct join *join)
+{
+	struct survey survey = take_survey(join);
+	enum sync_state state = judge(join, &survey);
+	bool is_early = now_us(join) - join->start_us < SYNC_FIRST_US;
+	const struct member *source = survey.synced;
+
+	/* A node that has been alone for long looks less often. */
+	join->sync_at_us = now_us(join) + (is_early || join->members->live_count > 1
+							  ? SYNC_INTERVAL_US
+							  : SECOND_US);
+	if (source == NULL && !is_initialized(join))
+		source = survey.first[INIT_CLAIM_DONE];
+	if (source != NULL) {
+		sync_with(join, source);
+		return;
+	}
+	if (now_us(join) >= join->redial_at_us) {
+		join->redial_at_us =
+			now_us(join) + (is_early ? REDIAL_INTERVAL_US
+						 : join->settings->join_interval_us);
+		seeds_redial(&join->seeds);
+	}
+	if (is_initialized(join) || state == SYNC_BOOTSTRAPPING)
+		elect(join, &survey);
+}
+
+/* A state that began on this node lacks the tombstones of the cluster that it meets. */
+void
+join_on_state(struct join *join, const struct member *member)
+{
+	const struct readiness *readiness = &join->exchanges->readiness;
+
+	if (readiness->init == INIT_LOCAL && member->init == INIT_CLAIM_DONE &&
+		!member->was_uninitialized && !member->has_sent_tombstones &&
+		member_is_live(member) && now_us(join) >= readiness->retry_at_us &&
+		exchanges_open(join->exchanges, &member->address, EXCHANGE_TELL))
+		readiness_back_off(join->exchanges);
 }
 
 static uint64_t
@@ -494,19 +510,16 @@ void
 join_tick(struct join *join, struct now now)
 {
 	if (now.mono_us >= join->seeds_at_us)
-		look_up_seeds(join, now.mono_us);
-	if (now.mono_us >= next_seed_at_us(join)) {
-		ask_seeds(join, now.mono_us);
-		contact_seeds(join, now.mono_us);
-	}
+		look_up_seeds(join);
+	seeds_tick(&join->seeds);
 	if (now.mono_us >= sync_at_us(join))
-		seek_sync(join, now.mono_us);
+		seek_sync(join);
 }
 
 uint64_t
 join_deadline(const struct join *join)
 {
-	uint64_t seed_us = next_seed_at_us(join);
+	uint64_t seed_us = seeds_deadline(&join->seeds);
 	uint64_t deadline_us = join->seeds_at_us;
 
 	if (sync_at_us(join) < deadline_us)

@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <stdbool.h>
+
+struct status;
+
+/*
+ * Explains why a node is not synced, for the status and for requests that have to wait
+ * for it. The method cluster.bootstrap is here too.
+ */
+
+/* Returns a sentence that says what the node waits for, and what to do about it. The
+ * node must not be synced. */
+const char *readiness_explain(const struct status *status);
+
+/* Returns whether the node is uninitialized, and stays so until another host or the
+ * operator acts. */
+bool readiness_is_blocked(const struct status *status);

@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include "base/bytes.h"
+#include "base/err.h"
+
+struct persistence;
+
+/*
+ * The rows that the daemon adds to those of the node: the id and name of the node, the
+ * name of its cluster, the clocks of the state, and how it was initialized. An imported
+ * state has OLD_WRITERS_KEY too. Release 0.2 ignores rows that it does not know.
+ */
+
+/* Reads them into `persistence`. Returns ERR_MALFORMED, or ERR_INVALID if the state has
+ * keys of another cluster, each with a message in the log. */
+MUST_CHECK enum err own_rows_read(struct persistence *persistence);
+
+/* Logs that the state has rows that cannot be read, and returns ERR_MALFORMED. */
+enum err own_rows_refuse(const struct persistence *persistence);
+
+/* Adds those that change to the batch. It has to hold all changes of the node. */
+void own_rows_put(struct persistence *persistence);
+
+/* The value of OLD_WRITERS_KEY, and its row for a new journal. */
+struct bytes own_rows_old_writers(const struct persistence *persistence);
+void own_rows_put_old_writers(struct persistence *persistence);

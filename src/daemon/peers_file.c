@@ -1,0 +1,255 @@
+/* SPDX-License-Identifier: MIT */
+#include "daemon/peers_file.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <syslog.h>
+#include <unistd.h>
+
+#include <sodium.h>
+
+#include "base/address.h"
+#include "base/bytes.h"
+#include "base/mem.h"
+#include "base/now.h"
+#include "daemon/file_writer.h"
+#include "daemon/log.h"
+#include "gossip/node.h"
+#include "gossip/request.h"
+#include "gossip/settings.h"
+#include "storage/storage.h"
+#include "wire/member_info.h"
+
+/* The least time between two writes, and after a failure. The ages of lost peers are
+ * saved once in the longest one. */
+#define WRITE_INTERVAL_US (200 * MS_US)
+#define RETRY_INTERVAL_US (10 * SECOND_US)
+#define AGE_INTERVAL_US (3600 * SECOND_US)
+
+#define LINE_SIZE ((size_t)256)
+#define FILE_SIZE_MAX ((size_t)64 * 1024)
+
+#define CLUSTER_WORD "cluster "
+#define BYTE_ORDER_MARK "\xef\xbb\xbf"
+
+static const char *const state_words[PEER_STATE_COUNT] = {
+	[PEER_LIVE] = "live",
+	[PEER_MISSING] = "missing",
+	[PEER_DEAD] = "dead",
+	[PEER_LEFT] = "left",
+};
+
+/* --- reading --- */
+
+enum err
+peers_file_parse(const char *line, struct remembered_peer *ret_peer)
+{
+	struct remembered_peer peer = {0};
+	char state[8];
+	char id[2 * NODE_ID_SIZE + 1];
+	char address[ADDRESS_TEXT_SIZE];
+	char seconds[13];
+	size_t id_len = 0;
+	int name_at = 0;
+
+	if (sscanf(line, "%7s %32s %55s %12[0-9]%*[ \t]%n", state, id, address, seconds,
+		    &name_at) != 4 ||
+		name_at == 0 || line[name_at] == '\0' ||
+		strlen(line + name_at) > NODE_NAME_LEN_MAX ||
+		sodium_hex2bin(peer.id, NODE_ID_SIZE, id, strlen(id), NULL, &id_len,
+			NULL) != 0 ||
+		id_len != NODE_ID_SIZE ||
+		address_parse(address, 0, &peer.address) != ERR_OK ||
+		peer.address.port == 0)
+		return ERR_MALFORMED;
+	while (peer.state < PEER_STATE_COUNT &&
+		strcmp(state, state_words[peer.state]) != 0)
+		peer.state++;
+	if (peer.state == PEER_STATE_COUNT || short_id_of(peer.id) == 0 ||
+		!bytes_is_utf8(bytes_of_string(line + name_at)) ||
+		bytes_has_control(bytes_of_string(line + name_at)))
+		return ERR_MALFORMED;
+	peer.lost_ms = strtoull(seconds, NULL, 10) * SECOND_MS;
+	snprintf(peer.name, sizeof(peer.name), "%s", line + name_at);
+	*ret_peer = peer;
+	return ERR_OK;
+}
+
+static void
+note_damage(struct peers_file *file, const char *what)
+{
+	log_message(
+		LOG_WARNING, "%s: %s; some peers may be forgotten", file->path, what);
+	node_restore_peer(file->node, NULL);
+}
+
+static void
+take_lines(struct peers_file *file, char *text)
+{
+	bool is_damaged = false;
+	char *rest;
+
+	if (strncmp(text, BYTE_ORDER_MARK, strlen(BYTE_ORDER_MARK)) == 0)
+		text += strlen(BYTE_ORDER_MARK);
+	for (char *line = strtok_r(text, "\r\n", &rest); line != NULL;
+		line = strtok_r(NULL, "\r\n", &rest)) {
+		struct remembered_peer peer;
+
+		line += strspn(line, " \t");
+		for (size_t len = strlen(line);
+			len > 1 && strchr(" \t", line[len - 1]) != NULL;)
+			line[--len] = '\0';
+		if (line[0] == '#' || line[0] == '\0')
+			continue;
+		if (strncmp(line, CLUSTER_WORD, strlen(CLUSTER_WORD)) == 0) {
+			file->is_due =
+				strcmp(line + strlen(CLUSTER_WORD), file->cluster) != 0;
+			if (file->is_due)
+				return;
+		} else if (peers_file_parse(line, &peer) == ERR_OK) {
+			node_restore_peer(file->node, &peer);
+		} else {
+			is_damaged = true;
+		}
+	}
+	if (is_damaged)
+		note_damage(file, "a line is not valid");
+}
+
+static void
+load(struct peers_file *file)
+{
+	int fd = open(file->path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	char *text = mem_new(FILE_SIZE_MAX + 1);
+	ssize_t len = fd < 0 ? -1 : read(fd, text, FILE_SIZE_MAX);
+
+	if (len < 0 && errno != ENOENT)
+		note_damage(file, strerror(errno));
+	else if (len >= 0 && strlen(text) != (size_t)len)
+		note_damage(file, "not a text file");
+	else if (len >= 0)
+		take_lines(file, text);
+	if (fd >= 0)
+		close(fd);
+	free(text);
+}
+
+/* --- writing --- */
+
+static struct file
+file_of(const struct peers_file *file)
+{
+	size_t size = (PEER_COUNT_MAX + 2) * LINE_SIZE;
+	char *text = sodium_malloc(size);
+	struct remembered_peer peer;
+	size_t cursor = 0;
+	size_t len;
+
+	if (text == NULL)
+		abort();
+	len = (size_t)snprintf(text, size,
+		"# Remembered peers, written by rumord(8).\n" CLUSTER_WORD "%s\n",
+		file->cluster);
+	while (node_next_peer(file->node, &cursor, &peer)) {
+		char id[2 * NODE_ID_SIZE + 1];
+		char address[ADDRESS_TEXT_SIZE];
+
+		len += (size_t)snprintf(text + len, size - len,
+			"%s %s %s %" PRIu64 " %s\n", state_words[peer.state],
+			sodium_bin2hex(id, sizeof(id), peer.id, NODE_ID_SIZE),
+			address_format(&peer.address, address),
+			peer.lost_ms / SECOND_MS, peer.name);
+	}
+	return (struct file){.path = mem_copy_string(file->path), .text = text};
+}
+
+static void
+on_written(void *context, enum err result, const char *reason)
+{
+	struct peers_file *file = context;
+
+	if (result != ERR_OK && !file->is_failing)
+		log_message(LOG_WARNING, "%s; retrying", reason);
+	file->is_failing = result != ERR_OK;
+	file->is_due |= file->is_failing;
+}
+
+static bool
+has_changed(const struct peers_file *file)
+{
+	return file->is_due || file->version != node_peers_version(file->node);
+}
+
+static bool
+has_lost_peers(const struct peers_file *file)
+{
+	struct remembered_peer peer;
+	size_t cursor = 0;
+
+	while (node_next_peer(file->node, &cursor, &peer))
+		if (peer.state != PEER_LIVE)
+			return true;
+	return false;
+}
+
+void
+peers_file_turn(struct peers_file *file, uint64_t now_us)
+{
+	uint64_t interval_us = file->is_failing ? RETRY_INTERVAL_US : WRITE_INTERVAL_US;
+	struct file files[FILES_MAX] = {{0}};
+
+	if (!has_changed(file))
+		interval_us = AGE_INTERVAL_US;
+	if (now_us - file->written_us < interval_us ||
+		file_writer_is_busy(file->writer) ||
+		(!has_changed(file) && !has_lost_peers(file)))
+		return;
+	file->version = node_peers_version(file->node);
+	file->is_due = false;
+	file->written_us = now_us;
+	files[0] = file_of(file);
+	file_writer_start(file->writer, files);
+}
+
+/* --- starting and ending --- */
+
+void
+peers_file_start(struct peers_file *file, const char *directory, const char *cluster,
+	struct event_base *base, struct node *node)
+{
+	if (sodium_init() < 0)
+		abort();
+	*file = (struct peers_file){
+		.path = mem_format("%s/" PEERS_FILE, directory),
+		.cluster = cluster,
+		.node = node,
+		.writer = file_writer_new(base, on_written, file),
+	};
+	file_clean(file->path);
+	load(file);
+}
+
+void
+peers_file_close(struct peers_file *file, bool is_disk_working)
+{
+	char reason[STORAGE_REASON_SIZE];
+	struct file last;
+
+	/* A write that is under way may never end. */
+	if (file->path == NULL ||
+		(!is_disk_working && file_writer_is_busy(file->writer)))
+		return;
+	file_writer_free(file->writer);
+	if (is_disk_working && (has_changed(file) || has_lost_peers(file))) {
+		last = file_of(file);
+		if (file_write(&last, reason) != ERR_OK)
+			log_message(LOG_WARNING, "%s", reason);
+		file_fini(&last);
+	}
+	free(file->path);
+	*file = (struct peers_file){0};
+}

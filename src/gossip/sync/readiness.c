@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: MIT */
+#include "gossip/sync/readiness.h"
+
+#include <assert.h>
+
+#include "base/backoff.h"
+#include "base/now.h"
+#include "gossip/broadcast/merge.h"
+#include "gossip/membership/members.h"
+#include "gossip/membership/probe.h"
+#include "gossip/membership/remembered.h"
+#include "gossip/outputs.h"
+#include "gossip/sync/exchange.h"
+#include "gossip/sync/exchanges.h"
+#include "gossip/sync/stream_sync.h"
+#include "gossip/types.h"
+
+#define RETRY_MIN_US (1 * SECOND_US)
+#define RETRY_MAX_US (60 * SECOND_US)
+
+static enum init_claim
+claim_of(const struct readiness *readiness)
+{
+	if (readiness->init != INIT_NONE)
+		return INIT_CLAIM_DONE;
+	if (readiness->knows_cluster)
+		return INIT_CLAIM_SEEKING;
+	return readiness->may_bootstrap ? INIT_CLAIM_WILLING : INIT_CLAIM_PASSIVE;
+}
+
+void
+readiness_set(struct exchanges *exchanges, enum init_state init, bool is_synced)
+{
+	struct readiness *readiness = &exchanges->readiness;
+
+	assert(init != INIT_UNRECORDED && (init != INIT_NONE || !is_synced));
+	readiness->init = init;
+	exchanges->synced = is_synced;
+	exchanges->host.probes->is_synced = is_synced;
+	exchanges->host.probes->init = claim_of(readiness);
+	if (init != INIT_NONE || readiness->knows_cluster)
+		remembered_activate(exchanges->host.members);
+}
+
+void
+readiness_note_cluster(struct exchanges *exchanges)
+{
+	exchanges->readiness.knows_cluster = true;
+	readiness_set(exchanges, exchanges->readiness.init, exchanges->synced);
+}
+
+void
+readiness_on_state(struct exchanges *exchanges, struct member *member,
+	const struct state_summary *state)
+{
+	if (state->init == INIT_CLAIM_DONE && !exchanges->readiness.knows_cluster)
+		readiness_note_cluster(exchanges);
+	if (member == NULL)
+		return;
+	member->is_synced = state->synced;
+	member->init = state->init;
+	member->was_uninitialized |= state->init != INIT_CLAIM_DONE;
+}
+
+void
+readiness_back_off(struct exchanges *exchanges)
+{
+	struct readiness *readiness = &exchanges->readiness;
+
+	readiness->retry_at_us =
+		exchanges->host.now->mono_us +
+		backoff_us(RETRY_MIN_US, RETRY_MAX_US, readiness->attempt_count++);
+}
+
+/* Notes that this node has everything that the member had when it sent that summary. */
+static void
+note_complete(struct exchanges *exchanges, struct member *member, enum init_claim claim,
+	bool is_synced)
+{
+	struct readiness *readiness = &exchanges->readiness;
+	enum init_state init = readiness->init;
+
+	assert(member != exchanges->host.members->self);
+	member->is_taken = true;
+	readiness->is_rejecting = false;
+	if (claim != INIT_CLAIM_DONE)
+		return;
+	if (init == INIT_NONE && (readiness->has_tombstones || member->no_streams))
+		init = INIT_LOCAL;
+	if (init == INIT_NONE)
+		return;
+	if (member->has_sent_tombstones && !member->was_uninitialized)
+		init = INIT_JOINED;
+	if (is_synced && !exchanges->synced)
+		outputs_notice(exchanges->outputs, NOTICE_SYNCED, member->name,
+			&member->address);
+	readiness_set(exchanges, init, exchanges->synced || is_synced);
+}
+
+void
+readiness_on_exchange(struct exchanges *exchanges, struct member *member,
+	const struct exchange *exchange)
+{
+	const struct state_summary *state = &exchange->state;
+	struct readiness *readiness = &exchanges->readiness;
+
+	/* A datagram may have brought a later summary, and initialization is final. */
+	if (!member->agreement_known || state->init == INIT_CLAIM_DONE)
+		member->init = state->init;
+	member->was_uninitialized |= state->init != INIT_CLAIM_DONE;
+	readiness_on_state(exchanges, NULL, state);
+	if (exchange->stream_sync->lists && state->init == INIT_CLAIM_DONE)
+		member->has_sent_tombstones = readiness->has_tombstones = true;
+	if (exchanges->host.merge->rejected_keys != exchange->rejected_before) {
+		readiness->is_rejecting = true;
+		readiness_back_off(exchanges);
+	} else if (!exchange->peer.awaits) {
+		note_complete(exchanges, member, state->init, state->synced);
+	}
+}
+
+void
+readiness_on_agreement(struct exchanges *exchanges, struct member *member)
+{
+	note_complete(exchanges, member, member->init, member->is_synced);
+}
