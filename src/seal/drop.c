@@ -15,5 +15,5 @@ seal_drop(struct seal_drops drops[SEAL_DROP_COUNT], enum err err,
 		why = SEAL_DROP_DAMAGED;
 	else if (err == ERR_DUPLICATE)
 		why = SEAL_DROP_REPEATED;
-	drops[why] = (struct seal_drops){drops[why].count + 1, *from};
+	drops[why] = (struct seal_drops){.count = drops[why].count + 1, .from = *from};
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/address.h"
@@ -20,6 +21,8 @@ enum seal_drop {
 struct seal_drops {
 	uint64_t count;
 	struct address from;
+	bool has_key_id; /* for a packet with a foreign key */
+	uint16_t key_id; /* as the packet claims, see key_id() */
 };
 
 /* Counts one. The reason is ERR_VERSION, ERR_FOREIGN, ERR_MALFORMED or ERR_DUPLICATE in

@@ -14,6 +14,7 @@
 
 struct keyring {
 	size_t count;
+	uint64_t revocations;
 	struct key keys[KEY_COUNT_MAX]; /* the best one first */
 	uint8_t cluster[crypto_generichash_BYTES];
 };
@@ -254,6 +255,19 @@ keyring_remove(struct keyring *keyring, uint64_t name)
 	memmove(&keyring->keys[i], &keyring->keys[i + 1],
 		(keyring->count - i) * sizeof(keyring->keys[0]));
 	sodium_memzero(&keyring->keys[keyring->count], sizeof(keyring->keys[0]));
+}
+
+void
+keyring_revoke(struct keyring *keyring, uint64_t name)
+{
+	keyring_remove(keyring, name);
+	keyring->revocations++;
+}
+
+uint64_t
+keyring_revocations(const struct keyring *keyring)
+{
+	return keyring->revocations;
 }
 
 /* --- text --- */

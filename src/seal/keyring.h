@@ -100,6 +100,12 @@ bool keyring_use(struct keyring *keyring, uint64_t name);
 
 void keyring_remove(struct keyring *keyring, uint64_t name);
 
+/* Removes a key that may be compromised. Open streams end if their key is gone. */
+void keyring_revoke(struct keyring *keyring, uint64_t name);
+
+/* Returns how many keys have been revoked. */
+uint64_t keyring_revocations(const struct keyring *keyring);
+
 /* --- as text: "NUMBER SECRET", with "by-hand" or "spare" after it --- */
 
 /* The caller wipes the text with sodium_memzero(). */

@@ -68,6 +68,7 @@ packet_open(const struct keyring *keyring, struct bytes bytes, uint8_t *room,
 		return ERR_VERSION;
 	ret_packet->kind = (enum packet_kind)kind;
 	ret_packet->key = keyring_find_id(keyring, id);
+	ret_packet->key_id = id;
 	ret_packet->to = read_u16(&reader);
 	ret_packet->start = read_u64(&reader);
 	ret_packet->number = read_varint(&reader);

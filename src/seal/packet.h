@@ -23,6 +23,7 @@ enum packet_kind {
 struct packet {
 	enum packet_kind kind;
 	const struct key *key; /* that it is sealed with */
+	uint16_t key_id;       /* set by packet_open(), also for a foreign key */
 	uint16_t to;           /* packet_to() of the receiver, or TO_ANYBODY */
 	uint64_t start;        /* of the sender */
 	uint64_t number;       /* the sender counts its packets */

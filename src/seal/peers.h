@@ -24,8 +24,9 @@ struct peer {
 	uint64_t start;
 	struct address addresses[PEER_ADDRESS_COUNT]; /* that it was last heard from */
 	struct window window;
-	uint64_t key;  /* the name of the best key that it is known to have, */
-	uint64_t uses; /* and of the best that its packets to this node came with */
+	uint64_t key;      /* the name of the best key that it is known to have, */
+	uint64_t uses;     /* and of the best that its packets to this node came with */
+	uint64_t response; /* the token of the last notice that it has responded to */
 
 	/* When it was last sent these unasked; 0 = never. Each has a time of its own,
 	 * since a stranger can have the first one sent by repeating packets. */

@@ -42,6 +42,8 @@ enum phase {
 
 struct sealed_stream {
 	const struct keyring *keyring;
+	uint64_t key;         /* the name of the one that both sides have agreed on */
+	uint64_t revocations; /* of the keyring at that time */
 	enum phase phase;
 	bool is_opener;
 	uint8_t nonces[2][NONCE_SIZE]; /* that of the opener first */
@@ -125,6 +127,9 @@ sealed_stream_receive(
 	struct sealed_stream *stream, struct bytes bytes, struct buffer *plain)
 {
 	assert(stream->phase == PHASE_CHUNKS);
+	if (keyring_revocations(stream->keyring) != stream->revocations &&
+		keyring_find(stream->keyring, stream->key) == NULL)
+		return ERR_FOREIGN;
 	for (;;) {
 		struct bytes kept = buffer_bytes(&stream->input);
 		struct bytes chunk = kept.len > 0 ? kept : bytes;
@@ -196,6 +201,8 @@ agree(struct sealed_stream *stream, const struct key *key, uint8_t header[HEADER
 	uint8_t out_key[sizeof(stream->in_key)];
 	struct bytes none = bytes_of(NULL, 0);
 
+	stream->key = key->name;
+	stream->revocations = keyring_revocations(stream->keyring);
 	make_hash(stream, key, stream->is_opener ? FOR_OPENER_KEY : FOR_OTHER_KEY, none,
 		out_key, sizeof(out_key));
 	make_hash(stream, key, stream->is_opener ? FOR_OTHER_KEY : FOR_OPENER_KEY, none,

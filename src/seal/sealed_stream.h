@@ -51,6 +51,7 @@ void sealed_stream_send(
 	struct sealed_stream *stream, struct bytes bytes, struct buffer *output);
 
 /* After the greeting: takes bytes from the other side and appends what they contain to
- * `plain`. Returns ERR_MALFORMED if they were changed; the stream is then of no use. */
+ * `plain`. Returns ERR_MALFORMED if they were changed, or ERR_FOREIGN if its key was
+ * revoked; the stream is then of no use. */
 MUST_CHECK enum err sealed_stream_receive(
 	struct sealed_stream *stream, struct bytes bytes, struct buffer *plain);

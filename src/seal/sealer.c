@@ -16,18 +16,10 @@
 #include "seal/packet.h"
 #include "seal/peers.h"
 #include "seal/questions.h"
+#include "seal/sealer_parts.h"
 #include "seal/window.h"
 #include "wire/limits.h"
 
-/* The first byte in a control packet. */
-enum control {
-	CONTROL_ASK = 1,     /* u64 question; then zeros, to make room for the answer */
-	CONTROL_ANSWER = 2,  /* u64 question, varint age; u64 question, or nothing */
-	CONTROL_REACHED = 3, /* varint number of your last packet that has arrived */
-	CONTROL_KEY = 4,     /* u32 number, u64 name; the secret, or nothing */
-};
-
-#define PACKET_SIZE_MAX (SEALER_DATAGRAM_SIZE_MAX + SEALER_OVERHEAD_MAX)
 #define CONTROL_SIZE_MAX 64
 #define ANSWER_SIZE_MAX (1 + 8 + 3 + 8) /* an ASK is as long, if it may be */
 
@@ -39,28 +31,6 @@ static_assert(PACKET_OVERHEAD_MAX - WIRE_HEADER_SIZE <= SEALER_OVERHEAD_MAX,
 
 /* How often a peer is told something unasked at most. */
 #define TELL_AGAIN_US (1 * SECOND_US)
-
-/* The first packet that was sent in a second. */
-struct first {
-	uint64_t second;
-	uint64_t number;
-};
-
-struct sealer {
-	struct keyring *keyring;
-	struct header header;
-	uint64_t number; /* of the last packet sent */
-	struct first firsts[2];
-	struct questions questions;
-	struct peers peers;
-	struct held held;
-	struct seal_drops *drops;
-	bool has_new_key;
-	bool was_put_back;
-	struct bytes packets[KEY_COUNT_MAX];
-	uint8_t out[KEY_COUNT_MAX][PACKET_SIZE_MAX];
-	uint8_t plain[SEALER_DATAGRAM_SIZE_MAX]; /* of the last packet that came in */
-};
 
 /* A packet that came in. */
 struct arrival {
@@ -197,6 +167,19 @@ sealer_seal(struct sealer *sealer, const struct address *to, struct bytes datagr
 	}
 	*ret_packets = sealer->packets;
 	return count;
+}
+
+struct bytes
+sealer_seal_control(struct sealer *sealer, const struct peer *peer, struct bytes body,
+	uint64_t now_us)
+{
+	const struct key *key = common_key(sealer, peer);
+
+	if (key == NULL)
+		return bytes_of(NULL, 0);
+	count_packet(sealer, now_us);
+	return seal(sealer, key, PACKET_CONTROL, packet_to(peer->start), body,
+		sealer->out[0]);
 }
 
 /* --- replies --- */
@@ -444,6 +427,7 @@ take_control(
 {
 	struct reader reader = reader_of(arrival->packet.body);
 	uint8_t type = read_u8(&reader);
+	struct peer *peer;
 
 	if (arrival->packet.start == sealer->header.sender)
 		return;
@@ -459,6 +443,13 @@ take_control(
 		break;
 	case CONTROL_KEY:
 		take_key(sealer, arrival, &reader, ret_opened);
+		break;
+	case CONTROL_NOTICE:
+	case CONTROL_RESPONSE:
+		peer = accept(sealer, arrival, ret_opened);
+		if (peer != NULL)
+			ret_opened->reply = sealer_take_notice(
+				sealer, peer, &arrival->packet, arrival->now_us);
 		break;
 	default:
 		break; /* of a later version */
@@ -529,6 +520,10 @@ sealer_open(struct sealer *sealer, const struct address *from, struct bytes pack
 	*ret_opened = (struct opened){0};
 	if (err != ERR_OK) {
 		seal_drop(sealer->drops, err, from);
+		if (err == ERR_FOREIGN) {
+			sealer->drops[SEAL_DROP_FOREIGN].has_key_id = true;
+			sealer->drops[SEAL_DROP_FOREIGN].key_id = arrival.packet.key_id;
+		}
 	} else if (!arrival.packet.key->is_kept) {
 		/* An answer would say that this node has the key for good. Who does not
 		 * know which keys it has sends the same packet under the others, too.

@@ -3,6 +3,7 @@
 
 #include "base/address.h"
 #include "base/bytes.h"
+#include "base/pack.h"
 #include "seal/drop.h"
 #include "seal/keyring.h"
 #include "wire/header.h"
@@ -67,3 +68,24 @@ bool sealer_has_new_key(struct sealer *sealer);
 /* Returns whether others have received packets from this start that it has not sent:
  * the machine was put back with its memory, or copied with it. It needs a new start. */
 bool sealer_was_put_back(const struct sealer *sealer);
+
+/* --- notices: requests and responses between the owners of two sealers --- */
+
+#define SEALER_NOTICE_SIZE_MAX 1200
+
+/* Is given the body of each notice or response, and the key that it came with. Returns
+ * whether the body is accepted; for a notice, `response` is then sent back. */
+typedef bool (*sealer_notice_handler)(void *context, const struct key *over,
+	struct bytes body, struct writer *response);
+
+/* Without a handler, notices are ignored. */
+void sealer_on_notice(
+	struct sealer *sealer, sealer_notice_handler handler, void *context);
+
+/* Returns a notice for a start and where to send it; valid until the next call. It is
+ * empty if that start has not proved to be alive. The response repeats the token. */
+struct bytes sealer_seal_notice(struct sealer *sealer, uint64_t start, uint64_t token,
+	struct bytes body, uint64_t now_us, struct address *ret_to);
+
+/* Returns the token of the last accepted response from a start, or 0. */
+uint64_t sealer_response_of(const struct sealer *sealer, uint64_t start);

@@ -245,6 +245,26 @@ START_TEST(what_was_changed_ends_the_stream)
 }
 END_TEST
 
+START_TEST(a_stream_ends_when_its_key_is_revoked)
+{
+	struct keyring *keyring = sides[1].keyring;
+
+	add_same_keys();
+	add_key(1, 2, other);
+	begin();
+	greet(BUFFER_SIZE);
+	/* A rotation interrupts nothing. */
+	keyring_remove(keyring, keyring_at(keyring, 1)->name);
+	send(0, "before");
+	ck_assert_int_eq(carry(0, BUFFER_SIZE), ERR_OK);
+	add_key(1, 3, (const uint8_t[KEY_SECRET_SIZE]){9});
+	keyring_revoke(keyring, keyring_at(keyring, 1)->name);
+	send(0, "after");
+	ck_assert_int_eq(carry(0, BUFFER_SIZE), ERR_FOREIGN);
+	assert_heard(1, "before");
+}
+END_TEST
+
 static Suite *
 sealed_stream_suite(void)
 {
@@ -259,6 +279,7 @@ sealed_stream_suite(void)
 	tcase_add_test(tests, who_does_not_greet_is_known_by_the_first_byte);
 	tcase_add_test(tests, a_recorded_stream_says_nothing);
 	tcase_add_loop_test(tests, what_was_changed_ends_the_stream, 0, 4);
+	tcase_add_test(tests, a_stream_ends_when_its_key_is_revoked);
 	return suite;
 }
 

@@ -483,6 +483,45 @@ START_TEST(a_key_that_is_not_on_disk_is_not_counted_on)
 }
 END_TEST
 
+static bool
+count_notice(void *context, const struct key *over, struct bytes body,
+	struct writer *response)
+{
+	ck_assert_uint_eq(over->number, 1);
+	write_raw(response, body);
+	++*(size_t *)context;
+	return true;
+}
+
+START_TEST(a_notice_needs_a_proved_peer_and_counts_once)
+{
+	struct sealer *sealer = sides[0].sealer;
+	struct bytes body = bytes_of_string("notice");
+	size_t counts[2] = {0};
+	struct address to;
+	size_t notice;
+
+	ck_assert_uint_eq(sealer_seal_notice(sealer, 2, 7, body, now_us, &to).len, 0);
+	say(0, 1, ping);
+	deliver_all();
+	sealer_on_notice(sealer, count_notice, &counts[0]);
+	put(0, 1, sealer_seal_notice(sealer, 2, 7, body, now_us, &to));
+	deliver_all();
+	ck_assert_uint_eq(sealer_response_of(sealer, 2), 0);
+
+	sealer_on_notice(sides[1].sealer, count_notice, &counts[1]);
+	notice = sent_count;
+	put(0, 1, sealer_seal_notice(sealer, 2, 8, body, now_us, &to));
+	deliver_all();
+	deliver(notice);
+	deliver_all();
+	ck_assert(address_equal(&to, &sides[1].address));
+	ck_assert_uint_eq(sealer_response_of(sealer, 2), 8);
+	ck_assert_uint_eq(counts[0], 1);
+	ck_assert_uint_eq(counts[1], 1);
+}
+END_TEST
+
 static Suite *
 sealer_suite(void)
 {
@@ -509,6 +548,7 @@ sealer_suite(void)
 	tcase_add_test(tests,
 		a_key_that_the_other_one_has_is_used_while_a_better_one_is_written);
 	tcase_add_test(tests, a_key_that_is_not_on_disk_is_not_counted_on);
+	tcase_add_test(tests, a_notice_needs_a_proved_peer_and_counts_once);
 	return suite;
 }
 
