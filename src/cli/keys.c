@@ -15,31 +15,78 @@
 
 /* --- list --- */
 
-static json_t *
-row_of(const json_t *key, uint64_t all)
+#define NAMES_SIZE 1200
+
+/* Writes "web1,web2". */
+static const char *
+join_names(const json_t *array, const char *separator, char names[NAMES_SIZE])
 {
-	const json_t *lacking = json_object_get(key, "lacking");
+	size_t len = 0;
+
+	names[0] = '\0';
+	for (size_t i = 0; i < json_array_size(array) && len < NAMES_SIZE; i++)
+		len += (size_t)snprintf(names + len, NAMES_SIZE - len, "%s%s",
+			i == 0 ? "" : separator,
+			json_string_value(json_array_get(array, i)));
+	return names;
+}
+
+/* Writes for whom a key is kept. */
+static const char *
+absent_names(const json_t *grace, const char *separator, char names[NAMES_SIZE])
+{
+	size_t len =
+		strlen(join_names(json_object_get(grace, "absent"), separator, names));
+
+	if (field_is_true(grace, "more"))
+		snprintf(names + len, NAMES_SIZE - len, "%s(others)",
+			len > 0 ? separator : "");
+	return names;
+}
+
+static json_t *
+row_of(const json_t *key, uint64_t all, bool shows_grace)
+{
+	const json_t *grace = json_object_get(key, "grace");
 	bool is_best = field_is_true(key, "best");
 	char number[24];
 	char members[48];
-	char names[1024] = "";
-	size_t len = 0;
+	char names[NAMES_SIZE];
+	json_t *row;
 
 	snprintf(number, sizeof(number), "%" PRIu64, field_count(key, "number"));
 	snprintf(members, sizeof(members), "%" PRIu64 "/%" PRIu64,
 		field_count(key, "members"), all);
-	for (size_t i = 0; i < json_array_size(lacking) && len < sizeof(names); i++)
-		len += (size_t)snprintf(names + len, sizeof(names) - len, "%s%s",
-			i == 0 ? "" : ",",
-			json_string_value(json_array_get(lacking, i)));
-	return json_pack("[ssssss]", is_best ? STYLE_BOLD : STYLE_NONE, number,
-		field_text(key, "name"), field_text(key, "kind"), members, names);
+	row = json_pack("[ssssss]", is_best ? STYLE_BOLD : STYLE_NONE, number,
+		field_text(key, "name"), field_text(key, "kind"), members,
+		join_names(json_object_get(key, "lacking"), ",", names));
+	if (shows_grace) {
+		json_array_append_new(
+			row, json_string(absent_names(grace, ",", names)));
+		json_array_append_new(
+			row, json_sprintf("%.10s", field_text(grace, "until")));
+	}
+	return row;
+}
+
+static json_t *
+header_of(bool shows_grace)
+{
+	json_t *header = json_pack(
+		"[ssssss]", STYLE_BOLD, "NUMBER", "NAME", "KIND", "MEMBERS", "LACKING");
+
+	if (shows_grace) {
+		json_array_append_new(header, json_string("KEPT-FOR"));
+		json_array_append_new(header, json_string("UNTIL"));
+	}
+	return header;
 }
 
 static enum rumor_result
 list(struct invocation *invocation)
 {
 	uint64_t all = 0;
+	bool shows_grace = false;
 	json_t *answer;
 	json_t *rows;
 	const json_t *keys;
@@ -52,6 +99,7 @@ list(struct invocation *invocation)
 	for (size_t i = 0; i < json_array_size(keys); i++) {
 		const json_t *key = json_array_get(keys, i);
 
+		shows_grace |= json_object_get(key, "grace") != NULL;
 		if (field_is_true(key, "best"))
 			all = field_count(key, "members") +
 			      json_array_size(json_object_get(key, "lacking"));
@@ -62,11 +110,9 @@ list(struct invocation *invocation)
 		if (invocation_has(invocation, "json"))
 			output_json(key);
 		else
-			json_array_append_new(rows, row_of(key, all));
+			json_array_append_new(rows, row_of(key, all, shows_grace));
 	}
-	output_table(json_pack("[ssssss]", STYLE_BOLD, "NUMBER", "NAME", "KIND",
-			     "MEMBERS", "LACKING"),
-		rows);
+	output_table(header_of(shows_grace), rows);
 	result = json_array_size(keys) > 0
 			 ? RUMOR_OK
 			 : report(RUMOR_NEGATIVE,
@@ -98,6 +144,45 @@ find_action(const char *name)
 	return action;
 }
 
+/* Says which old keys still admit hosts after a change. A daemon of 0.2 lists none. */
+static void
+report_old_keys(const struct key_action *action, const json_t *keys)
+{
+	bool is_old = false;
+
+	for (size_t i = 0; i < json_array_size(keys); i++) {
+		const json_t *key = json_array_get(keys, i);
+		const json_t *grace = json_object_get(key, "grace");
+		uint64_t number = field_count(key, "number");
+		char names[NAMES_SIZE];
+
+		if (grace != NULL)
+			report(RUMOR_OK,
+				"key %" PRIu64
+				" stays valid until %.10s for absent members: "
+				"%s; to end this sooner, run rumor forget NODE, or on "
+				"every host: rumor keys remove %" PRIu64,
+				number, field_text(grace, "until"),
+				absent_names(grace, ", ", names), number);
+		else if (is_old && action->takes_key)
+			report(RUMOR_OK,
+				"key %" PRIu64
+				" stays valid until all members use a newer "
+				"one; to end this now, run on every host: rumor keys "
+				"remove %" PRIu64,
+				number, number);
+		else if (is_old && !action->reads_key && output_is_terminal())
+			report(RUMOR_OK,
+				"key %" PRIu64
+				" is removed when all members use the new one, "
+				"unless one of them knows of an absent host: see rumor "
+				"keys "
+				"list",
+				number);
+		is_old |= field_is_true(key, "best");
+	}
+}
+
 static enum rumor_result
 run(struct invocation *invocation)
 {
@@ -114,6 +199,8 @@ run(struct invocation *invocation)
 			action->takes_key ? "%s needs the NUMBER of a key"
 					  : "%s takes no NUMBER",
 			action->name);
+	if (invocation_has(invocation, "exclusive") && strcmp(action->name, "use") != 0)
+		return report_usage(invocation, "--exclusive is an option of use");
 	if (action->method == NULL)
 		return list(invocation);
 	if (action->reads_key)
@@ -126,10 +213,19 @@ run(struct invocation *invocation)
 	result = daemon_ask(invocation, action->method, invocation->params, &answer);
 	if (result == RUMOR_NEGATIVE)
 		report_failure(invocation, result, NULL);
-	if (result == RUMOR_OK)
-		json_decref(answer);
-	return result;
+	if (result != RUMOR_OK)
+		return result;
+	report_old_keys(action, json_object_get(answer, "items"));
+	json_decref(answer);
+	return RUMOR_OK;
 }
+
+static const struct option_entry options[] = {
+	{"exclusive", NULL, "with use: remove all other keys from this host",
+		.param = "exclusive"},
+	OPTION_JSON,
+	{0},
+};
 
 const struct command command_keys = {
 	.name = "keys",
@@ -137,10 +233,11 @@ const struct command command_keys = {
 	.summary = "list or change the keys of the cluster",
 	.text = "The traffic between the hosts is sealed with keys. `list` prints "
 		"them, how many members use each, and who lacks the best one. "
-		"`rotate` makes a new key, which members bring to each other. If a "
-		"key was stolen, the new one has to come by hand: `add` reads it from "
-		"standard input on each host, then `use NUMBER` seals with it, and "
-		"`remove NUMBER` removes the stolen one.",
-	.options = only_json,
+		"`rotate` makes a new key, which members bring to each other; the old "
+		"one stays valid for 30 days if a member is absent. If a key was "
+		"stolen, the new one has to come by hand: `add` reads it from standard "
+		"input on each host, then `use --exclusive NUMBER` on each host "
+		"switches to it and removes all others.",
+	.options = options,
 	.run = run,
 };

@@ -43,6 +43,22 @@ write_lacking(struct call *call, uint64_t best)
 }
 
 static void
+write_grace(struct call *call, const struct key_view *key)
+{
+	struct reply *reply = call->reply;
+
+	reply_open(reply, "grace", '{');
+	reply_uint(reply, "remaining_ms", key->grace_ms);
+	reply_time(reply, "until", call->now.wall_ms + key->grace_ms);
+	reply_open(reply, "absent", '[');
+	for (size_t i = 0; i < key->absent_count; i++)
+		reply_text(reply, NULL, key->absent[i]);
+	reply_close(reply, ']');
+	reply_bool(reply, "more", key->has_more_absent);
+	reply_close(reply, '}');
+}
+
+static void
 write_key(struct call *call, const struct key_view *key, uint64_t best)
 {
 	struct reply *reply = call->reply;
@@ -60,6 +76,8 @@ write_key(struct call *call, const struct key_view *key, uint64_t best)
 	reply_uint(reply, "members", count);
 	if (key->name == best)
 		write_lacking(call, best);
+	if (key->grace_ms != 0)
+		write_grace(call, key);
 	reply_close(reply, '}');
 }
 
@@ -104,9 +122,7 @@ await_change(struct call *call)
 	}
 	if (err != ERR_OK)
 		return failure_set(&call->failure, err, "%s", reason);
-	call_begin(call);
-	call_end(call);
-	return ERR_OK;
+	return keys_list(call);
 }
 
 static enum err
@@ -139,7 +155,8 @@ keys_add(struct call *call)
 enum err
 keys_use(struct call *call)
 {
-	return change(call, KEY_CHANGE_USE, call->args.key);
+	return change(call, call->args.exclusive ? KEY_CHANGE_USE_ONLY : KEY_CHANGE_USE,
+		call->args.key);
 }
 
 enum err

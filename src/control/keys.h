@@ -5,6 +5,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/bytes.h"
 #include "base/err.h"
 
 /*
@@ -13,19 +14,27 @@
  */
 
 #define KEY_VIEW_COUNT_MAX 8
+#define KEY_VIEW_ABSENT_MAX 16
 
 struct key_view {
 	uint32_t number;
 	uint64_t name;    /* a hash that tells keys with one number apart */
 	const char *kind; /* "shared", "by-hand" or "spare" */
 	bool is_best;     /* it seals what this node sends, where the others have it */
+
+	/* Of an old key that is kept for absent members. */
+	uint64_t grace_ms; /* for how much longer; 0 if it is not */
+	const char *absent[KEY_VIEW_ABSENT_MAX]; /* valid until the end of the turn */
+	size_t absent_count;
+	bool has_more_absent;
 };
 
 enum key_change {
-	KEY_CHANGE_ROTATE, /* makes a new key, which members bring to each other */
-	KEY_CHANGE_ADD,    /* adds the key in the text, a line as in a key file */
-	KEY_CHANGE_USE,    /* seals with the spare key that the text names */
-	KEY_CHANGE_REMOVE, /* removes the key that the text names */
+	KEY_CHANGE_ROTATE,   /* makes a new key, which members bring to each other */
+	KEY_CHANGE_ADD,      /* adds the key in the text, a line as in a key file */
+	KEY_CHANGE_USE,      /* seals with the spare key that the text names */
+	KEY_CHANGE_USE_ONLY, /* the same for any key, and removes all others */
+	KEY_CHANGE_REMOVE,   /* removes the key that the text names */
 };
 
 #define KEY_REASON_SIZE 512
@@ -43,6 +52,10 @@ struct key_host {
 	/* Returns the name of the best key that a start of a member was heard with, or
 	 * 0 if it was not heard. */
 	uint64_t (*heard_with)(void *context, uint64_t start);
+
+	/* Stops keeping old keys for the absent member with this name or id, and
+	 * returns whether one was kept. May be NULL. */
+	bool (*forget)(void *context, struct bytes member);
 
 	/* Starts to write a change to disk. Returns ERR_BUSY if another one is being
 	 * written, ERR_NOT_FOUND, ERR_DUPLICATE or ERR_INVALID. */

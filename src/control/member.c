@@ -84,9 +84,13 @@ enum err
 member_forget(struct call *call)
 {
 	struct bytes member = call->args.node;
-	size_t count = 0;
+	const struct key_host *keys = &call->control->host.keys;
+	/* An old key may be kept for a member that this node has never known. */
+	size_t count = keys->forget != NULL && keys->forget(keys->context, member);
 	enum err err = node_forget(call_node(call), member, call->now, &count);
 
+	if (err == ERR_NOT_FOUND && count > 0)
+		err = ERR_OK;
 	if (err == ERR_NOT_FOUND)
 		return failure_set(&call->failure, err, "no member is called %.*s",
 			(int)member.len, (const char *)member.data);

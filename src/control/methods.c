@@ -160,6 +160,12 @@ static const struct param add_params[] = {
 	{0}
 };
 
+static const struct param use_key_params[] = {
+	PARAM(key, TEXT, REQUIRED, 1, KEY_LEN_MAX, "the number of a key, or its name"),
+	PARAM(exclusive, BOOLEAN, OPTIONAL, 0, 0, "remove all other keys from this node"),
+	{0}
+};
+
 static const struct param which_key_params[] = {
 	PARAM(key, TEXT, REQUIRED, 1, KEY_LEN_MAX, "the number of a key, or its name"),
 	{0}
@@ -207,7 +213,7 @@ const struct method method_table[] = {
 		"makes a new key, which members bring to each other"},
 	{"keys.add", ACCESS_ADMIN, keys_add, add_params,
 		"adds a key on this node alone, to be used later"},
-	{"keys.use", ACCESS_ADMIN, keys_use, which_key_params,
+	{"keys.use", ACCESS_ADMIN, keys_use, use_key_params,
 		"seals with a key that was added"},
 	{"keys.remove", ACCESS_ADMIN, keys_remove, which_key_params,
 		"removes a key from this node"},

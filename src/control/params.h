@@ -45,6 +45,7 @@ struct args {
 	struct bytes gone;
 
 	struct bytes invitation;
+	bool exclusive;
 
 	const json_t *id; /* of another request */
 

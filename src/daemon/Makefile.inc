@@ -15,6 +15,9 @@ libdaemon_la_SOURCES = \
 	src/daemon/invitation.c src/daemon/invitation.h \
 	src/daemon/key_changes.c src/daemon/key_changes.h \
 	src/daemon/key_file.c src/daemon/key_file.h \
+	src/daemon/key_grace.c src/daemon/key_grace.h \
+	src/daemon/key_history.c src/daemon/key_history.h \
+	src/daemon/key_retirement.c src/daemon/key_retirement.h \
 	src/daemon/keys.c src/daemon/keys.h \
 	src/daemon/log.c src/daemon/log.h \
 	src/daemon/memory.c src/daemon/memory.h \

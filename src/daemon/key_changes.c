@@ -10,6 +10,8 @@
 #include "daemon/driver.h"
 #include "daemon/file_writer.h"
 #include "daemon/key_file.h"
+#include "daemon/key_grace.h"
+#include "daemon/key_retirement.h"
 #include "daemon/keys.h"
 #include "gossip/request.h"
 #include "gossip/types.h"
@@ -26,7 +28,26 @@ static_assert(KEY_VIEW_COUNT_MAX == KEY_COUNT_MAX, "all keys can be listed");
 static_assert(KEY_REASON_SIZE == STORAGE_REASON_SIZE,
 	"a reason of one fits into that of the other");
 
+static_assert(KEY_VIEW_ABSENT_MAX == ABSENTEE_COUNT_MAX, "all absentees can be listed");
+
 /* --- looking --- */
+
+static void
+view_grace(const struct graces *graces, struct key_view *view)
+{
+	const struct grace *grace = graces_find(graces, view->name);
+
+	if (!graces_hold(graces, view->name))
+		return;
+	view->grace_ms = grace->left_ms;
+	view->has_more_absent = grace->has_more;
+	for (size_t i = 0; i < graces->absentee_count; i++) {
+		const struct absentee *absentee = &graces->absentees[i];
+
+		if (absentee->key == view->name && !absentee->is_released)
+			view->absent[view->absent_count++] = absentee->name;
+	}
+}
 
 static size_t
 list(void *context, struct key_view views[KEY_VIEW_COUNT_MAX])
@@ -44,6 +65,7 @@ list(void *context, struct key_view views[KEY_VIEW_COUNT_MAX])
 			.kind = kinds[key->kind],
 			.is_best = key == keyring_best(keys->keyring),
 		};
+		view_grace(&keys->history.graces, &views[i]);
 	}
 	return count;
 }
@@ -56,7 +78,25 @@ heard_with(void *context, uint64_t start)
 	return sealer_key_of(keys->driver->sealer, start);
 }
 
+static bool
+forget(void *context, struct bytes member)
+{
+	struct keys *keys = context;
+
+	return keys->keyring != NULL && retirement_forget(&keys->retirement, member);
+}
+
 /* --- changes of the keyring --- */
+
+static void
+explain_full(char *reason)
+{
+	explain(reason,
+		"there are %d keys already: rumor keys list shows who needs the old "
+		"ones; remove one with rumor keys remove, which locks out hosts that "
+		"have no other",
+		KEY_COUNT_MAX);
+}
 
 /* A key that was added by hand may replace one that was stolen. What the thief can read
  * must not bring a new key. */
@@ -80,7 +120,7 @@ rotate(struct keyring *keyring, const char *text, char *reason)
 	}
 	if (keyring_make(keyring) == ERR_OK)
 		return ERR_OK;
-	explain(reason, "there are %d keys already: remove some", KEY_COUNT_MAX);
+	explain_full(reason);
 	return ERR_QUOTA;
 }
 
@@ -122,8 +162,7 @@ add(struct keyring *keyring, const char *text, char *reason)
 		if (err == ERR_DUPLICATE)
 			explain(reason, "this key is there already");
 		else if (err != ERR_OK)
-			explain(reason, "there are %d keys already: remove some",
-				KEY_COUNT_MAX);
+			explain_full(reason);
 	}
 	keyring_free(added);
 	return err;
@@ -182,6 +221,30 @@ use(struct keyring *keyring, const char *text, char *reason)
 	return err;
 }
 
+/* Succeeds if the key is in use already, since hosts follow the first one that uses it.
+ */
+static enum err
+use_only(struct keyring *keyring, const char *text, char *reason)
+{
+	const struct key *key;
+	enum err err = find(keyring, text, &key, reason);
+	uint64_t name;
+
+	if (err != ERR_OK)
+		return err;
+	if (key->kind != KEY_SPARE && key != keyring_best(keyring)) {
+		explain(reason, "key %" PRIu32 " has been replaced by key %" PRIu32,
+			key->number, keyring_best(keyring)->number);
+		return ERR_INVALID;
+	}
+	name = key->name;
+	(void)keyring_use(keyring, name);
+	for (size_t i = keyring_count(keyring); i-- > 0;)
+		if (keyring_at(keyring, i)->name != name)
+			keyring_revoke(keyring, keyring_at(keyring, i)->name);
+	return ERR_OK;
+}
+
 static enum err
 erase(struct keyring *keyring, const char *text, char *reason)
 {
@@ -190,7 +253,7 @@ erase(struct keyring *keyring, const char *text, char *reason)
 
 	if (err != ERR_OK)
 		return err;
-	keyring_remove(keyring, key->name);
+	keyring_revoke(keyring, key->name);
 	if (keyring_best(keyring) != NULL)
 		return ERR_OK;
 	explain(reason, "this is the last key that is used: rotate the keys, or add "
@@ -226,12 +289,13 @@ change_keyring(
 		[KEY_CHANGE_ROTATE] = rotate,
 		[KEY_CHANGE_ADD] = add,
 		[KEY_CHANGE_USE] = use,
+		[KEY_CHANGE_USE_ONLY] = use_only,
 		[KEY_CHANGE_REMOVE] = erase,
 	};
 	struct keyring *next = keyring_copy(keys->keyring);
 	enum err err = changes[change](next, text, reason);
 
-	if (err == ERR_OK && is_missed(keys, next)) {
+	if (err == ERR_OK && change != KEY_CHANGE_USE_ONLY && is_missed(keys, next)) {
 		explain(reason, "members use this key to talk to this host: replace it "
 				"first, with rumor keys rotate");
 		err = ERR_INVALID;
@@ -308,6 +372,7 @@ key_changes_host(struct keys *keys)
 		.context = keys,
 		.list = list,
 		.heard_with = heard_with,
+		.forget = forget,
 		.change = change,
 		.outcome = outcome,
 	};

@@ -14,7 +14,6 @@
 #include "daemon/driver.h"
 #include "daemon/key_file.h"
 #include "daemon/log.h"
-#include "gossip/request.h"
 #include "seal/keyring.h"
 #include "seal/sealer.h"
 #include "storage/folder.h"
@@ -28,6 +27,8 @@
  * refused is left alone. */
 #define WRITE_INTERVAL_US (1 * SECOND_US)
 #define RETRY_INTERVAL_US (10 * SECOND_US)
+
+#define LOOK_INTERVAL_US (1 * SECOND_US)
 
 /* --- opening --- */
 
@@ -108,6 +109,7 @@ make_first(struct keys *keys, char *reason)
 		keyring_remove(keyring, keyring_at(keyring, 0)->name);
 		return read_file(keys, reason);
 	}
+	keys->is_new = true;
 	if (err == ERR_OK)
 		log_message(LOG_NOTICE,
 			"made a key for a new cluster in %s; to bring another host "
@@ -146,6 +148,7 @@ keys_open(struct keys *keys, const struct conf *conf, const char *folder)
 			"the key of the cluster is in memory only, since "
 			"storage.path "
 			"is none and security.key_file is not set");
+		keys->is_new = true;
 		err = keyring_make(keys->keyring);
 		keyring_keep(keys->keyring);
 		return err;
@@ -177,6 +180,10 @@ take_next(struct keys *keys)
 	if (best->name != old_name)
 		log_message(LOG_NOTICE, "sealing with key %" PRIu32 " from now on",
 			best->number);
+	key_history_note(&keys->history, keys->keyring);
+	/* The response to a rotation names the absent members. */
+	if (keys->change_is_open)
+		retirement_collect(&keys->retirement);
 }
 
 static void
@@ -190,7 +197,7 @@ end_change(struct keys *keys, enum err result, const char *reason)
 		control_wake(keys->driver->control);
 	} else if (result != ERR_OK) {
 		tell_refused(keys, result, reason);
-		keys->look_us = keys->driver->now.mono_us + RETRY_INTERVAL_US;
+		keys->write_us = keys->driver->now.mono_us + RETRY_INTERVAL_US;
 	}
 }
 
@@ -207,11 +214,35 @@ on_written(void *context, enum err result, const char *reason)
 	end_change(keys, result, reason);
 }
 
+/* Returns a key that still has a grace period although it may be compromised, or NULL.
+ */
+static const struct key *
+find_distrusted(const struct keys *keys, const struct keyring *keyring)
+{
+	for (size_t i = 0; i < keyring_count(keyring); i++) {
+		const struct key *key = keyring_at(keyring, i);
+
+		if (graces_find(&keys->history.graces, key->name) != NULL &&
+			key_is_distrusted(keyring, key))
+			return key;
+	}
+	return NULL;
+}
+
 void
 keys_write(struct keys *keys, struct keyring *next)
 {
 	struct file files[FILES_MAX] = {{0}};
 
+	for (const struct key *key; (key = find_distrusted(keys, next)) != NULL;) {
+		if (!keys->has_warned)
+			log_message(LOG_NOTICE,
+				"removing key %" PRIu32
+				": a key that was added by hand "
+				"ends its grace period",
+				key->number);
+		keyring_revoke(next, key->name);
+	}
 	keys->next = next;
 	if (keys->path == NULL) {
 		on_written(keys, ERR_OK, "");
@@ -230,67 +261,40 @@ tell_given(struct keys *keys)
 {
 	if (keys->is_changed)
 		log_message(LOG_WARNING,
-			"the cluster has a new key, and this host goes on with "
-			"the old "
-			"one: copy the key file of another host into the "
+			"the cluster has a new key, and this host continues with the "
+			"old "
+			"one: copy the key file of another host that you trust into "
+			"the "
 			"credential " CREDENTIAL_NAME " and restart rumord");
 	keys->is_changed = false;
 }
 
-/* Whether all other members that are not forgotten were heard with a better
- * key. Whoever was not may only have this one. */
 static bool
-is_outdated(const struct keys *keys, const struct key *key)
+may_write(const struct keys *keys, struct now now)
 {
-	const struct driver *driver = keys->driver;
-	struct member_view view;
-	size_t cursor = 0;
-
-	while (node_next_member(driver->node, &cursor, &view)) {
-		const struct key *its = keyring_find(
-			keys->keyring, sealer_key_of(driver->sealer, view.start));
-
-		if (!view.is_self && (its == NULL || !key_is_better(its, key)))
-			return false;
-	}
-	return true;
+	return !keys->is_given && now.mono_us >= keys->write_us &&
+	       !file_writer_is_busy(keys->writer);
 }
 
-/* Returns the worst key that nobody uses any more, or NULL. A node that is not
- * synced may not know all members. */
-static const struct key *
-find_outdated(const struct keys *keys)
-{
-	const struct keyring *keyring = keys->keyring;
-	struct status status;
-
-	node_status(keys->driver->node, &status);
-	for (size_t i = keyring_count(keyring); i-- > 0 && status.synced;) {
-		const struct key *key = keyring_at(keyring, i);
-
-		if (key != keyring_best(keyring) && key_is_used(key) &&
-			is_outdated(keys, key))
-			return key;
-	}
-	return NULL;
-}
-
-/* Packets may still be on their way, so this takes two looks. */
 static void
-remove_outdated(struct keys *keys)
+remove_outdated(struct keys *keys, struct now now)
 {
-	const struct key *key = find_outdated(keys);
-	bool is_over = key != NULL && key->name == keys->outdated;
+	const struct key *key = retirement_look(&keys->retirement);
 	struct keyring *next;
 
-	keys->outdated = key != NULL ? key->name : 0;
-	if (!is_over)
+	if (keys->is_changed || !may_write(keys, now))
+		return;
+	keys->is_changed = find_distrusted(keys, keys->keyring) != NULL;
+	if (key == NULL)
 		return;
 	log_message(LOG_NOTICE,
 		"removing key %" PRIu32 ", as all members use a newer one",
 		key->number);
 	next = keyring_copy(keys->keyring);
-	keyring_remove(next, key->name);
+	if (key_is_distrusted(keys->keyring, key))
+		keyring_revoke(next, key->name);
+	else
+		keyring_remove(next, key->name);
 	keys_write(keys, next);
 }
 
@@ -300,20 +304,18 @@ keys_turn(struct keys *keys, struct now now)
 	if (keys->keyring == NULL || keys->is_replaced)
 		return;
 	keys->is_changed |= sealer_has_new_key(keys->driver->sealer);
-	if (keys->is_given) {
+	if (keys->is_given)
 		tell_given(keys);
-		return;
-	}
-	if (now.mono_us < keys->look_us || file_writer_is_busy(keys->writer) ||
-		(!keys->is_changed && keyring_count(keys->keyring) == 1))
-		return;
-	keys->look_us = now.mono_us + WRITE_INTERVAL_US;
-	if (keys->is_changed) {
+	if (keys->is_changed && may_write(keys, now)) {
 		keys->is_changed = false;
+		keys->write_us = now.mono_us + WRITE_INTERVAL_US;
 		keys_write(keys, keyring_copy(keys->keyring));
-	} else {
-		remove_outdated(keys);
 	}
+	if (now.mono_us >= keys->look_us) {
+		keys->look_us = now.mono_us + LOOK_INTERVAL_US;
+		remove_outdated(keys, now);
+	}
+	key_history_save(&keys->history, now);
 }
 
 /* --- start and end --- */
@@ -323,11 +325,19 @@ keys_start(struct keys *keys, struct driver *driver)
 {
 	keys->driver = driver;
 	keys->writer = file_writer_new(driver->base, on_written, keys);
+	if (keys->keyring == NULL)
+		return;
+	key_history_open(&keys->history, keys->folder, driver->now);
+	key_history_note(&keys->history, keys->keyring);
+	key_history_start(&keys->history, driver->base);
+	retirement_start(&keys->retirement, driver, &keys->history);
 }
 
 void
 keys_close(struct keys *keys)
 {
+	if (keys->driver != NULL)
+		key_history_close(&keys->history, keys->driver->now);
 	file_writer_free(keys->writer);
 	keyring_free(keys->next);
 	keyring_free(keys->keyring);

@@ -7,6 +7,8 @@
 #include "base/now.h"
 #include "conf/conf.h"
 #include "daemon/file_writer.h"
+#include "daemon/key_history.h"
+#include "daemon/key_retirement.h"
 #include "storage/storage.h"
 
 struct driver;
@@ -26,6 +28,7 @@ struct keys {
 	const char *folder; /* of the state; NULL if nothing is kept */
 	char *path;         /* of the key file; NULL if they are in memory only */
 	bool is_given;      /* by systemd, so it cannot be changed here */
+	bool is_new;        /* the key was generated at this start */
 
 	struct driver *driver; /* NULL before the start */
 	struct file_writer *writer;
@@ -34,8 +37,10 @@ struct keys {
 	bool is_refused;      /* the first key is not on disk yet */
 	bool has_warned;      /* that the file cannot be written, which is retried */
 	bool is_replaced;     /* by those of an invitation, from the next start on */
-	uint64_t outdated;    /* the name of a key that nobody used at the last look */
-	uint64_t look_us;     /* when to look for such changes again */
+	uint64_t write_us;    /* when the key file may be written again */
+	uint64_t look_us;     /* when to look for keys to remove */
+	struct key_history history;
+	struct retirement retirement;
 
 	/* The last change that a program has asked for. */
 	uint64_t change_number;
@@ -59,6 +64,7 @@ void keys_close(struct keys *keys);
  * more. To be called in each turn of the event loop. */
 void keys_turn(struct keys *keys, struct now now);
 
-/* Writes the keys of `next`, which is taken over, and then uses them. Must not be
- * called while the writer is busy. */
+/* Writes the keys of `next`, which is taken over, and then uses them. Keys in a
+ * grace period are left out if a better key came by hand. Must not be called while the
+ * writer is busy. */
 void keys_write(struct keys *keys, struct keyring *next);

@@ -109,6 +109,8 @@ UNIT_TESTS = \
 	tests/unit/test_disk_rows_restored \
 	tests/unit/test_key \
 	tests/unit/test_key_file \
+	tests/unit/test_key_grace \
+	tests/unit/test_key_history \
 	tests/unit/test_keyring \
 	tests/unit/test_leave \
 	tests/unit/test_log \
@@ -490,6 +492,12 @@ tests_unit_test_file_writer_LDADD = $(UNIT_DAEMON_LIBS)
 tests_unit_test_key_file_SOURCES = tests/unit/test_key_file.c
 tests_unit_test_key_file_CFLAGS = $(UNIT_DAEMON_CFLAGS)
 tests_unit_test_key_file_LDADD = $(UNIT_DAEMON_LIBS)
+tests_unit_test_key_grace_SOURCES = tests/unit/test_key_grace.c
+tests_unit_test_key_grace_CFLAGS = $(UNIT_DAEMON_CFLAGS)
+tests_unit_test_key_grace_LDADD = $(UNIT_DAEMON_LIBS)
+tests_unit_test_key_history_SOURCES = tests/unit/test_key_history.c
+tests_unit_test_key_history_CFLAGS = $(UNIT_DAEMON_CFLAGS)
+tests_unit_test_key_history_LDADD = $(UNIT_DAEMON_LIBS)
 tests_unit_test_key_SOURCES = tests/unit/test_key.c
 tests_unit_test_key_LDADD = $(UNIT_CORE_LIBS)
 tests_unit_test_leave_SOURCES = tests/unit/test_leave.c $(BENCH)
