@@ -37,9 +37,9 @@ await_answer(struct invocation *invocation)
 
 	json_decref(joined);
 	if (result == RUMOR_TIMEOUT)
-		report(result,
-			"a host with another key does not answer: to bring this host "
-			"in, run there: rumor invite | ssh HOST sudo rumor accept");
+		report(result, "a host with another cluster key does not respond: see "
+			       "\"Hosts with "
+			       "another key\" in rumord(8)");
 	return result;
 }
 

@@ -46,9 +46,10 @@ struct strain {
 	uint64_t datagram_bytes_out;
 	uint64_t drops[DROP_COUNT]; /* what did not get as far as the node counts */
 
-	bool is_insecure;       /* nothing is sealed */
-	struct stray other_key; /* who sent the last packet with another key */
-	struct stray open;      /* who sent the last one that was not sealed */
+	bool is_insecure;           /* nothing is sealed */
+	struct stray other_key;     /* who sent the last packet with another key */
+	bool other_key_was_removed; /* that key is one that this host has had */
+	struct stray open;          /* who sent the last one that was not sealed */
 
 	/* The longest time that the event loop did not look at its sockets. */
 	uint64_t loop_longest_us; /* since the start */

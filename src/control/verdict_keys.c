@@ -6,8 +6,29 @@
 #include "base/address.h"
 #include "control/figures.h"
 
-/* Somebody is there, but does not hear this node. If this one has others, they may be
- * those who were left behind with it, so either host may have to be brought in. */
+/* Only a host that has never been a member is pointed to an invitation. Any other one
+ * may have been locked out on purpose, or may be the healthy side. */
+static void
+judge_other_key(struct verdict *verdict, const struct figures *figures,
+	const char *from, bool is_alone)
+{
+	char *text = verdict->texts[is_alone ? REASON_KEY : REASON_OTHER_KEY];
+
+	if (figures->strain.other_key_was_removed)
+		snprintf(text, REASON_TEXT_SIZE, "%s " KEY_ADVICE_REMOVED, from);
+	else if (!is_alone || figures->status.initialized)
+		snprintf(text, REASON_TEXT_SIZE, "%s " KEY_ADVICE_FOREIGN, from);
+	else
+		snprintf(text, REASON_TEXT_SIZE,
+			"%s has another key or another cluster.name than this host; "
+			"the "
+			"address is not authenticated; if this host is new, run on a "
+			"host "
+			"that you have verified to be a member: rumor invite | ssh %s "
+			"sudo rumor accept",
+			from, figures->status.name);
+}
+
 void
 verdict_judge_keys(
 	struct verdict *verdict, const struct figures *figures, bool is_alone)
@@ -27,18 +48,8 @@ verdict_judge_keys(
 			"%s seals its traffic, so it and this host do not hear each "
 			"other: set security.insecure to the same value on both",
 			from);
-	else if (has_other_key && !is_alone)
-		snprintf(verdict->texts[REASON_OTHER_KEY], REASON_TEXT_SIZE,
-			"%s has another key or another cluster.name than this host: "
-			"to bring it in, run here: rumor invite | ssh HOST sudo rumor "
-			"accept; to bring this host in there, run that there",
-			from);
 	else if (has_other_key)
-		snprintf(verdict->texts[REASON_KEY], REASON_TEXT_SIZE,
-			"%s has another key or another cluster.name than this host: "
-			"to join it, run there: rumor invite | ssh %s sudo rumor "
-			"accept",
-			from, figures->status.name);
+		judge_other_key(verdict, figures, from, is_alone);
 	else if (!strain->is_insecure && verdict_is_recent(figures, &strain->open))
 		snprintf(verdict->texts[is_alone ? REASON_KEY : REASON_OTHER_KEY],
 			REASON_TEXT_SIZE,

@@ -229,6 +229,7 @@ start_node(struct daemon *daemon)
 	persistence_name(persistence, settings.name);
 	settings.identity = persistence->identity;
 	settings.init = persistence->init;
+	settings.has_new_key = daemon->keys.is_new;
 	settings.stamp_last = persistence->clock.stamp;
 	settings.up_ms = persistence->clock.up_ms;
 	settings.off_ms = persistence->clock.off_ms;
@@ -401,7 +402,7 @@ look_around(struct daemon *daemon)
 	if (now_us < daemon->look_at_us)
 		return;
 	daemon->look_at_us = now_us + LOOK_INTERVAL_US;
-	drops_look(&daemon->drops, &daemon->driver);
+	drops_look(&daemon->drops, &daemon->driver, &daemon->keys.history);
 	/* The limit may change, or be near. */
 	memory_guard();
 	update_manager(daemon);

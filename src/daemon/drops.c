@@ -6,7 +6,9 @@
 
 #include "base/address.h"
 #include "base/now.h"
+#include "control/verdict_keys.h"
 #include "daemon/driver.h"
+#include "daemon/key_history.h"
 #include "daemon/log.h"
 #include "gossip/request.h"
 #include "net/tcp.h"
@@ -27,10 +29,7 @@ static const struct {
 		"does not seal its traffic, so nothing is taken from it: if it belongs "
 		"here, remove security.insecure there, or install this version of "
 		"rumord"},
-	[SEAL_DROP_FOREIGN] = {LOG_WARNING,
-		"has another key or another cluster.name than this host: to bring it "
-		"in here, run rumor invite | ssh HOST sudo rumor accept; to bring this "
-		"host in there, run that there"},
+	[SEAL_DROP_FOREIGN] = {LOG_WARNING, KEY_ADVICE_FOREIGN},
 	[SEAL_DROP_DAMAGED] = {LOG_NOTICE,
 		"sends what was changed on its way, or is not from rumord"},
 	[SEAL_DROP_REPEATED] = {LOG_DEBUG, "sends packets again, or very late"},
@@ -40,11 +39,14 @@ static const struct {
 };
 
 static void
-tell(const struct driver *driver, enum seal_drop why, const struct address *from)
+tell(const struct driver *driver, enum seal_drop why, const struct address *from,
+	bool has_removed_key)
 {
 	char address[ADDRESS_TEXT_SIZE];
 	const char *text = messages[why].text;
 
+	if (why == SEAL_DROP_FOREIGN && has_removed_key)
+		text = KEY_ADVICE_REMOVED;
 	if (driver->keyring == NULL)
 		text = "seals its traffic, and this host does not, so they do not hear "
 		       "each other: set security.insecure to the same value on both";
@@ -66,8 +68,23 @@ is_heard(const struct driver *driver, const struct address *from)
 	return false;
 }
 
+/* A host may try several keys, and a failed connection does not show which, so one
+ * packet with a removed key decides for as long as that host is the sender. */
+static void
+note_foreign(struct drops *drops, const struct seal_drops *last,
+	const struct key_history *history)
+{
+	const struct address *before = &drops->strays[SEAL_DROP_FOREIGN].from;
+
+	if (address_host(before) != address_host(&last->from))
+		drops->has_removed_key = false;
+	if (last->has_key_id && key_history_has(history, last->key_id))
+		drops->has_removed_key = true;
+}
+
 void
-drops_look(struct drops *drops, const struct driver *driver)
+drops_look(struct drops *drops, const struct driver *driver,
+	const struct key_history *history)
 {
 	uint64_t now_us = driver->now.mono_us;
 
@@ -80,12 +97,15 @@ drops_look(struct drops *drops, const struct driver *driver)
 		drops->counts[why] = now->count;
 		if (why == SEAL_DROP_FOREIGN && is_heard(driver, &now->from))
 			continue;
+		if (why == SEAL_DROP_FOREIGN)
+			note_foreign(drops, now, history);
 		stray->at_us = now_us;
 		stray->from = now->from;
 		if (stray->told_us == 0 ||
 			now_us - stray->told_us >= TELL_INTERVAL_US) {
 			stray->told_us = now_us;
-			tell(driver, (enum seal_drop)why, &stray->from);
+			tell(driver, (enum seal_drop)why, &stray->from,
+				drops->has_removed_key);
 		}
 	}
 }
@@ -96,5 +116,6 @@ drops_fill(const struct drops *drops, struct strain *strain)
 	for (int why = 0; why < SEAL_DROP_COUNT; why++)
 		strain->drops[DROP_OPEN + why] = drops->counts[why];
 	strain->other_key = drops->strays[SEAL_DROP_FOREIGN];
+	strain->other_key_was_removed = drops->has_removed_key;
 	strain->open = drops->strays[SEAL_DROP_OPEN];
 }

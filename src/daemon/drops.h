@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #include "control/control.h"
@@ -8,6 +9,7 @@
 #include "seal/drop.h"
 
 struct driver;
+struct key_history;
 
 /*
  * Packets and streams that never reach the node, because they are not sealed as they
@@ -16,10 +18,12 @@ struct driver;
 struct drops {
 	uint64_t counts[SEAL_DROP_COUNT]; /* at the last look */
 	struct stray strays[SEAL_DROP_COUNT];
+	bool has_removed_key; /* the last sender with a foreign key */
 };
 
 /* Looks for new ones and tells of them: from time to time. */
-void drops_look(struct drops *drops, const struct driver *driver);
+void drops_look(struct drops *drops, const struct driver *driver,
+	const struct key_history *history);
 
 /* Adds them to what programs are told. */
 void drops_fill(const struct drops *drops, struct strain *strain);

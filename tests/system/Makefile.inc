@@ -33,7 +33,10 @@ SYSTEM_TESTS = \
 	tests/system/host-name.test \
 	tests/system/install.test \
 	tests/system/json-rpc.test \
+	tests/system/key_expiry.test \
+	tests/system/key_grace.test \
 	tests/system/key_secret.test \
+	tests/system/key_theft.test \
 	tests/system/keys.test \
 	tests/system/kill-restart.test \
 	tests/system/large-values.test \
@@ -126,6 +129,7 @@ PRELOADED = tests/system/broken.so tests/system/skew.so
 $(PRELOADED): tests/system/%.so: tests/system/%.c
 	$(AM_V_CC)$(MKDIR_P) tests/system && $(CC) -std=c17 -D_GNU_SOURCE -O2 -fPIC \
 		-shared -o $@ $<
+EXTRA_DIST += tests/system/keys.sh
 EXTRA_DIST += tests/system/broken.c tests/system/skew.c tests/system/state-0.1.tar.gz \
 	tests/system/state-lmdb.tar.gz
 CLEANFILES += $(PRELOADED)

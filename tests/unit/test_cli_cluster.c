@@ -173,9 +173,8 @@ START_TEST(join_tells_when_nobody_answers)
 
 	ASSERT_RUN(run, 4, "",
 		"rumor: 1 of 2 members are alive\n"
-		"rumor: a host with another key does not answer: to bring this host "
-		"in, "
-		"run there: rumor invite | ssh HOST sudo rumor accept\n");
+		"rumor: a host with another cluster key does not respond: see "
+		"\"Hosts with another key\" in rumord(8)\n");
 }
 END_TEST
 

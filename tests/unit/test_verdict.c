@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "control/figures.h"
+#include "control/verdict_keys.h"
 #include "run.h"
 
 /* What there is to know of a node that is well; each test spoils some of it. */
@@ -97,16 +98,13 @@ START_TEST(another_key_is_told_with_what_helps)
 		.at_us = figures.now.mono_us,
 		.from = {.ip = {10, 0, 0, 1}, .family = 4},
 	};
-	expect(REASON_OTHER_KEY,
-		"10.0.0.1 has another key or another cluster.name than this host: to "
-		"bring it in, run here: rumor invite | ssh HOST sudo rumor accept; to "
-		"bring this host in there, run that there");
+	expect(REASON_OTHER_KEY, "10.0.0.1 " KEY_ADVICE_FOREIGN);
 	figures.status.members[MEMBER_ALIVE] = 1;
 	unsync(SYNC_COLLECTING);
+	figures.status.initialized = false;
 	verdict_reach(&verdict, &figures);
-	ck_assert_str_eq(verdict.texts[REASON_KEY],
-		"10.0.0.1 has another key or another cluster.name than this host: to "
-		"join it, run there: rumor invite | ssh web2 sudo rumor accept");
+	ck_assert_ptr_nonnull(strstr(verdict.texts[REASON_KEY],
+		"verified to be a member: rumor invite | ssh web2 sudo rumor accept"));
 	ck_assert_str_eq(verdict.texts[REASON_ALONE], "");
 	ck_assert(!verdict.is_ok);
 	strain->open = strain->other_key;
@@ -119,6 +117,28 @@ START_TEST(another_key_is_told_with_what_helps)
 	ck_assert_ptr_nonnull(strstr(
 		verdict.texts[REASON_OTHER_KEY], "10.0.0.1 does not seal its traffic"));
 	ck_assert(verdict.is_ok);
+}
+END_TEST
+
+/* The bits of the index: this host is alone; the key was removed here. */
+START_TEST(a_member_never_suggests_an_invitation)
+{
+	bool is_alone = (_i & 1) != 0;
+	bool was_removed = (_i & 2) != 0;
+	const char *text = verdict.texts[is_alone ? REASON_KEY : REASON_OTHER_KEY];
+
+	figures.strain.other_key = (struct stray){.at_us = figures.now.mono_us};
+	figures.strain.other_key_was_removed = was_removed;
+	if (is_alone) {
+		figures.status.members[MEMBER_ALIVE] = 1;
+		unsync(SYNC_COLLECTING);
+	}
+	figures.status.initialized = true;
+	verdict_reach(&verdict, &figures);
+	ck_assert_ptr_nonnull(
+		strstr(text, was_removed ? "was removed here" : "verify"));
+	ck_assert_ptr_null(strstr(text, "invit"));
+	ck_assert_ptr_null(strstr(text, "accept"));
 }
 END_TEST
 
@@ -427,6 +447,7 @@ main(void)
 	tcase_add_test(others, a_node_that_is_well_has_no_reasons);
 	tcase_add_test(others, every_reason_has_a_word_of_its_own);
 	tcase_add_test(others, another_key_is_told_with_what_helps);
+	tcase_add_loop_test(others, a_member_never_suggests_an_invitation, 0, 4);
 	tcase_add_test(others, who_seals_nothing_is_named);
 	tcase_add_test(others, who_was_brought_in_has_no_other_key_any_more);
 	tcase_add_test(others, an_insecure_node_says_so);
