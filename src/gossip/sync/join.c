@@ -228,6 +228,16 @@ is_due(const struct join *join, uint64_t *at_us, uint64_t interval_us)
 	return true;
 }
 
+/* The seekers may not remember a lost peer that others do: they may have joined after
+ * the loss, and each member remembers only a sample. So the other members together try
+ * as often as the seekers. */
+static bool
+helps_seekers(struct join *join)
+{
+	return remembered_sought_count(join->members) != 0 &&
+	       prng_below(join->prng, join->members->live_count) < SEEKER_COUNT;
+}
+
 void
 join_on_round(struct join *join, uint64_t elapsed_us)
 {
@@ -242,8 +252,12 @@ join_on_round(struct join *join, uint64_t elapsed_us)
 			try_lost(join, LOST_BATCH_COUNT, SEED_PEER);
 		return;
 	}
-	if (members_place(members, members->self) >= SEEKER_COUNT)
+	if (members_place(members, members->self) >= SEEKER_COUNT) {
+		if (is_due(join, &join->lost_at_us, LOST_INTERVAL_US) &&
+			helps_seekers(join))
+			try_lost(join, 1, SEED_HINT);
 		return;
+	}
 	if (is_due(join, &join->lost_at_us, LOST_INTERVAL_US) || is_cut_off)
 		try_lost(join, 1, SEED_HINT);
 	if (is_due(join, &join->redial_at_us, join->settings->rejoin_interval_us))
