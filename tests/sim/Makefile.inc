@@ -8,6 +8,7 @@ SIM_TESTS = \
 	tests/sim/test_apart \
 	tests/sim/test_zones \
 	tests/sim/test_settled \
+	tests/sim/test_bootstrap \
 	tests/sim/test_borders \
 	tests/sim/test_clocks \
 	tests/sim/test_cluster \
@@ -98,6 +99,8 @@ tests_sim_test_stall_SOURCES = tests/sim/test_stall.c tests/sim/scene.h
 tests_sim_test_stall_LDADD = $(SIM_LIBS)
 tests_sim_test_sweep_SOURCES = tests/sim/test_sweep.c
 tests_sim_test_sweep_LDADD = $(SIM_LIBS)
+tests_sim_test_bootstrap_SOURCES = tests/sim/test_bootstrap.c tests/sim/scene.h
+tests_sim_test_bootstrap_LDADD = $(SIM_LIBS)
 tests_sim_test_synced_SOURCES = tests/sim/test_synced.c tests/sim/scene.h
 tests_sim_test_synced_LDADD = $(SIM_LIBS)
 tests_sim_test_world_SOURCES = tests/sim/test_world.c tests/sim/scene.h

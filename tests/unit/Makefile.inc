@@ -151,6 +151,8 @@ UNIT_TESTS = \
 	tests/unit/test_roster_copies \
 	tests/unit/test_roster_room \
 	tests/unit/test_roster_suspects \
+	tests/unit/test_peers_file \
+	tests/unit/test_remembered \
 	tests/unit/test_routes \
 	tests/unit/test_service \
 	tests/unit/test_sketch \
@@ -588,6 +590,11 @@ tests_unit_test_service_SOURCES = tests/unit/test_service.c
 tests_unit_test_service_LDADD = tests/unit/librun.la libdaemon.la $(CHECK_LIBS)
 tests_unit_test_sketch_SOURCES = tests/unit/test_sketch.c
 tests_unit_test_sketch_LDADD = $(UNIT_CORE_LIBS)
+tests_unit_test_peers_file_SOURCES = tests/unit/test_peers_file.c
+tests_unit_test_peers_file_CFLAGS = $(UNIT_DAEMON_CFLAGS)
+tests_unit_test_peers_file_LDADD = $(UNIT_DAEMON_LIBS)
+tests_unit_test_remembered_SOURCES = tests/unit/test_remembered.c $(BENCH)
+tests_unit_test_remembered_LDADD = $(UNIT_CORE_LIBS)
 tests_unit_test_routes_SOURCES = tests/unit/test_routes.c $(BENCH)
 tests_unit_test_routes_LDADD = $(UNIT_CORE_LIBS)
 tests_unit_test_clock_skew_SOURCES = tests/unit/test_clock_skew.c

@@ -1,0 +1,335 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * When a node may call itself the cluster, and what it has to receive before it is
+ * synced. The hosts are on a local network and keep their state.
+ */
+#include "gossip/node.h"
+#include "gossip/request.h"
+#include "scene.h"
+
+#include "../unit/run.h"
+
+#define SEED_COUNT 5
+
+static struct world *world;
+
+/* The hosts that are added join the first `seed_count`. */
+static void
+begin(int seed, size_t seed_count)
+{
+	struct path path = scene_local();
+
+	world = world_new(&path, (uint64_t)seed);
+	world->settings.keeps = true;
+	world->settings.seed_count = seed_count;
+	world->settings.forget_after_ms = 20 * SECOND_MS;
+}
+
+static void
+tear_down(void)
+{
+	world_check(world);
+	world_free(world);
+}
+
+static struct status
+status_of(size_t host)
+{
+	struct status status;
+
+	node_status(world->hosts[host]->node, &status);
+	return status;
+}
+
+static void
+await_cluster(uint64_t span_us)
+{
+	ck_assert(world_run_until(world, world_knows_all, NULL, span_us));
+	ck_assert(world_run_until(world, world_is_synced, NULL, span_us));
+	ck_assert(world_run_until(world, world_agrees, NULL, span_us));
+}
+
+/* Three hosts with one key. The first has no seeds, or itself. */
+static void
+form_cluster(int seed, bool is_own_seed)
+{
+	begin(seed, is_own_seed);
+	world_add(world);
+	world->settings.seed_count = 1;
+	world_add(world);
+	world_add(world);
+	await_cluster(10 * SECOND_US);
+	scene_write(world, 0, "key", "value", 0);
+	world_run(world, 3 * SECOND_US);
+}
+
+static void
+replace(size_t index)
+{
+	host_stop(world->hosts[index]);
+	host_replace_disk(world->hosts[index], NULL);
+	host_restart(world->hosts[index]);
+}
+
+static enum err
+forget(size_t host, const char *name)
+{
+	return host_ask(world->hosts[host],
+		(struct input){.kind = INPUT_FORGET, .key = bytes_of_string(name)});
+}
+
+static enum err
+bootstrap(size_t host)
+{
+	return host_ask(world->hosts[host], (struct input){.kind = INPUT_BOOTSTRAP});
+}
+
+static size_t
+peer_count(size_t host)
+{
+	struct remembered_peer peer;
+	size_t cursor = 0;
+	size_t count = 0;
+
+	while (node_next_peer(world->hosts[host]->node, &cursor, &peer))
+		count++;
+	return count;
+}
+
+/* Fails if the host is synced at any time without the key. */
+static void
+await_key(size_t host, uint64_t span_us)
+{
+	uint64_t end_us = world->network.now_us + span_us;
+
+	while (!status_of(host).synced) {
+		ck_assert_uint_lt(world->network.now_us, end_us);
+		world_run(world, MS_US);
+	}
+	ck_assert_uint_eq(status_of(host).key_count, 1);
+}
+
+/* --- new clusters --- */
+
+START_TEST(its_own_seed_bootstraps_after_five_seconds)
+{
+	begin(_i, 1);
+	world_add(world);
+	world_run(world, 4900 * MS_US);
+	ck_assert(!status_of(0).initialized);
+	ck_assert_int_eq(status_of(0).sync_state, SYNC_BOOTSTRAPPING);
+	world_run(world, 300 * MS_US);
+	ck_assert(status_of(0).synced && !status_of(0).stale);
+	host_crash(world->hosts[0]);
+	host_restart(world->hosts[0]);
+	ck_assert(status_of(0).initialized);
+	ck_assert(world_run_until(world, world_is_synced, NULL, SECOND_US));
+}
+END_TEST
+
+START_TEST(with_a_new_key_it_does_not_wait)
+{
+	begin(_i, 1);
+	world->settings.has_new_key = true;
+	world_add(world);
+	ck_assert(world_run_until(world, world_is_synced, NULL, 700 * MS_US));
+}
+END_TEST
+
+START_TEST(silent_seeds_may_be_the_cluster)
+{
+	form_cluster(_i, false);
+	world->hosts[1]->side = 1;
+	replace(1);
+	world_run(world, 600 * SECOND_US);
+	ck_assert_int_eq(status_of(1).sync_state, SYNC_NO_SEED);
+	world->hosts[1]->side = 0;
+	await_key(1, 5 * SECOND_US);
+	ck_assert(status_of(1).synced_from_peer);
+}
+END_TEST
+
+START_TEST(hosts_that_never_bootstrap_follow_the_operator)
+{
+	begin(_i, 1);
+	world->settings.bootstrap = BOOTSTRAP_NEVER;
+	while (world->count < 3)
+		world_add(world);
+	world_run(world, 100 * SECOND_US);
+	for (size_t i = 0; i < 3; i++)
+		ck_assert_int_eq(status_of(i).sync_state, SYNC_PASSIVE);
+	ck_assert_int_eq(bootstrap((size_t)_i % 3), ERR_OK);
+	await_cluster(5 * SECOND_US);
+}
+END_TEST
+
+/* Whichever has the smallest id. */
+START_TEST(or_the_one_host_that_may)
+{
+	begin(_i, 1);
+	for (int i = 0; i < 3; i++) {
+		world->settings.bootstrap = i == 1 ? BOOTSTRAP_AUTO : BOOTSTRAP_NEVER;
+		world_add(world);
+	}
+	await_cluster(7 * SECOND_US);
+}
+END_TEST
+
+START_TEST(new_hosts_that_restart_still_bootstrap)
+{
+	begin(_i, 1);
+	world_add(world);
+	world_add(world);
+	world_run(world, 3 * SECOND_US);
+	for (size_t i = 0; i < 2; i++) {
+		host_stop(world->hosts[i]);
+		host_restart(world->hosts[i]);
+	}
+	await_cluster(7 * SECOND_US);
+}
+END_TEST
+
+/* --- lost states --- */
+
+START_TEST(the_first_host_finds_its_peers_without_a_journal)
+{
+	struct host *first;
+
+	form_cluster(_i, false);
+	first = world->hosts[0];
+	host_crash(first);
+	host_lose_journal(first);
+	first->side = 1;
+	first->address.port++;
+	host_restart(first);
+	world_run(world, 600 * SECOND_US);
+	ck_assert_int_eq(status_of(0).sync_state, SYNC_SEEKING);
+	first->side = 0;
+	await_key(0, 5 * SECOND_US);
+	ck_assert_int_eq(bootstrap(0), ERR_OK);
+	ck_assert_uint_eq(status_of(0).key_count, 1);
+}
+END_TEST
+
+START_TEST(a_new_host_does_not_bootstrap_for_one_that_seeks_its_cluster)
+{
+	form_cluster(_i, false);
+	host_crash(world->hosts[0]);
+	host_lose_journal(world->hosts[0]);
+	world->hosts[1]->side = world->hosts[2]->side = 1;
+	host_restart(world->hosts[0]);
+	world_add(world);
+	world_run(world, 100 * SECOND_US);
+	ck_assert_uint_eq(status_of(3).members[MEMBER_ALIVE], 2);
+	ck_assert_int_eq(status_of(3).sync_state, SYNC_SEEKING);
+	world->hosts[1]->side = world->hosts[2]->side = 0;
+	await_key(3, 5 * SECOND_US);
+}
+END_TEST
+
+/* The others have forgotten its old address, and find the new one by a lookup. */
+START_TEST(a_recreated_seed_is_found_before_it_bootstraps)
+{
+	form_cluster(_i, true);
+	host_stop(world->hosts[0]);
+	world_run(world, (10 + 7 * (uint64_t)_i) * SECOND_US);
+	host_replace_disk(world->hosts[0], NULL);
+	world->hosts[0]->address.port++;
+	host_restart(world->hosts[0]);
+	await_key(0, 5 * SECOND_US);
+}
+END_TEST
+
+START_TEST(replacing_all_hosts_keeps_the_tombstones)
+{
+	form_cluster(_i, _i % 2 == 0);
+	host_stop(world->hosts[2]);
+	scene_write(world, 0, "key", NULL, 0);
+	world_run(world, 40 * SECOND_US);
+	for (size_t i = 0; i < 2; i++) {
+		replace(i);
+		await_cluster(20 * SECOND_US);
+		world_run(world, 2 * SECOND_US);
+		ck_assert(status_of(i).synced_from_peer);
+	}
+	host_restart(world->hosts[2]);
+	await_cluster(20 * SECOND_US);
+	ck_assert_uint_eq(status_of(0).key_count, 0);
+}
+END_TEST
+
+/* --- lost peers --- */
+
+START_TEST(the_last_survivor_boots)
+{
+	form_cluster(_i, false);
+	host_crash(world->hosts[0]);
+	host_crash(world->hosts[2]);
+	world_run(world, (_i % 2 == 0 ? 15 : 60) * SECOND_US);
+	ck_assert(status_of(1).stale);
+	ck_assert_int_eq(forget(1, "n0"), ERR_OK);
+	ck_assert_int_eq(forget(1, "n2"), ERR_OK);
+	ck_assert_uint_eq(peer_count(1), 0);
+	host_stop(world->hosts[1]);
+	host_restart(world->hosts[1]);
+	await_key(1, 5200 * MS_US);
+	ck_assert(status_of(1).stale);
+}
+END_TEST
+
+START_TEST(an_expired_member_is_forgotten_on_all_hosts)
+{
+	form_cluster(_i, false);
+	host_crash(world->hosts[2]);
+	world_run(world, 60 * SECOND_US);
+	ck_assert_uint_eq(status_of(0).members[MEMBER_DEAD], 0);
+	ck_assert_uint_eq(peer_count(1), 2);
+	ck_assert_int_eq(forget(0, "n2"), ERR_OK);
+	world_run(world, SECOND_US);
+	ck_assert_uint_eq(peer_count(0) + peer_count(1), 2);
+	ck_assert_int_eq(forget(1, "n2"), ERR_NOT_FOUND);
+}
+END_TEST
+
+/* No seed leads from one half to the other. */
+START_TEST(halves_that_have_expired_each_other_merge)
+{
+	form_cluster(_i, false);
+	world_add(world);
+	world_add(world);
+	await_cluster(5 * SECOND_US);
+	host_crash(world->hosts[0]);
+	world->hosts[1]->side = world->hosts[2]->side = 1;
+	world_run(world, 100 * SECOND_US);
+	ck_assert_uint_eq(status_of(1).members[MEMBER_DEAD], 0);
+	world->hosts[1]->side = world->hosts[2]->side = 0;
+	await_cluster(40 * SECOND_US);
+}
+END_TEST
+
+int
+main(void)
+{
+	const TTest *const tests[] = {
+		its_own_seed_bootstraps_after_five_seconds,
+		with_a_new_key_it_does_not_wait,
+		silent_seeds_may_be_the_cluster,
+		hosts_that_never_bootstrap_follow_the_operator,
+		or_the_one_host_that_may,
+		new_hosts_that_restart_still_bootstrap,
+		the_first_host_finds_its_peers_without_a_journal,
+		a_new_host_does_not_bootstrap_for_one_that_seeks_its_cluster,
+		a_recreated_seed_is_found_before_it_bootstraps,
+		replacing_all_hosts_keeps_the_tombstones,
+		the_last_survivor_boots,
+		an_expired_member_is_forgotten_on_all_hosts,
+		halves_that_have_expired_each_other_merge,
+	};
+	Suite *suite = suite_create("bootstrap");
+	TCase *tcase = add_case(suite, "bootstrap");
+
+	tcase_add_checked_fixture(tcase, NULL, tear_down);
+	for (size_t i = 0; i < sizeof(tests) / sizeof(tests[0]); i++)
+		tcase_add_loop_test(tcase, tests[i], 0, SEED_COUNT);
+	return run_suite(suite);
+}
