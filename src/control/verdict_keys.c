@@ -5,6 +5,7 @@
 
 #include "base/address.h"
 #include "control/figures.h"
+#include "control/verdict.h"
 
 /* Only a host that has never been a member is pointed to an invitation. Any other one
  * may have been locked out on purpose, or may be the healthy side. */

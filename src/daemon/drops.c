@@ -78,7 +78,7 @@ note_foreign(struct drops *drops, const struct seal_drops *last,
 
 	if (address_host(before) != address_host(&last->from))
 		drops->has_removed_key = false;
-	if (last->has_key_id && key_history_has(history, last->key_id))
+	if (last->has_key_id && key_history_has(history, last->claimed_id))
 		drops->has_removed_key = true;
 }
 

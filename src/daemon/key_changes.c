@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/bytes.h"
 #include "base/err.h"
 #include "daemon/driver.h"
 #include "daemon/file_writer.h"
@@ -14,7 +15,6 @@
 #include "daemon/key_retirement.h"
 #include "daemon/keys.h"
 #include "gossip/request.h"
-#include "gossip/types.h"
 #include "seal/keyring.h"
 #include "seal/sealer.h"
 #include "storage/folder.h"

@@ -12,6 +12,7 @@
 #include <sodium.h>
 
 #include "base/bytes.h"
+#include "base/err.h"
 #include "base/mem.h"
 #include "base/pack.h"
 #include "daemon/file_writer.h"

@@ -9,12 +9,16 @@
 #include <sodium.h>
 
 #include "base/address.h"
+#include "base/err.h"
+#include "base/now.h"
 #include "base/pack.h"
 #include "daemon/driver.h"
 #include "daemon/key_grace.h"
 #include "daemon/key_history.h"
 #include "daemon/log.h"
 #include "gossip/request.h"
+#include "gossip/settings.h"
+#include "gossip/types.h"
 #include "net/udp.h"
 #include "seal/keyring.h"
 #include "seal/sealer.h"

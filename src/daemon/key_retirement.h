@@ -6,7 +6,6 @@
 #include <stdint.h>
 
 #include "base/bytes.h"
-#include "base/now.h"
 
 struct driver;
 struct key;

@@ -13,6 +13,7 @@
 #include "control/control.h"
 #include "daemon/driver.h"
 #include "daemon/key_file.h"
+#include "daemon/key_grace.h"
 #include "daemon/log.h"
 #include "seal/keyring.h"
 #include "seal/sealer.h"

@@ -21,8 +21,8 @@ enum seal_drop {
 struct seal_drops {
 	uint64_t count;
 	struct address from;
-	bool has_key_id; /* for a packet with a foreign key */
-	uint16_t key_id; /* as the packet claims, see key_id() */
+	bool has_key_id;     /* for a packet with a foreign key */
+	uint16_t claimed_id; /* of that key; not authenticated */
 };
 
 /* Counts one. The reason is ERR_VERSION, ERR_FOREIGN, ERR_MALFORMED or ERR_DUPLICATE in

@@ -522,7 +522,8 @@ sealer_open(struct sealer *sealer, const struct address *from, struct bytes pack
 		seal_drop(sealer->drops, err, from);
 		if (err == ERR_FOREIGN) {
 			sealer->drops[SEAL_DROP_FOREIGN].has_key_id = true;
-			sealer->drops[SEAL_DROP_FOREIGN].key_id = arrival.packet.key_id;
+			sealer->drops[SEAL_DROP_FOREIGN].claimed_id =
+				arrival.packet.key_id;
 		}
 	} else if (!arrival.packet.key->is_kept) {
 		/* An answer would say that this node has the key for good. Who does not

@@ -6,10 +6,12 @@
 
 #include "base/bytes.h"
 #include "seal/held.h"
+#include "seal/keyring.h"
 #include "seal/packet.h"
 #include "seal/peers.h"
 #include "seal/questions.h"
 #include "seal/sealer.h"
+#include "wire/header.h"
 
 /* The inside of a sealer, for sealer.c and sealer_notices.c. */
 
