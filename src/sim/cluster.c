@@ -277,6 +277,8 @@ cluster_new(const struct options *options, const char *strategy, uint64_t seed)
 {
 	struct world *world = cluster_empty(options, strategy, seed);
 
+	/* The hosts are introduced, so none has to fetch tombstones. */
+	world->settings.init = INIT_JOINED;
 	if (options->views == VIEWS_FEW) {
 		struct settings *settings = &world->settings;
 
@@ -317,6 +319,41 @@ cluster_wait(struct world *world, world_condition condition, uint64_t begin_us)
 	if (!world_run_until(world, condition, NULL, WAIT_MAX_US))
 		return (double)NAN;
 	return (double)(world->network.now_us - begin_us) / 1e6;
+}
+
+/* --- single hosts --- */
+
+uint64_t
+host_life(const struct host *host)
+{
+	return host->node == NULL ? 0 : host->epoch + 1;
+}
+
+bool
+host_is_synced(const struct host *host)
+{
+	return host->node != NULL && host->node->exchanges.synced;
+}
+
+bool
+host_is_initialized(const struct host *host)
+{
+	return host->node != NULL && node_init_state(host->node) != INIT_NONE;
+}
+
+bool
+host_is_synced_from_peer(const struct host *host)
+{
+	return host->node != NULL && node_init_state(host->node) == INIT_JOINED;
+}
+
+bool
+host_has_seed(const struct host *host, const struct host *seed)
+{
+	struct address address = host_seed_address(seed);
+
+	return seed->index < host->settings.seed_count &&
+	       address_equal(&address, &seed->address);
 }
 
 /* --- conditions --- */

@@ -38,6 +38,20 @@ size_t member_record_len(const struct world *world, size_t host);
 /* How many hosts run. */
 size_t running_count(const struct world *world);
 
+/* --- single hosts --- */
+
+/* Identifies the run of a daemon on a host: it differs after each start and after a
+ * snapshot is restored. 0 while the host is down. */
+uint64_t host_life(const struct host *host);
+
+/* The fields of `struct status`; false while the host is down. */
+bool host_is_synced(const struct host *host);
+bool host_is_initialized(const struct host *host);
+bool host_is_synced_from_peer(const struct host *host);
+
+/* Whether one of the seeds of the host leads to the current address of the other. */
+bool host_has_seed(const struct host *host, const struct host *seed);
+
 /* --- conditions --- */
 
 /* Conditions for world_run_until(). `context` is not used. */

@@ -163,6 +163,9 @@ input_give(struct node *node, const struct input *input)
 	case INPUT_DELETE:
 	case INPUT_TOUCH:
 		return write_key(node, input);
+	case INPUT_LEAVE:
+		node_leave(node, input->now);
+		break;
 	case INPUT_BOOTSTRAP:
 		return node_bootstrap(node, input->now);
 	case INPUT_FORGET:

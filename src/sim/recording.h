@@ -27,6 +27,7 @@ enum input_kind {
 	INPUT_SET,    /* `key` to `bytes`, for `number` ms */
 	INPUT_DELETE,
 	INPUT_TOUCH,
+	INPUT_LEAVE,
 	INPUT_BOOTSTRAP,
 	INPUT_FORGET, /* the member that `key` names */
 };

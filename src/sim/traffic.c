@@ -48,7 +48,7 @@ tell_seeds(struct host *host)
 
 	for (size_t i = 0; i < world->settings.seed_count; i++)
 		host_give(host, (struct input){.kind = INPUT_SEED,
-					.address = world->hosts[i]->address});
+					.address = host_seed_address(world->hosts[i])});
 }
 
 static void

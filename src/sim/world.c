@@ -162,6 +162,12 @@ address_of(size_t host)
 	};
 }
 
+struct address
+host_seed_address(const struct host *host)
+{
+	return host->world->has_fixed_seeds ? address_of(host->index) : host->address;
+}
+
 static void
 draw_id(struct world *world, uint8_t id[NODE_ID_SIZE])
 {

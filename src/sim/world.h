@@ -30,8 +30,10 @@ struct world {
 				     are told to join the first `seed_count` hosts */
 	struct host **hosts;
 	size_t count;
-	bool records; /* may be changed: whether host_remember() works for hosts
-			 started from then on */
+	bool records;         /* may be changed: whether host_remember() works for hosts
+				 started from then on */
+	bool has_fixed_seeds; /* may be changed: seeds are the first addresses of their
+				 hosts, not names that follow a host that moves */
 	struct observer *observers;
 };
 
@@ -139,6 +141,9 @@ struct host *world_add(struct world *world);
 
 /* The index in a name that world_add() gave. */
 size_t world_index(const char *name);
+
+/* The address that others get when they resolve this host as a seed. */
+struct address host_seed_address(const struct host *host);
 
 /* The time by the clocks of that host. */
 struct now host_now(const struct host *host);

@@ -20,6 +20,7 @@ SIM_TESTS = \
 	tests/sim/test_large \
 	tests/sim/test_leave \
 	tests/sim/test_load \
+	tests/sim/test_lost_peers \
 	tests/sim/test_mass_death \
 	tests/sim/test_mass_restart \
 	tests/sim/test_memory \
@@ -71,6 +72,8 @@ tests_sim_test_history_SOURCES = tests/sim/test_history.c tests/sim/scene.h
 tests_sim_test_history_LDADD = $(SIM_LIBS)
 tests_sim_test_load_SOURCES = tests/sim/test_load.c
 tests_sim_test_load_LDADD = $(SIM_LIBS)
+tests_sim_test_lost_peers_SOURCES = tests/sim/test_lost_peers.c tests/sim/scene.h
+tests_sim_test_lost_peers_LDADD = $(SIM_LIBS)
 tests_sim_test_mass_death_SOURCES = tests/sim/test_mass_death.c tests/sim/scene.h
 tests_sim_test_mass_death_LDADD = $(SIM_LIBS)
 tests_sim_test_mass_restart_SOURCES = tests/sim/test_mass_restart.c tests/sim/scene.h
