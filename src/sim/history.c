@@ -19,41 +19,12 @@
 #include "wire/header.h"
 #include "wire/record.h"
 
-/* One write in so many is a fact. */
-#define FACT_EVERY 4
-
 /* Hosts drop an expired value at slightly different times, so it is not compared in its
  * last thousandth, nor in its last seconds. */
 #define FADE_SHARE 1000
 #define FADE_MS (3 * SECOND_MS)
 
 /* --- keys --- */
-
-static bool
-is_fact(unsigned key)
-{
-	return key >= HISTORY_SHARED_COUNT;
-}
-
-static size_t
-owner_of(unsigned key)
-{
-	return (key - HISTORY_SHARED_COUNT) / HISTORY_FACT_COUNT;
-}
-
-static void
-name_keys(struct history *history)
-{
-	for (unsigned key = 0; key < HISTORY_KEY_COUNT; key++) {
-		char *name = history->names[key];
-
-		if (is_fact(key))
-			snprintf(name, HISTORY_KEY_SIZE, "@n%zu/fact/%u", owner_of(key),
-				(key - HISTORY_SHARED_COUNT) % HISTORY_FACT_COUNT);
-		else
-			snprintf(name, HISTORY_KEY_SIZE, "key/%02u", key);
-	}
-}
 
 /* Reports a broken rule. Returns false. */
 static bool
@@ -80,15 +51,6 @@ read_key(const struct history *history, const struct host *host, unsigned key,
 		       ret_item) == ERR_OK;
 }
 
-static unsigned
-draw_key(size_t host, struct prng *prng)
-{
-	if (host < HISTORY_OWNER_COUNT && prng_below(prng, FACT_EVERY) == 0)
-		return HISTORY_SHARED_COUNT + (unsigned)host * HISTORY_FACT_COUNT +
-		       (unsigned)prng_below(prng, HISTORY_FACT_COUNT);
-	return (unsigned)prng_below(prng, HISTORY_SHARED_COUNT);
-}
-
 void
 history_init(struct history *history, struct world *world)
 {
@@ -97,8 +59,10 @@ history_init(struct history *history, struct world *world)
 		.entries = mem_new(sizeof(*history->entries)),
 		.entry_size = 1,
 		.held = mem_new_array(world->count, sizeof(*history->held)),
+		.shown = mem_new_array(world->count, sizeof(*history->shown)),
 	};
-	name_keys(history);
+	for (unsigned key = 0; key < HISTORY_KEY_COUNT; key++)
+		workload_name(key, history->names[key]);
 }
 
 void
@@ -106,6 +70,7 @@ history_fini(struct history *history)
 {
 	free(history->entries);
 	free(history->held);
+	free(history->shown);
 }
 
 /* By stamp, then hash. */
@@ -161,7 +126,7 @@ find_value(const struct history *history, unsigned key, struct version version,
 {
 	size_t number = find_entry(history, key, version);
 
-	if (number != 0 || !is_fact(key))
+	if (number != 0 || !workload_is_fact(key))
 		return number;
 	number = workload_number(value);
 	return number <= history->entry_count && history->entries[number].key == key
@@ -255,7 +220,7 @@ write_somehow(struct history *history, struct host *host, struct entry *entry,
 {
 	char value[WORKLOAD_VALUE_SIZE];
 	struct input input = workload_draw(
-		history->entry_count + 1, is_fact(entry->key), value, prng);
+		history->entry_count + 1, workload_is_fact(entry->key), value, prng);
 
 	input.key = bytes_of_string(history->names[entry->key]);
 	input.ret_version = &entry->version;
@@ -270,7 +235,7 @@ history_write(struct history *history, struct host *host, struct prng *prng)
 {
 	struct entry entry = {
 		.written_us = time_us(history),
-		.key = draw_key(host->index, prng),
+		.key = workload_draw_key(host->index, prng),
 	};
 	size_t replaced = 0;
 	struct item item;
@@ -334,6 +299,17 @@ history_look(struct history *history)
 				look_at(history, history->world->hosts[i], key);
 }
 
+/* Whether the host keeps its copy of a write until that is replaced or expires. An
+ * excused fact may be that of a former node of the host. */
+static bool
+is_keeper(const struct history *history, size_t host, size_t number)
+{
+	const struct entry *entry = &history->entries[number];
+
+	return !history->forgets || !workload_is_fact(entry->key) ||
+	       (workload_owner(entry->key) == host && !entry->excused);
+}
+
 /* Whether any host but one had the write when history_look() was called last: its value
  * if `stands`, else a tombstone will do. */
 static bool
@@ -346,7 +322,7 @@ is_held(const struct history *history, size_t number, const struct host *except,
 		const struct holding *holding = &history->held[i][key];
 
 		if (history->world->hosts[i] != except && holding->entry == number &&
-			(holding->stands || !stands))
+			(holding->stands || !stands) && is_keeper(history, i, number))
 			return true;
 	}
 	return false;
@@ -393,7 +369,8 @@ history_replace(struct history *history, const struct host *host)
 	for (size_t i = 1; i <= history->entry_count; i++) {
 		struct entry *entry = &history->entries[i];
 
-		if (is_fact(entry->key) && owner_of(entry->key) == host->index)
+		if (workload_is_fact(entry->key) &&
+			workload_owner(entry->key) == host->index)
 			entry->excused = true;
 	}
 }
@@ -432,24 +409,25 @@ static bool
 follow_key(struct history *history, const struct host *host, unsigned key)
 {
 	struct holding *held = &history->held[host->index][key];
+	const struct sighting *shown = &history->shown[host->index][key];
 	struct version before;
-	struct item item;
 	size_t number;
 
 	/* Facts of dead nodes are not checked, since any version may be held. */
-	if (!read_key(history, host, key, !is_fact(key), &item))
+	if (!shown->is_there)
 		return true;
-	number = find_entry(history, key, item.version);
+	number = find_entry(history, key, shown->item.version);
 	if (number == 0)
 		return true;
 	if (is_late(history, &history->entries[number]) && !host->stalled)
 		return fail(history, host, key, "is there after its time");
 	before = version_of(history, &history->entries[held->entry]);
-	if (held->entry != 0 && compare(item.version, before) < 0 &&
+	if (held->entry != 0 && compare(shown->item.version, before) < 0 &&
 		compare(before, highest_version(history, key, is_over)) > 0 &&
-		!has_expired_early(history, held))
+		!has_expired_early(history, held) &&
+		is_keeper(history, host->index, held->entry))
 		return fail(history, host, key, "has gone back");
-	*held = holding_of(history, host, key, &item);
+	*held = holding_of(history, host, key, &shown->item);
 	return true;
 }
 
@@ -470,18 +448,22 @@ fades(const struct history *history, const struct host *host, unsigned key,
 }
 
 static bool
+is_same(const struct sighting *a, const struct sighting *b)
+{
+	return a->is_there == b->is_there &&
+	       a->item.version.stamp == b->item.version.stamp &&
+	       bytes_equal(a->item.value, b->item.value);
+}
+
+static bool
 compare_hosts(struct history *history, const struct host *a, const struct host *b)
 {
 	for (unsigned key = 0; key < HISTORY_KEY_COUNT; key++) {
-		struct item first = {0};
-		struct item second = {0};
-		bool is_there = read_key(history, a, key, false, &first);
-		bool is_equal = read_key(history, b, key, false, &second) == is_there;
+		const struct sighting *first = &history->shown[a->index][key];
+		const struct sighting *second = &history->shown[b->index][key];
 
-		if (fades(history, a, key, &first) || fades(history, b, key, &second))
-			continue;
-		if (!is_equal || first.version.stamp != second.version.stamp ||
-			!bytes_equal(first.value, second.value))
+		if (!is_same(first, second) && !fades(history, a, key, &first->item) &&
+			!fades(history, b, key, &second->item))
 			return fail(history, a, key,
 				"differs where fingerprints are equal");
 	}
@@ -502,9 +484,23 @@ compare_with_next(struct history *history, const struct host *host)
 	return true;
 }
 
+static void
+read_all(struct history *history, const struct host *host)
+{
+	for (unsigned key = 0; key < HISTORY_KEY_COUNT; key++) {
+		struct sighting *shown = &history->shown[host->index][key];
+
+		*shown = (struct sighting){0};
+		shown->is_there = host->node != NULL &&
+				  read_key(history, host, key, false, &shown->item);
+	}
+}
+
 bool
 history_check(struct history *history)
 {
+	for (size_t i = 0; i < history->world->count; i++)
+		read_all(history, history->world->hosts[i]);
 	for (size_t i = 0; i < history->world->count; i++) {
 		const struct host *host = history->world->hosts[i];
 
@@ -538,20 +534,31 @@ is_outdone(const struct history *history, unsigned key, struct version version)
 	return false;
 }
 
+/* A fact that its host has lost can still win by its timestamp, and then end: because
+ * the others no longer know its node, or because the owner overwrites it with an older
+ * value of its own that has a TTL. Writes with lower timestamps are gone with it. */
+static bool
+may_have_ended(const struct history *history, const struct entry *entry)
+{
+	return may_be_gone(history, entry) ||
+	       (entry->excused && workload_is_fact(entry->key));
+}
+
 static bool
 check_key(struct history *history, const struct host *host, unsigned key)
 {
 	struct item item;
 	size_t number;
 
-	if (!read_key(history, host, key, !is_fact(key), &item))
+	if (!read_key(history, host, key, !workload_is_fact(key), &item))
 		return !is_outdone(history, key,
-			       highest_version(history, key, may_be_gone)) ||
+			       highest_version(history, key, may_have_ended)) ||
 		       fail(history, host, key, "is gone");
 	number = find_entry(history, key, item.version);
 	/* A renamed host takes over the facts of its former name. */
-	if (number == 0 && (!is_fact(key) || workload_number(item.value) == 0 ||
-				   workload_number(item.value) > history->entry_count))
+	if (number == 0 &&
+		(!workload_is_fact(key) || workload_number(item.value) == 0 ||
+			workload_number(item.value) > history->entry_count))
 		return fail(history, host, key, "is what nobody wrote");
 	/* Hosts may differ while a value expires. */
 	return may_be_gone(history, &history->entries[number]) ||
@@ -564,7 +571,7 @@ history_check_end(struct history *history)
 {
 	/* All hosts have the same, so each key is looked at on one. */
 	for (unsigned key = 0; key < HISTORY_KEY_COUNT; key++) {
-		size_t index = is_fact(key) ? owner_of(key) : 0;
+		size_t index = workload_is_fact(key) ? workload_owner(key) : 0;
 
 		if (index < history->world->count &&
 			!check_key(history, history->world->hosts[index], key))

@@ -4,6 +4,7 @@
 #include "base/now.h"
 #include "base/prng.h"
 #include "gossip/types.h"
+#include "sim/workload.h"
 #include "sim/world.h"
 
 /*
@@ -28,16 +29,12 @@
  * A write is excused, so that it may stand or not, when all hosts that had it lost
  * it before any other host received it. A host that keeps nothing on disk loses
  * everything in a crash, others lose what was not committed.
+ *
+ * A host drops the facts of a member that it forgets. So where members are forgotten,
+ * only the owner's copy of a fact counts: the fact is excused when its owner loses it,
+ * and any other copy may go back.
  */
 
-/* Keys that all hosts write, and facts that the first hosts have of themselves. */
-#define HISTORY_SHARED_COUNT 24
-#define HISTORY_OWNER_COUNT 8
-#define HISTORY_FACT_COUNT 2
-#define HISTORY_KEY_COUNT \
-	(HISTORY_SHARED_COUNT + HISTORY_OWNER_COUNT * HISTORY_FACT_COUNT)
-
-#define HISTORY_KEY_SIZE 24
 #define HISTORY_FAULT_SIZE 160
 
 /* A node may act so much earlier or later than it should. */
@@ -68,6 +65,12 @@ struct holding {
 	uint64_t ends_us; /* when the host expires it; 0 for never or unknown */
 };
 
+/* What a host shows of a key. */
+struct sighting {
+	bool is_there;
+	struct item item;
+};
+
 struct history {
 	struct world *world;
 	char names[HISTORY_KEY_COUNT][HISTORY_KEY_SIZE]; /* of the keys */
@@ -77,8 +80,11 @@ struct history {
 	size_t last[HISTORY_KEY_COUNT];
 	/* by host and key, when it was last looked at */
 	struct holding (*held)[HISTORY_KEY_COUNT];
+	/* by host and key, valid during history_check() */
+	struct sighting (*shown)[HISTORY_KEY_COUNT];
 	uint64_t way_us; /* how long a write can be on its way, during which it does not
 			    age */
+	bool forgets;    /* members may be forgotten during the run */
 	char fault[HISTORY_FAULT_SIZE]; /* the first rule that was broken, "" for none
 					 */
 };

@@ -6,6 +6,9 @@
 
 #include "base/now.h"
 
+/* One write in so many is a fact. */
+#define FACT_EVERY 4
+
 /* One write in so many is a delete, is a touch, has a TTL, or is large. */
 #define DELETE_EVERY 4
 #define TOUCH_EVERY 8
@@ -16,6 +19,37 @@
 #define TTL_LONG_MS (SECOND_MS * 24 * 3600)
 #define TTL_MIN_MS 500
 #define TTL_SPREAD_MS (20 * SECOND_MS)
+
+bool
+workload_is_fact(unsigned key)
+{
+	return key >= HISTORY_SHARED_COUNT;
+}
+
+size_t
+workload_owner(unsigned key)
+{
+	return (key - HISTORY_SHARED_COUNT) / HISTORY_FACT_COUNT;
+}
+
+void
+workload_name(unsigned key, char name[HISTORY_KEY_SIZE])
+{
+	if (workload_is_fact(key))
+		snprintf(name, HISTORY_KEY_SIZE, "@n%zu/fact/%u", workload_owner(key),
+			(key - HISTORY_SHARED_COUNT) % HISTORY_FACT_COUNT);
+	else
+		snprintf(name, HISTORY_KEY_SIZE, "key/%02u", key);
+}
+
+unsigned
+workload_draw_key(size_t host, struct prng *prng)
+{
+	if (host < HISTORY_OWNER_COUNT && prng_below(prng, FACT_EVERY) == 0)
+		return HISTORY_SHARED_COUNT + (unsigned)host * HISTORY_FACT_COUNT +
+		       (unsigned)prng_below(prng, HISTORY_FACT_COUNT);
+	return (unsigned)prng_below(prng, HISTORY_SHARED_COUNT);
+}
 
 static uint64_t
 draw_ttl_ms(struct prng *prng)
