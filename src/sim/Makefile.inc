@@ -13,6 +13,7 @@ libsim_la_SOURCES = \
 	src/sim/death_check.c src/sim/death_check.h \
 	src/sim/disk.c src/sim/disk.h \
 	src/sim/history.c src/sim/history.h \
+	src/sim/ledger.c src/sim/ledger.h \
 	src/sim/link.c src/sim/link.h \
 	src/sim/memory.c src/sim/memory.h \
 	src/sim/network.c src/sim/network.h \

@@ -18,6 +18,7 @@ SIM_TESTS = \
 	tests/sim/test_heavy_loss \
 	tests/sim/test_history \
 	tests/sim/test_large \
+	tests/sim/test_ledger \
 	tests/sim/test_leave \
 	tests/sim/test_load \
 	tests/sim/test_lost_peers \
@@ -66,6 +67,8 @@ tests_sim_test_heavy_loss_SOURCES = tests/sim/test_heavy_loss.c tests/sim/scene.
 tests_sim_test_heavy_loss_LDADD = $(SIM_LIBS)
 tests_sim_test_large_SOURCES = tests/sim/test_large.c tests/sim/scene.h
 tests_sim_test_large_LDADD = $(SIM_LIBS)
+tests_sim_test_ledger_SOURCES = tests/sim/test_ledger.c tests/sim/scene.h
+tests_sim_test_ledger_LDADD = $(SIM_LIBS)
 tests_sim_test_leave_SOURCES = tests/sim/test_leave.c tests/sim/scene.h
 tests_sim_test_leave_LDADD = $(SIM_LIBS)
 tests_sim_test_history_SOURCES = tests/sim/test_history.c tests/sim/scene.h
