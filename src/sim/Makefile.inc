@@ -13,12 +13,14 @@ libsim_la_SOURCES = \
 	src/sim/death_check.c src/sim/death_check.h \
 	src/sim/disk.c src/sim/disk.h \
 	src/sim/history.c src/sim/history.h \
+	src/sim/init_check.c src/sim/init_check.h \
 	src/sim/ledger.c src/sim/ledger.h \
 	src/sim/link.c src/sim/link.h \
 	src/sim/memory.c src/sim/memory.h \
 	src/sim/network.c src/sim/network.h \
 	src/sim/options.c src/sim/options.h \
 	src/sim/recording.c src/sim/recording.h \
+	src/sim/rescue.c src/sim/rescue.h \
 	src/sim/run_broadcast.c \
 	src/sim/run_cluster.c \
 	src/sim/run_failure.c \

@@ -17,6 +17,7 @@ SIM_TESTS = \
 	tests/sim/test_demers \
 	tests/sim/test_heavy_loss \
 	tests/sim/test_history \
+	tests/sim/test_init_check \
 	tests/sim/test_large \
 	tests/sim/test_ledger \
 	tests/sim/test_leave \
@@ -73,6 +74,8 @@ tests_sim_test_leave_SOURCES = tests/sim/test_leave.c tests/sim/scene.h
 tests_sim_test_leave_LDADD = $(SIM_LIBS)
 tests_sim_test_history_SOURCES = tests/sim/test_history.c tests/sim/scene.h
 tests_sim_test_history_LDADD = $(SIM_LIBS)
+tests_sim_test_init_check_SOURCES = tests/sim/test_init_check.c tests/sim/scene.h
+tests_sim_test_init_check_LDADD = $(SIM_LIBS)
 tests_sim_test_load_SOURCES = tests/sim/test_load.c
 tests_sim_test_load_LDADD = $(SIM_LIBS)
 tests_sim_test_lost_peers_SOURCES = tests/sim/test_lost_peers.c tests/sim/scene.h
