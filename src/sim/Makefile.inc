@@ -4,6 +4,7 @@ noinst_LTLIBRARIES += libsim.la
 libsim_la_LIBADD = libconf.la libcore.la -lm
 libsim_la_SOURCES = \
 	src/daemon/cgroup.c src/daemon/cgroup.h \
+	src/sim/admin.c src/sim/admin.h \
 	src/sim/chaos.c src/sim/chaos.h \
 	src/sim/cluster.c src/sim/cluster.h \
 	src/sim/compat.c src/sim/compat.h \

@@ -118,10 +118,8 @@ end_life(struct chaos *chaos, struct host *host)
 	history_lose(chaos->history, host);
 }
 
-/* Starts a host on the disk that it has, perhaps at another address, after a reboot, or
- * with another time. */
-static void
-begin_life(struct chaos *chaos, struct host *host)
+void
+chaos_start(struct chaos *chaos, struct host *host)
 {
 	if (is_in(chaos, 4))
 		host->address.port++;
@@ -154,7 +152,7 @@ crash_or_restart(struct chaos *chaos)
 	}
 	if (is_in(chaos, 8))
 		replace_disk(chaos, host, NULL);
-	begin_life(chaos, host);
+	chaos_start(chaos, host);
 }
 
 /* Makes backups of some hosts, or restores them. */
@@ -172,7 +170,7 @@ save_or_restore(struct chaos *chaos)
 		}
 		end_life(chaos, host);
 		replace_disk(chaos, host, &host->saved);
-		begin_life(chaos, host);
+		chaos_start(chaos, host);
 	}
 }
 
@@ -193,10 +191,10 @@ clone(struct chaos *chaos)
 		replace_disk(chaos, host, &from->disk);
 		if (prng_below(&chaos->world->network.prng, 2) == 0)
 			host_rename(host);
-		begin_life(chaos, host);
+		chaos_start(chaos, host);
 	}
 	if (from->node == NULL)
-		begin_life(chaos, from);
+		chaos_start(chaos, from);
 }
 
 /* Takes snapshots of machines with their memory, or puts them back. Their network may
@@ -363,17 +361,35 @@ static const struct kind {
 #define WAY_US (10 * SECOND_US)
 #define SLOW_WAY_US (120 * SECOND_US)
 
+/* In one run of four only the clocks are wrong. */
+static unsigned
+draw_kinds(struct prng *prng, uint64_t seed)
+{
+	prng_init(prng, ~seed);
+	if (prng_below(prng, 4) == 0)
+		return 1;
+	return (unsigned)prng_below(prng, 1u << KIND_COUNT);
+}
+
+/* Snapshots need a recording of all inputs, which is slow. */
+static bool
+has_snapshots(uint64_t seed)
+{
+	struct prng prng;
+	unsigned drawn = draw_kinds(&prng, seed);
+
+	for (size_t i = 0; i < KIND_COUNT; i++)
+		if (kinds[i].strike == remember_or_put_back)
+			return (drawn & 1u << i) != 0;
+	return false;
+}
+
 void
 chaos_init(struct chaos *chaos, struct history *history, uint64_t seed)
 {
 	*chaos = (struct chaos){
 		.world = history->world, .history = history, .is_mild = true};
-	prng_init(&chaos->prng, ~seed);
-	/* In one run of four only the clocks are wrong. */
-	if (prng_below(&chaos->prng, 4) == 0)
-		chaos->kinds = 1;
-	else
-		chaos->kinds = (unsigned)prng_below(&chaos->prng, 1u << KIND_COUNT);
+	chaos->kinds = draw_kinds(&chaos->prng, seed);
 	history->way_us = WAY_US;
 	for (size_t i = 0; i < KIND_COUNT; i++) {
 		if ((chaos->kinds & 1u << i) == 0)
@@ -435,15 +451,46 @@ draw_settings(struct settings *settings, uint64_t seed)
 	settings->keeps = pick(seed ^ 0xd15c, keeps, 4);
 }
 
+/* In half of the runs with an operator, a host that is off for some seconds is
+ * forgotten. That also limits the hour for which a member that has left is kept. */
 static void
-start_hosts(struct world *world, size_t count, uint64_t seed, struct prng *prng)
+draw_forget_after(struct settings *settings, uint64_t seed)
+{
+	uint64_t usual_ms = settings_default().forget_after_ms;
+	const uint64_t times_ms[] = {usual_ms, usual_ms, 15 * SECOND_MS, 3 * SECOND_MS};
+
+	if (settings->forget_after_ms == usual_ms)
+		settings->forget_after_ms = pick(seed ^ 0xf096, times_ms, 4);
+}
+
+/* The seeds are always the first hosts. This is how many of them the first host has,
+ * and the others. */
+struct seeding {
+	size_t first_count;
+	size_t other_count;
+};
+
+static struct seeding
+draw_seeding(const struct options *options, uint64_t seed)
+{
+	static const struct seeding seedings[] = {{0, 2}, {0, 1}, {1, 1}};
+	struct prng prng;
+
+	prng_init(&prng, seed ^ 0x5ee5);
+	return seedings[options->no_operator ? 0 : prng_below(&prng, 3)];
+}
+
+static void
+start_hosts(struct world *world, size_t count, struct seeding seeding, uint64_t seed,
+	struct prng *prng)
 {
 	uint64_t usual = world->settings.state_size_max;
 	const uint64_t sizes[] = {STATE_SIZE_SMALL, usual, usual, usual};
 
+	world->settings.seed_count = seeding.first_count;
 	world_add(world);
 	for (size_t i = 1; i < count; i++) {
-		world->settings.seed_count = i < 2 ? 1 : 2;
+		world->settings.seed_count = i < 2 ? 1 : seeding.other_count;
 		/* There is little room on one host in some runs. */
 		world->settings.state_size_max =
 			i == 1 ? pick(seed ^ 0x1177, sizes, 4) : usual;
@@ -462,13 +509,19 @@ chaos_world(const struct options *options, uint64_t seed)
 
 	world->settings = options->settings;
 	draw_settings(&world->settings, seed);
-	world->records = true;
+	if (!options->no_operator) {
+		static const uint64_t fixed[] = {false, true};
+
+		draw_forget_after(&world->settings, seed);
+		world->has_fixed_seeds = pick(seed ^ 0xf1ed, fixed, 2);
+	}
+	world->records = has_snapshots(seed);
 	(void)!strategy_set(
 		&world->settings, options->strategies[seed % options->strategy_count]);
 	prng_init(&prng, seed);
 	if (count == 0)
 		count = NODE_COUNT_MIN + (size_t)prng_below(&prng, NODE_COUNT_SPREAD);
-	start_hosts(world, count, seed, &prng);
+	start_hosts(world, count, draw_seeding(options, seed), seed, &prng);
 	return world;
 }
 
@@ -495,7 +548,7 @@ chaos_heal(struct chaos *chaos)
 		host->loss = 0;
 		host->bytes_per_s = 0;
 		if (host->node == NULL)
-			begin_life(chaos, host);
+			chaos_start(chaos, host);
 		if (host->stalled)
 			host_resume(host);
 	}

@@ -23,6 +23,10 @@ struct world *chaos_world(const struct options *options, uint64_t seed);
 
 void chaos_init(struct chaos *chaos, struct history *history, uint64_t seed);
 
+/* Starts a host that is down on the disk that it has, perhaps at another address, after
+ * a reboot, or with another time. */
+void chaos_start(struct chaos *chaos, struct host *host);
+
 /* Causes one fault, or ends one. */
 void chaos_strike(struct chaos *chaos);
 

@@ -296,6 +296,7 @@ static const struct option {
 	{"--writers", "N", "0", ON(LOAD), {COUNT(writers)}, "nodes that write; 0 for all"},
 	{"--slow", "N:SIZE", NULL, ON(LOAD), {COUNT(slow), SIZE(slow_bytes_per_s)}, "nodes that can send only so many bytes a second"},
 	{"--ways", "", NULL, ON(BROADCAST) | ON(SHOCK), {VALUE(read_flag, ways)}, "tell by way of whom the slowest write of each run came"},
+	{"--no-operator", "", NULL, ON(SWEEP), {VALUE(read_flag, no_operator)}, "faults only: no operator actions or durable writes"},
 	{"--few-views", "", NULL, ON(BROADCAST) | ON(IDLE), {VALUE(compat_read_few_views, views)}, "deprecated: the same as --views few"},
 	{"--svg", "FILE", NULL, ON(BROADCAST) | ON(RECONCILE), {VALUE(compat_read_svg, svg)}, "deprecated: draw the result"},
 	{"--json", "", NULL, ON_ALL, {VALUE(read_flag, json)}, "one JSON object a row"},

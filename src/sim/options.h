@@ -90,6 +90,7 @@ struct options {
 	uint64_t rate;
 	uint64_t slow;
 	uint64_t slow_bytes_per_s;
+	bool no_operator; /* a sweep has only faults */
 
 	/* as options_parse() got them */
 	const char *const *arguments;

@@ -13,9 +13,13 @@
 #include "base/now.h"
 #include "base/prng.h"
 #include "gossip/settings.h"
+#include "sim/admin.h"
 #include "sim/chaos.h"
 #include "sim/cluster.h"
 #include "sim/death_check.h"
+#include "sim/init_check.h"
+#include "sim/ledger.h"
+#include "sim/rescue.h"
 #include "sim/scenario.h"
 #include "sim/world.h"
 
@@ -30,11 +34,24 @@
 #define SETTLE_TIME_US (30 * SECOND_US)
 #define QUIET_TIME_US (20 * SECOND_US)
 
+/* The time limit for healing when a seed is lost. A host may then be known to a single
+ * member as one of dozens of dead members, which that member tries at random and in a
+ * large cluster only every few seconds. */
+#define SEARCH_TIME_US (1800 * SECOND_US)
+
+/* How often the operator checks whether healing needs a command. */
+#define RESCUE_INTERVAL_US (10 * SECOND_US)
+
 /* What an idle node may send per second. It covers probes, attempts to reach lost
  * nodes, and indirect probes when one packet in ten is late; and for strategies that
  * pull, each question to a random member. */
 #define QUIET_BYTES_PER_S 500
 #define QUIET_BYTES_PER_PULL 60
+
+/* On top of that, a seed at an address that its host has left gets two pings every 2 s
+ * from this many members. */
+#define QUIET_BYTES_PER_LOST_SEED 70
+#define SEEKER_COUNT 4
 
 /* Not at every look, since these checks take long. */
 #define NODES_EVERY 8
@@ -42,10 +59,14 @@
 
 struct run {
 	const struct options *options;
+	uint64_t seed;
 	struct world *world;
 	struct history history;
 	struct death_check deaths;
+	struct init_check inits;
+	struct ledger ledger;
 	struct chaos chaos;
+	struct admin admin; /* all zeros with --no-operator */
 	uint64_t look_count;
 };
 
@@ -91,6 +112,55 @@ look(struct run *run)
 	return run->history.fault[0] == '\0' && history_check(&run->history);
 }
 
+static void
+strike(struct run *run)
+{
+	chaos_strike(&run->chaos);
+}
+
+static void
+operate(struct run *run)
+{
+	admin_act(&run->admin);
+}
+
+static void
+heal(struct run *run)
+{
+	if (!run->options->no_operator)
+		admin_finish(&run->admin);
+	chaos_heal(&run->chaos);
+}
+
+static bool
+check_inits(struct run *run)
+{
+	return init_check_look(&run->inits) || fail(run, "%s", run->inits.fault);
+}
+
+/* Causes an event in which hosts may lose their state. */
+static bool
+disturb(struct run *run, void (*event)(struct run *run))
+{
+	if (!ledger_check(&run->ledger))
+		return fail(run, "%s", run->ledger.fault);
+	event(run);
+	ledger_excuse(&run->ledger);
+	return check_inits(run);
+}
+
+static bool
+run_with_operator(struct run *run, uint64_t until_us)
+{
+	while (!run->options->no_operator && run->admin.poll_us < until_us) {
+		world_run_to(run->world, run->admin.poll_us);
+		if (!disturb(run, operate))
+			return false;
+	}
+	world_run_to(run->world, until_us);
+	return true;
+}
+
 static bool
 go_through_faults(struct run *run)
 {
@@ -100,13 +170,15 @@ go_through_faults(struct run *run)
 	struct prng *prng = &run->chaos.prng;
 
 	while (run->world->network.now_us < end_us) {
-		world_run_to(run->world, write_us < fault_us ? write_us : fault_us);
+		if (!run_with_operator(run, write_us < fault_us ? write_us : fault_us))
+			return false;
 		if (run->world->network.now_us >= write_us) {
 			write_somewhere(run);
 			write_us += 1 + prng_below(prng, WRITE_INTERVAL_US);
 		}
 		if (run->world->network.now_us >= fault_us) {
-			chaos_strike(&run->chaos);
+			if (!disturb(run, strike))
+				return false;
 			/* A node that stood still first handles what is due. */
 			world_run(run->world, 0);
 			fault_us += 1 + prng_below(prng, FAULT_INTERVAL_US);
@@ -117,10 +189,26 @@ go_through_faults(struct run *run)
 	return true;
 }
 
-static double
-quiet_budget(const struct settings *settings)
+/* Counts the seeds with a fixed address that their host has left. */
+static size_t
+lost_seed_count(const struct world *world)
 {
-	double budget = QUIET_BYTES_PER_S;
+	const struct host *last = world->hosts[world->count - 1];
+	size_t count = 0;
+
+	for (size_t i = 0; i < last->settings.seed_count; i++)
+		count += !host_has_seed(last, world->hosts[i]);
+	return count;
+}
+
+static double
+quiet_budget(const struct world *world)
+{
+	const struct settings *settings = &world->settings;
+	double seekers =
+		world->count < SEEKER_COUNT ? 1 : SEEKER_COUNT / (double)world->count;
+	double budget = QUIET_BYTES_PER_S + seekers * QUIET_BYTES_PER_LOST_SEED *
+						    (double)lost_seed_count(world);
 
 	if (settings->strategy == STRATEGY_PULL ||
 		settings->strategy == STRATEGY_PUSH_PULL)
@@ -140,22 +228,51 @@ check_quiet(struct run *run)
 	world_run(run->world, QUIET_TIME_US);
 	each = (run->world->network.bytes_sent - bytes) * 1e6 / (double)QUIET_TIME_US /
 	       (double)run->world->count;
-	return each <= quiet_budget(&run->world->settings) ||
+	return each <= quiet_budget(run->world) ||
 	       fail(run, "%.0f bytes a node and second while idle", each);
+}
+
+static bool
+check_writes(struct run *run)
+{
+	return history_check_end(&run->history) &&
+	       (ledger_check_end(&run->ledger) || fail(run, "%s", run->ledger.fault));
+}
+
+/* The operator steps in only where the nodes cannot succeed. */
+static bool
+heal_until(struct run *run, world_condition condition)
+{
+	uint64_t limit_us =
+		lost_seed_count(run->world) == 0 ? HEAL_TIME_US : SEARCH_TIME_US;
+
+	for (uint64_t us = 0; us < limit_us; us += RESCUE_INTERVAL_US) {
+		if (world_run_until(run->world, condition, NULL, RESCUE_INTERVAL_US))
+			return true;
+		(void)init_check_look(&run->inits);
+		rescue_world(run->world);
+	}
+	return false;
 }
 
 static bool
 check_healed(struct run *run)
 {
-	if (!world_run_until(run->world, world_knows_all, NULL, HEAL_TIME_US))
-		return fail_to_know(run, "healed for two minutes");
-	if (!world_run_until(run->world, world_agrees, NULL, HEAL_TIME_US))
-		return fail(run, "not all agree");
-	if (!world_run_until(run->world, world_is_synced, NULL, HEAL_TIME_US))
+	if (!heal_until(run, world_knows_all))
+		return fail_to_know(run, "after healing");
+	if (!heal_until(run, world_is_synced))
 		return fail(run, "not all are synced");
+	if (!heal_until(run, world_agrees))
+		return fail(run, "not all agree");
 	/* Again at the end, when more has expired. */
-	return history_check_end(&run->history) && check_quiet(run) &&
-	       history_check_end(&run->history);
+	return check_writes(run) && check_quiet(run) && check_writes(run);
+}
+
+/* Whether all hosts could be reached all the time. */
+static bool
+is_mild(const struct run *run)
+{
+	return run->chaos.is_mild && run->admin.kinds == 0;
 }
 
 static bool
@@ -163,12 +280,16 @@ check_all(struct run *run)
 {
 	if (!world_run_until(run->world, world_knows_all, NULL, JOIN_TIME_US))
 		return fail_to_know(run, "a minute after the start");
+	if (!run->options->no_operator) {
+		if (!world_run_until(run->world, world_is_synced, NULL, JOIN_TIME_US))
+			return fail(run, "not all are synced a minute after the start");
+		admin_init(&run->admin, &run->chaos, &run->ledger, run->seed);
+	}
 	if (!go_through_faults(run))
 		return false;
-	if (run->chaos.is_mild && run->deaths.false_deaths != 0)
+	if (is_mild(run) && run->deaths.false_deaths != 0)
 		return fail(run, "somebody who could be reached was taken for dead");
-	chaos_heal(&run->chaos);
-	if (!check_healed(run))
+	if (!disturb(run, heal) || !check_healed(run) || !check_inits(run))
 		return false;
 	world_check(run->world);
 	world_check_disks(run->world);
@@ -181,14 +302,22 @@ check_all(struct run *run)
 void
 sweep_run(const struct options *options, uint64_t seed, struct sweep_result *ret_result)
 {
-	struct run run = {.options = options, .world = chaos_world(options, seed)};
+	struct run run = {
+		.options = options, .seed = seed, .world = chaos_world(options, seed)};
 
 	history_init(&run.history, run.world);
+	run.history.forgets = run.world->settings.forget_after_ms * MS_US <
+			      options->duration_us + HEAL_TIME_US;
 	death_check_init(&run.deaths, run.world);
 	chaos_init(&run.chaos, &run.history, seed);
+	init_check_init(&run.inits, run.world);
+	ledger_init(&run.ledger, run.world);
 	check_all(&run);
 	ret_result->trace = run.world->network.trace;
 	memcpy(ret_result->fault, run.history.fault, sizeof(ret_result->fault));
+	admin_fini(&run.admin);
+	ledger_fini(&run.ledger);
+	init_check_fini(&run.inits);
 	death_check_fini(&run.deaths);
 	history_fini(&run.history);
 	world_free(run.world);

@@ -10,11 +10,12 @@ struct sweep_result {
 };
 
 /*
- * One run, decided by its seed alone: a cluster under random faults with random
- * writes, which is then healed and left alone. The invariants of all nodes are checked,
- * and what they show (sim/history.h). In the end all nodes must agree, know exactly who
- * runs, and send little. If all nodes could be reached all the time, none may have been
- * declared dead.
+ * One run, decided by its seed alone: a cluster under random faults (sim/chaos.h)
+ * and operator actions (sim/admin.h) with random writes, which is then healed and left
+ * alone. The invariants of all nodes are checked, what they show (sim/history.h,
+ * sim/ledger.h), and when they become synced (sim/init_check.h). In the end all nodes
+ * must agree, know exactly who runs, and send little. If all nodes could be reached all
+ * the time, none may have been declared dead.
  */
 void sweep_run(
 	const struct options *options, uint64_t seed, struct sweep_result *ret_result);

@@ -6,6 +6,7 @@
 
 SIM_TESTS = \
 	tests/sim/test_apart \
+	tests/sim/test_admin \
 	tests/sim/test_zones \
 	tests/sim/test_settled \
 	tests/sim/test_bootstrap \
@@ -52,6 +53,8 @@ tests_sim_test_zones_SOURCES = tests/sim/test_zones.c tests/sim/scene.h
 tests_sim_test_zones_LDADD = $(SIM_LIBS)
 tests_sim_test_apart_SOURCES = tests/sim/test_apart.c tests/sim/scene.h
 tests_sim_test_apart_LDADD = $(SIM_LIBS)
+tests_sim_test_admin_SOURCES = tests/sim/test_admin.c tests/sim/scene.h
+tests_sim_test_admin_LDADD = $(SIM_LIBS)
 tests_sim_test_borders_SOURCES = tests/sim/test_borders.c
 tests_sim_test_borders_LDADD = $(SIM_LIBS)
 tests_sim_test_clocks_SOURCES = tests/sim/test_clocks.c tests/sim/scene.h

@@ -3,36 +3,45 @@
 
 #include "../unit/run.h"
 
-/* Physics: by seed; see sim/chaos.h. A short one of what `make sweep` does at length.
+/* Physics: by seed; see sim/chaos.h and sim/admin.h. A short one of what `make sweep`
+ * does at length.
  */
 #define SEED_COUNT 24
 
-/* Seeds that have found faults. Each of these also has a test of its own, because a
- * seed gives another run when the protocol changes. */
+/* Seeds that have found faults without the operator. Each of these also has a test of
+ * its own, because a seed gives another run when the protocol changes. */
 static const uint64_t known_seeds[] = {100328, 900103, 900107, 900369, 900493};
 
 static void
-expect_healing(uint64_t seed)
+expect_healing(uint64_t seed, bool no_operator)
 {
 	struct options options;
 	struct sweep_result result;
 
 	options_init(&options, COMMAND_SWEEP);
+	options.no_operator = no_operator;
 	sweep_run(&options, seed, &result);
 	ck_assert_msg(result.fault[0] == '\0',
-		"%s: repeat it by rumor-sim sweep --seeds 1 --seed %llu", result.fault,
+		"%s: repeat it by rumor-sim sweep%s --seeds 1 --seed %llu",
+		result.fault, no_operator ? " --no-operator" : "",
 		(unsigned long long)seed);
 }
 
 START_TEST(a_random_run_heals)
 {
-	expect_healing((uint64_t)_i);
+	expect_healing((uint64_t)_i, true);
+}
+END_TEST
+
+START_TEST(a_random_run_with_an_operator_heals)
+{
+	expect_healing((uint64_t)_i, false);
 }
 END_TEST
 
 START_TEST(a_run_that_has_found_a_fault_heals)
 {
-	expect_healing(known_seeds[_i]);
+	expect_healing(known_seeds[_i], true);
 }
 END_TEST
 
@@ -60,6 +69,8 @@ main(void)
 	tcase_add_loop_test(tcase, a_random_run_heals, 1, SEED_COUNT + 1);
 	tcase_add_loop_test(tcase, a_run_that_has_found_a_fault_heals, 0,
 		sizeof(known_seeds) / sizeof(known_seeds[0]));
+	tcase_add_loop_test(
+		tcase, a_random_run_with_an_operator_heals, 1, SEED_COUNT + 1);
 	tcase_add_test(tcase, the_same_seed_gives_the_same_random_run);
 	return run_suite(suite);
 }
