@@ -22,4 +22,5 @@ EXTRA_DIST += docs/architecture.md docs/compatibility.md docs/protocol.md \
 	docs/decisions/0016-sealed.md \
 	docs/decisions/0017-what-a-write-costs.md \
 	docs/decisions/0018-a-reload-in-place.md \
-	docs/decisions/0019-grace-periods.md
+	docs/decisions/0019-grace-periods.md \
+	docs/decisions/0020-initialized-states.md
