@@ -22,7 +22,6 @@
 #include "gossip/request.h"
 #include "gossip/settings.h"
 #include "storage/storage.h"
-#include "wire/member_info.h"
 
 /* The least time between two writes, and after a failure. The ages of lost peers are
  * saved once in the longest one. */
@@ -69,7 +68,7 @@ peers_file_parse(const char *line, struct remembered_peer *ret_peer)
 	while (peer.state < PEER_STATE_COUNT &&
 		strcmp(state, state_words[peer.state]) != 0)
 		peer.state++;
-	if (peer.state == PEER_STATE_COUNT || short_id_of(peer.id) == 0 ||
+	if (peer.state == PEER_STATE_COUNT ||
 		!bytes_is_utf8(bytes_of_string(line + name_at)) ||
 		bytes_has_control(bytes_of_string(line + name_at)))
 		return ERR_MALFORMED;

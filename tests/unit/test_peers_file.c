@@ -28,7 +28,6 @@ static const char *const malformed[] = {
 	"gone " ID " 192.0.2.1:7117 0 a",
 	"live 0011 192.0.2.1:7117 0 a",
 	"live " ID "00 192.0.2.1:7117 0 a",
-	"live 0000000000000000aaaaaaaaaaaaaaaa 192.0.2.1:7117 0 a",
 	"live " ID " web1:7117 0 a",
 	"live " ID " 192.0.2.1 0 a",
 	"live " ID " 192.0.2.1:7117 -1 a",
