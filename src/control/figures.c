@@ -267,6 +267,9 @@ figures_take(struct figures *figures, const struct control *control)
 	node_status(host->node, &figures->status);
 	host->disk(host->context, &figures->disk);
 	host->strain(host->context, &figures->strain);
+	if (host->invitations.pending != NULL)
+		figures->invited_by =
+			host->invitations.pending(host->invitations.context);
 	figures->is_kept = figures->disk.path != NULL;
 	if (figures->status.synced)
 		figures->disk.stale_since_ms = 0;

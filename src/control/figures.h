@@ -29,6 +29,7 @@ struct figures {
 	struct strain strain;
 	struct control control; /* a copy for its numbers */
 	bool is_running;        /* always true, for the metric rumord_info */
+	const char *invited_by; /* the seeds of a pending invitation, or NULL */
 	bool is_kept;           /* whether the state is on disk */
 	struct group groups[REASON_COUNT];
 	struct remembered_peer lost[PEER_COUNT_MAX];

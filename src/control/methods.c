@@ -151,6 +151,12 @@ static const struct param wait_params[] = {
 static const struct param accept_params[] = {
 	PARAM(invitation, TEXT, REQUIRED, 1, INVITATION_SIZE,
 		"the line that cluster.invite gave on another host"),
+	PARAM(merge, BOOLEAN, OPTIONAL, 0, 0,
+		"a node without peers keeps its state, and the last writer wins"),
+	PARAM(force, BOOLEAN, OPTIONAL, 0, 0,
+		"a member of another cluster leaves it and discards its state"),
+	PARAM(timeout_ms, INTEGER, OPTIONAL, 1, WAIT_TIMEOUT_MS_MAX,
+		"how long it may take; 25000 when not given"),
 	{0}
 };
 
@@ -207,6 +213,8 @@ const struct method method_table[] = {
 		"a line with all that another host needs to join, the keys too"},
 	{"cluster.accept", ACCESS_ADMIN, cluster_accept, accept_params,
 		"has the daemon join another cluster, for which it starts again"},
+	{"cluster.cancel_accept", ACCESS_ADMIN, cluster_cancel_accept, none,
+		"stops trying an invitation, and ends an unfinished import"},
 	{"keys.list", ACCESS_ADMIN, keys_list, none,
 		"the keys that the traffic is sealed with, and who has which"},
 	{"keys.rotate", ACCESS_ADMIN, keys_rotate, none,

@@ -42,6 +42,7 @@ enum err cluster_diff(struct call *call);
 enum err cluster_wait(struct call *call);
 enum err cluster_invite(struct call *call);
 enum err cluster_accept(struct call *call);
+enum err cluster_cancel_accept(struct call *call);
 enum err keys_list(struct call *call);
 enum err keys_rotate(struct call *call);
 enum err keys_add(struct call *call);

@@ -45,6 +45,8 @@ struct args {
 	struct bytes gone;
 
 	struct bytes invitation;
+	bool merge;
+	bool force;
 	bool exclusive;
 
 	const json_t *id; /* of another request */

@@ -4,7 +4,6 @@
 #include "base/heap.h"
 #include "control/call.h"
 #include "control/control.h"
-#include "control/failure.h"
 #include "control/methods.h"
 #include "control/reply.h"
 
@@ -39,10 +38,6 @@ await_result(struct call *call)
 		call_wait(call, await_result, DEADLINE_NONE);
 		return ERR_OK;
 	}
-	if (report->result != ERR_OK && call->method->handler == cluster_accept)
-		return failure_set(&call->failure, ERR_BUSY,
-			"accepted, but rumord does not start again: %s",
-			report->messages[0]);
 	write_report(report, call_begin(call));
 	call_end(call);
 	return ERR_OK;

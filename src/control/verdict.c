@@ -59,6 +59,7 @@ const struct reason_kind reasons[REASON_COUNT] = {
 	[REASON_SLOW] = {"slow", false},
 	[REASON_TOMBSTONES] = {"tombstones", false},
 	[REASON_LOG] = {"log", false},
+	[REASON_INVITATION] = {"invitation", false},
 };
 
 /* --- sentences --- */
@@ -364,6 +365,12 @@ judge_resources(struct verdict *verdict, const struct figures *figures)
 			"%" PRIu64 " lines of the log were dropped, as whoever reads "
 			"it does not keep up",
 			strain->log_dropped);
+	if (figures->invited_by != NULL)
+		say(verdict, REASON_INVITATION,
+			"this host will join the cluster at %.200s when it responds; "
+			"to "
+			"prevent that, run rumor accept --cancel",
+			figures->invited_by);
 }
 
 /* The local health follows from probes, so it means nothing without other members. */

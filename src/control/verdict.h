@@ -40,6 +40,7 @@ enum reason {
 	REASON_SLOW,
 	REASON_TOMBSTONES,
 	REASON_LOG,
+	REASON_INVITATION,
 	REASON_COUNT, /* not a reason */
 };
 

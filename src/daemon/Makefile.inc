@@ -3,16 +3,28 @@
 noinst_LTLIBRARIES += libdaemon.la
 libdaemon_la_SOURCES = \
 	src/daemon/accept.c src/daemon/accept.h \
+	src/daemon/accept_attempt.c src/daemon/accept_attempt.h \
+	src/daemon/accept_case.c src/daemon/accept_case.h \
+	src/daemon/accept_commit.c src/daemon/accept_commit.h \
+	src/daemon/accept_pending.c src/daemon/accept_pending.h \
+	src/daemon/accept_rule.c src/daemon/accept_rule.h \
 	src/daemon/cgroup.c src/daemon/cgroup.h \
 	src/daemon/clock_row.c src/daemon/clock_row.h \
+	src/daemon/cluster_switch.c src/daemon/cluster_switch.h \
+	src/daemon/contact.c src/daemon/contact.h \
 	src/daemon/daemon.c src/daemon/daemon.h src/daemon/daemon_parts.h \
 	src/daemon/descriptors.c src/daemon/descriptors.h \
 	src/daemon/driver.c src/daemon/driver.h \
 	src/daemon/drops.c src/daemon/drops.h \
+	src/daemon/dump_file.c src/daemon/dump_file.h \
+	src/daemon/dump_import.c src/daemon/dump_import.h \
 	src/daemon/file_writer.c src/daemon/file_writer.h \
 	src/daemon/handover.c src/daemon/handover.h \
 	src/daemon/host.c src/daemon/host.h \
+	src/daemon/inquiry.c src/daemon/inquiry.h \
 	src/daemon/invitation.c src/daemon/invitation.h \
+	src/daemon/invite.c src/daemon/invite.h \
+	src/daemon/joining.c src/daemon/joining.h \
 	src/daemon/key_changes.c src/daemon/key_changes.h \
 	src/daemon/key_file.c src/daemon/key_file.h \
 	src/daemon/key_grace.c src/daemon/key_grace.h \

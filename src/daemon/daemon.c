@@ -21,6 +21,8 @@
 #include "base/pid1.h"
 #include "conf/conf.h"
 #include "control/control.h"
+#include "daemon/accept.h"
+#include "daemon/cluster_switch.h"
 #include "daemon/daemon_parts.h"
 #include "daemon/driver.h"
 #include "daemon/drops.h"
@@ -64,6 +66,7 @@ daemon_leave(void *context)
 		return;
 	}
 	daemon->leaving = true;
+	accept_freeze(daemon->acceptor);
 	service_stopping();
 	log_message(LOG_INFO, "leaving");
 	control_stop_telling(daemon->driver.control);
@@ -131,28 +134,50 @@ on_last_requests(evutil_socket_t fd, short what, void *context)
 }
 
 static void
+begin_anew(struct daemon *daemon)
+{
+	struct driver *driver = &daemon->driver;
+
+	service_reloading();
+	hold_stop_signals(SIG_BLOCK);
+	accept_freeze(daemon->acceptor);
+	daemon->begins_anew = true;
+	/* Two machines may have the start of one that was copied. */
+	daemon->hands_over = daemon->is_new_node || !driver_was_put_back(driver);
+	if (daemon->hands_over)
+		control_hand_over(driver->control,
+			!reload_changes(&daemon->reload, "control."),
+			daemon->next.listening);
+	if (!daemon->is_new_node) {
+		event_base_once(daemon->base, -1, EV_TIMEOUT, on_last_requests, daemon,
+			&last_requests);
+		return;
+	}
+	/* Writes would miss the dump, and fail from now on. The loop ends when the node
+	 * has left. */
+	control_stop_telling(driver->control);
+	node_leave(driver->node, driver_update_time(driver));
+	driver_flush(driver);
+}
+
+static void
 on_checked(void *context)
 {
 	struct daemon *daemon = context;
 	const struct reload_report *report = &daemon->reload.report;
+	enum accept_restart restart = accept_on_checked(daemon->acceptor);
+	bool is_wanted = daemon->reload_is_wanted;
 
-	if (!daemon->reload_is_asked)
+	daemon->reload_is_wanted = false;
+	daemon->is_switching = restart != ACCEPT_RESTART_NONE;
+	daemon->is_new_node = restart == ACCEPT_RESTART_NEW_NODE;
+	if (is_wanted && !daemon->reload_is_asked)
 		log_report(report);
 	/* Those who have asked for it get their answer in this turn of the loop. */
 	control_wake(daemon->driver.control);
-	if (report->result != ERR_OK || daemon->leaving)
-		return;
-	service_reloading();
-	hold_stop_signals(SIG_BLOCK);
-	daemon->begins_anew = true;
-	/* Two machines may have the start of one that was copied. */
-	daemon->hands_over = !driver_was_put_back(&daemon->driver);
-	if (daemon->hands_over)
-		control_hand_over(daemon->driver.control,
-			!reload_changes(&daemon->reload, "control."),
-			daemon->next.listening);
-	event_base_once(
-		daemon->base, -1, EV_TIMEOUT, on_last_requests, daemon, &last_requests);
+	if (report->result == ERR_OK && !daemon->leaving &&
+		(is_wanted || daemon->is_switching))
+		begin_anew(daemon);
 }
 
 static void
@@ -160,6 +185,7 @@ reload(struct daemon *daemon, bool is_asked)
 {
 	if (daemon->begins_anew)
 		return;
+	daemon->reload_is_wanted = true;
 	daemon->reload_is_asked = is_asked;
 	reload_check(&daemon->reload);
 }
@@ -357,11 +383,13 @@ start(struct daemon *daemon)
 		err = driver_open(&daemon->driver, daemon->base, daemon->conf);
 	if (err == ERR_OK)
 		err = start_node(daemon);
-	if (err == ERR_OK)
-		err = host_start(daemon);
 	if (err != ERR_OK)
 		return err;
 	keys_start(&daemon->keys, &daemon->driver);
+	daemon->acceptor = accept_new(&daemon->keys, &daemon->reload);
+	err = host_start(daemon);
+	if (err != ERR_OK)
+		return err;
 	watch_events(daemon);
 	daemon->put_back_from_us = daemon->driver.now.mono_us + PUT_BACK_PAUSE_US;
 	tell_manager(daemon);
@@ -376,11 +404,13 @@ stop(struct daemon *daemon)
 	bool complete;
 
 	control_free(daemon->driver.control);
-	if (daemon->hands_over) {
+	accept_free(daemon->acceptor);
+	if (daemon->hands_over && !daemon->is_new_node) {
 		next->start = daemon->driver.persistence.identity.start;
 		next->packet_number = driver_packet_number(&daemon->driver);
-		handover_give(next, daemon->conf);
 	}
+	if (daemon->hands_over)
+		handover_give(next, daemon->is_switching ? NULL : daemon->conf);
 	complete = persistence_close(
 		&daemon->driver.persistence, driver_update_time(&daemon->driver));
 	driver_close(&daemon->driver);
@@ -416,6 +446,7 @@ loop(struct daemon *daemon)
 	do {
 		look_around(daemon);
 		driver_end_turn(&daemon->driver);
+		accept_turn(daemon->acceptor);
 		on_put_back(daemon);
 		keys_turn(&daemon->keys, daemon->driver.now);
 	} while (event_base_loop(base, EVLOOP_ONCE) == 0 &&
@@ -445,6 +476,9 @@ run(struct conf *conf, struct handover *handover, char *argv[])
 		loop(&daemon);
 	}
 	complete = stop(&daemon);
+	/* The program that runs next may be a version that cannot do this. */
+	if (daemon.is_switching && switch_finish(conf->storage.path) != ERR_OK)
+		return DAEMON_FAILED;
 	if (daemon.begins_anew) {
 		reload_program(argv);
 		return DAEMON_FAILED;
@@ -491,6 +525,21 @@ take_back(const struct handover *handover, struct conf *conf)
 	return conf_check(conf) == ERR_OK ? OPTIONS_RUN : OPTIONS_BAD;
 }
 
+/* A cluster switch that was interrupted replaces a part of the configuration. */
+static enum daemon_exit
+recover_and_run(struct conf *conf, struct handover *handover, char *argv[])
+{
+	enum err err = switch_finish(conf->storage.path);
+
+	if (err == ERR_NOT_FOUND)
+		return run(conf, handover, argv);
+	if (err == ERR_OK) {
+		log_message(LOG_NOTICE, "completed an interrupted rumor accept");
+		reload_program(argv);
+	}
+	return DAEMON_FAILED;
+}
+
 int
 daemon_main(int argc, char *argv[])
 {
@@ -504,7 +553,7 @@ daemon_main(int argc, char *argv[])
 	switch (handover.is_return ? take_back(&handover, conf)
 				   : options_read(argc, argv, conf)) {
 	case OPTIONS_RUN:
-		result = run(conf, &handover, argv);
+		result = recover_and_run(conf, &handover, argv);
 		break;
 	case OPTIONS_CHECK_STATE:
 		result = check_state(conf);

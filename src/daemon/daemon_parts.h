@@ -11,6 +11,7 @@
 #include "daemon/keys.h"
 #include "daemon/reload.h"
 
+struct acceptor;
 struct event;
 struct event_base;
 
@@ -28,14 +29,18 @@ struct daemon {
 	struct driver driver;
 	struct drops drops;
 	struct reload reload;
+	struct acceptor *acceptor;
 	struct handover handover; /* to this program */
 	struct handover next;     /* to the one after it */
 	bool hands_over;
+	bool is_switching; /* to another cluster, see cluster_switch.h */
+	bool is_new_node;  /* and the next start has no state */
 	struct event *events[EVENT_COUNT];
 	bool leaving;
 	bool begins_anew;
-	size_t last_requests_count;    /* how often it has waited for them since */
-	bool reload_is_asked;          /* by a program, which tells what comes of it */
+	size_t last_requests_count; /* how often it has waited for them since */
+	bool reload_is_wanted; /* the check that runs is not only for rumor accept */
+	bool reload_is_asked;  /* by a program, which tells what comes of it */
 	char status[STATUS_TEXT_SIZE]; /* the service manager has it */
 	uint64_t put_back_from_us;     /* when on_put_back() may do something */
 	uint64_t look_at_us;           /* when look_around() may */

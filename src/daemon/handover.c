@@ -47,8 +47,8 @@ write_conf(const struct conf *conf)
 void
 handover_give(struct handover *handover, const struct conf *conf)
 {
-	handover->program = open("/proc/self/exe", O_RDONLY);
-	handover->conf = write_conf(conf);
+	handover->program = conf != NULL ? open("/proc/self/exe", O_RDONLY) : -1;
+	handover->conf = conf != NULL ? write_conf(conf) : -1;
 	put(handover);
 }
 

@@ -24,7 +24,7 @@ struct handover {
 };
 
 /* To be called before the program is started again. Adds the program that runs now and
- * its configuration. */
+ * its configuration, unless `conf` is NULL because there is no way back. */
 void handover_give(struct handover *handover, const struct conf *conf);
 
 /* To be called by the program that was started. */

@@ -145,7 +145,7 @@ host_start(struct daemon *daemon)
 		.is_reloaded = daemon->handover.start != 0,
 		.reload_has_failed = daemon->handover.is_return,
 		.keys = key_changes_host(&daemon->keys),
-		.invitations = accept_host(&daemon->keys),
+		.invitations = accept_host(daemon->acceptor),
 		.audit = host_audit,
 		.is_always_durable = daemon->driver.persistence.storage != NULL &&
 				     daemon->conf->storage.sync == STORAGE_SYNC_ALWAYS,

@@ -43,6 +43,7 @@ UNIT_TESTS = \
 	tests/unit/test_conf \
 	tests/unit/test_conf_compat \
 	tests/unit/test_conf_files \
+	tests/unit/test_accept_rule \
 	tests/unit/test_invitation \
 	tests/unit/test_join \
 	tests/unit/test_join_dead \
@@ -55,6 +56,7 @@ UNIT_TESTS = \
 	tests/unit/test_control_diff \
 	tests/unit/test_control_ephemeral \
 	tests/unit/test_control_flow \
+	tests/unit/test_control_invitation \
 	tests/unit/test_control_keys \
 	tests/unit/test_control_kv \
 	tests/unit/test_control_node \
@@ -374,6 +376,9 @@ tests_unit_test_control_ephemeral_LDADD = $(UNIT_CONTROL_LIBS)
 tests_unit_test_control_flow_SOURCES = tests/unit/test_control_flow.c $(CONTROL_WORLD)
 tests_unit_test_control_flow_CFLAGS = $(UNIT_CONTROL_CFLAGS)
 tests_unit_test_control_flow_LDADD = $(UNIT_CONTROL_LIBS)
+tests_unit_test_control_invitation_SOURCES = tests/unit/test_control_invitation.c $(CONTROL_WORLD)
+tests_unit_test_control_invitation_CFLAGS = $(UNIT_CONTROL_CFLAGS)
+tests_unit_test_control_invitation_LDADD = $(UNIT_CONTROL_LIBS)
 tests_unit_test_control_keys_SOURCES = tests/unit/test_control_keys.c $(CONTROL_WORLD) $(SAMPLE)
 tests_unit_test_control_keys_CFLAGS = $(UNIT_CONTROL_CFLAGS)
 tests_unit_test_control_keys_LDADD = $(UNIT_CONTROL_LIBS)
@@ -485,6 +490,9 @@ tests_unit_test_disk_rows_SOURCES = tests/unit/test_disk_rows.c $(KEEP_BENCH)
 tests_unit_test_disk_rows_LDADD = $(UNIT_CORE_LIBS)
 tests_unit_test_disk_rows_restored_SOURCES = tests/unit/test_disk_rows_restored.c $(KEEP_BENCH)
 tests_unit_test_disk_rows_restored_LDADD = $(UNIT_CORE_LIBS)
+tests_unit_test_accept_rule_SOURCES = tests/unit/test_accept_rule.c
+tests_unit_test_accept_rule_CFLAGS = $(UNIT_DAEMON_CFLAGS)
+tests_unit_test_accept_rule_LDADD = $(UNIT_DAEMON_LIBS)
 tests_unit_test_invitation_SOURCES = tests/unit/test_invitation.c
 tests_unit_test_invitation_CFLAGS = $(UNIT_DAEMON_CFLAGS)
 tests_unit_test_invitation_LDADD = $(UNIT_DAEMON_LIBS)

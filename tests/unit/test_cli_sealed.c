@@ -20,35 +20,53 @@ START_TEST(an_invitation_is_one_line)
 }
 END_TEST
 
-START_TEST(who_accepts_waits_until_it_has_joined)
+START_TEST(accept_repeats_its_request_until_the_daemon_has_joined)
 {
 	struct run run;
 
 	surroundings.input = "rumor-1 x\n";
-	run = RUN_WITH(ANSWERS(RESULT(1, "{}"), RESULT(2, "{\"waited_ms\":1}"),
+	run = RUN_WITH(ANSWERS(RESULT(1, "{\"action\":\"import\",\"dump\":\"/d\"}"),
+			       RESULT(2, "{\"action\":\"none\",\"import\":{\"added\":"
+					 "{\"count\":3,\"keys\":[\"a\"]}}}"),
 			       RESULT(3, STATUS)),
 		"accept");
-	ASSERT_RUN(run, 0, "joined blue: 2 members\n", "");
-	ck_assert_ptr_nonnull(
-		strstr(fake.requests[0], "\"method\":\"cluster.accept\""));
-	ck_assert_ptr_nonnull(
-		strstr(fake.requests[0], "\"invitation\":\"rumor-1 x\\n\""));
-	ck_assert_ptr_nonnull(strstr(fake.requests[1], "\"synced\":true"));
-	ck_assert_ptr_nonnull(strstr(fake.requests[1], "\"members\":2"));
+	ASSERT_RUN(run, 0, "joined blue: 2 members\n",
+		"rumor: saved the keys of this host in /d\n"
+		"rumor: added: a\nrumor: added: 2 more keys\n");
+	for (size_t i = 0; i < 2; i++)
+		ck_assert_ptr_nonnull(
+			strstr(fake.requests[i], "\"invitation\":\"rumor-1 x\\n\""));
 }
 END_TEST
 
-START_TEST(who_does_not_join_is_told_why)
+START_TEST(accept_gives_up_on_a_daemon_that_never_joins)
 {
 	struct run run;
 
 	surroundings.input = "rumor-1 x\n";
-	run = RUN_WITH(ANSWERS(RESULT(1, "{}"),
-			       ERROR(2, 4, "timeout", "1 of 2 members are alive"),
-			       RESULT(3, STATUS)),
+	run = RUN_WITH(ANSWERS(RESULT(1, "{\"action\":\"rejoin\"}"),
+			       RESULT(2, "{\"action\":\"rejoin\"}"),
+			       RESULT(3, "{\"action\":\"rejoin\"}"),
+			       RESULT(4, "{\"action\":\"rejoin\"}")),
+		"accept");
+	ASSERT_RUN(run, 7, "", "rumor: rumord restarts without joining; see its log\n");
+}
+END_TEST
+
+START_TEST(a_timeout_with_an_earlier_daemon_is_explained)
+{
+	struct run run;
+
+	surroundings.input = "rumor-1 x\n";
+	run = RUN_WITH(ANSWERS(ERROR(1, -32602, "invalid_params", "no timeout_ms"),
+			       RESULT(2, "{}"),
+			       ERROR(3, 4, "timeout", "1 of 2 members are alive"),
+			       RESULT(4, STATUS)),
 		"accept", "--timeout", "1s");
 	ASSERT_RUN(run, 4, "",
 		"rumor: 1 of 2 members are alive\nrumor: web1 has another key\n");
+	ck_assert_ptr_nonnull(strstr(fake.requests[2], "\"synced\":true"));
+	ck_assert_ptr_nonnull(strstr(fake.requests[2], "\"members\":2"));
 }
 END_TEST
 
@@ -121,8 +139,9 @@ main(void)
 
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
 	tcase_add_test(tcase, an_invitation_is_one_line);
-	tcase_add_test(tcase, who_accepts_waits_until_it_has_joined);
-	tcase_add_test(tcase, who_does_not_join_is_told_why);
+	tcase_add_test(tcase, accept_repeats_its_request_until_the_daemon_has_joined);
+	tcase_add_test(tcase, accept_gives_up_on_a_daemon_that_never_joins);
+	tcase_add_test(tcase, a_timeout_with_an_earlier_daemon_is_explained);
 	tcase_add_test(tcase, without_an_invitation_nothing_is_asked);
 	tcase_add_test(tcase, keys_are_listed_with_who_has_them);
 	tcase_add_test(tcase, keys_are_changed);

@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <stdbool.h>
+
+#include <jansson.h>
+
+#include "base/err.h"
+#include "storage/storage.h"
+
+struct keyring;
+
+/*
+ * Replaces the key file, cluster.conf and the state as one transaction. Its record is a
+ * JSON file in the state directory, whose name tells how far the transaction is:
+ *
+ *	accept.prepare  new files are being staged; the next start discards them
+ *	accept.commit   all are on disk; they are installed before the state is opened
+ *	accept.join     they are installed; the first sync and the import are pending
+ *
+ * All functions wait for the disk, so they are for a daemon that starts or stops.
+ */
+#define SWITCH_JOIN_FILE "accept.join"
+
+/* An invitation whose target has not been reached; see accept_pending.h. */
+#define SWITCH_PENDING_FILE "accept.pending"
+
+struct cluster_switch {
+	const char *directory;
+	const char *key_path;
+	const struct keyring *old_keys;
+	const struct keyring *new_keys; /* NULL to keep the key file */
+	const char *key_backup;         /* where the old keys are saved in that case */
+	const char *cluster;
+	const char *seeds;
+	bool discards_state;
+	json_t *join; /* an object for switch_read_join() */
+};
+
+/* Stages and commits. The running daemon is not affected. After an error, which has a
+ * reason, nothing is committed. */
+MUST_CHECK enum err switch_commit(
+	const struct cluster_switch *change, char reason[STORAGE_REASON_SIZE]);
+
+/* Installs a committed switch, or discards one that is not. The state must be closed.
+ * Returns ERR_NOT_FOUND if there was nothing to install. After any other error, which
+ * is logged, the state must not be opened. */
+MUST_CHECK enum err switch_finish(const char *directory);
+
+/* Returns `join` of the last installed switch as a new reference, or NULL. */
+json_t *switch_read_join(const char *directory);
+
+void switch_end_join(const char *directory);
