@@ -65,6 +65,6 @@ node_state_read(struct node_state *state, const json_t *status)
 bool
 node_state_succeeds(const struct node_state *state, const char *id)
 {
-	return state->is_from_peer || strcmp(state->id, id) == 0 ||
-	       (id[0] == '\0' && state->has_tombstones);
+	return (state->is_from_peer && state->is_synced) ||
+	       strcmp(state->id, id) == 0 || (id[0] == '\0' && state->has_tombstones);
 }

@@ -367,8 +367,10 @@ watch_start(struct rumor *rumor, const struct rumor_watch *watch, unsigned block
 			*ret_id = id;
 		if (standing != NULL && has_waited) {
 			standing->watch.has_waited = true;
-			standing->watch.stale_after_ms =
-				stale_ms > 0 ? monotonic_ms() - block_ms + stale_ms : 0;
+			/* A node that initializes later is in the middle of joining. */
+			if (stale_ms > 0 && rumor->node.is_initialized)
+				standing->watch.stale_after_ms =
+					monotonic_ms() - block_ms + stale_ms;
 		}
 		result = standing != NULL ? start(rumor, standing) : fail_memory(rumor);
 		if (result != RUMOR_OK)

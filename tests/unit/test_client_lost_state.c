@@ -34,7 +34,7 @@ restart(void)
 START_TEST(a_watch_waits_until_the_node_is_initialized)
 {
 	unsigned id = begin_watch(ANSWERS(UNINITIALIZED(1), NOT_IN_TIME(2),
-		UNINITIALIZED(3), UNINITIALIZED(4), JOINED(5, "new"), A(6) WATCHED(6)));
+		UNINITIALIZED(3), UNSYNCED(4), JOINED(5, "new"), A(6) WATCHED(6)));
 
 	ASSERT_TOLD("");
 	ck_assert_int_eq(rumor_watch_status(rumor, id), RUMOR_WATCH_WAITING);
