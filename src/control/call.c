@@ -8,6 +8,7 @@
 #include "control/methods.h"
 #include "control/seats.h"
 #include "control/reply.h"
+#include "control/server.h"
 #include "control/settings.h"
 
 #define ID_LEN_MAX 256
@@ -234,6 +235,13 @@ end(struct call *call)
 	call->work = NULL;
 	call->end = NULL;
 	call->next = NULL;
+}
+
+void
+call_mark_incomplete(struct call *call)
+{
+	if (!control_is_initialized(call->control))
+		reply_bool(call->reply, "incomplete", true);
 }
 
 static void

@@ -114,3 +114,7 @@ void call_drop(struct call *call);
 
 /* Answers a line that was too long to be read. */
 void call_refuse_long(struct call *call, struct reply *reply);
+
+/* Adds `incomplete` to the result that is being written if the node is not
+ * initialized, and so may lack keys and members. */
+void call_mark_incomplete(struct call *call);

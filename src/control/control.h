@@ -23,11 +23,12 @@ struct control;
 
 /* The state of the storage. */
 struct disk {
-	const char *path;    /* of the folder; NULL when nothing is kept */
-	bool failing;        /* the disk refuses */
-	const char *reason;  /* why it does; "" when it does not */
-	uint64_t committed;  /* changes up to that commit are on disk, flushed */
-	bool is_initialized; /* the state on disk is */
+	struct bytes state_id; /* unlike the node id, it survives a rename */
+	const char *path;      /* of the folder; NULL when nothing is kept */
+	bool failing;          /* the disk refuses */
+	const char *reason;    /* why it does; "" when it does not */
+	uint64_t committed;    /* changes up to that commit are on disk, flushed */
+	bool is_initialized;   /* the state on disk is */
 	uint64_t commit_count;
 	uint64_t failure_count;
 	uint64_t commit_last_us; /* how long one took */

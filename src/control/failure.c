@@ -89,6 +89,8 @@ failure_reply(const struct failure *failure, const json_t *id, struct reply *rep
 	reply_text(reply, "reason", failure->reason);
 	if (failure->param.len > 0)
 		reply_string(reply, "param", failure->param);
+	if (failure->is_incomplete)
+		reply_bool(reply, "incomplete", true);
 	reply_close(reply, '}');
 	reply_end(reply);
 }

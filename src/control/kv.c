@@ -16,6 +16,7 @@
 #include "control/methods.h"
 #include "control/reply.h"
 #include "control/selection.h"
+#include "control/server.h"
 #include "gossip/request.h"
 #include "gossip/types.h"
 
@@ -83,6 +84,8 @@ kv_fail(struct call *call, enum err err)
 		return fail_limit(call, err);
 	if (texts[err] != NULL)
 		failure_set(&call->failure, err, "%s", texts[err]);
+	call->failure.is_incomplete =
+		err == ERR_NOT_FOUND && !control_is_initialized(call->control);
 	return err;
 }
 
@@ -115,6 +118,7 @@ list_page(struct call *call)
 	reply_close(reply, ']');
 	if (has_more)
 		reply_string(reply, "next", walk_last(walk));
+	call_mark_incomplete(call);
 	call_end(call);
 	return ERR_OK;
 }
@@ -132,6 +136,7 @@ list_on(struct call *call)
 		return ERR_OK;
 	}
 	reply_uint(call_begin(call), "count", walk->count);
+	call_mark_incomplete(call);
 	call_end(call);
 	return ERR_OK;
 }
@@ -195,6 +200,8 @@ answer_version(struct call *call, struct version version)
 	char text[VERSION_TEXT_SIZE];
 
 	reply_text(call_begin(call), "version", version_format(version, text));
+	if (call->args.if_absent)
+		call_mark_incomplete(call);
 	call_end(call);
 	return ERR_OK;
 }

@@ -30,6 +30,7 @@ member_list(struct call *call)
 		if (is_wanted(call, &view))
 			member_write(&view, call->now, NULL, reply);
 	reply_close(reply, ']');
+	call_mark_incomplete(call);
 	call_end(call);
 	return ERR_OK;
 }

@@ -174,6 +174,7 @@ control_new(struct event_base *base, const struct control_settings *settings,
 	await_return(control);
 	feed_init(&control->feed);
 	node_watch(host->node);
+	control_is_initialized(control);
 	*ret_path = settings->path;
 	err = listen_at(control, false, settings->path);
 	if (err == ERR_OK && settings->read_only_path[0] != '\0') {
@@ -245,4 +246,16 @@ void
 control_lost(struct control *control, struct bytes key)
 {
 	ephemeral_lose(&control->ephemeral, key);
+}
+
+bool
+control_is_initialized(struct control *control)
+{
+	struct status status;
+
+	if (!control->is_initialized) {
+		node_status(control->host.node, &status);
+		control->is_initialized = status.initialized;
+	}
+	return control->is_initialized;
 }

@@ -60,6 +60,7 @@ struct control {
 	bool was_asked;        /* since the last control_expects_requests() */
 	bool is_handing_over;  /* ephemeral keys outlast their connections */
 	bool is_ending;        /* nobody is told of changes any more */
+	bool is_initialized;   /* see control_is_initialized() */
 
 	/* A connection is closed when its client has not read for so long, with output
 	 * waiting. */
@@ -75,3 +76,7 @@ struct control {
 
 #define CONTROL_STALL_MS (60 * SECOND_MS)
 #define CONTROL_LOOK_MS (1 * SECOND_MS)
+
+/* Whether the node is initialized. That never reverts, so once it is true this takes
+ * constant time, unlike node_status(). */
+bool control_is_initialized(struct control *control);

@@ -48,6 +48,7 @@ write_node(const struct figures *figures, struct reply *reply)
 	reply_open(reply, "node", '{');
 	reply_text(reply, "name", status->name);
 	reply_hex(reply, "id", bytes_of(status->id, sizeof(status->id)));
+	reply_hex(reply, "state_id", figures->disk.state_id);
 	reply_text(reply, "address", address_format(&status->address, address));
 	reply_word(reply, "start", status->start);
 	reply_text(reply, "cluster", status->cluster);
@@ -131,6 +132,7 @@ server_info(struct call *call)
 	reply_text(reply, "version", host->software);
 	reply_uint(reply, "protocol", PROTOCOL);
 	reply_text(reply, "node", figures.status.name);
+	reply_bool(reply, "initialized", figures.status.initialized);
 	reply_time(reply, "started", host->started_ms);
 	reply_bool(reply, "reload_failed", host->reload_has_failed);
 	reply_open(reply, "methods", '[');

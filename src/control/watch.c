@@ -238,6 +238,7 @@ tell_on(struct call *call)
 	}
 	telling->watch->walk = NULL;
 	reply_uint(call_begin(call), "count", walk->count);
+	call_mark_incomplete(call);
 	call_end(call);
 	return ERR_OK;
 }
@@ -286,6 +287,7 @@ member_watch(struct call *call)
 		call_end(call);
 	}
 	reply_uint(call_begin(call), "count", cursor);
+	call_mark_incomplete(call);
 	call_end(call);
 	return ERR_OK;
 }

@@ -18,6 +18,7 @@
 #define IDENTITY_KEY "identity"
 #define CLUSTER_KEY "cluster"
 #define CLOCK_KEY "clock"
+#define STATE_ID_KEY "state-id"
 #define INIT_KEY "initialized"
 
 static void
@@ -52,6 +53,8 @@ own_rows_put(struct persistence *persistence)
 	put_own(persistence, CLUSTER_KEY,
 		bytes_of_string(persistence->conf->settings.cluster));
 	put_own(persistence, CLOCK_KEY, bytes_of(&clock, sizeof(clock)));
+	put_own(persistence, STATE_ID_KEY,
+		bytes_of(persistence->state_id, NODE_ID_SIZE));
 	put_own(persistence, INIT_KEY, bytes_of(&init, sizeof(init)));
 	persistence->init_given = init;
 }
@@ -60,7 +63,8 @@ void
 own_rows_put_old_writers(struct persistence *persistence)
 {
 	if (persistence->old_writers != NULL)
-		put_own(persistence, OLD_WRITERS_KEY, own_rows_old_writers(persistence));
+		put_own(persistence, OLD_WRITERS_KEY,
+			own_rows_old_writers(persistence));
 }
 
 static enum err
@@ -176,6 +180,7 @@ own_rows_read(struct persistence *persistence)
 {
 	uint8_t name[NODE_NAME_LEN_MAX];
 	struct writer cluster = writer_of(name, sizeof(name));
+	struct writer state_id = writer_of(persistence->state_id, NODE_ID_SIZE);
 	enum err err = ERR_OK;
 	struct row row;
 
@@ -186,12 +191,17 @@ own_rows_read(struct persistence *persistence)
 			err = read_clock(persistence, row.value);
 		else if (bytes_equal(row.key, bytes_of_string(INIT_KEY)))
 			err = read_init(persistence, row.value);
+		else if (bytes_equal(row.key, bytes_of_string(STATE_ID_KEY)))
+			write_raw(&state_id, row.value);
 		else if (bytes_equal(row.key, bytes_of_string(CLUSTER_KEY)))
 			write_raw(&cluster, row.value);
 		else if (bytes_equal(row.key, bytes_of_string(OLD_WRITERS_KEY)))
 			read_old_writers(persistence, row.value);
 	if (err != ERR_OK || cluster.failed)
 		return own_rows_refuse(persistence);
+	/* Releases 0.1 and 0.2 saved none, and clients use their node id instead. */
+	if (state_id.len != NODE_ID_SIZE)
+		memcpy(persistence->state_id, persistence->identity.id, NODE_ID_SIZE);
 	return cluster.len == 0 ? ERR_OK
 				: check_cluster(persistence, writer_bytes(&cluster));
 }

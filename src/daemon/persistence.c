@@ -70,6 +70,7 @@ persistence_open(
 		.identity = identity_new(),
 		.clock = clock_row_at(now),
 	};
+	memcpy(persistence->state_id, persistence->identity.id, NODE_ID_SIZE);
 	if (!is_kept(conf))
 		return ERR_OK;
 	/* If the disk hangs now this message says what the daemon is waiting for. */
@@ -190,7 +191,8 @@ due_us(const struct persistence *persistence)
 {
 	const struct conf *conf = persistence->conf;
 
-	if (persistence->is_filling || is_hurried(persistence) || has_new_init(persistence))
+	if (persistence->is_filling || is_hurried(persistence) ||
+		has_new_init(persistence))
 		return 0;
 	if (!has_rows(persistence))
 		return persistence->given_us + CLOCK_INTERVAL_US;
@@ -401,11 +403,13 @@ void
 persistence_disk(const struct persistence *persistence, struct disk *ret_disk)
 {
 	const struct storage_state *state = &persistence->state;
+	struct bytes state_id = bytes_of(persistence->state_id, NODE_ID_SIZE);
 
-	*ret_disk = (struct disk){.reason = state->reason};
+	*ret_disk = (struct disk){.state_id = state_id, .reason = state->reason};
 	if (persistence->storage == NULL)
 		return;
 	*ret_disk = (struct disk){
+		.state_id = state_id,
 		.path = persistence->path,
 		.failing = state->failing,
 		.reason = state->reason,

@@ -36,6 +36,7 @@ struct persistence {
 
 	/* What the state said at the start. */
 	struct identity identity;
+	uint8_t state_id[NODE_ID_SIZE];   /* the first node id that the state had */
 	char name[NODE_NAME_LEN_MAX + 1]; /* "" if there was no state */
 	struct clock_row clock;
 	enum init_state init;
