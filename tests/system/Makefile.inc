@@ -10,6 +10,7 @@ SYSTEM_TESTS = \
 	tests/hosts/disks.test \
 	tests/hosts/firewalls.test \
 	tests/hosts/invite.test \
+	tests/hosts/lost-state.test \
 	tests/hosts/names.test \
 	tests/hosts/restless.test \
 	tests/hosts/rotation.test \
