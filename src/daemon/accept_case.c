@@ -2,10 +2,14 @@
 #include "daemon/accept_case.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
+#include "base/mem.h"
 #include "conf/conf.h"
 #include "conf/keys.h"
+#include "conf/load.h"
 #include "daemon/driver.h"
 #include "daemon/inquiry.h"
 #include "daemon/invite.h"
@@ -13,6 +17,7 @@
 #include "gossip/request.h"
 #include "seal/keyring.h"
 #include "storage/folder.h"
+#include "storage/import.h"
 
 /* --- members --- */
 
@@ -109,6 +114,30 @@ case_is_connected(const struct node *node, const struct contact_view *target)
 	return false;
 }
 
+static bool
+has_file(const char *directory, const char *name)
+{
+	char *path = mem_format("%s/%s", directory, name);
+	bool exists = access(path, F_OK) == 0;
+
+	free(path);
+	return exists;
+}
+
+static bool
+is_upgrading(const struct keys *keys)
+{
+	struct member_view member;
+	size_t cursor = 0;
+
+	while (node_next_member(keys->driver->node, &cursor, &member))
+		if (!member.is_self && strncmp(member.software, "0.1.", 4) != 0)
+			return false;
+	return keyring_best(keys->keyring)->number == 1 &&
+	       has_file(keys->folder, IMPORT_FILE) &&
+	       !has_file(keys->folder, CONF_ACCEPTED_FILE);
+}
+
 /* --- keys and names --- */
 
 static bool
@@ -175,6 +204,7 @@ case_describe(const struct keys *keys, const struct conf *invited,
 	node_status(node, &status);
 	facts->peer = case_has_peers(node, peer) ? peer : NULL;
 	facts->hears_peers = hears_peers(node);
+	facts->is_upgrading = is_upgrading(keys);
 	facts->has_keys = status.key_count > 0;
 	facts->has_tombstones = status.tombstone_count > 0;
 	facts->key_number = keyring_best(keys->keyring)->number;

@@ -99,6 +99,11 @@ accept_rule(const struct accept_case *facts, enum accept_action *ret_action,
 	}
 	if (facts->is_member && !facts->wants_force)
 		return ERR_INVALID;
+	/* During a long upgrade, the two parts of a cluster forget each other. */
+	if (facts->is_upgrading && facts->has_same_name && !facts->wants_force) {
+		*ret_action = ACCEPT_MERGE;
+		return ERR_OK;
+	}
 	if (facts->peer != NULL && !may_move(facts, reason))
 		return ERR_INVALID;
 	/* Its keys and members are not known yet. */

@@ -25,6 +25,7 @@ struct accept_case {
 	/* This host. Peers are members and remembered peers in any state. */
 	const char *peer; /* the name of one, or NULL */
 	bool hears_peers;
+	bool is_upgrading; /* its state is from version 0.1, and has met no later one */
 	bool has_keys;
 	bool has_tombstones;
 	uint32_t key_number;

@@ -3,7 +3,7 @@
 
 #include "run.h"
 
-#define FLAG_COUNT 15
+#define FLAG_COUNT 16
 #define CASE_COUNT (3U << FLAG_COUNT)
 
 /* Returns false for a combination that cannot occur. */
@@ -16,7 +16,7 @@ make_case(unsigned number, struct accept_case *facts)
 		&facts->is_member, &facts->is_joining, &facts->has_same_name,
 		&facts->shares_key, &facts->own_key_works, &facts->target_is_synced,
 		&facts->target_is_alone, &facts->target_has_keys,
-		&facts->target_has_tombstones};
+		&facts->target_has_tombstones, &facts->is_upgrading};
 
 	for (unsigned i = 0; i < FLAG_COUNT; i++)
 		*flags[i] = (number >> i & 1) != 0;
@@ -44,6 +44,8 @@ is_safe(const struct accept_case *facts, enum accept_action action)
 		       facts->target_key_number >=
 			       facts->key_number + (facts->hears_peers ? 1 : 0);
 	case ACCEPT_MERGE:
+		if (facts->is_upgrading && facts->has_same_name)
+			return true;
 		return facts->peer == NULL && facts->has_same_name &&
 		       facts->target_is_synced && (facts->wants_merge || !can_conflict);
 	case ACCEPT_IMPORT:
