@@ -319,7 +319,9 @@ commit(struct acceptor *acceptor, enum accept_action action)
 	respond(acceptor, ERR_OK, "", result);
 	set_attempt(acceptor, NULL);
 	acceptor->keys->is_replaced = true;
+	/* A client that waits for the sync next must not see that of the old state. */
 	joining_fini(&acceptor->joining);
+	node_hold_synced(acceptor->driver->node, true);
 	return accept_discards_state(action) ? ACCEPT_RESTART_NEW_NODE
 					     : ACCEPT_RESTART_SAME_NODE;
 }
@@ -359,7 +361,7 @@ join_obstacle(const struct acceptor *acceptor)
 	if (!case_is_connected(
 		    node, inquiry_result(acceptor->attempt->inquiry)->target))
 		return "no member of the inviting cluster is alive here yet";
-	if (!status.synced || status.stale)
+	if (!(status.synced || status.is_synced_held) || status.stale)
 		return "the initial sync is not complete; see rumor status";
 	return acceptor->joining.plan != NULL ? "the import is not complete" : NULL;
 }

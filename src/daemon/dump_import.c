@@ -110,6 +110,10 @@ add_key(const struct dump_import *import, const char *key, const struct write *w
 			note(import, "added", key);
 		return ERR_OK;
 	}
+	if (key[0] != '@' && node_is_deleted(import->node, write->key)) {
+		note(import, "deleted", key);
+		return ERR_OK;
+	}
 	err = node_set(import->node, write, now, NULL);
 	if (err == ERR_OK)
 		note(import, "added", key);

@@ -86,6 +86,7 @@ end_dump(struct joining *joining)
 	if (!is_imported(joining))
 		return;
 	import_report_log(joining->report);
+	node_hold_synced(driver->node, false);
 	joining->commit = persistence_commit(&driver->persistence);
 }
 
@@ -122,7 +123,7 @@ has_cluster_state(const struct joining *joining)
 	struct status status;
 
 	node_status(joining->driver->node, &status);
-	return status.synced &&
+	return (status.synced || status.is_synced_held) &&
 	       !(status.stale && status.synced_from_peer);
 }
 
@@ -156,6 +157,7 @@ joining_start(struct joining *joining, struct driver *driver, const char *direct
 	joining->timer = evtimer_new(driver->base, on_timer, joining);
 	joining->report = import_report_new();
 	json_object_set_new(joining->report, "dumps", json_array());
+	node_hold_synced(driver->node, true);
 	for (size_t i = 0; i < json_array_size(dumps_of(joining)); i++) {
 		char *path = dump_path(joining, i);
 
@@ -184,6 +186,7 @@ joining_cancel(struct joining *joining)
 	log_message(LOG_NOTICE, "import cancelled; the dump stays in %s",
 		joining->directory);
 	stop_importing(joining);
+	node_hold_synced(joining->driver->node, false);
 	joining->driver->has_outputs = true;
 	end(joining);
 }

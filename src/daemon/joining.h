@@ -15,6 +15,9 @@ struct event;
  * The last part of a cluster switch, after the restart: waits for the first sync,
  * imports the dumps of the former state, and waits until they are on disk. A restart
  * before the end repeats it.
+ *
+ * Local programs see the node as not synced until the import is complete, so that they
+ * do not take its own keys for deleted.
  */
 struct joining {
 	struct driver *driver;

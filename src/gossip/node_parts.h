@@ -82,6 +82,7 @@ struct node {
 	struct promises promises;
 	struct settlings settlings;
 
+	bool holds_synced;        /* see node_hold_synced() */
 	struct bytes old_writers; /* see compat.h */
 	uint64_t round_us;        /* when the last round of probes began */
 	uint64_t asked_us; /* when a member last pinged this node, or there was none */

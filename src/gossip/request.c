@@ -135,6 +135,15 @@ node_get(const struct node *node, struct bytes key, bool all, struct item *ret_i
 	return ERR_OK;
 }
 
+bool
+node_is_deleted(const struct node *node, struct bytes key)
+{
+	const struct record_view view = {.kind = RECORD_SHARED, .key = key};
+	struct record_view winner;
+
+	return store_find_winner(&node->store, &view, &winner) && winner.deleted;
+}
+
 /* To pass over so many keys takes a millisecond; then the caller may do other work. */
 #define GAP_SIZE 10000
 
@@ -317,6 +326,17 @@ node_status(const struct node *node, struct status *ret_status)
 	memcpy(ret_status->members, node->members.state_count,
 		sizeof(ret_status->members));
 	memcpy(ret_status->drops, node->merge.drops, sizeof(ret_status->drops));
+	if (node->holds_synced && ret_status->initialized) {
+		ret_status->is_synced_held = ret_status->synced;
+		ret_status->synced = ret_status->initialized = false;
+		ret_status->sync_state = SYNC_FETCHING;
+	}
+}
+
+void
+node_hold_synced(struct node *node, bool holds)
+{
+	node->holds_synced = holds;
 }
 
 void

@@ -75,6 +75,9 @@ struct version node_resolve_version(
 MUST_CHECK enum err node_get(
 	const struct node *node, struct bytes key, bool all, struct item *ret_item);
 
+/* Returns whether the node has a tombstone for the shared key. */
+bool node_is_deleted(const struct node *node, struct bytes key);
+
 /* ERR_INVALID, ERR_TOO_LARGE, ERR_QUOTA, ERR_NOT_OWNER, ERR_CONFLICT, ERR_LEFT,
  * ERR_DUPLICATE for a fact of a node whose name another live node has too, or ERR_RATE
  * beyond `write_rate_max`. `ret_version` may be NULL. */
@@ -265,7 +268,8 @@ struct status {
 	bool initialized;      /* see sync/readiness.h */
 	bool synced_from_peer; /* in any start, and from a cluster older than this state
 				*/
-	bool stale; /* synced, but none of the others that it knows answers */
+	bool stale;          /* synced, but none of the others that it knows answers */
+	bool is_synced_held; /* it would be synced, but for node_hold_synced() */
 	enum sync_state sync_state;
 	size_t members[MEMBER_STATE_COUNT]; /* this node among them */
 	size_t agree_count; /* other live members known to have the same fingerprint */
@@ -304,6 +308,10 @@ struct status {
 };
 
 void node_status(const struct node *node, struct status *ret_status);
+
+/* While this is set, node_status() reports the node as uninitialized and not synced,
+ * because the daemon has yet to add keys. Other nodes are not affected. */
+void node_hold_synced(struct node *node, bool holds);
 
 /* Asks live members that are not known to have the same state now for their
  * fingerprints, some of them at a time, rather than wait until it is their turn. */
