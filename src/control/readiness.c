@@ -31,20 +31,24 @@ readiness_explain(const struct status *status)
 		return "this node has just started, and is looking for peers with "
 		       "newer data";
 	case SYNC_BOOTSTRAPPING:
-		return UNINITIALIZED ", and looks for an existing cluster for 5 s before "
-				     "a new one is bootstrapped";
+		return UNINITIALIZED
+			", and looks for an existing cluster for 5 s before "
+			"a new one is bootstrapped";
 	case SYNC_NO_SEED:
-		return UNINITIALIZED ", and no seed answers: start or reconnect a member; "
-				     "only if there is no cluster yet, run rumor "
-				     "bootstrap on one host";
+		return UNINITIALIZED
+			", and no seed answers: start or reconnect a member; "
+			"only if there is no cluster yet, run rumor "
+			"bootstrap on one host";
 	case SYNC_SEEKING:
-		return UNINITIALIZED ", and no member that has the cluster's data answers: "
-				     "start or reconnect one; only if the data is lost on "
-				     "every host, run rumor bootstrap on one of them";
+		return UNINITIALIZED
+			", and no member that has the cluster's data answers: "
+			"start or reconnect one; only if the data is lost on "
+			"every host, run rumor bootstrap on one of them";
 	case SYNC_PASSIVE:
-		return UNINITIALIZED ", has found no cluster, and has cluster.bootstrap = "
-				     "never: start or reconnect a member; only if there is "
-				     "no cluster yet, run rumor bootstrap on one host";
+		return UNINITIALIZED
+			", has found no cluster, and has cluster.bootstrap = "
+			"never: start or reconnect a member; only if there is "
+			"no cluster yet, run rumor bootstrap on one host";
 	case SYNC_DONE:
 		break;
 	}

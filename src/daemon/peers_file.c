@@ -32,6 +32,9 @@
 #define LINE_SIZE ((size_t)256)
 #define FILE_SIZE_MAX ((size_t)64 * 1024)
 
+#define SECONDS_SIZE 13
+
+#define BLANKS " \t"
 #define CLUSTER_WORD "cluster "
 #define BYTE_ORDER_MARK "\xef\xbb\xbf"
 
@@ -44,36 +47,69 @@ static const char *const state_words[PEER_STATE_COUNT] = {
 
 /* --- reading --- */
 
+/* Copies the next word, and moves past the blanks after it. Returns false if there is
+ * none, or if it does not fit. */
+static bool
+read_word(const char **line, char *word, size_t size)
+{
+	size_t len = strcspn(*line, BLANKS);
+
+	if (len == 0 || len >= size)
+		return false;
+	memcpy(word, *line, len);
+	word[len] = '\0';
+	*line += len + strspn(*line + len, BLANKS);
+	return true;
+}
+
+static bool
+read_state(const char **line, enum peer_state *state)
+{
+	char word[sizeof("missing")];
+
+	if (!read_word(line, word, sizeof(word)))
+		return false;
+	for (*state = 0; *state < PEER_STATE_COUNT; ++*state)
+		if (strcmp(word, state_words[*state]) == 0)
+			return true;
+	return false;
+}
+
+static bool
+read_id(const char **line, uint8_t id[NODE_ID_SIZE])
+{
+	char word[2 * NODE_ID_SIZE + 1];
+	size_t len = 0;
+
+	return read_word(line, word, sizeof(word)) &&
+	       sodium_hex2bin(id, NODE_ID_SIZE, word, strlen(word), NULL, &len, NULL) ==
+		       0 &&
+	       len == NODE_ID_SIZE;
+}
+
+static bool
+is_name(struct bytes name)
+{
+	return name.len > 0 && name.len <= NODE_NAME_LEN_MAX && bytes_is_utf8(name) &&
+	       !bytes_has_control(name);
+}
+
 enum err
 peers_file_parse(const char *line, struct remembered_peer *ret_peer)
 {
 	struct remembered_peer peer = {0};
-	char state[8];
-	char id[2 * NODE_ID_SIZE + 1];
 	char address[ADDRESS_TEXT_SIZE];
-	char seconds[13];
-	size_t id_len = 0;
-	int name_at = 0;
+	char seconds[SECONDS_SIZE];
 
-	if (sscanf(line, "%7s %32s %55s %12[0-9]%*[ \t]%n", state, id, address, seconds,
-		    &name_at) != 4 ||
-		name_at == 0 || line[name_at] == '\0' ||
-		strlen(line + name_at) > NODE_NAME_LEN_MAX ||
-		sodium_hex2bin(peer.id, NODE_ID_SIZE, id, strlen(id), NULL, &id_len,
-			NULL) != 0 ||
-		id_len != NODE_ID_SIZE ||
+	if (!read_state(&line, &peer.state) || !read_id(&line, peer.id) ||
+		!read_word(&line, address, sizeof(address)) ||
 		address_parse(address, 0, &peer.address) != ERR_OK ||
-		peer.address.port == 0)
-		return ERR_MALFORMED;
-	while (peer.state < PEER_STATE_COUNT &&
-		strcmp(state, state_words[peer.state]) != 0)
-		peer.state++;
-	if (peer.state == PEER_STATE_COUNT ||
-		!bytes_is_utf8(bytes_of_string(line + name_at)) ||
-		bytes_has_control(bytes_of_string(line + name_at)))
+		peer.address.port == 0 || !read_word(&line, seconds, sizeof(seconds)) ||
+		seconds[strspn(seconds, "0123456789")] != '\0' ||
+		!is_name(bytes_of_string(line)))
 		return ERR_MALFORMED;
 	peer.lost_ms = strtoull(seconds, NULL, 10) * SECOND_MS;
-	snprintf(peer.name, sizeof(peer.name), "%s", line + name_at);
+	snprintf(peer.name, sizeof(peer.name), "%s", line);
 	*ret_peer = peer;
 	return ERR_OK;
 }
@@ -98,9 +134,9 @@ take_lines(struct peers_file *file, char *text)
 		line = strtok_r(NULL, "\r\n", &rest)) {
 		struct remembered_peer peer;
 
-		line += strspn(line, " \t");
+		line += strspn(line, BLANKS);
 		for (size_t len = strlen(line);
-			len > 1 && strchr(" \t", line[len - 1]) != NULL;)
+			len > 1 && strchr(BLANKS, line[len - 1]) != NULL;)
 			line[--len] = '\0';
 		if (line[0] == '#' || line[0] == '\0')
 			continue;

@@ -91,7 +91,8 @@ begin(struct join *join)
 	enum init_state init = stored_init(join);
 	bool is_single = join->settings->seed_count == 0 && !had_peers(join);
 
-	if (init == INIT_NONE && is_single && readiness->may_bootstrap && !readiness->knows_cluster)
+	if (init == INIT_NONE && is_single && readiness->may_bootstrap &&
+		!readiness->knows_cluster)
 		init = INIT_LOCAL;
 	readiness_set(join->exchanges, init, is_single && init != INIT_NONE);
 }
