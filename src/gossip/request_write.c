@@ -137,6 +137,17 @@ write_key(struct node *node, struct record_view *view, struct version *ret_versi
 	return err == ERR_OK ? write_unmetered(node, view, ret_version) : err;
 }
 
+/* An uninitialized node cannot check a condition. Such a write is accepted, but must
+ * not replace a version that the node has not seen. */
+static bool
+is_unfounded(const struct node *node, const struct write *write,
+	const struct record_view *view)
+{
+	return node->exchanges.readiness.init == INIT_NONE &&
+	       view->kind == RECORD_SHARED &&
+	       (write->if_absent || write->if_version.stamp != 0);
+}
+
 enum err
 node_set(struct node *node, const struct write *write, struct now now,
 	struct version *ret_version)
@@ -147,7 +158,13 @@ node_set(struct node *node, const struct write *write, struct now now,
 
 	node_turn(node, now);
 	err = read_write(node, write, space, &view);
-	return err == ERR_OK ? write_key(node, &view, ret_version) : err;
+	if (err != ERR_OK)
+		return err;
+	if (is_unfounded(node, write, &view)) {
+		view.stamp = store_stamp(&node->store, &view);
+		view.stamp += view.stamp != UINT64_MAX;
+	}
+	return write_key(node, &view, ret_version);
 }
 
 /* Whether this node may write a key that is there, at that version. */
