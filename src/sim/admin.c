@@ -8,9 +8,9 @@
 #include "base/mem.h"
 #include "base/now.h"
 #include "gossip/node_parts.h"
-#include "gossip/request.h"
 #include "sim/cluster.h"
 #include "sim/history.h"
+#include "sim/recording.h"
 
 /* The time between two actions, or two durable writes, is drawn below these. */
 #define ACT_INTERVAL_US (4 * SECOND_US)

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/address.h"
 #include "base/bytes.h"
 #include "base/err.h"
 #include "base/hash.h"
@@ -15,6 +16,7 @@
 #include "base/now.h"
 #include "gossip/broadcast/merge.h"
 #include "gossip/membership/borders.h"
+#include "gossip/node.h"
 #include "gossip/node_parts.h"
 #include "gossip/request.h"
 #include "gossip/settings.h"

@@ -3,6 +3,7 @@
 
 #include "base/now.h"
 #include "base/prng.h"
+#include "gossip/request.h"
 #include "gossip/types.h"
 #include "sim/workload.h"
 #include "sim/world.h"

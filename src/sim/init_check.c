@@ -4,12 +4,16 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/bytes.h"
 #include "base/heap.h"
 #include "base/mem.h"
 #include "gossip/node_parts.h"
 #include "gossip/request.h"
+#include "gossip/settings.h"
+#include "gossip/types.h"
 #include "sim/cluster.h"
 #include "sim/link.h"
+#include "sim/network.h"
 
 static void
 fail(struct init_check *check, const struct host *host, const char *what)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
+#include "base/now.h"
 #include "sim/history.h"
 #include "sim/world.h"
 

@@ -7,11 +7,15 @@
 #include "base/bytes.h"
 #include "base/err.h"
 #include "base/mem.h"
+#include "base/now.h"
 #include "gossip/node_parts.h"
 #include "gossip/request.h"
 #include "gossip/state/store.h"
+#include "gossip/types.h"
 #include "sim/cluster.h"
 #include "sim/disk.h"
+#include "sim/recording.h"
+#include "sim/workload.h"
 #include "wire/record.h"
 
 static uint64_t

@@ -3,6 +3,7 @@
 
 #include "base/prng.h"
 #include "sim/history.h"
+#include "sim/workload.h"
 #include "sim/world.h"
 
 /*

@@ -7,7 +7,9 @@
 #include "base/mem.h"
 #include "gossip/node_parts.h"
 #include "gossip/request.h"
+#include "gossip/types.h"
 #include "sim/cluster.h"
+#include "sim/recording.h"
 
 static bool
 knows_address(const struct host *host, const struct host *other)

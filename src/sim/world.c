@@ -17,6 +17,7 @@
 #include "gossip/node_parts.h"
 #include "gossip/settings.h"
 #include "gossip/sync/exchange.h"
+#include "gossip/types.h"
 #include "sim/traffic.h"
 #include "wire/limits.h"
 #include "wire/member_info.h"
