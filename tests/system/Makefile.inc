@@ -4,6 +4,7 @@
 # `make check-system`: minutes long and partly for root, so not in `make check`.
 
 SYSTEM_TESTS = \
+	tests/hosts/accept.test \
 	tests/hosts/addresses.test \
 	tests/hosts/clocks.test \
 	tests/hosts/crowds.test \
@@ -15,6 +16,7 @@ SYSTEM_TESTS = \
 	tests/hosts/restless.test \
 	tests/hosts/rotation.test \
 	tests/hosts/services.test \
+	tests/system/accept-killed.test \
 	tests/system/apart.test \
 	tests/system/broken-disk.test \
 	tests/system/clock.test \
@@ -102,7 +104,7 @@ BOOTED_TESTS = \
 EXTRA_DIST += $(SYSTEM_TESTS) tests/system/packages.test $(BOOTED_TESTS) \
 	tests/hosts/README.md tests/hosts/lib.sh tests/hosts/name-server tests/system/lib.sh \
 	tests/systemd/lib.sh tests/systemd/README.md tests/systemd/hosts tests/systemd/tree \
-	tests/figures.sh tests/tap.sh tests/views.sh tests/bare/run \
+	tests/accept.sh tests/figures.sh tests/tap.sh tests/views.sh tests/bare/run \
 	tools/copy-sources tools/daemons.sh tools/packages.sh
 
 SYSTEM_TOOLS = tests/system/acks tests/system/load tests/system/raise \
@@ -126,13 +128,13 @@ tests_system_watchers_CFLAGS = $(AM_CFLAGS) $(JANSSON_CFLAGS)
 tests_system_watchers_LDADD = libclient.la libbase.la $(JANSSON_LIBS)
 
 # Preloaded, so it is neither linked to anything nor hardened.
-PRELOADED = tests/system/broken.so tests/system/skew.so
+PRELOADED = tests/system/broken.so tests/system/fatal.so tests/system/skew.so
 $(PRELOADED): tests/system/%.so: tests/system/%.c
 	$(AM_V_CC)$(MKDIR_P) tests/system && $(CC) -std=c17 -D_GNU_SOURCE -O2 -fPIC \
 		-shared -o $@ $<
 EXTRA_DIST += tests/system/keys.sh
 EXTRA_DIST += tests/system/broken.c tests/system/skew.c tests/system/state-0.1.tar.gz \
-	tests/system/state-lmdb.tar.gz
+	tests/system/fatal.c tests/system/state-lmdb.tar.gz
 CLEANFILES += $(PRELOADED)
 
 # check-TESTS would build all of check_PROGRAMS, most of which only `make check` runs.
