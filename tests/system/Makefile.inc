@@ -96,6 +96,8 @@ SANITIZED_SYSTEM_TESTS = \
 # The packages on hosts that boot systemd: make check-system SYSTEM_TESTS='$(BOOTED_TESTS)'.
 # tests/system/packages.test makes them, in the directory $PACKAGES.
 BOOTED_TESTS = \
+	tests/systemd/recipes-provisioned.test \
+	tests/systemd/recipes-invited.test \
 	tests/systemd/boot.test \
 	tests/systemd/one-host.test \
 	tests/systemd/service.test \
@@ -104,6 +106,7 @@ BOOTED_TESTS = \
 EXTRA_DIST += $(SYSTEM_TESTS) tests/system/packages.test $(BOOTED_TESTS) \
 	tests/hosts/README.md tests/hosts/lib.sh tests/hosts/name-server tests/system/lib.sh \
 	tests/systemd/lib.sh tests/systemd/README.md tests/systemd/hosts tests/systemd/tree \
+	tests/systemd/guide.sh tests/systemd/recipes.sh \
 	tests/accept.sh tests/figures.sh tests/tap.sh tests/views.sh tests/bare/run \
 	tools/copy-sources tools/daemons.sh tools/packages.sh
 

@@ -248,6 +248,36 @@ member_changes()
 	followed "$1" members | matches -v $'\talive$'
 }
 
+# needs_state NAME KEY: a service that needs the state, as rumord(8) describes it. When it
+# starts, it writes down the value of that key.
+needs_state()
+{
+	cat >"$(root_of "$1")/etc/systemd/system/app.service" <<-END
+		[Unit]
+		Requires=rumord-synced.service
+		After=rumord-synced.service
+		[Service]
+		Type=oneshot
+		ExecStart=sh -c 'rumor get $2 >/var/lib/app-found'
+		[Install]
+		WantedBy=multi-user.target
+	END
+	in_host "$1" systemctl --quiet enable app
+}
+
+# app_found NAME VALUE: whether the service has started since the last boot, and found that
+app_found()
+{
+	[ "$(in_host "$1" systemctl show --property Result --value app)" = success ] &&
+		[ "$(cat "$(root_of "$1")/var/lib/app-found" 2>&1)" = "$2" ]
+}
+
+# names_are NAME NAMES: whether the members are just these, whatever their state
+names_are()
+{
+	[ "$(on "$1" members --names | sort | paste -sd ' ')" = "$2" ]
+}
+
 is_running()
 {
 	[ "$(in_host "$1" systemctl is-system-running)" = running ]
@@ -324,12 +354,14 @@ cluster()
 
 # --- a failure ---
 
-# What the hosts have logged since the last failure.
+# The status of the hosts, and what they have logged since the last failure.
 on_failure()
 {
 	local name
 	for name in "${!ip[@]}"; do
 		diag "--- $name"
+		diag "$(on "$name" status 2>&1 | grep -E '^(verdict|problem|note|rumor:)')"
+		diag "$(on "$name" members 2>/dev/null)"
 		diag "$(in_host "$name" journalctl --quiet --no-hostname --cursor-file=/run/told \
 			--lines=40 --unit='rumor*' 2>&1 || tail -n 20 "$work/$name/console")"
 	done

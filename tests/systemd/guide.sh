@@ -1,0 +1,50 @@
+# shellcheck shell=bash disable=SC2154
+# SPDX-License-Identifier: MIT
+# Runs the recipes of docs/operations.md on the hosts of lib.sh. Sourced after that.
+#
+# A recipe is the indented block that follows a line "<!-- recipe: NAME -->".
+
+# The administrator's working directory, with the files that the recipes read and write.
+admin=$work/admin
+
+# recipe_text NAME [OLD=NEW...]: prints its commands, with host OLD renamed to NEW
+recipe_text()
+{
+	local name=$1 pair script=''
+	shift
+	# The underscore keeps a later pair from renaming the result of an earlier one.
+	for pair; do
+		script+="s/\\b${pair%=*}\\b/_${pair#*=}/g;"
+	done
+	awk -v marker="<!-- recipe: $name -->" '
+		$0 == marker { found = 1; next }
+		found && sub(/^    /, "") { print; next }
+		found && NF { exit }' "$top/docs/operations.md" |
+		sed -E "$script s/_(web[0-9])/\\1/g" | grep .
+}
+
+# ssh HOST sudo WORD...: as with the real one, a shell on the host parses the words again
+ssh()
+{
+	[ "$2" = sudo ] || return 255
+	in_host "$1" sh -c "cd && ${*:3}"
+}
+
+# recipe NAME [OLD=NEW...]: runs it up to the first command that fails, and then shows its output.
+# Leaves that in $recipe_output.
+recipe()
+{
+	local text
+	text=$(recipe_text "$@") || {
+		diag "docs/operations.md has no recipe $1"
+		return 1
+	}
+	mkdir -p "$admin"
+	# A new shell, because bash ignores -e in anything that is called as a condition.
+	recipe_output=$(cd "$admin" && group=$group bash -e -u -o pipefail -c \
+		"$(declare -f ssh in_host init_of); trap 'echo \"failed: \$BASH_COMMAND\"' ERR
+		$text" 2>&1 </dev/null) || {
+		diag "$text"$'\n'"$recipe_output"
+		return 1
+	}
+}
