@@ -6,6 +6,7 @@
 SYSTEM_TESTS = \
 	tests/hosts/accept.test \
 	tests/hosts/addresses.test \
+	tests/hosts/balancer.test \
 	tests/hosts/clocks.test \
 	tests/hosts/crowds.test \
 	tests/hosts/disks.test \
@@ -15,6 +16,7 @@ SYSTEM_TESTS = \
 	tests/hosts/names.test \
 	tests/hosts/restless.test \
 	tests/hosts/rotation.test \
+	tests/hosts/seeds.test \
 	tests/hosts/services.test \
 	tests/system/accept-killed.test \
 	tests/system/apart.test \
@@ -105,6 +107,7 @@ BOOTED_TESTS = \
 
 EXTRA_DIST += $(SYSTEM_TESTS) tests/system/packages.test $(BOOTED_TESTS) \
 	tests/hosts/README.md tests/hosts/lib.sh tests/hosts/name-server tests/system/lib.sh \
+	tests/hosts/newcomer.sh \
 	tests/systemd/lib.sh tests/systemd/README.md tests/systemd/hosts tests/systemd/tree \
 	tests/systemd/guide.sh tests/systemd/recipes.sh \
 	tests/accept.sh tests/figures.sh tests/tap.sh tests/views.sh tests/bare/run \
