@@ -1,9 +1,11 @@
 # shellcheck shell=bash disable=SC2154
 # SPDX-License-Identifier: MIT
 # One cluster goes through the recipes of docs/operations.md. Each step starts with the hosts
-# that the one before has left. Sourced after lib.sh by a test that sets $kind,
-# $key_file and $loses_only_journal (the host that does, when all lose their state), and defines:
+# that the one before has left. Sourced after lib.sh by a test that defines:
 #
+#   $kind               invited or provisioned, as in the names of the recipes
+#   $key_file           where a host has the cluster key
+#   $loses_only_journal the host that keeps its other files when all lose their state
 #   form NAMES          makes a cluster of these new hosts
 #   add NAME MEMBER     adds a new host
 #   set_seeds SEEDS NAME NAME NAME
