@@ -5,6 +5,7 @@
 COMPAT_TESTS = \
 	tests/compat/abi.test \
 	tests/compat/accept.test \
+	tests/compat/bootstrap.test \
 	tests/compat/data.test \
 	tests/compat/feature-level.test \
 	tests/compat/import.test \

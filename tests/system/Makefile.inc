@@ -20,6 +20,7 @@ SYSTEM_TESTS = \
 	tests/hosts/services.test \
 	tests/system/accept-killed.test \
 	tests/system/apart.test \
+	tests/system/bootstrap.test \
 	tests/system/broken-disk.test \
 	tests/system/clock.test \
 	tests/system/completions.test \
