@@ -7,13 +7,18 @@
 
 #include <event2/event.h>
 
+#include "base/address.h"
+#include "base/err.h"
 #include "base/mem.h"
 #include "conf/conf.h"
 #include "conf/keys.h"
+#include "control/control.h"
+#include "control/keys.h"
 #include "daemon/accept_attempt.h"
 #include "daemon/accept_case.h"
 #include "daemon/accept_commit.h"
 #include "daemon/accept_pending.h"
+#include "daemon/accept_rule.h"
 #include "daemon/driver.h"
 #include "daemon/file_writer.h"
 #include "daemon/inquiry.h"
@@ -23,6 +28,8 @@
 #include "daemon/log.h"
 #include "daemon/reload.h"
 #include "gossip/request.h"
+#include "gossip/settings.h"
+#include "net/resolver.h"
 #include "storage/folder.h"
 #include "wire/limits.h"
 
@@ -295,10 +302,12 @@ commit(struct acceptor *acceptor, enum accept_action action)
 {
 	const struct attempt *attempt = acceptor->attempt;
 	const struct conf *conf = acceptor->keys->conf;
+	const struct inquiry_result *found = inquiry_result(attempt->inquiry);
 	const struct accept_decision decision = {
 		.action = action,
 		.invited = attempt->invited,
-		.found = inquiry_result(attempt->inquiry),
+		.target = found->target,
+		.new_keys = found->own_keys_work ? NULL : found->keys,
 	};
 	json_t *result = result_new(action);
 	char reason[KEY_REASON_SIZE];

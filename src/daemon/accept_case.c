@@ -15,6 +15,7 @@
 #include "daemon/invite.h"
 #include "daemon/keys.h"
 #include "gossip/request.h"
+#include "gossip/types.h"
 #include "seal/keyring.h"
 #include "storage/folder.h"
 #include "storage/import.h"

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/mem.h"
+#include "base/now.h"
 #include "base/timestamp.h"
 #include "conf/conf.h"
 #include "conf/keys.h"
@@ -14,7 +15,6 @@
 #include "daemon/cluster_switch.h"
 #include "daemon/driver.h"
 #include "daemon/dump_file.h"
-#include "daemon/inquiry.h"
 #include "daemon/joining.h"
 #include "daemon/keys.h"
 #include "daemon/log.h"
@@ -74,13 +74,13 @@ commit_switch(const struct keys *keys, const struct joining *joining,
 		.directory = keys->folder,
 		.key_path = keys->path,
 		.old_keys = keys->keyring,
-		.new_keys = key_backup != NULL ? decision->found->keys : NULL,
+		.new_keys = decision->new_keys,
 		.key_backup = key_backup,
 		.cluster = decision->invited->settings.cluster,
 		.seeds = seeds,
 		.discards_state = accept_discards_state(decision->action),
 		.join = joining_plan(seeds, imports ? strrchr(dump, '/') + 1 : NULL,
-			!case_has_namesake(keys->driver->node, decision->found->target),
+			!case_has_namesake(keys->driver->node, decision->target),
 			decision->action == ACCEPT_MOVE ? NULL : joining),
 	};
 	enum err err = switch_commit(&change, reason);
@@ -100,7 +100,7 @@ accept_commit(const struct keys *keys, const struct joining *joining,
 	char *dump = NULL;
 	enum err err = ERR_OK;
 
-	if (!decision->found->own_keys_work)
+	if (decision->new_keys != NULL)
 		key_backup = backup_path(keys->folder, now.wall_ms, "key");
 	if (needs_dump(node, decision->action)) {
 		dump = backup_path(keys->folder, now.wall_ms, "dump");

@@ -10,14 +10,16 @@
 #include "storage/storage.h"
 
 struct conf;
-struct inquiry_result;
+struct contact_view;
 struct joining;
+struct keyring;
 struct keys;
 
 struct accept_decision {
 	enum accept_action action; /* not ACCEPT_NONE */
 	const struct conf *invited;
-	const struct inquiry_result *found;
+	const struct contact_view *target;
+	const struct keyring *new_keys; /* NULL if the own keys work */
 };
 
 bool accept_discards_state(enum accept_action action);

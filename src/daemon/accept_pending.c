@@ -10,11 +10,13 @@
 
 #include <sodium.h>
 
+#include "base/err.h"
 #include "base/mem.h"
 #include "control/keys.h"
 #include "daemon/cluster_switch.h"
 #include "daemon/file_writer.h"
 #include "daemon/log.h"
+#include "storage/storage.h"
 
 #define TEXT_SIZE (INVITATION_SIZE + 16)
 #define MERGE "merge\n"

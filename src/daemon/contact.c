@@ -11,6 +11,7 @@
 #include <sodium.h>
 
 #include "base/buffer.h"
+#include "base/bytes.h"
 #include "base/mem.h"
 #include "base/pack.h"
 #include "net/greeting.h"
@@ -20,6 +21,7 @@
 #include "wire/limits.h"
 #include "wire/member_info.h"
 #include "wire/message.h"
+#include "wire/record.h"
 
 #define RECEIVE_SIZE ((size_t)16 << 10)
 #define MEMBER_COUNT_MAX 100000

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/buffer.h"
+#include "base/bytes.h"
 #include "control/reply.h"
 #include "gossip/request.h"
 #include "storage/folder.h"

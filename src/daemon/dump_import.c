@@ -7,6 +7,8 @@
 #include <syslog.h>
 
 #include "base/base64.h"
+#include "base/bytes.h"
+#include "base/err.h"
 #include "base/mem.h"
 #include "base/timestamp.h"
 #include "daemon/log.h"

@@ -6,6 +6,7 @@
 
 #include <event2/event.h>
 
+#include "base/address.h"
 #include "base/mem.h"
 #include "conf/conf.h"
 #include "net/resolver.h"

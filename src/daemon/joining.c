@@ -8,10 +8,12 @@
 #include <event2/event.h>
 
 #include "base/mem.h"
+#include "control/control.h"
 #include "daemon/cluster_switch.h"
 #include "daemon/driver.h"
 #include "daemon/dump_import.h"
 #include "daemon/log.h"
+#include "daemon/persistence.h"
 #include "gossip/request.h"
 
 static const struct timeval no_pause;
