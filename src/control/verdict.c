@@ -143,7 +143,7 @@ is_alone(const struct figures *figures)
 {
 	const struct status *status = &figures->status;
 	bool has_never_joined =
-		status->stale && !status->synced_from_peer && figures->lost_count == 0;
+		status->stale && !status->has_joined && figures->lost_count == 0;
 
 	return is_without_others(status) && status->up_us >= YOUNG_US &&
 	       !status->leaving &&

@@ -70,7 +70,7 @@ own_rows_put_old_writers(struct persistence *persistence)
 static enum err
 read_init(struct persistence *persistence, struct bytes row)
 {
-	if (row.len == 0 || row.data[0] > INIT_JOINED)
+	if (row.len == 0 || row.data[0] > INIT_JOINED_EMPTY)
 		return ERR_MALFORMED;
 	persistence->init = row.data[0];
 	return ERR_OK;

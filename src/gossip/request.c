@@ -286,6 +286,7 @@ node_status(const struct node *node, struct status *ret_status)
 		.leaving = node->self.is_leaving,
 		.synced = node->exchanges.synced,
 		.initialized = node->exchanges.readiness.init != INIT_NONE,
+		.has_joined = node->exchanges.readiness.init >= INIT_JOINED,
 		.synced_from_peer = node->exchanges.readiness.init == INIT_JOINED,
 		.stale = join_is_stale(&node->join),
 		.sync_state = join_sync_state(&node->join),

@@ -34,6 +34,7 @@ enum init_state {
 	INIT_NONE,
 	INIT_LOCAL,  /* by a bootstrap, or without the tombstones of an older cluster */
 	INIT_JOINED, /* it has had a complete sync from such a cluster */
+	INIT_JOINED_EMPTY, /* from one without shared keys and tombstones */
 };
 
 /* Who this node is. */

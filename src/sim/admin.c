@@ -269,7 +269,7 @@ static bool
 is_replaced(const struct admin *admin, const struct host *host)
 {
 	return admin->outages[host->index].state == OUTAGE_NONE &&
-	       host_is_synced(host) && host_is_synced_from_peer(host);
+	       host_is_synced(host) && host_has_joined(host);
 }
 
 static void

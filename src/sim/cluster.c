@@ -344,9 +344,9 @@ host_is_initialized(const struct host *host)
 }
 
 bool
-host_is_synced_from_peer(const struct host *host)
+host_has_joined(const struct host *host)
 {
-	return host->node != NULL && node_init_state(host->node) == INIT_JOINED;
+	return host->node != NULL && node_init_state(host->node) >= INIT_JOINED;
 }
 
 bool

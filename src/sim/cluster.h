@@ -47,7 +47,7 @@ uint64_t host_life(const struct host *host);
 /* The fields of `struct status`; false while the host is down. */
 bool host_is_synced(const struct host *host);
 bool host_is_initialized(const struct host *host);
-bool host_is_synced_from_peer(const struct host *host);
+bool host_has_joined(const struct host *host);
 
 /* Whether one of the seeds of the host leads to the current address of the other. */
 bool host_has_seed(const struct host *host, const struct host *seed);

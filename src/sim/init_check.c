@@ -207,7 +207,7 @@ check_progress(struct init_check *check, const struct host *host)
 			"is initialized and alone, but does not become synced");
 	if (is_waiting && had_time)
 		fail(check, host, "is initialized, but does not become synced");
-	if (own->is_new && had_time && !host_is_synced_from_peer(host) &&
+	if (own->is_new && had_time && !host_has_joined(host) &&
 		has_cluster(check, host, true))
 		fail(check, host, "does not sync from a healthy cluster");
 }

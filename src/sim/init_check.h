@@ -11,7 +11,7 @@
  * - A node is never synced without being initialized.
  * - It never bootstraps by itself while it remembers a peer that has not expired.
  * - If it has seeds, it does not bootstrap while a healthy cluster has it as a seed.
- * - A new state reports `synced_from_peer` within INIT_CHECK_SYNC_US if a healthy
+ * - A new state syncs from a peer within INIT_CHECK_SYNC_US if a healthy
  *   cluster has it as a seed, or it has a member of that cluster as one.
  * - An initialized node is synced after INIT_CHECK_SYNC_US on a healthy network, and
  *   after INIT_CHECK_ALONE_US alone: without a link to a running host, and without a

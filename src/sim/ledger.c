@@ -121,7 +121,7 @@ begin_life(struct ledger *ledger, const struct host *host)
 
 	*own = (struct ledger_host){
 		.life = host_life(host),
-		.is_receiver = !host_is_synced_from_peer(host),
+		.is_receiver = !host_has_joined(host),
 		.owed = ledger->required,
 	};
 	for (size_t i = 0; i < ledger->world->count && own->is_receiver; i++) {
@@ -162,7 +162,7 @@ on_seen(struct observer *observer, const struct host *host, const struct host *p
 		begin_life(ledger, host);
 	if (!own->is_source && host_is_initialized(host))
 		add_source(ledger, host);
-	if (own->is_receiver && host_is_synced_from_peer(host))
+	if (own->is_receiver && host_has_joined(host))
 		check_received(ledger, host);
 }
 

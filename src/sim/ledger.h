@@ -12,7 +12,7 @@
  * and deleted at most once, so its last write must last to the end of the run:
  *
  * - At any time some host holds it: the value, or the tombstone of a delete.
- * - When a state first reports `synced_from_peer`, it holds every write that all other
+ * - When a state has first synced from a peer, it holds every write that all other
  *   initialized hosts have held whenever they ran since the start of its node. So a
  *   rolling replacement loses nothing that all running hosts held.
  * - After healing every host shows the value, or none if the key was deleted.
@@ -35,7 +35,7 @@ struct ledger_key {
 struct ledger_host {
 	uint64_t life;    /* see host_life() */
 	bool is_source;   /* it is initialized, so others may sync from it */
-	bool is_receiver; /* it has not reported `synced_from_peer` yet */
+	bool is_receiver; /* it has not synced from a peer yet */
 	uint64_t owed;    /* the keys whose last write it must hold by then */
 };
 

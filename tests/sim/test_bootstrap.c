@@ -258,6 +258,30 @@ START_TEST(replacing_all_hosts_keeps_the_tombstones)
 }
 END_TEST
 
+/* Clients delete what a cluster lacks once a new state has synced from it. */
+START_TEST(an_empty_cluster_does_not_vouch_for_missing_keys)
+{
+	form_cluster(_i, true);
+	for (size_t i = 0; i < 3; i++) {
+		host_crash(world->hosts[i]);
+		host_replace_disk(world->hosts[i], NULL);
+	}
+	for (size_t i = 0; i < 3; i++) {
+		host_restart(world->hosts[i]);
+		world_run(world, 10 * SECOND_US);
+	}
+	scene_write(world, 0, "@self/role", "web", 0);
+	for (size_t i = 0; i < 3; i++) {
+		host_stop(world->hosts[i]);
+		host_restart(world->hosts[i]);
+		await_cluster(10 * SECOND_US);
+		world_run(world, 5 * SECOND_US);
+	}
+	for (size_t i = 0; i < 3; i++)
+		ck_assert(status_of(i).has_joined && !status_of(i).synced_from_peer);
+}
+END_TEST
+
 /* --- lost peers --- */
 
 START_TEST(the_last_survivor_boots)
@@ -321,6 +345,7 @@ main(void)
 		a_new_host_does_not_bootstrap_for_one_that_seeks_its_cluster,
 		a_recreated_seed_is_found_before_it_bootstraps,
 		replacing_all_hosts_keeps_the_tombstones,
+		an_empty_cluster_does_not_vouch_for_missing_keys,
 		the_last_survivor_boots,
 		an_expired_member_is_forgotten_on_all_hosts,
 		halves_that_have_expired_each_other_merge,

@@ -118,7 +118,7 @@ START_TEST(a_recreated_seed_joins_a_healthy_cluster)
 	expect_no_fault();
 	world_run(world, INIT_CHECK_SYNC_US);
 	expect_no_fault();
-	ck_assert(host_is_synced_from_peer(first));
+	ck_assert(host_has_joined(first));
 }
 END_TEST
 

@@ -97,7 +97,7 @@ START_TEST(a_delete_survives_a_rolling_replacement)
 		wipe(host);
 		host_restart(host);
 		converge();
-		ck_assert(host_is_synced_from_peer(host));
+		ck_assert(host_has_joined(host));
 	}
 	host_restart(world->hosts[2]);
 	converge();

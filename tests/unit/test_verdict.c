@@ -21,7 +21,7 @@ set_up(void)
 				.cluster = "prod",
 				.synced = true,
 				.initialized = true,
-				.synced_from_peer = true,
+				.has_joined = true,
 				.members = {[MEMBER_ALIVE] = 3},
 				.state_size_max = 1024 * 1024,
 				.member_count_max = 16384,

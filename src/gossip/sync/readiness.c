@@ -4,16 +4,19 @@
 #include <assert.h>
 
 #include "base/backoff.h"
+#include "base/bytes.h"
 #include "base/now.h"
 #include "gossip/broadcast/merge.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/probe.h"
 #include "gossip/membership/remembered.h"
 #include "gossip/outputs.h"
+#include "gossip/state/store.h"
 #include "gossip/sync/exchange.h"
 #include "gossip/sync/exchanges.h"
 #include "gossip/sync/stream_sync.h"
 #include "gossip/types.h"
+#include "wire/record.h"
 
 #define RETRY_MIN_US (1 * SECOND_US)
 #define RETRY_MAX_US (60 * SECOND_US)
@@ -72,6 +75,18 @@ readiness_back_off(struct exchanges *exchanges)
 		backoff_us(RETRY_MIN_US, RETRY_MAX_US, readiness->attempt_count++);
 }
 
+/* A cluster without any may have been bootstrapped after all states were lost, so its
+ * lack of a key is no sign of a delete. Facts do not count: hosts set them at boot. */
+static bool
+has_history(const struct store *store)
+{
+	const struct record *record = store_next(store, SPACE_KEYS, bytes_of(NULL, 0));
+
+	while (record != NULL && record->kind != RECORD_SHARED)
+		record = store_following(record);
+	return record != NULL || store->tombstones.count != 0;
+}
+
 /* Notes that this node has everything that the member had when it sent that summary. */
 static void
 note_complete(struct exchanges *exchanges, struct member *member, enum init_claim claim,
@@ -89,8 +104,10 @@ note_complete(struct exchanges *exchanges, struct member *member, enum init_clai
 		init = INIT_LOCAL;
 	if (init == INIT_NONE)
 		return;
-	if (member->has_sent_tombstones && !member->was_uninitialized)
-		init = INIT_JOINED;
+	if (init == INIT_LOCAL && member->has_sent_tombstones &&
+		!member->was_uninitialized)
+		init = has_history(exchanges->host.store) ? INIT_JOINED
+							  : INIT_JOINED_EMPTY;
 	if (is_synced && !exchanges->synced)
 		outputs_notice(exchanges->outputs, NOTICE_SYNCED, member->name,
 			&member->address);
