@@ -168,7 +168,8 @@ look(const struct call *call, char missing[FAILURE_TEXT_SIZE])
 	missing[0] = '\0';
 	node_status(call_node(call), &status);
 	if (!status.synced &&
-		(args->synced || args->gone.data != NULL || args->fact.data != NULL))
+		(args->synced || args->gone.data != NULL || args->fact.data != NULL ||
+			(args->converged && readiness_is_blocked(&status))))
 		add(missing, "%s", readiness_explain(&status));
 	if (status.members[MEMBER_ALIVE] < args->members)
 		add(missing, "%zu of %" PRIu64 " members are alive",
