@@ -74,9 +74,8 @@ replace_key()
 	for name in $1; do
 		on "$name" keys add <<<"$2 $secret"
 	done
-	# A host is busy while it follows the first one to the new key.
 	for name in $1; do
-		wait_until 20 on "$name" keys use --exclusive "$2" >/dev/null 2>"$work/error" ||
+		on "$name" keys use --exclusive "$2" >/dev/null 2>"$work/error" ||
 			abort "$name uses only key $2" "$(<"$work/error")"
 	done
 }

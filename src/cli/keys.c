@@ -9,6 +9,7 @@
 #include "cli/daemon.h"
 #include "cli/input.h"
 #include "cli/invocation.h"
+#include "cli/loop.h"
 #include "cli/output.h"
 #include "cli/report.h"
 #include "client/rumor.h"
@@ -183,6 +184,24 @@ report_old_keys(const struct key_action *action, const json_t *keys)
 	}
 }
 
+/* The daemon is busy while it writes a key that another member has begun to use. */
+static enum rumor_result
+request_change(struct invocation *invocation, const char *method, json_t **ret_answer)
+{
+	uint64_t until_ms = loop_now() + invocation->timeout_ms;
+	enum rumor_result result = daemon_connect(invocation);
+
+	if (result != RUMOR_OK)
+		return result;
+	do
+		result = rumor_call(
+			invocation->rumor, method, invocation->params, ret_answer);
+	while (result != RUMOR_OK &&
+		strcmp(rumor_error_reason(invocation->rumor), "busy") == 0 &&
+		daemon_pause(until_ms));
+	return result == RUMOR_OK ? result : report_failure(invocation, result, NULL);
+}
+
 static enum rumor_result
 run(struct invocation *invocation)
 {
@@ -210,9 +229,7 @@ run(struct invocation *invocation)
 			json_string(invocation->operands[1]));
 	if (result != RUMOR_OK)
 		return result;
-	result = daemon_ask(invocation, action->method, invocation->params, &answer);
-	if (result == RUMOR_NEGATIVE)
-		report_failure(invocation, result, NULL);
+	result = request_change(invocation, action->method, &answer);
 	if (result != RUMOR_OK)
 		return result;
 	report_old_keys(action, json_object_get(answer, "items"));

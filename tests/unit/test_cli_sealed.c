@@ -100,7 +100,8 @@ START_TEST(keys_are_changed)
 
 	ASSERT_RUN(run, 0, "", "");
 	ck_assert_ptr_nonnull(strstr(fake.requests[0], "keys.rotate"));
-	run = RUN_WITH(ANSWERS(RESULT(1, "{}")), "keys", "use", "2");
+	run = RUN_WITH(ANSWERS(ERROR(1, 7, "busy", "writing"), RESULT(2, "{}")), "keys",
+		"use", "2");
 	ASSERT_RUN(run, 0, "", "");
 	ck_assert_ptr_nonnull(strstr(fake.requests[0], "\"key\":\"2\""));
 	run = RUN_WITH(ANSWERS(ERROR(1, 1, "not_found", "there is no key 9")), "keys",
