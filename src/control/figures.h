@@ -6,6 +6,7 @@
 #include "control/server.h"
 #include "control/verdict.h"
 #include "gossip/request.h"
+#include "gossip/types.h"
 
 struct evbuffer;
 struct reply;

@@ -11,6 +11,7 @@
 #include "gossip/membership/members.h"
 #include "gossip/membership/self.h"
 #include "gossip/outputs.h"
+#include "gossip/settings.h"
 #include "gossip/sync/calls.h"
 #include "gossip/sync/exchange.h"
 #include "gossip/sync/fetches.h"
