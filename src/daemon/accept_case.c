@@ -207,6 +207,7 @@ case_describe(const struct keys *keys, const struct conf *invited,
 	facts->hears_peers = hears_peers(node);
 	facts->is_upgrading = is_upgrading(keys);
 	facts->has_keys = status.key_count > 0;
+	facts->is_uninitialized = !status.initialized;
 	facts->has_tombstones = status.tombstone_count > 0;
 	facts->key_number = keyring_best(keys->keyring)->number;
 	facts->has_same_name = has_same_name(keys, invited);

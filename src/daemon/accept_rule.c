@@ -42,6 +42,13 @@ may_move(const struct accept_case *facts, char *reason)
 			"for good, remove them with rumor forget; or, to merge the "
 			"clusters, use rumor join",
 			facts->peer);
+	else if (!facts->wants_force && facts->is_uninitialized)
+		explain(reason,
+			"this host has lost its state, and waits for another cluster "
+			"(with %s). "
+			"If that one is gone, or the inviting host has been restored "
+			"from it, use --force",
+			facts->peer);
 	else if (!facts->wants_force)
 		explain(reason,
 			"this host is a member of another cluster (with %s). To add "

@@ -26,6 +26,7 @@ struct accept_case {
 	const char *peer; /* the name of one, or NULL */
 	bool hears_peers;
 	bool is_upgrading; /* its state is from version 0.1, and has met no later one */
+	bool is_uninitialized; /* only changes the advice */
 	bool has_keys;
 	bool has_tombstones;
 	uint32_t key_number;

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "daemon/accept_rule.h"
 
+#include <string.h>
+
 #include "run.h"
 
 #define FLAG_COUNT 16
@@ -112,6 +114,19 @@ START_TEST(locked_out_members_that_see_each_other_take_a_newer_key)
 }
 END_TEST
 
+START_TEST(a_host_without_its_state_is_not_told_to_invite)
+{
+	struct accept_case facts = {.peer = "web1", .target_is_synced = true};
+	char reason[STORAGE_REASON_SIZE];
+	enum accept_action action;
+
+	facts.is_uninitialized = _i == 1;
+	ck_assert_int_eq(accept_rule(&facts, &action, reason), ERR_INVALID);
+	ck_assert_ptr_nonnull(strstr(reason, "--force"));
+	ck_assert((strstr(reason, "rumor invite") == NULL) == facts.is_uninitialized);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -121,5 +136,7 @@ main(void)
 	tcase_add_test(tcase, every_decision_is_safe_and_every_refusal_has_a_reason);
 	tcase_add_test(tcase, an_unsynced_target_is_asked_again);
 	tcase_add_test(tcase, locked_out_members_that_see_each_other_take_a_newer_key);
+	tcase_add_loop_test(
+		tcase, a_host_without_its_state_is_not_told_to_invite, 0, 2);
 	return run_suite(suite);
 }
