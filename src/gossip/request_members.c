@@ -178,6 +178,7 @@ void
 node_leave(struct node *node, struct now now)
 {
 	node_turn(node, now);
+	node->store.owners.leaver = node->members.self->short_id;
 	self_leave(&node->self, now);
 	assert(node->self.is_leaving);
 }

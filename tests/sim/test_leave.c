@@ -81,6 +81,37 @@ START_TEST(a_goodbye_is_known_to_all_in_a_second_and_raises_no_suspicion)
 }
 END_TEST
 
+/* Two hosts with disks. The pause outlasts the record which says that the node left. */
+START_TEST(a_node_that_is_paused_while_it_leaves_keeps_its_facts)
+{
+	struct path path = scene_local();
+	struct world *world = world_new(&path, 1);
+	struct host *host;
+	struct item item;
+
+	world->settings.keeps = true;
+	world->settings.forget_after_ms = 3 * SECOND_MS;
+	scene_fill(world, 2);
+	host = world->hosts[1];
+	scene_write(world, 1, "@n1/role", "web", 0);
+	host_ask(host, (struct input){.kind = INPUT_LEAVE});
+	host_stall(host);
+	world_run(world, 10 * SECOND_US);
+	host_resume(host);
+	world_run(world, SECOND_US);
+	world_check(world);
+	host_stop(host);
+	host_restart(host);
+	ck_assert(world_run_until(world, world_knows_all, NULL, 60 * SECOND_US));
+	ck_assert(world_run_until(world, world_agrees, NULL, 60 * SECOND_US));
+	ck_assert_int_eq(node_get(world->hosts[0]->node, bytes_of_string("@n1/role"),
+				 false, &item),
+		ERR_OK);
+	world_check(world);
+	world_free(world);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -89,5 +120,6 @@ main(void)
 
 	tcase_add_test(
 		tcase, a_goodbye_is_known_to_all_in_a_second_and_raises_no_suspicion);
+	tcase_add_test(tcase, a_node_that_is_paused_while_it_leaves_keeps_its_facts);
 	return run_suite(suite);
 }

@@ -63,7 +63,7 @@ end(struct owners *owners, uint64_t id, uint64_t node)
 	if (owner == NULL || owner->node != node)
 		return;
 	owner->is_live = false;
-	owner->is_over = true;
+	owner->is_over = id != owners->leaver;
 	note_change(owners, owner);
 }
 

@@ -43,6 +43,9 @@ struct owner {
 struct owners {
 	struct table by_id;
 	TAILQ_HEAD(, owner) changed;
+	/* The short id of this node once it leaves, else 0. If it is paused then, its
+	 * member record may expire, but it needs its facts for the next start. */
+	uint64_t leaver;
 };
 
 void owners_init(struct owners *owners);
