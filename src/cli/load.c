@@ -439,8 +439,8 @@ await_keys(struct invocation *invocation, const json_t *info)
 	if (is_mirror)
 		return report(
 			result, "nothing was loaded: this node is not initialized");
-	return report(RUMOR_OK, "warning: loading anyway; this replaces the values of "
-				"keys that the cluster has and this node lacks");
+	return report(RUMOR_OK, "warning: loading anyway; the values that the cluster "
+				"turns out to have will win");
 }
 
 static enum rumor_result
@@ -475,6 +475,9 @@ run(struct invocation *invocation)
 						"value_bytes")),
 				.overwrites = prefix != NULL ||
 					      invocation_has(invocation, "overwrite"),
+				.is_uninitialized =
+					prefix == NULL && json_is_false(json_object_get(
+								  info, "initialized")),
 				.is_dry_run = invocation_has(invocation, "dry-run"),
 			},
 	};

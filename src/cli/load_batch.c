@@ -131,6 +131,11 @@ ask(const struct load_batch *batch, struct entry *entry)
 			: NULL,
 		"if_version", entry->version, "if_absent",
 		entry->version == NULL ? json_true() : NULL);
+	/* There a conditional write would give way to the values of the cluster. */
+	if (batch->overwrites && batch->is_uninitialized) {
+		json_object_del(params, "if_version");
+		json_object_del(params, "if_absent");
+	}
 	rumor_value_put(params, entry->value, entry->value_len);
 	return send_request(batch, "kv.set", params);
 }

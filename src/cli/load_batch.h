@@ -61,6 +61,7 @@ struct load_batch {
 	const char *node;     /* the name of this node */
 	size_t value_len_max; /* 0 if unknown */
 	bool overwrites;
+	bool is_uninitialized; /* the node is, so it cannot check a condition */
 	bool is_dry_run;
 
 	struct entry entries[LOAD_BATCH_COUNT];
