@@ -164,9 +164,11 @@ load(struct peers_file *file)
 
 	if (len < 0 && errno != ENOENT)
 		note_damage(file, strerror(errno));
-	else if (len >= 0 && strlen(text) != (size_t)len)
+	else if (len == 0)
+		note_damage(file, "the file is empty");
+	else if (len > 0 && strlen(text) != (size_t)len)
 		note_damage(file, "not a text file");
-	else if (len >= 0)
+	else if (len > 0)
 		take_lines(file, text);
 	if (fd >= 0)
 		close(fd);
