@@ -281,3 +281,12 @@ conf_check(struct conf *conf)
 	}
 	return conf->has_error ? ERR_INVALID : ERR_OK;
 }
+
+bool
+conf_seed_is_repeated(const struct conf_seeds *seeds, size_t index)
+{
+	for (size_t i = 0; i < index; i++)
+		if (strcmp(seeds->items[i], seeds->items[index]) == 0)
+			return true;
+	return false;
+}

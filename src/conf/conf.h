@@ -26,6 +26,9 @@ struct conf_seeds {
 	char *text; /* that the items are parts of */
 };
 
+/* Whether an earlier seed has the same text. The resolver answers both at once. */
+bool conf_seed_is_repeated(const struct conf_seeds *seeds, size_t index);
+
 /* A problem in one line: "file:line: reason" or "command line: reason". It is UTF-8
  * without control characters. */
 struct conf_message {

@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <libgen.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -71,20 +70,6 @@ key_name_of(const json_t *record)
 	return json_string_value(json_object_get(record, "key_file"));
 }
 
-static bool
-flush_parent(const char *path)
-{
-	char *copy = mem_copy_string(path);
-	int fd = open(dirname(copy), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	/* Some file systems cannot flush a directory. */
-	bool is_flushed = fd >= 0 && (fsync(fd) == 0 || errno == EINVAL);
-
-	if (fd >= 0)
-		close(fd);
-	free(copy);
-	return is_flushed;
-}
-
 /* Renames durably. A missing file was renamed by an earlier attempt. */
 static enum err
 move_in(const char *directory, const char *from, const char *to, char *reason)
@@ -94,7 +79,7 @@ move_in(const char *directory, const char *from, const char *to, char *reason)
 	enum err err = ERR_OK;
 
 	if ((rename(from_path, to_path) != 0 && errno != ENOENT) ||
-		!flush_parent(to_path))
+		!file_flush_parent(to_path))
 		err = explain_errno(reason, "write", to_path);
 	free(from_path);
 	free(to_path);

@@ -61,15 +61,6 @@ plan_tick(struct driver *driver)
 
 /* --- what the node wants done --- */
 
-static bool
-is_repeated(const struct conf_seeds *seeds, size_t index)
-{
-	for (size_t i = 0; i < index; i++)
-		if (strcmp(seeds->items[i], seeds->items[index]) == 0)
-			return true;
-	return false;
-}
-
 size_t
 driver_seed_count(const struct driver *driver)
 {
@@ -77,7 +68,7 @@ driver_seed_count(const struct driver *driver)
 	size_t count = 0;
 
 	for (size_t i = 0; i < seeds->count; i++)
-		count += !is_repeated(seeds, i);
+		count += !conf_seed_is_repeated(seeds, i);
 	return count;
 }
 
@@ -88,9 +79,10 @@ resolve_seeds(struct driver *driver)
 
 	for (size_t i = 0; i < seeds->count; i++) {
 		const char *seed = seeds->items[i];
-		enum err err = is_repeated(seeds, i) ? ERR_OK
-						     : resolver_ask(driver->resolver,
-							       seed, WIRE_PORT);
+		enum err err =
+			conf_seed_is_repeated(seeds, i)
+				? ERR_OK
+				: resolver_ask(driver->resolver, seed, WIRE_PORT);
 
 		if (err != ERR_OK)
 			log_message(LOG_WARNING, "cannot resolve %s: %s", seed,

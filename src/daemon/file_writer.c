@@ -62,17 +62,18 @@ write_all(int fd, const char *text)
 	return write(fd, text, len) == (ssize_t)len && fsync(fd) == 0;
 }
 
-static void
-flush_folder(const char *path)
+bool
+file_flush_parent(const char *path)
 {
 	char *copy = mem_copy_string(path);
 	int fd = open(dirname(copy), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	/* Some file systems cannot flush a directory. */
+	bool is_flushed = fd >= 0 && (fsync(fd) == 0 || errno == EINVAL);
 
-	if (fd >= 0) {
-		(void)fsync(fd);
+	if (fd >= 0)
 		close(fd);
-	}
 	free(copy);
+	return is_flushed;
 }
 
 static enum err
@@ -109,7 +110,7 @@ file_write(const struct file *file, char reason[STORAGE_REASON_SIZE])
 	if (fd >= 0)
 		close(fd);
 	if (err == ERR_OK)
-		flush_folder(file->path);
+		(void)file_flush_parent(file->path);
 	free(beside);
 	return err;
 }

@@ -25,6 +25,9 @@ struct file {
 MUST_CHECK enum err file_write(
 	const struct file *file, char reason[STORAGE_REASON_SIZE]);
 
+/* Flushes the directory that holds the file. Returns false, with errno, on an error. */
+bool file_flush_parent(const char *path);
+
 /* Removes what a process has left that was killed while it wrote this file. */
 void file_clean(const char *path);
 

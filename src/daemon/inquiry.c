@@ -241,16 +241,6 @@ on_resolved(void *context, const char *name, const struct address *addresses,
 		event_active(inquiry->timer, EV_TIMEOUT, 0);
 }
 
-/* The resolver responds once to a name that is asked for twice. */
-static bool
-is_repeated(const struct conf_seeds *seeds, size_t index)
-{
-	for (size_t i = 0; i < index; i++)
-		if (strcmp(seeds->items[i], seeds->items[index]) == 0)
-			return true;
-	return false;
-}
-
 static void
 add_seed(struct inquiry *inquiry, const char *seed)
 {
@@ -283,7 +273,7 @@ inquiry_new(struct event_base *base, const struct inquiry_request *request)
 	inquiry->result.keys = keyring_copy(request->invited_keys);
 	inquiry->timer = evtimer_new(base, on_timer, inquiry);
 	for (size_t i = 0; i < seeds->count; i++)
-		if (!is_repeated(seeds, i))
+		if (!conf_seed_is_repeated(seeds, i))
 			add_seed(inquiry, seeds->items[i]);
 	event_active(inquiry->timer, EV_TIMEOUT, 0);
 	return inquiry;
