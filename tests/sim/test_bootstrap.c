@@ -189,6 +189,21 @@ START_TEST(new_hosts_that_restart_still_bootstrap)
 }
 END_TEST
 
+/* Its ping can overtake the end of its stream. */
+START_TEST(the_first_host_fetches_nothing_from_a_newcomer)
+{
+	begin(_i, 0);
+	world_add(world);
+	world->settings.seed_count = 1;
+	while (world->count < 8) {
+		world_add(world);
+		await_cluster(5 * SECOND_US);
+	}
+	world_run(world, 10 * SECOND_US);
+	ck_assert_uint_eq(status_of(0).exchanges_started, 0);
+}
+END_TEST
+
 /* --- lost states --- */
 
 START_TEST(the_first_host_finds_its_peers_without_a_journal)
@@ -341,6 +356,7 @@ main(void)
 		hosts_that_never_bootstrap_follow_the_operator,
 		or_the_one_host_that_may,
 		new_hosts_that_restart_still_bootstrap,
+		the_first_host_fetches_nothing_from_a_newcomer,
 		the_first_host_finds_its_peers_without_a_journal,
 		a_new_host_does_not_bootstrap_for_one_that_seeks_its_cluster,
 		a_recreated_seed_is_found_before_it_bootstraps,

@@ -110,6 +110,7 @@ join_init(struct join *join, const struct settings *settings,
 		.prng = prng,
 		.start_us = start_us,
 		.seeds_at_us = settings->seed_count != 0 ? start_us : DEADLINE_NONE,
+		.merge_at_us = start_us + settings->rejoin_interval_us,
 		.alone_us = start_us,
 		.sync_at_us = start_us + SYNC_INTERVAL_US,
 	};
@@ -261,7 +262,7 @@ join_on_round(struct join *join, uint64_t elapsed_us)
 	}
 	if (is_due(join, &join->lost_at_us, LOST_INTERVAL_US) || is_cut_off)
 		try_lost(join, 1, SEED_HINT);
-	if (is_due(join, &join->redial_at_us, join->settings->rejoin_interval_us))
+	if (is_due(join, &join->merge_at_us, join->settings->rejoin_interval_us))
 		seeds_redial(&join->seeds);
 	/* A node that is alone looks up its seeds often anyway. */
 	if (join->fail_count == 0 && seeds_are_missing(&join->seeds) &&
@@ -502,7 +503,8 @@ seek_sync(struct join *join)
 		elect(join, &survey);
 }
 
-/* A state that began on this node lacks the tombstones of the cluster that it meets. */
+/* A state that began on this node lacks the tombstones of the cluster that it meets. An
+ * exchange in progress may yet show that the member is only a newcomer. */
 void
 join_on_state(struct join *join, const struct member *member)
 {
@@ -511,6 +513,7 @@ join_on_state(struct join *join, const struct member *member)
 	if (readiness->init == INIT_LOCAL && member->init == INIT_CLAIM_DONE &&
 		!member->was_uninitialized && !member->has_sent_tombstones &&
 		member_is_live(member) && now_us(join) >= readiness->retry_at_us &&
+		!exchanges_are_open_with(join->exchanges, member) &&
 		exchanges_open(join->exchanges, &member->address, EXCHANGE_TELL))
 		readiness_back_off(join->exchanges);
 }

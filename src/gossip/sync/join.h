@@ -33,7 +33,8 @@ struct join {
 	uint64_t start_us;
 	uint64_t seeds_at_us;  /* when to look up and try the seeds again */
 	uint64_t quick_at_us;  /* no quick lookup happens before */
-	uint64_t redial_at_us; /* nor a call of seeds_redial() */
+	uint64_t redial_at_us; /* nor a call of seeds_redial() before the sync, */
+	uint64_t merge_at_us;  /* or after it */
 	uint64_t lost_at_us;   /* nor an attempt to reach a lost peer */
 	size_t lost_next;      /* the index of the remembered peer to try next */
 	uint64_t fail_count;   /* how many lookups in a row have found no other node */
