@@ -18,7 +18,6 @@ libbase_la_SOURCES = \
 	src/base/now.h \
 	src/base/pack.c src/base/pack.h \
 	src/base/patience.c src/base/patience.h \
-	src/base/pid1.c src/base/pid1.h \
 	src/base/prng.c src/base/prng.h \
 	src/base/shares.c src/base/shares.h \
 	src/base/size.h \
@@ -28,3 +27,7 @@ libbase_la_SOURCES = \
 	src/base/tree.c src/base/tree.h \
 	src/base/units.c src/base/units.h
 libbase_la_CFLAGS = $(AM_CFLAGS) $(XXHASH_CFLAGS)
+
+# Only for programs: librumor, which includes all of libbase, must not exit on a signal.
+noinst_LTLIBRARIES += libpid1.la
+libpid1_la_SOURCES = src/base/pid1.c src/base/pid1.h

@@ -35,6 +35,7 @@ libweb_la_SOURCES = \
 	src/web/web.c src/web/web.h
 nodist_libweb_la_SOURCES = web_files.c
 libweb_la_CPPFLAGS = $(AM_CPPFLAGS) -DSOCKET_PATH='"$(runstatedir)/rumord/ro.sock"'
+libweb_la_LIBADD = libpid1.la
 libweb_la_CFLAGS = $(AM_CFLAGS) $(LIBEVENT_CFLAGS) $(EVHTTP_CFLAGS) $(JANSSON_CFLAGS)
 
 sbin_PROGRAMS += rumor-web
