@@ -9,6 +9,7 @@
 #include "gossip/membership/crossings.h"
 #include "gossip/membership/roster.h"
 #include "gossip/membership/members.h"
+#include "gossip/membership/routes.h"
 #include "gossip/membership/self.h"
 #include "gossip/outputs.h"
 #include "gossip/settings.h"
@@ -279,6 +280,12 @@ finish(struct exchanges *exchanges, const struct exchange *exchange)
 	exchanges->fetched += exchange->outgoing;
 	if (peer == NULL)
 		return;
+	/* A first host without a default route announces its loopback address. It sends
+	 * a newcomer no writes until that has pinged it. */
+	if (exchange->outgoing && address_is_loopback(&peer->address) &&
+		!address_is_loopback(&exchange->peer.source.address))
+		routes_on_address(exchanges->host.probes, peer,
+			&exchange->peer.source.address, exchanges->host.now->mono_us);
 	if (exchange->outgoing)
 		roster_admit(exchanges->roster, peer);
 	roster_on_reached(exchanges->roster, peer, *exchanges->host.now);
