@@ -3,6 +3,7 @@
 
 #include <check.h>
 
+#include "gossip/request.h"
 #include "sim/cluster.h"
 #include "sim/death_check.h"
 #include "sim/world.h"
@@ -33,6 +34,15 @@ scene_new(const struct path *path, size_t count, uint64_t seed)
 
 	scene_fill(world, count);
 	return world;
+}
+
+static inline struct status
+scene_status(const struct world *world, size_t host)
+{
+	struct status status;
+
+	node_status(world->hosts[host]->node, &status);
+	return status;
 }
 
 /* A program on the host sets a key, or deletes it when the value is NULL. */

@@ -32,15 +32,6 @@ tear_down(void)
 	world_free(world);
 }
 
-static struct status
-status_of(size_t host)
-{
-	struct status status;
-
-	node_status(world->hosts[host]->node, &status);
-	return status;
-}
-
 static void
 await_cluster(uint64_t span_us)
 {
@@ -102,11 +93,11 @@ await_key(size_t host, uint64_t span_us)
 {
 	uint64_t end_us = world->network.now_us + span_us;
 
-	while (!status_of(host).synced) {
+	while (!scene_status(world, host).synced) {
 		ck_assert_uint_lt(world->network.now_us, end_us);
 		world_run(world, MS_US);
 	}
-	ck_assert_uint_eq(status_of(host).key_count, 1);
+	ck_assert_uint_eq(scene_status(world, host).key_count, 1);
 }
 
 /* --- new clusters --- */
@@ -116,13 +107,13 @@ START_TEST(its_own_seed_bootstraps_after_five_seconds)
 	begin(_i, 1);
 	world_add(world);
 	world_run(world, 4900 * MS_US);
-	ck_assert(!status_of(0).initialized);
-	ck_assert_int_eq(status_of(0).sync_state, SYNC_BOOTSTRAPPING);
+	ck_assert(!scene_status(world, 0).initialized);
+	ck_assert_int_eq(scene_status(world, 0).sync_state, SYNC_BOOTSTRAPPING);
 	world_run(world, 300 * MS_US);
-	ck_assert(status_of(0).synced && !status_of(0).stale);
+	ck_assert(scene_status(world, 0).synced && !scene_status(world, 0).stale);
 	host_crash(world->hosts[0]);
 	host_restart(world->hosts[0]);
-	ck_assert(status_of(0).initialized);
+	ck_assert(scene_status(world, 0).initialized);
 	ck_assert(world_run_until(world, world_is_synced, NULL, SECOND_US));
 }
 END_TEST
@@ -142,10 +133,10 @@ START_TEST(silent_seeds_may_be_the_cluster)
 	world->hosts[1]->side = 1;
 	replace(1);
 	world_run(world, 600 * SECOND_US);
-	ck_assert_int_eq(status_of(1).sync_state, SYNC_NO_SEED);
+	ck_assert_int_eq(scene_status(world, 1).sync_state, SYNC_NO_SEED);
 	world->hosts[1]->side = 0;
 	await_key(1, 5 * SECOND_US);
-	ck_assert(status_of(1).synced_from_peer);
+	ck_assert(scene_status(world, 1).synced_from_peer);
 }
 END_TEST
 
@@ -157,7 +148,7 @@ START_TEST(hosts_that_never_bootstrap_follow_the_operator)
 		world_add(world);
 	world_run(world, 100 * SECOND_US);
 	for (size_t i = 0; i < 3; i++)
-		ck_assert_int_eq(status_of(i).sync_state, SYNC_PASSIVE);
+		ck_assert_int_eq(scene_status(world, i).sync_state, SYNC_PASSIVE);
 	ck_assert_int_eq(bootstrap((size_t)_i % 3), ERR_OK);
 	await_cluster(5 * SECOND_US);
 }
@@ -200,7 +191,7 @@ START_TEST(the_first_host_fetches_nothing_from_a_newcomer)
 		await_cluster(5 * SECOND_US);
 	}
 	world_run(world, 10 * SECOND_US);
-	ck_assert_uint_eq(status_of(0).exchanges_started, 0);
+	ck_assert_uint_eq(scene_status(world, 0).exchanges_started, 0);
 }
 END_TEST
 
@@ -218,11 +209,11 @@ START_TEST(the_first_host_finds_its_peers_without_a_journal)
 	first->address.port++;
 	host_restart(first);
 	world_run(world, 600 * SECOND_US);
-	ck_assert_int_eq(status_of(0).sync_state, SYNC_SEEKING);
+	ck_assert_int_eq(scene_status(world, 0).sync_state, SYNC_SEEKING);
 	first->side = 0;
 	await_key(0, 5 * SECOND_US);
 	ck_assert_int_eq(bootstrap(0), ERR_OK);
-	ck_assert_uint_eq(status_of(0).key_count, 1);
+	ck_assert_uint_eq(scene_status(world, 0).key_count, 1);
 }
 END_TEST
 
@@ -235,8 +226,8 @@ START_TEST(a_new_host_does_not_bootstrap_for_one_that_seeks_its_cluster)
 	host_restart(world->hosts[0]);
 	world_add(world);
 	world_run(world, 100 * SECOND_US);
-	ck_assert_uint_eq(status_of(3).members[MEMBER_ALIVE], 2);
-	ck_assert_int_eq(status_of(3).sync_state, SYNC_SEEKING);
+	ck_assert_uint_eq(scene_status(world, 3).members[MEMBER_ALIVE], 2);
+	ck_assert_int_eq(scene_status(world, 3).sync_state, SYNC_SEEKING);
 	world->hosts[1]->side = world->hosts[2]->side = 0;
 	await_key(3, 5 * SECOND_US);
 }
@@ -265,11 +256,11 @@ START_TEST(replacing_all_hosts_keeps_the_tombstones)
 		replace(i);
 		await_cluster(20 * SECOND_US);
 		world_run(world, 2 * SECOND_US);
-		ck_assert(status_of(i).synced_from_peer);
+		ck_assert(scene_status(world, i).synced_from_peer);
 	}
 	host_restart(world->hosts[2]);
 	await_cluster(20 * SECOND_US);
-	ck_assert_uint_eq(status_of(0).key_count, 0);
+	ck_assert_uint_eq(scene_status(world, 0).key_count, 0);
 }
 END_TEST
 
@@ -293,7 +284,8 @@ START_TEST(an_empty_cluster_does_not_vouch_for_missing_keys)
 		world_run(world, 5 * SECOND_US);
 	}
 	for (size_t i = 0; i < 3; i++)
-		ck_assert(status_of(i).has_joined && !status_of(i).synced_from_peer);
+		ck_assert(scene_status(world, i).has_joined &&
+			  !scene_status(world, i).synced_from_peer);
 }
 END_TEST
 
@@ -305,14 +297,14 @@ START_TEST(the_last_survivor_boots)
 	host_crash(world->hosts[0]);
 	host_crash(world->hosts[2]);
 	world_run(world, (_i % 2 == 0 ? 15 : 60) * SECOND_US);
-	ck_assert(status_of(1).stale);
+	ck_assert(scene_status(world, 1).stale);
 	ck_assert_int_eq(forget(1, "n0"), ERR_OK);
 	ck_assert_int_eq(forget(1, "n2"), ERR_OK);
 	ck_assert_uint_eq(peer_count(1), 0);
 	host_stop(world->hosts[1]);
 	host_restart(world->hosts[1]);
 	await_key(1, 5200 * MS_US);
-	ck_assert(status_of(1).stale);
+	ck_assert(scene_status(world, 1).stale);
 }
 END_TEST
 
@@ -321,7 +313,7 @@ START_TEST(an_expired_member_is_forgotten_on_all_hosts)
 	form_cluster(_i, false);
 	host_crash(world->hosts[2]);
 	world_run(world, 60 * SECOND_US);
-	ck_assert_uint_eq(status_of(0).members[MEMBER_DEAD], 0);
+	ck_assert_uint_eq(scene_status(world, 0).members[MEMBER_DEAD], 0);
 	ck_assert_uint_eq(peer_count(1), 2);
 	ck_assert_int_eq(forget(0, "n2"), ERR_OK);
 	world_run(world, SECOND_US);
@@ -340,7 +332,7 @@ START_TEST(halves_that_have_expired_each_other_merge)
 	host_crash(world->hosts[0]);
 	world->hosts[1]->side = world->hosts[2]->side = 1;
 	world_run(world, 100 * SECOND_US);
-	ck_assert_uint_eq(status_of(1).members[MEMBER_DEAD], 0);
+	ck_assert_uint_eq(scene_status(world, 1).members[MEMBER_DEAD], 0);
 	world->hosts[1]->side = world->hosts[2]->side = 0;
 	await_cluster(40 * SECOND_US);
 }

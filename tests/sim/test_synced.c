@@ -26,15 +26,6 @@ fill(size_t host, unsigned from, unsigned count)
 	}
 }
 
-static struct status
-status_of(size_t host)
-{
-	struct status status;
-
-	node_status(world->hosts[host]->node, &status);
-	return status;
-}
-
 /* Nobody may say so before it is true, and all do in time. */
 static void
 expect_all_synced(size_t key_count, uint64_t span_us)
@@ -47,7 +38,7 @@ expect_all_synced(size_t key_count, uint64_t span_us)
 		world_run(world, MS_US);
 		synced = 0;
 		for (size_t i = 0; i < world->count; i++) {
-			struct status status = status_of(i);
+			struct status status = scene_status(world, i);
 
 			synced += status.synced;
 			if (status.synced)
