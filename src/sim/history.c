@@ -310,11 +310,23 @@ is_keeper(const struct history *history, size_t host, size_t number)
 	       (workload_owner(entry->key) == host && !entry->excused);
 }
 
-/* Whether any host but one had the write when history_look() was called last: its value
- * if `stands`, else a tombstone will do. */
+/* Whether the copy is a value that a wrong clock has not made expire too early. */
+static bool
+is_intact(const struct history *history, const struct holding *holding)
+{
+	const struct entry *entry = &history->entries[holding->entry];
+
+	return holding->stands &&
+	       (holding->ends_us == 0 ||
+		       holding->ends_us + entry->early_us + HISTORY_MARGIN_US >=
+			       end_us(entry));
+}
+
+/* Whether any host but one had the write when history_look() was called last: its
+ * intact value if `intact`, else a tombstone will do. */
 static bool
 is_held(const struct history *history, size_t number, const struct host *except,
-	bool stands)
+	bool intact)
 {
 	unsigned key = history->entries[number].key;
 
@@ -322,7 +334,8 @@ is_held(const struct history *history, size_t number, const struct host *except,
 		const struct holding *holding = &history->held[i][key];
 
 		if (history->world->hosts[i] != except && holding->entry == number &&
-			(holding->stands || !stands) && is_keeper(history, i, number))
+			(!intact || is_intact(history, holding)) &&
+			is_keeper(history, i, number))
 			return true;
 	}
 	return false;
@@ -385,7 +398,13 @@ history_lose(struct history *history, const struct host *host)
 	for (unsigned key = 0; key < HISTORY_KEY_COUNT; key++) {
 		size_t number = before[key].entry;
 
-		if (number != 0 && !is_held(history, number, NULL, false))
+		if (number == 0)
+			continue;
+		/* No host is left to correct those that expire the value too early. */
+		if (!is_held(history, number, NULL, true))
+			history->entries[number].early_us =
+				history->entries[number].aged_us;
+		if (!is_held(history, number, NULL, false))
 			excuse_key(history, key, number);
 	}
 }

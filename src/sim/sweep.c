@@ -224,6 +224,10 @@ check_quiet(struct run *run)
 	double each;
 
 	world_run(run->world, SETTLE_TIME_US);
+	/* A renamed node writes the facts of its former name again 30 s after its
+	 * start. The cluster is not idle until these have spread. */
+	if (!world_run_until(run->world, world_agrees, NULL, SETTLE_TIME_US))
+		return fail(run, "all agreed, but not for long");
 	bytes = run->world->network.bytes_sent;
 	world_run(run->world, QUIET_TIME_US);
 	each = (run->world->network.bytes_sent - bytes) * 1e6 / (double)QUIET_TIME_US /

@@ -198,11 +198,10 @@ START_TEST(a_fact_that_is_lost_after_it_got_a_new_stamp_is_excused)
 }
 END_TEST
 
-/* Makes the host show an older write of the key, and adds that to the history. */
-static void
-bring_back_older(struct host *host, struct entry newer)
+/* Adds an older write of the key to the history, and returns its record. */
+static struct record_view
+add_older(const struct store *store, struct entry newer)
 {
-	struct store *store = &host->node->store;
 	struct record_view view = {
 		.kind = RECORD_SHARED,
 		.stamp = newer.version.stamp - 1,
@@ -218,6 +217,16 @@ bring_back_older(struct host *host, struct entry newer)
 		.before = history.last[newer.key],
 	};
 	history.last[newer.key] = history.entry_count;
+	return view;
+}
+
+/* Makes the host show an older write of the key. */
+static void
+bring_back_older(struct host *host, struct entry newer)
+{
+	struct store *store = &host->node->store;
+	struct record_view view = add_older(store, newer);
+
 	ck_assert_int_eq(
 		store_apply(store, &view, store_hash(store, &view)), STORE_APPLIED);
 }
@@ -250,6 +259,39 @@ START_TEST(only_a_wrong_clock_excuses_a_value_that_expires_early)
 }
 END_TEST
 
+/* A value expires on one host, which reboots with a clock that is two days ahead. The
+ * other hosts lose their copies before they can return it, so the write that it had
+ * replaced stays gone too. In the second case one of them keeps its copy. */
+START_TEST(an_early_expiry_is_excused_once_no_other_copy_is_left)
+{
+	const struct entry *entry = set_one(true);
+	struct host *aged = world->hosts[0];
+
+	for (size_t i = 1; i < history.entry_count; i++)
+		history.entries[i].excused = true;
+	aged->side = 1;
+	host_stop(aged);
+	host_boot(aged);
+	host_set_clock(aged, 2 * (int64_t)(entry->life_us / MS_US));
+	history_look(&history);
+	host_restart(aged);
+	history_age(&history, aged);
+	for (size_t i = _i == 0 ? 1 : 2; i < HOST_COUNT; i++) {
+		host_stop(world->hosts[i]);
+		history_look(&history);
+		host_replace_disk(world->hosts[i], NULL);
+		history_lose(&history, world->hosts[i]);
+		world->hosts[i]->side = 2;
+		host_restart(world->hosts[i]);
+	}
+	add_older(&aged->node->store, *entry);
+	if (_i == 0)
+		ck_assert_msg(history_check_end(&history), "%s", history.fault);
+	else
+		expect_fault(history_check_end(&history), "is gone");
+}
+END_TEST
+
 int
 main(void)
 {
@@ -268,5 +310,7 @@ main(void)
 	tcase_add_checked_fixture(tcase, setup_with_disks, teardown);
 	tcase_add_loop_test(
 		tcase, only_a_wrong_clock_excuses_a_value_that_expires_early, 0, 3);
+	tcase_add_loop_test(
+		tcase, an_early_expiry_is_excused_once_no_other_copy_is_left, 0, 2);
 	return run_suite(suite);
 }

@@ -12,6 +12,10 @@
  * its own, because a seed gives another run when the protocol changes. */
 static const uint64_t known_seeds[] = {100328, 900103, 900107, 900369, 900493};
 
+/* Seeds with the operator in which the checks must not report a fault: a renamed node
+ * writes large facts again as the idle time begins, and a value expires early. */
+static const uint64_t sound_seeds[] = {2700786, 2702465};
+
 static void
 expect_healing(uint64_t seed, bool no_operator)
 {
@@ -45,6 +49,12 @@ START_TEST(a_run_that_has_found_a_fault_heals)
 }
 END_TEST
 
+START_TEST(a_run_that_has_raised_a_false_alarm_heals)
+{
+	expect_healing(sound_seeds[_i], false);
+}
+END_TEST
+
 START_TEST(the_same_seed_gives_the_same_random_run)
 {
 	struct sweep_result results[3];
@@ -71,6 +81,8 @@ main(void)
 		sizeof(known_seeds) / sizeof(known_seeds[0]));
 	tcase_add_loop_test(
 		tcase, a_random_run_with_an_operator_heals, 1, SEED_COUNT + 1);
+	tcase_add_loop_test(tcase, a_run_that_has_raised_a_false_alarm_heals, 0,
+		sizeof(sound_seeds) / sizeof(sound_seeds[0]));
 	tcase_add_test(tcase, the_same_seed_gives_the_same_random_run);
 	return run_suite(suite);
 }
