@@ -238,6 +238,13 @@ on_inquired(void *context, enum err err)
 		fail(acceptor, ERR_INVALID,
 			"the invitation leads only to this host; run rumor accept on "
 			"the host that is to join");
+	} else if (err == ERR_INVALID) {
+		explain(reason,
+			"%s; nothing was changed. Get a new invitation with rumor "
+			"invite "
+			"on that host",
+			why);
+		fail(acceptor, ERR_INVALID, reason);
 	} else if (attempt->rejected_count == REJECTED_ROUND_COUNT) {
 		explain(reason,
 			"%s, which is outdated or damaged; nothing was changed. Get a "

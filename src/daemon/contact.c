@@ -218,6 +218,9 @@ on_greeted(void *context, enum err err)
 	struct contact *contact = context;
 
 	contact->stream = greeting_take(&contact->greeting);
+	if (err == ERR_OK)
+		contact->view.key =
+			sealed_stream_key(contact->stream, &contact->view.key_number);
 	if (err != ERR_OK || contact->request.cluster == NULL) {
 		finish(contact, err);
 		return;

@@ -29,7 +29,9 @@ struct contact_member {
 /* What the other daemon has reported. */
 struct contact_view {
 	struct address address;
-	uint64_t start; /* its instance id */
+	uint64_t key;        /* the name of the key that it has accepted */
+	uint32_t key_number; /* its number for that key; 0 if it does not say */
+	uint64_t start;      /* its instance id */
 	bool is_synced;
 	bool has_keys; /* other than facts */
 	bool has_tombstones;

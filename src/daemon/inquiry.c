@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "daemon/inquiry.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -57,6 +58,23 @@ stop_searching(struct inquiry *inquiry)
 
 static void check_next(struct inquiry *inquiry);
 
+/* Returns false after ending the inquiry if the invitation has another number for the
+ * accepted key. A host that ranks the keys differently never completes a rotation. */
+static bool
+check_number(struct inquiry *inquiry, const struct contact_view *view)
+{
+	const struct key *key = keyring_find(inquiry->request.invited_keys, view->key);
+	char text[ADDRESS_TEXT_SIZE];
+
+	if (view->key_number == 0 || view->key_number == key->number)
+		return true;
+	explain(inquiry->result.reason,
+		"key %" PRIu32 " of the invitation is key %" PRIu32 " on %s",
+		key->number, view->key_number, address_format(&view->address, text));
+	inquiry->request.done(inquiry->request.context, ERR_INVALID);
+	return false;
+}
+
 static void
 on_checked(void *context, struct contact *contact, enum err err)
 {
@@ -64,6 +82,9 @@ on_checked(void *context, struct contact *contact, enum err err)
 	const struct keyring *invited = inquiry->request.invited_keys;
 	struct inquiry_result *result = &inquiry->result;
 
+	if (err == ERR_OK && inquiry->key_index < keyring_count(invited) &&
+		!check_number(inquiry, contact_view(contact)))
+		return;
 	contact_free(contact);
 	inquiry->check = NULL;
 	if (inquiry->key_index == keyring_count(invited)) {
@@ -168,7 +189,8 @@ on_contact(void *context, struct contact *contact, enum err err)
 		inquiry->target = contact;
 		inquiry->result.target = view;
 		stop_searching(inquiry);
-		check_next(inquiry);
+		if (check_number(inquiry, view))
+			check_next(inquiry);
 		return;
 	}
 	if (err != ERR_OK)

@@ -21,6 +21,8 @@
 
 #define NONCE_SIZE 24
 #define PROOF_SIZE 16
+#define NUMBER_SIZE 8 /* the answer's nonce ends with the key's number, encrypted */
+#define RANDOM_SIZE (NONCE_SIZE - NUMBER_SIZE)
 #define HEADER_SIZE crypto_secretstream_xchacha20poly1305_HEADERBYTES
 #define OFFER_SIZE (2 + PROOF_SIZE)
 #define HELLO_SIZE (2 + NONCE_SIZE) /* without offers */
@@ -42,8 +44,9 @@ enum phase {
 
 struct sealed_stream {
 	const struct keyring *keyring;
-	uint64_t key;         /* the name of the one that both sides have agreed on */
-	uint64_t revocations; /* of the keyring at that time */
+	uint64_t key;          /* the name of the one that both sides have agreed on */
+	uint64_t revocations;  /* of the keyring at that time */
+	uint32_t their_number; /* of that key; 0 if it is unknown */
 	enum phase phase;
 	bool is_opener;
 	uint8_t nonces[2][NONCE_SIZE]; /* that of the opener first */
@@ -165,6 +168,7 @@ enum purpose {
 	FOR_ANSWER,
 	FOR_OPENER_KEY,
 	FOR_OTHER_KEY,
+	FOR_NUMBER,
 };
 
 /* Hashes both nonces. In a HELLO the second one is still zero. */
@@ -191,6 +195,40 @@ is_proof(const struct sealed_stream *stream, const struct key *key,
 
 	make_hash(stream, key, purpose, header, expected, sizeof(expected));
 	return sodium_memcmp(proof.data, expected, PROOF_SIZE) == 0;
+}
+
+/* Returns what encrypts the key's number, which must still be zero in the nonce. */
+static uint64_t
+number_mask(const struct sealed_stream *stream, const struct key *key)
+{
+	uint8_t hash[PROOF_SIZE];
+	struct reader reader = reader_of(bytes_of(hash, sizeof(hash)));
+
+	make_hash(stream, key, FOR_NUMBER, bytes_of(NULL, 0), hash, sizeof(hash));
+	return read_u64(&reader);
+}
+
+static void
+make_answer_nonce(struct sealed_stream *stream, const struct key *key)
+{
+	struct writer writer = writer_of(stream->nonces[1] + RANDOM_SIZE, NUMBER_SIZE);
+
+	randombytes_buf(stream->nonces[1], RANDOM_SIZE);
+	write_u64(&writer, key->number ^ number_mask(stream, key));
+}
+
+/* The nonce of release 0.2 is all random, which gives a number out of range. */
+static void
+take_answer_nonce(
+	struct sealed_stream *stream, const struct key *key, struct bytes nonce)
+{
+	struct reader reader = reader_of(without(nonce, RANDOM_SIZE));
+	uint64_t number;
+
+	memcpy(stream->nonces[1], nonce.data, RANDOM_SIZE);
+	number = read_u64(&reader) ^ number_mask(stream, key);
+	stream->their_number = number <= UINT32_MAX ? (uint32_t)number : 0;
+	memcpy(stream->nonces[1], nonce.data, NONCE_SIZE);
 }
 
 /* Both nonces are known: makes the keys of both directions and the header of this one.
@@ -266,7 +304,7 @@ send_answer(struct sealed_stream *stream, const struct key *key, struct buffer *
 	uint8_t proof[PROOF_SIZE];
 	struct writer writer = writer_of(data, sizeof(data));
 
-	randombytes_buf(stream->nonces[1], NONCE_SIZE);
+	make_answer_nonce(stream, key);
 	agree(stream, key, header);
 	make_hash(stream, key, FOR_ANSWER, bytes_of(header, sizeof(header)), proof,
 		sizeof(proof));
@@ -308,8 +346,10 @@ take_answer(struct sealed_stream *stream, struct reader *reader, struct buffer *
 	struct bytes proof = read_raw(reader, PROOF_SIZE);
 	uint8_t own_header[HEADER_SIZE];
 
-	memcpy(stream->nonces[1], nonce.data, NONCE_SIZE);
-	if (key == NULL || !is_proof(stream, key, FOR_ANSWER, header, proof))
+	if (key == NULL)
+		return ERR_FOREIGN;
+	take_answer_nonce(stream, key, nonce);
+	if (!is_proof(stream, key, FOR_ANSWER, header, proof))
 		return ERR_FOREIGN;
 	agree(stream, key, own_header);
 	begin_input(stream, header);
@@ -408,6 +448,14 @@ sealed_stream_greet(
 		buffer_clear(&stream->input);
 	}
 	return err;
+}
+
+uint64_t
+sealed_stream_key(const struct sealed_stream *stream, uint32_t *ret_their_number)
+{
+	assert(stream->is_opener && stream->phase == PHASE_CHUNKS);
+	*ret_their_number = stream->their_number;
+	return stream->key;
 }
 
 /* --- life --- */

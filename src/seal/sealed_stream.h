@@ -3,6 +3,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 #include "base/buffer.h"
 #include "base/bytes.h"
@@ -45,6 +46,12 @@ size_t sealed_stream_greeting_left(const struct sealed_stream *stream);
  * it has no key of the keyring, ERR_MALFORMED if it is no rumord. */
 MUST_CHECK enum err sealed_stream_greet(
 	struct sealed_stream *stream, struct bytes bytes, struct buffer *output);
+
+/* After the greeting, for the opener: returns the name of the agreed key, and the
+ * number that the other side has for it. That is 0 for release 0.2, which does not send
+ * it. */
+uint64_t sealed_stream_key(
+	const struct sealed_stream *stream, uint32_t *ret_their_number);
 
 /* After the greeting: seals bytes and appends them to `output`. */
 void sealed_stream_send(

@@ -165,6 +165,21 @@ START_TEST(they_take_the_key_that_both_have)
 }
 END_TEST
 
+START_TEST(the_opener_learns_the_number_of_the_key)
+{
+	static const uint32_t numbers[] = {1, 7, UINT32_MAX};
+	uint32_t number;
+
+	add_key(0, 3, secret);
+	add_key(1, numbers[_i], secret);
+	begin();
+	greet(BUFFER_SIZE);
+	ck_assert_uint_eq(sealed_stream_key(sides[0].stream, &number),
+		keyring_best(sides[0].keyring)->name);
+	ck_assert_uint_eq(number, numbers[_i]);
+}
+END_TEST
+
 START_TEST(another_key_is_foreign)
 {
 	add_key(0, 1, secret);
@@ -275,6 +290,7 @@ sealed_stream_suite(void)
 	tcase_add_loop_test(
 		tests, both_sides_hear_each_other_in_pieces_of_any_size, 0, 5);
 	tcase_add_test(tests, they_take_the_key_that_both_have);
+	tcase_add_loop_test(tests, the_opener_learns_the_number_of_the_key, 0, 3);
 	tcase_add_test(tests, another_key_is_foreign);
 	tcase_add_test(tests, who_does_not_greet_is_known_by_the_first_byte);
 	tcase_add_test(tests, a_recorded_stream_says_nothing);
