@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "gossip/sync/stream_sync.h"
 
+#include <stdio.h>
+
 #include "exchange_bench.h"
 
 /* Symbols that do for a few records, and so many that ranges are told at once. */
@@ -350,6 +352,37 @@ START_TEST(what_changes_meanwhile_is_not_lost)
 END_TEST
 
 /* A record that is asked for comes by another way and is deleted before it arrives. */
+/* A third node passes on deleted keys after the list was sent, and so before their
+ * tombstones arrive. They are more than are looked at in one step. */
+START_TEST(tombstones_delete_what_has_arrived_since_the_list)
+{
+	const int count = 5000;
+	struct record_view view = {
+		.kind = RECORD_SHARED, .writer = 1, .value = bytes_of_string("v")};
+	char key[32];
+
+	set_many(&two, "k", (size_t)count);
+	view.stamp =
+		store_find(&two.node->store, SPACE_KEYS, bytes_of_string("k0"))->stamp;
+	erase_many(&two, "k", (size_t)count);
+	connect_with(EXCHANGE_TELL);
+	carry(&one, &two, 4096);
+	ck_assert(one.exchange->stream_sync->is_listed);
+	for (int i = 0; i <= count; i++) {
+		snprintf(key, sizeof(key), "k%d", i);
+		view.key = bytes_of_string(key);
+		ck_assert_int_eq(store_apply(&one.node->store, &view,
+					 store_hash(&one.node->store, &view)),
+			STORE_APPLIED);
+	}
+	time_us += MS_US;
+	set(&one, "k1", "later");
+	carry_all(4096);
+	ck_assert(has(&one, "k1", "later") && has(&one, key, "v"));
+	ck_assert_uint_eq(one.node->store.live_count[SPACE_KEYS], 2);
+}
+END_TEST
+
 START_TEST(what_is_gone_when_it_comes_does_not_break_the_end)
 {
 	static char large[1000];
@@ -455,6 +488,7 @@ add_changes(Suite *suite)
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
 	tcase_add_test(tcase, what_changes_meanwhile_is_not_lost);
 	tcase_add_test(tcase, what_is_gone_when_it_comes_does_not_break_the_end);
+	tcase_add_test(tcase, tombstones_delete_what_has_arrived_since_the_list);
 	tcase_add_test(tcase, a_stream_that_breaks_is_made_up_for);
 	tcase_add_test(tcase, what_is_beyond_the_own_limit_is_taken_all_the_same);
 }

@@ -352,6 +352,7 @@ put_in_place(struct store *store, struct record *record, struct record *current)
 	table_put(&store->by_hash, record->hash, record);
 	store->size += record_size(record);
 	store->live_count[space_of((enum record_kind)record->kind)]++;
+	store->added_count += record->kind != RECORD_MEMBER;
 	assert(is_counted(store));
 	set_compared(store, record, is_to_be_compared(store, record));
 	note_key(store, record);

@@ -100,6 +100,7 @@ struct store {
 	struct sketch sketch; /* of the records that are compared */
 	size_t live_count[SPACE_COUNT];
 	uint64_t freed_count; /* records that have gone since the start */
+	uint64_t added_count; /* keys that have got a record since the start */
 	size_t size;          /* bytes of all keys and values */
 	uint64_t size_max;
 	uint64_t tombstone_life_ms;
@@ -165,6 +166,11 @@ enum store_result store_apply(
  * key of the loser. False when there is neither. */
 bool store_find_winner(const struct store *store, const struct record_view *loser,
 	struct record_view *ret_winner);
+
+/* Finds a tombstone that came after the held record and wins against it, and makes a
+ * delete of it, which borrows the record's key. False when there is none. */
+bool store_find_late_delete(const struct store *store, const struct record *record,
+	struct record_view *ret_delete);
 
 /* Whether a program may write such a value: the state stays within its limit, or does
  * not grow. */

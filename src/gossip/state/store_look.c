@@ -203,6 +203,19 @@ lookup_judge(const struct store *store, const struct record_view *view, uint64_t
 	return is_unowned(store, view) ? STORE_REFUSED : STORE_APPLIED;
 }
 
+static struct record_view
+delete_of(const struct store *store, enum record_kind kind, struct bytes key,
+	const struct tomb *tomb)
+{
+	return (struct record_view){
+		.kind = kind == RECORD_EPHEMERAL ? RECORD_SHARED : kind,
+		.deleted = true,
+		.stamp = tomb->stamp,
+		.key = key,
+		.tomb_ms = left_until(store, tomb->until_s * SECOND_MS),
+	};
+}
+
 bool
 store_find_winner(const struct store *store, const struct record_view *loser,
 	struct record_view *ret_winner)
@@ -215,13 +228,22 @@ store_find_winner(const struct store *store, const struct record_view *loser,
 	}
 	if (!place.is_buried)
 		return false;
-	*ret_winner = (struct record_view){
-		.kind = loser->kind == RECORD_EPHEMERAL ? RECORD_SHARED : loser->kind,
-		.deleted = true,
-		.stamp = place.tomb.stamp,
-		.key = loser->key,
-		.tomb_ms = left_until(store, place.tomb.until_s * SECOND_MS),
-	};
+	*ret_winner = delete_of(store, loser->kind, loser->key, &place.tomb);
+	return true;
+}
+
+bool
+store_find_late_delete(const struct store *store, const struct record *record,
+	struct record_view *ret_delete)
+{
+	enum record_kind kind = (enum record_kind)record->kind;
+	struct digest digest = store_digest(space_of(kind), record_key(record));
+	struct tomb tomb;
+
+	if (!tombstones_find(&store->tombstones, &digest, &tomb) ||
+		tomb.stamp <= record->stamp)
+		return false;
+	*ret_delete = delete_of(store, kind, record_key(record), &tomb);
 	return true;
 }
 

@@ -25,6 +25,9 @@
 /* The size of the first sketch for `rumor diff`. */
 #define DIFF_SYMBOL_COUNT 512
 
+/* How many keys are checked against the tombstones before others get their turn. */
+#define CHECK_BATCH_COUNT 1024
+
 static struct stream_sync *
 new_side(struct peer *peer, bool is_teller, bool heads_only)
 {
@@ -275,12 +278,14 @@ on_record(struct stream_sync *stream_sync, const struct message *message)
 	const struct record_view *view = &message->record.view;
 	const struct peer *peer = stream_sync->peer;
 	uint64_t hash = store_hash(stream_sync->store, view);
+	uint64_t added_before = stream_sync->store->added_count;
 
 	if (stream_sync->heads_only)
 		return false;
 	if (merge_record(peer->host->merge, view, hash, &peer->source,
 		    *peer->host->now) == STORE_OBSOLETE)
 		answer_loser(stream_sync, view);
+	stream_sync->added_count += stream_sync->store->added_count - added_before;
 	if (stream_sync->by_list && !stream_sync->sent_all)
 		(void)note_held(stream_sync, hash);
 	return true;
@@ -331,12 +336,46 @@ on_tombstones(struct stream_sync *stream_sync, const struct message *message)
 	return true;
 }
 
+/* A tombstone names its key by a digest, so all keys have to be looked at. */
+bool
+stream_sync_apply_tombstones(struct stream_sync *stream_sync)
+{
+	const struct peer *peer = stream_sync->peer;
+
+	for (int i = 0; i < CHECK_BATCH_COUNT && stream_sync->must_check; i++) {
+		const struct record *record = store_scan_next(&stream_sync->scan);
+		struct record_view view;
+
+		if (record == NULL) {
+			stream_sync->must_check = false;
+		} else if (store_find_late_delete(stream_sync->store, record, &view)) {
+			/* The delete frees the record, but the scan has a copy of its
+			 * key. */
+			view.key = bytes_of(
+				stream_sync->scan.after, stream_sync->scan.after_len);
+			(void)merge_record(peer->host->merge, &view,
+				store_hash(stream_sync->store, &view), &peer->source,
+				*peer->host->now);
+		}
+	}
+	return stream_sync->must_check;
+}
+
 static bool
 on_ready(struct stream_sync *stream_sync)
 {
+	const struct store *store = stream_sync->store;
 	bool first = !stream_sync->peer_ready;
 
 	stream_sync->peer_ready = true;
+	/* The solver answers the keys in the list with deletes, but not later ones. */
+	if (stream_sync->lists && stream_sync->is_listed &&
+		store->tombstones.count != 0 &&
+		store->added_count != stream_sync->added_count) {
+		stream_sync->must_check = true;
+		store_scan_init(
+			&stream_sync->scan, store, SPACE_KEYS, bytes_of(NULL, 0));
+	}
 	return first && (stream_sync->is_teller || stream_sync->ready_said);
 }
 

@@ -28,7 +28,8 @@
  * Small records are sent at once. Of larger ones the hash is offered first, because the
  * peer may have received them in the meantime. A record that loses is answered with the
  * one that wins. A teller that sends a LIST also gets the tombstones: it may have been
- * away for long, and would otherwise bring back what was deleted.
+ * away for long, and would otherwise bring back what was deleted. Keys that it has got
+ * elsewhere since its list are checked against them before it sends READY.
  *
  * The symbols describe the states at the start. Later writes reach both nodes by the
  * broadcast.
@@ -56,6 +57,8 @@ struct stream_sync {
 	struct table listed; /* solver: those in the list that are here, too */
 	struct store_scan scan;
 	struct tomb_cursor tombs;
+	uint64_t added_count; /* teller: the store's, if no key came from elsewhere */
+	bool must_check;      /* teller: keys are being checked against tombstones */
 
 	bool ready_said;
 	bool done_said;
@@ -83,6 +86,10 @@ void stream_sync_free(struct stream_sync *stream_sync);
  * peer's list. stream_sync_say() then does that in steps. */
 void stream_sync_begin_list(struct stream_sync *stream_sync);
 void stream_sync_begin_scan(struct stream_sync *stream_sync);
+
+/* Deletes some of the keys that lose to the peer's tombstones. Returns false if none is
+ * left to check. */
+bool stream_sync_apply_tombstones(struct stream_sync *stream_sync);
 
 /* Adds the next message. Returns false if there is nothing to send now. */
 bool stream_sync_say(struct stream_sync *stream_sync);

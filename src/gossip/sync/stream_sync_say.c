@@ -66,6 +66,7 @@ stream_sync_begin_list(struct stream_sync *stream_sync)
 	assert(stream_sync->is_teller && !stream_sync->lists);
 	stream_sync->lists = true;
 	stream_sync->is_listed = false;
+	stream_sync->added_count = stream_sync->store->added_count;
 	stream_sync_begin_scan(stream_sync);
 }
 
@@ -323,5 +324,6 @@ stream_sync_say(struct stream_sync *stream_sync)
 	return say_row(stream_sync) || say_list(stream_sync) ||
 	       say_hashes(stream_sync, &stream_sync->wants, MESSAGE_WANT) ||
 	       say_gives(stream_sync) || say_sends(stream_sync) ||
-	       say_unlisted(stream_sync) || say_step(stream_sync);
+	       say_unlisted(stream_sync) || stream_sync_apply_tombstones(stream_sync) ||
+	       say_step(stream_sync);
 }
