@@ -226,11 +226,16 @@ record_sources(struct mirror *mirror, const struct node_state *node)
 			is_done = folder_set_source(folder, SOURCE_LOST) &&
 				  folder_adopt(folder, name);
 	}
-	is_done = is_done && folder_set_source(folder, node->id);
 	json_object_foreach(made, name, value)
 	{
-		if (is_done && json_object_get(mirror->missing, name) == NULL)
-			is_done = folder_adopt(folder, name);
+		const char *last = folder_source_of(folder, name);
+		char source[SOURCE_SIZE];
+
+		source_make(source, node->id, source_is_transient(last));
+		if (is_done && json_object_get(mirror->missing, name) == NULL &&
+			strcmp(source, last) != 0)
+			is_done = folder_set_source(folder, source) &&
+				  folder_adopt(folder, name);
 	}
 	json_decref(made);
 	return is_done;
@@ -298,8 +303,11 @@ write_row(void *context, const struct rumor_change *change, FILE *row)
 {
 	struct mirror *mirror = context;
 	struct watch *watch = watch_find(mirror->rumor, mirror->subscription.id);
+	char source[SOURCE_SIZE];
 
-	if (!folder_set_source(&mirror->folder, watch->node.id))
+	source_make(source, watch->node.id,
+		change->kind == RUMOR_SET && item_is_transient(change->object));
+	if (!folder_set_source(&mirror->folder, source))
 		return report_list(mirror);
 	if (change->kind == RUMOR_READY)
 		return take_ready(mirror, watch, row);

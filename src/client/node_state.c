@@ -6,6 +6,8 @@
 
 #include "client/call.h"
 
+#define TRANSIENT_MARK "+"
+
 static bool
 flag_or(const json_t *status, const char *name, bool otherwise)
 {
@@ -50,6 +52,7 @@ node_state_read(struct node_state *state, const json_t *status)
 		.is_isolated =
 			flag_or(status, "stale", false) ||
 			count_of(json_object_get(status, "members"), "alive") <= 1,
+		.matches_peer = is_synced && count_of(status, "agree") > 0,
 		.has_tombstones = count_of(status, "tombstones") > 0,
 	};
 	snprintf(state->id, sizeof(state->id), "%s",
@@ -63,8 +66,34 @@ node_state_read(struct node_state *state, const json_t *status)
 }
 
 bool
-node_state_succeeds(const struct node_state *state, const char *id)
+item_is_transient(const json_t *item)
 {
+	return json_object_get(item, "member") != NULL ||
+	       flag_or(item, "ephemeral", false) ||
+	       string_or(item, "key", "")[0] == '@';
+}
+
+const char *
+source_make(char source[SOURCE_SIZE], const char *id, bool is_transient)
+{
+	snprintf(source, SOURCE_SIZE, "%s%s", id, is_transient ? TRANSIENT_MARK : "");
+	return source;
+}
+
+bool
+source_is_transient(const char *source)
+{
+	return strstr(source, TRANSIENT_MARK) != NULL;
+}
+
+bool
+node_state_succeeds(const struct node_state *state, const char *source)
+{
+	bool is_transient = source_is_transient(source);
+	char own[SOURCE_SIZE];
+
 	return (state->is_from_peer && state->is_synced) ||
-	       strcmp(state->id, id) == 0 || (id[0] == '\0' && state->has_tombstones);
+	       (is_transient && state->matches_peer) ||
+	       strcmp(source_make(own, state->id, is_transient), source) == 0 ||
+	       (source[0] == '\0' && state->has_tombstones);
 }

@@ -9,6 +9,7 @@
  * is absent or merely unknown. All zero stands for a daemon that has not been asked.
  */
 #define STATE_ID_SIZE 65
+#define SOURCE_SIZE (STATE_ID_SIZE + 1)
 
 struct node_state {
 	char id[STATE_ID_SIZE]; /* of the state; it changes when the state is lost */
@@ -16,6 +17,7 @@ struct node_state {
 	bool is_synced;         /* it has caught up since the daemon started */
 	bool is_from_peer;      /* it has had a complete sync from a peer */
 	bool is_isolated;       /* it is stale, or the only live member */
+	bool matches_peer;      /* it is synced, and has the same data as a peer */
 	bool has_tombstones;
 	char reason[512]; /* why it is not synced; empty if it is */
 };
@@ -23,9 +25,19 @@ struct node_state {
 /* Reads the result of cluster.status, also that of release 0.2. */
 void node_state_read(struct node_state *state, const json_t *status);
 
-/* Whether something that was seen in the state `id`, and that this state lacks, has
- * been deleted. If not, this state may never have heard of it.
+/* Whether a notification of a watch is about something that ends with its host: a
+ * member, a fact or an ephemeral key. */
+bool item_is_transient(const json_t *item);
+
+/* A source says where something was last seen: the id of a state, with a mark if that
+ * thing is transient. Returns `source`. */
+const char *source_make(char source[SOURCE_SIZE], const char *id, bool is_transient);
+bool source_is_transient(const char *source);
+
+/* Whether something that was seen in `source`, and that this state lacks, has been
+ * deleted. If not, this state may never have heard of it. For transient things any
+ * cluster will do, even an empty one: the live hosts have them.
  *
- * `id` is empty for data of release 0.2, which recorded none. Tombstones then stand in
- * for it: a state that has just been created has none. */
-bool node_state_succeeds(const struct node_state *state, const char *id);
+ * `source` is empty for data of release 0.2, which recorded none. Tombstones then stand
+ * in for it: a state that has just been created has none. */
+bool node_state_succeeds(const struct node_state *state, const char *source);

@@ -114,7 +114,7 @@ advance_watch(struct rumor *rumor, struct standing *standing)
 			return true;
 		/* Notifications can lag behind the status, so only a new listing shows
 		 * what the peer did not have. */
-		if (!rumor->node.is_from_peer || !rumor->node.is_synced ||
+		if (!watch_has_peer(&standing->watch, &rumor->node) ||
 			!standing_cancel(rumor, standing))
 			return false;
 		standing->former_request = standing->request;

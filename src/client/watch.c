@@ -20,6 +20,7 @@ watch_fini(struct watch *watch)
 	json_decref(watch->told);
 	json_decref(watch->news);
 	json_decref(watch->withheld);
+	json_decref(watch->transient);
 }
 
 bool
@@ -33,7 +34,10 @@ watch_can_begin(const struct watch *watch, const struct node_state *node)
 static bool
 expect(struct watch *watch, const char *name, const struct node_state *node)
 {
-	const char *source = string_or(watch->withheld, name, watch->node.id);
+	bool is_transient = json_object_get(watch->transient, name) != NULL;
+	char last[SOURCE_SIZE];
+	const char *source = string_or(
+		watch->withheld, name, source_make(last, watch->node.id, is_transient));
 
 	if (!watch->never_withholds && !node_state_succeeds(node, source)) {
 		return json_object_set_new_nocheck(
@@ -73,6 +77,13 @@ bool
 watch_needs_peer(const struct watch *watch)
 {
 	return watch->awaits_peer || json_object_size(watch->withheld) > 0;
+}
+
+bool
+watch_has_peer(const struct watch *watch, const struct node_state *node)
+{
+	return (node->is_from_peer && node->is_synced) ||
+	       (node->matches_peer && !watch->node.matches_peer);
 }
 
 /* Returns what is different whenever a key or a member is different, as a new
@@ -177,6 +188,10 @@ static bool
 note(struct watch *watch, const char *name, const struct rumor_change *change,
 	const json_t *news)
 {
+	json_object_del(watch->transient, name);
+	if (change->kind == RUMOR_SET && item_is_transient(news) &&
+		json_object_set_new_nocheck(watch->transient, name, json_true()) != 0)
+		return false;
 	if (change->kind == RUMOR_READY)
 		watch->is_ready = true;
 	else if (change->kind == RUMOR_GONE)
@@ -273,10 +288,11 @@ add_watch(struct rumor *rumor, const struct rumor_watch *watch, json_t *params)
 		.told = json_object(),
 		.news = json_object(),
 		.withheld = json_object(),
+		.transient = json_object(),
 	};
-	standing->is_ended = standing->watch.told == NULL ||
-			     standing->watch.news == NULL ||
-			     standing->watch.withheld == NULL;
+	standing->is_ended =
+		standing->watch.told == NULL || standing->watch.news == NULL ||
+		standing->watch.withheld == NULL || standing->watch.transient == NULL;
 	return standing->is_ended ? NULL : standing;
 }
 

@@ -30,7 +30,8 @@ struct watch {
 
 	struct node_state node; /* when the watch last began */
 	json_t *withheld;       /* the names in `told` that this state has not had, each
-				   with the id of the last state that had it */
+				   with its source */
+	json_t *transient;      /* the names in `told` that end with their hosts */
 	bool never_withholds;   /* may be set */
 	bool awaits_peer;       /* see watch_await_peer() */
 
@@ -63,6 +64,9 @@ void watch_await_peer(struct rumor *rumor, struct watch *watch);
 
 /* Whether the watch has to begin again after a sync from a peer. */
 bool watch_needs_peer(const struct watch *watch);
+
+/* Whether the node has had such a sync since the watch began. */
+bool watch_has_peer(const struct watch *watch, const struct node_state *node);
 
 /* Handles a notification. False if it is not valid or memory is short. */
 bool watch_take(struct watch *watch, json_t *params);
