@@ -30,6 +30,7 @@
 #include "gossip/request.h"
 #include "gossip/settings.h"
 #include "net/resolver.h"
+#include "seal/keyring.h"
 #include "storage/folder.h"
 #include "wire/limits.h"
 
@@ -450,6 +451,19 @@ outcome(void *context, uint64_t number, json_t **ret_result,
 	return acceptor->err;
 }
 
+/* Returns whether an earlier request has already installed the key and the seeds. */
+static bool
+has_switched(const struct acceptor *acceptor)
+{
+	const struct attempt *attempt = acceptor->attempt;
+	const char *seeds = seeds_of(attempt->invited);
+
+	return joining_is_with(&acceptor->joining, seeds) ||
+	       (strcmp(seeds_of(acceptor->keys->conf), seeds) == 0 &&
+		       keyring_find(acceptor->keys->keyring,
+			       keyring_best(attempt->keyring)->name) != NULL);
+}
+
 static void
 abandon(void *context, uint64_t number, char reason[KEY_REASON_SIZE])
 {
@@ -466,8 +480,7 @@ abandon(void *context, uint64_t number, char reason[KEY_REASON_SIZE])
 		explain(reason, "this host has the cluster key, but %s",
 			obstacle != NULL ? obstacle : "has joined only just now");
 		set_attempt(acceptor, NULL);
-	} else if (acceptor->joining.plan != NULL &&
-		   joining_is_with(&acceptor->joining, seeds_of(attempt->invited))) {
+	} else if (has_switched(acceptor)) {
 		explain(reason,
 			"this host has the cluster key and keeps trying, but %s",
 			attempt->progress);
