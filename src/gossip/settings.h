@@ -32,7 +32,7 @@ enum bootstrap {
 enum init_state {
 	INIT_UNRECORDED, /* it is new, or from a release that did not record this */
 	INIT_NONE,
-	INIT_LOCAL,  /* by a bootstrap, or without the tombstones of an older cluster */
+	INIT_LOCAL,  /* by a bootstrap, or from a peer that was seen uninitialized */
 	INIT_JOINED, /* it has had a complete sync from such a cluster */
 	INIT_JOINED_EMPTY, /* from one without shared keys and tombstones */
 };

@@ -134,6 +134,34 @@ START_TEST(a_short_silence_is_no_fault_either)
 }
 END_TEST
 
+/* On a slow link the first sync can break off, and further connections time out.
+ * Datagrams then bring the remaining keys, but no tombstones. */
+START_TEST(a_first_sync_does_not_end_without_tombstones)
+{
+	struct settings settings = sample_settings(3);
+
+	lan_set(&lan, 1, "deleted", "1");
+	lan_delete(&lan, 1, "deleted");
+	lan_run_ms(&lan, 40000);
+	settings.init = INIT_NONE;
+	settings.bootstrap = BOOTSTRAP_NEVER;
+	lan_start(&lan, 3, &settings);
+	ck_assert(exchanges_open(
+		&lan.nodes[3]->exchanges, &member_at(1, 1)->address, 32));
+	lan_settle(&lan);
+	lan.refuses[1] = lan.refuses[2] = lan.refuses[3] = true;
+	lan_set(&lan, 1, "kept", "1");
+	lan_run_ms(&lan, 30000);
+	lan_expect_agreement(&lan);
+	ck_assert(member_at(3, 1)->no_streams);
+	ck_assert_int_eq(node_init_state(lan.nodes[3]), INIT_NONE);
+	lan.refuses[1] = lan.refuses[2] = lan.refuses[3] = false;
+	lan_run_ms(&lan, 10000);
+	ck_assert_int_eq(node_init_state(lan.nodes[3]), INIT_JOINED);
+	ck_assert_uint_eq(lan.nodes[3]->store.tombstones.count, 1);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -146,5 +174,6 @@ main(void)
 	tcase_add_test(tcase, when_neither_side_can_that_is_told_once);
 	tcase_add_test(tcase, a_restart_in_between_is_no_fault_of_the_network);
 	tcase_add_test(tcase, a_short_silence_is_no_fault_either);
+	tcase_add_test(tcase, a_first_sync_does_not_end_without_tombstones);
 	return run_suite(suite);
 }

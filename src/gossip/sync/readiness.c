@@ -100,7 +100,7 @@ note_complete(struct exchanges *exchanges, struct member *member, enum init_clai
 	readiness->is_rejecting = false;
 	if (claim != INIT_CLAIM_DONE)
 		return;
-	if (init == INIT_NONE && (readiness->has_tombstones || member->no_streams))
+	if (init == INIT_NONE && readiness->has_tombstones)
 		init = INIT_LOCAL;
 	if (init == INIT_NONE)
 		return;

@@ -19,9 +19,8 @@ struct member;
  * received everything that a synced member has. Only an initialized node is synced.
  *
  * A sync is not complete if keys were rejected. The first one also has to bring the
- * tombstones, which only a comparison by lists does; a node that cannot open streams
- * goes without them until it can. join.h decides with whom to sync, and when to
- * bootstrap.
+ * tombstones, which only a comparison by lists does, so equal fingerprints are not
+ * enough for it. join.h decides with whom to sync, and when to bootstrap.
  */
 struct readiness {
 	enum init_state init; /* never INIT_UNRECORDED */
