@@ -45,6 +45,7 @@ enum key_change {
 /* On an error `reason` gets a sentence that says what to do. */
 struct key_host {
 	void *context;
+	bool has_new_key; /* the daemon has generated its key at this start */
 
 	/* Returns the number of keys, the best one first; 0 if nothing is sealed. */
 	size_t (*list)(void *context, struct key_view views[KEY_VIEW_COUNT_MAX]);

@@ -7,6 +7,15 @@
 #include "control/figures.h"
 #include "control/verdict.h"
 
+/* A host that has lost its state cannot tell whether the cluster has removed its key,
+ * unless it has just generated that key. */
+static bool
+is_new_host(const struct figures *figures)
+{
+	return figures->control.host.keys.has_new_key && !figures->status.initialized &&
+	       figures->lost_count == 0;
+}
+
 /* Only a host that has never been a member is pointed to an invitation. Any other one
  * may have been locked out on purpose, or may be the healthy side. */
 static void
@@ -17,7 +26,7 @@ judge_other_key(struct verdict *verdict, const struct figures *figures,
 
 	if (figures->strain.other_key_was_removed)
 		snprintf(text, REASON_TEXT_SIZE, "%s " KEY_ADVICE_REMOVED, from);
-	else if (!is_alone || figures->status.initialized)
+	else if (!is_alone || !is_new_host(figures))
 		snprintf(text, REASON_TEXT_SIZE, "%s " KEY_ADVICE_FOREIGN, from);
 	else
 		snprintf(text, REASON_TEXT_SIZE,

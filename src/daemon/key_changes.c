@@ -370,6 +370,7 @@ key_changes_host(struct keys *keys)
 {
 	return (struct key_host){
 		.context = keys,
+		.has_new_key = keys->is_new,
 		.list = list,
 		.heard_with = heard_with,
 		.forget = forget,

@@ -102,6 +102,7 @@ START_TEST(another_key_is_told_with_what_helps)
 	figures.status.members[MEMBER_ALIVE] = 1;
 	unsync(SYNC_COLLECTING);
 	figures.status.initialized = false;
+	figures.control.host.keys.has_new_key = true;
 	verdict_reach(&verdict, &figures);
 	ck_assert_ptr_nonnull(strstr(verdict.texts[REASON_KEY],
 		"verified to be a member: rumor invite | ssh web2 sudo rumor accept"));
@@ -139,6 +140,23 @@ START_TEST(a_member_never_suggests_an_invitation)
 		strstr(text, was_removed ? "was removed here" : "verify"));
 	ck_assert_ptr_null(strstr(text, "invit"));
 	ck_assert_ptr_null(strstr(text, "accept"));
+}
+END_TEST
+
+/* It has kept its key, its remembered peers, or both. */
+START_TEST(a_host_that_has_lost_its_journal_suggests_no_invitation)
+{
+	figures.strain.other_key = (struct stray){.at_us = figures.now.mono_us};
+	figures.status.members[MEMBER_ALIVE] = 1;
+	unsync(SYNC_COLLECTING);
+	figures.status.initialized = false;
+	figures.control.host.keys.has_new_key = _i == 1;
+	figures.lost_count = _i > 0;
+	figures.lost[0].address = (struct address){.ip = {10, 0, 0, 1}, .family = 4};
+	verdict_reach(&verdict, &figures);
+	ck_assert_ptr_nonnull(strstr(verdict.texts[REASON_KEY], KEY_ADVICE_FOREIGN));
+	for (size_t i = 0; i < REASON_COUNT; i++)
+		ck_assert_ptr_null(strstr(verdict.texts[i], "invit"));
 }
 END_TEST
 
@@ -448,6 +466,8 @@ main(void)
 	tcase_add_test(others, every_reason_has_a_word_of_its_own);
 	tcase_add_test(others, another_key_is_told_with_what_helps);
 	tcase_add_loop_test(others, a_member_never_suggests_an_invitation, 0, 4);
+	tcase_add_loop_test(
+		others, a_host_that_has_lost_its_journal_suggests_no_invitation, 0, 3);
 	tcase_add_test(others, who_seals_nothing_is_named);
 	tcase_add_test(others, who_was_brought_in_has_no_other_key_any_more);
 	tcase_add_test(others, an_insecure_node_says_so);
