@@ -12,7 +12,6 @@
 #include "base/err.h"
 #include "base/mem.h"
 #include "base/now.h"
-#include "base/timestamp.h"
 #include "cli/child.h"
 #include "cli/command.h"
 #include "cli/daemon.h"
@@ -71,19 +70,15 @@ uptime_ms(void)
 	return clock_us(CLOCK_BOOTTIME) / MS_US;
 }
 
-/* Whether an event was sent after the start of this command, by its timestamp. The TTL
- * gives the time on the daemon's clock; without one this returns `otherwise`. */
+/* Whether an event was sent after the start of this command. Its age is a duration that
+ * hosts pass on, so their wall clocks need not agree. Returns `otherwise` if the age is
+ * unknown: the key has no TTL, or the daemon runs 0.2. */
 static bool
 is_after_start(const struct answerer *answerer, const json_t *event, bool otherwise)
 {
-	uint64_t modified_ms;
-	uint64_t expires_ms;
-
-	if (!timestamp_parse(field_text(event, "modified"), &modified_ms) ||
-		!timestamp_parse(field_text(event, "expires"), &expires_ms))
+	if (json_object_get(event, "age_ms") == NULL)
 		return otherwise;
-	return modified_ms + (uptime_ms() - answerer->started_ms) >=
-	       expires_ms - field_count(event, "ttl_ms");
+	return field_count(event, "age_ms") < uptime_ms() - answerer->started_ms;
 }
 
 /* Whether the program has to run for an event that is seen for the first time. The
@@ -353,7 +348,6 @@ run(struct invocation *invocation)
 		.invocation = invocation,
 		.name = invocation->operands[0],
 		.subscription = {.needs_sync = true, .never_withholds = true},
-		.started_ms = uptime_ms(),
 	};
 	enum rumor_result result = event_check_name(invocation);
 
@@ -361,6 +355,9 @@ run(struct invocation *invocation)
 		result = daemon_await(invocation, invocation->timeout_ms);
 	if (result != RUMOR_OK)
 		return result;
+	/* Not earlier: the age of a stored event may lack the downtime of the daemon.
+	 */
+	answerer.started_ms = uptime_ms();
 	event_queue_init(&answerer.queue);
 	buffer_init(&answerer.answer, ANSWER_LEN_MAX);
 	loop_init(&answerer.loop, invocation);

@@ -11,6 +11,7 @@ void
 item_write(const struct item *item, bool keys_only, struct now now, struct reply *reply)
 {
 	char version[VERSION_TEXT_SIZE];
+	uint64_t ttl_ms;
 
 	reply_string(reply, "key", item->key);
 	if (!keys_only)
@@ -24,8 +25,10 @@ item_write(const struct item *item, bool keys_only, struct now now, struct reply
 	reply_time(reply, "modified", item->modified_ms);
 	if (item->expires_ms == 0)
 		return;
-	reply_uint(reply, "ttl_ms",
-		item->expires_ms > now.wall_ms ? item->expires_ms - now.wall_ms : 0);
+	ttl_ms = item->expires_ms > now.wall_ms ? item->expires_ms - now.wall_ms : 0;
+	reply_uint(reply, "ttl_ms", ttl_ms);
+	reply_uint(
+		reply, "age_ms", item->life_ms > ttl_ms ? item->life_ms - ttl_ms : 0);
 	reply_time(reply, "expires", item->expires_ms);
 }
 

@@ -19,6 +19,7 @@ SYSTEM_TESTS = \
 	tests/hosts/seeds.test \
 	tests/hosts/services.test \
 	tests/system/accept-killed.test \
+	tests/system/answer_clocks.test \
 	tests/system/apart.test \
 	tests/system/bootstrap.test \
 	tests/system/broken-disk.test \

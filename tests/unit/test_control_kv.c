@@ -92,6 +92,7 @@ START_TEST(time_to_live_counts_down_and_the_key_is_gone)
 	json_t *item = world_result(&world, "kv.get", "{\"key\":\"a\"}");
 
 	ck_assert_int_eq(number_at(item, "ttl_ms"), 3000);
+	ck_assert_int_eq(number_at(item, "age_ms"), 2000);
 	ck_assert_str_eq(text_at(item, "expires"), "2027-01-15T08:00:05.123Z");
 	json_decref(item);
 	world.now.wall_ms += 3001;
