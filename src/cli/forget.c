@@ -2,7 +2,24 @@
 #include "cli/command.h"
 #include "cli/daemon.h"
 #include "cli/invocation.h"
+#include "cli/output.h"
 #include "cli/report.h"
+
+static enum rumor_result
+show(struct invocation *invocation, const json_t *result)
+{
+	if (invocation_has(invocation, "json"))
+		output_json(result);
+	if (field_is_true(result, "key_released"))
+		report(RUMOR_OK,
+			"no old key is kept for %s any more, but it can rejoin while "
+			"one is "
+			"kept for another member, or through a host that is down or "
+			"cut "
+			"off now; check on every host: rumor keys list",
+			field_text(invocation->params, "node"));
+	return RUMOR_OK;
+}
 
 /* Tries to forget every node, also after a failure, and returns the first failure. */
 static enum rumor_result
@@ -34,5 +51,6 @@ const struct command command_forget = {
 		"if it may be alive.",
 	.options = only_json,
 	.run = run,
+	.show = show,
 	.method = "member.forget",
 };

@@ -87,7 +87,8 @@ member_forget(struct call *call)
 	struct bytes member = call->args.node;
 	const struct key_host *keys = &call->control->host.keys;
 	/* An old key may be kept for a member that this node has never known. */
-	size_t count = keys->forget != NULL && keys->forget(keys->context, member);
+	bool had_key = keys->forget != NULL && keys->forget(keys->context, member);
+	size_t count = had_key;
 	enum err err = node_forget(call_node(call), member, call->now, &count);
 
 	if (err == ERR_NOT_FOUND && count > 0)
@@ -104,6 +105,8 @@ member_forget(struct call *call)
 	struct reply *reply = call_begin(call);
 
 	reply_uint(reply, "count", count);
+	if (had_key)
+		reply_bool(reply, "key_released", true);
 	call_end(call);
 	return ERR_OK;
 }

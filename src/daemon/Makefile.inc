@@ -27,6 +27,7 @@ libdaemon_la_SOURCES = \
 	src/daemon/joining.c src/daemon/joining.h \
 	src/daemon/key_changes.c src/daemon/key_changes.h \
 	src/daemon/key_file.c src/daemon/key_file.h \
+	src/daemon/key_forgotten.c src/daemon/key_forgotten.h \
 	src/daemon/key_grace.c src/daemon/key_grace.h \
 	src/daemon/key_history.c src/daemon/key_history.h \
 	src/daemon/key_retirement.c src/daemon/key_retirement.h \

@@ -21,11 +21,14 @@
 
 /*
  * The file is one line of hexadecimal digits: u8 format, u64 wall clock, u8 count and
- * that many u64 names, the grace periods, and a checksum of all that.
+ * that many u64 names, the grace periods, the forgotten members, and a checksum of all
+ * that.
  */
 #define FORMAT 1
 #define CHECKSUM_SIZE crypto_generichash_BYTES_MIN
-#define DATA_SIZE_MAX (10 + 8 * KEY_HISTORY_COUNT_MAX + GRACES_SIZE_MAX + CHECKSUM_SIZE)
+#define DATA_SIZE_MAX                                                            \
+	(10 + 8 * KEY_HISTORY_COUNT_MAX + GRACES_SIZE_MAX + FORGOTTEN_SIZE_MAX + \
+		CHECKSUM_SIZE)
 #define TEXT_SIZE (2 * DATA_SIZE_MAX + 2)
 
 /* A crash prolongs a grace period by this much at most. */
@@ -57,6 +60,7 @@ file_of(const struct key_history *history, struct now now)
 	for (size_t i = 0; i < history->name_count; i++)
 		write_u64(&writer, history->names[i]);
 	graces_write(&history->graces, &writer);
+	forgotten_write(&history->forgotten, FORGOTTEN_SIZE_MAX, &writer);
 	make_checksum(writer_bytes(&writer), checksum);
 	write_raw(&writer, bytes_of(checksum, sizeof(checksum)));
 	assert(!writer.failed);
@@ -92,7 +96,8 @@ decode(struct key_history *history, const char *text, size_t text_len, struct no
 		return false;
 	for (size_t i = 0; i < count; i++)
 		history->names[i] = read_u64(&reader);
-	if (graces_read(&reader, &history->graces) != ERR_OK)
+	if (graces_read(&reader, &history->graces) != ERR_OK ||
+		forgotten_read(&reader, now, &history->forgotten) != ERR_OK)
 		return false;
 	history->name_count = count;
 	if (history->graces.count > 0 && now.wall_ms > saved_ms)
@@ -145,10 +150,17 @@ key_history_start(struct key_history *history, struct event_base *base)
 		history->writer = file_writer_new(base, on_written, history);
 }
 
+uint64_t
+key_history_version(const struct key_history *history)
+{
+	return history->graces.version + history->forgotten.version;
+}
+
 static bool
 has_changed(const struct key_history *history)
 {
-	return history->is_dirty || history->saved_version != history->graces.version;
+	return history->is_dirty ||
+	       history->saved_version != key_history_version(history);
 }
 
 void
@@ -164,7 +176,7 @@ key_history_save(struct key_history *history, struct now now)
 		(history->graces.count == 0 || age_us < SAVE_INTERVAL_US))
 		return;
 	history->is_dirty = false;
-	history->saved_version = history->graces.version;
+	history->saved_version = key_history_version(history);
 	history->saved_us = now.mono_us;
 	files[0] = file_of(history, now);
 	file_writer_start(history->writer, files);

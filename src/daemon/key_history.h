@@ -6,6 +6,7 @@
 #include <stdint.h>
 
 #include "base/now.h"
+#include "daemon/key_forgotten.h"
 #include "daemon/key_grace.h"
 #include "seal/keyring.h"
 
@@ -14,8 +15,9 @@ struct file_writer;
 
 /*
  * What this host knows about cluster keys apart from the keys themselves: their grace
- * periods, and which keys it has had. It holds no secrets, and is saved in the state
- * directory, because the key file may be read-only or managed by another tool.
+ * periods, the forgotten members, and which keys it has had. It holds no secrets, and
+ * is saved in the state directory, because the key file may be read-only or managed by
+ * another tool.
  *
  * Losing the file is harmless: the other members send the grace periods again.
  */
@@ -25,6 +27,7 @@ struct file_writer;
 
 struct key_history {
 	struct graces graces;
+	struct forgotten forgotten;
 
 	/* For how long the daemon was stopped according to the wall clock, which may be
 	 * wrong. This has not been subtracted from the grace periods. */
@@ -38,7 +41,7 @@ struct key_history {
 	struct file_writer *writer; /* NULL before the start */
 	bool is_dirty;
 	bool has_failed;        /* the last write */
-	uint64_t saved_version; /* of the grace periods */
+	uint64_t saved_version; /* see key_history_version() */
 	uint64_t saved_us;
 };
 
@@ -56,6 +59,9 @@ void key_history_note(struct key_history *history, const struct keyring *keyring
 
 /* Returns whether this host has had a key with this id, see key_id(). */
 bool key_history_has(const struct key_history *history, uint16_t id);
+
+/* Grows with each change of the grace periods or the forgotten members. */
+uint64_t key_history_version(const struct key_history *history);
 
 /* Starts to save in the background if that is due. */
 void key_history_save(struct key_history *history, struct now now);

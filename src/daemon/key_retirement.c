@@ -13,6 +13,7 @@
 #include "base/now.h"
 #include "base/pack.h"
 #include "daemon/driver.h"
+#include "daemon/key_forgotten.h"
 #include "daemon/key_grace.h"
 #include "daemon/key_history.h"
 #include "daemon/log.h"
@@ -32,7 +33,8 @@
 /* Allows for the time that failure detection and the spread of a key take. */
 #define SLACK_MS (60 * SECOND_MS)
 
-static_assert(8 + GRACES_SIZE_MAX <= SEALER_NOTICE_SIZE_MAX, "a table fits a notice");
+static_assert(
+	8 + GRACES_SIZE_MAX + 1 <= SEALER_NOTICE_SIZE_MAX, "a table fits a notice");
 
 /* --- keys and members --- */
 
@@ -121,7 +123,7 @@ has_older(const struct retirement *retirement, const struct key *key, const char
 static uint64_t
 token_for(const struct retirement *retirement, const struct key *its)
 {
-	return its->name + retirement->history->graces.version + 1;
+	return its->name + key_history_version(retirement->history) + 1;
 }
 
 /* Returns whether a member that was heard with a key has not responded to any notice
@@ -134,7 +136,7 @@ owes_response(const struct retirement *retirement, const struct member_view *vie
 
 	return view->feature_level >= NOTICE_FEATURE_LEVEL &&
 	       response - key_of(driver, view)->name >
-		       retirement->history->graces.version + 1;
+		       key_history_version(retirement->history) + 1;
 }
 
 /* Returns whether the key has to stay for this member. */
@@ -146,7 +148,8 @@ may_need(const struct retirement *retirement, const struct member_view *view,
 
 	if (is_live(view))
 		return !has_better(driver, view, key);
-	if (view->is_replaced)
+	if (view->is_replaced ||
+		forgotten_has(&retirement->history->forgotten, view->name))
 		return false;
 	if (has_better(driver, view, key))
 		return deserves_grace(driver->keyring, key) &&
@@ -161,7 +164,8 @@ static void
 add_absentee(struct retirement *retirement, const struct key *key, const char *name,
 	uint64_t absent_ms)
 {
-	if (absent_ms < GRACE_MS)
+	if (absent_ms < GRACE_MS &&
+		!forgotten_has(&retirement->history->forgotten, name))
 		graces_add(&retirement->history->graces, key->name, name);
 }
 
@@ -207,6 +211,7 @@ static void
 release_forgotten(struct retirement *retirement, struct absentee *absentee)
 {
 	const struct driver *driver = retirement->driver;
+	struct key_history *history = retirement->history;
 	uint64_t now_us = driver->now.mono_us;
 	struct member_view view;
 	size_t cursor = 0;
@@ -218,9 +223,12 @@ release_forgotten(struct retirement *retirement, struct absentee *absentee)
 			is_live(&view) ? 0 : now_us + view.forget_ms * MS_US;
 		return;
 	}
-	if (absentee->record_until_us > now_us + SLACK_MS * MS_US)
-		(void)graces_release(
-			&retirement->history->graces, absentee->key, absentee->name);
+	if (absentee->record_until_us <= now_us + SLACK_MS * MS_US)
+		return;
+	(void)graces_release(&history->graces, absentee->key, absentee->name);
+	/* The host on which the command ran may have stopped, or may run 0.2. */
+	if (!forgotten_has(&history->forgotten, absentee->name))
+		forgotten_add(&history->forgotten, absentee->name, driver->now);
 }
 
 void
@@ -283,29 +291,69 @@ is_meant(const struct node *node, const char *name, struct bytes text)
 	return is_named;
 }
 
+static void
+note_forgotten(struct retirement *retirement, const char *name, struct bytes text)
+{
+	const struct driver *driver = retirement->driver;
+
+	if (is_meant(driver->node, name, text))
+		forgotten_add(&retirement->history->forgotten, name, driver->now);
+}
+
 bool
 retirement_forget(struct retirement *retirement, struct bytes member)
 {
 	struct graces *graces = &retirement->history->graces;
+	const struct node *node = retirement->driver->node;
+	struct remembered_peer peer;
+	struct member_view view;
+	size_t cursor = 0;
 	bool was_kept = false;
 
+	while (node_next_member(node, &cursor, &view))
+		if (is_called(view.id, view.name, member))
+			note_forgotten(retirement, view.name, member);
+	for (cursor = 0; node_next_peer(node, &cursor, &peer);)
+		note_forgotten(retirement, peer.name, member);
 	for (size_t i = 0; i < graces->absentee_count; i++) {
 		const struct absentee *absentee = &graces->absentees[i];
 
-		if (is_meant(retirement->driver->node, absentee->name, member))
+		note_forgotten(retirement, absentee->name, member);
+		if (is_meant(node, absentee->name, member))
 			was_kept |=
 				graces_release(graces, absentee->key, absentee->name);
 	}
 	return was_kept;
 }
 
+/* A record that says "alive" may be older than the `rumor forget`, so only a packet
+ * from the member counts. */
+static void
+note_returns(struct retirement *retirement)
+{
+	const struct driver *driver = retirement->driver;
+	struct member_view view;
+	size_t cursor = 0;
+
+	while (node_next_member(driver->node, &cursor, &view))
+		if (!view.is_self && is_live(&view) &&
+			forgotten_hear(&retirement->history->forgotten, view.name,
+				view.heard_us, driver->now))
+			log_message(LOG_INFO, "%s was forgotten and is a member again",
+				view.name);
+}
+
 /* --- notices --- */
 
+/* The forgotten members get the room that the grace periods leave. */
 static void
 write_notice(const struct retirement *retirement, struct writer *writer)
 {
+	size_t end = writer->len + SEALER_NOTICE_SIZE_MAX;
+
 	write_u64(writer, retirement->history->downtime_ms);
 	graces_write(&retirement->history->graces, writer);
+	forgotten_write(&retirement->history->forgotten, end - writer->len, writer);
 }
 
 /* Merges a notice or a response, and writes this node's table. A node that has not yet
@@ -319,10 +367,15 @@ on_notice(void *context, const struct key *over, struct bytes body,
 	const struct keyring *keyring = retirement->driver->keyring;
 	struct reader reader = reader_of(body);
 	uint64_t downtime_ms = read_u64(&reader);
+	struct now now = retirement->driver->now;
+	struct forgotten forgotten;
 	struct graces theirs;
 
-	if (graces_read(&reader, &theirs) != ERR_OK)
+	if (graces_read(&reader, &theirs) != ERR_OK ||
+		forgotten_read(&reader, now, &forgotten) != ERR_OK)
 		return false;
+	if (!key_is_distrusted(keyring, over))
+		forgotten_merge(&history->forgotten, &forgotten, now);
 	for (size_t i = 0; i < theirs.count; i++) {
 		const struct key *key = keyring_find(keyring, theirs.items[i].key);
 
@@ -338,8 +391,24 @@ on_notice(void *context, const struct key *over, struct bytes body,
 	       retirement->collected_for == keyring_best(keyring)->name;
 }
 
+/* Returns whether a member has to get this node's table. One that only uses `oldest`,
+ * which may be NULL, has nothing to say about grace periods. */
+static bool
+is_recipient(const struct retirement *retirement, const struct member_view *view,
+	const struct key *oldest)
+{
+	const struct driver *driver = retirement->driver;
+
+	if (view->is_self || !is_live(view) ||
+		view->feature_level < NOTICE_FEATURE_LEVEL ||
+		key_of(driver, view) == NULL)
+		return false;
+	return retirement->history->forgotten.count > 0 ||
+	       (oldest != NULL && has_better(driver, view, oldest));
+}
+
 /* Sends this node's table to the members that have not responded to it, and returns
- * whether there are none. Those that only use `oldest` have nothing to say about it. */
+ * whether there are none. */
 static bool
 send_notices(struct retirement *retirement, const struct key *oldest)
 {
@@ -359,9 +428,7 @@ send_notices(struct retirement *retirement, const struct key *oldest)
 		struct bytes packet;
 		uint64_t token;
 
-		if (view.is_self || !is_live(&view) ||
-			view.feature_level < NOTICE_FEATURE_LEVEL ||
-			!has_better(driver, &view, oldest))
+		if (!is_recipient(retirement, &view, oldest))
 			continue;
 		token = token_for(retirement, key_of(driver, &view));
 		if (sealer_response_of(driver->sealer, view.start) == token)
@@ -400,7 +467,7 @@ is_needed(
 
 /* All members have responded. The time in which this daemon was stopped counts as far
  * as all of them were stopped too, so that one wrong clock cannot end a grace period.
- */
+ * Forgotten members are released only now, as another member may know of a return. */
 static void
 apply_responses(struct retirement *retirement)
 {
@@ -411,6 +478,13 @@ apply_responses(struct retirement *retirement)
 		graces_age(&history->graces, history->downtime_ms);
 		history->downtime_ms = 0;
 		history->graces.version++;
+	}
+	for (size_t i = 0; i < history->graces.absentee_count; i++) {
+		const struct absentee *absentee = &history->graces.absentees[i];
+
+		if (forgotten_has(&history->forgotten, absentee->name))
+			(void)graces_release(
+				&history->graces, absentee->key, absentee->name);
 	}
 	for (size_t i = 0; i < keyring_count(keyring); i++)
 		if (!is_needed(retirement, keyring_at(keyring, i), false))
@@ -456,14 +530,16 @@ retirement_look(struct retirement *retirement)
 
 	age(retirement);
 	retirement->candidate = 0;
-	if (keyring_count(driver->keyring) == 1)
+	if (keyring_count(driver->keyring) == 1 &&
+		retirement->history->forgotten.count == 0)
 		return NULL;
 	/* A node that is not synced may not know all members. */
 	node_status(driver->node, &status);
 	if (!status.synced)
 		return NULL;
+	note_returns(retirement);
 	retirement_collect(retirement);
-	is_complete = oldest == NULL || send_notices(retirement, oldest);
+	is_complete = send_notices(retirement, oldest);
 	if (is_complete)
 		apply_responses(retirement);
 	key = find_unneeded(retirement);

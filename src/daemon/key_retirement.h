@@ -18,7 +18,8 @@ struct keyring;
  *
  * A node may never have known a member that is absent. So the members exchange their
  * grace periods in notices (seal/sealer.h), and a node keeps an old key until every
- * live member has responded to one.
+ * live member has responded to one. Notices also carry the forgotten members, whether
+ * or not there is an old key.
  */
 struct retirement {
 	struct driver *driver;
@@ -40,8 +41,8 @@ void retirement_collect(struct retirement *retirement);
 /* To be called once a second. Returns a key that can be removed, or NULL. */
 const struct key *retirement_look(struct retirement *retirement);
 
-/* Keeps no key for the absent member with this name or id any more. Returns whether one
- * was kept. */
+/* Keeps no key for the absent member with this name or id any more, now or at a later
+ * rotation. Returns whether one was kept. */
 bool retirement_forget(struct retirement *retirement, struct bytes member);
 
 /* Returns whether a better key came by hand, which means that this one may be

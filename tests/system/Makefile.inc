@@ -41,6 +41,7 @@ SYSTEM_TESTS = \
 	tests/system/install.test \
 	tests/system/json-rpc.test \
 	tests/system/key_expiry.test \
+	tests/system/key_forget.test \
 	tests/system/key_grace.test \
 	tests/system/key_secret.test \
 	tests/system/key_theft.test \

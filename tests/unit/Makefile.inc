@@ -111,6 +111,7 @@ UNIT_TESTS = \
 	tests/unit/test_disk_rows_restored \
 	tests/unit/test_key \
 	tests/unit/test_key_file \
+	tests/unit/test_key_forgotten \
 	tests/unit/test_key_grace \
 	tests/unit/test_key_history \
 	tests/unit/test_keyring \
@@ -502,6 +503,9 @@ tests_unit_test_file_writer_LDADD = $(UNIT_DAEMON_LIBS)
 tests_unit_test_key_file_SOURCES = tests/unit/test_key_file.c
 tests_unit_test_key_file_CFLAGS = $(UNIT_DAEMON_CFLAGS)
 tests_unit_test_key_file_LDADD = $(UNIT_DAEMON_LIBS)
+tests_unit_test_key_forgotten_SOURCES = tests/unit/test_key_forgotten.c
+tests_unit_test_key_forgotten_CFLAGS = $(UNIT_DAEMON_CFLAGS)
+tests_unit_test_key_forgotten_LDADD = $(UNIT_DAEMON_LIBS)
 tests_unit_test_key_grace_SOURCES = tests/unit/test_key_grace.c
 tests_unit_test_key_grace_CFLAGS = $(UNIT_DAEMON_CFLAGS)
 tests_unit_test_key_grace_LDADD = $(UNIT_DAEMON_LIBS)
