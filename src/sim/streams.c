@@ -244,8 +244,10 @@ streams_deliver(struct host *host, const struct event *event)
 		accept_stream(host, event);
 		break;
 	case EVENT_CONNECTED:
-		host_give(host, (struct input){.kind = INPUT_CONNECTED,
-					.stream = event->stream});
+		/* The end of a stream can overtake this. */
+		if (end != NULL)
+			host_give(host, (struct input){.kind = INPUT_CONNECTED,
+						.stream = event->stream});
 		break;
 	case EVENT_STREAM_BYTES:
 		receive(host, end, event);
