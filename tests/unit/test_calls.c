@@ -134,9 +134,9 @@ START_TEST(a_short_silence_is_no_fault_either)
 }
 END_TEST
 
-/* On a slow link the first sync can break off, and further connections time out.
- * Datagrams then bring the remaining keys, but no tombstones. */
-START_TEST(a_first_sync_does_not_end_without_tombstones)
+/* Starts a third node, which gets the records but not the tombstone. */
+static void
+break_first_sync(void)
 {
 	struct settings settings = sample_settings(3);
 
@@ -149,6 +149,13 @@ START_TEST(a_first_sync_does_not_end_without_tombstones)
 	ck_assert(exchanges_open(
 		&lan.nodes[3]->exchanges, &member_at(1, 1)->address, 32));
 	lan_settle(&lan);
+}
+
+/* On a slow link the first sync can break off, and further connections time out.
+ * Datagrams then bring the remaining keys, but no tombstones. */
+START_TEST(a_first_sync_does_not_end_without_tombstones)
+{
+	break_first_sync();
 	lan.refuses[1] = lan.refuses[2] = lan.refuses[3] = true;
 	lan_set(&lan, 1, "kept", "1");
 	lan_run_ms(&lan, 30000);
@@ -159,6 +166,15 @@ START_TEST(a_first_sync_does_not_end_without_tombstones)
 	lan_run_ms(&lan, 10000);
 	ck_assert_int_eq(node_init_state(lan.nodes[3]), INIT_JOINED);
 	ck_assert_uint_eq(lan.nodes[3]->store.tombstones.count, 1);
+}
+END_TEST
+
+START_TEST(it_turns_to_a_member_that_takes_streams)
+{
+	break_first_sync();
+	lan.refuses[_i] = lan.refuses[3] = true;
+	lan_run_ms(&lan, 10000);
+	ck_assert_int_eq(node_init_state(lan.nodes[3]), INIT_JOINED);
 }
 END_TEST
 
@@ -175,5 +191,6 @@ main(void)
 	tcase_add_test(tcase, a_restart_in_between_is_no_fault_of_the_network);
 	tcase_add_test(tcase, a_short_silence_is_no_fault_either);
 	tcase_add_test(tcase, a_first_sync_does_not_end_without_tombstones);
+	tcase_add_loop_test(tcase, it_turns_to_a_member_that_takes_streams, 1, 3);
 	return run_suite(suite);
 }

@@ -321,7 +321,9 @@ has_answered(const struct join *join, const struct member *member)
 /* The members that answer. */
 struct survey {
 	size_t count;
-	const struct member *synced;  /* any that is; NULL for none, as below */
+	/* Any that is, if possible one to which streams work; NULL for none, as below.
+	 */
+	const struct member *synced;
 	const struct member *untaken; /* any whose state this node may lack */
 	/* For each claim, the one with the smallest id. */
 	const struct member *first[INIT_CLAIM_COUNT];
@@ -333,14 +335,17 @@ take_survey(const struct join *join)
 	const struct members *members = join->members;
 	struct survey survey = {0};
 
-	for (size_t i = 0; i < members->live_count && survey.synced == NULL; i++) {
+	for (size_t i = 0; i < members->live_count &&
+			   (survey.synced == NULL || survey.synced->fails_streams);
+		i++) {
 		const struct member *member = members->live[i];
 		const struct member **first = &survey.first[member->init];
 
 		if (!has_answered(join, member))
 			continue;
 		survey.count++;
-		if (member->is_synced)
+		if (member->is_synced &&
+			(survey.synced == NULL || !member->fails_streams))
 			survey.synced = member;
 		if (!member->is_taken && survey.untaken == NULL)
 			survey.untaken = member;
