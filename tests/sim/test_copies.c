@@ -165,6 +165,45 @@ START_TEST(the_facts_of_the_original_outlive_its_copies)
 }
 END_TEST
 
+static bool
+has_new_id(const struct world *unused, const void *old)
+{
+	(void)unused;
+	return memcmp(scene_status(world, 2).id, old, NODE_ID_SIZE) != 0 ||
+	       memcmp(scene_status(world, 3).id, old, NODE_ID_SIZE) != 0;
+}
+
+/* Two hosts start from one renamed copy while the original is cut off, so one of them
+ * changes its id again. */
+START_TEST(a_second_new_id_does_not_hasten_the_takeover)
+{
+	struct status first;
+	struct item item;
+
+	set_up((uint64_t)_i);
+	scene_write(world, 1, "@n1/role", "web", 0);
+	world_run(world, 3 * SECOND_US);
+	host_crash(world->hosts[2]);
+	host_crash(world->hosts[3]);
+	host_replace_disk(world->hosts[2], &world->hosts[1]->disk);
+	host_rename(world->hosts[2]);
+	host_replace_disk(world->hosts[3], &world->hosts[2]->disk);
+	world->hosts[1]->side = 1;
+	host_restart(world->hosts[2]);
+	first = scene_status(world, 2);
+	host_restart(world->hosts[3]);
+	ck_assert(world_run_until(world, has_new_id, first.id, 10 * SECOND_US));
+	world_run(world, 10 * SECOND_US);
+	for (size_t i = 2; i <= 3; i++)
+		ck_assert_int_eq(
+			node_get(world->hosts[i]->node,
+				bytes_of_string(i == 2 ? "@n2/role" : "@n3/role"), true,
+				&item),
+			ERR_NOT_FOUND);
+	tear_down();
+}
+END_TEST
+
 int
 main(void)
 {
@@ -178,5 +217,7 @@ main(void)
 		tcase, clones_started_in_one_second_become_different, 0, count);
 	tcase_add_loop_test(
 		tcase, the_facts_of_the_original_outlive_its_copies, 0, count);
+	tcase_add_loop_test(
+		tcase, a_second_new_id_does_not_hasten_the_takeover, 0, count);
 	return run_suite(suite);
 }

@@ -37,6 +37,7 @@ facts_init(struct facts *facts, const struct identity *identity, struct store *s
 		.members = members,
 		.outputs = outputs,
 		.former = identity->former,
+		.former_at_us = now.mono_us + FORMER_KNOWN_US,
 		.look_at_us = now.mono_us + (identity->former == 0 ? LOOK_INTERVAL_US
 								   : FORMER_KNOWN_US),
 		.id_seen = short_id_of(identity->id),
@@ -146,8 +147,10 @@ facts_tick(struct facts *facts, struct now now)
 {
 	uint64_t id = facts->members->self->short_id;
 
-	/* This node has just drawn another id. */
-	if (facts->id_seen != id)
+	/* This node has just drawn another id. That does not shorten the wait for a
+	 * node with the former one. */
+	if (facts->id_seen != id &&
+		(facts->former == 0 || now.mono_us >= facts->former_at_us))
 		facts->look_at_us = now.mono_us;
 	facts->id_seen = id;
 	if (now.mono_us < facts->look_at_us)

@@ -19,7 +19,8 @@ struct facts {
 	const struct members *members;
 	struct outputs *outputs;
 	struct store_scan scan;
-	uint64_t former; /* the short id under the last name, 0 for none */
+	uint64_t former;       /* the short id under the last name, 0 for none */
+	uint64_t former_at_us; /* its facts are not taken over before */
 	uint8_t prefix[NODE_NAME_LEN_MAX + 2]; /* of the keys that are looked at */
 	size_t prefix_len;
 	bool is_scanning;
