@@ -13,6 +13,7 @@
 #include "base/now.h"
 #include "base/prng.h"
 #include "gossip/settings.h"
+#include "gossip/types.h"
 #include "sim/admin.h"
 #include "sim/chaos.h"
 #include "sim/cluster.h"
@@ -58,6 +59,7 @@
 #define DISKS_EVERY 32
 
 struct run {
+	struct observer observer; /* first, so that its callback finds the run */
 	const struct options *options;
 	uint64_t seed;
 	struct world *world;
@@ -99,6 +101,18 @@ write_somewhere(struct run *run)
 
 	if (host->node != NULL && !host->stalled)
 		history_write(&run->history, host, &run->chaos.prng);
+}
+
+/* A node that changes its id leaves its facts to the copy that keeps the id. They go if
+ * that is forgotten before the node has taken them over. */
+static void
+on_noticed(
+	struct observer *observer, const struct host *host, const struct notice *notice)
+{
+	struct history *history = &((struct run *)observer)->history;
+
+	if (notice->kind == NOTICE_ID_CHANGED && history->forgets)
+		history_replace(history, host);
 }
 
 static bool
@@ -307,7 +321,11 @@ void
 sweep_run(const struct options *options, uint64_t seed, struct sweep_result *ret_result)
 {
 	struct run run = {
-		.options = options, .seed = seed, .world = chaos_world(options, seed)};
+		.observer = {.noticed = on_noticed},
+		.options = options,
+		.seed = seed,
+		.world = chaos_world(options, seed),
+	};
 
 	history_init(&run.history, run.world);
 	run.history.forgets = run.world->settings.forget_after_ms * MS_US <
@@ -316,7 +334,9 @@ sweep_run(const struct options *options, uint64_t seed, struct sweep_result *ret
 	chaos_init(&run.chaos, &run.history, seed);
 	init_check_init(&run.inits, run.world);
 	ledger_init(&run.ledger, run.world);
+	world_observe(run.world, &run.observer);
 	check_all(&run);
+	world_unobserve(run.world, &run.observer);
 	ret_result->trace = run.world->network.trace;
 	memcpy(ret_result->fault, run.history.fault, sizeof(ret_result->fault));
 	admin_fini(&run.admin);
