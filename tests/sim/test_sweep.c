@@ -13,9 +13,9 @@
 static const uint64_t known_seeds[] = {100328, 900103, 900107, 900369, 900493};
 
 /* Seeds with the operator in which the checks must not report a fault: a renamed node
- * writes large facts again as the idle time begins, a value expires early, and a stream
- * ends before it is connected. */
-static const uint64_t sound_seeds[] = {2700786, 2702465, 2720187};
+ * writes large facts again as the idle time begins, a value expires early, a stream
+ * ends before it is connected, and a renamed node with a fact changes its id. */
+static const uint64_t sound_seeds[] = {2700786, 2702465, 2720187, 2742239};
 
 static void
 expect_healing(uint64_t seed, bool no_operator)

@@ -108,23 +108,26 @@ check_former(struct facts *facts)
 		bytes_of(facts->members->self->id, NODE_ID_SIZE));
 }
 
-/* Facts under a former name may stand anywhere among the facts. */
+/* Facts under a former name may stand anywhere among the facts. While `is_early`, they
+ * are left for a later look. */
 static void
-begin(struct facts *facts)
+begin(struct facts *facts, bool is_early)
 {
 	struct writer writer = writer_of(facts->prefix, sizeof(facts->prefix));
 
 	assert(!facts->is_scanning);
-	check_former(facts);
+	if (!is_early)
+		check_former(facts);
 	write_u8(&writer, FACT_FIRST);
-	if (facts->former == 0) {
+	if (facts->former == 0 || is_early) {
 		write_raw(&writer, bytes_of_string(facts->members->self->name));
 		write_u8(&writer, '/');
 	}
 	facts->prefix_len = writer.len;
 	store_scan_init(&facts->scan, facts->store, SPACE_KEYS, writer_bytes(&writer));
 	facts->is_scanning = true;
-	facts->seen = facts->store->fingerprint;
+	if (!is_early)
+		facts->seen = facts->store->fingerprint;
 }
 
 /* False at the end. */
@@ -146,21 +149,23 @@ void
 facts_tick(struct facts *facts, struct now now)
 {
 	uint64_t id = facts->members->self->short_id;
+	bool is_early = facts->former != 0 && now.mono_us < facts->former_at_us;
 
-	/* This node has just drawn another id. That does not shorten the wait for a
-	 * node with the former one. */
-	if (facts->id_seen != id &&
-		(facts->former == 0 || now.mono_us >= facts->former_at_us))
+	/* This node has just drawn another id. */
+	if (facts->id_seen != id)
 		facts->look_at_us = now.mono_us;
 	facts->id_seen = id;
 	if (now.mono_us < facts->look_at_us)
 		return;
 	if (!facts->is_scanning && facts->seen != facts->store->fingerprint)
-		begin(facts);
+		begin(facts, is_early);
 	for (int i = 0; i < BATCH_COUNT && facts->is_scanning; i++)
 		facts->is_scanning = look_at_next(facts, now);
-	if (!facts->is_scanning)
-		facts->look_at_us = now.mono_us + LOOK_INTERVAL_US;
+	if (facts->is_scanning)
+		return;
+	facts->look_at_us = now.mono_us + LOOK_INTERVAL_US;
+	if (is_early && facts->look_at_us > facts->former_at_us)
+		facts->look_at_us = facts->former_at_us;
 }
 
 uint64_t
