@@ -42,17 +42,17 @@ node_state_read(struct node_state *state, const json_t *status)
 {
 	const json_t *node = json_object_get(status, "node");
 	bool is_synced = flag_or(status, "synced", false);
+	bool matches_peer = is_synced && count_of(status, "agree") > 0;
 
 	/* The defaults are the closest that release 0.2 reports. */
 	*state = (struct node_state){
 		.is_initialized = flag_or(status, "initialized", is_synced),
 		.is_synced = is_synced,
-		.is_from_peer = flag_or(status, "synced_from_peer",
-			is_synced && count_of(status, "agree") > 0),
+		.is_from_peer = flag_or(status, "synced_from_peer", matches_peer),
 		.is_isolated =
 			flag_or(status, "stale", false) ||
 			count_of(json_object_get(status, "members"), "alive") <= 1,
-		.matches_peer = is_synced && count_of(status, "agree") > 0,
+		.matches_peer = matches_peer,
 		.has_tombstones = count_of(status, "tombstones") > 0,
 	};
 	snprintf(state->id, sizeof(state->id), "%s",
