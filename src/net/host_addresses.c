@@ -15,6 +15,17 @@ is_link_local(const struct address *address)
 	       (address->ip[1] & 0xc0) == 0x80;
 }
 
+/* An address with a label is listed as "eth0:1". */
+static bool
+is_on_interface(const struct ifaddrs *one, const char *name)
+{
+	size_t len = strlen(name);
+
+	return len == 0 ||
+	       (strncmp(one->ifa_name, name, len) == 0 &&
+		       (one->ifa_name[len] == '\0' || one->ifa_name[len] == ':'));
+}
+
 /* Returns an address of an interface, or none if others cannot reach it. */
 static struct address
 address_of(const struct ifaddrs *one, const struct endpoint *bind)
@@ -22,8 +33,7 @@ address_of(const struct ifaddrs *one, const struct endpoint *bind)
 	struct address address = {0};
 
 	if (one->ifa_addr != NULL && (one->ifa_flags & IFF_UP) != 0 &&
-		(bind->interface[0] == '\0' ||
-			strcmp(bind->interface, one->ifa_name) == 0))
+		is_on_interface(one, bind->interface))
 		address = sockaddr_address(one->ifa_addr);
 	if (address_is_loopback(&address) || is_link_local(&address) ||
 		address.family > bind->address.family)

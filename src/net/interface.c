@@ -17,7 +17,9 @@ static int
 open_changes(void)
 {
 	const struct sockaddr_nl links = {
-		.nl_family = AF_NETLINK, .nl_groups = RTMGRP_LINK};
+		.nl_family = AF_NETLINK,
+		.nl_groups = RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR,
+	};
 	int fd = socket(
 		AF_NETLINK, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, NETLINK_ROUTE);
 
@@ -39,6 +41,8 @@ on_changed(evutil_socket_t fd, short what, void *context)
 	while (recv(fd, message, sizeof(message), 0) > 0)
 		continue;
 	event_remove_timer(interface->changed);
+	if (interface->refresh != NULL)
+		interface->refresh(interface->context);
 	index = if_nametoindex(interface->name);
 	if (index == interface->index)
 		return;
@@ -64,6 +68,8 @@ interface_watch(struct interface *interface, struct event_base *base)
 	interface->changed =
 		event_new(base, fd, EV_READ | EV_PERSIST, on_changed, interface);
 	event_add(interface->changed, NULL);
+	if (interface->refresh != NULL)
+		interface->refresh(interface->context);
 	interface->index = if_nametoindex(interface->name);
 	return interface->index == 0 || interface->start(interface->context);
 }

@@ -12,12 +12,16 @@
 #include "base/buffer.h"
 #include "base/mem.h"
 #include "net/sockaddr.h"
+#include "net/host_addresses.h"
 #include "net/interface.h"
 #include "net/packet_info.h"
 #include "net/socket.h"
 
 /* The system may give less. */
 #define SOCKET_BUFFER_SIZE (4 * 1024 * 1024)
+
+/* How many addresses of a named interface are kept track of. */
+#define OWN_COUNT_MAX 16
 
 /* What recvmmsg() fills. */
 struct inbox {
@@ -51,6 +55,8 @@ struct udp {
 	struct event_base *base;
 	struct endpoint bind;
 	struct interface interface;
+	struct address own[OWN_COUNT_MAX]; /* those of a named interface */
+	size_t own_count;
 	struct event *readable;
 	struct event *writable;
 	struct address address;
@@ -243,13 +249,30 @@ on_writable(evutil_socket_t socket, short what, void *context)
 	udp_flush(udp);
 }
 
+/* An interface without an address borrows that of another one. Peers would keep using
+ * it as long as answers come from there, also when the interface has its own. */
+static bool
+is_borrowed(const struct udp *udp, struct address address)
+{
+	bool has_own = false;
+
+	address.port = udp->bind.address.port;
+	for (size_t i = 0; i < udp->own_count; i++) {
+		if (address_equal(&udp->own[i], &address))
+			return false;
+		has_own |= udp->own[i].family == address.family;
+	}
+	return has_own && udp->own_count < OWN_COUNT_MAX;
+}
+
 /* The address that a peer has sent to now, for the answer to leave from: a firewall may
  * let no other one through. */
 static struct address
 find_asked(const struct udp *udp, const struct address *peer)
 {
 	for (size_t i = 0; i < udp->inbox.count; i++)
-		if (address_equal(&udp->inbox.datagrams[i].peer, peer))
+		if (address_equal(&udp->inbox.datagrams[i].peer, peer) &&
+			!is_borrowed(udp, udp->inbox.asked[i]))
 			return udp->inbox.asked[i];
 	return (struct address){0};
 }
@@ -312,6 +335,14 @@ stop(void *context)
 	udp->waiting = false;
 }
 
+static void
+refresh(void *context)
+{
+	struct udp *udp = context;
+
+	udp->own_count = host_addresses(&udp->bind, udp->own, OWN_COUNT_MAX);
+}
+
 enum err
 udp_new(struct event_base *base, const struct endpoint *bind,
 	udp_receive_handler handler, void *context, struct udp **ret_udp)
@@ -330,6 +361,7 @@ udp_new(struct event_base *base, const struct endpoint *bind,
 		.name = udp->bind.interface,
 		.start = start,
 		.stop = stop,
+		.refresh = refresh,
 		.context = udp,
 	};
 	if (!interface_watch(&udp->interface, base)) {
