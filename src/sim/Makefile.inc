@@ -14,6 +14,7 @@ libsim_la_SOURCES = \
 	src/sim/death_check.c src/sim/death_check.h \
 	src/sim/disk.c src/sim/disk.h \
 	src/sim/history.c src/sim/history.h \
+	src/sim/history_check.c src/sim/history_parts.h \
 	src/sim/init_check.c src/sim/init_check.h \
 	src/sim/ledger.c src/sim/ledger.h \
 	src/sim/link.c src/sim/link.h \

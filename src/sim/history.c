@@ -13,38 +13,32 @@
 #include "gossip/state/store.h"
 #include "gossip/types.h"
 #include "sim/disk.h"
+#include "sim/history_parts.h"
 #include "sim/recording.h"
 #include "sim/workload.h"
 #include "sim/world.h"
 #include "wire/header.h"
 #include "wire/record.h"
 
-/* Hosts drop an expired value at slightly different times, so it is not compared in its
- * last thousandth, nor in its last seconds. */
-#define FADE_SHARE 1000
-#define FADE_MS (3 * SECOND_MS)
-
 /* --- keys --- */
 
-/* Reports a broken rule. Returns false. */
-static bool
-fail(struct history *history, const struct host *host, unsigned key, const char *what)
+bool
+history_fail(struct history *history, const struct host *host, unsigned key,
+	const char *what)
 {
 	snprintf(history->fault, sizeof(history->fault), "%s on %s %s",
 		history->names[key], host->name, what);
 	return false;
 }
 
-static uint64_t
-time_us(const struct history *history)
+uint64_t
+history_time_us(const struct history *history)
 {
 	return history->world->network.now_us;
 }
 
-/* Reads a key on a host, facts of dead nodes only if `hidden`. False when there is no
- * value. */
-static bool
-read_key(const struct history *history, const struct host *host, unsigned key,
+bool
+history_read(const struct history *history, const struct host *host, unsigned key,
 	bool hidden, struct item *ret_item)
 {
 	return node_get(host->node, bytes_of_string(history->names[key]), hidden,
@@ -73,9 +67,8 @@ history_fini(struct history *history)
 	free(history->shown);
 }
 
-/* By stamp, then hash. */
-static int
-compare(struct version a, struct version b)
+int
+history_compare(struct version a, struct version b)
 {
 	if (a.stamp != b.stamp)
 		return a.stamp < b.stamp ? -1 : 1;
@@ -84,26 +77,23 @@ compare(struct version a, struct version b)
 
 /* --- lifetimes --- */
 
-static uint64_t
-end_us(const struct entry *entry)
+uint64_t
+entry_end_us(const struct entry *entry)
 {
 	return entry->written_us + entry->life_us;
 }
 
-/* Whether the write is a delete, or may have expired somewhere. */
-static bool
-may_be_gone(const struct history *history, const struct entry *entry)
+bool
+entry_may_be_gone(const struct history *history, const struct entry *entry)
 {
 	return entry->deletes ||
 	       (entry->life_us != 0 &&
-		       time_us(history) + entry->early_us + HISTORY_MARGIN_US >=
-			       end_us(entry));
+		       history_time_us(history) + entry->early_us + HISTORY_MARGIN_US >=
+			       entry_end_us(entry));
 }
 
-/* The number of the write to a key that has that version; 0 when nobody made it. A
- * tombstone has its stamp alone. */
-static size_t
-find_entry(const struct history *history, unsigned key, struct version version)
+size_t
+history_find(const struct history *history, unsigned key, struct version version)
 {
 	size_t number = history->last[key];
 
@@ -112,7 +102,8 @@ find_entry(const struct history *history, unsigned key, struct version version)
 
 		if (entry->version.stamp == version.stamp &&
 			(entry->version.hash == version.hash ||
-				(version.hash == 0 && may_be_gone(history, entry))))
+				(version.hash == 0 &&
+					entry_may_be_gone(history, entry))))
 			break;
 	}
 	return number;
@@ -124,7 +115,7 @@ static size_t
 find_value(const struct history *history, unsigned key, struct version version,
 	struct bytes value)
 {
-	size_t number = find_entry(history, key, version);
+	size_t number = history_find(history, key, version);
 
 	if (number != 0 || !workload_is_fact(key))
 		return number;
@@ -134,46 +125,11 @@ find_value(const struct history *history, unsigned key, struct version version,
 		       : 0;
 }
 
-/* Whether its tombstone may be gone as well, so that older values may come back. */
-static bool
-is_over(const struct history *history, const struct entry *entry)
-{
-	return may_be_gone(history, entry) &&
-	       time_us(history) + HISTORY_MARGIN_US >= entry->older_until_us;
-}
-
-/* Whether a value with a time to live should have gone by now on all hosts. */
-static bool
-is_late(const struct history *history, const struct entry *entry)
-{
-	return entry->life_us != 0 &&
-	       time_us(history) > end_us(entry) + entry->late_us + history->way_us +
-					  HISTORY_MARGIN_US;
-}
-
-/* The version of a write as nodes compare it: at equal stamps a value wins against a
- * tombstone. */
-static struct version
-version_of(const struct history *history, const struct entry *entry)
+struct version
+entry_version(const struct history *history, const struct entry *entry)
 {
 	return (struct version){entry->version.stamp,
-		may_be_gone(history, entry) ? 0 : entry->version.hash};
-}
-
-/* The highest version of a key for which that holds. */
-static struct version
-highest_version(const struct history *history, unsigned key,
-	bool (*holds)(const struct history *, const struct entry *))
-{
-	struct version highest = {0};
-
-	for (size_t i = history->last[key]; i != 0; i = history->entries[i].before) {
-		const struct entry *entry = &history->entries[i];
-
-		if (holds(history, entry) && compare(entry->version, highest) > 0)
-			highest = entry->version;
-	}
-	return highest;
+		entry_may_be_gone(history, entry) ? 0 : entry->version.hash};
 }
 
 /* How long a write keeps the value that it replaced from coming back. The tombstone of
@@ -183,16 +139,16 @@ static uint64_t
 older_until_us(const struct history *history, size_t replaced)
 {
 	const struct entry *entry = &history->entries[replaced];
-	uint64_t latest_us =
-		time_us(history) + history->world->settings.tombstone_life_ms * MS_US;
+	uint64_t latest_us = history_time_us(history) +
+			     history->world->settings.tombstone_life_ms * MS_US;
 	uint64_t until_us;
 
 	if (replaced == 0)
 		return 0;
 	if (entry->life_us == 0 && !entry->deletes)
 		return latest_us;
-	until_us = end_us(entry) > entry->older_until_us ? end_us(entry)
-							 : entry->older_until_us;
+	until_us = entry_end_us(entry) > entry->older_until_us ? entry_end_us(entry)
+							       : entry->older_until_us;
 	return until_us < latest_us ? until_us : latest_us;
 }
 
@@ -203,11 +159,12 @@ static void
 note(struct history *history, const struct host *host, const struct entry *entry)
 {
 	struct item item;
-	bool found = read_key(history, host, entry->key, true, &item);
+	bool found = history_read(history, host, entry->key, true, &item);
 
 	if (found == entry->deletes ||
-		(found && compare(item.version, entry->version) != 0))
-		fail(history, host, entry->key, "does not show what was just written");
+		(found && history_compare(item.version, entry->version) != 0))
+		history_fail(history, host, entry->key,
+			"does not show what was just written");
 	history->entries = mem_grow(history->entries, ++history->entry_count,
 		&history->entry_size, sizeof(*history->entries));
 	history->entries[history->entry_count] = *entry;
@@ -234,15 +191,15 @@ void
 history_write(struct history *history, struct host *host, struct prng *prng)
 {
 	struct entry entry = {
-		.written_us = time_us(history),
+		.written_us = history_time_us(history),
 		.key = workload_draw_key(host->index, prng),
 	};
 	size_t replaced = 0;
 	struct item item;
 
 	entry.before = history->last[entry.key];
-	if (read_key(history, host, entry.key, true, &item))
-		replaced = find_entry(history, entry.key, item.version);
+	if (history_read(history, host, entry.key, true, &item))
+		replaced = history_find(history, entry.key, item.version);
 	if (write_somehow(history, host, &entry, prng) != ERR_OK)
 		return;
 	entry.older_until_us = older_until_us(history, replaced);
@@ -251,9 +208,8 @@ history_write(struct history *history, struct host *host, struct prng *prng)
 
 /* --- losing --- */
 
-/* What a running host holds if it shows that item. */
-static struct holding
-holding_of(const struct history *history, const struct host *host, unsigned key,
+struct holding
+history_holding(const struct history *history, const struct host *host, unsigned key,
 	const struct item *item)
 {
 	uint64_t left_ms = item->expires_ms - host->node->now.wall_ms;
@@ -261,8 +217,9 @@ holding_of(const struct history *history, const struct host *host, unsigned key,
 	return (struct holding){
 		.entry = find_value(history, key, item->version, item->value),
 		.stands = true,
-		.ends_us =
-			item->expires_ms == 0 ? 0 : time_us(history) + left_ms * MS_US,
+		.ends_us = item->expires_ms == 0
+				   ? 0
+				   : history_time_us(history) + left_ms * MS_US,
 	};
 }
 
@@ -280,8 +237,8 @@ look_at(const struct history *history, const struct host *host, unsigned key)
 		if (!view.deleted)
 			version.hash = record_hash(
 				&view, header_cluster(host->settings.cluster));
-	} else if (read_key(history, host, key, true, &item)) {
-		return holding_of(history, host, key, &item);
+	} else if (history_read(history, host, key, true, &item)) {
+		return history_holding(history, host, key, &item);
 	} else {
 		version.stamp = store_stamp(
 			&host->node->store, &(struct record_view){.key = name});
@@ -299,10 +256,8 @@ history_look(struct history *history)
 				look_at(history, history->world->hosts[i], key);
 }
 
-/* Whether the host keeps its copy of a write until that is replaced or expires. An
- * excused fact may be that of a former node of the host. */
-static bool
-is_keeper(const struct history *history, size_t host, size_t number)
+bool
+history_is_keeper(const struct history *history, size_t host, size_t number)
 {
 	const struct entry *entry = &history->entries[number];
 
@@ -319,7 +274,7 @@ is_intact(const struct history *history, const struct holding *holding)
 	return holding->stands &&
 	       (holding->ends_us == 0 ||
 		       holding->ends_us + entry->early_us + HISTORY_MARGIN_US >=
-			       end_us(entry));
+			       entry_end_us(entry));
 }
 
 /* Whether any host but one had the write when history_look() was called last: its
@@ -335,7 +290,7 @@ is_held(const struct history *history, size_t number, const struct host *except,
 
 		if (history->world->hosts[i] != except && holding->entry == number &&
 			(!intact || is_intact(history, holding)) &&
-			is_keeper(history, i, number))
+			history_is_keeper(history, i, number))
 			return true;
 	}
 	return false;
@@ -368,10 +323,11 @@ history_age(struct history *history, const struct host *host)
 static void
 excuse_key(struct history *history, unsigned key, size_t lost)
 {
-	struct version version = version_of(history, &history->entries[lost]);
+	struct version version = entry_version(history, &history->entries[lost]);
 
 	for (size_t i = history->last[key]; i != 0; i = history->entries[i].before)
-		if (compare(version_of(history, &history->entries[i]), version) <= 0 &&
+		if (history_compare(entry_version(history, &history->entries[i]),
+			    version) <= 0 &&
 			!is_held(history, i, NULL, false))
 			history->entries[i].excused = true;
 }
@@ -407,194 +363,4 @@ history_lose(struct history *history, const struct host *host)
 		if (!is_held(history, number, NULL, false))
 			excuse_key(history, key, number);
 	}
-}
-
-/* --- at any time --- */
-
-/* Whether the value has expired on this host, earlier than elsewhere because of a wrong
- * clock at a restart, and its tombstone is not needed any more. */
-static bool
-has_expired_early(const struct history *history, const struct holding *held)
-{
-	const struct entry *entry = &history->entries[held->entry];
-	uint64_t now_us = time_us(history) + HISTORY_MARGIN_US;
-
-	return held->ends_us != 0 && now_us >= held->ends_us &&
-	       now_us + entry->aged_us >= end_us(entry) &&
-	       now_us >= entry->older_until_us;
-}
-
-static bool
-follow_key(struct history *history, const struct host *host, unsigned key)
-{
-	struct holding *held = &history->held[host->index][key];
-	const struct sighting *shown = &history->shown[host->index][key];
-	struct version before;
-	size_t number;
-
-	/* Facts of dead nodes are not checked, since any version may be held. */
-	if (!shown->is_there)
-		return true;
-	number = find_entry(history, key, shown->item.version);
-	if (number == 0)
-		return true;
-	if (is_late(history, &history->entries[number]) && !host->stalled)
-		return fail(history, host, key, "is there after its time");
-	before = version_of(history, &history->entries[held->entry]);
-	if (held->entry != 0 && compare(shown->item.version, before) < 0 &&
-		compare(before, highest_version(history, key, is_over)) > 0 &&
-		!has_expired_early(history, held) &&
-		is_keeper(history, host->index, held->entry))
-		return fail(history, host, key, "has gone back");
-	*held = holding_of(history, host, key, &shown->item);
-	return true;
-}
-
-/* --- equal fingerprints --- */
-
-/* Whether the value expires soon on that host. */
-static bool
-fades(const struct history *history, const struct host *host, unsigned key,
-	const struct item *item)
-{
-	uint64_t now_ms = host->node->now.wall_ms;
-	size_t number = find_entry(history, key, item->version);
-	uint64_t life_ms = history->entries[number].life_us / MS_US;
-
-	return item->expires_ms != 0 &&
-	       (number == 0 ||
-		       item->expires_ms < now_ms + FADE_MS + life_ms / FADE_SHARE);
-}
-
-static bool
-is_same(const struct sighting *a, const struct sighting *b)
-{
-	return a->is_there == b->is_there &&
-	       a->item.version.stamp == b->item.version.stamp &&
-	       bytes_equal(a->item.value, b->item.value);
-}
-
-static bool
-compare_hosts(struct history *history, const struct host *a, const struct host *b)
-{
-	for (unsigned key = 0; key < HISTORY_KEY_COUNT; key++) {
-		const struct sighting *first = &history->shown[a->index][key];
-		const struct sighting *second = &history->shown[b->index][key];
-
-		if (!is_same(first, second) && !fades(history, a, key, &first->item) &&
-			!fades(history, b, key, &second->item))
-			return fail(history, a, key,
-				"differs where fingerprints are equal");
-	}
-	return true;
-}
-
-/* Compares a host with the next one that has the same fingerprint. */
-static bool
-compare_with_next(struct history *history, const struct host *host)
-{
-	for (size_t i = host->index + 1; i < history->world->count; i++) {
-		const struct host *next = history->world->hosts[i];
-
-		if (next->node != NULL &&
-			next->node->store.fingerprint == host->node->store.fingerprint)
-			return compare_hosts(history, host, next);
-	}
-	return true;
-}
-
-static void
-read_all(struct history *history, const struct host *host)
-{
-	for (unsigned key = 0; key < HISTORY_KEY_COUNT; key++) {
-		struct sighting *shown = &history->shown[host->index][key];
-
-		*shown = (struct sighting){0};
-		shown->is_there = host->node != NULL &&
-				  read_key(history, host, key, false, &shown->item);
-	}
-}
-
-bool
-history_check(struct history *history)
-{
-	for (size_t i = 0; i < history->world->count; i++)
-		read_all(history, history->world->hosts[i]);
-	for (size_t i = 0; i < history->world->count; i++) {
-		const struct host *host = history->world->hosts[i];
-
-		if (host->node == NULL)
-			continue;
-		for (unsigned key = 0; key < HISTORY_KEY_COUNT; key++)
-			if (!follow_key(history, host, key))
-				return false;
-		if (!compare_with_next(history, host))
-			return false;
-	}
-	return true;
-}
-
-/* --- the end --- */
-
-/* Whether a newer write than this version must stand. */
-static bool
-is_outdone(const struct history *history, unsigned key, struct version version)
-{
-	struct version floor = highest_version(history, key, is_over);
-
-	for (size_t i = history->last[key]; i != 0; i = history->entries[i].before) {
-		const struct entry *entry = &history->entries[i];
-		struct version above = version_of(history, entry);
-
-		if (!entry->excused && compare(above, version) > 0 &&
-			compare(above, floor) > 0)
-			return true;
-	}
-	return false;
-}
-
-/* A fact that its host has lost can still win by its timestamp, and then end: because
- * the others no longer know its node, or because the owner overwrites it with an older
- * value of its own that has a TTL. Writes with lower timestamps are gone with it. */
-static bool
-may_have_ended(const struct history *history, const struct entry *entry)
-{
-	return may_be_gone(history, entry) ||
-	       (entry->excused && workload_is_fact(entry->key));
-}
-
-static bool
-check_key(struct history *history, const struct host *host, unsigned key)
-{
-	struct item item;
-	size_t number;
-
-	if (!read_key(history, host, key, !workload_is_fact(key), &item))
-		return !is_outdone(history, key,
-			       highest_version(history, key, may_have_ended)) ||
-		       fail(history, host, key, "is gone");
-	number = find_entry(history, key, item.version);
-	/* A renamed host takes over the facts of its former name. */
-	if (number == 0 &&
-		(!workload_is_fact(key) || workload_number(item.value) == 0 ||
-			workload_number(item.value) > history->entry_count))
-		return fail(history, host, key, "is what nobody wrote");
-	/* Hosts may differ while a value expires. */
-	return may_be_gone(history, &history->entries[number]) ||
-	       !is_outdone(history, key, item.version) ||
-	       fail(history, host, key, "is back, or older than what was written");
-}
-
-bool
-history_check_end(struct history *history)
-{
-	/* All hosts have the same, so each key is looked at on one. */
-	for (unsigned key = 0; key < HISTORY_KEY_COUNT; key++) {
-		size_t index = workload_is_fact(key) ? workload_owner(key) : 0;
-
-		if (index < history->world->count &&
-			!check_key(history, history->world->hosts[index], key))
-			return false;
-	}
-	return history_check(history);
 }
