@@ -10,6 +10,7 @@
 #include "base/now.h"
 #include "gossip/node_parts.h"
 #include "gossip/request.h"
+#include "gossip/state/owners.h"
 #include "gossip/state/store.h"
 #include "gossip/types.h"
 #include "sim/disk.h"
@@ -193,6 +194,7 @@ history_write(struct history *history, struct host *host, struct prng *prng)
 	struct entry entry = {
 		.written_us = history_time_us(history),
 		.key = workload_draw_key(host->index, prng),
+		.writer = host->node->members.self->short_id,
 	};
 	size_t replaced = 0;
 	struct item item;
@@ -296,28 +298,6 @@ is_held(const struct history *history, size_t number, const struct host *except,
 	return false;
 }
 
-/* A host that expires a value too early gets it back from others that still have it.
- * Until it reaches them, it may have an older one from somebody else. */
-void
-history_age(struct history *history, const struct host *host)
-{
-	for (unsigned key = 0; key < HISTORY_KEY_COUNT; key++) {
-		struct holding *held = &history->held[host->index][key];
-		struct entry *entry = &history->entries[held->entry];
-
-		if (held->entry == 0 || entry->life_us == 0)
-			continue;
-		if (host->aged_ms < 0)
-			entry->late_us += (uint64_t)-host->aged_ms * MS_US;
-		else if (!is_held(history, held->entry, host, true))
-			entry->early_us += (uint64_t)host->aged_ms * MS_US;
-		if (host->aged_ms > 0) {
-			entry->aged_us += (uint64_t)host->aged_ms * MS_US;
-			*held = (struct holding){0};
-		}
-	}
-}
-
 /* Excuses a write that was lost and all older ones, since the lost write had replaced
  * those. */
 static void
@@ -362,5 +342,46 @@ history_lose(struct history *history, const struct host *host)
 				history->entries[number].aged_us;
 		if (!is_held(history, number, NULL, false))
 			excuse_key(history, key, number);
+	}
+}
+
+/* A host whose clock is far ahead at its start forgets the members that were gone, and
+ * drops their facts. */
+static bool
+has_dropped_fact(const struct history *history, const struct host *host, size_t number)
+{
+	const struct entry *entry = &history->entries[number];
+
+	return host->aged_ms > 0 && workload_is_fact(entry->key) &&
+	       entry->writer != host->node->members.self->short_id &&
+	       owners_find(&host->node->store.owners, entry->writer) == NULL;
+}
+
+/* A host that expires a value too early gets it back from others that still have it.
+ * Until it reaches them, it may have an older one from somebody else. */
+void
+history_age(struct history *history, const struct host *host)
+{
+	for (unsigned key = 0; key < HISTORY_KEY_COUNT; key++) {
+		struct holding *held = &history->held[host->index][key];
+		struct entry *entry = &history->entries[held->entry];
+
+		if (held->entry != 0 && has_dropped_fact(history, host, held->entry)) {
+			size_t number = held->entry;
+
+			*held = (struct holding){0};
+			if (!is_held(history, number, NULL, false))
+				excuse_key(history, key, number);
+		}
+		if (held->entry == 0 || entry->life_us == 0)
+			continue;
+		if (host->aged_ms < 0)
+			entry->late_us += (uint64_t)-host->aged_ms * MS_US;
+		else if (!is_held(history, held->entry, host, true))
+			entry->early_us += (uint64_t)host->aged_ms * MS_US;
+		if (host->aged_ms > 0) {
+			entry->aged_us += (uint64_t)host->aged_ms * MS_US;
+			*held = (struct holding){0};
+		}
 	}
 }

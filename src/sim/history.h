@@ -33,7 +33,8 @@
  *
  * A host drops the facts of a member that it forgets. So where members are forgotten,
  * only the owner's copy of a fact counts: the fact is excused when its owner loses it,
- * and any other copy may go back.
+ * and any other copy may go back. In other runs that happens only when a host starts
+ * with its clock far ahead, and counts as the loss of that copy.
  */
 
 #define HISTORY_FAULT_SIZE 160
@@ -45,6 +46,7 @@
 struct entry {
 	struct version version;
 	unsigned key;
+	uint64_t writer; /* short id */
 	bool deletes;
 	bool excused;
 	uint64_t written_us;

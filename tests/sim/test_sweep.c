@@ -12,10 +12,15 @@
  * its own, because a seed gives another run when the protocol changes. */
 static const uint64_t known_seeds[] = {100328, 900103, 900107, 900369, 900493};
 
-/* Seeds with the operator in which the checks must not report a fault: a renamed node
- * writes large facts again as the idle time begins, a value expires early, a stream
- * ends before it is connected, and a renamed node with a fact changes its id. */
-static const uint64_t sound_seeds[] = {2700786, 2702465, 2720187, 2742239};
+/* Seeds with the operator in which the checks must not report a fault. */
+static const uint64_t sound_seeds[] = {
+	2700786, /* a renamed node writes large facts again as the idle time begins */
+	2702465, /* a value expires early */
+	2720187, /* a stream ends before it is connected */
+	2742239, /* a renamed node with a fact changes its id */
+	2740691, /* a wrong clock drops the last copy of a dead member's fact */
+	2741270, /* the same with one of several copies */
+};
 
 static void
 expect_healing(uint64_t seed, bool no_operator)
