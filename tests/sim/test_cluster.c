@@ -194,6 +194,49 @@ START_TEST(a_crashed_host_is_dead_for_all_and_comes_back_elsewhere)
 }
 END_TEST
 
+static bool
+knows_addresses(const struct world *world, const void *context)
+{
+	(void)context;
+	for (size_t i = 0; i < world->count; i++) {
+		struct member_view member;
+		size_t cursor = 0;
+
+		while (node_next_member(world->hosts[i]->node, &cursor, &member))
+			if (!address_equal(&member.address,
+				    &world->hosts[world_index(member.name)]->address))
+				return false;
+	}
+	return true;
+}
+
+/* Leaves a host as it is when a member has announced two addresses within a second:
+ * it had no time to compare the second, and knows two that do not answer. */
+static void
+miss_move(struct host *host, const struct host *moved)
+{
+	struct member *member =
+		members_find(&host->node->members, moved->node->members.self->short_id);
+
+	member->address.port += 1;
+	member->other = member->address;
+	member->other.port += 1;
+}
+
+/* Neither gets a packet from the other, and relays keep both alive. */
+START_TEST(two_hosts_that_missed_each_others_move_find_each_other)
+{
+	struct world *world = lossy_new(10, 0, 40);
+
+	world_run(world, 5 * SECOND_US);
+	miss_move(world->hosts[3], world->hosts[4]);
+	miss_move(world->hosts[4], world->hosts[3]);
+	ck_assert(world_run_until(world, knows_addresses, NULL, 30 * SECOND_US));
+	world_check(world);
+	world_free(world);
+}
+END_TEST
+
 static void
 split(struct world *world, unsigned sides)
 {
@@ -297,6 +340,7 @@ main(void)
 	tcase_add_test(tcase, at_ten_percent_loss_every_write_arrives);
 	tcase_add_test(tcase, writes_to_one_key_at_the_same_instant_end_equal);
 	tcase_add_test(tcase, a_crashed_host_is_dead_for_all_and_comes_back_elsewhere);
+	tcase_add_test(tcase, two_hosts_that_missed_each_others_move_find_each_other);
 	tcase_add_test(tcase, a_partition_heals_to_what_both_sides_wrote);
 	tcase_add_test(tcase, a_host_may_start_before_its_seed);
 	tcase_add_test(

@@ -100,8 +100,18 @@ ping_at(struct probes *probes, const struct probe *probe, const struct member *m
 	outbox_put(probes->outbox, address, &message);
 }
 
+/* The address that a member announces may have come too soon after another one to be
+ * compared, see routes_on_address(). Then it is neither of the two that are known. */
+static bool
+has_untried_address(const struct member *member)
+{
+	return !address_equal(&member->told[0], &member->address) &&
+	       !address_equal(&member->told[0], &member->other) &&
+	       !address_is_loopback(&member->told[0]);
+}
+
 /* A member that does not answer, or was never heard, is also pinged at its other
- * address. */
+ * addresses. */
 static void
 send_ping(struct probes *probes, const struct probe *probe)
 {
@@ -109,10 +119,13 @@ send_ping(struct probes *probes, const struct probe *probe)
 
 	if (!probe->is_there)
 		ping_at(probes, probe, member, &probe->address);
-	if (member == NULL || address_is_none(&member->other))
+	if (member == NULL)
 		return;
-	if (probe->indirect || probe->kind == PROBE_PATH || member->heard_us == 0)
+	if (!address_is_none(&member->other) &&
+		(probe->indirect || probe->kind == PROBE_PATH || member->heard_us == 0))
 		ping_at(probes, probe, member, &member->other);
+	if (probe->indirect && probe->kind != PROBE_PATH && has_untried_address(member))
+		ping_at(probes, probe, member, &member->told[0]);
 }
 
 static void
