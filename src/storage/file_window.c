@@ -24,13 +24,11 @@ file_window_fini(struct file_window *window)
 }
 
 const uint8_t *
-file_window_read(struct file_window *window, uint64_t at, size_t len)
+file_window_move(struct file_window *window, uint64_t at, size_t len)
 {
 	size_t wanted = len > window->ahead ? len : window->ahead;
 
 	assert(len > 0);
-	if (at >= window->at && at + len <= window->at + window->len)
-		return window->data + (size_t)(at - window->at);
 	if (window->size < wanted) {
 		free(window->data);
 		window->data = mem_resize(NULL, wanted, 1);

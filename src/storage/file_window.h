@@ -20,6 +20,16 @@ struct file_window {
 void file_window_init(struct file_window *window, int fd, size_t ahead);
 void file_window_fini(struct file_window *window);
 
+/* Fills the buffer from offset `at`, for file_window_read(). */
+const uint8_t *file_window_move(struct file_window *window, uint64_t at, size_t len);
+
 /* Returns `len` bytes from offset `at`, which are valid until the next call. Returns
- * NULL if the file ends before their end or cannot be read. */
-const uint8_t *file_window_read(struct file_window *window, uint64_t at, size_t len);
+ * NULL if the file ends before their end or cannot be read. A start calls this several
+ * times for each row. */
+static inline const uint8_t *
+file_window_read(struct file_window *window, uint64_t at, size_t len)
+{
+	if (at >= window->at && at + len <= window->at + window->len)
+		return window->data + (size_t)(at - window->at);
+	return file_window_move(window, at, len);
+}
