@@ -324,6 +324,16 @@ history_replace(struct history *history, const struct host *host)
 	}
 }
 
+/* No host is left to correct those that expire a value too early. The last intact copy
+ * may also have been replaced by a write that is now lost. */
+static void
+allow_early_ends(struct history *history, unsigned key)
+{
+	for (size_t i = history->last[key]; i != 0; i = history->entries[i].before)
+		if (!is_held(history, i, NULL, true))
+			history->entries[i].early_us = history->entries[i].aged_us;
+}
+
 void
 history_lose(struct history *history, const struct host *host)
 {
@@ -336,10 +346,7 @@ history_lose(struct history *history, const struct host *host)
 
 		if (number == 0)
 			continue;
-		/* No host is left to correct those that expire the value too early. */
-		if (!is_held(history, number, NULL, true))
-			history->entries[number].early_us =
-				history->entries[number].aged_us;
+		allow_early_ends(history, key);
 		if (!is_held(history, number, NULL, false))
 			excuse_key(history, key, number);
 	}
