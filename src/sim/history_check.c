@@ -6,7 +6,6 @@
 #include "base/now.h"
 #include "gossip/node_parts.h"
 #include "gossip/request.h"
-#include "gossip/state/store.h"
 #include "gossip/types.h"
 #include "sim/history_parts.h"
 #include "sim/workload.h"
