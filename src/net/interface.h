@@ -16,8 +16,7 @@ struct interface {
 	unsigned index;               /* of the interface, 0 while nothing runs */
 	bool (*start)(void *context); /* false when it fails: tried again in a second */
 	void (*stop)(void *context);  /* also called after a failure */
-	void (*refresh)(
-		void *context); /* its addresses may have changed; may be NULL */
+	void (*refresh)(void *context); /* after address changes; may be NULL */
 	void *context;
 	struct event *changed; /* some interface of the host */
 };

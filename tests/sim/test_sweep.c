@@ -20,8 +20,7 @@ static const uint64_t sound_seeds[] = {
 	2742239, /* a renamed node with a fact changes its id */
 	2740691, /* a wrong clock drops the last copy of a dead member's fact */
 	2741270, /* the same with one of several copies */
-	2757303, /* a lost write had replaced the last copy that has not expired early
-		  */
+	2757303, /* a lost write had replaced the last intact copy of a value */
 };
 
 static void
