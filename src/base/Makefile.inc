@@ -22,6 +22,7 @@ libbase_la_SOURCES = \
 	src/base/shares.c src/base/shares.h \
 	src/base/size.h \
 	src/base/table.c src/base/table.h \
+	src/base/text.c src/base/text.h \
 	src/base/thread.c src/base/thread.h \
 	src/base/timestamp.c src/base/timestamp.h \
 	src/base/tree.c src/base/tree.h \

@@ -17,6 +17,7 @@ UNIT_TESTS = \
 	tests/unit/test_budget \
 	tests/unit/test_buffer \
 	tests/unit/test_bytes \
+	tests/unit/test_text \
 	tests/unit/test_calls \
 	tests/unit/test_child \
 	tests/unit/test_cli \
@@ -278,6 +279,8 @@ tests_unit_test_budget_SOURCES = tests/unit/test_budget.c
 tests_unit_test_budget_LDADD = $(UNIT_CORE_LIBS)
 tests_unit_test_buffer_SOURCES = tests/unit/test_buffer.c
 tests_unit_test_buffer_LDADD = $(UNIT_BASE_LIBS)
+tests_unit_test_text_SOURCES = tests/unit/test_text.c
+tests_unit_test_text_LDADD = $(UNIT_BASE_LIBS)
 tests_unit_test_bytes_SOURCES = tests/unit/test_bytes.c
 tests_unit_test_bytes_LDADD = $(UNIT_BASE_LIBS)
 tests_unit_test_child_SOURCES = tests/unit/test_child.c

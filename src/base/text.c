@@ -1,0 +1,314 @@
+/* SPDX-License-Identifier: MIT */
+#include "base/text.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/mem.h"
+
+#define WRITER_WAIT_MS 3000
+
+/* --- characters --- */
+
+size_t
+text_char_len(const char *at)
+{
+	size_t len = *at != '\0' ? utf8_len(bytes_of(at, strnlen(at, 4))) : 0;
+
+	return len == 0 && *at != '\0' ? 1 : len;
+}
+
+/* A byte that is not UTF-8 stands for itself, as in Latin-1. */
+static uint32_t
+code_at(const char *at)
+{
+	size_t len = text_char_len(at);
+	uint32_t code = (uint8_t)at[0];
+
+	if (len > 1)
+		code &= 0x7fu >> len;
+	for (size_t i = 1; i < len; i++)
+		code = code << 6 | ((uint8_t)at[i] & 0x3fu);
+	return code;
+}
+
+static bool
+is_between(uint32_t code, uint32_t first, uint32_t last)
+{
+	return code >= first && code <= last;
+}
+
+static bool
+is_unicode_space(uint32_t code)
+{
+	return code == 0xa0 || code == 0xad || is_between(code, 0x2000, 0x200f) ||
+	       is_between(code, 0x2028, 0x202f) || is_between(code, 0x205f, 0x2069) ||
+	       code == 0x3000 || code == 0xfeff;
+}
+
+size_t
+text_line_end_len(const char *at)
+{
+	/* Converting a file to CRLF twice gives CR CR LF. */
+	size_t len = at[0] != '\r' ? 0 : at[1] != '\r' ? 1 : 2;
+
+	return at[len] == '\n' ? len + 1 : len > 0;
+}
+
+size_t
+text_space_len(const char *at)
+{
+	uint32_t code = code_at(at);
+
+	return code == ' ' || code == '\t' || is_unicode_space(code) ? text_char_len(at)
+								     : 0;
+}
+
+size_t
+text_curly_quote_len(const char *at)
+{
+	uint32_t code = code_at(at);
+	/* 0x91 to 0x94 are the quotation marks of Windows-1252. */
+	bool is_quote = is_between(code, 0x2018, 0x201f) || code == 0xab ||
+			code == 0xbb || is_between(code, 0x91, 0x94);
+
+	return is_quote ? text_char_len(at) : 0;
+}
+
+struct bytes
+text_next_line(const char **at)
+{
+	struct bytes line = bytes_of(*at, strcspn(*at, "\r\n"));
+
+	*at += line.len;
+	*at += text_line_end_len(*at);
+	return line;
+}
+
+void
+text_make_printable(char *string)
+{
+	const char *from = string;
+
+	while (*from != '\0') {
+		size_t len = text_char_len(from);
+		uint32_t code = code_at(from);
+
+		if (code < ' ' || is_between(code, 0x7f, 0x9f) ||
+			is_unicode_space(code) || (len == 1 && code >= 0x80)) {
+			*string++ = '?';
+		} else {
+			memmove(string, from, len);
+			string += len;
+		}
+		from += len;
+	}
+	*string = '\0';
+}
+
+/* --- decoding --- */
+
+/* Reports an error at the end of what has been decoded. */
+static enum err
+refuse(struct text *text, const char *name, const char *reason)
+{
+	const char *at = text->data;
+	size_t line = 1;
+
+	while (*(at += strcspn(at, "\r\n")) != '\0') {
+		at += text_line_end_len(at);
+		line++;
+	}
+	text->error = mem_format("%s:%zu: %s", name, line, reason);
+	return ERR_MALFORMED;
+}
+
+static void
+put_utf8(struct text *text, uint32_t code)
+{
+	static const uint8_t leads[] = {0x00, 0xc0, 0xe0, 0xf0};
+	int rest = (code >= 0x80) + (code >= 0x800) + (code >= 0x10000);
+
+	text->data[text->len++] = (char)(leads[rest] | code >> 6 * rest);
+	while (rest-- > 0)
+		text->data[text->len++] = (char)(0x80 | (code >> 6 * rest & 0x3f));
+}
+
+/* Returns 0 beyond the end. */
+static uint32_t
+utf16_unit(struct bytes raw, size_t offset, bool is_big_endian)
+{
+	if (offset + 2 > raw.len)
+		return 0;
+	return (uint32_t)raw.data[offset + !is_big_endian] << 8 |
+	       raw.data[offset + is_big_endian];
+}
+
+/* Without a byte order mark, UTF-16 shows in the NULs of two ASCII characters. */
+static bool
+is_utf16(struct bytes raw, bool is_big_endian)
+{
+	uint32_t first = utf16_unit(raw, 0, is_big_endian);
+	uint32_t second = utf16_unit(raw, 2, is_big_endian);
+
+	return first == 0xfeff ||
+	       (is_between(first, 1, 0x7f) && is_between(second, 1, 0x7f));
+}
+
+/* iconv(3) would need modules that small containers lack. */
+static bool
+decode_utf16(struct text *text, struct bytes raw, bool is_big_endian)
+{
+	size_t offset = utf16_unit(raw, 0, is_big_endian) == 0xfeff ? 2 : 0;
+
+	for (; offset < raw.len; offset += 2) {
+		uint32_t code = utf16_unit(raw, offset, is_big_endian);
+		uint32_t low = utf16_unit(raw, offset + 2, is_big_endian);
+
+		if (is_between(code, 0xd800, 0xdbff) &&
+			is_between(low, 0xdc00, 0xdfff)) {
+			code = 0x10000 + ((code - 0xd800) << 10) + (low - 0xdc00);
+			offset += 2;
+		} else if (code == 0 || is_between(code, 0xd800, 0xdfff)) {
+			return false;
+		}
+		put_utf8(text, code);
+	}
+	return true;
+}
+
+enum err
+text_decode(struct text *text, struct bytes raw, const char *name)
+{
+	/* Two bytes of UTF-16 become at most three. */
+	*text = (struct text){.data = mem_new(raw.len + raw.len / 2 + 1)};
+	if (bytes_has_prefix(raw, bytes_of("\xff\xfe\0\0", 4)) ||
+		bytes_has_prefix(raw, bytes_of("\0\0\xfe\xff", 4)))
+		return refuse(text, name, "this is UTF-32; save it as UTF-8");
+	if (is_utf16(raw, false) || is_utf16(raw, true))
+		return decode_utf16(text, raw, is_utf16(raw, true))
+			       ? ERR_OK
+			       : refuse(text, name, "invalid UTF-16; save it as UTF-8");
+	if (bytes_has_prefix(raw, bytes_of_string("\xef\xbb\xbf")))
+		raw = bytes_of(raw.data + 3, raw.len - 3);
+	if (raw.len > 0) {
+		text->len = strnlen((const char *)raw.data, raw.len);
+		memcpy(text->data, raw.data, text->len);
+	}
+	if (text->len < raw.len)
+		return refuse(text, name, "has a NUL byte, so it is not a text file");
+	return ERR_OK;
+}
+
+void
+text_fini(struct text *text)
+{
+	if (text->data != NULL)
+		explicit_bzero(text->data, text->len);
+	free(text->data);
+	free(text->error);
+	*text = (struct text){0};
+}
+
+/* --- reading --- */
+
+static enum err
+fail(struct text *text, const char *name, const char *reason, enum err err)
+{
+	*text = (struct text){
+		.data = mem_new(1),
+		.error = mem_format("%s: %s", name, reason),
+	};
+	return err;
+}
+
+/* Returns the number of bytes, which is less than `size` only at the end, or -1. */
+static ssize_t
+read_fully(int fd, uint8_t *data, size_t size)
+{
+	size_t len = 0;
+
+	while (len < size) {
+		ssize_t got = read(fd, data + len, size - len);
+
+		if (got == 0)
+			break;
+		if (got > 0)
+			len += (size_t)got;
+		else if (errno == EAGAIN)
+			(void)poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, -1);
+		else if (errno != EINTR)
+			return -1;
+	}
+	return (ssize_t)len;
+}
+
+static enum err
+refuse_size(struct text *text, const char *name, size_t size_max)
+{
+	bool is_mib = size_max % (1 << 20) == 0;
+
+	free(text->error);
+	text->error = mem_format("%s: larger than %zu%s", name,
+		size_max >> (is_mib ? 20 : 10), is_mib ? "MiB" : "KiB");
+	return ERR_TOO_LARGE;
+}
+
+enum err
+text_read(struct text *text, int fd, const char *name, size_t size_max)
+{
+	uint8_t *raw = mem_new(size_max + 1);
+	ssize_t len = read_fully(fd, raw, size_max + 1);
+	size_t used = len >= 0 && (size_t)len <= size_max ? (size_t)len : size_max;
+	enum err err = len < 0 ? fail(text, name, strerror(errno), ERR_IO)
+			       : text_decode(text, bytes_of(raw, used), name);
+
+	if (len > (ssize_t)size_max)
+		err = refuse_size(text, name, size_max);
+	explicit_bzero(raw, used);
+	free(raw);
+	return err;
+}
+
+/* Returns whether this is a FIFO that has stayed silent. Until a writer opens it,
+ * read(2) would report the end of the file. */
+static bool
+await_writer(int fd)
+{
+	struct pollfd readable = {.fd = fd, .events = POLLIN};
+	struct stat status;
+
+	return fstat(fd, &status) == 0 && S_ISFIFO(status.st_mode) &&
+	       poll(&readable, 1, WRITER_WAIT_MS) <= 0;
+}
+
+enum err
+text_read_file(struct text *text, const char *path, size_t size_max)
+{
+	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
+	bool is_silent;
+	enum err err;
+
+	if (fd < 0) {
+		err = errno == ENOENT   ? ERR_NOT_FOUND
+		      : errno == EACCES ? ERR_DENIED
+					: ERR_IO;
+		return fail(text, path, strerror(errno), err);
+	}
+	is_silent = await_writer(fd);
+	err = text_read(text, fd, path, size_max);
+	/* A writer that was merely slow has left a hangup. */
+	if (err == ERR_OK && is_silent && text->len == 0 &&
+		poll(&(struct pollfd){.fd = fd}, 1, 0) == 0) {
+		text_fini(text);
+		err = fail(text, path, "no process writes to this FIFO", ERR_TIMEOUT);
+	}
+	close(fd);
+	return err;
+}

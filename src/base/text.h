@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "base/bytes.h"
+#include "base/err.h"
+
+/*
+ * Reads small texts that people edit or paste: configuration, keys, invitations.
+ *
+ * A byte order mark is removed and UTF-16 is converted to UTF-8. Other bytes are kept,
+ * valid UTF-8 or not, because a comment or a path may be in any encoding. Parsers
+ * recognize line ends and white space with the functions at the end.
+ */
+struct text {
+	char *data; /* a string; after an error, what precedes the error */
+	size_t len;
+	char *error; /* NULL, or "name: reason" or "name:line: reason" */
+};
+
+/* Each of the following three initializes `text`, also if it fails; call text_fini().
+ * `name` is for the error message. */
+
+/* Returns ERR_MALFORMED for a NUL, damaged UTF-16, or UTF-32. */
+MUST_CHECK enum err text_decode(struct text *text, struct bytes raw, const char *name);
+
+/* Reads to the end of the file, but at most one byte more than `size_max`. Returns
+ * ERR_TOO_LARGE, ERR_IO, or an error of text_decode(). */
+MUST_CHECK enum err text_read(
+	struct text *text, int fd, const char *name, size_t size_max);
+
+/* As text_read(). Also returns ERR_NOT_FOUND, ERR_DENIED, and ERR_TIMEOUT for a FIFO
+ * that no process opens for writing within a few seconds. */
+MUST_CHECK enum err text_read_file(
+	struct text *text, const char *path, size_t size_max);
+
+/* Wipes the data, which may be secret. */
+void text_fini(struct text *text);
+
+/* --- characters; `at` points to the start of one, in a string --- */
+
+/* Returns the length of the character: 0 at the end, and 1 for invalid UTF-8. */
+size_t text_char_len(const char *at);
+
+/* Returns the length of the line end (LF, CRLF or CR), or 0 if there is none. */
+size_t text_line_end_len(const char *at);
+
+/* Returns the length of the space, tab, no-break space, other Unicode space or
+ * zero-width character, or 0 if there is none. */
+size_t text_space_len(const char *at);
+
+/* Returns the length of the typographic quotation mark, or 0 if there is none. */
+size_t text_curly_quote_len(const char *at);
+
+/* Returns the line at `*at` without its line end, and advances to the next one. */
+struct bytes text_next_line(const char **at);
+
+/* Replaces control characters, invisible characters and invalid UTF-8 with "?". */
+void text_make_printable(char *string);
