@@ -32,6 +32,7 @@ libdaemon_la_SOURCES = \
 	src/daemon/key_history.c src/daemon/key_history.h \
 	src/daemon/key_retirement.c src/daemon/key_retirement.h \
 	src/daemon/keys.c src/daemon/keys.h \
+	src/daemon/keys_check.c \
 	src/daemon/log.c src/daemon/log.h \
 	src/daemon/memory.c src/daemon/memory.h \
 	src/daemon/notices.c src/daemon/notices.h \

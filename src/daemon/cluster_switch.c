@@ -298,6 +298,33 @@ switch_finish(const char *directory)
 	return err;
 }
 
+enum err
+switch_check(
+	const char *directory, char **ret_key_path, char reason[STORAGE_REASON_SIZE])
+{
+	json_t *record;
+
+	if (!exists_in(directory, COMMIT_FILE))
+		return ERR_OK;
+	errno = 0;
+	record = read_record(directory, COMMIT_FILE);
+	if (record == NULL) {
+		enum err err = errno == EACCES ? ERR_DENIED : ERR_MALFORMED;
+
+		explain(reason, "cannot read %s/" COMMIT_FILE, directory);
+		return err;
+	}
+	if (key_name_of(record) != NULL) {
+		char *staged = mem_format("%s" STAGED, key_name_of(record));
+
+		if (exists_in(directory, staged))
+			*ret_key_path = path_in(directory, staged);
+		free(staged);
+	}
+	json_decref(record);
+	return ERR_OK;
+}
+
 json_t *
 switch_read_join(const char *directory)
 {

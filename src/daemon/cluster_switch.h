@@ -47,6 +47,11 @@ MUST_CHECK enum err switch_commit(
  * is logged, the state must not be opened. */
 MUST_CHECK enum err switch_finish(const char *directory);
 
+/* Predicts switch_finish() without changing anything. If that would replace the key
+ * file, `ret_key_path` gets the path of the replacement; free() it. */
+MUST_CHECK enum err switch_check(
+	const char *directory, char **ret_key_path, char reason[STORAGE_REASON_SIZE]);
+
 /* Returns `join` of the last installed switch as a new reference, or NULL. */
 json_t *switch_read_join(const char *directory);
 

@@ -25,9 +25,9 @@ static const char heading[] = "# Who holds a key of this file can enter the clus
 
 /* Root may let a group read a file that it owns. */
 static enum err
-check_rights(
-	int fd, const char *path, enum key_file_permissions permissions, char *reason)
+check_rights(int fd, const struct key_file *file, char *reason)
 {
+	const char *path = file->path;
 	struct stat status;
 
 	if (fstat(fd, &status) != 0)
@@ -36,11 +36,11 @@ check_rights(
 		explain(reason, "the key file %s is not a file", path);
 		return ERR_INVALID;
 	}
-	if (status.st_uid != 0 && status.st_uid != geteuid()) {
+	if (status.st_uid != 0 && status.st_uid != file->uid) {
 		explain(reason,
 			"the key file %s belongs to another user (uid %ju), who knows "
 			"the keys; use: chown %ju %s",
-			path, (uintmax_t)status.st_uid, (uintmax_t)geteuid(), path);
+			path, (uintmax_t)status.st_uid, (uintmax_t)file->uid, path);
 		return ERR_INVALID;
 	}
 	if ((status.st_mode & S_IWOTH) != 0) {
@@ -50,14 +50,14 @@ check_rights(
 			path, (unsigned)status.st_mode & 07777, path);
 		return ERR_INVALID;
 	}
-	if (permissions == KEY_FILE_STRICT &&
+	if (file->permissions == KEY_FILE_STRICT &&
 		(status.st_mode & (status.st_uid == 0 ? 0027 : 0077)) != 0) {
 		explain(reason,
 			"others can read or write the key file %s (mode %04o); for a "
 			"secret mounted in a container, set "
 			"security.key_file_permissions = relaxed; otherwise, if nobody "
 			"did, use: chown %ju %s; chmod 600 %s",
-			path, (unsigned)status.st_mode & 07777, (uintmax_t)geteuid(),
+			path, (unsigned)status.st_mode & 07777, (uintmax_t)file->uid,
 			path, path);
 		return ERR_INVALID;
 	}
@@ -147,23 +147,25 @@ read_open(int fd, const char *path, struct keyring *keyring, char *reason)
 
 /* Root often owns a file that was copied by hand. */
 static enum err
-explain_closed(const char *path, char *reason)
+explain_closed(const struct key_file *file, char *reason)
 {
+	const char *path = file->path;
 	bool is_denied = errno == EACCES;
 	enum err err = explain_errno(reason, "open the key file", path);
 	size_t len = strlen(reason);
 	struct stat status;
 
-	if (is_denied && stat(path, &status) == 0 && status.st_uid != geteuid())
+	if (is_denied && stat(path, &status) == 0 && status.st_uid != file->uid)
 		snprintf(reason + len, STORAGE_REASON_SIZE - len, "; use: chown %ju %s",
-			(uintmax_t)geteuid(), path);
+			(uintmax_t)file->uid, path);
 	return err;
 }
 
 enum err
-key_file_read(const char *path, enum key_file_permissions permissions,
-	struct keyring *keyring, char reason[STORAGE_REASON_SIZE])
+key_file_read(const struct key_file *file, struct keyring *keyring,
+	char reason[STORAGE_REASON_SIZE])
 {
+	const char *path = file->path;
 	/* Something else than a file must not make the daemon wait. */
 	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
 	enum err err;
@@ -173,8 +175,8 @@ key_file_read(const char *path, enum key_file_permissions permissions,
 		return ERR_NOT_FOUND;
 	}
 	if (fd < 0)
-		return explain_closed(path, reason);
-	err = check_rights(fd, path, permissions, reason);
+		return explain_closed(file, reason);
+	err = check_rights(fd, file, reason);
 	if (err == ERR_OK)
 		err = read_open(fd, path, keyring, reason);
 	close(fd);

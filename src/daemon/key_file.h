@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
+#include <sys/types.h>
+
 #include "base/err.h"
 #include "storage/storage.h"
 
@@ -19,11 +21,16 @@ enum key_file_permissions {
 	KEY_FILE_RELAXED, /* anything but world-writable */
 };
 
+struct key_file {
+	const char *path;
+	enum key_file_permissions permissions;
+	uid_t uid; /* of the daemon */
+};
+
 /* Adds the keys in the file to the keyring. Returns ERR_NOT_FOUND if there is no file,
  * ERR_INVALID if it has no keys or the wrong owner or mode, ERR_IO or ERR_DENIED if it
  * cannot be read. */
-MUST_CHECK enum err key_file_read(const char *path,
-	enum key_file_permissions permissions, struct keyring *keyring,
+MUST_CHECK enum err key_file_read(const struct key_file *file, struct keyring *keyring,
 	char reason[STORAGE_REASON_SIZE]);
 
 /* Adds the keys in the text of such a file, which `path` names for messages. Returns

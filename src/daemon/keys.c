@@ -33,8 +33,8 @@
 
 /* --- opening --- */
 
-static void
-find_file(struct keys *keys)
+void
+keys_find_file(struct keys *keys)
 {
 	const char *configured = keys->conf->security.key_file;
 	const char *credentials = getenv("CREDENTIALS_DIRECTORY");
@@ -55,12 +55,17 @@ find_file(struct keys *keys)
 		keys->path = mem_format("%s/" FILE_NAME, keys->folder);
 }
 
-static enum err
-read_file(struct keys *keys, char *reason)
+enum err
+keys_read_file(struct keys *keys, uid_t uid, char reason[STORAGE_REASON_SIZE])
 {
-	return key_file_read(keys->path,
-		(enum key_file_permissions)keys->conf->security.key_file_permissions,
-		keys->keyring, reason);
+	const struct key_file file = {
+		.path = keys->path,
+		.permissions = (enum key_file_permissions)
+				       keys->conf->security.key_file_permissions,
+		.uid = uid,
+	};
+
+	return key_file_read(&file, keys->keyring, reason);
 }
 
 /* What to do about a key file that cannot be written. One that the configuration names
@@ -108,7 +113,7 @@ make_first(struct keys *keys, char *reason)
 	sodium_free(file.text);
 	if (err == ERR_DUPLICATE) {
 		keyring_remove(keyring, keyring_at(keyring, 0)->name);
-		return read_file(keys, reason);
+		return keys_read_file(keys, geteuid(), reason);
 	}
 	keys->is_new = true;
 	if (err == ERR_OK)
@@ -143,7 +148,7 @@ keys_open(struct keys *keys, const struct conf *conf, const char *folder)
 		return ERR_OK;
 	}
 	keys->keyring = keyring_new(conf->settings.cluster);
-	find_file(keys);
+	keys_find_file(keys);
 	if (keys->path == NULL) {
 		log_message(LOG_NOTICE,
 			"the key of the cluster is in memory only, since "
@@ -155,7 +160,7 @@ keys_open(struct keys *keys, const struct conf *conf, const char *folder)
 		return err;
 	}
 	file_clean(keys->path);
-	err = read_file(keys, reason);
+	err = keys_read_file(keys, geteuid(), reason);
 	if (err == ERR_NOT_FOUND)
 		err = make_first(keys, reason);
 	if (err != ERR_OK)

@@ -112,6 +112,7 @@ UNIT_TESTS = \
 	tests/unit/test_disk_rows_restored \
 	tests/unit/test_key \
 	tests/unit/test_key_file \
+	tests/unit/test_keys_check \
 	tests/unit/test_key_forgotten \
 	tests/unit/test_key_grace \
 	tests/unit/test_key_history \
@@ -503,6 +504,9 @@ tests_unit_test_invitation_LDADD = $(UNIT_DAEMON_LIBS)
 tests_unit_test_file_writer_SOURCES = tests/unit/test_file_writer.c
 tests_unit_test_file_writer_CFLAGS = $(UNIT_DAEMON_CFLAGS)
 tests_unit_test_file_writer_LDADD = $(UNIT_DAEMON_LIBS)
+tests_unit_test_keys_check_SOURCES = tests/unit/test_keys_check.c
+tests_unit_test_keys_check_CFLAGS = $(UNIT_DAEMON_CFLAGS)
+tests_unit_test_keys_check_LDADD = $(UNIT_DAEMON_LIBS)
 tests_unit_test_key_file_SOURCES = tests/unit/test_key_file.c
 tests_unit_test_key_file_CFLAGS = $(UNIT_DAEMON_CFLAGS)
 tests_unit_test_key_file_LDADD = $(UNIT_DAEMON_LIBS)

@@ -49,12 +49,19 @@ put(const char *text, mode_t mode)
 	ck_assert_int_eq(chmod(path, mode), 0);
 }
 
+static enum err
+read_into(struct keyring *keys)
+{
+	const struct key_file file = {path, permissions, geteuid()};
+
+	return key_file_read(&file, keys, reason);
+}
+
 /* The file must be refused, with a reason that has this in it. */
 static void
 expect_refused(const char *part)
 {
-	ck_assert_int_eq(
-		key_file_read(path, permissions, keyring, reason), ERR_INVALID);
+	ck_assert_int_eq(read_into(keyring), ERR_INVALID);
 	ck_assert_msg(strstr(reason, part) != NULL, "%s", reason);
 }
 
@@ -68,7 +75,7 @@ START_TEST(what_was_written_is_read)
 	text = key_file_text(keyring);
 	put(text, 0600);
 	sodium_free(text);
-	ck_assert_int_eq(key_file_read(path, permissions, read, reason), ERR_OK);
+	ck_assert_int_eq(read_into(read), ERR_OK);
 	ck_assert_uint_eq(keyring_count(read), 2);
 	for (size_t i = 0; i < 2; i++)
 		ck_assert_uint_eq(
@@ -81,7 +88,7 @@ END_TEST
 START_TEST(a_key_may_stand_alone)
 {
 	put("\n# a comment\n  " SECRET "\r\n", 0400);
-	ck_assert_int_eq(key_file_read(path, permissions, keyring, reason), ERR_OK);
+	ck_assert_int_eq(read_into(keyring), ERR_OK);
 	ck_assert_uint_eq(keyring_at(keyring, 0)->number, 1);
 }
 END_TEST
@@ -109,8 +116,7 @@ START_TEST(relaxed_permissions_accept_the_modes_of_a_secret)
 		struct keyring *read = keyring_new("test");
 
 		ck_assert_int_eq(chmod(path, modes[i]), 0);
-		ck_assert_int_eq(
-			key_file_read(path, permissions, read, reason), ERR_OK);
+		ck_assert_int_eq(read_into(read), ERR_OK);
 		ck_assert_uint_eq(keyring_count(read), 1);
 		keyring_free(read);
 	}
@@ -143,8 +149,7 @@ END_TEST
 
 START_TEST(what_is_no_file_is_refused)
 {
-	ck_assert_int_eq(
-		key_file_read(path, permissions, keyring, reason), ERR_NOT_FOUND);
+	ck_assert_int_eq(read_into(keyring), ERR_NOT_FOUND);
 	ck_assert_int_eq(mkdir(path, 0700), 0);
 	expect_refused("is not a file");
 	ck_assert_int_eq(rmdir(path), 0);
@@ -157,7 +162,7 @@ END_TEST
 START_TEST(two_keys_are_both_read)
 {
 	put("1 " SECRET "\n7 " OTHER " by-hand", 0600);
-	ck_assert_int_eq(key_file_read(path, permissions, keyring, reason), ERR_OK);
+	ck_assert_int_eq(read_into(keyring), ERR_OK);
 	ck_assert_uint_eq(keyring_best(keyring)->number, 7);
 	ck_assert_int_eq(keyring_best(keyring)->kind, KEY_BY_HAND);
 }
