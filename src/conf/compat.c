@@ -7,9 +7,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <syslog.h>
+#include <unistd.h>
 
 #include "base/err.h"
 #include "base/mem.h"
+#include "base/text.h"
 #include "base/units.h"
 #include "conf/load.h"
 
@@ -133,32 +135,116 @@ translate(const char *original)
 	return result;
 }
 
-static bool
-is_valid(const char *text)
+/* --- choosing the syntax --- */
+
+/* Returns the result of reading the text alone; conf_free() it. */
+static struct conf *
+read_alone(void (*parse)(struct conf *, const char *, const char *), const char *path,
+	const char *text)
 {
 	struct conf *trial = conf_new();
 
-	conf_read(trial, "", text);
+	parse(trial, path, text);
+	return trial;
+}
 
+static bool
+is_valid(void (*parse)(struct conf *, const char *, const char *), const char *text)
+{
+	struct conf *trial = read_alone(parse, "", text);
 	bool has_error = trial->has_error;
 
 	conf_free(trial);
 	return !has_error;
 }
 
+/* Version 0.2 ignored all of such a file after its first comment. Falling back to that
+ * would let a typo reset every setting. */
+static bool
+has_cr_lines(const char *at)
+{
+	long excess = 0;
+
+	for (; *at != '\0'; at++)
+		excess += *at == '\n' ? -1 : text_line_end_len(at) == 1;
+	return excess > 0;
+}
+
+static void
+read_as_0_2(struct conf *conf, const char *path, const char *text)
+{
+	struct conf *trial = read_alone(conf_read, path, text);
+	size_t i = 0;
+
+	while (trial->messages[i].level != LOG_ERR)
+		i++;
+	conf_tell(conf, LOG_WARNING,
+		"%s; warning: reading the file as version 0.2 did, where a carriage "
+		"return "
+		"ends no comment and a no-break space ends no word",
+		trial->messages[i].text);
+	conf_free(trial);
+	conf_read_0_2(conf, path, text);
+}
+
+/* Version 0.2 took a no-break space beside a path for a part of it. If it has stored
+ * data under that name, the corrected path would start the daemon without them. */
+static void
+keep_paths(struct conf *conf, const char *path, const char *text)
+{
+	static const char *const names[] = {"storage.path", "security.key_file"};
+	struct conf *old = read_alone(conf_read_0_2, path, text);
+
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]) && !old->has_error;
+		i++) {
+		const struct conf_key *key = conf_key_find(names[i]);
+		const char *origin = conf_origin(old, key);
+		const char *value = conf_text(old, key);
+
+		if (origin == NULL || strcmp(value, conf_text(conf, key)) == 0 ||
+			access(value, F_OK) != 0)
+			continue;
+		conf_tell(conf, LOG_WARNING,
+			"%s: warning: %s: using `%s`, which exists, as version 0.2 "
+			"did; remove "
+			"the no-break space or carriage return from this file, and "
+			"rename it",
+			origin, key->name, value);
+		conf_assign(conf, key, value, false, origin);
+	}
+	conf_free(old);
+}
+
+/* Returns false, and changes nothing, if no version accepts the text. */
+static bool
+read_if_valid(struct conf *conf, const char *path, const char *text)
+{
+	if (is_valid(conf_read, text)) {
+		conf_read(conf, path, text);
+		keep_paths(conf, path, text);
+		return true;
+	}
+	if (has_cr_lines(text) || !is_valid(conf_read_0_2, text))
+		return false;
+	read_as_0_2(conf, path, text);
+	return true;
+}
+
 void
 compat_read(struct conf *conf, const char *path, const char *text)
 {
-	char *translated = translate(text);
+	char *translated;
 
-	if (strcmp(translated, text) != 0 && !is_valid(text) && is_valid(translated)) {
+	if (read_if_valid(conf, path, text))
+		return;
+	translated = translate(text);
+	if (strcmp(translated, text) != 0 && read_if_valid(conf, path, translated))
 		conf_tell(conf, LOG_WARNING,
 			"%s: warning: this file uses the deprecated quoting rules of "
 			"version 0.1; see DEPRECATED in rumord.conf(5)",
 			path);
-		text = translated;
-	}
-	conf_read(conf, path, text);
+	else
+		conf_read(conf, path, text);
 	free(translated);
 }
 

@@ -5,11 +5,12 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <syslog.h>
 
 #include "base/address.h"
-#include "base/bytes.h"
 #include "base/mem.h"
+#include "base/text.h"
 #include "conf/compat.h"
 #include "conf/rule.h"
 #include "conf/value.h"
@@ -100,11 +101,14 @@ conf_tell(struct conf *conf, int level, const char *format, ...)
 	vsnprintf(text, sizeof(text), format, args);
 	va_end(args);
 
-	bool is_utf8 = bytes_is_utf8(bytes_of_string(text));
-
-	for (unsigned char *at = (unsigned char *)text; *at != '\0'; at++)
-		if (*at < 0x20 || *at == 0x7f || (*at >= 0x80 && !is_utf8))
-			*at = '?';
+	/* The first error is always reported. */
+	if (conf->message_count > CONF_MESSAGE_COUNT_MAX &&
+		(conf->has_error || level != LOG_ERR))
+		return;
+	if (conf->message_count == CONF_MESSAGE_COUNT_MAX)
+		snprintf(text + strlen(text), sizeof(text) - strlen(text),
+			" (further messages are omitted)");
+	text_make_printable(text);
 	conf->has_error = conf->has_error || level == LOG_ERR;
 	conf->messages = mem_resize(
 		conf->messages, conf->message_count + 1, sizeof(conf->messages[0]));
@@ -118,14 +122,17 @@ const struct conf_key *
 conf_find(struct conf *conf, const char *name, const char *origin)
 {
 	const struct conf_key *key = conf_key_find(name);
-	const struct conf_key *near = conf_key_nearest(name);
+	const struct conf_key *near;
 
 	if (key != NULL)
 		return key;
-	if (conf_key_was_removed(name))
+	if (conf_key_was_removed(name)) {
 		conf_tell(conf, LOG_WARNING, "%s: warning: %s has no effect any more",
 			origin, name);
-	else if (near == NULL)
+		return NULL;
+	}
+	near = conf_key_nearest(name);
+	if (near == NULL)
 		conf_tell(conf, LOG_ERR, "%s: unknown key `%s`", origin, name);
 	else
 		conf_tell(conf, LOG_ERR, "%s: unknown key `%s`, did you mean `%s`?",
@@ -145,6 +152,44 @@ append(const char *items, const char *more)
 	return text;
 }
 
+/* Replaces no-break spaces and the like, and removes all spaces at the ends. Returns
+ * whether there were any of the former. */
+static bool
+simplify_spaces(char *value)
+{
+	char *to = value;
+	bool is_changed = false;
+
+	for (const char *at = value; *at != '\0';) {
+		size_t len = text_char_len(at);
+
+		if (text_space_len(at) == 0) {
+			memmove(to, at, len);
+			to += len;
+		} else {
+			is_changed |= (unsigned char)*at >= 0x80;
+			if (to > value)
+				*to++ = ' ';
+		}
+		at += len;
+	}
+	while (to > value && to[-1] == ' ')
+		to--;
+	*to = '\0';
+	return is_changed;
+}
+
+/* A path or a key prefix may contain any space, so a valid value is left as it is. */
+static enum err
+parse_pasted(const struct conf_key *key, char *value, struct conf *conf, char *reason)
+{
+	enum err err = value_parse(key, value, conf, reason);
+
+	if (err != ERR_OK && simplify_spaces(value))
+		err = value_parse(key, value, conf, reason);
+	return err;
+}
+
 void
 conf_assign(struct conf *conf, const struct conf_key *key, const char *text, bool adds,
 	const char *origin)
@@ -159,7 +204,7 @@ conf_assign(struct conf *conf, const struct conf_key *key, const char *text, boo
 	value = append(adds ? conf_text(conf, key) : "",
 		compat_value(conf, key, text, origin));
 	if ((adds && !conf_key_is_list(key)) ||
-		value_parse(key, value, conf, reason) != ERR_OK) {
+		parse_pasted(key, value, conf, reason) != ERR_OK) {
 		conf_tell(conf, LOG_ERR, "%s: %s: %s", origin, key->name, reason);
 		free(value);
 		return;

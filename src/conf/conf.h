@@ -18,6 +18,7 @@
 #define CONF_SEED_COUNT_MAX 256
 #define CONF_RULE_COUNT_MAX 256
 #define CONF_KEY_COUNT_MAX 64
+#define CONF_MESSAGE_COUNT_MAX 500
 
 /* The nodes of cluster.join: addresses or names, with ":port" or without. */
 struct conf_seeds {
@@ -106,7 +107,7 @@ void conf_assign(struct conf *conf, const struct conf_key *key, const char *text
 const struct conf_key *conf_find(
 	struct conf *conf, const char *name, const char *origin);
 
-/* Adds a message. */
+/* Adds a message, unless there are too many. */
 void conf_tell(struct conf *conf, int level, const char *format, ...)
 	__attribute__((format(printf, 3, 4)));
 

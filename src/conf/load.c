@@ -11,36 +11,21 @@
 #include <syslog.h>
 #include <unistd.h>
 
-#include "base/mem.h"
+#include "base/text.h"
 #include "conf/compat.h"
 #include "conf/keys.h"
 
 static void
 load_file(struct conf *conf, const char *path, bool must_exist)
 {
-	FILE *file = fopen(path, "re");
+	struct text text;
+	enum err err = text_read_file(&text, path, CONF_FILE_SIZE_MAX);
 
-	if (file == NULL) {
-		if (errno != ENOENT || must_exist)
-			conf_tell(conf, LOG_ERR, "%s: %s", path, strerror(errno));
-		return;
-	}
-
-	/* One byte more to see that there is more, then a NUL. */
-	char *text = mem_new(CONF_FILE_SIZE_MAX + 2);
-	size_t len = fread(text, 1, CONF_FILE_SIZE_MAX + 1, file);
-
-	if (ferror(file))
-		conf_tell(conf, LOG_ERR, "%s: %s", path, strerror(errno));
-	else if (len > CONF_FILE_SIZE_MAX)
-		conf_tell(conf, LOG_ERR, "%s: larger than 1MiB", path);
-	else if (strlen(text) != len)
-		conf_tell(conf, LOG_ERR, "%s: has a NUL byte, so it is not a text file",
-			path);
-	else
-		compat_read(conf, path, text);
-	fclose(file);
-	free(text);
+	if (err == ERR_OK)
+		compat_read(conf, path, text.data);
+	else if (err != ERR_NOT_FOUND || must_exist)
+		conf_tell(conf, LOG_ERR, "%s", text.error);
+	text_fini(&text);
 }
 
 /* Leaves out the hidden files that editors leave. */

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: MIT */
 #include "conf/load.h"
 
+#include <ctype.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <syslog.h>
 
+#include "base/text.h"
 #include "conf/keys.h"
 #include "conf/value.h"
 
@@ -22,12 +24,18 @@
 /* A word can only contain these characters in quotes. */
 #define PUNCTUATION "{}()=+,*#'\""
 
+#define BASE64 "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789+/"
+
+/* The base64 of a cluster key, without its "=". */
+#define SECRET_LEN 43
+
 struct reader {
 	struct conf *conf;
 	const char *path;
 	const char *at; /* the text that is left; "" after fail() */
 	unsigned line;  /* of `at` */
 	bool is_broken; /* after fail() */
+	bool is_0_2;    /* see conf_read_0_2() */
 
 	char word[WORD_SIZE]; /* the last one that was read */
 	size_t word_len;
@@ -52,11 +60,39 @@ fail(struct reader *reader, unsigned line, const char *format, ...)
 	reader->at = "";
 }
 
+/* Reports what is valid but probably not meant, in the last word. */
+__attribute__((format(printf, 2, 3))) static void
+warn(struct reader *reader, const char *format, ...)
+{
+	char reason[CONF_REASON_SIZE];
+	va_list args;
+
+	va_start(args, format);
+	vsnprintf(reason, sizeof(reason), format, args);
+	va_end(args);
+	conf_tell(reader->conf, LOG_WARNING, "%s: warning: %s", reader->origin, reason);
+}
+
 static void
 skip(struct reader *reader, size_t len)
 {
-	for (; len > 0; len--)
-		reader->line += *reader->at++ == '\n';
+	for (; len > 0; len--, reader->at++)
+		reader->line += *reader->at == '\n' ||
+				(!reader->is_0_2 && text_line_end_len(reader->at) == 1);
+}
+
+static size_t
+blank_len(const struct reader *reader)
+{
+	size_t len = strspn(reader->at, " \t\r\n");
+
+	return len > 0 || reader->is_0_2 ? len : text_space_len(reader->at);
+}
+
+static size_t
+rest_of_line_len(const struct reader *reader)
+{
+	return strcspn(reader->at, reader->is_0_2 ? "\n" : "\r\n");
 }
 
 static bool
@@ -71,10 +107,10 @@ skip_blanks(struct reader *reader)
 {
 	for (;;) {
 		const char *at = reader->at;
-		size_t len = strspn(at, " \t\r\n");
+		size_t len = blank_len(reader);
 
 		if (at[0] == '#' || begins_with(at, "//")) {
-			len = strcspn(at, "\n");
+			len = rest_of_line_len(reader);
 		} else if (begins_with(at, "/*")) {
 			const char *end = strstr(at + 2, "*/");
 
@@ -135,6 +171,11 @@ read_variable(struct reader *reader)
 
 	const char *value = getenv(name);
 
+	if (value == NULL && fallback == NULL)
+		warn(reader,
+			"`${%.60s}` is empty because the variable is not set; set it, "
+			"or write `${%.60s:-default}`",
+			name, name);
 	if (value == NULL)
 		value = fallback != NULL ? fallback + 2 : "";
 	while (*value != '\0' && !reader->is_broken)
@@ -160,18 +201,73 @@ read_escape(struct reader *reader)
 		next = (char)strtoul(digits, &end, is_hex ? 16 : 8);
 		skip(reader, is_hex + (size_t)(end - digits));
 		put(reader, next);
+	} else if (text_line_end_len(reader->at) > 0) {
+		skip(reader, text_line_end_len(reader->at));
 	} else if (next != '\0') {
 		skip(reader, 1);
-		if (next != '\n')
-			put(reader, letter != NULL ? meanings[letter - letters] : next);
+		put(reader, letter != NULL ? meanings[letter - letters] : next);
 	}
 }
 
 static bool
-is_in_word(const char *at)
+is_in_word(const struct reader *reader)
 {
+	const char *at = reader->at;
+
 	return (unsigned char)*at > ' ' && *at != 0x7f &&
-	       strchr(PUNCTUATION, *at) == NULL && !begins_with(at, "/*");
+	       strchr(PUNCTUATION, *at) == NULL && !begins_with(at, "/*") &&
+	       blank_len(reader) == 0;
+}
+
+/* Returns what is probably wrong with the next character of a word, or NULL. */
+static const char *
+suspect(const struct reader *reader, char quote)
+{
+	const char *at = reader->at;
+
+	if ((unsigned char)*at >= 0x80 && text_space_len(at) > 0)
+		return "this value has a no-break space or invisible character";
+	if (quote != '\'' && at[0] == '$' &&
+		(isalpha((unsigned char)at[1]) || at[1] == '_'))
+		return "`$NAME` is not expanded; write `${NAME}`, or use single quotes "
+		       "if the `$` is intended";
+	if (quote == '\0' && *at == ';')
+		return "the `;` is part of this value; remove the semicolon, or quote "
+		       "the value if it is intended";
+	if (quote == '\0' && (text_curly_quote_len(at) > 0 || *at == '`'))
+		return "curly quotes (“ ” ‘ ’) and backticks are part of this value; "
+		       "use straight quotes (\")";
+	return NULL;
+}
+
+/* An error message would quote the key, and a valid word is never followed by "=". */
+static bool
+is_at_cluster_key(const struct reader *reader)
+{
+	size_t len = 0;
+
+	while (len < SECRET_LEN && reader->at[len] != '\0' &&
+		strchr(BASE64, reader->at[len]) != NULL)
+		len++;
+	return len == SECRET_LEN && reader->at[len] == '=';
+}
+
+static void
+read_character(struct reader *reader, char quote)
+{
+	const char *at = reader->at;
+	size_t len = text_char_len(at);
+
+	if (quote != '\'' && begins_with(at, "${")) {
+		read_variable(reader);
+		return;
+	}
+	skip(reader, len);
+	if (quote == '"' && *at == '\\')
+		read_escape(reader);
+	else
+		for (size_t i = 0; i < len; i++)
+			put(reader, at[i]);
 }
 
 /* Reads a word, with or without quotes. Returns false if there is none. */
@@ -180,29 +276,29 @@ read_word(struct reader *reader)
 {
 	char quote = *reader->at == '"' || *reader->at == '\'' ? *reader->at : '\0';
 	unsigned line = reader->line;
+	const char *suspicion = NULL;
 
-	if (quote == '\0' && !is_in_word(reader->at))
+	if (is_at_cluster_key(reader))
+		fail(reader, line,
+			"this looks like a cluster key, which belongs in the key file "
+			"(security.key_file)");
+	if (quote == '\0' && !is_in_word(reader))
 		return false;
 	snprintf(reader->origin, ORIGIN_SIZE, "%s:%u", reader->path, line);
 	reader->word_line = line;
 	reader->word_len = 0;
 	skip(reader, quote != '\0');
-	while (quote != '\0' ? *reader->at != quote : is_in_word(reader->at)) {
-		char next = *reader->at;
-
-		if (next == '\0') {
-			fail(reader, line, "a quote that begins here is never closed");
-			return false;
-		}
-		if (quote != '\'' && begins_with(reader->at, "${")) {
-			read_variable(reader);
-			continue;
-		}
-		skip(reader, 1);
-		if (quote == '"' && next == '\\')
-			read_escape(reader);
-		else
-			put(reader, next);
+	while (*reader->at != '\0' &&
+		(quote != '\0' ? *reader->at != quote : is_in_word(reader))) {
+		if (suspicion == NULL)
+			suspicion = suspect(reader, quote);
+		read_character(reader, quote);
+	}
+	if (suspicion != NULL)
+		warn(reader, "%s", suspicion);
+	if (quote != '\0' && *reader->at == '\0') {
+		fail(reader, line, "a quote that begins here is never closed");
+		return false;
 	}
 	skip(reader, quote != '\0');
 	reader->word[reader->word_len] = '\0';
@@ -210,14 +306,37 @@ read_word(struct reader *reader)
 	return !reader->is_broken;
 }
 
+/* Reads the name of a section or key. Returns false if there is none. */
+static bool
+read_name(struct reader *reader)
+{
+	const struct conf *conf = reader->conf;
+
+	while (*reader->at == ';') {
+		conf_tell(reader->conf, LOG_ERR,
+			"%s:%u: unexpected `;` (settings need no semicolon, and "
+			"comments begin with `#`)",
+			reader->path, reader->line);
+		skip(reader, reader->line > reader->word_line ? rest_of_line_len(reader)
+							      : 1);
+		skip_blanks(reader);
+	}
+	if (conf->has_error && conf->message_count > CONF_MESSAGE_COUNT_MAX)
+		fail(reader, reader->line, "too many errors");
+	return read_word(reader);
+}
+
 /* --- sections, keys and values --- */
 
 static void
 fail_here(struct reader *reader)
 {
-	fail(reader, reader->line,
-		"unexpected `%c` (a value with spaces or signs needs quotes)",
-		*reader->at);
+	if (*reader->at == '\0')
+		fail(reader, reader->word_line, "the file ends before the value");
+	else
+		fail(reader, reader->line,
+			"unexpected `%.*s` (a value with spaces or signs needs quotes)",
+			(int)text_char_len(reader->at), reader->at);
 }
 
 /* Reads the closing brace for one in that line. */
@@ -318,25 +437,36 @@ read_section(struct reader *reader)
 		fail(reader, reader->word_line, "no `{` after `%s`", section);
 	else if (!exists)
 		tell_unknown_section(reader, near);
-	while (read_word(reader))
+	while (read_name(reader))
 		read_value(reader, exists ? section : NULL);
 	read_closing(reader, line);
+}
+
+static void
+read_file(struct reader *reader)
+{
+	skip_blanks(reader);
+	while (read_name(reader)) {
+		if (*reader->at == '=' || *reader->at == '+') {
+			tell_stray_key(reader);
+			read_value(reader, NULL);
+		} else {
+			read_section(reader);
+		}
+	}
+	if (*reader->at != '\0')
+		fail_here(reader);
 }
 
 void
 conf_read(struct conf *conf, const char *path, const char *text)
 {
-	struct reader reader = {.conf = conf, .path = path, .at = text, .line = 1};
+	read_file(&(struct reader){.conf = conf, .path = path, .at = text, .line = 1});
+}
 
-	skip_blanks(&reader);
-	while (read_word(&reader)) {
-		if (*reader.at == '=' || *reader.at == '+') {
-			tell_stray_key(&reader);
-			read_value(&reader, NULL);
-		} else {
-			read_section(&reader);
-		}
-	}
-	if (*reader.at != '\0')
-		fail_here(&reader);
+void
+conf_read_0_2(struct conf *conf, const char *path, const char *text)
+{
+	read_file(&(struct reader){
+		.conf = conf, .path = path, .at = text, .line = 1, .is_0_2 = true});
 }

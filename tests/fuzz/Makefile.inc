@@ -10,6 +10,7 @@
 # To add one, name it in FUZZ_TARGETS and say below what it is made of and links.
 
 FUZZ_TARGETS = \
+	tests/fuzz/fuzz_conf \
 	tests/fuzz/fuzz_control \
 	tests/fuzz/fuzz_conversation \
 	tests/fuzz/fuzz_datagram \
@@ -55,6 +56,9 @@ fuzz-targets: $(FUZZ_TARGETS)
 .PHONY: check-fuzz fuzz fuzz-seeds fuzz-targets
 
 check_PROGRAMS += $(FUZZ_TARGETS) tests/fuzz/seeds
+tests_fuzz_fuzz_conf_SOURCES = tests/fuzz/fuzz_conf.c $(FUZZ_MAIN)
+tests_fuzz_fuzz_conf_LDFLAGS = $(FUZZ_LINK)
+tests_fuzz_fuzz_conf_LDADD = libconf.la libcore.la
 tests_fuzz_fuzz_control_SOURCES = tests/fuzz/fuzz_control.c $(FUZZ_MAIN)
 tests_fuzz_fuzz_control_CFLAGS = $(AM_CFLAGS) $(LIBEVENT_CFLAGS) $(JANSSON_CFLAGS)
 tests_fuzz_fuzz_control_LDFLAGS = $(FUZZ_LINK)

@@ -45,6 +45,7 @@ UNIT_TESTS = \
 	tests/unit/test_conf_compat \
 	tests/unit/test_conf_files \
 	tests/unit/test_accept_rule \
+	tests/unit/test_conf_text \
 	tests/unit/test_invitation \
 	tests/unit/test_join \
 	tests/unit/test_join_dead \
@@ -349,6 +350,8 @@ tests_unit_test_conf_compat_SOURCES = tests/unit/test_conf_compat.c $(CONF_FIXTU
 tests_unit_test_conf_compat_LDADD = $(UNIT_CORE_LIBS)
 tests_unit_test_conf_SOURCES = tests/unit/test_conf.c $(CONF_FIXTURE)
 tests_unit_test_conf_LDADD = $(UNIT_CORE_LIBS)
+tests_unit_test_conf_text_SOURCES = tests/unit/test_conf_text.c $(CONF_FIXTURE)
+tests_unit_test_conf_text_LDADD = $(UNIT_CORE_LIBS)
 tests_unit_test_conf_files_SOURCES = tests/unit/test_conf_files.c $(CONF_FIXTURE)
 tests_unit_test_conf_files_LDADD = $(UNIT_CORE_LIBS)
 tests_unit_test_join_SOURCES = tests/unit/test_join.c $(BENCH)

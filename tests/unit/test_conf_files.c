@@ -104,7 +104,8 @@ START_TEST(quotes_hold_escapes_and_variables)
 	ck_assert_str_eq(conf->storage.path, "AB\\\"a b");
 	ck_assert_str_eq(conf->control.path, "\\${#}");
 	ck_assert_str_eq(conf->settings.name, "xy");
-	assert_messages(
+	assert_messages("F:4: warning: `${NO_SUCH}` is empty because the variable is "
+			"not set; set it, or write `${NO_SUCH:-default}`",
 		"F:4: node.zone: `?` has other characters than letters, digits, "
 		"`.`, `_` and `-`");
 }
@@ -243,16 +244,20 @@ START_TEST(what_is_cut_off_or_garbled_does_no_harm)
 					(char)(1 << prng_below(&prng, 7));
 			}
 
-			size_t before = conf->message_count;
+			conf_teardown();
+			conf_setup();
+
 			bool is_right = parse(garbled);
 
-			ck_assert_int_eq(is_right, conf->message_count == before);
-		}
-	}
-	for (size_t i = 0; i < conf->message_count; i++) {
-		struct bytes line = bytes_of_string(conf->messages[i].text);
+			ck_assert_int_ne(is_right, conf->has_error);
+			for (size_t i = 0; i < conf->message_count; i++) {
+				struct bytes line =
+					bytes_of_string(conf->messages[i].text);
 
-		ck_assert(bytes_is_utf8(line) && !bytes_has_control(line));
+				ck_assert(bytes_is_utf8(line) &&
+					  !bytes_has_control(line));
+			}
+		}
 	}
 }
 END_TEST

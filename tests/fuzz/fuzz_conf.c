@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: MIT */
+#include "base/bytes.h"
+#include "base/text.h"
+#include "conf/compat.h"
+#include "conf/conf.h"
+#include "conf/load.h"
+#include "fuzz.h"
+
+/*
+ * A configuration file in any encoding. Its messages are bounded and printable, and
+ * what the rules of version 0.2 accept is accepted, unless its lines end with CR.
+ */
+
+static void
+check_conf(const char *text)
+{
+	struct conf *conf = conf_new();
+	struct conf *old = conf_new();
+
+	compat_read(conf, "F", text);
+	conf_read_0_2(old, "F", text);
+	MUST(!conf->has_error || old->has_error || strchr(text, '\r') != NULL);
+	MUST(conf->message_count <= CONF_MESSAGE_COUNT_MAX + 2);
+	for (size_t i = 0; i < conf->message_count; i++) {
+		struct bytes message = bytes_of_string(conf->messages[i].text);
+
+		MUST(bytes_has_prefix(message, bytes_of_string("F:")));
+		MUST(bytes_is_utf8(message) && !bytes_has_control(message));
+	}
+	conf_free(old);
+	conf_free(conf);
+}
+
+int
+LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+	struct text text;
+	enum err err = text_decode(&text, bytes_of(data, size), "F");
+
+	MUST((err == ERR_OK) == (text.error == NULL));
+	MUST(strlen(text.data) == text.len);
+	if (err == ERR_OK)
+		check_conf(text.data);
+	text_fini(&text);
+	return 0;
+}

@@ -1,0 +1,169 @@
+/* SPDX-License-Identifier: MIT */
+#include "run.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/mem.h"
+#include "conf/load.h"
+#include "conf_fixture.h"
+
+/* Configuration files as editors save them and as people paste them. */
+
+#define COUNT(array) ((int)(sizeof(array) / sizeof((array)[0])))
+#define NBSP "\u00a0"
+
+static char directory[] = "/tmp/test_conf_text.XXXXXX";
+
+static void
+set_up(void)
+{
+	conf_setup();
+	ck_assert_ptr_nonnull(mkdtemp(directory));
+	ck_assert_int_eq(chdir(directory), 0);
+}
+
+static void
+tear_down(void)
+{
+	ck_assert_int_eq(unlink("F"), 0);
+	ck_assert_int_eq(rmdir(directory), 0);
+	conf_teardown();
+}
+
+static void
+load(const char *text)
+{
+	FILE *file = fopen("F", "we");
+
+	ck_assert_ptr_nonnull(file);
+	ck_assert_int_ge(fputs(text, file), 0);
+	ck_assert_int_eq(fclose(file), 0);
+	conf_load(conf, "F");
+}
+
+static void
+expect_first(const char *start)
+{
+	ck_assert_uint_gt(conf->message_count, 0);
+	ck_assert_msg(strncmp(conf->messages[0].text, start, strlen(start)) == 0, "%s",
+		conf->messages[0].text);
+}
+
+static const char *const harmless[] = {
+	"\ufeff# c\nstorage { path = /voilà }",
+	"# c\rstorage { path = /voilà } // c\r",
+	"# c\r\nstorage { path = \"/voi\\\r\nlà\" }\r\n",
+	"# gr\xfc\xdf\n" NBSP "storage" NBSP "{ path" NBSP "=" NBSP "/voilà" NBSP "}",
+	"\n\ufeffstorage\xa0{ path = /voilà\u200b }",
+	"\nstorage { path = '/a;“$B' path = \"${NO_SUCH:-}/voilà\" }",
+};
+
+START_TEST(encodings_and_spaces_do_not_matter)
+{
+	load(harmless[_i]);
+	ck_assert_uint_eq(conf->message_count, 0);
+	ck_assert_str_eq(conf->storage.path, "/voilà");
+	ck_assert_str_eq(conf_origin(conf, conf_key_find("storage.path")), "F:2");
+}
+END_TEST
+
+/* Version 0.2 starts with these, and with this path. */
+static const char *const suspicious[][3] = {
+	{"\nstorage { path = /s; }", "/s;", "F:2: warning: the `;`"},
+	{"storage { path = “/s” }", "“/s”", "F:1: warning: curly quotes"},
+	{"storage { path = \"${NO_SUCH}/s\" }", "/s",
+		"F:1: warning: `${NO_SUCH}` is empty"},
+	{"storage { path = $HOME/s }", "$HOME/s",
+		"F:1: warning: `$NAME` is not expanded"},
+	{"storage { path = '/s" NBSP "' }", "/s" NBSP,
+		"F:1: warning: this value has a no-break"},
+	{"storage { path = /a" NBSP "b }", "/a" NBSP "b", "F:1: no `=` after `b`"},
+	{"# a\rb\nstorage { path = /s }\n", "/s", "F:2: no `{` after `b`; warning"},
+};
+
+START_TEST(what_0_2_accepted_is_a_warning)
+{
+	load(suspicious[_i][0]);
+	ck_assert(!conf->has_error);
+	ck_assert_str_eq(conf->storage.path, suspicious[_i][1]);
+	expect_first(suspicious[_i][2]);
+}
+END_TEST
+
+static const char *const wrong[][2] = {
+	{"node { name = a; }", "F:1: warning: the `;`"},
+	{"node { name = \"a\"; }", "F:1: unexpected `;`"},
+	{"node { }\n; a comment\n", "F:2: unexpected `;`"},
+	{"storage { path = “/a b” }", "F:1: warning: curly quotes"},
+	{"cluster { name = ${NO_SUCH} }", "F:1: warning: `${NO_SUCH}`"},
+	{"# c\rnode { nme = a }\r", "F:2: unknown key"},
+	{"node {\nname =", "F:2: the file ends before the value"},
+	{"\nASNFZ4mrze8BI0VniavN7wEjRWeJq83vASNFZ4mrze8=",
+		"F:2: this looks like a cluster key"},
+};
+
+START_TEST(errors_name_their_cause)
+{
+	load(wrong[_i][0]);
+	ck_assert(conf->has_error);
+	expect_first(wrong[_i][1]);
+}
+END_TEST
+
+START_TEST(a_no_break_space_separates_the_items_of_a_quoted_list)
+{
+	load("cluster { join = \"a," NBSP "b\" } control { rules = 'all" NBSP
+	     "read' }");
+	ck_assert(!conf->has_error);
+	assert_join("a, b");
+}
+END_TEST
+
+START_TEST(a_state_directory_that_0_2_misnamed_stays_in_use)
+{
+	ck_assert_int_eq(mkdir("s" NBSP, 0700), 0);
+	load("storage { path = s" NBSP "}");
+	ck_assert_int_eq(rmdir("s" NBSP), 0);
+	ck_assert_str_eq(conf->storage.path, "s" NBSP);
+	expect_first("F:1: warning: storage.path: using `s?`");
+}
+END_TEST
+
+START_TEST(messages_are_limited_and_hide_no_error)
+{
+	static const char line[] = "storage { path = a; }\n";
+	size_t count = (size_t)2 * CONF_MESSAGE_COUNT_MAX;
+	size_t len = strlen(line);
+	char *text = mem_new(count * len + 2);
+
+	for (size_t i = 0; i < count; i++)
+		memcpy(text + i * len, line, sizeof(line));
+	text[count * len] = '}';
+	load(text);
+	ck_assert_uint_eq(conf->message_count, CONF_MESSAGE_COUNT_MAX + 2);
+	ck_assert_uint_eq(count_errors(), 1);
+	free(text);
+}
+END_TEST
+
+int
+main(void)
+{
+	Suite *suite = suite_create("conf text");
+	TCase *tcase = add_case(suite, "conf text");
+
+	tcase_add_checked_fixture(tcase, set_up, tear_down);
+	tcase_add_loop_test(
+		tcase, encodings_and_spaces_do_not_matter, 0, COUNT(harmless));
+	tcase_add_loop_test(
+		tcase, what_0_2_accepted_is_a_warning, 0, COUNT(suspicious));
+	tcase_add_loop_test(tcase, errors_name_their_cause, 0, COUNT(wrong));
+	tcase_add_test(tcase, a_no_break_space_separates_the_items_of_a_quoted_list);
+	tcase_add_test(tcase, a_state_directory_that_0_2_misnamed_stays_in_use);
+	tcase_add_test(tcase, messages_are_limited_and_hide_no_error);
+	return run_suite(suite);
+}
