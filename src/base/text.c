@@ -191,11 +191,13 @@ text_decode(struct text *text, struct bytes raw, const char *name)
 	if (bytes_has_prefix(raw, bytes_of("\xff\xfe\0\0", 4)) ||
 		bytes_has_prefix(raw, bytes_of("\0\0\xfe\xff", 4)))
 		return refuse(text, name, "this is UTF-32; save it as UTF-8");
-	if (is_utf16(raw, false) || is_utf16(raw, true))
+	text->is_converted = is_utf16(raw, false) || is_utf16(raw, true);
+	if (text->is_converted)
 		return decode_utf16(text, raw, is_utf16(raw, true))
 			       ? ERR_OK
 			       : refuse(text, name, "invalid UTF-16; save it as UTF-8");
-	if (bytes_has_prefix(raw, bytes_of_string("\xef\xbb\xbf")))
+	text->is_converted = bytes_has_prefix(raw, bytes_of_string("\xef\xbb\xbf"));
+	if (text->is_converted)
 		raw = bytes_of(raw.data + 3, raw.len - 3);
 	if (raw.len > 0) {
 		text->len = strnlen((const char *)raw.data, raw.len);

@@ -17,7 +17,8 @@
 struct text {
 	char *data; /* a string; after an error, what precedes the error */
 	size_t len;
-	char *error; /* NULL, or "name: reason" or "name:line: reason" */
+	bool is_converted; /* it had a byte order mark or was UTF-16 */
+	char *error;       /* NULL, or "name: reason" or "name:line: reason" */
 };
 
 /* Each of the following three initializes `text`, also if it fails; call text_fini().

@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 #include <inttypes.h>
 #include <string.h>
+#include <unistd.h>
 
+#include "base/buffer.h"
+#include "base/invitation_text.h"
+#include "base/text.h"
 #include "cli/command.h"
 #include "cli/daemon.h"
 #include "cli/input.h"
@@ -105,6 +109,81 @@ tell_result(struct invocation *invocation, const json_t *summary)
 		field_count(failed, "count"), field_text(failed, "reason"));
 }
 
+/* --- reading the invitation --- */
+
+static enum rumor_result
+put_invitation(struct invocation *invocation, const char *text, const char *name)
+{
+	struct invitation_text found;
+	enum err err = invitation_text_find(text, &found);
+	enum rumor_result result = RUMOR_OK;
+	/* A newer daemon may know another format. */
+	const char *line = err == ERR_OK ? found.words : text;
+
+	if (err == ERR_INVALID)
+		result = report(RUMOR_INVALID, "%s:%u: invalid invitation: %s", name,
+			found.line, found.why);
+	else if (strlen(line) > INVITATION_LINE_SIZE)
+		result = report(
+			RUMOR_REFUSED, "%s: invalid invitation: %s", name, found.why);
+	else if (json_object_set_new(
+			 invocation->params, "invitation", json_string(line)) != 0)
+		result = report(
+			RUMOR_INVALID, "%s: invalid invitation: %s", name, found.why);
+	explicit_bzero(&found, sizeof(found));
+	return result;
+}
+
+/* Without quotes the shell has split the invitation into words. */
+static enum rumor_result
+put_operands(struct invocation *invocation)
+{
+	struct buffer text;
+	enum rumor_result result = RUMOR_OK;
+
+	buffer_init(&text, 2 * INVITATION_LINE_SIZE);
+	text.is_secret = true;
+	for (size_t i = 0; i < invocation->operand_count && result == RUMOR_OK; i++) {
+		bool is_last = i + 1 == invocation->operand_count;
+
+		if (buffer_append(&text, bytes_of_string(invocation->operands[i])) !=
+				ERR_OK ||
+			buffer_append(&text, bytes_of(is_last ? "" : " ", 1)) != ERR_OK)
+			result = report_usage(invocation, "the arguments are too long");
+	}
+	if (result == RUMOR_OK)
+		result = put_invitation(invocation,
+			(const char *)buffer_bytes(&text).data, "arguments");
+	buffer_fini(&text);
+	return result;
+}
+
+/* What may be part of an invitation must not be printed as a missing file. */
+static bool
+is_file_name(const char *operand)
+{
+	return access(operand, F_OK) == 0 ||
+	       (strpbrk(operand, ":=") == NULL &&
+		       strstr(operand, INVITATION_HEAD) == NULL);
+}
+
+static enum rumor_result
+read_invitation(struct invocation *invocation)
+{
+	const char *path =
+		invocation->operand_count > 0 ? invocation->operands[0] : "-";
+	enum rumor_result result;
+	struct text text;
+
+	if (invocation->operand_count > 1 || !is_file_name(path))
+		return put_operands(invocation);
+	result = input_read_text(path, "invitation", &text);
+	if (result == RUMOR_OK)
+		result = put_invitation(invocation, text.data, input_name(path));
+	text_fini(&text);
+	return result;
+}
+
 /* --- asking --- */
 
 /* A daemon of version 0.2 always merges, and responds before it has any contact. */
@@ -199,6 +278,8 @@ cancel(struct invocation *invocation)
 	if (json_object_size(invocation->params) > 0)
 		return report_usage(
 			invocation, "--cancel excludes --merge and --force");
+	if (invocation->operand_count > 0)
+		return report_usage(invocation, "--cancel takes no invitation");
 	result = daemon_ask(invocation, "cluster.cancel_accept", NULL, &answer);
 	if (result == RUMOR_NEGATIVE)
 		report_failure(invocation, result, NULL);
@@ -215,7 +296,7 @@ run(struct invocation *invocation)
 
 	if (invocation_has(invocation, "cancel"))
 		return cancel(invocation);
-	result = input_put(invocation, "invitation");
+	result = read_invitation(invocation);
 	if (result == RUMOR_OK)
 		result = daemon_connect(invocation);
 	if (result != RUMOR_OK)
@@ -240,10 +321,11 @@ static const struct option_entry options[] = {
 
 const struct command command_accept = {
 	.name = "accept",
-	.operands = "",
+	.operands = "[FILE|INVITATION...]",
 	.summary = "join the cluster of an invitation",
 	.text = "Reads the output of `rumor invite` on another host from standard "
-		"input. Nothing changes until that cluster has accepted the key in it. "
+		"input, a FILE, or the arguments, where other users can see it. "
+		"Nothing changes until that cluster has accepted the key in it. "
 		"A host without peers then saves a dump, joins, and adds the keys that "
 		"the cluster lacks; a member of another cluster needs --force. The "
 		"command exits when this host has synced. After --timeout the exit "

@@ -6,13 +6,12 @@
 
 #include "base/bytes.h"
 #include "base/err.h"
-#include "cli/invocation.h"
 #include "cli/report.h"
 
 #define READ_SIZE ((size_t)64 << 10)
 
-/* Longer than an invitation. */
-#define TEXT_SIZE_MAX 2048
+/* Enough for a whole mail around an invitation. */
+#define TEXT_SIZE_MAX ((size_t)64 << 10)
 
 const char *
 input_name(const char *path)
@@ -56,25 +55,22 @@ input_read(const char *path, const char *limit, struct buffer *buffer)
 }
 
 enum rumor_result
-input_put(struct invocation *invocation, const char *param)
+input_read_text(const char *path, const char *what, struct text *text)
 {
-	struct buffer input;
-	enum rumor_result result;
+	enum err err;
 
-	buffer_init(&input, TEXT_SIZE_MAX);
-	if (isatty(STDIN_FILENO) == 1)
-		report(RUMOR_OK, "reading the %s from the terminal; Ctrl-D ends it",
-			param);
-	result = input_read("-", "more than expected", &input);
-	if (result == RUMOR_OK) {
-		struct bytes text = buffer_bytes(&input);
-		json_t *value = json_stringn((const char *)text.data, text.len);
-
-		if (text.len == 0)
-			result = report(RUMOR_INVALID, "standard input is empty");
-		else if (json_object_set_new(invocation->params, param, value) != 0)
-			result = report(RUMOR_INVALID, "standard input is not UTF-8");
+	if (strcmp(path, "-") != 0) {
+		err = text_read_file(text, path, TEXT_SIZE_MAX);
+	} else {
+		if (isatty(STDIN_FILENO) == 1)
+			report(RUMOR_OK,
+				"reading the %s from the terminal; Ctrl-D ends it",
+				what);
+		err = text_read(text, STDIN_FILENO, input_name(path), TEXT_SIZE_MAX);
 	}
-	buffer_fini(&input);
-	return result;
+	if (err != ERR_OK)
+		return report(err == ERR_TOO_LARGE ? RUMOR_REFUSED : RUMOR_INVALID,
+			"%s", text->error);
+	return text->len > 0 ? RUMOR_OK
+			     : report(RUMOR_INVALID, "%s is empty", input_name(path));
 }

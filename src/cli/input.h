@@ -4,9 +4,8 @@
 #include <stdio.h>
 
 #include "base/buffer.h"
+#include "base/text.h"
 #include "client/rumor.h"
-
-struct invocation;
 
 /* Files that are named on the command line; "-" means standard input. */
 
@@ -22,6 +21,7 @@ FILE *input_open(const char *path);
 enum rumor_result input_read(
 	const char *path, const char *limit, struct buffer *buffer);
 
-/* Sets a param of the command to the text on standard input, such as a key. Reports a
- * failure. */
-enum rumor_result input_put(struct invocation *invocation, const char *param);
+/* Reads a small text that is not empty; the prompt on a terminal calls it `what`.
+ * Reports a failure as input_read() does. In any case call text_fini(). */
+enum rumor_result input_read_text(
+	const char *path, const char *what, struct text *text);

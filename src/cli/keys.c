@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/key_text.h"
+#include "base/text.h"
 #include "cli/command.h"
 #include "cli/daemon.h"
 #include "cli/input.h"
@@ -124,6 +126,9 @@ list(struct invocation *invocation)
 
 /* --- changes --- */
 
+/* With a key, this many line ends fit into the parameter of keys.add. */
+#define KEY_LINE_COUNT_MAX 1024
+
 const struct key_action key_actions[] = {
 	{"list", "print the keys and who has them", NULL, false, false},
 	{"rotate", "make a new key and bring it to all members", "keys.rotate", false,
@@ -184,6 +189,44 @@ report_old_keys(const struct key_action *action, const json_t *keys)
 	}
 }
 
+/* Sends the bare entry, which a daemon of any version reads. Empty lines take the place
+ * of those above it, so that the daemon reports the right line number. */
+static enum rumor_result
+put_key(struct invocation *invocation, const char *text)
+{
+	struct key_text entries = {.at = text};
+	struct key_entry entry;
+	char lines[KEY_LINE_COUNT_MAX + KEY_ENTRY_SIZE];
+	enum rumor_result result = RUMOR_OK;
+	size_t len;
+
+	if (!key_text_next(&entries, &entry))
+		return report(RUMOR_INVALID, "there is no key in standard input");
+	len = (entry.first_line <= KEY_LINE_COUNT_MAX ? entry.first_line : 1) - 1;
+	memset(lines, '\n', len);
+	snprintf(lines + len, sizeof(lines) - len, "%s\n", entry.words);
+	json_object_set_new(invocation->params, "key", json_string(lines));
+	if (key_text_next(&entries, &entry))
+		result = report(RUMOR_INVALID,
+			"standard input:%u: there is more than one key",
+			entry.first_line);
+	explicit_bzero(&entry, sizeof(entry));
+	explicit_bzero(lines, sizeof(lines));
+	return result;
+}
+
+static enum rumor_result
+read_key(struct invocation *invocation)
+{
+	struct text text;
+	enum rumor_result result = input_read_text("-", "key", &text);
+
+	if (result == RUMOR_OK)
+		result = put_key(invocation, text.data);
+	text_fini(&text);
+	return result;
+}
+
 /* The daemon is busy while it writes a key that another member has begun to use. */
 static enum rumor_result
 request_change(struct invocation *invocation, const char *method, json_t **ret_answer)
@@ -223,7 +266,7 @@ run(struct invocation *invocation)
 	if (action->method == NULL)
 		return list(invocation);
 	if (action->reads_key)
-		result = input_put(invocation, "key");
+		result = read_key(invocation);
 	if (action->takes_key)
 		json_object_set_new(invocation->params, "key",
 			json_string(invocation->operands[1]));

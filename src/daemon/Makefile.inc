@@ -26,6 +26,7 @@ libdaemon_la_SOURCES = \
 	src/daemon/invite.c src/daemon/invite.h \
 	src/daemon/joining.c src/daemon/joining.h \
 	src/daemon/key_changes.c src/daemon/key_changes.h \
+	src/daemon/key_comments.c src/daemon/key_comments.h \
 	src/daemon/key_file.c src/daemon/key_file.h \
 	src/daemon/key_forgotten.c src/daemon/key_forgotten.h \
 	src/daemon/key_grace.c src/daemon/key_grace.h \

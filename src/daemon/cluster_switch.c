@@ -118,7 +118,7 @@ write_keys(const char *path, const char *suffix, const struct keyring *keyring,
 {
 	struct file file = {
 		.path = mem_format("%s%s", path, suffix),
-		.text = key_file_text(keyring),
+		.text = key_file_text(keyring, NULL),
 	};
 	enum err err = file_write(&file, reason);
 

@@ -3,19 +3,18 @@
 
 #include <assert.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include <sodium.h>
 
 #include "base/bytes.h"
+#include "base/invitation_text.h"
 #include "conf/conf.h"
 #include "conf/keys.h"
 #include "control/keys.h"
 #include "seal/keyring.h"
 
-#define HEAD "rumor-invitation-1"
-#define WORD_COUNT 4
+static_assert(INVITATION_SIZE == INVITATION_LINE_SIZE, "every invitation can be read");
 
 /* --- writing --- */
 
@@ -31,7 +30,8 @@ void
 invitation_write(const char *cluster, const struct keyring *keyring,
 	const struct address *seeds, size_t seed_count, char text[INVITATION_SIZE])
 {
-	size_t len = (size_t)snprintf(text, INVITATION_SIZE, HEAD " %s", cluster);
+	size_t len =
+		(size_t)snprintf(text, INVITATION_SIZE, INVITATION_HEAD " %s", cluster);
 
 	for (size_t i = 0; i < keyring_count(keyring); i++) {
 		char key[KEY_TEXT_SIZE];
@@ -72,42 +72,36 @@ read_keys(char *keys, struct keyring *keyring, const char **ret_why)
 	return keyring_best(keyring) != NULL ? ERR_OK : ERR_INVALID;
 }
 
-/* The names are those of rumord.conf(5), so they are checked as such. */
+/* The words are settings of rumord.conf(5), so they are checked as such. The messages
+ * of `conf` quote them, and a damaged invitation can have a key in their place. */
 static enum err
 read_conf(
 	struct conf *conf, const char *cluster, const char *seeds, const char **ret_why)
 {
+	*ret_why = "its second word is not a valid cluster.name";
 	conf_assign(conf, conf_key_find("cluster.name"), cluster, false, "invitation");
+	if (conf->has_error)
+		return ERR_INVALID;
+	*ret_why = "its addresses are not valid for cluster.join";
 	conf_assign(conf, conf_key_find("cluster.join"), seeds, false, "invitation");
-	if (!conf->has_error)
-		return ERR_OK;
-	*ret_why = conf->messages[conf->message_count - 1].text;
-	return ERR_INVALID;
+	return conf->has_error ? ERR_INVALID : ERR_OK;
 }
 
-/* Reads a copy of the text, which is changed. */
 static enum err
-read_copy(char *copy, struct conf *conf, struct keyring **ret_keyring,
+read_words(char *words, struct conf *conf, struct keyring **ret_keyring,
 	const char **ret_why)
 {
-	char *words[WORD_COUNT + 1];
-	size_t count = 0;
+	char *rest = words + sizeof(INVITATION_HEAD);
+	const char *cluster = strsep(&rest, " ");
+	char *keys = strsep(&rest, " ");
 	struct keyring *keyring;
-	enum err err;
+	enum err err = read_conf(conf, cluster, rest, ret_why);
 
-	for (char *word;
-		count <= WORD_COUNT && (word = strsep(&copy, " \t\r\n")) != NULL;)
-		if (word[0] != '\0')
-			words[count++] = word;
-	*ret_why = "it is not the line that `rumor invite` prints";
-	if (count != WORD_COUNT || strcmp(words[0], HEAD) != 0)
-		return ERR_INVALID;
-	err = read_conf(conf, words[1], words[3], ret_why);
 	if (err != ERR_OK)
 		return err;
-	keyring = keyring_new(words[1]);
-	replace(words[2], ':', ' ');
-	err = read_keys(words[2], keyring, ret_why);
+	keyring = keyring_new(cluster);
+	replace(keys, ':', ' ');
+	err = read_keys(keys, keyring, ret_why);
 	if (err == ERR_OK)
 		*ret_keyring = keyring;
 	else
@@ -119,18 +113,13 @@ enum err
 invitation_read(const char *text, struct conf *conf, struct keyring **ret_keyring,
 	const char **ret_why)
 {
-	size_t len = strlen(text);
-	char *copy;
-	enum err err;
+	struct invitation_text found;
+	enum err err = ERR_INVALID;
 
-	*ret_why = "it is too long";
-	if (len >= INVITATION_SIZE)
-		return ERR_INVALID;
-	copy = sodium_init() >= 0 ? sodium_malloc(len + 1) : NULL;
-	if (copy == NULL)
-		abort();
-	memcpy(copy, text, len + 1);
-	err = read_copy(copy, conf, ret_keyring, ret_why);
-	sodium_free(copy);
+	if (invitation_text_find(text, &found) == ERR_OK)
+		err = read_words(found.words, conf, ret_keyring, ret_why);
+	else
+		*ret_why = found.why;
+	sodium_memzero(&found, sizeof(found));
 	return err;
 }

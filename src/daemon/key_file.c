@@ -12,6 +12,9 @@
 #include <sodium.h>
 
 #include "base/bytes.h"
+#include "base/key_text.h"
+#include "base/text.h"
+#include "daemon/key_comments.h"
 #include "seal/keyring.h"
 #include "storage/folder.h"
 
@@ -64,19 +67,28 @@ check_rights(int fd, const struct key_file *file, char *reason)
 	return ERR_OK;
 }
 
+/* The reason never quotes the entry, which may be a valid key with a typo. */
 static enum err
-read_line(struct keyring *keyring, struct bytes line, const char *path, size_t number,
+read_entry(struct keyring *keyring, const struct key_entry *entry, const char *path,
 	char *reason)
 {
 	const char *why;
-	enum err err = keyring_read(keyring, line, &why);
+	enum err err = keyring_read(keyring, bytes_of_string(entry->words), &why);
+	unsigned line = entry->first_line;
 
-	if (err == ERR_INVALID)
-		explain(reason, "%s:%zu: this is no key: %s", path, number, why);
+	if (err == ERR_INVALID && strchr(entry->words, ';') != NULL)
+		explain(reason, "%s:%u: unexpected `;` (comments begin with `#`)", path,
+			line);
+	else if (err == ERR_INVALID && strchr(entry->words, '$') != NULL)
+		explain(reason,
+			"%s:%u: a variable such as `${NAME}` is not expanded here",
+			path, line);
+	else if (err == ERR_INVALID)
+		explain(reason, "%s:%u: this is no key: %s", path, line, why);
 	else if (err == ERR_DUPLICATE)
-		explain(reason, "%s:%zu: this key is there twice", path, number);
+		explain(reason, "%s:%u: this key is there twice", path, line);
 	else if (err == ERR_TOO_LARGE)
-		explain(reason, "%s:%zu: there are more than %d keys", path, number,
+		explain(reason, "%s:%u: there are more than %d keys", path, line,
 			KEY_COUNT_MAX);
 	return err == ERR_OK ? ERR_OK : ERR_INVALID;
 }
@@ -85,16 +97,13 @@ enum err
 key_file_parse(const char *text, const char *path, struct keyring *keyring,
 	char reason[STORAGE_REASON_SIZE])
 {
+	struct key_text entries = {.at = text};
+	struct key_entry entry;
 	enum err err = ERR_OK;
 
-	for (size_t number = 1; err == ERR_OK && *text != '\0'; number++) {
-		struct bytes line = bytes_of(text, strcspn(text, "\n"));
-		size_t blank = strspn(text, " \t\r");
-
-		if (blank < line.len && text[blank] != '#')
-			err = read_line(keyring, line, path, number, reason);
-		text += line.len + (text[line.len] == '\n');
-	}
+	while (err == ERR_OK && key_text_next(&entries, &entry))
+		err = read_entry(keyring, &entry, path, reason);
+	sodium_memzero(&entry, sizeof(entry));
 	if (err == ERR_OK && keyring_count(keyring) == 0) {
 		explain(reason, "there is no key in %s", path);
 		err = ERR_INVALID;
@@ -102,46 +111,77 @@ key_file_parse(const char *text, const char *path, struct keyring *keyring,
 	return err;
 }
 
-static enum err
-read_text(struct keyring *keyring, const char *text, const char *path, char *reason)
+/* Version 0.2 ignored the rest of a line after a CR, and the rest of the file after a
+ * NUL or FILE_SIZE_MAX. */
+static bool
+parse_as_0_2(const struct text *text, struct keyring *keyring)
 {
-	char why[STORAGE_REASON_SIZE];
+	const char *why;
 
-	if (key_file_parse(text, path, keyring, why) != ERR_OK) {
-		explain(reason,
-			"%s; copy the file of another host of the cluster, or remove "
-			"it to start with a new key",
-			why);
-		return ERR_INVALID;
+	if (text->is_converted)
+		return false;
+	for (const char *at = text->data; *at != '\0';) {
+		struct bytes line = bytes_of(at, strcspn(at, "\n"));
+		size_t blank = strspn(at, " \t\r");
+
+		if (blank < line.len && at[blank] != '#' &&
+			keyring_read(keyring, line, &why) != ERR_OK)
+			return false;
+		at += line.len + (at[line.len] == '\n');
 	}
-	keyring_keep(keyring);
-	if (keyring_best(keyring) != NULL)
-		return ERR_OK;
-	explain(reason,
-		"all keys in %s are spare: remove this word from the line of the one "
-		"that the cluster uses",
-		path);
-	return ERR_INVALID;
+	return keyring_count(keyring) > 0;
 }
 
 static enum err
-read_open(int fd, const char *path, struct keyring *keyring, char *reason)
+parse_file(const struct text *text, const char *path, struct keyring *keyring,
+	char *reason)
 {
-	char *text;
-	ssize_t len;
-	enum err err;
+	struct keyring *trial = keyring_copy(keyring);
+	char why[STORAGE_REASON_SIZE];
+	enum err err = ERR_INVALID;
 
-	text = sodium_malloc(FILE_SIZE_MAX + 1);
-	if (text == NULL)
-		abort();
-	len = read(fd, text, FILE_SIZE_MAX);
-	if (len < 0) {
-		err = explain_errno(reason, "read the key file", path);
+	if (text->error != NULL)
+		explain(why, "%s", text->error);
+	else
+		err = key_file_parse(text->data, path, trial, why);
+	if (err == ERR_OK) {
+		keyring_replace(keyring, trial);
+	} else if (parse_as_0_2(text, keyring)) {
+		explain(reason,
+			"%s; ignoring that part of the file, as version 0.2 did", why);
+		err = ERR_OK;
 	} else {
-		text[len] = '\0';
-		err = read_text(keyring, text, path, reason);
+		explain(reason,
+			"%s; correct the file, or copy that of another host of the "
+			"cluster",
+			why);
 	}
-	sodium_free(text);
+	keyring_free(trial);
+	return err;
+}
+
+static enum err
+read_open(int fd, const struct key_file *file, struct keyring *keyring, char *reason)
+{
+	struct text text;
+	enum err err = text_read(&text, fd, file->path, FILE_SIZE_MAX);
+
+	if (err == ERR_IO)
+		explain(reason, "cannot read the key file %s", text.error);
+	else
+		err = parse_file(&text, file->path, keyring, reason);
+	keyring_keep(keyring);
+	if (err == ERR_OK && keyring_best(keyring) == NULL) {
+		explain(reason,
+			"all keys in %s are spare: remove this word from the line of "
+			"the one "
+			"that the cluster uses",
+			file->path);
+		err = ERR_INVALID;
+	}
+	if (err == ERR_OK && file->ret_comments != NULL)
+		*file->ret_comments = key_comments_new(text.data, keyring);
+	text_fini(&text);
 	return err;
 }
 
@@ -170,6 +210,7 @@ key_file_read(const struct key_file *file, struct keyring *keyring,
 	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
 	enum err err;
 
+	reason[0] = '\0';
 	if (fd < 0 && errno == ENOENT) {
 		explain(reason, "there is no key file %s", path);
 		return ERR_NOT_FOUND;
@@ -178,26 +219,42 @@ key_file_read(const struct key_file *file, struct keyring *keyring,
 		return explain_closed(file, reason);
 	err = check_rights(fd, file, reason);
 	if (err == ERR_OK)
-		err = read_open(fd, path, keyring, reason);
+		err = read_open(fd, file, keyring, reason);
 	close(fd);
 	return err;
 }
 
+/* --- writing --- */
+
 char *
-key_file_text(const struct keyring *keyring)
+key_file_text(const struct keyring *keyring, const struct key_comments *comments)
 {
-	size_t size = sizeof(heading) + KEY_COUNT_MAX * KEY_TEXT_SIZE;
-	char *text = sodium_malloc(size);
-	size_t len = strlen(heading);
+	char *text = sodium_malloc(sizeof(heading) + KEY_COMMENTS_SIZE_MAX + 1 +
+				   KEY_COUNT_MAX * KEY_TEXT_SIZE);
+	size_t len;
 
 	if (text == NULL)
 		abort();
-	memcpy(text, heading, sizeof(heading));
-	for (size_t i = 0; i < keyring_count(keyring); i++) {
-		key_format(keyring_at(keyring, i), text + len);
-		len += strlen(text + len);
-		memcpy(text + len, "\n", 2);
-		len++;
+	len = key_comments_write(comments, 0, text);
+	if (len == 0) {
+		len = strlen(heading);
+		memcpy(text, heading, len);
 	}
+	for (size_t i = 0; i < keyring_count(keyring); i++) {
+		const struct key *key = keyring_at(keyring, i);
+		size_t comment_len =
+			key_comments_write(comments, key->name, text + len);
+
+		/* An empty line ends the heading. */
+		if (i == 0 && comment_len > 0) {
+			memmove(text + len + 1, text + len, comment_len);
+			text[len++] = '\n';
+		}
+		len += comment_len;
+		key_format(key, text + len);
+		len += strlen(text + len);
+		text[len++] = '\n';
+	}
+	text[len] = '\0';
 	return text;
 }

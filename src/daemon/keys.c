@@ -12,6 +12,7 @@
 #include "base/mem.h"
 #include "control/control.h"
 #include "daemon/driver.h"
+#include "daemon/key_comments.h"
 #include "daemon/key_file.h"
 #include "daemon/key_grace.h"
 #include "daemon/log.h"
@@ -63,6 +64,7 @@ keys_read_file(struct keys *keys, uid_t uid, char reason[STORAGE_REASON_SIZE])
 		.permissions = (enum key_file_permissions)
 				       keys->conf->security.key_file_permissions,
 		.uid = uid,
+		.ret_comments = &keys->comments,
 	};
 
 	return key_file_read(&file, keys->keyring, reason);
@@ -108,7 +110,7 @@ make_first(struct keys *keys, char *reason)
 	if (err != ERR_OK)
 		return err;
 	keyring_keep(keyring);
-	file.text = key_file_text(keyring);
+	file.text = key_file_text(keyring, NULL);
 	err = file_write(&file, why);
 	sodium_free(file.text);
 	if (err == ERR_DUPLICATE) {
@@ -161,6 +163,8 @@ keys_open(struct keys *keys, const struct conf *conf, const char *folder)
 	}
 	file_clean(keys->path);
 	err = keys_read_file(keys, geteuid(), reason);
+	if (err == ERR_OK && reason[0] != '\0')
+		log_message(LOG_WARNING, "%s", reason);
 	if (err == ERR_NOT_FOUND)
 		err = make_first(keys, reason);
 	if (err != ERR_OK)
@@ -255,7 +259,7 @@ keys_write(struct keys *keys, struct keyring *next)
 		return;
 	}
 	files[0].path = mem_copy_string(keys->path);
-	files[0].text = key_file_text(next);
+	files[0].text = key_file_text(next, keys->comments);
 	file_writer_start(keys->writer, files);
 }
 
@@ -347,6 +351,7 @@ keys_close(struct keys *keys)
 	file_writer_free(keys->writer);
 	keyring_free(keys->next);
 	keyring_free(keys->keyring);
+	key_comments_free(keys->comments);
 	free(keys->path);
 	*keys = (struct keys){0};
 }

@@ -14,6 +14,7 @@
 
 struct driver;
 struct event_base;
+struct key_comments;
 struct keyring;
 
 /*
@@ -30,6 +31,7 @@ struct keys {
 	char *path;         /* of the key file; NULL if they are in memory only */
 	bool is_given;      /* by systemd, so it cannot be changed here */
 	bool is_new;        /* the key was generated at this start */
+	struct key_comments *comments; /* of the file at the start, or NULL */
 
 	struct driver *driver; /* NULL before the start */
 	struct file_writer *writer;

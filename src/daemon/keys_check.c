@@ -137,6 +137,8 @@ check_files(struct keys *keys, uid_t uid, char *reason)
 		return err;
 	keys->keyring = keyring_new(keys->conf->settings.cluster);
 	err = keys_read_file(keys, uid, reason);
+	if (err == ERR_OK && reason[0] != '\0')
+		log_mistake(LOG_WARNING, "warning: %s", reason);
 	return err == ERR_NOT_FOUND ? check_missing(keys, reason) : err;
 }
 

@@ -15,6 +15,7 @@ FUZZ_TARGETS = \
 	tests/fuzz/fuzz_conversation \
 	tests/fuzz/fuzz_datagram \
 	tests/fuzz/fuzz_invitation \
+	tests/fuzz/fuzz_key_file \
 	tests/fuzz/fuzz_keyring \
 	tests/fuzz/fuzz_message \
 	tests/fuzz/fuzz_sealed_stream \
@@ -74,6 +75,9 @@ tests_fuzz_fuzz_invitation_SOURCES = tests/fuzz/fuzz_invitation.c $(FUZZ_MAIN)
 tests_fuzz_fuzz_invitation_CFLAGS = $(AM_CFLAGS) $(LIBEVENT_CFLAGS) $(JANSSON_CFLAGS)
 tests_fuzz_fuzz_invitation_LDFLAGS = $(FUZZ_LINK)
 tests_fuzz_fuzz_invitation_LDADD = libdaemon.la libconf.la libseal.la libcore.la libbase.la
+tests_fuzz_fuzz_key_file_SOURCES = tests/fuzz/fuzz_key_file.c $(FUZZ_MAIN)
+tests_fuzz_fuzz_key_file_LDFLAGS = $(FUZZ_LINK)
+tests_fuzz_fuzz_key_file_LDADD = libdaemon.la libstorage.la $(FUZZ_SEAL_LIBS)
 tests_fuzz_fuzz_keyring_SOURCES = tests/fuzz/fuzz_keyring.c $(FUZZ_MAIN)
 tests_fuzz_fuzz_keyring_LDFLAGS = $(FUZZ_LINK)
 tests_fuzz_fuzz_keyring_LDADD = $(FUZZ_SEAL_LIBS)

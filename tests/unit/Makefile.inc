@@ -47,6 +47,7 @@ UNIT_TESTS = \
 	tests/unit/test_accept_rule \
 	tests/unit/test_conf_text \
 	tests/unit/test_invitation \
+	tests/unit/test_invitation_text \
 	tests/unit/test_join \
 	tests/unit/test_join_dead \
 	tests/unit/test_join_restored \
@@ -501,6 +502,8 @@ tests_unit_test_disk_rows_restored_LDADD = $(UNIT_CORE_LIBS)
 tests_unit_test_accept_rule_SOURCES = tests/unit/test_accept_rule.c
 tests_unit_test_accept_rule_CFLAGS = $(UNIT_DAEMON_CFLAGS)
 tests_unit_test_accept_rule_LDADD = $(UNIT_DAEMON_LIBS)
+tests_unit_test_invitation_text_SOURCES = tests/unit/test_invitation_text.c
+tests_unit_test_invitation_text_LDADD = $(UNIT_BASE_LIBS)
 tests_unit_test_invitation_SOURCES = tests/unit/test_invitation.c
 tests_unit_test_invitation_CFLAGS = $(UNIT_DAEMON_CFLAGS)
 tests_unit_test_invitation_LDADD = $(UNIT_DAEMON_LIBS)

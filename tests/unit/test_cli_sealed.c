@@ -78,6 +78,59 @@ START_TEST(without_an_invitation_nothing_is_asked)
 }
 END_TEST
 
+#define SECRET "ASNFZ4mrze8BI0VniavN7wEjRWeJq83vASNFZ4mrze8="
+#define INVITATION "rumor-invitation-1 blue 1:" SECRET " 10.0.0.1:7117"
+#define JOINED ANSWERS(RESULT(1, "{\"action\":\"none\"}"), RESULT(2, STATUS))
+
+static void
+expect_joined(struct run run)
+{
+	ASSERT_RUN(run, 0, "joined blue: 2 members\n", "");
+	ck_assert_ptr_nonnull(strstr(fake.requests[0], "\"" INVITATION "\""));
+}
+
+START_TEST(a_pasted_invitation_is_sent_as_a_plain_line)
+{
+	surroundings.input =
+		"\ufeffGr\xfc\xdf dich,\r\n> rumor-invitation-1 blue\r\n> 1:" SECRET
+		"\r\n> 10.0.0.1:7117\r\n";
+	expect_joined(RUN_WITH(JOINED, "accept"));
+	expect_joined(RUN_WITH(JOINED, "accept", "/dev/stdin"));
+	surroundings.input = "";
+	expect_joined(RUN_WITH(JOINED, "accept", INVITATION));
+	expect_joined(RUN_WITH(JOINED, "accept", "rumor-invitation-1", "blue",
+		("1:" SECRET), "10.0.0.1:7117"));
+}
+END_TEST
+
+START_TEST(a_damaged_invitation_is_reported_without_its_key)
+{
+	struct run run;
+
+	surroundings.input = "\nrumor-invitation-1 blue 1:" SECRET;
+	run = RUN("accept");
+	ASSERT_RUN(run, 2, "",
+		"rumor: standard input:2: invalid invitation: the addresses are "
+		"missing, cut off or damaged\n");
+	run = RUN("accept", "/dev/zero");
+	ASSERT_RUN(run, 7, "", "rumor: /dev/zero: larger than 64KiB\n");
+}
+END_TEST
+
+START_TEST(a_pasted_key_is_sent_bare_on_its_line)
+{
+	struct run run;
+
+	surroundings.input = "\ufeff# new\r\n`3\u00a0" SECRET "` # gr\xfc\xdf\r\n";
+	run = RUN_WITH(ANSWERS(RESULT(1, "{}")), "keys", "add");
+	ASSERT_RUN(run, 0, "", "");
+	ck_assert_ptr_nonnull(strstr(fake.requests[0], "\"\\n3 " SECRET "\\n\""));
+	surroundings.input = "3 " SECRET "\n4 " SECRET;
+	run = RUN("keys", "add");
+	ASSERT_RUN(run, 2, "", "rumor: standard input:2: there is more than one key\n");
+}
+END_TEST
+
 START_TEST(keys_are_listed_with_who_has_them)
 {
 	static const char answer[] = RESULT(1,
@@ -141,6 +194,9 @@ main(void)
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
 	tcase_add_test(tcase, an_invitation_is_one_line);
 	tcase_add_test(tcase, accept_repeats_its_request_until_the_daemon_has_joined);
+	tcase_add_test(tcase, a_pasted_invitation_is_sent_as_a_plain_line);
+	tcase_add_test(tcase, a_damaged_invitation_is_reported_without_its_key);
+	tcase_add_test(tcase, a_pasted_key_is_sent_bare_on_its_line);
 	tcase_add_test(tcase, accept_gives_up_on_a_daemon_that_never_joins);
 	tcase_add_test(tcase, a_timeout_with_an_earlier_daemon_is_explained);
 	tcase_add_test(tcase, without_an_invitation_nothing_is_asked);

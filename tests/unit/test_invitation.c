@@ -39,7 +39,7 @@ START_TEST(what_was_written_is_read)
 	ck_assert_int_eq(keyring_make(keyring), ERR_OK);
 	ck_assert_int_eq(keyring_make(keyring), ERR_OK);
 	invitation_write("blue", keyring, seeds, 2, text);
-	snprintf(line, sizeof(line), " %s\r\n", text);
+	snprintf(line, sizeof(line), "`%s`\n", text);
 	ck_assert_int_eq(invitation_read(line, conf, &read, &why), ERR_OK);
 	ck_assert_str_eq(conf->settings.cluster, "blue");
 	ck_assert_uint_eq(conf->cluster.join.count, 2);
@@ -86,10 +86,11 @@ START_TEST(anything_else_is_refused_with_a_reason)
 		{"", "not the line"},
 		{"hello", "not the line"},
 		{"rumor-invitation-2 blue " KEY " 10.0.0.1:7117", "not the line"},
-		{"rumor-invitation-1 blue " KEY, "not the line"},
-		{"rumor-invitation-1 blue " KEY " 10.0.0.1 more", "not the line"},
+		{"rumor-invitation-1 blue " KEY, "addresses are missing"},
+		{"rumor-invitation-1 blue " KEY " 10.0.0.1 more", "addresses"},
 		{"rumor-invitation-1 bl/ue " KEY " 10.0.0.1:7117", "cluster.name"},
 		{"rumor-invitation-1 blue " KEY " no/de", "cluster.join"},
+		{"rumor-invitation-1 blue " KEY " " KEY, "cluster.join"},
 		{"rumor-invitation-1 blue 1:short 10.0.0.1:7117", "32 bytes"},
 		{"rumor-invitation-1 blue " KEY "," KEY " 10.0.0.1:7117", "twice"},
 		{"rumor-invitation-1 blue " KEY ":spare 10.0.0.1:7117", "spare"},
@@ -100,6 +101,7 @@ START_TEST(anything_else_is_refused_with_a_reason)
 		ck_assert_int_eq(invitation_read(wrong[i][0], conf, &keyring, &why),
 			ERR_INVALID);
 		ck_assert_msg(strstr(why, wrong[i][1]) != NULL, "%s", why);
+		ck_assert_ptr_null(strstr(why, "ASNF"));
 		ck_assert_ptr_null(keyring);
 		tear_down();
 		set_up();

@@ -9,6 +9,7 @@
 
 #include <sodium.h>
 
+#include "daemon/key_comments.h"
 #include "run.h"
 #include "seal/keyring.h"
 
@@ -52,7 +53,7 @@ put(const char *text, mode_t mode)
 static enum err
 read_into(struct keyring *keys)
 {
-	const struct key_file file = {path, permissions, geteuid()};
+	const struct key_file file = {path, permissions, geteuid(), NULL};
 
 	return key_file_read(&file, keys, reason);
 }
@@ -72,7 +73,7 @@ START_TEST(what_was_written_is_read)
 
 	ck_assert_int_eq(keyring_make(keyring), ERR_OK);
 	ck_assert_int_eq(keyring_make(keyring), ERR_OK);
-	text = key_file_text(keyring);
+	text = key_file_text(keyring, NULL);
 	put(text, 0600);
 	sodium_free(text);
 	ck_assert_int_eq(read_into(read), ERR_OK);
@@ -135,12 +136,17 @@ START_TEST(a_file_without_a_key_is_refused)
 		{"\nsecret\n", "key:2: this is no key"},
 		{"1 " SECRET " what\n", "neither by-hand nor spare"},
 		{"2 " SECRET "\n1 " SECRET, "key:2: this key is there twice"},
+		{"\r\r1 " SECRET ";", "key:3: unexpected `;`"},
+		{"1 ${KEY}", "key:1: a variable"},
+		{"1 ASNF\n2 " SECRET, "key:1: this is no key"},
+		{"\ufeff1 " SECRET "\rmore", "key:2: this is no key"},
 		{"1 " SECRET " spare\n", "all keys in"},
 	};
 
 	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
 		put(texts[i][0], 0600);
 		expect_refused(texts[i][1]);
+		ck_assert_ptr_null(strstr(reason, "ASNF"));
 		keyring_free(keyring);
 		keyring = keyring_new("test");
 	}
@@ -168,6 +174,72 @@ START_TEST(two_keys_are_both_read)
 }
 END_TEST
 
+static const char *const edited[] = {
+	"\ufeff1 " SECRET " # old\r\n7 " OTHER " by-hand // new\r\n",
+	"# keys\r1 " SECRET "\r7 " OTHER " by-hand\r",
+	"// keys\n1\u00a0" SECRET "\u200b\n7\xa0" OTHER "\tby-hand#new",
+	"> `1 " SECRET "`\n> “7\n> " OTHER "\n> by-hand”\n",
+	"\"" SECRET "\"\n7 ////////////////////\n/////////////////////w8= by-hand",
+};
+
+START_TEST(edited_and_pasted_files_are_read)
+{
+	put(edited[_i], 0600);
+	ck_assert_msg(read_into(keyring) == ERR_OK && reason[0] == '\0', "%s", reason);
+	ck_assert_uint_eq(keyring_count(keyring), 2);
+	ck_assert_uint_eq(keyring_best(keyring)->number, 7);
+	ck_assert_int_eq(keyring_best(keyring)->kind, KEY_BY_HAND);
+}
+END_TEST
+
+START_TEST(what_0_2_ignored_is_a_warning)
+{
+	static const char *const warnings[] = {"key:2: this is no key",
+		"key:2: has a NUL byte", "key: larger than 64KiB"};
+	static const off_t sizes[] = {0, 512, 1 << 20};
+
+	put(_i == 0 ? SECRET "\rmore\n" : SECRET "\n", 0600);
+	if (sizes[_i] > 0)
+		ck_assert_int_eq(truncate(path, sizes[_i]), 0);
+	ck_assert_int_eq(read_into(keyring), ERR_OK);
+	ck_assert_uint_eq(keyring_count(keyring), 1);
+	ck_assert_msg(strstr(reason, warnings[_i]) != NULL, "%s", reason);
+}
+END_TEST
+
+/* Reads the file, removes the key at this index if there is one, and writes it. */
+static void
+expect_rewritten(size_t removed, const char *wanted)
+{
+	struct key_comments *comments;
+	const struct key_file file = {path, permissions, geteuid(), &comments};
+	struct keyring *keys = keyring_new("test");
+	char *text;
+
+	ck_assert_int_eq(key_file_read(&file, keys, reason), ERR_OK);
+	if (removed < keyring_count(keys))
+		keyring_remove(keys, keyring_at(keys, removed)->name);
+	text = key_file_text(keys, comments);
+	ck_assert_str_eq(text, wanted);
+	put(text, 0600);
+	sodium_free(text);
+	key_comments_free(comments);
+	keyring_free(keys);
+}
+
+START_TEST(comments_stay_with_their_keys)
+{
+	static const char both[] =
+		"# head\n# end\n\n# above\n# new\n7 " OTHER "\n# old\n1 " SECRET "\n";
+
+	put("# head\r\n1 " SECRET " // old\r\n# above\r\n7 " OTHER " # new\r\n# end",
+		0600);
+	expect_rewritten(2, both);
+	expect_rewritten(2, both);
+	expect_rewritten(0, "# head\n# end\n\n# old\n1 " SECRET "\n");
+}
+END_TEST
+
 int
 main(void)
 {
@@ -182,5 +254,9 @@ main(void)
 	tcase_add_test(tcase, relaxed_permissions_accept_the_modes_of_a_secret);
 	tcase_add_test(tcase, a_file_without_a_key_is_refused);
 	tcase_add_test(tcase, what_is_no_file_is_refused);
+	tcase_add_loop_test(tcase, edited_and_pasted_files_are_read, 0,
+		sizeof(edited) / sizeof(edited[0]));
+	tcase_add_loop_test(tcase, what_0_2_ignored_is_a_warning, 0, 3);
+	tcase_add_test(tcase, comments_stay_with_their_keys);
 	return run_suite(suite);
 }
