@@ -46,6 +46,7 @@ SYSTEM_TESTS = \
 	tests/system/key_secret.test \
 	tests/system/key_theft.test \
 	tests/system/keys.test \
+	tests/system/pasted.test \
 	tests/system/kill-restart.test \
 	tests/system/large-values.test \
 	tests/system/library.test \
