@@ -40,7 +40,9 @@ AC_ARG_WITH([sysusersdir],
 
 # --- libraries ----------------------------------------------------------
 
-PKG_CHECK_MODULES([LIBEVENT], [libevent_core >= 2.1.12 libevent_pthreads >= 2.1.12])
+# Neither libevent nor libevent_pthreads, whose pkg-config file requires it: libevent is a
+# second copy of these two libraries, and may be installed at another patch level.
+PKG_CHECK_MODULES([LIBEVENT], [libevent_core >= 2.1.12])
 PKG_CHECK_MODULES([EVHTTP], [libevent_extra >= 2.1.12])
 PKG_CHECK_MODULES([JANSSON], [jansson >= 2.14])
 PKG_CHECK_MODULES([LMDB], [lmdb >= 0.9.22])

@@ -11,7 +11,6 @@ BuildRequires:  make
 BuildRequires:  pkgconfig(jansson) >= 2.14
 BuildRequires:  pkgconfig(libevent_core) >= 2.1.12
 BuildRequires:  pkgconfig(libevent_extra) >= 2.1.12
-BuildRequires:  pkgconfig(libevent_pthreads) >= 2.1.12
 BuildRequires:  pkgconfig(libsodium) >= 1.0.18
 BuildRequires:  pkgconfig(libxxhash) >= 0.8.0
 BuildRequires:  pkgconfig(lmdb) >= 0.9.22
