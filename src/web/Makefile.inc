@@ -23,6 +23,7 @@ libweb_la_SOURCES = \
 	src/daemon/service.c src/daemon/service.h \
 	src/web/ask.c src/web/ask.h \
 	src/web/cluster.c src/web/cluster.h \
+	src/web/etag.c src/web/etag.h \
 	src/web/files.h \
 	src/web/hosts.c src/web/hosts.h \
 	src/web/http.c src/web/http.h \
@@ -32,6 +33,7 @@ libweb_la_SOURCES = \
 	src/web/reach.c src/web/reach.h \
 	src/web/recent.c src/web/recent.h \
 	src/web/site.c src/web/site.h \
+	src/web/target.c src/web/target.h \
 	src/web/web.c src/web/web.h
 nodist_libweb_la_SOURCES = web_files.c
 libweb_la_CPPFLAGS = $(AM_CPPFLAGS) -DSOCKET_PATH='"$(runstatedir)/rumord/ro.sock"'

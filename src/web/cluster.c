@@ -260,14 +260,17 @@ on_state(evutil_socket_t fd, short what, void *context)
 /* --- pages --- */
 
 bool
+cluster_is_full(const struct cluster *cluster)
+{
+	return cluster->pages.count >= PAGES_MAX;
+}
+
+void
 cluster_show(struct cluster *cluster, struct evhttp_request *request)
 {
 	const char *text;
-	struct page *page;
+	struct page *page = pages_open(&cluster->pages, request);
 
-	if (cluster->pages.count >= PAGES_MAX)
-		return false;
-	page = pages_open(&cluster->pages, request);
 	page_tell(page, "setup", cluster->setup);
 	if (cluster->status_text != NULL)
 		page_tell(page, "status", cluster->status_text);
@@ -279,7 +282,6 @@ cluster_show(struct cluster *cluster, struct evhttp_request *request)
 		page_tell(page, "reach", text);
 	if (cluster->link == NULL)
 		event_active(cluster->state, EV_TIMEOUT, 0);
-	return true;
 }
 
 static char *

@@ -20,6 +20,8 @@ struct cluster *cluster_new(
 	struct event_base *base, const char *socket_path, bool has_values);
 void cluster_free(struct cluster *cluster);
 
-/* Answers with events until the browser goes: first the state of all of them. False if
- * too many pages are open; then nothing was answered. */
-bool cluster_show(struct cluster *cluster, struct evhttp_request *request);
+/* Whether too many pages are open to show another. */
+bool cluster_is_full(const struct cluster *cluster);
+
+/* Answers with events until the browser goes: first the state of all of them. */
+void cluster_show(struct cluster *cluster, struct evhttp_request *request);

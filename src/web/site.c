@@ -9,7 +9,6 @@
 
 #include <event2/buffer.h>
 #include <event2/http.h>
-#include <event2/keyvalq_struct.h>
 #include <jansson.h>
 
 #include "base/bytes.h"
@@ -17,8 +16,10 @@
 #include "base/mem.h"
 #include "web/ask.h"
 #include "web/cluster.h"
+#include "web/etag.h"
 #include "web/files.h"
 #include "web/hosts.h"
+#include "web/target.h"
 
 #define TEXT "text/plain; charset=utf-8"
 #define JSON "application/json"
@@ -54,15 +55,25 @@ set_header(struct evhttp_request *request, const char *name, const char *value)
 	evhttp_add_header(evhttp_request_get_output_headers(request), name, value);
 }
 
+static bool
+is_head(const struct evhttp_request *request)
+{
+	return evhttp_request_get_command(request) == EVHTTP_REQ_HEAD;
+}
+
+/* In a response to HEAD, libevent 2.1 would send the body and omit its length. */
 static void
 answer(struct evhttp_request *request, int code, const char *type, struct bytes body)
 {
-	struct evbuffer *buffer = evbuffer_new();
+	char length[24];
 
+	snprintf(length, sizeof(length), "%zu", body.len);
 	set_header(request, "Content-Type", type);
-	evbuffer_add(buffer, body.data, body.len);
-	evhttp_send_reply(request, code, NULL, buffer);
-	evbuffer_free(buffer);
+	set_header(request, "Content-Length", length);
+	if (!is_head(request))
+		evbuffer_add(
+			evhttp_request_get_output_buffer(request), body.data, body.len);
+	evhttp_send_reply(request, code, NULL, NULL);
 }
 
 static void
@@ -197,16 +208,16 @@ tell_keys(struct evhttp_request *request, const struct outcome *outcome)
 static json_t *
 read_query(const char *query)
 {
-	struct evkeyvalq fields = {0};
-	json_t *params;
+	char *prefix = NULL;
+	char *after = NULL;
+	json_t *params = NULL;
 
-	if (query != NULL && evhttp_parse_query_str(query, &fields) != 0)
-		return NULL;
-	/* This fails for what is not UTF-8. */
-	params = json_pack("{ss* ss* si}", "prefix",
-		evhttp_find_header(&fields, "prefix"), "after",
-		evhttp_find_header(&fields, "after"), "limit", KEY_COUNT_MAX);
-	evhttp_clear_headers(&fields);
+	if (target_find_parameter(query, "prefix", &prefix) &&
+		target_find_parameter(query, "after", &after))
+		params = json_pack("{ss* ss* si}", "prefix", prefix, "after", after,
+			"limit", KEY_COUNT_MAX);
+	free(prefix);
+	free(after);
 	return params;
 }
 
@@ -217,7 +228,8 @@ show_keys(struct site *site, struct evhttp_request *request)
 		evhttp_uri_get_query(evhttp_request_get_evhttp_uri(request)));
 
 	if (params == NULL) {
-		refuse_keys(request, 400, "the query is not like prefix=a&after=b");
+		refuse_keys(request, 400,
+			"invalid query: expected prefix=P&after=K, each at most once");
 		return;
 	}
 	if (site->settings->has_values)
@@ -232,13 +244,17 @@ show_keys(struct site *site, struct evhttp_request *request)
 static void
 show_events(struct site *site, struct evhttp_request *request)
 {
+	if (cluster_is_full(site->cluster)) {
+		answer_line(request, 503, "too many pages are open");
+		return;
+	}
 	set_header(request, "Content-Type", "text/event-stream");
 	/* nginx would hold events back otherwise. */
 	set_header(request, "X-Accel-Buffering", "no");
-	if (evhttp_request_get_command(request) == EVHTTP_REQ_HEAD)
+	if (is_head(request))
 		evhttp_send_reply(request, 200, NULL, NULL);
-	else if (!cluster_show(site->cluster, request))
-		answer_line(request, 503, "too many pages are open");
+	else
+		cluster_show(site->cluster, request);
 }
 
 /* Browsers ask each time whether they still have the latest version. */
@@ -246,17 +262,19 @@ static void
 show_file(struct evhttp_request *request, const struct file *file)
 {
 	struct bytes data = bytes_of(file->data, file->size);
-	const char *known = evhttp_find_header(
-		evhttp_request_get_input_headers(request), "If-None-Match");
 	char tag[24];
+	int code;
 
 	snprintf(tag, sizeof(tag), "\"%016" PRIx64 "\"", hash_bytes(data, 0));
 	set_header(request, "ETag", tag);
 	set_header(request, "Cache-Control", "no-cache");
-	if (known != NULL && strcmp(known, tag) == 0)
-		evhttp_send_reply(request, 304, NULL, NULL);
+	code = etag_status(evhttp_request_get_input_headers(request), tag);
+	if (code == 200)
+		answer(request, code, file->type, data);
+	else if (code == 304)
+		evhttp_send_reply(request, code, NULL, NULL);
 	else
-		answer(request, 200, file->type, data);
+		answer_line(request, code, "the file does not match If-Match");
 }
 
 /* --- paths --- */
@@ -274,6 +292,16 @@ static const struct route {
 static void
 show(struct site *site, struct evhttp_request *request, const char *path)
 {
+	if (!target_is_valid(evhttp_request_get_uri(request))) {
+		const char *why = "invalid URL: expected percent-encoded UTF-8 "
+				  "without NUL, and no fragment";
+
+		if (strcmp(path, "/keys") == 0)
+			refuse_keys(request, 400, why);
+		else
+			answer_line(request, 400, why);
+		return;
+	}
 	for (size_t i = 0; i < sizeof(routes) / sizeof(routes[0]); i++) {
 		if (strcmp(routes[i].path, path) == 0) {
 			set_header(request, "Cache-Control", "no-store");

@@ -196,6 +196,7 @@ UNIT_TESTS = \
 	tests/unit/test_verdict \
 	tests/unit/test_web_hosts \
 	tests/unit/test_web_pages \
+	tests/unit/test_web_request \
 	tests/unit/test_words
 
 UNIT_BASE_LIBS = tests/unit/librun.la libbase.la $(CHECK_LIBS)
@@ -708,6 +709,9 @@ tests_unit_test_web_hosts_LDADD = $(UNIT_WEB_LIBS)
 tests_unit_test_web_pages_SOURCES = tests/unit/test_web_pages.c $(LOOP)
 tests_unit_test_web_pages_CFLAGS = $(UNIT_CONTROL_CFLAGS)
 tests_unit_test_web_pages_LDADD = $(UNIT_WEB_LIBS)
+tests_unit_test_web_request_SOURCES = tests/unit/test_web_request.c
+tests_unit_test_web_request_CFLAGS = $(UNIT_CONTROL_CFLAGS)
+tests_unit_test_web_request_LDADD = $(UNIT_WEB_LIBS)
 tests_unit_test_words_SOURCES = tests/unit/test_words.c
 tests_unit_test_words_CFLAGS = $(UNIT_CLIENT_CFLAGS)
 tests_unit_test_words_LDADD = $(UNIT_CLI_LIBS)
