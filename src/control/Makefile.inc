@@ -17,6 +17,7 @@ libcontrol_la_SOURCES = \
 	src/control/item.c src/control/item.h \
 	src/control/keys.c src/control/keys.h \
 	src/control/kv.c src/control/kv.h \
+	src/control/line.c src/control/line.h \
 	src/control/member.c \
 	src/control/methods.c src/control/methods.h \
 	src/control/params.c src/control/params.h \

@@ -5,6 +5,7 @@
 
 #include "control/access.h"
 #include "control/audit.h"
+#include "control/line.h"
 #include "control/methods.h"
 #include "control/seats.h"
 #include "control/reply.h"
@@ -78,80 +79,6 @@ call_bind(struct call *call)
 }
 
 /* --- reading the request --- */
-
-/* The position of the quote that ends the string whose first character is at `pos`. */
-static size_t
-find_string_end(struct bytes text, size_t pos)
-{
-	while (pos < text.len && text.data[pos] != '"')
-		pos += text.data[pos] == '\\' ? 2 : 1;
-	return pos;
-}
-
-/* Whether the text is small enough to parse: what the parser makes of it takes many
- * times its memory. */
-static bool
-is_bounded(struct bytes text)
-{
-	size_t depth = 0;
-	size_t comma_count = 0;
-
-	for (size_t pos = 0; pos < text.len; pos++) {
-		uint8_t byte = text.data[pos];
-
-		if (byte == '"')
-			pos = find_string_end(text, pos + 1);
-		else if (byte == '{' || byte == '[')
-			depth++;
-		else if (byte == '}' || byte == ']')
-			depth -= depth > 0;
-		else if (byte == ',')
-			comma_count++;
-		if (depth > CALL_DEPTH_MAX || comma_count > CALL_COMMA_COUNT_MAX)
-			return false;
-	}
-	return true;
-}
-
-static const char *
-parse_error_text(enum json_error_code code)
-{
-	switch ((int)code) {
-	case json_error_invalid_utf8:
-		return "not UTF-8; send other bytes as \"value_b64\"";
-	case json_error_null_character:
-	case json_error_null_byte_in_key:
-		return "NUL in a string; send such values as \"value_b64\"";
-	case json_error_duplicate_key:
-		return "a member stands twice in an object";
-	case json_error_end_of_input_expected:
-		return "more than one JSON text on the line";
-	case json_error_numeric_overflow:
-		return "a number is too large";
-	case json_error_premature_end_of_input:
-		return "the line ends within the JSON text; a request is one line";
-	default:
-		return "not JSON";
-	}
-}
-
-static enum err
-parse(struct call *call, struct bytes line)
-{
-	json_error_t error;
-
-	if (!is_bounded(line))
-		return failure_set_rpc(&call->failure, RPC_PARSE_ERROR,
-			"nested deeper than %d or more than %d values", CALL_DEPTH_MAX,
-			CALL_COMMA_COUNT_MAX);
-	call->request = json_loadb((const char *)line.data, line.len,
-		JSON_REJECT_DUPLICATES | JSON_DECODE_ANY, &error);
-	if (call->request == NULL)
-		return failure_set_rpc(&call->failure, RPC_PARSE_ERROR,
-			"%s (at byte %d)", parse_error_text(json_error_code(&error)),
-			error.position);
-	return ERR_OK;
-}
 
 static bool
 id_is_valid(const json_t *id)
@@ -347,7 +274,7 @@ call_start(struct call *call, struct bytes line, struct reply *reply)
 {
 	renew(call);
 	call->size = line.len;
-	if (parse(call, line) != ERR_OK) {
+	if (line_parse(line, &call->request, &call->failure) != ERR_OK) {
 		call->control->counters.lines_malformed++;
 		refuse(call, reply);
 		end_line(call);
@@ -398,9 +325,29 @@ call_drop(struct call *call)
 void
 call_refuse_long(struct call *call, struct reply *reply)
 {
+	size_t size_max = call->control->settings.line_size_max;
+
 	renew(call);
 	call->control->counters.lines_too_long++;
-	failure_set(&call->failure, ERR_TOO_LARGE, "a line has at most %zu bytes here",
-		call->control->settings.line_size_max);
+	failure_set_limit(&call->failure, "line_bytes", size_max);
+	failure_set(&call->failure, ERR_TOO_LARGE,
+		"request or batch too large: the limit is %zu bytes per line "
+		"(control.line_size_max); nothing was executed",
+		size_max);
+	refuse(call, reply);
+}
+
+void
+call_refuse_displaced(struct call *call, struct reply *reply)
+{
+	size_t size_max = call->seat->seats->size_max;
+
+	renew(call);
+	failure_set_limit(&call->failure, "socket_bytes", size_max);
+	failure_set(&call->failure, ERR_BUSY,
+		"the clients of this socket together exceed the limit of %zu bytes of "
+		"buffers (see control.line_size_max); this request was not executed: "
+		"reconnect and retry",
+		size_max);
 	refuse(call, reply);
 }

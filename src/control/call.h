@@ -95,10 +95,6 @@ MUST_CHECK enum err call_bind(struct call *call);
 /* With more output than this no further request of the connection is answered. */
 #define CALL_OUTPUT_SIZE_MAX ((size_t)(32 * 1024))
 
-/* Deepest nesting of arrays and objects, and most commas, in one request. */
-#define CALL_DEPTH_MAX 32
-#define CALL_COMMA_COUNT_MAX 4096
-
 /* Reads a request, or an array of them, from a line, and runs the first step of its
  * method. Whatever is wrong is answered with an error. */
 void call_start(struct call *call, struct bytes line, struct reply *reply);
@@ -114,6 +110,9 @@ void call_drop(struct call *call);
 
 /* Answers a line that was too long to be read. */
 void call_refuse_long(struct call *call, struct reply *reply);
+
+/* Answers an unread request whose connection is about to be closed to free memory. */
+void call_refuse_displaced(struct call *call, struct reply *reply);
 
 /* Adds `incomplete` to the result that is being written if the node is not
  * initialized, and so may lack keys and members. */

@@ -302,6 +302,12 @@ limit_memory(struct control *control, const struct seats *seats)
 	struct connection *holder;
 
 	while ((holder = seats_find_holder(seats)) != NULL) {
+		struct reply reply = {.output = &holder->output};
+
+		/* An open call may have had its effect, or be in the middle of a line.
+		 */
+		if (!call_is_open(&holder->call) && buffer_len(&holder->input) > 0)
+			call_refuse_displaced(&holder->call, &reply);
 		control->counters.connections_displaced++;
 		connection_free(holder);
 	}

@@ -80,6 +80,13 @@ failure_set_rpc(struct failure *failure, enum rpc_code code, const char *format,
 }
 
 void
+failure_set_limit(struct failure *failure, const char *limit, size_t max)
+{
+	failure->limit = limit;
+	failure->max = max;
+}
+
+void
 failure_reply(const struct failure *failure, const json_t *id, struct reply *reply)
 {
 	reply_begin_answer(reply, id, "error");
@@ -89,6 +96,10 @@ failure_reply(const struct failure *failure, const json_t *id, struct reply *rep
 	reply_text(reply, "reason", failure->reason);
 	if (failure->param.len > 0)
 		reply_string(reply, "param", failure->param);
+	if (failure->limit != NULL) {
+		reply_text(reply, "limit", failure->limit);
+		reply_uint(reply, "max", failure->max);
+	}
 	if (failure->is_incomplete)
 		reply_bool(reply, "incomplete", true);
 	reply_close(reply, '}');

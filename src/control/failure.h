@@ -22,6 +22,8 @@ struct failure {
 	const char *reason; /* a literal; clients compare it, so it never changes */
 	struct bytes param; /* the parameter at fault, empty for none; borrowed */
 	bool is_incomplete; /* a key was not found, but may be in the cluster */
+	const char *limit;  /* the limit that was exceeded, a literal; or NULL */
+	size_t max;         /* its value */
 	char text[FAILURE_TEXT_SIZE]; /* tells people what to do about it */
 };
 
@@ -32,6 +34,9 @@ enum err failure_set(struct failure *failure, enum err err, const char *format, 
 /* As failure_set(), with a code of JSON-RPC. Returns ERR_INVALID. */
 enum err failure_set_rpc(struct failure *failure, enum rpc_code code,
 	const char *format, ...) __attribute__((format(printf, 3, 4)));
+
+/* Names the limit for programs, in addition to one of the calls above. */
+void failure_set_limit(struct failure *failure, const char *limit, size_t max);
 
 /* Writes the whole line of the answer. `id` NULL when it is not known. */
 void failure_reply(

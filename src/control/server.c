@@ -32,6 +32,11 @@ static const struct timeval return_time = {.tv_sec = 5};
 /* The clients of a socket may take the memory of so many lines of the largest size. */
 #define LONG_LINE_COUNT_MAX 32
 
+/* They may always take this much, because the size of a response does not depend on
+ * the limit for requests: a page of keys can end with a value that JSON escapes to
+ * 6 MiB. */
+#define BUFFERS_SIZE_MIN ((size_t)16 << 20)
+
 /* --- clients that come --- */
 
 static void
@@ -106,6 +111,8 @@ listen_at(struct control *control, bool read_only, const char *path)
 	listener->seats.count_max = control->settings.connection_count_max;
 	listener->seats.size_max =
 		LONG_LINE_COUNT_MAX * control->settings.line_size_max;
+	if (listener->seats.size_max < BUFFERS_SIZE_MIN)
+		listener->seats.size_max = BUFFERS_SIZE_MIN;
 	listener->retry = evtimer_new(control->base, on_retry, listener);
 	listener->readable = event_new(control->base, listener->file.fd,
 		EV_READ | EV_PERSIST, on_readable, listener);

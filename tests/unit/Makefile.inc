@@ -62,6 +62,7 @@ UNIT_TESTS = \
 	tests/unit/test_control_invitation \
 	tests/unit/test_control_keys \
 	tests/unit/test_control_kv \
+	tests/unit/test_control_line \
 	tests/unit/test_control_node \
 	tests/unit/test_control_requests \
 	tests/unit/test_control_settle \
@@ -402,6 +403,9 @@ tests_unit_test_control_compat_facts_LDADD = $(UNIT_CONTROL_LIBS)
 tests_unit_test_control_compat_SOURCES = tests/unit/test_control_compat.c $(CONTROL_WORLD) $(SAMPLE)
 tests_unit_test_control_compat_CFLAGS = $(UNIT_CONTROL_CFLAGS)
 tests_unit_test_control_compat_LDADD = $(UNIT_CONTROL_LIBS)
+tests_unit_test_control_line_SOURCES = tests/unit/test_control_line.c $(CONTROL_WORLD)
+tests_unit_test_control_line_CFLAGS = $(UNIT_CONTROL_CFLAGS)
+tests_unit_test_control_line_LDADD = $(UNIT_CONTROL_LIBS)
 tests_unit_test_control_node_SOURCES = tests/unit/test_control_node.c $(CONTROL_WORLD)
 tests_unit_test_control_node_CFLAGS = $(UNIT_CONTROL_CFLAGS)
 tests_unit_test_control_node_LDADD = $(UNIT_CONTROL_LIBS)

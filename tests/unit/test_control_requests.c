@@ -223,7 +223,7 @@ static const struct {
 	{"kv.set", "{\"key\":\"a\",\"value_b64\":\"e-A=\"}", "value_b64"},
 	{"kv.set", "{\"key\":\"a\",\"value\":\"x\",\"ttl_ms\":0}", "ttl_ms"},
 	{"kv.set", "{\"key\":\"a\",\"value\":\"x\",\"ttl_ms\":-1}", "ttl_ms"},
-	{"kv.set", "{\"key\":\"a\",\"value\":\"x\",\"ttl_ms\":1.0}", "ttl_ms"},
+	{"kv.set", "{\"key\":\"a\",\"value\":\"x\",\"ttl_ms\":1.5}", "ttl_ms"},
 	{"kv.set", "{\"key\":\"a\",\"value\":\"x\",\"ttl_ms\":\"1\"}", "ttl_ms"},
 	{"kv.set", "{\"key\":\"a\",\"value\":\"x\",\"ttl_ms\":9007199254740992}",
 		"ttl_ms"},

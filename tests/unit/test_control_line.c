@@ -1,0 +1,268 @@
+/* SPDX-License-Identifier: MIT */
+#include "control/line.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "base/mem.h"
+#include "control/methods.h"
+#include "control/server.h"
+#include "one_world.h"
+#include "run.h"
+
+#define COUNT(table) ((int)(sizeof(table) / sizeof((table)[0])))
+
+/* --- numbers --- */
+
+static json_t *
+parse(const char *text)
+{
+	struct failure failure = {0};
+	json_t *json = NULL;
+
+	ck_assert_int_eq(line_parse(bytes_of_string(text), &json, &failure), ERR_OK);
+	return json;
+}
+
+static const struct {
+	const char *text;
+	json_int_t value;
+} integers[] = {
+	{"1500.0", 1500},
+	{"1.5e3", 1500},
+	{"1.5E+3", 1500},
+	{"15e2", 1500},
+	{"150000e-2", 1500},
+	{"0.00150e6", 1500},
+	{"1500.000000000000000000000", 1500},
+	{"-7.0", -7},
+	{"-0.0", 0},
+	{"0e-99999999999999999999", 0},
+	{"9007199254740991.0", 9007199254740991},
+};
+
+START_TEST(a_whole_real_is_an_integer)
+{
+	json_t *json = parse(integers[_i].text);
+
+	ck_assert(json_is_integer(json));
+	ck_assert_int_eq(json_integer_value(json), integers[_i].value);
+	json_decref(json);
+}
+END_TEST
+
+static const char *const reals[] = {"1500.5", "1.5005e3", "15e-1",
+	"1500.00000000000001", "0.99999999999999999999", "1e-400",
+	"1e-99999999999999999999", "4503599627370496.5", "9007199254740992.0",
+	"9007199254740993.0", "-9007199254740993.0", "1e19", "1e308"};
+
+START_TEST(nothing_is_rounded)
+{
+	json_t *json = parse(reals[_i]);
+
+	ck_assert(json_is_real(json));
+	json_decref(json);
+}
+END_TEST
+
+START_TEST(each_real_is_judged_by_its_own_digits)
+{
+	json_t *json = parse("{\"z 0.5\":\"\\\"1.5\",\"y\":[true,-12,1e-400,2.0,[3e0]],"
+			     "\"a\":1.00000000000000001,\"b\":false,\"c\":4.0}");
+	json_t *expected =
+		json_loads("{\"z 0.5\":\"\\\"1.5\",\"y\":[true,-12,0.0,2,[3]],"
+			   "\"a\":1.0,\"b\":false,\"c\":4}",
+			0, NULL);
+
+	ck_assert(json_equal(json, expected));
+	json_decref(json);
+	json_decref(expected);
+}
+END_TEST
+
+static bool
+accepts(const struct param *param, const char *fraction)
+{
+	struct param alone[] = {*param, {0}};
+	struct failure failure = {0};
+	struct args args;
+	char *text = mem_format("{\"params\":{\"%s\":1%s}}", param->name, fraction);
+	json_t *request = parse(text);
+	enum err err = params_read(alone, request, &args, &failure);
+
+	if (err != ERR_OK)
+		ck_assert_ptr_nonnull(strstr(failure.text, "must be an integer from"));
+	json_decref(request);
+	free(text);
+	return err == ERR_OK;
+}
+
+START_TEST(this_holds_for_every_integer_parameter)
+{
+	size_t count = 0;
+
+	for (const struct method *method = method_table; method->name != NULL; method++)
+		for (const struct param *param = method->params; param->name != NULL;
+			param++) {
+			if (param->type != PARAM_INTEGER)
+				continue;
+			ck_assert(accepts(param, ".0"));
+			ck_assert(!accepts(param, ".5"));
+			count++;
+		}
+	ck_assert_uint_gt(count, 10);
+}
+END_TEST
+
+START_TEST(and_for_ids_and_in_batches)
+{
+	json_t *lines = world_ask(&world, "[" GET("0.0", "a") "," GET("1e0", "a") "]");
+
+	check_ids_in_order(json_array_get(lines, 0), 2);
+	json_decref(lines);
+}
+END_TEST
+
+/* --- limits --- */
+
+/* The message names the value too, for clients that show nothing else. */
+static void
+check_limit(const json_t *answer, const char *limit, size_t max)
+{
+	const json_t *error = json_object_get(answer, "error");
+	const json_t *data = json_object_get(error, "data");
+	char *text = mem_format(" %zu ", max);
+
+	ck_assert(json_is_null(json_object_get(answer, "id")));
+	ck_assert_pstr_eq(text_at(data, "limit"), limit);
+	ck_assert_int_eq(number_at(data, "max"), (json_int_t)max);
+	ck_assert_ptr_nonnull(strstr(text_at(error, "message"), text));
+	free(text);
+}
+
+/* Sends a batch of `count` writes, and a read on the next line. */
+static json_t *
+ask_writes(size_t count)
+{
+	static const char write[] = "," SET("0", "a", "x");
+	static const char end[] = "]\n" GET("1", "a") "\n";
+	size_t len = strlen(write);
+	char *text = mem_new(count * len + sizeof(end));
+
+	for (size_t i = 0; i < count; i++)
+		memcpy(text + i * len, write, sizeof(write));
+	memcpy(text + count * len, end, sizeof(end));
+	text[0] = '[';
+
+	json_t *lines = world_ask(&world, text);
+
+	ck_assert_uint_eq(json_array_size(lines), 2);
+	free(text);
+	return lines;
+}
+
+/* rumor-control(7) gives this number. */
+#define WRITE_COUNT_MAX 819
+
+START_TEST(a_batch_with_too_many_values_names_the_limit)
+{
+	json_t *lines = ask_writes(WRITE_COUNT_MAX + 1);
+
+	check_error(answer_at(lines, 0), -32700, "parse_error");
+	check_limit(answer_at(lines, 0), "line_commas", LINE_COMMA_COUNT_MAX);
+	check_error(answer_at(lines, 1), 1, "not_found");
+	json_decref(lines);
+	lines = ask_writes(WRITE_COUNT_MAX);
+	ck_assert_uint_eq(json_array_size(json_array_get(lines, 0)), WRITE_COUNT_MAX);
+	check_result(answer_at(lines, 1));
+	json_decref(lines);
+}
+END_TEST
+
+START_TEST(a_batch_with_too_many_bytes_names_the_limit)
+{
+	json_t *lines = ask_writes(50000);
+
+	check_error(answer_at(lines, 0), 7, "too_large");
+	check_limit(answer_at(lines, 0), "line_bytes", world.settings.line_size_max);
+	check_error(answer_at(lines, 1), 1, "not_found");
+	json_decref(lines);
+}
+END_TEST
+
+START_TEST(deep_nesting_names_the_limit)
+{
+	char text[LINE_DEPTH_MAX + 2] = "";
+
+	memset(text, '[', LINE_DEPTH_MAX + 1);
+
+	json_t *lines = world_ask(&world, text);
+
+	check_limit(answer_at(lines, 0), "line_depth", LINE_DEPTH_MAX);
+	json_decref(lines);
+}
+END_TEST
+
+START_TEST(a_request_that_is_dropped_for_memory_names_the_limit)
+{
+	static const char begun[] = "[" SET("0", "a", "x") ",";
+	size_t size_max = 2 * strlen(begun) - 1;
+	int first;
+	int second;
+
+	world.control->listeners[0].seats.size_max = size_max;
+	first = world_begin(&world, begun);
+	ck_assert(!world_has_answer(&world, first));
+	second = world_begin(&world, begun);
+
+	json_t *answer = world_hear(&world, first);
+
+	check_error(answer, 7, "busy");
+	check_limit(answer, "socket_bytes", size_max);
+	ck_assert_uint_eq(world.control->connection_count, 1);
+	json_decref(answer);
+	close(first);
+	close(second);
+}
+END_TEST
+
+START_TEST(a_small_limit_for_requests_does_not_cut_responses)
+{
+	static char value[1000001];
+	struct world small;
+
+	world_init(&small);
+	small.settings.line_size_max = 4096;
+	world_start(&small);
+	memset(value, 'v', sizeof(value) - 1);
+	world_put(&small, "a", value);
+
+	json_t *item = world_result(&small, "kv.get", "{\"key\":\"a\"}");
+
+	ck_assert_uint_eq(strlen(text_at(item, "value")), strlen(value));
+	json_decref(item);
+	world_close(&small);
+}
+END_TEST
+
+int
+main(void)
+{
+	Suite *suite = suite_create("control_line");
+	TCase *alone = add_case(suite, "alone");
+	TCase *served = add_case(suite, "served");
+
+	tcase_add_loop_test(alone, a_whole_real_is_an_integer, 0, COUNT(integers));
+	tcase_add_loop_test(alone, nothing_is_rounded, 0, COUNT(reals));
+	tcase_add_test(alone, each_real_is_judged_by_its_own_digits);
+	tcase_add_test(alone, this_holds_for_every_integer_parameter);
+	tcase_add_test(alone, a_small_limit_for_requests_does_not_cut_responses);
+	tcase_add_checked_fixture(served, world_set_up, world_tear_down);
+	tcase_add_test(served, and_for_ids_and_in_batches);
+	tcase_add_test(served, a_batch_with_too_many_values_names_the_limit);
+	tcase_add_test(served, a_batch_with_too_many_bytes_names_the_limit);
+	tcase_add_test(served, deep_nesting_names_the_limit);
+	tcase_add_test(served, a_request_that_is_dropped_for_memory_names_the_limit);
+	return run_suite(suite);
+}
