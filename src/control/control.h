@@ -58,7 +58,7 @@ struct strain {
 
 	uint64_t log_dropped; /* lines lost, as their reader was too slow */
 	uint64_t memory_used; /* bytes */
-	uint64_t memory_max;  /* bytes; with more it is killed; 0: no limit */
+	uint64_t memory_max;  /* bytes; the limit that is reached first; 0: none */
 	char absent[ENDPOINT_TEXT_SIZE]; /* node.bind, while the host does not have it;
 					    else "" */
 

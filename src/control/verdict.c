@@ -352,7 +352,8 @@ judge_resources(struct verdict *verdict, const struct figures *figures)
 	if (is_nearly(strain->memory_used, strain->memory_max))
 		say(verdict, REASON_MEMORY,
 			"%s of the %s of memory are used that rumord may have, and "
-			"beyond that it is killed: give it more, or delete keys",
+			"beyond that it is throttled or killed: give it more, or "
+			"delete keys",
 			units_round_size(strain->memory_used, used),
 			units_round_size(strain->memory_max, max));
 	if (figures->disk.failing)

@@ -18,13 +18,14 @@
 static const struct layout {
 	const char *controller; /* as in the second field of /proc/self/cgroup */
 	const char *root;
-	const char *limit;
+	const char *hard;
+	const char *soft; /* the soft limit of version 1 does not throttle */
 	const char *used;
 	const char *files[2]; /* in memory.stat: what the system can drop */
 } layouts[] = {
-	{"", "/sys/fs/cgroup", "memory.max", "memory.current",
+	{"", "/sys/fs/cgroup", "memory.max", "memory.high", "memory.current",
 		{"\ninactive_file ", "\nactive_file "}},
-	{"memory", "/sys/fs/cgroup/memory", "memory.limit_in_bytes",
+	{"memory", "/sys/fs/cgroup/memory", "memory.limit_in_bytes", NULL,
 		"memory.usage_in_bytes",
 		{"\ntotal_inactive_file ", "\ntotal_active_file "}},
 };
@@ -61,52 +62,82 @@ find_number(const char *text, const char *word)
 	return at == NULL ? 0 : strtoull(at + strlen(word), NULL, 10);
 }
 
-/* The limit and use of one cgroup; false when it has no limit. */
-static bool
-look_at(const struct layout *layout, const char *folder,
-	struct memory_pressure *ret_found)
+/* Returns 0 if there is none. */
+static uint64_t
+read_limit(const char *folder, const char *name)
+{
+	char text[32];
+	uint64_t limit;
+
+	if (name == NULL)
+		return 0;
+	read_file(folder, name, text, sizeof(text));
+	limit = strtoull(text, NULL, 10);
+	return limit > INT64_MAX / 2 ? 0 : limit;
+}
+
+static uint64_t
+read_used(const struct layout *layout, const char *folder)
 {
 	char text[PATH_SIZE];
 	uint64_t files;
+	uint64_t used;
 
-	read_file(folder, layout->limit, text, sizeof(text));
-	ret_found->limit = strtoull(text, NULL, 10);
-	if (ret_found->limit == 0 || ret_found->limit > INT64_MAX / 2)
-		return false;
 	read_file(folder, "memory.stat", text, sizeof(text));
 	files = find_number(text, layout->files[0]) +
 		find_number(text, layout->files[1]);
 	read_file(folder, layout->used, text, sizeof(text));
-	ret_found->used = strtoull(text, NULL, 10);
-	ret_found->used -= files < ret_found->used ? files : ret_found->used;
-	return true;
+	used = strtoull(text, NULL, 10);
+	return used > files ? used - files : 0;
 }
 
-/* The smallest limit of a cgroup and all above it. In a container a part of the path
- * may not be there, but its end is. */
+/* Negative beyond the limit. */
+static int64_t
+room_of(const struct memory_pressure *pressure)
+{
+	return pressure->limit == 0 ? INT64_MAX
+				    : (int64_t)(pressure->limit - pressure->used);
+}
+
+/* Adds the limits of one cgroup. Its siblings can fill the soft limit of a parent that
+ * is larger than its own, and the kernel then throttles them all. */
 static void
-look_upwards(const struct layout *layout, char *path, struct memory_pressure *smallest)
+look_at(const struct layout *layout, const char *folder, struct memory_limits *limits)
+{
+	struct memory_pressure hard = {.limit = read_limit(folder, layout->hard)};
+	struct memory_pressure soft = {.limit = read_limit(folder, layout->soft)};
+
+	if (hard.limit == 0 && soft.limit == 0)
+		return;
+	hard.used = soft.used = read_used(layout, folder);
+	if (hard.limit != 0 &&
+		(limits->hard.limit == 0 || hard.limit < limits->hard.limit))
+		limits->hard = hard;
+	if (room_of(&soft) < room_of(&limits->soft))
+		limits->soft = soft;
+}
+
+/* In a container a part of the path may not be there, but its end is. */
+static void
+look_upwards(const struct layout *layout, char *path, struct memory_limits *limits)
 {
 	char *last;
 
 	do {
-		struct memory_pressure found;
 		char folder[PATH_SIZE];
 
 		snprintf(folder, sizeof(folder), "%s%s", layout->root, path);
-		if (look_at(layout, folder, &found) &&
-			(smallest->limit == 0 || found.limit < smallest->limit))
-			*smallest = found;
+		look_at(layout, folder, limits);
 		last = strrchr(path, '/');
 		if (last != NULL)
 			*last = '\0';
 	} while (last != NULL);
 }
 
-struct memory_pressure
-memory_pressure(void)
+struct memory_limits
+memory_limits(void)
 {
-	struct memory_pressure smallest = {0};
+	struct memory_limits limits = {0};
 	char text[PATH_SIZE];
 	char *rest = text;
 
@@ -119,7 +150,17 @@ memory_pressure(void)
 		controller = strsep(&path, ":");
 		for (size_t i = 0; i < LAYOUT_COUNT && path != NULL; i++)
 			if (strcmp(layouts[i].controller, controller) == 0)
-				look_upwards(&layouts[i], path, &smallest);
+				look_upwards(&layouts[i], path, &limits);
 	}
-	return smallest;
+	if (room_of(&limits.soft) >= room_of(&limits.hard))
+		limits.soft = (struct memory_pressure){0};
+	return limits;
+}
+
+struct memory_pressure
+memory_pressure(void)
+{
+	struct memory_limits limits = memory_limits();
+
+	return limits.soft.limit != 0 ? limits.soft : limits.hard;
 }

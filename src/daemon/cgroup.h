@@ -3,11 +3,22 @@
 
 #include <stdint.h>
 
-/* The memory that this process may use by its cgroup and all above it, of version 1 or
- * 2; see cgroups(7). Of several limits the smallest counts. */
+/* The memory limits of this process's cgroup and its ancestors, of version 1 or 2; see
+ * cgroups(7). */
 struct memory_pressure {
 	uint64_t used;  /* bytes, without files that the system can drop from memory */
 	uint64_t limit; /* 0: none but what the host has */
 };
 
+struct memory_limits {
+	/* The smallest memory.max, above which the process is killed. */
+	struct memory_pressure hard;
+	/* The memory.high with the least room, above which the process is throttled.
+	 * None if `hard` is reached first. */
+	struct memory_pressure soft;
+};
+
+struct memory_limits memory_limits(void);
+
+/* The one of the two that is reached first. */
 struct memory_pressure memory_pressure(void);

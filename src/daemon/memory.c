@@ -46,7 +46,7 @@ limit_of_own(uint64_t limit)
 static void
 on_exhausted(void)
 {
-	uint64_t limit = memory_pressure().limit;
+	uint64_t limit = memory_limits().hard.limit;
 	char text[32] = "all there is";
 
 	if (limit != 0)
@@ -76,6 +76,40 @@ warn_early(const struct memory_pressure *pressure)
 		"more it ends: raise the limit (MemoryMax= of the unit, or that of the "
 		"container), or delete keys",
 		pressure->used / MIB, pressure->limit / MIB);
+}
+
+/* A throttled daemon may be too slow to say why, for instance while it loads its state,
+ * so the limit is logged in advance. */
+static void
+announce_soft_limit(uint64_t limit)
+{
+	static bool is_told;
+
+	if (is_told)
+		return;
+	is_told = true;
+	log_message(LOG_INFO,
+		"the kernel throttles rumord above %" PRIu64
+		" MiB of memory (memory.high)",
+		limit / MIB);
+}
+
+static void
+warn_of_throttling(const struct memory_pressure *soft)
+{
+	static bool is_told;
+
+	if (soft->used < soft->limit / 2)
+		is_told = false;
+	if (is_told || soft->used < soft->limit / 4 * 3)
+		return;
+	is_told = true;
+	log_message(LOG_WARNING,
+		"using %" PRIu64 " of the %" PRIu64
+		" MiB soft memory limit; above it the kernel throttles rumord, and "
+		"other nodes may declare it dead: raise the limit (MemoryHigh= of the "
+		"unit or its slice, or memory.high), or delete keys",
+		soft->used / MIB, soft->limit / MIB);
 }
 
 static void *
@@ -133,9 +167,14 @@ memory_hide(void)
 void
 memory_guard(void)
 {
-	struct memory_pressure pressure = memory_pressure();
+	struct memory_limits limits = memory_limits();
+	struct memory_pressure pressure = limits.hard;
 	struct rlimit data;
 
+	if (limits.soft.limit != 0) {
+		announce_soft_limit(limits.soft.limit);
+		warn_of_throttling(&limits.soft);
+	}
 	if (pressure.limit != 0)
 		warn_early(&pressure);
 	if (IS_SANITIZED || getrlimit(RLIMIT_DATA, &data) != 0)

@@ -5,6 +5,9 @@
  * Keeps the daemon within the memory of its cgroup (daemon/cgroup.h). The system kills
  * without a word who asks for more. So the daemon is refused memory a little earlier,
  * says why, and ends by itself.
+ *
+ * A soft limit (memory.high) only causes warnings. The daemon can run above it, with
+ * swap space or until the operator raises it, and an exit would be permanent.
  */
 
 /* Before there are threads. */

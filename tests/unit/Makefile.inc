@@ -19,6 +19,7 @@ UNIT_TESTS = \
 	tests/unit/test_bytes \
 	tests/unit/test_text \
 	tests/unit/test_calls \
+	tests/unit/test_cgroup \
 	tests/unit/test_child \
 	tests/unit/test_cli \
 	tests/unit/test_cli_cluster \
@@ -288,6 +289,9 @@ tests_unit_test_text_SOURCES = tests/unit/test_text.c
 tests_unit_test_text_LDADD = $(UNIT_BASE_LIBS)
 tests_unit_test_bytes_SOURCES = tests/unit/test_bytes.c
 tests_unit_test_bytes_LDADD = $(UNIT_BASE_LIBS)
+tests_unit_test_cgroup_SOURCES = tests/unit/test_cgroup.c
+tests_unit_test_cgroup_LDADD = tests/unit/librun.la libdaemon.la libbase.la $(CHECK_LIBS)
+tests_unit_test_cgroup_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=open,--wrap=open64
 tests_unit_test_child_SOURCES = tests/unit/test_child.c
 tests_unit_test_child_LDADD = $(UNIT_CLI_LIBS)
 tests_unit_test_cli_SOURCES = tests/unit/test_cli.c $(PROGRAM)

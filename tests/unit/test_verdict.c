@@ -364,7 +364,7 @@ START_TEST(what_is_nearly_full_is_told_before_it_is)
 	figures.strain.memory_max = 48 * 1024 * 1024;
 	expect(REASON_MEMORY,
 		"46.0 MiB of the 48.0 MiB of memory are used that rumord may have, and "
-		"beyond that it is killed: give it more, or delete keys");
+		"beyond that it is throttled or killed: give it more, or delete keys");
 }
 END_TEST
 
