@@ -13,7 +13,7 @@ if INSTALL_SYSUSERS
 sysusers_DATA = $(sysusers)
 endif
 
-# All units have the same sandbox.
+# What all units deny.
 EXPAND_UNIT = $(EXPAND) -e '/^@sandbox[@]$$/r $(srcdir)/systemd/sandbox' -e '/^@sandbox[@]$$/d'
 
 systemd/rumord.service: systemd/rumord.service.in systemd/sandbox Makefile

@@ -1,11 +1,15 @@
 /* SPDX-License-Identifier: MIT */
 #include "daemon/clock_row.h"
 
+#include <errno.h>
 #include <fcntl.h>
+#include <string.h>
+#include <syslog.h>
 #include <unistd.h>
 
 #include "base/bytes.h"
 #include "base/hash.h"
+#include "daemon/log.h"
 
 #define BOOT_ID_PATH "/proc/sys/kernel/random/boot_id"
 #define BOOT_ID_SIZE 36
@@ -16,13 +20,20 @@ boot_hash(void)
 {
 	uint8_t id[BOOT_ID_SIZE];
 	int fd = open(BOOT_ID_PATH, O_RDONLY | O_CLOEXEC);
-	ssize_t len;
+	ssize_t len = fd < 0 ? -1 : read(fd, id, sizeof(id));
+	int error = errno;
 
-	if (fd < 0)
-		return 0;
-	len = read(fd, id, sizeof(id));
-	close(fd);
-	return len == sizeof(id) ? hash_bytes(bytes_of(id, sizeof(id)), 0) : 0;
+	if (fd >= 0)
+		close(fd);
+	if (len == sizeof(id))
+		return hash_bytes(bytes_of(id, sizeof(id)), 0);
+	log_message(LOG_WARNING,
+		"cannot read the boot id from " BOOT_ID_PATH
+		": %s; keys with a TTL may expire early or late if the clock is set "
+		"between two starts: remove ProcSubset=pid from the unit, if it is "
+		"there, and restart the service",
+		len < 0 ? strerror(error) : "it is too short");
+	return 0;
 }
 
 struct clock_row

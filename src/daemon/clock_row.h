@@ -20,7 +20,8 @@ struct clock_row {
 	uint64_t off_ms; /* for how long none has */
 };
 
-/* Returns a row with the current time. The fields that depend on the state are 0. */
+/* Returns a row with the current time. The fields that depend on the state are 0.
+ * Logs a warning if the boot id cannot be read. */
 struct clock_row clock_row_at(struct now now);
 
 /* How much time lies between two rows, at least 0. */

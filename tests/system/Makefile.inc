@@ -106,6 +106,7 @@ BOOTED_TESTS = \
 	tests/systemd/recipes-invited.test \
 	tests/systemd/boot.test \
 	tests/systemd/one-host.test \
+	tests/systemd/sandbox.test \
 	tests/systemd/service.test \
 	tests/systemd/upgrade.test
 

@@ -153,7 +153,7 @@ power_on()
 		do :; done' "$group/$1" env SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 \
 		systemd-nspawn --quiet --boot --register=no --keep-unit --console=pipe \
 		--directory="$(root_of "$1")" --machine="$1" --network-bridge=switch \
-		--resolv-conf=off --timezone=off --link-journal=no \
+		--resolv-conf=off --timezone=off --link-journal=no --system-call-filter=@memlock \
 		</dev/null >>"$work/$1/console" 2>&1 &
 	disown
 }
