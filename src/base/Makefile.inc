@@ -20,6 +20,7 @@ libbase_la_SOURCES = \
 	src/base/now.h \
 	src/base/pack.c src/base/pack.h \
 	src/base/patience.c src/base/patience.h \
+	src/base/printable.c src/base/printable.h \
 	src/base/prng.c src/base/prng.h \
 	src/base/shares.c src/base/shares.h \
 	src/base/size.h \

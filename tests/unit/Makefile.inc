@@ -142,6 +142,7 @@ UNIT_TESTS = \
 	tests/unit/test_pack \
 	tests/unit/test_packet \
 	tests/unit/test_plain_peer \
+	tests/unit/test_printable \
 	tests/unit/test_prng \
 	tests/unit/test_probe \
 	tests/unit/test_probe_others \
@@ -581,6 +582,9 @@ tests_unit_test_pack_SOURCES = tests/unit/test_pack.c
 tests_unit_test_pack_LDADD = $(UNIT_BASE_LIBS)
 tests_unit_test_plain_peer_SOURCES = tests/unit/test_plain_peer.c
 tests_unit_test_plain_peer_LDADD = $(UNIT_CORE_LIBS)
+tests_unit_test_printable_SOURCES = tests/unit/test_printable.c
+tests_unit_test_printable_CFLAGS = $(UNIT_CLIENT_CFLAGS)
+tests_unit_test_printable_LDADD = $(UNIT_CLIENT_LIBS)
 tests_unit_test_prng_SOURCES = tests/unit/test_prng.c
 tests_unit_test_prng_LDADD = $(UNIT_BASE_LIBS)
 tests_unit_test_probe_SOURCES = tests/unit/test_probe.c $(PROBE_BENCH)
