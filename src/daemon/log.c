@@ -16,8 +16,10 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "base/bytes.h"
 #include "base/clock.h"
 #include "base/now.h"
+#include "base/printable.h"
 #include "base/thread.h"
 #include "base/timestamp.h"
 
@@ -192,18 +194,16 @@ __attribute__((format(printf, 3, 0))) static void
 log_line(int level, bool is_mistake, const char *format, va_list arguments)
 {
 	char line[LINE_SIZE];
+	char body[LINE_SIZE] = "";
 	size_t len;
-	int body;
 
 	pthread_once(&logging.once, start);
 	len = is_mistake && !logging.is_journal
 		      ? (size_t)snprintf(line, sizeof(line), "rumord: ")
 		      : print_head(line, level);
-	body = vsnprintf(line + len, sizeof(line) - len, format, arguments);
-	if (body > 0)
-		len += (size_t)body;
-	if (len > LINE_SIZE - 1)
-		len = LINE_SIZE - 1;
+	vsnprintf(body, sizeof(body), format, arguments);
+	len += printable_copy(
+		line + len, sizeof(line) - len - 1, bytes_of_string(body));
 	line[len] = '\n';
 	give(line, len + 1);
 }

@@ -6,7 +6,8 @@
 
 /*
  * Messages for operators on standard error, one line each. They begin with a priority
- * for the journal when systemd reads them, and with the time otherwise.
+ * for the journal when systemd reads them, and with the time otherwise. The text
+ * passes through base/printable.h, so it may hold keys and names from other hosts.
  *
  * A thread writes them, so the daemon never waits for a full pipe, a stopped terminal
  * or a disk that hangs. Lines that find no room meanwhile are dropped and counted, and

@@ -3,6 +3,7 @@
 
 #include <fcntl.h>
 #include <inttypes.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -87,6 +88,26 @@ START_TEST(less_urgent_lines_are_left_out)
 	log_message(LOG_NOTICE, "left out");
 	log_message(LOG_WARNING, "told");
 	ck_assert_str_eq(next_line(), "warning: told");
+}
+END_TEST
+
+START_TEST(control_characters_are_escaped)
+{
+	log_message(LOG_INFO, "member %s joined", "a\nb\x1b[2J\x9b\xc2\x9b\u200fü");
+	ck_assert_str_eq(
+		next_line(), "info: member a\\nb\\x1b[2J\\x9b\\u009b\\u200fü joined");
+}
+END_TEST
+
+START_TEST(a_long_line_is_cut_between_escapes)
+{
+	char text[2 * PIPE_BUF] = "";
+
+	memset(text, '\x1b', sizeof(text) - 1);
+	log_message(LOG_INFO, "%s", text);
+	ck_assert_ptr_nonnull(fgets(text, sizeof(text), log_text));
+	ck_assert_uint_le(strlen(text), PIPE_BUF);
+	ck_assert_str_eq(text + strlen(text) - strlen("\\x1b\n"), "\\x1b\n");
 }
 END_TEST
 
@@ -219,6 +240,8 @@ main(void)
 	tcase_add_test(tcase, lines_have_their_time_and_level);
 	tcase_add_test(tcase, the_journal_gets_priorities);
 	tcase_add_test(tcase, less_urgent_lines_are_left_out);
+	tcase_add_test(tcase, control_characters_are_escaped);
+	tcase_add_test(tcase, a_long_line_is_cut_between_escapes);
 	tcase_add_test(tcase, nobody_waits_for_the_reader);
 	tcase_add_test(tcase, a_shared_stream_may_be_told_not_to_wait);
 	tcase_add_test(tcase, what_cannot_be_written_is_told_later);
