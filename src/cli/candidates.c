@@ -29,7 +29,8 @@
 void
 candidate_offer(const struct typed *typed, const char *word, const char *description)
 {
-	if (strncmp(word, typed->text, strlen(typed->text)) != 0)
+	if (strncmp(word, typed->text, strlen(typed->text)) != 0 ||
+		(typed->has_options && word[0] == '-'))
 		return;
 	output_text(typed->lead);
 	output_text(word);
@@ -114,7 +115,7 @@ offer_any_key(struct rumor *rumor, const struct typed *typed)
 	/* The daemon lists the facts of this node by its name. */
 	if (strncmp(typed->text, self, strlen(self)) == 0) {
 		char lead[KEY_SIZE];
-		struct typed rest = {lead, typed->text + strlen(self)};
+		struct typed rest = {.lead = lead, .text = typed->text + strlen(self)};
 
 		snprintf(lead, sizeof(lead), "%s%s", typed->lead, self);
 		offer_facts(rumor, &rest);

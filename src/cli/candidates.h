@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
+#include <stdbool.h>
+
 /*
  * What a shell can offer for a word that is being typed. Each candidate is a line:
  * the whole word and, if there is more to say, a tab and a description. A line that
@@ -13,9 +15,11 @@ struct rumor;
 struct typed {
 	const char *lead; /* what comes before in the same word, "--key=" */
 	const char *text;
+	bool has_options; /* a word that begins with a hyphen is an option here */
 };
 
-/* Writes the candidate if it begins with what was typed. `description` may be NULL. */
+/* Writes the candidate if it begins with what was typed, unless it would be taken for
+ * an option. `description` may be NULL. */
 void candidate_offer(
 	const struct typed *typed, const char *word, const char *description);
 

@@ -55,7 +55,7 @@ complete_option(const struct invocation *line, const char *word)
 	if (equals != NULL) {
 		const struct option_entry *option = words_find_option(line, word);
 		char lead[PLACEHOLDER_SIZE];
-		struct typed typed = {lead, equals + 1};
+		struct typed typed = {.lead = lead, .text = equals + 1};
 
 		snprintf(lead, sizeof(lead), "%.*s", (int)(equals + 1 - word), word);
 		if (option != NULL && option->argument != NULL)
@@ -67,7 +67,7 @@ complete_option(const struct invocation *line, const char *word)
 		lists[1] = shared_options;
 	}
 
-	struct typed typed = {"--", word[1] == '-' ? word + 2 : ""};
+	struct typed typed = {.lead = "--", .text = word[1] == '-' ? word + 2 : ""};
 
 	for (size_t i = 0; i < 2; i++)
 		for (const struct option_entry *option = lists[i];
@@ -105,10 +105,11 @@ run(struct invocation *invocation)
 		.operands = mem_new_array(last + 1, sizeof(*line.operands)),
 		.options = json_object(),
 	};
-	struct typed typed = {"", words[last]};
+	struct typed typed = {.lead = "", .text = words[last]};
 
 	former[last] = NULL;
 	read_line(&line, former);
+	typed.has_options = !options_ended && line.unfinished == NULL;
 	if (line.unfinished != NULL)
 		write_candidates(&line, &typed, line.unfinished->argument);
 	else if (line.command_line != NULL)
