@@ -2,51 +2,61 @@
 #include "cli/escape.h"
 
 #include <stdlib.h>
+#include <string.h>
 
-static bool
-is_plain(uint8_t byte)
-{
-	return byte >= 0x20 && byte < 0x7f && byte != '\\';
-}
+#include "base/printable.h"
 
-/* Writes the first character, which needs a closer look; returns its length. */
+/* Returns the length of the first character, or 0 if its first byte needs an escape. */
 static size_t
-escape_character(struct bytes bytes, FILE *stream)
+plain_len(struct bytes bytes)
 {
-	static const char letters[][2] = {
-		{'\\', '\\'}, {'\t', 't'}, {'\n', 'n'}, {'\r', 'r'}};
-	const uint8_t *data = bytes.data;
+	uint8_t first = bytes.data[0];
+
+	if (first < 0x80)
+		return first >= 0x20 && first != 0x7f && first != '\\';
+
 	size_t len = utf8_len(bytes);
 
-	for (size_t i = 0; i < sizeof(letters) / sizeof(letters[0]); i++) {
-		if (data[0] == letters[i][0]) {
-			fprintf(stream, "\\%c", letters[i][1]);
-			return 1;
-		}
+	return len == 2 && first == 0xc2 && bytes.data[1] < 0xa0 ? 0 : len;
+}
+
+static struct bytes
+escape_byte(uint8_t byte, char space[ESCAPE_SIZE])
+{
+	static const char named[] = "\\\t\n\r";
+	const char *found = memchr(named, byte, sizeof(named) - 1);
+
+	if (found != NULL)
+		snprintf(space, ESCAPE_SIZE, "\\%c", "\\tnr"[found - named]);
+	else
+		snprintf(space, ESCAPE_SIZE, "\\x%02x", byte);
+	return bytes_of_string(space);
+}
+
+struct bytes
+escape_next(struct bytes *bytes, char space[ESCAPE_SIZE])
+{
+	struct bytes piece = bytes_of(bytes->data, 0);
+	size_t len;
+
+	while (bytes->len > 0 && (len = plain_len(*bytes)) > 0) {
+		piece.len += len;
+		*bytes = bytes_of(bytes->data + len, bytes->len - len);
 	}
-	if (len > 2 || (len == 2 && (data[0] != 0xc2 || data[1] >= 0xa0))) {
-		fwrite(data, 1, len, stream);
-		return len;
-	}
-	len = len > 0 ? len : 1;
-	for (size_t i = 0; i < len; i++)
-		fprintf(stream, "\\x%02x", data[i]);
-	return len;
+	if (piece.len > 0)
+		return piece;
+	*bytes = bytes_of(bytes->data + 1, bytes->len - 1);
+	return escape_byte(piece.data[0], space);
 }
 
 void
 escape(struct bytes bytes, FILE *stream)
 {
 	while (bytes.len > 0) {
-		size_t len = 0;
+		char space[ESCAPE_SIZE];
+		struct bytes piece = escape_next(&bytes, space);
 
-		while (len < bytes.len && is_plain(bytes.data[len]))
-			len++;
-		if (len > 0)
-			fwrite(bytes.data, 1, len, stream);
-		else
-			len = escape_character(bytes, stream);
-		bytes = bytes_of(bytes.data + len, bytes.len - len);
+		fwrite(piece.data, 1, piece.len, stream);
 	}
 }
 
@@ -62,4 +72,14 @@ escape_string(const char *string)
 	escape(bytes_of_string(string), stream);
 	fclose(stream);
 	return escaped;
+}
+
+char *
+escape_for_terminal(const char *string)
+{
+	char *escaped = escape_string(string);
+	char *printable = printable_string(escaped);
+
+	free(escaped);
+	return printable;
 }

@@ -101,7 +101,8 @@ const struct command command_get = {
 	.operands = "KEY",
 	.operand_param = "key",
 	.summary = "print the value of a key",
-	.text = "Prints the exact bytes; on a terminal a newline is added. If the key "
+	.text = "Prints the exact bytes. On a terminal, control characters are escaped "
+		"and a newline is added. If the key "
 		"does not exist, nothing is printed and the exit status is 1.",
 	.options = options,
 	.run = run,

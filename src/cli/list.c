@@ -116,7 +116,8 @@ const struct command command_list = {
 	.text = "A row is the key, a tab and the value. Backslashes, control "
 		"characters and bytes that are not UTF-8 are printed as \\\\, \\t, "
 		"\\n, \\r and \\xHH, so that each row is one line; with --keys, "
-		"--values or --null nothing is escaped. The exit status is 1 if there "
+		"--values or --null they are escaped only on a terminal. The exit "
+		"status is 1 if there "
 		"is no such key, unless --allow-empty is given.",
 	.options = options,
 	.run = run,

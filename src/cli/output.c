@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "base/mem.h"
+#include "base/printable.h"
 #include "cli/escape.h"
 #include "cli/report.h"
 
@@ -21,6 +22,13 @@
 
 /* The errno of the first write that failed; 0 if none has. */
 static int failure;
+
+/* Cached, because every write asks. */
+static enum {
+	UNKNOWN,
+	TERMINAL,
+	OTHER
+} destination;
 
 /* After output_to_file(): the file to replace, and the one that is written. */
 static char *file_path;
@@ -42,16 +50,40 @@ output_failed(void)
 bool
 output_is_terminal(void)
 {
-	return isatty(STDOUT_FILENO) == 1;
+	if (destination == UNKNOWN)
+		destination = isatty(STDOUT_FILENO) == 1 ? TERMINAL : OTHER;
+	return destination == TERMINAL;
 }
 
 /* --- text --- */
 
-void
-output_bytes(struct bytes bytes)
+static void
+write_raw(struct bytes bytes)
 {
 	if (failure == 0 && bytes.len > 0)
 		note_failure(fwrite(bytes.data, 1, bytes.len, stdout) < bytes.len);
+}
+
+static void
+write_printable(struct bytes bytes)
+{
+	report_progress_end();
+	while (bytes.len > 0) {
+		char space[PRINTABLE_ESCAPE_SIZE];
+		bool is_newline = bytes.data[0] == '\n';
+		struct bytes piece = printable_next(&bytes, space);
+
+		write_raw(is_newline ? bytes_of_string("\n") : piece);
+	}
+}
+
+void
+output_bytes(struct bytes bytes)
+{
+	if (output_is_terminal())
+		write_printable(bytes);
+	else
+		write_raw(bytes);
 }
 
 void
@@ -63,9 +95,10 @@ output_text(const char *text)
 void
 output_escaped(struct bytes bytes)
 {
-	if (failure == 0) {
-		escape(bytes, stdout);
-		note_failure(ferror(stdout) != 0);
+	while (bytes.len > 0) {
+		char space[ESCAPE_SIZE];
+
+		output_bytes(escape_next(&bytes, space));
 	}
 }
 
@@ -121,9 +154,9 @@ output_styled(const char *style, const char *text)
 			 (no_colour == NULL || no_colour[0] == '\0') &&
 			 terminal != NULL && strcmp(terminal, "dumb") != 0;
 
-	output_text(has_style ? style : "");
+	write_raw(bytes_of_string(has_style ? style : ""));
 	output_text(text);
-	output_text(has_style ? STYLE_END : "");
+	write_raw(bytes_of_string(has_style ? STYLE_END : ""));
 }
 
 void
@@ -168,7 +201,9 @@ static void
 prepare_row(json_t *row, size_t *widths)
 {
 	for (size_t i = 1; i < json_array_size(row); i++) {
-		char *text = escape_string(json_string_value(json_array_get(row, i)));
+		const char *cell = json_string_value(json_array_get(row, i));
+		char *text = output_is_terminal() ? escape_for_terminal(cell)
+						  : escape_string(cell);
 		const char *shown = text[0] != '\0' ? text : "-";
 		size_t width = width_of(shown);
 
@@ -247,6 +282,7 @@ output_to_file(const char *path)
 		return refuse_file(path);
 	}
 	close(fd);
+	destination = OTHER;
 	return RUMOR_OK;
 }
 

@@ -10,15 +10,18 @@
  * Standard output, which is for data only. The functions that write do not return
  * errors: output_finish() reports them at the end. A command that writes a lot can stop
  * early when output_failed() returns true.
+ *
+ * On a terminal everything but newlines passes through base/printable.h, so no command
+ * has to guard against control characters, and none may write to stdout by itself.
  */
 
 bool output_is_terminal(void);
 
-/* Writes the bytes unchanged. */
+/* Writes the bytes, unchanged unless the output is a terminal. */
 void output_bytes(struct bytes bytes);
 void output_text(const char *text);
 
-/* Writes bytes of any kind as text that is safe on a terminal, see escape.h. */
+/* Writes bytes of any kind as text on one line, see escape.h. */
 void output_escaped(struct bytes bytes);
 
 /* Writes a row of two escaped columns with a tab between them. */

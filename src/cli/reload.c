@@ -1,13 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
 #include <stdbool.h>
-#include <stdio.h>
 #include <string.h>
 
-#include "base/bytes.h"
 #include "cli/command.h"
 #include "cli/daemon.h"
-#include "cli/escape.h"
 #include "cli/invocation.h"
 #include "cli/loop.h"
 #include "cli/output.h"
@@ -23,8 +20,7 @@ write_messages(const json_t *messages)
 
 	json_array_foreach(messages, i, message)
 	{
-		escape(bytes_of_string(json_string_value(message)), stderr);
-		fputc('\n', stderr);
+		report_line("", json_string_value(message));
 	}
 }
 

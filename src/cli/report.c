@@ -4,12 +4,12 @@
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "base/bytes.h"
-#include "cli/escape.h"
 #include "base/clock.h"
+#include "cli/escape.h"
 
 #define TEXT_SIZE 2048
 
@@ -18,6 +18,16 @@
 /* The progress line. */
 static bool progress_is_drawn;
 static uint64_t progress_time_ms; /* when it was last due */
+
+void
+report_line(const char *prefix, const char *text)
+{
+	char *escaped = escape_for_terminal(text);
+
+	report_progress_end();
+	fprintf(stderr, "%s%s\n", prefix, escaped);
+	free(escaped);
+}
 
 enum rumor_result
 report(enum rumor_result result, const char *format, ...)
@@ -28,10 +38,7 @@ report(enum rumor_result result, const char *format, ...)
 	va_start(args, format);
 	vsnprintf(text, sizeof(text), format, args);
 	va_end(args);
-	report_progress_end();
-	fputs("rumor: ", stderr);
-	escape(bytes_of_string(text), stderr);
-	fputc('\n', stderr);
+	report_line("rumor: ", text);
 	return result;
 }
 

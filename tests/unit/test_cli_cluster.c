@@ -49,6 +49,25 @@ START_TEST(members_have_a_header_and_colour_on_a_terminal_only)
 }
 END_TEST
 
+#define ODD_MEMBERS                                                       \
+	"{\"items\":[{\"name\":\"a\\u200f\\u009b\",\"state\":\"alive\"}," \
+	"{\"name\":\"b\",\"state\":\"alive\"}]}"
+
+START_TEST(names_are_escaped_for_a_terminal_before_they_are_aligned)
+{
+	const char *const *members = ANSWERS(RESULT(1, ODD_MEMBERS));
+	struct run run = RUN_WITH(members, "members", "--names");
+
+	ASSERT_RUN(run, 0, "a\u200f\\xc2\\x9b\nb\n", "");
+	surroundings.terminal = "dumb";
+	run = RUN_WITH(members, "members");
+	ck_assert_ptr_nonnull(strstr(run.out, "\na\\u200f\\xc2\\x9b  alive"));
+	ck_assert_ptr_nonnull(strstr(run.out, "\nb                alive"));
+	run = RUN_WITH(members, "members", "--json");
+	ck_assert_ptr_nonnull(strstr(run.out, "\"a\\u200f\\u009b\""));
+}
+END_TEST
+
 START_TEST(members_in_no_such_state_are_a_negative_answer)
 {
 	const char *const *members = ANSWERS(RESULT(1, MEMBERS));
@@ -425,6 +444,7 @@ add_cluster_tests(Suite *suite)
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
 	tcase_add_test(tcase, members_are_aligned_columns_without_gaps);
 	tcase_add_test(tcase, members_have_a_header_and_colour_on_a_terminal_only);
+	tcase_add_test(tcase, names_are_escaped_for_a_terminal_before_they_are_aligned);
 	tcase_add_test(tcase, members_in_no_such_state_are_a_negative_answer);
 	tcase_add_test(tcase, names_of_members_are_lines);
 	tcase_add_test(tcase, status_begins_with_the_verdict_and_its_reasons);
