@@ -19,12 +19,19 @@ def send(method, **params):
     daemon.sendall(json.dumps(request).encode() + b"\n")
 
 
+def show(text, file):
+    # Text from other hosts could command a terminal.
+    if file.isatty():
+        text = "".join(c if c.isprintable() else ascii(c)[1:-1] for c in text)
+    print(text, file=file, flush=True)
+
+
 # Until the node has synced it may lack keys, so the watch begins only after that.
 send("cluster.wait", synced=True, timeout_ms=5000)
 for message in messages:
     error = message.get("error")
     if error and error["data"]["reason"] == "timeout":
-        print("waiting:", error["message"], file=sys.stderr)
+        show("waiting: " + error["message"], sys.stderr)
         send("cluster.wait", synced=True, timeout_ms=3600000)
     elif error:
         sys.exit(error["message"])
@@ -33,5 +40,5 @@ for message in messages:
     elif message.get("method") == "kv.changed":
         change = message["params"]
         value = "is gone" if "gone" in change else "= " + change.get("value", "(binary)")
-        print(change["key"], value, flush=True)
+        show(change["key"] + " " + value, sys.stdout)
 sys.exit("rumord closed the connection")

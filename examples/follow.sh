@@ -7,13 +7,16 @@ wait='{"jsonrpc":"2.0","id":1,"method":"cluster.wait","params":{"synced":true,"t
 watch='{jsonrpc: "2.0", id: 1, method: "kv.watch", params: {prefix: env.prefix}}'
 show='select(.method == "kv.changed").params |
 	if .gone then "\(.key) is gone" else "\(.key) = \(.value // "(binary)")" end'
+# Text from other hosts could command a terminal.
+defuse='gsub("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]"; "?")'
+[ ! -t 1 ] || show="$show | $defuse"
 
 # Until the node has synced it may lack keys, so the watch begins only after that.
 said=
 while :; do
 	response=$(echo "$wait" | socat -t 10 STDIO "UNIX-CONNECT:$socket") || exit
 	[ "$(printf %s "$response" | jq -r .error.data.reason)" = timeout ] || break
-	[ -n "$said" ] || printf %s "$response" | jq -r '"waiting: " + .error.message' >&2
+	[ -n "$said" ] || printf %s "$response" | jq -r "\"waiting: \" + .error.message | $defuse" >&2
 	said=yes
 done
 

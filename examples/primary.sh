@@ -10,6 +10,9 @@
 # It takes about 2 s to notice that a host has died. A restart of rumord on the host of the
 # primary makes the next one the primary, too. If the network is parted there is a primary
 # on each side; where that must not be, use `rumor lock`, which takes longer.
+#
+# A value that is not an address is reported and skipped, because the program may write it
+# into the configuration of the database. If none is left, the role stays as it is.
 set -euo pipefail
 own_address=$1
 shift
@@ -18,7 +21,15 @@ shift
 [ "${RUMOR_WITHHELD:-0}" -eq 0 ] || exit 0
 rumor wait --synced
 
-primary=$(rumor list --json db/ | jq -rs 'min_by(.version).value')
+# Oldest first, without the newline that `echo` adds.
+servers=$(rumor list --json db/ | jq -s 'sort_by(.version) | map({key, address: (
+	.value // "" | sub("\\s+\\z"; "") |
+	if test("\\A[A-Za-z0-9\\[][A-Za-z0-9\\[\\]_.:/@-]*\\z") then . else null end
+)})')
+jq -a '.[] | select(.address == null).key' <<<"$servers" | while read -r key; do
+	echo "${0##*/}: skipping $key: not an address" >&2
+done
+primary=$(jq -r 'map(.address | values)[0] // error("no usable address")' <<<"$servers")
 if [ "$primary" = "$own_address" ]; then
 	"$@" primary
 else

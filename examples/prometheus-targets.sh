@@ -5,16 +5,45 @@
 #
 #     rumor watch --members -- prometheus-targets.sh /etc/prometheus/hosts.json 9100
 #
-# Hosts that have died stay until they are forgotten, so that an alert can tell of them.
+# Hosts that have died stay until they are forgotten, so that an alert can tell of them. A
+# member without a usable address is reported and skipped. If none is left or anything fails,
+# the old file stays.
 set -euo pipefail
-file=$1 port=$2
+export LC_ALL=C
+
+warn()
+{
+	echo "${0##*/}: $*" >&2
+}
+
+if [[ $# -lt 2 || ! $2 =~ ^[1-9][0-9]{0,4}$ || $2 -gt 65535 ]]; then
+	warn "expected FILE and a PORT from 1 to 65535"
+	exit 2
+fi
+file=$(realpath -- "$1") port=$2
 
 # A node that has lost its state, or has yet to sync, does not know all hosts.
 [ "${RUMOR_WITHHELD:-0}" -eq 0 ] || exit 0
 rumor wait --synced
 
-rumor members --json --state alive,suspect,dead | jq -s --arg port "$port" 'map({
+members=$(rumor members --json --state alive,suspect,dead)
+usable='def usable: .address // "" | test("\\A([0-9.]+|\\[[0-9a-f:.]+\\]):[0-9]+\\z");'
+jq -a "$usable"'select(usable | not).name' <<<"$members" | while read -r name; do
+	warn "skipping $name: no usable address"
+done
+targets=$(jq -s --arg port "$port" "$usable"'map(select(usable) | {
 	targets: [.address | sub(":[0-9]+$"; ":" + $port)],
-	labels: {host: .name, zone: .zone}
-})' >"$file.new"
-mv "$file.new" "$file"
+	labels: {host: .name, zone: (.zone // "")}
+})' <<<"$members")
+if [ "$targets" = "[]" ]; then
+	warn "no usable member; $file is unchanged"
+	exit 1
+fi
+
+# Next to the file, so that mv is atomic; in a directory, so that no pattern matches it.
+work=$(mktemp -d "${file%/*}/.targets.XXXXXX")
+trap 'rm -rf "$work"' EXIT
+printf '%s\n' "$targets" >"$work/new"
+[ ! -e "$file" ] || chmod --reference="$file" "$work/new"
+sync "$work/new"
+mv "$work/new" "$file"

@@ -7,15 +7,36 @@
 #include <poll.h>
 #include <rumor.h>
 #include <stdio.h>
+#include <unistd.h>
+
+/* Text from other hosts could command a terminal, which therefore gets only ASCII. */
+static void
+print_text(const char *text)
+{
+	int is_terminal = isatty(STDOUT_FILENO);
+
+	for (; *text != '\0'; text++) {
+		unsigned char byte = (unsigned char)*text;
+
+		printf(is_terminal && (byte < ' ' || byte > '~') ? "\\x%02x" : "%c",
+			byte);
+	}
+}
 
 static void
 print_change(void *context, const struct rumor_change *change)
 {
 	(void)context;
-	if (change->kind == RUMOR_SET)
-		printf("%s = %s\n", change->key, (const char *)change->value);
-	else if (change->kind == RUMOR_GONE)
-		printf("%s is gone\n", change->key);
+	if (change->kind != RUMOR_SET && change->kind != RUMOR_GONE)
+		return;
+	print_text(change->key);
+	if (change->kind == RUMOR_SET) {
+		printf(" = ");
+		print_text(change->value);
+		printf("\n");
+	} else {
+		printf(" is gone\n");
+	}
 	fflush(stdout);
 }
 

@@ -34,6 +34,7 @@ SYSTEM_TESTS = \
 	tests/system/dump-load.test \
 	tests/system/durable.test \
 	tests/system/events.test \
+	tests/system/example-faults.test \
 	tests/system/examples.test \
 	tests/system/five-nodes.test \
 	tests/system/garbage.test \
@@ -75,6 +76,7 @@ SYSTEM_TESTS = \
 	tests/system/stop.test \
 	tests/system/stranger.test \
 	tests/system/stuck-log.test \
+	tests/system/terminal.test \
 	tests/system/told.test \
 	tests/system/two-daemons.test \
 	tests/system/udp-blocked.test \
