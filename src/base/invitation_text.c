@@ -59,7 +59,7 @@ paste_init(struct paste *paste, const char *at)
 			   !(*at == '\\' && text_line_end_len(at + 1) > 0)) {
 			paste->places[paste->len] = place;
 			paste->characters[paste->len++] =
-				(unsigned char)*at < 0x80 ? *at : '?';
+				(char)((unsigned char)*at < 0x80 ? *at : '?');
 			place.gap = GAP_NONE;
 		}
 		at += len > 0 ? len : text_char_len(at);

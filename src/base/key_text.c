@@ -52,7 +52,7 @@ read_words(struct key_text *text, char words[KEY_ENTRY_SIZE])
 		} else if (len + 2 < KEY_ENTRY_SIZE) {
 			if (is_separated)
 				words[len++] = ' ';
-			words[len++] = (unsigned char)*at < 0x80 ? *at : '?';
+			words[len++] = (char)((unsigned char)*at < 0x80 ? *at : '?');
 			is_separated = false;
 		}
 	}

@@ -14,6 +14,7 @@
 #include "cli/output.h"
 #include "cli/report.h"
 #include "cli/wait.h"
+#include "client/rumor.h"
 
 /* More restarts than this mean that the daemon does not keep what it accepts. */
 #define RESTART_COUNT_MAX 3

@@ -11,6 +11,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "base/err.h"
 #include "base/text.h"
 #include "conf/compat.h"
 #include "conf/keys.h"

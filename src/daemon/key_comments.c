@@ -7,6 +7,8 @@
 
 #include <sodium.h>
 
+#include "base/bytes.h"
+#include "base/err.h"
 #include "base/key_text.h"
 #include "base/text.h"
 #include "seal/keyring.h"

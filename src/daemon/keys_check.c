@@ -15,7 +15,6 @@
 
 #include "base/mem.h"
 #include "daemon/cluster_switch.h"
-#include "daemon/key_file.h"
 #include "daemon/log.h"
 #include "seal/keyring.h"
 #include "storage/folder.h"

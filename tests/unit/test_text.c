@@ -74,7 +74,7 @@ END_TEST
 
 START_TEST(control_characters_are_replaced)
 {
-	char string[] = "a\033[2J\xc2\x9b\u202eü\xff\x7f";
+	char string[] = "a\033[2J\xc2\x9b\u2028ü\xff\x7f";
 
 	text_make_printable(string);
 	ck_assert_str_eq(string, "a?[2J??ü??");
