@@ -7,6 +7,10 @@
 #define FIRST_YEAR 1970
 #define LAST_MS UINT64_C(253402300799999) /* the end of the year 9999 */
 
+/* Five Gregorian cycles of 400 years. */
+#define SHIFT_YEARS 2000
+#define SHIFT_DAYS (INT64_C(5) * 146097)
+
 enum field {
 	YEAR,
 	MONTH,
@@ -99,40 +103,77 @@ read_digits(const char **text, unsigned count, unsigned *ret_number)
 	return found;
 }
 
+/* RFC 3339 allows lowercase letters, and a space between date and time. */
 static bool
-read_fields(const char *text, unsigned fields[FIELD_COUNT])
+is_separator(char found, char wanted)
+{
+	return found == wanted || (wanted == 'T' && (found == 't' || found == ' '));
+}
+
+static bool
+read_fields(const char **text, unsigned fields[FIELD_COUNT])
 {
 	for (size_t i = 0; i <= SECOND; i++) {
 		unsigned count = layout[i].digit_count;
 
-		if (read_digits(&text, count, &fields[i]) != count)
+		if (read_digits(text, count, &fields[i]) != count)
 			return false;
-		if (i == SECOND && strcmp(text, "Z") == 0)
-			return true;
-		if (*text++ != layout[i].next)
+		if (i < SECOND && !is_separator(*(*text)++, layout[i].next))
 			return false;
 	}
-	return read_digits(&text, layout[MILLISECOND].digit_count,
-		       &fields[MILLISECOND]) > 0 &&
-	       strcmp(text, "Z") == 0;
+	if (**text != '.')
+		return true;
+	++*text;
+	if (read_digits(text, layout[MILLISECOND].digit_count, &fields[MILLISECOND]) ==
+		0)
+		return false;
+	*text += strspn(*text, "0123456789");
+	return true;
+}
+
+/* The colon is optional, because strftime("%z") omits it. */
+static bool
+read_offset(const char *text, int *ret_minutes)
+{
+	char sign = *text++;
+	unsigned hours;
+	unsigned minutes;
+
+	if (sign == 'Z' || sign == 'z') {
+		*ret_minutes = 0;
+		return *text == '\0';
+	}
+	if ((sign != '+' && sign != '-') || read_digits(&text, 2, &hours) != 2)
+		return false;
+	text += *text == ':';
+	if (read_digits(&text, 2, &minutes) != 2 || hours > 23 || minutes > 59)
+		return false;
+	*ret_minutes = (int)(hours * 60 + minutes) * (sign == '-' ? -1 : 1);
+	return *text == '\0';
 }
 
 bool
 timestamp_parse(const char *text, uint64_t *ret_wall_ms)
 {
 	unsigned fields[FIELD_COUNT] = {0};
-	uint64_t days;
-	uint64_t seconds;
+	int offset_minutes;
 
-	if (!read_fields(text, fields) || fields[YEAR] < FIRST_YEAR ||
+	if (!read_fields(&text, fields) || !read_offset(text, &offset_minutes) ||
 		fields[MONTH] < 1 || fields[MONTH] > 12 || fields[DAY] < 1 ||
-		fields[HOUR] > 23 || fields[MINUTE] > 59 || fields[SECOND] > 59)
+		fields[HOUR] > 23 || fields[MINUTE] > 59 || fields[SECOND] > 60)
 		return false;
-	days = days_before(fields[YEAR], fields[MONTH]) + fields[DAY] - 1;
-	if (days >= days_before(fields[YEAR], fields[MONTH] + 1))
+
+	/* The calendar repeats, so a shift keeps early years within days_before(). */
+	unsigned year = fields[YEAR] + SHIFT_YEARS;
+	int64_t days = days_before(year, fields[MONTH]) + fields[DAY] - 1;
+
+	if (days >= days_before(year, fields[MONTH] + 1))
 		return false;
-	seconds = ((days * 24 + fields[HOUR]) * 60 + fields[MINUTE]) * 60 +
-		  fields[SECOND];
-	*ret_wall_ms = seconds * 1000 + fields[MILLISECOND];
+
+	int64_t minutes = ((days - SHIFT_DAYS) * 24 + fields[HOUR]) * 60 +
+			  fields[MINUTE] - offset_minutes;
+	int64_t ms = (minutes * 60 + fields[SECOND]) * 1000 + fields[MILLISECOND];
+
+	*ret_wall_ms = ms > 0 ? (uint64_t)ms : 0;
 	return true;
 }

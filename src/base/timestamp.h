@@ -5,7 +5,7 @@
 #include <stdint.h>
 
 /*
- * Converts between milliseconds since 1970 and RFC 3339 timestamps in UTC. The
+ * Converts between milliseconds since 1970 and RFC 3339 timestamps. The
  * functions of the C library cannot be used for this: they go through time_t, which
  * ends in 2038 on many 32-bit systems, while a key may expire more than a century from
  * now.
@@ -17,6 +17,7 @@
  * written as the end of that year. */
 const char *timestamp_format(uint64_t wall_ms, char text[TIMESTAMP_TEXT_SIZE]);
 
-/* Reads the same form, with up to three decimals. Returns false for anything else, for
- * a date that does not exist, and for one before 1970. */
+/* Reads any RFC 3339 timestamp. Decimals beyond milliseconds are dropped, a leap second
+ * is the second after it, and a time before 1970 is 0. Returns false for anything else,
+ * and for a date that does not exist. */
 bool timestamp_parse(const char *text, uint64_t *ret_wall_ms);

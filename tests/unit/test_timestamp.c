@@ -69,27 +69,52 @@ START_TEST(decimals_may_be_fewer_or_missing)
 }
 END_TEST
 
+static const struct {
+	const char *text;
+	uint64_t wall_ms;
+} other_forms[] = {
+	{"2023-11-14t22:13:20.123z", UINT64_C(1700000000123)},
+	{"2023-11-14 22:13:20.123999999999Z", UINT64_C(1700000000123)},
+	{"2023-11-14T22:13:20-00:00", UINT64_C(1700000000000)},
+	{"2023-11-15T03:43:20.5+05:30", UINT64_C(1700000000500)},
+	{"2023-11-14T14:13:20-0800", UINT64_C(1700000000000)},
+	{"2016-12-31T23:59:60Z", UINT64_C(1483228800000)},
+	{"1969-12-31T23:00:01-01:00", 1000},
+	{"1970-01-01T00:00:00+01:00", 0},
+	{"0000-02-29T00:00:00Z", 0},
+};
+
+START_TEST(any_rfc_3339_time_is_read)
+{
+	uint64_t wall_ms = 7;
+
+	ck_assert(timestamp_parse(other_forms[_i].text, &wall_ms));
+	ck_assert_uint_eq(wall_ms, other_forms[_i].wall_ms);
+}
+END_TEST
+
 static const char *const bad[] = {
 	"",
 	"2023",
 	"2023-11-14",
 	"2023-11-14T22:13:20.123",
-	"2023-11-14T22:13:20.123z",
 	"2023-11-14T22:13:20.123Z ",
 	" 2023-11-14T22:13:20.123Z",
-	"2023-11-14 22:13:20.123Z",
 	"2023-11-14T22:13:20.Z",
-	"2023-11-14T22:13:20.1234Z",
-	"2023-11-14T22:13:20+01:00",
 	"2023-11-14T24:00:00Z",
 	"2023-11-14T22:60:00Z",
-	"2023-11-14T22:13:60Z",
+	"2023-11-14T22:13:61Z",
 	"2023-00-14T22:13:20Z",
 	"2023-13-14T22:13:20Z",
 	"2023-11-31T22:13:20Z",
 	"2023-02-29T22:13:20Z",
 	"2100-02-29T22:13:20Z",
-	"1969-12-31T23:59:59Z",
+	"1900-02-29T00:00:00Z",
+	"2023-11-14T22:13:20+01",
+	"2023-11-14T22:13:20+24:00",
+	"2023-11-14T22:13:20+01:60",
+	"2023-11-14T22:13:20+01:00Z",
+	"2023-11-14T22:13:20",
 	"+023-11-14T22:13:20Z",
 	"2023-1-14T22:13:20Z",
 };
@@ -113,6 +138,8 @@ main(void)
 		(int)(sizeof(cases) / sizeof(cases[0])));
 	tcase_add_test(tcase, every_day_of_500_years_is_that_of_the_c_library);
 	tcase_add_test(tcase, decimals_may_be_fewer_or_missing);
+	tcase_add_loop_test(tcase, any_rfc_3339_time_is_read, 0,
+		(int)(sizeof(other_forms) / sizeof(other_forms[0])));
 	tcase_add_loop_test(tcase, what_is_no_such_time_is_refused, 0,
 		(int)(sizeof(bad) / sizeof(bad[0])));
 	return run_suite(suite);
