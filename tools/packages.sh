@@ -18,7 +18,7 @@ TEST_PACKAGES=(
 command -v npm >/dev/null || TEST_PACKAGES+=(npm)
 
 # Tests need programs of these, but not the services that installing them would start.
-UNPACKED_PACKAGES=(prometheus)
+UNPACKED_PACKAGES=(etcd-client etcd-server prometheus)
 
 # missing_packages PACKAGE...: those of them that are not installed, one a line
 missing_packages()

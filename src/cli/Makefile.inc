@@ -31,11 +31,26 @@ libcli_la_SOURCES = \
 	src/cli/invocation.c src/cli/invocation.h \
 	src/cli/invite.c \
 	src/cli/join.c \
+	src/cli/key_sorter.c src/cli/key_sorter.h \
 	src/cli/keys.c src/cli/keys.h \
 	src/cli/leave.c \
 	src/cli/list.c \
-	src/cli/load.c \
+	src/cli/load.c src/cli/load.h \
 	src/cli/load_batch.c src/cli/load_batch.h \
+	src/cli/load_check.c \
+	src/cli/load_consul.c \
+	src/cli/load_dump.c \
+	src/cli/load_env.c \
+	src/cli/load_etcd.c \
+	src/cli/load_input.c src/cli/load_input.h \
+	src/cli/load_json.c src/cli/load_json.h \
+	src/cli/load_nested.c \
+	src/cli/load_parser.c src/cli/load_parser.h \
+	src/cli/load_pass.c \
+	src/cli/load_rules.c src/cli/load_rules.h \
+	src/cli/load_source.c src/cli/load_source.h \
+	src/cli/load_stage.c src/cli/load_stage.h \
+	src/cli/load_tally.c src/cli/load_tally.h \
 	src/cli/lock.c \
 	src/cli/loop.c src/cli/loop.h \
 	src/cli/members.c \
@@ -46,6 +61,7 @@ libcli_la_SOURCES = \
 	src/cli/reload.c \
 	src/cli/report.c src/cli/report.h \
 	src/cli/set.c \
+	src/cli/spool.c src/cli/spool.h \
 	src/cli/status.c \
 	src/cli/subscription.c src/cli/subscription.h \
 	src/cli/touch.c \

@@ -2,7 +2,6 @@
 #include "cli/load_batch.h"
 
 #include <poll.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -35,66 +34,84 @@ refuse(struct entry *entry, const char *reason)
 	entry->reason = mem_copy_string(reason);
 }
 
-/* --- filling --- */
-
-bool
-load_batch_is_full(const struct load_batch *batch)
-{
-	return batch->count == LOAD_BATCH_COUNT || batch->size >= LOAD_BATCH_SIZE;
-}
-
-/* Returns whether the key is a fact, @NODE/NAME, of another node. */
-static bool
-is_foreign(const char *node, const char *key)
-{
-	const char *slash = strchr(key, '/');
-	size_t len = slash != NULL ? (size_t)(slash - key) : 0;
-
-	return key[0] == '@' && len >= 2 && strncmp(key, "@self/", len + 1) != 0 &&
-	       (strlen(node) != len - 1 || strncmp(key + 1, node, len - 1) != 0);
-}
+/* --- entries --- */
 
 static bool
 has_expired(const struct entry *entry, uint64_t now_ms)
 {
-	return entry->expires_ms != 0 && entry->expires_ms <= now_ms;
+	return entry->item.expires_ms != 0 && entry->item.expires_ms <= now_ms;
+}
+
+/* Copies bytes to `*at` and leaves a NUL behind them. */
+static struct bytes
+place(char **at, struct bytes bytes)
+{
+	struct bytes copy = bytes_of(*at, bytes.len);
+
+	if (bytes.len > 0)
+		memcpy(*at, bytes.data, bytes.len);
+	*at += bytes.len + 1;
+	return copy;
+}
+
+static void
+copy_item(struct entry *entry, const struct load_item *item)
+{
+	char *at = mem_new(item->key.len + item->value.len + item->version.len + 3);
+
+	*entry = (struct entry){.item = *item, .key = at};
+	entry->item.key = place(&at, item->key);
+	entry->item.value = place(&at, item->value);
+	entry->item.version = place(&at, item->version);
 }
 
 void
-load_batch_add(
-	struct load_batch *batch, const struct entry *entry_given, size_t line_len)
+load_entry_init(struct entry *entry, const struct load_batch *batch,
+	const struct load_item *item)
 {
-	struct entry *entry = &batch->entries[batch->count++];
-	char reason[128];
+	char reason[LOAD_REASON_SIZE];
 
-	*entry = *entry_given;
-	batch->size += line_len;
-	entry->is_foreign = is_foreign(batch->node, entry->key);
+	copy_item(entry, item);
+	entry->is_foreign = load_rules_is_foreign(batch->rules, item->key);
 	entry->step = batch->overwrites || batch->is_dry_run || entry->is_foreign
 			      ? STEP_READ
 			      : STEP_WRITE;
-	/* The daemon would refuse it, too, but only after it was sent. */
-	if (batch->value_len_max > 0 && entry->value_len > batch->value_len_max) {
-		snprintf(reason, sizeof(reason),
-			"a value has at most %zu bytes here (limits.value_size_max)",
-			batch->value_len_max);
-		refuse(entry, reason);
-	}
 	if (has_expired(entry, clock_wall_ms()))
 		finish(entry, FATE_EXPIRED);
+	else if (load_rules_refuse(batch->rules, item, reason))
+		refuse(entry, reason);
 }
 
 void
-load_batch_clear(struct load_batch *batch)
+load_entry_fini(struct entry *entry)
 {
-	for (size_t i = 0; i < batch->count; i++) {
-		json_decref(batch->entries[i].item);
-		free(batch->entries[i].value);
-		json_decref(batch->entries[i].version);
-		free(batch->entries[i].reason);
-	}
-	batch->count = 0;
-	batch->size = 0;
+	free(entry->key);
+	json_decref(entry->version);
+	free(entry->reason);
+}
+
+enum rumor_result
+load_batch_add(struct load_batch *batch, const struct entry *entry)
+{
+	const struct load_item *item = &entry->item;
+
+	batch->entries[batch->count++] = *entry;
+	batch->size += item->key.len + item->value.len + item->version.len;
+	if (batch->count < LOAD_BATCH_COUNT && batch->size < LOAD_BATCH_SIZE)
+		return RUMOR_OK;
+	return load_batch_flush(batch);
+}
+
+enum rumor_result
+load_batch_add_other(struct load_batch *batch, const char *key, enum fate fate)
+{
+	struct entry entry;
+
+	copy_item(&entry, &(struct load_item){.key = bytes_of_string(key)});
+	entry.fate = fate;
+	entry.step =
+		fate == FATE_REMOVE && !batch->is_dry_run ? STEP_DELETE : STEP_DONE;
+	return load_batch_add(batch, &entry);
 }
 
 /* --- requests and answers --- */
@@ -115,28 +132,31 @@ static enum rumor_result
 ask(const struct load_batch *batch, struct entry *entry)
 {
 	uint64_t now_ms = clock_wall_ms();
+	uint64_t ttl_ms = entry->item.expires_ms != 0 ? entry->item.expires_ms - now_ms
+						      : entry->item.ttl_ms;
 	json_t *params;
 
 	if (entry->step == STEP_READ) {
 		return send_request(batch, "kv.get",
 			json_pack("{ss sb}", "key", entry->key, "all", true));
 	}
+	if (entry->step == STEP_DELETE)
+		return send_request(
+			batch, "kv.delete", json_pack("{ss}", "key", entry->key));
 	if (has_expired(entry, now_ms)) {
 		finish(entry, FATE_EXPIRED);
 		return RUMOR_OK;
 	}
 	params = json_pack("{ss so* sO* so*}", "key", entry->key, "ttl_ms",
-		entry->expires_ms != 0
-			? json_integer((json_int_t)(entry->expires_ms - now_ms))
-			: NULL,
-		"if_version", entry->version, "if_absent",
+		ttl_ms != 0 ? json_integer((json_int_t)ttl_ms) : NULL, "if_version",
+		entry->version, "if_absent",
 		entry->version == NULL ? json_true() : NULL);
 	/* There a conditional write would give way to the values of the cluster. */
 	if (batch->overwrites && batch->is_uninitialized) {
 		json_object_del(params, "if_version");
 		json_object_del(params, "if_absent");
 	}
-	rumor_value_put(params, entry->value, entry->value_len);
+	rumor_value_put(params, entry->item.value.data, entry->item.value.len);
 	return send_request(batch, "kv.set", params);
 }
 
@@ -164,34 +184,46 @@ take_failure(
 
 /* --- reading --- */
 
+/* Also notes the size of what is there. */
 static bool
-has_same_value(const struct entry *entry, const json_t *there)
+has_same_value(struct entry *entry, const json_t *there)
 {
 	void *value = NULL;
-	size_t value_len;
+	size_t value_len = 0;
 	bool is_same = rumor_value_get(there, &value, &value_len) &&
-		       bytes_equal(bytes_of(value, value_len),
-			       bytes_of(entry->value, entry->value_len));
+		       bytes_equal(bytes_of(value, value_len), entry->item.value);
 
+	entry->replaced_size = entry->item.key.len + value_len;
 	free(value);
 	return is_same;
 }
 
+/* A key that was written with the same TTL is the same, so that a load can be repeated.
+ * Overwriting renews it instead. */
 static bool
-has_same_expiry(const struct entry *entry, const json_t *there)
+has_same_expiry(
+	const struct load_batch *batch, const struct entry *entry, const json_t *there)
 {
+	const struct load_item *item = &entry->item;
 	uint64_t there_ms = 0;
+	uint64_t wanted_ms = item->expires_ms;
 
-	timestamp_parse(field_text(there, "expires"), &there_ms);
-	if (there_ms == 0 || entry->expires_ms == 0)
-		return there_ms == entry->expires_ms;
-	return llabs((long long)(there_ms - entry->expires_ms)) < EXPIRY_TOLERANCE_MS;
+	if (item->ttl_ms != 0) {
+		wanted_ms = item->ttl_ms;
+		there_ms = field_count(there, "ttl_ms") +
+			   (batch->overwrites ? 0 : field_count(there, "age_ms"));
+	} else {
+		timestamp_parse(field_text(there, "expires"), &there_ms);
+	}
+	if (there_ms == 0 || wanted_ms == 0)
+		return there_ms == wanted_ms;
+	return llabs((long long)(there_ms - wanted_ms)) < EXPIRY_TOLERANCE_MS;
 }
 
 static enum rumor_result
 take_read(const struct load_batch *batch, struct entry *entry)
 {
-	const char *version = field_text(entry->item, "version");
+	const char *version = (const char *)entry->item.version.data;
 	json_t *there = NULL;
 	enum rumor_result result = call_receive(batch->invocation->rumor, &there);
 
@@ -204,7 +236,7 @@ take_read(const struct load_batch *batch, struct entry *entry)
 	entry->is_newer_here =
 		version[0] != '\0' && strcmp(field_text(there, "version"), version) > 0;
 	if (there != NULL && has_same_value(entry, there) &&
-		has_same_expiry(entry, there))
+		has_same_expiry(batch, entry, there))
 		finish(entry, FATE_SAME);
 	else if (entry->is_foreign)
 		finish(entry, FATE_FOREIGN);
@@ -227,6 +259,9 @@ take_write(const struct load_batch *batch, struct entry *entry)
 	json_decref(answer);
 	if (result == RUMOR_OK) {
 		finish(entry, entry->fate);
+	} else if (result == RUMOR_NEGATIVE && entry->step == STEP_DELETE) {
+		finish(entry, entry->fate);
+		entry->is_void = true;
 	} else if (result == RUMOR_CONFLICT && !entry->is_read) {
 		entry->step = STEP_READ;
 	} else if (result == RUMOR_CONFLICT) {
@@ -271,8 +306,8 @@ run_round(struct load_batch *batch, size_t *ret_count, size_t *ret_busy_count)
 	return result;
 }
 
-enum rumor_result
-load_batch_run(struct load_batch *batch)
+static enum rumor_result
+run(struct load_batch *batch)
 {
 	unsigned waited_ms = 0;
 	size_t count;
@@ -295,4 +330,23 @@ load_batch_run(struct load_batch *batch)
 		}
 		poll(NULL, 0, PAUSE_MS);
 	}
+}
+
+enum rumor_result
+load_batch_flush(struct load_batch *batch)
+{
+	enum rumor_result result = run(batch);
+	enum rumor_result done_result = RUMOR_OK;
+
+	for (size_t i = 0; i < batch->count; i++) {
+		struct entry *entry = &batch->entries[i];
+
+		if (entry->step == STEP_DONE && !entry->is_void &&
+			done_result == RUMOR_OK)
+			done_result = batch->done(batch->context, entry);
+		load_entry_fini(entry);
+	}
+	batch->count = 0;
+	batch->size = 0;
+	return result != RUMOR_OK ? result : done_result;
 }

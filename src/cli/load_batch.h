@@ -2,6 +2,8 @@
 #pragma once
 
 #include "cli/invocation.h"
+#include "cli/load_parser.h"
+#include "cli/load_rules.h"
 #include "client/rumor.h"
 
 /*
@@ -24,62 +26,66 @@ enum fate {
 	FATE_FOREIGN, /* a fact that only another node can change */
 	FATE_REFUSED,
 	FATE_REMOVE, /* the key is not in the dump, see --mirror */
+	FATE_EXTRA,  /* the key is not in the dump, see --extra */
 	FATE_COUNT,  /* not a fate */
 };
 
 enum step {
 	STEP_READ,  /* read the key */
 	STEP_WRITE, /* write the key if it is still as it was read, or absent */
+	STEP_DELETE,
 	STEP_DONE,
 };
 
 struct entry {
-	/* These members are set by the caller. */
-	json_t *item;
-	const char *key;
-	void *value;
-	size_t value_len;
-	uint64_t line;       /* its number */
-	uint64_t expires_ms; /* 0 for never */
+	struct load_item item; /* its bytes are in the allocation of `key` */
+	char *key;             /* that of the item, as a string */
 
 	enum step step;
 	enum fate fate; /* final with STEP_DONE */
 	bool is_foreign;
 	bool is_read;
-	bool is_newer_here; /* with FATE_KEEP and FATE_CHANGE */
-	json_t *version;    /* the one to replace; NULL if the key is absent */
-	char *reason;       /* with FATE_REFUSED */
+	bool is_void;         /* the key to remove was already gone */
+	bool is_newer_here;   /* with FATE_KEEP and FATE_CHANGE */
+	size_t replaced_size; /* of the key and value that were read; 0 if absent */
+	json_t *version;      /* the one to replace; NULL if the key is absent */
+	char *reason;         /* with FATE_REFUSED */
 };
 
-/* A batch is full when it has this many items, or bytes of lines. */
+/* A batch is sent when it has this many items, or bytes of them. */
 #define LOAD_BATCH_COUNT 256
 #define LOAD_BATCH_SIZE ((size_t)1 << 20)
 
 struct load_batch {
 	/* These members are set by the caller. */
 	struct invocation *invocation;
-	const char *node;     /* the name of this node */
-	size_t value_len_max; /* 0 if unknown */
+	const struct load_rules *rules;
 	bool overwrites;
 	bool is_uninitialized; /* the node is, so it cannot check a condition */
-	bool is_dry_run;
+	bool is_dry_run;       /* only finds out the fates */
+	/* Gets each entry that is done, in order. A failure ends the batch. */
+	enum rumor_result (*done)(void *context, const struct entry *entry);
+	void *context;
 
 	struct entry entries[LOAD_BATCH_COUNT];
 	size_t count;
 	size_t size;
 };
 
-bool load_batch_is_full(const struct load_batch *batch);
+/* Makes an entry that is done if the item has expired or the rules refuse it, and else
+ * has its first step. It owns copies of the item's bytes. */
+void load_entry_init(struct entry *entry, const struct load_batch *batch,
+	const struct load_item *item);
+void load_entry_fini(struct entry *entry);
 
-/* Adds a valid item, and takes over its references. */
-void load_batch_add(
-	struct load_batch *batch, const struct entry *entry, size_t line_len);
+/* Takes over an entry, and flushes the batch if it is full. */
+enum rumor_result load_batch_add(struct load_batch *batch, const struct entry *entry);
 
-/* Loads the items; in a dry run only finds out their fates. Repeats the writes that the
- * daemon is too busy for, and gives up if it accepts none for as long as --timeout.
- * After a failure, which is reported, some entries have not reached STEP_DONE, and the
- * caller should not go on with another batch. */
-enum rumor_result load_batch_run(struct load_batch *batch);
+/* The same for a key that is not in the input, with FATE_REMOVE or FATE_EXTRA. */
+enum rumor_result load_batch_add_other(
+	struct load_batch *batch, const char *key, enum fate fate);
 
-/* Removes all entries. */
-void load_batch_clear(struct load_batch *batch);
+/* Loads the entries and empties the batch. Repeats the writes that the daemon is too
+ * busy for, and gives up if it accepts none for as long as --timeout. After a failure,
+ * which is reported, the caller should not go on with another batch. */
+enum rumor_result load_batch_flush(struct load_batch *batch);

@@ -17,6 +17,7 @@ FUZZ_TARGETS = \
 	tests/fuzz/fuzz_invitation \
 	tests/fuzz/fuzz_key_file \
 	tests/fuzz/fuzz_keyring \
+	tests/fuzz/fuzz_load \
 	tests/fuzz/fuzz_message \
 	tests/fuzz/fuzz_sealed_stream \
 	tests/fuzz/fuzz_sealer \
@@ -81,6 +82,10 @@ tests_fuzz_fuzz_key_file_LDADD = libdaemon.la libstorage.la $(FUZZ_SEAL_LIBS)
 tests_fuzz_fuzz_keyring_SOURCES = tests/fuzz/fuzz_keyring.c $(FUZZ_MAIN)
 tests_fuzz_fuzz_keyring_LDFLAGS = $(FUZZ_LINK)
 tests_fuzz_fuzz_keyring_LDADD = $(FUZZ_SEAL_LIBS)
+tests_fuzz_fuzz_load_SOURCES = tests/fuzz/fuzz_load.c $(FUZZ_MAIN)
+tests_fuzz_fuzz_load_CFLAGS = $(AM_CFLAGS) $(JANSSON_CFLAGS)
+tests_fuzz_fuzz_load_LDFLAGS = $(FUZZ_LINK)
+tests_fuzz_fuzz_load_LDADD = libcli.la libclient.la libbase.la $(JANSSON_LIBS)
 tests_fuzz_fuzz_message_SOURCES = tests/fuzz/fuzz_message.c $(FUZZ_MAIN)
 tests_fuzz_fuzz_message_LDFLAGS = $(FUZZ_LINK)
 tests_fuzz_fuzz_message_LDADD = libconf.la libcore.la

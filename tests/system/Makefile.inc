@@ -53,6 +53,8 @@ SYSTEM_TESTS = \
 	tests/system/library.test \
 	tests/system/late-seed.test \
 	tests/system/lifetimes.test \
+	tests/system/load-formats.test \
+	tests/system/load-validation.test \
 	tests/system/lock.test \
 	tests/system/loss.test \
 	tests/system/many.test \

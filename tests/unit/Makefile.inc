@@ -120,8 +120,10 @@ UNIT_TESTS = \
 	tests/unit/test_key_forgotten \
 	tests/unit/test_key_grace \
 	tests/unit/test_key_history \
+	tests/unit/test_key_sorter \
 	tests/unit/test_keyring \
 	tests/unit/test_leave \
+	tests/unit/test_load_parser \
 	tests/unit/test_log \
 	tests/unit/test_mem \
 	tests/unit/test_member_info \
@@ -307,6 +309,12 @@ tests_unit_test_cli_cluster_LDADD = $(UNIT_CLI_LIBS)
 tests_unit_test_cli_dump_SOURCES = tests/unit/test_cli_dump.c $(PROGRAM)
 tests_unit_test_cli_dump_CFLAGS = $(UNIT_CLIENT_CFLAGS)
 tests_unit_test_cli_dump_LDADD = $(UNIT_CLI_LIBS)
+tests_unit_test_key_sorter_SOURCES = tests/unit/test_key_sorter.c
+tests_unit_test_key_sorter_CFLAGS = $(UNIT_CLIENT_CFLAGS)
+tests_unit_test_key_sorter_LDADD = $(UNIT_CLI_LIBS)
+tests_unit_test_load_parser_SOURCES = tests/unit/test_load_parser.c
+tests_unit_test_load_parser_CFLAGS = $(UNIT_CLIENT_CFLAGS)
+tests_unit_test_load_parser_LDADD = $(UNIT_CLI_LIBS)
 tests_unit_test_cli_events_SOURCES = tests/unit/test_cli_events.c $(PROGRAM)
 tests_unit_test_cli_events_CFLAGS = $(UNIT_CLIENT_CFLAGS)
 tests_unit_test_cli_events_LDADD = $(UNIT_CLI_LIBS)

@@ -387,14 +387,13 @@ END_TEST
 
 START_TEST(a_mirror_removes_nothing_without_an_end)
 {
-	struct run run = LOAD(
-		ANSWERS(INFO, THERE(2, "1", "6")), ITEM("p/a", "1"), "--mirror", "p/");
+	struct run run = LOAD(ANSWERS(INFO), ITEM("p/a", "1"), "--mirror", "p/");
 
 	ck_assert_int_eq(run.status, 2);
 	ck_assert_str_eq(run.err,
-		"rumor: standard input may have been cut short, so nothing is removed: "
+		"rumor: standard input may have been cut short, so nothing was loaded: "
 		"let its last line be {\"dump\":\"end\"}\n");
-	ck_assert_uint_eq(fake.request_count, 2);
+	ck_assert_uint_eq(fake.request_count, 1);
 	run = LOAD(ANSWERS(INFO), "", "--mirror", "p/");
 	ck_assert_int_eq(run.status, 2);
 	run = LOAD(ANSWERS(INFO), "{\"dump\":\"end\"}\n", "--mirror", "");
@@ -403,59 +402,12 @@ START_TEST(a_mirror_removes_nothing_without_an_end)
 }
 END_TEST
 
-static const struct {
-	const char *content;
-	const char *message;
-} broken[] = {
-	{"", "rumor: standard input is empty\n"},
-	{"[]\n", "rumor: standard input:1: not a JSON object, as rumor list --json "
-		 "writes\n"},
-	{BEGIN "\n", "rumor: standard input:2: not a JSON object, as rumor list --json "
-		     "writes\n"},
-	{BEGIN, "rumor: standard input was cut short: there is no end of the dump "
-		"after line 1\n"},
-	{BEGIN BEGIN, "rumor: standard input:2: a dump begins within another\n"},
-	{BEGIN END(1), "rumor: standard input: lines are missing: 0 keys of 1\n"},
-	{BEGIN END(0) END(0),
-		"rumor: standard input:3: the dump ended before this line\n"},
-	{BEGIN "{}\n",
-		"rumor: standard input:2: neither a key nor the end of the dump\n"},
-	{BEGIN "{\"key\":1,\"value\":\"\"}\n",
-		"rumor: standard input:2: \"key\" is not a string\n"},
-	{BEGIN "{\"key\":\"a\"}\n",
-		"rumor: standard input:2: it needs \"value\", a string, or "
-		"\"value_b64\", one of base64\n"},
-	{BEGIN "{\"key\":\"a\",\"value_b64\":\"!\"}\n",
-		"rumor: standard input:2: it needs \"value\", a string, or "
-		"\"value_b64\", one of base64\n"},
-	{BEGIN "{\"key\":\"a\",\"value\":\"1\",\"expires\":5}\n",
-		"rumor: standard input:2: \"expires\" is not a time such as "
-		"2026-11-23T18:42:07.123Z\n"},
-	{" \t{\"dump\":\"begin\",\"format\":3}\n",
-		"rumor: standard input:1: format 3 is not known to this rumor, which "
-		"reads 1\n"},
-	{"{\"dump\":\"begin\",\"format\":2}\n",
-		"rumor: standard input:1: format 2 is not known to this rumor, which "
-		"reads 1\n"},
-};
-
-START_TEST(what_is_no_whole_dump_is_told_by_its_line)
-{
-	struct run run = LOAD(ANSWERS(INFO), broken[_i].content, "--json");
-
-	ck_assert_str_eq(run.err, broken[_i].message);
-	ck_assert_int_eq(run.status, 2);
-	ck_assert_uint_eq(fake.request_count, 1);
-}
-END_TEST
-
 START_TEST(a_file_that_is_one_endless_line_is_refused)
 {
 	struct run run = RUN_WITH(ANSWERS(INFO), "load", "/dev/zero");
 
 	ck_assert_int_eq(run.status, 2);
-	ck_assert_str_eq(run.err,
-		"rumor: /dev/zero:1: not a JSON object, as rumor list --json writes\n");
+	ck_assert_str_eq(run.err, "rumor: /dev/zero:1: expected a JSON object\n");
 }
 END_TEST
 
@@ -482,14 +434,96 @@ START_TEST(the_last_line_needs_no_newline)
 }
 END_TEST
 
-START_TEST(what_came_before_a_broken_line_is_loaded)
+START_TEST(nothing_is_loaded_before_a_broken_line)
 {
-	struct run run = LOAD(
-		ANSWERS(INFO, RESULT(2, "{}")), BEGIN ITEM("a", "1") "{", "--json");
+	struct run run = LOAD(ANSWERS(INFO), BEGIN ITEM("a", "1") "{", "--json");
 
 	ck_assert_int_eq(run.status, 2);
-	ck_assert_ptr_nonnull(strstr(run.out, "\"add\":1"));
+	ck_assert_ptr_nonnull(strstr(run.out, "\"add\":0"));
 	ck_assert_ptr_nonnull(strstr(run.err, "standard input:3: not JSON"));
+	ck_assert_uint_eq(fake.request_count, 1);
+}
+END_TEST
+
+#define INFO_WITH_ACCESS                                       \
+	RESULT(1, "{\"node\":\"web1\",\"access\":["            \
+		  "{\"access\":\"read\",\"prefix\":\"p/\"},"   \
+		  "{\"access\":\"write\",\"prefix\":\"p/a\"}," \
+		  "{\"access\":\"write\",\"prefix\":\"@self\"}]}")
+
+START_TEST(a_key_that_the_user_may_not_write_stops_all)
+{
+	struct run run = LOAD(ANSWERS(INFO_WITH_ACCESS),
+		ITEM("p/a", "1") ITEM("@web1/a", "1") ITEM("p/b", "1"), "--json");
+
+	ck_assert_int_eq(run.status, 6);
+	ck_assert_str_eq(run.err,
+		"rumor: standard input:3: p/b: this user may not write "
+		"this key (see control.rules)\n");
+	ck_assert_uint_eq(fake.request_count, 1);
+
+	run = LOAD(ANSWERS(INFO_WITH_ACCESS), ITEM("p/a", "1") ITEM("@web2/a", "1"),
+		"--json");
+	ck_assert_int_eq(run.status, 6);
+	ck_assert_uint_eq(fake.request_count, 1);
+
+	run = LOAD(ANSWERS(INFO_WITH_ACCESS, RESULT(2, KEYS)), ITEM("p/a", "1") END(1),
+		"--mirror", "p/");
+	ck_assert_int_eq(run.status, 6);
+	ck_assert_ptr_nonnull(strstr(run.err, "p/b: this user may not remove"));
+	ck_assert_uint_eq(fake.request_count, 2);
+}
+END_TEST
+
+START_TEST(a_key_that_does_not_change_need_not_be_writable)
+{
+	struct run run = LOAD(ANSWERS(INFO_WITH_ACCESS, THERE(2, "1", "6"), ABSENT(3),
+				      THERE(4, "1", "6"), RESULT(5, "{}")),
+		ITEM("p/a", "1") ITEM("p/b", "1"), "--overwrite");
+
+	ck_assert_int_eq(run.status, 0);
+	run = LOAD(ANSWERS(INFO_WITH_ACCESS, THERE(2, "other", "6")),
+		ITEM("p/a", "1") ITEM("p/b", "1"), "--overwrite");
+	ck_assert_int_eq(run.status, 6);
+	ck_assert_uint_eq(fake.request_count, 2);
+}
+END_TEST
+
+START_TEST(a_removal_is_retried_if_the_daemon_is_busy)
+{
+	struct run run =
+		LOAD(ANSWERS(INFO, RESULT(2, "{\"items\":[{\"key\":\"p/a\"}]}"),
+			     ERROR(3, 7, "rate", "slower"), RESULT(4, "{}")),
+			END(0), "--mirror", "p/");
+
+	ck_assert_int_eq(run.status, 0);
+	ck_assert_ptr_nonnull(strstr(run.out, "removed 1"));
+}
+END_TEST
+
+START_TEST(a_mirror_does_not_rely_on_the_order_of_the_list)
+{
+	struct run run = LOAD(
+		ANSWERS(INFO, THERE(2, "1", "6"),
+			RESULT(3, "{\"items\":[{\"key\":\"p/b\"},{\"key\":\"p/a\"}]}")),
+		ITEM("p/a", "1") END(1), "-n", "--mirror", "p/");
+
+	ck_assert_ptr_nonnull(strstr(run.out, "remove  p/b\nwould be"));
+}
+END_TEST
+
+START_TEST(a_key_is_escaped_in_rows_and_messages)
+{
+	struct run run = LOAD(ANSWERS(INFO), ITEM("a\\u001b[2J", "1"), "-n");
+
+	ck_assert_int_eq(run.status, 7);
+	ck_assert_ptr_nonnull(strstr(run.out, "refused a\\x1b[2J\n"));
+	ck_assert_ptr_nonnull(strstr(run.err, "standard input:1: a\\x1b[2J: "));
+
+	run = LOAD(ANSWERS(INFO), "{\"key\":\"/w==\"}", "-n", "--json", "--format",
+		"etcd");
+	ck_assert_ptr_nonnull(
+		strstr(run.out, "{\"key\":\"\\\\xff\",\"action\":\"refused\"}"));
 }
 END_TEST
 
@@ -523,11 +557,14 @@ main(void)
 	tcase_add_test(tcase, lines_of_json_need_no_beginning_and_no_end);
 	tcase_add_test(tcase, a_mirror_removes_what_was_not_read);
 	tcase_add_test(tcase, a_mirror_removes_nothing_without_an_end);
-	tcase_add_loop_test(tcase, what_is_no_whole_dump_is_told_by_its_line, 0,
-		(int)(sizeof(broken) / sizeof(broken[0])));
 	tcase_add_test(tcase, a_file_that_is_one_endless_line_is_refused);
 	tcase_add_test(tcase, what_cannot_be_read_is_refused);
 	tcase_add_test(tcase, the_last_line_needs_no_newline);
-	tcase_add_test(tcase, what_came_before_a_broken_line_is_loaded);
+	tcase_add_test(tcase, nothing_is_loaded_before_a_broken_line);
+	tcase_add_test(tcase, a_key_that_the_user_may_not_write_stops_all);
+	tcase_add_test(tcase, a_key_that_does_not_change_need_not_be_writable);
+	tcase_add_test(tcase, a_removal_is_retried_if_the_daemon_is_busy);
+	tcase_add_test(tcase, a_mirror_does_not_rely_on_the_order_of_the_list);
+	tcase_add_test(tcase, a_key_is_escaped_in_rows_and_messages);
 	return run_suite(suite);
 }
