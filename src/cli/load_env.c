@@ -15,6 +15,9 @@
  * then the value are collected in `parser->text`.
  */
 
+/* Enough for the largest value with each byte escaped. */
+#define LINE_LEN_MAX ((size_t)2100 << 10)
+
 struct assignment {
 	struct load_parser *parser;
 	struct load_source *source;
@@ -26,12 +29,14 @@ struct assignment {
 static bool
 append(const struct assignment *assignment, int byte)
 {
+	struct buffer *text = &assignment->parser->text;
 	uint8_t data = (uint8_t)byte;
 
 	if (byte == '\0')
 		return load_source_fail(assignment->source, assignment->source->line,
 			"NUL byte: this is not a text file");
-	return buffer_append(&assignment->parser->text, bytes_of(&data, 1)) == ERR_OK ||
+	return (buffer_len(text) < LINE_LEN_MAX &&
+		       buffer_append(text, bytes_of(&data, 1)) == ERR_OK) ||
 	       load_parser_fail_too_long(assignment->parser, assignment->line);
 }
 
@@ -55,14 +60,25 @@ blank_len(struct load_source *source)
 	return next.len > 0 ? text_space_len((const char *)next.data) : 0;
 }
 
+/* For loops that store nothing, and so are not bounded by the buffer. */
+static bool
+check_length(const struct assignment *assignment)
+{
+	return assignment->source->column <= LINE_LEN_MAX ||
+	       load_parser_fail_too_long(assignment->parser, assignment->source->line);
+}
+
 /* Returns whether there were any. */
 static bool
-skip_blanks(struct load_source *source)
+skip_blanks(const struct assignment *assignment)
 {
 	bool has_blank = false;
+	size_t len;
 
-	for (size_t len; (len = blank_len(source)) > 0; has_blank = true)
-		load_source_skip(source, len);
+	while ((len = blank_len(assignment->source)) > 0 && check_length(assignment)) {
+		load_source_skip(assignment->source, len);
+		has_blank = true;
+	}
 	return has_blank;
 }
 
@@ -76,10 +92,10 @@ is_line_end(int byte)
 static bool
 skip_line(const struct assignment *assignment)
 {
-	for (size_t len = 0; len <= LOAD_TEXT_SIZE_MAX; len++)
+	while (check_length(assignment))
 		if (is_line_end(take(assignment->source)))
 			return true;
-	return load_parser_fail_too_long(assignment->parser, assignment->source->line);
+	return false;
 }
 
 /* --- values --- */
@@ -148,13 +164,13 @@ read_quoted_parts(const struct assignment *assignment)
 	struct load_source *source = assignment->source;
 
 	while (is_quote(load_source_peek(source))) {
-		if (!read_quoted(assignment))
+		if (!check_length(assignment) || !read_quoted(assignment))
 			return false;
 		while (load_source_accept(source, "\\'"))
 			if (!append(assignment, '\''))
 				return false;
 	}
-	skip_blanks(source);
+	skip_blanks(assignment);
 
 	int next = load_source_peek(source);
 
@@ -208,7 +224,7 @@ read_name(struct assignment *assignment)
 		if (!append(assignment, take(source)))
 			return false;
 	assignment->name_len = buffer_len(&assignment->parser->text);
-	skip_blanks(source);
+	skip_blanks(assignment);
 	return true;
 }
 
@@ -229,7 +245,7 @@ read_assignment(struct assignment *assignment)
 			"/");
 	}
 
-	bool is_after_blank = skip_blanks(source);
+	bool is_after_blank = skip_blanks(assignment);
 	bool is_quoted = is_quote(load_source_peek(source));
 
 	if (is_quoted ? !read_quoted_parts(assignment)
@@ -261,7 +277,7 @@ load_read_env(struct load_parser *parser)
 
 		/* Files that were concatenated can each have one. */
 		load_source_accept(source, SOURCE_BOM);
-		skip_blanks(source);
+		skip_blanks(&assignment);
 
 		int next = load_source_peek(source);
 

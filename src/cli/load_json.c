@@ -234,8 +234,13 @@ load_json_next(struct load_source *source, char close, bool *is_first)
 	if (next != ',')
 		return fail_expected(
 			source, close == ']' ? "',' or ']'" : "',' or '}'");
+
+	uint64_t line = source->line;
+
 	load_source_skip(source, 1);
-	return true;
+	return load_json_peek(source) != close ||
+	       load_source_fail(
+		       source, line, "not JSON: trailing comma before '%c'", close);
 }
 
 json_t *
@@ -258,8 +263,8 @@ load_json_name(struct load_parser *parser)
 }
 
 /* The first byte decides, because a file such as /dev/zero is one endless value. */
-static bool
-read_object(struct load_parser *parser, bool (*read)(struct load_parser *))
+bool
+load_json_object(struct load_parser *parser, bool (*read)(struct load_parser *))
 {
 	struct load_source *source = &parser->source;
 	int next = load_json_peek(source);
@@ -268,7 +273,11 @@ read_object(struct load_parser *parser, bool (*read)(struct load_parser *))
 		return read(parser);
 	if (next == EOF || next == ']' || next == ',')
 		return fail_expected(source, "an object");
-	return load_source_fail(source, source->line, "expected a JSON object");
+	if (next == '#' || next == '/')
+		return load_source_fail(
+			source, source->line, "not JSON: comments are not allowed");
+	return load_source_fail(
+		source, source->line, "expected a JSON object, which begins with '{'");
 }
 
 bool
@@ -277,7 +286,7 @@ load_json_each_in_array(struct load_parser *parser, bool (*read)(struct load_par
 	bool is_first = true;
 
 	while (load_json_next(&parser->source, ']', &is_first))
-		if (!read_object(parser, read))
+		if (!load_json_object(parser, read))
 			return false;
 	return !load_source_failed(&parser->source);
 }
@@ -290,7 +299,7 @@ load_json_each(struct load_parser *parser, bool (*read)(struct load_parser *))
 	while ((next = load_json_peek(&parser->source)) != EOF) {
 		parser->is_closed = next == '[';
 		if (next == '[' ? !load_json_each_in_array(parser, read)
-				: !read_object(parser, read))
+				: !load_json_object(parser, read))
 			return false;
 	}
 	return !load_source_failed(&parser->source);

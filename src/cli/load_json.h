@@ -28,11 +28,15 @@ bool load_json_next(struct load_source *source, char close, bool *is_first);
 /* Reads the name of a member and its colon. Returns a new string, or NULL. */
 json_t *load_json_name(struct load_parser *parser);
 
-/* Calls `read` before each object of the input, which is a sequence of objects and of
- * arrays of objects. `read` consumes the object. Returns false after an error. */
+/* Calls `read`, which consumes an object, if one is next. Returns false after an error.
+ */
+bool load_json_object(struct load_parser *parser, bool (*read)(struct load_parser *));
+
+/* The same for each object of the input, a sequence of objects and arrays of objects.
+ */
 bool load_json_each(struct load_parser *parser, bool (*read)(struct load_parser *));
 
-/* The same for the one array that is next. */
+/* The same for each object of the array that is next. */
 bool load_json_each_in_array(
 	struct load_parser *parser, bool (*read)(struct load_parser *));
 

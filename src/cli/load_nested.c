@@ -121,16 +121,9 @@ read_object(struct load_parser *parser)
 bool
 load_read_nested(struct load_parser *parser)
 {
-	struct load_source *source = &parser->source;
-	int next;
-
-	while ((next = load_json_peek(source)) != EOF) {
-		if (next != '{')
-			return load_source_fail(
-				source, source->line, "expected a JSON object");
-		if (!read_object(parser))
+	while (load_json_peek(&parser->source) != EOF)
+		if (!load_json_object(parser, read_object))
 			return false;
-	}
 	parser->is_closed = true;
 	return true;
 }

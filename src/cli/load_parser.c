@@ -123,6 +123,10 @@ format_of_start(const char *text)
 	if (first == NULL && !is_array && strstr(text, "\"kvs\":") != NULL &&
 		strstr(text, "\"create_revision\":") != NULL)
 		format = FORMAT_ETCD;
+	/* The first of a list of keys can be, too. */
+	if (first == NULL && strncmp(text, "{\"key\":\"", strlen("{\"key\":\"")) == 0 &&
+		strstr(text, "\"value") != NULL)
+		format = FORMAT_DUMP;
 	json_decref(first);
 	return is_array && format == FORMAT_JSON ? FORMAT_UNKNOWN : format;
 }
@@ -189,7 +193,7 @@ load_parser_emit(struct load_parser *parser, const struct load_item *item)
 bool
 load_parser_fail_too_long(struct load_parser *parser, uint64_t line)
 {
-	parser->is_too_long = !load_source_failed(&parser->source);
+	parser->is_too_long |= !load_source_failed(&parser->source);
 	return load_source_fail(&parser->source, line,
 		"this entry is too long: a value has at most 1 MiB "
 		"(limits.value_size_max)");

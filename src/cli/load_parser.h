@@ -51,7 +51,7 @@ struct load_parser {
 	bool has_end;       /* it ends like a dump */
 	bool is_closed;     /* it ends with the bracket of a whole document */
 	bool has_value;     /* an etcd export has at least one value */
-	bool is_too_long;   /* the error is that an item exceeds LOAD_TEXT_SIZE_MAX */
+	bool is_too_long;   /* the error is that the text of an item is too long */
 };
 
 /* Returns the format with this name for --format, or FORMAT_UNKNOWN. */

@@ -407,7 +407,8 @@ START_TEST(a_file_that_is_one_endless_line_is_refused)
 	struct run run = RUN_WITH(ANSWERS(INFO), "load", "/dev/zero");
 
 	ck_assert_int_eq(run.status, 2);
-	ck_assert_str_eq(run.err, "rumor: /dev/zero:1: expected a JSON object\n");
+	ck_assert_str_eq(run.err,
+		"rumor: /dev/zero:1: expected a JSON object, which begins with '{'\n");
 }
 END_TEST
 

@@ -267,7 +267,9 @@ static const struct {
 	{FORMAT_DUMP,
 		"[{\"key\":\"a\",\"value\":\"1\"},\n{\"key\":\"b\",\"value\":\"2\"}", 2,
 		"cut short"},
-	{FORMAT_DUMP, "[{\"key\":\"a\",\"value\":\"1\"},]", 1, "column 26"},
+	{FORMAT_DUMP, "[{\"key\":\"a\",\"value\":\"1\"},]", 1, "trailing comma"},
+	{FORMAT_DUMP, "// c\n{}", 1, "comments"},
+	{FORMAT_JSON, "{\"a\":1,\"b\":x}", 1, "column 12"},
 	{FORMAT_DUMP,
 		"[{\"key\":\"a\",\"value\":\"1\"}{\"key\":\"b\",\"value\":\"2\"}]", 1,
 		"expected ','"},
@@ -297,7 +299,8 @@ static const struct {
 		"--format etcd"},
 	{FORMAT_JSON, "[1]", 1, "expected a JSON object"},
 	{FORMAT_JSON, "{\"a\":{\"b\":1}\n", 2, "cut short"},
-	{FORMAT_JSON, "{\"a\":1,}", 1, "a name"},
+	{FORMAT_JSON, "{\"a\":1,}", 1, "trailing comma"},
+	{FORMAT_JSON, "{a:1}", 1, "a name"},
 	{FORMAT_JSON, "{\"a\" 1}", 1, "':'"},
 	{FORMAT_JSON, "{\"a\":01}", 1, "not JSON"},
 	{FORMAT_JSON, "{\"a\":}", 1, "a value"},
@@ -382,7 +385,10 @@ static const struct {
 		"--format etcd"},
 	{FORMAT_JSON, "", "{\"a\":", 1, "key is too long"},
 	{FORMAT_ENV, "A=1\nB='", "x", 2, "at most"},
+	{FORMAT_JSON, "{\"key\":\"a\",\"value\":\"", "x", 1, "omit --format"},
 	{FORMAT_ENV, "#", "x", 1, "at most"},
+	{FORMAT_ENV, "A=", " ", 1, "at most"},
+	{FORMAT_ENV, "A=", "''", 1, "at most"},
 };
 
 START_TEST(an_oversized_entry_is_refused)
@@ -393,6 +399,7 @@ START_TEST(an_oversized_entry_is_refused)
 	ck_assert(!parse_repeated(oversized[_i].format, oversized[_i].start,
 		oversized[_i].middle, count, ""));
 	assert_error(oversized[_i].line, oversized[_i].error);
+	ck_assert(parser->is_too_long == (strcmp(oversized[_i].error, "at most") == 0));
 }
 END_TEST
 
