@@ -12,6 +12,7 @@
 #include "cli/events.h"
 #include "cli/keys.h"
 #include "cli/load_parser.h"
+#include "cli/load_parser.h"
 #include "cli/output.h"
 #include "client/rumor.h"
 
@@ -232,6 +233,11 @@ candidates_write(const struct typed *typed, const char *placeholder, const char 
 		for (const struct key_action *action = key_actions;
 			action->name != NULL; action++)
 			candidate_offer(typed, action->name, action->summary);
+		return;
+	}
+	if (strcmp(placeholder, "FORMAT") == 0) {
+		for (enum load_format format = 0; format < FORMAT_UNKNOWN; format++)
+			candidate_offer(typed, load_format_name(format), NULL);
 		return;
 	}
 	for (size_t i = 0; i < sizeof(sources) / sizeof(sources[0]); i++) {
