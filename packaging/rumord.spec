@@ -109,8 +109,11 @@ systemd-sysusers rumor-web.conf
 %{_unitdir}/rumord-synced.service
 %{_sysusersdir}/rumord.conf
 %{_datadir}/bash-completion/completions/rumor
+%{_datadir}/bash-completion/completions/rumord
 %{_datadir}/fish/vendor_completions.d/rumor.fish
+%{_datadir}/fish/vendor_completions.d/rumord.fish
 %{_datadir}/zsh/*/_rumor
+%{_datadir}/zsh/*/_rumord
 %{_docdir}/rumord/examples
 %{_mandir}/man1/rumor.1*
 %{_mandir}/man1/rumor-sim.1*
