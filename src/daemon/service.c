@@ -84,6 +84,13 @@ service_ready(const char *status)
 }
 
 void
+service_alive(void)
+{
+	if (watchdog_us() != 0)
+		notify("WATCHDOG=1");
+}
+
+void
 service_status(const char *status)
 {
 	char message[MESSAGE_SIZE];

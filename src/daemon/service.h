@@ -12,6 +12,9 @@
 void service_ready(const char *status);
 uint64_t service_interval_us(void);
 
+/* Takes the place of service_ready() while the daemon stops or reloads. */
+void service_alive(void);
+
 /* The line has changed. */
 void service_status(const char *status);
 
