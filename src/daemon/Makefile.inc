@@ -43,6 +43,8 @@ libdaemon_la_SOURCES = \
 	src/daemon/persistence.c src/daemon/persistence.h \
 	src/daemon/reload.c src/daemon/reload.h \
 	src/daemon/service.c src/daemon/service.h \
+	src/daemon/state_check.c src/daemon/state_check.h \
+	src/daemon/state_salvage.c src/daemon/state_salvage.h \
 	src/daemon/turns.c src/daemon/turns.h
 libdaemon_la_CFLAGS = $(AM_CFLAGS) $(LIBEVENT_CFLAGS) $(JANSSON_CFLAGS)
 

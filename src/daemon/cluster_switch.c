@@ -79,7 +79,7 @@ move_in(const char *directory, const char *from, const char *to, char *reason)
 	enum err err = ERR_OK;
 
 	if ((rename(from_path, to_path) != 0 && errno != ENOENT) ||
-		!file_flush_parent(to_path))
+		!folder_flush_parent(to_path))
 		err = explain_errno(reason, "write", to_path);
 	free(from_path);
 	free(to_path);

@@ -35,12 +35,13 @@
 #include "daemon/persistence.h"
 #include "daemon/reload.h"
 #include "daemon/service.h"
+#include "daemon/state_check.h"
+#include "daemon/state_salvage.h"
 #include "gossip/request.h"
 #include "gossip/settings.h"
 #include "net/resolver.h"
 #include "net/udp.h"
 #include "seal/sealer.h"
-#include "storage/storage.h"
 
 /* Who has connected before a reload can send a request and is answered, but not for
  * ever. Who connects later waits for the program that comes. */
@@ -295,7 +296,8 @@ update_manager(struct daemon *daemon)
 	char status[STATUS_TEXT_SIZE];
 
 	control_describe(daemon->driver.control, status, sizeof(status));
-	if (strcmp(status, daemon->status) == 0 || daemon->leaving)
+	if (strcmp(status, daemon->status) == 0 || daemon->leaving ||
+		daemon->begins_anew)
 		return;
 	memcpy(daemon->status, status, sizeof(status));
 	service_status(status);
@@ -309,7 +311,10 @@ on_timer(evutil_socket_t fd, short what, void *context)
 	(void)fd;
 	(void)what;
 	driver_update_time(&daemon->driver);
-	tell_manager(daemon);
+	if (daemon->leaving || daemon->begins_anew)
+		service_alive();
+	else
+		tell_manager(daemon);
 	memory_trim();
 }
 
@@ -446,6 +451,7 @@ loop(struct daemon *daemon)
 	do {
 		look_around(daemon);
 		driver_end_turn(&daemon->driver);
+		reload_turn(&daemon->reload);
 		accept_turn(daemon->acceptor);
 		on_put_back(daemon);
 		keys_turn(&daemon->keys, daemon->driver.now);
@@ -489,19 +495,6 @@ run(struct conf *conf, struct handover *handover, char *argv[])
 		return DAEMON_FAILED;
 	log_message(LOG_NOTICE, "stopped");
 	return complete ? DAEMON_STOPPED : DAEMON_FAILED;
-}
-
-static enum daemon_exit
-check_state(const struct conf *conf)
-{
-	char report[STORAGE_REASON_SIZE];
-
-	if (persistence_verify(conf, report) != ERR_OK) {
-		log_mistake(LOG_ERR, "%s", report);
-		return DAEMON_FAILED;
-	}
-	printf("%s\n", report);
-	return DAEMON_STOPPED;
 }
 
 /* If they are closed, a socket or the state file would get their numbers, and then the
@@ -556,12 +549,18 @@ daemon_main(int argc, char *argv[])
 		result = recover_and_run(conf, &handover, argv);
 		break;
 	case OPTIONS_CHECK_STATE:
-		result = check_state(conf);
+		result = state_check_rows(conf);
+		break;
+	case OPTIONS_CHECK:
+		result = state_check_start(conf);
+		break;
+	case OPTIONS_SALVAGE:
+		result = state_salvage(conf);
 		break;
 	case OPTIONS_BAD:
 		result = DAEMON_MISUSED;
 		break;
-	case OPTIONS_CHECKED:
+	case OPTIONS_PRINTED:
 	case OPTIONS_HELPED:
 		break;
 	}

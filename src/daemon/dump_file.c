@@ -113,7 +113,8 @@ dump_file_write(const struct node *node, const char *path, struct now now,
 	if (fd < 0)
 		return explain_errno(reason, "write", path);
 	buffer_init(&output, SIZE_MAX / 2);
-	if (!write_lines(node, now, &output, fd) || fsync(fd) != 0) {
+	if (!write_lines(node, now, &output, fd) || fsync(fd) != 0 ||
+		!folder_flush_parent(path)) {
 		err = explain_errno(reason, "write", path);
 		unlink(path);
 	}

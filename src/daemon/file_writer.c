@@ -4,7 +4,6 @@
 #include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <libgen.h>
 #include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -62,20 +61,6 @@ write_all(int fd, const char *text)
 	return write(fd, text, len) == (ssize_t)len && fsync(fd) == 0;
 }
 
-bool
-file_flush_parent(const char *path)
-{
-	char *copy = mem_copy_string(path);
-	int fd = open(dirname(copy), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	/* Some file systems cannot flush a directory. */
-	bool is_flushed = fd >= 0 && (fsync(fd) == 0 || errno == EINVAL);
-
-	if (fd >= 0)
-		close(fd);
-	free(copy);
-	return is_flushed;
-}
-
 static enum err
 put_in_place(const char *beside, const struct file *file, char *reason)
 {
@@ -109,8 +94,8 @@ file_write(const struct file *file, char reason[STORAGE_REASON_SIZE])
 		unlink(beside);
 	if (fd >= 0)
 		close(fd);
-	if (err == ERR_OK)
-		(void)file_flush_parent(file->path);
+	if (err == ERR_OK && !folder_flush_parent(file->path))
+		err = explain_errno(reason, "flush the directory of", file->path);
 	free(beside);
 	return err;
 }

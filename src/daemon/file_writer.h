@@ -21,12 +21,10 @@ struct file {
 };
 
 /* Waits for the disk. Returns ERR_DUPLICATE if a new file is there already. On an error
- * `reason` gets a sentence for operators. */
+ * `reason` gets a sentence for operators. If only its directory could not be flushed,
+ * the file is in place but may not survive a power cut. */
 MUST_CHECK enum err file_write(
 	const struct file *file, char reason[STORAGE_REASON_SIZE]);
-
-/* Flushes the directory that holds the file. Returns false, with errno, on an error. */
-bool file_flush_parent(const char *path);
 
 /* Removes what a process has left that was killed while it wrote this file. */
 void file_clean(const char *path);

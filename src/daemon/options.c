@@ -32,10 +32,11 @@ static const struct option_row {
 	{"control", 'S', "PATH", "control.socket", "socket for local programs"},
 	{"state-dir", 'd', "DIR", "storage.path", "keep the state there"},
 	{"set", 's', "KEY=VALUE", NULL, "set any key of rumord.conf(5)"},
-	{"check", 't', NULL, NULL, "check the configuration and end"},
+	{"check", 't', NULL, NULL, "check the configuration, key file and journal"},
 	{"print-config", 'p', NULL, NULL,
-		"the same, and print all keys and their origins"},
-	{"check-state", 'T', NULL, NULL, "check what is kept on disk and end"},
+		"check the configuration only, and print all settings"},
+	{"check-state", 'T', NULL, NULL, "check the saved state and count its keys"},
+	{"salvage", 'R', NULL, NULL, "recover the intact data of a damaged journal"},
 	{"help", 'h', NULL, NULL, "show this and end"},
 	{"version", 'V', NULL, NULL, "show the version and end"},
 };
@@ -106,6 +107,7 @@ static enum options_result
 scan(int argc, char *argv[], struct wish *ret_wish)
 {
 	enum options_result result = OPTIONS_RUN;
+	bool salvages = false;
 	int letter;
 
 	optind = 0;
@@ -121,13 +123,19 @@ scan(int argc, char *argv[], struct wish *ret_wish)
 			fprintf(stderr, "Try 'rumord --help'.\n");
 			return OPTIONS_BAD;
 		case 'p':
-		case 't':
-			ret_wish->prints |= letter == 'p';
+			ret_wish->prints = true;
 			if (result == OPTIONS_RUN)
-				result = OPTIONS_CHECKED;
+				result = OPTIONS_PRINTED;
+			break;
+		case 't':
+			if (result != OPTIONS_CHECK_STATE)
+				result = OPTIONS_CHECK;
 			break;
 		case 'T':
 			result = OPTIONS_CHECK_STATE;
+			break;
+		case 'R':
+			salvages = true;
 			break;
 		case 'c':
 			ret_wish->path = optarg;
@@ -136,8 +144,12 @@ scan(int argc, char *argv[], struct wish *ret_wish)
 			break;
 		}
 	}
+	if (salvages && result != OPTIONS_RUN) {
+		fprintf(stderr, "rumord: --salvage cannot be combined with a check\n");
+		return OPTIONS_BAD;
+	}
 	if (optind == argc)
-		return result;
+		return salvages ? OPTIONS_SALVAGE : result;
 	fprintf(stderr, "rumord: unexpected '%s'\nTry 'rumord --help'.\n",
 		argv[optind]);
 	return OPTIONS_BAD;

@@ -8,11 +8,13 @@
 enum options_result {
 	OPTIONS_RUN,
 	OPTIONS_CHECK_STATE,
-	OPTIONS_CHECKED, /* --check or --print-config, and the configuration is good */
+	OPTIONS_CHECK,
+	OPTIONS_SALVAGE,
+	OPTIONS_PRINTED, /* --print-config, and the configuration is good */
 	OPTIONS_HELPED,  /* --help or --version was answered */
 	OPTIONS_BAD,     /* what is wrong was told on standard error */
 };
 
-/* Reads the command line and the files it names into `conf`, which is checked when the
- * result is one of the first two. */
+/* Reads the command line and the files it names into `conf`, which is checked unless
+ * the result is one of the last two. */
 enum options_result options_read(int argc, char *argv[], struct conf *conf);

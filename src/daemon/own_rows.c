@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include "daemon/own_rows.h"
 
+#include <stdlib.h>
 #include <string.h>
+#include <sys/random.h>
 #include <syslog.h>
 
 #include "base/kept.h"
@@ -13,6 +15,7 @@
 #include "daemon/persistence.h"
 #include "gossip/node.h"
 #include "gossip/settings.h"
+#include "storage/folder.h"
 #include "storage/storage.h"
 
 #define IDENTITY_KEY "identity"
@@ -65,6 +68,18 @@ own_rows_put_old_writers(struct persistence *persistence)
 	if (persistence->old_writers != NULL)
 		put_own(persistence, OLD_WRITERS_KEY,
 			own_rows_old_writers(persistence));
+}
+
+struct row
+own_rows_new_state_id(uint8_t id[NODE_ID_SIZE])
+{
+	if (getrandom(id, NODE_ID_SIZE, 0) != NODE_ID_SIZE)
+		abort();
+	return (struct row){
+		.table = KEPT_OWN,
+		.key = bytes_of_string(STATE_ID_KEY),
+		.value = bytes_of(id, NODE_ID_SIZE),
+	};
 }
 
 static enum err
@@ -142,7 +157,7 @@ has_keys(struct storage *storage)
 
 /* Refuses a state with keys of another cluster. */
 static enum err
-check_cluster(struct persistence *persistence, struct bytes name)
+check_cluster(struct persistence *persistence, struct bytes name, char *reason)
 {
 	if (bytes_equal(name, bytes_of_string(persistence->conf->settings.cluster)))
 		return ERR_OK;
@@ -156,7 +171,7 @@ check_cluster(struct persistence *persistence, struct bytes name)
 			persistence->conf->settings.cluster);
 		return ERR_OK;
 	}
-	log_message(LOG_ERR,
+	explain(reason,
 		"%s has the keys of cluster %.*s, and cluster.name is %s: set "
 		"cluster.name back, or move the folder away or name another one in "
 		"storage.path to start without them",
@@ -166,9 +181,9 @@ check_cluster(struct persistence *persistence, struct bytes name)
 }
 
 enum err
-own_rows_refuse(const struct persistence *persistence)
+own_rows_refuse(const struct persistence *persistence, char reason[STORAGE_REASON_SIZE])
 {
-	log_message(LOG_ERR,
+	explain(reason,
 		"%s has rows that this rumord cannot read: move the folder away to "
 		"start as a new node",
 		persistence->path);
@@ -176,7 +191,7 @@ own_rows_refuse(const struct persistence *persistence)
 }
 
 enum err
-own_rows_read(struct persistence *persistence)
+own_rows_read(struct persistence *persistence, char reason[STORAGE_REASON_SIZE])
 {
 	uint8_t name[NODE_NAME_LEN_MAX];
 	struct writer cluster = writer_of(name, sizeof(name));
@@ -198,10 +213,11 @@ own_rows_read(struct persistence *persistence)
 		else if (bytes_equal(row.key, bytes_of_string(OLD_WRITERS_KEY)))
 			read_old_writers(persistence, row.value);
 	if (err != ERR_OK || cluster.failed)
-		return own_rows_refuse(persistence);
+		return own_rows_refuse(persistence, reason);
 	/* Releases 0.1 and 0.2 saved none, and clients use their node id instead. */
 	if (state_id.len != NODE_ID_SIZE)
 		memcpy(persistence->state_id, persistence->identity.id, NODE_ID_SIZE);
-	return cluster.len == 0 ? ERR_OK
-				: check_cluster(persistence, writer_bytes(&cluster));
+	return cluster.len == 0
+		       ? ERR_OK
+		       : check_cluster(persistence, writer_bytes(&cluster), reason);
 }

@@ -1,8 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
+#include <stdint.h>
+
 #include "base/bytes.h"
 #include "base/err.h"
+#include "base/kept.h"
+#include "gossip/types.h"
+#include "storage/storage.h"
 
 struct persistence;
 
@@ -13,11 +18,17 @@ struct persistence;
  */
 
 /* Reads them into `persistence`. Returns ERR_MALFORMED, or ERR_INVALID if the state has
- * keys of another cluster, each with a message in the log. */
-MUST_CHECK enum err own_rows_read(struct persistence *persistence);
+ * keys of another cluster, each with a reason. */
+MUST_CHECK enum err own_rows_read(
+	struct persistence *persistence, char reason[STORAGE_REASON_SIZE]);
 
-/* Logs that the state has rows that cannot be read, and returns ERR_MALFORMED. */
-enum err own_rows_refuse(const struct persistence *persistence);
+/* Explains that the state has rows that cannot be read, and returns ERR_MALFORMED. */
+enum err own_rows_refuse(
+	const struct persistence *persistence, char reason[STORAGE_REASON_SIZE]);
+
+/* Returns a row that gives a state a new id, and borrows `id`. Clients then do not take
+ * the keys that it lacks for deleted. */
+struct row own_rows_new_state_id(uint8_t id[NODE_ID_SIZE]);
 
 /* Adds those that change to the batch. It has to hold all changes of the node. */
 void own_rows_put(struct persistence *persistence);

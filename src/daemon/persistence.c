@@ -31,6 +31,14 @@
  * no event. */
 #define LOOK_INTERVAL_US SECOND_US
 
+/* The file is rewritten when it exceeds the state by half and this much. Under steady
+ * overwrites of a small state that would be too often, so there is a pause. */
+#define SHRINK_SLACK ((uint64_t)1 << 20)
+#define SHRINK_PAUSE_US (5 * SECOND_US)
+
+/* How often the last commit may fail. The first may have begun before the end. */
+#define FINISH_FAILURES_MAX 3
+
 static void
 fill_random(void *data, size_t size)
 {
@@ -51,8 +59,8 @@ identity_new(void)
 
 /* --- opening --- */
 
-static bool
-is_kept(const struct conf *conf)
+bool
+persistence_is_kept(const struct conf *conf)
 {
 	return strcmp(conf->storage.path, PATH_NONE) != 0;
 }
@@ -71,37 +79,22 @@ persistence_open(
 		.clock = clock_row_at(now),
 	};
 	memcpy(persistence->state_id, persistence->identity.id, NODE_ID_SIZE);
-	if (!is_kept(conf))
+	if (!persistence_is_kept(conf))
 		return ERR_OK;
 	/* If the disk hangs now this message says what the daemon is waiting for. */
 	log_message(LOG_INFO, "reading the state in %s", persistence->path);
 	err = storage_open(persistence->path, reason, &persistence->storage);
-	if (err != ERR_OK) {
+	if (err == ERR_OK) {
+		const char *warning;
+
+		for (size_t i = 0;
+			(warning = storage_warning(persistence->storage, i)) != NULL;
+			i++)
+			log_message(LOG_WARNING, "%s", warning);
+		err = own_rows_read(persistence, reason);
+	}
+	if (err != ERR_OK)
 		log_message(LOG_ERR, "%s", reason);
-		return err;
-	}
-	if (storage_warning(persistence->storage) != NULL)
-		log_message(LOG_WARNING, "%s", storage_warning(persistence->storage));
-	return own_rows_read(persistence);
-}
-
-enum err
-persistence_verify(const struct conf *conf, char report[STORAGE_REASON_SIZE])
-{
-	size_t rows[KEPT_COUNT];
-	enum err err;
-
-	if (!is_kept(conf)) {
-		snprintf(report, STORAGE_REASON_SIZE,
-			"nothing is kept (storage.path = " PATH_NONE ")");
-		return ERR_INVALID;
-	}
-	err = storage_verify(conf->storage.path, report, rows);
-	if (err == ERR_OK)
-		snprintf(report, STORAGE_REASON_SIZE,
-			"%s is sound: keys %zu, tombstones %zu, members %zu",
-			conf->storage.path, rows[KEPT_KEY], rows[KEPT_TOMBSTONE],
-			rows[KEPT_MEMBER]);
 	return err;
 }
 
@@ -147,7 +140,7 @@ take_state(struct persistence *persistence)
 	const struct storage_state *state = &persistence->state;
 
 	storage_state(persistence->storage, &persistence->state);
-	if (!state->busy && !state->failing)
+	if (!state->busy && !state->failing && !state->is_lost && !state->is_rebuilding)
 		persistence->init_saved = persistence->init_given;
 	persistence->peers.is_due |= state->is_lost && !before.is_lost;
 	if (state->failing && !before.failing)
@@ -155,11 +148,8 @@ take_state(struct persistence *persistence)
 			state->reason);
 	if (!state->failing && before.failing)
 		log_message(LOG_NOTICE, "writing to %s again", persistence->path);
-	if (state->is_lost && !before.is_lost)
-		log_message(LOG_ERR,
-			"the state in %s was removed or replaced while rumord runs: "
-			"writing all of it anew",
-			persistence->path);
+	if (state->is_lost && !before.is_lost && !state->failing)
+		log_message(LOG_ERR, "%s; rewriting it from memory", state->reason);
 }
 
 /* A bootstrap or a first sync is committed at once. */
@@ -185,6 +175,25 @@ is_hurried(const struct persistence *persistence)
 	return persistence->hurry > persistence->state.flushed;
 }
 
+/* A rewrite that is not needed must not fill the disk. */
+static bool
+can_shrink(const struct persistence *persistence)
+{
+	const struct storage_state *state = &persistence->state;
+	uint64_t size = node_rows_size(persistence->node);
+	uint64_t limit = size + size / 2 + SHRINK_SLACK;
+
+	return !persistence->is_rewriting && state->file_size > limit &&
+	       state->free_size > limit;
+}
+
+static bool
+can_scrub(const struct persistence *persistence)
+{
+	return persistence->is_scrub_due && !persistence->is_due &&
+	       !persistence->is_rewriting && !persistence->state.is_lost;
+}
+
 /* When to write next. */
 static uint64_t
 due_us(const struct persistence *persistence)
@@ -192,10 +201,13 @@ due_us(const struct persistence *persistence)
 	const struct conf *conf = persistence->conf;
 
 	if (persistence->is_filling || is_hurried(persistence) ||
-		has_new_init(persistence))
+		has_new_init(persistence) || persistence->is_scrub_due ||
+		persistence->state.is_lost)
 		return 0;
 	if (!has_rows(persistence))
-		return persistence->given_us + CLOCK_INTERVAL_US;
+		return can_shrink(persistence)
+			       ? persistence->shrink_from_us
+			       : persistence->given_us + CLOCK_INTERVAL_US;
 	return conf->storage.sync == STORAGE_SYNC_ALWAYS
 		       ? 0
 		       : persistence->given_us + conf->storage.interval_us;
@@ -209,7 +221,7 @@ commit(struct persistence *persistence, bool is_all)
 		.number = persistence->is_partial && !is_all
 				  ? 0
 				  : node_changes(persistence->node).told,
-		.flushes = is_hurried(persistence) ||
+		.flushes = is_hurried(persistence) || persistence->is_scrub_due ||
 			   persistence->conf->storage.sync != STORAGE_SYNC_NEVER,
 		.ends_rewrite = is_all,
 	};
@@ -230,10 +242,34 @@ begin_rewrite(struct persistence *persistence, bool is_partial)
 {
 	persistence->is_rewriting = true;
 	persistence->is_partial = is_partial;
+	persistence->state.is_rebuilding |= persistence->state.is_lost;
 	persistence->state.is_lost = persistence->state.is_long = false;
 	node_tell_all(persistence->node);
 	storage_begin_rewrite(persistence->storage);
 	own_rows_put_old_writers(persistence);
+}
+
+static void
+rewrite_if_due(struct persistence *persistence)
+{
+	uint64_t now_us = persistence->now.mono_us;
+
+	if (persistence->state.is_lost || node_changes(persistence->node).lost) {
+		begin_rewrite(persistence, true);
+	} else if (persistence->state.is_long) {
+		begin_rewrite(persistence, false);
+	} else if (now_us >= persistence->shrink_from_us && can_shrink(persistence)) {
+		persistence->shrink_from_us = now_us + SHRINK_PAUSE_US;
+		begin_rewrite(persistence, false);
+	}
+}
+
+static void
+scrub(struct persistence *persistence)
+{
+	storage_scrub(persistence->storage);
+	persistence->is_scrub_due = false;
+	persistence->state.busy = persistence->state.is_scrubbing = true;
 }
 
 /* Adds some rows to the batch. Commits it when there are no more rows, when it is large
@@ -245,10 +281,7 @@ fill(struct persistence *persistence)
 	struct row row;
 
 	assert(!persistence->state.busy);
-	if (persistence->state.is_lost || node_changes(persistence->node).lost)
-		begin_rewrite(persistence, true);
-	else if (persistence->state.is_long)
-		begin_rewrite(persistence, false);
+	rewrite_if_due(persistence);
 	persistence->is_filling = true;
 	for (size_t i = 0; i < TURN_ROWS_MAX && size < TURN_SIZE_MAX; i++) {
 		if (!node_next_row(persistence->node, &row)) {
@@ -288,6 +321,8 @@ persistence_turn(struct persistence *persistence, struct now now)
 	if (persistence->wake == NULL)
 		return;
 	persistence->now = now;
+	if (!persistence->state.busy && can_scrub(persistence))
+		scrub(persistence);
 	if (!persistence->state.busy && due_us(persistence) <= now.mono_us)
 		fill(persistence);
 	plan(persistence);
@@ -321,8 +356,9 @@ persistence_start(struct persistence *persistence, struct event_base *base,
 	if (storage == NULL)
 		return ERR_OK;
 	if (!persistence->is_foreign && restore_rows(persistence) != ERR_OK)
-		return own_rows_refuse(persistence);
-	err = storage_start(storage, reason);
+		err = own_rows_refuse(persistence, reason);
+	else
+		err = storage_start(storage, reason);
 	if (err != ERR_OK) {
 		log_message(LOG_ERR, "%s", reason);
 		return err;
@@ -341,24 +377,56 @@ persistence_start(struct persistence *persistence, struct event_base *base,
 	return ERR_OK;
 }
 
+void
+persistence_secure(struct persistence *persistence)
+{
+	if (persistence->wake == NULL)
+		return;
+	persistence->is_due = persistence->is_scrub_due = true;
+	event_active(persistence->wake, EV_TIMEOUT, 0);
+}
+
+bool
+persistence_is_securing(const struct persistence *persistence)
+{
+	const struct storage_state *state = &persistence->state;
+
+	return !state->failing && (persistence->is_scrub_due || state->is_scrubbing ||
+					  state->is_lost || state->is_rebuilding);
+}
+
 /* Writes all changes. Returns false if the disk fails. */
+static bool
+write_all(struct persistence *persistence)
+{
+	const struct storage_state *state = &persistence->state;
+	uint64_t failures = state->failure_count + FINISH_FAILURES_MAX;
+
+	while (storage_wait(persistence->storage)) {
+		take_state(persistence);
+		if (!has_rows(persistence))
+			return true;
+		if (state->failure_count >= failures)
+			return false;
+		while (!state->busy)
+			fill(persistence);
+	}
+	take_state(persistence);
+	return false;
+}
+
+/* The memory may be the only intact copy of the state, and is about to go. */
 static bool
 finish(struct persistence *persistence, struct now now)
 {
-	bool is_written = storage_wait(persistence->storage);
-
 	persistence->now = now;
-	persistence->is_due = true;
-	while (is_written) {
-		take_state(persistence);
-		if (!has_rows(persistence))
-			break;
-		while (!persistence->state.busy)
-			fill(persistence);
-		is_written = storage_wait(persistence->storage);
-	}
-	take_state(persistence);
-	return is_written;
+	persistence->shrink_from_us = UINT64_MAX;
+	persistence_secure(persistence);
+	if (!write_all(persistence))
+		return false;
+	scrub(persistence);
+	/* A scrub that takes too long loses nothing. */
+	return !storage_wait(persistence->storage) || write_all(persistence);
 }
 
 bool

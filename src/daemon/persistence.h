@@ -61,14 +61,15 @@ struct persistence {
 	bool is_rewriting; /* all rows are being written to a new file */
 	bool is_partial;   /* until that ends, the disk does not have the whole state */
 	bool is_due;       /* the rows of the daemon have changed */
+	bool is_scrub_due; /* see persistence_secure() */
+	uint64_t shrink_from_us; /* when the file may next be rewritten for its size */
 	void (*changed)(void *context);
 	void *context;
 };
 
-/* Checks the saved state without changing it, while no daemon uses it. `report` gets
- * what is in the state, or on an error what is wrong. */
-MUST_CHECK enum err persistence_verify(
-	const struct conf *conf, char report[STORAGE_REASON_SIZE]);
+/* Whether a state is saved, and what to say if not. */
+bool persistence_is_kept(const struct conf *conf);
+#define PERSISTENCE_NONE_REASON "nothing is kept (storage.path = none)"
 
 /* Opens the storage and reads the identity of this node. Borrows from `conf`. Returns
  * the errors of storage_open(), and ERR_INVALID if the state has keys of another
@@ -91,10 +92,15 @@ MUST_CHECK enum err persistence_start(struct persistence *persistence,
 /* Continues to write. To be called at the end of each turn of the event loop. */
 void persistence_turn(struct persistence *persistence, struct now now);
 
+/* Flushes all changes, verifies the journal, and rewrites it from memory if it is
+ * damaged. The second function is true until that is done or the disk fails. */
+void persistence_secure(struct persistence *persistence);
+bool persistence_is_securing(const struct persistence *persistence);
+
 /* Saves a new id of the node. There is no former one then. */
 void persistence_identify(struct persistence *persistence, struct bytes id);
 
-/* Writes the changes that are not on disk yet, and closes the storage. The node must
+/* Does the work of persistence_secure(), and closes the storage. The node must
  * still exist. Returns false, with a message in the log, if some changes could not be
  * written. */
 bool persistence_close(struct persistence *persistence, struct now now);

@@ -32,7 +32,7 @@
 /* The program that runs now, if its file was removed. */
 #define SAME_PROGRAM "/proc/self/exe"
 
-/* A check takes some milliseconds, unless a disk hangs. */
+/* A check reads a journal that is cached by then, at more than 1 GB/s. */
 static const struct timeval check_time = {.tv_sec = 10};
 
 /* The largest output that is read, in bytes. */
@@ -200,21 +200,24 @@ decide(struct reload *reload, int status)
 {
 	struct reload_report *report = &reload->report;
 
+	report->result = ERR_OK;
+	if (WIFEXITED(status))
+		read_keys(reload);
+	/* Such a change also makes the check of the state fail, less clearly. */
+	if (report->result != ERR_OK && WEXITSTATUS(status) != 0)
+		return;
 	read_messages(reload);
 	if (WIFEXITED(status) && WEXITSTATUS(status) == 0) {
-		report->result = ERR_OK;
-		read_keys(reload);
 		look_at_disk(reload);
 		return;
 	}
 	report->result = ERR_INVALID;
 	if (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL)
-		refuse(report, "rumord --print-config does not end: does a disk hang?");
+		refuse(report, "rumord --check does not end: does a disk hang?");
 	else if (WIFSIGNALED(status))
-		refuse(report, "rumord --print-config: %s",
-			strsignal(WTERMSIG(status)));
+		refuse(report, "rumord --check: %s", strsignal(WTERMSIG(status)));
 	else if (report->message_count == 0)
-		refuse(report, "rumord --print-config has failed with status %d",
+		refuse(report, "rumord --check has failed with status %d",
 			WEXITSTATUS(status));
 }
 
@@ -262,8 +265,8 @@ on_ended(evutil_socket_t signal, short what, void *context)
 	reload->done(reload->context);
 }
 
-/* Runs the program with the daemon's own arguments and this option. Returns an error
- * number. */
+/* Runs the program with the daemon's own arguments and those for a check. Returns an
+ * error number. */
 static int
 spawn(struct reload *reload)
 {
@@ -277,10 +280,11 @@ spawn(struct reload *reload)
 
 	while (reload->argv[count] != NULL)
 		count++;
-	argv = mem_new_array(count + 2, sizeof(*argv));
-	memcpy(argv + 1, reload->argv, count * sizeof(*argv));
-	argv[0] = argv[1];
+	argv = mem_new_array(count + 3, sizeof(*argv));
+	memcpy(argv + 2, reload->argv, count * sizeof(*argv));
+	argv[0] = argv[2];
 	argv[1] = (char[]){"--print-config"};
+	argv[2] = (char[]){"--check"};
 	sigemptyset(&none);
 	sigfillset(&all);
 	posix_spawnattr_init(&attributes);
@@ -305,12 +309,21 @@ spawn(struct reload *reload)
 void
 reload_check(struct reload *reload)
 {
+	reload_fini(reload);
+	persistence_secure(&reload->driver->persistence);
+	reload->awaits_disk = true;
+	reload_turn(reload);
+}
+
+void
+reload_turn(struct reload *reload)
+{
 	int error;
 
-	if (reload->ended != NULL)
-		kill(reload->child, SIGKILL);
-	forget_child(reload);
-	clear(&reload->report);
+	if (!reload->awaits_disk ||
+		persistence_is_securing(&reload->driver->persistence))
+		return;
+	reload->awaits_disk = false;
 	reload->output = memfd_create("configuration", MFD_CLOEXEC);
 	reload->mistakes = memfd_create("mistakes", MFD_CLOEXEC);
 	pid1_pause_reaping();

@@ -10,20 +10,22 @@ struct driver;
 struct event;
 
 /*
- * Finds out whether the daemon can start again in place. The program that is to run
- * then checks the configuration, in a child process. So an update can bring a program
- * that no longer accepts the configuration, and the old one goes on.
+ * Finds out whether the daemon can start again in place. First the state is flushed,
+ * and rewritten if its journal is damaged. Then the program that is to run checks the
+ * configuration, the key file and the journal, in a child process. So an update can
+ * bring a program that no longer accepts them, and the old one goes on.
  *
  * What is not on disk would be lost, and a state in another folder is that of another
  * node. Such a reload is refused: it takes a restart.
  */
 struct reload {
 	char **argv;                 /* of the daemon */
-	const struct driver *driver; /* of which the configuration is to change */
+	struct driver *driver;       /* of which the configuration is to change */
 	void (*done)(void *context); /* called when the report has a result */
 	void *context;
 
 	struct reload_report report;
+	bool awaits_disk;
 	struct event *ended; /* the child process; NULL for none */
 	struct event *late;  /* it does not end */
 	pid_t child;
@@ -33,6 +35,9 @@ struct reload {
 
 /* Begins to check; the check before that is given up if it is not done. */
 void reload_check(struct reload *reload);
+
+/* To be called in each turn of the event loop, after persistence_turn(). */
+void reload_turn(struct reload *reload);
 
 /* Returns whether a key that begins like this has another value than before. */
 bool reload_changes(const struct reload *reload, const char *prefix);

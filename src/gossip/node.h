@@ -104,6 +104,9 @@ struct changes node_changes(const struct node *node);
 /* Has node_next_row() give all rows again, after those that have changed. */
 void node_tell_all(struct node *node);
 
+/* Estimates how many bytes all rows take on disk, and errs on the high side. */
+uint64_t node_rows_size(const struct node *node);
+
 /* What the driver keeps with the rows for the settings of the next start: the largest
  * stamp known so far, and for how long nodes have run on this state. */
 uint64_t node_stamp(const struct node *node);

@@ -65,6 +65,12 @@ node_tell_all(struct node *node)
 }
 
 uint64_t
+node_rows_size(const struct node *node)
+{
+	return disk_rows_size(&node->disk_rows);
+}
+
+uint64_t
 node_stamp(const struct node *node)
 {
 	return node->hlc.last;

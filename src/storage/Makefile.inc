@@ -7,6 +7,9 @@ libstorage_la_SOURCES = \
 	src/storage/import_receipt.c src/storage/import_receipt.h \
 	src/storage/journal.c src/storage/journal.h \
 	src/storage/journal_format.h \
+	src/storage/journal_reader.c src/storage/journal_reader.h \
+	src/storage/journals.h src/storage/journals_load.c src/storage/journals_write.c \
+	src/storage/salvage.c src/storage/salvage.h \
 	src/storage/sorted_rows.c src/storage/sorted_rows.h \
 	src/storage/storage.c src/storage/storage.h
 libstorage_la_LIBADD = libpid1.la

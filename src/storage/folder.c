@@ -4,12 +4,14 @@
 #include <endian.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <libgen.h>
 #include <pwd.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "base/mem.h"
@@ -116,6 +118,52 @@ folder_check_owner(int fd, const char *path, char reason[STORAGE_REASON_SIZE])
 
 /* --- the folder --- */
 
+bool
+folder_flush(int fd)
+{
+	/* Some file systems cannot flush a directory. */
+	return fsync(fd) == 0 || errno == EINVAL;
+}
+
+bool
+folder_flush_parent(const char *path)
+{
+	char *copy = mem_copy_string(path);
+	int fd = open(dirname(copy), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	/* A directory can be writable without being readable. */
+	bool is_flushed = fd >= 0 ? folder_flush(fd) : errno == EACCES;
+	int error = errno;
+
+	if (fd >= 0)
+		close(fd);
+	free(copy);
+	errno = error;
+	return is_flushed;
+}
+
+static enum err
+create(const struct folder *folder, char reason[STORAGE_REASON_SIZE])
+{
+	enum err err;
+
+	if (mkdir(folder->path, FOLDER_MODE) == 0) {
+		if (folder_flush_parent(folder->path))
+			return ERR_OK;
+		err = explain_errno(reason, "make the state folder", folder->path);
+		rmdir(folder->path);
+		return err;
+	}
+	if (errno == EEXIST)
+		return ERR_OK;
+	if (errno != ENOENT)
+		return explain_errno(reason, "make the state folder", folder->path);
+	explain(reason,
+		"cannot make the state folder %s: the folder that it would be in is "
+		"missing",
+		folder->path);
+	return ERR_INVALID;
+}
+
 static enum err
 lock(struct folder *folder, char reason[STORAGE_REASON_SIZE])
 {
@@ -127,21 +175,9 @@ lock(struct folder *folder, char reason[STORAGE_REASON_SIZE])
 	return ERR_BUSY;
 }
 
-static enum err
-open_locked(struct folder *folder, bool makes, char reason[STORAGE_REASON_SIZE])
+enum err
+folder_open_unlocked(struct folder *folder, char reason[STORAGE_REASON_SIZE])
 {
-	enum err err;
-
-	if (makes && mkdir(folder->path, FOLDER_MODE) != 0 && errno != EEXIST) {
-		if (errno == ENOENT) {
-			explain(reason,
-				"cannot make the state folder %s: the folder that it "
-				"would be in is missing",
-				folder->path);
-			return ERR_INVALID;
-		}
-		return explain_errno(reason, "make the state folder", folder->path);
-	}
 	folder->fd = open(folder->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (folder->fd < 0 && errno == ENOENT) {
 		explain(reason, "there is no folder %s", folder->path);
@@ -149,7 +185,18 @@ open_locked(struct folder *folder, bool makes, char reason[STORAGE_REASON_SIZE])
 	}
 	if (folder->fd < 0)
 		return explain_errno(reason, "open the state folder", folder->path);
-	err = makes ? folder_check_owner(folder->fd, folder->path, reason) : ERR_OK;
+	return ERR_OK;
+}
+
+static enum err
+open_locked(struct folder *folder, bool makes, char reason[STORAGE_REASON_SIZE])
+{
+	enum err err = makes ? create(folder, reason) : ERR_OK;
+
+	if (err == ERR_OK)
+		err = folder_open_unlocked(folder, reason);
+	if (err == ERR_OK && makes)
+		err = folder_check_owner(folder->fd, folder->path, reason);
 	return err == ERR_OK ? lock(folder, reason) : err;
 }
 
@@ -163,6 +210,18 @@ folder_open(struct folder *folder, bool makes, char reason[STORAGE_REASON_SIZE])
 		folder->fd = -1;
 	}
 	return err;
+}
+
+uint64_t
+folder_free_size(const struct folder *folder)
+{
+	struct statvfs status;
+
+	if (fstatvfs(folder->fd, &status) != 0)
+		return 0;
+	/* A tmpfs without a limit has no blocks. */
+	return status.f_blocks == 0 ? UINT64_MAX
+				    : (uint64_t)status.f_bavail * status.f_frsize;
 }
 
 void

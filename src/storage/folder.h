@@ -17,6 +17,19 @@ struct folder {
 MUST_CHECK enum err folder_open(
 	struct folder *folder, bool makes, char reason[STORAGE_REASON_SIZE]);
 
+/* Opens an existing folder that a daemon may be using. */
+MUST_CHECK enum err folder_open_unlocked(
+	struct folder *folder, char reason[STORAGE_REASON_SIZE]);
+
+/* Makes the entries of an open directory durable. Returns false, with errno. */
+MUST_CHECK bool folder_flush(int fd);
+
+/* The same for the directory that holds the path. */
+MUST_CHECK bool folder_flush_parent(const char *path);
+
+/* Returns how many bytes its file system has room for, or 0 if that is unknown. */
+uint64_t folder_free_size(const struct folder *folder);
+
 /* Frees the path as well. The folder may be closed already. */
 void folder_close(struct folder *folder);
 

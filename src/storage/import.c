@@ -22,6 +22,7 @@
 #include "base/now.h"
 #include "base/pack.h"
 #include "base/pid1.h"
+#include "storage/journal.h"
 #include "wire/limits.h"
 #include "wire/member_info.h"
 #include "wire/record.h"
@@ -360,7 +361,7 @@ copy_rows(MDB_txn *txn, const char *path)
 	};
 	enum err err = ERR_OK;
 	struct renewal renewal = {.wall_ms = (uint64_t)time(NULL) * SECOND_MS};
-	struct journal journal;
+	struct journal journal = {0};
 	MDB_cursor *cursor;
 	struct seal seal;
 	MDB_dbi tree;
@@ -448,7 +449,7 @@ is_foreign_database(const char *path)
 }
 
 enum err
-import_load(struct journal *journal, const struct folder *folder,
+import_load(struct journal_reader *reader, const struct folder *folder,
 	char reason[STORAGE_REASON_SIZE])
 {
 	char *from = folder_file(folder, IMPORT_FILE);
@@ -465,8 +466,8 @@ import_load(struct journal *journal, const struct folder *folder,
 		pid1_resume_reaping();
 	}
 	if (err == ERR_OK)
-		err = journal_load(journal, to);
-	journal->path = NULL;
+		err = journal_load(reader, to);
+	reader->journal.path = NULL;
 	err = explain_load(reason, err, from);
 	if (err == ERR_MALFORMED && is_foreign_database(from)) {
 		explain(reason,

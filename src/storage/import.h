@@ -5,7 +5,7 @@
 #include "base/err.h"
 #include "gossip/state/digest.h"
 #include "storage/folder.h"
-#include "storage/journal.h"
+#include "storage/journal_reader.h"
 #include "storage/storage.h"
 
 /*
@@ -19,8 +19,8 @@
  * that. The `path` of the journal is NULL. Returns ERR_NOT_FOUND if there is no
  * database, ERR_MALFORMED if it is damaged, ERR_DENIED or ERR_IO, each with a reason.
  */
-MUST_CHECK enum err import_load(struct journal *journal, const struct folder *folder,
-	char reason[STORAGE_REASON_SIZE]);
+MUST_CHECK enum err import_load(struct journal_reader *reader,
+	const struct folder *folder, char reason[STORAGE_REASON_SIZE]);
 
 /*
  * Converts the rows of version 0.1 to those of gossip/state/disk_rows.h. The new

@@ -82,12 +82,13 @@ import_receipt_prepare(const struct folder *folder, uint64_t fingerprint)
 	format_receipt(fingerprint, text);
 	is_written = write(fd, text, RECEIPT_LEN) == RECEIPT_LEN && fsync(fd) == 0;
 	close(fd);
-	return is_written && fsync(folder->fd) == 0 ? ERR_OK : ERR_IO;
+	return is_written && folder_flush(folder->fd) ? ERR_OK : ERR_IO;
 }
 
 void
 import_receipt_commit(const struct folder *folder)
 {
+	/* The receipt counts under both names, so a failed flush loses nothing. */
 	if (renameat(folder->fd, TEMPORARY_FILE, folder->fd, IMPORT_RECEIPT_FILE) == 0)
-		fsync(folder->fd);
+		(void)fsync(folder->fd);
 }

@@ -2,27 +2,19 @@
 #include "storage/journal.h"
 
 #include <assert.h>
-#include <byteswap.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <stddef.h>
-#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/random.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/bytes.h"
-#include "base/hash.h"
 #include "base/mem.h"
-#include "storage/file_window.h"
-#include "storage/journal_format.h"
 
-#define FILE_MODE 0640
-
-/* "rumord" and a line break, which changes if somebody copies the file as text. */
-#define MAGIC UINT64_C(0x0a0d64726f6d7572)
-#define FORMAT_VERSION 3
+/* A batch has at most so many bytes of rows, unless it has only one. */
+#define BATCH_SIZE_MAX 4096
 
 /* How many zeros are written behind the last batch when the file has to grow. */
 #define ROOM_SIZE ((size_t)256 << 10)
@@ -30,31 +22,6 @@
 /* So much may be added to a journal, and half of what it was when it was complete,
  * before it is long. With more a start would take longer. */
 #define ADDED_SIZE_MAX (UINT64_C(32) << 20)
-
-/* How much is read at once to check a file. */
-#define CHECK_SIZE ((size_t)256 << 10)
-
-static_assert(sizeof(struct journal_head) == 48, "the head has no padding");
-static_assert(sizeof(struct batch_head) == 16, "a batch head has no padding");
-static_assert(sizeof(struct row_head) == 8, "a row head has no padding");
-
-static uint64_t
-head_sum(const struct journal_head *head)
-{
-	return hash_bytes(bytes_of(head, offsetof(struct journal_head, sum)), 0);
-}
-
-/* The position is part of the checksum, so a batch that was moved is wrong. */
-static uint64_t
-batch_sum(const struct journal *journal, uint64_t at, const uint8_t *batch, size_t size)
-{
-	const size_t skipped = sizeof(uint64_t);
-
-	return hash_bytes(
-		bytes_of(batch + skipped, size - skipped), journal->head.salt + at);
-}
-
-/* --- writing --- */
 
 static enum err
 write_at(int fd, const void *data, size_t size, uint64_t at)
@@ -76,6 +43,16 @@ write_at(int fd, const void *data, size_t size, uint64_t at)
 }
 
 static enum err
+write_zeros(int fd, size_t size, uint64_t at)
+{
+	uint8_t *zeros = mem_new(size);
+	enum err err = write_at(fd, zeros, size, at);
+
+	free(zeros);
+	return err;
+}
+
+static enum err
 write_head(struct journal *journal, int fd, struct journal_head head)
 {
 	enum err err;
@@ -87,47 +64,63 @@ write_head(struct journal *journal, int fd, struct journal_head head)
 	return err;
 }
 
+/* For steps after which the state of the file is unknown if they fail. */
+static enum err
+break_on_error(struct journal *journal, enum err err)
+{
+	journal->is_broken |= err != ERR_OK;
+	return err;
+}
+
+enum err
+journal_flush(struct journal *journal)
+{
+	return break_on_error(journal, fdatasync(journal->fd) == 0 ? ERR_OK : ERR_IO);
+}
+
 enum err
 journal_create(struct journal *journal, const char *path)
 {
-	int fd = open(path, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, FILE_MODE);
-	struct journal_head head = {.magic = MAGIC, .version = FORMAT_VERSION};
-	enum err err;
+	int fd = open(path, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, JOURNAL_MODE);
+	struct journal_head head = {.magic = JOURNAL_MAGIC, .version = JOURNAL_VERSION};
+	enum err err = ERR_IO;
 
+	assert(!journal->is_open);
 	if (getrandom(&head.salt, sizeof(head.salt), 0) != sizeof(head.salt))
 		abort();
 	*journal = (struct journal){.path = path, .end = FIRST_BATCH};
 	if (fd < 0)
 		return ERR_IO;
-	err = write_head(journal, fd, head);
+	journal->fd = open(path, O_RDONLY | O_CLOEXEC);
+	journal->is_open = journal->fd >= 0;
+	if (journal->is_open)
+		err = write_head(journal, fd, head);
 	close(fd);
 	return err;
 }
 
-static uint8_t *
-add_room(struct buffer *batch, size_t size)
+void
+journal_close(struct journal *journal)
 {
-	uint8_t *room = buffer_reserve(batch, size);
+	if (journal->is_open)
+		close(journal->fd);
+	journal->is_open = false;
+}
+
+/* --- rows and batches --- */
+
+static uint8_t *
+add_room(struct buffer *buffer, size_t size)
+{
+	uint8_t *room = buffer_reserve(buffer, size);
 
 	assert(room != NULL);
-	buffer_commit(batch, size);
+	buffer_commit(buffer, size);
 	return room;
 }
 
-static struct batch_head *
-batch_head_of(struct buffer *batch)
-{
-	void *head;
-
-	if (buffer_len(batch) == 0)
-		memset(add_room(batch, sizeof(struct batch_head)), 0,
-			sizeof(struct batch_head));
-	head = batch->data;
-	return head;
-}
-
 void
-journal_put(struct buffer *batch, const struct row *row)
+journal_put(struct buffer *rows, const struct row *row)
 {
 	const struct row_head head = {
 		.value_len = (uint32_t)row->value.len,
@@ -139,14 +132,139 @@ journal_put(struct buffer *batch, const struct row *row)
 
 	assert(row->key.len > 0 && row->key.len <= UINT16_MAX);
 	assert(row->value.len <= JOURNAL_VALUE_LEN_MAX);
-	batch_head_of(batch)->tables |= 1U << row->table;
-	room = add_room(batch, sizeof(head) + row->key.len + row->value.len);
+	room = add_room(rows, (size_t)row_size(&head));
 	memcpy(room, &head, sizeof(head));
 	memcpy(room + sizeof(head), row->key.data, row->key.len);
 	if (row->value.len > 0)
 		memcpy(room + sizeof(head) + row->key.len, row->value.data,
 			row->value.len);
 }
+
+/* Returns the head of the batch that begins at offset `from` of the rows. */
+static struct batch_head
+measure_batch(struct bytes rows, size_t from)
+{
+	struct batch_head batch = {0};
+
+	while (from + batch.size < rows.len) {
+		struct row_head row;
+
+		memcpy(&row, rows.data + from + batch.size, sizeof(row));
+		if (batch.size > 0 && batch.size + row_size(&row) > BATCH_SIZE_MAX) {
+			batch.tables |= BATCH_CONTINUES;
+			break;
+		}
+		batch.size += (uint32_t)row_size(&row);
+		batch.tables |= 1U << row.table;
+	}
+	return batch;
+}
+
+static void
+make_batches(const struct journal *journal, struct bytes rows, struct buffer *batches)
+{
+	size_t from = 0;
+
+	/* Two successive batches always have more than BATCH_SIZE_MAX bytes. */
+	buffer_reserve(batches, rows.len + (2 * rows.len / BATCH_SIZE_MAX + 2) *
+						   sizeof(struct batch_head));
+	do {
+		struct batch_head head = measure_batch(rows, from);
+		uint64_t at = journal->end + buffer_len(batches);
+		uint8_t *batch = add_room(batches, sizeof(head) + head.size);
+
+		memcpy(batch, &head, sizeof(head));
+		if (head.size > 0)
+			memcpy(batch + sizeof(head), rows.data + from, head.size);
+		head.sum = placed_sum(
+			journal->head.salt, at, batch, sizeof(head) + head.size);
+		memcpy(batch, &head.sum, sizeof(head.sum));
+		from += head.size;
+	} while (from < rows.len);
+}
+
+/* --- shadows --- */
+
+/* Returns the shadow of the file as it is once `added` has been appended. */
+static struct shadow
+shadow_after(const struct journal *journal, struct bytes added)
+{
+	struct shadow shadow = {
+		.head = journal->head,
+		.pair_at = journal->shadows_at,
+		.end = journal->end + added.len,
+	};
+	size_t len = (size_t)(shadow.end % JOURNAL_BLOCK);
+	size_t new_len = added.len < len ? added.len : len;
+
+	memcpy(shadow.copy, journal->last_block, len - new_len);
+	if (new_len > 0)
+		memcpy(shadow.copy + len - new_len, added.data + added.len - new_len,
+			new_len);
+	return shadow;
+}
+
+static enum err
+write_shadow(const struct journal *journal, int fd, struct shadow *shadow)
+{
+	uint64_t at = shadow->pair_at + (journal->uses_second_shadow ? SHADOW_ROOM : 0);
+
+	shadow->sum = placed_sum(journal->head.salt, at, shadow, shadow_size(shadow));
+	return write_at(fd, shadow, shadow_size(shadow), at);
+}
+
+/* Relies on the shadow from now on, and erases the previous pair if it has moved. */
+static enum err
+adopt_shadow(struct journal *journal, int fd, const struct shadow *shadow)
+{
+	uint64_t before = journal->shadows_at;
+
+	journal->shadows_at = shadow->pair_at;
+	journal->uses_second_shadow = !journal->uses_second_shadow;
+	if (before == 0 || before == shadow->pair_at)
+		return ERR_OK;
+	return break_on_error(journal, write_zeros(fd, SHADOW_PAIR_ROOM, before));
+}
+
+/* Extends the file for a commit of `len` bytes and another one of that size, and sets
+ * the offset of the next shadows. Flushing a file that has just grown takes much
+ * longer, as the file system has to write its own journal then. So small commits get
+ * blocks that have been written before. */
+static enum err
+grow(const struct journal *journal, int fd, size_t len, struct shadow *shadow)
+{
+	uint64_t from = block_round_up(journal->end + len);
+	uint64_t pair_at = block_round_up(from + len + len / 4 + ROOM_SIZE);
+	uint64_t size;
+
+	if (journal->shadows_at != 0 && from < journal->shadows_at + SHADOW_PAIR_ROOM)
+		from = journal->shadows_at + SHADOW_PAIR_ROOM;
+	size = pair_at - from < 2 * ROOM_SIZE ? pair_at - from : ROOM_SIZE;
+	shadow->pair_at = pair_at;
+	if (write_zeros(fd, (size_t)size, from) != ERR_OK)
+		return ERR_IO;
+	return write_zeros(fd, SHADOW_PAIR_ROOM, pair_at);
+}
+
+/* The next `len` bytes would overwrite the shadows. */
+static enum err
+move_shadows(struct journal *journal, int fd, size_t len)
+{
+	struct shadow shadow = shadow_after(journal, bytes_of(NULL, 0));
+	enum err err = grow(journal, fd, len, &shadow);
+
+	if (err == ERR_OK)
+		err = write_shadow(journal, fd, &shadow);
+	if (err == ERR_OK && journal->needs_shadow)
+		err = journal_flush(journal);
+	if (err != ERR_OK)
+		return err;
+	/* Without this, commits that ask for no flush would get one for each move. */
+	journal->needs_shadow = block_start(journal->end) < journal->head.flushed;
+	return adopt_shadow(journal, fd, &shadow);
+}
+
+/* --- commits --- */
 
 /* Returns ERR_NOT_FOUND if the open file is another one, or an older copy of this one.
  */
@@ -155,100 +273,97 @@ check_file(const struct journal *journal, int fd)
 {
 	struct journal_head head;
 	ssize_t len = pread(fd, &head, sizeof(head), 0);
-	off_t size = lseek(fd, 0, SEEK_END);
+	struct stat opened;
+	struct stat known;
 
-	if (len < 0 || size < 0)
+	if (len < 0 || fstat(fd, &opened) != 0 || fstat(journal->fd, &known) != 0)
 		return ERR_IO;
-	if (len < (ssize_t)sizeof(head) ||
+	if (opened.st_ino != known.st_ino || opened.st_dev != known.st_dev ||
+		len < (ssize_t)sizeof(head) ||
 		memcmp(&head, &journal->head, sizeof(head)) != 0 ||
-		(journal->end > FIRST_BATCH && (uint64_t)size < journal->end))
+		(journal->end > FIRST_BATCH && (uint64_t)opened.st_size < journal->end))
 		return ERR_NOT_FOUND;
 	return ERR_OK;
 }
 
-/* Makes the file longer than `end`, the end of the next batch, by some zeros. Flushing
- * a file that has just grown takes much longer, as the file system has to write its own
- * journal then. What a crash has left behind the last batch is cut off first: it must
- * not look like a batch that follows the next one. */
+/* Moving the shadows together with a commit saves the next one a flush. */
 static enum err
-make_room(struct journal *journal, int fd, uint64_t end)
+flush_commit(struct journal *journal, int fd, struct shadow *shadow)
 {
-	uint8_t *zeros;
-	enum err err;
-
-	if (end <= journal->size)
-		return ERR_OK;
-	if (journal->size == 0 && ftruncate(fd, (off_t)journal->end) != 0)
-		return ERR_IO;
-	zeros = mem_new(ROOM_SIZE);
-	err = write_at(fd, zeros, ROOM_SIZE, end);
-	free(zeros);
-	if (err == ERR_OK)
-		journal->size = end + ROOM_SIZE;
-	return err;
-}
-
-static enum err
-append(struct journal *journal, int fd, struct buffer *batch, bool flushes)
-{
-	struct batch_head *batch_head = batch_head_of(batch);
+	size_t len = (size_t)(shadow->end - journal->end);
 	struct journal_head head = journal->head;
-	struct bytes bytes = buffer_bytes(batch);
-	uint64_t end = journal->end + bytes.len;
-	enum err err = check_file(journal, fd);
+	enum err err = ERR_OK;
 
+	if (shadow->end + len > journal->shadows_at)
+		err = grow(journal, fd, len, shadow);
 	if (err == ERR_OK)
-		err = make_room(journal, fd, end);
+		err = write_shadow(journal, fd, shadow);
+	if (err == ERR_OK)
+		err = journal_flush(journal);
+	if (err == ERR_OK)
+		err = adopt_shadow(journal, fd, shadow);
 	if (err != ERR_OK)
 		return err;
-	assert(bytes.len - sizeof(*batch_head) <= UINT32_MAX);
-	batch_head->size = (uint32_t)(bytes.len - sizeof(*batch_head));
-	batch_head->sum = batch_sum(journal, journal->end, bytes.data, bytes.len);
-	err = write_at(fd, bytes.data, bytes.len, journal->end);
-	if (err == ERR_OK && flushes) {
-		if (fdatasync(fd) != 0)
-			return ERR_IO;
-		head.flushed = end;
-		err = write_head(journal, fd, head);
-	}
-	if (err == ERR_OK)
-		journal->end = end;
-	return err;
+	journal->needs_shadow = true;
+	head.flushed = shadow->end;
+	return break_on_error(journal, write_head(journal, fd, head));
 }
 
-/* The file is opened for each batch. This notices a file that was removed or replaced,
+static enum err
+append(struct journal *journal, int fd, struct bytes batches, bool flushes)
+{
+	enum err err = check_file(journal, fd);
+	struct shadow shadow;
+
+	if (err == ERR_OK && journal->end + batches.len > journal->shadows_at)
+		err = move_shadows(journal, fd, batches.len);
+	if (err == ERR_OK)
+		err = write_at(fd, batches.data, batches.len, journal->end);
+	shadow = shadow_after(journal, batches);
+	if (err == ERR_OK && flushes)
+		err = flush_commit(journal, fd, &shadow);
+	if (err != ERR_OK)
+		return err;
+	journal->end = shadow.end;
+	memcpy(journal->last_block, shadow.copy, sizeof(shadow.copy));
+	return ERR_OK;
+}
+
+/* The file is opened for each commit. This notices a file that was removed or replaced,
  * and works again after the disk was missing or read-only. */
 enum err
-journal_append(struct journal *journal, struct buffer *batch, bool flushes)
+journal_append(struct journal *journal, const struct buffer *rows, bool flushes)
 {
 	int fd = open(journal->path, O_RDWR | O_CLOEXEC);
+	struct buffer batches;
 	enum err err;
 
+	assert(!journal->is_broken);
 	if (fd < 0)
 		return errno == ENOENT ? ERR_NOT_FOUND : ERR_IO;
-	err = append(journal, fd, batch, flushes);
+	buffer_init(&batches, SIZE_MAX / 2);
+	make_batches(journal, buffer_bytes(rows), &batches);
+	err = append(journal, fd, buffer_bytes(&batches), flushes);
+	buffer_fini(&batches);
 	close(fd);
 	return err;
 }
 
-/* The head is not flushed here. If it is lost in a power cut the next start only begins
- * a rewrite that is not needed. */
 enum err
-journal_complete(struct journal *journal, const char *path, int folder)
+journal_complete(struct journal *journal)
 {
 	int fd = open(journal->path, O_RDWR | O_CLOEXEC);
 	struct journal_head head = journal->head;
 	enum err err;
 
+	assert(head.flushed == journal->end);
 	if (fd < 0)
 		return ERR_IO;
 	head.complete = journal->end;
-	err = write_head(journal, fd, head);
+	err = check_file(journal, fd) == ERR_OK ? write_head(journal, fd, head)
+						: ERR_IO;
 	close(fd);
-	if (err != ERR_OK || rename(journal->path, path) != 0 || fsync(folder) != 0)
-		return ERR_IO;
-	journal->path = path;
-	return ERR_OK;
+	return break_on_error(journal, err) == ERR_OK ? journal_flush(journal) : err;
 }
 
 bool
@@ -257,124 +372,4 @@ journal_is_long(const struct journal *journal)
 	uint64_t complete = journal->head.complete;
 
 	return journal->end > complete + complete / 2 + ADDED_SIZE_MAX;
-}
-
-/* --- reading --- */
-
-/* A damaged head can claim 4 GiB of rows, so a large batch is hashed in pieces. */
-static enum err
-read_batch_sum(const struct journal *journal, struct file_window *window, uint64_t size,
-	uint64_t *ret_sum)
-{
-	uint64_t at = journal->end + sizeof(uint64_t);
-	uint64_t end = journal->end + size;
-	struct hasher *hasher;
-	const uint8_t *data;
-	uint64_t sum;
-
-	if (size <= CHECK_SIZE) {
-		data = file_window_read(window, journal->end, (size_t)size);
-		if (data == NULL)
-			return ERR_MALFORMED;
-		*ret_sum = batch_sum(journal, journal->end, data, (size_t)size);
-		return ERR_OK;
-	}
-	hasher = hasher_new(journal->head.salt + journal->end);
-	while (at < end) {
-		size_t len = end - at < CHECK_SIZE ? (size_t)(end - at) : CHECK_SIZE;
-
-		data = file_window_read(window, at, len);
-		if (data == NULL)
-			break;
-		hasher_add(hasher, bytes_of(data, len));
-		at += len;
-	}
-	sum = hasher_finish(hasher);
-	if (at < end)
-		return ERR_MALFORMED;
-	*ret_sum = sum;
-	return ERR_OK;
-}
-
-/* Moves the end of the journal over each batch that has the right checksum. */
-static enum err
-check_batches(struct journal *journal, struct file_window *window, uint64_t file_size)
-{
-	journal->end = FIRST_BATCH;
-	while (file_size - journal->end >= sizeof(struct batch_head)) {
-		struct batch_head head;
-		const uint8_t *data =
-			file_window_read(window, journal->end, sizeof(head));
-		uint64_t size;
-		uint64_t sum;
-
-		if (data == NULL)
-			return ERR_MALFORMED;
-		memcpy(&head, data, sizeof(head));
-		size = (uint64_t)sizeof(head) + head.size;
-		if (size > file_size - journal->end)
-			break;
-		if (read_batch_sum(journal, window, size, &sum) != ERR_OK)
-			return ERR_MALFORMED;
-		if (sum != head.sum)
-			break;
-		journal->end += size;
-	}
-	return journal->end < journal->head.flushed ? ERR_MALFORMED : ERR_OK;
-}
-
-static enum err
-check_contents(struct journal *journal, struct file_window *window)
-{
-	struct journal_head head;
-	struct stat status;
-	const uint8_t *data;
-
-	if (fstat(window->fd, &status) != 0 || !S_ISREG(status.st_mode))
-		return ERR_MALFORMED;
-	data = file_window_read(window, 0, sizeof(head));
-	if (data == NULL)
-		return ERR_MALFORMED;
-	memcpy(&head, data, sizeof(head));
-	if (head.magic == bswap_64(MAGIC))
-		return ERR_FOREIGN;
-	if (status.st_size < FIRST_BATCH)
-		return ERR_MALFORMED;
-	journal->head = head;
-	if (head.magic != MAGIC)
-		return ERR_MALFORMED;
-	if (head.version > FORMAT_VERSION)
-		return ERR_VERSION;
-	if (head.sum != head_sum(&head))
-		return ERR_MALFORMED;
-	return check_batches(journal, window, (uint64_t)status.st_size);
-}
-
-enum err
-journal_load(struct journal *journal, const char *path)
-{
-	/* O_NONBLOCK: opening a FIFO would wait for a writer. */
-	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
-	struct file_window window;
-	enum err err;
-
-	*journal = (struct journal){.path = path};
-	if (fd < 0)
-		return errno == ENOENT ? ERR_NOT_FOUND : ERR_IO;
-	journal->is_loaded = true;
-	journal->fd = fd;
-	file_window_init(&window, fd, CHECK_SIZE);
-	err = check_contents(journal, &window);
-	file_window_fini(&window);
-	if (err != ERR_OK)
-		journal_unload(journal);
-	return err;
-}
-
-void
-journal_unload(struct journal *journal)
-{
-	if (journal->is_loaded)
-		close(journal->fd);
-	journal->is_loaded = false;
 }

@@ -1,72 +1,67 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
+#include <stdbool.h>
+#include <stdint.h>
+
 #include "base/buffer.h"
 #include "base/err.h"
 #include "base/kept.h"
+#include "storage/journal_format.h"
 
 /*
- * A file that rows are appended to. If several rows have the same table and key the
- * last one counts.
+ * Appends rows to a file. If several rows have the same table and key the last one
+ * counts. storage/journal_reader.h reads the file.
  *
- * Rows are appended in batches, each with a checksum. After a batch has been flushed
- * the head of the file says so. This tells damage from a batch that a crash has cut
- * short: a wrong checksum in the flushed part means that the file is damaged, while a
- * wrong batch behind it is dropped, because nobody was told that it is on disk.
- *
- * Integers are in the byte order of the host. The word size makes no difference.
+ * A commit is split into small batches with a checksum each, so that damage costs few
+ * rows. After a flush the head records how far the file has been flushed. An invalid
+ * batch before that offset is damage; behind it, it is a commit that a crash has
+ * interrupted.
  */
 struct journal {
 	const char *path; /* borrowed */
-	struct journal_head {
-		uint64_t magic;
-		uint32_t version;
-		uint32_t unused;   /* 0 */
-		uint64_t salt;     /* random, so that batches of other files have wrong
-				      checksums */
-		uint64_t complete; /* the size after the rewrite that made this file, 0
-				      until it ends */
-		uint64_t flushed;  /* how much of the file has been flushed */
-		uint64_t sum;      /* checksum of the fields above */
-	} head;
-	uint64_t end;  /* of the last batch */
-	uint64_t size; /* of the file, as far as it is known to have zeros from there on
-			*/
+	struct journal_head head;
+	uint64_t end;                      /* of the last batch */
+	uint8_t last_block[JOURNAL_BLOCK]; /* the file from block_start(end) to `end` */
+	uint64_t shadows_at;               /* 0 if the file has none */
+	bool uses_second_shadow;           /* for the next flush */
+	bool needs_shadow; /* blocks with flushed data may be written again */
 
-	bool is_loaded;
-	int fd;             /* for reading, while it is loaded */
-	bool is_unreadable; /* a row could not be read after it was loaded */
+	/* A flush has failed. Linux then treats the cached pages as clean, so a later
+	 * flush can succeed although the disk lacks them. The file takes no more rows.
+	 */
+	bool is_broken;
+
+	/* Read-only. It keeps the inode cached, and with it the error of a write in the
+	 * background, until the next flush reports it. */
+	bool is_open;
+	int fd;
 };
 
-/* --- writing: errors are ERR_IO with errno, and the same call can be tried again ---
- */
+/* The journal has all keys, also those that control.rules denies to the group. */
+#define JOURNAL_MODE 0600
 
-/* Creates an empty file. If there is one already its rows are deleted. */
+/* Errors are ERR_IO with errno. Unless `is_broken` is set, the call can be repeated. */
+
+/* Creates an empty file, or empties one. The journal must be closed. */
 MUST_CHECK enum err journal_create(struct journal *journal, const char *path);
 
-/* Adds the row to a batch. A new batch is an empty buffer. */
-void journal_put(struct buffer *batch, const struct row *row);
+/* Adds the row to those of a commit, which begin as an empty buffer. */
+void journal_put(struct buffer *rows, const struct row *row);
 
-/* Writes the batch to the end of the file, and flushes it if `flushes`. Returns
+/* Appends the rows as one commit, and flushes the file if `flushes`. Returns
  * ERR_NOT_FOUND if somebody has removed the file or replaced it. */
 MUST_CHECK enum err journal_append(
-	struct journal *journal, struct buffer *batch, bool flushes);
+	struct journal *journal, const struct buffer *rows, bool flushes);
 
-/* Renames the file to `path`, after a rewrite that has put all rows into it and has
- * flushed them. `folder` is the descriptor of the folder that holds both. */
-MUST_CHECK enum err journal_complete(
-	struct journal *journal, const char *path, int folder);
+/* Flushes the head, which otherwise reaches the disk with the next commit. */
+MUST_CHECK enum err journal_flush(struct journal *journal);
+
+/* Records durably that the file has a whole state. All rows must have been flushed. */
+MUST_CHECK enum err journal_complete(struct journal *journal);
 
 /* Whether the file has grown so much since its rewrite that the next one is due. */
 bool journal_is_long(const struct journal *journal);
 
-/* --- reading --- */
-
-/* Opens the file for reading (storage/sorted_rows.h) and checks all of it. Returns
- * ERR_NOT_FOUND, ERR_VERSION if it has a newer format, ERR_FOREIGN if it has the other
- * byte order, ERR_MALFORMED if it is damaged or the disk cannot read it, or ERR_IO with
- * errno if it cannot be opened. */
-MUST_CHECK enum err journal_load(struct journal *journal, const char *path);
-
-/* Closes the file, if it is loaded. */
-void journal_unload(struct journal *journal);
+/* The journal may be closed already. */
+void journal_close(struct journal *journal);

@@ -35,6 +35,8 @@ struct late_row {
 /* A pass over all rows of the table, in the order of the files. */
 struct scan {
 	uint8_t journal;
+	size_t next_extent;
+	uint64_t extent_end;
 	uint64_t at;
 	uint64_t batch_end;
 	struct file_window window;
@@ -44,7 +46,7 @@ struct scan {
 
 struct sorted_rows {
 	enum kept table;
-	struct journal *journals;
+	struct journal_reader *journals;
 	struct scan scan;
 	uint64_t ordered_left; /* rows in order that the scan has not reached */
 	bool has_ordered;      /* scan.ordered has yet to be returned */
@@ -70,9 +72,10 @@ scan_enter(struct sorted_rows *sorted, uint8_t journal)
 	struct scan *scan = &sorted->scan;
 
 	scan->journal = journal;
-	scan->at = scan->batch_end = FIRST_BATCH;
+	scan->next_extent = 0;
+	scan->at = scan->batch_end = scan->extent_end = 0;
 	file_window_fini(&scan->window);
-	file_window_init(&scan->window, sorted->journals[journal].fd, SCAN_SIZE);
+	journal_window(&sorted->journals[journal], &scan->window, SCAN_SIZE);
 }
 
 static void
@@ -93,6 +96,29 @@ scan_read(struct sorted_rows *sorted, size_t len)
 	return data;
 }
 
+/* Goes to the next range of batches with rows of the table; false if there is none. */
+static bool
+scan_next_extent(struct sorted_rows *sorted)
+{
+	struct scan *scan = &sorted->scan;
+	const struct journal_reader *reader = &sorted->journals[scan->journal];
+	const struct extents *extents = &reader->tables[sorted->table];
+	const struct extent *extent;
+
+	if (scan->next_extent == extents->count) {
+		if (scan->journal + 1 == JOURNAL_COUNT)
+			return false;
+		scan_enter(sorted, (uint8_t)(scan->journal + 1));
+		return true;
+	}
+	extent = &extents->items[scan->next_extent++];
+	scan->at = scan->batch_end = extent->at;
+	/* The batches of an incomplete commit do not count. */
+	scan->extent_end =
+		extent->end < reader->journal.end ? extent->end : reader->journal.end;
+	return true;
+}
+
 /* Goes to the next row of a batch that has rows of the table; false if there is none.
  */
 static bool
@@ -101,14 +127,12 @@ scan_seek(struct sorted_rows *sorted)
 	struct scan *scan = &sorted->scan;
 
 	while (scan->at == scan->batch_end) {
-		const struct journal *journal = &sorted->journals[scan->journal];
 		struct batch_head head;
 		const uint8_t *data;
 
-		if (!journal->is_loaded || scan->at >= journal->end) {
-			if (scan->journal + 1 == JOURNAL_COUNT)
+		if (scan->at >= scan->extent_end) {
+			if (!scan_next_extent(sorted))
 				return false;
-			scan_enter(sorted, (uint8_t)(scan->journal + 1));
 			continue;
 		}
 		data = scan_read(sorted, sizeof(head));
@@ -116,7 +140,6 @@ scan_seek(struct sorted_rows *sorted)
 			return false;
 		memcpy(&head, data, sizeof(head));
 		scan->batch_end = scan->at + head.size;
-		/* Most batches have no row of most tables. */
 		if ((head.tables & 1U << sorted->table) == 0)
 			scan->at = scan->batch_end;
 	}
@@ -210,7 +233,7 @@ add_late(struct sorted_rows *sorted, struct table *by_hash, const struct place *
 	const uint8_t *key)
 {
 	struct bytes bytes = bytes_of(key, place->head.key_len);
-	uint64_t hash = hash_bytes(bytes, sorted->journals[0].head.salt);
+	uint64_t hash = hash_bytes(bytes, sorted->journals[0].journal.head.salt);
 	struct late_row *late;
 
 	/* A key whose hash is taken gets the next free one. */
@@ -248,7 +271,7 @@ take_late(struct sorted_rows *sorted)
 /* --- both together --- */
 
 struct sorted_rows *
-sorted_rows_new(enum kept table, struct journal journals[2])
+sorted_rows_new(enum kept table, struct journal_reader journals[2])
 {
 	struct sorted_rows *sorted = mem_new(sizeof(*sorted));
 	struct table by_hash = {0};
@@ -258,7 +281,7 @@ sorted_rows_new(enum kept table, struct journal journals[2])
 	sorted->table = table;
 	sorted->journals = journals;
 	for (size_t i = 0; i < JOURNAL_COUNT; i++)
-		file_window_init(&sorted->lookups[i], journals[i].fd, LOOKUP_SIZE);
+		journal_window(&journals[i], &sorted->lookups[i], LOOKUP_SIZE);
 	scan_begin(sorted);
 	while ((key = scan_next(sorted, &place)) != NULL)
 		if (take_if_ordered(&sorted->scan, &place, key))

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "base/kept.h"
-#include "storage/journal.h"
+#include "storage/journal_reader.h"
 
 /*
  * The current rows of one table, in key order. A rewrite puts the rows into a journal
@@ -14,7 +14,7 @@ struct sorted_rows;
 
 /* Sorts the rows of both journals, which must stay loaded until sorted_rows_free(). One
  * that is not loaded has no rows. If a key is in both, the row of the second counts. */
-struct sorted_rows *sorted_rows_new(enum kept table, struct journal journals[2]);
+struct sorted_rows *sorted_rows_new(enum kept table, struct journal_reader journals[2]);
 void sorted_rows_free(struct sorted_rows *sorted);
 
 /* Returns the next row, which is valid until the next call. Returns false at the end,

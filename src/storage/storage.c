@@ -2,12 +2,11 @@
 #include "storage/storage.h"
 
 #include <assert.h>
-#include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/eventfd.h>
 #include <time.h>
 #include <unistd.h>
@@ -19,13 +18,9 @@
 #include "base/now.h"
 #include "base/thread.h"
 #include "storage/folder.h"
-#include "storage/import.h"
-#include "storage/import_receipt.h"
 #include "storage/journal.h"
+#include "storage/journals.h"
 #include "storage/sorted_rows.h"
-
-#define FILE_NAME "state.journal"
-#define NEW_FILE_NAME "state.journal.new"
 
 /* A batch is written when it has so many bytes. */
 #define BATCH_SIZE ((size_t)4 << 20)
@@ -35,16 +30,15 @@
 
 /* The storage counts as failing when one attempt to write takes longer. */
 #define HANG_US (3 * SECOND_US)
+#define SCRUB_HANG_US (60 * SECOND_US)
+
+/* A daemon that renames its files meanwhile can make a sound state look damaged. */
+#define INSPECT_ATTEMPTS 3
 
 /* storage_wait() gives up when one attempt takes longer. */
 #define WAIT_US (8 * SECOND_US)
 
 struct storage {
-	struct folder folder;
-	char *path;
-	char *new_path;
-	bool was_closed; /* the folder could not be opened by storage_open() */
-	char warning[STORAGE_REASON_SIZE];
 	enum kept table; /* whose rows are being read; KEPT_COUNT for none */
 	struct sorted_rows *rows;
 	int fd; /* an eventfd: the thread has finished an attempt to write */
@@ -58,14 +52,9 @@ struct storage {
 	bool begins_rewrite;
 
 	/* Belongs to the thread once it runs. */
-	struct journal journals[2];
-	bool is_rewriting; /* rows go to the second one, which takes the place of the
-			    * first
-			    */
+	struct journals journals;
 	uint64_t failures_in_a_row;
-	bool is_importing; /* the rows are from the database, which has no receipt yet
-			    */
-	uint64_t import_fingerprint;
+	uint64_t free_size;
 
 	/* Shared, protected by the mutex. */
 	pthread_mutex_t mutex;
@@ -86,14 +75,12 @@ storage_new(const char *folder)
 	pthread_condattr_t attributes;
 
 	*storage = (struct storage){
-		.folder = {.path = mem_copy_string(folder), .fd = -1},
 		.table = KEPT_COUNT,
 		.fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC),
 	};
 	if (storage->fd < 0)
 		abort();
-	storage->path = folder_file(&storage->folder, FILE_NAME);
-	storage->new_path = folder_file(&storage->folder, NEW_FILE_NAME);
+	journals_init(&storage->journals, folder);
 	buffer_init(&storage->batch, SIZE_MAX / 2);
 	pthread_mutex_init(&storage->mutex, NULL);
 	pthread_condattr_init(&attributes);
@@ -103,106 +90,9 @@ storage_new(const char *folder)
 	return storage;
 }
 
-/* There is no journal. */
 static enum err
-load_database(struct storage *storage, char reason[STORAGE_REASON_SIZE])
+return_storage(struct storage *storage, enum err err, struct storage **ret_storage)
 {
-	const struct folder *folder = &storage->folder;
-	enum err err;
-
-	if (import_status(folder, false, &storage->import_fingerprint) == IMPORT_DONE) {
-		explain(storage->warning,
-			"%s/" IMPORT_FILE " is not imported a second time, because its "
-			"keys may be outdated; to import it anyway, stop rumord and "
-			"remove " FILE_NAME " and " IMPORT_RECEIPT_FILE,
-			folder->path);
-		return explain_load(reason, ERR_NOT_FOUND, storage->path);
-	}
-	err = import_load(&storage->journals[0], folder, reason);
-	storage->is_importing = err == ERR_OK;
-	return err;
-}
-
-/* There is a journal, which takes precedence. */
-static void
-check_database(struct storage *storage)
-{
-	uint64_t fingerprint;
-
-	if (import_status(&storage->folder, true, &fingerprint) == IMPORT_PENDING)
-		explain(storage->warning,
-			"%s/" IMPORT_FILE
-			" has changes by rumord 0.1 that are not in " FILE_NAME
-			", and is ignored; to import it, stop rumord and "
-			"move " FILE_NAME " away; otherwise remove " IMPORT_FILE,
-			storage->folder.path);
-}
-
-static enum err
-load_journals(struct storage *storage, char reason[STORAGE_REASON_SIZE])
-{
-	struct journal *new_journal = &storage->journals[1];
-	enum err err = journal_load(&storage->journals[0], storage->path);
-
-	if (err == ERR_NOT_FOUND)
-		return load_database(storage, reason);
-	if (err != ERR_OK)
-		return explain_load(reason, err, storage->path);
-	check_database(storage);
-	/* Only a rewrite that was cut short leaves both files. */
-	err = journal_load(new_journal, storage->new_path);
-	storage->is_rewriting = err == ERR_OK;
-	/* A crash while the file was created can leave one without a head. */
-	if (err == ERR_NOT_FOUND ||
-		(err == ERR_MALFORMED && new_journal->head.flushed == 0))
-		return ERR_OK;
-	return explain_load(reason, err, storage->new_path);
-}
-
-static enum err
-check_writable(const char *path, char reason[STORAGE_REASON_SIZE])
-{
-	int fd = open(path, O_RDWR | O_CLOEXEC);
-	enum err err;
-
-	if (fd < 0)
-		return errno == EROFS ? ERR_OK : explain_errno(reason, "write", path);
-	err = folder_check_owner(fd, path, reason);
-	close(fd);
-	return err;
-}
-
-/* If the disk is full or read-only the thread creates the folder later. */
-static enum err
-open_state(struct storage *storage, char reason[STORAGE_REASON_SIZE])
-{
-	struct folder *folder = &storage->folder;
-	struct storage_state *state = &storage->state;
-	enum err err = folder_open(folder, true, reason);
-
-	storage->was_closed = state->is_lost = err == ERR_IO;
-	if (err != ERR_OK)
-		return err == ERR_IO ? ERR_OK : err;
-	if (faccessat(folder->fd, ".", W_OK, AT_EACCESS) != 0 && errno != EROFS)
-		return explain_errno(reason, "write to", folder->path);
-	err = load_journals(storage, reason);
-	state->is_lost = storage->journals[0].path == NULL;
-	state->is_long =
-		storage->is_rewriting || journal_is_long(&storage->journals[0]);
-	if (err == ERR_OK && !state->is_lost)
-		err = check_writable(storage->path, reason);
-	if (err == ERR_OK && !state->is_lost)
-		import_receipt_commit(folder);
-	return err == ERR_NOT_FOUND ? ERR_OK : err;
-}
-
-enum err
-storage_open(const char *folder, char reason[STORAGE_REASON_SIZE],
-	struct storage **ret_storage)
-{
-	struct storage *storage = storage_new(folder);
-	enum err err = open_state(storage, reason);
-
 	if (err == ERR_OK)
 		*ret_storage = storage;
 	else
@@ -210,10 +100,52 @@ storage_open(const char *folder, char reason[STORAGE_REASON_SIZE],
 	return err;
 }
 
-const char *
-storage_warning(const struct storage *storage)
+enum err
+storage_open(const char *folder, char reason[STORAGE_REASON_SIZE],
+	struct storage **ret_storage)
 {
-	return storage->warning[0] == '\0' ? NULL : storage->warning;
+	struct storage *storage = storage_new(folder);
+	struct journals *journals = &storage->journals;
+	enum err err = journals_open(journals, reason);
+
+	storage->state.is_lost = journals->stage == JOURNALS_LOST;
+	storage->state.is_long = journal_is_long(&journals->readers[0].journal);
+	return return_storage(storage, err, ret_storage);
+}
+
+enum err
+storage_inspect(const char *folder, bool may_be_running,
+	char reason[STORAGE_REASON_SIZE], struct storage **ret_storage)
+{
+	enum err err = ERR_MALFORMED;
+
+	for (int i = 0;
+		i < (may_be_running ? INSPECT_ATTEMPTS : 1) && err == ERR_MALFORMED;
+		i++) {
+		struct storage *storage = storage_new(folder);
+		struct journals *journals = &storage->journals;
+
+		err = may_be_running ? folder_open_unlocked(&journals->folder, reason)
+				     : folder_open(&journals->folder, false, reason);
+		if (err == ERR_OK)
+			err = journals_load(journals, may_be_running, reason);
+		err = return_storage(storage, err, ret_storage);
+	}
+	return err;
+}
+
+enum err
+storage_check_access(const struct storage *storage, char reason[STORAGE_REASON_SIZE])
+{
+	return journals_check_access(&storage->journals, reason);
+}
+
+const char *
+storage_warning(const struct storage *storage, size_t index)
+{
+	const struct journals *journals = &storage->journals;
+
+	return index < journals->warning_count ? journals->warnings[index] : NULL;
 }
 
 /* --- reading --- */
@@ -223,21 +155,10 @@ storage_next(struct storage *storage, enum kept table, struct row *ret_row)
 {
 	if (storage->table != table) {
 		sorted_rows_free(storage->rows);
-		storage->rows = sorted_rows_new(table, storage->journals);
+		storage->rows = sorted_rows_new(table, storage->journals.readers);
 		storage->table = table;
 	}
 	return sorted_rows_next(storage->rows, ret_row);
-}
-
-/* storage_next() also returns false after a read error, with rows missing. */
-static enum err
-check_reading(const struct storage *storage, char reason[STORAGE_REASON_SIZE])
-{
-	if (storage->journals[0].is_unreadable)
-		return explain_load(reason, ERR_MALFORMED, storage->path);
-	if (storage->journals[1].is_unreadable)
-		return explain_load(reason, ERR_MALFORMED, storage->new_path);
-	return ERR_OK;
 }
 
 static void
@@ -245,28 +166,30 @@ end_reading(struct storage *storage)
 {
 	sorted_rows_free(storage->rows);
 	storage->rows = NULL;
-	journal_unload(&storage->journals[0]);
-	journal_unload(&storage->journals[1]);
+	journals_end_reading(&storage->journals);
 }
 
 enum err
-storage_verify(
-	const char *path, char reason[STORAGE_REASON_SIZE], size_t ret_rows[KEPT_COUNT])
+storage_count(struct storage *storage, char reason[STORAGE_REASON_SIZE],
+	size_t ret_rows[KEPT_COUNT])
 {
-	struct storage *storage = storage_new(path);
-	enum err err = folder_open(&storage->folder, false, reason);
 	struct row row;
 
-	if (err == ERR_OK)
-		err = load_journals(storage, reason);
-	for (int table = 0; table < KEPT_COUNT && err == ERR_OK; table++) {
+	storage->table = KEPT_COUNT;
+	for (int table = 0; table < KEPT_COUNT; table++) {
 		ret_rows[table] = 0;
 		while (storage_next(storage, (enum kept)table, &row))
 			ret_rows[table]++;
-		err = check_reading(storage, reason);
 	}
-	storage_close(storage);
-	return err;
+	return journals_check_reading(&storage->journals, reason);
+}
+
+bool
+storage_is_repaired(const struct storage *storage)
+{
+	const struct journal_reader *readers = storage->journals.readers;
+
+	return readers[0].is_repaired || readers[1].is_repaired;
 }
 
 /* --- giving batches to the thread --- */
@@ -284,19 +207,33 @@ storage_begin_rewrite(struct storage *storage)
 	storage->begins_rewrite = true;
 	pthread_mutex_lock(&storage->mutex);
 	assert(!storage->state.busy);
+	storage->state.is_rebuilding |= storage->state.is_lost;
 	storage->state.is_lost = storage->state.is_long = false;
+	pthread_mutex_unlock(&storage->mutex);
+}
+
+static void
+give_work(struct storage *storage, bool is_scrubbing)
+{
+	pthread_mutex_lock(&storage->mutex);
+	assert(!storage->state.busy && !storage->state.is_lost);
+	storage->state.busy = true;
+	storage->state.is_scrubbing = is_scrubbing;
+	pthread_cond_broadcast(&storage->changed);
 	pthread_mutex_unlock(&storage->mutex);
 }
 
 void
 storage_commit(struct storage *storage, const struct commit *commit)
 {
-	pthread_mutex_lock(&storage->mutex);
-	assert(!storage->state.busy);
 	storage->commit = *commit;
-	storage->state.busy = true;
-	pthread_cond_broadcast(&storage->changed);
-	pthread_mutex_unlock(&storage->mutex);
+	give_work(storage, false);
+}
+
+void
+storage_scrub(struct storage *storage)
+{
+	give_work(storage, true);
 }
 
 int
@@ -312,11 +249,11 @@ note_hanging(const struct storage *storage, struct storage_state *state)
 	uint64_t since = storage->busy_since;
 	uint64_t us = since == 0 ? 0 : clock_us(CLOCK_MONOTONIC) - since;
 
-	if (us < HANG_US)
+	if (us < (state->is_scrubbing ? SCRUB_HANG_US : HANG_US))
 		return;
 	state->failing = true;
 	snprintf(state->reason, sizeof(state->reason),
-		"writing to %s hangs for %" PRIu64 " s", storage->folder.path,
+		"writing to %s hangs for %" PRIu64 " s", storage->journals.folder.path,
 		us / SECOND_US);
 }
 
@@ -367,96 +304,24 @@ storage_wait(struct storage *storage)
 	return is_done;
 }
 
-/* --- the thread: one attempt to write the batch --- */
+/* --- the thread --- */
 
-/* If the disk was missing at the start there can be a state on it. It was not read, so
- * it must not be replaced. */
-static enum err
-reopen_folder(struct storage *storage, char reason[STORAGE_REASON_SIZE])
-{
-	struct folder *folder = &storage->folder;
-	enum err err = ERR_OK;
-
-	if (folder->fd < 0)
-		err = folder_open(folder, true, reason);
-	if (err == ERR_OK && storage->was_closed &&
-		(faccessat(folder->fd, FILE_NAME, F_OK, 0) == 0 ||
-			faccessat(folder->fd, IMPORT_FILE, F_OK, 0) == 0)) {
-		explain(reason,
-			"%s has a state that could not be read at the start: restart "
-			"rumord to use it",
-			folder->path);
-		err = ERR_BUSY;
-	}
-	return err;
-}
-
-/* If a rewrite was cut short its file has rows that are not in the first journal, so
- * the new rewrite appends to it. */
-static enum err
-begin_new_journal(struct storage *storage, char reason[STORAGE_REASON_SIZE])
-{
-	enum err err = reopen_folder(storage, reason);
-
-	if (err != ERR_OK)
-		return err;
-	if (!storage->is_rewriting) {
-		unlinkat(storage->folder.fd, NEW_FILE_NAME, 0);
-		if (journal_create(&storage->journals[1], storage->new_path) !=
-				ERR_OK ||
-			fsync(storage->folder.fd) != 0)
-			return explain_errno(reason, "write", storage->new_path);
-	}
-	storage->begins_rewrite = false;
-	storage->is_rewriting = true;
-	return ERR_OK;
-}
-
-static enum err
-end_new_journal(struct storage *storage)
-{
-	const struct folder *folder = &storage->folder;
-	enum err err = storage->is_importing ? import_receipt_prepare(folder,
-						       storage->import_fingerprint)
-					     : ERR_OK;
-
-	if (err == ERR_OK)
-		err = journal_complete(
-			&storage->journals[1], storage->path, folder->fd);
-	if (err != ERR_OK)
-		return err;
-	storage->journals[0] = storage->journals[1];
-	if (storage->is_importing)
-		import_receipt_commit(folder);
-	storage->is_rewriting = storage->was_closed = storage->is_importing = false;
-	return ERR_OK;
-}
-
-static struct journal *
-journal_in_use(struct storage *storage)
-{
-	return &storage->journals[storage->is_rewriting];
-}
-
-/* Returns ERR_NOT_FOUND if somebody has removed or replaced the file. */
 static enum err
 attempt(struct storage *storage, char reason[STORAGE_REASON_SIZE])
 {
-	const struct commit *commit = &storage->commit;
-	enum err err =
-		storage->begins_rewrite ? begin_new_journal(storage, reason) : ERR_OK;
-	bool ends = storage->is_rewriting && commit->ends_rewrite;
+	struct journals *journals = &storage->journals;
+	enum err err = ERR_OK;
 
+	if (storage->state.is_scrubbing)
+		return journals_scrub(journals, reason);
+	if (storage->begins_rewrite)
+		err = journals_begin_rewrite(journals, reason);
 	if (err != ERR_OK)
 		return err;
-	err = journal_append(
-		journal_in_use(storage), &storage->batch, commit->flushes || ends);
-	if (err == ERR_OK && ends)
-		err = end_new_journal(storage);
-	return err == ERR_IO ? explain_errno(reason, "write", storage->path) : err;
+	storage->begins_rewrite = false;
+	storage->free_size = folder_free_size(&journals->folder);
+	return journals_commit(journals, &storage->batch, &storage->commit, reason);
 }
-
-/* --- the thread: what it shares --- */
 
 /* Waits for a batch, and after a failure for the time to retry. Returns false when the
  * thread has to end. */
@@ -479,23 +344,35 @@ take_work(struct storage *storage)
 }
 
 static void
-note_success(struct storage *storage, struct storage_state *state)
+note_commit(struct storage *storage, struct storage_state *state)
 {
-	const struct journal *journal = journal_in_use(storage);
+	const struct journals *journals = &storage->journals;
 
-	storage->retry_at = 0;
-	storage->failures_in_a_row = 0;
-	state->failing = false;
-	state->reason[0] = '\0';
 	state->commit_count++;
 	state->commit_last_us = clock_us(CLOCK_MONOTONIC) - storage->busy_since;
 	if (state->commit_last_us > state->commit_longest_us)
 		state->commit_longest_us = state->commit_last_us;
-	if (journal->head.flushed == journal->end &&
-		storage->commit.number > state->flushed)
+	if (journals_are_durable(journals) && storage->commit.number > state->flushed)
 		state->flushed = storage->commit.number;
-	state->is_long = !storage->is_rewriting && journal_is_long(journal);
-	state->file_size = journal->end;
+	state->is_long = journals->stage == JOURNALS_APPENDING &&
+			 journal_is_long(&journals->journal);
+	state->file_size = journals->journal.end;
+	state->free_size = storage->free_size;
+}
+
+static void
+note_success(struct storage *storage, struct storage_state *state)
+{
+	if (!state->is_scrubbing)
+		note_commit(storage, state);
+	storage->retry_at = 0;
+	/* A rebuild can fail at the same step each time. */
+	if (storage->journals.stage == JOURNALS_REBUILDING)
+		return;
+	storage->failures_in_a_row = 0;
+	state->is_rebuilding = false;
+	state->failing = false;
+	state->reason[0] = '\0';
 }
 
 static void
@@ -511,21 +388,24 @@ note_failure(struct storage *storage, struct storage_state *state,
 }
 
 static void
-publish(struct storage *storage, enum err err, const char reason[STORAGE_REASON_SIZE])
+publish(struct storage *storage, enum err err, bool is_lost,
+	const char reason[STORAGE_REASON_SIZE])
 {
 	struct storage_state *state = &storage->state;
 
 	pthread_mutex_lock(&storage->mutex);
-	if (err == ERR_OK) {
+	if (err == ERR_OK)
 		note_success(storage, state);
-	} else if (err == ERR_NOT_FOUND) {
+	else if (err == ERR_NOT_FOUND || err == ERR_MALFORMED)
+		memcpy(state->reason, reason, STORAGE_REASON_SIZE);
+	else
+		note_failure(storage, state, reason);
+	if (is_lost) {
 		state->is_lost = true;
 		state->flushed = 0;
-		storage->is_rewriting = false;
-	} else {
-		note_failure(storage, state, reason);
 	}
-	state->busy = err != ERR_OK && err != ERR_NOT_FOUND;
+	state->busy = err != ERR_OK && !is_lost;
+	state->is_scrubbing &= state->busy;
 	storage->busy_since = clock_us(CLOCK_MONOTONIC);
 	pthread_cond_broadcast(&storage->changed);
 	pthread_mutex_unlock(&storage->mutex);
@@ -536,14 +416,19 @@ static void *
 run(void *context)
 {
 	struct storage *storage = context;
+	const struct journals *journals = &storage->journals;
 	char reason[STORAGE_REASON_SIZE] = "";
 
 	while (take_work(storage)) {
+		/* A rebuild that cannot begin is retried with the rows that it has. */
+		bool begins_rebuild = journals->stage == JOURNALS_LOST;
 		enum err err = attempt(storage, reason);
+		bool is_lost = journals->stage == JOURNALS_LOST &&
+			       !(begins_rebuild && storage->begins_rewrite);
 
-		if (err == ERR_OK || err == ERR_NOT_FOUND)
+		if (is_lost || (err == ERR_OK && !storage->state.is_scrubbing))
 			buffer_fini(&storage->batch);
-		publish(storage, err, reason);
+		publish(storage, err, is_lost, reason);
 	}
 	return NULL;
 }
@@ -553,7 +438,7 @@ run(void *context)
 enum err
 storage_start(struct storage *storage, char reason[STORAGE_REASON_SIZE])
 {
-	enum err err = check_reading(storage, reason);
+	enum err err = journals_check_reading(&storage->journals, reason);
 	int error;
 
 	end_reading(storage);
@@ -589,9 +474,7 @@ storage_close(struct storage *storage)
 	if (storage == NULL || (storage->has_thread && !end_thread(storage)))
 		return;
 	end_reading(storage);
-	folder_close(&storage->folder);
-	free(storage->path);
-	free(storage->new_path);
+	journals_fini(&storage->journals);
 	buffer_fini(&storage->batch);
 	pthread_cond_destroy(&storage->changed);
 	pthread_mutex_destroy(&storage->mutex);

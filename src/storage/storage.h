@@ -17,6 +17,7 @@
  * The file only grows. When much of it is out of date the caller rewrites it: all rows
  * go to a second file, in many batches, and with the last batch that file replaces the
  * first one. Until then both files count, so a crash during a rewrite loses nothing.
+ * The caller also rewrites a file that cannot be relied on; see `is_lost`.
  */
 struct storage;
 
@@ -32,14 +33,23 @@ struct storage;
 MUST_CHECK enum err storage_open(const char *folder, char reason[STORAGE_REASON_SIZE],
 	struct storage **ret_storage);
 
-/* Returns what the operator should know about a database of version 0.1 that is in the
- * directory but was not read, or NULL. */
-const char *storage_warning(const struct storage *storage);
+/* Opens the state for reading only, and changes nothing. Unless a daemon
+ * `may_be_running`, the folder is locked. Returns the errors of storage_open(), and
+ * ERR_NOT_FOUND if there is no state. */
+MUST_CHECK enum err storage_inspect(const char *folder, bool may_be_running,
+	char reason[STORAGE_REASON_SIZE], struct storage **ret_storage);
 
-/* Checks the state in a folder without changing it, and counts its rows. Returns the
- * errors of storage_open(), and ERR_NOT_FOUND if there is no state. */
-MUST_CHECK enum err storage_verify(const char *folder, char reason[STORAGE_REASON_SIZE],
-	size_t ret_rows[KEPT_COUNT]);
+/* Returns ERR_DENIED, with a reason, if this user could not write the inspected state.
+ */
+MUST_CHECK enum err storage_check_access(
+	const struct storage *storage, char reason[STORAGE_REASON_SIZE]);
+
+/* Returns what the operator should know about files or parts of them that were not
+ * read, or NULL after the last such warning. */
+const char *storage_warning(const struct storage *storage, size_t index);
+
+/* Whether a file has damage that could be made up for. */
+bool storage_is_repaired(const struct storage *storage);
 
 /* --- reading: before storage_start() --- */
 
@@ -48,6 +58,11 @@ MUST_CHECK enum err storage_verify(const char *folder, char reason[STORAGE_REASO
  * starts at the first row of that table. A read error ends the rows early, and
  * storage_start() then returns ERR_MALFORMED. */
 bool storage_next(struct storage *storage, enum kept table, struct row *ret_row);
+
+/* Reads all rows and counts them. Returns ERR_MALFORMED, with a reason, after a read
+ * error. */
+MUST_CHECK enum err storage_count(struct storage *storage,
+	char reason[STORAGE_REASON_SIZE], size_t ret_rows[KEPT_COUNT]);
 
 /* --- writing: after storage_start() --- */
 
@@ -61,22 +76,27 @@ MUST_CHECK enum err storage_start(
 int storage_fd(const struct storage *storage);
 
 struct storage_state {
-	bool busy;        /* the thread has a batch that is not on disk yet */
-	uint64_t flushed; /* the highest `number` of a commit that has been flushed */
-	/* There is no file to add rows to: this is a new node, somebody removed or
-	 * replaced the file, or it has an older format. The caller has to rewrite it
-	 * next. */
+	bool busy;         /* the thread has a batch that is not on disk yet */
+	bool is_scrubbing; /* it is busy with storage_scrub() instead */
+	uint64_t flushed;  /* the highest `number` of a commit that has been flushed */
+	/* There is no file to add rows to: this is a new node, the file has an older
+	 * format, was removed, replaced or damaged, a flush has failed, or the last
+	 * process has left a write unfinished. The last batch is discarded, and the
+	 * caller has to rewrite the file next. No commit counts as flushed until that
+	 * rewrite ends. */
 	bool is_lost;
+	bool is_rebuilding; /* that rewrite is under way */
 	/* Much of the file is out of date, so the caller should rewrite it. */
 	bool is_long;
 	bool failing; /* the last attempt to write failed, or has not returned for long
 		       */
-	char reason[STORAGE_REASON_SIZE]; /* why, while it is failing */
+	char reason[STORAGE_REASON_SIZE]; /* why it is failing, or was lost */
 	uint64_t commit_count;
 	uint64_t failure_count;
 	uint64_t commit_last_us;
 	uint64_t commit_longest_us;
 	uint64_t file_size;
+	uint64_t free_size; /* of its file system; 0 if that is unknown */
 };
 
 void storage_state(struct storage *storage, struct storage_state *ret_state);
@@ -99,8 +119,12 @@ struct commit {
 /* Gives the batch to the thread. It may be empty. */
 void storage_commit(struct storage *storage, const struct commit *commit);
 
-/* Waits until the batch is on disk. Returns false if the disk still fails after a few
- * attempts, or does not answer for several seconds. */
+/* Has the thread verify the checksums of the file, which `is_lost` if it is damaged.
+ * Must not be called while the storage is busy or lost, or during a rewrite. */
+void storage_scrub(struct storage *storage);
+
+/* Waits until the storage is not busy. Returns false if the disk still fails after a
+ * few attempts, or does not answer for several seconds. */
 bool storage_wait(struct storage *storage);
 
 /* Ends the thread, even if it has a batch that is not on disk, and unlocks the folder.

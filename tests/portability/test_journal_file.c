@@ -73,6 +73,7 @@ append_fillers(struct journal *journal, uint64_t size)
 	struct batch_head head = {0, FILLER_SIZE - sizeof(head), 1U << KEPT_KEY};
 	uint8_t *batch = mem_new(FILLER_SIZE);
 
+	ck_assert_int_eq(truncate(journal->path, (off_t)journal->end), 0);
 	memcpy(batch, &head, sizeof(head));
 	memcpy(batch + sizeof(head), &row, sizeof(row));
 	batch[key_at] = 'f';
@@ -84,12 +85,14 @@ append_fillers(struct journal *journal, uint64_t size)
 		write_file(journal->path, batch, key_at + 1, journal->end);
 	}
 	ck_assert_int_eq(truncate(journal->path, (off_t)journal->end), 0);
+	journal->shadows_at = 0;
+	memset(journal->last_block, 0, sizeof(journal->last_block));
 	free(batch);
 }
 
 START_TEST(rows_beyond_2_and_4_gib_are_written_and_read)
 {
-	struct journal journal;
+	struct journal journal = {0};
 
 	ck_assert_int_eq(journal_create(&journal, journal_path()), ERR_OK);
 	append_key(&journal, "changed", "old");
@@ -103,6 +106,7 @@ START_TEST(rows_beyond_2_and_4_gib_are_written_and_read)
 	append_key(&journal, "changed", "new");
 	append_key(&journal, "deleted", NULL);
 	append_key(&journal, "f", NULL);
+	journal_close(&journal);
 
 	open_storage(&bench);
 	expect_text(&bench, KEPT_KEY, "between", "2");
@@ -172,7 +176,7 @@ expect_refused(const char *name, const void *data, size_t size)
 	ck_assert_int_eq(try_storage(&bench), ERR_FOREIGN);
 	expect_foreign_reason(name);
 	bench.reason[0] = '\0';
-	ck_assert_int_eq(storage_verify(bench.folder, bench.reason, rows), ERR_FOREIGN);
+	ck_assert_int_eq(verify_storage(&bench, rows), ERR_FOREIGN);
 	expect_foreign_reason(name);
 	fd = open(storage_path(&bench, name), O_RDONLY | O_CLOEXEC);
 	ck_assert_int_eq(read(fd, after, size + 1), (ssize_t)size);

@@ -40,6 +40,7 @@ SYSTEM_TESTS = \
 	tests/system/garbage.test \
 	tests/system/host-name.test \
 	tests/system/install.test \
+	tests/system/journal.test \
 	tests/system/json-rpc.test \
 	tests/system/key_expiry.test \
 	tests/system/key_forget.test \
@@ -68,6 +69,7 @@ SYSTEM_TESTS = \
 	tests/system/power-loss.test \
 	tests/system/reload.test \
 	tests/system/rules.test \
+	tests/system/salvage.test \
 	tests/system/audit.test \
 	tests/system/replay.test \
 	tests/system/scale.test \
@@ -99,6 +101,7 @@ SANITIZED_SYSTEM_TESTS = \
 	tests/system/lock.test \
 	tests/system/reload.test \
 	tests/system/replay.test \
+	tests/system/salvage.test \
 	tests/system/two-daemons.test \
 	tests/system/watch.test \
 	tests/system/web.test

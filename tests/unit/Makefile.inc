@@ -175,6 +175,7 @@ UNIT_TESTS = \
 	tests/unit/test_storage_damage \
 	tests/unit/test_storage_faults \
 	tests/unit/test_storage_kill \
+	tests/unit/test_storage_power \
 	tests/unit/test_store \
 	tests/unit/test_store_lifetimes \
 	tests/unit/test_store_model \
@@ -182,6 +183,7 @@ UNIT_TESTS = \
 	tests/unit/test_stream_limit \
 	tests/unit/test_stripes \
 	tests/unit/test_state_diff \
+	tests/unit/test_salvage \
 	tests/unit/test_schedule \
 	tests/unit/test_suspicion \
 	tests/unit/test_synced \
@@ -668,6 +670,15 @@ tests_unit_test_storage_faults_SOURCES = tests/unit/test_storage_faults.c $(STOR
 tests_unit_test_storage_faults_LDADD = $(UNIT_STORAGE_LIBS)
 tests_unit_test_storage_kill_SOURCES = tests/unit/test_storage_kill.c $(STORAGE_FOLDER)
 tests_unit_test_storage_kill_LDADD = $(UNIT_STORAGE_LIBS)
+FAULTY_DISK = tests/unit/faulty_disk.c tests/unit/faulty_disk.h $(STORAGE_FOLDER)
+FAULTY_DISK_FLAGS = $(AM_LDFLAGS) \
+	-Wl,--wrap=pwrite,--wrap=pwrite64,--wrap=fsync,--wrap=fdatasync,--wrap=rename
+tests_unit_test_storage_power_SOURCES = tests/unit/test_storage_power.c $(FAULTY_DISK)
+tests_unit_test_storage_power_LDADD = $(UNIT_STORAGE_LIBS)
+tests_unit_test_storage_power_LDFLAGS = $(FAULTY_DISK_FLAGS)
+tests_unit_test_salvage_SOURCES = tests/unit/test_salvage.c $(FAULTY_DISK)
+tests_unit_test_salvage_LDADD = $(UNIT_STORAGE_LIBS)
+tests_unit_test_salvage_LDFLAGS = $(FAULTY_DISK_FLAGS)
 tests_unit_test_store_SOURCES = tests/unit/test_store.c $(STORE_BENCH)
 tests_unit_test_store_LDADD = $(UNIT_CORE_LIBS)
 tests_unit_test_store_lifetimes_SOURCES = tests/unit/test_store_lifetimes.c $(STORE_BENCH)

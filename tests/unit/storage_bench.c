@@ -67,16 +67,40 @@ open_storage(struct storage_bench *bench)
 
 	ck_assert_msg(err == ERR_OK, "%s: %s", err_name(err), bench->reason);
 	storage_state(bench->storage, &state);
-	if (state.is_lost)
+	if (state.is_lost) {
 		storage_begin_rewrite(bench->storage);
+		put_read_rows(bench);
+	}
+}
+
+void
+put_read_rows(struct storage_bench *bench)
+{
+	for (size_t i = 0; i < bench->read.count; i++)
+		storage_put(bench->storage, &bench->read.rows[i]);
+}
+
+enum err
+verify_storage(struct storage_bench *bench, size_t ret_rows[KEPT_COUNT])
+{
+	struct storage *storage = NULL;
+	enum err err = storage_inspect(bench->folder, false, bench->reason, &storage);
+
+	if (err == ERR_OK)
+		err = storage_count(storage, bench->reason, ret_rows);
+	storage_close(storage);
+	return err;
 }
 
 void
 close_storage(struct storage_bench *bench)
 {
 	if (bench->storage != NULL) {
+		struct storage_state state;
+
 		bench->is_complete = storage_wait(bench->storage);
-		if (bench->is_complete) {
+		storage_state(bench->storage, &state);
+		if (bench->is_complete && !state.is_lost) {
 			commit_storage(bench);
 			bench->is_complete = storage_wait(bench->storage);
 		}

@@ -23,8 +23,14 @@ void storage_bench_fini(struct storage_bench *bench);
 /* Opens it, reads all rows and starts it; what that returns. Closed when it fails. */
 enum err try_storage(struct storage_bench *bench);
 
-/* The same, which must work; begins a new state when that is wanted. */
+/* The same, which must work; begins a rewrite with all rows if the file is lost. */
 void open_storage(struct storage_bench *bench);
+
+/* Reads and counts the rows like `rumord --check-state`. */
+enum err verify_storage(struct storage_bench *bench, size_t ret_rows[KEPT_COUNT]);
+
+/* Puts the rows that were read, as a rewrite needs them. */
+void put_read_rows(struct storage_bench *bench);
 
 /* Writes what was put, and closes it. */
 void close_storage(struct storage_bench *bench);

@@ -267,17 +267,19 @@ START_TEST(until_it_is_complete_both_count)
 		expect_text(&bench, KEPT_KEY, "old", "1");
 		expect_text(&bench, KEPT_KEY, "both", "2");
 		expect_text(&bench, KEPT_KEY, "gone", NULL);
-		ck_assert_uint_eq(rows_count(&bench.read, KEPT_KEY), 2 + (size_t)i);
+		ck_assert_uint_eq(rows_count(&bench.read, KEPT_KEY), 2);
 		storage_state(bench.storage, &state);
-		ck_assert(state.is_long);
-		storage_begin_rewrite(bench.storage);
+		ck_assert(state.is_rebuilding);
 		put_text(&bench, KEPT_KEY, key, "3");
 		give_part();
+		storage_state(bench.storage, &state);
+		ck_assert_uint_eq(state.flushed, 0);
 	}
 	flush_storage(&bench);
 	close_storage(&bench);
 	open_storage(&bench);
-	ck_assert_uint_eq(rows_count(&bench.read, KEPT_KEY), 4);
+	ck_assert_uint_eq(rows_count(&bench.read, KEPT_KEY), 3);
+	expect_text(&bench, KEPT_KEY, "2", "3");
 }
 END_TEST
 

@@ -9,6 +9,7 @@
 
 #include "base/mem.h"
 #include "run.h"
+#include "storage/journal_format.h"
 #include "storage_bench.h"
 
 #define FILE_NAME "state.journal"
@@ -79,7 +80,7 @@ make_file(void)
 	close_storage(&bench);
 }
 
-/* Without the zeros at its end. */
+/* Up to the end of its last batch, so without the shadows that could repair it. */
 static void
 read_file(void)
 {
@@ -91,6 +92,7 @@ read_file(void)
 	file = mem_new(file_size);
 	ck_assert_int_eq(read(fd, file, file_size), (ssize_t)file_size);
 	close(fd);
+	file_size -= SHADOW_PAIR_ROOM;
 	while (file[file_size - 1] == 0)
 		file_size--;
 }
@@ -151,6 +153,8 @@ is_refused(void)
 		ck_assert_ptr_nonnull(strstr(bench.reason, FILE_NAME));
 		return true;
 	}
+	storage_close(bench.storage);
+	open_storage(&bench);
 	expect_all_rows();
 	put_text(&bench, KEPT_OWN, "id", "other");
 	close_storage(&bench);
@@ -177,7 +181,7 @@ START_TEST(a_whole_file_is_taken)
 {
 	size_t rows[KEPT_COUNT];
 
-	ck_assert_int_eq(storage_verify(bench.folder, bench.reason, rows), ERR_OK);
+	ck_assert_int_eq(verify_storage(&bench, rows), ERR_OK);
 	ck_assert_uint_eq(rows[KEPT_OWN], 1);
 	ck_assert_uint_eq(rows[KEPT_TOMBSTONE], 1);
 	ck_assert_uint_eq(rows[KEPT_MEMBER], 1);
@@ -318,7 +322,15 @@ END_TEST
 
 START_TEST(a_newer_format_is_refused_as_such)
 {
-	file[8]++;
+	struct journal_head head;
+
+	/* A flipped bit of the version is damage. */
+	file[8] ^= 4;
+	write_file(file, file_size);
+	ck_assert_int_eq(try_storage(&bench), ERR_MALFORMED);
+	memcpy(&head, file, sizeof(head));
+	head.sum = head_sum(&head);
+	memcpy(file, &head, sizeof(head));
 	write_file(file, file_size);
 	ck_assert_int_eq(try_storage(&bench), ERR_VERSION);
 	ck_assert_ptr_nonnull(strstr(bench.reason, "newer format than this version"));
@@ -359,8 +371,7 @@ START_TEST(verification_finds_what_opening_finds)
 
 	*value ^= 1;
 	write_file(file, file_size);
-	ck_assert_int_eq(
-		storage_verify(bench.folder, bench.reason, rows), ERR_MALFORMED);
+	ck_assert_int_eq(verify_storage(&bench, rows), ERR_MALFORMED);
 	ck_assert_ptr_nonnull(strstr(bench.reason, "damaged"));
 }
 END_TEST
@@ -370,11 +381,11 @@ START_TEST(verification_of_nothing_is_not_found)
 	size_t rows[KEPT_COUNT];
 
 	unlink(storage_path(&bench, FILE_NAME));
-	ck_assert_int_eq(
-		storage_verify(bench.folder, bench.reason, rows), ERR_NOT_FOUND);
+	ck_assert_int_eq(verify_storage(&bench, rows), ERR_NOT_FOUND);
 	ck_assert_int_eq(access(storage_path(&bench, FILE_NAME), F_OK), -1);
 	ck_assert_int_eq(
-		storage_verify("/nonexistent", bench.reason, rows), ERR_NOT_FOUND);
+		storage_inspect("/nonexistent", false, bench.reason, &bench.storage),
+		ERR_NOT_FOUND);
 }
 END_TEST
 
@@ -383,7 +394,7 @@ START_TEST(a_folder_in_use_is_busy)
 	size_t rows[KEPT_COUNT];
 
 	open_storage(&bench);
-	ck_assert_int_eq(storage_verify(bench.folder, bench.reason, rows), ERR_BUSY);
+	ck_assert_int_eq(verify_storage(&bench, rows), ERR_BUSY);
 	ck_assert_int_eq(try_storage(&bench), ERR_BUSY);
 	ck_assert_ptr_nonnull(strstr(bench.reason, "another rumord"));
 }

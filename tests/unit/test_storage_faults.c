@@ -185,7 +185,7 @@ START_TEST(a_missing_folder_is_made_for_its_owner_alone_to_change)
 	ck_assert_int_eq(stat(bench.folder, &status), 0);
 	ck_assert_uint_eq(status.st_mode & 07777, 0750);
 	ck_assert_int_eq(stat(storage_path(&bench, "state.journal"), &status), 0);
-	ck_assert_uint_eq(status.st_mode & 07777, 0640);
+	ck_assert_uint_eq(status.st_mode & 07777, 0600);
 }
 END_TEST
 

@@ -10,6 +10,11 @@
 
 #define TOMBSTONE_VALUE_SIZE (8 + 10)
 
+/* The most that a row takes on disk besides its key and the key and value of its
+ * record. */
+#define RECORD_ROW_OVERHEAD 48
+#define TOMBSTONE_ROW_SIZE (8 + DIGEST_SIZE + TOMBSTONE_VALUE_SIZE)
+
 /* Memory for larger values is freed when there are no more rows. */
 #define VALUE_SIZE_KEPT ((size_t)64 * 1024)
 
@@ -192,6 +197,17 @@ disk_rows_tell_all(struct disk_rows *disk_rows)
 	disk_rows->store->tombstones.is_visited = true;
 	store_scan_init(
 		&disk_rows->scan, disk_rows->store, SPACE_MEMBERS, bytes_of(NULL, 0));
+}
+
+uint64_t
+disk_rows_size(const struct disk_rows *disk_rows)
+{
+	const struct store *store = disk_rows->store;
+	uint64_t records =
+		store->live_count[SPACE_KEYS] + store->live_count[SPACE_MEMBERS];
+
+	return (uint64_t)store->size + store->key_size + records * RECORD_ROW_OVERHEAD +
+	       (uint64_t)store->tombstones.count * TOMBSTONE_ROW_SIZE;
 }
 
 /* --- taking back --- */

@@ -56,5 +56,8 @@ void disk_rows_tell_all(struct disk_rows *disk_rows);
 MUST_CHECK enum err disk_rows_restore(
 	struct disk_rows *disk_rows, const struct row *row, uint64_t *ret_stamp);
 
+/* See node_rows_size(). */
+uint64_t disk_rows_size(const struct disk_rows *disk_rows);
+
 /* For how long nodes have used this state until now. */
 uint64_t disk_rows_up_ms(const struct disk_rows *disk_rows);

@@ -308,6 +308,7 @@ leave(struct store *store, struct record *record)
 	set_compared(store, record, false);
 	table_remove(&store->by_hash, record->hash);
 	store->size -= record_size(record);
+	store->key_size -= record->key_len;
 	store->live_count[space_of((enum record_kind)record->kind)]--;
 	assert(is_counted(store));
 	if (record->terms != NULL) {
@@ -351,6 +352,7 @@ put_in_place(struct store *store, struct record *record, struct record *current)
 	}
 	table_put(&store->by_hash, record->hash, record);
 	store->size += record_size(record);
+	store->key_size += record->key_len;
 	store->live_count[space_of((enum record_kind)record->kind)]++;
 	store->added_count += record->kind != RECORD_MEMBER;
 	assert(is_counted(store));

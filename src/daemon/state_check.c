@@ -1,0 +1,133 @@
+/* SPDX-License-Identifier: MIT */
+#include "daemon/state_check.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <libgen.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <syslog.h>
+#include <unistd.h>
+
+#include "base/err.h"
+#include "base/kept.h"
+#include "base/mem.h"
+#include "daemon/keys.h"
+#include "daemon/log.h"
+#include "daemon/own_rows.h"
+#include "daemon/persistence.h"
+#include "storage/folder.h"
+#include "storage/storage.h"
+
+static void
+print_warnings(const struct storage *storage)
+{
+	for (size_t i = 0; storage_warning(storage, i) != NULL; i++)
+		log_mistake(LOG_WARNING, "%s", storage_warning(storage, i));
+}
+
+/* A start creates the state directory, but not its parent. */
+static enum err
+check_creatable(const char *path, char reason[STORAGE_REASON_SIZE])
+{
+	char *copy = mem_copy_string(path);
+	enum err err = ERR_OK;
+
+	if (access(dirname(copy), F_OK) != 0 && errno == ENOENT) {
+		explain(reason,
+			"cannot create the state directory %s: its parent is missing",
+			path);
+		err = ERR_INVALID;
+	}
+	free(copy);
+	return err;
+}
+
+static enum err
+check_journals(const struct conf *conf, char reason[STORAGE_REASON_SIZE])
+{
+	struct persistence persistence = {.conf = conf, .path = conf->storage.path};
+	enum err err =
+		storage_inspect(persistence.path, true, reason, &persistence.storage);
+
+	if (err == ERR_NOT_FOUND)
+		return check_creatable(persistence.path, reason);
+	if (err != ERR_OK)
+		return err;
+	print_warnings(persistence.storage);
+	err = storage_check_access(persistence.storage, reason);
+	if (err == ERR_OK)
+		err = own_rows_read(&persistence, reason);
+	storage_close(persistence.storage);
+	free(persistence.old_writers);
+	return err;
+}
+
+static bool
+owns(const char *path)
+{
+	struct stat status;
+
+	return stat(path, &status) == 0 && status.st_uid == geteuid();
+}
+
+static void
+warn_denied(const char *what)
+{
+	log_mistake(LOG_WARNING,
+		"%s was not checked: permission denied; run this as root", what);
+}
+
+enum daemon_exit
+state_check_start(const struct conf *conf)
+{
+	const char *path = persistence_is_kept(conf) ? conf->storage.path : NULL;
+	char reason[STORAGE_REASON_SIZE];
+	enum err state_err;
+	enum err key_err;
+
+	/* The notices of a start do not apply. */
+	log_set_level(LOG_WARNING);
+	state_err = path != NULL ? check_journals(conf, reason) : ERR_OK;
+	if (state_err == ERR_DENIED && !owns(path)) {
+		warn_denied("the state");
+		state_err = ERR_OK;
+	}
+	if (state_err != ERR_OK)
+		log_mistake(LOG_ERR, "%s", reason);
+	key_err = keys_check(conf, path);
+	if (key_err == ERR_DENIED)
+		warn_denied("the key file");
+	if (state_err != ERR_OK)
+		return state_err == ERR_INVALID ? DAEMON_MISUSED : DAEMON_FAILED;
+	return key_err == ERR_INVALID ? DAEMON_MISUSED : DAEMON_STOPPED;
+}
+
+enum daemon_exit
+state_check_rows(const struct conf *conf)
+{
+	char reason[STORAGE_REASON_SIZE] = PERSISTENCE_NONE_REASON;
+	struct storage *storage = NULL;
+	size_t rows[KEPT_COUNT];
+	enum err err = ERR_INVALID;
+	bool is_repaired;
+
+	if (persistence_is_kept(conf))
+		err = storage_inspect(conf->storage.path, false, reason, &storage);
+	if (err == ERR_OK) {
+		print_warnings(storage);
+		err = storage_count(storage, reason, rows);
+	}
+	is_repaired = err == ERR_OK && storage_is_repaired(storage);
+	storage_close(storage);
+	if (err != ERR_OK)
+		log_mistake(LOG_ERR, "%s", reason);
+	if (err != ERR_OK || is_repaired)
+		return DAEMON_FAILED;
+	printf("%s is sound: keys %zu, tombstones %zu, members %zu\n",
+		conf->storage.path, rows[KEPT_KEY], rows[KEPT_TOMBSTONE],
+		rows[KEPT_MEMBER]);
+	return DAEMON_STOPPED;
+}

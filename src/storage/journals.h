@@ -1,0 +1,105 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/buffer.h"
+#include "base/err.h"
+#include "storage/folder.h"
+#include "storage/journal.h"
+#include "storage/journal_reader.h"
+#include "storage/storage.h"
+
+/*
+ * The journal files of a state directory, and the order of writes and renames that
+ * replaces them safely.
+ *
+ * Every rewrite begins in JOURNAL_TEMPORARY_FILE, which a start never reads.
+ *
+ * A compaction renames that to JOURNAL_NEW_FILE after its first commit. Until it ends,
+ * the rows of both JOURNAL_FILE and JOURNAL_NEW_FILE count, so commits stay durable.
+ *
+ * A rebuild does not rely on the existing files, and nothing in it is durable before
+ * its end. It replaces JOURNAL_NEW_FILE first, if there is one: a complete file of that
+ * name supersedes JOURNAL_FILE.
+ */
+#define JOURNAL_FILE "state.journal"
+#define JOURNAL_NEW_FILE JOURNAL_FILE ".new"
+#define JOURNAL_TEMPORARY_FILE JOURNAL_FILE ".tmp"
+
+#define JOURNALS_WARNING_MAX 4
+
+enum journals_stage {
+	JOURNALS_LOST, /* only a rebuild can follow */
+	JOURNALS_REBUILDING,
+	JOURNALS_APPENDING,
+	JOURNALS_BEGINNING_COMPACTION,
+	JOURNALS_COMPACTING,
+};
+
+struct journals {
+	struct folder folder;
+	char *path;
+	char *new_path;
+	char *temporary_path;
+
+	/* Until journals_end_reading(). */
+	struct journal_reader readers[2];
+	char warnings[JOURNALS_WARNING_MAX][STORAGE_REASON_SIZE];
+	size_t warning_count;
+
+	enum journals_stage stage;
+	struct journal journal; /* that gets the next commit */
+	bool was_closed;        /* the directory could not be opened at the start */
+	bool is_folder_flushed; /* since the start */
+	bool is_importing; /* the rows are from the database, which has no receipt yet
+			    */
+	uint64_t import_fingerprint;
+};
+
+void journals_init(struct journals *journals, const char *folder);
+void journals_fini(struct journals *journals);
+
+/* Loads the readers, and changes nothing. The directory must be open. Warnings about a
+ * commit that is not complete are left out if a daemon `may_be_running`. Returns the
+ * errors of journal_load() and import_load(), with a reason. */
+MUST_CHECK enum err journals_load(struct journals *journals, bool may_be_running,
+	char reason[STORAGE_REASON_SIZE]);
+
+/* See storage_check_access(). */
+MUST_CHECK enum err journals_check_access(
+	const struct journals *journals, char reason[STORAGE_REASON_SIZE]);
+
+/* Locks the directory, loads the readers and sets the stage; see storage_open(). */
+MUST_CHECK enum err journals_open(
+	struct journals *journals, char reason[STORAGE_REASON_SIZE]);
+
+/* Returns ERR_MALFORMED, with a reason, if rows could not be read after the check. */
+MUST_CHECK enum err journals_check_reading(
+	const struct journals *journals, char reason[STORAGE_REASON_SIZE]);
+
+void journals_end_reading(struct journals *journals);
+
+/*
+ * The functions below return ERR_NOT_FOUND if somebody has removed or replaced the
+ * file, and other errors if the disk fails; each with a reason. The call can be
+ * repeated, unless the stage has become JOURNALS_LOST.
+ */
+
+/* Begins a rebuild or a compaction, unless one is under way. */
+MUST_CHECK enum err journals_begin_rewrite(
+	struct journals *journals, char reason[STORAGE_REASON_SIZE]);
+
+MUST_CHECK enum err journals_commit(struct journals *journals,
+	const struct buffer *rows, const struct commit *commit,
+	char reason[STORAGE_REASON_SIZE]);
+
+/* Flushes the journal and verifies its checksums, between rewrites. Returns
+ * ERR_MALFORMED, and the stage becomes JOURNALS_LOST, if it is damaged. */
+MUST_CHECK enum err journals_scrub(
+	struct journals *journals, char reason[STORAGE_REASON_SIZE]);
+
+/* Whether all commits so far would survive a power cut. */
+bool journals_are_durable(const struct journals *journals);
