@@ -13,6 +13,7 @@ libdaemon_la_SOURCES = \
 	src/daemon/cluster_switch.c src/daemon/cluster_switch.h \
 	src/daemon/contact.c src/daemon/contact.h \
 	src/daemon/daemon.c src/daemon/daemon.h src/daemon/daemon_parts.h \
+	src/daemon/daemon_user.c src/daemon/daemon_user.h \
 	src/daemon/descriptors.c src/daemon/descriptors.h \
 	src/daemon/driver.c src/daemon/driver.h \
 	src/daemon/drops.c src/daemon/drops.h \

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include <event2/event.h>
+#include <sodium.h>
 
 #include "base/address.h"
 #include "base/clock.h"
@@ -166,9 +167,12 @@ on_checked(void *context)
 {
 	struct daemon *daemon = context;
 	const struct reload_report *report = &daemon->reload.report;
-	enum accept_restart restart = accept_on_checked(daemon->acceptor);
 	bool is_wanted = daemon->reload_is_wanted;
+	enum accept_restart restart;
 
+	if (is_wanted)
+		reload_require_key_file(&daemon->reload, &daemon->keys);
+	restart = accept_on_checked(daemon->acceptor);
 	daemon->reload_is_wanted = false;
 	daemon->is_switching = restart != ACCEPT_RESTART_NONE;
 	daemon->is_new_node = restart == ACCEPT_RESTART_NEW_NODE;
@@ -365,6 +369,18 @@ new_base(void)
 }
 
 static enum err
+open_keys(struct daemon *daemon)
+{
+	const struct persistence *persistence = &daemon->driver.persistence;
+	char *fallback = handover_keys(&daemon->handover);
+	enum err err = keys_open(&daemon->keys, daemon->conf,
+		persistence->storage != NULL ? persistence->path : NULL, fallback);
+
+	sodium_free(fallback);
+	return err;
+}
+
+static enum err
 start(struct daemon *daemon)
 {
 	enum err err;
@@ -375,10 +391,7 @@ start(struct daemon *daemon)
 	err = persistence_open(&daemon->driver.persistence, daemon->conf,
 		driver_update_time(&daemon->driver));
 	if (err == ERR_OK)
-		err = keys_open(&daemon->keys, daemon->conf,
-			daemon->driver.persistence.storage != NULL
-				? daemon->driver.persistence.path
-				: NULL);
+		err = open_keys(daemon);
 	if (daemon->handover.start != 0) {
 		daemon->driver.persistence.identity.start = daemon->handover.start;
 		daemon->driver.packet_number = daemon->handover.packet_number;
@@ -415,7 +428,8 @@ stop(struct daemon *daemon)
 		next->packet_number = driver_packet_number(&daemon->driver);
 	}
 	if (daemon->hands_over)
-		handover_give(next, daemon->is_switching ? NULL : daemon->conf);
+		handover_give(next, daemon->is_switching ? NULL : daemon->conf,
+			daemon->keys.keyring);
 	complete = persistence_close(
 		&daemon->driver.persistence, driver_update_time(&daemon->driver));
 	driver_close(&daemon->driver);

@@ -8,11 +8,15 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <syslog.h>
 #include <unistd.h>
 
+#include <sodium.h>
+
 #include "conf/conf.h"
 #include "conf/keys.h"
+#include "daemon/key_file.h"
 #include "daemon/log.h"
 
 #define VARIABLE "RUMORD_HANDOVER"
@@ -44,11 +48,26 @@ write_conf(const struct conf *conf)
 	return fd;
 }
 
+/* They share the file of the configuration, which every release closes. */
+static void
+append_keys(int fd, const struct keyring *keyring)
+{
+	char *text = key_file_text(keyring, NULL);
+
+	if (write(fd, "\n", 1) != 1 || write(fd, text, strlen(text)) < 0)
+		log_message(
+			LOG_WARNING, "cannot hand over the keys: %s", strerror(errno));
+	sodium_free(text);
+}
+
 void
-handover_give(struct handover *handover, const struct conf *conf)
+handover_give(struct handover *handover, const struct conf *conf,
+	const struct keyring *keyring)
 {
 	handover->program = conf != NULL ? open("/proc/self/exe", O_RDONLY) : -1;
 	handover->conf = conf != NULL ? write_conf(conf) : -1;
+	if (handover->conf >= 0 && keyring != NULL)
+		append_keys(handover->conf, keyring);
 	put(handover);
 }
 
@@ -91,25 +110,58 @@ handover_take(void)
 	return handover;
 }
 
+/* Returns the text of the file for sodium_free(), or NULL. */
+static char *
+read_text(const struct handover *handover)
+{
+	struct stat status;
+	char *text;
+
+	if (!handover->is_return || fstat(handover->conf, &status) != 0 ||
+		sodium_init() < 0)
+		return NULL;
+	text = sodium_malloc((size_t)status.st_size + 1);
+	if (text == NULL)
+		return NULL;
+	text[status.st_size] = '\0';
+	if (pread(handover->conf, text, (size_t)status.st_size, 0) != status.st_size)
+		text[0] = '\0';
+	return text;
+}
+
+/* Takes the next line of the configuration; NULL at its end. */
+static const char *
+next_setting(char **rest)
+{
+	const char *line = strsep(rest, "\n");
+
+	return line != NULL && line[0] != '\0' ? line : NULL;
+}
+
 void
 handover_read(const struct handover *handover, struct conf *conf)
 {
-	char path[32];
-	char *line = NULL;
-	size_t size = 0;
-	ssize_t len;
-	FILE *file;
+	char *text = read_text(handover);
+	char *rest = text;
 
-	snprintf(path, sizeof(path), "/proc/self/fd/%d", handover->conf);
-	file = fopen(path, "re");
-	if (file == NULL)
-		return;
-	while ((len = getline(&line, &size, file)) > 0) {
-		line[len - 1] = '\0';
+	for (const char *line; (line = next_setting(&rest)) != NULL;)
 		conf_set(conf, line);
+	sodium_free(text);
+}
+
+char *
+handover_keys(const struct handover *handover)
+{
+	char *text = read_text(handover);
+	char *rest = text;
+
+	while (next_setting(&rest) != NULL)
+		;
+	if (rest == NULL) {
+		sodium_free(text);
+		return NULL;
 	}
-	free(line);
-	fclose(file);
+	return memmove(text, rest, strlen(rest) + 1);
 }
 
 /* --- the end --- */

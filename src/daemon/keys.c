@@ -137,7 +137,8 @@ make_first(struct keys *keys, char *reason)
 }
 
 enum err
-keys_open(struct keys *keys, const struct conf *conf, const char *folder)
+keys_open(struct keys *keys, const struct conf *conf, const char *folder,
+	const char *fallback)
 {
 	char reason[STORAGE_REASON_SIZE];
 	enum err err;
@@ -165,6 +166,14 @@ keys_open(struct keys *keys, const struct conf *conf, const char *folder)
 	err = keys_read_file(keys, geteuid(), reason);
 	if (err == ERR_OK && reason[0] != '\0')
 		log_message(LOG_WARNING, "%s", reason);
+	if (err != ERR_OK && fallback != NULL) {
+		log_message(LOG_ERR, "cannot use %s; continuing with the previous keys",
+			keys->path);
+		keyring_free(keys->keyring);
+		keys->keyring = keyring_new(conf->settings.cluster);
+		err = key_file_parse(fallback, keys->path, keys->keyring, reason);
+		keyring_keep(keys->keyring);
+	}
 	if (err == ERR_NOT_FOUND)
 		err = make_first(keys, reason);
 	if (err != ERR_OK)

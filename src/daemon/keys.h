@@ -54,9 +54,10 @@ struct keys {
 
 /* Reads the keys. If there is no file the first key is made. `folder` is that of the
  * state, or NULL. Returns ERR_INVALID if the file is wrong, or another error if it
- * cannot be read, with a message in the log. */
-MUST_CHECK enum err keys_open(
-	struct keys *keys, const struct conf *conf, const char *folder);
+ * cannot be read, with a message in the log. `fallback` is NULL, or the text of a key
+ * file to use in these cases and for a missing file. */
+MUST_CHECK enum err keys_open(struct keys *keys, const struct conf *conf,
+	const char *folder, const char *fallback);
 
 /* Verifies what keys_open() needs at the next start, and changes nothing. `state_dir`
  * is NULL if no state is kept. Returns ERR_OK if the start would succeed, also by

@@ -25,6 +25,7 @@
 #include "conf/keys.h"
 #include "control/control.h"
 #include "daemon/driver.h"
+#include "daemon/keys.h"
 #include "daemon/log.h"
 #include "daemon/persistence.h"
 #include "gossip/request.h"
@@ -221,6 +222,30 @@ decide(struct reload *reload, int status)
 			WEXITSTATUS(status));
 }
 
+void
+reload_require_key_file(struct reload *reload, const struct keys *keys)
+{
+	struct reload_report *report = &reload->report;
+	struct conf conf = *keys->conf;
+	struct keys next = {.conf = &conf, .folder = keys->folder};
+
+	if (report->result != ERR_OK || keys->keyring == NULL ||
+		reload_changes(reload, "security.insecure"))
+		return;
+	for (size_t i = 0; i < report->change_count; i++)
+		if (strcmp(report->changes[i].key, "security.key_file") == 0)
+			conf.security.key_file = report->changes[i].after;
+	keys_find_file(&next);
+	if (next.path != NULL && access(next.path, F_OK) != 0)
+		refuse(report,
+			"there is no key file %s, and a new key would cut this host "
+			"off "
+			"from its cluster; restore the file, or restart rumord to "
+			"generate one",
+			next.path);
+	free(next.path);
+}
+
 /* --- the child process --- */
 
 static void
@@ -326,13 +351,14 @@ reload_turn(struct reload *reload)
 	reload->awaits_disk = false;
 	reload->output = memfd_create("configuration", MFD_CLOEXEC);
 	reload->mistakes = memfd_create("mistakes", MFD_CLOEXEC);
+	error = reload->output < 0 || reload->mistakes < 0 ? errno : 0;
 	pid1_pause_reaping();
 	reload->ended = event_new(reload->driver->base, SIGCHLD, EV_SIGNAL | EV_PERSIST,
 		on_ended, reload);
 	reload->late = evtimer_new(reload->driver->base, on_late, reload);
 	event_add(reload->ended, NULL);
 	event_add(reload->late, &check_time);
-	error = spawn(reload);
+	error = error != 0 ? error : spawn(reload);
 	if (error == 0)
 		return;
 	refuse(&reload->report, "cannot run %s: %s", reload->argv[0], strerror(error));

@@ -8,6 +8,7 @@
 
 struct driver;
 struct event;
+struct keys;
 
 /*
  * Finds out whether the daemon can start again in place. First the state is flushed,
@@ -38,6 +39,10 @@ void reload_check(struct reload *reload);
 
 /* To be called in each turn of the event loop, after persistence_turn(). */
 void reload_turn(struct reload *reload);
+
+/* Refuses a reload that has passed the check if it would generate a new cluster key in
+ * place of `keys`, which would cut this host off. */
+void reload_require_key_file(struct reload *reload, const struct keys *keys);
 
 /* Returns whether a key that begins like this has another value than before. */
 bool reload_changes(const struct reload *reload, const char *prefix);

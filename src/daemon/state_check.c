@@ -2,18 +2,17 @@
 #include "daemon/state_check.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <libgen.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/stat.h>
 #include <syslog.h>
 #include <unistd.h>
 
 #include "base/err.h"
 #include "base/kept.h"
 #include "base/mem.h"
+#include "daemon/daemon_user.h"
 #include "daemon/keys.h"
 #include "daemon/log.h"
 #include "daemon/own_rows.h"
@@ -65,14 +64,6 @@ check_journals(const struct conf *conf, char reason[STORAGE_REASON_SIZE])
 	return err;
 }
 
-static bool
-owns(const char *path)
-{
-	struct stat status;
-
-	return stat(path, &status) == 0 && status.st_uid == geteuid();
-}
-
 static void
 warn_denied(const char *what)
 {
@@ -85,13 +76,16 @@ state_check_start(const struct conf *conf)
 {
 	const char *path = persistence_is_kept(conf) ? conf->storage.path : NULL;
 	char reason[STORAGE_REASON_SIZE];
+	struct daemon_user user;
 	enum err state_err;
 	enum err key_err;
 
 	/* The notices of a start do not apply. */
 	log_set_level(LOG_WARNING);
+	daemon_user_enter(&user, path, NULL);
 	state_err = path != NULL ? check_journals(conf, reason) : ERR_OK;
-	if (state_err == ERR_DENIED && !owns(path)) {
+	daemon_user_leave(&user);
+	if (state_err == ERR_DENIED && !user.is_current) {
 		warn_denied("the state");
 		state_err = ERR_OK;
 	}

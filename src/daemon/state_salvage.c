@@ -9,6 +9,7 @@
 
 #include "base/err.h"
 #include "base/kept.h"
+#include "base/printable.h"
 #include "daemon/log.h"
 #include "daemon/own_rows.h"
 #include "daemon/persistence.h"
@@ -34,19 +35,14 @@ print_gap(const struct salvage_gap *gap)
 		gap->was_flushed ? "" : ", which were not known to be flushed");
 }
 
-/* Anything but printable ASCII is escaped, as the key may be damaged. */
 static void
 print_row(const struct row *row)
 {
-	if (row->table != KEPT_KEY || key_check(row->key) != ERR_OK)
-		return;
-	printf("    %s of ", row->removed ? "deletion" : "write");
-	for (size_t i = 0; i < row->key.len; i++) {
-		uint8_t byte = row->key.data[i];
+	char key[ROW_KEY_LEN_MAX * PRINTABLE_ESCAPE_SIZE];
 
-		printf(byte < 0x7f && byte != '\\' ? "%c" : "\\x%02x", byte);
-	}
-	printf("\n");
+	if (row->table == KEPT_KEY && key_check(row->key) == ERR_OK)
+		printf("    %s of %.*s\n", row->removed ? "deletion" : "write",
+			(int)printable_copy(key, sizeof(key), row->key), key);
 }
 
 enum daemon_exit

@@ -284,11 +284,11 @@ copy_table(MDB_cursor *cursor, enum kept table, const struct seal *seal,
 	uint64_t sum = seal->tables[table].sum;
 	bool is_old = seal->version == OLD_VERSION;
 	enum err err = ERR_OK;
-	struct buffer batch;
+	struct batches batch;
 	MDB_val key;
 	MDB_val value;
 
-	buffer_init(&batch, SIZE_MAX / 2);
+	batches_init(&batch);
 	while (err == ERR_OK && count > 0 &&
 		mdb_cursor_get(cursor, &key, &value, MDB_NEXT) == MDB_SUCCESS) {
 		struct reader reader =
@@ -311,10 +311,10 @@ copy_table(MDB_cursor *cursor, enum kept table, const struct seal *seal,
 			continue;
 		if (is_old)
 			err = import_renew(renewal, &row);
-		journal_put(&batch, &row);
-		if (err == ERR_OK && buffer_len(&batch) >= BATCH_SIZE) {
+		batches_put(&batch, &row);
+		if (err == ERR_OK && buffer_len(&batch.bytes) >= BATCH_SIZE) {
 			err = journal_append(journal, &batch, false);
-			buffer_clear(&batch);
+			batches_fini(&batch);
 		}
 	}
 	if (err == ERR_OK && (count != 0 || sum != 0))
@@ -341,14 +341,14 @@ append_writers(struct renewal *renewal, struct journal *journal)
 		.key = bytes_of_string(OLD_WRITERS_KEY),
 		.value = buffer_bytes(&renewal->writers),
 	};
-	struct buffer batch;
+	struct batches batch;
 
 	if (row.value.len == 0)
 		return ERR_OK;
 	qsort(renewal->writers.data, row.value.len / OLD_WRITER_SIZE, OLD_WRITER_SIZE,
 		compare_writers);
-	buffer_init(&batch, SIZE_MAX / 2);
-	journal_put(&batch, &row);
+	batches_init(&batch);
+	batches_put(&batch, &row);
 	return journal_append(journal, &batch, false);
 }
 

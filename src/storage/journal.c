@@ -120,7 +120,49 @@ add_room(struct buffer *buffer, size_t size)
 }
 
 void
-journal_put(struct buffer *rows, const struct row *row)
+batches_init(struct batches *batches)
+{
+	*batches = (struct batches){0};
+	buffer_init(&batches->bytes, SIZE_MAX / 2);
+}
+
+void
+batches_fini(struct batches *batches)
+{
+	buffer_fini(&batches->bytes);
+	batches_init(batches);
+}
+
+static void
+begin_batch(struct batches *batches)
+{
+	batches->last_at = buffer_len(&batches->bytes);
+	memset(add_room(&batches->bytes, sizeof(struct batch_head)), 0,
+		sizeof(struct batch_head));
+}
+
+/* Adds the row to the head of the last batch, or of a new one if that is full. */
+static void
+count_row(struct batches *batches, const struct row_head *row)
+{
+	struct batch_head head;
+
+	if (buffer_len(&batches->bytes) == 0)
+		begin_batch(batches);
+	memcpy(&head, batches->bytes.data + batches->last_at, sizeof(head));
+	if (head.size > 0 && head.size + row_size(row) > BATCH_SIZE_MAX) {
+		head.tables |= BATCH_CONTINUES;
+		memcpy(batches->bytes.data + batches->last_at, &head, sizeof(head));
+		begin_batch(batches);
+		head = (struct batch_head){0};
+	}
+	head.size += (uint32_t)row_size(row);
+	head.tables |= 1U << row->table;
+	memcpy(batches->bytes.data + batches->last_at, &head, sizeof(head));
+}
+
+void
+batches_put(struct batches *batches, const struct row *row)
 {
 	const struct row_head head = {
 		.value_len = (uint32_t)row->value.len,
@@ -132,7 +174,8 @@ journal_put(struct buffer *rows, const struct row *row)
 
 	assert(row->key.len > 0 && row->key.len <= UINT16_MAX);
 	assert(row->value.len <= JOURNAL_VALUE_LEN_MAX);
-	room = add_room(rows, (size_t)row_size(&head));
+	count_row(batches, &head);
+	room = add_room(&batches->bytes, (size_t)row_size(&head));
 	memcpy(room, &head, sizeof(head));
 	memcpy(room + sizeof(head), row->key.data, row->key.len);
 	if (row->value.len > 0)
@@ -140,47 +183,23 @@ journal_put(struct buffer *rows, const struct row *row)
 			row->value.len);
 }
 
-/* Returns the head of the batch that begins at offset `from` of the rows. */
-static struct batch_head
-measure_batch(struct bytes rows, size_t from)
+/* Sets the checksums for the end of the journal, and returns the bytes. */
+static struct bytes
+add_sums(const struct journal *journal, struct batches *batches)
 {
-	struct batch_head batch = {0};
+	struct batch_head head;
 
-	while (from + batch.size < rows.len) {
-		struct row_head row;
+	if (buffer_len(&batches->bytes) == 0)
+		begin_batch(batches);
+	for (size_t at = 0; at <= batches->last_at; at += sizeof(head) + head.size) {
+		uint8_t *batch = batches->bytes.data + at;
 
-		memcpy(&row, rows.data + from + batch.size, sizeof(row));
-		if (batch.size > 0 && batch.size + row_size(&row) > BATCH_SIZE_MAX) {
-			batch.tables |= BATCH_CONTINUES;
-			break;
-		}
-		batch.size += (uint32_t)row_size(&row);
-		batch.tables |= 1U << row.table;
-	}
-	return batch;
-}
-
-static void
-make_batches(const struct journal *journal, struct bytes rows, struct buffer *batches)
-{
-	size_t from = 0;
-
-	/* Two successive batches always have more than BATCH_SIZE_MAX bytes. */
-	buffer_reserve(batches, rows.len + (2 * rows.len / BATCH_SIZE_MAX + 2) *
-						   sizeof(struct batch_head));
-	do {
-		struct batch_head head = measure_batch(rows, from);
-		uint64_t at = journal->end + buffer_len(batches);
-		uint8_t *batch = add_room(batches, sizeof(head) + head.size);
-
-		memcpy(batch, &head, sizeof(head));
-		if (head.size > 0)
-			memcpy(batch + sizeof(head), rows.data + from, head.size);
-		head.sum = placed_sum(
-			journal->head.salt, at, batch, sizeof(head) + head.size);
+		memcpy(&head, batch, sizeof(head));
+		head.sum = placed_sum(journal->head.salt, journal->end + at, batch,
+			sizeof(head) + head.size);
 		memcpy(batch, &head.sum, sizeof(head.sum));
-		from += head.size;
-	} while (from < rows.len);
+	}
+	return buffer_bytes(&batches->bytes);
 }
 
 /* --- shadows --- */
@@ -332,19 +351,15 @@ append(struct journal *journal, int fd, struct bytes batches, bool flushes)
 /* The file is opened for each commit. This notices a file that was removed or replaced,
  * and works again after the disk was missing or read-only. */
 enum err
-journal_append(struct journal *journal, const struct buffer *rows, bool flushes)
+journal_append(struct journal *journal, struct batches *batches, bool flushes)
 {
 	int fd = open(journal->path, O_RDWR | O_CLOEXEC);
-	struct buffer batches;
 	enum err err;
 
 	assert(!journal->is_broken);
 	if (fd < 0)
 		return errno == ENOENT ? ERR_NOT_FOUND : ERR_IO;
-	buffer_init(&batches, SIZE_MAX / 2);
-	make_batches(journal, buffer_bytes(rows), &batches);
-	err = append(journal, fd, buffer_bytes(&batches), flushes);
-	buffer_fini(&batches);
+	err = append(journal, fd, add_sums(journal, batches), flushes);
 	close(fd);
 	return err;
 }

@@ -46,13 +46,21 @@ struct journal {
 /* Creates an empty file, or empties one. The journal must be closed. */
 MUST_CHECK enum err journal_create(struct journal *journal, const char *path);
 
-/* Adds the row to those of a commit, which begin as an empty buffer. */
-void journal_put(struct buffer *rows, const struct row *row);
+/* The rows of one commit, as the batches that they become. */
+struct batches {
+	struct buffer bytes;
+	size_t last_at; /* the offset of the last batch */
+};
+
+/* batches_fini() leaves them empty and ready for more rows. */
+void batches_init(struct batches *batches);
+void batches_fini(struct batches *batches);
+void batches_put(struct batches *batches, const struct row *row);
 
 /* Appends the rows as one commit, and flushes the file if `flushes`. Returns
  * ERR_NOT_FOUND if somebody has removed the file or replaced it. */
 MUST_CHECK enum err journal_append(
-	struct journal *journal, const struct buffer *rows, bool flushes);
+	struct journal *journal, struct batches *batches, bool flushes);
 
 /* Flushes the head, which otherwise reaches the disk with the next commit. */
 MUST_CHECK enum err journal_flush(struct journal *journal);

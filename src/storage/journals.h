@@ -5,7 +5,6 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "base/buffer.h"
 #include "base/err.h"
 #include "storage/folder.h"
 #include "storage/journal.h"
@@ -92,9 +91,8 @@ void journals_end_reading(struct journals *journals);
 MUST_CHECK enum err journals_begin_rewrite(
 	struct journals *journals, char reason[STORAGE_REASON_SIZE]);
 
-MUST_CHECK enum err journals_commit(struct journals *journals,
-	const struct buffer *rows, const struct commit *commit,
-	char reason[STORAGE_REASON_SIZE]);
+MUST_CHECK enum err journals_commit(struct journals *journals, struct batches *batches,
+	const struct commit *commit, char reason[STORAGE_REASON_SIZE]);
 
 /* Flushes the journal and verifies its checksums, between rewrites. Returns
  * ERR_MALFORMED, and the stage becomes JOURNALS_LOST, if it is damaged. */

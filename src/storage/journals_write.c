@@ -92,12 +92,15 @@ static enum err
 flush_old_journal(struct journals *journals, char reason[STORAGE_REASON_SIZE])
 {
 	const struct commit commit = {.flushes = true};
-	struct buffer none;
+	struct batches none;
+	enum err err;
 
 	if (journals->stage != JOURNALS_APPENDING || journals_are_durable(journals))
 		return ERR_OK;
-	buffer_init(&none, 0);
-	return journals_commit(journals, &none, &commit, reason);
+	batches_init(&none);
+	err = journals_commit(journals, &none, &commit, reason);
+	batches_fini(&none);
+	return err;
 }
 
 enum err
@@ -157,7 +160,7 @@ end_rewrite(struct journals *journals, char reason[STORAGE_REASON_SIZE])
 /* --- commits --- */
 
 enum err
-journals_commit(struct journals *journals, const struct buffer *rows,
+journals_commit(struct journals *journals, struct batches *batches,
 	const struct commit *commit, char reason[STORAGE_REASON_SIZE])
 {
 	bool ends = commit->ends_rewrite && journals->stage != JOURNALS_APPENDING;
@@ -170,7 +173,7 @@ journals_commit(struct journals *journals, const struct buffer *rows,
 		err = flush_folder(journals, reason);
 	if (err == ERR_OK) {
 		err = journal_append(
-			&journals->journal, rows, commit->flushes || begins || ends);
+			&journals->journal, batches, commit->flushes || begins || ends);
 		err = explain_write(journals, err, reason);
 	}
 	if (err != ERR_OK || (!begins && !ends))

@@ -141,7 +141,7 @@ give_to_owner(struct journals *journals, char reason[STORAGE_REASON_SIZE])
 }
 
 static enum err
-copy_table(struct journals *journals, enum kept table, struct buffer *rows,
+copy_table(struct journals *journals, enum kept table, struct batches *rows,
 	size_t *ret_count, char reason[STORAGE_REASON_SIZE])
 {
 	struct sorted_rows *sorted = sorted_rows_new(table, journals->readers);
@@ -151,12 +151,12 @@ copy_table(struct journals *journals, enum kept table, struct buffer *rows,
 
 	*ret_count = 0;
 	while (err == ERR_OK && sorted_rows_next(sorted, &row)) {
-		journal_put(rows, &row);
+		batches_put(rows, &row);
 		(*ret_count)++;
-		if (buffer_len(rows) < COMMIT_SIZE)
+		if (buffer_len(&rows->bytes) < COMMIT_SIZE)
 			continue;
 		err = journals_commit(journals, rows, &commit, reason);
-		buffer_clear(rows);
+		batches_fini(rows);
 	}
 	sorted_rows_free(sorted);
 	return err == ERR_OK ? journals_check_reading(journals, reason) : err;
@@ -169,9 +169,9 @@ rebuild(struct journals *journals, const struct row *if_lossy,
 	const struct journal_reader *readers = journals->readers;
 	const struct commit last = {.flushes = true, .ends_rewrite = true};
 	enum err err = journals_begin_rewrite(journals, reason);
-	struct buffer rows;
+	struct batches rows;
 
-	buffer_init(&rows, SIZE_MAX / 2);
+	batches_init(&rows);
 	if (err == ERR_OK)
 		err = give_to_owner(journals, reason);
 	for (int table = 0; table < KEPT_COUNT && err == ERR_OK; table++)
@@ -180,12 +180,12 @@ rebuild(struct journals *journals, const struct row *if_lossy,
 	result->is_lossy = !readers[0].journal.is_open || may_lack_rows(&readers[0]) ||
 			   may_lack_rows(&readers[1]);
 	if (result->is_lossy)
-		journal_put(&rows, if_lossy);
+		batches_put(&rows, if_lossy);
 	if (err == ERR_OK)
 		err = journals_commit(journals, &rows, &last, reason);
 	if (err != ERR_OK)
 		unlink(journals->temporary_path);
-	buffer_fini(&rows);
+	batches_fini(&rows);
 	return err;
 }
 

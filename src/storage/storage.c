@@ -47,7 +47,7 @@ struct storage {
 
 	/* Belongs to the thread while the state says `busy`, and to the caller
 	 * otherwise. */
-	struct buffer batch;
+	struct batches batch;
 	struct commit commit;
 	bool begins_rewrite;
 
@@ -81,7 +81,7 @@ storage_new(const char *folder)
 	if (storage->fd < 0)
 		abort();
 	journals_init(&storage->journals, folder);
-	buffer_init(&storage->batch, SIZE_MAX / 2);
+	batches_init(&storage->batch);
 	pthread_mutex_init(&storage->mutex, NULL);
 	pthread_condattr_init(&attributes);
 	pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
@@ -197,8 +197,8 @@ storage_is_repaired(const struct storage *storage)
 bool
 storage_put(struct storage *storage, const struct row *row)
 {
-	journal_put(&storage->batch, row);
-	return buffer_len(&storage->batch) < BATCH_SIZE;
+	batches_put(&storage->batch, row);
+	return buffer_len(&storage->batch.bytes) < BATCH_SIZE;
 }
 
 void
@@ -427,7 +427,7 @@ run(void *context)
 			       !(begins_rebuild && storage->begins_rewrite);
 
 		if (is_lost || (err == ERR_OK && !storage->state.is_scrubbing))
-			buffer_fini(&storage->batch);
+			batches_fini(&storage->batch);
 		publish(storage, err, is_lost, reason);
 	}
 	return NULL;
@@ -475,7 +475,7 @@ storage_close(struct storage *storage)
 		return;
 	end_reading(storage);
 	journals_fini(&storage->journals);
-	buffer_fini(&storage->batch);
+	batches_fini(&storage->batch);
 	pthread_cond_destroy(&storage->changed);
 	pthread_mutex_destroy(&storage->mutex);
 	close(storage->fd);

@@ -55,12 +55,12 @@ append_key(struct journal *journal, const char *key, const char *value)
 		.key = bytes_of_string(key),
 		.value = bytes_of_string(value != NULL ? value : ""),
 	};
-	struct buffer batch;
+	struct batches batch;
 
-	buffer_init(&batch, 4096);
-	journal_put(&batch, &row);
+	batches_init(&batch);
+	batches_put(&batch, &row);
 	ck_assert_int_eq(journal_append(journal, &batch, true), ERR_OK);
-	buffer_fini(&batch);
+	batches_fini(&batch);
 }
 
 /* Appends rows with the key "f" until the journal is longer than `size`. Their values
