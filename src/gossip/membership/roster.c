@@ -548,11 +548,14 @@ void
 roster_restore(struct roster *roster, struct now now)
 {
 	const struct record *own = NULL;
+	const struct record *next;
 
 	for (const struct record *record = first_record(roster); record != NULL;
-		record = store_following(record)) {
+		record = next) {
 		struct record_view view = record_view(roster->store, record);
 
+		/* A record about a former id of this node is replaced at once. */
+		next = store_following(record);
 		if (is_about_self(roster, &view))
 			own = record;
 		else
