@@ -38,9 +38,10 @@ load_rules_full_key(const struct load_rules *rules, struct bytes key,
 
 	size_t len = (size_t)snprintf(
 		space, LOAD_FULL_KEY_SIZE, "@%.*s/", NODE_NAME_LEN_MAX, rules->node);
+	struct bytes name = bytes_of(key.data + strlen(SELF), key.len - strlen(SELF));
 
-	memcpy(space + len, key.data + strlen(SELF), key.len - strlen(SELF));
-	return bytes_of(space, len + key.len - strlen(SELF));
+	memcpy(space + len, name.data, name.len);
+	return bytes_of(space, len + name.len);
 }
 
 /* Returns the NODE of "@NODE/NAME", or nothing if the key has another form. */
