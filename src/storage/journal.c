@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/bytes.h"
@@ -292,17 +291,32 @@ check_file(const struct journal *journal, int fd)
 {
 	struct journal_head head;
 	ssize_t len = pread(fd, &head, sizeof(head), 0);
-	struct stat opened;
-	struct stat known;
+	off_t size = lseek(fd, 0, SEEK_END);
 
-	if (len < 0 || fstat(fd, &opened) != 0 || fstat(journal->fd, &known) != 0)
+	if (len < 0 || size < 0)
 		return ERR_IO;
-	if (opened.st_ino != known.st_ino || opened.st_dev != known.st_dev ||
-		len < (ssize_t)sizeof(head) ||
+	if (len < (ssize_t)sizeof(head) ||
 		memcmp(&head, &journal->head, sizeof(head)) != 0 ||
-		(journal->end > FIRST_BATCH && (uint64_t)opened.st_size < journal->end))
+		(journal->end > FIRST_BATCH && (uint64_t)size < journal->end))
 		return ERR_NOT_FOUND;
 	return ERR_OK;
+}
+
+/* Returns ERR_NOT_FOUND if the batches went to an exact copy of the file, which is not
+ * the one that gets flushed. After fstat() each write would update the file's
+ * timestamp. */
+static enum err
+check_written(const struct journal *journal, struct bytes batches)
+{
+	struct batch_head head;
+	ssize_t len = pread(journal->fd, &head, sizeof(head), (off_t)journal->end);
+
+	if (len < 0)
+		return ERR_IO;
+	return len == (ssize_t)sizeof(head) &&
+			       memcmp(&head, batches.data, sizeof(head)) == 0
+		       ? ERR_OK
+		       : ERR_NOT_FOUND;
 }
 
 /* Moving the shadows together with a commit saves the next one a flush. */
@@ -338,6 +352,8 @@ append(struct journal *journal, int fd, struct bytes batches, bool flushes)
 		err = move_shadows(journal, fd, batches.len);
 	if (err == ERR_OK)
 		err = write_at(fd, batches.data, batches.len, journal->end);
+	if (err == ERR_OK)
+		err = check_written(journal, batches);
 	shadow = shadow_after(journal, batches);
 	if (err == ERR_OK && flushes)
 		err = flush_commit(journal, fd, &shadow);

@@ -7,11 +7,23 @@
 #include "base/bytes.h"
 #include "base/hash.h"
 #include "base/mem.h"
-#include "base/table.h"
 #include "storage/file_window.h"
 #include "storage/journal_format.h"
 
 #define JOURNAL_COUNT 2
+
+/* So few rows, or keys with so long a common beginning, are compared as a whole. */
+#define PART_SORT_COUNT_MIN 16
+#define PART_SORT_DEPTH_MAX 128
+
+/* Late rows that repeat a key are dropped when they take half of the memory, and at
+ * least so much. A bit for each hash tells which rows may do so; an exact hash table
+ * would make a start a tenth slower. */
+#define REPEATED_SIZE_MIN ((size_t)1 << 20)
+#define SEEN_BITS ((size_t)1 << 23)
+
+/* How many late rows ahead of their turn are fetched into the cache. */
+#define PREFETCH_DISTANCE 8
 
 /* How much is read at once in a scan, and for a single row. */
 #define SCAN_SIZE ((size_t)64 << 10)
@@ -23,13 +35,19 @@ struct place {
 	uint8_t journal;
 };
 
-/* The last row with a key, if it came out of order. It replaces a row with the same key
- * that is in order, because that can only have come earlier. A small value is copied
- * during the scan, which saves a system call for each row. */
+/* A row that came out of order. It replaces a row with the same key that is in order,
+ * because that can only have come earlier. A small value is copied during the scan,
+ * which saves a system call for each row. */
 struct late_row {
 	struct place place;
-	uint16_t value_room; /* the value follows the key if it fits in so many bytes */
 	uint8_t key[];
+};
+
+/* Sorting by a part of the key that is at hand avoids a cache miss for each comparison.
+ */
+struct late_entry {
+	uint64_t part; /* 8 bytes of the key, as a big-endian number */
+	struct late_row *row;
 };
 
 /* A pass over all rows of the table, in the order of the files. */
@@ -48,12 +66,15 @@ struct sorted_rows {
 	enum kept table;
 	struct journal_reader *journals;
 	struct scan scan;
-	uint64_t ordered_left; /* rows in order that the scan has not reached */
-	bool has_ordered;      /* scan.ordered has yet to be returned */
-	void **late;           /* struct late_row, in key order from `late_next` on */
+	uint64_t ordered_left;   /* rows in order that the scan has not reached */
+	bool has_ordered;        /* scan.ordered has yet to be returned */
+	struct late_entry *late; /* in key order from `late_next` on */
 	size_t late_count;
 	size_t late_size;
 	size_t late_next;
+	size_t late_memory;
+	size_t repeated_memory; /* of late rows since the last sort that may repeat a
+				   key */
 	struct late_row *taken; /* the last one, which the caller may still use */
 	struct file_window lookups[JOURNAL_COUNT];
 };
@@ -205,15 +226,99 @@ late_key(const struct late_row *late)
 }
 
 static int
-compare_late(const void *a, const void *b)
+compare_keys(const void *a, const void *b)
 {
-	return bytes_compare(late_key(*(void *const *)a), late_key(*(void *const *)b));
+	const struct late_entry *one = a;
+	const struct late_entry *other = b;
+	const struct place *first = &one->row->place;
+	const struct place *second = &other->row->place;
+	int order = bytes_compare(late_key(one->row), late_key(other->row));
+
+	if (order == 0)
+		order = first->journal - second->journal;
+	return order != 0 ? order : (first->at > second->at) - (first->at < second->at);
+}
+
+static int
+compare_parts(const void *a, const void *b)
+{
+	const struct late_entry *one = a;
+	const struct late_entry *other = b;
+
+	return (one->part > other->part) - (one->part < other->part);
 }
 
 static bool
-has_value(const struct late_row *late)
+has_value(const struct place *place)
 {
-	return late->place.head.value_len <= late->value_room;
+	return place->head.value_len < LOOKUP_SIZE;
+}
+
+static size_t
+late_size(const struct place *place)
+{
+	return sizeof(struct late_row) + place->head.key_len +
+	       (has_value(place) ? place->head.value_len : 0);
+}
+
+/* Sorts rows by their whole keys. Frees each row that a later one replaces, and leaves
+ * NULL for it. */
+static void
+sort_whole(struct sorted_rows *sorted, struct late_entry *entries, size_t count)
+{
+	qsort(entries, count, sizeof(*entries), compare_keys);
+	for (size_t i = 0; i + 1 < count; i++) {
+		if (!bytes_equal(
+			    late_key(entries[i].row), late_key(entries[i + 1].row)))
+			continue;
+		sorted->late_memory -= late_size(&entries[i].row->place);
+		free(entries[i].row);
+		entries[i].row = NULL;
+	}
+}
+
+/* The same for rows whose keys have the same first `depth` bytes. */
+static void
+sort_parts(struct sorted_rows *sorted, struct late_entry *entries, size_t count,
+	size_t depth)
+{
+	bool is_sorted = true;
+
+	if (count < PART_SORT_COUNT_MIN || depth >= PART_SORT_DEPTH_MAX) {
+		sort_whole(sorted, entries, count);
+		return;
+	}
+	for (size_t i = 0; i < count; i++) {
+		struct bytes key = late_key(entries[i].row);
+		uint64_t part = 0;
+
+		for (size_t at = depth; at < depth + sizeof(part); at++)
+			part = part << 8 | (at < key.len ? key.data[at] : 0);
+		entries[i].part = part;
+		is_sorted &= i == 0 || entries[i - 1].part <= part;
+	}
+	if (!is_sorted)
+		qsort(entries, count, sizeof(*entries), compare_parts);
+	for (size_t from = 0, to = 1; from < count; from = to++) {
+		while (to < count && entries[to].part == entries[from].part)
+			to++;
+		if (to - from > 1)
+			sort_parts(sorted, entries + from, to - from,
+				depth + sizeof(uint64_t));
+	}
+}
+
+static void
+sort_late(struct sorted_rows *sorted)
+{
+	size_t count = sorted->late_count;
+
+	if (count > 0)
+		sort_parts(sorted, sorted->late, count, 0);
+	sorted->late_count = sorted->repeated_memory = 0;
+	for (size_t i = 0; i < count; i++)
+		if (sorted->late[i].row != NULL)
+			sorted->late[sorted->late_count++] = sorted->late[i];
 }
 
 /* Returns the key of the row, followed by its value; NULL after a read error. */
@@ -229,42 +334,46 @@ read_row(struct sorted_rows *sorted, struct file_window *window,
 }
 
 static void
-add_late(struct sorted_rows *sorted, struct table *by_hash, const struct place *place,
+add_late(struct sorted_rows *sorted, uint8_t *seen, const struct place *place,
 	const uint8_t *key)
 {
-	struct bytes bytes = bytes_of(key, place->head.key_len);
-	uint64_t hash = hash_bytes(bytes, sorted->journals[0].journal.head.salt);
+	uint64_t salt = sorted->journals[0].journal.head.salt;
+	size_t bit = (size_t)(hash_bytes(bytes_of(key, place->head.key_len), salt) %
+			      SEEN_BITS);
+	size_t size = late_size(place);
 	struct late_row *late;
 
-	/* A key whose hash is taken gets the next free one. */
-	while ((late = table_find(by_hash, hash)) != NULL &&
-		!bytes_equal(late_key(late), bytes))
-		hash++;
-	if (late == NULL) {
-		size_t room =
-			place->head.value_len < LOOKUP_SIZE ? place->head.value_len : 0;
-
-		late = mem_new(sizeof(*late) + bytes.len + room);
-		late->value_room = (uint16_t)room;
-		memcpy(late->key, key, bytes.len);
-		table_put(by_hash, hash, late);
-		sorted->late = mem_grow(sorted->late, sorted->late_count,
-			&sorted->late_size, sizeof(*sorted->late));
-		sorted->late[sorted->late_count++] = late;
-	}
-	late->place = *place;
-	if (!has_value(late))
+	if (has_value(place))
+		key = read_row(sorted, &sorted->scan.window, place);
+	if (key == NULL)
 		return;
-	key = read_row(sorted, &sorted->scan.window, place);
-	if (key != NULL)
-		memcpy(late->key, key, bytes.len + place->head.value_len);
+	late = mem_resize(NULL, size, 1);
+	late->place = *place;
+	memcpy(late->key, key, size - sizeof(*late));
+	sorted->late = mem_grow(sorted->late, sorted->late_count, &sorted->late_size,
+		sizeof(*sorted->late));
+	sorted->late[sorted->late_count++].row = late;
+	sorted->late_memory += size;
+	if ((seen[bit / 8] & 1U << bit % 8) != 0)
+		sorted->repeated_memory += size;
+	seen[bit / 8] |= (uint8_t)(1U << bit % 8);
+	if (sorted->repeated_memory > REPEATED_SIZE_MIN &&
+		sorted->repeated_memory > sorted->late_memory / 2)
+		sort_late(sorted);
 }
 
 static const struct late_row *
 take_late(struct sorted_rows *sorted)
 {
 	free(sorted->taken);
-	sorted->taken = sorted->late[sorted->late_next++];
+	if (sorted->late_next + PREFETCH_DISTANCE < sorted->late_count) {
+		const char *ahead =
+			(void *)sorted->late[sorted->late_next + PREFETCH_DISTANCE].row;
+
+		for (size_t line = 0; line < 4; line++)
+			__builtin_prefetch(ahead + line * 64);
+	}
+	sorted->taken = sorted->late[sorted->late_next++].row;
 	return sorted->taken;
 }
 
@@ -274,7 +383,7 @@ struct sorted_rows *
 sorted_rows_new(enum kept table, struct journal_reader journals[2])
 {
 	struct sorted_rows *sorted = mem_new(sizeof(*sorted));
-	struct table by_hash = {0};
+	uint8_t *seen = mem_new(SEEN_BITS / 8);
 	struct place place;
 	const uint8_t *key;
 
@@ -287,11 +396,9 @@ sorted_rows_new(enum kept table, struct journal_reader journals[2])
 		if (take_if_ordered(&sorted->scan, &place, key))
 			sorted->ordered_left++;
 		else
-			add_late(sorted, &by_hash, &place, key);
-	table_fini(&by_hash);
-	if (sorted->late_count > 0)
-		qsort(sorted->late, sorted->late_count, sizeof(*sorted->late),
-			compare_late);
+			add_late(sorted, seen, &place, key);
+	free(seen);
+	sort_late(sorted);
 	scan_begin(sorted);
 	return sorted;
 }
@@ -331,7 +438,7 @@ static const uint8_t *
 take_lowest(struct sorted_rows *sorted, struct place *ret_place)
 {
 	const struct late_row *late = sorted->late_next < sorted->late_count
-					      ? sorted->late[sorted->late_next]
+					      ? sorted->late[sorted->late_next].row
 					      : NULL;
 	int order = 1;
 
@@ -350,9 +457,10 @@ take_lowest(struct sorted_rows *sorted, struct place *ret_place)
 	}
 	late = take_late(sorted);
 	*ret_place = late->place;
-	return has_value(late) ? late->key
-			       : read_row(sorted, &sorted->lookups[ret_place->journal],
-					 ret_place);
+	return has_value(&late->place)
+		       ? late->key
+		       : read_row(sorted, &sorted->lookups[ret_place->journal],
+				 ret_place);
 }
 
 bool

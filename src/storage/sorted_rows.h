@@ -6,9 +6,9 @@
 
 /*
  * The current rows of one table, in key order. A rewrite puts the rows into a journal
- * in this order, so most are read straight from the file. Only the keys of rows that
- * were appended out of order are held in memory, each once and until it has been
- * returned.
+ * in this order, so most are read straight from the file. Only rows that were
+ * appended out of order are held in memory, without large values, until they have been
+ * returned. Replaced ones take at most as much again.
  */
 struct sorted_rows;
 

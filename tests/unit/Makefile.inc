@@ -671,7 +671,7 @@ tests_unit_test_storage_faults_LDADD = $(UNIT_STORAGE_LIBS)
 tests_unit_test_storage_kill_SOURCES = tests/unit/test_storage_kill.c $(STORAGE_FOLDER)
 tests_unit_test_storage_kill_LDADD = $(UNIT_STORAGE_LIBS)
 FAULTY_DISK = tests/unit/faulty_disk.c tests/unit/faulty_disk.h $(STORAGE_FOLDER)
-FAULTY_DISK_FLAGS = $(AM_LDFLAGS) \
+FAULTY_DISK_FLAGS = $(AM_LDFLAGS) -Wl,--wrap=pread,--wrap=pread64 \
 	-Wl,--wrap=pwrite,--wrap=pwrite64,--wrap=fsync,--wrap=fdatasync,--wrap=rename
 tests_unit_test_storage_power_SOURCES = tests/unit/test_storage_power.c $(FAULTY_DISK)
 tests_unit_test_storage_power_LDADD = $(UNIT_STORAGE_LIBS)

@@ -49,6 +49,8 @@ static struct {
 	bool (*before)(void);
 	bool is_on;
 	bool is_frozen;
+	ino_t bad_inode;
+	off_t bad_at;
 	struct prng prng;
 	struct file *files[FILE_MAX];
 	size_t file_count;
@@ -219,6 +221,16 @@ faulty_disk_freeze(bool is_frozen)
 	disk.is_frozen = is_frozen;
 }
 
+void
+faulty_disk_break_block(const char *path, uint64_t at)
+{
+	struct stat status;
+
+	require(stat(path, &status) == 0);
+	disk.bad_inode = status.st_ino;
+	disk.bad_at = (off_t)(at - at % BLOCK);
+}
+
 static void
 cut_file(const struct file *file, const char *path)
 {
@@ -295,6 +307,8 @@ result_of(bool fails)
 // NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): the linker's
 ssize_t __wrap_pwrite(int fd, const void *data, size_t size, off_t at);
 ssize_t __wrap_pwrite64(int fd, const void *data, size_t size, off_t at);
+ssize_t __wrap_pread(int fd, void *data, size_t size, off_t at);
+ssize_t __wrap_pread64(int fd, void *data, size_t size, off_t at);
 int __wrap_fsync(int fd);
 int __wrap_fdatasync(int fd);
 int __wrap_rename(const char *from, const char *to);
@@ -325,6 +339,24 @@ ssize_t
 __wrap_pwrite64(int fd, const void *data, size_t size, off_t at)
 {
 	return __wrap_pwrite(fd, data, size, at);
+}
+
+ssize_t
+__wrap_pread(int fd, void *data, size_t size, off_t at)
+{
+	struct stat status;
+
+	if (disk.bad_inode != 0 && at < disk.bad_at + BLOCK &&
+		at + (off_t)size > disk.bad_at && fstat(fd, &status) == 0 &&
+		status.st_ino == disk.bad_inode)
+		return result_of(true);
+	return preadv(fd, &(struct iovec){data, size}, 1, at);
+}
+
+ssize_t
+__wrap_pread64(int fd, void *data, size_t size, off_t at)
+{
+	return __wrap_pread(fd, data, size, at);
 }
 
 int

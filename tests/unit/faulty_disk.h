@@ -24,6 +24,9 @@ void faulty_disk_stop(void);
  * been killed before them. */
 void faulty_disk_freeze(bool is_frozen);
 
+/* Makes the block at this offset unreadable in the file, until faulty_disk_stop(). */
+void faulty_disk_break_block(const char *path, uint64_t at);
+
 /* Replaces the files of another directory by those that a power cut would leave now. */
 void faulty_disk_cut(const char *to_folder);
 

@@ -348,6 +348,30 @@ START_TEST(without_head_and_shadows_the_batches_are_found_by_their_form)
 }
 END_TEST
 
+/* A disk can answer for a torn sector with an error. */
+START_TEST(an_unreadable_head_or_last_block_costs_nothing)
+{
+	struct outcome outcome;
+
+	faulty_disk_break_block(
+		storage_path(&bench, names[0]), _i == 0 ? 0 : flushed_of(0));
+	outcome = inspect(&bench);
+	ck_assert(outcome.err == ERR_OK && outcome.is_reported && outcome.lost == 0);
+	faulty_disk_stop();
+}
+END_TEST
+
+START_TEST(another_unreadable_block_costs_the_batches_in_it)
+{
+	faulty_disk_break_block(
+		storage_path(&bench, names[0]), (uint64_t)2 * JOURNAL_BLOCK);
+	ck_assert_int_eq(inspect(&bench).err, ERR_MALFORMED);
+	ck_assert_int_eq(salvage_in(&bench), ERR_OK);
+	ck_assert_uint_eq(inspect(&bench).lost, 2 * BATCH_KEYS_MAX);
+	faulty_disk_stop();
+}
+END_TEST
+
 START_TEST(a_truncated_file_gives_its_whole_batches)
 {
 	files[0].len = FIRST_BATCH + 2 * 4096 + 500;
@@ -441,6 +465,9 @@ main(void)
 	tcase_add_loop_test(tcase, a_destroyed_head_is_restored_from_a_shadow, 0, 2);
 	tcase_add_loop_test(tcase,
 		without_head_and_shadows_the_batches_are_found_by_their_form, 0, 2);
+	tcase_add_loop_test(
+		tcase, an_unreadable_head_or_last_block_costs_nothing, 0, 2);
+	tcase_add_test(tcase, another_unreadable_block_costs_the_batches_in_it);
 	tcase_add_test(tcase, a_truncated_file_gives_its_whole_batches);
 	tcase_add_test(tcase, files_without_any_batch_are_left_alone);
 	tcase_add_test(tcase, a_sound_state_and_one_in_use_are_left_alone);

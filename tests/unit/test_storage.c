@@ -94,6 +94,44 @@ START_TEST(rows_are_visited_in_key_order)
 }
 END_TEST
 
+#define ODD_KEY_COUNT 900
+
+/* Keys that differ only after `shared` bytes, or only in how many NULs end them. */
+static struct bytes
+odd_key(uint8_t key[256], unsigned n, size_t shared)
+{
+	memset(key, 0, 256);
+	memset(key, 'x', shared);
+	key[shared] = (uint8_t)(n / 30 * 8);
+	return bytes_of(key, shared + 1 + n % 30);
+}
+
+START_TEST(keys_with_long_common_beginnings_are_sorted_and_the_last_row_wins)
+{
+	static const size_t shared[] = {0, 7, 21, 200};
+	uint32_t value[100] = {0};
+	uint8_t key[256];
+
+	open_storage(&bench);
+	/* Enough for replaced rows to be dropped several times on the way. */
+	for (value[0] = 0; value[0] < 10; value[0]++)
+		for (unsigned i = 0; i < ODD_KEY_COUNT; i++)
+			put_row(&bench, KEPT_KEY,
+				odd_key(key, i * 7 % ODD_KEY_COUNT, shared[_i]),
+				bytes_of(value, sizeof(value)));
+	close_storage(&bench);
+	open_storage(&bench);
+	ck_assert_uint_eq(bench.read.told, ODD_KEY_COUNT);
+	value[0]--;
+	for (unsigned n = 0; n < ODD_KEY_COUNT; n++) {
+		ck_assert(bytes_equal(
+			bench.read.rows[n].key, odd_key(key, n, shared[_i])));
+		ck_assert(bytes_equal(
+			bench.read.rows[n].value, bytes_of(value, sizeof(value))));
+	}
+}
+END_TEST
+
 /* As when a state of another cluster is not to be used. */
 START_TEST(whoever_starts_may_have_read_nothing_or_a_part)
 {
@@ -392,6 +430,9 @@ main(void)
 	tcase_add_test(tcase, rows_are_there_after_a_restart);
 	tcase_add_test(tcase, the_newest_change_of_a_row_wins);
 	tcase_add_test(tcase, rows_are_visited_in_key_order);
+	tcase_add_loop_test(tcase,
+		keys_with_long_common_beginnings_are_sorted_and_the_last_row_wins, 0,
+		4);
 	tcase_add_test(tcase, whoever_starts_may_have_read_nothing_or_a_part);
 	tcase_add_test(tcase, keys_and_values_have_all_lengths);
 	tcase_add_test(tcase, a_batch_is_as_much_as_should_be_written_together);

@@ -266,6 +266,23 @@ START_TEST(an_older_state_put_into_the_file_is_noticed_as_well)
 }
 END_TEST
 
+/* The flush would go to the file that it has replaced. */
+START_TEST(so_is_an_exact_copy_in_its_place)
+{
+	static uint8_t data[1 << 20];
+	size_t len;
+
+	open_storage(&bench);
+	flush_storage(&bench);
+	len = copy_state(data, sizeof(data), "r");
+	ck_assert_int_eq(unlink(storage_path(&bench, "state.journal")), 0);
+	copy_state(data, len, "w");
+	put_text(&bench, KEPT_KEY, "a", "1");
+	commit_storage(&bench);
+	ck_assert(wait_for_failures(&bench, 1).is_lost);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -283,5 +300,6 @@ main(void)
 	tcase_add_test(tcase, what_belongs_to_somebody_else_is_left_alone);
 	tcase_add_test(tcase, a_file_removed_while_in_use_is_lost_and_made_anew);
 	tcase_add_test(tcase, an_older_state_put_into_the_file_is_noticed_as_well);
+	tcase_add_test(tcase, so_is_an_exact_copy_in_its_place);
 	return run_suite(suite);
 }
