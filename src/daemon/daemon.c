@@ -575,6 +575,9 @@ daemon_main(int argc, char *argv[])
 		result = DAEMON_MISUSED;
 		break;
 	case OPTIONS_PRINTED:
+		if (reload_is_checking_upgrade())
+			result = state_check_start(conf);
+		break;
 	case OPTIONS_HELPED:
 		break;
 	}

@@ -6,7 +6,7 @@
 #include "base/bytes.h"
 #include "base/err.h"
 #include "base/kept.h"
-#include "gossip/types.h"
+#include "gossip/settings.h"
 #include "storage/storage.h"
 
 struct persistence;

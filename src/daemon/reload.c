@@ -41,6 +41,9 @@ static const struct timeval check_time = {.tv_sec = 10};
 
 #define LINE_SIZE 4096
 
+/* Of the file in memory that gets the output of the check, in every release. */
+#define OUTPUT_NAME "configuration"
+
 /* --- the report --- */
 
 static void
@@ -349,7 +352,7 @@ reload_turn(struct reload *reload)
 		persistence_is_securing(&reload->driver->persistence))
 		return;
 	reload->awaits_disk = false;
-	reload->output = memfd_create("configuration", MFD_CLOEXEC);
+	reload->output = memfd_create(OUTPUT_NAME, MFD_CLOEXEC);
 	reload->mistakes = memfd_create("mistakes", MFD_CLOEXEC);
 	error = reload->output < 0 || reload->mistakes < 0 ? errno : 0;
 	pid1_pause_reaping();
@@ -384,6 +387,16 @@ reload_fini(struct reload *reload)
 		kill(reload->child, SIGKILL);
 	forget_child(reload);
 	clear(&reload->report);
+}
+
+bool
+reload_is_checking_upgrade(void)
+{
+	static const char name[] = "/memfd:" OUTPUT_NAME " (deleted)";
+	char path[sizeof(name)];
+	ssize_t len = readlink("/proc/self/fd/1", path, sizeof(path));
+
+	return len == (ssize_t)strlen(name) && memcmp(path, name, strlen(name)) == 0;
 }
 
 void

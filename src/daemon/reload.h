@@ -49,6 +49,10 @@ bool reload_changes(const struct reload *reload, const char *prefix);
 
 void reload_fini(struct reload *reload);
 
+/* Whether this process is the check of a daemon of release 0.2 that reloads into this
+ * program. It passes --print-config alone. */
+bool reload_is_checking_upgrade(void);
+
 /* Starts the program again; returns only if that fails. An update may have replaced or
  * removed its file meanwhile. */
 void reload_program(char *argv[]);

@@ -27,21 +27,19 @@ print_warnings(const struct storage *storage)
 		log_mistake(LOG_WARNING, "%s", storage_warning(storage, i));
 }
 
-/* A start creates the state directory, but not its parent. */
-static enum err
-check_creatable(const char *path, char reason[STORAGE_REASON_SIZE])
+/* A start creates the state directory, but not its parent. That is no error: a service
+ * manager may create it, and configurations are also checked before an installation. */
+static void
+warn_of_missing_parent(const char *path)
 {
 	char *copy = mem_copy_string(path);
-	enum err err = ERR_OK;
 
-	if (access(dirname(copy), F_OK) != 0 && errno == ENOENT) {
-		explain(reason,
-			"cannot create the state directory %s: its parent is missing",
+	if (access(dirname(copy), F_OK) != 0 && errno == ENOENT)
+		log_mistake(LOG_WARNING,
+			"the parent of the state directory %s must be created before a "
+			"start",
 			path);
-		err = ERR_INVALID;
-	}
 	free(copy);
-	return err;
 }
 
 static enum err
@@ -51,8 +49,10 @@ check_journals(const struct conf *conf, char reason[STORAGE_REASON_SIZE])
 	enum err err =
 		storage_inspect(persistence.path, true, reason, &persistence.storage);
 
-	if (err == ERR_NOT_FOUND)
-		return check_creatable(persistence.path, reason);
+	if (err == ERR_NOT_FOUND) {
+		warn_of_missing_parent(persistence.path);
+		return ERR_OK;
+	}
 	if (err != ERR_OK)
 		return err;
 	print_warnings(persistence.storage);
@@ -91,6 +91,11 @@ state_check_start(const struct conf *conf)
 	}
 	if (state_err != ERR_OK)
 		log_mistake(LOG_ERR, "%s", reason);
+	if (state_err == ERR_MALFORMED)
+		log_mistake(LOG_ERR,
+			"if rumord is still running, `rumor reload` rewrites the "
+			"journal from memory (with version 0.2, move the file away "
+			"first)");
 	key_err = keys_check(conf, path);
 	if (key_err == ERR_DENIED)
 		warn_denied("the key file");

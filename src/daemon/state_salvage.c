@@ -13,8 +13,8 @@
 #include "daemon/log.h"
 #include "daemon/own_rows.h"
 #include "daemon/persistence.h"
+#include "gossip/settings.h"
 #include "gossip/state/key.h"
-#include "gossip/types.h"
 #include "storage/salvage.h"
 #include "storage/storage.h"
 

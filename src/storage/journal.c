@@ -4,6 +4,7 @@
 #include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <stddef.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
@@ -21,6 +22,11 @@
 /* So much may be added to a journal, and half of what it was when it was complete,
  * before it is long. With more a start would take longer. */
 #define ADDED_SIZE_MAX (UINT64_C(32) << 20)
+
+static_assert(sizeof(struct journal_head) == 48, "the head has no padding");
+static_assert(sizeof(struct batch_head) == 16, "a batch head has no padding");
+static_assert(sizeof(struct row_head) == 8, "a row head has no padding");
+static_assert(offsetof(struct shadow, copy) == 72, "a shadow has no padding");
 
 static enum err
 write_at(int fd, const void *data, size_t size, uint64_t at)

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
-#include <assert.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -72,11 +71,6 @@ struct shadow {
 
 #define SHADOW_ROOM ((size_t)2 * JOURNAL_BLOCK)
 #define SHADOW_PAIR_ROOM (2 * SHADOW_ROOM)
-
-static_assert(sizeof(struct journal_head) == 48, "the head has no padding");
-static_assert(sizeof(struct batch_head) == 16, "a batch head has no padding");
-static_assert(sizeof(struct row_head) == 8, "a row head has no padding");
-static_assert(offsetof(struct shadow, copy) == 72, "a shadow has no padding");
 
 static inline uint64_t
 block_start(uint64_t at)

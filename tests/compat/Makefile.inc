@@ -11,6 +11,7 @@ COMPAT_TESTS = \
 	tests/compat/import.test \
 	tests/compat/lost-state.test \
 	tests/compat/programs.test \
+	tests/compat/reload.test \
 	tests/compat/upgrade.test
 
 EXTRA_DIST += $(COMPAT_TESTS) tests/compat/README.md tests/compat/derive.sh \

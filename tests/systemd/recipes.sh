@@ -116,13 +116,25 @@ set_up()
 	check_cluster "web1 web2 web3"
 }
 
+# damage_journal HOST: in its first batch, which a large value keeps from being the last one
+damage_journal()
+{
+	on "$1" set --durable filler "$(printf %8192s x)"
+	on "$1" del --durable filler
+	in_host "$1" systemctl stop rumord
+	dd if=/dev/zero of="$(root_of "$1")$state/state.journal" bs=64 seek=64 count=1 \
+		conv=notrunc status=none
+	check "a damaged journal stops the daemon" exits 1 in_host "$1" systemctl start rumord
+}
+
 # On the first host, which has no seed other than itself.
 damaged_journal()
 {
 	start_mirror web1
-	in_host web1 systemctl stop rumord
-	dd if=/dev/zero of="$(root_of web1)$state/state.journal" bs=64 count=1 conv=notrunc status=none
-	check "a damaged journal stops the daemon" exits 1 in_host web1 systemctl start rumord
+	damage_journal web1
+	check "recipe: salvage the journal" recipe salvage-journal web3=web1
+	check "the host has the data when that recipe ends" has_data web1
+	damage_journal web1
 	check "recipe: restore the journal" recipe restore-journal web3=web1 web1=web2
 	check "the host has the data when the recipe ends" has_data web1
 	check_cluster "web1 web2 web3"
