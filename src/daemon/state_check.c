@@ -17,7 +17,6 @@
 #include "daemon/log.h"
 #include "daemon/own_rows.h"
 #include "daemon/persistence.h"
-#include "storage/folder.h"
 #include "storage/storage.h"
 
 static void
