@@ -12,7 +12,6 @@
 #include "cli/events.h"
 #include "cli/keys.h"
 #include "cli/load_parser.h"
-#include "cli/load_parser.h"
 #include "cli/output.h"
 #include "client/rumor.h"
 
@@ -222,11 +221,6 @@ candidates_write(const struct typed *typed, const char *placeholder, const char 
 
 			candidate_offer(typed, command->name, command->summary);
 		}
-		return;
-	}
-	if (strcmp(placeholder, "FORMAT") == 0) {
-		for (enum load_format format = 0; format < FORMAT_UNKNOWN; format++)
-			candidate_offer(typed, load_format_name(format), NULL);
 		return;
 	}
 	if (strcmp(placeholder, "ACTION") == 0) {
