@@ -30,7 +30,7 @@ is_folder(const struct load_item *item)
 }
 
 static bool
-take_entry(struct load_parser *parser, uint64_t line, const json_t *object)
+take_entry(struct load_parser *parser, uint64_t line, json_t *object)
 {
 	struct load_source *source = &parser->source;
 	const json_t *key = member(object, "key", "Key");
@@ -74,12 +74,7 @@ take_entry(struct load_parser *parser, uint64_t line, const json_t *object)
 static bool
 read_entry(struct load_parser *parser)
 {
-	uint64_t line = parser->source.line;
-	json_t *object = load_json_value(parser);
-	bool is_ok = object != NULL && take_entry(parser, line, object);
-
-	json_decref(object);
-	return is_ok;
+	return load_json_take(parser, take_entry);
 }
 
 bool

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
+#include <ctype.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
 #include "base/bytes.h"
 #include "base/mem.h"
@@ -31,48 +31,68 @@ static const char *const known_members[] = {"key", "value", "version", "origin",
 #define USE_BASE64 "use \"value_b64\" for base64"
 #define USE_DEL "load cannot delete a key; use rumor del"
 
-/* Members without which the key would be stored wrong. Both patterns match the start of
- * the text in any case; "" matches any value that is set. */
-static const struct {
-	const char *name;
-	const char *value;
+/* Members without which the key would be stored wrong. Only whole words match, because
+ * earlier versions accepted annotations such as "lease_holder". */
+static const struct misleading_member {
+	const char *names;
+	const char *values; /* NULL for any that is set */
+	bool is_lifetime;
 	const char *advice;
 } misleading_members[] = {
-	{"ttl", "", USE_TTL},
-	{"expir", "", USE_TTL},
-	{"lease", "", USE_TTL},
-	{"base64", "", USE_BASE64},
-	{"encoding", "base64", USE_BASE64},
-	{"encoding", "hex", USE_BASE64},
-	{"delete", "", USE_DEL},
-	{"op", "del", USE_DEL},
-	{"action", "del", USE_DEL},
-	{"verb", "del", USE_DEL},
+	{"ttl ttls ttlsec ttlsecs ttlseconds ttlms ttlmillis lease leaseid expire "
+	 "expires expiry expiration expireat expiresat expirein expiresin expiresms",
+		NULL, true, USE_TTL},
+	{"base64", NULL, false, USE_BASE64},
+	{"encoding", "base64 base64url hex", false, USE_BASE64},
+	{"delete deleted", NULL, false, USE_DEL},
+	{"op operation action verb", "del delete deleted deletetree deletecas", false,
+		USE_DEL},
 };
 
+/* Whether the text, in lower case and without "_" and "-", is one of the words. */
 static bool
-starts_with(const char *text, const char *start)
+is_one_of(const char *text, const char *words)
 {
-	return strncasecmp(text, start, strlen(start)) == 0;
+	for (; *words != '\0'; words += *words == ' ') {
+		const char *at = text + strspn(text, "_-");
+		const char *end = words + strcspn(words, " ");
+
+		for (; words < end && tolower((unsigned char)*at) == *words; words++)
+			at += 1 + strspn(at + 1, "_-");
+		if (words == end && *at == '\0')
+			return true;
+		words = end;
+	}
+	return false;
 }
 
 static bool
-check_member(struct load_source *source, uint64_t line, const char *name,
-	const json_t *value)
+misleads(const struct misleading_member *member, const json_t *object, const char *name)
 {
-	const char *text = json_is_string(value) ? json_string_value(value) : "";
+	if (member->is_lifetime &&
+		(load_json_is_set(json_object_get(object, "expires")) ||
+			load_json_is_set(json_object_get(object, "ttl_ms"))))
+		return false;
+	return is_one_of(name, member->names) &&
+	       load_json_is_set(json_object_get(object, name)) &&
+	       (member->values == NULL ||
+		       is_one_of(field_text(object, name), member->values));
+}
+
+static bool
+check_member(struct load_source *source, uint64_t line, const json_t *object,
+	const char *name)
+{
 	char warning[128];
 
 	for (size_t i = 0; i < COUNT(known_members); i++)
 		if (strcmp(name, known_members[i]) == 0)
 			return true;
-	if (strcmp(name, "cut") == 0 && load_json_is_set(value))
+	if (strcmp(name, "cut") == 0 && load_json_is_set(json_object_get(object, name)))
 		return load_source_fail(
 			source, line, "the value is truncated (\"cut\")");
 	for (size_t i = 0; i < COUNT(misleading_members); i++) {
-		if (starts_with(name, misleading_members[i].name) &&
-			starts_with(text, misleading_members[i].value) &&
-			load_json_is_set(value)) {
+		if (misleads(&misleading_members[i], object, name)) {
 			return load_source_fail(source, line,
 				"the member \"%.64s\" is not supported; %s", name,
 				misleading_members[i].advice);
@@ -96,7 +116,7 @@ check_members(struct load_source *source, uint64_t line, json_t *object)
 			source, line, "\"ephemeral\" is not true or false");
 	json_object_foreach(object, name, value)
 	{
-		if (!check_member(source, line, name, value))
+		if (!check_member(source, line, object, name))
 			return false;
 	}
 	return true;
@@ -242,12 +262,7 @@ take_object(struct load_parser *parser, uint64_t line, json_t *object)
 static bool
 read_object(struct load_parser *parser)
 {
-	uint64_t line = parser->source.line;
-	json_t *object = load_json_value(parser);
-	bool is_ok = object != NULL && take_object(parser, line, object);
-
-	json_decref(object);
-	return is_ok;
+	return load_json_take(parser, take_object);
 }
 
 bool

@@ -15,7 +15,7 @@
  */
 
 static bool
-take_kv(struct load_parser *parser, uint64_t line, const json_t *object)
+take_kv(struct load_parser *parser, uint64_t line, json_t *object)
 {
 	struct load_source *source = &parser->source;
 	const json_t *value = json_object_get(object, "value");
@@ -47,12 +47,7 @@ take_kv(struct load_parser *parser, uint64_t line, const json_t *object)
 static bool
 read_kv(struct load_parser *parser)
 {
-	uint64_t line = parser->source.line;
-	json_t *object = load_json_value(parser);
-	bool is_ok = object != NULL && take_kv(parser, line, object);
-
-	json_decref(object);
-	return is_ok;
+	return load_json_take(parser, take_kv);
 }
 
 static bool

@@ -32,10 +32,18 @@ is_space(int byte)
 int
 load_json_peek(struct load_source *source)
 {
+	uint64_t line = source->line;
+	uint64_t start = source->size;
+
 	for (;;) {
 		struct bytes bytes = load_source_bytes(source);
 		size_t len = 0;
 
+		/* Nothing is stored here, so no buffer ends an endless line. */
+		if (source->size - start >= LOAD_TEXT_SIZE_MAX) {
+			load_source_fail(source, line, "too much white space");
+			return EOF;
+		}
 		while (len < bytes.len && is_space(bytes.data[len]))
 			len++;
 		if (len > 0)
@@ -210,6 +218,18 @@ load_json_value(struct load_parser *parser)
 	if (value == NULL)
 		fail_syntax(parser, start, &error);
 	return value;
+}
+
+bool
+load_json_take(struct load_parser *parser,
+	bool (*take)(struct load_parser *, uint64_t line, json_t *))
+{
+	uint64_t line = parser->source.line;
+	json_t *value = load_json_value(parser);
+	bool is_ok = value != NULL && take(parser, line, value);
+
+	json_decref(value);
+	return is_ok;
 }
 
 /* --- arrays and objects --- */

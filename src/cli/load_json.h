@@ -21,6 +21,10 @@ int load_json_peek(struct load_source *source);
  * error. */
 json_t *load_json_value(struct load_parser *parser);
 
+/* Reads one value and lends it to `take`. Returns false after an error. */
+bool load_json_take(struct load_parser *parser,
+	bool (*take)(struct load_parser *, uint64_t line, json_t *));
+
 /* Steps into the array or object that is next if `*is_first`, which it clears, or else
  * past a comma. Returns false behind the bracket `close`, or after an error. */
 bool load_json_next(struct load_source *source, char close, bool *is_first);

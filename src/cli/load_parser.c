@@ -91,6 +91,8 @@ load_format_of(const json_t *object)
 		       : FORMAT_UNKNOWN;
 }
 
+#define NAME_END " \t\n=\"{[<,"
+
 /* Whether the first line that is not a comment begins with "NAME=". */
 static bool
 looks_like_env(const char *text)
@@ -99,12 +101,29 @@ looks_like_env(const char *text)
 		text += strcspn(text, "\n");
 		text += strspn(text, " \t\n");
 	}
-	if (strncmp(text, "export ", strlen("export ")) == 0)
-		text += strlen("export ");
 
-	size_t len = strcspn(text, " \t\n=\"{[<,");
+	size_t len = strcspn(text, NAME_END);
 
+	if (len == strlen("export") && strncmp(text, "export", len) == 0 &&
+		text[len] != '=') {
+		text += len + strspn(text + len, " \t");
+		len = strcspn(text, NAME_END);
+	}
 	return len > 0 && text[len + strspn(text + len, " \t")] == '=';
+}
+
+static bool
+has_inner_object(json_t *object)
+{
+	const char *name;
+	const json_t *member;
+
+	json_object_foreach(object, name, member)
+	{
+		if (json_is_object(member))
+			return true;
+	}
+	return false;
 }
 
 static enum load_format
@@ -119,6 +138,9 @@ format_of_start(const char *text)
 		JSON_DISABLE_EOF_CHECK | JSON_DECODE_INT_AS_REAL, NULL);
 	enum load_format format = load_format_of(first);
 
+	/* A nested object can have members named "key" and "value", too. */
+	if (format == FORMAT_DUMP && has_inner_object(first))
+		format = FORMAT_UNKNOWN;
 	/* An etcd export is a single object, usually longer than this text. */
 	if (first == NULL && !is_array && strstr(text, "\"kvs\":") != NULL &&
 		strstr(text, "\"create_revision\":") != NULL)

@@ -132,6 +132,18 @@ static const struct {
 		"1 a=1;2 a=1;1 ignoring the unknown member \"ttl\";"},
 	{FORMAT_DUMP, "{\"key\":\"a\",\"value\":\"1\",\"flags\":0}",
 		"1 a=1;1 ignoring the unknown member \"flags\";"},
+	{FORMAT_DUMP, "{\"key\":\"a\",\"value\":\"1\",\"lease_holder\":\"b\"}",
+		"1 a=1;1 ignoring the unknown member \"lease_holder\";"},
+	{FORMAT_DUMP, "{\"key\":\"a\",\"value\":\"1\",\"operator\":\"Delia\"}",
+		"1 a=1;1 ignoring the unknown member \"operator\";"},
+	{FORMAT_DUMP, "{\"key\":\"a\",\"value\":\"1\",\"action\":\"delegate\"}",
+		"1 a=1;1 ignoring the unknown member \"action\";"},
+	{FORMAT_DUMP,
+		"{\"key\":\"a\",\"value\":\"1\",\"ttl\":2,\"expires\":\"1970-01-01T00:"
+		"00:02Z\"}",
+		"1 a=1 until 2000;1 ignoring the unknown member \"ttl\";"},
+	{FORMAT_JSON, "{\"key\": \"a\",\"value\":\"1\",\"db\":{\"port\":2}}",
+		"1 key=a;1 value=1;1 db/port=2;"},
 	{FORMAT_CONSUL,
 		"[{\"key\":\"a\",\"flags\":0,\"value\":\"AP8=\"},\n{\"key\":\"b\","
 		"\"value\":null},\n{\"key\":\"c/\",\"flags\":0,\"value\":\"\"},"
@@ -297,6 +309,9 @@ static const struct {
 	{FORMAT_JSON,
 		"{\"header\":{\"member_id\":14593247367553392847,\"raft_term\":2}}", 1,
 		"--format etcd"},
+	{FORMAT_DUMP, "export\tA=1", 1, "--format env"},
+	{FORMAT_DUMP, "{\"key\":\"a\",\"value\":\"1\",\"ttlSeconds\":5}", 1,
+		"not supported"},
 	{FORMAT_JSON, "[1]", 1, "expected a JSON object"},
 	{FORMAT_JSON, "{\"a\":{\"b\":1}\n", 2, "cut short"},
 	{FORMAT_JSON, "{\"a\":1,}", 1, "trailing comma"},
@@ -387,6 +402,8 @@ static const struct {
 	{FORMAT_ENV, "A=1\nB='", "x", 2, "at most"},
 	{FORMAT_JSON, "{\"key\":\"a\",\"value\":\"", "x", 1, "omit --format"},
 	{FORMAT_ENV, "#", "x", 1, "at most"},
+	{FORMAT_DUMP, "[", " ", 1, "white space"},
+	{FORMAT_ENV, "", " ", 1, "white space"},
 	{FORMAT_ENV, "A=", " ", 1, "at most"},
 	{FORMAT_ENV, "A=", "''", 1, "at most"},
 };
