@@ -59,6 +59,18 @@ utf8_len(struct bytes bytes)
 	return len;
 }
 
+uint32_t
+utf8_code(struct bytes character)
+{
+	uint32_t code = character.data[0];
+
+	if (character.len > 1)
+		code &= 0x7fU >> character.len;
+	for (size_t i = 1; i < character.len; i++)
+		code = code << 6 | (character.data[i] & 0x3fU);
+	return code;
+}
+
 static bool
 is_ascii_word(const uint8_t *text)
 {

@@ -36,6 +36,10 @@ bool bytes_has_prefix(struct bytes bytes, struct bytes prefix);
  * is none. Surrogates, overlong forms and codes above U+10FFFF are not valid. */
 size_t utf8_len(struct bytes bytes);
 
+/* Returns the code point of one valid UTF-8 character, or the value of a single byte.
+ */
+uint32_t utf8_code(struct bytes character);
+
 bool bytes_is_utf8(struct bytes bytes);
 
 /* Returns whether there is a control character: a byte below 0x20, or 0x7f. */

@@ -22,16 +22,6 @@ static const struct {
 	{0x2066, 0x2069}, /* isolates */
 };
 
-static uint32_t
-code_point(const uint8_t *character, size_t len)
-{
-	uint32_t code = len == 1 ? character[0] : character[0] & (0x7fU >> len);
-
-	for (size_t i = 1; i < len; i++)
-		code = code << 6 | (character[i] & 0x3fU);
-	return code;
-}
-
 static bool
 is_safe(uint32_t code)
 {
@@ -50,7 +40,7 @@ safe_run_len(struct bytes text)
 		struct bytes rest = bytes_of(text.data + run_len, text.len - run_len);
 		size_t len = utf8_len(rest);
 
-		if (len == 0 || !is_safe(code_point(rest.data, len)))
+		if (len == 0 || !is_safe(utf8_code(bytes_of(rest.data, len))))
 			break;
 		run_len += len;
 	}
@@ -70,7 +60,7 @@ escape_first(struct bytes text, char escape[PRINTABLE_ESCAPE_SIZE])
 		snprintf(escape, PRINTABLE_ESCAPE_SIZE, "\\x%02x", first);
 	else
 		snprintf(escape, PRINTABLE_ESCAPE_SIZE, "\\u%04x",
-			(uint16_t)code_point(text.data, len));
+			(uint16_t)utf8_code(bytes_of(text.data, len)));
 	return len > 0 ? len : 1;
 }
 

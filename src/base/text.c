@@ -28,14 +28,7 @@ text_char_len(const char *at)
 static uint32_t
 code_at(const char *at)
 {
-	size_t len = text_char_len(at);
-	uint32_t code = (uint8_t)at[0];
-
-	if (len > 1)
-		code &= 0x7fu >> len;
-	for (size_t i = 1; i < len; i++)
-		code = code << 6 | ((uint8_t)at[i] & 0x3fu);
-	return code;
+	return *at != '\0' ? utf8_code(bytes_of(at, text_char_len(at))) : 0;
 }
 
 static bool
@@ -89,27 +82,6 @@ text_next_line(const char **at)
 	*at += line.len;
 	*at += text_line_end_len(*at);
 	return line;
-}
-
-void
-text_make_printable(char *string)
-{
-	const char *from = string;
-
-	while (*from != '\0') {
-		size_t len = text_char_len(from);
-		uint32_t code = code_at(from);
-
-		if (code < ' ' || is_between(code, 0x7f, 0x9f) ||
-			is_unicode_space(code) || (len == 1 && code >= 0x80)) {
-			*string++ = '?';
-		} else {
-			memmove(string, from, len);
-			string += len;
-		}
-		from += len;
-	}
-	*string = '\0';
 }
 
 /* --- decoding --- */

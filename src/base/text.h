@@ -57,6 +57,3 @@ size_t text_curly_quote_len(const char *at);
 
 /* Returns the line at `*at` without its line end, and advances to the next one. */
 struct bytes text_next_line(const char **at);
-
-/* Replaces control characters, invisible characters and invalid UTF-8 with "?". */
-void text_make_printable(char *string);

@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
 #include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "base/printable.h"
 #include "cli/command.h"
 #include "cli/daemon.h"
 #include "cli/invocation.h"
@@ -20,7 +23,11 @@ write_messages(const json_t *messages)
 
 	json_array_foreach(messages, i, message)
 	{
-		report_line("", json_string_value(message));
+		/* Unlike report(), this does not double the backslash of an escape. */
+		char *printable = printable_string(json_string_value(message));
+
+		fprintf(stderr, "%s\n", printable);
+		free(printable);
 	}
 }
 

@@ -19,16 +19,6 @@
 static bool progress_is_drawn;
 static uint64_t progress_time_ms; /* when it was last due */
 
-void
-report_line(const char *prefix, const char *text)
-{
-	char *escaped = escape_for_terminal(text);
-
-	report_progress_end();
-	fprintf(stderr, "%s%s\n", prefix, escaped);
-	free(escaped);
-}
-
 enum rumor_result
 report(enum rumor_result result, const char *format, ...)
 {
@@ -38,7 +28,12 @@ report(enum rumor_result result, const char *format, ...)
 	va_start(args, format);
 	vsnprintf(text, sizeof(text), format, args);
 	va_end(args);
-	report_line("rumor: ", text);
+
+	char *escaped = escape_for_terminal(text);
+
+	report_progress_end();
+	fprintf(stderr, "rumor: %s\n", escaped);
+	free(escaped);
 	return result;
 }
 

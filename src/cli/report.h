@@ -10,9 +10,6 @@
 enum rumor_result report(enum rumor_result result, const char *format, ...)
 	__attribute__((format(printf, 2, 3)));
 
-/* Writes a line in another form than "rumor: reason". Only `text` is escaped. */
-void report_line(const char *prefix, const char *text);
-
 /* Reports a mistake in the command line, with a pointer to the help of the command.
  * Returns RUMOR_INVALID. */
 enum rumor_result report_usage(const struct invocation *invocation, const char *format,

@@ -10,6 +10,7 @@
 
 #include "base/address.h"
 #include "base/mem.h"
+#include "base/printable.h"
 #include "base/text.h"
 #include "conf/compat.h"
 #include "conf/rule.h"
@@ -108,12 +109,11 @@ conf_tell(struct conf *conf, int level, const char *format, ...)
 	if (conf->message_count == CONF_MESSAGE_COUNT_MAX)
 		snprintf(text + strlen(text), sizeof(text) - strlen(text),
 			" (further messages are omitted)");
-	text_make_printable(text);
 	conf->has_error = conf->has_error || level == LOG_ERR;
 	conf->messages = mem_resize(
 		conf->messages, conf->message_count + 1, sizeof(conf->messages[0]));
 	conf->messages[conf->message_count++] =
-		(struct conf_message){level, mem_copy_string(text)};
+		(struct conf_message){level, printable_string(text)};
 }
 
 /* --- changing it --- */

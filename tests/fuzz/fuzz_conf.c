@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MIT */
+#include <stdlib.h>
+
 #include "base/bytes.h"
+#include "base/printable.h"
 #include "base/text.h"
 #include "conf/compat.h"
 #include "conf/conf.h"
@@ -23,9 +26,11 @@ check_conf(const char *text)
 	MUST(conf->message_count <= CONF_MESSAGE_COUNT_MAX + 2);
 	for (size_t i = 0; i < conf->message_count; i++) {
 		struct bytes message = bytes_of_string(conf->messages[i].text);
+		char *printable = printable_string(conf->messages[i].text);
 
 		MUST(bytes_has_prefix(message, bytes_of_string("F:")));
-		MUST(bytes_is_utf8(message) && !bytes_has_control(message));
+		MUST(bytes_equal(message, bytes_of_string(printable)));
+		free(printable);
 	}
 	conf_free(old);
 	conf_free(conf);

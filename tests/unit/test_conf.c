@@ -134,7 +134,7 @@ static const struct {
 		"`012345678901234567890123456789012345678901234567890123456789` is "
 		"longer than 64 bytes"},
 	{"storage.path=", "must not be empty"},
-	{"storage.path=/a\nb", "`/a?b` has a control character"},
+	{"storage.path=/a\nb", "`/a\\nb` has a control character"},
 	{"node.bind=", "must not be empty"},
 	{"node.bind=192.0.2",
 		"`192.0.2` is neither an address nor a network interface, such as "
@@ -150,7 +150,7 @@ static const struct {
 		"`all admin app/` has a prefix, but admin allows everything"},
 	{"control.rules=all read a/ b/",
 		"`all read a/ b/` has more than one prefix: write a rule for each"},
-	{"control.rules=all read a\tb", "`all read a?b` has a prefix that no key has"},
+	{"control.rules=all read a\tb", "`all read a\tb` has a prefix that no key has"},
 	{"control.audit=yes", "`yes` is not one of false, true"},
 };
 

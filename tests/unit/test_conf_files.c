@@ -8,9 +8,9 @@
 #include <syslog.h>
 #include <unistd.h>
 
-#include "base/bytes.h"
 #include "base/mem.h"
 #include "base/now.h"
+#include "base/printable.h"
 #include "base/prng.h"
 #include "conf/keys.h"
 #include "conf/load.h"
@@ -214,8 +214,8 @@ static const struct {
 	{"node { name = \"a\\0b\" }", "F:1: a value is too long or has a NUL"},
 	{"\n{{{{{", "F:2: unexpected `{` (a value with spaces or signs needs quotes)"},
 	{"node { name = a\033 }",
-		"F:1: unexpected `?` (a value with spaces or signs needs quotes)"},
-	{"node { \"\\x1b\\xff\" = a }", "F:1: unknown key `node.??`"},
+		"F:1: unexpected `\\x1b` (a value with spaces or signs needs quotes)"},
+	{"node { \"\\x1b\\xff\" = a }", "F:1: unknown key `node.\\x1b\\xff`"},
 };
 
 START_TEST(broken_syntax_is_told_with_its_line)
@@ -251,11 +251,11 @@ START_TEST(what_is_cut_off_or_garbled_does_no_harm)
 
 			ck_assert_int_ne(is_right, conf->has_error);
 			for (size_t i = 0; i < conf->message_count; i++) {
-				struct bytes line =
-					bytes_of_string(conf->messages[i].text);
+				const char *line = conf->messages[i].text;
+				char *printable = printable_string(line);
 
-				ck_assert(bytes_is_utf8(line) &&
-					  !bytes_has_control(line));
+				ck_assert_str_eq(line, printable);
+				free(printable);
 			}
 		}
 	}
@@ -322,7 +322,7 @@ START_TEST(errors_of_all_files_are_told)
 	ck_assert(!load(main_path));
 	ck_assert_int_eq(LOG_ERR + conf->log.level, LOG_DEBUG);
 	snprintf(wanted[0], sizeof(wanted[0]),
-		"%s:2: node.name: `?` has a control character", main_path);
+		"%s:2: node.name: `\\x01` has a control character", main_path);
 	snprintf(wanted[1], sizeof(wanted[1]),
 		"%s/conf.d/2.conf:1: unexpected `}` (a value with spaces or signs "
 		"needs quotes)",

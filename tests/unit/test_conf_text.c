@@ -129,7 +129,7 @@ START_TEST(a_state_directory_that_0_2_misnamed_stays_in_use)
 	load("storage { path = s" NBSP "}");
 	ck_assert_int_eq(rmdir("s" NBSP), 0);
 	ck_assert_str_eq(conf->storage.path, "s" NBSP);
-	expect_first("F:1: warning: storage.path: using `s?`");
+	expect_first("F:1: warning: storage.path: using `s" NBSP "`");
 }
 END_TEST
 

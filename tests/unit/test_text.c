@@ -72,15 +72,6 @@ START_TEST(spaces_and_quotes_are_recognized)
 }
 END_TEST
 
-START_TEST(control_characters_are_replaced)
-{
-	char string[] = "a\033[2J\xc2\x9b\u2028ü\xff\x7f";
-
-	text_make_printable(string);
-	ck_assert_str_eq(string, "a?[2J??ü??");
-}
-END_TEST
-
 static void
 expect_error(const char *path, enum err err, const char *part)
 {
@@ -132,7 +123,6 @@ main(void)
 	tcase_add_loop_test(tcase, encodings_are_read_or_named, 0, COUNT(encodings));
 	tcase_add_test(tcase, lines_end_with_lf_crlf_or_cr);
 	tcase_add_test(tcase, spaces_and_quotes_are_recognized);
-	tcase_add_test(tcase, control_characters_are_replaced);
 	tcase_add_test(tcase, what_is_no_small_file_is_refused);
 	tcase_add_test(tcase, a_fifo_needs_a_writer);
 	return run_suite(suite);
