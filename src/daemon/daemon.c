@@ -430,8 +430,8 @@ stop(struct daemon *daemon)
 	if (daemon->hands_over)
 		handover_give(next, daemon->is_switching ? NULL : daemon->conf,
 			daemon->keys.keyring);
-	complete = persistence_close(
-		&daemon->driver.persistence, driver_update_time(&daemon->driver));
+	complete = persistence_close(&daemon->driver.persistence,
+		driver_update_time(&daemon->driver), daemon->begins_anew);
 	driver_close(&daemon->driver);
 	keys_close(&daemon->keys);
 	for (size_t i = 0; i < EVENT_COUNT; i++)
@@ -575,7 +575,8 @@ daemon_main(int argc, char *argv[])
 		result = DAEMON_MISUSED;
 		break;
 	case OPTIONS_PRINTED:
-		if (reload_is_checking_upgrade())
+		/* A daemon of release 0.2 does not pass --check. */
+		if (reload_is_checking())
 			result = state_check_start(conf);
 		break;
 	case OPTIONS_HELPED:

@@ -142,7 +142,8 @@ take_state(struct persistence *persistence)
 	storage_state(persistence->storage, &persistence->state);
 	if (!state->busy && !state->failing && !state->is_lost && !state->is_rebuilding)
 		persistence->init_saved = persistence->init_given;
-	persistence->peers.is_due |= state->is_lost && !before.is_lost;
+	persistence->peers.is_due |=
+		state->is_lost && !before.is_lost && !state->failing;
 	if (state->failing && !before.failing)
 		log_message(LOG_ERR, "%s; going on in memory, and trying again",
 			state->reason);
@@ -177,20 +178,22 @@ is_hurried(const struct persistence *persistence)
 
 /* A rewrite that is not needed must not fill the disk. */
 static bool
-can_shrink(const struct persistence *persistence)
+can_compact(const struct persistence *persistence)
 {
 	const struct storage_state *state = &persistence->state;
 	uint64_t size = node_rows_size(persistence->node);
 	uint64_t limit = size + size / 2 + SHRINK_SLACK;
 
-	return !persistence->is_rewriting && state->file_size > limit &&
+	return !persistence->is_rewriting &&
+	       (state->file_size > limit || state->has_large_batch) &&
 	       state->free_size > limit;
 }
 
 static bool
 can_scrub(const struct persistence *persistence)
 {
-	return persistence->is_scrub_due && !persistence->is_due &&
+	return persistence->is_scrub_due &&
+	       persistence->state.commit_count > persistence->scrub_after &&
 	       !persistence->is_rewriting && !persistence->state.is_lost;
 }
 
@@ -205,7 +208,7 @@ due_us(const struct persistence *persistence)
 		persistence->state.is_lost)
 		return 0;
 	if (!has_rows(persistence))
-		return can_shrink(persistence)
+		return can_compact(persistence)
 			       ? persistence->shrink_from_us
 			       : persistence->given_us + CLOCK_INTERVAL_US;
 	return conf->storage.sync == STORAGE_SYNC_ALWAYS
@@ -223,6 +226,7 @@ commit(struct persistence *persistence, bool is_all)
 				  : node_changes(persistence->node).told,
 		.flushes = is_hurried(persistence) || persistence->is_scrub_due ||
 			   persistence->conf->storage.sync != STORAGE_SYNC_NEVER,
+		.state_size = node_rows_size(persistence->node),
 		.ends_rewrite = is_all,
 	};
 
@@ -244,6 +248,7 @@ begin_rewrite(struct persistence *persistence, bool is_partial)
 	persistence->is_partial = is_partial;
 	persistence->state.is_rebuilding |= persistence->state.is_lost;
 	persistence->state.is_lost = persistence->state.is_long = false;
+	persistence->state.has_large_batch = false;
 	node_tell_all(persistence->node);
 	storage_begin_rewrite(persistence->storage);
 	own_rows_put_old_writers(persistence);
@@ -258,7 +263,7 @@ rewrite_if_due(struct persistence *persistence)
 		begin_rewrite(persistence, true);
 	} else if (persistence->state.is_long) {
 		begin_rewrite(persistence, false);
-	} else if (now_us >= persistence->shrink_from_us && can_shrink(persistence)) {
+	} else if (now_us >= persistence->shrink_from_us && can_compact(persistence)) {
 		persistence->shrink_from_us = now_us + SHRINK_PAUSE_US;
 		begin_rewrite(persistence, false);
 	}
@@ -383,6 +388,8 @@ persistence_secure(struct persistence *persistence)
 	if (persistence->wake == NULL)
 		return;
 	persistence->is_due = persistence->is_scrub_due = true;
+	persistence->scrub_after =
+		persistence->state.commit_count + persistence->state.busy;
 	event_active(persistence->wake, EV_TIMEOUT, 0);
 }
 
@@ -391,8 +398,11 @@ persistence_is_securing(const struct persistence *persistence)
 {
 	const struct storage_state *state = &persistence->state;
 
-	return !state->failing && (persistence->is_scrub_due || state->is_scrubbing ||
-					  state->is_lost || state->is_rebuilding);
+	/* A compaction may last as long as writers outrun the disk, and replaces the
+	 * file. */
+	return !state->failing &&
+	       ((persistence->is_scrub_due && !persistence->is_rewriting) ||
+		       state->is_scrubbing || state->is_lost || state->is_rebuilding);
 }
 
 /* Writes all changes. Returns false if the disk fails. */
@@ -417,22 +427,27 @@ write_all(struct persistence *persistence)
 
 /* The memory may be the only intact copy of the state, and is about to go. */
 static bool
-finish(struct persistence *persistence, struct now now)
+finish(struct persistence *persistence, struct now now, bool is_reload)
 {
+	bool is_scrubbed = is_reload && !persistence->is_scrub_due;
+
 	persistence->now = now;
 	persistence->shrink_from_us = UINT64_MAX;
 	persistence_secure(persistence);
 	if (!write_all(persistence))
 		return false;
+	if (is_scrubbed)
+		return true;
 	scrub(persistence);
 	/* A scrub that takes too long loses nothing. */
 	return !storage_wait(persistence->storage) || write_all(persistence);
 }
 
 bool
-persistence_close(struct persistence *persistence, struct now now)
+persistence_close(struct persistence *persistence, struct now now, bool is_reload)
 {
-	bool complete = persistence->wake == NULL || finish(persistence, now);
+	bool complete =
+		persistence->wake == NULL || finish(persistence, now, is_reload);
 
 	if (!complete)
 		log_message(LOG_ERR,

@@ -62,6 +62,7 @@ struct persistence {
 	bool is_partial;   /* until that ends, the disk does not have the whole state */
 	bool is_due;       /* the rows of the daemon have changed */
 	bool is_scrub_due; /* see persistence_secure() */
+	uint64_t scrub_after;    /* once there were more commits than this */
 	uint64_t shrink_from_us; /* when the file may next be rewritten for its size */
 	void (*changed)(void *context);
 	void *context;
@@ -100,10 +101,11 @@ bool persistence_is_securing(const struct persistence *persistence);
 /* Saves a new id of the node. There is no former one then. */
 void persistence_identify(struct persistence *persistence, struct bytes id);
 
-/* Does the work of persistence_secure(), and closes the storage. The node must
+/* Does the work of persistence_secure(), and closes the storage. The journal is not
+ * verified a second time for a reload. The node must
  * still exist. Returns false, with a message in the log, if some changes could not be
  * written. */
-bool persistence_close(struct persistence *persistence, struct now now);
+bool persistence_close(struct persistence *persistence, struct now now, bool is_reload);
 
 /* --- for the control protocol --- */
 

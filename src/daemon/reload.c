@@ -20,6 +20,7 @@
 #include "base/bytes.h"
 #include "base/err.h"
 #include "base/mem.h"
+#include "base/now.h"
 #include "base/pid1.h"
 #include "conf/conf.h"
 #include "conf/keys.h"
@@ -32,6 +33,9 @@
 
 /* The program that runs now, if its file was removed. */
 #define SAME_PROGRAM "/proc/self/exe"
+
+/* Together with the check, this is the time for which `rumor reload` waits. */
+#define DISK_WAIT_US (20 * SECOND_US)
 
 /* A check reads a journal that is cached by then, at more than 1 GB/s. */
 static const struct timeval check_time = {.tv_sec = 10};
@@ -339,19 +343,26 @@ reload_check(struct reload *reload)
 {
 	reload_fini(reload);
 	persistence_secure(&reload->driver->persistence);
-	reload->awaits_disk = true;
+	reload->disk_until_us = reload->driver->now.mono_us + DISK_WAIT_US;
 	reload_turn(reload);
 }
 
 void
 reload_turn(struct reload *reload)
 {
+	bool is_securing = persistence_is_securing(&reload->driver->persistence);
 	int error;
 
-	if (!reload->awaits_disk ||
-		persistence_is_securing(&reload->driver->persistence))
+	if (reload->disk_until_us == 0 ||
+		(is_securing && reload->driver->now.mono_us < reload->disk_until_us))
 		return;
-	reload->awaits_disk = false;
+	reload->disk_until_us = 0;
+	if (is_securing) {
+		refuse(&reload->report, "the journal is still being written or "
+					"verified; try again later");
+		reload->done(reload->context);
+		return;
+	}
 	reload->output = memfd_create(OUTPUT_NAME, MFD_CLOEXEC);
 	reload->mistakes = memfd_create("mistakes", MFD_CLOEXEC);
 	error = reload->output < 0 || reload->mistakes < 0 ? errno : 0;
@@ -390,7 +401,7 @@ reload_fini(struct reload *reload)
 }
 
 bool
-reload_is_checking_upgrade(void)
+reload_is_checking(void)
 {
 	static const char name[] = "/memfd:" OUTPUT_NAME " (deleted)";
 	char path[sizeof(name)];

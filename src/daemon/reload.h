@@ -2,6 +2,7 @@
 #pragma once
 
 #include <stdbool.h>
+#include <stdint.h>
 #include <sys/types.h>
 
 #include "control/reload.h"
@@ -26,9 +27,10 @@ struct reload {
 	void *context;
 
 	struct reload_report report;
-	bool awaits_disk;
-	struct event *ended; /* the child process; NULL for none */
-	struct event *late;  /* it does not end */
+	uint64_t disk_until_us; /* how long it still waits for the disk; 0 if it does
+				   not */
+	struct event *ended;    /* the child process; NULL for none */
+	struct event *late;     /* it does not end */
 	pid_t child;
 	int output; /* files in memory that the child process writes */
 	int mistakes;
@@ -49,9 +51,8 @@ bool reload_changes(const struct reload *reload, const char *prefix);
 
 void reload_fini(struct reload *reload);
 
-/* Whether this process is the check of a daemon of release 0.2 that reloads into this
- * program. It passes --print-config alone. */
-bool reload_is_checking_upgrade(void);
+/* Whether this process is the check of a daemon that reloads into this program. */
+bool reload_is_checking(void);
 
 /* Starts the program again; returns only if that fails. An update may have replaced or
  * removed its file meanwhile. */

@@ -17,6 +17,7 @@
 #include "daemon/log.h"
 #include "daemon/own_rows.h"
 #include "daemon/persistence.h"
+#include "daemon/reload.h"
 #include "storage/storage.h"
 
 static void
@@ -42,7 +43,8 @@ warn_of_missing_parent(const char *path)
 }
 
 static enum err
-check_journals(const struct conf *conf, char reason[STORAGE_REASON_SIZE])
+check_journals(const struct conf *conf, const struct daemon_user *user,
+	char reason[STORAGE_REASON_SIZE])
 {
 	struct persistence persistence = {.conf = conf, .path = conf->storage.path};
 	enum err err =
@@ -55,7 +57,8 @@ check_journals(const struct conf *conf, char reason[STORAGE_REASON_SIZE])
 	if (err != ERR_OK)
 		return err;
 	print_warnings(persistence.storage);
-	err = storage_check_access(persistence.storage, reason);
+	if (user->is_current)
+		err = storage_check_access(persistence.storage, reason);
 	if (err == ERR_OK)
 		err = own_rows_read(&persistence, reason);
 	storage_close(persistence.storage);
@@ -81,8 +84,11 @@ state_check_start(const struct conf *conf)
 
 	/* The notices of a start do not apply. */
 	log_set_level(LOG_WARNING);
+	/* A daemon that reloads has just read the disk, and needs the cache. */
+	if (path != NULL && !reload_is_checking())
+		storage_uncache(path);
 	daemon_user_enter(&user, path, NULL);
-	state_err = path != NULL ? check_journals(conf, reason) : ERR_OK;
+	state_err = path != NULL ? check_journals(conf, &user, reason) : ERR_OK;
 	daemon_user_leave(&user);
 	if (state_err == ERR_DENIED && !user.is_current) {
 		warn_denied("the state");
@@ -110,19 +116,21 @@ state_check_rows(const struct conf *conf)
 	struct storage *storage = NULL;
 	size_t rows[KEPT_COUNT];
 	enum err err = ERR_INVALID;
-	bool is_repaired;
+	bool has_damage;
 
-	if (persistence_is_kept(conf))
+	if (persistence_is_kept(conf)) {
+		storage_uncache(conf->storage.path);
 		err = storage_inspect(conf->storage.path, false, reason, &storage);
+	}
 	if (err == ERR_OK) {
 		print_warnings(storage);
 		err = storage_count(storage, reason, rows);
 	}
-	is_repaired = err == ERR_OK && storage_is_repaired(storage);
+	has_damage = err == ERR_OK && storage_has_damage(storage);
 	storage_close(storage);
 	if (err != ERR_OK)
 		log_mistake(LOG_ERR, "%s", reason);
-	if (err != ERR_OK || is_repaired)
+	if (err != ERR_OK || has_damage)
 		return DAEMON_FAILED;
 	printf("%s is sound: keys %zu, tombstones %zu, members %zu\n",
 		conf->storage.path, rows[KEPT_KEY], rows[KEPT_TOMBSTONE],

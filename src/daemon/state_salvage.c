@@ -21,10 +21,10 @@
 static void
 print_file(const struct salvage_file *file)
 {
-	printf("%s: recovered %" PRIu64 " batches; the old file is kept as %s\n",
+	printf("%s: %" PRIu64 " intact batches; the old file is kept as %s\n",
 		file->path, file->batch_count, file->kept_path);
 	if (file->is_unverified)
-		printf("  its header is destroyed, so no checksum could be verified: "
+		printf("  its header is damaged, so no checksum could be verified: "
 		       "values may be wrong\n");
 }
 
@@ -45,11 +45,17 @@ print_row(const struct row *row)
 			(int)printable_copy(key, sizeof(key), row->key), key);
 }
 
+static bool
+flush_report(void)
+{
+	return fflush(stdout) == 0 && !ferror(stdout);
+}
+
 enum daemon_exit
 state_salvage(const struct conf *conf)
 {
 	static const struct salvage_listener listener = {
-		print_file, print_gap, print_row};
+		print_file, print_gap, print_row, flush_report};
 	char reason[STORAGE_REASON_SIZE] = PERSISTENCE_NONE_REASON;
 	struct salvage_result result;
 	uint8_t id[NODE_ID_SIZE];

@@ -217,11 +217,9 @@ folder_free_size(const struct folder *folder)
 {
 	struct statvfs status;
 
-	if (fstatvfs(folder->fd, &status) != 0)
-		return 0;
-	/* A tmpfs without a limit has no blocks. */
-	return status.f_blocks == 0 ? UINT64_MAX
-				    : (uint64_t)status.f_bavail * status.f_frsize;
+	if (fstatvfs(folder->fd, &status) != 0 || status.f_blocks == 0)
+		return UINT64_MAX;
+	return (uint64_t)status.f_bavail * status.f_frsize;
 }
 
 void

@@ -27,7 +27,8 @@ MUST_CHECK bool folder_flush(int fd);
 /* The same for the directory that holds the path. */
 MUST_CHECK bool folder_flush_parent(const char *path);
 
-/* Returns how many bytes its file system has room for, or 0 if that is unknown. */
+/* Returns how many bytes its file system has room for, or UINT64_MAX if it tells no
+ * limit. */
 uint64_t folder_free_size(const struct folder *folder);
 
 /* Frees the path as well. The folder may be closed already. */

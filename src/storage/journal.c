@@ -13,9 +13,6 @@
 #include "base/bytes.h"
 #include "base/mem.h"
 
-/* A batch has at most so many bytes of rows, unless it has only one. */
-#define BATCH_SIZE_MAX 4096
-
 /* How many zeros are written behind the last batch when the file has to grow. */
 #define ROOM_SIZE ((size_t)256 << 10)
 
@@ -250,24 +247,29 @@ adopt_shadow(struct journal *journal, int fd, const struct shadow *shadow)
 	return break_on_error(journal, write_zeros(fd, SHADOW_PAIR_ROOM, before));
 }
 
-/* Extends the file for a commit of `len` bytes and another one of that size, and sets
- * the offset of the next shadows. Flushing a file that has just grown takes much
- * longer, as the file system has to write its own journal then. So small commits get
- * blocks that have been written before. */
+/* Extends the file for `len` bytes, `ahead` more and some room, and sets the offset of
+ * the next shadows. All of it is allocated, so that a full disk leaves no partial
+ * commit. Flushing a file that has just grown takes much longer, as the file system has
+ * to write its own journal then. So small commits get blocks that have been written. */
 static enum err
-grow(const struct journal *journal, int fd, size_t len, struct shadow *shadow)
+grow(const struct journal *journal, int fd, size_t len, size_t ahead,
+	struct shadow *shadow)
 {
 	uint64_t from = block_round_up(journal->end + len);
-	uint64_t pair_at = block_round_up(from + len + len / 4 + ROOM_SIZE);
-	uint64_t size;
+	uint64_t pair_at = block_round_up(from + ahead + ROOM_SIZE);
+	uint64_t size = pair_at + SHADOW_PAIR_ROOM - journal->end;
 
+	if (fallocate(fd, 0, (off_t)journal->end, (off_t)size) != 0 &&
+		errno != EOPNOTSUPP && errno != ENOSYS && errno != EINVAL)
+		return ERR_IO;
 	if (journal->shadows_at != 0 && from < journal->shadows_at + SHADOW_PAIR_ROOM)
 		from = journal->shadows_at + SHADOW_PAIR_ROOM;
 	size = pair_at - from < 2 * ROOM_SIZE ? pair_at - from : ROOM_SIZE;
-	shadow->pair_at = pair_at;
-	if (write_zeros(fd, (size_t)size, from) != ERR_OK)
+	if (write_zeros(fd, (size_t)size, from) != ERR_OK ||
+		write_zeros(fd, SHADOW_PAIR_ROOM, pair_at) != ERR_OK)
 		return ERR_IO;
-	return write_zeros(fd, SHADOW_PAIR_ROOM, pair_at);
+	shadow->pair_at = pair_at;
+	return ERR_OK;
 }
 
 /* The next `len` bytes would overwrite the shadows. */
@@ -275,7 +277,7 @@ static enum err
 move_shadows(struct journal *journal, int fd, size_t len)
 {
 	struct shadow shadow = shadow_after(journal, bytes_of(NULL, 0));
-	enum err err = grow(journal, fd, len, &shadow);
+	enum err err = grow(journal, fd, len, 0, &shadow);
 
 	if (err == ERR_OK)
 		err = write_shadow(journal, fd, &shadow);
@@ -325,18 +327,19 @@ check_written(const struct journal *journal, struct bytes batches)
 		       : ERR_NOT_FOUND;
 }
 
-/* Moving the shadows together with a commit saves the next one a flush. */
+/* Moving the shadows together with a commit saves the next one a flush, if the disk has
+ * room. */
 static enum err
 flush_commit(struct journal *journal, int fd, struct shadow *shadow)
 {
 	size_t len = (size_t)(shadow->end - journal->end);
 	struct journal_head head = journal->head;
-	enum err err = ERR_OK;
+	enum err err;
 
-	if (shadow->end + len > journal->shadows_at)
-		err = grow(journal, fd, len, shadow);
-	if (err == ERR_OK)
-		err = write_shadow(journal, fd, shadow);
+	if (shadow->end + len > journal->shadows_at &&
+		grow(journal, fd, len, len + len / 4, shadow) != ERR_OK && errno == EIO)
+		return ERR_IO;
+	err = write_shadow(journal, fd, shadow);
 	if (err == ERR_OK)
 		err = journal_flush(journal);
 	if (err == ERR_OK)
@@ -382,6 +385,8 @@ journal_append(struct journal *journal, struct batches *batches, bool flushes)
 	if (fd < 0)
 		return errno == ENOENT ? ERR_NOT_FOUND : ERR_IO;
 	err = append(journal, fd, add_sums(journal, batches), flushes);
+	/* A bad block would fail each retry. */
+	journal->is_broken |= err == ERR_IO && errno == EIO;
 	close(fd);
 	return err;
 }

@@ -28,7 +28,8 @@ struct journal {
 	bool needs_shadow; /* blocks with flushed data may be written again */
 
 	/* A flush has failed. Linux then treats the cached pages as clean, so a later
-	 * flush can succeed although the disk lacks them. The file takes no more rows.
+	 * flush can succeed although the disk lacks them. The file takes no more rows,
+	 * as after any I/O error.
 	 */
 	bool is_broken;
 

@@ -43,6 +43,10 @@ struct batch_head {
 	uint32_t tables; /* a bit for each table that has rows in this batch */
 };
 
+/* A batch has at most so many bytes of rows, unless it has only one or is of version
+ * 0.2. */
+#define BATCH_SIZE_MAX 4096
+
 /* In `tables`: the next batch belongs to the same commit. */
 #define BATCH_CONTINUES (UINT32_C(1) << 31)
 

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "base/bytes.h"
 #include "base/hash.h"
@@ -318,6 +319,16 @@ check_tail(struct check *check)
 	journal->needs_shadow = true;
 }
 
+static bool
+is_large_batch(struct check *check, uint64_t at, const struct batch_head *head)
+{
+	struct row_head row;
+
+	return head->size > BATCH_SIZE_MAX &&
+	       read_into(&check->window, at + sizeof(*head), &row, sizeof(row)) &&
+	       row_size(&row) < head->size;
+}
+
 static enum err
 check_batches(struct check *check)
 {
@@ -330,6 +341,7 @@ check_batches(struct check *check)
 		return ERR_MALFORMED;
 	journal->end = at;
 	while (read_batch_head(check, at, &head) && has_sum(check, at, &head)) {
+		reader->has_large_batch |= is_large_batch(check, at, &head);
 		at = add_batch(reader, FIRST_BATCH, at, &head);
 		if ((head.tables & BATCH_CONTINUES) == 0)
 			journal->end = at;
@@ -378,7 +390,8 @@ search_batches(struct check *check)
 		}
 		at = journal->end = add_batch(reader, run_at, at, &head);
 	}
-	if (reader->has_head && used_end < journal->head.flushed)
+	/* What follows the flushed part was promised to nobody. */
+	if (reader->has_head)
 		used_end = journal->head.flushed;
 	if (used_end > journal->end)
 		add_extent(&reader->gaps, journal->end, used_end);
@@ -436,6 +449,17 @@ enum err
 journal_salvage(struct journal_reader *reader, const char *path)
 {
 	return load(reader, path, salvage_batches);
+}
+
+void
+journal_uncache(const char *path)
+{
+	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
+
+	if (fd < 0)
+		return;
+	(void)posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED);
+	close(fd);
 }
 
 bool

@@ -39,11 +39,12 @@ struct journal_reader {
 	struct file_patch patches[READER_PATCH_MAX];
 	size_t patch_count;
 
-	bool has_head;      /* valid, in the file or in a shadow */
-	bool is_repaired;   /* a shadow stands in for the head or for flushed bytes */
-	bool is_unfinished; /* a commit was begun, and is not known to be flushed */
-	uint64_t dropped;   /* bytes behind the last whole commit */
-	bool is_unreadable; /* a row could not be read after the check */
+	bool has_head;        /* valid, in the file or in a shadow */
+	bool is_repaired;     /* a shadow stands in for the head or for flushed bytes */
+	bool is_unfinished;   /* a commit was begun, and is not known to be flushed */
+	uint64_t dropped;     /* bytes behind the last whole commit */
+	bool has_large_batch; /* of many rows, as version 0.2 writes them */
+	bool is_unreadable;   /* a row could not be read after the check */
 
 	/* Only after journal_salvage(). */
 	struct extents gaps; /* where there is no valid batch */
@@ -60,6 +61,9 @@ MUST_CHECK enum err journal_load(struct journal_reader *reader, const char *path
 /* Like journal_load(), but finds every valid batch of a damaged file. Returns
  * ERR_MALFORMED only if it is no regular file. */
 MUST_CHECK enum err journal_salvage(struct journal_reader *reader, const char *path);
+
+/* Evicts the file from the page cache, so that a check reads what the disk holds. */
+void journal_uncache(const char *path);
 
 /* Whether rows can be appended to the file. Otherwise it has to be rewritten. */
 bool journal_is_clean(const struct journal_reader *reader);

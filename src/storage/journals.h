@@ -28,6 +28,8 @@
 #define JOURNAL_NEW_FILE JOURNAL_FILE ".new"
 #define JOURNAL_TEMPORARY_FILE JOURNAL_FILE ".tmp"
 
+#define JOURNAL_IGNORED_FILE JOURNAL_NEW_FILE ".ignored"
+
 #define JOURNALS_WARNING_MAX 4
 
 enum journals_stage {
@@ -48,10 +50,12 @@ struct journals {
 	struct journal_reader readers[2];
 	char warnings[JOURNALS_WARNING_MAX][STORAGE_REASON_SIZE];
 	size_t warning_count;
+	bool has_damage; /* that does not prevent a start */
 
 	enum journals_stage stage;
 	struct journal journal; /* that gets the next commit */
 	bool was_closed;        /* the directory could not be opened at the start */
+	bool lacks_room;        /* the last rebuild has filled the disk */
 	bool is_folder_flushed; /* since the start */
 	bool is_importing; /* the rows are from the database, which has no receipt yet
 			    */
@@ -87,9 +91,10 @@ void journals_end_reading(struct journals *journals);
  * repeated, unless the stage has become JOURNALS_LOST.
  */
 
-/* Begins a rebuild or a compaction, unless one is under way. */
+/* Begins a rebuild or a compaction, unless one is under way. Once a rebuild has filled
+ * the disk, this returns ERR_QUOTA until there is room for `size` bytes of rows. */
 MUST_CHECK enum err journals_begin_rewrite(
-	struct journals *journals, char reason[STORAGE_REASON_SIZE]);
+	struct journals *journals, uint64_t size, char reason[STORAGE_REASON_SIZE]);
 
 MUST_CHECK enum err journals_commit(struct journals *journals, struct batches *batches,
 	const struct commit *commit, char reason[STORAGE_REASON_SIZE]);

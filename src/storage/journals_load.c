@@ -93,16 +93,17 @@ check_database(struct journals *journals)
 /* --- the journals --- */
 
 static enum err
-explain_journal(char reason[STORAGE_REASON_SIZE], enum err err, const char *path,
-	uint64_t damage_at)
+explain_journal(char reason[STORAGE_REASON_SIZE], enum err err,
+	const struct journal_reader *reader, bool is_new)
 {
 	if (err != ERR_MALFORMED)
-		return explain_load(reason, err, path);
+		return explain_load(reason, err, reader->journal.path);
 	explain(reason,
 		"%s is damaged or unreadable at offset %" PRIu64
-		"; run `rumord --salvage` to recover the intact data, or move it away "
+		"; run `rumord --salvage` to recover the intact data, or move %s away "
 		"to start as a new node that gets all keys from the other nodes",
-		path, damage_at);
+		reader->journal.path, reader->journal.end,
+		is_new ? "it and " JOURNAL_FILE : "it");
 	return err;
 }
 
@@ -110,6 +111,7 @@ static void
 warn_of_faults(struct journals *journals, const struct journal_reader *reader,
 	bool may_be_running)
 {
+	journals->has_damage |= reader->is_repaired;
 	if (reader->is_repaired)
 		warn(journals,
 			"%s has a damaged block, of which it holds an intact copy; a "
@@ -141,9 +143,10 @@ load_new_journal(struct journals *journals, char reason[STORAGE_REASON_SIZE])
 			"%s is empty and is ignored; unless a crash has left it so, "
 			"recent writes are missing",
 			journals->new_path);
+		journals->has_damage = true;
 		return ERR_OK;
 	}
-	return explain_journal(reason, err, journals->new_path, reader->journal.end);
+	return explain_journal(reason, err, reader, true);
 }
 
 static bool
@@ -162,7 +165,8 @@ journals_load(struct journals *journals, bool may_be_running,
 	if (!exists(journals, JOURNAL_FILE) && errno == ENOENT) {
 		if (exists(journals, JOURNAL_NEW_FILE))
 			warn(journals,
-				"%s is ignored, because there is no " JOURNAL_FILE,
+				"%s is ignored, because there is no " JOURNAL_FILE
+				"; a start renames it to " JOURNAL_IGNORED_FILE,
 				journals->new_path);
 		return load_database(journals, reason);
 	}
@@ -170,8 +174,7 @@ journals_load(struct journals *journals, bool may_be_running,
 	if (err == ERR_OK && (!readers[1].journal.is_open ||
 				     readers[1].journal.head.complete == 0)) {
 		err = journal_load(&readers[0], journals->path);
-		err = explain_journal(
-			reason, err, journals->path, readers[0].journal.end);
+		err = explain_journal(reason, err, &readers[0], false);
 	}
 	if (err != ERR_OK)
 		return err;
@@ -228,8 +231,8 @@ journals_check_access(const struct journals *journals, char reason[STORAGE_REASO
 static void
 restrict_modes(struct journals *journals)
 {
-	static const char *const names[] = {JOURNAL_FILE, JOURNAL_NEW_FILE,
-		JOURNAL_TEMPORARY_FILE, IMPORT_FILE, IMPORT_FILE ".before-accept"};
+	static const char *const names[] = {JOURNAL_FILE, JOURNAL_NEW_FILE, IMPORT_FILE,
+		IMPORT_FILE ".before-accept"};
 	const struct folder *folder = &journals->folder;
 	struct stat status;
 
@@ -248,8 +251,18 @@ static bool
 can_append(const struct journals *journals)
 {
 	return journal_is_clean(&journals->readers[0]) &&
-	       !exists(journals, JOURNAL_NEW_FILE) &&
-	       !exists(journals, JOURNAL_TEMPORARY_FILE);
+	       !exists(journals, JOURNAL_NEW_FILE);
+}
+
+/* The first rewrite would replace a second journal that was not read. */
+static void
+tidy_up(const struct journals *journals)
+{
+	int fd = journals->folder.fd;
+
+	(void)unlinkat(fd, JOURNAL_TEMPORARY_FILE, 0);
+	if (!exists(journals, JOURNAL_FILE))
+		(void)renameat(fd, JOURNAL_NEW_FILE, fd, JOURNAL_IGNORED_FILE);
 }
 
 /* If the disk is full or read-only, the first rewrite creates the directory. */
@@ -267,6 +280,8 @@ journals_open(struct journals *journals, char reason[STORAGE_REASON_SIZE])
 		return err;
 	restrict_modes(journals);
 	err = journals_load(journals, false, reason);
+	if (err == ERR_OK || err == ERR_NOT_FOUND)
+		tidy_up(journals);
 	if (err != ERR_OK || journals->is_importing)
 		return err == ERR_NOT_FOUND ? ERR_OK : err;
 	import_receipt_commit(folder);

@@ -4,16 +4,22 @@
 #include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "storage/import.h"
 #include "storage/import_receipt.h"
 
+/* What a journal needs besides its rows. */
+#define SPARE_SIZE ((uint64_t)512 << 10)
+
 static enum err
 lose(struct journals *journals, enum err err)
 {
 	journal_close(&journals->journal);
+	unlink(journals->temporary_path);
 	journals->stage = JOURNALS_LOST;
 	return err;
 }
@@ -30,8 +36,12 @@ explain_write(struct journals *journals, enum err err, char reason[STORAGE_REASO
 			journals->folder.path);
 		return lose(journals, err);
 	}
+	/* The rows in memory may become fewer, which those of a retry would not. */
+	journals->lacks_room = journals->stage == JOURNALS_REBUILDING &&
+			       (errno == ENOSPC || errno == EDQUOT);
 	err = explain_errno(reason, "write", journals->path);
-	return journals->journal.is_broken ? lose(journals, err) : err;
+	return journals->journal.is_broken || journals->lacks_room ? lose(journals, err)
+								   : err;
 }
 
 /* Like a file, a directory cannot be flushed a second time after a failure. A rebuild
@@ -104,7 +114,8 @@ flush_old_journal(struct journals *journals, char reason[STORAGE_REASON_SIZE])
 }
 
 enum err
-journals_begin_rewrite(struct journals *journals, char reason[STORAGE_REASON_SIZE])
+journals_begin_rewrite(
+	struct journals *journals, uint64_t size, char reason[STORAGE_REASON_SIZE])
 {
 	struct journal journal = {0};
 	enum err err;
@@ -114,6 +125,13 @@ journals_begin_rewrite(struct journals *journals, char reason[STORAGE_REASON_SIZ
 	err = reopen_folder(journals, reason);
 	if (err == ERR_OK)
 		err = flush_old_journal(journals, reason);
+	if (err == ERR_OK && journals->lacks_room &&
+		folder_free_size(&journals->folder) < size + SPARE_SIZE) {
+		explain(reason, "cannot write %s: %s; a rewrite needs %" PRIu64 " MiB",
+			journals->path, strerror(ENOSPC),
+			((size + SPARE_SIZE) >> 20) + 1);
+		err = ERR_QUOTA;
+	}
 	if (err != ERR_OK)
 		return err;
 	/* A new inode has none of the pages that a failed flush has left in the cache.
@@ -152,7 +170,7 @@ end_rewrite(struct journals *journals, char reason[STORAGE_REASON_SIZE])
 		return err;
 	if (journals->is_importing)
 		import_receipt_commit(folder);
-	journals->is_importing = false;
+	journals->is_importing = journals->lacks_room = false;
 	journals->stage = JOURNALS_APPENDING;
 	return ERR_OK;
 }
@@ -203,6 +221,7 @@ journals_scrub(struct journals *journals, char reason[STORAGE_REASON_SIZE])
 	err = explain_write(journals, journal_flush(&journals->journal), reason);
 	if (err != ERR_OK)
 		return err;
+	journal_uncache(journals->path);
 	err = journal_load(&reader, journals->path);
 	journal_unload(&reader);
 	if (err == ERR_IO)

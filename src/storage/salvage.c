@@ -127,13 +127,18 @@ keep(struct journals *journals, char *ret_paths[2], char reason[STORAGE_REASON_S
 
 /* --- writing --- */
 
-/* Root may run this for the user of the daemon. */
+/* Root may run this for the user of the daemon, and may have restored the old file. */
 static enum err
 give_to_owner(struct journals *journals, char reason[STORAGE_REASON_SIZE])
 {
+	const struct journal_reader *readers = journals->readers;
+	const struct journal *old =
+		&readers[readers[0].journal.is_open ? 0 : 1].journal;
 	struct stat status;
 
-	if (geteuid() != 0 || (fstat(journals->folder.fd, &status) == 0 &&
+	if (geteuid() != 0 || (fstat(old->fd, &status) == 0 &&
+				      (status.st_uid != 0 || fstat(journals->folder.fd,
+								     &status) == 0) &&
 				      fchown(journals->journal.fd, status.st_uid,
 					      status.st_gid) == 0))
 		return ERR_OK;
@@ -168,7 +173,7 @@ rebuild(struct journals *journals, const struct row *if_lossy,
 {
 	const struct journal_reader *readers = journals->readers;
 	const struct commit last = {.flushes = true, .ends_rewrite = true};
-	enum err err = journals_begin_rewrite(journals, reason);
+	enum err err = journals_begin_rewrite(journals, 0, reason);
 	struct batches rows;
 
 	batches_init(&rows);
@@ -261,13 +266,15 @@ salvage(const char *folder, const struct row *if_lossy,
 		err = load(journals, reason);
 	if (err == ERR_OK)
 		err = keep(journals, kept_paths, reason);
-	if (err == ERR_OK)
-		err = rebuild(journals, if_lossy, ret_result, reason);
 	for (size_t i = 0; i < 2; i++) {
 		if (err == ERR_OK && kept_paths[i] != NULL)
 			report(&journals->readers[i], kept_paths[i], listener);
 		free(kept_paths[i]);
 	}
+	if (err == ERR_OK && !listener->end())
+		err = explain_errno(reason, "write", "the report");
+	if (err == ERR_OK)
+		err = rebuild(journals, if_lossy, ret_result, reason);
 	journals_fini(journals);
 	free(journals);
 	return err;

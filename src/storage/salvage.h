@@ -29,11 +29,13 @@ struct salvage_gap {
 };
 
 /* Gets each file, then its gaps, each with the rows that can be made out in it. Such a
- * row has no value, and its key may be damaged. */
+ * row has no value, and its key may be damaged. The journals are only replaced if `end`
+ * returns true, as the report cannot be had again afterwards. */
 struct salvage_listener {
 	void (*file)(const struct salvage_file *file);
 	void (*gap)(const struct salvage_gap *gap);
 	void (*row)(const struct row *row);
+	bool (*end)(void);
 };
 
 struct salvage_result {
@@ -42,7 +44,7 @@ struct salvage_result {
 };
 
 /* Adds the row `if_lossy` to the new journal if rows may be missing. The new journal
- * gets the owner of the directory. Returns ERR_DUPLICATE if nothing is damaged,
+ * gets the owner of the old one. Returns ERR_DUPLICATE if nothing is damaged,
  * ERR_MALFORMED if no batch is valid, and the errors of storage_inspect(); each with a
  * reason, and with the state unchanged. */
 MUST_CHECK enum err salvage(const char *folder, const struct row *if_lossy,

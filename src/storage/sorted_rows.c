@@ -279,6 +279,7 @@ sort_whole(struct sorted_rows *sorted, struct late_entry *entries, size_t count)
 
 /* The same for rows whose keys have the same first `depth` bytes. */
 static void
+// NOLINTNEXTLINE(misc-no-recursion): PART_SORT_DEPTH_MAX bounds it
 sort_parts(struct sorted_rows *sorted, struct late_entry *entries, size_t count,
 	size_t depth)
 {

@@ -19,6 +19,7 @@
 #include "base/thread.h"
 #include "storage/folder.h"
 #include "storage/journal.h"
+#include "storage/journal_reader.h"
 #include "storage/journals.h"
 #include "storage/sorted_rows.h"
 
@@ -110,6 +111,7 @@ storage_open(const char *folder, char reason[STORAGE_REASON_SIZE],
 
 	storage->state.is_lost = journals->stage == JOURNALS_LOST;
 	storage->state.is_long = journal_is_long(&journals->readers[0].journal);
+	storage->state.has_large_batch = journals->readers[0].has_large_batch;
 	return return_storage(storage, err, ret_storage);
 }
 
@@ -132,6 +134,16 @@ storage_inspect(const char *folder, bool may_be_running,
 		err = return_storage(storage, err, ret_storage);
 	}
 	return err;
+}
+
+void
+storage_uncache(const char *folder)
+{
+	struct storage *storage = storage_new(folder);
+
+	journal_uncache(storage->journals.path);
+	journal_uncache(storage->journals.new_path);
+	storage_close(storage);
 }
 
 enum err
@@ -185,11 +197,9 @@ storage_count(struct storage *storage, char reason[STORAGE_REASON_SIZE],
 }
 
 bool
-storage_is_repaired(const struct storage *storage)
+storage_has_damage(const struct storage *storage)
 {
-	const struct journal_reader *readers = storage->journals.readers;
-
-	return readers[0].is_repaired || readers[1].is_repaired;
+	return storage->journals.has_damage;
 }
 
 /* --- giving batches to the thread --- */
@@ -209,6 +219,7 @@ storage_begin_rewrite(struct storage *storage)
 	assert(!storage->state.busy);
 	storage->state.is_rebuilding |= storage->state.is_lost;
 	storage->state.is_lost = storage->state.is_long = false;
+	storage->state.has_large_batch = false;
 	pthread_mutex_unlock(&storage->mutex);
 }
 
@@ -315,7 +326,8 @@ attempt(struct storage *storage, char reason[STORAGE_REASON_SIZE])
 	if (storage->state.is_scrubbing)
 		return journals_scrub(journals, reason);
 	if (storage->begins_rewrite)
-		err = journals_begin_rewrite(journals, reason);
+		err = journals_begin_rewrite(
+			journals, storage->commit.state_size, reason);
 	if (err != ERR_OK)
 		return err;
 	storage->begins_rewrite = false;
@@ -420,11 +432,13 @@ run(void *context)
 	char reason[STORAGE_REASON_SIZE] = "";
 
 	while (take_work(storage)) {
-		/* A rebuild that cannot begin is retried with the rows that it has. */
+		/* A rebuild that cannot begin is retried with the rows that it has,
+		 * unless they are too many. */
 		bool begins_rebuild = journals->stage == JOURNALS_LOST;
 		enum err err = attempt(storage, reason);
 		bool is_lost = journals->stage == JOURNALS_LOST &&
-			       !(begins_rebuild && storage->begins_rewrite);
+			       (err == ERR_QUOTA ||
+				       !(begins_rebuild && storage->begins_rewrite));
 
 		if (is_lost || (err == ERR_OK && !storage->state.is_scrubbing))
 			batches_fini(&storage->batch);

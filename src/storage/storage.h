@@ -39,6 +39,9 @@ MUST_CHECK enum err storage_open(const char *folder, char reason[STORAGE_REASON_
 MUST_CHECK enum err storage_inspect(const char *folder, bool may_be_running,
 	char reason[STORAGE_REASON_SIZE], struct storage **ret_storage);
 
+/* Makes the next storage_inspect() read the disk instead of the page cache. */
+void storage_uncache(const char *folder);
+
 /* Returns ERR_DENIED, with a reason, if this user could not write the inspected state.
  */
 MUST_CHECK enum err storage_check_access(
@@ -48,8 +51,8 @@ MUST_CHECK enum err storage_check_access(
  * read, or NULL after the last such warning. */
 const char *storage_warning(const struct storage *storage, size_t index);
 
-/* Whether a file has damage that could be made up for. */
-bool storage_is_repaired(const struct storage *storage);
+/* Whether a file has damage that does not prevent a start. */
+bool storage_has_damage(const struct storage *storage);
 
 /* --- reading: before storage_start() --- */
 
@@ -88,6 +91,8 @@ struct storage_state {
 	bool is_rebuilding; /* that rewrite is under way */
 	/* Much of the file is out of date, so the caller should rewrite it. */
 	bool is_long;
+	/* Damage would cost many rows, until the file is rewritten. */
+	bool has_large_batch;
 	bool failing; /* the last attempt to write failed, or has not returned for long
 		       */
 	char reason[STORAGE_REASON_SIZE]; /* why it is failing, or was lost */
@@ -96,7 +101,7 @@ struct storage_state {
 	uint64_t commit_last_us;
 	uint64_t commit_longest_us;
 	uint64_t file_size;
-	uint64_t free_size; /* of its file system; 0 if that is unknown */
+	uint64_t free_size; /* of its file system */
 };
 
 void storage_state(struct storage *storage, struct storage_state *ret_state);
@@ -113,14 +118,16 @@ struct commit {
 	uint64_t number; /* becomes `flushed` when this batch has been flushed */
 	bool flushes; /* otherwise a power cut can lose the batch, but no crash of the
 			 process */
-	bool ends_rewrite; /* this is the last batch of a rewrite, if there is one */
+	uint64_t state_size; /* about how many bytes all rows take; 0 if unknown */
+	bool ends_rewrite;   /* this is the last batch of a rewrite, if there is one */
 };
 
 /* Gives the batch to the thread. It may be empty. */
 void storage_commit(struct storage *storage, const struct commit *commit);
 
-/* Has the thread verify the checksums of the file, which `is_lost` if it is damaged.
- * Must not be called while the storage is busy or lost, or during a rewrite. */
+/* Has the thread verify the checksums of the file on the disk, which `is_lost` if it is
+ * damaged. Must not be called while the storage is busy or lost, or during a rewrite.
+ */
 void storage_scrub(struct storage *storage);
 
 /* Waits until the storage is not busy. Returns false if the disk still fails after a

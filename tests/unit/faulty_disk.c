@@ -332,7 +332,8 @@ __wrap_pwrite(int fd, const void *data, size_t size, off_t at)
 	for (size_t block = (size_t)at / BLOCK;
 		size > 0 && block * BLOCK < (size_t)at + size; block++)
 		file->is_dirty[block] = true;
-	return fails ? result_of(true) : (ssize_t)size;
+	errno = prng_below(&disk.prng, 2) == 0 ? EIO : ENOSPC;
+	return fails ? -1 : (ssize_t)size;
 }
 
 ssize_t

@@ -12,7 +12,7 @@
  *   garbage. The directory is as it was at any time since its last flush.
  * - A failed flush leaves such blocks too, but marks them clean as Linux does. Some of
  *   them never reach the disk again, as on ext4 with an extent that was not converted.
- * - A failed write may have written a part.
+ * - A write fails with EIO or ENOSPC, and may have written a part.
  */
 
 /* Takes the present files as durable. `before` is called ahead of each operation, with

@@ -26,7 +26,7 @@
 #define VALUE_LEN 100
 
 /* Rows of this size that fit into a batch. */
-#define BATCH_KEYS_MAX (4096 / (8 + 7 + VALUE_LEN))
+#define BATCH_KEYS_MAX ((size_t)BATCH_SIZE_MAX / (8 + 7 + VALUE_LEN))
 
 static const char *const names[] = {"state.journal", "state.journal.new"};
 
@@ -163,10 +163,17 @@ on_row(const struct row *row)
 		told.is_named[n] |= bytes_equal(row->key, key_of(n, text));
 }
 
+static bool
+on_end(void)
+{
+	return true;
+}
+
 static enum err
 salvage_in(struct storage_bench *in)
 {
-	static const struct salvage_listener listener = {on_file, on_gap, on_row};
+	static const struct salvage_listener listener = {
+		on_file, on_gap, on_row, on_end};
 	const struct row mark = {.table = KEPT_OWN, .key = bytes_of_string("lossy")};
 
 	memset(&told, 0, sizeof(told));
@@ -400,6 +407,10 @@ END_TEST
 
 START_TEST(a_sound_state_and_one_in_use_are_left_alone)
 {
+	ck_assert_int_eq(salvage_in(&bench), ERR_DUPLICATE);
+	/* As after a commit that a power cut has interrupted. */
+	data[1][flushed_of(1) + 100] = 1;
+	write_files();
 	ck_assert_int_eq(salvage_in(&bench), ERR_DUPLICATE);
 	open_storage(&bench);
 	ck_assert_int_eq(salvage_in(&bench), ERR_BUSY);
