@@ -101,15 +101,17 @@ refuse(struct text *text, const char *name, const char *reason)
 	return ERR_MALFORMED;
 }
 
-static void
-put_utf8(struct text *text, uint32_t code)
+static size_t
+put_utf8(char *to, uint32_t code)
 {
 	static const uint8_t leads[] = {0x00, 0xc0, 0xe0, 0xf0};
 	int rest = (code >= 0x80) + (code >= 0x800) + (code >= 0x10000);
+	size_t len = 0;
 
-	text->data[text->len++] = (char)(leads[rest] | code >> 6 * rest);
+	to[len++] = (char)(leads[rest] | code >> 6 * rest);
 	while (rest-- > 0)
-		text->data[text->len++] = (char)(0x80 | (code >> 6 * rest & 0x3f));
+		to[len++] = (char)(0x80 | (code >> 6 * rest & 0x3f));
+	return len;
 }
 
 /* Returns 0 beyond the end. */
@@ -134,25 +136,35 @@ is_utf16(struct bytes raw, bool is_big_endian)
 }
 
 /* iconv(3) would need modules that small containers lack. */
-static bool
-decode_utf16(struct text *text, struct bytes raw, bool is_big_endian)
+size_t
+text_from_utf16(struct bytes *raw, bool is_big_endian, char *to)
 {
-	size_t offset = utf16_unit(raw, 0, is_big_endian) == 0xfeff ? 2 : 0;
+	size_t len = 0;
 
-	for (; offset < raw.len; offset += 2) {
-		uint32_t code = utf16_unit(raw, offset, is_big_endian);
-		uint32_t low = utf16_unit(raw, offset + 2, is_big_endian);
+	for (;;) {
+		uint32_t code = utf16_unit(*raw, 0, is_big_endian);
+		uint32_t low = utf16_unit(*raw, 2, is_big_endian);
+		size_t size = 2;
 
 		if (is_between(code, 0xd800, 0xdbff) &&
 			is_between(low, 0xdc00, 0xdfff)) {
 			code = 0x10000 + ((code - 0xd800) << 10) + (low - 0xdc00);
-			offset += 2;
+			size = 4;
 		} else if (code == 0 || is_between(code, 0xd800, 0xdfff)) {
-			return false;
+			return len;
 		}
-		put_utf8(text, code);
+		len += put_utf8(to + len, code);
+		*raw = bytes_of(raw->data + size, raw->len - size);
 	}
-	return true;
+}
+
+static bool
+decode_utf16(struct text *text, struct bytes raw, bool is_big_endian)
+{
+	if (utf16_unit(raw, 0, is_big_endian) == 0xfeff)
+		raw = bytes_of(raw.data + 2, raw.len - 2);
+	text->len = text_from_utf16(&raw, is_big_endian, text->data);
+	return raw.len == 0;
 }
 
 enum err

@@ -40,6 +40,11 @@ MUST_CHECK enum err text_read_file(
 /* Wipes the data, which may be secret. */
 void text_fini(struct text *text);
 
+/* Converts UTF-16 up to the end, a NUL, or an invalid or incomplete character, and
+ * removes it from `raw`. `to` has room for 1.5 times its length. Returns the length of
+ * the UTF-8. */
+size_t text_from_utf16(struct bytes *raw, bool is_big_endian, char *to);
+
 /* --- characters; `at` points to the start of one, in a string --- */
 
 /* Returns the length of the character: 0 at the end, and 1 for invalid UTF-8. */

@@ -183,7 +183,6 @@ load_parser_free(struct load_parser *parser)
 {
 	if (parser == NULL)
 		return;
-	load_source_fini(&parser->source);
 	buffer_fini(&parser->text);
 	free(parser->dump_prefix);
 	free(parser);

@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/load_source.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <stdarg.h>
 #include <string.h>
+
+#include "base/text.h"
 
 #define LOOKAHEAD 8
 
@@ -13,13 +16,6 @@ load_source_init(struct load_source *source, FILE *file)
 	memset(source, 0, sizeof(*source));
 	source->file = file;
 	source->line = 1;
-}
-
-void
-load_source_fini(struct load_source *source)
-{
-	if (source->is_utf16)
-		iconv_close(source->utf16);
 }
 
 /* --- diagnostics --- */
@@ -66,36 +62,31 @@ load_source_warn(struct load_source *source, uint64_t line, const char *text)
 static void
 detect_utf16(struct load_source *source)
 {
-	bool is_little = memcmp(source->raw, "\xff\xfe", 2) == 0;
-
-	if (!is_little && memcmp(source->raw, "\xfe\xff", 2) != 0)
-		return;
-	source->utf16 = iconv_open("UTF-8", is_little ? "UTF-16LE" : "UTF-16BE");
-	source->is_utf16 = (intptr_t)source->utf16 != -1;
-	if (!source->is_utf16)
-		load_source_fail(
-			source, 1, "cannot decode UTF-16; convert it to UTF-8");
+	source->is_big_endian = memcmp(source->raw, "\xfe\xff", 2) == 0;
+	source->is_utf16 =
+		source->is_big_endian || memcmp(source->raw, "\xff\xfe", 2) == 0;
 }
 
 /* Moves raw bytes to `to`, which has room for their UTF-8. Returns its length. */
 static size_t
 decode(struct load_source *source, uint8_t *to, size_t room)
 {
-	char *in = source->raw;
-	char *out = (char *)to;
-	size_t len = source->raw_len;
+	struct bytes raw = bytes_of(source->raw, source->raw_len);
+	size_t len;
 
+	assert(room >= raw.len + raw.len / 2);
 	if (!source->is_utf16) {
-		memcpy(to, in, len);
+		memcpy(to, raw.data, raw.len);
 		source->raw_len = 0;
-		return len;
+		return raw.len;
 	}
-	/* EINVAL is a character that continues in the next chunk. */
-	if (iconv(source->utf16, &in, &source->raw_len, &out, &room) == (size_t)-1 &&
-		(errno != EINVAL || source->has_ended))
+	len = text_from_utf16(&raw, source->is_big_endian, (char *)to);
+	/* A character of four bytes may continue in the next chunk. */
+	if (raw.len >= 4 || (raw.len > 0 && source->has_ended))
 		load_source_fail(source, 0, "is not valid UTF-16");
-	memmove(source->raw, in, source->raw_len);
-	return (size_t)(out - (char *)to);
+	memmove(source->raw, raw.data, raw.len);
+	source->raw_len = raw.len;
+	return len;
 }
 
 static size_t

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
-#include <iconv.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -42,8 +41,8 @@ struct load_source {
 
 	/* Private. */
 	FILE *file;
-	iconv_t utf16;
 	bool is_utf16;
+	bool is_big_endian;
 	bool is_after_cr;
 	bool has_ended;
 	char raw[SOURCE_CHUNK_SIZE]; /* read, but not decoded yet */
@@ -55,7 +54,6 @@ struct load_source {
 
 /* The file remains the caller's. */
 void load_source_init(struct load_source *source, FILE *file);
-void load_source_fini(struct load_source *source);
 
 /* Returns the next bytes without consuming them: at least one whole character, or none
  * at the end. A NUL follows them. They are valid until the next call that looks at the
