@@ -28,6 +28,7 @@ SIM_TESTS = \
 	tests/sim/test_mass_restart \
 	tests/sim/test_memory \
 	tests/sim/test_one_way \
+	tests/sim/test_order \
 	tests/sim/test_reconcile \
 	tests/sim/test_restart \
 	tests/sim/test_rivals \
@@ -91,6 +92,8 @@ tests_sim_test_memory_SOURCES = tests/sim/test_memory.c
 tests_sim_test_memory_LDADD = $(SIM_LIBS)
 tests_sim_test_one_way_SOURCES = tests/sim/test_one_way.c tests/sim/scene.h
 tests_sim_test_one_way_LDADD = $(SIM_LIBS)
+tests_sim_test_order_SOURCES = tests/sim/test_order.c tests/sim/scene.h
+tests_sim_test_order_LDADD = $(SIM_LIBS)
 tests_sim_test_reconcile_SOURCES = tests/sim/test_reconcile.c tests/sim/scene.h
 tests_sim_test_reconcile_LDADD = $(SIM_LIBS)
 tests_sim_test_restart_SOURCES = tests/sim/test_restart.c tests/sim/scene.h
