@@ -82,6 +82,7 @@ SYSTEM_TESTS = \
 	tests/system/stuck-log.test \
 	tests/system/terminal.test \
 	tests/system/told.test \
+	tests/system/tour.test \
 	tests/system/two-daemons.test \
 	tests/system/udp-blocked.test \
 	tests/system/verdict.test \
