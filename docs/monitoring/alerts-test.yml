@@ -5,7 +5,7 @@ rule_files:
 evaluation_interval: 1m
 
 tests:
-  # --- one of three hosts dies: the two others report it once, together ---
+  # --- one of three hosts dies: the other two raise one alert ---
   - interval: 1m
     input_series:
       - series: up{job="rumord", instance="web1"}
@@ -39,7 +39,7 @@ tests:
           - exp_labels: {severity: warning, job: rumord, instance: web3}
             exp_annotations:
               summary: "rumord on web3: no metrics"
-              description: The host, rumord or rumor-web is down. There, systemctl status rumord rumor-web says which.
+              description: The host, rumord or rumor-web is down. Run systemctl status rumord rumor-web on that host.
       - alertname: RumordSplit
         eval_time: 25m
       - alertname: RumordProblem
@@ -48,9 +48,9 @@ tests:
           - exp_labels: {severity: warning, cluster: prod, reason: dead-members}
             exp_annotations:
               summary: "rumord in cluster prod: dead-members"
-              description: Reported by 2 of the hosts, such as web1. There, rumor status says what to do.
+              description: Reported by 2 of the hosts, including web1. Run rumor status on that host for details.
 
-  # --- all run, but two do not hear the third ---
+  # --- all are running, but two cannot reach the third ---
   - interval: 1m
     input_series:
       - series: rumord_info{job="rumord", instance="web1", node="web1", cluster="prod"}
@@ -65,7 +65,7 @@ tests:
         values: 3x9 2x19 3x30
       - series: rumord_members{job="rumord", instance="web3", state="alive"}
         values: 3x9 1x19 3x30
-      # Another cluster, which is well and smaller.
+      # Another cluster, healthy and smaller.
       - series: rumord_info{job="rumord", instance="lab1", node="lab1", cluster="lab"}
         values: 1x60
       - series: rumord_members{job="rumord", instance="lab1", state="alive"}
@@ -78,12 +78,12 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, cluster: prod}
             exp_annotations:
-              summary: "rumord in cluster prod: not all hosts reach each other"
-              description: 3 daemons run, and at least one of them does not reach all others. Compare rumor members on several hosts, and look for a firewall or a broken link between them.
+              summary: "rumord in cluster prod: network partition"
+              description: 3 daemons are running, but at least one cannot reach all the others. Compare rumor members on several hosts, and check firewalls and links between them.
       - alertname: RumordSplit
         eval_time: 32m
 
-  # --- a moment is no alert, what comes and goes is one that stays ---
+  # --- a momentary problem raises no alert, a flapping one a continuous alert ---
   - interval: 1m
     input_series:
       - series: rumord_info{job="rumord", instance="web1", node="web1", cluster="prod"}
@@ -109,7 +109,7 @@ tests:
           - exp_labels: {severity: warning, cluster: prod, reason: no-udp}
             exp_annotations:
               summary: "rumord in cluster prod: no-udp"
-              description: Reported by 1 of the hosts, such as web1. There, rumor status says what to do.
+              description: Reported by 1 of the hosts, including web1. Run rumor status on that host for details.
       - alertname: RumordProblem
         eval_time: 29m
         exp_alerts: *flapping
@@ -123,14 +123,14 @@ tests:
           - exp_labels: {severity: info, cluster: prod, reason: clock}
             exp_annotations:
               summary: "rumord in cluster prod: clock"
-              description: Reported by 1 of the hosts, such as web1. There, rumor status says what to do.
+              description: Reported by 1 of the hosts, including web1. Run rumor status on that host for details.
       - alertname: RumordStateFills
         eval_time: 70m
         exp_alerts:
           - exp_labels: {severity: warning, cluster: prod}
             exp_annotations:
-              summary: "rumord in cluster prod: the state has 90% of its largest size"
-              description: At 100 % programs can only delete. Delete keys that nobody needs, or raise limits.state_size_max on all hosts.
+              summary: "rumord in cluster prod: the state is at 90% of its size limit"
+              description: At the limit, writes that grow the state are rejected. Delete unused keys, or raise limits.state_size_max on all hosts.
 
   # --- metrics through the textfile collector: an empty file means that rumord is down ---
   - interval: 1m
@@ -148,4 +148,4 @@ tests:
           - exp_labels: {severity: warning, job: node, instance: web2, file: /var/lib/prometheus/node-exporter/rumord.prom}
             exp_annotations:
               summary: "rumord on web2: no metrics"
-              description: The host, rumord or rumor-web is down. There, systemctl status rumord rumor-web says which.
+              description: The host, rumord or rumor-web is down. Run systemctl status rumord rumor-web on that host.

@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: MIT
-# Alerts for Prometheus on clusters of rumord. docs/operations.md says how to use this file.
+# Prometheus alerting rules for rumord; see "Monitoring" in docs/operations.md.
 #
-# A cluster has one alert for each thing that is wrong, not one for each host that reports it.
-# The expressions look back over 5 minutes, so what comes and goes is one alert that stays, and
-# what lasted only a moment is none.
+# Each condition raises one alert per cluster, not one per host that reports it. The expressions
+# look back over 5 minutes, so a flapping condition raises one continuous alert, and a momentary
+# one raises none.
 groups:
   - name: rumord
     rules:
-      # What rumor status has said on a host of late, with the host's cluster and name.
+      # The reasons that rumor status has recently reported, labelled with cluster and node.
       - record: rumord:reason
         expr: >-
           max_over_time(rumord_reason[5m])
@@ -21,12 +21,12 @@ groups:
         annotations: &reason
           summary: "rumord in cluster {{ $labels.cluster }}: {{ $labels.reason }}"
           description: >-
-            Reported by {{ $value }} of the hosts, such as
+            Reported by {{ $value }} of the hosts, including
             {{ with printf "rumord:reason{cluster='%s',reason='%s'}" $labels.cluster $labels.reason | query -}}
             {{ . | sortByLabel "node" | first | label "node" }}{{ end }}.
-            There, rumor status says what to do.
+            Run rumor status on that host for details.
 
-      # What does no harm yet, but should not stay.
+      # Conditions that are harmless for now, but should not persist.
       - alert: RumordNote
         expr: count by (cluster, reason) (rumord:reason{kind="note", reason!~"insecure|suspects"})
         for: 1h
@@ -34,7 +34,7 @@ groups:
           severity: info
         annotations: *reason
 
-      # More daemons answer to Prometheus than some of them can reach.
+      # Prometheus scrapes more daemons than some node sees alive.
       - alert: RumordSplit
         expr: >-
           count by (cluster) (rumord_info)
@@ -44,10 +44,10 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "rumord in cluster {{ $labels.cluster }}: not all hosts reach each other"
+          summary: "rumord in cluster {{ $labels.cluster }}: network partition"
           description: >-
-            {{ $value }} daemons run, and at least one of them does not reach all others. Compare
-            rumor members on several hosts, and look for a firewall or a broken link between them.
+            {{ $value }} daemons are running, but at least one cannot reach all the others. Compare
+            rumor members on several hosts, and check firewalls and links between them.
 
       # The second part is for the textfile collector, whose file is empty if rumord is down.
       - alert: RumordDown
@@ -61,8 +61,8 @@ groups:
         annotations:
           summary: "rumord on {{ $labels.instance }}: no metrics"
           description: >-
-            The host, rumord or rumor-web is down. There, systemctl status rumord rumor-web says
-            which.
+            The host, rumord or rumor-web is down. Run systemctl status rumord rumor-web on that
+            host.
 
       - alert: RumordStateFills
         expr: >-
@@ -72,7 +72,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "rumord in cluster {{ $labels.cluster }}: the state has {{ $value | humanizePercentage }} of its largest size"
+          summary: "rumord in cluster {{ $labels.cluster }}: the state is at {{ $value | humanizePercentage }} of its size limit"
           description: >-
-            At 100 % programs can only delete. Delete keys that nobody needs, or raise
+            At the limit, writes that grow the state are rejected. Delete unused keys, or raise
             limits.state_size_max on all hosts.
