@@ -1,14 +1,14 @@
 #!/bin/bash
 # SPDX-License-Identifier: MIT
-# Runs one of these commands on all hosts. Each host has to run, for example as a service:
+# Runs one of a fixed set of commands on all hosts. Start this on each host, as a service:
 #
 #     rumor answer run -- all-hosts.sh
 #
-# Then anybody who may write keys can ask, on any host:
+# Any user with write access can then query the cluster from any host:
 #
 #     rumor ask run disk
 #
-# Nothing but these commands can be run, whatever is asked for.
+# Only the commands listed below can run, whatever the request contains.
 set -euo pipefail
 
 case $RUMOR_PAYLOAD in

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: MIT
-# Checks the cluster for Nagios, Icinga and others that follow the Monitoring Plugins
+# A check for Nagios, Icinga and compatible systems. It follows the Monitoring Plugins
 # Development Guidelines: one line on standard output, and an exit status from 0 to 3.
 # Every failure needs its own status, so there is no `set -e`.
 export LC_ALL=C
@@ -8,16 +8,16 @@ declare -A statuses=([OK]=0 [WARNING]=1 [CRITICAL]=2 [UNKNOWN]=3)
 usage="Usage: ${0##*/} [-hvV] [-s SOCKET] [-t SECONDS]"
 help="$usage
 
-Checks rumord on this host, and its view of the cluster. Needs rumor and jq.
+Checks rumord on this host, and its view of the cluster. Requires rumor and jq.
 
   -s, --socket=SOCKET    control socket (default: as for rumor)
-  -t, --timeout=SECONDS  time until the daemon counts as hung (default: 10)
+  -t, --timeout=SECONDS  time to wait for the daemon (default: 10)
   -v, --verbose          also print the notes of \`rumor status\`
   -h, --help             print this help
   -V, --version          print the version
 
-  OK        \`rumor status\` finds no problem
-  WARNING   it finds one
+  OK        \`rumor status\` reports no problem
+  WARNING   it reports a problem
   CRITICAL  the daemon is down or does not respond
   UNKNOWN   invalid arguments, or the check itself failed
 

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""Prints each setting that begins with PREFIX, and again whenever it changes.
+"""Prints the keys that begin with PREFIX, and then every change.
 
-Usage: follow.py PREFIX. It needs nothing but Python: the daemon speaks lines of JSON.
+Usage: follow.py PREFIX. No library is needed: the protocol is line-delimited JSON-RPC.
 """
 import json
 import os
@@ -20,7 +20,7 @@ def send(method, **params):
 
 
 def show(text, file):
-    # Text from other hosts could command a terminal.
+    # Text from other hosts may contain terminal escape sequences.
     if file.isatty():
         text = "".join(c if c.isprintable() else ascii(c)[1:-1] for c in text)
     print(text, file=file, flush=True)

@@ -1,13 +1,13 @@
 #!/bin/sh
 # SPDX-License-Identifier: MIT
-# Prints each setting that begins with PREFIX, and again whenever it changes, with nothing
-# but socat and jq: follow.sh PREFIX. Where rumor is installed, use `rumor watch PREFIX`.
+# Prints the keys that begin with PREFIX, and then every change, using only socat and jq:
+# follow.sh PREFIX. If rumor is installed, use `rumor watch PREFIX` instead.
 socket=${RUMOR_SOCKET:-/run/rumord/control.sock}
 wait='{"jsonrpc":"2.0","id":1,"method":"cluster.wait","params":{"synced":true,"timeout_ms":5000}}'
 watch='{jsonrpc: "2.0", id: 1, method: "kv.watch", params: {prefix: env.prefix}}'
 show='select(.method == "kv.changed").params |
 	if .gone then "\(.key) is gone" else "\(.key) = \(.value // "(binary)")" end'
-# Text from other hosts could command a terminal.
+# Text from other hosts may contain terminal escape sequences.
 defuse='gsub("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]"; "?")'
 [ ! -t 1 ] || show="$show | $defuse"
 

@@ -1,17 +1,17 @@
 #!/bin/bash
 # SPDX-License-Identifier: MIT
-# Writes the upstream block of nginx from the web servers that are up, and reloads nginx.
-# Each web server says where it is for as long as it runs:
+# Generates an nginx upstream block from the running web servers, and reloads nginx.
+# Each web server registers its address for as long as it runs:
 #
 #     rumor set --ephemeral "web/$HOSTNAME" 10.0.0.7:8080 -- web-server
 #
-# The load balancer follows them:
+# The load balancer watches these keys:
 #
 #     rumor watch web/ -- nginx-upstream.sh /etc/nginx/conf.d/web.conf
 #
 # A value is HOST[:PORT] or unix:PATH, optionally with parameters such as weight=2 or backup.
 # Other values, and those that nginx rejects, are reported and skipped. If no server is left
-# or anything fails, the old file stays.
+# or any step fails, the old file is kept.
 set -euo pipefail
 export LC_ALL=C
 file=$(realpath -- "${1:?usage: nginx-upstream.sh FILE}")
@@ -61,7 +61,7 @@ clean_up()
 [ "${RUMOR_WITHHELD:-0}" -eq 0 ] || exit 0
 rumor wait --synced
 
-# If there is no server, or no daemon, the script ends here. Each row is one line, because
+# If there is no server, or no daemon, the script exits here. Each row is one line, because
 # `rumor list` escapes a newline as \n.
 rows=$(rumor list web/)
 keys=() servers=()

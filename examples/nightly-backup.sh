@@ -1,15 +1,15 @@
 #!/bin/bash
 # SPDX-License-Identifier: MIT
-# Makes a backup on one host, though cron starts it on all of them:
+# Runs a nightly backup on one host, although cron starts the script on all hosts:
 #
 #     0 3 * * *  root  nightly-backup.sh backup-program
 #
-# The first host that gets the lock runs the program. The others wait until it is done, and
-# if it fails the next one tries.
+# The first host to acquire the lock runs the program. The others wait, and the next one takes
+# over if it fails. After a network partition the program can run more than once.
 set -euo pipefail
 
 if [ "$1" != --locked ]; then
-	# The day counts on which cron has started the script, however long it waits.
+	# Use the date on which cron started the script, however long the lock takes.
 	exec rumor lock --wait 6h backup/lock -- "$0" --locked "$(date -u +%F)" "$@"
 fi
 today=$2

@@ -1,18 +1,18 @@
 #!/bin/bash
 # SPDX-License-Identifier: MIT
-# Makes one of several database servers the primary, and the next one if it fails: the one
-# that has been there for the longest time. On each host, the server runs for as long as its
-# key is there, and the role follows the keys:
+# Elects the longest-running of several database servers as the primary, and fails over to
+# the next one. On each host, register the server in an ephemeral key, and derive its role
+# from these keys:
 #
 #     rumor set --ephemeral "db/$HOSTNAME" 10.0.0.7:5432 -- database &
 #     rumor watch db/ -- primary.sh 10.0.0.7:5432 set-database-role
 #
-# It takes about 2 s to notice that a host has died. A restart of rumord on the host of the
-# primary makes the next one the primary, too. If the network is parted there is a primary
-# on each side; where that must not be, use `rumor lock`, which takes longer.
+# Detecting a failed host takes about 2 s. Restarting rumord on the primary also causes a
+# failover. During a network partition each side has a primary (split brain); if that is
+# unacceptable, use `rumor lock`, which fails over more slowly.
 #
 # A value that is not an address is reported and skipped, because the program may write it
-# into the configuration of the database. If none is left, the role stays as it is.
+# to the database configuration. If no address is left, the role does not change.
 set -euo pipefail
 own_address=$1
 shift

@@ -1,13 +1,13 @@
 #!/bin/bash
 # SPDX-License-Identifier: MIT
-# Tells Prometheus which hosts there are, for file_sd_configs: prometheus-targets.sh FILE PORT,
-# where PORT is 9100 for the node exporter, or 7118 for rumor-web.
+# Writes the members to a target file for Prometheus (file_sd_configs):
+# prometheus-targets.sh FILE PORT. PORT is 9100 for the node exporter, or 7118 for rumor-web.
 #
 #     rumor watch --members -- prometheus-targets.sh /etc/prometheus/hosts.json 9100
 #
-# Hosts that have died stay until they are forgotten, so that an alert can tell of them. A
-# member without a usable address is reported and skipped. If none is left or anything fails,
-# the old file stays.
+# Dead members remain targets until they are forgotten, so that alerts fire for them. A
+# member without a usable address is reported and skipped. If none is left or any step fails,
+# the old file is kept.
 set -euo pipefail
 export LC_ALL=C
 

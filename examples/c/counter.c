@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT
  *
- * Raises a number that other hosts may raise at the same moment: counter KEY
+ * Increments a counter that other hosts may increment concurrently: counter KEY
  * Build with: cc counter.c $(pkg-config --cflags --libs rumor)
  */
 #include <rumor.h>
@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Writes the next number if nobody else has written since it was read. */
+/* One compare-and-set: fails with a conflict if the key changed after the read. */
 static enum rumor_result
 raise_once(struct rumor *rumor, const char *key)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT
  *
- * Like follow.c, in a program that has an event loop: follow-libevent PREFIX
+ * Like follow.c, for a program with an event loop: follow-libevent PREFIX
  * Build with: cc follow-libevent.c $(pkg-config --cflags --libs rumor libevent_core)
  */
 #include <event2/event.h>
@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
-/* Text from other hosts could command a terminal, which therefore gets only ASCII. */
+/* Values may contain escape sequences, so a terminal gets only printable ASCII. */
 static void
 print_text(const char *text)
 {
@@ -65,7 +65,7 @@ main(int argc, char **argv)
 		return RUMOR_UNREACHABLE;
 	}
 	struct event_base *base = event_base_new();
-	/* The descriptor stays the same, also when the daemon is restarted. */
+	/* The descriptor stays the same across daemon restarts. */
 	struct event *readable = event_new(
 		base, rumor_fd(rumor), EV_READ | EV_PERSIST, on_readable, rumor);
 	enum rumor_result result = rumor_watch(rumor, &watch, NULL);

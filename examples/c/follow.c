@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT
  *
- * Prints each setting that begins with PREFIX, and again whenever it changes, also when
- * the daemon is restarted meanwhile: follow PREFIX
+ * Prints the keys that begin with PREFIX, and then every change, across daemon
+ * restarts: follow PREFIX
  * Build with: cc follow.c $(pkg-config --cflags --libs rumor)
  */
 #include <poll.h>
@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
-/* Text from other hosts could command a terminal, which therefore gets only ASCII. */
+/* Values may contain escape sequences, so a terminal gets only printable ASCII. */
 static void
 print_text(const char *text)
 {

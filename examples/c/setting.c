@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT
  *
- * Prints a setting that all hosts share, or changes it: setting KEY [VALUE]
+ * Reads or writes a key that all hosts share: setting KEY [VALUE]
  * Build with: cc setting.c $(pkg-config --cflags --libs rumor)
  */
 #include <rumor.h>
@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Until the node has synced, a setting that exists may seem to be absent. */
+/* Until the node has synced, an existing key may appear to be absent. */
 static enum rumor_result
 wait_for_sync(struct rumor *rumor)
 {
