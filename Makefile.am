@@ -22,6 +22,7 @@ dist_check_SCRIPTS =
 TESTS =
 
 include src/base/Makefile.inc
+include src/os/Makefile.inc
 include src/wire/Makefile.inc
 include src/seal/Makefile.inc
 include src/gossip/Makefile.inc

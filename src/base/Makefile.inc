@@ -7,7 +7,6 @@ libbase_la_SOURCES = \
 	src/base/budget.c src/base/budget.h \
 	src/base/buffer.c src/base/buffer.h \
 	src/base/bytes.c src/base/bytes.h \
-	src/base/clock.h \
 	src/base/edit_distance.c src/base/edit_distance.h \
 	src/base/endpoint.c src/base/endpoint.h \
 	src/base/err.c src/base/err.h \
@@ -26,12 +25,7 @@ libbase_la_SOURCES = \
 	src/base/size.h \
 	src/base/table.c src/base/table.h \
 	src/base/text.c src/base/text.h \
-	src/base/thread.c src/base/thread.h \
 	src/base/timestamp.c src/base/timestamp.h \
 	src/base/tree.c src/base/tree.h \
 	src/base/units.c src/base/units.h
 libbase_la_CFLAGS = $(AM_CFLAGS) $(XXHASH_CFLAGS)
-
-# Only for programs: librumor, which includes all of libbase, must not exit on a signal.
-noinst_LTLIBRARIES += libpid1.la
-libpid1_la_SOURCES = src/base/pid1.c src/base/pid1.h

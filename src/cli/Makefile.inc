@@ -69,7 +69,7 @@ libcli_la_SOURCES = \
 	src/cli/wait.c src/cli/wait.h \
 	src/cli/watch.c \
 	src/cli/words.c src/cli/words.h
-libcli_la_LIBADD = libpid1.la
+libcli_la_LIBADD = libos.la
 libcli_la_CFLAGS = $(AM_CFLAGS) $(JANSSON_CFLAGS)
 
 bin_PROGRAMS += rumor

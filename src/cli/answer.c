@@ -8,7 +8,6 @@
 
 #include "base/buffer.h"
 #include "base/bytes.h"
-#include "base/clock.h"
 #include "base/err.h"
 #include "base/mem.h"
 #include "base/now.h"
@@ -23,6 +22,7 @@
 #include "cli/subscription.h"
 #include "client/rumor.h"
 #include "client/watch.h"
+#include "os/clock.h"
 
 /* Every host of the cluster gets a copy of each answer. */
 #define ANSWER_LEN_MAX ((size_t)64 << 10)

@@ -16,12 +16,12 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "base/clock.h"
 #include "base/mem.h"
 #include "base/now.h"
-#include "base/pid1.h"
 #include "cli/report.h"
 #include "client/rumor.h"
+#include "os/clock.h"
+#include "os/pid1.h"
 
 /* The time between SIGTERM and SIGKILL. */
 #define GRACE_S 5

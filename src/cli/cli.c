@@ -6,11 +6,11 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "base/pid1.h"
 #include "cli/daemon.h"
 #include "cli/invocation.h"
 #include "cli/output.h"
 #include "client/rumor.h"
+#include "os/pid1.h"
 
 /* Opens /dev/null in place of each standard file that is closed. Otherwise the
  * connection to the daemon could become standard output, and the daemon would receive

@@ -4,16 +4,16 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/timestamp.h"
 #include "cli/command.h"
 #include "cli/daemon.h"
 #include "cli/invocation.h"
 #include "cli/output.h"
 #include "cli/report.h"
 #include "cli/wait.h"
-#include "base/clock.h"
-#include "base/timestamp.h"
 #include "client/node_state.h"
 #include "client/rumor.h"
+#include "os/clock.h"
 
 struct dump {
 	const char *path; /* NULL for standard output */

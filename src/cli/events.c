@@ -7,9 +7,9 @@
 #include <sys/random.h>
 
 #include "base/mem.h"
-#include "cli/report.h"
-#include "base/clock.h"
 #include "base/timestamp.h"
+#include "cli/report.h"
+#include "os/clock.h"
 
 enum rumor_result
 event_check_name(const struct invocation *invocation)

@@ -7,11 +7,11 @@
 
 #include "base/bytes.h"
 #include "base/mem.h"
+#include "base/timestamp.h"
 #include "cli/daemon.h"
 #include "cli/report.h"
-#include "base/clock.h"
-#include "base/timestamp.h"
 #include "client/call.h"
+#include "os/clock.h"
 
 /* Two times of expiry with a smaller difference are considered equal. The daemon is
  * given a time to live, so each load moves the time of expiry by some milliseconds. */

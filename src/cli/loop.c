@@ -10,9 +10,9 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "base/clock.h"
 #include "base/now.h"
-#include "base/pid1.h"
+#include "os/clock.h"
+#include "os/pid1.h"
 
 #include "cli/report.h"
 

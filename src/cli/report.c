@@ -8,8 +8,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/clock.h"
 #include "cli/escape.h"
+#include "os/clock.h"
 
 #define TEXT_SIZE 2048
 

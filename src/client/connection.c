@@ -14,11 +14,11 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "base/clock.h"
 #include "base/now.h"
 #include "client/call.h"
 #include "client/node_state.h"
 #include "client/session.h"
+#include "os/clock.h"
 
 #define READ_SIZE_MIN ((size_t)16 << 10)
 

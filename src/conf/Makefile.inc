@@ -12,3 +12,4 @@ libconf_la_CPPFLAGS = $(AM_CPPFLAGS) \
 	-DRUMORD_CONF_FILE='"$(sysconfdir)/rumord/rumord.conf"' \
 	-DRUMORD_STATE_DIR='"$(localstatedir)/lib/rumord"' \
 	-DRUMORD_RUN_DIR='"$(runstatedir)/rumord"'
+libconf_la_LIBADD = libos.la

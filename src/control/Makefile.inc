@@ -21,17 +21,16 @@ libcontrol_la_SOURCES = \
 	src/control/member.c \
 	src/control/methods.c src/control/methods.h \
 	src/control/params.c src/control/params.h \
-	src/control/seats.c src/control/seats.h \
 	src/control/queue.c src/control/queue.h \
 	src/control/reach.c \
 	src/control/readiness.c src/control/readiness.h \
 	src/control/reload.c src/control/reload.h \
 	src/control/reply.c src/control/reply.h \
+	src/control/seats.c src/control/seats.h \
 	src/control/selection.c src/control/selection.h \
 	src/control/server.c src/control/server.h \
 	src/control/settings.h \
 	src/control/settle.c \
-	src/control/socket_file.c src/control/socket_file.h \
 	src/control/status.c \
 	src/control/verdict.c src/control/verdict.h \
 	src/control/verdict_keys.c src/control/verdict_keys.h \

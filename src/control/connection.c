@@ -11,7 +11,6 @@
 
 #include "base/buffer.h"
 #include "base/bytes.h"
-#include "base/clock.h"
 #include "base/mem.h"
 #include "base/now.h"
 #include "control/call.h"
@@ -23,6 +22,7 @@
 #include "control/reply.h"
 #include "control/seats.h"
 #include "control/watch.h"
+#include "os/clock.h"
 
 #define READ_SIZE ((size_t)64 * 1024)
 

@@ -12,7 +12,7 @@
 #include "control/queue.h"
 #include "control/seats.h"
 #include "control/settings.h"
-#include "control/socket_file.h"
+#include "os/socket_file.h"
 
 /* One of the two sockets. */
 struct listener {

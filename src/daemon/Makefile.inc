@@ -8,11 +8,11 @@ libdaemon_la_SOURCES = \
 	src/daemon/accept_commit.c src/daemon/accept_commit.h \
 	src/daemon/accept_pending.c src/daemon/accept_pending.h \
 	src/daemon/accept_rule.c src/daemon/accept_rule.h \
-	src/daemon/cgroup.c src/daemon/cgroup.h \
 	src/daemon/clock_row.c src/daemon/clock_row.h \
 	src/daemon/cluster_switch.c src/daemon/cluster_switch.h \
 	src/daemon/contact.c src/daemon/contact.h \
-	src/daemon/daemon.c src/daemon/daemon.h src/daemon/daemon_parts.h \
+	src/daemon/daemon.c src/daemon/daemon.h \
+	src/daemon/daemon_parts.h \
 	src/daemon/daemon_user.c src/daemon/daemon_user.h \
 	src/daemon/descriptors.c src/daemon/descriptors.h \
 	src/daemon/driver.c src/daemon/driver.h \
@@ -35,7 +35,6 @@ libdaemon_la_SOURCES = \
 	src/daemon/key_retirement.c src/daemon/key_retirement.h \
 	src/daemon/keys.c src/daemon/keys.h \
 	src/daemon/keys_check.c \
-	src/daemon/log.c src/daemon/log.h \
 	src/daemon/memory.c src/daemon/memory.h \
 	src/daemon/notices.c src/daemon/notices.h \
 	src/daemon/options.c src/daemon/options.h \
@@ -43,7 +42,6 @@ libdaemon_la_SOURCES = \
 	src/daemon/peers_file.c src/daemon/peers_file.h \
 	src/daemon/persistence.c src/daemon/persistence.h \
 	src/daemon/reload.c src/daemon/reload.h \
-	src/daemon/service.c src/daemon/service.h \
 	src/daemon/state_check.c src/daemon/state_check.h \
 	src/daemon/state_salvage.c src/daemon/state_salvage.h \
 	src/daemon/turns.c src/daemon/turns.h

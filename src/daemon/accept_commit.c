@@ -17,8 +17,8 @@
 #include "daemon/dump_file.h"
 #include "daemon/joining.h"
 #include "daemon/keys.h"
-#include "daemon/log.h"
 #include "gossip/request.h"
+#include "os/log.h"
 
 bool
 accept_discards_state(enum accept_action action)

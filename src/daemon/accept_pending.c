@@ -15,7 +15,7 @@
 #include "control/keys.h"
 #include "daemon/cluster_switch.h"
 #include "daemon/file_writer.h"
-#include "daemon/log.h"
+#include "os/log.h"
 #include "storage/storage.h"
 
 #define TEXT_SIZE (INVITATION_SIZE + 16)

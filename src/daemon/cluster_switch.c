@@ -13,7 +13,7 @@
 #include "conf/load.h"
 #include "daemon/file_writer.h"
 #include "daemon/key_file.h"
-#include "daemon/log.h"
+#include "os/log.h"
 #include "storage/folder.h"
 #include "storage/import.h"
 

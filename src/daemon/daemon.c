@@ -16,10 +16,8 @@
 #include <sodium.h>
 
 #include "base/address.h"
-#include "base/clock.h"
 #include "base/err.h"
 #include "base/now.h"
-#include "base/pid1.h"
 #include "conf/conf.h"
 #include "control/control.h"
 #include "daemon/accept.h"
@@ -30,18 +28,20 @@
 #include "daemon/handover.h"
 #include "daemon/host.h"
 #include "daemon/keys.h"
-#include "daemon/log.h"
 #include "daemon/memory.h"
 #include "daemon/options.h"
 #include "daemon/persistence.h"
 #include "daemon/reload.h"
-#include "daemon/service.h"
 #include "daemon/state_check.h"
 #include "daemon/state_salvage.h"
 #include "gossip/request.h"
 #include "gossip/settings.h"
 #include "net/resolver.h"
 #include "net/udp.h"
+#include "os/clock.h"
+#include "os/log.h"
+#include "os/pid1.h"
+#include "os/service.h"
 #include "seal/sealer.h"
 
 /* Who has connected before a reload can send a request and is answered, but not for

@@ -5,9 +5,9 @@
 #include <sys/resource.h>
 #include <syslog.h>
 
-#include "conf/conf.h"
 #include "base/size.h"
-#include "daemon/log.h"
+#include "conf/conf.h"
+#include "os/log.h"
 
 /* The state, the log, sockets that listen, and what libraries open. */
 #define OWN_COUNT 64

@@ -10,12 +10,12 @@
 #include <event2/event.h>
 
 #include "base/bytes.h"
-#include "base/clock.h"
 #include "base/endpoint.h"
 #include "base/heap.h"
 #include "base/mem.h"
-#include "daemon/log.h"
 #include "gossip/types.h"
+#include "os/clock.h"
+#include "os/log.h"
 #include "seal/drop.h"
 #include "seal/packet.h"
 #include "seal/sealer.h"

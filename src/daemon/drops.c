@@ -9,9 +9,9 @@
 #include "control/verdict_keys.h"
 #include "daemon/driver.h"
 #include "daemon/key_history.h"
-#include "daemon/log.h"
 #include "gossip/request.h"
 #include "net/tcp.h"
+#include "os/log.h"
 #include "seal/drop.h"
 
 #define TELL_INTERVAL_US (3600 * SECOND_US)

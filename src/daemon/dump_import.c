@@ -11,8 +11,8 @@
 #include "base/err.h"
 #include "base/mem.h"
 #include "base/timestamp.h"
-#include "daemon/log.h"
 #include "gossip/request.h"
+#include "os/log.h"
 
 #define STEP_LINE_COUNT 500
 #define STEP_SIZE ((size_t)512 << 10)

@@ -17,7 +17,7 @@
 #include <sodium.h>
 
 #include "base/mem.h"
-#include "base/thread.h"
+#include "os/thread.h"
 #include "storage/folder.h"
 
 /* What is added to the name of a file while it is written. */

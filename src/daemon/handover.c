@@ -17,7 +17,7 @@
 #include "conf/conf.h"
 #include "conf/keys.h"
 #include "daemon/key_file.h"
-#include "daemon/log.h"
+#include "os/log.h"
 
 #define VARIABLE "RUMORD_HANDOVER"
 

@@ -12,9 +12,9 @@
 #include "daemon/cluster_switch.h"
 #include "daemon/driver.h"
 #include "daemon/dump_import.h"
-#include "daemon/log.h"
 #include "daemon/persistence.h"
 #include "gossip/request.h"
+#include "os/log.h"
 
 static const struct timeval no_pause;
 static const struct timeval throttled_pause = {.tv_usec = 20000};

@@ -16,7 +16,7 @@
 #include "base/mem.h"
 #include "base/pack.h"
 #include "daemon/file_writer.h"
-#include "daemon/log.h"
+#include "os/log.h"
 #include "storage/storage.h"
 
 /*

@@ -16,11 +16,11 @@
 #include "daemon/key_forgotten.h"
 #include "daemon/key_grace.h"
 #include "daemon/key_history.h"
-#include "daemon/log.h"
 #include "gossip/request.h"
 #include "gossip/settings.h"
 #include "gossip/types.h"
 #include "net/udp.h"
+#include "os/log.h"
 #include "seal/keyring.h"
 #include "seal/sealer.h"
 

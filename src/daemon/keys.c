@@ -15,7 +15,7 @@
 #include "daemon/key_comments.h"
 #include "daemon/key_file.h"
 #include "daemon/key_grace.h"
-#include "daemon/log.h"
+#include "os/log.h"
 #include "seal/keyring.h"
 #include "seal/sealer.h"
 #include "storage/folder.h"

@@ -13,7 +13,7 @@
 #include "base/mem.h"
 #include "daemon/cluster_switch.h"
 #include "daemon/daemon_user.h"
-#include "daemon/log.h"
+#include "os/log.h"
 #include "seal/keyring.h"
 #include "storage/folder.h"
 

@@ -15,8 +15,8 @@
 #include <jansson.h>
 
 #include "base/mem.h"
-#include "daemon/cgroup.h"
-#include "daemon/log.h"
+#include "os/cgroup.h"
+#include "os/log.h"
 
 #define MIB ((uint64_t)1 << 20)
 

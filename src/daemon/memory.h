@@ -2,7 +2,7 @@
 #pragma once
 
 /*
- * Keeps the daemon within the memory of its cgroup (daemon/cgroup.h). The system kills
+ * Keeps the daemon within the memory of its cgroup (os/cgroup.h). The system kills
  * without a word who asks for more. So the daemon is refused memory a little earlier,
  * says why, and ends by itself.
  *

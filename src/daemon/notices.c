@@ -10,8 +10,8 @@
 #include "base/address.h"
 #include "base/now.h"
 #include "base/units.h"
-#include "daemon/log.h"
 #include "gossip/types.h"
+#include "os/log.h"
 
 #define MESSAGE_SIZE 1024
 

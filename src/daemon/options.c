@@ -11,7 +11,7 @@
 #include "base/err.h"
 #include "conf/keys.h"
 #include "conf/load.h"
-#include "daemon/log.h"
+#include "os/log.h"
 
 /* Every option: what it is called, what it takes, what it says, and for most the key it
  * sets. --help is made from this. */

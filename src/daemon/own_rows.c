@@ -11,10 +11,10 @@
 #include "base/now.h"
 #include "base/pack.h"
 #include "daemon/clock_row.h"
-#include "daemon/log.h"
 #include "daemon/persistence.h"
 #include "gossip/node.h"
 #include "gossip/settings.h"
+#include "os/log.h"
 #include "storage/folder.h"
 #include "storage/storage.h"
 

@@ -17,10 +17,10 @@
 #include "base/mem.h"
 #include "base/now.h"
 #include "daemon/file_writer.h"
-#include "daemon/log.h"
 #include "gossip/node.h"
 #include "gossip/request.h"
 #include "gossip/settings.h"
+#include "os/log.h"
 #include "storage/storage.h"
 
 /* The least time between two writes, and after a failure. The ages of lost peers are

@@ -10,11 +10,11 @@
 
 #include <event2/event.h>
 
-#include "base/clock.h"
 #include "base/kept.h"
-#include "daemon/log.h"
 #include "daemon/own_rows.h"
 #include "gossip/types.h"
+#include "os/clock.h"
+#include "os/log.h"
 #include "wire/member_info.h"
 
 /* The value of storage.path that saves nothing. */

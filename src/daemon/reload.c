@@ -21,15 +21,15 @@
 #include "base/err.h"
 #include "base/mem.h"
 #include "base/now.h"
-#include "base/pid1.h"
 #include "conf/conf.h"
 #include "conf/keys.h"
 #include "control/control.h"
 #include "daemon/driver.h"
 #include "daemon/keys.h"
-#include "daemon/log.h"
 #include "daemon/persistence.h"
 #include "gossip/request.h"
+#include "os/log.h"
+#include "os/pid1.h"
 
 /* The program that runs now, if its file was removed. */
 #define SAME_PROGRAM "/proc/self/exe"

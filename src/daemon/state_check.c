@@ -14,10 +14,10 @@
 #include "base/mem.h"
 #include "daemon/daemon_user.h"
 #include "daemon/keys.h"
-#include "daemon/log.h"
 #include "daemon/own_rows.h"
 #include "daemon/persistence.h"
 #include "daemon/reload.h"
+#include "os/log.h"
 #include "storage/storage.h"
 
 static void

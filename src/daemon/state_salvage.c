@@ -10,11 +10,11 @@
 #include "base/err.h"
 #include "base/kept.h"
 #include "base/printable.h"
-#include "daemon/log.h"
 #include "daemon/own_rows.h"
 #include "daemon/persistence.h"
 #include "gossip/settings.h"
 #include "gossip/state/key.h"
+#include "os/log.h"
 #include "storage/salvage.h"
 #include "storage/storage.h"
 

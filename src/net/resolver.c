@@ -17,8 +17,8 @@
 #include "base/endpoint.h"
 #include "base/mem.h"
 #include "base/prng.h"
-#include "base/thread.h"
 #include "net/sockaddr.h"
+#include "os/thread.h"
 
 /* Longer than any host with its port. */
 #define NAME_SIZE (HOST_LEN_MAX + 16)

@@ -8,9 +8,9 @@
 
 #include <event2/event.h>
 
-#include "base/clock.h"
 #include "base/mem.h"
 #include "net/greeting.h"
+#include "os/clock.h"
 
 struct stranger {
 	TAILQ_ENTRY(stranger) link;

@@ -12,10 +12,10 @@
 #include <event2/event.h>
 
 #include "base/bytes.h"
-#include "base/clock.h"
 #include "base/err.h"
 #include "base/mem.h"
 #include "net/socket.h"
+#include "os/clock.h"
 #include "seal/drop.h"
 #include "wire/limits.h"
 

@@ -3,7 +3,6 @@
 noinst_LTLIBRARIES += libsim.la
 libsim_la_LIBADD = libconf.la libcore.la -lm
 libsim_la_SOURCES = \
-	src/daemon/cgroup.c src/daemon/cgroup.h \
 	src/sim/admin.c src/sim/admin.h \
 	src/sim/chaos.c src/sim/chaos.h \
 	src/sim/cluster.c src/sim/cluster.h \
@@ -14,7 +13,8 @@ libsim_la_SOURCES = \
 	src/sim/death_check.c src/sim/death_check.h \
 	src/sim/disk.c src/sim/disk.h \
 	src/sim/history.c src/sim/history.h \
-	src/sim/history_check.c src/sim/history_parts.h \
+	src/sim/history_check.c \
+	src/sim/history_parts.h \
 	src/sim/init_check.c src/sim/init_check.h \
 	src/sim/ledger.c src/sim/ledger.h \
 	src/sim/link.c src/sim/link.h \

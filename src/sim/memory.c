@@ -7,7 +7,7 @@
 #include <sys/resource.h>
 
 #include "base/units.h"
-#include "daemon/cgroup.h"
+#include "os/cgroup.h"
 
 #define MIB ((uint64_t)1 << 20)
 

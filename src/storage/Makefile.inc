@@ -12,5 +12,5 @@ libstorage_la_SOURCES = \
 	src/storage/salvage.c src/storage/salvage.h \
 	src/storage/sorted_rows.c src/storage/sorted_rows.h \
 	src/storage/storage.c src/storage/storage.h
-libstorage_la_LIBADD = libpid1.la
+libstorage_la_LIBADD = libos.la
 libstorage_la_CFLAGS = $(AM_CFLAGS) $(LMDB_CFLAGS)

@@ -21,7 +21,7 @@
 #include "base/kept.h"
 #include "base/now.h"
 #include "base/pack.h"
-#include "base/pid1.h"
+#include "os/pid1.h"
 #include "storage/journal.h"
 #include "wire/limits.h"
 #include "wire/member_info.h"

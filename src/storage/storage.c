@@ -13,10 +13,10 @@
 
 #include "base/backoff.h"
 #include "base/buffer.h"
-#include "base/clock.h"
 #include "base/mem.h"
 #include "base/now.h"
-#include "base/thread.h"
+#include "os/clock.h"
+#include "os/thread.h"
 #include "storage/folder.h"
 #include "storage/journal.h"
 #include "storage/journal_reader.h"

@@ -18,9 +18,6 @@ WEB_PAGE = \
 
 noinst_LTLIBRARIES += libweb.la
 libweb_la_SOURCES = \
-	src/control/socket_file.c src/control/socket_file.h \
-	src/daemon/log.c src/daemon/log.h \
-	src/daemon/service.c src/daemon/service.h \
 	src/web/ask.c src/web/ask.h \
 	src/web/cluster.c src/web/cluster.h \
 	src/web/etag.c src/web/etag.h \
@@ -37,7 +34,7 @@ libweb_la_SOURCES = \
 	src/web/web.c src/web/web.h
 nodist_libweb_la_SOURCES = web_files.c
 libweb_la_CPPFLAGS = $(AM_CPPFLAGS) -DSOCKET_PATH='"$(runstatedir)/rumord/ro.sock"'
-libweb_la_LIBADD = libpid1.la
+libweb_la_LIBADD = libos.la
 libweb_la_CFLAGS = $(AM_CFLAGS) $(LIBEVENT_CFLAGS) $(EVHTTP_CFLAGS) $(JANSSON_CFLAGS)
 
 sbin_PROGRAMS += rumor-web

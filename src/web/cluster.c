@@ -11,9 +11,9 @@
 #include <event2/event.h>
 #include <jansson.h>
 
-#include "base/clock.h"
 #include "base/mem.h"
 #include "base/now.h"
+#include "os/clock.h"
 #include "web/link.h"
 #include "web/pages.h"
 #include "web/reach.h"

@@ -16,11 +16,11 @@
 #include <event2/listener.h>
 #include <event2/util.h>
 
-#include "base/clock.h"
 #include "base/err.h"
 #include "base/mem.h"
 #include "base/now.h"
-#include "control/socket_file.h"
+#include "os/clock.h"
+#include "os/socket_file.h"
 
 /* How long a client may take for each part of its request, and for the answer. */
 #define TIMEOUT_S 10

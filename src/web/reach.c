@@ -6,9 +6,9 @@
 #include <event2/event.h>
 #include <jansson.h>
 
-#include "base/clock.h"
 #include "base/mem.h"
 #include "base/now.h"
+#include "os/clock.h"
 #include "web/ask.h"
 #include "web/pages.h"
 

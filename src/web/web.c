@@ -11,9 +11,9 @@
 #include <event2/event.h>
 
 #include "base/address.h"
-#include "base/pid1.h"
-#include "daemon/log.h"
-#include "daemon/service.h"
+#include "os/log.h"
+#include "os/pid1.h"
+#include "os/service.h"
 #include "web/http.h"
 #include "web/options.h"
 #include "web/site.h"

@@ -6,9 +6,9 @@
 #include <event2/event.h>
 
 #include "../unit/run.h"
-#include "base/clock.h"
 #include "conf/conf.h"
 #include "gossip/state/store.h"
+#include "os/clock.h"
 
 #define GIB (UINT64_C(1) << 30)
 #define COUNT(array) ((int)(sizeof(array) / sizeof((array)[0])))

@@ -206,7 +206,7 @@ UNIT_TESTS = \
 	tests/unit/test_web_request \
 	tests/unit/test_words
 
-UNIT_BASE_LIBS = tests/unit/librun.la libbase.la $(CHECK_LIBS)
+UNIT_BASE_LIBS = tests/unit/librun.la libos.la libbase.la $(CHECK_LIBS)
 UNIT_CORE_LIBS = tests/unit/librun.la libconf.la libcore.la $(CHECK_LIBS)
 CODEC = tests/unit/codec.c tests/unit/codec.h
 GOLDEN = tests/unit/golden.c tests/unit/golden.h
@@ -229,7 +229,7 @@ LAN = tests/unit/lan.c tests/unit/lan.h
 FIVE = tests/unit/five.c tests/unit/five.h
 VICTIM = tests/unit/victim.c tests/unit/victim.h $(SAMPLE) $(SENT)
 CONF_FIXTURE = tests/unit/conf_fixture.c tests/unit/conf_fixture.h
-UNIT_NET_LIBS = tests/unit/librun.la libnet.la libseal.la libcore.la libbase.la $(LIBEVENT_LIBS) $(CHECK_LIBS)
+UNIT_NET_LIBS = tests/unit/librun.la libnet.la libseal.la libos.la libcore.la libbase.la $(LIBEVENT_LIBS) $(CHECK_LIBS)
 UNIT_SEAL_LIBS = tests/unit/librun.la libseal.la libcore.la libbase.la $(CHECK_LIBS)
 UNIT_NET_CFLAGS = $(AM_CFLAGS) $(LIBEVENT_CFLAGS)
 LOOP = tests/unit/loop.c tests/unit/loop.h
@@ -295,7 +295,7 @@ tests_unit_test_text_LDADD = $(UNIT_BASE_LIBS)
 tests_unit_test_bytes_SOURCES = tests/unit/test_bytes.c
 tests_unit_test_bytes_LDADD = $(UNIT_BASE_LIBS)
 tests_unit_test_cgroup_SOURCES = tests/unit/test_cgroup.c
-tests_unit_test_cgroup_LDADD = tests/unit/librun.la libdaemon.la libbase.la $(CHECK_LIBS)
+tests_unit_test_cgroup_LDADD = tests/unit/librun.la libdaemon.la libos.la libbase.la $(CHECK_LIBS)
 tests_unit_test_cgroup_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=open,--wrap=open64
 tests_unit_test_child_SOURCES = tests/unit/test_child.c
 tests_unit_test_child_LDADD = $(UNIT_CLI_LIBS)
@@ -552,7 +552,7 @@ tests_unit_test_leave_LDADD = $(UNIT_CORE_LIBS)
 tests_unit_test_import_SOURCES = tests/unit/test_import.c
 tests_unit_test_import_LDADD = $(UNIT_STORAGE_LIBS)
 tests_unit_test_log_SOURCES = tests/unit/test_log.c
-tests_unit_test_log_LDADD = tests/unit/librun.la libdaemon.la libbase.la $(CHECK_LIBS)
+tests_unit_test_log_LDADD = tests/unit/librun.la libdaemon.la libos.la libbase.la $(CHECK_LIBS)
 tests_unit_test_mem_SOURCES = tests/unit/test_mem.c
 tests_unit_test_mem_LDADD = $(UNIT_BASE_LIBS)
 tests_unit_test_member_info_SOURCES = tests/unit/test_member_info.c $(CODEC)

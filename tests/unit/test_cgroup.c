@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "daemon/cgroup.h"
+#include "os/cgroup.h"
 
 #include <errno.h>
 #include <string.h>

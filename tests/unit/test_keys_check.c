@@ -10,7 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "daemon/log.h"
+#include "os/log.h"
 #include "run.h"
 
 #define KEY "1 ASNFZ4mrze8BI0VniavN7wEjRWeJq83vASNFZ4mrze8=\n"

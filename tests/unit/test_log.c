@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "daemon/log.h"
+#include "os/log.h"
 
 #include <fcntl.h>
 #include <inttypes.h>

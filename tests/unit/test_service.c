@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "daemon/service.h"
+#include "os/service.h"
 
 #include <stddef.h>
 #include <stdio.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "control/socket_file.h"
+#include "os/socket_file.h"
 
 #include <errno.h>
 #include <fcntl.h>

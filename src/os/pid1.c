@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "base/pid1.h"
+#include "os/pid1.h"
 
 #include <errno.h>
 #include <signal.h>

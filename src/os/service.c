@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "daemon/service.h"
+#include "os/service.h"
 
 #include <inttypes.h>
 #include <stddef.h>
@@ -11,8 +11,8 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "base/clock.h"
 #include "base/now.h"
+#include "os/clock.h"
 
 #define MESSAGE_SIZE 2048
 

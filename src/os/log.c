@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "daemon/log.h"
+#include "os/log.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -17,11 +17,11 @@
 #include <unistd.h>
 
 #include "base/bytes.h"
-#include "base/clock.h"
 #include "base/now.h"
 #include "base/printable.h"
-#include "base/thread.h"
 #include "base/timestamp.h"
+#include "os/clock.h"
+#include "os/thread.h"
 
 /* What is longer is cut: a pipe takes no more in one piece. */
 #define LINE_SIZE PIPE_BUF

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "daemon/cgroup.h"
+#include "os/cgroup.h"
 
 #include <fcntl.h>
 #include <stdbool.h>
