@@ -2,73 +2,75 @@
 # All but main(), so that the tests can link it.
 noinst_LTLIBRARIES += libcli.la
 libcli_la_SOURCES = \
-	src/cli/accept.c \
-	src/cli/answer.c \
-	src/cli/ask.c \
-	src/cli/bootstrap.c \
-	src/cli/call.c \
-	src/cli/candidates.c src/cli/candidates.h \
-	src/cli/child.c src/cli/child.h \
 	src/cli/cli.c src/cli/cli.h \
-	src/cli/command.c src/cli/command.h \
-	src/cli/compat.c src/cli/compat.h \
-	src/cli/complete.c \
-	src/cli/daemon.c src/cli/daemon.h \
-	src/cli/del.c \
-	src/cli/diff.c \
-	src/cli/dump.c src/cli/dump.h \
-	src/cli/escape.c src/cli/escape.h \
-	src/cli/folder.c src/cli/folder.h \
-	src/cli/event.c \
-	src/cli/event_queue.c src/cli/event_queue.h \
-	src/cli/events.c src/cli/events.h \
-	src/cli/facts.c \
-	src/cli/follow.c src/cli/follow.h \
-	src/cli/forget.c \
-	src/cli/get.c \
-	src/cli/help.c \
-	src/cli/input.c src/cli/input.h \
-	src/cli/invocation.c src/cli/invocation.h \
-	src/cli/invite.c \
-	src/cli/join.c \
-	src/cli/key_sorter.c src/cli/key_sorter.h \
-	src/cli/keys.c src/cli/keys.h \
-	src/cli/leave.c \
-	src/cli/list.c \
-	src/cli/load.c src/cli/load.h \
-	src/cli/load_batch.c src/cli/load_batch.h \
-	src/cli/load_check.c \
-	src/cli/load_consul.c \
-	src/cli/load_dump.c \
-	src/cli/load_env.c \
-	src/cli/load_etcd.c \
-	src/cli/load_input.c src/cli/load_input.h \
-	src/cli/load_json.c src/cli/load_json.h \
-	src/cli/load_nested.c \
-	src/cli/load_parser.c src/cli/load_parser.h \
-	src/cli/load_pass.c \
-	src/cli/load_rules.c src/cli/load_rules.h \
-	src/cli/load_source.c src/cli/load_source.h \
-	src/cli/load_stage.c src/cli/load_stage.h \
-	src/cli/load_tally.c src/cli/load_tally.h \
-	src/cli/lock.c \
-	src/cli/loop.c src/cli/loop.h \
-	src/cli/members.c \
-	src/cli/metrics.c \
-	src/cli/mirror.c \
-	src/cli/output.c src/cli/output.h \
-	src/cli/reach.c \
-	src/cli/reload.c \
-	src/cli/report.c src/cli/report.h \
-	src/cli/set.c \
-	src/cli/spool.c src/cli/spool.h \
-	src/cli/status.c \
-	src/cli/subscription.c src/cli/subscription.h \
-	src/cli/touch.c \
-	src/cli/version.c \
-	src/cli/wait.c src/cli/wait.h \
-	src/cli/watch.c \
-	src/cli/words.c src/cli/words.h
+	src/cli/args/command.c src/cli/args/command.h \
+	src/cli/args/compat.c src/cli/args/compat.h \
+	src/cli/args/escape.c src/cli/args/escape.h \
+	src/cli/args/invocation.c src/cli/args/invocation.h \
+	src/cli/args/report.c src/cli/args/report.h \
+	src/cli/args/words.c src/cli/args/words.h \
+	src/cli/commands/accept.c \
+	src/cli/commands/answer.c \
+	src/cli/commands/ask.c \
+	src/cli/commands/bootstrap.c \
+	src/cli/commands/call.c \
+	src/cli/commands/candidates.c src/cli/commands/candidates.h \
+	src/cli/commands/complete.c \
+	src/cli/commands/del.c \
+	src/cli/commands/diff.c \
+	src/cli/commands/dump.c \
+	src/cli/commands/event.c \
+	src/cli/commands/facts.c \
+	src/cli/commands/forget.c \
+	src/cli/commands/get.c \
+	src/cli/commands/help.c \
+	src/cli/commands/invite.c \
+	src/cli/commands/join.c \
+	src/cli/commands/keys.c src/cli/commands/keys.h \
+	src/cli/commands/leave.c \
+	src/cli/commands/list.c \
+	src/cli/commands/load.c \
+	src/cli/commands/lock.c \
+	src/cli/commands/members.c \
+	src/cli/commands/metrics.c \
+	src/cli/commands/mirror.c \
+	src/cli/commands/reach.c \
+	src/cli/commands/reload.c \
+	src/cli/commands/set.c \
+	src/cli/commands/status.c \
+	src/cli/commands/touch.c \
+	src/cli/commands/version.c \
+	src/cli/commands/wait.c src/cli/commands/wait.h \
+	src/cli/commands/watch.c \
+	src/cli/io/folder.c src/cli/io/folder.h \
+	src/cli/io/input.c src/cli/io/input.h \
+	src/cli/io/key_sorter.c src/cli/io/key_sorter.h \
+	src/cli/io/output.c src/cli/io/output.h \
+	src/cli/io/spool.c src/cli/io/spool.h \
+	src/cli/load/dump.h \
+	src/cli/load/load.h \
+	src/cli/load/load_batch.c src/cli/load/load_batch.h \
+	src/cli/load/load_check.c \
+	src/cli/load/load_consul.c \
+	src/cli/load/load_dump.c \
+	src/cli/load/load_env.c \
+	src/cli/load/load_etcd.c \
+	src/cli/load/load_input.c src/cli/load/load_input.h \
+	src/cli/load/load_json.c src/cli/load/load_json.h \
+	src/cli/load/load_nested.c \
+	src/cli/load/load_parser.c src/cli/load/load_parser.h \
+	src/cli/load/load_pass.c \
+	src/cli/load/load_rules.c src/cli/load/load_rules.h \
+	src/cli/load/load_source.c src/cli/load/load_source.h \
+	src/cli/load/load_stage.c src/cli/load/load_stage.h \
+	src/cli/load/load_tally.c src/cli/load/load_tally.h \
+	src/cli/run/child.c src/cli/run/child.h \
+	src/cli/run/daemon.c src/cli/run/daemon.h \
+	src/cli/run/event_queue.c src/cli/run/event_queue.h \
+	src/cli/run/events.c src/cli/run/events.h \
+	src/cli/run/follow.c src/cli/run/follow.h \
+	src/cli/run/loop.c src/cli/run/loop.h \
+	src/cli/run/subscription.c src/cli/run/subscription.h
 libcli_la_LIBADD = libos.la
 libcli_la_CFLAGS = $(AM_CFLAGS) $(JANSSON_CFLAGS)
 

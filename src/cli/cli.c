@@ -6,9 +6,9 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "cli/daemon.h"
-#include "cli/invocation.h"
-#include "cli/output.h"
+#include "cli/args/invocation.h"
+#include "cli/io/output.h"
+#include "cli/run/daemon.h"
 #include "client/rumor.h"
 #include "os/pid1.h"
 

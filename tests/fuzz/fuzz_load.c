@@ -6,9 +6,9 @@
 #include "base/bytes.h"
 #include "base/hash.h"
 #include "base/mem.h"
-#include "cli/load_parser.h"
-#include "cli/load_rules.h"
-#include "cli/load_source.h"
+#include "cli/load/load_parser.h"
+#include "cli/load/load_rules.h"
+#include "cli/load/load_source.h"
 #include "fuzz.h"
 
 /*

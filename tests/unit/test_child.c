@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/child.h"
+#include "cli/run/child.h"
 
 #include <check.h>
 #include <signal.h>

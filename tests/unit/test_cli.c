@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/command.h"
+#include "cli/args/command.h"
 
 #include <stdio.h>
 #include <stdlib.h>

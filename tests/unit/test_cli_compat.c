@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/compat.h"
+#include "cli/args/compat.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "base/mem.h"
-#include "cli/words.h"
+#include "cli/args/words.h"
 #include "program.h"
 #include "run.h"
 

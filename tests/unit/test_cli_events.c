@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/events.h"
+#include "cli/run/events.h"
 
 #include <string.h>
 

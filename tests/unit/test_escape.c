@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/escape.h"
+#include "cli/args/escape.h"
 
 #include <stdlib.h>
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/event_queue.h"
+#include "cli/run/event_queue.h"
 
 #include <stdio.h>
 
-#include "cli/daemon.h"
+#include "cli/run/daemon.h"
 #include "run.h"
 
 #define TTL_MS 1000

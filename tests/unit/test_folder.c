@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/folder.h"
+#include "cli/io/folder.h"
 
 #include <check.h>
 #include <errno.h>

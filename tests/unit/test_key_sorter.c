@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/key_sorter.h"
+#include "cli/io/key_sorter.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "base/bytes.h"
-#include "cli/spool.h"
+#include "cli/io/spool.h"
 #include "run.h"
 
 #define RUN_SIZE 2048

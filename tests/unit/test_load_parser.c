@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/load_parser.h"
+#include "cli/load/load_parser.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -8,8 +8,8 @@
 
 #include "base/bytes.h"
 #include "base/mem.h"
-#include "cli/escape.h"
-#include "cli/load_source.h"
+#include "cli/args/escape.h"
+#include "cli/load/load_source.h"
 #include "run.h"
 
 #define COUNT(array) ((int)(sizeof(array) / sizeof((array)[0])))

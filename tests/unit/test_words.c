@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/words.h"
+#include "cli/args/words.h"
 
 #include <check.h>
 #include <jansson.h>
@@ -8,8 +8,8 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "cli/command.h"
-#include "cli/invocation.h"
+#include "cli/args/command.h"
+#include "cli/args/invocation.h"
 #include "run.h"
 
 static const struct option_entry options[] = {

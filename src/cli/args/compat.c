@@ -1,0 +1,198 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/args/compat.h"
+
+#include <stdint.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/err.h"
+#include "base/units.h"
+#include "cli/args/report.h"
+#include "cli/args/words.h"
+#include "client/rumor.h"
+
+/* --- abbreviated options --- */
+
+#define SHARED "socket timeout help"
+
+/* The long options of 0.1. These lists must never change. */
+static const char program_names[] = SHARED " version";
+static const char *const command_names[][2] = {
+	{"get", SHARED " default meta all json"},
+	{"set", SHARED " ttl ephemeral if-version if-absent durable json verbose"},
+	{"touch", SHARED " ttl if-version durable verbose"},
+	{"del", SHARED " prefix if-version durable json"},
+	{"list", SHARED " keys values null all json"},
+	{"dump", SHARED " output"},
+	{"load", SHARED " dry-run overwrite json"},
+	{"members", SHARED " state json"},
+	{"status", SHARED " json"},
+	{"wait", SHARED " synced converged members key value json"},
+	{"diff", SHARED " json"},
+	{"join", SHARED " json"},
+	{"leave", SHARED " json"},
+	{"metrics", SHARED},
+	{"call", SHARED " json"},
+	{"help", SHARED},
+	{"version", SHARED},
+};
+
+/* Longer than each of these names with its hyphens. */
+#define NAME_SIZE 16
+
+static const char *
+names_of(const struct command *command)
+{
+	if (command == NULL)
+		return program_names;
+	for (size_t i = 0; i < sizeof(command_names) / sizeof(command_names[0]); i++)
+		if (command_find(command_names[i][0]) == command)
+			return command_names[i][1];
+	return "";
+}
+
+const struct option_entry *
+compat_find_option(const struct invocation *invocation, const char *word)
+{
+	char full[NAME_SIZE];
+	size_t match_count = 0;
+
+	if (strncmp(word, "--", 2) != 0)
+		return NULL;
+
+	size_t prefix_len = strcspn(word + 2, "=");
+
+	for (const char *name = names_of(invocation->command); *name != '\0';) {
+		size_t len = strcspn(name, " ");
+
+		if (prefix_len <= len && strncmp(name, word + 2, prefix_len) == 0) {
+			snprintf(full, sizeof(full), "--%.*s", (int)len, name);
+			match_count++;
+		}
+		name += len + (name[len] == ' ');
+	}
+	return match_count == 1 ? words_find_option(invocation, full) : NULL;
+}
+
+/* Whether these words can follow the value of `rumor set`: unabbreviated options, and a
+ * program if the key is ephemeral. The short options of `set` take no argument. */
+static bool
+can_follow_value(const struct invocation *invocation, char *const *at)
+{
+	bool is_ephemeral = json_object_get(invocation->options, "ephemeral") != NULL;
+
+	for (; *at != NULL; at++) {
+		const char *word = *at;
+
+		if (strcmp(word, "--") == 0)
+			return is_ephemeral && at[1] != NULL;
+		if (word[0] != '-' || word[1] == '\0')
+			return false;
+		if (word[1] != '-')
+			continue;
+
+		const struct option_entry *entry = words_find_option(invocation, word);
+
+		if (entry == NULL)
+			return false;
+		is_ephemeral |= strcmp(entry->name, "ephemeral") == 0;
+		if (entry->argument != NULL && strchr(word, '=') == NULL &&
+			at[1] != NULL)
+			at++;
+	}
+	return true;
+}
+
+bool
+compat_is_option(const struct invocation *invocation, char *const *at)
+{
+	return compat_find_option(invocation, *at) != NULL &&
+	       (invocation->has_abbreviation || !can_follow_value(invocation, at + 1));
+}
+
+/* --- numbers --- */
+
+static bool
+is_between(const char *duration, const char *min, const char *max)
+{
+	struct units_range range = {UNITS_DURATION, min, max};
+	uint64_t us;
+
+	return units_parse(&range, duration, &us, NULL) == ERR_OK;
+}
+
+/* 0.1 read counts with strtol(3). Its durations ended at 2^31 - 1 and 2^53 - 1 ms. */
+const char *
+compat_number(const struct option_entry *entry, const char *argument)
+{
+	switch (entry->kind) {
+	case OPTION_COUNT:
+		argument += strspn(argument, " \t\n\v\f\r");
+		return argument + (*argument == '+');
+	case OPTION_TIME:
+		return is_between(argument, "24d", "2147483647ms") ? "24d" : argument;
+	case OPTION_TTL:
+		return is_between(argument, "100000000d", "9007199254740991ms")
+			       ? "100000000d"
+			       : argument;
+	case OPTION_TEXT:
+		break;
+	}
+	return argument;
+}
+
+/* --- rumor set --- */
+
+void
+compat_read_separator(struct invocation *invocation)
+{
+	char *const *rest = invocation->command_line;
+
+	if (rest == NULL || strcmp(invocation->command->name, "set") != 0)
+		return;
+	if (invocation_has(invocation, "ephemeral") && invocation->operand_count == 1 &&
+		rest[0] != NULL && rest[1] == NULL)
+		invocation->operands[invocation->operand_count++] = *rest++;
+	if (invocation->operand_count == 2 && *rest == NULL)
+		invocation->command_line = NULL;
+}
+
+static bool
+is_input_redirected(void)
+{
+	struct stat input;
+
+	return fstat(STDIN_FILENO, &input) == 0 &&
+	       (S_ISFIFO(input.st_mode) || S_ISSOCK(input.st_mode) ||
+		       S_ISREG(input.st_mode));
+}
+
+static bool
+is_file(const char *path)
+{
+	struct stat file;
+
+	return stat(path, &file) == 0 && !S_ISDIR(file.st_mode);
+}
+
+void
+compat_warn_of_literal(const char *value)
+{
+	bool names_input = strcmp(value, "-") == 0 || strcmp(value, "@-") == 0;
+
+	if (names_input && is_input_redirected())
+		report(RUMOR_OK,
+			"warning: storing the literal \"%s\"; to store standard input "
+			"as "
+			"0.1 did, omit the value: rumor set KEY; to store the literal "
+			"without this warning: printf %%s %s | rumor set KEY",
+			value, value);
+	else if (value[0] == '@' && is_file(value + 1))
+		report(RUMOR_OK,
+			"warning: storing the literal \"%s\"; to store the file as 0.1 "
+			"did: rumor set KEY <FILE; to store the literal without this "
+			"warning: printf %%s @FILE | rumor set KEY",
+			value);
+}

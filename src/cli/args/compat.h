@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <stdbool.h>
+
+#include "cli/args/command.h"
+#include "cli/args/invocation.h"
+
+/*
+ * Deprecated command lines of version 0.1, see the section DEPRECATED of rumor(1). A
+ * command line that is valid without them never changes its meaning.
+ */
+
+/* Returns the option that "--prefix" or "--prefix=argument" abbreviates, or NULL. Only
+ * the options of 0.1 count, so later options never make a prefix ambiguous. */
+const struct option_entry *compat_find_option(
+	const struct invocation *invocation, const char *word);
+
+/* Whether the word at `at`, which stands where a value is expected, is an abbreviated
+ * option. It is a value if the command line is valid that way. */
+bool compat_is_option(const struct invocation *invocation, char *const *at);
+
+/* Returns the numeric argument of an option, or its replacement if only 0.1 accepted
+ * it. */
+const char *compat_number(const struct option_entry *entry, const char *argument);
+
+/* Handles a -- in `rumor set` that only ends the options and starts no program. */
+void compat_read_separator(struct invocation *invocation);
+
+/* Warns if 0.1 would have read standard input or a file instead of storing `value`. */
+void compat_warn_of_literal(const char *value);

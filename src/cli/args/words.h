@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "cli/args/invocation.h"
+
+/*
+ * The words of a command line: which of them are options, operands, or the program that
+ * the command runs. What they mean is read by invocation.c.
+ *
+ * Options can stand anywhere before the program. The word -- ends them; once the
+ * operands that a command needs are there, it begins the program.
+ */
+
+/* What the text `operands` of a command says about them. */
+struct syntax {
+	size_t needed;
+	size_t known; /* with those that can be left out */
+	bool repeats; /* the last can be given any number of times */
+	bool takes_program;
+	bool needs_program;
+};
+
+struct syntax words_syntax(const char *operands);
+
+/* Reads words up to a NULL into `options`, `operands` and `command_line`. As long as
+ * the command is not known this stops at the first operand, which is its name. Returns
+ * the place where it stopped; NULL after a mistake, which is reported. */
+char *const *words_read(struct invocation *invocation, char *const *words);
+
+/* Returns the option of a word like "--name=argument", or of the letter that the word
+ * begins with; NULL if there is none. */
+const struct option_entry *words_find_option(
+	const struct invocation *invocation, const char *word);

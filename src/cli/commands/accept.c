@@ -1,0 +1,337 @@
+/* SPDX-License-Identifier: MIT */
+#include <inttypes.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/buffer.h"
+#include "base/invitation_text.h"
+#include "base/text.h"
+#include "cli/args/command.h"
+#include "cli/args/invocation.h"
+#include "cli/args/report.h"
+#include "cli/commands/wait.h"
+#include "cli/io/input.h"
+#include "cli/io/output.h"
+#include "cli/run/daemon.h"
+#include "cli/run/loop.h"
+#include "client/rumor.h"
+
+/* More restarts than this mean that the daemon does not keep what it accepts. */
+#define RESTART_COUNT_MAX 3
+
+/* --- reporting --- */
+
+/* Tells why the daemon has not joined, if it knows. */
+static void
+report_reason(struct invocation *invocation)
+{
+	const json_t *reason;
+	json_t *status;
+
+	if (daemon_ask(invocation, "cluster.status", NULL, &status) != RUMOR_OK)
+		return;
+	reason = json_array_get(
+		json_object_get(json_object_get(status, "verdict"), "reasons"), 0);
+	if (reason != NULL)
+		report(RUMOR_TIMEOUT, "%s", field_text(reason, "message"));
+	json_decref(status);
+}
+
+static enum rumor_result
+tell_joined(struct invocation *invocation, const json_t *summary)
+{
+	json_t *status;
+	enum rumor_result result;
+
+	if (invocation_has(invocation, "json")) {
+		output_json(summary);
+		return RUMOR_OK;
+	}
+	result = daemon_ask(invocation, "cluster.status", NULL, &status);
+	if (result != RUMOR_OK)
+		return result;
+	output_line("joined %s: %" PRIu64 " members",
+		field_text(json_object_get(status, "node"), "cluster"),
+		field_count(json_object_get(status, "members"), "alive"));
+	json_decref(status);
+	return RUMOR_OK;
+}
+
+static void
+report_keys(const json_t *import, const char *outcome, const char *label)
+{
+	const json_t *group = json_object_get(import, outcome);
+	const json_t *keys = json_object_get(group, "keys");
+	uint64_t count = field_count(group, "count");
+
+	for (size_t i = 0; i < json_array_size(keys); i++)
+		report(RUMOR_OK, "%s: %s", label,
+			json_string_value(json_array_get(keys, i)));
+	if (count > json_array_size(keys))
+		report(RUMOR_OK, "%s: %" PRIu64 " more keys", label,
+			count - json_array_size(keys));
+}
+
+static void
+report_import(const json_t *import)
+{
+	report_keys(import, "added", "added");
+	report_keys(import, "kept", "not added, the cluster has another value");
+	report_keys(import, "deleted", "not added, the cluster has deleted it");
+	report_keys(import, "failed", "cannot be added");
+}
+
+static void
+report_saved(const json_t *answer)
+{
+	if (json_object_get(answer, "dump") == NULL)
+		return;
+	report(RUMOR_OK, "saved the keys of this host in %s",
+		field_text(answer, "dump"));
+	if (json_object_get(answer, "key_backup") != NULL)
+		report(RUMOR_OK, "saved its former cluster key in %s",
+			field_text(answer, "key_backup"));
+}
+
+static enum rumor_result
+tell_result(struct invocation *invocation, const json_t *summary)
+{
+	const json_t *import = json_object_get(summary, "import");
+	const json_t *failed = json_object_get(import, "failed");
+	enum rumor_result result;
+
+	if (!invocation_has(invocation, "json"))
+		report_import(import);
+	result = tell_joined(invocation, summary);
+	if (result != RUMOR_OK || field_count(failed, "count") == 0)
+		return result;
+	return report(RUMOR_REFUSED,
+		"joined, but %" PRIu64 " keys are only in the dump: %s",
+		field_count(failed, "count"), field_text(failed, "reason"));
+}
+
+/* --- reading the invitation --- */
+
+static enum rumor_result
+put_invitation(struct invocation *invocation, const char *text, const char *name)
+{
+	struct invitation_text found;
+	enum err err = invitation_text_find(text, &found);
+	enum rumor_result result = RUMOR_OK;
+	/* A newer daemon may know another format. */
+	const char *line = err == ERR_OK ? found.words : text;
+
+	if (err == ERR_INVALID)
+		result = report(RUMOR_INVALID, "%s:%u: invalid invitation: %s", name,
+			found.line, found.why);
+	else if (strlen(line) > INVITATION_LINE_SIZE)
+		result = report(
+			RUMOR_REFUSED, "%s: invalid invitation: %s", name, found.why);
+	else if (json_object_set_new(
+			 invocation->params, "invitation", json_string(line)) != 0)
+		result = report(
+			RUMOR_INVALID, "%s: invalid invitation: %s", name, found.why);
+	explicit_bzero(&found, sizeof(found));
+	return result;
+}
+
+/* Without quotes the shell has split the invitation into words. */
+static enum rumor_result
+put_operands(struct invocation *invocation)
+{
+	struct buffer text;
+	enum rumor_result result = RUMOR_OK;
+
+	buffer_init(&text, 2 * INVITATION_LINE_SIZE);
+	text.is_secret = true;
+	for (size_t i = 0; i < invocation->operand_count && result == RUMOR_OK; i++) {
+		bool is_last = i + 1 == invocation->operand_count;
+
+		if (buffer_append(&text, bytes_of_string(invocation->operands[i])) !=
+				ERR_OK ||
+			buffer_append(&text, bytes_of(is_last ? "" : " ", 1)) != ERR_OK)
+			result = report_usage(invocation, "the arguments are too long");
+	}
+	if (result == RUMOR_OK)
+		result = put_invitation(invocation,
+			(const char *)buffer_bytes(&text).data, "arguments");
+	buffer_fini(&text);
+	return result;
+}
+
+/* What may be part of an invitation must not be printed as a missing file. */
+static bool
+is_file_name(const char *operand)
+{
+	return access(operand, F_OK) == 0 ||
+	       (strpbrk(operand, ":=") == NULL &&
+		       strstr(operand, INVITATION_HEAD) == NULL);
+}
+
+static enum rumor_result
+read_invitation(struct invocation *invocation)
+{
+	const char *path =
+		invocation->operand_count > 0 ? invocation->operands[0] : "-";
+	enum rumor_result result;
+	struct text text;
+
+	if (invocation->operand_count > 1 || !is_file_name(path))
+		return put_operands(invocation);
+	result = input_read_text(path, "invitation", &text);
+	if (result == RUMOR_OK)
+		result = put_invitation(invocation, text.data, input_name(path));
+	text_fini(&text);
+	return result;
+}
+
+/* --- asking --- */
+
+/* A daemon of version 0.2 always merges, and responds before it has any contact. */
+static enum rumor_result
+accept_as_before(struct invocation *invocation, json_t *summary)
+{
+	enum rumor_result result;
+	json_t *answer;
+	json_t *joined;
+
+	if (invocation_has(invocation, "force"))
+		return report(RUMOR_INVALID, "the running rumord is too old for "
+					     "--force; run rumor reload first");
+	json_object_del(invocation->params, "timeout_ms");
+	json_object_del(invocation->params, "merge");
+	result = daemon_ask(invocation, "cluster.accept", invocation->params, &answer);
+	if (result != RUMOR_OK)
+		return result;
+	json_decref(answer);
+	json_object_set_new(summary, "action", json_string("merge"));
+	joined = json_pack("{s:b, s:i}", "synced", true, "members", 2);
+	result = wait_for(invocation, joined, invocation->timeout_ms, NULL);
+	json_decref(joined);
+	if (result == RUMOR_TIMEOUT)
+		report_reason(invocation);
+	return result;
+}
+
+/* A call connects again if the daemon has restarted. Its socket stays open during a
+ * restart in place, so the first retry needs no pause. */
+static enum rumor_result
+call_until(struct invocation *invocation, uint64_t until_ms, json_t **ret_answer)
+{
+	unsigned failure_count = 0;
+	enum rumor_result result;
+
+	do {
+		uint64_t now_ms = loop_now();
+		uint64_t left_ms = now_ms < until_ms ? until_ms - now_ms : 1;
+
+		json_object_set_new(invocation->params, "timeout_ms",
+			json_integer((json_int_t)left_ms));
+		result = rumor_call(invocation->rumor, "cluster.accept",
+			invocation->params, ret_answer);
+	} while (result == RUMOR_UNREACHABLE &&
+		 (++failure_count == 1 || daemon_pause(until_ms)));
+	return result;
+}
+
+/* Repeats the request until the daemon has nothing left to change, which it reports
+ * only when it has joined. `summary` collects the responses. */
+static enum rumor_result
+accept_until_joined(struct invocation *invocation, json_t *summary)
+{
+	uint64_t until_ms = loop_now() + (invocation->timeout_ms < WAIT_MS_MAX
+							 ? invocation->timeout_ms
+							 : WAIT_MS_MAX);
+
+	for (int i = 0; i <= RESTART_COUNT_MAX; i++) {
+		json_t *answer;
+		enum rumor_result result = call_until(invocation, until_ms, &answer);
+		bool has_joined;
+
+		if (result == RUMOR_INVALID && i == 0 &&
+			strcmp(rumor_error_reason(invocation->rumor),
+				"invalid_params") == 0)
+			return accept_as_before(invocation, summary);
+		if (result == RUMOR_DENIED)
+			return report_failure(invocation, result, NULL);
+		if (result != RUMOR_OK)
+			return report(
+				result, "%s", rumor_error_text(invocation->rumor));
+		report_saved(answer);
+		has_joined = strcmp(field_text(answer, "action"), "none") == 0;
+		if (has_joined)
+			json_object_update_missing(summary, answer);
+		else
+			json_object_update(summary, answer);
+		json_decref(answer);
+		if (has_joined)
+			return RUMOR_OK;
+	}
+	return report(RUMOR_REFUSED, "rumord restarts without joining; see its log");
+}
+
+static enum rumor_result
+cancel(struct invocation *invocation)
+{
+	json_t *answer;
+	enum rumor_result result;
+
+	if (json_object_size(invocation->params) > 0)
+		return report_usage(
+			invocation, "--cancel excludes --merge and --force");
+	if (invocation->operand_count > 0)
+		return report_usage(invocation, "--cancel takes no invitation");
+	result = daemon_ask(invocation, "cluster.cancel_accept", NULL, &answer);
+	if (result == RUMOR_NEGATIVE)
+		report_failure(invocation, result, NULL);
+	if (result == RUMOR_OK)
+		json_decref(answer);
+	return result;
+}
+
+static enum rumor_result
+run(struct invocation *invocation)
+{
+	enum rumor_result result;
+	json_t *summary;
+
+	if (invocation_has(invocation, "cancel"))
+		return cancel(invocation);
+	result = read_invitation(invocation);
+	if (result == RUMOR_OK)
+		result = daemon_connect(invocation);
+	if (result != RUMOR_OK)
+		return result;
+	summary = json_object();
+	result = accept_until_joined(invocation, summary);
+	if (result == RUMOR_OK)
+		result = tell_result(invocation, summary);
+	json_decref(summary);
+	return result;
+}
+
+static const struct option_entry options[] = {
+	{"merge", NULL, "keep the state of this host; the last writer wins",
+		.param = "merge", .excludes = "force"},
+	{"force", NULL, "leave another cluster and discard its keys here",
+		.param = "force"},
+	{.name = "cancel", .summary = "stop trying an earlier invitation"},
+	OPTION_JSON,
+	{0},
+};
+
+const struct command command_accept = {
+	.name = "accept",
+	.operands = "[FILE|INVITATION...]",
+	.summary = "join the cluster of an invitation",
+	.text = "Reads the output of `rumor invite` on another host from standard "
+		"input, a FILE, or the arguments, where other users can see it. "
+		"Nothing changes until that cluster has accepted the key in it. "
+		"A host without peers then saves a dump, joins, and adds the keys that "
+		"the cluster lacks; a member of another cluster needs --force. The "
+		"command exits when this host has synced. After --timeout the exit "
+		"status is 4, and a host without peers keeps trying.",
+	.options = options,
+	.timeout_ms = 30000,
+	.run = run,
+};

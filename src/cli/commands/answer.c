@@ -1,0 +1,383 @@
+/* SPDX-License-Identifier: MIT */
+#include <fcntl.h>
+#include <jansson.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/buffer.h"
+#include "base/bytes.h"
+#include "base/err.h"
+#include "base/mem.h"
+#include "base/now.h"
+#include "cli/args/command.h"
+#include "cli/args/invocation.h"
+#include "cli/args/report.h"
+#include "cli/run/child.h"
+#include "cli/run/daemon.h"
+#include "cli/run/event_queue.h"
+#include "cli/run/events.h"
+#include "cli/run/loop.h"
+#include "cli/run/subscription.h"
+#include "client/rumor.h"
+#include "client/watch.h"
+#include "os/clock.h"
+
+/* Every host of the cluster gets a copy of each answer. */
+#define ANSWER_LEN_MAX ((size_t)64 << 10)
+
+/* For how long answers are kept. Who asked has them within milliseconds. */
+#define ANSWER_TTL_MS 60000
+
+/* How long an answer waits for a daemon that is being restarted. */
+#define PATIENCE_MS 10000
+
+/* An environment variable has room for 128 KiB. */
+#define VARIABLE_LEN_MAX ((size_t)100 << 10)
+
+struct answerer {
+	struct invocation *invocation;
+	const char *name;
+	struct loop loop;
+	struct subscription subscription;
+	struct event_queue queue;
+	uint64_t started_ms; /* on the clock of uptime_ms() */
+	bool is_ready;       /* what was there at the start has been told */
+	bool was_isolated;   /* so there may have been more */
+	bool is_announced;
+
+	/* The question for which the program runs. */
+	char *id; /* NULL for an event, which needs no answer */
+	struct buffer answer;
+	bool is_too_long;
+};
+
+/* --- events --- */
+
+static const char *
+root_of(const char *key)
+{
+	bool is_question = strncmp(key, QUESTION_ROOT, strlen(QUESTION_ROOT)) == 0;
+
+	return is_question ? QUESTION_ROOT : EVENT_ROOT;
+}
+
+/* Like the TTL of a key, this includes the time in which the host is suspended. */
+static uint64_t
+uptime_ms(void)
+{
+	return clock_us(CLOCK_BOOTTIME) / MS_US;
+}
+
+/* Whether an event was sent after the start of this command. Its age is a duration that
+ * hosts pass on, so their wall clocks need not agree. Returns `otherwise` if the age is
+ * unknown: the key has no TTL, or the daemon runs 0.2. */
+static bool
+is_after_start(const struct answerer *answerer, const json_t *event, bool otherwise)
+{
+	if (json_object_get(event, "age_ms") == NULL)
+		return otherwise;
+	return field_count(event, "age_ms") < uptime_ms() - answerer->started_ms;
+}
+
+/* Whether the program has to run for an event that is seen for the first time. The
+ * first listing separates old events from new ones without any clock, unless it came
+ * late or from a node that was cut off. */
+static bool
+is_due(const struct answerer *answerer, const struct watch *watch, const json_t *event)
+{
+	if (!answerer->is_ready)
+		return watch->has_waited && is_after_start(answerer, event, false);
+	if (!answerer->was_isolated || is_after_start(answerer, event, true))
+		return true;
+	report(RUMOR_OK, "skipping %s, which is older than this command",
+		field_text(event, "key"));
+	return false;
+}
+
+/* Each key is an event of its own, so it counts once, even if it is written again. */
+static void
+on_event(void *context, const struct rumor_change *change)
+{
+	struct answerer *answerer = context;
+	const struct watch *watch =
+		watch_find(answerer->invocation->rumor, answerer->subscription.id);
+	const char *key = change->key;
+
+	if (change->kind == RUMOR_READY && !answerer->is_ready) {
+		answerer->is_ready = true;
+		answerer->was_isolated = watch->node.is_isolated;
+	}
+	if (key == NULL || event_rest(key, root_of(key), answerer->name) == NULL)
+		return;
+	if (change->kind == RUMOR_GONE)
+		event_queue_remove(
+			&answerer->queue, key, !watch->is_ready, uptime_ms());
+	else if (event_queue_see(&answerer->queue, change->object, uptime_ms()) &&
+		 is_due(answerer, watch, change->object))
+		event_queue_push(&answerer->queue, change->object);
+}
+
+/* Watches for events and questions. */
+static enum rumor_result
+start(struct answerer *answerer)
+{
+	char *prefixes[] = {
+		mem_format(EVENT_ROOT "%s/", answerer->name),
+		mem_format(QUESTION_ROOT "%s/", answerer->name),
+	};
+	const struct rumor_watch watch = {
+		.prefixes = (const char *const *)prefixes,
+		.prefix_count = 2,
+		.handler = on_event,
+		.context = answerer,
+	};
+	enum rumor_result result = subscription_start(
+		&answerer->subscription, answerer->invocation, &watch);
+
+	free(prefixes[0]);
+	free(prefixes[1]);
+	return result;
+}
+
+/* Tells others that this program answers: only when the watch is ready, so that it sees
+ * every question of those who know. If the daemon is away, the next call retries. */
+static enum rumor_result
+announce(struct answerer *answerer)
+{
+	struct rumor *rumor = answerer->invocation->rumor;
+	json_t *info = NULL;
+	enum rumor_result result;
+
+	if (answerer->is_announced ||
+		rumor_watch_status(rumor, answerer->subscription.id) !=
+			RUMOR_WATCH_CURRENT)
+		return RUMOR_OK;
+	result = rumor_call(rumor, "server.info", NULL, &info);
+	if (result == RUMOR_OK) {
+		char *key = mem_format(ANSWERING_ROOT "%s/%s", answerer->name,
+			field_text(info, "node"));
+		const struct rumor_write write = {
+			.key = key,
+			.value = "",
+			.ephemeral = true,
+		};
+
+		result = rumor_set(rumor, &write, NULL);
+		free(key);
+	}
+	json_decref(info);
+	answerer->is_announced = result == RUMOR_OK;
+	return result == RUMOR_OK || result == RUMOR_UNREACHABLE
+		       ? RUMOR_OK
+		       : report_failure(answerer->invocation, result, answerer->name);
+}
+
+/* --- the program --- */
+
+/* Starts the program. Its output is the answer if the event is a question, whose id
+ * then is `answerer->id`. */
+static void
+start_program(struct answerer *answerer, const json_t *event)
+{
+	void *payload = NULL;
+	size_t payload_len = 0;
+	int ends[] = {-1, 0};
+
+	rumor_value_get(event, &payload, &payload_len);
+	if (answerer->id != NULL && pipe2(ends, O_CLOEXEC) == 0)
+		fcntl(ends[0], F_SETFL, O_NONBLOCK);
+	answerer->loop.input = ends[0];
+
+	char *environment[] = {
+		mem_format("RUMOR_EVENT=%s", answerer->name),
+		mem_format("RUMOR_ORIGIN=%s", field_text(event, "origin")),
+		payload_len <= VARIABLE_LEN_MAX
+			? mem_format("RUMOR_PAYLOAD=%s", (const char *)payload)
+			: NULL,
+		NULL,
+	};
+
+	child_start(&answerer->loop.child,
+		&(struct child_setup){
+			.command_line = answerer->invocation->command_line,
+			.environment = (const char *const *)environment,
+			.has_input = true,
+			.input = bytes_of(payload, payload_len),
+			.output = ends[1],
+		});
+	if (ends[1] > 0)
+		close(ends[1]);
+	for (size_t i = 0; environment[i] != NULL; i++)
+		free(environment[i]);
+	free(payload);
+}
+
+/* Runs the program for the event that has waited longest. */
+static void
+run_next(struct answerer *answerer)
+{
+	if (!answerer->is_announced || child_runs(&answerer->loop.child))
+		return;
+
+	json_t *event = event_queue_pop(&answerer->queue, uptime_ms());
+	const char *key = field_text(event, "key");
+
+	if (event == NULL)
+		return;
+	if (strcmp(root_of(key), QUESTION_ROOT) == 0)
+		answerer->id =
+			mem_copy_string(event_rest(key, QUESTION_ROOT, answerer->name));
+	start_program(answerer, event);
+	json_decref(event);
+}
+
+/* Reads what the program has written, also what is too much, so that it can go on. */
+static void
+take_output(struct answerer *answerer)
+{
+	uint8_t data[4096];
+	ssize_t got;
+
+	while ((got = read(answerer->loop.input, data, sizeof(data))) > 0)
+		answerer->is_too_long |= buffer_append(&answerer->answer,
+						 bytes_of(data, (size_t)got)) != ERR_OK;
+}
+
+/* Writes the fact that is the answer. */
+static enum rumor_result
+write_answer(struct answerer *answerer, int status, struct bytes text)
+{
+	struct rumor *rumor = answerer->invocation->rumor;
+	char *key = mem_format("@self/" ANSWER_FACT "%s", answerer->id);
+	char *value = NULL;
+	size_t value_len = 0;
+	FILE *stream = open_memstream(&value, &value_len);
+
+	fprintf(stream, "%d ", status);
+	if (text.len > 0)
+		fwrite(text.data, 1, text.len, stream);
+	fclose(stream);
+
+	const struct rumor_write write = {
+		.key = key,
+		.value = value,
+		.value_len = value_len,
+		.ttl_ms = ANSWER_TTL_MS,
+	};
+	uint64_t until_ms = loop_now() + PATIENCE_MS;
+	enum rumor_result result;
+
+	while ((result = rumor_set(rumor, &write, NULL)) == RUMOR_UNREACHABLE &&
+		daemon_pause(until_ms)) {
+	}
+	free(value);
+	free(key);
+	return result;
+}
+
+/* The program has ended. */
+static void
+finish_program(struct answerer *answerer)
+{
+	const struct invocation *invocation = answerer->invocation;
+	int status = answerer->loop.status;
+	enum rumor_result result = RUMOR_OK;
+
+	if (status != 0) {
+		report(RUMOR_OK, "%s ended with exit status %d",
+			invocation->command_line[0], status);
+	}
+	if (answerer->id == NULL)
+		return;
+	take_output(answerer);
+	close(answerer->loop.input);
+	answerer->loop.input = -1;
+	if (answerer->is_too_long) {
+		result = write_answer(answerer, RUMOR_REFUSED,
+			bytes_of_string("the answer is longer than 64 KiB"));
+	} else {
+		result =
+			write_answer(answerer, status, buffer_bytes(&answerer->answer));
+	}
+	if (result != RUMOR_OK)
+		report_failure(invocation, result, "the answer was not sent");
+	buffer_clear(&answerer->answer);
+	answerer->is_too_long = false;
+	free(answerer->id);
+	answerer->id = NULL;
+}
+
+/* --- the command --- */
+
+static enum rumor_result
+answer(struct answerer *answerer)
+{
+	struct loop *loop = &answerer->loop;
+	enum rumor_result result = start(answerer);
+
+	if (result == RUMOR_OK)
+		result = announce(answerer);
+	loop_catch_signals(loop);
+	while (result == RUMOR_OK && !loop->is_lost) {
+		run_next(answerer);
+
+		enum event event = loop_next(loop);
+
+		if (event == EVENT_SIGNAL)
+			loop_end_by_signal(loop);
+		else if (event == EVENT_INPUT)
+			take_output(answerer);
+		else if (event == EVENT_END)
+			finish_program(answerer);
+		result = subscription_check(&answerer->subscription);
+		if (result == RUMOR_OK)
+			result = announce(answerer);
+	}
+	if (result != RUMOR_OK)
+		return result;
+	return report(RUMOR_CONFLICT, "another program on this host answers %s now",
+		answerer->name);
+}
+
+static enum rumor_result
+run(struct invocation *invocation)
+{
+	struct answerer answerer = {
+		.invocation = invocation,
+		.name = invocation->operands[0],
+		.subscription = {.needs_sync = true, .never_withholds = true},
+	};
+	enum rumor_result result = event_check_name(invocation);
+
+	if (result == RUMOR_OK)
+		result = daemon_await(invocation, invocation->timeout_ms);
+	if (result != RUMOR_OK)
+		return result;
+	/* Not earlier: the age of a stored event may lack the downtime of the daemon.
+	 */
+	answerer.started_ms = uptime_ms();
+	event_queue_init(&answerer.queue);
+	buffer_init(&answerer.answer, ANSWER_LEN_MAX);
+	loop_init(&answerer.loop, invocation);
+	result = answer(&answerer);
+	loop_fini(&answerer.loop);
+	buffer_fini(&answerer.answer);
+	event_queue_fini(&answerer.queue);
+	free(answerer.id);
+	return result;
+}
+
+const struct command command_answer = {
+	.name = "answer",
+	.operands = "NAME -- PROGRAM...",
+	.summary = "run a program for each event and question",
+	.text = "Runs PROGRAM for each `rumor event NAME` and `rumor ask NAME` from "
+		"now on, on any host, once for each and one after the other. PROGRAM "
+		"reads the payload from standard input, and finds it in RUMOR_PAYLOAD, "
+		"too; RUMOR_ORIGIN is the member where it comes from. What PROGRAM "
+		"writes is the answer, of at most 64 KiB. The command goes on when the "
+		"daemon is restarted.",
+	.run = run,
+};

@@ -1,0 +1,270 @@
+/* SPDX-License-Identifier: MIT */
+#include <jansson.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/bytes.h"
+#include "base/mem.h"
+#include "cli/args/command.h"
+#include "cli/args/invocation.h"
+#include "cli/args/report.h"
+#include "cli/io/output.h"
+#include "cli/run/daemon.h"
+#include "cli/run/events.h"
+#include "cli/run/loop.h"
+#include "client/rumor.h"
+#include "client/session.h"
+
+struct question {
+	const char *name;
+	bool has_json;
+	bool is_asked;
+	bool is_unread; /* nobody reads the answers any more */
+
+	/* The members that answer such questions, by their names: null until there is
+	 * an answer, then the exit status; false if the member went away before. */
+	json_t *members;
+};
+
+/* --- answers --- */
+
+/* Writes a row for each line, so that answers of several lines can be read and sorted.
+ */
+static void
+write_lines(const char *node, const char *text, size_t text_len)
+{
+	do {
+		const char *newline = memchr(text, '\n', text_len);
+		size_t len = newline != NULL ? (size_t)(newline - text) : text_len;
+
+		output_row(bytes_of_string(node), bytes_of(text, len));
+		len += newline != NULL;
+		text += len;
+		text_len -= len;
+	} while (text_len > 0);
+}
+
+static void
+write_object(const char *node, int status, const char *text, size_t text_len)
+{
+	json_t *object = json_pack("{ss si}", "node", node, "status", status);
+
+	rumor_value_put(object, text, text_len);
+	output_json(object);
+	json_decref(object);
+}
+
+/* An answer is the exit status of a program, a blank, and what it has written. */
+static void
+take_answer(struct question *question, const char *node, const char *value, size_t len)
+{
+	char *text;
+	int status = (int)strtol(value, &text, 10);
+
+	text += *text == ' ';
+	len -= (size_t)(text - value);
+	if (question->has_json)
+		write_object(node, status, text, len);
+	else
+		write_lines(node, text, len);
+	output_flush();
+	json_object_set_new_nocheck(question->members, node, json_integer(status));
+}
+
+/* A fact @NODE/answer/ID. */
+static void
+on_answer(void *context, const struct rumor_change *change)
+{
+	struct question *question = context;
+
+	if (change->kind != RUMOR_SET)
+		return;
+
+	char *node = fact_node(change->key);
+
+	if (!json_is_integer(json_object_get(question->members, node)))
+		take_answer(question, node, change->value, change->value_len);
+	free(node);
+}
+
+/* A key answering/NAME/NODE. */
+static void
+on_answerer(void *context, const struct rumor_change *change)
+{
+	struct question *question = context;
+	const char *node = change->key == NULL ? NULL
+					       : event_rest(change->key, ANSWERING_ROOT,
+							 question->name);
+
+	if (node == NULL)
+		return;
+	/* Who comes later does not answer what was asked before. */
+	if (change->kind == RUMOR_SET && !question->is_asked)
+		json_object_set_new_nocheck(question->members, node, json_null());
+	else if (change->kind == RUMOR_GONE &&
+		 json_is_null(json_object_get(question->members, node)))
+		json_object_set_new_nocheck(question->members, node, json_false());
+}
+
+/* --- the question --- */
+
+static bool
+is_answered(const struct question *question)
+{
+	const char *node;
+	json_t *status;
+
+	json_object_foreach(question->members, node, status)
+	{
+		if (json_is_null(status))
+			return false;
+	}
+	return true;
+}
+
+/* A node that is not initialized cannot say that nobody answers. */
+static enum rumor_result
+watch_now(struct invocation *invocation, const struct rumor_watch *watch)
+{
+	struct rumor *rumor = invocation->rumor;
+	unsigned id;
+	enum rumor_result result = rumor_watch(rumor, watch, &id);
+
+	if (result != RUMOR_OK)
+		return report_failure(invocation, result, NULL);
+	if (rumor_watch_status(rumor, id) != RUMOR_WATCH_WAITING)
+		return RUMOR_OK;
+	return report(RUMOR_TIMEOUT, "cannot ask before this node is initialized: %s",
+		rumor->node.reason);
+}
+
+/* Watches who answers such questions, and then the answers to this one. */
+static enum rumor_result
+watch(struct invocation *invocation, struct question *question, const char *id)
+{
+	char *prefix = mem_format(ANSWERING_ROOT "%s/", question->name);
+	char *fact = mem_format(ANSWER_FACT "%s", id);
+	const struct rumor_watch answerers = {
+		.prefixes = (const char *const[]){prefix},
+		.prefix_count = 1,
+		.keys_only = true,
+		.handler = on_answerer,
+		.context = question,
+	};
+	const struct rumor_watch answers = {
+		.fact = fact,
+		.handler = on_answer,
+		.context = question,
+	};
+	enum rumor_result result = watch_now(invocation, &answerers);
+
+	if (result == RUMOR_OK)
+		result = watch_now(invocation, &answers);
+	free(prefix);
+	free(fact);
+	return result;
+}
+
+/* Asks, and prints answers until there are all or the time is over. */
+static enum rumor_result
+ask(struct invocation *invocation, struct question *question)
+{
+	uint64_t timeout_ms = invocation->timeout_ms;
+	char id[EVENT_ID_SIZE];
+	struct loop loop;
+	enum event event = EVENT_DAEMON;
+	enum rumor_result result;
+
+	event_make_id(id);
+	result = watch(invocation, question, id);
+	question->is_asked = true;
+	if (result == RUMOR_OK && json_object_size(question->members) > 0)
+		result = event_write(invocation, QUESTION_ROOT, id, timeout_ms);
+	loop_init(&loop, invocation);
+	loop.alarm_ms = loop_now() + timeout_ms;
+	loop.has_output = true;
+	while (result == RUMOR_OK && !is_answered(question) && event == EVENT_DAEMON)
+		event = loop_next(&loop);
+	question->is_unread = event == EVENT_UNREAD;
+	loop_fini(&loop);
+	return result;
+}
+
+/* Says who has failed, has not answered, or does not answer such questions. Returns the
+ * exit status. */
+static enum rumor_result
+conclude(struct invocation *invocation, const struct question *question)
+{
+	const char *name = question->name;
+	enum rumor_result result = RUMOR_OK;
+	const char *node;
+	json_t *status;
+	char *others;
+
+	if (json_object_size(question->members) == 0) {
+		return report(
+			RUMOR_NEGATIVE, "no live member runs `rumor answer %s`", name);
+	}
+	json_object_foreach(question->members, node, status)
+	{
+		if (!json_is_integer(status)) {
+			result = report(RUMOR_TIMEOUT, "%s has not answered", node);
+		} else if (json_integer_value(status) != 0) {
+			report(RUMOR_NEGATIVE, "%s has failed with exit status %d",
+				node, (int)json_integer_value(status));
+			result = result == RUMOR_OK ? RUMOR_NEGATIVE : result;
+		}
+	}
+	others = invocation_has(invocation, "quiet")
+			 ? NULL
+			 : daemon_other_members(invocation, question->members);
+	if (others != NULL)
+		report(RUMOR_OK, "live members without `rumor answer %s`: %s", name,
+			others);
+	free(others);
+	return result;
+}
+
+static enum rumor_result
+run(struct invocation *invocation)
+{
+	struct question question = {
+		.name = invocation->operands[0],
+		.has_json = invocation_has(invocation, "json"),
+		.members = json_object(),
+	};
+	enum rumor_result result = event_check_name(invocation);
+
+	if (result == RUMOR_OK)
+		result = daemon_connect(invocation);
+	if (result == RUMOR_OK)
+		result = ask(invocation, &question);
+	if (result == RUMOR_OK && !question.is_unread)
+		result = conclude(invocation, &question);
+	json_decref(question.members);
+	return result;
+}
+
+static const struct option_entry options[] = {
+	{.name = "quiet",
+		.letter = 'q',
+		.summary = "do not name members that answer no such questions"},
+	OPTION_JSON,
+	{0},
+};
+
+const struct command command_ask = {
+	.name = "ask",
+	.operands = "NAME [PAYLOAD]",
+	.text_operand = 1,
+	.summary = "ask all hosts, and print their answers",
+	.text = "Each `rumor answer NAME` runs its program, and what that writes is "
+		"the answer. It is printed as soon as it arrives, each line behind the "
+		"name of the member and a tab. The command ends when all have "
+		"answered, or after --timeout. The exit status is 4 if somebody has "
+		"not answered by then, and 1 if nobody runs `rumor answer NAME` or a "
+		"program has failed.",
+	.options = options,
+	.run = run,
+};

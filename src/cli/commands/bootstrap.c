@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/args/command.h"
+#include "cli/args/invocation.h"
+#include "cli/io/output.h"
+#include "cli/run/daemon.h"
+
+static enum rumor_result
+show(struct invocation *invocation, const json_t *answer)
+{
+	if (invocation_has(invocation, "json"))
+		output_json(answer);
+	else if (field_is_true(answer, "bootstrapped"))
+		output_line("bootstrapped a new cluster");
+	else
+		output_line("already initialized; nothing changed");
+	return RUMOR_OK;
+}
+
+const struct command command_bootstrap = {
+	.name = "bootstrap",
+	.operands = "",
+	.summary = "start a new cluster on an uninitialized node",
+	.text = "Declares that this node's data, which is usually empty, is the data "
+		"of "
+		"the cluster. Run it on one host, and only if no other host has the "
+		"data: locks are granted and watches start from then on. It changes "
+		"nothing on an initialized node. The exit status is 5 if a member of "
+		"an "
+		"existing cluster answers.",
+	.options = only_json,
+	.timeout_ms = 15000,
+	.method = "cluster.bootstrap",
+	.show = show,
+};

@@ -1,0 +1,244 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/commands/candidates.h"
+
+#include <inttypes.h>
+#include <jansson.h>
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "cli/args/command.h"
+#include "cli/commands/keys.h"
+#include "cli/io/output.h"
+#include "cli/load/load_parser.h"
+#include "cli/run/daemon.h"
+#include "cli/run/events.h"
+#include "client/rumor.h"
+
+/* Somebody waits at the prompt. */
+#define TIMEOUT_MS 500
+
+/* More would not help to choose. */
+#define COUNT_MAX 200
+
+/* Longer than any key that is shown, with the last character behind it. */
+#define KEY_SIZE 1024
+
+/* Above all other characters in the byte order of UTF-8. */
+#define LAST_CHARACTER "\U0010FFFF"
+
+void
+candidate_offer(const struct typed *typed, const char *word, const char *description)
+{
+	if (strncmp(word, typed->text, strlen(typed->text)) != 0 ||
+		(typed->has_options && word[0] == '-'))
+		return;
+	output_text(typed->lead);
+	output_text(word);
+	if (description != NULL) {
+		output_text("\t");
+		output_text(description);
+	}
+	output_text("\n");
+}
+
+/* --- keys --- */
+
+/* Reads the first key above `after` that begins with `start`. */
+static bool
+next_key(struct rumor *rumor, const char *start, const char *after, char key[KEY_SIZE])
+{
+	/* The daemon takes "@web1" for that node alone, without web10. */
+	bool is_node = start[0] == '@' && strchr(start, '/') == NULL;
+	json_t *params = json_pack("{ss ss si sb}", "prefix", is_node ? "@" : start,
+		"after", is_node && after[0] == '\0' ? start : after, "limit", 1,
+		"keys_only", 1);
+	json_t *page = NULL;
+	bool found = false;
+
+	if (rumor_call(rumor, "kv.list", params, &page) == RUMOR_OK) {
+		const json_t *item = json_array_get(json_object_get(page, "items"), 0);
+		int len = snprintf(key, KEY_SIZE, "%s", field_text(item, "key"));
+
+		found = len > 0 && len < KEY_SIZE &&
+			strncmp(key, start, strlen(start)) == 0;
+	}
+	json_decref(page);
+	json_decref(params);
+	return found;
+}
+
+/* Keys are offered like files: up to the next slash. Those behind it are skipped, so
+ * that it does not matter how many they are. `root` stands before each key but is not
+ * typed. `is_path` tells that candidates keep their slash, as something follows it. */
+static void
+offer_keys(
+	struct rumor *rumor, const struct typed *typed, const char *root, bool is_path)
+{
+	char start[KEY_SIZE];
+	char after[KEY_SIZE + sizeof(LAST_CHARACTER)] = "";
+	char key[KEY_SIZE];
+
+	if (snprintf(start, sizeof(start), "%s%s", root, typed->text) >= KEY_SIZE)
+		return;
+	for (int i = 0; i < COUNT_MAX && next_key(rumor, start, after, key); i++) {
+		char *slash = strchr(key + strlen(start), '/');
+
+		snprintf(after, sizeof(after), "%s", key);
+		if (slash != NULL) {
+			snprintf(after + (slash + 1 - key), sizeof(LAST_CHARACTER),
+				LAST_CHARACTER);
+			slash[is_path] = '\0';
+		}
+		candidate_offer(typed, key + strlen(root), NULL);
+	}
+}
+
+/* Offers names of facts that this node has. */
+static void
+offer_facts(struct rumor *rumor, const struct typed *typed)
+{
+	json_t *info;
+	char root[KEY_SIZE];
+
+	if (rumor_call(rumor, "server.info", NULL, &info) != RUMOR_OK)
+		return;
+	snprintf(root, sizeof(root), "@%s/", field_text(info, "node"));
+	offer_keys(rumor, typed, root, true);
+	json_decref(info);
+}
+
+static void
+offer_any_key(struct rumor *rumor, const struct typed *typed)
+{
+	static const char self[] = "@self/";
+
+	/* The daemon lists the facts of this node by its name. */
+	if (strncmp(typed->text, self, strlen(self)) == 0) {
+		char lead[KEY_SIZE];
+		struct typed rest = {.lead = lead, .text = typed->text + strlen(self)};
+
+		snprintf(lead, sizeof(lead), "%s%s", typed->lead, self);
+		offer_facts(rumor, &rest);
+		return;
+	}
+	offer_keys(rumor, typed, "", true);
+	if (typed->text[0] == '@')
+		candidate_offer(typed, self, NULL);
+}
+
+/* Offers names of events and questions that some host answers. */
+static void
+offer_events(struct rumor *rumor, const struct typed *typed)
+{
+	offer_keys(rumor, typed, ANSWERING_ROOT, false);
+}
+
+/* --- others --- */
+
+static void
+offer_members(struct rumor *rumor, const struct typed *typed)
+{
+	json_t *answer;
+	size_t i;
+	json_t *member;
+
+	if (rumor_call(rumor, "member.list", NULL, &answer) != RUMOR_OK)
+		return;
+	json_array_foreach(json_object_get(answer, "items"), i, member)
+	{
+		candidate_offer(
+			typed, field_text(member, "name"), field_text(member, "state"));
+	}
+	json_decref(answer);
+}
+
+/* Offers the keys that seal the traffic. */
+static void
+offer_numbers(struct rumor *rumor, const struct typed *typed)
+{
+	json_t *answer;
+	size_t i;
+	json_t *key;
+
+	if (rumor_call(rumor, "keys.list", NULL, &answer) != RUMOR_OK)
+		return;
+	json_array_foreach(json_object_get(answer, "items"), i, key)
+	{
+		char number[24];
+
+		snprintf(
+			number, sizeof(number), "%" PRIu64, field_count(key, "number"));
+		candidate_offer(typed, number, field_text(key, "kind"));
+	}
+	json_decref(answer);
+}
+
+static void
+offer_methods(struct rumor *rumor, const struct typed *typed)
+{
+	json_t *info;
+	size_t i;
+	json_t *method;
+
+	if (rumor_call(rumor, "server.info", NULL, &info) != RUMOR_OK)
+		return;
+	json_array_foreach(json_object_get(info, "methods"), i, method)
+	{
+		candidate_offer(typed, json_string_value(method), NULL);
+	}
+	json_decref(info);
+}
+
+/* --- by placeholder --- */
+
+static const struct {
+	const char *placeholder;
+	void (*offer)(struct rumor *rumor, const struct typed *typed);
+} sources[] = {
+	{"FACT", offer_facts},
+	{"KEY", offer_any_key},
+	{"METHOD", offer_methods},
+	{"NAME", offer_events},
+	{"NODE", offer_members},
+	{"NUMBER", offer_numbers},
+	{"PREFIX", offer_any_key},
+};
+
+void
+candidates_write(const struct typed *typed, const char *placeholder, const char *socket)
+{
+	struct rumor *rumor;
+
+	if (strcmp(placeholder, "FILE") == 0 || strcmp(placeholder, "FOLDER") == 0 ||
+		strcmp(placeholder, "PATH") == 0) {
+		output_text("\tfiles\n");
+		return;
+	}
+	if (strcmp(placeholder, "COMMAND") == 0) {
+		for (size_t i = 0; commands[i] != NULL; i++) {
+			const struct command *command = commands[i];
+
+			candidate_offer(typed, command->name, command->summary);
+		}
+		return;
+	}
+	if (strcmp(placeholder, "ACTION") == 0) {
+		for (const struct key_action *action = key_actions;
+			action->name != NULL; action++)
+			candidate_offer(typed, action->name, action->summary);
+		return;
+	}
+	if (strcmp(placeholder, "FORMAT") == 0) {
+		for (enum load_format format = 0; format < FORMAT_UNKNOWN; format++)
+			candidate_offer(typed, load_format_name(format), NULL);
+		return;
+	}
+	for (size_t i = 0; i < sizeof(sources) / sizeof(sources[0]); i++) {
+		if (strcmp(sources[i].placeholder, placeholder) == 0 &&
+			rumor_open(socket, TIMEOUT_MS, &rumor) == RUMOR_OK) {
+			sources[i].offer(rumor, typed);
+			rumor_close(rumor);
+		}
+	}
+}

@@ -1,0 +1,125 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/args/command.h"
+#include "cli/args/invocation.h"
+#include "cli/args/report.h"
+#include "cli/io/output.h"
+#include "cli/run/daemon.h"
+
+/* The progress of a deletion. */
+struct deletion {
+	struct invocation *invocation;
+	size_t count;
+	enum rumor_result result; /* the first failure, which ends the deletion */
+};
+
+/* Deletes one key. Returns false after a failure; an absent key is none. */
+static bool
+delete_key(struct deletion *deletion, const char *key)
+{
+	struct invocation *invocation = deletion->invocation;
+	json_t *answer;
+
+	json_object_set_new(invocation->params, "key", json_string(key));
+
+	enum rumor_result result =
+		rumor_call(invocation->rumor, "kv.delete", invocation->params, &answer);
+
+	if (result == RUMOR_OK) {
+		if (invocation_has(invocation, "json"))
+			output_json(answer);
+		json_decref(answer);
+		deletion->count++;
+	} else if (result != RUMOR_NEGATIVE) {
+		deletion->result = report_failure(invocation, result, key);
+	}
+	return deletion->result == RUMOR_OK;
+}
+
+static bool
+delete_item(void *context, const json_t *item)
+{
+	return delete_key(context, field_text(item, "key"));
+}
+
+static bool
+delete_prefix(struct deletion *deletion, const char *prefix)
+{
+	struct rumor *rumor = deletion->invocation->rumor;
+	json_t *params = json_pack("{sssb}", "prefix", prefix, "keys_only", true);
+	enum rumor_result result =
+		rumor_list_objects(rumor, params, delete_item, deletion);
+
+	json_decref(params);
+	if (deletion->result == RUMOR_OK && result != RUMOR_OK)
+		deletion->result = report_failure(deletion->invocation, result, prefix);
+	return deletion->result == RUMOR_OK;
+}
+
+/* Checks all arguments before any key is deleted. */
+static enum rumor_result
+check(struct invocation *invocation)
+{
+	enum rumor_result result = RUMOR_OK;
+
+	if (invocation_has(invocation, "if-version") && invocation->operand_count > 1)
+		return report_usage(invocation, "--if-version goes with one KEY");
+	for (size_t i = 0; i < invocation->operand_count && result == RUMOR_OK; i++) {
+		result = invocation_put_operand(invocation, i);
+		if (invocation_has(invocation, "prefix") &&
+			invocation->operands[i][0] == '\0') {
+			return report_usage(
+				invocation, "an empty prefix would delete every key");
+		}
+	}
+	return result;
+}
+
+static enum rumor_result
+run(struct invocation *invocation)
+{
+	struct deletion deletion = {.invocation = invocation};
+	bool (*delete)(struct deletion *, const char *) =
+		invocation_has(invocation, "prefix") ? delete_prefix : delete_key;
+	enum rumor_result result = check(invocation);
+
+	if (result == RUMOR_OK)
+		result = daemon_connect(invocation);
+	if (result != RUMOR_OK)
+		return result;
+	for (size_t i = 0; i < invocation->operand_count; i++) {
+		size_t count = deletion.count;
+
+		if (!delete (&deletion, invocation->operands[i]))
+			return deletion.result;
+		if (deletion.count == count) {
+			result = report_nothing(invocation,
+				invocation_has(invocation, "prefix")
+					? "no key begins with %s"
+					: "no key is called %s",
+				invocation->operands[i]);
+		}
+	}
+	return deletion.count > 0 ? RUMOR_OK : result;
+}
+
+static const struct option_entry options[] = {
+	{.name = "prefix",
+		.summary = "delete all keys that begin with KEY",
+		.excludes = "if-version"},
+	OPTION_IF_VERSION,
+	OPTION_DURABLE,
+	OPTION_ALLOW_EMPTY,
+	OPTION_JSON,
+	{0},
+};
+
+const struct command command_del = {
+	.name = "del",
+	.operands = "KEY...",
+	.operand_param = "key",
+	.summary = "delete keys",
+	.text = "The exit status is 1 if none of the keys existed, unless "
+		"--allow-empty is given.",
+	.options = options,
+	.run = run,
+};

@@ -1,0 +1,197 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/load/dump.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/timestamp.h"
+#include "cli/args/command.h"
+#include "cli/args/invocation.h"
+#include "cli/args/report.h"
+#include "cli/commands/wait.h"
+#include "cli/io/output.h"
+#include "cli/run/daemon.h"
+#include "client/node_state.h"
+#include "client/rumor.h"
+#include "os/clock.h"
+
+struct dump {
+	const char *path; /* NULL for standard output */
+	struct node_state node;
+	bool has_shared_key; /* one that is not a fact */
+	uint64_t count;
+	uint64_t total; /* 0 if unknown */
+};
+
+/* Writes a line and releases the reference to it. */
+static void
+write_line(json_t *line)
+{
+	output_json(line);
+	json_decref(line);
+}
+
+/* A file may be the only backup, so for that the node has to be initialized. */
+static enum rumor_result
+read_status(struct invocation *invocation, struct dump *dump, json_t **ret_status)
+{
+	enum rumor_result result =
+		daemon_ask(invocation, "cluster.status", NULL, ret_status);
+
+	if (result != RUMOR_OK)
+		return result;
+	node_state_read(&dump->node, *ret_status);
+	if (dump->node.is_initialized || dump->path == NULL)
+		return RUMOR_OK;
+	json_decref(*ret_status);
+	result = wait_for_sync(invocation);
+	if (result != RUMOR_OK) {
+		return report(result,
+			"%s was not written: this node is not initialized", dump->path);
+	}
+	result = daemon_ask(invocation, "cluster.status", NULL, ret_status);
+	if (result == RUMOR_OK)
+		node_state_read(&dump->node, *ret_status);
+	return result;
+}
+
+static enum rumor_result
+write_header(struct invocation *invocation, const char *prefix, struct dump *dump)
+{
+	json_t *status;
+	char time[TIMESTAMP_TEXT_SIZE];
+	enum rumor_result result = read_status(invocation, dump, &status);
+
+	if (result != RUMOR_OK)
+		return result;
+
+	const json_t *node = json_object_get(status, "node");
+	bool is_whole = prefix[0] == '\0';
+
+	dump->total = is_whole ? field_count(status, "keys") : 0;
+	write_line(json_pack("{ss si ss ss ss ss* so* ss* so*}", "dump", "begin",
+		"format", DUMP_FORMAT, "cluster", field_text(node, "cluster"), "node",
+		field_text(node, "name"), "time",
+		timestamp_format(clock_wall_ms(), time), "prefix",
+		is_whole ? NULL : prefix, "count",
+		is_whole ? json_integer((json_int_t)dump->total) : NULL, "state_id",
+		dump->node.id[0] != '\0' ? dump->node.id : NULL, "incomplete",
+		dump->node.is_initialized ? NULL : json_true()));
+	json_decref(status);
+	return RUMOR_OK;
+}
+
+static bool
+write_item(void *context, const json_t *item)
+{
+	static const char *const names[] = {"key", "value", "value_b64", "version",
+		"origin", "modified", "expires"};
+	struct dump *dump = context;
+	json_t *line;
+
+	/* Only the program that holds the key can say that it exists. */
+	if (field_is_true(item, "ephemeral"))
+		return true;
+	line = json_object();
+	/* A member that the item does not have is NULL, which json_object_set()
+	 * ignores. */
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+		json_object_set(line, names[i], json_object_get(item, names[i]));
+	write_line(line);
+	dump->count++;
+	dump->has_shared_key |= field_text(item, "key")[0] != '@';
+	report_progress("dumped", dump->count, dump->count, dump->total);
+	return !output_failed();
+}
+
+/* Whether the file is a dump with shared keys that this node may never have had. */
+static bool
+has_unknown_keys(const struct dump *dump)
+{
+	FILE *file = fopen(dump->path, "re");
+
+	if (file == NULL)
+		return false;
+
+	json_t *line = json_loadf(file, JSON_DISABLE_EOF_CHECK, NULL);
+	bool is_foreign =
+		strcmp(field_text(line, "dump"), "begin") == 0 &&
+		!node_state_succeeds(&dump->node, field_text(line, "state_id"));
+	bool has_key = false;
+
+	while (is_foreign && !has_key && line != NULL) {
+		json_decref(line);
+		line = json_loadf(file, JSON_DISABLE_EOF_CHECK, NULL);
+
+		const char *key = field_text(line, "key");
+
+		has_key = key[0] != '\0' && key[0] != '@';
+	}
+	json_decref(line);
+	fclose(file);
+	return has_key;
+}
+
+static enum rumor_result
+run(struct invocation *invocation)
+{
+	const char *path = invocation_option(invocation, "output");
+	const char *prefix =
+		invocation->operand_count > 0 ? invocation->operands[0] : "";
+	struct dump dump = {
+		.path = path != NULL && strcmp(path, "-") != 0 ? path : NULL};
+	enum rumor_result result = RUMOR_OK;
+
+	if (dump.path != NULL)
+		result = output_to_file(path);
+	if (result == RUMOR_OK)
+		result = write_header(invocation, prefix, &dump);
+	if (result != RUMOR_OK)
+		return result;
+	json_object_set_new(invocation->params, "all", json_true());
+	result = rumor_list_objects(
+		invocation->rumor, invocation->params, write_item, &dump);
+	report_progress_end();
+	if (result != RUMOR_OK)
+		return report_failure(invocation, result, NULL);
+	if (rumor_is_incomplete(invocation->rumor) &&
+		(dump.node.is_initialized || dump.path != NULL))
+		return report(
+			RUMOR_UNREACHABLE, "rumord lost its state during the dump");
+	write_line(
+		json_pack("{ss sI}", "dump", "end", "count", (json_int_t)dump.count));
+	if (dump.count == 0 && prefix[0] != '\0') {
+		return report(RUMOR_NEGATIVE,
+			"no key begins with %s (to write a file, use -o)", prefix);
+	}
+	if (dump.path != NULL && !dump.has_shared_key && has_unknown_keys(&dump)) {
+		return report(RUMOR_CONFLICT,
+			"%s was not replaced: it has keys, and this node has a new, "
+			"empty "
+			"state. Load the file, or remove it first",
+			path);
+	}
+	return RUMOR_OK;
+}
+
+static const struct option_entry options[] = {
+	{.name = "output",
+		.letter = 'o',
+		.argument = "FILE",
+		.summary = "write to this file, replaced once complete"},
+	{0},
+};
+
+const struct command command_dump = {
+	.name = "dump",
+	.operands = "[PREFIX]",
+	.operand_param = "prefix",
+	.summary = "write all keys and values to a file for load",
+	.text = "Prints one JSON object a line: a header, each key that begins with "
+		"PREFIX, and the number of keys, without which load considers the dump "
+		"incomplete. Facts of nodes that are not alive are included, "
+		"ephemeral keys and locks are not. The exit status is 1 if no key "
+		"begins with PREFIX.",
+	.options = options,
+	.run = run,
+};

@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: MIT */
+#include <jansson.h>
+
+#include "cli/args/command.h"
+#include "cli/args/invocation.h"
+#include "cli/run/daemon.h"
+#include "cli/run/events.h"
+#include "client/rumor.h"
+
+/* Long enough for a host that was cut off or restarted to hear of it. */
+#define TTL_MS 3600000
+
+static enum rumor_result
+run(struct invocation *invocation)
+{
+	const json_t *ttl = json_object_get(invocation->params, "ttl_ms");
+	char id[EVENT_ID_SIZE];
+	enum rumor_result result = event_check_name(invocation);
+
+	if (result == RUMOR_OK)
+		result = daemon_connect(invocation);
+	if (result != RUMOR_OK)
+		return result;
+	event_make_id(id);
+	return event_write(invocation, EVENT_ROOT, id,
+		ttl != NULL ? (uint64_t)json_integer_value(ttl) : TTL_MS);
+}
+
+static const struct option_entry options[] = {
+	{"ttl", "TIME", "how long hosts can hear of it, 1h by default",
+		.param = "ttl_ms", .kind = OPTION_TIME},
+	{0},
+};
+
+const struct command command_event = {
+	.name = "event",
+	.operands = "NAME [PAYLOAD]",
+	.text_operand = 1,
+	.summary = "tell all hosts that something has happened",
+	.text = "Each `rumor answer NAME` runs its program for the event, once. Others "
+		"find it with `rumor watch event/NAME/`. A host that cannot be reached "
+		"hears of it when it is back, until --ttl is over.",
+	.options = options,
+	.run = run,
+};

@@ -1,0 +1,111 @@
+/* SPDX-License-Identifier: MIT */
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/bytes.h"
+#include "cli/args/command.h"
+#include "cli/args/invocation.h"
+#include "cli/args/report.h"
+#include "cli/io/output.h"
+#include "cli/run/daemon.h"
+#include "client/rumor.h"
+
+/* Writes the exact bytes. On a terminal it adds a newline, so that the prompt of the
+ * shell begins on a new line. */
+static void
+write_value(struct bytes value)
+{
+	output_bytes(value);
+	if (output_is_terminal() &&
+		(value.len == 0 || value.data[value.len - 1] != '\n'))
+		output_text("\n");
+}
+
+static void
+write_meta(const json_t *item, size_t value_len)
+{
+	fields_write(item, "key       {key}\n");
+	output_line("length    %zu", value_len);
+	fields_write(item, "version   {version}\n"
+			   "origin    {origin}\n"
+			   "modified  {modified}\n");
+	if (json_object_get(item, "ttl_ms") != NULL)
+		fields_write(item, "ttl       {ttl_ms}\n");
+}
+
+static enum rumor_result
+show(struct invocation *invocation, const json_t *item)
+{
+	void *value;
+	size_t value_len;
+
+	if (invocation_has(invocation, "json")) {
+		output_json(item);
+		return RUMOR_OK;
+	}
+	if (!rumor_value_get(item, &value, &value_len)) {
+		return report(
+			RUMOR_UNREACHABLE, "the answer has no value that can be read");
+	}
+	if (invocation_has(invocation, "meta"))
+		write_meta(item, value_len);
+	else
+		write_value(bytes_of(value, value_len));
+	free(value);
+	return RUMOR_OK;
+}
+
+static enum rumor_result
+report_absent(const char *key)
+{
+	if (key[strlen(key) - 1] != '/')
+		return report(RUMOR_NEGATIVE, "no key is called %s", key);
+	return report(RUMOR_NEGATIVE,
+		"no key is called %s; `rumor list %s` prints all that begin with it",
+		key, key);
+}
+
+static enum rumor_result
+run(struct invocation *invocation)
+{
+	const char *otherwise = invocation_option(invocation, "default");
+	enum rumor_result result = daemon_call(invocation);
+
+	if (result != RUMOR_NEGATIVE)
+		return result;
+	if (otherwise == NULL)
+		return report_absent(invocation->operands[0]);
+
+	json_t *item = json_pack("{ss}", "key", invocation->operands[0]);
+
+	rumor_value_put(item, otherwise, strlen(otherwise));
+	result = show(invocation, item);
+	json_decref(item);
+	return result;
+}
+
+static const struct option_entry options[] = {
+	{.name = "default",
+		.argument = "VALUE",
+		.summary = "print this if the key does not exist"},
+	{.name = "meta",
+		.summary = "print the version, origin and so on instead",
+		.excludes = "default"},
+	OPTION_ALL,
+	OPTION_JSON,
+	{0},
+};
+
+const struct command command_get = {
+	.name = "get",
+	.operands = "KEY",
+	.operand_param = "key",
+	.summary = "print the value of a key",
+	.text = "Prints the exact bytes. On a terminal, control characters are escaped "
+		"and a newline is added. If the key "
+		"does not exist, nothing is printed and the exit status is 1.",
+	.options = options,
+	.run = run,
+	.method = "kv.get",
+	.show = show,
+};

@@ -1,0 +1,303 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/commands/keys.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/key_text.h"
+#include "base/text.h"
+#include "cli/args/command.h"
+#include "cli/args/invocation.h"
+#include "cli/args/report.h"
+#include "cli/io/input.h"
+#include "cli/io/output.h"
+#include "cli/run/daemon.h"
+#include "cli/run/loop.h"
+#include "client/rumor.h"
+
+/* --- list --- */
+
+#define NAMES_SIZE 1200
+
+/* Writes "web1,web2". */
+static const char *
+join_names(const json_t *array, const char *separator, char names[NAMES_SIZE])
+{
+	size_t len = 0;
+
+	names[0] = '\0';
+	for (size_t i = 0; i < json_array_size(array) && len < NAMES_SIZE; i++)
+		len += (size_t)snprintf(names + len, NAMES_SIZE - len, "%s%s",
+			i == 0 ? "" : separator,
+			json_string_value(json_array_get(array, i)));
+	return names;
+}
+
+/* Writes for whom a key is kept. */
+static const char *
+absent_names(const json_t *grace, const char *separator, char names[NAMES_SIZE])
+{
+	size_t len =
+		strlen(join_names(json_object_get(grace, "absent"), separator, names));
+
+	if (field_is_true(grace, "more"))
+		snprintf(names + len, NAMES_SIZE - len, "%s(others)",
+			len > 0 ? separator : "");
+	return names;
+}
+
+static json_t *
+row_of(const json_t *key, uint64_t all, bool shows_grace)
+{
+	const json_t *grace = json_object_get(key, "grace");
+	bool is_best = field_is_true(key, "best");
+	char number[24];
+	char members[48];
+	char names[NAMES_SIZE];
+	json_t *row;
+
+	snprintf(number, sizeof(number), "%" PRIu64, field_count(key, "number"));
+	snprintf(members, sizeof(members), "%" PRIu64 "/%" PRIu64,
+		field_count(key, "members"), all);
+	row = json_pack("[ssssss]", is_best ? STYLE_BOLD : STYLE_NONE, number,
+		field_text(key, "name"), field_text(key, "kind"), members,
+		join_names(json_object_get(key, "lacking"), ",", names));
+	if (shows_grace) {
+		json_array_append_new(
+			row, json_string(absent_names(grace, ",", names)));
+		json_array_append_new(
+			row, json_sprintf("%.10s", field_text(grace, "until")));
+	}
+	return row;
+}
+
+static json_t *
+header_of(bool shows_grace)
+{
+	json_t *header = json_pack(
+		"[ssssss]", STYLE_BOLD, "NUMBER", "NAME", "KIND", "MEMBERS", "LACKING");
+
+	if (shows_grace) {
+		json_array_append_new(header, json_string("KEPT-FOR"));
+		json_array_append_new(header, json_string("UNTIL"));
+	}
+	return header;
+}
+
+static enum rumor_result
+list(struct invocation *invocation)
+{
+	uint64_t all = 0;
+	bool shows_grace = false;
+	json_t *answer;
+	json_t *rows;
+	const json_t *keys;
+	enum rumor_result result = daemon_ask(invocation, "keys.list", NULL, &answer);
+
+	if (result != RUMOR_OK)
+		return result;
+	rows = json_array();
+	keys = json_object_get(answer, "items");
+	for (size_t i = 0; i < json_array_size(keys); i++) {
+		const json_t *key = json_array_get(keys, i);
+
+		shows_grace |= json_object_get(key, "grace") != NULL;
+		if (field_is_true(key, "best"))
+			all = field_count(key, "members") +
+			      json_array_size(json_object_get(key, "lacking"));
+	}
+	for (size_t i = 0; i < json_array_size(keys); i++) {
+		const json_t *key = json_array_get(keys, i);
+
+		if (invocation_has(invocation, "json"))
+			output_json(key);
+		else
+			json_array_append_new(rows, row_of(key, all, shows_grace));
+	}
+	output_table(header_of(shows_grace), rows);
+	result = json_array_size(keys) > 0
+			 ? RUMOR_OK
+			 : report(RUMOR_NEGATIVE,
+				   "there are no keys: nothing is sealed here");
+	json_decref(answer);
+	return result;
+}
+
+/* --- changes --- */
+
+/* With a key, this many line ends fit into the parameter of keys.add. */
+#define KEY_LINE_COUNT_MAX 1024
+
+const struct key_action key_actions[] = {
+	{"list", "print the keys and who has them", NULL, false, false},
+	{"rotate", "make a new key and bring it to all members", "keys.rotate", false,
+		false},
+	{"add", "read a key from standard input, to be used later", "keys.add", false,
+		true},
+	{"use", "seal with a key that was added", "keys.use", true, false},
+	{"remove", "remove a key from this host", "keys.remove", true, false},
+	{0},
+};
+
+static const struct key_action *
+find_action(const char *name)
+{
+	const struct key_action *action = key_actions;
+
+	while (action->name != NULL && strcmp(action->name, name) != 0)
+		action++;
+	return action;
+}
+
+/* Says which old keys still admit hosts after a change. A daemon of 0.2 lists none. */
+static void
+report_old_keys(const struct key_action *action, const json_t *keys)
+{
+	bool is_old = false;
+
+	for (size_t i = 0; i < json_array_size(keys); i++) {
+		const json_t *key = json_array_get(keys, i);
+		const json_t *grace = json_object_get(key, "grace");
+		uint64_t number = field_count(key, "number");
+		char names[NAMES_SIZE];
+
+		if (grace != NULL)
+			report(RUMOR_OK,
+				"key %" PRIu64
+				" stays valid until %.10s for absent members: "
+				"%s; to end this sooner, run rumor forget NODE, or on "
+				"every host: rumor keys remove %" PRIu64,
+				number, field_text(grace, "until"),
+				absent_names(grace, ", ", names), number);
+		else if (is_old && action->takes_key)
+			report(RUMOR_OK,
+				"key %" PRIu64
+				" stays valid until all members use a newer "
+				"one; to end this now, run on every host: rumor keys "
+				"remove %" PRIu64,
+				number, number);
+		else if (is_old && !action->reads_key && output_is_terminal())
+			report(RUMOR_OK,
+				"key %" PRIu64
+				" is removed when all members use the new one, "
+				"unless one of them knows of an absent host: see rumor "
+				"keys "
+				"list",
+				number);
+		is_old |= field_is_true(key, "best");
+	}
+}
+
+/* Sends the bare entry, which a daemon of any version reads. Empty lines take the place
+ * of those above it, so that the daemon reports the right line number. */
+static enum rumor_result
+put_key(struct invocation *invocation, const char *text)
+{
+	struct key_text entries = {.at = text};
+	struct key_entry entry;
+	char lines[KEY_LINE_COUNT_MAX + KEY_ENTRY_SIZE];
+	enum rumor_result result = RUMOR_OK;
+	size_t len;
+
+	if (!key_text_next(&entries, &entry))
+		return report(RUMOR_INVALID, "there is no key in standard input");
+	len = (entry.first_line <= KEY_LINE_COUNT_MAX ? entry.first_line : 1) - 1;
+	memset(lines, '\n', len);
+	snprintf(lines + len, sizeof(lines) - len, "%s\n", entry.words);
+	json_object_set_new(invocation->params, "key", json_string(lines));
+	if (key_text_next(&entries, &entry))
+		result = report(RUMOR_INVALID,
+			"standard input:%u: there is more than one key",
+			entry.first_line);
+	explicit_bzero(&entry, sizeof(entry));
+	explicit_bzero(lines, sizeof(lines));
+	return result;
+}
+
+static enum rumor_result
+read_key(struct invocation *invocation)
+{
+	struct text text;
+	enum rumor_result result = input_read_text("-", "key", &text);
+
+	if (result == RUMOR_OK)
+		result = put_key(invocation, text.data);
+	text_fini(&text);
+	return result;
+}
+
+/* The daemon is busy while it writes a key that another member has begun to use. */
+static enum rumor_result
+request_change(struct invocation *invocation, const char *method, json_t **ret_answer)
+{
+	uint64_t until_ms = loop_now() + invocation->timeout_ms;
+	enum rumor_result result = daemon_connect(invocation);
+
+	if (result != RUMOR_OK)
+		return result;
+	do
+		result = rumor_call(
+			invocation->rumor, method, invocation->params, ret_answer);
+	while (result != RUMOR_OK &&
+		strcmp(rumor_error_reason(invocation->rumor), "busy") == 0 &&
+		daemon_pause(until_ms));
+	return result == RUMOR_OK ? result : report_failure(invocation, result, NULL);
+}
+
+static enum rumor_result
+run(struct invocation *invocation)
+{
+	const struct key_action *action = find_action(invocation->operands[0]);
+	enum rumor_result result = RUMOR_OK;
+	json_t *answer;
+
+	if (action->name == NULL)
+		return report_usage(invocation,
+			"%s is not one of list, rotate, add, use, remove",
+			invocation->operands[0]);
+	if (action->takes_key != (invocation->operand_count == 2))
+		return report_usage(invocation,
+			action->takes_key ? "%s needs the NUMBER of a key"
+					  : "%s takes no NUMBER",
+			action->name);
+	if (invocation_has(invocation, "exclusive") && strcmp(action->name, "use") != 0)
+		return report_usage(invocation, "--exclusive is an option of use");
+	if (action->method == NULL)
+		return list(invocation);
+	if (action->reads_key)
+		result = read_key(invocation);
+	if (action->takes_key)
+		json_object_set_new(invocation->params, "key",
+			json_string(invocation->operands[1]));
+	if (result != RUMOR_OK)
+		return result;
+	result = request_change(invocation, action->method, &answer);
+	if (result != RUMOR_OK)
+		return result;
+	report_old_keys(action, json_object_get(answer, "items"));
+	json_decref(answer);
+	return RUMOR_OK;
+}
+
+static const struct option_entry options[] = {
+	{"exclusive", NULL, "with use: remove all other keys from this host",
+		.param = "exclusive"},
+	OPTION_JSON,
+	{0},
+};
+
+const struct command command_keys = {
+	.name = "keys",
+	.operands = "ACTION [NUMBER]",
+	.summary = "list or change the keys of the cluster",
+	.text = "The traffic between the hosts is sealed with keys. `list` prints "
+		"them, how many members use each, and who lacks the best one. "
+		"`rotate` makes a new key, which members bring to each other; the old "
+		"one stays valid for 30 days if a member is absent. If a key was "
+		"stolen, the new one has to come by hand: `add` reads it from standard "
+		"input on each host, then `use --exclusive NUMBER` on each host "
+		"switches to it and removes all others.",
+	.options = options,
+	.run = run,
+};

@@ -1,0 +1,167 @@
+/* SPDX-License-Identifier: MIT */
+#include <stdio.h>
+#include <string.h>
+
+#include "base/units.h"
+#include "cli/args/command.h"
+#include "cli/args/invocation.h"
+#include "cli/args/report.h"
+#include "cli/io/output.h"
+#include "cli/run/daemon.h"
+#include "client/rumor.h"
+
+static const struct {
+	const char *name;
+	const char *style;
+} states[] = {
+	{"alive", STYLE_NONE},
+	{"suspect", STYLE_YELLOW},
+	{"dead", STYLE_RED},
+	{"left", STYLE_FAINT},
+	{NULL, STYLE_NONE},
+};
+
+/* Returns the index of a state; for an unknown one, that of the last row. */
+static size_t
+find_state(const char *name, size_t name_len)
+{
+	size_t i = 0;
+
+	while (states[i].name != NULL &&
+		(strlen(states[i].name) != name_len ||
+			memcmp(states[i].name, name, name_len) != 0))
+		i++;
+	return i;
+}
+
+/* Reads --state as a set with one bit for each index. Without the option all bits are
+ * set. */
+static enum rumor_result
+read_states(const struct invocation *invocation, unsigned *ret_states)
+{
+	const char *list = invocation_option(invocation, "state");
+
+	*ret_states = list == NULL ? ~0U : 0;
+	while (list != NULL) {
+		size_t len = strcspn(list, ",");
+		size_t state = find_state(list, len);
+
+		if (states[state].name == NULL) {
+			return report_usage(invocation,
+				"'%.*s' is no state: alive, suspect, dead or left",
+				(int)len, list);
+		}
+		*ret_states |= 1U << state;
+		list = list[len] == ',' ? list + len + 1 : NULL;
+	}
+	return RUMOR_OK;
+}
+
+/* Formats the last column: whether the member's state is equal to that of this node, or
+ * since when it is gone and when it will be forgotten.
+ */
+static void
+format_agreement(const json_t *member, char *text, size_t size)
+{
+	const json_t *agrees = json_object_get(member, "agrees");
+	char gone[UNITS_TEXT_SIZE];
+	char left[UNITS_TEXT_SIZE];
+
+	if (field_is_true(member, "self"))
+		snprintf(text, size, "self");
+	else if (json_object_get(member, "gone_ms") != NULL)
+		snprintf(text, size, "gone for %s, forgotten in %s",
+			units_round_duration(field_count(member, "gone_ms"), gone),
+			units_round_duration(field_count(member, "forget_ms"), left));
+	else if (json_is_boolean(agrees))
+		snprintf(text, size, json_is_true(agrees) ? "yes" : "no");
+}
+
+static json_t *
+row_of(const json_t *member, const char *style)
+{
+	const json_t *rtt = json_object_get(member, "rtt_ms");
+	char rtt_text[UNITS_TEXT_SIZE] = "";
+	char heard[UNITS_TEXT_SIZE] = "";
+	char agreement[2 * UNITS_TEXT_SIZE + 32] = "";
+
+	if (json_is_number(rtt))
+		snprintf(rtt_text, sizeof(rtt_text), "%.2fms", json_number_value(rtt));
+	if (json_is_number(json_object_get(member, "last_heard_ms")))
+		units_round_duration(field_count(member, "last_heard_ms"), heard);
+	format_agreement(member, agreement, sizeof(agreement));
+	return json_pack("[sssssssss]", style, field_text(member, "name"),
+		field_text(member, "state"), field_text(member, "address"), rtt_text,
+		heard, field_text(member, "zone"), field_text(member, "version"),
+		agreement);
+}
+
+/* Returns RUMOR_NEGATIVE if no member is in one of the wanted states. */
+static enum rumor_result
+write_members(
+	const struct invocation *invocation, const json_t *members, unsigned wanted)
+{
+	bool has_json = invocation_has(invocation, "json");
+	bool has_names = invocation_has(invocation, "names");
+	json_t *rows = json_array();
+	size_t count = 0;
+
+	for (size_t i = 0; i < json_array_size(members); i++) {
+		const json_t *member = json_array_get(members, i);
+		const char *name = field_text(member, "state");
+		size_t state = find_state(name, strlen(name));
+
+		if ((wanted & 1U << state) == 0)
+			continue;
+		count++;
+		if (has_json)
+			output_json(member);
+		else if (has_names)
+			output_line("%s", field_text(member, "name"));
+		else
+			json_array_append_new(
+				rows, row_of(member, states[state].style));
+	}
+	output_table(json_pack("[sssssssss]", STYLE_BOLD, "NAME", "STATE", "ADDRESS",
+			     "RTT", "HEARD", "ZONE", "VERSION", "AGREES"),
+		rows);
+	return count > 0 ? RUMOR_OK
+			 : report_nothing(invocation, "no member is in that state");
+}
+
+static enum rumor_result
+run(struct invocation *invocation)
+{
+	unsigned wanted;
+	json_t *answer;
+	enum rumor_result result = read_states(invocation, &wanted);
+
+	if (result == RUMOR_OK)
+		result = daemon_ask(invocation, "member.list", NULL, &answer);
+	if (result == RUMOR_OK) {
+		result = write_members(
+			invocation, json_object_get(answer, "items"), wanted);
+		json_decref(answer);
+	}
+	return result;
+}
+
+static const struct option_entry options[] = {
+	{.name = "names", .summary = "print only the names", .excludes = "json"},
+	{.name = "state",
+		.argument = "STATE,...",
+		.summary = "only these states: alive, suspect, dead, left"},
+	OPTION_ALLOW_EMPTY,
+	OPTION_JSON,
+	{0},
+};
+
+const struct command command_members = {
+	.name = "members",
+	.operands = "",
+	.summary = "print the members of the cluster",
+	.text = "The exit status is 1 if there is no such member, unless --allow-empty "
+		"is given.",
+	.options = options,
+	.run = run,
+};

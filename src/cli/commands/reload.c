@@ -1,0 +1,181 @@
+/* SPDX-License-Identifier: MIT */
+#include <errno.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/printable.h"
+#include "cli/args/command.h"
+#include "cli/args/invocation.h"
+#include "cli/args/report.h"
+#include "cli/io/output.h"
+#include "cli/run/daemon.h"
+#include "cli/run/loop.h"
+#include "client/rumor.h"
+
+/* Writes mistakes and warnings as they are, "file:line: reason", which editors read. */
+static void
+write_messages(const json_t *messages)
+{
+	size_t i;
+	json_t *message;
+
+	json_array_foreach(messages, i, message)
+	{
+		/* Unlike report(), this does not double the backslash of an escape. */
+		char *printable = printable_string(json_string_value(message));
+
+		fprintf(stderr, "%s\n", printable);
+		free(printable);
+	}
+}
+
+static void
+write_change(const char *key, const char *before, const char *after)
+{
+	output_line("%s: %s -> %s", key, before[0] != '\0' ? before : "\"\"",
+		after[0] != '\0' ? after : "\"\"");
+}
+
+static void
+write_changes(const json_t *changes, const char *version_before, const char *version)
+{
+	size_t i;
+	json_t *change;
+
+	if (strcmp(version_before, version) != 0)
+		write_change("rumord", version_before, version);
+	else if (json_array_size(changes) == 0)
+		report(RUMOR_OK, "the configuration has not changed");
+	json_array_foreach(changes, i, change)
+	{
+		write_change(field_text(change, "key"), field_text(change, "before"),
+			field_text(change, "after"));
+	}
+}
+
+/* Returns where the daemon will listen if that changes, or NULL. */
+static const char *
+new_socket(const json_t *changes)
+{
+	size_t i;
+	json_t *change;
+
+	json_array_foreach(changes, i, change)
+	{
+		if (strcmp(field_text(change, "key"), "control.socket") == 0)
+			return field_text(change, "after");
+	}
+	return NULL;
+}
+
+/* Returns what a daemon there says of itself, or NULL if it is the start `before`, or
+ * there is none. Its socket stays open in a reload, or its file goes first: so when it
+ * is refused, the daemon has ended. */
+static json_t *
+ask_for_start(const char *path, const json_t *before, bool *ret_is_refused)
+{
+	struct rumor *rumor;
+	json_t *info = NULL;
+	enum rumor_result result = rumor_open(path, RUMOR_TIMEOUT_MS, &rumor);
+
+	*ret_is_refused = result == RUMOR_UNREACHABLE && errno == ECONNREFUSED;
+	if (result != RUMOR_OK)
+		return NULL;
+	if (rumor_call(rumor, "server.info", NULL, &info) == RUMOR_OK &&
+		strcmp(field_text(info, "started"), field_text(before, "started")) ==
+			0) {
+		json_decref(info);
+		info = NULL;
+	}
+	rumor_close(rumor);
+	return info;
+}
+
+/* Waits until the daemon has started again. It listens at the old socket if it could
+ * not take over the change. */
+static enum rumor_result
+await_start(const struct invocation *invocation, const json_t *before,
+	const json_t *changes, json_t **ret_info)
+{
+	const char *path = new_socket(changes);
+	uint64_t until_ms = loop_now() + invocation->timeout_ms;
+	bool is_refused;
+
+	do {
+		json_t *info =
+			path != NULL ? ask_for_start(path, before, &is_refused) : NULL;
+
+		if (info == NULL)
+			info = ask_for_start(invocation_option(invocation, "socket"),
+				before, &is_refused);
+		if (info != NULL) {
+			*ret_info = info;
+			return RUMOR_OK;
+		}
+		/* systemd starts it again only when this command has ended. */
+		if (is_refused)
+			return report(RUMOR_UNREACHABLE,
+				"rumord has ended: its log says why");
+	} while (daemon_pause(until_ms));
+	return report(RUMOR_TIMEOUT, "rumord does not answer again: its log says why");
+}
+
+/* Shows what has changed once the daemon runs with it. */
+static enum rumor_result
+show(struct invocation *invocation, const json_t *before, const json_t *answer)
+{
+	const json_t *changes = json_object_get(answer, "changes");
+	json_t *after = NULL;
+
+	enum rumor_result result = await_start(invocation, before, changes, &after);
+
+	if (result == RUMOR_OK && field_is_true(after, "reload_failed"))
+		result = report(RUMOR_INVALID, "rumord could not start with this and "
+					       "goes on as before: its log says why");
+	if (result != RUMOR_OK) {
+		json_decref(after);
+		return result;
+	}
+	if (invocation_has(invocation, "json"))
+		output_json(answer);
+	else
+		write_changes(changes, field_text(before, "version"),
+			field_text(after, "version"));
+	json_decref(after);
+	return RUMOR_OK;
+}
+
+static enum rumor_result
+run(struct invocation *invocation)
+{
+	json_t *before = NULL;
+	json_t *answer = NULL;
+	enum rumor_result result = daemon_ask(invocation, "server.info", NULL, &before);
+
+	if (result == RUMOR_OK)
+		result = daemon_ask(invocation, "server.reload", NULL, &answer);
+	if (result == RUMOR_OK) {
+		write_messages(json_object_get(answer, "messages"));
+		result = field_is_true(answer, "taken")
+				 ? show(invocation, before, answer)
+				 : RUMOR_INVALID;
+	}
+	json_decref(answer);
+	json_decref(before);
+	return result;
+}
+
+const struct command command_reload = {
+	.name = "reload",
+	.operands = "",
+	.summary = "have the daemon take over a changed configuration",
+	.text = "Prints what has changed once the daemon runs with it. If there are "
+		"mistakes they are printed with file and line, the exit status is 2, "
+		"and the daemon goes on as before. After an update of the package "
+		"this starts the new program. Other hosts do not notice a reload.",
+	.options = only_json,
+	.timeout_ms = 30000,
+	.run = run,
+};

@@ -1,0 +1,207 @@
+/* SPDX-License-Identifier: MIT */
+#include <string.h>
+#include <unistd.h>
+
+#include "base/buffer.h"
+#include "base/bytes.h"
+#include "cli/args/command.h"
+#include "cli/args/compat.h"
+#include "cli/args/invocation.h"
+#include "cli/args/report.h"
+#include "cli/io/input.h"
+#include "cli/run/child.h"
+#include "cli/run/daemon.h"
+#include "cli/run/loop.h"
+#include "client/rumor.h"
+
+/* The longest value that is read if the daemon does not say what it accepts. */
+#define VALUE_LEN_MAX ((size_t)16 << 20)
+
+/* --- the value --- */
+
+/* Reads standard input, but not more than the daemon accepts. */
+static enum rumor_result
+read_input(struct invocation *invocation, struct buffer *value)
+{
+	json_t *info;
+	enum rumor_result result = daemon_ask(invocation, "server.info", NULL, &info);
+
+	if (result != RUMOR_OK)
+		return result;
+
+	uint64_t limit = field_count(json_object_get(info, "limits"), "value_bytes");
+
+	json_decref(info);
+	value->len_max = limit > 0 ? (size_t)limit : VALUE_LEN_MAX;
+	if (isatty(STDIN_FILENO) == 1)
+		report(RUMOR_OK, "reading the value from the terminal; Ctrl-D ends it");
+	return input_read("-", "limits.value_size_max", value);
+}
+
+static void
+put_value(struct invocation *invocation, struct bytes value)
+{
+	rumor_value_put(invocation->params, value.data, value.len);
+}
+
+/* --- ephemeral keys --- */
+
+/* Writes an ephemeral key and keeps the connection, with which the key goes, until the
+ * program has ended. Without a program, until a signal comes or the key is lost. */
+static enum rumor_result
+hold(struct invocation *invocation)
+{
+	bool has_program = invocation->command_line != NULL;
+	struct loop loop;
+	enum event event = EVENT_DAEMON;
+	enum rumor_result result = daemon_await(invocation, invocation->timeout_ms);
+
+	if (result != RUMOR_OK)
+		return result;
+	loop_init(&loop, invocation);
+	/* Whoever sees the key can already send one. */
+	loop_catch_signals(&loop);
+	result = daemon_call(invocation);
+	if (result != RUMOR_OK) {
+		loop_fini(&loop);
+		return result;
+	}
+	if (has_program) {
+		child_start(
+			&loop.child, &(struct child_setup){
+					     .command_line = invocation->command_line});
+	}
+	while (event != EVENT_END &&
+		(has_program || (event != EVENT_SIGNAL && !loop.is_lost))) {
+		bool was_lost = loop.is_lost;
+
+		event = loop_next(&loop);
+		if (loop.is_lost && !was_lost) {
+			report(RUMOR_CONFLICT,
+				"%s is held no more: somebody else has written or "
+				"deleted it, or it had a condition and the daemon was "
+				"restarted",
+				invocation->operands[0]);
+		}
+		if (event == EVENT_SIGNAL)
+			loop_pass_signal(&loop);
+	}
+	if (event == EVENT_END)
+		result = (enum rumor_result)loop.status;
+	else if (loop.is_lost)
+		result = RUMOR_CONFLICT;
+	loop_fini(&loop);
+	return result;
+}
+
+/* --- the command --- */
+
+/* Moves what follows -- to the operands if it is the value, as in `set KEY -- -5`,
+ * which it is unless there is a program to run. */
+static enum rumor_result
+read_separator(struct invocation *invocation)
+{
+	char *const *program = invocation->command_line;
+	bool is_ephemeral = invocation_has(invocation, "ephemeral");
+
+	if (program == NULL)
+		return RUMOR_OK;
+	if (is_ephemeral) {
+		return invocation->operand_count == 2
+			       ? RUMOR_OK
+			       : report_usage(invocation, "needs VALUE before --");
+	}
+	if (invocation->operand_count == 2)
+		return report_usage(invocation, "-- PROGRAM needs --ephemeral");
+	if (program[1] != NULL) {
+		return report_usage(
+			invocation, "%s is one argument too many", program[1]);
+	}
+	invocation->operands[invocation->operand_count++] = program[0];
+	invocation->command_line = NULL;
+	return RUMOR_OK;
+}
+
+/* Puts the value into the params: VALUE or, without it, standard input. */
+static enum rumor_result
+read_value(struct invocation *invocation)
+{
+	const char *key = invocation->operands[0];
+	size_t name_len = strcspn(key, "=");
+	struct buffer value;
+
+	if (invocation->operand_count == 2) {
+		if (invocation->command_line == NULL)
+			compat_warn_of_literal(invocation->operands[1]);
+		put_value(invocation, bytes_of_string(invocation->operands[1]));
+		return RUMOR_OK;
+	}
+	if (key[name_len] == '=') {
+		return report_usage(invocation,
+			"the value follows the key after a space: rumor set %.*s %s",
+			(int)name_len, key, key + name_len + 1);
+	}
+	buffer_init(&value, 0);
+
+	enum rumor_result result = read_input(invocation, &value);
+
+	if (result == RUMOR_OK)
+		put_value(invocation, buffer_bytes(&value));
+	buffer_fini(&value);
+	return result;
+}
+
+static enum rumor_result
+run(struct invocation *invocation)
+{
+	const char *wait = invocation_option(invocation, "wait");
+	enum rumor_result result = read_separator(invocation);
+
+	if (wait != NULL && strcmp(wait, "majority") != 0 && strcmp(wait, "all") != 0)
+		return report_usage(invocation, "--wait takes majority or all");
+	if (result == RUMOR_OK)
+		result = read_value(invocation);
+	if (result != RUMOR_OK)
+		return result;
+	if (wait != NULL)
+		daemon_set_timeout(invocation);
+	return invocation_has(invocation, "ephemeral") ? hold(invocation)
+						       : daemon_call(invocation);
+}
+
+static const struct option_entry options[] = {
+	{"ttl", "TIME", "let the key expire after this time", .param = "ttl_ms",
+		.kind = OPTION_TTL, .excludes = "ephemeral"},
+	{"ephemeral", NULL, "keep the key only while PROGRAM or this command runs",
+		.param = "ephemeral"},
+	OPTION_IF_VERSION,
+	{"if-absent", NULL, "only if the key does not exist", .param = "if_absent",
+		.excludes = "if-version"},
+	{"wait", "WHO", "ask a `majority` of members first, or `all`", .param = "wait",
+		.excludes = "ephemeral"},
+	OPTION_DURABLE,
+	OPTION_VERBOSE,
+	OPTION_JSON,
+	{0},
+};
+
+const struct command command_set = {
+	.name = "set",
+	.operands = "KEY [VALUE] [-- PROGRAM...]",
+	.operand_param = "key",
+	.text_operand = 1,
+	.summary = "set a key",
+	.text = "The value is VALUE, whatever is in it, or else what is read from "
+		"standard input. The exit status is 5 if the key is not as "
+		"--if-version or --if-absent requires. Of several hosts that write at "
+		"the same time only one succeeds if all have a condition and --wait "
+		"majority; then nothing is written unless the exit status is 0, or 4 "
+		"and the message says so. With --ephemeral the key is there while "
+		"PROGRAM runs, whose exit status is returned, or without one until "
+		"this command gets a signal. The key also goes if the command, the "
+		"daemon or the host fails.",
+	.options = options,
+	.run = run,
+	.method = "kv.set",
+	.show = daemon_show_version,
+};

@@ -1,0 +1,160 @@
+/* SPDX-License-Identifier: MIT */
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "base/units.h"
+#include "cli/args/command.h"
+#include "cli/args/invocation.h"
+#include "cli/io/output.h"
+#include "cli/run/daemon.h"
+#include "client/rumor.h"
+
+/* Writes whether there is a problem, and a line for each problem and note. */
+static void
+write_verdict(const json_t *verdict)
+{
+	const json_t *reasons = json_object_get(verdict, "reasons");
+	bool is_well = field_is_true(verdict, "ok");
+
+	output_text("verdict     ");
+	output_styled(is_well ? STYLE_GREEN : STYLE_RED, is_well ? "ok" : "degraded");
+	output_text("\n");
+	for (size_t i = 0; i < json_array_size(reasons); i++) {
+		const json_t *reason = json_array_get(reasons, i);
+
+		if (field_is_true(reason, "problem"))
+			output_styled(STYLE_RED, "problem     ");
+		else
+			output_styled(STYLE_YELLOW, "note        ");
+		fields_write(reason, "{reason}: {message}\n");
+	}
+}
+
+static void
+write_state(const json_t *status)
+{
+	const json_t *missed = json_object_get(status, "missed");
+
+	fields_write(status, "state       {state_bytes} of ");
+	fields_write(json_object_get(status, "limits"), "{state_bytes}");
+	fields_write(status, ", keys {keys}, tombstones {tombstones}");
+	if (field_count(status, "tombstones_left_out") > 0) {
+		fields_write(status, " and {tombstones_left_out} forgotten early for "
+				     "want of room");
+	}
+	fields_write(
+		status, "\nfingerprint {fingerprint}, others that agree {agree}\n");
+	/* These nodes did not answer; what only they hold may be missing here. */
+	output_text("synced      ");
+	output_text(field_is_true(status, "synced") ? "yes" : "no");
+	for (size_t i = 0; i < json_array_size(missed); i++) {
+		output_format("%s%s",
+			i == 0 ? ", but for what only these hold: " : ", ",
+			json_string_value(json_array_get(missed, i)));
+	}
+	output_text("\n");
+}
+
+static void
+write_storage(const json_t *storage)
+{
+	if (!field_is_true(storage, "kept")) {
+		output_text("storage     none: nothing is kept across a restart\n");
+		return;
+	}
+	fields_write(storage, "storage     {path}, {file_bytes}");
+	if (field_is_true(storage, "failing"))
+		fields_write(storage, ", not written: {message}");
+	output_text("\n");
+}
+
+/* Writes how many incoming packets were dropped for each reason. */
+static void
+write_drops(json_t *drops)
+{
+	const char *separator = "";
+
+	output_text("drops       ");
+	for (void *i = json_object_iter(drops); i != NULL;
+		i = json_object_iter_next(drops, i)) {
+		const char *reason = json_object_iter_key(i);
+		uint64_t count = field_count(drops, reason);
+
+		if (count > 0) {
+			output_format("%s%s %" PRIu64, separator, reason, count);
+			separator = ", ";
+		}
+	}
+	output_text(separator[0] == '\0' ? "none\n" : "\n");
+}
+
+static void
+write_clock(const json_t *status)
+{
+	json_int_t offset_ms =
+		json_integer_value(json_object_get(status, "clock_offset_ms"));
+	char text[UNITS_TEXT_SIZE];
+
+	if (field_count(json_object_get(status, "members"), "alive") < 2)
+		return;
+	if (offset_ms == 0) {
+		output_line("clock       as on the others");
+		return;
+	}
+	output_line("clock       the others are %s %s",
+		units_round_duration((uint64_t)llabs(offset_ms), text),
+		offset_ms < 0 ? "behind this host" : "ahead of this host");
+}
+
+static void
+write_traffic(const json_t *traffic)
+{
+	fields_write(traffic,
+		"datagrams   {datagrams_in} in, {datagram_bytes_in}; "
+		"{datagrams_out} out, {datagram_bytes_out}\n"
+		"streams     {stream_bytes_in} in, {stream_bytes_out} out\n");
+	if (field_count(traffic, "border_bytes_out") > 0)
+		fields_write(traffic, "other zones {border_bytes_out} out\n");
+}
+
+static enum rumor_result
+show(struct invocation *invocation, const json_t *status)
+{
+	const json_t *verdict = json_object_get(status, "verdict");
+
+	if (invocation_has(invocation, "json")) {
+		output_json(status);
+	} else {
+		write_verdict(verdict);
+		fields_write(json_object_get(status, "node"),
+			"node        {name}, {address}, cluster {cluster}\n"
+			"id          {id}, start {start}\n"
+			"daemon      rumord {version}, up {uptime_ms}\n");
+		fields_write(json_object_get(status, "members"),
+			"members     {alive} alive, {suspect} suspect, {dead} dead, "
+			"{left} left\n");
+		write_state(status);
+		write_storage(json_object_get(status, "storage"));
+		fields_write(json_object_get(status, "repair"),
+			"repairs     {started} begun here, {done} ended well, "
+			"{records_applied} records applied, "
+			"{records_duplicate} duplicate\n");
+		write_traffic(json_object_get(status, "traffic"));
+		write_drops(json_object_get(status, "drops"));
+		write_clock(status);
+	}
+	return field_is_true(verdict, "ok") ? RUMOR_OK : RUMOR_NEGATIVE;
+}
+
+const struct command command_status = {
+	.name = "status",
+	.operands = "",
+	.summary = "print the condition of this node and its cluster",
+	.text = "The exit status is 1 if there is a problem: for example if this node "
+		"is leaving, its disk fails, its state is full, no other node answers, "
+		"or the state of another live member differs from the state of this "
+		"node.",
+	.options = only_json,
+	.method = "cluster.status",
+	.show = show,
+};

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/args/command.h"
+#include "cli/args/report.h"
+#include "cli/run/daemon.h"
+#include "client/rumor.h"
+
+static enum rumor_result
+run(struct invocation *invocation)
+{
+	enum rumor_result result = daemon_call(invocation);
+
+	return result != RUMOR_NEGATIVE
+		       ? result
+		       : report(result, "no key is called %s", invocation->operands[0]);
+}
+
+static const struct option_entry options[] = {
+	{"ttl", "TIME|none", "let the key expire after this time, or never",
+		.param = "ttl_ms", .kind = OPTION_TTL,
+		.needed = "needs --ttl TIME, or --ttl none to keep the key for ever"},
+	OPTION_IF_VERSION,
+	OPTION_DURABLE,
+	OPTION_VERBOSE,
+	OPTION_JSON,
+	{0},
+};
+
+const struct command command_touch = {
+	.name = "touch",
+	.operands = "KEY",
+	.operand_param = "key",
+	.summary = "change when a key expires",
+	.text = "The value does not change. The exit status is 1 if the key does not "
+		"exist, and 5 if it does not have the version of --if-version.",
+	.options = options,
+	.run = run,
+	.method = "kv.touch",
+	.show = daemon_show_version,
+};

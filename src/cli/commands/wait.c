@@ -1,0 +1,115 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/commands/wait.h"
+
+#include <string.h>
+
+#include "cli/args/command.h"
+#include "cli/args/invocation.h"
+#include "cli/args/report.h"
+#include "cli/io/output.h"
+#include "cli/run/daemon.h"
+#include "cli/run/loop.h"
+
+enum rumor_result
+wait_for(struct invocation *invocation, json_t *params, unsigned timeout_ms,
+	json_t **ret_answer)
+{
+	uint64_t until_ms = loop_now() + timeout_ms;
+	enum rumor_result result = daemon_await(invocation, timeout_ms);
+	json_t *answer = NULL;
+
+	if (result != RUMOR_OK)
+		return result;
+	/* A call connects again if the daemon was restarted. */
+	do {
+		uint64_t now_ms = loop_now();
+		uint64_t left_ms = now_ms < until_ms ? until_ms - now_ms : 1;
+
+		json_object_set_new(
+			params, "timeout_ms", json_integer((json_int_t)left_ms));
+		result = rumor_call(invocation->rumor, "cluster.wait", params, &answer);
+	} while (result == RUMOR_UNREACHABLE && daemon_pause(until_ms));
+	/* The text says which condition was not met. report_failure() would advise a
+	 * longer --timeout, which may not help. */
+	if (result != RUMOR_OK)
+		return report(result, "%s", rumor_error_text(invocation->rumor));
+	if (ret_answer != NULL)
+		*ret_answer = answer;
+	else
+		json_decref(answer);
+	return RUMOR_OK;
+}
+
+enum rumor_result
+wait_for_sync(struct invocation *invocation)
+{
+	unsigned timeout_ms = invocation->timeout_ms;
+	json_t *params = json_pack("{sb}", "synced", 1);
+	enum rumor_result result = wait_for(invocation, params,
+		timeout_ms < WAIT_MS_MAX ? timeout_ms : WAIT_MS_MAX, NULL);
+
+	json_decref(params);
+	return result;
+}
+
+static enum rumor_result
+run(struct invocation *invocation)
+{
+	const char *value = invocation_option(invocation, "value");
+	json_t *params = invocation->params;
+	unsigned timeout_ms = invocation->timeout_ms;
+	json_t *answer;
+
+	if (value != NULL && !invocation_has(invocation, "key") &&
+		!invocation_has(invocation, "fact"))
+		return report_usage(invocation, "--value needs its --key or --fact");
+	if (invocation_has(invocation, "newer") && !invocation_has(invocation, "key"))
+		return report_usage(invocation, "--newer needs its --key");
+	if (value != NULL)
+		rumor_value_put(params, value, strlen(value));
+	if (json_object_size(params) == 0) {
+		return report_usage(invocation, "needs --synced, --converged, "
+						"--members, --key, --gone or --fact");
+	}
+
+	enum rumor_result result = wait_for(invocation, params,
+		timeout_ms < WAIT_MS_MAX ? timeout_ms : WAIT_MS_MAX, &answer);
+
+	if (result != RUMOR_OK)
+		return result;
+	if (invocation_has(invocation, "json"))
+		output_json(answer);
+	json_decref(answer);
+	return RUMOR_OK;
+}
+
+static const struct option_entry options[] = {
+	{"synced", NULL, "this node has received the state of the others",
+		.param = "synced"},
+	{"converged", NULL, "all live members have the same state",
+		.param = "converged"},
+	{"members", "N", "at least N members are alive, with this one",
+		.param = "members", .kind = OPTION_COUNT},
+	{"key", "KEY", "the key exists", .param = "key"},
+	{"newer", "VERSION", "the key has a higher version than this one",
+		.param = "newer"},
+	{"gone", "KEY", "the key does not exist", .param = "gone"},
+	{"fact", "FACT", "all live members have this fact", .param = "fact"},
+	{.name = "value",
+		.argument = "VALUE",
+		.summary = "the key or the fact has this value"},
+	OPTION_JSON,
+	{0},
+};
+
+const struct command command_wait = {
+	.name = "wait",
+	.operands = "",
+	.summary = "wait until conditions are true",
+	.text = "Ends when all given conditions are true. The exit status is 4 if that "
+		"takes longer than --timeout, and 3 if no daemon runs then. A restart "
+		"of the daemon does not end the command.",
+	.options = options,
+	.timeout_ms = 30000,
+	.run = run,
+};

@@ -1,0 +1,125 @@
+/* SPDX-License-Identifier: MIT */
+#include <jansson.h>
+#include <stdio.h>
+
+#include "base/bytes.h"
+#include "cli/args/command.h"
+#include "cli/args/escape.h"
+#include "cli/args/invocation.h"
+#include "cli/args/report.h"
+#include "cli/run/follow.h"
+#include "cli/run/subscription.h"
+#include "client/rumor.h"
+
+/* The form of the rows. */
+struct rows {
+	bool has_json;
+	bool has_keys;
+	bool has_null;
+};
+
+/* The object of the protocol, or one that only says what it is. */
+static void
+write_object(const struct rumor_change *change, FILE *row)
+{
+	json_t *object =
+		change->object != NULL ? json_deep_copy(change->object) : json_object();
+
+	if (change->kind != RUMOR_SET) {
+		json_object_set_new(object,
+			change->kind == RUMOR_GONE ? "gone" : "ready", json_true());
+	}
+	json_dumpf(object, row, JSON_COMPACT);
+	fputc('\n', row);
+	json_decref(object);
+}
+
+static void
+write_text(const struct rows *rows, struct bytes text, FILE *row)
+{
+	fputc('\t', row);
+	if (!rows->has_null)
+		escape(text, row);
+	else if (text.len > 0)
+		fwrite(text.data, 1, text.len, row);
+}
+
+static enum rumor_result
+write_row(void *context, const struct rumor_change *change, FILE *row)
+{
+	static const char *const words[] = {
+		[RUMOR_SET] = "set", [RUMOR_GONE] = "gone", [RUMOR_READY] = "ready"};
+	const struct rows *rows = context;
+
+	if (rows->has_json) {
+		write_object(change, row);
+		return RUMOR_OK;
+	}
+	fputs(words[change->kind], row);
+	if (change->kind != RUMOR_READY)
+		write_text(rows, bytes_of_string(change->key), row);
+	if (change->kind == RUMOR_SET && !rows->has_keys)
+		write_text(rows, bytes_of(change->value, change->value_len), row);
+	fputc(rows->has_null ? '\0' : '\n', row);
+	return RUMOR_OK;
+}
+
+static enum rumor_result
+run(struct invocation *invocation)
+{
+	struct rows rows = {
+		.has_json = invocation_has(invocation, "json"),
+		.has_keys = invocation_has(invocation, "keys"),
+		.has_null = invocation_has(invocation, "null"),
+	};
+	struct subscription subscription = {
+		.never_withholds = invocation_has(invocation, "no-hold"),
+	};
+	const struct follower follower = {
+		.watch =
+			{
+				.prefixes = invocation->operands,
+				.prefix_count = invocation->operand_count,
+				.members = invocation_has(invocation, "members"),
+				.keys_only = rows.has_keys,
+			},
+		.ends_after_first = invocation_has(invocation, "once"),
+		.subscription = &subscription,
+		.write_row = write_row,
+		.context = &rows,
+	};
+
+	if (follower.watch.members && invocation->operand_count > 0)
+		return report_usage(invocation, "--members goes without PREFIX");
+	return follow(invocation, &follower);
+}
+
+static const struct option_entry options[] = {
+	{.name = "members", .summary = "tell changes of members instead of keys"},
+	{.name = "once", .summary = "only wait for the first change, and tell it"},
+	{.name = "keys",
+		.summary = "tell keys without their values",
+		.excludes = "members"},
+	{.name = "null",
+		.letter = '0',
+		.summary = "end each row with a NUL instead of a newline"},
+	{.name = "no-hold",
+		.summary = "report keys as gone even if the state was lost"},
+	OPTION_JSON,
+	{0},
+};
+
+const struct command command_watch = {
+	.name = "watch",
+	.operands = "[PREFIX...] [-- PROGRAM...]",
+	.summary = "tell changes as they happen",
+	.text = "Prints the keys that are there, the row `ready`, and then each "
+		"change: `set`, the key and the value, or `gone` and the key, apart by "
+		"tabs and escaped as by `list`. With PROGRAM it prints nothing, but "
+		"runs that at the start and after changes, once for all that come "
+		"within 100 ms, and never twice at a time. PROGRAM reads the rows that "
+		"are new since its last run from standard input. The command goes on "
+		"when the daemon is restarted, and then tells only what is different.",
+	.options = options,
+	.run = run,
+};

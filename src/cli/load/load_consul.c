@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: MIT */
+#include <stdlib.h>
+
+#include "base/bytes.h"
+#include "cli/load/load_json.h"
+#include "cli/load/load_parser.h"
+#include "cli/load/load_source.h"
+
+/*
+ * Reads the output of `consul kv export`, and that of Consul's HTTP API, whose member
+ * names are capitalized:
+ *
+ *   [{"key": "app/db", "flags": 0, "value": "ZGIx"}, ...]
+ */
+
+static const json_t *
+member(const json_t *object, const char *name, const char *capitalized)
+{
+	const json_t *value = json_object_get(object, name);
+
+	return value != NULL ? value : json_object_get(object, capitalized);
+}
+
+/* Consul's UI creates these to show a folder. */
+static bool
+is_folder(const struct load_item *item)
+{
+	return item->value.len == 0 && item->key.len > 0 &&
+	       item->key.data[item->key.len - 1] == '/';
+}
+
+static bool
+take_entry(struct load_parser *parser, uint64_t line, json_t *object)
+{
+	struct load_source *source = &parser->source;
+	const json_t *key = member(object, "key", "Key");
+	const json_t *value = member(object, "value", "Value");
+	struct load_item item = {.key = load_json_bytes(key), .line = line};
+	bool is_ok = true;
+
+	if (load_format_of(object) == FORMAT_ETCD)
+		return load_parser_fail_format(parser, line, FORMAT_ETCD);
+	if (json_object_get(object, "dump") != NULL ||
+		json_object_get(object, "origin") != NULL)
+		return load_parser_fail_format(parser, line, FORMAT_DUMP);
+	if (!json_is_string(key))
+		return load_source_fail(
+			source, line, "\"key\" is missing or not a string");
+
+	void *decoded = load_json_base64(value, &item.value);
+
+	if (decoded == NULL && !json_is_null(value)) {
+		return load_source_fail(source, line,
+			"%.512s: \"value\" is missing or not base64",
+			json_string_value(key));
+	}
+	if (load_json_is_set(member(object, "flags", "Flags")))
+		load_source_warn(source, line, "Consul flags are not imported");
+	if (load_json_is_set(member(object, "session", "Session")))
+		load_source_warn(
+			source, line, "a Consul lock is imported as a plain key");
+	if (load_json_is_set(member(object, "namespace", "Namespace")) ||
+		load_json_is_set(member(object, "partition", "Partition")))
+		load_source_warn(source, line,
+			"Consul namespaces and partitions are not imported");
+	if (is_folder(&item))
+		load_source_warn(source, line, "skipping an empty Consul folder key");
+	else
+		is_ok = load_parser_emit(parser, &item);
+	free(decoded);
+	return is_ok;
+}
+
+static bool
+read_entry(struct load_parser *parser)
+{
+	return load_json_take(parser, take_entry);
+}
+
+bool
+load_read_consul(struct load_parser *parser)
+{
+	return load_json_each(parser, read_entry);
+}

@@ -1,0 +1,237 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/load/load_input.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "base/bytes.h"
+#include "base/mem.h"
+#include "cli/args/report.h"
+#include "cli/load/load_source.h"
+
+#define PROGRESS_INTERVAL 256
+
+struct reading {
+	struct load_input *input;
+	struct load_parser *parser;
+	bool is_file;           /* a regular one */
+	uint64_t file_size;     /* 0 if unknown */
+	uint64_t outside_count; /* of keys that --mirror leaves out */
+};
+
+void
+load_input_init(struct load_input *input)
+{
+	load_stage_init(&input->stage);
+}
+
+void
+load_input_fini(struct load_input *input)
+{
+	load_stage_fini(&input->stage);
+	free(input->scope);
+}
+
+/* --- items --- */
+
+/* Most keys of etcd begin with a slash, which would double that of the prefix. */
+static uint8_t *
+add_prefix(const struct load_input *input, struct bytes *key)
+{
+	size_t len = strlen(input->prefix);
+	uint8_t *joined = mem_new(len + key->len);
+
+	memcpy(joined, input->prefix, len);
+	if (input->format == FORMAT_ETCD && input->prefix[len - 1] == '/' &&
+		key->len > 0 && key->data[0] == '/')
+		len--;
+	if (key->len > 0)
+		memcpy(joined + len, key->data, key->len);
+	*key = bytes_of(joined, len + key->len);
+	return joined;
+}
+
+static bool
+take_item(void *context, const struct load_item *read)
+{
+	struct reading *reading = context;
+	struct load_input *input = reading->input;
+	const struct load_parser *parser = reading->parser;
+	struct load_item item = *read;
+	uint8_t *joined =
+		input->prefix[0] != '\0' ? add_prefix(input, &item.key) : NULL;
+	char space[LOAD_FULL_KEY_SIZE];
+	bool is_ok = true;
+
+	if (input->mirror != NULL &&
+		!bytes_has_prefix(item.key, bytes_of_string(input->mirror))) {
+		reading->outside_count++;
+	} else {
+		input->staged_count++;
+		is_ok = load_stage_add(&input->stage, &item,
+			load_rules_full_key(input->rules, item.key, space));
+	}
+	free(joined);
+	if (parser->item_count % PROGRESS_INTERVAL == 0)
+		report_progress("read", parser->item_count, parser->source.size,
+			reading->file_size);
+	return is_ok;
+}
+
+/* --- the input as a whole --- */
+
+static enum rumor_result
+report_error(const struct reading *reading)
+{
+	const struct load_source *source = &reading->parser->source;
+	const char *name = reading->input->name;
+	enum rumor_result result =
+		reading->parser->is_too_long ? RUMOR_REFUSED : RUMOR_INVALID;
+
+	if (source->read_errno != 0)
+		return report(result, "cannot read %s: %s", name, source->error);
+	if (source->error_line == 0)
+		return report(result, "%s %s", name, source->error);
+	return report(
+		result, "%s:%" PRIu64 ": %s", name, source->error_line, source->error);
+}
+
+/* Only a dump can say that a prefix has no keys. Elsewhere that is more likely a failed
+ * export, or a wrong prefix. */
+static enum rumor_result
+check_mirror_has_keys(const struct reading *reading)
+{
+	const struct load_input *input = reading->input;
+	const struct load_parser *parser = reading->parser;
+
+	if (input->staged_count > 0 || parser->has_header ||
+		(parser->has_end && reading->outside_count == 0))
+		return RUMOR_OK;
+	return report(RUMOR_INVALID,
+		"%s has no key that begins with %s, so --mirror would remove them "
+		"all%s",
+		input->name, input->mirror,
+		reading->outside_count > 0 ? "; --prefix puts a prefix before its keys"
+					   : "");
+}
+
+static enum rumor_result
+check_mirror(const struct reading *reading)
+{
+	const struct load_input *input = reading->input;
+	const struct load_parser *parser = reading->parser;
+
+	if (parser->is_incomplete) {
+		return report(RUMOR_INVALID,
+			"%s is a dump of a node that was not initialized; --mirror "
+			"would "
+			"remove the keys that it lacks",
+			input->name);
+	}
+	if (strncmp(input->mirror, input->scope, strlen(input->scope)) != 0) {
+		return report(RUMOR_INVALID,
+			"%s only has keys that begin with %s; --mirror %s would remove "
+			"keys that it does not cover",
+			input->name, input->scope, input->mirror);
+	}
+	if (input->format == FORMAT_DUMP && !parser->has_end && !parser->is_closed) {
+		return report(RUMOR_INVALID,
+			"%s may have been cut short, so nothing was loaded: let its "
+			"last "
+			"line be {\"dump\":\"end\"}",
+			input->name);
+	}
+	if (input->format != FORMAT_DUMP && !parser->is_closed && !reading->is_file) {
+		return report(RUMOR_INVALID,
+			"%s may have been cut short, so nothing was loaded: for "
+			"--mirror, "
+			"save it to a file first",
+			input->name);
+	}
+	return check_mirror_has_keys(reading);
+}
+
+/* etcd omits an empty value, so this cannot be told from `etcdctl get --keys-only`. */
+static bool
+lacks_values(const struct reading *reading)
+{
+	return reading->input->format == FORMAT_ETCD &&
+	       reading->parser->item_count > 0 && !reading->parser->has_value;
+}
+
+static enum rumor_result
+check_whole(const struct reading *reading)
+{
+	const struct load_input *input = reading->input;
+	const struct load_parser *parser = reading->parser;
+
+	if (input->format == FORMAT_DUMP && parser->item_count == 0 && !parser->has_end)
+		return report(RUMOR_INVALID, "%s has no keys", input->name);
+	if (lacks_values(reading) && input->overwrites && parser->item_count > 1) {
+		return report(RUMOR_INVALID,
+			"%s has no values, and would overwrite keys with empty ones; "
+			"export it without --keys-only",
+			input->name);
+	}
+	return input->mirror != NULL ? check_mirror(reading) : RUMOR_OK;
+}
+
+static void
+report_warnings(const struct reading *reading)
+{
+	const struct load_input *input = reading->input;
+	const struct load_parser *parser = reading->parser;
+
+	for (size_t i = 0; i < parser->source.warning_count; i++) {
+		const struct source_warning *warning = &parser->source.warnings[i];
+		char times[48] = "";
+
+		if (warning->count > 1)
+			snprintf(times, sizeof(times), " (%" PRIu64 " times)",
+				warning->count);
+		report(RUMOR_OK, "%s:%" PRIu64 ": warning: %s%s", input->name,
+			warning->line, warning->text, times);
+	}
+	if (input->format != FORMAT_DUMP && parser->item_count == 0)
+		report(RUMOR_OK, "warning: %s has no keys", input->name);
+	if (lacks_values(reading))
+		report(RUMOR_OK,
+			"warning: %s has no values; was it exported with --keys-only?",
+			input->name);
+	if (input->stage.replaced_count > 0) {
+		report(RUMOR_OK, "duplicate keys, of which the last is used: %" PRIu64,
+			input->stage.replaced_count);
+	}
+	if (reading->outside_count > 0) {
+		report(RUMOR_OK, "keys outside %s, left out: %" PRIu64, input->mirror,
+			reading->outside_count);
+	}
+}
+
+enum rumor_result
+load_input_read(struct load_input *input, FILE *file)
+{
+	struct reading reading = {.input = input};
+	struct load_parser *parser = load_parser_new(file, take_item, &reading);
+	enum rumor_result result;
+	struct stat status;
+
+	reading.parser = parser;
+	reading.is_file = fstat(fileno(file), &status) == 0 && S_ISREG(status.st_mode);
+	reading.file_size = reading.is_file ? (uint64_t)status.st_size : 0;
+	if (load_parser_run(parser, input->format))
+		load_stage_finish(&input->stage);
+	report_progress_end();
+	input->scope = mem_format("%s%s", input->prefix,
+		parser->dump_prefix != NULL ? parser->dump_prefix : "");
+	result = load_source_failed(&parser->source) ? report_error(&reading)
+						     : load_stage_result(&input->stage);
+	if (result == RUMOR_OK)
+		result = check_whole(&reading);
+	if (result == RUMOR_OK)
+		report_warnings(&reading);
+	load_parser_free(parser);
+	return result;
+}

@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <stdio.h>
+
+#include "cli/load/load_parser.h"
+#include "cli/load/load_rules.h"
+#include "cli/load/load_stage.h"
+#include "client/rumor.h"
+
+/* Reads the whole input of `load` into a stage, applies --prefix, and decides whether
+ * the input is fit for --mirror. It writes nothing to the daemon. */
+struct load_input {
+	/* These members are set by the caller. */
+	const char *name; /* of the file, for messages */
+	enum load_format format;
+	const char *prefix; /* is put before each key; "" for none */
+	const char *mirror; /* only keys with this prefix are staged; NULL for all */
+	bool overwrites;
+	const struct load_rules *rules;
+
+	struct load_stage stage;
+	uint64_t staged_count;
+	char *scope; /* the input has only keys with this prefix, by its own account */
+};
+
+void load_input_init(struct load_input *input);
+void load_input_fini(struct load_input *input);
+
+/* Reports errors, and else warnings. Returns RUMOR_REFUSED for an entry that is too
+ * long, and RUMOR_INVALID for other errors. */
+enum rumor_result load_input_read(struct load_input *input, FILE *file);

@@ -1,0 +1,88 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <jansson.h>
+
+#include "base/buffer.h"
+#include "base/bytes.h"
+#include "cli/load/load_source.h"
+
+/*
+ * Turns the input of `load` into items, one at a time, in memory that does not depend
+ * on the size of the input. It checks the syntax, but not whether the daemon accepts a
+ * key. Errors and warnings are left in the source.
+ */
+
+enum load_format {
+	FORMAT_DUMP, /* a dump, or other objects with "key" and "value" */
+	FORMAT_CONSUL,
+	FORMAT_ETCD,
+	FORMAT_ENV,
+	FORMAT_JSON, /* a nested object */
+	FORMAT_UNKNOWN,
+};
+
+/* The longest text of one item. The largest value of 1 MiB takes up to 6 MiB in JSON.
+ */
+#define LOAD_TEXT_SIZE_MAX ((size_t)8 << 20)
+
+struct load_item {
+	struct bytes key;
+	struct bytes value;
+	struct bytes version; /* in the dump; empty if it has none */
+	uint64_t line;
+	uint64_t expires_ms; /* 0 for never */
+	uint64_t ttl_ms; /* from the write on; 0 if none, or if there is `expires_ms` */
+};
+
+struct load_parser {
+	/* The item is only valid during the call. Returning false stops the parser. */
+	bool (*emit)(void *context, const struct load_item *item);
+	void *context;
+
+	struct load_source source;
+	struct buffer text; /* of the current item */
+
+	/* What the input says about itself. */
+	uint64_t item_count;
+	bool has_header;    /* it begins like a dump */
+	char *dump_prefix;  /* from that header; NULL if the dump has all keys */
+	bool is_incomplete; /* the header says that keys may be missing */
+	bool has_end;       /* it ends like a dump */
+	bool is_closed;     /* it ends with the bracket of a whole document */
+	bool has_value;     /* an etcd export has at least one value */
+	bool is_too_long;   /* the error is that the text of an item is too long */
+};
+
+/* Returns the format with this name for --format, or FORMAT_UNKNOWN. */
+enum load_format load_format_find(const char *name);
+
+/* Returns the name for --format of each format below FORMAT_UNKNOWN. */
+const char *load_format_name(enum load_format format);
+
+/* The file remains the caller's. */
+struct load_parser *load_parser_new(
+	FILE *file, bool (*emit)(void *, const struct load_item *), void *context);
+void load_parser_free(struct load_parser *parser);
+
+/* Reads the whole input. Returns false after an error, or if `emit` did. */
+bool load_parser_run(struct load_parser *parser, enum load_format format);
+
+/* --- for the formats; those that return bool return false after an error --- */
+
+bool load_read_dump(struct load_parser *parser);
+bool load_read_consul(struct load_parser *parser);
+bool load_read_etcd(struct load_parser *parser);
+bool load_read_env(struct load_parser *parser);
+bool load_read_nested(struct load_parser *parser);
+
+bool load_parser_emit(struct load_parser *parser, const struct load_item *item);
+
+bool load_parser_fail_too_long(struct load_parser *parser, uint64_t line);
+
+/* Fails, and names the option that reads the format that was `found`. */
+bool load_parser_fail_format(
+	struct load_parser *parser, uint64_t line, enum load_format found);
+
+/* Returns the format that an object most likely belongs to, or FORMAT_UNKNOWN. */
+enum load_format load_format_of(const json_t *object);

@@ -1,0 +1,158 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/load/load_tally.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/args/escape.h"
+#include "cli/args/report.h"
+#include "cli/io/output.h"
+
+/* How many refused keys are reported one by one. A daemon that is full could refuse a
+ * million. */
+#define REFUSED_TOLD_MAX 20
+
+/* The word for one item, and the one for a number of items. */
+static const char *const fates[FATE_COUNT][2] = {
+	[FATE_ADD] = {"add", "added"},
+	[FATE_CHANGE] = {"change", "changed"},
+	[FATE_SAME] = {"same", "same"},
+	[FATE_KEEP] = {"keep", "kept"},
+	[FATE_EXPIRED] = {"expired", "expired"},
+	[FATE_FOREIGN] = {"foreign", "facts of others"},
+	[FATE_REFUSED] = {"refused", "refused"},
+	[FATE_REMOVE] = {"remove", "removed"},
+	[FATE_EXTRA] = {"extra", "only in the cluster"},
+};
+
+/* A key that is refused may not be UTF-8, which JSON cannot hold. */
+static json_t *
+key_as_json(const struct entry *entry)
+{
+	json_t *key = json_stringn(entry->key, entry->item.key.len);
+
+	if (key == NULL) {
+		char *escaped = escape_string(entry->key);
+
+		key = json_string(escaped);
+		free(escaped);
+	}
+	return key;
+}
+
+static void
+write_row(const struct load_tally *tally, const struct entry *entry)
+{
+	const char *fate = fates[entry->fate][0];
+
+	if (!tally->has_json) {
+		output_format("%-8s", fate);
+		output_escaped(entry->item.key);
+		output_text("\n");
+		return;
+	}
+
+	bool is_other = entry->fate == FATE_KEEP || entry->fate == FATE_CHANGE;
+	json_t *row = json_pack("{so ss so*}", "key", key_as_json(entry), "action",
+		fate, "newer_here",
+		is_other ? json_boolean(entry->is_newer_here) : NULL);
+
+	output_json(row);
+	json_decref(row);
+}
+
+void
+load_tally_add(struct load_tally *tally, const struct entry *entry)
+{
+	tally->counts[entry->fate]++;
+	tally->newer_here_count += entry->fate == FATE_KEEP && entry->is_newer_here;
+	if (entry->fate == FATE_REFUSED &&
+		tally->counts[FATE_REFUSED] <= REFUSED_TOLD_MAX) {
+		/* A key that is refused can have a NUL, or any length. */
+		bool is_cut = strnlen(entry->key, 512) < entry->item.key.len;
+
+		report(RUMOR_REFUSED, "%s:%" PRIu64 ": %.512s%s: %s", tally->name,
+			entry->item.line, entry->key, is_cut ? "..." : "",
+			entry->reason);
+	}
+	if (tally->is_dry_run)
+		write_row(tally, entry);
+}
+
+static bool
+is_shown(const struct load_tally *tally, size_t fate)
+{
+	return (fate != FATE_REMOVE || tally->has_removed) &&
+	       (fate != FATE_EXTRA || tally->has_extra);
+}
+
+static void
+write_counts_json(const struct load_tally *tally)
+{
+	json_t *counts = json_object();
+
+	for (size_t i = 0; i < FATE_COUNT; i++) {
+		if (is_shown(tally, i))
+			json_object_set_new(counts, fates[i][0],
+				json_integer((json_int_t)tally->counts[i]));
+	}
+	json_object_set_new(counts, "newer_here",
+		json_integer((json_int_t)tally->newer_here_count));
+	output_json(counts);
+	json_decref(counts);
+}
+
+static void
+write_counts(const struct load_tally *tally)
+{
+	if (tally->has_json) {
+		write_counts_json(tally);
+		return;
+	}
+	output_text(tally->is_dry_run ? "would be: " : "");
+	for (size_t i = 0; i < FATE_COUNT; i++) {
+		if (!is_shown(tally, i))
+			continue;
+		output_format("%s%s %" PRIu64, i > 0 ? ", " : "", fates[i][1],
+			tally->counts[i]);
+		if (i == FATE_KEEP && tally->newer_here_count > 0) {
+			output_format(" (%" PRIu64 " of them newer here)",
+				tally->newer_here_count);
+		}
+	}
+	output_text("\n");
+}
+
+enum rumor_result
+load_tally_conclude(const struct load_tally *tally)
+{
+	uint64_t kept = tally->counts[FATE_KEEP];
+	uint64_t foreign = tally->counts[FATE_FOREIGN];
+	uint64_t refused = tally->counts[FATE_REFUSED];
+
+	write_counts(tally);
+	/* Keeps the order if standard error is the same terminal. */
+	output_flush();
+	if (kept > 0) {
+		report(RUMOR_NEGATIVE,
+			"keys that differ here, and stay: %" PRIu64
+			" (--overwrite replaces them)",
+			kept);
+	}
+	if (foreign > 0) {
+		report(RUMOR_OK,
+			"facts of other nodes, left out: %" PRIu64
+			" (load the dump on these nodes to have them back)",
+			foreign);
+	}
+	if (refused > REFUSED_TOLD_MAX) {
+		report(RUMOR_REFUSED,
+			"keys that were refused: %" PRIu64
+			", the first of them as told above",
+			refused);
+	}
+	if (refused > 0)
+		return RUMOR_REFUSED;
+	return kept > 0 ? RUMOR_NEGATIVE : RUMOR_OK;
+}

@@ -1,0 +1,227 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/run/daemon.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <poll.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/bytes.h"
+#include "base/mem.h"
+#include "base/units.h"
+#include "cli/args/report.h"
+#include "cli/io/output.h"
+#include "cli/run/loop.h"
+#include "client/session.h"
+
+/* The time between two attempts to reach a daemon that does not run. */
+#define PAUSE_MS 50
+
+/* The longest timeout that methods accept, except cluster.wait. */
+#define METHOD_MS_MAX 60000
+
+/* Longer than the name of every member that is written. */
+#define NAME_SIZE 64
+
+enum rumor_result
+daemon_connect(struct invocation *invocation)
+{
+	const char *path = rumor_socket_path(invocation_option(invocation, "socket"));
+	const char *advice = "is it running? see systemctl status rumord";
+
+	if (invocation->rumor != NULL)
+		return RUMOR_OK;
+
+	enum rumor_result result =
+		rumor_open(path, invocation->timeout_ms, &invocation->rumor);
+	int error = errno;
+
+	if (result == RUMOR_OK)
+		return RUMOR_OK;
+	if (result == RUMOR_DENIED)
+		advice = "it is for root and the members of its group: try sudo";
+	else if (result == RUMOR_TIMEOUT)
+		advice = "is it overloaded or stopped?";
+	return report(result, "cannot reach rumord at %s: %s (%s)", path,
+		strerror(error), advice);
+}
+
+bool
+daemon_pause(uint64_t until_ms)
+{
+	return loop_now() + PAUSE_MS < until_ms && poll(NULL, 0, PAUSE_MS) == 0;
+}
+
+enum rumor_result
+daemon_await(struct invocation *invocation, unsigned timeout_ms)
+{
+	uint64_t until_ms = loop_now() + timeout_ms;
+	const char *path = invocation_option(invocation, "socket");
+
+	while (invocation->rumor == NULL &&
+		rumor_open(path, invocation->timeout_ms, &invocation->rumor) ==
+			RUMOR_UNREACHABLE &&
+		(errno == ENOENT || errno == ECONNREFUSED) && daemon_pause(until_ms)) {
+	}
+	return daemon_connect(invocation);
+}
+
+enum rumor_result
+daemon_ask(struct invocation *invocation, const char *method, json_t *params,
+	json_t **ret_result)
+{
+	enum rumor_result result = daemon_connect(invocation);
+
+	if (result != RUMOR_OK)
+		return result;
+	result = rumor_call(invocation->rumor, method, params, ret_result);
+	return result == RUMOR_OK || result == RUMOR_NEGATIVE
+		       ? result
+		       : report_failure(invocation, result, NULL);
+}
+
+enum rumor_result
+daemon_call(struct invocation *invocation)
+{
+	const struct command *command = invocation->command;
+	json_t *answer;
+	enum rumor_result result =
+		daemon_ask(invocation, command->method, invocation->params, &answer);
+
+	if (result != RUMOR_OK)
+		return result;
+	if (command->show != NULL)
+		result = command->show(invocation, answer);
+	else if (invocation_has(invocation, "json"))
+		output_json(answer);
+	json_decref(answer);
+	return result;
+}
+
+void
+daemon_warn_if_incomplete(const struct invocation *invocation)
+{
+	if (invocation->rumor == NULL || !invocation->rumor->was_incomplete)
+		return;
+	/* Keeps the order if standard error is the same terminal. */
+	output_flush();
+	report(RUMOR_OK,
+		"warning: this node is not initialized, so its cluster may have "
+		"keys and members that it lacks (see rumor status)");
+}
+
+enum rumor_result
+daemon_show_version(struct invocation *invocation, const json_t *result)
+{
+	if (invocation_has(invocation, "json")) {
+		output_json(result);
+	} else if (invocation_has(invocation, "verbose")) {
+		fields_write(result, "{version}\n");
+		output_flush();
+	}
+	return RUMOR_OK;
+}
+
+void
+daemon_set_timeout(struct invocation *invocation)
+{
+	unsigned timeout_ms = invocation->timeout_ms < METHOD_MS_MAX
+				      ? invocation->timeout_ms
+				      : METHOD_MS_MAX;
+
+	json_object_set_new(invocation->params, "timeout_ms", json_integer(timeout_ms));
+}
+
+char *
+daemon_other_members(struct invocation *invocation, const json_t *members)
+{
+	char *names = NULL;
+	size_t names_len = 0;
+	json_t *answer = NULL;
+	size_t i;
+	json_t *member;
+
+	if (daemon_ask(invocation, "member.list", NULL, &answer) != RUMOR_OK)
+		return NULL;
+
+	FILE *stream = open_memstream(&names, &names_len);
+
+	json_array_foreach(json_object_get(answer, "items"), i, member)
+	{
+		const char *name = field_text(member, "name");
+		const char *state = field_text(member, "state");
+
+		if ((strcmp(state, "alive") == 0 || strcmp(state, "suspect") == 0) &&
+			json_object_get(members, name) == NULL)
+			fprintf(stream, "%s%s", ftell(stream) > 0 ? ", " : "", name);
+	}
+	fclose(stream);
+	json_decref(answer);
+	if (names_len > 0)
+		return names;
+	free(names);
+	return NULL;
+}
+
+char *
+fact_node(const char *key)
+{
+	return mem_format("%.*s", (int)strcspn(key, "/") - 1, key + 1);
+}
+
+const char *
+field_text(const json_t *object, const char *name)
+{
+	const char *text = json_string_value(json_object_get(object, name));
+
+	return text != NULL ? text : "";
+}
+
+uint64_t
+field_count(const json_t *object, const char *name)
+{
+	double number = json_number_value(json_object_get(object, name));
+
+	return number > 0 && number < 0x1p63 ? (uint64_t)number : 0;
+}
+
+bool
+field_is_true(const json_t *object, const char *name)
+{
+	return json_is_true(json_object_get(object, name));
+}
+
+static void
+write_field(const json_t *object, const char *name)
+{
+	char text[UNITS_TEXT_SIZE];
+
+	if (!json_is_number(json_object_get(object, name)))
+		output_escaped(bytes_of_string(field_text(object, name)));
+	else if (strstr(name, "_ms") != NULL)
+		output_text(units_round_duration(field_count(object, name), text));
+	else if (strstr(name, "_bytes") != NULL)
+		output_text(units_round_size(field_count(object, name), text));
+	else
+		output_format("%" PRIu64, field_count(object, name));
+}
+
+void
+fields_write(const json_t *object, const char *text)
+{
+	while (*text != '\0') {
+		size_t text_len = strcspn(text, "{");
+		size_t name_len = strcspn(text + text_len, "}");
+		char name[NAME_SIZE];
+
+		output_bytes(bytes_of(text, text_len));
+		text += text_len;
+		if (name_len > 0) {
+			snprintf(name, sizeof(name), "%.*s", (int)name_len - 1,
+				text + 1);
+			write_field(object, name);
+			text += name_len + 1;
+		}
+	}
+}

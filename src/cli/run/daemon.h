@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include "cli/args/invocation.h"
+#include "client/rumor.h"
+
+/* Calls to the daemon. The connection is opened when it is first needed. */
+
+/* Connects to the daemon unless this has been done. Reports a failure. */
+enum rumor_result daemon_connect(struct invocation *invocation);
+
+/* The same, but waits up to `timeout_ms` for a daemon that does not run yet. */
+enum rumor_result daemon_await(struct invocation *invocation, unsigned timeout_ms);
+
+/* Waits a moment before the next attempt to reach a daemon that is away. Returns false
+ * if there is no time left for one until `until_ms`, on the clock of loop_now(). */
+bool daemon_pause(uint64_t until_ms);
+
+/* Connects and calls a method. `params` stay the caller's and may be NULL; on RUMOR_OK
+ * `*ret_result` is a new reference. Reports a failure, except for RUMOR_NEGATIVE, for
+ * which each command has its own message or none. */
+enum rumor_result daemon_ask(struct invocation *invocation, const char *method,
+	json_t *params, json_t **ret_result);
+
+/* Calls the command's method with the params of the invocation, and shows the result as
+ * described at `struct command`. Errors are those of daemon_ask(). */
+enum rumor_result daemon_call(struct invocation *invocation);
+
+/* Warns if a result that the command has received may lack keys or members, because the
+ * node is not initialized. */
+void daemon_warn_if_incomplete(const struct invocation *invocation);
+
+/* The `show` of commands that write a key: with --verbose prints the new version. */
+enum rumor_result daemon_show_version(
+	struct invocation *invocation, const json_t *result);
+
+/* Adds the time of --timeout to the params, for methods that wait by themselves.
+ * rumor_call() then waits a little longer. */
+void daemon_set_timeout(struct invocation *invocation);
+
+/* Returns the names of the live members that are not names in the object `members`,
+ * with commas between them; free() them. NULL if there are none, or after a failure,
+ * which is reported. */
+char *daemon_other_members(struct invocation *invocation, const json_t *members);
+
+/* Returns the node in the key of a fact, "@NODE/NAME"; free() it. */
+char *fact_node(const char *key);
+
+/* --- members of the objects that the daemon sends --- */
+
+/* Returns "" if there is no such member or it is not a string. */
+const char *field_text(const json_t *object, const char *name);
+
+/* Returns 0 if there is no such member, or it is not a number or negative. */
+uint64_t field_count(const json_t *object, const char *name);
+
+bool field_is_true(const json_t *object, const char *name);
+
+/* Writes a text in which each {name} is replaced by that member of the object. The name
+ * of a number tells its unit: it has "_ms" for a duration and "_bytes" for a size. */
+void fields_write(const json_t *object, const char *text);

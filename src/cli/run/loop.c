@@ -1,0 +1,159 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/run/loop.h"
+
+#include <limits.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/signalfd.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "base/now.h"
+#include "os/clock.h"
+#include "os/pid1.h"
+
+#include "cli/args/report.h"
+
+/* For how long the daemon can be away, as in a restart, without a word about it. */
+#define SILENCE_MS 5000
+
+static const int caught[] = {SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGUSR1, SIGUSR2};
+
+static void
+on_notification(void *context, const char *method, const json_t *params)
+{
+	struct loop *loop = context;
+
+	(void)params;
+	loop->is_lost |= strcmp(method, "kv.lost") == 0;
+}
+
+void
+loop_init(struct loop *loop, const struct invocation *invocation)
+{
+	*loop = (struct loop){.rumor = invocation->rumor, .signals = -1, .input = -1};
+	rumor_set_notification_handler(loop->rumor, on_notification, loop);
+	child_init(&loop->child);
+	setenv("RUMOR_SOCKET",
+		rumor_socket_path(invocation_option(invocation, "socket")), 1);
+}
+
+void
+loop_fini(struct loop *loop)
+{
+	rumor_set_notification_handler(loop->rumor, NULL, NULL);
+	child_fini(&loop->child);
+	if (loop->signals >= 0)
+		close(loop->signals);
+}
+
+uint64_t
+loop_now(void)
+{
+	return clock_us(CLOCK_MONOTONIC) / MS_US;
+}
+
+void
+loop_catch_signals(struct loop *loop)
+{
+	sigset_t signals;
+
+	sigemptyset(&signals);
+	for (size_t i = 0; i < sizeof(caught) / sizeof(caught[0]); i++)
+		sigaddset(&signals, caught[i]);
+	sigprocmask(SIG_BLOCK, &signals, NULL);
+	loop->signals = signalfd(-1, &signals, SFD_CLOEXEC);
+}
+
+/* Returns how long to wait for the alarm, in the form that poll(2) takes. */
+static int
+left_ms(const struct loop *loop)
+{
+	uint64_t now_ms = loop_now();
+
+	if (loop->alarm_ms == 0)
+		return -1;
+	if (loop->alarm_ms <= now_ms)
+		return 0;
+	return loop->alarm_ms - now_ms < INT_MAX ? (int)(loop->alarm_ms - now_ms)
+						 : INT_MAX;
+}
+
+static void
+take_signal(struct loop *loop)
+{
+	struct signalfd_siginfo info = {0};
+
+	if (read(loop->signals, &info, sizeof(info)) == sizeof(info)) {
+		loop->signal = (int)info.ssi_signo;
+		loop->is_from_terminal = info.ssi_code == SI_KERNEL;
+	}
+}
+
+static void
+take_news(struct loop *loop)
+{
+	if (rumor_process(loop->rumor) != RUMOR_UNREACHABLE) {
+		loop->away_since_ms = 0;
+		loop->has_complained = false;
+	} else if (loop->away_since_ms == 0) {
+		loop->away_since_ms = loop_now();
+	} else if (!loop->has_complained &&
+		   loop_now() - loop->away_since_ms > SILENCE_MS) {
+		report(RUMOR_OK, "rumord does not answer any more; waiting for it");
+		loop->has_complained = true;
+	}
+}
+
+enum event
+loop_next(struct loop *loop)
+{
+	struct pollfd polls[] = {
+		{.fd = loop->signals, .events = POLLIN},
+		/* Without events this tells only that the other end was closed. */
+		{.fd = loop->has_output ? STDOUT_FILENO : -1},
+		{.fd = loop->child.fd, .events = POLLIN},
+		{.fd = loop->input, .events = POLLIN},
+		{.fd = rumor_fd(loop->rumor), .events = POLLIN},
+	};
+
+	while (poll(polls, sizeof(polls) / sizeof(polls[0]), left_ms(loop)) < 0) {
+	}
+	if (polls[0].revents != 0) {
+		take_signal(loop);
+		return EVENT_SIGNAL;
+	}
+	if (polls[1].revents != 0)
+		return EVENT_UNREAD;
+	if (polls[2].revents != 0) {
+		loop->status = child_wait(&loop->child);
+		return EVENT_END;
+	}
+	if (polls[3].revents != 0)
+		return EVENT_INPUT;
+	if (left_ms(loop) == 0) {
+		loop->alarm_ms = 0;
+		return EVENT_TIME;
+	}
+	take_news(loop);
+	return EVENT_DAEMON;
+}
+
+void
+loop_pass_signal(const struct loop *loop)
+{
+	if (!loop->is_from_terminal)
+		child_signal(&loop->child, loop->signal);
+}
+
+void
+loop_end_by_signal(struct loop *loop)
+{
+	if (child_runs(&loop->child)) {
+		child_stop(&loop->child);
+		child_wait(&loop->child);
+	}
+	pid1_exit_by_signal(loop->signal);
+}

@@ -1,0 +1,66 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "cli/args/invocation.h"
+#include "cli/run/child.h"
+#include "client/rumor.h"
+
+/*
+ * What a command waits for that runs until something ends it: the daemon, its program,
+ * a signal, a time. It takes one event after the other from loop_next().
+ *
+ * SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGUSR1 and SIGUSR2 do what they always do until
+ * loop_catch_signals().
+ */
+enum event {
+	EVENT_SIGNAL, /* see `signal` */
+	EVENT_UNREAD, /* nobody reads standard output, see `has_output` */
+	EVENT_END,    /* the program has ended, see `status` */
+	EVENT_INPUT,  /* `input` is readable */
+	EVENT_TIME,   /* `alarm_ms` has come, and is 0 again */
+	EVENT_DAEMON, /* the handlers of `rumor` were called, see `away_since_ms` */
+};
+
+struct loop {
+	struct rumor *rumor; /* belongs to the caller */
+	struct child child;  /* the program; can be started at any time */
+	uint64_t alarm_ms;   /* on the clock of loop_now(); 0 = never */
+	bool has_output;     /* the command itself writes to standard output */
+	int input;           /* a descriptor of the caller; -1 for none */
+	int signals;         /* descriptor for caught signals; -1 if they are not */
+	bool has_complained; /* that the daemon is away */
+
+	/* Whether an ephemeral key was lost. May be reset. */
+	bool is_lost;
+
+	/* About the last event. */
+	int signal;
+	bool is_from_terminal;  /* the program got the signal, too */
+	int status;             /* exit status of the program */
+	uint64_t away_since_ms; /* when the daemon was lost; 0 while it is there */
+};
+
+/* Begins with the connection of the invocation. Programs find the same daemon, by the
+ * variable RUMOR_SOCKET. The loop takes the notifications of the connection, so it must
+ * stay in its place. */
+void loop_init(struct loop *loop, const struct invocation *invocation);
+
+/* Kills the program if it runs. */
+void loop_fini(struct loop *loop);
+
+/* Returns the time in milliseconds on a clock that nobody sets. */
+uint64_t loop_now(void);
+
+void loop_catch_signals(struct loop *loop);
+
+enum event loop_next(struct loop *loop);
+
+/* Passes the last signal on to the program, unless a terminal has sent it to both. */
+void loop_pass_signal(const struct loop *loop);
+
+/* Stops the program, waits for its end, and then ends this process by the last signal,
+ * as if it had never been caught; see pid1_exit_by_signal(). */
+_Noreturn void loop_end_by_signal(struct loop *loop);
