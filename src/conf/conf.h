@@ -4,7 +4,7 @@
 #include "base/endpoint.h"
 #include "base/err.h"
 #include "conf/keys.h"
-#include "control/settings.h"
+#include "control/api/settings.h"
 #include "gossip/settings.h"
 
 /*

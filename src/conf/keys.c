@@ -10,7 +10,7 @@
 #include "base/edit_distance.h"
 #include "base/endpoint.h"
 #include "conf/conf.h"
-#include "control/settings.h"
+#include "control/api/settings.h"
 #include "gossip/settings.h"
 
 /* The offset of a field. It only compiles if the field has the C type of the key. */

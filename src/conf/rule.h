@@ -2,7 +2,7 @@
 #pragma once
 
 #include "base/err.h"
-#include "control/settings.h"
+#include "control/api/settings.h"
 
 /* Reads one rule of control.rules, such as "user:alice write app/". It keeps `text`. If
  * the text is no rule, returns ERR_INVALID and writes the reason, which has room for

@@ -13,7 +13,7 @@
 #include "base/units.h"
 #include "conf/conf.h"
 #include "conf/rule.h"
-#include "control/settings.h"
+#include "control/api/settings.h"
 
 #define PORT_DEFAULT 7117
 

@@ -1,39 +1,46 @@
 # SPDX-License-Identifier: MIT
 noinst_LTLIBRARIES += libcontrol.la
 libcontrol_la_SOURCES = \
-	src/control/access.c src/control/access.h \
-	src/control/audit.c src/control/audit.h \
-	src/control/call.c src/control/call.h \
-	src/control/caller.c src/control/caller.h \
-	src/control/compat.c src/control/compat.h \
 	src/control/connection.c src/control/connection.h \
-	src/control/control.h \
-	src/control/diff.c \
-	src/control/ephemeral.c src/control/ephemeral.h \
-	src/control/failure.c src/control/failure.h \
-	src/control/feed.c src/control/feed.h \
-	src/control/figures.c src/control/figures.h \
-	src/control/invitation.c src/control/invitation.h \
-	src/control/item.c src/control/item.h \
-	src/control/keys.c src/control/keys.h \
-	src/control/kv.c src/control/kv.h \
-	src/control/line.c src/control/line.h \
-	src/control/member.c \
-	src/control/methods.c src/control/methods.h \
-	src/control/params.c src/control/params.h \
-	src/control/queue.c src/control/queue.h \
-	src/control/reach.c \
-	src/control/readiness.c src/control/readiness.h \
-	src/control/reload.c src/control/reload.h \
-	src/control/reply.c src/control/reply.h \
-	src/control/seats.c src/control/seats.h \
-	src/control/selection.c src/control/selection.h \
-	src/control/server.c src/control/server.h \
-	src/control/settings.h \
-	src/control/settle.c \
-	src/control/status.c \
-	src/control/verdict.c src/control/verdict.h \
-	src/control/verdict_keys.c src/control/verdict_keys.h \
-	src/control/wait.c \
-	src/control/watch.c src/control/watch.h
+	src/control/server.c \
+	src/control/api/control.h \
+	src/control/api/invitation.h \
+	src/control/api/keys.h \
+	src/control/api/reload.h \
+	src/control/api/settings.h \
+	src/control/call/access.c src/control/call/access.h \
+	src/control/call/audit.c src/control/call/audit.h \
+	src/control/call/call.c src/control/call/call.h \
+	src/control/call/item.c src/control/call/item.h \
+	src/control/call/methods.h \
+	src/control/call/selection.c src/control/call/selection.h \
+	src/control/clients/caller.c src/control/clients/caller.h \
+	src/control/clients/ephemeral.c src/control/clients/ephemeral.h \
+	src/control/clients/feed.c src/control/clients/feed.h \
+	src/control/clients/queue.c src/control/clients/queue.h \
+	src/control/clients/seats.c src/control/clients/seats.h \
+	src/control/clients/server.h \
+	src/control/health/figures.c src/control/health/figures.h \
+	src/control/health/readiness.h \
+	src/control/health/verdict.c src/control/health/verdict.h \
+	src/control/health/verdict_keys.c src/control/health/verdict_keys.h \
+	src/control/methods/compat.c \
+	src/control/methods/diff.c \
+	src/control/methods/invitation.c \
+	src/control/methods/keys.c \
+	src/control/methods/kv.c src/control/methods/kv.h \
+	src/control/methods/member.c \
+	src/control/methods/methods.c \
+	src/control/methods/reach.c \
+	src/control/methods/readiness.c \
+	src/control/methods/reload.c \
+	src/control/methods/settle.c \
+	src/control/methods/status.c \
+	src/control/methods/wait.c \
+	src/control/methods/watch.c src/control/methods/watch.h \
+	src/control/rpc/compat.h \
+	src/control/rpc/failure.c src/control/rpc/failure.h \
+	src/control/rpc/line.c src/control/rpc/line.h \
+	src/control/rpc/params.c src/control/rpc/params.h \
+	src/control/rpc/reply.c src/control/rpc/reply.h
 libcontrol_la_CFLAGS = $(AM_CFLAGS) $(LIBEVENT_CFLAGS) $(JANSSON_CFLAGS)

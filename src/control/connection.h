@@ -3,8 +3,8 @@
 
 #include <sys/queue.h>
 
-#include "control/caller.h"
-#include "control/server.h"
+#include "control/clients/caller.h"
+#include "control/clients/server.h"
 
 /*
  * The conversation with one client. It answers requests in their order, and reads more

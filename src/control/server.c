@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "control/server.h"
+#include "control/clients/server.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -12,11 +12,11 @@
 #include "base/bytes.h"
 #include "base/err.h"
 #include "base/mem.h"
-#include "control/caller.h"
-#include "control/compat.h"
+#include "control/clients/caller.h"
+#include "control/clients/ephemeral.h"
 #include "control/connection.h"
-#include "control/ephemeral.h"
-#include "control/watch.h"
+#include "control/methods/watch.h"
+#include "control/rpc/compat.h"
 #include "gossip/request.h"
 
 /* How long to wait when the process or the system is out of descriptors. */

@@ -3,7 +3,7 @@
 
 #include <stdbool.h>
 
-#include "control/invitation.h"
+#include "control/api/invitation.h"
 
 struct keys;
 struct reload;

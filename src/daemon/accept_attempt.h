@@ -4,7 +4,7 @@
 #include <stdbool.h>
 
 #include "base/err.h"
-#include "control/keys.h"
+#include "control/api/keys.h"
 
 struct conf;
 struct inquiry;

@@ -12,7 +12,7 @@
 
 #include "base/err.h"
 #include "base/mem.h"
-#include "control/keys.h"
+#include "control/api/keys.h"
 #include "daemon/cluster_switch.h"
 #include "daemon/file_writer.h"
 #include "os/log.h"

@@ -19,7 +19,7 @@
 #include "base/err.h"
 #include "base/now.h"
 #include "conf/conf.h"
-#include "control/control.h"
+#include "control/api/control.h"
 #include "daemon/accept.h"
 #include "daemon/cluster_switch.h"
 #include "daemon/daemon_parts.h"

@@ -5,7 +5,7 @@
 #include "base/err.h"
 #include "base/now.h"
 #include "conf/conf.h"
-#include "control/control.h"
+#include "control/api/control.h"
 #include "daemon/notices.h"
 #include "daemon/persistence.h"
 #include "daemon/turns.h"

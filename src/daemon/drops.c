@@ -6,7 +6,7 @@
 
 #include "base/address.h"
 #include "base/now.h"
-#include "control/verdict_keys.h"
+#include "control/health/verdict_keys.h"
 #include "daemon/driver.h"
 #include "daemon/key_history.h"
 #include "gossip/request.h"

@@ -4,7 +4,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "control/control.h"
+#include "control/api/control.h"
 #include "gossip/types.h"
 #include "seal/drop.h"
 

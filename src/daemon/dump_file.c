@@ -8,7 +8,7 @@
 
 #include "base/buffer.h"
 #include "base/bytes.h"
-#include "control/reply.h"
+#include "control/rpc/reply.h"
 #include "gossip/request.h"
 #include "storage/folder.h"
 

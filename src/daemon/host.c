@@ -9,7 +9,7 @@
 #include "base/endpoint.h"
 #include "base/now.h"
 #include "conf/conf.h"
-#include "control/control.h"
+#include "control/api/control.h"
 #include "daemon/accept.h"
 #include "daemon/daemon_parts.h"
 #include "daemon/descriptors.h"

@@ -11,7 +11,7 @@
 #include "base/invitation_text.h"
 #include "conf/conf.h"
 #include "conf/keys.h"
-#include "control/keys.h"
+#include "control/api/keys.h"
 #include "seal/keyring.h"
 
 static_assert(INVITATION_SIZE == INVITATION_LINE_SIZE, "every invitation can be read");

@@ -5,7 +5,7 @@
 
 #include "base/address.h"
 #include "base/err.h"
-#include "control/keys.h"
+#include "control/api/keys.h"
 
 struct conf;
 struct keyring;

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "base/err.h"
-#include "control/keys.h"
+#include "control/api/keys.h"
 
 struct keys;
 

@@ -8,7 +8,7 @@
 #include <event2/event.h>
 
 #include "base/mem.h"
-#include "control/control.h"
+#include "control/api/control.h"
 #include "daemon/cluster_switch.h"
 #include "daemon/driver.h"
 #include "daemon/dump_import.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
-#include "control/keys.h"
+#include "control/api/keys.h"
 
 struct keys;
 

@@ -10,7 +10,7 @@
 #include <sodium.h>
 
 #include "base/mem.h"
-#include "control/control.h"
+#include "control/api/control.h"
 #include "daemon/driver.h"
 #include "daemon/key_comments.h"
 #include "daemon/key_file.h"

@@ -5,7 +5,7 @@
 #include "base/err.h"
 #include "base/now.h"
 #include "conf/conf.h"
-#include "control/control.h"
+#include "control/api/control.h"
 #include "daemon/clock_row.h"
 #include "daemon/peers_file.h"
 #include "gossip/node.h"

@@ -23,7 +23,7 @@
 #include "base/now.h"
 #include "conf/conf.h"
 #include "conf/keys.h"
-#include "control/control.h"
+#include "control/api/control.h"
 #include "daemon/driver.h"
 #include "daemon/keys.h"
 #include "daemon/persistence.h"

@@ -5,7 +5,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#include "control/reload.h"
+#include "control/api/reload.h"
 
 struct driver;
 struct event;

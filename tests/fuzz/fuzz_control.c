@@ -4,7 +4,7 @@
  * Feeds bytes to a connection of the control protocol as a client would, in portions of
  * a size that the first byte chooses. Every line that comes back must be JSON-RPC.
  */
-#include "control/caller.h"
+#include "control/clients/caller.h"
 #include "control/connection.h"
 
 #include <sys/socket.h>
@@ -15,8 +15,8 @@
 #include <jansson.h>
 
 #include "conf/conf.h"
-#include "control/ephemeral.h"
-#include "control/feed.h"
+#include "control/clients/ephemeral.h"
+#include "control/clients/feed.h"
 #include "fuzz.h"
 #include "gossip/node.h"
 

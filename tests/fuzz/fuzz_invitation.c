@@ -7,7 +7,7 @@
 #include "base/err.h"
 #include "base/mem.h"
 #include "conf/conf.h"
-#include "control/keys.h"
+#include "control/api/keys.h"
 #include "daemon/invitation.h"
 #include "fuzz.h"
 #include "seal/keyring.h"

@@ -4,8 +4,8 @@
 #include <event2/event.h>
 #include <jansson.h>
 
-#include "control/control.h"
-#include "control/reload.h"
+#include "control/api/control.h"
+#include "control/api/reload.h"
 #include "gossip/node.h"
 
 /*

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "control/access.h"
+#include "control/call/access.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "conf/conf.h"
-#include "control/methods.h"
+#include "control/call/methods.h"
 #include "one_world.h"
 #include "run.h"
 

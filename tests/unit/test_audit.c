@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "control/audit.h"
+#include "control/call/audit.h"
 
 #include <stdio.h>
 #include <unistd.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "control/control.h"
+#include "control/api/control.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "base/mem.h"
-#include "control/server.h"
+#include "control/clients/server.h"
 #include "one_world.h"
 #include "run.h"
 

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MIT */
-#include "control/call.h"
+#include "control/call/call.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
 #include "base/mem.h"
-#include "control/server.h"
+#include "control/clients/server.h"
 #include "one_world.h"
 #include "run.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "control/compat.h"
+#include "control/rpc/compat.h"
 
 #include <stdlib.h>
 #include <string.h>

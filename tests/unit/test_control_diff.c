@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MIT */
-#include "control/methods.h"
+#include "control/call/methods.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "control/server.h"
+#include "control/clients/server.h"
 #include "control_world.h"
 #include "gossip/node_parts.h"
 #include "run.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "control/ephemeral.h"
+#include "control/clients/ephemeral.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "control_world.h"
-#include "control/server.h"
+#include "control/clients/server.h"
 #include "run.h"
 
 static struct world world;

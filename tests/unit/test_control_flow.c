@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "control/methods.h"
+#include "control/call/methods.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "base/mem.h"
-#include "control/server.h"
+#include "control/clients/server.h"
 #include "one_world.h"
 #include "run.h"
 

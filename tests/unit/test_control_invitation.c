@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "control/invitation.h"
+#include "control/api/invitation.h"
 
 #include <stdio.h>
 #include <string.h>

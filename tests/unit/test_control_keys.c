@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "control/keys.h"
+#include "control/api/keys.h"
 
 #include <stdio.h>
 #include <string.h>

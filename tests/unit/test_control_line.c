@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: MIT */
-#include "control/line.h"
+#include "control/rpc/line.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
 #include "base/mem.h"
-#include "control/methods.h"
-#include "control/server.h"
+#include "control/call/methods.h"
+#include "control/clients/server.h"
 #include "one_world.h"
 #include "run.h"
 

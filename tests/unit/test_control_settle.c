@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-#include "control/kv.h"
+#include "control/methods/kv.h"
 
 #include <poll.h>
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "control/server.h"
+#include "control/clients/server.h"
 #include "one_world.h"
 #include "run.h"
 #include "sample.h"

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-#include "control/methods.h"
+#include "control/call/methods.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "control/server.h"
+#include "control/clients/server.h"
 #include "one_world.h"
 #include "gossip/node_parts.h"
 #include "run.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "control/watch.h"
+#include "control/methods/watch.h"
 
 #include <stdio.h>
 #include <stdlib.h>

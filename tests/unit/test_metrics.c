@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "control/figures.h"
+#include "control/health/figures.h"
 
 #include <ctype.h>
 #include <errno.h>

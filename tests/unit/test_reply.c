@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "control/reply.h"
+#include "control/rpc/reply.h"
 
 #include <stdlib.h>
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "control/seats.h"
+#include "control/clients/seats.h"
 
 #include "run.h"
 

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT */
-#include "control/verdict.h"
+#include "control/health/verdict.h"
 
 #include <stdio.h>
 
-#include "control/figures.h"
-#include "control/verdict_keys.h"
+#include "control/health/figures.h"
+#include "control/health/verdict_keys.h"
 #include "run.h"
 
 /* What there is to know of a node that is well; each test spoils some of it. */

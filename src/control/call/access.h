@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include "base/err.h"
+#include "control/api/settings.h"
+
+struct call;
+struct reply;
+
+/*
+ * Whether a caller may use a method. The table of methods says what each of them does
+ * (enum access), and the params which keys it is about.
+ *
+ * Keys are told or changed only if a rule allows it for all that the request is about.
+ * A list or a watch is never shortened to what the caller may read: it would look
+ * complete.
+ */
+
+/* To be called when the params are read, before the method runs. ERR_DENIED with a text
+ * that says which rule is missing. */
+MUST_CHECK enum err access_check(struct call *call);
+
+/* Writes what the caller may do as the member "access". */
+void access_write(const struct call *call, struct reply *reply);
+
+/* "read", "write" or "admin". */
+const char *access_name(enum access access);

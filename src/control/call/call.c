@@ -1,0 +1,353 @@
+/* SPDX-License-Identifier: MIT */
+#include "control/call/call.h"
+
+#include <stdlib.h>
+
+#include "control/api/settings.h"
+#include "control/call/access.h"
+#include "control/call/audit.h"
+#include "control/call/methods.h"
+#include "control/clients/seats.h"
+#include "control/clients/server.h"
+#include "control/rpc/line.h"
+#include "control/rpc/reply.h"
+
+#define ID_LEN_MAX 256
+
+/* --- for methods --- */
+
+struct reply *
+call_begin(struct call *call)
+{
+	reply_begin_answer(call->reply, call->id, "result");
+	return call->reply;
+}
+
+void
+call_end(struct call *call)
+{
+	reply_end(call->reply);
+}
+
+struct reply *
+call_notify(struct call *call, const char *method)
+{
+	reply_begin_notification(call->reply, method);
+	reply_id(call->reply, "id", call->id);
+	return call->reply;
+}
+
+enum err
+call_allow_notifications(struct call *call)
+{
+	if (call->batch == NULL)
+		return ERR_OK;
+	return failure_set_rpc(&call->failure, RPC_INVALID_REQUEST,
+		"%s is answered with several lines, so it cannot be in a batch: send "
+		"it by itself",
+		call->method->name);
+}
+
+struct node *
+call_node(const struct call *call)
+{
+	return call->control->host.node;
+}
+
+bool
+call_is_full(const struct call *call)
+{
+	return reply_len(call->reply) > CALL_OUTPUT_SIZE_MAX;
+}
+
+void
+call_wait(struct call *call, call_step next, uint64_t until_us)
+{
+	call->next = next;
+	call->waits = true;
+	call->until_us = until_us;
+}
+
+enum err
+call_bind(struct call *call)
+{
+	if (seat_add_bond(call->seat))
+		return ERR_OK;
+	return failure_set(&call->failure, ERR_QUOTA,
+		"this user has too many watches and connections with ephemeral keys: "
+		"end some, or raise control.connection_count_max");
+}
+
+/* --- reading the request --- */
+
+static bool
+id_is_valid(const json_t *id)
+{
+	return id == NULL || json_is_null(id) || json_is_integer(id) ||
+	       (json_is_string(id) && json_string_length(id) <= ID_LEN_MAX);
+}
+
+/* Checks that it is a request of JSON-RPC. The id is set also when it is not, so that
+ * the client can tell which request failed. */
+static enum err
+check_frame(struct call *call)
+{
+	const json_t *request = call->request;
+	const json_t *id = json_object_get(request, "id");
+	const char *protocol = json_string_value(json_object_get(request, "jsonrpc"));
+	const char *wrong = NULL;
+
+	if (json_is_array(request) && call->batch == NULL)
+		wrong = "an array of requests must not be empty";
+	else if (!json_is_object(request))
+		wrong = "a request is an object";
+	else if (!id_is_valid(id))
+		wrong = "\"id\" must be an integer, null or a string of up to 256 "
+			"bytes";
+	else
+		call->id = id;
+	if (wrong == NULL && (protocol == NULL || strcmp(protocol, "2.0") != 0))
+		wrong = "\"jsonrpc\" must be \"2.0\"";
+	if (wrong == NULL && !json_is_string(json_object_get(request, "method")))
+		wrong = "\"method\" must be a string";
+	if (wrong != NULL)
+		return failure_set_rpc(
+			&call->failure, RPC_INVALID_REQUEST, "%s", wrong);
+	return ERR_OK;
+}
+
+static enum err
+find_method(struct call *call)
+{
+	const json_t *name = json_object_get(call->request, "method");
+
+	call->method = method_find(
+		bytes_of(json_string_value(name), json_string_length(name)));
+	if (call->method != NULL)
+		return ERR_OK;
+	return failure_set_rpc(&call->failure, RPC_METHOD_NOT_FOUND,
+		"no such method; server.info lists them");
+}
+
+/* --- running the method --- */
+
+/* Prepares for another request of the same connection and line. */
+static void
+renew(struct call *call)
+{
+	*call = (struct call){
+		.control = call->control,
+		.ephemeral = call->ephemeral,
+		.watches = call->watches,
+		.seat = call->seat,
+		.caller = call->caller,
+		.read_only = call->read_only,
+		.size = call->size,
+		.batch = call->batch,
+		.batch_pos = call->batch_pos,
+		.batch_has_answer = call->batch_has_answer,
+	};
+}
+
+static void
+end(struct call *call)
+{
+	audit_call(call);
+	if (call->end != NULL)
+		call->end(call);
+	free(call->work);
+	args_fini(&call->args);
+	json_decref(call->request);
+	call->request = NULL;
+	call->work = NULL;
+	call->end = NULL;
+	call->next = NULL;
+}
+
+void
+call_mark_incomplete(struct call *call)
+{
+	if (!control_is_initialized(call->control))
+		reply_bool(call->reply, "incomplete", true);
+}
+
+static void
+refuse(struct call *call, struct reply *reply)
+{
+	call->control->counters.requests_failed++;
+	failure_reply(&call->failure, call->id, reply);
+}
+
+static void
+run_step(struct call *call, struct reply *reply)
+{
+	struct control_host *host = &call->control->host;
+	struct reply silent = {0};
+	call_step step = call->next;
+	enum err err;
+
+	call->now = host->now(host->context);
+	if (call->began_us == 0)
+		call->began_us = call->now.mono_us;
+	call->reply = call->id != NULL ? reply : &silent;
+	call->next = NULL;
+	call->waits = false;
+	err = step(call);
+	if (err != ERR_OK && call->failure.code == 0)
+		failure_set(&call->failure, err, "%s", err_text(err));
+	if (err != ERR_OK && call->id != NULL)
+		refuse(call, reply);
+	if (call->next == NULL)
+		end(call);
+}
+
+/* Checks `call->request` and runs the first step of its method. */
+static void
+begin(struct call *call, struct reply *reply)
+{
+	enum err err = check_frame(call);
+
+	if (err != ERR_OK) {
+		call->control->counters.lines_malformed++;
+		refuse(call, reply);
+		end(call);
+		return;
+	}
+	call->control->counters.requests++;
+	err = find_method(call);
+	/* The keys of the cluster may be in it. */
+	if (err == ERR_OK && call->method->access == ACCESS_ADMIN)
+		reply->output->is_secret = true;
+	if (err == ERR_OK)
+		err = params_read(call->method->params, call->request, &call->args,
+			&call->failure);
+	if (err == ERR_OK)
+		err = access_check(call);
+	if (err != ERR_OK && call->id != NULL)
+		refuse(call, reply);
+	/* A notification is not answered, so one that only reads has no effect. */
+	if (err != ERR_OK ||
+		(call->id == NULL && call->method->access < ACCESS_WRITE)) {
+		end(call);
+		return;
+	}
+	call->control->is_changed |= call->method->access >= ACCESS_WRITE;
+	call->next = call->method->handler;
+	run_step(call, reply);
+}
+
+/* --- lines --- */
+
+static void
+end_line(struct call *call)
+{
+	json_decref(call->batch);
+	call->batch = NULL;
+	call->size = 0;
+}
+
+/* Goes on with the requests of an array. Their answers are the elements of another. */
+static void
+continue_batch(struct call *call, struct reply *reply)
+{
+	struct reply elements = {
+		.output = reply->output,
+		.has_element = &call->batch_has_answer,
+	};
+
+	if (call->next != NULL) {
+		run_step(call, &elements);
+	} else {
+		renew(call);
+		call->request =
+			json_incref(json_array_get(call->batch, call->batch_pos++));
+		begin(call, &elements);
+	}
+	if (call->next == NULL && call->batch_pos == json_array_size(call->batch)) {
+		reply_end_array(&elements);
+		end_line(call);
+	}
+}
+
+void
+call_start(struct call *call, struct bytes line, struct reply *reply)
+{
+	renew(call);
+	call->size = line.len;
+	if (line_parse(line, &call->request, &call->failure) != ERR_OK) {
+		call->control->counters.lines_malformed++;
+		refuse(call, reply);
+		end_line(call);
+	} else if (json_array_size(call->request) > 0) {
+		call->batch = call->request;
+		call->batch_pos = 0;
+		call->batch_has_answer = false;
+		continue_batch(call, reply);
+	} else {
+		begin(call, reply);
+		if (call->next == NULL)
+			end_line(call);
+	}
+}
+
+bool
+call_is_open(const struct call *call)
+{
+	return call->next != NULL || call->batch != NULL;
+}
+
+void
+call_continue(struct call *call, struct reply *reply)
+{
+	if (call->batch != NULL) {
+		continue_batch(call, reply);
+		return;
+	}
+	run_step(call, reply);
+	if (call->next == NULL)
+		end_line(call);
+}
+
+void
+call_drop(struct call *call)
+{
+	struct control_host *host = &call->control->host;
+
+	if (call->next != NULL) {
+		call->now = host->now(host->context);
+		call->is_dropped = true;
+		end(call);
+		host->flush(host->context);
+	}
+	end_line(call);
+}
+
+void
+call_refuse_long(struct call *call, struct reply *reply)
+{
+	size_t size_max = call->control->settings.line_size_max;
+
+	renew(call);
+	call->control->counters.lines_too_long++;
+	failure_set_limit(&call->failure, "line_bytes", size_max);
+	failure_set(&call->failure, ERR_TOO_LARGE,
+		"request or batch too large: the limit is %zu bytes per line "
+		"(control.line_size_max); nothing was executed",
+		size_max);
+	refuse(call, reply);
+}
+
+void
+call_refuse_displaced(struct call *call, struct reply *reply)
+{
+	size_t size_max = call->seat->seats->size_max;
+
+	renew(call);
+	failure_set_limit(&call->failure, "socket_bytes", size_max);
+	failure_set(&call->failure, ERR_BUSY,
+		"the clients of this socket together exceed the limit of %zu bytes of "
+		"buffers (see control.line_size_max); this request was not executed: "
+		"reconnect and retry",
+		size_max);
+	refuse(call, reply);
+}

@@ -1,0 +1,119 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include "base/bytes.h"
+#include "base/err.h"
+#include "base/now.h"
+#include "control/clients/server.h"
+#include "control/rpc/failure.h"
+#include "control/rpc/params.h"
+
+struct call;
+struct caller;
+struct ephemeral_keys;
+struct watches;
+struct seat;
+
+/*
+ * A method, or one step of it. It writes the result between call_begin() and
+ * call_end(), or returns an error, for which failure_set() gives the text.
+ *
+ * When the answer cannot be completed at once, the step sets `next` or calls
+ * call_wait() to say which function goes on, and returns ERR_OK. Until the answer is
+ * complete its connection answers nothing else, so that answers stay in the order of
+ * the requests.
+ */
+typedef enum err (*call_step)(struct call *call);
+
+/* One request, from its line to the end of its answer. */
+struct call {
+	/* Of the connection. */
+	struct control *control;
+	struct ephemeral_keys *ephemeral;
+	struct watches *watches;
+	struct seat *seat;
+	const struct caller *caller;
+	bool read_only; /* methods that change anything are refused */
+
+	/* Of the line. */
+	size_t size;      /* in bytes; 0 once it is answered */
+	json_t *batch;    /* the requests when it has an array of them, else NULL */
+	size_t batch_pos; /* which of them follows */
+	bool batch_has_answer;
+
+	const struct method *method;
+	json_t *request;  /* owned; `id` and the texts in `args` are parts of it */
+	const json_t *id; /* NULL for a notification */
+	struct args args;
+	uint64_t began_us; /* monotonic */
+
+	/* For the step that runs now. */
+	struct now now;
+	struct reply *reply;
+	struct failure failure;
+
+	bool is_dropped; /* the client has gone before the answer was complete */
+
+	/* For the step that follows. */
+	call_step next; /* NULL: the answer to this request is complete */
+	bool waits;     /* for control_wake(), control_node_turned(), or this time: */
+	uint64_t until_us; /* monotonic; DEADLINE_NONE = no time is set */
+	void *work;        /* what the steps have to remember; freed at the end */
+	void (*end)(struct call *call); /* called before that, also when the client has
+					   gone; or NULL */
+};
+
+/* --- for methods --- */
+
+/* What is written between these two is the result, an object. */
+struct reply *call_begin(struct call *call);
+void call_end(struct call *call);
+
+/* Begins a notification that belongs to the answer, with the id of the request;
+ * call_end() ends it. A method that does so asks call_allow_notifications() first: in a
+ * batch, whose answers are one line, that is an error. */
+struct reply *call_notify(struct call *call, const char *method);
+MUST_CHECK enum err call_allow_notifications(struct call *call);
+
+struct node *call_node(const struct call *call);
+
+/* Whether enough output waits for the client. The step then sets `next` and returns;
+ * that one runs when the client has read some. */
+bool call_is_full(const struct call *call);
+
+/* Has `next` run when the node or the disk has changed, or at `until_us` on the
+ * monotonic clock. A method that waits for the node has to count itself in
+ * `control->wait_count`, or it is not woken. */
+void call_wait(struct call *call, call_step next, uint64_t until_us);
+
+/* To be called before the connection gets a watch, or its first ephemeral key.
+ * ERR_QUOTA when its user has too many, see control/clients/seats.h. */
+MUST_CHECK enum err call_bind(struct call *call);
+
+/* --- for the connection --- */
+
+/* With more output than this no further request of the connection is answered. */
+#define CALL_OUTPUT_SIZE_MAX ((size_t)(32 * 1024))
+
+/* Reads a request, or an array of them, from a line, and runs the first step of its
+ * method. Whatever is wrong is answered with an error. */
+void call_start(struct call *call, struct bytes line, struct reply *reply);
+
+/* Whether more has to be written before something else can be. */
+bool call_is_open(const struct call *call);
+
+/* Runs the next step of an answer that is not complete. */
+void call_continue(struct call *call, struct reply *reply);
+
+/* Gives up an answer that is not complete: the client has gone. */
+void call_drop(struct call *call);
+
+/* Answers a line that was too long to be read. */
+void call_refuse_long(struct call *call, struct reply *reply);
+
+/* Answers an unread request whose connection is about to be closed to free memory. */
+void call_refuse_displaced(struct call *call, struct reply *reply);
+
+/* Adds `incomplete` to the result that is being written if the node is not
+ * initialized, and so may lack keys and members. */
+void call_mark_incomplete(struct call *call);

@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include "base/bytes.h"
+#include "base/err.h"
+#include "control/api/settings.h"
+#include "control/call/call.h"
+
+struct method {
+	const char *name;
+	enum access access; /* what the caller needs, see control/call/access.h */
+	call_step handler;
+	const struct param *params;
+	const char *summary;
+};
+
+/* All methods: requests are dispatched and their params checked by this table, and
+ * rpc.describe shows it. It ends with a method without a name. */
+extern const struct method method_table[];
+
+/* NULL when there is none. */
+const struct method *method_find(struct bytes name);
+
+/* --- the methods, see rumor-control(7) --- */
+
+enum err kv_get(struct call *call);
+enum err kv_set(struct call *call);
+enum err kv_touch(struct call *call);
+enum err kv_delete(struct call *call);
+enum err kv_reach(struct call *call);
+enum err kv_list(struct call *call);
+enum err kv_watch(struct call *call);
+enum err kv_unwatch(struct call *call);
+enum err member_list(struct call *call);
+enum err member_watch(struct call *call);
+enum err member_join(struct call *call);
+enum err member_forget(struct call *call);
+enum err member_leave(struct call *call);
+enum err cluster_bootstrap(struct call *call);
+enum err cluster_status(struct call *call);
+enum err cluster_diff(struct call *call);
+enum err cluster_wait(struct call *call);
+enum err cluster_invite(struct call *call);
+enum err cluster_accept(struct call *call);
+enum err cluster_cancel_accept(struct call *call);
+enum err keys_list(struct call *call);
+enum err keys_rotate(struct call *call);
+enum err keys_add(struct call *call);
+enum err keys_use(struct call *call);
+enum err keys_remove(struct call *call);
+enum err server_info(struct call *call);
+enum err server_metrics(struct call *call);
+enum err server_reload(struct call *call);
+enum err rpc_describe(struct call *call);
+
+/* A page of kv.list ends after so many keys, after as many when no limit is asked for,
+ * or after so many bytes. */
+#define LIST_LIMIT_MAX 10000
+#define LIST_LIMIT_DEFAULT 1000
+#define LIST_PAGE_SIZE ((size_t)(256 * 1024))
+
+/* How many prefixes kv.list and kv.watch take at once. */
+#define PREFIX_COUNT_MAX 64
+
+/* How many addresses member.join takes at once: as many as cluster.join. */
+#define JOIN_COUNT_MAX 256
+
+/* The longest time that cluster.diff and cluster.wait may take, and the usual one. */
+#define DIFF_TIMEOUT_MS_MAX 60000
+#define DIFF_TIMEOUT_MS 10000
+#define WAIT_TIMEOUT_MS_MAX 86400000
+#define WAIT_TIMEOUT_MS 30000
+
+/* The same of kv.set that waits for other members. */
+#define SETTLE_TIMEOUT_MS_MAX 60000
+#define SETTLE_TIMEOUT_MS 5000
+
+/* The same of kv.reach. */
+#define REACH_TIMEOUT_MS_MAX 60000
+#define REACH_TIMEOUT_MS 2000
+
+/* How long a durable write may take. It has to be less than the 5 s that clients wait
+ * for an answer. */
+#define DURABLE_TIMEOUT_MS 4000

@@ -1,0 +1,417 @@
+/* SPDX-License-Identifier: MIT */
+#include "control/health/verdict.h"
+
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/address.h"
+#include "base/units.h"
+#include "control/health/figures.h"
+#include "control/health/readiness.h"
+#include "control/health/verdict_keys.h"
+#include "gossip/types.h"
+
+/* A node younger than this may still find others. */
+#define YOUNG_US (1 * SECOND_US)
+
+/* A stray packet is reported for this long. */
+#define LATELY_US (60 * SECOND_US)
+
+/* The share of a limit that counts as nearly full. */
+#define NEARLY_FULL 0.95
+
+/* How many values of cluster.join are named. */
+#define SEED_NAMED_MAX 3
+
+/* The event loop is slow when it takes longer than this to look at its sockets. */
+#define HELD_UP_US (500 * MS_US)
+
+/* The local health gets as bad as this when probe after probe fails. A lower one comes
+ * and goes under load. */
+#define POOR_HEALTH 3
+
+const struct reason_kind reasons[REASON_COUNT] = {
+	[REASON_LEAVING] = {"leaving", true},
+	[REASON_NO_ADDRESS] = {"no-address", true},
+	[REASON_KEY] = {"key", true},
+	[REASON_ALONE] = {"alone", true},
+	[REASON_UNINITIALIZED] = {"uninitialized", true},
+	[REASON_MEMORY] = {"memory", true},
+	[REASON_DISK] = {"disk", true},
+	[REASON_STATE_FULL] = {"state-full", true},
+	[REASON_MEMBERS_FULL] = {"members-full", true},
+	[REASON_UNASKED] = {"unasked", true},
+	[REASON_DEAD_MEMBERS] = {"dead-members", true},
+	[REASON_NO_UDP] = {"no-udp", true},
+	[REASON_NO_TCP] = {"no-tcp", true},
+	[REASON_DISAGREEMENT] = {"disagreement", true},
+	[REASON_SAME_NAME] = {"same-name", true},
+	[REASON_SUSPECTS] = {"suspects", false},
+	[REASON_NOT_SYNCED] = {"not-synced", false},
+	[REASON_STALE] = {"stale", false},
+	[REASON_INSECURE] = {"insecure", false},
+	[REASON_OTHER_KEY] = {"other-key", false},
+	[REASON_OTHER_CLUSTER] = {"other-cluster", false},
+	[REASON_OTHER_VERSION] = {"other-version", false},
+	[REASON_CLOCK] = {"clock", false},
+	[REASON_SLOW] = {"slow", false},
+	[REASON_TOMBSTONES] = {"tombstones", false},
+	[REASON_LOG] = {"log", false},
+	[REASON_INVITATION] = {"invitation", false},
+};
+
+/* --- sentences --- */
+
+/* Adds to the sentence of a reason. A reason holds as soon as it has a sentence. */
+__attribute__((format(printf, 3, 4))) static void
+say(struct verdict *verdict, enum reason reason, const char *format, ...)
+{
+	char *text = verdict->texts[reason];
+	size_t len = strlen(text);
+	va_list args;
+
+	va_start(args, format);
+	vsnprintf(text + len, REASON_TEXT_SIZE - len, format, args);
+	va_end(args);
+}
+
+static void
+say_member(struct verdict *verdict, enum reason reason, const struct member_view *view)
+{
+	char address[ADDRESS_TEXT_SIZE];
+	char time[UNITS_TEXT_SIZE];
+
+	say(verdict, reason, "%s", view->name);
+	if (reason == REASON_DEAD_MEMBERS)
+		say(verdict, reason, " (for %s)",
+			units_round_duration(view->gone_ms, time));
+	else if (reason == REASON_DISAGREEMENT)
+		say(verdict, reason, " (for %s)",
+			units_round_duration(view->differs_us / MS_US, time));
+	else if (reason != REASON_SUSPECTS)
+		say(verdict, reason, " at %s", address_format(&view->address, address));
+}
+
+/* "web1, web2, web3 and 4 more" between two texts, or nothing if there is none. */
+static void
+say_group(struct verdict *verdict, const struct figures *figures, enum reason reason,
+	const char *before, const char *after)
+{
+	const struct group *group = &figures->groups[reason];
+	size_t named = group->count < GROUP_NAMED_MAX ? group->count : GROUP_NAMED_MAX;
+
+	if (group->count == 0)
+		return;
+	say(verdict, reason, "%s", before);
+	for (size_t i = 0; i < named; i++) {
+		if (i != 0)
+			say(verdict, reason, "%s",
+				i + 1 == group->count ? " and " : ", ");
+		say_member(verdict, reason, &group->named[i]);
+	}
+	if (group->count > named)
+		say(verdict, reason, " and %zu more", group->count - named);
+	say(verdict, reason, "%s", after);
+}
+
+static bool
+is_nearly(uint64_t used, uint64_t max)
+{
+	return max != 0 && (double)used >= NEARLY_FULL * (double)max;
+}
+
+/* --- this node among the others --- */
+
+static bool
+is_without_others(const struct status *status)
+{
+	return status->members[MEMBER_ALIVE] + status->members[MEMBER_SUSPECT] <= 1;
+}
+
+bool
+verdict_is_recent(const struct figures *figures, const struct stray *stray)
+{
+	return stray->at_us != 0 && figures->now.mono_us - stray->at_us < LATELY_US;
+}
+
+/* A node without seeds that has never known others is alone by choice, and so is one
+ * whose peers have left or were forgotten. */
+static bool
+is_alone(const struct figures *figures)
+{
+	const struct status *status = &figures->status;
+	bool has_never_joined =
+		status->stale && !status->has_joined && figures->lost_count == 0;
+
+	return is_without_others(status) && status->up_us >= YOUNG_US &&
+	       !status->leaving &&
+	       (figures->groups[REASON_DEAD_MEMBERS].count > 0 || has_never_joined ||
+		       (!status->synced && status->sync_state != SYNC_BOOTSTRAPPING &&
+			       status->sync_state != SYNC_PASSIVE));
+}
+
+static void
+judge_alone(struct verdict *verdict, const struct figures *figures)
+{
+	const struct status *status = &figures->status;
+	const struct strain *strain = &figures->strain;
+	size_t count = strain->seed_count;
+
+	if (!is_alone(figures) || verdict->texts[REASON_KEY][0] != '\0')
+		return;
+	say(verdict, REASON_ALONE, "no other node answers");
+	for (size_t i = 0; i < count && i < SEED_NAMED_MAX; i++)
+		say(verdict, REASON_ALONE, "%s%s%s",
+			i == 0 ? ", none of cluster.join: " : ", ", strain->seeds[i],
+			strain->seeds_unknown[i] ? " (a name without an address)" : "");
+	if (count > SEED_NAMED_MAX)
+		say(verdict, REASON_ALONE, " and %zu more", count - SEED_NAMED_MAX);
+	say(verdict, REASON_ALONE,
+		": does this host have a network, does rumord run on the others with "
+		"cluster.name = %s%s, and is its port open for UDP and TCP?",
+		status->cluster,
+		strain->is_insecure ? " and security.insecure = true" : "");
+}
+
+static void
+say_lost_peers(
+	struct verdict *verdict, const struct figures *figures, enum reason reason)
+{
+	char address[ADDRESS_TEXT_SIZE];
+
+	for (size_t i = 0; i < figures->lost_count && i < GROUP_NAMED_MAX; i++)
+		say(verdict, reason, "%s%s at %s",
+			i == 0 ? "; remembered peers: " : ", ", figures->lost[i].name,
+			address_format(&figures->lost[i].address, address));
+	if (figures->lost_count > GROUP_NAMED_MAX)
+		say(verdict, reason, " and %zu more",
+			figures->lost_count - GROUP_NAMED_MAX);
+}
+
+static void
+judge_not_synced(struct verdict *verdict, const struct figures *figures)
+{
+	const struct status *status = &figures->status;
+	uint64_t since_ms = figures->disk.stale_since_ms;
+	char time[UNITS_TEXT_SIZE];
+
+	if (status->synced)
+		return;
+	if (readiness_is_blocked(status) && status->up_us >= YOUNG_US) {
+		say(verdict, REASON_UNINITIALIZED, "%s", readiness_explain(status));
+		say_lost_peers(verdict, figures, REASON_UNINITIALIZED);
+		say(verdict, REASON_NOT_SYNCED,
+			"watches, locks and quorum writes wait for the first sync");
+		return;
+	}
+	say(verdict, REASON_NOT_SYNCED, "%s", readiness_explain(status));
+	if (status->initialized && since_ms != 0 && since_ms < figures->now.wall_ms)
+		say(verdict, REASON_NOT_SYNCED, "; its stored data is %s old",
+			units_round_duration(figures->now.wall_ms - since_ms, time));
+}
+
+static void
+judge_stale(struct verdict *verdict, const struct figures *figures)
+{
+	if (!figures->status.stale || figures->status.leaving)
+		return;
+	say(verdict, REASON_STALE, "the data may be stale, because no %s answers",
+		figures->lost_count == 0 ? "seed in cluster.join" : "peer");
+	say_lost_peers(verdict, figures, REASON_STALE);
+}
+
+static void
+judge_presence(struct verdict *verdict, const struct figures *figures)
+{
+	if (figures->status.leaving)
+		say(verdict, REASON_LEAVING, "this node is leaving the cluster");
+	if (figures->strain.absent[0] != '\0')
+		say(verdict, REASON_NO_ADDRESS,
+			"this host does not have %s (node.bind), and no other node is "
+			"reached until it has: is the interface up, and the address "
+			"right?",
+			figures->strain.absent);
+	if (figures->status.is_unasked)
+		say(verdict, REASON_UNASKED,
+			"other nodes answer, but none asks for this one: either they "
+			"have no place for it, which their rumor status tells, or a "
+			"firewall lets in nothing but answers");
+	verdict_judge_keys(verdict, figures, is_alone(figures));
+	judge_alone(verdict, figures);
+	judge_not_synced(verdict, figures);
+	judge_stale(verdict, figures);
+}
+
+/* --- the others --- */
+
+static void
+judge_dead(struct verdict *verdict, const struct figures *figures)
+{
+	const struct group *dead = &figures->groups[REASON_DEAD_MEMBERS];
+
+	say_group(verdict, figures, REASON_DEAD_MEMBERS, "no answer from ",
+		": is the host up, and does rumord run there? If it is gone for good: "
+		"rumor forget");
+	if (dead->count > GROUP_NAMED_MAX) {
+		say(verdict, REASON_DEAD_MEMBERS,
+			" NODE...; rumor members --state dead lists them");
+		return;
+	}
+	for (size_t i = 0; i < dead->count; i++)
+		say(verdict, REASON_DEAD_MEMBERS, " %s", dead->named[i].name);
+}
+
+static void
+judge_members(struct verdict *verdict, const struct figures *figures)
+{
+	const struct group *different = &figures->groups[REASON_DISAGREEMENT];
+
+	judge_dead(verdict, figures);
+	say_group(verdict, figures, REASON_NO_UDP, "TCP but no UDP comes through from ",
+		", so writes are late: open the port for UDP, there and here");
+	say_group(verdict, figures, REASON_NO_TCP, "UDP but no TCP comes through to ",
+		", so large values do not arrive: open the port for TCP, there and "
+		"here");
+	say_group(verdict, figures, REASON_DISAGREEMENT,
+		"another state than here is held by ", ", and is not repaired: ");
+	if (different->count != 0)
+		say(verdict, REASON_DISAGREEMENT,
+			"rumor diff %s tells in what it differs",
+			different->named[0].name);
+	say_group(verdict, figures, REASON_SAME_NAME,
+		"several live members have one name, and cannot write facts: ",
+		"; give each a node.name of its own");
+	say_group(verdict, figures, REASON_SUSPECTS, "no answer of late from ",
+		", dead unless one comes within seconds");
+}
+
+static void
+judge_strays(struct verdict *verdict, const struct figures *figures)
+{
+	const struct status *status = &figures->status;
+	char address[ADDRESS_TEXT_SIZE];
+
+	if (verdict_is_recent(figures, &status->foreign))
+		say(verdict, REASON_OTHER_CLUSTER,
+			"packets of another cluster come from %s, and are dropped: "
+			"should it belong here, set cluster.name = %s there",
+			address_format(&status->foreign.from, address),
+			status->cluster);
+	if (verdict_is_recent(figures, &status->outdated))
+		say(verdict, REASON_OTHER_VERSION,
+			"packets of another version of the protocol come from %s, and "
+			"are dropped: install the same version of rumord there and "
+			"here",
+			address_format(&status->outdated.from, address));
+}
+
+/* --- limits --- */
+
+static void
+judge_state(struct verdict *verdict, const struct status *status)
+{
+	char size[UNITS_TEXT_SIZE];
+	char max[UNITS_TEXT_SIZE];
+
+	if (is_nearly(status->state_size, status->state_size_max))
+		say(verdict, REASON_STATE_FULL,
+			"keys and values take %s of %s, beyond which programs here can "
+			"only delete: delete some, or raise limits.state_size_max on "
+			"all hosts",
+			units_round_size(status->state_size, size),
+			units_round_size(status->state_size_max, max));
+	if (status->tombstones_left_out != 0)
+		say(verdict, REASON_TOMBSTONES,
+			"%" PRIu64 " deletes were forgotten early for want of room, so "
+			"a host that was away may bring those keys back: raise "
+			"limits.state_size_max",
+			status->tombstones_left_out);
+	if (status->left_out_count == 0)
+		return;
+	say(verdict, REASON_MEMBERS_FULL, "there is no place for %s", status->left_out);
+	if (status->left_out_count > 1)
+		say(verdict, REASON_MEMBERS_FULL, " and %zu more",
+			status->left_out_count - 1);
+	say(verdict, REASON_MEMBERS_FULL,
+		", as %zu members are alive already: raise limits.member_count_max on "
+		"all hosts",
+		status->member_count_max);
+}
+
+/* --- this host --- */
+
+static void
+judge_resources(struct verdict *verdict, const struct figures *figures)
+{
+	const struct strain *strain = &figures->strain;
+	char used[UNITS_TEXT_SIZE];
+	char max[UNITS_TEXT_SIZE];
+
+	if (is_nearly(strain->memory_used, strain->memory_max))
+		say(verdict, REASON_MEMORY,
+			"%s of the %s of memory are used that rumord may have, and "
+			"beyond that it is throttled or killed: give it more, or "
+			"delete keys",
+			units_round_size(strain->memory_used, used),
+			units_round_size(strain->memory_max, max));
+	if (figures->disk.failing)
+		say(verdict, REASON_DISK,
+			"the disk refuses, so what is written is in memory only, and "
+			"lost here with a restart: %s",
+			figures->disk.reason);
+	if (strain->log_dropped != 0)
+		say(verdict, REASON_LOG,
+			"%" PRIu64 " lines of the log were dropped, as whoever reads "
+			"it does not keep up",
+			strain->log_dropped);
+	if (figures->invited_by != NULL)
+		say(verdict, REASON_INVITATION,
+			"this host will join the cluster at %.200s when it responds; "
+			"to "
+			"prevent that, run rumor accept --cancel",
+			figures->invited_by);
+}
+
+/* The local health follows from probes, so it means nothing without other members. */
+static void
+judge_time(struct verdict *verdict, const struct figures *figures)
+{
+	const struct status *status = &figures->status;
+	uint64_t delay_us = figures->strain.loop_recent_us;
+	int64_t offset_ms = status->clock_offset_ms;
+	char time[UNITS_TEXT_SIZE];
+
+	if (status->clock_is_off)
+		say(verdict, REASON_CLOCK,
+			"the clock of this host is %s %s most others': set it, with "
+			"NTP for example",
+			units_round_duration((uint64_t)llabs(offset_ms), time),
+			offset_ms < 0 ? "ahead of" : "behind");
+	if (delay_us >= HELD_UP_US)
+		say(verdict, REASON_SLOW,
+			"rumord did not get to listen for up to %s at a time of late: "
+			"is the host overloaded?",
+			units_round_duration(delay_us / MS_US, time));
+	else if (status->health >= POOR_HEALTH && !is_without_others(status))
+		say(verdict, REASON_SLOW,
+			"answers are late or missing, which may be due to this host or "
+			"its network (local health %" PRIu64 ", 0 is well)",
+			status->health);
+}
+
+void
+verdict_reach(struct verdict *verdict, const struct figures *figures)
+{
+	*verdict = (struct verdict){.is_ok = true};
+	judge_presence(verdict, figures);
+	judge_members(verdict, figures);
+	judge_strays(verdict, figures);
+	judge_state(verdict, &figures->status);
+	judge_resources(verdict, figures);
+	judge_time(verdict, figures);
+	for (size_t i = 0; i < REASON_COUNT; i++)
+		if (reasons[i].is_problem && verdict->texts[i][0] != '\0')
+			verdict->is_ok = false;
+}

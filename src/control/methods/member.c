@@ -1,0 +1,123 @@
+/* SPDX-License-Identifier: MIT */
+#include "base/address.h"
+#include "base/bytes.h"
+#include "control/call/call.h"
+#include "control/call/item.h"
+#include "control/call/methods.h"
+#include "control/rpc/compat.h"
+#include "control/rpc/failure.h"
+#include "control/rpc/reply.h"
+#include "gossip/request.h"
+
+static bool
+is_wanted(const struct call *call, const struct member_view *view)
+{
+	struct bytes state = call->args.state;
+
+	return state.data == NULL ||
+	       bytes_equal(state, bytes_of_string(member_state_name(view->state)));
+}
+
+enum err
+member_list(struct call *call)
+{
+	struct reply *reply = call_begin(call);
+	struct member_view view;
+	size_t cursor = 0;
+
+	reply_open(reply, "items", '[');
+	while (node_next_member(call_node(call), &cursor, &view))
+		if (is_wanted(call, &view))
+			member_write(&view, call->now, NULL, reply);
+	reply_close(reply, ']');
+	call_mark_incomplete(call);
+	call_end(call);
+	return ERR_OK;
+}
+
+/* Starts to join every address. False when none of them has the form of one. */
+static bool
+join_all(struct call *call, enum err *errors, size_t count)
+{
+	struct control_host *host = &call->control->host;
+	bool is_any_valid = false;
+
+	for (size_t i = 0; i < count; i++) {
+		const json_t *address = json_array_get(call->args.addresses, i);
+
+		errors[i] = host->join(host->context, json_string_value(address));
+		is_any_valid |= errors[i] != ERR_INVALID;
+	}
+	return is_any_valid;
+}
+
+enum err
+member_join(struct call *call)
+{
+	enum err errors[JOIN_COUNT_MAX];
+	size_t count = json_array_size(call->args.addresses);
+
+	if (!join_all(call, errors, count)) {
+		return failure_set(&call->failure, ERR_INVALID,
+			"an address is HOST, HOST:PORT or [IPV6]:PORT");
+	}
+
+	struct reply *reply = call_begin(call);
+
+	reply_open(reply, "items", '[');
+	for (size_t i = 0; i < count; i++) {
+		const json_t *address = json_array_get(call->args.addresses, i);
+
+		reply_open(reply, NULL, '{');
+		reply_text(reply, "address", json_string_value(address));
+		if (errors[i] != ERR_OK) {
+			reply_text(reply, "reason", err_name(errors[i]));
+			compat_write_join_error(errors[i], reply);
+		}
+		reply_close(reply, '}');
+	}
+	reply_close(reply, ']');
+	call_end(call);
+	return ERR_OK;
+}
+
+enum err
+member_forget(struct call *call)
+{
+	struct bytes member = call->args.node;
+	const struct key_host *keys = &call->control->host.keys;
+	/* An old key may be kept for a member that this node has never known. */
+	bool had_key = keys->forget != NULL && keys->forget(keys->context, member);
+	size_t count = had_key;
+	enum err err = node_forget(call_node(call), member, call->now, &count);
+
+	if (err == ERR_NOT_FOUND && count > 0)
+		err = ERR_OK;
+	if (err == ERR_NOT_FOUND)
+		return failure_set(&call->failure, err, "no member is called %.*s",
+			(int)member.len, (const char *)member.data);
+	if (err != ERR_OK)
+		return failure_set(&call->failure, err,
+			"%.*s is not known to be dead: end rumord there first, or wait "
+			"until it is",
+			(int)member.len, (const char *)member.data);
+
+	struct reply *reply = call_begin(call);
+
+	reply_uint(reply, "count", count);
+	if (had_key)
+		reply_bool(reply, "key_released", true);
+	call_end(call);
+	return ERR_OK;
+}
+
+enum err
+member_leave(struct call *call)
+{
+	struct control_host *host = &call->control->host;
+
+	call_begin(call);
+	call_end(call);
+	host->leave(host->context);
+	return ERR_OK;
+}

@@ -1,0 +1,296 @@
+/* SPDX-License-Identifier: MIT */
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+
+#include "base/bytes.h"
+#include "base/err.h"
+#include "base/mem.h"
+#include "base/now.h"
+#include "control/call/call.h"
+#include "control/call/methods.h"
+#include "control/health/readiness.h"
+#include "control/rpc/failure.h"
+#include "control/rpc/reply.h"
+#include "gossip/request.h"
+#include "gossip/settings.h"
+#include "gossip/types.h"
+
+/* To wait until all members agree, the node asks them for their fingerprints: first
+ * often, as a write is everywhere within milliseconds, then less and less. */
+#define ASK_INTERVAL_FIRST_US (20 * MS_US)
+#define ASK_INTERVAL_LAST_US (1 * SECOND_US)
+
+/* To look at a fact of all members takes long if there are many, and the node can
+ * change thousands of times a second. */
+#define FACT_INTERVAL_US (20 * MS_US)
+
+struct waiting {
+	uint64_t ask_at_us; /* when the members are asked next */
+	uint64_t ask_interval_us;
+	uint64_t look_at_us; /* the conditions are not looked at before */
+};
+
+/* --- what is waited for --- */
+
+/* Suspected members count, as they may be alive and differ. */
+static size_t
+others_count(const struct status *status)
+{
+	size_t live = status->members[MEMBER_ALIVE] + status->members[MEMBER_SUSPECT];
+
+	return live > 0 ? live - 1 : 0;
+}
+
+/* Adds one condition that does not hold yet. A text too long is cut. */
+__attribute__((format(printf, 2, 3))) static void
+add(char text[FAILURE_TEXT_SIZE], const char *format, ...)
+{
+	size_t len = strlen(text);
+	va_list args;
+
+	if (len > 0)
+		len += (size_t)snprintf(text + len, FAILURE_TEXT_SIZE - len, "; ");
+	if (len < FAILURE_TEXT_SIZE) {
+		va_start(args, format);
+		vsnprintf(text + len, FAILURE_TEXT_SIZE - len, format, args);
+		va_end(args);
+	}
+}
+
+/* A value is given as text or in base64. No data if none is. */
+static struct bytes
+wanted_value(const struct args *args)
+{
+	return args->value_b64.data != NULL ? args->value_b64 : args->value;
+}
+
+static bool
+has_wanted_value(const struct call *call, const struct item *item)
+{
+	struct bytes value = wanted_value(&call->args);
+
+	return value.data == NULL || bytes_equal(item->value, value);
+}
+
+static bool
+is_newer(struct version version, struct version than)
+{
+	return version.stamp != than.stamp ? version.stamp > than.stamp
+					   : version.hash > than.hash;
+}
+
+static void
+look_at_key(const struct call *call, char missing[FAILURE_TEXT_SIZE])
+{
+	const struct args *args = &call->args;
+	struct item item;
+	const char *wrong = NULL;
+
+	if (args->key.data == NULL)
+		return;
+	if (node_get(call_node(call), args->key, false, &item) != ERR_OK)
+		wrong = "does not exist";
+	else if (args->fact.data == NULL && !has_wanted_value(call, &item))
+		wrong = "has another value";
+	else if (!is_newer(item.version,
+			 node_resolve_version(call_node(call), item.key, args->newer)))
+		wrong = "has no newer version";
+	if (wrong != NULL)
+		add(missing, "the key %.*s %s", (int)args->key.len,
+			(const char *)args->key.data, wrong);
+}
+
+static void
+look_at_gone(const struct call *call, char missing[FAILURE_TEXT_SIZE])
+{
+	struct bytes key = call->args.gone;
+	struct item item;
+
+	if (key.data != NULL && node_get(call_node(call), key, false, &item) == ERR_OK)
+		add(missing, "the key %.*s still exists", (int)key.len,
+			(const char *)key.data);
+}
+
+static enum err
+get_fact(const struct call *call, const char *node, struct item *ret_item)
+{
+	struct bytes fact = call->args.fact;
+	char key[NODE_NAME_LEN_MAX + KEY_LEN_MAX + 3];
+	int len = snprintf(key, sizeof(key), "@%s/%.*s", node, (int)fact.len,
+		(const char *)fact.data);
+
+	return node_get(call_node(call), bytes_of(key, (size_t)len), false, ret_item);
+}
+
+/* Names the live members that do not have the fact. */
+static void
+look_at_fact(const struct call *call, char missing[FAILURE_TEXT_SIZE])
+{
+	char names[FAILURE_TEXT_SIZE] = "";
+	struct member_view member;
+	size_t cursor = 0;
+	size_t live_count = 0;
+	size_t lacking_count = 0;
+	const char *value_note =
+		wanted_value(&call->args).data != NULL ? " with this value" : "";
+
+	while (call->args.fact.data != NULL &&
+		node_next_member(call_node(call), &cursor, &member)) {
+		size_t len = strlen(names);
+		struct item item;
+
+		if (member.state != MEMBER_ALIVE && member.state != MEMBER_SUSPECT)
+			continue;
+		live_count++;
+		if (get_fact(call, member.name, &item) == ERR_OK &&
+			has_wanted_value(call, &item))
+			continue;
+		lacking_count++;
+		snprintf(names + len, sizeof(names) - len, "%s%s", len > 0 ? ", " : "",
+			member.name);
+	}
+	if (lacking_count > 0)
+		add(missing, "%zu of %zu live members do not have the fact%s: %s",
+			lacking_count, live_count, value_note, names);
+}
+
+/* Writes the conditions that do not hold yet, "" when all do. Keys and names come last,
+ * as they may be cut.
+ *
+ * Before the node has synced, it does not know which keys and members there are. */
+static void
+look(const struct call *call, char missing[FAILURE_TEXT_SIZE])
+{
+	const struct args *args = &call->args;
+	struct status status;
+
+	missing[0] = '\0';
+	node_status(call_node(call), &status);
+	if (!status.synced &&
+		(args->synced || args->gone.data != NULL || args->fact.data != NULL ||
+			(args->converged && readiness_is_blocked(&status))))
+		add(missing, "%s", readiness_explain(&status));
+	if (status.members[MEMBER_ALIVE] < args->members)
+		add(missing, "%zu of %" PRIu64 " members are alive",
+			status.members[MEMBER_ALIVE], args->members);
+	if (args->converged && status.agree_count < others_count(&status))
+		add(missing, "%zu of %zu other live members have told the same state",
+			status.agree_count, others_count(&status));
+	look_at_key(call, missing);
+	look_at_gone(call, missing);
+	look_at_fact(call, missing);
+}
+
+/* --- waiting --- */
+
+static void
+ask_around(struct call *call, struct waiting *waiting)
+{
+	node_ask_around(call_node(call), call->now);
+	call->control->is_changed = true;
+	waiting->ask_at_us = call->now.mono_us + waiting->ask_interval_us;
+	waiting->ask_interval_us *= 2;
+	if (waiting->ask_interval_us > ASK_INTERVAL_LAST_US)
+		waiting->ask_interval_us = ASK_INTERVAL_LAST_US;
+}
+
+static enum err
+go_on(struct call *call)
+{
+	const struct args *args = &call->args;
+	uint64_t now_us = call->now.mono_us;
+	uint64_t timeout_ms =
+		args->timeout_ms != 0 ? args->timeout_ms : WAIT_TIMEOUT_MS;
+	uint64_t until_us = call->began_us + timeout_ms * MS_US;
+	struct waiting *waiting = call->work;
+	char missing[FAILURE_TEXT_SIZE];
+
+	if (now_us < waiting->look_at_us && now_us < until_us) {
+		call_wait(call, go_on,
+			waiting->look_at_us < until_us ? waiting->look_at_us
+						       : until_us);
+		return ERR_OK;
+	}
+	if (args->fact.data != NULL)
+		waiting->look_at_us = now_us + FACT_INTERVAL_US;
+	look(call, missing);
+	if (missing[0] == '\0') {
+		reply_uint(call_begin(call), "waited_ms",
+			(now_us - call->began_us) / MS_US);
+		call_end(call);
+		return ERR_OK;
+	}
+	if (now_us >= until_us)
+		return failure_set(&call->failure, ERR_TIMEOUT, "%s", missing);
+	if (args->converged) {
+		if (now_us >= waiting->ask_at_us)
+			ask_around(call, waiting);
+		if (waiting->ask_at_us < until_us)
+			until_us = waiting->ask_at_us;
+	}
+	call_wait(call, go_on, until_us);
+	return ERR_OK;
+}
+
+static void
+end(struct call *call)
+{
+	call->control->wait_count--;
+}
+
+/* Whether the key breaks the rules, so that it can never exist. */
+static bool
+is_no_key(const struct call *call, struct bytes key)
+{
+	struct item item;
+
+	return key.data != NULL &&
+	       node_get(call_node(call), key, false, &item) == ERR_INVALID;
+}
+
+static enum err
+check(struct call *call)
+{
+	const struct args *args = &call->args;
+	bool has_value = wanted_value(args).data != NULL;
+	bool has_key = args->key.data != NULL;
+	bool has_fact = args->fact.data != NULL;
+	const char *wrong = NULL;
+	struct item item;
+
+	if (!args->synced && !args->converged && args->members == 0 && !has_key &&
+		!has_fact && args->gone.data == NULL)
+		wrong = "nothing to wait for: give synced, converged, members, key, "
+			"gone or fact";
+	else if (has_value && has_key == has_fact)
+		wrong = "a value needs its key or its fact, and not both";
+	else if (args->newer.stamp != 0 && !has_key)
+		wrong = "newer needs its key";
+	else if (args->value.data != NULL && args->value_b64.data != NULL)
+		wrong = "a key has one value: give value or value_b64";
+	else if (is_no_key(call, args->key) || is_no_key(call, args->gone) ||
+		 (has_fact && get_fact(call, "self", &item) == ERR_INVALID))
+		wrong = "no key is called that: it has control characters, or an "
+			"\"@\" without NODE/NAME after it";
+	if (wrong != NULL)
+		return failure_set(&call->failure, ERR_INVALID, "%s", wrong);
+	return ERR_OK;
+}
+
+enum err
+cluster_wait(struct call *call)
+{
+	struct waiting first = {
+		.ask_at_us = call->now.mono_us,
+		.ask_interval_us = ASK_INTERVAL_FIRST_US,
+	};
+	enum err err = check(call);
+
+	if (err != ERR_OK)
+		return err;
+	call->work = mem_copy(&first, sizeof(first));
+	call->control->wait_count++;
+	call->end = end;
+	return go_on(call);
+}
