@@ -6,8 +6,8 @@
 #include "base/err.h"
 
 /*
- * Finds the line of `rumor invite` (see daemon/invitation.h) in a paste. It may be
- * wrapped at any column, quoted, and surrounded by other text. The command uses this
+ * Finds the line of `rumor invite` (see daemon/accept/invitation.h) in a paste. It may
+ * be wrapped at any column, quoted, and surrounded by other text. The command uses this
  * as well as the daemon, so that a daemon of any version gets a plain line.
  */
 

@@ -5,11 +5,11 @@
 #include <stdint.h>
 
 #include "conf/conf.h"
-#include "daemon/driver.h"
-#include "daemon/drops.h"
-#include "daemon/handover.h"
-#include "daemon/keys.h"
-#include "daemon/reload.h"
+#include "daemon/keyring/drops.h"
+#include "daemon/keyring/keys.h"
+#include "daemon/loop/driver.h"
+#include "daemon/process/handover.h"
+#include "daemon/process/reload.h"
 
 struct acceptor;
 struct event;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "daemon/keys.h"
+#include "daemon/keyring/keys.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -11,8 +11,8 @@
 #include <unistd.h>
 
 #include "base/mem.h"
-#include "daemon/cluster_switch.h"
-#include "daemon/daemon_user.h"
+#include "daemon/accept/cluster_switch.h"
+#include "daemon/process/daemon_user.h"
 #include "os/log.h"
 #include "seal/keyring.h"
 #include "storage/folder.h"

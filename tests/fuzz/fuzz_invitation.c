@@ -8,7 +8,7 @@
 #include "base/mem.h"
 #include "conf/conf.h"
 #include "control/api/keys.h"
-#include "daemon/invitation.h"
+#include "daemon/accept/invitation.h"
 #include "fuzz.h"
 #include "seal/keyring.h"
 

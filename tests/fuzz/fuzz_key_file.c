@@ -3,8 +3,8 @@
 
 #include "base/bytes.h"
 #include "base/text.h"
-#include "daemon/key_comments.h"
-#include "daemon/key_file.h"
+#include "daemon/keyring/key_comments.h"
+#include "daemon/keyring/key_file.h"
 #include "fuzz.h"
 #include "seal/keyring.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "daemon/accept_rule.h"
+#include "daemon/accept/accept_rule.h"
 
 #include <string.h>
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "daemon/clock_row.h"
+#include "daemon/disk/clock_row.h"
 
 #include "run.h"
 

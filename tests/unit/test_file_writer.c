@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "daemon/file_writer.h"
+#include "daemon/disk/file_writer.h"
 
 #include <stdio.h>
 #include <stdlib.h>

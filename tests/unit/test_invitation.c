@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "daemon/invitation.h"
+#include "daemon/accept/invitation.h"
 
 #include <stdio.h>
 #include <string.h>

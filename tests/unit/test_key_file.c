@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "daemon/key_file.h"
+#include "daemon/keyring/key_file.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -9,7 +9,7 @@
 
 #include <sodium.h>
 
-#include "daemon/key_comments.h"
+#include "daemon/keyring/key_comments.h"
 #include "run.h"
 #include "seal/keyring.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "daemon/key_forgotten.h"
+#include "daemon/keyring/key_forgotten.h"
 
 #include <stdio.h>
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "daemon/key_history.h"
+#include "daemon/keyring/key_history.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "daemon/keys.h"
+#include "daemon/keyring/keys.h"
 
 #include <fcntl.h>
 #include <ftw.h>

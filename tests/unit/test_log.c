@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "base/now.h"
-#include "daemon/notices.h"
+#include "daemon/loop/notices.h"
 #include "gossip/types.h"
 #include "run.h"
 

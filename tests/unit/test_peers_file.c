@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "daemon/peers_file.h"
+#include "daemon/disk/peers_file.h"
 
 #include "base/address.h"
 #include "run.h"

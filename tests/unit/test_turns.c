@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "daemon/turns.h"
+#include "daemon/loop/turns.h"
 
 #include "base/now.h"
 #include "run.h"

@@ -1,0 +1,342 @@
+/* SPDX-License-Identifier: MIT */
+#include "daemon/accept/cluster_switch.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <syslog.h>
+#include <unistd.h>
+
+#include "base/mem.h"
+#include "conf/load.h"
+#include "daemon/disk/file_writer.h"
+#include "daemon/keyring/key_file.h"
+#include "os/log.h"
+#include "storage/folder.h"
+#include "storage/import.h"
+
+#define PREPARE_FILE "accept.prepare"
+#define COMMIT_FILE "accept.commit"
+
+/* Appended to the name of a staged file. */
+#define STAGED ".accept"
+
+static const char *const state_files[] = {
+	"state.journal.new", "state.journal", "peers", "key-history"};
+
+/* Returns the path of a file whose name is relative to the directory, or absolute. */
+static char *
+path_in(const char *directory, const char *name)
+{
+	return name[0] == '/' ? mem_copy_string(name)
+			      : mem_format("%s/%s", directory, name);
+}
+
+static void
+remove_in(const char *directory, const char *name)
+{
+	char *path = path_in(directory, name);
+
+	file_clean(path);
+	unlink(path);
+	free(path);
+}
+
+static bool
+exists_in(const char *directory, const char *name)
+{
+	char *path = path_in(directory, name);
+	bool exists = access(path, F_OK) == 0;
+
+	free(path);
+	return exists;
+}
+
+static json_t *
+read_record(const char *directory, const char *name)
+{
+	char *path = path_in(directory, name);
+	json_t *record = json_load_file(path, 0, NULL);
+
+	free(path);
+	return record;
+}
+
+static const char *
+key_name_of(const json_t *record)
+{
+	return json_string_value(json_object_get(record, "key_file"));
+}
+
+/* Renames durably. A missing file was renamed by an earlier attempt. */
+static enum err
+move_in(const char *directory, const char *from, const char *to, char *reason)
+{
+	char *from_path = path_in(directory, from);
+	char *to_path = path_in(directory, to);
+	enum err err = ERR_OK;
+
+	if ((rename(from_path, to_path) != 0 && errno != ENOENT) ||
+		!folder_flush_parent(to_path))
+		err = explain_errno(reason, "write", to_path);
+	free(from_path);
+	free(to_path);
+	return err;
+}
+
+static void
+discard(const char *directory, const json_t *record)
+{
+	if (key_name_of(record) != NULL) {
+		char *staged = mem_format("%s" STAGED, key_name_of(record));
+
+		remove_in(directory, staged);
+		free(staged);
+	}
+	remove_in(directory, CONF_ACCEPTED_FILE STAGED);
+	remove_in(directory, PREPARE_FILE);
+}
+
+/* --- committing --- */
+
+static enum err
+write_text(const char *directory, const char *name, char *text, char *reason)
+{
+	struct file file = {.path = path_in(directory, name), .text = text};
+	enum err err = file_write(&file, reason);
+
+	free(file.path);
+	free(text);
+	return err;
+}
+
+static enum err
+write_keys(const char *path, const char *suffix, const struct keyring *keyring,
+	char *reason)
+{
+	struct file file = {
+		.path = mem_format("%s%s", path, suffix),
+		.text = key_file_text(keyring, NULL),
+	};
+	enum err err = file_write(&file, reason);
+
+	file_fini(&file);
+	return err;
+}
+
+/* Returns the name of the key file within the state directory, or NULL. */
+static const char *
+inner_key_name(const struct cluster_switch *change)
+{
+	size_t len = strlen(change->directory);
+
+	if (strncmp(change->key_path, change->directory, len) != 0 ||
+		change->key_path[len] != '/')
+		return NULL;
+	return change->key_path + len + strspn(change->key_path + len, "/");
+}
+
+/* The name stays valid if the state directory is moved, or the working directory
+ * changes. */
+static json_t *
+portable_key_name(const struct cluster_switch *change)
+{
+	char *current;
+	char *path;
+	json_t *name;
+
+	if (inner_key_name(change) != NULL)
+		return json_string(inner_key_name(change));
+	current = getcwd(NULL, 0);
+	path = path_in(current != NULL ? current : "", change->key_path);
+	name = json_string(path);
+	free(path);
+	free(current);
+	return name;
+}
+
+static enum err
+stage_keys(const struct cluster_switch *change, char *reason)
+{
+	enum err err = ERR_OK;
+
+	/* A file that cannot be replaced, such as a bind mount, must fail now. */
+	if (inner_key_name(change) == NULL)
+		err = write_keys(change->key_path, "", change->old_keys, reason);
+	if (err == ERR_OK)
+		err = write_keys(change->key_path, STAGED, change->new_keys, reason);
+	if (err == ERR_OK)
+		err = write_keys(change->key_backup, "", change->old_keys, reason);
+	return err;
+}
+
+static enum err
+stage(const struct cluster_switch *change, const json_t *record, char *reason)
+{
+	const char *directory = change->directory;
+	enum err err = write_text(
+		directory, PREPARE_FILE, json_dumps(record, JSON_COMPACT), reason);
+
+	if (err == ERR_OK && change->new_keys != NULL)
+		err = stage_keys(change, reason);
+	if (err != ERR_OK)
+		return err;
+	return write_text(directory, CONF_ACCEPTED_FILE STAGED,
+		mem_format("# Written by rumor accept, see rumor(1).\n"
+			   "cluster {\n\tname = %s\n\tjoin = \"%s\"\n}\n",
+			change->cluster, change->seeds),
+		reason);
+}
+
+enum err
+switch_commit(const struct cluster_switch *change, char reason[STORAGE_REASON_SIZE])
+{
+	const char *directory = change->directory;
+	json_t *record = json_pack("{sb sO}", "discards_state", change->discards_state,
+		"join", change->join);
+	enum err err = ERR_INVALID;
+
+	if (change->new_keys != NULL &&
+		json_object_set_new(record, "key_file", portable_key_name(change)) != 0)
+		explain(reason, "the path of the key file is not UTF-8");
+	else
+		err = stage(change, record, reason);
+	if (err == ERR_OK)
+		err = move_in(directory, PREPARE_FILE, COMMIT_FILE, reason);
+	/* The rename decides, even if it could not be flushed. */
+	if (err != ERR_OK && exists_in(directory, COMMIT_FILE))
+		err = ERR_OK;
+	if (err != ERR_OK) {
+		discard(directory, record);
+		if (change->new_keys != NULL)
+			unlink(change->key_backup);
+	}
+	json_decref(record);
+	return err;
+}
+
+/* --- installing --- */
+
+static enum err
+discard_state(const struct folder *folder, char *reason)
+{
+	for (size_t i = 0; i < sizeof(state_files) / sizeof(state_files[0]); i++)
+		if (unlinkat(folder->fd, state_files[i], 0) != 0 && errno != ENOENT)
+			return explain_errno(
+				reason, "remove the state in", folder->path);
+	/* Without a journal the database of version 0.1 could be imported. This also
+	 * flushes the removals. */
+	return move_in(folder->path, IMPORT_FILE, IMPORT_FILE ".before-accept", reason);
+}
+
+/* The state goes before the key comes, so that even an earlier version of rumord, which
+ * ignores the record, cannot start with the new key and the old state. */
+static enum err
+install(const struct folder *folder, const json_t *record, char *reason)
+{
+	const char *directory = folder->path;
+	const char *key_name = key_name_of(record);
+	enum err err = ERR_OK;
+
+	if (json_is_true(json_object_get(record, "discards_state")))
+		err = discard_state(folder, reason);
+	if (err == ERR_OK && key_name != NULL) {
+		char *staged = mem_format("%s" STAGED, key_name);
+
+		err = move_in(directory, staged, key_name, reason);
+		free(staged);
+	}
+	if (err != ERR_OK)
+		return err;
+	remove_in(directory, SWITCH_PENDING_FILE);
+	err = move_in(directory, CONF_ACCEPTED_FILE STAGED, CONF_ACCEPTED_FILE, reason);
+	if (err == ERR_OK)
+		err = move_in(directory, COMMIT_FILE, SWITCH_JOIN_FILE, reason);
+	return err;
+}
+
+static enum err
+finish_locked(const struct folder *folder, char *reason)
+{
+	bool is_committed = exists_in(folder->path, COMMIT_FILE);
+	json_t *record =
+		read_record(folder->path, is_committed ? COMMIT_FILE : PREPARE_FILE);
+	enum err err = ERR_NOT_FOUND;
+
+	if (!is_committed) {
+		log_message(LOG_NOTICE, "discarding an interrupted rumor accept; this "
+					"host stays as it was");
+		discard(folder->path, record);
+	} else if (record == NULL) {
+		explain(reason, "cannot read %s/" COMMIT_FILE, folder->path);
+		err = ERR_MALFORMED;
+	} else {
+		err = install(folder, record, reason);
+	}
+	json_decref(record);
+	return err;
+}
+
+enum err
+switch_finish(const char *directory)
+{
+	struct folder folder = {.fd = -1};
+	char reason[STORAGE_REASON_SIZE];
+	enum err err;
+
+	if (!exists_in(directory, COMMIT_FILE) && !exists_in(directory, PREPARE_FILE))
+		return ERR_NOT_FOUND;
+	folder.path = mem_copy_string(directory);
+	err = folder_open(&folder, true, reason);
+	if (err == ERR_OK)
+		err = finish_locked(&folder, reason);
+	if (err != ERR_OK && err != ERR_NOT_FOUND)
+		log_message(LOG_ERR, "cannot complete rumor accept: %s", reason);
+	folder_close(&folder);
+	return err;
+}
+
+enum err
+switch_check(
+	const char *directory, char **ret_key_path, char reason[STORAGE_REASON_SIZE])
+{
+	json_t *record;
+
+	if (!exists_in(directory, COMMIT_FILE))
+		return ERR_OK;
+	errno = 0;
+	record = read_record(directory, COMMIT_FILE);
+	if (record == NULL) {
+		enum err err = errno == EACCES ? ERR_DENIED : ERR_MALFORMED;
+
+		explain(reason, "cannot read %s/" COMMIT_FILE, directory);
+		return err;
+	}
+	if (key_name_of(record) != NULL) {
+		char *staged = mem_format("%s" STAGED, key_name_of(record));
+
+		if (exists_in(directory, staged))
+			*ret_key_path = path_in(directory, staged);
+		free(staged);
+	}
+	json_decref(record);
+	return ERR_OK;
+}
+
+json_t *
+switch_read_join(const char *directory)
+{
+	json_t *record = read_record(directory, SWITCH_JOIN_FILE);
+	json_t *join = json_incref(json_object_get(record, "join"));
+
+	json_decref(record);
+	return join;
+}
+
+void
+switch_end_join(const char *directory)
+{
+	remove_in(directory, SWITCH_JOIN_FILE);
+}

@@ -1,0 +1,566 @@
+/* SPDX-License-Identifier: MIT */
+#include "daemon/keyring/key_retirement.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <string.h>
+#include <syslog.h>
+
+#include <sodium.h>
+
+#include "base/address.h"
+#include "base/err.h"
+#include "base/now.h"
+#include "base/pack.h"
+#include "daemon/keyring/key_forgotten.h"
+#include "daemon/keyring/key_grace.h"
+#include "daemon/keyring/key_history.h"
+#include "daemon/loop/driver.h"
+#include "gossip/request.h"
+#include "gossip/settings.h"
+#include "gossip/types.h"
+#include "net/udp.h"
+#include "os/log.h"
+#include "seal/keyring.h"
+#include "seal/sealer.h"
+
+/* The feature level from which members respond to notices. */
+#define NOTICE_FEATURE_LEVEL 2
+
+/* How many members are sent a notice in one look. */
+#define NOTICE_COUNT_MAX 32
+
+/* Allows for the time that failure detection and the spread of a key take. */
+#define SLACK_MS (60 * SECOND_MS)
+
+static_assert(
+	8 + GRACES_SIZE_MAX + 1 <= SEALER_NOTICE_SIZE_MAX, "a table fits a notice");
+
+/* --- keys and members --- */
+
+bool
+key_is_distrusted(const struct keyring *keyring, const struct key *key)
+{
+	for (size_t i = 0; i < keyring_count(keyring); i++) {
+		const struct key *other = keyring_at(keyring, i);
+
+		if (other->kind == KEY_BY_HAND && key_is_better(other, key))
+			return true;
+	}
+	return false;
+}
+
+static bool
+is_old(const struct keyring *keyring, const struct key *key)
+{
+	return key_is_used(key) && key != keyring_best(keyring);
+}
+
+static bool
+deserves_grace(const struct keyring *keyring, const struct key *key)
+{
+	return is_old(keyring, key) && !key_is_distrusted(keyring, key);
+}
+
+/* Returns the worst key that can have a grace period, or NULL. */
+static const struct key *
+oldest_deserving(const struct keyring *keyring)
+{
+	for (size_t i = keyring_count(keyring); i-- > 0;)
+		if (deserves_grace(keyring, keyring_at(keyring, i)))
+			return keyring_at(keyring, i);
+	return NULL;
+}
+
+static bool
+is_live(const struct member_view *view)
+{
+	return view->state == MEMBER_ALIVE || view->state == MEMBER_SUSPECT;
+}
+
+/* Returns the best key that a member was heard with, or NULL. */
+static const struct key *
+key_of(const struct driver *driver, const struct member_view *view)
+{
+	return view->is_self ? keyring_best(driver->keyring)
+			     : keyring_find(driver->keyring,
+				       sealer_key_of(driver->sealer, view->start));
+}
+
+static bool
+has_better(const struct driver *driver, const struct member_view *view,
+	const struct key *key)
+{
+	const struct key *its = key_of(driver, view);
+
+	return its != NULL && key_is_better(its, key);
+}
+
+/* Returns whether a member has been absent since an older key was replaced, which is
+ * kept for it. It cannot have this key then, so rotations during its absence do not
+ * fill the keyring. */
+static bool
+has_older(const struct retirement *retirement, const struct key *key, const char *name,
+	uint64_t absent_ms)
+{
+	const struct graces *graces = &retirement->history->graces;
+
+	for (size_t i = 0; i < graces->count; i++) {
+		const struct grace *grace = &graces->items[i];
+		const struct key *other =
+			keyring_find(retirement->driver->keyring, grace->key);
+
+		if (other != NULL && key_is_better(key, other) &&
+			graces_await(graces, grace->key, name) &&
+			absent_ms + SLACK_MS >= GRACE_MS - grace->left_ms)
+			return true;
+	}
+	return false;
+}
+
+/* Identifies what a member has responded to. A member that changes to a better key may
+ * start another grace period, so it is asked again. */
+static uint64_t
+token_for(const struct retirement *retirement, const struct key *its)
+{
+	return its->name + key_history_version(retirement->history) + 1;
+}
+
+/* Returns whether a member that was heard with a key has not responded to any notice
+ * since. It may know of absent members that this node does not know. */
+static bool
+owes_response(const struct retirement *retirement, const struct member_view *view)
+{
+	const struct driver *driver = retirement->driver;
+	uint64_t response = sealer_response_of(driver->sealer, view->start);
+
+	return view->feature_level >= NOTICE_FEATURE_LEVEL &&
+	       response - key_of(driver, view)->name >
+		       key_history_version(retirement->history) + 1;
+}
+
+/* Returns whether the key has to stay for this member. */
+static bool
+may_need(const struct retirement *retirement, const struct member_view *view,
+	const struct key *key)
+{
+	const struct driver *driver = retirement->driver;
+
+	if (is_live(view))
+		return !has_better(driver, view, key);
+	if (view->is_replaced ||
+		forgotten_has(&retirement->history->forgotten, view->name))
+		return false;
+	if (has_better(driver, view, key))
+		return deserves_grace(driver->keyring, key) &&
+		       owes_response(retirement, view);
+	return key_of(driver, view) == key ||
+	       !has_older(retirement, key, view->name, view->gone_ms);
+}
+
+/* --- absentees --- */
+
+static void
+add_absentee(struct retirement *retirement, const struct key *key, const char *name,
+	uint64_t absent_ms)
+{
+	if (absent_ms < GRACE_MS &&
+		!forgotten_has(&retirement->history->forgotten, name))
+		graces_add(&retirement->history->graces, key->name, name);
+}
+
+static void
+collect_members(struct retirement *retirement, const struct key *key)
+{
+	const struct driver *driver = retirement->driver;
+	struct graces *graces = &retirement->history->graces;
+	struct member_view view;
+	size_t cursor = 0;
+
+	while (node_next_member(driver->node, &cursor, &view)) {
+		const struct grace *grace = graces_find(graces, key->name);
+
+		if (!is_live(&view) && may_need(retirement, &view, key))
+			add_absentee(retirement, key, view.name, view.gone_ms);
+		else if (!view.is_replaced && has_better(driver, &view, key))
+			(void)graces_release(graces, key->name, view.name);
+		/* A host that cannot save new keys gets a new period when it stops. */
+		else if (grace != NULL && grace->left_ms == 0 && is_live(&view) &&
+			 key_of(driver, &view) == key)
+			graces_remove(graces, key->name);
+	}
+}
+
+/* Adds the members whose records have expired. */
+static void
+collect_peers(struct retirement *retirement, const struct key *key)
+{
+	const struct node *node = retirement->driver->node;
+	struct remembered_peer peer;
+	struct member_view view;
+	size_t cursor = 0;
+
+	while (node_next_peer(node, &cursor, &peer))
+		if (peer.state != PEER_LIVE && !node_get_member(node, peer.id, &view) &&
+			!has_older(retirement, key, peer.name, peer.lost_ms))
+			add_absentee(retirement, key, peer.name, peer.lost_ms);
+}
+
+/* A member record that is gone before its time was removed by `rumor forget`. */
+static void
+release_forgotten(struct retirement *retirement, struct absentee *absentee)
+{
+	const struct driver *driver = retirement->driver;
+	struct key_history *history = retirement->history;
+	uint64_t now_us = driver->now.mono_us;
+	struct member_view view;
+	size_t cursor = 0;
+
+	while (node_next_member(driver->node, &cursor, &view)) {
+		if (strcmp(view.name, absentee->name) != 0)
+			continue;
+		absentee->record_until_us =
+			is_live(&view) ? 0 : now_us + view.forget_ms * MS_US;
+		return;
+	}
+	if (absentee->record_until_us <= now_us + SLACK_MS * MS_US)
+		return;
+	(void)graces_release(&history->graces, absentee->key, absentee->name);
+	/* The host on which the command ran may have stopped, or may run 0.2. */
+	if (!forgotten_has(&history->forgotten, absentee->name))
+		forgotten_add(&history->forgotten, absentee->name, driver->now);
+}
+
+void
+retirement_collect(struct retirement *retirement)
+{
+	const struct keyring *keyring = retirement->driver->keyring;
+	struct graces *graces = &retirement->history->graces;
+
+	/* The oldest key comes first, see has_older(). */
+	for (size_t i = keyring_count(keyring); i-- > 0;) {
+		const struct key *key = keyring_at(keyring, i);
+		bool was_held = graces_hold(graces, key->name);
+
+		if (!deserves_grace(keyring, key))
+			continue;
+		collect_peers(retirement, key);
+		collect_members(retirement, key);
+		if (!was_held && graces_hold(graces, key->name))
+			log_message(LOG_NOTICE,
+				"keeping key %" PRIu32
+				" for absent members for up to 30 "
+				"days: see rumor keys list",
+				key->number);
+	}
+	for (size_t i = 0; i < graces->absentee_count; i++)
+		if (!graces->absentees[i].is_released)
+			release_forgotten(retirement, &graces->absentees[i]);
+	retirement->collected_for = keyring_best(keyring)->name;
+}
+
+static bool
+is_called(const uint8_t id[NODE_ID_SIZE], const char *name, struct bytes text)
+{
+	char digits[2 * NODE_ID_SIZE + 1];
+
+	sodium_bin2hex(digits, sizeof(digits), id, NODE_ID_SIZE);
+	return bytes_equal(text, bytes_of_string(name)) ||
+	       bytes_equal(text, bytes_of_string(digits));
+}
+
+/* Returns whether the text names an absentee that is not a live member again. */
+static bool
+is_meant(const struct node *node, const char *name, struct bytes text)
+{
+	bool is_named = bytes_equal(text, bytes_of_string(name));
+	struct remembered_peer peer;
+	struct member_view view;
+	size_t cursor = 0;
+
+	while (node_next_member(node, &cursor, &view)) {
+		if (strcmp(view.name, name) != 0)
+			continue;
+		if (is_live(&view))
+			return false;
+		is_named |= is_called(view.id, name, text);
+	}
+	for (cursor = 0; node_next_peer(node, &cursor, &peer);)
+		is_named |=
+			strcmp(peer.name, name) == 0 && is_called(peer.id, name, text);
+	return is_named;
+}
+
+static void
+note_forgotten(struct retirement *retirement, const char *name, struct bytes text)
+{
+	const struct driver *driver = retirement->driver;
+
+	if (is_meant(driver->node, name, text))
+		forgotten_add(&retirement->history->forgotten, name, driver->now);
+}
+
+bool
+retirement_forget(struct retirement *retirement, struct bytes member)
+{
+	struct graces *graces = &retirement->history->graces;
+	const struct node *node = retirement->driver->node;
+	struct remembered_peer peer;
+	struct member_view view;
+	size_t cursor = 0;
+	bool was_kept = false;
+
+	while (node_next_member(node, &cursor, &view))
+		if (is_called(view.id, view.name, member))
+			note_forgotten(retirement, view.name, member);
+	for (cursor = 0; node_next_peer(node, &cursor, &peer);)
+		note_forgotten(retirement, peer.name, member);
+	for (size_t i = 0; i < graces->absentee_count; i++) {
+		const struct absentee *absentee = &graces->absentees[i];
+
+		note_forgotten(retirement, absentee->name, member);
+		if (is_meant(node, absentee->name, member))
+			was_kept |=
+				graces_release(graces, absentee->key, absentee->name);
+	}
+	return was_kept;
+}
+
+/* A record that says "alive" may be older than the `rumor forget`, so only a packet
+ * from the member counts. */
+static void
+note_returns(struct retirement *retirement)
+{
+	const struct driver *driver = retirement->driver;
+	struct member_view view;
+	size_t cursor = 0;
+
+	while (node_next_member(driver->node, &cursor, &view))
+		if (!view.is_self && is_live(&view) &&
+			forgotten_hear(&retirement->history->forgotten, view.name,
+				view.heard_us, driver->now))
+			log_message(LOG_INFO, "%s was forgotten and is a member again",
+				view.name);
+}
+
+/* --- notices --- */
+
+/* The forgotten members get the room that the grace periods leave. */
+static void
+write_notice(const struct retirement *retirement, struct writer *writer)
+{
+	size_t end = writer->len + SEALER_NOTICE_SIZE_MAX;
+
+	write_u64(writer, retirement->history->downtime_ms);
+	graces_write(&retirement->history->graces, writer);
+	forgotten_write(&retirement->history->forgotten, end - writer->len, writer);
+}
+
+/* Merges a notice or a response, and writes this node's table. A node that has not yet
+ * looked for absentees does not respond, as that would say that it knows none. */
+static bool
+on_notice(void *context, const struct key *over, struct bytes body,
+	struct writer *response)
+{
+	struct retirement *retirement = context;
+	struct key_history *history = retirement->history;
+	const struct keyring *keyring = retirement->driver->keyring;
+	struct reader reader = reader_of(body);
+	uint64_t downtime_ms = read_u64(&reader);
+	struct now now = retirement->driver->now;
+	struct forgotten forgotten;
+	struct graces theirs;
+
+	if (graces_read(&reader, &theirs) != ERR_OK ||
+		forgotten_read(&reader, now, &forgotten) != ERR_OK)
+		return false;
+	if (!key_is_distrusted(keyring, over))
+		forgotten_merge(&history->forgotten, &forgotten, now);
+	for (size_t i = 0; i < theirs.count; i++) {
+		const struct key *key = keyring_find(keyring, theirs.items[i].key);
+
+		if (key != NULL && deserves_grace(keyring, key) &&
+			key_is_better(over, key))
+			graces_merge(&history->graces, &theirs, key->name);
+	}
+	if (downtime_ms < history->downtime_ms)
+		history->downtime_ms = downtime_ms;
+	retirement->has_compared = true;
+	write_notice(retirement, response);
+	return oldest_deserving(keyring) == NULL ||
+	       retirement->collected_for == keyring_best(keyring)->name;
+}
+
+/* Returns whether a member has to get this node's table. One that only uses `oldest`,
+ * which may be NULL, has nothing to say about grace periods. */
+static bool
+is_recipient(const struct retirement *retirement, const struct member_view *view,
+	const struct key *oldest)
+{
+	const struct driver *driver = retirement->driver;
+
+	if (view->is_self || !is_live(view) ||
+		view->feature_level < NOTICE_FEATURE_LEVEL ||
+		key_of(driver, view) == NULL)
+		return false;
+	return retirement->history->forgotten.count > 0 ||
+	       (oldest != NULL && has_better(driver, view, oldest));
+}
+
+/* Sends this node's table to the members that have not responded to it, and returns
+ * whether there are none. */
+static bool
+send_notices(struct retirement *retirement, const struct key *oldest)
+{
+	struct driver *driver = retirement->driver;
+	uint8_t body[SEALER_NOTICE_SIZE_MAX];
+	struct writer writer = writer_of(body, sizeof(body));
+	size_t first = retirement->next_member;
+	struct member_view view;
+	size_t cursor = 0;
+	size_t sent = 0;
+	bool is_complete = true;
+
+	write_notice(retirement, &writer);
+	retirement->next_member = 0;
+	for (size_t i = 0; node_next_member(driver->node, &cursor, &view); i++) {
+		struct address to;
+		struct bytes packet;
+		uint64_t token;
+
+		if (!is_recipient(retirement, &view, oldest))
+			continue;
+		token = token_for(retirement, key_of(driver, &view));
+		if (sealer_response_of(driver->sealer, view.start) == token)
+			continue;
+		is_complete = false;
+		if (i < first || sent == NOTICE_COUNT_MAX)
+			continue;
+		packet = sealer_seal_notice(driver->sealer, view.start, token,
+			writer_bytes(&writer), driver->now.mono_us, &to);
+		if (packet.len > 0)
+			udp_send(driver->udp, &to, packet);
+		if (++sent == NOTICE_COUNT_MAX)
+			retirement->next_member = i + 1;
+	}
+	udp_flush(driver->udp);
+	return is_complete;
+}
+
+/* --- deciding --- */
+
+/* Returns whether some member may need the key: a live one, or any if `counts_absent`.
+ */
+static bool
+is_needed(
+	const struct retirement *retirement, const struct key *key, bool counts_absent)
+{
+	struct member_view view;
+	size_t cursor = 0;
+
+	while (node_next_member(retirement->driver->node, &cursor, &view))
+		if ((counts_absent || is_live(&view)) &&
+			may_need(retirement, &view, key))
+			return true;
+	return false;
+}
+
+/* All members have responded. The time in which this daemon was stopped counts as far
+ * as all of them were stopped too, so that one wrong clock cannot end a grace period.
+ * Forgotten members are released only now, as another member may know of a return. */
+static void
+apply_responses(struct retirement *retirement)
+{
+	const struct keyring *keyring = retirement->driver->keyring;
+	struct key_history *history = retirement->history;
+
+	if (retirement->has_compared && history->downtime_ms > 0) {
+		graces_age(&history->graces, history->downtime_ms);
+		history->downtime_ms = 0;
+		history->graces.version++;
+	}
+	for (size_t i = 0; i < history->graces.absentee_count; i++) {
+		const struct absentee *absentee = &history->graces.absentees[i];
+
+		if (forgotten_has(&history->forgotten, absentee->name))
+			(void)graces_release(
+				&history->graces, absentee->key, absentee->name);
+	}
+	for (size_t i = 0; i < keyring_count(keyring); i++)
+		if (!is_needed(retirement, keyring_at(keyring, i), false))
+			graces_close(&history->graces, keyring_at(keyring, i)->name);
+}
+
+/* Returns the worst key that no member needs, or NULL. */
+static const struct key *
+find_unneeded(const struct retirement *retirement)
+{
+	const struct keyring *keyring = retirement->driver->keyring;
+
+	for (size_t i = keyring_count(keyring); i-- > 0;) {
+		const struct key *key = keyring_at(keyring, i);
+
+		if (is_old(keyring, key) &&
+			!graces_hold(&retirement->history->graces, key->name) &&
+			!is_needed(retirement, key, true))
+			return key;
+	}
+	return NULL;
+}
+
+static void
+age(struct retirement *retirement)
+{
+	uint64_t elapsed_ms =
+		(retirement->driver->now.mono_us - retirement->aged_us) / MS_US;
+
+	graces_age(&retirement->history->graces, elapsed_ms);
+	retirement->aged_us += elapsed_ms * MS_US;
+}
+
+const struct key *
+retirement_look(struct retirement *retirement)
+{
+	const struct driver *driver = retirement->driver;
+	const struct key *oldest = oldest_deserving(driver->keyring);
+	uint64_t last_candidate = retirement->candidate;
+	const struct key *key;
+	struct status status;
+	bool is_complete;
+
+	age(retirement);
+	retirement->candidate = 0;
+	if (keyring_count(driver->keyring) == 1 &&
+		retirement->history->forgotten.count == 0)
+		return NULL;
+	/* A node that is not synced may not know all members. */
+	node_status(driver->node, &status);
+	if (!status.synced)
+		return NULL;
+	note_returns(retirement);
+	retirement_collect(retirement);
+	is_complete = send_notices(retirement, oldest);
+	if (is_complete)
+		apply_responses(retirement);
+	key = find_unneeded(retirement);
+	if (key == NULL)
+		return NULL;
+	/* Packets may still be on their way, so this takes two looks. */
+	retirement->candidate = key->name;
+	return key->name == last_candidate &&
+			       (is_complete || !deserves_grace(driver->keyring, key))
+		       ? key
+		       : NULL;
+}
+
+void
+retirement_start(struct retirement *retirement, struct driver *driver,
+	struct key_history *history)
+{
+	*retirement = (struct retirement){
+		.driver = driver,
+		.history = history,
+		.aged_us = driver->now.mono_us,
+	};
+	sealer_on_notice(driver->sealer, on_notice, retirement);
+}

@@ -1,0 +1,467 @@
+/* SPDX-License-Identifier: MIT */
+#include "daemon/loop/driver.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <syslog.h>
+#include <time.h>
+
+#include <event2/event.h>
+
+#include "base/bytes.h"
+#include "base/endpoint.h"
+#include "base/heap.h"
+#include "base/mem.h"
+#include "gossip/types.h"
+#include "os/clock.h"
+#include "os/log.h"
+#include "seal/drop.h"
+#include "seal/packet.h"
+#include "seal/sealer.h"
+#include "wire/header.h"
+#include "wire/limits.h"
+
+#define CONNECT_TIMEOUT_US (3 * SECOND_US)
+#define IDLE_TIMEOUT_US (15 * SECOND_US)
+
+/* --- time ---
+ *
+ * The clock that nobody sets is the one that goes on while the host sleeps. */
+
+struct now
+driver_update_time(struct driver *driver)
+{
+	uint64_t mono_us = clock_us(CLOCK_BOOTTIME);
+
+	/* One clock is enough for each of the requests in a turn. */
+	if (driver->turns.began_us == 0)
+		driver->wall_ahead_us = clock_us(CLOCK_REALTIME) - mono_us;
+	driver->now = (struct now){
+		.mono_us = mono_us,
+		.wall_ms = (mono_us + driver->wall_ahead_us) / MS_US,
+	};
+	turns_begin(&driver->turns, mono_us);
+	return driver->now;
+}
+
+static void
+plan_tick(struct driver *driver)
+{
+	uint64_t deadline_us = node_deadline(driver->node);
+	uint64_t now_us = clock_us(CLOCK_BOOTTIME);
+	uint64_t wait_us = deadline_us > now_us ? deadline_us - now_us : 0;
+	struct timeval wait = timeval_of(wait_us);
+
+	if (deadline_us == DEADLINE_NONE)
+		event_del(driver->timer);
+	else
+		event_add(driver->timer, &wait);
+}
+
+/* --- what the node wants done --- */
+
+size_t
+driver_seed_count(const struct driver *driver)
+{
+	const struct conf_seeds *seeds = &driver->conf->cluster.join;
+	size_t count = 0;
+
+	for (size_t i = 0; i < seeds->count; i++)
+		count += !conf_seed_is_repeated(seeds, i);
+	return count;
+}
+
+static void
+resolve_seeds(struct driver *driver)
+{
+	const struct conf_seeds *seeds = &driver->conf->cluster.join;
+
+	for (size_t i = 0; i < seeds->count; i++) {
+		const char *seed = seeds->items[i];
+		enum err err =
+			conf_seed_is_repeated(seeds, i)
+				? ERR_OK
+				: resolver_ask(driver->resolver, seed, WIRE_PORT);
+
+		if (err != ERR_OK)
+			log_message(LOG_WARNING, "cannot resolve %s: %s", seed,
+				err_text(err));
+	}
+}
+
+static void
+send_datagram(struct driver *driver, const struct address *to, struct bytes datagram)
+{
+	const struct bytes *packets = &datagram;
+	size_t count = 1;
+
+	if (driver->sealer != NULL)
+		count = sealer_seal(
+			driver->sealer, to, datagram, driver->now.mono_us, &packets);
+	for (size_t i = 0; i < count; i++)
+		udp_send(driver->udp, to, packets[i]);
+}
+
+static void
+perform(struct driver *driver, const struct output *output)
+{
+	switch (output->kind) {
+	case OUTPUT_DATAGRAM:
+		send_datagram(driver, &output->address, output->bytes);
+		break;
+	case OUTPUT_STREAM_OPEN:
+		tcp_connect(driver->tcp, &output->address, output->stream);
+		break;
+	case OUTPUT_STREAM_WAKE:
+		tcp_wake(driver->tcp, output->stream);
+		break;
+	case OUTPUT_STREAM_CLOSE:
+		tcp_close(driver->tcp, output->stream);
+		break;
+	case OUTPUT_RESOLVE:
+		resolve_seeds(driver);
+		break;
+	case OUTPUT_IDENTITY:
+		persistence_identify(&driver->persistence, output->bytes);
+		break;
+	case OUTPUT_NOTICE:
+		if (output->notice.kind == NOTICE_LEAVE_DONE)
+			event_base_loopexit(driver->base, NULL);
+		else
+			notices_log(
+				&driver->notices, &output->notice, driver->now.mono_us);
+		break;
+	case OUTPUT_LOST:
+		control_lost(driver->control, output->bytes);
+		break;
+	}
+}
+
+void
+driver_flush(struct driver *driver)
+{
+	const struct output *output;
+
+	driver->has_outputs = false;
+	/* What is due by now needs no turn of its own. */
+	if (node_deadline(driver->node) <= driver->now.mono_us)
+		node_tick(driver->node, driver->now);
+	while ((output = node_take_output(driver->node)) != NULL)
+		perform(driver, output);
+	persistence_turn(&driver->persistence, driver->now);
+	udp_flush(driver->udp);
+	plan_tick(driver);
+	control_node_turned(driver->control);
+}
+
+void
+driver_end_turn(struct driver *driver)
+{
+	if (driver->has_outputs)
+		driver_flush(driver);
+	turns_end(&driver->turns, clock_us(CLOCK_BOOTTIME));
+}
+
+/* --- what comes in --- */
+
+static void
+on_timer(evutil_socket_t fd, short what, void *context)
+{
+	struct driver *driver = context;
+
+	(void)fd;
+	(void)what;
+	driver_update_time(driver);
+	driver_flush(driver);
+}
+
+/* Gives the node what a packet contained, and what had to wait for that. */
+static void
+receive_sealed(struct driver *driver, const struct udp_datagram *packet)
+{
+	struct opened opened;
+	struct address from;
+	struct bytes held;
+
+	sealer_open(driver->sealer, &packet->peer, packet->bytes, driver->now.mono_us,
+		&opened);
+	if (opened.reply.len > 0)
+		udp_send(driver->udp, &packet->peer, opened.reply);
+	if (opened.datagram.len > 0)
+		node_receive(driver->node, &packet->peer, opened.datagram, driver->now);
+	while (sealer_next_held(driver->sealer, &from, &held))
+		node_receive(driver->node, &from, held, driver->now);
+}
+
+/* Whether a sealed packet has come, although nothing is sealed here. */
+static bool
+drop_sealed(struct driver *driver, const struct udp_datagram *packet)
+{
+	if (packet->bytes.len == 0 || packet->bytes.data[0] < PACKET_DATAGRAM)
+		return false;
+	seal_drop(driver->drops, ERR_FOREIGN, &packet->peer);
+	return true;
+}
+
+static void
+on_datagrams(void *context, const struct udp_datagram *datagrams, size_t count)
+{
+	struct driver *driver = context;
+	struct now now = driver_update_time(driver);
+
+	for (size_t i = 0; i < count; i++) {
+		const struct udp_datagram *datagram = &datagrams[i];
+
+		if (driver->sealer != NULL)
+			receive_sealed(driver, datagram);
+		else if (!drop_sealed(driver, datagram))
+			node_receive(
+				driver->node, &datagram->peer, datagram->bytes, now);
+	}
+	driver_flush(driver);
+}
+
+static bool
+on_accepted(void *context, const struct address *from, uint32_t *ret_stream)
+{
+	struct driver *driver = context;
+	enum err err = node_stream_accept(
+		driver->node, from, driver_update_time(driver), ret_stream);
+
+	/* The node may have closed another stream for this one. */
+	driver->has_outputs = true;
+	return err == ERR_OK;
+}
+
+static void
+on_connected(void *context, uint32_t stream)
+{
+	struct driver *driver = context;
+
+	node_stream_connected(driver->node, stream, driver_update_time(driver));
+	driver->has_outputs = true;
+}
+
+static bool
+on_received(void *context, uint32_t stream, struct bytes bytes)
+{
+	struct driver *driver = context;
+	enum err err = node_stream_receive(
+		driver->node, stream, bytes, driver_update_time(driver));
+
+	driver->has_outputs = true;
+	return err == ERR_OK;
+}
+
+static size_t
+on_fill(void *context, uint32_t stream, uint8_t *data, size_t size)
+{
+	struct driver *driver = context;
+	size_t len = node_stream_fill(driver->node, stream, data, size);
+
+	driver->has_outputs = true;
+	return len;
+}
+
+static void
+on_closed(void *context, uint32_t stream)
+{
+	struct driver *driver = context;
+
+	node_stream_closed(driver->node, stream, driver_update_time(driver));
+	driver->has_outputs = true;
+}
+
+/* Seeds are resolved again and again, and only a change is worth a message. Also keeps
+ * the outcome. */
+static bool
+is_told_of(const struct driver *driver, const char *name, bool is_unknown)
+{
+	const struct conf_seeds *seeds = &driver->conf->cluster.join;
+
+	for (size_t i = 0; i < seeds->count; i++) {
+		if (strcmp(seeds->items[i], name) == 0) {
+			bool was_unknown = driver->seeds_unknown[i];
+
+			driver->seeds_unknown[i] = is_unknown;
+			return was_unknown == is_unknown;
+		}
+	}
+	return false;
+}
+
+/* A host may have many addresses. The one that packets to a seed leave from is told to
+ * others. */
+static void
+tell_route(struct driver *driver, const struct address *to)
+{
+	struct address source;
+
+	if (udp_route(driver->udp, to, &source))
+		node_route(driver->node, &source, driver_update_time(driver));
+}
+
+static void
+on_resolved(void *context, const char *name, const struct address *addresses,
+	size_t count, const char *why)
+{
+	struct driver *driver = context;
+
+	if (!is_told_of(driver, name, count == 0) && count == 0)
+		log_message(LOG_WARNING, "cannot resolve %s: %s; trying on", name, why);
+	for (size_t i = 0; i < count; i++)
+		tell_route(driver, &addresses[i]);
+	node_seed(driver->node, addresses, count, driver_update_time(driver));
+	driver->has_outputs = true;
+}
+
+/* A commit is done, or the disk refuses. */
+static void
+on_kept(void *context)
+{
+	struct driver *driver = context;
+
+	driver_update_time(driver);
+	driver_flush(driver);
+	control_wake(driver->control);
+}
+
+/* --- opening and closing --- */
+
+/* The number of peers whose packets count without a question is that of members, and
+ * more, since some of them start again. */
+static void
+begin_to_seal(struct driver *driver, const struct settings *settings)
+{
+	const struct header header = {
+		.version = WIRE_VERSION,
+		.cluster = header_cluster(settings->cluster),
+		.sender = settings->identity.start,
+	};
+
+	if (driver->keyring == NULL)
+		return;
+	driver->sealer = sealer_new(driver->keyring, &header,
+		2 * settings->member_count_max, driver->drops);
+	sealer_go_on(driver->sealer, driver->packet_number);
+}
+
+static enum err
+open_sockets(struct driver *driver, const struct conf *conf)
+{
+	static const struct tcp_handlers handlers = {
+		.accepted = on_accepted,
+		.connected = on_connected,
+		.received = on_received,
+		.fill = on_fill,
+		.closed = on_closed,
+	};
+	struct tcp_settings settings = {
+		.connect_timeout_us = CONNECT_TIMEOUT_US,
+		.idle_timeout_us = IDLE_TIMEOUT_US,
+		/* A stream that is still closing counts here, but not in the node. */
+		.stream_count_max = 2 * conf->settings.stream_count_max,
+		.keyring = driver->keyring,
+		.drops = driver->drops,
+	};
+	enum err err = udp_new(
+		driver->base, &conf->node.bind, on_datagrams, driver, &driver->udp);
+
+	if (err != ERR_OK)
+		return err;
+	/* UDP and TCP use one port, also when the system has chosen it. */
+	settings.bind = conf->node.bind;
+	settings.bind.address = udp_address(driver->udp);
+	return tcp_new(driver->base, &settings, &handlers, driver, &driver->tcp);
+}
+
+enum err
+driver_open(struct driver *driver, struct event_base *base, const struct conf *conf)
+{
+	char text[ENDPOINT_TEXT_SIZE];
+
+	endpoint_format(&conf->node.bind, text);
+	driver->base = base;
+	driver->conf = conf;
+	driver->seeds_unknown = mem_new_array(
+		conf->cluster.join.count + 1, sizeof(*driver->seeds_unknown));
+	driver->started_ms = driver_update_time(driver).wall_ms;
+	driver->timer = evtimer_new(base, on_timer, driver);
+	if (open_sockets(driver, conf) != ERR_OK) {
+		log_message(LOG_ERR, "cannot listen on %s: %s", text, strerror(errno));
+		return ERR_IO;
+	}
+	if (!udp_is_attached(driver->udp)) {
+		log_message(LOG_WARNING,
+			"this host does not have %s (node.bind) yet: no other node is "
+			"reached until it has",
+			text);
+	}
+	if (resolver_new(base, on_resolved, driver, &driver->resolver) != ERR_OK) {
+		log_message(LOG_ERR, "cannot start the resolver: %s", strerror(errno));
+		return ERR_IO;
+	}
+	return ERR_OK;
+}
+
+struct address
+driver_address(const struct driver *driver)
+{
+	/* Addresses for documentation (RFC 5737, RFC 3849), which only the default
+	 * route leads to. */
+	static const struct address elsewhere[] = {
+		{.family = 4, .ip = {192, 0, 2, 1}, .port = 9},
+		{.family = 6, .ip = {0x20, 0x01, 0x0d, 0xb8, [15] = 1}, .port = 9},
+	};
+	struct address address = udp_address(driver->udp);
+
+	for (size_t i = 0; i < 2; i++)
+		if (udp_route(driver->udp, &elsewhere[i], &address))
+			return address;
+	return (struct address){
+		.family = 4, .ip = {127, 0, 0, 1}, .port = address.port};
+}
+
+enum err
+driver_start(struct driver *driver, const struct settings *settings)
+{
+	struct now now = driver_update_time(driver);
+	enum err err;
+
+	driver->persistence.changed = on_kept;
+	driver->persistence.context = driver;
+	driver->node = node_new(settings, now);
+	begin_to_seal(driver, settings);
+	driver->has_outputs = true;
+	err = persistence_start(&driver->persistence, driver->base, driver->node, now);
+	/* What is done before the loop runs keeps nobody waiting: it does not count. */
+	driver->turns = (struct turns){0};
+	notices_init(&driver->notices);
+	return err;
+}
+
+bool
+driver_was_put_back(const struct driver *driver)
+{
+	return driver->sealer != NULL && sealer_was_put_back(driver->sealer);
+}
+
+uint64_t
+driver_packet_number(const struct driver *driver)
+{
+	return driver->sealer != NULL ? sealer_number(driver->sealer) : 0;
+}
+
+void
+driver_close(struct driver *driver)
+{
+	resolver_free(driver->resolver);
+	free(driver->seeds_unknown);
+	tcp_free(driver->tcp);
+	udp_free(driver->udp);
+	sealer_free(driver->sealer);
+	if (driver->timer != NULL)
+		event_free(driver->timer);
+	node_free(driver->node);
+}
