@@ -3,40 +3,41 @@
 noinst_LTLIBRARIES += libsim.la
 libsim_la_LIBADD = libconf.la libcore.la -lm
 libsim_la_SOURCES = \
-	src/sim/admin.c src/sim/admin.h \
-	src/sim/chaos.c src/sim/chaos.h \
-	src/sim/cluster.c src/sim/cluster.h \
-	src/sim/compat.c src/sim/compat.h \
-	src/sim/compat_panel.c src/sim/compat_panel.h \
-	src/sim/compat_plot.c src/sim/compat_plot.h \
-	src/sim/compat_rivals.c src/sim/compat_rivals.h \
-	src/sim/death_check.c src/sim/death_check.h \
-	src/sim/disk.c src/sim/disk.h \
-	src/sim/history.c src/sim/history.h \
-	src/sim/history_check.c \
-	src/sim/history_parts.h \
-	src/sim/init_check.c src/sim/init_check.h \
-	src/sim/ledger.c src/sim/ledger.h \
-	src/sim/link.c src/sim/link.h \
-	src/sim/memory.c src/sim/memory.h \
-	src/sim/network.c src/sim/network.h \
-	src/sim/options.c src/sim/options.h \
-	src/sim/recording.c src/sim/recording.h \
-	src/sim/rescue.c src/sim/rescue.h \
-	src/sim/run_broadcast.c \
-	src/sim/run_cluster.c \
-	src/sim/run_failure.c \
-	src/sim/run_load.c \
-	src/sim/run_reconcile.c \
-	src/sim/run_shock.c \
-	src/sim/sample.c src/sim/sample.h \
-	src/sim/scenario.c src/sim/scenario.h \
-	src/sim/spread.c src/sim/spread.h \
-	src/sim/streams.c src/sim/streams.h \
-	src/sim/sweep.c src/sim/sweep.h \
-	src/sim/traffic.c src/sim/traffic.h \
-	src/sim/workload.c src/sim/workload.h \
-	src/sim/world.c src/sim/world.h
+	src/sim/checks/death_check.c src/sim/checks/death_check.h \
+	src/sim/checks/history.c src/sim/checks/history.h \
+	src/sim/checks/history_check.c \
+	src/sim/checks/history_parts.h \
+	src/sim/checks/init_check.c src/sim/checks/init_check.h \
+	src/sim/checks/ledger.c src/sim/checks/ledger.h \
+	src/sim/checks/sample.c src/sim/checks/sample.h \
+	src/sim/checks/workload.c src/sim/checks/workload.h \
+	src/sim/runs/admin.c src/sim/runs/admin.h \
+	src/sim/runs/chaos.c src/sim/runs/chaos.h \
+	src/sim/runs/compat_panel.c src/sim/runs/compat_panel.h \
+	src/sim/runs/compat_plot.c src/sim/runs/compat_plot.h \
+	src/sim/runs/compat_rivals.c src/sim/runs/compat_rivals.h \
+	src/sim/runs/rescue.c src/sim/runs/rescue.h \
+	src/sim/runs/run_broadcast.c \
+	src/sim/runs/run_cluster.c \
+	src/sim/runs/run_failure.c \
+	src/sim/runs/run_load.c \
+	src/sim/runs/run_reconcile.c \
+	src/sim/runs/run_shock.c \
+	src/sim/runs/scenario.c src/sim/runs/scenario.h \
+	src/sim/runs/spread.c src/sim/runs/spread.h \
+	src/sim/runs/sweep.c src/sim/runs/sweep.h \
+	src/sim/setup/cluster.c src/sim/setup/cluster.h \
+	src/sim/setup/compat.c \
+	src/sim/setup/memory.c src/sim/setup/memory.h \
+	src/sim/setup/options.c src/sim/setup/options.h \
+	src/sim/world/compat.h \
+	src/sim/world/disk.c src/sim/world/disk.h \
+	src/sim/world/link.c src/sim/world/link.h \
+	src/sim/world/network.c src/sim/world/network.h \
+	src/sim/world/recording.c src/sim/world/recording.h \
+	src/sim/world/streams.c src/sim/world/streams.h \
+	src/sim/world/traffic.c src/sim/world/traffic.h \
+	src/sim/world/world.c src/sim/world/world.h
 
 bin_PROGRAMS += rumor-sim
 rumor_sim_SOURCES = src/sim/main.c

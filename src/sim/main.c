@@ -2,9 +2,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "sim/memory.h"
-#include "sim/scenario.h"
-#include "sim/sweep.h"
+#include "sim/runs/scenario.h"
+#include "sim/runs/sweep.h"
+#include "sim/setup/memory.h"
 
 static const struct scenario sweep_scenario = {
 	.name = "sweep",

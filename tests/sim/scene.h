@@ -4,9 +4,9 @@
 #include <check.h>
 
 #include "gossip/request.h"
-#include "sim/cluster.h"
-#include "sim/death_check.h"
-#include "sim/world.h"
+#include "sim/checks/death_check.h"
+#include "sim/setup/cluster.h"
+#include "sim/world/world.h"
 
 /* What scenarios have in common. */
 

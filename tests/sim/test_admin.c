@@ -7,7 +7,7 @@
  */
 #include "gossip/node_parts.h"
 #include "scene.h"
-#include "sim/admin.h"
+#include "sim/runs/admin.h"
 
 #include "../unit/run.h"
 

@@ -7,9 +7,9 @@
 #include <string.h>
 
 #include "base/now.h"
-#include "sim/cluster.h"
-#include "sim/scenario.h"
-#include "sim/spread.h"
+#include "sim/runs/scenario.h"
+#include "sim/runs/spread.h"
+#include "sim/setup/cluster.h"
 
 #include "../unit/run.h"
 

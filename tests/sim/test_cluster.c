@@ -2,9 +2,9 @@
 #include <stdio.h>
 
 #include "gossip/node_parts.h"
-#include "sim/cluster.h"
-#include "sim/traffic.h"
-#include "sim/world.h"
+#include "sim/setup/cluster.h"
+#include "sim/world/traffic.h"
+#include "sim/world/world.h"
 
 #include "../unit/run.h"
 

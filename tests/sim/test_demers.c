@@ -17,7 +17,7 @@
 #include <math.h>
 
 #include "gossip/node_parts.h"
-#include "sim/spread.h"
+#include "sim/runs/spread.h"
 
 #include "../unit/run.h"
 

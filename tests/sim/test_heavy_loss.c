@@ -5,7 +5,7 @@
  * drawn by chance.
  */
 #include "scene.h"
-#include "sim/spread.h"
+#include "sim/runs/spread.h"
 
 #include "../unit/run.h"
 

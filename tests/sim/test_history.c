@@ -7,7 +7,7 @@
 #include "base/mem.h"
 #include "gossip/node_parts.h"
 #include "scene.h"
-#include "sim/history.h"
+#include "sim/checks/history.h"
 
 #include "../unit/run.h"
 

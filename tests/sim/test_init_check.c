@@ -7,8 +7,8 @@
  */
 #include "gossip/node_parts.h"
 #include "scene.h"
-#include "sim/init_check.h"
-#include "sim/rescue.h"
+#include "sim/checks/init_check.h"
+#include "sim/runs/rescue.h"
 
 #include "../unit/run.h"
 

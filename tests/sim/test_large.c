@@ -5,7 +5,7 @@
  * Hosts crash while they give it away.
  */
 #include "scene.h"
-#include "sim/traffic.h"
+#include "sim/world/traffic.h"
 
 #include <stdlib.h>
 

@@ -4,7 +4,7 @@
  * says goodbye and stops as soon as enough others have confirmed it.
  */
 #include "scene.h"
-#include "sim/traffic.h"
+#include "sim/world/traffic.h"
 
 #include "../unit/run.h"
 

@@ -6,8 +6,8 @@
  */
 #include "gossip/node_parts.h"
 #include "scene.h"
-#include "sim/ledger.h"
-#include "sim/traffic.h"
+#include "sim/checks/ledger.h"
+#include "sim/world/traffic.h"
 
 #include "../unit/run.h"
 

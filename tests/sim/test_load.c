@@ -4,7 +4,7 @@
  * byte budget just below that. Each write has 300 bytes, so to bring 280 of them a
  * second to everybody takes nine tenths of what all can send together.
  */
-#include "sim/scenario.h"
+#include "sim/runs/scenario.h"
 
 #include "../unit/run.h"
 

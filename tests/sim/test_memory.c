@@ -4,8 +4,8 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "sim/memory.h"
-#include "sim/scenario.h"
+#include "sim/runs/scenario.h"
+#include "sim/setup/memory.h"
 
 #include "../unit/run.h"
 

@@ -4,7 +4,7 @@
  * 40,000 records in common, and each some more that the other lacks.
  */
 #include "scene.h"
-#include "sim/scenario.h"
+#include "sim/runs/scenario.h"
 
 #include "../unit/run.h"
 

@@ -7,7 +7,7 @@
 
 #include "gossip/node_parts.h"
 #include "scene.h"
-#include "sim/traffic.h"
+#include "sim/world/traffic.h"
 
 #include "../unit/run.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "sim/compat_rivals.h"
+#include "sim/runs/compat_rivals.h"
 
 #include "../unit/run.h"
 

@@ -4,8 +4,8 @@
  * hundred lost: the case for which ScaleCube publishes that a write takes 3617 ms and
  * that an idle node sends 582 bytes per second.
  */
-#include "sim/cluster.h"
-#include "sim/spread.h"
+#include "sim/runs/spread.h"
+#include "sim/setup/cluster.h"
 
 #include "../unit/run.h"
 

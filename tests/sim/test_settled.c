@@ -12,7 +12,7 @@
 
 #include "gossip/request.h"
 #include "scene.h"
-#include "sim/traffic.h"
+#include "sim/world/traffic.h"
 
 #include "../unit/run.h"
 

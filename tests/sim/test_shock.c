@@ -3,7 +3,7 @@
  * Physics: 100 hosts on a local network, 0.3 to 1 ms one way, where nothing is lost
  * until something breaks. Three seeds each, with ten writes.
  */
-#include "sim/scenario.h"
+#include "sim/runs/scenario.h"
 
 #include "../unit/run.h"
 

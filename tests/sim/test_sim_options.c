@@ -2,8 +2,8 @@
 #include <math.h>
 
 #include "base/now.h"
-#include "sim/options.h"
-#include "sim/sample.h"
+#include "sim/checks/sample.h"
+#include "sim/setup/options.h"
 
 #include "../unit/run.h"
 

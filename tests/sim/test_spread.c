@@ -4,7 +4,7 @@
  * enough to send to each other directly.
  */
 #include "scene.h"
-#include "sim/spread.h"
+#include "sim/runs/spread.h"
 
 #include "../unit/run.h"
 

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT */
-#include "sim/sweep.h"
+#include "sim/runs/sweep.h"
 
 #include "../unit/run.h"
 
-/* Physics: by seed; see sim/chaos.h and sim/admin.h. A short one of what `make sweep`
- * does at length.
+/* Physics: by seed; see sim/runs/chaos.h and sim/runs/admin.h. A short one of what
+ * `make sweep` does at length.
  */
 #define SEED_COUNT 24
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "gossip/node_parts.h"
 #include "scene.h"
-#include "sim/traffic.h"
+#include "sim/world/traffic.h"
 
 #include "../unit/run.h"
 

@@ -1,0 +1,394 @@
+/* SPDX-License-Identifier: MIT */
+#include "sim/checks/history.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/bytes.h"
+#include "base/err.h"
+#include "base/mem.h"
+#include "base/now.h"
+#include "gossip/node_parts.h"
+#include "gossip/request.h"
+#include "gossip/state/owners.h"
+#include "gossip/state/store.h"
+#include "gossip/types.h"
+#include "sim/checks/history_parts.h"
+#include "sim/checks/workload.h"
+#include "sim/world/disk.h"
+#include "sim/world/recording.h"
+#include "sim/world/world.h"
+#include "wire/header.h"
+#include "wire/record.h"
+
+/* --- keys --- */
+
+bool
+history_fail(struct history *history, const struct host *host, unsigned key,
+	const char *what)
+{
+	snprintf(history->fault, sizeof(history->fault), "%s on %s %s",
+		history->names[key], host->name, what);
+	return false;
+}
+
+uint64_t
+history_time_us(const struct history *history)
+{
+	return history->world->network.now_us;
+}
+
+bool
+history_read(const struct history *history, const struct host *host, unsigned key,
+	bool hidden, struct item *ret_item)
+{
+	return node_get(host->node, bytes_of_string(history->names[key]), hidden,
+		       ret_item) == ERR_OK;
+}
+
+void
+history_init(struct history *history, struct world *world)
+{
+	*history = (struct history){
+		.world = world,
+		.entries = mem_new(sizeof(*history->entries)),
+		.entry_size = 1,
+		.held = mem_new_array(world->count, sizeof(*history->held)),
+		.shown = mem_new_array(world->count, sizeof(*history->shown)),
+	};
+	for (unsigned key = 0; key < HISTORY_KEY_COUNT; key++)
+		workload_name(key, history->names[key]);
+}
+
+void
+history_fini(struct history *history)
+{
+	free(history->entries);
+	free(history->held);
+	free(history->shown);
+}
+
+int
+history_compare(struct version a, struct version b)
+{
+	if (a.stamp != b.stamp)
+		return a.stamp < b.stamp ? -1 : 1;
+	return a.hash < b.hash ? -1 : a.hash > b.hash;
+}
+
+/* --- lifetimes --- */
+
+uint64_t
+entry_end_us(const struct entry *entry)
+{
+	return entry->written_us + entry->life_us;
+}
+
+bool
+entry_may_be_gone(const struct history *history, const struct entry *entry)
+{
+	return entry->deletes ||
+	       (entry->life_us != 0 &&
+		       history_time_us(history) + entry->early_us + HISTORY_MARGIN_US >=
+			       entry_end_us(entry));
+}
+
+size_t
+history_find(const struct history *history, unsigned key, struct version version)
+{
+	size_t number = history->last[key];
+
+	for (; number != 0; number = history->entries[number].before) {
+		const struct entry *entry = &history->entries[number];
+
+		if (entry->version.stamp == version.stamp &&
+			(entry->version.hash == version.hash ||
+				(version.hash == 0 &&
+					entry_may_be_gone(history, entry))))
+			break;
+	}
+	return number;
+}
+
+/* The same for a value. A node may write a fact again with a higher stamp, so a fact is
+ * also recognized by its value. */
+static size_t
+find_value(const struct history *history, unsigned key, struct version version,
+	struct bytes value)
+{
+	size_t number = history_find(history, key, version);
+
+	if (number != 0 || !workload_is_fact(key))
+		return number;
+	number = workload_number(value);
+	return number <= history->entry_count && history->entries[number].key == key
+		       ? number
+		       : 0;
+}
+
+struct version
+entry_version(const struct history *history, const struct entry *entry)
+{
+	return (struct version){entry->version.stamp,
+		entry_may_be_gone(history, entry) ? 0 : entry->version.hash};
+}
+
+/* How long a write keeps the value that it replaced from coming back. The tombstone of
+ * a value with a time to live is kept only until that would have expired, and likewise
+ * for the values that the value had replaced. */
+static uint64_t
+older_until_us(const struct history *history, size_t replaced)
+{
+	const struct entry *entry = &history->entries[replaced];
+	uint64_t latest_us = history_time_us(history) +
+			     history->world->settings.tombstone_life_ms * MS_US;
+	uint64_t until_us;
+
+	if (replaced == 0)
+		return 0;
+	if (entry->life_us == 0 && !entry->deletes)
+		return latest_us;
+	until_us = entry_end_us(entry) > entry->older_until_us ? entry_end_us(entry)
+							       : entry->older_until_us;
+	return until_us < latest_us ? until_us : latest_us;
+}
+
+/* --- writing --- */
+
+/* Adds a write to the history. The host must show it at once. */
+static void
+note(struct history *history, const struct host *host, const struct entry *entry)
+{
+	struct item item;
+	bool found = history_read(history, host, entry->key, true, &item);
+
+	if (found == entry->deletes ||
+		(found && history_compare(item.version, entry->version) != 0))
+		history_fail(history, host, entry->key,
+			"does not show what was just written");
+	history->entries = mem_grow(history->entries, ++history->entry_count,
+		&history->entry_size, sizeof(*history->entries));
+	history->entries[history->entry_count] = *entry;
+	history->last[entry->key] = history->entry_count;
+}
+
+static enum err
+write_somehow(struct history *history, struct host *host, struct entry *entry,
+	struct prng *prng)
+{
+	char value[WORKLOAD_VALUE_SIZE];
+	struct input input = workload_draw(
+		history->entry_count + 1, workload_is_fact(entry->key), value, prng);
+
+	input.key = bytes_of_string(history->names[entry->key]);
+	input.ret_version = &entry->version;
+	entry->deletes = input.kind == INPUT_DELETE;
+	if (!entry->deletes)
+		entry->life_us = input.number * MS_US;
+	return host_ask(host, input);
+}
+
+void
+history_write(struct history *history, struct host *host, struct prng *prng)
+{
+	struct entry entry = {
+		.written_us = history_time_us(history),
+		.key = workload_draw_key(host->index, prng),
+		.writer = host->node->members.self->short_id,
+	};
+	size_t replaced = 0;
+	struct item item;
+
+	entry.before = history->last[entry.key];
+	if (history_read(history, host, entry.key, true, &item))
+		replaced = history_find(history, entry.key, item.version);
+	if (write_somehow(history, host, &entry, prng) != ERR_OK)
+		return;
+	entry.older_until_us = older_until_us(history, replaced);
+	note(history, host, &entry);
+}
+
+/* --- losing --- */
+
+struct holding
+history_holding(const struct history *history, const struct host *host, unsigned key,
+	const struct item *item)
+{
+	uint64_t left_ms = item->expires_ms - host->node->now.wall_ms;
+
+	return (struct holding){
+		.entry = find_value(history, key, item->version, item->value),
+		.stands = true,
+		.ends_us = item->expires_ms == 0
+				   ? 0
+				   : history_time_us(history) + left_ms * MS_US,
+	};
+}
+
+static struct holding
+look_at(const struct history *history, const struct host *host, unsigned key)
+{
+	struct bytes name = bytes_of_string(history->names[key]);
+	struct record_view view = {.deleted = true};
+	struct version version = {0};
+	struct item item;
+
+	if (host->node == NULL) {
+		if (disk_find(&host->disk, name, &view))
+			version.stamp = view.stamp;
+		if (!view.deleted)
+			version.hash = record_hash(
+				&view, header_cluster(host->settings.cluster));
+	} else if (history_read(history, host, key, true, &item)) {
+		return history_holding(history, host, key, &item);
+	} else {
+		version.stamp = store_stamp(
+			&host->node->store, &(struct record_view){.key = name});
+	}
+	return (struct holding){.entry = find_value(history, key, version, view.value),
+		.stands = version.hash != 0};
+}
+
+void
+history_look(struct history *history)
+{
+	for (size_t i = 0; i < history->world->count; i++)
+		for (unsigned key = 0; key < HISTORY_KEY_COUNT; key++)
+			history->held[i][key] =
+				look_at(history, history->world->hosts[i], key);
+}
+
+bool
+history_is_keeper(const struct history *history, size_t host, size_t number)
+{
+	const struct entry *entry = &history->entries[number];
+
+	return !history->forgets || !workload_is_fact(entry->key) ||
+	       (workload_owner(entry->key) == host && !entry->excused);
+}
+
+/* Whether the copy is a value that a wrong clock has not made expire too early. */
+static bool
+is_intact(const struct history *history, const struct holding *holding)
+{
+	const struct entry *entry = &history->entries[holding->entry];
+
+	return holding->stands &&
+	       (holding->ends_us == 0 ||
+		       holding->ends_us + entry->early_us + HISTORY_MARGIN_US >=
+			       entry_end_us(entry));
+}
+
+/* Whether any host but one had the write when history_look() was called last: its
+ * intact value if `intact`, else a tombstone will do. */
+static bool
+is_held(const struct history *history, size_t number, const struct host *except,
+	bool intact)
+{
+	unsigned key = history->entries[number].key;
+
+	for (size_t i = 0; i < history->world->count; i++) {
+		const struct holding *holding = &history->held[i][key];
+
+		if (history->world->hosts[i] != except && holding->entry == number &&
+			(!intact || is_intact(history, holding)) &&
+			history_is_keeper(history, i, number))
+			return true;
+	}
+	return false;
+}
+
+/* Excuses a write that was lost and all older ones, since the lost write had replaced
+ * those. */
+static void
+excuse_key(struct history *history, unsigned key, size_t lost)
+{
+	struct version version = entry_version(history, &history->entries[lost]);
+
+	for (size_t i = history->last[key]; i != 0; i = history->entries[i].before)
+		if (history_compare(entry_version(history, &history->entries[i]),
+			    version) <= 0 &&
+			!is_held(history, i, NULL, false))
+			history->entries[i].excused = true;
+}
+
+void
+history_replace(struct history *history, const struct host *host)
+{
+	for (size_t i = 1; i <= history->entry_count; i++) {
+		struct entry *entry = &history->entries[i];
+
+		if (workload_is_fact(entry->key) &&
+			workload_owner(entry->key) == host->index)
+			entry->excused = true;
+	}
+}
+
+/* No host is left to correct those that expire a value too early. The last intact copy
+ * may also have been replaced by a write that is now lost. */
+static void
+allow_early_ends(struct history *history, unsigned key)
+{
+	for (size_t i = history->last[key]; i != 0; i = history->entries[i].before)
+		if (!is_held(history, i, NULL, true))
+			history->entries[i].early_us = history->entries[i].aged_us;
+}
+
+void
+history_lose(struct history *history, const struct host *host)
+{
+	struct holding before[HISTORY_KEY_COUNT];
+
+	memcpy(before, history->held[host->index], sizeof(before));
+	history_look(history);
+	for (unsigned key = 0; key < HISTORY_KEY_COUNT; key++) {
+		size_t number = before[key].entry;
+
+		if (number == 0)
+			continue;
+		allow_early_ends(history, key);
+		if (!is_held(history, number, NULL, false))
+			excuse_key(history, key, number);
+	}
+}
+
+/* A host whose clock is far ahead at its start forgets the members that were gone, and
+ * drops their facts. */
+static bool
+has_dropped_fact(const struct history *history, const struct host *host, size_t number)
+{
+	const struct entry *entry = &history->entries[number];
+
+	return host->aged_ms > 0 && workload_is_fact(entry->key) &&
+	       entry->writer != host->node->members.self->short_id &&
+	       owners_find(&host->node->store.owners, entry->writer) == NULL;
+}
+
+/* A host that expires a value too early gets it back from others that still have it.
+ * Until it reaches them, it may have an older one from somebody else. */
+void
+history_age(struct history *history, const struct host *host)
+{
+	for (unsigned key = 0; key < HISTORY_KEY_COUNT; key++) {
+		struct holding *held = &history->held[host->index][key];
+		struct entry *entry = &history->entries[held->entry];
+
+		if (held->entry != 0 && has_dropped_fact(history, host, held->entry)) {
+			size_t number = held->entry;
+
+			*held = (struct holding){0};
+			if (!is_held(history, number, NULL, false))
+				excuse_key(history, key, number);
+		}
+		if (held->entry == 0 || entry->life_us == 0)
+			continue;
+		if (host->aged_ms < 0)
+			entry->late_us += (uint64_t)-host->aged_ms * MS_US;
+		else if (!is_held(history, held->entry, host, true))
+			entry->early_us += (uint64_t)host->aged_ms * MS_US;
+		if (host->aged_ms > 0) {
+			entry->aged_us += (uint64_t)host->aged_ms * MS_US;
+			*held = (struct holding){0};
+		}
+	}
+}

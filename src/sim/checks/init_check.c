@@ -1,0 +1,250 @@
+/* SPDX-License-Identifier: MIT */
+#include "sim/checks/init_check.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/bytes.h"
+#include "base/heap.h"
+#include "base/mem.h"
+#include "gossip/node_parts.h"
+#include "gossip/request.h"
+#include "gossip/settings.h"
+#include "gossip/types.h"
+#include "sim/setup/cluster.h"
+#include "sim/world/link.h"
+#include "sim/world/network.h"
+
+static void
+fail(struct init_check *check, const struct host *host, const char *what)
+{
+	if (check->fault[0] == '\0')
+		snprintf(check->fault, sizeof(check->fault), "%s %s", host->name, what);
+}
+
+/* Keeps `*since_us` at the time since when a condition holds. */
+static void
+track(const struct init_check *check, uint64_t *since_us, bool holds)
+{
+	if (!holds)
+		*since_us = DEADLINE_NONE;
+	else if (*since_us == DEADLINE_NONE)
+		*since_us = check->world->network.now_us;
+}
+
+static bool
+has_lasted(const struct init_check *check, uint64_t since_us, uint64_t span_us)
+{
+	return since_us != DEADLINE_NONE &&
+	       check->world->network.now_us - since_us >= span_us;
+}
+
+/* --- the surroundings of a node --- */
+
+static bool
+is_network_healthy(const struct world *world)
+{
+	for (size_t i = 0; i < world->count; i++) {
+		const struct host *host = world->hosts[i];
+
+		if (host->stalled || host->loss > 0 || host->bytes_per_s != 0)
+			return false;
+		for (size_t j = 0; j < world->count; j++)
+			if (!link_is_open(host, world->hosts[j]) ||
+				paths_find(&world->paths, i, j)->clogged_until_us >
+					world->network.now_us)
+				return false;
+	}
+	return true;
+}
+
+/* A node waits for a member that has answered until it declares that member dead, which
+ * takes longer the more probes have failed. */
+static bool
+has_heard_live_member(const struct host *host)
+{
+	struct member_view view;
+	size_t cursor = 0;
+
+	while (node_next_member(host->node, &cursor, &view))
+		if (!view.is_self && view.heard_us != 0 &&
+			(view.state == MEMBER_ALIVE || view.state == MEMBER_SUSPECT))
+			return true;
+	return false;
+}
+
+static bool
+is_alone(const struct host *host)
+{
+	for (size_t i = 0; i < host->world->count; i++) {
+		const struct host *other = host->world->hosts[i];
+
+		if (other != host && other->node != NULL &&
+			(link_is_open(host, other) || link_is_open(other, host)))
+			return false;
+	}
+	return !host->stalled && !has_heard_live_member(host);
+}
+
+/* Returns whether a healthy cluster has the host as a seed or, with `both_ways`, has a
+ * member that is a seed of the host. */
+static bool
+has_cluster(const struct init_check *check, const struct host *host, bool both_ways)
+{
+	uint64_t start_us = check->hosts[host->index].start_us;
+
+	for (size_t i = 0; i < check->world->count && check->healthy_us <= start_us;
+		i++) {
+		const struct host *other = check->world->hosts[i];
+
+		if (other != host && check->hosts[i].synced_us <= start_us &&
+			(host_has_seed(other, host) ||
+				(both_ways && host_has_seed(host, other))))
+			return true;
+	}
+	return false;
+}
+
+static bool
+remembers_peers(const struct host *host)
+{
+	struct remembered_peer peer;
+	size_t cursor = 0;
+
+	while (node_next_peer(host->node, &cursor, &peer))
+		if (peer.lost_ms < host->settings.tombstone_life_ms)
+			return true;
+	return false;
+}
+
+/* --- at each input --- */
+
+static void
+check_bootstrap(struct init_check *check, const struct host *host, bool had_peers)
+{
+	if (had_peers)
+		fail(check, host, "has bootstrapped although it remembers peers");
+	if (host->settings.seed_count != 0 && has_cluster(check, host, false))
+		fail(check, host, "has bootstrapped beside a healthy cluster");
+}
+
+static void
+check_levels(struct init_check *check, const struct host *host)
+{
+	if (host_is_synced(host) && !host_is_initialized(host))
+		fail(check, host, "is synced but not initialized");
+	track(check, &check->hosts[host->index].synced_us,
+		host_is_synced(host) && !host->node->self.is_leaving);
+}
+
+static void
+on_seen(struct observer *observer, const struct host *host, const struct host *peer,
+	enum sight sight, struct bytes bytes)
+{
+	struct init_check *check = (struct init_check *)observer;
+	struct init_host *own = &check->hosts[host->index];
+
+	(void)peer;
+	(void)bytes;
+	if (sight == SIGHT_BEGUN) {
+		own->is_in_input = true;
+		own->had_peers = !host_is_initialized(host) && remembers_peers(host);
+	} else if (sight == SIGHT_ENDED) {
+		own->is_in_input = false;
+		check_levels(check, host);
+	}
+}
+
+static void
+on_notice(
+	struct observer *observer, const struct host *host, const struct notice *notice)
+{
+	struct init_check *check = (struct init_check *)observer;
+	const struct init_host *own = &check->hosts[host->index];
+
+	if (notice->kind == NOTICE_BOOTSTRAPPED && own->is_in_input)
+		check_bootstrap(check, host, own->had_peers);
+}
+
+/* --- from time to time --- */
+
+/* A node that comes from a snapshot has started earlier. */
+static bool
+has_just_started(const struct host *host)
+{
+	return host->node != NULL &&
+	       host->node->join.start_us == host_now(host).mono_us;
+}
+
+static void
+begin_life(struct init_check *check, const struct host *host)
+{
+	enum init_state stored = host->settings.init;
+
+	check->hosts[host->index] = (struct init_host){
+		.life = host_life(host),
+		.start_us = check->world->network.now_us,
+		.synced_us = DEADLINE_NONE,
+		.alone_us = DEADLINE_NONE,
+		.is_new = has_just_started(host) && stored == INIT_UNRECORDED,
+	};
+	if (has_just_started(host) && host_is_initialized(host) &&
+		(stored == INIT_UNRECORDED || stored == INIT_NONE))
+		check_bootstrap(check, host, remembers_peers(host));
+}
+
+static void
+check_progress(struct init_check *check, const struct host *host)
+{
+	struct init_host *own = &check->hosts[host->index];
+	bool is_waiting = host_is_initialized(host) && !host_is_synced(host);
+	bool had_time = has_lasted(check, own->start_us, INIT_CHECK_SYNC_US) &&
+			has_lasted(check, check->healthy_us, INIT_CHECK_SYNC_US);
+
+	track(check, &own->alone_us, is_waiting && is_alone(host));
+	if (has_lasted(check, own->alone_us, INIT_CHECK_ALONE_US))
+		fail(check, host,
+			"is initialized and alone, but does not become synced");
+	if (is_waiting && had_time)
+		fail(check, host, "is initialized, but does not become synced");
+	if (own->is_new && had_time && !host_has_joined(host) &&
+		has_cluster(check, host, true))
+		fail(check, host, "does not sync from a healthy cluster");
+}
+
+bool
+init_check_look(struct init_check *check)
+{
+	const struct world *world = check->world;
+
+	track(check, &check->healthy_us, is_network_healthy(world));
+	for (size_t i = 0; i < world->count; i++) {
+		if (check->hosts[i].life != host_life(world->hosts[i]))
+			begin_life(check, world->hosts[i]);
+		check_levels(check, world->hosts[i]);
+	}
+	for (size_t i = 0; i < world->count; i++)
+		if (world->hosts[i]->node != NULL)
+			check_progress(check, world->hosts[i]);
+	return check->fault[0] == '\0';
+}
+
+void
+init_check_init(struct init_check *check, struct world *world)
+{
+	*check = (struct init_check){
+		.observer = {.seen = on_seen, .noticed = on_notice},
+		.world = world,
+		.hosts = mem_new_array(world->count, sizeof(*check->hosts)),
+		.healthy_us = DEADLINE_NONE,
+	};
+	world_observe(world, &check->observer);
+	(void)init_check_look(check);
+}
+
+void
+init_check_fini(struct init_check *check)
+{
+	world_unobserve(check->world, &check->observer);
+	free(check->hosts);
+}

@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include "base/now.h"
+#include "sim/checks/history.h"
+#include "sim/world/world.h"
+
+/*
+ * Checks when nodes become initialized and synced.
+ *
+ * - A node is never synced without being initialized.
+ * - It never bootstraps by itself while it remembers a peer that has not expired.
+ * - If it has seeds, it does not bootstrap while a healthy cluster has it as a seed.
+ * - A new state syncs from a peer within INIT_CHECK_SYNC_US if a healthy
+ *   cluster has it as a seed, or it has a member of that cluster as one.
+ * - An initialized node is synced after INIT_CHECK_SYNC_US on a healthy network, and
+ *   after INIT_CHECK_ALONE_US alone: without a link to a running host, and without a
+ *   live member that has answered since its start.
+ *
+ * The network is healthy while no host is stalled, cut off, degraded or throttled and
+ * no path is cut or clogged; the usual loss of the paths does not count. A cluster is
+ * healthy for a node if the network has been healthy since the start of that node, and
+ * another host has been synced and not leaving for all that time.
+ */
+
+#define INIT_CHECK_ALONE_US (10 * SECOND_US)
+#define INIT_CHECK_SYNC_US (30 * SECOND_US)
+
+/* Times are those of the world, and DEADLINE_NONE while the condition does not hold. */
+struct init_host {
+	uint64_t life; /* see host_life() */
+	uint64_t start_us;
+	uint64_t synced_us; /* since when it is synced */
+	uint64_t alone_us;  /* since when it waits alone */
+	bool is_new;        /* it started on an empty state */
+	bool is_in_input;   /* so a bootstrap is not the operator's */
+	bool had_peers;     /* before this input */
+};
+
+struct init_check {
+	struct observer observer;
+	struct world *world;
+	struct init_host *hosts;        /* by index */
+	uint64_t healthy_us;            /* since when the network is healthy */
+	char fault[HISTORY_FAULT_SIZE]; /* the first violation, "" for none */
+};
+
+/* Observes a world that gets no more hosts. */
+void init_check_init(struct init_check *check, struct world *world);
+void init_check_fini(struct init_check *check);
+
+/* Returns false if a rule is violated. Call it from time to time, and before any time
+ * passes after a host has started or stopped or the network has changed. */
+bool init_check_look(struct init_check *check);

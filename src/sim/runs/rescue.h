@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include "sim/world/world.h"
+
+enum rescue {
+	RESCUE_NONE,
+	RESCUE_JOIN,
+	RESCUE_BOOTSTRAP,
+};
+
+/*
+ * Gives the one command without which a world cannot heal, if there is one, and returns
+ * it. All hosts must run.
+ *
+ * - `rumor join`, if the hosts form groups and no host knows the current address of one
+ *   in another group: as a seed, as a live or dead member, or as a remembered peer that
+ *   has not expired. Members that have left do not count, since nobody looks for them.
+ * - Otherwise `rumor bootstrap`, if no state is initialized and some node knows that
+ *   there was a cluster, which keeps all of them from bootstrapping; or if the only
+ * host waits for its seed at an address that it has left itself.
+ */
+enum rescue rescue_world(struct world *world);

@@ -1,0 +1,156 @@
+/* SPDX-License-Identifier: MIT */
+#include <math.h>
+#include <stdio.h>
+
+#include "base/now.h"
+#include "base/prng.h"
+#include "sim/checks/sample.h"
+#include "sim/runs/scenario.h"
+#include "sim/runs/spread.h"
+#include "sim/setup/options.h"
+#include "sim/world/world.h"
+
+/* After this time a host without a write has missed it. */
+#define DRAIN_US (30 * SECOND_US)
+
+static double
+time_of(const struct spread *spread, double share, double rank)
+{
+	struct sample sample = {0};
+	double time_ms;
+
+	spread_times(spread, share, &sample);
+	time_ms = sample_quantile(&sample, rank);
+	sample_fini(&sample);
+	return time_ms;
+}
+
+/* The times until 2 %, 4 % and so on of the nodes have a write. */
+static void
+collect_curve(struct trial *trial, const struct spread *spread)
+{
+	for (int i = 1; i <= CURVE_POINT_COUNT; i++) {
+		double time_ms = time_of(spread, (double)i / CURVE_POINT_COUNT, 0.5);
+
+		trial_add(trial, "curve_ms", SUMMARY_CURVE, 1,
+			isnan(time_ms) ? HUGE_VAL : time_ms);
+	}
+}
+
+/* What crosses borders for each write. */
+static void
+collect_borders(struct trial *trial, const struct spread *spread)
+{
+	double updates = (double)trial->options->updates;
+
+	trial_add(trial, "border_copies", SUMMARY_MEDIAN, 1,
+		(double)spread->border_copies / updates);
+	trial_add(trial, "border_names", SUMMARY_MEDIAN, 1,
+		(double)spread->border_names / updates);
+	trial_add(trial, "border_bytes", SUMMARY_MEDIAN, 0,
+		(double)spread->border_bytes / updates);
+}
+
+/* `rest` is what a node sent per second beside broadcasting. */
+static void
+collect(struct trial *trial, const struct spread *spread, double rest)
+{
+	double updates = (double)trial->options->updates;
+	double each = updates * (double)trial->options->nodes;
+	struct sample pairs = {0};
+
+	spread_pairs(spread, &pairs);
+	trial_add(trial, "t50_ms", SUMMARY_MEDIAN, 1, time_of(spread, 0.5, 0.5));
+	trial_add(trial, "t99_ms", SUMMARY_MEDIAN, 1, time_of(spread, 0.99, 0.5));
+	trial_add(trial, "t100_ms", SUMMARY_MEDIAN, 1, time_of(spread, 1, 0.5));
+	trial_add(trial, "t100_worst_ms", SUMMARY_MAX, 1, time_of(spread, 1, 1));
+	trial_add(trial, "copies", SUMMARY_MEDIAN, 3, (double)spread->copies / each);
+	trial_add(trial, "digests", SUMMARY_MEDIAN, 2, (double)spread->digests / each);
+	trial_add(trial, "bytes_per_node", SUMMARY_MEDIAN, 0,
+		(double)spread->bytes / each);
+	trial_add(trial, "duplicates", SUMMARY_MEDIAN, 3,
+		(double)spread->duplicates / each);
+	trial_add(trial, "missed", SUMMARY_SUM, 0, (double)spread_missed(spread));
+	trial_add(trial, "rest_bytes_per_node_s", SUMMARY_MEDIAN, 0, rest);
+	trial_add(trial, "messages", SUMMARY_MEDIAN, 1,
+		(double)spread->datagrams / updates);
+	trial_add(
+		trial, "pair_p50_ms", SUMMARY_MEDIAN, 1, sample_quantile(&pairs, 0.5));
+	trial_add(trial, "pair_max_ms", SUMMARY_MAX, 1, sample_quantile(&pairs, 1));
+	collect_curve(trial, spread);
+	if (options_have_borders(trial->options))
+		collect_borders(trial, spread);
+	sample_fini(&pairs);
+}
+
+static void
+write_all(struct world *world, struct spread *spread, const struct options *options,
+	struct prng *prng, uint64_t count)
+{
+	for (uint64_t i = 0; i < count; i++) {
+		spread_write(spread, (size_t)prng_below(prng, options->nodes),
+			(size_t)options->value_size);
+		world_run(world, options->interval_us / 2 +
+					 prng_below(prng, options->interval_us + 1));
+	}
+	world_run_until(world, spread_is_complete, spread, DRAIN_US);
+}
+
+static void
+run(struct trial *trial)
+{
+	const struct options *options = trial->options;
+	struct world *world = trial->world;
+	struct spread spread;
+	struct prng prng;
+	uint64_t begin_us;
+	double bytes;
+	double span_s;
+
+	prng_init(&prng, ~trial->seed);
+	spread_init(&spread, world, 0);
+	write_all(world, &spread, options, &prng, options->warmup);
+	spread_fini(&spread);
+	spread_init(&spread, world, 0);
+	bytes = world->network.bytes_sent;
+	begin_us = world->network.now_us;
+	write_all(world, &spread, options, &prng, options->updates);
+	bytes = world->network.bytes_sent - bytes - (double)spread.bytes;
+	span_s = (double)(world->network.now_us - begin_us) / 1e6;
+	collect(trial, &spread, bytes / (double)options->nodes / span_s);
+	if (options->ways)
+		spread_print_way(&spread, trial->seed);
+	spread_fini(&spread);
+}
+
+static void
+conclude(struct trial *row)
+{
+	if (isnan(trial_summary(row, "t100_ms"))) {
+		printf("%s: no write came to all %llu nodes\n", row->strategy,
+			(unsigned long long)row->options->nodes);
+		return;
+	}
+	printf("%s: all %llu have a write after %.0f ms, %.0f ms at worst; a node "
+	       "sends %.0f bytes a second, and %.0f for each write\n",
+		row->strategy, (unsigned long long)row->options->nodes,
+		ceil(trial_summary(row, "t100_ms")),
+		ceil(trial_summary(row, "t100_worst_ms")),
+		trial_summary(row, "rest_bytes_per_node_s"),
+		trial_summary(row, "bytes_per_node"));
+	if (options_have_borders(row->options))
+		printf("%s: of each write %.1f copies cross borders, and %.1f "
+		       "packets with names; that is %.0f bytes\n",
+			row->strategy, trial_summary(row, "border_copies"),
+			trial_summary(row, "border_names"),
+			trial_summary(row, "border_bytes"));
+}
+
+const struct scenario broadcast_scenario = {
+	.name = "broadcast",
+	.help = "how fast a write reaches all, and at what cost",
+	.note = "copies, digests, bytes and duplicates are per node and write, "
+		"messages per write",
+	.run = run,
+	.conclude = conclude,
+};

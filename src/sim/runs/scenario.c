@@ -1,0 +1,264 @@
+/* SPDX-License-Identifier: MIT */
+#include "sim/runs/scenario.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include "base/hash.h"
+#include "base/mem.h"
+#include "sim/runs/compat_plot.h"
+#include "sim/setup/cluster.h"
+
+/* --- columns --- */
+
+static struct column *
+find_column(struct trial *trial, const char *name)
+{
+	for (size_t i = 0; i < trial->column_count; i++)
+		if (strcmp(trial->columns[i].name, name) == 0)
+			return &trial->columns[i];
+	return NULL;
+}
+
+void
+trial_add(struct trial *trial, const char *name, enum summary summary, int digits,
+	double value)
+{
+	struct column *column = find_column(trial, name);
+
+	if (column == NULL) {
+		assert(trial->column_count < COLUMN_COUNT_MAX);
+		column = &trial->columns[trial->column_count++];
+		*column = (struct column){name, summary, digits, {0}};
+	}
+	if (!isnan(value))
+		sample_add(&column->sample, value);
+}
+
+static double
+summarize(struct column *column)
+{
+	double sum = 0;
+
+	switch (column->summary) {
+	case SUMMARY_P99:
+		return sample_quantile(&column->sample, 0.99);
+	case SUMMARY_MAX:
+		return sample_quantile(&column->sample, 1);
+	case SUMMARY_SUM:
+		for (size_t i = 0; i < column->sample.count; i++)
+			sum += column->sample.values[i];
+		return sum;
+	case SUMMARY_MEDIAN:
+	case SUMMARY_CURVE:
+		break;
+	}
+	return sample_quantile(&column->sample, 0.5);
+}
+
+double
+trial_summary(struct trial *trial, const char *name)
+{
+	return summarize(find_column(trial, name));
+}
+
+void
+trial_curve(struct trial *trial, const char *name, double points[CURVE_POINT_COUNT])
+{
+	struct sample *sample = &find_column(trial, name)->sample;
+
+	for (int i = 0; i < CURVE_POINT_COUNT; i++)
+		points[i] = sample_quantile(sample, (i + 0.5) / CURVE_POINT_COUNT);
+}
+
+/* --- the report --- */
+
+#define CELL_SIZE 32
+
+static const char *
+write_cell(char text[CELL_SIZE], double value, int digits, const char *none)
+{
+	if (isfinite(value))
+		snprintf(text, CELL_SIZE, "%.*f", digits, value);
+	else
+		snprintf(text, CELL_SIZE, "%s", none);
+	return text;
+}
+
+static void
+print_curve(struct trial *row, const struct column *column)
+{
+	double points[CURVE_POINT_COUNT];
+	char text[CELL_SIZE];
+
+	trial_curve(row, column->name, points);
+	for (int i = 0; i < CURVE_POINT_COUNT; i++)
+		printf("%c%s", i == 0 ? '[' : ',',
+			write_cell(text, points[i], column->digits, "null"));
+	printf("]");
+}
+
+static void
+print_json(struct trial *row)
+{
+	printf("{\"strategy\":\"%s\"", row->strategy);
+	for (size_t i = 0; i < row->column_count; i++) {
+		struct column *column = &row->columns[i];
+		char text[CELL_SIZE];
+
+		printf(",\"%s\":", column->name);
+		if (column->summary == SUMMARY_CURVE)
+			print_curve(row, column);
+		else
+			printf("%s", write_cell(text, summarize(column), column->digits,
+					     "null"));
+	}
+	printf(",\"trace_hash\":\"%016" PRIx64 "\"}\n", row->trace);
+	fflush(stdout);
+}
+
+/* Prints a cell, or the name of its column when `row` is NULL, as wide as the widest
+ * cell of the column. */
+static void
+print_cell(struct trial *rows, size_t row_count, size_t index, struct trial *row)
+{
+	const char *name = rows->columns[index].name;
+	int digits = rows->columns[index].digits;
+	size_t width = strlen(name);
+	char text[CELL_SIZE];
+
+	for (size_t i = 0; i < row_count; i++) {
+		size_t len = strlen(write_cell(
+			text, summarize(&rows[i].columns[index]), digits, "-"));
+
+		if (len > width)
+			width = len;
+	}
+	if (row != NULL)
+		name = write_cell(text, summarize(&row->columns[index]), digits, "-");
+	printf("  %*s", (int)width, name);
+}
+
+static void
+print_table(struct trial *rows, size_t row_count)
+{
+	size_t width = strlen("strategy");
+
+	for (size_t i = 0; i < row_count; i++)
+		if (strlen(rows[i].strategy) > width)
+			width = strlen(rows[i].strategy);
+	/* The first line has the names. */
+	for (size_t i = 0; i <= row_count; i++) {
+		struct trial *row = i == 0 ? NULL : &rows[i - 1];
+
+		printf("%-*s", (int)width, row == NULL ? "strategy" : row->strategy);
+		for (size_t j = 0; j < rows->column_count; j++)
+			if (rows->columns[j].summary != SUMMARY_CURVE)
+				print_cell(rows, row_count, j, row);
+		if (row == NULL)
+			printf("  %16s\n", "trace_hash");
+		else
+			printf("  %016" PRIx64 "\n", row->trace);
+	}
+}
+
+static void
+print_cost(double simulated_s)
+{
+	struct rusage usage;
+	double processor_s;
+
+	getrusage(RUSAGE_SELF, &usage);
+	processor_s =
+		(double)usage.ru_utime.tv_sec + (double)usage.ru_utime.tv_usec / 1e6;
+	printf("simulated %.0f s in %.1f s of processor time (%.1f times as fast), "
+	       "with %ld MiB of memory\n",
+		simulated_s, processor_s, simulated_s / processor_s,
+		usage.ru_maxrss / 1024);
+}
+
+/* --- the runs --- */
+
+void
+progress_show(double share)
+{
+	if (!isatty(STDERR_FILENO))
+		return;
+	if (share < 1)
+		fprintf(stderr, "\r%3.0f %%", share * 100);
+	else
+		fputs("\r\033[K", stderr);
+}
+
+void
+trial_run(struct trial *trial, const struct scenario *scenario)
+{
+	const struct options *options = trial->options;
+
+	trial->world = (scenario->begins_empty ? cluster_empty : cluster_new)(
+		options, trial->strategy, trial->seed);
+	trial_add(trial, "nodes", SUMMARY_MEDIAN, 0, (double)options->nodes);
+	trial_add(trial, "loss", SUMMARY_MEDIAN, 1, options->path.loss * 100);
+	trial_add(trial, "seeds", SUMMARY_MEDIAN, 0, (double)options->seeds);
+	scenario->run(trial);
+	trial->trace = hash_pair(trial->trace, trial->world->network.trace, 0);
+	trial->simulated_s += (double)trial->world->network.now_us / 1e6;
+	world_free(trial->world);
+}
+
+void
+trial_fini(struct trial *trial)
+{
+	for (size_t i = 0; i < trial->column_count; i++)
+		sample_fini(&trial->columns[i].sample);
+}
+
+int
+scenario_run(const struct scenario *scenario, const struct options *options)
+{
+	size_t count = options->strategy_count * options->difference_count;
+	struct trial *rows = mem_new_array(count, sizeof(*rows));
+	double simulated_s = 0;
+	int status = 0;
+
+	if (!options->json) {
+		printf("rumor-sim %s", scenario->name);
+		options_print(options, true, options->seeds, options->seed);
+		printf("%s\n", scenario->note);
+	}
+	for (size_t i = 0; i < count; i++) {
+		rows[i].options = options;
+		rows[i].strategy = options->strategies[i / options->difference_count];
+		rows[i].difference =
+			options->differences[i % options->difference_count];
+		for (uint64_t j = 0; j < options->seeds; j++) {
+			progress_show((double)(i * options->seeds + j) /
+				      (double)(count * options->seeds));
+			rows[i].seed = options->seed + j;
+			trial_run(&rows[i], scenario);
+		}
+		simulated_s += rows[i].simulated_s;
+		if (options->json)
+			print_json(&rows[i]);
+	}
+	progress_show(1);
+	if (!options->json) {
+		print_table(rows, count);
+		print_cost(simulated_s);
+	}
+	if (options->svg != NULL && !compat_plot(rows, count))
+		status = 1;
+	for (size_t i = 0; i < count; i++) {
+		if (scenario->conclude != NULL && !options->json)
+			scenario->conclude(&rows[i]);
+		trial_fini(&rows[i]);
+	}
+	free(rows);
+	return status;
+}

@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include "sim/checks/history.h"
+#include "sim/setup/options.h"
+
+struct sweep_result {
+	uint64_t trace;
+	char fault[HISTORY_FAULT_SIZE]; /* "" when all was well */
+};
+
+/*
+ * One run, decided by its seed alone: a cluster under random faults (sim/runs/chaos.h)
+ * and operator actions (sim/runs/admin.h) with random writes, which is then healed and
+ * left alone. The invariants of all nodes are checked, what they show
+ * (sim/checks/history.h, sim/checks/ledger.h), and when they become synced
+ * (sim/checks/init_check.h). In the end all nodes must agree, know exactly who runs,
+ * and send little. If all nodes could be reached all the time, none may have been
+ * declared dead.
+ */
+void sweep_run(
+	const struct options *options, uint64_t seed, struct sweep_result *ret_result);
+
+/* Does a run for each seed and prints those that fail. Returns the exit status. */
+int sweep_all(const struct options *options);

@@ -1,0 +1,461 @@
+/* SPDX-License-Identifier: MIT */
+#include "sim/setup/cluster.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/address.h"
+#include "base/bytes.h"
+#include "base/err.h"
+#include "base/hash.h"
+#include "base/mem.h"
+#include "base/now.h"
+#include "base/size.h"
+#include "gossip/broadcast/merge.h"
+#include "gossip/membership/borders.h"
+#include "gossip/node.h"
+#include "gossip/node_parts.h"
+#include "gossip/request.h"
+#include "gossip/settings.h"
+#include "gossip/state/store.h"
+#include "gossip/types.h"
+#include "sim/world/recording.h"
+#include "sim/world/traffic.h"
+#include "wire/record.h"
+
+/* Time over which the hosts start. */
+#define START_US SECOND_US
+
+/* After this all nodes have measured round trips. */
+#define SETTLE_US (3 * SECOND_US)
+
+/* The members of a zone that can be ends of links to another zone: one more than there
+ * are links, in case that one is suspected. */
+#define LINK_END_COUNT (BORDER_LINK_COUNT + 1)
+
+#define WAIT_MAX_US (600 * SECOND_US)
+
+/* --- who knows whom --- */
+
+static const struct record *
+own_record(const struct node *node)
+{
+	return store_find(&node->store, SPACE_MEMBERS,
+		bytes_of(node->members.self->id, NODE_ID_SIZE));
+}
+
+size_t
+member_record_len(const struct world *world, size_t host)
+{
+	const struct node *node = world->hosts[host]->node;
+	struct record_view view = record_view(&node->store, own_record(node));
+
+	return record_len(&view);
+}
+
+/* So long no node may change its zone until all are taken to have found theirs, and so
+ * long that may take. */
+#define ZONES_STAY_US (10 * SECOND_US)
+#define ZONES_MAX_US (60 * SECOND_US)
+
+/* The member record of a host and its source. Gathered once for all, since looking them
+ * up for each pair of hosts takes longer than all the rest. */
+struct card {
+	struct host *host;
+	uint64_t zone_id;
+	uint64_t place; /* on a ring of the overlay, or at a border */
+	struct record_view view;
+	uint64_t hash;
+	struct source source;
+};
+
+static void
+introduce(struct host *to, const struct card *card)
+{
+	(void)merge_record(
+		&to->node->merge, &card->view, card->hash, &card->source, host_now(to));
+}
+
+static int
+compare_places(const void *a, const void *b)
+{
+	const struct card *first = a;
+	const struct card *second = b;
+
+	return first->place < second->place ? -1 : first->place > second->place;
+}
+
+static void
+join_ring(struct card *cards, size_t count, size_t ring)
+{
+	for (size_t i = 0; i < count; i++)
+		cards[i].place = cards[i].host->node->members.self->ring_hash[ring];
+	qsort(cards, count, sizeof(*cards), compare_places);
+	for (size_t i = 0; i < count; i++) {
+		const struct card *next = &cards[(i + 1) % count];
+
+		if (next != &cards[i]) {
+			introduce(cards[i].host, next);
+			introduce(next->host, &cards[i]);
+		}
+	}
+}
+
+/* The cards of one zone. */
+struct zone {
+	struct card *cards;
+	size_t count;
+};
+
+/* Brings the members of a zone that links to the other zone may end at to the front. */
+static size_t
+choose_ends(const struct zone *zone, const struct zone *other)
+{
+	for (size_t i = 0; i < zone->count; i++)
+		zone->cards[i].place =
+			~border_rank(zone->cards[i].host->node->members.self,
+				other->cards[0].zone_id);
+	qsort(zone->cards, zone->count, sizeof(*zone->cards), compare_places);
+	return zone->count < LINK_END_COUNT ? zone->count : LINK_END_COUNT;
+}
+
+/* Introduces those who may be ends of the links between two zones, in both of them. */
+static void
+join_zones(const struct zone *zone, const struct zone *other)
+{
+	struct card *ends[2 * LINK_END_COUNT];
+	size_t near_count = choose_ends(zone, other);
+	size_t count = near_count + choose_ends(other, zone);
+
+	for (size_t i = 0; i < count; i++)
+		ends[i] = i < near_count ? &zone->cards[i]
+					 : &other->cards[i - near_count];
+	for (size_t i = 0; i < count; i++)
+		for (size_t j = 0; j < count; j++)
+			if (j != i)
+				introduce(ends[i]->host, ends[j]);
+}
+
+static int
+compare_zones(const void *a, const void *b)
+{
+	const struct card *first = a;
+	const struct card *second = b;
+
+	return first->zone_id < second->zone_id ? -1 : first->zone_id > second->zone_id;
+}
+
+/* Introduces only those who are neighbours in the overlay. */
+static void
+join_neighbours(struct card *cards, size_t count, size_t ring_count)
+{
+	struct zone *zones = mem_new_array(count, sizeof(*zones));
+	size_t zone_count = 0;
+
+	qsort(cards, count, sizeof(*cards), compare_zones);
+	for (size_t i = 0; i < count; i++) {
+		if (i == 0 || cards[i].zone_id != cards[i - 1].zone_id)
+			zones[zone_count++].cards = &cards[i];
+		zones[zone_count - 1].count++;
+	}
+	for (size_t i = 0; i < zone_count; i++)
+		for (size_t ring = 0; ring < ring_count; ring++)
+			join_ring(zones[i].cards, zones[i].count, ring);
+	for (size_t i = 0; i < zone_count; i++)
+		for (size_t j = 0; j < i; j++)
+			join_zones(&zones[i], &zones[j]);
+	free(zones);
+}
+
+static void
+join_all(struct card *cards, size_t count)
+{
+	for (size_t i = 0; i < count; i++)
+		for (size_t j = 0; j < count; j++)
+			if (j != i)
+				introduce(cards[i].host, &cards[j]);
+}
+
+void
+cluster_introduce(struct world *world, enum views views)
+{
+	struct card *cards = mem_new_array(world->count, sizeof(*cards));
+
+	for (size_t i = 0; i < world->count; i++) {
+		const struct node *node = world->hosts[i]->node;
+		const struct record *record = own_record(node);
+
+		cards[i] = (struct card){
+			.host = world->hosts[i],
+			.zone_id = node->members.self->zone_id,
+			.view = record_view(&node->store, record),
+			.hash = record->hash,
+			.source = {.member = node->members.self->short_id,
+				.address = node->settings.address,
+				.streamed = true},
+		};
+	}
+	if (views == VIEWS_FEW)
+		join_neighbours(cards, world->count, world->settings.neighbour_rings);
+	else
+		join_all(cards, world->count);
+	free(cards);
+	for (size_t i = 0; i < world->count; i++)
+		traffic_settle(world->hosts[i]);
+}
+
+/* --- clusters --- */
+
+struct world *
+cluster_empty(const struct options *options, const char *strategy, uint64_t seed)
+{
+	struct world *world = world_new(&options->path, seed);
+
+	world->settings = options->settings;
+	(void)!strategy_set(&world->settings, strategy);
+	world->paths.region_rtt_us = options->region_rtt_us;
+	world->paths.region_count = options->region_count;
+	return world;
+}
+
+void
+cluster_add(struct world *world, const struct options *options)
+{
+	struct settings usual = world->settings;
+	bool slow = world->count < options->slow;
+	struct host *host;
+	char zone[32];
+
+	if (slow)
+		world->settings.byte_budget =
+			size_clamp(options->slow_bytes_per_s / 10 * 9);
+	if (options->zones != 0) {
+		snprintf(
+			zone, sizeof(zone), "z%" PRIu64, world->count % options->zones);
+		world->settings.zone = zone;
+	}
+	host = world_add(world);
+	world->settings = usual;
+	if (options->region_count != 0)
+		host->region = host->index % options->region_count;
+	host->bytes_per_s = slow ? options->slow_bytes_per_s : options->bytes_per_s;
+}
+
+static uint64_t
+hash_zones(const struct world *world)
+{
+	uint64_t hash = 0;
+
+	for (size_t i = 0; i < world->count; i++)
+		hash = hash_pair(hash, world->hosts[i]->node->members.self->zone_id, 0);
+	return hash;
+}
+
+/* Runs until all nodes have found their zones by measurement. */
+static void
+settle_zones(struct world *world)
+{
+	uint64_t begin_us = world->network.now_us;
+	uint64_t changed_us = begin_us;
+	uint64_t before = hash_zones(world);
+
+	while (world->network.now_us < changed_us + ZONES_STAY_US &&
+		world->network.now_us < begin_us + ZONES_MAX_US) {
+		uint64_t hash;
+
+		world_run(world, SECOND_US);
+		hash = hash_zones(world);
+		if (hash != before)
+			changed_us = world->network.now_us;
+		before = hash;
+	}
+}
+
+struct world *
+cluster_new(const struct options *options, const char *strategy, uint64_t seed)
+{
+	struct world *world = cluster_empty(options, strategy, seed);
+
+	/* The hosts are introduced, so none has to fetch tombstones. */
+	world->settings.init = INIT_JOINED;
+	if (options->views == VIEWS_FEW) {
+		struct settings *settings = &world->settings;
+
+		/* Reconciliation would spread all members, and a node that knows few
+		 * members would send to each of them directly. */
+		settings->repair_interval_us = UINT64_C(1) << 50;
+		settings->direct_count_max = 1;
+	}
+	/* Nodes that start at the same instant would act in step. */
+	for (uint64_t i = 0; i < options->nodes; i++) {
+		world_run_to(world, i * START_US / options->nodes);
+		cluster_add(world, options);
+	}
+	cluster_introduce(world, options->views);
+	world_run(world, SETTLE_US);
+	if (options->views != VIEWS_FEW && options->zones == 0)
+		settle_zones(world);
+	return world;
+}
+
+void
+cluster_write(struct world *world, size_t host, const char *key, size_t value_size)
+{
+	uint8_t *value = mem_new(value_size + 1);
+	enum err err = host_ask(
+		world->hosts[host], (struct input){.kind = INPUT_SET,
+					    .key = bytes_of_string(key),
+					    .bytes = bytes_of(value, value_size)});
+
+	assert(err == ERR_OK);
+	(void)err;
+	free(value);
+}
+
+double
+cluster_wait(struct world *world, world_condition condition, uint64_t begin_us)
+{
+	if (!world_run_until(world, condition, NULL, WAIT_MAX_US))
+		return (double)NAN;
+	return (double)(world->network.now_us - begin_us) / 1e6;
+}
+
+/* --- single hosts --- */
+
+uint64_t
+host_life(const struct host *host)
+{
+	return host->node == NULL ? 0 : host->epoch + 1;
+}
+
+bool
+host_is_synced(const struct host *host)
+{
+	return host->node != NULL && host->node->exchanges.synced;
+}
+
+bool
+host_is_initialized(const struct host *host)
+{
+	return host->node != NULL && node_init_state(host->node) != INIT_NONE;
+}
+
+bool
+host_has_joined(const struct host *host)
+{
+	return host->node != NULL && node_init_state(host->node) >= INIT_JOINED;
+}
+
+bool
+host_has_seed(const struct host *host, const struct host *seed)
+{
+	struct address address = host_seed_address(seed);
+
+	return seed->index < host->settings.seed_count &&
+	       address_equal(&address, &seed->address);
+}
+
+/* --- conditions --- */
+
+bool
+world_agrees(const struct world *world, const void *context)
+{
+	const struct node *first = NULL;
+
+	(void)context;
+	for (size_t i = 0; i < world->count; i++) {
+		const struct node *node = world->hosts[i]->node;
+
+		if (node == NULL)
+			continue;
+		if (first != NULL &&
+			node->store.fingerprint != first->store.fingerprint)
+			return false;
+		first = node;
+	}
+	return true;
+}
+
+bool
+world_is_synced(const struct world *world, const void *context)
+{
+	struct status status = {.synced = true};
+
+	(void)context;
+	for (size_t i = 0; i < world->count && status.synced; i++)
+		if (world->hosts[i]->node != NULL)
+			node_status(world->hosts[i]->node, &status);
+	return status.synced;
+}
+
+size_t
+running_count(const struct world *world)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < world->count; i++)
+		count += world->hosts[i]->node != NULL;
+	return count;
+}
+
+/* Whether the member runs on its host now. A former node of that host has another id.
+ */
+static bool
+is_running(const struct world *world, const struct member_view *view)
+{
+	const struct node *node = world->hosts[world_index(view->name)]->node;
+
+	return node != NULL &&
+	       memcmp(view->id, node->members.self->id, NODE_ID_SIZE) == 0;
+}
+
+static bool
+knows_only_running(const struct world *world, const struct node *node)
+{
+	struct member_view view;
+	size_t cursor = 0;
+
+	while (node_next_member(node, &cursor, &view))
+		if (view.state == MEMBER_ALIVE && !is_running(world, &view))
+			return false;
+	return true;
+}
+
+const char *
+world_doubt(const struct world *world, char text[DOUBT_SIZE])
+{
+	size_t running = running_count(world);
+	struct status status;
+
+	text[0] = '\0';
+	/* Comparing numbers is cheap, so all nodes go through that first. */
+	for (size_t i = 0; i < world->count && text[0] == '\0'; i++) {
+		if (world->hosts[i]->node == NULL)
+			continue;
+		node_status(world->hosts[i]->node, &status);
+		if (status.members[MEMBER_ALIVE] != running ||
+			status.members[MEMBER_SUSPECT] != 0)
+			snprintf(text, DOUBT_SIZE,
+				"%zu run, and n%zu sees %zu alive and suspects %zu",
+				running, i, status.members[MEMBER_ALIVE],
+				status.members[MEMBER_SUSPECT]);
+	}
+	for (size_t i = 0; i < world->count && text[0] == '\0'; i++)
+		if (world->hosts[i]->node != NULL &&
+			!knows_only_running(world, world->hosts[i]->node))
+			snprintf(text, DOUBT_SIZE,
+				"n%zu sees somebody alive who does not run", i);
+	return text;
+}
+
+bool
+world_knows_all(const struct world *world, const void *context)
+{
+	char text[DOUBT_SIZE];
+
+	(void)context;
+	return world_doubt(world, text)[0] == '\0';
+}
