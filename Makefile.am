@@ -1,9 +1,11 @@
 # SPDX-License-Identifier: MIT
-# One make for the whole tree. Each folder lists its files in its Makefile.inc.
+# One make for the whole tree. Each directory lists its files in its Makefile.inc.
 
 ACLOCAL_AMFLAGS = -I m4 --install
 
-AM_CPPFLAGS = -include $(top_builddir)/config.h -I$(top_srcdir)/src $(OUR_CPPFLAGS)
+AM_CPPFLAGS = -include $(top_builddir)/config.h -I$(top_srcdir)/src $(OUR_CPPFLAGS) \
+	$(LIBEVENT_CFLAGS) $(EVHTTP_CFLAGS) $(JANSSON_CFLAGS) $(LMDB_CFLAGS) $(SODIUM_CFLAGS) \
+	$(XXHASH_CFLAGS)
 AM_CFLAGS = $(OUR_CFLAGS)
 AM_LDFLAGS = $(OUR_LDFLAGS)
 

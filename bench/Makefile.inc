@@ -13,6 +13,7 @@ EXTRA_DIST += $(BENCHMARKS) bench/README.md
 EXTRA_PROGRAMS += bench/rate
 CLEANFILES += bench/rate
 bench_rate_SOURCES = bench/rate.c $(MEASURE)
+bench_rate_LDADD =
 bench_rate_CPPFLAGS = $(AM_CPPFLAGS) -I$(top_srcdir)/tests/system
 
 # One at a time, and with their diagnostics, which hold the figures.

@@ -20,17 +20,13 @@ EXAMPLE_LIBS = librumor.la $(JANSSON_LIBS)
 
 examples_c_counter_SOURCES = examples/c/counter.c
 examples_c_counter_CPPFLAGS = $(EXAMPLE_CPPFLAGS)
-examples_c_counter_CFLAGS = $(AM_CFLAGS) $(JANSSON_CFLAGS)
 examples_c_counter_LDADD = $(EXAMPLE_LIBS)
 examples_c_follow_SOURCES = examples/c/follow.c
 examples_c_follow_CPPFLAGS = $(EXAMPLE_CPPFLAGS)
-examples_c_follow_CFLAGS = $(AM_CFLAGS) $(JANSSON_CFLAGS)
 examples_c_follow_LDADD = $(EXAMPLE_LIBS)
 examples_c_follow_libevent_SOURCES = examples/c/follow-libevent.c
 examples_c_follow_libevent_CPPFLAGS = $(EXAMPLE_CPPFLAGS)
-examples_c_follow_libevent_CFLAGS = $(AM_CFLAGS) $(JANSSON_CFLAGS) $(LIBEVENT_CFLAGS)
 examples_c_follow_libevent_LDADD = $(EXAMPLE_LIBS) $(LIBEVENT_LIBS)
 examples_c_setting_SOURCES = examples/c/setting.c
 examples_c_setting_CPPFLAGS = $(EXAMPLE_CPPFLAGS)
-examples_c_setting_CFLAGS = $(AM_CFLAGS) $(JANSSON_CFLAGS)
 examples_c_setting_LDADD = $(EXAMPLE_LIBS)

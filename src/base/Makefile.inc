@@ -28,4 +28,3 @@ libbase_la_SOURCES = \
 	src/base/timestamp.c src/base/timestamp.h \
 	src/base/tree.c src/base/tree.h \
 	src/base/units.c src/base/units.h
-libbase_la_CFLAGS = $(AM_CFLAGS) $(XXHASH_CFLAGS)

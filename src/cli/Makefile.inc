@@ -72,7 +72,6 @@ libcli_la_SOURCES = \
 	src/cli/run/loop.c src/cli/run/loop.h \
 	src/cli/run/subscription.c src/cli/run/subscription.h
 libcli_la_LIBADD = libos.la
-libcli_la_CFLAGS = $(AM_CFLAGS) $(JANSSON_CFLAGS)
 
 bin_PROGRAMS += rumor
 rumor_SOURCES = src/cli/main.c

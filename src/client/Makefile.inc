@@ -19,11 +19,9 @@ libclientcore_la_SOURCES = \
 	src/client/watch.h
 libclientcore_la_CPPFLAGS = $(AM_CPPFLAGS) \
 	-DSOCKET_PATH_DEFAULT='"$(runstatedir)/rumord/control.sock"'
-libclientcore_la_CFLAGS = $(AM_CFLAGS) $(JANSSON_CFLAGS)
 
 noinst_LTLIBRARIES += libclient.la
 libclient_la_SOURCES = src/client/current.c
-libclient_la_CFLAGS = $(AM_CFLAGS) $(JANSSON_CFLAGS)
 libclient_la_LIBADD = libclientcore.la
 
 # Both libraries export the same names. With -Bsymbolic-functions each calls its own
@@ -42,7 +40,6 @@ COMPAT_REVISION = 1
 COMPAT_LIBRARY = librumor.so.0.0.$(COMPAT_REVISION)
 noinst_LTLIBRARIES += compat/librumor.la
 compat_librumor_la_SOURCES = src/client/compat.c
-compat_librumor_la_CFLAGS = $(AM_CFLAGS) $(JANSSON_CFLAGS)
 compat_librumor_la_LIBADD = libclientcore.la libbase.la $(JANSSON_LIBS)
 compat_librumor_la_LDFLAGS = $(LIBRUMOR_LINK_FLAGS) -rpath '$(libdir)' \
 	-export-symbols $(srcdir)/src/client/compat.sym -version-info 0:$(COMPAT_REVISION):0

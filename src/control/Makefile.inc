@@ -43,4 +43,3 @@ libcontrol_la_SOURCES = \
 	src/control/rpc/line.c src/control/rpc/line.h \
 	src/control/rpc/params.c src/control/rpc/params.h \
 	src/control/rpc/reply.c src/control/rpc/reply.h
-libcontrol_la_CFLAGS = $(AM_CFLAGS) $(LIBEVENT_CFLAGS) $(JANSSON_CFLAGS)

@@ -45,7 +45,6 @@ libdaemon_la_SOURCES = \
 	src/daemon/process/memory.c src/daemon/process/memory.h \
 	src/daemon/process/options.c src/daemon/process/options.h \
 	src/daemon/process/reload.c src/daemon/process/reload.h
-libdaemon_la_CFLAGS = $(AM_CFLAGS) $(LIBEVENT_CFLAGS) $(JANSSON_CFLAGS)
 
 sbin_PROGRAMS += rumord
 rumord_SOURCES = src/daemon/main.c

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: MIT
 libcore_la_LIBADD += $(SODIUM_LIBS) -lm
-libcore_la_CFLAGS = $(AM_CFLAGS) $(SODIUM_CFLAGS)
 libcore_la_SOURCES += \
 	src/gossip/compat.c src/gossip/compat.h \
 	src/gossip/node.c src/gossip/node.h \

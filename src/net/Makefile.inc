@@ -12,4 +12,3 @@ libnet_la_SOURCES = \
 	src/net/tcp.c src/net/tcp.h \
 	src/net/tcp_stream.c src/net/tcp_stream.h \
 	src/net/udp.c src/net/udp.h
-libnet_la_CFLAGS = $(AM_CFLAGS) $(LIBEVENT_CFLAGS)

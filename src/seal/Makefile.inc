@@ -13,4 +13,3 @@ libseal_la_SOURCES = \
 	src/seal/siv.c src/seal/siv.h \
 	src/seal/window.c src/seal/window.h
 libseal_la_LIBADD = $(SODIUM_LIBS)
-libseal_la_CFLAGS = $(AM_CFLAGS) $(SODIUM_CFLAGS)

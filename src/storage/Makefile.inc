@@ -13,4 +13,3 @@ libstorage_la_SOURCES = \
 	src/storage/sorted_rows.c src/storage/sorted_rows.h \
 	src/storage/storage.c src/storage/storage.h
 libstorage_la_LIBADD = libos.la
-libstorage_la_CFLAGS = $(AM_CFLAGS) $(LMDB_CFLAGS)

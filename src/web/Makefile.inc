@@ -35,7 +35,6 @@ libweb_la_SOURCES = \
 nodist_libweb_la_SOURCES = web_files.c
 libweb_la_CPPFLAGS = $(AM_CPPFLAGS) -DSOCKET_PATH='"$(runstatedir)/rumord/ro.sock"'
 libweb_la_LIBADD = libos.la
-libweb_la_CFLAGS = $(AM_CFLAGS) $(LIBEVENT_CFLAGS) $(EVHTTP_CFLAGS) $(JANSSON_CFLAGS)
 
 sbin_PROGRAMS += rumor-web
 rumor_web_SOURCES = src/web/main.c

@@ -62,7 +62,6 @@ tests_fuzz_fuzz_conf_SOURCES = tests/fuzz/fuzz_conf.c $(FUZZ_MAIN)
 tests_fuzz_fuzz_conf_LDFLAGS = $(FUZZ_LINK)
 tests_fuzz_fuzz_conf_LDADD = libconf.la libcore.la
 tests_fuzz_fuzz_control_SOURCES = tests/fuzz/fuzz_control.c $(FUZZ_MAIN)
-tests_fuzz_fuzz_control_CFLAGS = $(AM_CFLAGS) $(LIBEVENT_CFLAGS) $(JANSSON_CFLAGS)
 tests_fuzz_fuzz_control_LDFLAGS = $(FUZZ_LINK)
 tests_fuzz_fuzz_control_LDADD = libcontrol.la libconf.la libcore.la $(LIBEVENT_LIBS) $(JANSSON_LIBS)
 tests_fuzz_fuzz_conversation_SOURCES = tests/fuzz/fuzz_conversation.c tests/fuzz/alter.c \
@@ -73,7 +72,6 @@ tests_fuzz_fuzz_datagram_SOURCES = tests/fuzz/fuzz_datagram.c $(FUZZ_NODE) $(FUZ
 tests_fuzz_fuzz_datagram_LDFLAGS = $(FUZZ_LINK)
 tests_fuzz_fuzz_datagram_LDADD = libconf.la libcore.la
 tests_fuzz_fuzz_invitation_SOURCES = tests/fuzz/fuzz_invitation.c $(FUZZ_MAIN)
-tests_fuzz_fuzz_invitation_CFLAGS = $(AM_CFLAGS) $(LIBEVENT_CFLAGS) $(JANSSON_CFLAGS)
 tests_fuzz_fuzz_invitation_LDFLAGS = $(FUZZ_LINK)
 tests_fuzz_fuzz_invitation_LDADD = libdaemon.la libconf.la libseal.la libcore.la libbase.la
 tests_fuzz_fuzz_key_file_SOURCES = tests/fuzz/fuzz_key_file.c $(FUZZ_MAIN)
@@ -83,7 +81,6 @@ tests_fuzz_fuzz_keyring_SOURCES = tests/fuzz/fuzz_keyring.c $(FUZZ_MAIN)
 tests_fuzz_fuzz_keyring_LDFLAGS = $(FUZZ_LINK)
 tests_fuzz_fuzz_keyring_LDADD = $(FUZZ_SEAL_LIBS)
 tests_fuzz_fuzz_load_SOURCES = tests/fuzz/fuzz_load.c $(FUZZ_MAIN)
-tests_fuzz_fuzz_load_CFLAGS = $(AM_CFLAGS) $(JANSSON_CFLAGS)
 tests_fuzz_fuzz_load_LDFLAGS = $(FUZZ_LINK)
 tests_fuzz_fuzz_load_LDADD = libcli.la libclient.la libbase.la $(JANSSON_LIBS)
 tests_fuzz_fuzz_message_SOURCES = tests/fuzz/fuzz_message.c $(FUZZ_MAIN)
@@ -103,8 +100,8 @@ tests_fuzz_fuzz_stream_LDADD = libconf.la libcore.la
 # The seeds in the corpora of datagram, message and stream, from the golden packets and
 # from nodes that talk. Run it after a change of the format.
 tests_fuzz_seeds_SOURCES = tests/fuzz/seeds.c tests/fuzz/cast.c tests/fuzz/cast.h \
-	tests/fuzz/steps.h $(GOLDEN)
-tests_fuzz_seeds_CPPFLAGS = $(AM_CPPFLAGS) -I$(top_srcdir)/tests/unit
+	tests/fuzz/steps.h tests/unit/support/golden.c
+tests_fuzz_seeds_CPPFLAGS = $(AM_CPPFLAGS) -I$(top_srcdir)/tests/unit/support
 tests_fuzz_seeds_LDADD = libconf.la libcore.la
 
 fuzz-seeds: tests/fuzz/seeds

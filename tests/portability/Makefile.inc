@@ -7,15 +7,6 @@ EXTRA_DIST += tests/portability/README.md tests/portability/build \
 
 UNIT_TESTS += tests/portability/test_journal_file tests/portability/test_word_size
 
-if HAVE_CHECK
-tests_portability_test_journal_file_SOURCES = tests/portability/test_journal_file.c \
-	$(STORAGE_FOLDER)
-tests_portability_test_journal_file_LDADD = $(UNIT_STORAGE_LIBS)
-tests_portability_test_word_size_SOURCES = tests/portability/test_word_size.c
-tests_portability_test_word_size_CFLAGS = $(UNIT_NET_CFLAGS)
-tests_portability_test_word_size_LDADD = $(UNIT_CORE_LIBS) $(LIBEVENT_LIBS)
-endif HAVE_CHECK
-
 # The unit tests alone. Only the libraries are optimised, to save build time.
 check-unit: all
 	$(AM_V_at)$(MAKE) $(AM_MAKEFLAGS) check CFLAGS='$(CFLAGS) -O0 -U_FORTIFY_SOURCE' \

@@ -7,8 +7,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "../unit/run.h"
-#include "../unit/storage_bench.h"
+#include "run.h"
+#include "storage_bench.h"
 #include "base/hash.h"
 #include "base/mem.h"
 #include "storage/journal.h"

@@ -5,7 +5,7 @@
 
 #include <event2/event.h>
 
-#include "../unit/run.h"
+#include "run.h"
 #include "conf/conf.h"
 #include "gossip/state/store.h"
 #include "os/clock.h"

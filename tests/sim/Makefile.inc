@@ -42,88 +42,52 @@ SIM_TESTS = \
 	tests/sim/test_synced \
 	tests/sim/test_world
 
-SIM_LIBS = tests/unit/librun.la libsim.la libcore.la libbase.la $(CHECK_LIBS)
+SIM_LIBS = tests/unit/libsupport.a $(rumor_sim_LDADD) $(CHECK_LIBS)
 
 if HAVE_CHECK
 check_PROGRAMS += $(SIM_TESTS)
 TESTS += $(SIM_TESTS)
 
-tests_sim_test_settled_SOURCES = tests/sim/test_settled.c tests/sim/scene.h
 tests_sim_test_settled_LDADD = $(SIM_LIBS)
-tests_sim_test_zones_SOURCES = tests/sim/test_zones.c tests/sim/scene.h
 tests_sim_test_zones_LDADD = $(SIM_LIBS)
-tests_sim_test_apart_SOURCES = tests/sim/test_apart.c tests/sim/scene.h
 tests_sim_test_apart_LDADD = $(SIM_LIBS)
-tests_sim_test_admin_SOURCES = tests/sim/test_admin.c tests/sim/scene.h
 tests_sim_test_admin_LDADD = $(SIM_LIBS)
-tests_sim_test_borders_SOURCES = tests/sim/test_borders.c
 tests_sim_test_borders_LDADD = $(SIM_LIBS)
-tests_sim_test_clocks_SOURCES = tests/sim/test_clocks.c tests/sim/scene.h
 tests_sim_test_clocks_LDADD = $(SIM_LIBS)
-tests_sim_test_cluster_SOURCES = tests/sim/test_cluster.c
 tests_sim_test_cluster_LDADD = $(SIM_LIBS)
-tests_sim_test_copies_SOURCES = tests/sim/test_copies.c tests/sim/scene.h
 tests_sim_test_copies_LDADD = $(SIM_LIBS)
-tests_sim_test_crashes_SOURCES = tests/sim/test_crashes.c tests/sim/scene.h
 tests_sim_test_crashes_LDADD = $(SIM_LIBS)
-tests_sim_test_demers_SOURCES = tests/sim/test_demers.c tests/sim/scene.h
-tests_sim_test_demers_LDADD = $(SIM_LIBS) -lm
-tests_sim_test_heavy_loss_SOURCES = tests/sim/test_heavy_loss.c tests/sim/scene.h
+tests_sim_test_demers_LDADD = $(SIM_LIBS)
 tests_sim_test_heavy_loss_LDADD = $(SIM_LIBS)
-tests_sim_test_large_SOURCES = tests/sim/test_large.c tests/sim/scene.h
 tests_sim_test_large_LDADD = $(SIM_LIBS)
-tests_sim_test_ledger_SOURCES = tests/sim/test_ledger.c tests/sim/scene.h
 tests_sim_test_ledger_LDADD = $(SIM_LIBS)
-tests_sim_test_leave_SOURCES = tests/sim/test_leave.c tests/sim/scene.h
 tests_sim_test_leave_LDADD = $(SIM_LIBS)
-tests_sim_test_history_SOURCES = tests/sim/test_history.c tests/sim/scene.h
 tests_sim_test_history_LDADD = $(SIM_LIBS)
-tests_sim_test_init_check_SOURCES = tests/sim/test_init_check.c tests/sim/scene.h
 tests_sim_test_init_check_LDADD = $(SIM_LIBS)
-tests_sim_test_load_SOURCES = tests/sim/test_load.c
 tests_sim_test_load_LDADD = $(SIM_LIBS)
-tests_sim_test_lost_peers_SOURCES = tests/sim/test_lost_peers.c tests/sim/scene.h
 tests_sim_test_lost_peers_LDADD = $(SIM_LIBS)
-tests_sim_test_mass_death_SOURCES = tests/sim/test_mass_death.c tests/sim/scene.h
 tests_sim_test_mass_death_LDADD = $(SIM_LIBS)
-tests_sim_test_mass_restart_SOURCES = tests/sim/test_mass_restart.c tests/sim/scene.h
 tests_sim_test_mass_restart_LDADD = $(SIM_LIBS)
-tests_sim_test_memory_SOURCES = tests/sim/test_memory.c
 tests_sim_test_memory_LDADD = $(SIM_LIBS)
-tests_sim_test_one_way_SOURCES = tests/sim/test_one_way.c tests/sim/scene.h
 tests_sim_test_one_way_LDADD = $(SIM_LIBS)
-tests_sim_test_order_SOURCES = tests/sim/test_order.c tests/sim/scene.h
 tests_sim_test_order_LDADD = $(SIM_LIBS)
-tests_sim_test_reconcile_SOURCES = tests/sim/test_reconcile.c tests/sim/scene.h
 tests_sim_test_reconcile_LDADD = $(SIM_LIBS)
-tests_sim_test_restart_SOURCES = tests/sim/test_restart.c tests/sim/scene.h
 tests_sim_test_restart_LDADD = $(SIM_LIBS)
-tests_sim_test_rivals_SOURCES = tests/sim/test_rivals.c
 tests_sim_test_rivals_LDADD = $(SIM_LIBS)
-tests_sim_test_scalecube_SOURCES = tests/sim/test_scalecube.c
 tests_sim_test_scalecube_LDADD = $(SIM_LIBS)
-tests_sim_test_shock_SOURCES = tests/sim/test_shock.c
 tests_sim_test_shock_LDADD = $(SIM_LIBS)
-tests_sim_test_sim_options_SOURCES = tests/sim/test_sim_options.c
-tests_sim_test_sim_options_LDADD = $(SIM_LIBS) -lm
-tests_sim_test_spread_SOURCES = tests/sim/test_spread.c tests/sim/scene.h
+tests_sim_test_sim_options_LDADD = $(SIM_LIBS)
 tests_sim_test_spread_LDADD = $(SIM_LIBS)
-tests_sim_test_stale_facts_SOURCES = tests/sim/test_stale_facts.c tests/sim/scene.h
 tests_sim_test_stale_facts_LDADD = $(SIM_LIBS)
-tests_sim_test_stall_SOURCES = tests/sim/test_stall.c tests/sim/scene.h
 tests_sim_test_stall_LDADD = $(SIM_LIBS)
-tests_sim_test_sweep_SOURCES = tests/sim/test_sweep.c
 tests_sim_test_sweep_LDADD = $(SIM_LIBS)
-tests_sim_test_bootstrap_SOURCES = tests/sim/test_bootstrap.c tests/sim/scene.h
 tests_sim_test_bootstrap_LDADD = $(SIM_LIBS)
-tests_sim_test_synced_SOURCES = tests/sim/test_synced.c tests/sim/scene.h
 tests_sim_test_synced_LDADD = $(SIM_LIBS)
-tests_sim_test_world_SOURCES = tests/sim/test_world.c tests/sim/scene.h
 tests_sim_test_world_LDADD = $(SIM_LIBS)
 endif HAVE_CHECK
 
 TESTS += tests/sim/deprecated.test
-EXTRA_DIST += tests/sim/deprecated.test
+EXTRA_DIST += tests/sim/deprecated.test tests/sim/scene.h
 
 SEEDS = 10000
 sweep: rumor-sim$(EXEEXT)

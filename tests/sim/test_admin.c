@@ -9,7 +9,7 @@
 #include "scene.h"
 #include "sim/runs/admin.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 #define HOST_COUNT 4
 #define WAIT_US (600 * SECOND_US)

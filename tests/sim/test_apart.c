@@ -7,7 +7,7 @@
 #include "gossip/node_parts.h"
 #include "scene.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 #define TOMBSTONE_LIFE_MS (120 * SECOND_MS)
 #define APART_US (20 * SECOND_US)

@@ -7,7 +7,7 @@
 #include "gossip/request.h"
 #include "scene.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 #define SEED_COUNT 5
 

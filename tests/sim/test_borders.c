@@ -11,7 +11,7 @@
 #include "sim/runs/spread.h"
 #include "sim/setup/cluster.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 #define REGIONS "0.5,80,80;80,0.5,80;80,80,0.5"
 #define ARGUMENT_COUNT_MAX 16

@@ -6,7 +6,7 @@
 #include "sim/world/traffic.h"
 #include "sim/world/world.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 /* Links of a local network: 0.3 to 1 ms one way. */
 static const struct path local = {

@@ -5,7 +5,7 @@
  */
 #include "scene.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 #define HOST_COUNT 200
 #define DEGRADED_COUNT 2

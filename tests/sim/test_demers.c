@@ -19,7 +19,7 @@
 #include "gossip/node_parts.h"
 #include "sim/runs/spread.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 #define HOST_COUNT 1000
 #define QUIET_US (20 * SECOND_US)

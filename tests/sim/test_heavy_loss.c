@@ -7,7 +7,7 @@
 #include "scene.h"
 #include "sim/runs/spread.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 #define WRITE_COUNT 100
 

@@ -9,7 +9,7 @@
 #include "scene.h"
 #include "sim/checks/history.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 /* The last one tells nothing of itself. */
 #define HOST_COUNT (HISTORY_OWNER_COUNT + 1)

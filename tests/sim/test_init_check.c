@@ -10,7 +10,7 @@
 #include "sim/checks/init_check.h"
 #include "sim/runs/rescue.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 #define HOST_COUNT 3
 #define WAIT_US (60 * SECOND_US)

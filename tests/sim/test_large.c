@@ -9,7 +9,7 @@
 
 #include <stdlib.h>
 
-#include "../unit/run.h"
+#include "run.h"
 #include "base/mem.h"
 
 #define HOST_COUNT 16

@@ -6,7 +6,7 @@
 #include "scene.h"
 #include "sim/world/traffic.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 #define HOST_COUNT 300
 #define LEAVER 150

@@ -9,7 +9,7 @@
 #include "sim/checks/ledger.h"
 #include "sim/world/traffic.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 #define HOST_COUNT 3
 #define WAIT_US (60 * SECOND_US)

@@ -6,7 +6,7 @@
  */
 #include "sim/runs/scenario.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 #define BANDWIDTH 125000
 #define BUDGET 123000

@@ -7,7 +7,7 @@
 #include "gossip/node_parts.h"
 #include "scene.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 #define HOST_COUNT 10
 #define WAIT_US (600 * SECOND_US)

@@ -8,7 +8,7 @@
 
 #include <stdio.h>
 
-#include "../unit/run.h"
+#include "run.h"
 
 #define WRITE_COUNT 50
 #define WRITE_INTERVAL_US (100 * MS_US)

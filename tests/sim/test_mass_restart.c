@@ -6,7 +6,7 @@
  */
 #include "scene.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 #define HOST_COUNT 50
 #define DOWN_US (200 * MS_US)

@@ -7,7 +7,7 @@
 #include "sim/runs/scenario.h"
 #include "sim/setup/memory.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 #define GIB ((uint64_t)1 << 30)
 #define ARGUMENT_COUNT_MAX 8

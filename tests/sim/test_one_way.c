@@ -5,7 +5,7 @@
  */
 #include "scene.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 START_TEST(a_one_way_link_between_two_makes_nobody_dead)
 {

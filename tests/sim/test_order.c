@@ -9,7 +9,7 @@
 
 #include "scene.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 #define HOST_COUNT 5
 #define ROUND_COUNT 1000

@@ -6,7 +6,7 @@
 #include "scene.h"
 #include "sim/runs/scenario.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 #define RECORD_COUNT 40000
 #define SEED_COUNT 5

@@ -9,7 +9,7 @@
 #include "scene.h"
 #include "sim/world/traffic.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 #define HOST_COUNT 5
 

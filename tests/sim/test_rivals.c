@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "sim/runs/compat_rivals.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 #define MANY ((size_t)4096)
 

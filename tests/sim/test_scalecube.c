@@ -7,7 +7,7 @@
 #include "sim/runs/spread.h"
 #include "sim/setup/cluster.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 #define HOST_COUNT 200
 #define WRITE_COUNT 20

@@ -14,7 +14,7 @@
 #include "scene.h"
 #include "sim/world/traffic.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 #define RUN_US (60 * SECOND_US)
 #define SEED_COUNT 20

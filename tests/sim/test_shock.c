@@ -5,7 +5,7 @@
  */
 #include "sim/runs/scenario.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 #define SEED_COUNT 3
 

@@ -5,7 +5,7 @@
 #include "sim/checks/sample.h"
 #include "sim/setup/options.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 static void
 expect_delay(const char *text, enum units units, struct delay expected)

@@ -6,7 +6,7 @@
 #include "scene.h"
 #include "sim/runs/spread.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 #define HOST_COUNT 5
 

@@ -6,7 +6,7 @@
  */
 #include "scene.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 #define HOST_COUNT 4
 #define SEED_COUNT 5

@@ -5,7 +5,7 @@
  */
 #include "scene.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 START_TEST(hosts_that_stand_still_take_nobody_else_for_dead)
 {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "sim/runs/sweep.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 /* Physics: by seed; see sim/runs/chaos.h and sim/runs/admin.h. A short one of what
  * `make sweep` does at length.

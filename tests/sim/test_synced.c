@@ -8,7 +8,7 @@
 
 #include "scene.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 #define HOST_COUNT 5
 #define KEY_COUNT 2000

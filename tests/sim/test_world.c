@@ -3,7 +3,7 @@
 #include "scene.h"
 #include "sim/world/traffic.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 /* Physics: a constant millisecond from host to host, and one fault at a time. */
 static const struct path plain = {.delay = {DELAY_UNIFORM, 1000, 1000}};

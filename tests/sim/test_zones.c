@@ -9,7 +9,7 @@
 #include "gossip/node_parts.h"
 #include "scene.h"
 
-#include "../unit/run.h"
+#include "run.h"
 
 #define REGION_COUNT 3
 

@@ -133,17 +133,20 @@ EXTRA_PROGRAMS += $(SYSTEM_TOOLS)
 CLEANFILES += $(SYSTEM_TOOLS)
 MEASURE = tests/system/measure.c tests/system/measure.h
 tests_system_acks_SOURCES = tests/system/acks.c $(MEASURE)
+tests_system_acks_LDADD =
 tests_system_load_SOURCES = tests/system/load.c $(MEASURE)
+tests_system_load_LDADD =
 tests_system_raise_SOURCES = tests/system/raise.c
-tests_system_raise_CFLAGS = $(AM_CFLAGS) $(JANSSON_CFLAGS)
 tests_system_raise_LDADD = libclient.la libbase.la $(JANSSON_LIBS)
 tests_system_spread_SOURCES = tests/system/spread.c $(MEASURE)
+tests_system_spread_LDADD =
 tests_system_stranger_SOURCES = tests/system/stranger.c $(MEASURE)
 tests_system_stranger_LDADD = libbase.la
 tests_system_told_SOURCES = tests/system/told.c $(MEASURE)
+tests_system_told_LDADD =
 tests_system_trickle_SOURCES = tests/system/trickle.c $(MEASURE)
+tests_system_trickle_LDADD =
 tests_system_watchers_SOURCES = tests/system/watchers.c
-tests_system_watchers_CFLAGS = $(AM_CFLAGS) $(JANSSON_CFLAGS)
 tests_system_watchers_LDADD = libclient.la libbase.la $(JANSSON_LIBS)
 
 # Preloaded, so it is neither linked to anything nor hardened.
