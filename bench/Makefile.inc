@@ -6,6 +6,7 @@ BENCHMARKS = \
 	bench/redis.test \
 	bench/seal-cost.test \
 	bench/steps.test \
+	bench/storage.test \
 	bench/write-cost.test
 
 EXTRA_DIST += $(BENCHMARKS) bench/README.md
