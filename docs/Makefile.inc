@@ -7,7 +7,7 @@ EXTRA_DIST += docs/operations.md docs/monitoring/alerts-test.yml docs/pictures/o
 	docs/pictures/page-dark.webp docs/pictures/page-light.webp
 EXTRA_DIST += docs/consistency.md docs/gossip.md
 EXTRA_DIST += docs/architecture.md docs/compatibility.md docs/protocol.md \
-	docs/variants.md docs/variants.svg \
+	docs/performance.md docs/variants.md docs/variants.svg \
 	docs/reconciliation.md docs/reconciliation.svg \
 	docs/decisions/0001-failure-detection.md \
 	docs/decisions/0003-plumtree-links.md \
