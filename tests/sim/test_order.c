@@ -95,7 +95,7 @@ START_TEST(a_flag_overtakes_its_data_under_packet_loss)
 
 	printf("# at 5 %% loss the flag arrives first in %.1f %% of deliveries\n",
 		percent);
-	fflush(stdout);
+	ck_assert_int_eq(fflush(stdout), 0);
 	ck_assert_double_eq_tol(percent, 5, 1);
 	world_free(world);
 }
