@@ -2,7 +2,7 @@
 Name:           rumord
 Version:        0.2.0
 Release:        1%{?dist}
-Summary:        Shared state on many hosts, without a leader
+Summary:        Gossip daemon with an eventually consistent key-value store
 License:        MIT
 Source0:        %{name}-%{version}.tar.xz
 
@@ -18,45 +18,58 @@ BuildRequires:  systemd-rpm-macros
 %{?systemd_requires}
 
 %description
-rumord keeps a set of keys and values the same on many hosts. Every host runs
-one daemon, and the daemons gossip with each other, encrypted. Programs read
-and change the shared state through the daemon on their own host.
+rumord is a gossip daemon that replicates a key-value store to every host of a
+cluster. It uses SWIM for failure detection, Plumtree for broadcast and
+anti-entropy for repair, over encrypted UDP and TCP. Applications read, write
+and watch keys through a local socket.
 
-Every host accepts writes at any time, also while the network is partitioned.
-It is good for sharing configuration, for publishing facts about hosts, for
-knowing which hosts are up, and for running a program when any of this changes.
+The store is leaderless and eventually consistent: every host accepts writes,
+even during a network partition, and the last writer wins. Typical uses are
+distributing configuration, publishing facts about hosts, tracking which hosts
+are up, and running a command when any of these change.
+
+This package contains the daemon, the rumor command-line client and the
+rumor-sim cluster simulator.
 
 %package -n rumor-web
-Summary:        Web page and metrics of the gossip daemon rumord
+Summary:        Web interface and metrics exporter for the rumord gossip daemon
 Requires:       %{name}%{?_isa} = %{version}-%{release}
 
 %description -n rumor-web
-This program shows the members of the cluster, the keys and how long writes
-take to reach all, live in a browser. It also has the metrics for Prometheus,
-and an address for health checks. By default only this host can connect to it.
+rumord is a gossip daemon with an eventually consistent key-value store.
+
+This package contains a web interface with a live view of the cluster's
+members, keys and write propagation times. It also serves Prometheus metrics
+and a health check endpoint. By default it accepts only local connections.
 
 %package libs
-Summary:        Client library of the gossip daemon rumord
+Summary:        Client library for the rumord gossip daemon
 
 %description libs
-This library reads and changes the state that rumord shares, through the daemon
-on the same host, and tells a program of changes.
+rumord is a gossip daemon with an eventually consistent key-value store.
+
+This package contains the C library that applications use to read, write and
+watch keys through the local daemon.
 
 %package compat-libs
-Summary:        Client library of the gossip daemon rumord, interface of 0.1
+Summary:        Client library for the rumord gossip daemon (0.1 ABI)
 
 %description compat-libs
-This deprecated library runs programs that were linked with release 0.1 of
-librumor. Programs that are built with rumord-devel use rumord-libs.
+rumord is a gossip daemon with an eventually consistent key-value store.
+
+This package contains the deprecated library for programs linked against
+librumor 0.1. Programs built with rumord-devel use rumord-libs.
 
 %package devel
-Summary:        Client library of the gossip daemon rumord, for development
+Summary:        Client library for the rumord gossip daemon (development files)
 Requires:       %{name}-libs%{?_isa} = %{version}-%{release}
 Requires:       pkgconfig(jansson)
 
 %description devel
-This package has what is needed to compile programs with librumor: the header,
-manual pages and examples.
+rumord is a gossip daemon with an eventually consistent key-value store.
+
+This package contains the header, manual pages and examples for developing
+applications with librumor.
 
 %prep
 %autosetup
