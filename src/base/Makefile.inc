@@ -12,6 +12,7 @@ libbase_la_SOURCES = \
 	src/base/err.c src/base/err.h \
 	src/base/hash.c src/base/hash.h \
 	src/base/heap.c src/base/heap.h \
+	src/base/host_port.c src/base/host_port.h \
 	src/base/invitation_text.c src/base/invitation_text.h \
 	src/base/kept.h \
 	src/base/key_text.c src/base/key_text.h \

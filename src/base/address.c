@@ -6,8 +6,8 @@
 #include <stdio.h>
 
 #include "base/bytes.h"
-#include "base/endpoint.h"
 #include "base/hash.h"
+#include "base/host_port.h"
 
 #define IPV4_SIZE 4
 

@@ -8,6 +8,7 @@
 #include "base/address.h"
 #include "base/bytes.h"
 #include "base/endpoint.h"
+#include "base/host_port.h"
 #include "base/mem.h"
 #include "base/size.h"
 #include "base/units.h"

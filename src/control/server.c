@@ -15,8 +15,10 @@
 #include "control/clients/caller.h"
 #include "control/clients/ephemeral.h"
 #include "control/connection.h"
+#include "control/health/readiness.h"
+#include "control/methods/compat.h"
+#include "control/methods/methods.h"
 #include "control/methods/watch.h"
-#include "control/rpc/compat.h"
 #include "gossip/request.h"
 
 /* How long to wait when the process or the system is out of descriptors. */
@@ -173,6 +175,7 @@ control_new(struct event_base *base, const struct control_settings *settings,
 		.base = base,
 		.settings = *settings,
 		.host = *host,
+		.methods = method_table,
 		.stall_ms = CONTROL_STALL_MS,
 		.look_ms = CONTROL_LOOK_MS,
 	};
@@ -253,16 +256,4 @@ void
 control_lost(struct control *control, struct bytes key)
 {
 	ephemeral_lose(&control->ephemeral, key);
-}
-
-bool
-control_is_initialized(struct control *control)
-{
-	struct status status;
-
-	if (!control->is_initialized) {
-		node_status(control->host.node, &status);
-		control->is_initialized = status.initialized;
-	}
-	return control->is_initialized;
 }

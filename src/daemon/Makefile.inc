@@ -3,7 +3,6 @@
 noinst_LTLIBRARIES += libdaemon.la
 libdaemon_la_SOURCES = \
 	src/daemon/daemon.c src/daemon/daemon.h \
-	src/daemon/daemon_parts.h \
 	src/daemon/host.c src/daemon/host.h \
 	src/daemon/keys_check.c \
 	src/daemon/state_check.c src/daemon/state_check.h \

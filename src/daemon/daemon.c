@@ -22,7 +22,6 @@
 #include "control/api/control.h"
 #include "daemon/accept/accept.h"
 #include "daemon/accept/cluster_switch.h"
-#include "daemon/daemon_parts.h"
 #include "daemon/disk/persistence.h"
 #include "daemon/host.h"
 #include "daemon/keyring/drops.h"
@@ -54,7 +53,8 @@ static const struct timeval last_requests = {.tv_usec = 10 * 1000};
 
 /* --- leaving --- */
 
-void
+/* Asks the node to leave the cluster; then the daemon exits. */
+static void
 daemon_leave(void *context)
 {
 	struct daemon *daemon = context;
@@ -195,7 +195,8 @@ reload(struct daemon *daemon, bool is_asked)
 	reload_check(&daemon->reload);
 }
 
-void
+/* Checks the configuration and the installed binary, then executes that in place. */
+static void
 daemon_reload(void *context)
 {
 	reload(context, true);
@@ -405,7 +406,7 @@ start(struct daemon *daemon)
 		return err;
 	keys_start(&daemon->keys, &daemon->driver);
 	daemon->acceptor = accept_new(&daemon->keys, &daemon->reload);
-	err = host_start(daemon);
+	err = host_start(daemon, daemon_leave, daemon_reload);
 	if (err != ERR_OK)
 		return err;
 	watch_events(daemon);

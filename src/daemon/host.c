@@ -7,11 +7,11 @@
 
 #include "base/bytes.h"
 #include "base/endpoint.h"
+#include "base/err.h"
 #include "base/now.h"
 #include "conf/conf.h"
 #include "control/api/control.h"
 #include "daemon/accept/accept.h"
-#include "daemon/daemon_parts.h"
 #include "daemon/disk/persistence.h"
 #include "daemon/keyring/drops.h"
 #include "daemon/keyring/key_changes.h"
@@ -125,7 +125,8 @@ host_reload_report(void *context)
 }
 
 enum err
-host_start(struct daemon *daemon)
+host_start(struct daemon *daemon, void (*leave)(void *daemon),
+	void (*reload)(void *daemon))
 {
 	struct control_host host = {
 		.context = daemon,
@@ -133,12 +134,12 @@ host_start(struct daemon *daemon)
 		.now = host_now,
 		.flush = host_flush,
 		.join = host_join,
-		.leave = daemon_leave,
+		.leave = leave,
 		.turn_us = host_turn_us,
 		.strain = host_strain,
 		.disk = host_disk,
 		.commit = host_commit,
-		.reload = daemon_reload,
+		.reload = reload,
 		.reload_report = host_reload_report,
 		.listening = {daemon->handover.listening[0],
 			daemon->handover.listening[1]},

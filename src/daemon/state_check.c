@@ -16,6 +16,7 @@
 #include "daemon/disk/persistence.h"
 #include "daemon/keyring/keys.h"
 #include "daemon/process/daemon_user.h"
+#include "daemon/process/options.h"
 #include "daemon/process/reload.h"
 #include "os/log.h"
 #include "storage/storage.h"

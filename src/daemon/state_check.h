@@ -2,7 +2,7 @@
 #pragma once
 
 #include "conf/conf.h"
-#include "daemon/daemon.h"
+#include "daemon/process/options.h"
 
 /* Checks of the state directory that change nothing. They print problems on standard
  * error, and return the exit status. */

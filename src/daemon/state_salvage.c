@@ -12,6 +12,7 @@
 #include "base/printable.h"
 #include "daemon/disk/own_rows.h"
 #include "daemon/disk/persistence.h"
+#include "daemon/process/options.h"
 #include "gossip/settings.h"
 #include "gossip/state/key.h"
 #include "os/log.h"

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "conf/conf.h"
-#include "daemon/daemon.h"
+#include "daemon/process/options.h"
 
 /* `rumord --salvage`: replaces a damaged journal, prints what was lost, and returns the
  * exit status. */

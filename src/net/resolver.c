@@ -14,7 +14,7 @@
 
 #include <event2/event.h>
 
-#include "base/endpoint.h"
+#include "base/host_port.h"
 #include "base/mem.h"
 #include "base/prng.h"
 #include "net/sockaddr.h"

@@ -27,10 +27,9 @@ libsim_la_SOURCES = \
 	src/sim/runs/spread.c src/sim/runs/spread.h \
 	src/sim/runs/sweep.c src/sim/runs/sweep.h \
 	src/sim/setup/cluster.c src/sim/setup/cluster.h \
-	src/sim/setup/compat.c \
+	src/sim/setup/compat.c src/sim/setup/compat.h \
 	src/sim/setup/memory.c src/sim/setup/memory.h \
 	src/sim/setup/options.c src/sim/setup/options.h \
-	src/sim/world/compat.h \
 	src/sim/world/disk.c src/sim/world/disk.h \
 	src/sim/world/link.c src/sim/world/link.h \
 	src/sim/world/network.c src/sim/world/network.h \

@@ -5,8 +5,8 @@
 #include <strings.h>
 
 #include "base/address.h"
-#include "base/endpoint.h"
 #include "base/err.h"
+#include "base/host_port.h"
 
 bool
 host_is_allowed(const char *host, char *const *names, size_t name_count)

@@ -38,6 +38,8 @@ function read_header(line,    name, words)
 		name = substr(line, RSTART, RLENGTH - 1)
 		if (name != "__attribute__")
 			declare(name)
+	} else if (line ~ /^extern / && match(line, /[a-z_0-9]+\[\];/)) {
+		declare(substr(line, RSTART, RLENGTH - 3))
 	} else if (line ~ /^\}/) {
 		is_enum = 0
 	}

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "cli/args/command.h"
 #include "cli/args/compat.h"
 #include "cli/args/report.h"
 #include "client/rumor.h"

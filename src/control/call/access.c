@@ -7,7 +7,6 @@
 
 #include "base/bytes.h"
 #include "control/call/call.h"
-#include "control/call/methods.h"
 #include "control/call/selection.h"
 #include "control/clients/caller.h"
 #include "control/rpc/failure.h"

@@ -8,7 +8,6 @@
 #include "base/bytes.h"
 #include "control/api/settings.h"
 #include "control/call/call.h"
-#include "control/call/methods.h"
 #include "control/clients/caller.h"
 #include "control/rpc/reply.h"
 #include "gossip/settings.h"

@@ -6,9 +6,9 @@
 #include "control/api/settings.h"
 #include "control/call/access.h"
 #include "control/call/audit.h"
-#include "control/call/methods.h"
 #include "control/clients/seats.h"
 #include "control/clients/server.h"
+#include "control/health/readiness.h"
 #include "control/rpc/line.h"
 #include "control/rpc/reply.h"
 
@@ -120,11 +120,15 @@ static enum err
 find_method(struct call *call)
 {
 	const json_t *name = json_object_get(call->request, "method");
+	struct bytes text = bytes_of(json_string_value(name), json_string_length(name));
 
-	call->method = method_find(
-		bytes_of(json_string_value(name), json_string_length(name)));
-	if (call->method != NULL)
-		return ERR_OK;
+	for (const struct method *method = call->control->methods; method->name != NULL;
+		method++) {
+		if (bytes_equal(bytes_of_string(method->name), text)) {
+			call->method = method;
+			return ERR_OK;
+		}
+	}
 	return failure_set_rpc(&call->failure, RPC_METHOD_NOT_FOUND,
 		"no such method; server.info lists them");
 }

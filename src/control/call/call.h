@@ -4,6 +4,7 @@
 #include "base/bytes.h"
 #include "base/err.h"
 #include "base/now.h"
+#include "control/api/settings.h"
 #include "control/clients/server.h"
 #include "control/rpc/failure.h"
 #include "control/rpc/params.h"
@@ -24,6 +25,14 @@ struct seat;
  * the requests.
  */
 typedef enum err (*call_step)(struct call *call);
+
+struct method {
+	const char *name;
+	enum access access; /* what the caller needs, see control/call/access.h */
+	call_step handler;
+	const struct param *params;
+	const char *summary;
+};
 
 /* One request, from its line to the end of its answer. */
 struct call {

@@ -3,7 +3,7 @@
 
 #include "base/address.h"
 #include "base/bytes.h"
-#include "control/health/verdict.h"
+#include "control/health/reason.h"
 #include "control/rpc/compat.h"
 #include "gossip/types.h"
 

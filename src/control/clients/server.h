@@ -40,6 +40,7 @@ struct control {
 	struct event_base *base;
 	struct control_settings settings;
 	struct control_host host;
+	const struct method *methods; /* ends with one without a name */
 	struct control_counters counters;
 	struct listener listeners[2];
 	LIST_HEAD(, connection) connections;
@@ -76,7 +77,3 @@ struct control {
 
 #define CONTROL_STALL_MS (60 * SECOND_MS)
 #define CONTROL_LOOK_MS (1 * SECOND_MS)
-
-/* Whether the node is initialized. That never reverts, so once it is true this takes
- * constant time, unlike node_status(). */
-bool control_is_initialized(struct control *control);

@@ -4,14 +4,13 @@
 #include "base/now.h"
 #include "control/api/control.h"
 #include "control/clients/server.h"
-#include "control/health/verdict.h"
+#include "control/health/reason.h"
 #include "gossip/request.h"
 #include "gossip/types.h"
 
 struct evbuffer;
-struct reply;
 
-/* Members for which the same reason holds, see control/health/verdict.h. */
+/* Members for which the same reason holds, see control/health/reason.h. */
 #define GROUP_NAMED_MAX 3
 
 struct group {
@@ -20,7 +19,7 @@ struct group {
 };
 
 /*
- * All that a node tells of itself, at one moment. The table in figures.c says how
+ * All that a node tells of itself, at one moment. The table in figure_table.c says how
  * cluster.status and server.metrics write each value; verdict.c judges by them.
  */
 struct figures {
@@ -38,21 +37,14 @@ struct figures {
 	struct verdict verdict;
 };
 
-/* Goes through all members. The texts are valid until the end of the turn. */
+/* Fills in everything but `verdict`, and goes through all members for it. The texts are
+ * valid until the end of the event loop iteration. */
 void figures_take(struct figures *figures, const struct control *control);
 
 /* Counts a member in the groups that it belongs to; figures_take() does so for all. */
 void figures_add_member(struct figures *figures, const struct member_view *view);
 
-/* Writes the rows of the table that have this part. */
-void figures_write_part(
-	const struct figures *figures, const char *part, struct reply *reply);
-
-/* Writes all metrics in the text format of Prometheus, version 0.0.4. */
-void figures_write_metrics(const struct figures *figures, struct evbuffer *text);
-
-#define METRICS_CONTENT_TYPE "text/plain; version=0.0.4; charset=utf-8"
-
-/* Parts of that format: one label, such as node="web1", and a time in seconds. */
+/* Parts of a Prometheus sample: one label, such as node="web1", and a time in seconds.
+ */
 void metrics_put_label(struct evbuffer *text, const char *name, const char *value);
 void metrics_put_time(struct evbuffer *text, int64_t time_us);

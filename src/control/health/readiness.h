@@ -3,11 +3,12 @@
 
 #include <stdbool.h>
 
+struct control;
 struct status;
 
 /*
  * Explains why a node is not synced, for the status and for requests that have to wait
- * for it. The method cluster.bootstrap is here too.
+ * for it.
  */
 
 /* Returns a sentence that says what the node waits for, and what to do about it. The
@@ -17,3 +18,7 @@ const char *readiness_explain(const struct status *status);
 /* Returns whether the node is uninitialized, and stays so until another host or the
  * operator acts. */
 bool readiness_is_blocked(const struct status *status);
+
+/* Whether the node is initialized. That never reverts, so once it is true this takes
+ * constant time, unlike node_status(). */
+bool control_is_initialized(struct control *control);

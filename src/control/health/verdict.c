@@ -7,10 +7,11 @@
 #include <stdlib.h>
 
 #include "base/address.h"
+#include "base/now.h"
 #include "base/units.h"
 #include "control/health/figures.h"
 #include "control/health/readiness.h"
-#include "control/health/verdict_keys.h"
+#include "control/health/reason.h"
 #include "gossip/types.h"
 
 /* A node younger than this may still find others. */
@@ -31,36 +32,6 @@
 /* The local health gets as bad as this when probe after probe fails. A lower one comes
  * and goes under load. */
 #define POOR_HEALTH 3
-
-const struct reason_kind reasons[REASON_COUNT] = {
-	[REASON_LEAVING] = {"leaving", true},
-	[REASON_NO_ADDRESS] = {"no-address", true},
-	[REASON_KEY] = {"key", true},
-	[REASON_ALONE] = {"alone", true},
-	[REASON_UNINITIALIZED] = {"uninitialized", true},
-	[REASON_MEMORY] = {"memory", true},
-	[REASON_DISK] = {"disk", true},
-	[REASON_STATE_FULL] = {"state-full", true},
-	[REASON_MEMBERS_FULL] = {"members-full", true},
-	[REASON_UNASKED] = {"unasked", true},
-	[REASON_DEAD_MEMBERS] = {"dead-members", true},
-	[REASON_NO_UDP] = {"no-udp", true},
-	[REASON_NO_TCP] = {"no-tcp", true},
-	[REASON_DISAGREEMENT] = {"disagreement", true},
-	[REASON_SAME_NAME] = {"same-name", true},
-	[REASON_SUSPECTS] = {"suspects", false},
-	[REASON_NOT_SYNCED] = {"not-synced", false},
-	[REASON_STALE] = {"stale", false},
-	[REASON_INSECURE] = {"insecure", false},
-	[REASON_OTHER_KEY] = {"other-key", false},
-	[REASON_OTHER_CLUSTER] = {"other-cluster", false},
-	[REASON_OTHER_VERSION] = {"other-version", false},
-	[REASON_CLOCK] = {"clock", false},
-	[REASON_SLOW] = {"slow", false},
-	[REASON_TOMBSTONES] = {"tombstones", false},
-	[REASON_LOG] = {"log", false},
-	[REASON_INVITATION] = {"invitation", false},
-};
 
 /* --- sentences --- */
 
@@ -130,10 +101,72 @@ is_without_others(const struct status *status)
 	return status->members[MEMBER_ALIVE] + status->members[MEMBER_SUSPECT] <= 1;
 }
 
-bool
-verdict_is_recent(const struct figures *figures, const struct stray *stray)
+static bool
+is_recent(const struct figures *figures, const struct stray *stray)
 {
 	return stray->at_us != 0 && figures->now.mono_us - stray->at_us < LATELY_US;
+}
+
+/* A host that has lost its state cannot tell whether the cluster has removed its key,
+ * unless it has just generated that key. */
+static bool
+is_new_host(const struct figures *figures)
+{
+	return figures->control.host.keys.has_new_key && !figures->status.initialized &&
+	       figures->lost_count == 0;
+}
+
+/* Only a host that has never been a member is pointed to an invitation. Any other one
+ * may have been locked out on purpose, or may be the healthy side. */
+static void
+judge_other_key(struct verdict *verdict, const struct figures *figures,
+	const char *from, bool is_alone)
+{
+	char *text = verdict->texts[is_alone ? REASON_KEY : REASON_OTHER_KEY];
+
+	if (figures->strain.other_key_was_removed)
+		snprintf(text, REASON_TEXT_SIZE, "%s " KEY_ADVICE_REMOVED, from);
+	else if (!is_alone || !is_new_host(figures))
+		snprintf(text, REASON_TEXT_SIZE, "%s " KEY_ADVICE_FOREIGN, from);
+	else
+		snprintf(text, REASON_TEXT_SIZE,
+			"%s has another key or another cluster.name than this host; "
+			"the "
+			"address is not authenticated; if this host is new, run on a "
+			"host "
+			"that you have verified to be a member: rumor invite | ssh %s "
+			"sudo rumor accept",
+			from, figures->status.name);
+}
+
+/* `is_alone` means that this node expects peers and reaches none. */
+static void
+judge_keys(struct verdict *verdict, const struct figures *figures, bool is_alone)
+{
+	const struct strain *strain = &figures->strain;
+	bool has_other_key = is_recent(figures, &strain->other_key);
+	char from[ADDRESS_TEXT_SIZE];
+
+	address_format_host(
+		has_other_key ? &strain->other_key.from : &strain->open.from, from);
+	if (strain->is_insecure)
+		snprintf(verdict->texts[REASON_INSECURE], REASON_TEXT_SIZE,
+			"anybody who reaches this host can read and change everything "
+			"(security.insecure = true)");
+	if (strain->is_insecure && has_other_key)
+		snprintf(verdict->texts[REASON_OTHER_KEY], REASON_TEXT_SIZE,
+			"%s seals its traffic, so it and this host do not hear each "
+			"other: set security.insecure to the same value on both",
+			from);
+	else if (has_other_key)
+		judge_other_key(verdict, figures, from, is_alone);
+	else if (!strain->is_insecure && is_recent(figures, &strain->open))
+		snprintf(verdict->texts[is_alone ? REASON_KEY : REASON_OTHER_KEY],
+			REASON_TEXT_SIZE,
+			"%s does not seal its traffic, so it and this host do not hear "
+			"each other: remove security.insecure there, or install this "
+			"version of rumord",
+			from);
 }
 
 /* A node without seeds that has never known others is alone by choice, and so is one
@@ -238,7 +271,7 @@ judge_presence(struct verdict *verdict, const struct figures *figures)
 			"other nodes answer, but none asks for this one: either they "
 			"have no place for it, which their rumor status tells, or a "
 			"firewall lets in nothing but answers");
-	verdict_judge_keys(verdict, figures, is_alone(figures));
+	judge_keys(verdict, figures, is_alone(figures));
 	judge_alone(verdict, figures);
 	judge_not_synced(verdict, figures);
 	judge_stale(verdict, figures);
@@ -293,13 +326,13 @@ judge_strays(struct verdict *verdict, const struct figures *figures)
 	const struct status *status = &figures->status;
 	char address[ADDRESS_TEXT_SIZE];
 
-	if (verdict_is_recent(figures, &status->foreign))
+	if (is_recent(figures, &status->foreign))
 		say(verdict, REASON_OTHER_CLUSTER,
 			"packets of another cluster come from %s, and are dropped: "
 			"should it belong here, set cluster.name = %s there",
 			address_format(&status->foreign.from, address),
 			status->cluster);
-	if (verdict_is_recent(figures, &status->outdated))
+	if (is_recent(figures, &status->outdated))
 		say(verdict, REASON_OTHER_VERSION,
 			"packets of another version of the protocol come from %s, and "
 			"are dropped: install the same version of rumord there and "
@@ -414,4 +447,25 @@ verdict_reach(struct verdict *verdict, const struct figures *figures)
 	for (size_t i = 0; i < REASON_COUNT; i++)
 		if (reasons[i].is_problem && verdict->texts[i][0] != '\0')
 			verdict->is_ok = false;
+}
+
+/* --- for the service manager --- */
+
+void
+control_describe(const struct control *control, char *text, size_t size)
+{
+	struct figures figures;
+	const struct verdict *verdict = &figures.verdict;
+	const size_t *members = figures.status.members;
+	const char *problem = NULL;
+
+	figures_take(&figures, control);
+	verdict_reach(&figures.verdict, &figures);
+	for (int i = REASON_COUNT; i-- > 0;)
+		if (reasons[i].is_problem && verdict->texts[i][0] != '\0')
+			problem = verdict->texts[i];
+	snprintf(text, size, "%s: %zu of %zu members alive%s%s",
+		verdict->is_ok ? "ok" : "degraded", members[MEMBER_ALIVE],
+		members[MEMBER_ALIVE] + members[MEMBER_SUSPECT] + members[MEMBER_DEAD],
+		problem != NULL ? "; " : "", problem != NULL ? problem : "");
 }

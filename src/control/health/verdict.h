@@ -1,70 +1,20 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
-#include <stdbool.h>
-
-#include "base/now.h"
-
-/*
- * Whether this node is well, and if not why; rumor status, the metrics and the service
- * manager all show this. Each reason has a word for programs, which never changes, and
- * a sentence that says what is wrong, with whom, and what to do.
- *
- * Some reasons are problems that somebody has to solve, others are only worth knowing.
- * Nothing that ends by itself within a second is a reason.
- */
-enum reason {
-	REASON_LEAVING,
-	REASON_NO_ADDRESS,
-	REASON_KEY,
-	REASON_ALONE,
-	REASON_UNINITIALIZED,
-	REASON_MEMORY,
-	REASON_DISK,
-	REASON_STATE_FULL,
-	REASON_MEMBERS_FULL,
-	REASON_UNASKED,
-	REASON_DEAD_MEMBERS,
-	REASON_NO_UDP,
-	REASON_NO_TCP,
-	REASON_DISAGREEMENT,
-	REASON_SAME_NAME,
-	REASON_SUSPECTS,
-	REASON_NOT_SYNCED,
-	REASON_STALE,
-	REASON_INSECURE,
-	REASON_OTHER_KEY,
-	REASON_OTHER_CLUSTER,
-	REASON_OTHER_VERSION,
-	REASON_CLOCK,
-	REASON_SLOW,
-	REASON_TOMBSTONES,
-	REASON_LOG,
-	REASON_INVITATION,
-	REASON_COUNT, /* not a reason */
-};
-
-extern const struct reason_kind {
-	const char *word; /* for programs, such as "dead-members" */
-	bool is_problem;
-} reasons[REASON_COUNT];
-
-/* A member whose state has differed for longer is reported: repair takes less. */
-#define VERDICT_DIFFERENT_US (3 * SECOND_US)
-
-#define REASON_TEXT_SIZE 1024
-
-struct verdict {
-	bool is_ok; /* there is no problem */
-	char texts[REASON_COUNT]
-		  [REASON_TEXT_SIZE]; /* "" when the reason does not hold */
-};
-
 struct figures;
-struct stray;
+struct verdict;
 
-/* Whether a dropped packet is recent enough to be reported. */
-bool verdict_is_recent(const struct figures *figures, const struct stray *stray);
+/* What the status and the log say after the address of a host with another key. Anyone
+ * can send such a packet, so neither proposes to hand out or to accept a key. */
+#define KEY_ADVICE_MANUAL "see \"Hosts with another key\" in rumord(8)"
+#define KEY_ADVICE_FOREIGN                                                            \
+	"has another key or another cluster.name than this host; the address is not " \
+	"authenticated, so verify which host it is before you change any "            \
+	"key: " KEY_ADVICE_MANUAL
+#define KEY_ADVICE_REMOVED                                                            \
+	"has another key, which was removed here, and is locked out; if it was "      \
+	"decommissioned or stolen, stop or block it, and do not give it the current " \
+	"key: " KEY_ADVICE_MANUAL
 
 /* Reads all figures but `figures->verdict`. */
 void verdict_reach(struct verdict *verdict, const struct figures *figures);

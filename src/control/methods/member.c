@@ -3,7 +3,7 @@
 #include "base/bytes.h"
 #include "control/call/call.h"
 #include "control/call/item.h"
-#include "control/call/methods.h"
+#include "control/methods/methods.h"
 #include "control/rpc/compat.h"
 #include "control/rpc/failure.h"
 #include "control/rpc/reply.h"

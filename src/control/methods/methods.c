@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MIT */
-#include "control/call/methods.h"
+#include "control/methods/methods.h"
 
 #include "control/api/keys.h"
+#include "control/api/settings.h"
 #include "control/rpc/params.h"
 #include "gossip/settings.h"
 
@@ -236,12 +237,3 @@ const struct method method_table[] = {
 	{0}
 };
 /* clang-format on */
-
-const struct method *
-method_find(struct bytes name)
-{
-	for (const struct method *method = method_table; method->name != NULL; method++)
-		if (bytes_equal(bytes_of_string(method->name), name))
-			return method;
-	return NULL;
-}

@@ -4,7 +4,7 @@
 #include "base/heap.h"
 #include "control/api/control.h"
 #include "control/call/call.h"
-#include "control/call/methods.h"
+#include "control/methods/methods.h"
 #include "control/rpc/reply.h"
 
 static void

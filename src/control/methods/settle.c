@@ -8,7 +8,7 @@
 #include "base/now.h"
 #include "base/size.h"
 #include "control/call/call.h"
-#include "control/call/methods.h"
+#include "control/methods/methods.h"
 #include "control/health/readiness.h"
 #include "control/methods/kv.h"
 #include "control/rpc/failure.h"

@@ -6,9 +6,11 @@
 #include "base/err.h"
 #include "control/call/access.h"
 #include "control/call/call.h"
-#include "control/call/methods.h"
+#include "control/health/figure_table.h"
 #include "control/health/figures.h"
+#include "control/health/reason.h"
 #include "control/health/verdict.h"
+#include "control/methods/methods.h"
 #include "control/rpc/compat.h"
 #include "control/rpc/params.h"
 #include "control/rpc/reply.h"
@@ -92,6 +94,7 @@ cluster_status(struct call *call)
 	struct figures figures;
 
 	figures_take(&figures, call->control);
+	verdict_reach(&figures.verdict, &figures);
 	write_verdict(&figures.verdict, reply);
 	write_node(&figures, reply);
 	write_parts(&figures, first, reply);
@@ -111,6 +114,7 @@ server_metrics(struct call *call)
 	struct figures figures;
 
 	figures_take(&figures, call->control);
+	verdict_reach(&figures.verdict, &figures);
 	figures_write_metrics(&figures, text);
 	reply_text(reply, "content_type", METRICS_CONTENT_TYPE);
 	reply_string(reply, "text",

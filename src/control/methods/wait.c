@@ -8,7 +8,7 @@
 #include "base/mem.h"
 #include "base/now.h"
 #include "control/call/call.h"
-#include "control/call/methods.h"
+#include "control/methods/methods.h"
 #include "control/health/readiness.h"
 #include "control/rpc/failure.h"
 #include "control/rpc/reply.h"

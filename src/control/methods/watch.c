@@ -10,7 +10,7 @@
 #include "base/now.h"
 #include "control/call/call.h"
 #include "control/call/item.h"
-#include "control/call/methods.h"
+#include "control/methods/methods.h"
 #include "control/call/selection.h"
 #include "control/clients/ephemeral.h"
 #include "control/clients/feed.h"

@@ -5,6 +5,14 @@
 
 /* The command line of rumord on top of the configuration files. */
 
+/* What the program returns: 0 stopped as asked, 1 could not start or go on, 2 usage or
+ * bad configuration; and MEM_EXHAUSTED (base/mem.h). */
+enum daemon_exit {
+	DAEMON_STOPPED = 0,
+	DAEMON_FAILED = 1,
+	DAEMON_MISUSED = 2,
+};
+
 enum options_result {
 	OPTIONS_RUN,
 	OPTIONS_CHECK_STATE,

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "sim/world/compat.h"
+#include "sim/setup/compat.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -10,7 +10,6 @@
 
 #include "base/err.h"
 #include "conf/keys.h"
-#include "sim/setup/options.h"
 
 /* Doubles hold every integer up to this one exactly. */
 #define NUMBER_MAX 9e15
@@ -78,19 +77,4 @@ compat_setting(const char *assignment, char buffer[COMPAT_TEXT_SIZE])
 	snprintf(buffer, COMPAT_TEXT_SIZE, "%s=%.*s", key->name, UNITS_TEXT_SIZE,
 		number);
 	return buffer;
-}
-
-bool
-compat_read_few_views(const char *text, void *field)
-{
-	(void)text;
-	*(enum views *)field = VIEWS_FEW;
-	return true;
-}
-
-bool
-compat_read_svg(const char *text, void *field)
-{
-	*(const char **)field = text;
-	return true;
 }

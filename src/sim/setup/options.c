@@ -13,7 +13,7 @@
 #include "conf/keys.h"
 #include "conf/value.h"
 #include "gossip/settings.h"
-#include "sim/world/compat.h"
+#include "sim/setup/compat.h"
 #include "wire/limits.h"
 
 #define ON(command) (1u << COMMAND_##command)
@@ -60,6 +60,37 @@ read_share(const char *text, void *field)
 	return true;
 }
 
+enum err
+delay_parse(const char *text, enum units units, struct delay *ret_delay)
+{
+	const struct units_range range = {.units = units};
+	struct delay delay = {.kind = DELAY_UNIFORM};
+	const char *colon = strchr(text, ':');
+	char buffer[COMPAT_TEXT_SIZE];
+	char first[32];
+	enum err err;
+
+	if (strncmp(text, "exp:", 4) == 0) {
+		delay.kind = DELAY_EXPONENTIAL;
+		text += 4;
+		colon = NULL;
+	}
+	if (strlen(text) >= sizeof(first))
+		return ERR_INVALID;
+	snprintf(first, sizeof(first), "%.*s",
+		(int)(colon == NULL ? strlen(text) : (size_t)(colon - text)), text);
+	err = units_parse(
+		&range, compat_number(units, first, buffer), &delay.a_us, NULL);
+	delay.b_us = delay.a_us;
+	if (err == ERR_OK && colon != NULL)
+		err = units_parse(&range, compat_number(units, colon + 1, buffer),
+			&delay.b_us, NULL);
+	if (err != ERR_OK || delay.b_us < delay.a_us)
+		return ERR_INVALID;
+	*ret_delay = delay;
+	return ERR_OK;
+}
+
 static bool
 read_delay(const char *text, void *field)
 {
@@ -87,6 +118,21 @@ read_views(const char *text, void *field)
 
 	*(enum views *)field = all ? VIEWS_ALL : VIEWS_FEW;
 	return all || strcmp(text, "few") == 0;
+}
+
+static bool
+read_few_views(const char *text, void *field)
+{
+	(void)text;
+	*(enum views *)field = VIEWS_FEW;
+	return true;
+}
+
+static bool
+read_text(const char *text, void *field)
+{
+	*(const char **)field = text;
+	return true;
 }
 
 static bool
@@ -297,8 +343,8 @@ static const struct option {
 	{"--slow", "N:SIZE", NULL, ON(LOAD), {COUNT(slow), SIZE(slow_bytes_per_s)}, "nodes that can send only so many bytes a second"},
 	{"--ways", "", NULL, ON(BROADCAST) | ON(SHOCK), {VALUE(read_flag, ways)}, "tell by way of whom the slowest write of each run came"},
 	{"--no-operator", "", NULL, ON(SWEEP), {VALUE(read_flag, no_operator)}, "faults only: no operator actions or durable writes"},
-	{"--few-views", "", NULL, ON(BROADCAST) | ON(IDLE), {VALUE(compat_read_few_views, views)}, "deprecated: the same as --views few"},
-	{"--svg", "FILE", NULL, ON(BROADCAST) | ON(RECONCILE), {VALUE(compat_read_svg, svg)}, "deprecated: draw the result"},
+	{"--few-views", "", NULL, ON(BROADCAST) | ON(IDLE), {VALUE(read_few_views, views)}, "deprecated: the same as --views few"},
+	{"--svg", "FILE", NULL, ON(BROADCAST) | ON(RECONCILE), {VALUE(read_text, svg)}, "deprecated: draw the result"},
 	{"--json", "", NULL, ON_ALL, {VALUE(read_flag, json)}, "one JSON object a row"},
 	{"--force", "", NULL, ON_ALL, {VALUE(read_flag, force)}, "run though there may not be enough memory"},
 	{"--seeds", "N", "5", ON_NETWORK & ~ON(IDLE), {POSITIVE(seeds)}, "runs"},

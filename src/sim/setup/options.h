@@ -4,6 +4,7 @@
 #include <stdbool.h>
 
 #include "base/err.h"
+#include "base/units.h"
 #include "conf/conf.h"
 #include "gossip/settings.h"
 #include "sim/world/network.h"
@@ -118,3 +119,8 @@ MUST_CHECK enum err strategy_set(struct settings *settings, const char *name);
 
 /* Prints the options of that command. */
 void options_help(enum command_id command);
+
+/* "0.3:1" is uniform between the two, "2" constant, "exp:2" exponential with that mean.
+ * Numbers without a unit are in `units`, which is UNITS_MS or UNITS_SECONDS. */
+MUST_CHECK enum err delay_parse(
+	const char *text, enum units units, struct delay *ret_delay);

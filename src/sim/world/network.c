@@ -6,10 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/err.h"
 #include "base/hash.h"
 #include "base/mem.h"
-#include "sim/world/compat.h"
 
 void
 network_init(struct network *network, uint64_t seed)
@@ -89,37 +87,6 @@ delay_draw(const struct delay *delay, struct prng *prng)
 		return (uint64_t)(-log1p(-prng_unit(prng)) * (double)delay->a_us);
 	}
 	return delay->a_us;
-}
-
-enum err
-delay_parse(const char *text, enum units units, struct delay *ret_delay)
-{
-	const struct units_range range = {.units = units};
-	struct delay delay = {.kind = DELAY_UNIFORM};
-	const char *colon = strchr(text, ':');
-	char buffer[COMPAT_TEXT_SIZE];
-	char first[32];
-	enum err err;
-
-	if (strncmp(text, "exp:", 4) == 0) {
-		delay.kind = DELAY_EXPONENTIAL;
-		text += 4;
-		colon = NULL;
-	}
-	if (strlen(text) >= sizeof(first))
-		return ERR_INVALID;
-	snprintf(first, sizeof(first), "%.*s",
-		(int)(colon == NULL ? strlen(text) : (size_t)(colon - text)), text);
-	err = units_parse(
-		&range, compat_number(units, first, buffer), &delay.a_us, NULL);
-	delay.b_us = delay.a_us;
-	if (err == ERR_OK && colon != NULL)
-		err = units_parse(&range, compat_number(units, colon + 1, buffer),
-			&delay.b_us, NULL);
-	if (err != ERR_OK || delay.b_us < delay.a_us)
-		return ERR_INVALID;
-	*ret_delay = delay;
-	return ERR_OK;
 }
 
 /* --- paths --- */

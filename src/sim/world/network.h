@@ -2,11 +2,9 @@
 #pragma once
 
 #include "base/bytes.h"
-#include "base/err.h"
 #include "base/heap.h"
 #include "base/prng.h"
 #include "base/table.h"
-#include "base/units.h"
 
 /* Virtual time: a queue of events. Whoever runs the world takes them out one by one.
  * The same seed gives the same events. */
@@ -79,11 +77,6 @@ delay_uniform(uint64_t min_us, uint64_t max_us)
 }
 
 uint64_t delay_draw(const struct delay *delay, struct prng *prng);
-
-/* "0.3:1" is uniform between the two, "2" constant, "exp:2" exponential with that mean.
- * Numbers without a unit are in `units`, which is UNITS_MS or UNITS_SECONDS. */
-MUST_CHECK enum err delay_parse(
-	const char *text, enum units units, struct delay *ret_delay);
 
 /* --- paths --- */
 

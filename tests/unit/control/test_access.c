@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "conf/conf.h"
-#include "control/call/methods.h"
+#include "control/methods/methods.h"
 #include "one_world.h"
 #include "run.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "control/call/methods.h"
+#include "control/methods/methods.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 #include "base/mem.h"
-#include "control/call/methods.h"
+#include "control/methods/methods.h"
 #include "control/clients/server.h"
 #include "one_world.h"
 #include "run.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "control/call/methods.h"
+#include "control/methods/methods.h"
 
 #include <stdlib.h>
 #include <unistd.h>

@@ -9,6 +9,7 @@
 #include <event2/buffer.h>
 
 #include "base/mem.h"
+#include "control/health/figure_table.h"
 #include "one_world.h"
 #include "run.h"
 

@@ -4,7 +4,7 @@
 #include <stdio.h>
 
 #include "control/health/figures.h"
-#include "control/health/verdict_keys.h"
+#include "control/health/verdict.h"
 #include "run.h"
 
 /* What there is to know of a node that is well; each test spoils some of it. */

@@ -1,25 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
-#include "base/bytes.h"
 #include "base/err.h"
-#include "control/api/settings.h"
 #include "control/call/call.h"
-
-struct method {
-	const char *name;
-	enum access access; /* what the caller needs, see control/call/access.h */
-	call_step handler;
-	const struct param *params;
-	const char *summary;
-};
 
 /* All methods: requests are dispatched and their params checked by this table, and
  * rpc.describe shows it. It ends with a method without a name. */
 extern const struct method method_table[];
-
-/* NULL when there is none. */
-const struct method *method_find(struct bytes name);
 
 /* --- the methods, see rumor-control(7) --- */
 

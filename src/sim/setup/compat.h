@@ -21,8 +21,3 @@ const char *compat_number(
 
 /* The same for "section.key=value", where a duration without a unit is in seconds. */
 const char *compat_setting(const char *assignment, char buffer[COMPAT_TEXT_SIZE]);
-
-/* Option readers for the table in options.c: --few-views sets an `enum views`, and
- * --svg a `const char *`. */
-bool compat_read_few_views(const char *text, void *field);
-bool compat_read_svg(const char *text, void *field);

@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: MIT */
+#include "control/health/reason.h"
+
+const struct reason_kind reasons[REASON_COUNT] = {
+	[REASON_LEAVING] = {"leaving", true},
+	[REASON_NO_ADDRESS] = {"no-address", true},
+	[REASON_KEY] = {"key", true},
+	[REASON_ALONE] = {"alone", true},
+	[REASON_UNINITIALIZED] = {"uninitialized", true},
+	[REASON_MEMORY] = {"memory", true},
+	[REASON_DISK] = {"disk", true},
+	[REASON_STATE_FULL] = {"state-full", true},
+	[REASON_MEMBERS_FULL] = {"members-full", true},
+	[REASON_UNASKED] = {"unasked", true},
+	[REASON_DEAD_MEMBERS] = {"dead-members", true},
+	[REASON_NO_UDP] = {"no-udp", true},
+	[REASON_NO_TCP] = {"no-tcp", true},
+	[REASON_DISAGREEMENT] = {"disagreement", true},
+	[REASON_SAME_NAME] = {"same-name", true},
+	[REASON_SUSPECTS] = {"suspects", false},
+	[REASON_NOT_SYNCED] = {"not-synced", false},
+	[REASON_STALE] = {"stale", false},
+	[REASON_INSECURE] = {"insecure", false},
+	[REASON_OTHER_KEY] = {"other-key", false},
+	[REASON_OTHER_CLUSTER] = {"other-cluster", false},
+	[REASON_OTHER_VERSION] = {"other-version", false},
+	[REASON_CLOCK] = {"clock", false},
+	[REASON_SLOW] = {"slow", false},
+	[REASON_TOMBSTONES] = {"tombstones", false},
+	[REASON_LOG] = {"log", false},
+	[REASON_INVITATION] = {"invitation", false},
+};
