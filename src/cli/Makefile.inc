@@ -38,6 +38,7 @@ libcli_la_SOURCES = \
 	src/cli/commands/reload.c \
 	src/cli/commands/set.c \
 	src/cli/commands/status.c \
+	src/cli/commands/table.c src/cli/commands/table.h \
 	src/cli/commands/touch.c \
 	src/cli/commands/version.c \
 	src/cli/commands/wait.c src/cli/commands/wait.h \

@@ -6,7 +6,10 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/mem.h"
 #include "cli/args/invocation.h"
+#include "cli/args/words.h"
+#include "cli/commands/table.h"
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
 #include "client/rumor.h"
@@ -27,6 +30,51 @@ occupy_standard_files(void)
 				exit(RUMOR_INVALID);
 		}
 	}
+}
+
+/* Replaces the command by `help`, for this command if there is one. */
+static void
+turn_into_help(struct invocation *invocation)
+{
+	invocation->operand_count = 0;
+	if (invocation->command != NULL)
+		invocation->operands[invocation->operand_count++] =
+			invocation->command->name;
+	invocation->command = command_find("help");
+}
+
+enum rumor_result
+invocation_init(struct invocation *invocation, int argc, char **argv)
+{
+	*invocation = (struct invocation){
+		.operands =
+			mem_new_array((size_t)argc + 1, sizeof(*invocation->operands)),
+		.options = json_object(),
+		.params = json_object(),
+	};
+
+	char *const *words = words_read(invocation, argv + 1);
+
+	if (words != NULL && invocation_given(invocation, "help") == NULL) {
+		if (invocation_given(invocation, "version") != NULL) {
+			invocation->command = command_find("version");
+			return RUMOR_OK;
+		}
+		if (*words == NULL)
+			return report_usage(
+				invocation, "no command given, such as status or list");
+		invocation->command = command_find(*words);
+		if (invocation->command == NULL)
+			return RUMOR_INVALID;
+		words = words_read(invocation, words + 1);
+	}
+	if (words == NULL)
+		return RUMOR_INVALID;
+	if (invocation_given(invocation, "help") != NULL) {
+		turn_into_help(invocation);
+		return RUMOR_OK;
+	}
+	return words_interpret(invocation);
 }
 
 int

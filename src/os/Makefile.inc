@@ -4,6 +4,7 @@ libos_la_SOURCES = \
 	src/os/cgroup.c src/os/cgroup.h \
 	src/os/clock.h \
 	src/os/log.c src/os/log.h \
+	src/os/option.c src/os/option.h \
 	src/os/pid1.c src/os/pid1.h \
 	src/os/service.c src/os/service.h \
 	src/os/socket_file.c src/os/socket_file.h \

@@ -9,7 +9,7 @@
 #include "base/host_port.h"
 
 bool
-host_is_allowed(const char *host, char *const *names, size_t name_count)
+host_is_allowed(const char *host, const char *const *names, size_t name_count)
 {
 	struct host_port split;
 	struct address address;

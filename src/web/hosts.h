@@ -13,4 +13,4 @@
  * controls are allowed: localhost, those of the operator, and addresses, which are not
  * looked up. Browsers always send the header, so a request without one is allowed.
  */
-bool host_is_allowed(const char *host, char *const *names, size_t name_count);
+bool host_is_allowed(const char *host, const char *const *names, size_t name_count);

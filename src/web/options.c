@@ -1,50 +1,47 @@
 /* SPDX-License-Identifier: MIT */
 #include "web/options.h"
 
-#include <getopt.h>
 #include <stdio.h>
 
 #include "base/mem.h"
+#include "os/option.h"
 
 #define LISTEN "127.0.0.1:7118"
 
-static const char help[] =
-	"Usage: rumor-web [OPTION]...\n"
-	"Shows the cluster of the rumord on this host in a browser, and to "
-	"Prometheus.\n"
-	"\n"
-	"  -l, --listen PLACE    ADDRESS:PORT or unix:PATH; " LISTEN " by default\n"
-	"  -s, --socket PATH     socket of rumord; " SOCKET_PATH " by default\n"
-	"  -H, --host NAME       answer to this host name, too; may be repeated\n"
-	"  -n, --no-values       never show the values of keys\n"
-	"  -h, --help            show this and end\n"
-	"  -V, --version         show the version and end\n"
-	"\n"
-	"See rumor-web(8).\n";
-
-static const struct option long_options[] = {
-	{"listen", required_argument, NULL, 'l'},
-	{"socket", required_argument, NULL, 's'},
-	{"host", required_argument, NULL, 'H'},
-	{"no-values", no_argument, NULL, 'n'},
-	{"help", no_argument, NULL, 'h'},
-	{"version", no_argument, NULL, 'V'},
+/* clang-format off */
+static const struct option_entry table[] = {
+	{"listen", "ADDRESS", "IP:PORT or unix:PATH (default " LISTEN ")", .letter = 'l'},
+	{"socket", "PATH", "rumord's socket (default " SOCKET_PATH ")", .letter = 's'},
+	{"host", "NAME", "also accept this host name; may be repeated", .letter = 'H'},
+	{"no-values", NULL, "never show the values of keys", .letter = 'n'},
+	{"help", NULL, "show this help and exit", .letter = 'h'},
+	{"version", NULL, "show the version and exit", .letter = 'V'},
 	{0},
 };
+/* clang-format on */
 
-static enum options_result
-complain(const char *text, const char *what)
+static void
+print_help(void)
 {
-	fprintf(stderr, "rumor-web: %s '%s'\nTry 'rumor-web --help'.\n", text, what);
-	return OPTIONS_BAD;
+	printf("Usage: rumor-web [OPTION]...\n"
+	       "Serves a status page and Prometheus metrics for the local rumord.\n\n");
+	option_print_table(table, 21);
+	printf("\nSee rumor-web(8).\n");
 }
 
 enum options_result
 options_read(int argc, char *argv[], struct options *options)
 {
 	struct site_settings *site = &options->site;
-	char **hosts = mem_new_array((size_t)argc, sizeof(*hosts));
-	int letter;
+	const char **hosts = mem_new_array((size_t)argc, sizeof(*hosts));
+	struct option_parser parser = {
+		.tables = {table},
+		/* The options of release 0.2. This list must never change. */
+		.abbreviable = "listen socket host no-values help version",
+		.words = (const char *const *)argv,
+		.count = (size_t)argc,
+		.next = 1,
+	};
 
 	*options = (struct options){.listen = LISTEN};
 	*site = (struct site_settings){
@@ -52,37 +49,39 @@ options_read(int argc, char *argv[], struct options *options)
 		.hosts = hosts,
 		.has_values = true,
 	};
-	while ((letter = getopt_long(argc, argv, "l:s:H:nhV", long_options, NULL)) !=
-		-1) {
-		switch (letter) {
+	while (option_next(&parser)) {
+		switch (parser.entry->letter) {
 		case 'l':
-			options->listen = optarg;
+			options->listen = parser.argument;
 			break;
 		case 's':
-			site->socket_path = optarg;
+			site->socket_path = parser.argument;
 			break;
 		case 'H':
-			hosts[site->host_count++] = optarg;
+			hosts[site->host_count++] = parser.argument;
 			break;
 		case 'n':
 			site->has_values = false;
 			break;
 		case 'h':
-			fputs(help, stdout);
+			print_help();
 			return OPTIONS_HELPED;
 		case 'V':
 			puts("rumor-web " PACKAGE_VERSION);
 			return OPTIONS_HELPED;
 		default:
-			fprintf(stderr, "Try 'rumor-web --help'.\n");
-			return OPTIONS_BAD;
+			break;
 		}
 	}
-	if (optind < argc)
-		return complain("unexpected", argv[optind]);
-	if (!http_place_parse(options->listen, &options->place))
-		return complain("the place to listen is neither an address, such as "
-				"127.0.0.1:7118, nor unix:PATH:",
+	if (parser.error[0] != '\0')
+		fprintf(stderr, "rumor-web: %s\n", parser.error);
+	else if (!http_place_parse(options->listen, &options->place))
+		fprintf(stderr,
+			"rumor-web: invalid listen address '%s': expected IP:PORT or "
+			"unix:PATH\n",
 			options->listen);
-	return OPTIONS_RUN;
+	else
+		return OPTIONS_RUN;
+	fprintf(stderr, "Try 'rumor-web --help'.\n");
+	return OPTIONS_BAD;
 }

@@ -12,7 +12,7 @@ struct site;
 
 struct site_settings {
 	const char *socket_path; /* of the daemon */
-	char **hosts;            /* names that are allowed in the Host header */
+	const char **hosts;      /* names that are allowed in the Host header */
 	size_t host_count;
 	bool has_values; /* whether the values of keys are shown */
 };

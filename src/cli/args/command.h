@@ -2,35 +2,17 @@
 #pragma once
 
 #include "client/rumor.h"
+#include "os/option.h"
 
 /*
  * The description of a command. It tells how to read the command line, what to print as
  * help, and which options and operands become params of the daemon's method.
  *
  * To add a command, write its file with a `struct command` and add its name to COMMANDS
- * in command.c.
+ * in cli/commands/table.c.
  */
 
 struct invocation;
-
-/* How the argument of an option is read. */
-enum option_kind {
-	OPTION_TEXT,  /* a string; `true` for an option without argument */
-	OPTION_COUNT, /* a number from 1 on */
-	OPTION_TIME,  /* how long to wait, in milliseconds */
-	OPTION_TTL,   /* a time to live in milliseconds; 0 for "none" */
-};
-
-struct option_entry {
-	const char *name;     /* without the hyphens; NULL ends a list */
-	const char *argument; /* what it takes, as shown in help; NULL for nothing */
-	const char *summary;
-	char letter;       /* its short form, 0 for none */
-	const char *param; /* the method's param that it sets; NULL for none */
-	enum option_kind kind;
-	const char *excludes; /* an option that cannot be given as well */
-	const char *needed; /* what to report if it is not given; NULL if it need not */
-};
 
 /* Options that several commands have. */
 /* clang-format off */
@@ -69,13 +51,6 @@ struct command {
 	const char *method;
 	enum rumor_result (*show)(struct invocation *invocation, const json_t *result);
 };
-
-/* The commands in the order of the help; NULL after the last. */
-extern const struct command *const commands[];
-
-/* Returns NULL if there is no such command. This is reported, with the name of the
- * command that was probably meant. */
-const struct command *command_find(const char *name);
 
 /* For a command that has no other option. */
 extern const struct option_entry only_json[];

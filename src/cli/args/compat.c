@@ -2,7 +2,6 @@
 #include "cli/args/compat.h"
 
 #include <stdint.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -10,8 +9,8 @@
 #include "base/err.h"
 #include "base/units.h"
 #include "cli/args/report.h"
-#include "cli/args/words.h"
 #include "client/rumor.h"
+#include "os/option.h"
 
 /* --- abbreviated options --- */
 
@@ -39,47 +38,22 @@ static const char *const command_names[][2] = {
 	{"version", SHARED},
 };
 
-/* Longer than each of these names with its hyphens. */
-#define NAME_SIZE 16
-
-static const char *
-names_of(const struct command *command)
+const char *
+compat_abbreviable(const struct command *command)
 {
 	if (command == NULL)
 		return program_names;
 	for (size_t i = 0; i < sizeof(command_names) / sizeof(command_names[0]); i++)
-		if (command_find(command_names[i][0]) == command)
+		if (strcmp(command_names[i][0], command->name) == 0)
 			return command_names[i][1];
 	return "";
-}
-
-const struct option_entry *
-compat_find_option(const struct invocation *invocation, const char *word)
-{
-	char full[NAME_SIZE];
-	size_t match_count = 0;
-
-	if (strncmp(word, "--", 2) != 0)
-		return NULL;
-
-	size_t prefix_len = strcspn(word + 2, "=");
-
-	for (const char *name = names_of(invocation->command); *name != '\0';) {
-		size_t len = strcspn(name, " ");
-
-		if (prefix_len <= len && strncmp(name, word + 2, prefix_len) == 0) {
-			snprintf(full, sizeof(full), "--%.*s", (int)len, name);
-			match_count++;
-		}
-		name += len + (name[len] == ' ');
-	}
-	return match_count == 1 ? words_find_option(invocation, full) : NULL;
 }
 
 /* Whether these words can follow the value of `rumor set`: unabbreviated options, and a
  * program if the key is ephemeral. The short options of `set` take no argument. */
 static bool
-can_follow_value(const struct invocation *invocation, char *const *at)
+can_follow_value(const struct invocation *invocation,
+	const struct option_parser *parser, char *const *at)
 {
 	bool is_ephemeral = json_object_get(invocation->options, "ephemeral") != NULL;
 
@@ -93,7 +67,7 @@ can_follow_value(const struct invocation *invocation, char *const *at)
 		if (word[1] != '-')
 			continue;
 
-		const struct option_entry *entry = words_find_option(invocation, word);
+		const struct option_entry *entry = option_find(parser, word);
 
 		if (entry == NULL)
 			return false;
@@ -106,10 +80,12 @@ can_follow_value(const struct invocation *invocation, char *const *at)
 }
 
 bool
-compat_is_option(const struct invocation *invocation, char *const *at)
+compat_is_option(const struct invocation *invocation,
+	const struct option_parser *parser, char *const *at)
 {
-	return compat_find_option(invocation, *at) != NULL &&
-	       (invocation->has_abbreviation || !can_follow_value(invocation, at + 1));
+	return option_find_abbreviated(parser, *at) != NULL &&
+	       (invocation->has_abbreviation ||
+		       !can_follow_value(invocation, parser, at + 1));
 }
 
 /* --- numbers --- */

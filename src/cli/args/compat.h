@@ -11,14 +11,14 @@
  * command line that is valid without them never changes its meaning.
  */
 
-/* Returns the option that "--prefix" or "--prefix=argument" abbreviates, or NULL. Only
- * the options of 0.1 count, so later options never make a prefix ambiguous. */
-const struct option_entry *compat_find_option(
-	const struct invocation *invocation, const char *word);
+/* Returns the options that can be abbreviated: those of 0.1. `command` is NULL before
+ * the name of the command. */
+const char *compat_abbreviable(const struct command *command);
 
 /* Whether the word at `at`, which stands where a value is expected, is an abbreviated
  * option. It is a value if the command line is valid that way. */
-bool compat_is_option(const struct invocation *invocation, char *const *at);
+bool compat_is_option(const struct invocation *invocation,
+	const struct option_parser *parser, char *const *at);
 
 /* Returns the numeric argument of an option, or its replacement if only 0.1 accepted
  * it. */

@@ -20,14 +20,13 @@ struct invocation {
 	struct rumor *rumor; /* NULL until daemon_connect() */
 };
 
-/* Reads the command line. --help and --version are turned into the commands of the same
- * names. Reports a mistake and returns RUMOR_INVALID. Call invocation_fini() in any
- * case. */
-enum rumor_result invocation_init(struct invocation *invocation, int argc, char **argv);
 void invocation_fini(struct invocation *invocation);
 
 /* Returns the argument of an option, "" if it takes none, NULL if it is not given. */
 const char *invocation_option(const struct invocation *invocation, const char *name);
+
+/* The same for an option that the command, if there is one yet, need not list. */
+const char *invocation_given(const struct invocation *invocation, const char *name);
 
 /* Whether the option was given. */
 bool invocation_has(const struct invocation *invocation, const char *name);
@@ -35,3 +34,18 @@ bool invocation_has(const struct invocation *invocation, const char *name);
 /* Sets the param `operand_param` of the command to an operand. If that is not UTF-8,
  * reports it and returns RUMOR_INVALID. */
 enum rumor_result invocation_put_operand(struct invocation *invocation, size_t index);
+
+/* Reports a mistake in the command line, with a pointer to the help of the command.
+ * Returns RUMOR_INVALID. */
+enum rumor_result report_usage(const struct invocation *invocation, const char *format,
+	...) __attribute__((format(printf, 2, 3)));
+
+/* Reports that nothing matched and returns RUMOR_NEGATIVE. If --allow-empty was given
+ * it returns RUMOR_OK instead. */
+enum rumor_result report_nothing(const struct invocation *invocation,
+	const char *format, ...) __attribute__((format(printf, 2, 3)));
+
+/* Reports why the last call on the connection failed. `about`, such as a key, is
+ * printed before the reason unless it is NULL. Returns `result`. */
+enum rumor_result report_failure(const struct invocation *invocation,
+	enum rumor_result result, const char *about);

@@ -5,13 +5,10 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 
 #include "cli/args/escape.h"
 #include "os/clock.h"
-
-#define TEXT_SIZE 2048
 
 #define REDRAW_INTERVAL_MS 100
 
@@ -22,7 +19,7 @@ static uint64_t progress_time_ms; /* when it was last due */
 enum rumor_result
 report(enum rumor_result result, const char *format, ...)
 {
-	char text[TEXT_SIZE];
+	char text[REPORT_TEXT_SIZE];
 	va_list args;
 
 	va_start(args, format);
@@ -35,56 +32,6 @@ report(enum rumor_result result, const char *format, ...)
 	fprintf(stderr, "rumor: %s\n", escaped);
 	free(escaped);
 	return result;
-}
-
-enum rumor_result
-report_nothing(const struct invocation *invocation, const char *format, ...)
-{
-	char text[TEXT_SIZE];
-	va_list args;
-
-	if (invocation_has(invocation, "allow-empty"))
-		return RUMOR_OK;
-	va_start(args, format);
-	vsnprintf(text, sizeof(text), format, args);
-	va_end(args);
-	return report(RUMOR_NEGATIVE, "%s", text);
-}
-
-enum rumor_result
-report_usage(const struct invocation *invocation, const char *format, ...)
-{
-	const struct command *command = invocation->command;
-	char reason[TEXT_SIZE];
-	va_list args;
-
-	va_start(args, format);
-	vsnprintf(reason, sizeof(reason), format, args);
-	va_end(args);
-	if (command == NULL)
-		return report(RUMOR_INVALID, "%s (see rumor help)", reason);
-	return report(RUMOR_INVALID, "%s: %s (see rumor help %s)", command->name,
-		reason, command->name);
-}
-
-enum rumor_result
-report_failure(const struct invocation *invocation, enum rumor_result result,
-	const char *about)
-{
-	const char *text = rumor_error_text(invocation->rumor);
-	const char *advice = "";
-
-	/* If the daemon itself has answered, its text says what to do. */
-	if (result == RUMOR_TIMEOUT &&
-		strcmp(rumor_error_reason(invocation->rumor), "timeout") == 0) {
-		advice = " (is rumord overloaded or stopped? try a longer --timeout)";
-	} else if (result == RUMOR_DENIED && rumor_is_read_only(invocation->rumor)) {
-		if (strcmp(rumor_error_reason(invocation->rumor), "read_only") == 0)
-			text = "this user may only read";
-		advice = " (root and the group rumord may do more: try sudo)";
-	}
-	return report(result, "%s%s%s%s", about != NULL ? about : "",
-		about != NULL ? ": " : "", text, advice);
 }
 
 void

@@ -3,10 +3,12 @@
 
 #include <string.h>
 
+#include "base/err.h"
+#include "base/units.h"
 #include "cli/args/command.h"
 #include "cli/args/compat.h"
-#include "cli/args/report.h"
 #include "client/rumor.h"
+#include "os/option.h"
 
 enum word {
 	WORD_OPERAND,
@@ -38,118 +40,53 @@ words_syntax(const char *operands)
 
 /* --- options --- */
 
-static const struct option_entry *
-find_in(const struct option_entry *entry, const char *word)
-{
-	bool is_name = strncmp(word, "--", 2) == 0;
-	size_t name_len = is_name ? strcspn(word + 2, "=") : 0;
-
-	for (; entry != NULL && entry->name != NULL; entry++)
-		if (is_name ? strlen(entry->name) == name_len &&
-					strncmp(entry->name, word + 2, name_len) == 0
-			    : entry->letter == word[0])
-			return entry;
-	return NULL;
-}
-
-const struct option_entry *
-words_find_option(const struct invocation *invocation, const char *word)
+struct option_parser
+words_parser(const struct invocation *invocation)
 {
 	const struct command *command = invocation->command;
-	const struct option_entry *found;
 
-	if (command == NULL)
-		return find_in(program_options, word);
-	found = find_in(command->options, word);
-	return found != NULL ? found : find_in(shared_options, word);
+	return (struct option_parser){
+		.tables = {command != NULL ? command->options : NULL,
+			command != NULL ? shared_options : program_options},
+		.abbreviable = compat_abbreviable(command),
+		.has_abbreviation = invocation->has_abbreviation,
+	};
 }
 
+/* Stores the options of the next word. */
 static enum rumor_result
-refuse_option(const struct invocation *invocation, const char *given)
+read_word(struct invocation *invocation, struct option_parser *parser)
 {
+	enum err err;
+
+	while ((err = option_read(parser)) == ERR_OK) {
+		json_object_set_new(invocation->options, parser->entry->name,
+			json_string_nocheck(parser->argument));
+		invocation->has_abbreviation = parser->has_abbreviation;
+		if (parser->letters == NULL)
+			return RUMOR_OK;
+	}
+	if (err == ERR_MALFORMED)
+		invocation->unfinished = parser->entry;
+	if (err != ERR_NOT_FOUND)
+		return report_usage(invocation, "%s", parser->error);
 	return report_usage(invocation,
 		invocation->command == NULL
-			? "no option %s before the command; those of a command "
-			  "follow it"
-			: "no option %s; for a value that begins with - put -- before "
-			  "it",
-		given);
-}
-
-/* Keeps an option. Its argument is in the same word or is the next one. */
-static enum rumor_result
-take_option(struct invocation *invocation, const struct option_entry *entry,
-	const char *argument, char *const **at)
-{
-	const char *given = **at;
-
-	if (entry->argument != NULL && argument == NULL) {
-		if ((*at)[1] == NULL) {
-			invocation->unfinished = entry;
-			return report_usage(
-				invocation, "option %s needs an argument", given);
-		}
-		argument = *++*at;
-	}
-	json_object_set_new(invocation->options, entry->name,
-		json_string_nocheck(argument != NULL ? argument : ""));
-	return RUMOR_OK;
-}
-
-/* Reads --name, --name=argument or --name argument. */
-static enum rumor_result
-read_name(struct invocation *invocation, char *const **at)
-{
-	const char *given = **at;
-	const struct option_entry *entry = words_find_option(invocation, given);
-	const char *equals = strchr(given, '=');
-
-	if (entry == NULL) {
-		entry = compat_find_option(invocation, given);
-		invocation->has_abbreviation = true;
-	}
-	if (entry == NULL)
-		return refuse_option(invocation, given);
-	if (entry->argument == NULL && equals != NULL) {
-		return report_usage(
-			invocation, "option --%s takes no argument", entry->name);
-	}
-	return take_option(invocation, entry, equals != NULL ? equals + 1 : NULL, at);
-}
-
-/* Reads the letters of one word. What follows one that takes an argument is that. */
-static enum rumor_result
-read_letters(struct invocation *invocation, char *const **at)
-{
-	enum rumor_result result = RUMOR_OK;
-
-	for (const char *letter = **at + 1; *letter != '\0' && result == RUMOR_OK;
-		letter++) {
-		const char given[] = {'-', *letter, '\0'};
-		const struct option_entry *entry =
-			words_find_option(invocation, letter);
-
-		if (entry == NULL)
-			return refuse_option(invocation, given);
-		if (entry->argument != NULL) {
-			return take_option(invocation, entry,
-				letter[1] != '\0' ? letter + 1 : NULL, at);
-		}
-		result = take_option(invocation, entry, NULL, at);
-	}
-	return result;
+			? "%s; put the options of a command after its name"
+			: "%s; put -- before a value that begins with -",
+		parser->error);
 }
 
 /* Whether a word that begins with a hyphen consists of known options. */
 static bool
-is_option(const struct invocation *invocation, const char *word)
+is_option(const struct option_parser *parser, const char *word)
 {
 	const struct option_entry *entry = NULL;
 
 	if (word[1] == '-')
-		return words_find_option(invocation, word) != NULL;
+		return option_find(parser, word) != NULL;
 	do
-		entry = words_find_option(invocation, ++word);
+		entry = option_find(parser, ++word);
 	while (entry != NULL && entry->argument == NULL && word[1] != '\0');
 	return entry != NULL;
 }
@@ -167,7 +104,8 @@ expects_text(const struct invocation *invocation)
 }
 
 static enum word
-word_kind(const struct invocation *invocation, char *const *at, bool has_separator)
+word_kind(const struct invocation *invocation, const struct option_parser *parser,
+	char *const *at, bool has_separator)
 {
 	const char *word = *at;
 	bool is_text = expects_text(invocation);
@@ -178,8 +116,8 @@ word_kind(const struct invocation *invocation, char *const *at, bool has_separat
 		return is_text && (has_separator || at[1] == NULL) ? WORD_OPERAND
 								   : WORD_SEPARATOR;
 	}
-	if (has_separator || (is_text && !is_option(invocation, word) &&
-				     !compat_is_option(invocation, at)))
+	if (has_separator || (is_text && !is_option(parser, word) &&
+				     !compat_is_option(invocation, parser, at)))
 		return WORD_OPERAND;
 	return WORD_OPTION;
 }
@@ -204,10 +142,14 @@ words_read(struct invocation *invocation, char *const *words)
 	const char *doubtful = NULL; /* an option where a text was expected */
 	bool has_separator = false;
 	enum rumor_result result = RUMOR_OK;
+	struct option_parser parser = words_parser(invocation);
 	char *const *at;
 
+	parser.words = (const char *const *)words;
+	while (words[parser.count] != NULL)
+		parser.count++;
 	for (at = words; *at != NULL && result == RUMOR_OK; at++) {
-		enum word kind = word_kind(invocation, at, has_separator);
+		enum word kind = word_kind(invocation, &parser, at, has_separator);
 
 		if (kind == WORD_SEPARATOR && syntax.takes_program &&
 			invocation->operand_count >= syntax.needed) {
@@ -223,8 +165,9 @@ words_read(struct invocation *invocation, char *const *words)
 		} else {
 			char *const *first = at;
 
-			result = (*at)[1] == '-' ? read_name(invocation, &at)
-						 : read_letters(invocation, &at);
+			parser.next = (size_t)(at - words);
+			result = read_word(invocation, &parser);
+			at = words + parser.next - 1;
 			/* A value is one word, an option can be two. */
 			if (at == first && expects_text(invocation))
 				doubtful = *at;
@@ -234,4 +177,122 @@ words_read(struct invocation *invocation, char *const *words)
 		invocation->command_line == NULL)
 		result = refuse_doubt(invocation, doubtful);
 	return result == RUMOR_OK ? at : NULL;
+}
+
+/* --- what the words mean --- */
+
+/* Reads the argument of an option that takes a number. */
+static enum rumor_result
+read_number(const struct invocation *invocation, const struct option_entry *entry,
+	const char *argument, uint64_t *ret_number)
+{
+	static const struct units_range ranges[] = {
+		[OPTION_COUNT] = {UNITS_COUNT, "1", "1000000"},
+		/* poll(2) takes an int of milliseconds. */
+		[OPTION_TIME] = {UNITS_DURATION, "1ms", "24d"},
+		/* A larger number of milliseconds would not be exact in every JSON
+		   reader. */
+		[OPTION_TTL] = {UNITS_DURATION, "1ms", "100000000d"},
+	};
+	char reason[UNITS_REASON_SIZE];
+	uint64_t number = 0;
+
+	argument = compat_number(entry, argument);
+	if ((entry->kind != OPTION_TTL || strcmp(argument, "none") != 0) &&
+		units_parse(&ranges[entry->kind], argument, &number, reason) != ERR_OK)
+		return report_usage(invocation, "--%s: %s", entry->name, reason);
+	*ret_number = entry->kind == OPTION_COUNT ? number : number / 1000;
+	return RUMOR_OK;
+}
+
+static enum rumor_result
+put_option(struct invocation *invocation, const struct option_entry *entry,
+	const char *argument)
+{
+	uint64_t number = 0;
+	json_t *param;
+
+	if (entry->kind != OPTION_TEXT) {
+		enum rumor_result result =
+			read_number(invocation, entry, argument, &number);
+
+		if (result != RUMOR_OK)
+			return result;
+		param = json_integer((json_int_t)number);
+	} else {
+		param = entry->argument == NULL ? json_true() : json_string(argument);
+	}
+	return json_object_set_new(invocation->params, entry->param, param) == 0
+		       ? RUMOR_OK
+		       : report_usage(invocation, "%s is not UTF-8", argument);
+}
+
+static enum rumor_result
+read_options(struct invocation *invocation)
+{
+	const struct option_parser parser = words_parser(invocation);
+	const char *timeout = invocation_given(invocation, "timeout");
+	uint64_t timeout_ms = invocation->command->timeout_ms != 0
+				      ? invocation->command->timeout_ms
+				      : RUMOR_TIMEOUT_MS;
+	enum rumor_result result = RUMOR_OK;
+
+	if (timeout != NULL) {
+		result = read_number(invocation, option_find(&parser, "--timeout"),
+			timeout, &timeout_ms);
+	}
+	invocation->timeout_ms = (unsigned)timeout_ms;
+	for (const struct option_entry *entry = invocation->command->options;
+		entry != NULL && entry->name != NULL && result == RUMOR_OK; entry++) {
+		const char *argument = invocation_given(invocation, entry->name);
+
+		if (argument == NULL && entry->needed != NULL)
+			return report_usage(invocation, "%s", entry->needed);
+		if (argument == NULL)
+			continue;
+		if (entry->excludes != NULL &&
+			invocation_given(invocation, entry->excludes) != NULL) {
+			return report_usage(invocation,
+				"--%s and --%s exclude each other", entry->excludes,
+				entry->name);
+		}
+		if (entry->param != NULL)
+			result = put_option(invocation, entry, argument);
+	}
+	return result;
+}
+
+static enum rumor_result
+read_operands(struct invocation *invocation)
+{
+	const struct command *command = invocation->command;
+	const struct syntax syntax = words_syntax(command->operands);
+	char *const *program = invocation->command_line;
+
+	if (invocation->operand_count < syntax.needed ||
+		(program == NULL && syntax.needs_program &&
+			invocation->operand_count <= syntax.known))
+		return report_usage(invocation, "needs %s", command->operands);
+	if (invocation->operand_count > syntax.known && !syntax.repeats) {
+		return report_usage(invocation,
+			program == NULL && syntax.needs_program
+				? "%s is one argument too many; put -- before a program"
+				: "%s is one argument too many",
+			invocation->operands[syntax.known]);
+	}
+	if (program != NULL && program[0] == NULL)
+		return report_usage(invocation, "needs a program after --");
+	return command->operand_param != NULL && invocation->operand_count > 0
+		       ? invocation_put_operand(invocation, 0)
+		       : RUMOR_OK;
+}
+
+enum rumor_result
+words_interpret(struct invocation *invocation)
+{
+	compat_read_separator(invocation);
+
+	enum rumor_result result = read_operands(invocation);
+
+	return result == RUMOR_OK ? read_options(invocation) : result;
 }

@@ -5,10 +5,12 @@
 #include <stddef.h>
 
 #include "cli/args/invocation.h"
+#include "client/rumor.h"
+#include "os/option.h"
 
 /*
  * The words of a command line: which of them are options, operands, or the program that
- * the command runs. What they mean is read by invocation.c.
+ * the command runs, and what they mean.
  *
  * Options can stand anywhere before the program. The word -- ends them; once the
  * operands that a command needs are there, it begins the program.
@@ -30,7 +32,9 @@ struct syntax words_syntax(const char *operands);
  * the place where it stopped; NULL after a mistake, which is reported. */
 char *const *words_read(struct invocation *invocation, char *const *words);
 
-/* Returns the option of a word like "--name=argument", or of the letter that the word
- * begins with; NULL if there is none. */
-const struct option_entry *words_find_option(
-	const struct invocation *invocation, const char *word);
+/* Checks the operands and options that words_read() has stored, and sets `params` and
+ * `timeout_ms` from them. Reports an error and returns RUMOR_INVALID. */
+enum rumor_result words_interpret(struct invocation *invocation);
+
+/* Returns a parser, without words, for the options that are valid at this point. */
+struct option_parser words_parser(const struct invocation *invocation);

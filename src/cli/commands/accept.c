@@ -15,6 +15,7 @@
 #include "cli/run/daemon.h"
 #include "cli/run/loop.h"
 #include "client/rumor.h"
+#include "os/option.h"
 
 /* More restarts than this mean that the daemon does not keep what it accepts. */
 #define RESTART_COUNT_MAX 3

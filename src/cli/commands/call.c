@@ -11,6 +11,7 @@
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
 #include "client/rumor.h"
+#include "os/option.h"
 
 /* The daemon accepts less; this only limits the memory that is used here. */
 #define PARAMS_LEN_MAX ((size_t)64 << 20)

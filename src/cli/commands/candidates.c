@@ -9,6 +9,7 @@
 
 #include "cli/args/command.h"
 #include "cli/commands/keys.h"
+#include "cli/commands/table.h"
 #include "cli/io/output.h"
 #include "cli/load/load_parser.h"
 #include "cli/run/daemon.h"

@@ -8,8 +8,10 @@
 #include "cli/args/invocation.h"
 #include "cli/args/words.h"
 #include "cli/commands/candidates.h"
+#include "cli/commands/table.h"
 #include "cli/io/output.h"
 #include "client/rumor.h"
+#include "os/option.h"
 
 /* Longer than any placeholder in the help. */
 #define PLACEHOLDER_SIZE 32
@@ -49,11 +51,11 @@ complete_operand(const struct invocation *line, const struct typed *typed)
 static void
 complete_option(const struct invocation *line, const char *word)
 {
-	const struct option_entry *lists[] = {program_options, NULL};
+	const struct option_parser parser = words_parser(line);
 	const char *equals = strchr(word, '=');
 
 	if (equals != NULL) {
-		const struct option_entry *option = words_find_option(line, word);
+		const struct option_entry *option = option_find(&parser, word);
 		char lead[PLACEHOLDER_SIZE];
 		struct typed typed = {.lead = lead, .text = equals + 1};
 
@@ -62,15 +64,11 @@ complete_option(const struct invocation *line, const char *word)
 			write_candidates(line, &typed, option->argument);
 		return;
 	}
-	if (line->command != NULL) {
-		lists[0] = line->command->options;
-		lists[1] = shared_options;
-	}
 
 	struct typed typed = {.lead = "--", .text = word[1] == '-' ? word + 2 : ""};
 
 	for (size_t i = 0; i < 2; i++)
-		for (const struct option_entry *option = lists[i];
+		for (const struct option_entry *option = parser.tables[i];
 			option != NULL && option->name != NULL; option++)
 			candidate_offer(&typed, option->name, option->summary);
 }

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
-#include "cli/args/report.h"
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
+#include "os/option.h"
 
 /* The progress of a deletion. */
 struct deletion {

@@ -3,7 +3,6 @@
 
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
-#include "cli/args/report.h"
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
 

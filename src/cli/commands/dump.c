@@ -14,6 +14,7 @@
 #include "client/node_state.h"
 #include "client/rumor.h"
 #include "os/clock.h"
+#include "os/option.h"
 
 struct dump {
 	const char *path; /* NULL for standard output */

@@ -6,6 +6,7 @@
 #include "cli/run/daemon.h"
 #include "cli/run/events.h"
 #include "client/rumor.h"
+#include "os/option.h"
 
 /* Long enough for a host that was cut off or restarted to hear of it. */
 #define TTL_MS 3600000

@@ -9,6 +9,7 @@
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
 #include "client/rumor.h"
+#include "os/option.h"
 
 /* Writes the exact bytes. On a terminal it adds a newline, so that the prompt of the
  * shell begins on a new line. */

@@ -4,8 +4,10 @@
 #include "base/bytes.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
+#include "cli/commands/table.h"
 #include "cli/io/output.h"
 #include "client/rumor.h"
+#include "os/option.h"
 
 #define WIDTH 80
 #define COLUMN_WIDTH_MAX 24
@@ -24,16 +26,10 @@ write_row(const char *left, const char *right)
 static void
 write_options(const struct option_entry *entry)
 {
-	for (; entry != NULL && entry->name != NULL; entry++) {
-		char letter[] = {'-', entry->letter, ',', ' ', '\0'};
-		char left[64];
+	char left[OPTION_TEXT_SIZE];
 
-		snprintf(left, sizeof(left), "%s--%s%s%s",
-			entry->letter != '\0' ? letter : "    ", entry->name,
-			entry->argument != NULL ? " " : "",
-			entry->argument != NULL ? entry->argument : "");
-		write_row(left, entry->summary);
-	}
+	for (; entry != NULL && entry->name != NULL; entry++)
+		write_row(option_format(entry, left), entry->summary);
 }
 
 static void

@@ -15,6 +15,7 @@
 #include "cli/run/daemon.h"
 #include "cli/run/loop.h"
 #include "client/rumor.h"
+#include "os/option.h"
 
 /* --- list --- */
 

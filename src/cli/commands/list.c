@@ -9,6 +9,7 @@
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
 #include "client/rumor.h"
+#include "os/option.h"
 
 struct listing {
 	/* The options; looking them up for each row would be slow. */

@@ -15,6 +15,7 @@
 #include "cli/load/load_rules.h"
 #include "cli/load/load_tally.h"
 #include "cli/run/daemon.h"
+#include "os/option.h"
 
 /* --- loading --- */
 

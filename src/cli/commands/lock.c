@@ -14,6 +14,7 @@
 #include "cli/run/daemon.h"
 #include "cli/run/loop.h"
 #include "client/rumor.h"
+#include "os/option.h"
 
 /* The longest timeout that kv.set accepts. */
 #define ASK_MS_MAX 60000

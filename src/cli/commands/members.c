@@ -5,10 +5,10 @@
 #include "base/units.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
-#include "cli/args/report.h"
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
 #include "client/rumor.h"
+#include "os/option.h"
 
 static const struct {
 	const char *name;

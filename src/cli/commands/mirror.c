@@ -17,6 +17,7 @@
 #include "client/node_state.h"
 #include "client/rumor.h"
 #include "client/watch.h"
+#include "os/option.h"
 
 /* The source of files of release 0.2 that the node knew nothing about. */
 #define SOURCE_LOST "lost"

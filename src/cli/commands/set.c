@@ -13,6 +13,7 @@
 #include "cli/run/daemon.h"
 #include "cli/run/loop.h"
 #include "client/rumor.h"
+#include "os/option.h"
 
 /* The longest value that is read if the daemon does not say what it accepts. */
 #define VALUE_LEN_MAX ((size_t)16 << 20)

@@ -3,6 +3,7 @@
 #include "cli/args/report.h"
 #include "cli/run/daemon.h"
 #include "client/rumor.h"
+#include "os/option.h"
 
 static enum rumor_result
 run(struct invocation *invocation)

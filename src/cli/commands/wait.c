@@ -9,6 +9,7 @@
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
 #include "cli/run/loop.h"
+#include "os/option.h"
 
 enum rumor_result
 wait_for(struct invocation *invocation, json_t *params, unsigned timeout_ms,

@@ -6,10 +6,10 @@
 #include "cli/args/command.h"
 #include "cli/args/escape.h"
 #include "cli/args/invocation.h"
-#include "cli/args/report.h"
 #include "cli/run/follow.h"
 #include "cli/run/subscription.h"
 #include "client/rumor.h"
+#include "os/option.h"
 
 /* The form of the rows. */
 struct rows {

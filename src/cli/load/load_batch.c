@@ -8,7 +8,6 @@
 #include "base/bytes.h"
 #include "base/mem.h"
 #include "base/timestamp.h"
-#include "cli/args/report.h"
 #include "cli/run/daemon.h"
 #include "client/call.h"
 #include "os/clock.h"

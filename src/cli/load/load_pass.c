@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/bytes.h"
+#include "cli/args/invocation.h"
 #include "cli/args/report.h"
 #include "cli/load/load.h"
 #include "cli/load/load_batch.h"

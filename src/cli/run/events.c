@@ -8,7 +8,6 @@
 
 #include "base/mem.h"
 #include "base/timestamp.h"
-#include "cli/args/report.h"
 #include "os/clock.h"
 
 enum rumor_result

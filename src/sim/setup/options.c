@@ -13,6 +13,7 @@
 #include "conf/keys.h"
 #include "conf/value.h"
 #include "gossip/settings.h"
+#include "os/option.h"
 #include "sim/setup/compat.h"
 #include "wire/limits.h"
 
@@ -413,44 +414,53 @@ options_init(struct options *options, enum command_id command)
 			(void)read_option(options, &table[i], &table[i].preset);
 }
 
-/* Reads the first of the arguments and what belongs to it: how many these are, 0 when
- * something is wrong. */
-static int
-read_next(struct options *options, int count, const char *const *arguments)
+/* Reads the arguments of the option that the parser has just read. */
+static bool
+read_given(struct options *options, const struct option *option,
+	struct option_parser *parser)
 {
-	const struct option *option = table;
+	const char *arguments[] = {parser->argument, NULL};
 
-	while (option < table + TABLE_COUNT &&
-		(!is_taken(option, options->command) ||
-			strcmp(option->name, arguments[0]) != 0))
-		option++;
-	if (option == table + TABLE_COUNT)
-		fprintf(stderr, "rumor-sim: no option %s here\n", arguments[0]);
-	else if (argument_count(option) >= count)
-		fprintf(stderr, "rumor-sim: %s needs %s\n", option->name,
+	if (argument_count(option) == 2 && parser->next == parser->count) {
+		fprintf(stderr, "rumor-sim: option %s requires %s\n", option->name,
 			option->argument);
-	else if (!read_option(options, option, arguments + 1))
-		fprintf(stderr, "rumor-sim: %s cannot be %s\n", option->name,
-			arguments[1]);
-	else
-		return 1 + argument_count(option);
-	return 0;
+		return false;
+	}
+	if (argument_count(option) == 2)
+		arguments[1] = parser->words[parser->next++];
+	if (read_option(options, option, arguments))
+		return true;
+	fprintf(stderr, "rumor-sim: invalid value '%s' for %s %s\n", arguments[0],
+		option->name, option->argument);
+	return false;
 }
 
 static bool
 read_all(struct options *options)
 {
-	int done = 0;
+	struct option_entry entries[TABLE_COUNT + 1] = {0};
+	const struct option *rows[TABLE_COUNT];
+	struct option_parser parser = {
+		.tables = {entries},
+		.words = options->arguments,
+		.count = (size_t)options->argument_count,
+	};
 
-	while (done < options->argument_count) {
-		int taken = read_next(options, options->argument_count - done,
-			options->arguments + done);
-
-		if (taken == 0)
-			return false;
-		done += taken;
+	for (size_t i = 0, count = 0; i < TABLE_COUNT; i++) {
+		if (!is_taken(&table[i], options->command))
+			continue;
+		entries[count].name = table[i].name + strlen("--");
+		entries[count].argument =
+			argument_count(&table[i]) > 0 ? table[i].argument : NULL;
+		rows[count++] = &table[i];
 	}
-	return take_settings(options);
+	while (option_next(&parser))
+		if (!read_given(options, rows[parser.entry - entries], &parser))
+			return false;
+	if (parser.error[0] == '\0')
+		return take_settings(options);
+	fprintf(stderr, "rumor-sim: %s\n", parser.error);
+	return false;
 }
 
 /* Finds options that are right by themselves but not together. */
@@ -555,8 +565,11 @@ options_have_borders(const struct options *options)
 static bool
 is_given(const struct options *options, const char *name)
 {
+	size_t len = strlen(name);
+
 	for (int i = 0; i < options->argument_count; i++)
-		if (strcmp(options->arguments[i], name) == 0)
+		if (strcspn(options->arguments[i], "=") == len &&
+			strncmp(options->arguments[i], name, len) == 0)
 			return true;
 	return false;
 }
@@ -575,8 +588,8 @@ options_print(
 		const char *text = options->arguments[i];
 
 		if (strncmp(text, "--seed", 6) == 0)
-			i++;
-		else
+			i += strchr(text, '=') == NULL;
+		else if (strcmp(text, "--") != 0)
 			printf(strpbrk(text, " ;|") == NULL ? " %s" : " '%s'", text);
 	}
 	printf(" --seeds %" PRIu64 " --seed %" PRIu64 "\n", seeds, seed);

@@ -8,6 +8,8 @@
 #include "program.h"
 #include "run.h"
 
+#include "cli/commands/table.h"
+
 #define VALUE(key, value)                                                   \
 	"{\"key\":\"" key "\",\"value\":\"" value "\",\"version\":\"7-1\"," \
 	"\"origin\":\"web1\",\"modified\":\"2026-11-23T18:42:07.123Z\"}"

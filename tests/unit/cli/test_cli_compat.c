@@ -9,6 +9,8 @@
 
 #include "base/mem.h"
 #include "cli/args/words.h"
+#include "cli/cli.h"
+#include "cli/commands/table.h"
 #include "program.h"
 #include "run.h"
 

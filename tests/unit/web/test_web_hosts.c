@@ -6,7 +6,7 @@
 #include "web/http.h"
 
 static char name[] = "cluster.example.org";
-static char *const names[] = {name};
+static const char *const names[] = {name};
 
 static const struct {
 	const char *host;

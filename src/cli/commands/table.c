@@ -1,0 +1,115 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/commands/table.h"
+
+#include <string.h>
+
+#include "base/edit_distance.h"
+#include "cli/args/command.h"
+#include "cli/args/report.h"
+#include "client/rumor.h"
+
+/* Each command is `struct command command_NAME` in the file of its name. */
+#define COMMANDS(ROW)  \
+	ROW(get)       \
+	ROW(set)       \
+	ROW(touch)     \
+	ROW(del)       \
+	ROW(list)      \
+	ROW(facts)     \
+	ROW(dump)      \
+	ROW(load)      \
+	ROW(event)     \
+	ROW(ask)       \
+	ROW(answer)    \
+	ROW(watch)     \
+	ROW(mirror)    \
+	ROW(lock)      \
+	ROW(members)   \
+	ROW(status)    \
+	ROW(wait)      \
+	ROW(reach)     \
+	ROW(diff)      \
+	ROW(invite)    \
+	ROW(accept)    \
+	ROW(keys)      \
+	ROW(join)      \
+	ROW(forget)    \
+	ROW(reload)    \
+	ROW(bootstrap) \
+	ROW(leave)     \
+	ROW(metrics)   \
+	ROW(call)      \
+	ROW(complete)  \
+	ROW(help)      \
+	ROW(version)
+
+#define DECLARE(name) extern const struct command command_##name;
+#define ADDRESS(name) &command_##name,
+
+COMMANDS(DECLARE)
+
+const struct command *const commands[] = {COMMANDS(ADDRESS) NULL};
+
+/* Names that other programs have for these commands. */
+static const char *const synonyms[][2] = {
+	{"cat", "get"},
+	{"info", "status"},
+	{"ls", "list"},
+	{"nodes", "members"},
+	{"put", "set"},
+	{"restore", "load"},
+	{"rm", "del"},
+	{"save", "dump"},
+};
+
+/* The number of typing errors between two names. A name that is cut short or has
+ * something added counts as one error. */
+static size_t
+distance(const char *typed, const char *name)
+{
+	size_t typed_len = strlen(typed);
+	size_t len = strlen(name) < typed_len ? strlen(name) : typed_len;
+
+	return len >= 3 && strncmp(typed, name, len) == 0 ? 1
+							  : edit_distance(typed, name);
+}
+
+/* Returns the name of the command that was probably meant; NULL if none is similar. */
+static const char *
+meant_by(const char *name)
+{
+	const char *nearest = NULL;
+	size_t nearest_distance = 3;
+
+	for (size_t i = 0; i < sizeof(synonyms) / sizeof(synonyms[0]); i++)
+		if (strcmp(synonyms[i][0], name) == 0)
+			return synonyms[i][1];
+	for (size_t i = 0; commands[i] != NULL; i++) {
+		size_t found = distance(name, commands[i]->name);
+
+		if (found < nearest_distance && found + 1 < strlen(name)) {
+			nearest = commands[i]->name;
+			nearest_distance = found;
+		}
+	}
+	return nearest;
+}
+
+const struct command *
+command_find(const char *name)
+{
+	for (size_t i = 0; commands[i] != NULL; i++)
+		if (strcmp(commands[i]->name, name) == 0)
+			return commands[i];
+
+	const char *nearest = meant_by(name);
+
+	if (nearest != NULL) {
+		report(RUMOR_INVALID,
+			"no command %s, did you mean %s? (see rumor help)", name,
+			nearest);
+	} else {
+		report(RUMOR_INVALID, "no command %s (see rumor help)", name);
+	}
+	return NULL;
+}

@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "base/err.h"
+
+/*
+ * The option parser of all programs. It reads --name, --name=value, --name value, -x,
+ * -xvalue, -x value and groups such as -ab. Unlike getopt_long(3), it keeps no global
+ * state, lets the caller decide which words are operands, and accepts abbreviations
+ * only for a fixed list of names, so that a new option never makes one ambiguous.
+ */
+
+enum option_kind {
+	OPTION_TEXT,  /* a string; `true` for an option without argument */
+	OPTION_COUNT, /* a number from 1 on */
+	OPTION_TIME,  /* how long to wait, in milliseconds */
+	OPTION_TTL,   /* a time to live in milliseconds; 0 for "none" */
+};
+
+struct option_entry {
+	const char *name;     /* without the hyphens; NULL ends a table */
+	const char *argument; /* its placeholder in the help; NULL if it takes none */
+	const char *summary;
+	char letter; /* the short form; 0 for none */
+
+	/* The parser leaves these to the program. */
+	const char *param; /* the parameter or setting that it sets; NULL for none */
+	enum option_kind kind;
+	const char *excludes; /* an option that cannot be given as well */
+	const char *needed;   /* the error if it is missing; NULL if it is optional */
+};
+
+#define OPTION_TEXT_SIZE 256
+
+/* Set the first group of fields, and leave the others zero. */
+struct option_parser {
+	const struct option_entry *tables[2]; /* either may be NULL */
+	const char *abbreviable;              /* names separated by spaces, or NULL */
+	const char *const *words;
+	size_t count;
+
+	size_t next;         /* the index of the next word */
+	const char *letters; /* the rest of a group; NULL outside of one */
+	const char *operand; /* the first one that option_next() has skipped */
+
+	const struct option_entry *entry; /* the last option */
+	const char *argument;             /* "" if it takes none; NULL after an error */
+	bool has_abbreviation;            /* in any option so far */
+	char error[OPTION_TEXT_SIZE];     /* "" if there is none */
+};
+
+/* Looks up "--name", "--name=value", or else the letter that `word` begins with.
+ * Returns NULL if there is no such option. */
+const struct option_entry *option_find(
+	const struct option_parser *parser, const char *word);
+
+/* The same for a "--prefix" that abbreviates exactly one name in `abbreviable`. */
+const struct option_entry *option_find_abbreviated(
+	const struct option_parser *parser, const char *word);
+
+/* Reads the next option of a group, or else of the next word, which must begin with a
+ * hyphen and be neither "-" nor "--". Returns ERR_NOT_FOUND for an unknown option,
+ * ERR_MALFORMED for a missing argument and ERR_INVALID for an unexpected one. */
+MUST_CHECK enum err option_read(struct option_parser *parser);
+
+/* Reads the next option of a program that takes no operands. Returns false at the end
+ * and after an error. An operand is reported last, so that a later --help works. */
+bool option_next(struct option_parser *parser);
+
+/* Writes "-x, --name ARGUMENT", aligned for the help, and returns `text`. */
+const char *option_format(
+	const struct option_entry *entry, char text[OPTION_TEXT_SIZE]);
+
+/* Prints a line of help for each option on standard output. */
+void option_print_table(const struct option_entry *table, int column_width);
