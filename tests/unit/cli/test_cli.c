@@ -23,7 +23,8 @@ START_TEST(wrong_usage_is_told_in_one_line)
 		const char *error;
 	} cases[] = {
 		{{NULL}, "no command given, such as status or list (see rumor help)"},
-		{{"--timeout"}, "option --timeout needs an argument (see rumor help)"},
+		{{"--timeout"},
+			"option --timeout requires an argument (see rumor help)"},
 		{{"gte", "a"}, "no command gte, did you mean get? (see rumor help)"},
 		{{"delete", "a"},
 			"no command delete, did you mean del? (see rumor help)"},
@@ -35,22 +36,21 @@ START_TEST(wrong_usage_is_told_in_one_line)
 		{{"get"}, "get: needs KEY (see rumor help get)"},
 		{{"get", "a", "b"},
 			"get: b is one argument too many (see rumor help get)"},
-		{{"-v", "set", "a", "b"}, "no option -v before the command; those of a "
-					  "command follow it (see rumor help)"},
-		{{"get", "a", "--jsn"}, "get: no option --jsn; for a value that begins "
-					"with - put -- before it (see rumor help "
+		{{"-v", "set", "a", "b"}, "unknown option -v; put the options of a "
+					  "command after its name (see rumor help)"},
+		{{"get", "a", "--jsn"}, "get: unknown option --jsn; put -- before a "
+					"value that begins with - (see rumor help "
 					"get)"},
-		{{"get", "-5"},
-			"get: no option -5; for a value that begins with - put -- "
-			"before it (see rumor help get)"},
+		{{"get", "-5"}, "get: unknown option -5; put -- before a value that "
+				"begins with - (see rumor help get)"},
 		{{"touch", "a"}, "touch: needs --ttl TIME, or --ttl none to keep the "
 				 "key for ever (see rumor help touch)"},
 		{{"put", "a", "b"}, "no command put, did you mean set? (see rumor "
 				    "help)"},
 		{{"get", "a", "--json=yes"},
 			"get: option --json takes no argument (see rumor help get)"},
-		{{"get", "a", "--default"},
-			"get: option --default needs an argument (see rumor help get)"},
+		{{"get", "a", "--default"}, "get: option --default requires an "
+					    "argument (see rumor help get)"},
 		{{"get", "a", "--meta", "--default", "x"},
 			"get: --default and --meta exclude each other (see rumor help "
 			"get)"},

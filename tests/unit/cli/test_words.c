@@ -19,7 +19,7 @@ static const struct option_entry options[] = {
 };
 
 static const struct command list = {
-	.name = "list", .operands = "[PREFIX]", .options = options};
+	.name = "listing", .operands = "[PREFIX]", .options = options};
 static const struct command store = {.name = "store",
 	.operands = "KEY [VALUE] [-- PROGRAM...]",
 	.text_operand = 1,
