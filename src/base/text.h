@@ -8,7 +8,7 @@
 #include "base/err.h"
 
 /*
- * Reads small texts that people edit or paste: configuration, keys, invitations.
+ * Decodes small texts that people edit or paste: configuration, keys, invitations.
  *
  * A byte order mark is removed and UTF-16 is converted to UTF-8. Other bytes are kept,
  * valid UTF-8 or not, because a comment or a path may be in any encoding. Parsers
@@ -21,21 +21,9 @@ struct text {
 	char *error;       /* NULL, or "name: reason" or "name:line: reason" */
 };
 
-/* Each of the following three initializes `text`, also if it fails; call text_fini().
- * `name` is for the error message. */
-
-/* Returns ERR_MALFORMED for a NUL, damaged UTF-16, or UTF-32. */
+/* Initializes `text`, also if it fails; call text_fini(). `name` is for the error
+ * message. Returns ERR_MALFORMED for a NUL, damaged UTF-16, or UTF-32. */
 MUST_CHECK enum err text_decode(struct text *text, struct bytes raw, const char *name);
-
-/* Reads to the end of the file, but at most one byte more than `size_max`. Returns
- * ERR_TOO_LARGE, ERR_IO, or an error of text_decode(). */
-MUST_CHECK enum err text_read(
-	struct text *text, int fd, const char *name, size_t size_max);
-
-/* As text_read(). Also returns ERR_NOT_FOUND, ERR_DENIED, and ERR_TIMEOUT for a FIFO
- * that no process opens for writing within a few seconds. */
-MUST_CHECK enum err text_read_file(
-	struct text *text, const char *path, size_t size_max);
 
 /* Wipes the data, which may be secret. */
 void text_fini(struct text *text);

@@ -15,6 +15,7 @@
 #include "base/text.h"
 #include "conf/compat.h"
 #include "conf/keys.h"
+#include "os/text_file.h"
 
 static void
 load_file(struct conf *conf, const char *path, bool must_exist)

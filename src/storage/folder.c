@@ -4,7 +4,6 @@
 #include <endian.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <libgen.h>
 #include <pwd.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -15,6 +14,7 @@
 #include <unistd.h>
 
 #include "base/mem.h"
+#include "os/file.h"
 
 #define FOLDER_MODE 0750
 
@@ -118,36 +118,13 @@ folder_check_owner(int fd, const char *path, char reason[STORAGE_REASON_SIZE])
 
 /* --- the folder --- */
 
-bool
-folder_flush(int fd)
-{
-	/* Some file systems cannot flush a directory. */
-	return fsync(fd) == 0 || errno == EINVAL;
-}
-
-bool
-folder_flush_parent(const char *path)
-{
-	char *copy = mem_copy_string(path);
-	int fd = open(dirname(copy), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	/* A directory can be writable without being readable. */
-	bool is_flushed = fd >= 0 ? folder_flush(fd) : errno == EACCES;
-	int error = errno;
-
-	if (fd >= 0)
-		close(fd);
-	free(copy);
-	errno = error;
-	return is_flushed;
-}
-
 static enum err
 create(const struct folder *folder, char reason[STORAGE_REASON_SIZE])
 {
 	enum err err;
 
 	if (mkdir(folder->path, FOLDER_MODE) == 0) {
-		if (folder_flush_parent(folder->path))
+		if (directory_flush_parent(folder->path))
 			return ERR_OK;
 		err = explain_errno(reason, "make the state folder", folder->path);
 		rmdir(folder->path);

@@ -21,12 +21,6 @@ MUST_CHECK enum err folder_open(
 MUST_CHECK enum err folder_open_unlocked(
 	struct folder *folder, char reason[STORAGE_REASON_SIZE]);
 
-/* Makes the entries of an open directory durable. Returns false, with errno. */
-MUST_CHECK bool folder_flush(int fd);
-
-/* The same for the directory that holds the path. */
-MUST_CHECK bool folder_flush_parent(const char *path);
-
 /* Returns how many bytes its file system has room for, or UINT64_MAX if it tells no
  * limit. */
 uint64_t folder_free_size(const struct folder *folder);

@@ -10,6 +10,7 @@
 #include "base/bytes.h"
 #include "base/hash.h"
 #include "base/mem.h"
+#include "os/file.h"
 
 #define TEMPORARY_FILE IMPORT_RECEIPT_FILE ".new"
 #define FILE_MODE 0640
@@ -82,7 +83,7 @@ import_receipt_prepare(const struct folder *folder, uint64_t fingerprint)
 	format_receipt(fingerprint, text);
 	is_written = write(fd, text, RECEIPT_LEN) == RECEIPT_LEN && fsync(fd) == 0;
 	close(fd);
-	return is_written && folder_flush(folder->fd) ? ERR_OK : ERR_IO;
+	return is_written && directory_flush(folder->fd) ? ERR_OK : ERR_IO;
 }
 
 void

@@ -53,10 +53,10 @@ struct journals {
 	bool has_damage; /* that does not prevent a start */
 
 	enum journals_stage stage;
-	struct journal journal; /* that gets the next commit */
-	bool was_closed;        /* the directory could not be opened at the start */
-	bool lacks_room;        /* the last rebuild has filled the disk */
-	bool is_folder_flushed; /* since the start */
+	struct journal journal;    /* that gets the next commit */
+	bool was_closed;           /* the directory could not be opened at the start */
+	bool lacks_room;           /* the last rebuild has filled the disk */
+	bool is_directory_flushed; /* since the start */
 	bool is_importing; /* the rows are from the database, which has no receipt yet
 			    */
 	uint64_t import_fingerprint;

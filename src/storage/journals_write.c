@@ -9,6 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "os/file.h"
 #include "storage/import.h"
 #include "storage/import_receipt.h"
 
@@ -49,10 +50,10 @@ explain_write(struct journals *journals, enum err err, char reason[STORAGE_REASO
 static enum err
 flush_folder(struct journals *journals, char reason[STORAGE_REASON_SIZE])
 {
-	if (!folder_flush(journals->folder.fd))
+	if (!directory_flush(journals->folder.fd))
 		return lose(journals,
 			explain_errno(reason, "write", journals->folder.path));
-	journals->is_folder_flushed = true;
+	journals->is_directory_flushed = true;
 	return ERR_OK;
 }
 
@@ -187,7 +188,7 @@ journals_commit(struct journals *journals, struct batches *batches,
 
 	assert(journals->stage != JOURNALS_LOST);
 	/* The process before may have ended between a rename and its flush. */
-	if (journals->stage == JOURNALS_APPENDING && !journals->is_folder_flushed)
+	if (journals->stage == JOURNALS_APPENDING && !journals->is_directory_flushed)
 		err = flush_folder(journals, reason);
 	if (err == ERR_OK) {
 		err = journal_append(

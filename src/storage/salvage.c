@@ -10,6 +10,7 @@
 #include "base/buffer.h"
 #include "base/bytes.h"
 #include "base/mem.h"
+#include "os/file.h"
 #include "storage/file_window.h"
 #include "storage/folder.h"
 #include "storage/journal.h"
@@ -120,7 +121,7 @@ keep(struct journals *journals, char *ret_paths[2], char reason[STORAGE_REASON_S
 				fchmod(journal->fd, JOURNAL_MODE) != 0))
 			return explain_errno(reason, "keep a link to", journal->path);
 	}
-	if (!folder_flush(journals->folder.fd))
+	if (!directory_flush(journals->folder.fd))
 		return explain_errno(reason, "write", journals->folder.path);
 	return ERR_OK;
 }

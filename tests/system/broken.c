@@ -94,12 +94,18 @@ fsync(int fd)
 }
 
 int
-rename(const char *from, const char *to)
+renameat(int from_directory, const char *from, int to_directory, const char *to)
 {
 	int result;
 
 	lose_power("unnamed");
-	result = renameat(AT_FDCWD, from, AT_FDCWD, to);
+	result = (int)syscall(SYS_renameat2, from_directory, from, to_directory, to, 0);
 	lose_power("named");
 	return result;
+}
+
+int
+rename(const char *from, const char *to)
+{
+	return renameat(AT_FDCWD, from, AT_FDCWD, to);
 }

@@ -26,9 +26,15 @@ count_down(void)
 }
 
 int
-rename(const char *from, const char *to)
+renameat(int from_directory, const char *from, int to_directory, const char *to)
 {
 	count_down();
+	return (int)syscall(SYS_renameat2, from_directory, from, to_directory, to, 0);
+}
+
+int
+rename(const char *from, const char *to)
+{
 	return renameat(AT_FDCWD, from, AT_FDCWD, to);
 }
 

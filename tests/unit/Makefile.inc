@@ -9,8 +9,8 @@ UNIT_TESTS = \
 	%D%/base/test_invitation_text %D%/base/test_mem %D%/base/test_pack %D%/base/test_patience \
 	%D%/base/test_printable %D%/base/test_prng %D%/base/test_shares %D%/base/test_table \
 	%D%/base/test_text %D%/base/test_timestamp %D%/base/test_tree %D%/base/test_units \
-	%D%/os/test_cgroup %D%/os/test_log %D%/os/test_service %D%/os/test_socket_file \
-	%D%/os/test_thread \
+	%D%/os/test_cgroup %D%/os/test_file %D%/os/test_log %D%/os/test_option \
+	%D%/os/test_service %D%/os/test_socket_file %D%/os/test_thread \
 	%D%/wire/test_golden %D%/wire/test_header %D%/wire/test_member_info %D%/wire/test_message \
 	%D%/wire/test_message_limits %D%/wire/test_record \
 	%D%/gossip/state/test_digest %D%/gossip/state/test_dirty %D%/gossip/state/test_disk_rows \

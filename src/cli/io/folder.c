@@ -14,6 +14,7 @@
 #include "base/err.h"
 #include "base/mem.h"
 #include "cli/args/report.h"
+#include "os/file.h"
 
 #define LIST_NAME ".rumor-mirror"
 #define TEMPORARY_NAME ".rumor-mirror.new"
@@ -42,20 +43,6 @@ read_file(int fd, struct buffer *content)
 			return false;
 	}
 	return got == 0;
-}
-
-static bool
-write_file(int fd, struct bytes content)
-{
-	while (content.len > 0) {
-		ssize_t written = write(fd, content.data, content.len);
-
-		if (written < 0)
-			return false;
-		content =
-			bytes_of(content.data + written, content.len - (size_t)written);
-	}
-	return true;
 }
 
 /* --- the list --- */
@@ -109,7 +96,7 @@ write_list(struct folder *folder)
 	fclose(stream);
 
 	bool is_done = lseek(folder->list, 0, SEEK_SET) == 0 &&
-		       write_file(folder->list, bytes_of(text, text_len)) &&
+		       file_write_all(folder->list, bytes_of(text, text_len)) &&
 		       ftruncate(folder->list, (off_t)text_len) == 0;
 
 	free(text);
@@ -122,7 +109,7 @@ static bool
 note(struct folder *folder, const char *name, ino_t inode)
 {
 	char *line = mem_format("%ju %s\n", (uintmax_t)inode, name);
-	bool is_done = write_file(folder->list, bytes_of_string(line));
+	bool is_done = file_write_all(folder->list, bytes_of_string(line));
 
 	free(line);
 	remember(folder, name, (json_int_t)inode);
@@ -233,7 +220,7 @@ folder_set_source(struct folder *folder, const char *source)
 		return true;
 
 	char *line = mem_format(SOURCE_WORD "%s\n", source);
-	bool is_done = write_file(folder->list, bytes_of_string(line));
+	bool is_done = file_write_all(folder->list, bytes_of_string(line));
 
 	free(line);
 	remember_source(folder, source);
@@ -356,30 +343,26 @@ has_content(int parent, const char *leaf, struct bytes content)
 	return is_same;
 }
 
-/* Writes a file under its temporary name. `old` is what it will replace, or NULL. */
+/* `old` is the file that it replaces, or NULL. */
 static bool
-write_new(struct folder *folder, const char *name, struct bytes content,
-	const struct stat *old)
+write_new(struct folder *folder, int parent, const char *leaf, const char *name,
+	struct bytes content, const struct stat *old)
 {
+	struct atomic_file file;
 	struct stat made;
 
+	/* The directory is locked, so whatever has this name is stale. */
 	unlinkat(folder->fd, TEMPORARY_NAME, 0);
 
-	int fd = openat(folder->fd, TEMPORARY_NAME,
-		O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0666);
-
-	if (fd < 0)
-		return false;
-
 	bool is_done =
-		(old == NULL || (fchown(fd, old->st_uid, old->st_gid) == 0 &&
-					fchmod(fd, old->st_mode & 07777) == 0)) &&
-		write_file(fd, content) && fsync(fd) == 0 && fstat(fd, &made) == 0 &&
-		note(folder, name, made.st_ino);
-	int error = errno;
+		atomic_file_open(&file, folder->fd, TEMPORARY_NAME, 0666) &&
+		(old == NULL || (fchown(file.fd, old->st_uid, old->st_gid) == 0 &&
+					fchmod(file.fd, old->st_mode & 07777) == 0)) &&
+		file_write_all(file.fd, content) && fstat(file.fd, &made) == 0 &&
+		note(folder, name, made.st_ino) &&
+		atomic_file_commit(&file, parent, leaf, true);
 
-	close(fd);
-	errno = error;
+	atomic_file_close(&file);
 	return is_done;
 }
 
@@ -400,13 +383,8 @@ replace(struct folder *folder, int parent, const char *leaf, const char *name,
 	}
 	if (is_there && !is_made(folder, name, &there) && !folder->overwrites)
 		return result_of(errno = EEXIST);
-	if (!write_new(folder, name, content, is_there ? &there : NULL) ||
-		renameat(folder->fd, TEMPORARY_NAME, parent, leaf) != 0) {
-		int error = errno;
-
-		unlinkat(folder->fd, TEMPORARY_NAME, 0);
-		return result_of(errno = error);
-	}
+	if (!write_new(folder, parent, leaf, name, content, is_there ? &there : NULL))
+		return result_of(errno);
 	*ret_is_new = true;
 	return RUMOR_OK;
 }

@@ -7,6 +7,7 @@
 #include "base/bytes.h"
 #include "base/err.h"
 #include "cli/args/report.h"
+#include "os/text_file.h"
 
 #define READ_SIZE ((size_t)64 << 10)
 

@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <libgen.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,6 +13,7 @@
 #include "base/printable.h"
 #include "cli/args/escape.h"
 #include "cli/args/report.h"
+#include "os/file.h"
 
 #define STYLE_END "\033[0m"
 
@@ -32,7 +32,7 @@ static enum {
 
 /* After output_to_file(): the file to replace, and the one that is written. */
 static char *file_path;
-static char *temporary_path;
+static struct atomic_file file;
 
 static void
 note_failure(bool has_failed)
@@ -271,50 +271,31 @@ output_to_file(const char *path)
 	}
 	/* Keep a symbolic link, and replace the file that it points to. */
 	file_path = is_there ? realpath(path, NULL) : mem_copy_string(path);
-	if (file_path == NULL || asprintf(&temporary_path, "%s.XXXXXX", file_path) < 0)
+	if (file_path == NULL)
 		return refuse_file(path);
-
-	int fd = mkostemp(temporary_path, O_CLOEXEC);
-
-	if (fd < 0 || dup2(fd, STDOUT_FILENO) < 0) {
-		free(temporary_path);
-		temporary_path = NULL;
+	if (!atomic_file_open_unique(&file, file_path) ||
+		dup2(file.fd, STDOUT_FILENO) < 0) {
+		atomic_file_close(&file);
+		free(file_path);
+		file_path = NULL;
 		return refuse_file(path);
 	}
-	close(fd);
 	destination = OTHER;
 	return RUMOR_OK;
-}
-
-/* Without this the rename could be lost in a power cut. */
-static bool
-sync_folder_of(const char *path)
-{
-	char *copy = mem_copy_string(path);
-	int fd = open(dirname(copy), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	bool is_done = fd >= 0 && fsync(fd) == 0;
-
-	if (fd >= 0)
-		close(fd);
-	free(copy);
-	return is_done;
 }
 
 static enum rumor_result
 finish_file(enum rumor_result result)
 {
 	if (result == RUMOR_OK && failure == 0) {
-		note_failure(fsync(STDOUT_FILENO) != 0 ||
-			     rename(temporary_path, file_path) != 0 ||
-			     !sync_folder_of(file_path));
+		note_failure(!atomic_file_commit(&file, AT_FDCWD, file_path, true) ||
+			     !directory_flush_parent(file_path));
 	}
 	if (failure != 0) {
 		errno = failure;
 		result = refuse_file(file_path);
 	}
-	if (result != RUMOR_OK)
-		unlink(temporary_path);
-	free(temporary_path);
+	atomic_file_close(&file);
 	free(file_path);
 	return result;
 }
@@ -323,7 +304,7 @@ enum rumor_result
 output_finish(enum rumor_result result)
 {
 	output_flush();
-	if (temporary_path != NULL)
+	if (file_path != NULL)
 		return finish_file(result);
 	/* Some file systems report a full disk only when a file is closed. */
 	note_failure(fclose(stdout) != 0);

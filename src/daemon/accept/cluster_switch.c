@@ -13,6 +13,7 @@
 #include "conf/load.h"
 #include "daemon/disk/file_writer.h"
 #include "daemon/keyring/key_file.h"
+#include "os/file.h"
 #include "os/log.h"
 #include "storage/folder.h"
 #include "storage/import.h"
@@ -79,7 +80,7 @@ move_in(const char *directory, const char *from, const char *to, char *reason)
 	enum err err = ERR_OK;
 
 	if ((rename(from_path, to_path) != 0 && errno != ENOENT) ||
-		!folder_flush_parent(to_path))
+		!directory_flush_parent(to_path))
 		err = explain_errno(reason, "write", to_path);
 	free(from_path);
 	free(to_path);

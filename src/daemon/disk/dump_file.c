@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "daemon/disk/dump_file.h"
 
-#include <errno.h>
 #include <fcntl.h>
 #include <stdint.h>
 #include <unistd.h>
@@ -10,6 +9,7 @@
 #include "base/bytes.h"
 #include "control/rpc/reply.h"
 #include "gossip/request.h"
+#include "os/file.h"
 #include "storage/folder.h"
 
 #define FORMAT 1
@@ -66,15 +66,10 @@ put_item(struct buffer *output, const struct item *item)
 static bool
 drain(struct buffer *output, int fd)
 {
-	while (buffer_len(output) > 0) {
-		struct bytes bytes = buffer_bytes(output);
-		ssize_t len = write(fd, bytes.data, bytes.len);
+	bool is_written = file_write_all(fd, buffer_bytes(output));
 
-		if (len < 0 && errno != EINTR)
-			return false;
-		buffer_consume(output, len > 0 ? (size_t)len : 0);
-	}
-	return true;
+	buffer_consume(output, buffer_len(output));
+	return is_written;
 }
 
 static bool
@@ -114,7 +109,7 @@ dump_file_write(const struct node *node, const char *path, struct now now,
 		return explain_errno(reason, "write", path);
 	buffer_init(&output, SIZE_MAX / 2);
 	if (!write_lines(node, now, &output, fd) || fsync(fd) != 0 ||
-		!folder_flush_parent(path)) {
+		!directory_flush_parent(path)) {
 		err = explain_errno(reason, "write", path);
 		unlink(path);
 	}

@@ -5,18 +5,18 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <pthread.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <event2/event.h>
 #include <sodium.h>
 
+#include "base/bytes.h"
 #include "base/mem.h"
+#include "os/file.h"
 #include "os/thread.h"
 #include "storage/folder.h"
 
@@ -25,76 +25,28 @@
 
 /* --- one file --- */
 
-/* Opens the file that is written first, and locks it. Whoever had the lock before may
- * have put it in place, and then it is another file. */
-static int
-open_beside(const char *beside)
-{
-	struct stat opened;
-	struct stat there;
-
-	for (;;) {
-		int fd =
-			open(beside, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
-
-		if (fd < 0)
-			return -1;
-		if (flock(fd, LOCK_EX) != 0 || fstat(fd, &opened) != 0) {
-			close(fd);
-			return -1;
-		}
-		if (stat(beside, &there) == 0 && opened.st_ino == there.st_ino)
-			return fd;
-		close(fd);
-	}
-}
-
-static bool
-write_all(int fd, const char *text)
-{
-	size_t len = strlen(text);
-
-	if (fchmod(fd, 0600) != 0 || ftruncate(fd, 0) != 0)
-		return false;
-	/* If less is written than asked for, this is why. */
-	errno = ENOSPC;
-	return write(fd, text, len) == (ssize_t)len && fsync(fd) == 0;
-}
-
-static enum err
-put_in_place(const char *beside, const struct file *file, char *reason)
-{
-	int result =
-		file->is_new ? link(beside, file->path) : rename(beside, file->path);
-
-	if (result == 0)
-		return ERR_OK;
-	if (errno != EEXIST)
-		return explain_errno(reason, "write", file->path);
-	explain(reason, "there is a file %s already", file->path);
-	return ERR_DUPLICATE;
-}
-
 enum err
 file_write(const struct file *file, char reason[STORAGE_REASON_SIZE])
 {
 	char *beside = mem_format("%s" BESIDE, file->path);
-	int fd = open_beside(beside);
+	struct atomic_file atomic;
+	bool is_open = atomic_file_open(&atomic, AT_FDCWD, beside, 0600);
 	enum err err = ERR_OK;
 
-	if (fd < 0 && errno == ENOENT) {
-		explain(reason, "the folder of %s is missing", file->path);
+	if (!is_open && errno == ENOENT) {
+		explain(reason, "the directory of %s does not exist", file->path);
 		err = ERR_INVALID;
-	} else if (fd < 0 || !write_all(fd, file->text)) {
+	} else if (!is_open || fchmod(atomic.fd, 0600) != 0 ||
+		   !file_write_all(atomic.fd, bytes_of_string(file->text))) {
 		err = explain_errno(reason, "write", beside);
+	} else if (!atomic_file_commit(&atomic, AT_FDCWD, file->path, !file->is_new)) {
+		bool exists = errno == EEXIST;
+
+		err = explain_errno(reason, "write", file->path);
+		err = exists ? ERR_DUPLICATE : err;
 	}
-	if (err == ERR_OK)
-		err = put_in_place(beside, file, reason);
-	if (fd >= 0 && (file->is_new || err != ERR_OK))
-		unlink(beside);
-	if (fd >= 0)
-		close(fd);
-	if (err == ERR_OK && !folder_flush_parent(file->path))
+	atomic_file_close(&atomic);
+	if (err == ERR_OK && !directory_flush_parent(file->path))
 		err = explain_errno(reason, "flush the directory of", file->path);
 	free(beside);
 	return err;
@@ -104,13 +56,8 @@ void
 file_clean(const char *path)
 {
 	char *beside = mem_format("%s" BESIDE, path);
-	int fd = open(beside, O_WRONLY | O_CLOEXEC | O_NOFOLLOW);
 
-	if (fd >= 0) {
-		if (flock(fd, LOCK_EX | LOCK_NB) == 0)
-			unlink(beside);
-		close(fd);
-	}
+	atomic_file_clean(AT_FDCWD, beside);
 	free(beside);
 }
 

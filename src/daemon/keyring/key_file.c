@@ -15,6 +15,7 @@
 #include "base/key_text.h"
 #include "base/text.h"
 #include "daemon/keyring/key_comments.h"
+#include "os/text_file.h"
 #include "seal/keyring.h"
 #include "storage/folder.h"
 

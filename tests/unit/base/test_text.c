@@ -10,6 +10,8 @@
 
 #include "run.h"
 
+#include "os/text_file.h"
+
 #define COUNT(array) ((int)(sizeof(array) / sizeof((array)[0])))
 #define RAW(literal) literal, sizeof(literal) - 1
 

@@ -1,0 +1,150 @@
+/* SPDX-License-Identifier: MIT */
+#include "os/file.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <libgen.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/mem.h"
+
+bool
+file_write_all(int fd, struct bytes content)
+{
+	for (size_t done = 0; done < content.len;) {
+		ssize_t len = write(fd, content.data + done, content.len - done);
+
+		if (len < 0 && errno != EINTR)
+			return false;
+		done += len > 0 ? (size_t)len : 0;
+	}
+	return true;
+}
+
+bool
+directory_flush(int fd)
+{
+	/* Some file systems cannot flush a directory. */
+	return fsync(fd) == 0 || errno == EINVAL;
+}
+
+bool
+directory_flush_parent(const char *path)
+{
+	char *copy = mem_copy_string(path);
+	int fd = open(dirname(copy), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	/* A directory can be writable without being readable. */
+	bool is_flushed = fd >= 0 ? directory_flush(fd) : errno == EACCES;
+	int error = errno;
+
+	if (fd >= 0)
+		close(fd);
+	free(copy);
+	errno = error;
+	return is_flushed;
+}
+
+/* Locks an open temporary file. Fails with ENOENT if the previous holder of the lock
+ * has renamed or removed it. */
+static bool
+lock(int fd, int directory, const char *name, int flags)
+{
+	struct stat opened;
+	struct stat named;
+
+	if (flock(fd, LOCK_EX | flags) != 0 || fstat(fd, &opened) != 0 ||
+		fstatat(directory, name, &named, AT_SYMLINK_NOFOLLOW) != 0)
+		return false;
+	errno = ENOENT;
+	return opened.st_ino == named.st_ino;
+}
+
+/* Returns whether that file is gone. */
+static bool
+remove_unused(int directory, const char *name, int flags)
+{
+	int fd =
+		openat(directory, name, O_WRONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	bool is_removed = fd >= 0 && lock(fd, directory, name, flags) &&
+			  unlinkat(directory, name, 0) == 0;
+	int error = errno;
+
+	if (fd >= 0)
+		close(fd);
+	errno = error;
+	return is_removed || error == ENOENT;
+}
+
+bool
+atomic_file_open(
+	struct atomic_file *file, int directory, const char *temporary, mode_t mode)
+{
+	*file = (struct atomic_file){.fd = -1, .directory = directory};
+	for (;;) {
+		file->fd = openat(directory, temporary,
+			O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
+		if (file->fd < 0) {
+			if (errno != EEXIST || !remove_unused(directory, temporary, 0))
+				return false;
+		} else if (lock(file->fd, directory, temporary, 0)) {
+			file->temporary = mem_copy_string(temporary);
+			return true;
+		} else if (errno == ENOENT) {
+			close(file->fd);
+		} else {
+			return false;
+		}
+	}
+}
+
+bool
+atomic_file_open_unique(struct atomic_file *file, const char *prefix)
+{
+	char *name = mem_format("%s.XXXXXX", prefix);
+
+	*file = (struct atomic_file){mkostemp(name, O_CLOEXEC), AT_FDCWD, name};
+	if (file->fd >= 0)
+		return true;
+	file->temporary = NULL;
+	free(name);
+	return false;
+}
+
+bool
+atomic_file_commit(
+	struct atomic_file *file, int directory, const char *path, bool replaces)
+{
+	if (fsync(file->fd) != 0)
+		return false;
+	if (!replaces)
+		return linkat(file->directory, file->temporary, directory, path, 0) ==
+		       0;
+	if (renameat(file->directory, file->temporary, directory, path) != 0)
+		return false;
+	free(file->temporary);
+	file->temporary = NULL;
+	return true;
+}
+
+void
+atomic_file_close(struct atomic_file *file)
+{
+	int error = errno;
+
+	if (file->temporary != NULL)
+		unlinkat(file->directory, file->temporary, 0);
+	if (file->fd >= 0)
+		close(file->fd);
+	free(file->temporary);
+	errno = error;
+}
+
+void
+atomic_file_clean(int directory, const char *temporary)
+{
+	(void)remove_unused(directory, temporary, LOCK_NB);
+}

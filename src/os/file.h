@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <stdbool.h>
+#include <sys/types.h>
+
+#include "base/bytes.h"
+#include "base/err.h"
+
+/* Durable writes. The functions that return bool set errno when they fail. */
+
+/* Retries short and interrupted writes. */
+MUST_CHECK bool file_write_all(int fd, struct bytes content);
+
+/* Makes the entries of an open directory durable. */
+MUST_CHECK bool directory_flush(int fd);
+
+/* The same for the directory that contains the path. */
+MUST_CHECK bool directory_flush_parent(const char *path);
+
+/* A file that is written under a temporary name, and gets its final name only when it
+ * is complete and on disk. Call atomic_file_close() after either open function, also if
+ * it fails. */
+struct atomic_file {
+	int fd;
+	int directory;   /* or AT_FDCWD */
+	char *temporary; /* NULL while there is none to remove */
+};
+
+/* Creates `temporary`, with `mode` less the umask. Waits for another process that uses
+ * that name, and replaces a file that a killed one has left. */
+MUST_CHECK bool atomic_file_open(
+	struct atomic_file *file, int directory, const char *temporary, mode_t mode);
+
+/* Creates a file with mode 0600 and an unused name that begins with `prefix`. */
+MUST_CHECK bool atomic_file_open_unique(struct atomic_file *file, const char *prefix);
+
+/* Flushes the file and gives it its final name. Unless it `replaces`, an existing file
+ * is EEXIST. The name is durable once the caller has flushed the directory. */
+MUST_CHECK bool atomic_file_commit(
+	struct atomic_file *file, int directory, const char *path, bool replaces);
+
+/* Removes the temporary name, if it is still there. Preserves errno. */
+void atomic_file_close(struct atomic_file *file);
+
+/* Removes a temporary file of atomic_file_open() unless a process is writing it. */
+void atomic_file_clean(int directory, const char *temporary);
