@@ -9,6 +9,7 @@ EXTRA_DIST += docs/consistency.md docs/gossip.md
 EXTRA_DIST += docs/architecture.md docs/compatibility.md docs/protocol.md \
 	docs/performance.md docs/variants.md docs/variants.svg \
 	docs/reconciliation.md docs/reconciliation.svg \
+	docs/decisions/README.md \
 	docs/decisions/0001-failure-detection.md \
 	docs/decisions/0003-plumtree-links.md \
 	docs/decisions/0004-suspicions-stay-local.md \
