@@ -150,7 +150,7 @@ stage()
 }
 
 # start_build NAME DIRECTORY COMMAND...: a build beside the following stages. It only gets
-# processor time that they leave unused, so it must not run tests, which have deadlines.
+# processor time that they leave unused, so it must not run tests that have deadlines.
 start_build()
 {
 	start_stage "$1" "$2" chrt --idle 0 bash -euo pipefail -c '"$@"' bash "${@:3}"

@@ -1,12 +1,14 @@
 # SPDX-License-Identifier: MIT
 # Rules that the sources keep.
 
+# The linters take minutes, so ./run-tests runs them beside the tests that mostly wait.
+LINT_TESTS = tests/tidy/clang-tidy.test tests/tidy/eslint.test tests/tidy/scripts.test
+
 TIDY_TESTS = \
+	$(LINT_TESTS) \
 	tests/tidy/banned.test \
-	tests/tidy/clang-tidy.test \
 	tests/tidy/conf-documented.test \
 	tests/tidy/docs.test \
-	tests/tidy/eslint.test \
 	tests/tidy/files.test \
 	tests/tidy/format.test \
 	tests/tidy/golden.test \
@@ -19,7 +21,6 @@ TIDY_TESTS = \
 	tests/tidy/linking.test \
 	tests/tidy/manuals.test \
 	tests/tidy/options.test \
-	tests/tidy/scripts.test \
 	tests/tidy/security.test \
 	tests/tidy/sim-options.test \
 	tests/tidy/state.test \
