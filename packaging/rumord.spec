@@ -110,7 +110,8 @@ systemd-sysusers rumor-web.conf
 
 %files
 %license LICENSE
-%doc NEWS README.md SECURITY.md docs/compatibility.md docs/operations.md
+%doc NEWS README.md SECURITY.md docs/compatibility.md docs/consistency.md
+%doc docs/operations.md docs/performance.md
 %dir %{_sysconfdir}/rumord
 %dir %{_sysconfdir}/rumord/conf.d
 %config %{_sysconfdir}/rumord/rumord.conf.example
