@@ -64,8 +64,8 @@ deny(struct call *call, enum access access, struct bytes keys)
 
 	list_rules(caller, rules);
 	return failure_set(&call->failure, ERR_DENIED,
-		"%s needs a rule like \"user:%ju %s%s%.*s\" in control.rules, which "
-		"have %s for user %ju",
+		"%s requires a rule like \"user:%ju %s%s%.*s\" in control.rules, which "
+		"has %s for user %ju",
 		call->method->name, (uintmax_t)caller->uid, access_name(access),
 		prefix.len > 0 ? " " : "", (int)(prefix.len < 60 ? prefix.len : 60),
 		prefix.len > 0 ? (const char *)prefix.data : "", rules,
@@ -87,8 +87,8 @@ static enum err
 deny_rest(struct call *call, const struct control_rule *rule)
 {
 	return failure_set(&call->failure, ERR_DENIED,
-		"the rule \"%.80s\" is not about all of these keys: ask for those that "
-		"begin with \"%.80s\"",
+		"the rule \"%.80s\" does not cover all of these keys; use the prefix "
+		"\"%.80s\"",
 		rule->text, rule->prefix);
 }
 

@@ -43,8 +43,8 @@ call_allow_notifications(struct call *call)
 	if (call->batch == NULL)
 		return ERR_OK;
 	return failure_set_rpc(&call->failure, RPC_INVALID_REQUEST,
-		"%s is answered with several lines, so it cannot be in a batch: send "
-		"it by itself",
+		"%s has a multi-line response and cannot be batched; send it "
+		"separately",
 		call->method->name);
 }
 
@@ -74,8 +74,8 @@ call_bind(struct call *call)
 	if (seat_add_bond(call->seat))
 		return ERR_OK;
 	return failure_set(&call->failure, ERR_QUOTA,
-		"this user has too many watches and connections with ephemeral keys: "
-		"end some, or raise control.connection_count_max");
+		"this user has too many watches and connections with ephemeral keys; "
+		"close some, or raise control.connection_count_max");
 }
 
 /* --- reading the request --- */
@@ -98,9 +98,9 @@ check_frame(struct call *call)
 	const char *wrong = NULL;
 
 	if (json_is_array(request) && call->batch == NULL)
-		wrong = "an array of requests must not be empty";
+		wrong = "a batch must not be empty";
 	else if (!json_is_object(request))
-		wrong = "a request is an object";
+		wrong = "a request must be an object";
 	else if (!id_is_valid(id))
 		wrong = "\"id\" must be an integer, null or a string of up to 256 "
 			"bytes";
@@ -130,7 +130,7 @@ find_method(struct call *call)
 		}
 	}
 	return failure_set_rpc(&call->failure, RPC_METHOD_NOT_FOUND,
-		"no such method; server.info lists them");
+		"no such method; see server.info");
 }
 
 /* --- running the method --- */
@@ -349,9 +349,9 @@ call_refuse_displaced(struct call *call, struct reply *reply)
 	renew(call);
 	failure_set_limit(&call->failure, "socket_bytes", size_max);
 	failure_set(&call->failure, ERR_BUSY,
-		"the clients of this socket together exceed the limit of %zu bytes of "
-		"buffers (see control.line_size_max); this request was not executed: "
-		"reconnect and retry",
+		"the clients of this socket exceed its buffer limit of %zu bytes (see "
+		"control.line_size_max); this request was not executed: reconnect and "
+		"retry",
 		size_max);
 	refuse(call, reply);
 }

@@ -100,7 +100,7 @@ selection_read(struct call *call, struct selection **ret_selection)
 
 	if (args->prefix != NULL && args->fact.data != NULL)
 		return failure_set(&call->failure, ERR_INVALID,
-			"a fact of all nodes has no prefix: give prefix or fact");
+			"\"prefix\" and \"fact\" are mutually exclusive");
 	*ret_selection =
 		selection_new(call_node(call), args->prefix, args->fact, args->all);
 	return ERR_OK;

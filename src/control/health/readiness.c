@@ -16,27 +16,25 @@ readiness_explain(const struct status *status)
 	case SYNC_FETCHING:
 		return status->initialized ? "this node is syncing from a peer"
 					   : UNINITIALIZED
-			       " until its first sync from a peer has finished";
+			       " until its first sync from a peer completes";
 	case SYNC_REJECTING:
-		return "this node cannot finish its sync, because the cluster's keys "
-		       "exceed its limit: raise limits.state_size_max here";
+		return "this node cannot finish its sync because the cluster's data "
+		       "exceeds its limit: raise limits.state_size_max here";
 	case SYNC_COLLECTING:
-		return "this node has just started, and is looking for peers with "
-		       "newer data";
+		return "this node has just started and is looking for peers with newer "
+		       "data";
 	case SYNC_BOOTSTRAPPING:
-		return UNINITIALIZED
-			", and looks for an existing cluster for 5 s before "
-			"a new one is bootstrapped";
+		return UNINITIALIZED " and looks for an existing cluster for 5 s "
+				     "before it bootstraps a new one";
 	case SYNC_NO_SEED:
 		return UNINITIALIZED
-			", and no seed answers: start or reconnect a member; "
-			"only if there is no cluster yet, run rumor "
-			"bootstrap on one host";
+			", and no seed responds: start or reconnect a member; only if "
+			"there is no cluster yet, run rumor bootstrap on one host";
 	case SYNC_SEEKING:
 		return UNINITIALIZED
-			", and no member that has the cluster's data answers: "
-			"start or reconnect one; only if the data is lost on "
-			"every host, run rumor bootstrap on one of them";
+			", and no member with the cluster's data responds: start or "
+			"reconnect one; only if the data is lost on every host, run "
+			"rumor bootstrap on one of them";
 	case SYNC_PASSIVE:
 		return UNINITIALIZED
 			", has found no cluster, and has cluster.bootstrap = "

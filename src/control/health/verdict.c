@@ -130,12 +130,9 @@ judge_other_key(struct verdict *verdict, const struct figures *figures,
 		snprintf(text, REASON_TEXT_SIZE, "%s " KEY_ADVICE_FOREIGN, from);
 	else
 		snprintf(text, REASON_TEXT_SIZE,
-			"%s has another key or another cluster.name than this host; "
-			"the "
-			"address is not authenticated; if this host is new, run on a "
-			"host "
-			"that you have verified to be a member: rumor invite | ssh %s "
-			"sudo rumor accept",
+			"%s has a different cluster key or cluster.name; its address "
+			"is not authenticated; if this host is new, run this on a "
+			"verified member: rumor invite | ssh %s sudo rumor accept",
 			from, figures->status.name);
 }
 
@@ -151,20 +148,20 @@ judge_keys(struct verdict *verdict, const struct figures *figures, bool is_alone
 		has_other_key ? &strain->other_key.from : &strain->open.from, from);
 	if (strain->is_insecure)
 		snprintf(verdict->texts[REASON_INSECURE], REASON_TEXT_SIZE,
-			"anybody who reaches this host can read and change everything "
+			"anyone who can reach this host can read and change all data "
 			"(security.insecure = true)");
 	if (strain->is_insecure && has_other_key)
 		snprintf(verdict->texts[REASON_OTHER_KEY], REASON_TEXT_SIZE,
-			"%s seals its traffic, so it and this host do not hear each "
-			"other: set security.insecure to the same value on both",
+			"%s encrypts its traffic and cannot communicate with this "
+			"host: set security.insecure to the same value on both",
 			from);
 	else if (has_other_key)
 		judge_other_key(verdict, figures, from, is_alone);
 	else if (!strain->is_insecure && is_recent(figures, &strain->open))
 		snprintf(verdict->texts[is_alone ? REASON_KEY : REASON_OTHER_KEY],
 			REASON_TEXT_SIZE,
-			"%s does not seal its traffic, so it and this host do not hear "
-			"each other: remove security.insecure there, or install this "
+			"%s does not encrypt its traffic and cannot communicate with "
+			"this host: remove security.insecure there, or install this "
 			"version of rumord",
 			from);
 }
@@ -194,16 +191,17 @@ judge_alone(struct verdict *verdict, const struct figures *figures)
 
 	if (!is_alone(figures) || verdict->texts[REASON_KEY][0] != '\0')
 		return;
-	say(verdict, REASON_ALONE, "no other node answers");
+	say(verdict, REASON_ALONE, "no other node responds");
 	for (size_t i = 0; i < count && i < SEED_NAMED_MAX; i++)
 		say(verdict, REASON_ALONE, "%s%s%s",
-			i == 0 ? ", none of cluster.join: " : ", ", strain->seeds[i],
-			strain->seeds_unknown[i] ? " (a name without an address)" : "");
+			i == 0 ? "; seeds in cluster.join: " : ", ", strain->seeds[i],
+			strain->seeds_unknown[i] ? " (unresolved)" : "");
 	if (count > SEED_NAMED_MAX)
 		say(verdict, REASON_ALONE, " and %zu more", count - SEED_NAMED_MAX);
 	say(verdict, REASON_ALONE,
-		": does this host have a network, does rumord run on the others with "
-		"cluster.name = %s%s, and is its port open for UDP and TCP?",
+		"; check that the network is up, that rumord is running on the other "
+		"hosts with cluster.name = %s%s, and that its port is open for UDP and "
+		"TCP",
 		status->cluster,
 		strain->is_insecure ? " and security.insecure = true" : "");
 }
@@ -250,7 +248,7 @@ judge_stale(struct verdict *verdict, const struct figures *figures)
 {
 	if (!figures->status.stale || figures->status.leaving)
 		return;
-	say(verdict, REASON_STALE, "the data may be stale, because no %s answers",
+	say(verdict, REASON_STALE, "the data may be stale because no %s responds",
 		figures->lost_count == 0 ? "seed in cluster.join" : "peer");
 	say_lost_peers(verdict, figures, REASON_STALE);
 }
@@ -262,15 +260,15 @@ judge_presence(struct verdict *verdict, const struct figures *figures)
 		say(verdict, REASON_LEAVING, "this node is leaving the cluster");
 	if (figures->strain.absent[0] != '\0')
 		say(verdict, REASON_NO_ADDRESS,
-			"this host does not have %s (node.bind), and no other node is "
-			"reached until it has: is the interface up, and the address "
-			"right?",
+			"%s (node.bind) is not available on this host, so no other "
+			"node is reachable: check that the interface is up and the "
+			"address is correct",
 			figures->strain.absent);
 	if (figures->status.is_unasked)
 		say(verdict, REASON_UNASKED,
-			"other nodes answer, but none asks for this one: either they "
-			"have no place for it, which their rumor status tells, or a "
-			"firewall lets in nothing but answers");
+			"other nodes respond, but none sends requests to this one: "
+			"either they have reached their member limit (see their rumor "
+			"status), or a firewall blocks inbound traffic");
 	judge_keys(verdict, figures, is_alone(figures));
 	judge_alone(verdict, figures);
 	judge_not_synced(verdict, figures);
@@ -284,9 +282,9 @@ judge_dead(struct verdict *verdict, const struct figures *figures)
 {
 	const struct group *dead = &figures->groups[REASON_DEAD_MEMBERS];
 
-	say_group(verdict, figures, REASON_DEAD_MEMBERS, "no answer from ",
-		": is the host up, and does rumord run there? If it is gone for good: "
-		"rumor forget");
+	say_group(verdict, figures, REASON_DEAD_MEMBERS, "no response from ",
+		": check that the host is up and rumord is running; if it is gone "
+		"permanently, run: rumor forget");
 	if (dead->count > GROUP_NAMED_MAX) {
 		say(verdict, REASON_DEAD_MEMBERS,
 			" NODE...; rumor members --state dead lists them");
@@ -302,22 +300,21 @@ judge_members(struct verdict *verdict, const struct figures *figures)
 	const struct group *different = &figures->groups[REASON_DISAGREEMENT];
 
 	judge_dead(verdict, figures);
-	say_group(verdict, figures, REASON_NO_UDP, "TCP but no UDP comes through from ",
-		", so writes are late: open the port for UDP, there and here");
-	say_group(verdict, figures, REASON_NO_TCP, "UDP but no TCP comes through to ",
-		", so large values do not arrive: open the port for TCP, there and "
-		"here");
+	say_group(verdict, figures, REASON_NO_UDP, "TCP works but no UDP arrives from ",
+		", so writes are delayed: open the UDP port on both sides");
+	say_group(verdict, figures, REASON_NO_TCP, "UDP works but TCP does not reach ",
+		", so large values are not replicated: open the TCP port on both "
+		"sides");
 	say_group(verdict, figures, REASON_DISAGREEMENT,
-		"another state than here is held by ", ", and is not repaired: ");
+		"the state differs from that of ", ", and repair has not fixed it: ");
 	if (different->count != 0)
-		say(verdict, REASON_DISAGREEMENT,
-			"rumor diff %s tells in what it differs",
+		say(verdict, REASON_DISAGREEMENT, "rumor diff %s lists the differences",
 			different->named[0].name);
 	say_group(verdict, figures, REASON_SAME_NAME,
-		"several live members have one name, and cannot write facts: ",
-		"; give each a node.name of its own");
-	say_group(verdict, figures, REASON_SUSPECTS, "no answer of late from ",
-		", dead unless one comes within seconds");
+		"several live members share a name and cannot write facts: ",
+		"; give each a unique node.name");
+	say_group(verdict, figures, REASON_SUSPECTS, "no recent response from ",
+		"; a suspect is declared dead unless it responds within seconds");
 }
 
 static void
@@ -328,15 +325,14 @@ judge_strays(struct verdict *verdict, const struct figures *figures)
 
 	if (is_recent(figures, &status->foreign))
 		say(verdict, REASON_OTHER_CLUSTER,
-			"packets of another cluster come from %s, and are dropped: "
-			"should it belong here, set cluster.name = %s there",
+			"dropping packets from %s, which is in another cluster; if it "
+			"belongs to this one, set cluster.name = %s there",
 			address_format(&status->foreign.from, address),
 			status->cluster);
 	if (is_recent(figures, &status->outdated))
 		say(verdict, REASON_OTHER_VERSION,
-			"packets of another version of the protocol come from %s, and "
-			"are dropped: install the same version of rumord there and "
-			"here",
+			"dropping packets from %s, which uses another protocol "
+			"version: install the same version of rumord on both hosts",
 			address_format(&status->outdated.from, address));
 }
 
@@ -350,26 +346,26 @@ judge_state(struct verdict *verdict, const struct status *status)
 
 	if (is_nearly(status->state_size, status->state_size_max))
 		say(verdict, REASON_STATE_FULL,
-			"keys and values take %s of %s, beyond which programs here can "
-			"only delete: delete some, or raise limits.state_size_max on "
-			"all hosts",
+			"keys and values use %s of the %s limit, above which local "
+			"clients can only delete: delete keys, or raise "
+			"limits.state_size_max on all hosts",
 			units_round_size(status->state_size, size),
 			units_round_size(status->state_size_max, max));
 	if (status->tombstones_left_out != 0)
 		say(verdict, REASON_TOMBSTONES,
-			"%" PRIu64 " deletes were forgotten early for want of room, so "
-			"a host that was away may bring those keys back: raise "
-			"limits.state_size_max",
+			"%" PRIu64 " tombstones were discarded early for lack of "
+			"space, so a host that was offline may restore "
+			"deleted keys: raise limits.state_size_max",
 			status->tombstones_left_out);
 	if (status->left_out_count == 0)
 		return;
-	say(verdict, REASON_MEMBERS_FULL, "there is no place for %s", status->left_out);
+	say(verdict, REASON_MEMBERS_FULL, "cannot admit %s", status->left_out);
 	if (status->left_out_count > 1)
 		say(verdict, REASON_MEMBERS_FULL, " and %zu more",
 			status->left_out_count - 1);
 	say(verdict, REASON_MEMBERS_FULL,
-		", as %zu members are alive already: raise limits.member_count_max on "
-		"all hosts",
+		", because %zu members are already alive: raise "
+		"limits.member_count_max on all hosts",
 		status->member_count_max);
 }
 
@@ -384,26 +380,24 @@ judge_resources(struct verdict *verdict, const struct figures *figures)
 
 	if (is_nearly(strain->memory_used, strain->memory_max))
 		say(verdict, REASON_MEMORY,
-			"%s of the %s of memory are used that rumord may have, and "
-			"beyond that it is throttled or killed: give it more, or "
-			"delete keys",
+			"using %s of the %s memory limit, above which rumord is "
+			"throttled or killed: raise the limit, or delete keys",
 			units_round_size(strain->memory_used, used),
 			units_round_size(strain->memory_max, max));
 	if (figures->disk.failing)
 		say(verdict, REASON_DISK,
-			"the disk refuses, so what is written is in memory only, and "
-			"lost here with a restart: %s",
+			"cannot write to disk, so changes are kept only in memory and "
+			"this host loses them on restart: %s",
 			figures->disk.reason);
 	if (strain->log_dropped != 0)
 		say(verdict, REASON_LOG,
-			"%" PRIu64 " lines of the log were dropped, as whoever reads "
-			"it does not keep up",
+			"%" PRIu64
+			" log lines were dropped because the log reader is too slow",
 			strain->log_dropped);
 	if (figures->invited_by != NULL)
 		say(verdict, REASON_INVITATION,
 			"this host will join the cluster at %.200s when it responds; "
-			"to "
-			"prevent that, run rumor accept --cancel",
+			"to prevent that, run rumor accept --cancel",
 			figures->invited_by);
 }
 
@@ -418,19 +412,19 @@ judge_time(struct verdict *verdict, const struct figures *figures)
 
 	if (status->clock_is_off)
 		say(verdict, REASON_CLOCK,
-			"the clock of this host is %s %s most others': set it, with "
-			"NTP for example",
+			"this host's clock is %s %s most other members: set it, for "
+			"example with NTP",
 			units_round_duration((uint64_t)llabs(offset_ms), time),
 			offset_ms < 0 ? "ahead of" : "behind");
 	if (delay_us >= HELD_UP_US)
 		say(verdict, REASON_SLOW,
-			"rumord did not get to listen for up to %s at a time of late: "
-			"is the host overloaded?",
+			"the event loop recently stalled for up to %s: check whether "
+			"the host is overloaded",
 			units_round_duration(delay_us / MS_US, time));
 	else if (status->health >= POOR_HEALTH && !is_without_others(status))
 		say(verdict, REASON_SLOW,
-			"answers are late or missing, which may be due to this host or "
-			"its network (local health %" PRIu64 ", 0 is well)",
+			"responses are late or missing, possibly because of this host "
+			"or its network (local health score %" PRIu64 "; 0 is healthy)",
 			status->health);
 }
 

@@ -36,7 +36,7 @@ await_disk(struct call *call)
 	if (disk.failing || call->now.mono_us >= until_us)
 		return failure_set(&call->failure, ERR_IO,
 			"the node is initialized, but only in memory: %s",
-			disk.failing ? disk.reason : "the disk does not respond");
+			disk.failing ? disk.reason : "the disk is not responding");
 	call_wait(call, await_disk, until_us);
 	return ERR_OK;
 }
@@ -51,7 +51,7 @@ cluster_bootstrap(struct call *call)
 	has_bootstrapped = !status.initialized;
 	if (node_bootstrap(call_node(call), call->now) != ERR_OK)
 		return failure_set(&call->failure, ERR_CONFLICT,
-			"a member of an existing cluster answers; %s",
+			"a member of an existing cluster is reachable; %s",
 			readiness_explain(&status));
 	call->control->is_changed = true;
 	call->work = mem_copy(&has_bootstrapped, sizeof(has_bootstrapped));

@@ -26,20 +26,20 @@ fail(struct call *call, enum err err)
 	switch ((int)err) {
 	case ERR_NOT_FOUND:
 		return failure_set(&call->failure, err,
-			"no other live member is called %s: see rumor members", node);
+			"no other live member is named %s; see rumor members", node);
 	case ERR_UNREACHABLE:
 		return failure_set(&call->failure, err,
-			"%s cannot be reached by TCP, or broke off", node);
+			"the TCP connection to %s failed or was interrupted", node);
 	case ERR_TOO_LARGE:
 		return failure_set(&call->failure, err,
-			"too much differs from %s to tell what it is", node);
+			"too many differences from %s to list", node);
 	case ERR_BUSY:
 		return failure_set(&call->failure, err,
 			"too many streams are open (limits.stream_count_max); try "
 			"again");
 	default:
-		return failure_set(&call->failure, err, "%s answered amiss: %s", node,
-			err_text(err));
+		return failure_set(&call->failure, err, "invalid response from %s: %s",
+			node, err_text(err));
 	}
 }
 
@@ -120,7 +120,7 @@ await_diff(struct call *call)
 	}
 	if (call->now.mono_us >= until_us)
 		return failure_set(&call->failure, ERR_TIMEOUT,
-			"%s has not answered in full within %" PRIu64 " ms",
+			"no complete response from %s within %" PRIu64 " ms",
 			(const char *)call->args.node.data, timeout_ms);
 	call_wait(call, await_diff, until_us);
 	return ERR_OK;

@@ -87,7 +87,7 @@ cluster_accept(struct call *call)
 
 	if (request.merge && request.force)
 		return failure_set_rpc(&call->failure, RPC_INVALID_PARAMS,
-			"merge and force exclude each other");
+			"\"merge\" and \"force\" are mutually exclusive");
 	err = host->accept(host->context, &request, &number, reason);
 	if (err != ERR_OK)
 		return failure_set(&call->failure, err, "%s", reason);

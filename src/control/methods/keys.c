@@ -114,8 +114,8 @@ await_change(struct call *call)
 
 	if (err == ERR_BUSY && call->now.mono_us >= end_us)
 		return failure_set(&call->failure, ERR_TIMEOUT,
-			"the disk takes long: rumor keys list tells whether it is "
-			"done");
+			"timed out waiting for the disk; check the result with rumor "
+			"keys list");
 	if (err == ERR_BUSY) {
 		call_wait(call, await_change, end_us);
 		return ERR_OK;

@@ -33,11 +33,11 @@ fail_conflict(struct call *call)
 
 	if (node_get(call_node(call), call->args.key, true, &item) != ERR_OK)
 		return failure_set(
-			&call->failure, ERR_CONFLICT, "there is no such key");
+			&call->failure, ERR_CONFLICT, "the key does not exist");
 	return failure_set(&call->failure, ERR_CONFLICT,
 		"the key has version %s, written by %s",
 		version_format(item.version, version),
-		item.origin[0] != '\0' ? item.origin : "a node that is gone");
+		item.origin[0] != '\0' ? item.origin : "a former member");
 }
 
 /* Tells the limit and the setting it comes from. */
@@ -49,18 +49,18 @@ fail_limit(struct call *call, enum err err)
 	node_status(call_node(call), &status);
 	if (err == ERR_TOO_LARGE)
 		return failure_set(&call->failure, err,
-			"a value has at most %zu bytes here (limits.value_size_max) "
-			"and a key %zu (limits.key_size_max)",
+			"key or value too large: the limit is %zu bytes per value "
+			"(limits.value_size_max) and %zu per key (limits.key_size_max)",
 			status.value_size_max, status.key_size_max);
 	if (err == ERR_QUOTA)
 		return failure_set(&call->failure, err,
-			"the state would pass %" PRIu64
-			" bytes (limits.state_size_max): "
-			"delete keys, or raise the limit",
+			"the state would exceed %" PRIu64
+			" bytes (limits.state_size_max): delete keys, or raise the "
+			"limit",
 			status.state_size_max);
 	return failure_set(&call->failure, err,
-		"this node takes %" PRIu64
-		" writes a second (limits.write_rate_max); try again later",
+		"rate limit of %" PRIu64
+		" writes per second exceeded (limits.write_rate_max); try again later",
 		status.write_rate_max);
 }
 
@@ -70,14 +70,13 @@ kv_fail(struct call *call, enum err err)
 	static const char *const texts[ERR_COUNT] = {
 		[ERR_NOT_FOUND] = "no such key",
 		[ERR_INVALID] =
-			"a key is UTF-8 without control characters, and one that "
-			"begins with \"@\" is \"@NODE/NAME\"",
+			"invalid key: expected UTF-8 without control characters, and "
+			"\"@NODE/NAME\" if it begins with \"@\"",
 		[ERR_NOT_OWNER] = "only the node named after \"@\" may write this key; "
 				  "\"@self/\" stands for this node",
-		[ERR_LEFT] = "this node is leaving the cluster and takes no writes",
-		[ERR_DUPLICATE] =
-			"another live node has the name of this one; rename one of "
-			"them to write facts",
+		[ERR_LEFT] = "this node is leaving the cluster and rejects writes",
+		[ERR_DUPLICATE] = "another live node has the same name; rename one of "
+				  "them to write facts",
 	};
 
 	if (err == ERR_CONFLICT)
@@ -189,10 +188,10 @@ check_disk(struct call *call)
 	host->disk(host->context, &disk);
 	if (disk.path == NULL)
 		return failure_set(&call->failure, ERR_INVALID,
-			"this node keeps nothing on disk (storage.path = none)");
+			"this node has no disk storage (storage.path = none)");
 	if (disk.failing)
 		return failure_set(&call->failure, ERR_IO,
-			"not written: the disk refuses: %s", disk.reason);
+			"write rejected: disk error: %s", disk.reason);
 	return ERR_OK;
 }
 
@@ -225,11 +224,12 @@ await_commit(struct call *call)
 		return answer_version(call, commit->version);
 	if (disk.failing)
 		return failure_set(&call->failure, ERR_IO,
-			"written as %s and passed on, but not on disk: %s", version,
-			disk.reason);
+			"written as %s and broadcast, but not committed to disk: %s",
+			version, disk.reason);
 	if (call->now.mono_us >= end_us)
 		return failure_set(&call->failure, ERR_TIMEOUT,
-			"written as %s and passed on, but not on disk after %d ms",
+			"written as %s and broadcast, but not committed to disk within "
+			"%d ms",
 			version, DURABLE_TIMEOUT_MS);
 	call_wait(call, await_commit, end_us);
 	return ERR_OK;
@@ -292,15 +292,15 @@ check_ephemeral(struct call *call)
 
 	if (args->ttl_ms != 0)
 		return failure_set(&call->failure, ERR_INVALID,
-			"an ephemeral key lives as long as the connection; leave out "
-			"ttl_ms");
+			"an ephemeral key lasts as long as its connection; omit "
+			"\"ttl_ms\"");
 	if (is_fact(call) && args->wait.data != NULL)
 		return failure_set(&call->failure, ERR_INVALID,
 			"a fact cannot be a lock; use a key without \"@\"");
 	if (is_fact(call) ? !compat_has_room_for_fact(call)
 			  : !ephemeral_has_room(call->ephemeral, args->key))
 		return failure_set(&call->failure, ERR_QUOTA,
-			"a connection holds at most %zu ephemeral keys "
+			"a connection can hold at most %zu ephemeral keys "
 			"(control.ephemeral_count_max)",
 			call->ephemeral->count_max);
 	return call->ephemeral->count > 0 ? ERR_OK : call_bind(call);
@@ -384,8 +384,8 @@ kv_set(struct call *call)
 		return kv_settle(call);
 	if (args->members != 0 || args->timeout_ms != 0)
 		return failure_set(&call->failure, ERR_INVALID,
-			"\"members\" and \"timeout_ms\" are for writes that wait for "
-			"other members: give \"wait\", too");
+			"\"members\" and \"timeout_ms\" apply only to quorum writes "
+			"and require \"wait\"");
 	return run_write(call, set);
 }
 

@@ -59,7 +59,7 @@ member_join(struct call *call)
 
 	if (!join_all(call, errors, count)) {
 		return failure_set(&call->failure, ERR_INVALID,
-			"an address is HOST, HOST:PORT or [IPV6]:PORT");
+			"invalid address: expected HOST, HOST:PORT or [IPV6]:PORT");
 	}
 
 	struct reply *reply = call_begin(call);
@@ -94,12 +94,12 @@ member_forget(struct call *call)
 	if (err == ERR_NOT_FOUND && count > 0)
 		err = ERR_OK;
 	if (err == ERR_NOT_FOUND)
-		return failure_set(&call->failure, err, "no member is called %.*s",
+		return failure_set(&call->failure, err, "no member is named %.*s",
 			(int)member.len, (const char *)member.data);
 	if (err != ERR_OK)
 		return failure_set(&call->failure, err,
-			"%.*s is not known to be dead: end rumord there first, or wait "
-			"until it is",
+			"%.*s is not known to be dead: stop rumord there, or wait "
+			"until it is declared dead",
 			(int)member.len, (const char *)member.data);
 
 	struct reply *reply = call_begin(call);

@@ -19,18 +19,18 @@
 #define KEY PARAM(key, TEXT, REQUIRED, 1, KEY_LEN_MAX, \
 	"the key; @self/NAME is a fact of this node")
 #define ALL PARAM(all, BOOLEAN, OPTIONAL, 0, 0, \
-	"facts of nodes that are not alive, too")
+	"include facts of nodes that are not alive")
 #define IF_VERSION PARAM(if_version, VERSION, OPTIONAL, 0, 0, \
 	"only if the key is at this version")
 #define DURABLE PARAM(durable, BOOLEAN, OPTIONAL, 0, 0, \
-	"answer when it is on disk, not before")
+	"respond only after the write is committed to disk")
 
 #define PREFIX PARAM(prefix, PREFIX, OPTIONAL, 1, PREFIX_COUNT_MAX, \
-	"keys that begin with this, or with one of these; all when not given")
+	"only keys with this prefix, or one of these prefixes (default: all)")
 #define FACT PARAM(fact, TEXT, OPTIONAL, 1, KEY_LEN_MAX, \
-	"the facts of this name, @NODE/NAME, of all nodes")
+	"only the fact with this name, @NODE/NAME, from every node")
 #define KEYS_ONLY PARAM(keys_only, BOOLEAN, OPTIONAL, 0, 0, \
-	"items have only `key`, `version` and `ephemeral`")
+	"return only `key`, `version` and `ephemeral` in each item")
 
 static const struct param none[] = {{0}};
 
@@ -39,26 +39,26 @@ static const struct param get_params[] = {KEY, ALL, {0}};
 static const struct param set_params[] = {
 	KEY,
 	PARAM(value, TEXT, ONE_OF, 0, 0, "the value, as text"),
-	PARAM(value_b64, BASE64, ONE_OF, 0, 0, "the value, any bytes"),
+	PARAM(value_b64, BASE64, ONE_OF, 0, 0, "the value, as base64"),
 	PARAM(ttl_ms, INTEGER, OPTIONAL, 1, INTEGER_MAX,
-		"how long the key lives; for ever when not given"),
+		"time to live (default: no expiry)"),
 	IF_VERSION,
-	PARAM(if_absent, BOOLEAN, OPTIONAL, 0, 0, "only if there is no such key"),
-	PARAM(ephemeral, BOOLEAN, OPTIONAL, 0, 0, "the key goes when this connection ends"),
+	PARAM(if_absent, BOOLEAN, OPTIONAL, 0, 0, "only if the key does not exist"),
+	PARAM(ephemeral, BOOLEAN, OPTIONAL, 0, 0, "delete the key when this connection closes"),
 	DURABLE,
 	PARAM(wait, EXTENT, OPTIONAL, 0, 0,
-		"ask other members first, and answer when so many have it"),
+		"make a quorum write, confirmed by a majority or by all members"),
 	PARAM(members, INTEGER, OPTIONAL, 1, INTEGER_MAX,
-		"count the members as if there were so many; with wait"),
+		"cluster size to assume for a quorum write"),
 	PARAM(timeout_ms, INTEGER, OPTIONAL, 1, SETTLE_TIMEOUT_MS_MAX,
-		"how long it may take, with wait; 5000 when not given"),
+		"timeout for a quorum write (default 5000)"),
 	{0}
 };
 
 static const struct param touch_params[] = {
 	KEY,
 	PARAM(ttl_ms, INTEGER, REQUIRED, 0, INTEGER_MAX,
-		"how long the key lives from now on; 0: for ever"),
+		"new time to live; 0 for no expiry"),
 	IF_VERSION,
 	DURABLE,
 	{0}
@@ -69,7 +69,7 @@ static const struct param delete_params[] = {KEY, IF_VERSION, DURABLE, {0}};
 static const struct param reach_params[] = {
 	KEY,
 	PARAM(timeout_ms, INTEGER, OPTIONAL, 1, REACH_TIMEOUT_MS_MAX,
-		"how long to wait for all members to have it; 2000 when not given"),
+		"time to wait for all members to have the key (default 2000)"),
 	{0}
 };
 
@@ -77,15 +77,15 @@ static const struct param list_params[] = {
 	PREFIX,
 	FACT,
 	PARAM(after, TEXT, OPTIONAL, 0, KEY_LEN_MAX,
-		"keys above this one: `next` of the page before"),
+		"only keys after this one; pass `next` from the previous page"),
 	PARAM(limit, INTEGER, OPTIONAL, 1, LIST_LIMIT_MAX,
-		"most items; when not given 1000, or all in a stream"),
+		"maximum number of items (default 1000, or all with `stream`)"),
 	PARAM(stream, BOOLEAN, OPTIONAL, 0, 0,
-		"a notification kv.item for each item, then the result"),
+		"send a kv.item notification per item, then the result"),
 	ALL,
 	KEYS_ONLY,
 	PARAM(value_max, INTEGER, OPTIONAL, 1, INTEGER_MAX,
-		"longer values are cut to so many bytes, and the item has `cut`"),
+		"truncate longer values to this many bytes and set `cut`"),
 	{0}
 };
 
@@ -95,12 +95,12 @@ static const struct param watch_params[] = {
 	ALL,
 	KEYS_ONLY,
 	PARAM(changes_only, BOOLEAN, OPTIONAL, 0, 0,
-		"do not begin with the keys that exist"),
+		"omit the initial snapshot of existing keys"),
 	{0}
 };
 
 static const struct param unwatch_params[] = {
-	PARAM(id, ID, REQUIRED, 0, 0, "the id of the request that began the watch"),
+	PARAM(id, ID, REQUIRED, 0, 0, "ID of the request that started the watch"),
 	{0}
 };
 
@@ -111,129 +111,129 @@ static const struct param members_params[] = {
 
 static const struct param join_params[] = {
 	PARAM(addresses, LIST, REQUIRED, 1, JOIN_COUNT_MAX,
-		"addresses or names of members, HOST or HOST:PORT"),
+		"members to contact, as HOST or HOST:PORT"),
 	{0}
 };
 
 static const struct param forget_params[] = {
 	PARAM(node, TEXT, REQUIRED, 1, NODE_NAME_LEN_MAX,
-		"name or id of a member that is dead or has left"),
+		"name or ID of a member that is dead or has left"),
 	{0}
 };
 
 static const struct param diff_params[] = {
-	PARAM(node, TEXT, REQUIRED, 1, NODE_NAME_LEN_MAX, "name or id of another live member"),
+	PARAM(node, TEXT, REQUIRED, 1, NODE_NAME_LEN_MAX, "name or ID of another live member"),
 	PARAM(timeout_ms, INTEGER, OPTIONAL, 1, DIFF_TIMEOUT_MS_MAX,
-		"how long it may take; 10000 when not given"),
+		"timeout (default 10000)"),
 	{0}
 };
 
 static const struct param wait_params[] = {
 	PARAM(synced, BOOLEAN, OPTIONAL, 0, 0,
-		"until all is here that the others held at the start"),
+		"wait until the initial sync is complete"),
 	PARAM(converged, BOOLEAN, OPTIONAL, 0, 0,
-		"until all live members have told the same state"),
+		"wait until all live members report the same state"),
 	PARAM(members, INTEGER, OPTIONAL, 1, INTEGER_MAX,
-		"until so many members are alive, this one too"),
-	PARAM(key, TEXT, OPTIONAL, 1, KEY_LEN_MAX, "until there is this key"),
-	PARAM(newer, VERSION, OPTIONAL, 0, 0, "and its version is above this one"),
-	PARAM(gone, TEXT, OPTIONAL, 1, KEY_LEN_MAX, "until there is no such key"),
+		"wait until this many members are alive, including this node"),
+	PARAM(key, TEXT, OPTIONAL, 1, KEY_LEN_MAX, "wait until this key exists"),
+	PARAM(newer, VERSION, OPTIONAL, 0, 0, "the key must also have a higher version than this"),
+	PARAM(gone, TEXT, OPTIONAL, 1, KEY_LEN_MAX, "wait until this key does not exist"),
 	PARAM(fact, TEXT, OPTIONAL, 1, KEY_LEN_MAX,
-		"until all live members have this fact, given without \"@NODE/\""),
+		"wait until all live members have this fact, given without \"@NODE/\""),
 	PARAM(value, TEXT, OPTIONAL, 0, 0,
-		"and the key or fact has this value, as text"),
+		"the key or fact must also have this value, as text"),
 	PARAM(value_b64, BASE64, OPTIONAL, 0, 0,
-		"and the key or fact has this value, any bytes"),
+		"the key or fact must also have this value, as base64"),
 	PARAM(timeout_ms, INTEGER, OPTIONAL, 1, WAIT_TIMEOUT_MS_MAX,
-		"how long it may take; 30000 when not given"),
+		"timeout (default 30000)"),
 	{0}
 };
 
 static const struct param accept_params[] = {
 	PARAM(invitation, TEXT, REQUIRED, 1, INVITATION_SIZE,
-		"the line that cluster.invite gave on another host"),
+		"an invitation from cluster.invite on another host"),
 	PARAM(merge, BOOLEAN, OPTIONAL, 0, 0,
-		"a node without peers keeps its state, and the last writer wins"),
+		"on a node without peers, keep the local state; the last writer wins"),
 	PARAM(force, BOOLEAN, OPTIONAL, 0, 0,
-		"a member of another cluster leaves it and discards its state"),
+		"leave the current cluster and discard the local state"),
 	PARAM(timeout_ms, INTEGER, OPTIONAL, 1, WAIT_TIMEOUT_MS_MAX,
-		"how long it may take; 25000 when not given"),
+		"timeout (default 25000)"),
 	{0}
 };
 
 static const struct param add_params[] = {
 	PARAM(key, TEXT, REQUIRED, 1, INVITATION_SIZE,
-		"a line as in a key file: a number and 32 bytes of base64"),
+		"a key file line: a number and 32 bytes in base64"),
 	{0}
 };
 
 static const struct param use_key_params[] = {
-	PARAM(key, TEXT, REQUIRED, 1, KEY_LEN_MAX, "the number of a key, or its name"),
-	PARAM(exclusive, BOOLEAN, OPTIONAL, 0, 0, "remove all other keys from this node"),
+	PARAM(key, TEXT, REQUIRED, 1, KEY_LEN_MAX, "number or name of a cluster key"),
+	PARAM(exclusive, BOOLEAN, OPTIONAL, 0, 0, "remove all other cluster keys from this node"),
 	{0}
 };
 
 static const struct param which_key_params[] = {
-	PARAM(key, TEXT, REQUIRED, 1, KEY_LEN_MAX, "the number of a key, or its name"),
+	PARAM(key, TEXT, REQUIRED, 1, KEY_LEN_MAX, "number or name of a cluster key"),
 	{0}
 };
 
 const struct method method_table[] = {
-	{"kv.get", ACCESS_READ, kv_get, get_params, "the value of a key"},
-	{"kv.set", ACCESS_WRITE, kv_set, set_params, "sets a key"},
+	{"kv.get", ACCESS_READ, kv_get, get_params, "get the value of a key"},
+	{"kv.set", ACCESS_WRITE, kv_set, set_params, "set a key"},
 	{"kv.touch", ACCESS_WRITE, kv_touch, touch_params,
-		"gives a key another time to live, with the value it has"},
-	{"kv.delete", ACCESS_WRITE, kv_delete, delete_params, "deletes a key"},
+		"change a key's time to live, keeping its value"},
+	{"kv.delete", ACCESS_WRITE, kv_delete, delete_params, "delete a key"},
 	{"kv.reach", ACCESS_READ, kv_reach, reach_params,
-		"which members have a key, and how long it took to get there"},
+		"report which members have a key, and its propagation time"},
 	{"kv.list", ACCESS_READ, kv_list, list_params,
-		"keys and values in key order, a page or a stream of all"},
+		"list keys and values in key order, as a page or a stream"},
 	{"kv.watch", ACCESS_READ, kv_watch, watch_params,
-		"tells keys and values, and from then on each change"},
+		"stream the current keys and values, then each change"},
 	{"kv.unwatch", ACCESS_STATUS, kv_unwatch, unwatch_params,
-		"ends a watch of keys or members"},
+		"cancel a watch on keys or members"},
 	{"member.list", ACCESS_STATUS, member_list, members_params,
-		"the members this node knows, itself too"},
+		"list the known members, including this node"},
 	{"member.watch", ACCESS_STATUS, member_watch, none,
-		"tells the members, and from then on each change"},
+		"stream the current members, then each change"},
 	{"member.join", ACCESS_ADMIN, member_join, join_params,
-		"tries to reach members at these addresses"},
+		"contact members at the given addresses"},
 	{"member.forget", ACCESS_WRITE, member_forget, forget_params,
-		"forgets a member that is gone, on all nodes"},
+		"remove a dead or departed member on all nodes"},
 	{"member.leave", ACCESS_ADMIN, member_leave, none,
-		"leaves the cluster and stops the daemon"},
+		"leave the cluster and stop the daemon"},
 	{"cluster.status", ACCESS_STATUS, cluster_status, none,
-		"the node, its state, and all it counts"},
+		"report the node's health, state and statistics"},
 	{"cluster.bootstrap", ACCESS_ADMIN, cluster_bootstrap, none,
-		"starts a new cluster on an uninitialized node"},
+		"start a new cluster on an uninitialized node"},
 	{"cluster.diff", ACCESS_READ, cluster_diff, diff_params,
-		"what another member holds otherwise, as a stream"},
+		"stream the differences from another member's state"},
 	{"cluster.wait", ACCESS_STATUS, cluster_wait, wait_params,
-		"answers when all that is asked for is true"},
+		"wait until all given conditions hold"},
 	{"cluster.invite", ACCESS_ADMIN, cluster_invite, none,
-		"a line with all that another host needs to join, the keys too"},
+		"create an invitation for another host; it contains the cluster keys"},
 	{"cluster.accept", ACCESS_ADMIN, cluster_accept, accept_params,
-		"has the daemon join another cluster, for which it starts again"},
+		"accept an invitation; the daemon restarts to join that cluster"},
 	{"cluster.cancel_accept", ACCESS_ADMIN, cluster_cancel_accept, none,
-		"stops trying an invitation, and ends an unfinished import"},
+		"cancel a pending invitation and any unfinished import"},
 	{"keys.list", ACCESS_ADMIN, keys_list, none,
-		"the keys that the traffic is sealed with, and who has which"},
+		"list the cluster keys and which members use them"},
 	{"keys.rotate", ACCESS_ADMIN, keys_rotate, none,
-		"makes a new key, which members bring to each other"},
+		"generate a new cluster key and distribute it to all members"},
 	{"keys.add", ACCESS_ADMIN, keys_add, add_params,
-		"adds a key on this node alone, to be used later"},
+		"stage a cluster key on this node only"},
 	{"keys.use", ACCESS_ADMIN, keys_use, use_key_params,
-		"seals with a key that was added"},
+		"make a staged cluster key the primary key"},
 	{"keys.remove", ACCESS_ADMIN, keys_remove, which_key_params,
-		"removes a key from this node"},
+		"remove a cluster key from this node"},
 	{"server.info", ACCESS_STATUS, server_info, none,
-		"version, protocol, methods and limits"},
+		"report the version, protocol, methods and limits"},
 	{"server.metrics", ACCESS_STATUS, server_metrics, none,
-		"what cluster.status counts, in the text format of Prometheus"},
+		"report metrics in the Prometheus text format"},
 	{"server.reload", ACCESS_ADMIN, server_reload, none,
-		"has the daemon take over a changed configuration or a new program"},
+		"reload the daemon's configuration and binary"},
 	{"rpc.describe", ACCESS_STATUS, rpc_describe, none,
-		"the methods with a JSON Schema of their params"},
+		"list the methods, with a JSON Schema for their parameters"},
 	{0}
 };
 /* clang-format on */

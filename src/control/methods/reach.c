@@ -50,7 +50,7 @@ await_members(struct call *call)
 
 	if (!node_reached(call_node(call), &reached))
 		return failure_set(&call->failure, ERR_CONFLICT,
-			"the key was written again or deleted meanwhile");
+			"the key was overwritten or deleted during the query");
 	if (reached.missing_count == 0 || call->now.mono_us >= work->until_us)
 		return answer(call, &reached);
 	call_wait(call, await_members, work->until_us);
@@ -71,7 +71,7 @@ ask(struct call *call)
 	}
 	if (err == ERR_BUSY)
 		return failure_set(&call->failure, ERR_TIMEOUT,
-			"other programs ask the same about other keys; try again");
+			"busy with reach queries for other keys; try again");
 	if (err != ERR_OK)
 		return kv_fail(call, err);
 	work->version = item.version;

@@ -26,10 +26,10 @@ static enum err
 fail_held(struct call *call, const char *holder)
 {
 	if (holder[0] == '\0')
-		holder = "a node that is gone";
+		holder = "a former member";
 	failure_set(&call->failure, ERR_CONFLICT,
-		"%s holds this lock; it is free when that releases it, or 15 s after "
-		"that was last heard",
+		"%s holds this lock; it expires 15 s after its last renewal, unless "
+		"released",
 		holder);
 	call->failure.reason = "held";
 	return ERR_CONFLICT;
@@ -61,18 +61,17 @@ fail_unsettled(struct call *call, const struct settled *settled)
 			readiness_explain(&status));
 	else if (status.members[MEMBER_ALIVE] < settled->enough)
 		failure_set(&call->failure, ERR_TIMEOUT,
-			"nothing was written: it takes %zu members, but only %zu "
-			"can be reached; those that are gone for good count until they "
-			"are forgotten (rumor forget)",
+			"nothing was written: no quorum (%zu members needed, %zu "
+			"reachable); dead members count until they are removed with "
+			"rumor forget",
 			settled->enough, status.members[MEMBER_ALIVE]);
 	else
 		failure_set(&call->failure, ERR_TIMEOUT,
-			"nothing was written: it takes %zu members, but only %zu have "
-			"agreed within %" PRIu64 " ms%s",
+			"nothing was written: no quorum (%zu members needed, %zu "
+			"agreed within %" PRIu64 " ms)%s",
 			settled->enough, settled->count, work->timeout_ms,
 			call->args.ephemeral
-				? "; for locks none does in the first 15 s after its "
-				  "start: wait for that"
+				? "; a node grants no locks for 15 s after it starts"
 				: "");
 	call->failure.reason = "unsettled";
 	return ERR_TIMEOUT;
@@ -87,8 +86,8 @@ fail_late(struct call *call, const struct settled *settled)
 	if (settled->version.stamp == 0 || call->args.ephemeral)
 		return fail_unsettled(call, settled);
 	failure_set(&call->failure, ERR_TIMEOUT,
-		"written as %s, but only %zu of the %zu members that it takes have "
-		"confirmed it: read the key before you write it again",
+		"written as %s, but confirmed by only %zu of the %zu required members: "
+		"read the key before you retry",
 		version_format(settled->version, version), settled->count,
 		settled->enough);
 	call->failure.reason = "unknown";

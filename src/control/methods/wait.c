@@ -92,7 +92,7 @@ look_at_key(const struct call *call, char missing[FAILURE_TEXT_SIZE])
 	if (node_get(call_node(call), args->key, false, &item) != ERR_OK)
 		wrong = "does not exist";
 	else if (args->fact.data == NULL && !has_wanted_value(call, &item))
-		wrong = "has another value";
+		wrong = "has a different value";
 	else if (!is_newer(item.version,
 			 node_resolve_version(call_node(call), item.key, args->newer)))
 		wrong = "has no newer version";
@@ -175,7 +175,8 @@ look(const struct call *call, char missing[FAILURE_TEXT_SIZE])
 		add(missing, "%zu of %" PRIu64 " members are alive",
 			status.members[MEMBER_ALIVE], args->members);
 	if (args->converged && status.agree_count < others_count(&status))
-		add(missing, "%zu of %zu other live members have told the same state",
+		add(missing,
+			"%zu of %zu other live members have reported the same state",
 			status.agree_count, others_count(&status));
 	look_at_key(call, missing);
 	look_at_gone(call, missing);
@@ -261,18 +262,18 @@ check(struct call *call)
 
 	if (!args->synced && !args->converged && args->members == 0 && !has_key &&
 		!has_fact && args->gone.data == NULL)
-		wrong = "nothing to wait for: give synced, converged, members, key, "
+		wrong = "nothing to wait for: specify synced, converged, members, key, "
 			"gone or fact";
 	else if (has_value && has_key == has_fact)
-		wrong = "a value needs its key or its fact, and not both";
+		wrong = "a value requires exactly one of \"key\" and \"fact\"";
 	else if (args->newer.stamp != 0 && !has_key)
-		wrong = "newer needs its key";
+		wrong = "\"newer\" requires \"key\"";
 	else if (args->value.data != NULL && args->value_b64.data != NULL)
-		wrong = "a key has one value: give value or value_b64";
+		wrong = "\"value\" and \"value_b64\" are mutually exclusive";
 	else if (is_no_key(call, args->key) || is_no_key(call, args->gone) ||
 		 (has_fact && get_fact(call, "self", &item) == ERR_INVALID))
-		wrong = "no key is called that: it has control characters, or an "
-			"\"@\" without NODE/NAME after it";
+		wrong = "invalid key: it has control characters, or an \"@\" that is "
+			"not followed by NODE/NAME";
 	if (wrong != NULL)
 		return failure_set(&call->failure, ERR_INVALID, "%s", wrong);
 	return ERR_OK;

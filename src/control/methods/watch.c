@@ -190,8 +190,8 @@ check_new(struct call *call)
 		return err;
 	if (find(call->watches, call->id) != NULL)
 		return failure_set(&call->failure, ERR_INVALID,
-			"a watch of this connection has the same \"id\": give each "
-			"request another one, or end that one with kv.unwatch");
+			"this connection already has a watch with this \"id\"; use a "
+			"different one, or cancel that watch with kv.unwatch");
 	return call_bind(call);
 }
 

@@ -163,20 +163,20 @@ parse_error_text(enum json_error_code code)
 {
 	switch ((int)code) {
 	case json_error_invalid_utf8:
-		return "not UTF-8; send other bytes as \"value_b64\"";
+		return "invalid UTF-8; send binary values as \"value_b64\"";
 	case json_error_null_character:
 	case json_error_null_byte_in_key:
 		return "NUL in a string; send such values as \"value_b64\"";
 	case json_error_duplicate_key:
-		return "a member stands twice in an object";
+		return "duplicate name in a JSON object";
 	case json_error_end_of_input_expected:
 		return "more than one JSON text on the line";
 	case json_error_numeric_overflow:
 		return "a number is too large";
 	case json_error_premature_end_of_input:
-		return "the line ends within the JSON text; a request is one line";
+		return "incomplete JSON; a request must be on one line";
 	default:
-		return "not JSON";
+		return "invalid JSON";
 	}
 }
 

@@ -113,11 +113,11 @@ fail_type(const struct param *param, struct failure *failure)
 {
 	static const char *const texts[] = {
 		[PARAM_TEXT] = "a string",
-		[PARAM_BASE64] = "a string of base64 with padding",
+		[PARAM_BASE64] = "a base64 string with padding",
 		[PARAM_BOOLEAN] = "true or false",
-		[PARAM_VERSION] = "a version as kv.get or kv.set gave it",
-		[PARAM_STATE] = "one of \"alive\" \"suspect\" \"dead\" \"left\"",
-		[PARAM_ID] = "the id of a request: a string, an integer or null",
+		[PARAM_VERSION] = "a version as returned by kv.get or kv.set",
+		[PARAM_STATE] = "\"alive\", \"suspect\", \"dead\" or \"left\"",
+		[PARAM_ID] = "a request ID: a string, an integer or null",
 		[PARAM_EXTENT] = "\"majority\" or \"all\"",
 	};
 	char expected[128];
@@ -164,8 +164,7 @@ read_given(const struct param *params, const json_t *request, struct args *args,
 		if (param->name == NULL) {
 			failure->param = bytes_of_string(name);
 			return failure_set_rpc(failure, RPC_INVALID_PARAMS,
-				"%s has no parameter \"%s\"; rpc.describe lists those "
-				"it has",
+				"%s has no parameter \"%s\"; see rpc.describe",
 				json_string_value(json_object_get(request, "method")),
 				name);
 		}
@@ -218,8 +217,8 @@ params_read(const struct param *params, const json_t *request, struct args *ret_
 		given = NULL;
 	if (given != NULL && !json_is_object(given))
 		return failure_set_rpc(failure, RPC_INVALID_PARAMS,
-			"\"params\" must be an object: params have names here, not "
-			"places");
+			"\"params\" must be an object; positional parameters are not "
+			"supported");
 	err = read_given(params, request, &args, failure);
 	if (err == ERR_OK)
 		err = check_needed(params, given, failure);

@@ -264,29 +264,30 @@ static const struct {
 	const char *text;
 } texts[] = {
 	{"user:1002 read", "kv.get", "{\"key\":\"app/a/b\"}",
-		"kv.get needs a rule like \"user:1001 read app/\" in control.rules, "
-		"which have none for user 1001"},
+		"kv.get requires a rule like \"user:1001 read app/\" in control.rules, "
+		"which has none for user 1001"},
 	{"user:1001 read app/", "kv.set", "{\"key\":\"app/a\",\"value\":\"\"}",
-		"kv.set needs a rule like \"user:1001 write app/\" in control.rules, "
-		"which have only \"user:1001 read app/\" for user 1001"},
+		"kv.set requires a rule like \"user:1001 write app/\" in "
+		"control.rules, which has only \"user:1001 read app/\" for user 1001"},
 	{"all write", "member.leave", "{}",
-		"member.leave needs a rule like \"user:1001 admin\" in control.rules, "
-		"which have only \"all write\" for user 1001"},
+		"member.leave requires a rule like \"user:1001 admin\" in "
+		"control.rules, which has only \"all write\" for user 1001"},
 	{"all write", "keys.add", "{\"key\":\"2 secret\"}",
-		"keys.add needs a rule like \"user:1001 admin\" in control.rules, "
-		"which have only \"all write\" for user 1001"},
+		"keys.add requires a rule like \"user:1001 admin\" in control.rules, "
+		"which has only \"all write\" for user 1001"},
 	{"all read app/, group:2000 read db/", "kv.get", "{\"key\":\"x\"}",
-		"kv.get needs a rule like \"user:1001 read x\" in control.rules, which "
-		"have only \"all read app/\", \"group:2000 read db/\" for user 1001"},
+		"kv.get requires a rule like \"user:1001 read x\" in control.rules, "
+		"which has only \"all read app/\", \"group:2000 read db/\" for user "
+		"1001"},
 	{"all read app/", "kv.list", "{}",
-		"the rule \"all read app/\" is not about all of these keys: ask for "
-		"those that begin with \"app/\""},
+		"the rule \"all read app/\" does not cover all of these keys; use the "
+		"prefix \"app/\""},
 	{"all read app/", "cluster.diff", "{\"node\":\"web2\"}",
-		"cluster.diff needs a rule like \"user:1001 read\" in control.rules, "
-		"which have only \"all read app/\" for user 1001"},
+		"cluster.diff requires a rule like \"user:1001 read\" in "
+		"control.rules, which has only \"all read app/\" for user 1001"},
 	{"user:1002 read", "kv.get", "{\"key\":\"\\u001b[2J\"}",
-		"kv.get needs a rule like \"user:1001 read\" in control.rules, which "
-		"have none for user 1001"},
+		"kv.get requires a rule like \"user:1001 read\" in control.rules, "
+		"which has none for user 1001"},
 };
 
 START_TEST(who_is_denied_learns_what_to_write)

@@ -197,8 +197,9 @@ START_TEST(what_is_wrong_is_told_everywhere)
 	ck_assert_str_eq(text_at(log, "reason"), "log");
 	ck_assert(json_is_false(json_object_get(log, "problem")));
 	control_describe(world.control, line, sizeof(line));
-	ck_assert_int_eq(
-		strncmp(line, "degraded: 1 of 1 members alive; the disk", 39), 0);
+	ck_assert_ptr_eq(
+		strstr(line, "degraded: 1 of 1 members alive; cannot write to disk"),
+		line);
 	world.disk.failing = false;
 	control_describe(world.control, line, sizeof(line));
 	ck_assert_str_eq(line, "ok: 1 of 1 members alive");

@@ -122,7 +122,7 @@ START_TEST(without_other_members_nothing_is_written)
 	pass_ms(299);
 	tick();
 	pass_ms(1);
-	expect_error(fd, 4, "unsettled", "only 1 have agreed within 300 ms");
+	expect_error(fd, 4, "unsettled", "needed, 1 agreed within 300 ms)");
 	ck_assert(!is_there());
 }
 END_TEST

@@ -300,7 +300,7 @@ START_TEST(what_was_told_before_a_write_does_not_count)
 	ck_assert(!world_has_answer(&world, fd));
 	pass_ms(1000);
 	end_turn();
-	expect_timeout(fd, "0 of 1 other live members have told the same state");
+	expect_timeout(fd, "0 of 1 other live members have reported the same state");
 }
 END_TEST
 
@@ -356,10 +356,9 @@ START_TEST(a_timeout_tells_what_was_missing)
 	pass_ms(1);
 	end_turn();
 	expect_timeout(fd,
-		"this node has just started, and is looking for peers with newer data; "
-		"2 "
-		"of 3 members are alive; 0 of 1 other live members have told the same "
-		"state; the key a has another value");
+		"this node has just started and is looking for peers with newer "
+		"data; 2 of 3 members are alive; 0 of 1 other live members have "
+		"reported the same state; the key a has a different value");
 }
 END_TEST
 

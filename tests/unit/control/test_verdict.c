@@ -105,18 +105,19 @@ START_TEST(another_key_is_told_with_what_helps)
 	figures.control.host.keys.has_new_key = true;
 	verdict_reach(&verdict, &figures);
 	ck_assert_ptr_nonnull(strstr(verdict.texts[REASON_KEY],
-		"verified to be a member: rumor invite | ssh web2 sudo rumor accept"));
+		"run this on a verified member: rumor "
+		"invite | ssh web2 sudo rumor accept"));
 	ck_assert_str_eq(verdict.texts[REASON_ALONE], "");
 	ck_assert(!verdict.is_ok);
 	strain->open = strain->other_key;
 	strain->other_key.at_us = 0;
 	verdict_reach(&verdict, &figures);
 	ck_assert_ptr_nonnull(strstr(
-		verdict.texts[REASON_KEY], "10.0.0.1 does not seal its traffic"));
+		verdict.texts[REASON_KEY], "10.0.0.1 does not encrypt its traffic"));
 	figures.status.synced = true;
 	verdict_reach(&verdict, &figures);
-	ck_assert_ptr_nonnull(strstr(
-		verdict.texts[REASON_OTHER_KEY], "10.0.0.1 does not seal its traffic"));
+	ck_assert_ptr_nonnull(strstr(verdict.texts[REASON_OTHER_KEY],
+		"10.0.0.1 does not encrypt its traffic"));
 	ck_assert(verdict.is_ok);
 }
 END_TEST
@@ -188,19 +189,17 @@ START_TEST(who_seals_nothing_is_named)
 		.at_us = figures.now.mono_us,
 		.from = {.ip = {10, 0, 0, 1}, .family = 4},
 	};
-	expect(REASON_OTHER_KEY,
-		"10.0.0.1 does not seal its traffic, so it and this host do not hear "
-		"each other: remove security.insecure there, or install this version "
-		"of rumord");
+	expect(REASON_OTHER_KEY, "10.0.0.1 does not encrypt its traffic and cannot "
+				 "communicate with this host: remove security.insecure "
+				 "there, or install this version of rumord");
 }
 END_TEST
 
 START_TEST(an_insecure_node_says_so)
 {
 	figures.strain.is_insecure = true;
-	expect(REASON_INSECURE,
-		"anybody who reaches this host can read and change everything "
-		"(security.insecure = true)");
+	expect(REASON_INSECURE, "anyone who can reach this host can read and change "
+				"all data (security.insecure = true)");
 }
 END_TEST
 
@@ -219,10 +218,10 @@ START_TEST(who_is_alone_is_told_whom_it_has_asked)
 	verdict_reach(&verdict, &figures);
 	ck_assert(!verdict.is_ok);
 	ck_assert_str_eq(verdict.texts[REASON_ALONE],
-		"no other node answers, none of cluster.join: web2, db.example (a name "
-		"without an address): does this host have a network, does rumord run "
-		"on the others with cluster.name = prod, and is its port open for UDP "
-		"and TCP?");
+		"no other node responds; seeds in cluster.join: web2, db.example "
+		"(unresolved); check that the network is up, that rumord is running on "
+		"the other hosts with cluster.name = prod, and that its port is open "
+		"for UDP and TCP");
 }
 END_TEST
 
@@ -240,19 +239,20 @@ START_TEST(the_dead_are_named_with_what_to_do)
 {
 	add("web3", MEMBER_DEAD, (struct member_view){.gone_ms = 312000});
 	expect(REASON_DEAD_MEMBERS,
-		"no answer from web3 (for 5m12s): is the host up, and does rumord run "
-		"there? If it is gone for good: rumor forget web3");
+		"no response from web3 (for 5m12s): check that the host is up and "
+		"rumord is running; if it is gone permanently, run: rumor forget web3");
 	add("web4", MEMBER_DEAD, (struct member_view){.gone_ms = 1000});
 	expect(REASON_DEAD_MEMBERS,
-		"no answer from web3 (for 5m12s) and web4 (for 1s): is the host up, "
-		"and does rumord run there? If it is gone for good: rumor forget web3 "
-		"web4");
+		"no response from web3 (for 5m12s) and web4 (for 1s): check that the "
+		"host is up and rumord is running; if it is gone permanently, run: "
+		"rumor forget web3 web4");
 	add("web5", MEMBER_DEAD, (struct member_view){0});
 	add("web6", MEMBER_DEAD, (struct member_view){0});
 	expect(REASON_DEAD_MEMBERS,
-		"no answer from web3 (for 5m12s), web4 (for 1s), web5 (for 0ms) and 1 "
-		"more: is the host up, and does rumord run there? If it is gone for "
-		"good: rumor forget NODE...; rumor members --state dead lists them");
+		"no response from web3 (for 5m12s), web4 (for 1s), web5 (for 0ms) and "
+		"1 more: check that the host is up and rumord is running; if it is "
+		"gone permanently, run: rumor forget NODE...; rumor members --state "
+		"dead lists them");
 }
 END_TEST
 
@@ -271,16 +271,16 @@ START_TEST(what_is_closed_between_two_is_told_with_the_port)
 	add("web2", MEMBER_SUSPECT, (struct member_view){.by_streams = true});
 	address_format(&figures.groups[REASON_NO_UDP].named[0].address, address);
 	snprintf(text, sizeof(text),
-		"TCP but no UDP comes through from web2 at %s, so writes are late: "
-		"open the port for UDP, there and here",
+		"TCP works but no UDP arrives from web2 at %s, so writes are delayed: "
+		"open the UDP port on both sides",
 		address);
 	expect(REASON_NO_UDP, text);
 	set_up();
 	add("web2", MEMBER_ALIVE, (struct member_view){.no_streams = true});
 	address_format(&figures.groups[REASON_NO_TCP].named[0].address, address);
 	snprintf(text, sizeof(text),
-		"UDP but no TCP comes through to web2 at %s, so large values do not "
-		"arrive: open the port for TCP, there and here",
+		"UDP works but TCP does not reach web2 at %s, so large values are not "
+		"replicated: open the TCP port on both sides",
 		address);
 	expect(REASON_NO_TCP, text);
 }
@@ -292,16 +292,16 @@ START_TEST(a_difference_counts_when_it_lasts)
 	expect_nothing();
 	add("web3", MEMBER_ALIVE, (struct member_view){.differs_us = 12 * SECOND_US});
 	expect(REASON_DISAGREEMENT,
-		"another state than here is held by web3 (for 12s), and is not "
-		"repaired: rumor diff web3 tells in what it differs");
+		"the state differs from that of web3 (for 12s), and repair has not "
+		"fixed it: rumor diff web3 lists the differences");
 }
 END_TEST
 
 START_TEST(suspects_are_worth_knowing)
 {
 	add("web2", MEMBER_SUSPECT, (struct member_view){0});
-	expect(REASON_SUSPECTS,
-		"no answer of late from web2, dead unless one comes within seconds");
+	expect(REASON_SUSPECTS, "no recent response from web2; a suspect is declared "
+				"dead unless it responds within seconds");
 }
 END_TEST
 
@@ -310,8 +310,8 @@ START_TEST(who_finds_no_place_is_named)
 	figures.status.left_out_count = 2;
 	snprintf(figures.status.left_out, sizeof(figures.status.left_out), "web9");
 	expect(REASON_MEMBERS_FULL,
-		"there is no place for web9 and 1 more, as 16384 members are alive "
-		"already: raise limits.member_count_max on all hosts");
+		"cannot admit web9 and 1 more, because 16384 members are already "
+		"alive: raise limits.member_count_max on all hosts");
 }
 END_TEST
 
@@ -319,9 +319,9 @@ START_TEST(who_is_no_member_for_the_others_is_told)
 {
 	figures.status.is_unasked = true;
 	expect(REASON_UNASKED,
-		"other nodes answer, but none asks for this one: either they have no "
-		"place for it, which their rumor status tells, or a firewall lets in "
-		"nothing but answers");
+		"other nodes respond, but none sends requests to this one: either they "
+		"have reached their member limit (see their rumor status), or a "
+		"firewall blocks inbound traffic");
 }
 END_TEST
 
@@ -332,8 +332,7 @@ START_TEST(one_name_for_two_is_a_problem)
 	verdict_reach(&verdict, &figures);
 	ck_assert(!verdict.is_ok);
 	ck_assert_ptr_nonnull(strstr(verdict.texts[REASON_SAME_NAME],
-		"several live members have one name, and cannot write facts: web2 "
-		"at "));
+		"several live members share a name and cannot write facts: web2 at "));
 }
 END_TEST
 
@@ -343,10 +342,9 @@ START_TEST(a_disk_that_refuses_is_told_with_its_reason)
 {
 	figures.disk.failing = true;
 	figures.disk.reason = "cannot write /var/lib/rumord: No space left on device";
-	expect(REASON_DISK,
-		"the disk refuses, so what is written is in memory only, and lost here "
-		"with a restart: cannot write /var/lib/rumord: No space left on "
-		"device");
+	expect(REASON_DISK, "cannot write to disk, so changes are kept only in memory "
+			    "and this host loses them on restart: cannot write "
+			    "/var/lib/rumord: No space left on device");
 }
 END_TEST
 
@@ -355,16 +353,16 @@ START_TEST(what_is_nearly_full_is_told_before_it_is)
 	figures.status.state_size = 995 * 1024;
 	figures.status.state_size_max = 1000 * 1024;
 	expect(REASON_STATE_FULL,
-		"keys and values take 995.0 KiB of 1000.0 KiB, beyond which programs "
-		"here can only delete: delete some, or raise limits.state_size_max on "
-		"all hosts");
+		"keys and values use 995.0 KiB of the 1000.0 KiB limit, above which "
+		"local clients can only delete: delete keys, or raise "
+		"limits.state_size_max on all hosts");
 	figures.status.state_size = 949 * 1024;
 	expect_nothing();
 	figures.strain.memory_used = 46 * 1024 * 1024;
 	figures.strain.memory_max = 48 * 1024 * 1024;
 	expect(REASON_MEMORY,
-		"46.0 MiB of the 48.0 MiB of memory are used that rumord may have, and "
-		"beyond that it is throttled or killed: give it more, or delete keys");
+		"using 46.0 MiB of the 48.0 MiB memory limit, above which rumord is "
+		"throttled or killed: raise the limit, or delete keys");
 }
 END_TEST
 
@@ -372,13 +370,11 @@ START_TEST(a_wrong_clock_is_told_and_nothing_worse)
 {
 	figures.status.clock_is_off = true;
 	figures.status.clock_offset_ms = -7200000;
-	expect(REASON_CLOCK, "the clock of this host is 2h0m ahead of most others': "
-			     "set it, with NTP "
-			     "for example");
+	expect(REASON_CLOCK, "this host's clock is 2h0m ahead of most other members: "
+			     "set it, for example with NTP");
 	figures.status.clock_offset_ms = 7200000;
-	expect(REASON_CLOCK,
-		"the clock of this host is 2h0m behind most others': set it, with NTP "
-		"for example");
+	expect(REASON_CLOCK, "this host's clock is 2h0m behind most other members: set "
+			     "it, for example with NTP");
 }
 END_TEST
 
@@ -391,14 +387,14 @@ START_TEST(strangers_are_told_while_they_come)
 
 	figures.status.foreign = stray;
 	expect(REASON_OTHER_CLUSTER,
-		"packets of another cluster come from 192.0.2.1:7117, and are dropped: "
-		"should it belong here, set cluster.name = prod there");
+		"dropping packets from 192.0.2.1:7117, which is in another cluster; if "
+		"it belongs to this one, set cluster.name = prod there");
 	figures.status.foreign.at_us -= SECOND_US;
 	expect_nothing();
 	figures.status.outdated = stray;
 	expect(REASON_OTHER_VERSION,
-		"packets of another version of the protocol come from 192.0.2.1:7117, "
-		"and are dropped: install the same version of rumord there and here");
+		"dropping packets from 192.0.2.1:7117, which uses another protocol "
+		"version: install the same version of rumord on both hosts");
 }
 END_TEST
 
@@ -406,8 +402,8 @@ START_TEST(an_old_state_is_told_until_the_others_are_heard)
 {
 	unsync(SYNC_COLLECTING);
 	figures.disk.stale_since_ms = figures.now.wall_ms - 3600000;
-	expect(REASON_NOT_SYNCED, "this node has just started, and is looking for "
-				  "peers with newer data; its stored data is 1h0m old");
+	expect(REASON_NOT_SYNCED, "this node has just started and is looking for peers "
+				  "with newer data; its stored data is 1h0m old");
 }
 END_TEST
 
@@ -415,12 +411,12 @@ START_TEST(what_was_lost_is_counted)
 {
 	figures.status.tombstones_left_out = 12;
 	expect(REASON_TOMBSTONES,
-		"12 deletes were forgotten early for want of room, so a host that was "
-		"away may bring those keys back: raise limits.state_size_max");
+		"12 tombstones were discarded early for lack of space, so a host that "
+		"was offline may restore deleted keys: raise limits.state_size_max");
 	set_up();
 	figures.strain.log_dropped = 7;
-	expect(REASON_LOG, "7 lines of the log were dropped, as whoever reads it does "
-			   "not keep up");
+	expect(REASON_LOG,
+		"7 log lines were dropped because the log reader is too slow");
 }
 END_TEST
 
@@ -429,13 +425,11 @@ START_TEST(a_host_that_is_slow_is_told_why)
 	figures.status.health = 2;
 	expect_nothing();
 	figures.status.health = 3;
-	expect(REASON_SLOW,
-		"answers are late or missing, which may be due to this host or its "
-		"network (local health 3, 0 is well)");
+	expect(REASON_SLOW, "responses are late or missing, possibly because of this "
+			    "host or its network (local health score 3; 0 is healthy)");
 	figures.strain.loop_recent_us = 1200 * MS_US;
-	expect(REASON_SLOW,
-		"rumord did not get to listen for up to 1s at a time of late: is the "
-		"host overloaded?");
+	expect(REASON_SLOW, "the event loop recently stalled for up to 1s: check "
+			    "whether the host is overloaded");
 }
 END_TEST
 
