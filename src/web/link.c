@@ -45,9 +45,9 @@ on_event(struct bufferevent *stream, short what, void *context)
 
 	(void)stream;
 	if ((what & BEV_EVENT_TIMEOUT) != 0)
-		lose(link, "it does not answer");
+		lose(link, "no response");
 	else if ((what & BEV_EVENT_EOF) != 0)
-		lose(link, "it has closed the connection");
+		lose(link, "connection closed");
 	else
 		lose(link, strerror(link->error != 0 ? link->error : errno));
 }
@@ -74,7 +74,7 @@ on_read(struct bufferevent *stream, void *context)
 	if (message != NULL)
 		link->owner.take(link->owner.context, message);
 	else
-		lose(link, "the answer is not from rumord");
+		lose(link, "invalid response");
 	json_decref(message);
 }
 

@@ -315,7 +315,7 @@ show(struct site *site, struct evhttp_request *request, const char *path)
 			return;
 		}
 	}
-	answer_line(request, 404, "there is nothing at this path");
+	answer_line(request, 404, "not found");
 }
 
 /* The name can be in the first line as well. */
@@ -343,7 +343,7 @@ site_answer(struct evhttp_request *request, void *context)
 		show(site, request, path == NULL || path[0] == '\0' ? "/" : path);
 	else
 		answer_line(request, 403,
-			"rumor-web does not know this host name: allow it with --host");
+			"unknown host name; allow it with rumor-web --host");
 }
 
 struct site *

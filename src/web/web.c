@@ -47,11 +47,11 @@ serve(struct event_base *base, const struct options *options)
 	struct http *http = http_new(base, &options->place, site_answer, site);
 
 	if (http == NULL) {
-		log_message(LOG_ERR, "cannot listen at %s: %s", options->listen,
+		log_message(LOG_ERR, "cannot listen on %s: %s", options->listen,
 			strerror(errno));
 	} else {
 		warn_of_strangers(options);
-		log_message(LOG_INFO, "listening at %s", options->listen);
+		log_message(LOG_INFO, "listening on %s", options->listen);
 		service_ready("listening");
 		event_base_dispatch(base);
 		http_free(http);

@@ -19,10 +19,10 @@ const RATES = [
 
 const FIGURES = [
 	['Keys', status => whole(status.keys)],
-	['Size of the keys', status => size(status.state_bytes)],
-	['On disk', status => !status.storage.kept ? 'nothing'
+	['State size', status => size(status.state_bytes)],
+	['On disk', status => !status.storage.kept ? 'disabled'
 		: status.storage.failing ? 'failing' : size(status.storage.file_bytes)],
-	['Running for', status => duration(status.node.uptime_ms)],
+	['Uptime', status => duration(status.node.uptime_ms)],
 ].map(([label, text]) => ({label, text}));
 
 let last = null;

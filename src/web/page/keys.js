@@ -75,7 +75,7 @@ function bytesText(base64, isCut) {
 	const bytes = Array.from(atob(base64), char => char.charCodeAt(0));
 	const hex = bytes.map(byte => byte.toString(16).padStart(2, '0')).join(' ');
 
-	return [`${isCut ? 'more than ' : ''}${size(bytes.length)} that are not text`, hex];
+	return [`${isCut ? 'more than ' : ''}${size(bytes.length)} of binary data`, hex];
 }
 
 // A line for the value and, if that is not all, the whole of it.
@@ -115,7 +115,7 @@ function showItem([name, value, written], item) {
 	time.title = exactTime(new Date(item.modified));
 	written.replaceChildren(time, ` ${item.origin}`);
 	if (item.expires)
-		written.append(element('span', '', `until ${moment(new Date(item.expires))}`));
+		written.append(element('span', '', `expires ${moment(new Date(item.expires))}`));
 }
 
 function updateRow(row, item) {
@@ -124,7 +124,7 @@ function updateRow(row, item) {
 
 	if (item.folder) {
 		if (!name.firstChild)
-			name.append(link(item.folder, item.folder === '@' ? '@ facts of hosts'
+			name.append(link(item.folder, item.folder === '@' ? '@ node facts'
 				: localName(item.folder)));
 		setText(value, item.isCut ? `${item.count}+ keys`
 			: count(item.count, 'key'));
@@ -211,10 +211,10 @@ async function read() {
 		say(isIncomplete ? 'This node is not initialized, so keys may be missing.'
 			: rows.length === 0 && prefix === '' ? 'There are no keys yet.'
 			: rows.length === 0 ? `No key begins with ${prefix}`
-			: hasValues ? '' : 'Values are switched off (rumor-web --no-values).');
+			: hasValues ? '' : 'Values are hidden (rumor-web --no-values).');
 	} catch (error) {
 		if (!signal.aborted)
-			say(`The keys cannot be read: ${error.message}`);
+			say(`Cannot read the keys: ${error.message}`);
 	}
 	if (signal.aborted)
 		return;

@@ -24,7 +24,7 @@ const isDifferent = member => member.agrees === false;
 
 function troubles(member) {
 	return [
-		member.name_conflict && 'name used twice',
+		member.name_conflict && 'duplicate name',
 		member.no_udp && 'no UDP',
 		member.no_tcp && 'no TCP',
 	].filter(Boolean);
@@ -54,9 +54,9 @@ const COLUMNS = [
 	['State', 'state', stateText],
 	['Round trip', 'number', member =>
 		member.rtt_ms === null ? '–' : milliseconds(member.rtt_ms)],
-	['Last heard', 'number', member =>
+	['Last seen', 'number', member =>
 		member.last_heard_ms === null ? '–' : duration(member.last_heard_ms)],
-	['Agrees', 'agrees', agreementText],
+	['In sync', 'agrees', agreementText],
 	['Zone', 'zone', member => member.zone || '–'],
 	['Version', 'version', member => member.version || '–'],
 	['Address', 'address', addressText],

@@ -43,24 +43,24 @@ function show(state, verdict, about, reasons = []) {
 
 function showDown(who, why) {
 	const last = seenMs === null ? ''
-		: ` Below is what was known at ${timeOfDay(seenMs)}.`;
+		: ` The data below is from ${timeOfDay(seenMs)}.`;
 
-	show('down', `${who} does not answer`,
-		`${why}. On the host, systemctl status ${who} tells more. ` +
-			`This page goes on by itself as soon as there is an answer.${last}`);
+	show('down', `${who} is not responding`,
+		`${why}. For details, run systemctl status ${who} on the host. ` +
+			`This page reconnects automatically.${last}`);
 }
 
 function aboutMembers({members: {alive, suspect, dead}, node: {name, cluster}, initialized}) {
 	const all = alive + suspect + dead;
 
 	if (initialized === false)
-		return `${name} has not received the state of its cluster yet, ` +
+		return `${name} has not received the cluster's data yet, ` +
 			'so members and keys may be missing below.';
 	if (all === 1)
-		return `${name} is the only member of its cluster. To bring another host in, ` +
+		return `${name} is the only member of its cluster. To add a host, ` +
 			'run here: rumor invite | ssh HOST sudo rumor accept';
 	return `${name} sees ${alive === all ? `all ${all}` : `${alive} of ${all}`} members ` +
-		`of the cluster “${cluster}” alive.`;
+		`of cluster “${cluster}” as alive.`;
 }
 
 function showStatus(status) {
@@ -70,8 +70,8 @@ function showStatus(status) {
 	node = status.node.name;
 	seenMs = Date.now();
 	show(ok ? 'well' : 'problem', !ok ? count(problems, 'problem')
-		: reasons.length === 0 ? 'All is well'
-		: `Well, with ${count(reasons.length, 'note')}`, aboutMembers(status), reasons);
+		: reasons.length === 0 ? 'Healthy'
+		: `Healthy, with ${count(reasons.length, 'note')}`, aboutMembers(status), reasons);
 	showFigures(status);
 }
 
@@ -115,7 +115,7 @@ function connect(isAgain) {
 	});
 	source.addEventListener('error', () => {
 		if (isAgain && !isOpen)
-			showDown('rumor-web', 'There is no connection to it');
+			showDown('rumor-web', 'The connection was lost');
 		connectAgain();
 	});
 	for (const [name, handle] of Object.entries(HANDLERS))

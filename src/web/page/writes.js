@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 // The last writes: which keys changed, and how long it took until all members had them.
 import {byId, element, isInUse, keptList, setText} from './dom.js';
-import {count, exactTime, milliseconds, moment, whole} from './format.js';
+import {count, exactTime, milliseconds, moment} from './format.js';
 import {keyLink} from './keys.js';
 
 const BAR_COUNT = 20;
@@ -27,14 +27,14 @@ function reachText(reach) {
 	if (reach.members < 2)
 		return 'only this node';
 	if (!isEverywhere(reach))
-		return `${reach.have} of ${reach.members} have it`;
-	return isMeasured(reach) ? milliseconds(reach.took_ms) : 'all have it';
+		return `on ${reach.have} of ${reach.members}`;
+	return isMeasured(reach) ? milliseconds(reach.took_ms) : 'on all members';
 }
 
 function whoText({missing, last}) {
 	if (missing?.length > 0)
-		return `not ${missing.join(', ')}`;
-	return last ? `${last} was the last` : '';
+		return `missing on ${missing.join(', ')}`;
+	return last ? `last on ${last}` : '';
 }
 
 // The least of 1, 2, 5, 10, 20 ... that is not below.
@@ -67,7 +67,7 @@ function slowest(measured) {
 
 	const [name, n] = [...times].sort((a, b) => b[1] - a[1])[0];
 
-	return `${name} was the last in ${n} of them`;
+	return `${name} was slowest for ${n} of them`;
 }
 
 function showReaches() {
@@ -80,11 +80,11 @@ function showReaches() {
 			`${milliseconds(times[times.length >> 1])}\n${slowest(measured)}`;
 
 	byId('reach').classList.toggle('empty', !newest);
-	setText(byId('reach-last'), newest ? reachText(newest) : 'None measured yet');
+	setText(byId('reach-last'), newest ? reachText(newest) : 'No writes yet');
 	setText(byId('reach-who'), newest ? whoText(newest) : '');
 	setText(byId('reach-top'), `${top} ms`);
 	setText(byId('reach-sum'), sum);
-	byId('reach-chart').setAttribute('aria-label', sum || 'None measured yet');
+	byId('reach-chart').setAttribute('aria-label', sum || 'No writes yet');
 	drawBars(top);
 }
 
