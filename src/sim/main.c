@@ -8,7 +8,7 @@
 
 static const struct scenario sweep_scenario = {
 	.name = "sweep",
-	.help = "random faults and writes by seed, with all checks",
+	.help = "check correctness under random faults and writes",
 };
 
 static const struct scenario *const commands[COMMAND_COUNT] = {
@@ -27,7 +27,7 @@ static int
 help(void)
 {
 	printf("Usage: rumor-sim COMMAND [OPTION]...\n\n"
-	       "Runs the protocol of rumord on virtual hosts, in virtual time.\n");
+	       "Runs the rumord protocol on virtual hosts, in virtual time.\n");
 	for (size_t i = 0; i < COMMAND_COUNT; i++) {
 		printf("\nrumor-sim %s: %s\n", commands[i]->name, commands[i]->help);
 		options_help((enum command_id)i);
@@ -61,7 +61,7 @@ int
 main(int argc, char **argv)
 {
 	if (argc < 2) {
-		fprintf(stderr, "rumor-sim: no command; see rumor-sim --help\n");
+		fprintf(stderr, "rumor-sim: missing command; see rumor-sim --help\n");
 		return 2;
 	}
 	if (strcmp(argv[1], "--help") == 0)
@@ -74,6 +74,6 @@ main(int argc, char **argv)
 		if (strcmp(commands[i]->name, argv[1]) == 0)
 			return run((enum command_id)i, argc - 2,
 				(const char *const *)argv + 2);
-	fprintf(stderr, "rumor-sim: no command %s\n", argv[1]);
+	fprintf(stderr, "rumor-sim: unknown command '%s'\n", argv[1]);
 	return 2;
 }

@@ -77,8 +77,8 @@ static const struct {
 } methods[] = {
 	{"sketches", "metadata_bytes"},
 	{"all hashes", "full_bytes"},
-	{"fingerprints of ranges", "ranges_bytes"},
-	{"version vectors, which do not cover deletes", "vector_bytes"},
+	{"range fingerprints", "ranges_bytes"},
+	{"version vectors (do not cover deletes)", "vector_bytes"},
 };
 
 #define METHOD_COUNT (sizeof(methods) / sizeof(methods[0]))

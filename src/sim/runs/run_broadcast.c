@@ -127,20 +127,20 @@ static void
 conclude(struct trial *row)
 {
 	if (isnan(trial_summary(row, "t100_ms"))) {
-		printf("%s: no write came to all %llu nodes\n", row->strategy,
+		printf("%s: no write reached all %llu nodes\n", row->strategy,
 			(unsigned long long)row->options->nodes);
 		return;
 	}
-	printf("%s: all %llu have a write after %.0f ms, %.0f ms at worst; a node "
-	       "sends %.0f bytes a second, and %.0f for each write\n",
+	printf("%s: a write reaches all %llu nodes in %.0f ms, %.0f ms at worst; each "
+	       "node sends %.0f bytes per second, plus %.0f per write\n",
 		row->strategy, (unsigned long long)row->options->nodes,
 		ceil(trial_summary(row, "t100_ms")),
 		ceil(trial_summary(row, "t100_worst_ms")),
 		trial_summary(row, "rest_bytes_per_node_s"),
 		trial_summary(row, "bytes_per_node"));
 	if (options_have_borders(row->options))
-		printf("%s: of each write %.1f copies cross borders, and %.1f "
-		       "packets with names; that is %.0f bytes\n",
+		printf("%s: cross-zone traffic per write: %.1f copies, %.1f "
+		       "announcement or request packets, %.0f bytes\n",
 			row->strategy, trial_summary(row, "border_copies"),
 			trial_summary(row, "border_names"),
 			trial_summary(row, "border_bytes"));
@@ -148,7 +148,7 @@ conclude(struct trial *row)
 
 const struct scenario broadcast_scenario = {
 	.name = "broadcast",
-	.help = "how fast a write reaches all, and at what cost",
+	.help = "measure write propagation latency and traffic",
 	.note = "copies, digests, bytes and duplicates are per node and write, "
 		"messages per write",
 	.run = run,

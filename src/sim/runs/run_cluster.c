@@ -32,8 +32,8 @@ rest(struct trial *trial)
 
 const struct scenario idle_scenario = {
 	.name = "idle",
-	.help = "what is sent while nothing is written",
-	.note = "nothing is written; bytes with IP, UDP and TCP headers",
+	.help = "measure the traffic of an idle cluster",
+	.note = "no writes; bytes include IP, UDP and TCP headers",
 	.run = rest,
 };
 
@@ -91,9 +91,9 @@ join(struct trial *trial)
 
 const struct scenario join_scenario = {
 	.name = "join",
-	.help = "how soon a new cluster knows itself",
-	.note = "times until all know all; views_per_node is bytes by the size of all "
-		"member records",
+	.help = "measure the time for a new cluster to form",
+	.note = "times until all nodes know each other; views_per_node is traffic as a "
+		"multiple of the size of all member records",
 	.begins_empty = true,
 	.run = join,
 };
@@ -158,7 +158,7 @@ part_and_unite(struct trial *trial)
 
 const struct scenario partition_scenario = {
 	.name = "partition",
-	.help = "how soon two halves are one again",
-	.note = "seconds and bytes since the halves meet again",
+	.help = "measure recovery from a network partition",
+	.note = "seconds and bytes since the partition healed",
 	.run = part_and_unite,
 };

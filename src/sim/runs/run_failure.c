@@ -157,7 +157,7 @@ run_once(struct trial *trial)
 
 const struct scenario failure_scenario = {
 	.name = "failure",
-	.help = "how soon a crash is known, and who is taken for dead wrongly",
-	.note = "times from a crash until all that are well know of it",
+	.help = "measure failure detection time and false positives",
+	.note = "times from a crash until all healthy nodes have detected it",
 	.run = run_once,
 };

@@ -144,8 +144,7 @@ run(struct trial *trial)
 
 const struct scenario load_scenario = {
 	.name = "load",
-	.help = "how stale nodes are while much is written, and what waits",
-	.note = "copies are per node and write; how stale slow nodes are does not "
-		"count",
+	.help = "measure staleness and queueing under write load",
+	.note = "copies are per node and write; staleness excludes slow nodes",
 	.run = run,
 };

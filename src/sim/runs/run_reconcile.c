@@ -271,7 +271,7 @@ run(struct trial *trial)
 
 const struct scenario reconcile_scenario = {
 	.name = "reconcile",
-	.help = "what it costs to make two nodes equal again",
-	.note = "bytes without IP, UDP and TCP headers",
+	.help = "measure the cost of anti-entropy between two nodes",
+	.note = "bytes exclude IP, UDP and TCP headers",
 	.run = run,
 };

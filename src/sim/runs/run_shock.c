@@ -212,24 +212,26 @@ static void
 conclude(struct trial *row)
 {
 	static const char *const shocks[] = {
-		[SHOCK_LOSS] = "datagrams began to be lost",
-		[SHOCK_BORDER] = "a node died through which a region was reached",
-		[SHOCK_RELAY] = "a node died that had the first of them in hand",
+		[SHOCK_LOSS] = "packet loss began",
+		[SHOCK_BORDER] = "a node on a cross-zone link died",
+		[SHOCK_RELAY] = "a node died while relaying the first write",
 	};
 
 	printf("%s: after %s, ", row->strategy, shocks[row->options->shock]);
 	if (trial_summary(row, "missed") > 0)
 		printf("some nodes missed writes\n");
 	else
-		printf("all had the next %d writes in %.0f ms, %.0f ms at worst\n",
+		printf("the next %d writes reached all nodes in %.0f ms, %.0f ms at "
+		       "worst\n",
 			WRITE_COUNT, trial_summary(row, "median_ms"),
 			trial_summary(row, "worst_ms"));
 }
 
 const struct scenario shock_scenario = {
 	.name = "shock",
-	.help = "what happens to the first writes after something breaks",
-	.note = "times until all that run have the first write, the second, and so on",
+	.help = "measure write latency immediately after a fault",
+	.note = "times until all running nodes have the first write, the second, and "
+		"so on",
 	.run = run_once,
 	.conclude = conclude,
 };

@@ -177,8 +177,8 @@ print_cost(double simulated_s)
 	getrusage(RUSAGE_SELF, &usage);
 	processor_s =
 		(double)usage.ru_utime.tv_sec + (double)usage.ru_utime.tv_usec / 1e6;
-	printf("simulated %.0f s in %.1f s of processor time (%.1f times as fast), "
-	       "with %ld MiB of memory\n",
+	printf("simulated %.0f s in %.1f s of CPU time (%.1f times real time), with "
+	       "%ld MiB of memory\n",
 		simulated_s, processor_s, simulated_s / processor_s,
 		usage.ru_maxrss / 1024);
 }

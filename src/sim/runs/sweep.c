@@ -241,13 +241,13 @@ check_quiet(struct run *run)
 	/* A renamed node writes the facts of its former name again 30 s after its
 	 * start. The cluster is not idle until these have spread. */
 	if (!world_run_until(run->world, world_agrees, NULL, SETTLE_TIME_US))
-		return fail(run, "all agreed, but not for long");
+		return fail(run, "the nodes converged, then diverged");
 	bytes = run->world->network.bytes_sent;
 	world_run(run->world, QUIET_TIME_US);
 	each = (run->world->network.bytes_sent - bytes) * 1e6 / (double)QUIET_TIME_US /
 	       (double)run->world->count;
 	return each <= quiet_budget(run->world) ||
-	       fail(run, "%.0f bytes a node and second while idle", each);
+	       fail(run, "too much idle traffic: %.0f bytes per node and second", each);
 }
 
 static bool
@@ -279,9 +279,9 @@ check_healed(struct run *run)
 	if (!heal_until(run, world_knows_all))
 		return fail_to_know(run, "after healing");
 	if (!heal_until(run, world_is_synced))
-		return fail(run, "not all are synced");
+		return fail(run, "not all nodes are synced");
 	if (!heal_until(run, world_agrees))
-		return fail(run, "not all agree");
+		return fail(run, "the nodes did not converge");
 	/* Again at the end, when more has expired. */
 	return check_writes(run) && check_quiet(run) && check_writes(run);
 }
@@ -297,24 +297,25 @@ static bool
 check_all(struct run *run)
 {
 	if (!world_run_until(run->world, world_knows_all, NULL, JOIN_TIME_US))
-		return fail_to_know(run, "a minute after the start");
+		return fail_to_know(run, "a minute after startup");
 	if (!run->options->no_operator) {
 		if (!world_run_until(run->world, world_is_synced, NULL, JOIN_TIME_US))
-			return fail(run, "not all are synced a minute after the start");
+			return fail(
+				run, "not all nodes are synced a minute after startup");
 		admin_init(&run->admin, &run->chaos, &run->ledger, run->seed);
 	}
 	if (!go_through_faults(run))
 		return false;
 	if (is_mild(run) && run->deaths.false_deaths != 0)
-		return fail(run, "somebody who could be reached was taken for dead");
+		return fail(run, "a reachable node was declared dead");
 	if (!disturb(run, heal) || !check_healed(run) || !check_inits(run))
 		return false;
 	world_check(run->world);
 	world_check_disks(run->world);
 	if (!world_knows_all(run->world, NULL))
-		return fail_to_know(run, "the peace did not last");
+		return fail_to_know(run, "membership changed after recovery");
 	return world_agrees(run->world, NULL) ||
-	       fail(run, "all agreed, but not for long");
+	       fail(run, "the nodes converged, then diverged");
 }
 
 void
@@ -370,7 +371,8 @@ run_apart(const struct options *options, uint64_t seed, struct sweep_result *res
 	if (child > 0)
 		waitpid(child, &status, 0);
 	if (status != 0)
-		snprintf(result->fault, sizeof(result->fault), "the run broke down");
+		snprintf(result->fault, sizeof(result->fault),
+			"the run crashed or timed out");
 }
 
 static void

@@ -439,15 +439,16 @@ world_doubt(const struct world *world, char text[DOUBT_SIZE])
 		if (status.members[MEMBER_ALIVE] != running ||
 			status.members[MEMBER_SUSPECT] != 0)
 			snprintf(text, DOUBT_SIZE,
-				"%zu run, and n%zu sees %zu alive and suspects %zu",
+				"%zu nodes are running, but n%zu sees %zu alive and "
+				"%zu suspect",
 				running, i, status.members[MEMBER_ALIVE],
 				status.members[MEMBER_SUSPECT]);
 	}
 	for (size_t i = 0; i < world->count && text[0] == '\0'; i++)
 		if (world->hosts[i]->node != NULL &&
 			!knows_only_running(world, world->hosts[i]->node))
-			snprintf(text, DOUBT_SIZE,
-				"n%zu sees somebody alive who does not run", i);
+			snprintf(text, DOUBT_SIZE, "n%zu sees a stopped node as alive",
+				i);
 	return text;
 }
 

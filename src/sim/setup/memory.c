@@ -117,21 +117,21 @@ memory_suffices(const struct options *options, uint64_t available)
 
 	if (needed >= MUCH || needed > available)
 		fprintf(stderr,
-			"rumor-sim: this takes about %s of memory, and %s are free\n",
+			"rumor-sim: this run needs about %s of memory; %s is "
+			"available\n",
 			units_round_size(needed, needed_text),
 			units_round_size(available, available_text));
 	if (needed <= available || options->force)
 		return true;
-	fprintf(stderr, "rumor-sim: not started; take fewer nodes or records, or "
-			"--force to run it even so\n");
+	fprintf(stderr, "rumor-sim: not enough memory; use fewer nodes or records, or "
+			"--force to run anyway\n");
 	return false;
 }
 
 static void
 on_exhausted(void)
 {
-	fprintf(stderr, "rumor-sim: there is no more memory for this; take fewer nodes "
-			"or records\n");
+	fprintf(stderr, "rumor-sim: out of memory; use fewer nodes or records\n");
 }
 
 void

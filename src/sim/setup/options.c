@@ -259,7 +259,7 @@ take_settings(struct options *options)
 			key->offset < sizeof(conf->settings) && key->type >= CONF_COUNT;
 
 		if (conf_origin(conf, key) != NULL && !is_simulated)
-			conf_tell(conf, LOG_ERR, "%s: %s has no effect here",
+			conf_tell(conf, LOG_ERR, "%s: %s has no effect in a simulation",
 				conf_origin(conf, key), key->name);
 	}
 
@@ -308,50 +308,50 @@ static const struct option {
 	} parts[2];
 	const char *help;
 } table[] = {
-	{"--nodes", "N", "100", ON_CLUSTER, {POSITIVE(nodes)}, "nodes in the cluster"},
-	{"--nodes", "N", NULL, ON(SWEEP), {POSITIVE(nodes)}, "nodes in the cluster, else 2 to 20 by seed"},
-	{"--delay", "LAW", "0.3:1", ON_NETWORK, {VALUE(read_delay, path.delay)}, "one way, in ms: 2, 0.3:1 (uniform) or exp:2 (mean)"},
-	{"--loss", "PERCENT", NULL, ON_NETWORK, {SHARE(path.loss)}, "datagrams that are lost"},
-	{"--duplicate", "PERCENT", NULL, ON_NETWORK, {SHARE(path.duplicate)}, "datagrams that come twice"},
-	{"--reorder", "PERCENT:TIME", NULL, ON_NETWORK, {SHARE(path.reorder), MS(path.reorder_us)}, "datagrams that are held back for so long"},
-	{"--rtt", "MATRIX", NULL, ON_NETWORK, {ALL(read_regions)}, "regions and the ms between them: \"0,80;80,0\""},
-	{"--zones", "N", NULL, ON_NETWORK, {POSITIVE(zones)}, "zones that the nodes are told; else they measure"},
-	{"--bandwidth", "SIZE", NULL, ON_NETWORK, {SIZE(bytes_per_s)}, "bytes a second that a node can send"},
+	{"--nodes", "N", "100", ON_CLUSTER, {POSITIVE(nodes)}, "cluster size"},
+	{"--nodes", "N", NULL, ON(SWEEP), {POSITIVE(nodes)}, "cluster size [2 to 20, depending on the seed]"},
+	{"--delay", "DIST", "0.3:1", ON_NETWORK, {VALUE(read_delay, path.delay)}, "one-way delay in ms: 2, 0.3:1 or exp:2"},
+	{"--loss", "PERCENT", NULL, ON_NETWORK, {SHARE(path.loss)}, "datagram loss rate"},
+	{"--duplicate", "PERCENT", NULL, ON_NETWORK, {SHARE(path.duplicate)}, "datagram duplication rate"},
+	{"--reorder", "PERCENT:TIME", NULL, ON_NETWORK, {SHARE(path.reorder), MS(path.reorder_us)}, "delay this share of datagrams by TIME"},
+	{"--rtt", "MATRIX", NULL, ON_NETWORK, {ALL(read_regions)}, "round-trip times between regions in ms: \"0,80;80,0\""},
+	{"--zones", "N", NULL, ON_NETWORK, {POSITIVE(zones)}, "assign N zones instead of detecting them"},
+	{"--bandwidth", "SIZE", NULL, ON_NETWORK, {SIZE(bytes_per_s)}, "outbound bytes per second per node"},
 	{"--strategy", "LIST", "plumtree", ON_ALL, {ALL(read_strategies)}, "broadcast strategies to compare"},
-	{"--set", "KEY=VALUE", NULL, ON_ALL, {ALL(read_set)}, "any setting, as in rumord.conf(5)"},
-	{"--updates", "N", "100", ON(BROADCAST), {POSITIVE(updates)}, "writes that are followed"},
-	{"--what", "loss|border|relay", "loss", ON(SHOCK), {VALUE(read_shock, shock)}, "what breaks; see rumor-sim(1)"},
-	{"--sudden", "PERCENT", "25", ON(SHOCK), {SHARE(sudden_loss)}, "datagrams that are lost from then on, for loss"},
-	{"--interval", "TIME", "100ms", ON(BROADCAST) | ON(SHOCK), {SECONDS(interval_us)}, "between two of them"},
-	{"--warmup", "N", "120", ON(BROADCAST) | ON(SHOCK), {COUNT(warmup)}, "writes before them"},
-	{"--size", "SIZE", "64", ON(BROADCAST) | ON(PARTITION) | ON(RECONCILE) | ON(SHOCK), {SIZE(value_size)}, "of a value"},
-	{"--size", "SIZE", "300", ON(LOAD), {SIZE(value_size)}, "of a value"},
-	{"--views", "all|few", NULL, ON(BROADCAST) | ON(IDLE), {VALUE(read_views, views)}, "whom nodes know: all others or their neighbours"},
-	{"--duration", "TIME", "60s", ON(IDLE) | ON(PARTITION) | ON(SWEEP), {SECONDS(duration_us)}, "simulated time of the test"},
-	{"--duration", "TIME", "20s", ON(FAILURE), {SECONDS(duration_us)}, "simulated time of the test"},
-	{"--duration", "TIME", "10s", ON(LOAD), {SECONDS(duration_us)}, "simulated time of the test"},
-	{"--crash", "N", "1", ON(FAILURE), {COUNT(crash)}, "nodes that crash together"},
-	{"--stall", "PERCENT TIME", NULL, ON(FAILURE), {SHARE(stall_share), VALUE(read_stall, stall)}, "nodes that stop at random, for so many seconds"},
-	{"--degraded", "PERCENT:LOSS", NULL, ON(FAILURE), {SHARE(degraded_share), SHARE(degraded_loss)}, "nodes that lose so much of what they send and get"},
-	{"--through", "N", "3", ON(JOIN), {POSITIVE(through)}, "nodes that the others are told of"},
-	{"--spread", "TIME", "0", ON(JOIN), {SECONDS(spread_us)}, "over which the nodes start"},
+	{"--set", "KEY=VALUE", NULL, ON_ALL, {ALL(read_set)}, "change a setting; see rumord.conf(5)"},
+	{"--updates", "N", "100", ON(BROADCAST), {POSITIVE(updates)}, "number of writes to trace"},
+	{"--what", "loss|border|relay", "loss", ON(SHOCK), {VALUE(read_shock, shock)}, "fault to inject; see rumor-sim(1)"},
+	{"--sudden", "PERCENT", "25", ON(SHOCK), {SHARE(sudden_loss)}, "loss rate for --what loss"},
+	{"--interval", "TIME", "100ms", ON(BROADCAST) | ON(SHOCK), {SECONDS(interval_us)}, "time between writes"},
+	{"--warmup", "N", "120", ON(BROADCAST) | ON(SHOCK), {COUNT(warmup)}, "unmeasured initial writes"},
+	{"--size", "SIZE", "64", ON(BROADCAST) | ON(PARTITION) | ON(RECONCILE) | ON(SHOCK), {SIZE(value_size)}, "value size"},
+	{"--size", "SIZE", "300", ON(LOAD), {SIZE(value_size)}, "value size"},
+	{"--views", "all|few", NULL, ON(BROADCAST) | ON(IDLE), {VALUE(read_views, views)}, "nodes know all members, or only their neighbours"},
+	{"--duration", "TIME", "60s", ON(IDLE) | ON(PARTITION) | ON(SWEEP), {SECONDS(duration_us)}, "simulated duration"},
+	{"--duration", "TIME", "20s", ON(FAILURE), {SECONDS(duration_us)}, "simulated duration"},
+	{"--duration", "TIME", "10s", ON(LOAD), {SECONDS(duration_us)}, "simulated duration"},
+	{"--crash", "N", "1", ON(FAILURE), {COUNT(crash)}, "nodes that crash simultaneously"},
+	{"--stall", "PERCENT TIME", NULL, ON(FAILURE), {SHARE(stall_share), VALUE(read_stall, stall)}, "stall this share of nodes repeatedly for TIME seconds"},
+	{"--degraded", "PERCENT:LOSS", NULL, ON(FAILURE), {SHARE(degraded_share), SHARE(degraded_loss)}, "give this share of nodes this loss rate"},
+	{"--through", "N", "3", ON(JOIN), {POSITIVE(through)}, "number of seed nodes"},
+	{"--spread", "TIME", "0", ON(JOIN), {SECONDS(spread_us)}, "period over which the nodes start"},
 	{"--writes", "N", "10000", ON(PARTITION), {COUNT(writes)}, "writes during the partition"},
-	{"--records", "N", "1000000", ON(RECONCILE), {COUNT(records)}, "that both nodes hold"},
-	{"--differences", "LIST", "1000", ON(RECONCILE), {ALL(read_differences)}, "records that one of the two holds, a row for each number"},
-	{"--writers", "N", "8", ON(RECONCILE), {POSITIVE(writers)}, "that wrote the records, in turn"},
-	{"--rate", "N", "280", ON(LOAD), {POSITIVE(rate)}, "writes a second"},
+	{"--records", "N", "1000000", ON(RECONCILE), {COUNT(records)}, "records that both nodes hold"},
+	{"--differences", "LIST", "1000", ON(RECONCILE), {ALL(read_differences)}, "records on only one node; a row per number"},
+	{"--writers", "N", "8", ON(RECONCILE), {POSITIVE(writers)}, "nodes that wrote the records in turn"},
+	{"--rate", "N", "280", ON(LOAD), {POSITIVE(rate)}, "cluster-wide writes per second"},
 	{"--writers", "N", "0", ON(LOAD), {COUNT(writers)}, "nodes that write; 0 for all"},
-	{"--slow", "N:SIZE", NULL, ON(LOAD), {COUNT(slow), SIZE(slow_bytes_per_s)}, "nodes that can send only so many bytes a second"},
-	{"--ways", "", NULL, ON(BROADCAST) | ON(SHOCK), {VALUE(read_flag, ways)}, "tell by way of whom the slowest write of each run came"},
+	{"--slow", "N:SIZE", NULL, ON(LOAD), {COUNT(slow), SIZE(slow_bytes_per_s)}, "limit N nodes to sending SIZE bytes per second"},
+	{"--ways", "", NULL, ON(BROADCAST) | ON(SHOCK), {VALUE(read_flag, ways)}, "print the path of each run's slowest write"},
 	{"--no-operator", "", NULL, ON(SWEEP), {VALUE(read_flag, no_operator)}, "faults only: no operator actions or durable writes"},
-	{"--few-views", "", NULL, ON(BROADCAST) | ON(IDLE), {VALUE(read_few_views, views)}, "deprecated: the same as --views few"},
-	{"--svg", "FILE", NULL, ON(BROADCAST) | ON(RECONCILE), {VALUE(read_text, svg)}, "deprecated: draw the result"},
-	{"--json", "", NULL, ON_ALL, {VALUE(read_flag, json)}, "one JSON object a row"},
-	{"--force", "", NULL, ON_ALL, {VALUE(read_flag, force)}, "run though there may not be enough memory"},
-	{"--seeds", "N", "5", ON_NETWORK & ~ON(IDLE), {POSITIVE(seeds)}, "runs"},
-	{"--seeds", "N", "1", ON(IDLE), {POSITIVE(seeds)}, "runs"},
-	{"--seeds", "N", "100", ON(SWEEP), {POSITIVE(seeds)}, "runs"},
-	{"--seed", "N", "1", ON_ALL, {COUNT(seed)}, "seed of the first run"},
+	{"--few-views", "", NULL, ON(BROADCAST) | ON(IDLE), {VALUE(read_few_views, views)}, "deprecated alias for --views few"},
+	{"--svg", "FILE", NULL, ON(BROADCAST) | ON(RECONCILE), {VALUE(read_text, svg)}, "deprecated: plot the result as SVG"},
+	{"--json", "", NULL, ON_ALL, {VALUE(read_flag, json)}, "print one JSON object per row"},
+	{"--force", "", NULL, ON_ALL, {VALUE(read_flag, force)}, "run even if memory may be insufficient"},
+	{"--seeds", "N", "5", ON_NETWORK & ~ON(IDLE), {POSITIVE(seeds)}, "number of runs"},
+	{"--seeds", "N", "1", ON(IDLE), {POSITIVE(seeds)}, "number of runs"},
+	{"--seeds", "N", "100", ON(SWEEP), {POSITIVE(seeds)}, "number of runs"},
+	{"--seed", "N", "1", ON_ALL, {COUNT(seed)}, "random seed of the first run"},
 };
 
 /* clang-format on */
@@ -474,17 +474,17 @@ find_contradiction(const struct options *options)
 	if (options->nodes > NODE_COUNT_MAX)
 		return "too many nodes";
 	if (options->value_size > WIRE_VALUE_LEN_MAX)
-		return "--size is above the maximum, 1MiB";
+		return "--size exceeds the maximum of 1MiB";
 	if (faulty > nodes - (options->crash > 0 ? 2 : 0))
-		return "too few nodes are left without a fault";
+		return "too few healthy nodes would remain";
 	if (options->rate != 0 &&
 		(options->slow > options->nodes ||
 			options->writers > options->nodes - options->slow))
-		return "there are not so many nodes";
+		return "--writers and --slow together exceed --nodes";
 	if (options->command == COMMAND_SHOCK && options->nodes < 3)
-		return "this takes at least 3 nodes";
+		return "shock requires at least 3 nodes";
 	if (options->through != 0 && options->through >= options->nodes)
-		return "there must be more nodes than those to join through";
+		return "--through must be less than --nodes";
 	return NULL;
 }
 
@@ -504,8 +504,7 @@ choose_views(struct options *options)
 		few &= strcmp(options->strategies[i], "plumtree") == 0;
 	options->views = few ? VIEWS_FEW : VIEWS_ALL;
 	if (few)
-		fprintf(stderr, "rumor-sim: of so many nodes each is given its "
-				"neighbours only, as with --views few\n");
+		fprintf(stderr, "rumor-sim: large cluster: using --views few\n");
 }
 
 /* To break a border there has to be one. */
@@ -526,8 +525,8 @@ choose_zones(struct options *options)
 		return;
 	options->zones = options->region_count;
 	fprintf(stderr,
-		"rumor-sim: with few views each node is told its zone, as with "
-		"--zones %" PRIu64 "\n",
+		"rumor-sim: --views few cannot detect zones: using --zones %" PRIu64
+		"\n",
 		options->zones);
 }
 
