@@ -62,7 +62,7 @@ invocation_init(struct invocation *invocation, int argc, char **argv)
 		}
 		if (*words == NULL)
 			return report_usage(
-				invocation, "no command given, such as status or list");
+				invocation, "missing command, such as status or list");
 		invocation->command = command_find(*words);
 		if (invocation->command == NULL)
 			return RUMOR_INVALID;

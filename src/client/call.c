@@ -60,7 +60,7 @@ fail_pack(struct rumor *rumor, const json_error_t *error)
 {
 	return json_error_code(error) == json_error_invalid_utf8
 		       ? fail(rumor, RUMOR_INVALID, "invalid",
-				 "the request is not UTF-8")
+				 "the request is not valid UTF-8")
 		       : fail_memory(rumor);
 }
 
@@ -177,8 +177,8 @@ answer_read(struct rumor *rumor, const json_t *answer, json_t **ret_result)
 			string_or(error, "message", "rumord gave no reason"));
 	}
 	if (result == NULL) {
-		return fail_protocol(rumor,
-			"the answer is not from rumord: neither result nor error");
+		return fail_protocol(
+			rumor, "the response is not from rumord: no result or error");
 	}
 	*ret_result = json_incref(result);
 	/* A handler may have made calls, and left an error. */
@@ -216,15 +216,13 @@ call_take_line(struct rumor *rumor, struct bytes line)
 	const char *method = string_or(message, "method", NULL);
 	json_t *params = json_object_get(message, "params");
 
-	if (!json_is_object(message)) {
+	if (!json_is_object(message))
 		result = fail_protocol(
-			rumor, "the answer is not from rumord: not a JSON object");
-	} else if (method == NULL) {
+			rumor, "the response is not from rumord: not a JSON object");
+	else if (method == NULL)
 		take_answer(rumor, message);
-	} else if (!standing_take_news(rumor, method, params) &&
-		   rumor->handler != NULL) {
+	else if (!standing_take_news(rumor, method, params) && rumor->handler != NULL)
 		rumor->handler(rumor->handler_context, method, params);
-	}
 	json_decref(message);
 	return result;
 }

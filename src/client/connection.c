@@ -299,7 +299,7 @@ connection_exchange(struct rumor *rumor, bool *ret_is_idle)
 	char text[128];
 
 	if (rumor->searched_len > LINE_LEN_MAX)
-		return fail_protocol(rumor, "the answer is longer than any can be");
+		return fail_protocol(rumor, "invalid response: line too long");
 	if (room == NULL) {
 		connection_close(rumor, ENOMEM);
 		return fail_memory(rumor);
@@ -313,7 +313,7 @@ connection_exchange(struct rumor *rumor, bool *ret_is_idle)
 		input->end += (size_t)got;
 	if (got > 0 || *ret_is_idle || (got < 0 && errno == EINTR))
 		return RUMOR_OK;
-	snprintf(text, sizeof(text), "the connection to rumord broke: %s",
+	snprintf(text, sizeof(text), "the connection to rumord failed: %s",
 		strerror(errno));
 	connection_close(rumor, got < 0 ? errno : ECONNRESET);
 	return fail(rumor, RUMOR_UNREACHABLE, "unreachable",

@@ -140,7 +140,8 @@ rumor_get(struct rumor *rumor, const char *key, void **ret_value, size_t *ret_va
 		return result;
 	if (!rumor_value_get(item, &value, &value_len)) {
 		json_decref(item);
-		return fail_protocol(rumor, "the answer has no value that can be read");
+		return fail_protocol(
+			rumor, "invalid response: missing or malformed value");
 	}
 	result = take_version(rumor, item, ret_version);
 	if (result != RUMOR_OK) {
@@ -180,10 +181,8 @@ keys_set(struct rumor *rumor, const struct rumor_write *write, char **ret_versio
 	json_error_t error;
 	json_t *answer;
 
-	if (write->ttl_ms > TTL_MS_MAX) {
-		return fail(rumor, RUMOR_INVALID, "invalid",
-			"the time to live is too long");
-	}
+	if (write->ttl_ms > TTL_MS_MAX)
+		return fail(rumor, RUMOR_INVALID, "invalid", "the TTL is too long");
 
 	json_t *params = json_pack_ex(&error, 0, "{ss ss* so* so* so* ss* so* so*}",
 		"key", write->key, "if_version", write->if_version, "ttl_ms",
@@ -227,7 +226,7 @@ visit_page(struct rumor *rumor, const json_t *page, json_t *params,
 	json_t *next = json_object_get(page, "next");
 
 	if (!json_is_array(items))
-		return fail_protocol(rumor, "the list has no items");
+		return fail_protocol(rumor, "invalid response: list without items");
 	*ret_is_last = true;
 	for (size_t i = 0; i < json_array_size(items); i++)
 		if (!handler(context, json_array_get(items, i)))
@@ -237,7 +236,8 @@ visit_page(struct rumor *rumor, const json_t *page, json_t *params,
 		return RUMOR_OK;
 	/* Without this check a faulty daemon could make the list endless. */
 	if (!json_is_string(next) || json_equal(next, json_object_get(params, "after")))
-		return fail_protocol(rumor, "the pages of the list do not get ahead");
+		return fail_protocol(
+			rumor, "invalid response: pagination does not advance");
 	return json_object_set(params, "after", next) == 0 ? RUMOR_OK
 							   : fail_memory(rumor);
 }
@@ -315,6 +315,6 @@ rumor_list(struct rumor *rumor, const char *prefix, rumor_item_handler handler,
 
 	json_decref(params);
 	if (visit.is_broken)
-		result = fail_protocol(rumor, "an item of the list is broken");
+		result = fail_protocol(rumor, "invalid response: malformed list item");
 	return session_leave(rumor, result);
 }

@@ -260,7 +260,7 @@ make_params(struct rumor *rumor, const struct rumor_watch *watch)
 		if (prefix == NULL || json_array_append_new(prefixes, prefix) != 0) {
 			json_decref(prefixes);
 			fail(rumor, RUMOR_INVALID, "invalid",
-				"the request is not UTF-8");
+				"the request is not valid UTF-8");
 			return NULL;
 		}
 	}
@@ -364,7 +364,8 @@ watch_start(struct rumor *rumor, const struct rumor_watch *watch, unsigned block
 	json_t *params;
 
 	if (watch->handler == NULL)
-		return fail(rumor, RUMOR_INVALID, "invalid", "a watch needs a handler");
+		return fail(
+			rumor, RUMOR_INVALID, "invalid", "a watch requires a handler");
 	params = make_params(rumor, watch);
 	if (params == NULL)
 		return RUMOR_INVALID;

@@ -5,10 +5,10 @@
 
 /* clang-format off */
 #define SHARED_OPTIONS \
-	{.name = "socket", .argument = "PATH", .summary = "the daemon's control socket"}, \
+	{.name = "socket", .argument = "PATH", .summary = "path of the daemon's control socket"}, \
 	{.name = "timeout", .argument = "TIME", .kind = OPTION_TIME, \
-		.summary = "how long to wait for an answer, usually 5s"}, \
-	{.name = "help", .letter = 'h', .summary = "print this help"}
+		.summary = "response timeout (5s for most commands)"}, \
+	{.name = "help", .letter = 'h', .summary = "show this help and exit"}
 /* clang-format on */
 
 const struct option_entry only_json[] = {OPTION_JSON, {0}};
@@ -17,6 +17,6 @@ const struct option_entry shared_options[] = {SHARED_OPTIONS, {0}};
 
 const struct option_entry program_options[] = {
 	SHARED_OPTIONS,
-	{.name = "version", .summary = "print the version of this program"},
+	{.name = "version", .summary = "print the version and exit"},
 	{0},
 };

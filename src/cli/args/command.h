@@ -19,13 +19,13 @@ struct invocation;
 #define OPTION_ALL \
 	{"all", NULL, "include facts of nodes that are not alive", .param = "all"}
 #define OPTION_ALLOW_EMPTY \
-	{.name = "allow-empty", .summary = "exit with 0 if nothing matches, too"}
+	{.name = "allow-empty", .summary = "exit with 0 even if nothing matches"}
 #define OPTION_DURABLE \
 	{"durable", NULL, "wait until the change is on disk", .param = "durable"}
 #define OPTION_IF_VERSION \
 	{"if-version", "VERSION", "only if the key has this version", .param = "if_version"}
 #define OPTION_JSON \
-	{.name = "json", .summary = "print JSON, one object a line"}
+	{.name = "json", .summary = "print JSON, one object per line"}
 #define OPTION_VERBOSE \
 	{.name = "verbose", .letter = 'v', .summary = "print the new version"}
 /* clang-format on */

@@ -161,9 +161,8 @@ compat_warn_of_literal(const char *value)
 	if (names_input && is_input_redirected())
 		report(RUMOR_OK,
 			"warning: storing the literal \"%s\"; to store standard input "
-			"as "
-			"0.1 did, omit the value: rumor set KEY; to store the literal "
-			"without this warning: printf %%s %s | rumor set KEY",
+			"as 0.1 did, omit the value: rumor set KEY; to store the "
+			"literal without this warning: printf %%s %s | rumor set KEY",
 			value, value);
 	else if (value[0] == '@' && is_file(value + 1))
 		report(RUMOR_OK,

@@ -47,7 +47,7 @@ invocation_put_operand(struct invocation *invocation, size_t index)
 	return json_object_set_new(invocation->params,
 		       invocation->command->operand_param, json_string(operand)) == 0
 		       ? RUMOR_OK
-		       : report_usage(invocation, "%s is not UTF-8", operand);
+		       : report_usage(invocation, "%s is not valid UTF-8", operand);
 }
 
 void
@@ -102,8 +102,8 @@ report_failure(const struct invocation *invocation, enum rumor_result result,
 		advice = " (is rumord overloaded or stopped? try a longer --timeout)";
 	} else if (result == RUMOR_DENIED && rumor_is_read_only(invocation->rumor)) {
 		if (strcmp(rumor_error_reason(invocation->rumor), "read_only") == 0)
-			text = "this user may only read";
-		advice = " (root and the group rumord may do more: try sudo)";
+			text = "this user has read-only access";
+		advice = " (requires root or the rumord group; try sudo)";
 	}
 	return report(result, "%s%s%s%s", about != NULL ? about : "",
 		about != NULL ? ": " : "", text, advice);

@@ -72,7 +72,7 @@ read_word(struct invocation *invocation, struct option_parser *parser)
 		return report_usage(invocation, "%s", parser->error);
 	return report_usage(invocation,
 		invocation->command == NULL
-			? "%s; put the options of a command after its name"
+			? "%s; put command options after the command name"
 			: "%s; put -- before a value that begins with -",
 		parser->error);
 }
@@ -127,8 +127,8 @@ static enum rumor_result
 refuse_doubt(const struct invocation *invocation, const char *doubtful)
 {
 	return report_usage(invocation,
-		"%s after %s can be an option or a value; put an option before %s, and "
-		"-- before %s if it is a value",
+		"ambiguous argument %s after %s; put options before %s, or -- before "
+		"%s if it is the value",
 		doubtful, invocation->operands[0], invocation->operands[0],
 		invocation->operands[0]);
 }
@@ -224,7 +224,7 @@ put_option(struct invocation *invocation, const struct option_entry *entry,
 	}
 	return json_object_set_new(invocation->params, entry->param, param) == 0
 		       ? RUMOR_OK
-		       : report_usage(invocation, "%s is not UTF-8", argument);
+		       : report_usage(invocation, "%s is not valid UTF-8", argument);
 }
 
 static enum rumor_result
@@ -253,7 +253,7 @@ read_options(struct invocation *invocation)
 		if (entry->excludes != NULL &&
 			invocation_given(invocation, entry->excludes) != NULL) {
 			return report_usage(invocation,
-				"--%s and --%s exclude each other", entry->excludes,
+				"--%s and --%s are mutually exclusive", entry->excludes,
 				entry->name);
 		}
 		if (entry->param != NULL)
@@ -272,16 +272,16 @@ read_operands(struct invocation *invocation)
 	if (invocation->operand_count < syntax.needed ||
 		(program == NULL && syntax.needs_program &&
 			invocation->operand_count <= syntax.known))
-		return report_usage(invocation, "needs %s", command->operands);
+		return report_usage(invocation, "expected %s", command->operands);
 	if (invocation->operand_count > syntax.known && !syntax.repeats) {
 		return report_usage(invocation,
 			program == NULL && syntax.needs_program
-				? "%s is one argument too many; put -- before a program"
-				: "%s is one argument too many",
+				? "unexpected argument %s; put -- before the program"
+				: "unexpected argument %s",
 			invocation->operands[syntax.known]);
 	}
 	if (program != NULL && program[0] == NULL)
-		return report_usage(invocation, "needs a program after --");
+		return report_usage(invocation, "expected a program after --");
 	return command->operand_param != NULL && invocation->operand_count > 0
 		       ? invocation_put_operand(invocation, 0)
 		       : RUMOR_OK;

@@ -77,9 +77,9 @@ static void
 report_import(const json_t *import)
 {
 	report_keys(import, "added", "added");
-	report_keys(import, "kept", "not added, the cluster has another value");
-	report_keys(import, "deleted", "not added, the cluster has deleted it");
-	report_keys(import, "failed", "cannot be added");
+	report_keys(import, "kept", "not added because the cluster has another value");
+	report_keys(import, "deleted", "not added because the cluster deleted it");
+	report_keys(import, "failed", "failed to add");
 }
 
 static void
@@ -87,10 +87,9 @@ report_saved(const json_t *answer)
 {
 	if (json_object_get(answer, "dump") == NULL)
 		return;
-	report(RUMOR_OK, "saved the keys of this host in %s",
-		field_text(answer, "dump"));
+	report(RUMOR_OK, "saved this host's keys in %s", field_text(answer, "dump"));
 	if (json_object_get(answer, "key_backup") != NULL)
-		report(RUMOR_OK, "saved its former cluster key in %s",
+		report(RUMOR_OK, "saved the previous cluster key in %s",
 			field_text(answer, "key_backup"));
 }
 
@@ -107,7 +106,8 @@ tell_result(struct invocation *invocation, const json_t *summary)
 	if (result != RUMOR_OK || field_count(failed, "count") == 0)
 		return result;
 	return report(RUMOR_REFUSED,
-		"joined, but %" PRIu64 " keys are only in the dump: %s",
+		"joined, but %" PRIu64
+		" keys were not imported and remain in the dump: %s",
 		field_count(failed, "count"), field_text(failed, "reason"));
 }
 
@@ -268,7 +268,8 @@ accept_until_joined(struct invocation *invocation, json_t *summary)
 		if (has_joined)
 			return RUMOR_OK;
 	}
-	return report(RUMOR_REFUSED, "rumord restarts without joining; see its log");
+	return report(
+		RUMOR_REFUSED, "rumord keeps restarting without joining; see its log");
 }
 
 static enum rumor_result
@@ -278,8 +279,8 @@ cancel(struct invocation *invocation)
 	enum rumor_result result;
 
 	if (json_object_size(invocation->params) > 0)
-		return report_usage(
-			invocation, "--cancel excludes --merge and --force");
+		return report_usage(invocation,
+			"--cancel cannot be combined with --merge or --force");
 	if (invocation->operand_count > 0)
 		return report_usage(invocation, "--cancel takes no invitation");
 	result = daemon_ask(invocation, "cluster.cancel_accept", NULL, &answer);
@@ -312,11 +313,11 @@ run(struct invocation *invocation)
 }
 
 static const struct option_entry options[] = {
-	{"merge", NULL, "keep the state of this host; the last writer wins",
+	{"merge", NULL, "keep this host's state; the last writer wins",
 		.param = "merge", .excludes = "force"},
-	{"force", NULL, "leave another cluster and discard its keys here",
+	{"force", NULL, "leave the current cluster and discard local keys",
 		.param = "force"},
-	{.name = "cancel", .summary = "stop trying an earlier invitation"},
+	{.name = "cancel", .summary = "cancel a pending join or an unfinished import"},
 	OPTION_JSON,
 	{0},
 };
@@ -324,14 +325,15 @@ static const struct option_entry options[] = {
 const struct command command_accept = {
 	.name = "accept",
 	.operands = "[FILE|INVITATION...]",
-	.summary = "join the cluster of an invitation",
-	.text = "Reads the output of `rumor invite` on another host from standard "
-		"input, a FILE, or the arguments, where other users can see it. "
-		"Nothing changes until that cluster has accepted the key in it. "
-		"A host without peers then saves a dump, joins, and adds the keys that "
-		"the cluster lacks; a member of another cluster needs --force. The "
-		"command exits when this host has synced. After --timeout the exit "
-		"status is 4, and a host without peers keeps trying.",
+	.summary = "join a cluster using an invitation",
+	.text = "Reads an invitation (the output of `rumor invite` on another host) "
+		"from standard input, FILE, or the arguments, which other users can "
+		"see. Nothing changes until the cluster has accepted the invitation's "
+		"cluster key. A host without peers then saves a dump, joins, and "
+		"imports the keys that the cluster lacks; a member of another cluster "
+		"requires --force. The command exits once this host has synced. On "
+		"timeout the exit status is 4, and a host without peers keeps "
+		"retrying.",
 	.options = options,
 	.timeout_ms = 30000,
 	.run = run,

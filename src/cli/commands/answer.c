@@ -91,7 +91,7 @@ is_due(const struct answerer *answerer, const struct watch *watch, const json_t 
 		return watch->has_waited && is_after_start(answerer, event, false);
 	if (!answerer->was_isolated || is_after_start(answerer, event, true))
 		return true;
-	report(RUMOR_OK, "skipping %s, which is older than this command",
+	report(RUMOR_OK, "skipping %s, which predates this command",
 		field_text(event, "key"));
 	return false;
 }
@@ -286,7 +286,7 @@ finish_program(struct answerer *answerer)
 	enum rumor_result result = RUMOR_OK;
 
 	if (status != 0) {
-		report(RUMOR_OK, "%s ended with exit status %d",
+		report(RUMOR_OK, "%s failed with exit status %d",
 			invocation->command_line[0], status);
 	}
 	if (answerer->id == NULL)
@@ -296,13 +296,13 @@ finish_program(struct answerer *answerer)
 	answerer->loop.input = -1;
 	if (answerer->is_too_long) {
 		result = write_answer(answerer, RUMOR_REFUSED,
-			bytes_of_string("the answer is longer than 64 KiB"));
+			bytes_of_string("the response exceeds 64 KiB"));
 	} else {
 		result =
 			write_answer(answerer, status, buffer_bytes(&answerer->answer));
 	}
 	if (result != RUMOR_OK)
-		report_failure(invocation, result, "the answer was not sent");
+		report_failure(invocation, result, "cannot send the response");
 	buffer_clear(&answerer->answer);
 	answerer->is_too_long = false;
 	free(answerer->id);
@@ -337,7 +337,7 @@ answer(struct answerer *answerer)
 	}
 	if (result != RUMOR_OK)
 		return result;
-	return report(RUMOR_CONFLICT, "another program on this host answers %s now",
+	return report(RUMOR_CONFLICT, "another responder for %s has replaced this one",
 		answerer->name);
 }
 
@@ -372,12 +372,11 @@ run(struct invocation *invocation)
 const struct command command_answer = {
 	.name = "answer",
 	.operands = "NAME -- PROGRAM...",
-	.summary = "run a program for each event and question",
-	.text = "Runs PROGRAM for each `rumor event NAME` and `rumor ask NAME` from "
-		"now on, on any host, once for each and one after the other. PROGRAM "
-		"reads the payload from standard input, and finds it in RUMOR_PAYLOAD, "
-		"too; RUMOR_ORIGIN is the member where it comes from. What PROGRAM "
-		"writes is the answer, of at most 64 KiB. The command goes on when the "
-		"daemon is restarted.",
+	.summary = "run a program for each event and query",
+	.text = "Runs PROGRAM once for each subsequent `rumor event NAME` and `rumor "
+		"ask NAME` on any host, one at a time. PROGRAM receives the payload on "
+		"standard input and in RUMOR_PAYLOAD, and the sender's name in "
+		"RUMOR_ORIGIN. Its standard output, up to 64 KiB, is the response. The "
+		"command survives daemon restarts.",
 	.run = run,
 };

@@ -136,7 +136,8 @@ watch_now(struct invocation *invocation, const struct rumor_watch *watch)
 		return report_failure(invocation, result, NULL);
 	if (rumor_watch_status(rumor, id) != RUMOR_WATCH_WAITING)
 		return RUMOR_OK;
-	return report(RUMOR_TIMEOUT, "cannot ask before this node is initialized: %s",
+	return report(RUMOR_TIMEOUT,
+		"cannot send a query until this node is initialized: %s",
 		rumor->node.reason);
 }
 
@@ -210,10 +211,10 @@ conclude(struct invocation *invocation, const struct question *question)
 	json_object_foreach(question->members, node, status)
 	{
 		if (!json_is_integer(status)) {
-			result = report(RUMOR_TIMEOUT, "%s has not answered", node);
+			result = report(RUMOR_TIMEOUT, "%s did not respond", node);
 		} else if (json_integer_value(status) != 0) {
-			report(RUMOR_NEGATIVE, "%s has failed with exit status %d",
-				node, (int)json_integer_value(status));
+			report(RUMOR_NEGATIVE, "%s failed with exit status %d", node,
+				(int)json_integer_value(status));
 			result = result == RUMOR_OK ? RUMOR_NEGATIVE : result;
 		}
 	}
@@ -250,7 +251,7 @@ run(struct invocation *invocation)
 static const struct option_entry options[] = {
 	{.name = "quiet",
 		.letter = 'q',
-		.summary = "do not name members that answer no such questions"},
+		.summary = "do not list members that have no responder"},
 	OPTION_JSON,
 	{0},
 };
@@ -259,13 +260,12 @@ const struct command command_ask = {
 	.name = "ask",
 	.operands = "NAME [PAYLOAD]",
 	.text_operand = 1,
-	.summary = "ask all hosts, and print their answers",
-	.text = "Each `rumor answer NAME` runs its program, and what that writes is "
-		"the answer. It is printed as soon as it arrives, each line behind the "
-		"name of the member and a tab. The command ends when all have "
-		"answered, or after --timeout. The exit status is 4 if somebody has "
-		"not answered by then, and 1 if nobody runs `rumor answer NAME` or a "
-		"program has failed.",
+	.summary = "query all hosts and print their responses",
+	.text = "Every `rumor answer NAME` runs its program and responds with the "
+		"output. Responses are printed as they arrive, each line prefixed with "
+		"the member's name and a tab. The command exits when all have arrived, "
+		"or after --timeout. The exit status is 4 if a response is missing, "
+		"and 1 if a program failed or no member runs `rumor answer NAME`.",
 	.options = options,
 	.run = run,
 };

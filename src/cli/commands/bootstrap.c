@@ -20,13 +20,10 @@ const struct command command_bootstrap = {
 	.name = "bootstrap",
 	.operands = "",
 	.summary = "start a new cluster on an uninitialized node",
-	.text = "Declares that this node's data, which is usually empty, is the data "
-		"of "
-		"the cluster. Run it on one host, and only if no other host has the "
-		"data: locks are granted and watches start from then on. It changes "
-		"nothing on an initialized node. The exit status is 5 if a member of "
-		"an "
-		"existing cluster answers.",
+	.text = "Makes this node's data, usually empty, the cluster's data, so that "
+		"locks are granted and watches start. Run it on one host, and only if "
+		"no other host has the data. It has no effect on an initialized node. "
+		"The exit status is 5 if a member of an existing cluster responds.",
 	.options = only_json,
 	.timeout_ms = 15000,
 	.method = "cluster.bootstrap",

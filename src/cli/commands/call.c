@@ -48,7 +48,7 @@ read_params(const char *source, json_t **ret_params)
 
 	buffer_init(&text, PARAMS_LEN_MAX);
 	if (strcmp(source, "-") == 0)
-		result = input_read(source, "the most for PARAMS", &text);
+		result = input_read(source, "the limit for PARAMS", &text);
 	else if (buffer_append(&text, bytes_of_string(source)) != ERR_OK)
 		result = RUMOR_REFUSED;
 	if (result == RUMOR_OK) {
@@ -94,17 +94,17 @@ run(struct invocation *invocation)
 }
 
 static const struct option_entry options[] = {
-	{.name = "json", .summary = "print one line on a terminal, too"},
+	{.name = "json", .summary = "do not pretty-print on a terminal"},
 	{0},
 };
 
 const struct command command_call = {
 	.name = "call",
 	.operands = "METHOD [PARAMS|-]",
-	.summary = "call a method of the control protocol",
-	.text = "PARAMS is a JSON object; - reads it from standard input. Prints the "
-		"result as one line of JSON, indented over several lines on a "
-		"terminal.",
+	.summary = "call a control protocol method",
+	.text = "PARAMS is a JSON object; - reads it from standard input. The result "
+		"is printed as one line of JSON, or pretty-printed on a terminal. See "
+		"rumor-control(7) for the methods.",
 	.options = options,
 	.run = run,
 };

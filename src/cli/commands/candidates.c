@@ -211,7 +211,7 @@ candidates_write(const struct typed *typed, const char *placeholder, const char 
 {
 	struct rumor *rumor;
 
-	if (strcmp(placeholder, "FILE") == 0 || strcmp(placeholder, "FOLDER") == 0 ||
+	if (strcmp(placeholder, "FILE") == 0 || strcmp(placeholder, "DIRECTORY") == 0 ||
 		strcmp(placeholder, "PATH") == 0) {
 		output_text("\tfiles\n");
 		return;

@@ -127,10 +127,10 @@ run(struct invocation *invocation)
 const struct command command_complete = {
 	.name = "complete",
 	.operands = "-- WORD...",
-	.summary = "print how a word can go on, for shells",
-	.text = "The words are those of a command line after `rumor`, up to the one "
-		"that is being typed. Each line is a word and, after a tab, its "
-		"description; \"files\" or \"commands\" alone after a tab stands for "
-		"those that the shell knows.",
+	.summary = "print shell completions",
+	.text = "The WORDs are those after `rumor`, up to and including the one being "
+		"completed. Each line is a candidate, a tab and a description. A tab "
+		"followed by \"files\" or \"commands\" asks the shell to complete file "
+		"or command names itself.",
 	.run = run,
 };

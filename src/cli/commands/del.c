@@ -62,7 +62,7 @@ check(struct invocation *invocation)
 	enum rumor_result result = RUMOR_OK;
 
 	if (invocation_has(invocation, "if-version") && invocation->operand_count > 1)
-		return report_usage(invocation, "--if-version goes with one KEY");
+		return report_usage(invocation, "--if-version requires a single KEY");
 	for (size_t i = 0; i < invocation->operand_count && result == RUMOR_OK; i++) {
 		result = invocation_put_operand(invocation, i);
 		if (invocation_has(invocation, "prefix") &&
@@ -95,7 +95,7 @@ run(struct invocation *invocation)
 			result = report_nothing(invocation,
 				invocation_has(invocation, "prefix")
 					? "no key begins with %s"
-					: "no key is called %s",
+					: "no such key: %s",
 				invocation->operands[i]);
 		}
 	}

@@ -75,13 +75,13 @@ const struct command command_diff = {
 	.name = "diff",
 	.operands = "NODE",
 	.operand_param = "node",
-	.summary = "print how the state of another node differs",
-	.text = "A row is the word key or member, its name, the version on this node, "
-		"the version on the other node, and which is newer, ours or theirs. A "
-		"version is - if the node does not have the key. NODE is a name or an "
-		"id. Nothing is changed. The exit status is 0 if nothing differs, 1 if "
-		"something differs, 2 if no other live member is called NODE, 3 if it "
-		"cannot be reached, and 7 if there are too many differences.",
+	.summary = "compare this node's state with another node's",
+	.text = "NODE is a name or an ID. Each row has the type (key or member), the "
+		"name, the local version, the remote version, and the newer side (ours "
+		"or theirs). A missing key has a hyphen as its version. Nothing is "
+		"repaired. The exit status is 0 if the states are equal, 1 if they "
+		"differ, 2 if NODE is not another live member, 3 if it is unreachable, "
+		"and 7 if there are too many differences to list.",
 	.options = only_json,
 	.run = run,
 };

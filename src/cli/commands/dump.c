@@ -167,9 +167,8 @@ run(struct invocation *invocation)
 	}
 	if (dump.path != NULL && !dump.has_shared_key && has_unknown_keys(&dump)) {
 		return report(RUMOR_CONFLICT,
-			"%s was not replaced: it has keys, and this node has a new, "
-			"empty "
-			"state. Load the file, or remove it first",
+			"%s was not replaced: it contains keys, but this node's state "
+			"is new and empty; load or remove the file first",
 			path);
 	}
 	return RUMOR_OK;
@@ -179,7 +178,7 @@ static const struct option_entry options[] = {
 	{.name = "output",
 		.letter = 'o',
 		.argument = "FILE",
-		.summary = "write to this file, replaced once complete"},
+		.summary = "write to FILE, replacing it atomically"},
 	{0},
 };
 
@@ -187,10 +186,10 @@ const struct command command_dump = {
 	.name = "dump",
 	.operands = "[PREFIX]",
 	.operand_param = "prefix",
-	.summary = "write all keys and values to a file for load",
-	.text = "Prints one JSON object a line: a header, each key that begins with "
-		"PREFIX, and the number of keys, without which load considers the dump "
-		"incomplete. Facts of nodes that are not alive are included, "
+	.summary = "export keys and values for rumor load",
+	.text = "Prints one JSON object per line: a header, each key that begins with "
+		"PREFIX, and a trailer with the key count. A dump without the trailer "
+		"is incomplete. Facts of nodes that are not alive are included; "
 		"ephemeral keys and locks are not. The exit status is 1 if no key "
 		"begins with PREFIX.",
 	.options = options,

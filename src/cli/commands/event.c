@@ -28,8 +28,8 @@ run(struct invocation *invocation)
 }
 
 static const struct option_entry options[] = {
-	{"ttl", "TIME", "how long hosts can hear of it, 1h by default",
-		.param = "ttl_ms", .kind = OPTION_TIME},
+	{"ttl", "TIME", "lifetime of the event (default 1h)", .param = "ttl_ms",
+		.kind = OPTION_TIME},
 	{0},
 };
 
@@ -37,10 +37,10 @@ const struct command command_event = {
 	.name = "event",
 	.operands = "NAME [PAYLOAD]",
 	.text_operand = 1,
-	.summary = "tell all hosts that something has happened",
-	.text = "Each `rumor answer NAME` runs its program for the event, once. Others "
-		"find it with `rumor watch event/NAME/`. A host that cannot be reached "
-		"hears of it when it is back, until --ttl is over.",
+	.summary = "broadcast an event to all hosts",
+	.text = "Every `rumor answer NAME` runs its program once for the event, and "
+		"`rumor watch event/NAME/` also shows it. An unreachable host receives "
+		"the event if it returns within the TTL.",
 	.options = options,
 	.run = run,
 };

@@ -87,7 +87,7 @@ add_value(struct facts *facts, const char *node, const char *value, size_t value
 	bool is_first = numbers[COUNT] == 0;
 
 	if (facts->aggregate != COUNT && !read_number(value, value_len, &number)) {
-		facts->result = report(RUMOR_NEGATIVE, "%s of %s is not a number: %s",
+		facts->result = report(RUMOR_NEGATIVE, "%s on %s is not a number: %s",
 			facts->name, node, value);
 		return;
 	}
@@ -113,7 +113,7 @@ take_fact(void *context, const json_t *item)
 
 	if (key[0] != '@' || !rumor_value_get(item, &value, &value_len)) {
 		facts->result = report(RUMOR_UNREACHABLE,
-			"the answer has an item without key or value");
+			"invalid response: item without a key or value");
 		return false;
 	}
 
@@ -158,7 +158,7 @@ finish(struct invocation *invocation, const struct facts *facts)
 	if (json_object_size(facts->nodes) == 0 && facts->aggregate != COUNT)
 		return report(RUMOR_NEGATIVE, "no live member has the fact %s%s",
 			facts->name,
-			facts->name[0] == '@' ? ": leave out the \"@NODE/\"" : "");
+			facts->name[0] == '@' ? "; omit the \"@NODE/\"" : "");
 	if (facts->aggregate != AGGREGATE_COUNT)
 		write_aggregate(facts);
 	if (invocation_has(invocation, "quiet"))
@@ -186,7 +186,7 @@ run(struct invocation *invocation)
 			continue;
 		if (facts.aggregate != AGGREGATE_COUNT) {
 			return report_usage(invocation,
-				"--%s and --%s exclude each other",
+				"--%s and --%s are mutually exclusive",
 				aggregates[facts.aggregate], aggregates[i]);
 		}
 		facts.aggregate = i;
@@ -205,13 +205,13 @@ run(struct invocation *invocation)
 
 static const struct option_entry options[] = {
 	{.name = "sum", .summary = "print the sum of the values"},
-	{.name = "avg", .summary = "print their average"},
-	{.name = "min", .summary = "print the smallest"},
-	{.name = "max", .summary = "print the largest"},
+	{.name = "avg", .summary = "print the average"},
+	{.name = "min", .summary = "print the minimum"},
+	{.name = "max", .summary = "print the maximum"},
 	{.name = "count", .summary = "print how many members have the fact"},
 	{.name = "quiet",
 		.letter = 'q',
-		.summary = "do not name the members that lack the fact"},
+		.summary = "do not list members that lack the fact"},
 	OPTION_JSON,
 	{0},
 };
@@ -220,11 +220,12 @@ const struct command command_facts = {
 	.name = "facts",
 	.operands = "FACT",
 	.operand_param = "fact",
-	.summary = "print one fact of all live members",
-	.text = "FACT is the name without \"@NODE/\". A row is the name of the member, "
-		"a tab and the value, escaped as by `list`. Live members without the "
-		"fact are named on standard error. The exit status is 1 if no member "
-		"has it, or if a value is not a number but has to be.",
+	.summary = "print a fact for every live member",
+	.text = "FACT is the name without \"@NODE/\". Each row is the member's name, a "
+		"tab and the value, escaped as by `list`. Live members without the "
+		"fact are listed on standard error. The exit status is 1 if no member "
+		"has the fact, or if --sum, --avg, --min or --max finds a value that "
+		"is not a number.",
 	.options = options,
 	.run = run,
 };

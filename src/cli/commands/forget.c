@@ -12,11 +12,10 @@ show(struct invocation *invocation, const json_t *result)
 		output_json(result);
 	if (field_is_true(result, "key_released"))
 		report(RUMOR_OK,
-			"no old key is kept for %s any more, but it can rejoin while "
-			"one is "
-			"kept for another member, or through a host that is down or "
-			"cut "
-			"off now; check on every host: rumor keys list",
+			"old cluster keys are no longer kept for %s, but it can rejoin "
+			"while one is kept for another member, or through a host that "
+			"is currently down or partitioned; check on every host: rumor "
+			"keys list",
 			field_text(invocation->params, "node"));
 	return RUMOR_OK;
 }
@@ -45,10 +44,10 @@ const struct command command_forget = {
 	.operands = "NODE...",
 	.operand_param = "node",
 	.summary = "remove nodes that will not return",
-	.text = "Removes each NODE, given by name or id, and its facts from all nodes. "
-		"It must be dead or have left; if it is started again, it becomes a "
-		"member again. The exit status is 1 if no member is called NODE, and 5 "
-		"if it may be alive.",
+	.text = "Removes each NODE, given by name or ID, and its facts from all nodes. "
+		"It must be dead or have left, and it rejoins if it restarts with a "
+		"valid cluster key. The exit status is 1 if NODE is unknown, and 5 if "
+		"it may still be alive.",
 	.options = only_json,
 	.run = run,
 	.show = show,

@@ -45,8 +45,8 @@ show(struct invocation *invocation, const json_t *item)
 		return RUMOR_OK;
 	}
 	if (!rumor_value_get(item, &value, &value_len)) {
-		return report(
-			RUMOR_UNREACHABLE, "the answer has no value that can be read");
+		return report(RUMOR_UNREACHABLE,
+			"invalid response: missing or malformed value");
 	}
 	if (invocation_has(invocation, "meta"))
 		write_meta(item, value_len);
@@ -60,10 +60,10 @@ static enum rumor_result
 report_absent(const char *key)
 {
 	if (key[strlen(key) - 1] != '/')
-		return report(RUMOR_NEGATIVE, "no key is called %s", key);
+		return report(RUMOR_NEGATIVE, "no such key: %s", key);
 	return report(RUMOR_NEGATIVE,
-		"no key is called %s; `rumor list %s` prints all that begin with it",
-		key, key);
+		"no such key: %s; `rumor list %s` lists the keys with this prefix", key,
+		key);
 }
 
 static enum rumor_result
@@ -88,9 +88,9 @@ run(struct invocation *invocation)
 static const struct option_entry options[] = {
 	{.name = "default",
 		.argument = "VALUE",
-		.summary = "print this if the key does not exist"},
+		.summary = "print VALUE if the key does not exist"},
 	{.name = "meta",
-		.summary = "print the version, origin and so on instead",
+		.summary = "print metadata instead of the value",
 		.excludes = "default"},
 	OPTION_ALL,
 	OPTION_JSON,
@@ -102,9 +102,9 @@ const struct command command_get = {
 	.operands = "KEY",
 	.operand_param = "key",
 	.summary = "print the value of a key",
-	.text = "Prints the exact bytes. On a terminal, control characters are escaped "
-		"and a newline is added. If the key "
-		"does not exist, nothing is printed and the exit status is 1.",
+	.text = "Prints the value byte for byte. On a terminal, control characters are "
+		"escaped and a missing final newline is added. If the key does not "
+		"exist, the exit status is 1 and standard output is empty.",
 	.options = options,
 	.run = run,
 	.method = "kv.get",

@@ -36,8 +36,8 @@ static void
 write_program_help(void)
 {
 	output_text("Usage: rumor [OPTION...] COMMAND [ARGUMENT...]\n\n"
-		    "Reads and changes the state that the gossip daemons of a cluster "
-		    "share, through\nthe daemon on this host.\n\nCommands:\n");
+		    "Read and write a replicated key-value store, and manage its "
+		    "cluster, through the\nlocal rumord.\n\nCommands:\n");
 	for (size_t i = 0; commands[i] != NULL; i++) {
 		const struct command *command = commands[i];
 		char left[64];
@@ -47,11 +47,11 @@ write_program_help(void)
 	}
 	output_text("\nOptions:\n");
 	write_options(program_options);
-	output_text(
-		"\nExit status: 0 yes or done; 1 no, absent, no match; 2 wrong usage; "
-		"3 daemon not\nreachable; 4 timed out; 5 conflict; 6 permission "
-		"denied; 7 refused by the daemon.\n\n"
-		"`rumor help COMMAND` tells more, rumor(1) all.\n");
+	output_text("\nExit status: 0 success; 1 not found or false; 2 invalid usage "
+		    "or input;\n"
+		    "3 daemon unreachable; 4 timeout; 5 conflict; 6 permission denied; "
+		    "7 rejected.\n\n"
+		    "See `rumor help COMMAND` or rumor(1) for details.\n");
 }
 
 /* Writes a text in lines of at most WIDTH characters. */
@@ -88,7 +88,7 @@ write_command_help(const struct command *command)
 	write_options(shared_options);
 	if (command->timeout_ms != 0) {
 		output_text("\n");
-		output_line("For this command --timeout is %us by default.",
+		output_line("The default --timeout for this command is %us.",
 			command->timeout_ms / 1000);
 	}
 }
@@ -112,6 +112,6 @@ run(struct invocation *invocation)
 const struct command command_help = {
 	.name = "help",
 	.operands = "[COMMAND]",
-	.summary = "print help for a command, or for all",
+	.summary = "print help for a command, or list the commands",
 	.run = run,
 };

@@ -14,10 +14,11 @@ show(struct invocation *invocation, const json_t *answer)
 const struct command command_invite = {
 	.name = "invite",
 	.operands = "",
-	.summary = "print what another host needs to join",
-	.text = "Prints one line for `rumor accept`. `rumor invite | ssh HOST sudo "
-		"rumor accept` brings HOST into this cluster. The line contains the "
-		"key of the cluster, so whoever reads it can enter.",
+	.summary = "print an invitation for another host to join",
+	.text = "Prints a one-line invitation for `rumor accept`. To add HOST to this "
+		"cluster, run `rumor invite | ssh HOST sudo rumor accept`. The "
+		"invitation contains the cluster key: anyone who obtains it can join, "
+		"and read and write all data.",
 	.method = "cluster.invite",
 	.show = show,
 };

@@ -37,9 +37,8 @@ await_answer(struct invocation *invocation)
 
 	json_decref(joined);
 	if (result == RUMOR_TIMEOUT)
-		report(result, "a host with another cluster key does not respond: see "
-			       "\"Hosts with "
-			       "another key\" in rumord(8)");
+		report(result, "hosts with a different cluster key do not respond; see "
+			       "\"Hosts with another key\" in rumord(8)");
 	return result;
 }
 
@@ -53,7 +52,8 @@ run(struct invocation *invocation)
 		const char *address = invocation->operands[i];
 
 		if (json_array_append_new(addresses, json_string(address)) != 0)
-			return report_usage(invocation, "%s is not UTF-8", address);
+			return report_usage(
+				invocation, "%s is not valid UTF-8", address);
 	}
 
 	enum rumor_result result = daemon_call(invocation);
@@ -64,11 +64,11 @@ run(struct invocation *invocation)
 const struct command command_join = {
 	.name = "join",
 	.operands = "ADDRESS...",
-	.summary = "contact members at these addresses",
-	.text = "An ADDRESS is a name or an IP address, followed by :PORT unless it is "
-		"7117. They need the key of this host: a new host gets it with `rumor "
-		"invite`. The exit status is 1 if an address was refused, and 4 if no "
-		"member answers.",
+	.summary = "contact members at the given addresses",
+	.text = "ADDRESS is a host name or IP address with an optional :PORT (default "
+		"7117). The members must have this host's cluster key; a new host "
+		"obtains it through `rumor invite`. The exit status is 1 if some "
+		"addresses were rejected, 2 if all were, and 4 if no member responds.",
 	.options = only_json,
 	.run = run,
 	.method = "member.join",

@@ -120,7 +120,7 @@ list(struct invocation *invocation)
 	result = json_array_size(keys) > 0
 			 ? RUMOR_OK
 			 : report(RUMOR_NEGATIVE,
-				   "there are no keys: nothing is sealed here");
+				   "no cluster keys: encryption is disabled");
 	json_decref(answer);
 	return result;
 }
@@ -131,13 +131,12 @@ list(struct invocation *invocation)
 #define KEY_LINE_COUNT_MAX 1024
 
 const struct key_action key_actions[] = {
-	{"list", "print the keys and who has them", NULL, false, false},
-	{"rotate", "make a new key and bring it to all members", "keys.rotate", false,
+	{"list", "list the cluster keys and their use by members", NULL, false, false},
+	{"rotate", "generate a new cluster key and distribute it", "keys.rotate", false,
 		false},
-	{"add", "read a key from standard input, to be used later", "keys.add", false,
-		true},
-	{"use", "seal with a key that was added", "keys.use", true, false},
-	{"remove", "remove a key from this host", "keys.remove", true, false},
+	{"add", "stage a cluster key from standard input", "keys.add", false, true},
+	{"use", "make a staged key the primary key", "keys.use", true, false},
+	{"remove", "remove a cluster key from this host", "keys.remove", true, false},
 	{0},
 };
 
@@ -166,25 +165,22 @@ report_old_keys(const struct key_action *action, const json_t *keys)
 		if (grace != NULL)
 			report(RUMOR_OK,
 				"key %" PRIu64
-				" stays valid until %.10s for absent members: "
-				"%s; to end this sooner, run rumor forget NODE, or on "
-				"every host: rumor keys remove %" PRIu64,
+				" stays valid until %.10s for absent members: %s; to "
+				"revoke it sooner, run rumor forget NODE, or on every "
+				"host: rumor keys remove %" PRIu64,
 				number, field_text(grace, "until"),
 				absent_names(grace, ", ", names), number);
 		else if (is_old && action->takes_key)
 			report(RUMOR_OK,
-				"key %" PRIu64
-				" stays valid until all members use a newer "
-				"one; to end this now, run on every host: rumor keys "
-				"remove %" PRIu64,
+				"key %" PRIu64 " stays valid until all members use a "
+				"newer one; to revoke it now, run on "
+				"every host: rumor keys remove %" PRIu64,
 				number, number);
 		else if (is_old && !action->reads_key && output_is_terminal())
 			report(RUMOR_OK,
-				"key %" PRIu64
-				" is removed when all members use the new one, "
-				"unless one of them knows of an absent host: see rumor "
-				"keys "
-				"list",
+				"key %" PRIu64 " will be removed once all members use "
+				"the new one, unless one of them knows "
+				"of an absent host; see rumor keys list",
 				number);
 		is_old |= field_is_true(key, "best");
 	}
@@ -202,14 +198,14 @@ put_key(struct invocation *invocation, const char *text)
 	size_t len;
 
 	if (!key_text_next(&entries, &entry))
-		return report(RUMOR_INVALID, "there is no key in standard input");
+		return report(RUMOR_INVALID, "no cluster key on standard input");
 	len = (entry.first_line <= KEY_LINE_COUNT_MAX ? entry.first_line : 1) - 1;
 	memset(lines, '\n', len);
 	snprintf(lines + len, sizeof(lines) - len, "%s\n", entry.words);
 	json_object_set_new(invocation->params, "key", json_string(lines));
 	if (key_text_next(&entries, &entry))
 		result = report(RUMOR_INVALID,
-			"standard input:%u: there is more than one key",
+			"standard input:%u: more than one cluster key",
 			entry.first_line);
 	explicit_bzero(&entry, sizeof(entry));
 	explicit_bzero(lines, sizeof(lines));
@@ -220,7 +216,7 @@ static enum rumor_result
 read_key(struct invocation *invocation)
 {
 	struct text text;
-	enum rumor_result result = input_read_text("-", "key", &text);
+	enum rumor_result result = input_read_text("-", "cluster key", &text);
 
 	if (result == RUMOR_OK)
 		result = put_key(invocation, text.data);
@@ -255,15 +251,16 @@ run(struct invocation *invocation)
 
 	if (action->name == NULL)
 		return report_usage(invocation,
-			"%s is not one of list, rotate, add, use, remove",
+			"unknown action %s; expected list, rotate, add, use or remove",
 			invocation->operands[0]);
 	if (action->takes_key != (invocation->operand_count == 2))
 		return report_usage(invocation,
-			action->takes_key ? "%s needs the NUMBER of a key"
+			action->takes_key ? "%s requires a key NUMBER"
 					  : "%s takes no NUMBER",
 			action->name);
 	if (invocation_has(invocation, "exclusive") && strcmp(action->name, "use") != 0)
-		return report_usage(invocation, "--exclusive is an option of use");
+		return report_usage(
+			invocation, "--exclusive applies only to the action use");
 	if (action->method == NULL)
 		return list(invocation);
 	if (action->reads_key)
@@ -291,14 +288,16 @@ static const struct option_entry options[] = {
 const struct command command_keys = {
 	.name = "keys",
 	.operands = "ACTION [NUMBER]",
-	.summary = "list or change the keys of the cluster",
-	.text = "The traffic between the hosts is sealed with keys. `list` prints "
-		"them, how many members use each, and who lacks the best one. "
-		"`rotate` makes a new key, which members bring to each other; the old "
-		"one stays valid for 30 days if a member is absent. If a key was "
-		"stolen, the new one has to come by hand: `add` reads it from standard "
-		"input on each host, then `use --exclusive NUMBER` on each host "
-		"switches to it and removes all others.",
+	.summary = "manage the cluster keys",
+	.text = "Cluster keys encrypt and authenticate traffic between nodes. `list` "
+		"shows the keys, how many members use each, and which members lack the "
+		"primary key. `rotate` generates and distributes a new key; if a "
+		"member is absent, the old one stays valid for up to 30 days. Rotation "
+		"does not lock out anyone who knows the old key, because the new key "
+		"is sent encrypted with it. To replace a compromised key, run `add` on "
+		"every host with the new key on standard input, then `use --exclusive "
+		"NUMBER` on every host to switch to it and remove all others. `remove "
+		"NUMBER` removes one key from this host.",
 	.options = options,
 	.run = run,
 };

@@ -5,7 +5,7 @@ const struct command command_leave = {
 	.name = "leave",
 	.operands = "",
 	.summary = "leave the cluster and stop the daemon",
-	.text = "The other members are told, so that they do not consider this node "
+	.text = "The other members are notified, so they do not declare this node "
 		"dead.",
 	.options = only_json,
 	.method = "member.leave",

@@ -66,10 +66,10 @@ report_no_match(const struct invocation *invocation)
 		invocation->operand_count > 0 ? invocation->operands[0] : "";
 
 	if (prefix[0] == '\0')
-		return report_nothing(invocation, "there are no keys");
+		return report_nothing(invocation, "no keys found");
 	return report_nothing(invocation, "no key begins with %s%s", prefix,
 		strchr(prefix, '*') != NULL
-			? ": a prefix is no pattern, so leave out the *"
+			? "; prefixes are not patterns, so omit the *"
 			: "");
 }
 
@@ -90,7 +90,7 @@ run(struct invocation *invocation)
 		invocation->rumor, invocation->params, write_item, &listing);
 	if (listing.is_broken) {
 		return report(RUMOR_UNREACHABLE,
-			"the answer has an item without key or value");
+			"invalid response: item without a key or value");
 	}
 	if (result != RUMOR_OK)
 		return report_failure(invocation, result, NULL);
@@ -102,7 +102,7 @@ static const struct option_entry options[] = {
 	{.name = "values", .summary = "print only the values", .excludes = "keys"},
 	{.name = "null",
 		.letter = '0',
-		.summary = "end each row with a NUL instead of a newline"},
+		.summary = "terminate rows with NUL instead of newline"},
 	OPTION_ALL,
 	OPTION_ALLOW_EMPTY,
 	OPTION_JSON,
@@ -114,12 +114,11 @@ const struct command command_list = {
 	.operands = "[PREFIX]",
 	.operand_param = "prefix",
 	.summary = "print keys and values",
-	.text = "A row is the key, a tab and the value. Backslashes, control "
-		"characters and bytes that are not UTF-8 are printed as \\\\, \\t, "
-		"\\n, \\r and \\xHH, so that each row is one line; with --keys, "
-		"--values or --null they are escaped only on a terminal. The exit "
-		"status is 1 if there "
-		"is no such key, unless --allow-empty is given.",
+	.text = "Each row is the key, a tab and the value. To keep it on one line, "
+		"backslashes, control characters and invalid UTF-8 are escaped as "
+		"\\\\, \\t, \\n, \\r and \\xHH. With --keys, --values or --null, "
+		"output is escaped only on a terminal. The exit status is 1 if no key "
+		"matches, unless --allow-empty is given.",
 	.options = options,
 	.run = run,
 };

@@ -64,8 +64,8 @@ await_keys(struct invocation *invocation, const json_t *info)
 	if (is_mirror)
 		return report(
 			result, "nothing was loaded: this node is not initialized");
-	return report(RUMOR_OK, "warning: loading anyway; the values that the cluster "
-				"turns out to have will win");
+	return report(RUMOR_OK, "warning: loading anyway; any values that the cluster "
+				"already has will win");
 }
 
 static enum rumor_result
@@ -112,21 +112,21 @@ check_options(const struct invocation *invocation)
 
 	if (mirror != NULL && mirror[0] == '\0') {
 		return report_usage(invocation,
-			"an empty prefix would remove every key; to list the keys that "
-			"are not in FILE, use -n --extra");
+			"an empty prefix would remove every key; to list "
+			"the keys that are not in FILE, use -n --extra");
 	}
 	if (mirror != NULL && mirror[0] == '@')
 		return report_usage(invocation, "facts cannot be removed by --mirror");
 	if (!is_key_text(mirror) ||
 		!is_key_text(invocation_option(invocation, "prefix")))
-		return report_usage(
-			invocation, "a prefix is UTF-8 without control characters");
+		return report_usage(invocation,
+			"a prefix must be UTF-8 without control characters");
 	if (format_of(invocation) == FORMAT_UNKNOWN)
 		return report_usage(
-			invocation, "--format is consul, etcd, env, json or dump");
+			invocation, "--format must be consul, etcd, env, json or dump");
 	if (invocation_has(invocation, "extra") &&
 		!invocation_has(invocation, "dry-run"))
-		return report_usage(invocation, "--extra needs --dry-run");
+		return report_usage(invocation, "--extra requires --dry-run");
 	return RUMOR_OK;
 }
 
@@ -202,20 +202,20 @@ run(struct invocation *invocation)
 static const struct option_entry options[] = {
 	{.name = "format",
 		.argument = "FORMAT",
-		.summary = "import consul, etcd, env or (nested) json"},
+		.summary = "dump (default), consul, etcd, env or json"},
 	{.name = "prefix",
 		.argument = "PREFIX",
-		.summary = "put this before each key of FILE"},
+		.summary = "prepend PREFIX to each key"},
 	{.name = "overwrite", .summary = "replace existing keys that differ"},
 	{.name = "mirror",
 		.argument = "PREFIX",
-		.summary = "make the keys with PREFIX those in FILE"},
-	{.name = "skip-refused", .summary = "load the other keys if some are invalid"},
+		.summary = "make the keys under PREFIX match FILE"},
+	{.name = "skip-refused", .summary = "skip invalid keys and load the rest"},
 	{.name = "dry-run",
 		.letter = 'n',
-		.summary = "change nothing, print what would happen"},
+		.summary = "print the actions without changing anything"},
 	{.name = "extra",
-		.summary = "with -n, also print keys that are not in FILE",
+		.summary = "with -n, also list keys that are not in FILE",
 		.excludes = "mirror"},
 	OPTION_JSON,
 	{0},
@@ -224,18 +224,18 @@ static const struct option_entry options[] = {
 const struct command command_load = {
 	.name = "load",
 	.operands = "FILE|-",
-	.summary = "set keys from a dump, JSON, Consul, etcd or .env",
-	.text = "FILE is a dump, or has JSON objects such as {\"key\":\"a\",\"value\":"
-		"\"b\"}, as rumor list --json writes them. With --format it is the "
-		"output of consul kv export or etcdctl get -w json, a .env file, or a "
-		"nested JSON object. All of FILE is validated before the first write. "
-		"Of duplicate keys the last wins. Existing keys with another value are "
-		"kept unless --overwrite is given. Expired keys, ephemeral keys and "
-		"facts of other nodes are left out. --mirror overwrites and removes "
-		"keys with PREFIX and changes no others; it refuses a FILE that may "
-		"have been cut short, such as lines of JSON that do not end with "
-		"{\"dump\":\"end\"}. The exit status is 1 if keys were kept, 2 if FILE "
-		"is invalid or incomplete, and 7 if keys were refused.",
+	.summary = "import keys from a dump, JSON, Consul, etcd or .env",
+	.text = "FILE is a dump, or JSON objects such as "
+		"{\"key\":\"a\",\"value\":\"b\"}, as printed by `rumor list --json`. "
+		"With --format it is the output of `consul kv export` or `etcdctl get "
+		"-w json`, a .env file, or a nested JSON object. All input is "
+		"validated before the first write. The last occurrence of a duplicate "
+		"key wins. Existing keys with a different value are kept unless "
+		"--overwrite is given. Expired keys, ephemeral keys and other nodes' "
+		"facts are skipped. --mirror overwrites and deletes only keys under "
+		"PREFIX, and rejects input that may be truncated, such as JSON lines "
+		"without a final {\"dump\":\"end\"}. The exit status is 1 if keys were "
+		"kept, 2 if FILE is invalid or incomplete, and 7 if keys were refused.",
 	.options = options,
 	.run = run,
 };

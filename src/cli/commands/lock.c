@@ -172,7 +172,7 @@ report_holder(const struct lock *lock, enum rumor_result result)
 	if (rumor_get(rumor, lock->write.key, &holder, &holder_len, NULL) == RUMOR_OK) {
 		report(result,
 			is_held ? "%s is held by %s"
-				: "%s is no lock, but a key with the value %s",
+				: "%s is not a lock (its value is %s)",
 			lock->write.key, (const char *)holder);
 		free(holder);
 	} else {
@@ -207,7 +207,7 @@ defend(struct lock *lock)
 		loop->alarm_ms = now_ms + RETRY_MS;
 		return;
 	}
-	report(RUMOR_CONFLICT, "the lock %s is lost; stopping %s", lock->write.key,
+	report(RUMOR_CONFLICT, "lost the lock %s; stopping %s", lock->write.key,
 		lock->invocation->command_line[0]);
 	lock->is_stopping = true;
 	child_stop(&loop->child);
@@ -300,9 +300,9 @@ run(struct invocation *invocation)
 }
 
 static const struct option_entry options[] = {
-	{"wait", "TIME", "wait so long for the lock if it is held", .param = "wait",
+	{"wait", "TIME", "wait up to TIME for the lock", .param = "wait",
 		.kind = OPTION_TIME},
-	{"members", "N", "need more than half of N members, not of those known",
+	{"members", "N", "compute the quorum from a cluster size of N",
 		.param = "members", .kind = OPTION_COUNT},
 	{0},
 };
@@ -311,13 +311,13 @@ const struct command command_lock = {
 	.name = "lock",
 	.operands = "KEY -- PROGRAM...",
 	.operand_param = "key",
-	.summary = "run a program on one host at a time",
-	.text = "Takes the lock KEY, runs PROGRAM, and gives the lock back when that "
-		"ends. The exit status is that of PROGRAM; or 5 if the lock is held, 4 "
-		"if it was not free in time or too few members answer, and 3 without a "
-		"daemon. If the lock is lost, because more than half of the members "
-		"cannot be reached any more, PROGRAM gets SIGTERM, and SIGKILL 5 s "
-		"later.",
+	.summary = "run a program under a cluster-wide lock",
+	.text = "Acquires the lock KEY, runs PROGRAM, releases the lock when PROGRAM "
+		"exits, and returns its exit status. If PROGRAM was not run, the exit "
+		"status is 5 if the lock is held, 4 if the wait timed out or there is "
+		"no quorum, and 3 if the daemon is not running. If the lock is lost, "
+		"for example because a majority of members is no longer reachable, "
+		"PROGRAM receives SIGTERM, followed 5 s later by SIGKILL.",
 	.options = options,
 	/* Longer than the 15 s for which no daemon agrees to a lock after its start. */
 	.timeout_ms = 20000,

@@ -48,7 +48,8 @@ read_states(const struct invocation *invocation, unsigned *ret_states)
 
 		if (states[state].name == NULL) {
 			return report_usage(invocation,
-				"'%.*s' is no state: alive, suspect, dead or left",
+				"invalid state '%.*s': expected alive, suspect, dead "
+				"or left",
 				(int)len, list);
 		}
 		*ret_states |= 1U << state;
@@ -150,7 +151,7 @@ static const struct option_entry options[] = {
 	{.name = "names", .summary = "print only the names", .excludes = "json"},
 	{.name = "state",
 		.argument = "STATE,...",
-		.summary = "only these states: alive, suspect, dead, left"},
+		.summary = "filter by state: alive, suspect, dead, left"},
 	OPTION_ALLOW_EMPTY,
 	OPTION_JSON,
 	{0},
@@ -159,9 +160,9 @@ static const struct option_entry options[] = {
 const struct command command_members = {
 	.name = "members",
 	.operands = "",
-	.summary = "print the members of the cluster",
-	.text = "The exit status is 1 if there is no such member, unless --allow-empty "
-		"is given.",
+	.summary = "list the cluster members",
+	.text = "The exit status is 1 if no member matches, unless --allow-empty is "
+		"given.",
 	.options = options,
 	.run = run,
 };

@@ -14,9 +14,9 @@ show(struct invocation *invocation, const json_t *answer)
 const struct command command_metrics = {
 	.name = "metrics",
 	.operands = "",
-	.summary = "print the metrics of the daemon for Prometheus",
-	.text = "Prints the text format that Prometheus and node_exporter read, "
-		"version 0.0.4. Each metric is explained in the line before it.",
+	.summary = "print the daemon's metrics for Prometheus",
+	.text = "The output is in the Prometheus text format, version 0.0.4, which "
+		"node_exporter also reads. Each metric has a HELP line.",
 	.method = "server.metrics",
 	.show = show,
 };

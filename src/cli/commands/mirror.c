@@ -48,12 +48,12 @@ report_refusal(const struct mirror *mirror, const char *name, int error)
 	const char *path = mirror->folder.path;
 
 	if (error == EINVAL) {
-		report(RUMOR_OK, "the key %.*s%s cannot be a file in %s",
+		report(RUMOR_OK, "the key %.*s%s is not a valid file name in %s",
 			(int)mirror->skipped_len, mirror->prefix, name, path);
 	} else if (error == EEXIST) {
 		report(RUMOR_OK,
-			"%s/%s stays as it is, since this command has not made it; "
-			"--overwrite replaces such files",
+			"skipping %s/%s, which rumor mirror did not create; use "
+			"--overwrite to replace it",
 			path, name);
 	} else {
 		report(RUMOR_OK, "cannot write %s/%s: %s", path, name, strerror(error));
@@ -110,8 +110,8 @@ make_way(struct mirror *mirror, const char *name)
 		if (result != RUMOR_OK || !folder_has(&mirror->folder, folder))
 			continue;
 		json_object_set_new(mirror->blocked, folder, json_true());
-		report(RUMOR_OK, "%s is no file any more, but a folder for %s", folder,
-			name);
+		report(RUMOR_OK, "replacing the file %s with a directory for %s",
+			folder, name);
 		result = judge(mirror, folder, folder_remove(&mirror->folder, folder));
 	}
 	return result;
@@ -156,7 +156,7 @@ remove_file(struct mirror *mirror, const char *name)
 static enum rumor_result
 report_list(const struct mirror *mirror)
 {
-	return report(RUMOR_INVALID, "cannot write in %s: %s", mirror->folder.path,
+	return report(RUMOR_INVALID, "cannot write to %s: %s", mirror->folder.path,
 		strerror(errno));
 }
 
@@ -263,11 +263,10 @@ take_ready(struct mirror *mirror, struct watch *watch, FILE *row)
 		watch_await_peer(mirror->rumor, watch);
 		if (strcmp(mirror->ready_id, node.id) != 0) {
 			report(RUMOR_OK,
-				"this node has a new state that lacks the keys of "
-				"files in "
-				"%s (%zu); they are kept until it has synced from a "
-				"peer. "
-				"If this is a new cluster, run with --no-hold",
+				"this node has a new state that lacks the keys for "
+				"files in %s (%zu); keeping them until it has synced "
+				"from a peer. If this is a new cluster, run with "
+				"--no-hold",
 				mirror->folder.path, json_object_size(mirror->missing));
 		}
 	}
@@ -361,7 +360,7 @@ run(struct invocation *invocation)
 
 static const struct option_entry options[] = {
 	{.name = "overwrite",
-		.summary = "replace files that this command has not made, too"},
+		.summary = "also replace files that rumor mirror did not create"},
 	{.name = "no-hold",
 		.summary = "remove files even if the node has lost its state"},
 	{0},
@@ -369,14 +368,14 @@ static const struct option_entry options[] = {
 
 const struct command command_mirror = {
 	.name = "mirror",
-	.operands = "PREFIX FOLDER [-- PROGRAM...]",
-	.summary = "keep keys as files in a folder",
-	.text = "Writes each key that begins with PREFIX to a file in FOLDER, and goes "
-		"on with every change. The part of PREFIX up to its last slash is not "
-		"in the names of the files; other slashes make subfolders. Each file "
-		"is replaced whole, and removed when its key is gone, also if that was "
-		"while the command did not run. Other files in FOLDER stay. PROGRAM "
-		"runs at the start and after changes, as with `rumor watch`.",
+	.operands = "PREFIX DIRECTORY [-- PROGRAM...]",
+	.summary = "mirror keys to files in a directory",
+	.text = "Writes each key that begins with PREFIX to a file in DIRECTORY, and "
+		"keeps the files up to date. PREFIX is stripped up to its last slash; "
+		"further slashes create subdirectories. Each file is replaced "
+		"atomically, and removed when its key is gone, even if that happened "
+		"while the command was not running. Other files are left alone. "
+		"PROGRAM runs at startup and after changes, as for `rumor watch`.",
 	.options = options,
 	.run = run,
 };

@@ -42,7 +42,7 @@ run(struct invocation *invocation)
 	daemon_set_timeout(invocation);
 	result = daemon_ask(invocation, "kv.reach", invocation->params, &answer);
 	if (result == RUMOR_NEGATIVE)
-		return report(result, "no key is called %s", invocation->operands[0]);
+		return report(result, "no such key: %s", invocation->operands[0]);
 	if (result != RUMOR_OK)
 		return result;
 	if (invocation_has(invocation, "json"))
@@ -59,11 +59,11 @@ const struct command command_reach = {
 	.name = "reach",
 	.operands = "KEY",
 	.operand_param = "key",
-	.summary = "print whether all members have a key",
-	.text = "Asks all live members whether they have the key as it is on this "
-		"node, waits until they do or --timeout ends, and prints how long the "
-		"latest write of the key took to get to all of them. The exit status "
-		"is 1 if members do not have it.",
+	.summary = "check that a write has reached all members",
+	.text = "Waits up to --timeout until all live members have this node's version "
+		"of KEY, then prints how many have it and how long the write took to "
+		"reach them. The exit status is 1 if a member lacks the write or the "
+		"key does not exist.",
 	.options = only_json,
 	.run = run,
 };

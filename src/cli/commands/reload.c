@@ -116,10 +116,10 @@ await_start(const struct invocation *invocation, const json_t *before,
 		}
 		/* systemd starts it again only when this command has ended. */
 		if (is_refused)
-			return report(RUMOR_UNREACHABLE,
-				"rumord has ended: its log says why");
+			return report(RUMOR_UNREACHABLE, "rumord exited; see its log");
 	} while (daemon_pause(until_ms));
-	return report(RUMOR_TIMEOUT, "rumord does not answer again: its log says why");
+	return report(RUMOR_TIMEOUT,
+		"rumord is not responding after the reload; see its log");
 }
 
 /* Shows what has changed once the daemon runs with it. */
@@ -132,8 +132,9 @@ show(struct invocation *invocation, const json_t *before, const json_t *answer)
 	enum rumor_result result = await_start(invocation, before, changes, &after);
 
 	if (result == RUMOR_OK && field_is_true(after, "reload_failed"))
-		result = report(RUMOR_INVALID, "rumord could not start with this and "
-					       "goes on as before: its log says why");
+		result = report(RUMOR_INVALID,
+			"reload failed; rumord reverted to its previous "
+			"binary and configuration (see its log)");
 	if (result != RUMOR_OK) {
 		json_decref(after);
 		return result;
@@ -170,11 +171,13 @@ run(struct invocation *invocation)
 const struct command command_reload = {
 	.name = "reload",
 	.operands = "",
-	.summary = "have the daemon take over a changed configuration",
-	.text = "Prints what has changed once the daemon runs with it. If there are "
-		"mistakes they are printed with file and line, the exit status is 2, "
-		"and the daemon goes on as before. After an update of the package "
-		"this starts the new program. Other hosts do not notice a reload.",
+	.summary = "reload the daemon's configuration",
+	.text = "Waits for the reload to complete and prints the changed settings. "
+		"After an upgrade, it also starts the new binary. Configuration errors "
+		"are printed with file and line; the daemon then keeps its previous "
+		"configuration, and the exit status is 2. Other hosts do not notice "
+		"the reload if the daemon loads its state within a second; otherwise "
+		"they may declare this node dead until it is back.",
 	.options = only_json,
 	.timeout_ms = 30000,
 	.run = run,

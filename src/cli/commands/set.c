@@ -35,7 +35,8 @@ read_input(struct invocation *invocation, struct buffer *value)
 	json_decref(info);
 	value->len_max = limit > 0 ? (size_t)limit : VALUE_LEN_MAX;
 	if (isatty(STDIN_FILENO) == 1)
-		report(RUMOR_OK, "reading the value from the terminal; Ctrl-D ends it");
+		report(RUMOR_OK,
+			"reading the value from the terminal; press Ctrl-D to finish");
 	return input_read("-", "limits.value_size_max", value);
 }
 
@@ -79,9 +80,8 @@ hold(struct invocation *invocation)
 		event = loop_next(&loop);
 		if (loop.is_lost && !was_lost) {
 			report(RUMOR_CONFLICT,
-				"%s is held no more: somebody else has written or "
-				"deleted it, or it had a condition and the daemon was "
-				"restarted",
+				"lost the key %s: another client wrote or deleted it, "
+				"or the daemon restarted and the write was conditional",
 				invocation->operands[0]);
 		}
 		if (event == EVENT_SIGNAL)
@@ -110,14 +110,12 @@ read_separator(struct invocation *invocation)
 	if (is_ephemeral) {
 		return invocation->operand_count == 2
 			       ? RUMOR_OK
-			       : report_usage(invocation, "needs VALUE before --");
+			       : report_usage(invocation, "expected VALUE before --");
 	}
 	if (invocation->operand_count == 2)
-		return report_usage(invocation, "-- PROGRAM needs --ephemeral");
-	if (program[1] != NULL) {
-		return report_usage(
-			invocation, "%s is one argument too many", program[1]);
-	}
+		return report_usage(invocation, "-- PROGRAM requires --ephemeral");
+	if (program[1] != NULL)
+		return report_usage(invocation, "unexpected argument %s", program[1]);
 	invocation->operands[invocation->operand_count++] = program[0];
 	invocation->command_line = NULL;
 	return RUMOR_OK;
@@ -139,7 +137,8 @@ read_value(struct invocation *invocation)
 	}
 	if (key[name_len] == '=') {
 		return report_usage(invocation,
-			"the value follows the key after a space: rumor set %.*s %s",
+			"separate the key and the value with a space: rumor set %.*s "
+			"%s",
 			(int)name_len, key, key + name_len + 1);
 	}
 	buffer_init(&value, 0);
@@ -159,7 +158,7 @@ run(struct invocation *invocation)
 	enum rumor_result result = read_separator(invocation);
 
 	if (wait != NULL && strcmp(wait, "majority") != 0 && strcmp(wait, "all") != 0)
-		return report_usage(invocation, "--wait takes majority or all");
+		return report_usage(invocation, "--wait must be majority or all");
 	if (result == RUMOR_OK)
 		result = read_value(invocation);
 	if (result != RUMOR_OK)
@@ -171,14 +170,14 @@ run(struct invocation *invocation)
 }
 
 static const struct option_entry options[] = {
-	{"ttl", "TIME", "let the key expire after this time", .param = "ttl_ms",
+	{"ttl", "TIME", "expire the key after TIME", .param = "ttl_ms",
 		.kind = OPTION_TTL, .excludes = "ephemeral"},
 	{"ephemeral", NULL, "keep the key only while PROGRAM or this command runs",
 		.param = "ephemeral"},
 	OPTION_IF_VERSION,
 	{"if-absent", NULL, "only if the key does not exist", .param = "if_absent",
 		.excludes = "if-version"},
-	{"wait", "WHO", "ask a `majority` of members first, or `all`", .param = "wait",
+	{"wait", "QUORUM", "quorum write; QUORUM is majority or all", .param = "wait",
 		.excludes = "ephemeral"},
 	OPTION_DURABLE,
 	OPTION_VERBOSE,
@@ -192,15 +191,15 @@ const struct command command_set = {
 	.operand_param = "key",
 	.text_operand = 1,
 	.summary = "set a key",
-	.text = "The value is VALUE, whatever is in it, or else what is read from "
-		"standard input. The exit status is 5 if the key is not as "
-		"--if-version or --if-absent requires. Of several hosts that write at "
-		"the same time only one succeeds if all have a condition and --wait "
-		"majority; then nothing is written unless the exit status is 0, or 4 "
-		"and the message says so. With --ephemeral the key is there while "
-		"PROGRAM runs, whose exit status is returned, or without one until "
-		"this command gets a signal. The key also goes if the command, the "
-		"daemon or the host fails.",
+	.text = "VALUE is taken literally; without it, the value is read from standard "
+		"input. The exit status is 5 if --if-version or --if-absent is not "
+		"satisfied. Of several concurrent conditional writes with --wait, at "
+		"most one succeeds. With --wait, exit status 5 means that nothing was "
+		"written; after status 4 the key may have been written, and the "
+		"message says whether it was. With --ephemeral, the key exists while "
+		"PROGRAM runs, and PROGRAM's exit status is returned; without PROGRAM, "
+		"it exists until this command receives a signal. The key also "
+		"disappears if the command, the daemon or the host fails.",
 	.options = options,
 	.run = run,
 	.method = "kv.set",

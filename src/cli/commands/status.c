@@ -38,18 +38,15 @@ write_state(const json_t *status)
 	fields_write(status, "state       {state_bytes} of ");
 	fields_write(json_object_get(status, "limits"), "{state_bytes}");
 	fields_write(status, ", keys {keys}, tombstones {tombstones}");
-	if (field_count(status, "tombstones_left_out") > 0) {
-		fields_write(status, " and {tombstones_left_out} forgotten early for "
-				     "want of room");
-	}
-	fields_write(
-		status, "\nfingerprint {fingerprint}, others that agree {agree}\n");
+	if (field_count(status, "tombstones_left_out") > 0)
+		fields_write(status, " ({tombstones_left_out} more discarded early)");
+	fields_write(status, "\nfingerprint {fingerprint}, matching peers {agree}\n");
 	/* These nodes did not answer; what only they hold may be missing here. */
 	output_text("synced      ");
 	output_text(field_is_true(status, "synced") ? "yes" : "no");
 	for (size_t i = 0; i < json_array_size(missed); i++) {
 		output_format("%s%s",
-			i == 0 ? ", but for what only these hold: " : ", ",
+			i == 0 ? ", except for data held only by: " : ", ",
 			json_string_value(json_array_get(missed, i)));
 	}
 	output_text("\n");
@@ -59,12 +56,12 @@ static void
 write_storage(const json_t *storage)
 {
 	if (!field_is_true(storage, "kept")) {
-		output_text("storage     none: nothing is kept across a restart\n");
+		output_text("storage     none: the state is lost on restart\n");
 		return;
 	}
 	fields_write(storage, "storage     {path}, {file_bytes}");
 	if (field_is_true(storage, "failing"))
-		fields_write(storage, ", not written: {message}");
+		fields_write(storage, ", failing: {message}");
 	output_text("\n");
 }
 
@@ -98,10 +95,10 @@ write_clock(const json_t *status)
 	if (field_count(json_object_get(status, "members"), "alive") < 2)
 		return;
 	if (offset_ms == 0) {
-		output_line("clock       as on the others");
+		output_line("clock       in sync with peers");
 		return;
 	}
-	output_line("clock       the others are %s %s",
+	output_line("clock       peers are %s %s",
 		units_round_duration((uint64_t)llabs(offset_ms), text),
 		offset_ms < 0 ? "behind this host" : "ahead of this host");
 }
@@ -128,7 +125,7 @@ show(struct invocation *invocation, const json_t *status)
 		write_verdict(verdict);
 		fields_write(json_object_get(status, "node"),
 			"node        {name}, {address}, cluster {cluster}\n"
-			"id          {id}, start {start}\n"
+			"id          {id}, instance {start}\n"
 			"daemon      rumord {version}, up {uptime_ms}\n");
 		fields_write(json_object_get(status, "members"),
 			"members     {alive} alive, {suspect} suspect, {dead} dead, "
@@ -136,9 +133,9 @@ show(struct invocation *invocation, const json_t *status)
 		write_state(status);
 		write_storage(json_object_get(status, "storage"));
 		fields_write(json_object_get(status, "repair"),
-			"repairs     {started} begun here, {done} ended well, "
-			"{records_applied} records applied, "
-			"{records_duplicate} duplicate\n");
+			"repairs     {started} initiated, {done} completed, "
+			"{records_applied} records applied, {records_duplicate} "
+			"duplicate\n");
 		write_traffic(json_object_get(status, "traffic"));
 		write_drops(json_object_get(status, "drops"));
 		write_clock(status);
@@ -149,11 +146,11 @@ show(struct invocation *invocation, const json_t *status)
 const struct command command_status = {
 	.name = "status",
 	.operands = "",
-	.summary = "print the condition of this node and its cluster",
-	.text = "The exit status is 1 if there is a problem: for example if this node "
-		"is leaving, its disk fails, its state is full, no other node answers, "
-		"or the state of another live member differs from the state of this "
-		"node.",
+	.summary = "print the health of this node and its cluster",
+	.text = "The exit status is 1 if there is a problem: for example, this node is "
+		"leaving, its disk is failing, its state is full, no other node "
+		"responds, or a live member's state keeps differing from this node's. "
+		"See rumor(1) for all problems and notes.",
 	.options = only_json,
 	.method = "cluster.status",
 	.show = show,

@@ -106,10 +106,10 @@ command_find(const char *name)
 
 	if (nearest != NULL) {
 		report(RUMOR_INVALID,
-			"no command %s, did you mean %s? (see rumor help)", name,
+			"unknown command %s; did you mean %s? (see rumor help)", name,
 			nearest);
 	} else {
-		report(RUMOR_INVALID, "no command %s (see rumor help)", name);
+		report(RUMOR_INVALID, "unknown command %s (see rumor help)", name);
 	}
 	return NULL;
 }

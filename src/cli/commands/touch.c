@@ -12,13 +12,13 @@ run(struct invocation *invocation)
 
 	return result != RUMOR_NEGATIVE
 		       ? result
-		       : report(result, "no key is called %s", invocation->operands[0]);
+		       : report(result, "no such key: %s", invocation->operands[0]);
 }
 
 static const struct option_entry options[] = {
-	{"ttl", "TIME|none", "let the key expire after this time, or never",
-		.param = "ttl_ms", .kind = OPTION_TTL,
-		.needed = "needs --ttl TIME, or --ttl none to keep the key for ever"},
+	{"ttl", "TIME|none", "expire the key after TIME, or never", .param = "ttl_ms",
+		.kind = OPTION_TTL,
+		.needed = "expected --ttl TIME, or --ttl none for no expiry"},
 	OPTION_IF_VERSION,
 	OPTION_DURABLE,
 	OPTION_VERBOSE,
@@ -32,7 +32,7 @@ const struct command command_touch = {
 	.operand_param = "key",
 	.summary = "change when a key expires",
 	.text = "The value does not change. The exit status is 1 if the key does not "
-		"exist, and 5 if it does not have the version of --if-version.",
+		"exist, and 5 if its version does not match --if-version.",
 	.options = options,
 	.run = run,
 	.method = "kv.touch",

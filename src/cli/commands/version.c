@@ -13,6 +13,6 @@ run(struct invocation *invocation)
 const struct command command_version = {
 	.name = "version",
 	.operands = "",
-	.summary = "print the version of this program",
+	.summary = "print the version",
 	.run = run,
 };

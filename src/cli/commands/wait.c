@@ -63,13 +63,13 @@ run(struct invocation *invocation)
 
 	if (value != NULL && !invocation_has(invocation, "key") &&
 		!invocation_has(invocation, "fact"))
-		return report_usage(invocation, "--value needs its --key or --fact");
+		return report_usage(invocation, "--value requires --key or --fact");
 	if (invocation_has(invocation, "newer") && !invocation_has(invocation, "key"))
-		return report_usage(invocation, "--newer needs its --key");
+		return report_usage(invocation, "--newer requires --key");
 	if (value != NULL)
 		rumor_value_put(params, value, strlen(value));
 	if (json_object_size(params) == 0) {
-		return report_usage(invocation, "needs --synced, --converged, "
+		return report_usage(invocation, "expected --synced, --converged, "
 						"--members, --key, --gone or --fact");
 	}
 
@@ -85,20 +85,19 @@ run(struct invocation *invocation)
 }
 
 static const struct option_entry options[] = {
-	{"synced", NULL, "this node has received the state of the others",
-		.param = "synced"},
+	{"synced", NULL, "this node has completed its initial sync", .param = "synced"},
 	{"converged", NULL, "all live members have the same state",
 		.param = "converged"},
-	{"members", "N", "at least N members are alive, with this one",
+	{"members", "N", "at least N members are alive, including this one",
 		.param = "members", .kind = OPTION_COUNT},
 	{"key", "KEY", "the key exists", .param = "key"},
-	{"newer", "VERSION", "the key has a higher version than this one",
+	{"newer", "VERSION", "the key's version is higher than VERSION",
 		.param = "newer"},
 	{"gone", "KEY", "the key does not exist", .param = "gone"},
 	{"fact", "FACT", "all live members have this fact", .param = "fact"},
 	{.name = "value",
 		.argument = "VALUE",
-		.summary = "the key or the fact has this value"},
+		.summary = "the key or fact has this value"},
 	OPTION_JSON,
 	{0},
 };
@@ -106,10 +105,10 @@ static const struct option_entry options[] = {
 const struct command command_wait = {
 	.name = "wait",
 	.operands = "",
-	.summary = "wait until conditions are true",
-	.text = "Ends when all given conditions are true. The exit status is 4 if that "
-		"takes longer than --timeout, and 3 if no daemon runs then. A restart "
-		"of the daemon does not end the command.",
+	.summary = "wait until conditions hold",
+	.text = "Exits when all given conditions hold. After --timeout the exit status "
+		"is 4, or 3 if no daemon is running. The command survives daemon "
+		"restarts.",
 	.options = options,
 	.timeout_ms = 30000,
 	.run = run,

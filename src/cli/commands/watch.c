@@ -90,19 +90,17 @@ run(struct invocation *invocation)
 	};
 
 	if (follower.watch.members && invocation->operand_count > 0)
-		return report_usage(invocation, "--members goes without PREFIX");
+		return report_usage(invocation, "--members takes no PREFIX");
 	return follow(invocation, &follower);
 }
 
 static const struct option_entry options[] = {
-	{.name = "members", .summary = "tell changes of members instead of keys"},
-	{.name = "once", .summary = "only wait for the first change, and tell it"},
-	{.name = "keys",
-		.summary = "tell keys without their values",
-		.excludes = "members"},
+	{.name = "members", .summary = "watch membership instead of keys"},
+	{.name = "once", .summary = "print only the first change, then exit"},
+	{.name = "keys", .summary = "omit the values", .excludes = "members"},
 	{.name = "null",
 		.letter = '0',
-		.summary = "end each row with a NUL instead of a newline"},
+		.summary = "terminate rows with NUL instead of newline"},
 	{.name = "no-hold",
 		.summary = "report keys as gone even if the state was lost"},
 	OPTION_JSON,
@@ -112,14 +110,14 @@ static const struct option_entry options[] = {
 const struct command command_watch = {
 	.name = "watch",
 	.operands = "[PREFIX...] [-- PROGRAM...]",
-	.summary = "tell changes as they happen",
-	.text = "Prints the keys that are there, the row `ready`, and then each "
-		"change: `set`, the key and the value, or `gone` and the key, apart by "
-		"tabs and escaped as by `list`. With PROGRAM it prints nothing, but "
-		"runs that at the start and after changes, once for all that come "
-		"within 100 ms, and never twice at a time. PROGRAM reads the rows that "
-		"are new since its last run from standard input. The command goes on "
-		"when the daemon is restarted, and then tells only what is different.",
+	.summary = "watch keys for changes",
+	.text = "Prints the existing keys, the row `ready`, and then each change. A "
+		"row is `set`, the key and the value, or `gone` and the key, separated "
+		"by tabs and escaped as by `list`. With PROGRAM, the command prints "
+		"nothing and instead runs PROGRAM at startup and after changes, "
+		"batching those within 100 ms. Runs never overlap, and each receives "
+		"the new rows on standard input. The command survives daemon restarts, "
+		"after which it reports only the differences.",
 	.options = options,
 	.run = run,
 };

@@ -152,13 +152,13 @@ open_list(struct folder *folder)
 	folder->list = openat(
 		folder->fd, LIST_NAME, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0644);
 	if (folder->list < 0) {
-		return report(RUMOR_INVALID, "cannot write in %s: %s", folder->path,
+		return report(RUMOR_INVALID, "cannot write to %s: %s", folder->path,
 			strerror(errno));
 	}
 	/* Unlike with flock(2), a program that is started does not have this lock. */
 	if (fcntl(folder->list, F_SETLK, &lock) != 0) {
-		return report(
-			RUMOR_CONFLICT, "another rumor mirror keeps %s", folder->path);
+		return report(RUMOR_CONFLICT, "another rumor mirror is using %s",
+			folder->path);
 	}
 	buffer_init(&text, SIZE_MAX / 2);
 
@@ -182,7 +182,7 @@ folder_open(struct folder *folder, const char *path)
 	*folder = (struct folder){.path = path, .list = -1};
 	if (mkdir(path, 0777) != 0 && errno != EEXIST) {
 		return report(
-			RUMOR_INVALID, "cannot make %s: %s", path, strerror(errno));
+			RUMOR_INVALID, "cannot create %s: %s", path, strerror(errno));
 	}
 	folder->fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (folder->fd < 0) {

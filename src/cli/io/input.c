@@ -46,8 +46,7 @@ input_read(const char *path, const char *limit, struct buffer *buffer)
 			result = report(RUMOR_INVALID, "cannot read %s: %s",
 				input_name(path), strerror(errno));
 		} else if (buffer_append(buffer, bytes_of(data, got)) != ERR_OK) {
-			result = report(RUMOR_REFUSED,
-				"%s is longer than %zu bytes, which is %s",
+			result = report(RUMOR_REFUSED, "%s exceeds %zu bytes (%s)",
 				input_name(path), buffer->len_max, limit);
 		}
 	}
@@ -65,7 +64,8 @@ input_read_text(const char *path, const char *what, struct text *text)
 	} else {
 		if (isatty(STDIN_FILENO) == 1)
 			report(RUMOR_OK,
-				"reading the %s from the terminal; Ctrl-D ends it",
+				"reading the %s from the terminal; press Ctrl-D to "
+				"finish",
 				what);
 		err = text_read(text, STDIN_FILENO, input_name(path), TEXT_SIZE_MAX);
 	}

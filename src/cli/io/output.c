@@ -267,7 +267,9 @@ output_to_file(const char *path)
 	/* Renaming a file to /dev/null would replace the device. */
 	if (is_there && !S_ISREG(there.st_mode)) {
 		return report(RUMOR_INVALID,
-			"cannot replace %s: not a file; > writes there", path);
+			"cannot replace %s: not a regular file; redirect standard "
+			"output instead",
+			path);
 	}
 	/* Keep a symbolic link, and replace the file that it points to. */
 	file_path = is_there ? realpath(path, NULL) : mem_copy_string(path);

@@ -324,8 +324,8 @@ run(struct load_batch *batch)
 		waited_ms += PAUSE_MS;
 		if (waited_ms > batch->invocation->timeout_ms) {
 			/* The reason is that of the last write that was refused. */
-			return report_failure(
-				batch->invocation, RUMOR_REFUSED, "nothing is taken");
+			return report_failure(batch->invocation, RUMOR_REFUSED,
+				"the daemon is not accepting writes");
 		}
 		poll(NULL, 0, PAUSE_MS);
 	}

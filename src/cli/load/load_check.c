@@ -16,7 +16,7 @@ static enum rumor_result
 deny(const struct load *load, const struct entry *entry, const char *verb)
 {
 	const char *advice = rumor_is_read_only(load->invocation->rumor)
-				     ? "root and the group rumord may do more: try sudo"
+				     ? "requires root or the rumord group; try sudo"
 				     : "see control.rules";
 
 	if (entry->fate == FATE_REMOVE) {
@@ -103,7 +103,7 @@ add_growth(void *context, const struct entry *entry)
 		load->state_size <= load->rules.state_size_max)
 		return RUMOR_OK;
 	return report(RUMOR_REFUSED,
-		"%s:%" PRIu64 ": %s: the state would pass %" PRIu64
+		"%s:%" PRIu64 ": %s: the state would exceed %" PRIu64
 		" bytes (limits.state_size_max), so nothing was loaded; --skip-refused "
 		"loads what fits",
 		load->input.name, entry->item.line, entry->key,

@@ -64,7 +64,8 @@ take_entry(struct load_parser *parser, uint64_t line, json_t *object)
 		load_source_warn(source, line,
 			"Consul namespaces and partitions are not imported");
 	if (is_folder(&item))
-		load_source_warn(source, line, "skipping an empty Consul folder key");
+		load_source_warn(
+			source, line, "skipping an empty Consul directory entry");
 	else
 		is_ok = load_parser_emit(parser, &item);
 	free(decoded);

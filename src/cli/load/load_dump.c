@@ -94,12 +94,12 @@ check_member(struct load_source *source, uint64_t line, const json_t *object,
 	for (size_t i = 0; i < COUNT(misleading_members); i++) {
 		if (misleads(&misleading_members[i], object, name)) {
 			return load_source_fail(source, line,
-				"the member \"%.64s\" is not supported; %s", name,
+				"the field \"%.64s\" is not supported; %s", name,
 				misleading_members[i].advice);
 		}
 	}
-	snprintf(warning, sizeof(warning), "ignoring the unknown member \"%.64s\"",
-		name);
+	snprintf(
+		warning, sizeof(warning), "ignoring the unknown field \"%.64s\"", name);
 	load_source_warn(source, line, warning);
 	return true;
 }
@@ -113,7 +113,7 @@ check_members(struct load_source *source, uint64_t line, json_t *object)
 
 	if (load_json_is_set(ephemeral) && !json_is_true(ephemeral))
 		return load_source_fail(
-			source, line, "\"ephemeral\" is not true or false");
+			source, line, "\"ephemeral\" must be true or false");
 	json_object_foreach(object, name, value)
 	{
 		if (!check_member(source, line, object, name))
@@ -149,7 +149,7 @@ read_lifetime(struct load_source *source, const json_t *object, struct load_item
 	if (!json_is_number(ttl) || ttl_ms < 0 || ttl_ms > TTL_MS_MAX ||
 		ttl_ms != (double)(uint64_t)ttl_ms) {
 		return load_source_fail(source, item->line,
-			"\"ttl_ms\" is not a whole number from 0 to %.0f", TTL_MS_MAX);
+			"\"ttl_ms\" must be an integer from 0 to %.0f", TTL_MS_MAX);
 	}
 	item->ttl_ms = (uint64_t)ttl_ms;
 	return true;
@@ -207,12 +207,11 @@ take_header(struct load_parser *parser, uint64_t line, const json_t *object)
 	const char *prefix = field_text(object, "prefix");
 
 	if (parser->has_header || parser->has_end || parser->item_count > 0)
-		return load_source_fail(
-			&parser->source, line, "a dump begins within another");
+		return load_source_fail(&parser->source, line,
+			"unexpected dump header in the middle of the input");
 	if (format != DUMP_FORMAT) {
 		return load_source_fail(&parser->source, line,
-			"format %g is not known to this rumor, which reads %d", format,
-			DUMP_FORMAT);
+			"unsupported dump format %g; expected %d", format, DUMP_FORMAT);
 	}
 	parser->has_header = true;
 	parser->is_incomplete = field_is_true(object, "incomplete");
@@ -230,9 +229,9 @@ take_end(struct load_parser *parser, uint64_t line, const json_t *object)
 	if (count == NULL || json_number_value(count) == (double)parser->item_count)
 		return true;
 	return load_source_fail(&parser->source, line,
-		"lines are %s: %" PRIu64 " keys of %.0f",
+		"%s lines: found %" PRIu64 " keys, expected %.0f",
 		json_number_value(count) > (double)parser->item_count ? "missing"
-								      : "added",
+								      : "extra",
 		parser->item_count, json_number_value(count));
 }
 
@@ -244,8 +243,8 @@ take_object(struct load_parser *parser, uint64_t line, json_t *object)
 	if (strcmp(mark, "begin") == 0)
 		return take_header(parser, line, object);
 	if (parser->has_end)
-		return load_source_fail(
-			&parser->source, line, "the dump ended before this line");
+		return load_source_fail(&parser->source, line,
+			"unexpected data after the dump trailer");
 	if (strcmp(mark, "end") == 0)
 		return take_end(parser, line, object);
 
@@ -274,7 +273,7 @@ load_read_dump(struct load_parser *parser)
 		return false;
 	if (parser->has_header && !parser->has_end) {
 		return load_source_fail(source, source->line - (source->column == 0),
-			"the dump was cut short: it has no end after this line");
+			"the dump is truncated: no trailer after this line");
 	}
 	return true;
 }

@@ -34,7 +34,7 @@ append(const struct assignment *assignment, int byte)
 
 	if (byte == '\0')
 		return load_source_fail(assignment->source, assignment->source->line,
-			"NUL byte: this is not a text file");
+			"unexpected NUL byte; not a text file");
 	return (buffer_len(text) < LINE_LEN_MAX &&
 		       buffer_append(text, bytes_of(&data, 1)) == ERR_OK) ||
 	       load_parser_fail_too_long(assignment->parser, assignment->line);
@@ -109,8 +109,7 @@ warn_of_variable(struct load_source *source)
 	if (next == '{' || next == '(' || next == '_' || isalpha(next)) {
 		load_source_warn(source, source->line,
 			"\"$\" is not expanded; put the value in single quotes if it "
-			"is "
-			"meant literally");
+			"is meant literally");
 	}
 }
 
@@ -140,7 +139,7 @@ read_quoted(const struct assignment *assignment)
 
 		if (byte == EOF) {
 			return load_source_fail(source, assignment->line,
-				"the closing quote (%c) is missing", quote);
+				"missing closing quote (%c)", quote);
 		}
 		if (is_special && byte == '$')
 			warn_of_variable(source);
@@ -180,7 +179,7 @@ read_quoted_parts(const struct assignment *assignment)
 		return load_source_fail(
 			source, source->line, "text after the closing quote");
 	return load_source_fail(source, assignment->line,
-		"the closing quote is missing, or has text after it on line %ju",
+		"missing closing quote, or text after it on line %ju",
 		(uintmax_t)source->line);
 }
 

@@ -110,11 +110,10 @@ check_mirror_has_keys(const struct reading *reading)
 		(parser->has_end && reading->outside_count == 0))
 		return RUMOR_OK;
 	return report(RUMOR_INVALID,
-		"%s has no key that begins with %s, so --mirror would remove them "
-		"all%s",
+		"%s has no key that begins with %s, so --mirror would remove all such "
+		"keys%s",
 		input->name, input->mirror,
-		reading->outside_count > 0 ? "; --prefix puts a prefix before its keys"
-					   : "");
+		reading->outside_count > 0 ? "; use --prefix to prepend a prefix" : "");
 }
 
 static enum rumor_result
@@ -125,9 +124,8 @@ check_mirror(const struct reading *reading)
 
 	if (parser->is_incomplete) {
 		return report(RUMOR_INVALID,
-			"%s is a dump of a node that was not initialized; --mirror "
-			"would "
-			"remove the keys that it lacks",
+			"%s is a dump of an uninitialized node; --mirror would remove "
+			"the keys that it lacks",
 			input->name);
 	}
 	if (strncmp(input->mirror, input->scope, strlen(input->scope)) != 0) {
@@ -138,15 +136,13 @@ check_mirror(const struct reading *reading)
 	}
 	if (input->format == FORMAT_DUMP && !parser->has_end && !parser->is_closed) {
 		return report(RUMOR_INVALID,
-			"%s may have been cut short, so nothing was loaded: let its "
-			"last "
-			"line be {\"dump\":\"end\"}",
+			"%s may be truncated, so nothing was loaded; end it with the "
+			"line {\"dump\":\"end\"}",
 			input->name);
 	}
 	if (input->format != FORMAT_DUMP && !parser->is_closed && !reading->is_file) {
 		return report(RUMOR_INVALID,
-			"%s may have been cut short, so nothing was loaded: for "
-			"--mirror, "
+			"%s may be truncated, so nothing was loaded; for --mirror, "
 			"save it to a file first",
 			input->name);
 	}
@@ -201,11 +197,11 @@ report_warnings(const struct reading *reading)
 			"warning: %s has no values; was it exported with --keys-only?",
 			input->name);
 	if (input->stage.replaced_count > 0) {
-		report(RUMOR_OK, "duplicate keys, of which the last is used: %" PRIu64,
+		report(RUMOR_OK, "duplicate keys (the last occurrence wins): %" PRIu64,
 			input->stage.replaced_count);
 	}
 	if (reading->outside_count > 0) {
-		report(RUMOR_OK, "keys outside %s, left out: %" PRIu64, input->mirror,
+		report(RUMOR_OK, "skipped keys outside %s: %" PRIu64, input->mirror,
 			reading->outside_count);
 	}
 }

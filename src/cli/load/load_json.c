@@ -153,11 +153,11 @@ fail_syntax(
 
 	if (is_open_line(buffer_bytes(&parser->text), error)) {
 		load_source_fail(source, start.line,
-			"not JSON: the line ends inside a string or an object");
+			"invalid JSON: the line ends inside a string or an object");
 		return;
 	}
 	load_source_fail(source, start.line + (uint64_t)error->line - 1,
-		"not JSON: column %" PRIu64 ": %s",
+		"invalid JSON: column %" PRIu64 ": %s",
 		error->line == 1 ? start.column + column : column, error->text);
 }
 
@@ -186,10 +186,11 @@ fail_expected(struct load_source *source, const char *what)
 {
 	if (load_source_peek(source) == EOF) {
 		return load_source_fail(source, source->line,
-			"the input was cut short: expected %s", what);
+			"the input is truncated: expected %s", what);
 	}
 	return load_source_fail(source, source->line,
-		"not JSON: column %" PRIu64 ": expected %s", source->column + 1, what);
+		"invalid JSON: column %" PRIu64 ": expected %s", source->column + 1,
+		what);
 }
 
 json_t *
@@ -260,7 +261,7 @@ load_json_next(struct load_source *source, char close, bool *is_first)
 	load_source_skip(source, 1);
 	return load_json_peek(source) != close ||
 	       load_source_fail(
-		       source, line, "not JSON: trailing comma before '%c'", close);
+		       source, line, "invalid JSON: trailing comma before '%c'", close);
 }
 
 json_t *
@@ -295,7 +296,7 @@ load_json_object(struct load_parser *parser, bool (*read)(struct load_parser *))
 		return fail_expected(source, "an object");
 	if (next == '#' || next == '/')
 		return load_source_fail(
-			source, source->line, "not JSON: comments are not allowed");
+			source, source->line, "invalid JSON: comments are not allowed");
 	return load_source_fail(
 		source, source->line, "expected a JSON object, which begins with '{'");
 }

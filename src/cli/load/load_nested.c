@@ -50,8 +50,7 @@ read_leaf(struct load_parser *parser, struct load_item item)
 	bool is_ok = value != NULL;
 
 	if (json_is_null(value)) {
-		load_source_warn(
-			&parser->source, item.line, "skipping a member that is null");
+		load_source_warn(&parser->source, item.line, "skipping a null value");
 	} else if (json_is_string(value)) {
 		item.value = load_json_bytes(value);
 		is_ok = load_parser_emit(parser, &item);
@@ -84,8 +83,7 @@ read_member(struct load_parser *parser, struct path *path, bool *is_first)
 	json_decref(string);
 	if (len > PATH_LEN_MAX) {
 		return load_source_fail(&parser->source, line,
-			"the key is too long: a key has at most 512 bytes "
-			"(limits.key_size_max)");
+			"the key exceeds 512 bytes (limits.key_size_max)");
 	}
 	if (load_json_peek(&parser->source) != '{') {
 		return read_leaf(

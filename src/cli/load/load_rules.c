@@ -75,9 +75,9 @@ key_error(struct bytes key)
 	if (key.len == 0)
 		return "the key is empty";
 	if (!bytes_is_utf8(key) || bytes_has_control(key))
-		return "a key is UTF-8 without control characters";
+		return "a key must be UTF-8 without control characters";
 	if (key.data[0] == '@' && (owner_len == 0 || owner_len > NODE_NAME_LEN_MAX))
-		return "a key that begins with \"@\" is \"@NODE/NAME\"";
+		return "a key that begins with \"@\" must have the form \"@NODE/NAME\"";
 	return NULL;
 }
 
@@ -87,8 +87,8 @@ static bool
 exceed(char reason[LOAD_REASON_SIZE], const char *what, uint64_t max,
 	const char *setting)
 {
-	snprintf(reason, LOAD_REASON_SIZE,
-		"a %s has at most %" PRIu64 " bytes here (%s)", what, max, setting);
+	snprintf(reason, LOAD_REASON_SIZE, "the %s exceeds %" PRIu64 " bytes (%s)",
+		what, max, setting);
 	return true;
 }
 

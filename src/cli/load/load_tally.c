@@ -136,21 +136,20 @@ load_tally_conclude(const struct load_tally *tally)
 	output_flush();
 	if (kept > 0) {
 		report(RUMOR_NEGATIVE,
-			"keys that differ here, and stay: %" PRIu64
+			"existing keys kept although they differ: %" PRIu64
 			" (--overwrite replaces them)",
 			kept);
 	}
 	if (foreign > 0) {
 		report(RUMOR_OK,
-			"facts of other nodes, left out: %" PRIu64
-			" (load the dump on these nodes to have them back)",
+			"skipped facts of other nodes: %" PRIu64
+			" (load the dump on those nodes to restore them)",
 			foreign);
 	}
 	if (refused > REFUSED_TOLD_MAX) {
 		report(RUMOR_REFUSED,
-			"keys that were refused: %" PRIu64
-			", the first of them as told above",
-			refused);
+			"refused keys: %" PRIu64 " (the first %d are listed above)",
+			refused, REFUSED_TOLD_MAX);
 	}
 	if (refused > 0)
 		return RUMOR_REFUSED;

@@ -40,7 +40,7 @@ daemon_connect(struct invocation *invocation)
 	if (result == RUMOR_OK)
 		return RUMOR_OK;
 	if (result == RUMOR_DENIED)
-		advice = "it is for root and the members of its group: try sudo";
+		advice = "requires root or the socket's group; try sudo";
 	else if (result == RUMOR_TIMEOUT)
 		advice = "is it overloaded or stopped?";
 	return report(result, "cannot reach rumord at %s: %s (%s)", path,
@@ -106,9 +106,8 @@ daemon_warn_if_incomplete(const struct invocation *invocation)
 		return;
 	/* Keeps the order if standard error is the same terminal. */
 	output_flush();
-	report(RUMOR_OK,
-		"warning: this node is not initialized, so its cluster may have "
-		"keys and members that it lacks (see rumor status)");
+	report(RUMOR_OK, "warning: this node is not initialized, so it may lack keys "
+			 "and members of its cluster (see rumor status)");
 }
 
 enum rumor_result

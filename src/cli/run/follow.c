@@ -141,7 +141,7 @@ note_end(struct following *following)
 
 	following->has_failed = status != 0;
 	if (status != 0 && status != CHILD_NOT_FOUND && status != CHILD_NOT_RUNNABLE) {
-		report(RUMOR_OK, "%s ended with exit status %d",
+		report(RUMOR_OK, "%s failed with exit status %d",
 			following->command_line[0], status);
 	}
 }
@@ -205,8 +205,7 @@ note_patterns(const struct rumor_watch *watch)
 		size_t len = strlen(prefix);
 
 		if (len > 0 && prefix[len - 1] == '*') {
-			report(RUMOR_OK,
-				"%s is a prefix and no pattern, so leave out the *",
+			report(RUMOR_OK, "%s is a prefix, not a pattern; omit the *",
 				prefix);
 		}
 	}

@@ -94,9 +94,8 @@ subscription_check(struct subscription *subscription)
 	if (state == RUMOR_WATCH_HOLDING && !subscription->is_withholding) {
 		report(RUMOR_OK,
 			"this node has a new state that lacks earlier entries (%zu); "
-			"they "
-			"are not reported as gone until it has synced from a peer. If "
-			"this is a new cluster, restart this command",
+			"they are not reported as gone until it has synced from a "
+			"peer. If this is a new cluster, restart this command",
 			subscription_withheld_count(subscription));
 	}
 	subscription->is_withholding = state == RUMOR_WATCH_HOLDING;

@@ -22,39 +22,40 @@ START_TEST(wrong_usage_is_told_in_one_line)
 		const char *arguments[6];
 		const char *error;
 	} cases[] = {
-		{{NULL}, "no command given, such as status or list (see rumor help)"},
+		{{NULL}, "missing command, such as status or list (see rumor help)"},
 		{{"--timeout"},
 			"option --timeout requires an argument (see rumor help)"},
-		{{"gte", "a"}, "no command gte, did you mean get? (see rumor help)"},
+		{{"gte", "a"},
+			"unknown command gte; did you mean get? (see rumor help)"},
 		{{"delete", "a"},
-			"no command delete, did you mean del? (see rumor help)"},
-		{{"mem"}, "no command mem, did you mean members? (see rumor help)"},
-		{{"frobnicate"}, "no command frobnicate (see rumor help)"},
-		{{"a\nb"}, "no command a\\nb (see rumor help)"},
+			"unknown command delete; did you mean del? (see rumor help)"},
+		{{"mem"},
+			"unknown command mem; did you mean members? (see rumor help)"},
+		{{"frobnicate"}, "unknown command frobnicate (see rumor help)"},
+		{{"a\nb"}, "unknown command a\\nb (see rumor help)"},
 		{{"help", "lst"},
-			"no command lst, did you mean list? (see rumor help)"},
-		{{"get"}, "get: needs KEY (see rumor help get)"},
-		{{"get", "a", "b"},
-			"get: b is one argument too many (see rumor help get)"},
-		{{"-v", "set", "a", "b"}, "unknown option -v; put the options of a "
-					  "command after its name (see rumor help)"},
+			"unknown command lst; did you mean list? (see rumor help)"},
+		{{"get"}, "get: expected KEY (see rumor help get)"},
+		{{"get", "a", "b"}, "get: unexpected argument b (see rumor help get)"},
+		{{"-v", "set", "a", "b"}, "unknown option -v; put command options "
+					  "after the command name (see rumor help)"},
 		{{"get", "a", "--jsn"}, "get: unknown option --jsn; put -- before a "
 					"value that begins with - (see rumor help "
 					"get)"},
 		{{"get", "-5"}, "get: unknown option -5; put -- before a value that "
 				"begins with - (see rumor help get)"},
-		{{"touch", "a"}, "touch: needs --ttl TIME, or --ttl none to keep the "
-				 "key for ever (see rumor help touch)"},
-		{{"put", "a", "b"}, "no command put, did you mean set? (see rumor "
-				    "help)"},
+		{{"touch", "a"}, "touch: expected --ttl TIME, or --ttl none for no "
+				 "expiry (see rumor help touch)"},
+		{{"put", "a", "b"},
+			"unknown command put; did you mean set? (see rumor help)"},
 		{{"get", "a", "--json=yes"},
 			"get: option --json takes no argument (see rumor help get)"},
 		{{"get", "a", "--default"}, "get: option --default requires an "
 					    "argument (see rumor help get)"},
 		{{"get", "a", "--meta", "--default", "x"},
-			"get: --default and --meta exclude each other (see rumor help "
-			"get)"},
-		{{"get", "\xff"}, "get: \\xff is not UTF-8 (see rumor help get)"},
+			"get: --default and --meta are mutually exclusive (see rumor "
+			"help get)"},
+		{{"get", "\xff"}, "get: \\xff is not valid UTF-8 (see rumor help get)"},
 		{{"get", "a", "--timeout", "5"},
 			"get: --timeout: `5` is not a duration, such as 500ms, 1s, "
 			"5min, 1h or 1d (see rumor help get)"},
@@ -62,19 +63,18 @@ START_TEST(wrong_usage_is_told_in_one_line)
 			"set: --ttl: `0s` is below the minimum, 1ms (see rumor help "
 			"set)"},
 		{{"set", "a", "b", "--if-absent", "--if-version=1"},
-			"set: --if-version and --if-absent exclude each other (see "
-			"rumor help "
-			"set)"},
+			"set: --if-version and --if-absent are mutually exclusive (see "
+			"rumor help set)"},
 		{{"del", "a", "b", "--if-version", "7-1"},
-			"del: --if-version goes with one KEY (see rumor help del)"},
+			"del: --if-version requires a single KEY (see rumor help del)"},
 		{{"del", "--prefix", ""}, "del: an empty prefix would delete every key "
 					  "(see rumor help del)"},
-		{{"list", "--keys", "--values"}, "list: --keys and --values exclude "
-						 "each other (see rumor help list)"},
+		{{"list", "--keys", "--values"},
+			"list: --keys and --values are mutually exclusive (see rumor "
+			"help list)"},
 		{{"members", "--state", "alive,,dead"},
-			"members: '' is no state: alive, suspect, dead or left (see "
-			"rumor help "
-			"members)"},
+			"members: invalid state '': expected alive, suspect, dead or "
+			"left (see rumor help members)"},
 		{{"ask", "", "x"}, "ask: NAME is empty (see rumor help ask)"},
 		{{"answer", "", "--", "x"},
 			"answer: NAME is empty (see rumor help answer)"},

@@ -124,7 +124,7 @@ START_TEST(status_names_who_was_not_there_to_ask)
 		"status");
 
 	ck_assert_ptr_nonnull(strstr(run.out,
-		"\nsynced      yes, but for what only these hold: web3, web4\n"));
+		"\nsynced      yes, except for data held only by: web3, web4\n"));
 	run = RUN_WITH(
 		ANSWERS(RESULT(1, "{\"synced\":false,\"missed\":[]}")), "status");
 	ck_assert_ptr_nonnull(strstr(run.out, "\nsynced      no\n"));
@@ -192,8 +192,8 @@ START_TEST(join_tells_when_nobody_answers)
 
 	ASSERT_RUN(run, 4, "",
 		"rumor: 1 of 2 members are alive\n"
-		"rumor: a host with another cluster key does not respond: see "
-		"\"Hosts with another key\" in rumord(8)\n");
+		"rumor: hosts with a different cluster key do not respond; see \"Hosts "
+		"with another key\" in rumord(8)\n");
 }
 END_TEST
 
@@ -421,11 +421,11 @@ START_TEST(a_wait_for_nothing_is_a_mistake)
 	struct run run = RUN("wait");
 
 	ASSERT_RUN(run, 2, "",
-		"rumor: wait: needs --synced, --converged, --members, --key, --gone or "
-		"--fact (see rumor help wait)\n");
+		"rumor: wait: expected --synced, --converged, --members, --key, --gone "
+		"or --fact (see rumor help wait)\n");
 	run = RUN("wait", "--value", "a");
 	ASSERT_RUN(run, 2, "",
-		"rumor: wait: --value needs its --key or --fact (see rumor help "
+		"rumor: wait: --value requires --key or --fact (see rumor help "
 		"wait)\n");
 	run = RUN("wait", "--members", "0");
 	ASSERT_RUN(run, 2, "",

@@ -263,7 +263,8 @@ START_TEST(what_is_refused_for_ever_ends_the_loading)
 		BEGIN ITEM("a", "1") END(1), "--timeout", "50ms");
 
 	ck_assert_int_eq(run.status, 7);
-	ck_assert_str_eq(run.err, "rumor: nothing is taken: slower\n");
+	ck_assert_str_eq(
+		run.err, "rumor: the daemon is not accepting writes: slower\n");
 }
 END_TEST
 
@@ -391,8 +392,8 @@ START_TEST(a_mirror_removes_nothing_without_an_end)
 
 	ck_assert_int_eq(run.status, 2);
 	ck_assert_str_eq(run.err,
-		"rumor: standard input may have been cut short, so nothing was loaded: "
-		"let its last line be {\"dump\":\"end\"}\n");
+		"rumor: standard input may be truncated, so nothing was "
+		"loaded; end it with the line {\"dump\":\"end\"}\n");
 	ck_assert_uint_eq(fake.request_count, 1);
 	run = LOAD(ANSWERS(INFO), "", "--mirror", "p/");
 	ck_assert_int_eq(run.status, 2);
@@ -441,7 +442,7 @@ START_TEST(nothing_is_loaded_before_a_broken_line)
 
 	ck_assert_int_eq(run.status, 2);
 	ck_assert_ptr_nonnull(strstr(run.out, "\"add\":0"));
-	ck_assert_ptr_nonnull(strstr(run.err, "standard input:3: not JSON"));
+	ck_assert_ptr_nonnull(strstr(run.err, "standard input:3: invalid JSON"));
 	ck_assert_uint_eq(fake.request_count, 1);
 }
 END_TEST

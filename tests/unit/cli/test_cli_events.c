@@ -64,7 +64,7 @@ START_TEST(only_numbers_are_computed_with)
 
 		ck_assert_str_eq(run.out, cases[i].sum != NULL ? cases[i].sum : "");
 		ck_assert_int_eq(run.status, cases[i].sum != NULL ? 0 : 1);
-		ck_assert_int_eq(strncmp(run.err, "rumor: load of n2 is not a number: ",
+		ck_assert_int_eq(strncmp(run.err, "rumor: load on n2 is not a number: ",
 					 cases[i].sum != NULL ? 0 : 35),
 			0);
 	}
@@ -118,10 +118,10 @@ START_TEST(a_command_line_can_go_on)
 		const char *offered;
 	} cases[] = {
 		{{"tou"}, "touch\tchange when a key expires\n"},
-		{{"get", "--de"}, "--default\tprint this if the key does not exist\n"},
+		{{"get", "--de"}, "--default\tprint VALUE if the key does not exist\n"},
 		{{"get", "--", "--de"}, ""},
 		{{"get", "--default", "--de"}, ""},
-		{{"--vers"}, "--version\tprint the version of this program\n"},
+		{{"--vers"}, "--version\tprint the version and exit\n"},
 		{{"get", "--vers"}, ""},
 		{{"help", "tou"}, "touch\tchange when a key expires\n"},
 		{{"help", "touch", "tou"}, ""},

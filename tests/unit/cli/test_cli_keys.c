@@ -26,7 +26,7 @@ START_TEST(touch_sends_the_time_and_no_value)
 	ck_assert_ptr_nonnull(strstr(fake.requests[0], "\"ttl_ms\":0}"));
 	run = RUN_WITH(ANSWERS(ERROR(1, 1, "not_found", "no such key")), "touch", "k",
 		"--ttl=1s");
-	ASSERT_RUN(run, 1, "", "rumor: no key is called k\n");
+	ASSERT_RUN(run, 1, "", "rumor: no such key: k\n");
 	run = RUN("touch", "k", "--ttl", "soon");
 	ck_assert_int_eq(run.status, 2);
 }
@@ -39,8 +39,8 @@ START_TEST(an_ephemeral_key_has_no_other_time_to_live)
 	struct run run = RUN("set", "--ephemeral", "--ttl", "1s", "k", "v");
 
 	ASSERT_RUN(run, 2, "",
-		"rumor: set: --ephemeral and --ttl exclude each other (see rumor help "
-		"set)\n");
+		"rumor: set: --ephemeral and --ttl are mutually exclusive (see rumor "
+		"help set)\n");
 }
 END_TEST
 
@@ -81,11 +81,11 @@ START_TEST(an_absent_key_is_told)
 	const char *const *absent = ANSWERS(ERROR(1, 1, "not_found", "no such key"));
 	struct run run = RUN_WITH(absent, "get", "k");
 
-	ASSERT_RUN(run, 1, "", "rumor: no key is called k\n");
+	ASSERT_RUN(run, 1, "", "rumor: no such key: k\n");
 	run = RUN_WITH(absent, "get", "k/");
 	ASSERT_RUN(run, 1, "",
-		"rumor: no key is called k/; `rumor list k/` prints all that begin "
-		"with it\n");
+		"rumor: no such key: k/; `rumor list k/` lists the keys with this "
+		"prefix\n");
 }
 END_TEST
 
@@ -143,8 +143,7 @@ START_TEST(set_reads_standard_input_up_to_the_limit)
 	ck_assert_ptr_nonnull(strstr(fake.requests[1], "\"value\":\"four\""));
 	run = RUN_WITH(ANSWERS(RESULT(1, INFO(3)), RESULT(2, "{}")), "set", "k");
 	ASSERT_RUN(run, 7, "",
-		"rumor: standard input is longer than 3 bytes, which is "
-		"limits.value_size_max\n");
+		"rumor: standard input exceeds 3 bytes (limits.value_size_max)\n");
 	ck_assert_uint_eq(fake.request_count, 1);
 }
 END_TEST
@@ -182,17 +181,16 @@ START_TEST(set_says_what_would_have_been_right)
 		const char *arguments[7];
 		const char *error;
 	} cases[] = {
-		{{"set", "a", "-v"},
-			"-v after a can be an option or a value; put an option before "
-			"a, and -- before a if it is a value"},
+		{{"set", "a", "-v"}, "ambiguous argument -v after a; put options "
+				     "before a, or -- before a if it is the value"},
 		{{"set", "a=b"},
-			"the value follows the key after a space: rumor set a b"},
-		{{"set", "a", "b", "c"}, "c is one argument too many"},
-		{{"set", "a", "--", "b", "c"}, "c is one argument too many"},
-		{{"set", "a", "b", "--", "c"}, "-- PROGRAM needs --ephemeral"},
-		{{"set", "a", "--ephemeral", "--", "c", "d"}, "needs VALUE before --"},
-		{{"set", "--ephemeral", "--", "a", "b", "c"},
-			"c is one argument too many"},
+			"separate the key and the value with a space: rumor set a b"},
+		{{"set", "a", "b", "c"}, "unexpected argument c"},
+		{{"set", "a", "--", "b", "c"}, "unexpected argument c"},
+		{{"set", "a", "b", "--", "c"}, "-- PROGRAM requires --ephemeral"},
+		{{"set", "a", "--ephemeral", "--", "c", "d"},
+			"expected VALUE before --"},
+		{{"set", "--ephemeral", "--", "a", "b", "c"}, "unexpected argument c"},
 	};
 
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
@@ -227,10 +225,10 @@ START_TEST(del_is_done_when_any_key_was_there)
 		RESULT(2, "{}"), ERROR(1, 1, "not_found", "no such key"));
 	struct run run = RUN_WITH(answers, "del", "a", "b");
 
-	ASSERT_RUN(run, 0, "", "rumor: no key is called a\n");
+	ASSERT_RUN(run, 0, "", "rumor: no such key: a\n");
 	ck_assert_uint_eq(fake.request_count, 2);
 	run = RUN_WITH(ANSWERS(ERROR(1, 1, "not_found", "no such key")), "del", "a");
-	ASSERT_RUN(run, 1, "", "rumor: no key is called a\n");
+	ASSERT_RUN(run, 1, "", "rumor: no such key: a\n");
 	run = RUN_WITH(ANSWERS(ERROR(1, 1, "not_found", "no such key")), "del", "a",
 		"--allow-empty");
 	ASSERT_RUN(run, 0, "", "");
@@ -305,11 +303,11 @@ START_TEST(an_empty_list_is_a_negative_answer)
 	const char *const *none = ANSWERS(RESULT(1, "{\"items\":[]}"));
 	struct run run = RUN_WITH(none, "list");
 
-	ASSERT_RUN(run, 1, "", "rumor: there are no keys\n");
+	ASSERT_RUN(run, 1, "", "rumor: no keys found\n");
 	run = RUN_WITH(none, "list", "p*");
 	ASSERT_RUN(run, 1, "",
-		"rumor: no key begins with p*: a prefix is no pattern, so leave out "
-		"the *\n");
+		"rumor: no key begins with p*; prefixes are not patterns, so omit the "
+		"*\n");
 	run = RUN_WITH(none, "list", "p", "--allow-empty");
 	ASSERT_RUN(run, 0, "", "");
 }

@@ -42,7 +42,7 @@ START_TEST(who_has_the_lock_is_told)
 			RESULT(3, "{\"key\":\"k\",\"value\":\"blue\",\"version\":"
 				  "\"7-1\"}")),
 		"lock", "k", "--", "echo", "run");
-	ASSERT_RUN(run, 5, "", "rumor: k is no lock, but a key with the value blue\n");
+	ASSERT_RUN(run, 5, "", "rumor: k is not a lock (its value is blue)\n");
 }
 END_TEST
 
@@ -75,10 +75,10 @@ START_TEST(a_lock_needs_a_program)
 	struct run run = RUN("lock", "k");
 
 	ASSERT_RUN(run, 2, "",
-		"rumor: lock: needs KEY -- PROGRAM... (see rumor help lock)\n");
+		"rumor: lock: expected KEY -- PROGRAM... (see rumor help lock)\n");
 	run = RUN("lock", "k", "backup");
 	ASSERT_RUN(run, 2, "",
-		"rumor: lock: backup is one argument too many; put -- before a program "
+		"rumor: lock: unexpected argument backup; put -- before the program "
 		"(see rumor help lock)\n");
 }
 END_TEST

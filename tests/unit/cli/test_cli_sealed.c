@@ -31,8 +31,9 @@ START_TEST(accept_repeats_its_request_until_the_daemon_has_joined)
 			       RESULT(3, STATUS)),
 		"accept");
 	ASSERT_RUN(run, 0, "joined blue: 2 members\n",
-		"rumor: saved the keys of this host in /d\n"
-		"rumor: added: a\nrumor: added: 2 more keys\n");
+		"rumor: saved this host's keys in /d\n"
+		"rumor: added: a\n"
+		"rumor: added: 2 more keys\n");
 	for (size_t i = 0; i < 2; i++)
 		ck_assert_ptr_nonnull(
 			strstr(fake.requests[i], "\"invitation\":\"rumor-1 x\\n\""));
@@ -49,7 +50,8 @@ START_TEST(accept_gives_up_on_a_daemon_that_never_joins)
 			       RESULT(3, "{\"action\":\"rejoin\"}"),
 			       RESULT(4, "{\"action\":\"rejoin\"}")),
 		"accept");
-	ASSERT_RUN(run, 7, "", "rumor: rumord restarts without joining; see its log\n");
+	ASSERT_RUN(run, 7, "",
+		"rumor: rumord keeps restarting without joining; see its log\n");
 }
 END_TEST
 
@@ -127,7 +129,7 @@ START_TEST(a_pasted_key_is_sent_bare_on_its_line)
 	ck_assert_ptr_nonnull(strstr(fake.requests[0], "\"\\n3 " SECRET "\\n\""));
 	surroundings.input = "3 " SECRET "\n4 " SECRET;
 	run = RUN("keys", "add");
-	ASSERT_RUN(run, 2, "", "rumor: standard input:2: there is more than one key\n");
+	ASSERT_RUN(run, 2, "", "rumor: standard input:2: more than one cluster key\n");
 }
 END_TEST
 
@@ -143,7 +145,7 @@ START_TEST(keys_are_listed_with_who_has_them)
 	ASSERT_RUN(
 		run, 0, "2  aa  by-hand  1/3  web2,web3\n1  bb  shared   2/3  -\n", "");
 	run = RUN_WITH(ANSWERS(RESULT(1, "{\"items\":[]}")), "keys", "list");
-	ASSERT_RUN(run, 1, "", "rumor: there are no keys: nothing is sealed here\n");
+	ASSERT_RUN(run, 1, "", "rumor: no cluster keys: encryption is disabled\n");
 }
 END_TEST
 

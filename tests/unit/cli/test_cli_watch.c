@@ -86,14 +86,14 @@ START_TEST(what_the_daemon_refuses_is_told)
 	ASSERT_RUN(run, 7, "", "rumor: too many watches\n");
 	run = RUN("watch", "--members", "a");
 	ASSERT_RUN(run, 2, "",
-		"rumor: watch: --members goes without PREFIX (see rumor help watch)\n");
+		"rumor: watch: --members takes no PREFIX (see rumor help watch)\n");
 	run = RUN_WITH(ANSWERS(SYNCED, READY A_1), "watch", "--once", "a*");
 	ASSERT_RUN(run, 0, "set\ta\t1\n",
-		"rumor: a* is a prefix and no pattern, so leave out the *\n");
+		"rumor: a* is a prefix, not a pattern; omit the *\n");
 	run = RUN("watch", "--members", "--keys");
 	ASSERT_RUN(run, 2, "",
-		"rumor: watch: --members and --keys exclude each other (see rumor help "
-		"watch)\n");
+		"rumor: watch: --members and --keys are mutually exclusive (see rumor "
+		"help watch)\n");
 }
 END_TEST
 

@@ -129,27 +129,27 @@ static const struct {
 	{FORMAT_DUMP,
 		"{\"key\":\"a\",\"value\":\"1\",\"ttl\":0}\n{\"key\":\"a\","
 		"\"value\":\"1\",\"ttl\":null}",
-		"1 a=1;2 a=1;1 ignoring the unknown member \"ttl\";"},
+		"1 a=1;2 a=1;1 ignoring the unknown field \"ttl\";"},
 	{FORMAT_DUMP, "{\"key\":\"a\",\"value\":\"1\",\"flags\":0}",
-		"1 a=1;1 ignoring the unknown member \"flags\";"},
+		"1 a=1;1 ignoring the unknown field \"flags\";"},
 	{FORMAT_DUMP, "{\"key\":\"a\",\"value\":\"1\",\"lease_holder\":\"b\"}",
-		"1 a=1;1 ignoring the unknown member \"lease_holder\";"},
+		"1 a=1;1 ignoring the unknown field \"lease_holder\";"},
 	{FORMAT_DUMP, "{\"key\":\"a\",\"value\":\"1\",\"operator\":\"Delia\"}",
-		"1 a=1;1 ignoring the unknown member \"operator\";"},
+		"1 a=1;1 ignoring the unknown field \"operator\";"},
 	{FORMAT_DUMP, "{\"key\":\"a\",\"value\":\"1\",\"action\":\"delegate\"}",
-		"1 a=1;1 ignoring the unknown member \"action\";"},
+		"1 a=1;1 ignoring the unknown field \"action\";"},
 	{FORMAT_DUMP,
 		"{\"key\":\"a\",\"value\":\"1\",\"ttl\":2,\"expires\":\"1970-01-01T00:"
 		"00:02Z\"}",
-		"1 a=1 until 2000;1 ignoring the unknown member \"ttl\";"},
+		"1 a=1 until 2000;1 ignoring the unknown field \"ttl\";"},
 	{FORMAT_JSON, "{\"key\": \"a\",\"value\":\"1\",\"db\":{\"port\":2}}",
 		"1 key=a;1 value=1;1 db/port=2;"},
 	{FORMAT_CONSUL,
 		"[{\"key\":\"a\",\"flags\":0,\"value\":\"AP8=\"},\n{\"key\":\"b\","
 		"\"value\":null},\n{\"key\":\"c/\",\"flags\":0,\"value\":\"\"},"
 		"\n{\"key\":\"d/\",\"flags\":7,\"value\":\"MQ==\"}]",
-		"1 a=\\x00\\xff;2 b=;4 d/=1;3 skipping an empty Consul "
-		"folder key;4 Consul flags are not imported;"},
+		"1 a=\\x00\\xff;2 b=;4 d/=1;3 skipping an empty Consul directory "
+		"entry;4 Consul flags are not imported;"},
 	{FORMAT_CONSUL, "{\"Key\":\"a\",\"Flags\":0,\"Value\":\"MQ==\"}", "1 a=1;"},
 	{FORMAT_CONSUL, "[]", ""},
 	{FORMAT_ETCD,
@@ -172,8 +172,8 @@ static const struct {
 	{FORMAT_JSON,
 		"{\"v\":1.10,\"id\":12345678901234567890,\"n\":null,\"l\":[ "
 		"1e3,\n{\"a b\": \"\\\" \"} ]}",
-		"1 v=1.10;1 id=12345678901234567890;1 l=[1e3,{\"a b\":\"\\\\\" "
-		"\"}];1 skipping a member that is null;"},
+		"1 v=1.10;1 id=12345678901234567890;1 l=[1e3,{\"a b\":\"\\\\\" \"}];1 "
+		"skipping a null value;"},
 	{FORMAT_ENV,
 		"\ufeff# it's\r\n\r\nexport A = 1 2 \u00a0# c\r\nexport=\r\n"
 		"C=#x#y\rD= # c",
@@ -224,20 +224,21 @@ static const struct {
 } invalid[] = {
 	{FORMAT_DUMP, "\n \n", 0, "is empty"},
 	{FORMAT_DUMP, "1\n", 1, "expected a JSON object"},
-	{FORMAT_DUMP, "{\"dump\":\"begin\",\"format\":1}\n", 1, "cut short"},
+	{FORMAT_DUMP, "{\"dump\":\"begin\",\"format\":1}\n", 1, "dump is truncated"},
 	{FORMAT_DUMP,
 		"{\"dump\":\"begin\",\"format\":1}\n{\"dump\":\"begin\","
 		"\"format\":1}\n",
-		2, "begins within another"},
+		2, "unexpected dump header"},
 	{FORMAT_DUMP,
 		"{\"dump\":\"begin\",\"format\":1}\n{\"dump\":\"end\","
 		"\"count\":1}",
-		2, "lines are missing: 0 keys of 1"},
+		2, "missing lines: found 0 keys, expected 1"},
 	{FORMAT_DUMP,
 		"{\"dump\":\"begin\",\"format\":1}\n{\"dump\":\"end\","
 		"\"count\":0}\n{\"dump\":\"end\",\"count\":0}\n",
-		3, "ended before this line"},
-	{FORMAT_DUMP, "{\"dump\":\"begin\",\"format\":3}", 1, "format 3 is not known"},
+		3, "after the dump trailer"},
+	{FORMAT_DUMP, "{\"dump\":\"begin\",\"format\":3}", 1,
+		"unsupported dump format 3"},
 	{FORMAT_DUMP, "{\"dump\":\"begin\",\"format\":1}\n{}", 2, "\"key\" is missing"},
 	{FORMAT_DUMP, "{\"key\":1,\"value\":\"\"}", 1, "not a string"},
 	{FORMAT_DUMP, "{\"key\":\"a\"}", 1, "either \"value\" or"},
@@ -247,13 +248,13 @@ static const struct {
 	{FORMAT_DUMP, "{\"key\":\"a\",\"value_b64\":\"!\"}", 1, "not base64"},
 	{FORMAT_DUMP, "{\"key\":\"a\",\"value\":\"1\",\"expires\":5}", 1, "RFC 3339"},
 	{FORMAT_DUMP, "{\"key\":\"a\",\"value\":\"1\",\"ttl_ms\":-1}", 1,
-		"whole number"},
+		"an integer from"},
 	{FORMAT_DUMP, "{\"key\":\"a\",\"value\":\"1\",\"ttl_ms\":1.5}", 1,
-		"whole number"},
+		"an integer from"},
 	{FORMAT_DUMP, "{\"key\":\"a\",\"value\":\"1\",\"ttl_ms\":1e16}", 1,
-		"whole number"},
+		"an integer from"},
 	{FORMAT_DUMP, "{\"key\":\"a\",\"value\":\"1\",\"ttl_ms\":\"5\"}", 1,
-		"whole number"},
+		"an integer from"},
 	{FORMAT_DUMP, "{\"key\":\"a\",\"value\":\"1\",\"TTL\":\"1h\"}", 1,
 		"\"TTL\" is not supported"},
 	{FORMAT_DUMP, "{\"key\":\"a\",\"value\":\"1\",\"expires_at\":1}", 1,
@@ -274,11 +275,11 @@ static const struct {
 	{FORMAT_DUMP,
 		"{\"key\":\"a\",\"value\":\"1\"}\n{\"key\":\"b\",\"value\":\"2\n"
 		"{\"key\":\"a\",\"value\":\"1\"}",
-		2, "not JSON"},
-	{FORMAT_DUMP, "{\n\"key\": \"a\",\n\"value\" \"1\"\n}", 3, "not JSON"},
+		2, "invalid JSON"},
+	{FORMAT_DUMP, "{\n\"key\": \"a\",\n\"value\" \"1\"\n}", 3, "invalid JSON"},
 	{FORMAT_DUMP,
 		"[{\"key\":\"a\",\"value\":\"1\"},\n{\"key\":\"b\",\"value\":\"2\"}", 2,
-		"cut short"},
+		"input is truncated"},
 	{FORMAT_DUMP, "[{\"key\":\"a\",\"value\":\"1\"},]", 1, "trailing comma"},
 	{FORMAT_DUMP, "// c\n{}", 1, "comments"},
 	{FORMAT_JSON, "{\"a\":1,\"b\":x}", 1, "column 12"},
@@ -313,11 +314,11 @@ static const struct {
 	{FORMAT_DUMP, "{\"key\":\"a\",\"value\":\"1\",\"ttlSeconds\":5}", 1,
 		"not supported"},
 	{FORMAT_JSON, "[1]", 1, "expected a JSON object"},
-	{FORMAT_JSON, "{\"a\":{\"b\":1}\n", 2, "cut short"},
+	{FORMAT_JSON, "{\"a\":{\"b\":1}\n", 2, "input is truncated"},
 	{FORMAT_JSON, "{\"a\":1,}", 1, "trailing comma"},
 	{FORMAT_JSON, "{a:1}", 1, "a name"},
 	{FORMAT_JSON, "{\"a\" 1}", 1, "':'"},
-	{FORMAT_JSON, "{\"a\":01}", 1, "not JSON"},
+	{FORMAT_JSON, "{\"a\":01}", 1, "invalid JSON"},
 	{FORMAT_JSON, "{\"a\":}", 1, "a value"},
 	{FORMAT_CONSUL, "[{\"key\":\"a\",\"value\":\"1\"}]", 1,
 		"a: \"value\" is missing or not base64"},
@@ -338,7 +339,7 @@ static const struct {
 	{FORMAT_ETCD,
 		"{\"header\":{\"member_id\":14593247367553392847,\"raft_term\":2},"
 		"\"kvs\":[{\"key\":\"L2E=\",\"mod_revision\":2,\"value\":\"MQ==\"}]",
-		1, "cut short"},
+		1, "input is truncated"},
 	{FORMAT_ETCD,
 		"{\"header\":{\"member_id\":14593247367553392847,\"raft_term\":2},"
 		"\"kvs\":1}",
@@ -348,7 +349,7 @@ static const struct {
 	{FORMAT_ETCD, "{\"key\":\"L2E=\",\"value\":\"1\"}", 1, "/a: \"value\""},
 	{FORMAT_ENV, "A=1\nB\n", 2, "NAME=VALUE"},
 	{FORMAT_ENV, "A B=1", 1, "NAME=VALUE"},
-	{FORMAT_ENV, "A=1\nB=\"x\nC=2\n", 2, "closing quote (\") is missing"},
+	{FORMAT_ENV, "A=1\nB=\"x\nC=2\n", 2, "missing closing quote (\")"},
 	{FORMAT_ENV, "A=\"x\nB=\"y\"\n", 1, "text after it on line 2"},
 	{FORMAT_ENV, "A='x'y", 1, "text after"},
 	{FORMAT_ENV, "{\"a\":1}", 1, "--format json"},
@@ -392,20 +393,20 @@ static const struct {
 	uint64_t line;
 	const char *error;
 } oversized[] = {
-	{FORMAT_DUMP, "\n{\"key\":\"a\",\"value\":\"", "x", 2, "at most"},
-	{FORMAT_DUMP, "{\"key\":\"a\",\"value\":[", "{},", 1, "at most"},
+	{FORMAT_DUMP, "\n{\"key\":\"a\",\"value\":\"", "x", 2, "limited to"},
+	{FORMAT_DUMP, "{\"key\":\"a\",\"value\":[", "{},", 1, "limited to"},
 	{FORMAT_DUMP, "{\"key\":\"a\"\n", "{\"key\":\"a\"}\n", 1, "line ends inside"},
 	{FORMAT_DUMP, "{", "\"a\":\"b\",", 1, "--format json"},
 	{FORMAT_DUMP, "{\"kvs\":[", "{\"key\":\"L2E=\",\"create_revision\":2},", 1,
 		"--format etcd"},
-	{FORMAT_JSON, "", "{\"a\":", 1, "key is too long"},
-	{FORMAT_ENV, "A=1\nB='", "x", 2, "at most"},
+	{FORMAT_JSON, "", "{\"a\":", 1, "key exceeds"},
+	{FORMAT_ENV, "A=1\nB='", "x", 2, "limited to"},
 	{FORMAT_JSON, "{\"key\":\"a\",\"value\":\"", "x", 1, "omit --format"},
-	{FORMAT_ENV, "#", "x", 1, "at most"},
+	{FORMAT_ENV, "#", "x", 1, "limited to"},
 	{FORMAT_DUMP, "[", " ", 1, "white space"},
 	{FORMAT_ENV, "", " ", 1, "white space"},
-	{FORMAT_ENV, "A=", " ", 1, "at most"},
-	{FORMAT_ENV, "A=", "''", 1, "at most"},
+	{FORMAT_ENV, "A=", " ", 1, "limited to"},
+	{FORMAT_ENV, "A=", "''", 1, "limited to"},
 };
 
 START_TEST(an_oversized_entry_is_refused)
@@ -416,7 +417,8 @@ START_TEST(an_oversized_entry_is_refused)
 	ck_assert(!parse_repeated(oversized[_i].format, oversized[_i].start,
 		oversized[_i].middle, count, ""));
 	assert_error(oversized[_i].line, oversized[_i].error);
-	ck_assert(parser->is_too_long == (strcmp(oversized[_i].error, "at most") == 0));
+	ck_assert(parser->is_too_long ==
+		  (strcmp(oversized[_i].error, "limited to") == 0));
 }
 END_TEST
 
