@@ -207,7 +207,7 @@ accept_as_before(struct invocation *invocation, json_t *summary)
 	json_decref(answer);
 	json_object_set_new(summary, "action", json_string("merge"));
 	joined = json_pack("{s:b, s:i}", "synced", true, "members", 2);
-	result = wait_for(invocation, joined, invocation->timeout_ms, NULL);
+	result = wait_for(invocation, joined, NULL);
 	json_decref(joined);
 	if (result == RUMOR_TIMEOUT)
 		report_reason(invocation);
@@ -240,9 +240,7 @@ call_until(struct invocation *invocation, uint64_t until_ms, json_t **ret_answer
 static enum rumor_result
 accept_until_joined(struct invocation *invocation, json_t *summary)
 {
-	uint64_t until_ms = loop_now() + (invocation->timeout_ms < WAIT_MS_MAX
-							 ? invocation->timeout_ms
-							 : WAIT_MS_MAX);
+	uint64_t until_ms = loop_now() + wait_timeout_ms(invocation);
 
 	for (int i = 0; i <= RESTART_COUNT_MAX; i++) {
 		json_t *answer;

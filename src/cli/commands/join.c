@@ -32,8 +32,7 @@ static enum rumor_result
 await_answer(struct invocation *invocation)
 {
 	json_t *joined = json_pack("{s:i}", "members", 2);
-	enum rumor_result result =
-		wait_for(invocation, joined, invocation->timeout_ms, NULL);
+	enum rumor_result result = wait_for(invocation, joined, NULL);
 
 	json_decref(joined);
 	if (result == RUMOR_TIMEOUT)

@@ -11,10 +11,20 @@
 #include "cli/run/loop.h"
 #include "os/option.h"
 
-enum rumor_result
-wait_for(struct invocation *invocation, json_t *params, unsigned timeout_ms,
-	json_t **ret_answer)
+/* The longest timeout that cluster.wait accepts: a day. */
+#define WAIT_MS_MAX (24U * 3600 * 1000)
+
+unsigned
+wait_timeout_ms(const struct invocation *invocation)
 {
+	return invocation->timeout_ms < WAIT_MS_MAX ? invocation->timeout_ms
+						    : WAIT_MS_MAX;
+}
+
+enum rumor_result
+wait_for(struct invocation *invocation, json_t *params, json_t **ret_answer)
+{
+	unsigned timeout_ms = wait_timeout_ms(invocation);
 	uint64_t until_ms = loop_now() + timeout_ms;
 	enum rumor_result result = daemon_await(invocation, timeout_ms);
 	json_t *answer = NULL;
@@ -44,10 +54,8 @@ wait_for(struct invocation *invocation, json_t *params, unsigned timeout_ms,
 enum rumor_result
 wait_for_sync(struct invocation *invocation)
 {
-	unsigned timeout_ms = invocation->timeout_ms;
 	json_t *params = json_pack("{sb}", "synced", 1);
-	enum rumor_result result = wait_for(invocation, params,
-		timeout_ms < WAIT_MS_MAX ? timeout_ms : WAIT_MS_MAX, NULL);
+	enum rumor_result result = wait_for(invocation, params, NULL);
 
 	json_decref(params);
 	return result;
@@ -58,7 +66,6 @@ run(struct invocation *invocation)
 {
 	const char *value = invocation_option(invocation, "value");
 	json_t *params = invocation->params;
-	unsigned timeout_ms = invocation->timeout_ms;
 	json_t *answer;
 
 	if (value != NULL && !invocation_has(invocation, "key") &&
@@ -73,8 +80,7 @@ run(struct invocation *invocation)
 						"--members, --key, --gone or --fact");
 	}
 
-	enum rumor_result result = wait_for(invocation, params,
-		timeout_ms < WAIT_MS_MAX ? timeout_ms : WAIT_MS_MAX, &answer);
+	enum rumor_result result = wait_for(invocation, params, &answer);
 
 	if (result != RUMOR_OK)
 		return result;

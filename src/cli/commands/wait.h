@@ -4,15 +4,15 @@
 #include "cli/args/invocation.h"
 #include "client/rumor.h"
 
-/* The longest timeout that cluster.wait accepts: a day. */
-#define WAIT_MS_MAX (24U * 3600 * 1000)
+/* Returns --timeout, limited to what cluster.wait and cluster.accept allow. */
+unsigned wait_timeout_ms(const struct invocation *invocation);
 
 /* Waits for a daemon to start, and calls cluster.wait with these params. Goes on when
  * the daemon is restarted meanwhile. Reports a failure; RUMOR_TIMEOUT if the conditions
  * are not true in time, RUMOR_UNREACHABLE if no daemon runs in the end. `ret_answer`
  * may be NULL; otherwise it is a new reference. */
-enum rumor_result wait_for(struct invocation *invocation, json_t *params,
-	unsigned timeout_ms, json_t **ret_answer);
+enum rumor_result wait_for(
+	struct invocation *invocation, json_t *params, json_t **ret_answer);
 
 /* Calls wait_for() until the node is synced, for up to --timeout. */
 enum rumor_result wait_for_sync(struct invocation *invocation);

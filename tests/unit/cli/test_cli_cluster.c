@@ -197,6 +197,22 @@ START_TEST(join_tells_when_nobody_answers)
 }
 END_TEST
 
+START_TEST(join_waits_no_longer_than_the_daemon_allows)
+{
+	struct run run = RUN_WITH(ANSWERS(RESULT(1, "{\"items\":[]}"), RESULT(2, "{}")),
+		"join", "--timeout", "2d", "a");
+	const char *field = strstr(fake.requests[1], "\"timeout_ms\":");
+
+	ASSERT_RUN(run, 0, "", "");
+	ck_assert_ptr_nonnull(field);
+
+	long timeout_ms = strtol(strchr(field, ':') + 1, NULL, 10);
+
+	ck_assert_int_gt(timeout_ms, 86000000);
+	ck_assert_int_le(timeout_ms, 86400000);
+}
+END_TEST
+
 START_TEST(leave_says_nothing)
 {
 	struct run run = RUN_WITH(ANSWERS(RESULT(1, "{}")), "leave");
@@ -454,6 +470,7 @@ add_cluster_tests(Suite *suite)
 	tcase_add_test(tcase, who_cannot_be_forgotten_keeps_no_other_from_it);
 	tcase_add_test(tcase, join_tells_which_addresses_were_refused);
 	tcase_add_test(tcase, join_tells_when_nobody_answers);
+	tcase_add_test(tcase, join_waits_no_longer_than_the_daemon_allows);
 	tcase_add_test(tcase, leave_says_nothing);
 	tcase_add_test(tcase, metrics_are_written_as_the_daemon_has_them);
 	tcase_add_test(tcase, diff_writes_a_row_for_what_differs);
