@@ -227,11 +227,12 @@ read_at(const struct paste *paste, size_t head, struct invitation_text *found)
 		return refuse(paste, name, "the cluster name is missing", found);
 	if (seeds == keys)
 		return refuse(paste, keys,
-			"a key is cut off or damaged: expected 32 bytes in base64",
+			"a cluster key is truncated or damaged: expected 32 bytes in "
+			"base64",
 			found);
 	if (end == seeds || is_cut(paste, seeds, end))
 		return refuse(paste, end,
-			"the addresses are missing, cut off or damaged", found);
+			"the addresses are missing, truncated or damaged", found);
 	if (end - head + 3 >= sizeof(words))
 		return refuse(paste, head, "it is too long", found);
 	for (size_t at = head; at < end; at++) {
@@ -243,7 +244,8 @@ read_at(const struct paste *paste, size_t head, struct invitation_text *found)
 	memcpy(found->words, words, sizeof(words));
 	explicit_bzero(words, sizeof(words));
 	return differs ? refuse(paste, head,
-				 "it differs from an earlier one in the text", found)
+				 "it differs from an earlier invitation in the input",
+				 found)
 		       : ERR_OK;
 }
 
@@ -254,7 +256,7 @@ invitation_text_find(const char *text, struct invitation_text *found)
 	enum err err = ERR_NOT_FOUND;
 
 	*found = (struct invitation_text){
-		.why = "it is not the line that `rumor invite` prints"};
+		.why = "expected the line that `rumor invite` prints"};
 	paste_init(&paste, text);
 	for (const char *head = paste.characters;
 		err != ERR_INVALID && (head = strstr(head, INVITATION_HEAD)) != NULL;

@@ -167,12 +167,14 @@ text_decode(struct text *text, struct bytes raw, const char *name)
 	*text = (struct text){.data = mem_new(raw.len + raw.len / 2 + 1)};
 	if (bytes_has_prefix(raw, bytes_of("\xff\xfe\0\0", 4)) ||
 		bytes_has_prefix(raw, bytes_of("\0\0\xfe\xff", 4)))
-		return refuse(text, name, "this is UTF-32; save it as UTF-8");
+		return refuse(
+			text, name, "UTF-32 is not supported; save the file as UTF-8");
 	text->is_converted = is_utf16(raw, false) || is_utf16(raw, true);
 	if (text->is_converted)
 		return decode_utf16(text, raw, is_utf16(raw, true))
 			       ? ERR_OK
-			       : refuse(text, name, "invalid UTF-16; save it as UTF-8");
+			       : refuse(text, name,
+					 "invalid UTF-16; save the file as UTF-8");
 	text->is_converted = bytes_has_prefix(raw, bytes_of_string("\xef\xbb\xbf"));
 	if (text->is_converted)
 		raw = bytes_of(raw.data + 3, raw.len - 3);
@@ -181,7 +183,7 @@ text_decode(struct text *text, struct bytes raw, const char *name)
 		memcpy(text->data, raw.data, text->len);
 	}
 	if (text->len < raw.len)
-		return refuse(text, name, "has a NUL byte, so it is not a text file");
+		return refuse(text, name, "not a text file (contains a NUL byte)");
 	return ERR_OK;
 }
 

@@ -124,10 +124,10 @@ units_parse(const struct units_range *range, const char *text, uint64_t *ret_num
 			kinds[range->units].examples);
 	else if (err == ERR_TOO_LARGE ||
 		 number > limit(range->units, range->max, UINT64_MAX))
-		snprintf(reason, size, "`%.60s` is above the maximum, %s", text,
+		snprintf(reason, size, "`%.60s` exceeds the maximum of %s", text,
 			range->max != NULL ? range->max : "2^64 - 1");
 	else if (number < limit(range->units, range->min, 0))
-		snprintf(reason, size, "`%.60s` is below the minimum, %s", text,
+		snprintf(reason, size, "`%.60s` is below the minimum of %s", text,
 			range->min);
 	else {
 		*ret_number = number;

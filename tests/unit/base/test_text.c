@@ -29,11 +29,12 @@ static const struct {
 	{RAW("\xfe\xff\0x\0\xfc\x20\xac\xd8\x3d\xde\x00"), "xü€😀", NULL},
 	{RAW("x\0y\0"), "xy", NULL},
 	{RAW("\0x\0y"), "xy", NULL},
-	{RAW("\xff\xfex\0\n\0y"), "x\n", "F:2: invalid UTF-16; save it as UTF-8"},
-	{RAW("\xff\xfe\x3d\xd8x\0"), "", "F:1: invalid UTF-16; save it as UTF-8"},
-	{RAW("\xff\xfe\0\0x\0\0\0"), "", "F:1: this is UTF-32; save it as UTF-8"},
+	{RAW("\xff\xfex\0\n\0y"), "x\n", "F:2: invalid UTF-16; save the file as UTF-8"},
+	{RAW("\xff\xfe\x3d\xd8x\0"), "", "F:1: invalid UTF-16; save the file as UTF-8"},
+	{RAW("\xff\xfe\0\0x\0\0\0"), "",
+		"F:1: UTF-32 is not supported; save the file as UTF-8"},
 	{RAW("a\r\nb\rc\0d"), "a\r\nb\rc",
-		"F:3: has a NUL byte, so it is not a text file"},
+		"F:3: not a text file (contains a NUL byte)"},
 };
 
 START_TEST(encodings_are_read_or_named)
@@ -102,7 +103,7 @@ START_TEST(a_fifo_needs_a_writer)
 	ck_assert_ptr_nonnull(mkdtemp(directory));
 	snprintf(path, sizeof(path), "%s/fifo", directory);
 	ck_assert_int_eq(mkfifo(path, 0600), 0);
-	expect_error(path, ERR_TIMEOUT, "no process writes to this FIFO");
+	expect_error(path, ERR_TIMEOUT, "this FIFO has no writer");
 	writer = fork();
 	if (writer == 0)
 		_exit(write(open(path, O_WRONLY | O_CLOEXEC), "late", 4) != 4);

@@ -77,15 +77,15 @@ static const struct {
 	{{UNITS_COUNT, NULL, NULL}, "1.5", "`1.5` is not " COUNT},
 	{{UNITS_COUNT, NULL, NULL}, "1k", "`1k` is not " COUNT},
 	{{UNITS_COUNT, NULL, NULL}, "18446744073709551616",
-		"`18446744073709551616` is above the maximum, 2^64 - 1"},
+		"`18446744073709551616` exceeds the maximum of 2^64 - 1"},
 	{{UNITS_DURATION, "20ms", "10min"}, "19ms",
-		"`19ms` is below the minimum, 20ms"},
+		"`19ms` is below the minimum of 20ms"},
 	{{UNITS_DURATION, "20ms", "10min"}, "11min",
-		"`11min` is above the maximum, 10min"},
+		"`11min` exceeds the maximum of 10min"},
 	{{UNITS_DURATION, "20ms", "10min"}, "18446744073709551615d",
-		"`18446744073709551615d` is above the maximum, 10min"},
+		"`18446744073709551615d` exceeds the maximum of 10min"},
 	{{UNITS_SIZE, "1MiB", "1TiB"}, "1048575",
-		"`1048575` is below the minimum, 1MiB"},
+		"`1048575` is below the minimum of 1MiB"},
 };
 
 START_TEST(what_is_refused_is_told_why)
