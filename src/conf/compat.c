@@ -180,8 +180,8 @@ read_as_0_2(struct conf *conf, const char *path, const char *text)
 		i++;
 	conf_tell(conf, LOG_WARNING,
 		"%s; warning: reading the file as version 0.2 did, where a carriage "
-		"return "
-		"ends no comment and a no-break space ends no word",
+		"return does not end a comment and a no-break space does not end a "
+		"word",
 		trial->messages[i].text);
 	conf_free(trial);
 	conf_read_0_2(conf, path, text);
@@ -205,10 +205,9 @@ keep_paths(struct conf *conf, const char *path, const char *text)
 			access(value, F_OK) != 0)
 			continue;
 		conf_tell(conf, LOG_WARNING,
-			"%s: warning: %s: using `%s`, which exists, as version 0.2 "
-			"did; remove "
-			"the no-break space or carriage return from this file, and "
-			"rename it",
+			"%s: warning: %s: using the existing path `%s`, as version 0.2 "
+			"did; remove the no-break space or carriage return from both "
+			"the setting and the file name",
 			origin, key->name, value);
 		conf_assign(conf, key, value, false, origin);
 	}

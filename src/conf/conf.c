@@ -127,15 +127,15 @@ conf_find(struct conf *conf, const char *name, const char *origin)
 	if (key != NULL)
 		return key;
 	if (conf_key_was_removed(name)) {
-		conf_tell(conf, LOG_WARNING, "%s: warning: %s has no effect any more",
-			origin, name);
+		conf_tell(conf, LOG_WARNING,
+			"%s: warning: %s is obsolete and has no effect", origin, name);
 		return NULL;
 	}
 	near = conf_key_nearest(name);
 	if (near == NULL)
-		conf_tell(conf, LOG_ERR, "%s: unknown key `%s`", origin, name);
+		conf_tell(conf, LOG_ERR, "%s: unknown setting `%s`", origin, name);
 	else
-		conf_tell(conf, LOG_ERR, "%s: unknown key `%s`, did you mean `%s`?",
+		conf_tell(conf, LOG_ERR, "%s: unknown setting `%s`; did you mean `%s`?",
 			origin, name, near->name);
 	return NULL;
 }
@@ -194,7 +194,7 @@ void
 conf_assign(struct conf *conf, const struct conf_key *key, const char *text, bool adds,
 	const char *origin)
 {
-	char reason[CONF_REASON_SIZE] = "is not a list to add to";
+	char reason[CONF_REASON_SIZE] = "cannot append with `+=`: not a list";
 	struct conf_source *source;
 	char *value;
 
@@ -223,7 +223,7 @@ conf_set(struct conf *conf, const char *assignment)
 	if (equals == NULL) {
 		conf_tell(conf, LOG_ERR,
 			CONF_COMMAND_LINE
-			": `%.60s` is not of the form section.key=value",
+			": expected section.setting=value, not `%.60s`",
 			assignment);
 		return;
 	}
@@ -261,24 +261,23 @@ find_contradictions(struct conf *conf)
 	size_t line_size = (settings->value_size_max + 2) / 3 * 4 + REQUEST_OVERHEAD;
 
 	if (settings->probe_timeout_min_us > settings->probe_timeout_us)
-		tell_contradiction(conf, "failure.probe_timeout_min", "is above",
+		tell_contradiction(conf, "failure.probe_timeout_min", "exceeds",
 			"failure.probe_timeout");
 	if (settings->probe_timeout_us > settings->probe_interval_us)
-		tell_contradiction(conf, "failure.probe_timeout", "is above",
+		tell_contradiction(conf, "failure.probe_timeout", "exceeds",
 			"failure.probe_interval");
 	if (settings->value_size_max > settings->state_size_max)
-		tell_contradiction(conf, "limits.value_size_max", "is above",
+		tell_contradiction(conf, "limits.value_size_max", "exceeds",
 			"limits.state_size_max");
 	if (control->line_size_max < line_size)
 		tell_contradiction(conf, "control.line_size_max",
-			"is too small for a request with a value of",
-			"limits.value_size_max");
+			"is too small for a value of", "limits.value_size_max");
 	if (strcmp(control->path, control->read_only_path) == 0)
 		tell_contradiction(conf, "control.read_only_socket", "is the same as",
 			"control.socket");
 	if (control->audits && LOG_ERR + conf->log.level < LOG_NOTICE)
 		tell_contradiction(conf, "control.audit",
-			"writes messages that are left out by", "log.level");
+			"logs messages that are suppressed by", "log.level");
 }
 
 static void
@@ -292,7 +291,7 @@ check_advertise(struct conf *conf)
 		advertise->port = conf->node.bind.address.port;
 	if (address_is_wildcard(advertise))
 		conf_tell(conf, LOG_ERR,
-			"%s: node.advertise: must be an address that others can reach",
+			"%s: node.advertise: must not be a wildcard address",
 			conf_origin(conf, conf_key_find("node.advertise")));
 }
 
@@ -306,8 +305,8 @@ find_users_and_groups(struct conf *conf)
 	for (size_t i = 0; i < rules->count; i++)
 		if (rule_resolve(&rules->items[i]) != ERR_OK)
 			conf_tell(conf, LOG_WARNING,
-				"%s: warning: control.rules: `%.80s` has no effect, as "
-				"this host has no such %s",
+				"%s: warning: control.rules: `%.80s` has no effect: no "
+				"such %s on this host",
 				conf_origin(conf, conf_key_find("control.rules")),
 				rules->items[i].text,
 				rules->items[i].whom == RULE_FOR_USER ? "user"

@@ -115,8 +115,7 @@ skip_blanks(struct reader *reader)
 			const char *end = strstr(at + 2, "*/");
 
 			if (end == NULL) {
-				fail(reader, reader->line,
-					"a comment that begins here is never closed");
+				fail(reader, reader->line, "unterminated comment");
 				return;
 			}
 			len = (size_t)(end + 2 - at);
@@ -144,7 +143,7 @@ static void
 put(struct reader *reader, char character)
 {
 	if (character == '\0' || reader->word_len == WORD_SIZE - 1) {
-		fail(reader, reader->line, "a value is too long or has a NUL");
+		fail(reader, reader->line, "value is too long or contains a NUL byte");
 		return;
 	}
 	reader->word[reader->word_len++] = character;
@@ -158,7 +157,7 @@ read_variable(struct reader *reader)
 	size_t len = strcspn(reader->at, "}\n");
 
 	if (reader->at[len] != '}' || len >= sizeof(name)) {
-		fail(reader, reader->line, "a `${` here is never closed");
+		fail(reader, reader->line, "unterminated `${`");
 		return;
 	}
 	snprintf(name, sizeof(name), "%.*s", (int)len - 2, reader->at + 2);
@@ -226,7 +225,7 @@ suspect(const struct reader *reader, char quote)
 	const char *at = reader->at;
 
 	if ((unsigned char)*at >= 0x80 && text_space_len(at) > 0)
-		return "this value has a no-break space or invisible character";
+		return "this value contains a no-break space or an invisible character";
 	if (quote != '\'' && at[0] == '$' &&
 		(isalpha((unsigned char)at[1]) || at[1] == '_'))
 		return "`$NAME` is not expanded; write `${NAME}`, or use single quotes "
@@ -297,7 +296,7 @@ read_word(struct reader *reader)
 	if (suspicion != NULL)
 		warn(reader, "%s", suspicion);
 	if (quote != '\0' && *reader->at == '\0') {
-		fail(reader, line, "a quote that begins here is never closed");
+		fail(reader, line, "unterminated quoted string");
 		return false;
 	}
 	skip(reader, quote != '\0');
@@ -332,10 +331,12 @@ static void
 fail_here(struct reader *reader)
 {
 	if (*reader->at == '\0')
-		fail(reader, reader->word_line, "the file ends before the value");
+		fail(reader, reader->word_line,
+			"unexpected end of file: expected a value");
 	else
 		fail(reader, reader->line,
-			"unexpected `%.*s` (a value with spaces or signs needs quotes)",
+			"unexpected `%.*s` (quote values that contain spaces or "
+			"special characters)",
 			(int)text_char_len(reader->at), reader->at);
 }
 
@@ -344,7 +345,7 @@ static void
 read_closing(struct reader *reader, unsigned line)
 {
 	if (*reader->at == '\0')
-		fail(reader, line, "a `{` that begins here is never closed");
+		fail(reader, line, "unterminated `{`");
 	else if (!accept(reader, "}"))
 		fail_here(reader);
 }
@@ -360,7 +361,7 @@ read_value(struct reader *reader, const char *section)
 
 	if (!adds && !accept(reader, "=")) {
 		fail(reader, reader->word_line,
-			"no `=` after `%.60s` (a value with spaces needs quotes)",
+			"expected `=` after `%.60s` (quote values that contain spaces)",
 			reader->word);
 		return;
 	}
@@ -396,7 +397,7 @@ tell_stray_key(struct reader *reader)
 	const struct conf_key *near = conf_key_nearest(reader->word);
 
 	if (near == NULL) {
-		conf_tell(reader->conf, LOG_ERR, "%s: `%.60s` is outside of a section",
+		conf_tell(reader->conf, LOG_ERR, "%s: `%.60s` must be inside a section",
 			reader->origin, reader->word);
 		return;
 	}
@@ -404,7 +405,7 @@ tell_stray_key(struct reader *reader)
 	int len = (int)strcspn(near->name, ".");
 
 	conf_tell(reader->conf, LOG_ERR,
-		"%s: `%.60s` is outside of a section, write `%.*s { %s = ... }`",
+		"%s: `%.60s` must be inside a section: write `%.*s { %s = ... }`",
 		reader->origin, reader->word, len, near->name, near->name + len + 1);
 }
 
@@ -416,7 +417,7 @@ tell_unknown_section(struct reader *reader, const char *near)
 			reader->origin, reader->word);
 	else
 		conf_tell(reader->conf, LOG_ERR,
-			"%s: unknown section `%.60s`, did you mean `%s`?",
+			"%s: unknown section `%.60s`; did you mean `%s`?",
 			reader->origin, reader->word, near);
 }
 
@@ -434,7 +435,7 @@ read_section(struct reader *reader)
 
 	snprintf(section, sizeof(section), "%.60s", reader->word);
 	if (!accept(reader, "{"))
-		fail(reader, reader->word_line, "no `{` after `%s`", section);
+		fail(reader, reader->word_line, "expected `{` after `%s`", section);
 	else if (!exists)
 		tell_unknown_section(reader, near);
 	while (read_name(reader))

@@ -76,18 +76,16 @@ rule_parse(const char *text, struct control_rule *ret_rule, char *reason)
 
 	rule.prefix = text;
 	if (!read_whom(next_word(&rule.prefix), &rule))
-		wrong = "does not begin with user:NAME, group:NAME or all; a rule "
-			"is " FORM;
+		wrong = "must begin with user:NAME, group:NAME or all; expected " FORM;
 	else if (!read_access(next_word(&rule.prefix), &rule))
-		wrong = "gives none of the rights read, write and admin; a rule "
-			"is " FORM;
+		wrong = "must grant read, write or admin; expected " FORM;
 	else if (rule.access == ACCESS_ADMIN && rule.prefix[0] != '\0')
-		wrong = "has a prefix, but admin allows everything";
+		wrong = "has a prefix, but admin applies to all keys";
 	else if (strchr(rule.prefix, ' ') != NULL)
-		wrong = "has more than one prefix: write a rule for each";
+		wrong = "has more than one prefix; write one rule per prefix";
 	else if (strlen(rule.prefix) > KEY_LEN_MAX ||
 		 bytes_has_control(bytes_of_string(rule.prefix)))
-		wrong = "has a prefix that no key has";
+		wrong = "has a prefix that no key can match";
 	if (wrong != NULL) {
 		snprintf(reason, CONF_REASON_SIZE, "`%.60s` %s", text, wrong);
 		return ERR_INVALID;

@@ -42,12 +42,11 @@ parse_text(const struct conf_key *key, const char *text, void *field, char *reas
 	if (strlen(text) > strtoul(key->max, NULL, 10))
 		return refuse(reason, SHOWN " is longer than %s bytes", text, key->max);
 	if (bytes_has_control(bytes_of_string(text)))
-		return refuse(reason, SHOWN " has a control character", text);
+		return refuse(reason, SHOWN " contains a control character", text);
 	if (key->type == CONF_NAME &&
 		text[strspn(text, LETTERS "0123456789._-")] != '\0') {
 		return refuse(reason,
-			SHOWN
-			" has other characters than letters, digits, `.`, `_` and `-`",
+			SHOWN " may contain only letters, digits, `.`, `_` and `-`",
 			text);
 	}
 	*(const char **)field = text;
@@ -99,12 +98,12 @@ parse_endpoint(const struct conf_key *key, const char *text, void *field, char *
 		return refuse(reason, "must not be empty");
 	if (endpoint_parse(text, PORT_DEFAULT, &endpoint) != ERR_OK) {
 		return refuse(reason,
-			SHOWN " is neither an address nor a network interface, such as "
+			SHOWN " is not an address or a network interface, such as "
 			      "192.0.2.1:7117, [2001:db8::1]:7117 or eth1",
 			text);
 	}
 	if (endpoint.address.port == 0)
-		return refuse(reason, SHOWN " has port 0", text);
+		return refuse(reason, SHOWN " must not use port 0", text);
 	*(struct endpoint *)field = endpoint;
 	return ERR_OK;
 }
@@ -152,9 +151,8 @@ add_seed(void *list, const char *item, char *reason)
 
 	if (!is_seed(item))
 		return refuse(reason,
-			SHOWN " is neither an address nor a name, such as "
-			      "192.0.2.1, [2001:db8::1]:7117, node1 or "
-			      "node1:7117",
+			SHOWN " is not an address or a host name, such as 192.0.2.1, "
+			      "[2001:db8::1]:7117, node1 or node1:7117",
 			item);
 	if (seeds->count == CONF_SEED_COUNT_MAX)
 		return refuse(reason, "more than %d items", CONF_SEED_COUNT_MAX);

@@ -91,29 +91,30 @@ END_TEST
 START_TEST(a_key_of_an_earlier_version_does_no_harm)
 {
 	ck_assert(set("limits.clock_drift_max=1s"));
-	assert_message_list((const char *const[]){
-		"command line: warning: limits.clock_drift_max has no effect any more",
-		NULL});
+	assert_message_list(
+		(const char *const[]){"command line: warning: limits.clock_drift_max "
+				      "is obsolete and has no effect",
+			NULL});
 }
 END_TEST
 
-#define BEGINS_WRONG                                                       \
-	"does not begin with user:NAME, group:NAME or all; a rule is WHO " \
-	"RIGHT [PREFIX], such as `user:alice write app/`"
-#define GIVES_NOTHING                                                    \
-	"gives none of the rights read, write and admin; a rule is WHO " \
-	"RIGHT [PREFIX], such as `user:alice write app/`"
+#define BEGINS_WRONG                                                                  \
+	"must begin with user:NAME, group:NAME or all; expected WHO RIGHT [PREFIX], " \
+	"such as `user:alice write app/`"
+#define GIVES_NOTHING                                                            \
+	"must grant read, write or admin; expected WHO RIGHT [PREFIX], such as " \
+	"`user:alice write app/`"
 
 static const struct {
 	const char *assignment;
 	const char *reason;
 } refused[] = {
-	{"failure.probe_interval=19ms", "`19ms` is below the minimum, 20ms"},
-	{"failure.probe_interval=11min", "`11min` is above the maximum, 10min"},
+	{"failure.probe_interval=19ms", "`19ms` is below the minimum of 20ms"},
+	{"failure.probe_interval=11min", "`11min` exceeds the maximum of 10min"},
 	{"failure.probe_interval=99999999999999999999s",
-		"`99999999999999999999s` is above the maximum, 10min"},
+		"`99999999999999999999s` exceeds the maximum of 10min"},
 	{"failure.probe_interval=18446744073709551615d",
-		"`18446744073709551615d` is above the maximum, 10min"},
+		"`18446744073709551615d` exceeds the maximum of 10min"},
 	{"failure.probe_interval=1",
 		"`1` is not a duration, such as 500ms, 1s, 5min, 1h or 1d"},
 	{"failure.probe_interval=1.0000001s",
@@ -122,35 +123,35 @@ static const struct {
 		"`-1s` is not a duration, such as 500ms, 1s, 5min, 1h or 1d"},
 	{"limits.value_size_max=64kB",
 		"`64kB` is not a size, such as 1400, 64KiB, 1MiB or 1GiB"},
-	{"gossip.neighbour_rings=4", "`4` is above the maximum, 3"},
-	{"limits.key_size_max=513", "`513` is above the maximum, 512"},
+	{"gossip.neighbour_rings=4", "`4` exceeds the maximum of 3"},
+	{"limits.key_size_max=513", "`513` exceeds the maximum of 512"},
 	{"failure.indirect_count=", "`` is not a whole number"},
 	{"failure.indirect_count=3x", "`3x` is not a whole number"},
 	{"storage.sync=soon", "`soon` is not one of always, interval, never"},
 	{"log.level=loud", "`loud` is not one of error, warning, notice, info, debug"},
-	{"node.name=two words", "`two words` has other characters than letters, "
-				"digits, `.`, `_` and `-`"},
+	{"node.name=two words",
+		"`two words` may contain only letters, digits, `.`, `_` and `-`"},
 	{"node.name=01234567890123456789012345678901234567890123456789012345678901234",
 		"`012345678901234567890123456789012345678901234567890123456789` is "
 		"longer than 64 bytes"},
 	{"storage.path=", "must not be empty"},
-	{"storage.path=/a\nb", "`/a\\nb` has a control character"},
+	{"storage.path=/a\nb", "`/a\\nb` contains a control character"},
 	{"node.bind=", "must not be empty"},
-	{"node.bind=192.0.2",
-		"`192.0.2` is neither an address nor a network interface, such as "
-		"192.0.2.1:7117, [2001:db8::1]:7117 or eth1"},
-	{"node.bind=192.0.2.1:0", "`192.0.2.1:0` has port 0"},
-	{"node.bind+=192.0.2.1", "is not a list to add to"},
+	{"node.bind=192.0.2", "`192.0.2` is not an address or a network interface, "
+			      "such as 192.0.2.1:7117, [2001:db8::1]:7117 or eth1"},
+	{"node.bind=192.0.2.1:0", "`192.0.2.1:0` must not use port 0"},
+	{"node.bind+=192.0.2.1", "cannot append with `+=`: not a list"},
 	{"control.rules=alice read", "`alice read` " BEGINS_WRONG},
 	{"control.rules=user: read", "`user: read` " BEGINS_WRONG},
 	{"control.rules=all read,,all read", "`` " BEGINS_WRONG},
 	{"control.rules=all", "`all` " GIVES_NOTHING},
 	{"control.rules=all see", "`all see` " GIVES_NOTHING},
 	{"control.rules=all admin app/",
-		"`all admin app/` has a prefix, but admin allows everything"},
+		"`all admin app/` has a prefix, but admin applies to all keys"},
 	{"control.rules=all read a/ b/",
-		"`all read a/ b/` has more than one prefix: write a rule for each"},
-	{"control.rules=all read a\tb", "`all read a\tb` has a prefix that no key has"},
+		"`all read a/ b/` has more than one prefix; write one rule per prefix"},
+	{"control.rules=all read a\tb",
+		"`all read a\tb` has a prefix that no key can match"},
 	{"control.audit=yes", "`yes` is not one of false, true"},
 };
 
@@ -205,17 +206,16 @@ START_TEST(an_unknown_key_is_told_with_the_nearest_one)
 
 	for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++)
 		ck_assert(!set(wrong[i]));
-	assert_messages(
-		"command line: unknown key `failure.prob_interval`, did you mean "
+	assert_messages("command line: unknown setting `failure.prob_interval`; did "
+			"you mean `failure.probe_interval`?",
+		"command line: unknown setting `gossip.probe_interval`; did you mean "
 		"`failure.probe_interval`?",
-		"command line: unknown key `gossip.probe_interval`, did you mean "
-		"`failure.probe_interval`?",
-		"command line: unknown key `gosip.ihave_interval`, did you mean "
+		"command line: unknown setting `gosip.ihave_interval`; did you mean "
 		"`gossip.ihave_interval`?",
-		"command line: unknown key `probe_interval`, did you mean "
+		"command line: unknown setting `probe_interval`; did you mean "
 		"`failure.probe_interval`?",
-		"command line: unknown key `colour`",
-		"command line: `no assignment` is not of the form section.key=value");
+		"command line: unknown setting `colour`",
+		"command line: expected section.setting=value, not `no assignment`");
 }
 END_TEST
 
@@ -283,11 +283,10 @@ START_TEST(a_rule_for_nobody_is_told)
 		set("control.rules=user:no-such-user read, group:no-such-group read"));
 	ck_assert_int_eq(conf_check(conf), ERR_OK);
 	ck_assert_uint_eq(conf->control.rules.items[0].id, RULE_ID_NONE);
-	assert_messages(
-		"command line: warning: control.rules: `user:no-such-user read` "
-		"has no effect, as this host has no such user",
+	assert_messages("command line: warning: control.rules: `user:no-such-user "
+			"read` has no effect: no such user on this host",
 		"command line: warning: control.rules: `group:no-such-group read` has "
-		"no effect, as this host has no such group");
+		"no effect: no such group on this host");
 }
 END_TEST
 
@@ -296,8 +295,8 @@ START_TEST(an_audit_needs_its_level)
 	ck_assert(set("control.audit=true"));
 	ck_assert(set("log.level=warning"));
 	ck_assert_int_eq(conf_check(conf), ERR_INVALID);
-	assert_messages("command line: control.audit (true) writes messages that are "
-			"left out by log.level (warning)");
+	assert_messages("command line: control.audit (true) logs messages that are "
+			"suppressed by log.level (warning)");
 }
 END_TEST
 

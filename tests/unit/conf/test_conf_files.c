@@ -90,7 +90,7 @@ START_TEST(words_need_no_quotes)
 	ck_assert_uint_eq(conf->node.bind.address.port, 7118);
 	ck_assert_str_eq(conf->settings.name, "web1");
 	ck_assert_str_eq(conf->storage.path, "/srv//x");
-	assert_messages("F:2: unknown key `storage.y`");
+	assert_messages("F:2: unknown setting `storage.y`");
 	ck_assert_str_eq(conf_origin(conf, conf_key_find("storage.path")), "F:2");
 }
 END_TEST
@@ -106,8 +106,8 @@ START_TEST(quotes_hold_escapes_and_variables)
 	ck_assert_str_eq(conf->settings.name, "xy");
 	assert_messages("F:4: warning: `${NO_SUCH}` is empty because the variable is "
 			"not set; set it, or write `${NO_SUCH:-default}`",
-		"F:4: node.zone: `?` has other characters than letters, digits, "
-		"`.`, `_` and `-`");
+		"F:4: node.zone: `?` may contain only letters, digits, `.`, `_` and "
+		"`-`");
 }
 END_TEST
 
@@ -123,9 +123,8 @@ START_TEST(comments_are_anywhere_and_move_no_line)
 			 "/* eight */ \"b#\", c } }"));
 	ck_assert_str_eq(conf->settings.name, "a");
 	ck_assert_str_eq(conf_origin(conf, conf_key_find("node.name")), "F:5");
-	assert_messages(
-		"F:8: cluster.join: `b#` is neither an address nor a name, such "
-		"as 192.0.2.1, [2001:db8::1]:7117, node1 or node1:7117");
+	assert_messages("F:8: cluster.join: `b#` is not an address or a host name, "
+			"such as 192.0.2.1, [2001:db8::1]:7117, node1 or node1:7117");
 }
 END_TEST
 
@@ -144,14 +143,14 @@ START_TEST(every_error_is_told_in_the_order_of_the_lines)
 			 "nonsense { }\n"
 			 "log { level = 9 }\n"
 			 "node { name = ok }\n"));
-	assert_messages("F:2: unknown key `failure.prob_interval`, did you mean "
+	assert_messages("F:2: unknown setting `failure.prob_interval`; did you mean "
 			"`failure.probe_interval`?",
 		"F:3: failure.probe_timeout: `5` is not a duration, such as 500ms, 1s, "
 		"5min, 1h or 1d",
-		"F:4: unknown key `failure.ihave_interval`, did you mean "
+		"F:4: unknown setting `failure.ihave_interval`; did you mean "
 		"`gossip.ihave_interval`?",
-		"F:6: unknown section `gosip`, did you mean `gossip`?",
-		"F:10: `level` is outside of a section, write `log { level = ... }`",
+		"F:6: unknown section `gosip`; did you mean `gossip`?",
+		"F:10: `level` must be inside a section: write `log { level = ... }`",
 		"F:11: unknown section `nonsense`",
 		"F:12: log.level: `9` is not one of error, warning, notice, info, "
 		"debug");
@@ -167,8 +166,9 @@ START_TEST(keys_of_earlier_versions_are_told_and_do_no_harm)
 			"	tombstone_life = 30d\n"
 			"	clock_drift_max = 500ms\n"
 			"}\n"));
-	assert_messages("F:2: warning: limits.ephemeral_life has no effect any more",
-		"F:4: warning: limits.clock_drift_max has no effect any more");
+	assert_messages(
+		"F:2: warning: limits.ephemeral_life is obsolete and has no effect",
+		"F:4: warning: limits.clock_drift_max is obsolete and has no effect");
 	ck_assert_uint_eq(conf->settings.tombstone_life_ms, 30 * 24 * 3600 * SECOND_MS);
 }
 END_TEST
@@ -177,8 +177,9 @@ START_TEST(they_hide_no_mistake)
 {
 	ck_assert(!parse("limits { clock_drift_max = 1s\n"
 			 "clock_drift = 1s }\n"));
-	assert_messages("F:1: warning: limits.clock_drift_max has no effect any more",
-		"F:2: unknown key `limits.clock_drift`");
+	assert_messages(
+		"F:1: warning: limits.clock_drift_max is obsolete and has no effect",
+		"F:2: unknown setting `limits.clock_drift`");
 }
 END_TEST
 
@@ -186,36 +187,37 @@ static const struct {
 	const char *text;
 	const char *error;
 } broken[] = {
-	{"\nnode {\n name = a\n", "F:2: a `{` that begins here is never closed"},
-	{"cluster { join = { a\n", "F:1: a `{` that begins here is never closed"},
-	{"node { }\n/* foo\n\n", "F:2: a comment that begins here is never closed"},
-	{"\nnode { name = \"a }\n", "F:2: a quote that begins here is never closed"},
-	{"node { name = 'a\\", "F:1: a quote that begins here is never closed"},
-	{"node { } }",
-		"F:1: unexpected `}` (a value with spaces or signs needs quotes)"},
-	{"node { name = }",
-		"F:1: unexpected `}` (a value with spaces or signs needs quotes)"},
-	{"node { name = { a } }",
-		"F:1: unexpected `{` (a value with spaces or signs needs quotes)"},
-	{"node { name += a }", "F:1: node.name: is not a list to add to"},
-	{"node a", "F:1: no `{` after `node`"},
+	{"\nnode {\n name = a\n", "F:2: unterminated `{`"},
+	{"cluster { join = { a\n", "F:1: unterminated `{`"},
+	{"node { }\n/* foo\n\n", "F:2: unterminated comment"},
+	{"\nnode { name = \"a }\n", "F:2: unterminated quoted string"},
+	{"node { name = 'a\\", "F:1: unterminated quoted string"},
+	{"node { } }", "F:1: unexpected `}` (quote values that contain spaces or "
+		       "special characters)"},
+	{"node { name = }", "F:1: unexpected `}` (quote values that contain spaces or "
+			    "special characters)"},
+	{"node { name = { a } }", "F:1: unexpected `{` (quote values that contain "
+				  "spaces or special characters)"},
+	{"node { name += a }", "F:1: node.name: cannot append with `+=`: not a list"},
+	{"node a", "F:1: expected `{` after `node`"},
 	{"node { name a }",
-		"F:1: no `=` after `name` (a value with spaces needs quotes)"},
-	{"node { name = a*b }",
-		"F:1: unexpected `*` (a value with spaces or signs needs quotes)"},
+		"F:1: expected `=` after `name` (quote values that contain spaces)"},
+	{"node { name = a*b }", "F:1: unexpected `*` (quote values that contain spaces "
+				"or special characters)"},
 	{"node {\n\tzone = a b\n}",
-		"F:2: no `=` after `b` (a value with spaces needs quotes)"},
-	{"node|name = a", "F:1: `node|name` is outside of a section"},
-	{"log.level = a", "F:1: `log.level` is outside of a section, write `log { "
+		"F:2: expected `=` after `b` (quote values that contain spaces)"},
+	{"node|name = a", "F:1: `node|name` must be inside a section"},
+	{"log.level = a", "F:1: `log.level` must be inside a section: write `log { "
 			  "level = ... }`"},
-	{"cluster { join = { a b } }",
-		"F:1: unexpected `b` (a value with spaces or signs needs quotes)"},
-	{"node { name = ${HOME\n }", "F:1: a `${` here is never closed"},
-	{"node { name = \"a\\0b\" }", "F:1: a value is too long or has a NUL"},
-	{"\n{{{{{", "F:2: unexpected `{` (a value with spaces or signs needs quotes)"},
-	{"node { name = a\033 }",
-		"F:1: unexpected `\\x1b` (a value with spaces or signs needs quotes)"},
-	{"node { \"\\x1b\\xff\" = a }", "F:1: unknown key `node.\\x1b\\xff`"},
+	{"cluster { join = { a b } }", "F:1: unexpected `b` (quote values that contain "
+				       "spaces or special characters)"},
+	{"node { name = ${HOME\n }", "F:1: unterminated `${`"},
+	{"node { name = \"a\\0b\" }", "F:1: value is too long or contains a NUL byte"},
+	{"\n{{{{{", "F:2: unexpected `{` (quote values that contain spaces or special "
+		    "characters)"},
+	{"node { name = a\033 }", "F:1: unexpected `\\x1b` (quote values that contain "
+				  "spaces or special characters)"},
+	{"node { \"\\x1b\\xff\" = a }", "F:1: unknown setting `node.\\x1b\\xff`"},
 };
 
 START_TEST(broken_syntax_is_told_with_its_line)
@@ -322,10 +324,10 @@ START_TEST(errors_of_all_files_are_told)
 	ck_assert(!load(main_path));
 	ck_assert_int_eq(LOG_ERR + conf->log.level, LOG_DEBUG);
 	snprintf(wanted[0], sizeof(wanted[0]),
-		"%s:2: node.name: `\\x01` has a control character", main_path);
+		"%s:2: node.name: `\\x01` contains a control character", main_path);
 	snprintf(wanted[1], sizeof(wanted[1]),
-		"%s/conf.d/2.conf:1: unexpected `}` (a value with spaces or signs "
-		"needs quotes)",
+		"%s/conf.d/2.conf:1: unexpected `}` (quote values that contain spaces "
+		"or special characters)",
 		folder);
 	assert_messages(wanted[0], wanted[1]);
 }
@@ -366,16 +368,15 @@ START_TEST(keys_that_contradict_each_other_are_told_with_their_origin)
 	ck_assert(set("control.read_only_socket=/s"));
 	ck_assert(set("node.advertise=0.0.0.0"));
 	ck_assert_int_eq(conf_check(conf), ERR_INVALID);
-	assert_messages("F:2: failure.probe_timeout_min (1s) is above "
+	assert_messages("F:2: failure.probe_timeout_min (1s) exceeds "
 			"failure.probe_timeout (500ms)",
-		"F:1: failure.probe_timeout (500ms) is above failure.probe_interval "
+		"F:1: failure.probe_timeout (500ms) exceeds failure.probe_interval "
 		"(100ms)",
-		"command line: control.line_size_max (1MiB) is too small for a request "
-		"with a value of limits.value_size_max (1MiB)",
+		"command line: control.line_size_max (1MiB) is too small for a value "
+		"of limits.value_size_max (1MiB)",
 		"command line: control.read_only_socket (/s) is the same as "
 		"control.socket (/s)",
-		"command line: node.advertise: must be an address that others can "
-		"reach");
+		"command line: node.advertise: must not be a wildcard address");
 }
 END_TEST
 

@@ -80,9 +80,11 @@ static const char *const suspicious[][3] = {
 	{"storage { path = $HOME/s }", "$HOME/s",
 		"F:1: warning: `$NAME` is not expanded"},
 	{"storage { path = '/s" NBSP "' }", "/s" NBSP,
-		"F:1: warning: this value has a no-break"},
-	{"storage { path = /a" NBSP "b }", "/a" NBSP "b", "F:1: no `=` after `b`"},
-	{"# a\rb\nstorage { path = /s }\n", "/s", "F:2: no `{` after `b`; warning"},
+		"F:1: warning: this value contains a no-break"},
+	{"storage { path = /a" NBSP "b }", "/a" NBSP "b",
+		"F:1: expected `=` after `b`"},
+	{"# a\rb\nstorage { path = /s }\n", "/s",
+		"F:2: expected `{` after `b`; warning"},
 };
 
 START_TEST(what_0_2_accepted_is_a_warning)
@@ -100,8 +102,8 @@ static const char *const wrong[][2] = {
 	{"node { }\n; a comment\n", "F:2: unexpected `;`"},
 	{"storage { path = “/a b” }", "F:1: warning: curly quotes"},
 	{"cluster { name = ${NO_SUCH} }", "F:1: warning: `${NO_SUCH}`"},
-	{"# c\rnode { nme = a }\r", "F:2: unknown key"},
-	{"node {\nname =", "F:2: the file ends before the value"},
+	{"# c\rnode { nme = a }\r", "F:2: unknown setting"},
+	{"node {\nname =", "F:2: unexpected end of file: expected a value"},
 	{"\nASNFZ4mrze8BI0VniavN7wEjRWeJq83vASNFZ4mrze8=",
 		"F:2: this looks like a cluster key"},
 };
@@ -129,7 +131,7 @@ START_TEST(a_state_directory_that_0_2_misnamed_stays_in_use)
 	load("storage { path = s" NBSP "}");
 	ck_assert_int_eq(rmdir("s" NBSP), 0);
 	ck_assert_str_eq(conf->storage.path, "s" NBSP);
-	expect_first("F:1: warning: storage.path: using `s" NBSP "`");
+	expect_first("F:1: warning: storage.path: using the existing path `s" NBSP "`");
 }
 END_TEST
 
