@@ -62,8 +62,8 @@ explain_errno(char reason[STORAGE_REASON_SIZE], const char *what, const char *pa
 		return ERR_IO;
 	if (stat(path, &status) == 0) {
 		explain(reason,
-			"cannot %s %s: %s; it belongs to %s, mode %04o, and this "
-			"runs as %s",
+			"cannot %s %s: %s; it is owned by %s with mode %04o, and "
+			"rumord runs as %s",
 			what, path, strerror(error), format_user(status.st_uid, owner),
 			(unsigned)status.st_mode & 07777,
 			format_user(geteuid(), asker));
@@ -77,22 +77,21 @@ explain_load(char reason[STORAGE_REASON_SIZE], enum err err, const char *path)
 	if (err == ERR_IO)
 		return explain_errno(reason, "read", path);
 	if (err == ERR_NOT_FOUND)
-		explain(reason, "there is no %s", path);
+		explain(reason, "%s does not exist", path);
 	if (err == ERR_VERSION)
 		explain(reason,
-			"%s is of a newer format than this version of rumord reads",
+			"%s has a newer format than this version of rumord supports",
 			path);
 	if (err == ERR_FOREIGN)
 		explain(reason,
-			"%s was written on a host with another byte order (%s-endian); "
-			"run `rumor dump` on such a host, and `rumor load` here "
-			"with an empty state directory",
+			"%s was written on a host with a different byte order "
+			"(%s-endian); run `rumor dump` on such a host, and `rumor "
+			"load` here with an empty state directory",
 			path, BYTE_ORDER == LITTLE_ENDIAN ? "big" : "little");
 	if (err == ERR_MALFORMED)
 		explain(reason,
-			"%s is damaged, or its disk cannot read it; move it away to "
-			"start as a new node, whose keys come back from the other "
-			"nodes",
+			"%s is damaged or unreadable; move it aside to start as a new "
+			"node that gets all keys from the other nodes",
 			path);
 	return err;
 }
@@ -104,14 +103,14 @@ folder_check_owner(int fd, const char *path, char reason[STORAGE_REASON_SIZE])
 	struct stat status;
 
 	if (fstat(fd, &status) != 0)
-		return explain_errno(reason, "look at", path);
+		return explain_errno(reason, "stat", path);
 	/* Whoever else may write there has been given that on purpose. */
 	if (geteuid() != 0 || status.st_uid == 0)
 		return ERR_OK;
 	format_user(status.st_uid, owner);
 	explain(reason,
-		"%s belongs to %s and this runs as root, which would leave files there "
-		"that the owner cannot use; run it as %s",
+		"%s is owned by %s, who could not use files created by root; run "
+		"rumord as %s",
 		path, owner, owner);
 	return ERR_DENIED;
 }
@@ -126,17 +125,17 @@ create(const struct folder *folder, char reason[STORAGE_REASON_SIZE])
 	if (mkdir(folder->path, FOLDER_MODE) == 0) {
 		if (directory_flush_parent(folder->path))
 			return ERR_OK;
-		err = explain_errno(reason, "make the state folder", folder->path);
+		err = explain_errno(reason, "create the state directory", folder->path);
 		rmdir(folder->path);
 		return err;
 	}
 	if (errno == EEXIST)
 		return ERR_OK;
 	if (errno != ENOENT)
-		return explain_errno(reason, "make the state folder", folder->path);
+		return explain_errno(
+			reason, "create the state directory", folder->path);
 	explain(reason,
-		"cannot make the state folder %s: the folder that it would be in is "
-		"missing",
+		"cannot create the state directory %s: its parent does not exist",
 		folder->path);
 	return ERR_INVALID;
 }
@@ -147,8 +146,8 @@ lock(struct folder *folder, char reason[STORAGE_REASON_SIZE])
 	if (flock(folder->fd, LOCK_EX | LOCK_NB) == 0)
 		return ERR_OK;
 	if (errno != EWOULDBLOCK)
-		return explain_errno(reason, "lock the state folder", folder->path);
-	explain(reason, "another rumord uses the state folder %s", folder->path);
+		return explain_errno(reason, "lock the state directory", folder->path);
+	explain(reason, "another rumord is using the state directory %s", folder->path);
 	return ERR_BUSY;
 }
 
@@ -157,11 +156,11 @@ folder_open_unlocked(struct folder *folder, char reason[STORAGE_REASON_SIZE])
 {
 	folder->fd = open(folder->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (folder->fd < 0 && errno == ENOENT) {
-		explain(reason, "there is no folder %s", folder->path);
+		explain(reason, "the state directory %s does not exist", folder->path);
 		return ERR_NOT_FOUND;
 	}
 	if (folder->fd < 0)
-		return explain_errno(reason, "open the state folder", folder->path);
+		return explain_errno(reason, "open the state directory", folder->path);
 	return ERR_OK;
 }
 

@@ -471,9 +471,9 @@ import_load(struct journal_reader *reader, const struct folder *folder,
 	err = explain_load(reason, err, from);
 	if (err == ERR_MALFORMED && is_foreign_database(from)) {
 		explain(reason,
-			"%s was written on a host with another word size or byte "
-			"order; run `rumor dump` on such a host, and `rumor load` "
-			"here with an empty state directory",
+			"%s was written on a host with a different word size or byte "
+			"order; run `rumor dump` on such a host, and `rumor load` here "
+			"with an empty state directory",
 			from);
 		err = ERR_FOREIGN;
 	}

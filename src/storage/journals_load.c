@@ -65,8 +65,9 @@ load_database(struct journals *journals, char reason[STORAGE_REASON_SIZE])
 		IMPORT_DONE) {
 		warn(journals,
 			"%s/" IMPORT_FILE " is not imported a second time, because its "
-			"keys may be outdated; to import it anyway, stop rumord and "
-			"remove " JOURNAL_FILE " and " IMPORT_RECEIPT_FILE,
+			"keys may be outdated; to import it anyway, "
+			"stop rumord and remove " JOURNAL_FILE
+			" and " IMPORT_RECEIPT_FILE,
 			folder->path);
 		return explain_load(reason, ERR_NOT_FOUND, journals->path);
 	}
@@ -86,7 +87,7 @@ check_database(struct journals *journals)
 			"%s/" IMPORT_FILE
 			" has changes by rumord 0.1 that are not in " JOURNAL_FILE
 			", and is ignored; to import it, stop rumord and "
-			"move " JOURNAL_FILE " away; otherwise remove " IMPORT_FILE,
+			"move " JOURNAL_FILE " aside; otherwise remove " IMPORT_FILE,
 			journals->folder.path);
 }
 
@@ -100,7 +101,7 @@ explain_journal(char reason[STORAGE_REASON_SIZE], enum err err,
 		return explain_load(reason, err, reader->journal.path);
 	explain(reason,
 		"%s is damaged or unreadable at offset %" PRIu64
-		"; run `rumord --salvage` to recover the intact data, or move %s away "
+		"; run `rumord --salvage` to recover the intact data, or move %s aside "
 		"to start as a new node that gets all keys from the other nodes",
 		reader->journal.path, reader->journal.end,
 		is_new ? "it and " JOURNAL_FILE : "it");
@@ -114,15 +115,14 @@ warn_of_faults(struct journals *journals, const struct journal_reader *reader,
 	journals->has_damage |= reader->is_repaired;
 	if (reader->is_repaired)
 		warn(journals,
-			"%s has a damaged block, of which it holds an intact copy; a "
-			"start of rumord repairs the file",
+			"%s has a damaged block with an intact copy; rumord repairs "
+			"the file at startup",
 			reader->journal.path);
 	if (reader->dropped > 0 && !may_be_running)
 		warn(journals,
-			"%s has %" PRIu64 " bytes at offset %" PRIu64
-			" that are not a complete commit and are not known to have "
-			"been "
-			"flushed; they are ignored",
+			"%s: ignoring an incomplete commit of %" PRIu64
+			" bytes at offset %" PRIu64
+			" that is not known to have been flushed",
 			reader->journal.path, reader->dropped, reader->journal.end);
 }
 
@@ -140,7 +140,7 @@ load_new_journal(struct journals *journals, char reason[STORAGE_REASON_SIZE])
 		stat(journals->new_path, &status) == 0 &&
 		status.st_size <= (off_t)sizeof(struct journal_head)) {
 		warn(journals,
-			"%s is empty and is ignored; unless a crash has left it so, "
+			"ignoring the empty file %s; unless a crash left it empty, "
 			"recent writes are missing",
 			journals->new_path);
 		journals->has_damage = true;
@@ -165,8 +165,8 @@ journals_load(struct journals *journals, bool may_be_running,
 	if (!exists(journals, JOURNAL_FILE) && errno == ENOENT) {
 		if (exists(journals, JOURNAL_NEW_FILE))
 			warn(journals,
-				"%s is ignored, because there is no " JOURNAL_FILE
-				"; a start renames it to " JOURNAL_IGNORED_FILE,
+				"ignoring %s because there is no " JOURNAL_FILE
+				"; at startup it is renamed to " JOURNAL_IGNORED_FILE,
 				journals->new_path);
 		return load_database(journals, reason);
 	}

@@ -33,7 +33,8 @@ explain_write(struct journals *journals, enum err err, char reason[STORAGE_REASO
 		return ERR_OK;
 	if (err == ERR_NOT_FOUND) {
 		explain(reason,
-			"the state in %s was removed or replaced while rumord runs",
+			"the state in %s was removed or replaced while rumord was "
+			"running",
 			journals->folder.path);
 		return lose(journals, err);
 	}
@@ -89,8 +90,8 @@ reopen_folder(struct journals *journals, char reason[STORAGE_REASON_SIZE])
 		(faccessat(folder->fd, JOURNAL_FILE, F_OK, 0) == 0 ||
 			faccessat(folder->fd, IMPORT_FILE, F_OK, 0) == 0)) {
 		explain(reason,
-			"%s has a state that could not be read at the start: restart "
-			"rumord to use it",
+			"%s contains a state that was unreadable at startup; restart "
+			"rumord to load it",
 			folder->path);
 		return ERR_BUSY;
 	}

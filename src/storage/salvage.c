@@ -63,9 +63,8 @@ load(struct journals *journals, char reason[STORAGE_REASON_SIZE])
 	}
 	if (readers[0].batch_count + readers[1].batch_count == 0) {
 		explain(reason,
-			"no intact data was found in %s; move it away to start as a "
-			"new "
-			"node, or restore a backup",
+			"no intact data was found in %s; move it aside to start as a "
+			"new node, or restore a backup",
 			journals->path);
 		return ERR_MALFORMED;
 	}
@@ -119,7 +118,8 @@ keep(struct journals *journals, char *ret_paths[2], char reason[STORAGE_REASON_S
 		if (ret_paths[i] == NULL ||
 			(journals->readers[i].batch_count > 0 &&
 				fchmod(journal->fd, JOURNAL_MODE) != 0))
-			return explain_errno(reason, "keep a link to", journal->path);
+			return explain_errno(
+				reason, "create a hard link to", journal->path);
 	}
 	if (!directory_flush(journals->folder.fd))
 		return explain_errno(reason, "write", journals->folder.path);

@@ -264,8 +264,8 @@ note_hanging(const struct storage *storage, struct storage_state *state)
 		return;
 	state->failing = true;
 	snprintf(state->reason, sizeof(state->reason),
-		"writing to %s hangs for %" PRIu64 " s", storage->journals.folder.path,
-		us / SECOND_US);
+		"writing to %s has been blocked for %" PRIu64 " s",
+		storage->journals.folder.path, us / SECOND_US);
 }
 
 void
@@ -462,7 +462,7 @@ storage_start(struct storage *storage, char reason[STORAGE_REASON_SIZE])
 	storage->has_thread = error == 0;
 	if (error == 0)
 		return ERR_OK;
-	explain(reason, "no thread for the storage: %s", strerror(error));
+	explain(reason, "cannot create the storage thread: %s", strerror(error));
 	return ERR_IO;
 }
 

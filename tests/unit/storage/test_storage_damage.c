@@ -316,7 +316,7 @@ START_TEST(a_file_of_another_kind_is_refused)
 	write_file(zeros, file_size);
 	ck_assert_int_eq(try_storage(&bench), ERR_MALFORMED);
 	free(zeros);
-	ck_assert_ptr_nonnull(strstr(bench.reason, "move it away"));
+	ck_assert_ptr_nonnull(strstr(bench.reason, "move it aside"));
 }
 END_TEST
 
@@ -348,7 +348,7 @@ START_TEST(a_folder_or_a_fifo_in_its_place_is_refused)
 	rmdir(path);
 	ck_assert_int_eq(mkfifo(path, 0644), 0);
 	ck_assert_int_eq(try_storage(&bench), ERR_MALFORMED);
-	ck_assert_ptr_nonnull(strstr(bench.reason, "move it away"));
+	ck_assert_ptr_nonnull(strstr(bench.reason, "move it aside"));
 }
 END_TEST
 

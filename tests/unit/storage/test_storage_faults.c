@@ -206,7 +206,7 @@ START_TEST(what_belongs_to_somebody_else_is_left_alone)
 	ck_assert_int_eq(chown(storage_path(&bench, "state.journal"), 0, 0), 0);
 	ck_assert_int_eq(seteuid(65534), 0);
 	ck_assert_int_eq(try_storage(&bench), ERR_DENIED);
-	ck_assert_ptr_nonnull(strstr(bench.reason, "belongs to root"));
+	ck_assert_ptr_nonnull(strstr(bench.reason, "is owned by root"));
 	ck_assert_int_eq(seteuid(0), 0);
 }
 END_TEST
