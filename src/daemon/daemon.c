@@ -117,7 +117,8 @@ log_report(const struct reload_report *report)
 		log_message(LOG_NOTICE, "%s: %s -> %s", report->changes[i].key,
 			report->changes[i].before, report->changes[i].after);
 	if (!is_good)
-		log_message(LOG_ERR, "going on as before");
+		log_message(LOG_ERR,
+			"reload failed; continuing with the previous configuration");
 }
 
 static void
@@ -222,9 +223,7 @@ on_put_back(struct daemon *daemon)
 		driver->now.mono_us < daemon->put_back_from_us)
 		return;
 	daemon->put_back_from_us = driver->now.mono_us + PUT_BACK_PAUSE_US;
-	log_message(LOG_WARNING,
-		"this machine was put back to an earlier state with its "
-		"memory, or copied with it: starting again");
+	log_message(LOG_WARNING, "VM snapshot restore or clone detected; restarting");
 	reload(daemon, false);
 }
 

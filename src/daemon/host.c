@@ -160,7 +160,7 @@ host_start(struct daemon *daemon, void (*leave)(void *daemon),
 	err = control_new(daemon->base, &daemon->conf->control, &host,
 		&daemon->driver.control, &path);
 	if (err == ERR_DUPLICATE)
-		log_message(LOG_ERR, "another rumord answers on %s", path);
+		log_message(LOG_ERR, "another rumord is listening on %s", path);
 	else if (err != ERR_OK)
 		log_message(LOG_ERR, "cannot listen on %s: %s", path, strerror(errno));
 	return err;

@@ -45,7 +45,8 @@ check_missing(const struct keys *keys, char *reason)
 		char why[STORAGE_REASON_SIZE];
 
 		err = explain_errno(why, "write to", directory);
-		explain(reason, "there is no key file %s, and none can be made: %s",
+		explain(reason,
+			"the key file %s does not exist and cannot be created: %s",
 			keys->path, why);
 	}
 	free(copy);

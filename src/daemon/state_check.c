@@ -37,8 +37,8 @@ warn_of_missing_parent(const char *path)
 
 	if (access(dirname(copy), F_OK) != 0 && errno == ENOENT)
 		log_mistake(LOG_WARNING,
-			"the parent of the state directory %s must be created before a "
-			"start",
+			"the parent of the state directory %s must be created before "
+			"rumord starts",
 			path);
 	free(copy);
 }
@@ -98,10 +98,9 @@ state_check_start(const struct conf *conf)
 	if (state_err != ERR_OK)
 		log_mistake(LOG_ERR, "%s", reason);
 	if (state_err == ERR_MALFORMED)
-		log_mistake(LOG_ERR,
-			"if rumord is still running, `rumor reload` rewrites the "
-			"journal from memory (with version 0.2, move the file away "
-			"first)");
+		log_mistake(LOG_ERR, "if rumord is still running, `rumor reload` "
+				     "rewrites the journal from memory (with version "
+				     "0.2, move the file away first)");
 	key_err = keys_check(conf, path);
 	if (key_err == ERR_DENIED)
 		warn_denied("the key file");
@@ -133,7 +132,7 @@ state_check_rows(const struct conf *conf)
 		log_mistake(LOG_ERR, "%s", reason);
 	if (err != ERR_OK || has_damage)
 		return DAEMON_FAILED;
-	printf("%s is sound: keys %zu, tombstones %zu, members %zu\n",
+	printf("%s is intact: keys %zu, tombstones %zu, members %zu\n",
 		conf->storage.path, rows[KEPT_KEY], rows[KEPT_TOMBSTONE],
 		rows[KEPT_MEMBER]);
 	return DAEMON_STOPPED;

@@ -73,7 +73,7 @@ state_salvage(const struct conf *conf)
 		log_mistake(LOG_ERR, "%s", reason);
 		return DAEMON_FAILED;
 	}
-	printf("%s is salvaged: keys %zu, tombstones %zu, members %zu\n",
+	printf("%s was salvaged: keys %zu, tombstones %zu, members %zu\n",
 		conf->storage.path, result.rows[KEPT_KEY], result.rows[KEPT_TOMBSTONE],
 		result.rows[KEPT_MEMBER]);
 	if (!result.is_lossy)

@@ -116,8 +116,7 @@ write_notice(void)
 	size_t len = print_head(line, LOG_WARNING);
 
 	len += (size_t)snprintf(line + len, sizeof(line) - len,
-		"lines of this log were dropped, as they could not be written: "
-		"%" PRIu64 "\n",
+		"cannot write the log; messages dropped: %" PRIu64 "\n",
 		dropped - logging.dropped_told);
 	if (write_text(line, len) == len)
 		logging.dropped_told = dropped;

@@ -104,7 +104,7 @@ text_read_file(struct text *text, const char *path, size_t size_max)
 	if (err == ERR_OK && is_silent && text->len == 0 &&
 		poll(&(struct pollfd){.fd = fd}, 1, 0) == 0) {
 		text_fini(text);
-		err = fail(text, path, "no process writes to this FIFO", ERR_TIMEOUT);
+		err = fail(text, path, "this FIFO has no writer", ERR_TIMEOUT);
 	}
 	close(fd);
 	return err;

@@ -94,8 +94,8 @@ resume_pending(struct acceptor *acceptor)
 		attempt->wants_merge = merges;
 		attempt->is_saved = true;
 		log_message(LOG_NOTICE,
-			"trying to join %s in the background; rumor accept --cancel "
-			"stops that",
+			"trying to join %s in the background; to stop, run rumor "
+			"accept --cancel",
 			seeds_of(attempt->invited));
 	}
 	set_attempt(acceptor, attempt);
@@ -177,7 +177,7 @@ decide(struct acceptor *acceptor, enum accept_action *ret_action)
 
 	if (!found->own_keys_tested &&
 		case_needs_key_test(acceptor->keys, attempt->invited, found->keys)) {
-		retry(acceptor, "this host has found peers meanwhile");
+		retry(acceptor, "this host has found peers in the meantime");
 		return false;
 	}
 	case_describe(acceptor->keys, attempt->invited, found, &facts, peer);
@@ -237,13 +237,12 @@ on_inquired(void *context, enum err err)
 		on_contact(acceptor);
 	} else if (err == ERR_DUPLICATE) {
 		fail(acceptor, ERR_INVALID,
-			"the invitation leads only to this host; run rumor accept on "
-			"the host that is to join");
+			"the invitation points only to this host; run rumor accept on "
+			"the joining host");
 	} else if (err == ERR_INVALID) {
 		explain(reason,
 			"%s; nothing was changed. Get a new invitation with rumor "
-			"invite "
-			"on that host",
+			"invite on that host",
 			why);
 		fail(acceptor, ERR_INVALID, reason);
 	} else if (attempt->rejected_count == REJECTED_ROUND_COUNT) {
@@ -270,7 +269,7 @@ on_timer(evutil_socket_t fd, short what, void *context)
 	if (acceptor->is_frozen)
 		return;
 	if (!attempt->is_awaited && case_has_peers(acceptor->driver->node, NULL)) {
-		fail(acceptor, ERR_CONFLICT, "this host has peers now");
+		fail(acceptor, ERR_CONFLICT, "this host has found peers");
 		return;
 	}
 	attempt_inquire(attempt, acceptor->keys, on_inquired, acceptor);
@@ -284,13 +283,12 @@ check_restart(const struct reload *reload, char *reason)
 	const struct reload_report *report = &reload->report;
 
 	if (report->result != ERR_OK)
-		explain(reason,
-			"nothing was changed, because rumord cannot restart: %s",
+		explain(reason, "nothing was changed because rumord cannot restart: %s",
 			report->messages[0]);
 	else if (reload_changes(reload, "cluster.name") ||
 		 reload_changes(reload, "security."))
-		explain(reason, "cluster.name or a security setting has been edited: "
-				"run rumor reload, and accept again");
+		explain(reason, "cluster.name or a security setting has been edited; "
+				"run rumor reload, then accept again");
 	else
 		return ERR_OK;
 	return ERR_IO;
@@ -361,7 +359,7 @@ accept_on_checked(struct acceptor *acceptor)
 		return ACCEPT_RESTART_NONE;
 	if (action != ACCEPT_NONE && !file_writer_is_busy(acceptor->keys->writer))
 		return commit(acceptor, action);
-	retry(acceptor, "the cluster key of this host is being changed");
+	retry(acceptor, "a cluster key change is in progress on this host");
 	return ACCEPT_RESTART_NONE;
 }
 
@@ -377,7 +375,7 @@ join_obstacle(const struct acceptor *acceptor)
 	node_status(node, &status);
 	if (!case_is_connected(
 		    node, inquiry_result(acceptor->attempt->inquiry)->target))
-		return "no member of the inviting cluster is alive here yet";
+		return "it does not see a live member of the inviting cluster yet";
 	if (!(status.synced || status.is_synced_held) || status.stale)
 		return "the initial sync is not complete; see rumor status";
 	return acceptor->joining.plan != NULL ? "the import is not complete" : NULL;
@@ -411,7 +409,7 @@ invite(void *context, char text[INVITATION_SIZE], char reason[KEY_REASON_SIZE])
 
 	if (!acceptor->keys->is_replaced)
 		return invite_write(acceptor->keys, text, reason);
-	explain(reason, "this host is switching to another cluster: retry in a moment");
+	explain(reason, "this host is switching to another cluster; try again shortly");
 	return ERR_BUSY;
 }
 
@@ -442,7 +440,7 @@ outcome(void *context, uint64_t number, json_t **ret_result,
 	const struct acceptor *acceptor = context;
 
 	if (number != acceptor->number) {
-		explain(reason, "a later rumor accept has replaced this one");
+		explain(reason, "superseded by a later rumor accept");
 		return ERR_CONFLICT;
 	}
 	explain(reason, "%s", acceptor->reason);
@@ -478,7 +476,8 @@ abandon(void *context, uint64_t number, char reason[KEY_REASON_SIZE])
 	} else if (attempt->stage == STAGE_JOINING) {
 		obstacle = join_obstacle(acceptor);
 		explain(reason, "this host has the cluster key, but %s",
-			obstacle != NULL ? obstacle : "has joined only just now");
+			obstacle != NULL ? obstacle
+					 : "joined just as the timeout expired");
 		set_attempt(acceptor, NULL);
 	} else if (has_switched(acceptor)) {
 		explain(reason,
@@ -488,8 +487,8 @@ abandon(void *context, uint64_t number, char reason[KEY_REASON_SIZE])
 	} else {
 		save_attempt(acceptor);
 		explain(reason, "%s; nothing was changed%s", attempt->progress,
-			attempt->is_saved ? " yet, and rumord keeps trying until rumor "
-					    "accept --cancel"
+			attempt->is_saved ? " yet; rumord keeps trying until you run "
+					    "rumor accept --cancel"
 					  : "");
 		resume_pending(acceptor);
 	}

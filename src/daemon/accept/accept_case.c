@@ -175,13 +175,13 @@ case_check_host(const struct keys *keys, const struct conf *invited,
 		return ERR_INVALID;
 	if (keys->folder == NULL)
 		explain(reason,
-			"this node keeps nothing on disk (storage.path = none), so set "
+			"this node has no state directory (storage.path = none); set "
 			"cluster.name, cluster.join and security.key_file instead");
 	else if (!has_same_name(keys, invited) && origin != NULL &&
 		 strcmp(origin, CONF_ACCEPTED) != 0)
 		explain(reason,
-			"the invitation is to cluster %s, and %s%s sets cluster.name = "
-			"%s: remove that, restart rumord, and accept again",
+			"the invitation is for cluster %s, but %s%s sets cluster.name "
+			"= %s; remove that setting, restart rumord, and accept again",
 			invited->settings.cluster,
 			strcmp(origin, CONF_COMMAND_LINE) == 0 ? "the " : "", origin,
 			keys->conf->settings.cluster);

@@ -17,9 +17,9 @@ struct node;
 
 /* Compares this host with an invitation and with its target, for accept_rule(). */
 
-#define CASE_CREDENTIAL                                        \
-	"the cluster key is a credential of systemd, usually " \
-	"/etc/credstore/rumord.key: change that file, as rumord(8) describes"
+#define CASE_CREDENTIAL                                                                \
+	"the cluster key is a systemd credential, usually /etc/credstore/rumord.key; " \
+	"change that file as described in rumord(8)"
 
 /* Returns whether the node has another member or a remembered peer, in any state, and
  * copies the name of one to `name` unless that is NULL. */

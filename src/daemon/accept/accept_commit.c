@@ -111,9 +111,10 @@ accept_commit(const struct keys *keys, const struct joining *joining,
 	if (err != ERR_OK && dump != NULL)
 		unlink(dump);
 	if (err == ERR_OK && dump != NULL)
-		note_saved(result, "dump", "the keys of this host", dump);
+		note_saved(result, "dump", "this host's keys", dump);
 	if (err == ERR_OK && key_backup != NULL)
-		note_saved(result, "key_backup", "the former cluster key", key_backup);
+		note_saved(
+			result, "key_backup", "the previous cluster key", key_backup);
 	free(dump);
 	free(key_backup);
 	return err;

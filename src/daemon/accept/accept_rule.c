@@ -14,17 +14,17 @@ may_rejoin(const struct accept_case *facts, char *reason)
 {
 	if (facts->target_key_number < facts->key_number)
 		explain(reason,
-			"the invitation has cluster key %" PRIu32 ", which is older "
-			"than key %" PRIu32 " of this host. To bring the inviting host "
-			"back, " OTHER_WAY
-			"; to discard the state of this host instead, use --force",
+			"the invitation has cluster key %" PRIu32
+			", which is older than this host's key %" PRIu32
+			". To rejoin the inviting host, " OTHER_WAY
+			"; to discard this host's state instead, use --force",
 			facts->target_key_number, facts->key_number);
 	else if (facts->target_key_number == facts->key_number && facts->hears_peers)
 		explain(reason,
 			"this host has live peers, and the cluster key in the "
-			"invitation is not newer than theirs. To bring the inviting "
-			"host back, " OTHER_WAY "; to make its key the newer one, run "
-			"rumor keys rotate there and invite again");
+			"invitation is not newer than theirs. To rejoin the inviting "
+			"host, " OTHER_WAY "; to make its key the newer one, run rumor "
+			"keys rotate there and invite again");
 	else
 		return true;
 	return false;
@@ -38,22 +38,21 @@ may_move(const struct accept_case *facts, char *reason)
 		explain(reason,
 			"this host is a member of another cluster (with %s) that has "
 			"the same cluster key, so moving it would merge the two. Give "
-			"one of them a new key first; or, if the former peers are gone "
-			"for good, remove them with rumor forget; or, to merge the "
+			"one of them a new key first. If the former peers are "
+			"permanently gone, remove them with rumor forget; to merge the "
 			"clusters, use rumor join",
 			facts->peer);
 	else if (!facts->wants_force && facts->is_uninitialized)
 		explain(reason,
-			"this host has lost its state, and waits for another cluster "
-			"(with %s). "
-			"If that one is gone, or the inviting host has been restored "
-			"from it, use --force",
+			"this host has lost its state and is waiting for another "
+			"cluster (with %s). If that cluster is gone, or the inviting "
+			"host was restored from it, use --force",
 			facts->peer);
 	else if (!facts->wants_force)
 		explain(reason,
 			"this host is a member of another cluster (with %s). To add "
-			"the inviting host to it, " OTHER_WAY "; to leave it and "
-			"discard its keys on this host, use --force",
+			"the inviting host to it, " OTHER_WAY
+			"; to leave it and discard its keys on this host, use --force",
 			facts->peer);
 	else
 		return true;
@@ -71,7 +70,7 @@ decide_alone(const struct accept_case *facts, enum accept_action *action, char *
 		*action = ACCEPT_MERGE;
 		if (facts->has_same_name)
 			return ERR_OK;
-		explain(reason, "the keys of this host belong to another cluster.name "
+		explain(reason, "this host's keys belong to a different cluster.name "
 				"and cannot be merged; accept without --merge");
 		return ERR_INVALID;
 	}
@@ -79,9 +78,9 @@ decide_alone(const struct accept_case *facts, enum accept_action *action, char *
 		return ERR_OK;
 	if (facts->target_has_tombstones) {
 		explain(reason,
-			"this host has keys, and the inviting host has only deleted "
-			"ones, which could delete them. To add that host, " OTHER_WAY
-			"; for last-writer-wins, use --merge");
+			"this host has keys, and the inviting host has only "
+			"tombstones, which could delete them. To add that "
+			"host, " OTHER_WAY "; for last-writer-wins, use --merge");
 		return ERR_INVALID;
 	}
 	/* Nothing can conflict, so the keys keep their versions. */

@@ -201,7 +201,7 @@ switch_commit(const struct cluster_switch *change, char reason[STORAGE_REASON_SI
 
 	if (change->new_keys != NULL &&
 		json_object_set_new(record, "key_file", portable_key_name(change)) != 0)
-		explain(reason, "the path of the key file is not UTF-8");
+		explain(reason, "the key file path is not valid UTF-8");
 	else
 		err = stage(change, record, reason);
 	if (err == ERR_OK)
@@ -268,7 +268,7 @@ finish_locked(const struct folder *folder, char *reason)
 
 	if (!is_committed) {
 		log_message(LOG_NOTICE, "discarding an interrupted rumor accept; this "
-					"host stays as it was");
+					"host is unchanged");
 		discard(folder->path, record);
 	} else if (record == NULL) {
 		explain(reason, "cannot read %s/" COMMIT_FILE, folder->path);

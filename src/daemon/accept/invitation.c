@@ -62,13 +62,13 @@ read_keys(char *keys, struct keyring *keyring, const char **ret_why)
 	while (err == ERR_OK && (key = strsep(&keys, ",")) != NULL)
 		err = keyring_read(keyring, bytes_of_string(key), ret_why);
 	if (err == ERR_DUPLICATE)
-		*ret_why = "it has a key twice";
+		*ret_why = "it contains a duplicate cluster key";
 	else if (err == ERR_TOO_LARGE)
-		*ret_why = "it has too many keys";
+		*ret_why = "it contains too many cluster keys";
 	if (err != ERR_OK)
 		return ERR_INVALID;
 	keyring_keep(keyring);
-	*ret_why = "all of its keys are spare";
+	*ret_why = "it contains only staged (spare) cluster keys";
 	return keyring_best(keyring) != NULL ? ERR_OK : ERR_INVALID;
 }
 

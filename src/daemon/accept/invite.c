@@ -53,8 +53,8 @@ invite_check_encrypted(const struct keys *keys, char reason[KEY_REASON_SIZE])
 {
 	if (keys->keyring != NULL)
 		return ERR_OK;
-	explain(reason, "this host has no cluster key (security.insecure = true): "
-			"remove that setting, and restart rumord");
+	explain(reason, "this host has no cluster key (security.insecure = true); "
+			"remove that setting and restart rumord");
 	return ERR_INVALID;
 }
 
@@ -68,7 +68,7 @@ invite_write(const struct keys *keys, char text[INVITATION_SIZE],
 		return ERR_INVALID;
 	/* After a restart this node would have another key than its invitees. */
 	if (keys->is_refused) {
-		explain(reason, "the cluster key cannot be saved: see the log");
+		explain(reason, "the cluster key cannot be saved; see the log");
 		return ERR_IO;
 	}
 	invitation_write(keys->conf->settings.cluster, keys->keyring, seeds,

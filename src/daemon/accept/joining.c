@@ -185,7 +185,7 @@ stop_importing(struct joining *joining)
 void
 joining_cancel(struct joining *joining)
 {
-	log_message(LOG_NOTICE, "import cancelled; the dump stays in %s",
+	log_message(LOG_NOTICE, "import cancelled; the dump remains in %s",
 		joining->directory);
 	stop_importing(joining);
 	node_hold_synced(joining->driver->node, false);

@@ -28,11 +28,11 @@ boot_hash(void)
 	if (len == sizeof(id))
 		return hash_bytes(bytes_of(id, sizeof(id)), 0);
 	log_message(LOG_WARNING,
-		"cannot read the boot id from " BOOT_ID_PATH
-		": %s; keys with a TTL may expire early or late if the clock is set "
-		"between two starts: remove ProcSubset=pid from the unit, if it is "
-		"there, and restart the service",
-		len < 0 ? strerror(error) : "it is too short");
+		"cannot read the boot ID from " BOOT_ID_PATH
+		": %s; keys with a TTL may expire early or late if the clock is "
+		"stepped while rumord is stopped; if the unit sets ProcSubset=pid, "
+		"remove that and restart the service",
+		len < 0 ? strerror(error) : "file too short");
 	return 0;
 }
 

@@ -55,7 +55,7 @@ import_report_log(const json_t *report)
 	json_int_t failed = json_integer_value(count_of(report, "failed"));
 
 	log_message(failed > 0 ? LOG_ERR : LOG_NOTICE,
-		"import finished: %lld keys added, %lld have another value in the "
+		"import finished: %lld keys added, %lld have a different value in the "
 		"cluster, %lld were deleted there, %lld failed",
 		json_integer_value(count_of(report, "added")),
 		json_integer_value(count_of(report, "kept")),

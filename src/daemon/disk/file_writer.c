@@ -168,8 +168,8 @@ file_writer_start(struct file_writer *writer, const struct file files[FILES_MAX]
 	error = thread_start(&writer->thread, run, writer);
 	writer->has_thread = error == 0;
 	if (error != 0) {
-		explain(writer->reason, "no thread to write %s: %s", files[0].path,
-			strerror(error));
+		explain(writer->reason, "cannot create a thread to write %s: %s",
+			files[0].path, strerror(error));
 		writer->result = ERR_IO;
 		eventfd_write(writer->fd, 1);
 	}

@@ -109,8 +109,7 @@ read_identity(struct persistence *persistence, struct bytes row)
 		memcpy(persistence->name, name.data, name.len);
 	else
 		log_message(LOG_NOTICE,
-			"importing the state of version 0.1 in %s; state.mdb is kept "
-			"for a "
+			"importing the 0.1 state in %s; state.mdb is kept for a "
 			"downgrade",
 			persistence->path);
 	return ERR_OK;
@@ -165,16 +164,16 @@ check_cluster(struct persistence *persistence, struct bytes name, char *reason)
 	if (persistence->is_foreign) {
 		persistence->init = INIT_NONE;
 		log_message(LOG_NOTICE,
-			"%s was of cluster %.*s and has no keys: it is of cluster %s "
-			"now",
+			"%s belonged to cluster %.*s but has no keys; reusing it for "
+			"cluster %s",
 			persistence->path, (int)name.len, (const char *)name.data,
 			persistence->conf->settings.cluster);
 		return ERR_OK;
 	}
 	explain(reason,
-		"%s has the keys of cluster %.*s, and cluster.name is %s: set "
-		"cluster.name back, or move the folder away or name another one in "
-		"storage.path to start without them",
+		"%s contains keys of cluster %.*s, but cluster.name is %s; restore "
+		"cluster.name, or, to start without these keys, move the directory "
+		"aside or change storage.path",
 		persistence->path, (int)name.len, (const char *)name.data,
 		persistence->conf->settings.cluster);
 	return ERR_INVALID;
@@ -184,8 +183,8 @@ enum err
 own_rows_refuse(const struct persistence *persistence, char reason[STORAGE_REASON_SIZE])
 {
 	explain(reason,
-		"%s has rows that this rumord cannot read: move the folder away to "
-		"start as a new node",
+		"%s contains records that this version of rumord cannot read; move the "
+		"directory aside to start as a new node",
 		persistence->path);
 	return ERR_MALFORMED;
 }

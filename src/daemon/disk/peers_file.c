@@ -117,8 +117,8 @@ peers_file_parse(const char *line, struct remembered_peer *ret_peer)
 static void
 note_damage(struct peers_file *file, const char *what)
 {
-	log_message(
-		LOG_WARNING, "%s: %s; some peers may be forgotten", file->path, what);
+	log_message(LOG_WARNING, "%s: %s; some remembered peers may be lost",
+		file->path, what);
 	node_restore_peer(file->node, NULL);
 }
 
@@ -152,7 +152,7 @@ take_lines(struct peers_file *file, char *text)
 		}
 	}
 	if (is_damaged)
-		note_damage(file, "a line is not valid");
+		note_damage(file, "invalid line");
 }
 
 static void

@@ -82,7 +82,7 @@ persistence_open(
 	if (!persistence_is_kept(conf))
 		return ERR_OK;
 	/* If the disk hangs now this message says what the daemon is waiting for. */
-	log_message(LOG_INFO, "reading the state in %s", persistence->path);
+	log_message(LOG_INFO, "loading the state from %s", persistence->path);
 	err = storage_open(persistence->path, reason, &persistence->storage);
 	if (err == ERR_OK) {
 		const char *warning;
@@ -105,8 +105,8 @@ persistence_name(struct persistence *persistence, const char *name)
 
 	if (persistence->name[0] != '\0' && strcmp(persistence->name, name) != 0) {
 		log_message(LOG_NOTICE,
-			"the state in %s is of node %s: %s goes on with it as a member "
-			"of its own",
+			"the state in %s belongs to node %s; %s continues with it as a "
+			"separate member",
 			persistence->path, persistence->name, name);
 		/* If the id changes again before the facts of the former one have gone,
 		 * they still belong to the first. */
@@ -145,10 +145,10 @@ take_state(struct persistence *persistence)
 	persistence->peers.is_due |=
 		state->is_lost && !before.is_lost && !state->failing;
 	if (state->failing && !before.failing)
-		log_message(LOG_ERR, "%s; going on in memory, and trying again",
+		log_message(LOG_ERR, "%s; continuing in memory and retrying",
 			state->reason);
 	if (!state->failing && before.failing)
-		log_message(LOG_NOTICE, "writing to %s again", persistence->path);
+		log_message(LOG_NOTICE, "resumed writing to %s", persistence->path);
 	if (state->is_lost && !before.is_lost && !state->failing)
 		log_message(LOG_ERR, "%s; rewriting it from memory", state->reason);
 }
@@ -451,10 +451,9 @@ persistence_close(struct persistence *persistence, struct now now, bool is_reloa
 
 	if (!complete)
 		log_message(LOG_ERR,
-			"%s; what was not on disk yet is lost here, unless other "
-			"members have it",
+			"%s; unsaved changes are lost unless other members have them",
 			persistence->state.failing ? persistence->state.reason
-						   : "not all was written in time");
+						   : "timed out saving the state");
 	peers_file_close(&persistence->peers, complete);
 	if (persistence->wake != NULL)
 		event_free(persistence->wake);

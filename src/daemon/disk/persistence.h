@@ -70,7 +70,7 @@ struct persistence {
 
 /* Whether a state is saved, and what to say if not. */
 bool persistence_is_kept(const struct conf *conf);
-#define PERSISTENCE_NONE_REASON "nothing is kept (storage.path = none)"
+#define PERSISTENCE_NONE_REASON "persistence is disabled (storage.path = none)"
 
 /* Opens the storage and reads the identity of this node. Borrows from `conf`. Returns
  * the errors of storage_open(), and ERR_INVALID if the state has keys of another

@@ -26,16 +26,15 @@ static const struct {
 	const char *text;
 } messages[SEAL_DROP_COUNT] = {
 	[SEAL_DROP_OPEN] = {LOG_WARNING,
-		"does not seal its traffic, so nothing is taken from it: if it belongs "
-		"here, remove security.insecure there, or install this version of "
+		"sends unencrypted traffic, which is dropped; if it belongs to this "
+		"cluster, remove security.insecure there or install this version of "
 		"rumord"},
 	[SEAL_DROP_FOREIGN] = {LOG_WARNING, KEY_ADVICE_FOREIGN},
 	[SEAL_DROP_DAMAGED] = {LOG_NOTICE,
-		"sends what was changed on its way, or is not from rumord"},
-	[SEAL_DROP_REPEATED] = {LOG_DEBUG, "sends packets again, or very late"},
+		"sends traffic that was modified in transit or is not from rumord"},
+	[SEAL_DROP_REPEATED] = {LOG_DEBUG, "sends replayed or very late packets"},
 	[SEAL_DROP_UNPROVED] = {LOG_DEBUG,
-		"does not answer when it has to prove that it is alive, so nothing is "
-		"taken from it"},
+		"does not respond to the liveness challenge; dropping its traffic"},
 };
 
 static void
@@ -48,8 +47,8 @@ tell(const struct driver *driver, enum seal_drop why, const struct address *from
 	if (why == SEAL_DROP_FOREIGN && has_removed_key)
 		text = KEY_ADVICE_REMOVED;
 	if (driver->keyring == NULL)
-		text = "seals its traffic, and this host does not, so they do not hear "
-		       "each other: set security.insecure to the same value on both";
+		text = "sends encrypted traffic, which this host cannot read; set "
+		       "security.insecure to the same value on both";
 	log_message(
 		messages[why].level, "%s %s", address_format_host(from, address), text);
 }

@@ -20,9 +20,9 @@
 #include "storage/folder.h"
 #include "storage/storage.h"
 
-#define NOT_SEALED                                                                     \
-	"nothing is sealed here (security.insecure = true): remove that, and restart " \
-	"rumord"
+#define NOT_SEALED                                                                    \
+	"encryption is disabled (security.insecure = true); remove that setting and " \
+	"restart rumord"
 
 static_assert(KEY_VIEW_COUNT_MAX == KEY_COUNT_MAX, "all keys can be listed");
 static_assert(KEY_REASON_SIZE == STORAGE_REASON_SIZE,
@@ -92,9 +92,9 @@ static void
 explain_full(char *reason)
 {
 	explain(reason,
-		"there are %d keys already: rumor keys list shows who needs the old "
-		"ones; remove one with rumor keys remove, which locks out hosts that "
-		"have no other",
+		"the limit of %d cluster keys is reached; see rumor keys list for who "
+		"needs the old ones, and remove one with rumor keys remove, which "
+		"locks out hosts that have no other",
 		KEY_COUNT_MAX);
 }
 
@@ -112,9 +112,9 @@ rotate(struct keyring *keyring, const char *text, char *reason)
 		if (key->kind == KEY_SHARED)
 			continue;
 		explain(reason,
-			"key %" PRIu32 " was added by hand, and there still is an "
-			"older one: finish this change first, with rumor keys use and "
-			"remove",
+			"key %" PRIu32
+			" was added manually and an older key remains; finish that "
+			"change first, with rumor keys use and rumor keys remove",
 			key->number);
 		return ERR_INVALID;
 	}
@@ -131,14 +131,14 @@ check_added(const struct keyring *keyring, const struct keyring *added, char *re
 	uint32_t highest = keyring_at(keyring, 0)->number;
 
 	if (keyring_count(added) != 1) {
-		explain(reason, "there is more than one key");
+		explain(reason, "expected only one cluster key");
 		return ERR_INVALID;
 	}
 	if (keyring_at(added, 0)->number > highest)
 		return ERR_OK;
 	explain(reason,
-		"a new key needs a number above %" PRIu32
-		" before it, the same on all hosts: \"%" PRIu32 " SECRET\"",
+		"a new key must be preceded by a number above %" PRIu32
+		", the same on all hosts: \"%" PRIu32 " SECRET\"",
 		highest, highest + 1);
 	return ERR_INVALID;
 }
@@ -153,14 +153,14 @@ add(struct keyring *keyring, const char *text, char *reason)
 	if (err == ERR_OK)
 		err = check_added(keyring, added, reason);
 	else
-		explain(reason, "%s; make one with: head -c 32 /dev/urandom | base64",
-			why);
+		explain(reason,
+			"%s; generate one with: head -c 32 /dev/urandom | base64", why);
 	if (err == ERR_OK) {
 		const struct key *key = keyring_at(added, 0);
 
 		err = keyring_add(keyring, key->number, KEY_SPARE, key->secret);
 		if (err == ERR_DUPLICATE)
-			explain(reason, "this key is there already");
+			explain(reason, "this cluster key is already installed");
 		else if (err != ERR_OK)
 			explain_full(reason);
 	}
@@ -193,15 +193,15 @@ find(const struct keyring *keyring, const char *text, const struct key **ret_key
 			continue;
 		if (found != NULL) {
 			explain(reason,
-				"there are two keys with number %s: give the name of "
-				"one, which rumor keys list tells",
+				"two keys have the number %s; specify one by its name "
+				"from rumor keys list",
 				text);
 			return ERR_INVALID;
 		}
 		found = key;
 	}
 	if (found == NULL) {
-		explain(reason, "there is no key %.40s", text);
+		explain(reason, "no such cluster key: %.40s", text);
 		return ERR_NOT_FOUND;
 	}
 	*ret_key = found;
@@ -215,7 +215,7 @@ use(struct keyring *keyring, const char *text, char *reason)
 	enum err err = find(keyring, text, &key, reason);
 
 	if (err == ERR_OK && !keyring_use(keyring, key->name)) {
-		explain(reason, "key %" PRIu32 " is in use already", key->number);
+		explain(reason, "key %" PRIu32 " is already in use", key->number);
 		err = ERR_INVALID;
 	}
 	return err;
@@ -256,8 +256,8 @@ erase(struct keyring *keyring, const char *text, char *reason)
 	keyring_revoke(keyring, key->name);
 	if (keyring_best(keyring) != NULL)
 		return ERR_OK;
-	explain(reason, "this is the last key that is used: rotate the keys, or add "
-			"another one and use it");
+	explain(reason, "cannot remove the last active key; rotate the keys, or add "
+			"and use another one first");
 	return ERR_INVALID;
 }
 
@@ -296,8 +296,8 @@ change_keyring(
 	enum err err = changes[change](next, text, reason);
 
 	if (err == ERR_OK && change != KEY_CHANGE_USE_ONLY && is_missed(keys, next)) {
-		explain(reason, "members use this key to talk to this host: replace it "
-				"first, with rumor keys rotate");
+		explain(reason, "members still use this key to reach this host; "
+				"replace it first with rumor keys rotate");
 		err = ERR_INVALID;
 	}
 	if (err == ERR_OK)
@@ -317,14 +317,14 @@ check_changeable(const struct keys *keys, char *reason)
 	if (keys->keyring == NULL) {
 		explain(reason, NOT_SEALED);
 	} else if (keys->is_given) {
-		explain(reason,
-			"the keys are a credential of systemd, usually "
-			"/etc/credstore/rumord.key: change that file on all hosts, as "
-			"rumord(8) describes");
+		explain(reason, "the cluster keys are a systemd credential, usually "
+				"/etc/credstore/rumord.key; change that file on all "
+				"hosts as described in rumord(8)");
 	} else if (keys->is_replaced) {
-		explain(reason, "an invitation was accepted: restart rumord to join");
+		explain(reason, "an invitation was accepted; restart rumord to join");
 	} else if (file_writer_is_busy(keys->writer)) {
-		explain(reason, "the keys are being changed: try again in a moment");
+		explain(reason,
+			"a cluster key change is in progress; try again shortly");
 		err = ERR_BUSY;
 	} else {
 		err = ERR_OK;
@@ -356,7 +356,8 @@ outcome(void *context, uint64_t number, char reason[KEY_REASON_SIZE])
 	const struct keys *keys = context;
 
 	if (number != keys->change_number) {
-		explain(reason, "the keys were changed again: see rumor keys list");
+		explain(reason,
+			"superseded by a later key change; see rumor keys list");
 		return ERR_CONFLICT;
 	}
 	if (keys->change_is_open)

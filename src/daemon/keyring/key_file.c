@@ -22,8 +22,8 @@
 /* Larger than any file that is meant to have keys. */
 #define FILE_SIZE_MAX ((size_t)64 * 1024)
 
-static const char heading[] = "# Who holds a key of this file can enter the cluster, "
-			      "read and write. See rumord(8).\n";
+static const char heading[] = "# Anyone who has one of these keys has full access to "
+			      "the cluster. See rumord(8).\n";
 
 /* --- reading --- */
 
@@ -35,32 +35,32 @@ check_rights(int fd, const struct key_file *file, char *reason)
 	struct stat status;
 
 	if (fstat(fd, &status) != 0)
-		return explain_errno(reason, "look at the key file", path);
+		return explain_errno(reason, "stat the key file", path);
 	if (!S_ISREG(status.st_mode)) {
-		explain(reason, "the key file %s is not a file", path);
+		explain(reason, "the key file %s is not a regular file", path);
 		return ERR_INVALID;
 	}
 	if (status.st_uid != 0 && status.st_uid != file->uid) {
 		explain(reason,
-			"the key file %s belongs to another user (uid %ju), who knows "
-			"the keys; use: chown %ju %s",
+			"the key file %s is owned by another user (uid %ju), who can "
+			"read the keys; run: chown %ju %s",
 			path, (uintmax_t)status.st_uid, (uintmax_t)file->uid, path);
 		return ERR_INVALID;
 	}
 	if ((status.st_mode & S_IWOTH) != 0) {
 		explain(reason,
-			"the key file %s is world-writable (mode %04o); if nobody "
-			"changed or read it, use: chmod 600 %s",
+			"the key file %s is world-writable (mode %04o); if nobody has "
+			"changed or read it, run: chmod 600 %s",
 			path, (unsigned)status.st_mode & 07777, path);
 		return ERR_INVALID;
 	}
 	if (file->permissions == KEY_FILE_STRICT &&
 		(status.st_mode & (status.st_uid == 0 ? 0027 : 0077)) != 0) {
 		explain(reason,
-			"others can read or write the key file %s (mode %04o); for a "
-			"secret mounted in a container, set "
+			"the key file %s is accessible to other users (mode %04o); for "
+			"a secret mounted in a container, set "
 			"security.key_file_permissions = relaxed; otherwise, if nobody "
-			"did, use: chown %ju %s; chmod 600 %s",
+			"has accessed it, run: chown %ju %s; chmod 600 %s",
 			path, (unsigned)status.st_mode & 07777, (uintmax_t)file->uid,
 			path, path);
 		return ERR_INVALID;
@@ -82,14 +82,14 @@ read_entry(struct keyring *keyring, const struct key_entry *entry, const char *p
 			line);
 	else if (err == ERR_INVALID && strchr(entry->words, '$') != NULL)
 		explain(reason,
-			"%s:%u: a variable such as `${NAME}` is not expanded here",
+			"%s:%u: variables such as `${NAME}` are not expanded here",
 			path, line);
 	else if (err == ERR_INVALID)
-		explain(reason, "%s:%u: this is no key: %s", path, line, why);
+		explain(reason, "%s:%u: invalid cluster key: %s", path, line, why);
 	else if (err == ERR_DUPLICATE)
-		explain(reason, "%s:%u: this key is there twice", path, line);
+		explain(reason, "%s:%u: duplicate cluster key", path, line);
 	else if (err == ERR_TOO_LARGE)
-		explain(reason, "%s:%u: there are more than %d keys", path, line,
+		explain(reason, "%s:%u: more than %d cluster keys", path, line,
 			KEY_COUNT_MAX);
 	return err == ERR_OK ? ERR_OK : ERR_INVALID;
 }
@@ -106,7 +106,7 @@ key_file_parse(const char *text, const char *path, struct keyring *keyring,
 		err = read_entry(keyring, &entry, path, reason);
 	sodium_memzero(&entry, sizeof(entry));
 	if (err == ERR_OK && keyring_count(keyring) == 0) {
-		explain(reason, "there is no key in %s", path);
+		explain(reason, "no cluster key in %s", path);
 		err = ERR_INVALID;
 	}
 	return err;
@@ -152,9 +152,7 @@ parse_file(const struct text *text, const char *path, struct keyring *keyring,
 			"%s; ignoring that part of the file, as version 0.2 did", why);
 		err = ERR_OK;
 	} else {
-		explain(reason,
-			"%s; correct the file, or copy that of another host of the "
-			"cluster",
+		explain(reason, "%s; fix the file, or copy it from another member",
 			why);
 	}
 	keyring_free(trial);
@@ -174,9 +172,8 @@ read_open(int fd, const struct key_file *file, struct keyring *keyring, char *re
 	keyring_keep(keyring);
 	if (err == ERR_OK && keyring_best(keyring) == NULL) {
 		explain(reason,
-			"all keys in %s are spare: remove this word from the line of "
-			"the one "
-			"that the cluster uses",
+			"all keys in %s are marked spare; remove that word from the "
+			"key that the cluster uses",
 			file->path);
 		err = ERR_INVALID;
 	}
@@ -197,7 +194,7 @@ explain_closed(const struct key_file *file, char *reason)
 	struct stat status;
 
 	if (is_denied && stat(path, &status) == 0 && status.st_uid != file->uid)
-		snprintf(reason + len, STORAGE_REASON_SIZE - len, "; use: chown %ju %s",
+		snprintf(reason + len, STORAGE_REASON_SIZE - len, "; run: chown %ju %s",
 			(uintmax_t)file->uid, path);
 	return err;
 }
@@ -213,7 +210,7 @@ key_file_read(const struct key_file *file, struct keyring *keyring,
 
 	reason[0] = '\0';
 	if (fd < 0 && errno == ENOENT) {
-		explain(reason, "there is no key file %s", path);
+		explain(reason, "the key file %s does not exist", path);
 		return ERR_NOT_FOUND;
 	}
 	if (fd < 0)

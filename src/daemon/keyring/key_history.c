@@ -123,7 +123,8 @@ key_history_open(struct key_history *history, const char *folder, struct now now
 	len = fd >= 0 ? read(fd, text, sizeof(text)) : -1;
 	if (len < 0 || !decode(history, text, (size_t)len, now))
 		log_message(LOG_WARNING, "ignoring %s: %s", history->path,
-			len < 0 ? strerror(errno) : "damaged, or of a later version");
+			len < 0 ? strerror(errno)
+				: "damaged, or written by a later version");
 	if (fd >= 0)
 		close(fd);
 }

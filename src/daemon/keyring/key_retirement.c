@@ -248,9 +248,8 @@ retirement_collect(struct retirement *retirement)
 		collect_members(retirement, key);
 		if (!was_held && graces_hold(graces, key->name))
 			log_message(LOG_NOTICE,
-				"keeping key %" PRIu32
-				" for absent members for up to 30 "
-				"days: see rumor keys list",
+				"keeping key %" PRIu32 " for absent members for up to "
+				"30 days; see rumor keys list",
 				key->number);
 	}
 	for (size_t i = 0; i < graces->absentee_count; i++)
@@ -339,7 +338,7 @@ note_returns(struct retirement *retirement)
 		if (!view.is_self && is_live(&view) &&
 			forgotten_hear(&retirement->history->forgotten, view.name,
 				view.heard_us, driver->now))
-			log_message(LOG_INFO, "%s was forgotten and is a member again",
+			log_message(LOG_INFO, "forgotten member %s has rejoined",
 				view.name);
 }
 

@@ -91,8 +91,8 @@ tell_refused(struct keys *keys, enum err result, const char *reason)
 {
 	if (!keys->has_warned)
 		log_message(LOG_WARNING,
-			"new keys of the cluster cannot be kept, retrying: %s%s",
-			reason, write_advice(keys, result));
+			"cannot save the new cluster keys, retrying: %s%s", reason,
+			write_advice(keys, result));
 	keys->has_warned = true;
 	keys->is_changed = true;
 }
@@ -120,8 +120,8 @@ make_first(struct keys *keys, char *reason)
 	keys->is_new = true;
 	if (err == ERR_OK)
 		log_message(LOG_NOTICE,
-			"made a key for a new cluster in %s; to bring another host "
-			"in: rumor invite | ssh HOST sudo rumor accept",
+			"generated a key for a new cluster in %s; to add a host, run: "
+			"rumor invite | ssh HOST sudo rumor accept",
 			keys->path);
 	/* A full disk keeps nobody from running. But who has named the file
 	 * wants the key that belongs there, and no other. */
@@ -131,7 +131,8 @@ make_first(struct keys *keys, char *reason)
 		return ERR_OK;
 	}
 	if (err != ERR_OK)
-		explain(reason, "there is no key file %s, and none can be made: %s",
+		explain(reason,
+			"the key file %s does not exist and cannot be created: %s",
 			keys->path, why);
 	return err;
 }
@@ -145,18 +146,16 @@ keys_open(struct keys *keys, const struct conf *conf, const char *folder,
 
 	*keys = (struct keys){.conf = conf, .folder = folder};
 	if (conf->security.insecure) {
-		log_message(LOG_WARNING, "security.insecure is set: anybody "
-					 "who reaches this host can "
-					 "read and change everything");
+		log_message(LOG_WARNING, "security.insecure is set: anyone who can "
+					 "reach this host can read and write all data");
 		return ERR_OK;
 	}
 	keys->keyring = keyring_new(conf->settings.cluster);
 	keys_find_file(keys);
 	if (keys->path == NULL) {
 		log_message(LOG_NOTICE,
-			"the key of the cluster is in memory only, since "
-			"storage.path "
-			"is none and security.key_file is not set");
+			"the cluster key is in memory only, because storage.path is "
+			"none and security.key_file is not set");
 		keys->is_new = true;
 		err = keyring_make(keys->keyring);
 		keyring_keep(keys->keyring);
@@ -197,8 +196,7 @@ take_next(struct keys *keys)
 	keyring_replace(keys->keyring, keys->next);
 	best = keyring_best(keys->keyring);
 	if (best->name != old_name)
-		log_message(LOG_NOTICE, "sealing with key %" PRIu32 " from now on",
-			best->number);
+		log_message(LOG_NOTICE, "encrypting with key %" PRIu32, best->number);
 	key_history_note(&keys->history, keys->keyring);
 	/* The response to a rotation names the absent members. */
 	if (keys->change_is_open)
@@ -257,8 +255,7 @@ keys_write(struct keys *keys, struct keyring *next)
 		if (!keys->has_warned)
 			log_message(LOG_NOTICE,
 				"removing key %" PRIu32
-				": a key that was added by hand "
-				"ends its grace period",
+				": a manually added key ends its grace period",
 				key->number);
 		keyring_revoke(next, key->name);
 	}
@@ -280,10 +277,8 @@ tell_given(struct keys *keys)
 {
 	if (keys->is_changed)
 		log_message(LOG_WARNING,
-			"the cluster has a new key, and this host continues with the "
-			"old "
-			"one: copy the key file of another host that you trust into "
-			"the "
+			"the cluster has a new key, but this host still uses the old "
+			"one; copy the key file from a trusted host into the "
 			"credential " CREDENTIAL_NAME " and restart rumord");
 	keys->is_changed = false;
 }
@@ -306,8 +301,7 @@ remove_outdated(struct keys *keys, struct now now)
 	keys->is_changed = find_distrusted(keys, keys->keyring) != NULL;
 	if (key == NULL)
 		return;
-	log_message(LOG_NOTICE,
-		"removing key %" PRIu32 ", as all members use a newer one",
+	log_message(LOG_NOTICE, "removing key %" PRIu32 ": all members use a newer one",
 		key->number);
 	next = keyring_copy(keys->keyring);
 	if (key_is_distrusted(keys->keyring, key))

@@ -309,7 +309,7 @@ on_resolved(void *context, const char *name, const struct address *addresses,
 	struct driver *driver = context;
 
 	if (!is_told_of(driver, name, count == 0) && count == 0)
-		log_message(LOG_WARNING, "cannot resolve %s: %s; trying on", name, why);
+		log_message(LOG_WARNING, "cannot resolve %s: %s; retrying", name, why);
 	for (size_t i = 0; i < count; i++)
 		tell_route(driver, &addresses[i]);
 	node_seed(driver->node, addresses, count, driver_update_time(driver));
@@ -394,8 +394,8 @@ driver_open(struct driver *driver, struct event_base *base, const struct conf *c
 	}
 	if (!udp_is_attached(driver->udp)) {
 		log_message(LOG_WARNING,
-			"this host does not have %s (node.bind) yet: no other node is "
-			"reached until it has",
+			"%s (node.bind) is not available on this host yet; other nodes "
+			"are unreachable until it is",
 			text);
 	}
 	if (resolver_new(base, on_resolved, driver, &driver->resolver) != ERR_OK) {

@@ -27,61 +27,63 @@ static const struct {
 	[NOTICE_MEMBER_JOINED] = {LOG_INFO, "member %m at %a is alive"},
 	/* Where packets get lost, these two come in pairs again and again. */
 	[NOTICE_MEMBER_SUSPECT] = {LOG_DEBUG,
-		"member %m at %a does not answer: it is taken for dead unless it does "
-		"within seconds"},
-	[NOTICE_MEMBER_REFUTED] = {LOG_DEBUG, "member %m at %a answers again"},
+		"member %m at %a is suspect: it will be declared dead unless it "
+		"responds within seconds"},
+	[NOTICE_MEMBER_REFUTED] = {LOG_DEBUG, "member %m at %a is responding again"},
 	[NOTICE_NO_PACKETS] = {LOG_WARNING,
-		"member %m at %a answers over TCP but not over UDP, so writes are "
-		"late: is the port open for UDP, there and here?"},
+		"member %m at %a responds over TCP but not over UDP, which delays "
+		"writes; check that the UDP port is open on both hosts"},
 	[NOTICE_NO_STREAMS] = {LOG_WARNING,
-		"member %m at %a answers over UDP but not over TCP, so large values do "
-		"not get there: is the port open for TCP, there or here?"},
+		"member %m at %a responds over UDP but not over TCP, so large values "
+		"cannot reach it; check that the TCP port is open on at least one of "
+		"the two hosts"},
 	[NOTICE_MEMBER_DEAD] = {LOG_NOTICE,
-		"member %m at %a is dead: nobody gets an answer from it"},
+		"member %m at %a is dead: no node can reach it"},
 	[NOTICE_MEMBER_LEFT] = {LOG_INFO, "member %m at %a has left the cluster"},
-	[NOTICE_MEMBER_MOVED] = {LOG_NOTICE, "member %m at %a answers there now"},
+	[NOTICE_MEMBER_MOVED] = {LOG_NOTICE, "member %m has moved to %a"},
 	[NOTICE_MEMBERS_FULL] = {LOG_ERR,
-		"member %m at %a finds no place, as too many others are alive, and "
-		"gets writes late: raise limits.member_count_max on all hosts"},
+		"member %m at %a does not fit in the member list and receives writes "
+		"late; raise limits.member_count_max on all hosts"},
 	[NOTICE_FLOODED] = {LOG_ERR,
-		"others write far more than limits.state_size_max allows, and records "
-		"from %a are refused: see `rumor list` for what it is, and delete it"},
+		"rejecting records from %a: writes far exceed limits.state_size_max; "
+		"find the excess keys with `rumor list` and delete them"},
 	[NOTICE_NAME_CONFLICT] = {LOG_WARNING,
-		"member %m at %a has the name of another live member, so neither can "
-		"write facts: give one of them another node.name"},
-	[NOTICE_SELF_MOVED] = {LOG_NOTICE, "others reach this node at %a"},
+		"member %m at %a has the same name as another live member, so neither "
+		"can write facts; change node.name on one of them"},
+	[NOTICE_SELF_MOVED] = {LOG_NOTICE, "other nodes reach this node at %a"},
 	[NOTICE_SELF_ACCUSED] = {LOG_WARNING,
-		"others took this node for dead, and are told that it is alive: was "
-		"this host or its network held up for seconds?"},
+		"other nodes declared this node dead, which it is refuting; this host "
+		"or its network may have stalled for several seconds"},
 	[NOTICE_ID_CHANGED] = {LOG_NOTICE,
-		"a node at %a has the id of this one, as after a copy of its disk: "
-		"this one has taken another id and goes on"},
+		"a node at %a has this node's ID, probably from a cloned disk; "
+		"continuing with a new ID"},
 	[NOTICE_UNANSWERED] = {LOG_WARNING,
-		"none of cluster.join answers; trying on: does rumord run there, with "
-		"the same cluster.name, and is its port open for UDP and TCP?"},
+		"no seed in cluster.join responds; retrying; check that rumord runs "
+		"there with the same cluster.name and that its UDP and TCP ports are "
+		"open"},
 	[NOTICE_UNASKED] = {LOG_WARNING,
-		"other nodes answer, but none asks for this one: either they have no "
-		"place for it (limits.member_count_max), or a firewall lets in nothing "
-		"but answers"},
+		"other nodes respond, but none probes this one: either their member "
+		"lists are full (limits.member_count_max), or a firewall admits only "
+		"responses"},
 	[NOTICE_FOREIGN_CLUSTER] = {LOG_WARNING,
-		"packets of another cluster arrive from %a and are dropped: if that "
-		"host belongs here, set the same cluster.name on both"},
+		"dropping packets of another cluster from %a; if that host belongs to "
+		"this cluster, set the same cluster.name on both"},
 	[NOTICE_OTHER_VERSION] = {LOG_WARNING,
-		"packets of another version of the protocol arrive from %a and are "
-		"dropped: install the same version of rumord there and here"},
+		"dropping packets with a different protocol version from %a; install "
+		"the same version of rumord on both hosts"},
 	[NOTICE_CLOCK_OFF] = {LOG_WARNING,
-		"the clock of this host is %t off most others': set it, with NTP for "
-		"example; of two writes that do not know of each other the wrong one "
-		"may stand until then"},
+		"this host's clock differs from most other hosts by %t, so the wrong "
+		"one of two concurrent writes may win; synchronize it, for example "
+		"with NTP"},
 	[NOTICE_CLOCK_WELL] = {LOG_NOTICE,
-		"the clock of this host is near the others' again"},
-	[NOTICE_SYNCED] = {LOG_INFO, "this node holds what %m at %a has"},
+		"this host's clock agrees with the other hosts again"},
+	[NOTICE_SYNCED] = {LOG_INFO, "synchronized with %m at %a"},
 	[NOTICE_STALE] = {LOG_WARNING,
-		"no other node answers: serving the stored data, which may be stale"},
+		"no other node responds; serving the stored data, which may be stale"},
 	[NOTICE_BOOTSTRAPPED] = {LOG_NOTICE, "bootstrapped a new cluster"},
 	[NOTICE_BROUGHT_BACK] = {LOG_WARNING,
-		"after a long absence this node had %n keys that %m did not have: "
-		"delete those again that had been deleted meanwhile"},
+		"after a long absence, this node had %n keys that %m did not have; "
+		"some may be resurrected keys that need to be deleted again"},
 };
 
 /* The value for a letter, written to `text` if it needs room. */
@@ -90,7 +92,7 @@ value_of(char letter, const struct notice *notice, char text[ADDRESS_TEXT_SIZE])
 {
 	switch (letter) {
 	case 'm':
-		return notice->member[0] != '\0' ? notice->member : "the others";
+		return notice->member[0] != '\0' ? notice->member : "other members";
 	case 'a':
 		return address_format(&notice->address, text);
 	case 't':
@@ -111,7 +113,7 @@ write_notice(const struct notice *notice, uint64_t left_out)
 	size_t len = 0;
 
 	if (notice->kind == NOTICE_SYNCED && notice->member[0] == '\0')
-		text = "this node holds what all members that answer have";
+		text = "synchronized with all reachable members";
 	while (*text != '\0') {
 		size_t plain = strcspn(text, "%");
 		bool has_value = text[plain] == '%';
@@ -124,8 +126,7 @@ write_notice(const struct notice *notice, uint64_t left_out)
 	}
 	if (left_out != 0)
 		snprintf(message + len, sizeof(message) - len,
-			" (and %" PRIu64 " more such messages since the last one)",
-			left_out);
+			" (%" PRIu64 " similar messages suppressed)", left_out);
 	log_message(messages[notice->kind].level, "%s", message);
 }
 

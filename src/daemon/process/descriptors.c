@@ -48,9 +48,8 @@ descriptors_provide(struct conf *conf)
 					? (allowed - other_count) / 2
 					: CONNECTION_COUNT_MIN;
 	log_message(LOG_WARNING,
-		"this process may open %zu files and needs %zu, so each socket takes "
-		"%zu connections of programs at a time: raise the limit "
-		"(LimitNOFILE= of the unit, or ulimit -Hn), or lower "
-		"control.connection_count_max",
+		"the open file limit is %zu but %zu are needed, so each socket accepts "
+		"at most %zu clients; raise the limit (LimitNOFILE= in the unit, or "
+		"ulimit -Hn), or lower control.connection_count_max",
 		allowed, wanted, *connection_count_max);
 }

@@ -55,8 +55,9 @@ append_keys(int fd, const struct keyring *keyring)
 	char *text = key_file_text(keyring, NULL);
 
 	if (write(fd, "\n", 1) != 1 || write(fd, text, strlen(text)) < 0)
-		log_message(
-			LOG_WARNING, "cannot hand over the keys: %s", strerror(errno));
+		log_message(LOG_WARNING,
+			"cannot pass the cluster keys to the new process: %s",
+			strerror(errno));
 	sodium_free(text);
 }
 
@@ -185,7 +186,8 @@ handover_return(const struct handover *handover, char *argv[])
 	struct handover back = *handover;
 	char path[32];
 
-	log_message(LOG_ERR, "cannot start like this: going on as before");
+	log_message(LOG_ERR,
+		"reload failed; reverting to the previous binary and configuration");
 	log_flush();
 	snprintf(path, sizeof(path), "/proc/self/fd/%d", handover->program);
 	back.program = -1;
@@ -193,5 +195,5 @@ handover_return(const struct handover *handover, char *argv[])
 	set_closing(&back, false);
 	put(&back);
 	execv(path, argv);
-	log_message(LOG_ERR, "cannot start the program before: %s", strerror(errno));
+	log_message(LOG_ERR, "cannot execute the previous binary: %s", strerror(errno));
 }

@@ -47,14 +47,14 @@ static void
 on_exhausted(void)
 {
 	uint64_t limit = memory_limits().hard.limit;
-	char text[32] = "all there is";
+	char text[32] = "all available memory";
 
 	if (limit != 0)
 		snprintf(text, sizeof(text), "%" PRIu64 " MiB", limit / MIB);
 	log_message(LOG_ERR,
-		"the keys need more memory than this host gives rumord (%s), which "
-		"ends: raise the limit (MemoryMax= of the unit, or that of the "
-		"container), or delete keys on other hosts",
+		"out of memory: the keys do not fit in %s; exiting; raise the limit "
+		"(MemoryMax= in the unit, or the container's), or delete keys on other "
+		"hosts",
 		text);
 	log_flush();
 }
@@ -71,10 +71,9 @@ warn_early(const struct memory_pressure *pressure)
 		return;
 	is_told = true;
 	log_message(LOG_WARNING,
-		"%" PRIu64 " of the %" PRIu64
-		" MiB of memory that this host gives rumord are in use, and without "
-		"more it ends: raise the limit (MemoryMax= of the unit, or that of the "
-		"container), or delete keys",
+		"using %" PRIu64 " of the %" PRIu64
+		" MiB memory limit; rumord exits if it runs out: raise the limit "
+		"(MemoryMax= in the unit, or the container's), or delete keys",
 		pressure->used / MIB, pressure->limit / MIB);
 }
 
@@ -107,7 +106,7 @@ warn_of_throttling(const struct memory_pressure *soft)
 	log_message(LOG_WARNING,
 		"using %" PRIu64 " of the %" PRIu64
 		" MiB soft memory limit; above it the kernel throttles rumord, and "
-		"other nodes may declare it dead: raise the limit (MemoryHigh= of the "
+		"other nodes may declare it dead: raise the limit (MemoryHigh= in the "
 		"unit or its slice, or memory.high), or delete keys",
 		soft->used / MIB, soft->limit / MIB);
 }

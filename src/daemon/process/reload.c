@@ -157,12 +157,13 @@ compare(struct reload *reload, const char *name, const char *value, const char *
 		return;
 	add_change(report, name, before, value);
 	if (strcmp(name, "storage.path") == 0)
-		refuse(report, "%s: %s: %s -> %s needs a restart of rumord", origin,
+		refuse(report, "%s: %s: %s -> %s requires a restart of rumord", origin,
 			name, before, value);
 	if (strcmp(name, "cluster.name") == 0 && has_keys(reload->driver))
 		refuse(report,
-			"%s: %s: the keys here are those of %s: set it back, or stop "
-			"rumord and move %s away to start without them",
+			"%s: %s: the stored keys belong to cluster %s; restore the "
+			"setting, or stop rumord and move %s aside to start without "
+			"them",
 			origin, name, before, conf->storage.path);
 }
 
@@ -193,13 +194,10 @@ look_at_disk(struct reload *reload)
 
 	persistence_disk(&reload->driver->persistence, &disk);
 	if (disk.path == NULL)
-		refuse(&reload->report,
-			"the state is not on disk (storage.path): restart rumord, "
-			"which then begins without");
+		refuse(&reload->report, "the state is not on disk (storage.path); "
+					"restart rumord instead, which discards it");
 	else if (disk.failing)
-		refuse(&reload->report,
-			"the disk does not have the whole state, which would be lost: "
-			"%s",
+		refuse(&reload->report, "unsaved changes would be lost: %s",
 			disk.reason);
 }
 
@@ -221,11 +219,11 @@ decide(struct reload *reload, int status)
 	}
 	report->result = ERR_INVALID;
 	if (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL)
-		refuse(report, "rumord --check does not end: does a disk hang?");
+		refuse(report, "rumord --check timed out; a disk may be hanging");
 	else if (WIFSIGNALED(status))
 		refuse(report, "rumord --check: %s", strsignal(WTERMSIG(status)));
 	else if (report->message_count == 0)
-		refuse(report, "rumord --check has failed with status %d",
+		refuse(report, "rumord --check failed with status %d",
 			WEXITSTATUS(status));
 }
 
@@ -245,10 +243,9 @@ reload_require_key_file(struct reload *reload, const struct keys *keys)
 	keys_find_file(&next);
 	if (next.path != NULL && access(next.path, F_OK) != 0)
 		refuse(report,
-			"there is no key file %s, and a new key would cut this host "
-			"off "
-			"from its cluster; restore the file, or restart rumord to "
-			"generate one",
+			"the key file %s does not exist, and a new key would cut this "
+			"host off from its cluster; restore the file, or restart "
+			"rumord to generate one",
 			next.path);
 	free(next.path);
 }

@@ -83,16 +83,16 @@ END_TEST
 START_TEST(anything_else_is_refused_with_a_reason)
 {
 	static const char *const wrong[][2] = {
-		{"", "not the line"},
-		{"hello", "not the line"},
-		{"rumor-invitation-2 blue " KEY " 10.0.0.1:7117", "not the line"},
+		{"", "expected the line"},
+		{"hello", "expected the line"},
+		{"rumor-invitation-2 blue " KEY " 10.0.0.1:7117", "expected the line"},
 		{"rumor-invitation-1 blue " KEY, "addresses are missing"},
 		{"rumor-invitation-1 blue " KEY " 10.0.0.1 more", "addresses"},
 		{"rumor-invitation-1 bl/ue " KEY " 10.0.0.1:7117", "cluster.name"},
 		{"rumor-invitation-1 blue " KEY " no/de", "cluster.join"},
 		{"rumor-invitation-1 blue " KEY " " KEY, "cluster.join"},
 		{"rumor-invitation-1 blue 1:short 10.0.0.1:7117", "32 bytes"},
-		{"rumor-invitation-1 blue " KEY "," KEY " 10.0.0.1:7117", "twice"},
+		{"rumor-invitation-1 blue " KEY "," KEY " 10.0.0.1:7117", "duplicate"},
 		{"rumor-invitation-1 blue " KEY ":spare 10.0.0.1:7117", "spare"},
 	};
 	struct keyring *keyring = NULL;

@@ -130,16 +130,16 @@ END_TEST
 START_TEST(a_file_without_a_key_is_refused)
 {
 	static const char *const texts[][2] = {
-		{"", "there is no key in"},
-		{"# " SECRET "\n", "there is no key in"},
-		{"ASNFZ4mrze8=\n", "key:1: this is no key: it is shorter than 32"},
-		{"\nsecret\n", "key:2: this is no key"},
+		{"", "no cluster key in"},
+		{"# " SECRET "\n", "no cluster key in"},
+		{"ASNFZ4mrze8=\n", "key:1: invalid cluster key: it is shorter than 32"},
+		{"\nsecret\n", "key:2: invalid cluster key"},
 		{"1 " SECRET " what\n", "neither by-hand nor spare"},
-		{"2 " SECRET "\n1 " SECRET, "key:2: this key is there twice"},
+		{"2 " SECRET "\n1 " SECRET, "key:2: duplicate cluster key"},
 		{"\r\r1 " SECRET ";", "key:3: unexpected `;`"},
-		{"1 ${KEY}", "key:1: a variable"},
-		{"1 ASNF\n2 " SECRET, "key:1: this is no key"},
-		{"\ufeff1 " SECRET "\rmore", "key:2: this is no key"},
+		{"1 ${KEY}", "key:1: variables"},
+		{"1 ASNF\n2 " SECRET, "key:1: invalid cluster key"},
+		{"\ufeff1 " SECRET "\rmore", "key:2: invalid cluster key"},
 		{"1 " SECRET " spare\n", "all keys in"},
 	};
 
@@ -157,11 +157,11 @@ START_TEST(what_is_no_file_is_refused)
 {
 	ck_assert_int_eq(read_into(keyring), ERR_NOT_FOUND);
 	ck_assert_int_eq(mkdir(path, 0700), 0);
-	expect_refused("is not a file");
+	expect_refused("is not a regular file");
 	ck_assert_int_eq(rmdir(path), 0);
 	/* Nobody writes into the pipe, and nobody waits for that. */
 	ck_assert_int_eq(mkfifo(path, 0600), 0);
-	expect_refused("is not a file");
+	expect_refused("is not a regular file");
 }
 END_TEST
 
@@ -194,8 +194,9 @@ END_TEST
 
 START_TEST(what_0_2_ignored_is_a_warning)
 {
-	static const char *const warnings[] = {"key:2: this is no key",
-		"key:2: has a NUL byte", "key: larger than 64KiB"};
+	static const char *const warnings[] = {"key:2: invalid cluster key",
+		"key:2: not a text file (contains a NUL byte)",
+		"key: larger than 64KiB"};
 	static const off_t sizes[] = {0, 512, 1 << 20};
 
 	put(_i == 0 ? SECRET "\rmore\n" : SECRET "\n", 0600);

@@ -94,7 +94,7 @@ START_TEST(a_key_that_cannot_be_created_is_reported)
 	ck_assert_int_eq(symlink("gone", "state/key"), 0);
 	expect("state", ERR_INVALID, "dangling symbolic link");
 	conf_set(conf, "security.key_file=missing/key");
-	expect("state", ERR_INVALID, "none can be made");
+	expect("state", ERR_INVALID, "cannot be created");
 }
 END_TEST
 

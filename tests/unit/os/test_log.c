@@ -118,8 +118,8 @@ END_TEST
 START_TEST(nobody_waits_for_the_reader)
 {
 	static const char line[] = "info: line ";
-	static const char notice[] = "warning: lines of this log were dropped, as they "
-				     "could not be written: ";
+	static const char notice[] =
+		"warning: cannot write the log; messages dropped: ";
 	uint64_t dropped;
 	uint64_t told = 0;
 	uint64_t count = 0;
@@ -183,9 +183,8 @@ START_TEST(what_cannot_be_written_is_told_later)
 	dup2(pipe_end, STDERR_FILENO);
 	log_message(LOG_INFO, "written");
 	ck_assert_str_eq(next_line(), "info: written");
-	ck_assert_str_eq(next_line(),
-		"warning: lines of this log were dropped, as they "
-		"could not be written: 1");
+	ck_assert_str_eq(
+		next_line(), "warning: cannot write the log; messages dropped: 1");
 }
 END_TEST
 
@@ -221,9 +220,8 @@ START_TEST(members_do_not_fill_the_log)
 	notice_many(&notices, NOTICE_MEMBER_LEFT, SECOND_US);
 	ck_assert_uint_eq(count_lines("second"), NOTICE_ROW_COUNT + 1);
 	notices_log(&notices, &notice, 61 * SECOND_US);
-	ck_assert_ptr_nonnull(strstr(next_line(),
-		"nobody gets an answer from it (and 999 more such messages since the "
-		"last one)"));
+	ck_assert_ptr_nonnull(strstr(
+		next_line(), "no node can reach it (999 similar messages suppressed)"));
 	for (uint64_t s = 62; s < 3662; s++)
 		notices_log(&notices, &notice, s * SECOND_US);
 	ck_assert_uint_le(count_lines("hour"), 61);
