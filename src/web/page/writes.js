@@ -113,7 +113,7 @@ function updateChange(row, change) {
 	if (!change.key)
 		setText(what, change.refused ?? `and ${count(change.skipped, 'other')}`);
 	row.classList.toggle('gone', change.gone === true);
-	setText(result, change.gone ? 'deleted' : change.reach ? reachText(change.reach) : '');
+	setText(result, change.gone ? 'removed' : change.reach ? reachText(change.reach) : '');
 }
 
 // Nothing moves away under the pointer: what is new waits.
