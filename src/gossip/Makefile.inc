@@ -24,7 +24,6 @@ libcore_la_SOURCES += \
 	src/gossip/state/owners.c src/gossip/state/owners.h \
 	src/gossip/state/sketch.c src/gossip/state/sketch.h \
 	src/gossip/state/store.c src/gossip/state/store.h \
-	src/gossip/state/store_look.c \
 	src/gossip/state/tombstones.c src/gossip/state/tombstones.h \
 	src/gossip/membership/demand.c src/gossip/membership/demand.h \
 	src/gossip/membership/crossings.c src/gossip/membership/crossings.h \

@@ -62,22 +62,9 @@ enum store_space {
 	SPACE_COUNT,
 };
 
-enum store_space space_of(enum record_kind kind);
-
-/* What tells a key from others: the key itself, or the short id of a member. So nobody
- * can put a second record beside that of a member, which others would take for it. */
-struct bytes store_place(enum store_space space, struct bytes key);
-
 /* The name of a key in tombstones. That of a member begins with a byte that no key has,
  * so it is never taken for a key. */
 struct digest store_digest(enum store_space space, struct bytes key);
-
-/* Whether records of that kind have an owner, and end with it. */
-static inline bool
-record_has_owner(enum record_kind kind)
-{
-	return kind == RECORD_FACT || kind == RECORD_EPHEMERAL;
-}
 
 /* Records that have gone lately or came too late to count are remembered by their
  * hashes, in two periods, so that they are not asked for when somebody announces them.
@@ -137,21 +124,6 @@ uint64_t store_hash(const struct store *store, const struct record_view *view);
  * about a member, and checks the key of others. */
 bool record_is_sound(const struct record_view *view, struct member_info *ret_info);
 
-/* What the store holds under the key of a record. */
-struct lookup {
-	struct record *current; /* NULL when none is held */
-	bool is_buried;         /* `tomb` is the tombstone, and `digest` its key */
-	struct digest digest;
-	struct tomb tomb;
-};
-
-struct lookup store_look_up(const struct store *store, const struct record_view *view);
-
-/* What store_apply() would do with the record, given what store_look_up() found under
- * its key. */
-enum store_result lookup_judge(const struct store *store,
-	const struct record_view *view, uint64_t hash, const struct lookup *place);
-
 /* Leaves a tombstone for the key until that time, in monotonic ms, so that records with
  * a lower stamp do not count. Does nothing when the time has passed. */
 void store_bury(struct store *store, enum record_kind kind, struct bytes key,
@@ -203,9 +175,6 @@ struct record *store_find_hash(const struct store *store, uint64_t hash);
 /* Whether the record with that hash is held or was lately, so that it need not be asked
  * for. */
 bool store_knows(const struct store *store, uint64_t hash);
-
-/* Adds all records that are compared. */
-void store_fill_sketch(const struct store *store, struct sketch *sketch);
 
 /* Makes sure that the sketch of the store has so many symbols in each range, and so
  * many ranges. When it has to grow all records are visited. */
