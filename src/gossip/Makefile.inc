@@ -56,7 +56,6 @@ libcore_la_SOURCES += \
 	src/gossip/broadcast/stripes.c src/gossip/broadcast/stripes.h \
 	src/gossip/sync/calls.c src/gossip/sync/calls.h \
 	src/gossip/sync/stream_sync.c src/gossip/sync/stream_sync.h \
-	src/gossip/sync/stream_sync_say.c \
 	src/gossip/sync/join.c src/gossip/sync/join.h \
 	src/gossip/sync/datagram_sync.c src/gossip/sync/datagram_sync.h \
 	src/gossip/sync/exchange.c src/gossip/sync/exchange.h \

@@ -82,22 +82,8 @@ struct stream_sync *stream_sync_new_answer(struct peer *peer, enum message_type 
 
 void stream_sync_free(struct stream_sync *stream_sync);
 
-/* Start to go through all records, either to send a list or to send what is not in the
- * peer's list. stream_sync_say() then does that in steps. */
-void stream_sync_begin_list(struct stream_sync *stream_sync);
-void stream_sync_begin_scan(struct stream_sync *stream_sync);
-
-/* Deletes some of the keys that lose to the peer's tombstones. Returns false if none is
- * left to check. */
-bool stream_sync_apply_tombstones(struct stream_sync *stream_sync);
-
 /* Adds the next message. Returns false if there is nothing to send now. */
 bool stream_sync_say(struct stream_sync *stream_sync);
-
-/* Adds a record, without its value if it is for `rumor diff`; only members keep theirs.
- */
-void stream_sync_say_record(
-	struct stream_sync *stream_sync, const struct record_view *view, uint64_t hash);
 
 /* Handles a message of the peer. Returns ERR_MALFORMED if it is not allowed at this
  * point, and ERR_TOO_LARGE if there are too many differences for `rumor diff`. */
