@@ -4,12 +4,10 @@ libcore_la_SOURCES += \
 	src/gossip/compat.c src/gossip/compat.h \
 	src/gossip/node.c src/gossip/node.h \
 	src/gossip/node_parts.h \
-	src/gossip/node_storage.c \
 	src/gossip/outbox.c src/gossip/outbox.h \
 	src/gossip/outputs.c src/gossip/outputs.h \
 	src/gossip/receive.c \
 	src/gossip/request.c src/gossip/request.h \
-	src/gossip/request_members.c \
 	src/gossip/request_write.c \
 	src/gossip/settings.h \
 	src/gossip/types.h \
