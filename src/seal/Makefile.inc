@@ -9,7 +9,6 @@ libseal_la_SOURCES = \
 	src/seal/questions.c src/seal/questions.h \
 	src/seal/sealed_stream.c src/seal/sealed_stream.h \
 	src/seal/sealer.c src/seal/sealer.h \
-	src/seal/sealer_notices.c src/seal/sealer_parts.h \
 	src/seal/siv.c src/seal/siv.h \
 	src/seal/window.c src/seal/window.h
 libseal_la_LIBADD = $(SODIUM_LIBS)

@@ -2,22 +2,26 @@
 #include "seal/sealer.h"
 
 #include <assert.h>
+#include <stdbool.h>
+#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include <sodium.h>
 
+#include "base/bytes.h"
 #include "base/err.h"
 #include "base/mem.h"
 #include "base/now.h"
 #include "base/pack.h"
 #include "seal/drop.h"
 #include "seal/held.h"
+#include "seal/keyring.h"
 #include "seal/packet.h"
 #include "seal/peers.h"
 #include "seal/questions.h"
-#include "seal/sealer_parts.h"
 #include "seal/window.h"
+#include "wire/header.h"
 #include "wire/limits.h"
 
 #define CONTROL_SIZE_MAX 64
@@ -31,6 +35,47 @@ static_assert(PACKET_OVERHEAD_MAX - WIRE_HEADER_SIZE <= SEALER_OVERHEAD_MAX,
 
 /* How often a peer is told something unasked at most. */
 #define TELL_AGAIN_US (1 * SECOND_US)
+
+#define NOTICE_SIZE_MAX (1 + 8 + SEALER_NOTICE_SIZE_MAX)
+
+static_assert(NOTICE_SIZE_MAX + PACKET_OVERHEAD_MAX <= SEALER_DATAGRAM_SIZE_MAX,
+	"a notice fits into a packet");
+
+/* The first byte in a control packet. */
+enum control {
+	CONTROL_ASK = 1,     /* u64 question; then zeros, to make room for the answer */
+	CONTROL_ANSWER = 2,  /* u64 question, varint age; u64 question, or nothing */
+	CONTROL_REACHED = 3, /* varint number of your last packet that has arrived */
+	CONTROL_KEY = 4,     /* u32 number, u64 name; the secret, or nothing */
+	CONTROL_NOTICE = 5,  /* u64 token, body */
+	CONTROL_RESPONSE = 6, /* u64 token of the notice, body */
+};
+
+#define PACKET_SIZE_MAX (SEALER_DATAGRAM_SIZE_MAX + SEALER_OVERHEAD_MAX)
+
+/* The first packet that was sent in a second. */
+struct first {
+	uint64_t second;
+	uint64_t number;
+};
+
+struct sealer {
+	struct keyring *keyring;
+	struct header header;
+	uint64_t number; /* of the last packet sent */
+	struct first firsts[2];
+	struct questions questions;
+	struct peers peers;
+	struct held held;
+	struct seal_drops *drops;
+	sealer_notice_handler on_notice;
+	void *context;
+	bool has_new_key;
+	bool was_put_back;
+	struct bytes packets[KEY_COUNT_MAX];
+	uint8_t out[KEY_COUNT_MAX][PACKET_SIZE_MAX];
+	uint8_t plain[SEALER_DATAGRAM_SIZE_MAX]; /* of the last packet that came in */
+};
 
 /* A packet that came in. */
 struct arrival {
@@ -169,8 +214,9 @@ sealer_seal(struct sealer *sealer, const struct address *to, struct bytes datagr
 	return count;
 }
 
-struct bytes
-sealer_seal_control(struct sealer *sealer, const struct peer *peer, struct bytes body,
+/* Seals a control packet for a peer; empty if there is no common key. */
+static struct bytes
+seal_control(struct sealer *sealer, const struct peer *peer, struct bytes body,
 	uint64_t now_us)
 {
 	const struct key *key = common_key(sealer, peer);
@@ -358,6 +404,66 @@ accept(struct sealer *sealer, const struct arrival *arrival, struct opened *ret_
 	return peer;
 }
 
+/* --- notices --- */
+
+void
+sealer_on_notice(struct sealer *sealer, sealer_notice_handler handler, void *context)
+{
+	sealer->on_notice = handler;
+	sealer->context = context;
+}
+
+struct bytes
+sealer_seal_notice(struct sealer *sealer, uint64_t start, uint64_t token,
+	struct bytes body, uint64_t now_us, struct address *ret_to)
+{
+	const struct peer *peer = peers_find(&sealer->peers, start);
+	uint8_t notice[NOTICE_SIZE_MAX];
+	struct writer writer = writer_of(notice, sizeof(notice));
+
+	if (peer == NULL)
+		return bytes_of(NULL, 0);
+	write_u8(&writer, CONTROL_NOTICE);
+	write_u64(&writer, token);
+	write_raw(&writer, body);
+	assert(!writer.failed);
+	*ret_to = peer->addresses[0];
+	return seal_control(sealer, peer, writer_bytes(&writer), now_us);
+}
+
+/* Handles an authenticated notice or response. Returns the packet to send back, which
+ * may be empty. */
+static struct bytes
+take_notice(struct sealer *sealer, struct peer *peer, const struct packet *packet,
+	uint64_t now_us)
+{
+	struct reader reader = reader_of(packet->body);
+	uint8_t type = read_u8(&reader);
+	uint64_t token = read_u64(&reader);
+	struct bytes body = read_raw(&reader, reader_left(&reader));
+	uint8_t response[NOTICE_SIZE_MAX];
+	struct writer writer = writer_of(response, sizeof(response));
+
+	write_u8(&writer, CONTROL_RESPONSE);
+	write_u64(&writer, token);
+	if (reader.failed || sealer->on_notice == NULL ||
+		!sealer->on_notice(sealer->context, packet->key, body, &writer))
+		return bytes_of(NULL, 0);
+	assert(!writer.failed);
+	if (type == CONTROL_NOTICE)
+		return seal_control(sealer, peer, writer_bytes(&writer), now_us);
+	peer->response = token;
+	return bytes_of(NULL, 0);
+}
+
+uint64_t
+sealer_response_of(const struct sealer *sealer, uint64_t start)
+{
+	const struct peer *peer = peers_find(&sealer->peers, start);
+
+	return peer != NULL ? peer->response : 0;
+}
+
 /* --- control packets --- */
 
 /* A start has proved to be alive, and at which address. What it sent lately counts, and
@@ -448,7 +554,7 @@ take_control(
 	case CONTROL_RESPONSE:
 		peer = accept(sealer, arrival, ret_opened);
 		if (peer != NULL)
-			ret_opened->reply = sealer_take_notice(
+			ret_opened->reply = take_notice(
 				sealer, peer, &arrival->packet, arrival->now_us);
 		break;
 	default:
