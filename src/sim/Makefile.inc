@@ -5,8 +5,6 @@ libsim_la_LIBADD = libconf.la libcore.la -lm
 libsim_la_SOURCES = \
 	src/sim/checks/death_check.c src/sim/checks/death_check.h \
 	src/sim/checks/history.c src/sim/checks/history.h \
-	src/sim/checks/history_check.c \
-	src/sim/checks/history_parts.h \
 	src/sim/checks/init_check.c src/sim/checks/init_check.h \
 	src/sim/checks/ledger.c src/sim/checks/ledger.h \
 	src/sim/checks/sample.c src/sim/checks/sample.h \
