@@ -33,7 +33,6 @@ libcore_la_SOURCES += \
 	src/gossip/membership/borders.c src/gossip/membership/borders.h \
 	src/gossip/membership/own_address.c src/gossip/membership/own_address.h \
 	src/gossip/membership/probe.c src/gossip/membership/probe.h \
-	src/gossip/membership/relays.c src/gossip/membership/relays.h \
 	src/gossip/membership/remembered.c src/gossip/membership/remembered.h \
 	src/gossip/membership/roster.c src/gossip/membership/roster.h \
 	src/gossip/membership/routes.c src/gossip/membership/routes.h \
