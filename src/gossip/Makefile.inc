@@ -61,7 +61,6 @@ libcore_la_SOURCES += \
 	src/gossip/sync/sketch_ranges.c src/gossip/sync/sketch_ranges.h \
 	src/gossip/sync/anti_entropy.c src/gossip/sync/anti_entropy.h \
 	src/gossip/sync/peer.c src/gossip/sync/peer.h \
-	src/gossip/sync/places.c src/gossip/sync/places.h \
 	src/gossip/sync/readiness.c src/gossip/sync/readiness.h \
 	src/gossip/sync/seeds.c src/gossip/sync/seeds.h \
 	src/gossip/sync/state_diff.c src/gossip/sync/state_diff.h \

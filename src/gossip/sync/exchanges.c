@@ -5,18 +5,20 @@
 
 #include "base/heap.h"
 #include "base/patience.h"
+#include "base/shares.h"
+#include "base/table.h"
 #include "gossip/broadcast/merge.h"
 #include "gossip/membership/crossings.h"
-#include "gossip/membership/roster.h"
 #include "gossip/membership/members.h"
+#include "gossip/membership/roster.h"
 #include "gossip/membership/routes.h"
 #include "gossip/membership/self.h"
 #include "gossip/outputs.h"
 #include "gossip/settings.h"
+#include "gossip/state/store.h"
 #include "gossip/sync/calls.h"
 #include "gossip/sync/exchange.h"
 #include "gossip/sync/fetches.h"
-#include "gossip/sync/places.h"
 #include "gossip/sync/state_diff.h"
 #include "gossip/types.h"
 
@@ -27,6 +29,10 @@
 
 /* The memory for all exchanges together. */
 #define STREAMS_SIZE_MAX ((size_t)256 * 1024 * 1024)
+
+/* The memory that is added for each record of this node: a peer may name them all, and
+ * a single one that does always has room. */
+#define SIZE_EACH 64
 
 /* How many streams there may be in a second to addresses that have not answered yet. */
 #define TOLD_RATE_MAX 10
@@ -141,6 +147,69 @@ exchanges_are_opening(const struct exchanges *exchanges)
 	return false;
 }
 
+static struct exchange *
+find_overdue(const struct exchanges *exchanges)
+{
+	uint64_t worst_us = 0;
+	struct exchange *worst = NULL;
+	size_t cursor = 0;
+	struct exchange *exchange;
+
+	while ((exchange = table_next(&exchanges->by_stream, &cursor)) != NULL) {
+		uint64_t us =
+			exchange_overdue_us(exchange, exchanges->host.now->mono_us);
+
+		if (us > worst_us) {
+			worst_us = us;
+			worst = exchange;
+		}
+	}
+	return worst;
+}
+
+/* With all places taken, returns the exchange to end for one with that address: the one
+ * that is most overdue, or else the oldest with the host that has the most, if this
+ * leaves that host at least as many as the other. Returns NULL if nobody has to go. */
+static struct exchange *
+find_last(const struct exchanges *exchanges, const struct address *address)
+{
+	uint64_t now_us = exchanges->host.now->mono_us;
+	struct shares shares = {0};
+	size_t cursor = 0;
+	struct exchange *last = find_overdue(exchanges);
+	struct exchange *exchange;
+
+	if (last != NULL)
+		return last;
+	while ((exchange = table_next(&exchanges->by_stream, &cursor)) != NULL)
+		shares_add_thing(&shares, address_host(&exchange->peer.source.address),
+			1, now_us - exchange->opened_us, exchange);
+	last = shares_find_last(&shares, address_host(address));
+	shares_fini(&shares);
+	return last;
+}
+
+/* Returns the exchange to end because all together take too much memory: the largest
+ * one with the host that takes the most. Returns NULL if they do not. */
+static struct exchange *
+find_largest(const struct exchanges *exchanges)
+{
+	size_t record_count = table_count(&exchanges->host.store->by_hash);
+	struct shares shares = {0};
+	size_t cursor = 0;
+	struct exchange *exchange;
+
+	if (exchanges->size <= exchanges->size_max + SIZE_EACH * record_count)
+		return NULL;
+	while ((exchange = table_next(&exchanges->by_stream, &cursor)) != NULL)
+		shares_add_thing(&shares, address_host(&exchange->peer.source.address),
+			exchange->size, exchange->size, exchange);
+	exchange = shares_find_last(&shares, 0);
+	shares_fini(&shares);
+	assert(exchange != NULL);
+	return exchange;
+}
+
 /* If all places are taken, ends an exchange for one with that address. Returns false if
  * nobody has to go. */
 static bool
@@ -150,7 +219,7 @@ make_room(struct exchanges *exchanges, const struct address *address)
 
 	if (table_count(&exchanges->by_stream) < exchanges->count_max)
 		return true;
-	last = places_find_last(exchanges, address);
+	last = find_last(exchanges, address);
 	if (last == NULL)
 		return false;
 	exchanges->host.merge->drops[DROP_STREAM_LIMIT]++;
@@ -166,7 +235,7 @@ note_size(struct exchanges *exchanges, struct exchange *exchange)
 
 	exchanges->size += size - exchange->size;
 	exchange->size = size;
-	while ((exchange = places_find_largest(exchanges)) != NULL) {
+	while ((exchange = find_largest(exchanges)) != NULL) {
 		exchanges->host.merge->drops[DROP_STREAM_LIMIT]++;
 		close_stream(exchanges, exchange);
 	}

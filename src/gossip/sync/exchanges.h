@@ -16,7 +16,9 @@ struct task;
 
 /*
  * All exchanges in progress, by the number of their stream. There is a limit for how
- * many there are.
+ * many there are, and for their memory. At either limit, the host that uses the most
+ * loses an exchange, which is repeated later. So no peer can lock out the others,
+ * however many streams it opens or makes this node open, and whatever it sends on them.
  *
  * Nodes often join at the same time. Records are only sent to them when all of them
  * have sent theirs, so that each gets the member records of the others in the same
@@ -29,7 +31,7 @@ struct exchanges {
 	struct outputs *outputs;
 	struct table by_stream;
 	size_t count_max;
-	size_t size;     /* bytes of memory that they take, see places.h */
+	size_t size;     /* bytes of memory that they take */
 	size_t size_max; /* without what is added for each record */
 	uint32_t stream_next;
 	struct budget told;      /* see exchanges_start() */
