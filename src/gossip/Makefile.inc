@@ -23,7 +23,6 @@ libcore_la_SOURCES += \
 	src/gossip/state/sketch.c src/gossip/state/sketch.h \
 	src/gossip/state/store.c src/gossip/state/store.h \
 	src/gossip/state/tombstones.c src/gossip/state/tombstones.h \
-	src/gossip/membership/demand.c src/gossip/membership/demand.h \
 	src/gossip/membership/crossings.c src/gossip/membership/crossings.h \
 	src/gossip/membership/distance.c src/gossip/membership/distance.h \
 	src/gossip/membership/facts.c src/gossip/membership/facts.h \
@@ -41,6 +40,8 @@ libcore_la_SOURCES += \
 	src/gossip/membership/self.c src/gossip/membership/self.h \
 	src/gossip/membership/suspicion.c src/gossip/membership/suspicion.h \
 	src/gossip/membership/zones.c src/gossip/membership/zones.h \
+	src/gossip/broadcast/broadcast_member.h \
+	src/gossip/broadcast/demand.c src/gossip/broadcast/demand.h \
 	src/gossip/broadcast/lazy_push.c src/gossip/broadcast/lazy_push.h \
 	src/gossip/broadcast/send_queue.c src/gossip/broadcast/send_queue.h \
 	src/gossip/broadcast/plumtree.c src/gossip/broadcast/plumtree.h \
@@ -64,6 +65,7 @@ libcore_la_SOURCES += \
 	src/gossip/sync/readiness.c src/gossip/sync/readiness.h \
 	src/gossip/sync/seeds.c src/gossip/sync/seeds.h \
 	src/gossip/sync/state_diff.c src/gossip/sync/state_diff.h \
+	src/gossip/sync/sync_member.h \
 	src/gossip/sync/transfer.c src/gossip/sync/transfer.h \
 	src/gossip/settle/poll.c src/gossip/settle/poll.h \
 	src/gossip/settle/promises.c src/gossip/settle/promises.h \

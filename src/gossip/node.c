@@ -11,6 +11,7 @@
 #include "base/kept.h"
 #include "base/mem.h"
 #include "base/table.h"
+#include "gossip/broadcast/demand.h"
 #include "gossip/broadcast/pacing.h"
 #include "gossip/membership/crossings.h"
 #include "gossip/membership/remembered.h"
@@ -19,6 +20,7 @@
 #include "gossip/sync/peer.h"
 #include "gossip/sync/readiness.h"
 #include "gossip/sync/seeds.h"
+#include "gossip/sync/sync_member.h"
 #include "wire/limits.h"
 
 /* With how many symbols the state of a suspect is compared. */
@@ -63,6 +65,11 @@ init_state(struct node *node)
 	table_set_seed(&node->store.by_hash, prng_next(&node->prng));
 	table_set_seed(&node->store.owners.by_id, prng_next(&node->prng));
 	members_init(&node->members, settings->member_count_max);
+	node->members.extension = (struct member_extension){
+		.size = sizeof(struct sync_member),
+		.init = demand_init_member,
+		.reset = sync_member_reset,
+	};
 	node->members.remembered.life_ms = settings->tombstone_life_ms;
 	table_set_seed(&node->members.by_short_id, prng_next(&node->prng));
 	table_set_seed(&node->members.by_start, prng_next(&node->prng));

@@ -8,9 +8,10 @@
 #include "base/bytes.h"
 #include "base/err.h"
 #include "base/pack.h"
+#include "gossip/broadcast/broadcast_member.h"
+#include "gossip/broadcast/demand.h"
 #include "gossip/broadcast/missing.h"
 #include "gossip/broadcast/stripes.h"
-#include "gossip/membership/demand.h"
 #include "gossip/membership/routes.h"
 #include "gossip/node.h"
 #include "gossip/state/key.h"
@@ -36,7 +37,8 @@ struct arrival {
 static bool
 may_ask(const struct node *node, const struct arrival *arrival)
 {
-	return !demand_is_spent(&node->members, arrival->member, node->now.mono_us);
+	return !demand_is_spent(
+		&node->plumtree.demand, arrival->member, node->now.mono_us);
 }
 
 /* A member tells its state with a ping or an answer. When it was declared dead it is
@@ -305,7 +307,8 @@ on_relieve(
 {
 	(void)message;
 	assert(arrival->member != NULL);
-	arrival->member->relieved_until_us = node->now.mono_us + RELIEVED_US;
+	broadcast_member_edit(arrival->member)->relieved_until_us =
+		node->now.mono_us + RELIEVED_US;
 }
 
 static void
@@ -507,7 +510,7 @@ receive_messages(struct node *node, const struct address *from, uint64_t start,
 		handle(node, &arrival, &message);
 		/* A record may have had it forgotten. */
 		arrival.member = members_find(&node->members, arrival.sender);
-		demand_spend(&node->members, arrival.member,
+		demand_spend(&node->plumtree.demand, arrival.member,
 			(size_t)(node->outbox.put_size - put_size), node->now.mono_us);
 	}
 }

@@ -14,6 +14,7 @@
 #include "gossip/state/owners.h"
 #include "gossip/sync/exchange.h"
 #include "gossip/sync/state_diff.h"
+#include "gossip/sync/sync_member.h"
 #include "wire/limits.h"
 #include "wire/member_info.h"
 #include "wire/record.h"
@@ -282,6 +283,8 @@ static void
 view_member(const struct node *node, const struct member *member,
 	struct member_view *ret_view)
 {
+	const struct sync_member *sync = sync_member_of(member);
+
 	assert(member->state < MEMBER_STATE_COUNT);
 	*ret_view = (struct member_view){
 		.name = member->name,
@@ -295,13 +298,12 @@ view_member(const struct node *node, const struct member *member,
 		.rtt_known = member->rtt_us != 0,
 		.rtt_us = member->rtt_us,
 		.heard_us = member->heard_us,
-		.agreement_known = member->agreement_known,
+		.agreement_known = sync->agreement_known,
 		.agrees = anti_entropy_agrees(&node->anti_entropy, member),
-		.is_missed = member->is_missed,
+		.is_missed = sync->is_missed,
 		.name_conflict = member_is_live(member) &&
 				 members_find_namesake(&node->members, member) != NULL,
-		.differs_us =
-			member->gap == 0 ? 0 : member->told_us - member->gap_since_us,
+		.differs_us = sync->gap == 0 ? 0 : sync->told_us - sync->gap_since_us,
 		.by_streams = member->by_streams,
 		.no_streams = member->no_streams,
 	};

@@ -5,10 +5,10 @@
 
 #include "base/heap.h"
 #include "base/now.h"
+#include "gossip/broadcast/broadcast_member.h"
 #include "gossip/broadcast/merge.h"
 #include "gossip/broadcast/stripes.h"
 #include "gossip/membership/borders.h"
-#include "gossip/membership/demand.h"
 #include "gossip/membership/members.h"
 #include "gossip/settings.h"
 #include "gossip/state/news.h"
@@ -49,6 +49,7 @@ plumtree_init(struct plumtree *plumtree, const struct settings *settings,
 	};
 	lazy_push_init(&plumtree->lazy_push, settings, store, overlay, outbox,
 		&plumtree->recent);
+	demand_init(&plumtree->demand);
 	pacing_init(
 		&plumtree->pacing, settings, store, members, outbox, &plumtree->recent);
 	missing_init(&plumtree->missing, settings, members);
@@ -341,7 +342,7 @@ static void
 ask(struct plumtree *plumtree, const struct missing *missing, uint64_t now_us)
 {
 	struct member *member = members_find(plumtree->members, missing->asked);
-	bool is_spent = demand_is_spent(plumtree->members, member, now_us);
+	bool is_spent = demand_is_spent(&plumtree->demand, member, now_us);
 
 	if (store_knows(plumtree->store, missing->hash) ||
 		(is_spent && missing->announcer_count == 1)) {
@@ -351,7 +352,7 @@ ask(struct plumtree *plumtree, const struct missing *missing, uint64_t now_us)
 	if (member == NULL || is_spent ||
 		pacing_is_overloaded(&plumtree->pacing, now_us))
 		return;
-	demand_spend(plumtree->members, member, QUESTION_SIZE, now_us);
+	demand_spend(&plumtree->demand, member, QUESTION_SIZE, now_us);
 	if (!pacing_is_busy(&plumtree->pacing, now_us)) {
 		plumtree_on_loss(plumtree, now_us);
 		make_eager(plumtree, missing->asked);
@@ -487,12 +488,14 @@ ask_for_relief(struct plumtree *plumtree, uint64_t from, uint64_t now_us)
 {
 	struct message message = {.type = MESSAGE_RELIEVE};
 	struct member *member = members_find(plumtree->members, from);
+	uint64_t *asked_us;
 
-	if (member == NULL ||
-		(member->relief_asked_us != 0 &&
-			now_us - member->relief_asked_us < RELIEF_INTERVAL_US))
+	if (member == NULL)
 		return;
-	member->relief_asked_us = now_us;
+	asked_us = &broadcast_member_edit(member)->relief_asked_us;
+	if (*asked_us != 0 && now_us - *asked_us < RELIEF_INTERVAL_US)
+		return;
+	*asked_us = now_us;
 	outbox_put(plumtree->outbox, &member->address, &message);
 }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
+#include "gossip/broadcast/demand.h"
 #include "gossip/broadcast/lazy_push.h"
 #include "gossip/broadcast/missing.h"
 #include "gossip/broadcast/pacing.h"
@@ -55,6 +56,7 @@ struct plumtree {
 	uint64_t crowded_until_us; /* records had to wait lately */
 	struct lazy_push lazy_push;
 	struct pacing pacing;
+	struct demand demand;
 	bool is_mending; /* neighbours have changed, and nothing was written since */
 	uint64_t change_count; /* of the overlay, when `recent` was last renumbered */
 

@@ -3,6 +3,8 @@
 
 #include <assert.h>
 
+#include "gossip/broadcast/broadcast_member.h"
+
 size_t
 stripe_of(uint64_t hash)
 {
@@ -102,7 +104,8 @@ stripe_targets(const struct members *members, uint64_t hash, bool begins,
 	for (size_t i = 0; i < count; i++) {
 		const struct member *target = ret_targets[i];
 
-		if (target != members->self && target->relieved_until_us > now_us)
+		if (target != members->self &&
+			broadcast_member_of(target)->relieved_until_us > now_us)
 			count = add_children(
 				members, target, stripe, ret_targets, count);
 	}

@@ -9,17 +9,18 @@
 #include "base/kept.h"
 #include "base/mem.h"
 #include "base/shares.h"
-#include "gossip/membership/demand.h"
 #include "gossip/state/dirty.h"
 
 void
 members_init(struct members *members, size_t count_max)
 {
 	assert(count_max > 0);
-	*members = (struct members){.count_max = count_max};
+	*members = (struct members){
+		.extension.size = sizeof(struct member),
+		.count_max = count_max,
+	};
 	table_init(&members->by_short_id);
 	table_init(&members->by_start);
-	demand_init(members);
 }
 
 static void
@@ -307,7 +308,8 @@ set_start(struct members *members, struct member *member, uint64_t start, bool l
  * a live member stays until the new one answers and the old one does not, see routes.h:
  * others may have made the record up. */
 static void
-begin_life(struct member *member, const struct member_info *info)
+begin_life(const struct members *members, struct member *member,
+	const struct member_info *info)
 {
 	if (!member_is_live(member)) {
 		member->address = info->address;
@@ -320,13 +322,8 @@ begin_life(struct member *member, const struct member_info *info)
 	member->no_streams = false;
 	member->rtt_us = 0;
 	member->rtt_low_us = 0;
-	member->agreement_known = false;
-	member->gap = 0;
-	member->is_synced = false;
-	member->init = INIT_CLAIM_DONE;
-	member->is_taken = false;
-	member->repair_at_us = 0;
-	member->repair_count = 0;
+	if (members->extension.reset != NULL)
+		members->extension.reset(member);
 }
 
 static void
@@ -344,10 +341,11 @@ members_put(struct members *members, const uint8_t id[NODE_ID_SIZE],
 	struct member *member = members_find(members, short_id_of(id));
 
 	if (member == NULL) {
-		member = mem_new(sizeof(*member));
+		member = mem_new(members->extension.size);
 		memcpy(member->id, id, NODE_ID_SIZE);
 		member->short_id = short_id_of(id);
-		demand_init_member(member);
+		if (members->extension.init != NULL)
+			members->extension.init(member);
 		/* That a member is gone which was never known is no change. */
 		member->state = info->claim == CLAIM_LEFT ? MEMBER_LEFT : MEMBER_DEAD;
 		members->state_count[member->state]++;
@@ -358,7 +356,7 @@ members_put(struct members *members, const uint8_t id[NODE_ID_SIZE],
 		memcpy(member->id, id, NODE_ID_SIZE);
 	}
 	if (member->start != info->start)
-		begin_life(member, info);
+		begin_life(members, member, info);
 	set_text(&member->name, info->name);
 	set_zone(members, member, info->zone);
 	set_text(&member->software, info->software);

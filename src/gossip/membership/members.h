@@ -2,7 +2,6 @@
 #pragma once
 
 #include "base/address.h"
-#include "base/budget.h"
 #include "base/bytes.h"
 #include "base/prng.h"
 #include "base/table.h"
@@ -47,11 +46,6 @@ struct member {
 			    still doubt */
 	bool is_doubted; /* it did not help when it was asked to: see PROBE_SILENT */
 
-	uint64_t relieved_until_us; /* this node sends in its place until then, see
-				       broadcast/stripes.h */
-	uint64_t relief_asked_us;   /* when it was last asked to send in our place; 0 =
-				       never */
-
 	bool is_proved;     /* it has spoken to this node, so nobody has invented it */
 	uint64_t heard_us;  /* last packet from it, monotonic; 0 = never */
 	uint64_t back_us;   /* when it was heard again after a silence; 0 = never */
@@ -63,25 +57,21 @@ struct member {
 	uint64_t rtt_low_us; /* the shortest, which slowly follows longer ones; 0 =
 				unknown */
 	uint64_t rtt_steady_count; /* how many in a row were about as long as that */
-	bool agreement_known;      /* whether it has told its fingerprint */
-	uint64_t told_fingerprint; /* the last one, if any */
-	uint64_t told_us;          /* when */
-	uint64_t gap; /* what the two fingerprints differed in then, 0 = nothing */
-	uint64_t gap_since_us;    /* since when they differ in the same */
-	bool is_synced;           /* as it said with its fingerprint */
-	enum init_claim init;     /* likewise */
-	bool was_uninitialized;   /* so its state may have come from this node */
-	bool has_sent_tombstones; /* to this node, while it was initialized */
-	bool is_taken;            /* its state was taken since this node started */
-	bool is_missed; /* it did not answer when this node took the state of all others
-			 */
-	uint64_t repair_at_us;              /* the next repair is not to begin before */
-	uint64_t repair_count;              /* since the two agreed last */
 	uint64_t ring_hash[RING_COUNT_MAX]; /* its place on each; see overlay.h */
-	struct budget demand; /* what it may have this node send, see demand.h */
+};
+
+/*
+ * Per-member state of the layers above membership. Each member is allocated as the
+ * first field of a larger struct, which those layers reach by a cast.
+ */
+struct member_extension {
+	size_t size;                          /* of the larger struct */
+	void (*init)(struct member *member);  /* called once, on zeroed memory */
+	void (*reset)(struct member *member); /* called for each new instance ID */
 };
 
 struct members {
+	struct member_extension extension; /* optional; set before the first member */
 	struct table by_short_id;
 	struct table by_start;
 	struct member **sorted; /* by name, then id */
@@ -94,9 +84,7 @@ struct members {
 	size_t state_count[MEMBER_STATE_COUNT];
 	size_t awaited_count;
 	struct member *self;
-	bool has_measured_zones;       /* some live member had one, see zones.h */
-	struct budget demand;          /* what all of them may have this node send */
-	struct budget stranger_demand; /* what all others may */
+	bool has_measured_zones; /* some live member had one, see zones.h */
 	struct crossings crossings;
 	struct remembered remembered;
 	struct dirty *shown; /* told of members that programs may see otherwise; NULL

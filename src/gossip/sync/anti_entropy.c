@@ -11,6 +11,7 @@
 #include "gossip/state/sketch_decoder.h"
 #include "gossip/sync/readiness.h"
 #include "gossip/sync/stream_sync.h"
+#include "gossip/sync/sync_member.h"
 
 /* The shortest time between two streams that this node opens for repairs. */
 #define EXCHANGE_INTERVAL_US (500 * MS_US)
@@ -90,7 +91,7 @@ all_is_cheaper(const struct anti_entropy *anti_entropy, uint64_t their_count)
 static bool
 is_turn_for_all(const struct anti_entropy *anti_entropy, const struct member *member)
 {
-	uint64_t turn = member->repair_count + 1;
+	uint64_t turn = sync_member_of(member)->repair_count + 1;
 	uint64_t round = turn / (SKETCH_TRY_COUNT + 1);
 
 	return turn % (SKETCH_TRY_COUNT + 1) == 0 && (round & (round - 1)) == 0 &&
@@ -114,7 +115,7 @@ symbols_to_ask(const struct anti_entropy *anti_entropy, const struct member *mem
 	size_t count_max = datagram_sync_symbols_max(anti_entropy->datagram_sync);
 	uint64_t more = more_of(anti_entropy, state->record_count);
 
-	if (member->repair_count >= SKETCH_TRY_COUNT / 2)
+	if (sync_member_of(member)->repair_count >= SKETCH_TRY_COUNT / 2)
 		return count_max;
 	return more < count_max / ASK_COUNT_EACH
 		       ? ASK_COUNT_MIN + ASK_COUNT_EACH * (size_t)more
@@ -125,7 +126,7 @@ symbols_to_ask(const struct anti_entropy *anti_entropy, const struct member *mem
 static uint64_t
 again_us(struct member *member)
 {
-	uint64_t count = member->repair_count++;
+	uint64_t count = sync_member_edit(member)->repair_count++;
 
 	return backoff_us(AGAIN_US, AGAIN_MAX_US,
 		count < SKETCH_TRY_COUNT ? 0 : count - SKETCH_TRY_COUNT + 1);
@@ -136,11 +137,13 @@ static void
 look_again(
 	struct anti_entropy *anti_entropy, const struct member *member, uint64_t at_us)
 {
-	assert(member->gap != 0 && at_us != DEADLINE_NONE);
+	const struct sync_member *sync = sync_member_of(member);
+
+	assert(sync->gap != 0 && at_us != DEADLINE_NONE);
 	anti_entropy->doubtful = member->short_id;
 	anti_entropy->compare_at_us = at_us;
 	anti_entropy->unanswered_count = 0;
-	anti_entropy->follows_up = member->repair_count != 0;
+	anti_entropy->follows_up = sync->repair_count != 0;
 }
 
 static void
@@ -157,11 +160,13 @@ static void
 repair_difference(struct anti_entropy *anti_entropy, struct member *member,
 	const struct state_summary *state, struct now now)
 {
-	assert(member->gap != 0);
+	struct sync_member *sync = sync_member_edit(member);
+
+	assert(sync->gap != 0);
 	if (exchanges_are_open_with(anti_entropy->exchanges, member))
 		return;
-	if (now.mono_us < member->repair_at_us) {
-		look_again(anti_entropy, member, member->repair_at_us);
+	if (now.mono_us < sync->repair_at_us) {
+		look_again(anti_entropy, member, sync->repair_at_us);
 		return;
 	}
 	if (sketch_will_do(anti_entropy, member, state))
@@ -173,9 +178,9 @@ repair_difference(struct anti_entropy *anti_entropy, struct member *member,
 				 : EXCHANGE_ASK,
 			 now))
 		return;
-	member->repair_at_us = now.mono_us + again_us(member);
-	if (member->repair_count < SKETCH_TRY_COUNT)
-		look_again(anti_entropy, member, member->repair_at_us);
+	sync->repair_at_us = now.mono_us + again_us(member);
+	if (sync->repair_count < SKETCH_TRY_COUNT)
+		look_again(anti_entropy, member, sync->repair_at_us);
 }
 
 /* Estimates how many records differ. A sketch without levels was an answer that had too
@@ -211,7 +216,9 @@ static bool
 was_asked_as_well(const struct anti_entropy *anti_entropy, const struct member *member,
 	struct now now)
 {
-	return member->repair_count == 1 && now.mono_us < member->repair_at_us &&
+	const struct sync_member *sync = sync_member_of(member);
+
+	return sync->repair_count == 1 && now.mono_us < sync->repair_at_us &&
 	       member->short_id < anti_entropy->members->self->short_id;
 }
 
@@ -241,11 +248,13 @@ anti_entropy_on_sketch(struct anti_entropy *anti_entropy, const struct member *m
 static void
 on_agreement(struct anti_entropy *anti_entropy, struct member *member)
 {
-	assert(member->gap == 0);
+	struct sync_member *sync = sync_member_edit(member);
+
+	assert(sync->gap == 0);
 	readiness_on_agreement(anti_entropy->exchanges, member);
-	member->is_missed = false;
-	member->repair_at_us = 0;
-	member->repair_count = 0;
+	sync->is_missed = false;
+	sync->repair_at_us = 0;
+	sync->repair_count = 0;
 	if (anti_entropy->doubtful == member->short_id)
 		end_comparison(anti_entropy);
 }
@@ -254,7 +263,7 @@ static void
 ask_again(struct anti_entropy *anti_entropy, const struct member *member,
 	size_t asked_count, struct now now)
 {
-	anti_entropy->gap = member->gap;
+	anti_entropy->gap = sync_member_of(member)->gap;
 	anti_entropy->asked_count = asked_count;
 	look_again(anti_entropy, member,
 		now.mono_us + anti_entropy->settings->repair_interval_us);
@@ -264,13 +273,14 @@ static void
 on_compared(struct anti_entropy *anti_entropy, struct member *member,
 	const struct state_summary *state, struct now now)
 {
+	const struct sync_member *sync = sync_member_of(member);
 	bool lasts = anti_entropy->doubtful == member->short_id &&
-		     anti_entropy->gap == member->gap;
+		     anti_entropy->gap == sync->gap;
 
-	assert(member->gap != 0);
+	assert(sync->gap != 0);
 	assert(anti_entropy->asked_count < ASK_COUNT_MAX);
 	if (lasts ||
-		(member->repair_count == 0 &&
+		(sync->repair_count == 0 &&
 			sketch_will_do(anti_entropy, member, state)) ||
 		anti_entropy->asked_count + 1 >= ASK_COUNT_MAX) {
 		end_comparison(anti_entropy);
@@ -285,16 +295,17 @@ anti_entropy_on_state(struct anti_entropy *anti_entropy, struct member *member,
 	const struct state_summary *state, const struct probe_answer *answer,
 	struct now now)
 {
+	struct sync_member *sync = sync_member_edit(member);
 	uint64_t gap = anti_entropy->store->fingerprint - state->fingerprint;
 	bool lasts;
 
 	assert(member != anti_entropy->members->self);
-	member->agreement_known = true;
-	member->told_fingerprint = state->fingerprint;
-	member->told_us = now.mono_us;
-	if (gap != member->gap) {
-		member->gap = gap;
-		member->gap_since_us = now.mono_us;
+	sync->agreement_known = true;
+	sync->told_fingerprint = state->fingerprint;
+	sync->told_us = now.mono_us;
+	if (gap != sync->gap) {
+		sync->gap = gap;
+		sync->gap_since_us = now.mono_us;
 	}
 	readiness_on_state(anti_entropy->exchanges, member, state);
 	if (gap == 0) {
@@ -321,8 +332,10 @@ bool
 anti_entropy_agrees(
 	const struct anti_entropy *anti_entropy, const struct member *member)
 {
-	return member->agreement_known &&
-	       member->told_fingerprint == anti_entropy->store->fingerprint;
+	const struct sync_member *sync = sync_member_of(member);
+
+	return sync->agreement_known &&
+	       sync->told_fingerprint == anti_entropy->store->fingerprint;
 }
 
 size_t

@@ -13,6 +13,7 @@
 #include "gossip/state/store.h"
 #include "gossip/sync/readiness.h"
 #include "gossip/sync/stream_sync.h"
+#include "gossip/sync/sync_member.h"
 #include "wire/member_info.h"
 #include "wire/message.h"
 
@@ -339,15 +340,16 @@ take_survey(const struct join *join)
 			   (survey.synced == NULL || survey.synced->fails_streams);
 		i++) {
 		const struct member *member = members->live[i];
-		const struct member **first = &survey.first[member->init];
+		const struct sync_member *sync = sync_member_of(member);
+		const struct member **first = &survey.first[sync->init];
 
 		if (!has_answered(join, member))
 			continue;
 		survey.count++;
-		if (member->is_synced &&
+		if (sync->is_synced &&
 			(survey.synced == NULL || !member->fails_streams))
 			survey.synced = member;
-		if (!member->is_taken && survey.untaken == NULL)
+		if (!sync->is_taken && survey.untaken == NULL)
 			survey.untaken = member;
 		if (*first == NULL || member->short_id < (*first)->short_id)
 			*first = member;
@@ -394,7 +396,8 @@ join_is_stale(const struct join *join)
 	const struct members *members = join->members;
 
 	for (size_t i = 0; i < members->live_count; i++)
-		if (has_answered(join, members->live[i]) || members->live[i]->is_taken)
+		if (has_answered(join, members->live[i]) ||
+			sync_member_of(members->live[i])->is_taken)
 			return false;
 	return join->exchanges->synced &&
 	       (members->remembered.count != 0 ||
@@ -415,9 +418,9 @@ become_first(struct join *join)
 		struct member *member = members->sorted[i];
 
 		/* A member that has left gave all its records to others before. */
-		member->is_missed = member != members->self &&
-				    member->state != MEMBER_LEFT &&
-				    !has_answered(join, member);
+		sync_member_edit(member)->is_missed = member != members->self &&
+						      member->state != MEMBER_LEFT &&
+						      !has_answered(join, member);
 	}
 	readiness_set(join->exchanges,
 		bootstraps ? INIT_LOCAL : join->exchanges->readiness.init, true);
@@ -513,10 +516,11 @@ seek_sync(struct join *join)
 void
 join_on_state(struct join *join, const struct member *member)
 {
+	const struct sync_member *sync = sync_member_of(member);
 	const struct readiness *readiness = &join->exchanges->readiness;
 
-	if (readiness->init == INIT_LOCAL && member->init == INIT_CLAIM_DONE &&
-		!member->was_uninitialized && !member->has_sent_tombstones &&
+	if (readiness->init == INIT_LOCAL && sync->init == INIT_CLAIM_DONE &&
+		!sync->was_uninitialized && !sync->has_sent_tombstones &&
 		member_is_live(member) && now_us(join) >= readiness->retry_at_us &&
 		!exchanges_are_open_with(join->exchanges, member) &&
 		exchanges_open(join->exchanges, &member->address, EXCHANGE_TELL))

@@ -15,6 +15,7 @@
 #include "gossip/sync/exchange.h"
 #include "gossip/sync/exchanges.h"
 #include "gossip/sync/stream_sync.h"
+#include "gossip/sync/sync_member.h"
 #include "gossip/types.h"
 #include "wire/record.h"
 
@@ -56,13 +57,16 @@ void
 readiness_on_state(struct exchanges *exchanges, struct member *member,
 	const struct state_summary *state)
 {
+	struct sync_member *sync;
+
 	if (state->init == INIT_CLAIM_DONE && !exchanges->readiness.knows_cluster)
 		readiness_note_cluster(exchanges);
 	if (member == NULL)
 		return;
-	member->is_synced = state->synced;
-	member->init = state->init;
-	member->was_uninitialized |= state->init != INIT_CLAIM_DONE;
+	sync = sync_member_edit(member);
+	sync->is_synced = state->synced;
+	sync->init = state->init;
+	sync->was_uninitialized |= state->init != INIT_CLAIM_DONE;
 }
 
 void
@@ -92,11 +96,12 @@ static void
 note_complete(struct exchanges *exchanges, struct member *member, enum init_claim claim,
 	bool is_synced)
 {
+	struct sync_member *sync = sync_member_edit(member);
 	struct readiness *readiness = &exchanges->readiness;
 	enum init_state init = readiness->init;
 
 	assert(member != exchanges->host.members->self);
-	member->is_taken = true;
+	sync->is_taken = true;
 	readiness->is_rejecting = false;
 	if (claim != INIT_CLAIM_DONE)
 		return;
@@ -104,8 +109,7 @@ note_complete(struct exchanges *exchanges, struct member *member, enum init_clai
 		init = INIT_LOCAL;
 	if (init == INIT_NONE)
 		return;
-	if (init == INIT_LOCAL && member->has_sent_tombstones &&
-		!member->was_uninitialized)
+	if (init == INIT_LOCAL && sync->has_sent_tombstones && !sync->was_uninitialized)
 		init = has_history(exchanges->host.store) ? INIT_JOINED
 							  : INIT_JOINED_EMPTY;
 	if (is_synced && !exchanges->synced)
@@ -118,16 +122,17 @@ void
 readiness_on_exchange(struct exchanges *exchanges, struct member *member,
 	const struct exchange *exchange)
 {
+	struct sync_member *sync = sync_member_edit(member);
 	const struct state_summary *state = &exchange->state;
 	struct readiness *readiness = &exchanges->readiness;
 
 	/* A datagram may have brought a later summary, and initialization is final. */
-	if (!member->agreement_known || state->init == INIT_CLAIM_DONE)
-		member->init = state->init;
-	member->was_uninitialized |= state->init != INIT_CLAIM_DONE;
+	if (!sync->agreement_known || state->init == INIT_CLAIM_DONE)
+		sync->init = state->init;
+	sync->was_uninitialized |= state->init != INIT_CLAIM_DONE;
 	readiness_on_state(exchanges, NULL, state);
 	if (exchange->stream_sync->lists && state->init == INIT_CLAIM_DONE)
-		member->has_sent_tombstones = readiness->has_tombstones = true;
+		sync->has_sent_tombstones = readiness->has_tombstones = true;
 	if (exchanges->host.merge->rejected_keys != exchange->rejected_before) {
 		readiness->is_rejecting = true;
 		readiness_back_off(exchanges);
@@ -139,5 +144,7 @@ readiness_on_exchange(struct exchanges *exchanges, struct member *member,
 void
 readiness_on_agreement(struct exchanges *exchanges, struct member *member)
 {
-	note_complete(exchanges, member, member->init, member->is_synced);
+	const struct sync_member *sync = sync_member_of(member);
+
+	note_complete(exchanges, member, sync->init, sync->is_synced);
 }

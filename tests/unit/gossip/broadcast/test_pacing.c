@@ -2,6 +2,7 @@
 #include "gossip/broadcast/pacing.h"
 
 #include "gossip/broadcast/stripes.h"
+#include "gossip/broadcast/broadcast_member.h"
 #include "bench.h"
 #include "run.h"
 
@@ -276,7 +277,8 @@ START_TEST(a_member_that_asks_for_it_is_relieved_for_a_while)
 	struct message message = {.type = MESSAGE_RELIEVE};
 
 	bench_tell(&bench, 3, &message);
-	ck_assert_uint_eq(bench_member(&bench, 3)->relieved_until_us,
+	ck_assert_uint_eq(
+		broadcast_member_edit(bench_member(&bench, 3))->relieved_until_us,
 		bench_now(&bench).mono_us + RELIEVED_US);
 }
 END_TEST

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "gossip/broadcast/stripes.h"
 
+#include "gossip/broadcast/broadcast_member.h"
+
 #include "bench.h"
 #include "run.h"
 
@@ -155,7 +157,7 @@ START_TEST(who_is_relieved_has_the_part_done_by_who_gives_to_it)
 	count = targets_of(hash, true, before);
 	child_count =
 		stripe_children(&bench.node->members, root, stripe_of(hash), children);
-	root->relieved_until_us = bench_now(&bench).mono_us + 1;
+	broadcast_member_edit(root)->relieved_until_us = bench_now(&bench).mono_us + 1;
 	ck_assert_uint_eq(targets_of(hash, true, targets), count + child_count);
 	for (size_t i = 0; i < child_count; i++)
 		ck_assert_ptr_eq(targets[count + i], children[i]);
@@ -170,7 +172,8 @@ START_TEST(who_does_the_part_of_all_has_a_limit)
 
 	bench_join_up_to(&bench, COUNT_MAX);
 	for (unsigned i = 2; i <= COUNT_MAX; i++)
-		bench_member(&bench, i)->relieved_until_us = UINT64_MAX;
+		broadcast_member_edit(bench_member(&bench, i))->relieved_until_us =
+			UINT64_MAX;
 	ck_assert_uint_le(targets_of(1, true, targets), STRIPE_TARGET_COUNT_MAX);
 }
 END_TEST

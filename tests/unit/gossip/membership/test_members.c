@@ -129,19 +129,11 @@ START_TEST(a_new_start_is_observed_anew)
 	struct member_info info = sample_info(3);
 
 	member_measured(member, 1000);
-	member->agreement_known = true;
-	member->is_synced = true;
-	member->is_taken = true;
 	put_info(3, &info);
 	ck_assert_uint_eq(member->rtt_us, 1000);
-	ck_assert(member->agreement_known);
-	ck_assert(member->is_taken);
 	info.start++;
 	put_info(3, &info);
 	ck_assert_uint_eq(member->rtt_us, 0);
-	ck_assert(!member->agreement_known);
-	ck_assert(!member->is_synced);
-	ck_assert(!member->is_taken);
 }
 END_TEST
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "gossip/sync/anti_entropy.h"
 
+#include "gossip/sync/sync_member.h"
+
 #include "anti_entropy_bench.h"
 
 /* How often a member is asked for its fingerprint again while it does not answer. */
@@ -87,6 +89,26 @@ tell_by_ping(unsigned from, struct state_summary state)
 	bench_pass_us(&bench, REPAIR_INTERVAL_US);
 }
 
+START_TEST(a_restart_resets_the_sync_state_of_a_member)
+{
+	struct member *member = bench_member(&bench, 2);
+	struct sync_member *sync = sync_member_edit(member);
+	struct settings settings = sample_settings(2);
+	struct member_info info = sample_info(2);
+
+	sync->agreement_known = sync->is_synced = sync->is_taken = true;
+	sync->was_uninitialized = true;
+	members_put(&bench.node->members, settings.identity.id, &info, member->stamp);
+	ck_assert(sync->agreement_known && sync->is_synced && sync->is_taken);
+	info.start++;
+	members_put(&bench.node->members, settings.identity.id, &info, member->stamp);
+	ck_assert(!sync->agreement_known);
+	ck_assert(!sync->is_synced);
+	ck_assert(!sync->is_taken);
+	ck_assert(sync->was_uninitialized);
+}
+END_TEST
+
 START_TEST(who_asks_acts)
 {
 	for (uint64_t i = 1; i <= 5; i++) {
@@ -95,7 +117,7 @@ START_TEST(who_asks_acts)
 		ck_assert_uint_eq(sketched(0), 0);
 		ck_assert_uint_eq(opened(), 0);
 	}
-	ck_assert(bench_member(&bench, 2)->agreement_known);
+	ck_assert(sync_member_of(bench_member(&bench, 2))->agreement_known);
 	ck_assert(!anti_entropy_agrees(anti_entropy, bench_member(&bench, 2)));
 }
 END_TEST
@@ -115,9 +137,9 @@ END_TEST
 START_TEST(agreement_is_remembered)
 {
 	compare(2, PROBE_ROUND, own_state());
-	ck_assert(bench_member(&bench, 2)->agreement_known);
+	ck_assert(sync_member_of(bench_member(&bench, 2))->agreement_known);
 	ck_assert(anti_entropy_agrees(anti_entropy, bench_member(&bench, 2)));
-	ck_assert(!bench_member(&bench, 3)->agreement_known);
+	ck_assert(!sync_member_of(bench_member(&bench, 3))->agreement_known);
 	compare(2, PROBE_ROUND, other_state());
 	ck_assert(!anti_entropy_agrees(anti_entropy, bench_member(&bench, 2)));
 }
@@ -301,6 +323,7 @@ add_looks(Suite *suite)
 	tcase_add_test(tcase, a_member_that_agrees_meanwhile_is_not_asked_again);
 	tcase_add_test(tcase, one_doubt_at_a_time_is_enough);
 	tcase_add_test(tcase, an_answer_that_is_lost_is_asked_for_again);
+	tcase_add_test(tcase, a_restart_resets_the_sync_state_of_a_member);
 	tcase_add_test(tcase, who_asks_acts);
 	tcase_add_test(tcase, who_is_told_the_same_difference_again_acts_as_well);
 	tcase_add_test(tcase, agreement_is_remembered);

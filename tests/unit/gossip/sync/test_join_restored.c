@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "gossip/sync/join.h"
 
+#include "gossip/sync/sync_member.h"
+
 #include "bench.h"
 #include "run.h"
 
@@ -120,9 +122,9 @@ START_TEST(a_node_to_which_nobody_answers_is_synced_after_a_while)
 	for (int i = 0; i < 4; i++)
 		bench_pass_us(&bench, SECOND_US / 10);
 	ck_assert(bench.node->exchanges.synced);
-	ck_assert(bench_member(&bench, 2)->is_missed);
-	ck_assert(bench_member(&bench, 3)->is_missed);
-	ck_assert(!bench_member(&bench, 4)->is_missed);
+	ck_assert(sync_member_of(bench_member(&bench, 2))->is_missed);
+	ck_assert(sync_member_of(bench_member(&bench, 3))->is_missed);
+	ck_assert(!sync_member_of(bench_member(&bench, 4))->is_missed);
 }
 END_TEST
 

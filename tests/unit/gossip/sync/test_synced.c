@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "gossip/node_parts.h"
 
+#include "gossip/sync/sync_member.h"
+
 #include <stdio.h>
 
 #include "lan.h"
@@ -223,7 +225,8 @@ END_TEST
 static bool
 is_missed(unsigned number, unsigned of)
 {
-	return members_find(&lan.nodes[number]->members, sample_short_id(of))
+	return sync_member_of(
+		members_find(&lan.nodes[number]->members, sample_short_id(of)))
 		->is_missed;
 }
 

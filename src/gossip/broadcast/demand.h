@@ -5,8 +5,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/budget.h"
+
 struct member;
-struct members;
 
 /*
  * What this node sends only because a member wants it: records that it asks for,
@@ -18,14 +19,19 @@ struct members;
  * The allowance is far above what members need that work, even if many packets get
  * lost.
  */
-void demand_init(struct members *members);
+struct demand {
+	struct budget all;
+	struct budget strangers; /* shared by all senders that are not members */
+};
+
+void demand_init(struct demand *demand);
 void demand_init_member(struct member *member);
 
 /* The member had this node send so many bytes. All who are no members count as one,
  * which is NULL. */
 void demand_spend(
-	struct members *members, struct member *member, size_t len, uint64_t now_us);
+	struct demand *demand, struct member *member, size_t len, uint64_t now_us);
 
 /* Returns whether nothing more is sent because of that member for now. */
 bool demand_is_spent(
-	const struct members *members, const struct member *member, uint64_t now_us);
+	const struct demand *demand, const struct member *member, uint64_t now_us);

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include "base/budget.h"
+#include "gossip/membership/members.h"
+
+/* The broadcast state of a member, which outlasts its restarts. See member_extension.
+ */
+struct broadcast_member {
+	struct member member;
+	struct budget demand;       /* see demand.h */
+	uint64_t relieved_until_us; /* this node forwards for it; see stripes.h */
+	uint64_t relief_asked_us;   /* when it was last sent a RELIEVE; 0 for never */
+};
+
+static inline const struct broadcast_member *
+broadcast_member_of(const struct member *member)
+{
+	return (const struct broadcast_member *)member;
+}
+
+static inline struct broadcast_member *
+broadcast_member_edit(struct member *member)
+{
+	return (struct broadcast_member *)member;
+}

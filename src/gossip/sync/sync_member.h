@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include "gossip/broadcast/broadcast_member.h"
+#include "wire/message.h"
+
+/* What anti-entropy and joining know about a member. See member_extension. */
+struct sync_member {
+	struct broadcast_member broadcast;
+	uint64_t told_fingerprint; /* the last one that it reported */
+	uint64_t told_us;          /* the time of that report */
+	uint64_t gap;              /* this node's fingerprint minus that one */
+	uint64_t gap_since_us;     /* when the gap last changed */
+	uint64_t repair_at_us;     /* the earliest time for the next repair */
+	uint64_t repair_count;     /* since the fingerprints were last equal */
+	enum init_claim init;      /* as reported with its fingerprint */
+	bool is_synced;            /* likewise */
+	bool agreement_known;      /* it has reported a fingerprint */
+	bool was_uninitialized;    /* so its state may have come from this node */
+	bool has_sent_tombstones;  /* to this node, while it was initialized */
+	bool is_taken;             /* this node has received its complete state */
+	bool is_missed; /* it did not respond when this node collected all states */
+};
+
+static inline const struct sync_member *
+sync_member_of(const struct member *member)
+{
+	return (const struct sync_member *)member;
+}
+
+static inline struct sync_member *
+sync_member_edit(struct member *member)
+{
+	return (struct sync_member *)member;
+}
+
+/* Discards what only applied to the member's previous instance. */
+static inline void
+sync_member_reset(struct member *member)
+{
+	struct sync_member *sync = sync_member_edit(member);
+
+	sync->agreement_known = false;
+	sync->gap = 0;
+	sync->is_synced = false;
+	sync->init = INIT_CLAIM_DONE;
+	sync->is_taken = false;
+	sync->repair_at_us = 0;
+	sync->repair_count = 0;
+}
