@@ -2,6 +2,7 @@
 libcore_la_LIBADD += $(SODIUM_LIBS) -lm
 libcore_la_SOURCES += \
 	src/gossip/compat.c src/gossip/compat.h \
+	src/gossip/drop_counters.c src/gossip/drop_counters.h \
 	src/gossip/node.c src/gossip/node.h \
 	src/gossip/node_parts.h \
 	src/gossip/outbox.c src/gossip/outbox.h \

@@ -74,6 +74,7 @@ init_state(struct node *node)
 	table_set_seed(&node->members.by_short_id, prng_next(&node->prng));
 	table_set_seed(&node->members.by_start, prng_next(&node->prng));
 	outputs_init(&node->outputs);
+	node->drops.outputs = &node->outputs;
 	outbox_init(&node->outbox, &node->header, settings->packet_size_max);
 }
 
@@ -147,6 +148,7 @@ init_reconciliation(struct node *node)
 		.store = &node->store,
 		.hlc = &node->hlc,
 		.merge = &node->merge,
+		.drops = &node->drops,
 		.probes = &node->probes,
 		.outbox = &node->outbox,
 		.header = &node->header,
@@ -163,7 +165,7 @@ init_reconciliation(struct node *node)
 		.roster = &node->roster,
 		.plumtree = &node->plumtree,
 		.news = &node->news,
-		.outputs = &node->outputs,
+		.drops = &node->drops,
 	};
 	exchanges_init(&node->exchanges, &host, &node->self, &node->roster,
 		&node->outputs, settings);

@@ -8,6 +8,7 @@
 #include "gossip/broadcast/mongering.h"
 #include "gossip/broadcast/plumtree.h"
 #include "gossip/broadcast/reach.h"
+#include "gossip/drop_counters.h"
 #include "gossip/membership/clock_skew.h"
 #include "gossip/membership/facts.h"
 #include "gossip/membership/members.h"
@@ -63,6 +64,7 @@ struct node {
 	struct suspicions suspicions;
 	struct outbox outbox;
 	struct outputs outputs;
+	struct drop_counters drops;
 	struct probes probes;
 	struct own_address own_address;
 	struct mongering mongering;

@@ -384,7 +384,7 @@ on_settle(
 	struct message answer;
 
 	if (key_check(key) != ERR_OK) {
-		node->merge.drops[DROP_RECORD]++;
+		node->drops.counts[DROP_RECORD]++;
 		return;
 	}
 	if (!promises_answer(&node->promises, message, arrival->sender,
@@ -503,7 +503,7 @@ receive_messages(struct node *node, const struct address *from, uint64_t start,
 		if (result == MESSAGE_SKIPPED)
 			continue;
 		if (result != MESSAGE_TAKEN || handlers[message.type].take == NULL) {
-			node->merge.drops[DROP_MALFORMED]++;
+			node->drops.counts[DROP_MALFORMED]++;
 			break;
 		}
 		put_size = node->outbox.put_size;
@@ -520,7 +520,7 @@ on_reflected(struct node *node, struct reader *reader)
 {
 	struct message message;
 
-	node->merge.drops[DROP_REFLECTED]++;
+	node->drops.counts[DROP_REFLECTED]++;
 	while (message_read(reader, WIRE_DATAGRAM_SIZE_MAX, &message) == MESSAGE_TAKEN)
 		if (message.type == MESSAGE_PING)
 			probes_on_reflected(&node->probes, message.ping.probe);
@@ -536,11 +536,11 @@ node_receive(struct node *node, const struct address *from, struct bytes datagra
 
 	node_turn(node, now);
 	if (err == ERR_VERSION)
-		merge_drop_stray(&node->merge, DROP_VERSION, from, node->now);
+		drop_count_stray(&node->drops, DROP_VERSION, from, node->now);
 	else if (err != ERR_OK)
-		node->merge.drops[DROP_MALFORMED]++;
+		node->drops.counts[DROP_MALFORMED]++;
 	else if (header.cluster != node->header.cluster)
-		merge_drop_stray(&node->merge, DROP_FOREIGN, from, node->now);
+		drop_count_stray(&node->drops, DROP_FOREIGN, from, node->now);
 	else if (header.sender == node->header.sender)
 		on_reflected(node, &reader);
 	else

@@ -555,8 +555,8 @@ node_status(const struct node *node, struct status *ret_status)
 		.health = node->probes.health.score,
 		.up_us = node->now.mono_us - node->join.start_us,
 		.is_unasked = node->is_unasked,
-		.foreign = node->merge.foreign,
-		.outdated = node->merge.outdated,
+		.foreign = node->drops.foreign,
+		.outdated = node->drops.outdated,
 		.stream_bytes_in = node->exchanges.bytes_in,
 		.stream_bytes_out = node->exchanges.bytes_out,
 		.border_bytes_out = node->members.crossings.bytes,
@@ -575,7 +575,7 @@ node_status(const struct node *node, struct status *ret_status)
 	memcpy(ret_status->id, self->id, NODE_ID_SIZE);
 	memcpy(ret_status->members, node->members.state_count,
 		sizeof(ret_status->members));
-	memcpy(ret_status->drops, node->merge.drops, sizeof(ret_status->drops));
+	memcpy(ret_status->drops, node->drops.counts, sizeof(ret_status->drops));
 	if (node->holds_synced && ret_status->initialized) {
 		ret_status->is_synced_held = ret_status->synced;
 		ret_status->synced = ret_status->initialized = false;

@@ -7,7 +7,6 @@
 #include "base/bytes.h"
 #include "gossip/broadcast/plumtree.h"
 #include "gossip/membership/members.h"
-#include "gossip/outputs.h"
 #include "gossip/state/hlc.h"
 #include "gossip/state/key.h"
 #include "gossip/state/news.h"
@@ -15,33 +14,6 @@
 #include "gossip/state/owners.h"
 #include "wire/limits.h"
 #include "wire/member_info.h"
-
-/* The same notice is given once in so long. The counters go on. */
-#define NOTICE_INTERVAL_US (3600 * SECOND_US)
-
-void
-merge_drop_stray(struct merge *merge, enum drop reason, const struct address *from,
-	struct now now)
-{
-	struct stray *stray = &merge->foreign;
-	enum notice_kind notice = NOTICE_FOREIGN_CLUSTER;
-
-	if (reason == DROP_VERSION) {
-		stray = &merge->outdated;
-		notice = NOTICE_OTHER_VERSION;
-	} else if (reason == DROP_FLOOD) {
-		stray = &merge->flooding;
-		notice = NOTICE_FLOODED;
-	}
-	assert(stray->told_us <= now.mono_us);
-	merge->drops[reason]++;
-	stray->at_us = now.mono_us;
-	stray->from = *from;
-	if (stray->told_us != 0 && now.mono_us - stray->told_us < NOTICE_INTERVAL_US)
-		return;
-	stray->told_us = now.mono_us;
-	outputs_notice(merge->outputs, notice, "", from);
-}
 
 /* A record that came past the overlay, or from another zone, starts its way over the
  * overlay here. */
@@ -144,13 +116,13 @@ merge_record(struct merge *merge, const struct record_view *view, uint64_t hash,
 	bool is_news;
 
 	if (!record_is_sound(view, &info)) {
-		merge->drops[DROP_RECORD]++;
+		merge->drops->counts[DROP_RECORD]++;
 		return STORE_REFUSED;
 	}
 	hlc_observe(merge->hlc, view->stamp);
 	if (!can_take(merge, view, &info, source)) {
 		merge->rejected_keys += view->kind != RECORD_MEMBER;
-		merge_drop_stray(merge, DROP_FLOOD, &source->address, now);
+		drop_count_stray(merge->drops, DROP_FLOOD, &source->address, now);
 		return STORE_REFUSED;
 	}
 	if (is_refuted(merge, view, now))

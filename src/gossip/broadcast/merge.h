@@ -3,9 +3,9 @@
 
 #include "base/address.h"
 #include "base/now.h"
+#include "gossip/drop_counters.h"
 #include "gossip/membership/roster.h"
 #include "gossip/state/store.h"
-#include "gossip/types.h"
 #include "wire/message.h"
 #include "wire/record.h"
 
@@ -25,14 +25,10 @@ struct merge {
 	struct roster *roster;
 	struct plumtree *plumtree;
 	struct news_list *news;
-	struct outputs *outputs;
-	uint64_t drops[DROP_COUNT];
+	struct drop_counters *drops;
 	uint64_t rejected_keys; /* because the state is too large */
 	uint64_t applied;
 	uint64_t duplicates;
-	struct stray foreign;  /* from another cluster */
-	struct stray outdated; /* of another version */
-	struct stray flooding; /* with more than there is room for */
 };
 
 /* Where a record comes from. */
@@ -46,12 +42,6 @@ struct source {
 			  introduction */
 	bool pass_on;  /* the neighbours may not have it yet */
 };
-
-/* Counts a datagram from a node of another cluster (DROP_FOREIGN) or of another version
- * (DROP_VERSION), or a record that is too much (DROP_FLOOD), and gives a notice unless
- * there was one within the last hour. */
-void merge_drop_stray(struct merge *merge, enum drop reason, const struct address *from,
-	struct now now);
 
 /* Takes in a record. `hash` is its store_hash(). STORE_REFUSED also when it breaks a
  * rule or contradicts what this node says of itself. */

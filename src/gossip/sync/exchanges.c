@@ -7,7 +7,7 @@
 #include "base/patience.h"
 #include "base/shares.h"
 #include "base/table.h"
-#include "gossip/broadcast/merge.h"
+#include "gossip/drop_counters.h"
 #include "gossip/membership/crossings.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/roster.h"
@@ -222,7 +222,7 @@ make_room(struct exchanges *exchanges, const struct address *address)
 	last = find_last(exchanges, address);
 	if (last == NULL)
 		return false;
-	exchanges->host.merge->drops[DROP_STREAM_LIMIT]++;
+	exchanges->host.drops->counts[DROP_STREAM_LIMIT]++;
 	close_stream(exchanges, last);
 	return true;
 }
@@ -236,7 +236,7 @@ note_size(struct exchanges *exchanges, struct exchange *exchange)
 	exchanges->size += size - exchange->size;
 	exchange->size = size;
 	while ((exchange = find_largest(exchanges)) != NULL) {
-		exchanges->host.merge->drops[DROP_STREAM_LIMIT]++;
+		exchanges->host.drops->counts[DROP_STREAM_LIMIT]++;
 		close_stream(exchanges, exchange);
 	}
 }
@@ -296,7 +296,7 @@ exchanges_accept(
 	struct exchanges *exchanges, const struct address *from, uint32_t *ret_stream)
 {
 	if (!make_room(exchanges, from)) {
-		exchanges->host.merge->drops[DROP_STREAM_LIMIT]++;
+		exchanges->host.drops->counts[DROP_STREAM_LIMIT]++;
 		return ERR_BUSY;
 	}
 	*ret_stream = add(exchanges, from, false)->stream;
@@ -366,13 +366,13 @@ static void
 count_drop(struct exchanges *exchanges, const struct exchange *exchange, enum err err)
 {
 	if (err == ERR_FOREIGN || err == ERR_VERSION)
-		merge_drop_stray(exchanges->host.merge,
+		drop_count_stray(exchanges->host.drops,
 			err == ERR_FOREIGN ? DROP_FOREIGN : DROP_VERSION,
 			&exchange->peer.source.address, *exchanges->host.now);
 	else if (err == ERR_DUPLICATE)
-		exchanges->host.merge->drops[DROP_REFLECTED]++;
+		exchanges->host.drops->counts[DROP_REFLECTED]++;
 	else if (err != ERR_TOO_LARGE)
-		exchanges->host.merge->drops[DROP_STREAM]++;
+		exchanges->host.drops->counts[DROP_STREAM]++;
 }
 
 /* A node that is joining does not pass on what it receives: the others have it. */
@@ -511,7 +511,7 @@ exchanges_closed(struct exchanges *exchanges, uint32_t stream)
 
 	if (exchange == NULL || !calls_on_refused(exchanges, exchange))
 		return;
-	exchanges->host.merge->drops[DROP_STREAM_CUT] += exchange_is_cut(exchange);
+	exchanges->host.drops->counts[DROP_STREAM_CUT] += exchange_is_cut(exchange);
 	if (exchange->task.fetch != NULL && exchange->header_seen)
 		exchange->task.fetch->denied = !exchange->transfer->answered;
 	end(exchanges, exchange);

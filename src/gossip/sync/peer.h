@@ -13,6 +13,7 @@ struct exchange_host {
 	struct store *store;
 	struct hlc *hlc;
 	struct merge *merge;
+	struct drop_counters *drops;
 	struct probes *probes;
 	struct outbox *outbox;
 	const struct header *header;

@@ -509,7 +509,7 @@ on_sketch(struct stream_sync *stream_sync, const struct message *message)
 		return ERR_MALFORMED;
 	err = sketch_ranges_take(ranges, message, &items, &count);
 	if (ranges->failed && !failed) {
-		stream_sync->peer->host->merge->drops[DROP_SKETCH]++;
+		stream_sync->peer->host->drops->counts[DROP_SKETCH]++;
 		if (stream_sync->diff != NULL)
 			return ERR_TOO_LARGE;
 	}

@@ -78,7 +78,7 @@ START_TEST(a_node_answers_extended_pings)
 	node_receive(bench.node, &from, writer_bytes(&writer), bench_now(&bench));
 	bench_take(&bench);
 	ck_assert_uint_eq(sent_count(sent, MESSAGE_ACK, 2), 2);
-	ck_assert_uint_eq(bench.node->merge.drops[DROP_MALFORMED], 0);
+	ck_assert_uint_eq(bench.node->drops.counts[DROP_MALFORMED], 0);
 }
 END_TEST
 

@@ -80,11 +80,11 @@ holds(const char *key, const char *value)
 static void
 expect_refusal(const struct record_view *view)
 {
-	uint64_t before = merge->drops[DROP_RECORD];
+	uint64_t before = merge->drops->counts[DROP_RECORD];
 	uint64_t fingerprint = bench.node->store.fingerprint;
 
 	ck_assert_int_eq(take(view), STORE_REFUSED);
-	ck_assert_uint_eq(merge->drops[DROP_RECORD], before + 1);
+	ck_assert_uint_eq(merge->drops->counts[DROP_RECORD], before + 1);
 	ck_assert_uint_eq(bench.node->store.fingerprint, fingerprint);
 	ck_assert_uint_eq(sent_count(&bench.sent, MESSAGE_RECORD, 0), 0);
 }
@@ -478,7 +478,7 @@ START_TEST(who_speaks_for_itself_is_heard_among_any_number_of_invented_members)
 	struct source source = source_of_2();
 
 	ck_assert_uint_le(last, 100 + 4 * MEMBER_COUNT_MAX);
-	ck_assert_uint_eq(merge->drops[DROP_FLOOD], 1);
+	ck_assert_uint_eq(merge->drops->counts[DROP_FLOOD], 1);
 	source.start = sample_start(last);
 	ck_assert_int_eq(take_from(&view, &source), STORE_APPLIED);
 	view = member_record(101, CLAIM_ALIVE, &space);
@@ -504,7 +504,7 @@ START_TEST(keys_of_others_have_a_limit_of_their_own)
 		notices += sent_notice_count(&bench.sent, NOTICE_FLOODED, "");
 	}
 	ck_assert_uint_eq(notices, 1);
-	ck_assert_uint_eq(merge->drops[DROP_FLOOD], 3);
+	ck_assert_uint_eq(merge->drops->counts[DROP_FLOOD], 3);
 	view = sample_shared(2, stamp_at_ms(1), "old", "less");
 	ck_assert_int_eq(take(&view), STORE_APPLIED);
 	view = sample_deleted(stamp_at_ms(2), "old");

@@ -60,10 +60,10 @@ say_everything(unsigned from)
 static void
 expect_end(uint32_t stream, enum err err, enum drop reason)
 {
-	uint64_t before = bench.node->merge.drops[reason];
+	uint64_t before = bench.node->drops.counts[reason];
 
 	ck_assert_int_eq(hear(stream), err);
-	ck_assert_uint_eq(bench.node->merge.drops[reason], before + 1);
+	ck_assert_uint_eq(bench.node->drops.counts[reason], before + 1);
 	ck_assert_uint_eq(table_count(&exchanges->by_stream), 0);
 	ck_assert_int_eq(hear(stream), ERR_NOT_FOUND);
 }
@@ -129,7 +129,7 @@ START_TEST(streams_are_limited)
 		node_stream_accept(bench.node, &address, bench_now(&bench), &stream),
 		ERR_BUSY);
 	ck_assert_uint_eq(stream, 77);
-	ck_assert_uint_eq(bench.node->merge.drops[DROP_STREAM_LIMIT], 1);
+	ck_assert_uint_eq(bench.node->drops.counts[DROP_STREAM_LIMIT], 1);
 }
 END_TEST
 
@@ -325,7 +325,7 @@ START_TEST(streams_of_another_cluster_are_told_of_once_an_hour)
 		bench.time_us += 60 * SECOND_US;
 	}
 	ck_assert_uint_eq(notices, 2);
-	ck_assert_uint_eq(bench.node->merge.drops[DROP_FOREIGN], 120);
+	ck_assert_uint_eq(bench.node->drops.counts[DROP_FOREIGN], 120);
 }
 END_TEST
 
@@ -420,7 +420,7 @@ START_TEST(a_record_that_breaks_a_rule_does_not_end_the_stream)
 	say_record(&bad);
 	say_record(&good);
 	ck_assert_int_eq(hear(stream), ERR_OK);
-	ck_assert_uint_eq(bench.node->merge.drops[DROP_RECORD], 1);
+	ck_assert_uint_eq(bench.node->drops.counts[DROP_RECORD], 1);
 	ck_assert_ptr_nonnull(
 		store_find(&bench.node->store, SPACE_KEYS, bytes_of_string("k")));
 }

@@ -507,7 +507,7 @@ START_TEST(what_turns_out_wrong_is_asked_of_another_from_the_beginning)
 	tell(4, 1);
 	connect_stream(first);
 	ck_assert_int_eq(hear_part(first, 3, 0, RECORD_SIZE), ERR_MALFORMED);
-	ck_assert_uint_eq(bench.node->merge.drops[DROP_STREAM], 1);
+	ck_assert_uint_eq(bench.node->drops.counts[DROP_STREAM], 1);
 	bench_pass_us(&bench, AGAIN_US);
 	assert_opened_to(4);
 	ck_assert_uint_eq(fetch_of(stream())->len, 0);

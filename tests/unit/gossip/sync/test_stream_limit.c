@@ -98,7 +98,7 @@ START_TEST(who_does_not_say_who_it_is_makes_place_for_others)
 	expect_replaced(streams[0]);
 	ck_assert_int_eq(accept_from(9, &streams[0]), ERR_OK);
 	expect_replaced(streams[1]);
-	ck_assert_uint_eq(bench.node->merge.drops[DROP_STREAM_LIMIT], 2);
+	ck_assert_uint_eq(bench.node->drops.counts[DROP_STREAM_LIMIT], 2);
 }
 END_TEST
 
