@@ -52,6 +52,7 @@ libcore_la_SOURCES += \
 	src/gossip/broadcast/missing.c src/gossip/broadcast/missing.h \
 	src/gossip/broadcast/mongering.c src/gossip/broadcast/mongering.h \
 	src/gossip/broadcast/pacing.c src/gossip/broadcast/pacing.h \
+	src/gossip/broadcast/source.h \
 	src/gossip/broadcast/stripes.c src/gossip/broadcast/stripes.h \
 	src/gossip/sync/calls.c src/gossip/sync/calls.h \
 	src/gossip/sync/stream_sync.c src/gossip/sync/stream_sync.h \
@@ -59,6 +60,7 @@ libcore_la_SOURCES += \
 	src/gossip/sync/datagram_sync.c src/gossip/sync/datagram_sync.h \
 	src/gossip/sync/exchange.c src/gossip/sync/exchange.h \
 	src/gossip/sync/exchanges.c src/gossip/sync/exchanges.h \
+	src/gossip/sync/fetch.h \
 	src/gossip/sync/fetches.c src/gossip/sync/fetches.h \
 	src/gossip/sync/sketch_ranges.c src/gossip/sync/sketch_ranges.h \
 	src/gossip/sync/anti_entropy.c src/gossip/sync/anti_entropy.h \

@@ -73,6 +73,7 @@ init_state(struct node *node)
 	node->members.remembered.life_ms = settings->tombstone_life_ms;
 	table_set_seed(&node->members.by_short_id, prng_next(&node->prng));
 	table_set_seed(&node->members.by_start, prng_next(&node->prng));
+	node->crossings.members = &node->members;
 	outputs_init(&node->outputs);
 	node->drops.outputs = &node->outputs;
 	outbox_init(&node->outbox, &node->header, settings->packet_size_max);
@@ -148,6 +149,7 @@ init_reconciliation(struct node *node)
 		.store = &node->store,
 		.hlc = &node->hlc,
 		.merge = &node->merge,
+		.crossings = &node->crossings,
 		.drops = &node->drops,
 		.probes = &node->probes,
 		.outbox = &node->outbox,
@@ -608,7 +610,7 @@ node_take_output(struct node *node)
 	node->output.kind = OUTPUT_DATAGRAM;
 	if (!outbox_next(&node->outbox, &node->output.address, &node->output.bytes))
 		return NULL;
-	crossings_count_datagram(&node->members, &node->output);
+	crossings_count_datagram(&node->crossings, &node->output);
 	return &node->output;
 }
 

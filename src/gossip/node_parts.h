@@ -10,6 +10,7 @@
 #include "gossip/broadcast/reach.h"
 #include "gossip/drop_counters.h"
 #include "gossip/membership/clock_skew.h"
+#include "gossip/membership/crossings.h"
 #include "gossip/membership/facts.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/overlay.h"
@@ -60,6 +61,7 @@ struct node {
 	struct disk_rows disk_rows;
 	struct dirty shown; /* what programs may see otherwise, see node_watch() */
 	struct members members;
+	struct crossings crossings;
 	struct overlay overlay;
 	struct suspicions suspicions;
 	struct outbox outbox;

@@ -11,6 +11,7 @@
 #include "gossip/broadcast/broadcast_member.h"
 #include "gossip/broadcast/demand.h"
 #include "gossip/broadcast/missing.h"
+#include "gossip/broadcast/source.h"
 #include "gossip/broadcast/stripes.h"
 #include "gossip/membership/routes.h"
 #include "gossip/node.h"

@@ -559,7 +559,7 @@ node_status(const struct node *node, struct status *ret_status)
 		.outdated = node->drops.outdated,
 		.stream_bytes_in = node->exchanges.bytes_in,
 		.stream_bytes_out = node->exchanges.bytes_out,
-		.border_bytes_out = node->members.crossings.bytes,
+		.border_bytes_out = node->crossings.bytes,
 		.exchanges_started = node->exchanges.opened,
 		.exchanges_done = node->exchanges.done,
 		.records_applied = node->merge.applied,

@@ -12,8 +12,10 @@
 #include "gossip/state/news.h"
 #include "gossip/state/own_writes.h"
 #include "gossip/state/owners.h"
+#include "gossip/types.h"
 #include "wire/limits.h"
 #include "wire/member_info.h"
+#include "wire/message.h"
 
 /* A record that came past the overlay, or from another zone, starts its way over the
  * overlay here. */

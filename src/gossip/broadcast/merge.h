@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
-#include "base/address.h"
 #include "base/now.h"
+#include "gossip/broadcast/source.h"
 #include "gossip/drop_counters.h"
 #include "gossip/membership/roster.h"
 #include "gossip/state/store.h"
-#include "wire/message.h"
 #include "wire/record.h"
 
 /*
@@ -29,18 +28,6 @@ struct merge {
 	uint64_t rejected_keys; /* because the state is too large */
 	uint64_t applied;
 	uint64_t duplicates;
-};
-
-/* Where a record comes from. */
-struct source {
-	uint64_t member; /* short id, 0 for a stranger */
-	uint64_t start;  /* the sender in its header */
-	struct address address;
-	uint8_t hops;
-	enum course course;
-	bool streamed; /* it came past the overlay: by an exchange, or as an
-			  introduction */
-	bool pass_on;  /* the neighbours may not have it yet */
 };
 
 /* Takes in a record. `hash` is its store_hash(). STORE_REFUSED also when it breaks a

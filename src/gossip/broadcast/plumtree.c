@@ -6,7 +6,7 @@
 #include "base/heap.h"
 #include "base/now.h"
 #include "gossip/broadcast/broadcast_member.h"
-#include "gossip/broadcast/merge.h"
+#include "gossip/broadcast/source.h"
 #include "gossip/broadcast/stripes.h"
 #include "gossip/membership/borders.h"
 #include "gossip/membership/members.h"

@@ -6,19 +6,19 @@
 #include "gossip/types.h"
 
 void
-crossings_count(struct members *members, const struct member *member, size_t size)
+crossings_count(struct crossings *crossings, const struct member *member, size_t size)
 {
-	if (member != NULL && !members_share_zone(members, member))
-		members->crossings.bytes += size;
+	if (member != NULL && !members_share_zone(crossings->members, member))
+		crossings->bytes += size;
 }
 
 void
-crossings_count_datagram(struct members *members, const struct output *datagram)
+crossings_count_datagram(struct crossings *crossings, const struct output *datagram)
 {
+	const struct members *members = crossings->members;
 	const struct address *address = &datagram->address;
 	uint64_t *sent_to =
-		&members->crossings
-			 .sent_to[address_hash(address) % CROSSING_PLACE_COUNT];
+		&crossings->sent_to[address_hash(address) % CROSSING_PLACE_COUNT];
 	const struct member *member = members_find(members, *sent_to);
 
 	if (!members_have_zones(members))
@@ -28,5 +28,5 @@ crossings_count_datagram(struct members *members, const struct output *datagram)
 		member = members_find_at(members, address);
 		*sent_to = member == NULL ? 0 : member->short_id;
 	}
-	crossings_count(members, member, datagram->bytes.len);
+	crossings_count(crossings, member, datagram->bytes.len);
 }

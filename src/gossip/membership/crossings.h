@@ -13,13 +13,16 @@ struct output;
 /* Counts the bytes that this node sends to members of other zones, before they are
  * sealed. */
 struct crossings {
+	const struct members *members;
 	uint64_t bytes;
 	uint64_t sent_to[CROSSING_PLACE_COUNT]; /* short ids, by a hash of the address
 						   where each was found last */
 };
 
 /* So many bytes are sent to that member; nothing for NULL. */
-void crossings_count(struct members *members, const struct member *member, size_t size);
+void crossings_count(
+	struct crossings *crossings, const struct member *member, size_t size);
 
 /* The same for an OUTPUT_DATAGRAM. */
-void crossings_count_datagram(struct members *members, const struct output *datagram);
+void crossings_count_datagram(
+	struct crossings *crossings, const struct output *datagram);

@@ -5,12 +5,10 @@
 #include "base/bytes.h"
 #include "base/prng.h"
 #include "base/table.h"
-#include "gossip/membership/crossings.h"
 #include "gossip/membership/remembered.h"
 #include "gossip/settings.h"
 #include "gossip/types.h"
 #include "wire/member_info.h"
-#include "wire/message.h"
 
 /* Measured zones begin with it, configured ones do not; see zones.h. */
 #define ZONE_MEASURED '~'
@@ -85,7 +83,6 @@ struct members {
 	size_t awaited_count;
 	struct member *self;
 	bool has_measured_zones; /* some live member had one, see zones.h */
-	struct crossings crossings;
 	struct remembered remembered;
 	struct dirty *shown; /* told of members that programs may see otherwise; NULL
 				for nobody */

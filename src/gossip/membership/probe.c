@@ -6,7 +6,6 @@
 
 #include "base/mem.h"
 #include "gossip/membership/distance.h"
-#include "gossip/membership/routes.h"
 #include "gossip/membership/schedule.h"
 #include "gossip/outbox.h"
 #include "gossip/types.h"
@@ -404,6 +403,20 @@ conclude(struct probes *probes, struct probe *probe, struct probe_answer *ret_an
 	probe_end(probes, probe);
 }
 
+/* Notes that the member has answered from there. Returns whether that is its other
+ * address, and not the one that was asked. */
+static bool
+note_answer(
+	struct member *member, const struct address *from, const struct address *asked)
+{
+	bool is_elsewhere =
+		!address_equal(from, asked) && address_equal(from, &member->other);
+
+	member->answers |= address_equal(from, &member->address);
+	member->other_answers |= is_elsewhere;
+	return is_elsewhere;
+}
+
 bool
 probes_on_ack(struct probes *probes, uint64_t sender, const struct address *from,
 	uint32_t number, struct now now, struct probe_answer *ret_answer)
@@ -415,7 +428,7 @@ probes_on_ack(struct probes *probes, uint64_t sender, const struct address *from
 
 	if (probe == NULL || (probe->target != 0 && probe->target != sender))
 		return false;
-	elsewhere = member != NULL && routes_on_answer(member, from, &probe->address);
+	elsewhere = member != NULL && note_answer(member, from, &probe->address);
 	probe->is_there |= !elsewhere;
 	/* Both addresses have the whole time of the probe to answer. */
 	if (probe->kind == PROBE_PATH && member != NULL &&

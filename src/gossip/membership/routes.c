@@ -48,18 +48,6 @@ routes_on_address(struct probes *probes, struct member *member,
 }
 
 bool
-routes_on_answer(
-	struct member *member, const struct address *from, const struct address *asked)
-{
-	bool is_elsewhere =
-		!address_equal(from, asked) && address_equal(from, &member->other);
-
-	member->answers |= address_equal(from, &member->address);
-	member->other_answers |= is_elsewhere;
-	return is_elsewhere;
-}
-
-bool
 routes_on_silence(struct member *member)
 {
 	struct address old = member->address;

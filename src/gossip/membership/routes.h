@@ -20,11 +20,6 @@ void routes_on_address(struct probes *probes, struct member *member,
 /* The member's other address has answered a ping that its own one has not. */
 void routes_compare(struct probes *probes, struct member *member, uint64_t now_us);
 
-/* Notes that the member has answered from there. Returns whether that is its other
- * address, and not the one that was asked. */
-bool routes_on_answer(
-	struct member *member, const struct address *from, const struct address *asked);
-
 /* The member's own address did not answer when the two were compared. True when the
  * member is reached at the other one from now on. */
 bool routes_on_silence(struct member *member);

@@ -11,7 +11,7 @@
 #include "gossip/membership/members.h"
 #include "gossip/membership/probe.h"
 #include "gossip/state/hlc.h"
-#include "gossip/sync/fetches.h"
+#include "gossip/sync/fetch.h"
 #include "gossip/sync/peer.h"
 #include "gossip/sync/state_diff.h"
 #include "wire/header.h"

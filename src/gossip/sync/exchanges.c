@@ -18,7 +18,7 @@
 #include "gossip/state/store.h"
 #include "gossip/sync/calls.h"
 #include "gossip/sync/exchange.h"
-#include "gossip/sync/fetches.h"
+#include "gossip/sync/fetch.h"
 #include "gossip/sync/state_diff.h"
 #include "gossip/types.h"
 
@@ -487,7 +487,7 @@ exchanges_fill(struct exchanges *exchanges, uint32_t stream, uint8_t *data, size
 	assert(len <= size);
 	patience_extend(&exchange->patience, len, exchanges->host.now->mono_us);
 	exchanges->bytes_out += len;
-	crossings_count(exchanges->host.members, exchange_peer(exchange), len);
+	crossings_count(exchanges->host.crossings, exchange_peer(exchange), len);
 	if (exchange_is_done(exchange))
 		close_stream(exchanges, exchange);
 	else

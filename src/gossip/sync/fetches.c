@@ -6,10 +6,12 @@
 
 #include "base/heap.h"
 #include "base/mem.h"
+#include "base/patience.h"
 #include "gossip/membership/members.h"
 #include "gossip/state/store.h"
 #include "gossip/sync/exchange.h"
 #include "gossip/sync/exchanges.h"
+#include "gossip/sync/fetch.h"
 #include "gossip/sync/peer.h"
 
 /* The most records that are wanted at a time. With 64 KiB each they fill a state of the
@@ -37,15 +39,6 @@ fetches_init(struct fetches *fetches, const struct settings *settings,
 	};
 	table_init(&fetches->by_hash);
 	TAILQ_INIT(&fetches->givers);
-}
-
-void
-fetch_clear(struct fetch *fetch)
-{
-	free(fetch->data);
-	fetch->data = NULL;
-	fetch->len = 0;
-	fetch->size = 0;
 }
 
 void

@@ -5,7 +5,6 @@
 
 #include "base/address.h"
 #include "base/now.h"
-#include "base/patience.h"
 #include "base/table.h"
 #include "gossip/settings.h"
 
@@ -23,27 +22,6 @@ struct exchanges;
  * for it. So no host can hold up what others have, however much it announces and
  * however slowly it sends.
  */
-#define HOLDER_COUNT_MAX 4
-
-struct fetch {
-	TAILQ_ENTRY(fetch) entry;
-	uint64_t hash;
-	uint64_t holders[HOLDER_COUNT_MAX]; /* short ids of members that have it */
-	size_t holder_count;
-	size_t turn; /* the index of the holder that was asked last */
-	size_t asked_count;
-	struct giver *giver;  /* in one of its queues */
-	uint64_t begin_at_us; /* it is not asked for before */
-
-	uint32_t stream; /* 0 if it is not being fetched now */
-	uint8_t *data;   /* the bytes that have arrived */
-	size_t len;
-	size_t size;              /* of the record; 0 until the first part arrives */
-	struct patience patience; /* with the parts that arrive */
-	bool complete;            /* everything has arrived, and was accepted or not */
-	bool denied;              /* the peer does not have it */
-};
-
 TAILQ_HEAD(fetch_queue, fetch);
 
 /* A host with members that have records. */
@@ -66,9 +44,6 @@ struct fetches {
 	size_t under_way_count;
 	size_t kept_size; /* of what has arrived of records that wait */
 };
-
-/* Drops the bytes that have arrived. */
-void fetch_clear(struct fetch *fetch);
 
 void fetches_init(struct fetches *fetches, const struct settings *settings,
 	const struct exchange_host *host, struct exchanges *exchanges);

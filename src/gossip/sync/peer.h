@@ -4,6 +4,7 @@
 #include "base/buffer.h"
 #include "base/now.h"
 #include "gossip/broadcast/merge.h"
+#include "gossip/broadcast/source.h"
 #include "wire/header.h"
 #include "wire/message.h"
 
@@ -13,6 +14,7 @@ struct exchange_host {
 	struct store *store;
 	struct hlc *hlc;
 	struct merge *merge;
+	struct crossings *crossings;
 	struct drop_counters *drops;
 	struct probes *probes;
 	struct outbox *outbox;

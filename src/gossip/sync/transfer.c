@@ -10,7 +10,7 @@
 #include "base/patience.h"
 #include "gossip/broadcast/merge.h"
 #include "gossip/state/store.h"
-#include "gossip/sync/fetches.h"
+#include "gossip/sync/fetch.h"
 #include "wire/limits.h"
 
 /* The most bytes of the record in one PART. */

@@ -15,6 +15,7 @@
 #include "base/now.h"
 #include "base/size.h"
 #include "gossip/broadcast/merge.h"
+#include "gossip/broadcast/source.h"
 #include "gossip/membership/borders.h"
 #include "gossip/node.h"
 #include "gossip/node_parts.h"

@@ -5,6 +5,7 @@
 #include "gossip/node.h"
 #include "gossip/state/store.h"
 #include "gossip/sync/exchange.h"
+#include "gossip/sync/fetch.h"
 #include "bench.h"
 #include "run.h"
 

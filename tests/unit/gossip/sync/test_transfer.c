@@ -7,6 +7,7 @@
 #include "gossip/state/store.h"
 #include "gossip/sync/exchange.h"
 #include "gossip/sync/fetches.h"
+#include "gossip/sync/fetch.h"
 #include "exchange_bench.h"
 
 /* Node 1 takes, node 2 gives, unless said otherwise. */
