@@ -17,6 +17,7 @@ shares_fini(struct shares *shares)
 {
 	table_fini(&shares->by_owner);
 	free(shares->things);
+	*shares = (struct shares){0};
 }
 
 /* The table holds the number itself in place of a pointer, and no 0. */
@@ -46,6 +47,19 @@ size_t
 shares_of(const struct shares *shares, uint64_t owner)
 {
 	return (size_t)(uintptr_t)table_find(&shares->by_owner, owner);
+}
+
+size_t
+shares_max(const struct shares *shares)
+{
+	size_t most = 0;
+	size_t cursor = 0;
+	size_t amount;
+
+	while ((amount = (uintptr_t)table_next(&shares->by_owner, &cursor)) != 0)
+		if (amount > most)
+			most = amount;
+	return most;
 }
 
 void

@@ -18,6 +18,7 @@ struct shares {
 	size_t thing_size;
 };
 
+/* Frees the memory and leaves the table empty, ready for reuse. */
 void shares_fini(struct shares *shares);
 
 void shares_add(struct shares *shares, uint64_t owner, size_t amount);
@@ -26,6 +27,9 @@ void shares_add(struct shares *shares, uint64_t owner, size_t amount);
 void shares_remove(struct shares *shares, uint64_t owner, size_t amount);
 
 size_t shares_of(const struct shares *shares, uint64_t owner);
+
+/* Returns the largest amount of any owner, or 0. Takes time linear in the owners. */
+size_t shares_max(const struct shares *shares);
 
 /* Adds one thing that an owner has, and may lose: of several that could be chosen, the
  * one with the highest rank. Without a thing the amount only counts. */

@@ -2,53 +2,29 @@
 #include "control/clients/seats.h"
 
 #include <assert.h>
-#include <stdlib.h>
 
-#include "base/mem.h"
-
-struct seat_user {
-	LIST_ENTRY(seat_user) entry;
-	uid_t uid;
-	size_t idle_count;
-	size_t bond_count;
-	size_t size;
-	TAILQ_HEAD(, seat) seats; /* the quietest first */
-};
-
-static struct seat_user *
-find_user(struct seats *seats, uid_t uid)
+/* Replaces `*held`, a part of the user's share, by `amount`. */
+static void
+set_part(struct shares *shares, uid_t uid, size_t *held, size_t amount)
 {
-	struct seat_user *user;
-
-	LIST_FOREACH(user, &seats->users, entry)
-	{
-		if (user->uid == uid)
-			return user;
-	}
-	user = mem_new(sizeof(*user));
-	user->uid = uid;
-	TAILQ_INIT(&user->seats);
-	LIST_INSERT_HEAD(&seats->users, user, entry);
-	return user;
+	if (amount > *held)
+		shares_add(shares, uid, amount - *held);
+	else if (amount < *held)
+		shares_remove(shares, uid, *held - amount);
+	*held = amount;
 }
 
 struct connection *
 seats_find_idlest(const struct seats *seats)
 {
-	const struct seat_user *user;
-	const struct seat_user *most = NULL;
-	const struct seat *seat;
+	const struct seat *seat = TAILQ_FIRST(&seats->all);
+	size_t most;
 
 	if (seats->count < seats->count_max)
 		return NULL;
-	LIST_FOREACH(user, &seats->users, entry)
-	{
-		if (most == NULL || user->idle_count > most->idle_count)
-			most = user;
-	}
-	assert(most != NULL && most->idle_count > 0);
-	seat = TAILQ_FIRST(&most->seats);
-	while (seat->bond_count > 0)
+	most = shares_max(&seats->idle);
+	assert(most > 0);
+	while (seat->bond_count > 0 || shares_of(&seats->idle, seat->uid) < most)
 		seat = TAILQ_NEXT(seat, entry);
 	return seat->connection;
 }
@@ -56,20 +32,14 @@ seats_find_idlest(const struct seats *seats)
 struct connection *
 seats_find_holder(const struct seats *seats)
 {
-	const struct seat_user *user;
-	const struct seat_user *most = NULL;
-	const struct seat *seat;
+	const struct seat *seat = TAILQ_FIRST(&seats->all);
+	size_t most;
 
 	if (seats->size <= seats->size_max)
 		return NULL;
-	LIST_FOREACH(user, &seats->users, entry)
-	{
-		if (most == NULL || user->size > most->size)
-			most = user;
-	}
-	assert(most != NULL && most->size > 0);
-	seat = TAILQ_FIRST(&most->seats);
-	while (seat->size == 0)
+	most = shares_max(&seats->sizes);
+	assert(most > 0);
+	while (seat->size == 0 || shares_of(&seats->sizes, seat->uid) < most)
 		seat = TAILQ_NEXT(seat, entry);
 	return seat->connection;
 }
@@ -79,53 +49,49 @@ seat_take(struct seat *seat, struct seats *seats, uid_t uid,
 	struct connection *connection)
 {
 	assert(seats->count < seats->count_max);
-	*seat = (struct seat){
-		.seats = seats,
-		.user = find_user(seats, uid),
-		.connection = connection,
-	};
-	seats->count++;
-	seat->user->idle_count++;
-	TAILQ_INSERT_TAIL(&seat->user->seats, seat, entry);
+	*seat = (struct seat){.seats = seats, .uid = uid, .connection = connection};
+	if (seats->count++ == 0)
+		TAILQ_INIT(&seats->all);
+	TAILQ_INSERT_TAIL(&seats->all, seat, entry);
+	shares_add(&seats->idle, uid, 1);
 }
 
 void
 seat_leave(struct seat *seat)
 {
-	struct seat_user *user = seat->user;
+	struct seats *seats = seat->seats;
 
 	seat_touch(seat, 0);
 	seat_set_bonds(seat, 0);
-	TAILQ_REMOVE(&user->seats, seat, entry);
-	user->idle_count--;
-	seat->seats->count--;
-	if (!TAILQ_EMPTY(&user->seats))
+	TAILQ_REMOVE(&seats->all, seat, entry);
+	shares_remove(&seats->idle, seat->uid, 1);
+	if (--seats->count > 0)
 		return;
-	LIST_REMOVE(user, entry);
-	free(user);
+	shares_fini(&seats->idle);
+	shares_fini(&seats->bonds);
+	shares_fini(&seats->sizes);
 }
 
 void
 seat_touch(struct seat *seat, size_t size)
 {
-	struct seat_user *user = seat->user;
+	struct seats *seats = seat->seats;
 
-	TAILQ_REMOVE(&user->seats, seat, entry);
-	TAILQ_INSERT_TAIL(&user->seats, seat, entry);
-	user->size += size - seat->size;
-	seat->seats->size += size - seat->size;
-	seat->size = size;
+	TAILQ_REMOVE(&seats->all, seat, entry);
+	TAILQ_INSERT_TAIL(&seats->all, seat, entry);
+	seats->size += size - seat->size;
+	set_part(&seats->sizes, seat->uid, &seat->size, size);
 }
 
 void
 seat_set_bonds(struct seat *seat, size_t count)
 {
-	struct seat_user *user = seat->user;
+	struct seats *seats = seat->seats;
+	size_t idle_count = seat->bond_count == 0;
 
-	user->idle_count += (size_t)(count == 0) - (seat->bond_count == 0);
-	user->bond_count += count - seat->bond_count;
-	seat->seats->bond_count += count - seat->bond_count;
-	seat->bond_count = count;
+	set_part(&seats->idle, seat->uid, &idle_count, count == 0);
+	seats->bond_count += count - seat->bond_count;
+	set_part(&seats->bonds, seat->uid, &seat->bond_count, count);
 }
 
 bool
@@ -134,7 +100,7 @@ seat_add_bond(struct seat *seat)
 	const struct seats *seats = seat->seats;
 	size_t free_count = seats->count_max / 4 * 3 - seats->bond_count;
 
-	if (seat->user->bond_count >= free_count)
+	if (shares_of(&seats->bonds, seat->uid) >= free_count)
 		return false;
 	seat_set_bonds(seat, seat->bond_count + 1);
 	return true;

@@ -6,6 +6,8 @@
 #include <sys/queue.h>
 #include <sys/types.h>
 
+#include "base/shares.h"
+
 struct connection;
 
 /*
@@ -30,14 +32,17 @@ struct seats {
 	size_t count;
 	size_t bond_count;
 	size_t size;
-	LIST_HEAD(, seat_user) users;
+	struct shares idle;     /* connections without bonds, by uid */
+	struct shares bonds;    /* by uid */
+	struct shares sizes;    /* by uid */
+	TAILQ_HEAD(, seat) all; /* the least recently used first */
 };
 
 /* The seat of one connection. */
 struct seat {
 	TAILQ_ENTRY(seat) entry;
 	struct seats *seats;
-	struct seat_user *user;
+	uid_t uid;
 	struct connection *connection;
 	size_t bond_count;
 	size_t size;

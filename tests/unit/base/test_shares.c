@@ -35,7 +35,9 @@ START_TEST(who_has_given_all_back_has_nothing)
 	shares_add(&shares, 1, 3);
 	shares_remove(&shares, 1, 2);
 	ck_assert_uint_eq(shares_of(&shares, 1), 1);
+	ck_assert_uint_eq(shares_max(&shares), 1);
 	shares_remove(&shares, 1, 1);
+	ck_assert_uint_eq(shares_max(&shares), 0);
 	ck_assert_uint_eq(shares_of(&shares, 1), 0);
 	ck_assert_uint_eq(table_count(&shares.by_owner), 0);
 	shares_fini(&shares);

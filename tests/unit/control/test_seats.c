@@ -45,11 +45,11 @@ static void
 empty(void)
 {
 	for (size_t i = 0; i < COUNT_MAX; i++)
-		if (connections[i].seat.user != NULL)
+		if (connections[i].seat.seats != NULL)
 			seat_leave(&connections[i].seat);
 	ck_assert_uint_eq(seats.count, 0);
 	ck_assert_uint_eq(seats.bond_count, 0);
-	ck_assert(LIST_EMPTY(&seats.users));
+	ck_assert(TAILQ_EMPTY(&seats.all));
 }
 
 START_TEST(who_has_most_loses_what_was_quiet_longest)
@@ -62,7 +62,19 @@ START_TEST(who_has_most_loses_what_was_quiet_longest)
 	ck_assert_ptr_eq(seats_find_idlest(&seats), &connections[6]);
 	seat_leave(&connections[6].seat);
 	ck_assert_ptr_null(seats_find_idlest(&seats));
-	connections[6].seat.user = NULL;
+	connections[6].seat.seats = NULL;
+	empty();
+}
+END_TEST
+
+START_TEST(among_equal_users_the_least_recently_used_is_closed)
+{
+	fill(0, 7, 0);
+	fill(8, 15, 1);
+	ck_assert_ptr_eq(seats_find_idlest(&seats), &connections[0]);
+	for (size_t i = 0; i <= 7; i++)
+		seat_touch(&connections[i].seat, 0);
+	ck_assert_ptr_eq(seats_find_idlest(&seats), &connections[8]);
 	empty();
 }
 END_TEST
@@ -139,6 +151,7 @@ main(void)
 
 	tcase_add_checked_fixture(tcase, set_up, NULL);
 	tcase_add_test(tcase, who_has_most_loses_what_was_quiet_longest);
+	tcase_add_test(tcase, among_equal_users_the_least_recently_used_is_closed);
 	tcase_add_test(tcase, connections_with_bonds_are_not_closed);
 	tcase_add_test(tcase, one_user_leaves_as_many_bonds_to_others);
 	tcase_add_test(tcase, there_is_always_one_to_close);
