@@ -341,7 +341,7 @@ read_secret(struct bytes word, uint8_t secret[KEY_SECRET_SIZE])
 		return "it is empty";
 	if (sodium_base642bin(secret, KEY_SECRET_SIZE, (const char *)word.data,
 		    word.len, NULL, &len, NULL, sodium_base64_VARIANT_ORIGINAL) != 0)
-		return "it is no base64 of 32 bytes";
+		return "expected 32 bytes in base64";
 	if (len < KEY_SECRET_SIZE)
 		return "it is shorter than 32 bytes";
 	if (sodium_is_zero(secret, KEY_SECRET_SIZE))
@@ -362,9 +362,9 @@ keyring_read(struct keyring *keyring, struct bytes line, const char **ret_why)
 		word = next_word(&line);
 	*ret_why = read_secret(word, secret);
 	if (*ret_why == NULL && !read_kind(next_word(&line), &kind))
-		*ret_why = "what follows the key is neither by-hand nor spare";
+		*ret_why = "the word after the key is neither by-hand nor spare";
 	if (*ret_why == NULL && next_word(&line).len > 0)
-		*ret_why = "there is more than one key in the line";
+		*ret_why = "unexpected text at the end of the line";
 	if (*ret_why == NULL)
 		err = keyring_add(keyring, number != 0 ? number : 1, kind, secret);
 	sodium_memzero(secret, sizeof(secret));
