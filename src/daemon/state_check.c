@@ -132,7 +132,7 @@ state_check_rows(const struct conf *conf)
 		log_mistake(LOG_ERR, "%s", reason);
 	if (err != ERR_OK || has_damage)
 		return DAEMON_FAILED;
-	printf("%s is intact: keys %zu, tombstones %zu, members %zu\n",
+	printf("%s is sound: keys %zu, tombstones %zu, members %zu\n",
 		conf->storage.path, rows[KEPT_KEY], rows[KEPT_TOMBSTONE],
 		rows[KEPT_MEMBER]);
 	return DAEMON_STOPPED;

@@ -225,14 +225,15 @@ logged()
 
 taken_for_dead()
 {
-	logged 'is dead|took this node for dead' "$1"
+	logged 'is dead|declared this node dead' "$1"
 }
 
 # quiet SECONDS NAMES: nobody is suspected, nor was before
 quiet()
 {
 	sleep "$1"
-	silent "nobody is suspected" logged 'does not answer|is dead|took this node for dead' "$2"
+	silent "nobody is suspected" \
+		logged 'is suspect|liveness challenge|is dead|declared this node dead' "$2"
 }
 
 # writes NAME KEY VALUE: whether that daemon takes it

@@ -274,8 +274,7 @@ START_TEST(who_ran_on_a_host_before_is_not_taken_for_who_runs_there)
 	introduce_first(world, 1);
 	/* Each sees itself and one more alive, and their names are right. */
 	ck_assert(!world_knows_all(world, NULL));
-	ck_assert_str_eq(
-		world_doubt(world, doubt), "n0 sees somebody alive who does not run");
+	ck_assert_str_eq(world_doubt(world, doubt), "n0 sees a stopped node as alive");
 	world_free(world);
 }
 END_TEST

@@ -91,7 +91,7 @@ start_web()
 	shift 2
 	"$RUMOR_WEB" --socket "$work/$socket.sock" "$@" </dev/null >"$work/$name.log" 2>&1 &
 	pid[$name]=$!
-	wait_until 10 grep -q "listening at" "$work/$name.log" || diag "$name does not listen"
+	wait_until 10 grep -q "listening on" "$work/$name.log" || diag "$name does not listen"
 }
 
 # address NAME: where the others reach it

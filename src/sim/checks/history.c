@@ -177,8 +177,8 @@ note(struct history *history, const struct host *host, const struct entry *entry
 
 	if (found == entry->deletes ||
 		(found && history_compare(item.version, entry->version) != 0))
-		history_fail(history, host, entry->key,
-			"does not show what was just written");
+		history_fail(
+			history, host, entry->key, "does not reflect the latest write");
 	history->entries = mem_grow(history->entries, ++history->entry_count,
 		&history->entry_size, sizeof(*history->entries));
 	history->entries[history->entry_count] = *entry;

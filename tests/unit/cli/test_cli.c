@@ -60,7 +60,7 @@ START_TEST(wrong_usage_is_told_in_one_line)
 			"get: --timeout: `5` is not a duration, such as 500ms, 1s, "
 			"5min, 1h or 1d (see rumor help get)"},
 		{{"set", "a", "b", "--ttl", "0s"},
-			"set: --ttl: `0s` is below the minimum, 1ms (see rumor help "
+			"set: --ttl: `0s` is below the minimum of 1ms (see rumor help "
 			"set)"},
 		{{"set", "a", "b", "--if-absent", "--if-version=1"},
 			"set: --if-version and --if-absent are mutually exclusive (see "

@@ -445,7 +445,7 @@ START_TEST(a_wait_for_nothing_is_a_mistake)
 		"wait)\n");
 	run = RUN("wait", "--members", "0");
 	ASSERT_RUN(run, 2, "",
-		"rumor: wait: --members: `0` is below the minimum, 1 (see rumor help "
+		"rumor: wait: --members: `0` is below the minimum of 1 (see rumor help "
 		"wait)\n");
 	run = RUN("wait", "--members", "3x");
 	ck_assert_int_eq(run.status, 2);

@@ -113,7 +113,7 @@ START_TEST(a_damaged_invitation_is_reported_without_its_key)
 	run = RUN("accept");
 	ASSERT_RUN(run, 2, "",
 		"rumor: standard input:2: invalid invitation: the addresses are "
-		"missing, cut off or damaged\n");
+		"missing, truncated or damaged\n");
 	run = RUN("accept", "/dev/zero");
 	ASSERT_RUN(run, 7, "", "rumor: /dev/zero: larger than 64KiB\n");
 }
