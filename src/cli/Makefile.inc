@@ -49,9 +49,7 @@ libcli_la_SOURCES = \
 	src/cli/io/output.c src/cli/io/output.h \
 	src/cli/io/spool.c src/cli/io/spool.h \
 	src/cli/load/dump.h \
-	src/cli/load/load.h \
 	src/cli/load/load_batch.c src/cli/load/load_batch.h \
-	src/cli/load/load_check.c \
 	src/cli/load/load_consul.c \
 	src/cli/load/load_dump.c \
 	src/cli/load/load_env.c \
@@ -60,7 +58,6 @@ libcli_la_SOURCES = \
 	src/cli/load/load_json.c src/cli/load/load_json.h \
 	src/cli/load/load_nested.c \
 	src/cli/load/load_parser.c src/cli/load/load_parser.h \
-	src/cli/load/load_pass.c \
 	src/cli/load/load_rules.c src/cli/load/load_rules.h \
 	src/cli/load/load_source.c src/cli/load/load_source.h \
 	src/cli/load/load_stage.c src/cli/load/load_stage.h \

@@ -4,13 +4,10 @@ noinst_LTLIBRARIES += libdaemon.la
 libdaemon_la_SOURCES = \
 	src/daemon/daemon.c src/daemon/daemon.h \
 	src/daemon/host.c src/daemon/host.h \
-	src/daemon/keys_check.c \
 	src/daemon/state_check.c src/daemon/state_check.h \
 	src/daemon/state_salvage.c src/daemon/state_salvage.h \
 	src/daemon/accept/accept.c src/daemon/accept/accept.h \
-	src/daemon/accept/accept_attempt.c src/daemon/accept/accept_attempt.h \
 	src/daemon/accept/accept_case.c src/daemon/accept/accept_case.h \
-	src/daemon/accept/accept_commit.c src/daemon/accept/accept_commit.h \
 	src/daemon/accept/accept_pending.c src/daemon/accept/accept_pending.h \
 	src/daemon/accept/accept_rule.c src/daemon/accept/accept_rule.h \
 	src/daemon/accept/cluster_switch.c src/daemon/accept/cluster_switch.h \

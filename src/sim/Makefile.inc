@@ -11,7 +11,6 @@ libsim_la_SOURCES = \
 	src/sim/checks/workload.c src/sim/checks/workload.h \
 	src/sim/runs/admin.c src/sim/runs/admin.h \
 	src/sim/runs/chaos.c src/sim/runs/chaos.h \
-	src/sim/runs/compat_panel.c src/sim/runs/compat_panel.h \
 	src/sim/runs/compat_plot.c src/sim/runs/compat_plot.h \
 	src/sim/runs/compat_rivals.c src/sim/runs/compat_rivals.h \
 	src/sim/runs/rescue.c src/sim/runs/rescue.h \

@@ -8,7 +8,7 @@ libstorage_la_SOURCES = \
 	src/storage/journal.c src/storage/journal.h \
 	src/storage/journal_format.h \
 	src/storage/journal_reader.c src/storage/journal_reader.h \
-	src/storage/journals.h src/storage/journals_load.c src/storage/journals_write.c \
+	src/storage/journals.c src/storage/journals.h \
 	src/storage/salvage.c src/storage/salvage.h \
 	src/storage/sorted_rows.c src/storage/sorted_rows.h \
 	src/storage/storage.c src/storage/storage.h

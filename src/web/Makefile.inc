@@ -3,8 +3,6 @@
 WEB_PAGE = \
 	src/web/page/index.html \
 	src/web/page/page.css \
-	src/web/page/sections.css \
-	src/web/page/narrow.css \
 	src/web/page/page.js \
 	src/web/page/dom.js \
 	src/web/page/figures.js \

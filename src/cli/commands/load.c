@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/load/load.h"
-
+#include <inttypes.h>
 #include <stdio.h>
 
 #include "base/bytes.h"
@@ -13,9 +12,244 @@
 #include "cli/load/load_input.h"
 #include "cli/load/load_parser.h"
 #include "cli/load/load_rules.h"
+#include "cli/load/load_stage.h"
 #include "cli/load/load_tally.h"
 #include "cli/run/daemon.h"
+#include "client/rumor.h"
 #include "os/option.h"
+
+/*
+ * One run of `load`. It has three phases, and only the last writes:
+ *
+ * 1. load_input_read() parses the whole input and stages its items.
+ * 2. load_check() finds what the daemon would refuse.
+ * 3. Passes send the items, and then the keys to remove, to the daemon in batches.
+ *
+ * All functions report their failures.
+ */
+struct load {
+	struct invocation *invocation;
+	struct load_rules rules;
+	struct load_input input;
+	struct load_batch batch;
+	struct load_tally tally;
+	bool is_dry_run;
+	bool skips_refused;
+
+	/* For load_check(). */
+	uint64_t write_size; /* of the keys and values that may be written */
+	uint64_t state_size; /* as it would be after the items so far */
+};
+
+/* --- the items of the input --- */
+
+/* Passes the staged items through the batch. Unless it is NULL, `screen` sees each
+ * entry first; it clears `*is_wanted` to leave the entry out, and a failure ends the
+ * pass. */
+static enum rumor_result
+load_pass_items(struct load *load,
+	enum rumor_result (*screen)(struct load *, const struct entry *, bool *))
+{
+	struct load_stage *stage = &load->input.stage;
+	uint64_t total = load->input.staged_count - stage->replaced_count;
+	const char *verb = load->batch.is_dry_run ? "checked" : "loaded";
+	enum rumor_result result = RUMOR_OK;
+	struct load_item item;
+
+	load_stage_rewind(stage);
+	for (uint64_t i = 1; result == RUMOR_OK && load_stage_next(stage, &item); i++) {
+		struct entry entry;
+		bool is_wanted = true;
+
+		load_entry_init(&entry, &load->batch, &item);
+		if (screen != NULL)
+			result = screen(load, &entry, &is_wanted);
+		if (result == RUMOR_OK && is_wanted)
+			result = load_batch_add(&load->batch, &entry);
+		else
+			load_entry_fini(&entry);
+		if (i % LOAD_BATCH_COUNT == 0)
+			report_progress(verb, i, i, total);
+	}
+	report_progress_end();
+	if (result == RUMOR_OK)
+		result = load_stage_result(stage);
+	return result == RUMOR_OK ? load_batch_flush(&load->batch) : result;
+}
+
+/* --- keys that are not in the input --- */
+
+struct listing {
+	struct load *load;
+	enum fate fate;
+	enum rumor_result result; /* the first failure, which ends it */
+};
+
+static bool
+add_unless_read(void *context, const json_t *item)
+{
+	struct listing *listing = context;
+	struct load *load = listing->load;
+	const char *key = field_text(item, "key");
+
+	if (!field_is_true(item, "ephemeral") &&
+		!load_stage_has(&load->input.stage, bytes_of_string(key)))
+		listing->result =
+			load_batch_add_other(&load->batch, key, listing->fate);
+	return listing->result == RUMOR_OK;
+}
+
+/* Passes the keys with this prefix that only the cluster has through the batch. */
+static enum rumor_result
+load_pass_others(struct load *load, const char *prefix, enum fate fate)
+{
+	struct listing listing = {.load = load, .fate = fate};
+	json_t *params = json_pack("{ss sb so*}", "prefix", prefix, "keys_only", true,
+		"all", fate == FATE_EXTRA ? json_true() : NULL);
+	enum rumor_result result = rumor_list_objects(
+		load->invocation->rumor, params, add_unless_read, &listing);
+
+	json_decref(params);
+	if (listing.result != RUMOR_OK)
+		return listing.result;
+	if (result != RUMOR_OK)
+		return report_failure(
+			load->invocation, result, prefix[0] != '\0' ? prefix : NULL);
+	result = load_stage_result(&load->input.stage);
+	return result == RUMOR_OK ? load_batch_flush(&load->batch) : result;
+}
+
+/* --- limits and access --- */
+
+static enum rumor_result
+deny(const struct load *load, const struct entry *entry, const char *verb)
+{
+	const char *advice = rumor_is_read_only(load->invocation->rumor)
+				     ? "requires root or the rumord group; try sudo"
+				     : "see control.rules";
+
+	if (entry->fate == FATE_REMOVE) {
+		return report(RUMOR_DENIED,
+			"%s: this user may not remove this key (%s)", entry->key,
+			advice);
+	}
+	return report(RUMOR_DENIED,
+		"%s:%" PRIu64 ": %s: this user may not %s this key (%s)",
+		load->input.name, entry->item.line, entry->key, verb, advice);
+}
+
+/* Gets the keys that the user may only read, which is enough if they do not change. */
+static enum rumor_result
+deny_change(void *context, const struct entry *entry)
+{
+	bool changes = entry->fate == FATE_ADD || entry->fate == FATE_CHANGE ||
+		       entry->fate == FATE_REMOVE;
+
+	return changes ? deny(context, entry, "write") : RUMOR_OK;
+}
+
+static enum rumor_result
+screen_entry(struct load *load, const struct entry *entry, bool *is_wanted)
+{
+	char space[LOAD_FULL_KEY_SIZE];
+	struct bytes key = load_rules_full_key(&load->rules, entry->item.key, space);
+
+	*is_wanted = false;
+	if (entry->step == STEP_DONE) {
+		if (entry->fate == FATE_REFUSED && !load->skips_refused)
+			load_tally_add(&load->tally, entry);
+		return RUMOR_OK;
+	}
+	if (entry->is_foreign)
+		return load_rules_may_read(&load->rules, key)
+			       ? RUMOR_OK
+			       : deny(load, entry, "read");
+	if (load_rules_may_write(&load->rules, key)) {
+		load->write_size += key.len + entry->item.value.len;
+		return RUMOR_OK;
+	}
+	/* Only then is the key read before it is written. */
+	*is_wanted = load->batch.overwrites && load_rules_may_read(&load->rules, key);
+	return *is_wanted ? RUMOR_OK : deny(load, entry, "write");
+}
+
+static enum rumor_result
+check_keys(struct load *load)
+{
+	const char *mirror = load->input.mirror;
+	enum rumor_result result;
+
+	load->batch.done = deny_change;
+	result = load_pass_items(load, screen_entry);
+	if (result != RUMOR_OK)
+		return result;
+	if (load->tally.counts[FATE_REFUSED] > 0) {
+		return report(RUMOR_REFUSED,
+			"nothing was loaded; --skip-refused loads the other keys");
+	}
+	if (mirror != NULL &&
+		!load_rules_may_write(&load->rules, bytes_of_string(mirror)))
+		return load_pass_others(load, mirror, FATE_REMOVE);
+	return RUMOR_OK;
+}
+
+/* --- room in the state --- */
+
+/* Counts as the daemon does, which allows any write that does not enlarge the state. */
+static enum rumor_result
+add_growth(void *context, const struct entry *entry)
+{
+	struct load *load = context;
+	uint64_t size = (uint64_t)entry->item.key.len + entry->item.value.len;
+
+	if (entry->fate != FATE_ADD && entry->fate != FATE_CHANGE)
+		return RUMOR_OK;
+	load->state_size += size;
+	load->state_size -= entry->replaced_size < load->state_size
+				    ? entry->replaced_size
+				    : load->state_size;
+	if (size <= entry->replaced_size ||
+		load->state_size <= load->rules.state_size_max)
+		return RUMOR_OK;
+	return report(RUMOR_REFUSED,
+		"%s:%" PRIu64 ": %s: the state would exceed %" PRIu64
+		" bytes (limits.state_size_max), so nothing was loaded; --skip-refused "
+		"loads what fits",
+		load->input.name, entry->item.line, entry->key,
+		load->rules.state_size_max);
+}
+
+static enum rumor_result
+check_room(struct load *load)
+{
+	json_t *status;
+	enum rumor_result result =
+		daemon_ask(load->invocation, "cluster.status", NULL, &status);
+
+	if (result != RUMOR_OK)
+		return result;
+	load->state_size = field_count(status, "state_bytes");
+	json_decref(status);
+	/* Reading each key doubles the time, and is not needed if all would fit as new.
+	 */
+	if (load->state_size + load->write_size <= load->rules.state_size_max)
+		return RUMOR_OK;
+	load->batch.done = add_growth;
+	return load_pass_items(load, NULL);
+}
+
+static enum rumor_result
+load_check(struct load *load)
+{
+	enum rumor_result result;
+
+	load->batch.is_dry_run = true;
+	result = check_keys(load);
+	if (result != RUMOR_OK || load->skips_refused || load->write_size == 0 ||
+		load->rules.state_size_max == 0)
+		return result;
+	return check_room(load);
+}
 
 /* --- loading --- */
 

@@ -1,27 +1,34 @@
 /* SPDX-License-Identifier: MIT */
 #include "daemon/accept/accept.h"
 
+#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <syslog.h>
+#include <unistd.h>
 
 #include <event2/event.h>
+#include <jansson.h>
+#include <sodium.h>
 
 #include "base/address.h"
 #include "base/err.h"
 #include "base/mem.h"
+#include "base/now.h"
+#include "base/timestamp.h"
 #include "conf/conf.h"
 #include "conf/keys.h"
 #include "control/api/control.h"
 #include "control/api/keys.h"
-#include "daemon/accept/accept_attempt.h"
 #include "daemon/accept/accept_case.h"
-#include "daemon/accept/accept_commit.h"
 #include "daemon/accept/accept_pending.h"
 #include "daemon/accept/accept_rule.h"
+#include "daemon/accept/cluster_switch.h"
 #include "daemon/accept/inquiry.h"
+#include "daemon/accept/invitation.h"
 #include "daemon/accept/invite.h"
 #include "daemon/accept/joining.h"
+#include "daemon/disk/dump_file.h"
 #include "daemon/disk/file_writer.h"
 #include "daemon/keyring/keys.h"
 #include "daemon/loop/driver.h"
@@ -32,7 +39,210 @@
 #include "os/log.h"
 #include "seal/keyring.h"
 #include "storage/folder.h"
+#include "storage/storage.h"
 #include "wire/limits.h"
+
+enum stage {
+	STAGE_CONTACTING,
+	STAGE_CHECKING, /* the configuration */
+	STAGE_JOINING,  /* nothing has to change; waiting for members and the sync */
+};
+
+/* One invitation that is being tried. */
+struct attempt {
+	char *text; /* the invitation, in locked memory */
+	struct conf *invited;
+	struct keyring *keyring;
+	bool wants_merge;
+	bool wants_force;
+	bool is_awaited; /* by a request; otherwise it runs in the background */
+	bool is_saved;   /* it is the pending invitation */
+	enum stage stage;
+	struct inquiry *inquiry;
+	unsigned rejected_count;
+	char progress[KEY_REASON_SIZE];
+};
+
+struct accept_decision {
+	enum accept_action action; /* not ACCEPT_NONE */
+	const struct conf *invited;
+	const struct contact_view *target;
+	const struct keyring *new_keys; /* NULL if the own keys work */
+};
+
+/* --- one attempt --- */
+
+static void
+attempt_free(struct attempt *attempt)
+{
+	if (attempt == NULL)
+		return;
+	inquiry_free(attempt->inquiry);
+	keyring_free(attempt->keyring);
+	conf_free(attempt->invited);
+	sodium_free(attempt->text);
+	free(attempt);
+}
+
+/* Returns ERR_INVALID, with a reason, if the text is not an invitation or the
+ * configuration of this host rules it out. */
+static enum err
+attempt_new(const struct keys *keys, const char *text, struct attempt **ret_attempt,
+	char reason[KEY_REASON_SIZE])
+{
+	struct attempt *attempt = mem_new(sizeof(*attempt));
+	const char *why;
+	enum err err;
+
+	attempt->invited = conf_new();
+	err = invitation_read(text, attempt->invited, &attempt->keyring, &why);
+	if (err != ERR_OK)
+		explain(reason, "invalid invitation: %s", why);
+	else
+		err = case_check_host(keys, attempt->invited, attempt->keyring, reason);
+	if (err != ERR_OK) {
+		attempt_free(attempt);
+		return err;
+	}
+	attempt->text = sodium_malloc(strlen(text) + 1);
+	if (attempt->text == NULL)
+		abort();
+	memcpy(attempt->text, text, strlen(text) + 1);
+	explain(attempt->progress, "no address in the invitation has responded");
+	*ret_attempt = attempt;
+	return ERR_OK;
+}
+
+/* Starts a round of contacts; `done` is that of struct inquiry_request. */
+static void
+attempt_inquire(struct attempt *attempt, const struct keys *keys,
+	void (*done)(void *context, enum err err), void *context)
+{
+	struct status status;
+
+	node_status(keys->driver->node, &status);
+	attempt->inquiry = inquiry_new(keys->driver->base,
+		&(struct inquiry_request){
+			.bind = &keys->conf->node.bind,
+			.invited = attempt->invited,
+			.invited_keys = attempt->keyring,
+			.own_keys = case_needs_key_test(
+					    keys, attempt->invited, attempt->keyring)
+					    ? keys->keyring
+					    : NULL,
+			.own_start = status.start,
+			.done = done,
+			.context = context,
+		});
+}
+
+/* --- committing --- */
+
+static bool
+accept_discards_state(enum accept_action action)
+{
+	return action == ACCEPT_IMPORT || action == ACCEPT_MOVE;
+}
+
+/* Returns "DIRECTORY/before-accept-20261123T184207.123Z.EXTENSION", a name that is not
+ * in use even if the clock was set back. */
+static char *
+backup_path(const char *directory, uint64_t wall_ms, const char *extension)
+{
+	for (;; wall_ms++) {
+		char time[TIMESTAMP_TEXT_SIZE];
+		size_t len = 0;
+		char *path;
+
+		for (const char *c = timestamp_format(wall_ms, time); *c != '\0'; c++)
+			if (*c != '-' && *c != ':')
+				time[len++] = *c;
+		path = mem_format("%s/before-accept-%.*s.%s", directory, (int)len, time,
+			extension);
+		if (access(path, F_OK) != 0)
+			return path;
+		free(path);
+	}
+}
+
+static bool
+needs_dump(const struct node *node, enum accept_action action)
+{
+	struct status status;
+
+	node_status(node, &status);
+	return action != ACCEPT_REJOIN && status.key_count > 0;
+}
+
+static void
+note_saved(json_t *result, const char *field, const char *what, const char *path)
+{
+	log_message(LOG_NOTICE, "saved %s in %s", what, path);
+	json_object_set_new(result, field, json_string(path));
+}
+
+static enum err
+commit_switch(const struct keys *keys, const struct joining *joining,
+	const struct accept_decision *decision, const char *dump,
+	const char *key_backup, char *reason)
+{
+	const char *seeds = conf_text(decision->invited, conf_key_find("cluster.join"));
+	bool imports = decision->action == ACCEPT_IMPORT && dump != NULL;
+	struct cluster_switch change = {
+		.directory = keys->folder,
+		.key_path = keys->path,
+		.old_keys = keys->keyring,
+		.new_keys = decision->new_keys,
+		.key_backup = key_backup,
+		.cluster = decision->invited->settings.cluster,
+		.seeds = seeds,
+		.discards_state = accept_discards_state(decision->action),
+		.join = joining_plan(seeds, imports ? strrchr(dump, '/') + 1 : NULL,
+			!case_has_namesake(keys->driver->node, decision->target),
+			decision->action == ACCEPT_MOVE ? NULL : joining),
+	};
+	enum err err = switch_commit(&change, reason);
+
+	json_decref(change.join);
+	return err;
+}
+
+/* Saves a dump and the old keys, and commits the cluster switch. This waits for the
+ * disk within one iteration of the event loop, so that no write can miss the dump; the
+ * daemon has to restart after a success. Adds the paths of the saved files to `result`.
+ * After an error, which has a reason, nothing has changed. */
+static enum err
+accept_commit(const struct keys *keys, const struct joining *joining,
+	const struct accept_decision *decision, json_t *result,
+	char reason[STORAGE_REASON_SIZE])
+{
+	const struct node *node = keys->driver->node;
+	struct now now = driver_update_time(keys->driver);
+	char *key_backup = NULL;
+	char *dump = NULL;
+	enum err err = ERR_OK;
+
+	if (decision->new_keys != NULL)
+		key_backup = backup_path(keys->folder, now.wall_ms, "key");
+	if (needs_dump(node, decision->action)) {
+		dump = backup_path(keys->folder, now.wall_ms, "dump");
+		err = dump_file_write(node, dump, now, reason);
+	}
+	if (err == ERR_OK)
+		err = commit_switch(keys, joining, decision, dump, key_backup, reason);
+	if (err != ERR_OK && dump != NULL)
+		unlink(dump);
+	if (err == ERR_OK && dump != NULL)
+		note_saved(result, "dump", "this host's keys", dump);
+	if (err == ERR_OK && key_backup != NULL)
+		note_saved(
+			result, "key_backup", "the previous cluster key", key_backup);
+	free(dump);
+	free(key_backup);
+	return err;
+}
+
+/* --- the acceptor --- */
 
 /* A daemon that is stopping closes connections as if it rejected the key. */
 #define REJECTED_ROUND_COUNT 2

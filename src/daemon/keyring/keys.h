@@ -59,14 +59,6 @@ struct keys {
 MUST_CHECK enum err keys_open(struct keys *keys, const struct conf *conf,
 	const char *folder, const char *fallback);
 
-/* Verifies what keys_open() needs at the next start, and changes nothing. `state_dir`
- * is NULL if no state is kept. Returns ERR_OK if the start would succeed, also by
- * creating a key; ERR_INVALID after log_mistake(); or ERR_DENIED, without a message, if
- * the caller is not the daemon's user and cannot read the files.
- *
- * Root takes the effective ids of the state directory's owner during the call. */
-MUST_CHECK enum err keys_check(const struct conf *conf, const char *state_dir);
-
 /* The steps that those two share. The first sets `path` and `is_given`; the second is
  * key_file_read() for a daemon that runs as `uid`. */
 void keys_find_file(struct keys *keys);

@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "daemon/state_check.h"
 #include "os/log.h"
 #include "run.h"
 
