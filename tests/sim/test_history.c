@@ -102,7 +102,7 @@ START_TEST(a_key_that_goes_back_is_told)
 	ck_assert(history_check(&history));
 	/* As if the first host had known of that. */
 	history.held[0][key].entry = history.entry_count;
-	expect_fault(history_check(&history), "on n0 has gone back");
+	expect_fault(history_check(&history), "on n0 reverted to an older value");
 }
 END_TEST
 
@@ -110,7 +110,7 @@ START_TEST(a_delete_must_hold_for_as_long_as_its_tombstone_lives)
 {
 	struct entry *entry = write_apart(set_one(false)->key, true);
 
-	expect_fault(history_check_end(&history), "is back");
+	expect_fault(history_check_end(&history), "was resurrected");
 	entry->older_until_us = 0;
 	ck_assert_msg(history_check_end(&history), "%s", history.fault);
 }
@@ -122,8 +122,8 @@ START_TEST(what_stays_after_its_time_is_told)
 
 	entry->life_us = 1;
 	world_run(world, 2 * HISTORY_MARGIN_US);
-	expect_fault(history_check(&history), "after its time");
-	expect_fault(history_check_end(&history), "after its time");
+	expect_fault(history_check(&history), "after expiry");
+	expect_fault(history_check_end(&history), "after expiry");
 }
 END_TEST
 
@@ -134,7 +134,7 @@ START_TEST(a_write_that_is_missing_is_told)
 	/* Behind the back of the history. */
 	scene_write(world, 0, history.names[entry->key], NULL, 0);
 	world_run(world, SECOND_US);
-	expect_fault(history_check_end(&history), "is gone");
+	expect_fault(history_check_end(&history), "is missing");
 }
 END_TEST
 
@@ -144,7 +144,7 @@ START_TEST(what_nobody_wrote_is_told)
 
 	scene_write(world, 0, history.names[entry->key], "", 0);
 	world_run(world, SECOND_US);
-	expect_fault(history_check_end(&history), "nobody wrote");
+	expect_fault(history_check_end(&history), "unknown value");
 }
 END_TEST
 
@@ -255,7 +255,7 @@ START_TEST(only_a_wrong_clock_excuses_a_value_that_expires_early)
 	if (_i == 0)
 		ck_assert_msg(history_check(&history), "%s", history.fault);
 	else
-		expect_fault(history_check(&history), "has gone back");
+		expect_fault(history_check(&history), "reverted to an older value");
 }
 END_TEST
 
@@ -288,7 +288,7 @@ START_TEST(an_early_expiry_is_excused_once_no_other_copy_is_left)
 	if (_i == 0)
 		ck_assert_msg(history_check_end(&history), "%s", history.fault);
 	else
-		expect_fault(history_check_end(&history), "is gone");
+		expect_fault(history_check_end(&history), "is missing");
 }
 END_TEST
 

@@ -135,7 +135,7 @@ START_TEST(only_a_partition_excuses_the_bootstrap_of_a_recreated_seed)
 	if (_i == 1)
 		expect_no_fault();
 	else
-		expect_fault("n0 has bootstrapped beside a healthy cluster");
+		expect_fault("n0 has bootstrapped despite a healthy cluster");
 }
 END_TEST
 

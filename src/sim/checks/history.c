@@ -475,13 +475,13 @@ follow_key(struct history *history, const struct host *host, unsigned key)
 	if (number == 0)
 		return true;
 	if (is_late(history, &history->entries[number]) && !host->stalled)
-		return history_fail(history, host, key, "is there after its time");
+		return history_fail(history, host, key, "is visible after expiry");
 	before = entry_version(history, &history->entries[held->entry]);
 	if (held->entry != 0 && history_compare(shown->item.version, before) < 0 &&
 		history_compare(before, highest_version(history, key, is_over)) > 0 &&
 		!has_expired_early(history, held) &&
 		history_is_keeper(history, host->index, held->entry))
-		return history_fail(history, host, key, "has gone back");
+		return history_fail(history, host, key, "reverted to an older value");
 	*held = history_holding(history, host, key, &shown->item);
 	return true;
 }
@@ -519,8 +519,8 @@ compare_hosts(struct history *history, const struct host *a, const struct host *
 
 		if (!is_same(first, second) && !fades(history, a, key, &first->item) &&
 			!fades(history, b, key, &second->item))
-			return history_fail(history, a, key,
-				"differs where fingerprints are equal");
+			return history_fail(
+				history, a, key, "differs despite equal fingerprints");
 	}
 	return true;
 }
@@ -608,18 +608,17 @@ check_key(struct history *history, const struct host *host, unsigned key)
 	if (!history_read(history, host, key, !workload_is_fact(key), &item))
 		return !is_outdone(history, key,
 			       highest_version(history, key, may_have_ended)) ||
-		       history_fail(history, host, key, "is gone");
+		       history_fail(history, host, key, "is missing");
 	number = history_find(history, key, item.version);
 	/* A renamed host takes over the facts of its former name. */
 	if (number == 0 &&
 		(!workload_is_fact(key) || workload_number(item.value) == 0 ||
 			workload_number(item.value) > history->entry_count))
-		return history_fail(history, host, key, "is what nobody wrote");
+		return history_fail(history, host, key, "has an unknown value");
 	/* Hosts may differ while a value expires. */
 	return entry_may_be_gone(history, &history->entries[number]) ||
 	       !is_outdone(history, key, item.version) ||
-	       history_fail(
-		       history, host, key, "is back, or older than what was written");
+	       history_fail(history, host, key, "was resurrected or is outdated");
 }
 
 bool

@@ -125,7 +125,7 @@ check_bootstrap(struct init_check *check, const struct host *host, bool had_peer
 	if (had_peers)
 		fail(check, host, "has bootstrapped although it remembers peers");
 	if (host->settings.seed_count != 0 && has_cluster(check, host, false))
-		fail(check, host, "has bootstrapped beside a healthy cluster");
+		fail(check, host, "has bootstrapped despite a healthy cluster");
 }
 
 static void
