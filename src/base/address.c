@@ -22,6 +22,16 @@ address_equal(const struct address *a, const struct address *b)
 	       memcmp(a->ip, b->ip, sizeof(a->ip)) == 0;
 }
 
+size_t
+address_index(const struct address *list, size_t count, const struct address *address)
+{
+	size_t i = 0;
+
+	while (i < count && !address_equal(&list[i], address))
+		i++;
+	return i;
+}
+
 bool
 address_is_none(const struct address *address)
 {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 #include "base/err.h"
@@ -19,6 +20,10 @@ struct address {
 #define ADDRESS_TEXT_SIZE 56
 
 bool address_equal(const struct address *a, const struct address *b);
+
+/* Returns the index of the address in the list, or `count` if it is not there. */
+size_t address_index(
+	const struct address *list, size_t count, const struct address *address);
 
 bool address_is_none(const struct address *address);
 

@@ -178,6 +178,12 @@ struct member_view {
 			     one */
 };
 
+static inline bool
+member_view_is_live(const struct member_view *view)
+{
+	return view->state == MEMBER_ALIVE || view->state == MEMBER_SUSPECT;
+}
+
 /* Visits the members in order of name, this node among them: start with `*cursor` 0.
  * False at the end. The members must not change meanwhile. */
 bool node_next_member(

@@ -152,15 +152,6 @@ mailbox_take(struct mailbox *mailbox)
 
 /* --- on the threads --- */
 
-static bool
-has_address(const struct lookup *lookup, const struct address *address)
-{
-	for (size_t i = 0; i < lookup->count; i++)
-		if (address_equal(&lookup->addresses[i], address))
-			return true;
-	return false;
-}
-
 static void
 collect_addresses(struct lookup *lookup, const struct addrinfo *infos)
 {
@@ -172,7 +163,8 @@ collect_addresses(struct lookup *lookup, const struct addrinfo *infos)
 		if (address_is_none(&address))
 			continue;
 		address.port = lookup->host_port.port;
-		if (has_address(lookup, &address))
+		if (address_index(lookup->addresses, lookup->count, &address) <
+			lookup->count)
 			continue;
 		lookup->addresses = mem_grow(
 			lookup->addresses, lookup->count, &size, sizeof(address));

@@ -36,21 +36,11 @@ peers_find_at(const struct peers *peers, const struct address *address)
 	return table_find(&peers->by_address, address_hash(address));
 }
 
-/* Returns the place of the address, or PEER_ADDRESS_COUNT if it is not there. */
-static size_t
-find_address(const struct peer *peer, const struct address *address)
-{
-	size_t i = 0;
-
-	while (i < PEER_ADDRESS_COUNT && !address_equal(&peer->addresses[i], address))
-		i++;
-	return i;
-}
-
 bool
 peer_is_at(const struct peer *peer, const struct address *address)
 {
-	return find_address(peer, address) < PEER_ADDRESS_COUNT;
+	return address_index(peer->addresses, PEER_ADDRESS_COUNT, address) <
+	       PEER_ADDRESS_COUNT;
 }
 
 /* Another peer may be at that address now. */
@@ -90,7 +80,7 @@ peers_add(struct peers *peers, uint64_t start, uint64_t first)
 void
 peers_heard(struct peers *peers, struct peer *peer, const struct address *from)
 {
-	size_t place = find_address(peer, from);
+	size_t place = address_index(peer->addresses, PEER_ADDRESS_COUNT, from);
 
 	if (place == PEER_ADDRESS_COUNT) {
 		place--;

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -23,6 +24,12 @@ static const struct scenario *const commands[COMMAND_COUNT] = {
 	[COMMAND_SWEEP] = &sweep_scenario,
 };
 
+static bool
+is_help(const char *word)
+{
+	return strcmp(word, "--help") == 0 || strcmp(word, "-h") == 0;
+}
+
 static int
 help(void)
 {
@@ -41,7 +48,7 @@ run(enum command_id command, int count, const char *const *arguments)
 	uint64_t available = memory_available();
 	struct options options;
 
-	if (count > 0 && strcmp(arguments[0], "--help") == 0) {
+	if (count > 0 && (is_help(arguments[0]) || is_help(arguments[count - 1]))) {
 		printf("rumor-sim %s: %s\n", commands[command]->name,
 			commands[command]->help);
 		options_help(command);
@@ -64,7 +71,7 @@ main(int argc, char **argv)
 		fprintf(stderr, "rumor-sim: missing command; see rumor-sim --help\n");
 		return 2;
 	}
-	if (strcmp(argv[1], "--help") == 0)
+	if (is_help(argv[1]))
 		return help();
 	if (strcmp(argv[1], "--version") == 0) {
 		printf("rumor-sim %s\n", PACKAGE_VERSION);

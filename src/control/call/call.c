@@ -61,6 +61,13 @@ call_is_full(const struct call *call)
 }
 
 void
+call_follow_node(struct call *call)
+{
+	call->follows_node = true;
+	call->control->wait_count++;
+}
+
+void
 call_wait(struct call *call, call_step next, uint64_t until_us)
 {
 	call->next = next;
@@ -159,6 +166,8 @@ end(struct call *call)
 	audit_call(call);
 	if (call->end != NULL)
 		call->end(call);
+	call->control->wait_count -= call->follows_node;
+	call->follows_node = false;
 	free(call->work);
 	args_fini(&call->args);
 	json_decref(call->request);

@@ -64,8 +64,9 @@ struct call {
 	bool is_dropped; /* the client has gone before the answer was complete */
 
 	/* For the step that follows. */
-	call_step next; /* NULL: the answer to this request is complete */
-	bool waits;     /* for control_wake(), control_node_turned(), or this time: */
+	call_step next;    /* NULL: the answer to this request is complete */
+	bool follows_node; /* it is counted in `control->wait_count` */
+	bool waits; /* for control_wake(), control_node_turned(), or this time: */
 	uint64_t until_us; /* monotonic; DEADLINE_NONE = no time is set */
 	void *work;        /* what the steps have to remember; freed at the end */
 	void (*end)(struct call *call); /* called before that, also when the client has
@@ -91,9 +92,9 @@ struct node *call_node(const struct call *call);
 bool call_is_full(const struct call *call);
 
 /* Has `next` run when the node or the disk has changed, or at `until_us` on the
- * monotonic clock. A method that waits for the node has to count itself in
- * `control->wait_count`, or it is not woken. */
+ * monotonic clock. Changes of the node wake it only after one call_follow_node(). */
 void call_wait(struct call *call, call_step next, uint64_t until_us);
+void call_follow_node(struct call *call);
 
 /* To be called before the connection gets a watch, or its first ephemeral key.
  * ERR_QUOTA when its user has too many, see control/clients/seats.h. */

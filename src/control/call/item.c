@@ -5,7 +5,6 @@
 #include "base/bytes.h"
 #include "control/health/reason.h"
 #include "control/rpc/compat.h"
-#include "gossip/types.h"
 
 void
 item_write(const struct item *item, bool keys_only, struct now now, struct reply *reply)
@@ -32,12 +31,6 @@ item_write(const struct item *item, bool keys_only, struct now now, struct reply
 	reply_time(reply, "expires", item->expires_ms);
 }
 
-static bool
-is_live(const struct member_view *view)
-{
-	return view->state == MEMBER_ALIVE || view->state == MEMBER_SUSPECT;
-}
-
 static void
 write_measures(const struct member_view *view, struct now now, struct reply *reply)
 {
@@ -50,12 +43,12 @@ write_measures(const struct member_view *view, struct now now, struct reply *rep
 			reply, "last_heard_ms", (now.mono_us - view->heard_us) / MS_US);
 	else
 		reply_null(reply, "last_heard_ms");
-	if (view->agreement_known && is_live(view))
+	if (view->agreement_known && member_view_is_live(view))
 		reply_bool(reply, "agrees",
 			view->agrees || view->differs_us < VERDICT_DIFFERENT_US);
 	else
 		reply_null(reply, "agrees");
-	if (is_live(view))
+	if (member_view_is_live(view))
 		reply_uint(reply, "differs_ms", view->differs_us / MS_US);
 }
 
@@ -80,7 +73,7 @@ member_write(const struct member_view *view, struct now now, const char *name,
 	reply_bool(reply, "no_udp", view->by_streams);
 	reply_bool(reply, "no_tcp", view->no_streams);
 	write_measures(view, now, reply);
-	if (!is_live(view)) {
+	if (!member_view_is_live(view)) {
 		reply_time(reply, "gone_since", now.wall_ms - view->gone_ms);
 		reply_uint(reply, "gone_ms", view->gone_ms);
 		reply_uint(reply, "forget_ms", view->forget_ms);

@@ -31,7 +31,7 @@ void
 figures_add_member(struct figures *figures, const struct member_view *view)
 {
 	struct group *groups = figures->groups;
-	bool is_live = view->state == MEMBER_ALIVE || view->state == MEMBER_SUSPECT;
+	bool is_live = member_view_is_live(view);
 
 	add_if(&groups[REASON_DEAD_MEMBERS],
 		view->state == MEMBER_DEAD && !view->is_replaced, view);

@@ -13,12 +13,6 @@
 /* How long to wait for the disk. */
 #define COMMIT_TIME_US (10 * SECOND_US)
 
-static void
-end(struct call *call)
-{
-	call->control->wait_count--;
-}
-
 static enum err
 await_disk(struct call *call)
 {
@@ -55,7 +49,6 @@ cluster_bootstrap(struct call *call)
 			readiness_explain(&status));
 	call->control->is_changed = true;
 	call->work = mem_copy(&has_bootstrapped, sizeof(has_bootstrapped));
-	call->control->wait_count++;
-	call->end = end;
+	call_follow_node(call);
 	return await_disk(call);
 }

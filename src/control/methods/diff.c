@@ -133,7 +133,6 @@ end(struct call *call)
 
 	node_end_diff(call_node(call), diff->diff, call->now);
 	call->control->is_changed = true;
-	call->control->wait_count--;
 }
 
 enum err
@@ -150,6 +149,6 @@ cluster_diff(struct call *call)
 	call->work = mem_copy(&diff, sizeof(diff));
 	call->end = end;
 	call->control->is_changed = true;
-	call->control->wait_count++;
+	call_follow_node(call);
 	return await_diff(call);
 }

@@ -88,7 +88,6 @@ end(struct call *call)
 		node_end_reach(call_node(call));
 	/* Somebody else may wait for this to end. */
 	call->control->is_changed = true;
-	call->control->wait_count--;
 }
 
 enum err
@@ -100,6 +99,6 @@ kv_reach(struct call *call)
 
 	call->work = mem_copy(&work, sizeof(work));
 	call->end = end;
-	call->control->wait_count++;
+	call_follow_node(call);
 	return ask(call);
 }

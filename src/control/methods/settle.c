@@ -103,7 +103,6 @@ end(struct call *call)
 
 	node_end_settle(call_node(call), work->settling, call->now);
 	call->control->is_changed = true;
-	call->control->wait_count--;
 }
 
 static enum err
@@ -157,6 +156,6 @@ kv_settle(struct call *call)
 		return kv_fail(call, err);
 	call->work = mem_copy(&work, sizeof(work));
 	call->end = end;
-	call->control->wait_count++;
+	call_follow_node(call);
 	return await_members(call);
 }

@@ -234,12 +234,6 @@ go_on(struct call *call)
 	return ERR_OK;
 }
 
-static void
-end(struct call *call)
-{
-	call->control->wait_count--;
-}
-
 /* Whether the key breaks the rules, so that it can never exist. */
 static bool
 is_no_key(const struct call *call, struct bytes key)
@@ -291,7 +285,6 @@ cluster_wait(struct call *call)
 	if (err != ERR_OK)
 		return err;
 	call->work = mem_copy(&first, sizeof(first));
-	call->control->wait_count++;
-	call->end = end;
+	call_follow_node(call);
 	return go_on(call);
 }

@@ -231,10 +231,9 @@ on_timer(evutil_socket_t fd, short what, void *context)
 static void
 add_address(struct inquiry *inquiry, const struct address *address)
 {
-	for (size_t i = 0; i < inquiry->address_count; i++)
-		if (address_equal(&inquiry->addresses[i], address))
-			return;
-	if (inquiry->address_count < ADDRESS_COUNT_MAX)
+	if (inquiry->address_count < ADDRESS_COUNT_MAX &&
+		address_index(inquiry->addresses, inquiry->address_count, address) ==
+			inquiry->address_count)
 		inquiry->addresses[inquiry->address_count++] = *address;
 }
 

@@ -15,10 +15,8 @@
 static void
 add_seed(struct address *seeds, size_t *count, const struct address *address)
 {
-	for (size_t i = 0; i < *count; i++)
-		if (address_equal(&seeds[i], address))
-			return;
-	if (*count < INVITED_SEED_COUNT_MAX)
+	if (*count < INVITED_SEED_COUNT_MAX &&
+		address_index(seeds, *count, address) == *count)
 		seeds[(*count)++] = *address;
 }
 

@@ -72,12 +72,6 @@ oldest_deserving(const struct keyring *keyring)
 	return NULL;
 }
 
-static bool
-is_live(const struct member_view *view)
-{
-	return view->state == MEMBER_ALIVE || view->state == MEMBER_SUSPECT;
-}
-
 /* Returns the best key that a member was heard with, or NULL. */
 static const struct key *
 key_of(const struct driver *driver, const struct member_view *view)
@@ -146,7 +140,7 @@ may_need(const struct retirement *retirement, const struct member_view *view,
 {
 	const struct driver *driver = retirement->driver;
 
-	if (is_live(view))
+	if (member_view_is_live(view))
 		return !has_better(driver, view, key);
 	if (view->is_replaced ||
 		forgotten_has(&retirement->history->forgotten, view->name))
@@ -180,13 +174,13 @@ collect_members(struct retirement *retirement, const struct key *key)
 	while (node_next_member(driver->node, &cursor, &view)) {
 		const struct grace *grace = graces_find(graces, key->name);
 
-		if (!is_live(&view) && may_need(retirement, &view, key))
+		if (!member_view_is_live(&view) && may_need(retirement, &view, key))
 			add_absentee(retirement, key, view.name, view.gone_ms);
 		else if (!view.is_replaced && has_better(driver, &view, key))
 			(void)graces_release(graces, key->name, view.name);
 		/* A host that cannot save new keys gets a new period when it stops. */
-		else if (grace != NULL && grace->left_ms == 0 && is_live(&view) &&
-			 key_of(driver, &view) == key)
+		else if (grace != NULL && grace->left_ms == 0 &&
+			 member_view_is_live(&view) && key_of(driver, &view) == key)
 			graces_remove(graces, key->name);
 	}
 }
@@ -219,8 +213,9 @@ release_forgotten(struct retirement *retirement, struct absentee *absentee)
 	while (node_next_member(driver->node, &cursor, &view)) {
 		if (strcmp(view.name, absentee->name) != 0)
 			continue;
-		absentee->record_until_us =
-			is_live(&view) ? 0 : now_us + view.forget_ms * MS_US;
+		absentee->record_until_us = member_view_is_live(&view)
+						    ? 0
+						    : now_us + view.forget_ms * MS_US;
 		return;
 	}
 	if (absentee->record_until_us <= now_us + SLACK_MS * MS_US)
@@ -280,7 +275,7 @@ is_meant(const struct node *node, const char *name, struct bytes text)
 	while (node_next_member(node, &cursor, &view)) {
 		if (strcmp(view.name, name) != 0)
 			continue;
-		if (is_live(&view))
+		if (member_view_is_live(&view))
 			return false;
 		is_named |= is_called(view.id, name, text);
 	}
@@ -335,7 +330,7 @@ note_returns(struct retirement *retirement)
 	size_t cursor = 0;
 
 	while (node_next_member(driver->node, &cursor, &view))
-		if (!view.is_self && is_live(&view) &&
+		if (!view.is_self && member_view_is_live(&view) &&
 			forgotten_hear(&retirement->history->forgotten, view.name,
 				view.heard_us, driver->now))
 			log_message(LOG_INFO, "forgotten member %s has rejoined",
@@ -398,7 +393,7 @@ is_recipient(const struct retirement *retirement, const struct member_view *view
 {
 	const struct driver *driver = retirement->driver;
 
-	if (view->is_self || !is_live(view) ||
+	if (view->is_self || !member_view_is_live(view) ||
 		view->feature_level < NOTICE_FEATURE_LEVEL ||
 		key_of(driver, view) == NULL)
 		return false;
@@ -458,7 +453,7 @@ is_needed(
 	size_t cursor = 0;
 
 	while (node_next_member(retirement->driver->node, &cursor, &view))
-		if ((counts_absent || is_live(&view)) &&
+		if ((counts_absent || member_view_is_live(&view)) &&
 			may_need(retirement, &view, key))
 			return true;
 	return false;

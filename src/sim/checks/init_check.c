@@ -67,8 +67,7 @@ has_heard_live_member(const struct host *host)
 	size_t cursor = 0;
 
 	while (node_next_member(host->node, &cursor, &view))
-		if (!view.is_self && view.heard_us != 0 &&
-			(view.state == MEMBER_ALIVE || view.state == MEMBER_SUSPECT))
+		if (!view.is_self && view.heard_us != 0 && member_view_is_live(&view))
 			return true;
 	return false;
 }
