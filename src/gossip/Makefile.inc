@@ -9,7 +9,6 @@ libcore_la_SOURCES += \
 	src/gossip/outputs.c src/gossip/outputs.h \
 	src/gossip/receive.c \
 	src/gossip/request.c src/gossip/request.h \
-	src/gossip/request_write.c \
 	src/gossip/settings.h \
 	src/gossip/types.h \
 	src/gossip/state/own_writes.c src/gossip/state/own_writes.h \

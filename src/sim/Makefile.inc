@@ -31,7 +31,6 @@ libsim_la_SOURCES = \
 	src/sim/world/link.c src/sim/world/link.h \
 	src/sim/world/network.c src/sim/world/network.h \
 	src/sim/world/recording.c src/sim/world/recording.h \
-	src/sim/world/streams.c src/sim/world/streams.h \
 	src/sim/world/traffic.c src/sim/world/traffic.h \
 	src/sim/world/world.c src/sim/world/world.h
 
