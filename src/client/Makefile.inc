@@ -3,20 +3,9 @@
 # What librumor.so.1 and librumor.so.0 share.
 noinst_LTLIBRARIES += libclientcore.la
 libclientcore_la_SOURCES = \
-	src/client/call.c \
-	src/client/call.h \
-	src/client/connection.c \
-	src/client/connection.h \
-	src/client/keys.c \
-	src/client/keys.h \
-	src/client/node_state.c \
-	src/client/node_state.h \
-	src/client/session.c \
-	src/client/session.h \
-	src/client/standing.c \
-	src/client/standing.h \
-	src/client/watch.c \
-	src/client/watch.h
+	%D%/call.c %D%/call.h %D%/connection.c %D%/connection.h %D%/keys.c %D%/keys.h \
+	%D%/node_state.c %D%/node_state.h %D%/session.c %D%/session.h \
+	%D%/standing.c %D%/standing.h %D%/watch.c %D%/watch.h
 libclientcore_la_CPPFLAGS = $(AM_CPPFLAGS) \
 	-DSOCKET_PATH_DEFAULT='"$(runstatedir)/rumord/control.sock"'
 

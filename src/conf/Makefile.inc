@@ -1,13 +1,8 @@
 # SPDX-License-Identifier: MIT
 noinst_LTLIBRARIES += libconf.la
 libconf_la_SOURCES = \
-	src/conf/compat.c src/conf/compat.h \
-	src/conf/conf.c src/conf/conf.h \
-	src/conf/keys.c src/conf/keys.h \
-	src/conf/load.c src/conf/load.h \
-	src/conf/read.c \
-	src/conf/rule.c src/conf/rule.h \
-	src/conf/value.c src/conf/value.h
+	%D%/compat.c %D%/compat.h %D%/conf.c %D%/conf.h %D%/keys.c %D%/keys.h \
+	%D%/load.c %D%/load.h %D%/read.c %D%/rule.c %D%/rule.h %D%/value.c %D%/value.h
 libconf_la_CPPFLAGS = $(AM_CPPFLAGS) \
 	-DRUMORD_CONF_FILE='"$(sysconfdir)/rumord/rumord.conf"' \
 	-DRUMORD_STATE_DIR='"$(localstatedir)/lib/rumord"' \

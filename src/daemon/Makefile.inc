@@ -2,45 +2,34 @@
 # All but main(), so that tests can link it.
 noinst_LTLIBRARIES += libdaemon.la
 libdaemon_la_SOURCES = \
-	src/daemon/daemon.c src/daemon/daemon.h \
-	src/daemon/host.c src/daemon/host.h \
-	src/daemon/state_check.c src/daemon/state_check.h \
-	src/daemon/state_salvage.c src/daemon/state_salvage.h \
-	src/daemon/accept/accept.c src/daemon/accept/accept.h \
-	src/daemon/accept/accept_case.c src/daemon/accept/accept_case.h \
-	src/daemon/accept/accept_pending.c src/daemon/accept/accept_pending.h \
-	src/daemon/accept/accept_rule.c src/daemon/accept/accept_rule.h \
-	src/daemon/accept/cluster_switch.c src/daemon/accept/cluster_switch.h \
-	src/daemon/accept/contact.c src/daemon/accept/contact.h \
-	src/daemon/accept/inquiry.c src/daemon/accept/inquiry.h \
-	src/daemon/accept/invitation.c src/daemon/accept/invitation.h \
-	src/daemon/accept/invite.c src/daemon/accept/invite.h \
-	src/daemon/accept/joining.c src/daemon/accept/joining.h \
-	src/daemon/disk/clock_row.c src/daemon/disk/clock_row.h \
-	src/daemon/disk/dump_file.c src/daemon/disk/dump_file.h \
-	src/daemon/disk/dump_import.c src/daemon/disk/dump_import.h \
-	src/daemon/disk/file_writer.c src/daemon/disk/file_writer.h \
-	src/daemon/disk/own_rows.c src/daemon/disk/own_rows.h \
-	src/daemon/disk/peers_file.c src/daemon/disk/peers_file.h \
-	src/daemon/disk/persistence.c src/daemon/disk/persistence.h \
-	src/daemon/keyring/drops.c src/daemon/keyring/drops.h \
-	src/daemon/keyring/key_changes.c src/daemon/keyring/key_changes.h \
-	src/daemon/keyring/key_comments.c src/daemon/keyring/key_comments.h \
-	src/daemon/keyring/key_file.c src/daemon/keyring/key_file.h \
-	src/daemon/keyring/key_forgotten.c src/daemon/keyring/key_forgotten.h \
-	src/daemon/keyring/key_grace.c src/daemon/keyring/key_grace.h \
-	src/daemon/keyring/key_history.c src/daemon/keyring/key_history.h \
-	src/daemon/keyring/key_retirement.c src/daemon/keyring/key_retirement.h \
-	src/daemon/keyring/keys.c src/daemon/keyring/keys.h \
-	src/daemon/loop/driver.c src/daemon/loop/driver.h \
-	src/daemon/loop/notices.c src/daemon/loop/notices.h \
-	src/daemon/loop/turns.c src/daemon/loop/turns.h \
-	src/daemon/process/daemon_user.c src/daemon/process/daemon_user.h \
-	src/daemon/process/descriptors.c src/daemon/process/descriptors.h \
-	src/daemon/process/handover.c src/daemon/process/handover.h \
-	src/daemon/process/memory.c src/daemon/process/memory.h \
-	src/daemon/process/options.c src/daemon/process/options.h \
-	src/daemon/process/reload.c src/daemon/process/reload.h
+	%D%/daemon.c %D%/daemon.h %D%/host.c %D%/host.h %D%/state_check.c %D%/state_check.h \
+	%D%/state_salvage.c %D%/state_salvage.h \
+	%D%/accept/accept.c %D%/accept/accept.h %D%/accept/accept_case.c %D%/accept/accept_case.h \
+	%D%/accept/accept_pending.c %D%/accept/accept_pending.h \
+	%D%/accept/accept_rule.c %D%/accept/accept_rule.h \
+	%D%/accept/cluster_switch.c %D%/accept/cluster_switch.h \
+	%D%/accept/contact.c %D%/accept/contact.h %D%/accept/inquiry.c %D%/accept/inquiry.h \
+	%D%/accept/invitation.c %D%/accept/invitation.h %D%/accept/invite.c %D%/accept/invite.h \
+	%D%/accept/joining.c %D%/accept/joining.h \
+	%D%/disk/clock_row.c %D%/disk/clock_row.h %D%/disk/dump_file.c %D%/disk/dump_file.h \
+	%D%/disk/dump_import.c %D%/disk/dump_import.h \
+	%D%/disk/file_writer.c %D%/disk/file_writer.h %D%/disk/own_rows.c %D%/disk/own_rows.h \
+	%D%/disk/peers_file.c %D%/disk/peers_file.h %D%/disk/persistence.c %D%/disk/persistence.h \
+	%D%/keyring/drops.c %D%/keyring/drops.h \
+	%D%/keyring/key_changes.c %D%/keyring/key_changes.h \
+	%D%/keyring/key_comments.c %D%/keyring/key_comments.h \
+	%D%/keyring/key_file.c %D%/keyring/key_file.h \
+	%D%/keyring/key_forgotten.c %D%/keyring/key_forgotten.h \
+	%D%/keyring/key_grace.c %D%/keyring/key_grace.h \
+	%D%/keyring/key_history.c %D%/keyring/key_history.h \
+	%D%/keyring/key_retirement.c %D%/keyring/key_retirement.h \
+	%D%/keyring/keys.c %D%/keyring/keys.h \
+	%D%/loop/driver.c %D%/loop/driver.h %D%/loop/notices.c %D%/loop/notices.h \
+	%D%/loop/turns.c %D%/loop/turns.h \
+	%D%/process/daemon_user.c %D%/process/daemon_user.h \
+	%D%/process/descriptors.c %D%/process/descriptors.h \
+	%D%/process/handover.c %D%/process/handover.h %D%/process/memory.c %D%/process/memory.h \
+	%D%/process/options.c %D%/process/options.h %D%/process/reload.c %D%/process/reload.h
 
 sbin_PROGRAMS += rumord
 rumord_SOURCES = src/daemon/main.c

@@ -1,14 +1,8 @@
 # SPDX-License-Identifier: MIT
 noinst_LTLIBRARIES += libnet.la
 libnet_la_SOURCES = \
-	src/net/greeting.c src/net/greeting.h \
-	src/net/host_addresses.c src/net/host_addresses.h \
-	src/net/interface.c src/net/interface.h \
-	src/net/packet_info.c src/net/packet_info.h \
-	src/net/resolver.c src/net/resolver.h \
-	src/net/sockaddr.c src/net/sockaddr.h \
-	src/net/socket.c src/net/socket.h \
-	src/net/strangers.c src/net/strangers.h \
-	src/net/tcp.c src/net/tcp.h \
-	src/net/tcp_stream.c src/net/tcp_stream.h \
-	src/net/udp.c src/net/udp.h
+	%D%/greeting.c %D%/greeting.h %D%/host_addresses.c %D%/host_addresses.h \
+	%D%/interface.c %D%/interface.h %D%/packet_info.c %D%/packet_info.h \
+	%D%/resolver.c %D%/resolver.h %D%/sockaddr.c %D%/sockaddr.h %D%/socket.c %D%/socket.h \
+	%D%/strangers.c %D%/strangers.h %D%/tcp.c %D%/tcp.h %D%/tcp_stream.c %D%/tcp_stream.h \
+	%D%/udp.c %D%/udp.h

@@ -1,14 +1,8 @@
 # SPDX-License-Identifier: MIT
 noinst_LTLIBRARIES += libseal.la
 libseal_la_SOURCES = \
-	src/seal/drop.c src/seal/drop.h \
-	src/seal/held.c src/seal/held.h \
-	src/seal/keyring.c src/seal/keyring.h \
-	src/seal/packet.c src/seal/packet.h \
-	src/seal/peers.c src/seal/peers.h \
-	src/seal/questions.c src/seal/questions.h \
-	src/seal/sealed_stream.c src/seal/sealed_stream.h \
-	src/seal/sealer.c src/seal/sealer.h \
-	src/seal/siv.c src/seal/siv.h \
-	src/seal/window.c src/seal/window.h
+	%D%/drop.c %D%/drop.h %D%/held.c %D%/held.h %D%/keyring.c %D%/keyring.h \
+	%D%/packet.c %D%/packet.h %D%/peers.c %D%/peers.h %D%/questions.c %D%/questions.h \
+	%D%/sealed_stream.c %D%/sealed_stream.h %D%/sealer.c %D%/sealer.h %D%/siv.c %D%/siv.h \
+	%D%/window.c %D%/window.h
 libseal_la_LIBADD = $(SODIUM_LIBS)

@@ -3,36 +3,21 @@
 noinst_LTLIBRARIES += libsim.la
 libsim_la_LIBADD = libconf.la libcore.la -lm
 libsim_la_SOURCES = \
-	src/sim/checks/death_check.c src/sim/checks/death_check.h \
-	src/sim/checks/history.c src/sim/checks/history.h \
-	src/sim/checks/init_check.c src/sim/checks/init_check.h \
-	src/sim/checks/ledger.c src/sim/checks/ledger.h \
-	src/sim/checks/sample.c src/sim/checks/sample.h \
-	src/sim/checks/workload.c src/sim/checks/workload.h \
-	src/sim/runs/admin.c src/sim/runs/admin.h \
-	src/sim/runs/chaos.c src/sim/runs/chaos.h \
-	src/sim/runs/compat_plot.c src/sim/runs/compat_plot.h \
-	src/sim/runs/compat_rivals.c src/sim/runs/compat_rivals.h \
-	src/sim/runs/rescue.c src/sim/runs/rescue.h \
-	src/sim/runs/run_broadcast.c \
-	src/sim/runs/run_cluster.c \
-	src/sim/runs/run_failure.c \
-	src/sim/runs/run_load.c \
-	src/sim/runs/run_reconcile.c \
-	src/sim/runs/run_shock.c \
-	src/sim/runs/scenario.c src/sim/runs/scenario.h \
-	src/sim/runs/spread.c src/sim/runs/spread.h \
-	src/sim/runs/sweep.c src/sim/runs/sweep.h \
-	src/sim/setup/cluster.c src/sim/setup/cluster.h \
-	src/sim/setup/compat.c src/sim/setup/compat.h \
-	src/sim/setup/memory.c src/sim/setup/memory.h \
-	src/sim/setup/options.c src/sim/setup/options.h \
-	src/sim/world/disk.c src/sim/world/disk.h \
-	src/sim/world/link.c src/sim/world/link.h \
-	src/sim/world/network.c src/sim/world/network.h \
-	src/sim/world/recording.c src/sim/world/recording.h \
-	src/sim/world/traffic.c src/sim/world/traffic.h \
-	src/sim/world/world.c src/sim/world/world.h
+	%D%/checks/death_check.c %D%/checks/death_check.h \
+	%D%/checks/history.c %D%/checks/history.h %D%/checks/init_check.c %D%/checks/init_check.h \
+	%D%/checks/ledger.c %D%/checks/ledger.h %D%/checks/sample.c %D%/checks/sample.h \
+	%D%/checks/workload.c %D%/checks/workload.h \
+	%D%/runs/admin.c %D%/runs/admin.h %D%/runs/chaos.c %D%/runs/chaos.h \
+	%D%/runs/compat_plot.c %D%/runs/compat_plot.h \
+	%D%/runs/compat_rivals.c %D%/runs/compat_rivals.h %D%/runs/rescue.c %D%/runs/rescue.h \
+	%D%/runs/run_broadcast.c %D%/runs/run_cluster.c %D%/runs/run_failure.c %D%/runs/run_load.c \
+	%D%/runs/run_reconcile.c %D%/runs/run_shock.c %D%/runs/scenario.c %D%/runs/scenario.h \
+	%D%/runs/spread.c %D%/runs/spread.h %D%/runs/sweep.c %D%/runs/sweep.h \
+	%D%/setup/cluster.c %D%/setup/cluster.h %D%/setup/compat.c %D%/setup/compat.h \
+	%D%/setup/memory.c %D%/setup/memory.h %D%/setup/options.c %D%/setup/options.h \
+	%D%/world/disk.c %D%/world/disk.h %D%/world/link.c %D%/world/link.h \
+	%D%/world/network.c %D%/world/network.h %D%/world/recording.c %D%/world/recording.h \
+	%D%/world/traffic.c %D%/world/traffic.h %D%/world/world.c %D%/world/world.h
 
 bin_PROGRAMS += rumor-sim
 rumor_sim_SOURCES = src/sim/main.c

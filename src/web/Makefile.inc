@@ -16,20 +16,11 @@ WEB_PAGE = \
 
 noinst_LTLIBRARIES += libweb.la
 libweb_la_SOURCES = \
-	src/web/ask.c src/web/ask.h \
-	src/web/cluster.c src/web/cluster.h \
-	src/web/etag.c src/web/etag.h \
-	src/web/files.h \
-	src/web/hosts.c src/web/hosts.h \
-	src/web/http.c src/web/http.h \
-	src/web/link.c src/web/link.h \
-	src/web/options.c src/web/options.h \
-	src/web/pages.c src/web/pages.h \
-	src/web/reach.c src/web/reach.h \
-	src/web/recent.c src/web/recent.h \
-	src/web/site.c src/web/site.h \
-	src/web/target.c src/web/target.h \
-	src/web/web.c src/web/web.h
+	%D%/ask.c %D%/ask.h %D%/cluster.c %D%/cluster.h %D%/etag.c %D%/etag.h %D%/files.h \
+	%D%/hosts.c %D%/hosts.h %D%/http.c %D%/http.h %D%/link.c %D%/link.h \
+	%D%/options.c %D%/options.h %D%/pages.c %D%/pages.h %D%/reach.c %D%/reach.h \
+	%D%/recent.c %D%/recent.h %D%/site.c %D%/site.h %D%/target.c %D%/target.h \
+	%D%/web.c %D%/web.h
 nodist_libweb_la_SOURCES = web_files.c
 libweb_la_CPPFLAGS = $(AM_CPPFLAGS) -DSOCKET_PATH='"$(runstatedir)/rumord/ro.sock"'
 libweb_la_LIBADD = libos.la

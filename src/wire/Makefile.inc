@@ -4,8 +4,5 @@
 noinst_LTLIBRARIES += libcore.la
 libcore_la_LIBADD = libbase.la
 libcore_la_SOURCES = \
-	src/wire/header.c src/wire/header.h \
-	src/wire/limits.h \
-	src/wire/member_info.c src/wire/member_info.h \
-	src/wire/message.c src/wire/message.h \
-	src/wire/record.c src/wire/record.h
+	%D%/header.c %D%/header.h %D%/limits.h %D%/member_info.c %D%/member_info.h \
+	%D%/message.c %D%/message.h %D%/record.c %D%/record.h
