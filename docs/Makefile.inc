@@ -13,16 +13,16 @@ EXTRA_DIST += docs/architecture.md docs/compatibility.md docs/protocol.md \
 	docs/decisions/0001-failure-detection.md \
 	docs/decisions/0003-plumtree-links.md \
 	docs/decisions/0004-suspicions-stay-local.md \
-	docs/decisions/0005-what-a-mass-join-costs.md \
+	docs/decisions/0005-mass-joins.md \
 	docs/decisions/0006-reconciliation.md \
-	docs/decisions/0007-stripes-when-much-is-written.md \
+	docs/decisions/0007-striped-trees.md \
 	docs/decisions/0009-state-on-disk.md \
 	docs/decisions/0011-a-plain-set-of-records.md \
-	docs/decisions/0012-an-address-that-answers-is-kept.md \
-	docs/decisions/0014-many-that-die-together.md \
-	docs/decisions/0015-settled-writes.md \
-	docs/decisions/0016-sealed.md \
-	docs/decisions/0017-what-a-write-costs.md \
+	docs/decisions/0012-address-discovery.md \
+	docs/decisions/0014-mass-failures.md \
+	docs/decisions/0015-quorum-writes.md \
+	docs/decisions/0016-encryption.md \
+	docs/decisions/0017-announcements-and-zones.md \
 	docs/decisions/0018-a-reload-in-place.md \
 	docs/decisions/0019-grace-periods.md \
 	docs/decisions/0020-initialized-states.md
