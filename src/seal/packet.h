@@ -11,7 +11,7 @@
 
 /*
  * One sealed packet: a head in clear, what proves all of it, and the encrypted body
- * (docs/protocol.md, "Sealing").
+ * (docs/protocol.md, §15).
  */
 
 /* The first byte of a packet. That of a plain datagram is its version. */

@@ -11,7 +11,7 @@
 #include "seal/keyring.h"
 
 /*
- * Seals the bytes of one stream in both directions (docs/protocol.md, "Sealing"). In a
+ * Seals the bytes of one stream in both directions (docs/protocol.md, §15). In a
  * greeting each side proves that it has a key, for a random number of the other one.
  * Then the bytes are sent in chunks, each encrypted by libsodium's secretstream under a
  * key of this stream alone. So a recorded stream is of no use.

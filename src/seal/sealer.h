@@ -10,7 +10,7 @@
 
 /*
  * Seals the datagrams of a node and opens those of others (docs/protocol.md,
- * "Sealing"). The node writes and reads plain datagrams and knows nothing of it.
+ * §15). The node writes and reads plain datagrams and knows nothing of it.
  *
  * A datagram only counts if its sender has answered a question that nobody could have
  * answered before. The question is made from the sender's start, its address and the

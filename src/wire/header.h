@@ -8,7 +8,7 @@
 
 /*
  * The header at the beginning of every datagram, and of each direction of every stream
- * (docs/protocol.md, "Header"). It names the sender, its cluster and its version.
+ * (docs/protocol.md, §1). It names the sender, its cluster and its version.
  */
 struct header {
 	uint8_t version;
