@@ -90,13 +90,12 @@ atomic_file_open(
 		if (file->fd < 0) {
 			if (errno != EEXIST || !remove_unused(directory, temporary, 0))
 				return false;
-		} else if (lock(file->fd, directory, temporary, 0)) {
+		} else if (lock(file->fd, directory, temporary, 0) || errno != ENOENT) {
+			/* Where locks fail, no other process can remove the file. */
 			file->temporary = mem_copy_string(temporary);
 			return true;
-		} else if (errno == ENOENT) {
-			close(file->fd);
 		} else {
-			return false;
+			close(file->fd);
 		}
 	}
 }

@@ -343,7 +343,7 @@ has_content(int parent, const char *leaf, struct bytes content)
 	return is_same;
 }
 
-/* `old` is the file that it replaces, or NULL. */
+/* Flushes before note(), which disowns `old`: the file that it replaces, or NULL. */
 static bool
 write_new(struct folder *folder, int parent, const char *leaf, const char *name,
 	struct bytes content, const struct stat *old)
@@ -358,8 +358,8 @@ write_new(struct folder *folder, int parent, const char *leaf, const char *name,
 		atomic_file_open(&file, folder->fd, TEMPORARY_NAME, 0666) &&
 		(old == NULL || (fchown(file.fd, old->st_uid, old->st_gid) == 0 &&
 					fchmod(file.fd, old->st_mode & 07777) == 0)) &&
-		file_write_all(file.fd, content) && fstat(file.fd, &made) == 0 &&
-		note(folder, name, made.st_ino) &&
+		file_write_all(file.fd, content) && fsync(file.fd) == 0 &&
+		fstat(file.fd, &made) == 0 && note(folder, name, made.st_ino) &&
 		atomic_file_commit(&file, parent, leaf, true);
 
 	atomic_file_close(&file);

@@ -8,7 +8,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -19,6 +21,26 @@
 /* The folder is the subfolder `in` of this one; nothing may change beside it. */
 static char around[] = "/tmp/test-folder-XXXXXX";
 static struct folder folder;
+
+/* The error of the next fsync() or flock(), or 0. */
+static int flush_error;
+static int lock_error;
+
+int
+fsync(int fd)
+{
+	errno = flush_error;
+	flush_error = 0;
+	return errno != 0 ? -1 : (int)syscall(SYS_fsync, fd);
+}
+
+int
+flock(int fd, int operation)
+{
+	errno = lock_error;
+	lock_error = 0;
+	return errno != 0 ? -1 : (int)syscall(SYS_flock, fd, operation);
+}
 
 static void
 set_up(void)
@@ -222,6 +244,25 @@ START_TEST(what_was_made_is_known_after_a_restart)
 }
 END_TEST
 
+START_TEST(a_file_can_be_replaced_after_a_failed_flush)
+{
+	ck_assert_int_eq(put("a", "1"), RUMOR_OK);
+	flush_error = ENOSPC;
+	ck_assert_int_ne(put("a", "2"), RUMOR_OK);
+	ck_assert_int_eq(errno, ENOSPC);
+	reopen();
+	ck_assert_int_eq(put("a", "2"), RUMOR_OK);
+}
+END_TEST
+
+START_TEST(a_file_system_without_flock_works)
+{
+	lock_error = ENOLCK;
+	ck_assert_int_eq(put("a", "1"), RUMOR_OK);
+	ck_assert_int_eq(lock_error, 0);
+}
+END_TEST
+
 START_TEST(only_one_process_keeps_a_folder)
 {
 	int status;
@@ -251,6 +292,8 @@ main(void)
 	tcase_add_test(tcase, names_that_no_file_can_have_are_refused);
 	tcase_add_test(tcase, what_others_have_made_stays);
 	tcase_add_test(tcase, what_was_made_is_known_after_a_restart);
+	tcase_add_test(tcase, a_file_can_be_replaced_after_a_failed_flush);
+	tcase_add_test(tcase, a_file_system_without_flock_works);
 	tcase_add_test(tcase, only_one_process_keeps_a_folder);
 	return run_suite(suite);
 }
