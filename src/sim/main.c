@@ -48,7 +48,7 @@ run(enum command_id command, int count, const char *const *arguments)
 	uint64_t available = memory_available();
 	struct options options;
 
-	if (count > 0 && (is_help(arguments[0]) || is_help(arguments[count - 1]))) {
+	if (count > 0 && is_help(arguments[0])) {
 		printf("rumor-sim %s: %s\n", commands[command]->name,
 			commands[command]->help);
 		options_help(command);

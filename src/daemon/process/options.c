@@ -21,7 +21,7 @@ static const struct option_entry table[] = {
 	{"join", "ADDR[:PORT]", "seed address of the cluster; may be repeated", 'j', .param = "cluster.join"},
 	{"control", "PATH", "control socket for local clients", 'S', .param = "control.socket"},
 	{"state-dir", "DIR", "state directory", 'd', .param = "storage.path"},
-	{"set", "KEY=VALUE", "override any setting of rumord.conf(5)", .letter = 's'},
+	{"set", "SETTING=VALUE", "override any setting of rumord.conf(5)", .letter = 's'},
 	{"check", NULL, "check the configuration, key file and journal", .letter = 't'},
 	{"print-config", NULL, "check the configuration and print all settings", .letter = 'p'},
 	{"check-state", NULL, "check the saved state and count its keys", .letter = 'T'},

@@ -318,7 +318,7 @@ static const struct option {
 	{"--zones", "N", NULL, ON_NETWORK, {POSITIVE(zones)}, "assign N zones instead of detecting them"},
 	{"--bandwidth", "SIZE", NULL, ON_NETWORK, {SIZE(bytes_per_s)}, "outbound bytes per second per node"},
 	{"--strategy", "LIST", "plumtree", ON_ALL, {ALL(read_strategies)}, "broadcast strategies to compare"},
-	{"--set", "KEY=VALUE", NULL, ON_ALL, {ALL(read_set)}, "change a setting; see rumord.conf(5)"},
+	{"--set", "SETTING=VALUE", NULL, ON_ALL, {ALL(read_set)}, "change a setting; see rumord.conf(5)"},
 	{"--updates", "N", "100", ON(BROADCAST), {POSITIVE(updates)}, "number of writes to trace"},
 	{"--what", "loss|border|relay", "loss", ON(SHOCK), {VALUE(read_shock, shock)}, "fault to inject; see rumor-sim(1)"},
 	{"--sudden", "PERCENT", "25", ON(SHOCK), {SHARE(sudden_loss)}, "loss rate for --what loss"},
