@@ -17,6 +17,7 @@
 #include "conf/conf.h"
 #include "control/clients/ephemeral.h"
 #include "control/clients/feed.h"
+#include "control/methods/methods.h"
 #include "fuzz.h"
 #include "gossip/node.h"
 
@@ -201,6 +202,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 				.line_size_max = 8192,
 				.pending_count_max = 4,
 			},
+		.methods = method_table,
 		.stall_ms = CONTROL_STALL_MS,
 		.look_ms = CONTROL_LOOK_MS,
 		.host =
