@@ -16,6 +16,12 @@ AM_TESTS_ENVIRONMENT = \
 TESTS += tests/stages.test
 EXTRA_DIST += tests/allowed-skips tests/stages.sh tests/stages.test
 
+# `make check` without the tests in EXCEPT.
+check-except:
+	$(AM_V_at)$(MAKE) $(AM_MAKEFLAGS) check TESTS="$$(printf '%s\n' $(TESTS) | \
+		grep -vxF "$$(printf '%s\n' $(EXCEPT))" | xargs)"
+.PHONY: check-except
+
 include tests/unit/Makefile.inc
 include tests/sim/Makefile.inc
 include tests/fuzz/Makefile.inc

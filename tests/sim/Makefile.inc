@@ -4,32 +4,37 @@
 # Each file states its physics. `make sweep SEEDS=10000`: random faults by seed, at
 # length.
 
+# These measure large clusters, which the sanitizers slow down several times. ./run-tests runs
+# them in the optimised build.
+LARGE_SIM_TESTS = \
+	tests/sim/test_borders \
+	tests/sim/test_demers \
+	tests/sim/test_load \
+	tests/sim/test_mass_death \
+	tests/sim/test_memory \
+	tests/sim/test_reconcile \
+	tests/sim/test_zones
+
 SIM_TESTS = \
+	$(LARGE_SIM_TESTS) \
 	tests/sim/test_apart \
 	tests/sim/test_admin \
-	tests/sim/test_zones \
 	tests/sim/test_settled \
 	tests/sim/test_bootstrap \
-	tests/sim/test_borders \
 	tests/sim/test_clocks \
 	tests/sim/test_cluster \
 	tests/sim/test_copies \
 	tests/sim/test_crashes \
-	tests/sim/test_demers \
 	tests/sim/test_heavy_loss \
 	tests/sim/test_history \
 	tests/sim/test_init_check \
 	tests/sim/test_large \
 	tests/sim/test_ledger \
 	tests/sim/test_leave \
-	tests/sim/test_load \
 	tests/sim/test_lost_peers \
-	tests/sim/test_mass_death \
 	tests/sim/test_mass_restart \
-	tests/sim/test_memory \
 	tests/sim/test_one_way \
 	tests/sim/test_order \
-	tests/sim/test_reconcile \
 	tests/sim/test_restart \
 	tests/sim/test_rivals \
 	tests/sim/test_scalecube \
