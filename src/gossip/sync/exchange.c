@@ -371,7 +371,8 @@ take_messages(struct exchange *exchange)
 	struct message message;
 	enum err err = ERR_OK;
 
-	while (err == ERR_OK) {
+	/* What follows a CALL waits until that is accepted. */
+	while (err == ERR_OK && exchange->call_number == 0) {
 		enum message_result result =
 			message_read(&reader, WIRE_BODY_LEN_MAX, &message);
 
@@ -389,6 +390,8 @@ take_messages(struct exchange *exchange)
 enum err
 exchange_receive(struct exchange *exchange, struct bytes bytes)
 {
+	if (bytes.len == 0 && exchange->header_seen)
+		return take_messages(exchange);
 	while (bytes.len > 0) {
 		size_t part =
 			bytes.len < WIRE_BODY_LEN_MAX ? bytes.len : WIRE_BODY_LEN_MAX;

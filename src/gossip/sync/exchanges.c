@@ -3,6 +3,7 @@
 
 #include <assert.h>
 
+#include "base/buffer.h"
 #include "base/heap.h"
 #include "base/patience.h"
 #include "base/shares.h"
@@ -437,6 +438,7 @@ exchanges_receive(struct exchanges *exchanges, uint32_t stream, struct bytes byt
 	bool was_known = exchange->header_seen;
 	bool was_done = exchange_peer_is_done(exchange);
 	enum err err = exchange_receive(exchange, bytes);
+	bool has_rest = exchange->call_number != 0 && buffer_len(&exchange->in) > 0;
 
 	if (!was_done && exchange_peer_is_done(exchange) && exchange_repairs(exchange))
 		finish(exchanges, exchange);
@@ -458,7 +460,8 @@ exchanges_receive(struct exchanges *exchanges, uint32_t stream, struct bytes byt
 	note_newness(exchanges, exchange);
 	wake(exchanges, exchange);
 	note_size(exchanges, exchange);
-	return ERR_OK;
+	return has_rest ? exchanges_receive(exchanges, stream, bytes_of(NULL, 0))
+			: ERR_OK;
 }
 
 /* --- speaking --- */
