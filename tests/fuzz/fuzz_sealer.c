@@ -64,6 +64,7 @@ struct side {
 	struct header header;
 	struct address address;
 	uint8_t heard_count[SENT_COUNT_MAX]; /* by this start */
+	bool has_challenged_stranger;
 };
 
 struct wired {
@@ -98,6 +99,7 @@ start(struct side *side)
 	side->header.sender = ++starts;
 	side->sealer = sealer_new(side->keyring, &side->header, 8, side->drops);
 	memset(side->heard_count, 0, sizeof(side->heard_count));
+	side->has_challenged_stranger = false;
 }
 
 static void
@@ -215,7 +217,11 @@ deliver(struct side *side, const struct address *from, struct bytes packet,
 	struct bytes held;
 
 	sealer_open(side->sealer, from, packet, now_us, &opened);
-	is_known |= start_of_sender != 0 && opened.datagram.len > 0;
+	/* By relaying a challenge and its response, as a NAT does, the stranger proves
+	 * its address. */
+	is_known |= (start_of_sender != 0 || side->has_challenged_stranger) &&
+		    opened.datagram.len > 0;
+	side->has_challenged_stranger |= start_of_sender == 0 && opened.reply.len > 0;
 	MUST(is_known || opened.reply.len <= packet.len);
 	MUST(drop_count(side) >= drops);
 	MUST(has_liar || !sealer_was_put_back(side->sealer));
