@@ -5,6 +5,7 @@ libdaemon_la_SOURCES = \
 	%D%/daemon.c %D%/daemon.h %D%/host.c %D%/host.h %D%/state_check.c %D%/state_check.h \
 	%D%/state_salvage.c %D%/state_salvage.h \
 	%D%/accept/accept.c %D%/accept/accept.h %D%/accept/accept_case.c %D%/accept/accept_case.h \
+	%D%/accept/accept_commit.c %D%/accept/accept_commit.h \
 	%D%/accept/accept_pending.c %D%/accept/accept_pending.h \
 	%D%/accept/accept_rule.c %D%/accept/accept_rule.h \
 	%D%/accept/cluster_switch.c %D%/accept/cluster_switch.h \
