@@ -443,6 +443,13 @@ verdict_reach(struct verdict *verdict, const struct figures *figures)
 			verdict->is_ok = false;
 }
 
+void
+verdict_assess(struct figures *figures, const struct control *control)
+{
+	figures_take(figures, control);
+	verdict_reach(&figures->verdict, figures);
+}
+
 /* --- for the service manager --- */
 
 void
@@ -453,8 +460,7 @@ control_describe(const struct control *control, char *text, size_t size)
 	const size_t *members = figures.status.members;
 	const char *problem = NULL;
 
-	figures_take(&figures, control);
-	verdict_reach(&figures.verdict, &figures);
+	verdict_assess(&figures, control);
 	for (int i = REASON_COUNT; i-- > 0;)
 		if (reasons[i].is_problem && verdict->texts[i][0] != '\0')
 			problem = verdict->texts[i];

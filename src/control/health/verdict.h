@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
+struct control;
 struct figures;
 struct verdict;
 
@@ -18,3 +19,6 @@ struct verdict;
 
 /* Reads all figures but `figures->verdict`. */
 void verdict_reach(struct verdict *verdict, const struct figures *figures);
+
+/* Takes the current figures, and fills in their verdict. */
+void verdict_assess(struct figures *figures, const struct control *control);

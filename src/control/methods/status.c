@@ -93,8 +93,7 @@ cluster_status(struct call *call)
 	struct reply *reply = call_begin(call);
 	struct figures figures;
 
-	figures_take(&figures, call->control);
-	verdict_reach(&figures.verdict, &figures);
+	verdict_assess(&figures, call->control);
 	write_verdict(&figures.verdict, reply);
 	write_node(&figures, reply);
 	write_parts(&figures, first, reply);
@@ -113,8 +112,7 @@ server_metrics(struct call *call)
 	struct reply *reply = call_begin(call);
 	struct figures figures;
 
-	figures_take(&figures, call->control);
-	verdict_reach(&figures.verdict, &figures);
+	verdict_assess(&figures, call->control);
 	figures_write_metrics(&figures, text);
 	reply_text(reply, "content_type", METRICS_CONTENT_TYPE);
 	reply_string(reply, "text",
