@@ -81,7 +81,7 @@ import_receipt_prepare(const struct folder *folder, uint64_t fingerprint)
 	if (fd < 0)
 		return ERR_IO;
 	format_receipt(fingerprint, text);
-	is_written = write(fd, text, RECEIPT_LEN) == RECEIPT_LEN && fsync(fd) == 0;
+	is_written = file_write_all(fd, bytes_of(text, RECEIPT_LEN)) && fsync(fd) == 0;
 	close(fd);
 	return is_written && directory_flush(folder->fd) ? ERR_OK : ERR_IO;
 }

@@ -21,6 +21,7 @@
 #include "cli/args/report.h"
 #include "client/rumor.h"
 #include "os/clock.h"
+#include "os/file.h"
 #include "os/pid1.h"
 
 /* The time between SIGTERM and SIGKILL. */
@@ -49,9 +50,8 @@ static int
 open_input(struct bytes input)
 {
 	int fd = memfd_create("input", MFD_CLOEXEC);
-	bool is_complete = fd >= 0 &&
-			   write(fd, input.data, input.len) == (ssize_t)input.len &&
-			   lseek(fd, 0, SEEK_SET) == 0;
+	bool is_complete =
+		fd >= 0 && file_write_all(fd, input) && lseek(fd, 0, SEEK_SET) == 0;
 
 	return is_complete ? fd : -1;
 }

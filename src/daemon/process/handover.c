@@ -14,9 +14,11 @@
 
 #include <sodium.h>
 
+#include "base/bytes.h"
 #include "conf/conf.h"
 #include "conf/keys.h"
 #include "daemon/keyring/key_file.h"
+#include "os/file.h"
 #include "os/log.h"
 
 #define VARIABLE "RUMORD_HANDOVER"
@@ -54,7 +56,8 @@ append_keys(int fd, const struct keyring *keyring)
 {
 	char *text = key_file_text(keyring, NULL);
 
-	if (write(fd, "\n", 1) != 1 || write(fd, text, strlen(text)) < 0)
+	if (!file_write_all(fd, bytes_of_string("\n")) ||
+		!file_write_all(fd, bytes_of_string(text)))
 		log_message(LOG_WARNING,
 			"cannot pass the cluster keys to the new process: %s",
 			strerror(errno));
