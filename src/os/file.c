@@ -105,7 +105,11 @@ atomic_file_open_unique(struct atomic_file *file, const char *prefix)
 {
 	char *name = mem_format("%s.XXXXXX", prefix);
 
-	*file = (struct atomic_file){mkostemp(name, O_CLOEXEC), AT_FDCWD, name};
+	*file = (struct atomic_file){
+		.fd = mkostemp(name, O_CLOEXEC),
+		.directory = AT_FDCWD,
+		.temporary = name,
+	};
 	if (file->fd >= 0)
 		return true;
 	file->temporary = NULL;
@@ -114,10 +118,18 @@ atomic_file_open_unique(struct atomic_file *file, const char *prefix)
 }
 
 bool
+atomic_file_flush(struct atomic_file *file)
+{
+	if (!file->is_flushed)
+		file->is_flushed = fsync(file->fd) == 0;
+	return file->is_flushed;
+}
+
+bool
 atomic_file_commit(
 	struct atomic_file *file, int directory, const char *path, bool replaces)
 {
-	if (fsync(file->fd) != 0)
+	if (!atomic_file_flush(file))
 		return false;
 	if (!replaces)
 		return linkat(file->directory, file->temporary, directory, path, 0) ==

@@ -25,6 +25,7 @@ struct atomic_file {
 	int fd;
 	int directory;   /* or AT_FDCWD */
 	char *temporary; /* NULL while there is none to remove */
+	bool is_flushed;
 };
 
 /* Creates `temporary`, with `mode` less the umask. Waits for another process that uses
@@ -34,6 +35,9 @@ MUST_CHECK bool atomic_file_open(
 
 /* Creates a file with mode 0600 and an unused name that begins with `prefix`. */
 MUST_CHECK bool atomic_file_open_unique(struct atomic_file *file, const char *prefix);
+
+/* For a caller that needs the content on disk before the commit. Write nothing more. */
+MUST_CHECK bool atomic_file_flush(struct atomic_file *file);
 
 /* Flushes the file and gives it its final name. Unless it `replaces`, an existing file
  * is EEXIST. The name is durable once the caller has flushed the directory. */

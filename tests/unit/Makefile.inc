@@ -198,6 +198,7 @@ UNIT_WEB = %D%/libsupport.a $(rumor_web_LDADD) $(CHECK_LIBS)
 FAULTY_DISK = -Wl,--wrap=pread,--wrap=pread64,--wrap=pwrite,--wrap=pwrite64 \
 	-Wl,--wrap=fsync,--wrap=fdatasync,--wrap=rename
 %C%_os_test_cgroup_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=open,--wrap=open64
+%C%_os_test_file_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fsync
 %C%_net_test_resolver_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=thread_start
 %C%_storage_test_salvage_LDFLAGS = $(AM_LDFLAGS) $(FAULTY_DISK)
 %C%_storage_test_storage_power_LDFLAGS = $(AM_LDFLAGS) $(FAULTY_DISK)

@@ -358,7 +358,7 @@ write_new(struct folder *folder, int parent, const char *leaf, const char *name,
 		atomic_file_open(&file, folder->fd, TEMPORARY_NAME, 0666) &&
 		(old == NULL || (fchown(file.fd, old->st_uid, old->st_gid) == 0 &&
 					fchmod(file.fd, old->st_mode & 07777) == 0)) &&
-		file_write_all(file.fd, content) && fsync(file.fd) == 0 &&
+		file_write_all(file.fd, content) && atomic_file_flush(&file) &&
 		fstat(file.fd, &made) == 0 && note(folder, name, made.st_ino) &&
 		atomic_file_commit(&file, parent, leaf, true);
 

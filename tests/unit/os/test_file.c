@@ -13,6 +13,19 @@
 #define WRITE_COUNT 25
 
 static char directory[] = "/tmp/rumord-file.XXXXXX";
+static unsigned flush_count;
+
+// NOLINTBEGIN(bugprone-reserved-identifier): ld --wrap requires these names
+int __real_fsync(int fd);
+int __wrap_fsync(int fd);
+
+int
+__wrap_fsync(int fd)
+{
+	flush_count++;
+	return __real_fsync(fd);
+}
+// NOLINTEND(bugprone-reserved-identifier)
 
 static void
 set_up(void)
@@ -67,6 +80,22 @@ START_TEST(the_old_file_stays_until_the_commit)
 	atomic_file_close(&file);
 	expect("old");
 	put("new");
+	expect("new");
+}
+END_TEST
+
+START_TEST(a_file_is_flushed_once)
+{
+	struct atomic_file file;
+
+	put("old");
+	ck_assert_uint_eq(flush_count, 1);
+	begin(&file, "new");
+	ck_assert(atomic_file_flush(&file));
+	ck_assert_uint_eq(flush_count, 2);
+	ck_assert(atomic_file_commit(&file, AT_FDCWD, "a", true));
+	atomic_file_close(&file);
+	ck_assert_uint_eq(flush_count, 2);
 	expect("new");
 }
 END_TEST
@@ -178,6 +207,7 @@ main(void)
 
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
 	tcase_add_test(tcase, the_old_file_stays_until_the_commit);
+	tcase_add_test(tcase, a_file_is_flushed_once);
 	tcase_add_test(tcase, a_commit_can_refuse_to_replace);
 	tcase_add_test(tcase, a_stale_link_to_the_file_is_not_written_through);
 	tcase_add_test(tcase, a_symbolic_link_is_not_followed);
