@@ -91,8 +91,8 @@ tests_sim_test_synced_LDADD = $(SIM_LIBS)
 tests_sim_test_world_LDADD = $(SIM_LIBS)
 endif HAVE_CHECK
 
-TESTS += tests/sim/deprecated.test
-EXTRA_DIST += tests/sim/deprecated.test tests/sim/scene.h
+TESTS += tests/sim/deprecated.test tests/sim/summary.test
+EXTRA_DIST += tests/sim/deprecated.test tests/sim/summary.test tests/sim/scene.h
 
 SEEDS = 10000
 sweep: rumor-sim$(EXEEXT)

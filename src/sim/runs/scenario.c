@@ -175,8 +175,8 @@ print_cost(double simulated_s)
 	double processor_s;
 
 	getrusage(RUSAGE_SELF, &usage);
-	processor_s =
-		(double)usage.ru_utime.tv_sec + (double)usage.ru_utime.tv_usec / 1e6;
+	processor_s = (double)(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
+		      (double)(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1e6;
 	printf("simulated %.0f s in %.1f s of CPU time (%.1f times real time), with "
 	       "%ld MiB of memory\n",
 		simulated_s, processor_s, simulated_s / processor_s,
