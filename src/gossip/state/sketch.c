@@ -73,8 +73,8 @@ sketch_change(const struct sketch *sketch, struct symbol *symbols, size_t first,
 		symbol_add(&symbols[(size_t)walk.at - first], &walk.one);
 }
 
-static struct symbol *
-range_of(const struct sketch *sketch, uint64_t item)
+struct symbol *
+sketch_symbols_of(const struct sketch *sketch, uint64_t item)
 {
 	size_t range = (size_t)(item >> (64 - SKETCH_RANGE_BITS));
 
@@ -86,7 +86,7 @@ void
 sketch_add(struct sketch *sketch, uint64_t item)
 {
 	sketch->item_count++;
-	sketch_change(sketch, range_of(sketch, item), 0, sketch->length, item);
+	sketch_change(sketch, sketch_symbols_of(sketch, item), 0, sketch->length, item);
 }
 
 void
@@ -94,7 +94,7 @@ sketch_remove(struct sketch *sketch, uint64_t item)
 {
 	assert(sketch->item_count != 0);
 	sketch->item_count--;
-	sketch_change(sketch, range_of(sketch, item), 0, sketch->length, item);
+	sketch_change(sketch, sketch_symbols_of(sketch, item), 0, sketch->length, item);
 }
 
 void

@@ -48,6 +48,9 @@ void sketch_fini(struct sketch *sketch);
 void sketch_add(struct sketch *sketch, uint64_t item);
 void sketch_remove(struct sketch *sketch, uint64_t item);
 
+/* The symbols of the range that an item belongs to. */
+struct symbol *sketch_symbols_of(const struct sketch *sketch, uint64_t item);
+
 /* Whether the set has outgrown the sketch, so that it should be given more symbols. */
 bool sketch_is_crowded(const struct sketch *sketch);
 

@@ -3,6 +3,7 @@
 
 #include <assert.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/err.h"
 #include "base/kept.h"
@@ -11,6 +12,7 @@
 #include "base/size.h"
 #include "gossip/state/dirty.h"
 #include "gossip/state/key.h"
+#include "wire/message.h"
 
 /* How many records may end in one turn, so that no turn takes long. */
 #define BATCH_COUNT 2048
@@ -421,27 +423,19 @@ store_checksum(const struct store *store)
 	return store->key_sum + store->tombstones.checksum;
 }
 
-/* Adds all records that are compared. */
-static void
-store_fill_sketch(const struct store *store, struct sketch *sketch)
-{
-	size_t cursor = 0;
-	const struct record *record;
-
-	while ((record = table_next(&store->by_hash, &cursor)) != NULL)
-		if (record->compared)
-			sketch_add(sketch, record->hash);
-}
-
 void
 store_prepare_sketch(struct store *store, size_t length, size_t range_count)
 {
 	struct sketch *sketch = &store->sketch;
+	const struct record *record;
+	size_t cursor = 0;
 
 	if (sketch->length >= length && sketch->range_count >= range_count)
 		return;
 	sketch_reset(sketch, SKETCH_LENGTH, range_count);
-	store_fill_sketch(store, sketch);
+	while ((record = table_next(&store->by_hash, &cursor)) != NULL)
+		if (record->compared)
+			sketch_add(sketch, record->hash);
 }
 
 /* When a record that ends is no longer compared. */
@@ -956,21 +950,32 @@ check_space(const struct store *store, enum store_space space, struct store *sum
 	}
 }
 
+/* Tests call this after each step, so it avoids a large allocation. */
 static void
 check_sketch(const struct store *store)
 {
 	const struct sketch *kept = &store->sketch;
-	struct sketch anew;
+	struct symbol anew[SKETCH_LENGTH];
+	size_t size = kept->length * sizeof(*anew);
+	size_t item_count = 0;
 
-	sketch_init(&anew, store->seed);
-	sketch_reset(&anew, kept->length, kept->range_count);
-	store_fill_sketch(store, &anew);
-	assert(anew.item_count == kept->item_count);
-	for (size_t i = 0; i < kept->length * kept->range_count; i++) {
-		assert(anew.symbols[i].sum == kept->symbols[i].sum);
-		assert(anew.symbols[i].check == kept->symbols[i].check);
+	for (size_t range = 0; range < kept->range_count; range++) {
+		const struct symbol *symbols = kept->symbols + range * kept->length;
+		const struct record *record;
+		size_t cursor = 0;
+
+		memset(anew, 0, size);
+		while ((record = table_next(&store->by_hash, &cursor)) != NULL) {
+			if (!record->compared ||
+				sketch_symbols_of(kept, record->hash) != symbols)
+				continue;
+			sketch_change(kept, anew, 0, kept->length, record->hash);
+			item_count++;
+		}
+		/* The padding is zero on both sides: only members are ever written. */
+		assert(memcmp(anew, symbols, size) == 0);
 	}
-	sketch_fini(&anew);
+	assert(item_count == kept->item_count);
 }
 
 void
