@@ -50,6 +50,8 @@ PKG_CHECK_MODULES([SODIUM], [libsodium >= 1.0.18])
 PKG_CHECK_MODULES([XXHASH], [libxxhash >= 0.8.0])
 PKG_CHECK_MODULES([CHECK], [check >= 0.15.2], [have_check=yes], [have_check=no])
 AM_CONDITIONAL([HAVE_CHECK], [test "$have_check" = yes])
+# See tests/unit/support/marks.c.
+AS_VAR_APPEND([CHECK_LIBS], [" -Wl,--wrap=_mark_point"])
 
 AC_CHECK_FUNCS([mallinfo2 malloc_trim])
 AC_CHECK_HEADER([sys/queue.h], [],

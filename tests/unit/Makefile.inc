@@ -100,6 +100,7 @@ check_LIBRARIES = %D%/libsupport.a
 	%D%/support/golden.c %D%/support/golden.h \
 	%D%/support/golden_messages.c %D%/support/golden_messages.h \
 	%D%/support/lan.c %D%/support/lan.h %D%/support/loop.c %D%/support/loop.h \
+	%D%/support/marks.c \
 	%D%/support/rows.c %D%/support/rows.h %D%/support/run.c %D%/support/run.h \
 	%D%/support/sample.c %D%/support/sample.h %D%/support/sent.c %D%/support/sent.h \
 	%D%/support/storage_bench.c %D%/support/storage_bench.h \
