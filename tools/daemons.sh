@@ -9,17 +9,24 @@ now_ms()
 	ms=${ms%???}
 }
 
-# wait_until SECONDS COMMAND...: until the command succeeds, at most so long
+# wait_until SECONDS COMMAND...: until the command succeeds, at most so long. It pauses for
+# 50 ms between attempts. With $POLL_MS_MAX (below 1000), the pause grows to a tenth of the
+# time waited, up to that limit, which saves processor time.
 wait_until()
 {
-	local ms end_ms
+	local ms began_ms end_ms pause pause_ms pause_ms_max=${POLL_MS_MAX:-50}
 	now_ms
-	end_ms=$((ms + $1 * 1000))
+	began_ms=$ms end_ms=$((ms + $1 * 1000))
 	shift
 	until "$@"; do
 		now_ms
 		[ "$ms" -lt "$end_ms" ] || return 1
-		sleep 0.05
+		pause_ms=$(((ms - began_ms) / 10))
+		pause_ms=$((pause_ms < pause_ms_max ? pause_ms : pause_ms_max))
+		# The last attempt is not later than it would be with short pauses.
+		pause_ms=$((pause_ms < end_ms - ms ? pause_ms : end_ms - ms))
+		printf -v pause '0.%03d' $((pause_ms > 50 ? pause_ms : 50))
+		sleep "$pause"
 	done
 }
 
