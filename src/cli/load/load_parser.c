@@ -216,7 +216,7 @@ load_parser_fail_too_long(struct load_parser *parser, uint64_t line)
 {
 	parser->is_too_long |= !load_source_failed(&parser->source);
 	return load_source_fail(&parser->source, line,
-		"entry too long: values are limited to 1 MiB (limits.value_size_max)");
+		"entry too long: a value has at most 1 MiB (limits.value_size_max)");
 }
 
 bool

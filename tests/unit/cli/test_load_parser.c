@@ -393,20 +393,20 @@ static const struct {
 	uint64_t line;
 	const char *error;
 } oversized[] = {
-	{FORMAT_DUMP, "\n{\"key\":\"a\",\"value\":\"", "x", 2, "limited to"},
-	{FORMAT_DUMP, "{\"key\":\"a\",\"value\":[", "{},", 1, "limited to"},
+	{FORMAT_DUMP, "\n{\"key\":\"a\",\"value\":\"", "x", 2, "at most 1 MiB"},
+	{FORMAT_DUMP, "{\"key\":\"a\",\"value\":[", "{},", 1, "at most 1 MiB"},
 	{FORMAT_DUMP, "{\"key\":\"a\"\n", "{\"key\":\"a\"}\n", 1, "line ends inside"},
 	{FORMAT_DUMP, "{", "\"a\":\"b\",", 1, "--format json"},
 	{FORMAT_DUMP, "{\"kvs\":[", "{\"key\":\"L2E=\",\"create_revision\":2},", 1,
 		"--format etcd"},
 	{FORMAT_JSON, "", "{\"a\":", 1, "key exceeds"},
-	{FORMAT_ENV, "A=1\nB='", "x", 2, "limited to"},
+	{FORMAT_ENV, "A=1\nB='", "x", 2, "at most 1 MiB"},
 	{FORMAT_JSON, "{\"key\":\"a\",\"value\":\"", "x", 1, "omit --format"},
-	{FORMAT_ENV, "#", "x", 1, "limited to"},
+	{FORMAT_ENV, "#", "x", 1, "at most 1 MiB"},
 	{FORMAT_DUMP, "[", " ", 1, "white space"},
 	{FORMAT_ENV, "", " ", 1, "white space"},
-	{FORMAT_ENV, "A=", " ", 1, "limited to"},
-	{FORMAT_ENV, "A=", "''", 1, "limited to"},
+	{FORMAT_ENV, "A=", " ", 1, "at most 1 MiB"},
+	{FORMAT_ENV, "A=", "''", 1, "at most 1 MiB"},
 };
 
 START_TEST(an_oversized_entry_is_refused)
@@ -418,7 +418,7 @@ START_TEST(an_oversized_entry_is_refused)
 		oversized[_i].middle, count, ""));
 	assert_error(oversized[_i].line, oversized[_i].error);
 	ck_assert(parser->is_too_long ==
-		  (strcmp(oversized[_i].error, "limited to") == 0));
+		  (strcmp(oversized[_i].error, "at most 1 MiB") == 0));
 }
 END_TEST
 
