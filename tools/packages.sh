@@ -7,10 +7,11 @@ BUILD_PACKAGES=(
 	libjansson-dev liblmdb-dev libsodium-dev libtool libxxhash-dev make pkg-config
 )
 TEST_PACKAGES=(
-	abigail-tools binutils build-essential ca-certificates check chromium chromium-driver
-	clang clang-format clang-tidy curl debhelper debootstrap e2fsprogs fish flake8 gdb git
-	iproute2 jq libclang-rt-dev libconfuse-dev lintian mandoc musl-tools nftables perl procps
-	python3 rpm rpmlint shellcheck socat spin strace systemd systemd-container xz-utils zsh
+	abigail-tools acl binutils build-essential ca-certificates check chromium
+	chromium-driver clang clang-format clang-tidy curl debhelper debootstrap e2fsprogs
+	fish flake8 gdb git iproute2 jq libclang-rt-dev libconfuse-dev lintian mandoc
+	musl-tools nftables openssh-client openssl perl procps python3 rpm rpmlint
+	shellcheck socat spin strace systemd systemd-container xz-utils zsh
 )
 
 # Node.js often comes from another source, whose package includes npm and conflicts with
@@ -18,7 +19,7 @@ TEST_PACKAGES=(
 command -v npm >/dev/null || TEST_PACKAGES+=(npm)
 
 # Tests need programs of these, but not the services that installing them would start.
-UNPACKED_PACKAGES=(etcd-client etcd-server prometheus)
+UNPACKED_PACKAGES=(etcd-client etcd-server nginx prometheus)
 
 # missing_packages PACKAGE...: those of them that are not installed, one a line
 missing_packages()
