@@ -14,7 +14,7 @@ AM_TESTS_ENVIRONMENT = \
 	CK_DEFAULT_TIMEOUT="$${CK_DEFAULT_TIMEOUT-60}"; export CK_DEFAULT_TIMEOUT;
 
 TESTS += tests/stages.test
-EXTRA_DIST += tests/allowed-skips tests/stages.sh tests/stages.test
+EXTRA_DIST += tests/allowed-skips tests/stages.sh tests/stages.test tools/fast-libtool
 
 # `make check` without the tests in EXCEPT.
 check-except:
