@@ -45,6 +45,14 @@ for program in "$RUMORD" "$RUMOR"; do
 	[ -x "$program" ] || abort "$program is built"
 done
 command -v jq >/dev/null || skip_all "no jq"
+# ./run-tests may have a jq that starts faster. The function is not exported, so examples and
+# other scripts that a test runs still get the system's.
+if [ -x "${FAST_JQ:-}" ]; then
+	jq()
+	{
+		"$FAST_JQ" "$@"
+	}
+fi
 
 work=$(mktemp -d "${TMPDIR:-/tmp}/rumord-test.XXXXXX")
 echo "security { key_file = \"$work/key\" }" >"$work/rumord.conf"
