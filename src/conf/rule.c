@@ -57,9 +57,10 @@ read_whom(struct bytes word, struct control_rule *rule)
 static bool
 read_access(struct bytes word, struct control_rule *rule)
 {
-	if (is(word, "read"))
+	rule->denies = is(word, "deny") || is(word, "deny-write");
+	if (is(word, "read") || is(word, "deny"))
 		rule->access = ACCESS_READ;
-	else if (is(word, "write"))
+	else if (is(word, "write") || is(word, "deny-write"))
 		rule->access = ACCESS_WRITE;
 	else if (is(word, "admin"))
 		rule->access = ACCESS_ADMIN;
@@ -78,7 +79,8 @@ rule_parse(const char *text, struct control_rule *ret_rule, char *reason)
 	if (!read_whom(next_word(&rule.prefix), &rule))
 		wrong = "must begin with user:NAME, group:NAME or all; expected " FORM;
 	else if (!read_access(next_word(&rule.prefix), &rule))
-		wrong = "must grant read, write or admin; expected " FORM;
+		wrong = "must grant read, write or admin, or be deny or deny-write; "
+			"expected " FORM;
 	else if (rule.access == ACCESS_ADMIN && rule.prefix[0] != '\0')
 		wrong = "has a prefix, but admin applies to all keys";
 	else if (strchr(rule.prefix, ' ') != NULL)
@@ -86,6 +88,9 @@ rule_parse(const char *text, struct control_rule *ret_rule, char *reason)
 	else if (strlen(rule.prefix) > KEY_LEN_MAX ||
 		 bytes_has_control(bytes_of_string(rule.prefix)))
 		wrong = "has a prefix that no key can match";
+	else if (rule.denies && rule.prefix[0] != '\0' &&
+		 rule.prefix[strlen(rule.prefix) - 1] == '*')
+		wrong = "has a pattern, which would deny nothing; omit the `*`";
 	if (wrong != NULL) {
 		snprintf(reason, CONF_REASON_SIZE, "`%.60s` %s", text, wrong);
 		return ERR_INVALID;

@@ -187,8 +187,7 @@ check_keys(struct load *load)
 		return report(RUMOR_REFUSED,
 			"nothing was loaded; --skip-refused loads the other keys");
 	}
-	if (mirror != NULL &&
-		!load_rules_may_write(&load->rules, bytes_of_string(mirror)))
+	if (mirror != NULL && !load_rules_may_write_all(&load->rules, mirror))
 		return load_pass_others(load, mirror, FATE_REMOVE);
 	return RUMOR_OK;
 }

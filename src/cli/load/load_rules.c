@@ -21,6 +21,7 @@ load_rules_of(const json_t *info)
 	return (struct load_rules){
 		.node = field_text(info, "node"),
 		.access = json_object_get(info, "access"),
+		.denied = json_object_get(info, "denied"),
 		.key_len_max = field_count(limits, "key_bytes"),
 		.value_len_max = field_count(limits, "value_bytes"),
 		.state_size_max = field_count(limits, "state_bytes"),
@@ -138,26 +139,55 @@ covers(const struct load_rules *rules, const char *granted, struct bytes prefix)
 }
 
 static bool
-is_granted(const struct load_rules *rules, struct bytes prefix, bool is_write)
+is_granted(const struct load_rules *rules, const json_t *rights, struct bytes prefix,
+	bool is_write)
 {
-	for (size_t i = 0; i < json_array_size(rules->access); i++) {
-		const json_t *right = json_array_get(rules->access, i);
+	for (size_t i = 0; i < json_array_size(rights); i++) {
+		const json_t *right = json_array_get(rights, i);
 
 		if ((!is_write || strcmp(field_text(right, "access"), "read") != 0) &&
 			covers(rules, field_text(right, "prefix"), prefix))
 			return true;
 	}
-	return !json_is_array(rules->access);
+	return !json_is_array(rights);
+}
+
+static bool
+is_allowed(const struct load_rules *rules, struct bytes key, bool is_write)
+{
+	for (size_t i = 0; i < json_array_size(rules->denied); i++) {
+		const json_t *denial = json_array_get(rules->denied, i);
+
+		if ((is_write || strcmp(field_text(denial, "access"), "read") == 0) &&
+			covers(rules, field_text(denial, "prefix"), key) &&
+			!is_granted(rules, json_object_get(denial, "except"), key,
+				is_write))
+			return false;
+	}
+	return is_granted(rules, rules->access, key, is_write);
 }
 
 bool
-load_rules_may_read(const struct load_rules *rules, struct bytes prefix)
+load_rules_may_read(const struct load_rules *rules, struct bytes key)
 {
-	return is_granted(rules, prefix, false);
+	return is_allowed(rules, key, false);
 }
 
 bool
-load_rules_may_write(const struct load_rules *rules, struct bytes prefix)
+load_rules_may_write(const struct load_rules *rules, struct bytes key)
 {
-	return is_granted(rules, prefix, true);
+	return is_allowed(rules, key, true);
+}
+
+bool
+load_rules_may_write_all(const struct load_rules *rules, const char *prefix)
+{
+	for (size_t i = 0; i < json_array_size(rules->denied); i++) {
+		struct bytes denied = bytes_of_string(
+			field_text(json_array_get(rules->denied, i), "prefix"));
+
+		if (covers(rules, prefix, denied) && !is_allowed(rules, denied, true))
+			return false;
+	}
+	return is_allowed(rules, bytes_of_string(prefix), true);
 }

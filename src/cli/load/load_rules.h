@@ -13,6 +13,7 @@
 struct load_rules {
 	const char *node;     /* the name of this node */
 	const json_t *access; /* the rights of this user; NULL if unknown */
+	const json_t *denied; /* what rules take away from them */
 
 	/* These are 0 if unknown. */
 	uint64_t key_len_max;
@@ -39,6 +40,9 @@ bool load_rules_is_foreign(const struct load_rules *rules, struct bytes key);
 bool load_rules_refuse(const struct load_rules *rules, const struct load_item *item,
 	char reason[LOAD_REASON_SIZE]);
 
-/* Whether this user may read, or write, all keys that begin with `prefix`. */
-bool load_rules_may_read(const struct load_rules *rules, struct bytes prefix);
-bool load_rules_may_write(const struct load_rules *rules, struct bytes prefix);
+/* Whether this user may read, or write, the key. */
+bool load_rules_may_read(const struct load_rules *rules, struct bytes key);
+bool load_rules_may_write(const struct load_rules *rules, struct bytes key);
+
+/* Whether this user may write all keys that begin with `prefix`. */
+bool load_rules_may_write_all(const struct load_rules *rules, const char *prefix);

@@ -22,17 +22,18 @@ enum rule_for {
 
 #define RULE_ID_NONE UINT32_MAX
 
-/* One rule of control.rules. It allows ACCESS_STATUS as well. */
+/* One rule of control.rules. Unless it denies, it allows ACCESS_STATUS as well. */
 struct control_rule {
 	const char *text; /* as it was written */
 	enum rule_for whom;
 	uint32_t id;        /* of the user or group; RULE_ID_NONE when there is none */
 	enum access access; /* at least ACCESS_READ */
+	bool denies;        /* that access and all above it, except ACCESS_ADMIN */
 	const char *prefix; /* of the keys that it is about; "" for all */
 };
 
-/* A caller may do what any of the rules allows. Without rules, whoever can open a
- * socket may use all of its methods. */
+/* A caller may do what a rule allows and none denies; see control/call/access.h.
+ * Without rules, whoever can open a socket may use all of its methods. */
 struct control_rules {
 	struct control_rule *items;
 	size_t count;

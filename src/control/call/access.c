@@ -77,7 +77,7 @@ static bool
 takes_prefix(const struct method *method)
 {
 	for (const struct param *param = method->params; param->name != NULL; param++)
-		if (param->type == PARAM_PREFIX)
+		if (param->type == PARAM_PREFIX || param->type == PARAM_ONE_PREFIX)
 			return true;
 	return false;
 }
@@ -94,9 +94,111 @@ deny_rest(struct call *call, const struct control_rule *rule)
 
 /* --- checking --- */
 
-/* Checks the right to all keys that begin with `keys`, which may be a whole key. */
+static struct bytes
+prefix_of(const struct call *call, const struct control_rule *rule,
+	uint8_t space[PREFIX_SIZE])
+{
+	return prefix_complete(call_node(call), bytes_of_string(rule->prefix), space);
+}
+
+/* Whether a rule allows the access, or with ACCESS_STATUS anything, to any key. */
+static bool
+has_grant(const struct caller *caller, enum access access)
+{
+	for (size_t i = 0; i < caller->rule_count; i++)
+		if (!caller->rules[i]->denies && caller->rules[i]->access >= access)
+			return true;
+	return false;
+}
+
+static bool
+is_exception(const struct call *call, const struct control_rule *rule,
+	const struct control_rule *denial)
+{
+	static const int ranks[] = {
+		[RULE_FOR_ALL] = 0, [RULE_FOR_GROUP] = 1, [RULE_FOR_USER] = 2};
+	uint8_t spaces[2][PREFIX_SIZE];
+	struct bytes allowed = prefix_of(call, rule, spaces[0]);
+	struct bytes denied = prefix_of(call, denial, spaces[1]);
+	int rank = ranks[rule->whom] - ranks[denial->whom];
+
+	return !rule->denies && bytes_has_prefix(allowed, denied) && rank >= 0 &&
+	       (rank > 0 || allowed.len > denied.len);
+}
+
+/* Fails unless an exception covers `keys`, a key or prefix within the denied one. */
 static enum err
-check_keys(struct call *call, enum access access, struct bytes keys)
+check_denial(struct call *call, enum access access, const struct control_rule *denial,
+	struct bytes keys)
+{
+	const struct caller *caller = call->caller;
+	uint8_t space[PREFIX_SIZE];
+
+	for (size_t i = 0; i < caller->rule_count; i++) {
+		const struct control_rule *rule = caller->rules[i];
+
+		if (rule->access >= access && is_exception(call, rule, denial) &&
+			bytes_has_prefix(keys, prefix_of(call, rule, space)))
+			return ERR_OK;
+	}
+	return failure_set(&call->failure, ERR_DENIED,
+		"%s is denied to user %ju by the rule \"%.120s\" in control.rules%s",
+		call->method->name, (uintmax_t)caller->uid, denial->text,
+		call->args.key.data == NULL && takes_prefix(call->method)
+			? "; use a prefix that does not include these keys"
+			: "");
+}
+
+/* Which keys a request is about. */
+enum extent {
+	EXTENT_KEY,
+	EXTENT_PREFIX,
+	EXTENT_FACT, /* the param `fact` of every node; the prefix is "@" */
+};
+
+/* Whether a denied prefix that is longer than `keys` has some of them. */
+static bool
+reaches_into(const struct call *call, struct bytes keys, enum extent extent,
+	struct bytes denied)
+{
+	const uint8_t *slash;
+
+	if (extent == EXTENT_KEY || !bytes_has_prefix(denied, keys))
+		return false;
+	if (extent == EXTENT_PREFIX)
+		return true;
+	slash = memchr(denied.data, '/', denied.len);
+	return slash == NULL ||
+	       bytes_has_prefix(call->args.fact,
+		       bytes_of(slash + 1,
+			       (size_t)(denied.data + denied.len - slash) - 1));
+}
+
+static enum err
+check_denials(
+	struct call *call, enum access access, struct bytes keys, enum extent extent)
+{
+	const struct caller *caller = call->caller;
+	enum err err = ERR_OK;
+
+	for (size_t i = 0; i < caller->rule_count && err == ERR_OK; i++) {
+		const struct control_rule *rule = caller->rules[i];
+		uint8_t space[PREFIX_SIZE];
+		struct bytes denied;
+
+		if (!rule->denies || rule->access > access)
+			continue;
+		denied = prefix_of(call, rule, space);
+		if (bytes_has_prefix(keys, denied))
+			err = check_denial(call, access, rule, keys);
+		else if (reaches_into(call, keys, extent, denied))
+			err = check_denial(call, access, rule, denied);
+	}
+	return err;
+}
+
+static enum err
+check_keys(struct call *call, enum access access, struct bytes keys, enum extent extent)
 {
 	const struct caller *caller = call->caller;
 	const struct control_rule *narrower = NULL;
@@ -104,13 +206,12 @@ check_keys(struct call *call, enum access access, struct bytes keys)
 	for (size_t i = 0; i < caller->rule_count; i++) {
 		const struct control_rule *rule = caller->rules[i];
 		uint8_t space[PREFIX_SIZE];
-		struct bytes prefix = prefix_complete(
-			call_node(call), bytes_of_string(rule->prefix), space);
+		struct bytes prefix = prefix_of(call, rule, space);
 
-		if (rule->access < access)
+		if (rule->denies || rule->access < access)
 			continue;
 		if (bytes_has_prefix(keys, prefix))
-			return ERR_OK;
+			return check_denials(call, access, keys, extent);
 		if (narrower == NULL && takes_prefix(call->method) &&
 			bytes_has_prefix(prefix, keys))
 			narrower = rule;
@@ -123,7 +224,8 @@ check_key(struct call *call, enum access access, struct bytes key)
 {
 	uint8_t space[FULL_KEY_SIZE];
 
-	return check_keys(call, access, node_full_key(call_node(call), key, space));
+	return check_keys(
+		call, access, node_full_key(call_node(call), key, space), EXTENT_KEY);
 }
 
 static enum err
@@ -134,7 +236,8 @@ check_prefix(struct call *call, enum access access, const json_t *prefix)
 	return check_keys(call, access,
 		prefix_complete(call_node(call),
 			bytes_of(json_string_value(prefix), json_string_length(prefix)),
-			space));
+			space),
+		EXTENT_PREFIX);
 }
 
 /* Checks all keys that the params name. */
@@ -150,7 +253,7 @@ check_named(struct call *call, enum access access)
 	if (err == ERR_OK && args->gone.data != NULL)
 		err = check_key(call, access, args->gone);
 	if (err == ERR_OK && args->fact.data != NULL)
-		err = check_keys(call, access, bytes_of_string("@"));
+		err = check_keys(call, access, bytes_of_string("@"), EXTENT_FACT);
 	if (err == ERR_OK && json_is_string(args->prefix))
 		err = check_prefix(call, access, args->prefix);
 	for (size_t i = 0; i < count && err == ERR_OK; i++)
@@ -165,26 +268,35 @@ names_keys(const struct args *args)
 	       args->fact.data != NULL || args->prefix != NULL;
 }
 
+/* Old values may be secrets that have been replaced for that reason. */
+static bool
+is_about_history(const struct method *method)
+{
+	return bytes_has_prefix(
+		bytes_of_string(method->name), bytes_of_string("history."));
+}
+
 enum err
 access_check(struct call *call)
 {
 	enum access access = call->method->access;
 
-	if (call->read_only && access >= ACCESS_WRITE) {
+	if (call->read_only &&
+		(access >= ACCESS_WRITE || is_about_history(call->method))) {
 		failure_set(&call->failure, ERR_DENIED,
 			"%s is not allowed on the read-only socket",
 			call->method->name);
 		call->failure.reason = "read_only";
 		return ERR_DENIED;
 	}
-	if (call->caller->may_all)
+	if (call->caller->may_all || has_grant(call->caller, ACCESS_ADMIN))
 		return ERR_OK;
 	if (names_keys(&call->args) && access < ACCESS_ADMIN)
 		return check_named(call, access > ACCESS_READ ? access : ACCESS_READ);
-	/* Each rule allows to read something, and so to see the status. */
-	if (access == ACCESS_STATUS && call->caller->rule_count > 0)
+	/* Whoever may read something may see the status. */
+	if (access == ACCESS_STATUS && has_grant(call->caller, ACCESS_STATUS))
 		return ERR_OK;
-	return check_keys(call, access, (struct bytes){0});
+	return check_keys(call, access, (struct bytes){0}, EXTENT_PREFIX);
 }
 
 /* --- telling --- */
@@ -195,6 +307,24 @@ write_right(struct reply *reply, enum access access, const char *prefix)
 	reply_open(reply, NULL, '{');
 	reply_text(reply, "access", access_name(access));
 	reply_text(reply, "prefix", prefix);
+	reply_close(reply, '}');
+}
+
+static void
+write_denial(
+	const struct call *call, const struct control_rule *denial, struct reply *reply)
+{
+	const struct caller *caller = call->caller;
+
+	reply_open(reply, NULL, '{');
+	reply_text(reply, "access", access_name(denial->access));
+	reply_text(reply, "prefix", denial->prefix);
+	reply_open(reply, "except", '[');
+	for (size_t i = 0; i < caller->rule_count; i++)
+		if (is_exception(call, caller->rules[i], denial))
+			write_right(reply, caller->rules[i]->access,
+				caller->rules[i]->prefix);
+	reply_close(reply, ']');
 	reply_close(reply, '}');
 }
 
@@ -210,8 +340,14 @@ access_write(const struct call *call, struct reply *reply)
 	for (size_t i = 0; i < caller->rule_count; i++) {
 		const struct control_rule *rule = caller->rules[i];
 
-		write_right(
-			reply, rule->access < most ? rule->access : most, rule->prefix);
+		if (!rule->denies)
+			write_right(reply, rule->access < most ? rule->access : most,
+				rule->prefix);
 	}
+	reply_close(reply, ']');
+	reply_open(reply, "denied", '[');
+	for (size_t i = 0; i < caller->rule_count; i++)
+		if (caller->rules[i]->denies && !has_grant(caller, ACCESS_ADMIN))
+			write_denial(call, caller->rules[i], reply);
 	reply_close(reply, ']');
 }

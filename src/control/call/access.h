@@ -14,13 +14,16 @@ struct reply;
  * Keys are told or changed only if a rule allows it for all that the request is about.
  * A list or a watch is never shortened to what the caller may read: it would look
  * complete.
+ *
+ * A rule that denies wins, except against admin, and against a rule that is narrower:
+ * by its prefix, or by its subject (user, group, all), and wider by neither.
  */
 
 /* To be called when the params are read, before the method runs. ERR_DENIED with a text
  * that says which rule is missing. */
 MUST_CHECK enum err access_check(struct call *call);
 
-/* Writes what the caller may do as the member "access". */
+/* Writes what the caller may do as the members "access" and "denied". */
 void access_write(const struct call *call, struct reply *reply);
 
 /* "read", "write" or "admin". */

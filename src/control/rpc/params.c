@@ -105,6 +105,9 @@ read_param(const struct param *param, const json_t *value, struct args *args)
 		*(const json_t **)place = value;
 		return is_text(value, PARAM_PREFIX_LEN_MAX) ||
 		       is_list(param, value, PARAM_PREFIX_LEN_MAX);
+	case PARAM_ONE_PREFIX:
+		*(const json_t **)place = value;
+		return is_text(value, PARAM_PREFIX_LEN_MAX);
 	case PARAM_ID:
 		*(const json_t **)place = value;
 		return is_string || json_is_integer(value) || json_is_null(value);
@@ -124,6 +127,7 @@ fail_type(const struct param *param, struct failure *failure)
 		[PARAM_VERSION] = "a version as returned by kv.get or kv.set",
 		[PARAM_TOKEN] = "a token as returned by lock.acquire",
 		[PARAM_STATE] = "\"alive\", \"suspect\", \"dead\" or \"left\"",
+		[PARAM_ONE_PREFIX] = "a string of at most 512 bytes",
 		[PARAM_ID] = "a request ID: a string, an integer or null",
 		[PARAM_EXTENT] = "\"majority\" or \"all\"",
 	};
@@ -286,6 +290,9 @@ type_schema(const struct param *param)
 			"string", "array", "maxLength", PARAM_PREFIX_LEN_MAX,
 			"minItems", min, "maxItems", max, "items", "type", "string",
 			"maxLength", PARAM_PREFIX_LEN_MAX);
+	case PARAM_ONE_PREFIX:
+		return json_pack("{s:s, s:i}", "type", "string", "maxLength",
+			PARAM_PREFIX_LEN_MAX);
 	case PARAM_ID:
 		return json_pack("{s:[s, s, s]}", "type", "string", "integer", "null");
 	}

@@ -46,6 +46,9 @@ struct args {
 	struct version newer;
 	struct bytes gone;
 
+	struct version version;
+	struct bytes to;
+
 	struct bytes invitation;
 	bool merge;
 	bool force;
@@ -57,17 +60,18 @@ struct args {
 };
 
 enum param_type {
-	PARAM_TEXT,    /* string of `min` to `max` bytes -> struct bytes */
-	PARAM_BASE64,  /* string -> struct bytes, decoded */
-	PARAM_INTEGER, /* from `min` to `max` -> uint64_t */
-	PARAM_BOOLEAN, /* -> bool */
-	PARAM_VERSION, /* string -> struct version */
-	PARAM_TOKEN,   /* string of decimal digits -> uint64_t, not 0 */
-	PARAM_STATE,   /* name of a member_state -> struct bytes */
-	PARAM_EXTENT,  /* "majority" or "all" -> struct bytes */
-	PARAM_LIST,    /* array of `min` to `max` strings -> json_t * */
-	PARAM_PREFIX,  /* string, or array of `min` to `max` strings -> json_t * */
-	PARAM_ID,      /* string, integer or null -> json_t * */
+	PARAM_TEXT,       /* string of `min` to `max` bytes -> struct bytes */
+	PARAM_BASE64,     /* string -> struct bytes, decoded */
+	PARAM_INTEGER,    /* from `min` to `max` -> uint64_t */
+	PARAM_BOOLEAN,    /* -> bool */
+	PARAM_VERSION,    /* string -> struct version */
+	PARAM_TOKEN,      /* string of decimal digits -> uint64_t, not 0 */
+	PARAM_STATE,      /* name of a member_state -> struct bytes */
+	PARAM_EXTENT,     /* "majority" or "all" -> struct bytes */
+	PARAM_LIST,       /* array of `min` to `max` strings -> json_t * */
+	PARAM_PREFIX,     /* string, or array of `min` to `max` strings -> json_t * */
+	PARAM_ONE_PREFIX, /* string -> json_t * */
+	PARAM_ID,         /* string, integer or null -> json_t * */
 };
 
 enum param_need {

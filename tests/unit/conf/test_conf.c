@@ -101,8 +101,9 @@ END_TEST
 #define BEGINS_WRONG                                                                  \
 	"must begin with user:NAME, group:NAME or all; expected WHO RIGHT [PREFIX], " \
 	"such as `user:alice write app/`"
-#define GIVES_NOTHING                                                            \
-	"must grant read, write or admin; expected WHO RIGHT [PREFIX], such as " \
+#define GIVES_NOTHING                                                              \
+	"must grant read, write or admin, or be deny or deny-write; expected WHO " \
+	"RIGHT [PREFIX], such as "                                                 \
 	"`user:alice write app/`"
 
 static const struct {
