@@ -5,12 +5,14 @@ libcli_la_SOURCES = \
 	%D%/cli.c %D%/cli.h \
 	%D%/args/command.c %D%/args/command.h %D%/args/compat.c %D%/args/compat.h \
 	%D%/args/escape.c %D%/args/escape.h %D%/args/invocation.c %D%/args/invocation.h \
+	%D%/args/moment.c %D%/args/moment.h \
 	%D%/args/report.c %D%/args/report.h %D%/args/words.c %D%/args/words.h \
 	%D%/commands/accept.c %D%/commands/answer.c %D%/commands/ask.c %D%/commands/bootstrap.c \
 	%D%/commands/call.c %D%/commands/candidates.c %D%/commands/candidates.h \
 	%D%/commands/complete.c %D%/commands/del.c %D%/commands/diff.c %D%/commands/dump.c \
 	%D%/commands/event.c %D%/commands/facts.c %D%/commands/forget.c %D%/commands/get.c \
 	%D%/commands/help.c %D%/commands/invite.c %D%/commands/join.c \
+	%D%/commands/history.c %D%/commands/history.h %D%/commands/revert.c \
 	%D%/commands/keys.c %D%/commands/keys.h %D%/commands/leave.c %D%/commands/list.c \
 	%D%/commands/load.c %D%/commands/lock.c %D%/commands/members.c %D%/commands/metrics.c \
 	%D%/commands/mirror.c %D%/commands/quorum.c %D%/commands/quorum.h \

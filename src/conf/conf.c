@@ -74,6 +74,7 @@ conf_free(struct conf *conf)
 		free(conf->messages[i].text);
 	free(conf->messages);
 	free(conf->cluster.join.text);
+	free(conf->history.exclude.text);
 	rules_fini(&conf->control.rules);
 	free(conf);
 }

@@ -17,7 +17,8 @@
 
 #define CONF_SEED_COUNT_MAX 256
 #define CONF_RULE_COUNT_MAX 256
-#define CONF_KEY_COUNT_MAX 64
+#define CONF_PREFIX_COUNT_MAX 256
+#define CONF_KEY_COUNT_MAX 80
 #define CONF_MESSAGE_COUNT_MAX 500
 
 /* The nodes of cluster.join: addresses or names, with ":port" or without. */
@@ -29,6 +30,13 @@ struct conf_seeds {
 
 /* Whether an earlier seed has the same text. The resolver answers both at once. */
 bool conf_seed_is_repeated(const struct conf_seeds *seeds, size_t index);
+
+/* The key prefixes of history.exclude. */
+struct conf_prefixes {
+	const char *items[CONF_PREFIX_COUNT_MAX];
+	size_t count;
+	char *text; /* that the items are parts of */
+};
 
 /* A problem in one line: "file:line: reason" or "command line: reason". It is UTF-8
  * without control characters. */
@@ -69,6 +77,14 @@ struct conf {
 		int sync;         /* an enum storage_sync */
 		uint64_t interval_us;
 	} storage;
+
+	struct {
+		int enabled;
+		size_t version_count_max;
+		uint64_t age_max_ms;
+		uint64_t size_max;
+		struct conf_prefixes exclude;
+	} history;
 
 	struct {
 		int level; /* from 0 for errors to 4 for debug */

@@ -23,6 +23,7 @@
 #define ENDPOINT(member) CONF_ENDPOINT, FIELD(member, struct endpoint)
 #define SEEDS(member) CONF_SEEDS, FIELD(member, struct conf_seeds)
 #define RULES(member) CONF_RULES, FIELD(member, struct control_rules)
+#define PREFIXES(member) CONF_PREFIXES, FIELD(member, struct conf_prefixes)
 #define WORD(member, ctype) CONF_WORD, FIELD(member, ctype)
 #define COUNT(member) CONF_COUNT, FIELD(member, size_t)
 #define SIZE(member) CONF_SIZE, FIELD(member, size_t)
@@ -62,6 +63,12 @@ const struct conf_key conf_keys[] = {
 	{"storage.path", TEXT(storage.path), RUMORD_STATE_DIR, "1", "1024"},
 	{"storage.sync", WORD(storage.sync, int), "interval", "always, interval, never", NULL},
 	{"storage.interval", DURATION(storage.interval), "1s", "10ms", "1min"},
+
+	{"history.enabled", WORD(history.enabled, int), "true", "false, true", NULL},
+	{"history.version_count_max", COUNT(history.version_count_max), "10", "2", "1000"},
+	{"history.age_max", LONG_DURATION(history.age_max), "30d", "1s", "3650d"},
+	{"history.size_max", LARGE_SIZE(history.size_max), "64MiB", "2MiB", "1GiB"},
+	{"history.exclude", PREFIXES(history.exclude), "", NULL, NULL},
 
 	{"log.level", WORD(log.level, int), "info", "error, warning, notice, info, debug", NULL},
 
@@ -126,7 +133,8 @@ conf_key_find(const char *name)
 bool
 conf_key_is_list(const struct conf_key *key)
 {
-	return key->type == CONF_SEEDS || key->type == CONF_RULES;
+	return key->type == CONF_SEEDS || key->type == CONF_RULES ||
+	       key->type == CONF_PREFIXES;
 }
 
 bool

@@ -19,6 +19,7 @@ enum conf_type {
 	CONF_ENDPOINT,    /* struct endpoint */
 	CONF_SEEDS,       /* struct conf_seeds, a list */
 	CONF_RULES,       /* struct control_rules, a list */
+	CONF_PREFIXES,    /* struct conf_prefixes, a list */
 	CONF_COUNT,       /* size_t; from here on they are numbers */
 	CONF_SIZE,        /* size_t, in bytes */
 	CONF_LARGE_SIZE,  /* uint64_t, in bytes; for a maximum beyond 32 bits */

@@ -15,6 +15,7 @@
 #include "conf/conf.h"
 #include "conf/rule.h"
 #include "control/api/settings.h"
+#include "gossip/settings.h"
 
 #define PORT_DEFAULT 7117
 
@@ -205,6 +206,41 @@ parse_rules(const struct conf_key *key, const char *text, void *field, char *rea
 }
 
 static enum err
+add_prefix(void *list, const char *item, char *reason)
+{
+	struct conf_prefixes *prefixes = list;
+
+	if (item[0] == '\0')
+		return refuse(reason, "an empty prefix would match every key");
+	if (strlen(item) > KEY_LEN_MAX || bytes_has_control(bytes_of_string(item)) ||
+		!bytes_is_utf8(bytes_of_string(item)))
+		return refuse(reason, SHOWN " is a prefix that no key can match", item);
+	if (item[strlen(item) - 1] == '*')
+		return refuse(reason,
+			SHOWN " must be a prefix, not a pattern; omit the `*`", item);
+	if (prefixes->count == CONF_PREFIX_COUNT_MAX)
+		return refuse(reason, "more than %d items", CONF_PREFIX_COUNT_MAX);
+	prefixes->items[prefixes->count++] = item;
+	return ERR_OK;
+}
+
+static enum err
+parse_prefixes(const struct conf_key *key, const char *text, void *field, char *reason)
+{
+	struct conf_prefixes *old = field;
+	struct conf_prefixes prefixes = {.text = mem_copy_string(text)};
+
+	(void)key;
+	if (add_items(&prefixes, prefixes.text, add_prefix, reason) != ERR_OK) {
+		free(prefixes.text);
+		return ERR_INVALID;
+	}
+	free(old->text);
+	*old = prefixes;
+	return ERR_OK;
+}
+
+static enum err
 parse_number(const struct conf_key *key, const char *text, void *field, char *reason)
 {
 	static const enum units units[] = {
@@ -241,6 +277,7 @@ value_parse(const struct conf_key *key, const char *text, void *conf,
 		[CONF_ENDPOINT] = parse_endpoint,
 		[CONF_SEEDS] = parse_seeds,
 		[CONF_RULES] = parse_rules,
+		[CONF_PREFIXES] = parse_prefixes,
 		[CONF_COUNT] = parse_number,
 		[CONF_SIZE] = parse_number,
 		[CONF_LARGE_SIZE] = parse_number,

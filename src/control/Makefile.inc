@@ -3,6 +3,7 @@ noinst_LTLIBRARIES += libcontrol.la
 libcontrol_la_SOURCES = \
 	%D%/connection.c %D%/connection.h %D%/server.c \
 	%D%/api/control.h %D%/api/invitation.h %D%/api/keys.h %D%/api/reload.h %D%/api/settings.h \
+	%D%/api/history.h \
 	%D%/call/access.c %D%/call/access.h %D%/call/audit.c %D%/call/audit.h \
 	%D%/call/call.c %D%/call/call.h %D%/call/item.c %D%/call/item.h \
 	%D%/call/selection.c %D%/call/selection.h \
@@ -15,7 +16,7 @@ libcontrol_la_SOURCES = \
 	%D%/health/quorum.c %D%/health/quorum.h \
 	%D%/health/reason.c %D%/health/reason.h %D%/health/verdict.c %D%/health/verdict.h \
 	%D%/methods/bootstrap.c %D%/methods/compat.c %D%/methods/compat.h %D%/methods/diff.c \
-	%D%/methods/forget.c \
+	%D%/methods/forget.c %D%/methods/history.c %D%/methods/history.h %D%/methods/revert.c \
 	%D%/methods/invitation.c %D%/methods/keys.c %D%/methods/kv.c %D%/methods/kv.h \
 	%D%/methods/member.c %D%/methods/methods.c %D%/methods/methods.h %D%/methods/reach.c \
 	%D%/methods/reload.c %D%/methods/settle.c \

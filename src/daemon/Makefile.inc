@@ -16,6 +16,7 @@ libdaemon_la_SOURCES = \
 	%D%/disk/dump_import.c %D%/disk/dump_import.h \
 	%D%/disk/file_writer.c %D%/disk/file_writer.h %D%/disk/own_rows.c %D%/disk/own_rows.h \
 	%D%/disk/peers_file.c %D%/disk/peers_file.h %D%/disk/persistence.c %D%/disk/persistence.h \
+	%D%/disk/recorder.c %D%/disk/recorder.h \
 	%D%/keyring/drops.c %D%/keyring/drops.h \
 	%D%/keyring/key_changes.c %D%/keyring/key_changes.h \
 	%D%/keyring/key_comments.c %D%/keyring/key_comments.h \

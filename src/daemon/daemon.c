@@ -23,6 +23,7 @@
 #include "daemon/accept/accept.h"
 #include "daemon/accept/cluster_switch.h"
 #include "daemon/disk/persistence.h"
+#include "daemon/disk/recorder.h"
 #include "daemon/host.h"
 #include "daemon/keyring/drops.h"
 #include "daemon/keyring/keys.h"
@@ -441,6 +442,7 @@ stop(struct daemon *daemon)
 		handover_give_rolled_back();
 	if (driver_was_put_back(&daemon->driver))
 		persistence_mark_rolled_back(&daemon->driver.persistence);
+	recorder_close(daemon->driver.recorder);
 	complete = persistence_close(&daemon->driver.persistence,
 		driver_update_time(&daemon->driver), daemon->begins_anew);
 	driver_close(&daemon->driver);

@@ -13,6 +13,7 @@
 #include "control/api/control.h"
 #include "daemon/accept/accept.h"
 #include "daemon/disk/persistence.h"
+#include "daemon/disk/recorder.h"
 #include "daemon/keyring/drops.h"
 #include "daemon/keyring/key_changes.h"
 #include "daemon/loop/driver.h"
@@ -147,6 +148,7 @@ host_start(struct daemon *daemon, void (*leave)(void *daemon),
 		.reload_has_failed = daemon->handover.is_return,
 		.keys = key_changes_host(&daemon->keys),
 		.invitations = accept_host(daemon->acceptor),
+		.history = recorder_host(daemon->driver.recorder),
 		.audit = host_audit,
 		.is_always_durable = daemon->driver.persistence.storage != NULL &&
 				     daemon->conf->storage.sync == STORAGE_SYNC_ALWAYS,

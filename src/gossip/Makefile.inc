@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 libcore_la_LIBADD += $(SODIUM_LIBS) -lm
 libcore_la_SOURCES += \
+	%D%/changelog.c %D%/changelog.h \
 	%D%/compat.c %D%/compat.h %D%/drop_counters.c %D%/drop_counters.h %D%/node.c %D%/node.h \
 	%D%/node_parts.h %D%/outbox.c %D%/outbox.h %D%/outputs.c %D%/outputs.h %D%/receive.c \
 	%D%/request.c %D%/request.h %D%/settings.h %D%/types.h \

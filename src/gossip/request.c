@@ -153,6 +153,13 @@ node_is_deleted(const struct node *node, struct bytes key)
 	return store_find_winner(&node->store, &view, &winner) && winner.deleted;
 }
 
+uint64_t
+node_key_stamp(const struct node *node, struct bytes key)
+{
+	return store_stamp(
+		&node->store, &(struct record_view){.kind = RECORD_SHARED, .key = key});
+}
+
 /* To pass over so many keys takes a millisecond; then the caller may do other work. */
 #define GAP_SIZE 10000
 
@@ -707,6 +714,12 @@ read_write(const struct node *node, const struct write *write,
 
 /* --- writing --- */
 
+void
+node_set_user(struct node *node, struct user user)
+{
+	node->own_writes.user = user;
+}
+
 static enum err
 write_unmetered(
 	struct node *node, struct record_view *view, struct version *ret_version)
@@ -869,6 +882,7 @@ node_settle(struct node *node, const struct settle *settle, struct now now,
 		.terms = {settle->asks_all, settle->member_count},
 		.token = settle->token,
 		.grace_ms = settle->grace_ms != 0 ? settle->grace_ms : LOCK_GRACE_MS,
+		.user = node->own_writes.user,
 	};
 	enum err err;
 

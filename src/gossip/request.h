@@ -78,6 +78,12 @@ MUST_CHECK enum err node_get(
 /* Returns whether the node has a tombstone for the shared key. */
 bool node_is_deleted(const struct node *node, struct bytes key);
 
+/* Returns the stamp of the record or tombstone of a shared key, or 0. */
+uint64_t node_key_stamp(const struct node *node, struct bytes key);
+
+/* Names the user of the writes that follow, for the history. */
+void node_set_user(struct node *node, struct user user);
+
 /* ERR_INVALID, ERR_TOO_LARGE, ERR_QUOTA, ERR_NOT_OWNER, ERR_CONFLICT, ERR_LEFT,
  * ERR_DUPLICATE for a fact of a node whose name another live node has too, or ERR_RATE
  * beyond `write_rate_max`. `ret_version` may be NULL. */

@@ -164,6 +164,12 @@ struct version {
 	uint64_t hash;  /* of the record */
 };
 
+/* The local user on whose behalf a key is written. */
+struct user {
+	bool is_known;
+	uint32_t id;
+};
+
 /* --- settled writes --- */
 
 /* How far a settled write is, see node_settle(). */

@@ -39,6 +39,7 @@ SYSTEM_TESTS = \
 	tests/system/examples.test \
 	tests/system/five-nodes.test \
 	tests/system/garbage.test \
+	tests/system/history.test \
 	tests/system/host-name.test \
 	tests/system/install.test \
 	tests/system/journal.test \
@@ -71,6 +72,7 @@ SYSTEM_TESTS = \
 	tests/system/power-loss.test \
 	tests/system/processes.test \
 	tests/system/reload.test \
+	tests/system/revert.test \
 	tests/system/rules.test \
 	tests/system/salvage.test \
 	tests/system/audit.test \
@@ -102,6 +104,7 @@ SANITIZED_SYSTEM_TESTS = \
 	tests/system/control.test \
 	tests/system/five-nodes.test \
 	tests/system/garbage.test \
+	tests/system/history.test \
 	tests/system/library.test \
 	tests/system/lock.test \
 	tests/system/reload.test \
@@ -158,7 +161,7 @@ PRELOADED = tests/system/broken.so tests/system/fatal.so tests/system/skew.so
 $(PRELOADED): tests/system/%.so: tests/system/%.c
 	$(AM_V_CC)$(MKDIR_P) tests/system && $(CC) -std=c17 -D_GNU_SOURCE -O2 -fPIC \
 		-shared -o $@ $<
-EXTRA_DIST += tests/system/keys.sh
+EXTRA_DIST += tests/system/history.sh tests/system/keys.sh
 EXTRA_DIST += tests/system/broken.c tests/system/skew.c tests/system/state-0.1.tar.gz \
 	tests/system/fatal.c tests/system/state-lmdb.tar.gz
 CLEANFILES += $(PRELOADED)

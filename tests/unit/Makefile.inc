@@ -52,12 +52,12 @@ UNIT_TESTS = \
 	%D%/gossip/test_invented %D%/gossip/test_node %D%/gossip/test_outbox \
 	%D%/gossip/test_outputs %D%/gossip/test_plain_peer %D%/gossip/test_refused \
 	%D%/gossip/test_request %D%/gossip/test_request_diff %D%/gossip/test_taken_over \
-	%D%/gossip/test_touch \
+	%D%/gossip/test_changelog %D%/gossip/test_touch \
 	%D%/seal/test_keyring %D%/seal/test_packet %D%/seal/test_sealed_stream \
 	%D%/seal/test_sealer \
 	%D%/net/test_host_addresses %D%/net/test_resolver %D%/net/test_sockaddr \
 	%D%/net/test_strangers %D%/net/test_tcp %D%/net/test_tcp_stream %D%/net/test_udp \
-	%D%/storage/test_provenance \
+	%D%/storage/test_history %D%/storage/test_provenance \
 	%D%/storage/test_import %D%/storage/test_salvage %D%/storage/test_storage \
 	%D%/storage/test_storage_damage %D%/storage/test_storage_faults \
 	%D%/storage/test_storage_kill %D%/storage/test_storage_power \

@@ -6,6 +6,7 @@
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
+#include "cli/commands/history.h"
 #include "cli/commands/quorum.h"
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
@@ -69,11 +70,31 @@ report_absent(const char *key)
 }
 
 static enum rumor_result
+get_version(struct invocation *invocation)
+{
+	json_t *item = NULL;
+	enum rumor_result result;
+
+	if (json_object_size(invocation->params) > 2 ||
+		invocation_has(invocation, "default"))
+		return report_usage(invocation,
+			"--version cannot be combined with --default, "
+			"--wait, --members or --all");
+	result = history_call(invocation, "history.get", &item);
+	if (result == RUMOR_OK)
+		result = show(invocation, item);
+	json_decref(item);
+	return result;
+}
+
+static enum rumor_result
 run(struct invocation *invocation)
 {
 	const char *otherwise = invocation_option(invocation, "default");
 	enum rumor_result result = quorum_read_options(invocation);
 
+	if (result == RUMOR_OK && invocation_has(invocation, "version"))
+		return get_version(invocation);
 	if (result == RUMOR_OK)
 		result = daemon_call(invocation);
 	if (result != RUMOR_NEGATIVE)
@@ -96,6 +117,8 @@ static const struct option_entry options[] = {
 	{.name = "meta",
 		.summary = "print metadata instead of the value",
 		.excludes = "default"},
+	{"version", "VERSION", "print this version, from the history",
+		.param = "version"},
 	{"wait", "QUORUM", "quorum read; QUORUM is majority or all", .param = "wait"},
 	OPTION_MEMBERS,
 	OPTION_ALL,

@@ -66,6 +66,25 @@ write_storage(const json_t *storage)
 	output_text("\n");
 }
 
+/* A daemon of an earlier release has no such object. */
+static void
+write_history(const json_t *history)
+{
+	if (history == NULL)
+		return;
+	if (!field_is_true(history, "enabled")) {
+		output_text("history     off\n");
+		return;
+	}
+	fields_write(
+		history, "history     {used_bytes} of {max_bytes}, changes {changes}");
+	if (field_count(history, "dropped") > 0)
+		fields_write(history, " ({dropped} more not recorded)");
+	if (field_is_true(history, "failing"))
+		fields_write(history, ", failing: {message}");
+	output_text("\n");
+}
+
 /* Writes how many incoming packets were dropped for each reason. */
 static void
 write_drops(json_t *drops)
@@ -134,6 +153,7 @@ show(struct invocation *invocation, const json_t *status)
 		quorum_show(json_object_get(status, "quorum"));
 		write_state(status);
 		write_storage(json_object_get(status, "storage"));
+		write_history(json_object_get(status, "history"));
 		fields_write(json_object_get(status, "repair"),
 			"repairs     {started} initiated, {done} completed, "
 			"{records_applied} records applied, {records_duplicate} "

@@ -15,6 +15,8 @@
 	ROW(touch)     \
 	ROW(del)       \
 	ROW(list)      \
+	ROW(history)   \
+	ROW(revert)    \
 	ROW(facts)     \
 	ROW(dump)      \
 	ROW(load)      \
@@ -54,12 +56,15 @@ const struct command *const commands[] = {COMMANDS(ADDRESS) NULL};
 static const char *const synonyms[][2] = {
 	{"cat", "get"},
 	{"info", "status"},
+	{"log", "history"},
 	{"ls", "list"},
 	{"nodes", "members"},
 	{"put", "set"},
 	{"restore", "load"},
 	{"rm", "del"},
+	{"rollback", "revert"},
 	{"save", "dump"},
+	{"undo", "revert"},
 };
 
 /* The number of typing errors between two names. A name that is cut short or has

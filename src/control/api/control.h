@@ -5,6 +5,7 @@
 #include "base/endpoint.h"
 #include "base/err.h"
 #include "base/now.h"
+#include "control/api/history.h"
 #include "control/api/invitation.h"
 #include "control/api/keys.h"
 #include "control/api/settings.h"
@@ -123,6 +124,7 @@ struct control_host {
 
 	struct key_host keys;
 	struct invitation_host invitations;
+	struct history_host history;
 
 	bool is_always_durable; /* no write is answered before it is on disk */
 	const char *software;   /* version */

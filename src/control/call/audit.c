@@ -64,8 +64,12 @@ audit_call(const struct call *call)
 	write_text(&reply, "program", bytes_of_string(caller->program));
 	reply_text(&reply, "method", call->method->name);
 	/* What an administrator calls a key can be a key of the cluster. */
-	if (call->method->access == ACCESS_WRITE)
+	if (call->method->access == ACCESS_WRITE ||
+		strcmp(call->method->name, "history.purge") == 0)
 		write_text(&reply, "key", call->args.key);
+	if (json_is_string(call->args.prefix))
+		write_text(&reply, "prefix",
+			bytes_of_string(json_string_value(call->args.prefix)));
 	write_text(&reply, "node", call->args.node);
 	reply_text(&reply, "result", result_of(call));
 	reply_close(&reply, '}');

@@ -6,11 +6,14 @@
 #include "control/api/settings.h"
 #include "control/call/access.h"
 #include "control/call/audit.h"
+#include "control/clients/caller.h"
 #include "control/clients/seats.h"
 #include "control/clients/server.h"
 #include "control/health/readiness.h"
 #include "control/rpc/line.h"
 #include "control/rpc/reply.h"
+#include "gossip/request.h"
+#include "gossip/types.h"
 
 #define ID_LEN_MAX 256
 
@@ -205,7 +208,9 @@ run_step(struct call *call, struct reply *reply)
 	call->reply = call->id != NULL ? reply : &silent;
 	call->next = NULL;
 	call->waits = false;
+	node_set_user(host->node, (struct user){true, call->caller->uid});
 	err = step(call);
+	node_set_user(host->node, (struct user){0});
 	if (err != ERR_OK && call->failure.code == 0)
 		failure_set(&call->failure, err, "%s", err_text(err));
 	if (err != ERR_OK && call->id != NULL)

@@ -84,6 +84,9 @@ figures_take(struct figures *figures, const struct control *control)
 	quorum_report_take(&figures->quorum, host->node);
 	host->disk(host->context, &figures->disk);
 	host->strain(host->context, &figures->strain);
+	if (host->history.context != NULL)
+		host->history.stats(host->history.context, &figures->history);
+	figures->history_message = figures->history.message;
 	if (host->invitations.pending != NULL)
 		figures->invited_by =
 			host->invitations.pending(host->invitations.context);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
+#include "base/history_query.h"
 #include "base/now.h"
 #include "control/api/control.h"
 #include "control/clients/server.h"
@@ -28,6 +29,8 @@ struct figures {
 	struct status status;
 	struct quorum_report quorum;
 	struct disk disk;
+	struct history_stats history;
+	const char *history_message;
 	struct strain strain;
 	struct control control; /* a copy for its numbers */
 	bool is_running;        /* always true, for the metric rumord_info */

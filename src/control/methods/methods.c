@@ -144,6 +144,36 @@ static const struct param unwatch_params[] = {
 	{0}
 };
 
+#define HISTORY_KEY PARAM(key, TEXT, ONE_OF, 1, KEY_LEN_MAX, "one key")
+#define HISTORY_PREFIX PARAM(prefix, ONE_PREFIX, ONE_OF, 0, 0, "all keys with this prefix")
+#define HISTORY_AFTER PARAM(after, TEXT, OPTIONAL, 0, KEY_LEN_MAX, \
+	"only keys after this one; pass `next` from the previous page")
+
+static const struct param history_list_params[] = {
+	HISTORY_KEY,
+	HISTORY_PREFIX,
+	HISTORY_AFTER,
+	{0}
+};
+
+static const struct param history_get_params[] = {
+	KEY,
+	PARAM(version, VERSION, REQUIRED, 0, 0, "a current or earlier version of the key"),
+	{0}
+};
+
+static const struct param history_plan_params[] = {
+	HISTORY_KEY,
+	HISTORY_PREFIX,
+	PARAM(to, TEXT, OPTIONAL, 1, 64,
+		"an RFC 3339 timestamp (default: just before the last change of the key)"),
+	HISTORY_AFTER,
+	PARAM(force, BOOLEAN, OPTIONAL, 0, 0, "plan what is known, even across a gap"),
+	{0}
+};
+
+static const struct param history_purge_params[] = {HISTORY_KEY, HISTORY_PREFIX, {0}};
+
 static const struct param members_params[] = {
 	PARAM(state, STATE, OPTIONAL, 0, 0, "only members in this state"),
 	{0}
@@ -232,6 +262,14 @@ const struct method method_table[] = {
 		"stream the current keys and values, then each change"},
 	{"kv.unwatch", ACCESS_STATUS, kv_unwatch, unwatch_params,
 		"cancel a watch on keys or members"},
+	{"history.list", ACCESS_READ, history_list, history_list_params,
+		"list the recorded changes of a key or prefix"},
+	{"history.get", ACCESS_READ, history_get, history_get_params,
+		"get the value of a key at a given version"},
+	{"history.plan", ACCESS_WRITE, history_plan, history_plan_params,
+		"list the conditional writes that would revert a key or prefix"},
+	{"history.purge", ACCESS_ADMIN, history_purge, history_purge_params,
+		"erase the history of a key or prefix on this node"},
 	{"lock.acquire", ACCESS_WRITE, lock_acquire, acquire_params,
 		"acquire a lock, which lasts as long as this connection"},
 	{"lock.check", ACCESS_READ, lock_check, check_params,

@@ -89,8 +89,8 @@ cluster_status(struct call *call)
 {
 	static const char *const first[] = {
 		"members", ".keys", ".node", ".clock", NULL};
-	static const char *const rest[] = {".past", "storage", "traffic", "repair",
-		"drops", "limits", "control", NULL};
+	static const char *const rest[] = {".past", "storage", "history", "traffic",
+		"repair", "drops", "limits", "control", NULL};
 	struct reply *reply = call_begin(call);
 	struct figures figures;
 

@@ -16,6 +16,7 @@
 #include "os/file.h"
 #include "os/log.h"
 #include "storage/folder.h"
+#include "storage/history.h"
 #include "storage/import.h"
 
 #define PREPARE_FILE "accept.prepare"
@@ -24,7 +25,7 @@
 /* Appended to the name of a staged file. */
 #define STAGED ".accept"
 
-static const char *const state_files[] = {
+static const char *const state_files[] = {HISTORY_NEW_FILE, HISTORY_FILE,
 	"state.journal.new", "state.journal", "peers", "key-history"};
 
 /* Returns the path of a file whose name is relative to the directory, or absolute. */

@@ -98,6 +98,8 @@ persistence_open(
 			i++)
 			log_message(LOG_WARNING, "%s", warning);
 		err = own_rows_read(persistence, reason);
+		persistence->is_new =
+			persistence->stale_since_ms == 0 || persistence->is_foreign;
 	}
 	if (err != ERR_OK)
 		log_message(LOG_ERR, "%s", reason);
@@ -152,6 +154,7 @@ take_state(struct persistence *persistence)
 	storage_state(persistence->storage, &persistence->state);
 	if (!state->busy && !state->failing && !state->is_lost && !state->is_rebuilding)
 		persistence->init_saved = persistence->init_given;
+	persistence->is_compacting &= state->busy || persistence->is_rewriting;
 	persistence->peers.is_due |=
 		state->is_lost && !before.is_lost && !state->failing;
 	if (state->failing && !before.failing)
@@ -215,7 +218,7 @@ due_us(const struct persistence *persistence)
 
 	if (persistence->is_filling || is_hurried(persistence) ||
 		has_new_init(persistence) || persistence->is_scrub_due ||
-		persistence->state.is_lost)
+		persistence->is_compaction_due || persistence->state.is_lost)
 		return 0;
 	if (!has_rows(persistence))
 		return can_compact(persistence)
@@ -245,6 +248,8 @@ commit(struct persistence *persistence, bool is_all)
 		persistence->is_rewriting = persistence->is_partial = false;
 		persistence->is_due = false;
 	}
+	if (persistence->committing != NULL)
+		persistence->committing(persistence->committing_context);
 	storage_commit(persistence->storage, &commit);
 	persistence->state.busy = true;
 	persistence->given_us = persistence->now.mono_us;
@@ -257,6 +262,8 @@ begin_rewrite(struct persistence *persistence, bool is_partial)
 {
 	persistence->is_rewriting = true;
 	persistence->is_partial = is_partial;
+	persistence->is_compacting |= persistence->is_compaction_due;
+	persistence->is_compaction_due = false;
 	persistence->state.is_rebuilding |= persistence->state.is_lost;
 	persistence->state.is_lost = persistence->state.is_long = false;
 	persistence->state.has_large_batch = false;
@@ -272,7 +279,8 @@ rewrite_if_due(struct persistence *persistence)
 
 	if (persistence->state.is_lost || node_changes(persistence->node).lost) {
 		begin_rewrite(persistence, true);
-	} else if (persistence->state.is_long) {
+	} else if (persistence->state.is_long ||
+		   (persistence->is_compaction_due && !persistence->is_rewriting)) {
 		begin_rewrite(persistence, false);
 	} else if (now_us >= persistence->shrink_from_us && can_compact(persistence)) {
 		persistence->shrink_from_us = now_us + SHRINK_PAUSE_US;
@@ -424,6 +432,22 @@ persistence_is_securing(const struct persistence *persistence)
 	return !state->failing &&
 	       ((persistence->is_scrub_due && !persistence->is_rewriting) ||
 		       state->is_scrubbing || state->is_lost || state->is_rebuilding);
+}
+
+void
+persistence_compact(struct persistence *persistence)
+{
+	/* It must not fill the disk. */
+	persistence->is_compaction_due =
+		persistence->state.free_size / 2 >
+		node_rows_size(persistence->node) + SHRINK_SLACK;
+}
+
+bool
+persistence_is_compacting(const struct persistence *persistence)
+{
+	return !persistence->state.failing &&
+	       (persistence->is_compaction_due || persistence->is_compacting);
 }
 
 /* Writes all changes. Returns false if the disk fails. */

@@ -45,6 +45,7 @@ struct persistence {
 	enum init_state init;
 	uint64_t stale_since_ms; /* wall clock time of the last commit, 0 for none */
 	uint64_t away_ms;        /* how long ago that was */
+	bool is_new;             /* there was none */
 	bool is_foreign;         /* it belongs to another cluster, but has no keys */
 	void *old_writers;       /* the value of OLD_WRITERS_KEY, or NULL */
 	size_t old_writers_size;
@@ -72,6 +73,11 @@ struct persistence {
 	uint64_t shrink_from_us; /* when the file may next be rewritten for its size */
 	void (*changed)(void *context);
 	void *context;
+	bool is_compaction_due; /* see persistence_compact() */
+	bool is_compacting;
+	/* Called before each commit, if it is set. */
+	void (*committing)(void *context);
+	void *committing_context;
 };
 
 /* Whether a state is saved, and what to say if not. */
@@ -106,6 +112,11 @@ void persistence_hurry(struct persistence *persistence);
  * damaged. The second function is true until that is done or the disk fails. */
 void persistence_secure(struct persistence *persistence);
 bool persistence_is_securing(const struct persistence *persistence);
+
+/* Rewrites the journal, so that it has no value that was replaced before the call. The
+ * second function is true until that is done or the disk fails. */
+void persistence_compact(struct persistence *persistence);
+bool persistence_is_compacting(const struct persistence *persistence);
 
 /* Records that this process runs from a snapshot of its machine, so that the next start
  * finds `lost_writes`. */

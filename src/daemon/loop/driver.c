@@ -13,6 +13,7 @@
 #include "base/endpoint.h"
 #include "base/heap.h"
 #include "base/mem.h"
+#include "daemon/disk/recorder.h"
 #include "gossip/types.h"
 #include "os/clock.h"
 #include "os/log.h"
@@ -157,6 +158,7 @@ driver_flush(struct driver *driver)
 	if (driver->wants_flush)
 		persistence_hurry(&driver->persistence);
 	driver->wants_flush = false;
+	recorder_turn(driver->recorder, driver->now);
 	persistence_turn(&driver->persistence, driver->now);
 	udp_flush(driver->udp);
 	plan_tick(driver);
@@ -448,7 +450,10 @@ driver_start(struct driver *driver, const struct settings *settings)
 	driver->node = node_new(settings, now);
 	begin_to_seal(driver, settings);
 	driver->has_outputs = true;
+	driver->recorder = recorder_new(&driver->persistence, driver->node);
 	err = persistence_start(&driver->persistence, driver->base, driver->node, now);
+	if (err == ERR_OK)
+		recorder_start(driver->recorder, driver->base);
 	/* What is done before the loop runs keeps nobody waiting: it does not count. */
 	driver->turns = (struct turns){0};
 	notices_init(&driver->notices);

@@ -18,6 +18,7 @@
 
 struct event;
 struct keyring;
+struct recorder;
 struct sealer;
 
 /*
@@ -40,7 +41,8 @@ struct driver {
 	struct seal_drops drops[SEAL_DROP_COUNT]; /* of packets and streams */
 	bool *seeds_unknown; /* values of cluster.join that had no address last time */
 	struct persistence persistence;
-	struct control *control; /* set by the owner, before the loop runs */
+	struct recorder *recorder; /* NULL without history */
+	struct control *control;   /* set by the owner, before the loop runs */
 	bool has_outputs; /* there may be outputs, to be taken when the turn ends */
 	bool wants_flush; /* one of them was OUTPUT_FLUSH */
 	struct now now;   /* of the last input */

@@ -129,6 +129,7 @@ merge_record(struct merge *merge, const struct record_view *view, uint64_t hash,
 	}
 	if (is_refuted(merge, view, now))
 		return STORE_REFUSED;
+	merge->is_broadcast = !source->streamed;
 	result = store_apply(merge->store, view, hash);
 	if (result == STORE_KNOWN)
 		merge->duplicates++;

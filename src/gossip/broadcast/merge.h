@@ -28,6 +28,7 @@ struct merge {
 	uint64_t rejected_keys; /* because the state is too large */
 	uint64_t applied;
 	uint64_t duplicates;
+	bool is_broadcast; /* the last record came over the overlay */
 };
 
 /* Takes in a record. `hash` is its store_hash(). STORE_REFUSED also when it breaks a

@@ -366,8 +366,8 @@ write_key(struct settling *settling)
 	/* An unconfirmed write with a lower ballot may surface at any time. */
 	if (view.deleted || view.life_ms != 0)
 		view.tomb_ms = host->settings->tombstone_life_ms;
-	if (host->self->is_leaving ||
-		own_write_issued(host->own_writes, &view, &hash) != ERR_OK) {
+	if (host->self->is_leaving || own_write_issued(host->own_writes, &view,
+					      settling->task.user, &hash) != ERR_OK) {
 		end(settling, host->self->is_leaving ? ERR_LEFT : ERR_CONFLICT);
 		return;
 	}

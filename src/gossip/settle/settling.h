@@ -42,6 +42,7 @@ struct settling_task {
 	struct poll_terms terms;
 	uint64_t token; /* of a lock that is resumed, else 0 */
 	uint64_t grace_ms;
+	struct user user;
 };
 
 void settlings_init(

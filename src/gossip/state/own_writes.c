@@ -66,6 +66,7 @@ apply(struct own_writes *own_writes, struct record_view *view, bool is_new,
 	uint64_t *ret_hash)
 {
 	uint64_t defence = defence_of(own_writes, view);
+	enum store_result result;
 	uint64_t hash;
 
 	view->left_ms = view->life_ms;
@@ -73,7 +74,10 @@ apply(struct own_writes *own_writes, struct record_view *view, bool is_new,
 	assert(view->kind == RECORD_MEMBER ||
 		key_is_owned(view->key) == (view->kind == RECORD_FACT));
 	hash = store_hash(own_writes->store, view);
-	if (store_apply(own_writes->store, view, hash) != STORE_APPLIED)
+	own_writes->is_applying = true;
+	result = store_apply(own_writes->store, view, hash);
+	own_writes->is_applying = false;
+	if (result != STORE_APPLIED)
 		return ERR_CONFLICT;
 	if (view->kind == RECORD_FACT && !view->deleted)
 		defend(own_writes, store_find_hash(own_writes->store, hash), is_new,
@@ -97,10 +101,16 @@ own_write(struct own_writes *own_writes, struct record_view *view, struct now no
 }
 
 enum err
-own_write_issued(
-	struct own_writes *own_writes, struct record_view *view, uint64_t *ret_hash)
+own_write_issued(struct own_writes *own_writes, struct record_view *view,
+	struct user user, uint64_t *ret_hash)
 {
-	return apply(own_writes, view, true, ret_hash);
+	struct user current = own_writes->user;
+	enum err err;
+
+	own_writes->user = user;
+	err = apply(own_writes, view, true, ret_hash);
+	own_writes->user = current;
+	return err;
 }
 
 void

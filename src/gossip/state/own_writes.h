@@ -6,6 +6,7 @@
 #include "base/err.h"
 #include "base/now.h"
 #include "gossip/state/hlc.h"
+#include "gossip/types.h"
 #include "wire/record.h"
 
 /*
@@ -28,6 +29,8 @@ struct own_writes {
 	struct hlc *hlc;
 	struct budget writes; /* of local programs */
 	size_t open_count;    /* facts that await own_writes_on_contact(), at most */
+	struct user user;     /* see node_set_user() */
+	bool is_applying;     /* the store is taking a write of this node */
 };
 
 /* Counts a write of a program against the limit. ERR_RATE when the limit is reached. */
@@ -50,8 +53,8 @@ MUST_CHECK enum err own_write(struct own_writes *own_writes, struct record_view 
 	struct now now, uint64_t *ret_hash);
 
 /* Like own_write(), for a new write whose stamp the caller has already issued. */
-MUST_CHECK enum err own_write_issued(
-	struct own_writes *own_writes, struct record_view *view, uint64_t *ret_hash);
+MUST_CHECK enum err own_write_issued(struct own_writes *own_writes,
+	struct record_view *view, struct user user, uint64_t *ret_hash);
 
 /* Deletes a key with a stamp that is only just above, so that whatever another node has
  * written meanwhile counts more. */

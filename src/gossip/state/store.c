@@ -752,6 +752,9 @@ take(struct store *store, const struct record_view *view, uint64_t hash,
 		for (struct store_tap *tap = LIST_FIRST(&store->taps); tap != NULL;
 			tap = LIST_NEXT(tap, entry))
 			dirty_note(&tap->keys, KEPT_KEY, view->key);
+	if (store->observer != NULL)
+		store->observer(store->observer_context,
+			&(struct replacement){place->current, view, hash});
 	if (!is_held) {
 		if (place->current != NULL)
 			drop(store, place->current);

@@ -77,6 +77,13 @@ struct store_tap {
 	struct dirty keys;
 };
 
+/* A write that is about to take effect, see `observer`. */
+struct replacement {
+	const struct record *old; /* NULL if the key has none */
+	const struct record_view *view;
+	uint64_t hash;
+};
+
 struct store {
 	uint64_t now_ms; /* monotonic, set by store_tick() */
 	struct tree spaces[SPACE_COUNT];
@@ -104,6 +111,9 @@ struct store {
 	struct dirty
 		*shown; /* told of keys that programs may see otherwise; as above */
 	LIST_HEAD(, store_tap) taps;
+	/* Sees each write that is applied, and must not change the store; or NULL. */
+	void (*observer)(void *context, const struct replacement *replacement);
+	void *observer_context;
 };
 
 /* `seed` keys the hashes and must be the same on all nodes of a cluster. `size_max` is

@@ -159,6 +159,42 @@ static const struct {
 	{"user:1001 read app/", "cluster.wait", "{\"key\":\"db/a\"}", 6},
 	{"user:1001 read app/", "cluster.wait", "{\"gone\":\"db/b\"}", 6},
 	{"user:1001 read app/", "cluster.wait", "{\"fact\":\"load\"}", 6},
+
+	/* A denial closes every request that includes its keys, and no other. */
+	{"all write, all deny db/", "kv.get", "{\"key\":\"db/a\"}", 6},
+	{"all deny db/, all write", "kv.delete", "{\"key\":\"db/a\"}", 6},
+	{"all write, all deny db/", "kv.get", "{\"key\":\"db\"}", 1},
+	{"all write, all deny db/", "kv.list", "{\"prefix\":\"d\"}", 6},
+	{"all write, all deny db/", "kv.list", "{\"prefix\":[\"app/\",\"db/a\"]}", 6},
+	{"all write, all deny db/", "kv.list", "{\"prefix\":\"app/\"}", 0},
+	{"all write, all deny db/", "kv.watch", "{}", 6},
+	{"all write, all deny db/", "cluster.diff", "{\"node\":\"web2\"}", 6},
+	{"all write, all deny db/", "cluster.wait", "{\"gone\":\"db/b\"}", 6},
+	{"all write, all deny db/", "history.list", "{\"prefix\":\"\"}", 6},
+	{"all write, all deny db/", "history.list", "{\"prefix\":\"app/\"}", 7},
+	{"all write, all deny db/", "cluster.status", "{}", 0},
+	{"all deny db/", "cluster.status", "{}", 6},
+	{"all deny db/", "kv.get", "{\"key\":\"app/a\"}", 6},
+	{"all write, all deny-write db/", "kv.list", "{}", 0},
+	{"all write, all deny-write db/", "kv.delete", "{\"key\":\"db/a\"}", 6},
+	{"all write, all deny-write db/", "history.plan", "{\"key\":\"db/a\"}", 6},
+	{"all write, all deny @self/to", "kv.set",
+		"{\"key\":\"@web1/token\",\"value\":\"\"}", 6},
+	{"all read, all deny @self/to", "kv.list", "{\"fact\":\"token\"}", 6},
+	{"all read, all deny @self/to", "kv.list", "{\"fact\":\"load\"}", 0},
+	{"all read, all deny @web2", "kv.list", "{\"fact\":\"load\"}", 6},
+
+	/* Only admin and narrower grants override it. */
+	{"all deny db/, group:2000 admin", "kv.list", "{}", 0},
+	{"all deny db/, all read db/", "kv.get", "{\"key\":\"db/a\"}", 6},
+	{"all deny db/, all read db/a", "kv.get", "{\"key\":\"db/a\"}", 0},
+	{"all deny db/, user:1001 read", "kv.get", "{\"key\":\"db/a\"}", 6},
+	{"all deny db/, all read, group:2000 read db/", "kv.list", "{}", 0},
+	{"all deny db/, all write, user:1001 read db/", "kv.delete",
+		"{\"key\":\"db/a\"}", 6},
+	{"user:1001 deny db/, all read db/a", "kv.get", "{\"key\":\"db/a\"}", 6},
+	{"all deny db/, all read db/a, all deny db/a/", "kv.list",
+		"{\"prefix\":\"db/a\"}", 6},
 };
 
 START_TEST(a_method_needs_a_rule_for_its_keys)

@@ -1,0 +1,239 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/commands/history.h"
+
+#include <inttypes.h>
+#include <pwd.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/types.h>
+
+#include <jansson.h>
+
+#include "cli/args/command.h"
+#include "cli/args/invocation.h"
+#include "cli/args/report.h"
+#include "cli/io/output.h"
+#include "cli/run/daemon.h"
+#include "client/rumor.h"
+#include "os/option.h"
+
+struct listing {
+	bool has_json;
+	size_t count;
+	json_t *rows;
+	json_t *names; /* of users, by their id */
+	json_t *gap;   /* the one that ends last */
+};
+
+enum rumor_result
+history_call(struct invocation *invocation, const char *method, json_t **ret_result)
+{
+	enum rumor_result result = daemon_connect(invocation);
+	const char *reason;
+
+	if (result != RUMOR_OK)
+		return result;
+	result = rumor_call(invocation->rumor, method, invocation->params, ret_result);
+	if (result == RUMOR_OK)
+		return result;
+	reason = rumor_error_reason(invocation->rumor);
+	if (strcmp(reason, "method_not_found") == 0)
+		return report(result,
+			"this rumord is too old to have a history; upgrade "
+			"it and run rumor reload");
+	if (strcmp(reason, "gap") == 0)
+		return report(result,
+			"%s; nothing was changed: choose another time or host, or "
+			"restore what is known with --force",
+			rumor_error_text(invocation->rumor));
+	return report_failure(invocation, result,
+		result == RUMOR_NEGATIVE ? invocation->operands[0] : NULL);
+}
+
+static void
+put_prefix(struct invocation *invocation)
+{
+	json_t *params = invocation->params;
+
+	if (!invocation_has(invocation, "prefix"))
+		return;
+	json_object_set(params, "prefix", json_object_get(params, "key"));
+	json_object_del(params, "key");
+}
+
+enum rumor_result
+history_read_pages(struct invocation *invocation, const char *method,
+	void (*take)(void *context, json_t *page), void *context)
+{
+	bool has_more = true;
+
+	put_prefix(invocation);
+	while (has_more && !output_failed()) {
+		json_t *page = NULL;
+		enum rumor_result result = history_call(invocation, method, &page);
+
+		if (result != RUMOR_OK)
+			return result;
+		take(context, page);
+		has_more = json_object_set(invocation->params, "after",
+				   json_object_get(page, "next")) == 0;
+		json_decref(page);
+	}
+	return RUMOR_OK;
+}
+
+void
+history_warn_of_gap(const json_t *gap)
+{
+	const char *name =
+		field_text(gap, json_object_get(gap, "key") ? "key" : "prefix");
+	const char *until = field_text(gap, "until");
+
+	output_flush();
+	report(RUMOR_OK, "warning: the history%s%s is incomplete until %s: %s",
+		name[0] != '\0' ? " of " : "", name, until[0] != '\0' ? until : "now",
+		field_text(gap, "message"));
+}
+
+/* --- rumor history --- */
+
+static const char *
+user_name(struct listing *listing, const json_t *item)
+{
+	char id[24];
+
+	if (json_object_get(item, "user") == NULL)
+		return "";
+	snprintf(id, sizeof(id), "%" PRIu64, field_count(item, "user"));
+	if (json_object_get(listing->names, id) == NULL) {
+		const struct passwd *user = getpwuid((uid_t)field_count(item, "user"));
+		json_t *name = user != NULL ? json_string(user->pw_name) : NULL;
+
+		json_object_set_new(
+			listing->names, id, name != NULL ? name : json_string(id));
+	}
+	return field_text(listing->names, id);
+}
+
+static bool
+ends_later(const json_t *gap, const json_t *other)
+{
+	if (other == NULL || json_object_get(gap, "until") == NULL)
+		return true;
+	return json_object_get(other, "until") != NULL &&
+	       strcmp(field_text(gap, "until"), field_text(other, "until")) > 0;
+}
+
+static void
+take_page(void *context, json_t *page)
+{
+	struct listing *listing = context;
+	const json_t *items = json_object_get(page, "items");
+	const json_t *gaps = json_object_get(page, "gaps");
+
+	for (size_t i = 0; i < json_array_size(items); i++) {
+		const json_t *item = json_array_get(items, i);
+
+		listing->count++;
+		if (listing->has_json) {
+			output_json(item);
+			continue;
+		}
+		json_array_append_new(listing->rows,
+			json_pack("[sssssss]", STYLE_NONE, field_text(item, "time"),
+				field_text(item, "op"), field_text(item, "version"),
+				field_text(item, "origin"), user_name(listing, item),
+				field_text(item, "key")));
+	}
+	/* Every restart leaves a gap with a start, which hides nothing before it. */
+	for (size_t i = 0; i < json_array_size(gaps); i++) {
+		json_t *gap = json_array_get(gaps, i);
+
+		if (json_object_get(gap, "from") == NULL &&
+			ends_later(gap, listing->gap)) {
+			json_decref(listing->gap);
+			listing->gap = json_incref(gap);
+		}
+	}
+}
+
+static enum rumor_result
+purge(struct invocation *invocation)
+{
+	json_t *answer = NULL;
+	enum rumor_result result;
+
+	put_prefix(invocation);
+	result = history_call(invocation, "history.purge", &answer);
+	if (result != RUMOR_OK)
+		return result;
+	if (invocation_has(invocation, "json"))
+		output_json(answer);
+	else
+		fields_write(answer, "changes purged on this host: {count}\n");
+	json_decref(answer);
+	return RUMOR_OK;
+}
+
+static enum rumor_result
+list(struct invocation *invocation)
+{
+	const char *key = invocation->operands[0];
+	struct listing listing = {
+		.has_json = invocation_has(invocation, "json"),
+		.rows = json_array(),
+		.names = json_object(),
+	};
+	enum rumor_result result =
+		history_read_pages(invocation, "history.list", take_page, &listing);
+
+	output_table(json_pack("[sssssss]", STYLE_BOLD, "TIME", "OPERATION", "VERSION",
+			     "HOST", "USER", "KEY"),
+		listing.rows);
+	if (result == RUMOR_OK && listing.gap != NULL)
+		history_warn_of_gap(listing.gap);
+	json_decref(listing.gap);
+	json_decref(listing.names);
+	if (result != RUMOR_OK || listing.count > 0)
+		return result;
+	if (invocation_has(invocation, "prefix"))
+		return report_nothing(
+			invocation, "no history for keys that begin with %s", key);
+	return report_nothing(invocation, "no history for %s%s", key,
+		key[strlen(key) - 1] == '/' ? "; add --prefix for the keys below it"
+					    : "");
+}
+
+static enum rumor_result
+run(struct invocation *invocation)
+{
+	return invocation_has(invocation, "purge") ? purge(invocation)
+						   : list(invocation);
+}
+
+static const struct option_entry options[] = {
+	{.name = "prefix", .summary = "all keys that begin with KEY"},
+	{.name = "purge", .summary = "erase the history on this host"},
+	OPTION_ALLOW_EMPTY,
+	OPTION_JSON,
+	{0},
+};
+
+const struct command command_history = {
+	.name = "history",
+	.operands = "KEY",
+	.operand_param = "key",
+	.summary = "list the changes of a key or prefix",
+	.text = "Each row has the time, the operation, the version, the writing host "
+		"if "
+		"known, the user if the write was made on this host, and the key. Rows "
+		"are ordered by key, then from old to new. Only permanent shared keys "
+		"have a history, and each host has its own. `rumor get --version` "
+		"prints an old value, and `rumor revert` restores it. The exit status "
+		"is "
+		"1 if there are no rows, unless --allow-empty is given.",
+	.options = options,
+	.timeout_ms = HISTORY_TIMEOUT_MS,
+	.run = run,
+};

@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <jansson.h>
+
+#include "cli/args/invocation.h"
+#include "client/rumor.h"
+
+/* What the commands that use the history share. */
+
+/* A query may have to wait for a compaction. */
+#define HISTORY_TIMEOUT_MS 30000
+
+/* Like daemon_ask(), but reports every failure, and explains one of an older daemon.
+ * The params are those of the invocation. */
+enum rumor_result history_call(
+	struct invocation *invocation, const char *method, json_t **ret_result);
+
+/* Calls a method for the operand, which is a prefix with --prefix, and passes each page
+ * of the result to `take`. */
+enum rumor_result history_read_pages(struct invocation *invocation, const char *method,
+	void (*take)(void *context, json_t *page), void *context);
+
+/* Warns of a gap, an object of a result. */
+void history_warn_of_gap(const json_t *gap);

@@ -1,0 +1,334 @@
+/* SPDX-License-Identifier: MIT */
+#include <inttypes.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <string.h>
+
+#include <jansson.h>
+
+#include "base/timestamp.h"
+#include "cli/args/command.h"
+#include "cli/args/invocation.h"
+#include "cli/args/moment.h"
+#include "cli/args/report.h"
+#include "cli/commands/history.h"
+#include "cli/io/output.h"
+#include "cli/run/daemon.h"
+#include "cli/run/loop.h"
+#include "client/call.h"
+#include "client/rumor.h"
+#include "os/clock.h"
+#include "os/option.h"
+
+/* How many writes are sent before their responses are read. */
+#define WINDOW_COUNT 64
+
+struct revert {
+	struct invocation *invocation;
+	/* The items of history.plan. Those that shrink the state are written first, so
+	 * that it never exceeds its final size. */
+	json_t *shrinking;
+	json_t *growing;
+	json_t *conflicts;
+	json_t *gap; /* that --force crosses */
+	int64_t growth;
+	uint64_t free_size;
+	size_t done_count;
+	size_t conflict_count;
+};
+
+static enum rumor_result
+read_options(struct invocation *invocation)
+{
+	const char *to = invocation_option(invocation, "to");
+	char text[TIMESTAMP_TEXT_SIZE];
+	uint64_t to_ms;
+
+	if (invocation_has(invocation, "prefix") && to == NULL)
+		return report_usage(invocation, "--prefix requires --to TIME");
+	if (invocation->operands[0][0] == '\0')
+		return report_usage(
+			invocation, "an empty prefix would revert every key");
+	if (to == NULL)
+		return RUMOR_OK;
+	if (!moment_parse(to, clock_wall_ms(), &to_ms))
+		return report_usage(invocation,
+			"--to: `%s` is not a time, such as 10m, \"2027-01-31 09:30\" "
+			"or "
+			"2027-01-31T09:30:00Z",
+			to);
+	json_object_set_new(
+		invocation->params, "to", json_string(timestamp_format(to_ms, text)));
+	return RUMOR_OK;
+}
+
+/* A node that has just started is about to learn what it has missed. */
+static enum rumor_result
+await_sync(struct invocation *invocation)
+{
+	json_t *params = json_pack("{sb sI}", "synced", true, "timeout_ms",
+		(json_int_t)(invocation->timeout_ms < CALL_TIMEOUT_MS_MAX
+				     ? invocation->timeout_ms
+				     : CALL_TIMEOUT_MS_MAX));
+	json_t *answer = NULL;
+	enum rumor_result result =
+		daemon_ask(invocation, "cluster.wait", params, &answer);
+
+	json_decref(answer);
+	json_decref(params);
+	return result;
+}
+
+static void
+take_page(void *context, json_t *page)
+{
+	struct revert *revert = context;
+	const json_t *items = json_object_get(page, "items");
+
+	for (size_t i = 0; i < json_array_size(items); i++) {
+		json_t *item = json_array_get(items, i);
+		json_int_t growth =
+			json_integer_value(json_object_get(item, "growth_bytes"));
+
+		if (strcmp(field_text(item, "action"), "conflict") == 0)
+			json_array_append(revert->conflicts, item);
+		else
+			json_array_append(
+				growth > 0 ? revert->growing : revert->shrinking, item);
+		revert->growth += growth;
+	}
+	revert->free_size = field_count(page, "free_bytes");
+	if (revert->gap == NULL)
+		revert->gap = json_incref(json_object_get(page, "gap"));
+}
+
+/* --- output --- */
+
+/* `version` is that of the write, or NULL if there was none. */
+static void
+show_step(const struct revert *revert, const json_t *step, const char *version)
+{
+	json_t *shown;
+
+	if (!invocation_has(revert->invocation, "json")) {
+		fields_write(step, "{action}\t{key}\n");
+		return;
+	}
+	shown = json_pack("{sO sO sO* ss*}", "key", json_object_get(step, "key"),
+		"action", json_object_get(step, "action"), "restores",
+		json_object_get(step, "restores"), "version", version);
+	output_json(shown);
+	json_decref(shown);
+}
+
+static void
+show_conflict(struct revert *revert, const json_t *step, const char *message)
+{
+	const char *key = field_text(step, "key");
+
+	revert->conflict_count++;
+	if (invocation_has(revert->invocation, "json")) {
+		json_t *shown = json_pack("{ss ss ss}", "key", key, "action",
+			"conflict", "message", message);
+
+		output_json(shown);
+		json_decref(shown);
+	}
+	output_flush();
+	report(RUMOR_CONFLICT, "%s: not reverted: %s", key, message);
+}
+
+/* --- writing --- */
+
+static enum rumor_result
+send_step(struct rumor *rumor, json_t *step)
+{
+	bool is_set = strcmp(field_text(step, "action"), "set") == 0;
+	json_t *params = json_copy(step);
+	enum rumor_result result;
+
+	json_object_del(params, "action");
+	json_object_del(params, "restores");
+	json_object_del(params, "growth_bytes");
+	result = call_send(rumor, is_set ? "kv.set" : "kv.delete", params);
+	json_decref(params);
+	return result;
+}
+
+/* Reads the response to a step, which is added to `retries` if it came too fast. */
+static enum rumor_result
+receive_step(struct revert *revert, json_t *step, json_t *retries)
+{
+	struct rumor *rumor = revert->invocation->rumor;
+	json_t *answer = NULL;
+	enum rumor_result result = call_receive(rumor, &answer);
+
+	if (result == RUMOR_OK) {
+		revert->done_count++;
+		show_step(revert, step, field_text(answer, "version"));
+		json_decref(answer);
+	} else if (result == RUMOR_CONFLICT || result == RUMOR_NEGATIVE) {
+		show_conflict(revert, step, "it was changed during the revert");
+	} else if (strcmp(rumor_error_reason(rumor), "rate") == 0) {
+		json_array_append(retries, step);
+	} else {
+		return report_failure(
+			revert->invocation, result, field_text(step, "key"));
+	}
+	return RUMOR_OK;
+}
+
+/* Sends a window of steps until none is refused for its rate. */
+static enum rumor_result
+write_window(struct revert *revert, json_t *window)
+{
+	struct invocation *invocation = revert->invocation;
+	enum rumor_result result = RUMOR_OK;
+	json_t *retries = json_array();
+
+	while (result == RUMOR_OK && json_array_size(window) > 0) {
+		size_t count = json_array_size(window);
+
+		for (size_t i = 0; i < count && result == RUMOR_OK; i++)
+			result =
+				send_step(invocation->rumor, json_array_get(window, i));
+		if (result != RUMOR_OK)
+			report_failure(invocation, result, NULL);
+		for (size_t i = 0; i < count && result == RUMOR_OK; i++)
+			result = receive_step(
+				revert, json_array_get(window, i), retries);
+		json_array_clear(window);
+		json_array_extend(window, retries);
+		json_array_clear(retries);
+		if (json_array_size(window) > 0)
+			daemon_pause(loop_now() + invocation->timeout_ms);
+	}
+	json_decref(retries);
+	return result;
+}
+
+static enum rumor_result
+write_steps(struct revert *revert, const json_t *steps)
+{
+	size_t count = json_array_size(steps);
+	enum rumor_result result = RUMOR_OK;
+	json_t *window = json_array();
+
+	for (size_t i = 0; i < count && result == RUMOR_OK; i++) {
+		json_array_append(window, json_array_get(steps, i));
+		if (json_array_size(window) == WINDOW_COUNT || i + 1 == count)
+			result = write_window(revert, window);
+	}
+	json_decref(window);
+	return result;
+}
+
+/* --- the command --- */
+
+static enum rumor_result
+check_plan(struct revert *revert)
+{
+	if (revert->gap != NULL)
+		history_warn_of_gap(revert->gap);
+	for (size_t i = 0; i < json_array_size(revert->conflicts); i++) {
+		const json_t *step = json_array_get(revert->conflicts, i);
+
+		show_conflict(revert, step, field_text(step, "message"));
+	}
+	if (revert->conflict_count > 0 && !invocation_has(revert->invocation, "force"))
+		return report(RUMOR_CONFLICT,
+			"nothing was changed; --force reverts the other keys");
+	if (revert->growth > 0 && (uint64_t)revert->growth > revert->free_size)
+		return report(RUMOR_REFUSED,
+			"the revert needs %" PRId64 " bytes, but only %" PRIu64
+			" are free (limits.state_size_max); nothing was changed",
+			revert->growth, revert->free_size);
+	return RUMOR_OK;
+}
+
+static enum rumor_result
+carry_out(struct revert *revert)
+{
+	const json_t *to = json_object_get(revert->invocation->params, "to");
+	json_t *steps = revert->shrinking;
+	enum rumor_result result = RUMOR_OK;
+	size_t count;
+
+	json_array_extend(steps, revert->growing);
+	count = json_array_size(steps);
+	if (invocation_has(revert->invocation, "dry-run"))
+		for (size_t i = 0; i < count; i++)
+			show_step(revert, json_array_get(steps, i), NULL);
+	else
+		result = write_steps(revert, steps);
+	output_flush();
+	if (result != RUMOR_OK && to != NULL)
+		return report(result,
+			"stopped after at least %zu of %zu keys; to finish, repeat the "
+			"command with --to %s",
+			revert->done_count, count, json_string_value(to));
+	if (result == RUMOR_OK && revert->conflict_count > 0)
+		return RUMOR_CONFLICT;
+	if (count == 0)
+		report(RUMOR_OK, "nothing to revert");
+	return result;
+}
+
+static enum rumor_result
+run(struct invocation *invocation)
+{
+	struct revert revert = {
+		.invocation = invocation,
+		.shrinking = json_array(),
+		.growing = json_array(),
+		.conflicts = json_array(),
+	};
+	enum rumor_result result = read_options(invocation);
+
+	if (result == RUMOR_OK)
+		result = await_sync(invocation);
+	if (result == RUMOR_OK)
+		result = history_read_pages(
+			invocation, "history.plan", take_page, &revert);
+	if (result == RUMOR_OK)
+		result = check_plan(&revert);
+	if (result == RUMOR_OK)
+		result = carry_out(&revert);
+	json_decref(revert.shrinking);
+	json_decref(revert.growing);
+	json_decref(revert.conflicts);
+	json_decref(revert.gap);
+	return result;
+}
+
+static const struct option_entry options[] = {
+	{.name = "prefix", .summary = "revert all keys that begin with KEY"},
+	{.name = "to",
+		.argument = "TIME",
+		.summary = "go back to TIME: a timestamp, or an age like 10m"},
+	{.name = "dry-run",
+		.letter = 'n',
+		.summary = "only print what would be written"},
+	{"force", NULL, "restore what is known despite gaps and conflicts",
+		.param = "force"},
+	OPTION_JSON,
+	{0},
+};
+
+const struct command command_revert = {
+	.name = "revert",
+	.operands = "KEY",
+	.operand_param = "key",
+	.summary = "undo changes of a key or prefix",
+	.text = "Undoes the last change of KEY or, with --to, all changes since TIME: "
+		"old "
+		"values are written again, and keys created since are deleted. Each "
+		"row "
+		"is set or delete, a tab and the key. Nothing is written unless the "
+		"whole "
+		"plan is valid, and each write is conditional. The exit status is 7 if "
+		"the history has a gap, and 5 if a key is in conflict.",
+	.options = options,
+	.timeout_ms = HISTORY_TIMEOUT_MS,
+	.run = run,
+};

@@ -1,0 +1,378 @@
+/* SPDX-License-Identifier: MIT */
+#include "gossip/changelog.h"
+
+#include <assert.h>
+#include <stdbool.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/buffer.h"
+#include "base/bytes.h"
+#include "base/mem.h"
+#include "base/now.h"
+#include "base/revision.h"
+#include "gossip/membership/members.h"
+#include "gossip/node.h"
+#include "gossip/node_parts.h"
+#include "gossip/settings.h"
+#include "gossip/state/hlc.h"
+#include "gossip/state/store.h"
+#include "wire/limits.h"
+#include "wire/record.h"
+
+static_assert(REVISION_KEY_LEN_MAX == WIRE_KEY_LEN_MAX, "a revision holds any key");
+static_assert(REVISION_ORIGIN_LEN_MAX == WIRE_NAME_LEN_MAX, "and any node name");
+
+/* A write that takes longer has not come directly from its writer. */
+#define LATE_MS (2 * SECOND_MS)
+
+/* No broadcast takes so long: the clock of the writer is behind. */
+#define SKEW_MS (30 * SECOND_MS)
+
+/* How long a member may have been unreachable when it is declared dead. */
+#define DETECTION_MS (5 * SECOND_MS)
+
+/* How long repairs may go on after a member has returned. */
+#define CATCH_UP_MS (60 * SECOND_MS)
+
+/* Without a turn for so long, the process was suspended. */
+#define PAUSE_US (10 * SECOND_US)
+
+#define NEVER UINT64_MAX
+
+struct changelog {
+	struct node *node;
+	struct changelog_settings settings;
+	bool is_started;
+
+	struct buffer queue;
+	size_t queued[HISTORY_BUCKET_COUNT];    /* bytes */
+	uint64_t lost_ms[HISTORY_BUCKET_COUNT]; /* the latest dropped revision */
+	uint64_t dropped_count;
+	struct checkpoint checkpoint; /* the next one */
+	bool is_changed;              /* it has a bucket */
+
+	/* As of the last turn. */
+	struct now now;
+	size_t live_count;
+	enum init_state init;
+
+	bool began_alone;
+	bool has_skipped;     /* keys of the initial sync */
+	uint64_t offline_ms;  /* since when it is down or not synced, or NEVER */
+	uint64_t apart_ms;    /* since when it misses a member, or NEVER */
+	uint64_t returned_ms; /* when it last regained one */
+};
+
+/* --- what the node may have missed --- */
+
+static void
+put_gap(struct changelog *changelog, enum gap_reason reason, uint64_t from_ms)
+{
+	gap_put(&changelog->queue, &(struct gap){.reason = reason,
+					   .from_ms = from_ms,
+					   .until_ms = changelog->node->now.wall_ms});
+}
+
+static void
+follow_members(struct changelog *changelog)
+{
+	const struct node *node = changelog->node;
+	const struct members *members = &node->members;
+	uint64_t now_ms = node->now.wall_ms;
+	bool was_paused = members->count > 1 &&
+			  node->now.mono_us - changelog->now.mono_us > PAUSE_US;
+
+	if (changelog->apart_ms == NEVER &&
+		(was_paused || members->live_count < changelog->live_count))
+		changelog->apart_ms = changelog->now.wall_ms > DETECTION_MS
+					      ? changelog->now.wall_ms - DETECTION_MS
+					      : 0;
+	if (was_paused || members->live_count > changelog->live_count ||
+		!node->exchanges.synced)
+		changelog->returned_ms = now_ms;
+	if (members->live_count == members->count &&
+		now_ms > changelog->returned_ms + CATCH_UP_MS)
+		changelog->apart_ms = NEVER;
+	changelog->now = node->now;
+	changelog->live_count = members->live_count;
+}
+
+/* Whether the node has just got the keys of a cluster whose past it has not seen. */
+static bool
+has_joined(const struct changelog *changelog, enum init_state init)
+{
+	const struct node *node = changelog->node;
+
+	if (init == changelog->init)
+		return false;
+	if (changelog->init != INIT_NONE)
+		return init == INIT_JOINED && changelog->began_alone;
+	return init == INIT_JOINED || changelog->has_skipped ||
+	       (node->members.count > 1 && node->store.tombstones.count > 0);
+}
+
+void
+changelog_turn(struct changelog *changelog)
+{
+	const struct node *node = changelog->node;
+	enum init_state init = node->exchanges.readiness.init;
+
+	follow_members(changelog);
+	if (has_joined(changelog, init))
+		put_gap(changelog, GAP_JOINED, 0);
+	changelog->init = init;
+	if (changelog->offline_ms != NEVER && node->exchanges.synced) {
+		put_gap(changelog, GAP_OFFLINE, changelog->offline_ms);
+		changelog->offline_ms = NEVER;
+	}
+}
+
+/* --- revisions --- */
+
+static struct bytes
+name_of(const struct member *member)
+{
+	return bytes_of_string(member != NULL ? member->name : "");
+}
+
+static struct bytes
+origin_of(const struct node *node, const struct record_view *view)
+{
+	if (node->own_writes.is_applying)
+		return name_of(node->members.self);
+	return name_of(view->kind == RECORD_EPHEMERAL
+			       ? members_find_start(&node->members, view->writer)
+			       : members_find(&node->members, view->writer));
+}
+
+static bool
+is_permanent(const struct record *record)
+{
+	return record != NULL && record->kind == RECORD_SHARED && record->terms == NULL;
+}
+
+/* A remote write counts at its timestamp, unless that is evidently not when it was
+ * written: it lies in the future, or far back for a fresh broadcast, or comes from
+ * node_touch(), which only increments the previous one. */
+static void
+set_time(struct changelog *changelog, const struct replacement *replacement,
+	struct revision *revision)
+{
+	const struct node *node = changelog->node;
+	const struct record *old = replacement->old;
+	uint64_t stamp = replacement->view->stamp;
+	uint64_t stamp_ms = hlc_stamp_ms(stamp);
+	uint64_t now_ms = node->now.wall_ms;
+	bool is_touch =
+		old != NULL && stamp == old->stamp + 1 &&
+		(revision->op == REVISION_CREATE || revision->op == REVISION_TRANSIENT);
+
+	revision->time_ms = revision->seen_ms = now_ms;
+	if (node->own_writes.is_applying || is_touch || stamp_ms >= now_ms)
+		return;
+	follow_members(changelog);
+	if (stamp_ms < changelog->returned_ms &&
+		now_ms <= changelog->returned_ms + CATCH_UP_MS) {
+		if (now_ms - stamp_ms > LATE_MS)
+			revision->behind_ms =
+				changelog->apart_ms == NEVER || changelog->apart_ms == 0
+					? 1
+					: changelog->apart_ms;
+	} else if (node->merge.is_broadcast && now_ms - stamp_ms > SKEW_MS) {
+		return;
+	}
+	revision->time_ms = stamp_ms;
+}
+
+static bool
+is_excluded(const struct changelog *changelog, struct bytes key)
+{
+	for (size_t i = 0; i < changelog->settings.excluded_count; i++)
+		if (bytes_has_prefix(
+			    key, bytes_of_string(changelog->settings.excluded[i])))
+			return true;
+	return false;
+}
+
+static void
+enqueue(struct changelog *changelog, const struct revision *revision, uint8_t bucket)
+{
+	size_t size_max = changelog->settings.queue_size_max;
+	size_t size = revision_size(revision);
+
+	if (changelog_size(changelog) + size <= size_max &&
+		changelog->queued[bucket] + size <= size_max / 2) {
+		changelog->queued[bucket] += size;
+		revision_put(&changelog->queue, revision);
+		return;
+	}
+	changelog->dropped_count++;
+	if (changelog->lost_ms[bucket] <= revision->time_ms)
+		changelog->lost_ms[bucket] = revision->time_ms + 1;
+}
+
+static void
+record(struct changelog *changelog, const struct replacement *replacement,
+	enum revision_op op, uint8_t bucket)
+{
+	const struct node *node = changelog->node;
+	const struct own_writes *own = &node->own_writes;
+	const struct record_view *view = replacement->view;
+	const struct record *old = replacement->old;
+	struct revision revision = {
+		.key = view->key,
+		.op = op,
+		.user = own->is_applying && own->user.is_known ? own->user.id
+							       : REVISION_NO_USER,
+		.after = {view->stamp, replacement->hash, origin_of(node, view)},
+	};
+
+	if (op != REVISION_CREATE) {
+		revision.before = (struct revision_version){old->stamp, old->hash,
+			name_of(members_find(&node->members, old->writer))};
+		revision.value = record_value(old);
+	}
+	set_time(changelog, replacement, &revision);
+	enqueue(changelog, &revision, bucket);
+}
+
+static void
+on_replacement(void *context, const struct replacement *replacement)
+{
+	struct changelog *changelog = context;
+	const struct node *node = changelog->node;
+	const struct record_view *view = replacement->view;
+	bool was = is_permanent(replacement->old);
+	bool is = view->kind == RECORD_SHARED && !view->deleted && view->life_ms == 0;
+	enum revision_op op = was ? REVISION_CHANGE : REVISION_CREATE;
+	uint8_t bucket;
+
+	if (!was && !is)
+		return;
+	if (!is)
+		op = view->deleted ? REVISION_DELETE : REVISION_TRANSIENT;
+	bucket = history_bucket(view->key);
+	changelog->checkpoint.sums[bucket] +=
+		(is ? replacement->hash : 0) - (was ? replacement->old->hash : 0);
+	changelog->is_changed = changelog->checkpoint.has[bucket] = true;
+	if (!changelog->is_started)
+		return;
+	if (!was && !node->own_writes.is_applying &&
+		node->exchanges.readiness.init == INIT_NONE)
+		changelog->has_skipped = true;
+	else if (!is_excluded(changelog, view->key))
+		record(changelog, replacement, op, bucket);
+}
+
+/* --- the queue --- */
+
+struct changelog *
+changelog_new(struct node *node, const struct changelog_settings *settings)
+{
+	struct changelog *changelog = mem_new(sizeof(*changelog));
+
+	changelog->node = node;
+	changelog->settings = *settings;
+	buffer_init(&changelog->queue, SIZE_MAX / 2);
+	node->store.observer = on_replacement;
+	node->store.observer_context = changelog;
+	return changelog;
+}
+
+void
+changelog_free(struct changelog *changelog)
+{
+	if (changelog == NULL)
+		return;
+	changelog->node->store.observer = NULL;
+	buffer_fini(&changelog->queue);
+	free(changelog);
+}
+
+static void
+clear_checkpoint(struct changelog *changelog)
+{
+	memset(changelog->checkpoint.has, 0, sizeof(changelog->checkpoint.has));
+	changelog->is_changed = false;
+}
+
+void
+changelog_start(struct changelog *changelog, struct checkpoint *ret_checkpoint)
+{
+	const struct node *node = changelog->node;
+	uint64_t now_ms = node->now.wall_ms;
+	uint64_t away_ms = node->settings.away_ms;
+
+	*ret_checkpoint = changelog->checkpoint;
+	ret_checkpoint->up_ms = node->settings.up_ms;
+	clear_checkpoint(changelog);
+	changelog->is_started = true;
+	changelog->now = node->now;
+	changelog->live_count = node->members.live_count;
+	changelog->init = node->exchanges.readiness.init;
+	changelog->began_alone =
+		node->members.count == 1 && node->members.remembered.count == 0;
+	changelog->has_skipped =
+		changelog->init == INIT_NONE && node->store.live_count[SPACE_KEYS] > 0;
+	changelog->offline_ms = changelog->apart_ms = NEVER;
+	if (changelog->began_alone || changelog->init == INIT_NONE)
+		return;
+	/* The gap is extended when the node is synced, unless it stops before. */
+	changelog->offline_ms = changelog->apart_ms =
+		now_ms > away_ms ? now_ms - away_ms : 1;
+	changelog->returned_ms = now_ms;
+	put_gap(changelog, GAP_OFFLINE, changelog->offline_ms);
+}
+
+static void
+put_checkpoint(struct changelog *changelog)
+{
+	for (size_t i = 0; i < HISTORY_BUCKET_COUNT; i++) {
+		if (changelog->lost_ms[i] == 0)
+			continue;
+		gap_put(&changelog->queue, &(struct gap){.scope = GAP_BUCKET,
+						   .reason = GAP_OVERFLOW,
+						   .bucket = (uint8_t)i,
+						   .until_ms = changelog->lost_ms[i]});
+		changelog->lost_ms[i] = 0;
+	}
+	changelog->checkpoint.up_ms = node_up_ms(changelog->node);
+	checkpoint_put(&changelog->queue, &changelog->checkpoint);
+	clear_checkpoint(changelog);
+}
+
+void
+changelog_checkpoint(struct changelog *changelog)
+{
+	changelog_turn(changelog);
+	if (changelog->is_changed &&
+		changelog_size(changelog) < changelog->settings.queue_size_max)
+		put_checkpoint(changelog);
+}
+
+size_t
+changelog_size(const struct changelog *changelog)
+{
+	return buffer_len(&changelog->queue);
+}
+
+struct buffer
+changelog_take(struct changelog *changelog)
+{
+	struct buffer queue;
+
+	changelog_turn(changelog);
+	if (changelog->is_changed)
+		put_checkpoint(changelog);
+	queue = changelog->queue;
+	buffer_init(&changelog->queue, SIZE_MAX / 2);
+	memset(changelog->queued, 0, sizeof(changelog->queued));
+	return queue;
+}
+
+uint64_t
+changelog_dropped_count(const struct changelog *changelog)
+{
+	return changelog->dropped_count;
+}
