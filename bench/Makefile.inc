@@ -3,6 +3,7 @@
 
 BENCHMARKS = \
 	bench/cluster.test \
+	bench/history.test \
 	bench/quorum.test \
 	bench/redis.test \
 	bench/seal-cost.test \

@@ -6,10 +6,11 @@
  * the next batch once all are answered. Apart from the texts, both servers are treated
  * alike.
  *
- * rate json|resp set|get CLIENTS BATCH REQUESTS SOCKET
+ * rate json|resp set|get CLIENTS BATCH REQUESTS SOCKET [KEYS]
  *
- * Values have 64 bytes. There are 10,000 keys, which follow each other in the same
- * mixed order again and again, so that as many requests to set write all of them.
+ * Values have 64 bytes. There are 10,000 keys unless KEYS says otherwise, which follow
+ * each other in the same mixed order again and again, so that as many requests to set
+ * write all of them.
  */
 
 #include <stdbool.h>
@@ -22,6 +23,7 @@
 #include "measure.h"
 
 #define KEY_COUNT 10000
+#define KEY_COUNT_MAX 100000
 #define VALUE "Sixty-four bytes, as a program may keep: an address and a state."
 #define TEXT_SIZE 256
 #define CLIENT_COUNT_MAX 1000
@@ -57,9 +59,10 @@ struct client {
 struct load {
 	/* One after the other, so that a batch is a part of this; at the end the first
 	 * ones again. All have the same length, and so have the answers. */
-	char requests[(KEY_COUNT + BATCH_MAX) * TEXT_SIZE];
+	char requests[(KEY_COUNT_MAX + BATCH_MAX) * TEXT_SIZE];
 	size_t request_len;
 	size_t answer_len;
+	size_t key_count;
 	size_t batch;
 	size_t asked;
 	size_t answered;
@@ -70,9 +73,9 @@ write_requests(struct load *load, const struct language *language)
 {
 	char *end = load->requests;
 
-	for (int i = 0; i < KEY_COUNT + BATCH_MAX; i++) {
-		load->request_len = (size_t)snprintf(end, TEXT_SIZE, "%skey/%05d%s",
-			language->before, i % KEY_COUNT * 7919 % KEY_COUNT,
+	for (size_t i = 0; i < load->key_count + BATCH_MAX; i++) {
+		load->request_len = (size_t)snprintf(end, TEXT_SIZE, "%skey/%05zu%s",
+			language->before, i % load->key_count * 7919 % load->key_count,
 			language->after);
 		end += load->request_len;
 	}
@@ -102,7 +105,7 @@ static void
 ask(struct load *load, struct client *client)
 {
 	size_t len = load->batch * load->request_len;
-	size_t first = load->asked % KEY_COUNT;
+	size_t first = load->asked % load->key_count;
 
 	if (write(client->fd, load->requests + first * load->request_len, len) !=
 		(ssize_t)len)
@@ -180,16 +183,18 @@ main(int argc, char **argv)
 	static struct load load;
 	struct client clients[CLIENT_COUNT_MAX];
 	const struct language *language =
-		argc == 7 ? find_language(argv[1], argv[2]) : NULL;
-	size_t client_count = argc == 7 ? strtoul(argv[3], NULL, 10) : 0;
-	size_t count = argc == 7 ? strtoul(argv[5], NULL, 10) : 0;
+		argc >= 7 ? find_language(argv[1], argv[2]) : NULL;
+	size_t client_count = argc >= 7 ? strtoul(argv[3], NULL, 10) : 0;
+	size_t count = argc >= 7 ? strtoul(argv[5], NULL, 10) : 0;
 	double start_ms;
 
-	load.batch = argc == 7 ? strtoul(argv[4], NULL, 10) : 0;
-	if (language == NULL || client_count == 0 || client_count > CLIENT_COUNT_MAX ||
+	load.batch = argc >= 7 ? strtoul(argv[4], NULL, 10) : 0;
+	load.key_count = argc > 7 ? strtoul(argv[7], NULL, 10) : KEY_COUNT;
+	if (language == NULL || load.key_count == 0 || load.key_count > KEY_COUNT_MAX ||
+		client_count == 0 || client_count > CLIENT_COUNT_MAX ||
 		load.batch == 0 || load.batch > BATCH_MAX || count == 0) {
 		fprintf(stderr, "usage: rate json|resp set|get CLIENTS BATCH REQUESTS "
-				"SOCKET\n");
+				"SOCKET [KEYS]\n");
 		return 2;
 	}
 	for (size_t i = 0; i < client_count; i++)
