@@ -3,6 +3,17 @@
 noinst_LTLIBRARIES += libcli.la
 libcli_la_SOURCES = \
 	%D%/cli.c %D%/cli.h \
+	%D%/apply/access_options.c %D%/apply/access_options.h \
+	%D%/apply/applier.c %D%/apply/applier.h \
+	%D%/apply/directory.c %D%/apply/directory.h \
+	%D%/apply/file_access.c %D%/apply/file_access.h \
+	%D%/apply/file_name.c %D%/apply/file_name.h \
+	%D%/apply/file_set.c %D%/apply/file_set.h \
+	%D%/apply/ledger.c %D%/apply/ledger.h \
+	%D%/apply/mirrored_keys.c %D%/apply/mirrored_keys.h \
+	%D%/apply/plan.c %D%/apply/plan.h \
+	%D%/apply/programs.c %D%/apply/programs.h \
+	%D%/apply/transaction.c %D%/apply/transaction.h \
 	%D%/args/command.c %D%/args/command.h %D%/args/compat.c %D%/args/compat.h \
 	%D%/args/escape.c %D%/args/escape.h %D%/args/invocation.c %D%/args/invocation.h \
 	%D%/args/moment.c %D%/args/moment.h \
@@ -19,7 +30,7 @@ libcli_la_SOURCES = \
 	%D%/commands/reach.c %D%/commands/reload.c %D%/commands/set.c \
 	%D%/commands/status.c %D%/commands/table.c %D%/commands/table.h %D%/commands/touch.c \
 	%D%/commands/version.c %D%/commands/wait.c %D%/commands/wait.h %D%/commands/watch.c \
-	%D%/io/folder.c %D%/io/folder.h %D%/io/input.c %D%/io/input.h \
+	%D%/io/input.c %D%/io/input.h \
 	%D%/io/key_sorter.c %D%/io/key_sorter.h %D%/io/output.c %D%/io/output.h \
 	%D%/io/spool.c %D%/io/spool.h \
 	%D%/load/dump.h %D%/load/load_batch.c %D%/load/load_batch.h %D%/load/load_consul.c \
@@ -28,6 +39,7 @@ libcli_la_SOURCES = \
 	%D%/load/load_nested.c %D%/load/load_parser.c %D%/load/load_parser.h \
 	%D%/load/load_rules.c %D%/load/load_rules.h %D%/load/load_source.c %D%/load/load_source.h \
 	%D%/load/load_stage.c %D%/load/load_stage.h %D%/load/load_tally.c %D%/load/load_tally.h \
+	%D%/run/batch.c %D%/run/batch.h \
 	%D%/run/child.c %D%/run/child.h %D%/run/daemon.c %D%/run/daemon.h \
 	%D%/run/descendants.c %D%/run/descendants.h %D%/run/guard.c %D%/run/guard.h \
 	%D%/run/signals.c %D%/run/signals.h \

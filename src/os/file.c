@@ -26,6 +26,21 @@ file_write_all(int fd, struct bytes content)
 }
 
 bool
+file_read_all(int fd, struct buffer *content)
+{
+	uint8_t data[16384];
+	ssize_t len;
+
+	for (off_t at = 0; (len = pread(fd, data, sizeof(data), at)) > 0; at += len) {
+		if (buffer_append(content, bytes_of(data, (size_t)len)) != ERR_OK) {
+			errno = EFBIG;
+			return false;
+		}
+	}
+	return len == 0;
+}
+
+bool
 directory_flush(int fd)
 {
 	/* Some file systems cannot flush a directory. */

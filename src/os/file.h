@@ -4,6 +4,7 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
+#include "base/buffer.h"
 #include "base/bytes.h"
 #include "base/err.h"
 
@@ -11,6 +12,9 @@
 
 /* Retries short and interrupted writes. */
 MUST_CHECK bool file_write_all(int fd, struct bytes content);
+
+/* Appends a whole regular file to `content`; EFBIG if it does not fit. */
+MUST_CHECK bool file_read_all(int fd, struct buffer *content);
 
 /* Makes the entries of an open directory durable. */
 MUST_CHECK bool directory_flush(int fd);

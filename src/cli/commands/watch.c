@@ -6,8 +6,8 @@
 #include "cli/args/command.h"
 #include "cli/args/escape.h"
 #include "cli/args/invocation.h"
+#include "cli/run/batch.h"
 #include "cli/run/follow.h"
-#include "cli/run/subscription.h"
 #include "client/rumor.h"
 #include "os/option.h"
 
@@ -44,7 +44,7 @@ write_text(const struct rows *rows, struct bytes text, FILE *row)
 		fwrite(text.data, 1, text.len, row);
 }
 
-static enum rumor_result
+static void
 write_row(void *context, const struct rumor_change *change, FILE *row)
 {
 	static const char *const words[] = {
@@ -53,7 +53,7 @@ write_row(void *context, const struct rumor_change *change, FILE *row)
 
 	if (rows->has_json) {
 		write_object(change, row);
-		return RUMOR_OK;
+		return;
 	}
 	fputs(words[change->kind], row);
 	if (change->kind != RUMOR_READY)
@@ -61,7 +61,6 @@ write_row(void *context, const struct rumor_change *change, FILE *row)
 	if (change->kind == RUMOR_SET && !rows->has_keys)
 		write_text(rows, bytes_of(change->value, change->value_len), row);
 	fputc(rows->has_null ? '\0' : '\n', row);
-	return RUMOR_OK;
 }
 
 static enum rumor_result
@@ -72,9 +71,6 @@ run(struct invocation *invocation)
 		.has_keys = invocation_has(invocation, "keys"),
 		.has_null = invocation_has(invocation, "null"),
 	};
-	struct subscription subscription = {
-		.never_withholds = invocation_has(invocation, "no-hold"),
-	};
 	const struct follower follower = {
 		.watch =
 			{
@@ -84,13 +80,17 @@ run(struct invocation *invocation)
 				.keys_only = rows.has_keys,
 			},
 		.ends_after_first = invocation_has(invocation, "once"),
-		.subscription = &subscription,
 		.write_row = write_row,
 		.context = &rows,
 	};
 
 	if (follower.watch.members && invocation->operand_count > 0)
 		return report_usage(invocation, "--members takes no PREFIX");
+	if (invocation->command_line == NULL &&
+		(invocation_has(invocation, "retry") ||
+			invocation_has(invocation, "debounce")))
+		return report_usage(
+			invocation, "--retry and --debounce require -- PROGRAM");
 	return follow(invocation, &follower);
 }
 
@@ -103,6 +103,7 @@ static const struct option_entry options[] = {
 		.summary = "terminate rows with NUL instead of newline"},
 	{.name = "no-hold",
 		.summary = "report keys as gone even if the state was lost"},
+	BATCH_OPTIONS,
 	OPTION_JSON,
 	{0},
 };
@@ -116,7 +117,8 @@ const struct command command_watch = {
 		"by tabs and escaped as by `list`. With PROGRAM, the command prints "
 		"nothing and instead runs PROGRAM at startup and after changes, "
 		"batching those within 100 ms. Runs never overlap, and each receives "
-		"the new rows on standard input. The command survives daemon restarts, "
+		"the new rows on standard input, with those of a failed run. The "
+		"command survives daemon restarts, "
 		"after which it reports only the differences.",
 	.options = options,
 	.run = run,

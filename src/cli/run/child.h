@@ -45,6 +45,7 @@ struct child_setup {
 	bool has_input; /* its standard input is `input`, not that of the command */
 	struct bytes input;
 	int output; /* its standard output, closed by the caller; 0 = the command's */
+	bool merges_errors; /* `output` is also its standard error */
 
 	/* A lock for the guard to hold. The caller must not use the connection any
 	 * more, except for session_disown() once the program has ended. */

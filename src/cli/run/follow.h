@@ -4,28 +4,22 @@
 #include <stdio.h>
 
 #include "cli/args/invocation.h"
-#include "cli/run/subscription.h"
 #include "client/rumor.h"
 
 /*
  * Commands that follow changes until they are ended: they write a row for each, or run
  * a program once for all that come at about the same time. The program runs at the
- * start, too, and reads the rows of what has changed since its last run from standard
- * input. It never runs twice at a time.
+ * start, too, and reads the rows of what has changed since its last success from
+ * standard input. It never runs twice at a time.
  */
 struct follower {
 	struct rumor_watch watch; /* without handler and context */
 	bool ends_after_first;    /* after the first change or run; without one at the
 				     start */
-	struct subscription *subscription; /* which follow() starts */
 
-	/* Called for each change, to write its row or nothing. For a RUMOR_READY after
-	 * the first, a program gets the rows if `has_ready_rows` is set. Ends the
-	 * follower with what it returns unless that is RUMOR_OK. */
-	enum rumor_result (*write_row)(
-		void *context, const struct rumor_change *change, FILE *row);
+	/* Called for each change, to write its row. */
+	void (*write_row)(void *context, const struct rumor_change *change, FILE *row);
 	void *context;
-	bool has_ready_rows;
 };
 
 /* Returns the exit status, once the follower ends. */

@@ -90,7 +90,8 @@ become_program(const struct child_setup *setup, pid_t guard)
 	if (getppid() != guard)
 		_exit(CHILD_NOT_RUNNABLE);
 	if ((setup->has_input && dup2(open_input(setup->input), STDIN_FILENO) < 0) ||
-		(setup->output > 0 && dup2(setup->output, STDOUT_FILENO) < 0)) {
+		(setup->output > 0 && dup2(setup->output, STDOUT_FILENO) < 0) ||
+		(setup->merges_errors && dup2(setup->output, STDERR_FILENO) < 0)) {
 		report(RUMOR_INVALID, "cannot prepare the input or output of %s: %s",
 			command_line[0], strerror(errno));
 		_exit(CHILD_NOT_RUNNABLE);

@@ -81,18 +81,17 @@ loop_catch_signals_to_pass(struct loop *loop)
 	catch_signals(loop, true);
 }
 
-/* Returns how long to wait for the alarm, in the form that poll(2) takes. */
+/* Returns how long to wait, in the form that poll(2) takes. */
 static int
-left_ms(const struct loop *loop)
+left_ms(uint64_t until_ms)
 {
 	uint64_t now_ms = loop_now();
 
-	if (loop->alarm_ms == 0)
+	if (until_ms == 0)
 		return -1;
-	if (loop->alarm_ms <= now_ms)
+	if (until_ms <= now_ms)
 		return 0;
-	return loop->alarm_ms - now_ms < INT_MAX ? (int)(loop->alarm_ms - now_ms)
-						 : INT_MAX;
+	return until_ms - now_ms < INT_MAX ? (int)(until_ms - now_ms) : INT_MAX;
 }
 
 static void
@@ -124,7 +123,7 @@ take_news(struct loop *loop)
 }
 
 enum event
-loop_next(struct loop *loop)
+loop_next_until(struct loop *loop, uint64_t until_ms)
 {
 	struct pollfd polls[] = {
 		{.fd = loop->signals, .events = POLLIN},
@@ -136,7 +135,7 @@ loop_next(struct loop *loop)
 			.events = POLLIN},
 	};
 
-	while (poll(polls, sizeof(polls) / sizeof(polls[0]), left_ms(loop)) < 0) {
+	while (poll(polls, sizeof(polls) / sizeof(polls[0]), left_ms(until_ms)) < 0) {
 	}
 	if (polls[0].revents != 0) {
 		take_signal(loop);
@@ -152,12 +151,20 @@ loop_next(struct loop *loop)
 	}
 	if (polls[3].revents != 0)
 		return EVENT_INPUT;
-	if (left_ms(loop) == 0) {
-		loop->alarm_ms = 0;
+	if (left_ms(until_ms) == 0)
 		return EVENT_TIME;
-	}
 	take_news(loop);
 	return EVENT_DAEMON;
+}
+
+enum event
+loop_next(struct loop *loop)
+{
+	enum event event = loop_next_until(loop, loop->alarm_ms);
+
+	if (event == EVENT_TIME)
+		loop->alarm_ms = 0;
+	return event;
 }
 
 void

@@ -64,6 +64,9 @@ void loop_catch_signals_to_pass(struct loop *loop);
 
 enum event loop_next(struct loop *loop);
 
+/* The same with another time for EVENT_TIME, or 0 for none. Leaves `alarm_ms` alone. */
+enum event loop_next_until(struct loop *loop, uint64_t until_ms);
+
 /* Passes the last signal on to the program, unless a terminal has sent it to both. */
 void loop_pass_signal(const struct loop *loop);
 

@@ -2,6 +2,7 @@
 #include "cli/run/subscription.h"
 
 #include <jansson.h>
+#include <string.h>
 
 #include "cli/args/report.h"
 #include "cli/run/daemon.h"
@@ -18,6 +19,21 @@
 #define UNINITIALIZED_SILENCE_MS 2000
 #define UNSYNCED_SILENCE_MS 10000
 
+/* `watch "a*"` would wait for ever without a word. */
+static void
+note_patterns(const struct rumor_watch *watch)
+{
+	for (size_t i = 0; i < watch->prefix_count; i++) {
+		const char *prefix = watch->prefixes[i];
+		size_t len = strlen(prefix);
+
+		if (len > 0 && prefix[len - 1] == '*') {
+			report(RUMOR_OK, "%s is a prefix, not a pattern; omit the *",
+				prefix);
+		}
+	}
+}
+
 enum rumor_result
 subscription_start(struct subscription *subscription, struct invocation *invocation,
 	const struct rumor_watch *watch)
@@ -26,6 +42,7 @@ subscription_start(struct subscription *subscription, struct invocation *invocat
 	uint64_t until_ms = loop_now() + timeout_ms;
 	enum rumor_result result;
 
+	note_patterns(watch);
 	subscription->invocation = invocation;
 	subscription->waiting_since_ms = loop_now();
 	/* The daemon may be stopped before it has all keys, and started again. */

@@ -1,0 +1,678 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/apply/applier.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdarg.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/backoff.h"
+#include "base/mem.h"
+#include "base/printable.h"
+#include "cli/apply/access_options.h"
+#include "cli/apply/directory.h"
+#include "cli/apply/file_access.h"
+#include "cli/apply/file_name.h"
+#include "cli/apply/file_set.h"
+#include "cli/apply/ledger.h"
+#include "cli/apply/plan.h"
+#include "cli/apply/programs.h"
+#include "cli/apply/transaction.h"
+#include "cli/args/report.h"
+#include "cli/run/child.h"
+
+/* Outside changes are found by polling, which unlike inotify(7) also sees mounts,
+ * renamed parents and network file systems. A large directory is scanned less often, so
+ * that this takes at most 1 % of the time. */
+#define SCAN_INTERVAL_MS 1000
+#define SCAN_DUTY_FACTOR 100
+#define SCAN_BACKOFF_MAX_MS 60000
+
+#define ERROR_SIZE 4096
+#define MESSAGE_SIZE 1024
+
+struct applier {
+	struct applier_setup setup;
+	const char *check;
+	char *const *program;
+	struct access_choice choice;
+	bool overwrites;
+	struct directory directory;
+	struct programs programs;
+
+	struct file_set applied;
+	struct file_set applying; /* changes that are being applied */
+	struct file_set pending;  /* later ones */
+	bool has_applied;
+	bool is_unknown; /* the directory has been opened since its files were compared
+			  */
+
+	uint64_t scan_ms; /* when the next scan is due */
+	unsigned failed_repair_count;
+
+	size_t skipped_count;
+	int error_number; /* of the last failure; 0 if it was a program's */
+	char error[ERROR_SIZE];
+};
+
+/* --- errors --- */
+
+/* Reports a message, and keeps it for applier_error(). */
+__attribute__((format(printf, 3, 4))) static enum applier_outcome
+fail(struct applier *applier, int error, const char *format, ...)
+{
+	char message[MESSAGE_SIZE];
+	va_list args;
+
+	va_start(args, format);
+	vsnprintf(message, sizeof(message), format, args);
+	va_end(args);
+	report(RUMOR_OK, "%s", message);
+	applier->error[printable_copy(
+		applier->error, MESSAGE_SIZE, bytes_of_string(message))] = '\0';
+	applier->error_number = error;
+	return APPLIER_FAILED;
+}
+
+static enum applier_outcome
+fail_to_write(struct applier *applier, const char *name, int error)
+{
+	const char *path = applier->setup.path;
+
+	if (name == NULL)
+		return fail(applier, error, "cannot write to %s: %s", path,
+			strerror(error));
+	return fail(
+		applier, error, "cannot write %s/%s: %s", path, name, strerror(error));
+}
+
+static void
+on_refusal(void *context, struct file *file, int error)
+{
+	struct applier *applier = context;
+	bool is_strict = applier->setup.is_strict;
+
+	applier->skipped_count++;
+	if (file->refusal == error && !is_strict)
+		return;
+	file->refusal = error;
+	if (error == EEXIST) {
+		fail(applier, error,
+			"%s %s/%s, which rumor%s did not create; use --overwrite to "
+			"replace it",
+			is_strict ? "cannot write" : "skipping", applier->setup.path,
+			file->name, is_strict ? "" : " mirror");
+	} else {
+		fail_to_write(applier, file->name, error);
+	}
+}
+
+const char *
+applier_error(const struct applier *applier)
+{
+	return applier->error;
+}
+
+bool
+applier_was_disturbed(const struct applier *applier)
+{
+	int error = applier->error_number;
+
+	return error == ENOENT || error == EEXIST || error == ENOTDIR ||
+	       error == EISDIR || error == ENOTEMPTY;
+}
+
+size_t
+applier_skipped_count(const struct applier *applier)
+{
+	return applier->skipped_count;
+}
+
+/* --- programs --- */
+
+/* Appends as much of the end of the output as fits. */
+static void
+keep_output(struct applier *applier)
+{
+	char *output = programs_output(&applier->programs);
+	size_t len = strlen(applier->error);
+	size_t room = ERROR_SIZE - len - 2;
+	const char *start =
+		output + (strlen(output) > room ? strlen(output) - room : 0);
+
+	while ((*start & 0xc0) == 0x80)
+		start++;
+	if (*start != '\0')
+		snprintf(applier->error + len, ERROR_SIZE - len, "\n%s", start);
+	free(output);
+}
+
+/* Returns the exit status of a program that has ended, and reports a failure. */
+static int
+judge(struct applier *applier, enum program_end end, const char *name,
+	const char *effect)
+{
+	int status = applier->setup.loop->status;
+
+	if (end == PROGRAM_TIMED_OUT) {
+		status = APPLIER_TIMED_OUT;
+		fail(applier, 0, "%s did not finish within %d s%s", name,
+			APPLIER_PROGRAM_MS / 1000, effect);
+	} else if (status != 0) {
+		fail(applier, 0, "%s failed with exit status %d%s", name, status,
+			effect);
+	}
+	if (status != 0)
+		keep_output(applier);
+	return status;
+}
+
+static enum program_end
+run_shell(struct applier *applier, const char *command)
+{
+	char shell[] = "/bin/sh";
+	char option[] = "-c";
+	char *const words[] = {shell, option, mem_copy_string(command), NULL};
+	enum program_end end = programs_run(&applier->programs,
+		(struct child_setup){.command_line = words}, APPLIER_PROGRAM_MS, false);
+
+	free(words[2]);
+	return end;
+}
+
+int
+applier_run(struct applier *applier, const char *command)
+{
+	enum program_end end = run_shell(applier, command);
+
+	if (end == PROGRAM_SIGNALLED)
+		programs_end_by_signal(&applier->programs);
+	return judge(applier, end, command, "");
+}
+
+int
+applier_reload(
+	struct applier *applier, const char *const *environment, struct bytes input)
+{
+	const struct child_setup setup = {
+		.command_line = applier->program,
+		.environment = environment,
+		.input = input,
+	};
+	enum program_end end;
+
+	if (applier->program == NULL)
+		return 0;
+	end = programs_run(&applier->programs, setup, APPLIER_PROGRAM_MS,
+		!applier->setup.is_strict);
+	if (end == PROGRAM_SIGNALLED)
+		programs_end_by_signal(&applier->programs);
+	if (applier_is_reloading(applier))
+		return APPLIER_STILL_RUNNING;
+	return judge(applier, end, applier->program[0], "");
+}
+
+bool
+applier_is_reloading(const struct applier *applier)
+{
+	return child_runs(&applier->programs.lingering);
+}
+
+enum event
+applier_wait(struct applier *applier)
+{
+	struct loop *loop = applier->setup.loop;
+	uint64_t now_ms = loop_now();
+	/* A caller that puts off a scan is woken up again. */
+	uint64_t until_ms = applier->scan_ms > now_ms ? applier->scan_ms
+						      : now_ms + SCAN_INTERVAL_MS;
+	enum event event = programs_wait(&applier->programs,
+		loop->alarm_ms != 0 && loop->alarm_ms < until_ms ? loop->alarm_ms
+								 : until_ms);
+
+	if (event == EVENT_SIGNAL)
+		programs_end_by_signal(&applier->programs);
+	if (event == EVENT_END) {
+		judge(applier, PROGRAM_EXITED, applier->program[0], "");
+		return EVENT_END;
+	}
+	if (event != EVENT_TIME || loop->alarm_ms == 0 || loop->alarm_ms > loop_now())
+		return EVENT_DAEMON;
+	loop->alarm_ms = 0;
+	return EVENT_TIME;
+}
+
+/* --- the set of files --- */
+
+void
+applier_set(struct applier *applier, const char *name, struct bytes content, int mode)
+{
+	file_set_put(&applier->pending,
+		file_new(name, content, mode < 0 ? -1 : mode & 0777));
+}
+
+void
+applier_unset(struct applier *applier, const char *name)
+{
+	file_set_put(&applier->pending, file_new_removal(name));
+}
+
+void
+applier_unset_all(struct applier *applier)
+{
+	const struct file_set *const sets[] = {&applier->applied, &applier->applying};
+
+	file_set_clear(&applier->pending);
+	for (size_t i = 0; i < 2; i++)
+		for (const struct file *file = file_set_first(sets[i]); file != NULL;
+			file = file_set_next(file))
+			applier_unset(applier, file->name);
+}
+
+static const struct file *
+find_latest(const struct applier *applier, const char *name)
+{
+	const struct file *file = file_set_find(&applier->pending, name);
+
+	if (file == NULL)
+		file = file_set_find(&applier->applying, name);
+	return file != NULL ? file : file_set_find(&applier->applied, name);
+}
+
+bool
+applier_has(const struct applier *applier, const char *name)
+{
+	const struct file *file = find_latest(applier, name);
+
+	return file != NULL && !file->is_removal;
+}
+
+void
+applier_discard(struct applier *applier)
+{
+	file_set_clear(&applier->pending);
+}
+
+/* Adds a removal to `changes` for each owned file that is in no set. */
+static void
+add_leftovers(struct applier *applier, struct file_set *changes)
+{
+	const struct applier_setup *setup = &applier->setup;
+
+	for (const struct ledger_entry *entry =
+			ledger_first(&applier->directory.ledger);
+		entry != NULL; entry = ledger_next(entry))
+		if (entry->inode != 0 && !file_name_is_directory(entry->name) &&
+			find_latest(applier, entry->name) == NULL &&
+			(setup->keeps == NULL ||
+				!setup->keeps(setup->context, entry->name)))
+			file_set_put(changes, file_new_removal(entry->name));
+}
+
+/* Makes the changes part of the applied files. */
+static void
+accept_changes(struct applier *applier, struct file_set *changes)
+{
+	const struct applier_setup *setup = &applier->setup;
+	struct ledger *ledger = &applier->directory.ledger;
+
+	for (struct file *file; (file = file_set_first(changes)) != NULL;) {
+		struct file *old = file_set_find(&applier->applied, file->name);
+
+		file_set_take(changes, file);
+		if (!file->is_removal && file_name_is_valid(file->name)) {
+			file_set_put(&applier->applied, file);
+			continue;
+		}
+		if (setup->on_change != NULL && file->is_removal)
+			setup->on_change(setup->context, file->name, true);
+		if (old != NULL)
+			free(file_set_take(&applier->applied, old));
+		ledger_set_inode(ledger, file->name, 0);
+		if (!applier_has(applier, file->name))
+			ledger_set_source(ledger, file->name, NULL);
+		free(file);
+	}
+}
+
+/* Makes the changes pending again, unless they have been superseded. */
+static void
+return_changes(struct applier *applier, struct file_set *changes)
+{
+	for (struct file *file; (file = file_set_first(changes)) != NULL;) {
+		file_set_take(changes, file);
+		if (file_set_find(&applier->pending, file->name) == NULL)
+			file_set_put(&applier->pending, file);
+		else
+			free(file);
+	}
+}
+
+/* --- one transaction --- */
+
+static enum applier_outcome
+undo(struct applier *applier, struct transaction *transaction,
+	enum applier_outcome outcome)
+{
+	if (transaction_undo(transaction))
+		return outcome;
+	return fail(applier, errno, "cannot restore the previous files in %s: %s",
+		applier->setup.path, strerror(errno));
+}
+
+/* Returns whether the check has passed. */
+static bool
+run_check(struct applier *applier, struct transaction *transaction)
+{
+	enum program_end end = run_shell(applier, applier->check);
+
+	if (end == PROGRAM_SIGNALLED) {
+		undo(applier, transaction, APPLIER_FAILED);
+		programs_end_by_signal(&applier->programs);
+	}
+	return judge(applier, end, "the check",
+		       transaction->count > 0 ? "; restoring the previous files"
+					      : "") == 0;
+}
+
+static void
+finish(struct applier *applier, const struct transaction *transaction,
+	const struct file_set *adopted)
+{
+	const struct applier_setup *setup = &applier->setup;
+
+	for (const struct file *file = file_set_first(adopted); file != NULL;
+		file = file_set_next(file))
+		ledger_set_inode(transaction->ledger, file->name, file->signature);
+	for (size_t i = 0; setup->on_change != NULL && i < transaction->count; i++) {
+		const struct step *step = &transaction->steps[i];
+
+		if (step->kind == STEP_CREATE || step->kind == STEP_REPLACE)
+			setup->on_change(setup->context, step->name, false);
+	}
+}
+
+static enum applier_outcome
+carry_out(struct applier *applier, const struct plan_request *request,
+	struct transaction *transaction, struct file_set *adopted, bool is_quiet)
+{
+	bool is_planned = plan_make(request, transaction, adopted);
+
+	if (is_planned && applier->setup.is_strict && applier->skipped_count > 0)
+		return APPLIER_FAILED;
+	if (!is_planned || !transaction_perform(transaction)) {
+		applier->error_number = errno;
+		if (!is_quiet)
+			fail_to_write(applier, transaction->failed_name, errno);
+		return undo(applier, transaction, APPLIER_FAILED);
+	}
+	if (applier->check != NULL &&
+		(transaction->count > 0 || !applier->has_applied) &&
+		!run_check(applier, transaction))
+		return undo(applier, transaction, APPLIER_REJECTED);
+	if (!transaction_commit(transaction))
+		return undo(applier, transaction, fail_to_write(applier, NULL, errno));
+	finish(applier, transaction, adopted);
+	return transaction->count > 0 ? APPLIER_CHANGED : APPLIER_UNCHANGED;
+}
+
+static bool
+is_success(enum applier_outcome outcome)
+{
+	return outcome == APPLIER_CHANGED || outcome == APPLIER_UNCHANGED;
+}
+
+/* Empties `changes` if it succeeds. If it `is_quiet`, a write error is not reported. */
+static enum applier_outcome
+transact(struct applier *applier, struct file_set *changes, bool checks_all,
+	bool is_quiet)
+{
+	struct directory *directory = &applier->directory;
+	const struct plan_request request = {
+		.path = directory->path,
+		.access = directory->access,
+		.choice = applier->choice,
+		.overwrites = applier->overwrites,
+		.applied = &applier->applied,
+		.changes = changes,
+		.checks_all = checks_all,
+		.on_refusal = on_refusal,
+		.context = applier,
+	};
+	struct transaction transaction;
+	struct file_set adopted;
+	enum applier_outcome outcome;
+
+	transaction_init(&transaction, directory->fd, &directory->ledger);
+	file_set_init(&adopted);
+	outcome = carry_out(applier, &request, &transaction, &adopted, is_quiet);
+	transaction_fini(&transaction);
+	file_set_clear(&adopted);
+	if (is_success(outcome))
+		accept_changes(applier, changes);
+	return outcome;
+}
+
+/* --- applying --- */
+
+static bool
+prepare(struct applier *applier)
+{
+	const char *failure =
+		directory_prepare(&applier->directory, &applier->is_unknown);
+
+	applier->skipped_count = 0;
+	if (failure != NULL && errno == EAGAIN) {
+		fail(applier, errno,
+			"another rumor mirror or release follower is using %s",
+			applier->setup.path);
+	} else if (failure != NULL) {
+		fail(applier, errno, "cannot %s %s: %s", failure, applier->setup.path,
+			strerror(errno));
+	}
+	return failure == NULL;
+}
+
+/* Applies one change on its own. A name that the file system rejects is skipped. */
+static bool
+apply_one(struct applier *applier, struct file *file)
+{
+	struct file_set one;
+	bool is_done;
+
+	file_set_init(&one);
+	file_set_put(&one, file_set_take(&applier->applying, file));
+	is_done = is_success(transact(applier, &one, false, true));
+	if (!is_done && plan_is_refusal(applier->error_number) &&
+		!applier_was_disturbed(applier)) {
+		on_refusal(applier, file, applier->error_number);
+		file_set_clear(&one);
+		return true;
+	}
+	if (!is_done)
+		fail_to_write(applier, file->name, applier->error_number);
+	return_changes(applier, &one);
+	return is_done;
+}
+
+/* Without a check, files need not change together. Removals come first, and each file
+ * frees its backup for the next, so this needs less space than one transaction. */
+static enum applier_outcome
+apply_singly(struct applier *applier)
+{
+	struct file *next;
+
+	if (!prepare(applier))
+		return APPLIER_FAILED;
+	for (int is_removal = 1; is_removal >= 0; is_removal--) {
+		for (struct file *file = file_set_first(&applier->applying);
+			file != NULL; file = next) {
+			next = file_set_next(file);
+			if (file->is_removal == is_removal && !apply_one(applier, file))
+				return APPLIER_FAILED;
+		}
+	}
+	return APPLIER_CHANGED;
+}
+
+enum applier_outcome
+applier_apply(struct applier *applier)
+{
+	bool may_split = applier->check == NULL && !applier->setup.is_strict;
+	enum applier_outcome outcome;
+
+	if (!prepare(applier))
+		return APPLIER_FAILED;
+	applier->applying = applier->pending;
+	file_set_init(&applier->pending);
+	if (applier->is_unknown)
+		add_leftovers(applier, &applier->applying);
+	may_split &= applier->applying.tree.count > 0;
+	outcome = transact(applier, &applier->applying, applier->is_unknown, may_split);
+	if (outcome == APPLIER_FAILED && may_split)
+		outcome = apply_singly(applier);
+	return_changes(applier, &applier->applying);
+	if (!is_success(outcome))
+		return outcome;
+	if (!applier->has_applied)
+		applier->scan_ms = loop_now() + SCAN_INTERVAL_MS;
+	applier->has_applied = true;
+	applier->is_unknown = false;
+	/* The files are in place, and nothing that is left to record is needed to own
+	 * them. After a failure the next flush writes all of it. */
+	ledger_flush(&applier->directory.ledger);
+	return outcome;
+}
+
+static enum applier_outcome
+repair(struct applier *applier)
+{
+	struct file_set leftovers;
+	enum applier_outcome outcome;
+
+	if (!prepare(applier))
+		return APPLIER_FAILED;
+	file_set_init(&leftovers);
+	if (applier->is_unknown)
+		add_leftovers(applier, &leftovers);
+	outcome = transact(applier, &leftovers, true, false);
+	file_set_clear(&leftovers);
+	applier->is_unknown &= !is_success(outcome);
+	ledger_flush(&applier->directory.ledger);
+	if (outcome == APPLIER_CHANGED)
+		report(RUMOR_OK, "undid an outside change in %s", applier->setup.path);
+	return outcome;
+}
+
+enum applier_outcome
+applier_repair(struct applier *applier)
+{
+	uint64_t began_ms = loop_now();
+	uint64_t pause_ms;
+	enum applier_outcome outcome;
+
+	if (!applier->has_applied || began_ms < applier->scan_ms)
+		return APPLIER_UNCHANGED;
+	outcome = repair(applier);
+	applier->failed_repair_count =
+		is_success(outcome) ? 0 : applier->failed_repair_count + 1;
+	pause_ms = backoff_us(
+		SCAN_INTERVAL_MS, SCAN_BACKOFF_MAX_MS, applier->failed_repair_count);
+	if (outcome == APPLIER_UNCHANGED &&
+		pause_ms < (loop_now() - began_ms) * SCAN_DUTY_FACTOR)
+		pause_ms = (loop_now() - began_ms) * SCAN_DUTY_FACTOR;
+	applier->scan_ms =
+		loop_now() +
+		(pause_ms < SCAN_BACKOFF_MAX_MS ? pause_ms : SCAN_BACKOFF_MAX_MS);
+	return outcome;
+}
+
+/* --- opening and closing --- */
+
+static enum rumor_result
+read_options(const struct invocation *invocation, struct access_choice *ret_choice)
+{
+	const char *check = invocation_option(invocation, "check");
+	enum rumor_result result = access_options_read(invocation, ret_choice);
+
+	/* An unset shell variable must not disable the check. */
+	if (result == RUMOR_OK && check != NULL && check[0] == '\0')
+		return report_usage(invocation, "--check needs a command");
+	return result;
+}
+
+enum rumor_result
+applier_check_options(const struct invocation *invocation)
+{
+	struct access_choice choice;
+
+	return read_options(invocation, &choice);
+}
+
+enum rumor_result
+applier_open(const struct invocation *invocation, const struct applier_setup *setup,
+	struct applier **ret_applier)
+{
+	struct access_choice choice;
+	enum rumor_result result = read_options(invocation, &choice);
+	struct applier *applier;
+
+	if (result != RUMOR_OK)
+		return result;
+	applier = mem_new(sizeof(*applier));
+	applier->setup = *setup;
+	applier->check = invocation_option(invocation, "check");
+	applier->program = invocation->command_line;
+	applier->choice = choice;
+	applier->overwrites = invocation_has(invocation, "overwrite");
+	directory_init(&applier->directory, setup->path);
+	programs_init(&applier->programs, setup->loop, setup->is_strict);
+	file_set_init(&applier->applied);
+	file_set_init(&applier->applying);
+	file_set_init(&applier->pending);
+	if (!prepare(applier)) {
+		result = applier->error_number == EAGAIN ? RUMOR_CONFLICT
+							 : RUMOR_INVALID;
+		applier_close(applier);
+		return result;
+	}
+	*ret_applier = applier;
+	return RUMOR_OK;
+}
+
+void
+applier_close(struct applier *applier)
+{
+	programs_fini(&applier->programs);
+	directory_fini(&applier->directory);
+	file_set_clear(&applier->applied);
+	file_set_clear(&applier->pending);
+	free(applier);
+}
+
+bool
+applier_was_interrupted(const char *path)
+{
+	int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	bool is_pending = fd >= 0 && transaction_is_pending(fd);
+
+	if (fd >= 0)
+		close(fd);
+	return is_pending;
+}
+
+int
+applier_directory(const struct applier *applier)
+{
+	return applier->directory.fd;
+}
+
+struct ledger *
+applier_ledger(struct applier *applier)
+{
+	return &applier->directory.ledger;
+}

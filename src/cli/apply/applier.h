@@ -1,0 +1,148 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "base/bytes.h"
+#include "cli/args/invocation.h"
+#include "cli/run/loop.h"
+#include "client/rumor.h"
+
+/*
+ * Keeps a set of files in a directory, for `mirror` and `release follow`.
+ *
+ * The caller describes changes to the set. applier_apply() saves an undo log, renames
+ * the changed files into place and runs the check; if that fails, or the process is
+ * killed, the previous files are restored. The caller then runs the reload program.
+ * Files change only within applier_apply() and applier_repair().
+ *
+ * Functions that wait run the caller's loop, so watch handlers are called meanwhile;
+ * these may call applier_set(), applier_unset() and applier_unset_all(), which take
+ * effect in the next applier_apply(). On a caught signal they stop the programs,
+ * restore unchecked files and end the process.
+ */
+struct applier;
+struct ledger;
+
+/* The options that applier_open() reads. */
+/* clang-format off */
+#define APPLIER_OPTIONS \
+	{.name = "check", .argument = "COMMAND", \
+		.summary = "restore the old files if this shell command fails"}, \
+	{.name = "mode", .argument = "MODE", .summary = "give the files this octal mode"}, \
+	{.name = "owner", .argument = "USER[:GROUP]", .summary = "give the files this owner"}, \
+	{.name = "overwrite", .summary = "also replace files that rumor did not create"}
+/* clang-format on */
+
+/* How long a command or program may keep the files from changing. */
+#define APPLIER_PROGRAM_MS 60000
+
+/* The exit status of one that has exceeded this, as with timeout(1). */
+#define APPLIER_TIMED_OUT 124
+
+/* Stands for the exit status of a reload program that is left to run. */
+#define APPLIER_STILL_RUNNING (-1)
+
+/* For a file that keeps its mode, or gets the default. */
+#define APPLIER_ANY_MODE (-1)
+
+struct applier_setup {
+	const char *path;  /* of the directory; created if its parent exists */
+	struct loop *loop; /* need not be initialized before the first wait; its `child`
+			      and `input` belong to the applier */
+
+	/* Apply all changes or none: a file that cannot be written fails the whole set
+	 * instead of being skipped. Also captures the output of programs, and stops a
+	 * reload program after APPLIER_PROGRAM_MS instead of leaving it to run. */
+	bool is_strict;
+
+	/* Optional. Whether to keep a file from an earlier run that is not in the set.
+	 */
+	bool (*keeps)(void *context, const char *name);
+	/* Optional. Called for each file that was written or unset, after the check. */
+	void (*on_change)(void *context, const char *name, bool is_removed);
+	void *context;
+};
+
+enum applier_outcome {
+	APPLIER_UNCHANGED, /* the directory already had these files */
+	APPLIER_CHANGED,
+	APPLIER_REJECTED, /* by the check; the previous files are back */
+	APPLIER_FAILED,   /* a file cannot be written; the previous files are back */
+};
+
+/* Validates the options, as applier_open() does. Reports a usage error. */
+enum rumor_result applier_check_options(const struct invocation *invocation);
+
+/* Validates the options, locks the directory and undoes an interrupted change. Needs no
+ * daemon. Reports a failure; RUMOR_CONFLICT means that the directory is in use. */
+enum rumor_result applier_open(const struct invocation *invocation,
+	const struct applier_setup *setup, struct applier **ret_applier);
+void applier_close(struct applier *applier);
+
+/* Whether a change to this directory was interrupted, which applier_open() would undo.
+ */
+bool applier_was_interrupted(const char *path);
+
+/* --- the set of files --- */
+
+/* Adds or replaces a file, and copies the content. `mode` has permission bits only, or
+ * is APPLIER_ANY_MODE; --mode overrides it. A name that fails file_name_is_valid() is
+ * never written. */
+void applier_set(
+	struct applier *applier, const char *name, struct bytes content, int mode);
+void applier_unset(struct applier *applier, const char *name);
+void applier_unset_all(struct applier *applier);
+
+bool applier_has(const struct applier *applier, const char *name);
+
+/* Forgets the changes that have not been applied. */
+void applier_discard(struct applier *applier);
+
+/* Applies all changes, and removes the files of earlier runs that are not in the set.
+ * The check runs if a file has changed, and in the first call. After a failure, which
+ * is reported, the changes stay pending for the next call. */
+enum applier_outcome applier_apply(struct applier *applier);
+
+/* Undoes outside changes to the applied files or their directory, with the check, and
+ * leaves pending changes alone. Call it whenever applier_wait() has returned: it looks
+ * only when a scan is due, and otherwise returns APPLIER_UNCHANGED. */
+enum applier_outcome applier_repair(struct applier *applier);
+
+/* Whether the last failure came from a concurrent change to the directory. */
+bool applier_was_disturbed(const struct applier *applier);
+
+/* Returns how many files the last applier_apply() has skipped, unless strict. */
+size_t applier_skipped_count(const struct applier *applier);
+
+/* --- programs --- */
+
+/* Run the program after `--`, or a shell command, and return the exit status; 0 if
+ * there is no program. `environment` is as in struct child_setup. A failure is
+ * reported. */
+int applier_reload(
+	struct applier *applier, const char *const *environment, struct bytes input);
+int applier_run(struct applier *applier, const char *command);
+
+/* Whether a reload program has been left to run. No other may start until it ends. */
+bool applier_is_reloading(const struct applier *applier);
+
+/* Why the last call failed: a message and, if strict, the end of the program's output.
+ * Valid UTF-8 of at most 4 KiB, until the next call. */
+const char *applier_error(const struct applier *applier);
+
+/* Waits for the next event of the loop. Returns EVENT_TIME only for the caller's own
+ * alarm, EVENT_END with the loop's `status` for a program that was left to run, and
+ * otherwise EVENT_DAEMON. */
+enum event applier_wait(struct applier *applier);
+
+/* --- the caller's own state --- */
+
+/* Returns the descriptor of the directory, in which the caller may keep files whose
+ * names begin with ".rumor-mirror-". It changes when the directory has been replaced.
+ */
+int applier_directory(const struct applier *applier);
+
+/* Gives access to the sources of files. Changes are written with the next apply. */
+struct ledger *applier_ledger(struct applier *applier);

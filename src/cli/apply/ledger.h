@@ -1,0 +1,79 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <jansson.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <sys/types.h>
+
+#include "base/buffer.h"
+#include "base/tree.h"
+
+/*
+ * The file .rumor-mirror: which names in a directory belong to the applier. Its lock
+ * excludes other processes. It is a log in which the last line for a name counts:
+ *
+ *   state SOURCE        the source of the names that follow
+ *   INODE NAME          the name is owned, or with inode 0 no longer
+ *   access ACCESS NAME  the last access that was seen, or "-" if it was the default
+ *
+ * Ownership goes by name. The inode is there for release 0.2, which skips the other
+ * lines. Access outlives ownership, so that a file that returns is as private as
+ * before.
+ */
+#define LEDGER_NAME ".rumor-mirror"
+
+/* For how many removed names the access is kept. */
+#define LEDGER_REMOVED_MAX 100000
+
+struct ledger_entry {
+	struct tree_node node;
+	uint64_t inode;     /* 0 unless the name is owned */
+	const char *source; /* where its key was last seen; NULL if nowhere */
+	char *access;       /* as from file_access_format(); NULL for the default */
+	char name[];
+};
+
+struct ledger {
+	struct tree entries;
+	json_t *sources; /* holds their strings */
+	int directory;
+	int fd; /* -1 while there is no file */
+	off_t size;
+	struct buffer unwritten;
+	const char *last_source; /* in the file and `unwritten` */
+	size_t line_count;
+	bool needs_rewrite;
+};
+
+void ledger_init(struct ledger *ledger);
+void ledger_fini(struct ledger *ledger);
+
+/* The functions that return bool set errno when they fail. */
+
+/* Creates or opens the file, locks it and adds its entries to those in memory. EAGAIN
+ * means that another process has the lock. */
+bool ledger_open(struct ledger *ledger, int directory);
+
+/* Whether the file still has its name and its size. */
+bool ledger_is_in_place(const struct ledger *ledger);
+
+/* Makes all changes durable. */
+bool ledger_flush(struct ledger *ledger);
+
+/* Return NULL if there is no such entry. */
+struct ledger_entry *ledger_find(const struct ledger *ledger, const char *name);
+struct ledger_entry *ledger_first(const struct ledger *ledger);
+struct ledger_entry *ledger_next(const struct ledger_entry *entry);
+
+bool ledger_owns(const struct ledger *ledger, const char *name);
+
+/* Return "" and NULL if there is none. */
+const char *ledger_source_of(const struct ledger *ledger, const char *name);
+const char *ledger_access_of(const struct ledger *ledger, const char *name);
+
+/* Each of these frees an entry that has nothing left; pass 0 or NULL to unset. A source
+ * is stored only while the name is owned. */
+void ledger_set_inode(struct ledger *ledger, const char *name, uint64_t inode);
+void ledger_set_source(struct ledger *ledger, const char *name, const char *source);
+void ledger_set_access(struct ledger *ledger, const char *name, const char *access);

@@ -1,0 +1,215 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/apply/mirrored_keys.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/bytes.h"
+#include "base/mem.h"
+#include "cli/apply/file_name.h"
+#include "cli/apply/ledger.h"
+#include "cli/args/report.h"
+#include "cli/run/loop.h"
+#include "client/watch.h"
+
+/* The source of files of release 0.2 that the node knew nothing about. */
+#define SOURCE_LOST "lost"
+
+static struct watch *
+watch_of(const struct mirrored_keys *keys)
+{
+	return watch_find(keys->subscription.invocation->rumor, keys->subscription.id);
+}
+
+static void
+note_change(struct mirrored_keys *keys)
+{
+	if (keys->is_ready)
+		batch_note_change(&keys->batch, loop_now());
+}
+
+/* --- keys that the node lacks --- */
+
+static bool
+is_deleted(const struct mirrored_keys *keys, const char *name)
+{
+	const char *source = ledger_source_of(applier_ledger(keys->applier), name);
+
+	return keys->never_withholds ||
+	       node_state_succeeds(&watch_of(keys)->node, source) ||
+	       (source[0] == '\0' && keys->knows_old_files);
+}
+
+/* Removes the file, or notes it as missing. */
+static void
+take_absence(struct mirrored_keys *keys, const char *name)
+{
+	if (!is_deleted(keys, name)) {
+		json_object_set_new_nocheck(keys->missing, name, json_true());
+		return;
+	}
+	applier_unset(keys->applier, name);
+	json_object_del(keys->missing, name);
+	note_change(keys);
+}
+
+bool
+mirrored_keys_keeps(void *context, const char *name)
+{
+	const struct mirrored_keys *keys = context;
+
+	return json_object_get(keys->missing, name) != NULL || !is_deleted(keys, name);
+}
+
+/* Decides on each file that has no key, and records that the node has the other keys.
+ */
+static void
+review_files(struct mirrored_keys *keys, const struct node_state *node)
+{
+	struct ledger *ledger = applier_ledger(keys->applier);
+
+	for (const struct ledger_entry *entry = ledger_first(ledger); entry != NULL;
+		entry = ledger_next(entry)) {
+		const char *name = entry->name;
+		const char *last = entry->source != NULL ? entry->source : "";
+		char source[SOURCE_SIZE];
+
+		if (file_name_is_directory(name))
+			continue;
+		if (json_object_get(keys->missing, name) != NULL ||
+			(entry->inode != 0 && !applier_has(keys->applier, name)))
+			take_absence(keys, name);
+		if (json_object_get(keys->missing, name) != NULL) {
+			ledger_set_source(
+				ledger, name, last[0] != '\0' ? last : SOURCE_LOST);
+		} else if (applier_has(keys->applier, name)) {
+			ledger_set_source(ledger, name,
+				source_make(
+					source, node->id, source_is_transient(last)));
+		}
+	}
+}
+
+/* --- the watch --- */
+
+/* The node has listed all its keys: at the start, after a restart, or after the sync
+ * that missing keys have waited for. */
+static void
+take_ready(struct mirrored_keys *keys)
+{
+	const struct invocation *invocation = keys->subscription.invocation;
+	struct watch *watch = watch_of(keys);
+	const struct node_state node = watch->node;
+
+	review_files(keys, &node);
+	if (json_object_size(keys->missing) > 0) {
+		watch_await_peer(invocation->rumor, watch);
+		if (strcmp(keys->ready_id, node.id) != 0) {
+			report(RUMOR_OK,
+				"this node has a new state that lacks the keys for "
+				"files in %s "
+				"(%zu); keeping them until it has synced from a peer. "
+				"If this is a "
+				"new cluster, run with --no-hold",
+				invocation->operands[1],
+				json_object_size(keys->missing));
+		}
+	}
+	memcpy(keys->ready_id, node.id, sizeof(node.id));
+	if (keys->is_ready) {
+		/* The sources must be on disk before this state can be lost in turn. */
+		ledger_flush(applier_ledger(keys->applier));
+		batch_note_reconnection(&keys->batch);
+	}
+	keys->is_ready = true;
+}
+
+static void
+take_key(
+	struct mirrored_keys *keys, const struct rumor_change *change, const char *name)
+{
+	struct ledger *ledger = applier_ledger(keys->applier);
+	char source[SOURCE_SIZE];
+
+	keys->knows_old_files |=
+		ledger_owns(ledger, name) && ledger_source_of(ledger, name)[0] == '\0';
+	ledger_set_source(ledger, name,
+		source_make(source, watch_of(keys)->node.id,
+			item_is_transient(change->object)));
+	json_object_del(keys->missing, name);
+	applier_set(keys->applier, name, bytes_of(change->value, change->value_len),
+		APPLIER_ANY_MODE);
+	note_change(keys);
+}
+
+static void
+on_change(void *context, const struct rumor_change *change)
+{
+	struct mirrored_keys *keys = context;
+
+	if (change->kind == RUMOR_READY) {
+		take_ready(keys);
+		return;
+	}
+
+	const char *name = change->key + keys->skipped_len;
+
+	if (file_name_is_valid(name) && change->kind == RUMOR_SET) {
+		take_key(keys, change, name);
+	} else if (file_name_is_valid(name)) {
+		take_absence(keys, name);
+	} else if (change->kind == RUMOR_SET) {
+		keys->has_invalid_name = true;
+		report(RUMOR_OK, "the key %s is not a valid file name in %s",
+			change->key, keys->subscription.invocation->operands[1]);
+	}
+}
+
+void
+mirrored_keys_on_change(void *context, const char *name, bool is_removed)
+{
+	struct mirrored_keys *keys = context;
+	char *row;
+
+	if (keys->subscription.invocation->command_line == NULL)
+		return;
+	row = mem_format("%s\t%.*s%s\n", is_removed ? "gone" : "set",
+		(int)keys->skipped_len, keys->prefix, name);
+	batch_put(&keys->batch, name, bytes_of_string(row));
+	free(row);
+}
+
+enum rumor_result
+mirrored_keys_start(struct mirrored_keys *keys, struct invocation *invocation,
+	struct applier *applier)
+{
+	const char *prefix = invocation->operands[0];
+	const char *slash = strrchr(prefix, '/');
+
+	*keys = (struct mirrored_keys){
+		.applier = applier,
+		.subscription = {.never_withholds = true},
+		.prefix = prefix,
+		.skipped_len = slash != NULL ? (size_t)(slash + 1 - prefix) : 0,
+		.never_withholds = invocation_has(invocation, "no-hold"),
+		.missing = json_object(),
+	};
+	batch_init(&keys->batch, invocation);
+	if (invocation->command_line == NULL && !invocation_has(invocation, "check"))
+		keys->batch.window_ms = 0;
+	batch_hurry(&keys->batch);
+	return subscription_start(&keys->subscription, invocation,
+		&(struct rumor_watch){
+			.prefixes = &keys->prefix,
+			.prefix_count = 1,
+			.handler = on_change,
+			.context = keys,
+		});
+}
+
+void
+mirrored_keys_fini(struct mirrored_keys *keys)
+{
+	batch_fini(&keys->batch);
+	json_decref(keys->missing);
+}

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <stdbool.h>
+
+#include "cli/apply/file_access.h"
+#include "cli/apply/file_set.h"
+#include "cli/apply/transaction.h"
+
+/*
+ * Compares a directory with the files that it should have, and adds the steps that
+ * remove the difference to a transaction. It changes no file, but records the access
+ * that it sees in the ledger.
+ *
+ * If both `a` and `a/b` are wanted, only the latter is written. A directory that the
+ * applier has created is removed with its last file.
+ */
+struct plan_request {
+	const char *path;                 /* of the directory */
+	const struct file_access *access; /* of the directory */
+	struct access_choice choice;
+	bool overwrites;
+
+	const struct file_set *applied;
+	const struct file_set *changes; /* which override `applied` */
+	bool checks_all;                /* all applied files, not only the changes */
+
+	/* Called for a file that cannot exist, with the reason as an errno: EEXIST if
+	 * somebody else's file has the name. */
+	void (*on_refusal)(void *context, struct file *file, int error);
+	void *context;
+};
+
+/* Files that are correct but not owned are added to `adopted`, with their inode as the
+ * signature. Returns false with errno set if the directory cannot be read. */
+bool plan_make(const struct plan_request *request, struct transaction *transaction,
+	struct file_set *adopted);
+
+/* Whether an errno concerns only one name, and not the disk. */
+bool plan_is_refusal(int error);

@@ -1,0 +1,129 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/run/batch.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "cli/run/daemon.h"
+
+void
+batch_init(struct batch *batch, const struct invocation *invocation)
+{
+	*batch = (struct batch){
+		.window_ms = BATCH_WINDOW_MS,
+		.debounce_ms = field_count(invocation->params, "debounce_ms"),
+		.retry_ms = field_count(invocation->params, "retry_ms"),
+		.rows = json_object(),
+	};
+}
+
+void
+batch_fini(struct batch *batch)
+{
+	json_decref(batch->rows);
+	json_decref(batch->last_rows);
+	free(batch->input);
+}
+
+void
+batch_put(struct batch *batch, const char *key, struct bytes row)
+{
+	json_object_set_new_nocheck(batch->rows, key,
+		json_stringn_nocheck((const char *)row.data, row.len));
+}
+
+void
+batch_note_change(struct batch *batch, uint64_t now_ms)
+{
+	uint64_t quiet_ms = now_ms + batch->debounce_ms;
+	uint64_t latest_ms;
+
+	if (batch->first_ms == 0)
+		batch->first_ms = now_ms;
+	latest_ms = batch->first_ms + BATCH_DEBOUNCE_COUNT_MAX * batch->debounce_ms;
+	if (batch->debounce_ms == 0)
+		batch->due_ms = batch->first_ms + batch->window_ms;
+	else
+		batch->due_ms = quiet_ms < latest_ms ? quiet_ms : latest_ms;
+}
+
+void
+batch_hurry(struct batch *batch)
+{
+	batch->due_ms = 1;
+}
+
+void
+batch_note_reconnection(struct batch *batch)
+{
+	batch->is_back = true;
+	if (batch->has_failed)
+		batch_hurry(batch);
+}
+
+bool
+batch_is_due(const struct batch *batch, uint64_t now_ms)
+{
+	return batch->due_ms != 0 && batch->due_ms <= now_ms;
+}
+
+void
+batch_begin(struct batch *batch)
+{
+	batch->due_ms = batch->first_ms = 0;
+	batch->has_failed = batch->is_back = false;
+}
+
+void
+batch_take(struct batch *batch, size_t withheld_count)
+{
+	const char *key;
+	json_t *row;
+	FILE *stream;
+
+	free(batch->input);
+	stream = open_memstream(&batch->input, &batch->input_len);
+	json_object_foreach(batch->rows, key, row)
+	{
+		fwrite(json_string_value(row), 1, json_string_length(row), stream);
+	}
+	fclose(stream);
+	json_decref(batch->last_rows);
+	batch->last_rows = batch->rows;
+	batch->rows = json_object();
+	snprintf(batch->variables[0], sizeof(batch->variables[0]), "RUMOR_RUN=%u",
+		++batch->run_count);
+	snprintf(batch->variables[1], sizeof(batch->variables[1]), "RUMOR_WITHHELD=%zu",
+		withheld_count);
+	batch->environment[0] = batch->variables[0];
+	batch->environment[1] = batch->variables[1];
+}
+
+void
+batch_fail(struct batch *batch, uint64_t now_ms)
+{
+	bool is_back = batch->is_back;
+
+	batch->has_failed = true;
+	batch->is_back = false;
+	if (is_back)
+		batch_hurry(batch);
+	else if (batch->retry_ms != 0 && batch->due_ms == 0)
+		batch->due_ms = now_ms + batch->retry_ms;
+}
+
+void
+batch_end(struct batch *batch, bool has_failed, uint64_t now_ms)
+{
+	json_t *unapplied = batch->last_rows;
+
+	batch->last_rows = NULL;
+	if (has_failed && unapplied != NULL) {
+		json_object_update(unapplied, batch->rows);
+		json_decref(batch->rows);
+		batch->rows = json_incref(unapplied);
+	}
+	json_decref(unapplied);
+	if (has_failed)
+		batch_fail(batch, now_ms);
+}
