@@ -41,6 +41,7 @@ SYSTEM_TESTS = \
 	tests/system/garbage.test \
 	tests/system/history.test \
 	tests/system/host-name.test \
+	tests/system/idempotent.test \
 	tests/system/install.test \
 	tests/system/journal.test \
 	tests/system/json-rpc.test \

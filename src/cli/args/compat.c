@@ -95,8 +95,10 @@ compat_is_value(const struct invocation *invocation, const struct option_parser 
 	const struct option_entry *entry =
 		(*at)[1] == '-' ? option_find(parser, *at) : NULL;
 
-	return entry != NULL && strcmp(entry->name, "members") == 0 &&
-	       can_follow_value(invocation, parser, at + 1);
+	if (entry == NULL || !can_follow_value(invocation, parser, at + 1))
+		return false;
+	return strcmp(entry->name, "members") == 0 ||
+	       strcmp(entry->name, "if-changed") == 0;
 }
 
 /* --- numbers --- */
@@ -175,6 +177,12 @@ compat_warn_of_literal(const char *value)
 			"as 0.1 did, omit the value: rumor set KEY; to store the "
 			"literal without this warning: printf %%s %s | rumor set KEY",
 			value, value);
+	else if (strcmp(value, "--if-changed") == 0)
+		report(RUMOR_OK,
+			"warning: storing the literal \"%s\"; to use the option, put "
+			"it "
+			"before the key",
+			value);
 	else if (value[0] == '@' && is_file(value + 1))
 		report(RUMOR_OK,
 			"warning: storing the literal \"%s\"; to store the file as 0.1 "

@@ -32,5 +32,6 @@ const char *compat_number(const struct option_entry *entry, const char *argument
 /* Handles a -- in `rumor set` that only ends the options and starts no program. */
 void compat_read_separator(struct invocation *invocation);
 
-/* Warns if 0.1 would have read standard input or a file instead of storing `value`. */
+/* Warns if 0.1 would have read standard input or a file instead of storing `value`, or
+ * if that is an option which 0.2 lacked. */
 void compat_warn_of_literal(const char *value);

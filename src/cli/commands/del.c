@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MIT */
+#include <string.h>
+
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
+#include "cli/args/report.h"
 #include "cli/commands/quorum.h"
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
@@ -44,13 +47,52 @@ delete_item(void *context, const json_t *item)
 	return delete_key(context, field_text(item, "key"));
 }
 
+/* Prints a key that would be deleted. */
+static bool
+show_item(void *context, const json_t *item)
+{
+	struct deletion *deletion = context;
+
+	if (invocation_has(deletion->invocation, "json"))
+		output_json(item);
+	else
+		output_line("%s", field_text(item, "key"));
+	deletion->count++;
+	return !output_failed();
+}
+
+static bool
+show_key(struct deletion *deletion, const char *key)
+{
+	struct invocation *invocation = deletion->invocation;
+	const char *version = invocation_option(invocation, "if-version");
+	json_t *params = json_pack("{ss}", "key", key);
+	json_t *item = NULL;
+	enum rumor_result result = daemon_ask(invocation, "kv.get", params, &item);
+
+	if (result != RUMOR_OK) {
+		deletion->result = result == RUMOR_NEGATIVE ? RUMOR_OK : result;
+	} else if (version != NULL &&
+		   strcmp(version, field_text(item, "version")) != 0) {
+		deletion->result = report(RUMOR_CONFLICT, "%s: the key has version %s",
+			key, field_text(item, "version"));
+	} else {
+		show_item(deletion, item);
+	}
+	json_decref(item);
+	json_decref(params);
+	return deletion->result == RUMOR_OK;
+}
+
 static bool
 delete_prefix(struct deletion *deletion, const char *prefix)
 {
 	struct rumor *rumor = deletion->invocation->rumor;
 	json_t *params = json_pack("{sssb}", "prefix", prefix, "keys_only", true);
-	enum rumor_result result =
-		rumor_list_objects(rumor, params, delete_item, deletion);
+	enum rumor_result result = rumor_list_objects(rumor, params,
+		invocation_has(deletion->invocation, "dry-run") ? show_item
+								: delete_item,
+		deletion);
 
 	json_decref(params);
 	if (deletion->result == RUMOR_OK && result != RUMOR_OK)
@@ -84,7 +126,9 @@ run(struct invocation *invocation)
 {
 	struct deletion deletion = {.invocation = invocation};
 	bool (*delete)(struct deletion *, const char *) =
-		invocation_has(invocation, "prefix") ? delete_prefix : delete_key;
+		invocation_has(invocation, "prefix")    ? delete_prefix
+		: invocation_has(invocation, "dry-run") ? show_key
+							: delete_key;
 	enum rumor_result result = check(invocation);
 
 	if (result == RUMOR_OK)
@@ -111,6 +155,9 @@ static const struct option_entry options[] = {
 	{.name = "prefix",
 		.summary = "delete all keys that begin with KEY",
 		.excludes = "if-version"},
+	{.name = "dry-run",
+		.letter = 'n',
+		.summary = "only list the keys that would be deleted"},
 	OPTION_IF_VERSION,
 	/* The keys with a prefix come from a local list, which may lack some. */
 	{"wait", "QUORUM", "quorum delete; QUORUM is majority or all", .param = "wait",

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -100,6 +101,76 @@ hold(struct invocation *invocation)
 	return result;
 }
 
+/* --- --if-changed --- */
+
+/* Whether writing would change nothing but the version. A write with a TTL always moves
+ * the expiry, and one with a condition that does not hold has to fail. */
+static bool
+is_same(const struct invocation *invocation, const json_t *item)
+{
+	const char *version = invocation_option(invocation, "if-version");
+	void *values[2] = {NULL, NULL};
+	size_t lens[2];
+	bool is_equal =
+		rumor_value_get(item, &values[0], &lens[0]) &&
+		rumor_value_get(invocation->params, &values[1], &lens[1]) &&
+		bytes_equal(bytes_of(values[0], lens[0]), bytes_of(values[1], lens[1]));
+
+	free(values[0]);
+	free(values[1]);
+	return is_equal && !field_is_true(item, "ephemeral") &&
+	       json_object_get(item, "expires") == NULL &&
+	       field_count(invocation->params, "ttl_ms") == 0 &&
+	       !invocation_has(invocation, "if-absent") &&
+	       (version == NULL || strcmp(version, field_text(item, "version")) == 0);
+}
+
+/* Reads the key, with the quorum of the write. `*ret_item` is NULL if it is absent, or
+ * if this node has not caught up, so that the cluster may have another value. */
+static enum rumor_result
+read_current(struct invocation *invocation, json_t **ret_item)
+{
+	static const char *const names[] = {"key", "wait", "members", "timeout_ms"};
+	json_t *params;
+	json_t *status;
+	enum rumor_result result =
+		daemon_ask(invocation, "cluster.status", NULL, &status);
+
+	if (result != RUMOR_OK)
+		return result;
+	params = json_object();
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+		json_object_set(params, names[i],
+			json_object_get(invocation->params, names[i]));
+	*ret_item = NULL;
+	if (field_is_true(status, "synced") && !field_is_true(status, "stale"))
+		result = daemon_ask(invocation, "kv.get", params, ret_item);
+	json_decref(status);
+	json_decref(params);
+	return result == RUMOR_NEGATIVE ? RUMOR_OK : result;
+}
+
+static enum rumor_result
+set_if_changed(struct invocation *invocation)
+{
+	json_t *item = NULL;
+	json_t *answer = NULL;
+	enum rumor_result result = read_current(invocation, &item);
+	bool is_changed = item == NULL || !is_same(invocation, item);
+
+	if (result == RUMOR_OK && is_changed)
+		result = daemon_ask(invocation, "kv.set", invocation->params, &answer);
+	else if (result == RUMOR_OK)
+		answer = json_pack("{ss}", "version", field_text(item, "version"));
+	if (result == RUMOR_OK) {
+		json_object_set_new(answer, "changed", json_boolean(is_changed));
+		result = invocation->command->show(invocation, answer);
+	}
+	json_decref(item);
+	json_decref(answer);
+	return result;
+}
+
 /* --- the command --- */
 
 /* Moves what follows -- to the operands if it is the value, as in `set KEY -- -5`,
@@ -167,6 +238,8 @@ run(struct invocation *invocation)
 		result = read_value(invocation);
 	if (result != RUMOR_OK)
 		return result;
+	if (invocation_has(invocation, "if-changed"))
+		return set_if_changed(invocation);
 	return invocation_has(invocation, "ephemeral") ? hold(invocation)
 						       : daemon_call(invocation);
 }
@@ -186,6 +259,9 @@ static const struct option_entry options[] = {
 	OPTION_IF_VERSION,
 	{"if-absent", NULL, "only if the key does not exist", .param = "if_absent",
 		.excludes = "if-version"},
+	{.name = "if-changed",
+		.summary = "do not write if the key already has this value",
+		.excludes = "ephemeral"},
 	{"wait", "QUORUM", "quorum write; QUORUM is majority or all", .param = "wait",
 		.excludes = "ephemeral"},
 	OPTION_MEMBERS,

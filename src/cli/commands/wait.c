@@ -73,6 +73,9 @@ run(struct invocation *invocation)
 		return report_usage(invocation, "--value requires --key or --fact");
 	if (invocation_has(invocation, "newer") && !invocation_has(invocation, "key"))
 		return report_usage(invocation, "--newer requires --key");
+	if (invocation_has(invocation, "min-version") &&
+		!invocation_has(invocation, "key"))
+		return report_usage(invocation, "--min-version requires --key");
 	if (value != NULL)
 		rumor_value_put(params, value, strlen(value));
 	if (json_object_size(params) == 0) {
@@ -99,6 +102,8 @@ static const struct option_entry options[] = {
 	{"key", "KEY", "the key exists", .param = "key"},
 	{"newer", "VERSION", "the key's version is higher than VERSION",
 		.param = "newer"},
+	{"min-version", "VERSION", "the key's version is VERSION or higher",
+		.param = "min_version"},
 	{"gone", "KEY", "the key does not exist", .param = "gone"},
 	{"fact", "FACT", "all live members have this fact", .param = "fact"},
 	{.name = "value",

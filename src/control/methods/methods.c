@@ -207,6 +207,7 @@ static const struct param wait_params[] = {
 		"wait until this many members are alive, including this node"),
 	PARAM(key, TEXT, OPTIONAL, 1, KEY_LEN_MAX, "wait until this key exists"),
 	PARAM(newer, VERSION, OPTIONAL, 0, 0, "the key must also have a higher version than this"),
+	PARAM(min_version, VERSION, OPTIONAL, 0, 0, "the key must also have this version or a higher one"),
 	PARAM(gone, TEXT, OPTIONAL, 1, KEY_LEN_MAX, "wait until this key does not exist"),
 	PARAM(fact, TEXT, OPTIONAL, 1, KEY_LEN_MAX,
 		"wait until all live members have this fact, given without \"@NODE/\""),

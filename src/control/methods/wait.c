@@ -99,6 +99,10 @@ look_at_key(const struct call *call, char missing[FAILURE_TEXT_SIZE])
 	else if (!is_newer(item.version,
 			 node_resolve_version(call_node(call), item.key, args->newer)))
 		wrong = "has no newer version";
+	else if (is_newer(node_resolve_version(
+				  call_node(call), item.key, args->min_version),
+			 item.version))
+		wrong = "has an older version";
 	if (wrong != NULL)
 		add(missing, "the key %.*s %s", (int)args->key.len,
 			(const char *)args->key.data, wrong);
@@ -286,6 +290,8 @@ check(struct call *call)
 		wrong = "a value requires exactly one of \"key\" and \"fact\"";
 	else if (args->newer.stamp != 0 && !has_key)
 		wrong = "\"newer\" requires \"key\"";
+	else if (args->min_version.stamp != 0 && !has_key)
+		wrong = "\"min_version\" requires \"key\"";
 	else if (args->value.data != NULL && args->value_b64.data != NULL)
 		wrong = "\"value\" and \"value_b64\" are mutually exclusive";
 	else if (is_no_key(call, args->key) || is_no_key(call, args->gone) ||

@@ -44,6 +44,7 @@ struct args {
 	bool converged;
 	uint64_t members;
 	struct version newer;
+	struct version min_version;
 	struct bytes gone;
 
 	struct version version;
