@@ -4,6 +4,7 @@
 BENCHMARKS = \
 	bench/cluster.test \
 	bench/history.test \
+	bench/mirror.test \
 	bench/quorum.test \
 	bench/redis.test \
 	bench/seal-cost.test \

@@ -64,6 +64,7 @@ SYSTEM_TESTS = \
 	tests/system/lost-writes.test \
 	tests/system/many.test \
 	tests/system/memory.test \
+	tests/system/mirror.test \
 	tests/system/monitoring.test \
 	tests/system/old-state.test \
 	tests/system/overload.test \
@@ -108,6 +109,7 @@ SANITIZED_SYSTEM_TESTS = \
 	tests/system/history.test \
 	tests/system/library.test \
 	tests/system/lock.test \
+	tests/system/mirror.test \
 	tests/system/reload.test \
 	tests/system/replay.test \
 	tests/system/salvage.test \

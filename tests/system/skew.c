@@ -7,7 +7,8 @@
 
 /*
  * To be preloaded into a daemon: its wall clock is off by as many seconds as the file
- * says that $SKEW_FILE names, read anew each time.
+ * says that $SKEW_FILE names, read anew each time. With $SKEW_MONOTONIC, its monotonic
+ * clock is off instead.
  */
 int clock_gettime(clockid_t clock, struct timespec *ret_time);
 
@@ -31,7 +32,8 @@ clock_gettime(clockid_t clock, struct timespec *ret_time)
 {
 	int result = (int)syscall(SYS_clock_gettime, clock, ret_time);
 
-	if (result == 0 && clock == CLOCK_REALTIME)
+	if (result == 0 && clock == (getenv("SKEW_MONOTONIC") != NULL ? CLOCK_MONOTONIC
+								      : CLOCK_REALTIME))
 		ret_time->tv_sec += skew_s();
 	return result;
 }

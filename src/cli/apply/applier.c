@@ -8,10 +8,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "base/backoff.h"
 #include "base/mem.h"
+#include "base/now.h"
 #include "base/printable.h"
 #include "cli/apply/access_options.h"
 #include "cli/apply/directory.h"
@@ -24,10 +26,11 @@
 #include "cli/apply/transaction.h"
 #include "cli/args/report.h"
 #include "cli/run/child.h"
+#include "os/clock.h"
 
 /* Outside changes are found by polling, which unlike inotify(7) also sees mounts,
  * renamed parents and network file systems. A large directory is scanned less often, so
- * that this takes at most 1 % of the time. */
+ * that this takes at most 1 % of a processor. */
 #define SCAN_INTERVAL_MS 1000
 #define SCAN_DUTY_FACTOR 100
 #define SCAN_BACKOFF_MAX_MS 60000
@@ -571,20 +574,21 @@ repair(struct applier *applier)
 enum applier_outcome
 applier_repair(struct applier *applier)
 {
-	uint64_t began_ms = loop_now();
+	uint64_t began_us = clock_us(CLOCK_THREAD_CPUTIME_ID);
+	uint64_t cost_ms;
 	uint64_t pause_ms;
 	enum applier_outcome outcome;
 
-	if (!applier->has_applied || began_ms < applier->scan_ms)
+	if (!applier->has_applied || loop_now() < applier->scan_ms)
 		return APPLIER_UNCHANGED;
 	outcome = repair(applier);
+	cost_ms = (clock_us(CLOCK_THREAD_CPUTIME_ID) - began_us) / MS_US;
 	applier->failed_repair_count =
 		is_success(outcome) ? 0 : applier->failed_repair_count + 1;
 	pause_ms = backoff_us(
 		SCAN_INTERVAL_MS, SCAN_BACKOFF_MAX_MS, applier->failed_repair_count);
-	if (outcome == APPLIER_UNCHANGED &&
-		pause_ms < (loop_now() - began_ms) * SCAN_DUTY_FACTOR)
-		pause_ms = (loop_now() - began_ms) * SCAN_DUTY_FACTOR;
+	if (outcome == APPLIER_UNCHANGED && pause_ms < cost_ms * SCAN_DUTY_FACTOR)
+		pause_ms = cost_ms * SCAN_DUTY_FACTOR;
 	applier->scan_ms =
 		loop_now() +
 		(pause_ms < SCAN_BACKOFF_MAX_MS ? pause_ms : SCAN_BACKOFF_MAX_MS);

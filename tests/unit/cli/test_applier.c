@@ -13,6 +13,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
+#include <sys/time.h>
 #include <sys/wait.h>
 #include <sys/xattr.h>
 #include <time.h>
@@ -111,8 +112,11 @@ mkdirat(int fd, const char *path, mode_t mode)
 int
 clock_gettime(clockid_t clock_id, struct timespec *tp)
 {
+	struct timeval now;
+
 	(void)clock_id;
-	*tp = (struct timespec){.tv_sec = 1000 + clock_offset_s};
+	gettimeofday(&now, NULL);
+	*tp = (struct timespec){now.tv_sec + clock_offset_s, now.tv_usec * 1000};
 	return 0;
 }
 
@@ -172,7 +176,6 @@ tear_down(void)
 	applier_close(applier);
 	json_decref(invocation.options);
 	remove_tree(around);
-	clock_offset_s = 0;
 }
 
 /* --- helpers. A set of files is written "NAME=CONTENT NAME=CONTENT " --- */
@@ -205,7 +208,7 @@ apply(const char *files)
 static enum applier_outcome
 scan(void)
 {
-	clock_offset_s += 100;
+	clock_offset_s += 61;
 	return applier_repair(applier);
 }
 
@@ -736,6 +739,8 @@ START_TEST(the_directory_converges)
 		ck_assert_str_eq(listing(), expected);
 		ck_assert_int_eq(scan(), APPLIER_UNCHANGED);
 	}
+	/* Check cannot report a test that seems to take hours. */
+	clock_offset_s = 0;
 }
 END_TEST
 
