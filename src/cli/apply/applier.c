@@ -35,6 +35,10 @@
 #define SCAN_DUTY_FACTOR 100
 #define SCAN_BACKOFF_MAX_MS 60000
 
+/* After this many repairs in a row, something changes the files all the time, such as
+ * the reload program itself, and scans back off. */
+#define REPAIR_COUNT_MAX 20
+
 #define ERROR_SIZE 4096
 #define MESSAGE_SIZE 1024
 
@@ -54,8 +58,9 @@ struct applier {
 	bool is_unknown; /* the directory has been opened since its files were compared
 			  */
 
-	uint64_t scan_ms; /* when the next scan is due */
-	unsigned failed_repair_count;
+	uint64_t scan_ms;      /* when the next scan is due */
+	unsigned repair_count; /* of scans in a row that found a change */
+	unsigned backoff_count;
 
 	size_t skipped_count;
 	int error_number; /* of the last failure; 0 if it was a program's */
@@ -583,10 +588,14 @@ applier_repair(struct applier *applier)
 		return APPLIER_UNCHANGED;
 	outcome = repair(applier);
 	cost_ms = (clock_us(CLOCK_THREAD_CPUTIME_ID) - began_us) / MS_US;
-	applier->failed_repair_count =
-		is_success(outcome) ? 0 : applier->failed_repair_count + 1;
+	applier->repair_count =
+		outcome == APPLIER_UNCHANGED ? 0 : applier->repair_count + 1;
+	applier->backoff_count =
+		is_success(outcome) && applier->repair_count <= REPAIR_COUNT_MAX
+			? 0
+			: applier->backoff_count + 1;
 	pause_ms = backoff_us(
-		SCAN_INTERVAL_MS, SCAN_BACKOFF_MAX_MS, applier->failed_repair_count);
+		SCAN_INTERVAL_MS, SCAN_BACKOFF_MAX_MS, applier->backoff_count);
 	if (outcome == APPLIER_UNCHANGED && pause_ms < cost_ms * SCAN_DUTY_FACTOR)
 		pause_ms = cost_ms * SCAN_DUTY_FACTOR;
 	applier->scan_ms =

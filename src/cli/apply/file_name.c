@@ -62,7 +62,8 @@ parent_close(struct parent *parent)
 		close(parent->fd);
 	free(parent->name);
 	free(parent->leaf);
-	parent_init(parent, parent->root);
+	parent->fd = -1;
+	parent->name = parent->leaf = NULL;
 	errno = error;
 }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/apply/file_set.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -38,6 +39,7 @@ file_of(const struct tree_node *node)
 static struct bytes
 key_of(const struct tree_node *node)
 {
+	assert(node != NULL);
 	return bytes_of_string(file_of(node)->name);
 }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/apply/ledger.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -32,6 +33,7 @@ entry_of(const struct tree_node *node)
 static struct bytes
 key_of(const struct tree_node *node)
 {
+	assert(node != NULL);
 	return bytes_of_string(entry_of(node)->name);
 }
 

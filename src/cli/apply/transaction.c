@@ -167,7 +167,7 @@ write_log(struct transaction *transaction)
 			access != NULL ? access : "-", step->name);
 		free(access);
 	}
-	fclose(stream);
+	(void)fclose(stream);
 
 	int fd = openat(transaction->undo, LOG_NAME,
 		O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);

@@ -85,9 +85,10 @@ batch_take(struct batch *batch, size_t withheld_count)
 	stream = open_memstream(&batch->input, &batch->input_len);
 	json_object_foreach(batch->rows, key, row)
 	{
-		fwrite(json_string_value(row), 1, json_string_length(row), stream);
+		(void)fwrite(
+			json_string_value(row), 1, json_string_length(row), stream);
 	}
-	fclose(stream);
+	(void)fclose(stream);
 	json_decref(batch->last_rows);
 	batch->last_rows = batch->rows;
 	batch->rows = json_object();

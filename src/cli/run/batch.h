@@ -8,6 +8,7 @@
 
 #include "base/bytes.h"
 #include "cli/args/invocation.h"
+#include "os/option.h"
 
 /* The options that batch_init() reads. */
 /* clang-format off */

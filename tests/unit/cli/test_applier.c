@@ -189,13 +189,15 @@ set(const char *name, const char *content)
 static void
 set_all(const char *files)
 {
-	char name[32];
-	char content[32];
+	char *copy = mem_copy_string(files);
 
 	applier_unset_all(applier);
-	for (; sscanf(files, "%31[^=]=%31s", name, content) == 2;
-		files = strchr(files, ' ') + 1)
-		set(name, content);
+	for (char *rest = copy; *rest != '\0';) {
+		const char *name = strsep(&rest, "=");
+
+		set(name, strsep(&rest, " "));
+	}
+	free(copy);
 }
 
 static void
@@ -283,7 +285,7 @@ listing(void)
 	FILE *stream = fmemopen(memset(text, 0, sizeof(text)), sizeof(text), "w");
 
 	list_into(stream, "in");
-	fclose(stream);
+	ck_assert_int_eq(fclose(stream), 0);
 	return text;
 }
 
@@ -400,6 +402,21 @@ START_TEST(a_strict_applier_writes_all_files_or_none)
 	reopen();
 	ck_assert_int_eq(scan(), APPLIER_UNCHANGED);
 	ck_assert_str_eq(listing(), "a=2 b/c=2 theirs=2 ");
+}
+END_TEST
+
+START_TEST(repairs_back_off_if_the_files_never_stay)
+{
+	int repair_count = 0;
+
+	apply("a=1 ");
+	for (int second = 0; second < 300; second++) {
+		write_file("in/a", "edited");
+		clock_offset_s++;
+		repair_count += applier_repair(applier) == APPLIER_CHANGED;
+	}
+	ck_assert_int_ge(repair_count, 25);
+	ck_assert_int_le(repair_count, 35);
 }
 END_TEST
 
@@ -756,6 +773,7 @@ main(void)
 	tcase_add_test(tcase, nothing_outside_is_touched);
 	tcase_add_test(tcase, what_others_have_made_stays_unless_it_is_equal);
 	tcase_add_test(tcase, a_strict_applier_writes_all_files_or_none);
+	tcase_add_test(tcase, repairs_back_off_if_the_files_never_stay);
 	tcase_add_test(tcase, a_ledger_of_release_0_2_is_read_and_stays_small);
 	tcase_add_test(tcase, only_one_process_has_a_directory);
 	tcase_add_test(tcase, access_outlives_a_change_and_a_removal);
