@@ -169,9 +169,14 @@ void
 mirrored_keys_on_change(void *context, const char *name, bool is_removed)
 {
 	struct mirrored_keys *keys = context;
+	const struct invocation *invocation = keys->subscription.invocation;
 	char *row;
 
-	if (keys->subscription.invocation->command_line == NULL)
+	if (invocation->command_line == NULL)
+		return;
+	/* Programs written for 0.2 expect no such rows in their first run. */
+	if (is_removed && keys->batch.run_count == 0 &&
+		!invocation_has(invocation, "once"))
 		return;
 	row = mem_format("%s\t%.*s%s\n", is_removed ? "gone" : "set",
 		(int)keys->skipped_len, keys->prefix, name);
