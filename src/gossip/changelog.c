@@ -57,7 +57,7 @@ struct changelog {
 	size_t live_count;
 	enum init_state init;
 
-	bool began_alone;
+	uint64_t alone_ms;    /* when it last knew no other member, or 0 */
 	bool has_skipped;     /* keys of the initial sync */
 	uint64_t offline_ms;  /* since when it is down or not synced, or NEVER */
 	uint64_t apart_ms;    /* since when it misses a member, or NEVER */
@@ -72,6 +72,12 @@ put_gap(struct changelog *changelog, enum gap_reason reason, uint64_t from_ms)
 	gap_put(&changelog->queue, &(struct gap){.reason = reason,
 					   .from_ms = from_ms,
 					   .until_ms = changelog->node->now.wall_ms});
+}
+
+static bool
+is_alone(const struct node *node)
+{
+	return node->members.count == 1 && node->members.remembered.count == 0;
 }
 
 static void
@@ -94,6 +100,8 @@ follow_members(struct changelog *changelog)
 	if (members->live_count == members->count &&
 		now_ms > changelog->returned_ms + CATCH_UP_MS)
 		changelog->apart_ms = NEVER;
+	if (is_alone(node))
+		changelog->alone_ms = now_ms;
 	changelog->now = node->now;
 	changelog->live_count = members->live_count;
 }
@@ -107,7 +115,8 @@ has_joined(const struct changelog *changelog, enum init_state init)
 	if (init == changelog->init)
 		return false;
 	if (changelog->init != INIT_NONE)
-		return init == INIT_JOINED && changelog->began_alone;
+		return init == INIT_JOINED &&
+		       node->now.wall_ms <= changelog->alone_ms + CATCH_UP_MS;
 	return init == INIT_JOINED || changelog->has_skipped ||
 	       (node->members.count > 1 && node->store.tombstones.count > 0);
 }
@@ -311,12 +320,11 @@ changelog_start(struct changelog *changelog, struct checkpoint *ret_checkpoint)
 	changelog->now = node->now;
 	changelog->live_count = node->members.live_count;
 	changelog->init = node->exchanges.readiness.init;
-	changelog->began_alone =
-		node->members.count == 1 && node->members.remembered.count == 0;
+	changelog->alone_ms = is_alone(node) ? now_ms : 0;
 	changelog->has_skipped =
 		changelog->init == INIT_NONE && node->store.live_count[SPACE_KEYS] > 0;
 	changelog->offline_ms = changelog->apart_ms = NEVER;
-	if (changelog->began_alone || changelog->init == INIT_NONE)
+	if (is_alone(node) || changelog->init == INIT_NONE)
 		return;
 	/* The gap is extended when the node is synced, unless it stops before. */
 	changelog->offline_ms = changelog->apart_ms =

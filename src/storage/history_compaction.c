@@ -38,7 +38,9 @@ struct slot {
 	uint64_t key_hash;
 	uint32_t size;
 	uint16_t group;
-	uint16_t rank; /* the number of later revisions of its key */
+	/* The number of later revisions of its key. The oldest one that stays has the
+	 * limit instead, if older ones are discarded. */
+	uint16_t rank;
 };
 
 struct group {
@@ -148,6 +150,7 @@ read_slots(struct work *work)
 static void
 rank_slots(struct work *work)
 {
+	size_t limit = work->file->settings->version_count_max;
 	size_t place_count = 2 * work->count + 1;
 	uint32_t *places = mem_new_array(place_count, sizeof(*places));
 
@@ -162,7 +165,8 @@ rank_slots(struct work *work)
 			at = at + 1 < place_count ? at + 1 : 0;
 		if (places[at] != 0)
 			slot->rank = (uint16_t)(work->slots[places[at] - 1].rank + 1);
-		if (slot->rank >= work->file->settings->version_count_max) {
+		if (slot->rank >= limit) {
+			work->slots[places[at] - 1].rank = (uint16_t)limit;
 			slot->rank = DISCARDED;
 			continue;
 		}
@@ -219,7 +223,8 @@ copy_revision(struct work *work, const struct slot *slot, struct revision *revis
 		work->evicted_count++;
 		return;
 	}
-	if (slot->rank + 1U == work->file->settings->version_count_max)
+	if (slot->rank + (revision->op != REVISION_CREATE ? 1U : 0) >=
+		work->file->settings->version_count_max)
 		put_oldest(batches, revision);
 	else
 		history_put(batches, HISTORY_REVISION, data);

@@ -120,7 +120,8 @@ prune(struct search *search)
 			end_page(search->page, hits[search->count - 1].revision.key);
 			break;
 		}
-		if (len >= limit) {
+		if (len > limit ||
+			(len == limit && hits[at].revision.op != REVISION_CREATE)) {
 			at = end - limit;
 			revision_cut(&hits[at].revision);
 		}

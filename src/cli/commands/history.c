@@ -158,6 +158,16 @@ take_page(void *context, json_t *page)
 	}
 }
 
+/* Nearly every history has such a gap. */
+static bool
+is_beginning(const json_t *gap)
+{
+	const char *reason = field_text(gap, "reason");
+
+	return strcmp(reason, "started") == 0 || strcmp(reason, "joined") == 0 ||
+	       strcmp(reason, "age") == 0;
+}
+
 static enum rumor_result
 purge(struct invocation *invocation)
 {
@@ -191,7 +201,8 @@ list(struct invocation *invocation)
 	output_table(json_pack("[sssssss]", STYLE_BOLD, "TIME", "OPERATION", "VERSION",
 			     "HOST", "USER", "KEY"),
 		listing.rows);
-	if (result == RUMOR_OK && listing.gap != NULL)
+	if (result == RUMOR_OK && listing.gap != NULL &&
+		(listing.count == 0 || !is_beginning(listing.gap)))
 		history_warn_of_gap(listing.gap);
 	json_decref(listing.gap);
 	json_decref(listing.names);

@@ -37,6 +37,12 @@ struct step {
 
 /* --- gaps --- */
 
+static bool
+contains(const struct gap *gap, uint64_t time_ms)
+{
+	return (gap->from_ms == 0 || time_ms > gap->from_ms) && time_ms < gap->until_ms;
+}
+
 /* Finds the gap that contains the time and ends last. */
 static bool
 find_gap(const struct history_page *page, uint64_t time_ms, struct gap *ret_gap)
@@ -46,14 +52,36 @@ find_gap(const struct history_page *page, uint64_t time_ms, struct gap *ret_gap)
 	struct gap gap;
 
 	while (history_next_gap(&gaps, &gap)) {
-		if ((gap.from_ms != 0 && time_ms <= gap.from_ms) ||
-			time_ms >= gap.until_ms ||
+		if (!contains(&gap, time_ms) ||
 			(is_found && gap.until_ms <= ret_gap->until_ms))
 			continue;
 		*ret_gap = gap;
 		is_found = true;
 	}
 	return is_found;
+}
+
+/* A key that was written while this node was absent may have existed before, although
+ * it arrived as a creation. */
+static bool
+find_absence(
+	const struct plan *plan, const struct revision *revision, struct gap *ret_gap)
+{
+	struct bytes gaps = buffer_bytes(&plan->page->gaps);
+	struct gap gap;
+
+	if (revision->op != REVISION_CREATE || revision->user != REVISION_NO_USER)
+		return false;
+	while (history_next_gap(&gaps, &gap)) {
+		if ((gap.reason == GAP_JOINED || gap.reason == GAP_OFFLINE) &&
+			contains(&gap, revision->time_ms) &&
+			(plan->request->action == HISTORY_UNDO ||
+				contains(&gap, plan->request->time_ms))) {
+			*ret_gap = gap;
+			return true;
+		}
+	}
+	return false;
 }
 
 /* Finds a gap that only this key has. */
@@ -70,7 +98,7 @@ find_key_gap(
 		.name = revision->key,
 		.until_ms = revision->time_ms,
 	};
-	if (revision->is_cut)
+	if (revision->is_cut || find_absence(plan, revision, ret_gap))
 		return true;
 	/* A key that arrived in a repair may be older than it looks. */
 	if (revision->behind_ms != 0 &&
