@@ -39,11 +39,15 @@
  * the reload program itself, and scans back off. */
 #define REPAIR_COUNT_MAX 20
 
+#define MIRROR_USER "mirror "
+#define RELEASE_USER "release "
+
 #define ERROR_SIZE 4096
 #define MESSAGE_SIZE 1024
 
 struct applier {
 	struct applier_setup setup;
+	char *user; /* for the ledger */
 	const char *check;
 	char *const *program;
 	struct access_choice choice;
@@ -548,6 +552,7 @@ applier_apply(struct applier *applier)
 		return outcome;
 	if (!applier->has_applied)
 		applier->scan_ms = loop_now() + SCAN_INTERVAL_MS;
+	ledger_set_user(&applier->directory.ledger, applier->user);
 	applier->has_applied = true;
 	applier->is_unknown = false;
 	/* The files are in place, and nothing that is left to record is needed to own
@@ -613,7 +618,8 @@ read_options(const struct invocation *invocation, struct access_choice *ret_choi
 	enum rumor_result result = access_options_read(invocation, ret_choice);
 
 	/* An unset shell variable must not disable the check. */
-	if (result == RUMOR_OK && check != NULL && check[0] == '\0')
+	if (result == RUMOR_OK && check != NULL &&
+		check[strspn(check, " \t\n")] == '\0')
 		return report_usage(invocation, "--check needs a command");
 	return result;
 }
@@ -624,6 +630,38 @@ applier_check_options(const struct invocation *invocation)
 	struct access_choice choice;
 
 	return read_options(invocation, &choice);
+}
+
+/* The files of another user would be removed as leftovers. A mirror may change its
+ * prefix. */
+static enum rumor_result
+claim_directory(struct applier *applier)
+{
+	struct ledger *ledger = &applier->directory.ledger;
+	const char *user = ledger->user != NULL ? ledger->user : "mirror";
+	bool is_other = applier->setup.is_strict ? strcmp(user, applier->user) != 0
+						 : strncmp(user, RELEASE_USER,
+							   strlen(RELEASE_USER)) == 0;
+
+	if (is_other && ledger_has_files(ledger) && !applier->overwrites) {
+		return report(RUMOR_CONFLICT,
+			"%s has the files of the %s; use --overwrite to replace them",
+			applier->setup.path, user);
+	}
+	if (applier->setup.is_strict || !ledger_has_files(ledger))
+		ledger_set_user(ledger, applier->user);
+	return RUMOR_OK;
+}
+
+const char *
+applier_former_prefix(const struct applier *applier)
+{
+	const char *user = applier->directory.ledger.user;
+
+	return user != NULL && strcmp(user, applier->user) != 0 &&
+			       strncmp(user, MIRROR_USER, strlen(MIRROR_USER)) == 0
+		       ? user + strlen(MIRROR_USER)
+		       : NULL;
 }
 
 enum rumor_result
@@ -638,6 +676,8 @@ applier_open(const struct invocation *invocation, const struct applier_setup *se
 		return result;
 	applier = mem_new(sizeof(*applier));
 	applier->setup = *setup;
+	applier->user = mem_format(
+		"%s%s", setup->is_strict ? RELEASE_USER : MIRROR_USER, setup->name);
 	applier->check = invocation_option(invocation, "check");
 	applier->program = invocation->command_line;
 	applier->choice = choice;
@@ -647,9 +687,12 @@ applier_open(const struct invocation *invocation, const struct applier_setup *se
 	file_set_init(&applier->applied);
 	file_set_init(&applier->applying);
 	file_set_init(&applier->pending);
-	if (!prepare(applier)) {
+	if (prepare(applier))
+		result = claim_directory(applier);
+	else
 		result = applier->error_number == EAGAIN ? RUMOR_CONFLICT
 							 : RUMOR_INVALID;
+	if (result != RUMOR_OK) {
 		applier_close(applier);
 		return result;
 	}
@@ -664,6 +707,7 @@ applier_close(struct applier *applier)
 	directory_fini(&applier->directory);
 	file_set_clear(&applier->applied);
 	file_set_clear(&applier->pending);
+	free(applier->user);
 	free(applier);
 }
 

@@ -49,6 +49,7 @@ struct ledger;
 
 struct applier_setup {
 	const char *path;  /* of the directory; created if its parent exists */
+	const char *name;  /* of the release if strict, otherwise the mirrored prefix */
 	struct loop *loop; /* need not be initialized before the first wait; its `child`
 			      and `input` belong to the applier */
 
@@ -76,7 +77,8 @@ enum applier_outcome {
 enum rumor_result applier_check_options(const struct invocation *invocation);
 
 /* Validates the options, locks the directory and undoes an interrupted change. Needs no
- * daemon. Reports a failure; RUMOR_CONFLICT means that the directory is in use. */
+ * daemon. Reports a failure; RUMOR_CONFLICT means that the directory is in use, or has
+ * the files of a mirror or of another release. */
 enum rumor_result applier_open(const struct invocation *invocation,
 	const struct applier_setup *setup, struct applier **ret_applier);
 void applier_close(struct applier *applier);
@@ -138,6 +140,10 @@ const char *applier_error(const struct applier *applier);
 enum event applier_wait(struct applier *applier);
 
 /* --- the caller's own state --- */
+
+/* Returns the prefix that the files of a mirror came from if that is another one, until
+ * the first successful applier_apply(). Otherwise NULL. */
+const char *applier_former_prefix(const struct applier *applier);
 
 /* Returns the descriptor of the directory, in which the caller may keep files whose
  * names begin with ".rumor-mirror-". It changes when the directory has been replaced.

@@ -186,6 +186,7 @@ file_access_is_default(const struct file_access *access, bool is_directory,
 	       access->attributes[NFS4_ACL].data == NULL &&
 	       parent->attributes[DEFAULT_ACL].data == NULL &&
 	       (choice.mode >= 0 || access->mode == mode) &&
+	       (access->mode & 0044) == 0044 &&
 	       (choice.uid != (uid_t)-1 || access->uid == geteuid()) &&
 	       (choice.gid != (gid_t)-1 ||
 		       access->gid == (inherited != 0 ? parent->gid : getegid()));

@@ -47,7 +47,8 @@ struct file_access *file_access_of_link(const char *path);
 bool file_access_apply(
 	int fd, const struct file_access *access, struct access_choice choice);
 
-/* Whether a new file or directory in `parent` would get this access anyway. */
+/* Whether a new file or directory in `parent` would get this access anyway. A private
+ * one never counts, since the umask or the choice may change. */
 bool file_access_is_default(const struct file_access *access, bool is_directory,
 	const struct file_access *parent, struct access_choice choice);
 

@@ -150,6 +150,27 @@ add_owner_line(struct ledger *ledger, const struct ledger_entry *entry)
 }
 
 void
+ledger_set_user(struct ledger *ledger, const char *user)
+{
+	if (ledger->user != NULL && strcmp(ledger->user, user) == 0)
+		return;
+	free(ledger->user);
+	ledger->user = mem_copy_string(user);
+	ledger->user[strcspn(user, "\n")] = '\0';
+	add_line(ledger, "for", "", ledger->user);
+}
+
+bool
+ledger_has_files(const struct ledger *ledger)
+{
+	const struct ledger_entry *entry = ledger_first(ledger);
+
+	while (entry != NULL && entry->inode == 0)
+		entry = ledger_next(entry);
+	return entry != NULL;
+}
+
+void
 ledger_set_inode(struct ledger *ledger, const char *name, uint64_t inode)
 {
 	struct ledger_entry *entry = find_or_add(ledger, name);
@@ -212,6 +233,8 @@ add_all_lines(struct ledger *ledger)
 	buffer_clear(&ledger->unwritten);
 	ledger->last_source = NULL;
 	ledger->line_count = 0;
+	if (ledger->user != NULL)
+		add_line(ledger, "for", "", ledger->user);
 	for (struct ledger_entry *entry = ledger_first(ledger); entry != NULL;
 		entry = next) {
 		next = ledger_next(entry);
@@ -299,7 +322,9 @@ read_line(struct ledger *ledger, char *line, const char **source)
 	if (rest == NULL)
 		return;
 	*rest++ = '\0';
-	if (strcmp(line, "state") == 0) {
+	if (strcmp(line, "for") == 0) {
+		ledger_set_user(ledger, rest);
+	} else if (strcmp(line, "state") == 0) {
 		*source = intern(ledger, rest);
 	} else if (strcmp(line, "access") == 0 && (name = strchr(rest, ' ')) != NULL) {
 		*name++ = '\0';
@@ -341,6 +366,8 @@ read_file(struct ledger *ledger)
 static void
 merge(struct ledger *ledger, const struct ledger *known)
 {
+	if (known->user != NULL)
+		ledger_set_user(ledger, known->user);
 	for (const struct ledger_entry *entry = ledger_first(known); entry != NULL;
 		entry = ledger_next(entry)) {
 		if (entry->source != NULL)
@@ -420,6 +447,7 @@ ledger_fini(struct ledger *ledger)
 	while (ledger->entries.root != NULL)
 		remove_entry(ledger, ledger_first(ledger));
 	json_decref(ledger->sources);
+	free(ledger->user);
 	buffer_fini(&ledger->unwritten);
 	if (ledger->fd >= 0)
 		close(ledger->fd);

@@ -13,6 +13,7 @@
  * The file .rumor-mirror: which names in a directory belong to the applier. Its lock
  * excludes other processes. It is a log in which the last line for a name counts:
  *
+ *   for USER            what the files are for, such as "mirror app/"
  *   state SOURCE        the source of the names that follow
  *   INODE NAME          the name is owned, or with inode 0 no longer
  *   access ACCESS NAME  the last access that was seen, or "-" if it was the default
@@ -37,6 +38,7 @@ struct ledger_entry {
 struct ledger {
 	struct tree entries;
 	json_t *sources; /* holds their strings */
+	char *user;      /* NULL if it is not recorded */
 	int directory;
 	int fd; /* -1 while there is no file */
 	off_t size;
@@ -71,6 +73,11 @@ bool ledger_owns(const struct ledger *ledger, const char *name);
 /* Return "" and NULL if there is none. */
 const char *ledger_source_of(const struct ledger *ledger, const char *name);
 const char *ledger_access_of(const struct ledger *ledger, const char *name);
+
+void ledger_set_user(struct ledger *ledger, const char *user);
+
+/* Whether any name is owned. */
+bool ledger_has_files(const struct ledger *ledger);
 
 /* Each of these frees an entry that has nothing left; pass 0 or NULL to unset. A source
  * is stored only while the name is owned. */

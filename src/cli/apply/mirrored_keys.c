@@ -131,6 +131,7 @@ take_key(
 	struct ledger *ledger = applier_ledger(keys->applier);
 	char source[SOURCE_SIZE];
 
+	keys->has_seen_key = true;
 	keys->knows_old_files |=
 		ledger_owns(ledger, name) && ledger_source_of(ledger, name)[0] == '\0';
 	ledger_set_source(ledger, name,

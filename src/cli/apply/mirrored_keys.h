@@ -29,6 +29,7 @@ struct mirrored_keys {
 	const char *prefix;
 	size_t skipped_len; /* of the prefix, which is not part of the names of files */
 	bool never_withholds;
+	bool has_seen_key;
 	bool has_invalid_name;
 	bool knows_old_files; /* the node has the key of a file without a source */
 	json_t *missing; /* names whose keys the node lacks, but may never have had */

@@ -14,6 +14,7 @@
 
 #include "base/buffer.h"
 #include "base/err.h"
+#include "base/hash.h"
 #include "base/mem.h"
 #include "cli/apply/file_name.h"
 #include "os/clock.h"
@@ -25,6 +26,9 @@
 
 /* Above this many steps, one syncfs(2) is faster than an fsync(2) for each. */
 #define FSYNC_COUNT_MAX 32
+
+/* More than any value. */
+#define CREATED_SIZE_MAX ((size_t)64 << 20)
 
 /* The places that a step uses. */
 struct places {
@@ -147,7 +151,7 @@ flush(struct transaction *transaction)
 	       directory_flush(transaction->directory);
 }
 
-/* --- the log: the id, then "KIND WAS_OWNED ACCESS NAME" for each step --- */
+/* --- the log: the id, then "KIND WAS_OWNED ACCESS|HASH NAME" for each step --- */
 
 static bool
 write_log(struct transaction *transaction)
@@ -159,13 +163,16 @@ write_log(struct transaction *transaction)
 	fprintf(stream, "%" PRIx64 "\n", transaction->id);
 	for (size_t i = 0; i < transaction->count; i++) {
 		const struct step *step = &transaction->steps[i];
-		char *access = step->kind == STEP_RMDIR
+		char *detail = step->kind == STEP_RMDIR
 				       ? file_access_format(step->access)
-				       : NULL;
+				       : mem_format("%" PRIx64,
+						 step->kind == STEP_CREATE
+							 ? hash_bytes(step->content, 0)
+							 : 0);
 
-		fprintf(stream, "%c %d %s %s\n", step->kind, step->was_owned,
-			access != NULL ? access : "-", step->name);
-		free(access);
+		fprintf(stream, "%c %d %s %s\n", step->kind, step->was_owned, detail,
+			step->name);
+		free(detail);
 	}
 	(void)fclose(stream);
 
@@ -192,6 +199,7 @@ read_step(struct transaction *transaction, char *line)
 	step = transaction_add(transaction, (enum step_kind)line[0], name);
 	step->was_owned = line[2] == '1';
 	step->access = file_access_parse(line + 4);
+	step->hash = strtoull(line + 4, NULL, 16);
 	return true;
 }
 
@@ -390,6 +398,28 @@ restore_backup(struct transaction *transaction, const struct step *step,
 	return true;
 }
 
+/* Whether somebody else has written a file of this name since the process was killed.
+ */
+static bool
+is_superseded(const struct step *step, const struct parent *parent)
+{
+	struct buffer found;
+	bool is_other;
+	int fd = step->hash == 0
+			 ? -1
+			 : openat(parent->fd, parent->leaf,
+				   O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+
+	if (fd < 0)
+		return false;
+	buffer_init(&found, CREATED_SIZE_MAX);
+	is_other = !file_read_all(fd, &found) ||
+		   hash_bytes(buffer_bytes(&found), 0) != step->hash;
+	buffer_fini(&found);
+	close(fd);
+	return is_other;
+}
+
 static bool
 revert(struct transaction *transaction, struct step *step, const struct places *places)
 {
@@ -400,8 +430,9 @@ revert(struct transaction *transaction, struct step *step, const struct places *
 
 	switch (step->kind) {
 	case STEP_CREATE:
-		return was_unpublished || unlinkat(parent->fd, parent->leaf, 0) == 0 ||
-		       is_absent() || errno == EINVAL || errno == EILSEQ;
+		return was_unpublished || is_superseded(step, parent) ||
+		       unlinkat(parent->fd, parent->leaf, 0) == 0 || is_absent() ||
+		       errno == EINVAL || errno == EILSEQ;
 	case STEP_REPLACE:
 	case STEP_REMOVE:
 		return restore_backup(transaction, step, places);

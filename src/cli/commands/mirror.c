@@ -55,13 +55,21 @@ reload(struct mirror *mirror)
 }
 
 /* Applies the pending changes. Returns RUMOR_REFUSED if they stay pending, and
- * RUMOR_INVALID for an error that trying again will not fix. */
+ * another result for an error that trying again will not fix. */
 static enum rumor_result
 apply(struct mirror *mirror)
 {
 	struct batch *batch = &mirror->keys.batch;
+	const char *former = applier_former_prefix(mirror->applier);
 	enum applier_outcome outcome;
 
+	if (former != NULL && !mirror->keys.has_seen_key &&
+		!mirror->keys.never_withholds) {
+		return report(RUMOR_CONFLICT,
+			"no key begins with %s, and %s has the files of %s; use "
+			"--no-hold to remove them",
+			mirror->keys.prefix, mirror->invocation->operands[1], former);
+	}
 	batch_begin(batch);
 	outcome = applier_apply(mirror->applier);
 	mirror->needs_reload |= outcome == APPLIER_CHANGED;
@@ -99,7 +107,7 @@ work(struct mirror *mirror)
 			batch_note_change(batch, loop_now());
 	}
 	mirror->loop.alarm_ms = batch->due_ms;
-	return result == RUMOR_INVALID ? result : RUMOR_OK;
+	return result == RUMOR_REFUSED ? RUMOR_OK : result;
 }
 
 static enum rumor_result
@@ -171,6 +179,7 @@ open_directory(struct mirror *mirror)
 {
 	const struct applier_setup setup = {
 		.path = mirror->invocation->operands[1],
+		.name = mirror->invocation->operands[0],
 		.loop = &mirror->loop,
 		.keeps = mirrored_keys_keeps,
 		.on_change = mirrored_keys_on_change,

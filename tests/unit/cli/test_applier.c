@@ -125,7 +125,8 @@ clock_gettime(clockid_t clock_id, struct timespec *tp)
 static void
 open_applier(void)
 {
-	const struct applier_setup setup = {.path = "in", .is_strict = is_strict};
+	const struct applier_setup setup = {
+		.path = "in", .name = "test", .is_strict = is_strict};
 
 	ck_assert_int_eq(applier_open(&invocation, &setup, &applier), RUMOR_OK);
 }
@@ -439,6 +440,23 @@ START_TEST(a_ledger_of_release_0_2_is_read_and_stays_small)
 }
 END_TEST
 
+START_TEST(a_mirror_and_a_release_do_not_share_files)
+{
+	struct applier_setup other = {.path = "in", .name = "test", .is_strict = !_i};
+
+	is_strict = _i;
+	reopen();
+	apply("a=1 ");
+	applier_close(applier);
+	ck_assert_int_eq(applier_open(&invocation, &other, &applier), RUMOR_CONFLICT);
+	other.is_strict = true;
+	other.name = "another";
+	ck_assert_int_eq(applier_open(&invocation, &other, &applier), RUMOR_CONFLICT);
+	json_object_set_new(invocation.options, "overwrite", json_string(""));
+	ck_assert_int_eq(applier_open(&invocation, &other, &applier), RUMOR_OK);
+}
+END_TEST
+
 START_TEST(only_one_process_has_a_directory)
 {
 	int status;
@@ -450,8 +468,9 @@ START_TEST(only_one_process_has_a_directory)
 	pid_t other = fork();
 
 	if (other == 0)
-		_exit((int)applier_open(
-			&invocation, &(struct applier_setup){.path = "in"}, &applier));
+		_exit((int)applier_open(&invocation,
+			&(struct applier_setup){.path = "in", .name = "test"},
+			&applier));
 	ck_assert_int_eq(waitpid(other, &status, 0), other);
 	ck_assert_int_eq(WEXITSTATUS(status), RUMOR_CONFLICT);
 }
@@ -562,6 +581,11 @@ START_TEST(a_chosen_mode_is_enforced_on_own_files)
 	ck_assert_int_eq(chmod("in/script", 0666), 0);
 	ck_assert_int_eq(scan(), APPLIER_CHANGED);
 	ck_assert_uint_eq(mode_of("in/script"), 0640);
+	apply("");
+	json_object_clear(invocation.options);
+	reopen();
+	apply("script=1 ");
+	ck_assert_uint_eq(mode_of("in/script"), 0640);
 }
 END_TEST
 
@@ -608,7 +632,8 @@ is_killed_at(int call, const char *files)
 	pid_t child = fork();
 
 	if (child == 0) {
-		const struct applier_setup setup = {.path = "in", .is_strict = true};
+		const struct applier_setup setup = {
+			.path = "in", .name = "test", .is_strict = true};
 
 		calls_until_fault = call;
 		if (applier_open(&invocation, &setup, &applier) != RUMOR_OK)
@@ -775,6 +800,7 @@ main(void)
 	tcase_add_test(tcase, a_strict_applier_writes_all_files_or_none);
 	tcase_add_test(tcase, repairs_back_off_if_the_files_never_stay);
 	tcase_add_test(tcase, a_ledger_of_release_0_2_is_read_and_stays_small);
+	tcase_add_loop_test(tcase, a_mirror_and_a_release_do_not_share_files, 0, 2);
 	tcase_add_test(tcase, only_one_process_has_a_directory);
 	tcase_add_test(tcase, access_outlives_a_change_and_a_removal);
 	tcase_add_test(tcase, access_outlives_the_directory);
