@@ -168,6 +168,34 @@ is_beginning(const json_t *gap)
 	       strcmp(reason, "age") == 0;
 }
 
+static bool
+note_key(void *context, const json_t *item)
+{
+	(void)item;
+	*(bool *)context = true;
+	return false;
+}
+
+enum rumor_result
+history_check_not_prefix(struct invocation *invocation)
+{
+	const char *key = invocation->operands[0];
+	bool is_prefix = key[0] != '\0' && key[strlen(key) - 1] == '/';
+	json_t *params;
+
+	if (invocation_has(invocation, "prefix"))
+		return RUMOR_OK;
+	params = json_pack("{ss+sb}", "prefix", key, "/", "keys_only", true);
+	if (!is_prefix)
+		rumor_list_objects(invocation->rumor, params, note_key, &is_prefix);
+	json_decref(params);
+	if (!is_prefix)
+		return RUMOR_OK;
+	return report(RUMOR_NEGATIVE,
+		"%s was taken as a single key; add --prefix for the keys below it",
+		key);
+}
+
 static enum rumor_result
 purge(struct invocation *invocation)
 {
@@ -182,8 +210,10 @@ purge(struct invocation *invocation)
 		output_json(answer);
 	else
 		fields_write(answer, "changes purged on this host: {count}\n");
+	if (field_count(answer, "count") == 0)
+		result = history_check_not_prefix(invocation);
 	json_decref(answer);
-	return RUMOR_OK;
+	return result;
 }
 
 static enum rumor_result

@@ -21,5 +21,9 @@ enum rumor_result history_call(
 enum rumor_result history_read_pages(struct invocation *invocation, const char *method,
 	void (*take)(void *context, json_t *page), void *context);
 
+/* For a command that has found nothing to do. If the operand looks like a prefix, but
+ * --prefix is missing, reports that and returns RUMOR_NEGATIVE. */
+enum rumor_result history_check_not_prefix(struct invocation *invocation);
+
 /* Warns of a gap, an object of a result. */
 void history_warn_of_gap(const json_t *gap);

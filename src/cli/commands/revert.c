@@ -269,9 +269,10 @@ carry_out(struct revert *revert)
 			revert->done_count, count, json_string_value(to));
 	if (result == RUMOR_OK && revert->conflict_count > 0)
 		return RUMOR_CONFLICT;
-	if (count == 0)
-		report(RUMOR_OK, "nothing to revert");
-	return result;
+	if (count > 0 || result != RUMOR_OK)
+		return result;
+	report(RUMOR_OK, "nothing to revert");
+	return history_check_not_prefix(revert->invocation);
 }
 
 static enum rumor_result
