@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/args/command.h"
 
+#include <string.h>
+
 #include "os/option.h"
 
 /* clang-format off */
@@ -20,3 +22,9 @@ const struct option_entry program_options[] = {
 	{.name = "version", .summary = "print the version and exit"},
 	{0},
 };
+
+const char *
+subcommand_word(const struct command *subcommand)
+{
+	return subcommand->name + strcspn(subcommand->name, " ") + 1;
+}

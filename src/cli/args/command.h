@@ -46,6 +46,10 @@ struct command {
 	const struct option_entry *options; /* NULL for none */
 	unsigned timeout_ms; /* the default of --timeout; 0 for that of librumor */
 
+	/* For a command that only groups others; ends with NULL. Its one operand
+	 * selects one of them. Their names have both words: "release push". */
+	const struct command *const *subcommands;
+
 	/* `run` executes the command. If it is NULL, daemon_call() calls `method` and
 	 * passes the result to `show`; if that is NULL, too, the result is printed only
 	 * with --json. Both return the exit status, and report the reason for a
@@ -54,6 +58,9 @@ struct command {
 	const char *method;
 	enum rumor_result (*show)(struct invocation *invocation, const json_t *result);
 };
+
+/* Returns the second word of the name of a subcommand. */
+const char *subcommand_word(const struct command *subcommand);
 
 /* For a command that has no other option. */
 extern const struct option_entry only_json[];

@@ -135,8 +135,9 @@ refuse_doubt(const struct invocation *invocation, const char *doubtful)
 		invocation->operands[0]);
 }
 
-char *const *
-words_read(struct invocation *invocation, char *const *words)
+/* Stops at the name of a command or subcommand. */
+static char *const *
+read_words(struct invocation *invocation, char *const *words)
 {
 	const struct command *command = invocation->command;
 	const struct syntax syntax =
@@ -161,7 +162,7 @@ words_read(struct invocation *invocation, char *const *words)
 		if (kind == WORD_SEPARATOR && !has_separator) {
 			has_separator = true;
 		} else if (kind != WORD_OPTION) {
-			if (command == NULL)
+			if (command == NULL || command->subcommands != NULL)
 				break;
 			invocation->operands[invocation->operand_count++] = *at;
 		} else {
@@ -179,6 +180,33 @@ words_read(struct invocation *invocation, char *const *words)
 		invocation->command_line == NULL)
 		result = refuse_doubt(invocation, doubtful);
 	return result == RUMOR_OK ? at : NULL;
+}
+
+enum rumor_result
+words_select_subcommand(struct invocation *invocation, const char *word)
+{
+	const struct command *const *at = invocation->command->subcommands;
+
+	for (; at != NULL && *at != NULL; at++) {
+		if (strcmp(subcommand_word(*at), word) == 0) {
+			invocation->command = *at;
+			return RUMOR_OK;
+		}
+	}
+	return report_usage(invocation, "unknown subcommand %s", word);
+}
+
+char *const *
+words_read(struct invocation *invocation, char *const *words)
+{
+	char *const *at = read_words(invocation, words);
+
+	if (at == NULL || *at == NULL || invocation->command == NULL ||
+		invocation->command->subcommands == NULL)
+		return at;
+	if (words_select_subcommand(invocation, *at) != RUMOR_OK)
+		return NULL;
+	return read_words(invocation, at + 1);
 }
 
 /* --- what the words mean --- */

@@ -28,9 +28,14 @@ struct syntax {
 struct syntax words_syntax(const char *operands);
 
 /* Reads words up to a NULL into `options`, `operands` and `command_line`. As long as
- * the command is not known this stops at the first operand, which is its name. Returns
- * the place where it stopped; NULL after a mistake, which is reported. */
+ * the command is not known this stops at the first operand, which is its name. A
+ * command with subcommands is replaced by the one that its operand names. Returns the
+ * place where it stopped; NULL after a mistake, which is reported. */
 char *const *words_read(struct invocation *invocation, char *const *words);
+
+/* Replaces the command by one of its subcommands. Reports a word that names none. */
+enum rumor_result words_select_subcommand(
+	struct invocation *invocation, const char *word);
 
 /* Checks the operands and options that words_read() has stored, and sets `params` and
  * `timeout_ms` from them. Reports an error and returns RUMOR_INVALID. */

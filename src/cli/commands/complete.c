@@ -32,12 +32,29 @@ write_candidates(
 }
 
 static void
+offer_subcommands(const struct command *command, const struct typed *typed)
+{
+	const struct command *const *at = command != NULL ? command->subcommands : NULL;
+
+	for (; at != NULL && *at != NULL; at++)
+		candidate_offer(typed, subcommand_word(*at), (*at)->summary);
+}
+
+static void
 complete_operand(const struct invocation *line, const struct typed *typed)
 {
 	const char *operand = line->command->operands;
 	const struct syntax syntax = words_syntax(operand);
 	size_t index = line->operand_count;
 
+	if (line->command->subcommands != NULL) {
+		offer_subcommands(line->command, typed);
+		return;
+	}
+	if (index == 1 && strcmp(line->command->name, "help") == 0) {
+		offer_subcommands(command_find(line->operands[0]), typed);
+		return;
+	}
 	if (index >= syntax.known) {
 		if (!syntax.repeats)
 			return;

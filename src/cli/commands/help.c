@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "base/bytes.h"
+#include "base/mem.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
+#include "cli/args/words.h"
 #include "cli/commands/table.h"
 #include "cli/io/output.h"
 #include "client/rumor.h"
@@ -33,18 +36,26 @@ write_options(const struct option_entry *entry)
 }
 
 static void
+write_commands(const struct command *const *list, bool are_subcommands)
+{
+	for (; *list != NULL; list++) {
+		const struct command *command = *list;
+		char left[64];
+
+		snprintf(left, sizeof(left), "%s %s",
+			are_subcommands ? subcommand_word(command) : command->name,
+			command->operands);
+		write_row(left, command->summary);
+	}
+}
+
+static void
 write_program_help(void)
 {
 	output_text("Usage: rumor [OPTION...] COMMAND [ARGUMENT...]\n\n"
 		    "Read and write a replicated key-value store, and manage its "
 		    "cluster, through the\nlocal rumord.\n\nCommands:\n");
-	for (size_t i = 0; commands[i] != NULL; i++) {
-		const struct command *command = commands[i];
-		char left[64];
-
-		snprintf(left, sizeof(left), "%s %s", command->name, command->operands);
-		write_row(left, command->summary);
-	}
+	write_commands(commands, false);
 	output_text("\nOptions:\n");
 	write_options(program_options);
 	output_text("\nExit status: 0 success; 1 not found or false; 2 invalid usage "
@@ -83,6 +94,10 @@ write_command_help(const struct command *command)
 		output_text("\n");
 		write_wrapped(command->text);
 	}
+	if (command->subcommands != NULL) {
+		output_text("\nSubcommands:\n");
+		write_commands(command->subcommands, true);
+	}
 	output_text("\nOptions:\n");
 	write_options(command->options);
 	write_options(shared_options);
@@ -96,22 +111,35 @@ write_command_help(const struct command *command)
 static enum rumor_result
 run(struct invocation *invocation)
 {
-	const struct command *command;
-
 	if (invocation->operand_count == 0) {
 		write_program_help();
 		return RUMOR_OK;
 	}
-	command = command_find(invocation->operands[0]);
-	if (command == NULL)
+
+	/* --help passes the name of a subcommand, which has both words. */
+	const char *first = invocation->operands[0];
+	size_t len = strcspn(first, " ");
+	const char *second =
+		invocation->operand_count > 1 ? invocation->operands[1] : NULL;
+	char *name = mem_format("%.*s", (int)len, first);
+	struct invocation topic = {.command = command_find(name)};
+
+	free(name);
+	if (topic.command == NULL)
 		return RUMOR_INVALID;
-	write_command_help(command);
+	if (first[len] == ' ')
+		second = first + len + 1;
+	if (second != NULL && topic.command->subcommands == NULL)
+		return report_usage(invocation, "unexpected argument %s", second);
+	if (second != NULL && words_select_subcommand(&topic, second) != RUMOR_OK)
+		return RUMOR_INVALID;
+	write_command_help(topic.command);
 	return RUMOR_OK;
 }
 
 const struct command command_help = {
 	.name = "help",
-	.operands = "[COMMAND]",
+	.operands = "[COMMAND] [SUBCOMMAND]",
 	.summary = "print help for a command, or list the commands",
 	.run = run,
 };
