@@ -1,0 +1,369 @@
+/* SPDX-License-Identifier: MIT */
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "cli/apply/applier.h"
+#include "cli/args/command.h"
+#include "cli/args/invocation.h"
+#include "cli/args/report.h"
+#include "cli/commands/release.h"
+#include "cli/io/output.h"
+#include "cli/release/control_value.h"
+#include "cli/release/digest.h"
+#include "cli/release/follower_report.h"
+#include "cli/release/follower_state.h"
+#include "cli/release/installer.h"
+#include "cli/release/layout.h"
+#include "cli/release/presence.h"
+#include "cli/release/repository.h"
+#include "cli/release/signature.h"
+#include "cli/run/daemon.h"
+#include "cli/run/loop.h"
+#include "cli/run/subscription.h"
+#include "client/rumor.h"
+#include "os/clock.h"
+#include "os/option.h"
+
+/* After a failed request, or after somebody has overwritten the presence key. */
+#define RETRY_MS 1000
+
+/* A rejected signature is checked again, since the file of signers may have changed. */
+#define RECHECK_MS 10000
+
+#define ANNOUNCE_MS (UINT64_C(24) * 3600 * 1000)
+
+struct release_follower {
+	struct invocation *invocation;
+	struct signer signer;
+	struct repository repository;
+	struct installer installer;
+	struct presence presence;
+	struct subscription subscription;
+	struct loop loop;
+
+	/* When each is due, by loop_now(); 0 for never. */
+	uint64_t announce_ms;
+	uint64_t read_ms;
+	bool is_ready;       /* the node is synced */
+	bool has_read;       /* the control value, at least once */
+	bool has_complained; /* about a request that is being retried */
+
+	char *rejection; /* why the store's control value is not accepted, or NULL */
+	uint64_t rejected_serial;
+};
+
+static void
+on_change(void *context, const struct rumor_change *change)
+{
+	struct release_follower *follower = context;
+
+	follower->read_ms = loop_now();
+	if (change->kind == RUMOR_READY) {
+		follower->is_ready = true;
+		follower->announce_ms = loop_now();
+	}
+}
+
+/* --- the control value --- */
+
+/* Returns NULL if the value may replace the accepted one, or the reason; free() it. */
+static char *
+judge(const struct release_follower *follower, const struct control_value *value)
+{
+	const struct control_value *accepted = &follower->installer.state.control;
+	char *error = signer_verify(&follower->signer, value);
+
+	/* Without signatures anybody could block all later releases with one serial. */
+	if (error != NULL ||
+		(!signer_verifies(&follower->signer) &&
+			!serial_is_plausible(accepted->serial, clock_wall_ms())))
+		return error;
+	if (value->serial < accepted->serial)
+		return mem_format("its serial %" PRIu64 " is lower than %" PRIu64
+				  ", which this host has seen",
+			value->serial, accepted->serial);
+	if (value->serial == accepted->serial && !control_value_equal(value, accepted))
+		return mem_copy_string(
+			"this host has seen another one with the same serial");
+	return NULL;
+}
+
+/* Returns why the document is rejected, or NULL; free() it. */
+static char *
+consider(struct release_follower *follower, json_t *document)
+{
+	struct control_value value;
+
+	if (json_equal(document, follower->installer.state.control.document))
+		return NULL;
+
+	const char *malformed =
+		control_value_parse(document, follower->repository.name, &value);
+
+	if (malformed != NULL)
+		return mem_copy_string(malformed);
+
+	char *error = judge(follower, &value);
+
+	if (error != NULL) {
+		follower->rejected_serial = value.serial;
+		follower->read_ms = loop_now() + RECHECK_MS;
+	} else if (value.serial != follower->installer.state.control.serial ||
+		   !control_value_equal(&value, &follower->installer.state.control)) {
+		installer_accept(&follower->installer, &value);
+	}
+	control_value_fini(&value);
+	return error;
+}
+
+static enum rumor_result
+read_control(struct release_follower *follower)
+{
+	json_t *document = NULL;
+	enum rumor_result result =
+		repository_get_control(&follower->repository, &document);
+	char *error = NULL;
+
+	follower->read_ms = 0;
+	if (result != RUMOR_OK && result != RUMOR_NEGATIVE) {
+		follower->read_ms = loop_now() + RETRY_MS;
+		return result;
+	}
+	follower->has_read = true;
+	follower->rejected_serial = 0;
+	if (result == RUMOR_OK)
+		error = consider(follower, document);
+	else if (follower->installer.state.control.serial != 0)
+		error = mem_copy_string("it is missing");
+	free(follower->rejection);
+	follower->rejection =
+		error != NULL ? mem_format("ignoring the control value: %s", error)
+			      : NULL;
+	free(error);
+	json_decref(document);
+	return RUMOR_OK;
+}
+
+/* A value that was accepted without --allowed-signers may be forged. */
+static void
+verify_stored(struct release_follower *follower)
+{
+	struct follower_state *state = &follower->installer.state;
+
+	if (state->control.serial == 0 || state->is_verified ||
+		!signer_verifies(&follower->signer))
+		return;
+
+	char *error = signer_verify(&follower->signer, &state->control);
+
+	state->is_verified = error == NULL;
+	follower->installer.is_unsaved = true;
+	if (error != NULL) {
+		control_value_fini(&state->control);
+		follower_state_set_failure(state, NULL, NULL);
+	}
+	free(error);
+}
+
+/* --- reporting --- */
+
+static void
+update_report(struct release_follower *follower)
+{
+	struct follower_report current = installer_report(&follower->installer);
+	struct presence *presence = &follower->presence;
+	json_t *former = json_incref(presence->report);
+
+	if (follower->rejection != NULL) {
+		current.outcome = FOLLOWER_REJECTED;
+		current.stage = NULL;
+		current.output = follower->rejection;
+		current.rejected = follower->rejected_serial;
+	}
+	if (presence_set_report(presence, current) &&
+		invocation_has(follower->invocation, "json")) {
+		output_json(presence->report);
+		output_flush();
+	}
+
+	bool is_news = false;
+
+	for (const char *const *field =
+			(const char *const[]){"outcome", "hash", "output", NULL};
+		*field != NULL; field++)
+		is_news |= strcmp(field_text(former, *field),
+				   field_text(presence->report, *field)) != 0;
+	json_decref(former);
+	/* The applier has reported the failures of programs and files. */
+	if (is_news && current.outcome == FOLLOWER_OK)
+		report(RUMOR_OK, "%s: running " DIGEST_SHORT, presence->name,
+			current.digest.hex);
+	else if (is_news && (current.outcome != FOLLOWER_FAILED ||
+				    strcmp(current.stage, "bundle") == 0))
+		report(RUMOR_OK, "%s: %s", presence->name, current.output);
+}
+
+/* --- the loop --- */
+
+static bool
+is_due(uint64_t time_ms)
+{
+	return time_ms != 0 && time_ms <= loop_now();
+}
+
+/* Returns an error only if retrying will not help. */
+static enum rumor_result
+note_result(struct release_follower *follower, enum rumor_result result)
+{
+	if (result == RUMOR_OK) {
+		follower->has_complained = false;
+		return RUMOR_OK;
+	}
+	follower->announce_ms = loop_now() + RETRY_MS;
+	/* The loop says when the daemon is away. */
+	if (result == RUMOR_DENIED ||
+		(result != RUMOR_UNREACHABLE && !follower->has_complained))
+		report_failure(
+			follower->invocation, result, "cannot report to the cluster");
+	follower->has_complained = result != RUMOR_UNREACHABLE;
+	return result == RUMOR_DENIED ? result : RUMOR_OK;
+}
+
+static enum rumor_result
+work(struct release_follower *follower)
+{
+	struct installer *installer = &follower->installer;
+	bool has_work = installer_repair(installer) || is_due(installer->alarm_ms);
+	enum rumor_result result = RUMOR_OK;
+
+	if (follower->loop.is_lost && follower->announce_ms > loop_now() + RETRY_MS)
+		follower->announce_ms = loop_now() + RETRY_MS;
+	follower->loop.is_lost = false;
+	if (is_due(follower->announce_ms)) {
+		follower->announce_ms = loop_now() + ANNOUNCE_MS;
+		result = presence_announce(&follower->presence);
+		has_work = true;
+	}
+	if (result == RUMOR_DENIED)
+		return note_result(follower, result);
+	if (is_due(follower->read_ms))
+		has_work |= read_control(follower) == RUMOR_OK;
+	if (result != RUMOR_OK)
+		note_result(follower, result);
+	if (!has_work || !follower->has_read || follower->presence.node == NULL)
+		return RUMOR_OK;
+	installer_advance(installer, follower->presence.node);
+	update_report(follower);
+	return result == RUMOR_OK
+		       ? note_result(follower, presence_publish(&follower->presence))
+		       : RUMOR_OK;
+}
+
+static void
+set_alarm(struct release_follower *follower)
+{
+	const uint64_t times[] = {follower->announce_ms, follower->read_ms,
+		follower->installer.alarm_ms, follower->loop.is_lost ? loop_now() : 0};
+	uint64_t *alarm_ms = &follower->loop.alarm_ms;
+
+	*alarm_ms = 0;
+	for (size_t i = 0; follower->is_ready && i < sizeof(times) / sizeof(times[0]);
+		i++)
+		if (times[i] != 0 && (*alarm_ms == 0 || times[i] < *alarm_ms))
+			*alarm_ms = times[i];
+}
+
+static enum rumor_result
+follow_release(struct release_follower *follower)
+{
+	char *key = layout_key(follower->repository.name, "");
+	const char *prefix = key;
+	const struct rumor_watch watch = {
+		.prefixes = &prefix,
+		.prefix_count = 1,
+		.keys_only = true,
+		.handler = on_change,
+		.context = follower,
+	};
+
+	loop_init(&follower->loop, follower->invocation);
+	loop_catch_signals(&follower->loop);
+	/* Deleted keys remove no files. */
+	follower->subscription.never_withholds = true;
+
+	enum rumor_result result = subscription_start(
+		&follower->subscription, follower->invocation, &watch);
+
+	free(key);
+	while (result == RUMOR_OK) {
+		if (follower->is_ready)
+			result = work(follower);
+		if (result != RUMOR_OK)
+			break;
+		set_alarm(follower);
+		applier_wait(follower->installer.applier);
+		follower->loop.alarm_ms = 0;
+		result = subscription_check(&follower->subscription);
+	}
+	loop_fini(&follower->loop);
+	return result;
+}
+
+static enum rumor_result
+run(struct invocation *invocation)
+{
+	const char *name = invocation->operands[0];
+	struct release_follower follower = {
+		.invocation = invocation,
+		.repository = {.invocation = invocation, .name = name},
+	};
+	enum rumor_result result = repository_check_name(invocation, name);
+
+	if (result == RUMOR_OK)
+		result = digest_load_library();
+	if (result == RUMOR_OK)
+		result = signer_init(&follower.signer, NULL,
+			invocation_option(invocation, "allowed-signers"));
+	if (result == RUMOR_OK)
+		result = installer_init(
+			&follower.installer, &follower.repository, &follower.loop);
+	if (result == RUMOR_OK)
+		result = daemon_await(invocation, invocation->timeout_ms);
+	if (result == RUMOR_OK) {
+		verify_stored(&follower);
+		presence_init(
+			&follower.presence, invocation, name, invocation->operands[1]);
+		result = follow_release(&follower);
+	}
+	presence_fini(&follower.presence);
+	installer_fini(&follower.installer);
+	repository_fini(&follower.repository);
+	signer_fini(&follower.signer);
+	free(follower.rejection);
+	return result;
+}
+
+static const struct option_entry options[] = {
+	APPLIER_OPTIONS,
+	{.name = "health",
+		.argument = "COMMAND",
+		.summary = "fail if this shell command fails after the reload"},
+	OPTION_ALLOWED_SIGNERS,
+	OPTION_JSON,
+	{0},
+};
+
+const struct command command_release_follow = {
+	.name = "release follow",
+	.operands = "RELEASE DIRECTORY [-- PROGRAM...]",
+	.summary = "keep a directory at this host's release",
+	.text = "Installs each release for this host as a whole, runs --check, then "
+		"PROGRAM "
+		"to reload the service, then --health, and reports the outcome to the "
+		"cluster. Other files in DIRECTORY are left alone. Runs until it is "
+		"stopped.",
+	.options = options,
+	.run = run,
+};

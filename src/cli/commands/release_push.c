@@ -1,0 +1,372 @@
+/* SPDX-License-Identifier: MIT */
+#include <pwd.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/bytes.h"
+#include "base/mem.h"
+#include "base/printable.h"
+#include "base/timestamp.h"
+#include "cli/args/command.h"
+#include "cli/args/invocation.h"
+#include "cli/args/report.h"
+#include "cli/commands/release.h"
+#include "cli/release/bundle.h"
+#include "cli/release/bundle_scan.h"
+#include "cli/release/control_value.h"
+#include "cli/release/digest.h"
+#include "cli/release/pusher.h"
+#include "cli/release/repository.h"
+#include "cli/release/rollout.h"
+#include "cli/run/daemon.h"
+#include "client/rumor.h"
+#include "os/clock.h"
+#include "os/option.h"
+
+/* The commands that change a control value: push, rollback, resume and abort. */
+
+/* A follower's check, reload and health check may take a minute each. */
+#define BATCH_TIMEOUT_MS 180000
+
+/* Options that are not given keep their values, for a rollout that is resumed. */
+static void
+set_stages(struct pusher *pusher)
+{
+	const json_t *params = pusher->repository.invocation->params;
+
+	if (json_object_get(params, "batch") != NULL)
+		pusher->control.batch = field_count(params, "batch");
+	if (json_object_get(params, "pause_ms") != NULL)
+		pusher->control.pause_ms = field_count(params, "pause_ms");
+}
+
+static enum rumor_result
+check_stages(const struct invocation *invocation)
+{
+	return invocation_has(invocation, "pause") &&
+			       !invocation_has(invocation, "batch")
+		       ? report_usage(invocation, "--pause requires --batch")
+		       : RUMOR_OK;
+}
+
+static enum rumor_result
+start_rollout(struct pusher *pusher, const struct digest *candidate)
+{
+	control_value_drop_candidate(&pusher->control);
+	pusher->control.candidate = *candidate;
+	set_stages(pusher);
+	return rollout_run(pusher, false);
+}
+
+/* --- push --- */
+
+static char *
+author_of(const char *node)
+{
+	const struct passwd *entry = getpwuid(getuid());
+	const char *user = getuid() == 0 ? getenv("SUDO_USER") : NULL;
+
+	if (user == NULL && entry != NULL)
+		user = entry->pw_name;
+
+	char *raw = user != NULL ? mem_format("%s@%s", user, node)
+				 : mem_format("%u@%s", (unsigned)getuid(), node);
+	char *author = printable_string(raw);
+
+	free(raw);
+	return author;
+}
+
+/* Reads the directory. `*ret_text` is the value of the bundle's key; free() it. */
+static enum rumor_result
+make_bundle(struct invocation *invocation, struct bundle *bundle, char **ret_text)
+{
+	const char *directory = invocation->operands[1];
+	char time[TIMESTAMP_TEXT_SIZE];
+	json_t *info = NULL;
+	enum rumor_result result = daemon_ask(invocation, "server.info", NULL, &info);
+
+	if (result != RUMOR_OK)
+		return result;
+
+	size_t size_max =
+		(size_t)field_count(json_object_get(info, "limits"), "value_bytes");
+
+	bundle->author = author_of(field_text(info, "node"));
+	bundle->time = mem_copy_string(timestamp_format(clock_wall_ms(), time));
+	bundle->message = mem_copy_string(field_text(invocation->params, "message"));
+	json_decref(info);
+	result = bundle_scan(bundle, directory, size_max);
+	if (result != RUMOR_OK)
+		return result;
+	if (bundle->file_count == 0 && !invocation_has(invocation, "allow-empty"))
+		return report(RUMOR_INVALID,
+			"%s has no files; use --allow-empty to remove all files of the "
+			"release",
+			directory);
+	*ret_text = bundle_encode(bundle, invocation->operands[0]);
+	return strlen(*ret_text) <= size_max ? RUMOR_OK
+					     : bundle_refuse_size(directory, size_max);
+}
+
+static bool
+has_files_of(const struct pusher *pusher, const struct digest *digest,
+	const struct bundle *bundle)
+{
+	struct bundle other = {0};
+	const char *error;
+	bool is_same = digest_is_set(digest) &&
+		       repository_get_bundle(&pusher->repository, digest, &other,
+			       &error) == RUMOR_OK &&
+		       bundle_has_same_files(&other, bundle);
+
+	bundle_fini(&other);
+	return is_same;
+}
+
+static enum rumor_result
+push_bundle(struct pusher *pusher, const struct bundle *bundle, const char *text)
+{
+	const struct control_value *control = &pusher->control;
+	const char *name = pusher->repository.name;
+
+	if (!pusher->is_recovered &&
+		has_files_of(pusher, &control->candidate, bundle) &&
+		!invocation_has(pusher->repository.invocation, "force")) {
+		set_stages(pusher);
+		return rollout_run(pusher, true);
+	}
+	if (digest_is_set(&control->candidate) &&
+		!invocation_has(pusher->repository.invocation, "force"))
+		return report(RUMOR_CONFLICT,
+			"the rollout of " DIGEST_SHORT
+			" is unfinished; wait for it, run rumor "
+			"release resume %s or abort %s, or replace it with --force",
+			control->candidate.hex, name, name);
+	if (has_files_of(pusher, &control->stable, bundle))
+		return rollout_confirm(pusher);
+
+	enum rumor_result result =
+		repository_set_bundle(&pusher->repository, &bundle->digest, text);
+
+	if (result != RUMOR_OK)
+		return result;
+	result = start_rollout(pusher, &bundle->digest);
+	if (result == RUMOR_CONFLICT && !pusher->has_written)
+		repository_discard_bundle(&pusher->repository, &bundle->digest);
+	return result;
+}
+
+static enum rumor_result
+run_push(struct invocation *invocation)
+{
+	struct pusher pusher;
+	struct bundle bundle = {0};
+	char *text = NULL;
+	enum rumor_result result = check_stages(invocation);
+
+	if (result != RUMOR_OK)
+		return result;
+	if (strlen(field_text(invocation->params, "message")) > BUNDLE_MESSAGE_LEN_MAX)
+		return report_usage(invocation, "--message is longer than %d bytes",
+			BUNDLE_MESSAGE_LEN_MAX);
+	result = pusher_init(&pusher, invocation, PUSHER_PUSH);
+	if (result == RUMOR_OK)
+		result = make_bundle(invocation, &bundle, &text);
+	if (result == RUMOR_OK)
+		result = push_bundle(&pusher, &bundle, text);
+	free(text);
+	bundle_fini(&bundle);
+	pusher_fini(&pusher);
+	return result;
+}
+
+/* --- rollback --- */
+
+static enum rumor_result
+choose_target(const struct pusher *pusher, struct digest *ret_target)
+{
+	const struct invocation *invocation = pusher->repository.invocation;
+	const char *name = pusher->repository.name;
+	const struct digest *predecessor = control_value_predecessor(&pusher->control);
+
+	if (invocation->operand_count == 1) {
+		if (predecessor == NULL)
+			return report(RUMOR_NEGATIVE,
+				"%s has no earlier release to roll back to; choose a "
+				"hash from "
+				"rumor release log %s",
+				name, name);
+		*ret_target = *predecessor;
+		return RUMOR_OK;
+	}
+
+	const char *text = invocation->operands[1];
+	size_t count = control_value_select(&pusher->control, text, ret_target);
+
+	if (count != 1)
+		return report(count == 0 ? RUMOR_NEGATIVE : RUMOR_INVALID,
+			"%s matches %s release of %s; see rumor release log %s", text,
+			count == 0 ? "no" : "more than one", name, name);
+	return RUMOR_OK;
+}
+
+static enum rumor_result
+roll_back(struct pusher *pusher)
+{
+	const struct invocation *invocation = pusher->repository.invocation;
+	const struct control_value *control = &pusher->control;
+	struct digest target = {0};
+	struct bundle bundle;
+	const char *error;
+
+	if (invocation->operand_count == 1 && digest_is_set(&control->candidate))
+		return rollout_abort(pusher);
+
+	enum rumor_result result = choose_target(pusher, &target);
+
+	if (result != RUMOR_OK)
+		return result;
+	if (digest_equal(&target, &control->stable))
+		return rollout_confirm(pusher);
+	if (digest_equal(&target, &control->candidate) &&
+		!invocation_has(invocation, "force"))
+		return report(RUMOR_CONFLICT,
+			DIGEST_SHORT " is being rolled out; use rumor release resume",
+			target.hex);
+	result = repository_get_bundle(&pusher->repository, &target, &bundle, &error);
+	if (result != RUMOR_OK)
+		return report(result, "cannot use the bundle " DIGEST_SHORT ": %s",
+			target.hex, error);
+	bundle_fini(&bundle);
+	return invocation_has(invocation, "batch") ? start_rollout(pusher, &target)
+						   : rollout_switch(pusher, target);
+}
+
+static enum rumor_result
+run_rollback(struct invocation *invocation)
+{
+	struct pusher pusher;
+	enum rumor_result result = check_stages(invocation);
+
+	if (result != RUMOR_OK)
+		return result;
+	result = pusher_init(&pusher, invocation, PUSHER_REVERT);
+	if (result == RUMOR_OK)
+		result = roll_back(&pusher);
+	pusher_fini(&pusher);
+	return result;
+}
+
+/* --- resume and abort --- */
+
+static enum rumor_result
+continue_rollout(struct invocation *invocation, enum pusher_role role)
+{
+	struct pusher pusher;
+	enum rumor_result result = pusher_init(&pusher, invocation, role);
+
+	if (result == RUMOR_OK && !digest_is_set(&pusher.control.candidate)) {
+		result = pusher.is_recovered && digest_is_set(&pusher.control.stable)
+				 ? rollout_confirm(&pusher)
+				 : report(RUMOR_NEGATIVE,
+					   "%s has no rollout in progress",
+					   pusher.repository.name);
+	} else if (result == RUMOR_OK) {
+		set_stages(&pusher);
+		result = role == PUSHER_RESUME ? rollout_run(&pusher, true)
+					       : rollout_abort(&pusher);
+	}
+	pusher_fini(&pusher);
+	return result;
+}
+
+static enum rumor_result
+run_resume(struct invocation *invocation)
+{
+	return continue_rollout(invocation, PUSHER_RESUME);
+}
+
+static enum rumor_result
+run_abort(struct invocation *invocation)
+{
+	return continue_rollout(invocation, PUSHER_REVERT);
+}
+
+/* --- the commands --- */
+
+/* clang-format off */
+#define STAGE_OPTIONS \
+	{"batch", "N", "admit N hosts at a time", .param = "batch", .kind = OPTION_COUNT}, \
+	{"pause", "TIME", "wait for this time between batches", .param = "pause_ms", \
+		.kind = OPTION_TIME}
+#define OPTION_EMERGENCY \
+	{.name = "force", .summary = "do without a quorum or a trusted control value"}
+#define PUSHER_OPTIONS \
+	{.name = "sign", .argument = "SSH_KEY", .summary = "sign with this SSH key"}, \
+	OPTION_ALLOWED_SIGNERS, OPTION_JSON, {0}
+/* clang-format on */
+
+static const struct option_entry push_options[] = {
+	{"message", "TEXT", "describe the release", .letter = 'm', .param = "message"},
+	STAGE_OPTIONS,
+	{.name = "allow-empty", .summary = "accept a directory without files"},
+	{.name = "force", .summary = "replace a rollout or an untrusted control value"},
+	PUSHER_OPTIONS,
+};
+static const struct option_entry rollback_options[] = {
+	STAGE_OPTIONS, OPTION_EMERGENCY, PUSHER_OPTIONS};
+static const struct option_entry resume_options[] = {STAGE_OPTIONS, PUSHER_OPTIONS};
+static const struct option_entry abort_options[] = {OPTION_EMERGENCY, PUSHER_OPTIONS};
+
+const struct command command_release_push = {
+	.name = "release push",
+	.operands = "RELEASE DIRECTORY",
+	.summary = "roll out the files of a directory",
+	.text = "Exits with 0 once every live follower runs the new release. If an "
+		"admitted "
+		"host fails, or has not confirmed within --timeout, the admitted hosts "
+		"return "
+		"to the stable release. An interrupted push leaves the rollout paused.",
+	.options = push_options,
+	.timeout_ms = BATCH_TIMEOUT_MS,
+	.run = run_push,
+};
+
+const struct command command_release_rollback = {
+	.name = "release rollback",
+	.operands = "RELEASE [HASH]",
+	.summary = "return to an earlier release",
+	.text = "Without HASH, goes one release further back each time, or aborts a "
+		"rollout "
+		"that is in progress. All hosts change at once unless --batch is "
+		"given.",
+	.options = rollback_options,
+	.timeout_ms = BATCH_TIMEOUT_MS,
+	.run = run_rollback,
+};
+
+const struct command command_release_resume = {
+	.name = "release resume",
+	.operands = "RELEASE",
+	.summary = "continue a paused rollout",
+	.text = "Works on any host. --batch and --pause default to those of the push. "
+		"Aborts "
+		"the rollout if an admitted host has failed.",
+	.options = resume_options,
+	.timeout_ms = BATCH_TIMEOUT_MS,
+	.run = run_resume,
+};
+
+const struct command command_release_abort = {
+	.name = "release abort",
+	.operands = "RELEASE",
+	.summary = "end a rollout and restore the stable release",
+	.text = "Works on any host. Exits with 0 once the admitted hosts are back on "
+		"the "
+		"stable release.",
+	.options = abort_options,
+	.timeout_ms = BATCH_TIMEOUT_MS,
+	.run = run_abort,
+};

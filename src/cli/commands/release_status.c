@@ -1,0 +1,317 @@
+/* SPDX-License-Identifier: MIT */
+#include <jansson.h>
+#include <string.h>
+
+#include "cli/args/command.h"
+#include "cli/args/invocation.h"
+#include "cli/args/report.h"
+#include "cli/commands/release.h"
+#include "cli/io/output.h"
+#include "cli/release/bundle.h"
+#include "cli/release/control_value.h"
+#include "cli/release/digest.h"
+#include "cli/release/follower_report.h"
+#include "cli/release/followers.h"
+#include "cli/release/inspection.h"
+#include "cli/release/repository.h"
+#include "cli/run/daemon.h"
+#include "client/rumor.h"
+#include "os/option.h"
+
+/* The commands that describe a release: status and log. */
+
+static json_t *
+short_hash(const json_t *object)
+{
+	return json_sprintf(DIGEST_SHORT, field_text(object, "hash"));
+}
+
+static json_t *
+first_line(const char *text)
+{
+	return json_stringn(text, strcspn(text, "\n"));
+}
+
+/* --- log --- */
+
+static json_t *
+log_entry(const struct inspection *inspection, const struct digest *digest,
+	const char *state)
+{
+	struct bundle bundle = {0};
+	const char *error;
+	bool is_available = repository_get_bundle(&inspection->repository, digest,
+				    &bundle, &error) == RUMOR_OK;
+	json_t *entry = json_pack("{ss ss sb ss? ss? ss? so}", "hash", digest->hex,
+		"state", state, "available", is_available, "time", bundle.time,
+		"author", bundle.author, "message", bundle.message, "files",
+		is_available ? json_integer((json_int_t)bundle.file_count)
+			     : json_null());
+
+	bundle_fini(&bundle);
+	return entry;
+}
+
+static json_t *
+summary_of(const json_t *entry)
+{
+	return first_line(field_is_true(entry, "available")
+				  ? field_text(entry, "message")
+				  : "(the bundle is missing or invalid)");
+}
+
+static void
+write_log(const struct inspection *inspection, bool is_json)
+{
+	const struct control_value *control = &inspection->control;
+	json_t *entries = json_array();
+	json_t *rows = json_array();
+	json_t *entry;
+	size_t i;
+
+	if (digest_is_set(&control->candidate))
+		json_array_append_new(entries,
+			log_entry(inspection, &control->candidate, "candidate"));
+	if (digest_is_set(&control->stable))
+		json_array_append_new(
+			entries, log_entry(inspection, &control->stable, "stable"));
+	for (i = 0; i < control->previous_count; i++)
+		json_array_append_new(entries,
+			log_entry(inspection, &control->previous[i].digest,
+				control->previous[i].is_rolled_back ? "rolled-back"
+								    : "previous"));
+	json_array_foreach(entries, i, entry)
+	{
+		const char *state = field_text(entry, "state");
+
+		if (is_json)
+			output_json(entry);
+		else
+			json_array_append_new(
+				rows, json_pack("[s o s s s o]",
+					      strcmp(state, "stable") == 0 ? STYLE_BOLD
+									   : STYLE_NONE,
+					      short_hash(entry), state,
+					      field_text(entry, "time"),
+					      field_text(entry, "author"),
+					      summary_of(entry)));
+	}
+	output_table(json_pack("[ssssss]", STYLE_BOLD, "HASH", "STATE", "TIME",
+			     "AUTHOR", "MESSAGE"),
+		rows);
+	json_decref(entries);
+}
+
+static enum rumor_result
+run_log(struct invocation *invocation)
+{
+	struct inspection inspection;
+	enum rumor_result result =
+		inspection_init(&inspection, invocation, invocation->operands[0]);
+
+	if (result == RUMOR_OK)
+		result = inspection_require(&inspection);
+	if (result == RUMOR_OK)
+		write_log(&inspection, invocation_has(invocation, "json"));
+	inspection_fini(&inspection);
+	return result;
+}
+
+/* --- status --- */
+
+static const char *
+state_of(const struct inspection *inspection)
+{
+	if (inspection->problem != NULL)
+		return "invalid";
+	if (inspection->control.serial == 0)
+		return "missing";
+	if (digest_is_set(&inspection->control.candidate))
+		return "rollout";
+	return digest_is_set(&inspection->control.stable) ? "stable" : "none";
+}
+
+static void
+write_release(const struct inspection *inspection, const struct digest *digest,
+	const char *state)
+{
+	if (!digest_is_set(digest))
+		return;
+
+	json_t *entry = log_entry(inspection, digest, state);
+	json_t *summary = summary_of(entry);
+
+	output_line("%-10s " DIGEST_SHORT "  %s  %s  %s", state, digest->hex,
+		field_text(entry, "time"), field_text(entry, "author"),
+		json_string_value(summary));
+	json_decref(summary);
+	json_decref(entry);
+}
+
+static const char *
+style_of(const char *state)
+{
+	if (strcmp(state, "ok") == 0)
+		return STYLE_NONE;
+	return strcmp(state, "failed") == 0 || strcmp(state, "rejected") == 0
+		       ? STYLE_RED
+		       : STYLE_YELLOW;
+}
+
+static void
+write_outputs(const json_t *followers)
+{
+	for (size_t i = 0; i < json_array_size(followers); i++) {
+		const json_t *follower = json_array_get(followers, i);
+
+		for (const char *at = field_text(follower, "output"); *at != '\0';) {
+			size_t len = strcspn(at, "\n");
+
+			output_line(
+				"%s: %.*s", field_text(follower, "node"), (int)len, at);
+			at += len + (at[len] == '\n');
+		}
+	}
+}
+
+static void
+write_status(const struct inspection *inspection, const json_t *status)
+{
+	const struct control_value *control = &inspection->control;
+	const json_t *followers = json_object_get(status, "followers");
+	json_t *rows = json_array();
+
+	output_line("%-10s %s%s", "release", inspection->repository.name,
+		field_is_true(status, "signed") ? " (signed)" : "");
+	write_release(inspection, &control->stable, "stable");
+	write_release(inspection, &control->candidate, "candidate");
+	if (digest_is_set(&control->candidate))
+		output_line("%-10s in progress or paused; hosts admitted: %zu",
+			"rollout", json_object_size(control->admitted));
+	else if (!digest_is_set(&control->stable))
+		output_line("%-10s none", "stable");
+	for (size_t i = 0; i < json_array_size(followers); i++) {
+		const json_t *follower = json_array_get(followers, i);
+		const char *state = field_text(follower, "state");
+
+		json_array_append_new(rows, json_pack("[s s s o s]", style_of(state),
+						    field_text(follower, "node"), state,
+						    short_hash(follower),
+						    field_text(follower, "directory")));
+	}
+	if (json_array_size(rows) > 0)
+		output_text("\n");
+	output_table(
+		json_pack("[sssss]", STYLE_BOLD, "HOST", "STATE", "HASH", "DIRECTORY"),
+		rows);
+	write_outputs(followers);
+}
+
+static enum rumor_result
+show(const struct inspection *inspection, struct followers *followers)
+{
+	const struct control_value *control = &inspection->control;
+	json_t *admitted = json_object_get(control->document, "admitted");
+	json_t *items = json_array();
+	bool has_failure = false;
+
+	followers_check_hosts(followers);
+	for (size_t i = 0; i < followers->count; i++) {
+		enum follower_status state =
+			known_follower_status(&followers->all[i], control);
+
+		has_failure |= state == FOLLOWER_FAILED || state == FOLLOWER_REJECTED;
+		if (followers_lists(followers, i))
+			json_array_append_new(items,
+				known_follower_to_json(&followers->all[i], state));
+	}
+
+	json_t *status = json_pack("{ss ss sI so so so sb so}", "name", followers->name,
+		"state", state_of(inspection), "serial", (json_int_t)control->serial,
+		"stable", digest_to_json(&control->stable), "candidate",
+		digest_to_json(&control->candidate), "admitted",
+		admitted != NULL ? json_incref(admitted) : json_array(), "signed",
+		control_value_signature(control) != NULL, "followers", items);
+
+	bool is_known =
+		inspection->repository.version != NULL || json_array_size(items) > 0;
+
+	if (is_known && invocation_has(followers->invocation, "json"))
+		output_json(status);
+	else if (is_known)
+		write_status(inspection, status);
+	json_decref(status);
+	output_flush();
+	return inspection_require(inspection) != RUMOR_OK || has_failure
+		       ? RUMOR_NEGATIVE
+		       : RUMOR_OK;
+}
+
+static enum rumor_result
+show_release(struct invocation *invocation, const char *name)
+{
+	struct inspection inspection;
+	struct followers followers = {0};
+	enum rumor_result result = inspection_init(&inspection, invocation, name);
+
+	if (result == RUMOR_OK)
+		result = followers_init(&followers, invocation, name, false);
+	if (result == RUMOR_OK)
+		result = show(&inspection, &followers);
+	followers_fini(&followers);
+	inspection_fini(&inspection);
+	return result;
+}
+
+static enum rumor_result
+run_status(struct invocation *invocation)
+{
+	if (invocation->operand_count > 0)
+		return show_release(invocation, invocation->operands[0]);
+
+	enum rumor_result result = daemon_connect(invocation);
+
+	if (result != RUMOR_OK)
+		return result;
+
+	json_t *names = json_array();
+
+	result = inspection_list_names(invocation->rumor, names);
+	if (result != RUMOR_OK)
+		report_failure(invocation, result, NULL);
+	else if (json_array_size(names) == 0)
+		result = report(RUMOR_NEGATIVE, "no releases");
+	for (size_t i = 0; i < json_array_size(names) && result <= RUMOR_NEGATIVE;
+		i++) {
+		if (i > 0 && !invocation_has(invocation, "json"))
+			output_text("\n");
+
+		enum rumor_result one = show_release(
+			invocation, json_string_value(json_array_get(names, i)));
+
+		if (one != RUMOR_OK)
+			result = one;
+	}
+	json_decref(names);
+	return result;
+}
+
+static const struct option_entry options[] = {OPTION_ALLOWED_SIGNERS, OPTION_JSON, {0}};
+
+const struct command command_release_status = {
+	.name = "release status",
+	.operands = "[RELEASE]",
+	.summary = "show which host runs which release",
+	.text = "The exit status is 1 if there is no valid control value, or if a live "
+		"follower has failed or has rejected it.",
+	.options = options,
+	.run = run_status,
+};
+
+const struct command command_release_log = {
+	.name = "release log",
+	.operands = "RELEASE",
+	.summary = "list the current and the ten previous releases",
+	.options = options,
+	.run = run_log,
+};

@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <stdbool.h>
+
+#include "base/err.h"
+#include "cli/release/control_value.h"
+#include "cli/release/digest.h"
+
+/* What a follower keeps across restarts, in a file of the directory that it fills. */
+#define FOLLOWER_STATE_FILE ".rumor-mirror-release"
+
+/* All zero is a new follower. */
+struct follower_state {
+	struct control_value control; /* the accepted one with the highest serial */
+	bool is_verified;             /* its signature was checked */
+
+	struct digest installed;
+	struct digest fallback; /* the last release that it has run as the stable one */
+	bool is_applying;       /* so the files may be those of another release */
+	bool needs_reload;
+	bool needs_health;
+
+	/* The last attempt at this control value, if it failed. */
+	struct {
+		char *stage; /* NULL if there is none */
+		char *output;
+	} failure;
+};
+
+/* Leaves the state all zero. */
+void follower_state_fini(struct follower_state *state);
+
+/* Records a failure; a NULL `stage` clears it. */
+void follower_state_set_failure(
+	struct follower_state *state, const char *stage, const char *output);
+
+/* Leaves the state all zero if there is none for this name. Returns NULL, or why the
+ * file cannot be read. */
+const char *follower_state_load(
+	struct follower_state *state, int directory, const char *name);
+
+/* Replaces the file atomically. If it is `durable`, it also survives a power loss. Sets
+ * errno on failure. */
+MUST_CHECK bool follower_state_save(const struct follower_state *state, int directory,
+	const char *name, bool is_durable);

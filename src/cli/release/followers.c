@@ -1,0 +1,301 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/release/followers.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/bytes.h"
+#include "base/mem.h"
+#include "cli/release/digest.h"
+#include "cli/release/layout.h"
+#include "cli/run/daemon.h"
+#include "cli/run/loop.h"
+
+/* Returns what follows "ROOT NAME /" at the start of a key, or NULL. */
+static const char *
+skip_name(const char *key, const char *root, const char *name)
+{
+	size_t root_len = strlen(root);
+	size_t name_len = strlen(name);
+
+	return strncmp(key, root, root_len) == 0 &&
+			       strncmp(key + root_len, name, name_len) == 0 &&
+			       key[root_len + name_len] == '/'
+		       ? key + root_len + name_len + 1
+		       : NULL;
+}
+
+/* Returns the ID in the key of a report, or NULL for any other fact. */
+static const char *
+report_id(const struct followers *followers, const char *key)
+{
+	const char *slash = strchr(key, '/');
+
+	return slash != NULL ? skip_name(slash + 1, RELEASE_ROOT, followers->name)
+			     : NULL;
+}
+
+/* Returns the entry of a follower, which is added if it is new. Takes over `node`. */
+static struct known_follower *
+entry_of(struct followers *followers, char *node, const char *id)
+{
+	size_t low = 0;
+	size_t high = followers->count;
+
+	while (low < high) {
+		size_t middle = low + (high - low) / 2;
+		int order = strcmp(followers->all[middle].node, node);
+
+		if (order == 0)
+			order = strcmp(followers->all[middle].id, id);
+		if (order == 0) {
+			free(node);
+			return &followers->all[middle];
+		}
+		if (order < 0)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	followers->all = mem_grow(followers->all, followers->count, &followers->size,
+		sizeof(*followers->all));
+	memmove(&followers->all[low + 1], &followers->all[low],
+		(followers->count++ - low) * sizeof(*followers->all));
+	followers->all[low] =
+		(struct known_follower){.node = node, .id = mem_copy_string(id)};
+	return &followers->all[low];
+}
+
+/* `item` is the result of kv.get, or NULL if the key is gone. */
+static void
+take_report(struct followers *followers, const char *key, const json_t *item)
+{
+	struct known_follower *follower =
+		entry_of(followers, fact_node(key), report_id(followers, key));
+	json_t *document = layout_parse(bytes_of_string(field_text(item, "value")));
+
+	json_decref(follower->document);
+	follower->document = document;
+	if (!follower_report_parse(document, &follower->report)) {
+		json_decref(document);
+		follower->document = NULL;
+		follower->report = (struct follower_report){0};
+	}
+}
+
+static void
+take_presence(struct followers *followers, const char *key, const json_t *item)
+{
+	const char *node = skip_name(key, FOLLOWING_ROOT, followers->name);
+	size_t node_len = strcspn(node, "/");
+	const char *id = node + node_len + (node[node_len] == '/');
+	struct known_follower *follower =
+		entry_of(followers, mem_format("%.*s", (int)node_len, node), id);
+	bool is_running = id[0] != '\0' && field_is_true(item, "ephemeral");
+
+	if (is_running)
+		follower->vanished_ms = 0;
+	else if (follower->instance != NULL)
+		follower->vanished_ms = loop_now();
+	free(follower->instance);
+	follower->instance =
+		is_running ? mem_copy_string(field_text(item, "value")) : NULL;
+}
+
+static enum rumor_result
+read_changes(struct followers *followers)
+{
+	enum rumor_result result = RUMOR_OK;
+	const char *key;
+	json_t *unused;
+	void *next;
+
+	json_object_foreach_safe(followers->changed, next, key, unused)
+	{
+		bool is_fact = key[0] == '@';
+		json_t *params = json_pack("{ss sb}", "key", key, "all", is_fact);
+		json_t *item = NULL;
+
+		result = rumor_call(
+			followers->invocation->rumor, "kv.get", params, &item);
+		json_decref(params);
+		if (result != RUMOR_OK && result != RUMOR_NEGATIVE)
+			return result;
+		(is_fact ? take_report : take_presence)(followers, key, item);
+		json_decref(item);
+		json_object_del(followers->changed, key);
+	}
+	return RUMOR_OK;
+}
+
+bool
+followers_update(struct followers *followers)
+{
+	return read_changes(followers) == RUMOR_OK;
+}
+
+static void
+note_key(struct followers *followers, const char *key)
+{
+	if (key[0] == '@' ? report_id(followers, key) != NULL
+			  : skip_name(key, FOLLOWING_ROOT, followers->name) != NULL)
+		json_object_set_new(followers->changed, key, json_true());
+}
+
+static void
+on_change(void *context, const struct rumor_change *change)
+{
+	if (change->kind != RUMOR_READY)
+		note_key(context, change->key);
+}
+
+static bool
+on_item(void *context, const json_t *item)
+{
+	note_key(context, field_text(item, "key"));
+	return true;
+}
+
+/* Facts can be selected only by their full name, which the ID makes unknown. So this
+ * asks for the keys of all facts, and the values of reports are read one by one. */
+static enum rumor_result
+find_keys(struct followers *followers, const char *prefix, bool watches)
+{
+	struct rumor *rumor = followers->invocation->rumor;
+	const struct rumor_watch watch = {
+		.prefixes = &prefix,
+		.prefix_count = 1,
+		.keys_only = true,
+		.all = prefix[0] == '@',
+		.handler = on_change,
+		.context = followers,
+	};
+
+	if (watches)
+		return rumor_watch(rumor, &watch, NULL);
+
+	json_t *params = json_pack(
+		"{ss sb sb}", "prefix", prefix, "keys_only", 1, "all", watch.all);
+	enum rumor_result result =
+		rumor_list_objects(rumor, params, on_item, followers);
+
+	json_decref(params);
+	return result;
+}
+
+enum rumor_result
+followers_init(struct followers *followers, struct invocation *invocation,
+	const char *name, bool watches)
+{
+	*followers = (struct followers){
+		.invocation = invocation, .name = name, .changed = json_object()};
+
+	char *prefix = mem_format(FOLLOWING_ROOT "%s/", name);
+	enum rumor_result result = find_keys(followers, prefix, watches);
+
+	free(prefix);
+	if (result == RUMOR_OK)
+		result = find_keys(followers, "@", watches);
+	if (result == RUMOR_OK)
+		result = read_changes(followers);
+	return result == RUMOR_OK ? result : report_failure(invocation, result, NULL);
+}
+
+void
+followers_fini(struct followers *followers)
+{
+	for (size_t i = 0; i < followers->count; i++) {
+		struct known_follower *follower = &followers->all[i];
+
+		free(follower->node);
+		free(follower->id);
+		free(follower->instance);
+		free(follower->shown);
+		json_decref(follower->document);
+	}
+	free(followers->all);
+	json_decref(followers->changed);
+}
+
+void
+followers_check_hosts(struct followers *followers)
+{
+	json_t *answer = NULL;
+	json_t *alive = json_object();
+	json_t *member;
+	size_t i;
+
+	rumor_call(followers->invocation->rumor, "member.list", NULL, &answer);
+	json_array_foreach(json_object_get(answer, "items"), i, member)
+	{
+		const char *state = field_text(member, "state");
+
+		if (strcmp(state, "alive") == 0 || strcmp(state, "suspect") == 0)
+			json_object_set(alive, field_text(member, "name"), member);
+	}
+	for (i = 0; i < followers->count; i++)
+		followers->all[i].is_host_alive =
+			json_object_get(alive, followers->all[i].node) != NULL;
+	json_decref(alive);
+	json_decref(answer);
+}
+
+static bool
+exists(const struct known_follower *follower)
+{
+	return follower->instance != NULL || follower->document != NULL ||
+	       follower->vanished_ms != 0;
+}
+
+bool
+followers_lists(const struct followers *followers, size_t index)
+{
+	const struct known_follower *follower = &followers->all[index];
+
+	if (follower->id[0] != '\0')
+		return exists(follower);
+	for (size_t i = index + 1; i < followers->count &&
+				   strcmp(followers->all[i].node, follower->node) == 0;
+		i++)
+		if (exists(&followers->all[i]))
+			return false;
+	return !follower->is_host_alive;
+}
+
+bool
+known_follower_has_reported(const struct known_follower *follower)
+{
+	return follower->instance != NULL && follower->document != NULL &&
+	       strcmp(follower->instance, follower->report.instance) == 0;
+}
+
+enum follower_status
+known_follower_status(
+	const struct known_follower *follower, const struct control_value *control)
+{
+	const struct follower_report *report = &follower->report;
+
+	if (follower->instance == NULL)
+		return follower->is_host_alive ? FOLLOWER_STOPPED : FOLLOWER_OFF;
+	if (!known_follower_has_reported(follower) ||
+		(report->outcome != FOLLOWER_REJECTED &&
+			report->serial != control->serial))
+		return FOLLOWER_PENDING;
+	return report->outcome;
+}
+
+json_t *
+known_follower_to_json(
+	const struct known_follower *follower, enum follower_status status)
+{
+	const struct follower_report *report = &follower->report;
+	bool is_outcome = status <= FOLLOWER_REJECTED;
+
+	return json_pack("{ss ss ss ss so sI ss* ss*}", "node", follower->node, "id",
+		follower->id, "directory", field_text(follower->document, "directory"),
+		"state", follower_status_name(status), "hash",
+		digest_to_json(&report->digest), "serial", (json_int_t)report->serial,
+		"stage", is_outcome && report->stage[0] != '\0' ? report->stage : NULL,
+		"output",
+		is_outcome && report->output[0] != '\0' ? report->output : NULL);
+}

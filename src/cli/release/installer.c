@@ -1,0 +1,400 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/release/installer.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/bytes.h"
+#include "base/mem.h"
+#include "cli/args/report.h"
+
+/* The delay doubles, so the last retry is about two minutes after the failure. */
+#define RETRY_FIRST_MS 1000
+#define RETRY_COUNT_MAX 7
+
+/* Between the health checks of a candidate whose rollout has pauses. */
+#define HEALTH_INTERVAL_MS 1000
+
+enum rumor_result
+installer_init(struct installer *installer, const struct repository *repository,
+	struct loop *loop)
+{
+	const struct invocation *invocation = repository->invocation;
+	const struct applier_setup setup = {
+		.path = invocation->operands[1], .loop = loop, .is_strict = true};
+	struct follower_state *state = &installer->state;
+
+	*installer = (struct installer){
+		.repository = repository,
+		.health = invocation_option(invocation, "health"),
+		.verifies = invocation_has(invocation, "allowed-signers"),
+		.overwrites = invocation_has(invocation, "overwrite"),
+		.umask = umask(0),
+		.is_retry_due = true,
+	};
+	umask(installer->umask);
+	if (installer->health != NULL && installer->health[0] == '\0')
+		return report_usage(invocation, "--health needs a command");
+
+	enum rumor_result result =
+		applier_open(invocation, &setup, &installer->applier);
+
+	if (result != RUMOR_OK)
+		return result;
+
+	const char *error = follower_state_load(
+		state, applier_directory(installer->applier), repository->name);
+
+	if (error != NULL && installer->verifies)
+		return report(RUMOR_INVALID,
+			"cannot read %s/" FOLLOWER_STATE_FILE
+			": %s; if you remove it, an old "
+			"signed release can be replayed to this host once",
+			setup.path, error);
+	if (error != NULL)
+		report(RUMOR_OK, "warning: ignoring %s/" FOLLOWER_STATE_FILE ": %s",
+			setup.path, error);
+	state->needs_reload |= state->is_applying || error != NULL;
+	setenv("RUMOR_RELEASE_NAME", repository->name, 1);
+	return RUMOR_OK;
+}
+
+void
+installer_fini(struct installer *installer)
+{
+	if (installer->applier != NULL)
+		applier_close(installer->applier);
+	follower_state_fini(&installer->state);
+	bundle_fini(&installer->fallback);
+	free(installer->obstacle);
+}
+
+void
+installer_accept(struct installer *installer, struct control_value *value)
+{
+	struct follower_state *state = &installer->state;
+
+	control_value_fini(&state->control);
+	state->control = *value;
+	*value = (struct control_value){0};
+	state->is_verified = installer->verifies;
+	follower_state_set_failure(state, NULL, NULL);
+	installer->is_unsaved = true;
+	installer->retry_count = 0;
+	installer->alarm_ms = 0;
+}
+
+/* --- the state --- */
+
+static bool
+has_failed(const struct installer *installer)
+{
+	return installer->state.failure.stage != NULL;
+}
+
+/* Returns false, to end the attempt. */
+static bool
+fail(struct installer *installer, const char *stage, const char *output)
+{
+	follower_state_set_failure(&installer->state, stage, output);
+	installer->is_unsaved = true;
+	return false;
+}
+
+static bool
+save(struct installer *installer)
+{
+	if (installer->is_unsaved)
+		installer->is_unsaved = !follower_state_save(&installer->state,
+			applier_directory(installer->applier),
+			installer->repository->name, installer->verifies);
+	return !installer->is_unsaved;
+}
+
+/* Files must not change unless a restart would know about it. */
+static bool
+save_or_fail(struct installer *installer)
+{
+	/* If the directory is gone, the applier creates it again. */
+	if (save(installer) || errno == ENOENT || errno == EBADF)
+		return true;
+
+	char *output =
+		mem_format("cannot write " FOLLOWER_STATE_FILE ": %s", strerror(errno));
+
+	report(RUMOR_OK, "%s", output);
+	fail(installer, "write", output);
+	free(output);
+	return false;
+}
+
+/* --- steps; each returns whether the next can follow --- */
+
+static bool
+note_outcome(struct installer *installer, enum applier_outcome outcome)
+{
+	if (outcome == APPLIER_CHANGED) {
+		installer->state.needs_reload = true;
+		installer->is_unsaved = true;
+	}
+	if (outcome != APPLIER_REJECTED && outcome != APPLIER_FAILED)
+		return true;
+	return fail(installer, outcome == APPLIER_REJECTED ? "check" : "write",
+		applier_error(installer->applier));
+}
+
+static bool
+apply(struct installer *installer, const struct bundle *bundle)
+{
+	struct follower_state *state = &installer->state;
+	bool was_applying = state->is_applying;
+	bool is_other = !digest_equal(&state->installed, &bundle->digest);
+
+	state->is_applying |= is_other;
+	installer->is_unsaved |= is_other;
+	if (!save_or_fail(installer)) {
+		state->is_applying = was_applying;
+		return false;
+	}
+	applier_unset_all(installer->applier);
+	for (size_t i = 0; i < bundle->file_count; i++) {
+		const struct bundle_file *file = &bundle->files[i];
+
+		applier_set(installer->applier, file->path,
+			bytes_of(file->content, file->len),
+			(int)(file->mode & ~installer->umask));
+	}
+	if (!note_outcome(installer, applier_apply(installer->applier))) {
+		applier_discard(installer->applier);
+		state->is_applying = was_applying;
+		return false;
+	}
+	installer->is_unsaved |= state->is_applying;
+	installer->has_applied = true;
+	state->is_applying = false;
+	state->installed = bundle->digest;
+	state->needs_health |= is_other;
+	return true;
+}
+
+static bool
+is_installed(const struct installer *installer, const struct digest *target)
+{
+	return !installer->state.is_applying &&
+	       digest_equal(&installer->state.installed, target);
+}
+
+/* Without its bundle a release can stay in place, but cannot be installed. */
+static bool
+do_without_bundle(struct installer *installer, const struct digest *target,
+	enum rumor_result result, const char *error)
+{
+	if (is_installed(installer, target))
+		return true;
+	installer->is_bundle_invalid = result == RUMOR_INVALID;
+	if (result == RUMOR_NEGATIVE)
+		installer->obstacle = mem_format(
+			"the bundle " DIGEST_SHORT " has not arrived", target->hex);
+	else
+		installer->obstacle =
+			mem_format("cannot use the bundle " DIGEST_SHORT ": %s",
+				target->hex, error);
+	if (result != RUMOR_NEGATIVE && result != RUMOR_INVALID)
+		installer->alarm_ms = loop_now() + RETRY_FIRST_MS;
+	return false;
+}
+
+static bool
+install(struct installer *installer, const struct digest *target)
+{
+	struct bundle bundle = {0};
+	const char *error = NULL;
+
+	if (is_installed(installer, target) &&
+		(installer->has_applied || !digest_is_set(target)))
+		return true;
+	if (!digest_is_set(target)) {
+		/* What they have replaced is gone, and no file is no better. */
+		if (installer->overwrites)
+			return fail(installer, "write",
+				"there is no earlier release to return to; with "
+				"--overwrite, the "
+				"files of the withdrawn one are kept");
+		return apply(installer, &bundle);
+	}
+	if (digest_equal(target, &installer->fallback.digest))
+		return apply(installer, &installer->fallback);
+
+	enum rumor_result result =
+		repository_get_bundle(installer->repository, target, &bundle, &error);
+
+	if (result != RUMOR_OK)
+		return do_without_bundle(installer, target, result, error);
+
+	bool is_applied = apply(installer, &bundle);
+
+	bundle_fini(&bundle);
+	return is_applied;
+}
+
+static bool
+reload(struct installer *installer)
+{
+	if (!installer->state.needs_reload)
+		return true;
+	save(installer);
+	if (applier_reload(installer->applier, NULL, bytes_of("", 0)) != 0)
+		return fail(installer, "reload", applier_error(installer->applier));
+	installer->state.needs_reload = false;
+	installer->state.needs_health = true;
+	installer->is_unsaved = true;
+	return true;
+}
+
+static bool
+check_health(struct installer *installer, bool is_due)
+{
+	struct follower_state *state = &installer->state;
+
+	if (installer->health != NULL && digest_is_set(&state->installed) &&
+		(state->needs_health || is_due)) {
+		save(installer);
+		if (applier_run(installer->applier, installer->health) != 0) {
+			state->needs_health = true;
+			return fail(
+				installer, "health", applier_error(installer->applier));
+		}
+	}
+	installer->is_unsaved |= state->needs_health;
+	state->needs_health = false;
+	return true;
+}
+
+static void
+remember_stable(struct installer *installer)
+{
+	struct follower_state *state = &installer->state;
+	const struct digest *stable = &state->control.stable;
+	struct bundle bundle;
+	const char *error;
+
+	if (!digest_is_set(stable) || !is_installed(installer, stable))
+		return;
+	installer->is_unsaved |= !digest_equal(&state->fallback, stable);
+	state->fallback = *stable;
+	if (!digest_equal(&installer->fallback.digest, stable) &&
+		repository_get_bundle(installer->repository, stable, &bundle, &error) ==
+			RUMOR_OK) {
+		bundle_fini(&installer->fallback);
+		installer->fallback = bundle;
+	}
+}
+
+static void
+attempt(struct installer *installer, const char *node, bool is_alarm)
+{
+	struct follower_state *state = &installer->state;
+	struct digest target = *control_value_target(&state->control, node);
+	bool is_candidate = control_value_admits(&state->control, node);
+
+	/* The first release was withdrawn, or the history was lost. */
+	if (!digest_is_set(&target))
+		target = state->fallback;
+	setenv("RUMOR_RELEASE_HASH", target.hex, 1);
+	if (install(installer, &target) && reload(installer) &&
+		check_health(installer, is_candidate && is_alarm)) {
+		installer->retry_count = 0;
+		if (is_candidate && state->control.pause_ms > 0 &&
+			installer->health != NULL && installer->alarm_ms == 0)
+			installer->alarm_ms = loop_now() + HEALTH_INTERVAL_MS;
+	} else if (has_failed(installer)) {
+		installer->alarm_ms =
+			!is_candidate && installer->retry_count < RETRY_COUNT_MAX
+				? loop_now() + ((uint64_t)RETRY_FIRST_MS
+						       << installer->retry_count++)
+				: 0;
+	}
+}
+
+void
+installer_advance(struct installer *installer, const char *node)
+{
+	struct follower_state *state = &installer->state;
+	bool is_alarm = installer->alarm_ms != 0 && loop_now() >= installer->alarm_ms;
+	bool may_retry = (installer->is_retry_due || is_alarm) &&
+			 !control_value_admits(&state->control, node);
+
+	if (is_alarm)
+		installer->alarm_ms = 0;
+	if (state->control.serial == 0)
+		return;
+	installer->is_retry_due = false;
+	if (has_failed(installer) && may_retry) {
+		follower_state_set_failure(state, NULL, NULL);
+		installer->is_unsaved = true;
+	}
+	free(installer->obstacle);
+	installer->obstacle = NULL;
+	if (!has_failed(installer))
+		attempt(installer, node, is_alarm);
+	remember_stable(installer);
+	/* A serial is confirmed only once a restart would remember it. */
+	if (!save(installer) && !has_failed(installer))
+		save_or_fail(installer);
+}
+
+bool
+installer_repair(struct installer *installer)
+{
+	enum applier_outcome outcome = installer->has_applied
+					       ? applier_repair(installer->applier)
+					       : APPLIER_UNCHANGED;
+
+	if (installer->state.control.serial != 0 &&
+		faccessat(applier_directory(installer->applier), FOLLOWER_STATE_FILE,
+			F_OK, 0) != 0) {
+		installer->is_unsaved = true;
+		save(installer);
+	}
+	if (outcome == APPLIER_UNCHANGED)
+		return false;
+	if (outcome == APPLIER_CHANGED) {
+		note_outcome(installer, outcome);
+		installer->is_retry_due = true;
+	} else {
+		/* A full attempt records the failure, and limits the retries. */
+		installer->has_applied = false;
+	}
+	return true;
+}
+
+struct follower_report
+installer_report(const struct installer *installer)
+{
+	const struct follower_state *state = &installer->state;
+	struct follower_report report = {
+		.serial = state->control.serial,
+		.digest = state->installed,
+		.verifies = installer->verifies,
+		.accepted = state->control.document,
+	};
+
+	if (has_failed(installer)) {
+		report.outcome = FOLLOWER_FAILED;
+		report.stage = state->failure.stage;
+		report.output = state->failure.output;
+	} else if (installer->obstacle != NULL) {
+		report.outcome = installer->is_bundle_invalid ? FOLLOWER_FAILED
+							      : FOLLOWER_WAITING;
+		report.stage = installer->is_bundle_invalid ? "bundle" : NULL;
+		report.output = installer->obstacle;
+	} else if (!digest_is_set(&state->installed) || state->control.serial == 0) {
+		report.outcome = FOLLOWER_WAITING;
+		report.output = "there is no release for this host yet";
+	}
+	return report;
+}

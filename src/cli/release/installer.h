@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <sys/types.h>
+
+#include "cli/apply/applier.h"
+#include "cli/args/invocation.h"
+#include "cli/release/bundle.h"
+#include "cli/release/control_value.h"
+#include "cli/release/digest.h"
+#include "cli/release/follower_report.h"
+#include "cli/release/follower_state.h"
+#include "cli/release/repository.h"
+#include "cli/run/loop.h"
+#include "client/rumor.h"
+
+/*
+ * Brings a directory and its service to the release that the accepted control value
+ * names for this host: files, check, reload, health check. The state on disk says which
+ * of these is still owed, so a restart neither skips nor repeats one.
+ *
+ * A failed candidate is not tried again until the serial changes. Any other release is
+ * retried a few times, since its service may only have been down.
+ */
+struct installer {
+	const struct repository *repository;
+	struct applier *applier;
+	const char *health; /* a shell command, or NULL */
+	bool verifies;      /* so the state must be durable */
+	bool overwrites;
+	mode_t umask;
+
+	struct follower_state state;
+	bool is_unsaved;
+	bool has_applied; /* the applier has the files of `state.installed` */
+	struct bundle
+		fallback; /* a copy, in case its key is deleted during a rollout */
+
+	char *obstacle; /* why the target's bundle cannot be used; NULL if it can */
+	bool is_bundle_invalid; /* rather than missing */
+
+	bool is_retry_due;
+	unsigned retry_count;
+	uint64_t alarm_ms; /* for a retry or the next health check; 0 for none */
+};
+
+/* Locks the directory in the second operand, and loads the state. Reports a failure. In
+ * any case call installer_fini(). */
+enum rumor_result installer_init(struct installer *installer,
+	const struct repository *repository, struct loop *loop);
+void installer_fini(struct installer *installer);
+
+/* Takes over a control value that the caller has found trustworthy. */
+void installer_accept(struct installer *installer, struct control_value *value);
+
+/* Does whatever is owed. Call it after a change of the release's keys, and at
+ * `alarm_ms`. */
+void installer_advance(struct installer *installer, const char *node);
+
+/* Undoes outside changes to the directory. Returns whether installer_advance() is due.
+ */
+bool installer_repair(struct installer *installer);
+
+/* The result borrows from the installer. */
+struct follower_report installer_report(const struct installer *installer);

@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <jansson.h>
+#include <stdbool.h>
+
+#include "base/bytes.h"
+
+/*
+ * The keys of a release; rumor-release(1) describes their values.
+ *
+ *   release/NAME/SHA256     a bundle
+ *   release/NAME/control    the control value
+ *   @NODE/release/NAME/ID   the report of a follower
+ *   following/NAME/NODE/ID  exists while that follower runs; ephemeral
+ *   following/NAME/NODE     names a host with followers after it has been forgotten
+ */
+#define RELEASE_ROOT "release/"
+#define RELEASE_CONTROL "control"
+#define FOLLOWING_ROOT "following/"
+
+/* The `format` of bundles and control values. */
+#define RELEASE_FORMAT 1
+
+#define RELEASE_NAME_LEN_MAX 64
+
+bool layout_name_is_valid(const char *name);
+
+/* Returns "release/NAME/LEAF"; free() it. */
+char *layout_key(const char *name, const char *leaf);
+
+/* Parses a JSON object without duplicate fields or NULs. Returns NULL otherwise. */
+json_t *layout_parse(struct bytes text);
+
+/* Checks the fields `format` and `name`. Returns NULL, or what is wrong. */
+const char *layout_check(const json_t *document, const char *name);

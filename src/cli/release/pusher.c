@@ -1,0 +1,312 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/release/pusher.h"
+
+#include <stdlib.h>
+
+#include "cli/args/report.h"
+#include "cli/release/baseline.h"
+#include "cli/release/digest.h"
+#include "cli/release/follower_report.h"
+#include "cli/release/layout.h"
+#include "cli/run/daemon.h"
+#include "os/clock.h"
+
+/* A restart of a follower or of its daemon takes less. */
+#define RETURN_MS 10000
+
+/* How long a daemon that has just started may take to sync. One that reaches nobody
+ * takes 5 s. */
+#define SYNC_MS 10000
+
+/* For deadlines that no event announces. */
+#define TICK_MS 200
+
+static void
+on_control(void *context, const struct rumor_change *change)
+{
+	struct pusher *pusher = context;
+
+	(void)change;
+	pusher->has_control_changed = true;
+}
+
+/* Until then, neither the control value nor the followers are known. */
+static enum rumor_result
+await_sync(struct pusher *pusher, struct invocation *invocation)
+{
+	json_t *params = json_pack("{sb si}", "synced", 1, "timeout_ms",
+		pusher->timeout_ms < SYNC_MS ? (int)pusher->timeout_ms : SYNC_MS);
+	json_t *answer = NULL;
+	enum rumor_result result =
+		daemon_ask(invocation, "cluster.wait", params, &answer);
+
+	json_decref(answer);
+	json_decref(params);
+	return result;
+}
+
+static enum rumor_result
+watch_control(struct pusher *pusher, struct invocation *invocation)
+{
+	char *key = layout_key(pusher->repository.name, RELEASE_CONTROL);
+	const char *prefix = key;
+	const struct rumor_watch watch = {
+		.prefixes = &prefix,
+		.prefix_count = 1,
+		.keys_only = true,
+		.handler = on_control,
+		.context = pusher,
+	};
+	enum rumor_result result = rumor_watch(invocation->rumor, &watch, NULL);
+
+	free(key);
+	return result == RUMOR_OK ? result : report_failure(invocation, result, NULL);
+}
+
+static enum rumor_result
+load_control(struct pusher *pusher, bool is_push, bool is_forced)
+{
+	struct baseline baseline = {
+		.repository = &pusher->repository,
+		.followers = &pusher->followers,
+		.signer = &pusher->signer,
+		.is_push = is_push,
+		.is_forced = is_forced,
+	};
+	enum rumor_result result = baseline_load(&baseline);
+
+	pusher->control = baseline.control;
+	pusher->is_recovered = baseline.is_recovered;
+	pusher->serial_seen = baseline.serial_seen;
+	if (result == RUMOR_OK && !is_push && pusher->control.serial == 0)
+		return report(
+			RUMOR_NEGATIVE, "no release named %s", pusher->repository.name);
+	return result;
+}
+
+enum rumor_result
+pusher_init(struct pusher *pusher, struct invocation *invocation, enum pusher_role role)
+{
+	const char *name = invocation->operands[0];
+	const char *key = invocation_option(invocation, "sign");
+	const char *allowed = invocation_option(invocation, "allowed-signers");
+	bool is_forced = invocation_given(invocation, "force") != NULL;
+	enum rumor_result result = repository_check_name(invocation, name);
+
+	*pusher = (struct pusher){
+		.repository = {invocation, name, invocation->timeout_ms,
+			.may_skip_quorum = is_forced && role == PUSHER_REVERT},
+		.progress = {&pusher->followers, &pusher->control,
+			invocation_has(invocation, "json")},
+		.timeout_ms = invocation->timeout_ms,
+	};
+	/* Here --timeout is for followers, not for the responses of the daemon. */
+	invocation->timeout_ms = RUMOR_TIMEOUT_MS;
+	if (result == RUMOR_OK && allowed != NULL && key == NULL)
+		result = report_usage(invocation, "--allowed-signers requires --sign");
+	if (result == RUMOR_OK)
+		result = digest_load_library();
+	if (result == RUMOR_OK)
+		result = signer_init(&pusher->signer, key, allowed);
+	if (result == RUMOR_OK)
+		result = daemon_connect(invocation);
+	if (result != RUMOR_OK)
+		return result;
+	loop_init(&pusher->loop, invocation);
+	result = await_sync(pusher, invocation);
+	if (result == RUMOR_OK)
+		result = followers_init(&pusher->followers, invocation, name, true);
+	if (result == RUMOR_OK)
+		result = watch_control(pusher, invocation);
+	return result == RUMOR_OK ? load_control(pusher, role == PUSHER_PUSH, is_forced)
+				  : result;
+}
+
+void
+pusher_fini(struct pusher *pusher)
+{
+	if (pusher->loop.rumor != NULL)
+		loop_fini(&pusher->loop);
+	control_value_fini(&pusher->control);
+	followers_fini(&pusher->followers);
+	repository_fini(&pusher->repository);
+	signer_fini(&pusher->signer);
+	free(pusher->culprits);
+}
+
+/* --- writing --- */
+
+static uint64_t
+next_serial(const struct pusher *pusher)
+{
+	uint64_t now_ms = clock_wall_ms();
+	/* Only an unsigned value can have been forged to use up the range, and
+	 * followers that do not verify disregard such a serial. */
+	uint64_t last =
+		pusher->control.serial < SERIAL_MAX ? pusher->control.serial : 0;
+
+	if (last < pusher->serial_seen)
+		last = pusher->serial_seen;
+	return last < now_ms ? now_ms : last + 1;
+}
+
+enum rumor_result
+pusher_write(struct pusher *pusher)
+{
+	struct control_value *control = &pusher->control;
+	/* Without a stable release, followers go back to ones that it does not list. */
+	bool sweeps =
+		!digest_is_set(&control->candidate) && digest_is_set(&control->stable);
+	json_t *bundles = sweeps ? repository_list_bundles(&pusher->repository) : NULL;
+
+	control->serial = next_serial(pusher);
+	control_value_encode(control, pusher->repository.name);
+
+	enum rumor_result result = signer_sign(&pusher->signer, control);
+
+	if (result == RUMOR_OK)
+		result = repository_set_control(&pusher->repository, control);
+	if (result == RUMOR_OK) {
+		pusher->has_written = true;
+		repository_sweep(&pusher->repository, bundles, control);
+	}
+	json_decref(bundles);
+	return result;
+}
+
+/* --- waiting --- */
+
+static enum verdict
+assess_absent(struct pusher *pusher, const struct expectation *expectation,
+	struct known_follower *follower)
+{
+	const struct follower_report *report = &follower->report;
+	uint64_t return_ms =
+		pusher->timeout_ms < RETURN_MS ? pusher->timeout_ms : RETURN_MS;
+
+	/* Stopping does not take back a failure. */
+	if (expectation->is_trial && report->outcome == FOLLOWER_FAILED &&
+		report->serial >= expectation->since) {
+		progress_follower(&pusher->progress, follower, FOLLOWER_FAILED);
+		return VERDICT_FAILED;
+	}
+	if (follower->vanished_ms == 0)
+		return VERDICT_CONFIRMED;
+	if (loop_now() - follower->vanished_ms < return_ms)
+		return VERDICT_LATE;
+	return expectation->is_trial ? VERDICT_VANISHED : VERDICT_CONFIRMED;
+}
+
+static enum verdict
+assess_follower(struct pusher *pusher, const struct expectation *expectation,
+	struct known_follower *follower)
+{
+	const struct follower_report *report = &follower->report;
+	const struct digest *target =
+		control_value_target(&pusher->control, follower->node);
+	bool is_rejection = report->outcome == FOLLOWER_REJECTED;
+	uint64_t serial = is_rejection ? report->rejected : report->serial;
+
+	if (follower->instance == NULL)
+		return assess_absent(pusher, expectation, follower);
+	if (!known_follower_has_reported(follower) || serial < expectation->since ||
+		serial > pusher->control.serial)
+		return VERDICT_LATE;
+	if (report->outcome == FOLLOWER_WAITING && digest_is_set(target))
+		return VERDICT_LATE;
+	if (report->outcome == FOLLOWER_OK && digest_is_set(target) &&
+		!digest_equal(&report->digest, target))
+		return VERDICT_LATE;
+	progress_follower(&pusher->progress, follower, report->outcome);
+	return is_rejection || report->outcome == FOLLOWER_FAILED ? VERDICT_FAILED
+								  : VERDICT_CONFIRMED;
+}
+
+static bool
+is_expected(
+	const struct expectation *expectation, const struct known_follower *follower)
+{
+	return expectation->hosts == NULL ||
+	       json_object_get(expectation->hosts, follower->node) != NULL;
+}
+
+enum verdict
+pusher_assess(struct pusher *pusher, const struct expectation *expectation)
+{
+	char *hosts[VERDICT_SUPERSEDED] = {0};
+	bool is_current = followers_update(&pusher->followers);
+	enum verdict verdict = VERDICT_CONFIRMED;
+
+	for (size_t i = 0; i < pusher->followers.count; i++) {
+		struct known_follower *follower = &pusher->followers.all[i];
+
+		if (!is_expected(expectation, follower))
+			continue;
+		verdict = assess_follower(pusher, expectation, follower);
+		if (verdict != VERDICT_CONFIRMED)
+			progress_list_name(&hosts[verdict], follower->node);
+	}
+
+	bool is_late = hosts[VERDICT_LATE] != NULL || !is_current;
+
+	if (hosts[VERDICT_FAILED] != NULL && (expectation->is_trial || !is_late))
+		verdict = VERDICT_FAILED;
+	else if (hosts[VERDICT_VANISHED] != NULL)
+		verdict = VERDICT_VANISHED;
+	else
+		verdict = is_late ? VERDICT_LATE : VERDICT_CONFIRMED;
+	free(pusher->culprits);
+	pusher->culprits = hosts[verdict];
+	hosts[verdict] = NULL;
+	for (size_t i = 0; i < VERDICT_SUPERSEDED; i++)
+		free(hosts[i]);
+	return verdict;
+}
+
+/* Says what became of the followers that did not report. */
+static void
+show_missing(struct pusher *pusher, const struct expectation *expectation)
+{
+	followers_check_hosts(&pusher->followers);
+	for (size_t i = 0; i < pusher->followers.count; i++) {
+		struct known_follower *follower = &pusher->followers.all[i];
+
+		if (!is_expected(expectation, follower))
+			continue;
+
+		enum verdict verdict = assess_follower(pusher, expectation, follower);
+		enum follower_status status =
+			known_follower_status(follower, &pusher->control);
+
+		if (verdict == VERDICT_LATE || verdict == VERDICT_VANISHED)
+			progress_follower(&pusher->progress, follower, status);
+	}
+}
+
+enum verdict
+pusher_await(struct pusher *pusher, const struct expectation *expectation)
+{
+	uint64_t earliest_ms = loop_now() + expectation->pause_ms;
+	uint64_t latest_ms = earliest_ms + pusher->timeout_ms;
+
+	for (;;) {
+		bool has_changed = pusher->has_control_changed;
+
+		pusher->has_control_changed = false;
+		if (has_changed && repository_has_other_control(
+					   &pusher->repository, &pusher->control))
+			return VERDICT_SUPERSEDED;
+
+		enum verdict verdict = pusher_assess(pusher, expectation);
+		uint64_t now_ms = loop_now();
+		bool is_early = verdict == VERDICT_CONFIRMED && now_ms < earliest_ms;
+
+		if (!is_early && (verdict != VERDICT_LATE || now_ms >= latest_ms)) {
+			if (verdict == VERDICT_LATE || verdict == VERDICT_VANISHED)
+				show_missing(pusher, expectation);
+			return verdict;
+		}
+		pusher->loop.alarm_ms = is_early ? earliest_ms : now_ms + TICK_MS;
+		loop_next(&pusher->loop);
+	}
+}

@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include "base/bytes.h"
+
+/* Runs ssh-keygen(1) or diff(1) to its end, and captures what it prints. */
+struct tool_run {
+	int status;
+	char *output;
+	char *errors; /* as one line of valid UTF-8 */
+};
+
+/* The arguments and the additions to the environment end with NULL; `environment` may
+ * be NULL. Call tool_run_fini() on the result. */
+struct tool_run tool_run(const char *const *arguments, const char *const *environment,
+	struct bytes input);
+void tool_run_fini(struct tool_run *run);
+
+/* Returns a copy of the arguments for struct child_setup; see tool_free_arguments(). */
+char **tool_copy_arguments(const char *const *arguments);
+void tool_free_arguments(char **arguments);
+
+/* A file in memory that a tool can open by its path. If it cannot be created, the tool
+ * fails to open it. */
+struct tool_file {
+	int fd;
+	char path[32];
+};
+
+struct tool_file tool_file_open(struct bytes content);
+void tool_file_close(struct tool_file *file);
