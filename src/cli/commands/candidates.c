@@ -12,6 +12,7 @@
 #include "cli/commands/table.h"
 #include "cli/io/output.h"
 #include "cli/load/load_parser.h"
+#include "cli/release/layout.h"
 #include "cli/run/daemon.h"
 #include "cli/run/events.h"
 #include "client/rumor.h"
@@ -135,6 +136,12 @@ offer_events(struct rumor *rumor, const struct typed *typed)
 	offer_keys(rumor, typed, ANSWERING_ROOT, false);
 }
 
+static void
+offer_releases(struct rumor *rumor, const struct typed *typed)
+{
+	offer_keys(rumor, typed, RELEASE_ROOT, false);
+}
+
 /* --- others --- */
 
 static void
@@ -204,6 +211,7 @@ static const struct {
 	{"NODE", offer_members},
 	{"NUMBER", offer_numbers},
 	{"PREFIX", offer_any_key},
+	{"RELEASE", offer_releases},
 };
 
 void
@@ -212,7 +220,9 @@ candidates_write(const struct typed *typed, const char *placeholder, const char 
 	struct rumor *rumor;
 
 	if (strcmp(placeholder, "FILE") == 0 || strcmp(placeholder, "DIRECTORY") == 0 ||
-		strcmp(placeholder, "PATH") == 0) {
+		strcmp(placeholder, "PATH") == 0 ||
+		strcmp(placeholder, "SSH_KEY") == 0 ||
+		strcmp(placeholder, "FROM") == 0 || strcmp(placeholder, "TO") == 0) {
 		output_text("\tfiles\n");
 		return;
 	}
