@@ -31,6 +31,17 @@ write_candidates(
 		json_string_value(json_object_get(line->options, "socket")));
 }
 
+/* The COMMAND of an option is one for the shell, not one of rumor. */
+static void
+complete_argument(const struct invocation *line, const struct typed *typed,
+	const struct option_entry *option)
+{
+	if (strcmp(option->argument, "COMMAND") == 0)
+		output_text("\tcommands\n");
+	else
+		write_candidates(line, typed, option->argument);
+}
+
 static void
 offer_subcommands(const struct command *command, const struct typed *typed)
 {
@@ -78,7 +89,7 @@ complete_option(const struct invocation *line, const char *word)
 
 		snprintf(lead, sizeof(lead), "%.*s", (int)(equals + 1 - word), word);
 		if (option != NULL && option->argument != NULL)
-			write_candidates(line, &typed, option->argument);
+			complete_argument(line, &typed, option);
 		return;
 	}
 
@@ -126,7 +137,7 @@ run(struct invocation *invocation)
 	read_line(&line, former);
 	typed.has_options = !options_ended && line.unfinished == NULL;
 	if (line.unfinished != NULL)
-		write_candidates(&line, &typed, line.unfinished->argument);
+		complete_argument(&line, &typed, line.unfinished);
 	else if (line.command_line != NULL)
 		output_text(
 			line.command_line[0] == NULL ? "\tcommands\n" : "\tfiles\n");
