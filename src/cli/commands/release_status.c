@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include <jansson.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "cli/args/command.h"
@@ -13,6 +14,7 @@
 #include "cli/release/follower_report.h"
 #include "cli/release/followers.h"
 #include "cli/release/inspection.h"
+#include "cli/release/progress.h"
 #include "cli/release/repository.h"
 #include "cli/run/daemon.h"
 #include "client/rumor.h"
@@ -163,14 +165,11 @@ write_outputs(const json_t *followers)
 {
 	for (size_t i = 0; i < json_array_size(followers); i++) {
 		const json_t *follower = json_array_get(followers, i);
+		char *quoted = progress_quote(
+			field_text(follower, "node"), field_text(follower, "output"));
 
-		for (const char *at = field_text(follower, "output"); *at != '\0';) {
-			size_t len = strcspn(at, "\n");
-
-			output_line(
-				"%s: %.*s", field_text(follower, "node"), (int)len, at);
-			at += len + (at[len] == '\n');
-		}
+		output_text(quoted);
+		free(quoted);
 	}
 }
 

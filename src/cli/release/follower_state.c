@@ -8,11 +8,11 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/bytes.h"
 #include "base/mem.h"
 #include "cli/run/daemon.h"
 #include "os/file.h"
 
+#define BUNDLE_FILE FOLLOWER_STATE_FILE ".bundle"
 #define TEMPORARY FOLLOWER_STATE_FILE ".new"
 
 void
@@ -31,6 +31,12 @@ follower_state_set_failure(
 	free(state->failure.output);
 	state->failure.stage = stage != NULL ? mem_copy_string(stage) : NULL;
 	state->failure.output = stage != NULL ? mem_copy_string(output) : NULL;
+}
+
+static int
+open_file(int directory, const char *path)
+{
+	return openat(directory, path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
 }
 
 static bool
@@ -59,8 +65,7 @@ read_document(struct follower_state *state, const json_t *document, const char *
 const char *
 follower_state_load(struct follower_state *state, int directory, const char *name)
 {
-	int fd = openat(directory, FOLLOWER_STATE_FILE,
-		O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	int fd = open_file(directory, FOLLOWER_STATE_FILE);
 
 	*state = (struct follower_state){0};
 	if (fd < 0)
@@ -81,19 +86,17 @@ follower_state_load(struct follower_state *state, int directory, const char *nam
 }
 
 static bool
-write_file(int directory, const char *text, bool is_durable)
+write_file(int directory, const char *path, struct bytes text, bool is_durable)
 {
 	struct atomic_file file;
 	bool is_written = atomic_file_open(&file, directory, TEMPORARY, 0600) &&
-			  file_write_all(file.fd, bytes_of_string(text));
+			  file_write_all(file.fd, text);
 
 	if (is_written && is_durable)
-		is_written = atomic_file_commit(
-				     &file, directory, FOLLOWER_STATE_FILE, true) &&
+		is_written = atomic_file_commit(&file, directory, path, true) &&
 			     directory_flush(directory);
 	else if (is_written)
-		is_written = renameat(directory, TEMPORARY, directory,
-				     FOLLOWER_STATE_FILE) == 0;
+		is_written = renameat(directory, TEMPORARY, directory, path) == 0;
 	atomic_file_close(&file);
 	return is_written;
 }
@@ -110,11 +113,39 @@ follower_state_save(const struct follower_state *state, int directory, const cha
 		state->needs_health, "failed_stage", state->failure.stage,
 		"failed_output", state->failure.output);
 	char *text = json_dumps(document, JSON_COMPACT);
-	bool is_saved = text != NULL && write_file(directory, text, is_durable);
+	bool is_saved = text != NULL && write_file(directory, FOLLOWER_STATE_FILE,
+						bytes_of_string(text), is_durable);
 	int error = errno;
 
 	free(text);
 	json_decref(document);
 	errno = error;
 	return is_saved;
+}
+
+bool
+follower_state_save_bundle(int directory, struct bytes text)
+{
+	return write_file(directory, BUNDLE_FILE, text, false);
+}
+
+bool
+follower_state_load_bundle(int directory, const char *name, const struct digest *digest,
+	struct bundle *ret_bundle)
+{
+	int fd = open_file(directory, BUNDLE_FILE);
+
+	if (fd < 0)
+		return false;
+
+	off_t end = lseek(fd, 0, SEEK_END);
+	size_t len = end > 0 && end <= INT32_MAX ? (size_t)end : 0;
+	char *text = mem_new(len + 1);
+	bool is_valid =
+		pread(fd, text, len, 0) == (ssize_t)len &&
+		bundle_parse(bytes_of(text, len), name, digest, ret_bundle) == NULL;
+
+	free(text);
+	close(fd);
+	return is_valid;
 }

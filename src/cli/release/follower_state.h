@@ -3,7 +3,9 @@
 
 #include <stdbool.h>
 
+#include "base/bytes.h"
 #include "base/err.h"
+#include "cli/release/bundle.h"
 #include "cli/release/control_value.h"
 #include "cli/release/digest.h"
 
@@ -44,3 +46,9 @@ const char *follower_state_load(
  * errno on failure. */
 MUST_CHECK bool follower_state_save(const struct follower_state *state, int directory,
 	const char *name, bool is_durable);
+
+/* A copy of the fallback's bundle, since any member can delete its key during a
+ * rollout. Its hash is checked when it is loaded, so it need not be durable. */
+MUST_CHECK bool follower_state_save_bundle(int directory, struct bytes text);
+MUST_CHECK bool follower_state_load_bundle(int directory, const char *name,
+	const struct digest *digest, struct bundle *ret_bundle);

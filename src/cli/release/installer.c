@@ -11,6 +11,7 @@
 #include "base/bytes.h"
 #include "base/mem.h"
 #include "cli/args/report.h"
+#include "cli/release/bundle.h"
 
 /* The delay doubles, so the last retry is about two minutes after the failure. */
 #define RETRY_FIRST_MS 1000
@@ -69,7 +70,6 @@ installer_fini(struct installer *installer)
 	if (installer->applier != NULL)
 		applier_close(installer->applier);
 	follower_state_fini(&installer->state);
-	bundle_fini(&installer->fallback);
 	free(installer->obstacle);
 }
 
@@ -226,13 +226,13 @@ install(struct installer *installer, const struct digest *target)
 				"files of the withdrawn one are kept");
 		return apply(installer, &bundle);
 	}
-	if (digest_equal(target, &installer->fallback.digest))
-		return apply(installer, &installer->fallback);
 
 	enum rumor_result result =
 		repository_get_bundle(installer->repository, target, &bundle, &error);
 
-	if (result != RUMOR_OK)
+	if (result != RUMOR_OK &&
+		!follower_state_load_bundle(applier_directory(installer->applier),
+			installer->repository->name, target, &bundle))
 		return do_without_bundle(installer, target, result, error);
 
 	bool is_applied = apply(installer, &bundle);
@@ -279,19 +279,25 @@ remember_stable(struct installer *installer)
 {
 	struct follower_state *state = &installer->state;
 	const struct digest *stable = &state->control.stable;
-	struct bundle bundle;
-	const char *error;
+	void *text = NULL;
+	size_t len = 0;
 
 	if (!digest_is_set(stable) || !is_installed(installer, stable))
 		return;
 	installer->is_unsaved |= !digest_equal(&state->fallback, stable);
 	state->fallback = *stable;
-	if (!digest_equal(&installer->fallback.digest, stable) &&
-		repository_get_bundle(installer->repository, stable, &bundle, &error) ==
-			RUMOR_OK) {
-		bundle_fini(&installer->fallback);
-		installer->fallback = bundle;
-	}
+	if (digest_equal(&installer->copied, stable) ||
+		repository_get_bundle_text(
+			installer->repository, stable, &text, &len) != RUMOR_OK)
+		return;
+
+	struct digest actual = digest_compute(bytes_of(text, len));
+
+	if (digest_equal(&actual, stable) &&
+		follower_state_save_bundle(
+			applier_directory(installer->applier), bytes_of(text, len)))
+		installer->copied = actual;
+	free(text);
 }
 
 static void
@@ -358,6 +364,7 @@ installer_repair(struct installer *installer)
 		faccessat(applier_directory(installer->applier), FOLLOWER_STATE_FILE,
 			F_OK, 0) != 0) {
 		installer->is_unsaved = true;
+		installer->copied = (struct digest){0};
 		save(installer);
 	}
 	if (outcome == APPLIER_UNCHANGED)

@@ -7,7 +7,6 @@
 
 #include "cli/apply/applier.h"
 #include "cli/args/invocation.h"
-#include "cli/release/bundle.h"
 #include "cli/release/control_value.h"
 #include "cli/release/digest.h"
 #include "cli/release/follower_report.h"
@@ -34,9 +33,8 @@ struct installer {
 
 	struct follower_state state;
 	bool is_unsaved;
-	bool has_applied; /* the applier has the files of `state.installed` */
-	struct bundle
-		fallback; /* a copy, in case its key is deleted during a rollout */
+	bool has_applied;     /* the applier has the files of `state.installed` */
+	struct digest copied; /* the bundle whose copy has been saved */
 
 	char *obstacle; /* why the target's bundle cannot be used; NULL if it can */
 	bool is_bundle_invalid; /* rather than missing */

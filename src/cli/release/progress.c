@@ -1,15 +1,20 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/release/progress.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/printable.h"
 #include "base/units.h"
 #include "cli/args/report.h"
 #include "cli/io/output.h"
 
 #define LIST_LEN_MAX 1000
+
+/* More than a genuine report can hold. */
+#define QUOTED_LINES_MAX 4096
 
 void
 progress_list_name(char **list, const char *name)
@@ -81,18 +86,34 @@ progress_abort(const struct progress *progress, const struct digest *candidate)
 	output_flush();
 }
 
+char *
+progress_quote(const char *node, const char *output)
+{
+	char *quoted = mem_copy_string("");
+
+	for (size_t count = 0; *output != '\0' && count < QUOTED_LINES_MAX; count++) {
+		size_t len = strcspn(output, "\n");
+		char *raw = mem_format("%s: %.*s", node, (int)len, output);
+		char *line = printable_string(raw);
+		char *former = quoted;
+
+		quoted = mem_format("%s%s\n", former, line);
+		output += len + (output[len] == '\n');
+		free(former);
+		free(line);
+		free(raw);
+	}
+	return quoted;
+}
+
 static void
 report_output(const struct known_follower *follower)
 {
-	const char *at = follower->report.output;
+	char *quoted = progress_quote(follower->node, follower->report.output);
 
 	output_flush();
-	while (*at != '\0') {
-		size_t len = strcspn(at, "\n");
-
-		report(RUMOR_OK, "%s: %.*s", follower->node, (int)len, at);
-		at += len + (at[len] == '\n');
-	}
+	fputs(quoted, stderr);
+	free(quoted);
 }
 
 static char *
@@ -199,7 +220,10 @@ progress_done(const struct progress *progress, const char *result)
 			    (json_int_t)confirmed, "off", off, "stopped", stopped))) {
 		write_absent("hosts that are off", off);
 		write_absent("stopped followers", stopped);
-		if (digest_is_set(&control->stable))
+		if (digest_is_set(&control->stable) && live == 0)
+			output_line("%s: " DIGEST_SHORT " is stable", followers->name,
+				control->stable.hex);
+		else if (digest_is_set(&control->stable))
 			output_line("%s: " DIGEST_SHORT
 				    " is stable%s, and runs on %zu of %zu "
 				    "live followers",

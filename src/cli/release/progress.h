@@ -30,6 +30,10 @@ void progress_follower(const struct progress *progress, struct known_follower *f
  * "released", "unchanged", "aborted" or "failed". */
 void progress_done(const struct progress *progress, const char *result);
 
+/* Returns a follower's output with the host before each line, and escaped for a
+ * terminal; free() it. */
+char *progress_quote(const char *node, const char *output);
+
 /* Appends a name to a list for a message, which starts as NULL; free() it. A long list
  * ends with "...". */
 void progress_list_name(char **list, const char *name);

@@ -38,11 +38,14 @@ await_sync(struct pusher *pusher, struct invocation *invocation)
 		pusher->timeout_ms < SYNC_MS ? (int)pusher->timeout_ms : SYNC_MS);
 	json_t *answer = NULL;
 	enum rumor_result result =
-		daemon_ask(invocation, "cluster.wait", params, &answer);
+		rumor_call(invocation->rumor, "cluster.wait", params, &answer);
 
 	json_decref(answer);
 	json_decref(params);
-	return result;
+	/* The text says what the node is waiting for. */
+	return result == RUMOR_OK
+		       ? result
+		       : report(result, "%s", rumor_error_text(invocation->rumor));
 }
 
 static enum rumor_result

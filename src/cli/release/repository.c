@@ -158,14 +158,25 @@ repository_has_other_control(
 }
 
 enum rumor_result
+repository_get_bundle_text(const struct repository *repository,
+	const struct digest *digest, void **ret_text, size_t *ret_len)
+{
+	char *key = layout_key(repository->name, digest->hex);
+	enum rumor_result result =
+		rumor_get(repository->invocation->rumor, key, ret_text, ret_len, NULL);
+
+	free(key);
+	return result;
+}
+
+enum rumor_result
 repository_get_bundle(const struct repository *repository, const struct digest *digest,
 	struct bundle *ret_bundle, const char **ret_error)
 {
-	char *key = layout_key(repository->name, digest->hex);
 	void *text = NULL;
 	size_t len = 0;
 	enum rumor_result result =
-		rumor_get(repository->invocation->rumor, key, &text, &len, NULL);
+		repository_get_bundle_text(repository, digest, &text, &len);
 	const char *error = rumor_error_text(repository->invocation->rumor);
 
 	if (result == RUMOR_OK) {
@@ -175,7 +186,6 @@ repository_get_bundle(const struct repository *repository, const struct digest *
 	}
 	*ret_error = error;
 	free(text);
-	free(key);
 	return result;
 }
 

@@ -56,7 +56,7 @@ report_verdict(
 	const struct pusher *pusher, enum verdict verdict, const struct digest *digest)
 {
 	const char *hosts = pusher->culprits != NULL ? pusher->culprits : "this host";
-	const char *what = digest_is_set(digest) ? digest->hex : "the return";
+	const char *what = digest_is_set(digest) ? digest->hex : "the abort";
 	char time[UNITS_TEXT_SIZE];
 
 	switch (verdict) {
@@ -219,11 +219,27 @@ has_next_batch(const struct pusher *pusher)
 	return has_next;
 }
 
+static bool
+has_name(const json_t *names, const char *name)
+{
+	for (size_t i = 0; i < json_array_size(names); i++)
+		if (strcmp(json_string_value(json_array_get(names, i)), name) == 0)
+			return true;
+	return false;
+}
+
 static enum rumor_result
 admit_batch(struct pusher *pusher)
 {
 	json_t *hosts = next_batch(pusher);
 
+	/* The candidate is not to blame for a follower that stopped before it came. */
+	for (size_t i = 0; i < pusher->followers.count; i++) {
+		struct known_follower *follower = &pusher->followers.all[i];
+
+		if (follower->vanished_ms != 0 && has_name(hosts, follower->node))
+			follower->vanished_ms = 0;
+	}
 	for (size_t i = 0; i < json_array_size(hosts); i++)
 		control_value_admit(
 			&pusher->control, json_string_value(json_array_get(hosts, i)));
