@@ -206,6 +206,23 @@ write_status(const struct inspection *inspection, const json_t *status)
 	write_outputs(followers);
 }
 
+/* They come sorted by host; this sorts those of one host by directory. */
+static void
+add_follower(json_t *items, json_t *item)
+{
+	size_t i = json_array_size(items);
+
+	for (; i > 0; i--) {
+		const json_t *other = json_array_get(items, i - 1);
+
+		if (strcmp(field_text(other, "node"), field_text(item, "node")) != 0 ||
+			strcmp(field_text(other, "directory"),
+				field_text(item, "directory")) <= 0)
+			break;
+	}
+	json_array_insert_new(items, i, item);
+}
+
 static enum rumor_result
 show(const struct inspection *inspection, struct followers *followers)
 {
@@ -221,7 +238,7 @@ show(const struct inspection *inspection, struct followers *followers)
 
 		has_failure |= state == FOLLOWER_FAILED || state == FOLLOWER_REJECTED;
 		if (followers_lists(followers, i))
-			json_array_append_new(items,
+			add_follower(items,
 				known_follower_to_json(&followers->all[i], state));
 	}
 
