@@ -25,6 +25,7 @@
 #include "client/rumor.h"
 #include "os/clock.h"
 #include "os/option.h"
+#include "os/service.h"
 
 /* After a failed request, or after somebody has overwritten the presence key. */
 #define RETRY_MS 1000
@@ -329,8 +330,12 @@ run(struct invocation *invocation)
 	if (result == RUMOR_OK)
 		result = installer_init(
 			&follower.installer, &follower.repository, &follower.loop);
-	if (result == RUMOR_OK)
+	if (result == RUMOR_OK) {
+		/* The files are whole, so at boot the service need not wait for the
+		 * cluster. */
+		service_ready("following");
 		result = daemon_await(invocation, invocation->timeout_ms);
+	}
 	if (result == RUMOR_OK) {
 		verify_stored(&follower);
 		presence_init(
@@ -350,6 +355,8 @@ static const struct option_entry options[] = {
 	{.name = "health",
 		.argument = "COMMAND",
 		.summary = "fail if this shell command fails after the reload"},
+	{"settle", "TIME", "wait before the health check (1s)", .param = "settle_ms",
+		.kind = OPTION_TIME},
 	OPTION_ALLOWED_SIGNERS,
 	OPTION_JSON,
 	{0},

@@ -12,10 +12,15 @@
 #include "base/mem.h"
 #include "cli/args/report.h"
 #include "cli/release/bundle.h"
+#include "cli/run/daemon.h"
 
 /* The delay doubles, so the last retry is about two minutes after the failure. */
 #define RETRY_FIRST_MS 1000
 #define RETRY_COUNT_MAX 7
+
+/* A reload command usually returns while the old configuration is still being served.
+ */
+#define SETTLE_MS 1000
 
 /* Between the health checks of a candidate whose rollout has pauses. */
 #define HEALTH_INTERVAL_MS 1000
@@ -31,6 +36,10 @@ installer_init(struct installer *installer, const struct repository *repository,
 
 	*installer = (struct installer){
 		.repository = repository,
+		.loop = loop,
+		.settle_ms = invocation_has(invocation, "settle")
+				     ? field_count(invocation->params, "settle_ms")
+				     : SETTLE_MS,
 		.health = invocation_option(invocation, "health"),
 		.verifies = invocation_has(invocation, "allowed-signers"),
 		.overwrites = invocation_has(invocation, "overwrite"),
@@ -40,6 +49,8 @@ installer_init(struct installer *installer, const struct repository *repository,
 	umask(installer->umask);
 	if (installer->health != NULL && installer->health[0] == '\0')
 		return report_usage(invocation, "--health needs a command");
+	if (installer->health == NULL && invocation_has(invocation, "settle"))
+		return report_usage(invocation, "--settle requires --health");
 
 	enum rumor_result result =
 		applier_open(invocation, &setup, &installer->applier);
@@ -255,6 +266,14 @@ reload(struct installer *installer)
 	return true;
 }
 
+static void
+settle(struct installer *installer)
+{
+	installer->loop->alarm_ms = loop_now() + installer->settle_ms;
+	while (applier_wait(installer->applier) != EVENT_TIME) {
+	}
+}
+
 static bool
 check_health(struct installer *installer, bool is_due)
 {
@@ -263,6 +282,8 @@ check_health(struct installer *installer, bool is_due)
 	if (installer->health != NULL && digest_is_set(&state->installed) &&
 		(state->needs_health || is_due)) {
 		save(installer);
+		if (state->needs_health)
+			settle(installer);
 		if (applier_run(installer->applier, installer->health) != 0) {
 			state->needs_health = true;
 			return fail(

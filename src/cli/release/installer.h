@@ -26,6 +26,8 @@
 struct installer {
 	const struct repository *repository;
 	struct applier *applier;
+	struct loop *loop;
+	uint64_t settle_ms; /* before the health check */
 	const char *health; /* a shell command, or NULL */
 	bool verifies;      /* so the state must be durable */
 	bool overwrites;
