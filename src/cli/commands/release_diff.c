@@ -15,9 +15,9 @@
 #include "cli/release/bundle.h"
 #include "cli/release/bundle_scan.h"
 #include "cli/release/control_value.h"
-#include "cli/release/digest.h"
 #include "cli/release/inspection.h"
 #include "cli/release/repository.h"
+#include "cli/release/sha256.h"
 #include "cli/release/tool.h"
 #include "cli/run/daemon.h"
 #include "client/rumor.h"
@@ -27,12 +27,12 @@
  */
 
 static enum rumor_result
-load_release(const struct inspection *inspection, const struct digest *digest,
+load_release(const struct inspection *inspection, const struct sha256 *digest,
 	struct bundle *bundle)
 {
 	const char *error;
 	enum rumor_result result =
-		digest != NULL && digest_is_set(digest)
+		digest != NULL && sha256_is_set(digest)
 			? repository_get_bundle(
 				  &inspection->repository, digest, bundle, &error)
 			: RUMOR_OK;
@@ -40,7 +40,7 @@ load_release(const struct inspection *inspection, const struct digest *digest,
 	if (result == RUMOR_OK)
 		return RUMOR_OK;
 	return report(result == RUMOR_NEGATIVE ? RUMOR_INVALID : result,
-		"cannot use the bundle " DIGEST_SHORT ": %s", digest->hex, error);
+		"cannot use the bundle " SHA256_SHORT ": %s", digest->hex, error);
 }
 
 static enum rumor_result
@@ -62,7 +62,7 @@ load_operand(
 	const struct inspection *inspection, const char *text, struct bundle *bundle)
 {
 	const char *name = inspection->repository.name;
-	struct digest digest;
+	struct sha256 digest;
 	size_t count = control_value_select(&inspection->control, text, &digest);
 	struct stat status;
 
@@ -85,7 +85,7 @@ load_sides(const struct inspection *inspection, struct bundle *from, struct bund
 	const struct invocation *invocation = inspection->repository.invocation;
 	const struct control_value *control = &inspection->control;
 	size_t count = invocation->operand_count;
-	bool is_rollout = digest_is_set(&control->candidate);
+	bool is_rollout = sha256_is_set(&control->candidate);
 	enum rumor_result result;
 
 	if (count == 3)

@@ -11,13 +11,13 @@
 #include "cli/commands/release.h"
 #include "cli/io/output.h"
 #include "cli/release/control_value.h"
-#include "cli/release/digest.h"
 #include "cli/release/follower_report.h"
 #include "cli/release/follower_state.h"
 #include "cli/release/installer.h"
 #include "cli/release/layout.h"
 #include "cli/release/presence.h"
 #include "cli/release/repository.h"
+#include "cli/release/sha256.h"
 #include "cli/release/signature.h"
 #include "cli/run/daemon.h"
 #include "cli/run/loop.h"
@@ -175,7 +175,7 @@ update_report(struct release_follower *follower)
 {
 	struct follower_report current = installer_report(&follower->installer);
 	struct presence *presence = &follower->presence;
-	json_t *former = json_incref(presence->report);
+	json_t *former = json_incref(presence->fact);
 
 	if (follower->rejection != NULL) {
 		current.outcome = FOLLOWER_REJECTED;
@@ -185,7 +185,7 @@ update_report(struct release_follower *follower)
 	}
 	if (presence_set_report(presence, current) &&
 		invocation_has(follower->invocation, "json")) {
-		output_json(presence->report);
+		output_json(presence->fact);
 		output_flush();
 	}
 
@@ -195,11 +195,11 @@ update_report(struct release_follower *follower)
 			(const char *const[]){"outcome", "hash", "output", NULL};
 		*field != NULL; field++)
 		is_news |= strcmp(field_text(former, *field),
-				   field_text(presence->report, *field)) != 0;
+				   field_text(presence->fact, *field)) != 0;
 	json_decref(former);
 	/* The applier has reported the failures of programs and files. */
 	if (is_news && current.outcome == FOLLOWER_OK)
-		report(RUMOR_OK, "%s: running " DIGEST_SHORT, presence->name,
+		report(RUMOR_OK, "%s: running " SHA256_SHORT, presence->name,
 			current.digest.hex);
 	else if (is_news && (current.outcome != FOLLOWER_FAILED ||
 				    strcmp(current.stage, "bundle") == 0))
@@ -323,7 +323,7 @@ run(struct invocation *invocation)
 	enum rumor_result result = repository_check_name(invocation, name);
 
 	if (result == RUMOR_OK)
-		result = digest_load_library();
+		result = sha256_load_library();
 	if (result == RUMOR_OK)
 		result = signer_init(&follower.signer, NULL,
 			invocation_option(invocation, "allowed-signers"));

@@ -15,10 +15,10 @@
 #include "cli/release/bundle.h"
 #include "cli/release/bundle_scan.h"
 #include "cli/release/control_value.h"
-#include "cli/release/digest.h"
 #include "cli/release/pusher.h"
 #include "cli/release/repository.h"
 #include "cli/release/rollout.h"
+#include "cli/release/sha256.h"
 #include "cli/run/daemon.h"
 #include "client/rumor.h"
 #include "os/clock.h"
@@ -51,7 +51,7 @@ check_stages(const struct invocation *invocation)
 }
 
 static enum rumor_result
-start_rollout(struct pusher *pusher, const struct digest *candidate)
+start_rollout(struct pusher *pusher, const struct sha256 *candidate)
 {
 	control_value_drop_candidate(&pusher->control);
 	pusher->control.candidate = *candidate;
@@ -111,12 +111,12 @@ make_bundle(struct invocation *invocation, struct bundle *bundle, char **ret_tex
 }
 
 static bool
-has_files_of(const struct pusher *pusher, const struct digest *digest,
+has_files_of(const struct pusher *pusher, const struct sha256 *digest,
 	const struct bundle *bundle)
 {
 	struct bundle other = {0};
 	const char *error;
-	bool is_same = digest_is_set(digest) &&
+	bool is_same = sha256_is_set(digest) &&
 		       repository_get_bundle(&pusher->repository, digest, &other,
 			       &error) == RUMOR_OK &&
 		       bundle_has_same_files(&other, bundle);
@@ -137,10 +137,10 @@ push_bundle(struct pusher *pusher, const struct bundle *bundle, const char *text
 		set_stages(pusher);
 		return rollout_run(pusher, true);
 	}
-	if (digest_is_set(&control->candidate) &&
+	if (sha256_is_set(&control->candidate) &&
 		!invocation_has(pusher->repository.invocation, "force"))
 		return report(RUMOR_CONFLICT,
-			"the rollout of " DIGEST_SHORT
+			"the rollout of " SHA256_SHORT
 			" is unfinished; wait for it, run rumor "
 			"release resume %s or abort %s, or replace it with --force",
 			control->candidate.hex, name, name);
@@ -185,11 +185,11 @@ run_push(struct invocation *invocation)
 /* --- rollback --- */
 
 static enum rumor_result
-choose_target(const struct pusher *pusher, struct digest *ret_target)
+choose_target(const struct pusher *pusher, struct sha256 *ret_target)
 {
 	const struct invocation *invocation = pusher->repository.invocation;
 	const char *name = pusher->repository.name;
-	const struct digest *predecessor = control_value_predecessor(&pusher->control);
+	const struct sha256 *predecessor = control_value_predecessor(&pusher->control);
 
 	if (invocation->operand_count == 1) {
 		if (predecessor == NULL)
@@ -217,27 +217,27 @@ roll_back(struct pusher *pusher)
 {
 	const struct invocation *invocation = pusher->repository.invocation;
 	const struct control_value *control = &pusher->control;
-	struct digest target = {0};
+	struct sha256 target = {0};
 	struct bundle bundle;
 	const char *error;
 
-	if (invocation->operand_count == 1 && digest_is_set(&control->candidate))
+	if (invocation->operand_count == 1 && sha256_is_set(&control->candidate))
 		return rollout_abort(pusher);
 
 	enum rumor_result result = choose_target(pusher, &target);
 
 	if (result != RUMOR_OK)
 		return result;
-	if (digest_equal(&target, &control->stable))
+	if (sha256_equal(&target, &control->stable))
 		return rollout_confirm(pusher);
-	if (digest_equal(&target, &control->candidate) &&
+	if (sha256_equal(&target, &control->candidate) &&
 		!invocation_has(invocation, "force"))
 		return report(RUMOR_CONFLICT,
-			DIGEST_SHORT " is being rolled out; use rumor release resume",
+			SHA256_SHORT " is being rolled out; use rumor release resume",
 			target.hex);
 	result = repository_get_bundle(&pusher->repository, &target, &bundle, &error);
 	if (result != RUMOR_OK)
-		return report(result, "cannot use the bundle " DIGEST_SHORT ": %s",
+		return report(result, "cannot use the bundle " SHA256_SHORT ": %s",
 			target.hex, error);
 	bundle_fini(&bundle);
 	return invocation_has(invocation, "batch") ? start_rollout(pusher, &target)
@@ -267,8 +267,8 @@ continue_rollout(struct invocation *invocation, enum pusher_role role)
 	struct pusher pusher;
 	enum rumor_result result = pusher_init(&pusher, invocation, role);
 
-	if (result == RUMOR_OK && !digest_is_set(&pusher.control.candidate)) {
-		result = pusher.is_recovered && digest_is_set(&pusher.control.stable)
+	if (result == RUMOR_OK && !sha256_is_set(&pusher.control.candidate)) {
+		result = pusher.is_recovered && sha256_is_set(&pusher.control.stable)
 				 ? rollout_confirm(&pusher)
 				 : report(RUMOR_NEGATIVE,
 					   "%s has no rollout in progress",

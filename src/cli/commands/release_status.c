@@ -10,12 +10,12 @@
 #include "cli/io/output.h"
 #include "cli/release/bundle.h"
 #include "cli/release/control_value.h"
-#include "cli/release/digest.h"
 #include "cli/release/follower_report.h"
 #include "cli/release/followers.h"
 #include "cli/release/inspection.h"
 #include "cli/release/progress.h"
 #include "cli/release/repository.h"
+#include "cli/release/sha256.h"
 #include "cli/run/daemon.h"
 #include "client/rumor.h"
 #include "os/option.h"
@@ -25,7 +25,7 @@
 static json_t *
 short_hash(const json_t *object)
 {
-	return json_sprintf(DIGEST_SHORT, field_text(object, "hash"));
+	return json_sprintf(SHA256_SHORT, field_text(object, "hash"));
 }
 
 static json_t *
@@ -37,7 +37,7 @@ first_line(const char *text)
 /* --- log --- */
 
 static json_t *
-log_entry(const struct inspection *inspection, const struct digest *digest,
+log_entry(const struct inspection *inspection, const struct sha256 *digest,
 	const char *state)
 {
 	struct bundle bundle = {0};
@@ -71,10 +71,10 @@ write_log(const struct inspection *inspection, bool is_json)
 	json_t *entry;
 	size_t i;
 
-	if (digest_is_set(&control->candidate))
+	if (sha256_is_set(&control->candidate))
 		json_array_append_new(entries,
 			log_entry(inspection, &control->candidate, "candidate"));
-	if (digest_is_set(&control->stable))
+	if (sha256_is_set(&control->stable))
 		json_array_append_new(
 			entries, log_entry(inspection, &control->stable, "stable"));
 	for (i = 0; i < control->previous_count; i++)
@@ -128,22 +128,22 @@ state_of(const struct inspection *inspection)
 		return "invalid";
 	if (inspection->control.serial == 0)
 		return "missing";
-	if (digest_is_set(&inspection->control.candidate))
+	if (sha256_is_set(&inspection->control.candidate))
 		return "rollout";
-	return digest_is_set(&inspection->control.stable) ? "stable" : "none";
+	return sha256_is_set(&inspection->control.stable) ? "stable" : "none";
 }
 
 static void
-write_release(const struct inspection *inspection, const struct digest *digest,
+write_release(const struct inspection *inspection, const struct sha256 *digest,
 	const char *state)
 {
-	if (!digest_is_set(digest))
+	if (!sha256_is_set(digest))
 		return;
 
 	json_t *entry = log_entry(inspection, digest, state);
 	json_t *summary = summary_of(entry);
 
-	output_line("%-10s " DIGEST_SHORT "  %s  %s  %s", state, digest->hex,
+	output_line("%-10s " SHA256_SHORT "  %s  %s  %s", state, digest->hex,
 		field_text(entry, "time"), field_text(entry, "author"),
 		json_string_value(summary));
 	json_decref(summary);
@@ -184,10 +184,10 @@ write_status(const struct inspection *inspection, const json_t *status)
 		field_is_true(status, "signed") ? " (signed)" : "");
 	write_release(inspection, &control->stable, "stable");
 	write_release(inspection, &control->candidate, "candidate");
-	if (digest_is_set(&control->candidate))
+	if (sha256_is_set(&control->candidate))
 		output_line("%-10s in progress or paused; hosts admitted: %zu",
 			"rollout", json_object_size(control->admitted));
-	else if (!digest_is_set(&control->stable))
+	else if (!sha256_is_set(&control->stable))
 		output_line("%-10s none", "stable");
 	for (size_t i = 0; i < json_array_size(followers); i++) {
 		const json_t *follower = json_array_get(followers, i);
@@ -244,8 +244,8 @@ show(const struct inspection *inspection, struct followers *followers)
 
 	json_t *status = json_pack("{ss ss sI so so so sb so}", "name", followers->name,
 		"state", state_of(inspection), "serial", (json_int_t)control->serial,
-		"stable", digest_to_json(&control->stable), "candidate",
-		digest_to_json(&control->candidate), "admitted",
+		"stable", sha256_to_json(&control->stable), "candidate",
+		sha256_to_json(&control->candidate), "admitted",
 		admitted != NULL ? json_incref(admitted) : json_array(), "signed",
 		control_value_signature(control) != NULL, "followers", items);
 

@@ -6,8 +6,8 @@
 
 #include "base/mem.h"
 #include "cli/args/report.h"
-#include "cli/release/digest.h"
 #include "cli/release/follower_report.h"
+#include "cli/release/sha256.h"
 #include "cli/run/loop.h"
 #include "os/clock.h"
 
@@ -20,8 +20,8 @@
 static bool
 is_witness(const struct baseline *baseline, const struct known_follower *follower)
 {
-	return follower->document != NULL && follower->report.serial != 0 &&
-	       (follower->report.verifies || !signer_verifies(baseline->signer));
+	return follower->document != NULL && follower->fact.serial != 0 &&
+	       (follower->fact.verifies || !signer_verifies(baseline->signer));
 }
 
 static uint64_t
@@ -32,7 +32,7 @@ highest_serial(const struct baseline *baseline, bool only_witnesses)
 
 	for (size_t i = 0; i < baseline->followers->count; i++) {
 		const struct known_follower *follower = &baseline->followers->all[i];
-		uint64_t serial = follower->report.serial;
+		uint64_t serial = follower->fact.serial;
 
 		if (serial > highest && serial_is_plausible(serial, now_ms) &&
 			(!only_witnesses || is_witness(baseline, follower)))
@@ -51,7 +51,7 @@ take_evidence(struct baseline *baseline)
 	for (size_t i = 0; i < baseline->followers->count; i++) {
 		struct control_value value;
 
-		if (control_value_parse(baseline->followers->all[i].report.accepted,
+		if (control_value_parse(baseline->followers->all[i].fact.accepted,
 			    baseline->repository->name, &value) != NULL)
 			continue;
 
@@ -80,8 +80,8 @@ lacks_evidence(const struct baseline *baseline)
 		const struct known_follower *follower = &baseline->followers->all[i];
 
 		if (follower->instance != NULL && is_witness(baseline, follower) &&
-			follower->report.serial > baseline->control.serial &&
-			follower->report.outcome != FOLLOWER_REJECTED)
+			follower->fact.serial > baseline->control.serial &&
+			follower->fact.outcome != FOLLOWER_REJECTED)
 			return true;
 	}
 	return false;
@@ -112,7 +112,7 @@ recover(struct baseline *baseline)
 	/* The newest value is lost. This one still lists genuine releases, but to call
 	 * one of them stable would send the followers back to it. */
 	if (highest_serial(baseline, true) > control->serial) {
-		control_value_promote(control, (struct digest){0});
+		control_value_promote(control, (struct sha256){0});
 		for (size_t i = 0; i < control->previous_count; i++)
 			control->previous[i].is_rolled_back = true;
 	}
@@ -124,7 +124,7 @@ has_verifying_follower(const struct baseline *baseline)
 	for (size_t i = 0; i < baseline->followers->count; i++) {
 		const struct known_follower *follower = &baseline->followers->all[i];
 
-		if (follower->instance != NULL && follower->report.verifies)
+		if (follower->instance != NULL && follower->fact.verifies)
 			return true;
 	}
 	return false;
@@ -196,7 +196,7 @@ baseline_load(struct baseline *baseline)
 			report(RUMOR_OK,
 				"warning: not using the control value of %s: %s; %s",
 				name, error,
-				digest_is_set(&baseline->control.stable)
+				sha256_is_set(&baseline->control.stable)
 					? "using the last one that a follower accepted"
 					: "the stable release is unknown");
 		else

@@ -35,7 +35,8 @@ bundle_check_path(const char *path)
 
 	if (!bytes_is_utf8(bytes) || bytes_has_control(bytes))
 		return "a path has a control character or is not UTF-8";
-	if (!file_name_is_valid(path))
+	/* A subdirectory may be that of another follower. */
+	if (!file_name_is_valid(path) || strstr(path, "/" FILE_NAME_RESERVED) != NULL)
 		return "a path is absolute, or has an empty, reserved, . or .. "
 		       "component";
 	if (bytes.len > BUNDLE_PATH_LEN_MAX)
@@ -132,7 +133,7 @@ bundle_encode(struct bundle *bundle, const char *name)
 
 	assert(text != NULL);
 	json_decref(document);
-	bundle->digest = digest_compute(bytes_of_string(text));
+	bundle->digest = sha256_compute(bytes_of_string(text));
 	return text;
 }
 
@@ -193,12 +194,12 @@ read_files(struct bundle *bundle, const json_t *files)
 }
 
 const char *
-bundle_parse(struct bytes text, const char *name, const struct digest *digest,
+bundle_parse(struct bytes text, const char *name, const struct sha256 *digest,
 	struct bundle *ret_bundle)
 {
-	struct bundle bundle = {.digest = digest_compute(text)};
+	struct bundle bundle = {.digest = sha256_compute(text)};
 
-	if (!digest_equal(&bundle.digest, digest))
+	if (!sha256_equal(&bundle.digest, digest))
 		return "its content does not match its hash";
 
 	json_t *document = layout_parse(text);

@@ -6,7 +6,7 @@
 #include <stddef.h>
 
 #include "base/bytes.h"
-#include "cli/release/digest.h"
+#include "cli/release/sha256.h"
 
 /*
  * The files of a release, with its author, time and message. A bundle is untrusted
@@ -27,7 +27,7 @@ struct bundle_file {
 
 /* All zero is a bundle without files. */
 struct bundle {
-	struct digest digest; /* set by bundle_parse() and bundle_encode() */
+	struct sha256 digest; /* set by bundle_parse() and bundle_encode() */
 	char *author;
 	char *time;
 	char *message;
@@ -59,4 +59,4 @@ char *bundle_encode(struct bundle *bundle, const char *name);
 /* Reads the value of the key for `name` and `digest`. Returns NULL, or what is wrong.
  */
 const char *bundle_parse(struct bytes text, const char *name,
-	const struct digest *digest, struct bundle *ret_bundle);
+	const struct sha256 *digest, struct bundle *ret_bundle);

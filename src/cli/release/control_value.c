@@ -20,12 +20,12 @@ control_value_fini(struct control_value *value)
 
 /* Returns `previous_count` if the release is not a previous one. */
 static size_t
-find_previous(const struct control_value *value, const struct digest *digest)
+find_previous(const struct control_value *value, const struct sha256 *digest)
 {
 	size_t i = 0;
 
 	while (i < value->previous_count &&
-		!digest_equal(&value->previous[i].digest, digest))
+		!sha256_equal(&value->previous[i].digest, digest))
 		i++;
 	return i;
 }
@@ -51,20 +51,20 @@ read_previous(struct control_value *value, const json_t *document)
 {
 	const json_t *previous = json_object_get(document, "previous");
 	const json_t *rolled_back = json_object_get(document, "rolled_back");
-	struct digest digest;
+	struct sha256 digest;
 
 	if (!json_is_array(previous) || json_array_size(previous) > PREVIOUS_COUNT_MAX)
 		return false;
 	for (size_t i = 0; i < json_array_size(previous); i++) {
-		if (!digest_parse(
+		if (!sha256_parse(
 			    json_string_value(json_array_get(previous, i)), &digest) ||
-			digest_equal(&digest, &value->stable) ||
+			sha256_equal(&digest, &value->stable) ||
 			find_previous(value, &digest) < i)
 			return false;
 		value->previous[value->previous_count++].digest = digest;
 	}
 	for (size_t i = 0; i < json_array_size(rolled_back); i++) {
-		if (!digest_parse(
+		if (!sha256_parse(
 			    json_string_value(json_array_get(rolled_back, i)), &digest))
 			return false;
 
@@ -96,8 +96,8 @@ read_fields(struct control_value *value, const json_t *document)
 
 	if (!read_number(document, "serial", &value->serial) || value->serial == 0)
 		return "its serial is not an integer from 1 to 2^53 - 1";
-	if (!digest_from_json(json_object_get(document, "stable"), &value->stable) ||
-		!digest_from_json(
+	if (!sha256_from_json(json_object_get(document, "stable"), &value->stable) ||
+		!sha256_from_json(
 			json_object_get(document, "candidate"), &value->candidate))
 		return "its stable or candidate release is neither a hash nor null";
 	if (!read_admitted(value, json_object_get(document, "admitted")))
@@ -139,17 +139,17 @@ control_value_encode(struct control_value *value, const char *name)
 	json_object_foreach(value->admitted, node, unused)
 		json_array_append_new(admitted, json_string(node));
 	for (size_t i = 0; i < value->previous_count; i++) {
-		const struct digest *digest = &value->previous[i].digest;
+		const struct sha256 *digest = &value->previous[i].digest;
 
-		json_array_append_new(previous, digest_to_json(digest));
+		json_array_append_new(previous, sha256_to_json(digest));
 		if (value->previous[i].is_rolled_back)
-			json_array_append_new(rolled_back, digest_to_json(digest));
+			json_array_append_new(rolled_back, sha256_to_json(digest));
 	}
 	json_decref(value->document);
 	value->document = json_pack("{si ss sI so so so so so sI sI}", "format",
 		RELEASE_FORMAT, "name", name, "serial", (json_int_t)value->serial,
-		"stable", digest_to_json(&value->stable), "candidate",
-		digest_to_json(&value->candidate), "admitted", admitted, "previous",
+		"stable", sha256_to_json(&value->stable), "candidate",
+		sha256_to_json(&value->candidate), "admitted", admitted, "previous",
 		previous, "rolled_back", rolled_back, "batch", (json_int_t)value->batch,
 		"pause_ms", (json_int_t)value->pause_ms);
 }
@@ -191,25 +191,25 @@ control_value_equal(const struct control_value *a, const struct control_value *b
 bool
 control_value_admits(const struct control_value *value, const char *node)
 {
-	return digest_is_set(&value->candidate) &&
+	return sha256_is_set(&value->candidate) &&
 	       json_object_get(value->admitted, node) != NULL;
 }
 
-const struct digest *
+const struct sha256 *
 control_value_target(const struct control_value *value, const char *node)
 {
 	return control_value_admits(value, node) ? &value->candidate : &value->stable;
 }
 
 bool
-control_value_refers_to(const struct control_value *value, const struct digest *digest)
+control_value_refers_to(const struct control_value *value, const struct sha256 *digest)
 {
-	return digest_equal(&value->stable, digest) ||
-	       digest_equal(&value->candidate, digest) ||
+	return sha256_equal(&value->stable, digest) ||
+	       sha256_equal(&value->candidate, digest) ||
 	       find_previous(value, digest) < value->previous_count;
 }
 
-const struct digest *
+const struct sha256 *
 control_value_predecessor(const struct control_value *value)
 {
 	for (size_t i = 0; i < value->previous_count; i++)
@@ -219,23 +219,23 @@ control_value_predecessor(const struct control_value *value)
 }
 
 static bool
-selects(const char *text, const struct digest *digest, const char *role)
+selects(const char *text, const struct sha256 *digest, const char *role)
 {
 	size_t len = strlen(text);
 
-	return digest_is_set(digest) &&
+	return sha256_is_set(digest) &&
 	       ((role != NULL && strcmp(text, role) == 0) ||
 		       (len >= PREFIX_LEN_MIN && strncmp(digest->hex, text, len) == 0));
 }
 
 size_t
 control_value_select(
-	const struct control_value *value, const char *text, struct digest *ret_digest)
+	const struct control_value *value, const char *text, struct sha256 *ret_digest)
 {
-	const struct digest *all[PREVIOUS_COUNT_MAX + 2] = {
+	const struct sha256 *all[PREVIOUS_COUNT_MAX + 2] = {
 		&value->stable, &value->candidate};
 	const char *roles[PREVIOUS_COUNT_MAX + 2] = {"stable", "candidate"};
-	const struct digest *found = NULL;
+	const struct sha256 *found = NULL;
 	size_t count = 0;
 
 	for (size_t i = 0; i < value->previous_count; i++)
@@ -243,7 +243,7 @@ control_value_select(
 	for (size_t i = 0; i < value->previous_count + 2; i++) {
 		/* The candidate of a staged rollback is a previous release too. */
 		if (selects(text, all[i], roles[i]) &&
-			(found == NULL || !digest_equal(found, all[i]))) {
+			(found == NULL || !sha256_equal(found, all[i]))) {
 			found = all[i];
 			count++;
 		}
@@ -266,13 +266,13 @@ control_value_admit(struct control_value *value, const char *node)
 void
 control_value_drop_candidate(struct control_value *value)
 {
-	value->candidate = (struct digest){0};
+	value->candidate = (struct sha256){0};
 	json_object_clear(value->admitted);
 	value->batch = value->pause_ms = 0;
 }
 
 void
-control_value_promote(struct control_value *value, struct digest digest)
+control_value_promote(struct control_value *value, struct sha256 digest)
 {
 	size_t index = find_previous(value, &digest);
 	bool is_previous = index < value->previous_count;
@@ -280,7 +280,7 @@ control_value_promote(struct control_value *value, struct digest digest)
 	bool is_rollback = is_previous && !value->previous[index].is_rolled_back;
 
 	control_value_drop_candidate(value);
-	if (digest_equal(&value->stable, &digest))
+	if (sha256_equal(&value->stable, &digest))
 		return;
 	for (size_t i = 0; is_rollback && i < index; i++)
 		value->previous[i].is_rolled_back = true;
@@ -288,7 +288,7 @@ control_value_promote(struct control_value *value, struct digest digest)
 		memmove(&value->previous[index], &value->previous[index + 1],
 			(--value->previous_count - index) * sizeof(value->previous[0]));
 	}
-	if (digest_is_set(&value->stable)) {
+	if (sha256_is_set(&value->stable)) {
 		if (value->previous_count < PREVIOUS_COUNT_MAX)
 			value->previous_count++;
 		memmove(&value->previous[1], &value->previous[0],

@@ -6,7 +6,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "cli/release/digest.h"
+#include "cli/release/sha256.h"
 
 /*
  * The control value of a release, which says what each host should run. It is one key,
@@ -21,13 +21,13 @@
 /* All zero is the state before the first push. */
 struct control_value {
 	uint64_t serial;
-	struct digest stable;
-	struct digest candidate; /* set during a rollout */
+	struct sha256 stable;
+	struct sha256 candidate; /* set during a rollout */
 	json_t *admitted;        /* the hosts that run it, as the keys of an object */
 	uint64_t batch;          /* hosts per step; 0 for all */
 	uint64_t pause_ms;       /* between steps */
 	struct {
-		struct digest digest;
+		struct sha256 digest;
 		bool is_rolled_back;    /* so a plain rollback skips it */
 	} previous[PREVIOUS_COUNT_MAX]; /* newest first */
 	size_t previous_count;
@@ -58,19 +58,19 @@ bool control_value_equal(const struct control_value *a, const struct control_val
 bool control_value_admits(const struct control_value *value, const char *node);
 
 /* Returns the release that a host should run. */
-const struct digest *control_value_target(
+const struct sha256 *control_value_target(
 	const struct control_value *value, const char *node);
 
 bool control_value_refers_to(
-	const struct control_value *value, const struct digest *digest);
+	const struct control_value *value, const struct sha256 *digest);
 
 /* Returns the release that a plain rollback restores, or NULL. */
-const struct digest *control_value_predecessor(const struct control_value *value);
+const struct sha256 *control_value_predecessor(const struct control_value *value);
 
 /* Counts the releases that a name selects: "stable", "candidate", or at least four
  * digits of a hash. If there is exactly one, stores it. */
 size_t control_value_select(
-	const struct control_value *value, const char *text, struct digest *ret_digest);
+	const struct control_value *value, const char *text, struct sha256 *ret_digest);
 
 /* --- steps; they change neither the serial nor the document --- */
 
@@ -79,7 +79,7 @@ void control_value_drop_candidate(struct control_value *value);
 
 /* Makes a release the stable one, and ends any rollout. If it is a previous one, those
  * after it are marked as rolled back. */
-void control_value_promote(struct control_value *value, struct digest digest);
+void control_value_promote(struct control_value *value, struct sha256 digest);
 
 /* Whether a serial that nobody has vouched for is less than a year ahead of `now_ms`.
  * Only such serials are carried on, so that a forged one cannot use up the range. */

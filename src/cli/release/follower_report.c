@@ -23,27 +23,27 @@ follower_status_name(enum follower_status status)
 }
 
 json_t *
-follower_report_encode(const struct follower_report *report)
+follower_report_encode(const struct follower_report *fact)
 {
 	json_t *document = json_pack("{ss ss sI so ss sb ss* ss*}", "instance",
-		report->instance, "directory", report->directory, "serial",
-		(json_int_t)report->serial, "hash", digest_to_json(&report->digest),
-		"outcome", names[report->outcome], "verifies", report->verifies,
-		"stage", report->stage, "output", report->output);
+		fact->instance, "directory", fact->directory, "serial",
+		(json_int_t)fact->serial, "hash", sha256_to_json(&fact->digest),
+		"outcome", names[fact->outcome], "verifies", fact->verifies, "stage",
+		fact->stage, "output", fact->output);
 
-	if (report->outcome == FOLLOWER_REJECTED) {
-		json_object_set_new(document, "rejected",
-			json_integer((json_int_t)report->rejected));
-		if (report->accepted != NULL)
-			json_object_set(document, "accepted", report->accepted);
+	if (fact->outcome == FOLLOWER_REJECTED) {
+		json_object_set_new(
+			document, "rejected", json_integer((json_int_t)fact->rejected));
+		if (fact->accepted != NULL)
+			json_object_set(document, "accepted", fact->accepted);
 	}
 	return document;
 }
 
 bool
-follower_report_parse(const json_t *document, struct follower_report *ret_report)
+follower_report_parse(const json_t *document, struct follower_report *ret_fact)
 {
-	struct follower_report report = {
+	struct follower_report fact = {
 		.instance = field_text(document, "instance"),
 		.directory = field_text(document, "directory"),
 		.serial = field_count(document, "serial"),
@@ -54,13 +54,13 @@ follower_report_parse(const json_t *document, struct follower_report *ret_report
 		.accepted = json_object_get(document, "accepted"),
 	};
 
-	while (report.outcome <= FOLLOWER_REJECTED &&
-		strcmp(names[report.outcome], field_text(document, "outcome")) != 0)
-		report.outcome++;
-	if (report.outcome > FOLLOWER_REJECTED || report.instance[0] == '\0' ||
-		report.serial > SERIAL_MAX || report.rejected > SERIAL_MAX ||
-		!digest_from_json(json_object_get(document, "hash"), &report.digest))
+	while (fact.outcome <= FOLLOWER_REJECTED &&
+		strcmp(names[fact.outcome], field_text(document, "outcome")) != 0)
+		fact.outcome++;
+	if (fact.outcome > FOLLOWER_REJECTED || fact.instance[0] == '\0' ||
+		fact.serial > SERIAL_MAX || fact.rejected > SERIAL_MAX ||
+		!sha256_from_json(json_object_get(document, "hash"), &fact.digest))
 		return false;
-	*ret_report = report;
+	*ret_fact = fact;
 	return true;
 }

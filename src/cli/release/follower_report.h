@@ -6,7 +6,7 @@
 #include <stdint.h>
 
 #include "base/err.h"
-#include "cli/release/digest.h"
+#include "cli/release/sha256.h"
 
 /* What a follower has done with a control value, and its state as others see it. */
 enum follower_status {
@@ -28,7 +28,7 @@ struct follower_report {
 	const char *instance; /* differs for each run of the follower */
 	const char *directory;
 	uint64_t serial;      /* the highest that it has accepted */
-	struct digest digest; /* of the files in place */
+	struct sha256 digest; /* of the files in place */
 	enum follower_status outcome;
 	bool verifies; /* it has --allowed-signers */
 	const char *stage;
@@ -41,8 +41,8 @@ struct follower_report {
 };
 
 /* The strings must be UTF-8; `stage` and `output` may be NULL. */
-json_t *follower_report_encode(const struct follower_report *report);
+json_t *follower_report_encode(const struct follower_report *fact);
 
 /* The result borrows from `document`, which may be NULL. Missing strings are empty. */
 MUST_CHECK bool follower_report_parse(
-	const json_t *document, struct follower_report *ret_report);
+	const json_t *document, struct follower_report *ret_fact);

@@ -47,9 +47,9 @@ read_document(struct follower_state *state, const json_t *document, const char *
 
 	if ((control != NULL &&
 		    control_value_parse(control, name, &state->control) != NULL) ||
-		!digest_from_json(
+		!sha256_from_json(
 			json_object_get(document, "installed"), &state->installed) ||
-		!digest_from_json(
+		!sha256_from_json(
 			json_object_get(document, "fallback"), &state->fallback))
 		return false;
 	state->is_verified = field_is_true(document, "verified");
@@ -107,8 +107,8 @@ follower_state_save(const struct follower_state *state, int directory, const cha
 {
 	json_t *document = json_pack("{ss sO* sb so so sb sb sb ss* ss*}", "name", name,
 		"control", state->control.document, "verified", state->is_verified,
-		"installed", digest_to_json(&state->installed), "fallback",
-		digest_to_json(&state->fallback), "applying", state->is_applying,
+		"installed", sha256_to_json(&state->installed), "fallback",
+		sha256_to_json(&state->fallback), "applying", state->is_applying,
 		"needs_reload", state->needs_reload, "needs_health",
 		state->needs_health, "failed_stage", state->failure.stage,
 		"failed_output", state->failure.output);
@@ -130,7 +130,7 @@ follower_state_save_bundle(int directory, struct bytes text)
 }
 
 bool
-follower_state_load_bundle(int directory, const char *name, const struct digest *digest,
+follower_state_load_bundle(int directory, const char *name, const struct sha256 *digest,
 	struct bundle *ret_bundle)
 {
 	int fd = open_file(directory, BUNDLE_FILE);

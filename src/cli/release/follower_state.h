@@ -7,7 +7,7 @@
 #include "base/err.h"
 #include "cli/release/bundle.h"
 #include "cli/release/control_value.h"
-#include "cli/release/digest.h"
+#include "cli/release/sha256.h"
 
 /* What a follower keeps across restarts, in a file of the directory that it fills. */
 #define FOLLOWER_STATE_FILE ".rumor-mirror-release"
@@ -17,8 +17,8 @@ struct follower_state {
 	struct control_value control; /* the accepted one with the highest serial */
 	bool is_verified;             /* its signature was checked */
 
-	struct digest installed;
-	struct digest fallback; /* the last release that it has run as the stable one */
+	struct sha256 installed;
+	struct sha256 fallback; /* the last release that it has run as the stable one */
 	bool is_applying;       /* so the files may be those of another release */
 	bool needs_reload;
 	bool needs_health;
@@ -51,4 +51,4 @@ MUST_CHECK bool follower_state_save(const struct follower_state *state, int dire
  * rollout. Its hash is checked when it is loaded, so it need not be durable. */
 MUST_CHECK bool follower_state_save_bundle(int directory, struct bytes text);
 MUST_CHECK bool follower_state_load_bundle(int directory, const char *name,
-	const struct digest *digest, struct bundle *ret_bundle);
+	const struct sha256 *digest, struct bundle *ret_bundle);

@@ -6,8 +6,8 @@
 
 #include "base/bytes.h"
 #include "base/mem.h"
-#include "cli/release/digest.h"
 #include "cli/release/layout.h"
+#include "cli/release/sha256.h"
 #include "cli/run/daemon.h"
 #include "cli/run/loop.h"
 
@@ -76,10 +76,10 @@ take_report(struct followers *followers, const char *key, const json_t *item)
 
 	json_decref(follower->document);
 	follower->document = document;
-	if (!follower_report_parse(document, &follower->report)) {
+	if (!follower_report_parse(document, &follower->fact)) {
 		json_decref(document);
 		follower->document = NULL;
-		follower->report = (struct follower_report){0};
+		follower->fact = (struct follower_report){0};
 	}
 }
 
@@ -266,36 +266,34 @@ bool
 known_follower_has_reported(const struct known_follower *follower)
 {
 	return follower->instance != NULL && follower->document != NULL &&
-	       strcmp(follower->instance, follower->report.instance) == 0;
+	       strcmp(follower->instance, follower->fact.instance) == 0;
 }
 
 enum follower_status
 known_follower_status(
 	const struct known_follower *follower, const struct control_value *control)
 {
-	const struct follower_report *report = &follower->report;
+	const struct follower_report *fact = &follower->fact;
 
 	if (follower->instance == NULL)
 		return follower->is_host_alive ? FOLLOWER_STOPPED : FOLLOWER_OFF;
 	if (!known_follower_has_reported(follower) ||
-		(report->outcome != FOLLOWER_REJECTED &&
-			report->serial != control->serial))
+		(fact->outcome != FOLLOWER_REJECTED && fact->serial != control->serial))
 		return FOLLOWER_PENDING;
-	return report->outcome;
+	return fact->outcome;
 }
 
 json_t *
 known_follower_to_json(
 	const struct known_follower *follower, enum follower_status status)
 {
-	const struct follower_report *report = &follower->report;
+	const struct follower_report *fact = &follower->fact;
 	bool is_outcome = status <= FOLLOWER_REJECTED;
 
 	return json_pack("{ss ss ss ss so sI ss* ss*}", "node", follower->node, "id",
 		follower->id, "directory", field_text(follower->document, "directory"),
 		"state", follower_status_name(status), "hash",
-		digest_to_json(&report->digest), "serial", (json_int_t)report->serial,
-		"stage", is_outcome && report->stage[0] != '\0' ? report->stage : NULL,
-		"output",
-		is_outcome && report->output[0] != '\0' ? report->output : NULL);
+		sha256_to_json(&fact->digest), "serial", (json_int_t)fact->serial,
+		"stage", is_outcome && fact->stage[0] != '\0' ? fact->stage : NULL,
+		"output", is_outcome && fact->output[0] != '\0' ? fact->output : NULL);
 }

@@ -18,8 +18,8 @@ struct known_follower {
 	char *id;         /* empty if only the host is known */
 	char *instance;   /* from its presence key; NULL unless it is running */
 	json_t *document; /* of its report; NULL if it has no valid one */
-	struct follower_report report; /* borrows from `document` */
-	bool is_host_alive;            /* as of followers_check_hosts() */
+	struct follower_report fact; /* borrows from `document` */
+	bool is_host_alive;          /* as of followers_check_hosts() */
 
 	uint64_t vanished_ms; /* when it was seen to stop, by loop_now(); otherwise 0 */
 	char *shown;          /* for the caller; freed with the follower */

@@ -6,8 +6,8 @@
 
 #include "base/mem.h"
 #include "cli/args/report.h"
-#include "cli/release/digest.h"
 #include "cli/release/layout.h"
+#include "cli/release/sha256.h"
 #include "cli/release/signature.h"
 #include "cli/run/daemon.h"
 
@@ -45,7 +45,7 @@ inspection_init(
 	*inspection = (struct inspection){
 		.repository = {.invocation = invocation, .name = name}};
 	if (result == RUMOR_OK)
-		result = digest_load_library();
+		result = sha256_load_library();
 	if (result == RUMOR_OK)
 		result = signer_init(&signer, NULL,
 			invocation_option(invocation, "allowed-signers"));

@@ -10,6 +10,7 @@
 
 #include "base/bytes.h"
 #include "base/mem.h"
+#include "cli/args/invocation.h"
 #include "cli/args/report.h"
 #include "cli/release/bundle.h"
 #include "cli/run/daemon.h"
@@ -163,7 +164,7 @@ apply(struct installer *installer, const struct bundle *bundle)
 {
 	struct follower_state *state = &installer->state;
 	bool was_applying = state->is_applying;
-	bool is_other = !digest_equal(&state->installed, &bundle->digest);
+	bool is_other = !sha256_equal(&state->installed, &bundle->digest);
 
 	state->is_applying |= is_other;
 	installer->is_unsaved |= is_other;
@@ -193,15 +194,15 @@ apply(struct installer *installer, const struct bundle *bundle)
 }
 
 static bool
-is_installed(const struct installer *installer, const struct digest *target)
+is_installed(const struct installer *installer, const struct sha256 *target)
 {
 	return !installer->state.is_applying &&
-	       digest_equal(&installer->state.installed, target);
+	       sha256_equal(&installer->state.installed, target);
 }
 
 /* Without its bundle a release can stay in place, but cannot be installed. */
 static bool
-do_without_bundle(struct installer *installer, const struct digest *target,
+do_without_bundle(struct installer *installer, const struct sha256 *target,
 	enum rumor_result result, const char *error)
 {
 	if (is_installed(installer, target))
@@ -209,10 +210,10 @@ do_without_bundle(struct installer *installer, const struct digest *target,
 	installer->is_bundle_invalid = result == RUMOR_INVALID;
 	if (result == RUMOR_NEGATIVE)
 		installer->obstacle = mem_format(
-			"the bundle " DIGEST_SHORT " has not arrived", target->hex);
+			"the bundle " SHA256_SHORT " has not arrived", target->hex);
 	else
 		installer->obstacle =
-			mem_format("cannot use the bundle " DIGEST_SHORT ": %s",
+			mem_format("cannot use the bundle " SHA256_SHORT ": %s",
 				target->hex, error);
 	if (result != RUMOR_NEGATIVE && result != RUMOR_INVALID)
 		installer->alarm_ms = loop_now() + RETRY_FIRST_MS;
@@ -220,15 +221,15 @@ do_without_bundle(struct installer *installer, const struct digest *target,
 }
 
 static bool
-install(struct installer *installer, const struct digest *target)
+install(struct installer *installer, const struct sha256 *target)
 {
 	struct bundle bundle = {0};
 	const char *error = NULL;
 
 	if (is_installed(installer, target) &&
-		(installer->has_applied || !digest_is_set(target)))
+		(installer->has_applied || !sha256_is_set(target)))
 		return true;
-	if (!digest_is_set(target)) {
+	if (!sha256_is_set(target)) {
 		/* What they have replaced is gone, and no file is no better. */
 		if (installer->overwrites)
 			return fail(installer, "write",
@@ -279,7 +280,7 @@ check_health(struct installer *installer, bool is_due)
 {
 	struct follower_state *state = &installer->state;
 
-	if (installer->health != NULL && digest_is_set(&state->installed) &&
+	if (installer->health != NULL && sha256_is_set(&state->installed) &&
 		(state->needs_health || is_due)) {
 		save(installer);
 		if (state->needs_health)
@@ -299,22 +300,22 @@ static void
 remember_stable(struct installer *installer)
 {
 	struct follower_state *state = &installer->state;
-	const struct digest *stable = &state->control.stable;
+	const struct sha256 *stable = &state->control.stable;
 	void *text = NULL;
 	size_t len = 0;
 
-	if (!digest_is_set(stable) || !is_installed(installer, stable))
+	if (!sha256_is_set(stable) || !is_installed(installer, stable))
 		return;
-	installer->is_unsaved |= !digest_equal(&state->fallback, stable);
+	installer->is_unsaved |= !sha256_equal(&state->fallback, stable);
 	state->fallback = *stable;
-	if (digest_equal(&installer->copied, stable) ||
+	if (sha256_equal(&installer->copied, stable) ||
 		repository_get_bundle_text(
 			installer->repository, stable, &text, &len) != RUMOR_OK)
 		return;
 
-	struct digest actual = digest_compute(bytes_of(text, len));
+	struct sha256 actual = sha256_compute(bytes_of(text, len));
 
-	if (digest_equal(&actual, stable) &&
+	if (sha256_equal(&actual, stable) &&
 		follower_state_save_bundle(
 			applier_directory(installer->applier), bytes_of(text, len)))
 		installer->copied = actual;
@@ -325,11 +326,11 @@ static void
 attempt(struct installer *installer, const char *node, bool is_alarm)
 {
 	struct follower_state *state = &installer->state;
-	struct digest target = *control_value_target(&state->control, node);
+	struct sha256 target = *control_value_target(&state->control, node);
 	bool is_candidate = control_value_admits(&state->control, node);
 
 	/* The first release was withdrawn, or the history was lost. */
-	if (!digest_is_set(&target))
+	if (!sha256_is_set(&target))
 		target = state->fallback;
 	setenv("RUMOR_RELEASE_HASH", target.hex, 1);
 	if (install(installer, &target) && reload(installer) &&
@@ -385,7 +386,7 @@ installer_repair(struct installer *installer)
 		faccessat(applier_directory(installer->applier), FOLLOWER_STATE_FILE,
 			F_OK, 0) != 0) {
 		installer->is_unsaved = true;
-		installer->copied = (struct digest){0};
+		installer->copied = (struct sha256){0};
 		save(installer);
 	}
 	if (outcome == APPLIER_UNCHANGED)
@@ -404,7 +405,7 @@ struct follower_report
 installer_report(const struct installer *installer)
 {
 	const struct follower_state *state = &installer->state;
-	struct follower_report report = {
+	struct follower_report fact = {
 		.serial = state->control.serial,
 		.digest = state->installed,
 		.verifies = installer->verifies,
@@ -412,17 +413,17 @@ installer_report(const struct installer *installer)
 	};
 
 	if (has_failed(installer)) {
-		report.outcome = FOLLOWER_FAILED;
-		report.stage = state->failure.stage;
-		report.output = state->failure.output;
+		fact.outcome = FOLLOWER_FAILED;
+		fact.stage = state->failure.stage;
+		fact.output = state->failure.output;
 	} else if (installer->obstacle != NULL) {
-		report.outcome = installer->is_bundle_invalid ? FOLLOWER_FAILED
-							      : FOLLOWER_WAITING;
-		report.stage = installer->is_bundle_invalid ? "bundle" : NULL;
-		report.output = installer->obstacle;
-	} else if (!digest_is_set(&state->installed) || state->control.serial == 0) {
-		report.outcome = FOLLOWER_WAITING;
-		report.output = "there is no release for this host yet";
+		fact.outcome = installer->is_bundle_invalid ? FOLLOWER_FAILED
+							    : FOLLOWER_WAITING;
+		fact.stage = installer->is_bundle_invalid ? "bundle" : NULL;
+		fact.output = installer->obstacle;
+	} else if (!sha256_is_set(&state->installed) || state->control.serial == 0) {
+		fact.outcome = FOLLOWER_WAITING;
+		fact.output = "there is no release for this host yet";
 	}
-	return report;
+	return fact;
 }

@@ -6,12 +6,11 @@
 #include <sys/types.h>
 
 #include "cli/apply/applier.h"
-#include "cli/args/invocation.h"
 #include "cli/release/control_value.h"
-#include "cli/release/digest.h"
 #include "cli/release/follower_report.h"
 #include "cli/release/follower_state.h"
 #include "cli/release/repository.h"
+#include "cli/release/sha256.h"
 #include "cli/run/loop.h"
 #include "client/rumor.h"
 
@@ -36,7 +35,7 @@ struct installer {
 	struct follower_state state;
 	bool is_unsaved;
 	bool has_applied;     /* the applier has the files of `state.installed` */
-	struct digest copied; /* the bundle whose copy has been saved */
+	struct sha256 copied; /* the bundle whose copy has been saved */
 
 	char *obstacle; /* why the target's bundle cannot be used; NULL if it can */
 	bool is_bundle_invalid; /* rather than missing */

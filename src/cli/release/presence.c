@@ -37,12 +37,12 @@ presence_init(struct presence *presence, struct invocation *invocation,
 
 	char *place = mem_format("%s:%s", host, presence->directory);
 
-	snprintf(presence->id, sizeof(presence->id), DIGEST_SHORT,
-		digest_compute(bytes_of_string(place)).hex);
+	snprintf(presence->id, sizeof(presence->id), SHA256_SHORT,
+		sha256_compute(bytes_of_string(place)).hex);
 	free(place);
 	event_make_id(unique);
 	snprintf(presence->instance, sizeof(presence->instance), "%.16s",
-		digest_compute(bytes_of_string(unique)).hex);
+		sha256_compute(bytes_of_string(unique)).hex);
 }
 
 void
@@ -50,7 +50,7 @@ presence_fini(struct presence *presence)
 {
 	free(presence->directory);
 	free(presence->node);
-	json_decref(presence->report);
+	json_decref(presence->fact);
 }
 
 static char *
@@ -142,16 +142,16 @@ presence_announce(struct presence *presence)
 }
 
 bool
-presence_set_report(struct presence *presence, struct follower_report report)
+presence_set_report(struct presence *presence, struct follower_report fact)
 {
-	report.instance = presence->instance;
-	report.directory = presence->directory;
+	fact.instance = presence->instance;
+	fact.directory = presence->directory;
 
-	json_t *document = follower_report_encode(&report);
-	bool is_new = !json_equal(document, presence->report);
+	json_t *document = follower_report_encode(&fact);
+	bool is_new = !json_equal(document, presence->fact);
 
-	json_decref(presence->report);
-	presence->report = document;
+	json_decref(presence->fact);
+	presence->fact = document;
 	presence->is_published &= !is_new;
 	return is_new;
 }
@@ -159,10 +159,10 @@ presence_set_report(struct presence *presence, struct follower_report report)
 enum rumor_result
 presence_publish(struct presence *presence)
 {
-	if (presence->is_published || presence->report == NULL)
+	if (presence->is_published || presence->fact == NULL)
 		return RUMOR_OK;
 
-	char *text = json_dumps(presence->report, JSON_COMPACT);
+	char *text = json_dumps(presence->fact, JSON_COMPACT);
 	enum rumor_result result = write_key(presence,
 		mem_format("@self/" RELEASE_ROOT "%s/%s", presence->name, presence->id),
 		text, (struct rumor_write){0});

@@ -6,8 +6,8 @@
 #include <stdint.h>
 
 #include "cli/args/invocation.h"
-#include "cli/release/digest.h"
 #include "cli/release/follower_report.h"
+#include "cli/release/sha256.h"
 #include "client/rumor.h"
 
 /* The keys by which a follower is known: its presence, its report and its host's
@@ -16,11 +16,11 @@ struct presence {
 	struct invocation *invocation;
 	const char *name;
 	char *directory; /* absolute, and valid UTF-8 */
-	char id[DIGEST_SHORT_LEN + 1];
+	char id[SHA256_SHORT_LEN + 1];
 	char instance[17];
 	char *node; /* NULL until it is announced */
 
-	json_t *report;    /* the latest; NULL before the first */
+	json_t *fact;      /* the latest; NULL before the first */
 	bool is_published; /* that one */
 };
 
@@ -33,7 +33,7 @@ void presence_fini(struct presence *presence);
 enum rumor_result presence_announce(struct presence *presence);
 
 /* Takes a report without `instance` and `directory`. Returns whether it is new. */
-bool presence_set_report(struct presence *presence, struct follower_report report);
+bool presence_set_report(struct presence *presence, struct follower_report fact);
 
 /* Writes the report unless that has been done. Does not report a failure. */
 enum rumor_result presence_publish(struct presence *presence);

@@ -10,6 +10,7 @@
 #include "base/units.h"
 #include "cli/args/report.h"
 #include "cli/io/output.h"
+#include "client/rumor.h"
 
 #define LIST_LEN_MAX 1000
 
@@ -59,7 +60,7 @@ progress_batch(const struct progress *progress, json_t *hosts)
 	if (emit(progress, json_pack("{ss ss sI sO}", "event", "batch", "hash",
 				   control->candidate.hex, "serial",
 				   (json_int_t)control->serial, "hosts", hosts)))
-		output_line("releasing " DIGEST_SHORT " to %s", control->candidate.hex,
+		output_line("releasing " SHA256_SHORT " to %s", control->candidate.hex,
 			list);
 	output_flush();
 	free(list);
@@ -78,11 +79,11 @@ progress_pause(const struct progress *progress)
 }
 
 void
-progress_abort(const struct progress *progress, const struct digest *candidate)
+progress_abort(const struct progress *progress, const struct sha256 *candidate)
 {
 	if (emit(progress,
 		    json_pack("{ss ss}", "event", "abort", "hash", candidate->hex)))
-		output_line("withdrawing " DIGEST_SHORT, candidate->hex);
+		output_line("withdrawing " SHA256_SHORT, candidate->hex);
 	output_flush();
 }
 
@@ -109,7 +110,7 @@ progress_quote(const char *node, const char *output)
 static void
 report_output(const struct known_follower *follower)
 {
-	char *quoted = progress_quote(follower->node, follower->report.output);
+	char *quoted = progress_quote(follower->node, follower->fact.output);
 
 	output_flush();
 	fputs(quoted, stderr);
@@ -119,17 +120,16 @@ report_output(const struct known_follower *follower)
 static char *
 describe(const struct known_follower *follower, enum follower_status status)
 {
-	const struct follower_report *report = &follower->report;
+	const struct follower_report *fact = &follower->fact;
 
 	switch (status) {
 	case FOLLOWER_OK:
-		return mem_format("runs " DIGEST_SHORT, digest_is_set(&report->digest)
-								? report->digest.hex
-								: "no release");
+		return mem_format("runs " SHA256_SHORT,
+			sha256_is_set(&fact->digest) ? fact->digest.hex : "no release");
 	case FOLLOWER_WAITING:
-		return mem_format("is waiting: %s", report->output);
+		return mem_format("is waiting: %s", fact->output);
 	case FOLLOWER_FAILED:
-		return mem_format("failed (%s)", report->stage);
+		return mem_format("failed (%s)", fact->stage);
 	case FOLLOWER_REJECTED:
 		return mem_copy_string("rejected the control value");
 	case FOLLOWER_PENDING:
@@ -161,7 +161,7 @@ progress_follower(const struct progress *progress, struct known_follower *follow
 	if (emit(progress, event)) {
 		if (follower->document != NULL)
 			output_line("  %s:%s %s", follower->node,
-				follower->report.directory, text);
+				follower->fact.directory, text);
 		else
 			output_line("  %s %s", follower->node, text);
 		if (status == FOLLOWER_FAILED || status == FOLLOWER_REJECTED)
@@ -209,22 +209,22 @@ progress_done(const struct progress *progress, const char *result)
 				follower->node);
 		live += follower->instance != NULL;
 		confirmed += known_follower_has_reported(follower) &&
-			     follower->report.outcome == FOLLOWER_OK &&
-			     digest_equal(&follower->report.digest, &control->stable);
+			     follower->fact.outcome == FOLLOWER_OK &&
+			     sha256_equal(&follower->fact.digest, &control->stable);
 	}
 	if (emit(progress,
 		    json_pack("{ss ss ss so sI sI sO sO}", "event", "done", "result",
 			    result, "name", followers->name, "stable",
-			    digest_to_json(&control->stable), "serial",
+			    sha256_to_json(&control->stable), "serial",
 			    (json_int_t)control->serial, "confirmed",
 			    (json_int_t)confirmed, "off", off, "stopped", stopped))) {
 		write_absent("hosts that are off", off);
 		write_absent("stopped followers", stopped);
-		if (digest_is_set(&control->stable) && live == 0)
-			output_line("%s: " DIGEST_SHORT " is stable", followers->name,
+		if (sha256_is_set(&control->stable) && live == 0)
+			output_line("%s: " SHA256_SHORT " is stable", followers->name,
 				control->stable.hex);
-		else if (digest_is_set(&control->stable))
-			output_line("%s: " DIGEST_SHORT
+		else if (sha256_is_set(&control->stable))
+			output_line("%s: " SHA256_SHORT
 				    " is stable%s, and runs on %zu of %zu "
 				    "live followers",
 				followers->name, control->stable.hex,

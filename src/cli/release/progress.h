@@ -5,9 +5,9 @@
 #include <stdbool.h>
 
 #include "cli/release/control_value.h"
-#include "cli/release/digest.h"
 #include "cli/release/follower_report.h"
 #include "cli/release/followers.h"
+#include "cli/release/sha256.h"
 
 /* What a pusher prints, as text or as JSON. */
 struct progress {
@@ -19,7 +19,7 @@ struct progress {
 /* `hosts` is an array of the names that were just admitted. */
 void progress_batch(const struct progress *progress, json_t *hosts);
 void progress_pause(const struct progress *progress);
-void progress_abort(const struct progress *progress, const struct digest *candidate);
+void progress_abort(const struct progress *progress, const struct sha256 *candidate);
 
 /* Prints the state of a follower, and its output, unless that repeats the last line
  * about it. */

@@ -5,9 +5,9 @@
 
 #include "cli/args/report.h"
 #include "cli/release/baseline.h"
-#include "cli/release/digest.h"
 #include "cli/release/follower_report.h"
 #include "cli/release/layout.h"
+#include "cli/release/sha256.h"
 #include "cli/run/daemon.h"
 #include "os/clock.h"
 
@@ -108,7 +108,7 @@ pusher_init(struct pusher *pusher, struct invocation *invocation, enum pusher_ro
 	if (result == RUMOR_OK && allowed != NULL && key == NULL)
 		result = report_usage(invocation, "--allowed-signers requires --sign");
 	if (result == RUMOR_OK)
-		result = digest_load_library();
+		result = sha256_load_library();
 	if (result == RUMOR_OK)
 		result = signer_init(&pusher->signer, key, allowed);
 	if (result == RUMOR_OK)
@@ -159,7 +159,7 @@ pusher_write(struct pusher *pusher)
 	struct control_value *control = &pusher->control;
 	/* Without a stable release, followers go back to ones that it does not list. */
 	bool sweeps =
-		!digest_is_set(&control->candidate) && digest_is_set(&control->stable);
+		!sha256_is_set(&control->candidate) && sha256_is_set(&control->stable);
 	json_t *bundles = sweeps ? repository_list_bundles(&pusher->repository) : NULL;
 
 	control->serial = next_serial(pusher);
@@ -183,13 +183,13 @@ static enum verdict
 assess_absent(struct pusher *pusher, const struct expectation *expectation,
 	struct known_follower *follower)
 {
-	const struct follower_report *report = &follower->report;
+	const struct follower_report *fact = &follower->fact;
 	uint64_t return_ms =
 		pusher->timeout_ms < RETURN_MS ? pusher->timeout_ms : RETURN_MS;
 
 	/* Stopping does not take back a failure. */
-	if (expectation->is_trial && report->outcome == FOLLOWER_FAILED &&
-		report->serial >= expectation->since) {
+	if (expectation->is_trial && fact->outcome == FOLLOWER_FAILED &&
+		fact->serial >= expectation->since) {
 		progress_follower(&pusher->progress, follower, FOLLOWER_FAILED);
 		return VERDICT_FAILED;
 	}
@@ -204,25 +204,25 @@ static enum verdict
 assess_follower(struct pusher *pusher, const struct expectation *expectation,
 	struct known_follower *follower)
 {
-	const struct follower_report *report = &follower->report;
-	const struct digest *target =
+	const struct follower_report *fact = &follower->fact;
+	const struct sha256 *target =
 		control_value_target(&pusher->control, follower->node);
-	bool is_rejection = report->outcome == FOLLOWER_REJECTED;
-	uint64_t serial = is_rejection ? report->rejected : report->serial;
+	bool is_rejection = fact->outcome == FOLLOWER_REJECTED;
+	uint64_t serial = is_rejection ? fact->rejected : fact->serial;
 
 	if (follower->instance == NULL)
 		return assess_absent(pusher, expectation, follower);
 	if (!known_follower_has_reported(follower) || serial < expectation->since ||
 		serial > pusher->control.serial)
 		return VERDICT_LATE;
-	if (report->outcome == FOLLOWER_WAITING && digest_is_set(target))
+	if (fact->outcome == FOLLOWER_WAITING && sha256_is_set(target))
 		return VERDICT_LATE;
-	if (report->outcome == FOLLOWER_OK && digest_is_set(target) &&
-		!digest_equal(&report->digest, target))
+	if (fact->outcome == FOLLOWER_OK && sha256_is_set(target) &&
+		!sha256_equal(&fact->digest, target))
 		return VERDICT_LATE;
-	progress_follower(&pusher->progress, follower, report->outcome);
-	return is_rejection || report->outcome == FOLLOWER_FAILED ? VERDICT_FAILED
-								  : VERDICT_CONFIRMED;
+	progress_follower(&pusher->progress, follower, fact->outcome);
+	return is_rejection || fact->outcome == FOLLOWER_FAILED ? VERDICT_FAILED
+								: VERDICT_CONFIRMED;
 }
 
 static bool

@@ -159,7 +159,7 @@ repository_has_other_control(
 
 enum rumor_result
 repository_get_bundle_text(const struct repository *repository,
-	const struct digest *digest, void **ret_text, size_t *ret_len)
+	const struct sha256 *digest, void **ret_text, size_t *ret_len)
 {
 	char *key = layout_key(repository->name, digest->hex);
 	enum rumor_result result =
@@ -170,7 +170,7 @@ repository_get_bundle_text(const struct repository *repository,
 }
 
 enum rumor_result
-repository_get_bundle(const struct repository *repository, const struct digest *digest,
+repository_get_bundle(const struct repository *repository, const struct sha256 *digest,
 	struct bundle *ret_bundle, const char **ret_error)
 {
 	void *text = NULL;
@@ -272,7 +272,7 @@ repository_set_control(struct repository *repository, const struct control_value
 
 enum rumor_result
 repository_set_bundle(
-	struct repository *repository, const struct digest *digest, const char *text)
+	struct repository *repository, const struct sha256 *digest, const char *text)
 {
 	uint64_t until_ms = loop_now() + repository->timeout_ms;
 	json_t *answer = NULL;
@@ -298,9 +298,9 @@ add_bundle(void *context, const json_t *item)
 {
 	const char *key = field_text(item, "key");
 	const char *name = key + strlen(RELEASE_ROOT);
-	struct digest digest;
+	struct sha256 digest;
 
-	if (digest_parse(name + strcspn(name, "/") + 1, &digest))
+	if (sha256_parse(name + strcspn(name, "/") + 1, &digest))
 		json_object_set(context, digest.hex, json_object_get(item, "version"));
 	return true;
 }
@@ -320,7 +320,7 @@ repository_list_bundles(const struct repository *repository)
 
 /* What cannot be deleted now is left to the next sweep. */
 static void
-delete_bundle(const struct repository *repository, const struct digest *digest,
+delete_bundle(const struct repository *repository, const struct sha256 *digest,
 	const char *version)
 {
 	char *key = layout_key(repository->name, digest->hex);
@@ -333,7 +333,7 @@ void
 repository_sweep(const struct repository *repository, json_t *bundles,
 	const struct control_value *value)
 {
-	struct digest digest;
+	struct sha256 digest;
 	const char *hex;
 	json_t *version;
 
@@ -342,14 +342,14 @@ repository_sweep(const struct repository *repository, json_t *bundles,
 		return;
 	json_object_foreach(bundles, hex, version)
 	{
-		if (digest_parse(hex, &digest) &&
+		if (sha256_parse(hex, &digest) &&
 			!control_value_refers_to(value, &digest))
 			delete_bundle(repository, &digest, json_string_value(version));
 	}
 }
 
 void
-repository_discard_bundle(struct repository *repository, const struct digest *digest)
+repository_discard_bundle(struct repository *repository, const struct sha256 *digest)
 {
 	struct control_value winner = {0};
 	json_t *document = NULL;

@@ -8,7 +8,7 @@
 #include "cli/args/invocation.h"
 #include "cli/release/bundle.h"
 #include "cli/release/control_value.h"
-#include "cli/release/digest.h"
+#include "cli/release/sha256.h"
 #include "client/rumor.h"
 
 /* The control value and the bundles of one release, in the daemon. */
@@ -38,11 +38,11 @@ enum rumor_result repository_get_control(
 
 /* Reads a bundle without checking it; free() the text. */
 enum rumor_result repository_get_bundle_text(const struct repository *repository,
-	const struct digest *digest, void **ret_text, size_t *ret_len);
+	const struct sha256 *digest, void **ret_text, size_t *ret_len);
 
 /* Returns RUMOR_INVALID, with the reason, for a bundle that is not valid. */
 enum rumor_result repository_get_bundle(const struct repository *repository,
-	const struct digest *digest, struct bundle *ret_bundle, const char **ret_error);
+	const struct sha256 *digest, struct bundle *ret_bundle, const char **ret_error);
 
 /* --- for pushers; failures are reported --- */
 
@@ -61,7 +61,7 @@ enum rumor_result repository_set_control(
 
 /* Stores a bundle on a quorum, so that a rollout can outlive the pusher's host. */
 enum rumor_result repository_set_bundle(
-	struct repository *repository, const struct digest *digest, const char *text);
+	struct repository *repository, const struct sha256 *digest, const char *text);
 
 /*
  * Removing unreferenced bundles takes three calls: list, set the control value, sweep.
@@ -77,4 +77,4 @@ void repository_sweep(const struct repository *repository, json_t *bundles,
 
 /* Removes a bundle of our own after a conflict, unless the winner refers to it. */
 void repository_discard_bundle(
-	struct repository *repository, const struct digest *digest);
+	struct repository *repository, const struct sha256 *digest);

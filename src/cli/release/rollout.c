@@ -53,10 +53,10 @@ advise_on_signal(const char *name)
 /* Returns the exit status for a verdict, and reports it unless that is 0. */
 static enum rumor_result
 report_verdict(
-	const struct pusher *pusher, enum verdict verdict, const struct digest *digest)
+	const struct pusher *pusher, enum verdict verdict, const struct sha256 *digest)
 {
 	const char *hosts = pusher->culprits != NULL ? pusher->culprits : "this host";
-	const char *what = digest_is_set(digest) ? digest->hex : "the abort";
+	const char *what = sha256_is_set(digest) ? digest->hex : "the abort";
 	char time[UNITS_TEXT_SIZE];
 
 	switch (verdict) {
@@ -64,14 +64,14 @@ report_verdict(
 		return RUMOR_OK;
 	case VERDICT_FAILED:
 		return report(
-			RUMOR_NEGATIVE, DIGEST_SHORT " failed on %s", what, hosts);
+			RUMOR_NEGATIVE, SHA256_SHORT " failed on %s", what, hosts);
 	case VERDICT_VANISHED:
 		return report(RUMOR_TIMEOUT,
-			"lost contact with %s during the rollout of " DIGEST_SHORT,
+			"lost contact with %s during the rollout of " SHA256_SHORT,
 			hosts, what);
 	case VERDICT_LATE:
 		return report(RUMOR_TIMEOUT,
-			DIGEST_SHORT " was not confirmed by %s within %s", what, hosts,
+			SHA256_SHORT " was not confirmed by %s within %s", what, hosts,
 			units_round_duration(pusher->timeout_ms, time));
 	case VERDICT_SUPERSEDED:
 		break;
@@ -125,7 +125,7 @@ finish(struct pusher *pusher, json_t *hosts, uint64_t trial_serial, const char *
 }
 
 static enum rumor_result
-promote(struct pusher *pusher, struct digest digest, uint64_t trial_serial,
+promote(struct pusher *pusher, struct sha256 digest, uint64_t trial_serial,
 	const char *outcome)
 {
 	control_value_promote(&pusher->control, digest);
@@ -137,7 +137,7 @@ promote(struct pusher *pusher, struct digest digest, uint64_t trial_serial,
 }
 
 enum rumor_result
-rollout_switch(struct pusher *pusher, struct digest digest)
+rollout_switch(struct pusher *pusher, struct sha256 digest)
 {
 	return promote(pusher, digest, 0, "released");
 }
@@ -146,7 +146,7 @@ enum rumor_result
 rollout_confirm(struct pusher *pusher)
 {
 	const struct control_value *control = &pusher->control;
-	bool needs_step = pusher->is_recovered || digest_is_set(&control->candidate);
+	bool needs_step = pusher->is_recovered || sha256_is_set(&control->candidate);
 
 	/* A new serial makes a follower try again. */
 	for (size_t i = 0; i < pusher->followers.count; i++) {
@@ -163,7 +163,7 @@ enum rumor_result
 rollout_abort(struct pusher *pusher)
 {
 	struct control_value *control = &pusher->control;
-	struct digest candidate = control->candidate;
+	struct sha256 candidate = control->candidate;
 	json_t *admitted = json_object();
 
 	json_object_update(admitted, control->admitted);
@@ -173,7 +173,7 @@ rollout_abort(struct pusher *pusher)
 
 	if (result == RUMOR_OK) {
 		progress_abort(&pusher->progress, &candidate);
-		if (!digest_is_set(&control->stable) &&
+		if (!sha256_is_set(&control->stable) &&
 			!pusher->repository.is_unconfirmed)
 			repository_discard_bundle(&pusher->repository, &candidate);
 		result = finish(pusher, admitted, 0, "aborted");

@@ -3,8 +3,8 @@
 
 #include <stdbool.h>
 
-#include "cli/release/digest.h"
 #include "cli/release/pusher.h"
+#include "cli/release/sha256.h"
 #include "client/rumor.h"
 
 /* The sequences of steps that the commands take. Each prints its progress and summary,
@@ -19,7 +19,7 @@ enum rumor_result rollout_run(struct pusher *pusher, bool is_resumed);
 enum rumor_result rollout_abort(struct pusher *pusher);
 
 /* Makes a release stable on all hosts at once, and waits for them. */
-enum rumor_result rollout_switch(struct pusher *pusher, struct digest digest);
+enum rumor_result rollout_switch(struct pusher *pusher, struct sha256 digest);
 
 /* Waits until all hosts run the stable release. Writes only if one has to try again. */
 enum rumor_result rollout_confirm(struct pusher *pusher);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/release/digest.h"
+#include "cli/release/sha256.h"
 
 #include <assert.h>
 #include <dlfcn.h>
@@ -17,14 +17,14 @@
 #define SONAME_VERSION SODIUM_LIBRARY_VERSION_MAJOR
 #endif
 
-static int (*sha256)(unsigned char *, const unsigned char *, unsigned long long);
+static int (*compute)(unsigned char *, const unsigned char *, unsigned long long);
 
 enum rumor_result
-digest_load_library(void)
+sha256_load_library(void)
 {
 	char soname[32];
 
-	if (sha256 != NULL)
+	if (compute != NULL)
 		return RUMOR_OK;
 	snprintf(soname, sizeof(soname), "libsodium.so.%d", SONAME_VERSION);
 
@@ -34,56 +34,56 @@ digest_load_library(void)
 	if (symbol == NULL)
 		return report(RUMOR_INVALID, "cannot load libsodium: %s", dlerror());
 	/* ISO C has no cast from an object pointer to a function pointer. */
-	memcpy(&sha256, &symbol, sizeof(sha256));
+	memcpy(&compute, &symbol, sizeof(compute));
 	return RUMOR_OK;
 }
 
-struct digest
-digest_compute(struct bytes bytes)
+struct sha256
+sha256_compute(struct bytes bytes)
 {
 	unsigned char sum[crypto_hash_sha256_BYTES];
-	struct digest digest;
+	struct sha256 digest;
 
-	assert(sha256 != NULL);
-	sha256(sum, bytes.data, bytes.len);
+	assert(compute != NULL);
+	compute(sum, bytes.data, bytes.len);
 	for (size_t i = 0; i < sizeof(sum); i++)
 		snprintf(digest.hex + 2 * i, 3, "%02x", sum[i]);
 	return digest;
 }
 
 bool
-digest_parse(const char *text, struct digest *ret_digest)
+sha256_parse(const char *text, struct sha256 *ret_digest)
 {
-	if (text == NULL || strspn(text, "0123456789abcdef") != DIGEST_LEN ||
-		text[DIGEST_LEN] != '\0')
+	if (text == NULL || strspn(text, "0123456789abcdef") != SHA256_LEN ||
+		text[SHA256_LEN] != '\0')
 		return false;
-	memcpy(ret_digest->hex, text, DIGEST_LEN + 1);
+	memcpy(ret_digest->hex, text, SHA256_LEN + 1);
 	return true;
 }
 
 bool
-digest_from_json(const json_t *value, struct digest *ret_digest)
+sha256_from_json(const json_t *value, struct sha256 *ret_digest)
 {
 	if (!json_is_null(value))
-		return digest_parse(json_string_value(value), ret_digest);
-	*ret_digest = (struct digest){0};
+		return sha256_parse(json_string_value(value), ret_digest);
+	*ret_digest = (struct sha256){0};
 	return true;
 }
 
 json_t *
-digest_to_json(const struct digest *digest)
+sha256_to_json(const struct sha256 *digest)
 {
-	return digest_is_set(digest) ? json_string(digest->hex) : json_null();
+	return sha256_is_set(digest) ? json_string(digest->hex) : json_null();
 }
 
 bool
-digest_is_set(const struct digest *digest)
+sha256_is_set(const struct sha256 *digest)
 {
 	return digest->hex[0] != '\0';
 }
 
 bool
-digest_equal(const struct digest *a, const struct digest *b)
+sha256_equal(const struct sha256 *a, const struct sha256 *b)
 {
 	return strcmp(a->hex, b->hex) == 0;
 }

@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <stdbool.h>
+
+#include "base/bytes.h"
+#include "base/err.h"
+#include "client/rumor.h"
+
+/* The SHA-256 of a bundle, which identifies a release. */
+#define SHA256_LEN 64
+
+/* The digits that are shown, and a format for them. */
+#define SHA256_SHORT_LEN 12
+#define SHA256_SHORT "%.12s"
+
+struct sha256 {
+	char hex[SHA256_LEN + 1]; /* in lowercase; empty for no release */
+};
+
+/* Loads libsodium, which sha256_compute() needs. It is not linked, because that would
+ * slow down the start of every other command. Reports a failure. */
+enum rumor_result sha256_load_library(void);
+
+struct sha256 sha256_compute(struct bytes bytes);
+
+MUST_CHECK bool sha256_parse(const char *text, struct sha256 *ret_digest);
+
+/* Reads a string, or null for no release. */
+MUST_CHECK bool sha256_from_json(const json_t *value, struct sha256 *ret_digest);
+json_t *sha256_to_json(const struct sha256 *digest);
+
+bool sha256_is_set(const struct sha256 *digest);
+bool sha256_equal(const struct sha256 *a, const struct sha256 *b);
