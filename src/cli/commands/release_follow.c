@@ -175,6 +175,10 @@ update_report(struct release_follower *follower)
 {
 	struct follower_report current = installer_report(&follower->installer);
 	struct presence *presence = &follower->presence;
+	/* A pusher waits for each serial of the admitted hosts. */
+	bool can_wait = current.outcome == FOLLOWER_OK &&
+			!control_value_admits(
+				&follower->installer.state.control, presence->node);
 	json_t *former = json_incref(presence->fact);
 
 	if (follower->rejection != NULL) {
@@ -183,7 +187,7 @@ update_report(struct release_follower *follower)
 		current.output = follower->rejection;
 		current.rejected = follower->rejected_serial;
 	}
-	if (presence_set_report(presence, current) &&
+	if (presence_set_report(presence, current, can_wait) &&
 		invocation_has(follower->invocation, "json")) {
 		output_json(presence->fact);
 		output_flush();
@@ -236,29 +240,30 @@ static enum rumor_result
 work(struct release_follower *follower)
 {
 	struct installer *installer = &follower->installer;
+	struct presence *presence = &follower->presence;
 	bool has_work = installer_repair(installer) || is_due(installer->alarm_ms);
-	enum rumor_result result = RUMOR_OK;
 
 	if (follower->loop.is_lost && follower->announce_ms > loop_now() + RETRY_MS)
 		follower->announce_ms = loop_now() + RETRY_MS;
 	follower->loop.is_lost = false;
 	if (is_due(follower->announce_ms)) {
 		follower->announce_ms = loop_now() + ANNOUNCE_MS;
-		result = presence_announce(&follower->presence);
+
+		enum rumor_result result =
+			note_result(follower, presence_announce(presence));
+
+		if (result != RUMOR_OK)
+			return result;
 		has_work = true;
 	}
-	if (result == RUMOR_DENIED)
-		return note_result(follower, result);
 	if (is_due(follower->read_ms))
 		has_work |= read_control(follower) == RUMOR_OK;
-	if (result != RUMOR_OK)
-		note_result(follower, result);
-	if (!has_work || !follower->has_read || follower->presence.node == NULL)
-		return RUMOR_OK;
-	installer_advance(installer, follower->presence.node);
-	update_report(follower);
-	return result == RUMOR_OK
-		       ? note_result(follower, presence_publish(&follower->presence))
+	if (has_work && follower->has_read && presence->node != NULL) {
+		installer_advance(installer, presence->node);
+		update_report(follower);
+	}
+	return is_due(presence->publish_ms)
+		       ? note_result(follower, presence_publish(presence))
 		       : RUMOR_OK;
 }
 
@@ -266,7 +271,8 @@ static void
 set_alarm(struct release_follower *follower)
 {
 	const uint64_t times[] = {follower->announce_ms, follower->read_ms,
-		follower->installer.alarm_ms, follower->loop.is_lost ? loop_now() : 0};
+		follower->installer.alarm_ms, follower->presence.publish_ms,
+		follower->loop.is_lost ? loop_now() : 0};
 	uint64_t *alarm_ms = &follower->loop.alarm_ms;
 
 	*alarm_ms = 0;

@@ -9,8 +9,11 @@
 #include <unistd.h>
 
 #include "base/mem.h"
+#include "cli/release/layout.h"
 #include "cli/run/daemon.h"
 #include "os/file.h"
+
+#define FILE_SIZE_MAX (256 << 20)
 
 #define BUNDLE_FILE FOLLOWER_STATE_FILE ".bundle"
 #define TEMPORARY FOLLOWER_STATE_FILE ".new"
@@ -33,10 +36,30 @@ follower_state_set_failure(
 	state->failure.output = stage != NULL ? mem_copy_string(output) : NULL;
 }
 
-static int
-open_file(int directory, const char *path)
+char *
+follower_file_read(int directory, const char *name, size_t *ret_len)
 {
-	return openat(directory, path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	int fd =
+		openat(directory, name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+
+	if (fd < 0)
+		return NULL;
+
+	off_t size = lseek(fd, 0, SEEK_END);
+	char *content =
+		size >= 0 && size <= FILE_SIZE_MAX ? mem_new((size_t)size + 1) : NULL;
+	int error = content != NULL ? EIO : EFBIG;
+
+	if (content != NULL && pread(fd, content, (size_t)size, 0) != size) {
+		free(content);
+		content = NULL;
+	}
+	close(fd);
+	if (content != NULL)
+		*ret_len = (size_t)size;
+	else
+		errno = error;
+	return content;
 }
 
 static bool
@@ -65,19 +88,20 @@ read_document(struct follower_state *state, const json_t *document, const char *
 const char *
 follower_state_load(struct follower_state *state, int directory, const char *name)
 {
-	int fd = open_file(directory, FOLLOWER_STATE_FILE);
+	size_t len = 0;
+	char *text = follower_file_read(directory, FOLLOWER_STATE_FILE, &len);
 
 	*state = (struct follower_state){0};
-	if (fd < 0)
+	if (text == NULL)
 		return errno == ENOENT ? NULL : strerror(errno);
 
-	json_t *document = json_loadfd(fd, JSON_REJECT_DUPLICATES, NULL);
+	json_t *document = layout_parse(bytes_of(text, len));
 	const char *owner = field_text(document, "name");
 	bool is_valid =
 		owner[0] != '\0' &&
 		(strcmp(owner, name) != 0 || read_document(state, document, name));
 
-	close(fd);
+	free(text);
 	json_decref(document);
 	if (is_valid)
 		return NULL;
@@ -85,18 +109,19 @@ follower_state_load(struct follower_state *state, int directory, const char *nam
 	return "it is damaged";
 }
 
-static bool
-write_file(int directory, const char *path, struct bytes text, bool is_durable)
+bool
+follower_file_write(
+	int directory, const char *name, struct bytes content, bool is_durable)
 {
 	struct atomic_file file;
 	bool is_written = atomic_file_open(&file, directory, TEMPORARY, 0600) &&
-			  file_write_all(file.fd, text);
+			  file_write_all(file.fd, content);
 
 	if (is_written && is_durable)
-		is_written = atomic_file_commit(&file, directory, path, true) &&
+		is_written = atomic_file_commit(&file, directory, name, true) &&
 			     directory_flush(directory);
 	else if (is_written)
-		is_written = renameat(directory, TEMPORARY, directory, path) == 0;
+		is_written = renameat(directory, TEMPORARY, directory, name) == 0;
 	atomic_file_close(&file);
 	return is_written;
 }
@@ -113,8 +138,9 @@ follower_state_save(const struct follower_state *state, int directory, const cha
 		state->needs_health, "failed_stage", state->failure.stage,
 		"failed_output", state->failure.output);
 	char *text = json_dumps(document, JSON_COMPACT);
-	bool is_saved = text != NULL && write_file(directory, FOLLOWER_STATE_FILE,
-						bytes_of_string(text), is_durable);
+	bool is_saved =
+		text != NULL && follower_file_write(directory, FOLLOWER_STATE_FILE,
+					bytes_of_string(text), is_durable);
 	int error = errno;
 
 	free(text);
@@ -126,26 +152,18 @@ follower_state_save(const struct follower_state *state, int directory, const cha
 bool
 follower_state_save_bundle(int directory, struct bytes text)
 {
-	return write_file(directory, BUNDLE_FILE, text, false);
+	return follower_file_write(directory, BUNDLE_FILE, text, false);
 }
 
 bool
 follower_state_load_bundle(int directory, const char *name, const struct sha256 *digest,
 	struct bundle *ret_bundle)
 {
-	int fd = open_file(directory, BUNDLE_FILE);
-
-	if (fd < 0)
-		return false;
-
-	off_t end = lseek(fd, 0, SEEK_END);
-	size_t len = end > 0 && end <= INT32_MAX ? (size_t)end : 0;
-	char *text = mem_new(len + 1);
-	bool is_valid =
-		pread(fd, text, len, 0) == (ssize_t)len &&
-		bundle_parse(bytes_of(text, len), name, digest, ret_bundle) == NULL;
+	size_t len = 0;
+	char *text = follower_file_read(directory, BUNDLE_FILE, &len);
+	bool is_valid = text != NULL && bundle_parse(bytes_of(text, len), name, digest,
+						ret_bundle) == NULL;
 
 	free(text);
-	close(fd);
 	return is_valid;
 }

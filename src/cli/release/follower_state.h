@@ -2,6 +2,7 @@
 #pragma once
 
 #include <stdbool.h>
+#include <stddef.h>
 
 #include "base/bytes.h"
 #include "base/err.h"
@@ -52,3 +53,10 @@ MUST_CHECK bool follower_state_save(const struct follower_state *state, int dire
 MUST_CHECK bool follower_state_save_bundle(int directory, struct bytes text);
 MUST_CHECK bool follower_state_load_bundle(int directory, const char *name,
 	const struct sha256 *digest, struct bundle *ret_bundle);
+
+/* --- for these and other private files; both set errno on failure --- */
+
+/* Returns the content, or NULL; free() it. Does not follow a symbolic link. */
+char *follower_file_read(int directory, const char *name, size_t *ret_len);
+MUST_CHECK bool follower_file_write(
+	int directory, const char *name, struct bytes content, bool is_durable);

@@ -277,8 +277,15 @@ known_follower_status(
 
 	if (follower->instance == NULL)
 		return follower->is_host_alive ? FOLLOWER_STOPPED : FOLLOWER_OFF;
-	if (!known_follower_has_reported(follower) ||
-		(fact->outcome != FOLLOWER_REJECTED && fact->serial != control->serial))
+	if (!known_follower_has_reported(follower))
+		return FOLLOWER_PENDING;
+
+	const struct sha256 *target = control_value_target(control, follower->node);
+	bool runs_target =
+		fact->outcome == FOLLOWER_OK && sha256_equal(&fact->digest, target);
+
+	if (fact->outcome != FOLLOWER_REJECTED && fact->serial != control->serial &&
+		!runs_target)
 		return FOLLOWER_PENDING;
 	return fact->outcome;
 }

@@ -13,6 +13,7 @@
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
 #include "cli/release/bundle.h"
+#include "cli/release/displaced.h"
 #include "cli/run/daemon.h"
 
 /* The delay doubles, so the last retry is about two minutes after the failure. */
@@ -43,7 +44,6 @@ installer_init(struct installer *installer, const struct repository *repository,
 				     : SETTLE_MS,
 		.health = invocation_option(invocation, "health"),
 		.verifies = invocation_has(invocation, "allowed-signers"),
-		.overwrites = invocation_has(invocation, "overwrite"),
 		.umask = umask(0),
 		.is_retry_due = true,
 	};
@@ -127,21 +127,24 @@ save(struct installer *installer)
 	return !installer->is_unsaved;
 }
 
-/* Files must not change unless a restart would know about it. */
 static bool
-save_or_fail(struct installer *installer)
+fail_to_write(struct installer *installer, const char *what)
 {
-	/* If the directory is gone, the applier creates it again. */
-	if (save(installer) || errno == ENOENT || errno == EBADF)
-		return true;
-
-	char *output =
-		mem_format("cannot write " FOLLOWER_STATE_FILE ": %s", strerror(errno));
+	char *output = mem_format("cannot save %s: %s", what, strerror(errno));
 
 	report(RUMOR_OK, "%s", output);
 	fail(installer, "write", output);
 	free(output);
 	return false;
+}
+
+/* Files must not change unless a restart would know about it. */
+static bool
+save_or_fail(struct installer *installer)
+{
+	/* If the directory is gone, the applier creates it again. */
+	return save(installer) || errno == ENOENT || errno == EBADF ||
+	       fail_to_write(installer, FOLLOWER_STATE_FILE);
 }
 
 /* --- steps; each returns whether the next can follow --- */
@@ -160,6 +163,36 @@ note_outcome(struct installer *installer, enum applier_outcome outcome)
 }
 
 static bool
+replace_files(struct installer *installer, const struct bundle *bundle)
+{
+	struct applier *applier = installer->applier;
+	struct bundle restored = {0};
+
+	if (sha256_is_set(&bundle->digest) &&
+		sha256_equal(&bundle->digest, &installer->state.control.candidate) &&
+		!displaced_save(applier, bundle))
+		return fail_to_write(
+			installer, "the files that the release would replace");
+	applier_unset_all(applier);
+	for (size_t i = 0; i < bundle->file_count; i++) {
+		const struct bundle_file *file = &bundle->files[i];
+
+		applier_set(applier, file->path, bytes_of(file->content, file->len),
+			(int)(file->mode & ~installer->umask));
+	}
+	displaced_restore(applier, bundle, &restored);
+
+	bool is_applied = note_outcome(installer, applier_apply(applier));
+
+	if (is_applied)
+		displaced_disown(applier, &restored);
+	else
+		applier_discard(applier);
+	bundle_fini(&restored);
+	return is_applied;
+}
+
+static bool
 apply(struct installer *installer, const struct bundle *bundle)
 {
 	struct follower_state *state = &installer->state;
@@ -168,20 +201,7 @@ apply(struct installer *installer, const struct bundle *bundle)
 
 	state->is_applying |= is_other;
 	installer->is_unsaved |= is_other;
-	if (!save_or_fail(installer)) {
-		state->is_applying = was_applying;
-		return false;
-	}
-	applier_unset_all(installer->applier);
-	for (size_t i = 0; i < bundle->file_count; i++) {
-		const struct bundle_file *file = &bundle->files[i];
-
-		applier_set(installer->applier, file->path,
-			bytes_of(file->content, file->len),
-			(int)(file->mode & ~installer->umask));
-	}
-	if (!note_outcome(installer, applier_apply(installer->applier))) {
-		applier_discard(installer->applier);
+	if (!save_or_fail(installer) || !replace_files(installer, bundle)) {
 		state->is_applying = was_applying;
 		return false;
 	}
@@ -229,15 +249,8 @@ install(struct installer *installer, const struct sha256 *target)
 	if (is_installed(installer, target) &&
 		(installer->has_applied || !sha256_is_set(target)))
 		return true;
-	if (!sha256_is_set(target)) {
-		/* What they have replaced is gone, and no file is no better. */
-		if (installer->overwrites)
-			return fail(installer, "write",
-				"there is no earlier release to return to; with "
-				"--overwrite, the "
-				"files of the withdrawn one are kept");
+	if (!sha256_is_set(target))
 		return apply(installer, &bundle);
-	}
 
 	enum rumor_result result =
 		repository_get_bundle(installer->repository, target, &bundle, &error);
@@ -308,6 +321,7 @@ remember_stable(struct installer *installer)
 		return;
 	installer->is_unsaved |= !sha256_equal(&state->fallback, stable);
 	state->fallback = *stable;
+	displaced_forget(installer->applier);
 	if (sha256_equal(&installer->copied, stable) ||
 		repository_get_bundle_text(
 			installer->repository, stable, &text, &len) != RUMOR_OK)

@@ -29,7 +29,6 @@ struct installer {
 	uint64_t settle_ms; /* before the health check */
 	const char *health; /* a shell command, or NULL */
 	bool verifies;      /* so the state must be durable */
-	bool overwrites;
 	mode_t umask;
 
 	struct follower_state state;

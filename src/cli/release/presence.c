@@ -14,6 +14,9 @@
 #include "cli/release/layout.h"
 #include "cli/run/daemon.h"
 #include "cli/run/events.h"
+#include "cli/run/loop.h"
+
+#define LAZY_MS 1000
 
 /* A host that has shut down is forgotten after an hour, and its facts with it. */
 #define REGISTRATION_MS (UINT64_C(30) * 24 * 3600 * 1000)
@@ -131,7 +134,7 @@ presence_announce(struct presence *presence)
 		strcmp(presence->node, field_text(info, "node")) != 0)
 		set_node(presence, field_text(info, "node"));
 	json_decref(info);
-	presence->is_published = false;
+	presence->publish_ms = presence->fact != NULL ? loop_now() : 0;
 	result = write_key(presence, presence_key(presence, presence->id),
 		presence->instance, (struct rumor_write){.ephemeral = true});
 	if (result != RUMOR_OK)
@@ -142,7 +145,8 @@ presence_announce(struct presence *presence)
 }
 
 bool
-presence_set_report(struct presence *presence, struct follower_report fact)
+presence_set_report(
+	struct presence *presence, struct follower_report fact, bool can_wait)
 {
 	fact.instance = presence->instance;
 	fact.directory = presence->directory;
@@ -150,16 +154,20 @@ presence_set_report(struct presence *presence, struct follower_report fact)
 	json_t *document = follower_report_encode(&fact);
 	bool is_new = !json_equal(document, presence->fact);
 
+	json_object_set(presence->fact, "serial", json_object_get(document, "serial"));
+	if (is_new && (!can_wait || !json_equal(document, presence->fact)))
+		presence->publish_ms = loop_now();
+	else if (is_new && presence->publish_ms == 0)
+		presence->publish_ms = loop_now() + LAZY_MS;
 	json_decref(presence->fact);
 	presence->fact = document;
-	presence->is_published &= !is_new;
 	return is_new;
 }
 
 enum rumor_result
 presence_publish(struct presence *presence)
 {
-	if (presence->is_published || presence->fact == NULL)
+	if (presence->publish_ms == 0 || presence->publish_ms > loop_now())
 		return RUMOR_OK;
 
 	char *text = json_dumps(presence->fact, JSON_COMPACT);
@@ -167,7 +175,7 @@ presence_publish(struct presence *presence)
 		mem_format("@self/" RELEASE_ROOT "%s/%s", presence->name, presence->id),
 		text, (struct rumor_write){0});
 
-	presence->is_published = result == RUMOR_OK;
+	presence->publish_ms = 0;
 	free(text);
 	return result;
 }

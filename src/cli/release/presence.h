@@ -20,8 +20,8 @@ struct presence {
 	char instance[17];
 	char *node; /* NULL until it is announced */
 
-	json_t *fact;      /* the latest; NULL before the first */
-	bool is_published; /* that one */
+	json_t *fact;        /* the latest; NULL before the first */
+	uint64_t publish_ms; /* when it is due, by loop_now(); 0 once it is published */
 };
 
 void presence_init(struct presence *presence, struct invocation *invocation,
@@ -32,8 +32,12 @@ void presence_fini(struct presence *presence);
  * after the loss of the ephemeral key, and daily. Does not report a failure. */
 enum rumor_result presence_announce(struct presence *presence);
 
-/* Takes a report without `instance` and `directory`. Returns whether it is new. */
-bool presence_set_report(struct presence *presence, struct follower_report fact);
+/* Takes a report without `instance` and `directory`. Returns whether it is new. If only
+ * the serial is new and it `can_wait`, it is published a second later, so that the last
+ * step of a rollout does not cause a second burst of writes from all hosts at once. */
+bool presence_set_report(
+	struct presence *presence, struct follower_report fact, bool can_wait);
 
-/* Writes the report unless that has been done. Does not report a failure. */
+/* Writes the report if that is due. Does not report a failure, after which
+ * presence_announce() is due. */
 enum rumor_result presence_publish(struct presence *presence);

@@ -98,22 +98,21 @@ give_up(struct pusher *pusher, enum rumor_result result)
 	return result;
 }
 
-/* Waits for followers to run the stable release, and prints the summary. */
+/* Waits for followers to run the stable release, and prints the summary. If they
+ * have confirmed it as the candidate, at `trial_serial`, that is enough. */
 static enum rumor_result
 finish(struct pusher *pusher, json_t *hosts, uint64_t trial_serial, const char *outcome)
 {
-	struct expectation expectation = {
-		.hosts = hosts, .since = pusher->control.serial};
+	struct expectation expectation = {.hosts = hosts,
+		.since = trial_serial != 0 ? trial_serial : pusher->control.serial};
 	enum verdict verdict;
 
 	advice[0] = '\0';
 	verdict = pusher_await(pusher, &expectation);
-	/* The next push may begin before followers have acknowledged the last step. */
-	if (verdict == VERDICT_SUPERSEDED && trial_serial != 0) {
-		expectation.since = trial_serial;
-		if (pusher_assess(pusher, &expectation) == VERDICT_CONFIRMED)
-			verdict = VERDICT_CONFIRMED;
-	}
+	/* The next push may have begun at once. */
+	if (verdict == VERDICT_SUPERSEDED && trial_serial != 0 &&
+		pusher_assess(pusher, &expectation) == VERDICT_CONFIRMED)
+		verdict = VERDICT_CONFIRMED;
 
 	enum rumor_result result =
 		report_verdict(pusher, verdict, &pusher->control.stable);
