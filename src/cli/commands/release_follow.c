@@ -60,6 +60,11 @@ on_change(void *context, const struct rumor_change *change)
 {
 	struct release_follower *follower = context;
 
+	if (change->kind != RUMOR_READY && change->key[0] == '@') {
+		/* Somebody may have deleted this follower's report. */
+		follower->loop.is_lost |= change->kind == RUMOR_GONE;
+		return;
+	}
 	follower->read_ms = loop_now();
 	if (change->kind == RUMOR_READY) {
 		follower->is_ready = true;
@@ -282,14 +287,30 @@ set_alarm(struct release_follower *follower)
 			*alarm_ms = times[i];
 }
 
+/* A watch needs the node's name; it does not expand @self. */
+static char *
+reports_prefix(const struct release_follower *follower, const char *key)
+{
+	json_t *info = NULL;
+
+	rumor_call(follower->invocation->rumor, "server.info", NULL, &info);
+
+	char *prefix = mem_format(
+		"@%s/%s", info != NULL ? field_text(info, "node") : "self", key);
+
+	json_decref(info);
+	return prefix;
+}
+
 static enum rumor_result
 follow_release(struct release_follower *follower)
 {
 	char *key = layout_key(follower->repository.name, "");
-	const char *prefix = key;
+	char *reports = reports_prefix(follower, key);
+	const char *const prefixes[] = {key, reports};
 	const struct rumor_watch watch = {
-		.prefixes = &prefix,
-		.prefix_count = 1,
+		.prefixes = prefixes,
+		.prefix_count = 2,
 		.keys_only = true,
 		.handler = on_change,
 		.context = follower,
@@ -303,6 +324,7 @@ follow_release(struct release_follower *follower)
 	enum rumor_result result = subscription_start(
 		&follower->subscription, follower->invocation, &watch);
 
+	free(reports);
 	free(key);
 	while (result == RUMOR_OK) {
 		if (follower->is_ready)

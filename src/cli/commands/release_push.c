@@ -131,11 +131,18 @@ push_bundle(struct pusher *pusher, const struct bundle *bundle, const char *text
 	const struct control_value *control = &pusher->control;
 	const char *name = pusher->repository.name;
 
-	if (!pusher->is_recovered &&
-		has_files_of(pusher, &control->candidate, bundle) &&
+	if (has_files_of(pusher, &control->candidate, bundle) &&
 		!invocation_has(pusher->repository.invocation, "force")) {
 		set_stages(pusher);
-		return rollout_run(pusher, true);
+
+		/* Followers reject what is in the store. */
+		enum rumor_result written =
+			pusher->is_recovered ? pusher_write(pusher) : RUMOR_OK;
+
+		if (written == RUMOR_CONFLICT)
+			report(written, "the release %s was changed by somebody else",
+				name);
+		return written == RUMOR_OK ? rollout_run(pusher, true) : written;
 	}
 	if (sha256_is_set(&control->candidate) &&
 		!invocation_has(pusher->repository.invocation, "force"))

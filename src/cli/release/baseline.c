@@ -201,9 +201,10 @@ baseline_load(struct baseline *baseline)
 					: "the stable release is unknown");
 		else
 			result = report(RUMOR_DENIED,
-				"the control value of %s is not trusted: %s; to "
-				"replace it, "
-				"use --force with push, rollback or abort",
+				"the control value of %s is not trusted: %s; if a "
+				"colleague signed it, use --allowed-signers; to "
+				"replace it, which can lose the history, use --force "
+				"with push, rollback or abort",
 				name, error);
 	}
 	free(error);

@@ -85,6 +85,26 @@ read_document(struct follower_state *state, const json_t *document, const char *
 	return true;
 }
 
+/* Without a state, the copy of the bundle still tells what to return to after an abort.
+ */
+static void
+recover_fallback(struct follower_state *state, int directory, const char *name)
+{
+	struct bundle bundle = {0};
+	size_t len = 0;
+	char *text = follower_file_read(directory, BUNDLE_FILE, &len);
+
+	if (text == NULL)
+		return;
+
+	struct sha256 digest = sha256_compute(bytes_of(text, len));
+
+	if (bundle_parse(bytes_of(text, len), name, &digest, &bundle) == NULL)
+		state->installed = state->fallback = digest;
+	bundle_fini(&bundle);
+	free(text);
+}
+
 const char *
 follower_state_load(struct follower_state *state, int directory, const char *name)
 {
@@ -92,8 +112,12 @@ follower_state_load(struct follower_state *state, int directory, const char *nam
 	char *text = follower_file_read(directory, FOLLOWER_STATE_FILE, &len);
 
 	*state = (struct follower_state){0};
-	if (text == NULL)
-		return errno == ENOENT ? NULL : strerror(errno);
+	if (text == NULL) {
+		int error = errno;
+
+		recover_fallback(state, directory, name);
+		return error == ENOENT ? NULL : strerror(error);
+	}
 
 	json_t *document = layout_parse(bytes_of(text, len));
 	const char *owner = field_text(document, "name");
@@ -106,6 +130,7 @@ follower_state_load(struct follower_state *state, int directory, const char *nam
 	if (is_valid)
 		return NULL;
 	follower_state_fini(state);
+	recover_fallback(state, directory, name);
 	return "it is damaged";
 }
 

@@ -38,7 +38,7 @@ void follower_state_fini(struct follower_state *state);
 void follower_state_set_failure(
 	struct follower_state *state, const char *stage, const char *output);
 
-/* Leaves the state all zero if there is none for this name. Returns NULL, or why the
+/* Starts anew if there is no state for this name. Returns NULL, or why the
  * file cannot be read. */
 const char *follower_state_load(
 	struct follower_state *state, int directory, const char *name);

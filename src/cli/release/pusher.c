@@ -18,6 +18,9 @@
  * takes 5 s. */
 #define SYNC_MS 10000
 
+/* A follower reconnects to a restarted daemon within this time. */
+#define RECONNECT_MS 3000
+
 /* For deadlines that no event announces. */
 #define TICK_MS 200
 
@@ -64,6 +67,38 @@ watch_control(struct pusher *pusher, struct invocation *invocation)
 
 	free(key);
 	return result == RUMOR_OK ? result : report_failure(invocation, result, NULL);
+}
+
+static bool
+has_stopped_follower(const struct followers *followers)
+{
+	for (size_t i = 0; i < followers->count; i++)
+		if (followers->all[i].document != NULL &&
+			followers->all[i].instance == NULL &&
+			followers->all[i].is_host_alive)
+			return true;
+	return false;
+}
+
+/* Just after the daemon has started, its followers look stopped, and a release would
+ * become stable unchecked. */
+static void
+await_reconnection(struct pusher *pusher)
+{
+	json_t *status = NULL;
+
+	rumor_call(pusher->loop.rumor, "cluster.status", NULL, &status);
+
+	uint64_t uptime_ms = field_count(json_object_get(status, "node"), "uptime_ms");
+
+	json_decref(status);
+	if (uptime_ms >= RECONNECT_MS)
+		return;
+	followers_check_hosts(&pusher->followers);
+	pusher->loop.alarm_ms = loop_now() + RECONNECT_MS - uptime_ms;
+	while (has_stopped_follower(&pusher->followers) &&
+		loop_next(&pusher->loop) != EVENT_TIME)
+		followers_update(&pusher->followers);
 }
 
 static enum rumor_result
@@ -121,6 +156,8 @@ pusher_init(struct pusher *pusher, struct invocation *invocation, enum pusher_ro
 		result = followers_init(&pusher->followers, invocation, name, true);
 	if (result == RUMOR_OK)
 		result = watch_control(pusher, invocation);
+	if (result == RUMOR_OK)
+		await_reconnection(pusher);
 	return result == RUMOR_OK ? load_control(pusher, role == PUSHER_PUSH, is_forced)
 				  : result;
 }

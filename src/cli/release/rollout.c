@@ -14,6 +14,7 @@
 #include "cli/release/layout.h"
 #include "cli/release/progress.h"
 #include "cli/release/repository.h"
+#include "cli/run/loop.h"
 #include "cli/run/signals.h"
 #include "os/pid1.h"
 
@@ -270,6 +271,27 @@ await_batch(struct pusher *pusher)
 	return pusher_await(pusher, &expectation);
 }
 
+/* The candidate may have taken down an admitted host together with the last pusher. */
+static void
+note_lost_hosts(struct pusher *pusher)
+{
+	struct followers *followers = &pusher->followers;
+	json_t *live = json_object();
+
+	for (size_t i = 0; i < followers->count; i++)
+		if (followers->all[i].instance != NULL)
+			json_object_set_new(live, followers->all[i].node, json_true());
+	for (size_t i = 0; i < followers->count; i++) {
+		struct known_follower *follower = &followers->all[i];
+
+		if (control_value_admits(&pusher->control, follower->node) &&
+			json_object_get(live, follower->node) == NULL &&
+			followers_lists(followers, i))
+			follower->vanished_ms = loop_now();
+	}
+	json_decref(live);
+}
+
 enum rumor_result
 rollout_run(struct pusher *pusher, bool is_resumed)
 {
@@ -278,8 +300,10 @@ rollout_run(struct pusher *pusher, bool is_resumed)
 	enum rumor_result result;
 
 	advise_on_signal(pusher->repository.name);
-	if (is_resumed && json_object_size(control->admitted) > 0)
+	if (is_resumed && json_object_size(control->admitted) > 0) {
+		note_lost_hosts(pusher);
 		verdict = await_batch(pusher);
+	}
 	while (verdict == VERDICT_CONFIRMED && has_next_batch(pusher)) {
 		result = admit_batch(pusher);
 		if (result != RUMOR_OK)
