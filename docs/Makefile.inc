@@ -28,4 +28,5 @@ EXTRA_DIST += docs/architecture.md docs/compatibility.md docs/protocol.md \
 	docs/decisions/0020-initialized-states.md \
 	docs/decisions/0021-voters.md \
 	docs/decisions/0022-history.md \
+	docs/decisions/0023-releases.md \
 	docs/decisions/0024-one-applier.md

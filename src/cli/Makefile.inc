@@ -28,6 +28,9 @@ libcli_la_SOURCES = \
 	%D%/commands/load.c %D%/commands/lock.c %D%/commands/members.c %D%/commands/metrics.c \
 	%D%/commands/mirror.c %D%/commands/quorum.c %D%/commands/quorum.h \
 	%D%/commands/reach.c %D%/commands/reload.c %D%/commands/set.c \
+	%D%/commands/release.c %D%/commands/release.h %D%/commands/release_diff.c \
+	%D%/commands/release_follow.c %D%/commands/release_push.c \
+	%D%/commands/release_status.c \
 	%D%/commands/status.c %D%/commands/table.c %D%/commands/table.h %D%/commands/touch.c \
 	%D%/commands/version.c %D%/commands/wait.c %D%/commands/wait.h %D%/commands/watch.c \
 	%D%/io/input.c %D%/io/input.h \
@@ -39,6 +42,25 @@ libcli_la_SOURCES = \
 	%D%/load/load_nested.c %D%/load/load_parser.c %D%/load/load_parser.h \
 	%D%/load/load_rules.c %D%/load/load_rules.h %D%/load/load_source.c %D%/load/load_source.h \
 	%D%/load/load_stage.c %D%/load/load_stage.h %D%/load/load_tally.c %D%/load/load_tally.h \
+	%D%/release/baseline.c %D%/release/baseline.h \
+	%D%/release/bundle.c %D%/release/bundle.h \
+	%D%/release/bundle_scan.c %D%/release/bundle_scan.h \
+	%D%/release/control_value.c %D%/release/control_value.h \
+	%D%/release/displaced.c %D%/release/displaced.h \
+	%D%/release/follower_report.c %D%/release/follower_report.h \
+	%D%/release/follower_state.c %D%/release/follower_state.h \
+	%D%/release/followers.c %D%/release/followers.h \
+	%D%/release/inspection.c %D%/release/inspection.h \
+	%D%/release/installer.c %D%/release/installer.h \
+	%D%/release/layout.c %D%/release/layout.h \
+	%D%/release/presence.c %D%/release/presence.h \
+	%D%/release/progress.c %D%/release/progress.h \
+	%D%/release/pusher.c %D%/release/pusher.h \
+	%D%/release/repository.c %D%/release/repository.h \
+	%D%/release/rollout.c %D%/release/rollout.h \
+	%D%/release/sha256.c %D%/release/sha256.h \
+	%D%/release/signature.c %D%/release/signature.h \
+	%D%/release/tool.c %D%/release/tool.h \
 	%D%/run/batch.c %D%/run/batch.h \
 	%D%/run/child.c %D%/run/child.h %D%/run/daemon.c %D%/run/daemon.h \
 	%D%/run/descendants.c %D%/run/descendants.h %D%/run/guard.c %D%/run/guard.h \

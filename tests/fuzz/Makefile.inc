@@ -19,6 +19,7 @@ FUZZ_TARGETS = \
 	tests/fuzz/fuzz_keyring \
 	tests/fuzz/fuzz_load \
 	tests/fuzz/fuzz_message \
+	tests/fuzz/fuzz_release \
 	tests/fuzz/fuzz_sealed_stream \
 	tests/fuzz/fuzz_sealer \
 	tests/fuzz/fuzz_stream
@@ -86,6 +87,9 @@ tests_fuzz_fuzz_load_LDADD = libcli.la libclient.la libbase.la $(JANSSON_LIBS)
 tests_fuzz_fuzz_message_SOURCES = tests/fuzz/fuzz_message.c $(FUZZ_MAIN)
 tests_fuzz_fuzz_message_LDFLAGS = $(FUZZ_LINK)
 tests_fuzz_fuzz_message_LDADD = libconf.la libcore.la
+tests_fuzz_fuzz_release_SOURCES = tests/fuzz/fuzz_release.c $(FUZZ_MAIN)
+tests_fuzz_fuzz_release_LDFLAGS = $(FUZZ_LINK)
+tests_fuzz_fuzz_release_LDADD = libcli.la libclient.la libbase.la $(JANSSON_LIBS)
 tests_fuzz_fuzz_sealed_stream_SOURCES = tests/fuzz/fuzz_sealed_stream.c $(FUZZ_SEAL) \
 	$(FUZZ_MAIN)
 tests_fuzz_fuzz_sealed_stream_LDFLAGS = $(FUZZ_LINK)

@@ -73,6 +73,7 @@ SYSTEM_TESTS = \
 	tests/system/pid1.test \
 	tests/system/power-loss.test \
 	tests/system/processes.test \
+	tests/system/release.test \
 	tests/system/reload.test \
 	tests/system/revert.test \
 	tests/system/rules.test \
@@ -110,6 +111,7 @@ SANITIZED_SYSTEM_TESTS = \
 	tests/system/library.test \
 	tests/system/lock.test \
 	tests/system/mirror.test \
+	tests/system/release.test \
 	tests/system/reload.test \
 	tests/system/replay.test \
 	tests/system/salvage.test \

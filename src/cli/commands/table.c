@@ -25,6 +25,7 @@
 	ROW(answer)    \
 	ROW(watch)     \
 	ROW(mirror)    \
+	ROW(release)   \
 	ROW(lock)      \
 	ROW(members)   \
 	ROW(status)    \

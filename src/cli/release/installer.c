@@ -32,8 +32,10 @@ installer_init(struct installer *installer, const struct repository *repository,
 	struct loop *loop)
 {
 	const struct invocation *invocation = repository->invocation;
-	const struct applier_setup setup = {
-		.path = invocation->operands[1], .loop = loop, .is_strict = true};
+	const struct applier_setup setup = {.path = invocation->operands[1],
+		.name = repository->name,
+		.loop = loop,
+		.is_strict = true};
 	struct follower_state *state = &installer->state;
 
 	*installer = (struct installer){
