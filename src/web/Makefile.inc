@@ -9,6 +9,7 @@ WEB_PAGE = \
 	src/web/page/format.js \
 	src/web/page/keys.js \
 	src/web/page/members.js \
+	src/web/page/releases.js \
 	src/web/page/writes.js \
 	src/web/page/icon.svg \
 	src/web/page/icon-problem.svg \
@@ -19,7 +20,8 @@ libweb_la_SOURCES = \
 	%D%/ask.c %D%/ask.h %D%/cluster.c %D%/cluster.h %D%/etag.c %D%/etag.h %D%/files.h \
 	%D%/hosts.c %D%/hosts.h %D%/http.c %D%/http.h %D%/link.c %D%/link.h \
 	%D%/options.c %D%/options.h %D%/pages.c %D%/pages.h %D%/reach.c %D%/reach.h \
-	%D%/recent.c %D%/recent.h %D%/site.c %D%/site.h %D%/target.c %D%/target.h \
+	%D%/recent.c %D%/recent.h %D%/release_table.c %D%/release_table.h \
+	%D%/releases.c %D%/releases.h %D%/site.c %D%/site.h %D%/target.c %D%/target.h \
 	%D%/web.c %D%/web.h
 nodist_libweb_la_SOURCES = web_files.c
 libweb_la_CPPFLAGS = $(AM_CPPFLAGS) -DSOCKET_PATH='"$(runstatedir)/rumord/ro.sock"'

@@ -18,6 +18,7 @@
 #include "web/pages.h"
 #include "web/reach.h"
 #include "web/recent.h"
+#include "web/releases.h"
 
 /* How often the state is asked for, and how soon it is tried again without a daemon. */
 #define STATE_US (2 * SECOND_US)
@@ -61,6 +62,7 @@ struct cluster {
 	char *members_text;
 	struct recent changes;
 	struct reach reach;
+	struct releases *releases;
 
 	/* The changes in this second. */
 	struct event *second;
@@ -190,6 +192,8 @@ take(void *context, const json_t *message)
 	const json_t *params = json_object_get(message, "params");
 
 	cluster->heard_us = clock_us(CLOCK_MONOTONIC);
+	if (releases_take(cluster->releases, message))
+		return;
 	if (params != NULL)
 		take_notification(cluster, params);
 	else
@@ -201,6 +205,7 @@ lose(void *context, const char *why)
 {
 	struct cluster *cluster = context;
 
+	releases_stop(cluster->releases);
 	link_free(cluster->link);
 	cluster->link = NULL;
 	event_del(cluster->members);
@@ -226,6 +231,7 @@ on_members(evutil_socket_t fd, short what, void *context)
 static void
 rest(struct cluster *cluster)
 {
+	releases_stop(cluster->releases);
 	link_free(cluster->link);
 	cluster->link = NULL;
 	event_del(cluster->members);
@@ -251,6 +257,7 @@ on_state(evutil_socket_t fd, short what, void *context)
 		link_ask(cluster->link, MEMBER_WATCH, "member.watch", NULL);
 		link_ask(cluster->link, KEY_WATCH, "kv.watch",
 			json_pack("{sb sb}", "keys_only", 1, "changes_only", 1));
+		releases_start(cluster->releases, cluster->link);
 	}
 	link_ask(cluster->link, STATUS, "cluster.status", NULL);
 	want_members(cluster);
@@ -276,6 +283,7 @@ cluster_show(struct cluster *cluster, struct evhttp_request *request)
 		page_tell(page, "status", cluster->status_text);
 	if (cluster->members_text != NULL)
 		page_tell(page, "members", cluster->members_text);
+	releases_show(cluster->releases, page);
 	for (size_t i = 0; (text = recent_at(&cluster->changes, i)) != NULL; i++)
 		page_tell(page, "change", text);
 	for (size_t i = 0; (text = recent_at(&cluster->reach.found, i)) != NULL; i++)
@@ -310,6 +318,7 @@ cluster_new(struct event_base *base, const char *socket_path, bool has_values)
 	pages_init(&cluster->pages, base);
 	recent_init(&cluster->changes, CHANGE_COUNT);
 	reach_init(&cluster->reach, base, cluster->socket_path, &cluster->pages);
+	cluster->releases = releases_new(base, &cluster->pages, has_values);
 	cluster->state = event_new(base, -1, 0, on_state, cluster);
 	cluster->members = event_new(base, -1, 0, on_members, cluster);
 	cluster->second = event_new(base, -1, 0, on_second, cluster);
@@ -319,6 +328,7 @@ cluster_new(struct event_base *base, const char *socket_path, bool has_values)
 void
 cluster_free(struct cluster *cluster)
 {
+	releases_free(cluster->releases);
 	link_free(cluster->link);
 	reach_fini(&cluster->reach);
 	pages_fini(&cluster->pages);

@@ -5,6 +5,7 @@ import {showFigures} from './figures.js';
 import {count, timeOfDay} from './format.js';
 import {keyChanged, startKeys} from './keys.js';
 import {showMembers} from './members.js';
+import {noteLiveHosts, showReleases, startReleases} from './releases.js';
 import {addChange, addReach, forgetWrites} from './writes.js';
 
 const AGAIN_MS = 500;
@@ -82,6 +83,7 @@ const HANDLERS = {
 		forgetWrites();
 		setText(byId('version'), `rumor-web ${version}`);
 		startKeys(values);
+		startReleases(values);
 	},
 	status(status) {
 		if (status.down)
@@ -92,12 +94,14 @@ const HANDLERS = {
 	members(members) {
 		byId('main').hidden = false;
 		showMembers(members);
+		noteLiveHosts(members);
 	},
 	change(change) {
 		addChange(change);
 		keyChanged(change.key);
 	},
 	reach: addReach,
+	releases: showReleases,
 };
 
 function connect(isAgain) {

@@ -1,0 +1,248 @@
+/* SPDX-License-Identifier: MIT */
+#include "web/release_table.h"
+
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <check.h>
+#include <jansson.h>
+
+#include "base/mem.h"
+#include "run.h"
+
+#define COUNT(table) ((int)(sizeof(table) / sizeof((table)[0])))
+
+#define ID "0123456789ab"
+#define INSTANCE "0123456789abcdef"
+#define HASH INSTANCE INSTANCE INSTANCE INSTANCE
+
+#define CONTROL_KEY "release/app/control"
+#define REPORT_KEY "@web1/release/app/" ID
+#define PRESENCE_KEY "following/app/web1/" ID
+
+/* With single quotes for double ones; see put(). */
+#define CONTROL(fields) "{'format':1,'name':'app','serial':7," fields "}"
+#define STABLE CONTROL("'stable':'" HASH "','candidate':null,'admitted':[]")
+#define REPORT(fields) "{'instance':'" INSTANCE "','hash':'" HASH "'," fields "}"
+
+static struct release_table table;
+static json_t *items;
+
+static void
+set_up(void)
+{
+	release_table_init(&table);
+	items = NULL;
+}
+
+static void
+tear_down(void)
+{
+	release_table_fini(&table);
+	json_decref(items);
+}
+
+/* Does nothing if `value` is NULL. */
+static void
+put(const char *key, const char *value)
+{
+	char *text;
+
+	if (value == NULL)
+		return;
+	text = mem_copy_string(value);
+	for (char *at = text; (at = strchr(at, '\'')) != NULL;)
+		*at = '"';
+	ck_assert(release_table_add(&table, key));
+	release_table_set(&table, key, text);
+	free(text);
+}
+
+/* Returns NULL if there is none. */
+static const json_t *
+first_release(void)
+{
+	json_decref(items);
+	items = release_table_summary(&table);
+	return json_array_get(items, 0);
+}
+
+static const json_t *
+follower_at(size_t index)
+{
+	return json_array_get(json_object_get(first_release(), "followers"), index);
+}
+
+static const char *
+text_of(const json_t *object, const char *field)
+{
+	return json_string_value(json_object_get(object, field));
+}
+
+static const char *const other_keys[] = {
+	"release/app/" HASH,
+	"release/app/control/x",
+	"release//control",
+	"release/.app/control",
+	"release/<b>/control",
+	"release/a" HASH "/control",
+	"release/app",
+	"following/app/web1/",
+	"following/app//" ID,
+	"following/app/" HASH HASH HASH HASH "/" ID,
+	PRESENCE_KEY "0",
+	"@web1/role",
+	"@web1/release/app/ABCDEF012345",
+	"@",
+};
+
+START_TEST(bundles_and_other_keys_are_ignored)
+{
+	ck_assert(!release_table_add(&table, other_keys[_i]));
+	release_table_set(&table, other_keys[_i], INSTANCE);
+	ck_assert_ptr_null(first_release());
+	ck_assert(!table.is_truncated);
+}
+END_TEST
+
+static const struct {
+	const char *value;
+	const char *state;
+} controls[] = {
+	{STABLE, "stable"},
+	{CONTROL("'stable':null,'candidate':'" HASH "','admitted':[1,[]]"), "rollout"},
+	{CONTROL("'stable':null,'candidate':null,'admitted':[],'new':1"), "none"},
+	{CONTROL("'stable':'<b>','candidate':null,'admitted':[]"), "invalid"},
+	{CONTROL("'stable':null,'candidate':7,'admitted':[]"), "invalid"},
+	{CONTROL("'stable':null,'candidate':null,'admitted':'web1'"), "invalid"},
+	{"{'format':1,'name':'db','serial':7,'stable':null,'candidate':null,"
+	 "'admitted':[]}",
+		"invalid"},
+	{"[]", "invalid"},
+	{"", "invalid"},
+	{NULL, "missing"},
+};
+
+START_TEST(the_control_value_decides_the_state_of_a_release)
+{
+	put(PRESENCE_KEY, INSTANCE);
+	put(CONTROL_KEY, controls[_i].value);
+	ck_assert_pstr_eq(text_of(first_release(), "state"), controls[_i].state);
+}
+END_TEST
+
+static const struct {
+	const char *presence;
+	const char *report;
+	const char *state;
+	const char *output;
+} followers[] = {
+	{INSTANCE, REPORT("'serial':7,'outcome':'ok','output':'x'"), "ok", NULL},
+	{INSTANCE, REPORT("'serial':7,'outcome':'failed','output':'x'"), "failed", "x"},
+	{INSTANCE, REPORT("'serial':7,'outcome':'waiting','output':1"), "waiting",
+		NULL},
+	{INSTANCE, REPORT("'serial':6,'outcome':'failed','output':'x'"), "pending",
+		NULL},
+	{INSTANCE, REPORT("'serial':6,'outcome':'rejected','output':'x'"), "rejected",
+		"x"},
+	{"fedcba9876543210", REPORT("'serial':7,'outcome':'ok'"), "pending", NULL},
+	{INSTANCE, REPORT("'serial':7,'outcome':'<b>'"), "pending", NULL},
+	{INSTANCE, REPORT("'serial':'7','outcome':'ok'"), "pending", NULL},
+	{INSTANCE, NULL, "pending", NULL},
+	{"<b>", "<b>", "pending", NULL},
+	{NULL, REPORT("'serial':7,'outcome':'ok'"), "stopped", NULL},
+	{NULL, "{}", NULL, NULL},
+};
+
+START_TEST(a_report_counts_only_for_its_instance_and_serial)
+{
+	put(CONTROL_KEY, STABLE);
+	put(PRESENCE_KEY, followers[_i].presence);
+	put(REPORT_KEY, followers[_i].report);
+	ck_assert_pstr_eq(text_of(follower_at(0), "state"), followers[_i].state);
+	ck_assert_pstr_eq(text_of(follower_at(0), "output"), followers[_i].output);
+}
+END_TEST
+
+START_TEST(a_release_goes_with_its_control_key_and_last_follower)
+{
+	put(CONTROL_KEY, STABLE);
+	put(PRESENCE_KEY, INSTANCE);
+	put(REPORT_KEY, REPORT("'serial':7,'outcome':'ok'"));
+	ck_assert(release_table_remove(&table, CONTROL_KEY));
+	ck_assert_pstr_eq(text_of(follower_at(0), "hash"), HASH);
+	ck_assert(release_table_remove(&table, PRESENCE_KEY));
+	ck_assert_ptr_null(first_release());
+}
+END_TEST
+
+START_TEST(outputs_are_limited_in_size_and_count)
+{
+	char output[2 * RELEASE_OUTPUT_SIZE_MAX] = "x";
+	char key[64];
+	char *report;
+
+	for (size_t len = 1; len + 2 < sizeof(output); len += 2)
+		memcpy(output + len, "\u00e9", sizeof("\u00e9"));
+	report = mem_format(
+		REPORT("'serial':7,'outcome':'failed','output':'%s'"), output);
+	for (int i = 0; i <= RELEASE_OUTPUT_COUNT_MAX; i++) {
+		snprintf(key, sizeof(key), "following/app/web%d/" ID, i);
+		put(key, INSTANCE);
+		snprintf(key, sizeof(key), "@web%d/release/app/" ID, i);
+		put(key, report);
+	}
+	free(report);
+	memcpy(output + RELEASE_OUTPUT_SIZE_MAX - 1, "\u2026", sizeof("\u2026"));
+	ck_assert_pstr_eq(
+		text_of(follower_at(RELEASE_OUTPUT_COUNT_MAX - 1), "output"), output);
+	ck_assert_pstr_eq(
+		text_of(follower_at(RELEASE_OUTPUT_COUNT_MAX), "state"), "failed");
+	ck_assert_ptr_null(text_of(follower_at(RELEASE_OUTPUT_COUNT_MAX), "output"));
+}
+END_TEST
+
+/* Returns how many keys were accepted before the first that was not. */
+static int
+fill(const char *prefix, const char *suffix)
+{
+	char key[64];
+	int count = -1;
+
+	do
+		snprintf(key, sizeof(key), "%s%d%s", prefix, ++count, suffix);
+	while (release_table_add(&table, key));
+	return count;
+}
+
+START_TEST(followers_and_releases_have_separate_limits)
+{
+	ck_assert_int_eq(
+		fill("following/app/web", "/" ID), RELEASE_FOLLOWER_KEY_COUNT_MAX);
+	ck_assert(table.is_truncated);
+	ck_assert_int_eq(fill("release/app", "/control"), RELEASE_COUNT_MAX);
+	ck_assert(release_table_remove(&table, "release/app0/control"));
+	ck_assert(release_table_add(&table, CONTROL_KEY));
+}
+END_TEST
+
+int
+main(void)
+{
+	Suite *suite = suite_create("web_releases");
+	TCase *tcase = add_case(suite, "releases");
+
+	tcase_add_checked_fixture(tcase, set_up, tear_down);
+	tcase_add_loop_test(
+		tcase, bundles_and_other_keys_are_ignored, 0, COUNT(other_keys));
+	tcase_add_loop_test(tcase, the_control_value_decides_the_state_of_a_release, 0,
+		COUNT(controls));
+	tcase_add_loop_test(tcase, a_report_counts_only_for_its_instance_and_serial, 0,
+		COUNT(followers));
+	tcase_add_test(tcase, a_release_goes_with_its_control_key_and_last_follower);
+	tcase_add_test(tcase, outputs_are_limited_in_size_and_count);
+	tcase_add_test(tcase, followers_and_releases_have_separate_limits);
+	return run_suite(suite);
+}
