@@ -15,6 +15,7 @@ BuildRequires:  pkgconfig(libsodium) >= 1.0.18
 BuildRequires:  pkgconfig(libxxhash) >= 0.8.0
 BuildRequires:  pkgconfig(lmdb) >= 0.9.22
 BuildRequires:  systemd-rpm-macros
+Suggests:       openssh-clients
 %{?systemd_requires}
 
 %description
@@ -29,7 +30,7 @@ distributing configuration, publishing facts about hosts, tracking which hosts
 are up, and running a command when any of these change.
 
 This package contains the daemon, the rumor command-line client and the
-rumor-sim cluster simulator.
+rumor-sim cluster simulator. Signed releases need openssh-clients.
 
 %package -n rumor-web
 Summary:        Web interface and metrics exporter for the rumord gossip daemon
@@ -97,6 +98,9 @@ systemd-sysusers rumor-web.conf
 %systemd_post rumor-web.service
 
 %preun
+if [ $1 -eq 0 ] && [ -d /run/systemd/system ]; then
+    systemctl stop 'rumor-release@*.service' || :
+fi
 %systemd_preun rumord.service rumord-synced.service
 
 %preun -n rumor-web
@@ -114,10 +118,14 @@ systemd-sysusers rumor-web.conf
 %doc docs/operations.md docs/performance.md
 %dir %{_sysconfdir}/rumord
 %dir %{_sysconfdir}/rumord/conf.d
+%dir %{_sysconfdir}/rumord/releases
+%config %{_sysconfdir}/rumord/releases/nginx.conf.example
 %config %{_sysconfdir}/rumord/rumord.conf.example
 %{_bindir}/rumor
 %{_bindir}/rumor-sim
 %{_sbindir}/rumord
+%{_libexecdir}/rumord
+%{_unitdir}/rumor-release@.service
 %{_unitdir}/rumord.service
 %{_unitdir}/rumord@.service
 %{_unitdir}/rumord-synced.service
@@ -130,6 +138,7 @@ systemd-sysusers rumor-web.conf
 %{_datadir}/zsh/*/_rumord
 %{_docdir}/rumord/examples
 %{_mandir}/man1/rumor.1*
+%{_mandir}/man1/rumor-release.1*
 %{_mandir}/man1/rumor-sim.1*
 %{_mandir}/man5/rumord.conf.5*
 %{_mandir}/man7/rumor-control.7*

@@ -1,13 +1,18 @@
 # SPDX-License-Identifier: MIT
 units = systemd/rumord.service systemd/rumord@.service systemd/rumord-synced.service \
-	systemd/rumor-web.service
+	systemd/rumor-release@.service systemd/rumor-web.service
 sysusers = systemd/sysusers.d/rumord.conf systemd/sysusers.d/rumor-web.conf
-expanded = systemd/rumord-synced.service systemd/rumor-web.service $(sysusers)
-EXTRA_DIST += systemd/rumord.service.in systemd/sandbox $(expanded:=.in)
+expanded = systemd/rumord-synced.service systemd/rumor-release@.service \
+	systemd/rumor-web.service $(sysusers)
+EXTRA_DIST += systemd/rumord.service.in systemd/sandbox systemd/follow-release \
+	systemd/nginx.conf.example $(expanded:=.in)
 CLEANFILES += $(units) $(sysusers)
 
 if INSTALL_UNITS
 systemdsystemunit_DATA = $(units)
+pkglibexec_SCRIPTS = systemd/follow-release
+releasesdir = $(sysconfdir)/rumord/releases
+releases_DATA = systemd/nginx.conf.example
 endif
 if INSTALL_SYSUSERS
 sysusers_DATA = $(sysusers)
@@ -31,4 +36,5 @@ systemd/rumord@.service: systemd/rumord.service.in systemd/sandbox Makefile
 		$(srcdir)/systemd/rumord.service.in >$@
 
 $(expanded): %: %.in systemd/sandbox Makefile
-	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(EXPAND_UNIT) $(srcdir)/$@.in >$@
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(EXPAND_UNIT) \
+		-e 's|@pkglibexecdir[@]|$(pkglibexecdir)|' $(srcdir)/$@.in >$@
