@@ -369,6 +369,15 @@ name_server()
 }
 servers=()
 
+# serve_in NAME COMMAND...: runs it on that host until the test ends, however that happens
+serve_in()
+{
+	local name=$1
+	shift
+	setpriv --pdeathsig TERM nsenter "--net=/run/netns/$name" "$@" <&0 &
+	servers+=($!)
+}
+
 # --- the network ---
 
 # part NAMES: these hosts reach each other and nobody else
@@ -428,6 +437,31 @@ no_firewall()
 lose()
 {
 	firewall "$2" input "iifname eth0 numgen random mod 100 < $1 counter drop"
+}
+
+# delay MS NAMES: each direction of their cables takes that long. The delay is added in user
+# space, because not every kernel has netem. `part` and `heal` bypass it.
+delay()
+{
+	local name tap
+	{ command -v vde_switch && command -v wirefilter; } >/dev/null ||
+		skip_all "no vde_switch and wirefilter"
+	for name in $2; do
+		switch "far-$name"
+		for tap in "$name-far" "$name-near"; do
+			in_hub ip tuntap add "$tap" mode tap || skip_all "no tap devices here"
+		done
+		ip -n hub link set "$name-eth0" master "far-$name"
+		ip -n hub link set "$name-far" master "far-$name" up
+		ip -n hub link set "$name-near" master br0 up
+		# Both programs exit at the end of their input.
+		mkfifo "$work/$name.console"
+		serve_in hub vde_switch --hub --tap "$name-far" --sock "$work/$name.vde" \
+			<>"$work/$name.console" >>"$work/$name-cable.log" 2>&1
+		wait_until 10 test -S "$work/$name.vde/ctl" || abort "vde_switch starts"
+		serve_in hub wirefilter -v "$work/$name.vde:tap://$name-near" -d "$1" \
+			<>"$work/$name.console" >>"$work/$name-cable.log" 2>&1
+	done
 }
 
 # block PROTOCOL CHAIN NAMES: none of that (tcp, udp) in (input) or out (output)
