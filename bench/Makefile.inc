@@ -7,6 +7,7 @@ BENCHMARKS = \
 	bench/mirror.test \
 	bench/quorum.test \
 	bench/redis.test \
+	bench/release.test \
 	bench/seal-cost.test \
 	bench/steps.test \
 	bench/storage.test \

@@ -11,7 +11,8 @@ TEST_PACKAGES=(
 	chromium-driver clang clang-format clang-tidy curl debhelper debootstrap e2fsprogs
 	fish flake8 gdb git iproute2 jq libclang-rt-dev libconfuse-dev lintian mandoc
 	musl-tools nftables openssh-client openssl perl procps python3 rpm rpmlint
-	shellcheck socat spin strace systemd systemd-container xz-utils zsh
+	shellcheck socat spin strace systemd systemd-container vde-switch vde-wirefilter
+	xz-utils zsh
 )
 
 # Node.js often comes from another source, whose package includes npm and conflicts with

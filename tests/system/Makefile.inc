@@ -14,6 +14,9 @@ SYSTEM_TESTS = \
 	tests/hosts/invite.test \
 	tests/hosts/lost-state.test \
 	tests/hosts/names.test \
+	tests/hosts/release-faults.test \
+	tests/hosts/release-nginx.test \
+	tests/hosts/release-pairs.test \
 	tests/hosts/restless.test \
 	tests/hosts/rotation.test \
 	tests/hosts/seeds.test \
@@ -132,7 +135,7 @@ BOOTED_TESTS = \
 
 EXTRA_DIST += $(SYSTEM_TESTS) tests/system/packages.test $(BOOTED_TESTS) \
 	tests/hosts/README.md tests/hosts/lib.sh tests/hosts/name-server tests/system/lib.sh \
-	tests/hosts/newcomer.sh \
+	tests/hosts/http-load tests/hosts/newcomer.sh tests/hosts/releases.sh \
 	tests/systemd/lib.sh tests/systemd/README.md tests/systemd/hosts tests/systemd/tree \
 	tests/systemd/guide.sh tests/systemd/recipes.sh \
 	tests/accept.sh tests/figures.sh tests/tap.sh tests/views.sh tests/bare/run \

@@ -86,7 +86,8 @@ UNIT_TESTS = \
 	%D%/cli/test_cli_sealed %D%/cli/test_cli_watch %D%/cli/test_escape \
 	%D%/cli/test_event_queue %D%/cli/test_applier %D%/cli/test_key_sorter \
 	%D%/cli/test_load_parser %D%/cli/test_release %D%/cli/test_words \
-	%D%/web/test_web_hosts %D%/web/test_web_pages %D%/web/test_web_request
+	%D%/web/test_web_hosts %D%/web/test_web_pages %D%/web/test_web_releases \
+	%D%/web/test_web_request
 
 if HAVE_CHECK
 AM_CPPFLAGS += $(CHECK_CFLAGS) -I$(top_srcdir)/%D%/support
@@ -198,6 +199,7 @@ UNIT_WEB = %D%/libsupport.a $(rumor_web_LDADD) $(CHECK_LIBS)
 %C%_cli_test_words_LDADD = $(UNIT_CLI)
 %C%_web_test_web_hosts_LDADD = $(UNIT_WEB)
 %C%_web_test_web_pages_LDADD = $(UNIT_WEB)
+%C%_web_test_web_releases_LDADD = $(UNIT_WEB)
 %C%_web_test_web_request_LDADD = $(UNIT_WEB)
 
 # Tests that intercept calls.
