@@ -307,6 +307,12 @@ follower_state(const json_t *follower, const json_t *control)
 		return "stopped";
 	if (!json_equal(presence, json_object_get(report, "instance")))
 		return "pending";
+	/* A follower is in no hurry to report that its candidate has become stable. */
+	if (has_text(report, "outcome", "ok") &&
+		json_is_null(json_object_get(control, "candidate")) &&
+		json_equal(json_object_get(report, "hash"),
+			json_object_get(control, "stable")))
+		return "ok";
 	if (!has_text(report, "outcome", "rejected") && control != NULL &&
 		!json_equal(json_object_get(report, "serial"),
 			json_object_get(control, "serial")))

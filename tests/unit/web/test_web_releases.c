@@ -147,6 +147,7 @@ static const struct {
 		NULL},
 	{INSTANCE, REPORT("'serial':6,'outcome':'rejected','output':'x'"), "rejected",
 		"x"},
+	{INSTANCE, REPORT("'serial':6,'outcome':'ok'"), "ok", NULL},
 	{"fedcba9876543210", REPORT("'serial':7,'outcome':'ok'"), "pending", NULL},
 	{INSTANCE, REPORT("'serial':7,'outcome':'<b>'"), "pending", NULL},
 	{INSTANCE, REPORT("'serial':'7','outcome':'ok'"), "pending", NULL},
