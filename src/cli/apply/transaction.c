@@ -57,6 +57,8 @@ transaction_fini(struct transaction *transaction)
 	int error = errno;
 
 	for (size_t i = 0; i < transaction->count; i++) {
+		if (transaction->steps[i].fd >= 0)
+			close(transaction->steps[i].fd);
 		free(transaction->steps[i].name);
 		file_access_free(transaction->steps[i].access);
 	}
@@ -76,6 +78,7 @@ transaction_add(struct transaction *transaction, enum step_kind kind, const char
 		.name = mem_copy_string(name),
 		.was_owned = ledger_owns(transaction->ledger, name),
 		.choice = ACCESS_NOT_CHOSEN,
+		.fd = -1,
 	};
 	return &transaction->steps[transaction->count++];
 }
@@ -277,17 +280,34 @@ make_directory(struct transaction *transaction, const struct step *step,
 }
 
 static bool
-write_temporary(struct transaction *transaction, const struct step *step,
-	const struct places *places)
+write_temporary(
+	struct transaction *transaction, struct step *step, const struct places *places)
 {
 	bool is_default = step->access == NULL && step->choice.mode < 0;
 	int fd = openat(places->parent.fd, places->temporary,
 		O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, is_default ? 0666 : 0600);
+	bool is_written = fd >= 0 && claim(transaction, step, fd) &&
+			  file_write_all(fd, step->content);
 
-	return close_keeping_errno(
-		fd, fd >= 0 && claim(transaction, step, fd) &&
-			    file_write_all(fd, step->content) &&
-			    (transaction->count > FSYNC_COUNT_MAX || fsync(fd) == 0));
+	if (!is_written || transaction->count > FSYNC_COUNT_MAX)
+		return close_keeping_errno(fd, is_written);
+	/* If all files are under way before the first fsync(2), they share a journal
+	 * commit. */
+	sync_file_range(fd, 0, 0, SYNC_FILE_RANGE_WRITE);
+	step->fd = fd;
+	return true;
+}
+
+static bool
+flush_temporary(
+	struct transaction *transaction, struct step *step, const struct places *places)
+{
+	int fd = step->fd;
+
+	(void)transaction;
+	(void)places;
+	step->fd = -1;
+	return fd < 0 || close_keeping_errno(fd, fsync(fd) == 0);
 }
 
 static bool
@@ -358,6 +378,7 @@ transaction_perform(struct transaction *transaction)
 	transaction->undo = openat(transaction->directory, UNDO_NAME, DIRECTORY_FLAGS);
 	return transaction->undo >= 0 && write_log(transaction) &&
 	       each_step(transaction, PASS_STRICT, prepare) &&
+	       each_step(transaction, PASS_STRICT, flush_temporary) &&
 	       ledger_flush(transaction->ledger) && flush(transaction) &&
 	       each_step(transaction, PASS_STRICT, publish);
 }

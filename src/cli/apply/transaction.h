@@ -38,6 +38,7 @@ struct step {
 	struct access_choice choice;
 	struct bytes content; /* borrowed */
 
+	int fd;          /* of the new file until it is flushed; otherwise -1 */
 	uint64_t hash;   /* of a created file, if the step was read from the log */
 	bool lacks_link; /* the old file has to be moved away instead */
 };
