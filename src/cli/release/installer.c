@@ -440,6 +440,12 @@ installer_report(const struct installer *installer)
 	} else if (!sha256_is_set(&state->installed) || state->control.serial == 0) {
 		fact.outcome = FOLLOWER_WAITING;
 		fact.output = "there is no release for this host yet";
+	} else if (!sha256_is_set(&state->control.stable) &&
+		   !sha256_is_set(&state->control.candidate)) {
+		/* Other hosts may have fallen back to other releases. */
+		fact.outcome = FOLLOWER_WAITING;
+		fact.output = "there is no stable release, so this host keeps its "
+			      "files; push one";
 	}
 	return fact;
 }
