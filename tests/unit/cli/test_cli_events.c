@@ -122,7 +122,7 @@ START_TEST(a_command_line_can_go_on)
 		{{"get", "--", "--de"}, ""},
 		{{"get", "--default", "--de"}, ""},
 		{{"--vers"}, "--version\tprint the version and exit\n"},
-		{{"get", "--vers"}, ""},
+		{{"touch", "--vers"}, ""},
 		{{"help", "tou"}, "touch\tchange when a key expires\n"},
 		{{"help", "touch", "tou"}, ""},
 		{{"dump", "-o", "x"}, "\tfiles\n"},
