@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/mem.h"
@@ -14,6 +15,9 @@
 #include "os/file.h"
 
 #define FILE_SIZE_MAX (256 << 20)
+
+/* A larger state file is replaced instead of extended. */
+#define APPEND_SIZE_MAX ((size_t)32 << 10)
 
 #define BUNDLE_FILE FOLLOWER_STATE_FILE ".bundle"
 #define TEMPORARY FOLLOWER_STATE_FILE ".new"
@@ -105,6 +109,21 @@ recover_fallback(struct follower_state *state, int directory, const char *name)
 	free(text);
 }
 
+/* Text after the last newline is from an interrupted save, unless it is the first. */
+static struct bytes
+last_line(const char *text, size_t len)
+{
+	const char *end = memrchr(text, '\n', len);
+
+	if (end == NULL)
+		return bytes_of(text, len);
+
+	const char *before = memrchr(text, '\n', (size_t)(end - text));
+	const char *start = before != NULL ? before + 1 : text;
+
+	return bytes_of(start, (size_t)(end - start));
+}
+
 const char *
 follower_state_load(struct follower_state *state, int directory, const char *name)
 {
@@ -119,7 +138,7 @@ follower_state_load(struct follower_state *state, int directory, const char *nam
 		return error == ENOENT ? NULL : strerror(error);
 	}
 
-	json_t *document = layout_parse(bytes_of(text, len));
+	json_t *document = layout_parse(last_line(text, len));
 	const char *owner = field_text(document, "name");
 	bool is_valid =
 		owner[0] != '\0' &&
@@ -151,9 +170,46 @@ follower_file_write(
 	return is_written;
 }
 
-bool
-follower_state_save(const struct follower_state *state, int directory, const char *name,
+/* Extends the file only if it is as this process has left it. */
+static bool
+append(const struct follower_state *state, int directory, struct bytes line,
 	bool is_durable)
+{
+	if (state->file_size == 0 || state->file_size + line.len > APPEND_SIZE_MAX)
+		return false;
+
+	int fd = openat(directory, FOLLOWER_STATE_FILE,
+		O_WRONLY | O_APPEND | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	struct stat status;
+
+	if (fd < 0)
+		return false;
+
+	/* A hard link may be a backup, which must not change. */
+	bool is_written = fstat(fd, &status) == 0 && status.st_nlink == 1 &&
+			  (uint64_t)status.st_size == state->file_size &&
+			  file_write_all(fd, line) &&
+			  (!is_durable || fdatasync(fd) == 0);
+
+	return close(fd) == 0 && is_written;
+}
+
+static bool
+save_line(
+	struct follower_state *state, int directory, struct bytes line, bool is_durable)
+{
+	if (append(state, directory, line, is_durable))
+		state->file_size += line.len;
+	else if (follower_file_write(directory, FOLLOWER_STATE_FILE, line, is_durable))
+		state->file_size = line.len;
+	else
+		state->file_size = 0;
+	return state->file_size != 0;
+}
+
+bool
+follower_state_save(
+	struct follower_state *state, int directory, const char *name, bool is_durable)
 {
 	json_t *document = json_pack("{ss sO* sb so so sb sb sb ss* ss*}", "name", name,
 		"control", state->control.document, "verified", state->is_verified,
@@ -163,11 +219,12 @@ follower_state_save(const struct follower_state *state, int directory, const cha
 		state->needs_health, "failed_stage", state->failure.stage,
 		"failed_output", state->failure.output);
 	char *text = json_dumps(document, JSON_COMPACT);
-	bool is_saved =
-		text != NULL && follower_file_write(directory, FOLLOWER_STATE_FILE,
-					bytes_of_string(text), is_durable);
+	char *line = text != NULL ? mem_format("%s\n", text) : NULL;
+	bool is_saved = line != NULL &&
+			save_line(state, directory, bytes_of_string(line), is_durable);
 	int error = errno;
 
+	free(line);
 	free(text);
 	json_decref(document);
 	errno = error;

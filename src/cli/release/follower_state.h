@@ -10,7 +10,9 @@
 #include "cli/release/control_value.h"
 #include "cli/release/sha256.h"
 
-/* What a follower keeps across restarts, in a file of the directory that it fills. */
+/* What a follower keeps across restarts, in a file of the directory that it fills. The
+ * file has a JSON object on each line, and the last complete line counts: a release
+ * takes four saves, and appending costs less than replacing a file. */
 #define FOLLOWER_STATE_FILE ".rumor-mirror-release"
 
 /* All zero is a new follower. */
@@ -29,6 +31,8 @@ struct follower_state {
 		char *stage; /* NULL if there is none */
 		char *output;
 	} failure;
+
+	size_t file_size; /* after this process has saved the state; otherwise 0 */
 };
 
 /* Leaves the state all zero. */
@@ -43,10 +47,10 @@ void follower_state_set_failure(
 const char *follower_state_load(
 	struct follower_state *state, int directory, const char *name);
 
-/* Replaces the file atomically. If it is `durable`, it also survives a power loss. Sets
+/* Saves the state atomically. If it is `durable`, it also survives a power loss. Sets
  * errno on failure. */
-MUST_CHECK bool follower_state_save(const struct follower_state *state, int directory,
-	const char *name, bool is_durable);
+MUST_CHECK bool follower_state_save(
+	struct follower_state *state, int directory, const char *name, bool is_durable);
 
 /* A copy of the fallback's bundle, since any member can delete its key during a
  * rollout. Its hash is checked when it is loaded, so it need not be durable. */

@@ -1,13 +1,17 @@
 /* SPDX-License-Identifier: MIT */
+#include <fcntl.h>
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "base/bytes.h"
 #include "base/mem.h"
 #include "cli/args/invocation.h"
 #include "cli/release/bundle.h"
 #include "cli/release/control_value.h"
+#include "cli/release/follower_state.h"
 #include "cli/release/followers.h"
 #include "cli/release/layout.h"
 #include "cli/release/pusher.h"
@@ -341,6 +345,92 @@ START_TEST(subcommands_have_their_own_help_and_options)
 }
 END_TEST
 
+/* --- the state file of a follower --- */
+
+static char state_path[] = "/tmp/test-release-XXXXXX";
+static int state_directory;
+static struct follower_state state;
+
+static void
+set_up_state(void)
+{
+	ck_assert_ptr_nonnull(mkdtemp(state_path));
+	state_directory = open(state_path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	ck_assert_int_ge(state_directory, 0);
+}
+
+static void
+tear_down_state(void)
+{
+	follower_state_fini(&state);
+	unlinkat(state_directory, FOLLOWER_STATE_FILE, 0);
+	close(state_directory);
+	ck_assert_int_eq(rmdir(state_path), 0);
+}
+
+static struct stat
+save_state(const char *stage)
+{
+	struct stat status;
+
+	follower_state_set_failure(&state, stage, "two\nlines");
+	ck_assert(follower_state_save(&state, state_directory, "app", false));
+	ck_assert_int_eq(fstatat(state_directory, FOLLOWER_STATE_FILE, &status, 0), 0);
+	return status;
+}
+
+static void
+assert_saved_stage(const char *stage)
+{
+	struct follower_state loaded;
+
+	ck_assert_pstr_eq(follower_state_load(&loaded, state_directory, "app"), NULL);
+	ck_assert_pstr_eq(loaded.failure.stage, stage);
+	follower_state_fini(&loaded);
+}
+
+START_TEST(an_interrupted_save_leaves_the_previous_state)
+{
+	struct stat first = save_state("first");
+	struct stat second = save_state("second");
+	int fd = openat(state_directory, FOLLOWER_STATE_FILE, O_WRONLY | O_CLOEXEC);
+
+	ck_assert_uint_eq(second.st_ino, first.st_ino);
+	assert_saved_stage("second");
+	for (off_t size = second.st_size - 1; size >= first.st_size - 1; size--) {
+		ck_assert_int_eq(ftruncate(fd, size), 0);
+		assert_saved_stage("first");
+	}
+	close(fd);
+	save_state("third");
+	assert_saved_stage("third");
+}
+END_TEST
+
+/* The previous line would have a lower serial, and so allow a replay. */
+START_TEST(a_damaged_last_state_is_an_error)
+{
+	struct follower_state loaded;
+	off_t start = save_state("first").st_size;
+	int fd = openat(state_directory, FOLLOWER_STATE_FILE, O_WRONLY | O_CLOEXEC);
+
+	save_state("second");
+	ck_assert_int_eq(pwrite(fd, "?", 1, start), 1);
+	close(fd);
+	ck_assert_pstr_eq(
+		follower_state_load(&loaded, state_directory, "app"), "it is damaged");
+}
+END_TEST
+
+START_TEST(the_state_file_stays_small)
+{
+	for (int i = 0; i < 1000; i++)
+		ck_assert_int_le(save_state("again").st_size, 32768);
+	save_state("last");
+	assert_saved_stage("last");
+}
+END_TEST
+
 int
 main(void)
 {
@@ -361,5 +451,10 @@ main(void)
 	tcase_add_test(
 		tcase, an_unconfirmed_step_does_not_replace_that_of_another_pusher);
 	tcase_add_test(tcase, subcommands_have_their_own_help_and_options);
+	tcase = add_case(suite, "state");
+	tcase_add_checked_fixture(tcase, set_up_state, tear_down_state);
+	tcase_add_test(tcase, an_interrupted_save_leaves_the_previous_state);
+	tcase_add_test(tcase, a_damaged_last_state_is_an_error);
+	tcase_add_test(tcase, the_state_file_stays_small);
 	return run_suite(suite);
 }
