@@ -6,6 +6,7 @@ libcli_la_SOURCES = \
 	%D%/apply/access_options.c %D%/apply/access_options.h \
 	%D%/apply/applier.c %D%/apply/applier.h \
 	%D%/apply/directory.c %D%/apply/directory.h \
+	%D%/apply/failure.c %D%/apply/failure.h \
 	%D%/apply/file_access.c %D%/apply/file_access.h \
 	%D%/apply/file_name.c %D%/apply/file_name.h \
 	%D%/apply/file_set.c %D%/apply/file_set.h \

@@ -3,9 +3,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <stdarg.h>
 #include <stdint.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -14,9 +12,9 @@
 #include "base/backoff.h"
 #include "base/mem.h"
 #include "base/now.h"
-#include "base/printable.h"
 #include "cli/apply/access_options.h"
 #include "cli/apply/directory.h"
+#include "cli/apply/failure.h"
 #include "cli/apply/file_access.h"
 #include "cli/apply/file_name.h"
 #include "cli/apply/file_set.h"
@@ -42,9 +40,6 @@
 #define MIRROR_USER "mirror "
 #define RELEASE_USER "release "
 
-#define ERROR_SIZE 4096
-#define MESSAGE_SIZE 1024
-
 struct applier {
 	struct applier_setup setup;
 	char *user; /* for the ledger */
@@ -67,28 +62,10 @@ struct applier {
 	unsigned backoff_count;
 
 	size_t skipped_count;
-	int error_number; /* of the last failure; 0 if it was a program's */
-	char error[ERROR_SIZE];
+	struct failure failure;
 };
 
 /* --- errors --- */
-
-/* Reports a message, and keeps it for applier_error(). */
-__attribute__((format(printf, 3, 4))) static enum applier_outcome
-fail(struct applier *applier, int error, const char *format, ...)
-{
-	char message[MESSAGE_SIZE];
-	va_list args;
-
-	va_start(args, format);
-	vsnprintf(message, sizeof(message), format, args);
-	va_end(args);
-	report(RUMOR_OK, "%s", message);
-	applier->error[printable_copy(
-		applier->error, MESSAGE_SIZE, bytes_of_string(message))] = '\0';
-	applier->error_number = error;
-	return APPLIER_FAILED;
-}
 
 static enum applier_outcome
 fail_to_write(struct applier *applier, const char *name, int error)
@@ -96,10 +73,12 @@ fail_to_write(struct applier *applier, const char *name, int error)
 	const char *path = applier->setup.path;
 
 	if (name == NULL)
-		return fail(applier, error, "cannot write to %s: %s", path,
+		failure_report(&applier->failure, error, "cannot write to %s: %s", path,
 			strerror(error));
-	return fail(
-		applier, error, "cannot write %s/%s: %s", path, name, strerror(error));
+	else
+		failure_report(&applier->failure, error, "cannot write %s/%s: %s", path,
+			name, strerror(error));
+	return APPLIER_FAILED;
 }
 
 static void
@@ -113,7 +92,7 @@ on_refusal(void *context, struct file *file, int error)
 		return;
 	file->refusal = error;
 	if (error == EEXIST) {
-		fail(applier, error,
+		failure_report(&applier->failure, error,
 			"%s %s/%s, which rumor%s did not create; use --overwrite to "
 			"replace it",
 			is_strict ? "cannot write" : "skipping", applier->setup.path,
@@ -126,13 +105,13 @@ on_refusal(void *context, struct file *file, int error)
 const char *
 applier_error(const struct applier *applier)
 {
-	return applier->error;
+	return applier->failure.text;
 }
 
 bool
 applier_was_disturbed(const struct applier *applier)
 {
-	int error = applier->error_number;
+	int error = applier->failure.number;
 
 	return error == ENOENT || error == EEXIST || error == ENOTDIR ||
 	       error == EISDIR || error == ENOTEMPTY;
@@ -146,64 +125,19 @@ applier_skipped_count(const struct applier *applier)
 
 /* --- programs --- */
 
-/* Appends as much of the end of the output as fits. */
-static void
-keep_output(struct applier *applier)
-{
-	char *output = programs_output(&applier->programs);
-	size_t len = strlen(applier->error);
-	size_t room = ERROR_SIZE - len - 2;
-	const char *start =
-		output + (strlen(output) > room ? strlen(output) - room : 0);
-
-	while ((*start & 0xc0) == 0x80)
-		start++;
-	if (*start != '\0')
-		snprintf(applier->error + len, ERROR_SIZE - len, "\n%s", start);
-	free(output);
-}
-
-/* Returns the exit status of a program that has ended, and reports a failure. */
 static int
-judge(struct applier *applier, enum program_end end, const char *name,
-	const char *effect)
+end_if_signalled(struct applier *applier, int status)
 {
-	int status = applier->setup.loop->status;
-
-	if (end == PROGRAM_TIMED_OUT) {
-		status = APPLIER_TIMED_OUT;
-		fail(applier, 0, "%s did not finish within %d s%s", name,
-			APPLIER_PROGRAM_MS / 1000, effect);
-	} else if (status != 0) {
-		fail(applier, 0, "%s failed with exit status %d%s", name, status,
-			effect);
-	}
-	if (status != 0)
-		keep_output(applier);
+	if (status == PROGRAMS_SIGNALLED)
+		programs_end_by_signal(&applier->programs);
 	return status;
-}
-
-static enum program_end
-run_shell(struct applier *applier, const char *command)
-{
-	char shell[] = "/bin/sh";
-	char option[] = "-c";
-	char *const words[] = {shell, option, mem_copy_string(command), NULL};
-	enum program_end end = programs_run(&applier->programs,
-		(struct child_setup){.command_line = words}, APPLIER_PROGRAM_MS, false);
-
-	free(words[2]);
-	return end;
 }
 
 int
 applier_run(struct applier *applier, const char *command)
 {
-	enum program_end end = run_shell(applier, command);
-
-	if (end == PROGRAM_SIGNALLED)
-		programs_end_by_signal(&applier->programs);
-	return judge(applier, end, command, "");
+	return end_if_signalled(
+		applier, programs_run_shell(&applier->programs, command, command, ""));
 }
 
 int
@@ -215,17 +149,10 @@ applier_reload(
 		.environment = environment,
 		.input = input,
 	};
-	enum program_end end;
 
 	if (applier->program == NULL)
 		return 0;
-	end = programs_run(&applier->programs, setup, APPLIER_PROGRAM_MS,
-		!applier->setup.is_strict);
-	if (end == PROGRAM_SIGNALLED)
-		programs_end_by_signal(&applier->programs);
-	if (applier_is_reloading(applier))
-		return APPLIER_STILL_RUNNING;
-	return judge(applier, end, applier->program[0], "");
+	return end_if_signalled(applier, programs_run(&applier->programs, setup));
 }
 
 bool
@@ -248,10 +175,8 @@ applier_wait(struct applier *applier)
 
 	if (event == EVENT_SIGNAL)
 		programs_end_by_signal(&applier->programs);
-	if (event == EVENT_END) {
-		judge(applier, PROGRAM_EXITED, applier->program[0], "");
+	if (event == EVENT_END)
 		return EVENT_END;
-	}
 	if (event != EVENT_TIME || loop->alarm_ms == 0 || loop->alarm_ms > loop_now())
 		return EVENT_DAEMON;
 	loop->alarm_ms = 0;
@@ -372,23 +297,22 @@ undo(struct applier *applier, struct transaction *transaction,
 {
 	if (transaction_undo(transaction))
 		return outcome;
-	return fail(applier, errno, "cannot restore the previous files in %s: %s",
-		applier->setup.path, strerror(errno));
+	failure_report(&applier->failure, errno,
+		"cannot restore the previous files in %s: %s", applier->setup.path,
+		strerror(errno));
+	return APPLIER_FAILED;
 }
 
 /* Returns whether the check has passed. */
 static bool
 run_check(struct applier *applier, struct transaction *transaction)
 {
-	enum program_end end = run_shell(applier, applier->check);
+	int status = programs_run_shell(&applier->programs, applier->check, "the check",
+		transaction->count > 0 ? "; restoring the previous files" : "");
 
-	if (end == PROGRAM_SIGNALLED) {
+	if (status == PROGRAMS_SIGNALLED)
 		undo(applier, transaction, APPLIER_FAILED);
-		programs_end_by_signal(&applier->programs);
-	}
-	return judge(applier, end, "the check",
-		       transaction->count > 0 ? "; restoring the previous files"
-					      : "") == 0;
+	return end_if_signalled(applier, status) == 0;
 }
 
 static void
@@ -417,7 +341,7 @@ carry_out(struct applier *applier, const struct plan_request *request,
 	if (is_planned && applier->setup.is_strict && applier->skipped_count > 0)
 		return APPLIER_FAILED;
 	if (!is_planned || !transaction_perform(transaction)) {
-		applier->error_number = errno;
+		applier->failure.number = errno;
 		if (!is_quiet)
 			fail_to_write(applier, transaction->failed_name, errno);
 		return undo(applier, transaction, APPLIER_FAILED);
@@ -479,12 +403,12 @@ prepare(struct applier *applier)
 
 	applier->skipped_count = 0;
 	if (failure != NULL && errno == EAGAIN) {
-		fail(applier, errno,
+		failure_report(&applier->failure, errno,
 			"another rumor mirror or release follower is using %s",
 			applier->setup.path);
 	} else if (failure != NULL) {
-		fail(applier, errno, "cannot %s %s: %s", failure, applier->setup.path,
-			strerror(errno));
+		failure_report(&applier->failure, errno, "cannot %s %s: %s", failure,
+			applier->setup.path, strerror(errno));
 	}
 	return failure == NULL;
 }
@@ -499,14 +423,14 @@ apply_one(struct applier *applier, struct file *file)
 	file_set_init(&one);
 	file_set_put(&one, file_set_take(&applier->applying, file));
 	is_done = is_success(transact(applier, &one, false, true));
-	if (!is_done && plan_is_refusal(applier->error_number) &&
+	if (!is_done && plan_is_refusal(applier->failure.number) &&
 		!applier_was_disturbed(applier)) {
-		on_refusal(applier, file, applier->error_number);
+		on_refusal(applier, file, applier->failure.number);
 		file_set_clear(&one);
 		return true;
 	}
 	if (!is_done)
-		fail_to_write(applier, file->name, applier->error_number);
+		fail_to_write(applier, file->name, applier->failure.number);
 	return_changes(applier, &one);
 	return is_done;
 }
@@ -683,15 +607,16 @@ applier_open(const struct invocation *invocation, const struct applier_setup *se
 	applier->choice = choice;
 	applier->overwrites = invocation_has(invocation, "overwrite");
 	directory_init(&applier->directory, setup->path);
-	programs_init(&applier->programs, setup->loop, setup->is_strict);
+	programs_init(
+		&applier->programs, setup->loop, &applier->failure, setup->is_strict);
 	file_set_init(&applier->applied);
 	file_set_init(&applier->applying);
 	file_set_init(&applier->pending);
 	if (prepare(applier))
 		result = claim_directory(applier);
 	else
-		result = applier->error_number == EAGAIN ? RUMOR_CONFLICT
-							 : RUMOR_INVALID;
+		result = applier->failure.number == EAGAIN ? RUMOR_CONFLICT
+							   : RUMOR_INVALID;
 	if (result != RUMOR_OK) {
 		applier_close(applier);
 		return result;

@@ -35,15 +35,6 @@ struct ledger;
 	{.name = "overwrite", .summary = "also replace files that rumor did not create"}
 /* clang-format on */
 
-/* How long a command or program may keep the files from changing. */
-#define APPLIER_PROGRAM_MS 60000
-
-/* The exit status of one that has exceeded this, as with timeout(1). */
-#define APPLIER_TIMED_OUT 124
-
-/* Stands for the exit status of a reload program that is left to run. */
-#define APPLIER_STILL_RUNNING (-1)
-
 /* For a file that keeps its mode, or gets the default. */
 #define APPLIER_ANY_MODE (-1)
 
@@ -55,7 +46,7 @@ struct applier_setup {
 
 	/* Apply all changes or none: a file that cannot be written fails the whole set
 	 * instead of being skipped. Also captures the output of programs, and stops a
-	 * reload program after APPLIER_PROGRAM_MS instead of leaving it to run. */
+	 * reload program after PROGRAMS_LIMIT_MS instead of leaving it to run. */
 	bool is_strict;
 
 	/* Optional. Whether to keep a file from an earlier run that is not in the set.
@@ -121,8 +112,8 @@ size_t applier_skipped_count(const struct applier *applier);
 /* --- programs --- */
 
 /* Run the program after `--`, or a shell command, and return the exit status; 0 if
- * there is no program. `environment` is as in struct child_setup. A failure is
- * reported. */
+ * there is no program, or see cli/apply/programs.h. `environment` is as in struct
+ * child_setup. A failure is reported. */
 int applier_reload(
 	struct applier *applier, const char *const *environment, struct bytes input);
 int applier_run(struct applier *applier, const char *command);

@@ -4,6 +4,7 @@
 #include "base/bytes.h"
 #include "cli/apply/applier.h"
 #include "cli/apply/mirrored_keys.h"
+#include "cli/apply/programs.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
@@ -49,7 +50,7 @@ reload(struct mirror *mirror)
 	batch_take(batch, 0);
 	status = applier_reload(mirror->applier, batch->environment,
 		bytes_of(batch->input, batch->input_len));
-	if (status != APPLIER_STILL_RUNNING)
+	if (status != PROGRAMS_STILL_RUNNING)
 		end_reload(mirror, status);
 	return status;
 }
@@ -160,7 +161,7 @@ run_once(struct mirror *mirror, uint64_t until_ms)
 	if (result != RUMOR_OK)
 		return result;
 	status = reload(mirror);
-	while (status == APPLIER_STILL_RUNNING)
+	while (status == PROGRAMS_STILL_RUNNING)
 		if (applier_wait(mirror->applier) == EVENT_END)
 			status = mirror->loop.status;
 	if (status != 0)
