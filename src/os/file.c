@@ -41,6 +41,20 @@ file_read_all(int fd, struct buffer *content)
 }
 
 bool
+file_read_at(int directory, const char *name, struct buffer *content)
+{
+	int fd =
+		openat(directory, name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	bool is_read = fd >= 0 && file_read_all(fd, content);
+	int error = errno;
+
+	if (fd >= 0)
+		close(fd);
+	errno = error;
+	return is_read;
+}
+
+bool
 directory_flush(int fd)
 {
 	/* Some file systems cannot flush a directory. */

@@ -16,6 +16,10 @@ MUST_CHECK bool file_write_all(int fd, struct bytes content);
 /* Appends a whole regular file to `content`; EFBIG if it does not fit. */
 MUST_CHECK bool file_read_all(int fd, struct buffer *content);
 
+/* The same for a name in a directory. Follows no symbolic link, and waits for no FIFO.
+ */
+MUST_CHECK bool file_read_at(int directory, const char *name, struct buffer *content);
+
 /* Makes the entries of an open directory durable. */
 MUST_CHECK bool directory_flush(int fd);
 

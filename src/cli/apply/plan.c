@@ -345,18 +345,14 @@ has_content(const struct plan *plan, const struct stat *status, struct bytes con
 	if (!S_ISREG(status->st_mode) || (uint64_t)status->st_size != content.len)
 		return false;
 
-	int fd = open_found(plan);
 	struct buffer found;
 
-	if (fd < 0)
-		return false;
 	buffer_init(&found, content.len);
 
-	bool is_same =
-		file_read_all(fd, &found) && bytes_equal(buffer_bytes(&found), content);
+	bool is_same = file_read_at(plan->parent.fd, plan->parent.leaf, &found) &&
+		       bytes_equal(buffer_bytes(&found), content);
 
 	buffer_fini(&found);
-	close(fd);
 	return is_same;
 }
 

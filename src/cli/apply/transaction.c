@@ -208,13 +208,13 @@ read_step(struct transaction *transaction, char *line)
 
 /* No step begins before the log is complete, so a damaged end means nothing. */
 static bool
-read_log(struct transaction *transaction, int fd)
+read_log(struct transaction *transaction)
 {
 	struct buffer text;
 	bool is_read;
 
 	buffer_init(&text, SIZE_MAX / 2);
-	is_read = file_read_all(fd, &text) &&
+	is_read = file_read_at(transaction->undo, LOG_NAME, &text) &&
 		  buffer_append(&text, bytes_of("", 1)) == ERR_OK;
 	if (is_read) {
 		char *line;
@@ -426,18 +426,15 @@ is_superseded(const struct step *step, const struct parent *parent)
 {
 	struct buffer found;
 	bool is_other;
-	int fd = step->hash == 0
-			 ? -1
-			 : openat(parent->fd, parent->leaf,
-				   O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
 
-	if (fd < 0)
+	if (step->hash == 0)
 		return false;
 	buffer_init(&found, CREATED_SIZE_MAX);
-	is_other = !file_read_all(fd, &found) ||
-		   hash_bytes(buffer_bytes(&found), 0) != step->hash;
+	if (file_read_at(parent->fd, parent->leaf, &found))
+		is_other = hash_bytes(buffer_bytes(&found), 0) != step->hash;
+	else
+		is_other = errno == EFBIG || errno == ELOOP || errno == ESPIPE;
 	buffer_fini(&found);
-	close(fd);
 	return is_other;
 }
 
@@ -504,13 +501,8 @@ transaction_recover(int directory, struct ledger *ledger, bool *ret_was_undone)
 		*ret_was_undone = false;
 		return errno == ENOENT;
 	}
-
-	int fd = openat(transaction.undo, LOG_NAME,
-		O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
-
-	is_done = fd < 0 ? errno == ENOENT
-			 : close_keeping_errno(fd, read_log(&transaction, fd));
-	is_done = is_done && transaction_undo(&transaction);
+	is_done = (read_log(&transaction) || errno == ENOENT) &&
+		  transaction_undo(&transaction);
 	*ret_was_undone = transaction.count > 0;
 	transaction_fini(&transaction);
 	return is_done;
