@@ -556,8 +556,8 @@ applier_check_options(const struct invocation *invocation)
 	return read_options(invocation, &choice);
 }
 
-/* The files of another user would be removed as leftovers. A mirror may change its
- * prefix. */
+/* The files of another user become the host's, or they would be removed as leftovers. A
+ * mirror may change its prefix. */
 static enum rumor_result
 claim_directory(struct applier *applier)
 {
@@ -572,6 +572,8 @@ claim_directory(struct applier *applier)
 			"%s has the files of the %s; use --overwrite to replace them",
 			applier->setup.path, user);
 	}
+	if (is_other)
+		ledger_disown_all(ledger);
 	if (applier->setup.is_strict || !ledger_has_files(ledger))
 		ledger_set_user(ledger, applier->user);
 	return RUMOR_OK;

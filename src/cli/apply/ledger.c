@@ -195,6 +195,19 @@ ledger_set_source(struct ledger *ledger, const char *name, const char *source)
 }
 
 void
+ledger_disown_all(struct ledger *ledger)
+{
+	struct ledger_entry *next;
+
+	for (struct ledger_entry *entry = ledger_first(ledger); entry != NULL;
+		entry = next) {
+		next = ledger_next(entry);
+		entry->source = NULL;
+		ledger_set_inode(ledger, entry->name, 0);
+	}
+}
+
+void
 ledger_set_access(struct ledger *ledger, const char *name, const char *access)
 {
 	const char *last = ledger_access_of(ledger, name);

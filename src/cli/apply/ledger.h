@@ -79,6 +79,9 @@ void ledger_set_user(struct ledger *ledger, const char *user);
 /* Whether any name is owned. */
 bool ledger_has_files(const struct ledger *ledger);
 
+/* Gives up all names. */
+void ledger_disown_all(struct ledger *ledger);
+
 /* Each of these frees an entry that has nothing left; pass 0 or NULL to unset. A source
  * is stored only while the name is owned. */
 void ledger_set_inode(struct ledger *ledger, const char *name, uint64_t inode);

@@ -446,7 +446,7 @@ START_TEST(a_mirror_and_a_release_do_not_share_files)
 
 	is_strict = _i;
 	reopen();
-	apply("a=1 ");
+	apply("a=1 b=1 ");
 	applier_close(applier);
 	ck_assert_int_eq(applier_open(&invocation, &other, &applier), RUMOR_CONFLICT);
 	other.is_strict = true;
@@ -454,6 +454,10 @@ START_TEST(a_mirror_and_a_release_do_not_share_files)
 	ck_assert_int_eq(applier_open(&invocation, &other, &applier), RUMOR_CONFLICT);
 	json_object_set_new(invocation.options, "overwrite", json_string(""));
 	ck_assert_int_eq(applier_open(&invocation, &other, &applier), RUMOR_OK);
+	apply("b=2 c=2 ");
+	ck_assert_str_eq(listing(), "a=1 b=2 c=2 ");
+	apply("");
+	ck_assert_str_eq(listing(), "a=1 ");
 }
 END_TEST
 
