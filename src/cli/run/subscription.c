@@ -105,9 +105,18 @@ subscription_check(struct subscription *subscription)
 			return report_failure(subscription->invocation,
 				answer_read(rumor, rumor->refusal, &unused), NULL);
 		}
+		if (rumor->refusal != NULL && !subscription->is_refused) {
+			subscription->is_refused = true;
+			report_failure(subscription->invocation,
+				answer_read(rumor, rumor->refusal, &unused),
+				"no changes arrive; retrying");
+		}
 		explain_wait(subscription, &rumor->node);
 		return RUMOR_OK;
 	}
+	if (subscription->is_refused)
+		report(RUMOR_OK, "changes arrive again");
+	subscription->is_refused = false;
 	if (state == RUMOR_WATCH_HOLDING && !subscription->is_withholding) {
 		report(RUMOR_OK,
 			"this node has a new state that lacks earlier entries (%zu); "

@@ -21,6 +21,7 @@ struct subscription {
 	uint64_t waiting_since_ms; /* 0 unless the daemon is there, but not synced */
 	bool has_explained;        /* this wait */
 	bool has_been_ready;
+	bool is_refused; /* since it was last ready */
 	bool is_withholding;
 };
 
@@ -30,7 +31,8 @@ enum rumor_result subscription_start(struct subscription *subscription,
 	struct invocation *invocation, const struct rumor_watch *watch);
 
 /* To be called after each rumor_process(). Reports what the watch is waiting for, once.
- * Reports and returns an error if the daemon has refused the first listing. */
+ * Reports and returns an error if the daemon has refused the first listing. A later
+ * refusal is reported and retried. */
 enum rumor_result subscription_check(struct subscription *subscription);
 
 /* Whether the daemon is there, but the watch waits for it. A program that reads from it
