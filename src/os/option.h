@@ -17,6 +17,7 @@ enum option_kind {
 	OPTION_TEXT,  /* a string; `true` for an option without argument */
 	OPTION_COUNT, /* a number from 1 on */
 	OPTION_TIME,  /* how long to wait, in milliseconds */
+	OPTION_PAUSE, /* the same, but it may be 0 */
 	OPTION_TTL,   /* a time to live in milliseconds; 0 for "none" */
 };
 

@@ -127,6 +127,7 @@ compat_number(const struct option_entry *entry, const char *argument)
 			       ? "100000000d"
 			       : argument;
 	case OPTION_TEXT:
+	case OPTION_PAUSE:
 		break;
 	}
 	return argument;

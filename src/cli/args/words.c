@@ -220,6 +220,7 @@ read_number(const struct invocation *invocation, const struct option_entry *entr
 		[OPTION_COUNT] = {UNITS_COUNT, "1", "1000000"},
 		/* poll(2) takes an int of milliseconds. */
 		[OPTION_TIME] = {UNITS_DURATION, "1ms", "24d"},
+		[OPTION_PAUSE] = {UNITS_DURATION, "0s", "24d"},
 		/* A larger number of milliseconds would not be exact in every JSON
 		   reader. */
 		[OPTION_TTL] = {UNITS_DURATION, "1ms", "100000000d"},

@@ -246,7 +246,8 @@ work(struct release_follower *follower)
 {
 	struct installer *installer = &follower->installer;
 	struct presence *presence = &follower->presence;
-	bool has_work = installer_repair(installer) || is_due(installer->alarm_ms);
+	bool has_work = installer_repair(installer) || is_due(installer->alarm_ms) ||
+			is_due(installer->copy_ms);
 
 	if (follower->loop.is_lost && follower->announce_ms > loop_now() + RETRY_MS)
 		follower->announce_ms = loop_now() + RETRY_MS;
@@ -276,8 +277,8 @@ static void
 set_alarm(struct release_follower *follower)
 {
 	const uint64_t times[] = {follower->announce_ms, follower->read_ms,
-		follower->installer.alarm_ms, follower->presence.publish_ms,
-		follower->loop.is_lost ? loop_now() : 0};
+		follower->installer.alarm_ms, follower->installer.copy_ms,
+		follower->presence.publish_ms, follower->loop.is_lost ? loop_now() : 0};
 	uint64_t *alarm_ms = &follower->loop.alarm_ms;
 
 	*alarm_ms = 0;
@@ -384,7 +385,7 @@ static const struct option_entry options[] = {
 		.argument = "COMMAND",
 		.summary = "fail if this shell command fails after the reload"},
 	{"settle", "TIME", "wait before the health check (1s)", .param = "settle_ms",
-		.kind = OPTION_TIME},
+		.kind = OPTION_PAUSE},
 	OPTION_ALLOWED_SIGNERS,
 	OPTION_JSON,
 	{0},

@@ -307,7 +307,7 @@ run_abort(struct invocation *invocation)
 #define STAGE_OPTIONS \
 	{"batch", "N", "admit N hosts at a time", .param = "batch", .kind = OPTION_COUNT}, \
 	{"pause", "TIME", "wait for this time between batches", .param = "pause_ms", \
-		.kind = OPTION_TIME}
+		.kind = OPTION_PAUSE}
 #define OPTION_EMERGENCY \
 	{.name = "force", .summary = "do without a quorum or a trusted control value"}
 #define PUSHER_OPTIONS \

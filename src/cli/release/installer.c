@@ -24,6 +24,9 @@
  */
 #define SETTLE_MS 1000
 
+/* Between attempts to save the copy of the stable bundle. */
+#define COPY_RETRY_MS 2000
+
 /* Between the health checks of a candidate whose rollout has pauses. */
 #define HEALTH_INTERVAL_MS 1000
 
@@ -222,13 +225,12 @@ is_installed(const struct installer *installer, const struct sha256 *target)
 	       sha256_equal(&installer->state.installed, target);
 }
 
-/* Without its bundle a release can stay in place, but cannot be installed. */
+/* Without its bundle a release can stay in place, but cannot be verified or installed.
+ */
 static bool
 do_without_bundle(struct installer *installer, const struct sha256 *target,
 	enum rumor_result result, const char *error)
 {
-	if (is_installed(installer, target))
-		return true;
 	installer->is_bundle_invalid = result == RUMOR_INVALID;
 	if (result == RUMOR_NEGATIVE)
 		installer->obstacle = mem_format(
@@ -239,7 +241,7 @@ do_without_bundle(struct installer *installer, const struct sha256 *target,
 				target->hex, error);
 	if (result != RUMOR_NEGATIVE && result != RUMOR_INVALID)
 		installer->alarm_ms = loop_now() + RETRY_FIRST_MS;
-	return false;
+	return is_installed(installer, target);
 }
 
 static bool
@@ -311,31 +313,50 @@ check_health(struct installer *installer, bool is_due)
 	return true;
 }
 
+/* Returns false if the copy cannot be written, which it reports unless `is_retry`. */
+static bool
+copy_bundle(struct installer *installer, const struct sha256 *digest, bool is_retry)
+{
+	void *text = NULL;
+	size_t len = 0;
+
+	if (sha256_equal(&installer->copied, digest) ||
+		repository_get_bundle_text(
+			installer->repository, digest, &text, &len) != RUMOR_OK)
+		return true;
+
+	struct sha256 actual = sha256_compute(bytes_of(text, len));
+	bool is_genuine = sha256_equal(&actual, digest);
+	bool is_saved = is_genuine && follower_state_save_bundle(
+					      applier_directory(installer->applier),
+					      bytes_of(text, len));
+
+	if (is_saved)
+		installer->copied = actual;
+	else if (is_genuine && !is_retry)
+		report(RUMOR_OK,
+			"warning: cannot save a copy of the release " SHA256_SHORT
+			": %s; retrying",
+			digest->hex, strerror(errno));
+	free(text);
+	return is_saved || !is_genuine;
+}
+
 static void
 remember_stable(struct installer *installer)
 {
 	struct follower_state *state = &installer->state;
 	const struct sha256 *stable = &state->control.stable;
-	void *text = NULL;
-	size_t len = 0;
+	bool is_retry = installer->copy_ms != 0;
 
+	installer->copy_ms = 0;
 	if (!sha256_is_set(stable) || !is_installed(installer, stable))
 		return;
 	installer->is_unsaved |= !sha256_equal(&state->fallback, stable);
 	state->fallback = *stable;
 	displaced_forget(installer->applier);
-	if (sha256_equal(&installer->copied, stable) ||
-		repository_get_bundle_text(
-			installer->repository, stable, &text, &len) != RUMOR_OK)
-		return;
-
-	struct sha256 actual = sha256_compute(bytes_of(text, len));
-
-	if (sha256_equal(&actual, stable) &&
-		follower_state_save_bundle(
-			applier_directory(installer->applier), bytes_of(text, len)))
-		installer->copied = actual;
-	free(text);
+	if (!copy_bundle(installer, stable, is_retry))
+		installer->copy_ms = loop_now() + COPY_RETRY_MS;
 }
 
 static void

@@ -35,6 +35,7 @@ struct installer {
 	bool is_unsaved;
 	bool has_applied;     /* the applier has the files of `state.installed` */
 	struct sha256 copied; /* the bundle whose copy has been saved */
+	uint64_t copy_ms;     /* when to try again after that has failed; otherwise 0 */
 
 	char *obstacle; /* why the target's bundle cannot be used; NULL if it can */
 	bool is_bundle_invalid; /* rather than missing */
@@ -54,7 +55,7 @@ void installer_fini(struct installer *installer);
 void installer_accept(struct installer *installer, struct control_value *value);
 
 /* Does whatever is owed. Call it after a change of the release's keys, and at
- * `alarm_ms`. */
+ * `alarm_ms` and `copy_ms`. */
 void installer_advance(struct installer *installer, const char *node);
 
 /* Undoes outside changes to the directory. Returns whether installer_advance() is due.
