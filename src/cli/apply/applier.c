@@ -67,6 +67,21 @@ struct applier {
 
 /* --- errors --- */
 
+static const char *
+likely_cause(int error)
+{
+	switch (error) {
+	case EISDIR:
+		return " (it exists as one, or other files need it as their directory)";
+	case ENOTDIR:
+		return " (a file or symbolic link has the name of its directory)";
+	case EPERM:
+		return " (only root can keep or set another owner)";
+	default:
+		return "";
+	}
+}
+
 static enum applier_outcome
 fail_to_write(struct applier *applier, const char *name, int error)
 {
@@ -76,8 +91,8 @@ fail_to_write(struct applier *applier, const char *name, int error)
 		failure_report(&applier->failure, error, "cannot write to %s: %s", path,
 			strerror(error));
 	else
-		failure_report(&applier->failure, error, "cannot write %s/%s: %s", path,
-			name, strerror(error));
+		failure_report(&applier->failure, error, "cannot write %s/%s: %s%s",
+			path, name, strerror(error), likely_cause(error));
 	return APPLIER_FAILED;
 }
 

@@ -323,6 +323,7 @@ START_TEST(a_directory_wins_over_a_file_of_its_name)
 	ck_assert_int_eq(applier_apply(applier), APPLIER_CHANGED);
 	ck_assert_str_eq(listing(), "a/b=2 ");
 	ck_assert_uint_eq(applier_skipped_count(applier), 1);
+	ck_assert_ptr_nonnull(strstr(applier_error(applier), "as their directory"));
 	applier_unset(applier, "a/b");
 	ck_assert_int_eq(applier_apply(applier), APPLIER_CHANGED);
 	ck_assert_str_eq(listing(), "a=1 ");
