@@ -209,13 +209,14 @@ gap_read(struct bytes data, struct gap *ret_gap)
 void
 checkpoint_put(struct buffer *queue, const struct checkpoint *checkpoint)
 {
-	size_t len = sizeof(checkpoint->up_ms);
+	size_t len = sizeof(checkpoint->up_ms) + sizeof(checkpoint->apart_ms);
 	struct writer writer;
 
 	for (size_t i = 0; i < HISTORY_BUCKET_COUNT; i++)
 		len += checkpoint->has[i] ? CHECKPOINT_SUM_SIZE : 0;
 	writer = add_entry(queue, HISTORY_CHECKPOINT, len);
 	write_u64(&writer, checkpoint->up_ms);
+	write_u64(&writer, checkpoint->apart_ms);
 	for (size_t i = 0; i < HISTORY_BUCKET_COUNT; i++) {
 		if (!checkpoint->has[i])
 			continue;
@@ -230,6 +231,7 @@ checkpoint_read(struct bytes data, struct checkpoint *ret_checkpoint)
 	struct reader reader = reader_of(data);
 	struct checkpoint checkpoint = {.up_ms = read_u64(&reader)};
 
+	checkpoint.apart_ms = read_u64(&reader);
 	while (reader_left(&reader) > 0) {
 		uint8_t bucket = read_u8(&reader);
 

@@ -67,7 +67,7 @@ struct revision {
 	enum revision_op op;
 	uint64_t time_ms; /* when it was written */
 	uint64_t seen_ms; /* when it arrived */
-	/* It arrived late, and earlier writes since this time may never have; or 0. */
+	/* Earlier writes of the key since this time may never have arrived; or 0. */
 	uint64_t behind_ms;
 	uint32_t user; /* who wrote it on this host */
 	bool is_cut;   /* what preceded it has been discarded */
@@ -127,7 +127,7 @@ enum gap_reason {
 
 /* The state of some keys is unknown from `from_ms` until just before `until_ms`. A lost
  * revision hides all earlier states, so `from_ms` is 0 except for GAP_OFFLINE and
- * GAP_APART. */
+ * GAP_APART. The latter concerns only revisions with a `behind_ms`. */
 struct gap {
 	enum gap_scope scope;
 	enum gap_reason reason;
@@ -145,7 +145,8 @@ bool gap_read(struct bytes data, struct gap *ret_gap);
 /* The sums of the hashes of all permanent keys, for the buckets that have changed. A
  * start compares them with the state, to find out whether revisions were lost. */
 struct checkpoint {
-	uint64_t up_ms; /* node_up_ms() */
+	uint64_t up_ms;    /* node_up_ms() */
+	uint64_t apart_ms; /* since when the node may be missing writes, or 0 */
 	bool has[HISTORY_BUCKET_COUNT];
 	uint64_t sums[HISTORY_BUCKET_COUNT];
 };

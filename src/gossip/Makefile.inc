@@ -3,7 +3,8 @@ libcore_la_LIBADD += $(SODIUM_LIBS) -lm
 libcore_la_SOURCES += \
 	%D%/changelog.c %D%/changelog.h \
 	%D%/compat.c %D%/compat.h %D%/drop_counters.c %D%/drop_counters.h %D%/node.c %D%/node.h \
-	%D%/node_parts.h %D%/outbox.c %D%/outbox.h %D%/outputs.c %D%/outputs.h %D%/receive.c \
+	%D%/node_parts.h %D%/outage.c %D%/outage.h %D%/outbox.c %D%/outbox.h \
+	%D%/outputs.c %D%/outputs.h %D%/receive.c \
 	%D%/request.c %D%/request.h %D%/settings.h %D%/types.h \
 	%D%/broadcast/broadcast_member.h %D%/broadcast/demand.c %D%/broadcast/demand.h \
 	%D%/broadcast/lazy_push.c %D%/broadcast/lazy_push.h \

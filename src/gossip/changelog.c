@@ -14,6 +14,7 @@
 #include "gossip/membership/members.h"
 #include "gossip/node.h"
 #include "gossip/node_parts.h"
+#include "gossip/outage.h"
 #include "gossip/settings.h"
 #include "gossip/state/hlc.h"
 #include "gossip/state/store.h"
@@ -23,20 +24,11 @@
 static_assert(REVISION_KEY_LEN_MAX == WIRE_KEY_LEN_MAX, "a revision holds any key");
 static_assert(REVISION_ORIGIN_LEN_MAX == WIRE_NAME_LEN_MAX, "and any node name");
 
-/* A write that takes longer has not come directly from its writer. */
-#define LATE_MS (2 * SECOND_MS)
-
 /* No broadcast takes so long: the clock of the writer is behind. */
 #define SKEW_MS (30 * SECOND_MS)
 
-/* How long a member may have been unreachable when it is declared dead. */
-#define DETECTION_MS (5 * SECOND_MS)
-
-/* How long repairs may go on after a member has returned. */
-#define CATCH_UP_MS (60 * SECOND_MS)
-
-/* Without a turn for so long, the process was suspended. */
-#define PAUSE_US (10 * SECOND_US)
+/* How long the initial sync of a node that was alone may take. */
+#define JOIN_MS (60 * SECOND_MS)
 
 #define NEVER UINT64_MAX
 
@@ -50,18 +42,13 @@ struct changelog {
 	uint64_t lost_ms[HISTORY_BUCKET_COUNT]; /* the latest dropped revision */
 	uint64_t dropped_count;
 	struct checkpoint checkpoint; /* the next one */
-	bool is_changed;              /* it has a bucket */
+	bool is_changed;              /* since the last one */
 
-	/* As of the last turn. */
-	struct now now;
-	size_t live_count;
-	enum init_state init;
-
+	struct outage outage;
+	enum init_state init; /* as of the last turn */
 	uint64_t alone_ms;    /* when it last knew no other member, or 0 */
 	bool has_skipped;     /* keys of the initial sync */
 	uint64_t offline_ms;  /* since when it is down or not synced, or NEVER */
-	uint64_t apart_ms;    /* since when it misses a member, or NEVER */
-	uint64_t returned_ms; /* when it last regained one */
 };
 
 /* --- what the node may have missed --- */
@@ -80,32 +67,6 @@ is_alone(const struct node *node)
 	return node->members.count == 1 && node->members.remembered.count == 0;
 }
 
-static void
-follow_members(struct changelog *changelog)
-{
-	const struct node *node = changelog->node;
-	const struct members *members = &node->members;
-	uint64_t now_ms = node->now.wall_ms;
-	bool was_paused = members->count > 1 &&
-			  node->now.mono_us - changelog->now.mono_us > PAUSE_US;
-
-	if (changelog->apart_ms == NEVER &&
-		(was_paused || members->live_count < changelog->live_count))
-		changelog->apart_ms = changelog->now.wall_ms > DETECTION_MS
-					      ? changelog->now.wall_ms - DETECTION_MS
-					      : 0;
-	if (was_paused || members->live_count > changelog->live_count ||
-		!node->exchanges.synced)
-		changelog->returned_ms = now_ms;
-	if (members->live_count == members->count &&
-		now_ms > changelog->returned_ms + CATCH_UP_MS)
-		changelog->apart_ms = NEVER;
-	if (is_alone(node))
-		changelog->alone_ms = now_ms;
-	changelog->now = node->now;
-	changelog->live_count = members->live_count;
-}
-
 /* Whether the node has just got the keys of a cluster whose past it has not seen. */
 static bool
 has_joined(const struct changelog *changelog, enum init_state init)
@@ -116,18 +77,21 @@ has_joined(const struct changelog *changelog, enum init_state init)
 		return false;
 	if (changelog->init != INIT_NONE)
 		return init == INIT_JOINED &&
-		       node->now.wall_ms <= changelog->alone_ms + CATCH_UP_MS;
+		       node->now.wall_ms <= changelog->alone_ms + JOIN_MS;
 	return init == INIT_JOINED || changelog->has_skipped ||
 	       (node->members.count > 1 && node->store.tombstones.count > 0);
 }
 
-void
+bool
 changelog_turn(struct changelog *changelog)
 {
 	const struct node *node = changelog->node;
 	enum init_state init = node->exchanges.readiness.init;
+	uint64_t apart_ms;
 
-	follow_members(changelog);
+	outage_follow(&changelog->outage);
+	if (is_alone(node))
+		changelog->alone_ms = node->now.wall_ms;
 	if (has_joined(changelog, init))
 		put_gap(changelog, GAP_JOINED, 0);
 	changelog->init = init;
@@ -135,6 +99,12 @@ changelog_turn(struct changelog *changelog)
 		put_gap(changelog, GAP_OFFLINE, changelog->offline_ms);
 		changelog->offline_ms = NEVER;
 	}
+	apart_ms = outage_apart_ms(&changelog->outage);
+	if (apart_ms == changelog->checkpoint.apart_ms)
+		return false;
+	changelog->checkpoint.apart_ms = apart_ms;
+	changelog->is_changed = true;
+	return true;
 }
 
 /* --- revisions --- */
@@ -145,14 +115,14 @@ name_of(const struct member *member)
 	return bytes_of_string(member != NULL ? member->name : "");
 }
 
-static struct bytes
-origin_of(const struct node *node, const struct record_view *view)
+static const struct member *
+writer_of_view(const struct node *node, const struct record_view *view)
 {
 	if (node->own_writes.is_applying)
-		return name_of(node->members.self);
-	return name_of(view->kind == RECORD_EPHEMERAL
-			       ? members_find_start(&node->members, view->writer)
-			       : members_find(&node->members, view->writer));
+		return node->members.self;
+	return view->kind == RECORD_EPHEMERAL
+		       ? members_find_start(&node->members, view->writer)
+		       : members_find(&node->members, view->writer);
 }
 
 static bool
@@ -164,34 +134,23 @@ is_permanent(const struct record *record)
 /* A remote write counts at its timestamp, unless that is evidently not when it was
  * written: it lies in the future, or far back for a fresh broadcast, or comes from
  * node_touch(), which only increments the previous one. */
-static void
-set_time(struct changelog *changelog, const struct replacement *replacement,
-	struct revision *revision)
+static uint64_t
+time_of_remote(const struct changelog *changelog, const struct replacement *replacement,
+	enum revision_op op)
 {
 	const struct node *node = changelog->node;
 	const struct record *old = replacement->old;
 	uint64_t stamp = replacement->view->stamp;
 	uint64_t stamp_ms = hlc_stamp_ms(stamp);
 	uint64_t now_ms = node->now.wall_ms;
-	bool is_touch =
-		old != NULL && stamp == old->stamp + 1 &&
-		(revision->op == REVISION_CREATE || revision->op == REVISION_TRANSIENT);
+	bool is_touch = old != NULL && stamp == old->stamp + 1 &&
+			(op == REVISION_CREATE || op == REVISION_TRANSIENT);
 
-	revision->time_ms = revision->seen_ms = now_ms;
-	if (node->own_writes.is_applying || is_touch || stamp_ms >= now_ms)
-		return;
-	follow_members(changelog);
-	if (stamp_ms < changelog->returned_ms &&
-		now_ms <= changelog->returned_ms + CATCH_UP_MS) {
-		if (now_ms - stamp_ms > LATE_MS)
-			revision->behind_ms =
-				changelog->apart_ms == NEVER || changelog->apart_ms == 0
-					? 1
-					: changelog->apart_ms;
-	} else if (node->merge.is_broadcast && now_ms - stamp_ms > SKEW_MS) {
-		return;
-	}
-	revision->time_ms = stamp_ms;
+	if (is_touch || stamp_ms >= now_ms ||
+		(node->merge.is_broadcast && now_ms - stamp_ms > SKEW_MS &&
+			!outage_explains(&changelog->outage, stamp_ms)))
+		return now_ms;
+	return stamp_ms;
 }
 
 static bool
@@ -229,12 +188,15 @@ record(struct changelog *changelog, const struct replacement *replacement,
 	const struct own_writes *own = &node->own_writes;
 	const struct record_view *view = replacement->view;
 	const struct record *old = replacement->old;
+	const struct member *writer = writer_of_view(node, view);
 	struct revision revision = {
 		.key = view->key,
 		.op = op,
+		.time_ms = node->now.wall_ms,
+		.seen_ms = node->now.wall_ms,
 		.user = own->is_applying && own->user.is_known ? own->user.id
 							       : REVISION_NO_USER,
-		.after = {view->stamp, replacement->hash, origin_of(node, view)},
+		.after = {view->stamp, replacement->hash, name_of(writer)},
 	};
 
 	if (op != REVISION_CREATE) {
@@ -242,7 +204,12 @@ record(struct changelog *changelog, const struct replacement *replacement,
 			name_of(members_find(&node->members, old->writer))};
 		revision.value = record_value(old);
 	}
-	set_time(changelog, replacement, &revision);
+	if (!own->is_applying) {
+		outage_follow(&changelog->outage);
+		revision.time_ms = time_of_remote(changelog, replacement, op);
+		revision.behind_ms =
+			outage_behind_ms(&changelog->outage, revision.time_ms, writer);
+	}
 	enqueue(changelog, &revision, bucket);
 }
 
@@ -317,20 +284,19 @@ changelog_start(struct changelog *changelog, struct checkpoint *ret_checkpoint)
 	ret_checkpoint->up_ms = node->settings.up_ms;
 	clear_checkpoint(changelog);
 	changelog->is_started = true;
-	changelog->now = node->now;
-	changelog->live_count = node->members.live_count;
 	changelog->init = node->exchanges.readiness.init;
 	changelog->alone_ms = is_alone(node) ? now_ms : 0;
 	changelog->has_skipped =
 		changelog->init == INIT_NONE && node->store.live_count[SPACE_KEYS] > 0;
-	changelog->offline_ms = changelog->apart_ms = NEVER;
-	if (is_alone(node) || changelog->init == INIT_NONE)
+	changelog->offline_ms = NEVER;
+	if (is_alone(node) || changelog->init == INIT_NONE) {
+		outage_init(&changelog->outage, changelog->node, 0);
 		return;
+	}
 	/* The gap is extended when the node is synced, unless it stops before. */
-	changelog->offline_ms = changelog->apart_ms =
-		now_ms > away_ms ? now_ms - away_ms : 1;
-	changelog->returned_ms = now_ms;
+	changelog->offline_ms = now_ms > away_ms ? now_ms - away_ms : 1;
 	put_gap(changelog, GAP_OFFLINE, changelog->offline_ms);
+	outage_init(&changelog->outage, changelog->node, changelog->offline_ms);
 }
 
 static void

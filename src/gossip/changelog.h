@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -16,6 +17,7 @@ struct node;
  *
  * It also queues a gap for the time before the node joined its cluster, and for the
  * time in which it was not running. The keys of the initial sync are not recorded.
+ * gossip/outage.h says which revisions may hide others.
  */
 struct changelog;
 
@@ -33,8 +35,9 @@ void changelog_free(struct changelog *changelog);
 /* Starts recording, after node_restored(), and describes the restored state. */
 void changelog_start(struct changelog *changelog, struct checkpoint *ret_checkpoint);
 
-/* To be called after each turn of the node. */
-void changelog_turn(struct changelog *changelog);
+/* To be called after each turn of the node. Returns true if an outage has begun or
+ * ended, which the next run has to know even if no key changes. */
+bool changelog_turn(struct changelog *changelog);
 
 /* Queues a checkpoint, if any key has changed since the last one. */
 void changelog_checkpoint(struct changelog *changelog);

@@ -152,6 +152,7 @@ struct survey {
 	bool has_session;
 	struct history_session session;
 	bool matches[HISTORY_BUCKET_COUNT];
+	uint64_t apart_ms; /* of the last checkpoint */
 };
 
 /* The history is complete if the state is that of the last checkpoint before the state
@@ -191,6 +192,7 @@ survey_row(struct history_file *file, struct survey *survey, enum history_kind k
 		gaps_add(&file->gaps, &gap);
 	} else if (kind == HISTORY_CHECKPOINT && checkpoint_read(data, &checkpoint)) {
 		compare(survey, &checkpoint, &file->settings->state);
+		survey->apart_ms = checkpoint.apart_ms;
 	} else if (kind == HISTORY_SESSION && data.len == sizeof(survey->session)) {
 		/* A summary follows, which has all gaps and sums. */
 		*survey = (struct survey){.has_session = true};
@@ -291,6 +293,10 @@ load(struct history_file *file)
 		salvage(file);
 	}
 	is_damaged |= !survey_file(file, &survey);
+	if (survey.apart_ms != 0)
+		gaps_add(&file->gaps, &(struct gap){.reason = GAP_APART,
+					      .from_ms = survey.apart_ms,
+					      .until_ms = settings->start_ms});
 	/* Values of another state, perhaps of another cluster, must not be restored. */
 	if (!survey.has_session ||
 		(survey.session.state_id != settings->state_id &&
@@ -409,6 +415,7 @@ static void
 take_checkpoint(struct history_file *file, const struct checkpoint *checkpoint)
 {
 	file->checkpoint.up_ms = checkpoint->up_ms;
+	file->checkpoint.apart_ms = checkpoint->apart_ms;
 	for (size_t i = 0; i < HISTORY_BUCKET_COUNT; i++)
 		if (checkpoint->has[i])
 			file->checkpoint.sums[i] = checkpoint->sums[i];

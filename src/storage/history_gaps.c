@@ -182,6 +182,28 @@ gaps_evict_pool(struct gaps *gaps, uint64_t until_ms, const struct bytes *spared
 			.scope = GAP_POOL, .reason = GAP_SIZE, .until_ms = until_ms});
 }
 
+/* One that was widened concerns all keys. */
+static bool
+is_outage(const struct gap *gap)
+{
+	return gap->reason == GAP_APART && gap->from_ms != 0;
+}
+
+uint64_t
+gaps_extend_outage(const struct gaps *gaps, uint64_t from_ms)
+{
+	for (size_t i = 0; i < gaps->count;) {
+		const struct gap *gap = &gaps->items[i++];
+
+		if (is_outage(gap) && gap->from_ms < from_ms &&
+			from_ms <= gap->until_ms) {
+			from_ms = gap->from_ms;
+			i = 0;
+		}
+	}
+	return from_ms;
+}
+
 static bool
 concerns(const struct gaps *gaps, const struct gap *gap, struct bytes key,
 	bool is_prefix)
@@ -217,7 +239,8 @@ gaps_select(
 	for (size_t i = 0; i < gaps->count; i++) {
 		const struct gap *gap = &gaps->items[i];
 
-		if (gap->until_ms > gap->from_ms && concerns(gaps, gap, key, is_prefix))
+		if (gap->until_ms > gap->from_ms && !is_outage(gap) &&
+			concerns(gaps, gap, key, is_prefix))
 			gap_put(queue, gap);
 	}
 }

@@ -41,6 +41,10 @@ bool gaps_close(struct gaps *gaps, uint64_t now_ms);
 void gaps_evict_pool(struct gaps *gaps, uint64_t until_ms, const struct bytes *spared,
 	size_t spared_count);
 
+/* A run that ends during an outage leaves a GAP_APART until the next start. Returns
+ * when an outage began that a later run knows of since `from_ms`. */
+uint64_t gaps_extend_outage(const struct gaps *gaps, uint64_t from_ms);
+
 /* Appends the gaps that concern a key, or any key with a prefix, to a queue. */
 void gaps_select(const struct gaps *gaps, struct bytes key, bool is_prefix,
 	struct buffer *queue);

@@ -237,6 +237,9 @@ put_key(struct search *search, struct file_window *window, struct hit *hits,
 	if (hit == NULL)
 		return true;
 	revision = hit->revision;
+	if (revision.behind_ms != 0)
+		revision.behind_ms =
+			gaps_extend_outage(&search->file->gaps, revision.behind_ms);
 	revision.is_last_transient = hits[count - 1].revision.op == REVISION_TRANSIENT;
 	if (revision.value.len > 0) {
 		revision.value.data = file_window_read(

@@ -22,6 +22,7 @@ SIM_TESTS = \
 	tests/sim/test_admin \
 	tests/sim/test_settled \
 	tests/sim/test_bootstrap \
+	tests/sim/test_changelog \
 	tests/sim/test_clocks \
 	tests/sim/test_cluster \
 	tests/sim/test_copies \
@@ -64,6 +65,7 @@ tests_sim_test_zones_LDADD = $(SIM_LIBS)
 tests_sim_test_apart_LDADD = $(SIM_LIBS)
 tests_sim_test_admin_LDADD = $(SIM_LIBS)
 tests_sim_test_borders_LDADD = $(SIM_LIBS)
+tests_sim_test_changelog_LDADD = $(SIM_LIBS)
 tests_sim_test_clocks_LDADD = $(SIM_LIBS)
 tests_sim_test_cluster_LDADD = $(SIM_LIBS)
 tests_sim_test_copies_LDADD = $(SIM_LIBS)

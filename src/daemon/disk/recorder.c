@@ -69,7 +69,7 @@ struct recorder {
 	TAILQ_HEAD(, history_query) waiting;
 	struct history_query *running; /* NULL if the job has none, or it has ended */
 	bool is_busy;
-	bool is_due; /* the state has been committed since the last job */
+	bool is_due; /* a checkpoint has been queued since the last job */
 	bool is_failing;
 	uint64_t submitted_us;
 };
@@ -144,8 +144,10 @@ recorder_turn(struct recorder *recorder, struct now now)
 	if (recorder == NULL || recorder->history == NULL)
 		return;
 	recorder->now = now;
-	if (recorder->changelog != NULL)
-		changelog_turn(recorder->changelog);
+	if (recorder->changelog != NULL && changelog_turn(recorder->changelog)) {
+		changelog_checkpoint(recorder->changelog);
+		recorder->is_due = true;
+	}
 	submit_if_due(recorder);
 }
 

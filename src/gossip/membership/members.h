@@ -82,6 +82,7 @@ struct members {
 	size_t state_count[MEMBER_STATE_COUNT];
 	size_t awaited_count;
 	struct member *self;
+	uint64_t heard_us;       /* the latest `heard_us` that any member has had */
 	bool has_measured_zones; /* some live member had one, see zones.h */
 	uint64_t version; /* changes when a member is added, removed or changed */
 	struct remembered remembered;

@@ -115,7 +115,7 @@ void
 roster_on_heard(struct roster *roster, struct member *member, struct now now)
 {
 	assert(now.mono_us >= member->heard_us);
-	member->heard_us = now.mono_us;
+	member->heard_us = roster->members->heard_us = now.mono_us;
 	member->is_proved = true;
 	member->by_streams = false;
 	if (member->fails_streams && !member->no_streams) {

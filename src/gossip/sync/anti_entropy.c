@@ -309,6 +309,10 @@ anti_entropy_on_state(struct anti_entropy *anti_entropy, struct member *member,
 	}
 	readiness_on_state(anti_entropy->exchanges, member, state);
 	if (gap == 0) {
+		/* A PING may have waited in the socket for any time. */
+		if (answer != NULL)
+			readiness_note_agreed(anti_entropy->exchanges, member,
+				now.mono_us - answer->elapsed_us);
 		on_agreement(anti_entropy, member);
 		return;
 	}

@@ -70,6 +70,18 @@ readiness_on_state(struct exchanges *exchanges, struct member *member,
 }
 
 void
+readiness_note_agreed(
+	struct exchanges *exchanges, const struct member *member, uint64_t at_us)
+{
+	struct readiness *readiness = &exchanges->readiness;
+
+	if (at_us < readiness->agreed_us)
+		return;
+	readiness->agreed_us = at_us;
+	readiness->agreed_id = member->short_id;
+}
+
+void
 readiness_back_off(struct exchanges *exchanges)
 {
 	struct readiness *readiness = &exchanges->readiness;
@@ -138,6 +150,7 @@ readiness_on_exchange(struct exchanges *exchanges, struct member *member,
 		readiness_back_off(exchanges);
 	} else if (!exchange->peer.awaits) {
 		note_complete(exchanges, member, state->init, state->synced);
+		readiness_note_agreed(exchanges, member, exchange->opened_us);
 	}
 }
 

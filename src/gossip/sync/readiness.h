@@ -30,6 +30,8 @@ struct readiness {
 	bool is_rejecting;    /* the last sync was incomplete */
 	uint64_t attempt_count; /* of syncs that may be repeated for ever */
 	uint64_t retry_at_us;   /* no such sync begins before */
+	uint64_t agreed_us; /* the node has all that a member had at this time, or 0 */
+	uint64_t agreed_id; /* the short id of that member */
 };
 
 /* Sets both levels, and tells the peers from now on. */
@@ -48,6 +50,10 @@ void readiness_on_exchange(struct exchanges *exchanges, struct member *member,
 
 /* Handles a member whose last state summary has the fingerprint of this node. */
 void readiness_on_agreement(struct exchanges *exchanges, struct member *member);
+
+/* Notes that this node has all that the member had at that time. */
+void readiness_note_agreed(
+	struct exchanges *exchanges, const struct member *member, uint64_t at_us);
 
 /* Postpones the next sync, for longer each time. */
 void readiness_back_off(struct exchanges *exchanges);

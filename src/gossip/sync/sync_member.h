@@ -16,6 +16,7 @@ struct sync_member {
 	uint64_t pull_us;          /* when the last pull from it began; see pull.h */
 	uint64_t pulled_us;        /* the last one that was complete, */
 	uint64_t pulled_all_us;    /* and the last one with tombstones */
+	uint64_t absent_ms;        /* since when it is not alive, or 0; see outage.h */
 	enum init_claim init;      /* as reported with its fingerprint */
 	bool is_synced;            /* likewise */
 	bool agreement_known;      /* it has reported a fingerprint */

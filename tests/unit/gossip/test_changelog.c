@@ -132,24 +132,6 @@ START_TEST(a_write_is_dated_by_its_timestamp_if_that_can_be_true)
 }
 END_TEST
 
-START_TEST(what_arrives_after_a_partition_says_since_when_writes_were_missed)
-{
-	node->members.live_count++;
-	pass(100);
-	node->members.live_count--;
-	node->members.count++;
-	pass(100);
-	node->members.live_count++;
-	receive("missed", START_MS + 150000, true);
-	ck_assert_uint_eq(last_revision().time_ms, START_MS + 150000);
-	ck_assert_uint_eq(last_revision().behind_ms, START_MS + 95000);
-	receive("fresh", START_MS + 199999, true);
-	ck_assert_uint_eq(last_revision().behind_ms, 0);
-	node->members.live_count--;
-	node->members.count--;
-}
-END_TEST
-
 int
 main(void)
 {
@@ -159,7 +141,5 @@ main(void)
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
 	tcase_add_test(tcase, a_flood_overflows_only_its_own_bucket);
 	tcase_add_test(tcase, a_write_is_dated_by_its_timestamp_if_that_can_be_true);
-	tcase_add_test(tcase,
-		what_arrives_after_a_partition_says_since_when_writes_were_missed);
 	return run_suite(suite);
 }

@@ -277,6 +277,60 @@ START_TEST(a_full_list_widens_old_gaps_and_loses_none)
 }
 END_TEST
 
+/* Stores an entry that says since when the node is cut off, and starts again. */
+static void
+restart_apart(uint64_t apart_ms, uint64_t start_ms)
+{
+	struct buffer queue;
+
+	buffer_init(&queue, SIZE_MAX / 2);
+	checkpoint_put(&queue, &(struct checkpoint){.apart_ms = apart_ms});
+	ck_assert_int_eq(history_file_append(&file, buffer_bytes(&queue)), ERR_OK);
+	buffer_fini(&queue);
+	compact(start_ms, NULL);
+	history_file_close(&file);
+	settings.start_ms = start_ms;
+	history_file_open(&file, &settings);
+}
+
+/* Records a change that may hide others since that time, and returns what a query makes
+ * of that time. */
+static uint64_t
+behind_ms_of(uint64_t behind_ms)
+{
+	struct revision revision = {.key = bytes_of_string("k"),
+		.time_ms = 900,
+		.seen_ms = 900,
+		.behind_ms = behind_ms,
+		.after = {.stamp = behind_ms}};
+	struct history_page page;
+	struct buffer queue;
+	struct bytes rest;
+
+	buffer_init(&queue, SIZE_MAX / 2);
+	revision_put(&queue, &revision);
+	ck_assert_int_eq(history_file_append(&file, buffer_bytes(&queue)), ERR_OK);
+	buffer_fini(&queue);
+	page = search(
+		(struct history_request){.action = HISTORY_UNDO, .key = revision.key},
+		900);
+	rest = buffer_bytes(&page.revisions);
+	ck_assert(next_revision(&rest, &revision));
+	ck_assert(!has_gap(&page.gaps, 150));
+	history_page_fini(&page);
+	return revision.behind_ms;
+}
+
+START_TEST(an_outage_goes_on_across_restarts)
+{
+	restart_apart(100, 200);
+	restart_apart(190, 300);
+	restart_apart(0, 400);
+	ck_assert_uint_eq(behind_ms_of(290), 100);
+	ck_assert_uint_eq(behind_ms_of(390), 390);
+}
+END_TEST
+
 START_TEST(the_file_of_another_state_is_discarded)
 {
 	record("k", 2, 1, 1);
@@ -303,6 +357,7 @@ main(void)
 	tcase_add_test(tcase, pages_have_each_key_once_and_in_order);
 	tcase_add_test(tcase, a_prefix_keeps_the_gap_of_its_time_in_the_pool);
 	tcase_add_test(tcase, a_full_list_widens_old_gaps_and_loses_none);
+	tcase_add_test(tcase, an_outage_goes_on_across_restarts);
 	tcase_add_test(tcase, the_file_of_another_state_is_discarded);
 	return run_suite(suite);
 }
