@@ -302,10 +302,11 @@ load(struct history_file *file)
 		(survey.session.state_id != settings->state_id &&
 			survey.session.node_id != settings->node_id)) {
 		discard(file);
-		if (!settings->is_new_state)
-			gaps_add_prefix(&file->gaps, (struct bytes){0},
-				is_damaged ? GAP_DAMAGE : GAP_STARTED,
-				settings->start_ms);
+		/* Even a new cluster has a past: its keys may come from a dump. */
+		gaps_add_prefix(&file->gaps, (struct bytes){0},
+			is_damaged && !settings->is_new_state ? GAP_DAMAGE
+							      : GAP_STARTED,
+			settings->start_ms);
 	} else if (is_damaged) {
 		gaps_close(&file->gaps, settings->start_ms);
 		history_file_salvage(file, settings->start_ms);

@@ -146,11 +146,13 @@ take_page(void *context, json_t *page)
 				field_text(item, "origin"), user_name(listing, item),
 				field_text(item, "key")));
 	}
-	/* Every restart leaves a gap with a start, which hides nothing before it. */
+	/* Every restart leaves a gap with a start, which hides nothing before it. Every
+	 * history has begun at some time, even if no change preceded that. */
 	for (size_t i = 0; i < json_array_size(gaps); i++) {
 		json_t *gap = json_array_get(gaps, i);
 
 		if (json_object_get(gap, "from") == NULL &&
+			strcmp(field_text(gap, "reason"), "started") != 0 &&
 			ends_later(gap, listing->gap)) {
 			json_decref(listing->gap);
 			listing->gap = json_incref(gap);
@@ -164,8 +166,7 @@ is_beginning(const json_t *gap)
 {
 	const char *reason = field_text(gap, "reason");
 
-	return strcmp(reason, "started") == 0 || strcmp(reason, "joined") == 0 ||
-	       strcmp(reason, "age") == 0;
+	return strcmp(reason, "joined") == 0 || strcmp(reason, "age") == 0;
 }
 
 static bool
