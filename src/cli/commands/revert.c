@@ -144,9 +144,17 @@ static enum rumor_result
 send_step(struct rumor *rumor, json_t *step)
 {
 	bool is_set = strcmp(field_text(step, "action"), "set") == 0;
+	json_t *text = json_object_get(step, "value");
 	json_t *params = json_copy(step);
 	enum rumor_result result;
 
+	/* Escapes can make a text six times as long, and too long for a request. */
+	if (text != NULL) {
+		json_object_del(params, "value");
+		if (!rumor_value_put(
+			    params, json_string_value(text), json_string_length(text)))
+			json_object_set(params, "value", text);
+	}
 	json_object_del(params, "action");
 	json_object_del(params, "restores");
 	json_object_del(params, "growth_bytes");
