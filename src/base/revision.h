@@ -71,6 +71,8 @@ struct revision {
 	uint64_t behind_ms;
 	uint32_t user; /* who wrote it on this host */
 	bool is_cut;   /* what preceded it has been discarded */
+	/* The creation has replaced a key with a TTL, or an ephemeral key. */
+	bool was_transient;
 	/* Only in the result of a query: the last revision of its key is
 	 * REVISION_TRANSIENT. */
 	bool is_last_transient;

@@ -203,6 +203,8 @@ record(struct changelog *changelog, const struct replacement *replacement,
 		revision.before = (struct revision_version){old->stamp, old->hash,
 			name_of(members_find(&node->members, old->writer))};
 		revision.value = record_value(old);
+	} else if (old != NULL) {
+		revision.was_transient = record_is_shown(&node->store, old);
 	}
 	if (!own->is_applying) {
 		outage_follow(&changelog->outage);

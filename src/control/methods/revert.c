@@ -149,6 +149,8 @@ find_obstacle(const struct plan *plan, const struct step *step)
 	if (revision->is_cut ||
 		(revision->op == REVISION_CREATE && find_key_gap(plan, revision, &gap)))
 		return "its earlier state is unknown";
+	if (revision->was_transient)
+		return "it had a TTL or was ephemeral, so its earlier state is unknown";
 	if (!step->exists)
 		return NULL;
 	if (current->is_ephemeral)
