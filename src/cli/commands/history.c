@@ -177,20 +177,41 @@ note_key(void *context, const json_t *item)
 	return false;
 }
 
+/* A failure, such as a denied prefix, counts as no. */
+static bool
+has_keys_below(struct rumor *rumor, const char *key)
+{
+	json_t *params = json_pack("{ss+sb}", "prefix", key, "/", "keys_only", true);
+	bool has_keys = false;
+
+	rumor_list_objects(rumor, params, note_key, &has_keys);
+	json_decref(params);
+	return has_keys;
+}
+
+static bool
+has_history_below(struct rumor *rumor, const char *key)
+{
+	json_t *params = json_pack("{ss+}", "prefix", key, "/");
+	json_t *page = NULL;
+	bool has_history =
+		rumor_call(rumor, "history.list", params, &page) == RUMOR_OK &&
+		json_array_size(json_object_get(page, "items")) > 0;
+
+	json_decref(page);
+	json_decref(params);
+	return has_history;
+}
+
 enum rumor_result
 history_check_not_prefix(struct invocation *invocation)
 {
 	const char *key = invocation->operands[0];
-	bool is_prefix = key[0] != '\0' && key[strlen(key) - 1] == '/';
-	json_t *params;
+	bool has_slash = key[0] != '\0' && key[strlen(key) - 1] == '/';
 
-	if (invocation_has(invocation, "prefix"))
-		return RUMOR_OK;
-	params = json_pack("{ss+sb}", "prefix", key, "/", "keys_only", true);
-	if (!is_prefix)
-		rumor_list_objects(invocation->rumor, params, note_key, &is_prefix);
-	json_decref(params);
-	if (!is_prefix)
+	if (invocation_has(invocation, "prefix") ||
+		!(has_slash || has_keys_below(invocation->rumor, key) ||
+			has_history_below(invocation->rumor, key)))
 		return RUMOR_OK;
 	return report(RUMOR_NEGATIVE,
 		"%s was taken as a single key; add --prefix for the keys below it",
