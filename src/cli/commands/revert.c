@@ -279,6 +279,11 @@ carry_out(struct revert *revert)
 		return RUMOR_CONFLICT;
 	if (count > 0 || result != RUMOR_OK)
 		return result;
+	if (to == NULL)
+		return report(RUMOR_NEGATIVE,
+			"%s: the last change kept the value; to go back further, give "
+			"--to a time from rumor history",
+			revert->invocation->operands[0]);
 	report(RUMOR_OK, "nothing to revert");
 	return history_check_not_prefix(revert->invocation);
 }
