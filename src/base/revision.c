@@ -29,8 +29,7 @@ struct revision_head {
 };
 
 #define FLAG_CUT 1
-#define FLAG_LAST_TRANSIENT 2
-#define FLAG_WAS_TRANSIENT 4
+#define FLAG_WAS_TRANSIENT 2
 
 static_assert(sizeof(struct revision_head) == 72, "a revision has no padding");
 
@@ -108,9 +107,7 @@ revision_put(struct buffer *queue, const struct revision *revision)
 		.before_origin_len = (uint8_t)revision->before.origin.len,
 		.op = (uint8_t)revision->op,
 		.flags = (uint8_t)((revision->is_cut ? FLAG_CUT : 0) |
-				   (revision->was_transient ? FLAG_WAS_TRANSIENT : 0) |
-				   (revision->is_last_transient ? FLAG_LAST_TRANSIENT
-								: 0)),
+				   (revision->was_transient ? FLAG_WAS_TRANSIENT : 0)),
 	};
 	struct writer writer = add_entry(queue, HISTORY_REVISION,
 		revision_size(revision) - sizeof(struct history_head));
@@ -151,7 +148,6 @@ revision_read(struct bytes data, struct revision *ret_revision)
 		.user = head.user,
 		.is_cut = (head.flags & FLAG_CUT) != 0,
 		.was_transient = (head.flags & FLAG_WAS_TRANSIENT) != 0,
-		.is_last_transient = (head.flags & FLAG_LAST_TRANSIENT) != 0,
 		.after = {head.after_stamp, head.after_hash,
 			bytes_of(origins, head.after_origin_len)},
 		.before = {head.before_stamp, head.before_hash,

@@ -73,9 +73,8 @@ struct revision {
 	bool is_cut;   /* what preceded it has been discarded */
 	/* The creation has replaced a key with a TTL, or an ephemeral key. */
 	bool was_transient;
-	/* Only in the result of a query: the last revision of its key is
-	 * REVISION_TRANSIENT. */
-	bool is_last_transient;
+	/* In the result of HISTORY_UNDO and HISTORY_SINCE, that of the last revision of
+	 * the key. */
 	struct revision_version after;
 	struct revision_version before; /* stamp 0 for a creation, or if `is_cut` */
 	struct bytes value;             /* of `before` */

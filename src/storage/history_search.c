@@ -240,7 +240,7 @@ put_key(struct search *search, struct file_window *window, struct hit *hits,
 	if (revision.behind_ms != 0)
 		revision.behind_ms =
 			gaps_extend_outage(&search->file->gaps, revision.behind_ms);
-	revision.is_last_transient = hits[count - 1].revision.op == REVISION_TRANSIENT;
+	revision.after = hits[count - 1].revision.after;
 	if (revision.value.len > 0) {
 		revision.value.data = file_window_read(
 			window, hit->end - revision.value.len, revision.value.len);

@@ -155,8 +155,8 @@ find_obstacle(const struct plan *plan, const struct step *step)
 		return NULL;
 	if (current->is_ephemeral)
 		return "it is now an ephemeral key or a lock";
-	if (current->life_ms != 0 && !revision->is_last_transient)
-		return "it has since been created with a TTL";
+	if (current->life_ms != 0 && current->version.hash != revision->after.hash)
+		return "it has since been written with a TTL; delete it to revert it";
 	if (plan->request->action == HISTORY_UNDO && current->life_ms == 0 &&
 		current->version.hash != revision->after.hash)
 		return "its last change is not in the history";
