@@ -132,7 +132,7 @@ end_query(struct call *call)
 }
 
 static enum err
-check_available(struct call *call)
+check_available(struct call *call, enum history_action action)
 {
 	const struct control_host *host = &call->control->host;
 	struct disk disk;
@@ -140,8 +140,12 @@ check_available(struct call *call)
 	if (host->history.context != NULL)
 		return ERR_OK;
 	host->disk(host->context, &disk);
-	failure_set(&call->failure, ERR_BUSY, "this node has no history (%s)",
-		disk.path == NULL ? "storage.path = none" : "history.enabled = false");
+	failure_set(&call->failure, ERR_BUSY, "this node has no history (%s)%s",
+		disk.path == NULL ? "storage.path = none" : "history.enabled = false",
+		disk.path != NULL && action == HISTORY_PURGE
+			? ", but old values may remain in state.journal; to erase "
+			  "them, enable the history, reload and purge again"
+			: "");
 	call->failure.reason = "no_history";
 	return ERR_BUSY;
 }
@@ -151,7 +155,7 @@ history_ask(struct call *call, struct history_request request, history_answer an
 {
 	const struct history_host *host = &call->control->host.history;
 	const struct args *args = &call->args;
-	enum err err = check_available(call);
+	enum err err = check_available(call, request.action);
 	struct item item;
 	struct work *work;
 
