@@ -30,6 +30,7 @@ struct revision_head {
 
 #define FLAG_CUT 1
 #define FLAG_WAS_TRANSIENT 2
+#define FLAG_SPARE 4
 
 static_assert(sizeof(struct revision_head) == 72, "a revision has no padding");
 
@@ -107,6 +108,7 @@ revision_put(struct buffer *queue, const struct revision *revision)
 		.before_origin_len = (uint8_t)revision->before.origin.len,
 		.op = (uint8_t)revision->op,
 		.flags = (uint8_t)((revision->is_cut ? FLAG_CUT : 0) |
+				   (revision->is_spare ? FLAG_SPARE : 0) |
 				   (revision->was_transient ? FLAG_WAS_TRANSIENT : 0)),
 	};
 	struct writer writer = add_entry(queue, HISTORY_REVISION,
@@ -147,6 +149,7 @@ revision_read(struct bytes data, struct revision *ret_revision)
 		.behind_ms = head.behind_ms,
 		.user = head.user,
 		.is_cut = (head.flags & FLAG_CUT) != 0,
+		.is_spare = (head.flags & FLAG_SPARE) != 0,
 		.was_transient = (head.flags & FLAG_WAS_TRANSIENT) != 0,
 		.after = {head.after_stamp, head.after_hash,
 			bytes_of(origins, head.after_origin_len)},

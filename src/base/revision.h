@@ -73,6 +73,9 @@ struct revision {
 	bool is_cut;   /* what preceded it has been discarded */
 	/* The creation has replaced a key with a TTL, or an ephemeral key. */
 	bool was_transient;
+	/* In the result of HISTORY_SINCE: `before` exceeds the limit of versions. It is
+	 * kept only to recognize a key that a revert has already restored. */
+	bool is_spare;
 	/* In the result of HISTORY_UNDO and HISTORY_SINCE, that of the last revision of
 	 * the key. */
 	struct revision_version after;

@@ -150,7 +150,7 @@ read_slots(struct work *work)
 static void
 rank_slots(struct work *work)
 {
-	size_t limit = work->file->settings->version_count_max;
+	size_t limit = history_kept_count(work->file->settings);
 	size_t place_count = 2 * work->count + 1;
 	uint32_t *places = mem_new_array(place_count, sizeof(*places));
 
@@ -224,7 +224,7 @@ copy_revision(struct work *work, const struct slot *slot, struct revision *revis
 		return;
 	}
 	if (slot->rank + (revision->op != REVISION_CREATE ? 1U : 0) >=
-		work->file->settings->version_count_max)
+		history_kept_count(work->file->settings))
 		put_oldest(batches, revision);
 	else
 		history_put(batches, HISTORY_REVISION, data);

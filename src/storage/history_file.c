@@ -47,6 +47,12 @@ history_is_expired(const struct history_settings *settings,
 	       revision->seen_ms < now_ms - settings->age_max_ms;
 }
 
+size_t
+history_kept_count(const struct history_settings *settings)
+{
+	return settings->version_count_max + 1;
+}
+
 bool
 history_matches(const struct history_request *request, struct bytes key)
 {

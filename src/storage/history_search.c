@@ -99,11 +99,19 @@ end_page(struct history_page *page, struct bytes key)
 	page->next_len = key.len;
 }
 
+/* Whether the hits of one key hold more versions. */
+static bool
+exceeds(const struct hit *hits, size_t count, size_t limit)
+{
+	return count > limit ||
+	       (count == limit && hits->revision.op != REVISION_CREATE);
+}
+
 /* Sorts the hits, and keeps the latest versions of as many keys as a page takes. */
 static void
 prune(struct search *search)
 {
-	size_t limit = search->file->settings->version_count_max;
+	size_t limit = history_kept_count(search->file->settings);
 	struct hit *hits = search->hits;
 	uint8_t *names = search->names;
 	size_t count = search->count;
@@ -120,8 +128,7 @@ prune(struct search *search)
 			end_page(search->page, hits[search->count - 1].revision.key);
 			break;
 		}
-		if (len > limit ||
-			(len == limit && hits[at].revision.op != REVISION_CREATE)) {
+		if (exceeds(&hits[at], len, limit)) {
 			at = end - limit;
 			revision_cut(&hits[at].revision);
 		}
@@ -218,14 +225,34 @@ choose(const struct history_request *request, const struct hit *hits, size_t cou
 	return at < count ? &hits[at] : NULL;
 }
 
+/* Applies the limit of versions to the hits of one key. Returns how many to skip. */
+static size_t
+hide_spare(const struct search *search, struct hit *hits, size_t count)
+{
+	size_t limit = search->file->settings->version_count_max;
+
+	if (!exceeds(hits, count, limit))
+		return 0;
+	if (search->request->action != HISTORY_SINCE) {
+		revision_cut(&hits[count - limit].revision);
+		return count - limit;
+	}
+	for (size_t i = 0; i <= count - limit; i++)
+		hits[i].revision.is_spare = true;
+	return 0;
+}
+
 /* Returns false if a value cannot be read. */
 static bool
 put_key(struct search *search, struct file_window *window, struct hit *hits,
 	size_t count)
 {
+	size_t skipped = hide_spare(search, hits, count);
 	const struct hit *hit;
 	struct revision revision;
 
+	hits += skipped;
+	count -= skipped;
 	if (search->request->action == HISTORY_LIST) {
 		for (size_t i = 0; i < count; i++) {
 			hits[i].revision.value.len = 0;
@@ -237,6 +264,9 @@ put_key(struct search *search, struct file_window *window, struct hit *hits,
 	if (hit == NULL)
 		return true;
 	revision = hit->revision;
+	/* Its gap lasts until the oldest version within the limit. */
+	if (hit + 1 < hits + count && hit[1].revision.is_spare)
+		revision.time_ms = hit[1].revision.time_ms;
 	if (revision.behind_ms != 0)
 		revision.behind_ms =
 			gaps_extend_outage(&search->file->gaps, revision.behind_ms);

@@ -32,6 +32,7 @@ struct step {
 	bool exists;
 	struct item current;
 	bool is_needed;
+	bool is_cut;          /* the state to restore exceeds the limit of versions */
 	const char *obstacle; /* why the key cannot be reverted, or NULL */
 };
 
@@ -86,9 +87,9 @@ find_absence(
 
 /* Finds a gap that only this key has. */
 static bool
-find_key_gap(
-	const struct plan *plan, const struct revision *revision, struct gap *ret_gap)
+find_key_gap(const struct plan *plan, const struct step *step, struct gap *ret_gap)
 {
+	const struct revision *revision = step->revision;
 	const struct history_request *request = plan->request;
 	bool is_undo = request->action == HISTORY_UNDO;
 
@@ -98,7 +99,7 @@ find_key_gap(
 		.name = revision->key,
 		.until_ms = revision->time_ms,
 	};
-	if (revision->is_cut || find_absence(plan, revision, ret_gap))
+	if (step->is_cut || find_absence(plan, revision, ret_gap))
 		return true;
 	/* A key that arrived in a repair may be older than it looks. */
 	if (revision->behind_ms != 0 &&
@@ -146,8 +147,8 @@ find_obstacle(const struct plan *plan, const struct step *step)
 	const struct item *current = &step->current;
 	struct gap gap;
 
-	if (revision->is_cut ||
-		(revision->op == REVISION_CREATE && find_key_gap(plan, revision, &gap)))
+	if (step->is_cut ||
+		(revision->op == REVISION_CREATE && find_key_gap(plan, step, &gap)))
 		return "its earlier state is unknown";
 	if (revision->was_transient)
 		return "it had a TTL or was ephemeral, so its earlier state is unknown";
@@ -180,6 +181,7 @@ step_of(const struct plan *plan, const struct revision *revision)
 	else
 		step.is_needed = !is_permanent ||
 				 !bytes_equal(step.current.value, revision->value);
+	step.is_cut = revision->is_cut || (revision->is_spare && step.is_needed);
 	step.obstacle = find_obstacle(plan, &step);
 	return step;
 }
@@ -191,7 +193,7 @@ check_step(struct plan *plan, const struct step *step)
 	struct call *call = plan->call;
 	struct gap gap;
 
-	if (!call->args.force && find_key_gap(plan, revision, &gap))
+	if (!call->args.force && find_key_gap(plan, step, &gap))
 		return fail_gap(call, &gap);
 	if (step->is_needed && step->obstacle == NULL &&
 		(revision->key.len > plan->status.key_size_max ||
@@ -286,7 +288,7 @@ answer_plan(struct call *call, const struct history_request *request,
 		struct step step = step_of(&plan, &revision);
 
 		err = check_step(&plan, &step);
-		has_gap = has_gap || find_key_gap(&plan, &revision, &gap);
+		has_gap = has_gap || find_key_gap(&plan, &step, &gap);
 	}
 	if (err == ERR_OK)
 		write_plan(&plan, has_gap ? &gap : NULL);
