@@ -4,6 +4,7 @@
 #include <assert.h>
 #include <errno.h>
 #include <pthread.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
@@ -18,6 +19,7 @@
 #include "base/mem.h"
 #include "base/now.h"
 #include "base/revision.h"
+#include "base/units.h"
 #include "os/clock.h"
 #include "os/thread.h"
 #include "storage/history_compaction.h"
@@ -96,14 +98,20 @@ try_compact(struct history *history)
 static enum err
 check_space(struct history *history, uint64_t size)
 {
+	struct history_stats *stats = &history->file.stats;
+	char text[UNITS_TEXT_SIZE];
 	struct statvfs status;
 
 	if (statvfs(history->settings.directory, &status) != 0 ||
 		status.f_blocks == 0 ||
 		(uint64_t)status.f_bavail * status.f_frsize >= history->reserved + size)
 		return ERR_OK;
-	errno = ENOSPC;
-	return history_file_fail(&history->file, "write", history->file.path);
+	snprintf(stats->message, sizeof(stats->message),
+		"the disk of %s is nearly full, and the history leaves %s free for the "
+		"state",
+		history->settings.directory, units_round_size(history->reserved, text));
+	stats->is_failing = true;
+	return ERR_IO;
 }
 
 static enum err

@@ -31,4 +31,5 @@ const struct reason_kind reasons[REASON_COUNT] = {
 	[REASON_TOMBSTONES] = {"tombstones", false},
 	[REASON_LOG] = {"log", false},
 	[REASON_INVITATION] = {"invitation", false},
+	[REASON_HISTORY] = {"history", false},
 };

@@ -41,6 +41,7 @@ enum reason {
 	REASON_TOMBSTONES,
 	REASON_LOG,
 	REASON_INVITATION,
+	REASON_HISTORY,
 	REASON_COUNT, /* not a reason */
 };
 

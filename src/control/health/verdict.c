@@ -404,6 +404,11 @@ judge_resources(struct verdict *verdict, const struct figures *figures)
 			"cannot write to disk, so changes are kept only in memory and "
 			"this host loses them on restart: %s",
 			figures->disk.reason);
+	if (figures->history.is_failing)
+		say(verdict, REASON_HISTORY,
+			"changes are not being recorded, so this host cannot revert "
+			"them: %s",
+			figures->history.message);
 	if (strain->log_dropped != 0)
 		say(verdict, REASON_LOG,
 			"%" PRIu64

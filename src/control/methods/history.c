@@ -24,9 +24,6 @@
 #include "gossip/request.h"
 #include "gossip/types.h"
 
-/* A timestamp has the milliseconds above its counter. */
-#define STAMP_COUNTER_BITS 16
-
 static const struct {
 	const char *word;
 	const char *text;
@@ -44,7 +41,8 @@ static const struct {
 		"older versions were discarded (history.version_count_max)"},
 	[GAP_OVERFLOW] = {"overflow", "changes arrived faster than the disk took them"},
 	[GAP_DISK] = {"disk", "the disk was full or failing"},
-	[GAP_CRASH] = {"crash", "changes were lost in a crash or a restore"},
+	[GAP_CRASH] = {"crash",
+		"changes were lost to a crash, a full disk or a restore"},
 	[GAP_DAMAGE] = {"damage", "the history file was damaged"},
 };
 

@@ -8,6 +8,9 @@
 #include "base/history_query.h"
 #include "base/revision.h"
 
+/* A timestamp has the milliseconds above its counter. */
+#define STAMP_COUNTER_BITS 16
+
 struct call;
 struct reply;
 

@@ -266,6 +266,26 @@ write_plan(const struct plan *plan, const struct gap *crossed)
 	call_end(plan->call);
 }
 
+/* The key has no revision to undo, but the state may tell of a change in a gap. */
+static enum err
+fail_unrecorded(const struct plan *plan)
+{
+	struct call *call = plan->call;
+	struct bytes key = plan->request->key;
+	uint64_t written_ms =
+		node_key_stamp(call_node(call), key) >> STAMP_COUNTER_BITS;
+	struct item item;
+	struct gap gap;
+	bool is_transient = node_get(call_node(call), key, false, &item) == ERR_OK &&
+			    (item.is_ephemeral || item.life_ms != 0);
+
+	if (!call->args.force && !is_transient && written_ms != 0 &&
+		find_gap(plan->page, written_ms - 1, &gap))
+		return fail_gap(call, &gap);
+	return failure_set(&call->failure, ERR_NOT_FOUND,
+		"the history of this node has no change of the key");
+}
+
 static enum err
 answer_plan(struct call *call, const struct history_request *request,
 	const struct history_page *page)
@@ -279,8 +299,7 @@ answer_plan(struct call *call, const struct history_request *request,
 	bool has_gap = !is_undo && find_gap(page, request->time_ms, &gap);
 
 	if (is_undo && revisions.len == 0)
-		return failure_set(&call->failure, ERR_NOT_FOUND,
-			"the history of this node has no change of the key");
+		return fail_unrecorded(&plan);
 	if (has_gap && !call->args.force)
 		return fail_gap(call, &gap);
 	node_status(call_node(call), &plan.status);
