@@ -40,19 +40,33 @@ suggested_prefix(struct bytes keys)
 	return bytes_has_control(keys) ? (struct bytes){0} : keys;
 }
 
-#define RULES_SIZE 96
+/* For the quoted rules, and for the count of the others after them. */
+#define RULES_LEN_MAX 96
+#define RULES_SIZE (RULES_LEN_MAX + 32)
 
-/* Writes the rules that are about the caller, as many as there is room for. */
+/* Writes the rules that are about the caller, as many as fit in whole. */
 static void
 list_rules(const struct caller *caller, char text[RULES_SIZE])
 {
-	size_t len = (size_t)snprintf(text, RULES_SIZE, "none");
+	size_t count = caller->rule_count;
+	size_t len = 0;
+	size_t i = 0;
 
-	for (size_t i = 0; i < caller->rule_count && len < RULES_SIZE; i++) {
-		len = i == 0 ? 0 : len;
-		len += (size_t)snprintf(text + len, RULES_SIZE - len, "%s\"%s\"",
-			i == 0 ? "only " : ", ", caller->rules[i]->text);
+	for (; i < count; i++) {
+		size_t added = (size_t)snprintf(text + len, RULES_SIZE - len,
+			"%s\"%s\"", i == 0 ? "only " : ", ", caller->rules[i]->text);
+
+		if (len + added > RULES_LEN_MAX)
+			break;
+		len += added;
 	}
+	if (count == 0)
+		snprintf(text, RULES_SIZE, "none");
+	else if (i == 0)
+		snprintf(text, RULES_SIZE, "%zu other rule%s", count,
+			count > 1 ? "s" : "");
+	else if (i < count)
+		snprintf(text + len, RULES_SIZE - len, " and %zu more", count - i);
 }
 
 static enum err

@@ -315,6 +315,17 @@ static const struct {
 		"kv.get requires a rule like \"user:1001 read x\" in control.rules, "
 		"which has only \"all read app/\", \"group:2000 read db/\" for user "
 		"1001"},
+	{"all read applications/production/, all read applications/staging/, "
+	 "all read applications/testing/, all read db/",
+		"kv.get", "{\"key\":\"x\"}",
+		"kv.get requires a rule like \"user:1001 read x\" in control.rules, "
+		"which has only \"all read applications/production/\", "
+		"\"all read applications/staging/\" and 2 more for user 1001"},
+	{"all read applications/production/europe/frankfurt/payments/"
+	 "database/replicas/credentials/read-only/",
+		"kv.get", "{\"key\":\"x\"}",
+		"kv.get requires a rule like \"user:1001 read x\" in control.rules, "
+		"which has 1 other rule for user 1001"},
 	{"all read app/", "kv.list", "{}",
 		"the rule \"all read app/\" does not cover all of these keys; use the "
 		"prefix \"app/\""},
