@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include <inttypes.h>
+#include <signal.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
@@ -186,6 +187,33 @@ receive_step(struct revert *revert, json_t *step, json_t *retries)
 	return RUMOR_OK;
 }
 
+/* Signals wait until the writes are listed, so that the output tells which were made.
+ */
+static enum rumor_result
+exchange(struct revert *revert, const json_t *window, json_t *retries)
+{
+	struct invocation *invocation = revert->invocation;
+	size_t count = json_array_size(window);
+	enum rumor_result result = RUMOR_OK;
+	sigset_t signals;
+	sigset_t before;
+
+	sigemptyset(&signals);
+	sigaddset(&signals, SIGHUP);
+	sigaddset(&signals, SIGINT);
+	sigaddset(&signals, SIGTERM);
+	sigprocmask(SIG_BLOCK, &signals, &before);
+	for (size_t i = 0; i < count && result == RUMOR_OK; i++)
+		result = send_step(invocation->rumor, json_array_get(window, i));
+	if (result != RUMOR_OK)
+		report_failure(invocation, result, NULL);
+	for (size_t i = 0; i < count && result == RUMOR_OK; i++)
+		result = receive_step(revert, json_array_get(window, i), retries);
+	output_flush();
+	sigprocmask(SIG_SETMASK, &before, NULL);
+	return result;
+}
+
 /* Sends a window of steps until none is refused for its rate. */
 static enum rumor_result
 write_window(struct revert *revert, json_t *window)
@@ -195,16 +223,7 @@ write_window(struct revert *revert, json_t *window)
 	json_t *retries = json_array();
 
 	while (result == RUMOR_OK && json_array_size(window) > 0) {
-		size_t count = json_array_size(window);
-
-		for (size_t i = 0; i < count && result == RUMOR_OK; i++)
-			result =
-				send_step(invocation->rumor, json_array_get(window, i));
-		if (result != RUMOR_OK)
-			report_failure(invocation, result, NULL);
-		for (size_t i = 0; i < count && result == RUMOR_OK; i++)
-			result = receive_step(
-				revert, json_array_get(window, i), retries);
+		result = exchange(revert, window, retries);
 		json_array_clear(window);
 		json_array_extend(window, retries);
 		json_array_clear(retries);
