@@ -40,6 +40,8 @@ wait_for(struct invocation *invocation, json_t *params, json_t **ret_answer)
 			params, "timeout_ms", json_integer((json_int_t)left_ms));
 		result = rumor_call(invocation->rumor, "cluster.wait", params, &answer);
 	} while (result == RUMOR_UNREACHABLE && daemon_pause(until_ms));
+	if (result == RUMOR_INVALID)
+		return report_failure(invocation, result, NULL);
 	/* The text says which condition was not met. report_failure() would advise a
 	 * longer --timeout, which may not help. */
 	if (result != RUMOR_OK)

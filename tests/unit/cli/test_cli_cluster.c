@@ -442,6 +442,19 @@ START_TEST(a_wait_in_vain_tells_what_was_missing)
 }
 END_TEST
 
+START_TEST(a_daemon_that_lacks_an_option_is_to_be_upgraded)
+{
+	struct run run =
+		RUN_WITH(ANSWERS(ERROR(1, -32602, "invalid",
+				 "cluster.wait has no parameter \\\"min_version\\\"")),
+			"wait", "--key", "a", "--min-version", "1");
+
+	ASSERT_RUN(run, 2, "",
+		"rumor: this rumord is too old for --min-version with this command; "
+		"upgrade it and run rumor reload\n");
+}
+END_TEST
+
 START_TEST(a_wait_for_a_daemon_that_never_runs_ends_in_time)
 {
 	struct run run = RUN("--socket", "/nonexistent/socket", "wait", "--synced",
@@ -508,6 +521,7 @@ add_cluster_tests(Suite *suite)
 	tcase_add_test(tcase, call_tells_of_negative_answers_too);
 	tcase_add_test(tcase, a_wait_passes_on_what_it_waits_for);
 	tcase_add_test(tcase, a_wait_in_vain_tells_what_was_missing);
+	tcase_add_test(tcase, a_daemon_that_lacks_an_option_is_to_be_upgraded);
 	tcase_add_test(tcase, a_wait_for_a_daemon_that_never_runs_ends_in_time);
 	tcase_add_test(tcase, a_wait_for_nothing_is_a_mistake);
 }
