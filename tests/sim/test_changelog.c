@@ -11,7 +11,9 @@
 #include "base/buffer.h"
 #include "base/bytes.h"
 #include "base/revision.h"
+#include "gossip/membership/members.h"
 #include "gossip/node_parts.h"
+#include "gossip/sync/readiness.h"
 #include "scene.h"
 
 #include "run.h"
@@ -220,6 +222,59 @@ START_TEST(a_checkpoint_says_since_when_the_node_is_cut_off)
 }
 END_TEST
 
+/* The time since which the latest checkpoint says that writes may be missing. */
+static uint64_t
+take_apart_ms(uint64_t apart_ms)
+{
+	struct buffer queue = changelog_take(changelog);
+	struct bytes rest = buffer_bytes(&queue);
+	struct checkpoint checkpoint;
+	enum history_kind kind;
+	struct bytes data;
+
+	while (history_next(&rest, &kind, &data))
+		if (kind == HISTORY_CHECKPOINT && checkpoint_read(data, &checkpoint))
+			apart_ms = checkpoint.apart_ms;
+	buffer_fini(&queue);
+	return apart_ms;
+}
+
+/* As if the recording host had just compared its state with that one. */
+static void
+agree_with(size_t index)
+{
+	struct node *node = recording->node;
+	uint64_t id = world->hosts[index]->node->members.self->short_id;
+
+	readiness_note_agreed(
+		&node->exchanges, members_find(&node->members, id), node->now.mono_us);
+}
+
+START_TEST(only_the_member_that_has_returned_ends_an_outage_at_once)
+{
+	struct node *node;
+	uint64_t id;
+	uint64_t apart_ms;
+
+	set_up(5, 0);
+	node = recording->node;
+	id = world->hosts[0]->node->members.self->short_id;
+	world->hosts[0]->side = 1;
+	run_ms(15000);
+	world->hosts[0]->side = 0;
+	for (int i = 0;
+		i < 600000 && members_find(&node->members, id)->state != MEMBER_ALIVE;
+		i++)
+		world_run(world, 100);
+	apart_ms = take_apart_ms(0);
+	ck_assert_uint_ne(apart_ms, 0);
+	agree_with(1);
+	ck_assert_uint_eq(take_apart_ms(apart_ms), apart_ms);
+	agree_with(0);
+	ck_assert_uint_eq(take_apart_ms(apart_ms), 0);
+}
+END_TEST
+
 START_TEST(a_dead_member_casts_no_doubt_on_the_writes_of_others)
 {
 	uint64_t time_ms;
@@ -282,6 +337,7 @@ main(void)
 		tcase, a_checkpoint_says_since_when_the_node_is_cut_off, 0, 2);
 	tcase_add_loop_test(
 		tcase, a_dead_member_casts_no_doubt_on_the_writes_of_others, 0, 2);
+	tcase_add_test(tcase, only_the_member_that_has_returned_ends_an_outage_at_once);
 	tcase_add_loop_test(tcase, packet_loss_leaves_no_gap, 0, SEED_COUNT);
 	return run_suite(suite);
 }
