@@ -29,6 +29,7 @@ struct history_request {
 	struct bytes after; /* only keys above this one */
 	struct revision_version version;
 	uint64_t time_ms;
+	uint64_t dead_sum; /* node_dead_sum() */
 };
 
 /* A page of revisions, ordered by key and then from old to new. It ends with the last

@@ -211,7 +211,8 @@ gap_read(struct bytes data, struct gap *ret_gap)
 void
 checkpoint_put(struct buffer *queue, const struct checkpoint *checkpoint)
 {
-	size_t len = sizeof(checkpoint->up_ms) + sizeof(checkpoint->apart_ms);
+	size_t len = sizeof(checkpoint->up_ms) + sizeof(checkpoint->apart_ms) +
+		     sizeof(checkpoint->dead_ms) + sizeof(checkpoint->dead_sum);
 	struct writer writer;
 
 	for (size_t i = 0; i < HISTORY_BUCKET_COUNT; i++)
@@ -219,6 +220,8 @@ checkpoint_put(struct buffer *queue, const struct checkpoint *checkpoint)
 	writer = add_entry(queue, HISTORY_CHECKPOINT, len);
 	write_u64(&writer, checkpoint->up_ms);
 	write_u64(&writer, checkpoint->apart_ms);
+	write_u64(&writer, checkpoint->dead_ms);
+	write_u64(&writer, checkpoint->dead_sum);
 	for (size_t i = 0; i < HISTORY_BUCKET_COUNT; i++) {
 		if (!checkpoint->has[i])
 			continue;
@@ -234,6 +237,8 @@ checkpoint_read(struct bytes data, struct checkpoint *ret_checkpoint)
 	struct checkpoint checkpoint = {.up_ms = read_u64(&reader)};
 
 	checkpoint.apart_ms = read_u64(&reader);
+	checkpoint.dead_ms = read_u64(&reader);
+	checkpoint.dead_sum = read_u64(&reader);
 	while (reader_left(&reader) > 0) {
 		uint8_t bucket = read_u8(&reader);
 

@@ -131,7 +131,8 @@ enum gap_reason {
 
 /* The state of some keys is unknown from `from_ms` until just before `until_ms`. A lost
  * revision hides all earlier states, so `from_ms` is 0 except for GAP_OFFLINE and
- * GAP_APART. The latter concerns only revisions with a `behind_ms`. */
+ * GAP_APART. The latter concerns only revisions with a `behind_ms`, and its `name` is
+ * empty or the `dead_sum` of a checkpoint. */
 struct gap {
 	enum gap_scope scope;
 	enum gap_reason reason;
@@ -151,6 +152,10 @@ bool gap_read(struct bytes data, struct gap *ret_gap);
 struct checkpoint {
 	uint64_t up_ms;    /* node_up_ms() */
 	uint64_t apart_ms; /* since when the node may be missing writes, or 0 */
+	/* The same for the writes of dead members, which matters only if one returns.
+	 */
+	uint64_t dead_ms;
+	uint64_t dead_sum; /* node_dead_sum() */
 	bool has[HISTORY_BUCKET_COUNT];
 	uint64_t sums[HISTORY_BUCKET_COUNT];
 };

@@ -87,9 +87,11 @@ changelog_turn(struct changelog *changelog)
 {
 	const struct node *node = changelog->node;
 	enum init_state init = node->exchanges.readiness.init;
+	struct checkpoint *checkpoint = &changelog->checkpoint;
+	struct outage *outage = &changelog->outage;
 	uint64_t apart_ms;
 
-	outage_follow(&changelog->outage);
+	outage_follow(outage);
 	if (is_alone(node))
 		changelog->alone_ms = node->now.wall_ms;
 	if (has_joined(changelog, init))
@@ -99,10 +101,14 @@ changelog_turn(struct changelog *changelog)
 		put_gap(changelog, GAP_OFFLINE, changelog->offline_ms);
 		changelog->offline_ms = NEVER;
 	}
-	apart_ms = outage_apart_ms(&changelog->outage);
-	if (apart_ms == changelog->checkpoint.apart_ms)
+	apart_ms = outage_apart_ms(outage);
+	if (apart_ms == checkpoint->apart_ms &&
+		outage->dead_ms == checkpoint->dead_ms &&
+		outage->dead_sum == checkpoint->dead_sum)
 		return false;
-	changelog->checkpoint.apart_ms = apart_ms;
+	checkpoint->apart_ms = apart_ms;
+	checkpoint->dead_ms = outage->dead_ms;
+	checkpoint->dead_sum = outage->dead_sum;
 	changelog->is_changed = true;
 	return true;
 }

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 #include "gossip/outage.h"
 
+#include "base/hash.h"
 #include "base/now.h"
 #include "gossip/membership/members.h"
 #include "gossip/node_parts.h"
+#include "gossip/request.h"
 #include "gossip/sync/readiness.h"
 #include "gossip/sync/sync_member.h"
 #include "gossip/types.h"
@@ -89,6 +91,26 @@ last_contact_ms(const struct outage *outage, const struct member *member)
 	return member->heard_us == 0 ? earlier(heard_ms, outage->down_ms) : heard_ms;
 }
 
+static bool
+is_dead(const struct member *member)
+{
+	return member->told_dead && member->state != MEMBER_ALIVE;
+}
+
+uint64_t
+node_dead_sum(const struct node *node)
+{
+	uint64_t sum = 0;
+
+	for (size_t i = 0; i < node->members.count; i++) {
+		const struct member *member = node->members.sorted[i];
+
+		if (is_dead(member))
+			sum += hash_pair(member->short_id, member->stamp, 0);
+	}
+	return sum;
+}
+
 static void
 follow_members(struct outage *outage)
 {
@@ -98,7 +120,8 @@ follow_members(struct outage *outage)
 		outage->met_ms = outage->node->now.wall_ms;
 	outage->member_count = members->count;
 	outage->members_version = members->version;
-	outage->absent_ms = 0;
+	outage->absent_ms = outage->dead_ms = 0;
+	outage->dead_sum = node_dead_sum(outage->node);
 	for (size_t i = 0; i < members->count; i++) {
 		struct member *member = members->sorted[i];
 		struct sync_member *sync = sync_member_edit(member);
@@ -112,7 +135,9 @@ follow_members(struct outage *outage)
 			outage->returned_id = member->short_id;
 			sync->absent_ms = 0;
 		}
-		if (member->state != MEMBER_LEFT)
+		if (is_dead(member))
+			outage->dead_ms = earlier(outage->dead_ms, sync->absent_ms);
+		else if (member->state != MEMBER_LEFT)
 			outage->absent_ms = earlier(outage->absent_ms, sync->absent_ms);
 	}
 }

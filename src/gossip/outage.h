@@ -29,7 +29,9 @@ struct outage {
 	uint64_t returned_us; /* when contact was last regained, */
 	uint64_t returned_id; /* and with which member; 0 after a mere silence */
 
-	uint64_t absent_ms; /* since when a suspect or dead member is absent, or 0 */
+	uint64_t absent_ms; /* since when a suspect member is absent, or 0 */
+	uint64_t dead_ms;   /* likewise for dead members */
+	uint64_t dead_sum;  /* node_dead_sum() */
 	uint64_t met_ms; /* when a member last joined or returned, or a silence ended */
 
 	/* As of the last call of outage_follow(). */
@@ -45,7 +47,8 @@ void outage_init(struct outage *outage, struct node *node, uint64_t down_ms);
 /* To be called after each turn of the node, and before a write is judged. */
 void outage_follow(struct outage *outage);
 
-/* Returns since when the node may be missing writes now, or 0 if it is not. */
+/* Returns since when the node may be missing writes now, or 0 if it is not. Those of
+ * dead members do not count; see `dead_ms`. */
 uint64_t outage_apart_ms(const struct outage *outage);
 
 /* Returns whether an old broadcast may be a repair that a neighbour passes on. */

@@ -81,6 +81,10 @@ bool node_is_deleted(const struct node *node, struct bytes key);
 /* Returns the stamp of the record or tombstone of a shared key, or 0. */
 uint64_t node_key_stamp(const struct node *node, struct bytes key);
 
+/* Returns a checksum of the records that declare members dead. A member that returns
+ * changes it, since it refutes its record. */
+uint64_t node_dead_sum(const struct node *node);
+
 /* Names the user of the writes that follow, for the history. */
 void node_set_user(struct node *node, struct user user);
 

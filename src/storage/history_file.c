@@ -158,7 +158,10 @@ struct survey {
 	bool has_session;
 	struct history_session session;
 	bool matches[HISTORY_BUCKET_COUNT];
-	uint64_t apart_ms; /* of the last checkpoint */
+	/* Of the last checkpoint. */
+	uint64_t apart_ms;
+	uint64_t dead_ms;
+	uint64_t dead_sum;
 };
 
 /* The history is complete if the state is that of the last checkpoint before the state
@@ -199,6 +202,8 @@ survey_row(struct history_file *file, struct survey *survey, enum history_kind k
 	} else if (kind == HISTORY_CHECKPOINT && checkpoint_read(data, &checkpoint)) {
 		compare(survey, &checkpoint, &file->settings->state);
 		survey->apart_ms = checkpoint.apart_ms;
+		survey->dead_ms = checkpoint.dead_ms;
+		survey->dead_sum = checkpoint.dead_sum;
 	} else if (kind == HISTORY_SESSION && data.len == sizeof(survey->session)) {
 		/* A summary follows, which has all gaps and sums. */
 		*survey = (struct survey){.has_session = true};
@@ -302,6 +307,12 @@ load(struct history_file *file)
 	if (survey.apart_ms != 0)
 		gaps_add(&file->gaps, &(struct gap){.reason = GAP_APART,
 					      .from_ms = survey.apart_ms,
+					      .until_ms = settings->start_ms});
+	if (survey.dead_ms != 0)
+		gaps_add(&file->gaps, &(struct gap){.reason = GAP_APART,
+					      .name = bytes_of(&survey.dead_sum,
+						      sizeof(survey.dead_sum)),
+					      .from_ms = survey.dead_ms,
 					      .until_ms = settings->start_ms});
 	/* Values of another state, perhaps of another cluster, must not be restored. */
 	if (!survey.has_session ||
@@ -423,6 +434,8 @@ take_checkpoint(struct history_file *file, const struct checkpoint *checkpoint)
 {
 	file->checkpoint.up_ms = checkpoint->up_ms;
 	file->checkpoint.apart_ms = checkpoint->apart_ms;
+	file->checkpoint.dead_ms = checkpoint->dead_ms;
+	file->checkpoint.dead_sum = checkpoint->dead_sum;
 	for (size_t i = 0; i < HISTORY_BUCKET_COUNT; i++)
 		if (checkpoint->has[i])
 			file->checkpoint.sums[i] = checkpoint->sums[i];

@@ -190,13 +190,15 @@ is_outage(const struct gap *gap)
 }
 
 uint64_t
-gaps_extend_outage(const struct gaps *gaps, uint64_t from_ms)
+gaps_extend_outage(const struct gaps *gaps, uint64_t from_ms, uint64_t dead_sum)
 {
 	for (size_t i = 0; i < gaps->count;) {
 		const struct gap *gap = &gaps->items[i++];
 
 		if (is_outage(gap) && gap->from_ms < from_ms &&
-			from_ms <= gap->until_ms) {
+			from_ms <= gap->until_ms &&
+			!bytes_equal(
+				gap->name, bytes_of(&dead_sum, sizeof(dead_sum)))) {
 			from_ms = gap->from_ms;
 			i = 0;
 		}

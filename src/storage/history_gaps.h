@@ -42,8 +42,10 @@ void gaps_evict_pool(struct gaps *gaps, uint64_t until_ms, const struct bytes *s
 	size_t spared_count);
 
 /* A run that ends during an outage leaves a GAP_APART until the next start. Returns
- * when an outage began that a later run knows of since `from_ms`. */
-uint64_t gaps_extend_outage(const struct gaps *gaps, uint64_t from_ms);
+ * when an outage began that a later run knows of since `from_ms`. The absence of
+ * members that are all still dead, as `dead_sum` shows, has hidden nothing. */
+uint64_t gaps_extend_outage(
+	const struct gaps *gaps, uint64_t from_ms, uint64_t dead_sum);
 
 /* Appends the gaps that concern a key, or any key with a prefix, to a queue. */
 void gaps_select(const struct gaps *gaps, struct bytes key, bool is_prefix,

@@ -268,8 +268,8 @@ put_key(struct search *search, struct file_window *window, struct hit *hits,
 	if (hit + 1 < hits + count && hit[1].revision.is_spare)
 		revision.time_ms = hit[1].revision.time_ms;
 	if (revision.behind_ms != 0)
-		revision.behind_ms =
-			gaps_extend_outage(&search->file->gaps, revision.behind_ms);
+		revision.behind_ms = gaps_extend_outage(&search->file->gaps,
+			revision.behind_ms, search->request->dead_sum);
 	revision.after = hits[count - 1].revision.after;
 	if (revision.value.len > 0) {
 		revision.value.data = file_window_read(

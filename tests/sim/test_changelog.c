@@ -13,6 +13,7 @@
 #include "base/revision.h"
 #include "gossip/membership/members.h"
 #include "gossip/node_parts.h"
+#include "gossip/request.h"
 #include "gossip/sync/readiness.h"
 #include "scene.h"
 
@@ -190,14 +191,25 @@ START_TEST(a_value_that_an_outage_has_hidden_leaves_a_gap)
 }
 END_TEST
 
+/* Takes the queue, and updates the checkpoint if it has one. */
+static void
+take_checkpoint(struct checkpoint *checkpoint)
+{
+	struct buffer queue = changelog_take(changelog);
+	struct bytes rest = buffer_bytes(&queue);
+	enum history_kind kind;
+	struct bytes data;
+
+	while (history_next(&rest, &kind, &data))
+		if (kind == HISTORY_CHECKPOINT)
+			ck_assert(checkpoint_read(data, checkpoint));
+	buffer_fini(&queue);
+}
+
 /* The history file joins the two runs; see storage/history_gaps.h. */
 START_TEST(a_checkpoint_says_since_when_the_node_is_cut_off)
 {
 	struct checkpoint checkpoint = {0};
-	enum history_kind kind;
-	struct buffer queue;
-	struct bytes rest;
-	struct bytes data;
 	uint64_t cut_ms;
 
 	set_up(5, 0);
@@ -205,39 +217,23 @@ START_TEST(a_checkpoint_says_since_when_the_node_is_cut_off)
 	move(_i == 0 ? 4 : 3, 1);
 	run_ms(20000);
 	for (int is_healed = 0; is_healed < 2; is_healed++) {
-		queue = changelog_take(changelog);
-		for (rest = buffer_bytes(&queue); history_next(&rest, &kind, &data);)
-			if (kind == HISTORY_CHECKPOINT)
-				ck_assert(checkpoint_read(data, &checkpoint));
-		buffer_fini(&queue);
+		take_checkpoint(&checkpoint);
 		if (is_healed) {
 			ck_assert_uint_eq(checkpoint.apart_ms, 0);
+			ck_assert_uint_eq(checkpoint.dead_ms, 0);
 		} else {
-			ck_assert_uint_le(checkpoint.apart_ms, cut_ms);
-			ck_assert_uint_gt(checkpoint.apart_ms, cut_ms - 5000);
+			/* Only a node that hears nobody has an outage of its own. */
+			uint64_t since_ms =
+				_i == 0 ? checkpoint.apart_ms : checkpoint.dead_ms;
+
+			ck_assert_uint_le(since_ms, cut_ms);
+			ck_assert_uint_gt(since_ms, cut_ms - 5000);
 		}
 		move(0, 0);
 		run_ms(30000);
 	}
 }
 END_TEST
-
-/* The time since which the latest checkpoint says that writes may be missing. */
-static uint64_t
-take_apart_ms(uint64_t apart_ms)
-{
-	struct buffer queue = changelog_take(changelog);
-	struct bytes rest = buffer_bytes(&queue);
-	struct checkpoint checkpoint;
-	enum history_kind kind;
-	struct bytes data;
-
-	while (history_next(&rest, &kind, &data))
-		if (kind == HISTORY_CHECKPOINT && checkpoint_read(data, &checkpoint))
-			apart_ms = checkpoint.apart_ms;
-	buffer_fini(&queue);
-	return apart_ms;
-}
 
 /* As if the recording host had just compared its state with that one. */
 static void
@@ -252,9 +248,9 @@ agree_with(size_t index)
 
 START_TEST(only_the_member_that_has_returned_ends_an_outage_at_once)
 {
+	struct checkpoint checkpoint = {0};
 	struct node *node;
 	uint64_t id;
-	uint64_t apart_ms;
 
 	set_up(5, 0);
 	node = recording->node;
@@ -266,12 +262,13 @@ START_TEST(only_the_member_that_has_returned_ends_an_outage_at_once)
 		i < 600000 && members_find(&node->members, id)->state != MEMBER_ALIVE;
 		i++)
 		world_run(world, 100);
-	apart_ms = take_apart_ms(0);
-	ck_assert_uint_ne(apart_ms, 0);
+	changelog_turn(changelog);
 	agree_with(1);
-	ck_assert_uint_eq(take_apart_ms(apart_ms), apart_ms);
+	take_checkpoint(&checkpoint);
+	ck_assert_uint_ne(checkpoint.apart_ms, 0);
 	agree_with(0);
-	ck_assert_uint_eq(take_apart_ms(apart_ms), 0);
+	take_checkpoint(&checkpoint);
+	ck_assert_uint_eq(checkpoint.apart_ms, 0);
 }
 END_TEST
 
@@ -294,6 +291,29 @@ START_TEST(a_dead_member_casts_no_doubt_on_the_writes_of_others)
 		run_ms(100);
 	}
 	ck_assert_uint_eq(doubts_since(time_ms).doubtful_count, 0);
+}
+END_TEST
+
+START_TEST(a_restart_can_tell_whether_a_dead_member_has_returned)
+{
+	struct checkpoint checkpoint = {0};
+
+	set_up(5, 0);
+	world->hosts[0]->side = 1;
+	run_ms(30000);
+	take_checkpoint(&checkpoint);
+	ck_assert_uint_eq(checkpoint.apart_ms, 0);
+	ck_assert_uint_ne(checkpoint.dead_ms, 0);
+	changelog_free(changelog);
+	changelog = NULL;
+	host_stop(recording);
+	/* It returns, or stays dead. */
+	world->hosts[0]->side = _i == 0 ? 0 : 1;
+	run_ms(60000);
+	host_restart(recording);
+	for (int i = 0; i < 10000 && !recording->node->exchanges.synced; i++)
+		run_ms(1);
+	ck_assert_int_eq(node_dead_sum(recording->node) == checkpoint.dead_sum, _i);
 }
 END_TEST
 
@@ -338,6 +358,8 @@ main(void)
 	tcase_add_loop_test(
 		tcase, a_dead_member_casts_no_doubt_on_the_writes_of_others, 0, 2);
 	tcase_add_test(tcase, only_the_member_that_has_returned_ends_an_outage_at_once);
+	tcase_add_loop_test(
+		tcase, a_restart_can_tell_whether_a_dead_member_has_returned, 0, 2);
 	tcase_add_loop_test(tcase, packet_loss_leaves_no_gap, 0, SEED_COUNT);
 	return run_suite(suite);
 }

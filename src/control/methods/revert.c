@@ -320,6 +320,7 @@ history_plan(struct call *call)
 	const struct args *args = &call->args;
 	struct history_request request = {
 		.action = args->to.data != NULL ? HISTORY_SINCE : HISTORY_UNDO,
+		.dead_sum = node_dead_sum(call_node(call)),
 	};
 	struct status status;
 

@@ -279,12 +279,12 @@ END_TEST
 
 /* Stores an entry that says since when the node is cut off, and starts again. */
 static void
-restart_apart(uint64_t apart_ms, uint64_t start_ms)
+restart_after(struct checkpoint checkpoint, uint64_t start_ms)
 {
 	struct buffer queue;
 
 	buffer_init(&queue, SIZE_MAX / 2);
-	checkpoint_put(&queue, &(struct checkpoint){.apart_ms = apart_ms});
+	checkpoint_put(&queue, &checkpoint);
 	ck_assert_int_eq(history_file_append(&file, buffer_bytes(&queue)), ERR_OK);
 	buffer_fini(&queue);
 	compact(start_ms, NULL);
@@ -296,7 +296,7 @@ restart_apart(uint64_t apart_ms, uint64_t start_ms)
 /* Records a change that may hide others since that time, and returns what a query makes
  * of that time. */
 static uint64_t
-behind_ms_of(uint64_t behind_ms)
+behind_ms_of(uint64_t behind_ms, uint64_t dead_sum)
 {
 	struct revision revision = {.key = bytes_of_string("k"),
 		.time_ms = 900,
@@ -311,8 +311,9 @@ behind_ms_of(uint64_t behind_ms)
 	revision_put(&queue, &revision);
 	ck_assert_int_eq(history_file_append(&file, buffer_bytes(&queue)), ERR_OK);
 	buffer_fini(&queue);
-	page = search(
-		(struct history_request){.action = HISTORY_UNDO, .key = revision.key},
+	page = search((struct history_request){.action = HISTORY_UNDO,
+			      .key = revision.key,
+			      .dead_sum = dead_sum},
 		900);
 	rest = buffer_bytes(&page.revisions);
 	ck_assert(next_revision(&rest, &revision));
@@ -323,11 +324,20 @@ behind_ms_of(uint64_t behind_ms)
 
 START_TEST(an_outage_goes_on_across_restarts)
 {
-	restart_apart(100, 200);
-	restart_apart(190, 300);
-	restart_apart(0, 400);
-	ck_assert_uint_eq(behind_ms_of(290), 100);
-	ck_assert_uint_eq(behind_ms_of(390), 390);
+	restart_after((struct checkpoint){.apart_ms = 100}, 200);
+	restart_after((struct checkpoint){.apart_ms = 190}, 300);
+	restart_after((struct checkpoint){.apart_ms = 0}, 400);
+	ck_assert_uint_eq(behind_ms_of(290, 0), 100);
+	ck_assert_uint_eq(behind_ms_of(390, 0), 390);
+}
+END_TEST
+
+START_TEST(a_dead_member_extends_an_outage_only_if_it_has_returned)
+{
+	restart_after((struct checkpoint){.dead_ms = 100, .dead_sum = 7}, 200);
+	restart_after((struct checkpoint){.dead_ms = 190, .dead_sum = 7}, 300);
+	ck_assert_uint_eq(behind_ms_of(290, 7), 290);
+	ck_assert_uint_eq(behind_ms_of(290, 0), 100);
 }
 END_TEST
 
@@ -358,6 +368,7 @@ main(void)
 	tcase_add_test(tcase, a_prefix_keeps_the_gap_of_its_time_in_the_pool);
 	tcase_add_test(tcase, a_full_list_widens_old_gaps_and_loses_none);
 	tcase_add_test(tcase, an_outage_goes_on_across_restarts);
+	tcase_add_test(tcase, a_dead_member_extends_an_outage_only_if_it_has_returned);
 	tcase_add_test(tcase, the_file_of_another_state_is_discarded);
 	return run_suite(suite);
 }
