@@ -87,12 +87,11 @@ bool history_is_expired(const struct history_settings *settings,
 	const struct revision *revision, uint64_t now_ms);
 bool history_is_excluded(const struct history_settings *settings, struct bytes key);
 
-/* Whether the request is about the key. */
-
 /* How many versions of a key the file keeps. One is spare, since the write of a revert
  * may push the version that it restores over the limit. */
 size_t history_kept_count(const struct history_settings *settings);
 
+/* Whether the request is about the key. */
 bool history_matches(const struct history_request *request, struct bytes key);
 
 /* Reads the rows in order, and verifies each batch. */
