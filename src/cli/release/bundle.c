@@ -24,6 +24,7 @@ bundle_fini(struct bundle *bundle)
 	free(bundle->author);
 	free(bundle->time);
 	free(bundle->message);
+	free(bundle->text);
 	*bundle = (struct bundle){0};
 }
 
@@ -211,6 +212,8 @@ bundle_parse(struct bytes text, const char *name, const struct sha256 *digest,
 		bundle.author = mem_copy_string(field_text(document, "author"));
 		bundle.time = mem_copy_string(field_text(document, "time"));
 		bundle.message = mem_copy_string(field_text(document, "message"));
+		bundle.text = mem_copy(text.data, text.len);
+		bundle.text_len = text.len;
 		*ret_bundle = bundle;
 	} else {
 		bundle_fini(&bundle);

@@ -28,6 +28,8 @@ struct bundle_file {
 /* All zero is a bundle without files. */
 struct bundle {
 	struct sha256 digest; /* set by bundle_parse() and bundle_encode() */
+	void *text;           /* what bundle_parse() has read; otherwise NULL */
+	size_t text_len;
 	char *author;
 	char *time;
 	char *message;

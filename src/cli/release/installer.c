@@ -87,6 +87,7 @@ installer_fini(struct installer *installer)
 	if (installer->applier != NULL)
 		applier_close(installer->applier);
 	follower_state_fini(&installer->state);
+	bundle_fini(&installer->bundle);
 	free(installer->obstacle);
 }
 
@@ -263,11 +264,13 @@ install(struct installer *installer, const struct sha256 *target)
 		!follower_state_load_bundle(applier_directory(installer->applier),
 			installer->repository->name, target, &bundle))
 		return do_without_bundle(installer, target, result, error);
-
-	bool is_applied = apply(installer, &bundle);
-
-	bundle_fini(&bundle);
-	return is_applied;
+	if (!apply(installer, &bundle)) {
+		bundle_fini(&bundle);
+		return false;
+	}
+	bundle_fini(&installer->bundle);
+	installer->bundle = bundle;
+	return true;
 }
 
 static bool
@@ -313,35 +316,6 @@ check_health(struct installer *installer, bool is_due)
 	return true;
 }
 
-/* Returns false if the copy cannot be written, which it reports unless `is_retry`. */
-static bool
-copy_bundle(struct installer *installer, const struct sha256 *digest, bool is_retry)
-{
-	void *text = NULL;
-	size_t len = 0;
-
-	if (sha256_equal(&installer->copied, digest) ||
-		repository_get_bundle_text(
-			installer->repository, digest, &text, &len) != RUMOR_OK)
-		return true;
-
-	struct sha256 actual = sha256_compute(bytes_of(text, len));
-	bool is_genuine = sha256_equal(&actual, digest);
-	bool is_saved = is_genuine && follower_state_save_bundle(
-					      applier_directory(installer->applier),
-					      bytes_of(text, len));
-
-	if (is_saved)
-		installer->copied = actual;
-	else if (is_genuine && !is_retry)
-		report(RUMOR_OK,
-			"warning: cannot save a copy of the release " SHA256_SHORT
-			": %s; retrying",
-			digest->hex, strerror(errno));
-	free(text);
-	return is_saved || !is_genuine;
-}
-
 static void
 remember_stable(struct installer *installer)
 {
@@ -355,8 +329,20 @@ remember_stable(struct installer *installer)
 	installer->is_unsaved |= !sha256_equal(&state->fallback, stable);
 	state->fallback = *stable;
 	displaced_forget(installer->applier);
-	if (!copy_bundle(installer, stable, is_retry))
-		installer->copy_ms = loop_now() + COPY_RETRY_MS;
+	if (sha256_equal(&installer->copied, stable) ||
+		!sha256_equal(&installer->bundle.digest, stable))
+		return;
+	if (follower_state_save_bundle(applier_directory(installer->applier),
+		    bytes_of(installer->bundle.text, installer->bundle.text_len))) {
+		installer->copied = *stable;
+		return;
+	}
+	if (!is_retry)
+		report(RUMOR_OK,
+			"warning: cannot save a copy of the release " SHA256_SHORT
+			": %s; retrying",
+			stable->hex, strerror(errno));
+	installer->copy_ms = loop_now() + COPY_RETRY_MS;
 }
 
 static void

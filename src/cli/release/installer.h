@@ -6,6 +6,7 @@
 #include <sys/types.h>
 
 #include "cli/apply/applier.h"
+#include "cli/release/bundle.h"
 #include "cli/release/control_value.h"
 #include "cli/release/follower_report.h"
 #include "cli/release/follower_state.h"
@@ -34,6 +35,7 @@ struct installer {
 	struct follower_state state;
 	bool is_unsaved;
 	bool has_applied;     /* the applier has the files of `state.installed` */
+	struct bundle bundle; /* the last one that this process has installed */
 	struct sha256 copied; /* the bundle whose copy has been saved */
 	uint64_t copy_ms;     /* when to try again after that has failed; otherwise 0 */
 

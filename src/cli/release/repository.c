@@ -158,25 +158,14 @@ repository_has_other_control(
 }
 
 enum rumor_result
-repository_get_bundle_text(const struct repository *repository,
-	const struct sha256 *digest, void **ret_text, size_t *ret_len)
-{
-	char *key = layout_key(repository->name, digest->hex);
-	enum rumor_result result =
-		rumor_get(repository->invocation->rumor, key, ret_text, ret_len, NULL);
-
-	free(key);
-	return result;
-}
-
-enum rumor_result
 repository_get_bundle(const struct repository *repository, const struct sha256 *digest,
 	struct bundle *ret_bundle, const char **ret_error)
 {
+	char *key = layout_key(repository->name, digest->hex);
 	void *text = NULL;
 	size_t len = 0;
 	enum rumor_result result =
-		repository_get_bundle_text(repository, digest, &text, &len);
+		rumor_get(repository->invocation->rumor, key, &text, &len, NULL);
 	const char *error = rumor_error_text(repository->invocation->rumor);
 
 	if (result == RUMOR_OK) {
@@ -186,6 +175,7 @@ repository_get_bundle(const struct repository *repository, const struct sha256 *
 	}
 	*ret_error = error;
 	free(text);
+	free(key);
 	return result;
 }
 

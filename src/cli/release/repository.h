@@ -36,10 +36,6 @@ enum rumor_result repository_check_name(
 enum rumor_result repository_get_control(
 	struct repository *repository, json_t **ret_document);
 
-/* Reads a bundle without checking it; free() the text. */
-enum rumor_result repository_get_bundle_text(const struct repository *repository,
-	const struct sha256 *digest, void **ret_text, size_t *ret_len);
-
 /* Returns RUMOR_INVALID, with the reason, for a bundle that is not valid. */
 enum rumor_result repository_get_bundle(const struct repository *repository,
 	const struct sha256 *digest, struct bundle *ret_bundle, const char **ret_error);
