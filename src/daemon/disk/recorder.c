@@ -41,8 +41,9 @@
 #define QUEUE_SHARE 32
 #define FILE_SHARE 4
 
-/* A longer queue is handed over without waiting for a commit. */
-#define HANDOVER_SIZE ((size_t)256 << 10)
+/* A longer queue is handed over without waiting for a commit. At this size its memory
+ * is reused; a larger one would be mapped and faulted in each time. */
+#define HANDOVER_SIZE ((size_t)112 << 10)
 
 /* Durable writes can cause thousands of commits a second. */
 #define HANDOVER_PAUSE_US (20 * MS_US)
