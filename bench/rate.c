@@ -6,11 +6,11 @@
  * the next batch once all are answered. Apart from the texts, both servers are treated
  * alike.
  *
- * rate json|resp set|get CLIENTS BATCH REQUESTS SOCKET [KEYS]
+ * rate json|resp set|get CLIENTS BATCH REQUESTS SOCKET [KEYS [FIRST]]
  *
  * Values have 64 bytes. There are 10,000 keys unless KEYS says otherwise, which follow
  * each other in the same mixed order again and again, so that as many requests to set
- * write all of them.
+ * write all of them. FIRST is the position in that order at which to begin.
  */
 
 #include <stdbool.h>
@@ -63,6 +63,7 @@ struct load {
 	size_t request_len;
 	size_t answer_len;
 	size_t key_count;
+	size_t first;
 	size_t batch;
 	size_t asked;
 	size_t answered;
@@ -105,7 +106,7 @@ static void
 ask(struct load *load, struct client *client)
 {
 	size_t len = load->batch * load->request_len;
-	size_t first = load->asked % load->key_count;
+	size_t first = (load->first + load->asked) % load->key_count;
 
 	if (write(client->fd, load->requests + first * load->request_len, len) !=
 		(ssize_t)len)
@@ -190,11 +191,12 @@ main(int argc, char **argv)
 
 	load.batch = argc >= 7 ? strtoul(argv[4], NULL, 10) : 0;
 	load.key_count = argc > 7 ? strtoul(argv[7], NULL, 10) : KEY_COUNT;
+	load.first = argc > 8 ? strtoul(argv[8], NULL, 10) : 0;
 	if (language == NULL || load.key_count == 0 || load.key_count > KEY_COUNT_MAX ||
 		client_count == 0 || client_count > CLIENT_COUNT_MAX ||
 		load.batch == 0 || load.batch > BATCH_MAX || count == 0) {
 		fprintf(stderr, "usage: rate json|resp set|get CLIENTS BATCH REQUESTS "
-				"SOCKET [KEYS]\n");
+				"SOCKET [KEYS [FIRST]]\n");
 		return 2;
 	}
 	for (size_t i = 0; i < client_count; i++)
