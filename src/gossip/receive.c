@@ -192,12 +192,15 @@ on_ack(struct node *node, const struct arrival *arrival, const struct message *m
 	on_state(node, arrival, state, &answer);
 }
 
+/* A member that is taken for dead may only have a lossy link. Without relays, it would
+ * declare healthy members dead in turn. */
 static void
 on_ping_req(
 	struct node *node, const struct arrival *arrival, const struct message *message)
 {
-	probes_relay(&node->probes, arrival->member, arrival->from, message,
-		node->now.mono_us);
+	if (may_ask(node, arrival))
+		probes_relay(&node->probes, arrival->member, arrival->from, message,
+			node->now.mono_us);
 }
 
 static void
@@ -482,7 +485,7 @@ static const struct {
 } handlers[MESSAGE_TYPE_COUNT] = {
 	[MESSAGE_PING] = {on_ping, ANYBODY},
 	[MESSAGE_ACK] = {on_ack, ANYBODY},
-	[MESSAGE_PING_REQ] = {on_ping_req, MODEST_MEMBER},
+	[MESSAGE_PING_REQ] = {on_ping_req, KNOWN_MEMBER},
 	[MESSAGE_NACK] = {on_answer, MEMBER},
 	[MESSAGE_RELAYED_ACK] = {on_answer, MEMBER},
 	[MESSAGE_SUSPECT] = {on_suspect, MODEST_MEMBER},

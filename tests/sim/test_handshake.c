@@ -6,6 +6,7 @@
 #include "gossip/membership/distance.h"
 #include "gossip/node_parts.h"
 #include "scene.h"
+#include "sim/checks/death_check.h"
 #include "sim/runs/spread.h"
 #include "sim/world/link.h"
 
@@ -156,6 +157,26 @@ START_TEST(handshakes_under_loss_do_not_slow_down_failure_detection)
 }
 END_TEST
 
+/* At 80 % loss, a handshake with a suspect or a relay rarely completes. */
+START_TEST(a_lossy_host_declares_no_healthy_member_dead)
+{
+	const struct path local = scene_local();
+	struct world *world = scene_new_encrypted(&local, 100, 1);
+	struct death_check deaths;
+
+	death_check_init(&deaths, world);
+	for (size_t i = 50; i < 53; i++) {
+		world->hosts[i]->degraded = true;
+		world->hosts[i]->loss = 0.8;
+	}
+	world_run(world, 20 * SECOND_US);
+	ck_assert_uint_eq(deaths.false_deaths, 0);
+	world_unobserve(world, &deaths.observer);
+	death_check_fini(&deaths);
+	world_free(world);
+}
+END_TEST
+
 START_TEST(an_encrypted_run_repeats)
 {
 	const struct path lossy = {.delay = delay_uniform(300, 1000), .loss = 0.1};
@@ -198,6 +219,7 @@ main(void)
 	tcase_add_test(tcase, packets_have_their_real_size);
 	tcase_add_test(tcase, handshakes_under_loss_do_not_slow_down_later_writes);
 	tcase_add_test(tcase, handshakes_under_loss_do_not_slow_down_failure_detection);
+	tcase_add_test(tcase, a_lossy_host_declares_no_healthy_member_dead);
 	tcase_add_test(tcase, an_encrypted_run_repeats);
 	tcase_add_test(tcase, spokes_reach_only_hubs);
 	return run_suite(suite);

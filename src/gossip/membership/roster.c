@@ -219,9 +219,13 @@ earliest_death_us(
 	uint64_t earliest_us = member->suspicion->start_us +
 			       2 * (verify_us - roster->settings->probe_timeout_us);
 	uint64_t silent_us = member->rtt_us == 0 ? member_is_new_until_us(member) : 0;
+	uint64_t unconfirmed_us = suspicions_unconfirmed_until_us(
+		roster->suspicions, roster->members, member);
 
 	if (verify_us > roster->settings->probe_timeout_us)
 		earliest_us += roster->settings->suspicion_min_us;
+	if (earliest_us < unconfirmed_us)
+		earliest_us = unconfirmed_us;
 	return earliest_us > silent_us ? earliest_us : silent_us;
 }
 

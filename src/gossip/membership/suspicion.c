@@ -76,6 +76,21 @@ suspicions_accuse(struct suspicions *suspicions, struct member *member,
 		due_us > now_us ? due_us : now_us);
 }
 
+uint64_t
+suspicions_unconfirmed_until_us(const struct suspicions *suspicions,
+	const struct members *members, const struct member *member)
+{
+	const struct suspicion *suspicion = member->suspicion;
+	uint64_t span_us = timeout_us(suspicions, 1, members->live_count);
+	uint64_t last_us =
+		suspicion->start_us + span_us * suspicions->settings->health_max;
+
+	if (suspicion->accuser_count > 1 || members->live_count <= 2 ||
+		suspicions->settings->verifier_count == 0)
+		return 0;
+	return (members->heard_us < last_us ? members->heard_us : last_us) + span_us;
+}
+
 void
 suspicions_clear(struct suspicions *suspicions, struct member *member)
 {

@@ -40,6 +40,12 @@ void suspicions_fini(struct suspicions *suspicions);
 void suspicions_accuse(struct suspicions *suspicions, struct member *member,
 	uint64_t accuser, size_t live_count, uint64_t now_us);
 
+/* A node that receives packets, but no confirmation, probably has a bad link itself.
+ * Its timeout restarts with each packet from any member, up to the longest that local
+ * health could make it. Returns when it ends, or 0 if no confirmation is missing. */
+uint64_t suspicions_unconfirmed_until_us(const struct suspicions *suspicions,
+	const struct members *members, const struct member *member);
+
 /* Ends the suspicion of that member, if there is one. */
 void suspicions_clear(struct suspicions *suspicions, struct member *member);
 

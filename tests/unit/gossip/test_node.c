@@ -226,6 +226,8 @@ START_TEST(a_ping_that_is_asked_for_goes_to_the_target)
 	};
 
 	bench_join_up_to(&bench, 4);
+	if (_i == 1)
+		bench_bury(&bench, 2, MEMBER_DEAD);
 	bench_tell(&bench, 2, &message);
 	ck_assert_uint_eq(sent_count(sent, MESSAGE_PING, 0), 1);
 
@@ -545,7 +547,7 @@ add_datagrams(Suite *suite)
 	tcase_add_test(tcase, messages_of_streams_do_not_belong_in_a_datagram);
 	tcase_add_loop_test(tcase, damaged_datagrams_do_no_harm, 0, 3);
 	tcase_add_test(tcase, a_ping_is_answered_to_where_it_came_from);
-	tcase_add_test(tcase, a_ping_that_is_asked_for_goes_to_the_target);
+	tcase_add_loop_test(tcase, a_ping_that_is_asked_for_goes_to_the_target, 0, 2);
 	tcase_add_test(tcase, who_speaks_was_heard);
 	tcase_add_test(tcase, the_clocks_of_the_others_are_known_by_their_answers);
 	tcase_add_test(tcase, no_clock_is_too_far_off_to_be_told);

@@ -131,6 +131,36 @@ START_TEST(looking_goes_on_while_a_member_is_suspected)
 }
 END_TEST
 
+/* The unconfirmed timeout is 6 s. Another member sends a packet every second. */
+static const struct {
+	size_t health_max;
+	size_t verifier_count;
+	unsigned last_packet_s;
+	unsigned death_s;
+} unconfirmed[] = {
+	{8, 8, 0, 6},
+	{8, 8, 10, 16},
+	{8, 8, 100, 54},
+	{0, 8, 100, 6},
+	{8, 0, 100, 6},
+};
+
+START_TEST(packets_extend_an_unconfirmed_suspicion_up_to_a_limit)
+{
+	bench.node->settings.health_max = unconfirmed[_i].health_max;
+	bench.node->settings.verifier_count = unconfirmed[_i].verifier_count;
+	fail_round(2);
+	for (unsigned s = 1; s <= unconfirmed[_i].death_s; s++) {
+		ck_assert_int_eq(state_of(2), MEMBER_SUSPECT);
+		bench.time_us += SECOND_US;
+		if (s <= unconfirmed[_i].last_packet_s)
+			speak(3);
+		roster_tick(roster, bench_now(&bench));
+	}
+	ck_assert_int_eq(state_of(2), MEMBER_DEAD);
+}
+END_TEST
+
 START_TEST(the_next_probe_of_the_round_starts_no_second_look)
 {
 	suspect(2);
@@ -567,6 +597,9 @@ add_verdicts(Suite *suite)
 
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
 	tcase_add_test(tcase, without_refutation_the_suspect_is_dead);
+	tcase_add_loop_test(tcase,
+		packets_extend_an_unconfirmed_suspicion_up_to_a_limit, 0,
+		(int)(sizeof(unconfirmed) / sizeof(*unconfirmed)));
 	tcase_add_test(tcase, all_who_declare_a_member_dead_write_the_same_record);
 	tcase_add_test(tcase, a_node_that_did_not_run_gives_no_verdict_at_once);
 	tcase_add_test(tcase, a_stop_puts_verdicts_off_by_as_long);
