@@ -141,7 +141,7 @@ name_row(struct disk_rows *disk_rows, enum kept table, struct bytes name,
 			tombstone_row(disk_rows, &tomb, ret_row);
 		return;
 	}
-	record = store_find(disk_rows->store,
+	record = store_find_in_order(disk_rows->store,
 		table == KEPT_MEMBER ? SPACE_MEMBERS : SPACE_KEYS, name);
 	if (record == NULL || !bytes_equal(record_key(record), name))
 		return;

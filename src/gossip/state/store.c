@@ -265,12 +265,29 @@ store_find(const struct store *store, enum store_space space, struct bytes key)
 	return record;
 }
 
+struct record *
+store_find_in_order(struct store *store, enum store_space space, struct bytes key)
+{
+	struct record *record = NULL;
+
+	if (space != SPACE_KEYS)
+		return store_find(store, space, key);
+	if (store->previous != NULL)
+		record = store_following(store->previous);
+	if (record == NULL || !bytes_equal(record_key(record), key))
+		record = store_find(store, space, key);
+	store->previous = record;
+	return record;
+}
+
 /* To be called before a record leaves the tree. `next` replaces it, or is NULL. */
 static void
 update_found(struct store *store, const struct record *record, struct record *next)
 {
 	uint64_t hash;
 
+	if (store->previous == record)
+		store->previous = next;
 	if (table_count(store->found) == 0)
 		return;
 	hash = found_hash(store, record_key(record));
@@ -1060,6 +1077,8 @@ check_found(const struct store *store)
 	const struct record *record;
 	size_t cursor = 0;
 
+	assert(store->previous == NULL ||
+		store_find_hash(store, store->previous->hash) == store->previous);
 	table_check(store->found);
 	assert(table_count(store->found) <= FOUND_COUNT_MAX);
 	while ((record = table_next(store->found, &cursor)) != NULL)

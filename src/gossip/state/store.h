@@ -93,7 +93,8 @@ struct store {
 	 * caches at most levels, and a hash index of all keys would need a sixth more
 	 * memory. */
 	struct table *found;
-	struct heap ends; /* of `terms`, in monotonic ms */
+	struct record *previous; /* the last result of store_find_in_order() */
+	struct heap ends;        /* of `terms`, in monotonic ms */
 	struct tombstones tombstones;
 	TAILQ_HEAD(, record) deletes; /* the latest, with their keys */
 	size_t delete_count;
@@ -198,6 +199,11 @@ bool record_is_shown(const struct store *store, const struct record *record);
  * store_tick(). */
 struct record *store_find(
 	const struct store *store, enum store_space space, struct bytes key);
+
+/* The same, but without a search if the key follows that of the previous call. A full
+ * sync delivers its keys in that order. */
+struct record *store_find_in_order(
+	struct store *store, enum store_space space, struct bytes key);
 
 /* The record with that hash, or one of the latest deletes; NULL when there is none. */
 struct record *store_find_hash(const struct store *store, uint64_t hash);

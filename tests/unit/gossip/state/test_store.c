@@ -577,6 +577,32 @@ START_TEST(a_key_that_was_found_is_found_as_it_is_now)
 }
 END_TEST
 
+START_TEST(keys_in_order_are_found_without_a_search)
+{
+	write_numbered(3000, 1, 1);
+	for (const struct record *record =
+			store_next(&store, SPACE_KEYS, bytes_of(NULL, 0));
+		record != NULL; record = store_following(record))
+		ck_assert_ptr_eq(
+			store_find_in_order(&store, SPACE_KEYS, record_key(record)),
+			record);
+	ck_assert_uint_eq(table_count(store.found), 1);
+}
+END_TEST
+
+/* Stamp 2 replaces the previous result, and 3 deletes it. */
+START_TEST(a_search_in_order_continues_after_a_change)
+{
+	write_numbered(10, 1, 1);
+	ck_assert_ptr_nonnull(store_find_in_order(&store, SPACE_KEYS, numbered(4)));
+	write_numbered(10, 2, (uint64_t)_i);
+	for (size_t i = 5; i < 20; i++)
+		ck_assert_ptr_eq(
+			store_find_in_order(&store, SPACE_KEYS, numbered(i % 12)),
+			store_find(&store, SPACE_KEYS, numbered(i % 12)));
+}
+END_TEST
+
 START_TEST(the_cache_of_found_keys_is_small_and_is_freed)
 {
 	write_numbered(30000, 1, 1);
@@ -595,6 +621,8 @@ add_many(Suite *suite)
 
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
 	tcase_add_loop_test(tcase, a_key_that_was_found_is_found_as_it_is_now, 0, 3);
+	tcase_add_test(tcase, keys_in_order_are_found_without_a_search);
+	tcase_add_loop_test(tcase, a_search_in_order_continues_after_a_change, 2, 4);
 	tcase_add_test(tcase, the_cache_of_found_keys_is_small_and_is_freed);
 }
 
