@@ -596,6 +596,7 @@ START_TEST(a_search_in_order_continues_after_a_change)
 	write_numbered(10, 1, 1);
 	ck_assert_ptr_nonnull(store_find_in_order(&store, SPACE_KEYS, numbered(4)));
 	write_numbered(10, 2, (uint64_t)_i);
+	ck_assert_ptr_eq(store.previous, store_find(&store, SPACE_KEYS, numbered(4)));
 	for (size_t i = 5; i < 20; i++)
 		ck_assert_ptr_eq(
 			store_find_in_order(&store, SPACE_KEYS, numbered(i % 12)),
