@@ -92,7 +92,7 @@ bytes_is_utf8(struct bytes bytes)
 			len = utf8_len(bytes);
 		if (len == 0)
 			return false;
-		bytes = bytes_of(bytes.data + len, bytes.len - len);
+		bytes = bytes_after(bytes, len);
 	}
 	return true;
 }

@@ -25,6 +25,14 @@ bytes_of_string(const char *string)
 	return bytes_of(string, strlen(string));
 }
 
+/* Returns what follows the first `len` bytes, which must exist. */
+static inline struct bytes
+bytes_after(struct bytes bytes, size_t len)
+{
+	/* Adding to NULL is undefined, even if the offset is 0. */
+	return len == 0 ? bytes : bytes_of(bytes.data + len, bytes.len - len);
+}
+
 /* Returns a number below 0, 0, or a number above 0, like strcmp(3). */
 int bytes_compare(struct bytes a, struct bytes b);
 

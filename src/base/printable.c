@@ -37,7 +37,7 @@ safe_run_len(struct bytes text)
 	size_t run_len = 0;
 
 	while (run_len < text.len) {
-		struct bytes rest = bytes_of(text.data + run_len, text.len - run_len);
+		struct bytes rest = bytes_after(text, run_len);
 		size_t len = utf8_len(rest);
 
 		if (len == 0 || !is_safe(utf8_code(bytes_of(rest.data, len))))
@@ -74,7 +74,7 @@ printable_next(struct bytes *text, char escape[PRINTABLE_ESCAPE_SIZE])
 		len = escape_first(*text, escape);
 		piece = bytes_of_string(escape);
 	}
-	*text = bytes_of(text->data + len, text->len - len);
+	*text = bytes_after(*text, len);
 	return piece;
 }
 

@@ -147,7 +147,7 @@ text_from_utf16(struct bytes *raw, bool is_big_endian, char *to)
 			return len;
 		}
 		len += put_utf8(to + len, code);
-		*raw = bytes_of(raw->data + size, raw->len - size);
+		*raw = bytes_after(*raw, size);
 	}
 }
 
@@ -155,7 +155,7 @@ static bool
 decode_utf16(struct text *text, struct bytes raw, bool is_big_endian)
 {
 	if (utf16_unit(raw, 0, is_big_endian) == 0xfeff)
-		raw = bytes_of(raw.data + 2, raw.len - 2);
+		raw = bytes_after(raw, 2);
 	text->len = text_from_utf16(&raw, is_big_endian, text->data);
 	return raw.len == 0;
 }
@@ -177,7 +177,7 @@ text_decode(struct text *text, struct bytes raw, const char *name)
 					 "invalid UTF-16; save the file as UTF-8");
 	text->is_converted = bytes_has_prefix(raw, bytes_of_string("\xef\xbb\xbf"));
 	if (text->is_converted)
-		raw = bytes_of(raw.data + 3, raw.len - 3);
+		raw = bytes_after(raw, 3);
 	if (raw.len > 0) {
 		text->len = strnlen((const char *)raw.data, raw.len);
 		memcpy(text->data, raw.data, text->len);

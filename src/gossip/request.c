@@ -245,8 +245,7 @@ node_next_change(struct node *node, struct change *ret_change)
 	if (table == KEPT_MEMBER) {
 		assert(name.len >= NODE_ID_SIZE);
 		memcpy(change.id, name.data, NODE_ID_SIZE);
-		change.member =
-			bytes_of(name.data + NODE_ID_SIZE, name.len - NODE_ID_SIZE);
+		change.member = bytes_after(name, NODE_ID_SIZE);
 	} else {
 		change.key = name;
 	}

@@ -96,7 +96,7 @@ sealed_stream_send(
 		if (len_max < CHUNK_LEN_MAX)
 			stream->sent_len += len;
 		send_chunk(stream, bytes_of(bytes.data, len), output);
-		bytes = bytes_of(bytes.data + len, bytes.len - len);
+		bytes = bytes_after(bytes, len);
 	}
 }
 
@@ -121,12 +121,6 @@ open_chunk(struct sealed_stream *stream, struct bytes chunk, uint8_t *room)
 	return outcome == 0 ? ERR_OK : ERR_MALFORMED;
 }
 
-static struct bytes
-without(struct bytes bytes, size_t len)
-{
-	return bytes_of(bytes.data + len, bytes.len - len);
-}
-
 /* Keeps up to `len` bytes until the others of their message or chunk are here. Returns
  * the rest. */
 static struct bytes
@@ -136,7 +130,7 @@ keep(struct sealed_stream *stream, struct bytes bytes, size_t len)
 	enum err err = buffer_append(&stream->input, bytes_of(bytes.data, kept_len));
 
 	assert(err == ERR_OK);
-	return without(bytes, kept_len);
+	return bytes_after(bytes, kept_len);
 }
 
 /* A chunk that is here as a whole is opened where it is. */
@@ -166,7 +160,7 @@ sealed_stream_receive(
 			if (kept.len > 0)
 				buffer_clear(&stream->input);
 			else
-				bytes = without(bytes, size);
+				bytes = bytes_after(bytes, size);
 		} else if (bytes.len > 0) {
 			bytes = keep(stream, bytes, size - kept.len);
 		} else {
@@ -237,7 +231,7 @@ static void
 take_answer_nonce(
 	struct sealed_stream *stream, const struct key *key, struct bytes nonce)
 {
-	struct reader reader = reader_of(without(nonce, RANDOM_SIZE));
+	struct reader reader = reader_of(bytes_after(nonce, RANDOM_SIZE));
 	uint64_t number;
 
 	memcpy(stream->nonces[1], nonce.data, RANDOM_SIZE);

@@ -229,8 +229,7 @@ sealer_seal(struct sealer *sealer, const struct address *to, struct bytes datagr
 	const struct peer *peer = peers_find_at(&sealer->peers, to);
 	const struct key *common = peer != NULL ? common_key(sealer, peer) : NULL;
 	uint16_t receiver = peer != NULL ? packet_to(peer->start) : TO_ANYBODY;
-	struct bytes body = bytes_of(
-		datagram.data + WIRE_HEADER_SIZE, datagram.len - WIRE_HEADER_SIZE);
+	struct bytes body = bytes_after(datagram, WIRE_HEADER_SIZE);
 	size_t count = 0;
 
 	assert(datagram.len >= WIRE_HEADER_SIZE &&

@@ -288,6 +288,29 @@ save_look(void)
 	save_said("look", said, sizeof(said) / sizeof(said[0]));
 }
 
+/* A stream that asks to be relayed to `target`, and continues without waiting. */
+static void
+save_relayed(const char *name, enum cast target)
+{
+	uint8_t input[WIRE_DATAGRAM_SIZE_MAX];
+	struct writer writer = writer_of(input, sizeof(input));
+	struct golden header = golden_load("header");
+	struct golden state = golden_load("state");
+	struct settings settings = cast_settings(target);
+	struct message request = {.type = MESSAGE_RELAY,
+		.relay = {.target = short_id_of(settings.identity.id),
+			.origin = cast_settings(CAST_WEB1).identity.start}};
+
+	write_u16(&writer, 7 << 8);
+	write_raw(&writer, golden_bytes(&header));
+	message_write(&writer, &request);
+	write_raw(&writer, golden_bytes(&header));
+	write_raw(&writer, golden_bytes(&state));
+	message_write(&writer, &(struct message){.type = MESSAGE_READY});
+	message_write(&writer, &(struct message){.type = MESSAGE_DONE});
+	save("stream", name, writer_bytes(&writer));
+}
+
 /* --- a voter --- */
 
 static struct message
@@ -696,6 +719,8 @@ main(int argc, char **argv)
 	save_symbols("symbols_few", SKETCH_RANGE_ALL, 4, true);
 	save_symbols("symbols_range", 3, 8, false);
 	save_look();
+	save_relayed("relay_to_self", CAST_SELF);
+	save_relayed("relay_onward", CAST_DB1);
 	save_voter_requests();
 	save_voter_change("voter_change", CHANGE_STEP_COUNT);
 	save_voter_change("voter_recovery", CHANGE_DECIDE);

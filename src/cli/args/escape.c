@@ -41,11 +41,11 @@ escape_next(struct bytes *bytes, char space[ESCAPE_SIZE])
 
 	while (bytes->len > 0 && (len = plain_len(*bytes)) > 0) {
 		piece.len += len;
-		*bytes = bytes_of(bytes->data + len, bytes->len - len);
+		*bytes = bytes_after(*bytes, len);
 	}
 	if (piece.len > 0)
 		return piece;
-	*bytes = bytes_of(bytes->data + 1, bytes->len - 1);
+	*bytes = bytes_after(*bytes, 1);
 	return escape_byte(piece.data[0], space);
 }
 

@@ -39,7 +39,7 @@ load_rules_full_key(const struct load_rules *rules, struct bytes key,
 
 	size_t len = (size_t)snprintf(
 		space, LOAD_FULL_KEY_SIZE, "@%.*s/", NODE_NAME_LEN_MAX, rules->node);
-	struct bytes name = bytes_of(key.data + strlen(SELF), key.len - strlen(SELF));
+	struct bytes name = bytes_after(key, strlen(SELF));
 
 	memcpy(space + len, name.data, name.len);
 	return bytes_of(space, len + name.len);

@@ -125,8 +125,7 @@ selection_has(const struct selection *selection, struct bytes key)
 	size_t len = owner_len(key);
 
 	if (selection->fact.data != NULL)
-		return len > 0 && bytes_equal(bytes_of(key.data + len, key.len - len),
-					  selection->fact);
+		return len > 0 && bytes_equal(bytes_after(key, len), selection->fact);
 	for (size_t i = 0; i < selection->count; i++)
 		if (bytes_has_prefix(key, selection->prefixes[i]))
 			return true;

@@ -111,7 +111,7 @@ take_real(struct bytes *rest)
 			for (; pos < text.len && is_in_number(text.data[pos]); pos++)
 				is_real |= !isdigit(text.data[pos]);
 		if (is_real) {
-			*rest = bytes_of(text.data + pos, text.len - pos);
+			*rest = bytes_after(text, pos);
 			return bytes_of(text.data + start, pos - start);
 		}
 	}
@@ -151,7 +151,7 @@ is_whole(struct bytes number)
 	}
 	if (point < 0)
 		point = digit_count;
-	point += read_exponent(bytes_of(number.data + pos, number.len - pos));
+	point += read_exponent(bytes_after(number, pos));
 	return last == 0 || last <= point;
 }
 

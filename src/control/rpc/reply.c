@@ -121,7 +121,7 @@ put_string(struct reply *reply, struct bytes text)
 			put_escape(reply, text.data[len]);
 			len++;
 		}
-		text = bytes_of(text.data + len, text.len - len);
+		text = bytes_after(text, len);
 	}
 	put(reply, "\"", 1);
 }

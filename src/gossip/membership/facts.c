@@ -53,7 +53,7 @@ rename_key(const struct facts *facts, struct bytes key, struct writer *writer)
 	assert(key_is_owned(key));
 	write_u8(writer, FACT_FIRST);
 	write_raw(writer, bytes_of_string(facts->members->self->name));
-	write_raw(writer, bytes_of(key.data + rest, key.len - rest));
+	write_raw(writer, bytes_after(key, rest));
 	return !writer->failed;
 }
 

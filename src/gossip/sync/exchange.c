@@ -526,7 +526,7 @@ exchange_receive(struct exchange *exchange, struct bytes bytes)
 
 		if (buffer_append(&exchange->in, bytes_of(bytes.data, part)) != ERR_OK)
 			return ERR_MALFORMED;
-		bytes = bytes_of(bytes.data + part, bytes.len - part);
+		bytes = bytes_after(bytes, part);
 
 		enum err err = ERR_OK;
 
