@@ -188,6 +188,15 @@ is_silent(const struct lazy_push *lazy_push, size_t round)
 	return true;
 }
 
+static bool
+is_all_own(const struct news_list *news)
+{
+	for (size_t i = 0; i < news->count; i++)
+		if (news->items[i].from != 0)
+			return false;
+	return true;
+}
+
 /* Whom a node tells that has seen no loss. */
 static bool
 is_told_quietly(const struct overlay *overlay, const struct neighbour *neighbour,
@@ -252,6 +261,10 @@ announce_round(struct lazy_push *lazy_push, size_t round, uint64_t now_us)
 	bool lossy = is_urgent(lazy_push, round, now_us);
 	struct overlay *overlay = lazy_push->overlay;
 	bool silent = is_silent(lazy_push, round);
+	/* Most writers are leaves of the tree. If their one push is lost, no other node
+	 * can announce the record. Several writers notice loss from each other. */
+	bool is_sole_writer =
+		round == 0 && is_all_own(&lazy_push->announcements[0].news);
 
 	for (size_t i = 0; i < overlay->count; i++) {
 		struct neighbour *neighbour = &overlay->neighbours[i];
@@ -262,7 +275,8 @@ announce_round(struct lazy_push *lazy_push, size_t round, uint64_t now_us)
 		else if (lossy)
 			is_told = is_insured(overlay, neighbour, round);
 		else
-			is_told = is_told_quietly(overlay, neighbour, round, silent);
+			is_told = is_told_quietly(overlay, neighbour, round, silent) ||
+				  (is_sole_writer && neighbour->was_lazy);
 		if (is_told)
 			announce_to(lazy_push, i, &lazy_push->announcements[round]);
 		if (round == 0)

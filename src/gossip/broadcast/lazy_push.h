@@ -16,7 +16,8 @@
  * time. If a node dies that has got a record and not passed it on, several others lack
  * it. On the ring one of them stands next to somebody who has it: after it or before
  * it. So a node also tells the one before it, unless that has told this node. What was
- * written before a silence is announced again, on the other rings.
+ * written before a silence is announced again, on the other rings. A node with only its
+ * own writes to announce uses all lazy links in the first round.
  *
  * While datagrams are being lost, records are announced soon over lazy links, and again
  * over all links. A record that had to be requested somewhere on its way is announced

@@ -207,6 +207,28 @@ START_TEST(the_first_write_is_pushed_over_the_branches_only)
 }
 END_TEST
 
+START_TEST(a_sole_writer_announces_over_all_lazy_links)
+{
+	bench_set(&bench, "k", "v");
+	bench_pass_us(&bench, QUIET_US);
+	for (unsigned i = 2; i <= NODE_COUNT; i++)
+		if (link_to(i) != NULL && !link_to(i)->is_branch)
+			ck_assert_uint_eq(sent_count(sent, MESSAGE_IHAVE, i), 1);
+	ck_assert_uint_gt(sent_count(sent, MESSAGE_IHAVE, 0), 1);
+}
+END_TEST
+
+START_TEST(one_of_several_writers_announces_to_one_neighbour)
+{
+	struct record_view view = write_of_2(2);
+
+	bench_set(&bench, "k", "v");
+	bench_tell_record(&bench, next_link(1, true), &view);
+	bench_pass_us(&bench, QUIET_US);
+	ck_assert_uint_eq(sent_count(sent, MESSAGE_IHAVE, 0), 1);
+}
+END_TEST
+
 START_TEST(a_branch_is_never_pruned)
 {
 	struct record_view view = write_of_2(2);
@@ -437,7 +459,7 @@ ask_in_vain(void)
 	missing_end(&plumtree->missing, hash);
 }
 
-/* As a rule a write is announced to one member at first. */
+/* Without lazy links, a write is announced to one member at first. */
 static void
 expect_quiet(void)
 {
@@ -453,6 +475,7 @@ START_TEST(who_had_to_ask_announces_again_and_to_all)
 	ask_in_vain();
 	expect_announcements(2, 3);
 	bench_pass_us(&bench, LOSSY_US);
+	link_to(4)->eager = true;
 	expect_quiet();
 }
 END_TEST
@@ -499,6 +522,8 @@ add_links(Suite *suite)
 	tcase = add_case(suite, "branches");
 	tcase_add_checked_fixture(tcase, set_up_tree, tear_down);
 	tcase_add_test(tcase, the_first_write_is_pushed_over_the_branches_only);
+	tcase_add_test(tcase, a_sole_writer_announces_over_all_lazy_links);
+	tcase_add_test(tcase, one_of_several_writers_announces_to_one_neighbour);
 	tcase_add_test(tcase, a_branch_is_never_pruned);
 	tcase_add_test(tcase, a_grafted_link_becomes_lazy_again);
 }
