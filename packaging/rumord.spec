@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 Name:           rumord
-Version:        0.2.0
+Version:        0.3.0
 Release:        1%{?dist}
 Summary:        Gossip daemon with an eventually consistent key-value store
 License:        MIT
@@ -167,5 +167,8 @@ fi
 %{_mandir}/man3/*
 
 %changelog
+* Tue Dec 29 2026 The rumord authors <maintainers@rumord.example> - 0.3.0-1
+- New upstream release; see NEWS for the changes and the upgrade steps.
+
 * Thu Dec 24 2026 The rumord authors <maintainers@rumord.example> - 0.2.0-1
 - First package.
