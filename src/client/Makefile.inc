@@ -3,6 +3,7 @@
 # What librumor.so.1 and librumor.so.0 share.
 noinst_LTLIBRARIES += libclientcore.la
 libclientcore_la_SOURCES = \
+	%D%/async.c %D%/async.h \
 	%D%/call.c %D%/call.h %D%/connection.c %D%/connection.h %D%/keys.c %D%/keys.h \
 	%D%/lease.c %D%/lease.h %D%/lease_calls.c %D%/lease_calls.h %D%/lock.c \
 	%D%/node_state.c %D%/node_state.h %D%/session.c %D%/session.h \

@@ -2,7 +2,10 @@
 #include "client/call.h"
 
 #include <errno.h>
+#include <limits.h>
+#include <stdio.h>
 
+#include "client/async.h"
 #include "client/connection.h"
 #include "client/lease.h"
 #include "client/session.h"
@@ -47,6 +50,15 @@ enum rumor_result
 fail_memory(struct rumor *rumor)
 {
 	return fail(rumor, RUMOR_REFUSED, "memory", "out of memory");
+}
+
+enum rumor_result
+fail_timeout(struct rumor *rumor, unsigned timeout_ms)
+{
+	char text[64];
+
+	snprintf(text, sizeof(text), "no answer within %u ms", timeout_ms);
+	return fail(rumor, RUMOR_TIMEOUT, "timeout", text);
 }
 
 enum rumor_result
@@ -105,8 +117,36 @@ call_queue(struct rumor *rumor, const char *method, json_t *params)
 	return RUMOR_OK;
 }
 
+bool
+call_queue_unwatch(struct rumor *rumor, json_int_t id)
+{
+	json_t *params = json_pack("{sI}", "id", id);
+	bool is_queued =
+		params != NULL && call_queue(rumor, "kv.unwatch", params) == RUMOR_OK;
+
+	json_decref(params);
+	return is_queued;
+}
+
+unsigned
+call_timeout_ms(const struct rumor *rumor, const json_t *params)
+{
+	json_int_t asked_ms = json_integer_value(json_object_get(params, "timeout_ms"));
+
+	return asked_ms > 0 && asked_ms < INT_MAX - CALL_MARGIN_MS &&
+			       asked_ms + CALL_MARGIN_MS > rumor->timeout_ms
+		       ? (unsigned)asked_ms + CALL_MARGIN_MS
+		       : rumor->timeout_ms;
+}
+
 enum rumor_result
 call_begin(struct rumor *rumor)
+{
+	return call_begin_until(rumor, boottime_ms() + rumor->timeout_ms);
+}
+
+enum rumor_result
+call_begin_until(struct rumor *rumor, uint64_t deadline_ms)
 {
 	bool is_idle;
 
@@ -115,7 +155,7 @@ call_begin(struct rumor *rumor)
 	if (rumor->fd >= 0 && rumor->answered_id == rumor->id)
 		connection_exchange(rumor, &is_idle);
 	fail(rumor, RUMOR_OK, "", "");
-	return session_connect(rumor, boottime_ms() + rumor->timeout_ms);
+	return session_connect(rumor, deadline_ms);
 }
 
 enum rumor_result
@@ -189,7 +229,7 @@ answer_read(struct rumor *rumor, const json_t *answer, json_t **ret_result)
 /* Gives an answer to whoever waits for it. If the daemon could not parse a request its
  * answer has no id, but arrives in the order of the requests. */
 static void
-take_answer(struct rumor *rumor, json_t *answer)
+take_answer(struct rumor *rumor, json_t *answer, size_t size)
 {
 	const json_t *answered = json_object_get(answer, "id");
 	json_int_t id = json_is_integer(answered) ? json_integer_value(answered)
@@ -205,7 +245,8 @@ take_answer(struct rumor *rumor, json_t *answer)
 		waiter = waiter->next;
 	if (waiter != NULL)
 		waiter->answer = json_incref(answer);
-	if (!leases_take_answer(rumor, id, answer) && waiter == NULL)
+	if (!leases_take_answer(rumor, id, answer) && waiter == NULL &&
+		!async_take_answer(rumor, id, answer, size))
 		standing_take_answer(rumor, id, answer);
 }
 
@@ -221,8 +262,10 @@ call_take_line(struct rumor *rumor, struct bytes line)
 		result = fail_protocol(
 			rumor, "the response is not from rumord: not a JSON object");
 	else if (method == NULL)
-		take_answer(rumor, message);
-	else if (!standing_take_news(rumor, method, params) && rumor->handler != NULL)
+		take_answer(rumor, message, line.len);
+	else if (!standing_take_news(rumor, method, params) &&
+		 !async_take_notification(rumor, message, line.len) &&
+		 rumor->handler != NULL)
 		rumor->handler(rumor->handler_context, method, params);
 	json_decref(message);
 	return result;

@@ -42,6 +42,15 @@ enum rumor_result call_queue(struct rumor *rumor, const char *method, json_t *pa
 enum rumor_result call_wait(
 	struct rumor *rumor, json_int_t id, unsigned timeout_ms, json_t **ret_result);
 
+/* Like call_begin(), but waits for a connection only until the deadline. */
+enum rumor_result call_begin_until(struct rumor *rumor, uint64_t deadline_ms);
+
+/* Queues the request that ends the watch of request `id`. False if memory is short. */
+bool call_queue_unwatch(struct rumor *rumor, json_int_t id);
+
+/* Returns how long to wait for the response to a request with these params. */
+unsigned call_timeout_ms(const struct rumor *rumor, const json_t *params);
+
 /* Returns the result code of an answer. */
 enum rumor_result answer_result(const json_t *answer);
 
@@ -57,6 +66,7 @@ enum rumor_result fail(struct rumor *rumor, enum rumor_result result,
 	const char *reason, const char *text);
 
 enum rumor_result fail_memory(struct rumor *rumor);
+enum rumor_result fail_timeout(struct rumor *rumor, unsigned timeout_ms);
 
 /* Sets the error of json_pack_ex(): text that is not UTF-8, or no memory. */
 enum rumor_result fail_pack(struct rumor *rumor, const json_error_t *error);

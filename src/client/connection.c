@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "base/now.h"
+#include "client/async.h"
 #include "client/call.h"
 #include "client/lease.h"
 #include "client/node_state.h"
@@ -49,6 +50,12 @@ poll_timeout_ms(uint64_t deadline_ms)
 	uint64_t wait_ms = left_ms(deadline_ms);
 
 	return wait_ms < INT_MAX ? (int)wait_ms : INT_MAX;
+}
+
+uint64_t
+earlier_ms(uint64_t a_ms, uint64_t b_ms)
+{
+	return a_ms == 0 || (b_ms != 0 && b_ms < a_ms) ? b_ms : a_ms;
 }
 
 char *
@@ -176,7 +183,8 @@ result_of_errno(int error)
 enum rumor_result
 connection_open_path(struct rumor *rumor, const char *path, uint64_t deadline_ms)
 {
-	int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	int fd = socket(AF_UNIX,
+		SOCK_STREAM | SOCK_CLOEXEC | (deadline_ms == 0 ? SOCK_NONBLOCK : 0), 0);
 
 	if (fd >= 0 && connect_until(fd, path, deadline_ms) &&
 		add_descriptor(rumor, fd)) {
@@ -226,6 +234,7 @@ connection_close(struct rumor *rumor, int error)
 		rumor->error = error;
 		leases_disconnect(rumor, error != ECONNRESET);
 	}
+	async_disconnect(&rumor->async, error);
 	rumor->fd = -1;
 	rumor->awaits_room = false;
 	free(rumor->input.data);
@@ -243,11 +252,17 @@ connection_close(struct rumor *rumor, int error)
 enum rumor_result
 connection_fail(struct rumor *rumor)
 {
+	return connection_fail_with(rumor, rumor->error);
+}
+
+enum rumor_result
+connection_fail_with(struct rumor *rumor, int error)
+{
 	char text[256];
 
 	snprintf(text, sizeof(text), "cannot reach rumord at %s: %s", rumor->path,
-		strerror(rumor->error));
-	return fail(rumor, result_of_errno(rumor->error), "unreachable", text);
+		strerror(error));
+	return fail(rumor, result_of_errno(error), "unreachable", text);
 }
 
 /* --- sending and receiving --- */
@@ -261,7 +276,6 @@ connection_wait(struct rumor *rumor, uint64_t deadline_ms, unsigned timeout_ms)
 		.events = (short)(is_sending ? POLLIN | POLLOUT : POLLIN),
 	};
 	int wait_ms = poll_timeout_ms(deadline_ms);
-	char text[64];
 
 	if (wait_ms > 0) {
 		poll(&ready, 1, wait_ms);
@@ -271,8 +285,7 @@ connection_wait(struct rumor *rumor, uint64_t deadline_ms, unsigned timeout_ms)
 	 * out. */
 	if (is_sending)
 		connection_close(rumor, ETIMEDOUT);
-	snprintf(text, sizeof(text), "no answer within %u ms", timeout_ms);
-	return fail(rumor, RUMOR_TIMEOUT, "timeout", text);
+	return fail_timeout(rumor, timeout_ms);
 }
 
 void

@@ -30,6 +30,9 @@ uint64_t boottime_ms(void);
  */
 int poll_timeout_ms(uint64_t deadline_ms);
 
+/* Returns the earlier of two times, where 0 stands for never. */
+uint64_t earlier_ms(uint64_t a_ms, uint64_t b_ms);
+
 /* Returns room for `len` more bytes at the end, or NULL if memory is short. The caller
  * writes there and then increases `end`. */
 char *queue_reserve(struct queue *queue, size_t len);
@@ -52,6 +55,7 @@ void connection_close(struct rumor *rumor, int error);
 
 /* Sets the error of a connection that could not be made or was lost. */
 enum rumor_result connection_fail(struct rumor *rumor);
+enum rumor_result connection_fail_with(struct rumor *rumor, int error);
 
 /* Sends as much as the socket accepts without waiting. */
 void connection_send(struct rumor *rumor);

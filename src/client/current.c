@@ -5,7 +5,6 @@
  * links compat.c instead of this file. The libraries share all other files.
  */
 #include <errno.h>
-#include <limits.h>
 #include <poll.h>
 #include <sys/socket.h>
 
@@ -31,6 +30,25 @@ enum rumor_result
 rumor_open(const char *path, unsigned timeout_ms, struct rumor **ret_rumor)
 {
 	return session_open(path, timeout_ms, open_connection, ret_rumor);
+}
+
+static enum rumor_result
+open_if_present(struct rumor *rumor, uint64_t deadline_ms)
+{
+	(void)deadline_ms;
+	if (!connection_init(rumor)) {
+		rumor->error = errno;
+		return RUMOR_UNREACHABLE;
+	}
+	if (connection_open(rumor, 0) != RUMOR_OK)
+		connection_wake(rumor, WAKE_AT_ONCE);
+	return RUMOR_OK;
+}
+
+enum rumor_result
+rumor_open_async(const char *path, unsigned timeout_ms, struct rumor **ret_rumor)
+{
+	return session_open(path, timeout_ms, open_if_present, ret_rumor);
 }
 
 /* Ends the connection, and waits for the daemon to end it too, which it does after it
@@ -80,18 +98,6 @@ rumor_set(struct rumor *rumor, const struct rumor_write *write, char **ret_versi
 	return keys_set(rumor, write, ret_version);
 }
 
-/* Returns how long to wait for the answer. */
-static unsigned
-choose_timeout(const struct rumor *rumor, const json_t *params)
-{
-	json_int_t asked_ms = json_integer_value(json_object_get(params, "timeout_ms"));
-
-	return asked_ms > 0 && asked_ms < INT_MAX - CALL_MARGIN_MS &&
-			       asked_ms + CALL_MARGIN_MS > rumor->timeout_ms
-		       ? (unsigned)asked_ms + CALL_MARGIN_MS
-		       : rumor->timeout_ms;
-}
-
 enum rumor_result
 rumor_call(struct rumor *rumor, const char *method, json_t *params, json_t **ret_result)
 {
@@ -108,7 +114,7 @@ rumor_call(struct rumor *rumor, const char *method, json_t *params, json_t **ret
 	if (result == RUMOR_OK) {
 		result = call_wait(rumor, rumor->id,
 			lease_call_timeout_ms(
-				rumor, method, params, choose_timeout(rumor, params)),
+				rumor, method, params, call_timeout_ms(rumor, params)),
 			ret_result);
 	}
 	ephemeral_end(rumor, method, params, key, result == RUMOR_OK);

@@ -462,19 +462,13 @@ leases_advance(struct rumor *rumor)
 			lose(it);
 }
 
-static uint64_t
-earlier(uint64_t a_ms, uint64_t b_ms)
-{
-	return a_ms == 0 || (b_ms != 0 && b_ms < a_ms) ? b_ms : a_ms;
-}
-
 uint64_t
 leases_wake_ms(const struct rumor *rumor, uint64_t time_ms)
 {
 	for (const struct lease *it = rumor->leases; it != NULL; it = it->next) {
-		time_ms = earlier(time_ms, give_up_ms(it));
+		time_ms = earlier_ms(time_ms, give_up_ms(it));
 		if (wants_to_send(it))
-			time_ms = earlier(
+			time_ms = earlier_ms(
 				time_ms, it->due_ms != 0 ? it->due_ms : WAKE_AT_ONCE);
 	}
 	return time_ms;

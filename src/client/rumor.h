@@ -7,10 +7,10 @@
  *
  * A `struct rumor` is a connection to the daemon. It outlives restarts of the daemon:
  * it connects again by itself, and then watches and ephemeral keys are as before. Calls
- * block until the answer arrives or the timeout expires, except for rumor_process(),
- * which never blocks. Threads can use separate connections at the same time, but only
- * one thread at a time may use a connection. No call prints anything, exits, or changes
- * how signals are handled.
+ * block until the answer arrives or the timeout expires, except for rumor_process()
+ * and those named *_async. Threads can use separate connections at the same time, but
+ * only one thread at a time may use a connection. No call prints anything, exits, or
+ * changes how signals are handled.
  *
  * Handlers may call any function for their connection, also rumor_unwatch() and
  * rumor_close(). What they get is only valid until they return. Only a
@@ -306,6 +306,62 @@ bool rumor_value_get(const json_t *item, void **ret_value, size_t *ret_value_len
 
 /* Adds a value to `params`, as `value` or `value_b64`. False if memory is short. */
 bool rumor_value_put(json_t *params, const void *value, size_t value_len);
+
+/* --- asynchronous calls: none of these blocks --- */
+
+/* Like rumor_open(), but also succeeds while the daemon is absent; later calls connect.
+ * Fails only for lack of memory or descriptors. */
+enum rumor_result rumor_open_async(
+	const char *path, unsigned timeout_ms, struct rumor **ret_rumor);
+
+/* Like rumor_watch(), but rumor_process() delivers the initial listing, or returns the
+ * error if the daemon rejects the watch. */
+enum rumor_result rumor_watch_async(
+	struct rumor *rumor, const struct rumor_watch *watch, unsigned *ret_id);
+
+#define RUMOR_ASYNC_COUNT_MAX 16384
+
+struct rumor_response {
+	uint64_t id; /* from rumor_call_async() */
+	enum rumor_result result;
+	const json_t *object;     /* the method's result; NULL unless RUMOR_OK */
+	const json_t *error;      /* the daemon's error object; NULL if it sent none */
+	const char *error_text;   /* as from rumor_error_text() */
+	const char *error_reason; /* as from rumor_error_reason() */
+	bool is_incomplete;       /* as from rumor_is_incomplete() */
+};
+
+typedef void (*rumor_response_handler)(
+	void *context, const struct rumor_response *response);
+
+struct rumor_request {
+	const char *method;
+	json_t *params;      /* an object or NULL; remains owned by the caller */
+	unsigned timeout_ms; /* in all; 0 = that of rumor_call(), which each earlier
+				response or listed item restarts */
+	rumor_response_handler handler;
+	rumor_notification_handler notification_handler; /* for streaming methods */
+	void *context;
+	void *reserved[4];
+};
+
+/* Starts a call. After RUMOR_OK, rumor_process() calls `handler` exactly once, also if
+ * the daemon is absent, the connection is lost or the time is up, unless rumor_cancel()
+ * or rumor_close() comes first. Both handlers may use the connection. `ret_id` may be
+ * NULL; an id is never 0.
+ *
+ * For kv.watch and member.watch, the result arrives as the notification "watch.ready",
+ * which stops the timeout, and `handler` gets the error that ends the watch.
+ *
+ * Returns RUMOR_REFUSED with the reason "queue_full" while too much is outstanding, and
+ * RUMOR_INVALID for requests that create or change this connection's ephemeral keys or
+ * locks. */
+enum rumor_result rumor_call_async(
+	struct rumor *rumor, const struct rumor_request *request, uint64_t *ret_id);
+
+/* Ensures that no handler of this call runs any more, and ends it if it is a watch. The
+ * daemon may still execute the request. Does nothing for an unknown id. */
+void rumor_cancel(struct rumor *rumor, uint64_t id);
 
 #ifdef __cplusplus
 }

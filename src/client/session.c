@@ -9,6 +9,7 @@
 #include "base/backoff.h"
 #include "base/bytes.h"
 #include "base/now.h"
+#include "client/async.h"
 #include "client/call.h"
 #include "client/connection.h"
 #include "client/lease.h"
@@ -35,6 +36,7 @@ static void
 session_free(struct rumor *rumor)
 {
 	connection_fini(rumor);
+	async_fini(&rumor->async);
 	for (struct standing *it = rumor->standing; it != NULL; it = it->next)
 		it->is_ended = true;
 	standing_sweep(rumor);
@@ -143,6 +145,12 @@ try_again(struct rumor *rumor)
 		session_connect(rumor, 0);
 }
 
+static uint64_t
+next_timer_ms(const struct rumor *rumor)
+{
+	return leases_wake_ms(rumor, earlier_ms(rumor->again_ms, rumor->async.due_ms));
+}
+
 /* Chooses when the program is woken. */
 static void
 plan(struct rumor *rumor)
@@ -151,9 +159,10 @@ plan(struct rumor *rumor)
 		session_retry_later(rumor, &rumor->loss_count);
 	connection_wake(rumor, rumor->has_more || standing_has_news(rumor) ||
 					       leases_have_news(rumor) ||
+					       rumor->async.events != NULL ||
 					       connection_has_line(rumor)
 				       ? WAKE_AT_ONCE
-				       : leases_wake_ms(rumor, rumor->again_ms));
+				       : next_timer_ms(rumor));
 }
 
 /* --- calls and handlers --- */
@@ -188,11 +197,14 @@ receive(struct rumor *rumor)
 	bool is_idle = false;
 	struct bytes line;
 
-	for (size_t i = 0; i < LINE_COUNT_MAX && rumor->fd >= 0 && !is_idle; i++)
+	for (size_t i = 0; i < LINE_COUNT_MAX && rumor->fd >= 0 && !is_idle; i++) {
 		if (connection_take_line(rumor, &line))
 			call_take_line(rumor, line);
 		else
 			connection_exchange(rumor, &is_idle);
+		if (async_is_congested(&rumor->async))
+			break;
+	}
 	rumor->has_more = rumor->fd >= 0 && !is_idle;
 }
 
@@ -202,12 +214,13 @@ advance(struct rumor *rumor)
 	try_again(rumor);
 	receive(rumor);
 	leases_advance(rumor);
+	async_expire(rumor);
 }
 
 void
 session_step(struct rumor *rumor, uint64_t until_ms)
 {
-	uint64_t wake_ms = leases_wake_ms(rumor, rumor->again_ms);
+	uint64_t wake_ms = next_timer_ms(rumor);
 	struct pollfd ready = {.fd = rumor->fd, .events = POLLIN};
 
 	connection_send(rumor);
@@ -227,6 +240,7 @@ session_tell(struct rumor *rumor)
 {
 	leases_tell(rumor);
 	standing_tell(rumor);
+	async_tell(rumor);
 }
 
 /* Returns why not all is as it should be. */

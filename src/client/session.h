@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
+#include "client/async.h"
 #include "client/connection.h"
 #include "client/node_state.h"
 #include "client/rumor.h"
@@ -41,6 +42,7 @@ struct rumor {
 	json_int_t first_id;    /* of the first request on this connection */
 	json_int_t answered_id; /* of the last request that was answered or lost */
 	struct waiter *waiters;
+	struct async async;
 
 	/* What has to go on. */
 	struct standing *standing;

@@ -94,17 +94,6 @@ send_request(struct rumor *rumor, struct standing *standing)
 		session_retry_later(rumor, &rumor->refusal_count);
 }
 
-bool
-standing_cancel(struct rumor *rumor, const struct standing *standing)
-{
-	json_t *params = json_pack("{sI}", "id", standing->request);
-	bool is_queued =
-		params != NULL && call_queue(rumor, "kv.unwatch", params) == RUMOR_OK;
-
-	json_decref(params);
-	return is_queued;
-}
-
 /* Sends the request of a watch if the state of the node allows it. Returns false if the
  * watch still waits for that state to change. */
 static bool
@@ -116,7 +105,7 @@ advance_watch(struct rumor *rumor, struct standing *standing)
 		/* Notifications can lag behind the status, so only a new listing shows
 		 * what the peer did not have. */
 		if (!watch_has_peer(&standing->watch, &rumor->node) ||
-			!standing_cancel(rumor, standing))
+			!call_queue_unwatch(rumor, standing->request))
 			return false;
 		standing->former_request = standing->request;
 		standing->request = 0;
@@ -177,6 +166,8 @@ take_status(struct rumor *rumor, json_t *answer)
 		return;
 	}
 	node_state_read(&rumor->node, json_object_get(answer, "result"));
+	for (struct standing *it = rumor->standing; it != NULL; it = it->next)
+		watch_note_status(&it->watch, &rumor->node);
 	if (!advance(rumor))
 		session_retry_later(rumor, &rumor->refusal_count);
 }
@@ -279,6 +270,12 @@ standing_tell(struct rumor *rumor)
 }
 
 /* --- ephemeral keys --- */
+
+bool
+ephemeral_is_held(const struct rumor *rumor, const json_t *key)
+{
+	return find_ephemeral(rumor, key) != NULL;
+}
 
 enum rumor_result
 ephemeral_begin(struct rumor *rumor, const char *method, json_t *params,

@@ -34,9 +34,6 @@ void standing_sweep(struct rumor *rumor);
 /* Whether the request was sent on this connection. */
 bool standing_is_sent(const struct rumor *rumor, const struct standing *standing);
 
-/* Queues the request that ends a watch in the daemon. False if memory is short. */
-bool standing_cancel(struct rumor *rumor, const struct standing *standing);
-
 /* Queues the requests that were not sent on this connection. Watches wait until the
  * daemon is synced, because until then it may lack keys, or have old values. Asks
  * for its status if a watch waits for that, or for a sync from a peer. */
@@ -51,6 +48,8 @@ bool standing_take_news(struct rumor *rumor, const char *method, json_t *params)
 /* Returns whether there is something to tell, and tells it. */
 bool standing_has_news(const struct rumor *rumor);
 void standing_tell(struct rumor *rumor);
+
+bool ephemeral_is_held(const struct rumor *rumor, const json_t *key);
 
 /* For calls that may write a key. The first is called before the request is sent: if
  * that makes a key ephemeral it adds it as `*ret_key`. The second is called after the

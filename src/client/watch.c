@@ -30,6 +30,15 @@ watch_can_begin(const struct watch *watch, const struct node_state *node)
 					  boottime_ms() >= watch->stale_after_ms);
 }
 
+void
+watch_note_status(struct watch *watch, const struct node_state *node)
+{
+	/* A node that initializes later is in the middle of joining. */
+	if (watch->patience_ms > 0 && node->is_initialized)
+		watch->stale_after_ms = boottime_ms() + watch->patience_ms;
+	watch->patience_ms = 0;
+}
+
 /* Decides what it means if the listing lacks a name. False if memory is short. */
 static bool
 expect(struct watch *watch, const char *name, const struct node_state *node)
@@ -131,6 +140,7 @@ watch_complete(struct watch *watch)
 {
 	watch->is_held = false;
 	watch->stale_after_ms = 0;
+	watch->patience_ms = 0;
 	return json_object_set_new_nocheck(watch->news, READY, json_true()) == 0;
 }
 
@@ -251,9 +261,14 @@ static json_t *
 make_params(struct rumor *rumor, const struct rumor_watch *watch)
 {
 	json_error_t error;
-	json_t *prefixes = watch->prefix_count > 0 ? json_array() : NULL;
+	json_t *prefixes;
 	json_t *params;
 
+	if (watch->handler == NULL) {
+		fail(rumor, RUMOR_INVALID, "invalid", "a watch requires a handler");
+		return NULL;
+	}
+	prefixes = watch->prefix_count > 0 ? json_array() : NULL;
 	for (size_t i = 0; i < watch->prefix_count; i++) {
 		json_t *prefix = json_string(watch->prefixes[i]);
 
@@ -363,9 +378,6 @@ watch_start(struct rumor *rumor, const struct rumor_watch *watch, unsigned block
 	bool has_waited;
 	json_t *params;
 
-	if (watch->handler == NULL)
-		return fail(
-			rumor, RUMOR_INVALID, "invalid", "a watch requires a handler");
 	params = make_params(rumor, watch);
 	if (params == NULL)
 		return RUMOR_INVALID;
@@ -401,6 +413,30 @@ enum rumor_result
 rumor_watch(struct rumor *rumor, const struct rumor_watch *watch, unsigned *ret_id)
 {
 	return watch_start(rumor, watch, rumor->timeout_ms, rumor->timeout_ms, ret_id);
+}
+
+enum rumor_result
+rumor_watch_async(
+	struct rumor *rumor, const struct rumor_watch *watch, unsigned *ret_id)
+{
+	session_enter(rumor);
+
+	json_t *params = make_params(rumor, watch);
+
+	if (params == NULL)
+		return session_leave(rumor, RUMOR_INVALID);
+
+	struct standing *standing = add_watch(rumor, watch, params);
+
+	json_decref(params);
+	if (standing == NULL)
+		return session_leave(rumor, fail_memory(rumor));
+	standing->watch.patience_ms = rumor->timeout_ms;
+	if (ret_id != NULL)
+		*ret_id = standing->watch.id;
+	if (rumor->fd >= 0)
+		standing_send(rumor);
+	return session_leave(rumor, fail(rumor, RUMOR_OK, "", ""));
 }
 
 static struct standing *
@@ -444,7 +480,7 @@ rumor_unwatch(struct rumor *rumor, unsigned id)
 	session_enter(rumor);
 	it->is_ended = true;
 	/* Without memory the daemon goes on, and what it says is ignored. */
-	if (standing_is_sent(rumor, it) && standing_cancel(rumor, it))
+	if (standing_is_sent(rumor, it) && call_queue_unwatch(rumor, it->request))
 		it->end_id = rumor->id;
 	session_leave(rumor, RUMOR_OK);
 }

@@ -37,6 +37,7 @@ struct watch {
 
 	/* For the first listing. */
 	bool has_waited;         /* the daemon was not synced at first */
+	unsigned patience_ms;    /* sets `stale_after_ms` at the first status */
 	uint64_t stale_after_ms; /* from then on it need only be initialized; 0 = never
 				  */
 };
@@ -50,6 +51,9 @@ enum rumor_result watch_start(struct rumor *rumor, const struct rumor_watch *wat
 
 /* Returns NULL if there is no such watch. Valid until it is ended. */
 struct watch *watch_find(const struct rumor *rumor, unsigned id);
+
+/* Called with each status that arrives in the background. */
+void watch_note_status(struct watch *watch, const struct node_state *node);
 
 /* Whether the request can be sent to a daemon in this state. */
 bool watch_can_begin(const struct watch *watch, const struct node_state *node);
