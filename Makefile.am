@@ -35,6 +35,7 @@ include src/conf/Makefile.inc
 include src/control/Makefile.inc
 include src/daemon/Makefile.inc
 include src/client/Makefile.inc
+include src/catalog/Makefile.inc
 include src/cli/Makefile.inc
 include src/web/Makefile.inc
 include etc/Makefile.inc

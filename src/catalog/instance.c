@@ -1,0 +1,207 @@
+/* SPDX-License-Identifier: MIT */
+#include "catalog/instance.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+
+#define LOWERCASE "abcdefghijklmnopqrstuvwxyz0123456789-_"
+#define NODE_CHARACTERS LOWERCASE "ABCDEFGHIJKLMNOPQRSTUVWXYZ."
+#define LABEL_LEN_MAX 63
+#define NODE_LEN_MAX 64
+
+static bool
+consists_of(const char *text, const char *characters, size_t len_max)
+{
+	size_t len = text != NULL ? strspn(text, characters) : 0;
+
+	return len > 0 && len <= len_max && text[len] == '\0';
+}
+
+static const char *
+text_of(const json_t *object, const char *name)
+{
+	return json_string_value(json_object_get(object, name));
+}
+
+static json_int_t
+port_of(const json_t *object)
+{
+	return json_integer_value(json_object_get(object, "port"));
+}
+
+bool
+instance_is_label(const char *text)
+{
+	return consists_of(text, LOWERCASE, LABEL_LEN_MAX) && text[0] != '-';
+}
+
+bool
+instance_is_tag(const char *text)
+{
+	return consists_of(text, NODE_CHARACTERS ":=", LABEL_LEN_MAX) && text[0] != '-';
+}
+
+bool
+instance_parse_address(const char *text, char ret_address[ADDRESS_TEXT_SIZE])
+{
+	struct address address;
+
+	/* One colon would separate a port. */
+	if (!consists_of(text, "0123456789abcdefABCDEF.:", ADDRESS_TEXT_SIZE) ||
+		(strchr(text, ':') != NULL &&
+			strchr(text, ':') == strrchr(text, ':')) ||
+		address_parse(text, 1, &address) != ERR_OK ||
+		address_is_wildcard(&address))
+		return false;
+	address_format_host(&address, ret_address);
+	return true;
+}
+
+bool
+instance_has_tag(const json_t *instance, const json_t *tag)
+{
+	const json_t *tags = json_object_get(instance, "tags");
+
+	for (size_t i = 0; i < json_array_size(tags); i++)
+		if (json_equal(json_array_get(tags, i), tag))
+			return true;
+	return false;
+}
+
+static void
+add_tags(json_t *instance, const json_t *source)
+{
+	const json_t *tags = json_object_get(source, "tags");
+
+	for (size_t i = 0; i < json_array_size(tags); i++)
+		if (!instance_has_tag(instance, json_array_get(tags, i)))
+			json_array_append(json_object_get(instance, "tags"),
+				json_array_get(tags, i));
+}
+
+static const char *
+check_value(const json_t *value, char ret_address[ADDRESS_TEXT_SIZE])
+{
+	const json_t *tags = json_object_get(value, "tags");
+
+	if (!json_is_object(value))
+		return "the value is not a JSON object of at most 4096 bytes";
+	if (!instance_parse_address(text_of(value, "address"), ret_address))
+		return "\"address\" is not an IP address";
+	if (port_of(value) < 1 || port_of(value) > UINT16_MAX)
+		return "\"port\" is not an integer from 1 to 65535";
+	if ((tags != NULL && !json_is_null(tags) && !json_is_array(tags)) ||
+		json_array_size(tags) > INSTANCE_TAG_COUNT_MAX)
+		return "\"tags\" is not an array of at most 32 tags";
+	for (size_t i = 0; i < json_array_size(tags); i++)
+		if (!instance_is_tag(json_string_value(json_array_get(tags, i))))
+			return "a tag is not " INSTANCE_TAG_RULE;
+	return NULL;
+}
+
+static json_t *
+decode(const char *name, const char *node, struct bytes text, const char **ret_problem)
+{
+	json_t *value = text.len <= INSTANCE_VALUE_LEN_MAX
+				? json_loadb((const char *)text.data, text.len,
+					  JSON_REJECT_DUPLICATES, NULL)
+				: NULL;
+	char address[ADDRESS_TEXT_SIZE];
+	json_t *instance = NULL;
+
+	if (!instance_is_label(name))
+		*ret_problem = "the service name is not " INSTANCE_LABEL_RULE;
+	else if (!consists_of(node, NODE_CHARACTERS, NODE_LEN_MAX))
+		*ret_problem = "invalid node name";
+	else
+		*ret_problem = check_value(value, address);
+	if (*ret_problem == NULL) {
+		instance = json_pack("{ss ss ss sI s[]}", "name", name, "node", node,
+			"address", address, "port", port_of(value), "tags");
+		add_tags(instance, value);
+	}
+	json_decref(value);
+	return instance;
+}
+
+json_t *
+instance_decode(const char *key, struct bytes value, const char **ret_problem)
+{
+	*ret_problem = NULL;
+	if (strncmp(key, SERVICE_ROOT, strlen(SERVICE_ROOT)) != 0)
+		return NULL;
+
+	char *path = mem_copy_string(key + strlen(SERVICE_ROOT));
+	char *id = path;
+	const char *name = strsep(&id, "/");
+	const char *node = strsep(&id, "/");
+	json_t *instance = id != NULL && id[0] != '\0' && strchr(id, '/') == NULL
+				   ? decode(name, node, value, ret_problem)
+				   : NULL;
+
+	free(path);
+	return instance;
+}
+
+const char *
+instance_format_target(const json_t *instance, char text[ADDRESS_TEXT_SIZE])
+{
+	const char *address = text_of(instance, "address");
+
+	snprintf(text, ADDRESS_TEXT_SIZE,
+		strchr(address, ':') != NULL ? "[%s]:%d" : "%s:%d", address,
+		(int)port_of(instance));
+	return text;
+}
+
+/* --- sorting --- */
+
+struct entry {
+	char *identity;
+	const char *key;
+	const json_t *instance;
+};
+
+static int
+compare_entries(const void *first, const void *second)
+{
+	const struct entry *a = first;
+	const struct entry *b = second;
+	int order = strcmp(a->identity, b->identity);
+
+	return order != 0 ? order : strcmp(a->key, b->key);
+}
+
+json_t *
+instances_sort(json_t *entries)
+{
+	struct entry *list =
+		mem_new_array(json_object_size(entries) + 1, sizeof(*list));
+	json_t *sorted = json_array();
+	size_t count = 0;
+	const char *key;
+	json_t *instance;
+
+	json_object_foreach(entries, key, instance)
+	{
+		char *identity = mem_format("%s %s %s %05d", text_of(instance, "name"),
+			text_of(instance, "node"), text_of(instance, "address"),
+			(int)port_of(instance));
+
+		list[count++] = (struct entry){identity, key, instance};
+	}
+	qsort(list, count, sizeof(*list), compare_entries);
+	for (size_t i = 0; i < count; i++)
+		if (i > 0 && strcmp(list[i].identity, list[i - 1].identity) == 0)
+			add_tags(json_array_get(sorted, json_array_size(sorted) - 1),
+				list[i].instance);
+		else
+			json_array_append_new(sorted, json_deep_copy(list[i].instance));
+	for (size_t i = 0; i < count; i++)
+		free(list[i].identity);
+	free(list);
+	return sorted;
+}
