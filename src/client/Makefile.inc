@@ -3,7 +3,7 @@
 # What librumor.so.1 and librumor.so.0 share.
 noinst_LTLIBRARIES += libclientcore.la
 libclientcore_la_SOURCES = \
-	%D%/async.c %D%/async.h \
+	%D%/async.c %D%/async.h %D%/ownership.c %D%/ownership.h \
 	%D%/call.c %D%/call.h %D%/connection.c %D%/connection.h %D%/keys.c %D%/keys.h \
 	%D%/lease.c %D%/lease.h %D%/lease_calls.c %D%/lease_calls.h %D%/lock.c \
 	%D%/node_state.c %D%/node_state.h %D%/session.c %D%/session.h \
@@ -63,5 +63,5 @@ src/client/rumor.pc: $(srcdir)/src/client/rumor.pc.in Makefile
 		$(srcdir)/src/client/rumor.pc.in >$@.tmp && mv $@.tmp $@
 
 # tests/compat/abi.test compiles these with the header of each release.
-EXTRA_DIST += tests/abi/both.c tests/abi/calls-0.1.c \
+EXTRA_DIST += tests/abi/both.c tests/abi/forked.c tests/abi/calls-0.1.c \
 	tests/abi/calls-0.2.c tests/abi/probe.h tests/abi/soname-0.c

@@ -8,6 +8,7 @@
 #include "client/connection.h"
 #include "client/lease.h"
 #include "client/session.h"
+#include "client/ownership.h"
 #include "client/standing.h"
 
 /* No call is accepted while this much is unsent. */
@@ -401,6 +402,8 @@ enum rumor_result
 rumor_call_async(
 	struct rumor *rumor, const struct rumor_request *request, uint64_t *ret_id)
 {
+	if (!ownership_claim(&rumor->ownership))
+		return fail_forked(rumor);
 	session_enter(rumor);
 
 	const char *fault = find_fault(rumor, request);

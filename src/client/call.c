@@ -9,6 +9,7 @@
 #include "client/connection.h"
 #include "client/lease.h"
 #include "client/session.h"
+#include "client/ownership.h"
 #include "client/standing.h"
 
 /* --- errors --- */
@@ -50,6 +51,14 @@ enum rumor_result
 fail_memory(struct rumor *rumor)
 {
 	return fail(rumor, RUMOR_REFUSED, "memory", "out of memory");
+}
+
+enum rumor_result
+fail_forked(struct rumor *rumor)
+{
+	return fail(rumor, RUMOR_INVALID, "forked",
+		"another process has used this connection since fork(); open a new "
+		"one");
 }
 
 enum rumor_result
@@ -150,6 +159,8 @@ call_begin_until(struct rumor *rumor, uint64_t deadline_ms)
 {
 	bool is_idle;
 
+	if (!ownership_claim(&rumor->ownership))
+		return fail_forked(rumor);
 	/* The daemon may have been restarted since the last call. While answers are
 	 * expected they tell whether it was. */
 	if (rumor->fd >= 0 && rumor->answered_id == rumor->id)

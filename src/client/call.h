@@ -66,6 +66,7 @@ enum rumor_result fail(struct rumor *rumor, enum rumor_result result,
 	const char *reason, const char *text);
 
 enum rumor_result fail_memory(struct rumor *rumor);
+enum rumor_result fail_forked(struct rumor *rumor);
 enum rumor_result fail_timeout(struct rumor *rumor, unsigned timeout_ms);
 
 /* Sets the error of json_pack_ex(): text that is not UTF-8, or no memory. */

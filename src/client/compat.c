@@ -6,7 +6,7 @@
  * compat.sym lists the exported functions.
  *
  * A session here is one socket and nothing else. It never reconnects, so it has no
- * standing requests and needs no rumor_process().
+ * standing requests and needs no rumor_process(). Forked processes may take turns.
  */
 #include <errno.h>
 
@@ -17,6 +17,7 @@
 #include "client/connection.h"
 #include "client/keys.h"
 #include "client/rumor.h"
+#include "client/ownership.h"
 #include "client/session.h"
 #undef rumor_write
 #undef rumor_set
@@ -41,6 +42,7 @@ open_connection(struct rumor *rumor, uint64_t deadline_ms)
 		connection_open_path(rumor, rumor->path, deadline_ms);
 
 	rumor->error = errno;
+	ownership_yield(&rumor->ownership);
 	return result;
 }
 
@@ -93,10 +95,14 @@ rumor_call(struct rumor *rumor, const char *method, json_t *params, json_t **ret
 		return fail(rumor, RUMOR_UNREACHABLE, "unreachable",
 			"the connection to rumord was lost");
 	}
+	if (!ownership_claim(&rumor->ownership))
+		return fail_forked(rumor);
 
 	enum rumor_result result = call_queue(rumor, method, params);
 
-	if (result != RUMOR_OK)
-		return result;
-	return call_wait(rumor, rumor->id, rumor->timeout_ms, ret_result);
+	if (result == RUMOR_OK)
+		result = call_wait(rumor, rumor->id, rumor->timeout_ms, ret_result);
+	if (rumor->answered_id == rumor->id)
+		ownership_yield(&rumor->ownership);
+	return result;
 }

@@ -19,6 +19,7 @@
 #include "client/call.h"
 #include "client/lease.h"
 #include "client/node_state.h"
+#include "client/ownership.h"
 #include "client/session.h"
 #include "os/clock.h"
 
@@ -128,7 +129,7 @@ connection_wake(struct rumor *rumor, uint64_t time_ms)
 		.events = awaits_room ? EPOLLIN | EPOLLOUT : EPOLLIN,
 	};
 
-	if (rumor->epoll_fd < 0)
+	if (rumor->epoll_fd < 0 || !ownership_claim(&rumor->ownership))
 		return;
 	if (time_ms != rumor->wake_ms)
 		timerfd_settime(rumor->timer_fd, TFD_TIMER_ABSTIME, &timer, NULL);
@@ -224,6 +225,8 @@ connection_open(struct rumor *rumor, uint64_t deadline_ms)
 void
 connection_close(struct rumor *rumor, int error)
 {
+	if (rumor->fd >= 0 && !ownership_claim(&rumor->ownership))
+		session_disown(rumor);
 	if (rumor->fd >= 0) {
 		/* If the program has forked, the other process has the socket, too.
 		 * Without this it would remain in there, and open. */
@@ -294,7 +297,8 @@ connection_send(struct rumor *rumor)
 	struct queue *output = &rumor->output;
 	ssize_t sent;
 
-	if (rumor->fd < 0 || output->end == output->start)
+	if (rumor->fd < 0 || output->end == output->start ||
+		!ownership_claim(&rumor->ownership))
 		return;
 	sent = send(rumor->fd, output->data + output->start,
 		output->end - output->start, MSG_NOSIGNAL | MSG_DONTWAIT);
@@ -313,6 +317,9 @@ connection_exchange(struct rumor *rumor, bool *ret_is_idle)
 	char *room = queue_reserve(input, READ_SIZE_MIN);
 	char text[128];
 
+	/* A handler may have forked since the call began. */
+	if (!ownership_claim(&rumor->ownership))
+		return fail_forked(rumor);
 	if (rumor->searched_len > LINE_LEN_MAX)
 		return fail_protocol(rumor, "invalid response: line too long");
 	if (room == NULL) {

@@ -15,6 +15,7 @@
 #include "client/lease_calls.h"
 #include "client/rumor.h"
 #include "client/session.h"
+#include "client/ownership.h"
 #include "client/standing.h"
 
 static enum rumor_result
@@ -75,6 +76,9 @@ rumor_close(struct rumor *rumor)
 
 	if (rumor == NULL)
 		return;
+	if (rumor->fd >= 0 && (ownership_is_inherited(&rumor->ownership) ||
+				      !ownership_claim(&rumor->ownership)))
+		session_disown(rumor);
 	for (struct standing *it = rumor->standing; it != NULL; it = it->next) {
 		has_keys |= !it->is_ended && it->watch.handler == NULL;
 		it->is_ended = true; /* no handler is called any more */

@@ -10,6 +10,7 @@
 #include "client/lease.h"
 #include "client/rumor.h"
 #include "client/session.h"
+#include "client/ownership.h"
 #include "client/watch.h"
 
 /* A request may take this long even if the wait is about to end: a shorter one could
@@ -352,6 +353,8 @@ rumor_unlock(struct rumor *rumor, unsigned id)
 {
 	struct lease *lease = lease_find(rumor, id);
 
+	if (!ownership_claim(&rumor->ownership))
+		return fail_forked(rumor);
 	if (lease == NULL)
 		return fail(rumor, RUMOR_INVALID, "invalid", "no lock has this ID");
 	session_enter(rumor);
@@ -364,10 +367,16 @@ rumor_unlock(struct rumor *rumor, unsigned id)
 	return session_leave(rumor, result);
 }
 
+static const struct lease *
+find_owned(const struct rumor *rumor, unsigned id)
+{
+	return ownership_is_lost(&rumor->ownership) ? NULL : lease_find(rumor, id);
+}
+
 uint64_t
 rumor_lock_token(const struct rumor *rumor, unsigned id)
 {
-	const struct lease *lease = lease_find(rumor, id);
+	const struct lease *lease = find_owned(rumor, id);
 
 	return lease != NULL ? lease->token : 0;
 }
@@ -375,7 +384,7 @@ rumor_lock_token(const struct rumor *rumor, unsigned id)
 unsigned
 rumor_lock_slot(const struct rumor *rumor, unsigned id)
 {
-	const struct lease *lease = lease_find(rumor, id);
+	const struct lease *lease = find_owned(rumor, id);
 
 	return lease != NULL ? lease->slot : 0;
 }
@@ -383,7 +392,7 @@ rumor_lock_slot(const struct rumor *rumor, unsigned id)
 const char *
 rumor_lock_key(const struct rumor *rumor, unsigned id)
 {
-	const struct lease *lease = lease_find(rumor, id);
+	const struct lease *lease = find_owned(rumor, id);
 
 	return lease != NULL ? json_string_value(lease_key(lease)) : NULL;
 }
@@ -391,7 +400,7 @@ rumor_lock_key(const struct rumor *rumor, unsigned id)
 unsigned
 rumor_lock_remaining_ms(const struct rumor *rumor, unsigned id)
 {
-	const struct lease *lease = lease_find(rumor, id);
+	const struct lease *lease = find_owned(rumor, id);
 
 	return lease != NULL ? (unsigned)poll_timeout_ms(lease->deadline_ms) : 0;
 }

@@ -12,6 +12,10 @@
  * only one thread at a time may use a connection. No call prints anything, exits, or
  * changes how signals are handled.
  *
+ * After fork(2), a connection belongs to the first process that uses it. Calls in the
+ * others return RUMOR_INVALID with the reason "forked". A child that does not use it
+ * should call rumor_close(), which then frees only its own copy.
+ *
  * Handlers may call any function for their connection, also rumor_unwatch() and
  * rumor_close(). What they get is only valid until they return. Only a
  * rumor_notification_handler may not always do so.

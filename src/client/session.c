@@ -13,6 +13,7 @@
 #include "client/call.h"
 #include "client/connection.h"
 #include "client/lease.h"
+#include "client/ownership.h"
 #include "client/standing.h"
 
 /* The pause before something is tried again for the first time, and the longest. */
@@ -42,6 +43,7 @@ session_free(struct rumor *rumor)
 	standing_sweep(rumor);
 	leases_sweep(rumor);
 	json_decref(rumor->refusal);
+	ownership_fini(&rumor->ownership);
 	free(rumor->path);
 	free(rumor);
 }
@@ -59,7 +61,7 @@ session_open(const char *path, unsigned timeout_ms, session_opener open_connecti
 	rumor->path = strdup(rumor_socket_path(path));
 	rumor->error = ENOMEM;
 	rumor->fd = rumor->timer_fd = rumor->epoll_fd = -1;
-	if (rumor->path != NULL)
+	if (rumor->path != NULL && ownership_init(&rumor->ownership))
 		result = open_connection(rumor, boottime_ms() + rumor->timeout_ms);
 	if (result == RUMOR_OK) {
 		*ret_rumor = rumor;
@@ -125,6 +127,8 @@ session_connect(struct rumor *rumor, uint64_t deadline_ms)
 {
 	if (rumor->fd >= 0)
 		return RUMOR_OK;
+	if (!ownership_claim(&rumor->ownership))
+		return fail_forked(rumor);
 	if (connection_open(rumor, deadline_ms) != RUMOR_OK)
 		return connection_fail(rumor);
 	leases_connect(rumor);
@@ -249,6 +253,8 @@ find_trouble(struct rumor *rumor)
 {
 	json_t *result;
 
+	if (ownership_is_lost(&rumor->ownership))
+		return fail_forked(rumor);
 	if (rumor->fd < 0 && !rumor->is_closed)
 		return connection_fail(rumor);
 	return rumor->refusal != NULL ? answer_read(rumor, rumor->refusal, &result)
@@ -258,6 +264,8 @@ find_trouble(struct rumor *rumor)
 enum rumor_result
 rumor_process(struct rumor *rumor)
 {
+	if (!ownership_claim(&rumor->ownership))
+		return fail_forked(rumor);
 	/* A handler has called this. Whoever has called the handler goes on itself. */
 	if (rumor->depth > 0)
 		return RUMOR_OK;

@@ -4,6 +4,7 @@
 #include "client/async.h"
 #include "client/connection.h"
 #include "client/node_state.h"
+#include "client/ownership.h"
 #include "client/rumor.h"
 
 /*
@@ -25,6 +26,7 @@ struct waiter;
 struct rumor {
 	/* The connection. */
 	char *path;
+	struct ownership ownership;
 	int fd;       /* -1 while there is none */
 	int timer_fd; /* wakes the program, at `wake_ms` */
 	int epoll_fd; /* contains the other two; -1 without connection_init() */
@@ -94,7 +96,7 @@ enum rumor_result session_connect(struct rumor *rumor, uint64_t deadline_ms);
 void session_step(struct rumor *rumor, uint64_t until_ms);
 void session_tell(struct rumor *rumor);
 
-/* For a process that has left the session to a forked child: closes only its own copy
+/* For a process that leaves the session to another one: closes only its own copy
  * of the socket. Nothing but rumor_close() may follow. */
 void session_disown(struct rumor *rumor);
 

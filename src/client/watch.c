@@ -7,6 +7,7 @@
 #include "client/call.h"
 #include "client/connection.h"
 #include "client/session.h"
+#include "client/ownership.h"
 #include "client/standing.h"
 
 /* The name that stands for RUMOR_READY among the news. No key is called that. */
@@ -419,6 +420,8 @@ enum rumor_result
 rumor_watch_async(
 	struct rumor *rumor, const struct rumor_watch *watch, unsigned *ret_id)
 {
+	if (!ownership_claim(&rumor->ownership))
+		return fail_forked(rumor);
 	session_enter(rumor);
 
 	json_t *params = make_params(rumor, watch);
@@ -462,7 +465,7 @@ rumor_watch_status(const struct rumor *rumor, unsigned id)
 {
 	const struct standing *standing = find_standing(rumor, id);
 
-	if (standing == NULL)
+	if (standing == NULL || ownership_is_lost(&rumor->ownership))
 		return RUMOR_WATCH_NONE;
 	if (!standing_is_sent(rumor, standing) || !standing->watch.is_ready)
 		return RUMOR_WATCH_WAITING;

@@ -80,6 +80,8 @@ try_fork(void)
 	pid_t child = fork();
 
 	if (child == 0) {
+		require(call(rumor, "server.info", "{}") == RUMOR_OK,
+			"a call by a child");
 		rumor_close(rumor);
 		_exit(0);
 	}

@@ -80,7 +80,7 @@ UNIT_TESTS = \
 	%D%/daemon/test_key_grace %D%/daemon/test_key_history %D%/daemon/test_keys_check \
 	%D%/daemon/test_peers_file %D%/daemon/test_quorum_log %D%/daemon/test_turns \
 	%D%/client/test_client %D%/client/test_client_calls %D%/client/test_client_keys \
-	%D%/client/test_client_async \
+	%D%/client/test_client_async %D%/client/test_client_fork \
 	%D%/client/test_client_lost_state %D%/client/test_client_restart \
 	%D%/client/test_client_lease %D%/client/test_client_lock %D%/client/test_client_watch \
 	%D%/cli/test_child %D%/cli/test_cli %D%/cli/test_cli_cluster %D%/cli/test_cli_compat \
@@ -177,6 +177,7 @@ UNIT_WEB = %D%/libsupport.a $(rumor_web_LDADD) $(CHECK_LIBS)
 %C%_gossip_test_feature_levels_LDADD = $(ROSTER_BENCH)
 %C%_client_test_client_LDADD = $(UNIT_CLIENT)
 %C%_client_test_client_async_LDADD = $(UNIT_CLIENT)
+%C%_client_test_client_fork_LDADD = $(UNIT_CLIENT)
 %C%_client_test_client_calls_LDADD = $(UNIT_CLIENT)
 %C%_client_test_client_keys_LDADD = $(UNIT_CLIENT)
 %C%_client_test_client_lease_LDADD = $(UNIT_CLIENT)
