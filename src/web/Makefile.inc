@@ -17,8 +17,8 @@ WEB_PAGE = \
 
 noinst_LTLIBRARIES += libweb.la
 libweb_la_SOURCES = \
-	%D%/ask.c %D%/ask.h %D%/cluster.c %D%/cluster.h %D%/etag.c %D%/etag.h %D%/files.h \
-	%D%/hosts.c %D%/hosts.h %D%/http.c %D%/http.h %D%/link.c %D%/link.h \
+	%D%/channel.c %D%/channel.h %D%/cluster.c %D%/cluster.h %D%/etag.c %D%/etag.h \
+	%D%/files.h %D%/hosts.c %D%/hosts.h %D%/http.c %D%/http.h \
 	%D%/options.c %D%/options.h %D%/pages.c %D%/pages.h %D%/reach.c %D%/reach.h \
 	%D%/recent.c %D%/recent.h %D%/release_table.c %D%/release_table.h \
 	%D%/releases.c %D%/releases.h %D%/site.c %D%/site.h %D%/target.c %D%/target.h \
@@ -29,7 +29,8 @@ libweb_la_LIBADD = libos.la
 
 sbin_PROGRAMS += rumor-web
 rumor_web_SOURCES = src/web/main.c
-rumor_web_LDADD = libweb.la libbase.la $(LIBEVENT_LIBS) $(EVHTTP_LIBS) $(JANSSON_LIBS)
+rumor_web_LDADD = libweb.la libclient.la libbase.la \
+	$(LIBEVENT_LIBS) $(EVHTTP_LIBS) $(JANSSON_LIBS)
 
 EXTRA_DIST += src/web/embed $(WEB_PAGE)
 CLEANFILES += web_files.c

@@ -13,8 +13,9 @@
 
 #include "base/mem.h"
 #include "base/now.h"
+#include "client/rumor.h"
 #include "os/clock.h"
-#include "web/link.h"
+#include "web/channel.h"
 #include "web/pages.h"
 #include "web/reach.h"
 #include "web/recent.h"
@@ -38,23 +39,14 @@
 #define CHANGE_COUNT 50
 #define CHANGE_RATE_MAX 20
 
-/* The ids of the requests; each is made again and again. */
-enum request {
-	STATUS = 1,
-	MEMBERS,
-	MEMBER_WATCH,
-	KEY_WATCH
-};
-
 struct cluster {
-	struct event_base *base;
 	struct pages pages;
 	char *socket_path;
-	struct link *link;     /* NULL while there is no page or no daemon */
-	struct event *state;   /* asks for the state, and connects before that */
-	struct event *members; /* asks for the members alone */
-	uint64_t members_us;   /* when they were asked for last */
-	uint64_t heard_us;     /* when the daemon said anything last, 0 = never */
+	struct channel *channel; /* closed while there is no page or no daemon */
+	struct event *state;     /* asks for the state, and connects before that */
+	struct event *members;   /* asks for the members alone */
+	uint64_t members_us;     /* when they were asked for last */
+	uint64_t heard_us;       /* when the daemon said anything last, 0 = never */
 
 	/* What pages that open later are told; NULL for nothing yet. */
 	char *setup;
@@ -124,11 +116,24 @@ on_second(evutil_socket_t fd, short what, void *context)
 
 /* --- what the daemon says --- */
 
-static void
-take_change(struct cluster *cluster, const json_t *params)
+/* Notes that the daemon has sent something. */
+static struct cluster *
+hear(void *context)
 {
+	struct cluster *cluster = context;
+
+	cluster->heard_us = clock_us(CLOCK_MONOTONIC);
+	return cluster;
+}
+
+static void
+take_change(void *context, const char *method, const json_t *params)
+{
+	struct cluster *cluster = hear(context);
 	bool is_gone = json_is_true(json_object_get(params, "gone"));
 
+	if (strcmp(method, "kv.changed") != 0)
+		return;
 	if (!is_gone)
 		reach_note(&cluster->reach,
 			json_string_value(json_object_get(params, "key")));
@@ -157,47 +162,47 @@ want_members(struct cluster *cluster)
 }
 
 static void
-take_notification(struct cluster *cluster, const json_t *params)
+take_member_change(void *context, const char *method, const json_t *params)
 {
-	if (json_integer_value(json_object_get(params, "id")) == KEY_WATCH)
-		take_change(cluster, params);
-	else
-		want_members(cluster);
+	(void)method;
+	(void)params;
+	want_members(hear(context));
 }
 
 static void
-take_answer(struct cluster *cluster, const json_t *message)
+take_refusal(void *context, const struct rumor_response *response)
 {
-	const json_t *result = json_object_get(message, "result");
-	json_int_t id = json_integer_value(json_object_get(message, "id"));
-	int code;
-	const char *error = link_error(message, &code);
+	tell_change(hear(context), json_pack("{ss}", "refused", response->error_text));
+}
 
-	if (error != NULL && id == KEY_WATCH)
-		tell_change(cluster, json_pack("{ss}", "refused", error));
-	else if (error != NULL && id == STATUS)
-		tell_down(cluster, error);
-	else if (error == NULL && id == STATUS)
-		tell_state(
-			cluster, "status", &cluster->status_text, event_data(result));
-	else if (error == NULL && id == MEMBERS)
+static void
+take_status(void *context, const struct rumor_response *response)
+{
+	struct cluster *cluster = hear(context);
+
+	if (response->result == RUMOR_OK)
+		tell_state(cluster, "status", &cluster->status_text,
+			event_data(response->object));
+	else
+		tell_down(cluster, response->error_text);
+}
+
+static void
+take_members(void *context, const struct rumor_response *response)
+{
+	struct cluster *cluster = hear(context);
+
+	if (response->result == RUMOR_OK)
 		tell_state(cluster, "members", &cluster->members_text,
-			event_data(json_object_get(result, "items")));
+			event_data(json_object_get(response->object, "items")));
 }
 
 static void
-take(void *context, const json_t *message)
+stop_watching(struct cluster *cluster)
 {
-	struct cluster *cluster = context;
-	const json_t *params = json_object_get(message, "params");
-
-	cluster->heard_us = clock_us(CLOCK_MONOTONIC);
-	if (releases_take(cluster->releases, message))
-		return;
-	if (params != NULL)
-		take_notification(cluster, params);
-	else
-		take_answer(cluster, message);
+	channel_close(cluster->channel);
+	releases_stop(cluster->releases);
+	event_del(cluster->members);
 }
 
 static void
@@ -205,10 +210,7 @@ lose(void *context, const char *why)
 {
 	struct cluster *cluster = context;
 
-	releases_stop(cluster->releases);
-	link_free(cluster->link);
-	cluster->link = NULL;
-	event_del(cluster->members);
+	stop_watching(cluster);
 	if (clock_us(CLOCK_MONOTONIC) > cluster->heard_us + GONE_US)
 		tell_down(cluster, why);
 	await(cluster->state, AGAIN_US);
@@ -224,27 +226,42 @@ on_members(evutil_socket_t fd, short what, void *context)
 	(void)fd;
 	(void)what;
 	cluster->members_us = clock_us(CLOCK_MONOTONIC);
-	link_ask(cluster->link, MEMBERS, "member.list", NULL);
+	channel_call(cluster->channel, (struct rumor_request){.method = "member.list",
+					       .handler = take_members,
+					       .context = cluster});
 }
 
 /* Nobody looks. What is known gets old, so the next page is not told of it. */
 static void
 rest(struct cluster *cluster)
 {
-	releases_stop(cluster->releases);
-	link_free(cluster->link);
-	cluster->link = NULL;
-	event_del(cluster->members);
+	stop_watching(cluster);
 	free(cluster->status_text);
 	free(cluster->members_text);
 	cluster->status_text = cluster->members_text = NULL;
 }
 
 static void
+start_watching(struct cluster *cluster)
+{
+	channel_call(
+		cluster->channel, (struct rumor_request){.method = "member.watch",
+					  .notification_handler = take_member_change,
+					  .context = cluster});
+	channel_call(cluster->channel,
+		(struct rumor_request){.method = "kv.watch",
+			.params =
+				json_pack("{sb sb}", "keys_only", 1, "changes_only", 1),
+			.handler = take_refusal,
+			.notification_handler = take_change,
+			.context = cluster});
+	releases_start(cluster->releases, cluster->channel);
+}
+
+static void
 on_state(evutil_socket_t fd, short what, void *context)
 {
 	struct cluster *cluster = context;
-	struct link_owner owner = {take, lose, cluster};
 
 	(void)fd;
 	(void)what;
@@ -252,14 +269,12 @@ on_state(evutil_socket_t fd, short what, void *context)
 		rest(cluster);
 		return;
 	}
-	if (cluster->link == NULL) {
-		cluster->link = link_new(cluster->base, cluster->socket_path, &owner);
-		link_ask(cluster->link, MEMBER_WATCH, "member.watch", NULL);
-		link_ask(cluster->link, KEY_WATCH, "kv.watch",
-			json_pack("{sb sb}", "keys_only", 1, "changes_only", 1));
-		releases_start(cluster->releases, cluster->link);
-	}
-	link_ask(cluster->link, STATUS, "cluster.status", NULL);
+	if (!channel_is_open(cluster->channel))
+		start_watching(cluster);
+	channel_call(
+		cluster->channel, (struct rumor_request){.method = "cluster.status",
+					  .handler = take_status,
+					  .context = cluster});
 	want_members(cluster);
 	await(cluster->state, STATE_US);
 }
@@ -288,7 +303,7 @@ cluster_show(struct cluster *cluster, struct evhttp_request *request)
 		page_tell(page, "change", text);
 	for (size_t i = 0; (text = recent_at(&cluster->reach.found, i)) != NULL; i++)
 		page_tell(page, "reach", text);
-	if (cluster->link == NULL)
+	if (!channel_is_open(cluster->channel))
 		event_active(cluster->state, EV_TIMEOUT, 0);
 }
 
@@ -312,8 +327,8 @@ cluster_new(struct event_base *base, const char *socket_path, bool has_values)
 {
 	struct cluster *cluster = mem_new(sizeof(*cluster));
 
-	cluster->base = base;
 	cluster->socket_path = mem_copy_string(socket_path);
+	cluster->channel = channel_new(base, cluster->socket_path, lose, cluster);
 	cluster->setup = describe(has_values);
 	pages_init(&cluster->pages, base);
 	recent_init(&cluster->changes, CHANGE_COUNT);
@@ -329,7 +344,7 @@ void
 cluster_free(struct cluster *cluster)
 {
 	releases_free(cluster->releases);
-	link_free(cluster->link);
+	channel_free(cluster->channel);
 	reach_fini(&cluster->reach);
 	pages_fini(&cluster->pages);
 	event_free(cluster->state);

@@ -8,24 +8,25 @@
 
 #include "base/mem.h"
 #include "base/now.h"
+#include "client/rumor.h"
 #include "os/clock.h"
-#include "web/ask.h"
+#include "web/channel.h"
 #include "web/pages.h"
 
 #define PAUSE_US (1 * SECOND_US)
 #define FOUND_COUNT 20
 
 static void
-on_outcome(void *context, const struct outcome *outcome)
+on_response(void *context, const struct rumor_response *response)
 {
 	struct reach *reach = context;
 	char *text;
 
-	reach->ask = NULL;
+	channel_close(reach->channel);
 	/* The key may be gone by now. */
-	if (outcome->error != NULL)
+	if (response->result != RUMOR_OK)
 		return;
-	text = event_data(outcome->result);
+	text = event_data(response->object);
 	pages_tell(reach->pages, EVENT_NEWS, "reach", text);
 	recent_add(&reach->found, text);
 }
@@ -38,10 +39,13 @@ go_on(struct reach *reach)
 	if (reach->key == NULL || event_pending(reach->pause, EV_TIMEOUT, NULL))
 		return;
 	event_add(reach->pause, &pause);
-	if (reach->ask != NULL || reach->pages->count == 0)
+	if (channel_is_open(reach->channel) || reach->pages->count == 0)
 		return;
-	reach->ask = ask_new(reach->base, reach->socket_path, "kv.reach",
-		json_pack("{ss}", "key", reach->key), on_outcome, reach);
+	channel_call(
+		reach->channel, (struct rumor_request){.method = "kv.reach",
+					.params = json_pack("{ss}", "key", reach->key),
+					.handler = on_response,
+					.context = reach});
 	free(reach->key);
 	reach->key = NULL;
 }
@@ -66,8 +70,8 @@ void
 reach_init(struct reach *reach, struct event_base *base, const char *socket_path,
 	struct pages *pages)
 {
-	*reach = (struct reach){
-		.base = base, .socket_path = socket_path, .pages = pages};
+	*reach = (struct reach){.pages = pages};
+	reach->channel = channel_new(base, socket_path, NULL, NULL);
 	recent_init(&reach->found, FOUND_COUNT);
 	reach->pause = event_new(base, -1, 0, on_pause, reach);
 }
@@ -75,7 +79,7 @@ reach_init(struct reach *reach, struct event_base *base, const char *socket_path
 void
 reach_fini(struct reach *reach)
 {
-	ask_free(reach->ask);
+	channel_free(reach->channel);
 	event_free(reach->pause);
 	recent_fini(&reach->found);
 	free(reach->key);

@@ -3,7 +3,7 @@
 
 #include "web/recent.h"
 
-struct ask;
+struct channel;
 struct event;
 struct event_base;
 struct pages;
@@ -13,13 +13,11 @@ struct pages;
  * so this is found out for the latest write only, and for one a second.
  */
 struct reach {
-	struct event_base *base;
-	const char *socket_path;
 	struct pages *pages;
 	struct recent found; /* what new pages are told */
 	char *key;           /* that was written last, or NULL once it was asked for */
-	struct ask *ask;     /* NULL when there is none */
-	struct event *pause; /* pending after each ask */
+	struct channel *channel; /* open during a request */
+	struct event *pause;     /* pending after each ask */
 };
 
 /* The path and the pages have to outlive it. */

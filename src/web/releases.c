@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "web/releases.h"
 
+#include <assert.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
@@ -12,8 +13,9 @@
 
 #include "base/mem.h"
 #include "base/now.h"
+#include "client/rumor.h"
 #include "os/clock.h"
-#include "web/link.h"
+#include "web/channel.h"
 #include "web/pages.h"
 #include "web/release_table.h"
 
@@ -22,20 +24,16 @@
 #define COLLECT_US (100 * MS_US)
 #define EVENT_RATE UINT64_C(250000)
 
-enum request {
-	CONTROL_WATCH = RELEASES_REQUEST_FIRST,
-	PRESENCE_WATCH,
-	REPORT_WATCH,
-	VALUE,
-	BARRIER /* its response follows those of all earlier requests */
-};
+static_assert(
+	RELEASE_COUNT_MAX + RELEASE_FOLLOWER_KEY_COUNT_MAX < RUMOR_ASYNC_COUNT_MAX,
+	"all values are requested at once");
 
 struct releases {
 	struct pages *pages;
 	bool has_values;
 	struct event *collect; /* pending while changes are collected */
 
-	struct link *link; /* NULL while stopped */
+	struct channel *channel; /* NULL while stopped */
 	struct release_table table;
 	json_t *unread;   /* the set of keys whose values have changed */
 	bool has_changed; /* since the last barrier */
@@ -55,34 +53,6 @@ schedule(struct releases *releases)
 		event_add(releases->collect, &time);
 }
 
-static void
-ask_barrier(struct releases *releases)
-{
-	releases->is_waiting = true;
-	link_ask(releases->link, BARRIER, "server.info", NULL);
-}
-
-/* Unlike kv.get, kv.list can truncate a value. A key is the first with its prefix. */
-static void
-on_collected(evutil_socket_t fd, short what, void *context)
-{
-	struct releases *releases = context;
-	const char *key;
-	json_t *value;
-
-	(void)fd;
-	(void)what;
-	json_object_foreach(releases->unread, key, value)
-	{
-		link_ask(releases->link, VALUE, "kv.list",
-			json_pack("{ss si si sb}", "prefix", key, "limit", 1,
-				"value_max", RELEASE_VALUE_SIZE_MAX, "all", 1));
-	}
-	json_object_clear(releases->unread);
-	releases->has_changed = false;
-	ask_barrier(releases);
-}
-
 /* The event is not repeated, so a slow page must not miss it. */
 static void
 publish(struct releases *releases)
@@ -99,24 +69,15 @@ publish(struct releases *releases)
 	releases->text = text;
 }
 
-/* A permanent key in the place of a presence key proves nothing. */
-static bool
-is_gone(const json_t *params)
-{
-	return json_is_true(json_object_get(params, "gone")) ||
-	       (json_integer_value(json_object_get(params, "id")) == PRESENCE_WATCH &&
-		       !json_is_true(json_object_get(params, "ephemeral")));
-}
-
 static void
-take_change(struct releases *releases, const json_t *params)
+take_change(struct releases *releases, const json_t *params, bool is_gone)
 {
 	const char *key = json_string_value(json_object_get(params, "key"));
 	bool was_truncated = releases->table.is_truncated;
 
 	if (key == NULL)
 		return;
-	if (is_gone(params)) {
+	if (is_gone) {
 		json_object_del(releases->unread, key);
 		if (release_table_remove(&releases->table, key))
 			releases->has_changed = true;
@@ -127,88 +88,140 @@ take_change(struct releases *releases, const json_t *params)
 	} else if (releases->table.is_truncated != was_truncated) {
 		releases->has_changed = true;
 	}
+	schedule(releases);
 }
 
 static void
-take_value(struct releases *releases, const json_t *result)
+on_change(void *context, const char *method, const json_t *params)
 {
-	const json_t *item = json_array_get(json_object_get(result, "items"), 0);
+	(void)method;
+	take_change(context, params, json_is_true(json_object_get(params, "gone")));
+}
+
+/* A permanent key in the place of a presence key proves nothing. */
+static void
+on_presence(void *context, const char *method, const json_t *params)
+{
+	(void)method;
+	take_change(
+		context, params, !json_is_true(json_object_get(params, "ephemeral")));
+}
+
+static void
+note_refusal(void *context, const struct rumor_response *response)
+{
+	struct releases *releases = context;
+
+	if (response->result != RUMOR_OK && releases->refusal == NULL)
+		releases->refusal = mem_copy_string(response->error_text);
+}
+
+static void
+on_value(void *context, const struct rumor_response *response)
+{
+	struct releases *releases = context;
+	const json_t *item =
+		json_array_get(json_object_get(response->object, "items"), 0);
 	const char *key = json_string_value(json_object_get(item, "key"));
 	const char *value = json_string_value(json_object_get(item, "value"));
 
+	note_refusal(releases, response);
 	if (key != NULL)
 		release_table_set(&releases->table, key,
 			json_is_true(json_object_get(item, "cut")) ? NULL : value);
 }
 
+/* The handler runs after the responses to all earlier requests. */
 static void
-take_response(struct releases *releases, json_int_t id, const json_t *message)
+ask_barrier(struct releases *releases, rumor_response_handler handler)
 {
-	int code;
-	const char *error = link_error(message, &code);
-
-	if (error != NULL && releases->refusal == NULL)
-		releases->refusal = mem_copy_string(error);
-	if (id == VALUE) {
-		take_value(releases, json_object_get(message, "result"));
-	} else if (id == REPORT_WATCH) {
-		/* The initial listings are complete. */
-		on_collected(-1, 0, releases);
-	} else if (id == BARRIER) {
-		releases->is_waiting = false;
-		publish(releases);
-	}
+	releases->is_waiting = true;
+	channel_call(releases->channel, (struct rumor_request){.method = "server.info",
+						.handler = handler,
+						.context = releases});
 }
 
-bool
-releases_take(struct releases *releases, const json_t *message)
+static void
+on_values_read(void *context, const struct rumor_response *response)
 {
-	const json_t *params = json_object_get(message, "params");
-	json_int_t id = json_integer_value(
-		json_object_get(params != NULL ? params : message, "id"));
+	struct releases *releases = context;
 
-	if (id < RELEASES_REQUEST_FIRST)
-		return false;
-	if (params != NULL)
-		take_change(releases, params);
-	else
-		take_response(releases, id, message);
+	(void)response;
+	releases->is_waiting = false;
+	publish(releases);
 	schedule(releases);
-	return true;
+}
+
+/* Unlike kv.get, kv.list can truncate a value. A key is the first with its prefix. */
+static void
+on_collected(evutil_socket_t fd, short what, void *context)
+{
+	struct releases *releases = context;
+	const char *key;
+	json_t *value;
+
+	(void)fd;
+	(void)what;
+	json_object_foreach(releases->unread, key, value)
+	{
+		json_t *params = json_pack("{ss si si sb}", "prefix", key, "limit", 1,
+			"value_max", RELEASE_VALUE_SIZE_MAX, "all", 1);
+
+		channel_call(
+			releases->channel, (struct rumor_request){.method = "kv.list",
+						   .params = params,
+						   .handler = on_value,
+						   .context = releases});
+	}
+	json_object_clear(releases->unread);
+	releases->has_changed = false;
+	ask_barrier(releases, on_values_read);
 }
 
 static void
-watch(struct link *link, enum request id, const char *prefix)
+on_listed(void *context, const struct rumor_response *response)
+{
+	(void)response;
+	on_collected(-1, 0, context);
+}
+
+static void
+watch(struct releases *releases, const char *prefix, rumor_notification_handler handler)
 {
 	/* The report of a host that is off still says which files it has. */
-	link_ask(link, (int)id, "kv.watch",
-		json_pack("{ss sb sb}", "prefix", prefix, "keys_only", 1, "all",
-			id == REPORT_WATCH));
+	json_t *params = json_pack("{ss sb sb}", "prefix", prefix, "keys_only", 1,
+		"all", prefix[0] == '@');
+
+	channel_call(releases->channel, (struct rumor_request){.method = "kv.watch",
+						.params = params,
+						.handler = note_refusal,
+						.notification_handler = handler,
+						.context = releases});
 }
 
 void
-releases_start(struct releases *releases, struct link *link)
+releases_start(struct releases *releases, struct channel *channel)
 {
-	releases->link = link;
+	releases->channel = channel;
 	release_table_init(&releases->table);
 	releases->unread = json_object();
-	releases->is_waiting = true;
-	watch(link, CONTROL_WATCH, "release/");
-	watch(link, PRESENCE_WATCH, "following/");
-	watch(link, REPORT_WATCH, "@");
+	watch(releases, "release/", on_change);
+	watch(releases, "following/", on_presence);
+	watch(releases, "@", on_change);
+	ask_barrier(releases, on_listed);
 }
 
 void
 releases_stop(struct releases *releases)
 {
-	if (releases->link == NULL)
+	if (releases->channel == NULL)
 		return;
 	event_del(releases->collect);
 	release_table_fini(&releases->table);
 	json_decref(releases->unread);
 	free(releases->refusal);
 	free(releases->text);
-	releases->link = NULL;
+	releases->channel = NULL;
 	releases->refusal = releases->text = NULL;
 }
 

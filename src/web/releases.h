@@ -2,10 +2,9 @@
 #pragma once
 
 #include <stdbool.h>
-#include <jansson.h>
 
+struct channel;
 struct event_base;
-struct link;
 struct page;
 struct pages;
 
@@ -16,22 +15,16 @@ struct pages;
  */
 struct releases;
 
-/* It uses this request ID and those above it. */
-#define RELEASES_REQUEST_FIRST 100
-
 /* The pages must outlive it. */
 struct releases *releases_new(
 	struct event_base *base, struct pages *pages, bool has_values);
 void releases_free(struct releases *releases);
 
-/* Starts watching on a new connection, which it borrows until releases_stop(). */
-void releases_start(struct releases *releases, struct link *link);
+/* Starts watching. Call releases_stop() when the channel is closed. */
+void releases_start(struct releases *releases, struct channel *channel);
 
 /* Forgets all that it knows. Does nothing if it is not started. */
 void releases_stop(struct releases *releases);
-
-/* Handles a message from the connection. Returns false if it is for someone else. */
-bool releases_take(struct releases *releases, const json_t *message);
 
 /* Sends the latest event, if any, to a new page. */
 void releases_show(const struct releases *releases, struct page *page);

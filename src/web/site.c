@@ -14,7 +14,8 @@
 #include "base/bytes.h"
 #include "base/hash.h"
 #include "base/mem.h"
-#include "web/ask.h"
+#include "client/rumor.h"
+#include "web/channel.h"
 #include "web/cluster.h"
 #include "web/etag.h"
 #include "web/files.h"
@@ -29,9 +30,9 @@
 #define VALUE_SIZE_MAX 1000
 
 struct site {
-	struct event_base *base;
 	const struct site_settings *settings;
 	struct cluster *cluster;
+	struct channel *channel; /* open while requests are waiting */
 	LIST_HEAD(, waiting) all_waiting;
 };
 
@@ -87,24 +88,38 @@ answer_line(struct evhttp_request *request, int code, const char *line)
 
 /* --- what the daemon knows --- */
 
-typedef void (*teller)(struct evhttp_request *request, const struct outcome *outcome);
+typedef void (*teller)(
+	struct evhttp_request *request, const struct rumor_response *response);
 
 /* A request that is answered when the daemon has answered. */
 struct waiting {
 	LIST_ENTRY(waiting) entry;
 	struct evhttp_request *request;
-	struct ask *ask;
+	struct site *site;
 	teller tell;
 };
 
 static void
-on_outcome(void *context, const struct outcome *outcome)
+on_response(void *context, const struct rumor_response *response)
 {
 	struct waiting *waiting = context;
 
-	waiting->tell(waiting->request, outcome);
+	waiting->tell(waiting->request, response);
 	LIST_REMOVE(waiting, entry);
+	if (LIST_EMPTY(&waiting->site->all_waiting))
+		channel_close(waiting->site->channel);
 	free(waiting);
+}
+
+static void
+on_loss(void *context, const char *why)
+{
+	struct site *site = context;
+	struct rumor_response response = {
+		.result = RUMOR_UNREACHABLE, .error_text = why};
+
+	while (!LIST_EMPTY(&site->all_waiting))
+		on_response(LIST_FIRST(&site->all_waiting), &response);
 }
 
 static void
@@ -115,22 +130,25 @@ ask(struct site *site, struct evhttp_request *request, const char *method,
 
 	waiting->request = request;
 	waiting->tell = tell;
-	waiting->ask = ask_new(site->base, site->settings->socket_path, method, params,
-		on_outcome, waiting);
+	waiting->site = site;
+	channel_call(site->channel, (struct rumor_request){.method = method,
+					    .params = params,
+					    .handler = on_response,
+					    .context = waiting});
 	LIST_INSERT_HEAD(&site->all_waiting, waiting, entry);
 }
 
 static void
-tell_metrics(struct evhttp_request *request, const struct outcome *outcome)
+tell_metrics(struct evhttp_request *request, const struct rumor_response *response)
 {
-	const json_t *text = json_object_get(outcome->result, "text");
+	const json_t *text = json_object_get(response->object, "text");
 
-	if (outcome->error != NULL)
-		answer_line(request, 503, outcome->error);
+	if (response->result != RUMOR_OK)
+		answer_line(request, 503, response->error_text);
 	else
 		answer(request, 200,
 			json_string_value(
-				json_object_get(outcome->result, "content_type")),
+				json_object_get(response->object, "content_type")),
 			bytes_of(json_string_value(text), json_string_length(text)));
 }
 
@@ -142,17 +160,17 @@ show_metrics(struct site *site, struct evhttp_request *request)
 
 /* Writes what rumor status says first. */
 static void
-tell_health(struct evhttp_request *request, const struct outcome *outcome)
+tell_health(struct evhttp_request *request, const struct rumor_response *response)
 {
-	const json_t *verdict = json_object_get(outcome->result, "verdict");
+	const json_t *verdict = json_object_get(response->object, "verdict");
 	const json_t *reasons = json_object_get(verdict, "reasons");
 	bool is_ok = json_is_true(json_object_get(verdict, "ok"));
 	struct evbuffer *text;
 	size_t i;
 	json_t *reason;
 
-	if (outcome->error != NULL) {
-		answer_line(request, 503, outcome->error);
+	if (response->result != RUMOR_OK) {
+		answer_line(request, 503, response->error_text);
 		return;
 	}
 	text = evbuffer_new();
@@ -187,19 +205,19 @@ refuse_keys(struct evhttp_request *request, int code, const char *why)
 }
 
 static void
-tell_keys(struct evhttp_request *request, const struct outcome *outcome)
+tell_keys(struct evhttp_request *request, const struct rumor_response *response)
 {
 	char *text;
 
-	if (outcome->error != NULL) {
+	if (response->result != RUMOR_OK) {
 		refuse_keys(request,
-			outcome->code == ASK_DENIED        ? 403
-			: outcome->code == ASK_UNREACHABLE ? 503
-							   : 400,
-			outcome->error);
+			response->result == RUMOR_DENIED        ? 403
+			: response->result == RUMOR_UNREACHABLE ? 503
+								: 400,
+			response->error_text);
 		return;
 	}
-	text = json_dumps(outcome->result, JSON_COMPACT);
+	text = json_dumps(response->object, JSON_COMPACT);
 	answer(request, 200, JSON, bytes_of_string(text));
 	free(text);
 }
@@ -351,9 +369,9 @@ site_new(struct event_base *base, const struct site_settings *settings)
 {
 	struct site *site = mem_new(sizeof(*site));
 
-	site->base = base;
 	site->settings = settings;
 	site->cluster = cluster_new(base, settings->socket_path, settings->has_values);
+	site->channel = channel_new(base, settings->socket_path, on_loss, site);
 	LIST_INIT(&site->all_waiting);
 	return site;
 }
@@ -364,10 +382,10 @@ site_free(struct site *site)
 	while (!LIST_EMPTY(&site->all_waiting)) {
 		struct waiting *waiting = LIST_FIRST(&site->all_waiting);
 
-		ask_free(waiting->ask);
 		LIST_REMOVE(waiting, entry);
 		free(waiting);
 	}
+	channel_free(site->channel);
 	cluster_free(site->cluster);
 	free(site);
 }
