@@ -10,6 +10,7 @@ WEB_PAGE = \
 	src/web/page/keys.js \
 	src/web/page/members.js \
 	src/web/page/releases.js \
+	src/web/page/services.js \
 	src/web/page/writes.js \
 	src/web/page/icon.svg \
 	src/web/page/icon-problem.svg \
@@ -21,11 +22,12 @@ libweb_la_SOURCES = \
 	%D%/files.h %D%/hosts.c %D%/hosts.h %D%/http.c %D%/http.h \
 	%D%/options.c %D%/options.h %D%/pages.c %D%/pages.h %D%/reach.c %D%/reach.h \
 	%D%/recent.c %D%/recent.h %D%/release_table.c %D%/release_table.h \
-	%D%/releases.c %D%/releases.h %D%/site.c %D%/site.h %D%/target.c %D%/target.h \
+	%D%/releases.c %D%/releases.h %D%/service_table.c %D%/service_table.h \
+	%D%/services.c %D%/services.h %D%/site.c %D%/site.h %D%/target.c %D%/target.h \
 	%D%/web.c %D%/web.h
 nodist_libweb_la_SOURCES = web_files.c
 libweb_la_CPPFLAGS = $(AM_CPPFLAGS) -DSOCKET_PATH='"$(runstatedir)/rumord/ro.sock"'
-libweb_la_LIBADD = libos.la
+libweb_la_LIBADD = libcatalog.la libos.la
 
 sbin_PROGRAMS += rumor-web
 rumor_web_SOURCES = src/web/main.c

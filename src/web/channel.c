@@ -138,6 +138,20 @@ channel_call(struct channel *channel, struct rumor_request request)
 }
 
 void
+channel_cancel(struct channel *channel, uint64_t id)
+{
+	struct call *call = LIST_FIRST(&channel->calls);
+
+	while (call != NULL && call->id != id)
+		call = LIST_NEXT(call, entry);
+	if (call == NULL || channel->rumor == NULL)
+		return;
+	rumor_cancel(channel->rumor, id);
+	LIST_REMOVE(call, entry);
+	free(call);
+}
+
+void
 channel_close(struct channel *channel)
 {
 	if (!channel_is_open(channel))

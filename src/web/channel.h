@@ -31,6 +31,9 @@ void channel_free(struct channel *channel);
  * handler. Returns the ID of the call. */
 uint64_t channel_call(struct channel *channel, struct rumor_request request);
 
+/* Like rumor_cancel(). */
+void channel_cancel(struct channel *channel, uint64_t id);
+
 /* Drops all calls without running their handlers. */
 void channel_close(struct channel *channel);
 

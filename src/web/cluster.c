@@ -20,6 +20,7 @@
 #include "web/reach.h"
 #include "web/recent.h"
 #include "web/releases.h"
+#include "web/services.h"
 
 /* How often the state is asked for, and how soon it is tried again without a daemon. */
 #define STATE_US (2 * SECOND_US)
@@ -55,6 +56,7 @@ struct cluster {
 	struct recent changes;
 	struct reach reach;
 	struct releases *releases;
+	struct services *services;
 
 	/* The changes in this second. */
 	struct event *second;
@@ -202,6 +204,7 @@ stop_watching(struct cluster *cluster)
 {
 	channel_close(cluster->channel);
 	releases_stop(cluster->releases);
+	services_stop(cluster->services);
 	event_del(cluster->members);
 }
 
@@ -256,6 +259,7 @@ start_watching(struct cluster *cluster)
 			.notification_handler = take_change,
 			.context = cluster});
 	releases_start(cluster->releases, cluster->channel);
+	services_start(cluster->services, cluster->channel);
 }
 
 static void
@@ -299,6 +303,7 @@ cluster_show(struct cluster *cluster, struct evhttp_request *request)
 	if (cluster->members_text != NULL)
 		page_tell(page, "members", cluster->members_text);
 	releases_show(cluster->releases, page);
+	services_show(cluster->services, page);
 	for (size_t i = 0; (text = recent_at(&cluster->changes, i)) != NULL; i++)
 		page_tell(page, "change", text);
 	for (size_t i = 0; (text = recent_at(&cluster->reach.found, i)) != NULL; i++)
@@ -334,6 +339,7 @@ cluster_new(struct event_base *base, const char *socket_path, bool has_values)
 	recent_init(&cluster->changes, CHANGE_COUNT);
 	reach_init(&cluster->reach, base, cluster->socket_path, &cluster->pages);
 	cluster->releases = releases_new(base, &cluster->pages, has_values);
+	cluster->services = services_new(base, &cluster->pages, has_values);
 	cluster->state = event_new(base, -1, 0, on_state, cluster);
 	cluster->members = event_new(base, -1, 0, on_members, cluster);
 	cluster->second = event_new(base, -1, 0, on_second, cluster);
@@ -344,6 +350,7 @@ void
 cluster_free(struct cluster *cluster)
 {
 	releases_free(cluster->releases);
+	services_free(cluster->services);
 	channel_free(cluster->channel);
 	reach_fini(&cluster->reach);
 	pages_fini(&cluster->pages);

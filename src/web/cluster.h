@@ -11,8 +11,8 @@ struct evhttp_request;
  * change at once. All pages share one connection to the daemon, which exists only while
  * there is a page.
  *
- * The events are `setup`, `status`, `members`, `change`, `reach` and `releases`;
- * rumor-web(8) describes their data.
+ * The events are `setup`, `status`, `members`, `change`, `reach`, `releases` and
+ * `services`; rumor-web(8) describes their data.
  */
 struct cluster;
 

@@ -2,6 +2,7 @@
 #include "web/pages.h"
 
 #include <stdlib.h>
+#include <string.h>
 #include <sys/time.h>
 
 #include <event2/buffer.h>
@@ -91,6 +92,18 @@ pages_tell(
 			page_tell(page, name, data);
 		page = next;
 	}
+}
+
+void
+pages_tell_if_changed(
+	struct pages *pages, const char *name, const json_t *data, char **latest)
+{
+	char *text = event_data(data);
+
+	if (*latest == NULL || strcmp(*latest, text) != 0)
+		pages_tell(pages, EVENT_NEWS, name, text);
+	free(*latest);
+	*latest = text;
 }
 
 /* A comment, which browsers ignore. */

@@ -55,3 +55,8 @@ void page_tell(struct page *page, const char *name, const char *data);
 /* Sends one event to all pages. */
 void pages_tell(
 	struct pages *pages, enum event_kind kind, const char *name, const char *data);
+
+/* Sends an event to all pages unless its data equals `*latest`, which is NULL at first
+ * and then replaced; free() it. The event is not repeated, so slow pages get it too. */
+void pages_tell_if_changed(
+	struct pages *pages, const char *name, const json_t *data, char **latest);

@@ -53,20 +53,15 @@ schedule(struct releases *releases)
 		event_add(releases->collect, &time);
 }
 
-/* The event is not repeated, so a slow page must not miss it. */
 static void
 publish(struct releases *releases)
 {
 	json_t *data = json_pack("{so sb ss*}", "items",
 		release_table_summary(&releases->table), "truncated",
 		releases->table.is_truncated, "refused", releases->refusal);
-	char *text = event_data(data);
 
+	pages_tell_if_changed(releases->pages, "releases", data, &releases->text);
 	json_decref(data);
-	if (releases->text == NULL || strcmp(releases->text, text) != 0)
-		pages_tell(releases->pages, EVENT_NEWS, "releases", text);
-	free(releases->text);
-	releases->text = text;
 }
 
 static void

@@ -6,6 +6,7 @@ import {count, timeOfDay} from './format.js';
 import {keyChanged, startKeys} from './keys.js';
 import {showMembers} from './members.js';
 import {noteLiveHosts, showReleases, startReleases} from './releases.js';
+import {showServices, startServices} from './services.js';
 import {addChange, addReach, forgetWrites} from './writes.js';
 
 const AGAIN_MS = 500;
@@ -84,6 +85,7 @@ const HANDLERS = {
 		setText(byId('version'), `rumor-web ${version}`);
 		startKeys(values);
 		startReleases(values);
+		startServices(values);
 	},
 	status(status) {
 		if (status.down)
@@ -102,6 +104,7 @@ const HANDLERS = {
 	},
 	reach: addReach,
 	releases: showReleases,
+	services: showServices,
 };
 
 function connect(isAgain) {

@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: MIT
+// The instances of each service. Long lists are rendered in steps; the filter searches all.
+import {byId, element, keptList, setText} from './dom.js';
+import {count, whole} from './format.js';
+
+// How many are shown at first, and how many each press of the button adds.
+const SERVICES = {first: 6, step: 50};
+const INSTANCES = {first: 8, step: 200};
+
+// With fewer instances, the filter is hidden.
+const FILTER_MIN = SERVICES.first + 1;
+
+const filter = byId('services-filter');
+const showItems = keptList(byId('services-list'), makeService, updateService);
+const limitServices = limiter(byId('services-more'), SERVICES, 'service');
+const {compare} = new Intl.Collator('en', {numeric: true});
+
+let event = {items: []};
+let hasValues = true;
+
+// Returns a function that shortens a list, and makes the button offer the rest.
+function limiter(button, {first, step}, noun) {
+	let limit = first;
+	let rest = 0;
+
+	button.addEventListener('click', () => {
+		limit = rest > 0 ? limit + step : first;
+		show();
+	});
+	return list => {
+		rest = list.length - limit;
+		button.hidden = list.length <= first;
+		setText(button, rest > 0 ? `Show ${count(Math.min(rest, step), `more ${noun}`)}`
+			: `Show fewer ${noun}s`);
+		return list.slice(0, limit);
+	};
+}
+
+// --- instances ---
+
+function targetOf({address, port}) {
+	if (address === undefined)
+		return '';
+	return address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`;
+}
+
+function matches(instance, words) {
+	const {name, node, tags = []} = instance;
+	const text = [name, node, targetOf(instance), ...tags].join(' ').toLowerCase();
+
+	return words.every(word => text.includes(word));
+}
+
+function makeRow() {
+	const tags = element('ul');
+	const row = element('tr', '', element('td', 'node'),
+		element('td', 'target', element('code')), element('td', 'tags', tags));
+
+	row.setAttribute('role', 'row');
+	for (const cell of row.cells)
+		cell.setAttribute('role', 'cell');
+	row.showTags = keptList(tags, () => element('li'), (node, {id}) => setText(node, id));
+	return row;
+}
+
+function updateRow(row, instance) {
+	setText(row.cells[0], instance.node);
+	setText(row.cells[1].firstChild, targetOf(instance));
+	row.showTags((instance.tags ?? []).map(id => ({id})));
+}
+
+// --- services ---
+
+function servicesOf(instances) {
+	const services = new Map();
+
+	for (const instance of instances) {
+		if (!services.has(instance.name))
+			services.set(instance.name, {id: instance.name, instances: []});
+		services.get(instance.name).instances.push(instance);
+	}
+	return [...services.values()];
+}
+
+function makeService({id}) {
+	const node = byId('service-template').content.firstElementChild.cloneNode(true);
+
+	setText(node.querySelector('h3'), id);
+	node.querySelector('table').setAttribute('aria-label', `Instances of ${id}`);
+	node.showRows = keptList(node.querySelector('tbody'), makeRow, updateRow);
+	node.limitRows = limiter(node.querySelector('button'), INSTANCES, 'instance');
+	return node;
+}
+
+function updateService(node, {instances}) {
+	const nodes = count(new Set(instances.map(instance => instance.node)).size, 'node');
+
+	setText(node.querySelector('.head p'),
+		hasValues ? `${count(instances.length, 'instance')} on ${nodes}` : `on ${nodes}`);
+	node.showRows(node.limitRows(instances).map(instance =>
+		({...instance, id: `${instance.node} ${targetOf(instance)}`})));
+}
+
+function note() {
+	return [
+		!hasValues && 'Addresses and tags are hidden (rumor-web --no-values).',
+		event.truncated && 'There are too many instances to show all.',
+		event.invalid > 0 && `Ignoring ${count(event.invalid, 'invalid key')}.`,
+		(event.truncated || event.invalid > 0) && 'For details, run rumor service list.',
+	].filter(Boolean).join(' ');
+}
+
+function show() {
+	const words = filter.value.toLowerCase().split(/\s+/).filter(Boolean);
+	const found = event.items.filter(instance => matches(instance, words));
+	const services = servicesOf(found);
+
+	byId('services').hidden = event.items.length === 0 && !event.truncated;
+	byId('services').classList.toggle('valueless', !hasValues);
+	filter.hidden = event.items.length < FILTER_MIN && words.length === 0;
+	setText(byId('services-count'), words.length === 0 ? count(services.length, 'service')
+		: `${whole(found.length)} of ${count(event.items.length, 'instance')}`);
+	setText(byId('services-note'), note());
+	showItems(limitServices(services));
+}
+
+export function startServices(values) {
+	hasValues = values;
+}
+
+export function showServices(data) {
+	event = data;
+	event.items.sort((a, b) => compare(a.name, b.name) || compare(a.node, b.node));
+	show();
+}
+
+filter.addEventListener('input', show);

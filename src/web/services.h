@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <stdbool.h>
+
+struct channel;
+struct event_base;
+struct page;
+struct pages;
+
+/* Sends the `services` event to the pages whenever its data changes. Without
+ * `has_values` it reads no value from the daemon. */
+struct services;
+
+/* The pages must outlive it. */
+struct services *services_new(
+	struct event_base *base, struct pages *pages, bool has_values);
+void services_free(struct services *services);
+
+/* Starts watching. Call services_stop() when the channel is closed. */
+void services_start(struct services *services, struct channel *channel);
+
+/* Forgets all instances. Does nothing if it is not started. */
+void services_stop(struct services *services);
+
+/* Sends the latest event, if any, to a new page. */
+void services_show(const struct services *services, struct page *page);
