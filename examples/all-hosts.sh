@@ -8,6 +8,7 @@
 #
 #     rumor ask run disk
 #
+# Hosts that are down are named; with `rumor ask --all` they also make the query fail.
 # Only the commands listed below can run, whatever the request contains.
 set -euo pipefail
 

@@ -193,20 +193,168 @@ ask(struct invocation *invocation, struct question *question)
 	return result;
 }
 
-/* Says who has failed, has not answered, or does not answer such questions. Returns the
- * exit status. */
+/* --- the outcome --- */
+
+static bool
+is_live(const char *state)
+{
+	return strcmp(state, "alive") == 0 || strcmp(state, "suspect") == 0;
+}
+
+/* Adds the state of each member to `states`, by name. A reinstalled host is listed
+ * under its former identity too. */
+static enum rumor_result
+read_states(struct invocation *invocation, json_t *states)
+{
+	json_t *list = NULL;
+	enum rumor_result result = daemon_ask(invocation, "member.list", NULL, &list);
+	size_t i;
+	json_t *member;
+
+	json_array_foreach(json_object_get(list, "items"), i, member)
+	{
+		const char *name = field_text(member, "name");
+
+		if (!is_live(field_text(states, name)) ||
+			strcmp(field_text(member, "state"), "alive") == 0)
+			json_object_set(states, name, json_object_get(member, "state"));
+	}
+	json_decref(list);
+	return result;
+}
+
+/* Returns why each member without an answer has none, by name, as a new reference. */
+static json_t *
+find_missing(const struct question *question, json_t *states)
+{
+	json_t *missing = json_object();
+	const char *node;
+	json_t *value;
+
+	json_object_foreach(question->members, node, value)
+	{
+		if (!json_is_integer(value))
+			json_object_set_new(missing, node, json_string("no-response"));
+	}
+	json_object_foreach(states, node, value)
+	{
+		const json_t *status = json_object_get(question->members, node);
+
+		if (json_is_integer(status))
+			continue;
+		if (strcmp(field_text(states, node), "alive") != 0)
+			json_object_set(missing, node, value);
+		else if (status == NULL)
+			json_object_set_new(missing, node, json_string("no-responder"));
+	}
+	return missing;
+}
+
+/* Names the members that are missing for one reason, on as many lines as it takes. */
+static void
+report_missing(json_t *missing, const char *reason, const char *title)
+{
+	char names[REPORT_TEXT_SIZE / 2] = "";
+	const char *node;
+	json_t *value;
+
+	json_object_foreach(missing, node, value)
+	{
+		size_t len = strlen(names);
+
+		if (strcmp(json_string_value(value), reason) != 0)
+			continue;
+		if (len + strlen(", ") + strlen(node) >= sizeof(names)) {
+			report(RUMOR_OK, "%s: %s", title, names);
+			len = 0;
+		}
+		snprintf(names + len, sizeof(names) - len, "%s%s", len > 0 ? ", " : "",
+			node);
+	}
+	if (names[0] != '\0')
+		report(RUMOR_OK, "%s: %s", title, names);
+}
+
+static void
+show_missing(const struct invocation *invocation, const struct question *question,
+	json_t *missing)
+{
+	char *title =
+		mem_format("live members without `rumor answer %s`", question->name);
+	bool needs_all = invocation_has(invocation, "all");
+	const char *node;
+	json_t *reason;
+
+	report_missing(missing, "dead", "members that are dead or cut off");
+	report_missing(missing, "suspect", "members that may be dead or cut off");
+	report_missing(missing, "left", "members that are stopped or have left");
+	if (json_object_size(question->members) > 0 &&
+		(needs_all || !invocation_has(invocation, "quiet")))
+		report_missing(missing, "no-responder", title);
+	free(title);
+	if (!needs_all || !question->has_json)
+		return;
+	json_object_foreach(missing, node, reason)
+	{
+		json_t *object = json_pack("{ss sO}", "node", node, "missing", reason);
+
+		output_json(object);
+		json_decref(object);
+	}
+}
+
+/* A node that is cut off may have forgotten the members that it cannot reach. */
+static enum rumor_result
+check_contact(struct invocation *invocation)
+{
+	json_t *status = NULL;
+	enum rumor_result result =
+		daemon_ask(invocation, "cluster.status", NULL, &status);
+	const json_t *counts = json_object_get(status, "members");
+	bool is_cut_off =
+		field_is_true(status, "stale") ||
+		(field_count(counts, "alive") == 1 && field_count(counts, "dead") > 0);
+
+	if (is_cut_off)
+		result = report(RUMOR_TIMEOUT,
+			"this node reaches no other member, so it may "
+			"be cut off itself (see rumor status)");
+	else if (result == RUMOR_OK && !field_is_true(status, "synced"))
+		result = report(RUMOR_TIMEOUT, "this node is not synced, so it may not "
+					       "know all members (see rumor status)");
+	json_decref(status);
+	return result;
+}
+
+/* Names the members without an answer. Returns RUMOR_OK if there are certainly none. */
+static enum rumor_result
+check_members(struct invocation *invocation, const struct question *question)
+{
+	json_t *states = json_object();
+	enum rumor_result result = read_states(invocation, states);
+	json_t *missing = find_missing(question, states);
+
+	show_missing(invocation, question, missing);
+	if (result == RUMOR_OK)
+		result = check_contact(invocation);
+	if (result == RUMOR_OK && json_object_size(missing) > 0)
+		result = RUMOR_TIMEOUT;
+	json_decref(missing);
+	json_decref(states);
+	return result;
+}
+
+/* Says who has failed or has not answered. Returns the exit status. */
 static enum rumor_result
 conclude(struct invocation *invocation, const struct question *question)
 {
-	const char *name = question->name;
 	enum rumor_result result = RUMOR_OK;
 	const char *node;
 	json_t *status;
-	char *others;
 
 	if (json_object_size(question->members) == 0) {
-		return report(
-			RUMOR_NEGATIVE, "no live member runs `rumor answer %s`", name);
+		result = report(RUMOR_NEGATIVE, "no live member runs `rumor answer %s`",
+			question->name);
 	}
 	json_object_foreach(question->members, node, status)
 	{
@@ -218,14 +366,11 @@ conclude(struct invocation *invocation, const struct question *question)
 			result = result == RUMOR_OK ? RUMOR_NEGATIVE : result;
 		}
 	}
-	others = invocation_has(invocation, "quiet")
-			 ? NULL
-			 : daemon_other_members(invocation, question->members);
-	if (others != NULL)
-		report(RUMOR_OK, "live members without `rumor answer %s`: %s", name,
-			others);
-	free(others);
-	return result;
+
+	enum rumor_result coverage = check_members(invocation, question);
+
+	return coverage != RUMOR_OK && invocation_has(invocation, "all") ? coverage
+									 : result;
 }
 
 static enum rumor_result
@@ -249,9 +394,10 @@ run(struct invocation *invocation)
 }
 
 static const struct option_entry options[] = {
+	{.name = "all", .summary = "fail unless every member responds"},
 	{.name = "quiet",
 		.letter = 'q',
-		.summary = "do not list members that have no responder"},
+		.summary = "do not list live members that have no responder"},
 	OPTION_JSON,
 	{0},
 };
@@ -265,7 +411,10 @@ const struct command command_ask = {
 		"output. Responses are printed as they arrive, each line prefixed with "
 		"the member's name and a tab. The command exits when all have arrived, "
 		"or after --timeout. The exit status is 4 if a response is missing, "
-		"and 1 if a program failed or no member runs `rumor answer NAME`.",
+		"and 1 if a program failed or no member runs `rumor answer NAME`. "
+		"Members that are dead, cut off or stopped are named on standard "
+		"error. With --all they count as missing, and --json prints an object "
+		"for each.",
 	.options = options,
 	.run = run,
 };
