@@ -1,9 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/run/event_queue.h"
 
+#include <stdlib.h>
 #include <string.h>
 
+#include "base/mem.h"
+#include "cli/args/report.h"
 #include "cli/run/daemon.h"
+#include "client/rumor.h"
 
 /* How long a record outlives its key, which can return later if a clock is stepped. */
 #define MARGIN_MS 600000
@@ -49,6 +53,18 @@ event_queue_fini(struct event_queue *queue)
 {
 	json_decref(queue->records);
 	json_decref(queue->waiting);
+	json_decref(queue->newest);
+}
+
+/* Returns whether the key was queued. */
+static bool
+drop(struct event_queue *queue, const char *key)
+{
+	if (json_object_get(queue->waiting, key) == NULL)
+		return false;
+	report(RUMOR_OK, "skipping %s, which expired or was deleted while queued", key);
+	json_object_del(queue->waiting, key);
+	return true;
 }
 
 static void
@@ -61,7 +77,7 @@ prune(struct event_queue *queue, uint64_t now_ms)
 	json_object_foreach_safe(queue->records, next, key, record)
 	{
 		if (has_come(record, "forget", now_ms)) {
-			json_object_del(queue->waiting, key);
+			drop(queue, key);
 			json_object_del(queue->records, key);
 		}
 	}
@@ -87,11 +103,49 @@ event_queue_see(struct event_queue *queue, const json_t *item, uint64_t now_ms)
 	return is_new;
 }
 
+static int
+compare_versions(const void *a, const void *b)
+{
+	return strcmp(field_text(*(json_t *const *)a, "version"),
+		field_text(*(json_t *const *)b, "version"));
+}
+
+static void
+sort(struct event_queue *queue)
+{
+	json_t *unsorted = queue->waiting;
+	json_t **items = mem_new_array(json_object_size(unsorted), sizeof(json_t *));
+	size_t count = 0;
+	const char *key;
+	json_t *item;
+
+	json_object_foreach(unsorted, key, item)
+	{
+		items[count++] = item;
+	}
+	qsort(items, count, sizeof(json_t *), compare_versions);
+	queue->waiting = json_object();
+	for (size_t i = 0; i < count; i++)
+		json_object_set_nocheck(
+			queue->waiting, field_text(items[i], "key"), items[i]);
+	queue->is_sorted = true;
+	json_decref(unsorted);
+	free(items);
+}
+
 void
 event_queue_push(struct event_queue *queue, const json_t *item)
 {
-	json_object_set_new_nocheck(
-		queue->waiting, field_text(item, "key"), json_deep_copy(item));
+	json_t *copy = json_deep_copy(item);
+
+	json_object_set_nocheck(queue->waiting, field_text(item, "key"), copy);
+	if (queue->newest != NULL && compare_versions(&copy, &queue->newest) < 0) {
+		queue->is_sorted = false;
+		json_decref(copy);
+	} else {
+		json_decref(queue->newest);
+		queue->newest = copy;
+	}
 }
 
 void
@@ -102,7 +156,7 @@ event_queue_remove(
 	uint64_t expires_ms = field_count(record, "expires");
 
 	/* One that has not run may run if it returns. */
-	if (!is_lost && json_object_del(queue->waiting, key) == 0) {
+	if (!is_lost && drop(queue, key)) {
 		json_object_del(queue->records, key);
 		return;
 	}
@@ -117,13 +171,18 @@ event_queue_pop(struct event_queue *queue, uint64_t now_ms)
 {
 	void *first;
 
+	if (!queue->is_sorted)
+		sort(queue);
 	while ((first = json_object_iter(queue->waiting)) != NULL) {
 		json_t *item = json_incref(json_object_iter_value(first));
 		const char *key = field_text(item, "key");
 
-		json_object_del(queue->waiting, key);
-		if (!has_come(json_object_get(queue->records, key), "expires", now_ms))
+		if (!has_come(
+			    json_object_get(queue->records, key), "expires", now_ms)) {
+			json_object_del(queue->waiting, key);
 			return item;
+		}
+		drop(queue, key);
 		json_decref(item);
 	}
 	return NULL;

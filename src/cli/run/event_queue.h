@@ -8,7 +8,7 @@
 
 /*
  * The events and questions that `rumor answer` has seen, and those that it has yet to
- * run. Each is queued at most once.
+ * run. Each is queued at most once. One that is dropped from the queue is reported.
  *
  * A key can disappear and return, since a daemon that crashes loses its last changes
  * and gets them back from its peers. So a key that is gone is remembered until it
@@ -18,7 +18,9 @@
  */
 struct event_queue {
 	json_t *records; /* by key */
-	json_t *waiting; /* items by key, oldest first */
+	json_t *waiting; /* items by key */
+	json_t *newest;  /* the item with the highest version so far, or NULL */
+	bool is_sorted;  /* `waiting` is in the order of versions */
 	size_t prune_at; /* the number of records at which old ones are removed */
 };
 
@@ -37,5 +39,6 @@ void event_queue_push(struct event_queue *queue, const json_t *item);
 void event_queue_remove(
 	struct event_queue *queue, const char *key, bool is_lost, uint64_t now_ms);
 
-/* Returns the oldest queued item that has not expired, as a new reference, or NULL. */
+/* Returns the oldest queued item that has not expired, as a new reference, or NULL. The
+ * versions decide: unlike the times in the keys, they respect causality. */
 json_t *event_queue_pop(struct event_queue *queue, uint64_t now_ms);

@@ -86,6 +86,28 @@ START_TEST(a_queued_event_runs_if_lost_but_not_if_deleted_or_expired)
 }
 END_TEST
 
+static void
+assert_next(const char *key)
+{
+	json_t *item = event_queue_pop(&queue, 1);
+
+	ck_assert_str_eq(field_text(item, "key"), key);
+	json_decref(item);
+}
+
+START_TEST(events_run_in_the_order_of_their_versions)
+{
+	arrive("a", "4", 1);
+	arrive("b", "1", 1);
+	arrive("c", "3", 1);
+	assert_next("b");
+	arrive("d", "2", 1);
+	assert_next("d");
+	assert_next("c");
+	assert_next("a");
+}
+END_TEST
+
 /* One event a minute, for a week. */
 START_TEST(records_of_expired_keys_are_removed)
 {
@@ -117,5 +139,6 @@ main(void)
 	tcase_add_test(
 		tcase, a_queued_event_runs_if_lost_but_not_if_deleted_or_expired);
 	tcase_add_test(tcase, records_of_expired_keys_are_removed);
+	tcase_add_test(tcase, events_run_in_the_order_of_their_versions);
 	return run_suite(suite);
 }
