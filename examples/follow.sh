@@ -1,26 +1,64 @@
 #!/bin/sh
 # SPDX-License-Identifier: MIT
-# Prints the keys that begin with PREFIX, and then every change, using only socat and jq:
-# follow.sh PREFIX. If rumor is installed, use `rumor watch PREFIX` instead.
+# Prints the keys that begin with PREFIX, and then every change, across daemon restarts, using
+# only socat and jq: follow.sh PREFIX. If rumor is installed, use `rumor watch PREFIX` instead.
 socket=${RUMOR_SOCKET:-/run/rumord/control.sock}
-wait='{"jsonrpc":"2.0","id":1,"method":"cluster.wait","params":{"synced":true,"timeout_ms":5000}}'
-watch='{jsonrpc: "2.0", id: 1, method: "kv.watch", params: {prefix: env.prefix}}'
-show='select(.method == "kv.changed").params |
-	if .gone then "\(.key) is gone" else "\(.key) = \(.value // "(binary)")" end'
+# Until the node has synced it may lack keys, so the watch counts only if the wait succeeds.
+requests=$(prefix=${1?usage: follow.sh PREFIX} jq -nc '
+	{method: "cluster.wait", params: {synced: true, timeout_ms: 5000}},
+	{method: "cluster.status"},
+	{method: "kv.watch", params: {prefix: env.prefix}} | {jsonrpc: "2.0", id: .method} + .') || exit
+
+# Handles one connection. Its first input is the known keys, which it returns on standard error.
+# shellcheck disable=SC2016 # variables of jq
+follow='
 # Text from other hosts may contain terminal escape sequences.
-defuse='gsub("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]"; "?")'
-[ ! -t 1 ] || show="$show | $defuse"
+def defuse: gsub("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]"; "?");
+input as $old | foreach ((try inputs), {id: "closed"}) as $m ({known: $old}; .lines = [] |
+	$m.params as $change |
+	if $m.error then
+		$m.error.message | defuse + "\n" | halt_error(if $m.error.code == 4 then 4 else 1 end)
+	elif $m.id == "cluster.status" then
+		.status = ($m.result | .node + {synced_from_peer} | .state_id //= .id)
+	elif $change.gone then
+		.lines = [select(.known[$change.key]) | "\($change.key) is gone"] | del(.known[$change.key])
+	elif $change then
+		.lines = [select(.known[$change.key].version != $change.version) |
+			"\($change.key) = \($change.value // "(binary)")"] |
+		.known[$change.key] = {version: $change.version, source: .status.state_id, listed: true}
+	elif $m.id == "kv.watch" then
+		# A key that was not listed is gone, unless the node has lost its state.
+		.status as $node | [.known | to_entries[] | select(.value | (.listed | not) and
+			(.source == $node.state_id or $node.synced_from_peer)).key] as $gone |
+		.lines = [$gone[] + " is gone"] | del(.known[$gone[]]) | .retry = any(.known[]; .listed | not)
+	else . end;
+	(.lines[] | if $terminal then defuse else . end),
+	(select(.retry or $m.id == "closed") | .known | del(.[].listed) | halt_error(0)))'
+[ -t 1 ] && terminal=true || terminal=false
 
-# Until the node has synced it may lack keys, so the watch begins only after that.
-said=
+socat -u /dev/null "UNIX-CONNECT:$socket" && work=$(mktemp -d) || exit
+reader='' printer='' said=''
+trap 'kill $reader $printer 2>/dev/null; rm -r "$work"' EXIT
+trap 'exit 1' HUP INT TERM
+mkfifo "$work/messages" "$work/lines" && echo '{}' >"$work/known" || exit
 while :; do
-	response=$(echo "$wait" | socat -t 10 STDIO "UNIX-CONNECT:$socket") || exit
-	[ "$(printf %s "$response" | jq -r .error.data.reason)" = timeout ] || break
-	[ -n "$said" ] || printf %s "$response" | jq -r "\"waiting: \" + .error.message | $defuse" >&2
-	said=yes
+	printf '%s\n' "$requests" |
+		socat -t 0 STDIO,ignoreeof "UNIX-CONNECT:$socket" >"$work/messages" 2>"$work/error" &
+	reader=$!
+	jq -nr --unbuffered --argjson terminal "$terminal" "$follow" "$work/known" "$work/messages" \
+		>"$work/lines" 2>"$work/result" &
+	printer=$!
+	# Unlike jq, cat exits when it cannot write.
+	cat "$work/lines" &
+	wait $! 2>/dev/null || exit 1
+	wait $printer
+	case $? in
+	0) mv "$work/result" "$work/known" && said= ;;
+	4) [ -n "$said" ] || sed 's/^/waiting: /' "$work/result" >&2 && said=yes ;;
+	*) cat "$work/result" >&2 && exit 1 ;;
+	esac
+	kill $reader 2>/dev/null
+	wait 2>/dev/null
+	! grep 'Permission denied' "$work/error" >&2 || exit 1
+	sleep 0.5
 done
-
-prefix=$1 jq -nc "$watch" |
-	socat STDIO,ignoreeof "UNIX-CONNECT:$socket" | jq -r --unbuffered "$show"
-echo "rumord closed the connection" >&2
-exit 1
