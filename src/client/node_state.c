@@ -57,6 +57,7 @@ node_state_read(struct node_state *state, const json_t *status)
 	};
 	snprintf(state->id, sizeof(state->id), "%s",
 		string_or(node, "state_id", string_or(node, "id", "")));
+	snprintf(state->name, sizeof(state->name), "%s", string_or(node, "name", ""));
 	if (!is_synced) {
 		snprintf(state->reason, sizeof(state->reason), "%s",
 			find_message(status, "uninitialized",

@@ -9,15 +9,17 @@
  * is absent or merely unknown. All zero stands for a daemon that has not been asked.
  */
 #define STATE_ID_SIZE 65
+#define NODE_NAME_SIZE 65
 #define SOURCE_SIZE (STATE_ID_SIZE + 1)
 
 struct node_state {
 	char id[STATE_ID_SIZE]; /* of the state; it changes when the state is lost */
-	bool is_initialized;    /* it has bootstrapped a cluster or synced with one */
-	bool is_synced;         /* it has caught up since the daemon started */
-	bool is_from_peer;      /* it has had a complete sync from a peer */
-	bool is_isolated;       /* it is stale, or the only live member */
-	bool matches_peer;      /* it is synced, and has the same data as a peer */
+	char name[NODE_NAME_SIZE];
+	bool is_initialized; /* it has bootstrapped a cluster or synced with one */
+	bool is_synced;      /* it has caught up since the daemon started */
+	bool is_from_peer;   /* it has had a complete sync from a peer */
+	bool is_isolated;    /* it is stale, or the only live member */
+	bool matches_peer;   /* it is synced, and has the same data as a peer */
 	bool has_tombstones;
 	char reason[512]; /* why it is not synced; empty if it is */
 };

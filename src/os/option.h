@@ -30,6 +30,7 @@ struct option_entry {
 	/* The parser leaves these to the program. */
 	const char *param; /* the parameter or setting that it sets; NULL for none */
 	enum option_kind kind;
+	bool is_list; /* it can be repeated, and commas separate several arguments */
 	const char *excludes; /* an option that cannot be given as well */
 	const char *needed;   /* the error if it is missing; NULL if it is optional */
 };

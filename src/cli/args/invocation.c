@@ -39,6 +39,15 @@ invocation_has(const struct invocation *invocation, const char *name)
 	return invocation_option(invocation, name) != NULL;
 }
 
+uint64_t
+invocation_number(
+	const struct invocation *invocation, const char *param, uint64_t otherwise)
+{
+	const json_t *number = json_object_get(invocation->params, param);
+
+	return number != NULL ? (uint64_t)json_integer_value(number) : otherwise;
+}
+
 enum rumor_result
 invocation_put_operand(struct invocation *invocation, size_t index)
 {

@@ -31,6 +31,10 @@ const char *invocation_given(const struct invocation *invocation, const char *na
 /* Whether the option was given. */
 bool invocation_has(const struct invocation *invocation, const char *name);
 
+/* Returns the param of a numeric option, or `otherwise` if that was not given. */
+uint64_t invocation_number(
+	const struct invocation *invocation, const char *param, uint64_t otherwise);
+
 /* Sets the param `operand_param` of the command to an operand. If that is not UTF-8,
  * reports it and returns RUMOR_INVALID. */
 enum rumor_result invocation_put_operand(struct invocation *invocation, size_t index);

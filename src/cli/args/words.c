@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/args/words.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/err.h"
+#include "base/mem.h"
 #include "base/units.h"
 #include "cli/args/command.h"
 #include "cli/args/compat.h"
@@ -53,6 +55,19 @@ words_parser(const struct invocation *invocation)
 	};
 }
 
+static void
+store_option(struct invocation *invocation, const struct option_parser *parser)
+{
+	const char *name = parser->entry->name;
+	const char *former = invocation_given(invocation, name);
+	char *text = parser->entry->is_list && former != NULL
+			     ? mem_format("%s,%s", former, parser->argument)
+			     : mem_copy_string(parser->argument);
+
+	json_object_set_new(invocation->options, name, json_string_nocheck(text));
+	free(text);
+}
+
 /* Stores the options of the next word. */
 static enum rumor_result
 read_word(struct invocation *invocation, struct option_parser *parser)
@@ -60,8 +75,7 @@ read_word(struct invocation *invocation, struct option_parser *parser)
 	enum err err;
 
 	while ((err = option_read(parser)) == ERR_OK) {
-		json_object_set_new(invocation->options, parser->entry->name,
-			json_string_nocheck(parser->argument));
+		store_option(invocation, parser);
 		invocation->has_abbreviation = parser->has_abbreviation;
 		if (parser->letters == NULL)
 			return RUMOR_OK;
@@ -236,6 +250,24 @@ read_number(const struct invocation *invocation, const struct option_entry *entr
 	return RUMOR_OK;
 }
 
+/* Returns NULL if the text is not UTF-8. */
+static json_t *
+split_list(const char *text)
+{
+	json_t *list = json_array();
+
+	do {
+		size_t len = strcspn(text, ",");
+
+		if (json_array_append_new(list, json_stringn(text, len)) != 0) {
+			json_decref(list);
+			return NULL;
+		}
+		text += len;
+	} while (*text++ == ',');
+	return list;
+}
+
 static enum rumor_result
 put_option(struct invocation *invocation, const struct option_entry *entry,
 	const char *argument)
@@ -250,6 +282,8 @@ put_option(struct invocation *invocation, const struct option_entry *entry,
 		if (result != RUMOR_OK)
 			return result;
 		param = json_integer((json_int_t)number);
+	} else if (entry->is_list) {
+		param = split_list(argument);
 	} else {
 		param = entry->argument == NULL ? json_true() : json_string(argument);
 	}
@@ -302,7 +336,7 @@ read_operands(struct invocation *invocation)
 
 	if (invocation->operand_count < syntax.needed ||
 		(program == NULL && syntax.needs_program &&
-			invocation->operand_count <= syntax.known))
+			(invocation->operand_count <= syntax.known || syntax.repeats)))
 		return report_usage(invocation, "expected %s", command->operands);
 	if (invocation->operand_count > syntax.known && !syntax.repeats) {
 		return report_usage(invocation,

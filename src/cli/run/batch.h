@@ -12,9 +12,11 @@
 
 /* The options that batch_init() reads. */
 /* clang-format off */
-#define BATCH_OPTIONS \
+#define OPTION_DEBOUNCE \
 	{"debounce", "TIME", "wait until nothing has changed for TIME", \
-		.param = "debounce_ms", .kind = OPTION_TIME}, \
+		.param = "debounce_ms", .kind = OPTION_TIME}
+#define BATCH_OPTIONS \
+	OPTION_DEBOUNCE, \
 	{"retry", "TIME", "repeat a failed run after TIME", \
 		.param = "retry_ms", .kind = OPTION_TIME}
 /* clang-format on */

@@ -5,7 +5,6 @@
 #include <errno.h>
 #include <poll.h>
 #include <signal.h>
-#include <stdlib.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
@@ -52,27 +51,40 @@ child_fini(struct child *child)
 	child_wait(child);
 }
 
-void
-child_start(struct child *child, const struct child_setup *setup)
+bool
+child_try_start(struct child *child, const struct child_setup *setup)
 {
 	int ends[2];
 
 	assert(!child_runs(child));
 	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0)
-		abort();
+		return false;
 	child_init(child);
 	child->has_lock = setup->rumor != NULL;
 	/* Children from before execve(2) could not be told from those of the program.
 	 */
 	child->adopts_orphans = child->has_lock && !has_children() &&
 				prctl(PR_SET_CHILD_SUBREAPER, 1) == 0;
-	child->guard = guard_fork();
+	child->guard = fork();
 	if (child->guard == 0) {
 		close(ends[0]);
 		guard_run(setup, ends[1]);
 	}
 	close(ends[1]);
+	if (child->guard < 0) {
+		close(ends[0]);
+		child_init(child);
+		return false;
+	}
 	child->fd = ends[0];
+	return true;
+}
+
+void
+child_start(struct child *child, const struct child_setup *setup)
+{
+	if (!child_try_start(child, setup))
+		guard_fail();
 }
 
 bool

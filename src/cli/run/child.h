@@ -42,10 +42,13 @@ struct child {
 struct child_setup {
 	char *const *command_line;      /* ends with NULL */
 	const char *const *environment; /* NAME=VALUE to add; ends with NULL */
+	char *const *whole_environment; /* replaces the command's; ends with NULL */
 	bool has_input; /* its standard input is `input`, not that of the command */
 	struct bytes input;
 	int output; /* its standard output, closed by the caller; 0 = the command's */
-	bool merges_errors; /* `output` is also its standard error */
+	bool merges_errors;     /* `output` is also its standard error */
+	unsigned stop_ms;       /* from SIGTERM to SIGKILL; 0 = 5 s */
+	bool stops_descendants; /* also if the program exits by itself */
 
 	/* A lock for the guard to hold. The caller must not use the connection any
 	 * more, except for session_disown() once the program has ended. */
@@ -66,13 +69,17 @@ void child_fini(struct child *child);
  * exit status. */
 void child_start(struct child *child, const struct child_setup *setup);
 
+/* The same, but if there is no process or descriptor for the guard, returns false and
+ * sets errno instead of ending the command. */
+bool child_try_start(struct child *child, const struct child_setup *setup);
+
 bool child_runs(const struct child *child);
 
 /* Sends a signal to the program, if it runs. One that the whole process group has
  * received is sent only if the program has left that group. */
 void child_signal(const struct child *child, int signal, bool is_group_wide);
 
-/* Ends the program and all that it has started, by SIGTERM and 5 s later by SIGKILL. */
+/* Ends the program and all that it has started, by SIGTERM and then by SIGKILL. */
 void child_stop(const struct child *child);
 
 /* Waits for the next report of the guard. Returns whether the program has ended. */

@@ -46,6 +46,8 @@ struct guard {
 	uint64_t exit_ms; /* when that was */
 	bool has_children;
 	bool is_interrupted; /* the program was sent a signal that asks it to exit */
+	bool stops_descendants;
+	unsigned stop_ms;
 	uint64_t kill_ms;    /* when SIGKILL is due; 0 until SIGTERM is sent */
 	struct rumor *rumor; /* NULL without a lock */
 	unsigned lock_id;
@@ -53,16 +55,11 @@ struct guard {
 	struct guard_notice notice;
 };
 
-pid_t
-guard_fork(void)
+void
+guard_fail(void)
 {
-	pid_t pid = fork();
-
-	if (pid < 0) {
-		report(RUMOR_REFUSED, "cannot start a process: %s", strerror(errno));
-		_exit(CHILD_NOT_RUNNABLE);
-	}
-	return pid;
+	report(RUMOR_REFUSED, "cannot start a process: %s", strerror(errno));
+	_exit(CHILD_NOT_RUNNABLE);
 }
 
 /* --- the program --- */
@@ -77,6 +74,18 @@ open_input(struct bytes input)
 		fd >= 0 && file_write_all(fd, input) && lseek(fd, 0, SEEK_SET) == 0;
 
 	return is_complete ? fd : -1;
+}
+
+void
+guard_execute(char *const *command_line, char *const *environment)
+{
+	signals_restore();
+	execvpe(command_line[0], command_line, environment);
+
+	int error = errno;
+
+	report(RUMOR_INVALID, "cannot run %s: %s", command_line[0], strerror(error));
+	_exit(error == ENOENT ? CHILD_NOT_FOUND : CHILD_NOT_RUNNABLE);
 }
 
 static _Noreturn void
@@ -98,13 +107,8 @@ become_program(const struct child_setup *setup, pid_t guard)
 	}
 	for (; variable != NULL && *variable != NULL; variable++)
 		putenv(mem_copy_string(*variable));
-	signals_restore();
-	execvp(command_line[0], command_line);
-
-	int error = errno;
-
-	report(RUMOR_INVALID, "cannot run %s: %s", command_line[0], strerror(error));
-	_exit(error == ENOENT ? CHILD_NOT_FOUND : CHILD_NOT_RUNNABLE);
+	guard_execute(command_line,
+		setup->whole_environment != NULL ? setup->whole_environment : environ);
 }
 
 /* --- stopping --- */
@@ -124,7 +128,7 @@ stop(struct guard *guard)
 {
 	if (guard->kill_ms != 0)
 		return;
-	guard->kill_ms = boottime_ms() + STOP_MS;
+	guard->kill_ms = boottime_ms() + guard->stop_ms;
 	signal_all(guard, SIGTERM);
 	/* A suspended process cannot handle SIGTERM. */
 	signal_all(guard, SIGCONT);
@@ -206,7 +210,8 @@ reap(struct guard *guard)
 			guard->program = 0;
 			guard->exit_ms = boottime_ms();
 			guard->notice.status = status;
-			is_aborted = WIFSIGNALED(status) || guard->is_interrupted;
+			is_aborted = WIFSIGNALED(status) || guard->is_interrupted ||
+				     guard->stops_descendants;
 		}
 	}
 	guard->has_children = pid == 0;
@@ -292,13 +297,13 @@ start(struct guard *guard, const struct child_setup *setup)
 	sigemptyset(&signals);
 	sigaddset(&signals, SIGCHLD);
 	guard->signal_fd = signalfd(-1, &signals, SFD_CLOEXEC);
-	if (guard->signal_fd < 0) {
-		report(RUMOR_REFUSED, "cannot start a process: %s", strerror(errno));
-		_exit(CHILD_NOT_RUNNABLE);
-	}
+	if (guard->signal_fd < 0)
+		guard_fail();
 	guard->group = getpgrp();
 	guard->session = getsid(0);
-	guard->program = guard_fork();
+	guard->program = fork();
+	if (guard->program < 0)
+		guard_fail();
 	if (guard->program == 0)
 		become_program(setup, self);
 	guard->has_children = true;
@@ -328,6 +333,8 @@ guard_run(const struct child_setup *setup, int command_fd)
 {
 	struct guard guard = {
 		.command_fd = command_fd,
+		.stops_descendants = setup->stops_descendants,
+		.stop_ms = setup->stop_ms != 0 ? setup->stop_ms : STOP_MS,
 		.rumor = setup->rumor,
 		.lock_id = setup->lock_id,
 	};

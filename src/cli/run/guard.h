@@ -24,8 +24,13 @@ struct guard_notice {
 	int is_lock_kept; /* the guard stays, for processes in the background */
 };
 
-/* Forks. If that fails, reports it and exits with CHILD_NOT_RUNNABLE. */
-pid_t guard_fork(void);
+/* Reports by errno why no process could be started, and exits with CHILD_NOT_RUNNABLE.
+ */
+_Noreturn void guard_fail(void);
+
+/* Replaces this process by a program, which is looked up in the PATH of this process.
+ * Reports a failure, and exits as a shell would. */
+_Noreturn void guard_execute(char *const *command_line, char *const *environment);
 
 /* Turns this process into the guard, and starts the program. */
 _Noreturn void guard_run(const struct child_setup *setup, int command_fd);

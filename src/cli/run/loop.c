@@ -56,6 +56,13 @@ loop_now(void)
 	return clock_us(CLOCK_MONOTONIC) / MS_US;
 }
 
+uint64_t
+loop_earliest(uint64_t first_ms, uint64_t second_ms)
+{
+	return first_ms == 0 || (second_ms != 0 && second_ms < first_ms) ? second_ms
+									 : first_ms;
+}
+
 static void
 catch_signals(struct loop *loop, bool includes_disabled)
 {
@@ -171,6 +178,13 @@ void
 loop_pass_signal(const struct loop *loop)
 {
 	child_signal(&loop->child, loop->signal, loop->is_group_wide);
+}
+
+bool
+loop_is_shutdown(const struct loop *loop)
+{
+	return (loop->signal == SIGTERM || loop->signal == SIGINT) &&
+	       !signals_is_disabled(loop->signal);
 }
 
 void

@@ -55,6 +55,9 @@ void loop_fini(struct loop *loop);
 /* Returns the time in milliseconds on a clock that nobody sets. */
 uint64_t loop_now(void);
 
+/* Returns the earlier of two such times, where 0 means never. */
+uint64_t loop_earliest(uint64_t first_ms, uint64_t second_ms);
+
 /* Leaves out the signals that were ignored or blocked when the command started. */
 void loop_catch_signals(struct loop *loop);
 
@@ -69,6 +72,10 @@ enum event loop_next_until(struct loop *loop, uint64_t until_ms);
 
 /* Passes the last signal on to the program, unless a terminal has sent it to both. */
 void loop_pass_signal(const struct loop *loop);
+
+/* Whether the last signal asks a service to shut down. Servers use the others to reload
+ * or to print diagnostics. */
+bool loop_is_shutdown(const struct loop *loop);
 
 /* If Ctrl-C has ended the program, ends this process by SIGINT. A shell would take an
  * exit status to mean that the interrupt was handled, and continue its script. */

@@ -75,6 +75,12 @@ subscription_withheld_count(const struct subscription *subscription)
 			->withheld);
 }
 
+const char *
+subscription_node_name(const struct subscription *subscription)
+{
+	return watch_find(subscription->invocation->rumor, subscription->id)->node.name;
+}
+
 static void
 explain_wait(struct subscription *subscription, const struct node_state *node)
 {
@@ -129,4 +135,22 @@ subscription_check(struct subscription *subscription)
 	subscription->has_explained = false;
 	subscription->has_been_ready = true;
 	return RUMOR_OK;
+}
+
+enum rumor_result
+subscription_await(
+	struct subscription *subscription, struct loop *loop, uint64_t until_ms)
+{
+	const char *reason = subscription->invocation->rumor->node.reason;
+	enum rumor_result result = RUMOR_OK;
+
+	while (result == RUMOR_OK && !subscription->has_been_ready) {
+		if (loop_next_until(loop, until_ms) == EVENT_TIME) {
+			return report(RUMOR_TIMEOUT,
+				"timed out waiting for this node to sync: %s",
+				reason[0] != '\0' ? reason : "no response from rumord");
+		}
+		result = subscription_check(subscription);
+	}
+	return result;
 }

@@ -5,6 +5,7 @@
 #include <stdint.h>
 
 #include "cli/args/invocation.h"
+#include "cli/run/loop.h"
 #include "client/rumor.h"
 
 /*
@@ -35,9 +36,17 @@ enum rumor_result subscription_start(struct subscription *subscription,
  * refusal is reported and retried. */
 enum rumor_result subscription_check(struct subscription *subscription);
 
+/* Runs a loop that catches no signals until the first listing is complete, or until
+ * `until_ms` unless that is 0. Reports a failure. */
+enum rumor_result subscription_await(
+	struct subscription *subscription, struct loop *loop, uint64_t until_ms);
+
 /* Whether the daemon is there, but the watch waits for it. A program that reads from it
  * now might find nothing. */
 bool subscription_awaits_sync(const struct subscription *subscription);
 
 /* Returns the number of keys or members whose deletion is withheld. */
 size_t subscription_withheld_count(const struct subscription *subscription);
+
+/* Returns the name that the node had when the watch last began. */
+const char *subscription_node_name(const struct subscription *subscription);
