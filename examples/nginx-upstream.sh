@@ -1,20 +1,24 @@
 #!/bin/bash
 # SPDX-License-Identifier: MIT
-# Generates an nginx upstream block from the running web servers, and reloads nginx.
-# Each web server registers its address for as long as it runs:
+# Generates an nginx upstream block from the healthy instances of a service, and reloads nginx.
+# Each web server registers itself:
 #
-#     rumor set --ephemeral "web/$HOSTNAME" 10.0.0.7:8080 -- web-server
+#     rumor service register web --port 8080 --check 'curl -fsS localhost:8080' -- web-server
 #
-# The load balancer watches these keys:
+# The load balancer watches the service, and uses it with `proxy_pass http://web`:
 #
-#     rumor watch web/ -- nginx-upstream.sh /etc/nginx/conf.d/web.conf
+#     rumor watch service/web/ -- nginx-upstream.sh /etc/nginx/conf.d/web.conf web
 #
-# A value is HOST[:PORT] or unix:PATH, optionally with parameters such as weight=2 or backup.
-# Other values, and those that nginx rejects, are reported and skipped. If no server is left
-# or any step fails, the old file is kept.
+# Tags such as weight=2 and backup become parameters of the server. Servers that nginx rejects
+# are reported and skipped. If no server is left or any step fails, the old file is kept.
+#
+# Without the service's name, the block has the service web and the values of the keys under
+# web/, each HOST[:PORT] or unix:PATH with optional parameters.
 set -euo pipefail
 export LC_ALL=C
-file=$(realpath -- "${1:?usage: nginx-upstream.sh FILE}")
+file=$(realpath -- "${1:?usage: nginx-upstream.sh FILE [SERVICE]}")
+service=${2-web}
+parameter='(weight|max_conns|max_fails|fail_timeout)=[0-9]+(ms|[smhd])?|backup|down'
 
 warn()
 {
@@ -27,7 +31,6 @@ is_server()
 	local octet='(25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])'
 	local name='([[:alnum:]_-]+\.)*[[:digit:]_-]*[[:alpha:]][[:alnum:]_-]*\.?'
 	local host="($octet\\.){3}$octet|\\[[[:xdigit:].]*:[[:xdigit:]:.]+\\]|$name"
-	local parameter='(weight|max_conns|max_fails|fail_timeout)=[0-9]+(ms|[smhd])?|backup|down'
 
 	[[ $1 =~ ^(unix:/[[:alnum:]_./-]+|($host)(:[1-9][0-9]{0,4})?)(\ +($parameter))*$ ]] &&
 		! [[ $1 =~ :([0-9]+)($|\ ) && ${BASH_REMATCH[1]} -gt 65535 ]]
@@ -36,7 +39,7 @@ is_server()
 # upstream SERVER...
 upstream()
 {
-	printf 'upstream web {\n' && printf '\tserver %s;\n' "$@" && printf '}\n'
+	printf 'upstream %s {\n' "$service" && printf '\tserver %s;\n' "$@" && printf '}\n'
 }
 
 # nginx_accepts SERVER...: tests them apart from the live configuration, which also resolves
@@ -61,11 +64,18 @@ clean_up()
 [ "${RUMOR_WITHHELD:-0}" -eq 0 ] || exit 0
 rumor wait --synced
 
-# If there is no server, or no daemon, the script exits here. Each row is one line, because
-# `rumor list` escapes a newline as \n.
-rows=$(rumor list web/)
 keys=() servers=()
-while IFS=$'\t' read -r key value; do
+rows=$(rumor service list --allow-empty "$service")
+while IFS=$'\t' read -r _ server node tags && [ -n "$server" ]; do
+	for tag in ${tags//,/ }; do
+		[[ ! $tag =~ ^($parameter)$ ]] || server+=" $tag"
+	done
+	keys+=("$server on $node") servers+=("$server")
+done <<<"$rows"
+
+# Each row is one line, because `rumor list` escapes a newline as \n.
+rows=$([ $# -gt 1 ] || rumor list --allow-empty web/)
+while IFS=$'\t' read -r key value && [ -n "$key" ]; do
 	# `echo 10.0.0.7:8080 | rumor set` stores a newline, too.
 	[[ ! $value =~ (\ |\\[nrt])+$ ]] || value=${value%"${BASH_REMATCH[0]}"}
 	value=${value#"${value%%[! ]*}"}

@@ -1,15 +1,31 @@
 #!/bin/bash
 # SPDX-License-Identifier: MIT
-# Writes the members to a target file for Prometheus (file_sd_configs):
-# prometheus-targets.sh FILE PORT. PORT is 9100 for the node exporter, or 7118 for rumor-web.
+# Writes a target file for Prometheus. Each exporter registers itself with the tag "metrics":
 #
-#     rumor watch --members -- prometheus-targets.sh /etc/prometheus/hosts.json 9100
+#     rumor service register node --port 9100 --tag metrics -- prometheus-node-exporter
 #
-# Dead members remain targets until they are forgotten, so that alerts fire for them. A
-# member without a usable address is reported and skipped. If none is left or any step fails,
-# the old file is kept.
+# On the Prometheus server, this keeps running and updates the file:
+#
+#     prometheus-targets.sh /etc/prometheus/services.json
+#
+# In prometheus.yml, one job for each service:
+#
+#     scrape_configs:
+#       - job_name: services
+#         file_sd_configs: [ { files: [ /etc/prometheus/services.json ] } ]
+#         relabel_configs: [ { source_labels: [ service ], target_label: job } ]
+#
+# An instance that fails is no longer a target, so `up == 0` does not fire for it. To alert on
+# dead hosts, add a PORT. The script then writes that port of every member, dead or alive, and
+# exits. If no member has a usable address or any step fails, the old file is kept.
+#
+#     rumor watch --members -- prometheus-targets.sh /etc/prometheus/hosts.json 7118
 set -euo pipefail
 export LC_ALL=C
+
+if [ $# -eq 1 ]; then
+	exec rumor service list --tag metrics --format prometheus --output "$1" --watch
+fi
 
 warn()
 {
@@ -17,7 +33,7 @@ warn()
 }
 
 if [[ $# -lt 2 || ! $2 =~ ^[1-9][0-9]{0,4}$ || $2 -gt 65535 ]]; then
-	warn "expected FILE and a PORT from 1 to 65535"
+	warn "expected FILE, and optionally a PORT from 1 to 65535"
 	exit 2
 fi
 file=$(realpath -- "$1") port=$2

@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: MIT
 dist_man_MANS = \
 	man/rumor.1 \
+	man/rumor-exec.1 \
 	man/rumor-release.1 \
+	man/rumor-service.1 \
 	man/rumor-sim.1 \
 	man/librumor.3 \
 	man/rumor-control.7 \

@@ -101,13 +101,14 @@ systemd-sysusers rumor-web.conf
 if [ $1 -eq 0 ] && [ -d /run/systemd/system ]; then
     systemctl stop 'rumor-release@*.service' || :
 fi
-%systemd_preun rumord.service rumord-synced.service
+%systemd_preun rumor-dns.service rumor-hosts.service rumord.service rumord-synced.service
 
 %preun -n rumor-web
 %systemd_preun rumor-web.service
 
 %postun
 %systemd_postun_with_reload rumord.service
+%systemd_postun_with_restart rumor-dns.service rumor-hosts.service
 
 %postun -n rumor-web
 %systemd_postun_with_restart rumor-web.service
@@ -125,6 +126,8 @@ fi
 %{_bindir}/rumor-sim
 %{_sbindir}/rumord
 %{_libexecdir}/rumord
+%{_unitdir}/rumor-dns.service
+%{_unitdir}/rumor-hosts.service
 %{_unitdir}/rumor-release@.service
 %{_unitdir}/rumord.service
 %{_unitdir}/rumord@.service
@@ -138,7 +141,9 @@ fi
 %{_datadir}/zsh/*/_rumord
 %{_docdir}/rumord/examples
 %{_mandir}/man1/rumor.1*
+%{_mandir}/man1/rumor-exec.1*
 %{_mandir}/man1/rumor-release.1*
+%{_mandir}/man1/rumor-service.1*
 %{_mandir}/man1/rumor-sim.1*
 %{_mandir}/man5/rumord.conf.5*
 %{_mandir}/man7/rumor-control.7*

@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: MIT
 units = systemd/rumord.service systemd/rumord@.service systemd/rumord-synced.service \
-	systemd/rumor-release@.service systemd/rumor-web.service
+	systemd/rumor-release@.service systemd/rumor-web.service $(dns_units)
+dns_units = systemd/rumor-hosts.service systemd/rumor-dns.service
 sysusers = systemd/sysusers.d/rumord.conf systemd/sysusers.d/rumor-web.conf
 expanded = systemd/rumord-synced.service systemd/rumor-release@.service \
-	systemd/rumor-web.service $(sysusers)
+	systemd/rumor-web.service $(dns_units) $(sysusers)
 EXTRA_DIST += systemd/rumord.service.in systemd/sandbox systemd/follow-release \
 	systemd/nginx.conf.example $(expanded:=.in)
 CLEANFILES += $(units) $(sysusers)

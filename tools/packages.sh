@@ -7,12 +7,12 @@ BUILD_PACKAGES=(
 	libjansson-dev liblmdb-dev libsodium-dev libtool libxxhash-dev make pkg-config
 )
 TEST_PACKAGES=(
-	abigail-tools acl binutils build-essential ca-certificates check chromium
-	chromium-driver clang clang-format clang-tidy curl debhelper debootstrap e2fsprogs
-	fish flake8 gdb git iproute2 jq libclang-rt-dev libconfuse-dev lintian mandoc
-	musl-tools nftables openssh-client openssl perl procps python3 rpm rpmlint
-	shellcheck socat spin strace systemd systemd-container vde-switch vde-wirefilter
-	xz-utils zsh
+	abigail-tools acl bind9-dnsutils binutils build-essential ca-certificates check
+	chromium chromium-driver clang clang-format clang-tidy curl debhelper debootstrap
+	dnsmasq-base e2fsprogs fish flake8 gdb git iproute2 jq libclang-rt-dev
+	libconfuse-dev lintian mandoc musl-tools nftables openssh-client openssl perl
+	procps python3 rpm rpmlint shellcheck socat spin strace systemd systemd-container
+	vde-switch vde-wirefilter xz-utils zsh
 )
 
 # Node.js often comes from another source, whose package includes npm and conflicts with
@@ -24,8 +24,9 @@ UNPACKED_PACKAGES=(etcd-client etcd-server nginx prometheus)
 
 # For `make bench`. The servers are unpacked too, so that no service starts.
 BENCH_PACKAGES=(
-	e2fsprogs git gnuplot-nox hyperfine iproute2 jq nftables procps python3
-	python3-msgpack redis-tools socat time vde-switch vde-wirefilter
+	bind9-dnsutils dnsmasq-base e2fsprogs git gnuplot-nox hyperfine iproute2 jq
+	nftables procps python3 python3-msgpack redis-tools socat time vde-switch
+	vde-wirefilter
 )
 BENCH_UNPACKED_PACKAGES=(etcd-client etcd-server redis-server serf)
 

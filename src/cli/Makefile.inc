@@ -34,6 +34,14 @@ libcli_la_SOURCES = \
 	%D%/commands/release_status.c \
 	%D%/commands/status.c %D%/commands/table.c %D%/commands/table.h %D%/commands/touch.c \
 	%D%/commands/version.c %D%/commands/wait.c %D%/commands/wait.h %D%/commands/watch.c \
+	%D%/commands/exec.c %D%/commands/service.c %D%/commands/service.h \
+	%D%/commands/service_list.c %D%/commands/service_register.c \
+	%D%/exec/environment.c %D%/exec/environment.h \
+	%D%/exec/protected.c %D%/exec/protected.h \
+	%D%/service/health.c %D%/service/health.h \
+	%D%/service/listing.c %D%/service/listing.h \
+	%D%/service/listing_file.c %D%/service/listing_file.h \
+	%D%/service/registration.c %D%/service/registration.h \
 	%D%/io/input.c %D%/io/input.h \
 	%D%/io/key_sorter.c %D%/io/key_sorter.h %D%/io/output.c %D%/io/output.h \
 	%D%/io/spool.c %D%/io/spool.h \
@@ -69,7 +77,7 @@ libcli_la_SOURCES = \
 	%D%/run/event_queue.c %D%/run/event_queue.h %D%/run/events.c %D%/run/events.h \
 	%D%/run/follow.c %D%/run/follow.h %D%/run/loop.c %D%/run/loop.h \
 	%D%/run/subscription.c %D%/run/subscription.h
-libcli_la_LIBADD = libos.la
+libcli_la_LIBADD = libcatalog.la libos.la
 
 bin_PROGRAMS += rumor
 rumor_SOURCES = src/cli/main.c

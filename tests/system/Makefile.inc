@@ -10,6 +10,7 @@ SYSTEM_TESTS = \
 	tests/hosts/clocks.test \
 	tests/hosts/crowds.test \
 	tests/hosts/dead-neighbours.test \
+	tests/hosts/discovery.test \
 	tests/hosts/disks.test \
 	tests/hosts/firewalls.test \
 	tests/hosts/partial-mesh.test \
@@ -43,6 +44,7 @@ SYSTEM_TESTS = \
 	tests/system/example-faults.test \
 	tests/system/example-locks.test \
 	tests/system/examples.test \
+	tests/system/exec.test \
 	tests/system/five-nodes.test \
 	tests/system/garbage.test \
 	tests/system/history.test \
@@ -110,8 +112,10 @@ SYSTEM_TESTS = \
 
 # Those that take a build with sanitizers through most of its code.
 SANITIZED_SYSTEM_TESTS = \
+	tests/hosts/discovery.test \
 	tests/hosts/rotation.test \
 	tests/system/control.test \
+	tests/system/exec.test \
 	tests/system/five-nodes.test \
 	tests/system/garbage.test \
 	tests/system/history.test \
@@ -139,7 +143,7 @@ BOOTED_TESTS = \
 
 EXTRA_DIST += $(SYSTEM_TESTS) tests/system/packages.test $(BOOTED_TESTS) \
 	tests/hosts/README.md tests/hosts/lib.sh tests/hosts/name-server tests/system/lib.sh \
-	tests/hosts/http-load tests/hosts/newcomer.sh tests/hosts/releases.sh \
+	tests/hosts/dns.sh tests/hosts/http-load tests/hosts/newcomer.sh tests/hosts/releases.sh \
 	tests/systemd/lib.sh tests/systemd/README.md tests/systemd/hosts tests/systemd/tree \
 	tests/systemd/guide.sh tests/systemd/recipes.sh \
 	tests/accept.sh tests/figures.sh tests/tap.sh tests/views.sh tests/bare/run \
@@ -173,7 +177,7 @@ PRELOADED = tests/system/broken.so tests/system/fatal.so tests/system/skew.so
 $(PRELOADED): tests/system/%.so: tests/system/%.c
 	$(AM_V_CC)$(MKDIR_P) tests/system && $(CC) -std=c17 -D_GNU_SOURCE -O2 -fPIC \
 		-shared -o $@ $<
-EXTRA_DIST += tests/system/history.sh tests/system/keys.sh
+EXTRA_DIST += tests/system/history.sh tests/system/jobs.sh tests/system/keys.sh
 EXTRA_DIST += tests/system/broken.c tests/system/skew.c tests/system/state-0.1.tar.gz \
 	tests/system/fatal.c tests/system/state-lmdb.tar.gz
 CLEANFILES += $(PRELOADED)

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "catalog/instance.h"
 #include "cli/args/command.h"
 #include "cli/commands/keys.h"
 #include "cli/commands/table.h"
@@ -15,6 +16,7 @@
 #include "cli/release/layout.h"
 #include "cli/run/daemon.h"
 #include "cli/run/events.h"
+#include "cli/service/listing.h"
 #include "client/rumor.h"
 
 /* Somebody waits at the prompt. */
@@ -142,6 +144,12 @@ offer_releases(struct rumor *rumor, const struct typed *typed)
 	offer_keys(rumor, typed, RELEASE_ROOT, false);
 }
 
+static void
+offer_services(struct rumor *rumor, const struct typed *typed)
+{
+	offer_keys(rumor, typed, SERVICE_ROOT, false);
+}
+
 /* --- others --- */
 
 static void
@@ -212,6 +220,7 @@ static const struct {
 	{"NUMBER", offer_numbers},
 	{"PREFIX", offer_any_key},
 	{"RELEASE", offer_releases},
+	{"SERVICE", offer_services},
 };
 
 void
@@ -243,6 +252,12 @@ candidates_write(const struct typed *typed, const char *placeholder, const char 
 	if (strcmp(placeholder, "FORMAT") == 0) {
 		for (enum load_format format = 0; format < FORMAT_UNKNOWN; format++)
 			candidate_offer(typed, load_format_name(format), NULL);
+		return;
+	}
+	if (strcmp(placeholder, "TYPE") == 0) {
+		for (const struct listing_format *format = listing_formats;
+			format->name != NULL; format++)
+			candidate_offer(typed, format->name, NULL);
 		return;
 	}
 	for (size_t i = 0; i < sizeof(sources) / sizeof(sources[0]); i++) {

@@ -26,6 +26,8 @@
 	ROW(watch)     \
 	ROW(mirror)    \
 	ROW(release)   \
+	ROW(exec)      \
+	ROW(service)   \
 	ROW(lock)      \
 	ROW(members)   \
 	ROW(status)    \

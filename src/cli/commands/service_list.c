@@ -1,0 +1,163 @@
+/* SPDX-License-Identifier: MIT */
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/bytes.h"
+#include "base/mem.h"
+#include "catalog/instance.h"
+#include "cli/args/command.h"
+#include "cli/args/invocation.h"
+#include "cli/commands/service.h"
+#include "cli/io/output.h"
+#include "cli/run/batch.h"
+#include "cli/run/daemon.h"
+#include "cli/service/listing.h"
+#include "cli/service/listing_file.h"
+#include "client/rumor.h"
+#include "os/option.h"
+
+#define DOMAIN_DEFAULT "service.internal"
+
+/* Leaves room for a tag and a service in a DNS name of 253 characters. */
+#define DOMAIN_LEN_MAX 125
+
+static bool
+is_domain(const char *domain)
+{
+	char *copy = mem_copy_string(domain);
+	bool is_valid = strlen(domain) <= DOMAIN_LEN_MAX;
+
+	for (char *rest = copy; rest != NULL && is_valid;)
+		is_valid = instance_is_label(strsep(&rest, "."));
+	free(copy);
+	return is_valid;
+}
+
+static enum rumor_result
+read_format(const struct invocation *invocation, struct listing *listing)
+{
+	const char *name = invocation_option(invocation, "format");
+	const char *domain = invocation_option(invocation, "domain");
+
+	if (name == NULL)
+		name = invocation_has(invocation, "json") ? "json" : "text";
+	listing->format = listing_formats;
+	while (listing->format->name != NULL &&
+		strcmp(listing->format->name, name) != 0)
+		listing->format++;
+	if (listing->format->name == NULL)
+		return report_usage(invocation,
+			"unknown format %s; expected text, json, hosts or prometheus",
+			name);
+	if (domain != NULL && strcmp(name, "hosts") != 0)
+		return report_usage(invocation, "--domain requires --format hosts");
+	if (domain != NULL && !is_domain(domain))
+		return report_usage(invocation,
+			"invalid domain \"%s\": expected a lowercase name such "
+			"as " DOMAIN_DEFAULT,
+			domain);
+	listing->domain = domain != NULL ? domain : DOMAIN_DEFAULT;
+	return RUMOR_OK;
+}
+
+static enum rumor_result
+check_mode(const struct invocation *invocation)
+{
+	bool has_program = invocation->command_line != NULL;
+
+	if (invocation_has(invocation, "retry") && !has_program)
+		return report_usage(invocation, "--retry requires -- PROGRAM");
+	if (invocation_has(invocation, "watch") &&
+		!invocation_has(invocation, "output"))
+		return report_usage(invocation, "--watch requires --output FILE");
+	if (!invocation_has(invocation, "watch") &&
+		(has_program || invocation_has(invocation, "debounce") ||
+			invocation_has(invocation, "no-hold")))
+		return report_usage(invocation,
+			"--debounce, --no-hold and -- PROGRAM require --watch");
+	return service_check_arguments(invocation);
+}
+
+static bool
+take_item(void *context, const char *key, const void *value, size_t value_len,
+	const char *version)
+{
+	(void)version;
+	listing_put(context, key, bytes_of(value, value_len));
+	return true;
+}
+
+static enum rumor_result
+print(struct listing *listing, struct invocation *invocation)
+{
+	enum rumor_result result = daemon_connect(invocation);
+
+	if (result != RUMOR_OK)
+		return result;
+	result = rumor_list(invocation->rumor, listing->prefix, take_item, listing);
+	if (result != RUMOR_OK)
+		return report_failure(invocation, result, NULL);
+
+	char *text = listing_render(listing);
+
+	output_text(text);
+	free(text);
+	if (json_object_size(listing->entries) > 0)
+		return RUMOR_OK;
+	return report_nothing(invocation, "no healthy instance of %s%s",
+		invocation->operand_count > 0 ? invocation->operands[0] : "any service",
+		listing->tags != NULL ? " has these tags" : "");
+}
+
+static enum rumor_result
+run(struct invocation *invocation)
+{
+	struct listing listing = {.tags = json_object_get(invocation->params, "tags")};
+	enum rumor_result result = check_mode(invocation);
+
+	if (result == RUMOR_OK)
+		result = read_format(invocation, &listing);
+	if (result != RUMOR_OK)
+		return result;
+
+	char *prefix = invocation->operand_count > 0
+			       ? mem_format(SERVICE_ROOT "%s/", invocation->operands[0])
+			       : mem_copy_string(SERVICE_ROOT);
+
+	listing.prefix = prefix;
+	listing.entries = json_object();
+	result = invocation_has(invocation, "output")
+			 ? listing_file_run(&listing, invocation)
+			 : print(&listing, invocation);
+	json_decref(listing.entries);
+	free(prefix);
+	return result;
+}
+
+static const struct option_entry options[] = {
+	{"tag", "TAG", "only instances with this tag; can be repeated", .param = "tags",
+		.is_list = true},
+	{"format", "TYPE", "text, json, hosts or prometheus", .excludes = "json"},
+	{.name = "domain",
+		.argument = "DOMAIN",
+		.summary = "the domain for hosts (" DOMAIN_DEFAULT ")"},
+	{"output", "FILE", "replace FILE instead of printing", .letter = 'o'},
+	{.name = "watch", .summary = "keep FILE current"},
+	{.name = "no-hold", .summary = "remove instances even if the state was lost"},
+	BATCH_OPTIONS,
+	OPTION_ALLOW_EMPTY,
+	OPTION_JSON,
+	{0},
+};
+
+const struct command command_service_list = {
+	.name = "service list",
+	.operands = "[SERVICE] [-- PROGRAM...]",
+	.summary = "print the healthy instances, or keep them in a file",
+	.text = "Each row is the service, ADDRESS:PORT, the node and the tags, "
+		"separated by tabs. The exit status is 1 if nothing matches, unless "
+		"--allow-empty is given. With --output and --watch, the command keeps "
+		"running, and runs PROGRAM at startup and after each change of FILE.",
+	.options = options,
+	.run = run,
+};

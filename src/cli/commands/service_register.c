@@ -1,0 +1,242 @@
+/* SPDX-License-Identifier: MIT */
+#include <errno.h>
+#include <string.h>
+
+#include "catalog/instance.h"
+#include "cli/args/command.h"
+#include "cli/args/invocation.h"
+#include "cli/args/report.h"
+#include "cli/commands/service.h"
+#include "cli/run/child.h"
+#include "cli/run/daemon.h"
+#include "cli/run/loop.h"
+#include "cli/run/subscription.h"
+#include "cli/service/health.h"
+#include "cli/service/registration.h"
+#include "client/rumor.h"
+#include "os/option.h"
+
+/* A daemon that hangs delays checks and signals by at most this time. */
+#define CALL_TIMEOUT_MS 1000
+
+/* Between two writes, so that a client which keeps deleting the entry causes no storm.
+ */
+#define PAUSE_MS 100
+#define REFUSED_PAUSE_MS 1000
+
+struct registrar {
+	struct invocation *invocation;
+	struct loop loop;
+	struct subscription subscription;
+	struct health health;
+	struct registration registration;
+	bool is_draining; /* the instance is shutting down */
+	bool is_listed;   /* as intended by the last update */
+	bool is_outdated; /* another update is needed, */
+	uint64_t next_ms; /* but not before this time */
+	bool is_refused;
+};
+
+static void
+on_member(void *context, const struct rumor_change *change)
+{
+	struct registrar *registrar = context;
+
+	if (change->kind == RUMOR_SET && field_is_true(change->object, "self")) {
+		registration_set_node(&registrar->registration, change->object);
+		registrar->is_outdated = true;
+	}
+}
+
+/* Makes the entry agree with the health of the instance. */
+static void
+update_entry(struct registrar *registrar)
+{
+	bool is_listed = registrar->health.is_healthy && !registrar->is_draining;
+
+	registrar->is_outdated |= registrar->loop.is_lost;
+	registrar->loop.is_lost = false;
+	if (is_listed == registrar->is_listed &&
+		(!registrar->is_outdated || loop_now() < registrar->next_ms))
+		return;
+
+	enum rumor_result result =
+		registration_update(&registrar->registration, is_listed);
+	bool is_refused = result == RUMOR_DENIED || result == RUMOR_REFUSED ||
+			  result == RUMOR_INVALID || result == RUMOR_TIMEOUT;
+
+	if (is_refused && !registrar->is_refused)
+		report_failure(registrar->invocation, result,
+			"cannot update the entry; retrying");
+	else if (result == RUMOR_OK && registrar->is_refused)
+		report(RUMOR_OK, "the entry is current again");
+	registrar->is_refused =
+		is_refused || (registrar->is_refused && result != RUMOR_OK);
+	registrar->is_listed = is_listed;
+	registrar->is_outdated = result != RUMOR_OK;
+	registrar->next_ms = loop_now() + (is_refused ? REFUSED_PAUSE_MS : PAUSE_MS);
+}
+
+static void
+drain(struct registrar *registrar)
+{
+	registrar->is_draining = true;
+	update_entry(registrar);
+}
+
+/* Returns the exit status. */
+static enum rumor_result
+serve(struct registrar *registrar)
+{
+	char *const *program = registrar->invocation->command_line;
+	struct loop *loop = &registrar->loop;
+	enum rumor_result result = RUMOR_OK;
+
+	if (program != NULL) {
+		loop_catch_signals_to_pass(loop);
+		child_start(
+			&loop->child, &(struct child_setup){.command_line = program});
+	} else {
+		loop_catch_signals(loop);
+	}
+	loop->input = registrar->health.fd;
+	while (result == RUMOR_OK) {
+		health_advance(&registrar->health);
+		update_entry(registrar);
+
+		enum event event = loop_next_until(
+			loop, loop_earliest(registrar->health.due_ms,
+				      registrar->is_outdated ? registrar->next_ms : 0));
+
+		if (event == EVENT_END || (event == EVENT_SIGNAL && program == NULL))
+			break;
+		if (event == EVENT_SIGNAL && loop_is_shutdown(loop))
+			drain(registrar);
+		if (event == EVENT_SIGNAL)
+			loop_pass_signal(loop);
+		else if (event == EVENT_DAEMON)
+			result = subscription_check(&registrar->subscription);
+	}
+	drain(registrar);
+	loop_pass_interrupt(loop);
+	return result == RUMOR_OK ? (enum rumor_result)loop->status : result;
+}
+
+static enum rumor_result
+start(struct registrar *registrar)
+{
+	struct invocation *invocation = registrar->invocation;
+	const struct rumor_watch watch = {
+		.members = true, .handler = on_member, .context = registrar};
+	const struct health_settings settings = {
+		.service = invocation->operands[0],
+		.command = invocation_option(invocation, "check"),
+		.interval_ms = invocation_number(invocation, "interval_ms", 2000),
+		.timeout_ms = invocation_number(invocation, "check_ms", 2000),
+		.rise_count = invocation_number(invocation, "rise", 2),
+		.fall_count = invocation_number(invocation, "fall", 3),
+	};
+	uint64_t until_ms = loop_now() + invocation->timeout_ms;
+	enum rumor_result result;
+
+	if (!health_init(&registrar->health, &settings))
+		return report(
+			RUMOR_REFUSED, "cannot prepare the check: %s", strerror(errno));
+	do
+		result = registration_check_access(&registrar->registration);
+	while (result == RUMOR_UNREACHABLE && daemon_pause(until_ms));
+	if (result != RUMOR_OK)
+		return report_failure(invocation, result, "cannot register");
+	result = subscription_start(&registrar->subscription, invocation, &watch);
+	rumor_set_timeout(invocation->rumor, CALL_TIMEOUT_MS);
+	return result;
+}
+
+static enum rumor_result
+check_arguments(
+	const struct invocation *invocation, char ret_address[ADDRESS_TEXT_SIZE])
+{
+	static const char *const of_check[] = {
+		"interval", "check-timeout", "rise", "fall"};
+	const char *address = invocation_option(invocation, "address");
+	const char *check = invocation_option(invocation, "check");
+
+	if (invocation_number(invocation, "port", 0) > UINT16_MAX)
+		return report_usage(
+			invocation, "--port: expected a number from 1 to 65535");
+	if (address != NULL && !instance_parse_address(address, ret_address)) {
+		return report_usage(invocation,
+			"--address: \"%s\" is not the IP address of a host, without "
+			"brackets or port",
+			address);
+	}
+	/* An empty command would always pass. */
+	if (check != NULL && check[strspn(check, " \t\n")] == '\0')
+		return report_usage(invocation, "--check: the command is empty");
+	for (size_t i = 0; i < sizeof(of_check) / sizeof(of_check[0]); i++)
+		if (check == NULL && invocation_has(invocation, of_check[i]))
+			report(RUMOR_OK, "warning: --%s has no effect without --check",
+				of_check[i]);
+	return service_check_arguments(invocation);
+}
+
+static enum rumor_result
+run(struct invocation *invocation)
+{
+	/* Until it has synced, a node may only guess its address. */
+	struct registrar registrar = {
+		.invocation = invocation,
+		.subscription = {.needs_sync = true, .never_withholds = true},
+	};
+	char address[ADDRESS_TEXT_SIZE] = "";
+	enum rumor_result result = check_arguments(invocation, address);
+
+	if (result == RUMOR_OK)
+		result = daemon_await(invocation, invocation->timeout_ms);
+	if (result != RUMOR_OK)
+		return result;
+	loop_init(&registrar.loop, invocation);
+	registration_init(&registrar.registration, invocation->rumor,
+		invocation->operands[0], address[0] != '\0' ? address : NULL,
+		invocation->params);
+	result = start(&registrar);
+	if (result == RUMOR_OK)
+		result = serve(&registrar);
+	health_fini(&registrar.health);
+	registration_fini(&registrar.registration);
+	loop_fini(&registrar.loop);
+	return result;
+}
+
+static const struct option_entry options[] = {
+	{"port", "N", "the port of the instance; required", .param = "port",
+		.kind = OPTION_COUNT, .needed = "--port is required"},
+	{.name = "address",
+		.argument = "IP",
+		.summary = "its address (default: that of this node)"},
+	{"tag", "TAG", "add a tag; can be repeated", .param = "tags", .is_list = true},
+	{.name = "check",
+		.argument = "COMMAND",
+		.summary = "list it only while this command succeeds"},
+	{"interval", "TIME", "pause between checks (2s)", .param = "interval_ms",
+		.kind = OPTION_TIME},
+	{"check-timeout", "TIME", "fail a check that takes longer (2s)",
+		.param = "check_ms", .kind = OPTION_TIME},
+	{"rise", "N", "list it after N passes in a row (2)", .param = "rise",
+		.kind = OPTION_COUNT},
+	{"fall", "N", "remove it after N failures in a row (3)", .param = "fall",
+		.kind = OPTION_COUNT},
+	{0},
+};
+
+const struct command command_service_register = {
+	.name = "service register",
+	.operands = "SERVICE [-- PROGRAM...]",
+	.summary = "list an instance while it is healthy",
+	.text = "The instance is listed while PROGRAM runs and the check passes, and "
+		"PROGRAM's exit status is returned. Without PROGRAM, the command runs "
+		"until it receives a signal. The entry returns after a daemon restart "
+		"or a delete.",
+	.options = options,
+	.run = run,
+};

@@ -1,0 +1,221 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/service/listing_file.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/bytes.h"
+#include "base/mem.h"
+#include "cli/args/report.h"
+#include "cli/run/batch.h"
+#include "cli/run/child.h"
+#include "cli/run/daemon.h"
+#include "cli/run/loop.h"
+#include "cli/run/subscription.h"
+#include "client/rumor.h"
+#include "os/file.h"
+
+/* Long enough to collect the entries of one host that has died. */
+#define WINDOW_MS 20
+
+#define WRITE_RETRY_MS 1000
+#define PROGRAM_RETRY_MS 5000
+
+/* --- the file --- */
+
+/* Only root can keep another user as the owner; others keep at least the group. */
+static bool
+copy_access(int fd, const struct stat *former)
+{
+	return (fchown(fd, former->st_uid, former->st_gid) == 0 ||
+		       fchown(fd, (uid_t)-1, former->st_gid) == 0 || errno == EPERM ||
+		       errno == EINVAL) &&
+	       fchmod(fd, former->st_mode & 0777) == 0;
+}
+
+/* Returns the reason for a failure, or NULL. The temporary name begins with a dot, so
+ * that programs which read the whole directory ignore it. */
+static const char *
+replace_file(const char *given, const char *text)
+{
+	struct stat former;
+	bool exists = stat(given, &former) == 0;
+
+	if (exists && !S_ISREG(former.st_mode))
+		return "not a regular file";
+	if (!exists && lstat(given, &former) == 0)
+		return "dangling symbolic link";
+
+	char *path = exists ? realpath(given, NULL) : mem_copy_string(given);
+
+	if (path == NULL)
+		return strerror(errno);
+
+	const char *slash = strrchr(path, '/');
+	const char *name = slash != NULL ? slash + 1 : path;
+	char *temporary = mem_format("%.*s.%s.new", (int)(name - path), path, name);
+	struct atomic_file file;
+	bool is_written =
+		atomic_file_open(&file, AT_FDCWD, temporary, exists ? 0600 : 0644) &&
+		(!exists || copy_access(file.fd, &former)) &&
+		file_write_all(file.fd, bytes_of_string(text)) &&
+		atomic_file_commit(&file, AT_FDCWD, path, true);
+	const char *reason = is_written ? NULL : strerror(errno);
+
+	atomic_file_close(&file);
+	free(temporary);
+	free(path);
+	return reason;
+}
+
+/* --- following the keys --- */
+
+struct keeper {
+	struct listing *listing;
+	struct invocation *invocation;
+	struct loop loop;
+	struct subscription subscription;
+	struct batch writes;
+	struct batch runs; /* apart, so that a slow program does not delay the file */
+	char *text;        /* as last written; NULL before that */
+	bool is_failing;   /* the last write */
+};
+
+static void
+on_change(void *context, const struct rumor_change *change)
+{
+	struct keeper *keeper = context;
+
+	if (change->kind == RUMOR_SET)
+		listing_put(keeper->listing, change->key,
+			bytes_of(change->value, change->value_len));
+	else if (change->kind == RUMOR_GONE)
+		listing_remove(keeper->listing, change->key);
+	batch_note_change(&keeper->writes, loop_now());
+}
+
+static enum rumor_result
+update_file(struct keeper *keeper)
+{
+	const char *path = invocation_option(keeper->invocation, "output");
+	char *text = listing_render(keeper->listing);
+	bool is_new = keeper->text == NULL || strcmp(keeper->text, text) != 0;
+	const char *reason = is_new ? replace_file(path, text) : NULL;
+
+	batch_begin(&keeper->writes);
+	if (reason != NULL) {
+		if (!keeper->is_failing)
+			report(RUMOR_OK, "cannot write %s: %s%s", path, reason,
+				keeper->text != NULL ? "; retrying" : "");
+		keeper->is_failing = true;
+		batch_fail(&keeper->writes, loop_now());
+		free(text);
+		return RUMOR_INVALID;
+	}
+	if (keeper->is_failing)
+		report(RUMOR_OK, "%s is current again", path);
+	keeper->is_failing = false;
+	free(keeper->text);
+	keeper->text = text;
+	if (is_new && keeper->invocation->command_line != NULL)
+		batch_hurry(&keeper->runs);
+	return RUMOR_OK;
+}
+
+/* Does what is due, and sets the alarm. */
+static void
+advance(struct keeper *keeper)
+{
+	struct loop *loop = &keeper->loop;
+
+	if (batch_is_due(&keeper->writes, loop_now()))
+		update_file(keeper);
+	if (!child_runs(&loop->child) && batch_is_due(&keeper->runs, loop_now())) {
+		batch_begin(&keeper->runs);
+		child_start(&loop->child,
+			&(struct child_setup){
+				.command_line = keeper->invocation->command_line,
+				.has_input = true,
+				.input = bytes_of_string(keeper->text),
+			});
+	}
+	loop->alarm_ms = loop_earliest(keeper->writes.due_ms,
+		child_runs(&loop->child) ? 0 : keeper->runs.due_ms);
+}
+
+static _Noreturn void
+keep_current(struct keeper *keeper)
+{
+	struct loop *loop = &keeper->loop;
+
+	loop_catch_signals(loop);
+	for (;;) {
+		advance(keeper);
+
+		enum event event = loop_next(loop);
+
+		if (event == EVENT_SIGNAL)
+			loop_end_by_signal(loop);
+		if (event == EVENT_DAEMON)
+			subscription_check(&keeper->subscription);
+		if (event == EVENT_END && loop->status != 0) {
+			report(RUMOR_OK, "%s failed with exit status %d; retrying",
+				keeper->invocation->command_line[0], loop->status);
+			batch_fail(&keeper->runs, loop_now());
+		}
+	}
+}
+
+enum rumor_result
+listing_file_run(struct listing *listing, struct invocation *invocation)
+{
+	bool is_watching = invocation_has(invocation, "watch");
+	struct keeper keeper = {
+		.listing = listing,
+		.invocation = invocation,
+		.subscription = {.needs_sync = true,
+			.never_withholds = invocation_has(invocation, "no-hold")},
+	};
+	const struct rumor_watch watch = {
+		.prefixes = &listing->prefix,
+		.prefix_count = 1,
+		.handler = on_change,
+		.context = &keeper,
+	};
+	uint64_t until_ms = is_watching ? 0 : loop_now() + invocation->timeout_ms;
+	enum rumor_result result =
+		daemon_await(invocation, is_watching ? invocation->timeout_ms : 0);
+
+	if (result != RUMOR_OK)
+		return result;
+	loop_init(&keeper.loop, invocation);
+	batch_init(&keeper.writes, invocation);
+	batch_init(&keeper.runs, invocation);
+	keeper.writes.window_ms = WINDOW_MS;
+	keeper.writes.retry_ms = WRITE_RETRY_MS;
+	keeper.runs.retry_ms =
+		invocation_number(invocation, "retry_ms", PROGRAM_RETRY_MS);
+	result = subscription_start(&keeper.subscription, invocation, &watch);
+	if (result == RUMOR_OK)
+		result = subscription_await(
+			&keeper.subscription, &keeper.loop, until_ms);
+	if (result == RUMOR_OK && !is_watching &&
+		json_object_size(listing->entries) == 0) {
+		result = report_nothing(invocation,
+			"no instance matches; %s is unchanged (see --allow-empty)",
+			invocation_option(invocation, "output"));
+	}
+	if (result == RUMOR_OK)
+		result = update_file(&keeper);
+	if (result == RUMOR_OK && is_watching)
+		keep_current(&keeper);
+	free(keeper.text);
+	batch_fini(&keeper.writes);
+	batch_fini(&keeper.runs);
+	loop_fini(&keeper.loop);
+	return result;
+}
