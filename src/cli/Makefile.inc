@@ -74,6 +74,7 @@ libcli_la_SOURCES = \
 	%D%/run/child.c %D%/run/child.h %D%/run/daemon.c %D%/run/daemon.h \
 	%D%/run/descendants.c %D%/run/descendants.h %D%/run/guard.c %D%/run/guard.h \
 	%D%/run/signals.c %D%/run/signals.h \
+	%D%/run/event_log.c %D%/run/event_log.h \
 	%D%/run/event_queue.c %D%/run/event_queue.h %D%/run/events.c %D%/run/events.h \
 	%D%/run/follow.c %D%/run/follow.h %D%/run/loop.c %D%/run/loop.h \
 	%D%/run/subscription.c %D%/run/subscription.h

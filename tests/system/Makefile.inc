@@ -27,6 +27,7 @@ SYSTEM_TESTS = \
 	tests/hosts/slow-links.test \
 	tests/system/accept-killed.test \
 	tests/system/answer_clocks.test \
+	tests/system/answer_state.test \
 	tests/system/apart.test \
 	tests/system/bootstrap.test \
 	tests/system/broken-disk.test \

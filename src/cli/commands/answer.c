@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 #include <fcntl.h>
 #include <jansson.h>
+#include <poll.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/buffer.h"
@@ -16,6 +19,7 @@
 #include "cli/args/report.h"
 #include "cli/run/child.h"
 #include "cli/run/daemon.h"
+#include "cli/run/event_log.h"
 #include "cli/run/event_queue.h"
 #include "cli/run/events.h"
 #include "cli/run/loop.h"
@@ -23,6 +27,7 @@
 #include "client/rumor.h"
 #include "client/watch.h"
 #include "os/clock.h"
+#include "os/option.h"
 
 /* Every host of the cluster gets a copy of each answer. */
 #define ANSWER_LEN_MAX ((size_t)64 << 10)
@@ -36,6 +41,16 @@
 /* An environment variable has room for 128 KiB. */
 #define VARIABLE_LEN_MAX ((size_t)100 << 10)
 
+/* An event that arrives this late comes from a repair, which delivers in any order. The
+ * queue is held until no other has followed for as long, up to a limit. */
+#define LATE_MS 1000
+#define HOLD_MS_MAX 30000
+
+/* How long a program may continue after a signal to this command. */
+#define FINISH_MS 5000
+
+#define TOUCH_INTERVAL_MS 300000
+
 struct answerer {
 	struct invocation *invocation;
 	const char *name;
@@ -47,6 +62,12 @@ struct answerer {
 	bool was_isolated;   /* so there may have been more */
 	bool is_announced;
 
+	/* For --state. Times are on the clock of loop_now(). */
+	struct event_log log;
+	json_t *running; /* the event for which the program runs; NULL for a question */
+	uint64_t held_since_ms;
+	uint64_t held_until_ms; /* 0 if the queue is not held */
+
 	/* The question for which the program runs. */
 	char *id; /* NULL for an event, which needs no answer */
 	struct buffer answer;
@@ -55,12 +76,16 @@ struct answerer {
 
 /* --- events --- */
 
+static bool
+is_question(const char *key)
+{
+	return strncmp(key, QUESTION_ROOT, strlen(QUESTION_ROOT)) == 0;
+}
+
 static const char *
 root_of(const char *key)
 {
-	bool is_question = strncmp(key, QUESTION_ROOT, strlen(QUESTION_ROOT)) == 0;
-
-	return is_question ? QUESTION_ROOT : EVENT_ROOT;
+	return is_question(key) ? QUESTION_ROOT : EVENT_ROOT;
 }
 
 /* Like the TTL of a key, this includes the time in which the host is suspended. */
@@ -96,6 +121,49 @@ is_due(const struct answerer *answerer, const struct watch *watch, const json_t 
 	return false;
 }
 
+/* The same with a state file. */
+static bool
+is_unhandled(struct answerer *answerer, const struct watch *watch, const json_t *event)
+{
+	if (answerer->log.is_resumed) {
+		enum event_progress progress = event_log_recall(&answerer->log, event);
+
+		return progress == PROGRESS_NONE ||
+		       (progress == PROGRESS_INTERRUPTED &&
+			       invocation_has(
+				       answerer->invocation, "retry-interrupted"));
+	}
+	if (is_due(answerer, watch, event))
+		return true;
+	event_log_put(&answerer->log, event, PROGRESS_SKIPPED);
+	return false;
+}
+
+static void
+hold_queue(struct answerer *answerer)
+{
+	uint64_t now_ms = loop_now();
+
+	if (answerer->held_until_ms == 0)
+		answerer->held_since_ms = now_ms;
+	if (now_ms + LATE_MS <= answerer->held_since_ms + HOLD_MS_MAX)
+		answerer->held_until_ms = now_ms + LATE_MS;
+}
+
+/* Missed questions do not run: their senders are not waiting for this host. */
+static void
+take_event(struct answerer *answerer, const struct watch *watch, const json_t *event)
+{
+	if (answerer->log.path == NULL || is_question(field_text(event, "key"))) {
+		if (is_due(answerer, watch, event))
+			event_queue_push(&answerer->queue, event);
+	} else if (is_unhandled(answerer, watch, event)) {
+		event_queue_push(&answerer->queue, event);
+		if (watch->is_ready && field_count(event, "age_ms") >= LATE_MS)
+			hold_queue(answerer);
+	}
+}
+
 /* Each key is an event of its own, so it counts once, even if it is written again. */
 static void
 on_event(void *context, const struct rumor_change *change)
@@ -108,15 +176,17 @@ on_event(void *context, const struct rumor_change *change)
 	if (change->kind == RUMOR_READY && !answerer->is_ready) {
 		answerer->is_ready = true;
 		answerer->was_isolated = watch->node.is_isolated;
+		if (answerer->was_isolated)
+			event_log_set_start(
+				&answerer->log, uptime_ms() - answerer->started_ms);
 	}
 	if (key == NULL || event_rest(key, root_of(key), answerer->name) == NULL)
 		return;
 	if (change->kind == RUMOR_GONE)
 		event_queue_remove(
 			&answerer->queue, key, !watch->is_ready, uptime_ms());
-	else if (event_queue_see(&answerer->queue, change->object, uptime_ms()) &&
-		 is_due(answerer, watch, change->object))
-		event_queue_push(&answerer->queue, change->object);
+	else if (event_queue_see(&answerer->queue, change->object, uptime_ms()))
+		take_event(answerer, watch, change->object);
 }
 
 /* Watches for events and questions. */
@@ -174,6 +244,52 @@ announce(struct answerer *answerer)
 		       : report_failure(answerer->invocation, result, answerer->name);
 }
 
+/* --- the state file --- */
+
+static enum rumor_result
+open_state(struct answerer *answerer)
+{
+	struct invocation *invocation = answerer->invocation;
+	const char *path = invocation_option(invocation, "state");
+	uint64_t until_ms = loop_now() + invocation->timeout_ms;
+	json_t *info = NULL;
+	enum rumor_result result;
+
+	if (path == NULL)
+		return RUMOR_OK;
+	do
+		result = rumor_call(invocation->rumor, "server.info", NULL, &info);
+	while (result == RUMOR_UNREACHABLE && daemon_pause(until_ms));
+	if (result != RUMOR_OK)
+		return report_failure(invocation, result, NULL);
+	result = event_log_open(&answerer->log, path, answerer->name,
+		field_text(info, "node"), invocation->timeout_ms);
+	json_decref(info);
+	if (result == RUMOR_OK && !answerer->log.is_resumed)
+		report(RUMOR_OK, "the state file %s is new; earlier events do not run",
+			path);
+	answerer->loop.alarm_ms = loop_now() + TOUCH_INTERVAL_MS;
+	return result;
+}
+
+/* Waits for the first listing: with half of it, the next run would take the other half
+ * for missed events. */
+static enum rumor_result
+save_state(struct answerer *answerer)
+{
+	return answerer->is_ready
+		       ? event_log_save(&answerer->log, answerer->queue.records)
+		       : RUMOR_OK;
+}
+
+static enum rumor_result
+save_progress(struct answerer *answerer, enum event_progress progress)
+{
+	if (answerer->running != NULL)
+		event_log_put(&answerer->log, answerer->running, progress);
+	return save_state(answerer);
+}
+
 /* --- the program --- */
 
 /* Starts the program. Its output is the answer if the event is a question, whose id
@@ -214,23 +330,40 @@ start_program(struct answerer *answerer, const json_t *event)
 	free(payload);
 }
 
-/* Runs the program for the event that has waited longest. */
-static void
+/* Whether older events than those in the queue may be about to arrive. */
+static bool
+is_catching_up(const struct answerer *answerer)
+{
+	return answerer->held_until_ms != 0 ||
+	       (answerer->log.path != NULL &&
+		       subscription_awaits_sync(&answerer->subscription));
+}
+
+/* Runs the program for the oldest event. */
+static enum rumor_result
 run_next(struct answerer *answerer)
 {
-	if (!answerer->is_announced || child_runs(&answerer->loop.child))
-		return;
+	if (!answerer->is_announced || child_runs(&answerer->loop.child) ||
+		is_catching_up(answerer))
+		return RUMOR_OK;
 
 	json_t *event = event_queue_pop(&answerer->queue, uptime_ms());
 	const char *key = field_text(event, "key");
 
 	if (event == NULL)
-		return;
-	if (strcmp(root_of(key), QUESTION_ROOT) == 0)
+		return RUMOR_OK;
+	if (is_question(key))
 		answerer->id =
 			mem_copy_string(event_rest(key, QUESTION_ROOT, answerer->name));
-	start_program(answerer, event);
+	else
+		answerer->running = json_incref(event);
+
+	enum rumor_result result = save_progress(answerer, PROGRESS_STARTED);
+
+	if (result == RUMOR_OK)
+		start_program(answerer, event);
 	json_decref(event);
+	return result;
 }
 
 /* Reads what the program has written, also what is too much, so that it can go on. */
@@ -269,12 +402,23 @@ write_answer(struct answerer *answerer, int status, struct bytes text)
 	uint64_t until_ms = loop_now() + PATIENCE_MS;
 	enum rumor_result result;
 
-	while ((result = rumor_set(rumor, &write, NULL)) == RUMOR_UNREACHABLE &&
-		daemon_pause(until_ms)) {
-	}
+	/* After a state loss, the node's former identity counts as alive for a moment.
+	 */
+	do
+		result = rumor_set(rumor, &write, NULL);
+	while ((result == RUMOR_UNREACHABLE ||
+		       strcmp(rumor_error_reason(rumor), "duplicate") == 0) &&
+		daemon_pause(until_ms));
 	free(value);
 	free(key);
 	return result;
+}
+
+/* At shutdown, the program may get its signal before this command does. */
+static bool
+was_terminated(int status)
+{
+	return status == 128 + SIGTERM || status == 128 + SIGKILL;
 }
 
 /* The program has ended. */
@@ -289,8 +433,13 @@ finish_program(struct answerer *answerer)
 		report(RUMOR_OK, "%s failed with exit status %d",
 			invocation->command_line[0], status);
 	}
-	if (answerer->id == NULL)
+	if (answerer->running != NULL) {
+		event_log_put(&answerer->log, answerer->running,
+			was_terminated(status) ? PROGRESS_INTERRUPTED : PROGRESS_DONE);
+		json_decref(answerer->running);
+		answerer->running = NULL;
 		return;
+	}
 	take_output(answerer);
 	close(answerer->loop.input);
 	answerer->loop.input = -1;
@@ -311,27 +460,70 @@ finish_program(struct answerer *answerer)
 
 /* --- the command --- */
 
+/* With a state file, the program gets time to complete its event. If it has to be
+ * stopped, it has done so only if it exits with 0. */
+static _Noreturn void
+end_by_signal(struct answerer *answerer)
+{
+	struct child *child = &answerer->loop.child;
+	struct pollfd polls[] = {
+		{.fd = child->fd, .events = POLLIN},
+		{.fd = answerer->loop.signals, .events = POLLIN},
+	};
+
+	if (answerer->log.path != NULL && answerer->running != NULL)
+		poll(polls, 2, FINISH_MS);
+	child_stop(child);
+	if (child_runs(child) && child_wait(child) == 0)
+		save_progress(answerer, PROGRESS_DONE);
+	loop_end_by_signal(&answerer->loop);
+}
+
+/* Waits for one thing to happen, and handles it. */
+static enum rumor_result
+step(struct answerer *answerer)
+{
+	struct loop *loop = &answerer->loop;
+	bool is_held = answerer->held_until_ms != 0;
+	enum event event = loop_next_until(
+		loop, is_held ? answerer->held_until_ms : loop->alarm_ms);
+
+	if (event == EVENT_SIGNAL) {
+		end_by_signal(answerer);
+	} else if (event == EVENT_INPUT) {
+		take_output(answerer);
+	} else if (event == EVENT_END) {
+		finish_program(answerer);
+	} else if (event == EVENT_TIME && is_held) {
+		answerer->held_until_ms = 0;
+	} else if (event == EVENT_TIME) {
+		event_log_touch(&answerer->log);
+		loop->alarm_ms = loop_now() + TOUCH_INTERVAL_MS;
+	}
+
+	enum rumor_result result = save_state(answerer);
+
+	return result == RUMOR_OK ? subscription_check(&answerer->subscription)
+				  : result;
+}
+
 static enum rumor_result
 answer(struct answerer *answerer)
 {
 	struct loop *loop = &answerer->loop;
-	enum rumor_result result = start(answerer);
+	enum rumor_result result = open_state(answerer);
 
+	if (result == RUMOR_OK)
+		result = start(answerer);
+	if (result == RUMOR_OK)
+		result = save_state(answerer);
 	if (result == RUMOR_OK)
 		result = announce(answerer);
 	loop_catch_signals(loop);
 	while (result == RUMOR_OK && !loop->is_lost) {
-		run_next(answerer);
-
-		enum event event = loop_next(loop);
-
-		if (event == EVENT_SIGNAL)
-			loop_end_by_signal(loop);
-		else if (event == EVENT_INPUT)
-			take_output(answerer);
-		else if (event == EVENT_END)
-			finish_program(answerer);
-		result = subscription_check(&answerer->subscription);
+		result = run_next(answerer);
+		if (result == RUMOR_OK)
+			result = step(answerer);
 		if (result == RUMOR_OK)
 			result = announce(answerer);
 	}
@@ -339,6 +531,54 @@ answer(struct answerer *answerer)
 		return result;
 	return report(RUMOR_CONFLICT, "another responder for %s has replaced this one",
 		answerer->name);
+}
+
+static bool
+is_executable(const char *path)
+{
+	struct stat status;
+
+	return stat(path, &status) == 0 && S_ISREG(status.st_mode) &&
+	       access(path, X_OK) == 0;
+}
+
+/* Searches as execvp(3) does. Without PATH it cannot know, and returns true. */
+static bool
+is_runnable(const char *program)
+{
+	const char *at = getenv("PATH");
+
+	if (strchr(program, '/') != NULL)
+		return is_executable(program);
+	while (at != NULL) {
+		int len = (int)strcspn(at, ":");
+		char *path =
+			mem_format("%.*s%s%s", len, at, len > 0 ? "/" : "", program);
+		bool is_found = is_executable(path);
+
+		free(path);
+		if (is_found || at[len] == '\0')
+			return is_found;
+		at += len + 1;
+	}
+	return true;
+}
+
+static enum rumor_result
+check_usage(const struct invocation *invocation)
+{
+	const char *path = invocation_option(invocation, "state");
+
+	if (path != NULL && path[0] == '\0')
+		return report_usage(invocation, "the FILE of --state is empty");
+	if (path == NULL && invocation_has(invocation, "retry-interrupted"))
+		return report_usage(invocation, "--retry-interrupted requires --state");
+	/* A misspelled program would use up all missed events. */
+	if (path != NULL && !is_runnable(invocation->command_line[0]))
+		return report(RUMOR_INVALID,
+			"cannot run %s: not found or not executable",
+			invocation->command_line[0]);
+	return event_check_name(invocation);
 }
 
 static enum rumor_result
@@ -349,7 +589,7 @@ run(struct invocation *invocation)
 		.name = invocation->operands[0],
 		.subscription = {.needs_sync = true, .never_withholds = true},
 	};
-	enum rumor_result result = event_check_name(invocation);
+	enum rumor_result result = check_usage(invocation);
 
 	if (result == RUMOR_OK)
 		result = daemon_await(invocation, invocation->timeout_ms);
@@ -365,9 +605,20 @@ run(struct invocation *invocation)
 	loop_fini(&answerer.loop);
 	buffer_fini(&answerer.answer);
 	event_queue_fini(&answerer.queue);
+	event_log_close(&answerer.log);
+	json_decref(answerer.running);
 	free(answerer.id);
 	return result;
 }
+
+static const struct option_entry options[] = {
+	{.name = "state",
+		.argument = "FILE",
+		.summary = "record events in FILE, and run missed ones"},
+	{.name = "retry-interrupted",
+		.summary = "also rerun events that were interrupted"},
+	{0},
+};
 
 const struct command command_answer = {
 	.name = "answer",
@@ -377,6 +628,9 @@ const struct command command_answer = {
 		"ask NAME` on any host, one at a time. PROGRAM receives the payload on "
 		"standard input and in RUMOR_PAYLOAD, and the sender's name in "
 		"RUMOR_ORIGIN. Its standard output, up to 64 KiB, is the response. The "
-		"command survives daemon restarts.",
+		"command survives daemon restarts. With --state it also runs the "
+		"events that were sent while it was not running, unless they have "
+		"expired (see `rumor event --ttl`).",
+	.options = options,
 	.run = run,
 };

@@ -8,9 +8,6 @@
 #include "client/rumor.h"
 #include "os/option.h"
 
-/* Long enough for a host that was cut off or restarted to hear of it. */
-#define TTL_MS 3600000
-
 static enum rumor_result
 run(struct invocation *invocation)
 {
@@ -24,7 +21,7 @@ run(struct invocation *invocation)
 		return result;
 	event_make_id(id);
 	return event_write(invocation, EVENT_ROOT, id,
-		ttl != NULL ? (uint64_t)json_integer_value(ttl) : TTL_MS);
+		ttl != NULL ? (uint64_t)json_integer_value(ttl) : EVENT_TTL_MS);
 }
 
 static const struct option_entry options[] = {
@@ -40,7 +37,8 @@ const struct command command_event = {
 	.summary = "broadcast an event to all hosts",
 	.text = "Every `rumor answer NAME` runs its program once for the event, and "
 		"`rumor watch event/NAME/` also shows it. An unreachable host receives "
-		"the event if it returns within the TTL.",
+		"the event if it returns within the TTL; after a reboot, only with "
+		"`rumor answer --state`.",
 	.options = options,
 	.run = run,
 };

@@ -20,6 +20,9 @@
 #define ANSWERING_ROOT "answering/"
 #define ANSWER_FACT "answer/"
 
+/* The default: long enough for a host that was cut off or restarted to hear of it. */
+#define EVENT_TTL_MS 3600000
+
 /* An id begins with the time, so that events are listed in their order. */
 #define EVENT_ID_SIZE 48
 
