@@ -8,10 +8,10 @@ dist_examples_SCRIPTS = examples/all-hosts.sh examples/check-rumor.sh \
 
 examplescdir = $(examplesdir)/c
 dist_examplesc_DATA = examples/c/counter.c examples/c/follow.c \
-	examples/c/follow-libevent.c examples/c/setting.c
+	examples/c/follow-libevent.c examples/c/setting.c examples/c/view.c
 
 C_EXAMPLES = examples/c/counter examples/c/follow examples/c/follow-libevent \
-	examples/c/setting
+	examples/c/setting examples/c/view
 check_PROGRAMS += $(C_EXAMPLES)
 
 # Compiled like programs of other people, which have nothing but the installed header.
@@ -30,3 +30,6 @@ examples_c_follow_libevent_LDADD = $(EXAMPLE_LIBS) $(LIBEVENT_LIBS)
 examples_c_setting_SOURCES = examples/c/setting.c
 examples_c_setting_CPPFLAGS = $(EXAMPLE_CPPFLAGS)
 examples_c_setting_LDADD = $(EXAMPLE_LIBS)
+examples_c_view_SOURCES = examples/c/view.c
+examples_c_view_CPPFLAGS = $(EXAMPLE_CPPFLAGS)
+examples_c_view_LDADD = $(EXAMPLE_LIBS)

@@ -12,7 +12,8 @@ libclientcore_la_CPPFLAGS = $(AM_CPPFLAGS) \
 	-DSOCKET_PATH_DEFAULT='"$(runstatedir)/rumord/control.sock"'
 
 noinst_LTLIBRARIES += libclient.la
-libclient_la_SOURCES = src/client/current.c
+libclient_la_SOURCES = %D%/current.c %D%/epoch.c %D%/epoch.h %D%/view.c \
+	%D%/view_feed.c %D%/view_feed.h %D%/view_map.c %D%/view_map.h src/os/thread.c
 libclient_la_LIBADD = libclientcore.la
 
 # Both libraries export the same names. With -Bsymbolic-functions each calls its own

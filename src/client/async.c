@@ -85,6 +85,7 @@ push_event(struct async *async, struct async_event *event, json_t *message, size
 {
 	event->message = json_incref(message);
 	event->size = size;
+	// NOLINTNEXTLINE(clang-analyzer-unix.Malloc): a completion holds a reference
 	*(async->events != NULL ? &async->last_event->next : &async->events) = event;
 	async->last_event = event;
 	async->backlog_size += size;

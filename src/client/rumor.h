@@ -367,6 +367,59 @@ enum rumor_result rumor_call_async(
  * daemon may still execute the request. Does nothing for an unknown id. */
 void rumor_cancel(struct rumor *rumor, uint64_t id);
 
+/* --- views --- */
+
+/*
+ * A copy of the keys under a prefix, which a background thread keeps current. It serves
+ * the last values while the daemon is away. All functions but rumor_view_close() may be
+ * called by many threads at once. Getting, listing, the status and the generation take
+ * no lock, allocate nothing and make no system call.
+ */
+struct rumor_view;
+
+enum rumor_view_state {
+	RUMOR_VIEW_LOADING = 0, /* no complete listing yet; reads fail */
+	RUMOR_VIEW_CURRENT,
+	RUMOR_VIEW_WAITING, /* the daemon is down, hangs or has yet to sync */
+	RUMOR_VIEW_HOLDING, /* it has lost its state; the keys that it lacks are kept */
+	RUMOR_VIEW_STALE,   /* it is cut off from its cluster */
+	RUMOR_VIEW_FORKED,  /* a parent process opened the view; reads fail */
+};
+
+/* Does not wait for the daemon; `path` is as for rumor_open(). Returns RUMOR_INVALID
+ * for a bad prefix and RUMOR_REFUSED for lack of resources, with errno set. */
+enum rumor_result rumor_view_open(
+	const char *path, const char *prefix, struct rumor_view **ret_view);
+
+/* Does not wait for the daemon. Does nothing for NULL, or in a forked child. */
+void rumor_view_close(struct rumor_view *view);
+
+/* Waits until the view can be read; 0 = RUMOR_TIMEOUT_MS. After an error, which
+ * rumor_view_status_text() explains, the view keeps trying. */
+enum rumor_result rumor_view_wait(struct rumor_view *view, unsigned timeout_ms);
+
+/* Copies a value and a NUL. `key` includes the prefix; `ret_value_len` may be NULL.
+ * Returns RUMOR_NEGATIVE if the key is absent, RUMOR_UNREACHABLE while loading, and
+ * RUMOR_INVALID outside the prefix or after fork(2). If the buffer is too small, sets
+ * only the length and returns RUMOR_REFUSED. */
+enum rumor_result rumor_view_get(const struct rumor_view *view, const char *key,
+	void *buffer, size_t size, size_t *ret_value_len);
+
+/* Like rumor_list(). `prefix` begins with that of the view, or is "" for all its keys.
+ * The handler may read the view, and does not delay updates. */
+enum rumor_result rumor_view_list(const struct rumor_view *view, const char *prefix,
+	rumor_item_handler handler, void *context);
+
+enum rumor_view_state rumor_view_status(const struct rumor_view *view);
+
+/* Writes why the view is not current, or "" if it is. Returns `buffer`. */
+const char *rumor_view_status_text(struct rumor_view *view, char *buffer, size_t size);
+
+/* After keys or the state have changed, the generation advances and this eventfd(2)
+ * becomes readable. Take the number, or read 8 bytes, before reading the keys. */
+unsigned rumor_view_generation(const struct rumor_view *view);
+int rumor_view_fd(const struct rumor_view *view);
+
 #ifdef __cplusplus
 }
 #endif

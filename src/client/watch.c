@@ -83,6 +83,14 @@ watch_await_peer(struct rumor *rumor, struct watch *watch)
 	session_retry_later(rumor, &rumor->refusal_count);
 }
 
+void
+watch_repeat(struct rumor *rumor, struct watch *watch, const char *key)
+{
+	/* No version equals this, and replacing a member allocates nothing. */
+	json_object_set_new_nocheck(watch->told, key, json_false());
+	connection_close(rumor, ENOMEM);
+}
+
 bool
 watch_needs_peer(const struct watch *watch)
 {

@@ -66,6 +66,9 @@ bool watch_begin(struct watch *watch, const struct node_state *node);
  * RUMOR_READY, once the node has synced from a peer. */
 void watch_await_peer(struct rumor *rumor, struct watch *watch);
 
+/* For a handler that had no memory for a key: reconnects, and reports it again. */
+void watch_repeat(struct rumor *rumor, struct watch *watch, const char *key);
+
 /* Whether the watch has to begin again after a sync from a peer. */
 bool watch_needs_peer(const struct watch *watch);
 

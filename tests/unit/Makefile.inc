@@ -81,6 +81,7 @@ UNIT_TESTS = \
 	%D%/daemon/test_peers_file %D%/daemon/test_quorum_log %D%/daemon/test_turns \
 	%D%/client/test_client %D%/client/test_client_calls %D%/client/test_client_keys \
 	%D%/client/test_client_async %D%/client/test_client_fork \
+	%D%/client/test_view %D%/client/test_view_map \
 	%D%/client/test_client_lost_state %D%/client/test_client_restart \
 	%D%/client/test_client_lease %D%/client/test_client_lock %D%/client/test_client_watch \
 	%D%/cli/test_child %D%/cli/test_cli %D%/cli/test_cli_cluster %D%/cli/test_cli_compat \
@@ -178,6 +179,8 @@ UNIT_WEB = %D%/libsupport.a $(rumor_web_LDADD) $(CHECK_LIBS)
 %C%_client_test_client_LDADD = $(UNIT_CLIENT)
 %C%_client_test_client_async_LDADD = $(UNIT_CLIENT)
 %C%_client_test_client_fork_LDADD = $(UNIT_CLIENT)
+%C%_client_test_view_LDADD = $(UNIT_CLIENT)
+%C%_client_test_view_map_LDADD = $(UNIT_CLIENT)
 %C%_client_test_client_calls_LDADD = $(UNIT_CLIENT)
 %C%_client_test_client_keys_LDADD = $(UNIT_CLIENT)
 %C%_client_test_client_lease_LDADD = $(UNIT_CLIENT)
