@@ -17,6 +17,7 @@ BENCHMARKS = \
 	bench/storage.test \
 	bench/strategies.test \
 	bench/tail.test \
+	bench/view.test \
 	bench/write-cost.test \
 	bench/sim-broadcast.test \
 	bench/sim-members.test \
@@ -27,12 +28,15 @@ EXTRA_DIST += $(BENCHMARKS) bench/steps.test tests/tidy/bench.test bench/README.
 	bench/lib.sh bench/observe bench/publish bench/report.sh bench/run bench/simulate.sh \
 	bench/reconciliation.gp bench/style.gp bench/variants.gp
 
-BENCH_TOOLS = bench/rate
+BENCH_TOOLS = bench/rate bench/view-rate
 EXTRA_PROGRAMS += $(BENCH_TOOLS)
 CLEANFILES += $(BENCH_TOOLS)
 bench_rate_SOURCES = bench/rate.c $(MEASURE)
 bench_rate_LDADD =
 bench_rate_CPPFLAGS = $(AM_CPPFLAGS) -I$(top_srcdir)/tests/system
+bench_view_rate_SOURCES = bench/view-rate.c $(MEASURE)
+bench_view_rate_LDADD = librumor.la
+bench_view_rate_CPPFLAGS = $(bench_rate_CPPFLAGS)
 
 RUN_BENCHMARKS = srcdir='$(abs_top_srcdir)' builddir='$(abs_top_builddir)' CC='$(CC)' \
 	CFLAGS='$(CFLAGS)' $(top_srcdir)/bench/run
