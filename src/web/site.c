@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/queue.h>
+#include <time.h>
 
 #include <event2/buffer.h>
 #include <event2/http.h>
@@ -14,7 +15,9 @@
 #include "base/bytes.h"
 #include "base/hash.h"
 #include "base/mem.h"
+#include "base/now.h"
 #include "client/rumor.h"
+#include "os/clock.h"
 #include "web/channel.h"
 #include "web/cluster.h"
 #include "web/etag.h"
@@ -28,6 +31,10 @@
 /* The most keys in one answer, and the most bytes of each value. */
 #define KEY_COUNT_MAX 100
 #define VALUE_SIZE_MAX 1000
+
+/* Requests share a connection, which a reload or the timeout of an older request can
+ * end. Those younger than this are then sent once more. */
+#define RETRY_US (2 * SECOND_US)
 
 struct site {
 	const struct site_settings *settings;
@@ -97,6 +104,9 @@ struct waiting {
 	struct evhttp_request *request;
 	struct site *site;
 	teller tell;
+	const char *method;
+	json_t *params;
+	uint64_t retry_until_us; /* 0 after a retry */
 };
 
 static void
@@ -108,7 +118,21 @@ on_response(void *context, const struct rumor_response *response)
 	LIST_REMOVE(waiting, entry);
 	if (LIST_EMPTY(&waiting->site->all_waiting))
 		channel_close(waiting->site->channel);
+	json_decref(waiting->params);
 	free(waiting);
+}
+
+static void
+send_call(struct waiting *waiting)
+{
+	struct rumor_request request = {
+		.method = waiting->method,
+		.params = json_incref(waiting->params),
+		.handler = on_response,
+		.context = waiting,
+	};
+
+	channel_call(waiting->site->channel, request);
 }
 
 static void
@@ -117,9 +141,18 @@ on_loss(void *context, const char *why)
 	struct site *site = context;
 	struct rumor_response response = {
 		.result = RUMOR_UNREACHABLE, .error_text = why};
+	struct waiting *next;
 
-	while (!LIST_EMPTY(&site->all_waiting))
-		on_response(LIST_FIRST(&site->all_waiting), &response);
+	for (struct waiting *it = LIST_FIRST(&site->all_waiting); it != NULL;
+		it = next) {
+		next = LIST_NEXT(it, entry);
+		if (clock_us(CLOCK_MONOTONIC) < it->retry_until_us) {
+			it->retry_until_us = 0;
+			send_call(it);
+		} else {
+			on_response(it, &response);
+		}
+	}
 }
 
 static void
@@ -131,10 +164,10 @@ ask(struct site *site, struct evhttp_request *request, const char *method,
 	waiting->request = request;
 	waiting->tell = tell;
 	waiting->site = site;
-	channel_call(site->channel, (struct rumor_request){.method = method,
-					    .params = params,
-					    .handler = on_response,
-					    .context = waiting});
+	waiting->method = method;
+	waiting->params = params;
+	waiting->retry_until_us = clock_us(CLOCK_MONOTONIC) + RETRY_US;
+	send_call(waiting);
 	LIST_INSERT_HEAD(&site->all_waiting, waiting, entry);
 }
 
@@ -383,6 +416,7 @@ site_free(struct site *site)
 		struct waiting *waiting = LIST_FIRST(&site->all_waiting);
 
 		LIST_REMOVE(waiting, entry);
+		json_decref(waiting->params);
 		free(waiting);
 	}
 	channel_free(site->channel);
