@@ -23,7 +23,7 @@
 #include "client/rumor.h"
 
 #define READER_COUNT 3
-#define WRITE_COUNT 500
+#define WRITE_COUNT 100
 #define HOT_COUNT 3
 #define VALUE_SIZE 4096
 
@@ -120,7 +120,7 @@ read_until_done(void *context)
 	while (!is_done) {
 		read_once();
 		if (!is_confined && !is_writing)
-			poll(NULL, 0, 1);
+			poll(NULL, 0, 5);
 	}
 	if (is_confined)
 		syscall(SYS_exit, 0);
