@@ -9,6 +9,9 @@
 #include "base/err.h"
 #include "conf/keys.h"
 #include "conf/load.h"
+#include "daemon/disk/persistence.h"
+#include "daemon/process/daemon_user.h"
+#include "daemon/process/reload.h"
 #include "os/log.h"
 #include "os/option.h"
 
@@ -149,6 +152,30 @@ print_keys(const struct conf *conf)
 	}
 }
 
+/* Root can read files that the daemon cannot. A file from the command line may be a
+ * private draft that is validated before its installation, so it only gets a warning.
+ */
+static void
+check_readable(struct conf *conf, const char *path)
+{
+	struct conf *as_daemon = conf_new();
+	struct daemon_user user;
+
+	daemon_user_enter(
+		&user, persistence_is_kept(conf) ? conf->storage.path : NULL, NULL);
+	if (user.has_switched && user.is_current)
+		conf_load(as_daemon, path);
+	daemon_user_leave(&user);
+	for (size_t i = 0; i < as_daemon->message_count; i++) {
+		if (as_daemon->messages[i].level == LOG_ERR)
+			conf_tell(conf, path == NULL ? LOG_ERR : LOG_WARNING,
+				"%s%s; the daemon's user (%lu) needs read access",
+				path == NULL ? "" : "warning: ",
+				as_daemon->messages[i].text, (unsigned long)user.uid);
+	}
+	conf_free(as_daemon);
+}
+
 enum options_result
 options_read(int argc, char *argv[], struct conf *conf)
 {
@@ -160,6 +187,9 @@ options_read(int argc, char *argv[], struct conf *conf)
 	conf_load(conf, wish.path);
 	apply(argc, argv, conf);
 	conf_load_accepted(conf);
+	/* The check before a reload already runs as the daemon's user. */
+	if (result == OPTIONS_CHECK && !conf->has_error && !reload_is_checking())
+		check_readable(conf, wish.path);
 	if (conf_check(conf) != ERR_OK)
 		result = OPTIONS_BAD;
 	for (size_t i = 0; i < conf->message_count; i++)
