@@ -236,7 +236,7 @@ supervise(struct supervisor *supervisor)
 		}
 		advance(supervisor);
 	}
-	loop_pass_interrupt(loop);
+	loop_pass_shutdown(loop);
 	return loop->status;
 }
 

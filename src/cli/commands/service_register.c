@@ -118,7 +118,7 @@ serve(struct registrar *registrar)
 			result = subscription_check(&registrar->subscription);
 	}
 	drain(registrar);
-	loop_pass_interrupt(loop);
+	loop_pass_shutdown(loop);
 	return result == RUMOR_OK ? (enum rumor_result)loop->status : result;
 }
 

@@ -188,6 +188,13 @@ loop_is_shutdown(const struct loop *loop)
 }
 
 void
+loop_pass_shutdown(const struct loop *loop)
+{
+	if (loop_is_shutdown(loop) && loop->status == 128 + loop->signal)
+		pid1_exit_by_signal(loop->signal);
+}
+
+void
 loop_pass_interrupt(const struct loop *loop)
 {
 	if (loop->signal == SIGINT && loop->is_group_wide &&

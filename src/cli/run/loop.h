@@ -77,6 +77,10 @@ void loop_pass_signal(const struct loop *loop);
  * or to print diagnostics. */
 bool loop_is_shutdown(const struct loop *loop);
 
+/* If such a signal has ended the program, ends this process by it too. systemd takes
+ * that for a clean stop, but exit status 143 for a failure. */
+void loop_pass_shutdown(const struct loop *loop);
+
 /* If Ctrl-C has ended the program, ends this process by SIGINT. A shell would take an
  * exit status to mean that the interrupt was handled, and continue its script. */
 void loop_pass_interrupt(const struct loop *loop);
