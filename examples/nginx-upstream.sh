@@ -86,6 +86,9 @@ while IFS=$'\t' read -r key value && [ -n "$key" ]; do
 	fi
 done <<<"$rows"
 
+# nginx rejects an upstream that has only backup servers.
+grep -qv ' backup' <(printf '%s\n' "${servers[@]}") || servers=("${servers[@]// backup/}")
+
 # Next to the file, so that mv is atomic; hidden, so that no `include` matches it.
 is_untested=false
 work=$(mktemp -d "${file%/*}/.upstream.XXXXXX")
