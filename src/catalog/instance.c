@@ -26,10 +26,14 @@ text_of(const json_t *object, const char *name)
 	return json_string_value(json_object_get(object, name));
 }
 
+/* Returns 0 if it is invalid. Some languages write 80 as 80.0. */
 static json_int_t
 port_of(const json_t *object)
 {
-	return json_integer_value(json_object_get(object, "port"));
+	double number = json_number_value(json_object_get(object, "port"));
+	uint16_t port = number >= 1 && number <= UINT16_MAX ? (uint16_t)number : 0;
+
+	return number > port ? 0 : port;
 }
 
 bool
@@ -88,10 +92,10 @@ check_value(const json_t *value, char ret_address[ADDRESS_TEXT_SIZE])
 	const json_t *tags = json_object_get(value, "tags");
 
 	if (!json_is_object(value))
-		return "the value is not a JSON object of at most 4096 bytes";
+		return "the value is not a valid JSON object of at most 4096 bytes";
 	if (!instance_parse_address(text_of(value, "address"), ret_address))
 		return "\"address\" is not an IP address";
-	if (port_of(value) < 1 || port_of(value) > UINT16_MAX)
+	if (port_of(value) == 0)
 		return "\"port\" is not an integer from 1 to 65535";
 	if ((tags != NULL && !json_is_null(tags) && !json_is_array(tags)) ||
 		json_array_size(tags) > INSTANCE_TAG_COUNT_MAX)

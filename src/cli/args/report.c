@@ -2,6 +2,7 @@
 #include "cli/args/report.h"
 
 #include <inttypes.h>
+#include <poll.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -16,12 +17,24 @@
 static bool progress_is_drawn;
 static uint64_t progress_time_ms; /* when it was last due */
 
+static bool must_not_block;
+
+void
+report_without_blocking(void)
+{
+	must_not_block = true;
+}
+
 enum rumor_result
 report(enum rumor_result result, const char *format, ...)
 {
 	char text[REPORT_TEXT_SIZE];
 	va_list args;
 
+	if (must_not_block &&
+		poll(&(struct pollfd){.fd = STDERR_FILENO, .events = POLLOUT}, 1, 0) ==
+			0)
+		return result;
 	va_start(args, format);
 	vsnprintf(text, sizeof(text), format, args);
 	va_end(args);

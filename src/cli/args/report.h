@@ -11,6 +11,10 @@
 enum rumor_result report(enum rumor_result result, const char *format, ...)
 	__attribute__((format(printf, 2, 3)));
 
+/* From now on, drops messages while standard error is blocked. For commands that must
+ * keep working when a program has filled their log pipe. */
+void report_without_blocking(void);
+
 /* Shows progress as "`count` keys `what`, 42 %", on one line of a terminal that is
  * redrawn at most ten times a second. The percentage is `done` of `total`, in any unit;
  * it is left out if `total` is 0. */

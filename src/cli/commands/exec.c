@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
@@ -20,7 +21,6 @@
 
 #define SELF "@self/"
 #define DEBOUNCE_MS 200
-#define KILL_TIMEOUT_MS 30000
 
 enum phase {
 	PHASE_RUNNING,
@@ -164,7 +164,9 @@ start_program(struct supervisor *supervisor)
 			.command_line = invocation->command_line,
 			.whole_environment = vector,
 			.stop_ms = (unsigned)invocation_number(
-				invocation, "kill_ms", KILL_TIMEOUT_MS),
+				invocation, "kill_ms", CHILD_SERVER_STOP_MS),
+			.is_server = true,
+			.unshared = invocation->rumor,
 		});
 	free(vector);
 	json_decref(supervisor->running);
@@ -220,17 +222,22 @@ supervise(struct supervisor *supervisor)
 	struct loop *loop = &supervisor->loop;
 
 	start_program(supervisor);
+	report_without_blocking();
 	for (;;) {
 		enum event event = loop_next(loop);
 
 		if (event == EVENT_END && supervisor->phase != PHASE_STOPPING)
 			break;
 		if (event == EVENT_END) {
+			if (supervisor->batch.due_ms != 0)
+				evaluate(supervisor);
 			start_program(supervisor);
 		} else if (event == EVENT_DAEMON) {
 			subscription_check(&supervisor->subscription);
 		} else if (event == EVENT_SIGNAL) {
-			loop_pass_signal(loop);
+			if (supervisor->phase != PHASE_STOPPING ||
+				loop->signal != SIGTERM)
+				loop_pass_signal(loop);
 			if (loop_is_shutdown(loop))
 				supervisor->phase = PHASE_SHUTDOWN;
 		}
@@ -336,8 +343,7 @@ static const struct option_entry options[] = {
 	{"splay", "TIME", "delay each restart randomly by up to TIME",
 		.param = "splay_ms", .kind = OPTION_PAUSE, .excludes = "once"},
 	OPTION_DEBOUNCE,
-	{"kill-timeout", "TIME", "send SIGKILL this long after SIGTERM (30s)",
-		.param = "kill_ms", .kind = OPTION_TIME, .excludes = "once"},
+	OPTION_KILL_TIMEOUT,
 	{"allow", "VARIABLE", "let a key set this protected variable", .param = "allow",
 		.is_list = true},
 	{.name = "upcase", .summary = "convert names to uppercase"},

@@ -30,7 +30,6 @@ struct registrar {
 	struct subscription subscription;
 	struct health health;
 	struct registration registration;
-	bool is_draining; /* the instance is shutting down */
 	bool is_listed;   /* as intended by the last update */
 	bool is_outdated; /* another update is needed, */
 	uint64_t next_ms; /* but not before this time */
@@ -52,7 +51,7 @@ on_member(void *context, const struct rumor_change *change)
 static void
 update_entry(struct registrar *registrar)
 {
-	bool is_listed = registrar->health.is_healthy && !registrar->is_draining;
+	bool is_listed = registrar->health.is_healthy;
 
 	registrar->is_outdated |= registrar->loop.is_lost;
 	registrar->loop.is_lost = false;
@@ -80,7 +79,7 @@ update_entry(struct registrar *registrar)
 static void
 drain(struct registrar *registrar)
 {
-	registrar->is_draining = true;
+	health_stop(&registrar->health);
 	update_entry(registrar);
 }
 
@@ -95,14 +94,22 @@ serve(struct registrar *registrar)
 	if (program != NULL) {
 		loop_catch_signals_to_pass(loop);
 		child_start(
-			&loop->child, &(struct child_setup){.command_line = program});
+			&loop->child, &(struct child_setup){
+					      .command_line = program,
+					      .stop_ms = (unsigned)invocation_number(
+						      registrar->invocation, "kill_ms",
+						      CHILD_SERVER_STOP_MS),
+					      .is_server = true,
+					      .unshared = loop->rumor,
+				      });
 	} else {
 		loop_catch_signals(loop);
 	}
-	loop->input = registrar->health.fd;
+	report_without_blocking();
 	while (result == RUMOR_OK) {
 		health_advance(&registrar->health);
 		update_entry(registrar);
+		loop->input = registrar->health.fd;
 
 		enum event event = loop_next_until(
 			loop, loop_earliest(registrar->health.due_ms,
@@ -110,7 +117,8 @@ serve(struct registrar *registrar)
 
 		if (event == EVENT_END || (event == EVENT_SIGNAL && program == NULL))
 			break;
-		if (event == EVENT_SIGNAL && loop_is_shutdown(loop))
+		if (event == EVENT_LOST ||
+			(event == EVENT_SIGNAL && loop_is_shutdown(loop)))
 			drain(registrar);
 		if (event == EVENT_SIGNAL)
 			loop_pass_signal(loop);
@@ -202,7 +210,7 @@ run(struct invocation *invocation)
 	result = start(&registrar);
 	if (result == RUMOR_OK)
 		result = serve(&registrar);
-	health_fini(&registrar.health);
+	health_stop(&registrar.health);
 	registration_fini(&registrar.registration);
 	loop_fini(&registrar.loop);
 	return result;
@@ -226,6 +234,7 @@ static const struct option_entry options[] = {
 		.kind = OPTION_COUNT},
 	{"fall", "N", "remove it after N failures in a row (3)", .param = "fall",
 		.kind = OPTION_COUNT},
+	OPTION_KILL_TIMEOUT,
 	{0},
 };
 

@@ -31,7 +31,7 @@ kill_descendants(void)
 		}
 		if (!has_children())
 			return;
-		descendants_signal(SIGKILL, 0);
+		descendants_signal(SIGKILL, 0, false);
 		poll(NULL, 0, KILL_INTERVAL_MS);
 	}
 }

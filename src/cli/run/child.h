@@ -5,6 +5,7 @@
 #include <sys/types.h>
 
 #include "base/bytes.h"
+#include "os/option.h"
 
 struct rumor;
 
@@ -38,6 +39,14 @@ struct child {
 /* The grace period that such a lock needs: 5 s from SIGTERM to SIGKILL, and 1 s. */
 #define CHILD_LOCK_GRACE_MS 6000
 
+/* The default of --kill-timeout, for servers. */
+#define CHILD_SERVER_STOP_MS 30000
+/* clang-format off */
+#define OPTION_KILL_TIMEOUT \
+	{"kill-timeout", "TIME", "send SIGKILL this long after SIGTERM (30s)", \
+		.param = "kill_ms", .kind = OPTION_TIME}
+/* clang-format on */
+
 /* What to run, and how. Optional members are left zero. */
 struct child_setup {
 	char *const *command_line;      /* ends with NULL */
@@ -49,6 +58,12 @@ struct child_setup {
 	bool merges_errors;     /* `output` is also its standard error */
 	unsigned stop_ms;       /* from SIGTERM to SIGKILL; 0 = 5 s */
 	bool stops_descendants; /* also if the program exits by itself */
+
+	/* For a server, which may take long to stop. The guard reports its exit at once
+	 * if it has to wait for descendants, and leaves SIGTERM for the program of a
+	 * nested command to that command: a second one often means "abort". */
+	bool is_server;
+	struct rumor *unshared; /* a connection that the guard must not keep open */
 
 	/* A lock for the guard to hold. The caller must not use the connection any
 	 * more, except for session_disown() once the program has ended. */

@@ -12,6 +12,7 @@ struct process {
 	pid_t parent; /* 0 if the process has gone */
 	pid_t session;
 	bool is_zombie;
+	bool is_guard;
 };
 
 static struct process
@@ -37,6 +38,7 @@ read_process(pid_t pid)
 	if (field == NULL || strlen(field) <= 4)
 		return process;
 	process.is_zombie = field[2] == 'Z';
+	process.is_guard = strstr(line, " (" GUARD_NAME ") ") != NULL;
 	process.parent = (pid_t)strtol(field + 4, &field, 10);
 	field += 1 + strcspn(field + 1, " ");
 	process.session = (pid_t)strtol(field, NULL, 10);
@@ -69,14 +71,27 @@ next_descendant(DIR *processes)
 	return 0;
 }
 
+static bool
+is_guarded(pid_t pid)
+{
+	while (pid > 1 && pid != getpid()) {
+		struct process process = read_process(pid);
+
+		if (process.is_guard)
+			return true;
+		pid = process.parent;
+	}
+	return false;
+}
+
 void
-descendants_signal(int number, pid_t except)
+descendants_signal(int number, pid_t except, bool spares_guarded)
 {
 	DIR *processes = opendir("/proc");
 	pid_t pid;
 
 	while ((pid = next_descendant(processes)) != 0)
-		if (pid != except)
+		if (pid != except && !(spares_guarded && is_guarded(pid)))
 			kill(pid, number);
 	if (processes != NULL)
 		closedir(processes);

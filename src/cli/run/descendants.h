@@ -9,9 +9,12 @@
  * this process is a subreaper.
  */
 
+/* The process name of a guard. */
+#define GUARD_NAME "rumor-guard"
+
 /* Sends a signal to each of them but `except`. One that is created meanwhile can be
- * missed. */
-void descendants_signal(int number, pid_t except);
+ * missed. With `spares_guarded`, those that another guard looks after are left out. */
+void descendants_signal(int number, pid_t except, bool spares_guarded);
 
 /* Returns one that is running and belongs to this session, or 0. If `hint` is such a
  * process, no search is needed. */

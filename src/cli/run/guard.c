@@ -21,6 +21,7 @@
 #include "cli/run/signals.h"
 #include "client/connection.h"
 #include "client/rumor.h"
+#include "client/session.h"
 #include "os/file.h"
 #include "os/pid1.h"
 
@@ -47,6 +48,7 @@ struct guard {
 	bool has_children;
 	bool is_interrupted; /* the program was sent a signal that asks it to exit */
 	bool stops_descendants;
+	bool is_server;
 	unsigned stop_ms;
 	uint64_t kill_ms;    /* when SIGKILL is due; 0 until SIGTERM is sent */
 	struct rumor *rumor; /* NULL without a lock */
@@ -120,7 +122,8 @@ signal_all(const struct guard *guard, int number)
 	if (guard->program != 0)
 		kill(guard->program, number);
 	if (guard->has_children)
-		descendants_signal(number, guard->program);
+		descendants_signal(
+			number, guard->program, guard->is_server && number == SIGTERM);
 }
 
 static void
@@ -215,6 +218,8 @@ reap(struct guard *guard)
 		}
 	}
 	guard->has_children = pid == 0;
+	if (is_aborted && guard->is_server)
+		notify(guard);
 	if (is_aborted)
 		stop(guard);
 }
@@ -289,7 +294,7 @@ start(struct guard *guard, const struct child_setup *setup)
 	sigset_t signals;
 
 	/* Another name, so that `killall rumor` leaves somebody to clean up. */
-	prctl(PR_SET_NAME, "rumor-guard");
+	prctl(PR_SET_NAME, GUARD_NAME);
 	prctl(PR_SET_CHILD_SUBREAPER, 1);
 	pid1_pause_reaping();
 	sigfillset(&signals);
@@ -335,12 +340,15 @@ guard_run(const struct child_setup *setup, int command_fd)
 		.command_fd = command_fd,
 		.stops_descendants = setup->stops_descendants,
 		.stop_ms = setup->stop_ms != 0 ? setup->stop_ms : STOP_MS,
+		.is_server = setup->is_server,
 		.rumor = setup->rumor,
 		.lock_id = setup->lock_id,
 	};
 
 	if (guard.rumor != NULL)
 		rumor_set_notification_handler(guard.rumor, on_notification, &guard);
+	if (setup->unshared != NULL)
+		session_disown(setup->unshared);
 	start(&guard, setup);
 	while (is_needed(&guard)) {
 		if (guard.program == 0 && guard.kill_ms == 0 &&

@@ -16,7 +16,8 @@ struct guard_order {
 	int is_group_wide; /* the command's process group has received the signal */
 };
 
-/* From the guard to the command: when the lock is lost, and at the end. */
+/* From the guard to the command: when the lock is lost or a server has exited, and at
+ * the end. */
 struct guard_notice {
 	int has_ended;
 	int status; /* of the program, as waitpid() returns it */

@@ -19,9 +19,9 @@ enum event {
 	EVENT_SIGNAL, /* see `signal` */
 	EVENT_UNREAD, /* nobody reads standard output, see `has_output` */
 	EVENT_END,    /* the program has ended, see `status` */
-	EVENT_LOST,   /* its lock is lost, and it is being stopped */
-	EVENT_INPUT,  /* `input` is readable */
-	EVENT_TIME,   /* `alarm_ms` has come, and is 0 again */
+	EVENT_LOST,  /* it is being stopped: its lock is lost, or a server has exited */
+	EVENT_INPUT, /* `input` is readable */
+	EVENT_TIME,  /* `alarm_ms` has come, and is 0 again */
 	EVENT_DAEMON, /* the handlers of `rumor` were called, see `away_since_ms` */
 };
 

@@ -57,20 +57,18 @@ health_init(struct health *health, const struct health_settings *settings)
 }
 
 void
-health_fini(struct health *health)
+health_stop(struct health *health)
 {
-	/* Its guard finishes alone: a check on a dead network mount may never exit. */
-	child_stop(&health->child);
-	if (child_runs(&health->child)) {
-		poll(&(struct pollfd){.fd = health->child.fd, .events = POLLIN}, 1,
-			10 * STOP_MS);
+	/* The guard stops it. No waiting: a check on a dead network mount may never
+	 * exit. */
+	if (child_runs(&health->child))
 		close(health->child.fd);
-	}
 	for (size_t i = 0; i < 2; i++)
 		if (health->pipe[i] >= 0)
 			close(health->pipe[i]);
 	if (health->fd >= 0)
 		close(health->fd);
+	*health = (struct health){.fd = -1, .pipe = {-1, -1}};
 }
 
 static void

@@ -40,10 +40,13 @@ struct health {
 	size_t output_len;
 };
 
-/* Sets errno if it fails. Call health_fini() in either case. */
+/* Sets errno if it fails. Call health_stop() in either case. */
 MUST_CHECK bool health_init(
 	struct health *health, const struct health_settings *settings);
-void health_fini(struct health *health);
+
+/* Ends the checks and frees their resources; the service stays unhealthy. Can be
+ * repeated. */
+void health_stop(struct health *health);
 
 /* Does what is due, without blocking. */
 void health_advance(struct health *health);

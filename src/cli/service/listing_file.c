@@ -22,6 +22,12 @@
 /* Long enough to collect the entries of one host that has died. */
 #define WINDOW_MS 20
 
+/* After a daemon restart, the time for local instances to register again. */
+#define RETURN_MS 250
+
+/* How often to look whether the file was deleted. */
+#define INSPECT_MS 2000
+
 #define WRITE_RETRY_MS 1000
 #define PROGRAM_RETRY_MS 5000
 
@@ -37,6 +43,15 @@ copy_access(int fd, const struct stat *former)
 	       fchmod(fd, former->st_mode & 0777) == 0;
 }
 
+static bool
+is_open_as(int fd, const struct stat *file)
+{
+	struct stat opened;
+
+	return fstat(fd, &opened) == 0 && opened.st_dev == file->st_dev &&
+	       opened.st_ino == file->st_ino;
+}
+
 /* Returns the reason for a failure, or NULL. The temporary name begins with a dot, so
  * that programs which read the whole directory ignore it. */
 static const char *
@@ -47,6 +62,10 @@ replace_file(const char *given, const char *text)
 
 	if (exists && !S_ISREG(former.st_mode))
 		return "not a regular file";
+	if (strcmp(given, "-") == 0 ||
+		(exists && (is_open_as(STDOUT_FILENO, &former) ||
+				   is_open_as(STDERR_FILENO, &former))))
+		return "it is this command's output; omit --output to print the list";
 	if (!exists && lstat(given, &former) == 0)
 		return "dangling symbolic link";
 
@@ -82,6 +101,7 @@ struct keeper {
 	struct batch writes;
 	struct batch runs; /* apart, so that a slow program does not delay the file */
 	char *text;        /* as last written; NULL before that */
+	uint64_t hold_ms;  /* no write is due before this time */
 	bool is_failing;   /* the last write */
 };
 
@@ -95,7 +115,17 @@ on_change(void *context, const struct rumor_change *change)
 			bytes_of(change->value, change->value_len));
 	else if (change->kind == RUMOR_GONE)
 		listing_remove(keeper->listing, change->key);
+	else if (keeper->text != NULL)
+		keeper->hold_ms = loop_now() + RETURN_MS;
 	batch_note_change(&keeper->writes, loop_now());
+	if (keeper->writes.due_ms < keeper->hold_ms)
+		keeper->writes.due_ms = keeper->hold_ms;
+}
+
+static bool
+is_missing(const struct keeper *keeper)
+{
+	return access(invocation_option(keeper->invocation, "output"), F_OK) != 0;
 }
 
 static enum rumor_result
@@ -103,7 +133,8 @@ update_file(struct keeper *keeper)
 {
 	const char *path = invocation_option(keeper->invocation, "output");
 	char *text = listing_render(keeper->listing);
-	bool is_new = keeper->text == NULL || strcmp(keeper->text, text) != 0;
+	bool is_new = keeper->text == NULL || strcmp(keeper->text, text) != 0 ||
+		      is_missing(keeper);
 	const char *reason = is_new ? replace_file(path, text) : NULL;
 
 	batch_begin(&keeper->writes);
@@ -132,7 +163,8 @@ advance(struct keeper *keeper)
 {
 	struct loop *loop = &keeper->loop;
 
-	if (batch_is_due(&keeper->writes, loop_now()))
+	if (batch_is_due(&keeper->writes, loop_now()) ||
+		(keeper->writes.due_ms == 0 && is_missing(keeper)))
 		update_file(keeper);
 	if (!child_runs(&loop->child) && batch_is_due(&keeper->runs, loop_now())) {
 		batch_begin(&keeper->runs);
@@ -153,10 +185,12 @@ keep_current(struct keeper *keeper)
 	struct loop *loop = &keeper->loop;
 
 	loop_catch_signals(loop);
+	report_without_blocking();
 	for (;;) {
 		advance(keeper);
 
-		enum event event = loop_next(loop);
+		enum event event = loop_next_until(
+			loop, loop_earliest(loop->alarm_ms, loop_now() + INSPECT_MS));
 
 		if (event == EVENT_SIGNAL)
 			loop_end_by_signal(loop);

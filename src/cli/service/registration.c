@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/service/registration.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,8 +10,10 @@
 #include "base/err.h"
 #include "base/mem.h"
 #include "catalog/instance.h"
+#include "cli/args/report.h"
 #include "cli/run/daemon.h"
 #include "cli/run/events.h"
+#include "client/connection.h"
 
 void
 registration_init(struct registration *registration, struct rumor *rumor,
@@ -82,7 +85,7 @@ registration_check_access(const struct registration *registration)
 	free(absent);
 	free(stem);
 	json_decref(info);
-	return result == RUMOR_NEGATIVE ? RUMOR_OK : result;
+	return result == RUMOR_NEGATIVE || result == RUMOR_REFUSED ? RUMOR_OK : result;
 }
 
 /* Returns RUMOR_NEGATIVE unless `key` holds an entry of this owner. */
@@ -133,6 +136,19 @@ write_entry(const struct registration *registration, const char *version)
 	return result;
 }
 
+/* The end of the connection removes the entry even at the write rate limit. */
+static enum rumor_result
+remove_entry(const struct registration *registration, const char *version)
+{
+	struct rumor *rumor = registration->rumor;
+	enum rumor_result result = rumor_delete(rumor, registration->key, version);
+
+	if (result != RUMOR_REFUSED)
+		return result;
+	connection_close(rumor, ECONNABORTED);
+	return RUMOR_UNREACHABLE;
+}
+
 /* Keeps `key` after a failure, because a write that has timed out may still happen. */
 static enum rumor_result
 create_entry(struct registration *registration)
@@ -145,6 +161,10 @@ create_entry(struct registration *registration)
 			slot == 1 ? mem_copy_string(registration->stem)
 				  : mem_format("%s.%u", registration->stem, slot);
 		result = write_entry(registration, NULL);
+	}
+	if (result == RUMOR_OK && strcmp(registration->key, registration->stem) != 0) {
+		report(RUMOR_OK, "another client has written %s; using %s",
+			registration->stem, registration->key);
 	}
 	return result;
 }
@@ -160,7 +180,7 @@ registration_update(struct registration *registration, bool is_listed)
 	if (stays)
 		result = write_entry(registration, version);
 	else if (result == RUMOR_OK)
-		result = rumor_delete(registration->rumor, registration->key, version);
+		result = remove_entry(registration, version);
 	free(version);
 	if (stays || (result != RUMOR_OK && result != RUMOR_NEGATIVE))
 		return result;

@@ -37,6 +37,6 @@ void registration_set_node(struct registration *registration, const json_t *memb
 enum rumor_result registration_check_access(const struct registration *registration);
 
 /* Writes or removes the entry. Call it again after a failure, a change of the node, and
- * "kv.lost". Reports nothing. */
+ * "kv.lost". Leaves reporting a failure to the caller. */
 enum rumor_result registration_update(
 	struct registration *registration, bool is_listed);
