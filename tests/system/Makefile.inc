@@ -104,6 +104,7 @@ SYSTEM_TESTS = \
 	tests/system/two-daemons.test \
 	tests/system/udp-blocked.test \
 	tests/system/verdict.test \
+	tests/system/view.test \
 	tests/system/voters.test \
 	tests/system/wait.test \
 	tests/system/watch.test \
@@ -136,11 +137,11 @@ SANITIZED_SYSTEM_TESTS = \
 BOOTED_TESTS = \
 	tests/systemd/recipes-provisioned.test \
 	tests/systemd/recipes-invited.test \
+	tests/systemd/upgrade.test \
 	tests/systemd/boot.test \
 	tests/systemd/one-host.test \
 	tests/systemd/sandbox.test \
-	tests/systemd/service.test \
-	tests/systemd/upgrade.test
+	tests/systemd/service.test
 
 EXTRA_DIST += $(SYSTEM_TESTS) tests/system/packages.test $(BOOTED_TESTS) \
 	tests/hosts/README.md tests/hosts/lib.sh tests/hosts/name-server tests/system/lib.sh \
@@ -178,7 +179,8 @@ PRELOADED = tests/system/broken.so tests/system/fatal.so tests/system/skew.so
 $(PRELOADED): tests/system/%.so: tests/system/%.c
 	$(AM_V_CC)$(MKDIR_P) tests/system && $(CC) -std=c17 -D_GNU_SOURCE -O2 -fPIC \
 		-shared -o $@ $<
-EXTRA_DIST += tests/system/history.sh tests/system/jobs.sh tests/system/keys.sh
+EXTRA_DIST += tests/system/history.sh tests/system/jobs.sh tests/system/keys.sh \
+	tests/system/viewer.c
 EXTRA_DIST += tests/system/broken.c tests/system/skew.c tests/system/state-0.1.tar.gz \
 	tests/system/fatal.c tests/system/state-lmdb.tar.gz
 CLEANFILES += $(PRELOADED)
