@@ -13,6 +13,7 @@ BENCHMARKS = \
 	bench/release.test \
 	bench/seal-cost.test \
 	bench/serf.test \
+	bench/services.test \
 	bench/slow-link.test \
 	bench/storage.test \
 	bench/strategies.test \
