@@ -61,6 +61,8 @@ ip_bytes()
 # consider it dead, and restarts it
 time_crash()
 {
+	# Probes follow the wall clock, and so does the end of the previous crash.
+	sleep "0.$((RANDOM % 10))$((RANDOM % 10))"
 	sockets_of "$(tr ' ' '\n' <<<"$2" | grep -vx "$1")"
 	# shellcheck disable=SC2034 # for the caller
 	crash_ms=$("$top/bench/observe" crash "${pid[$1]}" "$1" "${sockets[@]}") ||

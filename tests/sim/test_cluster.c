@@ -194,6 +194,20 @@ START_TEST(a_crashed_host_is_dead_for_all_and_comes_back_elsewhere)
 }
 END_TEST
 
+/* The wait for a probe, 0.5 s for the probe, and 1 s of suspicion. */
+START_TEST(a_crash_at_any_moment_is_known_within_2800_ms)
+{
+	for (uint64_t seed = 0; seed < 100; seed++) {
+		struct world *world = lossy_new(3 + seed % 3, 0, seed);
+
+		world_run(world, 5 * SECOND_US + seed * 10 * MS_US);
+		host_crash(world->hosts[1]);
+		ck_assert(world_run_until(world, world_knows_all, NULL, 2800 * MS_US));
+		world_free(world);
+	}
+}
+END_TEST
+
 static bool
 knows_addresses(const struct world *world, const void *context)
 {
@@ -340,6 +354,7 @@ main(void)
 	tcase_add_test(tcase, at_ten_percent_loss_every_write_arrives);
 	tcase_add_test(tcase, writes_to_one_key_at_the_same_instant_end_equal);
 	tcase_add_test(tcase, a_crashed_host_is_dead_for_all_and_comes_back_elsewhere);
+	tcase_add_test(tcase, a_crash_at_any_moment_is_known_within_2800_ms);
 	tcase_add_test(tcase, two_hosts_that_missed_each_others_move_find_each_other);
 	tcase_add_test(tcase, a_partition_heals_to_what_both_sides_wrote);
 	tcase_add_test(tcase, a_host_may_start_before_its_seed);

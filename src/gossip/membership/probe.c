@@ -757,12 +757,13 @@ begin_anew(struct probes *probes, uint64_t late_us)
 static void
 start_round(struct probes *probes, struct now now)
 {
-	const struct member *member = schedule_target(
-		probes->members, probes->settings->probe_interval_us, now.wall_ms);
+	uint64_t interval_us = probes->settings->probe_interval_us;
+	const struct member *member =
+		schedule_target(probes->members, interval_us, now.wall_ms);
 
 	probes->round_at_us =
-		now.mono_us +
-		health_stretch(&probes->health, probes->settings->probe_interval_us);
+		now.mono_us + health_stretch(&probes->health, interval_us) -
+		schedule_advance_us(probes->members, interval_us, now.wall_ms);
 	if (member != NULL)
 		probes_start(probes, PROBE_ROUND, member, now.mono_us);
 }

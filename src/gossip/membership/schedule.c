@@ -15,6 +15,12 @@
 /* The targets of a node in a new cluster. Two are added after each so many periods. */
 #define FIRST_TARGET_COUNT 64
 
+/* The phases of the nodes are spread over this part of a period: evenly, because two
+ * nodes that ping each other at once both start a repair. They are corrected when they
+ * are off by that part. */
+#define WINDOW_SHARE 3
+#define TOLERANCE_SHARE 32
+
 /* A member record is rewritten at each start, when the handshakes are repeated too. */
 static uint64_t
 mean_age_ms(const struct members *members, uint64_t wall_ms)
@@ -87,4 +93,22 @@ schedule_target(const struct members *members, uint64_t interval_us, uint64_t wa
 		offset /= SHORT_SHARE;
 	return members_after_self(
 		members, is_backwards ? others - (size_t)offset : 1 + (size_t)offset);
+}
+
+uint64_t
+schedule_advance_us(
+	const struct members *members, uint64_t interval_us, uint64_t wall_ms)
+{
+	uint64_t window_us = interval_us / WINDOW_SHARE;
+	uint64_t tolerance_us = interval_us / TOLERANCE_SHARE + MS_US;
+	uint64_t phase_us = (interval_us - window_us) / 2 +
+			    window_us * members_place(members, members->self) /
+				    (members_other_live_count(members) + 1);
+	uint64_t late_us = (wall_ms * MS_US + interval_us - phase_us) % interval_us;
+
+	/* A member with a single prober is pinged regularly in any phase. */
+	if (members_other_live_count(members) < 2 || late_us <= tolerance_us ||
+		interval_us - late_us <= tolerance_us)
+		return 0;
+	return late_us < interval_us / 2 ? late_us : interval_us / 2;
 }

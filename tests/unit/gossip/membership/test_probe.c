@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include "gossip/membership/schedule.h"
 #include "probe_bench.h"
 
 /* --- the round: SWIM, sections 3.1 and 4.3 --- */
@@ -20,9 +21,31 @@ START_TEST(a_lonely_node_pings_nobody)
 }
 END_TEST
 
+/* Joins the members, and answers the rounds in which the node finds its phase. */
+static void
+join_in_phase(unsigned last)
+{
+	bench_join_up_to(&bench, last);
+	for (int i = 0; i < 3; i++) {
+		unsigned target = next_round(last);
+
+		ck_assert(ack(target, number_pinged(target)));
+	}
+}
+
+START_TEST(a_node_moves_to_the_middle_of_the_period)
+{
+	bench.time_us += (uint64_t)_i * INTERVAL_US / 10;
+	probes->round_at_us = bench_now(&bench).mono_us;
+	join_in_phase(5);
+	ck_assert_uint_gt(bench_now(&bench).wall_ms % 1000, 300);
+	ck_assert_uint_lt(bench_now(&bench).wall_ms % 1000, 700);
+}
+END_TEST
+
 START_TEST(each_period_pings_one_member)
 {
-	bench_join_up_to(&bench, 10);
+	join_in_phase(10);
 
 	uint64_t last_us = 0;
 
@@ -55,7 +78,7 @@ START_TEST(everybody_is_pinged_once_before_anybody_is_pinged_again)
 	unsigned before[9] = {0};
 	bool reordered = false;
 
-	bench_join_up_to(&bench, 10);
+	join_in_phase(10);
 	pass_to_new_order(9);
 	for (int draw = 0; draw < 5; draw++) {
 		unsigned counts[11] = {0};
@@ -399,6 +422,12 @@ END_TEST
 START_TEST(a_node_that_is_not_well_gives_more_time)
 {
 	bench_join_up_to(&bench, 6);
+	probes->round_at_us = bench_now(&bench).mono_us;
+	while (schedule_advance_us(
+		       probes->members, INTERVAL_US, bench_now(&bench).wall_ms) > 0) {
+		bench.time_us += MS_US;
+		probes->round_at_us += MS_US;
+	}
 	health_worsen(&probes->health, 2);
 	next_round(6);
 	ck_assert_uint_eq(
@@ -481,6 +510,7 @@ add_round(Suite *suite)
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
 	tcase_add_test(tcase, the_first_probe_comes_within_one_period);
 	tcase_add_test(tcase, a_lonely_node_pings_nobody);
+	tcase_add_loop_test(tcase, a_node_moves_to_the_middle_of_the_period, 0, 10);
 	tcase_add_test(tcase, each_period_pings_one_member);
 	tcase_add_test(tcase, everybody_is_pinged_once_before_anybody_is_pinged_again);
 	tcase_add_test(tcase, in_each_period_everybody_is_pinged_by_one_other);
