@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "probe_bench.h"
 
+#include "gossip/membership/schedule.h"
+
 struct bench bench;
 struct probes *probes;
 
@@ -51,6 +53,15 @@ void
 pass_us(uint64_t us)
 {
 	pass_counting_us(us, MESSAGE_PING, 0);
+}
+
+void
+enter_phase(void)
+{
+	while (schedule_advance_us(
+		       probes->members, INTERVAL_US, bench_now(&bench).wall_ms) > 0)
+		bench.time_us += MS_US;
+	probes->round_at_us = bench_now(&bench).mono_us;
 }
 
 unsigned

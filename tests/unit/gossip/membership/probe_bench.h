@@ -45,3 +45,6 @@ bool nothing_failed(void);
 
 /* Takes the failure; fails the test unless it is that one and the only one. */
 void expect_failed(enum probe_kind kind, unsigned target);
+
+/* Makes a round due at a time after which rounds are exactly one interval apart. */
+void enter_phase(void);

@@ -1,5 +1,4 @@
 /* SPDX-License-Identifier: MIT */
-#include "gossip/membership/schedule.h"
 #include "probe_bench.h"
 
 /* --- the round: SWIM, sections 3.1 and 4.3 --- */
@@ -21,23 +20,16 @@ START_TEST(a_lonely_node_pings_nobody)
 }
 END_TEST
 
-/* Joins the members, and answers the rounds in which the node finds its phase. */
-static void
-join_in_phase(unsigned last)
-{
-	bench_join_up_to(&bench, last);
-	for (int i = 0; i < 3; i++) {
-		unsigned target = next_round(last);
-
-		ck_assert(ack(target, number_pinged(target)));
-	}
-}
-
 START_TEST(a_node_moves_to_the_middle_of_the_period)
 {
 	bench.time_us += (uint64_t)_i * INTERVAL_US / 10;
 	probes->round_at_us = bench_now(&bench).mono_us;
-	join_in_phase(5);
+	bench_join_up_to(&bench, 5);
+	for (int i = 0; i < 3; i++) {
+		unsigned target = next_round(5);
+
+		ck_assert(ack(target, number_pinged(target)));
+	}
 	ck_assert_uint_gt(bench_now(&bench).wall_ms % 1000, 300);
 	ck_assert_uint_lt(bench_now(&bench).wall_ms % 1000, 700);
 }
@@ -45,7 +37,8 @@ END_TEST
 
 START_TEST(each_period_pings_one_member)
 {
-	join_in_phase(10);
+	bench_join_up_to(&bench, 10);
+	enter_phase();
 
 	uint64_t last_us = 0;
 
@@ -78,7 +71,8 @@ START_TEST(everybody_is_pinged_once_before_anybody_is_pinged_again)
 	unsigned before[9] = {0};
 	bool reordered = false;
 
-	join_in_phase(10);
+	bench_join_up_to(&bench, 10);
+	enter_phase();
 	pass_to_new_order(9);
 	for (int draw = 0; draw < 5; draw++) {
 		unsigned counts[11] = {0};
@@ -422,12 +416,7 @@ END_TEST
 START_TEST(a_node_that_is_not_well_gives_more_time)
 {
 	bench_join_up_to(&bench, 6);
-	probes->round_at_us = bench_now(&bench).mono_us;
-	while (schedule_advance_us(
-		       probes->members, INTERVAL_US, bench_now(&bench).wall_ms) > 0) {
-		bench.time_us += MS_US;
-		probes->round_at_us += MS_US;
-	}
+	enter_phase();
 	health_worsen(&probes->health, 2);
 	next_round(6);
 	ck_assert_uint_eq(

@@ -91,6 +91,7 @@ END_TEST
 START_TEST(the_target_is_pinged_again_and_again)
 {
 	bench_join_up_to(&bench, 6);
+	enter_phase();
 
 	unsigned target = next_round(6);
 	uint32_t number = number_pinged(target);
@@ -147,6 +148,7 @@ START_TEST(an_answer_through_another_is_an_answer)
 	struct probe_answer answer = {0};
 
 	bench_join_up_to(&bench, 6);
+	enter_phase();
 
 	unsigned target = next_round(6);
 	uint32_t number = number_pinged(target);
