@@ -18,6 +18,7 @@
 #include "gossip/settings.h"
 #include "gossip/state/hlc.h"
 #include "gossip/state/store.h"
+#include "gossip/sync/sync_member.h"
 #include "wire/limits.h"
 #include "wire/record.h"
 
@@ -80,6 +81,18 @@ has_joined(const struct changelog *changelog, enum init_state init)
 		       node->now.wall_ms <= changelog->alone_ms + JOIN_MS;
 	return init == INIT_JOINED || changelog->has_skipped ||
 	       (node->members.count > 1 && node->store.tombstones.count > 0);
+}
+
+/* Whether a record may come from such a cluster before has_joined() says so. */
+static bool
+is_joining(const struct changelog *changelog, const struct member *writer)
+{
+	const struct node *node = changelog->node;
+	const struct readiness *readiness = &node->exchanges.readiness;
+
+	return readiness->init == INIT_LOCAL && readiness->agreed_us == 0 &&
+	       node->now.wall_ms <= changelog->alone_ms + JOIN_MS &&
+	       (writer == NULL || !sync_member_of(writer)->was_uninitialized);
 }
 
 bool
@@ -215,8 +228,10 @@ record(struct changelog *changelog, const struct replacement *replacement,
 	if (!own->is_applying) {
 		outage_follow(&changelog->outage);
 		revision.time_ms = time_of_remote(changelog, replacement, op);
-		revision.behind_ms =
-			outage_behind_ms(&changelog->outage, revision.time_ms, writer);
+		revision.behind_ms = is_joining(changelog, writer)
+					     ? 1
+					     : outage_behind_ms(&changelog->outage,
+						       revision.time_ms, writer);
 	}
 	enqueue(changelog, &revision, bucket);
 }

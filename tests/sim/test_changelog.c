@@ -12,6 +12,7 @@
 #include "base/bytes.h"
 #include "base/revision.h"
 #include "gossip/membership/members.h"
+#include "gossip/node.h"
 #include "gossip/node_parts.h"
 #include "gossip/request.h"
 #include "gossip/sync/readiness.h"
@@ -344,6 +345,36 @@ START_TEST(packet_loss_leaves_no_gap)
 }
 END_TEST
 
+/* The gap of a join is recorded only when its sync is complete. */
+START_TEST(a_key_that_arrives_during_a_join_is_doubtful_at_once)
+{
+	static struct observer observer = {.seen = on_seen};
+	struct path path = scene_local();
+	uint64_t time_ms;
+
+	world = world_new(&path, 1);
+	world->settings.seed_count = 0;
+	for (size_t i = 0; i < 2; i++)
+		recording = world_add(world);
+	run_ms(1000);
+	start_changelog();
+	world_observe(world, &observer);
+	scene_write(world, 0, "k", "1", 0);
+	time_ms = mark();
+	scene_write(world, 0, "k", "2", 0);
+	node_seed(recording->node, &world->hosts[0]->address, 1, host_now(recording));
+	scene_write(world, 1, "@self/joining", "yes", 0);
+	converge();
+	ck_assert(doubts_since(time_ms).is_first_doubtful);
+
+	run_ms(3000);
+	time_ms = mark();
+	scene_write(world, 0, "new", "1", 0);
+	converge();
+	ck_assert_uint_eq(doubts_since(time_ms).doubtful_count, 0);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -361,5 +392,6 @@ main(void)
 	tcase_add_loop_test(
 		tcase, a_restart_can_tell_whether_a_dead_member_has_returned, 0, 2);
 	tcase_add_loop_test(tcase, packet_loss_leaves_no_gap, 0, SEED_COUNT);
+	tcase_add_test(tcase, a_key_that_arrives_during_a_join_is_doubtful_at_once);
 	return run_suite(suite);
 }
