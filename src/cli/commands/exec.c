@@ -16,6 +16,7 @@
 #include "cli/run/guard.h"
 #include "cli/run/loop.h"
 #include "cli/run/subscription.h"
+#include "client/connection.h"
 #include "client/rumor.h"
 #include "os/option.h"
 
@@ -211,7 +212,7 @@ advance(struct supervisor *supervisor)
 		supervisor->phase = PHASE_STOPPING;
 		child_stop(&supervisor->loop.child);
 	} else {
-		*alarm_ms = loop_earliest(*alarm_ms, supervisor->restart_ms);
+		*alarm_ms = earlier_ms(*alarm_ms, supervisor->restart_ms);
 	}
 }
 

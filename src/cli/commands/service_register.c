@@ -13,6 +13,7 @@
 #include "cli/run/subscription.h"
 #include "cli/service/health.h"
 #include "cli/service/registration.h"
+#include "client/connection.h"
 #include "client/rumor.h"
 #include "os/option.h"
 
@@ -112,7 +113,7 @@ serve(struct registrar *registrar)
 		loop->input = registrar->health.fd;
 
 		enum event event = loop_next_until(
-			loop, loop_earliest(registrar->health.due_ms,
+			loop, earlier_ms(registrar->health.due_ms,
 				      registrar->is_outdated ? registrar->next_ms : 0));
 
 		if (event == EVENT_END || (event == EVENT_SIGNAL && program == NULL))

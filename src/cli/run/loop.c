@@ -56,13 +56,6 @@ loop_now(void)
 	return clock_us(CLOCK_MONOTONIC) / MS_US;
 }
 
-uint64_t
-loop_earliest(uint64_t first_ms, uint64_t second_ms)
-{
-	return first_ms == 0 || (second_ms != 0 && second_ms < first_ms) ? second_ms
-									 : first_ms;
-}
-
 static void
 catch_signals(struct loop *loop, bool includes_disabled)
 {

@@ -55,9 +55,6 @@ void loop_fini(struct loop *loop);
 /* Returns the time in milliseconds on a clock that nobody sets. */
 uint64_t loop_now(void);
 
-/* Returns the earlier of two such times, where 0 means never. */
-uint64_t loop_earliest(uint64_t first_ms, uint64_t second_ms);
-
 /* Leaves out the signals that were ignored or blocked when the command started. */
 void loop_catch_signals(struct loop *loop);
 

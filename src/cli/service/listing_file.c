@@ -16,6 +16,7 @@
 #include "cli/run/daemon.h"
 #include "cli/run/loop.h"
 #include "cli/run/subscription.h"
+#include "client/connection.h"
 #include "client/rumor.h"
 #include "os/file.h"
 
@@ -175,7 +176,7 @@ advance(struct keeper *keeper)
 				.input = bytes_of_string(keeper->text),
 			});
 	}
-	loop->alarm_ms = loop_earliest(keeper->writes.due_ms,
+	loop->alarm_ms = earlier_ms(keeper->writes.due_ms,
 		child_runs(&loop->child) ? 0 : keeper->runs.due_ms);
 }
 
@@ -190,7 +191,7 @@ keep_current(struct keeper *keeper)
 		advance(keeper);
 
 		enum event event = loop_next_until(
-			loop, loop_earliest(loop->alarm_ms, loop_now() + INSPECT_MS));
+			loop, earlier_ms(loop->alarm_ms, loop_now() + INSPECT_MS));
 
 		if (event == EVENT_SIGNAL)
 			loop_end_by_signal(loop);
