@@ -508,7 +508,6 @@ note_established(const struct exchange *exchange)
 	peer->fails_streams = false;
 	peer->no_streams = false;
 	peer->is_proved = true;
-	tunnel_on_established(exchange, peer);
 	peer->answers |= exchange->outgoing && !exchange->tunnel.is_inside &&
 			 address_equal(&peer->address, &exchange->peer.source.address);
 }
@@ -566,6 +565,7 @@ take(struct exchanges *exchanges, struct exchange *exchange, struct bytes bytes)
 	}
 	if (!was_known)
 		note_established(exchange);
+	tunnel_on_received(exchange);
 	if ((exchange->call_number != 0 && !calls_take(exchanges, exchange)) ||
 		(!was_comparing && is_redundant(exchanges, exchange)) ||
 		is_overtaken(exchanges, exchange)) {

@@ -65,14 +65,14 @@ tunnel_on_blocked(struct exchanges *exchanges, struct member *member, uint64_t n
 }
 
 void
-tunnel_on_established(const struct exchange *exchange, struct member *peer)
+tunnel_on_received(const struct exchange *exchange)
 {
-	struct sync_member *sync = sync_member_edit(peer);
+	struct member *peer = exchange_peer(exchange);
 
-	if (exchange->tunnel.is_inside)
+	if (peer == NULL || exchange->tunnel.is_inside)
 		return;
-	sync->has_direct_streams = true;
-	sync->stream_relay_until_us = 0;
+	sync_member_edit(peer)->has_direct_streams = true;
+	sync_member_edit(peer)->stream_relay_until_us = 0;
 }
 
 void

@@ -56,8 +56,9 @@ MUST_CHECK enum err tunnel_forward(struct exchange *leg);
 /* Adds queued bytes to what a leg sends. Returns false if there are none. */
 bool tunnel_say(struct exchange *leg);
 
-/* Notes that the header of `peer` has arrived. */
-void tunnel_on_established(const struct exchange *exchange, struct member *peer);
+/* Notes that a stream works. Call it after each input: during a join, the peer becomes
+ * a member only after its header. */
+void tunnel_on_received(const struct exchange *exchange);
 
 /* Neither side can connect, although datagrams pass, as between two NATs. Chooses a
  * relay for the next streams to the member. Returns false if there is none. */

@@ -2,6 +2,7 @@
 #include "gossip/sync/calls.h"
 
 #include "gossip/node_parts.h"
+#include "gossip/sync/tunnel.h"
 #include "lan.h"
 #include "run.h"
 #include "sample.h"
@@ -134,6 +135,29 @@ START_TEST(a_short_silence_is_no_fault_either)
 }
 END_TEST
 
+/* The seed was no member yet when the only stream with it began. */
+START_TEST(a_newcomer_uses_its_seed_as_a_relay)
+{
+	struct settings settings = sample_settings(3);
+
+	lan_start(&lan, 3, &settings);
+	lan.refuses[2] = lan.refuses[3] = true;
+	lan.mute = true;
+	ck_assert(
+		exchanges_open(&lan.nodes[3]->exchanges, &member_at(1, 1)->address, 0));
+	lan_run_ms(&lan, 30);
+	lan.mute = false;
+	lan_run_ms(&lan, 3000);
+	ck_assert(
+		exchanges_open(&lan.nodes[3]->exchanges, &member_at(3, 2)->address, 0));
+	lan_run_ms(&lan, 5000);
+	ck_assert_uint_eq(lan.notices[3][NOTICE_NO_STREAMS], 0);
+	ck_assert_ptr_eq(tunnel_relay(&lan.nodes[3]->members, member_at(3, 2),
+				 lan_now(&lan, 3).mono_us),
+		member_at(3, 1));
+}
+END_TEST
+
 /* Starts a third node, which gets the records but not the tombstone. */
 static void
 break_first_sync(void)
@@ -190,6 +214,7 @@ main(void)
 	tcase_add_test(tcase, when_neither_side_can_that_is_told_once);
 	tcase_add_test(tcase, a_restart_in_between_is_no_fault_of_the_network);
 	tcase_add_test(tcase, a_short_silence_is_no_fault_either);
+	tcase_add_test(tcase, a_newcomer_uses_its_seed_as_a_relay);
 	tcase_add_test(tcase, a_first_sync_does_not_end_without_tombstones);
 	tcase_add_loop_test(tcase, it_turns_to_a_member_that_takes_streams, 1, 3);
 	return run_suite(suite);
