@@ -208,15 +208,21 @@ drop(struct side *side)
 
 START_TEST(ten_megabytes_pass_a_slow_reader_and_little_waits)
 {
+	const struct tcp_stream *stream;
+	uint64_t sent_len;
+	unsigned fill_count;
+
 	connect_plain();
+	stream = LIST_FIRST(&left.tcp->all);
 	side_give(&left, LEFT, 10 * MANY);
 	tcp_close(left.tcp, LEFT);
-	loop_settle(base);
-	ck_assert_uint_lt(left.given_len, 10 * MANY);
-
-	unsigned fill_count = left.fill_count;
-
-	loop_settle(base);
+	/* A delayed ACK can make room in a socket that was full. */
+	do {
+		sent_len = stream->sent_len;
+		fill_count = left.fill_count;
+		loop_settle(base);
+		ck_assert_uint_lt(left.given_len, 10 * MANY);
+	} while (stream->sent_len != sent_len);
 	ck_assert_uint_eq(left.fill_count, fill_count);
 	start_reading_plain();
 	ck_assert(loop_until(base, plain_ended));
