@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/buffer.h"
@@ -533,37 +532,6 @@ answer(struct answerer *answerer)
 		answerer->name);
 }
 
-static bool
-is_executable(const char *path)
-{
-	struct stat status;
-
-	return stat(path, &status) == 0 && S_ISREG(status.st_mode) &&
-	       access(path, X_OK) == 0;
-}
-
-/* Searches as execvp(3) does. Without PATH it cannot know, and returns true. */
-static bool
-is_runnable(const char *program)
-{
-	const char *at = getenv("PATH");
-
-	if (strchr(program, '/') != NULL)
-		return is_executable(program);
-	while (at != NULL) {
-		int len = (int)strcspn(at, ":");
-		char *path =
-			mem_format("%.*s%s%s", len, at, len > 0 ? "/" : "", program);
-		bool is_found = is_executable(path);
-
-		free(path);
-		if (is_found || at[len] == '\0')
-			return is_found;
-		at += len + 1;
-	}
-	return true;
-}
-
 static enum rumor_result
 check_usage(const struct invocation *invocation)
 {
@@ -574,7 +542,7 @@ check_usage(const struct invocation *invocation)
 	if (path == NULL && invocation_has(invocation, "retry-interrupted"))
 		return report_usage(invocation, "--retry-interrupted requires --state");
 	/* A misspelled program would use up all missed events. */
-	if (path != NULL && !is_runnable(invocation->command_line[0]))
+	if (path != NULL && !child_is_runnable(invocation->command_line[0]))
 		return report(RUMOR_INVALID,
 			"cannot run %s: not found or not executable",
 			invocation->command_line[0]);

@@ -5,11 +5,15 @@
 #include <errno.h>
 #include <poll.h>
 #include <signal.h>
+#include <stdlib.h>
+#include <string.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/mem.h"
 #include "cli/run/descendants.h"
 #include "cli/run/guard.h"
 
@@ -34,6 +38,36 @@ kill_descendants(void)
 		descendants_signal(SIGKILL, 0, false);
 		poll(NULL, 0, KILL_INTERVAL_MS);
 	}
+}
+
+static bool
+is_executable(const char *path)
+{
+	struct stat status;
+
+	return stat(path, &status) == 0 && S_ISREG(status.st_mode) &&
+	       access(path, X_OK) == 0;
+}
+
+bool
+child_is_runnable(const char *program)
+{
+	const char *at = getenv("PATH");
+
+	if (strchr(program, '/') != NULL)
+		return is_executable(program);
+	while (at != NULL) {
+		int len = (int)strcspn(at, ":");
+		char *path =
+			mem_format("%.*s%s%s", len, at, len > 0 ? "/" : "", program);
+		bool is_found = is_executable(path);
+
+		free(path);
+		if (is_found || at[len] == '\0')
+			return is_found;
+		at += len + 1;
+	}
+	return true;
 }
 
 void

@@ -75,6 +75,9 @@ struct child_setup {
 #define CHILD_NOT_RUNNABLE 126
 #define CHILD_NOT_FOUND 127
 
+/* Searches as execvp(3) does. Without PATH it cannot know, and returns true. */
+bool child_is_runnable(const char *program);
+
 void child_init(struct child *child);
 
 /* Kills the program if it runs. */
