@@ -470,21 +470,21 @@ const char *
 world_doubt(const struct world *world, char text[DOUBT_SIZE])
 {
 	size_t running = running_count(world);
-	struct status status;
 
 	text[0] = '\0';
 	/* Comparing numbers is cheap, so all nodes go through that first. */
 	for (size_t i = 0; i < world->count && text[0] == '\0'; i++) {
+		const size_t *counts;
+
 		if (world->hosts[i]->node == NULL)
 			continue;
-		node_status(world->hosts[i]->node, &status);
-		if (status.members[MEMBER_ALIVE] != running ||
-			status.members[MEMBER_SUSPECT] != 0)
+		counts = world->hosts[i]->node->members.state_count;
+		if (counts[MEMBER_ALIVE] != running || counts[MEMBER_SUSPECT] != 0)
 			snprintf(text, DOUBT_SIZE,
 				"%zu nodes are running, but n%zu sees %zu alive and "
 				"%zu suspect",
-				running, i, status.members[MEMBER_ALIVE],
-				status.members[MEMBER_SUSPECT]);
+				running, i, counts[MEMBER_ALIVE],
+				counts[MEMBER_SUSPECT]);
 	}
 	for (size_t i = 0; i < world->count && text[0] == '\0'; i++)
 		if (world->hosts[i]->node != NULL &&
