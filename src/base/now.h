@@ -15,3 +15,10 @@ struct now {
 #define MS_US UINT64_C(1000)
 #define SECOND_US UINT64_C(1000000)
 #define SECOND_MS UINT64_C(1000)
+
+/* Returns the earlier of two times, where 0 stands for never. */
+static inline uint64_t
+earlier_ms(uint64_t a_ms, uint64_t b_ms)
+{
+	return a_ms == 0 || (b_ms != 0 && b_ms < a_ms) ? b_ms : a_ms;
+}

@@ -4,11 +4,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/now.h"
 #include "client/call.h"
 #include "client/connection.h"
 #include "client/lease.h"
-#include "client/session.h"
 #include "client/ownership.h"
+#include "client/session.h"
 #include "client/standing.h"
 
 /* No call is accepted while this much is unsent. */

@@ -53,12 +53,6 @@ poll_timeout_ms(uint64_t deadline_ms)
 	return wait_ms < INT_MAX ? (int)wait_ms : INT_MAX;
 }
 
-uint64_t
-earlier_ms(uint64_t a_ms, uint64_t b_ms)
-{
-	return a_ms == 0 || (b_ms != 0 && b_ms < a_ms) ? b_ms : a_ms;
-}
-
 char *
 queue_reserve(struct queue *queue, size_t len)
 {

@@ -30,9 +30,6 @@ uint64_t boottime_ms(void);
  */
 int poll_timeout_ms(uint64_t deadline_ms);
 
-/* Returns the earlier of two times, where 0 stands for never. */
-uint64_t earlier_ms(uint64_t a_ms, uint64_t b_ms);
-
 /* Returns room for `len` more bytes at the end, or NULL if memory is short. The caller
  * writes there and then increases `end`. */
 char *queue_reserve(struct queue *queue, size_t len);

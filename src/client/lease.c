@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/now.h"
 #include "client/call.h"
 #include "client/connection.h"
 #include "client/session.h"

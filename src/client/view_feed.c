@@ -7,6 +7,7 @@
 #include <stdio.h>
 
 #include "base/bytes.h"
+#include "base/now.h"
 #include "client/call.h"
 #include "client/connection.h"
 #include "client/node_state.h"

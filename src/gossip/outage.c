@@ -39,13 +39,6 @@ intervals_ms(const struct node *node, uint64_t count)
 	return count * node->settings.probe_interval_us / MS_US;
 }
 
-/* Of two times, where 0 is none. */
-static uint64_t
-earlier(uint64_t a_ms, uint64_t b_ms)
-{
-	return a_ms == 0 || (b_ms != 0 && b_ms < a_ms) ? b_ms : a_ms;
-}
-
 static void
 extend(struct outage *outage, uint64_t from_ms)
 {
@@ -53,7 +46,7 @@ extend(struct outage *outage, uint64_t from_ms)
 		outage->from_ms = outage->returned_id = 0;
 		outage->is_open = true;
 	}
-	outage->from_ms = earlier(outage->from_ms, from_ms);
+	outage->from_ms = earlier_ms(outage->from_ms, from_ms);
 	outage->returned_us = outage->node->now.mono_us;
 	outage->met_ms = outage->node->now.wall_ms;
 }
@@ -88,7 +81,7 @@ last_contact_ms(const struct outage *outage, const struct member *member)
 
 	if (heard_ms < earliest_ms)
 		return earliest_ms;
-	return member->heard_us == 0 ? earlier(heard_ms, outage->down_ms) : heard_ms;
+	return member->heard_us == 0 ? earlier_ms(heard_ms, outage->down_ms) : heard_ms;
 }
 
 static bool
@@ -136,9 +129,10 @@ follow_members(struct outage *outage)
 			sync->absent_ms = 0;
 		}
 		if (is_dead(member))
-			outage->dead_ms = earlier(outage->dead_ms, sync->absent_ms);
+			outage->dead_ms = earlier_ms(outage->dead_ms, sync->absent_ms);
 		else if (member->state != MEMBER_LEFT)
-			outage->absent_ms = earlier(outage->absent_ms, sync->absent_ms);
+			outage->absent_ms =
+				earlier_ms(outage->absent_ms, sync->absent_ms);
 	}
 }
 
@@ -189,7 +183,7 @@ outage_follow(struct outage *outage)
 uint64_t
 outage_apart_ms(const struct outage *outage)
 {
-	return earlier(outage->absent_ms, outage->is_open ? outage->from_ms : 0);
+	return earlier_ms(outage->absent_ms, outage->is_open ? outage->from_ms : 0);
 }
 
 bool
@@ -210,7 +204,7 @@ outage_behind_ms(
 
 	if ((outage->is_open || written_ms < outage->until_ms) &&
 		written_ms + usual_ms > outage->from_ms)
-		behind_ms = earlier(behind_ms, outage->from_ms);
+		behind_ms = earlier_ms(behind_ms, outage->from_ms);
 	if (behind_ms != 0)
 		return behind_ms;
 	/* It was made where this node had no contact, as before its writer joined. */

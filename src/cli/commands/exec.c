@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "base/mem.h"
+#include "base/now.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
@@ -16,7 +17,6 @@
 #include "cli/run/guard.h"
 #include "cli/run/loop.h"
 #include "cli/run/subscription.h"
-#include "client/connection.h"
 #include "client/rumor.h"
 #include "os/option.h"
 

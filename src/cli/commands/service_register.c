@@ -2,6 +2,8 @@
 #include <errno.h>
 #include <string.h>
 
+#include "base/address.h"
+#include "base/now.h"
 #include "catalog/instance.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
@@ -13,7 +15,6 @@
 #include "cli/run/subscription.h"
 #include "cli/service/health.h"
 #include "cli/service/registration.h"
-#include "client/connection.h"
 #include "client/rumor.h"
 #include "os/option.h"
 

@@ -10,13 +10,13 @@
 
 #include "base/bytes.h"
 #include "base/mem.h"
+#include "base/now.h"
 #include "cli/args/report.h"
 #include "cli/run/batch.h"
 #include "cli/run/child.h"
 #include "cli/run/daemon.h"
 #include "cli/run/loop.h"
 #include "cli/run/subscription.h"
-#include "client/connection.h"
 #include "client/rumor.h"
 #include "os/file.h"
 
