@@ -34,8 +34,13 @@ static const struct {
 struct settings
 cast_settings(enum cast cast)
 {
-	struct settings settings = settings_default();
+	static struct settings defaults;
+	struct settings settings;
 
+	/* Parsing them takes longer than most inputs. */
+	if (defaults.cluster == NULL)
+		defaults = settings_default();
+	settings = defaults;
 	settings.identity = roles[cast].identity;
 	settings.name = roles[cast].name;
 	settings.zone = "eu-1";
