@@ -7,8 +7,11 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/bytes.h"
 #include "base/mem.h"
 #include "cli/exec/protected.h"
+#include "cli/release/layout.h"
+#include "cli/run/events.h"
 
 /* The limits of Linux for one variable with its NUL, and for all of them. */
 #define VARIABLE_SIZE_MAX ((size_t)128 << 10)
@@ -24,6 +27,24 @@ environment_is_name(const char *name)
 	return at > name && *at == '\0' && !isdigit((unsigned char)name[0]);
 }
 
+/* All facts of a node include those that rumor itself writes. As variables, each query
+ * and each release would restart the program. */
+static bool
+selects(const char *prefix, const char *key)
+{
+	size_t len = strlen(prefix);
+
+	if (strncmp(key, prefix, len) != 0)
+		return false;
+	if (key[0] != '@' || strchr(key, '/') != key + len - 1)
+		return true;
+
+	struct bytes fact = bytes_of_string(key + len);
+
+	return !bytes_has_prefix(fact, bytes_of_string(ANSWER_FACT)) &&
+	       !bytes_has_prefix(fact, bytes_of_string(RELEASE_ROOT));
+}
+
 /* Returns `prefix_count` if none fits. */
 static size_t
 find_prefix(const struct environment_rules *rules, const char *key)
@@ -34,7 +55,7 @@ find_prefix(const struct environment_rules *rules, const char *key)
 	for (size_t i = 0; i < rules->prefix_count; i++) {
 		size_t len = strlen(rules->prefixes[i]);
 
-		if (len >= best_len && strncmp(key, rules->prefixes[i], len) == 0) {
+		if (len >= best_len && selects(rules->prefixes[i], key)) {
 			best = i;
 			best_len = len;
 		}
