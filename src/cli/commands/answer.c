@@ -59,7 +59,7 @@ struct answerer {
 	uint64_t started_ms; /* on the clock of uptime_ms() */
 	bool is_ready;       /* what was there at the start has been told */
 	bool was_isolated;   /* so there may have been more */
-	bool is_announced;
+	char *presence; /* its key under ANSWERING_ROOT; NULL until that is written */
 
 	/* For --state. Times are on the clock of loop_now(). */
 	struct event_log log;
@@ -210,39 +210,6 @@ start(struct answerer *answerer)
 	return result;
 }
 
-/* Tells others that this program answers: only when the watch is ready, so that it sees
- * every question of those who know. If the daemon is away, the next call retries. */
-static enum rumor_result
-announce(struct answerer *answerer)
-{
-	struct rumor *rumor = answerer->invocation->rumor;
-	json_t *info = NULL;
-	enum rumor_result result;
-
-	if (answerer->is_announced ||
-		rumor_watch_status(rumor, answerer->subscription.id) !=
-			RUMOR_WATCH_CURRENT)
-		return RUMOR_OK;
-	result = rumor_call(rumor, "server.info", NULL, &info);
-	if (result == RUMOR_OK) {
-		char *key = mem_format(ANSWERING_ROOT "%s/%s", answerer->name,
-			field_text(info, "node"));
-		const struct rumor_write write = {
-			.key = key,
-			.value = "",
-			.ephemeral = true,
-		};
-
-		result = rumor_set(rumor, &write, NULL);
-		free(key);
-	}
-	json_decref(info);
-	answerer->is_announced = result == RUMOR_OK;
-	return result == RUMOR_OK || result == RUMOR_UNREACHABLE
-		       ? RUMOR_OK
-		       : report_failure(answerer->invocation, result, answerer->name);
-}
-
 /* --- the state file --- */
 
 static enum rumor_result
@@ -287,6 +254,54 @@ save_progress(struct answerer *answerer, enum event_progress progress)
 	if (answerer->running != NULL)
 		event_log_put(&answerer->log, answerer->running, progress);
 	return save_state(answerer);
+}
+
+/* --- presence --- */
+
+/* Writes the key that tells others to expect a response, and deletes a former one. If
+ * the daemon is away, nothing is recorded, so the caller retries. */
+static enum rumor_result
+move_presence(struct answerer *answerer, const char *node)
+{
+	struct rumor *rumor = answerer->invocation->rumor;
+	char *key = mem_format(ANSWERING_ROOT "%s/%s", answerer->name, node);
+	const struct rumor_write write = {.key = key, .value = "", .ephemeral = true};
+	enum rumor_result result =
+		answerer->presence != NULL
+			? rumor_delete(rumor, answerer->presence, NULL)
+			: RUMOR_OK;
+
+	if (result == RUMOR_OK || result == RUMOR_NEGATIVE)
+		result = rumor_set(rumor, &write, NULL);
+	if (result == RUMOR_OK) {
+		free(answerer->presence);
+		answerer->presence = key;
+		return RUMOR_OK;
+	}
+	free(key);
+	return result == RUMOR_UNREACHABLE
+		       ? RUMOR_OK
+		       : report_failure(answerer->invocation, result, answerer->name);
+}
+
+/* Announces this responder under the node's current name: only when the watch is ready,
+ * so that it sees every question of those who know. */
+static enum rumor_result
+announce(struct answerer *answerer)
+{
+	const struct subscription *subscription = &answerer->subscription;
+	const char *node = subscription_node_name(subscription);
+
+	if (rumor_watch_status(answerer->invocation->rumor, subscription->id) !=
+			RUMOR_WATCH_CURRENT ||
+		(answerer->presence != NULL &&
+			strcmp(strrchr(answerer->presence, '/') + 1, node) == 0))
+		return RUMOR_OK;
+	event_log_set_node(&answerer->log, node);
+
+	enum rumor_result result = save_state(answerer);
+
+	return result == RUMOR_OK ? move_presence(answerer, node) : result;
 }
 
 /* --- the program --- */
@@ -342,7 +357,7 @@ is_catching_up(const struct answerer *answerer)
 static enum rumor_result
 run_next(struct answerer *answerer)
 {
-	if (!answerer->is_announced || child_runs(&answerer->loop.child) ||
+	if (answerer->presence == NULL || child_runs(&answerer->loop.child) ||
 		is_catching_up(answerer))
 		return RUMOR_OK;
 
@@ -576,6 +591,7 @@ run(struct invocation *invocation)
 	event_log_close(&answerer.log);
 	json_decref(answerer.running);
 	free(answerer.id);
+	free(answerer.presence);
 	return result;
 }
 

@@ -260,6 +260,15 @@ event_log_set_start(struct event_log *log, uint64_t age_ms)
 			json_integer((json_int_t)(clock_wall_ms() - age_ms)));
 }
 
+void
+event_log_set_node(struct event_log *log, const char *node)
+{
+	if (log->path == NULL || strcmp(field_text(log->header, "node"), node) == 0)
+		return;
+	json_object_set_new(log->header, "node", json_string(node));
+	log->size = 0;
+}
+
 /* The sender's clock and ours must agree, so that one wrong clock loses no event. */
 static bool
 predates_start(const struct event_log *log, const json_t *item)

@@ -28,7 +28,7 @@ struct event_log {
 	json_t *earlier;     /* those of earlier runs that have not been recalled */
 	json_t *unsaved;     /* those that the file lacks */
 	size_t appends_left; /* until the file is replaced */
-	uint64_t size;       /* of the file after the last write */
+	uint64_t size;       /* of the file after the last write; 0 to replace it */
 };
 
 enum event_progress {
@@ -50,6 +50,9 @@ void event_log_close(struct event_log *log);
 /* Notes that the first run, which began `age_ms` ago, cannot see all earlier events.
  * Call it before the first save. */
 void event_log_set_start(struct event_log *log, uint64_t age_ms);
+
+/* Assigns the file to the node's new name, if it has one, at the next save. */
+void event_log_set_node(struct event_log *log, const char *node);
 
 /* Returns how far earlier runs got with an event. Each record is returned only once,
  * since a key that is then deleted and written again is a new event. */
