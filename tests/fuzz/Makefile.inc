@@ -11,22 +11,30 @@
 
 FUZZ_TARGETS = \
 	tests/fuzz/fuzz_conf \
+	tests/fuzz/fuzz_contact \
 	tests/fuzz/fuzz_control \
 	tests/fuzz/fuzz_conversation \
 	tests/fuzz/fuzz_datagram \
 	tests/fuzz/fuzz_invitation \
 	tests/fuzz/fuzz_key_file \
+	tests/fuzz/fuzz_key_notice \
 	tests/fuzz/fuzz_keyring \
 	tests/fuzz/fuzz_load \
 	tests/fuzz/fuzz_message \
 	tests/fuzz/fuzz_release \
 	tests/fuzz/fuzz_sealed_stream \
 	tests/fuzz/fuzz_sealer \
-	tests/fuzz/fuzz_stream
+	tests/fuzz/fuzz_service \
+	tests/fuzz/fuzz_state_directory \
+	tests/fuzz/fuzz_state_file \
+	tests/fuzz/fuzz_stream \
+	tests/fuzz/fuzz_web_releases \
+	tests/fuzz/fuzz_web_request
 
 TIME = 300
 FUZZ_CAST = tests/fuzz/cast.c tests/fuzz/cast.h tests/fuzz/disk.c tests/fuzz/disk.h
 FUZZ_NODE = $(FUZZ_CAST) tests/fuzz/steps.h tests/fuzz/subject.c tests/fuzz/subject.h
+FUZZ_SCRATCH = tests/fuzz/scratch.c tests/fuzz/scratch.h
 FUZZ_SEAL = tests/fuzz/steady.c tests/fuzz/steady.h
 FUZZ_SEAL_LIBS = libseal.la libcore.la libbase.la
 
@@ -62,6 +70,10 @@ check_PROGRAMS += $(FUZZ_TARGETS) tests/fuzz/seeds
 tests_fuzz_fuzz_conf_SOURCES = tests/fuzz/fuzz_conf.c $(FUZZ_MAIN)
 tests_fuzz_fuzz_conf_LDFLAGS = $(FUZZ_LINK)
 tests_fuzz_fuzz_conf_LDADD = libconf.la libcore.la
+tests_fuzz_fuzz_contact_SOURCES = tests/fuzz/fuzz_contact.c \
+	$(FUZZ_SEAL) $(FUZZ_MAIN)
+tests_fuzz_fuzz_contact_LDFLAGS = $(FUZZ_LINK) -Wl,--wrap=socket_connect
+tests_fuzz_fuzz_contact_LDADD = $(rumord_LDADD)
 tests_fuzz_fuzz_control_SOURCES = tests/fuzz/fuzz_control.c $(FUZZ_MAIN)
 tests_fuzz_fuzz_control_LDFLAGS = $(FUZZ_LINK)
 tests_fuzz_fuzz_control_LDADD = libcontrol.la libconf.la libcore.la $(LIBEVENT_LIBS) $(JANSSON_LIBS)
@@ -78,6 +90,10 @@ tests_fuzz_fuzz_invitation_LDADD = libdaemon.la libconf.la libseal.la libcore.la
 tests_fuzz_fuzz_key_file_SOURCES = tests/fuzz/fuzz_key_file.c $(FUZZ_MAIN)
 tests_fuzz_fuzz_key_file_LDFLAGS = $(FUZZ_LINK)
 tests_fuzz_fuzz_key_file_LDADD = libdaemon.la libstorage.la $(FUZZ_SEAL_LIBS)
+tests_fuzz_fuzz_key_notice_SOURCES = tests/fuzz/fuzz_key_notice.c \
+	$(FUZZ_MAIN)
+tests_fuzz_fuzz_key_notice_LDFLAGS = $(FUZZ_LINK)
+tests_fuzz_fuzz_key_notice_LDADD = $(rumord_LDADD)
 tests_fuzz_fuzz_keyring_SOURCES = tests/fuzz/fuzz_keyring.c $(FUZZ_MAIN)
 tests_fuzz_fuzz_keyring_LDFLAGS = $(FUZZ_LINK)
 tests_fuzz_fuzz_keyring_LDADD = $(FUZZ_SEAL_LIBS)
@@ -97,9 +113,29 @@ tests_fuzz_fuzz_sealed_stream_LDADD = $(FUZZ_SEAL_LIBS)
 tests_fuzz_fuzz_sealer_SOURCES = tests/fuzz/fuzz_sealer.c $(FUZZ_SEAL) $(FUZZ_MAIN)
 tests_fuzz_fuzz_sealer_LDFLAGS = $(FUZZ_LINK)
 tests_fuzz_fuzz_sealer_LDADD = $(FUZZ_SEAL_LIBS)
+tests_fuzz_fuzz_service_SOURCES = tests/fuzz/fuzz_service.c \
+	tests/fuzz/lines.h $(FUZZ_MAIN)
+tests_fuzz_fuzz_service_LDFLAGS = $(FUZZ_LINK)
+tests_fuzz_fuzz_service_LDADD = $(rumor_web_LDADD)
+tests_fuzz_fuzz_state_directory_SOURCES = tests/fuzz/fuzz_state_directory.c \
+	$(FUZZ_SCRATCH) $(FUZZ_MAIN)
+tests_fuzz_fuzz_state_directory_LDFLAGS = $(FUZZ_LINK)
+tests_fuzz_fuzz_state_directory_LDADD = $(rumord_LDADD)
+tests_fuzz_fuzz_state_file_SOURCES = tests/fuzz/fuzz_state_file.c \
+	$(FUZZ_SCRATCH) $(FUZZ_MAIN)
+tests_fuzz_fuzz_state_file_LDFLAGS = $(FUZZ_LINK)
+tests_fuzz_fuzz_state_file_LDADD = $(rumor_LDADD)
 tests_fuzz_fuzz_stream_SOURCES = tests/fuzz/fuzz_stream.c $(FUZZ_NODE) $(FUZZ_MAIN)
 tests_fuzz_fuzz_stream_LDFLAGS = $(FUZZ_LINK)
 tests_fuzz_fuzz_stream_LDADD = libconf.la libcore.la
+tests_fuzz_fuzz_web_releases_SOURCES = tests/fuzz/fuzz_web_releases.c \
+	tests/fuzz/lines.h $(FUZZ_MAIN)
+tests_fuzz_fuzz_web_releases_LDFLAGS = $(FUZZ_LINK)
+tests_fuzz_fuzz_web_releases_LDADD = $(rumor_web_LDADD)
+tests_fuzz_fuzz_web_request_SOURCES = tests/fuzz/fuzz_web_request.c \
+	tests/fuzz/lines.h $(FUZZ_MAIN)
+tests_fuzz_fuzz_web_request_LDFLAGS = $(FUZZ_LINK)
+tests_fuzz_fuzz_web_request_LDADD = $(rumor_web_LDADD)
 
 # The seeds in the corpora of datagram, message and stream, from the golden packets and
 # from nodes that talk. Run it after a change of the format.
