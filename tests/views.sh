@@ -64,6 +64,13 @@ sees()
 	[ "$(on "$1" members --state alive --json 2>/dev/null | wc -l)" -eq "$2" ]
 }
 
+# has_voters NAME COUNT: whether it is synced, and so many are chosen
+has_voters()
+{
+	on "$1" wait --synced >/dev/null &&
+		[ "$(on "$1" members --voters --names | wc -l)" -eq "$2" ]
+} 2>/dev/null
+
 # status_of NAME FILTER: a field of its status, by a filter of jq
 status_of()
 {

@@ -6,13 +6,15 @@ COMPAT_TESTS = \
 	tests/compat/abi.test \
 	tests/compat/accept.test \
 	tests/compat/bootstrap.test \
+	tests/compat/clients.test \
 	tests/compat/data.test \
 	tests/compat/feature-level.test \
 	tests/compat/import.test \
 	tests/compat/lost-state.test \
 	tests/compat/programs.test \
 	tests/compat/reload.test \
-	tests/compat/upgrade.test
+	tests/compat/upgrade.test \
+	tests/compat/voters.test
 
 EXTRA_DIST += $(COMPAT_TESTS) tests/compat/README.md tests/compat/derive.sh \
 	tests/compat/facts.jq tests/compat/lib.sh tests/compat/observe \

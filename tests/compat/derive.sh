@@ -4,18 +4,28 @@
 # probes derived from that, and the parts of it that no written probe uses. Sourced.
 # shellcheck disable=SC2154 # $prefix and $work come from lib.sh
 
-# invocations RELEASE: each program of the release, and each of its commands
+# commands RELEASE [COMMAND]: those that the help of rumor, or of that command, lists
+commands()
+{
+	"$(program "$1" rumor)" "${@:2}" --help | sed -n '/^\(Commands\|Subcommands\):/,/^$/p' |
+		awk '/^  [a-z]/ { print $1 }'
+}
+
+# invocations RELEASE: each program of the release, and each of its commands and subcommands
 invocations()
 {
 	local name
 	for name in rumord rumor-web rumor; do
 		! program "$1" "$name" >/dev/null || echo "$name"
 	done
-	"$(program "$1" rumor)" --help | awk '/^  [a-z]/ { print "rumor", $1 }'
+	commands "$1" | grep . | while read -r name; do
+		echo "rumor $name"
+		commands "$1" "$name" | sed "s/^/rumor $name /"
+	done
 	"$(program "$1" rumor-sim)" --help | awk -F : '/^rumor-sim / { print $1 }'
 }
 
-# options RELEASE PROGRAM [COMMAND]: "LONG SHORT [ARGUMENT]" of each, with "-" for no SHORT
+# options RELEASE PROGRAM [COMMAND...]: "LONG SHORT [ARGUMENT]" of each, with "-" for no SHORT
 options()
 {
 	local path
@@ -27,12 +37,14 @@ options()
 	fi | sed -nE 's/^ +((-.), )?(--[a-z-]+)( [A-Z]+)?.*/\3 -\2\4/p' | sed 's/ --/ -/'
 }
 
-# option_probes RELEASE PROGRAM [COMMAND]: it accepts each option, in each spelling. If the
-# release takes abbreviations, those are all prefixes that are unique in the release.
+# option_probes RELEASE PROGRAM [COMMAND...]: it accepts each option, in each spelling. If the
+# release takes abbreviations, those are all prefixes that are unique in the release. From 0.3 on,
+# only those of earlier releases are accepted.
 option_probes()
 {
 	local abbreviates=0
-	! exits 0 "$(program "$1" "$2")" "${@:3}" --hel || abbreviates=1
+	is_at_least "$1" 0.3 || ! exits 0 "$(program "$1" "$2")" "${@:3}" --hel ||
+		abbreviates=1
 	echo "2 - ${*:2} --no-such-option --help"
 	options "$@" | awk -v command="${*:2}" -v abbreviates=$abbreviates '
 		{ long[NR] = $1; short[NR] = $2; argument[NR] = $3 == "" ? "" : " 1s" }
@@ -107,12 +119,13 @@ setting_probes()
 # derive RELEASE DIRECTORY: writes a probe file there for each program
 derive()
 {
-	local name command
+	local name command subcommand
 	mkdir "$2"
-	invocations "$1" | while read -r name command; do
+	invocations "$1" | while read -r name command subcommand; do
 		[ "$name" != rumor-sim ] || continue
 		[ -e "$2/$name.probes" ] || echo "[each option in --help]" >"$2/$name.probes"
-		option_probes "$1" "$name" ${command:+"$command"} >>"$2/$name.probes"
+		option_probes "$1" "$name" ${command:+"$command"} ${subcommand:+"$subcommand"} \
+			>>"$2/$name.probes"
 	done
 	{
 		echo "[each key in rumord.conf(5), at its default and the ends of its range]"
@@ -128,7 +141,8 @@ unused_options()
 		matches -aE "^\++ (spawn \w+ )?$name( -[^ ]+ [^ ]+)* ${command:+$command( |$)}" \
 			"$2" | matches -av ' --help$' >"$work/uses"
 		[ -s "$work/uses" ] || echo "$name $command"
-		options "$1" "$name" ${command:+"$command"} | while read -r long short _; do
+		# shellcheck disable=SC2086 # a command and perhaps a subcommand
+		options "$1" "$name" $command | while read -r long short _; do
 			case $command:$long in
 			*:--help | ?*:--socket | ?*:--timeout) continue ;;
 			esac
@@ -148,14 +162,15 @@ unused_params()
 }
 
 # unseen_errors RELEASE DIRECTORY: the error reasons of rumor-control(7) that no probe has
-# provoked there. The exceptions need a race, a wrong clock or a second user.
+# provoked there. The exceptions need a race, a wrong clock or a second user; "code" is
+# the name of a field.
 unseen_errors()
 {
 	local reason
 	cat "$2"/*.facts >"$work/facts"
 	sed -n '/^\.Ss Errors/,/^\.Sh/p' "${prefix[$1]}/share/man/man7/rumor-control.7" |
 		awk '/^\.Va [a-z_]+ [:,]$/ { print $2 }' |
-		grep -vxE 'busy|clock|denied|left|unknown' |
+		grep -vxE 'busy|clock|code|denied|left|unknown' |
 		while read -r reason; do
 			grep -qxF ".error.data.reason = \"$reason\"" "$work/facts" || echo "$reason"
 		done

@@ -8,6 +8,10 @@ def has_fixed_value:
 		"key", "kind", "method", "name", "newer", "origin", "param", "protocol",
 		"reason", "self", "state", "value", "value_b64");
 
+# A path in the test's directory, or the name of a random cluster key.
+def differs_by_run:
+	type == "string" and test("/rumord-test\\.|^[0-9a-f]{16}$");
+
 # Notes such as "slow" depend on the load of the machine.
 def without_notes:
 	del(.. | objects | select(has("verdict")) | .verdict.reasons[] | select(.problem | not));
@@ -23,6 +27,7 @@ def without_notes:
 		| ($path | map(if type == "number" then "[]" else ".\(.)" end) | add) as $name
 		| "\($name) exists",
 			(values | "\($name) is \(type)"),
-			(scalars | select($is_exact or ($path[-1] | has_fixed_value))
+			(scalars | select($is_exact
+					or (($path[-1] | has_fixed_value) and (differs_by_run | not)))
 				| "\($name) = \(tojson)")
 	end)

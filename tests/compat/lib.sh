@@ -52,6 +52,12 @@ is_current()
 	[ "$1" != 0.1 ]
 }
 
+# is_at_least VERSION RELEASE
+is_at_least()
+{
+	[ "$1" = this ] || printf '%s\n' "$2" "$1" | sort --version-sort --check=quiet
+}
+
 # spawn NAME COMMAND...: runs it in the background, with its output in NAME.out and NAME.log
 spawn()
 {

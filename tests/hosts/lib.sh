@@ -223,13 +223,6 @@ logged()
 	done
 }
 
-# has_voters NAME COUNT: whether it is synced, and so many are chosen
-has_voters()
-{
-	on "$1" wait --synced >/dev/null &&
-		[ "$(on "$1" members --voters --names | wc -l)" -eq "$2" ]
-} 2>/dev/null
-
 taken_for_dead()
 {
 	logged 'is dead|declared this node dead' "$1"
