@@ -34,7 +34,13 @@ wait_until()
 # random place below those that the system gives to outgoing connections
 free_ports()
 {
-	local used left=$1 port=$((10000 + RANDOM % 20000))
+	free_ports_from $((10000 + RANDOM % 20000)) "$1"
+}
+
+# free_ports_from FIRST COUNT
+free_ports_from()
+{
+	local used port=$(($1 - 1)) left=$2
 	used=" $(cat /proc/net/tcp /proc/net/tcp6 /proc/net/udp /proc/net/udp6 2>/dev/null |
 		awk '$2 ~ /:/ { sub(/.*:/, "", $2); print $2 }' | sort -u | tr '\n' ' ')"
 	while [ "$left" -gt 0 ]; do

@@ -31,7 +31,7 @@ RUMOR_WEB=${RUMOR_WEB:-$build/rumor-web}
 export ASAN_OPTIONS="${ASAN_OPTIONS-detect_leaks=1}:exitcode=99"
 # Some tests preload a library, which then comes before the sanitizer's.
 ASAN_OPTIONS+=:verify_asan_link_order=0
-export UBSAN_OPTIONS=print_stacktrace=1:exitcode=99
+export UBSAN_OPTIONS=print_stacktrace=1:exitcode=99 TSAN_OPTIONS=halt_on_error=1:exitcode=99
 
 # abort NAME [DIAGNOSTIC]: fails and ends the test, which cannot continue without this
 abort()
@@ -45,19 +45,37 @@ for program in "$RUMORD" "$RUMOR"; do
 	[ -x "$program" ] || abort "$program is built"
 done
 command -v jq >/dev/null || skip_all "no jq"
-# ./run-tests may have a jq that starts faster. The function is not exported, so examples and
-# other scripts that a test runs still get the system's.
-if [ -x "${FAST_JQ:-}" ]; then
-	jq()
-	{
-		"$FAST_JQ" "$@"
-	}
-fi
 
 work=$(mktemp -d "${TMPDIR:-/tmp}/rumord-test.XXXXXX")
 echo "security { key_file = \"$work/key\" }" >"$work/rumord.conf"
 declare -A pid=() port=()
 ended_badly=
+
+# --- ports ---
+
+# The port of a stopped daemon looks free, but its peers still send to it and it may return. So
+# each test of a build has a block of ports to itself, and uses them in turn.
+port_block_size=250
+
+# claim_ports: prints the first port of a block. A claim is a link to $work by way of the
+# test's process, so it ends with either.
+claim_ports()
+(
+	mkdir -p "$build/.ports" && cd "$build/.ports" && exec 9<. && flock 9 || exit
+	for block in $(seq 10000 $port_block_size 30000 | shuf); do
+		[ -e "$block" ] || { ln -sfn "/proc/$$/root$work" "$block" && echo "$block" && exit; }
+	done
+	exit 1
+)
+first_port=$(claim_ports) || abort "the test gets a block of ports"
+: >"$work/.used-ports"
+
+# free_ports COUNT: as in tools/daemons.sh, but from that block
+free_ports()
+{
+	free_ports_from $((first_port + $(wc -l <"$work/.used-ports") % port_block_size)) "$1" |
+		tee -a "$work/.used-ports"
+}
 
 # --- daemons ---
 
@@ -121,6 +139,19 @@ running()
 ended()
 {
 	! running "$1"
+}
+
+# is_idle PROCESS: whether it sleeps without a pending signal, and so has handled all its input
+is_idle()
+{
+	[ "$(grep -cE '^(State:\s+S|(Sig|Shd)Pnd:\s+0+$)' "/proc/$1/status")" -eq 3 ]
+}
+
+# await_delivery NAME PROCESS: until that client has handled all earlier changes on the daemon
+await_delivery()
+{
+	answers "$1" && wait_until 20 is_idle "${pid[$1]}" && wait_until 20 is_idle "$2" && return
+	fail "a client of $1 handles the changes"
 }
 
 # crash NAME: as if its host had lost power
