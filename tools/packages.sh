@@ -6,29 +6,68 @@ BUILD_PACKAGES=(
 	autoconf autoconf-archive automake gcc libc6-dev libevent-dev
 	libjansson-dev liblmdb-dev libsodium-dev libtool libxxhash-dev make pkg-config
 )
-TEST_PACKAGES=(
-	abigail-tools acl bind9-dnsutils binutils build-essential ca-certificates check
-	chromium chromium-driver clang clang-format clang-tidy curl debhelper debootstrap
-	dnsmasq-base e2fsprogs fish flake8 gdb git iproute2 jq libclang-rt-dev
-	libconfuse-dev lintian mandoc musl-tools nftables openssh-client openssl perl
-	procps python3 rpm rpmlint shellcheck socat spin strace systemd systemd-container
-	vde-switch vde-wirefilter xz-utils zsh
+# For ./run-tests, and in addition for ./run-tests --full.
+TEST_PACKAGES=(binutils check curl jq openssh-client perl procps python3 socat)
+FULL_TEST_PACKAGES=(
+	abigail-tools acl bind9-dnsutils build-essential ca-certificates chromium
+	chromium-driver clang clang-format clang-tidy debhelper debootstrap dnsmasq-base
+	e2fsprogs fish flake8 gdb git iproute2 libclang-rt-dev libconfuse-dev lintian
+	mandoc musl-tools nftables openssl rpm rpmlint shellcheck spin strace systemd
+	systemd-container vde-switch vde-wirefilter xz-utils zsh
 )
 
 # Node.js often comes from another source, whose package includes npm and conflicts with
 # Debian's.
-command -v npm >/dev/null || TEST_PACKAGES+=(npm)
+command -v npm >/dev/null || FULL_TEST_PACKAGES+=(npm)
 
 # Tests need programs of these, but not the services that installing them would start.
 UNPACKED_PACKAGES=(etcd-client etcd-server nginx prometheus)
 
 # For `make bench`. The servers are unpacked too, so that no service starts.
 BENCH_PACKAGES=(
-	bind9-dnsutils dnsmasq-base e2fsprogs git gnuplot-nox hyperfine iproute2 jq
+	bind9-dnsutils dnsmasq-base e2fsprogs gnuplot-nox hyperfine iproute2 jq
 	nftables procps python3 python3-msgpack redis-tools socat time vde-switch
 	vde-wirefilter
 )
 BENCH_UNPACKED_PACKAGES=(etcd-client etcd-server redis-server serf)
+
+# How to recognize the content of a package that did not come from apt.
+declare -A PACKAGE_PROBES=(
+	[autoconf]='command -v autoreconf'
+	[autoconf-archive]='has_macro ax_append_compile_flags'
+	[automake]='command -v automake'
+	[binutils]='command -v objdump'
+	[check]='pkg-config check'
+	[curl]='command -v curl'
+	[dpkg-dev]='command -v dpkg-buildpackage'
+	[gcc]='command -v cc'
+	[jq]='command -v jq'
+	[libc6-dev]='cc -E -include stdio.h -x c /dev/null'
+	[libevent-dev]='pkg-config libevent_core libevent_extra'
+	[libjansson-dev]='pkg-config jansson'
+	[liblmdb-dev]='pkg-config lmdb'
+	[libsodium-dev]='pkg-config libsodium'
+	[libtool]='command -v libtoolize'
+	[libxxhash-dev]='pkg-config libxxhash'
+	[make]='command -v make'
+	[openssh-client]='command -v ssh-keygen'
+	[perl]='perl -MTime::HiRes -e 1'
+	[pkg-config]='command -v pkg-config'
+	[procps]='command -v pgrep'
+	[python3]='command -v python3'
+	[socat]='command -v socat'
+)
+
+# has_macro NAME: whether aclocal finds NAME.m4
+has_macro()
+{
+	local directory directories
+	IFS=: read -ra directories <<<"$(aclocal --print-ac-dir):/usr/share/aclocal:${ACLOCAL_PATH:-}"
+	for directory in "${directories[@]}"; do
+		[ ! -e "$directory/$1.m4" ] || return 0
+	done
+	return 1
+}
 
 # missing_packages PACKAGE...: those of them that are not installed, one a line
 missing_packages()
@@ -38,6 +77,43 @@ missing_packages()
 		sed -n 's/^installed //p') || true # it fails when it does not know one
 	printf '%s\n' "$@" | grep -vxF -e "$installed"
 }
+
+can_install()
+{
+	command -v apt-get >/dev/null &&
+		{ [ "$(id -u)" -eq 0 ] || { command -v sudo >/dev/null && sudo true; }; }
+}
+
+# require_packages PACKAGE...: for those that cannot be installed. Fails, and names them, unless
+# their content is there anyway. Without apt, one that has no probe is assumed.
+require_packages()
+{
+	local package probe missing=() assumed=()
+	for package; do
+		read -ra probe <<<"${PACKAGE_PROBES[$package]:-}"
+		if [ ${#probe[@]} -eq 0 ] && ! command -v apt-get >/dev/null; then
+			assumed+=("$package")
+		elif ! "${probe[@]:-false}" >/dev/null 2>&1; then
+			missing+=("$package")
+		fi
+	done
+	[ ${#assumed[@]} -eq 0 ] || echo "cannot check these without apt: ${assumed[*]}" >&2
+	[ ${#missing[@]} -gt 0 ] || return 0
+	echo "missing: ${missing[*]}" >&2
+	if command -v apt-get >/dev/null; then
+		explain_root install "${missing[@]}"
+	else
+		echo "These are Debian's package names. Install what provides them on this system." >&2
+	fi
+	return 1
+}
+
+# explain_root ARGUMENT...: of apt-get
+explain_root()
+{
+	echo "Installing needs root or sudo. As root, run:"
+	echo "  apt-get update && apt-get --no-install-recommends $*"
+} >&2
 
 # apt_get ARGUMENT...: as root, without questions
 apt_get()
@@ -53,12 +129,12 @@ install_packages()
 {
 	local log=$1 missing
 	shift
-	if ! command -v apt-get >/dev/null; then
-		echo "no apt-get here; these Debian packages are assumed: $*"
-		return 0
-	fi
 	mapfile -t missing < <(missing_packages "$@")
 	[ ${#missing[@]} -gt 0 ] || return 0
+	if ! can_install; then
+		require_packages "${missing[@]}"
+		return
+	fi
 	echo "installing ${missing[*]}"
 	install_now "$log" install "${missing[@]}"
 }
@@ -69,7 +145,12 @@ install_build_dependencies()
 	local log=$1 missing
 	install_packages "$log" dpkg-dev || return 1
 	missing=$(dpkg-checkbuilddeps 2>&1) && return 0
-	echo "installing ${missing##*: }"
+	if ! can_install; then
+		echo "missing: ${missing##*dependencies: }" >&2
+		explain_root build-dep "$PWD"
+		return 1
+	fi
+	echo "installing ${missing##*dependencies: }"
 	install_now "$log" build-dep .
 }
 
@@ -78,11 +159,6 @@ install_now()
 {
 	local log=$1
 	shift
-	if [ "$(id -u)" -ne 0 ] && ! command -v sudo >/dev/null; then
-		echo "This needs root or sudo. As root, run:" >&2
-		echo "  apt-get --no-install-recommends $*" >&2
-		return 1
-	fi
 	# The package lists of a fresh system may be absent or old.
 	apt_get --no-install-recommends "$@" >"$log" 2>&1 </dev/null ||
 		{ apt_get update && apt_get --no-install-recommends "$@"; } \
