@@ -13,8 +13,12 @@ AM_TESTS_ENVIRONMENT = \
 	builddir='$(abs_top_builddir)'; export builddir; \
 	CK_DEFAULT_TIMEOUT="$${CK_DEFAULT_TIMEOUT-60}"; export CK_DEFAULT_TIMEOUT;
 
-TESTS += tests/stages.test
-EXTRA_DIST += tests/allowed-skips tests/stages.sh tests/stages.test tools/fast-libtool
+TESTS += tests/dependencies.test tests/stages.test
+EXTRA_DIST += tests/allowed-skips tests/dependencies.test tests/stages.sh tests/stages.test \
+	tools/fast-libtool
+
+# The part of `make check` that ./run-tests leaves to --full, for its time or its tools.
+FULL_TESTS = $(LARGE_SIM_TESTS) $(LINT_TESTS) $(MODEL_TESTS) $(TOOL_TESTS)
 
 # `make check` without the tests in EXCEPT.
 check-except:

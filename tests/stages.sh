@@ -6,7 +6,7 @@
 # which is yes if $out is to stay after a successful run.
 
 # A deadline against hangs, for all stages together.
-minutes_max=45
+minutes_max=80
 
 passed=0 failed=0 skipped=0 stage_count=0
 declare -A stage_pid=() stage_log=()
@@ -147,6 +147,23 @@ stage()
 {
 	start_stage "$1" "$2" "${@:4}"
 	await_stage "$1" "$2" "$3"
+}
+
+# nested_run NAME COMMAND...: a stage that is another run of stages. Shows its report, and adds
+# its totals.
+nested_run()
+{
+	local name=$1 log status=0 totals='^([0-9]+) passed, ([0-9]+) failed, ([0-9]+) skipped$'
+	start_stage "$name" . "${@:2}"
+	log=${stage_log[$name]}
+	echo "$name"
+	wait "${stage_pid[$name]}" || status=$?
+	unset 'stage_pid[$name]'
+	sed -E "/$totals/d; s/^/    /" "$log"
+	[[ $(tail -n 1 "$log") =~ $totals ]] || finish_run 1
+	passed=$((passed + BASH_REMATCH[1])) failed=$((failed + BASH_REMATCH[2]))
+	skipped=$((skipped + BASH_REMATCH[3]))
+	[ $status -eq 0 ] || finish_run 1
 }
 
 # start_build NAME DIRECTORY COMMAND...: a build beside the following stages. It only gets

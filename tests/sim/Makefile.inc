@@ -4,8 +4,7 @@
 # Each file states its physics. `make sweep SEEDS=10000`: random faults by seed, at
 # length. `make quorum-sweep`: the same for quorum writes and locks.
 
-# These measure large clusters, which the sanitizers slow down several times. ./run-tests runs
-# them in the optimised build.
+# These measure large clusters, and take as long as all others. ./run-tests leaves them to --full.
 LARGE_SIM_TESTS = \
 	tests/sim/test_borders \
 	tests/sim/test_demers \
@@ -17,8 +16,7 @@ LARGE_SIM_TESTS = \
 	tests/sim/test_reconcile \
 	tests/sim/test_zones
 
-SIM_TESTS = \
-	$(LARGE_SIM_TESTS) \
+SMALL_SIM_TESTS = \
 	tests/sim/test_apart \
 	tests/sim/test_admin \
 	tests/sim/test_settled \
@@ -55,6 +53,7 @@ SIM_TESTS = \
 	tests/sim/test_voters \
 	tests/sim/test_world
 
+SIM_TESTS = $(LARGE_SIM_TESTS) $(SMALL_SIM_TESTS)
 SIM_LIBS = tests/unit/libsupport.a $(rumor_sim_LDADD) $(CHECK_LIBS)
 
 if HAVE_CHECK

@@ -3,7 +3,56 @@
 #
 # `make check-system`: minutes long and partly for root, so not in `make check`.
 
-SYSTEM_TESTS = \
+SYSTEM_TESTS = $(SHORT_SYSTEM_TESTS) $(LONG_SYSTEM_TESTS)
+
+# For ./run-tests. These need neither root nor namespaces, only the TEST_PACKAGES of
+# tools/packages.sh, and skip nothing. The two longest start first.
+SHORT_SYSTEM_TESTS = \
+	tests/system/release.test \
+	tests/system/voters.test \
+	tests/system/answer_clocks.test \
+	tests/system/answer_state.test \
+	tests/system/audit.test \
+	tests/system/commands.test \
+	tests/system/concurrent-writes.test \
+	tests/system/control.test \
+	tests/system/copied-state.test \
+	tests/system/diff.test \
+	tests/system/dump-load.test \
+	tests/system/durable.test \
+	tests/system/example-faults.test \
+	tests/system/example-locks.test \
+	tests/system/exec.test \
+	tests/system/five-nodes.test \
+	tests/system/history.test \
+	tests/system/idempotent.test \
+	tests/system/journal.test \
+	tests/system/json-rpc.test \
+	tests/system/key_grace.test \
+	tests/system/key_theft.test \
+	tests/system/kill-restart.test \
+	tests/system/late-seed.test \
+	tests/system/library.test \
+	tests/system/lifetimes.test \
+	tests/system/load-validation.test \
+	tests/system/mirror.test \
+	tests/system/old-state.test \
+	tests/system/pasted.test \
+	tests/system/power-loss.test \
+	tests/system/processes.test \
+	tests/system/reload.test \
+	tests/system/settled.test \
+	tests/system/stuck-log.test \
+	tests/system/terminal.test \
+	tests/system/timestamp.test \
+	tests/system/told.test \
+	tests/system/tour.test \
+	tests/system/two-daemons.test \
+	tests/system/watch.test \
+	tests/system/watchers.test \
+	tests/system/zones.test
+
+LONG_SYSTEM_TESTS = \
 	tests/hosts/accept.test \
 	tests/hosts/addresses.test \
 	tests/hosts/balancer.test \
@@ -13,10 +62,10 @@ SYSTEM_TESTS = \
 	tests/hosts/discovery.test \
 	tests/hosts/disks.test \
 	tests/hosts/firewalls.test \
-	tests/hosts/partial-mesh.test \
 	tests/hosts/invite.test \
 	tests/hosts/lost-state.test \
 	tests/hosts/names.test \
+	tests/hosts/partial-mesh.test \
 	tests/hosts/release-faults.test \
 	tests/hosts/release-nginx.test \
 	tests/hosts/release-pairs.test \
@@ -26,91 +75,50 @@ SYSTEM_TESTS = \
 	tests/hosts/services.test \
 	tests/hosts/slow-links.test \
 	tests/system/accept-killed.test \
-	tests/system/answer_clocks.test \
-	tests/system/answer_state.test \
 	tests/system/apart.test \
 	tests/system/bootstrap.test \
 	tests/system/broken-disk.test \
 	tests/system/clock.test \
 	tests/system/completions.test \
-	tests/system/concurrent-writes.test \
-	tests/system/control.test \
-	tests/system/copied-state.test \
 	tests/system/crowded.test \
-	tests/system/diff.test \
 	tests/system/disk-full.test \
-	tests/system/dump-load.test \
-	tests/system/durable.test \
 	tests/system/events.test \
-	tests/system/example-faults.test \
-	tests/system/example-locks.test \
 	tests/system/examples.test \
-	tests/system/exec.test \
-	tests/system/five-nodes.test \
 	tests/system/garbage.test \
-	tests/system/history.test \
 	tests/system/host-name.test \
-	tests/system/idempotent.test \
 	tests/system/install.test \
-	tests/system/journal.test \
-	tests/system/json-rpc.test \
 	tests/system/key_expiry.test \
 	tests/system/key_forget.test \
-	tests/system/key_grace.test \
 	tests/system/key_large.test \
 	tests/system/key_secret.test \
-	tests/system/key_theft.test \
 	tests/system/keys.test \
-	tests/system/pasted.test \
-	tests/system/kill-restart.test \
 	tests/system/large-values.test \
-	tests/system/library.test \
-	tests/system/late-seed.test \
-	tests/system/lifetimes.test \
 	tests/system/load-formats.test \
-	tests/system/load-validation.test \
 	tests/system/lock.test \
 	tests/system/loss.test \
 	tests/system/lost-writes.test \
 	tests/system/many.test \
 	tests/system/memory.test \
-	tests/system/mirror.test \
 	tests/system/monitoring.test \
-	tests/system/old-state.test \
 	tests/system/overload.test \
 	tests/system/page.test \
 	tests/system/partition.test \
 	tests/system/pid1.test \
-	tests/system/power-loss.test \
-	tests/system/processes.test \
-	tests/system/release.test \
-	tests/system/reload.test \
+	tests/system/replay.test \
 	tests/system/revert.test \
 	tests/system/rules.test \
 	tests/system/salvage.test \
-	tests/system/audit.test \
-	tests/system/replay.test \
 	tests/system/scale.test \
 	tests/system/secrets.test \
-	tests/system/settled.test \
 	tests/system/slow-links.test \
 	tests/system/state-folder.test \
 	tests/system/stop.test \
 	tests/system/stranger.test \
-	tests/system/stuck-log.test \
-	tests/system/terminal.test \
-	tests/system/told.test \
-	tests/system/tour.test \
-	tests/system/two-daemons.test \
 	tests/system/udp-blocked.test \
 	tests/system/verdict.test \
 	tests/system/view.test \
-	tests/system/voters.test \
 	tests/system/wait.test \
-	tests/system/watch.test \
-	tests/system/watchers.test \
-	tests/system/web.test \
-	tests/system/zones.test
+	tests/system/web.test
 
 # Those that take a build with sanitizers through most of its code.
 SANITIZED_SYSTEM_TESTS = \
@@ -132,12 +140,18 @@ SANITIZED_SYSTEM_TESTS = \
 	tests/system/watch.test \
 	tests/system/web.test
 
+# For ThreadSanitizer: these use the daemon's threads for the journal, the history, the log,
+# files and name lookups.
+THREAD_SYSTEM_TESTS = tests/system/commands.test tests/system/history.test
+
 # The packages on hosts that boot systemd: make check-system SYSTEM_TESTS='$(BOOTED_TESTS)'.
 # tests/system/packages.test makes them, in the directory $PACKAGES.
 BOOTED_TESTS = \
 	tests/systemd/recipes-provisioned.test \
 	tests/systemd/recipes-invited.test \
 	tests/systemd/upgrade.test \
+	tests/systemd/ssh-reader.test \
+	tests/systemd/readme.test \
 	tests/systemd/boot.test \
 	tests/systemd/one-host.test \
 	tests/systemd/sandbox.test \

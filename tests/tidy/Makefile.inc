@@ -1,9 +1,13 @@
 # SPDX-License-Identifier: MIT
 # Rules that the sources keep.
 
-# The linters take minutes, so ./run-tests runs them beside the tests that mostly wait.
+# The linters take minutes, so ./run-tests --full runs them beside the tests that mostly wait.
 LINT_TESTS = tests/tidy/clang-tidy.test tests/tidy/eslint.test tests/tidy/flake8.test \
 	tests/tidy/scripts.test
+
+# These need further packages, or namespaces.
+TOOL_TESTS = tests/tidy/bench.test tests/tidy/format.test tests/tidy/history.test \
+	tests/tidy/manuals.test tests/tidy/units.test
 
 TIDY_TESTS = \
 	$(LINT_TESTS) \
