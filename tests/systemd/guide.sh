@@ -7,7 +7,8 @@
 # The administrator's working directory, with the files that the recipes read and write.
 admin=$work/admin
 
-# recipe_text NAME [OLD=NEW...]: prints its commands, with host OLD renamed to NEW
+# recipe_text NAME [OLD=NEW...]: prints its commands, with host OLD renamed to NEW. $guide names
+# another document.
 recipe_text()
 {
 	local name=$1 pair script=''
@@ -19,7 +20,7 @@ recipe_text()
 	awk -v marker="<!-- recipe: $name -->" '
 		$0 == marker { found = 1; next }
 		found && sub(/^    /, "") { print; next }
-		found && NF { exit }' "$top/docs/operations.md" |
+		found && NF { exit }' "${guide:-$top/docs/operations.md}" |
 		sed -E "$script s/_(web[0-9])/\\1/g" | grep .
 }
 

@@ -221,6 +221,18 @@ lose_all_state()
 	check_mirrors "$names"
 }
 
+# The remedy for a key with the highest timestamp; tests/system/timestamp.test has such a key.
+renew_timestamps()
+{
+	local before names="web1 web4 web5"
+	before=$(on web1 get --json app/password | jq -r .version)
+	check "recipe: erase the state" recipe erase-state web2=web4 web3=web5
+	check "recipe: restore the first host again" recipe restore-first web2=web4 web3=web5
+	check "recipe: and the others" recipe "restore-$kind" web2=web4 web3=web5
+	check_cluster "$names"
+	check "the keys have new versions" on web5 wait --key app/password --newer "$before"
+}
+
 # web5 keeps running on the same network.
 theft()
 {
@@ -278,6 +290,7 @@ run_recipes()
 	replace_running_host
 	replace_last_host
 	lose_all_state
+	renew_timestamps
 	theft
 	last_survivor
 }
