@@ -33,4 +33,5 @@ EXTRA_DIST += docs/architecture.md docs/compatibility.md docs/protocol.md \
 	docs/decisions/0025-dead-neighbours.md \
 	docs/decisions/0026-relays.md \
 	docs/decisions/0027-slow-links.md \
-	docs/decisions/0028-views.md
+	docs/decisions/0028-views.md \
+	docs/decisions/0029-events.md
