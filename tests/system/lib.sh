@@ -54,26 +54,28 @@ ended_badly=
 # --- ports ---
 
 # The port of a stopped daemon looks free, but its peers still send to it and it may return. So
-# each test of a build has a block of ports to itself, and uses them in turn.
-port_block_size=250
+# each test has a block of 250 ports to itself, and uses them in turn.
 
-# claim_ports: prints the first port of a block. A claim is a link to $work by way of the
-# test's process, so it ends with either.
+# claim_ports: prints the first port of a block. A claim is a link to $work by way of the test's
+# process, so it ends with either.
 claim_ports()
 (
-	mkdir -p "$build/.ports" && cd "$build/.ports" && exec 9<. && flock 9 || exit
-	for block in $(seq 10000 $port_block_size 30000 | shuf); do
+	claims=${TMPDIR:-/tmp}/rumord-test-ports.$UID
+	mkdir -p "$claims" && cd "$claims" && [ -O . ] && exec 9<. && flock 9 || exit
+	for block in $(seq 10000 250 30000 | shuf); do
 		[ -e "$block" ] || { ln -sfn "/proc/$$/root$work" "$block" && echo "$block" && exit; }
 	done
 	exit 1
 )
 first_port=$(claim_ports) || abort "the test gets a block of ports"
+# Another user's test may have the same block.
+first_port=$((first_port + RANDOM % 100))
 : >"$work/.used-ports"
 
 # free_ports COUNT: as in tools/daemons.sh, but from that block
 free_ports()
 {
-	free_ports_from $((first_port + $(wc -l <"$work/.used-ports") % port_block_size)) "$1" |
+	free_ports_from $((first_port + $(wc -l <"$work/.used-ports") % 150)) "$1" |
 		tee -a "$work/.used-ports"
 }
 
