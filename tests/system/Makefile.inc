@@ -5,8 +5,8 @@
 
 SYSTEM_TESTS = $(SHORT_SYSTEM_TESTS) $(LONG_SYSTEM_TESTS)
 
-# For ./run-tests. These need neither root nor namespaces, only the TEST_PACKAGES of
-# tools/packages.sh, and skip nothing. The two longest start first.
+# For ./run-tests. These need only the TEST_PACKAGES of tools/packages.sh: no root, namespaces or
+# downloads. They skip nothing. The two longest start first.
 SHORT_SYSTEM_TESTS = \
 	tests/system/release.test \
 	tests/system/voters.test \
@@ -27,7 +27,6 @@ SHORT_SYSTEM_TESTS = \
 	tests/system/history.test \
 	tests/system/idempotent.test \
 	tests/system/journal.test \
-	tests/system/json-rpc.test \
 	tests/system/key_grace.test \
 	tests/system/key_theft.test \
 	tests/system/kill-restart.test \
@@ -87,6 +86,7 @@ LONG_SYSTEM_TESTS = \
 	tests/system/garbage.test \
 	tests/system/host-name.test \
 	tests/system/install.test \
+	tests/system/json-rpc.test \
 	tests/system/key_expiry.test \
 	tests/system/key_forget.test \
 	tests/system/key_large.test \
