@@ -7,8 +7,11 @@ LOG_DRIVER = env AM_TAP_AWK='$(AWK)' $(SHELL) $(top_srcdir)/build-aux/tap-driver
 TEST_LOG_DRIVER = $(LOG_DRIVER)
 
 # Absolute, so that a test may change its folder. The limit of a unit test is there to
-# end one that hangs, so it leaves room for slow machines and sanitizers.
+# end one that hangs, so it leaves room for slow machines and sanitizers. Tests check
+# the modes of files, and create sockets in TMPDIR, whose paths are limited to 107 bytes.
 AM_TESTS_ENVIRONMENT = \
+	umask 022; \
+	expr "$${TMPDIR-}" : '.\{33\}' >/dev/null && unset TMPDIR; \
 	srcdir='$(abs_top_srcdir)'; export srcdir; \
 	builddir='$(abs_top_builddir)'; export builddir; \
 	CK_DEFAULT_TIMEOUT="$${CK_DEFAULT_TIMEOUT-60}"; export CK_DEFAULT_TIMEOUT;
