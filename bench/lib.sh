@@ -7,17 +7,6 @@
 # shellcheck source=bench/report.sh
 . "$top/bench/report.sh"
 
-# build_release: sets $release to the prefix of release 0.2, built with the same CFLAGS
-build_release()
-{
-	local flags=${CFLAGS:--O2 -g}
-	# GNUMAKEFLAGS overrides the flags with which the tests build releases.
-	# shellcheck disable=SC2034 # for the caller
-	release=$(GNUMAKEFLAGS="CFLAGS=${flags// /\\ }" \
-		RELEASES=$build/bench/releases/${flags//[^[:alnum:]]/} \
-		"$top/tests/compat/release" 0.2) || abort "release 0.2 is built"
-}
-
 # sockets_of NAMES: sets the array $sockets to their control sockets
 sockets_of()
 {
