@@ -26,8 +26,8 @@ BENCHMARKS = \
 
 TESTS += tests/tidy/bench.test
 EXTRA_DIST += $(BENCHMARKS) bench/steps.test tests/tidy/bench.test bench/README.md \
-	bench/lib.sh bench/observe bench/publish bench/report.sh bench/run bench/simulate.sh \
-	bench/reconciliation.gp bench/style.gp bench/variants.gp
+	bench/delay-line bench/lib.sh bench/observe bench/publish bench/report.sh bench/run \
+	bench/simulate.sh bench/reconciliation.gp bench/style.gp bench/variants.gp
 
 BENCH_TOOLS = bench/rate bench/view-rate
 EXTRA_PROGRAMS += $(BENCH_TOOLS)

@@ -69,6 +69,23 @@ set_loss()
 		numgen random mod 100 < $1 drop; }; }" || abort "nft drops packets"
 }
 
+# delay_loopback MS: one way, for all packets in this network namespace
+delay_loopback()
+{
+	ip tuntap add slow mode tun || skip_all "no tun devices here"
+	setpriv --pdeathsig KILL "$top/bench/delay-line" slow "$1" &
+	sysctl -qw net.ipv4.conf.slow.{route_localnet,accept_local}=1 \
+		net.ipv4.conf.{all,slow}.rp_filter=0
+	ip link set slow txqueuelen 10000 up
+	# Packets from this host take the device, and those from the device are delivered.
+	ip -batch - <<-END || abort "loopback is routed through the delay line"
+		route add default dev slow src 127.0.0.1 table 100
+		rule add priority 1 iif lo table 100
+		rule add priority 2 table local
+		rule del priority 0
+	END
+}
+
 # discard NAMES: stops them, and removes their states
 discard()
 {
