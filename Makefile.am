@@ -24,6 +24,7 @@ dist_check_SCRIPTS =
 TESTS =
 
 include src/base/Makefile.inc
+include src/format/Makefile.inc
 include src/os/Makefile.inc
 include src/wire/Makefile.inc
 include src/seal/Makefile.inc
@@ -35,7 +36,6 @@ include src/conf/Makefile.inc
 include src/control/Makefile.inc
 include src/daemon/Makefile.inc
 include src/client/Makefile.inc
-include src/catalog/Makefile.inc
 include src/cli/Makefile.inc
 include src/web/Makefile.inc
 include etc/Makefile.inc

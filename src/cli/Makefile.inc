@@ -15,70 +15,112 @@ libcli_la_SOURCES = \
 	%D%/apply/plan.c %D%/apply/plan.h \
 	%D%/apply/programs.c %D%/apply/programs.h \
 	%D%/apply/transaction.c %D%/apply/transaction.h \
-	%D%/args/command.c %D%/args/command.h %D%/args/compat.c %D%/args/compat.h \
-	%D%/args/escape.c %D%/args/escape.h %D%/args/invocation.c %D%/args/invocation.h \
+	%D%/args/command.c %D%/args/command.h \
+	%D%/args/compat.c %D%/args/compat.h \
+	%D%/args/escape.c %D%/args/escape.h \
+	%D%/args/invocation.c %D%/args/invocation.h \
 	%D%/args/moment.c %D%/args/moment.h \
-	%D%/args/report.c %D%/args/report.h %D%/args/words.c %D%/args/words.h \
-	%D%/commands/accept.c %D%/commands/answer.c %D%/commands/ask.c %D%/commands/bootstrap.c \
-	%D%/commands/call.c %D%/commands/candidates.c %D%/commands/candidates.h \
-	%D%/commands/complete.c %D%/commands/del.c %D%/commands/diff.c %D%/commands/dump.c \
-	%D%/commands/event.c %D%/commands/facts.c %D%/commands/forget.c %D%/commands/get.c \
-	%D%/commands/help.c %D%/commands/invite.c %D%/commands/join.c \
-	%D%/commands/history.c %D%/commands/history.h %D%/commands/revert.c \
-	%D%/commands/keys.c %D%/commands/keys.h %D%/commands/leave.c %D%/commands/list.c \
-	%D%/commands/load.c %D%/commands/lock.c %D%/commands/members.c %D%/commands/metrics.c \
-	%D%/commands/mirror.c %D%/commands/quorum.c %D%/commands/quorum.h \
-	%D%/commands/reach.c %D%/commands/reload.c %D%/commands/set.c \
-	%D%/commands/release.c %D%/commands/release.h %D%/commands/release_diff.c \
-	%D%/commands/release_follow.c %D%/commands/release_push.c \
+	%D%/args/report.c %D%/args/report.h \
+	%D%/args/words.c %D%/args/words.h \
+	%D%/commands/accept.c \
+	%D%/commands/answer.c \
+	%D%/commands/ask.c \
+	%D%/commands/bootstrap.c \
+	%D%/commands/call.c \
+	%D%/commands/candidates.c %D%/commands/candidates.h \
+	%D%/commands/complete.c \
+	%D%/commands/del.c \
+	%D%/commands/diff.c \
+	%D%/commands/dump.c \
+	%D%/commands/event.c \
+	%D%/commands/exec.c \
+	%D%/commands/facts.c \
+	%D%/commands/forget.c \
+	%D%/commands/get.c \
+	%D%/commands/help.c \
+	%D%/commands/history.c %D%/commands/history.h \
+	%D%/commands/invite.c \
+	%D%/commands/join.c \
+	%D%/commands/keys.c %D%/commands/keys.h \
+	%D%/commands/leave.c \
+	%D%/commands/list.c \
+	%D%/commands/load.c \
+	%D%/commands/lock.c \
+	%D%/commands/members.c \
+	%D%/commands/metrics.c \
+	%D%/commands/mirror.c \
+	%D%/commands/quorum.c %D%/commands/quorum.h \
+	%D%/commands/reach.c \
+	%D%/commands/release.c %D%/commands/release.h \
+	%D%/commands/release_diff.c \
+	%D%/commands/release_follow.c \
+	%D%/commands/release_push.c \
 	%D%/commands/release_status.c \
-	%D%/commands/status.c %D%/commands/table.c %D%/commands/table.h %D%/commands/touch.c \
-	%D%/commands/version.c %D%/commands/wait.c %D%/commands/wait.h %D%/commands/watch.c \
-	%D%/commands/exec.c %D%/commands/service.c %D%/commands/service.h \
-	%D%/commands/service_list.c %D%/commands/service_register.c \
+	%D%/commands/reload.c \
+	%D%/commands/revert.c \
+	%D%/commands/service.c %D%/commands/service.h \
+	%D%/commands/service_list.c \
+	%D%/commands/service_register.c \
+	%D%/commands/set.c \
+	%D%/commands/status.c \
+	%D%/commands/table.c %D%/commands/table.h \
+	%D%/commands/touch.c \
+	%D%/commands/version.c \
+	%D%/commands/wait.c %D%/commands/wait.h \
+	%D%/commands/watch.c \
 	%D%/exec/environment.c %D%/exec/environment.h \
 	%D%/exec/protected.c %D%/exec/protected.h \
-	%D%/service/health.c %D%/service/health.h \
-	%D%/service/listing.c %D%/service/listing.h \
-	%D%/service/listing_file.c %D%/service/listing_file.h \
-	%D%/service/registration.c %D%/service/registration.h \
 	%D%/io/input.c %D%/io/input.h \
-	%D%/io/key_sorter.c %D%/io/key_sorter.h %D%/io/output.c %D%/io/output.h \
+	%D%/io/key_sorter.c %D%/io/key_sorter.h \
+	%D%/io/output.c %D%/io/output.h \
 	%D%/io/spool.c %D%/io/spool.h \
-	%D%/load/dump.h %D%/load/load_batch.c %D%/load/load_batch.h %D%/load/load_consul.c \
-	%D%/load/load_dump.c %D%/load/load_env.c %D%/load/load_etcd.c \
-	%D%/load/load_input.c %D%/load/load_input.h %D%/load/load_json.c %D%/load/load_json.h \
-	%D%/load/load_nested.c %D%/load/load_parser.c %D%/load/load_parser.h \
-	%D%/load/load_rules.c %D%/load/load_rules.h %D%/load/load_source.c %D%/load/load_source.h \
-	%D%/load/load_stage.c %D%/load/load_stage.h %D%/load/load_tally.c %D%/load/load_tally.h \
+	%D%/load/dump.h \
+	%D%/load/load_batch.c %D%/load/load_batch.h \
+	%D%/load/load_consul.c \
+	%D%/load/load_dump.c \
+	%D%/load/load_env.c \
+	%D%/load/load_etcd.c \
+	%D%/load/load_input.c %D%/load/load_input.h \
+	%D%/load/load_json.c %D%/load/load_json.h \
+	%D%/load/load_nested.c \
+	%D%/load/load_parser.c %D%/load/load_parser.h \
+	%D%/load/load_rules.c %D%/load/load_rules.h \
+	%D%/load/load_source.c %D%/load/load_source.h \
+	%D%/load/load_stage.c %D%/load/load_stage.h \
+	%D%/load/load_tally.c %D%/load/load_tally.h \
 	%D%/release/baseline.c %D%/release/baseline.h \
 	%D%/release/bundle.c %D%/release/bundle.h \
 	%D%/release/bundle_scan.c %D%/release/bundle_scan.h \
-	%D%/release/control_value.c %D%/release/control_value.h \
 	%D%/release/displaced.c %D%/release/displaced.h \
-	%D%/release/follower_report.c %D%/release/follower_report.h \
 	%D%/release/follower_state.c %D%/release/follower_state.h \
 	%D%/release/followers.c %D%/release/followers.h \
+	%D%/release/hashing.c %D%/release/hashing.h \
 	%D%/release/inspection.c %D%/release/inspection.h \
 	%D%/release/installer.c %D%/release/installer.h \
-	%D%/release/layout.c %D%/release/layout.h \
 	%D%/release/presence.c %D%/release/presence.h \
 	%D%/release/progress.c %D%/release/progress.h \
 	%D%/release/pusher.c %D%/release/pusher.h \
 	%D%/release/repository.c %D%/release/repository.h \
 	%D%/release/rollout.c %D%/release/rollout.h \
-	%D%/release/sha256.c %D%/release/sha256.h \
 	%D%/release/signature.c %D%/release/signature.h \
 	%D%/release/tool.c %D%/release/tool.h \
 	%D%/run/batch.c %D%/run/batch.h \
-	%D%/run/child.c %D%/run/child.h %D%/run/daemon.c %D%/run/daemon.h \
-	%D%/run/descendants.c %D%/run/descendants.h %D%/run/guard.c %D%/run/guard.h \
-	%D%/run/signals.c %D%/run/signals.h \
+	%D%/run/child.c %D%/run/child.h \
+	%D%/run/daemon.c %D%/run/daemon.h \
+	%D%/run/descendants.c %D%/run/descendants.h \
 	%D%/run/event_log.c %D%/run/event_log.h \
-	%D%/run/event_queue.c %D%/run/event_queue.h %D%/run/events.c %D%/run/events.h \
-	%D%/run/follow.c %D%/run/follow.h %D%/run/loop.c %D%/run/loop.h \
-	%D%/run/subscription.c %D%/run/subscription.h
-libcli_la_LIBADD = libcatalog.la libos.la
+	%D%/run/event_queue.c %D%/run/event_queue.h \
+	%D%/run/events.c %D%/run/events.h \
+	%D%/run/follow.c %D%/run/follow.h \
+	%D%/run/guard.c %D%/run/guard.h \
+	%D%/run/loop.c %D%/run/loop.h \
+	%D%/run/signals.c %D%/run/signals.h \
+	%D%/run/subscription.c %D%/run/subscription.h \
+	%D%/service/health.c %D%/service/health.h \
+	%D%/service/listing.c %D%/service/listing.h \
+	%D%/service/listing_file.c %D%/service/listing_file.h \
+	%D%/service/registration.c %D%/service/registration.h
+libcli_la_LIBADD = libformat.la libos.la
 
 bin_PROGRAMS += rumor
 rumor_SOURCES = src/cli/main.c

@@ -13,7 +13,6 @@
 #include <unistd.h>
 
 #include "base/err.h"
-#include "base/kept.h"
 #include "base/mem.h"
 #include "daemon/accept/cluster_switch.h"
 #include "daemon/disk/own_rows.h"
@@ -22,6 +21,7 @@
 #include "daemon/process/daemon_user.h"
 #include "daemon/process/options.h"
 #include "daemon/process/reload.h"
+#include "format/kept.h"
 #include "os/log.h"
 #include "seal/keyring.h"
 #include "storage/folder.h"

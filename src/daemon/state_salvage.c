@@ -8,11 +8,11 @@
 #include <syslog.h>
 
 #include "base/err.h"
-#include "base/kept.h"
 #include "base/printable.h"
 #include "daemon/disk/own_rows.h"
 #include "daemon/disk/persistence.h"
 #include "daemon/process/options.h"
+#include "format/kept.h"
 #include "gossip/settings.h"
 #include "gossip/state/key.h"
 #include "os/log.h"

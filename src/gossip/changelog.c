@@ -10,7 +10,7 @@
 #include "base/bytes.h"
 #include "base/mem.h"
 #include "base/now.h"
-#include "base/revision.h"
+#include "format/revision.h"
 #include "gossip/membership/members.h"
 #include "gossip/node.h"
 #include "gossip/node_parts.h"

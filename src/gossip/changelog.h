@@ -6,7 +6,7 @@
 #include <stdint.h>
 
 #include "base/buffer.h"
-#include "base/revision.h"
+#include "format/revision.h"
 
 struct node;
 

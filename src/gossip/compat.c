@@ -2,8 +2,8 @@
 #include "gossip/compat.h"
 
 #include "base/bytes.h"
-#include "base/kept.h"
 #include "base/pack.h"
+#include "format/kept.h"
 #include "gossip/node.h"
 #include "gossip/node_parts.h"
 #include "gossip/request.h"

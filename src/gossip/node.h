@@ -4,8 +4,8 @@
 #include "base/address.h"
 #include "base/bytes.h"
 #include "base/err.h"
-#include "base/kept.h"
 #include "base/now.h"
+#include "format/kept.h"
 #include "gossip/settings.h"
 #include "gossip/types.h"
 

@@ -6,7 +6,7 @@
 
 #include "base/bytes.h"
 #include "base/err.h"
-#include "base/kept.h"
+#include "format/kept.h"
 #include "gossip/compat.h"
 #include "gossip/membership/remembered.h"
 #include "gossip/request.h"

@@ -7,11 +7,11 @@
 
 #include "base/buffer.h"
 #include "base/err.h"
-#include "base/history_query.h"
-#include "base/revision.h"
+#include "format/history_query.h"
+#include "format/revision.h"
 
 /*
- * Stores the entries of base/revision.h in the state directory, and answers queries
+ * Stores the entries of format/revision.h in the state directory, and answers queries
  * about them. A thread does all of the work, one job at a time, so no call waits for
  * the disk. Whatever the disk loses or refuses becomes a gap.
  */

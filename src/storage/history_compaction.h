@@ -5,7 +5,7 @@
 #include <stdint.h>
 
 #include "base/err.h"
-#include "base/history_query.h"
+#include "format/history_query.h"
 #include "storage/history_file.h"
 
 /*

@@ -7,8 +7,8 @@
 
 #include "base/bytes.h"
 #include "base/err.h"
-#include "base/history_query.h"
-#include "base/revision.h"
+#include "format/history_query.h"
+#include "format/revision.h"
 #include "storage/file_window.h"
 #include "storage/history.h"
 #include "storage/history_gaps.h"
@@ -16,7 +16,7 @@
 #include "storage/journal_reader.h"
 
 /*
- * The history file: a journal whose rows are the entries of base/revision.h, with the
+ * The history file: a journal whose rows are the entries of format/revision.h, with the
  * kind as their key. All rows count, in the order of the file. Only the gaps and the
  * last checkpoint are kept in memory. All functions wait for the disk.
  */

@@ -6,7 +6,7 @@
 #include "base/buffer.h"
 #include "base/bytes.h"
 #include "base/mem.h"
-#include "base/revision.h"
+#include "format/revision.h"
 
 /* Each has room for the spared prefixes of a compaction and the excluded ones. */
 #define GAP_COUNT_MAX 2048

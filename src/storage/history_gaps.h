@@ -7,7 +7,7 @@
 
 #include "base/buffer.h"
 #include "base/bytes.h"
-#include "base/revision.h"
+#include "format/revision.h"
 
 /*
  * The gaps of a history. Overlapping gaps with the same keys and reason are merged.

@@ -3,7 +3,7 @@
 
 #include <stdint.h>
 
-#include "base/history_query.h"
+#include "format/history_query.h"
 #include "storage/history_file.h"
 
 /* Fills a page by one scan of the file, in bounded memory. It applies the limits for

@@ -6,7 +6,7 @@
 
 #include "base/buffer.h"
 #include "base/err.h"
-#include "base/kept.h"
+#include "format/kept.h"
 #include "storage/journal_format.h"
 
 /*

@@ -6,7 +6,7 @@
 #include <stdint.h>
 
 #include "base/err.h"
-#include "base/kept.h"
+#include "format/kept.h"
 #include "storage/file_window.h"
 #include "storage/journal.h"
 #include "storage/journal_format.h"

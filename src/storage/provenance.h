@@ -3,7 +3,7 @@
 
 #include <stdbool.h>
 
-#include "base/kept.h"
+#include "format/kept.h"
 #include "storage/journal.h"
 
 /*

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
-#include "base/kept.h"
+#include "format/kept.h"
 #include "storage/journal_reader.h"
 
 /*

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "base/err.h"
-#include "base/kept.h"
+#include "format/kept.h"
 
 /*
  * Keeps rows of a few tables on disk, in the file "state.journal" of the state folder.

@@ -8,29 +8,18 @@
 
 #include <jansson.h>
 
-#define ALPHANUMERIC "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
-#define NAME_LEN_MAX 64
-#define NODE_LEN_MAX 255
+#include "base/bytes.h"
+#include "format/control_value.h"
+#include "format/field.h"
+#include "format/follower_report.h"
+#include "format/layout.h"
+#include "format/sha256.h"
+
 #define ID_LEN 12
 #define INSTANCE_LEN 16
-#define HASH_LEN 64
 #define DIRECTORY_SIZE_MAX 200
 
 /* --- keys --- */
-
-enum kind {
-	OTHER,
-	CONTROL,  /* release/NAME/control */
-	REPORT,   /* @NODE/release/NAME/ID */
-	PRESENCE, /* following/NAME/NODE/ID */
-};
-
-struct key {
-	enum kind kind;
-	char name[NAME_LEN_MAX + 1];
-	char node[NODE_LEN_MAX + 1];
-	char id[ID_LEN + 1];
-};
 
 static bool
 is_hex(const char *text, size_t len)
@@ -39,63 +28,14 @@ is_hex(const char *text, size_t len)
 	       text[len] == '\0';
 }
 
-static bool
-skip(const char **at, const char *prefix)
+/* Returns the kind RELEASE_KEY_OTHER for every key that the table has no use for. */
+static struct release_key
+parse_key(const char *text)
 {
-	if (strncmp(*at, prefix, strlen(prefix)) != 0)
-		return false;
-	*at += strlen(prefix);
-	return true;
-}
+	struct release_key key = layout_parse_key(text);
 
-/* Copies the text up to the next slash, and skips both. */
-static bool
-take_part(const char **at, char *part, size_t len_max)
-{
-	size_t len = strcspn(*at, "/");
-
-	if (len == 0 || len > len_max || (*at)[len] != '/')
-		return false;
-	memcpy(part, *at, len);
-	part[len] = '\0';
-	*at += len + 1;
-	return true;
-}
-
-static bool
-take_name(const char **at, struct key *key)
-{
-	return take_part(at, key->name, NAME_LEN_MAX) &&
-	       strspn(key->name, ALPHANUMERIC) > 0 &&
-	       key->name[strspn(key->name, ALPHANUMERIC "._-")] == '\0';
-}
-
-static bool
-take_id(const char *at, struct key *key)
-{
-	if (!is_hex(at, ID_LEN))
-		return false;
-	memcpy(key->id, at, sizeof(key->id));
-	return true;
-}
-
-static struct key
-parse_key(const char *at)
-{
-	struct key key = {.kind = OTHER};
-
-	if (skip(&at, "release/")) {
-		if (take_name(&at, &key) && strcmp(at, "control") == 0)
-			key.kind = CONTROL;
-	} else if (skip(&at, "following/")) {
-		if (take_name(&at, &key) && take_part(&at, key.node, NODE_LEN_MAX) &&
-			take_id(at, &key))
-			key.kind = PRESENCE;
-	} else if (skip(&at, "@")) {
-		if (take_part(&at, key.node, NODE_LEN_MAX) && skip(&at, "release/") &&
-			take_name(&at, &key) && take_id(at, &key))
-			key.kind = REPORT;
-	}
+	if (key.kind != RELEASE_KEY_CONTROL && !is_hex(key.id, ID_LEN))
+		key.kind = RELEASE_KEY_OTHER;
 	return key;
 }
 
@@ -105,30 +45,6 @@ static const char *
 text_of(const json_t *object, const char *field)
 {
 	return json_string_value(json_object_get(object, field));
-}
-
-static bool
-has_text(const json_t *object, const char *field, const char *wanted)
-{
-	const char *text = text_of(object, field);
-
-	return text != NULL && strcmp(text, wanted) == 0;
-}
-
-/* Returns the field's text if it is one of the words, and otherwise NULL. */
-static const char *
-word_of(const json_t *object, const char *field, const char *const *words)
-{
-	while (*words != NULL && !has_text(object, field, *words))
-		words++;
-	return *words;
-}
-
-static bool
-has_hash_or_null(const json_t *object, const char *field)
-{
-	return json_is_null(json_object_get(object, field)) ||
-	       is_hex(text_of(object, field), HASH_LEN);
 }
 
 /* Returns the field's text, cut at a character boundary, or NULL if it has none. */
@@ -147,47 +63,37 @@ cut_text(const json_t *object, const char *field, size_t size_max)
 	return json_sprintf("%.*s\u2026", (int)len, text);
 }
 
-/* Returns the fields that the summary needs, or NULL if the report is invalid. */
-static json_t *
-parse_report(const char *text)
+/* Returns NULL for a stage that this version does not know. */
+static const char *
+find_stage(const char *text)
 {
-	static const char *const outcomes[] = {
-		"ok", "waiting", "failed", "rejected", NULL};
 	static const char *const stages[] = {
 		"bundle", "write", "check", "reload", "health", NULL};
-	json_t *all = json_loads(text, JSON_REJECT_DUPLICATES, NULL);
-	const char *outcome = word_of(all, "outcome", outcomes);
-	json_t *report = NULL;
+	const char *const *stage = stages;
 
-	if (outcome != NULL && is_hex(text_of(all, "instance"), INSTANCE_LEN) &&
-		json_is_integer(json_object_get(all, "serial")) &&
-		has_hash_or_null(all, "hash"))
-		report = json_pack("{ss sO sO sO ss* so* so*}", "outcome", outcome,
-			"instance", json_object_get(all, "instance"), "serial",
-			json_object_get(all, "serial"), "hash",
-			json_object_get(all, "hash"), "stage",
-			word_of(all, "stage", stages), "directory",
-			cut_text(all, "directory", DIRECTORY_SIZE_MAX), "output",
-			cut_text(all, "output", RELEASE_OUTPUT_SIZE_MAX));
-	json_decref(all);
-	return report;
+	while (*stage != NULL && strcmp(*stage, text) != 0)
+		stage++;
+	return *stage;
 }
 
-/* Returns NULL if the control value is invalid. */
+/* Returns a report with only the fields that the summary needs, each of bounded size,
+ * or NULL if it is invalid. */
 static json_t *
-parse_control(const char *text, const char *name)
+shorten_report(const char *text)
 {
-	json_t *control = json_loads(text, JSON_REJECT_DUPLICATES, NULL);
+	json_t *all = layout_parse(bytes_of_string(text));
+	json_t *shortened = NULL;
+	struct follower_report fact;
 
-	if (json_integer_value(json_object_get(control, "format")) == 1 &&
-		has_text(control, "name", name) &&
-		json_integer_value(json_object_get(control, "serial")) > 0 &&
-		has_hash_or_null(control, "stable") &&
-		has_hash_or_null(control, "candidate") &&
-		json_is_array(json_object_get(control, "admitted")))
-		return control;
-	json_decref(control);
-	return NULL;
+	if (follower_report_parse(all, &fact) && is_hex(fact.instance, INSTANCE_LEN))
+		shortened = json_pack("{ss ss sI so ss* so* so*}", "outcome",
+			follower_status_name(fact.outcome), "instance", fact.instance,
+			"serial", (json_int_t)fact.serial, "hash",
+			sha256_to_json(&fact.digest), "stage", find_stage(fact.stage),
+			"directory", cut_text(all, "directory", DIRECTORY_SIZE_MAX),
+			"output", cut_text(all, "output", RELEASE_OUTPUT_SIZE_MAX));
+	json_decref(all);
+	return shortened;
 }
 
 /* --- the table --- */
@@ -207,20 +113,21 @@ release_table_fini(struct release_table *table)
 bool
 release_table_add(struct release_table *table, const char *key)
 {
-	enum kind kind = parse_key(key).kind;
+	enum release_key_kind kind = parse_key(key).kind;
 	size_t other_count = json_object_size(table->values) - table->control_count;
 
-	if (kind == OTHER)
+	if (kind == RELEASE_KEY_OTHER)
 		return false;
 	if (json_object_get(table->values, key) != NULL)
 		return true;
-	if (kind == CONTROL ? table->control_count == RELEASE_COUNT_MAX
-			    : other_count == RELEASE_FOLLOWER_KEY_COUNT_MAX) {
+	if (kind == RELEASE_KEY_CONTROL
+			? table->control_count == RELEASE_COUNT_MAX
+			: other_count == RELEASE_FOLLOWER_KEY_COUNT_MAX) {
 		table->is_truncated = true;
 		return false;
 	}
 	json_object_set_new(table->values, key, json_null());
-	if (kind == CONTROL)
+	if (kind == RELEASE_KEY_CONTROL)
 		table->control_count++;
 	return true;
 }
@@ -230,14 +137,15 @@ release_table_add(struct release_table *table, const char *key)
 void
 release_table_set(struct release_table *table, const char *key, const char *value)
 {
-	enum kind kind = parse_key(key).kind;
+	enum release_key_kind kind = parse_key(key).kind;
 	json_t *kept = NULL;
 
 	if (json_object_get(table->values, key) == NULL)
 		return;
-	if (value != NULL && kind == REPORT)
-		kept = parse_report(value);
-	else if (value != NULL && (kind == CONTROL || is_hex(value, INSTANCE_LEN)))
+	if (value != NULL && kind == RELEASE_KEY_REPORT)
+		kept = shorten_report(value);
+	else if (value != NULL &&
+		 (kind == RELEASE_KEY_CONTROL || is_hex(value, INSTANCE_LEN)))
 		kept = json_string(value);
 	json_object_set_new(table->values, key, kept != NULL ? kept : json_false());
 }
@@ -247,7 +155,7 @@ release_table_remove(struct release_table *table, const char *key)
 {
 	if (json_object_del(table->values, key) != 0)
 		return false;
-	if (parse_key(key).kind == CONTROL)
+	if (parse_key(key).kind == RELEASE_KEY_CONTROL)
 		table->control_count--;
 	return true;
 }
@@ -274,102 +182,72 @@ group_by_release(const struct release_table *table)
 
 	json_object_foreach(table->values, text, value)
 	{
-		struct key key = parse_key(text);
+		struct release_key key = parse_key(text);
 		json_t *group = child(groups, key.name);
-		char label[sizeof(key.node) + sizeof(key.id)];
+		char label[sizeof(key.node) + ID_LEN + 1];
 		json_t *follower;
 
-		if (key.kind != REPORT)
+		if (key.kind != RELEASE_KEY_REPORT)
 			json_object_set_new(group, "is_shown", json_true());
-		if (key.kind == CONTROL)
+		if (key.kind == RELEASE_KEY_CONTROL)
 			json_object_set(group, "control", value);
-		if (key.kind == CONTROL || json_is_null(value) ||
-			(key.kind == REPORT && json_is_false(value)))
+		if (key.kind == RELEASE_KEY_CONTROL || json_is_null(value) ||
+			(key.kind == RELEASE_KEY_REPORT && json_is_false(value)))
 			continue;
 		snprintf(label, sizeof(label), "%s/%s", key.node, key.id);
 		follower = child(child(group, "followers"), label);
 		json_object_set_new(follower, "node", json_string(key.node));
 		json_object_set_new(follower, "id", json_string(key.id));
-		json_object_set(
-			follower, key.kind == REPORT ? "report" : "presence", value);
+		json_object_set(follower,
+			key.kind == RELEASE_KEY_REPORT ? "report" : "presence", value);
 	}
 	return groups;
 }
 
 /* As in `rumor release status`, but without looking at the members. */
-static const char *
-follower_state(const json_t *follower, const json_t *control)
+static enum follower_status
+find_status(const json_t *follower, const struct control_value *control)
 {
-	const json_t *presence = json_object_get(follower, "presence");
-	const json_t *report = json_object_get(follower, "report");
+	const char *presence = text_of(follower, "presence");
+	struct follower_report fact;
 
-	if (presence == NULL)
-		return "stopped";
-	if (!json_equal(presence, json_object_get(report, "instance")))
-		return "pending";
-	/* A follower is in no hurry to report that its candidate has become stable. */
-	if (has_text(report, "outcome", "ok") &&
-		json_is_null(json_object_get(control, "candidate")) &&
-		json_equal(json_object_get(report, "hash"),
-			json_object_get(control, "stable")))
-		return "ok";
-	if (!has_text(report, "outcome", "rejected") && control != NULL &&
-		!json_equal(json_object_get(report, "serial"),
-			json_object_get(control, "serial")))
-		return "pending";
-	return text_of(report, "outcome");
+	if (json_object_get(follower, "presence") == NULL)
+		return FOLLOWER_STOPPED;
+	if (!follower_report_parse(json_object_get(follower, "report"), &fact) ||
+		presence == NULL || strcmp(presence, fact.instance) != 0)
+		return FOLLOWER_PENDING;
+	if (control->serial == 0)
+		return fact.outcome;
+	return follower_report_status(&fact, control, text_of(follower, "node"));
 }
 
 static json_t *
-describe_follower(const json_t *follower, const json_t *control, size_t *output_count)
+describe_follower(const json_t *follower, const struct control_value *control,
+	size_t *output_count)
 {
 	const json_t *report = json_object_get(follower, "report");
-	const char *state = follower_state(follower, control);
-	bool has_reason =
-		strcmp(state, "ok") != 0 && has_text(report, "outcome", state);
+	const char *node = text_of(follower, "node");
+	enum follower_status status = find_status(follower, control);
+	bool has_reason = status != FOLLOWER_OK && status <= FOLLOWER_REJECTED;
 	const char *output = has_reason ? text_of(report, "output") : NULL;
 
 	if (output != NULL && ++*output_count > RELEASE_OUTPUT_COUNT_MAX)
 		output = NULL;
-	return json_pack("{ss ss ss ss? ss* ss* ss*}", "node",
-		text_of(follower, "node"), "id", text_of(follower, "id"), "state",
-		state, "hash", text_of(report, "hash"), "directory",
-		text_of(report, "directory"), "stage",
-		has_reason ? text_of(report, "stage") : NULL, "output", output);
-}
-
-static json_t *
-describe_followers(json_t *followers, const json_t *control, size_t *output_count)
-{
-	const json_t *hosts = json_object_get(control, "admitted");
-	json_t *admitted = json_object();
-	json_t *list = json_array();
-	const char *label;
-	json_t *follower;
-
-	for (size_t i = 0; i < json_array_size(hosts); i++)
-		json_object_set_new(admitted,
-			json_string_value(json_array_get(hosts, i)), json_true());
-	json_object_foreach(followers, label, follower)
-	{
-		json_t *item = describe_follower(follower, control, output_count);
-
-		json_object_set_new(item, "admitted",
-			json_boolean(json_object_get(admitted, text_of(item, "node"))));
-		json_array_append_new(list, item);
-	}
-	json_decref(admitted);
-	return list;
+	return json_pack("{ss ss ss ss? ss* ss* ss* sb}", "node", node, "id",
+		text_of(follower, "id"), "state", follower_status_name(status), "hash",
+		text_of(report, "hash"), "directory", text_of(report, "directory"),
+		"stage", has_reason ? text_of(report, "stage") : NULL, "output", output,
+		"admitted", json_object_get(control->admitted, node) != NULL);
 }
 
 static const char *
-release_state(const json_t *value, const json_t *control)
+release_state(const json_t *value, const struct control_value *control)
 {
-	if (control == NULL)
+	if (control->serial == 0)
 		return value == NULL ? "missing" : "invalid";
-	if (text_of(control, "candidate") != NULL)
+	if (sha256_is_set(&control->candidate))
 		return "rollout";
-	return text_of(control, "stable") != NULL ? "stable" : "none";
+	return sha256_is_set(&control->stable) ? "stable" : "none";
 }
 
 static json_t *
@@ -377,18 +255,30 @@ describe_release(const char *name, const json_t *group, size_t *output_count)
 {
 	const json_t *value = json_object_get(group, "control");
 	json_t *followers = json_object_get(group, "followers");
-	json_t *control = NULL;
-	json_t *item;
+	struct control_value control = {0};
+	const char *label;
+	json_t *follower;
 
 	if (json_is_null(value) || (value == NULL && followers == NULL))
 		return json_pack("{ss}", "name", name);
-	if (json_is_string(value))
-		control = parse_control(json_string_value(value), name);
-	item = json_pack("{ss ss ss? ss? so}", "name", name, "state",
-		release_state(value, control), "stable", text_of(control, "stable"),
-		"candidate", text_of(control, "candidate"), "followers",
-		describe_followers(followers, control, output_count));
-	json_decref(control);
+
+	json_t *document = layout_parse(bytes_of_string(field_text(group, "control")));
+	json_t *list = json_array();
+
+	control_value_parse(document, name, &control);
+	json_object_foreach(followers, label, follower)
+	{
+		json_array_append_new(
+			list, describe_follower(follower, &control, output_count));
+	}
+
+	json_t *item = json_pack("{ss ss so so so}", "name", name, "state",
+		release_state(value, &control), "stable",
+		sha256_to_json(&control.stable), "candidate",
+		sha256_to_json(&control.candidate), "followers", list);
+
+	control_value_fini(&control);
+	json_decref(document);
 	return item;
 }
 

@@ -8,7 +8,7 @@
 #include <jansson.h>
 
 #include "base/bytes.h"
-#include "catalog/instance.h"
+#include "format/instance.h"
 
 /* Stands in for a hidden value, so that the key is validated all the same. */
 #define HIDDEN_VALUE "{\"address\":\"::1\",\"port\":1}"

@@ -13,8 +13,8 @@
 
 #include "base/mem.h"
 #include "base/now.h"
-#include "catalog/instance.h"
 #include "client/rumor.h"
+#include "format/instance.h"
 #include "os/clock.h"
 #include "web/channel.h"
 #include "web/pages.h"

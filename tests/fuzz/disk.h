@@ -5,8 +5,8 @@
 #include <stdint.h>
 
 #include "base/err.h"
-#include "base/kept.h"
 #include "base/now.h"
+#include "format/kept.h"
 #include "gossip/settle/leases.h"
 #include "gossip/settle/voters.h"
 

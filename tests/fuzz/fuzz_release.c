@@ -6,11 +6,12 @@
 #include "base/bytes.h"
 #include "base/mem.h"
 #include "cli/release/bundle.h"
-#include "cli/release/control_value.h"
-#include "cli/release/follower_report.h"
-#include "cli/release/layout.h"
+#include "cli/release/hashing.h"
 #include "cli/release/progress.h"
-#include "cli/release/sha256.h"
+#include "format/control_value.h"
+#include "format/follower_report.h"
+#include "format/layout.h"
+#include "format/sha256.h"
 #include "fuzz.h"
 
 /*

@@ -3,7 +3,7 @@
 
 #include <jansson.h>
 
-#include "catalog/instance.h"
+#include "format/instance.h"
 #include "fuzz.h"
 #include "lines.h"
 #include "web/service_table.h"

@@ -2,8 +2,8 @@
 #include <string.h>
 
 #include "base/hash.h"
-#include "base/revision.h"
 #include "daemon/disk/peers_file.h"
+#include "format/revision.h"
 #include "fuzz.h"
 #include "scratch.h"
 #include "storage/journal_format.h"

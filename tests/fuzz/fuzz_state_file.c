@@ -6,6 +6,7 @@
 #include "cli/apply/file_access.h"
 #include "cli/apply/ledger.h"
 #include "cli/release/follower_state.h"
+#include "cli/release/hashing.h"
 #include "cli/run/event_log.h"
 #include "fuzz.h"
 #include "scratch.h"

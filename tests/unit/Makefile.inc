@@ -7,9 +7,10 @@ UNIT_TESTS = \
 	%D%/base/test_bytes %D%/base/test_edit_distance %D%/base/test_endpoint %D%/base/test_err \
 	%D%/base/test_hash %D%/base/test_heap %D%/base/test_host_port \
 	%D%/base/test_exponent \
-	%D%/base/test_invitation_text %D%/base/test_mem %D%/base/test_pack %D%/base/test_patience \
+	%D%/base/test_mem %D%/base/test_pack \
 	%D%/base/test_printable %D%/base/test_prng %D%/base/test_shares %D%/base/test_table \
 	%D%/base/test_text %D%/base/test_timestamp %D%/base/test_tree %D%/base/test_units \
+	%D%/format/test_invitation_text \
 	%D%/os/test_cgroup %D%/os/test_file %D%/os/test_log %D%/os/test_option \
 	%D%/os/test_service %D%/os/test_socket_file %D%/os/test_thread \
 	%D%/wire/test_golden %D%/wire/test_header %D%/wire/test_member_info %D%/wire/test_message \
@@ -42,7 +43,8 @@ UNIT_TESTS = \
 	%D%/gossip/sync/test_exchange %D%/gossip/sync/test_exchanges %D%/gossip/sync/test_fetches \
 	%D%/gossip/sync/test_join %D%/gossip/sync/test_join_dead \
 	%D%/gossip/sync/test_join_restored %D%/gossip/sync/test_join_strangers \
-	%D%/gossip/sync/test_newcomers %D%/gossip/sync/test_state_diff \
+	%D%/gossip/sync/test_newcomers %D%/gossip/sync/test_patience \
+	%D%/gossip/sync/test_state_diff \
 	%D%/gossip/sync/test_stream_limit %D%/gossip/sync/test_stream_sync \
 	%D%/gossip/sync/test_stream_sync_hostile %D%/gossip/sync/test_stream_sync_lists \
 	%D%/gossip/sync/test_stream_sync_model %D%/gossip/sync/test_synced \

@@ -4,7 +4,6 @@
 #include <unistd.h>
 
 #include "base/buffer.h"
-#include "base/invitation_text.h"
 #include "base/text.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
@@ -15,6 +14,8 @@
 #include "cli/run/daemon.h"
 #include "cli/run/loop.h"
 #include "client/rumor.h"
+#include "format/field.h"
+#include "format/invitation_text.h"
 #include "os/option.h"
 
 /* More restarts than this mean that the daemon does not keep what it accepts. */

@@ -25,6 +25,7 @@
 #include "cli/run/subscription.h"
 #include "client/rumor.h"
 #include "client/watch.h"
+#include "format/field.h"
 #include "os/clock.h"
 #include "os/option.h"
 

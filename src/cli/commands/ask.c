@@ -15,6 +15,7 @@
 #include "cli/run/loop.h"
 #include "client/rumor.h"
 #include "client/session.h"
+#include "format/field.h"
 #include "os/option.h"
 
 struct question {

@@ -2,7 +2,7 @@
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
 #include "cli/io/output.h"
-#include "cli/run/daemon.h"
+#include "format/field.h"
 
 static enum rumor_result
 show(struct invocation *invocation, const json_t *answer)

@@ -7,17 +7,17 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "catalog/instance.h"
 #include "cli/args/command.h"
 #include "cli/commands/keys.h"
 #include "cli/commands/table.h"
 #include "cli/io/output.h"
 #include "cli/load/load_parser.h"
-#include "cli/release/layout.h"
-#include "cli/run/daemon.h"
 #include "cli/run/events.h"
 #include "cli/service/listing.h"
 #include "client/rumor.h"
+#include "format/field.h"
+#include "format/instance.h"
+#include "format/layout.h"
 
 /* Somebody waits at the prompt. */
 #define TIMEOUT_MS 500

@@ -7,6 +7,7 @@
 #include "cli/commands/quorum.h"
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
+#include "format/field.h"
 #include "os/option.h"
 
 /* The progress of a deletion. */

@@ -5,6 +5,7 @@
 #include "cli/args/invocation.h"
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
+#include "format/field.h"
 
 /* What take_difference() needs to print a difference, or to collect its row. */
 struct differences {

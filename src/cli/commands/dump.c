@@ -13,6 +13,7 @@
 #include "cli/run/daemon.h"
 #include "client/node_state.h"
 #include "client/rumor.h"
+#include "format/field.h"
 #include "os/clock.h"
 #include "os/option.h"
 

@@ -5,6 +5,7 @@
 #include "cli/commands/quorum.h"
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
+#include "format/field.h"
 
 static void
 show(const struct invocation *invocation, const json_t *result)

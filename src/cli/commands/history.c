@@ -16,6 +16,7 @@
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
 #include "client/rumor.h"
+#include "format/field.h"
 #include "os/option.h"
 
 struct listing {

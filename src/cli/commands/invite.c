@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/args/command.h"
 #include "cli/io/output.h"
-#include "cli/run/daemon.h"
+#include "format/field.h"
 
 static enum rumor_result
 show(struct invocation *invocation, const json_t *answer)

@@ -5,6 +5,7 @@
 #include "cli/commands/wait.h"
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
+#include "format/field.h"
 
 /* Reports the addresses that were refused. */
 static enum rumor_result

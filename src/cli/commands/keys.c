@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/key_text.h"
 #include "base/text.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
@@ -15,6 +14,8 @@
 #include "cli/run/daemon.h"
 #include "cli/run/loop.h"
 #include "client/rumor.h"
+#include "format/field.h"
+#include "format/key_text.h"
 #include "os/option.h"
 
 /* --- list --- */

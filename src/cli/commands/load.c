@@ -16,6 +16,7 @@
 #include "cli/load/load_tally.h"
 #include "cli/run/daemon.h"
 #include "client/rumor.h"
+#include "format/field.h"
 #include "os/option.h"
 
 /*

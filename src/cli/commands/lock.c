@@ -18,6 +18,7 @@
 #include "client/lease.h"
 #include "client/rumor.h"
 #include "client/session.h"
+#include "format/field.h"
 #include "os/option.h"
 
 /* Longer than the name of a node and the number of a process. */

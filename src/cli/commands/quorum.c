@@ -7,6 +7,7 @@
 #include "cli/args/report.h"
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
+#include "format/field.h"
 
 enum rumor_result
 quorum_read_options(struct invocation *invocation)

@@ -9,6 +9,7 @@
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
 #include "client/rumor.h"
+#include "format/field.h"
 
 static void
 print(const json_t *answer)

@@ -14,13 +14,14 @@
 #include "cli/io/output.h"
 #include "cli/release/bundle.h"
 #include "cli/release/bundle_scan.h"
-#include "cli/release/control_value.h"
 #include "cli/release/inspection.h"
 #include "cli/release/repository.h"
-#include "cli/release/sha256.h"
 #include "cli/release/tool.h"
 #include "cli/run/daemon.h"
 #include "client/rumor.h"
+#include "format/control_value.h"
+#include "format/field.h"
+#include "format/sha256.h"
 #include "os/option.h"
 
 /* As with diff(1), the exit status 1 means a difference, so nothing else may cause it.

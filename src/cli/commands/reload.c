@@ -13,6 +13,7 @@
 #include "cli/run/daemon.h"
 #include "cli/run/loop.h"
 #include "client/rumor.h"
+#include "format/field.h"
 
 /* Writes mistakes and warnings as they are, "file:line: reason", which editors read. */
 static void

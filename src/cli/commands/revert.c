@@ -18,6 +18,7 @@
 #include "cli/run/loop.h"
 #include "client/call.h"
 #include "client/rumor.h"
+#include "format/field.h"
 #include "os/clock.h"
 #include "os/option.h"
 

@@ -3,9 +3,9 @@
 
 #include <stddef.h>
 
-#include "catalog/instance.h"
 #include "cli/args/invocation.h"
 #include "client/rumor.h"
+#include "format/instance.h"
 
 enum rumor_result
 service_check_arguments(const struct invocation *invocation)

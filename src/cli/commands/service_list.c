@@ -4,7 +4,6 @@
 
 #include "base/bytes.h"
 #include "base/mem.h"
-#include "catalog/instance.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
 #include "cli/commands/service.h"
@@ -14,6 +13,7 @@
 #include "cli/service/listing.h"
 #include "cli/service/listing_file.h"
 #include "client/rumor.h"
+#include "format/instance.h"
 #include "os/option.h"
 
 #define DOMAIN_DEFAULT "service.internal"

@@ -4,7 +4,6 @@
 
 #include "base/address.h"
 #include "base/now.h"
-#include "catalog/instance.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
@@ -16,6 +15,8 @@
 #include "cli/service/health.h"
 #include "cli/service/registration.h"
 #include "client/rumor.h"
+#include "format/field.h"
+#include "format/instance.h"
 #include "os/option.h"
 
 /* A daemon that hangs delays checks and signals by at most this time. */

@@ -15,6 +15,7 @@
 #include "cli/run/daemon.h"
 #include "cli/run/loop.h"
 #include "client/rumor.h"
+#include "format/field.h"
 #include "os/option.h"
 
 /* The longest value that is read if the daemon does not say what it accepts. */

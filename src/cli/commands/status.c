@@ -9,6 +9,7 @@
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
 #include "client/rumor.h"
+#include "format/field.h"
 
 /* Writes whether there is a problem, and a line for each problem and note. */
 static void

@@ -8,8 +8,8 @@
 #include "base/bytes.h"
 #include "base/mem.h"
 #include "base/timestamp.h"
-#include "cli/run/daemon.h"
 #include "client/call.h"
+#include "format/field.h"
 #include "os/clock.h"
 
 /* Two times of expiry with a smaller difference are considered equal. The daemon is

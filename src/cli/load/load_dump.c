@@ -11,7 +11,7 @@
 #include "cli/load/load_json.h"
 #include "cli/load/load_parser.h"
 #include "cli/load/load_source.h"
-#include "cli/run/daemon.h"
+#include "format/field.h"
 
 /* Reads dumps (see dump.h), and other objects with "key" and "value". */
 

@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "cli/run/daemon.h"
+#include "format/field.h"
 
 /* The limits of the protocol; see rumor-control(7). */
 #define KEY_LEN_MAX 512

@@ -6,9 +6,9 @@
 
 #include "base/mem.h"
 #include "cli/args/report.h"
-#include "cli/release/follower_report.h"
-#include "cli/release/sha256.h"
 #include "cli/run/loop.h"
+#include "format/follower_report.h"
+#include "format/sha256.h"
 #include "os/clock.h"
 
 /* How long followers get to reject a bad value, and to report their last good one. */

@@ -4,11 +4,11 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "cli/release/control_value.h"
 #include "cli/release/followers.h"
 #include "cli/release/repository.h"
 #include "cli/release/signature.h"
 #include "client/rumor.h"
+#include "format/control_value.h"
 
 /*
  * Decides which control value a pusher may build on. Whatever it builds on is signed

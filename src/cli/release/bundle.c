@@ -9,9 +9,10 @@
 
 #include "base/mem.h"
 #include "cli/apply/file_name.h"
-#include "cli/release/layout.h"
-#include "cli/run/daemon.h"
+#include "cli/release/hashing.h"
 #include "client/rumor.h"
+#include "format/field.h"
+#include "format/layout.h"
 
 void
 bundle_fini(struct bundle *bundle)

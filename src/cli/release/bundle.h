@@ -6,7 +6,7 @@
 #include <stddef.h>
 
 #include "base/bytes.h"
-#include "cli/release/sha256.h"
+#include "format/sha256.h"
 
 /*
  * The files of a release, with its author, time and message. A bundle is untrusted

@@ -12,7 +12,8 @@
 #include "cli/apply/file_name.h"
 #include "cli/apply/ledger.h"
 #include "cli/release/follower_state.h"
-#include "cli/release/sha256.h"
+#include "cli/release/hashing.h"
+#include "format/sha256.h"
 
 #define DISPLACED_FILE FOLLOWER_STATE_FILE ".displaced"
 #define BUNDLE_NAME "displaced"

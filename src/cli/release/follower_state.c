@@ -10,8 +10,9 @@
 #include <unistd.h>
 
 #include "base/mem.h"
-#include "cli/release/layout.h"
-#include "cli/run/daemon.h"
+#include "cli/release/hashing.h"
+#include "format/field.h"
+#include "format/layout.h"
 #include "os/file.h"
 
 #define FILE_SIZE_MAX (256 << 20)

@@ -7,8 +7,8 @@
 #include "base/bytes.h"
 #include "base/err.h"
 #include "cli/release/bundle.h"
-#include "cli/release/control_value.h"
-#include "cli/release/sha256.h"
+#include "format/control_value.h"
+#include "format/sha256.h"
 
 /* What a follower keeps across restarts, in a file of the directory that it fills. The
  * file has a JSON object on each line, and the last complete line counts: a release

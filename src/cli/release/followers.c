@@ -6,38 +6,14 @@
 
 #include "base/bytes.h"
 #include "base/mem.h"
-#include "cli/release/layout.h"
-#include "cli/release/sha256.h"
-#include "cli/run/daemon.h"
 #include "cli/run/loop.h"
+#include "format/field.h"
+#include "format/layout.h"
+#include "format/sha256.h"
 
-/* Returns what follows "ROOT NAME /" at the start of a key, or NULL. */
-static const char *
-skip_name(const char *key, const char *root, const char *name)
-{
-	size_t root_len = strlen(root);
-	size_t name_len = strlen(name);
-
-	return strncmp(key, root, root_len) == 0 &&
-			       strncmp(key + root_len, name, name_len) == 0 &&
-			       key[root_len + name_len] == '/'
-		       ? key + root_len + name_len + 1
-		       : NULL;
-}
-
-/* Returns the ID in the key of a report, or NULL for any other fact. */
-static const char *
-report_id(const struct followers *followers, const char *key)
-{
-	const char *slash = strchr(key, '/');
-
-	return slash != NULL ? skip_name(slash + 1, RELEASE_ROOT, followers->name)
-			     : NULL;
-}
-
-/* Returns the entry of a follower, which is added if it is new. Takes over `node`. */
+/* Returns the entry of a follower, which is added if it is new. */
 static struct known_follower *
-entry_of(struct followers *followers, char *node, const char *id)
+entry_of(struct followers *followers, const char *node, const char *id)
 {
 	size_t low = 0;
 	size_t high = followers->count;
@@ -48,10 +24,8 @@ entry_of(struct followers *followers, char *node, const char *id)
 
 		if (order == 0)
 			order = strcmp(followers->all[middle].id, id);
-		if (order == 0) {
-			free(node);
+		if (order == 0)
 			return &followers->all[middle];
-		}
 		if (order < 0)
 			low = middle + 1;
 		else
@@ -61,17 +35,15 @@ entry_of(struct followers *followers, char *node, const char *id)
 		sizeof(*followers->all));
 	memmove(&followers->all[low + 1], &followers->all[low],
 		(followers->count++ - low) * sizeof(*followers->all));
-	followers->all[low] =
-		(struct known_follower){.node = node, .id = mem_copy_string(id)};
+	followers->all[low] = (struct known_follower){
+		.node = mem_copy_string(node), .id = mem_copy_string(id)};
 	return &followers->all[low];
 }
 
 /* `item` is the result of kv.get, or NULL if the key is gone. */
 static void
-take_report(struct followers *followers, const char *key, const json_t *item)
+take_report(struct known_follower *follower, const json_t *item)
 {
-	struct known_follower *follower =
-		entry_of(followers, fact_node(key), report_id(followers, key));
 	json_t *document = layout_parse(bytes_of_string(field_text(item, "value")));
 
 	json_decref(follower->document);
@@ -84,14 +56,9 @@ take_report(struct followers *followers, const char *key, const json_t *item)
 }
 
 static void
-take_presence(struct followers *followers, const char *key, const json_t *item)
+take_presence(struct known_follower *follower, const json_t *item)
 {
-	const char *node = skip_name(key, FOLLOWING_ROOT, followers->name);
-	size_t node_len = strcspn(node, "/");
-	const char *id = node + node_len + (node[node_len] == '/');
-	struct known_follower *follower =
-		entry_of(followers, mem_format("%.*s", (int)node_len, node), id);
-	bool is_running = id[0] != '\0' && field_is_true(item, "ephemeral");
+	bool is_running = follower->id[0] != '\0' && field_is_true(item, "ephemeral");
 
 	if (is_running)
 		follower->vanished_ms = 0;
@@ -112,7 +79,8 @@ read_changes(struct followers *followers)
 
 	json_object_foreach_safe(followers->changed, next, key, unused)
 	{
-		bool is_fact = key[0] == '@';
+		struct release_key parts = layout_parse_key(key);
+		bool is_fact = parts.kind == RELEASE_KEY_REPORT;
 		json_t *params = json_pack("{ss sb}", "key", key, "all", is_fact);
 		json_t *item = NULL;
 
@@ -121,7 +89,8 @@ read_changes(struct followers *followers)
 		json_decref(params);
 		if (result != RUMOR_OK && result != RUMOR_NEGATIVE)
 			return result;
-		(is_fact ? take_report : take_presence)(followers, key, item);
+		(is_fact ? take_report : take_presence)(
+			entry_of(followers, parts.node, parts.id), item);
 		json_decref(item);
 		json_object_del(followers->changed, key);
 	}
@@ -137,8 +106,10 @@ followers_update(struct followers *followers)
 static void
 note_key(struct followers *followers, const char *key)
 {
-	if (key[0] == '@' ? report_id(followers, key) != NULL
-			  : skip_name(key, FOLLOWING_ROOT, followers->name) != NULL)
+	struct release_key parts = layout_parse_key(key);
+
+	if (parts.kind != RELEASE_KEY_OTHER && parts.kind != RELEASE_KEY_CONTROL &&
+		strcmp(parts.name, followers->name) == 0)
 		json_object_set_new(followers->changed, key, json_true());
 }
 
@@ -273,21 +244,11 @@ enum follower_status
 known_follower_status(
 	const struct known_follower *follower, const struct control_value *control)
 {
-	const struct follower_report *fact = &follower->fact;
-
 	if (follower->instance == NULL)
 		return follower->is_host_alive ? FOLLOWER_STOPPED : FOLLOWER_OFF;
 	if (!known_follower_has_reported(follower))
 		return FOLLOWER_PENDING;
-
-	const struct sha256 *target = control_value_target(control, follower->node);
-	bool runs_target =
-		fact->outcome == FOLLOWER_OK && sha256_equal(&fact->digest, target);
-
-	if (fact->outcome != FOLLOWER_REJECTED && fact->serial != control->serial &&
-		!runs_target)
-		return FOLLOWER_PENDING;
-	return fact->outcome;
+	return follower_report_status(&follower->fact, control, follower->node);
 }
 
 json_t *

@@ -7,9 +7,9 @@
 #include <stdint.h>
 
 #include "cli/args/invocation.h"
-#include "cli/release/control_value.h"
-#include "cli/release/follower_report.h"
 #include "client/rumor.h"
+#include "format/control_value.h"
+#include "format/follower_report.h"
 
 /* The followers of a release, as their reports and presence keys show them. */
 

@@ -6,10 +6,12 @@
 
 #include "base/mem.h"
 #include "cli/args/report.h"
-#include "cli/release/layout.h"
-#include "cli/release/sha256.h"
+#include "cli/release/hashing.h"
 #include "cli/release/signature.h"
 #include "cli/run/daemon.h"
+#include "format/field.h"
+#include "format/layout.h"
+#include "format/sha256.h"
 
 static enum rumor_result
 read_control(struct inspection *inspection, const struct signer *signer)

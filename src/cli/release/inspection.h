@@ -4,9 +4,9 @@
 #include <jansson.h>
 
 #include "cli/args/invocation.h"
-#include "cli/release/control_value.h"
 #include "cli/release/repository.h"
 #include "client/rumor.h"
+#include "format/control_value.h"
 
 /* A release as this node has it, for the commands that only read. */
 struct inspection {

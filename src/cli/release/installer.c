@@ -14,7 +14,7 @@
 #include "cli/args/report.h"
 #include "cli/release/bundle.h"
 #include "cli/release/displaced.h"
-#include "cli/run/daemon.h"
+#include "format/field.h"
 
 /* The delay doubles, so the last retry is about two minutes after the failure. */
 #define RETRY_FIRST_MS 1000

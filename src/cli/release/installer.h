@@ -7,13 +7,13 @@
 
 #include "cli/apply/applier.h"
 #include "cli/release/bundle.h"
-#include "cli/release/control_value.h"
-#include "cli/release/follower_report.h"
 #include "cli/release/follower_state.h"
 #include "cli/release/repository.h"
-#include "cli/release/sha256.h"
 #include "cli/run/loop.h"
 #include "client/rumor.h"
+#include "format/control_value.h"
+#include "format/follower_report.h"
+#include "format/sha256.h"
 
 /*
  * Brings a directory and its service to the release that the accepted control value

@@ -11,10 +11,11 @@
 #include "base/bytes.h"
 #include "base/mem.h"
 #include "base/printable.h"
-#include "cli/release/layout.h"
-#include "cli/run/daemon.h"
+#include "cli/release/hashing.h"
 #include "cli/run/events.h"
 #include "cli/run/loop.h"
+#include "format/field.h"
+#include "format/layout.h"
 
 #define LAZY_MS 1000
 

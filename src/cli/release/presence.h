@@ -6,12 +6,12 @@
 #include <stdint.h>
 
 #include "cli/args/invocation.h"
-#include "cli/release/follower_report.h"
-#include "cli/release/sha256.h"
 #include "client/rumor.h"
+#include "format/follower_report.h"
+#include "format/sha256.h"
 
 /* The keys by which a follower is known: its presence, its report and its host's
- * registration; see cli/release/layout.h. */
+ * registration; see format/layout.h. */
 struct presence {
 	struct invocation *invocation;
 	const char *name;

@@ -4,10 +4,10 @@
 #include <jansson.h>
 #include <stdbool.h>
 
-#include "cli/release/control_value.h"
-#include "cli/release/follower_report.h"
 #include "cli/release/followers.h"
-#include "cli/release/sha256.h"
+#include "format/control_value.h"
+#include "format/follower_report.h"
+#include "format/sha256.h"
 
 /* What a pusher prints, as text or as JSON. */
 struct progress {

@@ -5,10 +5,12 @@
 
 #include "cli/args/report.h"
 #include "cli/release/baseline.h"
-#include "cli/release/follower_report.h"
-#include "cli/release/layout.h"
-#include "cli/release/sha256.h"
+#include "cli/release/hashing.h"
 #include "cli/run/daemon.h"
+#include "format/field.h"
+#include "format/follower_report.h"
+#include "format/layout.h"
+#include "format/sha256.h"
 #include "os/clock.h"
 
 /* A restart of a follower or of its daemon takes less. */

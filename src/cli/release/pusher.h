@@ -5,13 +5,13 @@
 #include <stdint.h>
 
 #include "cli/args/invocation.h"
-#include "cli/release/control_value.h"
 #include "cli/release/followers.h"
 #include "cli/release/progress.h"
 #include "cli/release/repository.h"
 #include "cli/release/signature.h"
 #include "cli/run/loop.h"
 #include "client/rumor.h"
+#include "format/control_value.h"
 
 /*
  * A command that changes a control value, and waits for followers. It keeps no state

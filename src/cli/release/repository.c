@@ -7,9 +7,10 @@
 #include "base/bytes.h"
 #include "base/mem.h"
 #include "cli/args/report.h"
-#include "cli/release/layout.h"
 #include "cli/run/daemon.h"
 #include "cli/run/loop.h"
+#include "format/field.h"
+#include "format/layout.h"
 
 /* The time for one quorum operation. A bundle may have to cross a slow link, and an
  * emergency should not wait long for a quorum that it can do without. */

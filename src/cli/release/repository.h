@@ -7,9 +7,9 @@
 
 #include "cli/args/invocation.h"
 #include "cli/release/bundle.h"
-#include "cli/release/control_value.h"
-#include "cli/release/sha256.h"
 #include "client/rumor.h"
+#include "format/control_value.h"
+#include "format/sha256.h"
 
 /* The control value and the bundles of one release, in the daemon. */
 struct repository {

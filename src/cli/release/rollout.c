@@ -8,14 +8,14 @@
 
 #include "base/units.h"
 #include "cli/args/report.h"
-#include "cli/release/control_value.h"
-#include "cli/release/follower_report.h"
 #include "cli/release/followers.h"
-#include "cli/release/layout.h"
 #include "cli/release/progress.h"
 #include "cli/release/repository.h"
 #include "cli/run/loop.h"
 #include "cli/run/signals.h"
+#include "format/control_value.h"
+#include "format/follower_report.h"
+#include "format/layout.h"
 #include "os/pid1.h"
 
 /* --- interruption --- */

@@ -4,8 +4,8 @@
 #include <stdbool.h>
 
 #include "cli/release/pusher.h"
-#include "cli/release/sha256.h"
 #include "client/rumor.h"
+#include "format/sha256.h"
 
 /* The sequences of steps that the commands take. Each prints its progress and summary,
  * reports a failure, and returns the exit status. */

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
-#include "cli/release/control_value.h"
 #include "cli/run/child.h"
 #include "client/rumor.h"
+#include "format/control_value.h"
 
 /* SSH signatures of control values, made and verified by `ssh-keygen -Y`. */
 

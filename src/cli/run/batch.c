@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "cli/run/daemon.h"
+#include "format/field.h"
 
 void
 batch_init(struct batch *batch, const struct invocation *invocation)

@@ -46,16 +46,6 @@ char *daemon_other_members(struct invocation *invocation, const json_t *members)
 /* Returns the node in the key of a fact, "@NODE/NAME"; free() it. */
 char *fact_node(const char *key);
 
-/* --- members of the objects that the daemon sends --- */
-
-/* Returns "" if there is no such member or it is not a string. */
-const char *field_text(const json_t *object, const char *name);
-
-/* Returns 0 if there is no such member, or it is not a number or negative. */
-uint64_t field_count(const json_t *object, const char *name);
-
-bool field_is_true(const json_t *object, const char *name);
-
 /* Writes a text in which each {name} is replaced by that member of the object. The name
  * of a number tells its unit: it has "_ms" for a duration and "_bytes" for a size. */
 void fields_write(const json_t *object, const char *text);

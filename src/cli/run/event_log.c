@@ -19,6 +19,7 @@
 #include "cli/run/daemon.h"
 #include "cli/run/events.h"
 #include "cli/run/loop.h"
+#include "format/field.h"
 #include "os/clock.h"
 #include "os/file.h"
 

@@ -6,8 +6,8 @@
 
 #include "base/mem.h"
 #include "cli/args/report.h"
-#include "cli/run/daemon.h"
 #include "client/rumor.h"
+#include "format/field.h"
 
 /* How long a record outlives its key, which can return later if a clock is stepped. */
 #define MARGIN_MS 600000

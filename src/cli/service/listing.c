@@ -6,10 +6,10 @@
 
 #include "base/address.h"
 #include "base/mem.h"
-#include "catalog/instance.h"
 #include "cli/args/report.h"
-#include "cli/run/daemon.h"
 #include "client/rumor.h"
+#include "format/field.h"
+#include "format/instance.h"
 
 /* --- formats --- */
 

@@ -9,11 +9,11 @@
 #include "base/address.h"
 #include "base/err.h"
 #include "base/mem.h"
-#include "catalog/instance.h"
 #include "cli/args/report.h"
-#include "cli/run/daemon.h"
 #include "cli/run/events.h"
 #include "client/connection.h"
+#include "format/field.h"
+#include "format/instance.h"
 
 void
 registration_init(struct registration *registration, struct rumor *rumor,

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
-#include "base/history_query.h"
+#include "format/history_query.h"
 
 /* A request that the history is working on, or that waits for its turn. */
 struct history_query;

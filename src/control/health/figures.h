@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
-#include "base/history_query.h"
 #include "base/now.h"
 #include "control/api/control.h"
 #include "control/clients/server.h"
 #include "control/health/quorum.h"
 #include "control/health/reason.h"
+#include "format/history_query.h"
 #include "gossip/request.h"
 #include "gossip/types.h"
 

@@ -9,9 +9,7 @@
 #include "base/bytes.h"
 #include "base/err.h"
 #include "base/heap.h"
-#include "base/history_query.h"
 #include "base/mem.h"
-#include "base/revision.h"
 #include "control/api/control.h"
 #include "control/api/history.h"
 #include "control/call/call.h"
@@ -21,6 +19,8 @@
 #include "control/methods/methods.h"
 #include "control/rpc/failure.h"
 #include "control/rpc/reply.h"
+#include "format/history_query.h"
+#include "format/revision.h"
 #include "gossip/request.h"
 #include "gossip/types.h"
 

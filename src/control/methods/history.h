@@ -5,8 +5,8 @@
 
 #include "base/bytes.h"
 #include "base/err.h"
-#include "base/history_query.h"
-#include "base/revision.h"
+#include "format/history_query.h"
+#include "format/revision.h"
 
 /* A timestamp has the milliseconds above its counter. */
 #define STAMP_COUNTER_BITS 16

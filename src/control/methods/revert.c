@@ -5,15 +5,15 @@
 #include "base/buffer.h"
 #include "base/bytes.h"
 #include "base/err.h"
-#include "base/history_query.h"
 #include "base/now.h"
-#include "base/revision.h"
 #include "base/timestamp.h"
 #include "control/call/call.h"
 #include "control/methods/history.h"
 #include "control/methods/methods.h"
 #include "control/rpc/failure.h"
 #include "control/rpc/reply.h"
+#include "format/history_query.h"
+#include "format/revision.h"
 #include "gossip/request.h"
 
 /* history.plan. The client makes the writes, so each is checked and audited as usual.

@@ -8,10 +8,10 @@
 #include <sodium.h>
 
 #include "base/bytes.h"
-#include "base/invitation_text.h"
 #include "conf/conf.h"
 #include "conf/keys.h"
 #include "control/api/keys.h"
+#include "format/invitation_text.h"
 #include "seal/keyring.h"
 
 static_assert(INVITATION_SIZE == INVITATION_LINE_SIZE, "every invitation can be read");

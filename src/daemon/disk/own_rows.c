@@ -6,12 +6,12 @@
 #include <sys/random.h>
 #include <syslog.h>
 
-#include "base/kept.h"
 #include "base/mem.h"
 #include "base/now.h"
 #include "base/pack.h"
 #include "daemon/disk/clock_row.h"
 #include "daemon/disk/persistence.h"
+#include "format/kept.h"
 #include "gossip/node.h"
 #include "gossip/settings.h"
 #include "os/log.h"

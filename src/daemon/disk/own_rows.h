@@ -5,7 +5,7 @@
 
 #include "base/bytes.h"
 #include "base/err.h"
-#include "base/kept.h"
+#include "format/kept.h"
 #include "gossip/settings.h"
 #include "storage/storage.h"
 

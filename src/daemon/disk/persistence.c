@@ -10,8 +10,8 @@
 
 #include <event2/event.h>
 
-#include "base/kept.h"
 #include "daemon/disk/own_rows.h"
+#include "format/kept.h"
 #include "gossip/types.h"
 #include "os/clock.h"
 #include "os/log.h"

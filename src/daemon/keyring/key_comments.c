@@ -9,8 +9,8 @@
 
 #include "base/bytes.h"
 #include "base/err.h"
-#include "base/key_text.h"
 #include "base/text.h"
+#include "format/key_text.h"
 #include "seal/keyring.h"
 
 struct key_comments {

@@ -12,9 +12,9 @@
 #include <sodium.h>
 
 #include "base/bytes.h"
-#include "base/key_text.h"
 #include "base/text.h"
 #include "daemon/keyring/key_comments.h"
+#include "format/key_text.h"
 #include "os/text_file.h"
 #include "seal/keyring.h"
 #include "storage/folder.h"

@@ -11,7 +11,7 @@ struct keyring;
 
 /*
  * The file with the keys of the cluster: one in each line, as in seal/keyring.h, in the
- * syntax of base/key_text.h. The daemon writes it with mode 0600.
+ * syntax of format/key_text.h. The daemon writes it with mode 0600.
  *
  * On an error `reason` gets a sentence for operators that says what to do.
  */

@@ -6,9 +6,9 @@
 #include <stdlib.h>
 
 #include "base/hash.h"
-#include "base/kept.h"
 #include "base/mem.h"
 #include "base/shares.h"
+#include "format/kept.h"
 #include "gossip/state/dirty.h"
 #include "wire/limits.h"
 

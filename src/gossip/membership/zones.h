@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
-#include "base/kept.h"
 #include "base/now.h"
+#include "format/kept.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/overlay.h"
 #include "gossip/membership/probe.h"

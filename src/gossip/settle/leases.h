@@ -7,9 +7,9 @@
 #include "base/bytes.h"
 #include "base/err.h"
 #include "base/heap.h"
-#include "base/kept.h"
 #include "base/shares.h"
 #include "base/tree.h"
+#include "format/kept.h"
 #include "gossip/settle/post.h"
 #include "wire/voters.h"
 

@@ -4,8 +4,8 @@
 #include <assert.h>
 #include <string.h>
 
-#include "base/kept.h"
 #include "base/pack.h"
+#include "format/kept.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/probe.h"
 #include "gossip/outbox.h"

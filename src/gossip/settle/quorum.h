@@ -5,8 +5,8 @@
 #include <stdint.h>
 
 #include "base/err.h"
-#include "base/kept.h"
 #include "base/prng.h"
+#include "format/kept.h"
 #include "gossip/settle/host.h"
 #include "gossip/settle/leader.h"
 #include "gossip/settle/leases.h"

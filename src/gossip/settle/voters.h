@@ -6,7 +6,7 @@
 #include <stdint.h>
 
 #include "base/err.h"
-#include "base/kept.h"
+#include "format/kept.h"
 #include "gossip/settings.h"
 #include "gossip/settle/host.h"
 #include "gossip/settle/post.h"

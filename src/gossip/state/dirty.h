@@ -3,7 +3,7 @@
 
 #include "base/buffer.h"
 #include "base/bytes.h"
-#include "base/kept.h"
+#include "format/kept.h"
 #include "gossip/types.h"
 
 /*

@@ -3,8 +3,8 @@
 
 #include "base/buffer.h"
 #include "base/err.h"
-#include "base/kept.h"
 #include "base/now.h"
+#include "format/kept.h"
 #include "gossip/settings.h"
 #include "gossip/state/digest.h"
 #include "gossip/state/dirty.h"

@@ -7,10 +7,10 @@
 
 #include "base/err.h"
 #include "base/hash.h"
-#include "base/kept.h"
 #include "base/mem.h"
 #include "base/now.h"
 #include "base/size.h"
+#include "format/kept.h"
 #include "gossip/state/dirty.h"
 #include "gossip/state/key.h"
 #include "wire/message.h"

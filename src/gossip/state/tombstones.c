@@ -6,10 +6,10 @@
 
 #include "base/bytes.h"
 #include "base/hash.h"
-#include "base/kept.h"
 #include "base/mem.h"
 #include "base/now.h"
 #include "base/pack.h"
+#include "format/kept.h"
 
 #define PART_SIZE_MIN 8
 

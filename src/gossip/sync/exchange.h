@@ -5,7 +5,7 @@
 #include "base/buffer.h"
 #include "base/bytes.h"
 #include "base/err.h"
-#include "base/patience.h"
+#include "gossip/sync/patience.h"
 #include "gossip/sync/peer.h"
 #include "gossip/sync/stream_sync.h"
 #include "gossip/sync/transfer.h"

@@ -5,7 +5,6 @@
 
 #include "base/buffer.h"
 #include "base/heap.h"
-#include "base/patience.h"
 #include "base/shares.h"
 #include "base/table.h"
 #include "gossip/drop_counters.h"
@@ -22,6 +21,7 @@
 #include "gossip/sync/calls.h"
 #include "gossip/sync/exchange.h"
 #include "gossip/sync/fetch.h"
+#include "gossip/sync/patience.h"
 #include "gossip/sync/pull.h"
 #include "gossip/sync/state_diff.h"
 #include "gossip/sync/sync_member.h"

@@ -5,10 +5,10 @@
 #include <stdlib.h>
 
 #include "base/bytes.h"
-#include "base/kept.h"
 #include "base/mem.h"
 #include "base/now.h"
 #include "base/pack.h"
+#include "format/kept.h"
 #include "gossip/broadcast/merge.h"
 #include "gossip/state/digest.h"
 #include "gossip/state/dirty.h"

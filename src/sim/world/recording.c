@@ -5,9 +5,9 @@
 
 #include "base/bytes.h"
 #include "base/err.h"
-#include "base/kept.h"
 #include "base/mem.h"
 #include "base/now.h"
+#include "format/kept.h"
 #include "gossip/types.h"
 
 #define FILL_SIZE_MAX 65536

@@ -3,7 +3,7 @@
 
 #include <stdio.h>
 
-#include "cli/run/daemon.h"
+#include "format/field.h"
 #include "run.h"
 
 #define TTL_MS 1000

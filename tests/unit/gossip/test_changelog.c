@@ -3,8 +3,8 @@
 
 #include "base/buffer.h"
 #include "base/bytes.h"
-#include "base/revision.h"
 #include "conf/conf.h"
+#include "format/revision.h"
 #include "gossip/node.h"
 #include "gossip/node_parts.h"
 #include "gossip/request.h"

@@ -7,7 +7,7 @@
 #include "base/buffer.h"
 #include "base/bytes.h"
 #include "base/prng.h"
-#include "base/revision.h"
+#include "format/revision.h"
 #include "run.h"
 #include "storage/history_compaction.h"
 #include "storage/history_file.h"

@@ -7,7 +7,7 @@
 
 #include "base/bytes.h"
 #include "base/err.h"
-#include "base/kept.h"
+#include "format/kept.h"
 #include "run.h"
 #include "storage/journal.h"
 #include "storage/journals.h"

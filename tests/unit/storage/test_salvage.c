@@ -12,10 +12,10 @@
 
 #include "base/bytes.h"
 #include "base/err.h"
-#include "base/kept.h"
 #include "base/mem.h"
 #include "base/prng.h"
 #include "faulty_disk.h"
+#include "format/kept.h"
 #include "rows.h"
 #include "run.h"
 #include "storage/journal_format.h"

@@ -8,9 +8,9 @@
 
 #include "base/bytes.h"
 #include "base/err.h"
-#include "base/kept.h"
 #include "base/prng.h"
 #include "faulty_disk.h"
+#include "format/kept.h"
 #include "run.h"
 #include "storage_bench.h"
 

@@ -23,7 +23,7 @@
 #define PRESENCE_KEY "following/app/web1/" ID
 
 /* With single quotes for double ones; see put(). */
-#define CONTROL(fields) "{'format':1,'name':'app','serial':7," fields "}"
+#define CONTROL(fields) "{'format':1,'name':'app','serial':7,'previous':[]," fields "}"
 #define STABLE CONTROL("'stable':'" HASH "','candidate':null,'admitted':[]")
 #define REPORT(fields) "{'instance':'" INSTANCE "','hash':'" HASH "'," fields "}"
 
@@ -112,7 +112,12 @@ static const struct {
 	const char *state;
 } controls[] = {
 	{STABLE, "stable"},
-	{CONTROL("'stable':null,'candidate':'" HASH "','admitted':[1,[]]"), "rollout"},
+	{CONTROL("'stable':null,'candidate':'" HASH "','admitted':['web1']"),
+		"rollout"},
+	{CONTROL("'stable':null,'candidate':'" HASH "','admitted':[1,[]]"), "invalid"},
+	{"{'format':1,'name':'app','serial':7,'stable':null,'candidate':null,"
+	 "'admitted':[]}",
+		"invalid"},
 	{CONTROL("'stable':null,'candidate':null,'admitted':[],'new':1"), "none"},
 	{CONTROL("'stable':'<b>','candidate':null,'admitted':[]"), "invalid"},
 	{CONTROL("'stable':null,'candidate':7,'admitted':[]"), "invalid"},

@@ -6,7 +6,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "cli/release/sha256.h"
+#include "format/sha256.h"
 
 /*
  * The control value of a release, which says what each host should run. It is one key,

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "base/revision.h"
+#include "format/revision.h"
 
 #include <assert.h>
 #include <string.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "base/patience.h"
+#include "gossip/sync/patience.h"
 
 #include "base/now.h"
 

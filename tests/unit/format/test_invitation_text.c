@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "base/invitation_text.h"
+#include "format/invitation_text.h"
 
 #include <stdio.h>
 #include <string.h>

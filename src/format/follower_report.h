@@ -6,7 +6,8 @@
 #include <stdint.h>
 
 #include "base/err.h"
-#include "cli/release/sha256.h"
+#include "format/control_value.h"
+#include "format/sha256.h"
 
 /* What a follower has done with a control value, and its state as others see it. */
 enum follower_status {
@@ -42,6 +43,11 @@ struct follower_report {
 
 /* The strings must be UTF-8; `stage` and `output` may be NULL. */
 json_t *follower_report_encode(const struct follower_report *fact);
+
+/* Returns the state of a running follower on `node` that has written this report:
+ * its outcome, or FOLLOWER_PENDING. */
+enum follower_status follower_report_status(const struct follower_report *fact,
+	const struct control_value *control, const char *node);
 
 /* The result borrows from `document`, which may be NULL. Missing strings are empty. */
 MUST_CHECK bool follower_report_parse(

@@ -8,7 +8,7 @@
 #include "base/buffer.h"
 #include "base/bytes.h"
 #include "base/err.h"
-#include "base/revision.h"
+#include "format/revision.h"
 
 /* What the control protocol asks of the history, and what it gets. */
 
@@ -33,7 +33,7 @@ struct history_request {
 };
 
 /* A page of revisions, ordered by key and then from old to new. It ends with the last
- * revision of a key. Both lists are queues of base/revision.h. */
+ * revision of a key. Both lists are queues of format/revision.h. */
 struct history_page {
 	enum err err; /* ERR_IO, with a message */
 	char message[HISTORY_MESSAGE_SIZE];

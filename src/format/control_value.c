@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/release/control_value.h"
+#include "format/control_value.h"
 
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "cli/release/layout.h"
+#include "format/layout.h"
 
 #define YEAR_MS (UINT64_C(365) * 24 * 3600 * 1000)
 #define PREFIX_LEN_MIN 4

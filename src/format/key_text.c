@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "base/key_text.h"
+#include "format/key_text.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -23,6 +23,25 @@
 #define RELEASE_FORMAT 1
 
 #define RELEASE_NAME_LEN_MAX 64
+#define RELEASE_NODE_LEN_MAX 255
+
+enum release_key_kind {
+	RELEASE_KEY_OTHER, /* also a bundle */
+	RELEASE_KEY_CONTROL,
+	RELEASE_KEY_REPORT,
+	RELEASE_KEY_PRESENCE,
+	RELEASE_KEY_HOST,
+};
+
+/* The parts that a key of its kind lacks are empty. */
+struct release_key {
+	enum release_key_kind kind;
+	char name[RELEASE_NAME_LEN_MAX + 1];
+	char node[RELEASE_NODE_LEN_MAX + 1];
+	const char *id; /* points into the text of the key */
+};
+
+struct release_key layout_parse_key(const char *text);
 
 bool layout_name_is_valid(const char *name);
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "catalog/instance.h"
+#include "format/instance.h"
 
 #include <stdio.h>
 #include <stdlib.h>

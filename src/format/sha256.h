@@ -3,9 +3,9 @@
 
 #include <stdbool.h>
 
-#include "base/bytes.h"
+#include <jansson.h>
+
 #include "base/err.h"
-#include "client/rumor.h"
 
 /* The SHA-256 of a bundle, which identifies a release. */
 #define SHA256_LEN 64
@@ -17,12 +17,6 @@
 struct sha256 {
 	char hex[SHA256_LEN + 1]; /* in lowercase; empty for no release */
 };
-
-/* Loads libsodium, which sha256_compute() needs. It is not linked, because that would
- * slow down the start of every other command. Reports a failure. */
-enum rumor_result sha256_load_library(void);
-
-struct sha256 sha256_compute(struct bytes bytes);
 
 MUST_CHECK bool sha256_parse(const char *text, struct sha256 *ret_digest);
 

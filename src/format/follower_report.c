@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/release/follower_report.h"
+#include "format/follower_report.h"
 
 #include <string.h>
 
-#include "cli/release/control_value.h"
-#include "cli/run/daemon.h"
+#include "format/field.h"
 
 static const char *const names[] = {
 	[FOLLOWER_OK] = "ok",
@@ -63,4 +62,19 @@ follower_report_parse(const json_t *document, struct follower_report *ret_fact)
 		return false;
 	*ret_fact = fact;
 	return true;
+}
+
+enum follower_status
+follower_report_status(const struct follower_report *fact,
+	const struct control_value *control, const char *node)
+{
+	/* A follower is in no hurry to report a serial that changes nothing for it. */
+	bool runs_target =
+		fact->outcome == FOLLOWER_OK &&
+		sha256_equal(&fact->digest, control_value_target(control, node));
+
+	if (fact->outcome != FOLLOWER_REJECTED && fact->serial != control->serial &&
+		!runs_target)
+		return FOLLOWER_PENDING;
+	return fact->outcome;
 }
