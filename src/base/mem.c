@@ -2,6 +2,7 @@
 #include "base/mem.h"
 
 #include <assert.h>
+#include <errno.h>
 #include <poll.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -9,17 +10,23 @@
 #include <string.h>
 #include <unistd.h>
 
-static void *
-or_exit(void *memory)
+void
+mem_fail(void)
 {
 	struct pollfd errors = {.fd = STDERR_FILENO, .events = POLLOUT};
 
-	if (memory != NULL)
-		return memory;
 	/* The process would block if standard error is a full pipe. */
 	if (poll(&errors, 1, 0) > 0)
-		fputs("out of memory\n", stderr);
+		fprintf(stderr, "%s: out of memory\n", program_invocation_short_name);
 	quick_exit(MEM_EXHAUSTED);
+}
+
+static void *
+or_exit(void *memory)
+{
+	if (memory == NULL)
+		mem_fail();
+	return memory;
 }
 
 static size_t
@@ -31,6 +38,12 @@ array_size(size_t count, size_t size)
 		abort();
 	/* malloc(0) and realloc(p, 0) do different things on different systems. */
 	return product > 0 ? product : 1;
+}
+
+void *
+mem_allocate(size_t size)
+{
+	return mem_resize(NULL, size, 1);
 }
 
 void *
@@ -88,4 +101,47 @@ mem_format(const char *format, ...)
 	len = vasprintf(&text, format, args);
 	va_end(args);
 	return or_exit(len < 0 ? NULL : text);
+}
+
+struct stream {
+	char **text;
+	size_t *len;
+	size_t size;
+};
+
+static ssize_t
+write_stream(void *cookie, const char *data, size_t len)
+{
+	struct stream *stream = cookie;
+	size_t end = *stream->len + len;
+
+	if (end >= stream->size) {
+		*stream->text = mem_resize(*stream->text, end, 2);
+		stream->size = 2 * end;
+	}
+	if (len > 0)
+		memcpy(*stream->text + *stream->len, data, len);
+	(*stream->text)[end] = '\0';
+	*stream->len = end;
+	return (ssize_t)len;
+}
+
+static int
+close_stream(void *cookie)
+{
+	free(cookie);
+	return 0;
+}
+
+FILE *
+mem_open_stream(char **text, size_t *len)
+{
+	const cookie_io_functions_t functions = {
+		.write = write_stream, .close = close_stream};
+	struct stream *stream = mem_new(sizeof(*stream));
+
+	*stream = (struct stream){.text = text, .len = len, .size = 1};
+	*text = mem_new(1);
+	*len = 0;
+	return or_exit(fopencookie(stream, "w", functions));
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <stddef.h>
+#include <stdio.h>
 
 /*
  * Memory allocation that never returns NULL. If there is no memory the process writes
@@ -11,6 +12,12 @@
 
 /* The exit status if there is no memory. */
 #define MEM_EXHAUSTED 8
+
+/* Ends the process in that way, when a library has run out of memory. */
+_Noreturn void mem_fail(void);
+
+/* Like malloc(3), as the allocator of a library. */
+void *mem_allocate(size_t size);
 
 /* Returns `size` zeroed bytes; free() them. */
 void *mem_new(size_t size);
@@ -33,3 +40,6 @@ char *mem_copy_string(const char *string);
 
 /* Returns formatted text; free() it. */
 char *mem_format(const char *format, ...) __attribute__((format(printf, 1, 2)));
+
+/* Like open_memstream(3), which drops what does not fit without an error. */
+FILE *mem_open_stream(char **text, size_t *len);

@@ -105,17 +105,17 @@ libcli_la_SOURCES = \
 	%D%/release/signature.c %D%/release/signature.h \
 	%D%/release/tool.c %D%/release/tool.h \
 	%D%/run/batch.c %D%/run/batch.h \
+	%D%/run/capture.c %D%/run/capture.h \
 	%D%/run/child.c %D%/run/child.h \
 	%D%/run/daemon.c %D%/run/daemon.h \
 	%D%/run/descendants.c %D%/run/descendants.h \
 	%D%/run/event_log.c %D%/run/event_log.h \
 	%D%/run/event_queue.c %D%/run/event_queue.h \
 	%D%/run/events.c %D%/run/events.h \
-	%D%/run/follow.c %D%/run/follow.h \
 	%D%/run/guard.c %D%/run/guard.h \
 	%D%/run/loop.c %D%/run/loop.h \
 	%D%/run/signals.c %D%/run/signals.h \
-	%D%/run/subscription.c %D%/run/subscription.h \
+	%D%/run/supervisor.c %D%/run/supervisor.h \
 	%D%/service/health.c %D%/service/health.h \
 	%D%/service/listing.c %D%/service/listing.h \
 	%D%/service/listing_file.c %D%/service/listing_file.h \

@@ -83,6 +83,8 @@ cli_main(int argc, char **argv)
 {
 	struct invocation invocation;
 
+	/* jansson does not survive a failed allocation. */
+	json_set_alloc_funcs(mem_allocate, free);
 	signals_save();
 	pid1_init();
 	occupy_standard_files();

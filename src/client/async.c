@@ -11,6 +11,7 @@
 #include "client/ownership.h"
 #include "client/session.h"
 #include "client/standing.h"
+#include "os/clock.h"
 
 /* No call is accepted while this much is unsent. */
 #define UNSENT_SIZE_MAX ((size_t)16 << 20)
@@ -158,7 +159,7 @@ void
 async_expire(struct rumor *rumor)
 {
 	struct async *async = &rumor->async;
-	uint64_t now_ms = boottime_ms();
+	uint64_t now_ms = clock_boot_ms();
 
 	/* The response may be among what has not been read yet. */
 	if (async->due_ms == 0 || now_ms < async->due_ms || rumor->has_more)
@@ -207,7 +208,7 @@ async_take_notification(struct rumor *rumor, json_t *message, size_t size)
 	if (call == NULL || call->request_id != id)
 		return false;
 	if (call->deadline_ms != 0)
-		rumor->async.progress_ms = boottime_ms();
+		rumor->async.progress_ms = clock_boot_ms();
 	json_object_del(params, "id");
 	notify(rumor, call, message, size);
 	return true;
@@ -225,7 +226,7 @@ async_take_answer(struct rumor *rumor, json_int_t id, json_t *answer, size_t siz
 	}
 	if (call == NULL)
 		return false;
-	rumor->async.progress_ms = boottime_ms();
+	rumor->async.progress_ms = clock_boot_ms();
 	if (call->final_id != id && json_object_get(answer, "result") != NULL) {
 		call->deadline_ms = 0;
 		notify(rumor, call, answer, size);
@@ -391,7 +392,7 @@ submit(struct rumor *rumor, const struct rumor_request *request)
 		.context = request->context,
 		.completion = {.call = call},
 	};
-	call->deadline_ms = boottime_ms() + call->timeout_ms;
+	call->deadline_ms = clock_boot_ms() + call->timeout_ms;
 	async->due_ms = earlier_ms(async->due_ms, call->deadline_ms);
 	async->call_count++;
 	link_call(async, call);

@@ -8,9 +8,13 @@
 #include "client/async.h"
 #include "client/connection.h"
 #include "client/lease.h"
-#include "client/session.h"
 #include "client/ownership.h"
+#include "client/session.h"
 #include "client/standing.h"
+#include "os/clock.h"
+
+/* What jansson allocates for an empty object, or for a member with its value. */
+#define NODE_SIZE_MAX 256
 
 /* --- errors --- */
 
@@ -151,7 +155,7 @@ call_timeout_ms(const struct rumor *rumor, const json_t *params)
 enum rumor_result
 call_begin(struct rumor *rumor)
 {
-	return call_begin_until(rumor, boottime_ms() + rumor->timeout_ms);
+	return call_begin_until(rumor, clock_boot_ms() + rumor->timeout_ms);
 }
 
 enum rumor_result
@@ -167,14 +171,6 @@ call_begin_until(struct rumor *rumor, uint64_t deadline_ms)
 		connection_exchange(rumor, &is_idle);
 	fail(rumor, RUMOR_OK, "", "");
 	return session_connect(rumor, deadline_ms);
-}
-
-enum rumor_result
-call_send(struct rumor *rumor, const char *method, json_t *params)
-{
-	enum rumor_result result = call_begin(rumor);
-
-	return result == RUMOR_OK ? call_queue(rumor, method, params) : result;
 }
 
 /* --- answers --- */
@@ -261,9 +257,39 @@ take_answer(struct rumor *rumor, json_t *answer, size_t size)
 		standing_take_answer(rumor, id, answer);
 }
 
+/* jansson's lexer corrupts the heap if it cannot grow its buffer, and the allocator
+ * belongs to the program. So this checks first that the most a line can need is free:
+ * each string once, the longest three more times, and a node for each token. */
+static bool
+has_memory_for(struct bytes line)
+{
+	uint64_t size = 4 * (uint64_t)line.len + NODE_SIZE_MAX;
+	json_malloc_t allocate;
+	json_free_t release;
+
+	for (size_t i = 0; i < line.len; i++) {
+		uint8_t byte = line.data[i];
+
+		if (byte == '{' || byte == '[' || byte == ',')
+			size += NODE_SIZE_MAX;
+	}
+	json_get_alloc_funcs(&allocate, &release);
+
+	void *memory = size <= SIZE_MAX / 2 ? allocate((size_t)size) : NULL;
+
+	if (memory != NULL)
+		release(memory);
+	return memory != NULL;
+}
+
 enum rumor_result
 call_take_line(struct rumor *rumor, struct bytes line)
 {
+	if (!has_memory_for(line)) {
+		connection_close(rumor, ENOMEM);
+		return fail_memory(rumor);
+	}
+
 	enum rumor_result result = RUMOR_OK;
 	json_t *message = json_loadb((const char *)line.data, line.len, 0, NULL);
 	const char *method = string_or(message, "method", NULL);
@@ -286,7 +312,7 @@ enum rumor_result
 call_wait(struct rumor *rumor, json_int_t id, unsigned timeout_ms, json_t **ret_result)
 {
 	struct waiter waiter = {.next = rumor->waiters, .id = id};
-	uint64_t deadline_ms = boottime_ms() + timeout_ms;
+	uint64_t deadline_ms = clock_boot_ms() + timeout_ms;
 	enum rumor_result result = RUMOR_OK;
 	struct bytes line;
 
@@ -298,7 +324,7 @@ call_wait(struct rumor *rumor, json_int_t id, unsigned timeout_ms, json_t **ret_
 		if (connection_take_line(rumor, &line)) {
 			result = call_take_line(rumor, line);
 			/* Also a notification shows that the daemon is working. */
-			deadline_ms = boottime_ms() + timeout_ms;
+			deadline_ms = clock_boot_ms() + timeout_ms;
 			continue;
 		}
 		result = connection_exchange(rumor, &is_idle);
@@ -308,11 +334,29 @@ call_wait(struct rumor *rumor, json_int_t id, unsigned timeout_ms, json_t **ret_
 	rumor->waiters = waiter.next;
 	if (waiter.answer != NULL)
 		result = answer_read(rumor, waiter.answer, ret_result);
+	else if (result == RUMOR_OK && rumor->fd < 0 && rumor->error == ENOMEM)
+		result = fail_memory(rumor);
 	else if (result == RUMOR_OK)
 		result = fail(rumor, RUMOR_UNREACHABLE, "unreachable",
 			"the connection to rumord was lost");
 	json_decref(waiter.answer);
 	return result;
+}
+
+void
+rumor_set_notification_handler(
+	struct rumor *rumor, rumor_notification_handler handler, void *context)
+{
+	rumor->handler = handler;
+	rumor->handler_context = context;
+}
+
+enum rumor_result
+call_send(struct rumor *rumor, const char *method, json_t *params)
+{
+	enum rumor_result result = call_begin(rumor);
+
+	return result == RUMOR_OK ? call_queue(rumor, method, params) : result;
 }
 
 enum rumor_result
@@ -322,12 +366,4 @@ call_receive(struct rumor *rumor, json_t **ret_result)
 	fail(rumor, RUMOR_OK, "", "");
 	return session_leave(rumor, call_wait(rumor, rumor->answered_id + 1,
 					    rumor->timeout_ms, ret_result));
-}
-
-void
-rumor_set_notification_handler(
-	struct rumor *rumor, rumor_notification_handler handler, void *context)
-{
-	rumor->handler = handler;
-	rumor->handler_context = context;
 }

@@ -30,17 +30,11 @@
 
 /* --- time and memory --- */
 
-uint64_t
-boottime_ms(void)
-{
-	return clock_us(CLOCK_BOOTTIME) / MS_US;
-}
-
 /* Returns 0 once the deadline has passed. */
 static uint64_t
 left_ms(uint64_t deadline_ms)
 {
-	uint64_t time_ms = boottime_ms();
+	uint64_t time_ms = clock_boot_ms();
 
 	return time_ms < deadline_ms ? deadline_ms - time_ms : 0;
 }
@@ -241,7 +235,7 @@ connection_close(struct rumor *rumor, int error)
 	rumor->searched_len = 0;
 	rumor->answered_id = rumor->id;
 	rumor->first_id = rumor->id + 1;
-	rumor->node = (struct node_state){0};
+	node_state_fini(&rumor->node);
 	rumor->status_id = 0;
 	rumor->refusal_count = 0;
 }
@@ -257,6 +251,8 @@ connection_fail_with(struct rumor *rumor, int error)
 {
 	char text[256];
 
+	if (error == ENOMEM)
+		return fail_memory(rumor);
 	snprintf(text, sizeof(text), "cannot reach rumord at %s: %s", rumor->path,
 		strerror(error));
 	return fail(rumor, result_of_errno(error), "unreachable", text);

@@ -21,9 +21,8 @@ struct queue {
  * and with all other members. */
 #define LINE_LEN_MAX ((size_t)64 << 20)
 
-/* Returns the time on CLOCK_BOOTTIME, which advances while the host is suspended, as
- * leases do. All times in the library are on this clock. */
-uint64_t boottime_ms(void);
+/* All times in the library are those of clock_boot_ms(), since leases run on while the
+ * host is suspended. */
 
 /* Returns the time until the deadline, as far as poll(2) can wait; 0 once it has
  * passed.

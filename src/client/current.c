@@ -13,10 +13,11 @@
 #include "client/keys.h"
 #include "client/lease.h"
 #include "client/lease_calls.h"
+#include "client/ownership.h"
 #include "client/rumor.h"
 #include "client/session.h"
-#include "client/ownership.h"
 #include "client/standing.h"
+#include "os/clock.h"
 
 static enum rumor_result
 open_connection(struct rumor *rumor, uint64_t deadline_ms)
@@ -58,7 +59,7 @@ static void
 release_keys(struct rumor *rumor)
 {
 	struct pollfd end = {.fd = rumor->fd, .events = POLLIN};
-	uint64_t deadline_ms = boottime_ms() + rumor->timeout_ms;
+	uint64_t deadline_ms = clock_boot_ms() + rumor->timeout_ms;
 	int wait_ms;
 	char rest[4096];
 

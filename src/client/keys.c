@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "client/keys.h"
 
+#include <errno.h>
 #include <stdlib.h>
 
 #include "base/base64.h"
@@ -74,15 +75,18 @@ rumor_value_get(const json_t *item, void **ret_value, size_t *ret_value_len)
 	const json_t *string = json_is_string(text) ? text : base64;
 	struct bytes bytes =
 		bytes_of(json_string_value(string), json_string_length(string));
-	char *value = json_is_string(string) ? malloc(bytes.len + 1) : NULL;
 	size_t len = bytes.len;
+
+	char *value = malloc(len + 1);
 
 	if (value == NULL)
 		return false;
-	if (string == text) {
+	if (json_is_string(text)) {
 		memcpy(value, bytes.data, len);
-	} else if (base64_decode(bytes, (uint8_t *)value, &len) != ERR_OK) {
+	} else if (!json_is_string(base64) ||
+		   base64_decode(bytes, (uint8_t *)value, &len) != ERR_OK) {
 		free(value);
+		errno = EINVAL;
 		return false;
 	}
 	value[len] = '\0';
@@ -173,9 +177,12 @@ rumor_quorum_get(struct rumor *rumor, const char *key, enum rumor_settle wait,
 	if (result != RUMOR_OK)
 		return result;
 	if (!rumor_value_get(item, &value, &value_len)) {
+		result = errno == ENOMEM
+				 ? fail_memory(rumor)
+				 : fail_protocol(rumor, "invalid response: missing or "
+							"malformed value");
 		json_decref(item);
-		return fail_protocol(
-			rumor, "invalid response: missing or malformed value");
+		return result;
 	}
 	result = take_version(rumor, item, ret_version);
 	if (result != RUMOR_OK) {
@@ -293,7 +300,7 @@ rumor_list_objects(struct rumor *rumor, json_t *params, rumor_object_handler han
 struct visit {
 	rumor_item_handler handler;
 	void *context;
-	bool is_broken;
+	int error; /* of the item that could not be passed on */
 };
 
 static bool
@@ -302,12 +309,14 @@ visit_item(void *context, const json_t *item)
 	struct visit *visit = context;
 	const char *key = json_string_value(json_object_get(item, "key"));
 	const char *version = json_string_value(json_object_get(item, "version"));
-	void *value;
-	size_t value_len;
+	void *value = NULL;
+	size_t value_len = 0;
 
-	visit->is_broken = key == NULL || version == NULL ||
-			   !rumor_value_get(item, &value, &value_len);
-	if (visit->is_broken)
+	if (key == NULL || version == NULL)
+		visit->error = EINVAL;
+	else if (!rumor_value_get(item, &value, &value_len))
+		visit->error = errno;
+	if (visit->error != 0)
 		return false;
 
 	bool goes_on = visit->handler(visit->context, key, value, value_len, version);
@@ -333,7 +342,9 @@ rumor_list(struct rumor *rumor, const char *prefix, rumor_item_handler handler,
 		rumor_list_objects(rumor, params, visit_item, &visit);
 
 	json_decref(params);
-	if (visit.is_broken)
+	if (visit.error == ENOMEM)
+		result = fail_memory(rumor);
+	else if (visit.error != 0)
 		result = fail_protocol(rumor, "invalid response: malformed list item");
 	return session_leave(rumor, result);
 }

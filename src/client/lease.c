@@ -10,6 +10,7 @@
 #include "client/call.h"
 #include "client/connection.h"
 #include "client/session.h"
+#include "os/clock.h"
 
 /* The daemon's length of a lease and its interval between renewals. */
 #define LEASE_MS 15000
@@ -56,7 +57,7 @@ lease_add(struct rumor *rumor, json_t *params)
 		.grace_ms = grace_ms > 0 ? (unsigned)grace_ms : LEASE_GRACE_MS_DEFAULT,
 		.request_id = rumor->id + 1,
 		.request = LEASE_ACQUIRE,
-		.sent_ms = boottime_ms(),
+		.sent_ms = clock_boot_ms(),
 	};
 	rumor->leases = lease;
 	return lease;
@@ -136,7 +137,7 @@ lose(struct lease *lease)
 static void
 take_revocation(struct lease *lease)
 {
-	uint64_t latest_ms = boottime_ms() + lease->grace_ms;
+	uint64_t latest_ms = clock_boot_ms() + lease->grace_ms;
 
 	if (lease->deadline_ms > latest_ms)
 		lease->deadline_ms = latest_ms;
@@ -270,7 +271,7 @@ void
 leases_send(struct rumor *rumor)
 {
 	for (struct lease *it = rumor->leases; it != NULL; it = it->next) {
-		uint64_t now_ms = boottime_ms();
+		uint64_t now_ms = clock_boot_ms();
 
 		if (wants_to_send(it) && now_ms >= it->due_ms)
 			send_next(rumor, it, now_ms);
@@ -339,7 +340,7 @@ take_grant(struct rumor *rumor, struct lease *lease, json_t *result)
 		lease->state = LEASE_HELD;
 		lease->token = read_token(result);
 		lease->grant = json_incref(result);
-	} else if (boottime_ms() >= lease->deadline_ms) {
+	} else if (clock_boot_ms() >= lease->deadline_ms) {
 		/* Another holder may have come and gone, with a higher token. */
 		lose(lease);
 	}
@@ -353,7 +354,7 @@ take_error(struct rumor *rumor, struct lease *lease, const json_t *answer)
 	const json_t *code = json_object_get(json_object_get(answer, "error"), "code");
 	enum rumor_result result = answer_result(answer);
 
-	lease->due_ms = boottime_ms() + RETRY_MS;
+	lease->due_ms = clock_boot_ms() + RETRY_MS;
 	if (json_integer_value(code) == METHOD_NOT_FOUND && !rumor->lacks_locks) {
 		rumor->lacks_locks = true;
 		lease->due_ms = 0;
@@ -444,7 +445,7 @@ static bool
 wants_to_connect(const struct rumor *rumor)
 {
 	for (const struct lease *it = rumor->leases; it != NULL; it = it->next)
-		if (it->state == LEASE_HELD && boottime_ms() >= it->due_ms)
+		if (it->state == LEASE_HELD && clock_boot_ms() >= it->due_ms)
 			return true;
 	return false;
 }
@@ -459,7 +460,7 @@ leases_advance(struct rumor *rumor)
 	if (rumor->has_more)
 		return;
 	for (struct lease *it = rumor->leases; it != NULL; it = it->next)
-		if (give_up_ms(it) != 0 && boottime_ms() >= give_up_ms(it))
+		if (give_up_ms(it) != 0 && clock_boot_ms() >= give_up_ms(it))
 			lose(it);
 }
 

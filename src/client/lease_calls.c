@@ -7,6 +7,7 @@
 #include "client/connection.h"
 #include "client/lease.h"
 #include "client/session.h"
+#include "os/clock.h"
 
 static bool
 is_acquisition(const char *method, const json_t *params)
@@ -22,12 +23,12 @@ static enum rumor_result
 update_version(struct rumor *rumor, const struct lease *lease, struct lease_call *call)
 {
 	const json_t *wanted = json_object_get(call->params, "if_version");
-	uint64_t until_ms = boottime_ms() + rumor->timeout_ms;
+	uint64_t until_ms = clock_boot_ms() + rumor->timeout_ms;
 
 	if (!json_equal(wanted, json_object_get(lease->grant, "version")))
 		return RUMOR_OK;
 	while (lease->state == LEASE_HELD && !lease->is_bound &&
-		boottime_ms() < until_ms)
+		clock_boot_ms() < until_ms)
 		session_step(rumor, until_ms);
 	if (rumor->fd < 0)
 		return connection_fail(rumor);

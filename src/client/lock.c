@@ -8,10 +8,10 @@
 #include "client/call.h"
 #include "client/connection.h"
 #include "client/lease.h"
+#include "client/ownership.h"
 #include "client/rumor.h"
 #include "client/session.h"
-#include "client/ownership.h"
-#include "client/watch.h"
+#include "os/clock.h"
 
 /* A request may take this long even if the wait is about to end: a shorter one could
  * not tell a lock that is held from a lack of quorum. */
@@ -102,8 +102,8 @@ accept_grant(struct waiting *waiting, struct lease *lease)
 	if (lease != NULL) {
 		lease->grace_ms = grace_ms(waiting->lock);
 		while (lease->state == LEASE_HELD &&
-			boottime_ms() >= lease_loss_ms(lease))
-			session_step(waiting->rumor, boottime_ms() + PAUSE_ABSENT_MS);
+			clock_boot_ms() >= lease_loss_ms(lease))
+			session_step(waiting->rumor, clock_boot_ms() + PAUSE_ABSENT_MS);
 		if (lease->state == LEASE_HELD) {
 			waiting->lease = lease;
 			return RUMOR_OK;
@@ -146,7 +146,7 @@ try_slots(struct waiting *waiting)
 		bool is_watched = rumor_watch_status(waiting->rumor,
 					  waiting->watch_id) == RUMOR_WATCH_CURRENT;
 
-		if (slot->due_ms > boottime_ms())
+		if (slot->due_ms > clock_boot_ms())
 			continue;
 		/* Any other error would be the same for the remaining slots. */
 		if (result == RUMOR_CONFLICT)
@@ -155,9 +155,9 @@ try_slots(struct waiting *waiting)
 			waiting->lease->slot = i + 1;
 			break;
 		}
-		slot->due_ms = boottime_ms() + (slot->is_present && is_watched
-							       ? PAUSE_PRESENT_MS
-							       : PAUSE_ABSENT_MS);
+		slot->due_ms = clock_boot_ms() + (slot->is_present && is_watched
+								 ? PAUSE_PRESENT_MS
+								 : PAUSE_ABSENT_MS);
 	}
 	return result;
 }
@@ -176,8 +176,9 @@ on_change(void *context, const struct rumor_change *change)
 				slot->due_ms = 0;
 		} else if (strcmp(change->key, json_string_value(slot->key)) == 0) {
 			slot->is_present = change->kind == RUMOR_SET;
-			slot->due_ms =
-				slot->is_present ? boottime_ms() + PAUSE_PRESENT_MS : 0;
+			slot->due_ms = slot->is_present
+					       ? clock_boot_ms() + PAUSE_PRESENT_MS
+					       : 0;
 		}
 	}
 }
@@ -192,11 +193,12 @@ start_watch(struct waiting *waiting)
 		.keys_only = true,
 		.handler = on_change,
 		.context = waiting,
+		.block_ms = 1,
+		.synced_only = true,
+		.no_hold = true,
 	};
 
-	if (watch_start(waiting->rumor, &watch, 1, 0, &waiting->watch_id) == RUMOR_OK)
-		watch_find(waiting->rumor, waiting->watch_id)->never_withholds = true;
-	else
+	if (rumor_watch(waiting->rumor, &watch, &waiting->watch_id) != RUMOR_OK)
 		waiting->watch_id = 0;
 }
 
@@ -210,12 +212,12 @@ await_slot(struct waiting *waiting)
 		uint64_t due_ms = waiting->until_ms;
 
 		session_tell(rumor);
-		if (rumor->is_closed || boottime_ms() >= waiting->until_ms)
+		if (rumor->is_closed || clock_boot_ms() >= waiting->until_ms)
 			return false;
 		for (unsigned i = 0; i < waiting->slot_count; i++)
 			if (waiting->slots[i].due_ms < due_ms)
 				due_ms = waiting->slots[i].due_ms;
-		if (boottime_ms() >= due_ms)
+		if (clock_boot_ms() >= due_ms)
 			return true;
 		session_step(rumor, due_ms);
 	}
@@ -276,7 +278,7 @@ make_slots(struct waiting *waiting)
 enum rumor_result
 rumor_lock(struct rumor *rumor, const struct rumor_lock *lock, unsigned *ret_id)
 {
-	uint64_t now_ms = boottime_ms();
+	uint64_t now_ms = clock_boot_ms();
 	struct waiting waiting = {
 		.rumor = rumor,
 		.lock = lock,
@@ -318,7 +320,7 @@ release(struct rumor *rumor, struct lease *lease)
 	unsigned timeout_ms = rumor->timeout_ms < CALL_TIMEOUT_MS_MAX
 				      ? rumor->timeout_ms
 				      : CALL_TIMEOUT_MS_MAX;
-	uint64_t until_ms = boottime_ms() + timeout_ms;
+	uint64_t until_ms = clock_boot_ms() + timeout_ms;
 	json_t *answer = NULL;
 
 	session_step(rumor, 0);
@@ -326,7 +328,7 @@ release(struct rumor *rumor, struct lease *lease)
 		return fail_lost(rumor);
 	/* Only a daemon that holds the lock can hand the holder's writes over. */
 	while (lease->state == LEASE_HELD && !lease->is_bound &&
-		boottime_ms() < until_ms)
+		clock_boot_ms() < until_ms)
 		session_step(rumor, until_ms);
 	if (lease->is_revoked)
 		return fail_lost(rumor);
@@ -403,4 +405,12 @@ rumor_lock_remaining_ms(const struct rumor *rumor, unsigned id)
 	const struct lease *lease = find_owned(rumor, id);
 
 	return lease != NULL ? (unsigned)poll_timeout_ms(lease->deadline_ms) : 0;
+}
+
+const json_t *
+rumor_lock_object(const struct rumor *rumor, unsigned id)
+{
+	const struct lease *lease = find_owned(rumor, id);
+
+	return lease != NULL ? lease->grant : NULL;
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "client/call.h"
+#include "client/rumor.h"
 
 #define TRANSIENT_MARK "+"
 
@@ -38,7 +39,7 @@ find_message(const json_t *status, const char *word, const char *otherwise)
 }
 
 void
-node_state_read(struct node_state *state, const json_t *status)
+node_state_parse(struct node_state *state, const json_t *status)
 {
 	const json_t *node = json_object_get(status, "node");
 	bool is_synced = flag_or(status, "synced", false);
@@ -66,6 +67,21 @@ node_state_read(struct node_state *state, const json_t *status)
 	}
 }
 
+void
+node_state_read(struct node_state *state, json_t *status)
+{
+	node_state_fini(state);
+	node_state_parse(state, status);
+	state->status = json_incref(status);
+}
+
+void
+node_state_fini(struct node_state *state)
+{
+	json_decref(state->status);
+	*state = (struct node_state){0};
+}
+
 bool
 item_is_transient(const json_t *item)
 {
@@ -82,19 +98,22 @@ source_make(char source[SOURCE_SIZE], const char *id, bool is_transient)
 }
 
 bool
-source_is_transient(const char *source)
-{
-	return strstr(source, TRANSIENT_MARK) != NULL;
-}
-
-bool
 node_state_succeeds(const struct node_state *state, const char *source)
 {
-	bool is_transient = source_is_transient(source);
+	bool is_transient = strstr(source, TRANSIENT_MARK) != NULL;
 	char own[SOURCE_SIZE];
 
 	return (state->is_from_peer && state->is_synced) ||
 	       (is_transient && state->matches_peer) ||
 	       strcmp(source_make(own, state->id, is_transient), source) == 0 ||
 	       (source[0] == '\0' && state->has_tombstones);
+}
+
+bool
+rumor_state_succeeds(const json_t *status, const char *source)
+{
+	struct node_state state;
+
+	node_state_parse(&state, status);
+	return node_state_succeeds(&state, source);
 }

@@ -13,6 +13,7 @@
 #define SOURCE_SIZE (STATE_ID_SIZE + 1)
 
 struct node_state {
+	json_t *status;         /* see node_state_read() */
 	char id[STATE_ID_SIZE]; /* of the state; it changes when the state is lost */
 	char name[NODE_NAME_SIZE];
 	bool is_initialized; /* it has bootstrapped a cluster or synced with one */
@@ -24,8 +25,14 @@ struct node_state {
 	char reason[512]; /* why it is not synced; empty if it is */
 };
 
-/* Reads the result of cluster.status, also that of release 0.2. */
-void node_state_read(struct node_state *state, const json_t *status);
+/* Reads the result of cluster.status, also that of release 0.2, without keeping it. */
+void node_state_parse(struct node_state *state, const json_t *status);
+
+/* The same in place of an earlier state, and keeps a reference. */
+void node_state_read(struct node_state *state, json_t *status);
+
+/* Leaves the state all zero. */
+void node_state_fini(struct node_state *state);
 
 /* Whether a notification of a watch is about something that ends with its host: a
  * member, a fact or an ephemeral key. */
@@ -34,7 +41,6 @@ bool item_is_transient(const json_t *item);
 /* A source says where something was last seen: the id of a state, with a mark if that
  * thing is transient. Returns `source`. */
 const char *source_make(char source[SOURCE_SIZE], const char *id, bool is_transient);
-bool source_is_transient(const char *source);
 
 /* Whether something that was seen in `source`, and that this state lacks, has been
  * deleted. If not, this state may never have heard of it. For transient things any

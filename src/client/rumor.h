@@ -69,6 +69,10 @@ enum rumor_result rumor_open(
 /* Ends the connection, with its watches and ephemeral keys. Does nothing for NULL. */
 void rumor_close(struct rumor *rumor);
 
+/* Drops the connection, so that the daemon deletes its ephemeral keys and releases its
+ * locks, even at the write rate limit. The rest is as after a restart of the daemon. */
+void rumor_reconnect(struct rumor *rumor);
+
 /* Returns whether this is a connection to the read-only socket. The daemon then refuses
  * all that would change anything. */
 bool rumor_is_read_only(const struct rumor *rumor);
@@ -98,6 +102,9 @@ const char *rumor_error_reason(const struct rumor *rumor);
  * found no key, listed keys or members, or wrote with `if_absent`. The cluster may then
  * have keys and members that the result lacks. */
 bool rumor_is_incomplete(const struct rumor *rumor);
+
+/* The same for any call since rumor_open(). */
+bool rumor_was_incomplete(const struct rumor *rumor);
 
 /* --- keys --- */
 
@@ -212,6 +219,9 @@ unsigned rumor_lock_remaining_ms(const struct rumor *rumor, unsigned id);
 unsigned rumor_lock_slot(const struct rumor *rumor, unsigned id);
 const char *rumor_lock_key(const struct rumor *rumor, unsigned id);
 
+/* Returns the result of lock.acquire, which is valid as long as the id. */
+const json_t *rumor_lock_object(const struct rumor *rumor, unsigned id);
+
 /* --- watches --- */
 
 enum rumor_change_kind {
@@ -242,7 +252,11 @@ struct rumor_watch {
 	bool all;         /* also keys that lists leave out, see kv.list */
 	rumor_change_handler handler;
 	void *context;
-	void *reserved[4];
+	unsigned
+		block_ms; /* how long rumor_watch() waits for a sync; 0 = the timeout */
+	bool synced_only; /* never list the keys of a node that has not synced */
+	bool no_hold;     /* report deletions even if the node has lost its state */
+	char reserved[4 * sizeof(void *) - sizeof(unsigned) - 2 * sizeof(bool)];
 };
 
 /* Calls the handler for all that is there, then once with RUMOR_READY, and returns. If
@@ -272,6 +286,46 @@ enum rumor_watch_state {
 
 /* Returns the state of a watch, without asking the daemon. */
 enum rumor_watch_state rumor_watch_status(const struct rumor *rumor, unsigned id);
+
+/* The pointers are valid until the next call that contacts the daemon. */
+struct rumor_watch_info {
+	/* About the node when the latest listing began; NULL and "" before the first.
+	 */
+	const json_t *status; /* the result of cluster.status */
+	const char *node;
+	const char *state_id;
+	bool was_isolated; /* it was stale, or the only live member */
+
+	bool has_waited; /* the node was not synced when the watch was created */
+	bool is_listing; /* RUMOR_READY has yet to end that listing */
+	size_t withheld_count;
+
+	/* About the daemon now. */
+	bool is_connected;
+	bool is_initialized;     /* only known while there is a `wait_reason` */
+	const char *wait_reason; /* why the node is not synced; otherwise "" */
+	void *reserved[4];
+};
+
+/* Returns details of a watch, without asking the daemon. */
+struct rumor_watch_info rumor_watch_describe(const struct rumor *rumor, unsigned id);
+
+/*
+ * A program that keeps its copy of the keys on disk has to withhold deletions across
+ * its own restarts. It stores each key's source, a short text without spaces, and
+ * refreshes that at each RUMOR_READY.
+ */
+
+/* Returns the source of a key that the watch has reported; valid like the above. */
+const char *rumor_watch_source(const struct rumor *rumor, unsigned id, const char *key);
+
+/* Whether a key that was last seen in `source`, and that a node with this result of
+ * cluster.status lacks, has been deleted. If not, the node may never have had it. The
+ * `state_id` of a node is the source of its permanent keys. */
+bool rumor_state_succeeds(const json_t *status, const char *source);
+
+/* Has the watch repeat its listing, and so RUMOR_READY, after a sync from a peer. */
+void rumor_watch_await_peer(struct rumor *rumor, unsigned id);
 
 /* Ends a watch: its handler is not called any more. Does nothing if there is none with
  * this id. */
@@ -305,7 +359,7 @@ enum rumor_result rumor_list_objects(struct rumor *rumor, json_t *params,
 	rumor_object_handler handler, void *context);
 
 /* Returns the bytes of an item's `value` or `value_b64` as rumor_get() does. False if
- * it has no valid value or memory is short. */
+ * it has no valid value, or with errno ENOMEM if memory is short. */
 bool rumor_value_get(const json_t *item, void **ret_value, size_t *ret_value_len);
 
 /* Adds a value to `params`, as `value` or `value_b64`. False if memory is short. */

@@ -15,6 +15,7 @@
 #include "client/lease.h"
 #include "client/ownership.h"
 #include "client/standing.h"
+#include "os/clock.h"
 
 /* The pause before something is tried again for the first time, and the longest. */
 #define AGAIN_US_MIN (50 * MS_US)
@@ -62,7 +63,7 @@ session_open(const char *path, unsigned timeout_ms, session_opener open_connecti
 	rumor->error = ENOMEM;
 	rumor->fd = rumor->timer_fd = rumor->epoll_fd = -1;
 	if (rumor->path != NULL && ownership_init(&rumor->ownership))
-		result = open_connection(rumor, boottime_ms() + rumor->timeout_ms);
+		result = open_connection(rumor, clock_boot_ms() + rumor->timeout_ms);
 	if (result == RUMOR_OK) {
 		*ret_rumor = rumor;
 		return result;
@@ -110,13 +111,27 @@ rumor_is_incomplete(const struct rumor *rumor)
 	return rumor->is_incomplete;
 }
 
+bool
+rumor_was_incomplete(const struct rumor *rumor)
+{
+	return rumor->was_incomplete;
+}
+
 /* --- connecting again --- */
+
+void
+rumor_reconnect(struct rumor *rumor)
+{
+	session_enter(rumor);
+	connection_close(rumor, ECONNABORTED);
+	session_leave(rumor, RUMOR_OK);
+}
 
 void
 session_retry_later(struct rumor *rumor, unsigned *failure_count)
 {
 	uint64_t pause_us = backoff_us(AGAIN_US_MIN, AGAIN_US_MAX, (*failure_count)++);
-	uint64_t time_ms = boottime_ms() + pause_us / MS_US;
+	uint64_t time_ms = clock_boot_ms() + pause_us / MS_US;
 
 	if (rumor->again_ms == 0 || time_ms < rumor->again_ms)
 		rumor->again_ms = time_ms;
@@ -140,7 +155,7 @@ session_connect(struct rumor *rumor, uint64_t deadline_ms)
 static void
 try_again(struct rumor *rumor)
 {
-	if (rumor->again_ms == 0 || boottime_ms() < rumor->again_ms)
+	if (rumor->again_ms == 0 || clock_boot_ms() < rumor->again_ms)
 		return;
 	rumor->again_ms = 0;
 	if (rumor->fd >= 0)
@@ -271,7 +286,7 @@ rumor_process(struct rumor *rumor)
 		return RUMOR_OK;
 	session_enter(rumor);
 	/* An edge-triggered event loop is only woken again by another event. */
-	if (rumor->wake_ms != 0 && rumor->wake_ms <= boottime_ms())
+	if (rumor->wake_ms != 0 && rumor->wake_ms <= clock_boot_ms())
 		connection_wake(rumor, 0);
 	advance(rumor);
 	session_tell(rumor);

@@ -12,6 +12,7 @@
 #include "client/connection.h"
 #include "client/node_state.h"
 #include "client/watch.h"
+#include "os/clock.h"
 
 #define PROBE_INTERVAL_MS 1000
 #define SILENCE_MS 3000
@@ -50,7 +51,7 @@ on_status(void *context, const struct rumor_response *response)
 	feed->is_probing = false;
 	if (response->result != RUMOR_OK)
 		return;
-	node_state_read(&feed->node, response->object);
+	node_state_parse(&feed->node, response->object);
 	feed->is_cut_off = json_is_true(json_object_get(response->object, "stale"));
 	feed->confirmed_ms = feed->probe_ms;
 }
@@ -66,9 +67,9 @@ probe(struct view_feed *feed)
 		.context = feed,
 	};
 
-	if (feed->is_probing || boottime_ms() < feed->probe_ms + PROBE_INTERVAL_MS)
+	if (feed->is_probing || clock_boot_ms() < feed->probe_ms + PROBE_INTERVAL_MS)
 		return;
-	feed->probe_ms = boottime_ms();
+	feed->probe_ms = clock_boot_ms();
 	if (rumor_watch_status(feed->rumor, feed->watch_id) != RUMOR_WATCH_WAITING)
 		feed->is_probing =
 			rumor_call_async(feed->rumor, &request, NULL) == RUMOR_OK;
@@ -105,7 +106,7 @@ find_outage(const struct view_feed *feed, enum rumor_result result,
 		return "updates are paused until a suspended thread finishes its read";
 	if (feed->confirmed_ms == 0)
 		return "waiting for the status of rumord";
-	if (boottime_ms() >= feed->confirmed_ms + SILENCE_MS)
+	if (clock_boot_ms() >= feed->confirmed_ms + SILENCE_MS)
 		return "rumord does not respond";
 	return NULL;
 }
@@ -148,7 +149,7 @@ view_feed_wait(const struct view_feed *feed, int stop_fd)
 		{.fd = stop_fd, .events = POLLIN},
 		{.fd = feed->is_paused ? -1 : rumor_fd(feed->rumor), .events = POLLIN},
 	};
-	uint64_t now_ms = boottime_ms();
+	uint64_t now_ms = clock_boot_ms();
 	uint64_t silent_ms = feed->confirmed_ms + SILENCE_MS;
 	uint64_t due_ms =
 		(feed->is_probing ? now_ms : feed->probe_ms) + PROBE_INTERVAL_MS;

@@ -6,9 +6,10 @@
 
 #include "client/call.h"
 #include "client/connection.h"
-#include "client/session.h"
 #include "client/ownership.h"
+#include "client/session.h"
 #include "client/standing.h"
+#include "os/clock.h"
 
 /* The name that stands for RUMOR_READY among the news. No key is called that. */
 #define READY ""
@@ -22,13 +23,14 @@ watch_fini(struct watch *watch)
 	json_decref(watch->news);
 	json_decref(watch->withheld);
 	json_decref(watch->transient);
+	node_state_fini(&watch->node);
 }
 
 bool
 watch_can_begin(const struct watch *watch, const struct node_state *node)
 {
 	return node->is_synced || (node->is_initialized && watch->stale_after_ms != 0 &&
-					  boottime_ms() >= watch->stale_after_ms);
+					  clock_boot_ms() >= watch->stale_after_ms);
 }
 
 void
@@ -36,18 +38,25 @@ watch_note_status(struct watch *watch, const struct node_state *node)
 {
 	/* A node that initializes later is in the middle of joining. */
 	if (watch->patience_ms > 0 && node->is_initialized)
-		watch->stale_after_ms = boottime_ms() + watch->patience_ms;
+		watch->stale_after_ms = clock_boot_ms() + watch->patience_ms;
 	watch->patience_ms = 0;
+	watch->has_waited |= watch->node.status == NULL && !node->is_synced;
+}
+
+static const char *
+source_of(const struct watch *watch, const char *name)
+{
+	bool is_transient = json_object_get(watch->transient, name) != NULL;
+
+	return string_or(watch->withheld, name,
+		is_transient ? watch->transient_source : watch->node.id);
 }
 
 /* Decides what it means if the listing lacks a name. False if memory is short. */
 static bool
 expect(struct watch *watch, const char *name, const struct node_state *node)
 {
-	bool is_transient = json_object_get(watch->transient, name) != NULL;
-	char last[SOURCE_SIZE];
-	const char *source = string_or(
-		watch->withheld, name, source_make(last, watch->node.id, is_transient));
+	const char *source = source_of(watch, name);
 
 	if (!watch->never_withholds && !node_state_succeeds(node, source)) {
 		return json_object_set_new_nocheck(
@@ -71,16 +80,10 @@ watch_begin(struct watch *watch, const struct node_state *node)
 		if (!expect(watch, name, node))
 			return false;
 	}
-	watch->node = *node;
+	node_state_read(&watch->node, node->status);
+	source_make(watch->transient_source, node->id, true);
 	watch->awaits_peer = false;
 	return true;
-}
-
-void
-watch_await_peer(struct rumor *rumor, struct watch *watch)
-{
-	watch->awaits_peer = true;
-	session_retry_later(rumor, &rumor->refusal_count);
 }
 
 void
@@ -265,35 +268,33 @@ watch_tell(struct rumor *rumor, struct standing *standing)
 
 /* --- calls --- */
 
-/* Returns the params of the request, or NULL after setting the error. */
-static json_t *
-make_params(struct rumor *rumor, const struct rumor_watch *watch)
+static enum rumor_result
+make_params(struct rumor *rumor, const struct rumor_watch *watch, json_t **ret_params)
 {
 	json_error_t error;
 	json_t *prefixes;
 	json_t *params;
 
-	if (watch->handler == NULL) {
-		fail(rumor, RUMOR_INVALID, "invalid", "a watch requires a handler");
-		return NULL;
-	}
+	if (watch->handler == NULL)
+		return fail(
+			rumor, RUMOR_INVALID, "invalid", "a watch requires a handler");
 	prefixes = watch->prefix_count > 0 ? json_array() : NULL;
 	for (size_t i = 0; i < watch->prefix_count; i++) {
-		json_t *prefix = json_string(watch->prefixes[i]);
+		json_t *prefix = json_pack_ex(&error, 0, "s", watch->prefixes[i]);
 
 		if (prefix == NULL || json_array_append_new(prefixes, prefix) != 0) {
 			json_decref(prefixes);
-			fail(rumor, RUMOR_INVALID, "invalid",
-				"the request is not valid UTF-8");
-			return NULL;
+			return prefix == NULL ? fail_pack(rumor, &error)
+					      : fail_memory(rumor);
 		}
 	}
 	params = json_pack_ex(&error, 0, "{so* ss* so* so*}", "prefix", prefixes,
 		"fact", watch->fact, "keys_only", watch->keys_only ? json_true() : NULL,
 		"all", watch->all ? json_true() : NULL);
 	if (params == NULL)
-		fail_pack(rumor, &error);
-	return params;
+		return fail_pack(rumor, &error);
+	*ret_params = params;
+	return RUMOR_OK;
 }
 
 static struct standing *
@@ -309,6 +310,7 @@ add_watch(struct rumor *rumor, const struct rumor_watch *watch, json_t *params)
 		.handler = watch->handler,
 		.context = watch->context,
 		.keys_only = watch->keys_only,
+		.never_withholds = watch->no_hold,
 		.told = json_object(),
 		.news = json_object(),
 		.withheld = json_object(),
@@ -380,16 +382,19 @@ start(struct rumor *rumor, struct standing *standing)
 }
 
 enum rumor_result
-watch_start(struct rumor *rumor, const struct rumor_watch *watch, unsigned block_ms,
-	unsigned stale_ms, unsigned *ret_id)
+rumor_watch(struct rumor *rumor, const struct rumor_watch *watch, unsigned *ret_id)
 {
+	unsigned stale_ms = rumor->timeout_ms;
+	unsigned block_ms = watch->block_ms > 0 && watch->block_ms < stale_ms
+				    ? watch->block_ms
+				    : stale_ms;
 	enum rumor_result result;
 	bool has_waited;
-	json_t *params;
+	json_t *params = NULL;
 
-	params = make_params(rumor, watch);
-	if (params == NULL)
-		return RUMOR_INVALID;
+	result = make_params(rumor, watch, &params);
+	if (result != RUMOR_OK)
+		return result;
 	session_enter(rumor);
 	result = call_begin(rumor);
 	if (result == RUMOR_OK && !rumor->node.is_synced)
@@ -406,9 +411,9 @@ watch_start(struct rumor *rumor, const struct rumor_watch *watch, unsigned block
 		if (standing != NULL && has_waited) {
 			standing->watch.has_waited = true;
 			/* A node that initializes later is in the middle of joining. */
-			if (stale_ms > 0 && rumor->node.is_initialized)
+			if (!watch->synced_only && rumor->node.is_initialized)
 				standing->watch.stale_after_ms =
-					boottime_ms() - block_ms + stale_ms;
+					clock_boot_ms() - block_ms + stale_ms;
 		}
 		result = standing != NULL ? start(rumor, standing) : fail_memory(rumor);
 		if (result != RUMOR_OK)
@@ -419,12 +424,6 @@ watch_start(struct rumor *rumor, const struct rumor_watch *watch, unsigned block
 }
 
 enum rumor_result
-rumor_watch(struct rumor *rumor, const struct rumor_watch *watch, unsigned *ret_id)
-{
-	return watch_start(rumor, watch, rumor->timeout_ms, rumor->timeout_ms, ret_id);
-}
-
-enum rumor_result
 rumor_watch_async(
 	struct rumor *rumor, const struct rumor_watch *watch, unsigned *ret_id)
 {
@@ -432,17 +431,18 @@ rumor_watch_async(
 		return fail_forked(rumor);
 	session_enter(rumor);
 
-	json_t *params = make_params(rumor, watch);
+	json_t *params = NULL;
+	enum rumor_result result = make_params(rumor, watch, &params);
 
-	if (params == NULL)
-		return session_leave(rumor, RUMOR_INVALID);
+	if (result != RUMOR_OK)
+		return session_leave(rumor, result);
 
 	struct standing *standing = add_watch(rumor, watch, params);
 
 	json_decref(params);
 	if (standing == NULL)
 		return session_leave(rumor, fail_memory(rumor));
-	standing->watch.patience_ms = rumor->timeout_ms;
+	standing->watch.patience_ms = watch->synced_only ? 0 : rumor->timeout_ms;
 	if (ret_id != NULL)
 		*ret_id = standing->watch.id;
 	if (rumor->fd >= 0)
@@ -479,6 +479,48 @@ rumor_watch_status(const struct rumor *rumor, unsigned id)
 		return RUMOR_WATCH_WAITING;
 	return json_object_size(standing->watch.withheld) > 0 ? RUMOR_WATCH_HOLDING
 							      : RUMOR_WATCH_CURRENT;
+}
+
+struct rumor_watch_info
+rumor_watch_describe(const struct rumor *rumor, unsigned id)
+{
+	static const struct watch none;
+	const struct watch *found = watch_find(rumor, id);
+	const struct watch *watch = found != NULL ? found : &none;
+
+	return (struct rumor_watch_info){
+		.status = watch->node.status,
+		.node = watch->node.name,
+		.state_id = watch->node.id,
+		.was_isolated = watch->node.is_isolated,
+		.has_waited = watch->has_waited,
+		.is_listing = !watch->is_ready,
+		.withheld_count = json_object_size(watch->withheld),
+		.is_connected = rumor->fd >= 0,
+		.is_initialized = rumor->node.is_initialized,
+		.wait_reason = rumor->node.reason,
+	};
+}
+
+const char *
+rumor_watch_source(const struct rumor *rumor, unsigned id, const char *key)
+{
+	const struct watch *watch = watch_find(rumor, id);
+
+	return watch != NULL ? source_of(watch, key) : "";
+}
+
+void
+rumor_watch_await_peer(struct rumor *rumor, unsigned id)
+{
+	struct watch *watch = watch_find(rumor, id);
+
+	if (watch == NULL)
+		return;
+	session_enter(rumor);
+	watch->awaits_peer = true;
+	session_retry_later(rumor, &rumor->refusal_count);
+	session_leave(rumor, RUMOR_OK);
 }
 
 void

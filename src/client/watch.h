@@ -32,8 +32,9 @@ struct watch {
 	json_t *withheld;       /* the names in `told` that this state has not had, each
 				   with its source */
 	json_t *transient;      /* the names in `told` that end with their hosts */
-	bool never_withholds;   /* may be set */
-	bool awaits_peer;       /* see watch_await_peer() */
+	char transient_source[SOURCE_SIZE]; /* in `node` */
+	bool never_withholds;
+	bool awaits_peer; /* see rumor_watch_await_peer() */
 
 	/* For the first listing. */
 	bool has_waited;         /* the daemon was not synced at first */
@@ -43,11 +44,6 @@ struct watch {
 };
 
 void watch_fini(struct watch *watch);
-
-/* Like rumor_watch(), but blocks for at most `block_ms`, and accepts the data of an
- * initialized node that is not synced after `stale_ms`, or never if that is 0. */
-enum rumor_result watch_start(struct rumor *rumor, const struct rumor_watch *watch,
-	unsigned block_ms, unsigned stale_ms, unsigned *ret_id);
 
 /* Returns NULL if there is no such watch. Valid until it is ended. */
 struct watch *watch_find(const struct rumor *rumor, unsigned id);
@@ -61,10 +57,6 @@ bool watch_can_begin(const struct watch *watch, const struct node_state *node);
 /* Has to be called before the request is sent: what was told is considered as gone, or
  * is withheld, until the daemon tells it again. False if memory is short. */
 bool watch_begin(struct watch *watch, const struct node_state *node);
-
-/* For a handler that withholds deletions itself: begins the watch again, and so repeats
- * RUMOR_READY, once the node has synced from a peer. */
-void watch_await_peer(struct rumor *rumor, struct watch *watch);
 
 /* For a handler that had no memory for a key: reconnects, and reports it again. */
 void watch_repeat(struct rumor *rumor, struct watch *watch, const char *key);

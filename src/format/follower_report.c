@@ -57,6 +57,7 @@ follower_report_parse(const json_t *document, struct follower_report *ret_fact)
 		strcmp(names[fact.outcome], field_text(document, "outcome")) != 0)
 		fact.outcome++;
 	if (fact.outcome > FOLLOWER_REJECTED || fact.instance[0] == '\0' ||
+		!json_is_integer(json_object_get(document, "serial")) ||
 		fact.serial > SERIAL_MAX || fact.rejected > SERIAL_MAX ||
 		!sha256_from_json(json_object_get(document, "hash"), &fact.digest))
 		return false;

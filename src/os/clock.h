@@ -25,6 +25,13 @@ clock_wall_ms(void)
 	return clock_us(CLOCK_REALTIME) / MS_US;
 }
 
+/* Unlike the monotonic clock, this one advances while the host is suspended. */
+static inline uint64_t
+clock_boot_ms(void)
+{
+	return clock_us(CLOCK_BOOTTIME) / MS_US;
+}
+
 /* Half the range of a 32-bit time_t, 34 years: libevent adds the monotonic clock. */
 #define SPAN_MAX_US ((UINT64_C(1) << 30) * SECOND_US)
 

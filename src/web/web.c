@@ -9,8 +9,10 @@
 #include <syslog.h>
 
 #include <event2/event.h>
+#include <jansson.h>
 
 #include "base/address.h"
+#include "base/mem.h"
 #include "os/log.h"
 #include "os/pid1.h"
 #include "os/service.h"
@@ -78,11 +80,20 @@ run(const struct options *options)
 	return status;
 }
 
+static void *
+reallocate(void *memory, size_t size)
+{
+	return mem_resize(memory, size, 1);
+}
+
 int
 web_main(int argc, char *argv[])
 {
 	struct options options;
 
+	/* jansson does not survive a failed allocation, and libevent drops output. */
+	json_set_alloc_funcs(mem_allocate, free);
+	event_set_mem_functions(mem_allocate, reallocate, free);
 	pid1_init();
 
 	enum options_result result = options_read(argc, argv, &options);

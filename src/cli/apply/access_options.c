@@ -63,8 +63,8 @@ read_owner(const struct invocation *invocation, const char *owner,
 }
 
 enum rumor_result
-access_options_read(
-	const struct invocation *invocation, struct access_choice *ret_choice)
+access_options_read(const struct invocation *invocation, bool finds_owner,
+	struct access_choice *ret_choice)
 {
 	const char *mode = invocation_option(invocation, "mode");
 	const char *owner = invocation_option(invocation, "owner");
@@ -78,5 +78,6 @@ access_options_read(
 	}
 	if (mode != NULL)
 		ret_choice->mode = (int)bits;
-	return owner != NULL ? read_owner(invocation, owner, ret_choice) : RUMOR_OK;
+	return owner != NULL && finds_owner ? read_owner(invocation, owner, ret_choice)
+					    : RUMOR_OK;
 }

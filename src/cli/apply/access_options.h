@@ -6,5 +6,5 @@
 #include "client/rumor.h"
 
 /* Reads --mode and --owner. Reports a usage error. */
-enum rumor_result access_options_read(
-	const struct invocation *invocation, struct access_choice *ret_choice);
+enum rumor_result access_options_read(const struct invocation *invocation,
+	bool finds_owner, struct access_choice *ret_choice);

@@ -23,7 +23,7 @@
 #include "cli/apply/programs.h"
 #include "cli/apply/transaction.h"
 #include "cli/args/report.h"
-#include "cli/run/child.h"
+#include "cli/run/loop.h"
 #include "os/clock.h"
 
 /* Outside changes are found by polling, which unlike inotify(7) also sees mounts,
@@ -44,11 +44,9 @@ struct applier {
 	struct applier_setup setup;
 	char *user; /* for the ledger */
 	const char *check;
-	char *const *program;
 	struct access_choice choice;
 	bool overwrites;
 	struct directory directory;
-	struct programs programs;
 
 	struct file_set applied;
 	struct file_set applying; /* changes that are being applied */
@@ -144,58 +142,23 @@ static int
 end_if_signalled(struct applier *applier, int status)
 {
 	if (status == PROGRAMS_SIGNALLED)
-		programs_end_by_signal(&applier->programs);
+		loop_end_by_signal(&applier->setup.supervisor->loop);
 	return status;
 }
 
 int
-applier_run(struct applier *applier, const char *command)
+applier_run(struct applier *applier, char *const *command_line, const char *command)
 {
-	return end_if_signalled(
-		applier, programs_run_shell(&applier->programs, command, command, ""));
-}
-
-int
-applier_reload(
-	struct applier *applier, const char *const *environment, struct bytes input)
-{
-	const struct child_setup setup = {
-		.command_line = applier->program,
-		.environment = environment,
-		.input = input,
+	const struct program program = {
+		.command_line = command_line,
+		.command = command,
+		.name = command_line != NULL ? command_line[0] : command,
+		.effect = "",
+		.is_captured = applier->setup.is_strict,
 	};
 
-	if (applier->program == NULL)
-		return 0;
-	return end_if_signalled(applier, programs_run(&applier->programs, setup));
-}
-
-bool
-applier_is_reloading(const struct applier *applier)
-{
-	return child_runs(&applier->programs.lingering);
-}
-
-enum event
-applier_wait(struct applier *applier)
-{
-	struct loop *loop = applier->setup.loop;
-	uint64_t now_ms = loop_now();
-	/* A caller that puts off a scan is woken up again. */
-	uint64_t until_ms = applier->scan_ms > now_ms ? applier->scan_ms
-						      : now_ms + SCAN_INTERVAL_MS;
-	enum event event = programs_wait(&applier->programs,
-		loop->alarm_ms != 0 && loop->alarm_ms < until_ms ? loop->alarm_ms
-								 : until_ms);
-
-	if (event == EVENT_SIGNAL)
-		programs_end_by_signal(&applier->programs);
-	if (event == EVENT_END)
-		return EVENT_END;
-	if (event != EVENT_TIME || loop->alarm_ms == 0 || loop->alarm_ms > loop_now())
-		return EVENT_DAEMON;
-	loop->alarm_ms = 0;
-	return EVENT_TIME;
+	return end_if_signalled(applier,
+		programs_run(applier->setup.supervisor, program, &applier->failure));
 }
 
 /* --- the set of files --- */
@@ -322,8 +285,14 @@ undo(struct applier *applier, struct transaction *transaction,
 static bool
 run_check(struct applier *applier, struct transaction *transaction)
 {
-	int status = programs_run_shell(&applier->programs, applier->check, "the check",
-		transaction->count > 0 ? "; restoring the previous files" : "");
+	const struct program check = {
+		.command = applier->check,
+		.name = "the check",
+		.effect =
+			transaction->count > 0 ? "; restoring the previous files" : "",
+		.is_captured = applier->setup.is_strict,
+	};
+	int status = programs_run(applier->setup.supervisor, check, &applier->failure);
 
 	if (status == PROGRAMS_SIGNALLED)
 		undo(applier, transaction, APPLIER_FAILED);
@@ -548,13 +517,24 @@ applier_repair(struct applier *applier)
 	return outcome;
 }
 
+uint64_t
+applier_scan_ms(const struct applier *applier)
+{
+	uint64_t now_ms = loop_now();
+
+	/* A caller that puts off a scan is woken up again. */
+	return applier->scan_ms > now_ms ? applier->scan_ms : now_ms + SCAN_INTERVAL_MS;
+}
+
 /* --- opening and closing --- */
 
 static enum rumor_result
-read_options(const struct invocation *invocation, struct access_choice *ret_choice)
+read_options(const struct invocation *invocation, bool finds_owner,
+	struct access_choice *ret_choice)
 {
 	const char *check = invocation_option(invocation, "check");
-	enum rumor_result result = access_options_read(invocation, ret_choice);
+	enum rumor_result result =
+		access_options_read(invocation, finds_owner, ret_choice);
 
 	/* An unset shell variable must not disable the check. */
 	if (result == RUMOR_OK && check != NULL &&
@@ -564,11 +544,11 @@ read_options(const struct invocation *invocation, struct access_choice *ret_choi
 }
 
 enum rumor_result
-applier_check_options(const struct invocation *invocation)
+applier_check_options(const struct invocation *invocation, bool finds_owner)
 {
 	struct access_choice choice;
 
-	return read_options(invocation, &choice);
+	return read_options(invocation, finds_owner, &choice);
 }
 
 /* The files of another user become the host's, or they would be removed as leftovers. A
@@ -610,7 +590,7 @@ applier_open(const struct invocation *invocation, const struct applier_setup *se
 	struct applier **ret_applier)
 {
 	struct access_choice choice;
-	enum rumor_result result = read_options(invocation, &choice);
+	enum rumor_result result = read_options(invocation, true, &choice);
 	struct applier *applier;
 
 	if (result != RUMOR_OK)
@@ -620,12 +600,9 @@ applier_open(const struct invocation *invocation, const struct applier_setup *se
 	applier->user = mem_format(
 		"%s%s", setup->is_strict ? RELEASE_USER : MIRROR_USER, setup->name);
 	applier->check = invocation_option(invocation, "check");
-	applier->program = invocation->command_line;
 	applier->choice = choice;
 	applier->overwrites = invocation_has(invocation, "overwrite");
 	directory_init(&applier->directory, setup->path);
-	programs_init(
-		&applier->programs, setup->loop, &applier->failure, setup->is_strict);
 	file_set_init(&applier->applied);
 	file_set_init(&applier->applying);
 	file_set_init(&applier->pending);
@@ -645,7 +622,6 @@ applier_open(const struct invocation *invocation, const struct applier_setup *se
 void
 applier_close(struct applier *applier)
 {
-	programs_fini(&applier->programs);
 	directory_fini(&applier->directory);
 	file_set_clear(&applier->applied);
 	file_set_clear(&applier->pending);

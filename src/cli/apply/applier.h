@@ -6,7 +6,7 @@
 
 #include "base/bytes.h"
 #include "cli/args/invocation.h"
-#include "cli/run/loop.h"
+#include "cli/run/supervisor.h"
 #include "client/rumor.h"
 
 /*
@@ -17,10 +17,10 @@
  * killed, the previous files are restored. The caller then runs the reload program.
  * Files change only within applier_apply() and applier_repair().
  *
- * Functions that wait run the caller's loop, so watch handlers are called meanwhile;
- * these may call applier_set(), applier_unset() and applier_unset_all(), which take
- * effect in the next applier_apply(). On a caught signal they stop the programs,
- * restore unchecked files and end the process.
+ * Functions that wait wait in the caller's supervisor, so watch handlers are called
+ * meanwhile; these may call applier_set(), applier_unset() and applier_unset_all(),
+ * which take effect in the next applier_apply(). On a caught signal they stop the
+ * programs, restore unchecked files and end the process.
  */
 struct applier;
 struct ledger;
@@ -39,14 +39,13 @@ struct ledger;
 #define APPLIER_ANY_MODE (-1)
 
 struct applier_setup {
-	const char *path;  /* of the directory; created if its parent exists */
-	const char *name;  /* of the release if strict, otherwise the mirrored prefix */
-	struct loop *loop; /* need not be initialized before the first wait; its `child`
-			      and `input` belong to the applier */
+	const char *path; /* of the directory; created if its parent exists */
+	const char *name; /* of the release if strict, otherwise the mirrored prefix */
+	struct supervisor *supervisor; /* need not be connected before the first check;
+				its loop's `check` and `output` belong to the applier */
 
 	/* Apply all changes or none: a file that cannot be written fails the whole set
-	 * instead of being skipped. Also captures the output of programs, and stops a
-	 * reload program after PROGRAMS_LIMIT_MS instead of leaving it to run. */
+	 * instead of being skipped. Also captures the output of programs. */
 	bool is_strict;
 
 	/* Optional. Whether to keep a file from an earlier run that is not in the set.
@@ -64,8 +63,10 @@ enum applier_outcome {
 	APPLIER_FAILED,   /* a file cannot be written; the previous files are back */
 };
 
-/* Validates the options, as applier_open() does. Reports a usage error. */
-enum rumor_result applier_check_options(const struct invocation *invocation);
+/* Validates the options, as applier_open() does, but the user and group of --owner only
+ * if it `finds_owner`. Reports a usage error. */
+enum rumor_result applier_check_options(
+	const struct invocation *invocation, bool finds_owner);
 
 /* Validates the options, locks the directory and undoes an interrupted change. Needs no
  * daemon. Reports a failure; RUMOR_CONFLICT means that the directory is in use, or has
@@ -99,9 +100,12 @@ void applier_discard(struct applier *applier);
 enum applier_outcome applier_apply(struct applier *applier);
 
 /* Undoes outside changes to the applied files or their directory, with the check, and
- * leaves pending changes alone. Call it whenever applier_wait() has returned: it looks
+ * leaves pending changes alone. Call it after each event: it looks
  * only when a scan is due, and otherwise returns APPLIER_UNCHANGED. */
 enum applier_outcome applier_repair(struct applier *applier);
+
+/* Returns when applier_repair() is due. */
+uint64_t applier_scan_ms(const struct applier *applier);
 
 /* Whether the last failure came from a concurrent change to the directory. */
 bool applier_was_disturbed(const struct applier *applier);
@@ -111,24 +115,14 @@ size_t applier_skipped_count(const struct applier *applier);
 
 /* --- programs --- */
 
-/* Run the program after `--`, or a shell command, and return the exit status; 0 if
- * there is no program, or see cli/apply/programs.h. `environment` is as in struct
- * child_setup. A failure is reported. */
-int applier_reload(
-	struct applier *applier, const char *const *environment, struct bytes input);
-int applier_run(struct applier *applier, const char *command);
-
-/* Whether a reload program has been left to run. No other may start until it ends. */
-bool applier_is_reloading(const struct applier *applier);
+/* Runs a program, or if that is NULL a shell command, and returns the exit status; see
+ * cli/apply/programs.h. A failure is reported. */
+int applier_run(
+	struct applier *applier, char *const *command_line, const char *command);
 
 /* Why the last call failed: a message and, if strict, the end of the program's output.
  * Valid UTF-8 of at most 4 KiB, until the next call. */
 const char *applier_error(const struct applier *applier);
-
-/* Waits for the next event of the loop. Returns EVENT_TIME only for the caller's own
- * alarm, EVENT_END with the loop's `status` for a program that was left to run, and
- * otherwise EVENT_DAEMON. */
-enum event applier_wait(struct applier *applier);
 
 /* --- the caller's own state --- */
 

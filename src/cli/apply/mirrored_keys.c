@@ -8,17 +8,18 @@
 #include "base/mem.h"
 #include "cli/apply/file_name.h"
 #include "cli/apply/ledger.h"
+#include "cli/args/invocation.h"
 #include "cli/args/report.h"
 #include "cli/run/loop.h"
-#include "client/watch.h"
 
 /* The source of files of release 0.2 that the node knew nothing about. */
 #define SOURCE_LOST "lost"
 
-static struct watch *
-watch_of(const struct mirrored_keys *keys)
+static const char *
+source_of(const struct mirrored_keys *keys, const char *key)
 {
-	return watch_find(keys->subscription.invocation->rumor, keys->subscription.id);
+	return rumor_watch_source(
+		keys->supervisor->loop.rumor, keys->supervisor->watch_id, key);
 }
 
 static void
@@ -36,7 +37,7 @@ is_deleted(const struct mirrored_keys *keys, const char *name)
 	const char *source = ledger_source_of(applier_ledger(keys->applier), name);
 
 	return keys->never_withholds ||
-	       node_state_succeeds(&watch_of(keys)->node, source) ||
+	       rumor_state_succeeds(supervisor_info(keys->supervisor).status, source) ||
 	       (source[0] == '\0' && keys->knows_old_files);
 }
 
@@ -64,7 +65,7 @@ mirrored_keys_keeps(void *context, const char *name)
 /* Decides on each file that has no key, and records that the node has the other keys.
  */
 static void
-review_files(struct mirrored_keys *keys, const struct node_state *node)
+review_files(struct mirrored_keys *keys)
 {
 	struct ledger *ledger = applier_ledger(keys->applier);
 
@@ -72,7 +73,6 @@ review_files(struct mirrored_keys *keys, const struct node_state *node)
 		entry = ledger_next(entry)) {
 		const char *name = entry->name;
 		const char *last = entry->source != NULL ? entry->source : "";
-		char source[SOURCE_SIZE];
 
 		if (file_name_is_directory(name))
 			continue;
@@ -83,9 +83,11 @@ review_files(struct mirrored_keys *keys, const struct node_state *node)
 			ledger_set_source(
 				ledger, name, last[0] != '\0' ? last : SOURCE_LOST);
 		} else if (applier_has(keys->applier, name)) {
-			ledger_set_source(ledger, name,
-				source_make(
-					source, node->id, source_is_transient(last)));
+			char *key = mem_format(
+				"%.*s%s", (int)keys->skipped_len, keys->prefix, name);
+
+			ledger_set_source(ledger, name, source_of(keys, key));
+			free(key);
 		}
 	}
 }
@@ -97,14 +99,13 @@ review_files(struct mirrored_keys *keys, const struct node_state *node)
 static void
 take_ready(struct mirrored_keys *keys)
 {
-	const struct invocation *invocation = keys->subscription.invocation;
-	struct watch *watch = watch_of(keys);
-	const struct node_state node = watch->node;
+	const struct invocation *invocation = keys->supervisor->invocation;
+	const char *id = supervisor_info(keys->supervisor).state_id;
 
-	review_files(keys, &node);
+	review_files(keys);
 	if (json_object_size(keys->missing) > 0) {
-		watch_await_peer(invocation->rumor, watch);
-		if (strcmp(keys->ready_id, node.id) != 0) {
+		rumor_watch_await_peer(invocation->rumor, keys->supervisor->watch_id);
+		if (keys->ready_id == NULL || strcmp(keys->ready_id, id) != 0) {
 			report(RUMOR_OK,
 				"this node has a new state that lacks the keys for "
 				"files in %s "
@@ -115,7 +116,8 @@ take_ready(struct mirrored_keys *keys)
 				json_object_size(keys->missing));
 		}
 	}
-	memcpy(keys->ready_id, node.id, sizeof(node.id));
+	free(keys->ready_id);
+	keys->ready_id = mem_copy_string(id);
 	if (keys->is_ready) {
 		/* The sources must be on disk before this state can be lost in turn. */
 		ledger_flush(applier_ledger(keys->applier));
@@ -129,14 +131,11 @@ take_key(
 	struct mirrored_keys *keys, const struct rumor_change *change, const char *name)
 {
 	struct ledger *ledger = applier_ledger(keys->applier);
-	char source[SOURCE_SIZE];
 
 	keys->has_seen_key = true;
 	keys->knows_old_files |=
 		ledger_owns(ledger, name) && ledger_source_of(ledger, name)[0] == '\0';
-	ledger_set_source(ledger, name,
-		source_make(source, watch_of(keys)->node.id,
-			item_is_transient(change->object)));
+	ledger_set_source(ledger, name, source_of(keys, change->key));
 	json_object_del(keys->missing, name);
 	applier_set(keys->applier, name, bytes_of(change->value, change->value_len),
 		APPLIER_ANY_MODE);
@@ -162,7 +161,7 @@ on_change(void *context, const struct rumor_change *change)
 	} else if (change->kind == RUMOR_SET) {
 		keys->has_invalid_name = true;
 		report(RUMOR_OK, "the key %s is not a valid file name in %s",
-			change->key, keys->subscription.invocation->operands[1]);
+			change->key, keys->supervisor->invocation->operands[1]);
 	}
 }
 
@@ -170,7 +169,7 @@ void
 mirrored_keys_on_change(void *context, const char *name, bool is_removed)
 {
 	struct mirrored_keys *keys = context;
-	const struct invocation *invocation = keys->subscription.invocation;
+	const struct invocation *invocation = keys->supervisor->invocation;
 	char *row;
 
 	if (invocation->command_line == NULL)
@@ -186,15 +185,16 @@ mirrored_keys_on_change(void *context, const char *name, bool is_removed)
 }
 
 enum rumor_result
-mirrored_keys_start(struct mirrored_keys *keys, struct invocation *invocation,
+mirrored_keys_start(struct mirrored_keys *keys, struct supervisor *supervisor,
 	struct applier *applier)
 {
+	const struct invocation *invocation = supervisor->invocation;
 	const char *prefix = invocation->operands[0];
 	const char *slash = strrchr(prefix, '/');
 
 	*keys = (struct mirrored_keys){
 		.applier = applier,
-		.subscription = {.never_withholds = true},
+		.supervisor = supervisor,
 		.prefix = prefix,
 		.skipped_len = slash != NULL ? (size_t)(slash + 1 - prefix) : 0,
 		.never_withholds = invocation_has(invocation, "no-hold"),
@@ -204,13 +204,13 @@ mirrored_keys_start(struct mirrored_keys *keys, struct invocation *invocation,
 	if (invocation->command_line == NULL && !invocation_has(invocation, "check"))
 		keys->batch.window_ms = 0;
 	batch_hurry(&keys->batch);
-	return subscription_start(&keys->subscription, invocation,
-		&(struct rumor_watch){
-			.prefixes = &keys->prefix,
-			.prefix_count = 1,
-			.handler = on_change,
-			.context = keys,
-		});
+	return supervisor_watch(supervisor, (struct rumor_watch){
+						    .prefixes = &keys->prefix,
+						    .prefix_count = 1,
+						    .handler = on_change,
+						    .context = keys,
+						    .no_hold = true,
+					    });
 }
 
 void
@@ -218,4 +218,5 @@ mirrored_keys_fini(struct mirrored_keys *keys)
 {
 	batch_fini(&keys->batch);
 	json_decref(keys->missing);
+	free(keys->ready_id);
 }

@@ -6,10 +6,8 @@
 #include <stddef.h>
 
 #include "cli/apply/applier.h"
-#include "cli/args/invocation.h"
 #include "cli/run/batch.h"
-#include "cli/run/subscription.h"
-#include "client/node_state.h"
+#include "cli/run/supervisor.h"
 #include "client/rumor.h"
 
 /*
@@ -22,7 +20,7 @@
  */
 struct mirrored_keys {
 	struct applier *applier;
-	struct subscription subscription;
+	struct supervisor *supervisor;
 	struct batch batch;
 	bool is_ready; /* the first listing is complete */
 
@@ -33,12 +31,12 @@ struct mirrored_keys {
 	bool has_invalid_name;
 	bool knows_old_files; /* the node has the key of a file without a source */
 	json_t *missing; /* names whose keys the node lacks, but may never have had */
-	char ready_id[STATE_ID_SIZE]; /* of the state at the last RUMOR_READY */
+	char *ready_id;  /* of the state at the last RUMOR_READY */
 };
 
 /* Begins the watch. Reports a failure. Call mirrored_keys_fini() in any case. */
 enum rumor_result mirrored_keys_start(struct mirrored_keys *keys,
-	struct invocation *invocation, struct applier *applier);
+	struct supervisor *supervisor, struct applier *applier);
 void mirrored_keys_fini(struct mirrored_keys *keys);
 
 /* The callbacks of struct applier_setup, with `keys` as their context. */

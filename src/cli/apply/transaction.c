@@ -161,7 +161,7 @@ write_log(struct transaction *transaction)
 {
 	char *text = NULL;
 	size_t len = 0;
-	FILE *stream = open_memstream(&text, &len);
+	FILE *stream = mem_open_stream(&text, &len);
 
 	fprintf(stream, "%" PRIx64 "\n", transaction->id);
 	for (size_t i = 0; i < transaction->count; i++) {

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/mem.h"
 #include "base/printable.h"
 
 /* Returns the length of the first character, or 0 if its first byte needs an escape. */
@@ -65,7 +66,7 @@ escape_string(const char *string)
 {
 	char *escaped = NULL;
 	size_t escaped_len;
-	FILE *stream = open_memstream(&escaped, &escaped_len);
+	FILE *stream = mem_open_stream(&escaped, &escaped_len);
 
 	if (stream == NULL)
 		abort();

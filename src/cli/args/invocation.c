@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/mem.h"
 #include "cli/args/report.h"
 
 static bool
@@ -129,6 +130,8 @@ report_failure(const struct invocation *invocation, enum rumor_result result,
 		result == RUMOR_INVALID ? find_unsupported(invocation, text) : NULL;
 	const char *advice = "";
 
+	if (strcmp(rumor_error_reason(invocation->rumor), "memory") == 0)
+		mem_fail();
 	/* If the daemon itself has answered, its text says what to do. */
 	if (result == RUMOR_TIMEOUT &&
 		strcmp(rumor_error_reason(invocation->rumor), "timeout") == 0) {

@@ -1,30 +1,28 @@
 /* SPDX-License-Identifier: MIT */
-#include <fcntl.h>
 #include <jansson.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/buffer.h"
 #include "base/bytes.h"
-#include "base/err.h"
 #include "base/mem.h"
 #include "base/now.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
+#include "cli/run/capture.h"
 #include "cli/run/child.h"
 #include "cli/run/daemon.h"
 #include "cli/run/event_log.h"
 #include "cli/run/event_queue.h"
 #include "cli/run/events.h"
+#include "cli/run/guard.h"
 #include "cli/run/loop.h"
-#include "cli/run/subscription.h"
+#include "cli/run/supervisor.h"
 #include "client/rumor.h"
-#include "client/watch.h"
 #include "format/field.h"
 #include "os/clock.h"
 #include "os/option.h"
@@ -54,10 +52,9 @@
 struct answerer {
 	struct invocation *invocation;
 	const char *name;
-	struct loop loop;
-	struct subscription subscription;
+	struct supervisor supervisor;
 	struct event_queue queue;
-	uint64_t started_ms; /* on the clock of uptime_ms() */
+	uint64_t started_ms; /* on the clock of clock_boot_ms() */
 	bool is_ready;       /* what was there at the start has been told */
 	bool was_isolated;   /* so there may have been more */
 	char *presence; /* its key under ANSWERING_ROOT; NULL until that is written */
@@ -65,13 +62,12 @@ struct answerer {
 	/* For --state. Times are on the clock of loop_now(). */
 	struct event_log log;
 	json_t *running; /* the event for which the program runs; NULL for a question */
+	uint64_t touch_ms;
 	uint64_t held_since_ms;
 	uint64_t held_until_ms; /* 0 if the queue is not held */
 
 	/* The question for which the program runs. */
 	char *id; /* NULL for an event, which needs no answer */
-	struct buffer answer;
-	bool is_too_long;
 };
 
 /* --- events --- */
@@ -88,13 +84,6 @@ root_of(const char *key)
 	return is_question(key) ? QUESTION_ROOT : EVENT_ROOT;
 }
 
-/* Like the TTL of a key, this includes the time in which the host is suspended. */
-static uint64_t
-uptime_ms(void)
-{
-	return clock_us(CLOCK_BOOTTIME) / MS_US;
-}
-
 /* Whether an event was sent after the start of this command. Its age is a duration that
  * hosts pass on, so their wall clocks need not agree. Returns `otherwise` if the age is
  * unknown: the key has no TTL, or the daemon runs 0.2. */
@@ -103,17 +92,18 @@ is_after_start(const struct answerer *answerer, const json_t *event, bool otherw
 {
 	if (json_object_get(event, "age_ms") == NULL)
 		return otherwise;
-	return field_count(event, "age_ms") < uptime_ms() - answerer->started_ms;
+	return field_count(event, "age_ms") < clock_boot_ms() - answerer->started_ms;
 }
 
 /* Whether the program has to run for an event that is seen for the first time. The
  * first listing separates old events from new ones without any clock, unless it came
  * late or from a node that was cut off. */
 static bool
-is_due(const struct answerer *answerer, const struct watch *watch, const json_t *event)
+is_due(const struct answerer *answerer, const json_t *event)
 {
 	if (!answerer->is_ready)
-		return watch->has_waited && is_after_start(answerer, event, false);
+		return supervisor_info(&answerer->supervisor).has_waited &&
+		       is_after_start(answerer, event, false);
 	if (!answerer->was_isolated || is_after_start(answerer, event, true))
 		return true;
 	report(RUMOR_OK, "skipping %s, which predates this command",
@@ -123,7 +113,7 @@ is_due(const struct answerer *answerer, const struct watch *watch, const json_t 
 
 /* The same with a state file. */
 static bool
-is_unhandled(struct answerer *answerer, const struct watch *watch, const json_t *event)
+is_unhandled(struct answerer *answerer, const json_t *event)
 {
 	if (answerer->log.is_resumed) {
 		enum event_progress progress = event_log_recall(&answerer->log, event);
@@ -133,7 +123,7 @@ is_unhandled(struct answerer *answerer, const struct watch *watch, const json_t 
 			       invocation_has(
 				       answerer->invocation, "retry-interrupted"));
 	}
-	if (is_due(answerer, watch, event))
+	if (is_due(answerer, event))
 		return true;
 	event_log_put(&answerer->log, event, PROGRESS_SKIPPED);
 	return false;
@@ -152,14 +142,15 @@ hold_queue(struct answerer *answerer)
 
 /* Missed questions do not run: their senders are not waiting for this host. */
 static void
-take_event(struct answerer *answerer, const struct watch *watch, const json_t *event)
+take_event(struct answerer *answerer, const json_t *event)
 {
 	if (answerer->log.path == NULL || is_question(field_text(event, "key"))) {
-		if (is_due(answerer, watch, event))
+		if (is_due(answerer, event))
 			event_queue_push(&answerer->queue, event);
-	} else if (is_unhandled(answerer, watch, event)) {
+	} else if (is_unhandled(answerer, event)) {
 		event_queue_push(&answerer->queue, event);
-		if (watch->is_ready && field_count(event, "age_ms") >= LATE_MS)
+		if (!supervisor_info(&answerer->supervisor).is_listing &&
+			field_count(event, "age_ms") >= LATE_MS)
 			hold_queue(answerer);
 	}
 }
@@ -169,24 +160,23 @@ static void
 on_event(void *context, const struct rumor_change *change)
 {
 	struct answerer *answerer = context;
-	const struct watch *watch =
-		watch_find(answerer->invocation->rumor, answerer->subscription.id);
+	struct rumor_watch_info info = supervisor_info(&answerer->supervisor);
 	const char *key = change->key;
 
 	if (change->kind == RUMOR_READY && !answerer->is_ready) {
 		answerer->is_ready = true;
-		answerer->was_isolated = watch->node.is_isolated;
+		answerer->was_isolated = info.was_isolated;
 		if (answerer->was_isolated)
 			event_log_set_start(
-				&answerer->log, uptime_ms() - answerer->started_ms);
+				&answerer->log, clock_boot_ms() - answerer->started_ms);
 	}
 	if (key == NULL || event_rest(key, root_of(key), answerer->name) == NULL)
 		return;
 	if (change->kind == RUMOR_GONE)
 		event_queue_remove(
-			&answerer->queue, key, !watch->is_ready, uptime_ms());
-	else if (event_queue_see(&answerer->queue, change->object, uptime_ms()))
-		take_event(answerer, watch, change->object);
+			&answerer->queue, key, info.is_listing, clock_boot_ms());
+	else if (event_queue_see(&answerer->queue, change->object, clock_boot_ms()))
+		take_event(answerer, change->object);
 }
 
 /* Watches for events and questions. */
@@ -201,10 +191,10 @@ start(struct answerer *answerer)
 		.prefixes = (const char *const *)prefixes,
 		.prefix_count = 2,
 		.handler = on_event,
-		.context = answerer,
+		.synced_only = true,
+		.no_hold = true,
 	};
-	enum rumor_result result = subscription_start(
-		&answerer->subscription, answerer->invocation, &watch);
+	enum rumor_result result = supervisor_watch(&answerer->supervisor, watch);
 
 	free(prefixes[0]);
 	free(prefixes[1]);
@@ -235,7 +225,7 @@ open_state(struct answerer *answerer)
 	if (result == RUMOR_OK && !answerer->log.is_resumed)
 		report(RUMOR_OK, "the state file %s is new; earlier events do not run",
 			path);
-	answerer->loop.alarm_ms = loop_now() + TOUCH_INTERVAL_MS;
+	answerer->touch_ms = loop_now() + TOUCH_INTERVAL_MS;
 	return result;
 }
 
@@ -290,11 +280,10 @@ move_presence(struct answerer *answerer, const char *node)
 static enum rumor_result
 announce(struct answerer *answerer)
 {
-	const struct subscription *subscription = &answerer->subscription;
-	const char *node = subscription_node_name(subscription);
+	const char *node = supervisor_info(&answerer->supervisor).node;
 
-	if (rumor_watch_status(answerer->invocation->rumor, subscription->id) !=
-			RUMOR_WATCH_CURRENT ||
+	if (rumor_watch_status(answerer->invocation->rumor,
+		    answerer->supervisor.watch_id) != RUMOR_WATCH_CURRENT ||
 		(answerer->presence != NULL &&
 			strcmp(strrchr(answerer->presence, '/') + 1, node) == 0))
 		return RUMOR_OK;
@@ -312,14 +301,13 @@ announce(struct answerer *answerer)
 static void
 start_program(struct answerer *answerer, const json_t *event)
 {
+	struct loop *loop = &answerer->supervisor.loop;
 	void *payload = NULL;
 	size_t payload_len = 0;
-	int ends[] = {-1, 0};
 
-	rumor_value_get(event, &payload, &payload_len);
-	if (answerer->id != NULL && pipe2(ends, O_CLOEXEC) == 0)
-		fcntl(ends[0], F_SETFL, O_NONBLOCK);
-	answerer->loop.input = ends[0];
+	item_value(event, &payload, &payload_len);
+	if (answerer->id != NULL && !capture_open(&loop->output, ANSWER_LEN_MAX, false))
+		guard_fail();
 
 	char *environment[] = {
 		mem_format("RUMOR_EVENT=%s", answerer->name),
@@ -330,16 +318,14 @@ start_program(struct answerer *answerer, const json_t *event)
 		NULL,
 	};
 
-	child_start(&answerer->loop.child,
+	child_start(&loop->child,
 		&(struct child_setup){
 			.command_line = answerer->invocation->command_line,
 			.environment = (const char *const *)environment,
 			.has_input = true,
 			.input = bytes_of(payload, payload_len),
-			.output = ends[1],
+			.output = loop->output.writer,
 		});
-	if (ends[1] > 0)
-		close(ends[1]);
 	for (size_t i = 0; environment[i] != NULL; i++)
 		free(environment[i]);
 	free(payload);
@@ -351,18 +337,19 @@ is_catching_up(const struct answerer *answerer)
 {
 	return answerer->held_until_ms != 0 ||
 	       (answerer->log.path != NULL &&
-		       subscription_awaits_sync(&answerer->subscription));
+		       supervisor_awaits_sync(&answerer->supervisor));
 }
 
 /* Runs the program for the oldest event. */
 static enum rumor_result
 run_next(struct answerer *answerer)
 {
-	if (answerer->presence == NULL || child_runs(&answerer->loop.child) ||
+	if (answerer->presence == NULL ||
+		child_runs(&answerer->supervisor.loop.child) ||
 		is_catching_up(answerer))
 		return RUMOR_OK;
 
-	json_t *event = event_queue_pop(&answerer->queue, uptime_ms());
+	json_t *event = event_queue_pop(&answerer->queue, clock_boot_ms());
 	const char *key = field_text(event, "key");
 
 	if (event == NULL)
@@ -381,18 +368,6 @@ run_next(struct answerer *answerer)
 	return result;
 }
 
-/* Reads what the program has written, also what is too much, so that it can go on. */
-static void
-take_output(struct answerer *answerer)
-{
-	uint8_t data[4096];
-	ssize_t got;
-
-	while ((got = read(answerer->loop.input, data, sizeof(data))) > 0)
-		answerer->is_too_long |= buffer_append(&answerer->answer,
-						 bytes_of(data, (size_t)got)) != ERR_OK;
-}
-
 /* Writes the fact that is the answer. */
 static enum rumor_result
 write_answer(struct answerer *answerer, int status, struct bytes text)
@@ -401,7 +376,7 @@ write_answer(struct answerer *answerer, int status, struct bytes text)
 	char *key = mem_format("@self/" ANSWER_FACT "%s", answerer->id);
 	char *value = NULL;
 	size_t value_len = 0;
-	FILE *stream = open_memstream(&value, &value_len);
+	FILE *stream = mem_open_stream(&value, &value_len);
 
 	fprintf(stream, "%d ", status);
 	if (text.len > 0)
@@ -436,12 +411,12 @@ was_terminated(int status)
 	return status == 128 + SIGTERM || status == 128 + SIGKILL;
 }
 
-/* The program has ended. */
 static void
-finish_program(struct answerer *answerer)
+on_program_exit(void *context, int status)
 {
+	struct answerer *answerer = context;
 	const struct invocation *invocation = answerer->invocation;
-	int status = answerer->loop.status;
+	struct capture *output = &answerer->supervisor.loop.output;
 	enum rumor_result result = RUMOR_OK;
 
 	if (status != 0) {
@@ -455,20 +430,15 @@ finish_program(struct answerer *answerer)
 		answerer->running = NULL;
 		return;
 	}
-	take_output(answerer);
-	close(answerer->loop.input);
-	answerer->loop.input = -1;
-	if (answerer->is_too_long) {
+	if (output->is_truncated) {
 		result = write_answer(answerer, RUMOR_REFUSED,
 			bytes_of_string("the response exceeds 64 KiB"));
 	} else {
-		result =
-			write_answer(answerer, status, buffer_bytes(&answerer->answer));
+		result = write_answer(answerer, status, buffer_bytes(&output->tail));
 	}
 	if (result != RUMOR_OK)
 		report_failure(invocation, result, "cannot send the response");
-	buffer_clear(&answerer->answer);
-	answerer->is_too_long = false;
+	capture_close(output);
 	free(answerer->id);
 	answerer->id = NULL;
 }
@@ -477,13 +447,14 @@ finish_program(struct answerer *answerer)
 
 /* With a state file, the program gets time to complete its event. If it has to be
  * stopped, it has done so only if it exits with 0. */
-static _Noreturn void
-end_by_signal(struct answerer *answerer)
+static void
+on_signal(void *context)
 {
-	struct child *child = &answerer->loop.child;
+	struct answerer *answerer = context;
+	struct child *child = &answerer->supervisor.loop.child;
 	struct pollfd polls[] = {
 		{.fd = child->fd, .events = POLLIN},
-		{.fd = answerer->loop.signals, .events = POLLIN},
+		{.fd = answerer->supervisor.loop.signals, .events = POLLIN},
 	};
 
 	if (answerer->log.path != NULL && answerer->running != NULL)
@@ -491,61 +462,32 @@ end_by_signal(struct answerer *answerer)
 	child_stop(child);
 	if (child_runs(child) && child_wait(child) == 0)
 		save_progress(answerer, PROGRESS_DONE);
-	loop_end_by_signal(&answerer->loop);
+	loop_end_by_signal(&answerer->supervisor.loop);
 }
 
-/* Waits for one thing to happen, and handles it. */
-static enum rumor_result
-step(struct answerer *answerer)
+static uint64_t
+advance(void *context)
 {
-	struct loop *loop = &answerer->loop;
-	bool is_held = answerer->held_until_ms != 0;
-	enum event event = loop_next_until(
-		loop, is_held ? answerer->held_until_ms : loop->alarm_ms);
-
-	if (event == EVENT_SIGNAL) {
-		end_by_signal(answerer);
-	} else if (event == EVENT_INPUT) {
-		take_output(answerer);
-	} else if (event == EVENT_END) {
-		finish_program(answerer);
-	} else if (event == EVENT_TIME && is_held) {
-		answerer->held_until_ms = 0;
-	} else if (event == EVENT_TIME) {
-		event_log_touch(&answerer->log);
-		loop->alarm_ms = loop_now() + TOUCH_INTERVAL_MS;
-	}
-
+	struct answerer *answerer = context;
 	enum rumor_result result = save_state(answerer);
 
-	return result == RUMOR_OK ? subscription_check(&answerer->subscription)
-				  : result;
-}
-
-static enum rumor_result
-answer(struct answerer *answerer)
-{
-	struct loop *loop = &answerer->loop;
-	enum rumor_result result = open_state(answerer);
-
-	if (result == RUMOR_OK)
-		result = start(answerer);
-	if (result == RUMOR_OK)
-		result = save_state(answerer);
+	if (answerer->held_until_ms <= loop_now())
+		answerer->held_until_ms = 0;
+	if (answerer->touch_ms != 0 && answerer->touch_ms <= loop_now()) {
+		event_log_touch(&answerer->log);
+		answerer->touch_ms = loop_now() + TOUCH_INTERVAL_MS;
+	}
 	if (result == RUMOR_OK)
 		result = announce(answerer);
-	loop_catch_signals(loop);
-	while (result == RUMOR_OK && !loop->is_lost) {
+	if (result == RUMOR_OK && answerer->supervisor.loop.is_lost)
+		result = report(RUMOR_CONFLICT,
+			"another responder for %s has replaced this one",
+			answerer->name);
+	if (result == RUMOR_OK)
 		result = run_next(answerer);
-		if (result == RUMOR_OK)
-			result = step(answerer);
-		if (result == RUMOR_OK)
-			result = announce(answerer);
-	}
 	if (result != RUMOR_OK)
-		return result;
-	return report(RUMOR_CONFLICT, "another responder for %s has replaced this one",
-		answerer->name);
+		supervisor_stop(&answerer->supervisor, result);
+	return earlier_ms(answerer->held_until_ms, answerer->touch_ms);
 }
 
 static enum rumor_result
@@ -568,26 +510,31 @@ check_usage(const struct invocation *invocation)
 static enum rumor_result
 run(struct invocation *invocation)
 {
+	static const struct supervisor_hooks hooks = {
+		.advance = advance, .on_exit = on_program_exit, .on_signal = on_signal};
 	struct answerer answerer = {
 		.invocation = invocation,
 		.name = invocation->operands[0],
-		.subscription = {.needs_sync = true, .never_withholds = true},
+		.supervisor = {invocation, &hooks, .context = &answerer},
 	};
 	enum rumor_result result = check_usage(invocation);
 
 	if (result == RUMOR_OK)
-		result = daemon_await(invocation, invocation->timeout_ms);
+		result = supervisor_connect(
+			&answerer.supervisor, invocation->timeout_ms);
 	if (result != RUMOR_OK)
 		return result;
 	/* Not earlier: the age of a stored event may lack the downtime of the daemon.
 	 */
-	answerer.started_ms = uptime_ms();
+	answerer.started_ms = clock_boot_ms();
 	event_queue_init(&answerer.queue);
-	buffer_init(&answerer.answer, ANSWER_LEN_MAX);
-	loop_init(&answerer.loop, invocation);
-	result = answer(&answerer);
-	loop_fini(&answerer.loop);
-	buffer_fini(&answerer.answer);
+	result = open_state(&answerer);
+	if (result == RUMOR_OK)
+		result = start(&answerer);
+	loop_catch_signals(&answerer.supervisor.loop);
+	if (result == RUMOR_OK)
+		result = supervisor_run(&answerer.supervisor);
+	supervisor_fini(&answerer.supervisor);
 	event_queue_fini(&answerer.queue);
 	event_log_close(&answerer.log);
 	json_decref(answerer.running);

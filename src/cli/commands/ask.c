@@ -14,7 +14,6 @@
 #include "cli/run/events.h"
 #include "cli/run/loop.h"
 #include "client/rumor.h"
-#include "client/session.h"
 #include "format/field.h"
 #include "os/option.h"
 
@@ -52,7 +51,7 @@ write_object(const char *node, int status, const char *text, size_t text_len)
 {
 	json_t *object = json_pack("{ss si}", "node", node, "status", status);
 
-	rumor_value_put(object, text, text_len);
+	item_put_value(object, bytes_of(text, text_len));
 	output_json(object);
 	json_decref(object);
 }
@@ -139,7 +138,7 @@ watch_now(struct invocation *invocation, const struct rumor_watch *watch)
 		return RUMOR_OK;
 	return report(RUMOR_TIMEOUT,
 		"cannot send a query until this node is initialized: %s",
-		rumor->node.reason);
+		rumor_watch_describe(rumor, id).wait_reason);
 }
 
 /* Watches who answers such questions, and then the answers to this one. */

@@ -11,7 +11,6 @@
 #include "cli/commands/wait.h"
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
-#include "client/node_state.h"
 #include "client/rumor.h"
 #include "format/field.h"
 #include "os/clock.h"
@@ -19,7 +18,8 @@
 
 struct dump {
 	const char *path; /* NULL for standard output */
-	struct node_state node;
+	json_t *status;   /* of the node */
+	bool is_initialized;
 	bool has_shared_key; /* one that is not a fact */
 	uint64_t count;
 	uint64_t total; /* 0 if unknown */
@@ -33,53 +33,61 @@ write_line(json_t *line)
 	json_decref(line);
 }
 
+static enum rumor_result
+read_status(struct invocation *invocation, struct dump *dump)
+{
+	json_decref(dump->status);
+	dump->status = NULL;
+
+	enum rumor_result result =
+		daemon_ask(invocation, "cluster.status", NULL, &dump->status);
+	/* Release 0.2 reports only whether it is synced. */
+	bool is_reported = json_object_get(dump->status, "initialized") != NULL;
+
+	dump->is_initialized =
+		field_is_true(dump->status, is_reported ? "initialized" : "synced");
+	return result;
+}
+
 /* A file may be the only backup, so for that the node has to be initialized. */
 static enum rumor_result
-read_status(struct invocation *invocation, struct dump *dump, json_t **ret_status)
+await_node(struct invocation *invocation, struct dump *dump)
 {
-	enum rumor_result result =
-		daemon_ask(invocation, "cluster.status", NULL, ret_status);
+	enum rumor_result result = read_status(invocation, dump);
 
-	if (result != RUMOR_OK)
+	if (result != RUMOR_OK || dump->is_initialized || dump->path == NULL)
 		return result;
-	node_state_read(&dump->node, *ret_status);
-	if (dump->node.is_initialized || dump->path == NULL)
-		return RUMOR_OK;
-	json_decref(*ret_status);
 	result = wait_for_sync(invocation);
 	if (result != RUMOR_OK) {
 		return report(result,
 			"%s was not written: this node is not initialized", dump->path);
 	}
-	result = daemon_ask(invocation, "cluster.status", NULL, ret_status);
-	if (result == RUMOR_OK)
-		node_state_read(&dump->node, *ret_status);
-	return result;
+	return read_status(invocation, dump);
 }
 
 static enum rumor_result
 write_header(struct invocation *invocation, const char *prefix, struct dump *dump)
 {
-	json_t *status;
 	char time[TIMESTAMP_TEXT_SIZE];
-	enum rumor_result result = read_status(invocation, dump, &status);
+	enum rumor_result result = await_node(invocation, dump);
 
 	if (result != RUMOR_OK)
 		return result;
 
-	const json_t *node = json_object_get(status, "node");
+	const json_t *node = json_object_get(dump->status, "node");
+	const char *id = field_text(
+		node, json_object_get(node, "state_id") != NULL ? "state_id" : "id");
 	bool is_whole = prefix[0] == '\0';
 
-	dump->total = is_whole ? field_count(status, "keys") : 0;
+	dump->total = is_whole ? field_count(dump->status, "keys") : 0;
 	write_line(json_pack("{ss si ss ss ss ss* so* ss* so*}", "dump", "begin",
 		"format", DUMP_FORMAT, "cluster", field_text(node, "cluster"), "node",
 		field_text(node, "name"), "time",
 		timestamp_format(clock_wall_ms(), time), "prefix",
 		is_whole ? NULL : prefix, "count",
 		is_whole ? json_integer((json_int_t)dump->total) : NULL, "state_id",
-		dump->node.id[0] != '\0' ? dump->node.id : NULL, "incomplete",
-		dump->node.is_initialized ? NULL : json_true()));
-	json_decref(status);
+		id[0] != '\0' ? id : NULL, "incomplete",
+		dump->is_initialized ? NULL : json_true()));
 	return RUMOR_OK;
 }
 
@@ -118,7 +126,7 @@ has_unknown_keys(const struct dump *dump)
 	json_t *line = json_loadf(file, JSON_DISABLE_EOF_CHECK, NULL);
 	bool is_foreign =
 		strcmp(field_text(line, "dump"), "begin") == 0 &&
-		!node_state_succeeds(&dump->node, field_text(line, "state_id"));
+		!rumor_state_succeeds(dump->status, field_text(line, "state_id"));
 	bool has_key = false;
 
 	while (is_foreign && !has_key && line != NULL) {
@@ -135,44 +143,53 @@ has_unknown_keys(const struct dump *dump)
 }
 
 static enum rumor_result
-run(struct invocation *invocation)
+write_dump(struct invocation *invocation, struct dump *dump)
 {
-	const char *path = invocation_option(invocation, "output");
 	const char *prefix =
 		invocation->operand_count > 0 ? invocation->operands[0] : "";
-	struct dump dump = {
-		.path = path != NULL && strcmp(path, "-") != 0 ? path : NULL};
 	enum rumor_result result = RUMOR_OK;
 
-	if (dump.path != NULL)
-		result = output_to_file(path);
+	if (dump->path != NULL)
+		result = output_to_file(dump->path);
 	if (result == RUMOR_OK)
-		result = write_header(invocation, prefix, &dump);
+		result = write_header(invocation, prefix, dump);
 	if (result != RUMOR_OK)
 		return result;
 	json_object_set_new(invocation->params, "all", json_true());
 	result = rumor_list_objects(
-		invocation->rumor, invocation->params, write_item, &dump);
+		invocation->rumor, invocation->params, write_item, dump);
 	report_progress_end();
 	if (result != RUMOR_OK)
 		return report_failure(invocation, result, NULL);
 	if (rumor_is_incomplete(invocation->rumor) &&
-		(dump.node.is_initialized || dump.path != NULL))
+		(dump->is_initialized || dump->path != NULL))
 		return report(
 			RUMOR_UNREACHABLE, "rumord lost its state during the dump");
 	write_line(
-		json_pack("{ss sI}", "dump", "end", "count", (json_int_t)dump.count));
-	if (dump.count == 0 && prefix[0] != '\0') {
+		json_pack("{ss sI}", "dump", "end", "count", (json_int_t)dump->count));
+	if (dump->count == 0 && prefix[0] != '\0') {
 		return report(RUMOR_NEGATIVE,
 			"no key begins with %s (to write a file, use -o)", prefix);
 	}
-	if (dump.path != NULL && !dump.has_shared_key && has_unknown_keys(&dump)) {
+	if (dump->path != NULL && !dump->has_shared_key && has_unknown_keys(dump)) {
 		return report(RUMOR_CONFLICT,
 			"%s was not replaced: it contains keys, but this node's state "
 			"is new and empty; load or remove the file first",
-			path);
+			dump->path);
 	}
 	return RUMOR_OK;
+}
+
+static enum rumor_result
+run(struct invocation *invocation)
+{
+	const char *path = invocation_option(invocation, "output");
+	struct dump dump = {
+		.path = path != NULL && strcmp(path, "-") != 0 ? path : NULL};
+	enum rumor_result result = write_dump(invocation, &dump);
+
+	json_decref(dump.status);
+	return result;
 }
 
 static const struct option_entry options[] = {

@@ -13,10 +13,9 @@
 #include "cli/exec/environment.h"
 #include "cli/run/batch.h"
 #include "cli/run/child.h"
-#include "cli/run/daemon.h"
 #include "cli/run/guard.h"
 #include "cli/run/loop.h"
-#include "cli/run/subscription.h"
+#include "cli/run/supervisor.h"
 #include "client/rumor.h"
 #include "os/option.h"
 
@@ -30,10 +29,9 @@ enum phase {
 	PHASE_SHUTDOWN, /* the program was asked to exit for good */
 };
 
-struct supervisor {
+struct runner {
 	struct invocation *invocation;
-	struct loop loop;
-	struct subscription subscription;
+	struct supervisor supervisor;
 	struct batch batch;
 	struct environment_rules rules;
 	json_t *keys;
@@ -48,15 +46,15 @@ struct supervisor {
 
 /* "app" must not select "apple/", and keys arrive with the node's name for "@self". */
 static void
-set_prefixes(struct supervisor *supervisor, const char *node)
+set_prefixes(struct runner *runner, const char *node)
 {
-	for (size_t i = 0; i < supervisor->rules.prefix_count; i++) {
-		const char *typed = supervisor->invocation->operands[i];
+	for (size_t i = 0; i < runner->rules.prefix_count; i++) {
+		const char *typed = runner->invocation->operands[i];
 		bool is_closed = strchr("/._-:", typed[strlen(typed) - 1]) != NULL;
 		char *prefix = mem_format("%s%s", typed, is_closed ? "" : "/");
 
-		free(supervisor->rules.prefixes[i]);
-		supervisor->rules.prefixes[i] =
+		free(runner->rules.prefixes[i]);
+		runner->rules.prefixes[i] =
 			strncmp(prefix, SELF, strlen(SELF)) == 0
 				? mem_format("@%s/%s", node, prefix + strlen(SELF))
 				: mem_copy_string(prefix);
@@ -67,45 +65,43 @@ set_prefixes(struct supervisor *supervisor, const char *node)
 static void
 on_change(void *context, const struct rumor_change *change)
 {
-	struct supervisor *supervisor = context;
+	struct runner *runner = context;
 
 	if (change->kind == RUMOR_SET) {
-		json_object_set_new(supervisor->keys, change->key,
+		json_object_set_new(runner->keys, change->key,
 			json_stringn_nocheck(change->value, change->value_len));
 	} else if (change->kind == RUMOR_GONE) {
-		json_object_del(supervisor->keys, change->key);
+		json_object_del(runner->keys, change->key);
 	} else {
-		set_prefixes(
-			supervisor, subscription_node_name(&supervisor->subscription));
+		set_prefixes(runner, supervisor_info(&runner->supervisor).node);
 	}
-	batch_note_change(&supervisor->batch, loop_now());
+	batch_note_change(&runner->batch, loop_now());
 }
 
 /* --- the environment --- */
 
 static void
-report_problems(struct supervisor *supervisor, json_t *problems)
+report_problems(struct runner *runner, json_t *problems)
 {
 	const char *key;
 	json_t *problem;
 
 	json_object_foreach(problems, key, problem)
 	{
-		if (!json_equal(json_object_get(supervisor->reported, key), problem))
+		if (!json_equal(json_object_get(runner->reported, key), problem))
 			report(RUMOR_OK, "skipping %s: %s", key,
 				json_string_value(problem));
 	}
-	json_decref(supervisor->reported);
-	supervisor->reported = json_incref(problems);
+	json_decref(runner->reported);
+	runner->reported = json_incref(problems);
 }
 
 static enum rumor_result
-check_usable(const struct supervisor *supervisor, const struct environment *environment)
+check_usable(const struct runner *runner, const struct environment *environment)
 {
-	char *const *command_line = supervisor->invocation->command_line;
-	const char *effect = supervisor->running != NULL
-				     ? "keeps its previous environment"
-				     : "was not started";
+	char *const *command_line = runner->invocation->command_line;
+	const char *effect = runner->running != NULL ? "keeps its previous environment"
+						     : "was not started";
 
 	if (!environment_fits(environment, command_line)) {
 		return report(RUMOR_REFUSED,
@@ -113,7 +109,7 @@ check_usable(const struct supervisor *supervisor, const struct environment *envi
 			"ARG_MAX); %s %s",
 			command_line[0], effect);
 	}
-	if (!invocation_has(supervisor->invocation, "strict"))
+	if (!invocation_has(runner->invocation, "strict"))
 		return RUMOR_OK;
 	if (json_object_size(environment->problems) > 0)
 		return report(RUMOR_INVALID, "--strict: a key was skipped; %s %s",
@@ -126,31 +122,31 @@ check_usable(const struct supervisor *supervisor, const struct environment *envi
 
 /* Updates `wanted`, unless the keys are unusable. */
 static enum rumor_result
-evaluate(struct supervisor *supervisor)
+evaluate(struct runner *runner)
 {
 	struct environment environment;
 
-	batch_begin(&supervisor->batch);
-	environment_init(&environment, &supervisor->rules, supervisor->keys);
-	report_problems(supervisor, environment.problems);
+	batch_begin(&runner->batch);
+	environment_init(&environment, &runner->rules, runner->keys);
+	report_problems(runner, environment.problems);
 
-	enum rumor_result result = check_usable(supervisor, &environment);
+	enum rumor_result result = check_usable(runner, &environment);
 
-	environment_fini(result == RUMOR_OK ? &supervisor->wanted : &environment);
+	environment_fini(result == RUMOR_OK ? &runner->wanted : &environment);
 	if (result == RUMOR_OK)
-		supervisor->wanted = environment;
+		runner->wanted = environment;
 	return result;
 }
 
 /* --- the program --- */
 
 static void
-start_program(struct supervisor *supervisor)
+start_program(struct runner *runner)
 {
-	const struct invocation *invocation = supervisor->invocation;
-	char **vector = environment_vector(&supervisor->wanted);
+	const struct invocation *invocation = runner->invocation;
+	char **vector = environment_vector(&runner->wanted);
 
-	if (supervisor->wanted.key_count == 0) {
+	if (runner->wanted.key_count == 0) {
 		report(RUMOR_OK,
 			"warning: no key sets a variable; starting %s anyway (see "
 			"--strict)",
@@ -158,21 +154,11 @@ start_program(struct supervisor *supervisor)
 	}
 	if (invocation_has(invocation, "once"))
 		guard_execute(invocation->command_line, vector);
-	if (supervisor->running == NULL)
-		loop_catch_signals_to_pass(&supervisor->loop);
-	child_start(&supervisor->loop.child,
-		&(struct child_setup){
-			.command_line = invocation->command_line,
-			.whole_environment = vector,
-			.stop_ms = (unsigned)invocation_number(
-				invocation, "kill_ms", CHILD_SERVER_STOP_MS),
-			.is_server = true,
-			.unshared = invocation->rumor,
-		});
+	supervisor_start_server(&runner->supervisor, vector);
 	free(vector);
-	json_decref(supervisor->running);
-	supervisor->running = json_incref(supervisor->wanted.variables);
-	supervisor->phase = PHASE_RUNNING;
+	json_decref(runner->running);
+	runner->running = json_incref(runner->wanted.variables);
+	runner->phase = PHASE_RUNNING;
 }
 
 static uint64_t
@@ -185,90 +171,81 @@ choose_splay_ms(const struct invocation *invocation)
 	return number % (invocation_number(invocation, "splay_ms", 0) + 1);
 }
 
-/* Moves towards a restart if the environment has changed, and sets the alarm. */
-static void
-advance(struct supervisor *supervisor)
+/* Moves towards a restart if the environment has changed. */
+static uint64_t
+advance(void *context)
 {
+	struct runner *runner = context;
 	uint64_t now_ms = loop_now();
-	uint64_t *alarm_ms = &supervisor->loop.alarm_ms;
 
-	if (batch_is_due(&supervisor->batch, now_ms))
-		evaluate(supervisor);
-	*alarm_ms = supervisor->batch.due_ms;
-	if (supervisor->phase == PHASE_STOPPING || supervisor->phase == PHASE_SHUTDOWN)
-		return;
-	if (json_equal(supervisor->wanted.variables, supervisor->running)) {
-		supervisor->phase = PHASE_RUNNING;
-		return;
+	if (batch_is_due(&runner->batch, now_ms))
+		evaluate(runner);
+	if (runner->phase == PHASE_STOPPING || runner->phase == PHASE_SHUTDOWN)
+		return runner->batch.due_ms;
+	if (json_equal(runner->wanted.variables, runner->running)) {
+		runner->phase = PHASE_RUNNING;
+		return runner->batch.due_ms;
 	}
-	if (supervisor->phase == PHASE_RUNNING) {
-		supervisor->phase = PHASE_SPLAY;
-		supervisor->restart_ms =
-			now_ms + choose_splay_ms(supervisor->invocation);
+	if (runner->phase == PHASE_RUNNING) {
+		runner->phase = PHASE_SPLAY;
+		runner->restart_ms = now_ms + choose_splay_ms(runner->invocation);
 	}
-	if (now_ms >= supervisor->restart_ms) {
-		report(RUMOR_OK, "the environment has changed; restarting %s",
-			supervisor->invocation->command_line[0]);
-		supervisor->phase = PHASE_STOPPING;
-		child_stop(&supervisor->loop.child);
-	} else {
-		*alarm_ms = earlier_ms(*alarm_ms, supervisor->restart_ms);
-	}
+	if (now_ms < runner->restart_ms)
+		return earlier_ms(runner->batch.due_ms, runner->restart_ms);
+	report(RUMOR_OK, "the environment has changed; restarting %s",
+		runner->invocation->command_line[0]);
+	runner->phase = PHASE_STOPPING;
+	child_stop(&runner->supervisor.loop.child);
+	return runner->batch.due_ms;
 }
 
-/* Returns the exit status of the program. */
-static int
-supervise(struct supervisor *supervisor)
+static void
+on_program_exit(void *context, int status)
 {
-	struct loop *loop = &supervisor->loop;
+	struct runner *runner = context;
 
-	start_program(supervisor);
-	report_without_blocking();
-	for (;;) {
-		enum event event = loop_next(loop);
-
-		if (event == EVENT_END && supervisor->phase != PHASE_STOPPING)
-			break;
-		if (event == EVENT_END) {
-			if (supervisor->batch.due_ms != 0)
-				evaluate(supervisor);
-			start_program(supervisor);
-		} else if (event == EVENT_DAEMON) {
-			subscription_check(&supervisor->subscription);
-		} else if (event == EVENT_SIGNAL) {
-			if (supervisor->phase != PHASE_STOPPING ||
-				loop->signal != SIGTERM)
-				loop_pass_signal(loop);
-			if (loop_is_shutdown(loop))
-				supervisor->phase = PHASE_SHUTDOWN;
-		}
-		advance(supervisor);
+	if (runner->phase != PHASE_STOPPING) {
+		loop_pass_shutdown(&runner->supervisor.loop);
+		supervisor_stop(&runner->supervisor, (enum rumor_result)status);
+		return;
 	}
-	loop_pass_shutdown(loop);
-	return loop->status;
+	if (runner->batch.due_ms != 0)
+		evaluate(runner);
+	start_program(runner);
+}
+
+static void
+on_signal(void *context)
+{
+	struct runner *runner = context;
+	const struct loop *loop = &runner->supervisor.loop;
+
+	if (runner->phase != PHASE_STOPPING || loop->signal != SIGTERM)
+		loop_pass_signal(loop);
+	if (loop_is_shutdown(loop))
+		runner->phase = PHASE_SHUTDOWN;
 }
 
 /* --- the command --- */
 
 static enum rumor_result
-await_keys(struct supervisor *supervisor)
+await_keys(struct runner *runner)
 {
-	struct invocation *invocation = supervisor->invocation;
+	struct invocation *invocation = runner->invocation;
 	uint64_t until_ms = invocation_has(invocation, "timeout")
 				    ? loop_now() + invocation->timeout_ms
 				    : 0;
 	const struct rumor_watch watch = {
-		.prefixes = (const char *const *)supervisor->rules.prefixes,
-		.prefix_count = supervisor->rules.prefix_count,
+		.prefixes = (const char *const *)runner->rules.prefixes,
+		.prefix_count = runner->rules.prefix_count,
 		.handler = on_change,
-		.context = supervisor,
+		.synced_only = true,
 	};
-	enum rumor_result result =
-		subscription_start(&supervisor->subscription, invocation, &watch);
+	enum rumor_result result = supervisor_watch(&runner->supervisor, watch);
 
-	return result == RUMOR_OK ? subscription_await(&supervisor->subscription,
-					    &supervisor->loop, until_ms)
-				  : result;
+	return result == RUMOR_OK
+		       ? supervisor_await_listing(&runner->supervisor, until_ms, NULL)
+		       : result;
 }
 
 static enum rumor_result
@@ -300,20 +277,23 @@ static enum rumor_result
 run(struct invocation *invocation)
 {
 	static char *const nothing[] = {NULL};
-	struct supervisor supervisor = {
-		.invocation = invocation, .subscription = {.needs_sync = true}};
+	static const struct supervisor_hooks hooks = {
+		.advance = advance, .on_exit = on_program_exit, .on_signal = on_signal};
+	struct runner runner = {
+		.invocation = invocation,
+		.supervisor = {invocation, &hooks, .context = &runner},
+	};
 	enum rumor_result result = check_arguments(invocation);
 
 	if (result == RUMOR_OK)
-		result = daemon_await(invocation, invocation->timeout_ms);
+		result = supervisor_connect(&runner.supervisor, invocation->timeout_ms);
 	if (result != RUMOR_OK)
 		return result;
-	loop_init(&supervisor.loop, invocation);
-	batch_init(&supervisor.batch, invocation);
-	supervisor.batch.debounce_ms =
+	batch_init(&runner.batch, invocation);
+	runner.batch.debounce_ms =
 		invocation_number(invocation, "debounce_ms", DEBOUNCE_MS);
-	supervisor.keys = json_object();
-	supervisor.rules = (struct environment_rules){
+	runner.keys = json_object();
+	runner.rules = (struct environment_rules){
 		.prefixes = mem_new_array(invocation->operand_count, sizeof(char *)),
 		.prefix_count = invocation->operand_count,
 		.allowed = json_object_get(invocation->params, "allow"),
@@ -321,21 +301,23 @@ run(struct invocation *invocation)
 		.upcases = invocation_has(invocation, "upcase"),
 		.sanitizes = invocation_has(invocation, "sanitize"),
 	};
-	set_prefixes(&supervisor, "self");
-	result = await_keys(&supervisor);
+	set_prefixes(&runner, "self");
+	result = await_keys(&runner);
 	if (result == RUMOR_OK)
-		result = evaluate(&supervisor);
-	if (result == RUMOR_OK)
-		result = (enum rumor_result)supervise(&supervisor);
-	for (size_t i = 0; i < supervisor.rules.prefix_count; i++)
-		free(supervisor.rules.prefixes[i]);
-	free(supervisor.rules.prefixes);
-	json_decref(supervisor.keys);
-	json_decref(supervisor.reported);
-	json_decref(supervisor.running);
-	environment_fini(&supervisor.wanted);
-	batch_fini(&supervisor.batch);
-	loop_fini(&supervisor.loop);
+		result = evaluate(&runner);
+	if (result == RUMOR_OK) {
+		start_program(&runner);
+		result = supervisor_run(&runner.supervisor);
+	}
+	for (size_t i = 0; i < runner.rules.prefix_count; i++)
+		free(runner.rules.prefixes[i]);
+	free(runner.rules.prefixes);
+	json_decref(runner.keys);
+	json_decref(runner.reported);
+	json_decref(runner.running);
+	environment_fini(&runner.wanted);
+	batch_fini(&runner.batch);
+	supervisor_fini(&runner.supervisor);
 	return result;
 }
 

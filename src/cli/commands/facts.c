@@ -112,7 +112,7 @@ take_fact(void *context, const json_t *item)
 	void *value;
 	size_t value_len;
 
-	if (key[0] != '@' || !rumor_value_get(item, &value, &value_len)) {
+	if (key[0] != '@' || !item_value(item, &value, &value_len)) {
 		facts->result = report(RUMOR_UNREACHABLE,
 			"invalid response: item without a key or value");
 		return false;

@@ -47,7 +47,7 @@ show(struct invocation *invocation, const json_t *item)
 		output_json(item);
 		return RUMOR_OK;
 	}
-	if (!rumor_value_get(item, &value, &value_len)) {
+	if (!item_value(item, &value, &value_len)) {
 		return report(RUMOR_UNREACHABLE,
 			"invalid response: missing or malformed value");
 	}
@@ -104,7 +104,7 @@ run(struct invocation *invocation)
 
 	json_t *item = json_pack("{ss}", "key", invocation->operands[0]);
 
-	rumor_value_put(item, otherwise, strlen(otherwise));
+	item_put_value(item, bytes_of_string(otherwise));
 	result = show(invocation, item);
 	json_decref(item);
 	return result;

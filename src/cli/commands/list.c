@@ -33,7 +33,7 @@ write_row(const struct listing *listing, const json_t *item)
 	size_t value_len = 0;
 
 	if (key == NULL ||
-		(!listing->has_keys && !rumor_value_get(item, &value, &value_len)))
+		(!listing->has_keys && !item_value(item, &value, &value_len)))
 		return false;
 	if (!listing->has_values)
 		write(bytes_of_string(key));

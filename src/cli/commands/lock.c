@@ -15,9 +15,7 @@
 #include "cli/run/child.h"
 #include "cli/run/daemon.h"
 #include "cli/run/loop.h"
-#include "client/lease.h"
 #include "client/rumor.h"
-#include "client/session.h"
 #include "format/field.h"
 #include "os/option.h"
 
@@ -89,7 +87,7 @@ hold(const struct invocation *invocation, unsigned id)
 	struct loop loop;
 	enum event event;
 
-	quorum_warn(lease_find(invocation->rumor, id)->grant);
+	quorum_warn(rumor_lock_object(invocation->rumor, id));
 	loop_init(&loop, invocation);
 	start_program(&loop, invocation, id);
 	while ((event = loop_next(&loop)) != EVENT_END) {
@@ -101,7 +99,6 @@ hold(const struct invocation *invocation, unsigned id)
 			is_reported = true;
 		}
 	}
-	session_disown(invocation->rumor);
 	if (loop.child.is_lock_lost && !is_reported)
 		report(RUMOR_CONFLICT, "lost the lock %s before %s exited", key,
 			program);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <jansson.h>
 
-#include "base/bytes.h"
+#include "base/now.h"
 #include "cli/apply/applier.h"
 #include "cli/apply/mirrored_keys.h"
 #include "cli/apply/programs.h"
@@ -9,9 +9,9 @@
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
 #include "cli/run/batch.h"
-#include "cli/run/daemon.h"
+#include "cli/run/child.h"
 #include "cli/run/loop.h"
-#include "cli/run/subscription.h"
+#include "cli/run/supervisor.h"
 #include "client/rumor.h"
 #include "os/option.h"
 
@@ -20,39 +20,43 @@
 
 struct mirror {
 	struct invocation *invocation;
-	struct loop loop;
+	struct supervisor supervisor;
 	struct applier *applier;
 	struct mirrored_keys keys;
 	bool needs_reload; /* the program has not run successfully on these files */
+	bool has_reloaded; /* it has just ended, and rows may have come meanwhile */
+	uint64_t busy_ms;  /* until then, files do not change while it runs */
 	bool has_pending;  /* changes that could not be applied */
 };
 
 /* --- runs --- */
 
 static void
-end_reload(struct mirror *mirror, int status)
+on_program_exit(void *context, int status)
 {
+	struct mirror *mirror = context;
+
+	if (status != 0)
+		report(RUMOR_OK, "%s failed with exit status %d",
+			mirror->invocation->command_line[0], status);
 	mirror->needs_reload |= status != 0;
+	mirror->has_reloaded = status == 0;
 	batch_end(&mirror->keys.batch, status != 0, loop_now());
 }
 
-/* Runs the program, unless it is not needed or still running. Returns its status. */
-static int
+/* Starts the program, unless it is not needed or still running. */
+static void
 reload(struct mirror *mirror)
 {
+	struct loop *loop = &mirror->supervisor.loop;
 	struct batch *batch = &mirror->keys.batch;
-	int status;
 
-	if (applier_is_reloading(mirror->applier) ||
+	if (mirror->invocation->command_line == NULL || child_runs(&loop->child) ||
 		(!mirror->needs_reload && json_object_size(batch->rows) == 0))
-		return 0;
+		return;
 	mirror->needs_reload = false;
-	batch_take(batch, 0);
-	status = applier_reload(mirror->applier, batch->environment,
-		bytes_of(batch->input, batch->input_len));
-	if (status != PROGRAMS_STILL_RUNNING)
-		end_reload(mirror, status);
-	return status;
+	mirror->busy_ms = loop_now() + PROGRAMS_LIMIT_MS;
+	batch_start(batch, loop, mirror->invocation->command_line, 0);
 }
 
 /* Applies the pending changes. Returns RUMOR_REFUSED if they stay pending, and
@@ -85,21 +89,26 @@ apply(struct mirror *mirror)
 	return RUMOR_REFUSED;
 }
 
-/* Does what is due, and sets the alarm for the next run. */
-static enum rumor_result
-work(struct mirror *mirror)
+static uint64_t
+advance(void *context)
 {
+	struct mirror *mirror = context;
 	struct batch *batch = &mirror->keys.batch;
-	enum rumor_result result = RUMOR_OK;
 
-	mirror->loop.alarm_ms = 0;
-	if (!mirror->keys.is_ready ||
-		subscription_awaits_sync(&mirror->keys.subscription))
-		return RUMOR_OK;
+	if (mirror->has_reloaded)
+		reload(mirror);
+	mirror->has_reloaded = false;
+	if (child_runs(&mirror->supervisor.loop.child) && loop_now() < mirror->busy_ms)
+		return mirror->busy_ms;
+	if (supervisor_awaits_sync(&mirror->supervisor))
+		return 0;
 	if (batch_is_due(batch, loop_now())) {
-		result = apply(mirror);
+		enum rumor_result result = apply(mirror);
+
 		if (result == RUMOR_OK)
 			reload(mirror);
+		else if (result != RUMOR_REFUSED)
+			supervisor_stop(&mirror->supervisor, result);
 	} else if (applier_repair(mirror->applier) == APPLIER_CHANGED) {
 		mirror->needs_reload = true;
 		reload(mirror);
@@ -107,65 +116,25 @@ work(struct mirror *mirror)
 		if (mirror->has_pending)
 			batch_note_change(batch, loop_now());
 	}
-	mirror->loop.alarm_ms = batch->due_ms;
-	return result == RUMOR_REFUSED ? RUMOR_OK : result;
-}
-
-static enum rumor_result
-follow_forever(struct mirror *mirror)
-{
-	enum rumor_result result;
-
-	while ((result = work(mirror)) == RUMOR_OK) {
-		if (applier_wait(mirror->applier) == EVENT_END) {
-			end_reload(mirror, mirror->loop.status);
-			if (mirror->loop.status == 0)
-				reload(mirror);
-		}
-		result = subscription_check(&mirror->keys.subscription);
-		if (result != RUMOR_OK)
-			break;
-	}
-	return result;
-}
-
-/* --- with --once --- */
-
-static enum rumor_result
-await_keys(struct mirror *mirror, uint64_t until_ms)
-{
-	enum rumor_result result = RUMOR_OK;
-
-	mirror->loop.alarm_ms = until_ms;
-	while (result == RUMOR_OK && !mirror->keys.is_ready) {
-		if (applier_wait(mirror->applier) == EVENT_TIME) {
-			return report(RUMOR_TIMEOUT,
-				"this node has not synced within --timeout; %s is "
-				"unchanged",
-				mirror->invocation->operands[1]);
-		}
-		result = subscription_check(&mirror->keys.subscription);
-	}
-	mirror->loop.alarm_ms = 0;
-	return result;
+	return earlier_ms(batch->due_ms, applier_scan_ms(mirror->applier));
 }
 
 static enum rumor_result
 run_once(struct mirror *mirror, uint64_t until_ms)
 {
-	enum rumor_result result = await_keys(mirror, until_ms);
-	int status;
+	struct supervisor *supervisor = &mirror->supervisor;
+	enum rumor_result result = supervisor_await_listing(
+		supervisor, until_ms, mirror->invocation->operands[1]);
 
 	if (result == RUMOR_OK)
 		result = apply(mirror);
 	if (result != RUMOR_OK)
 		return result;
-	status = reload(mirror);
-	while (status == PROGRAMS_STILL_RUNNING)
-		if (applier_wait(mirror->applier) == EVENT_END)
-			status = mirror->loop.status;
-	if (status != 0)
-		return (enum rumor_result)status;
+	reload(mirror);
+	while (child_runs(&supervisor->loop.child))
+		supervisor_wait(supervisor, 0);
+	if (supervisor->loop.status != 0)
+		return (enum rumor_result)supervisor->loop.status;
 	return applier_skipped_count(mirror->applier) > 0 ||
 			       mirror->keys.has_invalid_name ||
 			       json_object_size(mirror->keys.missing) > 0
@@ -181,7 +150,7 @@ open_directory(struct mirror *mirror)
 	const struct applier_setup setup = {
 		.path = mirror->invocation->operands[1],
 		.name = mirror->invocation->operands[0],
-		.loop = &mirror->loop,
+		.supervisor = &mirror->supervisor,
 		.keeps = mirrored_keys_keeps,
 		.on_change = mirrored_keys_on_change,
 		.context = &mirror->keys,
@@ -196,14 +165,15 @@ run_connected(struct mirror *mirror, uint64_t until_ms)
 	struct invocation *invocation = mirror->invocation;
 	enum rumor_result result;
 
-	loop_init(&mirror->loop, invocation);
-	loop_catch_signals(&mirror->loop);
-	result = mirrored_keys_start(&mirror->keys, invocation, mirror->applier);
+	loop_catch_signals(&mirror->supervisor.loop);
+	result = mirrored_keys_start(
+		&mirror->keys, &mirror->supervisor, mirror->applier);
 	if (result == RUMOR_OK) {
-		result = invocation_has(invocation, "once") ? run_once(mirror, until_ms)
-							    : follow_forever(mirror);
+		result = invocation_has(invocation, "once")
+				 ? run_once(mirror, until_ms)
+				 : supervisor_run(&mirror->supervisor);
 	}
-	loop_fini(&mirror->loop);
+	supervisor_fini(&mirror->supervisor);
 	mirrored_keys_fini(&mirror->keys);
 	return result;
 }
@@ -211,8 +181,14 @@ run_connected(struct mirror *mirror, uint64_t until_ms)
 static enum rumor_result
 run(struct invocation *invocation)
 {
-	struct mirror mirror = {.invocation = invocation, .needs_reload = true};
-	enum rumor_result result = applier_check_options(invocation);
+	static const struct supervisor_hooks hooks = {
+		.advance = advance, .on_exit = on_program_exit};
+	struct mirror mirror = {
+		.invocation = invocation,
+		.supervisor = {invocation, &hooks, .context = &mirror},
+		.needs_reload = true,
+	};
+	enum rumor_result result = applier_check_options(invocation, true);
 
 	if (result == RUMOR_OK && invocation_has(invocation, "once") &&
 		(invocation_has(invocation, "retry") ||
@@ -223,7 +199,7 @@ run(struct invocation *invocation)
 	if (result == RUMOR_OK && applier_was_interrupted(invocation->operands[1]))
 		result = open_directory(&mirror);
 	if (result == RUMOR_OK)
-		result = daemon_await(invocation, invocation->timeout_ms);
+		result = supervisor_connect(&mirror.supervisor, invocation->timeout_ms);
 	if (result == RUMOR_OK && mirror.applier == NULL)
 		result = open_directory(&mirror);
 	if (result == RUMOR_OK)

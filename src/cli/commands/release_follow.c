@@ -2,8 +2,10 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sysexits.h>
 
 #include "base/mem.h"
+#include "base/now.h"
 #include "cli/apply/applier.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
@@ -16,9 +18,8 @@
 #include "cli/release/presence.h"
 #include "cli/release/repository.h"
 #include "cli/release/signature.h"
-#include "cli/run/daemon.h"
 #include "cli/run/loop.h"
-#include "cli/run/subscription.h"
+#include "cli/run/supervisor.h"
 #include "client/rumor.h"
 #include "format/control_value.h"
 #include "format/field.h"
@@ -37,19 +38,20 @@
 
 #define ANNOUNCE_MS (UINT64_C(24) * 3600 * 1000)
 
+/* Asks for an exit status that tells a failure on this host from an invalid setting. */
+#define TEMPFAIL_VARIABLE "RUMOR_TEMPFAIL"
+
 struct release_follower {
 	struct invocation *invocation;
 	struct signer signer;
 	struct repository repository;
 	struct installer installer;
 	struct presence presence;
-	struct subscription subscription;
-	struct loop loop;
+	struct supervisor supervisor;
 
 	/* When each is due, by loop_now(); 0 for never. */
 	uint64_t announce_ms;
 	uint64_t read_ms;
-	bool is_ready;       /* the node is synced */
 	bool has_read;       /* the control value, at least once */
 	bool has_complained; /* about a request that is being retried */
 
@@ -64,14 +66,12 @@ on_change(void *context, const struct rumor_change *change)
 
 	if (change->kind != RUMOR_READY && change->key[0] == '@') {
 		/* Somebody may have deleted this follower's report. */
-		follower->loop.is_lost |= change->kind == RUMOR_GONE;
+		follower->supervisor.loop.is_lost |= change->kind == RUMOR_GONE;
 		return;
 	}
 	follower->read_ms = loop_now();
-	if (change->kind == RUMOR_READY) {
-		follower->is_ready = true;
+	if (change->kind == RUMOR_READY)
 		follower->announce_ms = loop_now();
-	}
 }
 
 /* --- the control value --- */
@@ -251,9 +251,10 @@ work(struct release_follower *follower)
 	bool has_work = installer_repair(installer) || is_due(installer->alarm_ms) ||
 			is_due(installer->copy_ms);
 
-	if (follower->loop.is_lost && follower->announce_ms > loop_now() + RETRY_MS)
+	if (follower->supervisor.loop.is_lost &&
+		follower->announce_ms > loop_now() + RETRY_MS)
 		follower->announce_ms = loop_now() + RETRY_MS;
-	follower->loop.is_lost = false;
+	follower->supervisor.loop.is_lost = false;
 	if (is_due(follower->announce_ms)) {
 		follower->announce_ms = loop_now() + ANNOUNCE_MS;
 
@@ -275,19 +276,26 @@ work(struct release_follower *follower)
 		       : RUMOR_OK;
 }
 
-static void
-set_alarm(struct release_follower *follower)
+static uint64_t
+advance(void *context)
 {
+	struct release_follower *follower = context;
+
+	if (!follower->supervisor.has_listed)
+		return 0;
+
+	enum rumor_result result = work(follower);
 	const uint64_t times[] = {follower->announce_ms, follower->read_ms,
 		follower->installer.alarm_ms, follower->installer.copy_ms,
-		follower->presence.publish_ms, follower->loop.is_lost ? loop_now() : 0};
-	uint64_t *alarm_ms = &follower->loop.alarm_ms;
+		follower->presence.publish_ms,
+		follower->supervisor.loop.is_lost ? loop_now() : 0};
+	uint64_t due_ms = applier_scan_ms(follower->installer.applier);
 
-	*alarm_ms = 0;
-	for (size_t i = 0; follower->is_ready && i < sizeof(times) / sizeof(times[0]);
-		i++)
-		if (times[i] != 0 && (*alarm_ms == 0 || times[i] < *alarm_ms))
-			*alarm_ms = times[i];
+	if (result != RUMOR_OK)
+		supervisor_stop(&follower->supervisor, result);
+	for (size_t i = 0; i < sizeof(times) / sizeof(times[0]); i++)
+		due_ms = earlier_ms(due_ms, times[i]);
+	return due_ms;
 }
 
 /* A watch needs the node's name; it does not expand @self. */
@@ -316,56 +324,73 @@ follow_release(struct release_follower *follower)
 		.prefix_count = 2,
 		.keys_only = true,
 		.handler = on_change,
-		.context = follower,
+		.no_hold = true, /* deleted keys remove no files */
 	};
 
-	loop_init(&follower->loop, follower->invocation);
-	loop_catch_signals(&follower->loop);
-	/* Deleted keys remove no files. */
-	follower->subscription.never_withholds = true;
+	loop_catch_signals(&follower->supervisor.loop);
 
-	enum rumor_result result = subscription_start(
-		&follower->subscription, follower->invocation, &watch);
+	enum rumor_result result = supervisor_watch(&follower->supervisor, watch);
 
 	free(reports);
 	free(key);
-	while (result == RUMOR_OK) {
-		if (follower->is_ready)
-			result = work(follower);
-		if (result != RUMOR_OK)
-			break;
-		set_alarm(follower);
-		applier_wait(follower->installer.applier);
-		follower->loop.alarm_ms = 0;
-		result = subscription_check(&follower->subscription);
-	}
-	loop_fini(&follower->loop);
-	return result;
+	return result == RUMOR_OK ? supervisor_run(&follower->supervisor) : result;
+}
+
+static enum rumor_result
+check_options(const struct invocation *invocation)
+{
+	const char *health = invocation_option(invocation, "health");
+	enum rumor_result result =
+		repository_check_name(invocation, invocation->operands[0]);
+
+	if (result != RUMOR_OK)
+		return result;
+	if (health != NULL && health[0] == '\0')
+		return report_usage(invocation, "--health needs a command");
+	if (health == NULL && invocation_has(invocation, "settle"))
+		return report_usage(invocation, "--settle requires --health");
+	/* At boot, a directory service may not know the owner yet. */
+	return applier_check_options(invocation, false);
+}
+
+/* Prepares all that needs no daemon. Reports a failure. */
+static enum rumor_result
+prepare(struct release_follower *follower)
+{
+	bool is_retried = getenv(TEMPFAIL_VARIABLE) != NULL;
+	enum rumor_result result = sha256_load_library();
+
+	unsetenv(TEMPFAIL_VARIABLE);
+	if (result == RUMOR_OK)
+		result = signer_init(&follower->signer, NULL,
+			invocation_option(follower->invocation, "allowed-signers"));
+	if (result == RUMOR_OK)
+		result = installer_init(&follower->installer, &follower->repository,
+			&follower->supervisor);
+	return result == RUMOR_INVALID && is_retried ? (enum rumor_result)EX_TEMPFAIL
+						     : result;
 }
 
 static enum rumor_result
 run(struct invocation *invocation)
 {
+	static const struct supervisor_hooks hooks = {.advance = advance};
 	const char *name = invocation->operands[0];
 	struct release_follower follower = {
 		.invocation = invocation,
 		.repository = {.invocation = invocation, .name = name},
+		.supervisor = {invocation, &hooks, .context = &follower},
 	};
-	enum rumor_result result = repository_check_name(invocation, name);
+	enum rumor_result result = check_options(invocation);
 
 	if (result == RUMOR_OK)
-		result = sha256_load_library();
-	if (result == RUMOR_OK)
-		result = signer_init(&follower.signer, NULL,
-			invocation_option(invocation, "allowed-signers"));
-	if (result == RUMOR_OK)
-		result = installer_init(
-			&follower.installer, &follower.repository, &follower.loop);
+		result = prepare(&follower);
 	if (result == RUMOR_OK) {
 		/* The files are whole, so at boot the service need not wait for the
 		 * cluster. */
 		service_ready("following");
-		result = daemon_await(invocation, invocation->timeout_ms);
+		result = supervisor_connect(
+			&follower.supervisor, invocation->timeout_ms);
 	}
 	if (result == RUMOR_OK) {
 		verify_stored(&follower);
@@ -373,6 +398,7 @@ run(struct invocation *invocation)
 			&follower.presence, invocation, name, invocation->operands[1]);
 		result = follow_release(&follower);
 	}
+	supervisor_fini(&follower.supervisor);
 	presence_fini(&follower.presence);
 	installer_fini(&follower.installer);
 	repository_fini(&follower.repository);

@@ -7,6 +7,7 @@
 
 #include <jansson.h>
 
+#include "base/bytes.h"
 #include "base/timestamp.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
@@ -16,7 +17,6 @@
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
 #include "cli/run/loop.h"
-#include "client/call.h"
 #include "client/rumor.h"
 #include "format/field.h"
 #include "os/clock.h"
@@ -32,7 +32,9 @@ struct revert {
 	json_t *shrinking;
 	json_t *growing;
 	json_t *conflicts;
-	json_t *gap; /* that --force crosses */
+	json_t *gap;     /* that --force crosses */
+	json_t *window;  /* the steps that are being written */
+	json_t *retries; /* those of them that came too fast */
 	int64_t growth;
 	uint64_t free_size;
 	size_t done_count;
@@ -69,9 +71,9 @@ static enum rumor_result
 await_sync(struct invocation *invocation)
 {
 	json_t *params = json_pack("{sb sI}", "synced", true, "timeout_ms",
-		(json_int_t)(invocation->timeout_ms < CALL_TIMEOUT_MS_MAX
+		(json_int_t)(invocation->timeout_ms < METHOD_MS_MAX
 				     ? invocation->timeout_ms
-				     : CALL_TIMEOUT_MS_MAX));
+				     : METHOD_MS_MAX));
 	json_t *answer = NULL;
 	enum rumor_result result =
 		daemon_ask(invocation, "cluster.wait", params, &answer);
@@ -142,45 +144,39 @@ show_conflict(struct revert *revert, const json_t *step, const char *message)
 
 /* --- writing --- */
 
-static enum rumor_result
-send_step(struct rumor *rumor, json_t *step)
+static json_t *
+make_request(json_t *step)
 {
 	bool is_set = strcmp(field_text(step, "action"), "set") == 0;
 	json_t *text = json_object_get(step, "value");
 	json_t *params = json_copy(step);
-	enum rumor_result result;
 
 	/* Escapes can make a text six times as long, and too long for a request. */
 	if (text != NULL) {
 		json_object_del(params, "value");
-		if (!rumor_value_put(
-			    params, json_string_value(text), json_string_length(text)))
-			json_object_set(params, "value", text);
+		item_put_value(params,
+			bytes_of(json_string_value(text), json_string_length(text)));
 	}
 	json_object_del(params, "action");
 	json_object_del(params, "restores");
 	json_object_del(params, "growth_bytes");
-	result = call_send(rumor, is_set ? "kv.set" : "kv.delete", params);
-	json_decref(params);
-	return result;
+	return json_pack("[s o]", is_set ? "kv.set" : "kv.delete", params);
 }
 
-/* Reads the response to a step, which is added to `retries` if it came too fast. */
 static enum rumor_result
-receive_step(struct revert *revert, json_t *step, json_t *retries)
+take_response(void *context, size_t index, const struct rumor_response *response)
 {
-	struct rumor *rumor = revert->invocation->rumor;
-	json_t *answer = NULL;
-	enum rumor_result result = call_receive(rumor, &answer);
+	struct revert *revert = context;
+	json_t *step = json_array_get(revert->window, index);
+	enum rumor_result result = response->result;
 
 	if (result == RUMOR_OK) {
 		revert->done_count++;
-		show_step(revert, step, field_text(answer, "version"));
-		json_decref(answer);
+		show_step(revert, step, field_text(response->object, "version"));
 	} else if (result == RUMOR_CONFLICT || result == RUMOR_NEGATIVE) {
 		show_conflict(revert, step, "it was changed during the revert");
-	} else if (strcmp(rumor_error_reason(rumor), "rate") == 0) {
-		json_array_append(retries, step);
+	} else if (strcmp(response->error_reason, "rate") == 0) {
+		json_array_append(revert->retries, step);
 	} else {
 		return report_failure(
 			revert->invocation, result, field_text(step, "key"));
@@ -191,11 +187,9 @@ receive_step(struct revert *revert, json_t *step, json_t *retries)
 /* Signals wait until the writes are listed, so that the output tells which were made.
  */
 static enum rumor_result
-exchange(struct revert *revert, const json_t *window, json_t *retries)
+exchange(struct revert *revert)
 {
-	struct invocation *invocation = revert->invocation;
-	size_t count = json_array_size(window);
-	enum rumor_result result = RUMOR_OK;
+	json_t *requests = json_array();
 	sigset_t signals;
 	sigset_t before;
 
@@ -204,50 +198,43 @@ exchange(struct revert *revert, const json_t *window, json_t *retries)
 	sigaddset(&signals, SIGINT);
 	sigaddset(&signals, SIGTERM);
 	sigprocmask(SIG_BLOCK, &signals, &before);
-	for (size_t i = 0; i < count && result == RUMOR_OK; i++)
-		result = send_step(invocation->rumor, json_array_get(window, i));
-	if (result != RUMOR_OK)
-		report_failure(invocation, result, NULL);
-	for (size_t i = 0; i < count && result == RUMOR_OK; i++)
-		result = receive_step(revert, json_array_get(window, i), retries);
+	for (size_t i = 0; i < json_array_size(revert->window); i++)
+		json_array_append_new(
+			requests, make_request(json_array_get(revert->window, i)));
+
+	enum rumor_result result =
+		daemon_pipeline(revert->invocation, requests, take_response, revert);
+
+	json_decref(requests);
 	output_flush();
 	sigprocmask(SIG_SETMASK, &before, NULL);
 	return result;
 }
 
-/* Sends a window of steps until none is refused for its rate. */
-static enum rumor_result
-write_window(struct revert *revert, json_t *window)
-{
-	struct invocation *invocation = revert->invocation;
-	enum rumor_result result = RUMOR_OK;
-	json_t *retries = json_array();
-
-	while (result == RUMOR_OK && json_array_size(window) > 0) {
-		result = exchange(revert, window, retries);
-		json_array_clear(window);
-		json_array_extend(window, retries);
-		json_array_clear(retries);
-		if (json_array_size(window) > 0)
-			daemon_pause(loop_now() + invocation->timeout_ms);
-	}
-	json_decref(retries);
-	return result;
-}
-
+/* A window of steps is sent until none is refused for its rate. */
 static enum rumor_result
 write_steps(struct revert *revert, const json_t *steps)
 {
-	size_t count = json_array_size(steps);
 	enum rumor_result result = RUMOR_OK;
-	json_t *window = json_array();
+	size_t next = 0;
 
-	for (size_t i = 0; i < count && result == RUMOR_OK; i++) {
-		json_array_append(window, json_array_get(steps, i));
-		if (json_array_size(window) == WINDOW_COUNT || i + 1 == count)
-			result = write_window(revert, window);
+	revert->retries = json_array();
+	while (result == RUMOR_OK && (next < json_array_size(steps) ||
+					     json_array_size(revert->retries) > 0)) {
+		revert->window = revert->retries;
+		revert->retries = json_array();
+		if (json_array_size(revert->window) > 0) {
+			daemon_pause(loop_now() + revert->invocation->timeout_ms);
+		} else {
+			while (next < json_array_size(steps) &&
+				json_array_size(revert->window) < WINDOW_COUNT)
+				json_array_append(
+					revert->window, json_array_get(steps, next++));
+		}
+		result = exchange(revert);
+		json_decref(revert->window);
 	}
-	json_decref(window);
+	json_decref(revert->retries);
 	return result;
 }
 

@@ -11,7 +11,7 @@
 #include "cli/run/child.h"
 #include "cli/run/daemon.h"
 #include "cli/run/loop.h"
-#include "cli/run/subscription.h"
+#include "cli/run/supervisor.h"
 #include "cli/service/health.h"
 #include "cli/service/registration.h"
 #include "client/rumor.h"
@@ -29,8 +29,7 @@
 
 struct registrar {
 	struct invocation *invocation;
-	struct loop loop;
-	struct subscription subscription;
+	struct supervisor supervisor;
 	struct health health;
 	struct registration registration;
 	bool is_listed;   /* as intended by the last update */
@@ -56,8 +55,8 @@ update_entry(struct registrar *registrar)
 {
 	bool is_listed = registrar->health.is_healthy;
 
-	registrar->is_outdated |= registrar->loop.is_lost;
-	registrar->loop.is_lost = false;
+	registrar->is_outdated |= registrar->supervisor.loop.is_lost;
+	registrar->supervisor.loop.is_lost = false;
 	if (is_listed == registrar->is_listed &&
 		(!registrar->is_outdated || loop_now() < registrar->next_ms))
 		return;
@@ -86,59 +85,76 @@ drain(struct registrar *registrar)
 	update_entry(registrar);
 }
 
+static uint64_t
+advance(void *context)
+{
+	struct registrar *registrar = context;
+
+	if (registrar->supervisor.loop.child.is_ending)
+		health_stop(&registrar->health);
+	health_advance(&registrar->health);
+	update_entry(registrar);
+	return earlier_ms(registrar->health.due_ms,
+		registrar->is_outdated ? registrar->next_ms : 0);
+}
+
+static void
+on_program_exit(void *context, int status)
+{
+	struct registrar *registrar = context;
+
+	supervisor_stop(&registrar->supervisor, (enum rumor_result)status);
+}
+
+static void
+on_check(void *context, int status)
+{
+	struct registrar *registrar = context;
+
+	health_take_result(&registrar->health, status);
+}
+
+static void
+on_signal(void *context)
+{
+	struct registrar *registrar = context;
+	const struct loop *loop = &registrar->supervisor.loop;
+
+	if (registrar->invocation->command_line == NULL)
+		supervisor_stop(&registrar->supervisor, RUMOR_OK);
+	else if (loop_is_shutdown(loop))
+		drain(registrar);
+	loop_pass_signal(loop);
+}
+
 /* Returns the exit status. */
 static enum rumor_result
 serve(struct registrar *registrar)
 {
-	char *const *program = registrar->invocation->command_line;
-	struct loop *loop = &registrar->loop;
-	enum rumor_result result = RUMOR_OK;
+	struct supervisor *supervisor = &registrar->supervisor;
 
-	if (program != NULL) {
-		loop_catch_signals_to_pass(loop);
-		child_start(
-			&loop->child, &(struct child_setup){
-					      .command_line = program,
-					      .stop_ms = (unsigned)invocation_number(
-						      registrar->invocation, "kill_ms",
-						      CHILD_SERVER_STOP_MS),
-					      .is_server = true,
-					      .unshared = loop->rumor,
-				      });
-	} else {
-		loop_catch_signals(loop);
-	}
+	if (registrar->invocation->command_line != NULL)
+		supervisor_start_server(supervisor, NULL);
+	else
+		loop_catch_signals(&supervisor->loop);
 	report_without_blocking();
-	while (result == RUMOR_OK) {
-		health_advance(&registrar->health);
-		update_entry(registrar);
-		loop->input = registrar->health.fd;
 
-		enum event event = loop_next_until(
-			loop, earlier_ms(registrar->health.due_ms,
-				      registrar->is_outdated ? registrar->next_ms : 0));
+	enum rumor_result result = supervisor_run(supervisor);
 
-		if (event == EVENT_END || (event == EVENT_SIGNAL && program == NULL))
-			break;
-		if (event == EVENT_LOST ||
-			(event == EVENT_SIGNAL && loop_is_shutdown(loop)))
-			drain(registrar);
-		if (event == EVENT_SIGNAL)
-			loop_pass_signal(loop);
-		else if (event == EVENT_DAEMON)
-			result = subscription_check(&registrar->subscription);
-	}
 	drain(registrar);
-	loop_pass_shutdown(loop);
-	return result == RUMOR_OK ? (enum rumor_result)loop->status : result;
+	loop_pass_shutdown(&supervisor->loop);
+	return result;
 }
 
 static enum rumor_result
 start(struct registrar *registrar)
 {
 	struct invocation *invocation = registrar->invocation;
-	const struct rumor_watch watch = {
-		.members = true, .handler = on_member, .context = registrar};
+	/* Until it has synced, a node may only guess its address. */
+	const struct rumor_watch watch = {.members = true,
+		.handler = on_member,
+		.synced_only = true,
+		.no_hold = true};
 	const struct health_settings settings = {
 		.service = invocation->operands[0],
 		.command = invocation_option(invocation, "check"),
@@ -150,7 +166,7 @@ start(struct registrar *registrar)
 	uint64_t until_ms = loop_now() + invocation->timeout_ms;
 	enum rumor_result result;
 
-	if (!health_init(&registrar->health, &settings))
+	if (!health_init(&registrar->health, &registrar->supervisor.loop, &settings))
 		return report(
 			RUMOR_REFUSED, "cannot prepare the check: %s", strerror(errno));
 	do
@@ -158,7 +174,7 @@ start(struct registrar *registrar)
 	while (result == RUMOR_UNREACHABLE && daemon_pause(until_ms));
 	if (result != RUMOR_OK)
 		return report_failure(invocation, result, "cannot register");
-	result = subscription_start(&registrar->subscription, invocation, &watch);
+	result = supervisor_watch(&registrar->supervisor, watch);
 	rumor_set_timeout(invocation->rumor, CALL_TIMEOUT_MS);
 	return result;
 }
@@ -194,28 +210,28 @@ check_arguments(
 static enum rumor_result
 run(struct invocation *invocation)
 {
-	/* Until it has synced, a node may only guess its address. */
+	static const struct supervisor_hooks hooks = {
+		advance, on_program_exit, on_check, on_signal};
 	struct registrar registrar = {
 		.invocation = invocation,
-		.subscription = {.needs_sync = true, .never_withholds = true},
+		.supervisor = {invocation, &hooks, .context = &registrar},
 	};
 	char address[ADDRESS_TEXT_SIZE] = "";
 	enum rumor_result result = check_arguments(invocation, address);
 
 	if (result == RUMOR_OK)
-		result = daemon_await(invocation, invocation->timeout_ms);
+		result = supervisor_connect(
+			&registrar.supervisor, invocation->timeout_ms);
 	if (result != RUMOR_OK)
 		return result;
-	loop_init(&registrar.loop, invocation);
 	registration_init(&registrar.registration, invocation->rumor,
 		invocation->operands[0], address[0] != '\0' ? address : NULL,
 		invocation->params);
 	result = start(&registrar);
 	if (result == RUMOR_OK)
 		result = serve(&registrar);
-	health_stop(&registrar.health);
 	registration_fini(&registrar.registration);
-	loop_fini(&registrar.loop);
+	supervisor_fini(&registrar.supervisor);
 	return result;
 }
 

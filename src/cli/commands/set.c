@@ -46,7 +46,7 @@ read_input(struct invocation *invocation, struct buffer *value)
 static void
 put_value(struct invocation *invocation, struct bytes value)
 {
-	rumor_value_put(invocation->params, value.data, value.len);
+	item_put_value(invocation->params, value);
 }
 
 /* --- ephemeral keys --- */
@@ -113,8 +113,8 @@ is_same(const struct invocation *invocation, const json_t *item)
 	void *values[2] = {NULL, NULL};
 	size_t lens[2];
 	bool is_equal =
-		rumor_value_get(item, &values[0], &lens[0]) &&
-		rumor_value_get(invocation->params, &values[1], &lens[1]) &&
+		item_value(item, &values[0], &lens[0]) &&
+		item_value(invocation->params, &values[1], &lens[1]) &&
 		bytes_equal(bytes_of(values[0], lens[0]), bytes_of(values[1], lens[1]));
 
 	free(values[0]);

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "base/bytes.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
@@ -79,7 +80,7 @@ run(struct invocation *invocation)
 		!invocation_has(invocation, "key"))
 		return report_usage(invocation, "--min-version requires --key");
 	if (value != NULL)
-		rumor_value_put(params, value, strlen(value));
+		item_put_value(params, bytes_of_string(value));
 	if (json_object_size(params) == 0) {
 		return report_usage(invocation, "expected --synced, --converged, "
 						"--members, --key, --gone or --fact");

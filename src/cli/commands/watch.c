@@ -1,13 +1,19 @@
 /* SPDX-License-Identifier: MIT */
 #include <jansson.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "base/bytes.h"
+#include "base/mem.h"
 #include "cli/args/command.h"
 #include "cli/args/escape.h"
 #include "cli/args/invocation.h"
+#include "cli/args/report.h"
+#include "cli/io/output.h"
 #include "cli/run/batch.h"
-#include "cli/run/follow.h"
+#include "cli/run/child.h"
+#include "cli/run/loop.h"
+#include "cli/run/supervisor.h"
 #include "client/rumor.h"
 #include "os/option.h"
 
@@ -17,6 +23,18 @@ struct rows {
 	bool has_keys;
 	bool has_null;
 };
+
+struct watcher {
+	struct supervisor supervisor;
+	struct rows rows;
+	struct batch batch;
+	char *const *program; /* NULL if the rows are printed */
+	bool is_once;  /* ends after the first change or run; has none at the start */
+	bool is_ready; /* the first listing has ended */
+	bool was_withholding; /* deletions, during the last run */
+};
+
+/* --- rows --- */
 
 /* The object of the protocol, or one that only says what it is. */
 static void
@@ -45,11 +63,10 @@ write_text(const struct rows *rows, struct bytes text, FILE *row)
 }
 
 static void
-write_row(void *context, const struct rumor_change *change, FILE *row)
+write_row(const struct rows *rows, const struct rumor_change *change, FILE *row)
 {
 	static const char *const words[] = {
 		[RUMOR_SET] = "set", [RUMOR_GONE] = "gone", [RUMOR_READY] = "ready"};
-	const struct rows *rows = context;
 
 	if (rows->has_json) {
 		write_object(change, row);
@@ -63,35 +80,137 @@ write_row(void *context, const struct rumor_change *change, FILE *row)
 	fputc(rows->has_null ? '\0' : '\n', row);
 }
 
+/* --- changes --- */
+
+static void
+on_change(void *context, const struct rumor_change *change)
+{
+	struct watcher *watcher = context;
+	bool is_ready = change->kind == RUMOR_READY;
+	bool was_ready = watcher->is_ready;
+	char *row;
+	size_t row_len;
+
+	if (is_ready && was_ready)
+		batch_note_reconnection(&watcher->batch);
+	watcher->is_ready |= is_ready;
+	if (watcher->is_once &&
+		(!was_ready || is_ready || watcher->supervisor.is_stopped))
+		return;
+
+	FILE *stream = mem_open_stream(&row, &row_len);
+
+	write_row(&watcher->rows, change, stream);
+	fclose(stream);
+	if (watcher->program == NULL) {
+		output_bytes(bytes_of(row, row_len));
+		if (watcher->is_once)
+			supervisor_stop(&watcher->supervisor, RUMOR_OK);
+	} else if (!is_ready) {
+		batch_put(&watcher->batch, change->key, bytes_of(row, row_len));
+		if (was_ready)
+			batch_note_change(&watcher->batch, loop_now());
+	}
+	free(row);
+}
+
+/* Prints the rows, or runs the program if it is due and does not run yet. */
+static uint64_t
+advance(void *context)
+{
+	struct watcher *watcher = context;
+	struct supervisor *supervisor = &watcher->supervisor;
+	struct batch *batch = &watcher->batch;
+	size_t withheld_count = supervisor_info(supervisor).withheld_count;
+
+	output_flush();
+	if (output_failed())
+		supervisor_stop(supervisor, RUMOR_OK);
+	if (watcher->program == NULL || child_runs(&supervisor->loop.child) ||
+		supervisor_awaits_sync(supervisor))
+		return 0;
+	/* The program may have put off its work, and no key has to change for this. */
+	if (watcher->was_withholding && withheld_count == 0)
+		batch_hurry(batch);
+	if (!batch_is_due(batch, loop_now()))
+		return batch->due_ms;
+	watcher->was_withholding = withheld_count > 0;
+	batch_begin(batch);
+	batch_start(batch, &supervisor->loop, watcher->program, withheld_count);
+	return 0;
+}
+
+/* A program that could not be run has said so itself. */
+static void
+on_program_exit(void *context, int status)
+{
+	struct watcher *watcher = context;
+
+	batch_end(&watcher->batch, status != 0, loop_now());
+	if (watcher->is_once && (status == 0 || watcher->batch.retry_ms == 0))
+		supervisor_stop(&watcher->supervisor, (enum rumor_result)status);
+	else if (status != 0 && status != CHILD_NOT_FOUND &&
+		 status != CHILD_NOT_RUNNABLE)
+		report(RUMOR_OK, "%s failed with exit status %d", watcher->program[0],
+			status);
+}
+
+/* --- the command --- */
+
+static enum rumor_result
+watch(struct watcher *watcher, const struct invocation *invocation)
+{
+	struct supervisor *supervisor = &watcher->supervisor;
+	enum rumor_result result =
+		supervisor_connect(supervisor, invocation->timeout_ms);
+
+	if (result != RUMOR_OK)
+		return result;
+	if (!watcher->is_once)
+		batch_hurry(&watcher->batch);
+	supervisor->loop.has_output = watcher->program == NULL;
+	if (watcher->program != NULL)
+		loop_catch_signals(&supervisor->loop);
+	result = supervisor_watch(
+		supervisor, (struct rumor_watch){
+				    .prefixes = invocation->operands,
+				    .prefix_count = invocation->operand_count,
+				    .members = invocation_has(invocation, "members"),
+				    .keys_only = watcher->rows.has_keys,
+				    .no_hold = invocation_has(invocation, "no-hold"),
+				    .handler = on_change,
+			    });
+	return result == RUMOR_OK ? supervisor_run(supervisor) : result;
+}
+
 static enum rumor_result
 run(struct invocation *invocation)
 {
-	struct rows rows = {
-		.has_json = invocation_has(invocation, "json"),
-		.has_keys = invocation_has(invocation, "keys"),
-		.has_null = invocation_has(invocation, "null"),
-	};
-	const struct follower follower = {
-		.watch =
-			{
-				.prefixes = invocation->operands,
-				.prefix_count = invocation->operand_count,
-				.members = invocation_has(invocation, "members"),
-				.keys_only = rows.has_keys,
-			},
-		.ends_after_first = invocation_has(invocation, "once"),
-		.write_row = write_row,
-		.context = &rows,
+	static const struct supervisor_hooks hooks = {
+		.advance = advance, .on_exit = on_program_exit};
+	struct watcher watcher = {
+		.supervisor = {invocation, &hooks, .context = &watcher},
+		.rows.has_json = invocation_has(invocation, "json"),
+		.rows.has_keys = invocation_has(invocation, "keys"),
+		.rows.has_null = invocation_has(invocation, "null"),
+		.program = invocation->command_line,
+		.is_once = invocation_has(invocation, "once"),
 	};
 
-	if (follower.watch.members && invocation->operand_count > 0)
+	if (invocation_has(invocation, "members") && invocation->operand_count > 0)
 		return report_usage(invocation, "--members takes no PREFIX");
 	if (invocation->command_line == NULL &&
 		(invocation_has(invocation, "retry") ||
 			invocation_has(invocation, "debounce")))
 		return report_usage(
 			invocation, "--retry and --debounce require -- PROGRAM");
-	return follow(invocation, &follower);
+	batch_init(&watcher.batch, invocation);
+
+	enum rumor_result result = watch(&watcher, invocation);
+
+	supervisor_fini(&watcher.supervisor);
+	batch_fini(&watcher.batch);
+	return result;
 }
 
 static const struct option_entry options[] = {

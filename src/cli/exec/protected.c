@@ -18,7 +18,7 @@ static const char *const patterns[] = {
 	"BUNDLE_GEMFILE", "CLASSPATH", "CORECLR_*", "DOTNET_ROOT",
 	"DOTNET_STARTUP_HOOKS", "ERL_*FLAGS", "ERL_LIBS", "GEM_HOME", "GEM_PATH",
 	"JAVA_HOME", "*JAVA_*OPTIONS", "JAVA_OPTS", "LUA_*", "NODE_OPTIONS",
-	"NODE_PATH", "NPM_CONFIG_*", "npm_config_*", "PERL*", "PHPRC",
+	"NODE_PATH", "NPM_CONFIG_*", "PERL*", "PHPRC",
 	"PHP_INI_SCAN_DIR", "PYTHONBREAKPOINT", "PYTHONEXECUTABLE", "PYTHONHOME",
 	"PYTHONINSPECT", "PYTHONPATH", "PYTHONPLATLIBDIR", "PYTHONSTARTUP",
 	"PYTHONPYCACHEPREFIX", "PYTHONUSERBASE", "PYTHONWARNINGS", "RUBY*",
@@ -30,7 +30,7 @@ static const char *const patterns[] = {
 	"RSYNC_RSH", "TAR_OPTIONS", "AWK*PATH", "GNUPGHOME", "GOFLAGS", "KUBECONFIG",
 	"MAKEFILES", "MAKEFLAGS", "PIP_*",
 	/* Proxies, trusted certificates and TLS secrets. */
-	"ALL_PROXY", "HTTP*_PROXY", "all_proxy", "http*_proxy", "*_CA_BUNDLE",
+	"ALL_PROXY", "HTTP*_PROXY", "*_CA_BUNDLE",
 	"GIT_SSL_*", "NODE_EXTRA_CA_CERTS", "NODE_TLS_*", "SSLKEYLOGFILE",
 	"SSL_CERT_DIR", "SSL_CERT_FILE",
 	/* The service manager, local agents and rumor itself. */
@@ -43,7 +43,7 @@ bool
 variable_is_protected(const char *name)
 {
 	for (size_t i = 0; i < sizeof(patterns) / sizeof(patterns[0]); i++)
-		if (fnmatch(patterns[i], name, 0) == 0)
+		if (fnmatch(patterns[i], name, FNM_CASEFOLD) == 0)
 			return true;
 	return false;
 }

@@ -117,11 +117,10 @@ write_format(const char *format, va_list args)
 	char *text;
 	int len = vasprintf(&text, format, args);
 
-	note_failure(len < 0);
-	if (len >= 0) {
-		output_escaped(bytes_of(text, (size_t)len));
-		free(text);
-	}
+	if (len < 0)
+		mem_fail();
+	output_escaped(bytes_of(text, (size_t)len));
+	free(text);
 }
 
 void
@@ -219,7 +218,7 @@ write_row(const json_t *row, const size_t *widths)
 	size_t last = json_array_size(row) - 1;
 	char *line = NULL;
 	size_t line_len;
-	FILE *stream = open_memstream(&line, &line_len);
+	FILE *stream = mem_open_stream(&line, &line_len);
 
 	for (size_t i = 1; i <= last; i++) {
 		const char *text = json_string_value(json_array_get(row, i));

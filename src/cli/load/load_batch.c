@@ -8,6 +8,7 @@
 #include "base/bytes.h"
 #include "base/mem.h"
 #include "base/timestamp.h"
+#include "cli/run/daemon.h"
 #include "client/call.h"
 #include "format/field.h"
 #include "os/clock.h"
@@ -189,7 +190,7 @@ has_same_value(struct entry *entry, const json_t *there)
 {
 	void *value = NULL;
 	size_t value_len = 0;
-	bool is_same = rumor_value_get(there, &value, &value_len) &&
+	bool is_same = item_value(there, &value, &value_len) &&
 		       bytes_equal(bytes_of(value, value_len), entry->item.value);
 
 	entry->replaced_size = entry->item.key.len + value_len;

@@ -10,6 +10,7 @@
 #include "base/mem.h"
 #include "cli/apply/file_name.h"
 #include "cli/release/hashing.h"
+#include "cli/run/daemon.h"
 #include "client/rumor.h"
 #include "format/field.h"
 #include "format/layout.h"
@@ -154,7 +155,7 @@ read_file(struct bundle *bundle, const json_t *item)
 		return error;
 	if (mode[0] != '0' || strspn(mode, "01234567") != 4 || mode[4] != '\0')
 		return "a mode is not from 0000 to 0777";
-	if (has_text == has_base64 || !rumor_value_get(item, &content, &len))
+	if (has_text == has_base64 || !item_value(item, &content, &len))
 		return "a file has no valid content";
 	bundle_add(bundle, path, (unsigned)strtoul(mode, NULL, 8), content, len);
 	return NULL;

@@ -14,6 +14,8 @@
 #include "cli/args/report.h"
 #include "cli/release/bundle.h"
 #include "cli/release/displaced.h"
+#include "cli/run/child.h"
+#include "cli/run/loop.h"
 #include "format/field.h"
 
 /* The delay doubles, so the last retry is about two minutes after the failure. */
@@ -32,18 +34,18 @@
 
 enum rumor_result
 installer_init(struct installer *installer, const struct repository *repository,
-	struct loop *loop)
+	struct supervisor *supervisor)
 {
 	const struct invocation *invocation = repository->invocation;
 	const struct applier_setup setup = {.path = invocation->operands[1],
 		.name = repository->name,
-		.loop = loop,
+		.supervisor = supervisor,
 		.is_strict = true};
 	struct follower_state *state = &installer->state;
 
 	*installer = (struct installer){
 		.repository = repository,
-		.loop = loop,
+		.supervisor = supervisor,
 		.settle_ms = invocation_has(invocation, "settle")
 				     ? field_count(invocation->params, "settle_ms")
 				     : SETTLE_MS,
@@ -53,11 +55,6 @@ installer_init(struct installer *installer, const struct repository *repository,
 		.is_retry_due = true,
 	};
 	umask(installer->umask);
-	if (installer->health != NULL && installer->health[0] == '\0')
-		return report_usage(invocation, "--health needs a command");
-	if (installer->health == NULL && invocation_has(invocation, "settle"))
-		return report_usage(invocation, "--settle requires --health");
-
 	enum rumor_result result =
 		applier_open(invocation, &setup, &installer->applier);
 
@@ -77,7 +74,7 @@ installer_init(struct installer *installer, const struct repository *repository,
 		report(RUMOR_OK, "warning: ignoring %s/" FOLLOWER_STATE_FILE ": %s",
 			setup.path, error);
 	state->needs_reload |= state->is_applying || error != NULL;
-	setenv("RUMOR_RELEASE_NAME", repository->name, 1);
+	child_export("RUMOR_RELEASE_NAME", repository->name);
 	return RUMOR_OK;
 }
 
@@ -276,10 +273,12 @@ install(struct installer *installer, const struct sha256 *target)
 static bool
 reload(struct installer *installer)
 {
+	char *const *program = installer->repository->invocation->command_line;
+
 	if (!installer->state.needs_reload)
 		return true;
 	save(installer);
-	if (applier_reload(installer->applier, NULL, bytes_of("", 0)) != 0)
+	if (program != NULL && applier_run(installer->applier, program, NULL) != 0)
 		return fail(installer, "reload", applier_error(installer->applier));
 	installer->state.needs_reload = false;
 	installer->state.needs_health = true;
@@ -290,8 +289,9 @@ reload(struct installer *installer)
 static void
 settle(struct installer *installer)
 {
-	installer->loop->alarm_ms = loop_now() + installer->settle_ms;
-	while (applier_wait(installer->applier) != EVENT_TIME) {
+	uint64_t until_ms = loop_now() + installer->settle_ms;
+
+	while (supervisor_wait(installer->supervisor, until_ms) != EVENT_TIME) {
 	}
 }
 
@@ -305,7 +305,7 @@ check_health(struct installer *installer, bool is_due)
 		save(installer);
 		if (state->needs_health)
 			settle(installer);
-		if (applier_run(installer->applier, installer->health) != 0) {
+		if (applier_run(installer->applier, NULL, installer->health) != 0) {
 			state->needs_health = true;
 			return fail(
 				installer, "health", applier_error(installer->applier));
@@ -355,7 +355,7 @@ attempt(struct installer *installer, const char *node, bool is_alarm)
 	/* The first release was withdrawn, or the history was lost. */
 	if (!sha256_is_set(&target))
 		target = state->fallback;
-	setenv("RUMOR_RELEASE_HASH", target.hex, 1);
+	child_export("RUMOR_RELEASE_HASH", target.hex);
 	if (install(installer, &target) && reload(installer) &&
 		check_health(installer, is_candidate && is_alarm)) {
 		installer->retry_count = 0;

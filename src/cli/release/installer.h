@@ -9,7 +9,7 @@
 #include "cli/release/bundle.h"
 #include "cli/release/follower_state.h"
 #include "cli/release/repository.h"
-#include "cli/run/loop.h"
+#include "cli/run/supervisor.h"
 #include "client/rumor.h"
 #include "format/control_value.h"
 #include "format/follower_report.h"
@@ -26,7 +26,7 @@
 struct installer {
 	const struct repository *repository;
 	struct applier *applier;
-	struct loop *loop;
+	struct supervisor *supervisor;
 	uint64_t settle_ms; /* before the health check */
 	const char *health; /* a shell command, or NULL */
 	bool verifies;      /* so the state must be durable */
@@ -50,7 +50,7 @@ struct installer {
 /* Locks the directory in the second operand, and loads the state. Reports a failure. In
  * any case call installer_fini(). */
 enum rumor_result installer_init(struct installer *installer,
-	const struct repository *repository, struct loop *loop);
+	const struct repository *repository, struct supervisor *supervisor);
 void installer_fini(struct installer *installer);
 
 /* Takes over a control value that the caller has found trustworthy. */

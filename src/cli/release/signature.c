@@ -114,7 +114,7 @@ unlock_key(struct signer *signer)
 	while (lstat(path, &status) != 0 && daemon_pause(until_ms)) {
 	}
 	if (S_ISSOCK(status.st_mode) && status.st_uid == geteuid()) {
-		setenv("SSH_AUTH_SOCK", path, 1);
+		child_export("SSH_AUTH_SOCK", path);
 
 		struct tool_run run = tool_run(
 			(const char *const[]){"ssh-add", "-q", "--", signer->key, NULL},

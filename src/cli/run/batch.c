@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/mem.h"
+#include "cli/run/child.h"
 #include "format/field.h"
 
 void
@@ -22,7 +24,6 @@ batch_fini(struct batch *batch)
 {
 	json_decref(batch->rows);
 	json_decref(batch->last_rows);
-	free(batch->input);
 }
 
 void
@@ -75,14 +76,17 @@ batch_begin(struct batch *batch)
 }
 
 void
-batch_take(struct batch *batch, size_t withheld_count)
+batch_start(struct batch *batch, struct loop *loop, char *const *command_line,
+	size_t withheld_count)
 {
+	char run[32];
+	char withheld[48];
+	char *input;
+	size_t input_len;
+	FILE *stream = mem_open_stream(&input, &input_len);
 	const char *key;
 	json_t *row;
-	FILE *stream;
 
-	free(batch->input);
-	stream = open_memstream(&batch->input, &batch->input_len);
 	json_object_foreach(batch->rows, key, row)
 	{
 		(void)fwrite(
@@ -92,12 +96,16 @@ batch_take(struct batch *batch, size_t withheld_count)
 	json_decref(batch->last_rows);
 	batch->last_rows = batch->rows;
 	batch->rows = json_object();
-	snprintf(batch->variables[0], sizeof(batch->variables[0]), "RUMOR_RUN=%u",
-		++batch->run_count);
-	snprintf(batch->variables[1], sizeof(batch->variables[1]), "RUMOR_WITHHELD=%zu",
-		withheld_count);
-	batch->environment[0] = batch->variables[0];
-	batch->environment[1] = batch->variables[1];
+	snprintf(run, sizeof(run), "RUMOR_RUN=%u", ++batch->run_count);
+	snprintf(withheld, sizeof(withheld), "RUMOR_WITHHELD=%zu", withheld_count);
+	child_start(&loop->child,
+		&(struct child_setup){
+			.command_line = command_line,
+			.environment = (const char *const[]){run, withheld, NULL},
+			.has_input = true,
+			.input = bytes_of(input, input_len),
+		});
+	free(input);
 }
 
 void

@@ -8,6 +8,7 @@
 
 #include "base/bytes.h"
 #include "cli/args/invocation.h"
+#include "cli/run/loop.h"
 #include "os/option.h"
 
 /* The options that batch_init() reads. */
@@ -46,12 +47,7 @@ struct batch {
 	bool has_failed; /* the last run */
 	bool is_back;    /* the daemon has reconnected since that run began */
 
-	/* For the run that batch_take() has begun. */
 	unsigned run_count;
-	char *input;
-	size_t input_len;
-	char variables[2][48];
-	const char *environment[3];
 };
 
 void batch_init(struct batch *batch, const struct invocation *invocation);
@@ -75,8 +71,9 @@ bool batch_is_due(const struct batch *batch, uint64_t now_ms);
 /* Begins a run: later changes are for the next one. */
 void batch_begin(struct batch *batch);
 
-/* Takes the rows for the program, and sets `input` and `environment`. */
-void batch_take(struct batch *batch, size_t withheld_count);
+/* Takes the rows, and starts the program with them as the child of the loop. */
+void batch_start(struct batch *batch, struct loop *loop, char *const *command_line,
+	size_t withheld_count);
 
 /* Notes that a run has failed before the program got any rows. */
 void batch_fail(struct batch *batch, uint64_t now_ms);

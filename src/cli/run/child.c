@@ -71,6 +71,13 @@ child_is_runnable(const char *program)
 }
 
 void
+child_export(const char *name, const char *value)
+{
+	if (setenv(name, value, 1) != 0)
+		mem_fail();
+}
+
+void
 child_init(struct child *child)
 {
 	*child = (struct child){.fd = -1};
@@ -122,6 +129,23 @@ child_start(struct child *child, const struct child_setup *setup)
 }
 
 bool
+child_try_shell(struct child *child, const char *command, struct child_setup setup)
+{
+	char shell[] = "/bin/sh";
+	char option[] = "-c";
+	char *const words[] = {shell, option, mem_copy_string(command), NULL};
+
+	setup.command_line = words;
+
+	bool is_started = child_try_start(child, &setup);
+	int error = errno;
+
+	free(words[2]);
+	errno = error;
+	return is_started;
+}
+
+bool
 child_runs(const struct child *child)
 {
 	return child->guard > 0;
@@ -163,6 +187,7 @@ child_receive(struct child *child)
 	if (is_guard_killed)
 		notice = (struct guard_notice){.has_ended = true, .status = SIGKILL};
 	child->is_lock_lost |= notice.is_lock_lost != 0;
+	child->is_ending = !notice.has_ended;
 	if (!notice.has_ended)
 		return false;
 	close(child->fd);

@@ -31,7 +31,8 @@ struct child {
 	bool adopts_orphans; /* the command inherits them if the guard is killed */
 
 	/* What the guard has reported. */
-	int status; /* the exit status; 128 + n for signal n, as in a shell */
+	int status;     /* the exit status; 128 + n for signal n, as in a shell */
+	bool is_ending; /* its lock is lost, or a server has left descendants */
 	bool is_lock_lost;
 	bool is_lock_kept; /* for processes that the program left in the background */
 };
@@ -66,7 +67,7 @@ struct child_setup {
 	struct rumor *unshared; /* a connection that the guard must not keep open */
 
 	/* A lock for the guard to hold. The caller must not use the connection any
-	 * more, except for session_disown() once the program has ended. */
+	 * more, except for rumor_close() once the program has ended. */
 	struct rumor *rumor;
 	unsigned lock_id;
 };
@@ -77,6 +78,9 @@ struct child_setup {
 
 /* Searches as execvp(3) does. Without PATH it cannot know, and returns true. */
 bool child_is_runnable(const char *program);
+
+/* Sets a variable for all programs that are started later. */
+void child_export(const char *name, const char *value);
 
 void child_init(struct child *child);
 
@@ -90,6 +94,10 @@ void child_start(struct child *child, const struct child_setup *setup);
 /* The same, but if there is no process or descriptor for the guard, returns false and
  * sets errno instead of ending the command. */
 bool child_try_start(struct child *child, const struct child_setup *setup);
+
+/* The same for a command of /bin/sh, in place of the setup's `command_line`. */
+bool child_try_shell(
+	struct child *child, const char *command, struct child_setup setup);
 
 bool child_runs(const struct child *child);
 

@@ -13,14 +13,10 @@
 #include "cli/args/report.h"
 #include "cli/io/output.h"
 #include "cli/run/loop.h"
-#include "client/session.h"
 #include "format/field.h"
 
 /* The time between two attempts to reach a daemon that does not run. */
 #define PAUSE_MS 50
-
-/* The longest timeout that methods accept, except cluster.wait. */
-#define METHOD_MS_MAX 60000
 
 /* Longer than the name of every member that is written. */
 #define NAME_SIZE 64
@@ -40,6 +36,8 @@ daemon_connect(struct invocation *invocation)
 
 	if (result == RUMOR_OK)
 		return RUMOR_OK;
+	if (error == ENOMEM)
+		mem_fail();
 	if (result == RUMOR_DENIED)
 		advice = "requires root or the socket's group; try sudo";
 	else if (result == RUMOR_TIMEOUT)
@@ -82,6 +80,59 @@ daemon_ask(struct invocation *invocation, const char *method, json_t *params,
 		       : report_failure(invocation, result, NULL);
 }
 
+struct pipeline {
+	pipeline_handler handler;
+	void *context;
+	size_t response_count;
+	enum rumor_result result;
+};
+
+static void
+on_response(void *context, const struct rumor_response *response)
+{
+	struct pipeline *pipeline = context;
+
+	if (pipeline->result == RUMOR_OK)
+		pipeline->result = pipeline->handler(
+			pipeline->context, pipeline->response_count, response);
+	pipeline->response_count++;
+}
+
+enum rumor_result
+daemon_pipeline(struct invocation *invocation, const json_t *requests,
+	pipeline_handler handler, void *context)
+{
+	struct pipeline pipeline = {.handler = handler, .context = context};
+	struct pollfd ready = {.fd = rumor_fd(invocation->rumor), .events = POLLIN};
+	uint64_t *ids = mem_new_array(json_array_size(requests), sizeof(*ids));
+	size_t sent_count = 0;
+
+	while (sent_count < json_array_size(requests) && pipeline.result == RUMOR_OK) {
+		const json_t *pair = json_array_get(requests, sent_count);
+		const struct rumor_request request = {
+			.method = json_string_value(json_array_get(pair, 0)),
+			.params = json_array_get(pair, 1),
+			.handler = on_response,
+			.context = &pipeline,
+		};
+		enum rumor_result result =
+			rumor_call_async(invocation->rumor, &request, &ids[sent_count]);
+
+		if (result == RUMOR_OK)
+			sent_count++;
+		else
+			pipeline.result = report_failure(invocation, result, NULL);
+	}
+	while (pipeline.response_count < sent_count && pipeline.result == RUMOR_OK) {
+		poll(&ready, 1, -1);
+		rumor_process(invocation->rumor);
+	}
+	for (size_t i = pipeline.response_count; i < sent_count; i++)
+		rumor_cancel(invocation->rumor, ids[i]);
+	free(ids);
+	return pipeline.result;
+}
+
 enum rumor_result
 daemon_call(struct invocation *invocation)
 {
@@ -103,7 +154,7 @@ daemon_call(struct invocation *invocation)
 void
 daemon_warn_if_incomplete(const struct invocation *invocation)
 {
-	if (invocation->rumor == NULL || !invocation->rumor->was_incomplete)
+	if (invocation->rumor == NULL || !rumor_was_incomplete(invocation->rumor))
 		return;
 	/* Keeps the order if standard error is the same terminal. */
 	output_flush();
@@ -138,6 +189,7 @@ daemon_other_members(struct invocation *invocation, const json_t *members)
 {
 	char *names = NULL;
 	size_t names_len = 0;
+	size_t count = 0;
 	json_t *answer = NULL;
 	size_t i;
 	json_t *member;
@@ -145,7 +197,7 @@ daemon_other_members(struct invocation *invocation, const json_t *members)
 	if (daemon_ask(invocation, "member.list", NULL, &answer) != RUMOR_OK)
 		return NULL;
 
-	FILE *stream = open_memstream(&names, &names_len);
+	FILE *stream = mem_open_stream(&names, &names_len);
 
 	json_array_foreach(json_object_get(answer, "items"), i, member)
 	{
@@ -154,7 +206,7 @@ daemon_other_members(struct invocation *invocation, const json_t *members)
 
 		if ((strcmp(state, "alive") == 0 || strcmp(state, "suspect") == 0) &&
 			json_object_get(members, name) == NULL)
-			fprintf(stream, "%s%s", ftell(stream) > 0 ? ", " : "", name);
+			fprintf(stream, "%s%s", count++ > 0 ? ", " : "", name);
 	}
 	fclose(stream);
 	json_decref(answer);
@@ -162,6 +214,23 @@ daemon_other_members(struct invocation *invocation, const json_t *members)
 		return names;
 	free(names);
 	return NULL;
+}
+
+bool
+item_value(const json_t *item, void **ret_value, size_t *ret_len)
+{
+	bool is_valid = rumor_value_get(item, ret_value, ret_len);
+
+	if (!is_valid && errno == ENOMEM)
+		mem_fail();
+	return is_valid;
+}
+
+void
+item_put_value(json_t *params, struct bytes value)
+{
+	if (!rumor_value_put(params, value.data, value.len))
+		mem_fail();
 }
 
 char *

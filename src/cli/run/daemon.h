@@ -1,10 +1,14 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
+#include "base/bytes.h"
 #include "cli/args/invocation.h"
 #include "client/rumor.h"
 
 /* Calls to the daemon. The connection is opened when it is first needed. */
+
+/* The longest timeout that methods accept, except cluster.wait. */
+#define METHOD_MS_MAX 60000
 
 /* Connects to the daemon unless this has been done. Reports a failure. */
 enum rumor_result daemon_connect(struct invocation *invocation);
@@ -21,6 +25,16 @@ bool daemon_pause(uint64_t until_ms);
  * which each command has its own message or none. */
 enum rumor_result daemon_ask(struct invocation *invocation, const char *method,
 	json_t *params, json_t **ret_result);
+
+/* Gets the response to one request of a pipeline. report_failure() describes it. */
+typedef enum rumor_result (*pipeline_handler)(
+	void *context, size_t index, const struct rumor_response *response);
+
+/* Sends requests together, since a round trip for each would take long. Each is an
+ * array of a method and its params. Calls the handler for the responses, in order,
+ * until it returns a failure. Reports its own failures. */
+enum rumor_result daemon_pipeline(struct invocation *invocation, const json_t *requests,
+	pipeline_handler handler, void *context);
 
 /* Calls the command's method with the params of the invocation, and shows the result as
  * described at `struct command`. Errors are those of daemon_ask(). */
@@ -42,6 +56,12 @@ void daemon_set_timeout(struct invocation *invocation);
  * with commas between them; free() them. NULL if there are none, or after a failure,
  * which is reported. */
 char *daemon_other_members(struct invocation *invocation, const json_t *members);
+
+/* Like rumor_value_get(), but false only if the item has no valid value. */
+bool item_value(const json_t *item, void **ret_value, size_t *ret_len);
+
+/* Like rumor_value_put(), but cannot fail. */
+void item_put_value(json_t *params, struct bytes value);
 
 /* Returns the node in the key of a fact, "@NODE/NAME"; free() it. */
 char *fact_node(const char *key);

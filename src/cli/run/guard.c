@@ -19,9 +19,8 @@
 #include "cli/args/report.h"
 #include "cli/run/descendants.h"
 #include "cli/run/signals.h"
-#include "client/connection.h"
 #include "client/rumor.h"
-#include "client/session.h"
+#include "os/clock.h"
 #include "os/file.h"
 #include "os/pid1.h"
 
@@ -108,7 +107,8 @@ become_program(const struct child_setup *setup, pid_t guard)
 		_exit(CHILD_NOT_RUNNABLE);
 	}
 	for (; variable != NULL && *variable != NULL; variable++)
-		putenv(mem_copy_string(*variable));
+		if (putenv(mem_copy_string(*variable)) != 0)
+			mem_fail();
 	guard_execute(command_line,
 		setup->whole_environment != NULL ? setup->whole_environment : environ);
 }
@@ -131,7 +131,7 @@ stop(struct guard *guard)
 {
 	if (guard->kill_ms != 0)
 		return;
-	guard->kill_ms = boottime_ms() + guard->stop_ms;
+	guard->kill_ms = clock_boot_ms() + guard->stop_ms;
 	signal_all(guard, SIGTERM);
 	/* A suspended process cannot handle SIGTERM. */
 	signal_all(guard, SIGCONT);
@@ -153,7 +153,7 @@ on_notification(void *context, const char *method, const json_t *params)
 {
 	struct guard *guard = context;
 	unsigned left_ms = rumor_lock_remaining_ms(guard->rumor, guard->lock_id);
-	uint64_t kill_ms = boottime_ms() +
+	uint64_t kill_ms = clock_boot_ms() +
 			   (left_ms > KILL_MARGIN_MS ? left_ms - KILL_MARGIN_MS : 0);
 
 	(void)params;
@@ -211,7 +211,7 @@ reap(struct guard *guard)
 	while ((pid = waitpid(-1, &status, WNOHANG)) > 0) {
 		if (pid == guard->program) {
 			guard->program = 0;
-			guard->exit_ms = boottime_ms();
+			guard->exit_ms = clock_boot_ms();
 			guard->notice.status = status;
 			is_aborted = WIFSIGNALED(status) || guard->is_interrupted ||
 				     guard->stops_descendants;
@@ -270,11 +270,13 @@ step(struct guard *guard)
 	int timeout_ms = guard->program != 0 ? -1 : TICK_MS;
 
 	if (guard->kill_ms != 0) {
-		timeout_ms = poll_timeout_ms(guard->kill_ms);
-		if (timeout_ms == 0)
+		uint64_t now_ms = clock_boot_ms();
+
+		timeout_ms = TICK_MS;
+		if (now_ms >= guard->kill_ms)
 			signal_all(guard, SIGKILL);
-		if (timeout_ms == 0 || timeout_ms > TICK_MS)
-			timeout_ms = TICK_MS;
+		else if (guard->kill_ms - now_ms < TICK_MS)
+			timeout_ms = (int)(guard->kill_ms - now_ms);
 	}
 	poll(polls, sizeof(polls) / sizeof(polls[0]), timeout_ms);
 	if (polls[0].revents != 0)
@@ -347,13 +349,15 @@ guard_run(const struct child_setup *setup, int command_fd)
 
 	if (guard.rumor != NULL)
 		rumor_set_notification_handler(guard.rumor, on_notification, &guard);
-	if (setup->unshared != NULL)
-		session_disown(setup->unshared);
+	rumor_close(setup->unshared);
 	start(&guard, setup);
+	/* A connection belongs to the first process that uses it after a fork. */
+	if (guard.rumor != NULL)
+		rumor_process(guard.rumor);
 	while (is_needed(&guard)) {
 		if (guard.program == 0 && guard.kill_ms == 0 &&
 			!guard.notice.is_lock_kept &&
-			boottime_ms() >= guard.exit_ms + DETACH_MS)
+			clock_boot_ms() >= guard.exit_ms + DETACH_MS)
 			keep_lock(&guard);
 		step(&guard);
 	}

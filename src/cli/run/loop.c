@@ -34,11 +34,12 @@ on_notification(void *context, const char *method, const json_t *params)
 void
 loop_init(struct loop *loop, const struct invocation *invocation)
 {
-	*loop = (struct loop){.rumor = invocation->rumor, .signals = -1, .input = -1};
+	*loop = (struct loop){.rumor = invocation->rumor, .signals = -1};
 	rumor_set_notification_handler(loop->rumor, on_notification, loop);
 	child_init(&loop->child);
-	setenv("RUMOR_SOCKET",
-		rumor_socket_path(invocation_option(invocation, "socket")), 1);
+	child_init(&loop->check);
+	child_export("RUMOR_SOCKET",
+		rumor_socket_path(invocation_option(invocation, "socket")));
 }
 
 void
@@ -46,6 +47,8 @@ loop_fini(struct loop *loop)
 {
 	rumor_set_notification_handler(loop->rumor, NULL, NULL);
 	child_fini(&loop->child);
+	child_fini(&loop->check);
+	capture_close(&loop->output);
 	if (loop->signals >= 0)
 		close(loop->signals);
 }
@@ -110,7 +113,8 @@ take_signal(struct loop *loop)
 static void
 take_news(struct loop *loop)
 {
-	if (rumor_process(loop->rumor) != RUMOR_UNREACHABLE) {
+	loop->result = rumor_process(loop->rumor);
+	if (loop->result != RUMOR_UNREACHABLE) {
 		loop->away_since_ms = 0;
 		loop->has_complained = false;
 	} else if (loop->away_since_ms == 0) {
@@ -130,7 +134,9 @@ loop_next_until(struct loop *loop, uint64_t until_ms)
 		/* Without events this tells only that the other end was closed. */
 		{.fd = loop->has_output ? STDOUT_FILENO : -1},
 		{.fd = loop->child.fd, .events = POLLIN},
-		{.fd = loop->input, .events = POLLIN},
+		{.fd = loop->check.fd, .events = POLLIN},
+		{.fd = loop->output.writer != 0 ? loop->output.reader : -1,
+			.events = POLLIN},
 		{.fd = loop->child.has_lock ? -1 : rumor_fd(loop->rumor),
 			.events = POLLIN},
 	};
@@ -143,14 +149,16 @@ loop_next_until(struct loop *loop, uint64_t until_ms)
 	}
 	if (polls[1].revents != 0)
 		return EVENT_UNREAD;
+	/* A program that has ended may have written more since poll(2) returned. */
+	capture_read(&loop->output);
 	if (polls[2].revents != 0) {
 		if (!child_receive(&loop->child))
 			return EVENT_LOST;
 		loop->status = loop->child.status;
 		return EVENT_END;
 	}
-	if (polls[3].revents != 0)
-		return EVENT_INPUT;
+	if (polls[3].revents != 0 && child_receive(&loop->check))
+		return EVENT_CHECK;
 	if (left_ms(until_ms) == 0)
 		return EVENT_TIME;
 	take_news(loop);
@@ -198,6 +206,7 @@ loop_pass_interrupt(const struct loop *loop)
 void
 loop_end_by_signal(struct loop *loop)
 {
+	child_fini(&loop->check);
 	if (child_runs(&loop->child)) {
 		child_stop(&loop->child);
 		child_wait(&loop->child);

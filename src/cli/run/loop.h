@@ -5,6 +5,7 @@
 #include <stdint.h>
 
 #include "cli/args/invocation.h"
+#include "cli/run/capture.h"
 #include "cli/run/child.h"
 #include "client/rumor.h"
 
@@ -20,28 +21,30 @@ enum event {
 	EVENT_UNREAD, /* nobody reads standard output, see `has_output` */
 	EVENT_END,    /* the program has ended, see `status` */
 	EVENT_LOST,  /* it is being stopped: its lock is lost, or a server has exited */
-	EVENT_INPUT, /* `input` is readable */
+	EVENT_CHECK, /* the check has ended, see its `status` */
 	EVENT_TIME,  /* `alarm_ms` has come, and is 0 again */
 	EVENT_DAEMON, /* the handlers of `rumor` were called, see `away_since_ms` */
 };
 
 struct loop {
-	struct rumor *rumor; /* belongs to the caller */
-	struct child child;  /* the program; can be started at any time */
-	uint64_t alarm_ms;   /* on the clock of loop_now(); 0 = never */
-	bool has_output;     /* the command itself writes to standard output */
-	int input;           /* a descriptor of the caller; -1 for none */
-	int signals;         /* descriptor for caught signals; -1 if they are not */
-	bool has_complained; /* that the daemon is away */
+	struct rumor *rumor;   /* belongs to the caller */
+	struct child child;    /* the program; can be started at any time */
+	struct child check;    /* a second one, which may run beside it */
+	struct capture output; /* is read while the loop waits; may be opened */
+	uint64_t alarm_ms;     /* on the clock of loop_now(); 0 = never */
+	bool has_output;       /* the command itself writes to standard output */
+	int signals;           /* descriptor for caught signals; -1 if they are not */
+	bool has_complained;   /* that the daemon is away */
 
 	/* Whether an ephemeral key was lost. May be reset. */
 	bool is_lost;
 
 	/* About the last event. */
 	int signal;
-	bool is_group_wide;     /* the whole process group got the signal */
-	int status;             /* exit status of the program */
-	uint64_t away_since_ms; /* when the daemon was lost; 0 while it is there */
+	bool is_group_wide;       /* the whole process group got the signal */
+	int status;               /* exit status of the program */
+	enum rumor_result result; /* of rumor_process() */
+	uint64_t away_since_ms;   /* when the daemon was lost; 0 while it is there */
 };
 
 /* Begins with the connection of the invocation. Programs find the same daemon, by the
@@ -49,7 +52,7 @@ struct loop {
  * stay in its place. */
 void loop_init(struct loop *loop, const struct invocation *invocation);
 
-/* Kills the program if it runs. */
+/* Kills the programs that run. */
 void loop_fini(struct loop *loop);
 
 /* Returns the time in milliseconds on a clock that nobody sets. */
@@ -82,6 +85,6 @@ void loop_pass_shutdown(const struct loop *loop);
  * exit status to mean that the interrupt was handled, and continue its script. */
 void loop_pass_interrupt(const struct loop *loop);
 
-/* Stops the program, waits for its end, and then ends this process by the last signal,
- * as if it had never been caught; see pid1_exit_by_signal(). */
+/* Stops the programs, waits for their end, and then ends this process by the last
+ * signal, as if it had never been caught; see pid1_exit_by_signal(). */
 _Noreturn void loop_end_by_signal(struct loop *loop);

@@ -6,7 +6,7 @@
 #include <stdint.h>
 
 #include "base/err.h"
-#include "cli/run/child.h"
+#include "cli/run/loop.h"
 
 struct health_settings {
 	const char *service;  /* for messages */
@@ -17,36 +17,33 @@ struct health_settings {
 	uint64_t fall_count; /* consecutive failures that make it unhealthy */
 };
 
-#define HEALTH_OUTPUT_SIZE 200
-
 /*
  * A periodic health check. Runs never overlap and leave no process behind. A service is
  * unhealthy at first. Changes are reported on standard error, with the end of the
- * check's output.
+ * check's output. Uses the `check` and `output` of a loop.
  */
 struct health {
 	bool is_healthy;
-	int fd;          /* call health_advance() when this is readable, */
-	uint64_t due_ms; /* or at this time of loop_now(); -1 and 0 without a check */
+	uint64_t due_ms; /* of health_advance(), by loop_now(); 0 without a check */
 
 	struct health_settings settings;
-	struct child child;
-	int pipe[2];
+	struct loop *loop;
 	bool is_late; /* the current run has been counted as a failure */
 	uint64_t pass_count;
 	uint64_t failure_count;
 	bool has_reported_failure;
-	char output[HEALTH_OUTPUT_SIZE];
-	size_t output_len;
 };
 
-/* Sets errno if it fails. Call health_stop() in either case. */
-MUST_CHECK bool health_init(
-	struct health *health, const struct health_settings *settings);
+/* Sets errno if it fails. */
+MUST_CHECK bool health_init(struct health *health, struct loop *loop,
+	const struct health_settings *settings);
 
-/* Ends the checks and frees their resources; the service stays unhealthy. Can be
+/* Ends the checks; the service stays unhealthy. Can be
  * repeated. */
 void health_stop(struct health *health);
 
 /* Does what is due, without blocking. */
 void health_advance(struct health *health);
+
+/* Takes the exit status of a run. */
+void health_take_result(struct health *health, int status);

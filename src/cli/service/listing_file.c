@@ -14,9 +14,8 @@
 #include "cli/args/report.h"
 #include "cli/run/batch.h"
 #include "cli/run/child.h"
-#include "cli/run/daemon.h"
 #include "cli/run/loop.h"
-#include "cli/run/subscription.h"
+#include "cli/run/supervisor.h"
 #include "client/rumor.h"
 #include "os/file.h"
 
@@ -53,10 +52,20 @@ is_open_as(int fd, const struct stat *file)
 	       opened.st_ino == file->st_ino;
 }
 
-/* Returns the reason for a failure, or NULL. The temporary name begins with a dot, so
- * that programs which read the whole directory ignore it. */
+/* Whether only a change of the path or its permissions would help. */
+static bool
+is_wrong_path(int error)
+{
+	return error == ENOENT || error == ENOTDIR || error == EISDIR ||
+	       error == ELOOP || error == ENAMETOOLONG || error == EACCES ||
+	       error == EPERM;
+}
+
+/* Returns the reason for a failure, or NULL. Sets `*is_temporary` for one that may pass
+ * by itself. The temporary name begins with a dot, so that programs which read the
+ * whole directory ignore it. */
 static const char *
-replace_file(const char *given, const char *text)
+replace_file(const char *given, const char *text, bool *is_temporary)
 {
 	struct stat former;
 	bool exists = stat(given, &former) == 0;
@@ -84,6 +93,8 @@ replace_file(const char *given, const char *text)
 		(!exists || copy_access(file.fd, &former)) &&
 		file_write_all(file.fd, bytes_of_string(text)) &&
 		atomic_file_commit(&file, AT_FDCWD, path, true);
+	*is_temporary = !is_wrong_path(errno);
+
 	const char *reason = is_written ? NULL : strerror(errno);
 
 	atomic_file_close(&file);
@@ -97,8 +108,7 @@ replace_file(const char *given, const char *text)
 struct keeper {
 	struct listing *listing;
 	struct invocation *invocation;
-	struct loop loop;
-	struct subscription subscription;
+	struct supervisor supervisor;
 	struct batch writes;
 	struct batch runs; /* apart, so that a slow program does not delay the file */
 	char *text;        /* as last written; NULL before that */
@@ -129,6 +139,7 @@ is_missing(const struct keeper *keeper)
 	return access(invocation_option(keeper->invocation, "output"), F_OK) != 0;
 }
 
+/* Returns an error unless the file is current, or the write will be retried. */
 static enum rumor_result
 update_file(struct keeper *keeper)
 {
@@ -136,17 +147,20 @@ update_file(struct keeper *keeper)
 	char *text = listing_render(keeper->listing);
 	bool is_new = keeper->text == NULL || strcmp(keeper->text, text) != 0 ||
 		      is_missing(keeper);
-	const char *reason = is_new ? replace_file(path, text) : NULL;
+	bool is_temporary = false;
+	const char *reason = is_new ? replace_file(path, text, &is_temporary) : NULL;
+	bool retries = invocation_has(keeper->invocation, "watch") &&
+		       (is_temporary || keeper->text != NULL || keeper->is_failing);
 
 	batch_begin(&keeper->writes);
 	if (reason != NULL) {
 		if (!keeper->is_failing)
 			report(RUMOR_OK, "cannot write %s: %s%s", path, reason,
-				keeper->text != NULL ? "; retrying" : "");
+				retries ? "; retrying" : "");
 		keeper->is_failing = true;
 		batch_fail(&keeper->writes, loop_now());
 		free(text);
-		return RUMOR_INVALID;
+		return retries ? RUMOR_OK : RUMOR_INVALID;
 	}
 	if (keeper->is_failing)
 		report(RUMOR_OK, "%s is current again", path);
@@ -158,11 +172,11 @@ update_file(struct keeper *keeper)
 	return RUMOR_OK;
 }
 
-/* Does what is due, and sets the alarm. */
-static void
-advance(struct keeper *keeper)
+static uint64_t
+advance(void *context)
 {
-	struct loop *loop = &keeper->loop;
+	struct keeper *keeper = context;
+	struct loop *loop = &keeper->supervisor.loop;
 
 	if (batch_is_due(&keeper->writes, loop_now()) ||
 		(keeper->writes.due_ms == 0 && is_missing(keeper)))
@@ -176,68 +190,55 @@ advance(struct keeper *keeper)
 				.input = bytes_of_string(keeper->text),
 			});
 	}
-	loop->alarm_ms = earlier_ms(keeper->writes.due_ms,
+	return earlier_ms(earlier_ms(keeper->writes.due_ms, loop_now() + INSPECT_MS),
 		child_runs(&loop->child) ? 0 : keeper->runs.due_ms);
 }
 
-static _Noreturn void
-keep_current(struct keeper *keeper)
+static void
+on_program_exit(void *context, int status)
 {
-	struct loop *loop = &keeper->loop;
+	struct keeper *keeper = context;
 
-	loop_catch_signals(loop);
-	report_without_blocking();
-	for (;;) {
-		advance(keeper);
-
-		enum event event = loop_next_until(
-			loop, earlier_ms(loop->alarm_ms, loop_now() + INSPECT_MS));
-
-		if (event == EVENT_SIGNAL)
-			loop_end_by_signal(loop);
-		if (event == EVENT_DAEMON)
-			subscription_check(&keeper->subscription);
-		if (event == EVENT_END && loop->status != 0) {
-			report(RUMOR_OK, "%s failed with exit status %d; retrying",
-				keeper->invocation->command_line[0], loop->status);
-			batch_fail(&keeper->runs, loop_now());
-		}
-	}
+	if (status == 0)
+		return;
+	report(RUMOR_OK, "%s failed with exit status %d; retrying",
+		keeper->invocation->command_line[0], status);
+	batch_fail(&keeper->runs, loop_now());
 }
 
 enum rumor_result
 listing_file_run(struct listing *listing, struct invocation *invocation)
 {
+	static const struct supervisor_hooks hooks = {
+		.advance = advance, .on_exit = on_program_exit};
 	bool is_watching = invocation_has(invocation, "watch");
 	struct keeper keeper = {
 		.listing = listing,
 		.invocation = invocation,
-		.subscription = {.needs_sync = true,
-			.never_withholds = invocation_has(invocation, "no-hold")},
+		.supervisor = {invocation, &hooks, .context = &keeper},
 	};
 	const struct rumor_watch watch = {
 		.prefixes = &listing->prefix,
 		.prefix_count = 1,
 		.handler = on_change,
-		.context = &keeper,
+		.synced_only = true,
+		.no_hold = invocation_has(invocation, "no-hold"),
 	};
 	uint64_t until_ms = is_watching ? 0 : loop_now() + invocation->timeout_ms;
-	enum rumor_result result =
-		daemon_await(invocation, is_watching ? invocation->timeout_ms : 0);
+	enum rumor_result result = supervisor_connect(
+		&keeper.supervisor, is_watching ? invocation->timeout_ms : 0);
 
 	if (result != RUMOR_OK)
 		return result;
-	loop_init(&keeper.loop, invocation);
 	batch_init(&keeper.writes, invocation);
 	batch_init(&keeper.runs, invocation);
 	keeper.writes.window_ms = WINDOW_MS;
 	keeper.writes.retry_ms = WRITE_RETRY_MS;
 	keeper.runs.retry_ms =
 		invocation_number(invocation, "retry_ms", PROGRAM_RETRY_MS);
-	result = subscription_start(&keeper.subscription, invocation, &watch);
+	result = supervisor_watch(&keeper.supervisor, watch);
 	if (result == RUMOR_OK)
-		result = subscription_await(
-			&keeper.subscription, &keeper.loop, until_ms);
+		result = supervisor_await_listing(&keeper.supervisor, until_ms, NULL);
 	if (result == RUMOR_OK && !is_watching &&
 		json_object_size(listing->entries) == 0) {
 		result = report_nothing(invocation,
@@ -246,11 +247,14 @@ listing_file_run(struct listing *listing, struct invocation *invocation)
 	}
 	if (result == RUMOR_OK)
 		result = update_file(&keeper);
-	if (result == RUMOR_OK && is_watching)
-		keep_current(&keeper);
+	if (result == RUMOR_OK && is_watching) {
+		loop_catch_signals(&keeper.supervisor.loop);
+		report_without_blocking();
+		result = supervisor_run(&keeper.supervisor);
+	}
 	free(keeper.text);
 	batch_fini(&keeper.writes);
 	batch_fini(&keeper.runs);
-	loop_fini(&keeper.loop);
+	supervisor_fini(&keeper.supervisor);
 	return result;
 }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/service/registration.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,7 +10,6 @@
 #include "base/mem.h"
 #include "cli/args/report.h"
 #include "cli/run/events.h"
-#include "client/connection.h"
 #include "format/field.h"
 #include "format/instance.h"
 
@@ -145,7 +143,7 @@ remove_entry(const struct registration *registration, const char *version)
 
 	if (result != RUMOR_REFUSED)
 		return result;
-	connection_close(rumor, ECONNABORTED);
+	rumor_reconnect(rumor);
 	return RUMOR_UNREACHABLE;
 }
 
