@@ -77,6 +77,24 @@ text_next_line(const char **at)
 	return line;
 }
 
+struct bytes
+text_trim(struct bytes part)
+{
+	const char *at = (const char *)part.data;
+	const char *limit = at + part.len;
+
+	while (at < limit && text_space_len(at) > 0)
+		at += text_space_len(at);
+
+	const char *start = at;
+	const char *end = at;
+
+	for (; at < limit; at += text_char_len(at))
+		if (text_space_len(at) == 0)
+			end = at + text_char_len(at);
+	return bytes_of(start, (size_t)(end - start));
+}
+
 /* --- decoding --- */
 
 /* Reports an error at the end of what has been decoded. */
@@ -129,8 +147,8 @@ is_utf16(struct bytes raw, bool is_big_endian)
 }
 
 /* iconv(3) would need modules that small containers lack. */
-size_t
-text_from_utf16(struct bytes *raw, bool is_big_endian, char *to)
+static size_t
+from_utf16(struct bytes *raw, bool is_big_endian, char *to)
 {
 	size_t len = 0;
 
@@ -151,40 +169,62 @@ text_from_utf16(struct bytes *raw, bool is_big_endian, char *to)
 	}
 }
 
-static bool
-decode_utf16(struct text *text, struct bytes raw, bool is_big_endian)
+enum text_encoding
+text_detect(struct bytes *raw)
 {
-	if (utf16_unit(raw, 0, is_big_endian) == 0xfeff)
-		raw = bytes_after(raw, 2);
-	text->len = text_from_utf16(&raw, is_big_endian, text->data);
-	return raw.len == 0;
+	bool is_big_endian = is_utf16(*raw, true);
+
+	if (bytes_has_prefix(*raw, bytes_of("\xff\xfe\0\0", 4)) ||
+		bytes_has_prefix(*raw, bytes_of("\0\0\xfe\xff", 4)))
+		return TEXT_UTF32;
+	if (is_big_endian || is_utf16(*raw, false)) {
+		if (utf16_unit(*raw, 0, is_big_endian) == 0xfeff)
+			*raw = bytes_after(*raw, 2);
+		return is_big_endian ? TEXT_UTF16_BE : TEXT_UTF16_LE;
+	}
+	if (bytes_has_prefix(*raw, bytes_of_string("\xef\xbb\xbf")))
+		*raw = bytes_after(*raw, 3);
+	return TEXT_UTF8;
+}
+
+const char *
+text_failure(enum text_encoding encoding)
+{
+	if (encoding == TEXT_UTF8)
+		return "not a text file (contains a NUL byte)";
+	return encoding == TEXT_UTF32
+		       ? "UTF-32 is not supported; save the file as UTF-8"
+		       : "invalid UTF-16; save the file as UTF-8";
+}
+
+size_t
+text_convert(struct bytes *raw, enum text_encoding encoding, char *to)
+{
+	if (encoding == TEXT_UTF32 || raw->len == 0)
+		return 0;
+	if (encoding != TEXT_UTF8)
+		return from_utf16(raw, encoding == TEXT_UTF16_BE, to);
+
+	size_t len = strnlen((const char *)raw->data, raw->len);
+
+	memcpy(to, raw->data, len);
+	*raw = bytes_after(*raw, len);
+	return len;
 }
 
 enum err
 text_decode(struct text *text, struct bytes raw, const char *name)
 {
+	size_t raw_len = raw.len;
+	enum text_encoding encoding = text_detect(&raw);
+
 	/* Two bytes of UTF-16 become at most three. */
-	*text = (struct text){.data = mem_new(raw.len + raw.len / 2 + 1)};
-	if (bytes_has_prefix(raw, bytes_of("\xff\xfe\0\0", 4)) ||
-		bytes_has_prefix(raw, bytes_of("\0\0\xfe\xff", 4)))
-		return refuse(
-			text, name, "UTF-32 is not supported; save the file as UTF-8");
-	text->is_converted = is_utf16(raw, false) || is_utf16(raw, true);
-	if (text->is_converted)
-		return decode_utf16(text, raw, is_utf16(raw, true))
-			       ? ERR_OK
-			       : refuse(text, name,
-					 "invalid UTF-16; save the file as UTF-8");
-	text->is_converted = bytes_has_prefix(raw, bytes_of_string("\xef\xbb\xbf"));
-	if (text->is_converted)
-		raw = bytes_after(raw, 3);
-	if (raw.len > 0) {
-		text->len = strnlen((const char *)raw.data, raw.len);
-		memcpy(text->data, raw.data, text->len);
-	}
-	if (text->len < raw.len)
-		return refuse(text, name, "not a text file (contains a NUL byte)");
-	return ERR_OK;
+	*text = (struct text){
+		.data = mem_new(raw.len + raw.len / 2 + 1),
+		.is_converted = encoding != TEXT_UTF8 || raw.len < raw_len,
+	};
+	text->len = text_convert(&raw, encoding, text->data);
+	return raw.len == 0 ? ERR_OK : refuse(text, name, text_failure(encoding));
 }
 
 void

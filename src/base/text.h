@@ -28,10 +28,24 @@ MUST_CHECK enum err text_decode(struct text *text, struct bytes raw, const char 
 /* Wipes the data, which may be secret. */
 void text_fini(struct text *text);
 
-/* Converts UTF-16 up to the end, a NUL, or an invalid or incomplete character, and
- * removes it from `raw`. `to` has room for 1.5 times its length. Returns the length of
+enum text_encoding {
+	TEXT_UTF8, /* or any other in which ASCII is itself */
+	TEXT_UTF16_LE,
+	TEXT_UTF16_BE,
+	TEXT_UTF32,
+};
+
+/* For a text that is read in parts: recognizes the encoding by its start, and removes a
+ * byte order mark from that. */
+enum text_encoding text_detect(struct bytes *raw);
+
+/* Returns why a text in this encoding cannot be read on. */
+const char *text_failure(enum text_encoding encoding);
+
+/* Converts to UTF-8 up to the end, a NUL, or invalid or incomplete UTF-16, and removes
+ * that much from `raw`. `to` has room for 1.5 times its length. Returns the length of
  * the UTF-8. */
-size_t text_from_utf16(struct bytes *raw, bool is_big_endian, char *to);
+size_t text_convert(struct bytes *raw, enum text_encoding encoding, char *to);
 
 /* --- characters; `at` points to the start of one, in a string --- */
 
@@ -50,3 +64,6 @@ size_t text_curly_quote_len(const char *at);
 
 /* Returns the line at `*at` without its line end, and advances to the next one. */
 struct bytes text_next_line(const char **at);
+
+/* Returns a part of a string without the spaces of text_space_len() at its ends. */
+struct bytes text_trim(struct bytes part);

@@ -71,13 +71,13 @@ libcli_la_SOURCES = \
 	%D%/exec/environment.c %D%/exec/environment.h \
 	%D%/exec/protected.c %D%/exec/protected.h \
 	%D%/io/input.c %D%/io/input.h \
-	%D%/io/key_sorter.c %D%/io/key_sorter.h \
 	%D%/io/output.c %D%/io/output.h \
-	%D%/io/spool.c %D%/io/spool.h \
 	%D%/load/dump.h \
+	%D%/load/env_dialects.c %D%/load/env_dialects.h \
 	%D%/load/load_batch.c %D%/load/load_batch.h \
 	%D%/load/load_consul.c \
 	%D%/load/load_dump.c \
+	%D%/load/load_entries.c %D%/load/load_entries.h \
 	%D%/load/load_env.c \
 	%D%/load/load_etcd.c \
 	%D%/load/load_input.c %D%/load/load_input.h \
@@ -86,7 +86,6 @@ libcli_la_SOURCES = \
 	%D%/load/load_parser.c %D%/load/load_parser.h \
 	%D%/load/load_rules.c %D%/load/load_rules.h \
 	%D%/load/load_source.c %D%/load/load_source.h \
-	%D%/load/load_stage.c %D%/load/load_stage.h \
 	%D%/load/load_tally.c %D%/load/load_tally.h \
 	%D%/release/baseline.c %D%/release/baseline.h \
 	%D%/release/bundle.c %D%/release/bundle.h \

@@ -350,20 +350,3 @@ rumor_set_notification_handler(
 	rumor->handler = handler;
 	rumor->handler_context = context;
 }
-
-enum rumor_result
-call_send(struct rumor *rumor, const char *method, json_t *params)
-{
-	enum rumor_result result = call_begin(rumor);
-
-	return result == RUMOR_OK ? call_queue(rumor, method, params) : result;
-}
-
-enum rumor_result
-call_receive(struct rumor *rumor, json_t **ret_result)
-{
-	session_enter(rumor);
-	fail(rumor, RUMOR_OK, "", "");
-	return session_leave(rumor, call_wait(rumor, rumor->answered_id + 1,
-					    rumor->timeout_ms, ret_result));
-}

@@ -62,15 +62,3 @@ enum rumor_result fail_pack(struct rumor *rumor, const json_error_t *error);
 
 /* For an answer that is not valid. Closes the connection, too. */
 enum rumor_result fail_protocol(struct rumor *rumor, const char *text);
-
-/*
- * Pipelining: call call_send() for any number of requests, and then call_receive() as
- * many times. The answers arrive in the order of the requests. rumor_call() must not be
- * used before the last answer was received.
- */
-
-/* Queues a request; `params` are those of rumor_call(). */
-enum rumor_result call_send(struct rumor *rumor, const char *method, json_t *params);
-
-/* Sends the queue, and returns the next answer like rumor_call(). */
-enum rumor_result call_receive(struct rumor *rumor, json_t **ret_result);

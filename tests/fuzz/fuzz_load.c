@@ -22,7 +22,7 @@ struct seen {
 	uint64_t hash; /* makes the sanitizers check each byte */
 };
 
-static bool
+static void
 take_item(void *context, const struct load_item *item)
 {
 	static const struct load_rules rules = {
@@ -36,10 +36,18 @@ take_item(void *context, const struct load_item *item)
 	seen->hash = hash_bytes(item->key, hash_bytes(item->value, seen->hash));
 	if (!load_rules_refuse(&rules, item, reason))
 		MUST(item->key.len > 0 && bytes_is_utf8(item->key));
-	return true;
 }
 
-/* jansson knows neither a BOM nor a NUL in a name. */
+static bool
+has_non_ascii(const uint8_t *data, size_t size)
+{
+	for (size_t i = 0; i < size; i++)
+		if (data[i] == 0 || data[i] >= 0x80)
+			return true;
+	return false;
+}
+
+/* jansson knows neither UTF-16, nor Unicode's spaces, nor a NUL in a name. */
 static void
 check_is_json(const uint8_t *data, size_t size)
 {
@@ -54,7 +62,7 @@ check_is_json(const uint8_t *data, size_t size)
 
 	MUST(value != NULL || json_error_code(&error) == json_error_null_byte_in_key ||
 		json_error_code(&error) == json_error_stack_overflow ||
-		memmem(data, size, SOURCE_BOM, strlen(SOURCE_BOM)) != NULL);
+		has_non_ascii(data, size));
 	json_decref(value);
 }
 
@@ -73,6 +81,9 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		MUST(file != NULL);
 
 		struct load_parser *parser = load_parser_new(file, take_item, &seen);
+
+		parser->expands = size % 2 == 0;
+
 		bool is_ok = load_parser_run(parser, format);
 
 		MUST(is_ok != load_source_failed(&parser->source));

@@ -89,7 +89,7 @@ UNIT_TESTS = \
 	%D%/cli/test_child %D%/cli/test_cli %D%/cli/test_cli_cluster %D%/cli/test_cli_compat \
 	%D%/cli/test_cli_dump %D%/cli/test_cli_events %D%/cli/test_cli_keys %D%/cli/test_cli_lock \
 	%D%/cli/test_cli_sealed %D%/cli/test_cli_watch %D%/cli/test_escape \
-	%D%/cli/test_event_queue %D%/cli/test_applier %D%/cli/test_key_sorter \
+	%D%/cli/test_event_queue %D%/cli/test_applier \
 	%D%/cli/test_load_parser %D%/cli/test_release %D%/cli/test_words \
 	%D%/web/test_web_hosts %D%/web/test_web_pages %D%/web/test_web_releases \
 	%D%/web/test_web_request
@@ -203,7 +203,6 @@ UNIT_WEB = %D%/libsupport.a $(rumor_web_LDADD) $(CHECK_LIBS)
 %C%_cli_test_escape_LDADD = $(UNIT_CLI)
 %C%_cli_test_event_queue_LDADD = $(UNIT_CLI)
 %C%_cli_test_applier_LDADD = $(UNIT_CLI)
-%C%_cli_test_key_sorter_LDADD = $(UNIT_CLI)
 %C%_cli_test_load_parser_LDADD = $(UNIT_CLI)
 %C%_cli_test_release_LDADD = $(UNIT_CLI_PROGRAM)
 %C%_cli_test_words_LDADD = $(UNIT_CLI)

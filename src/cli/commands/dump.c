@@ -10,6 +10,7 @@
 #include "cli/args/report.h"
 #include "cli/commands/wait.h"
 #include "cli/io/output.h"
+#include "cli/load/load_parser.h"
 #include "cli/run/daemon.h"
 #include "client/rumor.h"
 #include "format/field.h"
@@ -114,6 +115,14 @@ write_item(void *context, const json_t *item)
 	return !output_failed();
 }
 
+static void
+note_shared_key(void *context, const struct load_item *item)
+{
+	bool *has_key = context;
+
+	*has_key |= item->key.len > 0 && item->key.data[0] != '@';
+}
+
 /* Whether the file is a dump with shared keys that this node may never have had. */
 static bool
 has_unknown_keys(const struct dump *dump)
@@ -123,21 +132,14 @@ has_unknown_keys(const struct dump *dump)
 	if (file == NULL)
 		return false;
 
-	json_t *line = json_loadf(file, JSON_DISABLE_EOF_CHECK, NULL);
-	bool is_foreign =
-		strcmp(field_text(line, "dump"), "begin") == 0 &&
-		!rumor_state_succeeds(dump->status, field_text(line, "state_id"));
 	bool has_key = false;
+	struct load_parser *parser = load_parser_new(file, note_shared_key, &has_key);
 
-	while (is_foreign && !has_key && line != NULL) {
-		json_decref(line);
-		line = json_loadf(file, JSON_DISABLE_EOF_CHECK, NULL);
-
-		const char *key = field_text(line, "key");
-
-		has_key = key[0] != '\0' && key[0] != '@';
-	}
-	json_decref(line);
+	/* A damaged dump may still be the only backup. */
+	load_parser_run(parser, FORMAT_DUMP);
+	has_key &= parser->has_header &&
+		   !rumor_state_succeeds(dump->status, parser->state_id);
+	load_parser_free(parser);
 	fclose(file);
 	return has_key;
 }

@@ -9,10 +9,10 @@
 #include "cli/commands/wait.h"
 #include "cli/io/input.h"
 #include "cli/load/load_batch.h"
+#include "cli/load/load_entries.h"
 #include "cli/load/load_input.h"
 #include "cli/load/load_parser.h"
 #include "cli/load/load_rules.h"
-#include "cli/load/load_stage.h"
 #include "cli/load/load_tally.h"
 #include "cli/run/daemon.h"
 #include "client/rumor.h"
@@ -22,9 +22,9 @@
 /*
  * One run of `load`. It has three phases, and only the last writes:
  *
- * 1. load_input_read() parses the whole input and stages its items.
- * 2. load_check() finds what the daemon would refuse.
- * 3. Passes send the items, and then the keys to remove, to the daemon in batches.
+ * 1. load_input_read() parses the whole input.
+ * 2. check() finds what the daemon would refuse.
+ * 3. load_pass_run() sends the entries to the daemon, and then the keys to remove.
  *
  * All functions report their failures.
  */
@@ -32,249 +32,219 @@ struct load {
 	struct invocation *invocation;
 	struct load_rules rules;
 	struct load_input input;
-	struct load_batch batch;
+	struct load_pass pass;
 	struct load_tally tally;
-	bool is_dry_run;
 	bool skips_refused;
-
-	/* For load_check(). */
-	uint64_t write_size; /* of the keys and values that may be written */
-	uint64_t state_size; /* as it would be after the items so far */
+	bool is_denied; /* a key to remove */
 };
-
-/* --- the items of the input --- */
-
-/* Passes the staged items through the batch. Unless it is NULL, `screen` sees each
- * entry first; it clears `*is_wanted` to leave the entry out, and a failure ends the
- * pass. */
-static enum rumor_result
-load_pass_items(struct load *load,
-	enum rumor_result (*screen)(struct load *, const struct entry *, bool *))
-{
-	struct load_stage *stage = &load->input.stage;
-	uint64_t total = load->input.staged_count - stage->replaced_count;
-	const char *verb = load->batch.is_dry_run ? "checked" : "loaded";
-	enum rumor_result result = RUMOR_OK;
-	struct load_item item;
-
-	load_stage_rewind(stage);
-	for (uint64_t i = 1; result == RUMOR_OK && load_stage_next(stage, &item); i++) {
-		struct entry entry;
-		bool is_wanted = true;
-
-		load_entry_init(&entry, &load->batch, &item);
-		if (screen != NULL)
-			result = screen(load, &entry, &is_wanted);
-		if (result == RUMOR_OK && is_wanted)
-			result = load_batch_add(&load->batch, &entry);
-		else
-			load_entry_fini(&entry);
-		if (i % LOAD_BATCH_COUNT == 0)
-			report_progress(verb, i, i, total);
-	}
-	report_progress_end();
-	if (result == RUMOR_OK)
-		result = load_stage_result(stage);
-	return result == RUMOR_OK ? load_batch_flush(&load->batch) : result;
-}
 
 /* --- keys that are not in the input --- */
 
-struct listing {
-	struct load *load;
-	enum fate fate;
-	enum rumor_result result; /* the first failure, which ends it */
-};
-
 static bool
-add_unless_read(void *context, const json_t *item)
+is_other(const struct load *load, const json_t *item)
 {
-	struct listing *listing = context;
-	struct load *load = listing->load;
-	const char *key = field_text(item, "key");
-
-	if (!field_is_true(item, "ephemeral") &&
-		!load_stage_has(&load->input.stage, bytes_of_string(key)))
-		listing->result =
-			load_batch_add_other(&load->batch, key, listing->fate);
-	return listing->result == RUMOR_OK;
+	return !field_is_true(item, "ephemeral") &&
+	       !load_entries_has(
+		       &load->input.entries, bytes_of_string(field_text(item, "key")));
 }
 
-/* Passes the keys with this prefix that only the cluster has through the batch. */
-static enum rumor_result
-load_pass_others(struct load *load, const char *prefix, enum fate fate)
+static bool
+add_other(void *context, const json_t *item)
 {
-	struct listing listing = {.load = load, .fate = fate};
+	struct load *load = context;
+	struct bytes key = bytes_of_string(field_text(item, "key"));
+
+	if (!is_other(load, item))
+		return true;
+
+	struct entry *entry = load_entries_add(
+		&load->input.entries, &(struct load_item){.key = key}, key);
+
+	entry->is_listed = true;
+	entry->fate = load->tally.has_extra ? FATE_EXTRA : FATE_NONE;
+	return true;
+}
+
+/* Lists the keys that --mirror or --extra compare with the input. */
+static enum rumor_result
+list_keys(struct load *load, rumor_object_handler handler)
+{
+	const char *prefix =
+		load->tally.has_extra ? load->input.scope : load->input.mirror;
+
+	if (prefix == NULL)
+		return RUMOR_OK;
+
 	json_t *params = json_pack("{ss sb so*}", "prefix", prefix, "keys_only", true,
-		"all", fate == FATE_EXTRA ? json_true() : NULL);
-	enum rumor_result result = rumor_list_objects(
-		load->invocation->rumor, params, add_unless_read, &listing);
+		"all", load->tally.has_extra ? json_true() : NULL);
+	enum rumor_result result =
+		rumor_list_objects(load->invocation->rumor, params, handler, load);
 
 	json_decref(params);
-	if (listing.result != RUMOR_OK)
-		return listing.result;
-	if (result != RUMOR_OK)
-		return report_failure(
-			load->invocation, result, prefix[0] != '\0' ? prefix : NULL);
-	result = load_stage_result(&load->input.stage);
-	return result == RUMOR_OK ? load_batch_flush(&load->batch) : result;
+	return result == RUMOR_OK ? result
+				  : report_failure(load->invocation, result,
+					    prefix[0] != '\0' ? prefix : NULL);
 }
 
 /* --- limits and access --- */
 
+/* What can be said about the entries without reading their keys. */
+struct estimate {
+	uint64_t write_size; /* of the keys and values that may be written */
+	bool has_read_only;  /* a key that is acceptable only if it does not change */
+};
+
+static const char *
+advise(const struct load *load)
+{
+	return rumor_is_read_only(load->invocation->rumor)
+		       ? "requires root or the rumord group; try sudo"
+		       : "see control.rules";
+}
+
 static enum rumor_result
 deny(const struct load *load, const struct entry *entry, const char *verb)
 {
-	const char *advice = rumor_is_read_only(load->invocation->rumor)
-				     ? "requires root or the rumord group; try sudo"
-				     : "see control.rules";
-
-	if (entry->fate == FATE_REMOVE) {
-		return report(RUMOR_DENIED,
-			"%s: this user may not remove this key (%s)", entry->key,
-			advice);
-	}
 	return report(RUMOR_DENIED,
 		"%s:%" PRIu64 ": %s: this user may not %s this key (%s)",
-		load->input.name, entry->item.line, entry->key, verb, advice);
+		load->input.name, entry->item.line, entry->key, verb, advise(load));
 }
 
-/* Gets the keys that the user may only read, which is enough if they do not change. */
-static enum rumor_result
-deny_change(void *context, const struct entry *entry)
-{
-	bool changes = entry->fate == FATE_ADD || entry->fate == FATE_CHANGE ||
-		       entry->fate == FATE_REMOVE;
-
-	return changes ? deny(context, entry, "write") : RUMOR_OK;
-}
-
-static enum rumor_result
-screen_entry(struct load *load, const struct entry *entry, bool *is_wanted)
-{
-	char space[LOAD_FULL_KEY_SIZE];
-	struct bytes key = load_rules_full_key(&load->rules, entry->item.key, space);
-
-	*is_wanted = false;
-	if (entry->step == STEP_DONE) {
-		if (entry->fate == FATE_REFUSED && !load->skips_refused)
-			load_tally_add(&load->tally, entry);
-		return RUMOR_OK;
-	}
-	if (entry->is_foreign)
-		return load_rules_may_read(&load->rules, key)
-			       ? RUMOR_OK
-			       : deny(load, entry, "read");
-	if (load_rules_may_write(&load->rules, key)) {
-		load->write_size += key.len + entry->item.value.len;
-		return RUMOR_OK;
-	}
-	/* Only then is the key read before it is written. */
-	*is_wanted = load->batch.overwrites && load_rules_may_read(&load->rules, key);
-	return *is_wanted ? RUMOR_OK : deny(load, entry, "write");
-}
-
-static enum rumor_result
-check_keys(struct load *load)
-{
-	const char *mirror = load->input.mirror;
-	enum rumor_result result;
-
-	load->batch.done = deny_change;
-	result = load_pass_items(load, screen_entry);
-	if (result != RUMOR_OK)
-		return result;
-	if (load->tally.counts[FATE_REFUSED] > 0) {
-		return report(RUMOR_REFUSED,
-			"nothing was loaded; --skip-refused loads the other keys");
-	}
-	if (mirror != NULL && !load_rules_may_write_all(&load->rules, mirror))
-		return load_pass_others(load, mirror, FATE_REMOVE);
-	return RUMOR_OK;
-}
-
-/* --- room in the state --- */
-
-/* Counts as the daemon does, which allows any write that does not enlarge the state. */
-static enum rumor_result
-add_growth(void *context, const struct entry *entry)
+static bool
+check_removal(void *context, const json_t *item)
 {
 	struct load *load = context;
+	const char *key = field_text(item, "key");
+
+	load->is_denied = is_other(load, item) &&
+			  !load_rules_may_write(&load->rules, bytes_of_string(key));
+	if (load->is_denied)
+		report(RUMOR_DENIED, "%s: this user may not remove this key (%s)", key,
+			advise(load));
+	return !load->is_denied;
+}
+
+static enum rumor_result
+check_entry(struct load *load, const struct entry *entry, struct estimate *estimate)
+{
+	bool may_read = load_rules_may_read(&load->rules, entry->full_key);
+
+	if (entry->fate == FATE_REFUSED && !load->skips_refused)
+		load_tally_add(&load->tally, entry);
+	if (entry->fate != FATE_NONE)
+		return RUMOR_OK;
+	if (load_rules_is_foreign(&load->rules, entry->full_key))
+		return may_read ? RUMOR_OK : deny(load, entry, "read");
+	if (load_rules_may_write(&load->rules, entry->full_key)) {
+		estimate->write_size += entry->full_key.len + entry->item.value.len;
+		return RUMOR_OK;
+	}
+	/* Only when overwriting is the key read before it is written. */
+	estimate->has_read_only = true;
+	return load->pass.overwrites && may_read ? RUMOR_OK
+						 : deny(load, entry, "write");
+}
+
+/* Counts as the daemon does, which allows any write that does not enlarge the state.
+ * `size_max` is 0 for no limit. */
+static enum rumor_result
+check_change(const struct load *load, const struct entry *entry, uint64_t *state_size,
+	uint64_t size_max)
+{
 	uint64_t size = (uint64_t)entry->item.key.len + entry->item.value.len;
 
-	if (entry->fate != FATE_ADD && entry->fate != FATE_CHANGE)
-		return RUMOR_OK;
-	load->state_size += size;
-	load->state_size -= entry->replaced_size < load->state_size
-				    ? entry->replaced_size
-				    : load->state_size;
-	if (size <= entry->replaced_size ||
-		load->state_size <= load->rules.state_size_max)
+	if (!load_rules_may_write(&load->rules, entry->full_key))
+		return deny(load, entry, "write");
+	*state_size += size;
+	*state_size -=
+		entry->replaced_size < *state_size ? entry->replaced_size : *state_size;
+	if (size <= entry->replaced_size || size_max == 0 || *state_size <= size_max)
 		return RUMOR_OK;
 	return report(RUMOR_REFUSED,
 		"%s:%" PRIu64 ": %s: the state would exceed %" PRIu64
 		" bytes (limits.state_size_max), so nothing was loaded; --skip-refused "
 		"loads what fits",
-		load->input.name, entry->item.line, entry->key,
-		load->rules.state_size_max);
+		load->input.name, entry->item.line, entry->key, size_max);
+}
+
+/* Checks each change that a dry run finds. */
+static enum rumor_result
+check_changes(struct load *load, uint64_t state_size, uint64_t size_max)
+{
+	struct load_pass dry_run = load->pass;
+	struct entry *entry;
+
+	dry_run.is_dry_run = true;
+
+	enum rumor_result result = load_pass_run(&dry_run, &load->input.entries);
+
+	TAILQ_FOREACH(entry, &load->input.entries.list, link)
+	{
+		if (result == RUMOR_OK &&
+			(entry->fate == FATE_ADD || entry->fate == FATE_CHANGE))
+			result = check_change(load, entry, &state_size, size_max);
+		if (entry->fate != FATE_REFUSED)
+			entry->fate = FATE_NONE;
+	}
+	return result;
 }
 
 static enum rumor_result
-check_room(struct load *load)
+check(struct load *load)
 {
-	json_t *status;
-	enum rumor_result result =
-		daemon_ask(load->invocation, "cluster.status", NULL, &status);
+	uint64_t size_max = load->skips_refused ? 0 : load->rules.state_size_max;
+	struct estimate estimate = {0};
+	enum rumor_result result = RUMOR_OK;
+	const struct entry *entry;
+	json_t *status = NULL;
 
-	if (result != RUMOR_OK)
-		return result;
-	load->state_size = field_count(status, "state_bytes");
+	TAILQ_FOREACH(entry, &load->input.entries.list, link)
+	{
+		if (result == RUMOR_OK)
+			result = check_entry(load, entry, &estimate);
+	}
+	if (result == RUMOR_OK && load->tally.counts[FATE_REFUSED] > 0)
+		return report(RUMOR_REFUSED,
+			"nothing was loaded; --skip-refused loads the other keys");
+	if (result == RUMOR_OK && load->input.mirror != NULL &&
+		!load_rules_may_write_all(&load->rules, load->input.mirror))
+		result = list_keys(load, check_removal);
+	if (load->is_denied)
+		return RUMOR_DENIED;
+	if (result == RUMOR_OK && estimate.write_size > 0 && size_max > 0)
+		result = daemon_ask(load->invocation, "cluster.status", NULL, &status);
+
+	uint64_t state_size = field_count(status, "state_bytes");
+
 	json_decref(status);
 	/* Reading each key doubles the time, and is not needed if all would fit as new.
 	 */
-	if (load->state_size + load->write_size <= load->rules.state_size_max)
-		return RUMOR_OK;
-	load->batch.done = add_growth;
-	return load_pass_items(load, NULL);
-}
-
-static enum rumor_result
-load_check(struct load *load)
-{
-	enum rumor_result result;
-
-	load->batch.is_dry_run = true;
-	result = check_keys(load);
-	if (result != RUMOR_OK || load->skips_refused || load->write_size == 0 ||
-		load->rules.state_size_max == 0)
+	if (result != RUMOR_OK ||
+		(!estimate.has_read_only &&
+			(size_max == 0 ||
+				state_size + estimate.write_size <= size_max)))
 		return result;
-	return check_room(load);
+	return check_changes(load, state_size, size_max);
 }
 
 /* --- loading --- */
 
 static enum rumor_result
-count(void *context, const struct entry *entry)
-{
-	struct load *load = context;
-
-	load_tally_add(&load->tally, entry);
-	return RUMOR_OK;
-}
-
-static enum rumor_result
 apply(struct load *load)
 {
-	enum rumor_result result;
+	enum rumor_result result = load_pass_run(&load->pass, &load->input.entries);
+	const struct entry *entry;
 
-	load->batch.is_dry_run = load->is_dry_run;
-	load->batch.done = count;
-	result = load_pass_items(load, NULL);
+	if (result == RUMOR_OK)
+		result = list_keys(load, add_other);
 	if (result == RUMOR_OK && load->input.mirror != NULL)
-		result = load_pass_others(load, load->input.mirror, FATE_REMOVE);
-	if (result == RUMOR_OK && load->tally.has_extra)
-		result = load_pass_others(load, load->input.scope, FATE_EXTRA);
-	if (load->is_dry_run && !load->skips_refused &&
+		result = load_pass_run(&load->pass, &load->input.entries);
+	TAILQ_FOREACH(entry, &load->input.entries.list, link)
+	{
+		if (entry->fate != FATE_NONE)
+			load_tally_add(&load->tally, entry);
+	}
+	if (load->pass.is_dry_run && !load->skips_refused &&
 		load->tally.counts[FATE_REFUSED] > 0)
 		report(RUMOR_REFUSED, "nothing would be loaded without --skip-refused");
 	return result;
@@ -312,8 +282,8 @@ load_file(struct load *load, FILE *file, const json_t *info)
 		if (result != RUMOR_OK)
 			return result;
 	}
-	if (result == RUMOR_OK && !load->is_dry_run)
-		result = load_check(load);
+	if (result == RUMOR_OK && !load->pass.is_dry_run)
+		result = check(load);
 	if (result == RUMOR_OK)
 		result = apply(load);
 
@@ -352,12 +322,15 @@ check_options(const struct invocation *invocation)
 	if (mirror != NULL && mirror[0] == '@')
 		return report_usage(invocation, "facts cannot be removed by --mirror");
 	if (!is_key_text(mirror) ||
+		!is_key_text(invocation_option(invocation, "strip")) ||
 		!is_key_text(invocation_option(invocation, "prefix")))
 		return report_usage(invocation,
 			"a prefix must be UTF-8 without control characters");
 	if (format_of(invocation) == FORMAT_UNKNOWN)
 		return report_usage(
 			invocation, "--format must be consul, etcd, env, json or dump");
+	if (invocation_has(invocation, "expand") && format_of(invocation) != FORMAT_ENV)
+		return report_usage(invocation, "--expand requires --format env");
 	if (invocation_has(invocation, "extra") &&
 		!invocation_has(invocation, "dry-run"))
 		return report_usage(invocation, "--extra requires --dry-run");
@@ -369,6 +342,7 @@ load_init(struct load *load, struct invocation *invocation, const json_t *info)
 {
 	const char *mirror = invocation_option(invocation, "mirror");
 	const char *prefix = invocation_option(invocation, "prefix");
+	const char *strip = invocation_option(invocation, "strip");
 	const char *name = input_name(invocation->operands[0]);
 	bool is_dry_run = invocation_has(invocation, "dry-run");
 	bool overwrites = mirror != NULL || invocation_has(invocation, "overwrite");
@@ -378,34 +352,27 @@ load_init(struct load *load, struct invocation *invocation, const json_t *info)
 		.rules = load_rules_of(info),
 		.input.name = name,
 		.input.format = format_of(invocation),
+		.input.expands = invocation_has(invocation, "expand"),
+		.input.strip = strip != NULL ? strip : "",
 		.input.prefix = prefix != NULL ? prefix : "",
 		.input.mirror = mirror,
 		.input.overwrites = overwrites,
 		.input.rules = &load->rules,
-		.batch.invocation = invocation,
-		.batch.rules = &load->rules,
-		.batch.overwrites = overwrites,
-		.batch.is_uninitialized =
+		.pass.invocation = invocation,
+		.pass.rules = &load->rules,
+		.pass.overwrites = overwrites,
+		.pass.is_uninitialized =
 			mirror == NULL &&
 			json_is_false(json_object_get(info, "initialized")),
-		.batch.context = load,
+		.pass.is_dry_run = is_dry_run,
 		.tally.name = name,
 		.tally.has_json = invocation_has(invocation, "json"),
 		.tally.is_dry_run = is_dry_run,
 		.tally.has_removed = mirror != NULL,
 		.tally.has_extra = invocation_has(invocation, "extra"),
-		.is_dry_run = is_dry_run,
 		.skips_refused = invocation_has(invocation, "skip-refused"),
 	};
 	load_input_init(&load->input);
-}
-
-static void
-load_fini(struct load *load)
-{
-	for (size_t i = 0; i < load->batch.count; i++)
-		load_entry_fini(&load->batch.entries[i]);
-	load_input_fini(&load->input);
 }
 
 static enum rumor_result
@@ -426,7 +393,7 @@ run(struct invocation *invocation)
 	if (file != NULL) {
 		load_init(&load, invocation, info);
 		result = load_file(&load, file, info);
-		load_fini(&load);
+		load_input_fini(&load.input);
 		fclose(file);
 	}
 	json_decref(info);
@@ -437,6 +404,11 @@ static const struct option_entry options[] = {
 	{.name = "format",
 		.argument = "FORMAT",
 		.summary = "dump (default), consul, etcd, env or json"},
+	{.name = "expand",
+		.summary = "replace ${NAME} in a .env file by its earlier value"},
+	{.name = "strip",
+		.argument = "PREFIX",
+		.summary = "load only the keys with PREFIX, without it"},
 	{.name = "prefix",
 		.argument = "PREFIX",
 		.summary = "prepend PREFIX to each key"},

@@ -2,16 +2,22 @@
 #include "cli/load/load_batch.h"
 
 #include <poll.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include <jansson.h>
+
 #include "base/bytes.h"
-#include "base/mem.h"
 #include "base/timestamp.h"
+#include "cli/args/report.h"
 #include "cli/run/daemon.h"
-#include "client/call.h"
 #include "format/field.h"
 #include "os/clock.h"
+
+/* A batch has at most this many items, and is full with this many bytes of values. */
+#define BATCH_COUNT 256
+#define BATCH_SIZE ((size_t)1 << 20)
 
 /* Two times of expiry with a smaller difference are considered equal. The daemon is
  * given a time to live, so each load moves the time of expiry by some milliseconds. */
@@ -20,169 +26,95 @@
 /* The time before the daemon is asked again after it was too busy for a write. */
 #define PAUSE_MS 50
 
-static void
-finish(struct entry *entry, enum fate fate)
-{
-	entry->fate = fate;
-	entry->step = STEP_DONE;
-}
+enum step {
+	STEP_READ,  /* read the key */
+	STEP_WRITE, /* write the key if it is still as it was read, or absent */
+	STEP_DELETE,
+	STEP_DONE,
+};
+
+struct task {
+	struct entry *entry;
+	enum step step;
+	bool is_read;
+	json_t *version; /* the one to replace; NULL if the key is absent */
+};
+
+struct batch {
+	const struct load_pass *pass;
+	struct task tasks[BATCH_COUNT]; /* those that are not done */
+	size_t count;
+	size_t busy_count; /* of the last round's requests that have to be repeated */
+	char busy_text[REPORT_TEXT_SIZE / 2];
+};
 
 static void
-refuse(struct entry *entry, const char *reason)
+finish(struct task *task, enum fate fate)
 {
-	finish(entry, FATE_REFUSED);
-	entry->reason = mem_copy_string(reason);
+	task->entry->fate = fate;
+	task->step = STEP_DONE;
 }
 
-/* --- entries --- */
+/* --- requests --- */
 
-static bool
-has_expired(const struct entry *entry, uint64_t now_ms)
+static json_t *
+make_write(const struct load_pass *pass, const struct task *task, uint64_t now_ms)
 {
-	return entry->item.expires_ms != 0 && entry->item.expires_ms <= now_ms;
-}
-
-/* Copies bytes to `*at` and leaves a NUL behind them. */
-static struct bytes
-place(char **at, struct bytes bytes)
-{
-	struct bytes copy = bytes_of(*at, bytes.len);
-
-	if (bytes.len > 0)
-		memcpy(*at, bytes.data, bytes.len);
-	*at += bytes.len + 1;
-	return copy;
-}
-
-static void
-copy_item(struct entry *entry, const struct load_item *item)
-{
-	char *at = mem_new(item->key.len + item->value.len + item->version.len + 3);
-
-	*entry = (struct entry){.item = *item, .key = at};
-	entry->item.key = place(&at, item->key);
-	entry->item.value = place(&at, item->value);
-	entry->item.version = place(&at, item->version);
-}
-
-void
-load_entry_init(struct entry *entry, const struct load_batch *batch,
-	const struct load_item *item)
-{
-	char reason[LOAD_REASON_SIZE];
-
-	copy_item(entry, item);
-	entry->is_foreign = load_rules_is_foreign(batch->rules, item->key);
-	entry->step = batch->overwrites || batch->is_dry_run || entry->is_foreign
-			      ? STEP_READ
-			      : STEP_WRITE;
-	if (has_expired(entry, clock_wall_ms()))
-		finish(entry, FATE_EXPIRED);
-	else if (load_rules_refuse(batch->rules, item, reason))
-		refuse(entry, reason);
-}
-
-void
-load_entry_fini(struct entry *entry)
-{
-	free(entry->key);
-	json_decref(entry->version);
-	free(entry->reason);
-}
-
-enum rumor_result
-load_batch_add(struct load_batch *batch, const struct entry *entry)
-{
-	const struct load_item *item = &entry->item;
-
-	batch->entries[batch->count++] = *entry;
-	batch->size += item->key.len + item->value.len + item->version.len;
-	if (batch->count < LOAD_BATCH_COUNT && batch->size < LOAD_BATCH_SIZE)
-		return RUMOR_OK;
-	return load_batch_flush(batch);
-}
-
-enum rumor_result
-load_batch_add_other(struct load_batch *batch, const char *key, enum fate fate)
-{
-	struct entry entry;
-
-	copy_item(&entry, &(struct load_item){.key = bytes_of_string(key)});
-	entry.fate = fate;
-	entry.step =
-		fate == FATE_REMOVE && !batch->is_dry_run ? STEP_DELETE : STEP_DONE;
-	return load_batch_add(batch, &entry);
-}
-
-/* --- requests and answers --- */
-
-/* Sends a request and releases the reference to `params`. */
-static enum rumor_result
-send_request(const struct load_batch *batch, const char *method, json_t *params)
-{
-	enum rumor_result result = call_send(batch->invocation->rumor, method, params);
-
-	json_decref(params);
-	return result == RUMOR_OK ? RUMOR_OK
-				  : report_failure(batch->invocation, result, NULL);
-}
-
-/* Sends the request for the entry's step. */
-static enum rumor_result
-ask(const struct load_batch *batch, struct entry *entry)
-{
-	uint64_t now_ms = clock_wall_ms();
-	uint64_t ttl_ms = entry->item.expires_ms != 0 ? entry->item.expires_ms - now_ms
-						      : entry->item.ttl_ms;
-	json_t *params;
-
-	if (entry->step == STEP_READ) {
-		return send_request(batch, "kv.get",
-			json_pack("{ss sb}", "key", entry->key, "all", true));
-	}
-	if (entry->step == STEP_DELETE)
-		return send_request(
-			batch, "kv.delete", json_pack("{ss}", "key", entry->key));
-	if (has_expired(entry, now_ms)) {
-		finish(entry, FATE_EXPIRED);
-		return RUMOR_OK;
-	}
-	params = json_pack("{ss so* sO* so*}", "key", entry->key, "ttl_ms",
-		ttl_ms != 0 ? json_integer((json_int_t)ttl_ms) : NULL, "if_version",
-		entry->version, "if_absent",
-		entry->version == NULL ? json_true() : NULL);
+	const struct load_item *item = &task->entry->item;
+	uint64_t ttl_ms =
+		item->expires_ms != 0 ? item->expires_ms - now_ms : item->ttl_ms;
 	/* There a conditional write would give way to the values of the cluster. */
-	if (batch->overwrites && batch->is_uninitialized) {
-		json_object_del(params, "if_version");
-		json_object_del(params, "if_absent");
-	}
-	rumor_value_put(params, entry->item.value.data, entry->item.value.len);
-	return send_request(batch, "kv.set", params);
+	bool has_condition = !(pass->overwrites && pass->is_uninitialized);
+	json_t *params = json_pack("{ss so* sO* so*}", "key", task->entry->key,
+		"ttl_ms", ttl_ms != 0 ? json_integer((json_int_t)ttl_ms) : NULL,
+		"if_version", has_condition ? task->version : NULL, "if_absent",
+		has_condition && task->version == NULL ? json_true() : NULL);
+
+	item_put_value(params, item->value);
+	return json_pack("[s o]", "kv.set", params);
 }
+
+static json_t *
+make_request(const struct load_pass *pass, const struct task *task, uint64_t now_ms)
+{
+	const char *key = task->entry->key;
+
+	if (task->step == STEP_READ)
+		return json_pack("[s {ss sb}]", "kv.get", "key", key, "all", true);
+	if (task->step == STEP_DELETE)
+		return json_pack("[s {ss}]", "kv.delete", "key", key);
+	return make_write(pass, task, now_ms);
+}
+
+/* --- responses --- */
 
 /* Marks an entry as refused if the reason concerns only this key, and leaves it as it
  * is if the daemon is only busy. Any other reason would concern all keys, so it is
  * returned and ends the load. */
 static enum rumor_result
 take_failure(
-	const struct load_batch *batch, struct entry *entry, enum rumor_result result)
+	struct batch *batch, struct task *task, const struct rumor_response *response)
 {
 	static const char *const reasons[] = {"too_large", "quota", "invalid",
 		"invalid_params", "duplicate", "not_owner"};
-	const char *reason = rumor_error_reason(batch->invocation->rumor);
+	const char *reason = response->error_reason;
 
-	if (strcmp(reason, "rate") == 0 || strcmp(reason, "busy") == 0)
+	if (strcmp(reason, "rate") == 0 || strcmp(reason, "busy") == 0) {
+		batch->busy_count++;
+		snprintf(batch->busy_text, sizeof(batch->busy_text), "%s",
+			response->error_text);
 		return RUMOR_OK;
+	}
 	for (size_t i = 0; i < sizeof(reasons) / sizeof(reasons[0]); i++) {
 		if (strcmp(reason, reasons[i]) == 0) {
-			refuse(entry, rumor_error_text(batch->invocation->rumor));
+			entry_refuse(task->entry, response->error_text);
+			task->step = STEP_DONE;
 			return RUMOR_OK;
 		}
 	}
-	return report_failure(batch->invocation, result, entry->key);
+	return report_failure(
+		batch->pass->invocation, response->result, task->entry->key);
 }
-
-/* --- reading --- */
 
 /* Also notes the size of what is there. */
 static bool
@@ -193,7 +125,7 @@ has_same_value(struct entry *entry, const json_t *there)
 	bool is_same = item_value(there, &value, &value_len) &&
 		       bytes_equal(bytes_of(value, value_len), entry->item.value);
 
-	entry->replaced_size = entry->item.key.len + value_len;
+	entry->replaced_size = (uint32_t)(entry->item.key.len + value_len);
 	free(value);
 	return is_same;
 }
@@ -202,7 +134,7 @@ has_same_value(struct entry *entry, const json_t *there)
  * Overwriting renews it instead. */
 static bool
 has_same_expiry(
-	const struct load_batch *batch, const struct entry *entry, const json_t *there)
+	const struct load_pass *pass, const struct entry *entry, const json_t *there)
 {
 	const struct load_item *item = &entry->item;
 	uint64_t there_ms = 0;
@@ -211,7 +143,7 @@ has_same_expiry(
 	if (item->ttl_ms != 0) {
 		wanted_ms = item->ttl_ms;
 		there_ms = field_count(there, "ttl_ms") +
-			   (batch->overwrites ? 0 : field_count(there, "age_ms"));
+			   (pass->overwrites ? 0 : field_count(there, "age_ms"));
 	} else {
 		timestamp_parse(field_text(there, "expires"), &there_ms);
 	}
@@ -220,133 +152,151 @@ has_same_expiry(
 	return llabs((long long)(there_ms - wanted_ms)) < EXPIRY_TOLERANCE_MS;
 }
 
-static enum rumor_result
-take_read(const struct load_batch *batch, struct entry *entry)
+/* `there` is NULL if the key is absent. */
+static void
+take_read(const struct load_pass *pass, struct task *task, const json_t *there)
 {
+	struct entry *entry = task->entry;
 	const char *version = (const char *)entry->item.version.data;
-	json_t *there = NULL;
-	enum rumor_result result = call_receive(batch->invocation->rumor, &there);
 
-	if (result != RUMOR_OK && result != RUMOR_NEGATIVE)
-		return take_failure(batch, entry, result);
-	entry->is_read = true;
-	entry->step = batch->is_dry_run ? STEP_DONE : STEP_WRITE;
-	entry->fate = there == NULL ? FATE_ADD : FATE_CHANGE;
+	task->is_read = true;
+	task->step = STEP_WRITE;
 	/* Versions are hexadecimal digits of one length. */
 	entry->is_newer_here =
 		version[0] != '\0' && strcmp(field_text(there, "version"), version) > 0;
 	if (there != NULL && has_same_value(entry, there) &&
-		has_same_expiry(batch, entry, there))
-		finish(entry, FATE_SAME);
-	else if (entry->is_foreign)
-		finish(entry, FATE_FOREIGN);
-	else if (there != NULL && !batch->overwrites)
-		finish(entry, FATE_KEEP);
+		has_same_expiry(pass, entry, there))
+		finish(task, FATE_SAME);
+	else if (load_rules_is_foreign(pass->rules, entry->item.key))
+		finish(task, FATE_FOREIGN);
+	else if (there != NULL && !pass->overwrites)
+		finish(task, FATE_KEEP);
+	else if (pass->is_dry_run)
+		finish(task, there != NULL ? FATE_CHANGE : FATE_ADD);
 	else
-		entry->version = json_incref(json_object_get(there, "version"));
-	json_decref(there);
-	return RUMOR_OK;
+		task->version = json_incref(json_object_get(there, "version"));
 }
 
-/* --- writing --- */
-
 static enum rumor_result
-take_write(const struct load_batch *batch, struct entry *entry)
+take_response(void *context, size_t index, const struct rumor_response *response)
 {
-	json_t *answer = NULL;
-	enum rumor_result result = call_receive(batch->invocation->rumor, &answer);
+	struct batch *batch = context;
+	struct task *task = &batch->tasks[index];
+	enum rumor_result result = response->result;
+	bool is_answered = result == RUMOR_OK || result == RUMOR_NEGATIVE;
 
-	json_decref(answer);
-	if (result == RUMOR_OK) {
-		finish(entry, entry->fate);
-	} else if (result == RUMOR_NEGATIVE && entry->step == STEP_DELETE) {
-		finish(entry, entry->fate);
-		entry->is_void = true;
-	} else if (result == RUMOR_CONFLICT && !entry->is_read) {
-		entry->step = STEP_READ;
+	if (task->step == STEP_READ && is_answered) {
+		take_read(batch->pass, task, response->object);
+	} else if (task->step == STEP_DELETE && is_answered) {
+		finish(task, result == RUMOR_OK ? FATE_REMOVE : FATE_NONE);
+	} else if (result == RUMOR_OK) {
+		finish(task, task->version != NULL ? FATE_CHANGE : FATE_ADD);
+	} else if (result == RUMOR_CONFLICT && !task->is_read) {
+		task->step = STEP_READ;
 	} else if (result == RUMOR_CONFLICT) {
 		/* Somebody has written the key since it was read. */
-		finish(entry, FATE_KEEP);
-		entry->is_newer_here = true;
+		finish(task, FATE_KEEP);
+		task->entry->is_newer_here = true;
 	} else {
-		return take_failure(batch, entry, result);
+		return take_failure(batch, task, response);
 	}
 	return RUMOR_OK;
 }
 
-/* --- both --- */
+/* --- batches --- */
 
-/* Sends the next request of each entry that is not done, and then handles the answers.
- * Returns how many entries were not done, and how many of them the daemon was too busy
- * for. */
-static enum rumor_result
-run_round(struct load_batch *batch, size_t *ret_count, size_t *ret_busy_count)
+/* Drops the tasks that are done, and returns the next request of each of the others. */
+static json_t *
+begin_round(struct batch *batch)
 {
+	uint64_t now_ms = clock_wall_ms();
+	json_t *requests = json_array();
+	size_t count = batch->count;
+
+	batch->count = batch->busy_count = 0;
+	for (size_t i = 0; i < count; i++) {
+		struct task task = batch->tasks[i];
+
+		if (task.step != STEP_DONE && entry_has_expired(task.entry, now_ms))
+			finish(&task, FATE_EXPIRED);
+		if (task.step == STEP_DONE) {
+			json_decref(task.version);
+		} else {
+			batch->tasks[batch->count++] = task;
+			json_array_append_new(
+				requests, make_request(batch->pass, &task, now_ms));
+		}
+	}
+	return requests;
+}
+
+static enum rumor_result
+run_batch(struct batch *batch)
+{
+	struct invocation *invocation = batch->pass->invocation;
 	enum rumor_result result = RUMOR_OK;
+	unsigned waited_ms = 0;
 
-	*ret_count = 0;
-	*ret_busy_count = 0;
-	for (size_t i = 0; i < batch->count && result == RUMOR_OK; i++) {
-		struct entry *entry = &batch->entries[i];
+	while (result == RUMOR_OK && batch->count > 0) {
+		json_t *requests = begin_round(batch);
 
-		if (entry->step != STEP_DONE)
-			result = ask(batch, entry);
-	}
-	for (size_t i = 0; i < batch->count && result == RUMOR_OK; i++) {
-		struct entry *entry = &batch->entries[i];
-		enum step step = entry->step;
-
-		if (step == STEP_DONE)
+		result = daemon_pipeline(invocation, requests, take_response, batch);
+		json_decref(requests);
+		if (batch->busy_count < batch->count)
+			waited_ms = 0;
+		if (result != RUMOR_OK || batch->busy_count == 0)
 			continue;
-		result = step == STEP_READ ? take_read(batch, entry)
-					   : take_write(batch, entry);
-		++*ret_count;
-		*ret_busy_count += entry->step == step;
+		waited_ms += PAUSE_MS;
+		if (waited_ms > invocation->timeout_ms)
+			result = report(RUMOR_REFUSED,
+				"the daemon is not accepting writes: %s",
+				batch->busy_text);
+		else
+			poll(NULL, 0, PAUSE_MS);
 	}
+	while (batch->count > 0)
+		json_decref(batch->tasks[--batch->count].version);
 	return result;
 }
 
-static enum rumor_result
-run(struct load_batch *batch)
+static void
+add_task(struct batch *batch, struct entry *entry)
 {
-	unsigned waited_ms = 0;
-	size_t count;
-	size_t busy_count;
+	const struct load_pass *pass = batch->pass;
+	struct task task = {.entry = entry, .step = STEP_WRITE};
 
-	for (;;) {
-		enum rumor_result result = run_round(batch, &count, &busy_count);
-
-		if (result != RUMOR_OK || count == 0)
-			return result;
-		if (busy_count < count)
-			waited_ms = 0;
-		if (busy_count == 0)
-			continue;
-		waited_ms += PAUSE_MS;
-		if (waited_ms > batch->invocation->timeout_ms) {
-			/* The reason is that of the last write that was refused. */
-			return report_failure(batch->invocation, RUMOR_REFUSED,
-				"the daemon is not accepting writes");
-		}
-		poll(NULL, 0, PAUSE_MS);
-	}
+	if (entry->is_listed && pass->is_dry_run)
+		finish(&task, FATE_REMOVE);
+	else if (entry->is_listed)
+		task.step = STEP_DELETE;
+	else if (pass->overwrites || pass->is_dry_run ||
+		 load_rules_is_foreign(pass->rules, entry->item.key))
+		task.step = STEP_READ;
+	batch->tasks[batch->count++] = task;
 }
 
 enum rumor_result
-load_batch_flush(struct load_batch *batch)
+load_pass_run(const struct load_pass *pass, struct load_entries *entries)
 {
-	enum rumor_result result = run(batch);
-	enum rumor_result done_result = RUMOR_OK;
+	struct entry *entry = TAILQ_FIRST(&entries->list);
+	struct batch batch = {.pass = pass};
+	enum rumor_result result = RUMOR_OK;
+	uint64_t count = 0;
 
-	for (size_t i = 0; i < batch->count; i++) {
-		struct entry *entry = &batch->entries[i];
+	while (result == RUMOR_OK && entry != NULL) {
+		size_t size = 0;
 
-		if (entry->step == STEP_DONE && !entry->is_void &&
-			done_result == RUMOR_OK)
-			done_result = batch->done(batch->context, entry);
-		load_entry_fini(entry);
+		for (; entry != NULL && batch.count < BATCH_COUNT && size < BATCH_SIZE;
+			entry = TAILQ_NEXT(entry, link), count++) {
+			if (entry->fate == FATE_NONE)
+				add_task(&batch, entry);
+			size += entry->item.value.len;
+		}
+		result = run_batch(&batch);
+		if (entry != NULL)
+			report_progress(pass->is_dry_run ? "checked" : "loaded", count,
+				count, entries->tree.count);
 	}
-	batch->count = 0;
-	batch->size = 0;
-	return result != RUMOR_OK ? result : done_result;
+	report_progress_end();
+	return result;
 }

@@ -36,7 +36,6 @@ take_entry(struct load_parser *parser, uint64_t line, json_t *object)
 	const json_t *key = member(object, "key", "Key");
 	const json_t *value = member(object, "value", "Value");
 	struct load_item item = {.key = load_json_bytes(key), .line = line};
-	bool is_ok = true;
 
 	if (load_format_of(object) == FORMAT_ETCD)
 		return load_parser_fail_format(parser, line, FORMAT_ETCD);
@@ -67,9 +66,9 @@ take_entry(struct load_parser *parser, uint64_t line, json_t *object)
 		load_source_warn(
 			source, line, "skipping an empty Consul directory entry");
 	else
-		is_ok = load_parser_emit(parser, &item);
+		load_parser_emit(parser, &item);
 	free(decoded);
-	return is_ok;
+	return true;
 }
 
 static bool

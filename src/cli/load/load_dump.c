@@ -186,16 +186,15 @@ take_item(struct load_parser *parser, uint64_t line, json_t *object)
 		return false;
 
 	void *decoded = load_json_base64(base64, &item.value);
-	bool is_ok = true;
 
 	if (base64 != NULL && decoded == NULL)
 		return load_source_fail(source, line, "\"value_b64\" is not base64");
 	if (field_is_true(object, "ephemeral"))
 		parser->item_count++;
 	else
-		is_ok = load_parser_emit(parser, &item);
+		load_parser_emit(parser, &item);
 	free(decoded);
-	return is_ok;
+	return true;
 }
 
 /* --- the dump --- */
@@ -214,6 +213,7 @@ take_header(struct load_parser *parser, uint64_t line, const json_t *object)
 			"unsupported dump format %g; expected %d", format, DUMP_FORMAT);
 	}
 	parser->has_header = true;
+	parser->state_id = mem_copy_string(field_text(object, "state_id"));
 	parser->is_incomplete = field_is_true(object, "incomplete");
 	if (prefix[0] != '\0')
 		parser->dump_prefix = mem_copy_string(prefix);

@@ -1,289 +1,369 @@
 /* SPDX-License-Identifier: MIT */
 #include <ctype.h>
+#include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
+
+#include <jansson.h>
 
 #include "base/buffer.h"
 #include "base/bytes.h"
 #include "base/err.h"
+#include "base/mem.h"
 #include "base/text.h"
+#include "cli/load/env_dialects.h"
+#include "cli/load/load_json.h"
 #include "cli/load/load_parser.h"
 #include "cli/load/load_source.h"
 
 /*
- * Reads .env files. There is no standard for them, so this follows what sh, Docker
- * Compose and the dotenv libraries have in common; rumor(1) has the rules. The name and
- * then the value are collected in `parser->text`.
+ * Reads .env files. There is no standard for them, so this follows what sh, systemd,
+ * Docker Compose and the dotenv libraries have in common; rumor(1) has the rules.
  */
 
 /* Enough for the largest value with each byte escaped. */
-#define LINE_LEN_MAX ((size_t)2100 << 10)
+#define ENTRY_LEN_MAX ((size_t)2100 << 10)
 
-struct assignment {
+#define VARIABLE_CHARACTERS \
+	"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_"
+
+struct reader {
 	struct load_parser *parser;
-	struct load_source *source;
-	uint64_t line;
-	size_t name_len;
-	size_t trailing_len; /* of the blanks at the end of an unquoted value */
+	const char *at; /* in the entry at the start of the source */
+	struct buffer value;
+	bool is_too_long;
+	json_t *variables; /* the values so far; NULL unless references are expanded */
 };
 
+/* Reports an error in the line of the reader. Returns false. */
 static bool
-append(const struct assignment *assignment, int byte)
+fail(const struct reader *reader, const char *reason)
 {
-	struct buffer *text = &assignment->parser->text;
-	uint8_t data = (uint8_t)byte;
+	struct load_source *source = &reader->parser->source;
 
-	if (byte == '\0')
-		return load_source_fail(assignment->source, assignment->source->line,
-			"unexpected NUL byte; not a text file");
-	return (buffer_len(text) < LINE_LEN_MAX &&
-		       buffer_append(text, bytes_of(&data, 1)) == ERR_OK) ||
-	       load_parser_fail_too_long(assignment->parser, assignment->line);
+	load_source_skip(source, (size_t)(reader->at - source->at));
+	return load_source_fail(source, source->line, "%s", reason);
 }
 
-/* Consumes and returns the next byte, or EOF. */
-static int
-take(struct load_source *source)
+static void
+warn(const struct reader *reader, const char *text)
 {
-	int byte = load_source_peek(source);
-
-	if (byte != EOF)
-		load_source_skip(source, 1);
-	return byte;
+	load_source_warn(&reader->parser->source, reader->parser->source.line, text);
 }
 
-/* Returns the length of the blank that is next, or 0. */
-static size_t
-blank_len(struct load_source *source)
-{
-	struct bytes next = load_source_bytes(source);
+/* --- characters --- */
 
-	return next.len > 0 ? text_space_len((const char *)next.data) : 0;
+static void
+put(struct reader *reader, struct bytes bytes)
+{
+	reader->is_too_long |= buffer_append(&reader->value, bytes) != ERR_OK;
 }
 
-/* For loops that store nothing, and so are not bounded by the buffer. */
-static bool
-check_length(const struct assignment *assignment)
+static void
+copy_character(struct reader *reader)
 {
-	return assignment->source->column <= LINE_LEN_MAX ||
-	       load_parser_fail_too_long(assignment->parser, assignment->source->line);
-}
+	size_t line_end_len = text_line_end_len(reader->at);
+	size_t len = line_end_len > 0 ? line_end_len : text_char_len(reader->at);
 
-/* Returns whether there were any. */
-static bool
-skip_blanks(const struct assignment *assignment)
-{
-	bool has_blank = false;
-	size_t len;
-
-	while ((len = blank_len(assignment->source)) > 0 && check_length(assignment)) {
-		load_source_skip(assignment->source, len);
-		has_blank = true;
-	}
-	return has_blank;
+	put(reader,
+		line_end_len > 0 ? bytes_of_string("\n") : bytes_of(reader->at, len));
+	reader->at += len;
 }
 
 static bool
-is_line_end(int byte)
+is_line_end(const char *at)
 {
-	return byte == '\n' || byte == EOF;
+	return *at == '\0' || text_line_end_len(at) > 0;
 }
 
-/* Consumes the rest of the line, which is empty or a comment. */
+/* A byte that is not UTF-8 may be part of a letter in another encoding, and in some
+ * scripts a word ends with a joiner. */
 static bool
-skip_line(const struct assignment *assignment)
+is_blank(const char *at)
 {
-	while (check_length(assignment))
-		if (is_line_end(take(assignment->source)))
-			return true;
+	size_t len = text_space_len(at);
+
+	return len > 0 && (len > 1 || (unsigned char)*at < 0x80) &&
+	       strncmp(at, "\u200c", 3) != 0 && strncmp(at, "\u200d", 3) != 0;
+}
+
+static void
+skip_blanks(struct reader *reader)
+{
+	while (is_blank(reader->at))
+		reader->at += text_char_len(reader->at);
+}
+
+/* --- references --- */
+
+static bool
+refuse_reference(const struct reader *reader)
+{
+	return fail(reader, "--expand supports $NAME, ${NAME} and ${NAME:-TEXT}; write "
+			    "\\$ for a dollar sign");
+}
+
+static bool
+refuse_name(const struct reader *reader, struct bytes name)
+{
+	char *reason = mem_format(
+		"%.*s is not set in an earlier line; write \\$ for a dollar sign",
+		(int)name.len, (const char *)name.data);
+
+	fail(reader, reason);
+	free(reason);
 	return false;
+}
+
+static bool
+expand_reference(struct reader *reader)
+{
+	bool has_braces = reader->at[1] == '{';
+	const char *name = reader->at + 1 + has_braces;
+	size_t name_len = strspn(name, VARIABLE_CHARACTERS);
+	const char *end = name + name_len;
+	const json_t *variable = json_object_getn(reader->variables, name, name_len);
+	struct bytes value = load_json_bytes(variable);
+	bool has_default = has_braces && end[*end == ':'] == '-';
+
+	if (has_default) {
+		const char *text = end + 1 + (*end == ':');
+		size_t len = strcspn(text, "}$\\\"'`\r\n");
+
+		if (variable == NULL || (*end == ':' && value.len == 0))
+			value = bytes_of(text, len);
+		end = text + len;
+	}
+	if (name_len == 0 || (has_braces && *end != '}'))
+		return refuse_reference(reader);
+	if (variable == NULL && !has_default)
+		return refuse_name(reader, bytes_of(name, name_len));
+	put(reader, value);
+	reader->at = end + has_braces;
+	return true;
+}
+
+/* Reads a character outside single quotes, or the reference that it begins. */
+static bool
+read_character(struct reader *reader)
+{
+	unsigned char next = reader->at[0] == '$' ? (unsigned char)reader->at[1] : 0;
+	bool is_reference =
+		isalpha(next) || (next != 0 && strchr("{(_$", next) != NULL);
+
+	if (is_reference && reader->variables != NULL)
+		return expand_reference(reader);
+	if (is_reference)
+		warn(reader, "\"$\" is not expanded; use --expand, or put the value in "
+			     "single quotes if it is meant literally");
+	copy_character(reader);
+	return true;
 }
 
 /* --- values --- */
 
-/* Call this behind a dollar sign that sh would not take literally. */
-static void
-warn_of_variable(struct load_source *source)
-{
-	int next = load_source_peek(source);
-
-	if (next == '{' || next == '(' || next == '_' || isalpha(next)) {
-		load_source_warn(source, source->line,
-			"\"$\" is not expanded; put the value in single quotes if it "
-			"is meant literally");
-	}
-}
-
-/* Reads what follows a backslash in double quotes. */
+/* Reads a backslash in the double quotes whose content begins at `start`. */
 static bool
-read_escape(const struct assignment *assignment)
+read_escape(struct reader *reader, const char *start)
 {
 	static const char names[] = "nrt\"\\$`";
 	static const char bytes[] = "\n\r\t\"\\$`";
-	int next = load_source_peek(assignment->source);
-	const char *name = next > 0 ? strchr(names, next) : NULL;
+	const char *next = reader->at + 1;
+	const char *name = *next != '\0' ? strchr(names, *next) : NULL;
+	const char *error = env_check_escape(start, reader->at);
 
-	if (next != '\n' && name == NULL)
-		return append(assignment, '\\');
-	take(assignment->source);
-	return name == NULL || append(assignment, bytes[name - names]);
-}
-
-static bool
-read_quoted(const struct assignment *assignment)
-{
-	struct load_source *source = assignment->source;
-	int quote = take(source);
-
-	for (int byte; (byte = take(source)) != quote;) {
-		bool is_special = quote == '"' && (byte == '\\' || byte == '$');
-
-		if (byte == EOF) {
-			return load_source_fail(source, assignment->line,
-				"missing closing quote (%c)", quote);
-		}
-		if (is_special && byte == '$')
-			warn_of_variable(source);
-		if (is_special && byte == '\\' ? !read_escape(assignment)
-					       : !append(assignment, byte))
-			return false;
+	if (error != NULL)
+		return fail(reader, error);
+	if (name != NULL) {
+		put(reader, bytes_of(&bytes[name - names], 1));
+		reader->at = next + 1;
+	} else if (text_line_end_len(next) > 0) {
+		reader->at = next + text_line_end_len(next);
+	} else {
+		copy_character(reader);
 	}
 	return true;
 }
 
 static bool
-is_quote(int byte)
+read_quoted(struct reader *reader)
 {
-	return byte == '"' || byte == '\'';
+	struct load_source *source = &reader->parser->source;
+	char quote = *reader->at++;
+	const char *start = reader->at;
+
+	while (*reader->at != quote && !reader->is_too_long) {
+		if (*reader->at == '\0')
+			return load_source_fail(source, source->line,
+				"missing closing quote (%c)", quote);
+		if (quote == '\'')
+			copy_character(reader);
+		else if (*reader->at == '\\' ? !read_escape(reader, start)
+					     : !read_character(reader))
+			return false;
+	}
+	reader->at += *reader->at == quote;
+	return true;
 }
 
 /* Shells write a quote within quotes as 'it'\''s' or 'it'"'"'s'. */
 static bool
-read_quoted_parts(const struct assignment *assignment)
+read_quoted_parts(struct reader *reader)
 {
-	struct load_source *source = assignment->source;
+	struct load_source *source = &reader->parser->source;
+	uint64_t line = source->line;
 
-	while (is_quote(load_source_peek(source))) {
-		if (!check_length(assignment) || !read_quoted(assignment))
+	while ((*reader->at == '"' || *reader->at == '\'') && !reader->is_too_long) {
+		if (!read_quoted(reader))
 			return false;
-		while (load_source_accept(source, "\\'"))
-			if (!append(assignment, '\''))
-				return false;
+		for (; strncmp(reader->at, "\\'", 2) == 0; reader->at += 2)
+			put(reader, bytes_of_string("'"));
 	}
-	skip_blanks(assignment);
-
-	int next = load_source_peek(source);
-
-	if (is_line_end(next) || next == '#')
+	skip_blanks(reader);
+	if (is_line_end(reader->at) || *reader->at == '#' || reader->is_too_long)
 		return true;
-	if (source->line == assignment->line)
-		return load_source_fail(
-			source, source->line, "text after the closing quote");
-	return load_source_fail(source, assignment->line,
-		"missing closing quote, or text after it on line %ju",
-		(uintmax_t)source->line);
+	load_source_skip(source, (size_t)(reader->at - source->at));
+	if (source->line == line)
+		return load_source_fail(source, line, "text after the closing quote");
+	return load_source_fail(source, line,
+		"missing closing quote, or text after it on line %" PRIu64,
+		source->line);
 }
 
 /* "#" only starts a comment after a blank, so passwords and URLs keep theirs. */
-static bool
-read_unquoted(struct assignment *assignment, bool is_after_blank)
+static const char *
+find_value_end(const char *at, bool is_after_blank)
 {
-	struct load_source *source = assignment->source;
-	int next;
+	const char *end = at;
 
-	if (text_curly_quote_len((const char *)load_source_bytes(source).data) > 0) {
-		load_source_warn(source, source->line,
+	for (; !is_line_end(at) && !(*at == '#' && is_after_blank);
+		at += text_char_len(at)) {
+		is_after_blank = is_blank(at);
+		if (!is_after_blank)
+			end = at + text_char_len(at);
+	}
+	return end;
+}
+
+static bool
+read_unquoted(struct reader *reader, bool is_after_blank, bool is_exported)
+{
+	const char *end = find_value_end(reader->at, is_after_blank);
+	const struct env_line line = {
+		.is_exported = is_exported,
+		.is_last = end[strspn(end, "\r\n")] == '\0',
+		.expands = reader->variables != NULL,
+	};
+	const char *error = env_check_unquoted(
+		bytes_of(reader->at, (size_t)(end - reader->at)), line);
+
+	if (error != NULL)
+		return fail(reader, error);
+	if (text_curly_quote_len(reader->at) > 0)
+		warn(reader,
 			"curly quotes are stored as part of the value; use \" or '");
+	while (reader->at < end) {
+		if (line.expands && strncmp(reader->at, "\\$", 2) == 0) {
+			reader->at++;
+			copy_character(reader);
+		} else if (!read_character(reader)) {
+			return false;
+		}
 	}
-	while (!is_line_end(next = load_source_peek(source)) &&
-		!(next == '#' && is_after_blank)) {
-		size_t len = blank_len(source);
-
-		is_after_blank = len > 0;
-		assignment->trailing_len = len > 0 ? assignment->trailing_len + len : 0;
-		for (size_t i = 0; i == 0 || i < len; i++)
-			if (!append(assignment, take(source)))
-				return false;
-		if (next == '$')
-			warn_of_variable(source);
-	}
-	return true;
+	/* A comment began within a reference. */
+	return reader->at == end || refuse_reference(reader);
 }
 
 /* --- lines --- */
 
-static bool
-read_name(struct assignment *assignment)
+static struct bytes
+read_name(struct reader *reader)
 {
-	struct load_source *source = assignment->source;
-	int next;
+	struct bytes name =
+		bytes_of(reader->at, strspn(reader->at, VARIABLE_CHARACTERS ".-/"));
 
-	buffer_clear(&assignment->parser->text);
-	while ((next = load_source_peek(source)) > 0 &&
-		(isalnum(next) || strchr("_.-/", next) != NULL))
-		if (!append(assignment, take(source)))
-			return false;
-	assignment->name_len = buffer_len(&assignment->parser->text);
-	skip_blanks(assignment);
-	return true;
+	reader->at += name.len;
+	skip_blanks(reader);
+	return name;
 }
 
 static bool
-read_assignment(struct assignment *assignment)
+read_assignment(struct reader *reader, struct bytes *ret_name)
 {
-	struct load_source *source = assignment->source;
-	const struct buffer *text = &assignment->parser->text;
+	struct bytes name = read_name(reader);
+	bool is_exported =
+		bytes_equal(name, bytes_of_string("export")) && *reader->at != '=';
 
-	if (!read_name(assignment))
+	if (is_exported)
+		name = read_name(reader);
+	if (name.len == 0 || *reader->at != '=')
+		return fail(reader, "expected NAME=VALUE, with a name of letters, "
+				    "digits and _ . - /");
+
+	bool is_after_blank = is_blank(++reader->at);
+
+	*ret_name = name;
+	skip_blanks(reader);
+	return *reader->at == '"' || *reader->at == '\''
+		       ? read_quoted_parts(reader)
+		       : read_unquoted(reader, is_after_blank, is_exported);
+}
+
+static void
+emit(const struct reader *reader, struct bytes name)
+{
+	struct bytes value = buffer_len(&reader->value) > 0
+				     ? buffer_bytes(&reader->value)
+				     : bytes_of_string("");
+
+	if (!bytes_is_utf8(value))
+		warn(reader, "the value is not UTF-8; its bytes are stored unchanged");
+	if (reader->variables != NULL)
+		json_object_setn_new_nocheck(reader->variables, (const char *)name.data,
+			name.len,
+			json_stringn_nocheck((const char *)value.data, value.len));
+	load_parser_emit(reader->parser, &(struct load_item){.key = name,
+						 .value = value,
+						 .line = reader->parser->source.line});
+}
+
+/* Reads an assignment, a comment or an empty line. systemd's comments begin with ";".
+ */
+static bool
+read_entry(struct reader *reader)
+{
+	struct load_source *source = &reader->parser->source;
+	struct bytes name = {0};
+
+	reader->at = source->at;
+	buffer_clear(&reader->value);
+	while (text_space_len(reader->at) > 0)
+		reader->at += text_space_len(reader->at);
+	if (!is_line_end(reader->at) && strchr("#;", *reader->at) == NULL &&
+		!read_assignment(reader, &name))
 		return false;
-	if (bytes_equal(buffer_bytes(text), bytes_of_string("export")) &&
-		load_source_peek(source) != '=' && !read_name(assignment))
-		return false;
-	if (assignment->name_len == 0 || !load_source_accept(source, "=")) {
-		return load_source_fail(source, assignment->line,
-			"expected NAME=VALUE, with a name of letters, digits and _ . - "
-			"/");
-	}
+	text_next_line(&reader->at);
 
-	bool is_after_blank = skip_blanks(assignment);
-	bool is_quoted = is_quote(load_source_peek(source));
+	size_t len = (size_t)(reader->at - source->at);
 
-	if (is_quoted ? !read_quoted_parts(assignment)
-		      : !read_unquoted(assignment, is_after_blank))
-		return false;
-
-	struct bytes both = buffer_bytes(text);
-	struct load_item item = {
-		.key = bytes_of(both.data, assignment->name_len),
-		.value = bytes_of(both.data + assignment->name_len,
-			both.len - assignment->name_len - assignment->trailing_len),
-		.line = assignment->line,
-	};
-
-	if (!bytes_is_utf8(item.value)) {
-		load_source_warn(source, item.line,
-			"the value is not UTF-8; its bytes are stored unchanged");
-	}
-	return load_parser_emit(assignment->parser, &item);
+	if (reader->is_too_long || len > ENTRY_LEN_MAX)
+		return load_parser_fail_too_long(reader->parser, source->line);
+	if (name.len > 0)
+		emit(reader, name);
+	load_source_skip(source, len);
+	return true;
 }
 
 bool
 load_read_env(struct load_parser *parser)
 {
-	struct load_source *source = &parser->source;
+	struct reader reader = {
+		.parser = parser, .variables = parser->expands ? json_object() : NULL};
 
-	while (load_source_peek(source) != EOF) {
-		struct assignment assignment = {parser, source, source->line, 0, 0};
-
-		/* Files that were concatenated can each have one. */
-		load_source_accept(source, SOURCE_BOM);
-		skip_blanks(&assignment);
-
-		int next = load_source_peek(source);
-
-		if (!is_line_end(next) && next != '#' && !read_assignment(&assignment))
-			return false;
-		if (!skip_line(&assignment))
-			return false;
+	buffer_init(&reader.value, ENTRY_LEN_MAX);
+	while (parser->source.len > 0 && read_entry(&reader)) {
 	}
-	return true;
+	buffer_fini(&reader.value);
+	json_decref(reader.variables);
+	return !load_source_failed(&parser->source);
 }

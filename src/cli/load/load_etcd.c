@@ -22,7 +22,6 @@ take_kv(struct load_parser *parser, uint64_t line, json_t *object)
 	struct load_item item = {.line = line};
 	void *key = load_json_base64(json_object_get(object, "key"), &item.key);
 	void *decoded = load_json_base64(value, &item.value);
-	bool is_ok = false;
 
 	if (json_object_get(object, "dump") != NULL ||
 		json_object_get(object, "origin") != NULL) {
@@ -37,11 +36,11 @@ take_kv(struct load_parser *parser, uint64_t line, json_t *object)
 			load_source_warn(source, line,
 				"a key with an etcd lease is imported without a TTL");
 		parser->has_value |= decoded != NULL;
-		is_ok = load_parser_emit(parser, &item);
+		load_parser_emit(parser, &item);
 	}
 	free(key);
 	free(decoded);
-	return is_ok;
+	return !load_source_failed(source);
 }
 
 static bool

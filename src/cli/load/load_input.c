@@ -10,27 +10,29 @@
 #include "base/mem.h"
 #include "cli/args/report.h"
 #include "cli/load/load_source.h"
+#include "os/clock.h"
 
 #define PROGRESS_INTERVAL 256
 
 struct reading {
 	struct load_input *input;
 	struct load_parser *parser;
-	bool is_file;           /* a regular one */
-	uint64_t file_size;     /* 0 if unknown */
-	uint64_t outside_count; /* of keys that --mirror leaves out */
+	bool is_file;             /* a regular one */
+	uint64_t file_size;       /* 0 if unknown */
+	uint64_t unmatched_count; /* of keys that --strip leaves out */
+	uint64_t outside_count;   /* of keys that --mirror leaves out */
 };
 
 void
 load_input_init(struct load_input *input)
 {
-	load_stage_init(&input->stage);
+	load_entries_init(&input->entries);
 }
 
 void
 load_input_fini(struct load_input *input)
 {
-	load_stage_fini(&input->stage);
+	load_entries_fini(&input->entries);
 	free(input->scope);
 }
 
@@ -53,31 +55,46 @@ add_prefix(const struct load_input *input, struct bytes *key)
 	return joined;
 }
 
-static bool
+static void
+add_entry(struct load_input *input, const struct load_item *item)
+{
+	char space[LOAD_FULL_KEY_SIZE];
+	char reason[LOAD_REASON_SIZE];
+	struct entry *entry = load_entries_add(&input->entries, item,
+		load_rules_full_key(input->rules, item->key, space));
+
+	if (entry_has_expired(entry, clock_wall_ms()))
+		entry->fate = FATE_EXPIRED;
+	else if (load_rules_refuse(input->rules, item, reason))
+		entry_refuse(entry, reason);
+}
+
+static void
 take_item(void *context, const struct load_item *read)
 {
 	struct reading *reading = context;
 	struct load_input *input = reading->input;
 	const struct load_parser *parser = reading->parser;
 	struct load_item item = *read;
-	uint8_t *joined =
-		input->prefix[0] != '\0' ? add_prefix(input, &item.key) : NULL;
-	char space[LOAD_FULL_KEY_SIZE];
-	bool is_ok = true;
 
-	if (input->mirror != NULL &&
-		!bytes_has_prefix(item.key, bytes_of_string(input->mirror))) {
-		reading->outside_count++;
-	} else {
-		input->staged_count++;
-		is_ok = load_stage_add(&input->stage, &item,
-			load_rules_full_key(input->rules, item.key, space));
-	}
-	free(joined);
 	if (parser->item_count % PROGRESS_INTERVAL == 0)
 		report_progress("read", parser->item_count, parser->source.size,
 			reading->file_size);
-	return is_ok;
+	if (!bytes_has_prefix(item.key, bytes_of_string(input->strip))) {
+		reading->unmatched_count++;
+		return;
+	}
+	item.key = bytes_after(item.key, strlen(input->strip));
+
+	uint8_t *joined =
+		input->prefix[0] != '\0' ? add_prefix(input, &item.key) : NULL;
+
+	if (input->mirror != NULL &&
+		!bytes_has_prefix(item.key, bytes_of_string(input->mirror)))
+		reading->outside_count++;
+	else
+		add_entry(input, &item);
+	free(joined);
 }
 
 /* --- the input as a whole --- */
@@ -106,7 +123,7 @@ check_mirror_has_keys(const struct reading *reading)
 	const struct load_input *input = reading->input;
 	const struct load_parser *parser = reading->parser;
 
-	if (input->staged_count > 0 || parser->has_header ||
+	if (input->entries.tree.count > 0 || parser->has_header ||
 		(parser->has_end && reading->outside_count == 0))
 		return RUMOR_OK;
 	return report(RUMOR_INVALID,
@@ -165,6 +182,11 @@ check_whole(const struct reading *reading)
 
 	if (input->format == FORMAT_DUMP && parser->item_count == 0 && !parser->has_end)
 		return report(RUMOR_INVALID, "%s has no keys", input->name);
+	if (input->strip[0] != '\0' &&
+		input->entries.tree.count + reading->outside_count == 0)
+		return report(RUMOR_INVALID,
+			"%s has no key that begins with %s (--strip)", input->name,
+			input->strip);
 	if (lacks_values(reading) && input->overwrites && parser->item_count > 1) {
 		return report(RUMOR_INVALID,
 			"%s has no values, and would overwrite keys with empty ones; "
@@ -196,14 +218,27 @@ report_warnings(const struct reading *reading)
 		report(RUMOR_OK,
 			"warning: %s has no values; was it exported with --keys-only?",
 			input->name);
-	if (input->stage.replaced_count > 0) {
+	if (input->entries.replaced_count > 0) {
 		report(RUMOR_OK, "duplicate keys (the last occurrence wins): %" PRIu64,
-			input->stage.replaced_count);
+			input->entries.replaced_count);
+	}
+	if (reading->unmatched_count > 0) {
+		report(RUMOR_OK, "skipped keys that do not begin with %s: %" PRIu64,
+			input->strip, reading->unmatched_count);
 	}
 	if (reading->outside_count > 0) {
 		report(RUMOR_OK, "skipped keys outside %s: %" PRIu64, input->mirror,
 			reading->outside_count);
 	}
+}
+
+/* Returns what --strip leaves of the prefix of a dump. */
+static const char *
+strip_scope(const char *scope, const char *strip)
+{
+	return scope != NULL && strncmp(scope, strip, strlen(strip)) == 0
+		       ? scope + strlen(strip)
+		       : "";
 }
 
 enum rumor_result
@@ -217,15 +252,14 @@ load_input_read(struct load_input *input, FILE *file)
 	reading.parser = parser;
 	reading.is_file = fstat(fileno(file), &status) == 0 && S_ISREG(status.st_mode);
 	reading.file_size = reading.is_file ? (uint64_t)status.st_size : 0;
-	if (load_parser_run(parser, input->format))
-		load_stage_finish(&input->stage);
+	parser->expands = input->expands;
+
+	bool is_read = load_parser_run(parser, input->format);
+
 	report_progress_end();
-	input->scope = mem_format("%s%s", input->prefix,
-		parser->dump_prefix != NULL ? parser->dump_prefix : "");
-	result = load_source_failed(&parser->source) ? report_error(&reading)
-						     : load_stage_result(&input->stage);
-	if (result == RUMOR_OK)
-		result = check_whole(&reading);
+	input->scope = mem_format(
+		"%s%s", input->prefix, strip_scope(parser->dump_prefix, input->strip));
+	result = is_read ? check_whole(&reading) : report_error(&reading);
 	if (result == RUMOR_OK)
 		report_warnings(&reading);
 	load_parser_free(parser);

@@ -3,24 +3,25 @@
 
 #include <stdio.h>
 
+#include "cli/load/load_entries.h"
 #include "cli/load/load_parser.h"
 #include "cli/load/load_rules.h"
-#include "cli/load/load_stage.h"
 #include "client/rumor.h"
 
-/* Reads the whole input of `load` into a stage, applies --prefix, and decides whether
- * the input is fit for --mirror. It writes nothing to the daemon. */
+/* Reads the whole input of `load` into entries, applies --strip and --prefix, and
+ * decides whether the input is fit for --mirror. It writes nothing to the daemon. */
 struct load_input {
 	/* These members are set by the caller. */
 	const char *name; /* of the file, for messages */
 	enum load_format format;
+	bool expands;
+	const char *strip;  /* only keys with this prefix are read, without it; or "" */
 	const char *prefix; /* is put before each key; "" for none */
-	const char *mirror; /* only keys with this prefix are staged; NULL for all */
+	const char *mirror; /* only keys with this prefix are kept; NULL for all */
 	bool overwrites;
 	const struct load_rules *rules;
 
-	struct load_stage stage;
-	uint64_t staged_count;
+	struct load_entries entries;
 	char *scope; /* the input has only keys with this prefix, by its own account */
 };
 

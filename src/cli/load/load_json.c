@@ -6,185 +6,73 @@
 #include <string.h>
 
 #include "base/base64.h"
-#include "base/buffer.h"
 #include "base/err.h"
 #include "base/mem.h"
+#include "base/text.h"
 
 #define DECODE_FLAGS                                                  \
 	(JSON_DECODE_ANY | JSON_DECODE_INT_AS_REAL | JSON_ALLOW_NUL | \
-		JSON_REJECT_DUPLICATES)
+		JSON_REJECT_DUPLICATES | JSON_DISABLE_EOF_CHECK)
 
-/* The most brackets, commas and quotes in one value. jansson needs about 100 bytes of
- * memory for each, and an array with more would exceed the largest value anyway. */
-#define MARK_COUNT_MAX ((size_t)1 << 20)
-
-/* How much of a value that is too long is searched for a syntax error, and the end of
- * that part, where an error only comes from the cut. */
-#define DIAGNOSIS_SIZE ((size_t)64 << 10)
-#define DIAGNOSIS_MARGIN 16
-
-static bool
-is_space(int byte)
-{
-	return byte == ' ' || byte == '\n' || byte == '\t';
-}
+/* An error this close to the end of a value that is too long comes from the cut. */
+#define CUT_MARGIN 16
 
 int
 load_json_peek(struct load_source *source)
 {
-	uint64_t line = source->line;
-	uint64_t start = source->size;
+	size_t len = 0;
+	size_t step;
 
-	for (;;) {
-		struct bytes bytes = load_source_bytes(source);
-		size_t len = 0;
-
-		/* Nothing is stored here, so no buffer ends an endless line. */
-		if (source->size - start >= LOAD_TEXT_SIZE_MAX) {
-			load_source_fail(source, line, "too much white space");
-			return EOF;
-		}
-		while (len < bytes.len && is_space(bytes.data[len]))
-			len++;
-		if (len > 0)
-			load_source_skip(source, len);
-		else if (bytes.len == 0)
-			return EOF;
-		else if (bytes.data[0] != 0xef ||
-			 !load_source_accept(source, SOURCE_BOM))
-			return bytes.data[0];
-	}
+	do {
+		step = text_space_len(source->at + len) +
+		       text_line_end_len(source->at + len);
+		len += step;
+	} while (step > 0);
+	if (len >= LOAD_TEXT_SIZE_MAX)
+		load_source_fail(source, source->line, "too much white space");
+	load_source_skip(source, len);
+	return source->len > 0 ? (unsigned char)source->at[0] : EOF;
 }
 
 /* --- one value --- */
 
-struct scan {
-	size_t depth;
-	size_t mark_count;
-	bool is_in_string;
-	bool is_escaped;
-	bool is_done;
-};
-
 static void
-scan_string(struct scan *scan, uint8_t byte)
+fail_syntax(struct load_source *source, const json_error_t *error)
 {
-	/* A string cannot span lines, so jansson finds the error in this much. */
-	if (byte == '\n') {
-		scan->is_done = true;
-	} else if (scan->is_escaped || byte == '\\') {
-		scan->is_escaped = !scan->is_escaped;
-	} else if (byte == '"') {
-		scan->is_in_string = false;
-		scan->is_done = scan->depth == 0;
-	}
-}
+	uint64_t line = source->line;
+	bool has_string = source->at[strcspn(source->at, "\"\r\n")] == '"';
 
-/* Returns how many of the bytes belong to the value. */
-static size_t
-scan_bytes(struct scan *scan, struct bytes bytes)
-{
-	size_t len = 0;
-
-	for (; len < bytes.len && !scan->is_done; len++) {
-		uint8_t byte = bytes.data[len];
-		bool closes = byte == '}' || byte == ']';
-
-		if (scan->is_in_string) {
-			scan_string(scan, byte);
-		} else if (scan->depth == 0 &&
-			   (closes || byte == ',' || is_space(byte))) {
-			scan->is_done = true;
-			break;
-		} else if (closes) {
-			scan->mark_count++;
-			scan->is_done = --scan->depth == 0;
-		} else if (byte == '{' || byte == '[' || byte == '"' || byte == ',') {
-			scan->mark_count++;
-			scan->depth += byte == '{' || byte == '[';
-			scan->is_in_string = byte == '"';
-		}
-	}
-	return len;
-}
-
-/* Copies the next value to `parser->text`. Returns false if it is too long. */
-static bool
-copy_value(struct load_parser *parser)
-{
-	struct scan scan = {0};
-
-	buffer_clear(&parser->text);
-	while (!scan.is_done) {
-		struct bytes bytes = load_source_bytes(&parser->source);
-
-		if (bytes.len == 0)
-			break;
-		bytes.len = scan_bytes(&scan, bytes);
-		if (buffer_append(&parser->text, bytes) != ERR_OK ||
-			scan.mark_count > MARK_COUNT_MAX)
-			return false;
-		load_source_skip(&parser->source, bytes.len);
-	}
-	return true;
-}
-
-struct position {
-	uint64_t line;
-	uint64_t column;
-};
-
-/* An object on one line that lacks its end is only noticed on the next line. */
-static bool
-is_open_line(struct bytes text, const json_error_t *error)
-{
-	const uint8_t *newline = memchr(text.data, '\n', text.len);
-
-	return error->line == 2 && error->column <= 1 && newline != NULL &&
-	       memchr(text.data, '"', (size_t)(newline - text.data)) != NULL;
-}
-
-static void
-fail_syntax(
-	struct load_parser *parser, struct position start, const json_error_t *error)
-{
-	struct load_source *source = &parser->source;
-	uint64_t column = (uint64_t)error->column;
-
-	if (is_open_line(buffer_bytes(&parser->text), error)) {
-		load_source_fail(source, start.line,
+	load_source_skip(source, (size_t)error->position);
+	/* An object on one line that lacks its end is only noticed on the next line. */
+	if (has_string && source->line == line + 1 && source->column <= 1)
+		load_source_fail(source, line,
 			"invalid JSON: the line ends inside a string or an object");
-		return;
-	}
-	load_source_fail(source, start.line + (uint64_t)error->line - 1,
-		"invalid JSON: column %" PRIu64 ": %s",
-		error->line == 1 ? start.column + column : column, error->text);
+	else
+		load_source_fail(source, source->line,
+			"invalid JSON: column %" PRIu64 ": %s", source->column,
+			error->text);
 }
 
-/* A missing bracket, or a nested object, makes the rest of the file one value. */
+/* A nested object makes the whole file one value. */
 static void
-fail_too_long(struct load_parser *parser, struct position start)
+fail_too_long(struct load_parser *parser)
 {
-	const char *text = (const char *)buffer_bytes(&parser->text).data;
-	json_error_t error;
-	json_t *value = json_loadb(
-		text, DIAGNOSIS_SIZE, DECODE_FLAGS & ~JSON_REJECT_DUPLICATES, &error);
+	const struct load_source *source = &parser->source;
 
-	if (value == NULL && (size_t)error.position < DIAGNOSIS_SIZE - DIAGNOSIS_MARGIN)
-		fail_syntax(parser, start, &error);
-	else if (text[0] == '{' && start.column == 0 && parser->item_count == 0 &&
-		 memmem(text, DIAGNOSIS_SIZE, "\"key\"", strlen("\"key\"")) == NULL &&
-		 memmem(text, DIAGNOSIS_SIZE, "\"value", strlen("\"value")) == NULL)
-		load_parser_fail_format(parser, start.line, FORMAT_JSON);
+	if (source->at[0] == '{' && source->column == 0 && parser->item_count == 0 &&
+		memmem(source->at, SOURCE_CHUNK_SIZE, "\"key\"", strlen("\"key\"")) ==
+			NULL &&
+		memmem(source->at, SOURCE_CHUNK_SIZE, "\"value", strlen("\"value")) ==
+			NULL)
+		load_parser_fail_format(parser, source->line, FORMAT_JSON);
 	else
-		load_parser_fail_too_long(parser, start.line);
-	json_decref(value);
+		load_parser_fail_too_long(parser, source->line);
 }
 
 static bool
 fail_expected(struct load_source *source, const char *what)
 {
-	if (load_source_peek(source) == EOF) {
+	if (source->len == 0) {
 		return load_source_fail(source, source->line,
 			"the input is truncated: expected %s", what);
 	}
@@ -194,30 +82,39 @@ fail_expected(struct load_source *source, const char *what)
 }
 
 json_t *
-load_json_value(struct load_parser *parser)
+load_json_parse(struct load_parser *parser, size_t *ret_len)
 {
 	struct load_source *source = &parser->source;
-
-	load_json_peek(source);
-
-	struct position start = {source->line, source->column};
-
-	if (!copy_value(parser)) {
-		fail_too_long(parser, start);
-		return NULL;
-	}
-
-	struct bytes text = buffer_bytes(&parser->text);
+	int next = load_json_peek(source);
+	bool is_cut = source->len > LOAD_TEXT_SIZE_MAX;
 	json_error_t error;
-	json_t *value;
 
-	if (text.len == 0) {
+	if (next == EOF || strchr(",]}", next) != NULL) {
 		fail_expected(source, "a value");
 		return NULL;
 	}
-	value = json_loadb((const char *)text.data, text.len, DECODE_FLAGS, &error);
+
+	json_t *value = json_loadb(source->at,
+		is_cut ? LOAD_TEXT_SIZE_MAX : source->len, DECODE_FLAGS, &error);
+
+	*ret_len = (size_t)error.position;
+	if (is_cut && *ret_len > LOAD_TEXT_SIZE_MAX - CUT_MARGIN) {
+		json_decref(value);
+		fail_too_long(parser);
+		return NULL;
+	}
 	if (value == NULL)
-		fail_syntax(parser, start, &error);
+		fail_syntax(source, &error);
+	return value;
+}
+
+json_t *
+load_json_value(struct load_parser *parser)
+{
+	size_t len = 0;
+	json_t *value = load_json_parse(parser, &len);
+
+	load_source_skip(&parser->source, len);
 	return value;
 }
 
@@ -283,7 +180,6 @@ load_json_name(struct load_parser *parser)
 	return NULL;
 }
 
-/* The first byte decides, because a file such as /dev/zero is one endless value. */
 bool
 load_json_object(struct load_parser *parser, bool (*read)(struct load_parser *))
 {

@@ -8,17 +8,19 @@
 #include "cli/load/load_source.h"
 
 /*
- * Walks through JSON that may be too large for memory. jansson only reads whole values,
- * so this module steps through the outer arrays and objects, finds where each inner
- * value ends, and has jansson parse that. Errors are left in the source.
+ * Walks through JSON. jansson reads only whole values and keeps no line numbers, so
+ * this module steps through the outer arrays and objects, and has jansson parse what
+ * they contain. Errors are left in the source.
  */
 
 /* Skips white space and byte order marks. Returns the next byte, or EOF. */
 int load_json_peek(struct load_source *source);
 
-/* Reads one value, and leaves its text in `parser->text`. All numbers are reals,
- * because etcd's ids exceed json_int_t. Returns a new reference, or NULL after an
- * error. */
+/* Parses the next value without consuming it. All numbers are reals, because etcd's ids
+ * exceed json_int_t. Returns a new reference, or NULL after an error. */
+json_t *load_json_parse(struct load_parser *parser, size_t *ret_len);
+
+/* The same, and consumes it. */
 json_t *load_json_value(struct load_parser *parser);
 
 /* Reads one value and lends it to `take`. Returns false after an error. */

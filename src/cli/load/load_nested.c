@@ -2,7 +2,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/buffer.h"
 #include "base/bytes.h"
 #include "base/mem.h"
 #include "cli/load/load_json.h"
@@ -46,24 +45,27 @@ compact(struct bytes json, uint8_t *to)
 static bool
 read_leaf(struct load_parser *parser, struct load_item item)
 {
-	json_t *value = load_json_value(parser);
-	bool is_ok = value != NULL;
+	size_t len;
+	json_t *value = load_json_parse(parser, &len);
 
+	if (value == NULL)
+		return false;
 	if (json_is_null(value)) {
 		load_source_warn(&parser->source, item.line, "skipping a null value");
 	} else if (json_is_string(value)) {
 		item.value = load_json_bytes(value);
-		is_ok = load_parser_emit(parser, &item);
-	} else if (value != NULL) {
-		struct bytes json = buffer_bytes(&parser->text);
-		uint8_t *text = mem_new(json.len);
+		load_parser_emit(parser, &item);
+	} else {
+		uint8_t *text = mem_new(len);
 
-		item.value = bytes_of(text, compact(json, text));
-		is_ok = load_parser_emit(parser, &item);
+		item.value =
+			bytes_of(text, compact(bytes_of(parser->source.at, len), text));
+		load_parser_emit(parser, &item);
 		free(text);
 	}
 	json_decref(value);
-	return is_ok;
+	load_source_skip(&parser->source, len);
+	return true;
 }
 
 /* Reads a member, or only its name if it is an object, which is then the next level. */

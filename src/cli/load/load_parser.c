@@ -91,15 +91,15 @@ load_format_of(const json_t *object)
 		       : FORMAT_UNKNOWN;
 }
 
-#define NAME_END " \t\n=\"{[<,"
+#define NAME_END " \t\r\n=\"{[<,"
 
 /* Whether the first line that is not a comment begins with "NAME=". */
 static bool
 looks_like_env(const char *text)
 {
 	while (text[0] == '#') {
-		text += strcspn(text, "\n");
-		text += strspn(text, " \t\n");
+		text += strcspn(text, "\r\n");
+		text += strspn(text, " \t\r\n");
 	}
 
 	size_t len = strcspn(text, NAME_END);
@@ -167,14 +167,13 @@ can_be(enum load_format found, enum load_format format)
 
 struct load_parser *
 load_parser_new(
-	FILE *file, bool (*emit)(void *, const struct load_item *), void *context)
+	FILE *file, void (*emit)(void *, const struct load_item *), void *context)
 {
 	struct load_parser *parser = mem_new(sizeof(*parser));
 
 	parser->emit = emit;
 	parser->context = context;
 	load_source_init(&parser->source, file);
-	buffer_init(&parser->text, LOAD_TEXT_SIZE_MAX);
 	return parser;
 }
 
@@ -183,8 +182,9 @@ load_parser_free(struct load_parser *parser)
 {
 	if (parser == NULL)
 		return;
-	buffer_fini(&parser->text);
+	load_source_fini(&parser->source);
 	free(parser->dump_prefix);
+	free(parser->state_id);
 	free(parser);
 }
 
@@ -196,19 +196,20 @@ load_parser_run(struct load_parser *parser, enum load_format format)
 	if (load_json_peek(source) == EOF)
 		return load_source_fail(source, 0, "is empty");
 
-	enum load_format found =
-		format_of_start((const char *)load_source_bytes(source).data);
+	char *start = mem_format("%.*s", (int)SOURCE_CHUNK_SIZE, source->at);
+	enum load_format found = format_of_start(start);
 
+	free(start);
 	if (!can_be(found, format))
 		return load_parser_fail_format(parser, source->line, found);
 	return formats[format].read(parser) && !load_source_failed(source);
 }
 
-bool
+void
 load_parser_emit(struct load_parser *parser, const struct load_item *item)
 {
 	parser->item_count++;
-	return parser->emit(parser->context, item);
+	parser->emit(parser->context, item);
 }
 
 bool

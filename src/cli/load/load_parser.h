@@ -3,14 +3,12 @@
 
 #include <jansson.h>
 
-#include "base/buffer.h"
 #include "base/bytes.h"
 #include "cli/load/load_source.h"
 
 /*
- * Turns the input of `load` into items, one at a time, in memory that does not depend
- * on the size of the input. It checks the syntax, but not whether the daemon accepts a
- * key. Errors and warnings are left in the source.
+ * Turns the input of `load` into items, one at a time. It checks the syntax, but not
+ * whether the daemon accepts a key. Errors and warnings are left in the source.
  */
 
 enum load_format {
@@ -22,10 +20,6 @@ enum load_format {
 	FORMAT_UNKNOWN,
 };
 
-/* The longest text of one item. The largest value of 1 MiB takes up to 6 MiB in JSON.
- */
-#define LOAD_TEXT_SIZE_MAX ((size_t)8 << 20)
-
 struct load_item {
 	struct bytes key;
 	struct bytes value;
@@ -36,17 +30,17 @@ struct load_item {
 };
 
 struct load_parser {
-	/* The item is only valid during the call. Returning false stops the parser. */
-	bool (*emit)(void *context, const struct load_item *item);
+	/* The item is only valid during the call. */
+	void (*emit)(void *context, const struct load_item *item);
 	void *context;
-
+	bool expands; /* references in a .env file; may be set */
 	struct load_source source;
-	struct buffer text; /* of the current item */
 
 	/* What the input says about itself. */
 	uint64_t item_count;
 	bool has_header;    /* it begins like a dump */
 	char *dump_prefix;  /* from that header; NULL if the dump has all keys */
+	char *state_id;     /* from that header, or "" */
 	bool is_incomplete; /* the header says that keys may be missing */
 	bool has_end;       /* it ends like a dump */
 	bool is_closed;     /* it ends with the bracket of a whole document */
@@ -62,10 +56,10 @@ const char *load_format_name(enum load_format format);
 
 /* The file remains the caller's. */
 struct load_parser *load_parser_new(
-	FILE *file, bool (*emit)(void *, const struct load_item *), void *context);
+	FILE *file, void (*emit)(void *, const struct load_item *), void *context);
 void load_parser_free(struct load_parser *parser);
 
-/* Reads the whole input. Returns false after an error, or if `emit` did. */
+/* Reads the whole input. Returns false after an error. */
 bool load_parser_run(struct load_parser *parser, enum load_format format);
 
 /* --- for the formats; those that return bool return false after an error --- */
@@ -76,7 +70,7 @@ bool load_read_etcd(struct load_parser *parser);
 bool load_read_env(struct load_parser *parser);
 bool load_read_nested(struct load_parser *parser);
 
-bool load_parser_emit(struct load_parser *parser, const struct load_item *item);
+void load_parser_emit(struct load_parser *parser, const struct load_item *item);
 
 bool load_parser_fail_too_long(struct load_parser *parser, uint64_t line);
 

@@ -5,20 +5,24 @@
 #include <stdint.h>
 #include <stdio.h>
 
-#include "base/bytes.h"
+#include "base/buffer.h"
+#include "base/text.h"
 
 /*
- * The text that `load` reads, as a stream of any length in constant memory. Parsers see
- * UTF-8 with LF line endings, whether the file has CRLF or CR or is UTF-16 with a BOM.
+ * The text that `load` reads, as a window that slides over a file of any length. It is
+ * decoded as by text_decode(), and always holds a whole entry, so parsers work on a
+ * string.
  *
  * The source also collects the diagnostics about its text. It prints nothing itself,
  * and the texts may contain any bytes of the input.
  */
 
+/* The longest text of one entry. The largest value of 1 MiB takes up to 6 MiB in JSON.
+ */
+#define LOAD_TEXT_SIZE_MAX ((size_t)8 << 20)
+
 #define SOURCE_CHUNK_SIZE ((size_t)32 << 10)
 #define SOURCE_WARNING_COUNT_MAX 16
-
-#define SOURCE_BOM "\xef\xbb\xbf"
 
 struct source_warning {
 	char text[160];
@@ -27,8 +31,11 @@ struct source_warning {
 };
 
 struct load_source {
-	uint64_t line;   /* of the next byte, from 1 */
-	uint64_t column; /* bytes before it on its line */
+	/* The rest of the file, or more than LOAD_TEXT_SIZE_MAX bytes of it. */
+	const char *at;
+	size_t len;
+	uint64_t line;   /* of `at`, from 1 */
+	uint64_t column; /* characters before it on its line */
 	uint64_t size;   /* bytes read from the file so far */
 
 	/* The first error. After it, the source behaves as if it had ended. */
@@ -41,33 +48,18 @@ struct load_source {
 
 	/* Private. */
 	FILE *file;
-	bool is_utf16;
-	bool is_big_endian;
-	bool is_after_cr;
-	bool has_ended;
+	enum text_encoding encoding;
+	struct buffer window;
 	char raw[SOURCE_CHUNK_SIZE]; /* read, but not decoded yet */
 	size_t raw_len;
-	uint8_t text[2 * SOURCE_CHUNK_SIZE];
-	size_t start;
-	size_t end;
 };
 
 /* The file remains the caller's. */
 void load_source_init(struct load_source *source, FILE *file);
+void load_source_fini(struct load_source *source);
 
-/* Returns the next bytes without consuming them: at least one whole character, or none
- * at the end. A NUL follows them. They are valid until the next call that looks at the
- * text. */
-struct bytes load_source_bytes(struct load_source *source);
-
-/* Returns the next byte without consuming it, or EOF. */
-int load_source_peek(struct load_source *source);
-
-/* Consumes `len` of the bytes that were last returned. */
+/* Consumes `len` bytes. Pointers into the window become invalid. */
 void load_source_skip(struct load_source *source, size_t len);
-
-/* Consumes `text`, of at most 8 bytes, if the source continues with it. */
-bool load_source_accept(struct load_source *source, const char *text);
 
 /* Records an error unless there already is one. Returns false. */
 bool load_source_fail(struct load_source *source, uint64_t line, const char *format,

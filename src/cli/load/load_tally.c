@@ -14,7 +14,7 @@
 #define REFUSED_TOLD_MAX 20
 
 /* The word for one item, and the one for a number of items. */
-static const char *const fates[FATE_COUNT][2] = {
+static const char *const fates[FATE_NONE][2] = {
 	[FATE_ADD] = {"add", "added"},
 	[FATE_CHANGE] = {"change", "changed"},
 	[FATE_SAME] = {"same", "same"},
@@ -92,7 +92,7 @@ write_counts_json(const struct load_tally *tally)
 {
 	json_t *counts = json_object();
 
-	for (size_t i = 0; i < FATE_COUNT; i++) {
+	for (size_t i = 0; i < FATE_NONE; i++) {
 		if (is_shown(tally, i))
 			json_object_set_new(counts, fates[i][0],
 				json_integer((json_int_t)tally->counts[i]));
@@ -111,7 +111,7 @@ write_counts(const struct load_tally *tally)
 		return;
 	}
 	output_text(tally->is_dry_run ? "would be: " : "");
-	for (size_t i = 0; i < FATE_COUNT; i++) {
+	for (size_t i = 0; i < FATE_NONE; i++) {
 		if (!is_shown(tally, i))
 			continue;
 		output_format("%s%s %" PRIu64, i > 0 ? ", " : "", fates[i][1],

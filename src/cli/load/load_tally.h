@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
-#include "cli/load/load_batch.h"
+#include "cli/load/load_entries.h"
 #include "client/rumor.h"
 
 /* Counts what `load` does with the keys, and prints it. */
@@ -13,7 +13,7 @@ struct load_tally {
 	bool has_removed; /* FATE_REMOVE is among the counts that are printed */
 	bool has_extra;   /* and FATE_EXTRA */
 
-	uint64_t counts[FATE_COUNT];
+	uint64_t counts[FATE_NONE];
 	uint64_t newer_here_count; /* of those with FATE_KEEP */
 };
 

@@ -408,8 +408,8 @@ START_TEST(a_file_that_is_one_endless_line_is_refused)
 	struct run run = RUN_WITH(ANSWERS(INFO), "load", "/dev/zero");
 
 	ck_assert_int_eq(run.status, 2);
-	ck_assert_str_eq(run.err,
-		"rumor: /dev/zero:1: expected a JSON object, which begins with '{'\n");
+	ck_assert_str_eq(
+		run.err, "rumor: /dev/zero:1: not a text file (contains a NUL byte)\n");
 }
 END_TEST
 
@@ -479,15 +479,15 @@ END_TEST
 
 START_TEST(a_key_that_does_not_change_need_not_be_writable)
 {
-	struct run run = LOAD(ANSWERS(INFO_WITH_ACCESS, THERE(2, "1", "6"), ABSENT(3),
-				      THERE(4, "1", "6"), RESULT(5, "{}")),
+	struct run run = LOAD(ANSWERS(INFO_WITH_ACCESS, ABSENT(2), THERE(3, "1", "6"),
+				      ABSENT(4), THERE(5, "1", "6"), RESULT(6, "{}")),
 		ITEM("p/a", "1") ITEM("p/b", "1"), "--overwrite");
 
 	ck_assert_int_eq(run.status, 0);
-	run = LOAD(ANSWERS(INFO_WITH_ACCESS, THERE(2, "other", "6")),
+	run = LOAD(ANSWERS(INFO_WITH_ACCESS, ABSENT(2), THERE(3, "other", "6")),
 		ITEM("p/a", "1") ITEM("p/b", "1"), "--overwrite");
 	ck_assert_int_eq(run.status, 6);
-	ck_assert_uint_eq(fake.request_count, 2);
+	ck_assert_uint_eq(fake.request_count, 3);
 }
 END_TEST
 

@@ -18,6 +18,8 @@
 static struct load_parser *parser;
 static char *items; /* "LINE KEY=VALUE;" for each, then "LINE TEXT;" for each warning */
 
+static bool expands;
+
 static void
 tear_down(void)
 {
@@ -27,7 +29,7 @@ tear_down(void)
 	items = NULL;
 }
 
-static bool
+static void
 write_item(void *context, const struct load_item *item)
 {
 	FILE *out = context;
@@ -41,7 +43,6 @@ write_item(void *context, const struct load_item *item)
 	if (item->expires_ms != 0)
 		fprintf(out, " until %" PRIu64, item->expires_ms);
 	fputc(';', out);
-	return true;
 }
 
 static bool
@@ -56,6 +57,7 @@ parse(enum load_format format, struct bytes text)
 	FILE *out = open_memstream(&items, &len);
 
 	parser = load_parser_new(in, write_item, out);
+	parser->expands = expands;
 
 	bool is_ok = load_parser_run(parser, format);
 
@@ -182,7 +184,8 @@ static const struct {
 		"1 A=a\\n\"$b\\\\d # c;3 B=$x\\\\n\\ny;5 C=c:\\\\new\\\\;"},
 	{FORMAT_ENV, "A='it'\\''s '\"'\"\nB=a=b'c", "1 A=it's ';2 B=a=b'c;"},
 	{FORMAT_ENV, "A=$1\nB=${A}",
-		"1 A=$1;2 B=${A};2 \"$\" is not expanded; put the value "
+		"1 A=$1;2 B=${A};2 \"$\" is not expanded; use --expand, or put the "
+		"value "
 		"in single quotes if it is meant literally;"},
 	{FORMAT_ENV, "A=\u201cx\u201d",
 		"1 A=\u201cx\u201d;1 curly quotes are stored as part of "
@@ -355,6 +358,119 @@ static const struct {
 	{FORMAT_ENV, "{\"a\":1}", 1, "--format json"},
 };
 
+/* Values that end in the byte of a Latin-1 space, and syntax on which dialects agree.
+ */
+static const char *const literal_values[] = {"Citt\u00e0", "S\u00ed",
+	"\u041a\u041d\u0420", "\u51e6\u7406\u4e2d", "\U0001f62d", "voil\u00e0#2024",
+	"\u0d28\u0d4d\u200d", "C:\\temp\\", "\\\\host\\c$", "^\\d+\\.\\d+\\$",
+	"{\"a\": \"b\\\" C=1\"}", "it's Bob's", "--name=\"a b\"", "host=db user=ann",
+	"-e A=1", "Server=a;Database=b;", "(objectClass=person)", "a`b", "~/x"};
+
+START_TEST(an_unquoted_value_is_stored_as_it_is)
+{
+	char *text = mem_format("; c\nA=%s \r\r\nB=1", literal_values[_i]);
+	char *escaped = escape_string(literal_values[_i]);
+	char *expected = mem_format("2 A=%s;3 B=1;", escaped);
+
+	ck_assert_msg(
+		parse(FORMAT_ENV, bytes_of_string(text)), "%s", parser->source.error);
+	ck_assert_str_eq(items, expected);
+	free(text);
+	free(escaped);
+	free(expected);
+}
+END_TEST
+
+START_TEST(a_value_in_another_encoding_keeps_its_last_byte)
+{
+	ck_assert(parse(FORMAT_ENV, bytes_of_string("A=\x82\xa0\n")));
+	ck_assert_pstr_eq(strstr(items, "1 A=\\x82\\xa0;"), items);
+}
+END_TEST
+
+/* Each has several meanings. */
+static const char *const dialect_lines[] = {"A=one\\", "A=-a \\", "A=a\\ b", "A=\\$x",
+	"A=a\\\\b", "A=`it's \"x\"`", "A=x`date`", "A=$'a\\nb'", "A=1 B=2",
+	"export a=1 b=2", "A=1; export A", "export A=1;", "A=a\"b c\"", "A=a'b c'",
+	"export A=--x=\"a b\"", "export A=(1 2)", "export A=~/x", "A=\"it\\'s\"",
+	"A=\"a\\fb\"", "A='it\\'s'", "A: 1", "A+=1", "declare -x A=1", "export A",
+	"'A'=1"};
+
+START_TEST(a_line_of_one_dialect_is_refused)
+{
+	char *text = mem_format("Y=1\n%s\nZ=1\n", dialect_lines[_i]);
+
+	ck_assert_msg(!parse(FORMAT_ENV, bytes_of_string(text)), "%s", items);
+	ck_assert_uint_eq(parser->source.error_line, 2);
+	free(text);
+}
+END_TEST
+
+static const struct {
+	const char *value;
+	const char *expanded; /* NULL if it is refused */
+} references[] = {
+	{"${A}/$A.$A", "x y/x y.x y"},
+	{"\"${A} \\${A}\"", "x y ${A}"},
+	{"'${A}'", "${A}"},
+	{"\\$A", "$A"},
+	{"${Q}", "$A"},
+	{"${E:-d}${E-d}${N-n}${A:-d}", "dnx y"},
+	{"5$ $1", "5$ $1"},
+	{"${N}", NULL},
+	{"$PATH", NULL},
+	{"${B}", NULL},
+	{"${A", NULL},
+	{"${A:?x}", NULL},
+	{"$(date)", NULL},
+	{"pa$$word", NULL},
+	{"${N:-${A}}", NULL},
+	{"${N:-a #b}", NULL},
+};
+
+START_TEST(references_are_expanded_on_request)
+{
+	char *text = mem_format("A=x y\nE=\nQ='$A'\nB=%s\n", references[_i].value);
+
+	expands = true;
+
+	bool is_ok = parse(FORMAT_ENV, bytes_of_string(text));
+
+	expands = false;
+	free(text);
+	ck_assert(is_ok == (references[_i].expanded != NULL));
+	if (is_ok) {
+		text = mem_format("4 B=%s;", references[_i].expanded);
+		ck_assert_pstr_eq(strstr(items, "4 B="), text);
+		free(text);
+	} else {
+		ck_assert_uint_eq(parser->source.error_line, 4);
+	}
+}
+END_TEST
+
+START_TEST(references_cannot_grow_without_bound)
+{
+	expands = true;
+	ck_assert(!parse_repeated(FORMAT_ENV, "A=x\n", "A=$A$A\n", 100, ""));
+	expands = false;
+	ck_assert(parser->is_too_long);
+}
+END_TEST
+
+START_TEST(the_window_slides_over_a_long_input)
+{
+	static const char line[] =
+		"{\"key\":\"\u00e0\",\"value\":\"\",\"note\":\"%1000s\"}\r\n";
+	char *middle = mem_format(line, "");
+
+	ck_assert(!parse_repeated(FORMAT_DUMP, "", middle, 30000, "x"));
+	ck_assert_uint_eq(parser->item_count, 30000);
+	ck_assert_uint_eq(parser->source.error_line, 30001);
+	free(middle);
+}
+END_TEST
+
 static void
 assert_error(uint64_t line, const char *error)
 {
@@ -382,7 +498,11 @@ START_TEST(utf_16_is_decoded)
 	ck_assert(parse(FORMAT_ENV, bytes_of(big, sizeof(big))));
 	ck_assert_str_eq(items, "1 A=\U0001d11e;");
 	ck_assert(!parse(FORMAT_ENV, bytes_of(big, sizeof(big) - 2)));
-	assert_error(0, "UTF-16");
+	assert_error(1, "UTF-16");
+	ck_assert(parse(FORMAT_ENV, bytes_after(bytes_of(little, sizeof(little)), 2)));
+	ck_assert_str_eq(items, "1 A=\u00e4;");
+	ck_assert(!parse(FORMAT_ENV, bytes_of("A=1\nB=\0\n", 8)));
+	assert_error(2, "NUL");
 }
 END_TEST
 
@@ -394,9 +514,9 @@ static const struct {
 	const char *error;
 } oversized[] = {
 	{FORMAT_DUMP, "\n{\"key\":\"a\",\"value\":\"", "x", 2, "at most 1 MiB"},
-	{FORMAT_DUMP, "{\"key\":\"a\",\"value\":[", "{},", 1, "at most 1 MiB"},
+	{FORMAT_DUMP, "{\"key\":\"a\",\"value\":[", "true,", 1, "at most 1 MiB"},
 	{FORMAT_DUMP, "{\"key\":\"a\"\n", "{\"key\":\"a\"}\n", 1, "line ends inside"},
-	{FORMAT_DUMP, "{", "\"a\":\"b\",", 1, "--format json"},
+	{FORMAT_DUMP, "{\"a\":[", "true,", 1, "--format json"},
 	{FORMAT_DUMP, "{\"kvs\":[", "{\"key\":\"L2E=\",\"create_revision\":2},", 1,
 		"--format etcd"},
 	{FORMAT_JSON, "", "{\"a\":", 1, "key exceeds"},
@@ -444,5 +564,14 @@ main(void)
 	tcase_add_test(tcase, utf_16_is_decoded);
 	tcase_add_loop_test(tcase, an_oversized_entry_is_refused, 0, COUNT(oversized));
 	tcase_add_test(tcase, the_largest_value_fits_with_every_byte_escaped);
+	tcase_add_loop_test(
+		tcase, an_unquoted_value_is_stored_as_it_is, 0, COUNT(literal_values));
+	tcase_add_test(tcase, a_value_in_another_encoding_keeps_its_last_byte);
+	tcase_add_loop_test(
+		tcase, a_line_of_one_dialect_is_refused, 0, COUNT(dialect_lines));
+	tcase_add_loop_test(
+		tcase, references_are_expanded_on_request, 0, COUNT(references));
+	tcase_add_test(tcase, references_cannot_grow_without_bound);
+	tcase_add_test(tcase, the_window_slides_over_a_long_input);
 	return run_suite(suite);
 }

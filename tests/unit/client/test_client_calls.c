@@ -6,8 +6,25 @@
 #include "base/mem.h"
 #include "client/call.h"
 #include "client/connection.h"
+#include "client/session.h"
 #include "client_side.h"
 #include "run.h"
+
+/* The two halves of a call, so that several can be outstanding. */
+static enum rumor_result
+call_send(struct rumor *session, const char *method, json_t *params)
+{
+	enum rumor_result result = call_begin(session);
+
+	return result == RUMOR_OK ? call_queue(session, method, params) : result;
+}
+
+static enum rumor_result
+call_receive(struct rumor *session, json_t **ret_result)
+{
+	return call_wait(
+		session, session->answered_id + 1, session->timeout_ms, ret_result);
+}
 
 static void
 expect(json_int_t number)

@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <stdbool.h>
+
+#include "base/bytes.h"
+
+/*
+ * Recognizes .env syntax on which sh, systemd, Docker Compose and the dotenv libraries
+ * of Node and Python disagree. Which of them a file was written for is unknown, so any
+ * reading would be wrong for some. Values that are common and evidently literal pass:
+ * JSON, Windows paths, regular expressions, options and apostrophes.
+ *
+ * The functions return NULL, or an error message. Values are parts of a string.
+ */
+
+struct env_line {
+	bool is_exported; /* it begins with "export", and so is meant for sh too */
+	bool is_last;     /* only white space follows it */
+	bool expands;     /* "\$" is a dollar sign */
+};
+
+/* `value` is trimmed, and has no comment. */
+const char *env_check_unquoted(struct bytes value, struct env_line line);
+
+/* `escape` is a backslash in the double quotes whose content begins at `value`. */
+const char *env_check_escape(const char *value, const char *escape);
