@@ -38,6 +38,7 @@ include src/daemon/Makefile.inc
 include src/client/Makefile.inc
 include src/cli/Makefile.inc
 include src/web/Makefile.inc
+include src/launcher/Makefile.inc
 include etc/Makefile.inc
 include completions/Makefile.inc
 include man/Makefile.inc

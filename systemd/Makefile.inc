@@ -5,13 +5,12 @@ dns_units = systemd/rumor-hosts.service systemd/rumor-dns.service
 sysusers = systemd/sysusers.d/rumord.conf systemd/sysusers.d/rumor-web.conf
 expanded = systemd/rumord-synced.service systemd/rumor-release@.service \
 	systemd/rumor-web.service $(dns_units) $(sysusers)
-EXTRA_DIST += systemd/rumord.service.in systemd/sandbox systemd/follow-release \
+EXTRA_DIST += systemd/rumord.service.in systemd/sandbox \
 	systemd/nginx.conf.example $(expanded:=.in)
 CLEANFILES += $(units) $(sysusers)
 
 if INSTALL_UNITS
 systemdsystemunit_DATA = $(units)
-pkglibexec_SCRIPTS = systemd/follow-release
 releasesdir = $(sysconfdir)/rumord/releases
 releases_DATA = systemd/nginx.conf.example
 endif

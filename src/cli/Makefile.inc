@@ -7,7 +7,6 @@ libcli_la_SOURCES = \
 	%D%/apply/applier.c %D%/apply/applier.h \
 	%D%/apply/directory.c %D%/apply/directory.h \
 	%D%/apply/failure.c %D%/apply/failure.h \
-	%D%/apply/file_access.c %D%/apply/file_access.h \
 	%D%/apply/file_name.c %D%/apply/file_name.h \
 	%D%/apply/file_set.c %D%/apply/file_set.h \
 	%D%/apply/ledger.c %D%/apply/ledger.h \
@@ -70,8 +69,10 @@ libcli_la_SOURCES = \
 	%D%/commands/watch.c \
 	%D%/exec/environment.c %D%/exec/environment.h \
 	%D%/exec/protected.c %D%/exec/protected.h \
+	%D%/io/file_access.c %D%/io/file_access.h \
 	%D%/io/input.c %D%/io/input.h \
 	%D%/io/output.c %D%/io/output.h \
+	%D%/io/state_file.c %D%/io/state_file.h \
 	%D%/load/dump.h \
 	%D%/load/env_dialects.c %D%/load/env_dialects.h \
 	%D%/load/load_batch.c %D%/load/load_batch.h \

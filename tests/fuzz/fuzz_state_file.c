@@ -3,8 +3,8 @@
 
 #include <jansson.h>
 
-#include "cli/apply/file_access.h"
 #include "cli/apply/ledger.h"
+#include "cli/io/file_access.h"
 #include "cli/release/follower_state.h"
 #include "cli/release/hashing.h"
 #include "cli/run/event_log.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
-#include "cli/apply/file_access.h"
 #include "cli/args/invocation.h"
+#include "cli/io/file_access.h"
 #include "client/rumor.h"
 
 /* Reads --mode and --owner. Reports a usage error. */

@@ -15,7 +15,6 @@
 #include "cli/apply/access_options.h"
 #include "cli/apply/directory.h"
 #include "cli/apply/failure.h"
-#include "cli/apply/file_access.h"
 #include "cli/apply/file_name.h"
 #include "cli/apply/file_set.h"
 #include "cli/apply/ledger.h"
@@ -23,6 +22,7 @@
 #include "cli/apply/programs.h"
 #include "cli/apply/transaction.h"
 #include "cli/args/report.h"
+#include "cli/io/file_access.h"
 #include "cli/run/loop.h"
 #include "os/clock.h"
 

@@ -8,6 +8,7 @@
 
 #include "cli/apply/transaction.h"
 #include "cli/args/report.h"
+#include "cli/io/state_file.h"
 #include "client/rumor.h"
 #include "os/file.h"
 
@@ -33,10 +34,12 @@ is_in_place(const struct directory *directory)
 	struct stat opened;
 	struct stat named;
 
-	return directory->fd >= 0 && directory->ledger.directory == directory->fd &&
+	return directory->fd >= 0 &&
+	       directory->ledger.file.directory == directory->fd &&
 	       fstat(directory->fd, &opened) == 0 &&
 	       stat(directory->path, &named) == 0 && opened.st_dev == named.st_dev &&
-	       opened.st_ino == named.st_ino && ledger_is_in_place(&directory->ledger);
+	       opened.st_ino == named.st_ino &&
+	       state_file_is_in_place(&directory->ledger.file);
 }
 
 static const char *

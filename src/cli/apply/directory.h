@@ -3,8 +3,8 @@
 
 #include <stdbool.h>
 
-#include "cli/apply/file_access.h"
 #include "cli/apply/ledger.h"
+#include "cli/io/file_access.h"
 
 /* The applier's directory. It follows the path if somebody removes or replaces it. */
 struct directory {

@@ -3,21 +3,15 @@
 
 #include <assert.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/bytes.h"
 #include "base/err.h"
 #include "base/mem.h"
-#include "cli/apply/file_access.h"
 #include "cli/apply/file_name.h"
-#include "os/file.h"
-
-#define TEMPORARY_NAME LEDGER_NAME ".new"
 
 /* The file is rewritten when it has this many lines more than three for each entry. */
 #define STALE_LINE_COUNT 100
@@ -225,18 +219,6 @@ ledger_set_access(struct ledger *ledger, const char *name, const char *access)
 
 /* --- the file --- */
 
-/* Unlike that of flock(2), this lock is not inherited by programs. */
-static bool
-lock(int fd)
-{
-	struct flock whole = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
-
-	if (fcntl(fd, F_SETLK, &whole) == 0)
-		return true;
-	errno = errno == EACCES ? EAGAIN : errno;
-	return false;
-}
-
 static void
 add_all_lines(struct ledger *ledger)
 {
@@ -263,116 +245,55 @@ add_all_lines(struct ledger *ledger)
 	}
 }
 
-/* The new file is locked before it has its name. */
-static bool
-rewrite(struct ledger *ledger)
-{
-	struct stat status;
-	struct file_access *access = fstat(ledger->fd, &status) == 0
-					     ? file_access_read(ledger->fd, &status)
-					     : NULL;
-
-	add_all_lines(ledger);
-	unlinkat(ledger->directory, TEMPORARY_NAME, 0);
-
-	int fd = openat(ledger->directory, TEMPORARY_NAME,
-		O_RDWR | O_CREAT | O_EXCL | O_APPEND | O_CLOEXEC, 0600);
-
-	/* If the owner cannot be kept, the file stays private. */
-	if (fd >= 0)
-		file_access_apply(fd, access, ACCESS_NOT_CHOSEN);
-	file_access_free(access);
-
-	bool is_renamed = fd >= 0 && lock(fd) &&
-			  file_write_all(fd, buffer_bytes(&ledger->unwritten)) &&
-			  fsync(fd) == 0 &&
-			  renameat(ledger->directory, TEMPORARY_NAME, ledger->directory,
-				  LEDGER_NAME) == 0;
-	int error = errno;
-
-	if (is_renamed) {
-		close(ledger->fd);
-		ledger->fd = fd;
-		return directory_flush(ledger->directory);
-	}
-	if (fd >= 0)
-		close(fd);
-	unlinkat(ledger->directory, TEMPORARY_NAME, 0);
-	errno = error;
-	return false;
-}
-
 bool
 ledger_flush(struct ledger *ledger)
 {
-	struct bytes lines = buffer_bytes(&ledger->unwritten);
-	bool is_done;
+	bool is_done =
+		ledger->line_count <= 3 * ledger->entries.count + STALE_LINE_COUNT &&
+		state_file_append(
+			&ledger->file, buffer_bytes(&ledger->unwritten), true);
 
-	if (ledger->needs_rewrite ||
-		ledger->line_count > 3 * ledger->entries.count + STALE_LINE_COUNT) {
-		is_done = rewrite(ledger);
-	} else {
-		is_done = lines.len == 0 || (file_write_all(ledger->fd, lines) &&
-						    fdatasync(ledger->fd) == 0);
+	if (!is_done) {
+		add_all_lines(ledger);
+		is_done = state_file_replace(
+			&ledger->file, buffer_bytes(&ledger->unwritten), true);
 	}
-
-	int error = errno;
-
 	buffer_clear(&ledger->unwritten);
-	ledger->needs_rewrite = !is_done;
-	ledger->size = lseek(ledger->fd, 0, SEEK_END);
-	errno = error;
 	return is_done;
 }
 
-static void
-read_line(struct ledger *ledger, char *line, const char **source)
+struct reading {
+	struct ledger *ledger;
+	const char *source; /* of the last "state" line */
+};
+
+/* An incomplete line was cut short by a crash, and may name another file. */
+static bool
+read_line(void *context, const struct state_line *state_line)
 {
+	struct reading *reading = context;
+	struct ledger *ledger = reading->ledger;
+	char *line = state_line->text;
 	char *rest = strchr(line, ' ');
 	char *name;
 	uint64_t inode = strtoull(line, &name, 10);
 
-	if (rest == NULL)
-		return;
+	if (rest == NULL || !state_line->is_complete)
+		return true;
 	*rest++ = '\0';
 	if (strcmp(line, "for") == 0) {
 		ledger_set_user(ledger, rest);
 	} else if (strcmp(line, "state") == 0) {
-		*source = intern(ledger, rest);
+		reading->source = intern(ledger, rest);
 	} else if (strcmp(line, "access") == 0 && (name = strchr(rest, ' ')) != NULL) {
 		*name++ = '\0';
 		if (file_name_is_valid_entry(name))
 			ledger_set_access(ledger, name, rest[0] == '-' ? NULL : rest);
 	} else if (name == rest - 1 && file_name_is_valid_entry(rest)) {
-		ledger_set_source(ledger, rest, inode != 0 ? *source : NULL);
+		ledger_set_source(ledger, rest, inode != 0 ? reading->source : NULL);
 		ledger_set_inode(ledger, rest, inode);
 	}
-}
-
-/* A last line without a newline was cut short by a crash. */
-static bool
-read_file(struct ledger *ledger)
-{
-	struct buffer text;
-	const char *source = NULL;
-	bool is_read;
-	char *end;
-
-	buffer_init(&text, SIZE_MAX / 2);
-	is_read = file_read_all(ledger->fd, &text) &&
-		  buffer_append(&text, bytes_of("", 1)) == ERR_OK;
-	for (char *line = (char *)text.data;
-		is_read && (end = strchr(line, '\n')) != NULL; line = end + 1) {
-		*end = '\0';
-		read_line(ledger, line, &source);
-	}
-	/* A rewrite needs free space, so an intact file is continued. */
-	ledger->needs_rewrite = is_read && buffer_len(&text) > 1 &&
-				text.data[buffer_len(&text) - 2] != '\0';
-	ledger->last_source = source;
-	buffer_clear(&ledger->unwritten);
-	buffer_fini(&text);
-	return is_read;
+	return true;
 }
 
 /* What this process knows is newer than a file that somebody has put in place. */
@@ -392,64 +313,41 @@ merge(struct ledger *ledger, const struct ledger *known)
 	}
 }
 
-static bool
-open_file(struct ledger *ledger)
-{
-	ledger->fd = openat(ledger->directory, LEDGER_NAME,
-		O_RDWR | O_CREAT | O_APPEND | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC,
-		0644);
-	if (ledger->fd < 0 || !lock(ledger->fd))
-		return false;
-	ledger->size = lseek(ledger->fd, 0, SEEK_END);
-	/* The holder of the lock has just rewritten the file. */
-	if (!ledger_is_in_place(ledger)) {
-		errno = EAGAIN;
-		return false;
-	}
-	unlinkat(ledger->directory, TEMPORARY_NAME, 0);
-	return read_file(ledger);
-}
-
 bool
 ledger_open(struct ledger *ledger, int directory)
 {
 	struct ledger opened;
+	struct reading reading = {.ledger = &opened};
 
 	/* Closing it later would release the new lock if it is the same file. */
-	if (ledger->fd >= 0)
-		close(ledger->fd);
-	ledger->fd = -1;
+	state_file_close(&ledger->file);
 	ledger_init(&opened);
-	opened.directory = directory;
-	if (!open_file(&opened)) {
+	opened.file.directory = directory;
+	/* Like an incomplete line, damage only disowns files. */
+	if (!state_file_open(&opened.file) ||
+		(!state_file_read(&opened.file, read_line, &reading) &&
+			errno != EILSEQ)) {
 		int error = errno;
 
 		ledger_fini(&opened);
 		errno = error;
 		return false;
 	}
+	opened.last_source = reading.source;
+	buffer_clear(&opened.unwritten);
 	merge(&opened, ledger);
 	ledger_fini(ledger);
 	*ledger = opened;
 	return true;
 }
 
-bool
-ledger_is_in_place(const struct ledger *ledger)
-{
-	struct stat opened;
-	struct stat named;
-
-	return ledger->fd >= 0 && fstat(ledger->fd, &opened) == 0 &&
-	       fstatat(ledger->directory, LEDGER_NAME, &named, AT_SYMLINK_NOFOLLOW) ==
-		       0 &&
-	       opened.st_ino == named.st_ino && opened.st_size == ledger->size;
-}
-
 void
 ledger_init(struct ledger *ledger)
 {
-	*ledger = (struct ledger){.sources = json_object(), .directory = -1, .fd = -1};
+	*ledger = (struct ledger){
+		.sources = json_object(),
+		.file = {-1, LEDGER_NAME, ".new", STATE_LOCK_OWN, .mode = 0644},
+	};
 	tree_init(&ledger->entries, key_of);
 	buffer_init(&ledger->unwritten, SIZE_MAX / 2);
 }
@@ -462,6 +360,5 @@ ledger_fini(struct ledger *ledger)
 	json_decref(ledger->sources);
 	free(ledger->user);
 	buffer_fini(&ledger->unwritten);
-	if (ledger->fd >= 0)
-		close(ledger->fd);
+	state_file_close(&ledger->file);
 }

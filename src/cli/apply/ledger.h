@@ -8,6 +8,7 @@
 
 #include "base/buffer.h"
 #include "base/tree.h"
+#include "cli/io/state_file.h"
 
 /*
  * The file .rumor-mirror: which names in a directory belong to the applier. Its lock
@@ -39,13 +40,10 @@ struct ledger {
 	struct tree entries;
 	json_t *sources; /* holds their strings */
 	char *user;      /* NULL if it is not recorded */
-	int directory;
-	int fd; /* -1 while there is no file */
-	off_t size;
+	struct state_file file;
 	struct buffer unwritten;
 	const char *last_source; /* in the file and `unwritten` */
 	size_t line_count;
-	bool needs_rewrite;
 };
 
 void ledger_init(struct ledger *ledger);
@@ -56,9 +54,6 @@ void ledger_fini(struct ledger *ledger);
 /* Creates or opens the file, locks it and adds its entries to those in memory. EAGAIN
  * means that another process has the lock. */
 bool ledger_open(struct ledger *ledger, int directory);
-
-/* Whether the file still has its name and its size. */
-bool ledger_is_in_place(const struct ledger *ledger);
 
 /* Makes all changes durable. */
 bool ledger_flush(struct ledger *ledger);

@@ -3,9 +3,9 @@
 
 #include <stdbool.h>
 
-#include "cli/apply/file_access.h"
 #include "cli/apply/file_set.h"
 #include "cli/apply/transaction.h"
+#include "cli/io/file_access.h"
 
 /*
  * Compares a directory with the files that it should have, and adds the steps that

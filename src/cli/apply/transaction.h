@@ -6,8 +6,8 @@
 #include <stdint.h>
 
 #include "base/bytes.h"
-#include "cli/apply/file_access.h"
 #include "cli/apply/ledger.h"
+#include "cli/io/file_access.h"
 
 /*
  * A set of changes to a directory that can be undone, also after a crash.

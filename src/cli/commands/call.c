@@ -4,6 +4,7 @@
 #include "base/buffer.h"
 #include "base/bytes.h"
 #include "base/err.h"
+#include "base/text.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
@@ -52,10 +53,14 @@ read_params(const char *source, json_t **ret_params)
 	else if (buffer_append(&text, bytes_of_string(source)) != ERR_OK)
 		result = RUMOR_REFUSED;
 	if (result == RUMOR_OK) {
-		struct bytes bytes = buffer_bytes(&text);
+		struct text decoded;
 
-		*ret_params = json_loadb(bytes.len > 0 ? (const char *)bytes.data : "",
-			bytes.len, JSON_REJECT_DUPLICATES | JSON_DECODE_ANY, &error);
+		if (text_decode(&decoded, buffer_bytes(&text), source) == ERR_OK)
+			*ret_params = json_loads(decoded.data,
+				JSON_REJECT_DUPLICATES | JSON_DECODE_ANY, &error);
+		else
+			*ret_params = NULL;
+		text_fini(&decoded);
 		if (!json_is_object(*ret_params)) {
 			result =
 				report(RUMOR_INVALID, "PARAMS is not a JSON object%s%s",

@@ -6,13 +6,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/mem.h"
 #include "cli/release/hashing.h"
 #include "format/field.h"
-#include "format/layout.h"
 #include "os/file.h"
 
 #define FILE_SIZE_MAX (256 << 20)
@@ -28,6 +26,7 @@ follower_state_fini(struct follower_state *state)
 {
 	control_value_fini(&state->control);
 	follower_state_set_failure(state, NULL, NULL);
+	state_file_close(&state->file);
 	*state = (struct follower_state){0};
 }
 
@@ -110,48 +109,53 @@ recover_fallback(struct follower_state *state, int directory, const char *name)
 	free(text);
 }
 
-/* Text after the last newline is from an interrupted save, unless it is the first. */
-static struct bytes
-last_line(const char *text, size_t len)
+/* An incomplete line is from an interrupted save, unless an editor has only dropped the
+ * line end. */
+static bool
+take_line(void *context, const struct state_line *line)
 {
-	const char *end = memrchr(text, '\n', len);
+	json_t **last = context;
+	json_t *document = state_line_parse(line);
 
-	if (end == NULL)
-		return bytes_of(text, len);
+	if (document != NULL || line->is_complete) {
+		json_decref(*last);
+		*last = document;
+	}
+	return true;
+}
 
-	const char *before = memrchr(text, '\n', (size_t)(end - text));
-	const char *start = before != NULL ? before + 1 : text;
-
-	return bytes_of(start, (size_t)(end - start));
+static void
+name_file(struct state_file *file, int directory)
+{
+	file->directory = directory;
+	file->name = FOLLOWER_STATE_FILE;
+	file->suffix = ".new";
 }
 
 const char *
 follower_state_load(struct follower_state *state, int directory, const char *name)
 {
-	size_t len = 0;
-	char *text = follower_file_read(directory, FOLLOWER_STATE_FILE, &len);
+	json_t *document = NULL;
 
 	*state = (struct follower_state){0};
-	if (text == NULL) {
-		int error = errno;
+	name_file(&state->file, directory);
 
-		recover_fallback(state, directory, name);
-		return error == ENOENT ? NULL : strerror(error);
-	}
-
-	json_t *document = layout_parse(last_line(text, len));
+	bool is_read = state_file_open(&state->file) &&
+		       state_file_read(&state->file, take_line, &document);
+	int error = is_read ? EILSEQ : errno;
 	const char *owner = field_text(document, "name");
 	bool is_valid =
-		owner[0] != '\0' &&
+		is_read && owner[0] != '\0' &&
 		(strcmp(owner, name) != 0 || read_document(state, document, name));
 
-	free(text);
 	json_decref(document);
 	if (is_valid)
 		return NULL;
 	follower_state_fini(state);
 	recover_fallback(state, directory, name);
-	return "it is damaged";
+	if (error == ENOENT)
+		return NULL;
+	return error == EILSEQ ? "it is damaged" : strerror(error);
 }
 
 bool
@@ -171,41 +175,12 @@ follower_file_write(
 	return is_written;
 }
 
-/* Extends the file only if it is as this process has left it. */
 static bool
-append(const struct follower_state *state, int directory, struct bytes line,
-	bool is_durable)
+save_line(struct state_file *file, struct bytes line, bool is_durable)
 {
-	if (state->file_size == 0 || state->file_size + line.len > APPEND_SIZE_MAX)
-		return false;
-
-	int fd = openat(directory, FOLLOWER_STATE_FILE,
-		O_WRONLY | O_APPEND | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
-	struct stat status;
-
-	if (fd < 0)
-		return false;
-
-	/* A hard link may be a backup, which must not change. */
-	bool is_written = fstat(fd, &status) == 0 && status.st_nlink == 1 &&
-			  (uint64_t)status.st_size == state->file_size &&
-			  file_write_all(fd, line) &&
-			  (!is_durable || fdatasync(fd) == 0);
-
-	return close(fd) == 0 && is_written;
-}
-
-static bool
-save_line(
-	struct follower_state *state, int directory, struct bytes line, bool is_durable)
-{
-	if (append(state, directory, line, is_durable))
-		state->file_size += line.len;
-	else if (follower_file_write(directory, FOLLOWER_STATE_FILE, line, is_durable))
-		state->file_size = line.len;
-	else
-		state->file_size = 0;
-	return state->file_size != 0;
+	return ((size_t)file->size + line.len <= APPEND_SIZE_MAX &&
+		       state_file_append(file, line, is_durable)) ||
+	       state_file_replace(file, line, is_durable);
 }
 
 bool
@@ -220,9 +195,11 @@ follower_state_save(
 		state->needs_health, "failed_stage", state->failure.stage,
 		"failed_output", state->failure.output);
 	char *text = json_dumps(document, JSON_COMPACT);
-	char *line = text != NULL ? mem_format("%s\n", text) : NULL;
-	bool is_saved = line != NULL &&
-			save_line(state, directory, bytes_of_string(line), is_durable);
+	char *line = mem_format("%s\n", text);
+
+	name_file(&state->file, directory);
+
+	bool is_saved = save_line(&state->file, bytes_of_string(line), is_durable);
 	int error = errno;
 
 	free(line);

@@ -6,6 +6,7 @@
 
 #include "base/bytes.h"
 #include "base/err.h"
+#include "cli/io/state_file.h"
 #include "cli/release/bundle.h"
 #include "format/control_value.h"
 #include "format/sha256.h"
@@ -32,7 +33,7 @@ struct follower_state {
 		char *output;
 	} failure;
 
-	size_t file_size; /* after this process has saved the state; otherwise 0 */
+	struct state_file file;
 };
 
 /* Leaves the state all zero. */

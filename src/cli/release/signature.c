@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/release/signature.h"
 
-#include <errno.h>
-#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -12,17 +10,21 @@
 #include "base/bytes.h"
 #include "base/err.h"
 #include "base/mem.h"
+#include "base/text.h"
 #include "cli/args/report.h"
 #include "cli/release/tool.h"
 #include "cli/run/daemon.h"
 #include "cli/run/events.h"
 #include "cli/run/loop.h"
+#include "os/text_file.h"
 
 /* In a signature the public key follows "SSHSIG" and a version; see PROTOCOL.sshsig in
  * OpenSSH. */
 #define PUBLIC_KEY_OFFSET 10
 
 #define AGENT_START_MS 5000
+
+#define ALLOWED_SIZE_MAX ((size_t)16 << 20)
 
 /* --- signing --- */
 
@@ -187,8 +189,37 @@ verify_as(const char *principal, const char *allowed, const char *signature,
 	return error;
 }
 
+/* ssh-keygen takes a byte order mark for part of a name, and so a comment after it for
+ * a signer. It gets a copy with plain spaces and line ends. Returns NULL or the error.
+ */
 static char *
-verify_allowed(const char *allowed, const char *signature, const char *text)
+copy_allowed(const char *path, struct tool_file *ret_file)
+{
+	struct text text;
+	char *error = text_read_file(&text, path, ALLOWED_SIZE_MAX) != ERR_OK
+			      ? mem_format("cannot read %s", text.error)
+			      : NULL;
+	size_t len = 0;
+
+	for (const char *at = text.data; *at != '\0';) {
+		size_t line_end_len = text_line_end_len(at);
+		size_t step = line_end_len > 0 ? line_end_len : text_char_len(at);
+
+		if (line_end_len > 0 || text_space_len(at) > 0) {
+			text.data[len++] = line_end_len > 0 ? '\n' : ' ';
+		} else {
+			memmove(text.data + len, at, step);
+			len += step;
+		}
+		at += step;
+	}
+	*ret_file = tool_file_open(bytes_of(text.data, len));
+	text_fini(&text);
+	return error;
+}
+
+static char *
+verify_copy(const char *allowed, const char *signature, const char *text)
 {
 	const char *const arguments[] = {"ssh-keygen", "-Y", "find-principals", "-f",
 		allowed, "-s", signature, NULL};
@@ -206,6 +237,19 @@ verify_allowed(const char *allowed, const char *signature, const char *text)
 		}
 	}
 	tool_run_fini(&run);
+	return error;
+}
+
+static char *
+verify_allowed(const char *allowed, const char *signature, const char *text)
+{
+	struct tool_file copy;
+	char *error = copy_allowed(allowed, &copy);
+
+	if (error == NULL)
+		error = tool_file_rename(
+			&copy, verify_copy(copy.path, signature, text), allowed);
+	tool_file_close(&copy);
 	return error;
 }
 
@@ -253,18 +297,20 @@ signer_verify(const struct signer *signer, const struct control_value *value)
 static enum rumor_result
 check_allowed(const char *path)
 {
-	int fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
 	struct stat status;
+	struct tool_file copy;
 
-	if (fd < 0)
-		return report(
-			RUMOR_INVALID, "cannot read %s: %s", path, strerror(errno));
-
-	bool is_regular = fstat(fd, &status) == 0 && S_ISREG(status.st_mode);
-
-	close(fd);
-	if (!is_regular)
+	if (stat(path, &status) == 0 && !S_ISREG(status.st_mode))
 		return report(RUMOR_INVALID, "%s is not a regular file", path);
+
+	char *error = copy_allowed(path, &copy);
+
+	tool_file_close(&copy);
+	if (error != NULL) {
+		report(RUMOR_INVALID, "%s", error);
+		free(error);
+		return RUMOR_INVALID;
+	}
 
 	struct tool_run run =
 		tool_run((const char *const[]){"ssh-keygen", "-Y", "verify", NULL},

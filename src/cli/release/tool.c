@@ -35,6 +35,23 @@ tool_file_close(struct tool_file *file)
 	file->fd = -1;
 }
 
+char *
+tool_file_rename(const struct tool_file *file, char *message, const char *name)
+{
+	size_t done = 0;
+	const char *at;
+
+	while (message != NULL && (at = strstr(message + done, file->path)) != NULL) {
+		char *renamed = mem_format("%.*s%s%s", (int)(at - message), message,
+			name, at + strlen(file->path));
+
+		done = (size_t)(at - message) + strlen(name);
+		free(message);
+		message = renamed;
+	}
+	return message;
+}
+
 char **
 tool_copy_arguments(const char *const *arguments)
 {

@@ -29,3 +29,7 @@ struct tool_file {
 
 struct tool_file tool_file_open(struct bytes content);
 void tool_file_close(struct tool_file *file);
+
+/* Replaces the path of the file in a message by a name that the user knows. Takes over
+ * the message, which may be NULL, and returns a new one. */
+char *tool_file_rename(const struct tool_file *file, char *message, const char *name);

@@ -1,16 +1,14 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/run/event_log.h"
 
-#include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/buffer.h"
 #include "base/bytes.h"
 #include "base/mem.h"
 #include "base/timestamp.h"
@@ -21,15 +19,17 @@
 #include "cli/run/loop.h"
 #include "format/field.h"
 #include "os/clock.h"
-#include "os/file.h"
 
 #define FORMAT "rumor-answer-1"
-#define FILE_SIZE_MAX ((size_t)256 << 20)
 
 /* The newest records stay even if they have expired, in case the clock is wrong. */
 #define KEEP_COUNT 1000
 
 #define APPEND_COUNT_MIN 256
+
+#define ADVICE                                                                      \
+	"delete the line (its event may run again) or the file (missed events are " \
+	"skipped)"
 
 static const char *const progress_names[] = {
 	[PROGRESS_SKIPPED] = "skipped",
@@ -54,22 +54,24 @@ report_errno(const char *verb, const char *path)
 		strerror(errno));
 }
 
-/* Whether the path still leads to the open file. */
-static bool
-is_in_place(int fd, const char *path)
-{
-	struct stat opened;
-	struct stat named;
-
-	return fstat(fd, &opened) == 0 && stat(path, &named) == 0 &&
-	       opened.st_dev == named.st_dev && opened.st_ino == named.st_ino;
-}
-
 /* --- reading --- */
+
+/* Returns the path without symbolic links, so that replacing the file keeps them. */
+static char *
+resolve(const char *path)
+{
+	/* A link may lead to a file that does not exist yet. */
+	int fd = open(path, O_RDONLY | O_CREAT | O_CLOEXEC, 0600);
+	char *resolved = fd >= 0 ? realpath(path, NULL) : NULL;
+
+	if (fd >= 0)
+		close(fd);
+	return resolved != NULL ? resolved : mem_copy_string(path);
+}
 
 /* Waits, because the lock of a killed run lasts until its program has been stopped. */
 static enum rumor_result
-open_locked(const char *path, unsigned timeout_ms, int *ret_fd)
+open_locked(struct event_log *log, const char *path, unsigned timeout_ms)
 {
 	uint64_t until_ms = loop_now() + timeout_ms;
 	struct stat status;
@@ -77,22 +79,14 @@ open_locked(const char *path, unsigned timeout_ms, int *ret_fd)
 	if (stat(path, &status) == 0 && !S_ISREG(status.st_mode))
 		return report(
 			RUMOR_INVALID, "the state file %s is not a regular file", path);
+	log->path = resolve(path);
+	log->file = (struct state_file){
+		AT_FDCWD, log->path, ".rumor-new", STATE_LOCK_KEPT, .mode = 0600};
 	do {
-		int fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-
-		if (fd < 0)
-			return report_errno("open", path);
-
-		int error = flock(fd, LOCK_EX | LOCK_NB) == 0 ? 0 : errno;
-
-		if (error == 0 && is_in_place(fd, path)) {
-			*ret_fd = fd;
+		if (state_file_open(&log->file))
 			return RUMOR_OK;
-		}
-		close(fd);
-		errno = error;
-		if (error != 0 && error != EWOULDBLOCK)
-			return report_errno("lock", path);
+		if (errno != EAGAIN)
+			return report_errno("open", path);
 	} while (daemon_pause(until_ms));
 	return report(RUMOR_CONFLICT,
 		"the state file %s is in use by another process; each responder needs "
@@ -124,54 +118,44 @@ take_header(struct event_log *log, json_t *header)
 	return RUMOR_OK;
 }
 
-static enum rumor_result
-take_line(struct event_log *log, struct bytes line, size_t number)
-{
-	json_t *object = json_loadb((const char *)line.data, line.len, 0, NULL);
-	const char *key = field_text(object, "key");
-	enum rumor_result result = RUMOR_OK;
-
-	if (!log->is_resumed) {
-		result = take_header(log, object);
-	} else if (key[0] != '\0' && progress_of(object) != PROGRESS_NONE) {
-		json_object_set(log->records, key, object);
-	} else if (line.data[line.len - 1] != '\n') {
-		report(RUMOR_OK, "%s:%zu: ignoring an incomplete last line", log->path,
-			number);
-	} else {
-		result = report(RUMOR_INVALID,
-			"%s:%zu: damaged record; delete the line (its event may run "
-			"again) or the file (missed events are skipped)",
-			log->path, number);
-	}
-	json_decref(object);
-	return result;
-}
+struct reading {
+	struct event_log *log;
+	enum rumor_result result;
+};
 
 static bool
-is_blank(struct bytes line)
+take_line(void *context, const struct state_line *line)
 {
-	for (size_t i = 0; i < line.len; i++)
-		if (!isspace(line.data[i]))
-			return false;
-	return true;
+	struct reading *reading = context;
+	struct event_log *log = reading->log;
+	json_t *object = state_line_parse(line);
+	const char *key = field_text(object, "key");
+
+	if (!log->is_resumed) {
+		reading->result = take_header(log, object);
+	} else if (key[0] != '\0' && progress_of(object) != PROGRESS_NONE) {
+		json_object_set(log->records, key, object);
+	} else if (!line->is_complete) {
+		report(RUMOR_OK, "%s:%zu: ignoring an incomplete last line", log->path,
+			line->number);
+	} else {
+		reading->result = report(RUMOR_INVALID,
+			"%s:%zu: damaged record; " ADVICE, log->path, line->number);
+	}
+	json_decref(object);
+	return reading->result == RUMOR_OK;
 }
 
 static enum rumor_result
-parse(struct event_log *log, struct bytes rest)
+read_records(struct event_log *log)
 {
-	enum rumor_result result = RUMOR_OK;
+	struct reading reading = {.log = log};
 
-	for (size_t number = 1; result == RUMOR_OK && rest.len > 0; number++) {
-		const uint8_t *end = memchr(rest.data, '\n', rest.len);
-		struct bytes line = bytes_of(rest.data,
-			end != NULL ? (size_t)(end - rest.data) + 1 : rest.len);
-
-		if (!is_blank(line))
-			result = take_line(log, line, number);
-		rest = bytes_of(rest.data + line.len, rest.len - line.len);
-	}
-	return result;
+	if (state_file_read(&log->file, take_line, &reading) ||
+		reading.result != RUMOR_OK)
+		return reading.result;
+	return errno == EILSEQ ? report(RUMOR_INVALID, "%s; " ADVICE, log->file.error)
+			       : report_errno("read", log->path);
 }
 
 static void
@@ -181,7 +165,7 @@ warn_of_downtime(const struct event_log *log)
 	char text[UNITS_TEXT_SIZE];
 	struct stat status;
 
-	if (fstat(log->fd, &status) != 0)
+	if (fstat(log->file.fd, &status) != 0)
 		return;
 
 	uint64_t used_ms = (uint64_t)status.st_mtime * 1000;
@@ -216,23 +200,18 @@ enum rumor_result
 event_log_open(struct event_log *log, const char *path, const char *name,
 	const char *node, unsigned timeout_ms)
 {
-	enum rumor_result result = open_locked(path, timeout_ms, &log->fd);
-	struct buffer content;
+	enum rumor_result result = open_locked(log, path, timeout_ms);
 
 	if (result != RUMOR_OK)
 		return result;
-	log->path = realpath(path, NULL);
-	if (log->path == NULL)
-		log->path = mem_copy_string(path);
 	log->header =
 		json_pack("{ss ss ss}", "format", FORMAT, "name", name, "node", node);
 	log->records = json_object();
 	log->earlier = json_object();
 	log->unsaved = json_object();
-	buffer_init(&content, FILE_SIZE_MAX);
-	result = file_read_all(log->fd, &content) ? parse(log, buffer_bytes(&content))
-						  : report_errno("read", path);
-	buffer_fini(&content);
+	result = read_records(log);
+	/* The first save writes the header, and the records as resumed. */
+	log->file.is_intact = false;
 	if (result == RUMOR_OK && log->is_resumed)
 		resume(log);
 	return result;
@@ -243,7 +222,7 @@ event_log_close(struct event_log *log)
 {
 	if (log->path == NULL)
 		return;
-	close(log->fd);
+	state_file_close(&log->file);
 	free(log->path);
 	json_decref(log->header);
 	json_decref(log->records);
@@ -267,7 +246,7 @@ event_log_set_node(struct event_log *log, const char *node)
 	if (log->path == NULL || strcmp(field_text(log->header, "node"), node) == 0)
 		return;
 	json_object_set_new(log->header, "node", json_string(node));
-	log->size = 0;
+	log->file.is_intact = false;
 }
 
 /* The sender's clock and ours must agree, so that one wrong clock loses no event. */
@@ -334,96 +313,47 @@ prune(struct event_log *log, const json_t *current)
 
 /* --- writing --- */
 
+/* Appends the unsaved records, or else writes the whole file. */
 static bool
-write_line(struct event_log *log, int fd, const json_t *object)
+write_file(struct event_log *log, bool appends)
 {
-	char *text = json_dumps(object, JSON_COMPACT);
+	char *text;
+	size_t len;
+	FILE *stream = mem_open_stream(&text, &len);
+	const char *key;
+	json_t *record;
 
-	if (text == NULL)
-		return false;
+	if (!appends) {
+		json_dumpf(log->header, stream, JSON_COMPACT);
+		(void)fputc('\n', stream);
+	}
+	json_object_foreach(appends ? log->unsaved : log->records, key, record)
+	{
+		json_dumpf(record, stream, JSON_COMPACT);
+		(void)fputc('\n', stream);
+	}
+	(void)fclose(stream);
 
-	size_t len = strlen(text);
-
-	text[len++] = '\n';
-	log->size += len;
-	errno = EFBIG;
-
-	bool is_written =
-		log->size <= FILE_SIZE_MAX && file_write_all(fd, bytes_of(text, len));
+	bool is_written = (appends ? state_file_append : state_file_replace)(
+		&log->file, bytes_of(text, len), true);
 
 	free(text);
 	return is_written;
 }
 
-static bool
-write_records(struct event_log *log, int fd, json_t *records)
-{
-	const char *key;
-	json_t *record;
-
-	json_object_foreach(records, key, record)
-	{
-		if (!write_line(log, fd, record))
-			return false;
-	}
-	return true;
-}
-
-/* Extends the file only if it is as this process has left it. */
-static bool
-append(struct event_log *log)
-{
-	size_t count = json_object_size(log->unsaved);
-
-	if (count >= log->appends_left || !is_in_place(log->fd, log->path) ||
-		lseek(log->fd, 0, SEEK_END) != (off_t)log->size)
-		return false;
-	log->appends_left -= count;
-	return write_records(log, log->fd, log->unsaved) && fdatasync(log->fd) == 0;
-}
-
-/* A run as root must not take the file away from the user of a service. */
-static bool
-copy_access(int from, int to)
-{
-	struct stat status;
-
-	return fstat(from, &status) == 0 &&
-	       (fchown(to, status.st_uid, status.st_gid) != 0 ||
-		       fchmod(to, status.st_mode & 0777) == 0);
-}
-
-static bool
-replace(struct event_log *log)
-{
-	char *temporary = mem_format("%s.rumor-new", log->path);
-	struct atomic_file file;
-
-	log->size = 0;
-	log->appends_left = json_object_size(log->records) + APPEND_COUNT_MIN;
-
-	/* The new file is locked from its creation, and its descriptor keeps it so. */
-	bool is_replaced = atomic_file_open(&file, AT_FDCWD, temporary, 0600) &&
-			   copy_access(log->fd, file.fd) &&
-			   write_line(log, file.fd, log->header) &&
-			   write_records(log, file.fd, log->records) &&
-			   atomic_file_commit(&file, AT_FDCWD, log->path, true) &&
-			   dup3(file.fd, log->fd, O_CLOEXEC) >= 0 &&
-			   directory_flush_parent(log->path);
-
-	atomic_file_close(&file);
-	free(temporary);
-	return is_replaced;
-}
-
 enum rumor_result
 event_log_save(struct event_log *log, const json_t *current)
 {
-	if (log->path == NULL || (log->size > 0 && json_object_size(log->unsaved) == 0))
+	size_t count = json_object_size(log->unsaved);
+
+	if (log->path == NULL || (log->file.is_intact && count == 0))
 		return RUMOR_OK;
-	if (!append(log)) {
+	if (count < log->appends_left && write_file(log, true)) {
+		log->appends_left -= count;
+	} else {
 		prune(log, current);
-		if (!replace(log))
+		log->appends_left = json_object_size(log->records) + APPEND_COUNT_MIN;
+		if (!write_file(log, false))
 			return report_errno("replace", log->path);
 	}
 	json_object_clear(log->unsaved);
@@ -434,5 +364,5 @@ void
 event_log_touch(const struct event_log *log)
 {
 	if (log->path != NULL)
-		futimens(log->fd, NULL);
+		futimens(log->file.fd, NULL);
 }

@@ -6,6 +6,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "cli/io/state_file.h"
 #include "client/rumor.h"
 
 /*
@@ -21,14 +22,13 @@
  */
 struct event_log {
 	char *path; /* without symbolic links */
-	int fd;
+	struct state_file file;
 	bool is_resumed; /* an earlier run has written the file */
 	json_t *header;
 	json_t *records;     /* by key, oldest first */
 	json_t *earlier;     /* those of earlier runs that have not been recalled */
 	json_t *unsaved;     /* those that the file lacks */
 	size_t appends_left; /* until the file is replaced */
-	uint64_t size;       /* of the file after the last write; 0 to replace it */
 };
 
 enum event_progress {

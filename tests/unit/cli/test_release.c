@@ -398,7 +398,10 @@ START_TEST(an_interrupted_save_leaves_the_previous_state)
 
 	ck_assert_uint_eq(second.st_ino, first.st_ino);
 	assert_saved_stage("second");
-	for (off_t size = second.st_size - 1; size >= first.st_size - 1; size--) {
+	/* An editor may drop the last line end. */
+	ck_assert_int_eq(ftruncate(fd, second.st_size - 1), 0);
+	assert_saved_stage("second");
+	for (off_t size = second.st_size - 2; size >= first.st_size - 1; size--) {
 		ck_assert_int_eq(ftruncate(fd, size), 0);
 		assert_saved_stage("first");
 	}

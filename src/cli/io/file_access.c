@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/apply/file_access.h"
+#include "cli/io/file_access.h"
 
 #include <errno.h>
 #include <fcntl.h>
