@@ -5,7 +5,6 @@ libdaemon_la_SOURCES = \
 	%D%/daemon.c %D%/daemon.h %D%/host.c %D%/host.h %D%/state_check.c %D%/state_check.h \
 	%D%/state_salvage.c %D%/state_salvage.h \
 	%D%/accept/accept.c %D%/accept/accept.h %D%/accept/accept_case.c %D%/accept/accept_case.h \
-	%D%/accept/accept_commit.c %D%/accept/accept_commit.h \
 	%D%/accept/accept_pending.c %D%/accept/accept_pending.h \
 	%D%/accept/accept_rule.c %D%/accept/accept_rule.h \
 	%D%/accept/cluster_switch.c %D%/accept/cluster_switch.h \
@@ -13,12 +12,10 @@ libdaemon_la_SOURCES = \
 	%D%/accept/invitation.c %D%/accept/invitation.h %D%/accept/invite.c %D%/accept/invite.h \
 	%D%/accept/joining.c %D%/accept/joining.h \
 	%D%/disk/clock_row.c %D%/disk/clock_row.h %D%/disk/dump_file.c %D%/disk/dump_file.h \
-	%D%/disk/dump_import.c %D%/disk/dump_import.h \
-	%D%/disk/file_writer.c %D%/disk/file_writer.h %D%/disk/own_rows.c %D%/disk/own_rows.h \
-	%D%/disk/peers_file.c %D%/disk/peers_file.h %D%/disk/persistence.c %D%/disk/persistence.h \
-	%D%/disk/recorder.c %D%/disk/recorder.h \
-	%D%/keyring/drops.c %D%/keyring/drops.h \
-	%D%/keyring/key_changes.c %D%/keyring/key_changes.h \
+	%D%/disk/dump_import.c %D%/disk/dump_import.h %D%/disk/file_writer.c %D%/disk/file_writer.h \
+	%D%/disk/own_rows.c %D%/disk/own_rows.h %D%/disk/peers_file.c %D%/disk/peers_file.h \
+	%D%/disk/persistence.c %D%/disk/persistence.h %D%/disk/recorder.c %D%/disk/recorder.h \
+	%D%/keyring/drops.c %D%/keyring/drops.h %D%/keyring/key_changes.c %D%/keyring/key_changes.h \
 	%D%/keyring/key_comments.c %D%/keyring/key_comments.h \
 	%D%/keyring/key_file.c %D%/keyring/key_file.h \
 	%D%/keyring/key_forgotten.c %D%/keyring/key_forgotten.h \

@@ -18,7 +18,6 @@
 #include "control/api/control.h"
 #include "control/api/keys.h"
 #include "daemon/accept/accept_case.h"
-#include "daemon/accept/accept_commit.h"
 #include "daemon/accept/accept_pending.h"
 #include "daemon/accept/accept_rule.h"
 #include "daemon/accept/cluster_switch.h"
@@ -26,7 +25,6 @@
 #include "daemon/accept/invitation.h"
 #include "daemon/accept/invite.h"
 #include "daemon/accept/joining.h"
-#include "daemon/disk/dump_file.h"
 #include "daemon/disk/file_writer.h"
 #include "daemon/keyring/keys.h"
 #include "daemon/loop/driver.h"
@@ -53,7 +51,6 @@ struct attempt {
 	bool wants_merge;
 	bool wants_force;
 	bool is_awaited; /* by a request; otherwise it runs in the background */
-	bool is_saved;   /* it is the pending invitation */
 	enum stage stage;
 	struct inquiry *inquiry;
 	unsigned rejected_count;
@@ -103,6 +100,14 @@ attempt_new(const struct keys *keys, const char *text, struct attempt **ret_atte
 	return ERR_OK;
 }
 
+static void
+attempt_reset(struct attempt *attempt)
+{
+	inquiry_free(attempt->inquiry);
+	attempt->inquiry = NULL;
+	attempt->stage = STAGE_CONTACTING;
+}
+
 /* Starts a round of contacts; `done` is that of struct inquiry_request. */
 static void
 attempt_inquire(struct attempt *attempt, const struct keys *keys,
@@ -139,9 +144,9 @@ struct acceptor {
 	struct driver *driver;
 	struct reload *reload;
 	struct event *timer;
-	struct accept_pending pending;
 	struct joining joining;
 	struct attempt *attempt; /* NULL for none */
+	struct attempt *pending; /* runs whenever no other does; see accept_pending.h */
 	bool is_frozen;
 
 	/* The last request. */
@@ -159,52 +164,81 @@ seeds_of(const struct conf *conf)
 	return conf_text(conf, conf_key_find("cluster.join"));
 }
 
-/* Replaces the current attempt. */
+static bool
+is_pending(const struct acceptor *acceptor)
+{
+	return acceptor->attempt != NULL && acceptor->attempt == acceptor->pending;
+}
+
+/* Replaces the current attempt. The pending one is only paused. */
 static void
 set_attempt(struct acceptor *acceptor, struct attempt *attempt)
 {
-	attempt_free(acceptor->attempt);
+	if (is_pending(acceptor))
+		attempt_reset(acceptor->attempt);
+	else
+		attempt_free(acceptor->attempt);
 	acceptor->attempt = attempt;
 	event_del(acceptor->timer);
 	if (attempt != NULL)
 		event_active(acceptor->timer, EV_TIMEOUT, 0);
 }
 
-/* Replaces the current attempt by that of the pending invitation, if any. */
+/* Makes the current attempt the pending one, or leaves none. */
+static void
+set_pending(struct acceptor *acceptor, struct attempt *attempt)
+{
+	if (acceptor->pending == attempt)
+		return;
+	if (!is_pending(acceptor))
+		attempt_free(acceptor->pending);
+	acceptor->pending = attempt;
+	if (attempt != NULL)
+		pending_write(
+			acceptor->keys->folder, attempt->text, attempt->wants_merge);
+	else
+		pending_remove(acceptor->keys->folder);
+}
+
+/* Replaces the current attempt by the pending one, if any. */
 static void
 resume_pending(struct acceptor *acceptor)
 {
+	set_attempt(acceptor, acceptor->pending);
+	if (acceptor->pending == NULL)
+		return;
+	acceptor->pending->is_awaited = false;
+	log_message(LOG_NOTICE,
+		"trying to join %s in the background; to stop, run rumor accept "
+		"--cancel",
+		seeds_of(acceptor->pending->invited));
+}
+
+static void
+load_pending(struct acceptor *acceptor)
+{
+	const char *directory = acceptor->keys->folder;
 	bool merges = false;
-	const char *text = pending_invitation(&acceptor->pending, &merges);
-	struct attempt *attempt = NULL;
+	char *text = directory != NULL ? pending_read(directory, &merges) : NULL;
 	char reason[KEY_REASON_SIZE];
 
-	if (text != NULL &&
-		attempt_new(acceptor->keys, text, &attempt, reason) != ERR_OK) {
+	if (text == NULL)
+		return;
+	if (attempt_new(acceptor->keys, text, &acceptor->pending, reason) == ERR_OK) {
+		acceptor->pending->wants_merge = merges;
+	} else {
 		log_message(LOG_WARNING, "dropping the pending invitation: %s", reason);
-		pending_set(&acceptor->pending, NULL, false);
+		pending_remove(directory);
 	}
-	if (attempt != NULL) {
-		attempt->wants_merge = merges;
-		attempt->is_saved = true;
-		log_message(LOG_NOTICE,
-			"trying to join %s in the background; to stop, run rumor "
-			"accept --cancel",
-			seeds_of(attempt->invited));
-	}
-	set_attempt(acceptor, attempt);
+	sodium_free(text);
 }
 
 /* Only a host without peers keeps trying. */
 static void
 save_attempt(struct acceptor *acceptor)
 {
-	struct attempt *attempt = acceptor->attempt;
-
-	if (attempt->is_saved || case_has_peers(acceptor->driver->node, NULL))
-		return;
-	attempt->is_saved = true;
-	pending_set(&acceptor->pending, attempt->text, attempt->wants_merge);
+	if (!case_has_peers(acceptor->driver->node, NULL))
+		set_pending(acceptor, acceptor->attempt);
 }
 
 /* Takes over the reference to the result, which is NULL after an error. */
@@ -226,8 +260,8 @@ fail(struct acceptor *acceptor, enum err err, const char *reason)
 		respond(acceptor, err, reason, NULL);
 	else
 		log_message(LOG_WARNING, "dropping the pending invitation: %s", reason);
-	if (acceptor->attempt->is_saved)
-		pending_set(&acceptor->pending, NULL, false);
+	if (is_pending(acceptor))
+		set_pending(acceptor, NULL);
 	resume_pending(acceptor);
 }
 
@@ -237,9 +271,7 @@ retry(struct acceptor *acceptor, const char *progress)
 	struct attempt *attempt = acceptor->attempt;
 
 	explain(attempt->progress, "%s", progress);
-	inquiry_free(attempt->inquiry);
-	attempt->inquiry = NULL;
-	attempt->stage = STAGE_CONTACTING;
+	attempt_reset(attempt);
 	event_add(acceptor->timer,
 		attempt->is_awaited ? &awaited_pause : &background_pause);
 }
@@ -306,8 +338,7 @@ on_contact(struct acceptor *acceptor)
 		return;
 	}
 	attempt->stage = STAGE_JOINING;
-	attempt->is_saved = false;
-	pending_set(&acceptor->pending, NULL, false);
+	set_pending(acceptor, NULL);
 	if (!attempt->is_awaited)
 		set_attempt(acceptor, NULL);
 	else if (!case_is_connected(acceptor->driver->node, target))
@@ -403,28 +434,31 @@ commit(struct acceptor *acceptor, enum accept_action action)
 	const struct attempt *attempt = acceptor->attempt;
 	const struct conf *conf = acceptor->keys->conf;
 	const struct inquiry_result *found = inquiry_result(attempt->inquiry);
-	const struct accept_decision decision = {
-		.action = action,
-		.invited = attempt->invited,
-		.target = found->target,
+	const char *seeds = seeds_of(attempt->invited);
+	const struct cluster_switch change = {
+		.keys = acceptor->keys,
 		.new_keys = found->own_keys_work ? NULL : found->keys,
+		.cluster = attempt->invited->settings.cluster,
+		.seeds = seeds,
+		.action = action,
+		.join = joining_plan(seeds,
+			!case_has_namesake(acceptor->driver->node, found->target),
+			action == ACCEPT_MOVE ? NULL : &acceptor->joining),
 	};
 	json_t *result = result_new(action);
 	char reason[KEY_REASON_SIZE];
-	enum err err = accept_commit(
-		acceptor->keys, &acceptor->joining, &decision, result, reason);
+	enum err err = switch_commit(&change, result, reason);
 
+	json_decref(change.join);
 	if (err != ERR_OK) {
 		json_decref(result);
 		fail(acceptor, err, reason);
 		return ACCEPT_RESTART_NONE;
 	}
 	log_message(LOG_NOTICE, "accepted an invitation to cluster %s at %s (%s)",
-		attempt->invited->settings.cluster, seeds_of(attempt->invited),
-		accept_action_name(action));
-	add_change(result, "cluster.name", conf->settings.cluster,
-		attempt->invited->settings.cluster);
-	add_change(result, "cluster.join", seeds_of(conf), seeds_of(attempt->invited));
+		change.cluster, seeds, accept_action_name(action));
+	add_change(result, "cluster.name", conf->settings.cluster, change.cluster);
+	add_change(result, "cluster.join", seeds_of(conf), seeds);
 	respond(acceptor, ERR_OK, "", result);
 	set_attempt(acceptor, NULL);
 	acceptor->keys->is_replaced = true;
@@ -581,9 +615,10 @@ abandon(void *context, uint64_t number, char reason[KEY_REASON_SIZE])
 	} else {
 		save_attempt(acceptor);
 		explain(reason, "%s; nothing was changed%s", attempt->progress,
-			attempt->is_saved ? " yet; rumord keeps trying until you run "
-					    "rumor accept --cancel"
-					  : "");
+			is_pending(acceptor)
+				? " yet; rumord keeps trying until you run "
+				  "rumor accept --cancel"
+				: "");
 		resume_pending(acceptor);
 	}
 }
@@ -598,7 +633,7 @@ cancel(void *context)
 	if (has_attempt && acceptor->attempt->is_awaited)
 		respond(acceptor, ERR_CONFLICT, "cancelled by rumor accept --cancel",
 			NULL);
-	pending_set(&acceptor->pending, NULL, false);
+	set_pending(acceptor, NULL);
 	set_attempt(acceptor, NULL);
 	if (has_import)
 		joining_cancel(&acceptor->joining);
@@ -609,9 +644,8 @@ static const char *
 pending_seeds(void *context)
 {
 	const struct acceptor *acceptor = context;
-	const struct attempt *attempt = acceptor->attempt;
 
-	return attempt != NULL && attempt->is_saved ? seeds_of(attempt->invited) : NULL;
+	return is_pending(acceptor) ? seeds_of(acceptor->pending->invited) : NULL;
 }
 
 struct invitation_host
@@ -640,8 +674,7 @@ accept_new(struct keys *keys, struct reload *reload)
 	acceptor->reload = reload;
 	acceptor->timer = evtimer_new(acceptor->driver->base, on_timer, acceptor);
 	joining_start(&acceptor->joining, acceptor->driver, keys->folder);
-	if (keys->folder != NULL)
-		pending_open(&acceptor->pending, acceptor->driver->base, keys->folder);
+	load_pending(acceptor);
 	resume_pending(acceptor);
 	return acceptor;
 }
@@ -657,8 +690,8 @@ accept_free(struct acceptor *acceptor)
 {
 	if (acceptor == NULL)
 		return;
-	attempt_free(acceptor->attempt);
-	pending_close(&acceptor->pending);
+	set_attempt(acceptor, NULL);
+	attempt_free(acceptor->pending);
 	joining_fini(&acceptor->joining);
 	event_free(acceptor->timer);
 	json_decref(acceptor->result);

@@ -13,7 +13,7 @@ struct reload;
  *
  * An attempt reaches the target of the invitation (inquiry.h), decides what to do
  * (accept_rule.h), has the configuration checked as for a reload, and commits
- * (accept_commit()). Only the last step changes anything. The daemon then restarts in
+ * (switch_commit()). Only the last step changes anything. The daemon then restarts in
  * place, which installs the switch (cluster_switch.h), and joins (joining.h).
  */
 struct acceptor;

@@ -136,3 +136,9 @@ accept_action_name(enum accept_action action)
 
 	return names[action];
 }
+
+bool
+accept_discards_state(enum accept_action action)
+{
+	return action == ACCEPT_IMPORT || action == ACCEPT_MOVE;
+}

@@ -53,3 +53,5 @@ MUST_CHECK enum err accept_rule(const struct accept_case *facts,
 
 /* Returns the word for the action in the control protocol. */
 const char *accept_action_name(enum accept_action action);
+
+bool accept_discards_state(enum accept_action action);

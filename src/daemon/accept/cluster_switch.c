@@ -10,9 +10,15 @@
 #include <unistd.h>
 
 #include "base/mem.h"
+#include "base/now.h"
+#include "base/timestamp.h"
 #include "conf/load.h"
+#include "daemon/disk/dump_file.h"
 #include "daemon/disk/file_writer.h"
 #include "daemon/keyring/key_file.h"
+#include "daemon/keyring/keys.h"
+#include "daemon/loop/driver.h"
+#include "gossip/request.h"
 #include "os/file.h"
 #include "os/log.h"
 #include "storage/folder.h"
@@ -132,12 +138,12 @@ write_keys(const char *path, const char *suffix, const struct keyring *keyring,
 static const char *
 inner_key_name(const struct cluster_switch *change)
 {
-	size_t len = strlen(change->directory);
+	size_t len = strlen(change->keys->folder);
 
-	if (strncmp(change->key_path, change->directory, len) != 0 ||
-		change->key_path[len] != '/')
+	if (strncmp(change->keys->path, change->keys->folder, len) != 0 ||
+		change->keys->path[len] != '/')
 		return NULL;
-	return change->key_path + len + strspn(change->key_path + len, "/");
+	return change->keys->path + len + strspn(change->keys->path + len, "/");
 }
 
 /* The name stays valid if the state directory is moved, or the working directory
@@ -152,7 +158,7 @@ portable_key_name(const struct cluster_switch *change)
 	if (inner_key_name(change) != NULL)
 		return json_string(inner_key_name(change));
 	current = getcwd(NULL, 0);
-	path = path_in(current != NULL ? current : "", change->key_path);
+	path = path_in(current != NULL ? current : "", change->keys->path);
 	name = json_string(path);
 	free(path);
 	free(current);
@@ -160,29 +166,37 @@ portable_key_name(const struct cluster_switch *change)
 }
 
 static enum err
-stage_keys(const struct cluster_switch *change, char *reason)
+stage_keys(const struct cluster_switch *change, const char *key_backup, char *reason)
 {
 	enum err err = ERR_OK;
 
 	/* A file that cannot be replaced, such as a bind mount, must fail now. */
 	if (inner_key_name(change) == NULL)
-		err = write_keys(change->key_path, "", change->old_keys, reason);
+		err = write_keys(change->keys->path, "", change->keys->keyring, reason);
 	if (err == ERR_OK)
-		err = write_keys(change->key_path, STAGED, change->new_keys, reason);
+		err = write_keys(change->keys->path, STAGED, change->new_keys, reason);
 	if (err == ERR_OK)
-		err = write_keys(change->key_backup, "", change->old_keys, reason);
+		err = write_keys(key_backup, "", change->keys->keyring, reason);
 	return err;
 }
 
 static enum err
-stage(const struct cluster_switch *change, const json_t *record, char *reason)
+stage(const struct cluster_switch *change, json_t *record, const char *key_backup,
+	char *reason)
 {
-	const char *directory = change->directory;
+	const char *directory = change->keys->folder;
+
+	if (change->new_keys != NULL && json_object_set_new(record, "key_file",
+						portable_key_name(change)) != 0) {
+		explain(reason, "the key file path is not valid UTF-8");
+		return ERR_INVALID;
+	}
+
 	enum err err = write_text(
 		directory, PREPARE_FILE, json_dumps(record, JSON_COMPACT), reason);
 
 	if (err == ERR_OK && change->new_keys != NULL)
-		err = stage_keys(change, reason);
+		err = stage_keys(change, key_backup, reason);
 	if (err != ERR_OK)
 		return err;
 	return write_text(directory, CONF_ACCEPTED_FILE STAGED,
@@ -192,19 +206,66 @@ stage(const struct cluster_switch *change, const json_t *record, char *reason)
 		reason);
 }
 
-enum err
-switch_commit(const struct cluster_switch *change, char reason[STORAGE_REASON_SIZE])
+/* Returns "DIRECTORY/before-accept-20261123T184207.123Z.EXTENSION", a name that is not
+ * in use even if the clock was set back. */
+static char *
+backup_path(const char *directory, uint64_t wall_ms, const char *extension)
 {
-	const char *directory = change->directory;
-	json_t *record = json_pack("{sb sO}", "discards_state", change->discards_state,
-		"join", change->join);
-	enum err err = ERR_INVALID;
+	for (;; wall_ms++) {
+		char time[TIMESTAMP_TEXT_SIZE];
+		size_t len = 0;
+		char *path;
 
-	if (change->new_keys != NULL &&
-		json_object_set_new(record, "key_file", portable_key_name(change)) != 0)
-		explain(reason, "the key file path is not valid UTF-8");
-	else
-		err = stage(change, record, reason);
+		for (const char *c = timestamp_format(wall_ms, time); *c != '\0'; c++)
+			if (*c != '-' && *c != ':')
+				time[len++] = *c;
+		path = mem_format("%s/before-accept-%.*s.%s", directory, (int)len, time,
+			extension);
+		if (access(path, F_OK) != 0)
+			return path;
+		free(path);
+	}
+}
+
+/* Keeps a backup if the switch is committed, and frees its path, which may be NULL. */
+static void
+end_backup(char *path, json_t *result, const char *field, const char *what)
+{
+	if (path != NULL && result == NULL) {
+		unlink(path);
+	} else if (path != NULL) {
+		log_message(LOG_NOTICE, "saved %s in %s", what, path);
+		json_object_set_new(result, field, json_string(path));
+	}
+	free(path);
+}
+
+enum err
+switch_commit(const struct cluster_switch *change, json_t *result,
+	char reason[STORAGE_REASON_SIZE])
+{
+	const char *directory = change->keys->folder;
+	const struct node *node = change->keys->driver->node;
+	struct now now = driver_update_time(change->keys->driver);
+	json_t *record = json_pack("{sb sO}", "discards_state",
+		accept_discards_state(change->action), "join", change->join);
+	char *key_backup = change->new_keys != NULL
+				   ? backup_path(directory, now.wall_ms, "key")
+				   : NULL;
+	char *dump = NULL;
+	enum err err = ERR_OK;
+	struct status status;
+
+	node_status(node, &status);
+	if (change->action != ACCEPT_REJOIN && status.key_count > 0) {
+		dump = backup_path(directory, now.wall_ms, "dump");
+		err = dump_file_write(node, dump, now, reason);
+	}
+	if (dump != NULL && change->action == ACCEPT_IMPORT)
+		json_array_insert_new(json_object_get(change->join, "dumps"), 0,
+			json_string(strrchr(dump, '/') + 1));
+	if (err == ERR_OK)
+		err = stage(change, record, key_backup, reason);
 	if (err == ERR_OK)
 		err = move_in(directory, PREPARE_FILE, COMMIT_FILE, reason);
 	/* The rename decides, even if it could not be flushed. */
@@ -212,9 +273,10 @@ switch_commit(const struct cluster_switch *change, char reason[STORAGE_REASON_SI
 		err = ERR_OK;
 	if (err != ERR_OK) {
 		discard(directory, record);
-		if (change->new_keys != NULL)
-			unlink(change->key_backup);
+		result = NULL;
 	}
+	end_backup(dump, result, "dump", "this host's keys");
+	end_backup(key_backup, result, "key_backup", "the previous cluster key");
 	json_decref(record);
 	return err;
 }

@@ -6,9 +6,11 @@
 #include <jansson.h>
 
 #include "base/err.h"
+#include "daemon/accept/accept_rule.h"
 #include "storage/storage.h"
 
 struct keyring;
+struct keys;
 
 /*
  * Replaces the key file, cluster.conf and the state as one transaction. Its record is a
@@ -26,21 +28,20 @@ struct keyring;
 #define SWITCH_PENDING_FILE "accept.pending"
 
 struct cluster_switch {
-	const char *directory;
-	const char *key_path;
-	const struct keyring *old_keys;
+	const struct keys *keys;        /* of this host */
 	const struct keyring *new_keys; /* NULL to keep the key file */
-	const char *key_backup;         /* where the old keys are saved in that case */
 	const char *cluster;
 	const char *seeds;
-	bool discards_state;
-	json_t *join; /* an object for switch_read_join() */
+	enum accept_action action; /* not ACCEPT_NONE */
+	json_t *join; /* for switch_read_join(); an import adds to its "dumps" */
 };
 
-/* Stages and commits. The running daemon is not affected. After an error, which has a
- * reason, nothing is committed. */
-MUST_CHECK enum err switch_commit(
-	const struct cluster_switch *change, char reason[STORAGE_REASON_SIZE]);
+/* Saves a dump and the old keys, stages and commits. This takes one iteration of the
+ * event loop, so that no write can miss the dump; the daemon has to restart after a
+ * success. Adds the paths of the saved files to `result`. After an error, which has a
+ * reason, nothing has changed. */
+MUST_CHECK enum err switch_commit(const struct cluster_switch *change, json_t *result,
+	char reason[STORAGE_REASON_SIZE]);
 
 /* Installs a committed switch, or discards one that is not. The state must be closed.
  * Returns ERR_NOT_FOUND if there was nothing to install. After any other error, which

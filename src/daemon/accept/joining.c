@@ -34,13 +34,10 @@ dump_path(const struct joining *joining, size_t index)
 }
 
 json_t *
-joining_plan(const char *seeds, const char *dump, bool restores_facts,
-	const struct joining *former)
+joining_plan(const char *seeds, bool restores_facts, const struct joining *former)
 {
 	json_t *dumps = json_array();
 
-	if (dump != NULL)
-		json_array_append_new(dumps, json_string(dump));
 	if (former != NULL && joining_has_import(former))
 		json_array_extend(dumps, dumps_of(former));
 	return json_pack("{ss so sb}", "seeds", seeds, "dumps", dumps, "restores_facts",

@@ -30,11 +30,10 @@ struct joining {
 	uint64_t commit;       /* that has to be on disk */
 };
 
-/* Returns a plan for `join` of struct cluster_switch. `dump` is a file name in the
- * state directory, or NULL. If `former` is not NULL, the dumps that it has not imported
- * yet are included. */
-json_t *joining_plan(const char *seeds, const char *dump, bool restores_facts,
-	const struct joining *former);
+/* Returns a plan for `join` of struct cluster_switch. If `former` is not NULL, it has
+ * the dumps that this has not imported yet. */
+json_t *joining_plan(
+	const char *seeds, bool restores_facts, const struct joining *former);
 
 /* Continues a switch if there is one. `directory` is NULL without storage. */
 void joining_start(
