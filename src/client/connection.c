@@ -14,7 +14,6 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "base/now.h"
 #include "client/async.h"
 #include "client/call.h"
 #include "client/lease.h"

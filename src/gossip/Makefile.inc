@@ -4,7 +4,8 @@ libcore_la_SOURCES += \
 	%D%/changelog.c %D%/changelog.h %D%/compat.c %D%/compat.h \
 	%D%/drop_counters.c %D%/drop_counters.h %D%/node.c %D%/node.h %D%/node_parts.h \
 	%D%/outage.c %D%/outage.h %D%/outbox.c %D%/outbox.h %D%/outputs.c %D%/outputs.h \
-	%D%/receive.c %D%/request.c %D%/request.h %D%/settings.h %D%/types.h \
+	%D%/receive.c %D%/request.h %D%/request_members.c %D%/request_read.c %D%/request_status.c \
+	%D%/request_write.c %D%/settings.h %D%/types.h \
 	%D%/broadcast/broadcast_member.h %D%/broadcast/demand.c %D%/broadcast/demand.h \
 	%D%/broadcast/lazy_push.c %D%/broadcast/lazy_push.h \
 	%D%/broadcast/merge.c %D%/broadcast/merge.h %D%/broadcast/missing.c %D%/broadcast/missing.h \
@@ -43,15 +44,18 @@ libcore_la_SOURCES += \
 	%D%/state/disk_rows.c %D%/state/disk_rows.h %D%/state/hlc.c %D%/state/hlc.h \
 	%D%/state/key.c %D%/state/key.h %D%/state/news.c %D%/state/news.h \
 	%D%/state/own_writes.c %D%/state/own_writes.h %D%/state/owners.c %D%/state/owners.h \
-	%D%/state/sketch.c %D%/state/sketch.h %D%/state/sketch_decoder.c %D%/state/sketch_decoder.h \
-	%D%/state/store.c %D%/state/store.h %D%/state/tombstones.c %D%/state/tombstones.h \
+	%D%/state/readiness.c %D%/state/readiness.h %D%/state/sketch.c %D%/state/sketch.h \
+	%D%/state/sketch_decoder.c %D%/state/sketch_decoder.h %D%/state/store.c %D%/state/store.h \
+	%D%/state/tombstones.c %D%/state/tombstones.h \
 	%D%/sync/anti_entropy.c %D%/sync/anti_entropy.h %D%/sync/calls.c %D%/sync/calls.h \
+	%D%/sync/completion.c %D%/sync/completion.h \
 	%D%/sync/datagram_sync.c %D%/sync/datagram_sync.h %D%/sync/exchange.c %D%/sync/exchange.h \
 	%D%/sync/exchanges.c %D%/sync/exchanges.h %D%/sync/fetch.h \
-	%D%/sync/fetches.c %D%/sync/fetches.h %D%/sync/join.c %D%/sync/join.h \
-	%D%/sync/patience.c %D%/sync/patience.h %D%/sync/peer.c %D%/sync/peer.h \
-	%D%/sync/pull.c %D%/sync/pull.h %D%/sync/readiness.c %D%/sync/readiness.h \
-	%D%/sync/seeds.c %D%/sync/seeds.h %D%/sync/sketch_ranges.c %D%/sync/sketch_ranges.h \
+	%D%/sync/fetches.c %D%/sync/fetches.h %D%/sync/first_sync.c %D%/sync/first_sync.h \
+	%D%/sync/join.c %D%/sync/join.h %D%/sync/patience.c %D%/sync/patience.h \
+	%D%/sync/peer.c %D%/sync/peer.h %D%/sync/pull.c %D%/sync/pull.h \
+	%D%/sync/race.c %D%/sync/race.h %D%/sync/seeds.c %D%/sync/seeds.h \
+	%D%/sync/sketch_ranges.c %D%/sync/sketch_ranges.h \
 	%D%/sync/state_diff.c %D%/sync/state_diff.h %D%/sync/stream_sync.c %D%/sync/stream_sync.h \
 	%D%/sync/sync_member.h %D%/sync/transfer.c %D%/sync/transfer.h \
 	%D%/sync/tunnel.c %D%/sync/tunnel.h

@@ -17,6 +17,7 @@
 #include "gossip/outage.h"
 #include "gossip/settings.h"
 #include "gossip/state/hlc.h"
+#include "gossip/state/readiness.h"
 #include "gossip/state/store.h"
 #include "gossip/sync/sync_member.h"
 #include "wire/limits.h"
@@ -88,9 +89,9 @@ static bool
 is_joining(const struct changelog *changelog, const struct member *writer)
 {
 	const struct node *node = changelog->node;
-	const struct readiness *readiness = &node->exchanges.readiness;
 
-	return readiness->init == INIT_LOCAL && readiness->agreed_us == 0 &&
+	return readiness_origin(&node->readiness) == INIT_LOCAL &&
+	       node->exchanges.completion.agreed_us == 0 &&
 	       node->now.wall_ms <= changelog->alone_ms + JOIN_MS &&
 	       (writer == NULL || !sync_member_of(writer)->was_uninitialized);
 }
@@ -99,7 +100,7 @@ bool
 changelog_turn(struct changelog *changelog)
 {
 	const struct node *node = changelog->node;
-	enum init_state init = node->exchanges.readiness.init;
+	enum init_state init = readiness_origin(&node->readiness);
 	struct checkpoint *checkpoint = &changelog->checkpoint;
 	struct outage *outage = &changelog->outage;
 	uint64_t apart_ms;
@@ -110,7 +111,7 @@ changelog_turn(struct changelog *changelog)
 	if (has_joined(changelog, init))
 		put_gap(changelog, GAP_JOINED, 0);
 	changelog->init = init;
-	if (changelog->offline_ms != NEVER && node->exchanges.synced) {
+	if (changelog->offline_ms != NEVER && readiness_is_synced(&node->readiness)) {
 		put_gap(changelog, GAP_OFFLINE, changelog->offline_ms);
 		changelog->offline_ms = NEVER;
 	}
@@ -258,7 +259,7 @@ on_replacement(void *context, const struct replacement *replacement)
 	if (!changelog->is_started)
 		return;
 	if (!was && !node->own_writes.is_applying &&
-		node->exchanges.readiness.init == INIT_NONE)
+		!readiness_is_initialized(&node->readiness))
 		changelog->has_skipped = true;
 	else if (!is_excluded(changelog, view->key))
 		record(changelog, replacement, op, bucket);
@@ -307,7 +308,7 @@ changelog_start(struct changelog *changelog, struct checkpoint *ret_checkpoint)
 	ret_checkpoint->up_ms = node->settings.up_ms;
 	clear_checkpoint(changelog);
 	changelog->is_started = true;
-	changelog->init = node->exchanges.readiness.init;
+	changelog->init = readiness_origin(&node->readiness);
 	changelog->alone_ms = is_alone(node) ? now_ms : 0;
 	changelog->has_skipped =
 		changelog->init == INIT_NONE && node->store.live_count[SPACE_KEYS] > 0;

@@ -20,8 +20,8 @@
 #include "gossip/node.h"
 #include "gossip/settle/host.h"
 #include "gossip/settle/post.h"
+#include "gossip/sync/completion.h"
 #include "gossip/sync/peer.h"
-#include "gossip/sync/readiness.h"
 #include "gossip/sync/seeds.h"
 #include "gossip/sync/sync_member.h"
 #include "wire/limits.h"
@@ -60,6 +60,7 @@ init_state(struct node *node)
 		.sender = settings->identity.start,
 	};
 	hlc_observe(&node->hlc, settings->stamp_last);
+	node->readiness.may_bootstrap = settings->bootstrap == BOOTSTRAP_AUTO;
 	store_init(&node->store, node->header.cluster, settings->state_size_max,
 		settings->tombstone_life_ms);
 	store_tick(&node->store, node->now.mono_us / MS_US);
@@ -112,6 +113,7 @@ init_membership(struct node *node)
 	suspicions_init(&node->suspicions, settings);
 	probes_init(&node->probes, settings, &node->members, &node->store, &node->hlc,
 		&node->outbox, &node->prng, node->now.mono_us);
+	node->probes.readiness = &node->readiness;
 	relays_init(&node->relays, &node->probes, &node->outputs);
 	own_address_init(
 		&node->own_address, &settings->address, settings->is_advertised);
@@ -152,6 +154,7 @@ init_reconciliation(struct node *node)
 		.members = &node->members,
 		.store = &node->store,
 		.hlc = &node->hlc,
+		.readiness = &node->readiness,
 		.merge = &node->merge,
 		.crossings = &node->crossings,
 		.drops = &node->drops,
@@ -206,6 +209,7 @@ init_quorum(struct node *node)
 		.now = &node->now,
 		.store = &node->store,
 		.hlc = &node->hlc,
+		.readiness = &node->readiness,
 		.own_writes = &node->own_writes,
 		.dirty = &node->disk_rows.dirty,
 		.members = &node->members,
@@ -237,7 +241,10 @@ node_new(const struct settings *settings, struct now now)
 	self_start(&node->self, now);
 	assert(node->members.self != NULL);
 	init_quorum(node);
-	join_init(&node->join, &node->settings, &node->exchanges, &node->prng);
+	join_init(&node->join, &node->first_sync, &node->settings, &node->exchanges,
+		&node->prng);
+	first_sync_init(&node->first_sync, &node->settings, &node->exchanges,
+		&node->join.seeds);
 	return node;
 }
 
@@ -274,7 +281,7 @@ node_turn(struct node *node, struct now now)
 	assert(now.mono_us >= node->now.mono_us);
 	node->now = now;
 	node->plumtree.recent.now_us = now.mono_us;
-	if (!node->probes.is_synced)
+	if (!readiness_is_synced(&node->readiness))
 		node->plumtree.recent.synced_us = now.mono_us;
 	store_tick(&node->store, now.mono_us / MS_US);
 }
@@ -304,7 +311,7 @@ node_restore_peer(struct node *node, const struct remembered_peer *peer)
 	if (peer != NULL)
 		remembered_restore(&node->members, peer);
 	if (peer == NULL || remembered_sought_count(&node->members) != 0)
-		readiness_note_cluster(&node->exchanges);
+		completion_note_cluster(&node->exchanges);
 }
 
 void
@@ -387,7 +394,7 @@ node_up_ms(const struct node *node)
 enum init_state
 node_init_state(const struct node *node)
 {
-	return node->exchanges.readiness.init;
+	return readiness_origin(&node->readiness);
 }
 
 uint64_t
@@ -538,6 +545,7 @@ node_tick(struct node *node, struct now now)
 	exchanges_tick(&node->exchanges, now);
 	fetches_tick(&node->fetches, now);
 	join_tick(&node->join, now);
+	first_sync_tick(&node->first_sync, now);
 	self_tick(&node->self, now);
 	facts_tick(&node->facts, now);
 	quorum_tick(&node->quorum);
@@ -567,6 +575,7 @@ node_deadline(const struct node *node)
 		exchanges_deadline(&node->exchanges),
 		fetches_deadline(&node->fetches),
 		join_deadline(&node->join),
+		first_sync_deadline(&node->first_sync),
 		node->self.tell_at_us,
 		facts_deadline(&node->facts),
 		quorum_deadline(&node->quorum),
@@ -697,9 +706,7 @@ node_check(const struct node *node)
 	mongering_check(&node->mongering);
 	quorum_check(&node->quorum);
 	seeds_check(&node->join.seeds);
-	assert(node->exchanges.synced == node->probes.is_synced);
 	assert(node->outputs.first <= node->outputs.count);
-	assert(!node->exchanges.synced || node->exchanges.readiness.init != INIT_NONE);
 	assert(node->anti_entropy.doubtful != 0 ||
 		node->anti_entropy.compare_at_us == DEADLINE_NONE);
 	assert(node->suspicions.timers.count ==

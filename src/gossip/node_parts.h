@@ -30,11 +30,13 @@
 #include "gossip/state/hlc.h"
 #include "gossip/state/news.h"
 #include "gossip/state/own_writes.h"
+#include "gossip/state/readiness.h"
 #include "gossip/state/store.h"
 #include "gossip/sync/anti_entropy.h"
 #include "gossip/sync/datagram_sync.h"
 #include "gossip/sync/exchanges.h"
 #include "gossip/sync/fetches.h"
+#include "gossip/sync/first_sync.h"
 #include "gossip/sync/join.h"
 #include "gossip/types.h"
 #include "wire/header.h"
@@ -44,8 +46,8 @@
 
 /*
  * What a node is made of, for node.c, which routes, receive.c, which reads datagrams,
- * and request.c, which answers. Each part does one thing and knows only the parts it is
- * given at its start.
+ * and request_*.c, which answer. Each part does one thing and knows only the parts it
+ * is given at its start.
  */
 struct node {
 	struct settings settings;
@@ -57,6 +59,7 @@ struct node {
 	struct hlc hlc;
 	struct clock_skew clock_skew;
 	struct store store;
+	struct readiness readiness;
 	struct news_list news;
 	struct disk_rows disk_rows;
 	struct dirty shown; /* what programs may see otherwise, see node_watch() */
@@ -83,10 +86,10 @@ struct node {
 	struct fetches fetches;
 	struct datagram_sync datagram_sync;
 	struct anti_entropy anti_entropy;
+	struct first_sync first_sync;
 	struct join join;
 	struct quorum quorum;
 
-	bool holds_synced;        /* see node_hold_synced() */
 	struct bytes old_writers; /* see compat.h */
 	uint64_t round_us;        /* when the last round of probes began */
 	uint64_t asked_us; /* when a member last pinged this node, or there was none */

@@ -6,7 +6,8 @@
 #include "gossip/membership/members.h"
 #include "gossip/node_parts.h"
 #include "gossip/request.h"
-#include "gossip/sync/readiness.h"
+#include "gossip/state/readiness.h"
+#include "gossip/sync/completion.h"
 #include "gossip/sync/sync_member.h"
 #include "gossip/types.h"
 
@@ -141,13 +142,13 @@ static bool
 has_caught_up(const struct outage *outage)
 {
 	const struct node *node = outage->node;
-	const struct readiness *readiness = &node->exchanges.readiness;
+	const struct completion *completion = &node->exchanges.completion;
 	uint64_t from_us = outage->returned_us;
 
-	if (outage->returned_id != 0 && outage->returned_id != readiness->agreed_id)
+	if (outage->returned_id != 0 && outage->returned_id != completion->agreed_id)
 		from_us += DETECTION_USUAL * node->settings.probe_interval_us;
-	return node->exchanges.synced &&
-	       (readiness->agreed_us >= from_us ||
+	return readiness_is_synced(&node->readiness) &&
+	       (completion->agreed_us >= from_us ||
 		       node->now.mono_us - outage->returned_us > CATCH_UP_MS * MS_US);
 }
 
@@ -198,7 +199,7 @@ outage_behind_ms(
 	const struct outage *outage, uint64_t written_ms, const struct member *writer)
 {
 	const struct node *node = outage->node;
-	uint64_t agreed_us = node->exchanges.readiness.agreed_us;
+	uint64_t agreed_us = node->exchanges.completion.agreed_us;
 	uint64_t usual_ms = intervals_ms(node, DETECTION_USUAL);
 	uint64_t behind_ms = writer != NULL ? sync_member_of(writer)->absent_ms : 0;
 

@@ -19,7 +19,7 @@
 #include "gossip/node.h"
 #include "gossip/state/key.h"
 #include "gossip/sync/calls.h"
-#include "gossip/sync/readiness.h"
+#include "gossip/sync/completion.h"
 #include "gossip/sync/seeds.h"
 #include "wire/limits.h"
 #include "wire/member_info.h"
@@ -63,7 +63,7 @@ on_state(struct node *node, const struct arrival *arrival,
 		self_send_member(&node->self, arrival->member, arrival->from);
 	anti_entropy_on_state(
 		&node->anti_entropy, arrival->member, state, answer, node->now);
-	join_on_state(&node->join, arrival->member);
+	first_sync_on_state(&node->first_sync, arrival->member);
 }
 
 static void
@@ -73,7 +73,7 @@ on_ping(struct node *node, const struct arrival *arrival, const struct message *
 	probes_answer(
 		&node->probes, &arrival->back, arrival->member, message, node->now);
 	if (arrival->member == NULL) {
-		readiness_on_state(&node->exchanges, NULL, &message->ping.state);
+		completion_on_state(&node->exchanges, NULL, &message->ping.state);
 		seeds_on_stranger(&node->join.seeds, arrival->from);
 		return;
 	}
@@ -102,7 +102,7 @@ learn_clock(struct node *node, const struct member *member, uint64_t wall_ms,
 		wall_ms + member->rtt_us / 2 / MS_US, node->now);
 	/* The first member that is heard may be the one whose clock is wrong. */
 	if (node->clock_skew.count == 1 &&
-		node->now.mono_us - node->join.start_us < ONE_CLOCK_US)
+		node->now.mono_us - node->first_sync.start_us < ONE_CLOCK_US)
 		return;
 	if (clock_skew_judge(&node->clock_skew, node->now))
 		outputs_notice_count(&node->outputs,
@@ -167,7 +167,7 @@ on_ack(struct node *node, const struct arrival *arrival, const struct message *m
 	if (is_answer && !is_relayed(arrival))
 		learn_address(node, arrival, seen);
 	if (is_answer)
-		readiness_on_state(&node->exchanges, NULL, state);
+		completion_on_state(&node->exchanges, NULL, state);
 	if (is_answer && answer.kind == PROBE_SEED)
 		seeds_on_answer(&node->join.seeds, &answer.address, arrival->start);
 	/* Somebody who was known may have started again. */

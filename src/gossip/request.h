@@ -306,7 +306,7 @@ struct status {
 	bool leaving;
 	bool synced; /* holds all that a synced member held when this node started, or
 			is alone by choice */
-	bool initialized; /* see sync/readiness.h */
+	bool initialized; /* see state/readiness.h */
 	bool has_joined; /* synced from a cluster older than this state, in any start */
 	bool synced_from_peer; /* and that cluster was not empty */
 	bool stale;          /* synced, but none of the others that it knows answers */

@@ -15,7 +15,7 @@
 #include "gossip/node.h"
 #include "gossip/node_parts.h"
 #include "gossip/request.h"
-#include "gossip/sync/readiness.h"
+#include "gossip/sync/completion.h"
 #include "scene.h"
 
 #include "run.h"
@@ -243,7 +243,7 @@ agree_with(size_t index)
 	struct node *node = recording->node;
 	uint64_t id = world->hosts[index]->node->members.self->short_id;
 
-	readiness_note_agreed(
+	completion_note_agreed(
 		&node->exchanges, members_find(&node->members, id), node->now.mono_us);
 }
 
@@ -312,7 +312,8 @@ START_TEST(a_restart_can_tell_whether_a_dead_member_has_returned)
 	world->hosts[0]->side = _i == 0 ? 0 : 1;
 	run_ms(60000);
 	host_restart(recording);
-	for (int i = 0; i < 10000 && !recording->node->exchanges.synced; i++)
+	for (int i = 0; i < 10000 && !readiness_is_synced(&recording->node->readiness);
+		i++)
 		run_ms(1);
 	ck_assert_int_eq(node_dead_sum(recording->node) == checkpoint.dead_sum, _i);
 }

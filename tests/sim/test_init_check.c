@@ -81,13 +81,6 @@ recreate_first(void)
 
 /* --- the check --- */
 
-START_TEST(synced_without_initialized_is_reported)
-{
-	first->node->exchanges.readiness.init = INIT_NONE;
-	expect_fault("n0 is synced but not initialized");
-}
-END_TEST
-
 START_TEST(a_bootstrap_with_remembered_peers_is_reported)
 {
 	stop_all();
@@ -96,7 +89,7 @@ START_TEST(a_bootstrap_with_remembered_peers_is_reported)
 	expect_no_fault();
 	world_run(world, WAIT_US);
 	expect_no_fault();
-	first->node->exchanges.readiness.knows_cluster = false;
+	first->node->readiness.knows_cluster = false;
 	world_run(world, WAIT_US);
 	expect_fault("n0 has bootstrapped although it remembers peers");
 }
@@ -107,7 +100,7 @@ START_TEST(a_bootstrap_at_the_start_with_remembered_peers_is_reported)
 	stop_all();
 	host_lose_journal(first);
 	host_restart(first);
-	first->node->exchanges.readiness.init = INIT_LOCAL;
+	readiness_initialize(&first->node->readiness, INIT_LOCAL);
 	expect_fault("n0 has bootstrapped although it remembers peers");
 }
 END_TEST
@@ -160,7 +153,7 @@ START_TEST(a_survivor_that_does_not_become_synced_is_reported)
 	stop_all();
 	host_restart(first);
 	if (_i == 1)
-		first->node->join.sync_at_us = DEADLINE_NONE;
+		first->node->first_sync.sync_at_us = DEADLINE_NONE;
 	expect_no_fault();
 	world_run(world, INIT_CHECK_ALONE_US);
 	if (_i == 0)
@@ -176,7 +169,7 @@ START_TEST(a_restarted_node_that_does_not_become_synced_is_reported)
 	host_restart(first);
 	expect_no_fault();
 	world_run(world, INIT_CHECK_SYNC_US);
-	first->node->exchanges.synced = false;
+	first->node->readiness.state = READINESS_INITIALIZED;
 	expect_fault("n0 is initialized, but does not become synced");
 }
 END_TEST
@@ -223,7 +216,6 @@ main(void)
 	TCase *tcase = add_case(suite, "check");
 
 	tcase_add_checked_fixture(tcase, setup, teardown);
-	tcase_add_test(tcase, synced_without_initialized_is_reported);
 	tcase_add_test(tcase, a_bootstrap_with_remembered_peers_is_reported);
 	tcase_add_test(
 		tcase, a_bootstrap_at_the_start_with_remembered_peers_is_reported);

@@ -10,8 +10,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "run.h"
 #include "base/mem.h"
+#include "run.h"
 
 #define HOST_COUNT 16
 #define BANDWIDTH 12500000
@@ -234,7 +234,7 @@ all_agree(const struct world *unused, const void *context)
 	for (size_t i = 0; i < world->count; i++) {
 		const struct node *node = world->hosts[i]->node;
 
-		if (!node->exchanges.synced ||
+		if (!readiness_is_synced(&node->readiness) ||
 			node->members.live_count != world->count ||
 			node->store.fingerprint !=
 				world->hosts[0]->node->store.fingerprint)

@@ -121,9 +121,9 @@ env_check_unquoted(struct bytes value, struct env_line line)
 }
 
 const char *
-env_check_escape(const char *value, const char *escape)
+env_check_escape(const char *value, const char *backslash)
 {
-	if (!is_one_of(escape[1], "'abfv") || has_drive_letter(value))
+	if (!is_one_of(backslash[1], "'abfv") || has_drive_letter(value))
 		return NULL;
 	return "only Python and Compose read \\', \\a, \\b, \\f and \\v as escapes; "
 	       "write "

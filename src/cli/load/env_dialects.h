@@ -23,5 +23,5 @@ struct env_line {
 /* `value` is trimmed, and has no comment. */
 const char *env_check_unquoted(struct bytes value, struct env_line line);
 
-/* `escape` is a backslash in the double quotes whose content begins at `value`. */
-const char *env_check_escape(const char *value, const char *escape);
+/* `backslash` is a backslash in the double quotes whose content begins at `value`. */
+const char *env_check_escape(const char *value, const char *backslash);

@@ -11,7 +11,6 @@
 #include "cli/run/daemon.h"
 #include "format/field.h"
 #include "format/layout.h"
-#include "format/sha256.h"
 
 static enum rumor_result
 read_control(struct inspection *inspection, const struct signer *signer)

@@ -83,9 +83,11 @@ probes_summary(const struct probes *probes)
 	return (struct state_summary){
 		.fingerprint = probes->store->fingerprint,
 		.record_count = probes->store->sketch.item_count,
-		.stamp = probes->init == INIT_CLAIM_DONE ? hlc_told(probes->hlc) : 0,
-		.synced = probes->is_synced,
-		.init = probes->init,
+		.stamp = readiness_is_initialized(probes->readiness)
+				 ? hlc_told(probes->hlc)
+				 : 0,
+		.synced = readiness_is_synced(probes->readiness),
+		.init = readiness_claim(probes->readiness),
 	};
 }
 

@@ -10,6 +10,7 @@
 #include "gossip/membership/members.h"
 #include "gossip/outbox.h"
 #include "gossip/state/hlc.h"
+#include "gossip/state/readiness.h"
 #include "gossip/state/store.h"
 #include "wire/message.h"
 
@@ -105,8 +106,7 @@ struct probes {
 	struct members *members;
 	const struct store *store;
 	const struct hlc *hlc;
-	bool is_synced;       /* as the others are told */
-	enum init_claim init; /* likewise */
+	const struct readiness *readiness; /* set after probes_init() */
 	struct outbox *outbox;
 	struct prng *prng;
 	struct health health;

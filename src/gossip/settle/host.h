@@ -3,6 +3,7 @@
 
 #include "base/now.h"
 #include "base/prng.h"
+#include "gossip/state/readiness.h"
 
 /* The parts of this node that the modules in this directory use. */
 struct quorum_host {
@@ -10,6 +11,7 @@ struct quorum_host {
 	const struct now *now; /* the current time */
 	struct store *store;
 	struct hlc *hlc;
+	const struct readiness *readiness;
 	struct own_writes *own_writes;
 	struct dirty *dirty; /* the rows that are not on disk yet */
 	struct members *members;

@@ -11,13 +11,13 @@
 #include "base/prng.h"
 #include "gossip/membership/distance.h"
 #include "gossip/membership/members.h"
-#include "gossip/membership/probe.h"
 #include "gossip/membership/remembered.h"
 #include "gossip/membership/self.h"
 #include "gossip/settle/host.h"
 #include "gossip/settle/post.h"
 #include "gossip/settle/selection.h"
 #include "gossip/settle/voters.h"
+#include "gossip/state/readiness.h"
 #include "gossip/types.h"
 #include "wire/limits.h"
 #include "wire/member_info.h"
@@ -297,7 +297,7 @@ can_repair(const struct leader *leader)
 	size_t count = 0;
 
 	/* A restored backup may have a list that its peers have long replaced. */
-	if (!host_of(leader)->probes->is_synced ||
+	if (!readiness_is_synced(host_of(leader)->readiness) ||
 		(members->live_count == 1 && remembered_sought_count(members) > 0))
 		return false;
 	for (size_t i = 0; i < voters->list.count; i++)
@@ -348,7 +348,7 @@ lead(struct leader *leader)
 		if (voters->rival.id.lineage < voters->list.id.lineage &&
 			may_change(leader, true))
 			begin(leader, CHANGE_KIND_NORMAL, &voters->rival, 0);
-	} else if (host_of(leader)->probes->is_synced) {
+	} else if (readiness_is_synced(host_of(leader)->readiness)) {
 		improve(leader);
 	}
 }

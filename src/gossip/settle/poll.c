@@ -15,6 +15,7 @@
 #include "gossip/settle/host.h"
 #include "gossip/settle/post.h"
 #include "gossip/settle/promises.h"
+#include "gossip/state/readiness.h"
 #include "gossip/state/store.h"
 #include "gossip/sync/pull.h"
 #include "wire/voters.h"
@@ -132,9 +133,9 @@ poll_plan(struct poll *poll)
 		poll->voters.needed = voter_list_majority(&voters->list);
 	poll->all.needed = members_needed(poll, host->members->live_count);
 	if (poll->all.needed == 0)
-		return host->probes->init == INIT_CLAIM_DONE;
+		return readiness_is_initialized(host->readiness);
 	/* A node that is not synced may not know how many members there are. */
-	return host->probes->is_synced &&
+	return readiness_is_synced(host->readiness) &&
 	       host->members->live_count >= poll->all.needed &&
 	       (voters->list.count != 0 || now_us(poll) >= voters->founding_until_us);
 }

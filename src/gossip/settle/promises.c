@@ -8,11 +8,11 @@
 #include "base/now.h"
 #include "base/shares.h"
 #include "gossip/membership/members.h"
-#include "gossip/membership/probe.h"
 #include "gossip/settings.h"
 #include "gossip/settle/host.h"
 #include "gossip/settle/post.h"
 #include "gossip/state/hlc.h"
+#include "gossip/state/readiness.h"
 #include "gossip/state/store.h"
 #include "gossip/sync/pull.h"
 #include "wire/record.h"
@@ -321,7 +321,8 @@ abstains(const struct promises *promises, const struct matter *matter)
 {
 	const struct quorum_host *host = matter->host;
 
-	if (!host->probes->is_synced && !matter->response->message.promise.is_vote)
+	if (!readiness_is_synced(host->readiness) &&
+		!matter->response->message.promise.is_vote)
 		return true;
 	/* Release 0.2 relies on reservations, and those of the last run are lost. */
 	if (matter->is_legacy)
@@ -456,7 +457,7 @@ on_read(const struct promises *promises, const struct matter *matter)
 {
 	const struct lease *lease = leases_first(promises->leases, matter->key);
 
-	if (!matter->host->probes->is_synced &&
+	if (!readiness_is_synced(matter->host->readiness) &&
 		!matter->response->message.promise.is_vote)
 		return PROMISE_REFUSED;
 	if (version_is_newer(matter->here, matter->named))

@@ -8,13 +8,13 @@
 #include "base/heap.h"
 #include "base/pack.h"
 #include "gossip/membership/members.h"
-#include "gossip/membership/probe.h"
 #include "gossip/membership/remembered.h"
 #include "gossip/membership/roster.h"
 #include "gossip/settings.h"
 #include "gossip/settle/change.h"
 #include "gossip/settle/freeze.h"
 #include "gossip/settle/survey.h"
+#include "gossip/state/readiness.h"
 #include "wire/limits.h"
 
 _Static_assert(VOTER_COUNT_MAX == WIRE_VOTER_COUNT_MAX, "a view has room for a list");
@@ -242,7 +242,7 @@ basis_of(const struct quorum *quorum, size_t member_count)
 		return BASIS_OLD_RELEASE;
 	if (quorum->voters.list.count > 0)
 		return BASIS_VOTERS;
-	if (!host->probes->is_synced)
+	if (!readiness_is_synced(host->readiness))
 		return BASIS_PENDING;
 	if (member_count <= 1)
 		return BASIS_ALONE;
@@ -278,7 +278,7 @@ quorum_describe(const struct quorum *quorum, struct quorum_view *ret_view)
 	if (view.basis != BASIS_VOTERS) {
 		view.present_count = members->live_count;
 		view.needed_count = member_count / 2 + 1;
-		view.has_quorum &= quorum->host.probes->is_synced &&
+		view.has_quorum &= readiness_is_synced(quorum->host.readiness) &&
 				   view.present_count >= view.needed_count;
 	}
 	if (view.basis == BASIS_OLD_RELEASE || view.basis == BASIS_ABSENT_MEMBER)

@@ -11,9 +11,9 @@
 #include "base/prng.h"
 #include "gossip/membership/distance.h"
 #include "gossip/membership/members.h"
-#include "gossip/membership/probe.h"
 #include "gossip/membership/roster.h"
 #include "gossip/membership/self.h"
+#include "gossip/state/readiness.h"
 #include "wire/limits.h"
 
 /* The leaders of rival lists address each other's voters every second, plus two round
@@ -108,7 +108,7 @@ voters_candidacy(const struct voters *voters)
 
 	if (voters->vote == 0)
 		return CANDIDACY_NEVER;
-	return host->probes->is_synced && !host->self->is_leaving &&
+	return readiness_is_synced(host->readiness) && !host->self->is_leaving &&
 			       !voters->post->is_failing
 		       ? CANDIDACY_READY
 		       : CANDIDACY_LATER;

@@ -10,7 +10,7 @@
 #include "gossip/membership/schedule.h"
 #include "gossip/state/sketch.h"
 #include "gossip/state/sketch_decoder.h"
-#include "gossip/sync/readiness.h"
+#include "gossip/sync/completion.h"
 #include "gossip/sync/stream_sync.h"
 #include "gossip/sync/sync_member.h"
 
@@ -262,7 +262,7 @@ on_agreement(struct anti_entropy *anti_entropy, struct member *member)
 	struct sync_member *sync = sync_member_edit(member);
 
 	assert(sync->gap == 0);
-	readiness_on_agreement(anti_entropy->exchanges, member);
+	completion_on_agreement(anti_entropy->exchanges, member);
 	sync->is_missed = false;
 	sync->repair_at_us = 0;
 	sync->repair_count = 0;
@@ -320,11 +320,11 @@ anti_entropy_on_state(struct anti_entropy *anti_entropy, struct member *member,
 		sync->gap = gap;
 		sync->gap_since_us = now.mono_us;
 	}
-	readiness_on_state(anti_entropy->exchanges, member, state);
+	completion_on_state(anti_entropy->exchanges, member, state);
 	if (gap == 0) {
 		/* A PING may have waited in the socket for any time. */
 		if (answer != NULL)
-			readiness_note_agreed(anti_entropy->exchanges, member,
+			completion_note_agreed(anti_entropy->exchanges, member,
 				now.mono_us - answer->elapsed_us);
 		on_agreement(anti_entropy, member);
 		return;

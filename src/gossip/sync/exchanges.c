@@ -17,6 +17,7 @@
 #include "gossip/membership/self.h"
 #include "gossip/outputs.h"
 #include "gossip/settings.h"
+#include "gossip/state/readiness.h"
 #include "gossip/state/store.h"
 #include "gossip/sync/calls.h"
 #include "gossip/sync/exchange.h"
@@ -67,8 +68,6 @@ exchanges_init(struct exchanges *exchanges, const struct exchange_host *host,
 		.count_max = settings->stream_count_max,
 		.size_max = STREAMS_SIZE_MAX,
 		.gathered_at_us = DEADLINE_NONE,
-		.readiness = {.init = INIT_NONE,
-			.may_bootstrap = settings->bootstrap == BOOTSTRAP_AUTO},
 	};
 	budget_init(&exchanges->told, TOLD_RATE_MAX, SECOND_US);
 	table_init(&exchanges->by_stream);
@@ -91,7 +90,7 @@ add(struct exchanges *exchanges, const struct address *address, bool outgoing)
 {
 	/* What a newcomer receives is not new to the others. What it sends may be, and
 	 * the other side of the stream passes that on. */
-	bool pass_on = exchanges->synced || !outgoing;
+	bool pass_on = readiness_is_synced(exchanges->host.readiness) || !outgoing;
 	struct exchange *exchange;
 
 	assert(table_count(&exchanges->by_stream) < exchanges->count_max);
@@ -167,7 +166,8 @@ is_catching_up(const struct exchanges *exchanges, const struct exchange *exchang
 
 	return sync != NULL && !sync->heads_only && !sync->peer_done &&
 	       age_us >= LONG_STREAM_US && exchange_is_moving(exchange) &&
-	       ((exchange->outgoing && !exchanges->synced) ||
+	       ((exchange->outgoing &&
+			!readiness_is_synced(exchanges->host.readiness)) ||
 		       sync->gained_len >= age_us / GAINED_BYTE_US);
 }
 
@@ -336,7 +336,7 @@ start(struct exchanges *exchanges, const struct address *address,
 	exchange_set_task(exchange, task);
 	exchange->peer.source.member = peer == NULL ? 0 : peer->short_id;
 	exchange->opened_to = peer == NULL ? 0 : peer->start;
-	if (!exchanges->synced)
+	if (!readiness_is_synced(exchanges->host.readiness))
 		self_send_member(
 			exchanges->self, exchanges->host.members->self, address);
 	if (relay != NULL)
@@ -443,7 +443,7 @@ finish(struct exchanges *exchanges, const struct exchange *exchange)
 	else if (peer->rtt_us == 0 && now_us < member_is_new_until_us(peer))
 		probes_start(exchanges->host.probes, PROBE_MEASURE, peer, now_us);
 	roster_on_reached(exchanges->roster, peer, *exchanges->host.now);
-	readiness_on_exchange(exchanges, peer, exchange);
+	completion_on_exchange(exchanges, peer, exchange);
 	pull_on_exchange(peer, exchange);
 	tell_brought_back(exchanges, exchange, peer->name);
 }
@@ -467,7 +467,8 @@ count_drop(struct exchanges *exchanges, const struct exchange *exchange, enum er
 static void
 note_newness(const struct exchanges *exchanges, struct exchange *exchange)
 {
-	if (!exchanges->synced && exchange->state.record_count > 1)
+	if (!readiness_is_synced(exchanges->host.readiness) &&
+		exchange->state.record_count > 1)
 		exchange->peer.source.pass_on = false;
 }
 
@@ -534,7 +535,7 @@ is_overtaken(const struct exchanges *exchanges, const struct exchange *exchange)
 
 	if (sync == NULL || sync->known_len < KNOWN_SIZE_MAX || sync->peer_done ||
 		sync->is_exact || sync->is_tapping || !exchange->state.synced ||
-		!exchanges->synced)
+		!readiness_is_synced(exchanges->host.readiness))
 		return false;
 	while ((other = table_next(&exchanges->by_stream, &cursor)) != NULL)
 		if (is_catching_up(exchanges, other) &&

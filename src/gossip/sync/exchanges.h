@@ -8,8 +8,8 @@
 #include "base/now.h"
 #include "base/table.h"
 #include "gossip/membership/members.h"
+#include "gossip/sync/completion.h"
 #include "gossip/sync/peer.h"
-#include "gossip/sync/readiness.h"
 
 struct exchange;
 struct task;
@@ -37,8 +37,7 @@ struct exchanges {
 	struct budget told;      /* see exchanges_start() */
 	uint64_t gather_from_us; /* when the first newcomer of a group arrived */
 	uint64_t gathered_at_us; /* when the group is complete, or DEADLINE_NONE */
-	bool synced;             /* see readiness.h */
-	struct readiness readiness;
+	struct completion completion;
 	uint64_t away_ms; /* how long this node was away, if longer than tombstones are
 			     kept; 0 otherwise, and once reported */
 	uint64_t busy_us; /* when a stream that takes long last made progress */

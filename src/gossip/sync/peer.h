@@ -5,6 +5,7 @@
 #include "base/now.h"
 #include "gossip/broadcast/merge.h"
 #include "gossip/broadcast/source.h"
+#include "gossip/state/readiness.h"
 #include "wire/header.h"
 #include "wire/message.h"
 
@@ -13,6 +14,7 @@ struct exchange_host {
 	struct members *members;
 	struct store *store;
 	struct hlc *hlc;
+	struct readiness *readiness;
 	struct merge *merge;
 	struct crossings *crossings;
 	struct drop_counters *drops;

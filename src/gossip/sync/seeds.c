@@ -15,8 +15,10 @@
 #include "gossip/membership/remembered.h"
 #include "gossip/outputs.h"
 #include "gossip/settings.h"
+#include "gossip/state/readiness.h"
 #include "gossip/sync/stream_sync.h"
 #include "gossip/types.h"
+#include "wire/message.h"
 
 /* How long to wait for one seed before the next is asked, and how long seeds have to
  * become known as members before they are contacted, too. */
@@ -183,8 +185,9 @@ is_probed(const struct seeds *seeds, const struct seed *seed)
 {
 	const struct member *member = member_at(seeds, seed);
 
-	return seeds->exchanges->synced && member != NULL &&
-	       members_of(seeds)->live_count > 1 && member->state == MEMBER_ALIVE &&
+	return readiness_is_synced(seeds->exchanges->host.readiness) &&
+	       member != NULL && members_of(seeds)->live_count > 1 &&
+	       member->state == MEMBER_ALIVE &&
 	       address_equal(&seed->address, &member->told[0]);
 }
 
@@ -313,10 +316,10 @@ seeds_try(struct seeds *seeds, const struct address *address, enum seed_kind kin
 static bool
 needs_stranger(const struct seeds *seeds)
 {
-	const struct readiness *readiness = &seeds->exchanges->readiness;
+	const struct readiness *readiness = seeds->exchanges->host.readiness;
 
 	return members_of(seeds)->count == 1 ||
-	       (readiness->init == INIT_NONE && readiness->knows_cluster &&
+	       (readiness_claim(readiness) == INIT_CLAIM_SEEKING &&
 		       !exchanges_are_opening(seeds->exchanges));
 }
 
@@ -325,7 +328,7 @@ needs_stranger(const struct seeds *seeds)
 void
 seeds_on_stranger(struct seeds *seeds, const struct address *address)
 {
-	bool is_synced = seeds->exchanges->synced;
+	bool is_synced = readiness_is_synced(seeds->exchanges->host.readiness);
 
 	if (members_are_full(members_of(seeds)) ||
 		(!is_synced && !needs_stranger(seeds)))
@@ -356,7 +359,8 @@ seeds_on_answer(struct seeds *seeds, const struct address *address, uint64_t sta
 size_t
 seeds_symbol_count(const struct seeds *seeds)
 {
-	return seeds->is_restored && seeds->exchanges->readiness.init != INIT_NONE
+	return seeds->is_restored && readiness_is_initialized(
+					     seeds->exchanges->host.readiness)
 		       ? RESTORED_SYMBOL_COUNT
 		       : EXCHANGE_TELL;
 }
@@ -384,8 +388,9 @@ seeds_redial(struct seeds *seeds)
 			chosen = &seeds->items[i];
 	if (chosen != NULL)
 		(void)!exchanges_open(seeds->exchanges, &chosen->address,
-			seeds->exchanges->synced ? REDIAL_SYMBOL_COUNT
-						 : seeds_symbol_count(seeds));
+			readiness_is_synced(seeds->exchanges->host.readiness)
+				? REDIAL_SYMBOL_COUNT
+				: seeds_symbol_count(seeds));
 }
 
 /* Pings new addresses. The first is random, so that nodes that join at the same time do
@@ -420,8 +425,9 @@ static bool
 is_known(const struct seeds *seeds, const struct seed *seed)
 {
 	const struct exchanges *exchanges = seeds->exchanges;
-	bool from_before = seeds->is_restored && !exchanges->synced &&
-			   !exchanges->readiness.is_rejecting;
+	bool from_before = seeds->is_restored &&
+			   !readiness_is_synced(exchanges->host.readiness) &&
+			   !exchanges->completion.is_rejecting;
 
 	return !from_before && member_at(seeds, seed) != NULL;
 }
@@ -452,8 +458,9 @@ contact(struct seeds *seeds)
 
 		if (seed == NULL)
 			seed = find_first(seeds, SEED_SILENT);
-		if (seed == NULL || (!seeds->exchanges->synced &&
-					    now_us(seeds) < next_contact_us(seeds)))
+		if (seed == NULL ||
+			(!readiness_is_synced(seeds->exchanges->host.readiness) &&
+				now_us(seeds) < next_contact_us(seeds)))
 			return;
 		silent_left -= seed->state == SEED_SILENT;
 		if (!is_known(seeds, seed)) {
@@ -476,7 +483,7 @@ seeds_deadline(const struct seeds *seeds)
 
 	if (!can_ask && counts[SEED_ANSWERED] + counts[SEED_SILENT] == 0)
 		return DEADLINE_NONE;
-	if (seeds->exchanges->synced)
+	if (readiness_is_synced(seeds->exchanges->host.readiness))
 		return seeds->tried_us + SETTLE_US;
 	return can_ask ? 0 : next_contact_us(seeds);
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "gossip/broadcast/broadcast_member.h"
+#include "gossip/membership/members.h"
 #include "wire/message.h"
 
 /* Whether the bandwidth limits transfers; see fetches.h. */
@@ -65,4 +66,12 @@ sync_member_reset(struct member *member)
 	sync->repair_at_us = 0;
 	sync->repair_count = 0;
 	sync->stream_relay_until_us = 0;
+}
+
+/* Whether another member is live, and has been heard since this node started. */
+static inline bool
+sync_member_answers(const struct members *members, const struct member *member)
+{
+	return member != members->self && member_is_live(member) &&
+	       member->heard_us != 0;
 }

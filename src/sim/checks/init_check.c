@@ -130,8 +130,6 @@ check_bootstrap(struct init_check *check, const struct host *host, bool had_peer
 static void
 check_levels(struct init_check *check, const struct host *host)
 {
-	if (host_is_synced(host) && !host_is_initialized(host))
-		fail(check, host, "is synced but not initialized");
 	track(check, &check->hosts[host->index].synced_us,
 		host_is_synced(host) && !host->node->self.is_leaving);
 }
@@ -172,7 +170,7 @@ static bool
 has_just_started(const struct host *host)
 {
 	return host->node != NULL &&
-	       host->node->join.start_us == host_now(host).mono_us;
+	       host->node->first_sync.start_us == host_now(host).mono_us;
 }
 
 static void

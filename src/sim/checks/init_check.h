@@ -8,7 +8,6 @@
 /*
  * Checks when nodes become initialized and synced.
  *
- * - A node is never synced without being initialized.
  * - It never bootstraps by itself while it remembers a peer that has not expired.
  * - If it has seeds, it does not bootstrap while a healthy cluster has it as a seed.
  * - A new state syncs from a peer within INIT_CHECK_SYNC_US if a healthy

@@ -12,6 +12,7 @@
 #include "gossip/request.h"
 #include "gossip/settle/change.h"
 #include "gossip/settle/voters.h"
+#include "gossip/state/readiness.h"
 #include "gossip/types.h"
 #include "wire/member_info.h"
 
@@ -115,7 +116,7 @@ voter_check_describe(const struct voter_check *check)
 			"  present=%zu live=%zu synced=%d voter=%d frozen=%d "
 			"accepted=%" PRIu64 " stage=%d stranded=%d merging=%d",
 			view.present_count, host->node->members.live_count,
-			host->node->probes.is_synced, view.is_voter,
+			readiness_is_synced(&host->node->readiness), view.is_voter,
 			voters_is_frozen(&host->node->quorum.voters),
 			check->hosts[i].accepted.id.epoch,
 			(int)host->node->quorum.leader.change.stage, view.is_stranded,

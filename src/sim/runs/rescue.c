@@ -84,7 +84,7 @@ needs_bootstrap(const struct world *world)
 	for (size_t i = 0; i < world->count; i++) {
 		if (host_is_initialized(world->hosts[i]))
 			return false;
-		is_blocked |= world->hosts[i]->node->exchanges.readiness.knows_cluster;
+		is_blocked |= world->hosts[i]->node->readiness.knows_cluster;
 	}
 	return is_blocked;
 }

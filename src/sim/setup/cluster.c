@@ -22,6 +22,7 @@
 #include "gossip/node_parts.h"
 #include "gossip/request.h"
 #include "gossip/settings.h"
+#include "gossip/state/readiness.h"
 #include "gossip/state/store.h"
 #include "gossip/types.h"
 #include "sim/world/recording.h"
@@ -376,7 +377,7 @@ host_life(const struct host *host)
 bool
 host_is_synced(const struct host *host)
 {
-	return host->node != NULL && host->node->exchanges.synced;
+	return host->node != NULL && readiness_is_synced(&host->node->readiness);
 }
 
 bool

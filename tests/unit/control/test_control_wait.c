@@ -6,8 +6,8 @@
 #include <unistd.h>
 
 #include "control/clients/server.h"
-#include "one_world.h"
 #include "gossip/node_parts.h"
+#include "one_world.h"
 #include "run.h"
 #include "sample.h"
 
@@ -172,12 +172,12 @@ END_TEST
 
 START_TEST(what_the_node_has_not_heard_of_yet_is_not_gone)
 {
-	world.node->exchanges.synced = false;
+	world.node->readiness.state = READINESS_INITIALIZED;
 
 	int fd = world_begin(&world, WAIT("1", "\"gone\":\"a\""));
 
 	ck_assert(!world_has_answer(&world, fd));
-	world.node->exchanges.synced = true;
+	world.node->readiness.state = READINESS_SYNCED;
 	end_turn();
 	expect_success(fd, 0);
 }
@@ -263,12 +263,12 @@ END_TEST
 
 START_TEST(to_have_synced_is_waited_for)
 {
-	world.node->exchanges.synced = false;
+	world.node->readiness.state = READINESS_INITIALIZED;
 
 	int fd = world_begin(&world, WAIT("1", "\"synced\":true"));
 
 	ck_assert(!world_has_answer(&world, fd));
-	world.node->exchanges.synced = true;
+	world.node->readiness.state = READINESS_SYNCED;
 	end_turn();
 	expect_success(fd, 0);
 }
@@ -342,7 +342,7 @@ END_TEST
 
 START_TEST(a_timeout_tells_what_was_missing)
 {
-	world.node->exchanges.synced = false;
+	world.node->readiness.state = READINESS_INITIALIZED;
 	join(2);
 	write_key("a", "1");
 

@@ -250,9 +250,9 @@ START_TEST(who_joins_is_synced_by_the_state_of_one_that_is)
 	init_with(true);
 	bench_join_up_to(&bench, 3);
 	ck_assert_uint_eq(take_state_of(2, false), 0);
-	ck_assert(!exchanges->synced);
+	ck_assert(!readiness_is_synced(exchanges->host.readiness));
 	ck_assert_uint_eq(take_state_of(3, true), 1);
-	ck_assert(exchanges->synced);
+	ck_assert(readiness_is_synced(exchanges->host.readiness));
 	ck_assert_uint_eq(take_state_of(3, true), 0);
 }
 END_TEST
@@ -287,7 +287,7 @@ END_TEST
 
 START_TEST(who_has_nobody_to_join_is_synced_from_the_start)
 {
-	ck_assert(exchanges->synced);
+	ck_assert(readiness_is_synced(exchanges->host.readiness));
 }
 END_TEST
 

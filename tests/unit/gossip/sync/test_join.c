@@ -171,7 +171,7 @@ START_TEST(seeds_that_do_not_answer_are_told_of_once)
 			seed(2);
 	}
 	ck_assert_uint_eq(notices, 1);
-	ck_assert(!bench.node->exchanges.synced);
+	ck_assert(!readiness_is_synced(&bench.node->readiness));
 }
 END_TEST
 
@@ -185,7 +185,7 @@ START_TEST(whoever_is_the_only_seed_is_alone_by_choice)
 			reflect();
 		}
 	}
-	ck_assert(bench.node->exchanges.synced);
+	ck_assert(readiness_is_synced(&bench.node->readiness));
 }
 END_TEST
 
@@ -199,7 +199,7 @@ START_TEST(whoever_cannot_look_up_the_others_is_not)
 			reflect();
 		}
 	}
-	ck_assert(!bench.node->exchanges.synced);
+	ck_assert(!readiness_is_synced(&bench.node->readiness));
 }
 END_TEST
 
@@ -210,10 +210,10 @@ START_TEST(whoever_waits_for_the_name_of_another_seed_is_not)
 	pass_us(0);
 	ask(1, 1);
 	reflect();
-	ck_assert(!bench.node->exchanges.synced);
+	ck_assert(!readiness_is_synced(&bench.node->readiness));
 	node_seed(bench.node, NULL, 0, bench_now(&bench));
 	pass_us(JOIN_INTERVAL_US);
-	ck_assert(!bench.node->exchanges.synced);
+	ck_assert(!readiness_is_synced(&bench.node->readiness));
 }
 END_TEST
 
@@ -269,7 +269,8 @@ END_TEST
 
 START_TEST(a_node_in_company_looks_for_its_seeds_now_and_then)
 {
-	readiness_set(join->exchanges, INIT_JOINED, true);
+	readiness_begin(&bench.node->readiness, INIT_JOINED, true);
+	remembered_activate(&bench.node->members);
 	bench_join_up_to(&bench, 2);
 	pass_us(0);
 	expect_interval(REJOIN_INTERVAL_US);
@@ -278,7 +279,8 @@ END_TEST
 
 START_TEST(who_has_lost_all_others_is_lonely)
 {
-	readiness_set(join->exchanges, INIT_JOINED, true);
+	readiness_begin(&bench.node->readiness, INIT_JOINED, true);
+	remembered_activate(&bench.node->members);
 	pass_us(0);
 	expect_growing_intervals();
 	bench_join_up_to(&bench, 2);
@@ -429,7 +431,8 @@ START_TEST(who_was_not_known_by_the_first_seed_is_contacted_a_little_later)
 	expect_opened(2);
 	for (unsigned i = 3; i <= 5; i++)
 		answer(i);
-	readiness_set(join->exchanges, INIT_JOINED, true);
+	readiness_begin(&bench.node->readiness, INIT_JOINED, true);
+	remembered_activate(&bench.node->members);
 	bench_join_up_to(&bench, 3);
 	ck_assert_uint_le(join_deadline(join), bench_now(&bench).mono_us + SETTLE_US);
 	pass_us(SETTLE_US - 1);
@@ -507,7 +510,7 @@ START_TEST(a_seed_that_answers_is_there_though_its_ping_came_back)
 {
 	ask(2, 2);
 	reflect_from(2);
-	ck_assert(!bench.node->exchanges.synced);
+	ck_assert(!readiness_is_synced(&bench.node->readiness));
 	answer(2);
 	expect_opened(2);
 }

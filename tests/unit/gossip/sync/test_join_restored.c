@@ -98,14 +98,14 @@ START_TEST(those_who_were_gone_are_asked_when_nobody_else_is_known)
 	restore_member(2, CLAIM_DEAD);
 	restore_member(3, CLAIM_LEFT);
 	node_restored(bench.node, bench_now(&bench));
-	ck_assert(!bench.node->exchanges.synced);
+	ck_assert(!readiness_is_synced(&bench.node->readiness));
 	for (int i = 0; i < 100; i++) {
 		bench.time_us += 10 * MS_US;
 		node_tick(bench.node, bench_now(&bench));
 		add_outputs(&traffic);
 	}
 	ck_assert_uint_eq(traffic.streams, 2);
-	ck_assert(!bench.node->exchanges.synced);
+	ck_assert(!readiness_is_synced(&bench.node->readiness));
 }
 END_TEST
 
@@ -118,10 +118,10 @@ START_TEST(a_node_to_which_nobody_answers_is_synced_after_a_while)
 	node_restored(bench.node, bench_now(&bench));
 	for (int i = 0; i < 49; i++)
 		bench_pass_us(&bench, SECOND_US / 10);
-	ck_assert(!bench.node->exchanges.synced);
+	ck_assert(!readiness_is_synced(&bench.node->readiness));
 	for (int i = 0; i < 4; i++)
 		bench_pass_us(&bench, SECOND_US / 10);
-	ck_assert(bench.node->exchanges.synced);
+	ck_assert(readiness_is_synced(&bench.node->readiness));
 	ck_assert(sync_member_of(bench_member(&bench, 2))->is_missed);
 	ck_assert(sync_member_of(bench_member(&bench, 3))->is_missed);
 	ck_assert(!sync_member_of(bench_member(&bench, 4))->is_missed);

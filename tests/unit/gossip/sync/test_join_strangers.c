@@ -71,7 +71,8 @@ END_TEST
 /* Else both would open a stream, and the newcomer get the whole state twice. */
 START_TEST(who_is_the_first_lets_newcomers_join_by_themselves)
 {
-	readiness_set(&bench.node->exchanges, INIT_JOINED, true);
+	readiness_begin(&bench.node->readiness, INIT_JOINED, true);
+	remembered_activate(&bench.node->members);
 	ping_from(2);
 	pass_us(SETTLE_US - 1);
 	ck_assert_uint_eq(sent_count(sent, MESSAGE_PING, 0), 0);
@@ -83,7 +84,8 @@ END_TEST
 /* It may just be new, and its record on its way. */
 START_TEST(who_knows_others_asks_strangers_after_a_moment)
 {
-	readiness_set(&bench.node->exchanges, INIT_JOINED, true);
+	readiness_begin(&bench.node->readiness, INIT_JOINED, true);
+	remembered_activate(&bench.node->members);
 	bench_join_up_to(&bench, 2);
 	bench_tell(&bench, 3, &(struct message){.type = MESSAGE_PING});
 	bench_tell(&bench, 4, &(struct message){.type = MESSAGE_PING});

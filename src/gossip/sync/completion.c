@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "gossip/sync/readiness.h"
+#include "gossip/sync/completion.h"
 
 #include <assert.h>
 
@@ -8,9 +8,10 @@
 #include "base/now.h"
 #include "gossip/broadcast/merge.h"
 #include "gossip/membership/members.h"
-#include "gossip/membership/probe.h"
 #include "gossip/membership/remembered.h"
 #include "gossip/outputs.h"
+#include "gossip/settings.h"
+#include "gossip/state/readiness.h"
 #include "gossip/state/store.h"
 #include "gossip/sync/exchange.h"
 #include "gossip/sync/exchanges.h"
@@ -22,45 +23,21 @@
 #define RETRY_MIN_US (1 * SECOND_US)
 #define RETRY_MAX_US (60 * SECOND_US)
 
-static enum init_claim
-claim_of(const struct readiness *readiness)
+void
+completion_note_cluster(struct exchanges *exchanges)
 {
-	if (readiness->init != INIT_NONE)
-		return INIT_CLAIM_DONE;
-	if (readiness->knows_cluster)
-		return INIT_CLAIM_SEEKING;
-	return readiness->may_bootstrap ? INIT_CLAIM_WILLING : INIT_CLAIM_PASSIVE;
+	exchanges->host.readiness->knows_cluster = true;
+	remembered_activate(exchanges->host.members);
 }
 
 void
-readiness_set(struct exchanges *exchanges, enum init_state init, bool is_synced)
-{
-	struct readiness *readiness = &exchanges->readiness;
-
-	assert(init != INIT_UNRECORDED && (init != INIT_NONE || !is_synced));
-	readiness->init = init;
-	exchanges->synced = is_synced;
-	exchanges->host.probes->is_synced = is_synced;
-	exchanges->host.probes->init = claim_of(readiness);
-	if (init != INIT_NONE || readiness->knows_cluster)
-		remembered_activate(exchanges->host.members);
-}
-
-void
-readiness_note_cluster(struct exchanges *exchanges)
-{
-	exchanges->readiness.knows_cluster = true;
-	readiness_set(exchanges, exchanges->readiness.init, exchanges->synced);
-}
-
-void
-readiness_on_state(struct exchanges *exchanges, struct member *member,
+completion_on_state(struct exchanges *exchanges, struct member *member,
 	const struct state_summary *state)
 {
 	struct sync_member *sync;
 
-	if (state->init == INIT_CLAIM_DONE && !exchanges->readiness.knows_cluster)
-		readiness_note_cluster(exchanges);
+	if (state->init == INIT_CLAIM_DONE && !exchanges->host.readiness->knows_cluster)
+		completion_note_cluster(exchanges);
 	if (member == NULL)
 		return;
 	sync = sync_member_edit(member);
@@ -70,25 +47,25 @@ readiness_on_state(struct exchanges *exchanges, struct member *member,
 }
 
 void
-readiness_note_agreed(
+completion_note_agreed(
 	struct exchanges *exchanges, const struct member *member, uint64_t at_us)
 {
-	struct readiness *readiness = &exchanges->readiness;
+	struct completion *completion = &exchanges->completion;
 
-	if (at_us < readiness->agreed_us)
+	if (at_us < completion->agreed_us)
 		return;
-	readiness->agreed_us = at_us;
-	readiness->agreed_id = member->short_id;
+	completion->agreed_us = at_us;
+	completion->agreed_id = member->short_id;
 }
 
 void
-readiness_back_off(struct exchanges *exchanges)
+completion_back_off(struct exchanges *exchanges)
 {
-	struct readiness *readiness = &exchanges->readiness;
+	struct completion *completion = &exchanges->completion;
 
-	readiness->retry_at_us =
+	completion->retry_at_us =
 		exchanges->host.now->mono_us +
-		backoff_us(RETRY_MIN_US, RETRY_MAX_US, readiness->attempt_count++);
+		backoff_us(RETRY_MIN_US, RETRY_MAX_US, completion->attempt_count++);
 }
 
 /* A cluster without any may have been bootstrapped after all states were lost, so its
@@ -109,58 +86,62 @@ note_complete(struct exchanges *exchanges, struct member *member, enum init_clai
 	bool is_synced)
 {
 	struct sync_member *sync = sync_member_edit(member);
-	struct readiness *readiness = &exchanges->readiness;
-	enum init_state init = readiness->init;
+	struct completion *completion = &exchanges->completion;
+	struct readiness *readiness = exchanges->host.readiness;
+	enum init_state init = readiness_origin(readiness);
 
 	assert(member != exchanges->host.members->self);
 	sync->is_taken = true;
-	readiness->is_rejecting = false;
+	completion->is_rejecting = false;
 	if (claim != INIT_CLAIM_DONE)
 		return;
-	if (init == INIT_NONE && readiness->has_tombstones)
+	if (init == INIT_NONE && completion->has_tombstones)
 		init = INIT_LOCAL;
 	if (init == INIT_NONE)
 		return;
 	if (init == INIT_LOCAL && sync->has_sent_tombstones && !sync->was_uninitialized)
 		init = has_history(exchanges->host.store) ? INIT_JOINED
 							  : INIT_JOINED_EMPTY;
-	if (is_synced && !exchanges->synced)
+	readiness_initialize(readiness, init);
+	remembered_activate(exchanges->host.members);
+	if (is_synced && !readiness_is_synced(readiness)) {
 		outputs_notice(exchanges->outputs, NOTICE_SYNCED, member->name,
 			&member->address);
-	readiness_set(exchanges, init, exchanges->synced || is_synced);
+		readiness_become_synced(readiness);
+	}
 }
 
 void
-readiness_on_exchange(struct exchanges *exchanges, struct member *member,
+completion_on_exchange(struct exchanges *exchanges, struct member *member,
 	const struct exchange *exchange)
 {
 	struct sync_member *sync = sync_member_edit(member);
 	const struct state_summary *state = &exchange->state;
-	struct readiness *readiness = &exchanges->readiness;
+	struct completion *completion = &exchanges->completion;
 
 	/* A datagram may have brought a later summary, and initialization is final. */
 	if (!sync->agreement_known || state->init == INIT_CLAIM_DONE)
 		sync->init = state->init;
 	sync->was_uninitialized |= state->init != INIT_CLAIM_DONE;
-	readiness_on_state(exchanges, NULL, state);
+	completion_on_state(exchanges, NULL, state);
 	if (exchange->stream_sync->lists && state->init == INIT_CLAIM_DONE)
-		sync->has_sent_tombstones = readiness->has_tombstones = true;
+		sync->has_sent_tombstones = completion->has_tombstones = true;
 	if (exchanges->host.merge->rejected_keys != exchange->rejected_before) {
-		readiness->is_rejecting = true;
-		readiness_back_off(exchanges);
+		completion->is_rejecting = true;
+		completion_back_off(exchanges);
 	} else if (exchange->peer.awaits) {
 		/* The next attempt has to wait for the same fetches. */
-		if (!exchanges->synced)
-			readiness->retry_at_us =
+		if (!readiness_is_synced(exchanges->host.readiness))
+			completion->retry_at_us =
 				2 * exchanges->host.now->mono_us - exchange->opened_us;
 	} else {
 		note_complete(exchanges, member, state->init, state->synced);
-		readiness_note_agreed(exchanges, member, exchange->opened_us);
+		completion_note_agreed(exchanges, member, exchange->opened_us);
 	}
 }
 
 void
-readiness_on_agreement(struct exchanges *exchanges, struct member *member)
+completion_on_agreement(struct exchanges *exchanges, struct member *member)
 {
 	const struct sync_member *sync = sync_member_of(member);
 

@@ -1,0 +1,138 @@
+/* SPDX-License-Identifier: MIT */
+/* Local requests about this node. */
+#include "gossip/request.h"
+
+#include <assert.h>
+
+#include "gossip/membership/clock_skew.h"
+#include "gossip/membership/members.h"
+#include "gossip/membership/probe.h"
+#include "gossip/membership/roster.h"
+#include "gossip/node_parts.h"
+#include "gossip/state/hlc.h"
+#include "gossip/state/readiness.h"
+#include "gossip/state/store.h"
+#include "gossip/sync/anti_entropy.h"
+#include "gossip/sync/first_sync.h"
+#include "wire/limits.h"
+#include "wire/member_info.h"
+
+const char *
+drop_name(enum drop drop)
+{
+	static const char *const names[DROP_COUNT] = {
+		[DROP_MALFORMED] = "malformed",
+		[DROP_VERSION] = "version",
+		[DROP_FOREIGN] = "foreign",
+		[DROP_REFLECTED] = "reflected",
+		[DROP_STREAM] = "stream",
+		[DROP_STREAM_LIMIT] = "stream_limit",
+		[DROP_STREAM_CUT] = "stream_cut",
+		[DROP_SKETCH] = "sketch",
+		[DROP_RECORD] = "record",
+		[DROP_FLOOD] = "flood",
+		[DROP_OVERSIZED] = "oversized",
+		[DROP_UNSENT] = "unsent",
+		[DROP_OPEN] = "open",
+		[DROP_FOREIGN_KEY] = "foreign_key",
+		[DROP_DAMAGED] = "damaged",
+		[DROP_REPEATED] = "repeated",
+		[DROP_UNPROVED] = "unproved",
+	};
+
+	assert(drop < DROP_COUNT);
+	return names[drop];
+}
+
+unsigned
+node_feature_level(const struct node *node)
+{
+	return readiness_is_synced(&node->readiness)
+		       ? roster_feature_level(&node->roster)
+		       : WIRE_FEATURES_MIN;
+}
+
+void
+node_status(const struct node *node, struct status *ret_status)
+{
+	const struct member *self = node->members.self;
+
+	*ret_status = (struct status){
+		.name = self->name,
+		.cluster = node->settings.cluster,
+		.address = self->address,
+		.start = self->start,
+		.leaving = node->self.is_leaving,
+		.synced = readiness_is_synced(&node->readiness),
+		.initialized = readiness_is_initialized(&node->readiness),
+		.has_joined = readiness_origin(&node->readiness) >= INIT_JOINED,
+		.synced_from_peer = readiness_origin(&node->readiness) == INIT_JOINED,
+		.stale = first_sync_is_stale(&node->first_sync),
+		.sync_state = first_sync_state(&node->first_sync),
+		.agree_count = anti_entropy_agree_count(&node->anti_entropy),
+		.key_count = node->store.live_count[SPACE_KEYS],
+		.tombstone_count = node->store.tombstones.count,
+		.tombstones_left_out = node->store.tombstones.left_out,
+		.state_size = node->store.size,
+		.backlog_size = node->plumtree.pacing.pushes.size +
+				node->plumtree.pacing.answers.size,
+		.copies_left_out = node->plumtree.pacing.left_out,
+		.state_size_max = node->settings.state_size_max,
+		.key_size_max = node->settings.key_size_max,
+		.value_size_max = node->settings.value_size_max,
+		.member_count_max = node->settings.member_count_max,
+		.fingerprint = node->store.fingerprint,
+		.health = node->probes.health.score,
+		.up_us = node->now.mono_us - node->first_sync.start_us,
+		.is_unasked = node->is_unasked,
+		.foreign = node->drops.foreign,
+		.outdated = node->drops.outdated,
+		.stream_bytes_in = node->exchanges.bytes_in,
+		.stream_bytes_out = node->exchanges.bytes_out,
+		.border_bytes_out = node->crossings.bytes,
+		.exchanges_started = node->exchanges.opened,
+		.exchanges_done = node->exchanges.done,
+		.records_applied = node->merge.applied,
+		.records_duplicate = node->merge.duplicates,
+		.last_stamp_ms = hlc_stamp_ms(node->hlc.last),
+		.clock_offset_ms = clock_skew_offset_ms(&node->clock_skew, node->now),
+		.clock_is_off = node->clock_skew.is_off,
+		.write_rate_max = node->settings.write_rate_max,
+		.feature_level = node_feature_level(node),
+	};
+	ret_status->left_out_count =
+		roster_left_out(&node->roster, ret_status->left_out);
+	memcpy(ret_status->id, self->id, NODE_ID_SIZE);
+	memcpy(ret_status->members, node->members.state_count,
+		sizeof(ret_status->members));
+	memcpy(ret_status->drops, node->drops.counts, sizeof(ret_status->drops));
+	if (node->readiness.is_held && ret_status->initialized) {
+		ret_status->is_synced_held = ret_status->synced;
+		ret_status->synced = ret_status->initialized = false;
+		ret_status->sync_state = SYNC_FETCHING;
+	}
+}
+
+void
+node_hold_synced(struct node *node, bool holds)
+{
+	node->readiness.is_held = holds;
+}
+
+void
+node_ask_around(struct node *node, struct now now)
+{
+	node_turn(node, now);
+	anti_entropy_ask_around(&node->anti_entropy, now);
+}
+
+void
+node_ping(struct node *node, const uint8_t id[NODE_ID_SIZE], struct now now)
+{
+	const struct member *member;
+
+	node_turn(node, now);
+	member = members_find(&node->members, short_id_of(id));
+	if (member != NULL && member != node->members.self)
+		probes_start(&node->probes, PROBE_MEASURE, member, now.mono_us);
+}

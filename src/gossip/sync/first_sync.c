@@ -1,0 +1,326 @@
+/* SPDX-License-Identifier: MIT */
+#include "gossip/sync/first_sync.h"
+
+#include <assert.h>
+
+#include "base/heap.h"
+#include "gossip/membership/members.h"
+#include "gossip/membership/probe.h"
+#include "gossip/membership/remembered.h"
+#include "gossip/outputs.h"
+#include "gossip/settings.h"
+#include "gossip/state/store.h"
+#include "gossip/sync/completion.h"
+#include "gossip/sync/stream_sync.h"
+#include "gossip/sync/sync_member.h"
+#include "wire/message.h"
+
+/* How often to look for a synced member, and how long after the start this node can
+ * become synced without one. */
+#define SYNC_INTERVAL_US (100 * MS_US)
+#define SYNC_FIRST_US (5 * SECOND_US)
+
+/* On a long link it takes so many round trips until all who start together have met. */
+#define SYNC_FIRST_ROUND_TRIP_COUNT 10
+
+/* How long to wait for another node to collect the states: so long, and some more for
+ * each member. That node may be unable to finish. */
+#define LEADER_TIME_US (30 * SECOND_US)
+#define LEADER_TIME_EACH_US (1 * SECOND_US)
+
+/* How often a load balancer is dialled until then. */
+#define REDIAL_INTERVAL_US (200 * MS_US)
+
+static uint64_t
+now_us(const struct first_sync *first)
+{
+	return first->exchanges->host.now->mono_us;
+}
+
+/* Returns whether there were other nodes before this start. */
+static bool
+had_peers(const struct first_sync *first)
+{
+	return first->seeds->is_restored ||
+	       remembered_sought_count(first->members) != 0;
+}
+
+/* --- the start --- */
+
+/* A state of an earlier release counts as initialized if it holds anything. */
+static enum init_state
+stored_init(const struct first_sync *first)
+{
+	const struct store *store = first->exchanges->host.store;
+
+	if (first->settings->init != INIT_UNRECORDED)
+		return first->settings->init;
+	if (first->seeds->is_restored)
+		return INIT_JOINED;
+	return store->live_count[SPACE_KEYS] + store->tombstones.count != 0 ? INIT_LOCAL
+									    : INIT_NONE;
+}
+
+void
+first_sync_begin(struct first_sync *first)
+{
+	readiness_begin(first->readiness, stored_init(first),
+		first->settings->seed_count == 0 && !had_peers(first));
+	if (readiness_is_initialized(first->readiness))
+		remembered_activate(first->members);
+}
+
+void
+first_sync_init(struct first_sync *first, const struct settings *settings,
+	struct exchanges *exchanges, struct seeds *seeds)
+{
+	*first = (struct first_sync){
+		.settings = settings,
+		.readiness = exchanges->host.readiness,
+		.members = exchanges->host.members,
+		.exchanges = exchanges,
+		.seeds = seeds,
+		.start_us = exchanges->host.now->mono_us,
+		.sync_at_us = exchanges->host.now->mono_us + SYNC_INTERVAL_US,
+	};
+	/* A stored state that is uninitialized may have members, which are restored
+	 * next. */
+	if (settings->init != INIT_NONE)
+		first_sync_begin(first);
+}
+
+/* --- becoming synced --- */
+
+/* The members that answer. */
+struct survey {
+	size_t count;
+	/* Any that is, if possible one to which streams work; NULL for none, as below.
+	 */
+	const struct member *synced;
+	const struct member *untaken; /* any whose state this node may lack */
+	/* For each claim, the one with the smallest id. */
+	const struct member *first[INIT_CLAIM_COUNT];
+};
+
+static struct survey
+take_survey(const struct first_sync *first)
+{
+	const struct members *members = first->members;
+	struct survey survey = {0};
+
+	for (size_t i = 0; i < members->live_count &&
+			   (survey.synced == NULL || survey.synced->fails_streams);
+		i++) {
+		const struct member *member = members->live[i];
+		const struct sync_member *sync = sync_member_of(member);
+		const struct member **least = &survey.first[sync->init];
+
+		if (!sync_member_answers(first->members, member))
+			continue;
+		survey.count++;
+		if (sync->is_synced &&
+			(survey.synced == NULL || !member->fails_streams))
+			survey.synced = member;
+		if (!sync->is_taken && survey.untaken == NULL)
+			survey.untaken = member;
+		if (*least == NULL || member->short_id < (*least)->short_id)
+			*least = member;
+	}
+	return survey;
+}
+
+static enum sync_state
+judge(const struct first_sync *first, const struct survey *survey)
+{
+	const struct readiness *readiness = first->readiness;
+
+	if (first->exchanges->completion.is_rejecting)
+		return SYNC_REJECTING;
+	if (survey->synced != NULL)
+		return SYNC_FETCHING;
+	if (readiness_is_initialized(first->readiness))
+		return SYNC_COLLECTING;
+	if (survey->first[INIT_CLAIM_DONE] != NULL)
+		return SYNC_FETCHING;
+	if (readiness->knows_cluster || survey->first[INIT_CLAIM_SEEKING] != NULL)
+		return SYNC_SEEKING;
+	if (!readiness->may_bootstrap)
+		return survey->first[INIT_CLAIM_WILLING] != NULL ? SYNC_BOOTSTRAPPING
+								 : SYNC_PASSIVE;
+	return survey->count != 0 || seeds_are_self(first->seeds) ? SYNC_BOOTSTRAPPING
+								  : SYNC_NO_SEED;
+}
+
+enum sync_state
+first_sync_state(const struct first_sync *first)
+{
+	struct survey survey;
+
+	if (readiness_is_synced(first->readiness))
+		return SYNC_DONE;
+	survey = take_survey(first);
+	return judge(first, &survey);
+}
+
+bool
+first_sync_is_stale(const struct first_sync *first)
+{
+	const struct members *members = first->members;
+
+	for (size_t i = 0; i < members->live_count; i++)
+		if (sync_member_answers(first->members, members->live[i]) ||
+			sync_member_of(members->live[i])->is_taken)
+			return false;
+	return readiness_is_synced(first->readiness) &&
+	       (members->remembered.count != 0 ||
+		       (first->settings->seed_count != 0 &&
+			       !seeds_are_self(first->seeds)));
+}
+
+/* Becomes synced without a synced member: this node has collected all that the members
+ * that answer have. */
+static void
+become_first(struct first_sync *first)
+{
+	const struct members *members = first->members;
+	bool bootstraps = !readiness_is_initialized(first->readiness);
+
+	assert(!readiness_is_synced(first->readiness));
+	for (size_t i = 0; i < members->count; i++) {
+		struct member *member = members->sorted[i];
+
+		/* A member that has left gave all its records to others before. */
+		sync_member_edit(member)->is_missed =
+			member != members->self && member->state != MEMBER_LEFT &&
+			!sync_member_answers(first->members, member);
+	}
+	if (bootstraps)
+		readiness_initialize(first->readiness, INIT_LOCAL);
+	readiness_become_synced(first->readiness);
+	remembered_activate(first->members);
+	outputs_notice(first->exchanges->outputs,
+		bootstraps                   ? NOTICE_BOOTSTRAPPED
+		: first_sync_is_stale(first) ? NOTICE_STALE
+					     : NOTICE_SYNCED,
+		"", NULL);
+}
+
+enum err
+first_sync_bootstrap(struct first_sync *first)
+{
+	struct survey survey = take_survey(first);
+
+	if (readiness_is_initialized(first->readiness))
+		return ERR_OK;
+	if (survey.synced != NULL || survey.first[INIT_CLAIM_DONE] != NULL)
+		return ERR_CONFLICT;
+	remembered_release(first->members);
+	become_first(first);
+	return ERR_OK;
+}
+
+/* A second sync would bring the same records as one that is making progress. */
+static void
+sync_with(struct first_sync *first, const struct member *member)
+{
+	if (now_us(first) >= first->exchanges->completion.retry_at_us &&
+		now_us(first) >= exchanges_moving_until_us(first->exchanges))
+		(void)!exchanges_open(first->exchanges, &member->address,
+			seeds_symbol_count(first->seeds));
+}
+
+/* Nobody else is to be expected by a host that has always been the only one, and nobody
+ * else has a key that was generated at this start. */
+static bool
+has_waited(const struct first_sync *first)
+{
+	uint64_t wait_us = SYNC_FIRST_ROUND_TRIP_COUNT * first->seeds->round_trip_us;
+
+	return now_us(first) - first->start_us >=
+		       (wait_us > SYNC_FIRST_US ? wait_us : SYNC_FIRST_US) ||
+	       (!had_peers(first) && seeds_are_self(first->seeds) &&
+		       (readiness_is_initialized(first->readiness) ||
+			       first->settings->has_new_key));
+}
+
+/* Leaves it to the node with the smallest id to collect the states, or does so. */
+static void
+elect(struct first_sync *first, const struct survey *survey)
+{
+	enum init_claim claim = readiness_claim(first->readiness);
+	const struct member *leader =
+		survey->first[readiness_is_initialized(first->readiness)
+				      ? claim
+				      : INIT_CLAIM_WILLING];
+	uint64_t limit_us =
+		LEADER_TIME_US + LEADER_TIME_EACH_US * first->members->count;
+
+	if (claim == INIT_CLAIM_PASSIVE ||
+		(leader != NULL && leader->short_id < first->members->self->short_id &&
+			now_us(first) - first->start_us < limit_us))
+		probes_start(first->exchanges->host.probes, PROBE_MEASURE, leader,
+			now_us(first));
+	else if (has_waited(first) && survey->untaken != NULL)
+		sync_with(first, survey->untaken);
+	else if (has_waited(first))
+		become_first(first);
+}
+
+static void
+seek_sync(struct first_sync *first)
+{
+	struct survey survey = take_survey(first);
+	enum sync_state state = judge(first, &survey);
+	bool is_early = now_us(first) - first->start_us < SYNC_FIRST_US;
+	const struct member *source = survey.synced;
+
+	/* A node that has been alone for long looks less often. */
+	first->sync_at_us = now_us(first) + (is_early || first->members->live_count > 1
+							    ? SYNC_INTERVAL_US
+							    : SECOND_US);
+	race_advance(&first->race, first->exchanges, seeds_symbol_count(first->seeds));
+	if (source == NULL && !readiness_is_initialized(first->readiness))
+		source = survey.first[INIT_CLAIM_DONE];
+	if (source != NULL) {
+		sync_with(first, source);
+		return;
+	}
+	if (now_us(first) >= first->redial_at_us) {
+		first->redial_at_us =
+			now_us(first) + (is_early ? REDIAL_INTERVAL_US
+						  : first->settings->join_interval_us);
+		seeds_redial(first->seeds);
+	}
+	if (readiness_is_initialized(first->readiness) || state == SYNC_BOOTSTRAPPING)
+		elect(first, &survey);
+}
+
+/* A state that began on this node lacks the tombstones of the cluster that it meets. An
+ * exchange in progress may yet show that the member is only a newcomer. */
+void
+first_sync_on_state(struct first_sync *first, const struct member *member)
+{
+	const struct sync_member *sync = sync_member_of(member);
+
+	if (readiness_origin(first->readiness) == INIT_LOCAL &&
+		sync->init == INIT_CLAIM_DONE && !sync->was_uninitialized &&
+		!sync->has_sent_tombstones && member_is_live(member) &&
+		now_us(first) >= first->exchanges->completion.retry_at_us &&
+		!exchanges_are_open_with(first->exchanges, member) &&
+		exchanges_open(first->exchanges, &member->address, EXCHANGE_TELL))
+		completion_back_off(first->exchanges);
+}
+
+uint64_t
+first_sync_deadline(const struct first_sync *first)
+{
+	return readiness_is_synced(first->readiness) ? DEADLINE_NONE
+						     : first->sync_at_us;
+}
+
+void
+first_sync_tick(struct first_sync *first, struct now now)
+{
+	if (now.mono_us >= first_sync_deadline(first))
+		seek_sync(first);
+}

@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/err.h"
+#include "base/now.h"
+#include "gossip/state/readiness.h"
+#include "gossip/sync/exchanges.h"
+#include "gossip/sync/race.h"
+#include "gossip/sync/seeds.h"
+#include "gossip/types.h"
+
+/*
+ * Brings a node from its start to READINESS_SYNCED, with the members that join.h finds.
+ *
+ * An uninitialized node syncs from any initialized member. It bootstraps a cluster only
+ * if nothing suggests that one exists: at once without seeds, and after some seconds if
+ * it reaches only itself or other uninitialized nodes.
+ *
+ * An initialized node syncs from a synced member. If there is none, as after a power
+ * cut, the node with the smallest id collects the states of all members that answer,
+ * and the others sync from it.
+ */
+struct first_sync {
+	const struct settings *settings;
+	struct readiness *readiness;
+	struct members *members;
+	struct exchanges *exchanges;
+	struct seeds *seeds;
+	struct race race;
+	uint64_t start_us;
+	uint64_t sync_at_us;   /* when to look for a synced member again */
+	uint64_t redial_at_us; /* seeds_redial() is not called before */
+};
+
+void first_sync_init(struct first_sync *first, const struct settings *settings,
+	struct exchanges *exchanges, struct seeds *seeds);
+
+/* Enters the first state of readiness again, after the state was restored from disk. */
+void first_sync_begin(struct first_sync *first);
+
+/* Initializes the state as it is, on the operator's request. Does nothing if it is
+ * initialized. Returns ERR_CONFLICT if an initialized member answers. */
+MUST_CHECK enum err first_sync_bootstrap(struct first_sync *first);
+
+/* Handles the state summary of a member. */
+void first_sync_on_state(struct first_sync *first, const struct member *member);
+
+/* Returns why this node is not synced. */
+enum sync_state first_sync_state(const struct first_sync *first);
+
+/* Returns whether this node is synced, and knows of others of which none answers. */
+bool first_sync_is_stale(const struct first_sync *first);
+
+void first_sync_tick(struct first_sync *first, struct now now);
+uint64_t first_sync_deadline(const struct first_sync *first);
