@@ -11,7 +11,7 @@ run_log_note(const struct run_log *log, const char *format, ...)
 {
 	va_list arguments;
 
-	if (!log->is_verbose)
+	if (log == NULL || !log->is_verbose)
 		return;
 	fprintf(stderr, "%10.6f ", (double)log->world->network.now_us / SECOND_US);
 	va_start(arguments, format);

@@ -13,7 +13,7 @@ struct run_log {
 	char fault[HISTORY_FAULT_SIZE]; /* "" for none */
 };
 
-/* Prints a line with the time on standard error, if the log is verbose. */
+/* Prints a line with the time on standard error, if there is a verbose log. */
 void run_log_note(const struct run_log *log, const char *format, ...)
 	__attribute__((format(printf, 2, 3)));
 

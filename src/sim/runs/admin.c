@@ -9,6 +9,7 @@
 #include "base/now.h"
 #include "gossip/node_parts.h"
 #include "sim/checks/history.h"
+#include "sim/runs/faults.h"
 #include "sim/setup/cluster.h"
 #include "sim/world/recording.h"
 
@@ -84,28 +85,6 @@ begin_outage(struct admin *admin, struct host *host, enum wipe wipe, uint64_t of
 }
 
 static void
-stop_host(struct admin *admin, struct host *host)
-{
-	history_look(admin->chaos->history);
-	host_stop(host);
-	history_lose(admin->chaos->history, host);
-}
-
-static void
-wipe_host(struct admin *admin, struct host *host, enum wipe wipe)
-{
-	struct history *history = admin->chaos->history;
-
-	history_look(history);
-	if (wipe == WIPE_JOURNAL)
-		host_lose_journal(host);
-	else
-		host_replace_disk(host, NULL);
-	history_replace(history, host);
-	history_lose(history, host);
-}
-
-static void
 continue_outage(struct admin *admin, struct host *host)
 {
 	struct outage *outage = &admin->outages[host->index];
@@ -113,21 +92,23 @@ continue_outage(struct admin *admin, struct host *host)
 	/* Also without an outage: a snapshot can bring back a node that is leaving. */
 	if (is_leaving(host) && !host->stalled &&
 		host->node->self.tell_at_us == DEADLINE_NONE)
-		stop_host(admin, host);
+		faults_stop(&admin->chaos->faults, host, true);
 	if (host->node != NULL) {
 		if (outage->state == OUTAGE_OFF || outage->life != host_life(host))
 			outage->state = OUTAGE_NONE;
 		return;
 	}
 	if (outage->state == OUTAGE_LEAVING) {
-		if (outage->wipe != WIPE_NOTHING)
-			wipe_host(admin, host, outage->wipe);
+		if (outage->wipe == WIPE_JOURNAL)
+			faults_lose_journal(&admin->chaos->faults, host);
+		else if (outage->wipe == WIPE_DIRECTORY)
+			faults_replace_disk(&admin->chaos->faults, host, NULL);
 		outage->state = OUTAGE_OFF;
 		outage->start_us = time_us(admin) + outage->off_us;
 	}
 	if (outage->state == OUTAGE_OFF && time_us(admin) >= outage->start_us) {
 		outage->state = OUTAGE_NONE;
-		chaos_start(admin->chaos, host);
+		faults_start(&admin->chaos->faults, host);
 	}
 }
 
@@ -163,7 +144,7 @@ wipe_one(struct admin *admin, struct host *host)
 		begin_outage(admin, host, wipe, off_us);
 		return;
 	}
-	stop_host(admin, host);
+	faults_stop(&admin->chaos->faults, host, true);
 	admin->outages[host->index] = (struct outage){
 		.state = OUTAGE_LEAVING, .wipe = wipe, .off_us = off_us};
 }
@@ -311,7 +292,7 @@ void
 admin_init(
 	struct admin *admin, struct chaos *chaos, struct ledger *ledger, uint64_t seed)
 {
-	struct world *world = chaos->world;
+	struct world *world = chaos->faults.world;
 
 	*admin = (struct admin){
 		.world = world,
@@ -382,5 +363,6 @@ admin_finish(struct admin *admin)
 {
 	for (size_t i = 0; i < admin->world->count; i++)
 		if (is_leaving(admin->world->hosts[i]))
-			stop_host(admin, admin->world->hosts[i]);
+			faults_stop(
+				&admin->chaos->faults, admin->world->hosts[i], true);
 }

@@ -1,17 +1,16 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
-#include "base/prng.h"
 #include "sim/checks/history.h"
+#include "sim/runs/faults.h"
 #include "sim/setup/options.h"
 #include "sim/world/world.h"
 
-/* Random faults. The seed of a run decides which kinds of faults it has, and when they
- * come. */
+/* The faults of a sweep. The seed of a run decides which kinds of faults it has, and
+ * when they come. */
 struct chaos {
-	struct world *world;
+	struct faults faults;
 	struct history *history;
-	struct prng prng;
 	unsigned kinds; /* a bit for each kind that this run has */
 	bool is_mild;   /* these kinds leave all hosts reachable, so that no death is
 			   right */
@@ -22,10 +21,6 @@ struct chaos {
 struct world *chaos_world(const struct options *options, uint64_t seed);
 
 void chaos_init(struct chaos *chaos, struct history *history, uint64_t seed);
-
-/* Starts a host that is down on the disk that it has, perhaps at another address, after
- * a reboot, or with another time. */
-void chaos_start(struct chaos *chaos, struct host *host);
 
 /* Causes one fault, or ends one. */
 void chaos_strike(struct chaos *chaos);

@@ -11,6 +11,7 @@
 #include "gossip/settle/voters.h"
 #include "sim/checks/run_log.h"
 #include "sim/checks/voter_check.h"
+#include "sim/runs/faults.h"
 #include "sim/runs/quorum_clients.h"
 #include "sim/runs/quorum_faults.h"
 #include "sim/setup/cluster.h"
@@ -38,7 +39,7 @@ struct run {
 	struct run_log log;
 	struct voter_check voters;
 	struct clients clients;
-	struct quorum_faults faults;
+	struct quorum_faults chaos;
 	bool has_two_clusters;
 	struct list_id firsts[2]; /* their first lists */
 	uint64_t meeting_us;
@@ -72,7 +73,7 @@ pass(struct run *run, uint64_t span_us)
 			continue;
 		clients_look(&run->clients, host);
 		voter_check_look(&run->voters, host);
-		quorum_faults_look(&run->faults, host);
+		quorum_faults_look(&run->chaos, host);
 	}
 	for (size_t i = 0; i < run->world->count; i++)
 		clients_poll(&run->clients, run->world->hosts[i]);
@@ -115,14 +116,15 @@ add_hosts(struct run *run)
 
 	if (count == 0)
 		count = 1 + (size_t)prng_below(&run->prng, QUORUM_NODE_COUNT_MAX);
-	run->has_two_clusters = run->faults.are_apart = count >= 4 && is_in(run, 4);
+	run->has_two_clusters = run->chaos.faults.are_apart =
+		count >= 4 && is_in(run, 4);
 	cluster_count = run->has_two_clusters ? 2 : 1;
 	if (!run->has_two_clusters && is_in(run, 4))
 		world->settings.forget_after_ms = 5 * SECOND_MS;
 	while (world->count < count) {
 		world->settings.seed_count =
 			world->count < cluster_count ? 0 : cluster_count;
-		quorum_faults_add(&run->faults,
+		quorum_faults_add(&run->chaos,
 			world->count < 2 * cluster_count || !is_in(run, 6));
 	}
 	world->settings.seed_count = count;
@@ -169,8 +171,8 @@ static enum key_set_id
 choose_keys(struct run *run, const struct host *host)
 {
 	if (!run->has_two_clusters)
-		return run->faults.has_one_list ? KEYS_FIRST : KEYS_EARLY;
-	if (run->faults.has_one_list)
+		return run->chaos.has_one_list ? KEYS_FIRST : KEYS_EARLY;
+	if (run->chaos.has_one_list)
 		return is_in(run, 2) ? KEYS_FIRST : KEYS_SECOND;
 	/* A host without storage may start again in the other cluster. */
 	if (!host->settings.keeps)
@@ -183,14 +185,14 @@ update_guarantees(struct run *run)
 {
 	if (run->world->count > 1)
 		clients_excuse(&run->clients, KEYS_EARLY);
-	if (run->faults.are_apart && now_us(run) >= run->meeting_us) {
-		run->faults.are_apart = false;
-		quorum_faults_reconnect(&run->faults);
+	if (run->chaos.faults.are_apart && now_us(run) >= run->meeting_us) {
+		run->chaos.faults.are_apart = false;
+		faults_repair_network(&run->chaos.faults);
 	}
-	if (!run->faults.has_one_list)
-		run->faults.has_one_list = run->has_two_clusters
-						   ? have_merged(run)
-						   : have_lists(run->world, run);
+	if (!run->chaos.has_one_list)
+		run->chaos.has_one_list = run->has_two_clusters
+						  ? have_merged(run)
+						  : have_lists(run->world, run);
 }
 
 static bool
@@ -204,7 +206,7 @@ go_through_faults(struct run *run)
 			run->world->hosts[prng_below(&run->prng, run->world->count)];
 
 		if (now_us(run) >= fault_us) {
-			quorum_faults_strike(&run->faults);
+			quorum_faults_strike(&run->chaos);
 			fault_us += 1 + prng_below(&run->prng, FAULT_INTERVAL_US);
 		}
 		update_guarantees(run);
@@ -224,7 +226,7 @@ go_through_faults(struct run *run)
 static uint64_t
 quorum_time_us(const struct run *run)
 {
-	bool has_majority = run->faults.has_one_list &&
+	bool has_majority = run->chaos.has_one_list &&
 			    voter_check_can_spare(&run->voters, NULL, false);
 
 	return has_majority || run->world->count == 1 ? QUORUM_TIME_US : JOIN_TIME_US;
@@ -252,7 +254,7 @@ check_quorum(struct run *run)
 		if (limit_us < quorum_time_us(run))
 			limit_us = quorum_time_us(run);
 		if (now_us(run) - began_us > QUORUM_TIME_US)
-			quorum_faults_rescue(&run->faults);
+			quorum_faults_rescue(&run->chaos);
 	}
 	return run_log_fail(&run->log, "no quorum write within %u s after healing",
 		(unsigned)(limit_us / SECOND_US));
@@ -313,7 +315,7 @@ check_healed(struct run *run)
 	enum key_set_id id = is_alone ? KEYS_EARLY : KEYS_FIRST;
 	uint64_t locks_us;
 
-	quorum_faults_heal(&run->faults);
+	quorum_faults_heal(&run->chaos);
 	stop_clients(run);
 	if (!check_quorum(run))
 		return false;
@@ -360,7 +362,7 @@ quorum_run(
 		abort();
 	run.log = (struct run_log){.world = run.world, .is_verbose = options->verbose};
 	clients_init(&run.clients, &run.log, prng_next(&run.prng));
-	quorum_faults_init(&run.faults, &run.voters, run.world, prng_next(&run.prng));
+	quorum_faults_init(&run.chaos, &run.voters, run.world, prng_next(&run.prng));
 	if (check_all(&run))
 		world_check(run.world);
 	else
@@ -375,7 +377,7 @@ quorum_run(
 			[SWEEP_RESUMES] = run.clients.resume_count},
 	};
 	memcpy(ret_result->fault, run.log.fault, sizeof(ret_result->fault));
-	quorum_faults_fini(&run.faults);
+	quorum_faults_fini(&run.chaos);
 	clients_fini(&run.clients);
 	voter_check_fini(&run.voters);
 	world_free(run.world);

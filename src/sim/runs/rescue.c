@@ -101,8 +101,8 @@ rescue_world(struct world *world)
 	return RESCUE_BOOTSTRAP;
 }
 
-static void
-forget_voter(struct host *host, const struct voter_view *voter)
+void
+rescue_forget_voter(struct host *host, const struct voter_view *voter)
 {
 	char id[2 * sizeof(voter->id) + 1];
 
@@ -125,7 +125,7 @@ rescue_quorum(struct world *world)
 		for (size_t j = 0; !view.has_quorum && j < view.voter_count; j++) {
 			if (view.voters[j].state != VOTER_ABSENT)
 				continue;
-			forget_voter(world->hosts[i], &view.voters[j]);
+			rescue_forget_voter(world->hosts[i], &view.voters[j]);
 			has_acted = true;
 		}
 	}

@@ -25,3 +25,6 @@ enum rescue rescue_world(struct world *world);
 /* Forgets the absent voters on the first host that lacks a quorum because of them, as
  * `rumor status` advises. */
 void rescue_quorum(struct world *world);
+
+/* Forgets a voter by its name, or by its ID if it has none. */
+void rescue_forget_voter(struct host *host, const struct voter_view *voter);

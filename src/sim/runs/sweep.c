@@ -99,10 +99,11 @@ static void
 write_somewhere(struct run *run)
 {
 	struct host *host =
-		run->world->hosts[prng_below(&run->chaos.prng, run->world->count)];
+		run->world
+			->hosts[prng_below(&run->chaos.faults.prng, run->world->count)];
 
 	if (host->node != NULL && !host->stalled)
-		history_write(&run->history, host, &run->chaos.prng);
+		history_write(&run->history, host, &run->chaos.faults.prng);
 }
 
 /* A node that changes its id leaves its facts to the copy that keeps the id. They go if
@@ -183,7 +184,7 @@ go_through_faults(struct run *run)
 	uint64_t end_us = run->world->network.now_us + run->options->duration_us;
 	uint64_t write_us = run->world->network.now_us;
 	uint64_t fault_us = write_us;
-	struct prng *prng = &run->chaos.prng;
+	struct prng *prng = &run->chaos.faults.prng;
 
 	while (run->world->network.now_us < end_us) {
 		if (!run_with_operator(run, write_us < fault_us ? write_us : fault_us))
