@@ -137,7 +137,7 @@ create(const struct folder *folder, char reason[STORAGE_REASON_SIZE])
 	explain(reason,
 		"cannot create the state directory %s: its parent does not exist",
 		folder->path);
-	return ERR_INVALID;
+	return ERR_NOT_FOUND;
 }
 
 static enum err

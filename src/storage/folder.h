@@ -11,9 +11,10 @@ struct folder {
 };
 
 /* Opens the folder and locks it against other processes. If it is missing it is
- * created, or the result is ERR_NOT_FOUND if `makes` is false. The other errors are
- * ERR_BUSY, ERR_DENIED, ERR_INVALID if it cannot exist at that path, and ERR_IO if the
- * disk fails, which may pass; each with a reason. */
+ * created, or the result is ERR_NOT_FOUND if `makes` is false or the parent is missing,
+ * as before a mount. The other errors are ERR_BUSY, ERR_DENIED, ERR_INVALID if it
+ * cannot exist at that path, and ERR_IO if the disk fails, which may pass; each with a
+ * reason. */
 MUST_CHECK enum err folder_open(
 	struct folder *folder, bool makes, char reason[STORAGE_REASON_SIZE]);
 

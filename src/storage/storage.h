@@ -27,9 +27,10 @@ struct storage;
 /* Locks the folder, which is created with mode 0750 if it is missing, and checks the
  * state in it. On an error `reason` gets a sentence for operators: ERR_BUSY if another
  * process uses the folder, ERR_VERSION if the state has a newer format, ERR_MALFORMED
- * if it is damaged, ERR_INVALID if the folder cannot exist at that path, ERR_DENIED if
- * the permissions are wrong, ERR_IO if the state cannot be read. A disk that is full or
- * read-only is not an error; storage_state() tells it later. */
+ * if it is damaged, ERR_INVALID if the folder cannot exist at that path, ERR_NOT_FOUND
+ * if its parent is missing, ERR_DENIED if the permissions are wrong, ERR_IO if the
+ * state cannot be read. A disk that is full or read-only is not an error;
+ * storage_state() tells it later. */
 MUST_CHECK enum err storage_open(const char *folder, char reason[STORAGE_REASON_SIZE],
 	struct storage **ret_storage);
 

@@ -35,7 +35,7 @@ file_write(const struct file *file, char reason[STORAGE_REASON_SIZE])
 
 	if (!is_open && errno == ENOENT) {
 		explain(reason, "the directory of %s does not exist", file->path);
-		err = ERR_INVALID;
+		err = ERR_IO;
 	} else if (!is_open || fchmod(atomic.fd, 0600) != 0 ||
 		   !file_write_all(atomic.fd, bytes_of_string(file->text))) {
 		err = explain_errno(reason, "write", beside);

@@ -128,12 +128,6 @@ warn_of_throttling(const struct memory_pressure *soft)
 }
 
 static void *
-allocate(size_t size)
-{
-	return mem_resize(NULL, size, 1);
-}
-
-static void *
 resize(void *memory, size_t size)
 {
 	return mem_resize(memory, size, 1);
@@ -153,8 +147,8 @@ memory_init(void)
 {
 	at_quick_exit(on_exhausted);
 	/* What libraries do without memory is tried by nobody. */
-	event_set_mem_functions(allocate, resize, free);
-	json_set_alloc_funcs(allocate, wipe_and_free);
+	event_set_mem_functions(mem_allocate, resize, free);
+	json_set_alloc_funcs(mem_allocate, wipe_and_free);
 #ifdef M_MMAP_THRESHOLD
 	/* Otherwise malloc raises the limit with each large block that is freed. */
 	mallopt(M_MMAP_THRESHOLD, STARTUP_BLOCK_SIZE);

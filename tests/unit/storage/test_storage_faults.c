@@ -167,7 +167,7 @@ START_TEST(a_folder_that_cannot_be_made_is_told)
 {
 	ck_assert_int_eq(
 		storage_open("/nonexistent/state", bench.reason, &bench.storage),
-		ERR_INVALID);
+		ERR_NOT_FOUND);
 	ck_assert_ptr_nonnull(strstr(bench.reason, "/nonexistent/state"));
 	ck_assert_int_ne(
 		storage_open("/proc/state", bench.reason, &bench.storage), ERR_OK);
