@@ -15,7 +15,7 @@
 #define HISTORY_MESSAGE_SIZE 512
 
 enum history_action {
-	HISTORY_LIST,  /* all revisions, without values */
+	HISTORY_LIST,  /* all revisions */
 	HISTORY_GET,   /* the revision that replaced `version` */
 	HISTORY_UNDO,  /* the last revision of each key */
 	HISTORY_SINCE, /* the first revision of each key after `time_ms` */
@@ -26,6 +26,7 @@ struct history_request {
 	enum history_action action;
 	struct bytes key;
 	bool is_prefix;
+	bool has_values;    /* for HISTORY_LIST */
 	struct bytes after; /* only keys above this one */
 	struct revision_version version;
 	uint64_t time_ms;

@@ -110,6 +110,10 @@ changelog_turn(struct changelog *changelog)
 		changelog->alone_ms = node->now.wall_ms;
 	if (has_joined(changelog, init))
 		put_gap(changelog, GAP_JOINED, 0);
+	/* Unlike a founder, it cannot know whether the cluster has always been empty.
+	 */
+	else if (changelog->init == INIT_NONE && init == INIT_JOINED_EMPTY)
+		put_gap(changelog, GAP_STARTED, 0);
 	changelog->init = init;
 	if (changelog->offline_ms != NEVER && readiness_is_synced(&node->readiness)) {
 		put_gap(changelog, GAP_OFFLINE, changelog->offline_ms);

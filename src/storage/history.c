@@ -24,10 +24,12 @@
 #include "os/thread.h"
 #include "storage/history_compaction.h"
 #include "storage/history_file.h"
+#include "storage/history_index.h"
 #include "storage/history_search.h"
 
 #define FLUSH_DELAY_US SECOND_US
 #define RETRY_DELAY_US SECOND_US
+#define INDEX_IDLE_US (10 * SECOND_US) /* for a client to ask for the next page */
 #define CLOSE_TIMEOUT_US (3 * SECOND_US)
 
 /* The wall clock can jump, so the age of the revisions is checked at least so often. */
@@ -49,6 +51,8 @@ struct history {
 
 	/* Only for the thread. */
 	struct history_file file;
+	struct history_index index;
+	uint64_t index_us; /* when it is cleared */
 	uint64_t reserved;
 	uint64_t flush_us; /* when the file is to be flushed; 0 if it is */
 	uint64_t retry_us; /* no compaction before, after one has failed */
@@ -75,6 +79,7 @@ compact(struct history *history, struct compaction *compaction)
 	uint64_t began_us = clock_us(CLOCK_MONOTONIC);
 	enum err err;
 
+	history_index_clear(&history->index);
 	compaction->now_ms = clock_wall_ms();
 	err = history_compact(&history->file, compaction);
 	if (err != ERR_OK) {
@@ -216,7 +221,10 @@ maintain(struct history *history)
 		flush(history);
 	now_ms = clock_wall_ms();
 	now_us = clock_us(CLOCK_MONOTONIC);
-	if (file->stats.is_failing || needs_compaction(history))
+	if (now_us >= history->index_us)
+		history_index_clear(&history->index);
+	if (file->stats.is_failing || needs_compaction(history) ||
+		history->index.count > 0)
 		sleep_us = RETRY_DELAY_US;
 	else if (expiry_ms(history) - now_ms < SLEEP_MAX_US / MS_US)
 		sleep_us = (expiry_ms(history) - now_ms) * MS_US;
@@ -232,7 +240,10 @@ answer(struct history *history, const struct history_request *request)
 	struct compaction compaction = {.purge = request};
 
 	if (request->action != HISTORY_PURGE) {
-		history_search(&history->file, request, clock_wall_ms(), page);
+		history_search(&history->file, &history->index, request,
+			clock_wall_ms(), page);
+		if (page->next_len > 0)
+			history->index_us = clock_us(CLOCK_MONOTONIC) + INDEX_IDLE_US;
 		return;
 	}
 	page->err = compact(history, &compaction);
@@ -291,6 +302,7 @@ finish(struct history *history)
 	history->file.needs_summary = true;
 	append_part(history, (struct bytes){0});
 	flush(history);
+	history_index_clear(&history->index);
 	history_file_close(&history->file);
 }
 

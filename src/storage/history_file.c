@@ -285,6 +285,21 @@ add_missed(struct history_file *file, const struct survey *survey)
 	gaps_add_buckets(&file->gaps, until_ms, GAP_CRASH);
 }
 
+/* A new state had no keys before, and gets a gap if it joins a cluster. A time that no
+ * history could reach is still refused, since it is probably mistyped. */
+static void
+add_start(struct history_file *file, bool is_damaged)
+{
+	const struct history_settings *settings = file->settings;
+
+	if (!settings->is_new_state)
+		gaps_add_prefix(&file->gaps, (struct bytes){0},
+			is_damaged ? GAP_DAMAGE : GAP_STARTED, settings->start_ms);
+	else if (settings->start_ms > settings->age_max_ms)
+		gaps_add_prefix(&file->gaps, (struct bytes){0}, GAP_STARTED,
+			settings->start_ms - settings->age_max_ms);
+}
+
 static void
 load(struct history_file *file)
 {
@@ -319,11 +334,7 @@ load(struct history_file *file)
 		(survey.session.state_id != settings->state_id &&
 			survey.session.node_id != settings->node_id)) {
 		discard(file);
-		/* Even a new cluster has a past: its keys may come from a dump. */
-		gaps_add_prefix(&file->gaps, (struct bytes){0},
-			is_damaged && !settings->is_new_state ? GAP_DAMAGE
-							      : GAP_STARTED,
-			settings->start_ms);
+		add_start(file, is_damaged);
 	} else if (is_damaged) {
 		gaps_close(&file->gaps, settings->start_ms);
 		history_file_salvage(file, settings->start_ms);

@@ -15,17 +15,12 @@
 #include "storage/file_window.h"
 #include "storage/history_file.h"
 #include "storage/history_gaps.h"
+#include "storage/history_index.h"
 #include "storage/journal_reader.h"
 
 /* A page ends with the key that reaches one of these. */
 #define PAGE_COUNT ((size_t)4096)
-#define PAGE_NAMES_SIZE ((size_t)256 << 10)
 #define PAGE_SIZE_MAX ((size_t)1 << 20)
-
-/* Both exceed a page by more than the revisions of one key can take. */
-#define HIT_COUNT_MAX (3 * PAGE_COUNT)
-#define NAMES_SIZE ((size_t)2 << 20)
-#define HIT_NAMES_SIZE_MAX (REVISION_KEY_LEN_MAX + 2 * REVISION_ORIGIN_LEN_MAX)
 
 /* A revision whose value is still in the file. */
 struct hit {
@@ -33,70 +28,24 @@ struct hit {
 	uint64_t end; /* the offset at which the value ends */
 };
 
-/* Collects the revisions of the lowest keys. */
 struct search {
 	const struct history_file *file;
 	const struct history_request *request;
-	struct history_page *page; /* `next` is the highest key that may be collected */
-	struct hit *hits;
-	size_t count;
-	uint8_t *names; /* the keys and origins of the hits */
-	size_t names_len;
-	uint64_t expired_ms;
+	struct history_page *page;
+	struct file_window window;
+	struct hit *hits; /* of one key */
+	uint8_t *origins; /* two for each hit */
 };
 
+/* --- the revisions of one key --- */
+
 static struct bytes
-copy_name(struct search *search, struct bytes name)
+copy_origin(struct search *search, size_t slot, struct bytes origin)
 {
-	uint8_t *copy = search->names + search->names_len;
+	uint8_t *copy = search->origins + slot * REVISION_ORIGIN_LEN_MAX;
 
-	if (name.len > 0)
-		memcpy(copy, name.data, name.len);
-	search->names_len += name.len;
-	return bytes_of(copy, name.len);
-}
-
-static void
-add_hit(struct search *search, struct hit hit)
-{
-	struct revision *revision = &hit.revision;
-
-	revision->key = copy_name(search, revision->key);
-	revision->after.origin = copy_name(search, revision->after.origin);
-	revision->before.origin = copy_name(search, revision->before.origin);
-	revision->value.data = NULL;
-	search->hits[search->count++] = hit;
-}
-
-static int
-compare_hits(const void *a, const void *b)
-{
-	const struct hit *first = a;
-	const struct hit *second = b;
-	int order = bytes_compare(first->revision.key, second->revision.key);
-
-	if (order != 0)
-		return order;
-	return first->end < second->end ? -1 : first->end > second->end;
-}
-
-/* The number of sorted hits from `at` on that have its key. */
-static size_t
-run_len(const struct hit *hits, size_t at, size_t count)
-{
-	size_t len = 1;
-
-	while (at + len < count &&
-		bytes_equal(hits[at].revision.key, hits[at + len].revision.key))
-		len++;
-	return len;
-}
-
-static void
-end_page(struct history_page *page, struct bytes key)
-{
-	memcpy(page->next, key.data, key.len);
-	page->next_len = key.len;
+	memcpy(copy, origin.data, origin.len);
+	return bytes_of(copy, origin.len);
 }
 
 /* Whether the hits of one key hold more versions. */
@@ -107,79 +56,35 @@ exceeds(const struct hit *hits, size_t count, size_t limit)
 	       (count == limit && hits->revision.op != REVISION_CREATE);
 }
 
-/* Sorts the hits, and keeps the latest versions of as many keys as a page takes. */
-static void
-prune(struct search *search)
+/* Reads as many of the latest entries of a key as a compaction would keep. Returns
+ * their number, or 0 if the file cannot be read. */
+static size_t
+read_hits(struct search *search, const struct history_entry *entries, size_t count)
 {
 	size_t limit = history_kept_count(search->file->settings);
-	struct hit *hits = search->hits;
-	uint8_t *names = search->names;
-	size_t count = search->count;
+	size_t kept = count < limit ? count : limit;
 
-	qsort(hits, count, sizeof(*hits), compare_hits);
-	search->names = mem_resize(NULL, NAMES_SIZE, 1);
-	search->names_len = search->count = 0;
-	for (size_t at = 0; at < count;) {
-		size_t len = run_len(hits, at, count);
-		size_t end = at + len;
+	for (size_t i = 0; i < kept; i++) {
+		const struct history_entry *entry = &entries[count - kept + i];
+		struct revision *revision = &search->hits[i].revision;
+		const uint8_t *data =
+			file_window_read(&search->window, entry->at, entry->len);
 
-		if (search->count >= PAGE_COUNT ||
-			search->names_len >= PAGE_NAMES_SIZE) {
-			end_page(search->page, hits[search->count - 1].revision.key);
-			break;
-		}
-		if (exceeds(&hits[at], len, limit)) {
-			at = end - limit;
-			revision_cut(&hits[at].revision);
-		}
-		while (at < end)
-			add_hit(search, hits[at++]);
+		if (data == NULL ||
+			!revision_read(bytes_of(data, entry->len), revision))
+			return 0;
+		revision->key = bytes_of(entry->key, entry->key_len);
+		revision->after.origin =
+			copy_origin(search, 2 * i, revision->after.origin);
+		revision->before.origin =
+			copy_origin(search, 2 * i + 1, revision->before.origin);
+		revision->value.data = NULL;
+		search->hits[i].end = entry->at + entry->len;
 	}
-	free(names);
+	if (exceeds(search->hits, count, limit))
+		revision_cut(&search->hits->revision);
+	return kept;
 }
-
-static bool
-is_wanted(const struct search *search, struct bytes key)
-{
-	const struct history_page *page = search->page;
-
-	return history_matches(search->request, key) &&
-	       bytes_compare(key, search->request->after) > 0 &&
-	       (page->next_len == 0 ||
-		       bytes_compare(key, bytes_of(page->next, page->next_len)) <= 0) &&
-	       !history_is_excluded(search->file->settings, key);
-}
-
-/* Returns false if the file is damaged. */
-static bool
-collect(struct search *search, uint64_t now_ms)
-{
-	struct history_scan scan;
-	struct revision revision;
-	struct bytes data;
-
-	search->count = search->names_len = search->page->next_len = 0;
-	history_scan_init(&scan, search->file);
-	while (history_scan_next(&scan, &revision, &data)) {
-		if (history_is_expired(search->file->settings, &revision, now_ms)) {
-			if (history_matches(search->request, revision.key) &&
-				revision.time_ms > search->expired_ms)
-				search->expired_ms = revision.time_ms;
-			continue;
-		}
-		if (!is_wanted(search, revision.key))
-			continue;
-		add_hit(search, (struct hit){revision, history_scan_offset(&scan)});
-		if (search->count == HIT_COUNT_MAX ||
-			search->names_len + HIT_NAMES_SIZE_MAX > NAMES_SIZE)
-			prune(search);
-	}
-	history_scan_fini(&scan);
-	prune(search);
-	return !scan.is_damaged;
-}
-
-/* --- the revisions of one key --- */
 
 static bool
 is_same(const struct revision_version *a, const struct revision_version *b)
@@ -242,94 +147,135 @@ hide_spare(const struct search *search, struct hit *hits, size_t count)
 	return 0;
 }
 
-/* Returns false if a value cannot be read. */
+/* Returns false if the value cannot be read. */
 static bool
-put_key(struct search *search, struct file_window *window, struct hit *hits,
-	size_t count)
+put_hit(struct search *search, struct hit hit)
 {
-	size_t skipped = hide_spare(search, hits, count);
-	const struct hit *hit;
-	struct revision revision;
+	struct bytes *value = &hit.revision.value;
 
-	hits += skipped;
-	count -= skipped;
-	if (search->request->action == HISTORY_LIST) {
-		for (size_t i = 0; i < count; i++) {
-			hits[i].revision.value.len = 0;
-			revision_put(&search->page->revisions, &hits[i].revision);
-		}
-		return true;
-	}
-	hit = choose(search->request, hits, count);
-	if (hit == NULL)
-		return true;
-	revision = hit->revision;
-	/* Its gap lasts until the oldest version within the limit. */
-	if (hit + 1 < hits + count && hit[1].revision.is_spare)
-		revision.time_ms = hit[1].revision.time_ms;
-	if (revision.behind_ms != 0)
-		revision.behind_ms = gaps_extend_outage(&search->file->gaps,
-			revision.behind_ms, search->request->dead_sum);
-	revision.after = hits[count - 1].revision.after;
-	if (revision.value.len > 0) {
-		revision.value.data = file_window_read(
-			window, hit->end - revision.value.len, revision.value.len);
-		if (revision.value.data == NULL)
+	if (value->len > 0) {
+		value->data = file_window_read(
+			&search->window, hit.end - value->len, value->len);
+		if (value->data == NULL)
 			return false;
 	}
-	revision_put(&search->page->revisions, &revision);
+	revision_put(&search->page->revisions, &hit.revision);
 	return true;
 }
 
+/* Returns false if a value cannot be read. */
 static bool
-fill_page(struct search *search)
+put_key(struct search *search, struct hit *hits, size_t count)
+{
+	const struct history_request *request = search->request;
+	size_t skipped = hide_spare(search, hits, count);
+	const struct hit *chosen;
+	struct hit hit;
+
+	hits += skipped;
+	count -= skipped;
+	if (request->action == HISTORY_LIST) {
+		for (size_t i = 0; i < count; i++) {
+			if (!request->has_values)
+				hits[i].revision.value.len = 0;
+			if (!put_hit(search, hits[i]))
+				return false;
+		}
+		return true;
+	}
+	chosen = choose(request, hits, count);
+	if (chosen == NULL)
+		return true;
+	hit = *chosen;
+	/* Its gap lasts until the oldest version within the limit. */
+	if (chosen + 1 < hits + count && chosen[1].revision.is_spare)
+		hit.revision.time_ms = chosen[1].revision.time_ms;
+	if (hit.revision.behind_ms != 0)
+		hit.revision.behind_ms = gaps_extend_outage(
+			&search->file->gaps, hit.revision.behind_ms, request->dead_sum);
+	hit.revision.after = hits[count - 1].revision.after;
+	return put_hit(search, hit);
+}
+
+/* --- pages --- */
+
+/* Returns false if the file cannot be read. */
+static bool
+put_keys(struct search *search, struct history_index *index)
 {
 	struct history_page *page = search->page;
-	struct file_window window;
-	bool is_read = true;
+	size_t read_count = 0;
 
-	journal_window(&search->file->reader, &window, 0);
-	for (size_t at = 0; at < search->count && is_read;) {
-		struct hit *hits = &search->hits[at];
-		size_t len = run_len(search->hits, at, search->count);
+	while (index->next < index->count) {
+		const struct history_entry *entries = &index->entries[index->next];
+		size_t count = history_index_key_count(index);
+		size_t kept = read_hits(search, entries, count);
 
-		is_read = put_key(search, &window, hits, drop_repeats(hits, len));
-		at += len;
-		if (at < search->count &&
-			buffer_len(&page->revisions) >= PAGE_SIZE_MAX) {
-			end_page(page, hits->revision.key);
+		if (kept == 0 || !put_key(search, search->hits,
+					 drop_repeats(search->hits, kept)))
+			return false;
+		index->next += count;
+		read_count += kept;
+		if (index->next < index->count &&
+			(read_count >= PAGE_COUNT ||
+				buffer_len(&page->revisions) >= PAGE_SIZE_MAX)) {
+			memcpy(page->next, entries->key, entries->key_len);
+			page->next_len = entries->key_len;
 			break;
 		}
 	}
-	file_window_fini(&window);
-	return is_read;
+	return true;
 }
 
-void
-history_search(struct history_file *file, const struct history_request *request,
-	uint64_t now_ms, struct history_page *page)
+static void
+fill_page(const struct history_file *file, struct history_index *index,
+	const struct history_request *request, struct history_page *page)
 {
+	size_t limit = history_kept_count(file->settings);
 	struct search search = {
 		.file = file,
 		.request = request,
 		.page = page,
-		.hits = mem_resize(NULL, HIT_COUNT_MAX, sizeof(struct hit)),
-		.names = mem_resize(NULL, NAMES_SIZE, 1),
+		.hits = mem_new_array(limit, sizeof(struct hit)),
+		.origins = mem_new_array(2 * limit, REVISION_ORIGIN_LEN_MAX),
 	};
 
-	if (!collect(&search, now_ms)) {
-		history_file_salvage(file, now_ms);
-		collect(&search, now_ms);
-	}
-	if (!fill_page(&search)) {
+	journal_window(&file->reader, &search.window, 0);
+	if (!put_keys(&search, index)) {
 		page->err = ERR_IO;
 		snprintf(page->message, sizeof(page->message), "cannot read %s",
 			file->path);
 	}
 	gaps_select(&file->gaps, request->key, request->is_prefix, &page->gaps);
-	if (search.expired_ms != 0)
+	if (index->expired_ms != 0)
 		gap_put(&page->gaps, &(struct gap){.reason = GAP_AGE,
-					     .until_ms = search.expired_ms});
+					     .until_ms = index->expired_ms});
+	file_window_fini(&search.window);
 	free(search.hits);
-	free(search.names);
+	free(search.origins);
+}
+
+void
+history_search(struct history_file *file, struct history_index *saved,
+	const struct history_request *request, uint64_t now_ms,
+	struct history_page *page)
+{
+	struct history_index index = {0};
+
+	if (history_index_continues(saved, request)) {
+		index = *saved;
+		*saved = (struct history_index){0};
+	} else if (!history_index_build(&index, file, request, now_ms)) {
+		history_index_clear(saved);
+		history_file_salvage(file, now_ms);
+		history_index_build(&index, file, request, now_ms);
+	}
+	fill_page(file, &index, request, page);
+	/* A query with a single page leaves the index of another one alone. */
+	if (page->next_len == 0) {
+		history_index_clear(&index);
+		return;
+	}
+	history_index_clear(saved);
+	*saved = index;
 }

@@ -62,23 +62,21 @@ escape(struct bytes bytes, FILE *stream)
 }
 
 char *
-escape_string(const char *string)
+escape_string(struct bytes bytes)
 {
 	char *escaped = NULL;
 	size_t escaped_len;
 	FILE *stream = mem_open_stream(&escaped, &escaped_len);
 
-	if (stream == NULL)
-		abort();
-	escape(bytes_of_string(string), stream);
+	escape(bytes, stream);
 	fclose(stream);
 	return escaped;
 }
 
 char *
-escape_for_terminal(const char *string)
+escape_for_terminal(struct bytes bytes)
 {
-	char *escaped = escape_string(string);
+	char *escaped = escape_string(bytes);
 	char *printable = printable_string(escaped);
 
 	free(escaped);

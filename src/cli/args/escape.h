@@ -20,8 +20,8 @@ void escape(struct bytes bytes, FILE *stream);
  * form: plain text borrowed from `bytes`, or the escape of one byte in `space`. */
 struct bytes escape_next(struct bytes *bytes, char space[ESCAPE_SIZE]);
 
-/* Returns the escaped form of a string; free() it. */
-char *escape_string(const char *string);
+/* Returns the escaped form as a string; free() it. */
+char *escape_string(struct bytes bytes);
 
 /* The same, with the further escapes of base/printable.h. */
-char *escape_for_terminal(const char *string);
+char *escape_for_terminal(struct bytes bytes);

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/bytes.h"
 #include "cli/args/escape.h"
 #include "os/clock.h"
 
@@ -39,7 +40,7 @@ report(enum rumor_result result, const char *format, ...)
 	vsnprintf(text, sizeof(text), format, args);
 	va_end(args);
 
-	char *escaped = escape_for_terminal(text);
+	char *escaped = escape_for_terminal(bytes_of_string(text));
 
 	report_progress_end();
 	fprintf(stderr, "rumor: %s\n", escaped);

@@ -5,6 +5,7 @@
 #include <pwd.h>
 #include <stdbool.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/types.h>
 
@@ -21,6 +22,7 @@
 
 struct listing {
 	bool has_json;
+	bool has_values;
 	size_t count;
 	json_t *rows;
 	json_t *names; /* of users, by their id */
@@ -117,6 +119,24 @@ user_name(struct listing *listing, const json_t *item)
 	return field_text(listing->names, id);
 }
 
+static json_t *
+row_of(struct listing *listing, const json_t *item)
+{
+	json_t *row = json_pack("[sssssss]", STYLE_NONE, field_text(item, "time"),
+		field_text(item, "op"), field_text(item, "version"),
+		field_text(item, "origin"), user_name(listing, item),
+		field_text(item, "key"));
+	void *value = NULL;
+	size_t len = 0;
+
+	if (listing->has_values)
+		json_array_append_new(row, item_value(item, &value, &len)
+						   ? json_stringn_nocheck(value, len)
+						   : json_string(""));
+	free(value);
+	return row;
+}
+
 static bool
 ends_later(const json_t *gap, const json_t *other)
 {
@@ -137,15 +157,10 @@ take_page(void *context, json_t *page)
 		const json_t *item = json_array_get(items, i);
 
 		listing->count++;
-		if (listing->has_json) {
+		if (listing->has_json)
 			output_json(item);
-			continue;
-		}
-		json_array_append_new(listing->rows,
-			json_pack("[sssssss]", STYLE_NONE, field_text(item, "time"),
-				field_text(item, "op"), field_text(item, "version"),
-				field_text(item, "origin"), user_name(listing, item),
-				field_text(item, "key")));
+		else
+			json_array_append_new(listing->rows, row_of(listing, item));
 	}
 	/* Every restart leaves a gap with a start, which hides nothing before it. Every
 	 * history has begun at some time, even if no change preceded that. */
@@ -245,14 +260,16 @@ list(struct invocation *invocation)
 	const char *key = invocation->operands[0];
 	struct listing listing = {
 		.has_json = invocation_has(invocation, "json"),
+		.has_values = invocation_has(invocation, "values"),
 		.rows = json_array(),
 		.names = json_object(),
 	};
 	enum rumor_result result =
 		history_read_pages(invocation, "history.list", take_page, &listing);
 
-	output_table(json_pack("[sssssss]", STYLE_BOLD, "TIME", "OPERATION", "VERSION",
-			     "HOST", "USER", "KEY"),
+	output_table(
+		json_pack("[sssssss s*]", STYLE_BOLD, "TIME", "OPERATION", "VERSION",
+			"HOST", "USER", "KEY", listing.has_values ? "VALUE" : NULL),
 		listing.rows);
 	if (result == RUMOR_OK && listing.gap != NULL &&
 		(listing.count == 0 || !is_beginning(listing.gap)))
@@ -278,6 +295,8 @@ run(struct invocation *invocation)
 
 static const struct option_entry options[] = {
 	{.name = "prefix", .summary = "all keys that begin with KEY"},
+	{"values", NULL, "also print the value that each change wrote",
+		.param = "values", .excludes = "purge"},
 	{.name = "purge", .summary = "erase the history on this host"},
 	OPTION_ALLOW_EMPTY,
 	OPTION_JSON,

@@ -200,7 +200,9 @@ static void
 prepare_row(json_t *row, size_t *widths)
 {
 	for (size_t i = 1; i < json_array_size(row); i++) {
-		const char *cell = json_string_value(json_array_get(row, i));
+		const json_t *string = json_array_get(row, i);
+		struct bytes cell =
+			bytes_of(json_string_value(string), json_string_length(string));
 		char *text = output_is_terminal() ? escape_for_terminal(cell)
 						  : escape_string(cell);
 		const char *shown = text[0] != '\0' ? text : "-";

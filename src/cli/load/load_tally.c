@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/bytes.h"
 #include "cli/args/escape.h"
 #include "cli/args/report.h"
 #include "cli/io/output.h"
@@ -33,7 +34,7 @@ key_as_json(const struct entry *entry)
 	json_t *key = json_stringn(entry->key, entry->item.key.len);
 
 	if (key == NULL) {
-		char *escaped = escape_string(entry->key);
+		char *escaped = escape_string(bytes_of_string(entry->key));
 
 		key = json_string(escaped);
 		free(escaped);

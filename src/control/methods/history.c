@@ -193,18 +193,40 @@ open_item(struct reply *reply, struct bytes key, const char *op,
 
 /* The write of that version is not recorded, but the version is known. */
 static void
-write_unrecorded(struct reply *reply, struct bytes key,
-	const struct revision_version *version, uint64_t latest_ms)
+write_unrecorded(struct call *call, struct bytes key,
+	const struct revision_version *version, struct bytes value, uint64_t latest_ms)
 {
 	uint64_t time_ms = version->stamp >> STAMP_COUNTER_BITS;
 
-	open_item(
-		reply, key, "set", version, time_ms < latest_ms ? time_ms : latest_ms);
-	reply_close(reply, '}');
+	open_item(call->reply, key, "set", version,
+		time_ms < latest_ms ? time_ms : latest_ms);
+	if (call->args.values)
+		reply_value(call->reply, value);
+	reply_close(call->reply, '}');
 }
 
+/* The value that a revision wrote is in the next one, or in the state, unless a gap
+ * follows. */
 static void
-write_revision(struct reply *reply, const struct revision *revision)
+write_new_value(struct call *call, const struct revision *revision, struct bytes later)
+{
+	struct revision next;
+	struct item item;
+
+	if (revision->op == REVISION_DELETE)
+		return;
+	if (history_next_revision(&later, &next) &&
+		bytes_equal(next.key, revision->key) && next.before.stamp != 0 &&
+		next.before.hash == revision->after.hash)
+		reply_value(call->reply, next.value);
+	else if (node_get(call_node(call), revision->key, false, &item) == ERR_OK &&
+		 item.version.hash == revision->after.hash)
+		reply_value(call->reply, item.value);
+}
+
+/* `later` is the rest of the page. */
+static void
+write_revision(struct call *call, const struct revision *revision, struct bytes later)
 {
 	static const char *const ops[REVISION_OP_COUNT] = {
 		[REVISION_CREATE] = "create",
@@ -212,6 +234,7 @@ write_revision(struct reply *reply, const struct revision *revision)
 		[REVISION_DELETE] = "delete",
 		[REVISION_TRANSIENT] = "transient",
 	};
+	struct reply *reply = call->reply;
 
 	open_item(reply, revision->key, ops[revision->op], &revision->after,
 		revision->time_ms);
@@ -219,6 +242,8 @@ write_revision(struct reply *reply, const struct revision *revision)
 		reply_uint(reply, "user", revision->user);
 	if (revision->is_cut)
 		reply_bool(reply, "oldest_kept", true);
+	if (call->args.values)
+		write_new_value(call, revision, later);
 	reply_close(reply, '}');
 }
 
@@ -231,10 +256,10 @@ write_current(struct call *call, struct bytes key, const struct revision *last)
 		item.is_ephemeral || item.life_ms != 0 ||
 		item.version.hash == last->after.hash)
 		return;
-	write_unrecorded(call->reply, key,
+	write_unrecorded(call, key,
 		&(struct revision_version){item.version.stamp, item.version.hash,
 			bytes_of_string(item.origin)},
-		call->now.wall_ms);
+		item.value, call->now.wall_ms);
 }
 
 static enum err
@@ -252,9 +277,9 @@ answer_list(struct call *call, const struct history_request *request,
 	for (; history_next_revision(&revisions, &revision); last = revision) {
 		if (revision.before.stamp != 0 &&
 			revision.before.hash != last.after.hash)
-			write_unrecorded(reply, revision.key, &revision.before,
-				revision.time_ms);
-		write_revision(reply, &revision);
+			write_unrecorded(call, revision.key, &revision.before,
+				revision.value, revision.time_ms);
+		write_revision(call, &revision, revisions);
 	}
 	if (!request->is_prefix && bytes_compare(request->key, request->after) > 0)
 		write_current(call, request->key, &last);
@@ -272,8 +297,10 @@ answer_list(struct call *call, const struct history_request *request,
 enum err
 history_list(struct call *call)
 {
-	return history_ask(
-		call, (struct history_request){.action = HISTORY_LIST}, answer_list);
+	return history_ask(call,
+		(struct history_request){
+			.action = HISTORY_LIST, .has_values = call->args.values},
+		answer_list);
 }
 
 /* --- history.get --- */

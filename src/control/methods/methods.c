@@ -153,6 +153,7 @@ static const struct param history_list_params[] = {
 	HISTORY_KEY,
 	HISTORY_PREFIX,
 	HISTORY_AFTER,
+	PARAM(values, BOOLEAN, OPTIONAL, 0, 0, "add the value that each change wrote"),
 	{0}
 };
 

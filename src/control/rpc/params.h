@@ -53,6 +53,7 @@ struct args {
 	struct bytes invitation;
 	bool merge;
 	bool force;
+	bool values;
 	bool exclusive;
 
 	const json_t *id; /* of another request */

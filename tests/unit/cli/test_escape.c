@@ -24,7 +24,7 @@ START_TEST(text_that_a_terminal_may_obey_is_escaped)
 	};
 
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-		char *escaped = escape_string(cases[i].text);
+		char *escaped = escape_string(bytes_of_string(cases[i].text));
 
 		ck_assert_str_eq(escaped, cases[i].escaped);
 		free(escaped);

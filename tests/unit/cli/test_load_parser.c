@@ -369,7 +369,7 @@ static const char *const literal_values[] = {"Citt\u00e0", "S\u00ed",
 START_TEST(an_unquoted_value_is_stored_as_it_is)
 {
 	char *text = mem_format("; c\nA=%s \r\r\nB=1", literal_values[_i]);
-	char *escaped = escape_string(literal_values[_i]);
+	char *escaped = escape_string(bytes_of_string(literal_values[_i]));
 	char *expected = mem_format("2 A=%s;3 B=1;", escaped);
 
 	ck_assert_msg(

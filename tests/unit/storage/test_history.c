@@ -22,6 +22,7 @@
 static struct storage_bench bench;
 static struct history_settings settings;
 static struct history_file file;
+static struct history_index saved;
 
 static void
 compact(uint64_t now_ms, const struct history_request *purge)
@@ -50,6 +51,7 @@ set_up(void)
 static void
 tear_down(void)
 {
+	history_index_clear(&saved);
 	history_file_close(&file);
 	storage_bench_fini(&bench);
 }
@@ -84,7 +86,7 @@ search(struct history_request request, uint64_t now_ms)
 
 	buffer_init(&page.revisions, SIZE_MAX / 2);
 	buffer_init(&page.gaps, SIZE_MAX / 2);
-	history_search(&file, &request, now_ms, &page);
+	history_search(&file, &saved, &request, now_ms, &page);
 	ck_assert_int_eq(page.err, ERR_OK);
 	return page;
 }
@@ -229,6 +231,40 @@ START_TEST(pages_have_each_key_once_and_in_order)
 }
 END_TEST
 
+/* Only a second scan would find the key that is recorded between the pages. */
+START_TEST(a_query_scans_the_file_once)
+{
+	struct history_request request = {.action = HISTORY_SINCE,
+		.key = bytes_of_string("k/"),
+		.is_prefix = true};
+	struct history_page first;
+	struct history_page page;
+	char key[32];
+
+	for (size_t i = 0; i < 200; i++) {
+		snprintf(key, sizeof(key), "k/%03zu", i);
+		record(key, 2, 1, VALUE_LEN_MAX);
+	}
+	first = search(request, 2);
+	record("k/late", 2, 1, 1);
+	page = search((struct history_request){.key = bytes_of_string("k/late")}, 2);
+	ck_assert_uint_gt(buffer_len(&page.revisions), 0);
+	history_page_fini(&page);
+	request.after = bytes_of(first.next, first.next_len);
+	for (int is_repeat = 0; is_repeat < 2; is_repeat++) {
+		page = search(request, 2);
+		ck_assert_uint_eq(page.next_len, 0);
+		ck_assert_uint_eq(saved.count, 0);
+		ck_assert_int_eq(
+			memmem(buffer_bytes(&page.revisions).data,
+				buffer_len(&page.revisions), "k/late", 6) != NULL,
+			is_repeat);
+		history_page_fini(&page);
+	}
+	history_page_fini(&first);
+}
+END_TEST
+
 /* --- gaps --- */
 
 static bool
@@ -365,6 +401,7 @@ main(void)
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
 	tcase_add_loop_test(tcase, an_earlier_state_is_right_or_in_a_gap, 0, 2);
 	tcase_add_test(tcase, pages_have_each_key_once_and_in_order);
+	tcase_add_test(tcase, a_query_scans_the_file_once);
 	tcase_add_test(tcase, a_prefix_keeps_the_gap_of_its_time_in_the_pool);
 	tcase_add_test(tcase, a_full_list_widens_old_gaps_and_loses_none);
 	tcase_add_test(tcase, an_outage_goes_on_across_restarts);
