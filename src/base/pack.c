@@ -3,8 +3,6 @@
 
 #include <endian.h>
 
-#define VARINT_SIZE_MAX 10
-
 struct writer
 writer_of(void *data, size_t size)
 {

@@ -95,6 +95,29 @@ text_trim(struct bytes part)
 	return bytes_of(start, (size_t)(end - start));
 }
 
+bool
+text_simplify(char *text)
+{
+	char *to = text;
+	bool has_unicode_space = false;
+
+	for (const char *at = text; *at != '\0';) {
+		size_t line_end_len = text_line_end_len(at);
+		size_t len = line_end_len > 0 ? line_end_len : text_char_len(at);
+
+		if (line_end_len > 0 || text_space_len(at) > 0) {
+			has_unicode_space |= (unsigned char)*at >= 0x80;
+			*to++ = line_end_len > 0 ? '\n' : ' ';
+		} else {
+			memmove(to, at, len);
+			to += len;
+		}
+		at += len;
+	}
+	*to = '\0';
+	return has_unicode_space;
+}
+
 /* --- decoding --- */
 
 /* Reports an error at the end of what has been decoded. */

@@ -67,3 +67,7 @@ struct bytes text_next_line(const char **at);
 
 /* Returns a part of a string without the spaces of text_space_len() at its ends. */
 struct bytes text_trim(struct bytes part);
+
+/* Replaces each space by " " and each line end by "\n". Returns whether a space was not
+ * ASCII. */
+bool text_simplify(char *text);

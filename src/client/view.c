@@ -87,7 +87,6 @@ static struct rumor_view *
 view_new(void)
 {
 	struct rumor_view *view = calloc(1, sizeof(*view));
-	pthread_condattr_t attributes;
 
 	if (view == NULL)
 		return NULL;
@@ -95,10 +94,7 @@ view_new(void)
 	view->report = (struct view_report){
 		.result = RUMOR_TIMEOUT, .text = "connecting to rumord"};
 	pthread_mutex_init(&view->mutex, NULL);
-	pthread_condattr_init(&attributes);
-	pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
-	pthread_cond_init(&view->reported, &attributes);
-	pthread_condattr_destroy(&attributes);
+	thread_cond_init(&view->reported);
 	return view;
 }
 
@@ -196,10 +192,6 @@ rumor_view_wait(struct rumor_view *view, unsigned timeout_ms)
 	uint64_t until_us =
 		clock_us(CLOCK_MONOTONIC) +
 		(uint64_t)(timeout_ms > 0 ? timeout_ms : RUMOR_TIMEOUT_MS) * MS_US;
-	const struct timespec until = {
-		.tv_sec = (time_t)(until_us / SECOND_US),
-		.tv_nsec = (long)(until_us % SECOND_US * 1000),
-	};
 	enum rumor_result result;
 	int error = 0;
 
@@ -207,7 +199,7 @@ rumor_view_wait(struct rumor_view *view, unsigned timeout_ms)
 		return RUMOR_INVALID;
 	pthread_mutex_lock(&view->mutex);
 	while (error == 0 && is_worth_waiting(view->report.result))
-		error = pthread_cond_timedwait(&view->reported, &view->mutex, &until);
+		error = thread_wait_until(&view->reported, &view->mutex, until_us);
 	result = view->report.result;
 	pthread_mutex_unlock(&view->mutex);
 	return result;

@@ -9,6 +9,7 @@
 #include <syslog.h>
 
 #include "base/address.h"
+#include "base/bytes.h"
 #include "base/mem.h"
 #include "base/printable.h"
 #include "base/text.h"
@@ -153,42 +154,20 @@ append(const char *items, const char *more)
 	return text;
 }
 
-/* Replaces no-break spaces and the like, and removes all spaces at the ends. Returns
- * whether there were any of the former. */
-static bool
-simplify_spaces(char *value)
-{
-	char *to = value;
-	bool is_changed = false;
-
-	for (const char *at = value; *at != '\0';) {
-		size_t len = text_char_len(at);
-
-		if (text_space_len(at) == 0) {
-			memmove(to, at, len);
-			to += len;
-		} else {
-			is_changed |= (unsigned char)*at >= 0x80;
-			if (to > value)
-				*to++ = ' ';
-		}
-		at += len;
-	}
-	while (to > value && to[-1] == ' ')
-		to--;
-	*to = '\0';
-	return is_changed;
-}
-
 /* A path or a key prefix may contain any space, so a valid value is left as it is. */
 static enum err
 parse_pasted(const struct conf_key *key, char *value, struct conf *conf, char *reason)
 {
 	enum err err = value_parse(key, value, conf, reason);
 
-	if (err != ERR_OK && simplify_spaces(value))
-		err = value_parse(key, value, conf, reason);
-	return err;
+	if (err == ERR_OK || !text_simplify(value))
+		return err;
+
+	struct bytes trimmed = text_trim(bytes_of_string(value));
+
+	memmove(value, trimmed.data, trimmed.len);
+	value[trimmed.len] = '\0';
+	return value_parse(key, value, conf, reason);
 }
 
 void

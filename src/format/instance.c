@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "format/field.h"
 
 #define LOWERCASE "abcdefghijklmnopqrstuvwxyz0123456789-_"
 #define NODE_CHARACTERS LOWERCASE "ABCDEFGHIJKLMNOPQRSTUVWXYZ."
@@ -18,12 +19,6 @@ consists_of(const char *text, const char *characters, size_t len_max)
 	size_t len = text != NULL ? strspn(text, characters) : 0;
 
 	return len > 0 && len <= len_max && text[len] == '\0';
-}
-
-static const char *
-text_of(const json_t *object, const char *name)
-{
-	return json_string_value(json_object_get(object, name));
 }
 
 /* Returns 0 if it is invalid. Some languages write 80 as 80.0. */
@@ -93,7 +88,7 @@ check_value(const json_t *value, char ret_address[ADDRESS_TEXT_SIZE])
 
 	if (!json_is_object(value))
 		return "the value is not a valid JSON object of at most 4096 bytes";
-	if (!instance_parse_address(text_of(value, "address"), ret_address))
+	if (!instance_parse_address(field_string(value, "address"), ret_address))
 		return "\"address\" is not an IP address";
 	if (port_of(value) == 0)
 		return "\"port\" is not an integer from 1 to 65535";
@@ -153,7 +148,7 @@ instance_decode(const char *key, struct bytes value, const char **ret_problem)
 const char *
 instance_format_target(const json_t *instance, char text[ADDRESS_TEXT_SIZE])
 {
-	const char *address = text_of(instance, "address");
+	const char *address = field_string(instance, "address");
 
 	snprintf(text, ADDRESS_TEXT_SIZE,
 		strchr(address, ':') != NULL ? "[%s]:%d" : "%s:%d", address,
@@ -191,9 +186,9 @@ instances_sort(json_t *entries)
 
 	json_object_foreach(entries, key, instance)
 	{
-		char *identity = mem_format("%s %s %s %05d", text_of(instance, "name"),
-			text_of(instance, "node"), text_of(instance, "address"),
-			(int)port_of(instance));
+		char *identity = mem_format("%s %s %s %05d",
+			field_string(instance, "name"), field_string(instance, "node"),
+			field_string(instance, "address"), (int)port_of(instance));
 
 		list[count++] = (struct entry){identity, key, instance};
 	}

@@ -268,17 +268,6 @@ publish(struct history *history)
 }
 
 static void
-wait_until(struct history *history, uint64_t until_us)
-{
-	const struct timespec time = {
-		.tv_sec = (time_t)(until_us / SECOND_US),
-		.tv_nsec = (long)(until_us % SECOND_US * 1000),
-	};
-
-	pthread_cond_timedwait(&history->changed, &history->mutex, &time);
-}
-
-static void
 run_job(struct history *history)
 {
 	history->reserved = history->job.reserved;
@@ -320,7 +309,7 @@ run(void *context)
 		pthread_mutex_lock(&history->mutex);
 		publish(history);
 		if (!history->has_job && !history->is_closing)
-			wait_until(history, until_us);
+			thread_wait_until(&history->changed, &history->mutex, until_us);
 		has_job = history->has_job;
 		is_closing = history->is_closing;
 		pthread_mutex_unlock(&history->mutex);
@@ -378,16 +367,12 @@ enum err
 history_open(const struct history_settings *settings, struct history **ret_history)
 {
 	struct history *history = mem_new(sizeof(*history));
-	pthread_condattr_t attributes;
 	int error;
 
 	copy_settings(history, settings);
 	page_init(&history->page);
 	pthread_mutex_init(&history->mutex, NULL);
-	pthread_condattr_init(&attributes);
-	pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
-	pthread_cond_init(&history->changed, &attributes);
-	pthread_condattr_destroy(&attributes);
+	thread_cond_init(&history->changed);
 	history->reserved = settings->reserved;
 	history->fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
 	error = history->fd < 0 ? errno : thread_start(&history->thread, run, history);
@@ -475,7 +460,7 @@ history_close(struct history *history, struct buffer queue, uint64_t up_ms)
 	history->is_closing = true;
 	pthread_cond_broadcast(&history->changed);
 	while (!history->is_closed && clock_us(CLOCK_MONOTONIC) < until_us)
-		wait_until(history, until_us);
+		thread_wait_until(&history->changed, &history->mutex, until_us);
 	is_closed = history->is_closed;
 	pthread_mutex_unlock(&history->mutex);
 	if (!is_closed) {

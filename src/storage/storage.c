@@ -78,7 +78,6 @@ static struct storage *
 storage_new(const char *folder)
 {
 	struct storage *storage = mem_new(sizeof(*storage));
-	pthread_condattr_t attributes;
 
 	*storage = (struct storage){
 		.table = KEPT_COUNT,
@@ -89,10 +88,7 @@ storage_new(const char *folder)
 	journals_init(&storage->journals, folder);
 	batches_init(&storage->batch);
 	pthread_mutex_init(&storage->mutex, NULL);
-	pthread_condattr_init(&attributes);
-	pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
-	pthread_cond_init(&storage->changed, &attributes);
-	pthread_condattr_destroy(&attributes);
+	thread_cond_init(&storage->changed);
 	return storage;
 }
 
@@ -295,18 +291,6 @@ storage_state(struct storage *storage, struct storage_state *ret_state)
 	pthread_mutex_unlock(&storage->mutex);
 }
 
-/* The mutex must be held, as for pthread_cond_wait(). */
-static void
-wait_until(struct storage *storage, uint64_t at_us)
-{
-	struct timespec time = {
-		.tv_sec = (time_t)(at_us / SECOND_US),
-		.tv_nsec = (long)(at_us % SECOND_US * 1000),
-	};
-
-	pthread_cond_timedwait(&storage->changed, &storage->mutex, &time);
-}
-
 /* The first failure may be of an attempt that began before this call, so the disk gets
  * a second chance. */
 bool
@@ -323,7 +307,8 @@ storage_wait(struct storage *storage)
 	while (state->busy && state->failure_count < failures &&
 		(storage->busy_since == 0 ||
 			clock_us(CLOCK_MONOTONIC) - storage->busy_since < WAIT_US))
-		wait_until(storage, clock_us(CLOCK_MONOTONIC) + SECOND_US);
+		thread_wait_until(&storage->changed, &storage->mutex,
+			clock_us(CLOCK_MONOTONIC) + SECOND_US);
 	storage->hurries = false;
 	is_done = !state->busy;
 	pthread_mutex_unlock(&storage->mutex);
@@ -365,7 +350,8 @@ take_work(struct storage *storage)
 		pthread_cond_wait(&storage->changed, &storage->mutex);
 	while (!storage->ends && !storage->hurries &&
 		storage->retry_at > clock_us(CLOCK_MONOTONIC))
-		wait_until(storage, storage->retry_at);
+		thread_wait_until(
+			&storage->changed, &storage->mutex, storage->retry_at);
 	storage->busy_since = clock_us(CLOCK_MONOTONIC);
 	ends = storage->ends;
 	pthread_mutex_unlock(&storage->mutex);
@@ -456,7 +442,8 @@ record_flush(struct storage *storage)
 			 clock_us(CLOCK_MONOTONIC) >= storage->record_at;
 		if (is_due || storage->state.busy)
 			break;
-		wait_until(storage, storage->record_at);
+		thread_wait_until(
+			&storage->changed, &storage->mutex, storage->record_at);
 	}
 	pthread_mutex_unlock(&storage->mutex);
 	if (!is_due)

@@ -18,7 +18,6 @@
 #include "web/channel.h"
 #include "web/pages.h"
 #include "web/reach.h"
-#include "web/recent.h"
 #include "web/releases.h"
 #include "web/services.h"
 
@@ -36,8 +35,7 @@
 #define MEMBERS_SOON_US (50 * MS_US)
 #define MEMBERS_RATE UINT64_C(1000000)
 
-/* The changes that a new page is told of, and how many are told in a second. */
-#define CHANGE_COUNT 50
+/* How many changes are told in a second. */
 #define CHANGE_RATE_MAX 20
 
 struct cluster {
@@ -49,11 +47,6 @@ struct cluster {
 	uint64_t members_us;     /* when they were asked for last */
 	uint64_t heard_us;       /* when the daemon said anything last, 0 = never */
 
-	/* What pages that open later are told; NULL for nothing yet. */
-	char *setup;
-	char *status_text;
-	char *members_text;
-	struct recent changes;
 	struct reach reach;
 	struct releases *releases;
 	struct services *services;
@@ -73,32 +66,10 @@ await(struct event *event, uint64_t us)
 
 /* --- telling --- */
 
-/* Tells a state, and keeps it. */
-static void
-tell_state(struct cluster *cluster, const char *name, char **kept, char *text)
-{
-	pages_tell(&cluster->pages, EVENT_STATE, name, text);
-	free(*kept);
-	*kept = text;
-}
-
 static void
 tell_down(struct cluster *cluster, const char *why)
 {
-	json_t *status = json_pack("{ss}", "down", why);
-
-	tell_state(cluster, "status", &cluster->status_text, event_data(status));
-	json_decref(status);
-}
-
-static void
-tell_change(struct cluster *cluster, json_t *change)
-{
-	char *text = event_data(change);
-
-	json_decref(change);
-	pages_tell(&cluster->pages, EVENT_NEWS, "change", text);
-	recent_add(&cluster->changes, text);
+	pages_publish(&cluster->pages, TOPIC_STATUS, json_pack("{ss}", "down", why));
 }
 
 /* The second is over: tells how many changes it had beyond those that were told. */
@@ -112,8 +83,9 @@ on_second(evutil_socket_t fd, short what, void *context)
 	(void)what;
 	cluster->change_count = 0;
 	if (count > CHANGE_RATE_MAX)
-		tell_change(cluster, json_pack("{sI}", "skipped",
-					     (json_int_t)(count - CHANGE_RATE_MAX)));
+		pages_publish(&cluster->pages, TOPIC_CHANGE,
+			json_pack("{sI}", "skipped",
+				(json_int_t)(count - CHANGE_RATE_MAX)));
 }
 
 /* --- what the daemon says --- */
@@ -143,7 +115,7 @@ take_change(void *context, const char *method, const json_t *params)
 		await(cluster->second, SECOND_US);
 	if (++cluster->change_count > CHANGE_RATE_MAX)
 		return;
-	tell_change(cluster,
+	pages_publish(&cluster->pages, TOPIC_CHANGE,
 		json_pack("{sO* sO* sb sI}", "key", json_object_get(params, "key"),
 			"version", json_object_get(params, "version"), "gone", is_gone,
 			"at_ms", (json_int_t)(clock_us(CLOCK_REALTIME) / MS_US)));
@@ -153,7 +125,7 @@ take_change(void *context, const char *method, const json_t *params)
 static void
 want_members(struct cluster *cluster)
 {
-	size_t size = cluster->members_text != NULL ? strlen(cluster->members_text) : 0;
+	size_t size = pages_retained_size(&cluster->pages, TOPIC_MEMBERS);
 	uint64_t now_us = clock_us(CLOCK_MONOTONIC);
 	uint64_t next_us = cluster->members_us + size * SECOND_US / MEMBERS_RATE;
 
@@ -174,7 +146,8 @@ take_member_change(void *context, const char *method, const json_t *params)
 static void
 take_refusal(void *context, const struct rumor_response *response)
 {
-	tell_change(hear(context), json_pack("{ss}", "refused", response->error_text));
+	pages_publish(&hear(context)->pages, TOPIC_CHANGE,
+		json_pack("{ss}", "refused", response->error_text));
 }
 
 static void
@@ -183,8 +156,8 @@ take_status(void *context, const struct rumor_response *response)
 	struct cluster *cluster = hear(context);
 
 	if (response->result == RUMOR_OK)
-		tell_state(cluster, "status", &cluster->status_text,
-			event_data(response->object));
+		pages_publish(&cluster->pages, TOPIC_STATUS,
+			json_deep_copy(response->object));
 	else
 		tell_down(cluster, response->error_text);
 }
@@ -195,8 +168,8 @@ take_members(void *context, const struct rumor_response *response)
 	struct cluster *cluster = hear(context);
 
 	if (response->result == RUMOR_OK)
-		tell_state(cluster, "members", &cluster->members_text,
-			event_data(json_object_get(response->object, "items")));
+		pages_publish(&cluster->pages, TOPIC_MEMBERS,
+			json_incref(json_object_get(response->object, "items")));
 }
 
 static void
@@ -239,9 +212,8 @@ static void
 rest(struct cluster *cluster)
 {
 	stop_watching(cluster);
-	free(cluster->status_text);
-	free(cluster->members_text);
-	cluster->status_text = cluster->members_text = NULL;
+	pages_forget(&cluster->pages, TOPIC_STATUS);
+	pages_forget(&cluster->pages, TOPIC_MEMBERS);
 }
 
 static void
@@ -294,37 +266,19 @@ cluster_is_full(const struct cluster *cluster)
 void
 cluster_show(struct cluster *cluster, struct evhttp_request *request)
 {
-	const char *text;
-	struct page *page = pages_open(&cluster->pages, request);
-
-	page_tell(page, "setup", cluster->setup);
-	if (cluster->status_text != NULL)
-		page_tell(page, "status", cluster->status_text);
-	if (cluster->members_text != NULL)
-		page_tell(page, "members", cluster->members_text);
-	releases_show(cluster->releases, page);
-	services_show(cluster->services, page);
-	for (size_t i = 0; (text = recent_at(&cluster->changes, i)) != NULL; i++)
-		page_tell(page, "change", text);
-	for (size_t i = 0; (text = recent_at(&cluster->reach.found, i)) != NULL; i++)
-		page_tell(page, "reach", text);
+	pages_open(&cluster->pages, request);
 	if (!channel_is_open(cluster->channel))
 		event_active(cluster->state, EV_TIMEOUT, 0);
 }
 
-static char *
+static json_t *
 describe(bool has_values)
 {
 	char host[256] = "";
-	json_t *setup;
-	char *text;
 
 	gethostname(host, sizeof(host) - 1);
-	setup = json_pack("{ss sb ss}", "version", PACKAGE_VERSION, "values",
-		has_values, "host", host);
-	text = event_data(setup);
-	json_decref(setup);
-	return text;
+	return json_pack("{ss sb ss}", "version", PACKAGE_VERSION, "values", has_values,
+		"host", host);
 }
 
 struct cluster *
@@ -334,9 +288,8 @@ cluster_new(struct event_base *base, const char *socket_path, bool has_values)
 
 	cluster->socket_path = mem_copy_string(socket_path);
 	cluster->channel = channel_new(base, cluster->socket_path, lose, cluster);
-	cluster->setup = describe(has_values);
 	pages_init(&cluster->pages, base);
-	recent_init(&cluster->changes, CHANGE_COUNT);
+	pages_publish(&cluster->pages, TOPIC_SETUP, describe(has_values));
 	reach_init(&cluster->reach, base, cluster->socket_path, &cluster->pages);
 	cluster->releases = releases_new(base, &cluster->pages, has_values);
 	cluster->services = services_new(base, &cluster->pages, has_values);
@@ -357,10 +310,6 @@ cluster_free(struct cluster *cluster)
 	event_free(cluster->state);
 	event_free(cluster->members);
 	event_free(cluster->second);
-	recent_fini(&cluster->changes);
 	free(cluster->socket_path);
-	free(cluster->setup);
-	free(cluster->status_text);
-	free(cluster->members_text);
 	free(cluster);
 }

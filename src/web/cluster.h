@@ -10,9 +10,6 @@ struct evhttp_request;
  * What the open pages are told of the cluster: its state every two seconds, and each
  * change at once. All pages share one connection to the daemon, which exists only while
  * there is a page.
- *
- * The events are `setup`, `status`, `members`, `change`, `reach`, `releases` and
- * `services`; rumor-web(8) describes their data.
  */
 struct cluster;
 

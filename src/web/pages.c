@@ -21,6 +21,22 @@
 /* What a browser may send while it is answered: nothing that we need. */
 #define INPUT_SIZE_MAX 4096
 
+/* A state is repeated regularly. News that replace each other are sent only if they
+ * have changed. */
+static const struct {
+	const char *name;
+	enum event_kind kind;
+	size_t retained_count;
+} topics[TOPIC_COUNT] = {
+	[TOPIC_SETUP] = {"setup", EVENT_NEWS, 1},
+	[TOPIC_STATUS] = {"status", EVENT_STATE, 1},
+	[TOPIC_MEMBERS] = {"members", EVENT_STATE, 1},
+	[TOPIC_RELEASES] = {"releases", EVENT_NEWS, 1},
+	[TOPIC_SERVICES] = {"services", EVENT_NEWS, 1},
+	[TOPIC_CHANGE] = {"change", EVENT_NEWS, 50},
+	[TOPIC_REACH] = {"reach", EVENT_NEWS, 20},
+};
+
 struct page {
 	LIST_ENTRY(page) entry;
 	struct pages *pages;
@@ -63,7 +79,7 @@ event_data(const json_t *value)
 	return json_dumps(value, JSON_COMPACT | JSON_REAL_PRECISION(9));
 }
 
-void
+static void
 page_tell(struct page *page, const char *name, const char *data)
 {
 	struct evbuffer *text = evbuffer_new();
@@ -95,15 +111,32 @@ pages_tell(
 }
 
 void
-pages_tell_if_changed(
-	struct pages *pages, const char *name, const json_t *data, char **latest)
+pages_publish(struct pages *pages, enum topic topic, json_t *data)
 {
+	json_t *retained = pages->retained[topic];
 	char *text = event_data(data);
+	json_t *string = json_string_nocheck(text);
 
-	if (*latest == NULL || strcmp(*latest, text) != 0)
-		pages_tell(pages, EVENT_NEWS, name, text);
-	free(*latest);
-	*latest = text;
+	if (topics[topic].kind == EVENT_STATE || topics[topic].retained_count > 1 ||
+		!json_equal(string, json_array_get(retained, 0)))
+		pages_tell(pages, topics[topic].kind, topics[topic].name, text);
+	json_array_append_new(retained, string);
+	if (json_array_size(retained) > topics[topic].retained_count)
+		json_array_remove(retained, 0);
+	free(text);
+	json_decref(data);
+}
+
+size_t
+pages_retained_size(const struct pages *pages, enum topic topic)
+{
+	return json_string_length(json_array_get(pages->retained[topic], 0));
+}
+
+void
+pages_forget(struct pages *pages, enum topic topic)
+{
+	json_array_clear(pages->retained[topic]);
 }
 
 /* A comment, which browsers ignore. */
@@ -126,7 +159,7 @@ on_beat(evutil_socket_t fd, short what, void *context)
 		event_del(pages->beat);
 }
 
-struct page *
+void
 pages_open(struct pages *pages, struct evhttp_request *request)
 {
 	struct timeval beat = {.tv_sec = BEAT_S};
@@ -151,7 +184,11 @@ pages_open(struct pages *pages, struct evhttp_request *request)
 	bufferevent_enable(stream_of(page), EV_READ);
 	if (!event_pending(pages->beat, EV_TIMEOUT, NULL))
 		event_add(pages->beat, &beat);
-	return page;
+	for (size_t i = 0; i < TOPIC_COUNT; i++)
+		for (size_t j = 0; j < json_array_size(pages->retained[i]); j++)
+			page_tell(page, topics[i].name,
+				json_string_value(
+					json_array_get(pages->retained[i], j)));
 }
 
 void
@@ -159,6 +196,8 @@ pages_init(struct pages *pages, struct event_base *base)
 {
 	*pages = (struct pages){0};
 	LIST_INIT(&pages->all);
+	for (size_t i = 0; i < TOPIC_COUNT; i++)
+		pages->retained[i] = json_array();
 	pages->beat = event_new(base, -1, EV_PERSIST, on_beat, pages);
 }
 
@@ -167,5 +206,7 @@ pages_fini(struct pages *pages)
 {
 	while (!LIST_EMPTY(&pages->all))
 		evhttp_connection_free(LIST_FIRST(&pages->all)->connection);
+	for (size_t i = 0; i < TOPIC_COUNT; i++)
+		json_decref(pages->retained[i]);
 	event_free(pages->beat);
 }

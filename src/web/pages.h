@@ -19,10 +19,24 @@ struct evhttp_request;
  */
 struct page;
 
+/* The events, in the order in which a new page gets the latest of each. rumor-web(8)
+ * describes their data. */
+enum topic {
+	TOPIC_SETUP,
+	TOPIC_STATUS,
+	TOPIC_MEMBERS,
+	TOPIC_RELEASES,
+	TOPIC_SERVICES,
+	TOPIC_CHANGE,
+	TOPIC_REACH,
+	TOPIC_COUNT,
+};
+
 struct pages {
 	LIST_HEAD(, page) all;
 	size_t count;
-	struct event *beat; /* shows which browsers have gone */
+	json_t *retained[TOPIC_COUNT]; /* arrays of data, oldest first */
+	struct event *beat;            /* shows which browsers have gone */
 };
 
 /* How many pages can be open. More requests are refused. */
@@ -43,20 +57,21 @@ enum event_kind {
 void pages_init(struct pages *pages, struct event_base *base);
 void pages_fini(struct pages *pages);
 
-/* Begins the answer to a request, whose headers are set. */
-struct page *pages_open(struct pages *pages, struct evhttp_request *request);
+/* Begins the answer to a request, whose headers are set, with the retained events. */
+void pages_open(struct pages *pages, struct evhttp_request *request);
 
 /* Returns a value as the data of an event, one line; free() it. */
 char *event_data(const json_t *value);
-
-/* Sends one event to a page. */
-void page_tell(struct page *page, const char *name, const char *data);
 
 /* Sends one event to all pages. */
 void pages_tell(
 	struct pages *pages, enum event_kind kind, const char *name, const char *data);
 
-/* Sends an event to all pages unless its data equals `*latest`, which is NULL at first
- * and then replaced; free() it. The event is not repeated, so slow pages get it too. */
-void pages_tell_if_changed(
-	struct pages *pages, const char *name, const json_t *data, char **latest);
+/* Sends an event to all pages, and retains it for those that open later. Releases
+ * `data`. */
+void pages_publish(struct pages *pages, enum topic topic, json_t *data);
+
+/* Returns the size of the oldest retained data, or 0. */
+size_t pages_retained_size(const struct pages *pages, enum topic topic);
+
+void pages_forget(struct pages *pages, enum topic topic);

@@ -14,21 +14,17 @@
 #include "web/pages.h"
 
 #define PAUSE_US (1 * SECOND_US)
-#define FOUND_COUNT 20
 
 static void
 on_response(void *context, const struct rumor_response *response)
 {
 	struct reach *reach = context;
-	char *text;
 
 	channel_close(reach->channel);
 	/* The key may be gone by now. */
-	if (response->result != RUMOR_OK)
-		return;
-	text = event_data(response->object);
-	pages_tell(reach->pages, EVENT_NEWS, "reach", text);
-	recent_add(&reach->found, text);
+	if (response->result == RUMOR_OK)
+		pages_publish(
+			reach->pages, TOPIC_REACH, json_deep_copy(response->object));
 }
 
 static void
@@ -72,7 +68,6 @@ reach_init(struct reach *reach, struct event_base *base, const char *socket_path
 {
 	*reach = (struct reach){.pages = pages};
 	reach->channel = channel_new(base, socket_path, NULL, NULL);
-	recent_init(&reach->found, FOUND_COUNT);
 	reach->pause = event_new(base, -1, 0, on_pause, reach);
 }
 
@@ -81,6 +76,5 @@ reach_fini(struct reach *reach)
 {
 	channel_free(reach->channel);
 	event_free(reach->pause);
-	recent_fini(&reach->found);
 	free(reach->key);
 }

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
-#include "web/recent.h"
-
 struct channel;
 struct event;
 struct event_base;
@@ -14,8 +12,7 @@ struct pages;
  */
 struct reach {
 	struct pages *pages;
-	struct recent found; /* what new pages are told */
-	char *key;           /* that was written last, or NULL once it was asked for */
+	char *key; /* that was written last, or NULL once it was asked for */
 	struct channel *channel; /* open during a request */
 	struct event *pause;     /* pending after each ask */
 };

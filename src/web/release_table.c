@@ -41,17 +41,11 @@ parse_key(const char *text)
 
 /* --- values --- */
 
-static const char *
-text_of(const json_t *object, const char *field)
-{
-	return json_string_value(json_object_get(object, field));
-}
-
 /* Returns the field's text, cut at a character boundary, or NULL if it has none. */
 static json_t *
 cut_text(const json_t *object, const char *field, size_t size_max)
 {
-	const char *text = text_of(object, field);
+	const char *text = field_string(object, field);
 	size_t len = size_max;
 
 	if (text == NULL)
@@ -208,7 +202,7 @@ group_by_release(const struct release_table *table)
 static enum follower_status
 find_status(const json_t *follower, const struct control_value *control)
 {
-	const char *presence = text_of(follower, "presence");
+	const char *presence = field_string(follower, "presence");
 	struct follower_report fact;
 
 	if (json_object_get(follower, "presence") == NULL)
@@ -218,7 +212,7 @@ find_status(const json_t *follower, const struct control_value *control)
 		return FOLLOWER_PENDING;
 	if (control->serial == 0)
 		return fact.outcome;
-	return follower_report_status(&fact, control, text_of(follower, "node"));
+	return follower_report_status(&fact, control, field_string(follower, "node"));
 }
 
 static json_t *
@@ -226,17 +220,18 @@ describe_follower(const json_t *follower, const struct control_value *control,
 	size_t *output_count)
 {
 	const json_t *report = json_object_get(follower, "report");
-	const char *node = text_of(follower, "node");
+	const char *node = field_string(follower, "node");
 	enum follower_status status = find_status(follower, control);
 	bool has_reason = status != FOLLOWER_OK && status <= FOLLOWER_REJECTED;
-	const char *output = has_reason ? text_of(report, "output") : NULL;
+	const char *output = has_reason ? field_string(report, "output") : NULL;
 
 	if (output != NULL && ++*output_count > RELEASE_OUTPUT_COUNT_MAX)
 		output = NULL;
 	return json_pack("{ss ss ss ss? ss* ss* ss* sb}", "node", node, "id",
-		text_of(follower, "id"), "state", follower_status_name(status), "hash",
-		text_of(report, "hash"), "directory", text_of(report, "directory"),
-		"stage", has_reason ? text_of(report, "stage") : NULL, "output", output,
+		field_string(follower, "id"), "state", follower_status_name(status),
+		"hash", field_string(report, "hash"), "directory",
+		field_string(report, "directory"), "stage",
+		has_reason ? field_string(report, "stage") : NULL, "output", output,
 		"admitted", json_object_get(control->admitted, node) != NULL);
 }
 

@@ -39,13 +39,12 @@ struct releases {
 	bool has_changed; /* since the last barrier */
 	bool is_waiting;  /* for a barrier */
 	char *refusal;    /* the first error of the daemon, or NULL */
-	char *text;       /* of the latest event, or NULL */
 };
 
 static void
 schedule(struct releases *releases)
 {
-	size_t size = releases->text != NULL ? strlen(releases->text) : 0;
+	size_t size = pages_retained_size(releases->pages, TOPIC_RELEASES);
 	struct timeval time = timeval_of(COLLECT_US + size * SECOND_US / EVENT_RATE);
 
 	if (releases->has_changed && !releases->is_waiting &&
@@ -60,8 +59,7 @@ publish(struct releases *releases)
 		release_table_summary(&releases->table), "truncated",
 		releases->table.is_truncated, "refused", releases->refusal);
 
-	pages_tell_if_changed(releases->pages, "releases", data, &releases->text);
-	json_decref(data);
+	pages_publish(releases->pages, TOPIC_RELEASES, data);
 }
 
 static void
@@ -215,16 +213,9 @@ releases_stop(struct releases *releases)
 	release_table_fini(&releases->table);
 	json_decref(releases->unread);
 	free(releases->refusal);
-	free(releases->text);
+	pages_forget(releases->pages, TOPIC_RELEASES);
 	releases->channel = NULL;
-	releases->refusal = releases->text = NULL;
-}
-
-void
-releases_show(const struct releases *releases, struct page *page)
-{
-	if (releases->text != NULL)
-		page_tell(page, "releases", releases->text);
+	releases->refusal = NULL;
 }
 
 struct releases *

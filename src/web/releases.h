@@ -5,7 +5,6 @@
 
 struct channel;
 struct event_base;
-struct page;
 struct pages;
 
 /*
@@ -25,6 +24,3 @@ void releases_start(struct releases *releases, struct channel *channel);
 
 /* Forgets all that it knows. Does nothing if it is not started. */
 void releases_stop(struct releases *releases);
-
-/* Sends the latest event, if any, to a new page. */
-void releases_show(const struct releases *releases, struct page *page);

@@ -34,8 +34,7 @@ struct services {
 	uint64_t watch_id;
 	bool is_listed; /* the initial listing of the watch is complete */
 	struct service_table table;
-	char *text;       /* of the latest event, or NULL */
-	uint64_t next_us; /* the earliest time for another */
+	uint64_t next_us; /* the earliest time for another event */
 };
 
 static void
@@ -45,8 +44,7 @@ publish(struct services *services, const char *refusal)
 
 	if (refusal != NULL)
 		json_object_set_new(data, "refused", json_string(refusal));
-	pages_tell_if_changed(services->pages, "services", data, &services->text);
-	json_decref(data);
+	pages_publish(services->pages, TOPIC_SERVICES, data);
 	services->next_us = clock_us(CLOCK_MONOTONIC) +
 			    services->table.size * SECOND_US / TABLE_RATE;
 }
@@ -125,16 +123,8 @@ services_stop(struct services *services)
 		return;
 	event_del(services->collect);
 	service_table_fini(&services->table);
-	free(services->text);
+	pages_forget(services->pages, TOPIC_SERVICES);
 	services->channel = NULL;
-	services->text = NULL;
-}
-
-void
-services_show(const struct services *services, struct page *page)
-{
-	if (services->text != NULL)
-		page_tell(page, "services", services->text);
 }
 
 struct services *

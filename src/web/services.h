@@ -5,7 +5,6 @@
 
 struct channel;
 struct event_base;
-struct page;
 struct pages;
 
 /* Sends the `services` event to the pages whenever its data changes. Without
@@ -22,6 +21,3 @@ void services_start(struct services *services, struct channel *channel);
 
 /* Forgets all instances. Does nothing if it is not started. */
 void services_stop(struct services *services);
-
-/* Sends the latest event, if any, to a new page. */
-void services_show(const struct services *services, struct page *page);

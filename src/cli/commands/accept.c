@@ -215,27 +215,6 @@ accept_as_before(struct invocation *invocation, json_t *summary)
 	return result;
 }
 
-/* A call connects again if the daemon has restarted. Its socket stays open during a
- * restart in place, so the first retry needs no pause. */
-static enum rumor_result
-call_until(struct invocation *invocation, uint64_t until_ms, json_t **ret_answer)
-{
-	unsigned failure_count = 0;
-	enum rumor_result result;
-
-	do {
-		uint64_t now_ms = loop_now();
-		uint64_t left_ms = now_ms < until_ms ? until_ms - now_ms : 1;
-
-		json_object_set_new(invocation->params, "timeout_ms",
-			json_integer((json_int_t)left_ms));
-		result = rumor_call(invocation->rumor, "cluster.accept",
-			invocation->params, ret_answer);
-	} while (result == RUMOR_UNREACHABLE &&
-		 (++failure_count == 1 || daemon_pause(until_ms)));
-	return result;
-}
-
 /* Repeats the request until the daemon has nothing left to change, which it reports
  * only when it has joined. `summary` collects the responses. */
 static enum rumor_result
@@ -245,7 +224,8 @@ accept_until_joined(struct invocation *invocation, json_t *summary)
 
 	for (int i = 0; i <= RESTART_COUNT_MAX; i++) {
 		json_t *answer;
-		enum rumor_result result = call_until(invocation, until_ms, &answer);
+		enum rumor_result result = daemon_wait(invocation->rumor,
+			"cluster.accept", invocation->params, until_ms, &answer);
 		bool has_joined;
 
 		if (result == RUMOR_INVALID && i == 0 &&

@@ -52,8 +52,7 @@ write_object(const char *node, int status, const char *text, size_t text_len)
 	json_t *object = json_pack("{ss si}", "node", node, "status", status);
 
 	item_put_value(object, bytes_of(text, text_len));
-	output_json(object);
-	json_decref(object);
+	output_json_new(object);
 }
 
 /* An answer is the exit status of a program, a blank, and what it has written. */
@@ -174,6 +173,7 @@ ask(struct invocation *invocation, struct question *question)
 {
 	uint64_t timeout_ms = invocation->timeout_ms;
 	char id[EVENT_ID_SIZE];
+	uint64_t until_ms;
 	struct loop loop;
 	enum event event = EVENT_DAEMON;
 	enum rumor_result result;
@@ -184,44 +184,16 @@ ask(struct invocation *invocation, struct question *question)
 	if (result == RUMOR_OK && json_object_size(question->members) > 0)
 		result = event_write(invocation, QUESTION_ROOT, id, timeout_ms);
 	loop_init(&loop, invocation);
-	loop.alarm_ms = loop_now() + timeout_ms;
+	until_ms = loop_now() + timeout_ms;
 	loop.has_output = true;
 	while (result == RUMOR_OK && !is_answered(question) && event == EVENT_DAEMON)
-		event = loop_next(&loop);
+		event = loop_next(&loop, until_ms);
 	question->is_unread = event == EVENT_UNREAD;
 	loop_fini(&loop);
 	return result;
 }
 
 /* --- the outcome --- */
-
-static bool
-is_live(const char *state)
-{
-	return strcmp(state, "alive") == 0 || strcmp(state, "suspect") == 0;
-}
-
-/* Adds the state of each member to `states`, by name. A reinstalled host is listed
- * under its former identity too. */
-static enum rumor_result
-read_states(struct invocation *invocation, json_t *states)
-{
-	json_t *list = NULL;
-	enum rumor_result result = daemon_ask(invocation, "member.list", NULL, &list);
-	size_t i;
-	json_t *member;
-
-	json_array_foreach(json_object_get(list, "items"), i, member)
-	{
-		const char *name = field_text(member, "name");
-
-		if (!is_live(field_text(states, name)) ||
-			strcmp(field_text(member, "state"), "alive") == 0)
-			json_object_set(states, name, json_object_get(member, "state"));
-	}
-	json_decref(list);
-	return result;
-}
 
 /* Returns why each member without an answer has none, by name, as a new reference. */
 static json_t *
@@ -296,10 +268,7 @@ show_missing(const struct invocation *invocation, const struct question *questio
 		return;
 	json_object_foreach(missing, node, reason)
 	{
-		json_t *object = json_pack("{ss sO}", "node", node, "missing", reason);
-
-		output_json(object);
-		json_decref(object);
+		output_json_new(json_pack("{ss sO}", "node", node, "missing", reason));
 	}
 }
 
@@ -331,9 +300,11 @@ static enum rumor_result
 check_members(struct invocation *invocation, const struct question *question)
 {
 	json_t *states = json_object();
-	enum rumor_result result = read_states(invocation, states);
+	enum rumor_result result = daemon_member_states(invocation->rumor, states);
 	json_t *missing = find_missing(question, states);
 
+	if (result != RUMOR_OK)
+		report_failure(invocation, result, NULL);
 	show_missing(invocation, question, missing);
 	if (result == RUMOR_OK)
 		result = check_contact(invocation);

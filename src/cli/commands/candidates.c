@@ -12,6 +12,7 @@
 #include "cli/commands/table.h"
 #include "cli/io/output.h"
 #include "cli/load/load_parser.h"
+#include "cli/run/daemon.h"
 #include "cli/run/events.h"
 #include "cli/service/listing.h"
 #include "client/rumor.h"
@@ -54,13 +55,14 @@ next_key(struct rumor *rumor, const char *start, const char *after, char key[KEY
 {
 	/* The daemon takes "@web1" for that node alone, without web10. */
 	bool is_node = start[0] == '@' && strchr(start, '/') == NULL;
-	json_t *params = json_pack("{ss ss si sb}", "prefix", is_node ? "@" : start,
-		"after", is_node && after[0] == '\0' ? start : after, "limit", 1,
-		"keys_only", 1);
 	json_t *page = NULL;
 	bool found = false;
 
-	if (rumor_call(rumor, "kv.list", params, &page) == RUMOR_OK) {
+	if (daemon_try(rumor, "kv.list",
+		    json_pack("{ss ss si sb}", "prefix", is_node ? "@" : start, "after",
+			    is_node && after[0] == '\0' ? start : after, "limit", 1,
+			    "keys_only", 1),
+		    &page) == RUMOR_OK) {
 		const json_t *item = json_array_get(json_object_get(page, "items"), 0);
 		int len = snprintf(key, KEY_SIZE, "%s", field_text(item, "key"));
 
@@ -68,7 +70,6 @@ next_key(struct rumor *rumor, const char *start, const char *after, char key[KEY
 			strncmp(key, start, strlen(start)) == 0;
 	}
 	json_decref(page);
-	json_decref(params);
 	return found;
 }
 

@@ -89,13 +89,12 @@ static bool
 delete_prefix(struct deletion *deletion, const char *prefix)
 {
 	struct rumor *rumor = deletion->invocation->rumor;
-	json_t *params = json_pack("{sssb}", "prefix", prefix, "keys_only", true);
-	enum rumor_result result = rumor_list_objects(rumor, params,
+	enum rumor_result result = daemon_list(rumor,
+		json_pack("{sssb}", "prefix", prefix, "keys_only", true),
 		invocation_has(deletion->invocation, "dry-run") ? show_item
 								: delete_item,
 		deletion);
 
-	json_decref(params);
 	if (deletion->result == RUMOR_OK && result != RUMOR_OK)
 		deletion->result = report_failure(deletion->invocation, result, prefix);
 	if (deletion->result != RUMOR_OK && deletion->count > 0 &&

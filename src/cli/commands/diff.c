@@ -26,8 +26,7 @@ take_difference(void *context, const char *method, const json_t *params)
 		/* The id belongs to a request that the user has not seen. */
 		shown = json_deep_copy(params);
 		json_object_del(shown, "id");
-		output_json(shown);
-		json_decref(shown);
+		output_json_new(shown);
 		return;
 	}
 	json_array_append_new(differences->rows,

@@ -26,14 +26,6 @@ struct dump {
 	uint64_t total; /* 0 if unknown */
 };
 
-/* Writes a line and releases the reference to it. */
-static void
-write_line(json_t *line)
-{
-	output_json(line);
-	json_decref(line);
-}
-
 static enum rumor_result
 read_status(struct invocation *invocation, struct dump *dump)
 {
@@ -81,7 +73,7 @@ write_header(struct invocation *invocation, const char *prefix, struct dump *dum
 	bool is_whole = prefix[0] == '\0';
 
 	dump->total = is_whole ? field_count(dump->status, "keys") : 0;
-	write_line(json_pack("{ss si ss ss ss ss* so* ss* so*}", "dump", "begin",
+	output_json_new(json_pack("{ss si ss ss ss ss* so* ss* so*}", "dump", "begin",
 		"format", DUMP_FORMAT, "cluster", field_text(node, "cluster"), "node",
 		field_text(node, "name"), "time",
 		timestamp_format(clock_wall_ms(), time), "prefix",
@@ -108,7 +100,7 @@ write_item(void *context, const json_t *item)
 	 * ignores. */
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
 		json_object_set(line, names[i], json_object_get(item, names[i]));
-	write_line(line);
+	output_json_new(line);
 	dump->count++;
 	dump->has_shared_key |= field_text(item, "key")[0] != '@';
 	report_progress("dumped", dump->count, dump->count, dump->total);
@@ -167,7 +159,7 @@ write_dump(struct invocation *invocation, struct dump *dump)
 		(dump->is_initialized || dump->path != NULL))
 		return report(
 			RUMOR_UNREACHABLE, "rumord lost its state during the dump");
-	write_line(
+	output_json_new(
 		json_pack("{ss sI}", "dump", "end", "count", (json_int_t)dump->count));
 	if (dump->count == 0 && prefix[0] != '\0') {
 		return report(RUMOR_NEGATIVE,

@@ -149,11 +149,37 @@ write_aggregate(const struct facts *facts)
 		output_line("%s", text);
 }
 
+static void
+report_others(struct invocation *invocation, const struct facts *facts)
+{
+	json_t *states = json_object();
+	json_t *others = json_array();
+	enum rumor_result result = daemon_member_states(invocation->rumor, states);
+	const char *node;
+	json_t *state;
+
+	json_object_foreach(states, node, state)
+	{
+		if (member_state_is_live(field_text(states, node)) &&
+			json_object_get(facts->nodes, node) == NULL)
+			json_array_append_new(others, json_string(node));
+	}
+
+	char *names = field_join(others, ", ");
+
+	if (result != RUMOR_OK)
+		report_failure(invocation, result, NULL);
+	else if (names[0] != '\0')
+		report(RUMOR_OK, "live members without the fact %s: %s", facts->name,
+			names);
+	free(names);
+	json_decref(others);
+	json_decref(states);
+}
+
 static enum rumor_result
 finish(struct invocation *invocation, const struct facts *facts)
 {
-	char *others;
-
 	if (facts->result != RUMOR_OK)
 		return facts->result;
 	if (json_object_size(facts->nodes) == 0 && facts->aggregate != COUNT)
@@ -162,13 +188,8 @@ finish(struct invocation *invocation, const struct facts *facts)
 			facts->name[0] == '@' ? "; omit the \"@NODE/\"" : "");
 	if (facts->aggregate != AGGREGATE_COUNT)
 		write_aggregate(facts);
-	if (invocation_has(invocation, "quiet"))
-		return RUMOR_OK;
-	others = daemon_other_members(invocation, facts->nodes);
-	if (others != NULL)
-		report(RUMOR_OK, "live members without the fact %s: %s", facts->name,
-			others);
-	free(others);
+	if (!invocation_has(invocation, "quiet"))
+		report_others(invocation, facts);
 	return RUMOR_OK;
 }
 

@@ -197,25 +197,23 @@ note_key(void *context, const json_t *item)
 static bool
 has_keys_below(struct rumor *rumor, const char *key)
 {
-	json_t *params = json_pack("{ss+sb}", "prefix", key, "/", "keys_only", true);
 	bool has_keys = false;
 
-	rumor_list_objects(rumor, params, note_key, &has_keys);
-	json_decref(params);
+	daemon_list(rumor, json_pack("{ss+sb}", "prefix", key, "/", "keys_only", true),
+		note_key, &has_keys);
 	return has_keys;
 }
 
 static bool
 has_history_below(struct rumor *rumor, const char *key)
 {
-	json_t *params = json_pack("{ss+}", "prefix", key, "/");
 	json_t *page = NULL;
 	bool has_history =
-		rumor_call(rumor, "history.list", params, &page) == RUMOR_OK &&
+		daemon_try(rumor, "history.list",
+			json_pack("{ss+}", "prefix", key, "/"), &page) == RUMOR_OK &&
 		json_array_size(json_object_get(page, "items")) > 0;
 
 	json_decref(page);
-	json_decref(params);
 	return has_history;
 }
 

@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/text.h"
@@ -20,33 +21,15 @@
 
 /* --- list --- */
 
-#define NAMES_SIZE 1200
-
-/* Writes "web1,web2". */
-static const char *
-join_names(const json_t *array, const char *separator, char names[NAMES_SIZE])
+/* Returns for whom a key is kept; free() it. */
+static char *
+absent_names(const json_t *grace, const char *separator)
 {
-	size_t len = 0;
-
-	names[0] = '\0';
-	for (size_t i = 0; i < json_array_size(array) && len < NAMES_SIZE; i++)
-		len += (size_t)snprintf(names + len, NAMES_SIZE - len, "%s%s",
-			i == 0 ? "" : separator,
-			json_string_value(json_array_get(array, i)));
-	return names;
-}
-
-/* Writes for whom a key is kept. */
-static const char *
-absent_names(const json_t *grace, const char *separator, char names[NAMES_SIZE])
-{
-	size_t len =
-		strlen(join_names(json_object_get(grace, "absent"), separator, names));
+	json_t *absent = json_object_get(grace, "absent");
 
 	if (field_is_true(grace, "more"))
-		snprintf(names + len, NAMES_SIZE - len, "%s(others)",
-			len > 0 ? separator : "");
-	return names;
+		json_array_append_new(absent, json_string("(others)"));
+	return field_join(absent, separator);
 }
 
 static json_t *
@@ -56,21 +39,22 @@ row_of(const json_t *key, uint64_t all, bool shows_grace)
 	bool is_best = field_is_true(key, "best");
 	char number[24];
 	char members[48];
-	char names[NAMES_SIZE];
+	char *lacking = field_join(json_object_get(key, "lacking"), ",");
+	char *absent = absent_names(grace, ",");
 	json_t *row;
 
 	snprintf(number, sizeof(number), "%" PRIu64, field_count(key, "number"));
 	snprintf(members, sizeof(members), "%" PRIu64 "/%" PRIu64,
 		field_count(key, "members"), all);
 	row = json_pack("[ssssss]", is_best ? STYLE_BOLD : STYLE_NONE, number,
-		field_text(key, "name"), field_text(key, "kind"), members,
-		join_names(json_object_get(key, "lacking"), ",", names));
+		field_text(key, "name"), field_text(key, "kind"), members, lacking);
 	if (shows_grace) {
-		json_array_append_new(
-			row, json_string(absent_names(grace, ",", names)));
+		json_array_append_new(row, json_string(absent));
 		json_array_append_new(
 			row, json_sprintf("%.10s", field_text(grace, "until")));
 	}
+	free(lacking);
+	free(absent);
 	return row;
 }
 
@@ -161,7 +145,7 @@ report_old_keys(const struct key_action *action, const json_t *keys)
 		const json_t *key = json_array_get(keys, i);
 		const json_t *grace = json_object_get(key, "grace");
 		uint64_t number = field_count(key, "number");
-		char names[NAMES_SIZE];
+		char *absent = absent_names(grace, ", ");
 
 		if (grace != NULL)
 			report(RUMOR_OK,
@@ -169,8 +153,7 @@ report_old_keys(const struct key_action *action, const json_t *keys)
 				" stays valid until %.10s for absent members: %s; to "
 				"revoke it sooner, run rumor forget NODE, or on every "
 				"host: rumor keys remove %" PRIu64,
-				number, field_text(grace, "until"),
-				absent_names(grace, ", ", names), number);
+				number, field_text(grace, "until"), absent, number);
 		else if (is_old && action->takes_key)
 			report(RUMOR_OK,
 				"key %" PRIu64 " stays valid until all members use a "
@@ -183,6 +166,7 @@ report_old_keys(const struct key_action *action, const json_t *keys)
 				"the new one, unless one of them knows "
 				"of an absent host; see rumor keys list",
 				number);
+		free(absent);
 		is_old |= field_is_true(key, "best");
 	}
 }

@@ -75,12 +75,11 @@ list_keys(struct load *load, rumor_object_handler handler)
 	if (prefix == NULL)
 		return RUMOR_OK;
 
-	json_t *params = json_pack("{ss sb so*}", "prefix", prefix, "keys_only", true,
-		"all", load->tally.has_extra ? json_true() : NULL);
-	enum rumor_result result =
-		rumor_list_objects(load->invocation->rumor, params, handler, load);
+	enum rumor_result result = daemon_list(load->invocation->rumor,
+		json_pack("{ss sb so*}", "prefix", prefix, "keys_only", true, "all",
+			load->tally.has_extra ? json_true() : NULL),
+		handler, load);
 
-	json_decref(params);
 	return result == RUMOR_OK ? result
 				  : report_failure(load->invocation, result,
 					    prefix[0] != '\0' ? prefix : NULL);
@@ -372,7 +371,7 @@ load_init(struct load *load, struct invocation *invocation, const json_t *info)
 		.tally.has_extra = invocation_has(invocation, "extra"),
 		.skips_refused = invocation_has(invocation, "skip-refused"),
 	};
-	load_input_init(&load->input);
+	load_entries_init(&load->input.entries);
 }
 
 static enum rumor_result

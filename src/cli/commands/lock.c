@@ -90,7 +90,7 @@ hold(const struct invocation *invocation, unsigned id)
 	quorum_warn(rumor_lock_object(invocation->rumor, id));
 	loop_init(&loop, invocation);
 	start_program(&loop, invocation, id);
-	while ((event = loop_next(&loop)) != EVENT_END) {
+	while ((event = loop_next(&loop, 0)) != EVENT_END) {
 		if (event == EVENT_SIGNAL) {
 			loop_pass_signal(&loop);
 		} else if (event == EVENT_LOST) {

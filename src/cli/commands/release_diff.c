@@ -168,12 +168,9 @@ write_change(const struct invocation *invocation, const char *path,
 	if (text == NULL)
 		return RUMOR_INVALID;
 	if (invocation_has(invocation, "json")) {
-		json_t *item = json_pack("{ss ss so so ss}", "path", path, "change",
+		output_json_new(json_pack("{ss ss so so ss}", "path", path, "change",
 			change, "old_mode", mode_of(from), "new_mode", mode_of(to),
-			"diff", text);
-
-		output_json(item);
-		json_decref(item);
+			"diff", text));
 	} else {
 		if (from != NULL && to != NULL && from->mode != to->mode)
 			output_line("%s %s (mode %04o to %04o)", change, path,

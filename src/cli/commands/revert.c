@@ -14,6 +14,7 @@
 #include "cli/args/moment.h"
 #include "cli/args/report.h"
 #include "cli/commands/history.h"
+#include "cli/commands/wait.h"
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
 #include "cli/run/loop.h"
@@ -66,23 +67,6 @@ read_options(struct invocation *invocation)
 	return RUMOR_OK;
 }
 
-/* A node that has just started is about to learn what it has missed. */
-static enum rumor_result
-await_sync(struct invocation *invocation)
-{
-	json_t *params = json_pack("{sb sI}", "synced", true, "timeout_ms",
-		(json_int_t)(invocation->timeout_ms < METHOD_MS_MAX
-				     ? invocation->timeout_ms
-				     : METHOD_MS_MAX));
-	json_t *answer = NULL;
-	enum rumor_result result =
-		daemon_ask(invocation, "cluster.wait", params, &answer);
-
-	json_decref(answer);
-	json_decref(params);
-	return result;
-}
-
 static void
 take_page(void *context, json_t *page)
 {
@@ -121,8 +105,7 @@ show_step(const struct revert *revert, const json_t *step, const char *version)
 	shown = json_pack("{sO sO sO* ss*}", "key", json_object_get(step, "key"),
 		"action", json_object_get(step, "action"), "restores",
 		json_object_get(step, "restores"), "version", version);
-	output_json(shown);
-	json_decref(shown);
+	output_json_new(shown);
 }
 
 static void
@@ -132,11 +115,8 @@ show_conflict(struct revert *revert, const json_t *step, const char *message)
 
 	revert->conflict_count++;
 	if (invocation_has(revert->invocation, "json")) {
-		json_t *shown = json_pack("{ss ss ss}", "key", key, "action",
-			"conflict", "message", message);
-
-		output_json(shown);
-		json_decref(shown);
+		output_json_new(json_pack("{ss ss ss}", "key", key, "action",
+			"conflict", "message", message));
 	}
 	output_flush();
 	report(RUMOR_CONFLICT, "%s: not reverted: %s", key, message);
@@ -307,7 +287,10 @@ run(struct invocation *invocation)
 	enum rumor_result result = read_options(invocation);
 
 	if (result == RUMOR_OK)
-		result = await_sync(invocation);
+		result = daemon_connect(invocation);
+	/* A node that has just started is about to learn what it has missed. */
+	if (result == RUMOR_OK)
+		result = wait_for_sync(invocation);
 	if (result == RUMOR_OK)
 		result = history_read_pages(
 			invocation, "history.plan", take_page, &revert);

@@ -43,12 +43,6 @@ read_input(struct invocation *invocation, struct buffer *value)
 	return input_read("-", "limits.value_size_max", value);
 }
 
-static void
-put_value(struct invocation *invocation, struct bytes value)
-{
-	item_put_value(invocation->params, value);
-}
-
 /* --- ephemeral keys --- */
 
 /* Writes an ephemeral key and keeps the connection, with which the key goes, until the
@@ -83,7 +77,7 @@ hold(struct invocation *invocation)
 		(has_program || (event != EVENT_SIGNAL && !loop.is_lost))) {
 		bool was_lost = loop.is_lost;
 
-		event = loop_next(&loop);
+		event = loop_next(&loop, 0);
 		if (loop.is_lost && !was_lost) {
 			report(RUMOR_CONFLICT,
 				"lost the key %s: another client wrote or deleted it, "
@@ -209,7 +203,8 @@ read_value(struct invocation *invocation)
 	if (invocation->operand_count == 2) {
 		if (invocation->command_line == NULL)
 			compat_warn_of_literal(invocation->operands[1]);
-		put_value(invocation, bytes_of_string(invocation->operands[1]));
+		item_put_value(
+			invocation->params, bytes_of_string(invocation->operands[1]));
 		return RUMOR_OK;
 	}
 	if (key[name_len] == '=') {
@@ -223,7 +218,7 @@ read_value(struct invocation *invocation)
 	enum rumor_result result = read_input(invocation, &value);
 
 	if (result == RUMOR_OK)
-		put_value(invocation, buffer_bytes(&value));
+		item_put_value(invocation->params, buffer_bytes(&value));
 	buffer_fini(&value);
 	return result;
 }

@@ -32,15 +32,8 @@ wait_for(struct invocation *invocation, json_t *params, json_t **ret_answer)
 
 	if (result != RUMOR_OK)
 		return result;
-	/* A call connects again if the daemon was restarted. */
-	do {
-		uint64_t now_ms = loop_now();
-		uint64_t left_ms = now_ms < until_ms ? until_ms - now_ms : 1;
-
-		json_object_set_new(
-			params, "timeout_ms", json_integer((json_int_t)left_ms));
-		result = rumor_call(invocation->rumor, "cluster.wait", params, &answer);
-	} while (result == RUMOR_UNREACHABLE && daemon_pause(until_ms));
+	result = daemon_wait(
+		invocation->rumor, "cluster.wait", params, until_ms, &answer);
 	if (result == RUMOR_INVALID)
 		return report_failure(invocation, result, NULL);
 	/* The text says which condition was not met. report_failure() would advise a

@@ -182,6 +182,13 @@ output_json(const json_t *value)
 	output_text("\n");
 }
 
+void
+output_json_new(json_t *value)
+{
+	output_json(value);
+	json_decref(value);
+}
+
 /* --- tables --- */
 
 /* Counts the characters of UTF-8 text; each is assumed to be one column wide. */

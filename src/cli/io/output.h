@@ -51,6 +51,7 @@ void output_table(json_t *header, json_t *rows);
 
 /* Writes the value on one line. */
 void output_json(const json_t *value);
+void output_json_new(json_t *value); /* also releases it */
 
 /* Writes what is buffered, so that the reader sees rows as they arrive. */
 void output_flush(void);

@@ -24,12 +24,6 @@ struct reading {
 };
 
 void
-load_input_init(struct load_input *input)
-{
-	load_entries_init(&input->entries);
-}
-
-void
 load_input_fini(struct load_input *input)
 {
 	load_entries_fini(&input->entries);

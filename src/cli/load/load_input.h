@@ -20,12 +20,11 @@ struct load_input {
 	const char *mirror; /* only keys with this prefix are kept; NULL for all */
 	bool overwrites;
 	const struct load_rules *rules;
+	struct load_entries entries; /* empty */
 
-	struct load_entries entries;
 	char *scope; /* the input has only keys with this prefix, by its own account */
 };
 
-void load_input_init(struct load_input *input);
 void load_input_fini(struct load_input *input);
 
 /* Reports errors, and else warnings. Returns RUMOR_REFUSED for an entry that is too

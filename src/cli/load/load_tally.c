@@ -55,12 +55,9 @@ write_row(const struct load_tally *tally, const struct entry *entry)
 	}
 
 	bool is_other = entry->fate == FATE_KEEP || entry->fate == FATE_CHANGE;
-	json_t *row = json_pack("{so ss so*}", "key", key_as_json(entry), "action",
+	output_json_new(json_pack("{so ss so*}", "key", key_as_json(entry), "action",
 		fate, "newer_here",
-		is_other ? json_boolean(entry->is_newer_here) : NULL);
-
-	output_json(row);
-	json_decref(row);
+		is_other ? json_boolean(entry->is_newer_here) : NULL));
 }
 
 void
@@ -100,8 +97,7 @@ write_counts_json(const struct load_tally *tally)
 	}
 	json_object_set_new(counts, "newer_here",
 		json_integer((json_int_t)tally->newer_here_count));
-	output_json(counts);
-	json_decref(counts);
+	output_json_new(counts);
 }
 
 static void

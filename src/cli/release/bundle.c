@@ -202,7 +202,7 @@ bundle_parse(struct bytes text, const char *name, const struct sha256 *digest,
 {
 	struct bundle bundle = {.digest = sha256_compute(text)};
 
-	if (!sha256_equal(&bundle.digest, digest))
+	if (digest != NULL && !sha256_equal(&bundle.digest, digest))
 		return "its content does not match its hash";
 
 	json_t *document = layout_parse(text);

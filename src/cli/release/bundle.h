@@ -58,7 +58,8 @@ bool bundle_has_same_files(const struct bundle *a, const struct bundle *b);
 /* Returns the value of its key; free() it. The three texts must be set, in UTF-8. */
 char *bundle_encode(struct bundle *bundle, const char *name);
 
-/* Reads the value of the key for `name` and `digest`. Returns NULL, or what is wrong.
+/* Reads the value of the key for `name` and `digest`, which is NULL for any. Returns
+ * NULL, or what is wrong.
  */
 const char *bundle_parse(struct bytes text, const char *name,
 	const struct sha256 *digest, struct bundle *ret_bundle);

@@ -7,13 +7,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/buffer.h"
 #include "base/bytes.h"
 #include "base/mem.h"
 #include "cli/apply/file_name.h"
 #include "cli/apply/ledger.h"
 #include "cli/release/follower_state.h"
-#include "cli/release/hashing.h"
-#include "format/sha256.h"
+#include "os/file.h"
 
 #define DISPLACED_FILE FOLLOWER_STATE_FILE ".displaced"
 #define BUNDLE_NAME "displaced"
@@ -24,16 +24,9 @@ static void
 load(struct applier *applier, const struct bundle *excluded, struct bundle *files)
 {
 	struct bundle saved = {0};
-	size_t len = 0;
-	char *text =
-		follower_file_read(applier_directory(applier), DISPLACED_FILE, &len);
 
-	if (text == NULL)
-		return;
-
-	struct sha256 digest = sha256_compute(bytes_of(text, len));
-
-	bundle_parse(bytes_of(text, len), BUNDLE_NAME, &digest, &saved);
+	follower_file_read(
+		applier_directory(applier), DISPLACED_FILE, BUNDLE_NAME, &saved);
 	for (size_t i = 0; i < saved.file_count; i++) {
 		struct bundle_file *file = &saved.files[i];
 
@@ -46,7 +39,6 @@ load(struct applier *applier, const struct bundle *excluded, struct bundle *file
 		}
 	}
 	bundle_fini(&saved);
-	free(text);
 }
 
 /* Adds the file at a path, if there is a regular one. */
@@ -54,18 +46,22 @@ static bool
 add_existing(struct bundle *files, struct parent *parent, const char *path)
 {
 	struct stat status;
-	size_t len = 0;
+	struct buffer content;
 
 	if (!parent_open(parent, path) ||
 		fstatat(parent->fd, parent->leaf, &status, AT_SYMLINK_NOFOLLOW) != 0 ||
 		!S_ISREG(status.st_mode))
 		return true;
+	buffer_init(&content, FOLLOWER_FILE_SIZE_MAX);
 
-	char *content = follower_file_read(parent->fd, parent->leaf, &len);
+	bool is_read = file_read_at(parent->fd, parent->leaf, &content);
+	struct bytes bytes = buffer_bytes(&content);
 
-	if (content != NULL)
-		bundle_add(files, path, status.st_mode & 0777, content, len);
-	return content != NULL;
+	if (is_read)
+		bundle_add(files, path, status.st_mode & 0777,
+			mem_copy(bytes.data, bytes.len), bytes.len);
+	buffer_fini(&content);
+	return is_read;
 }
 
 bool

@@ -8,18 +8,15 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/buffer.h"
 #include "base/mem.h"
-#include "cli/release/hashing.h"
 #include "format/field.h"
 #include "os/file.h"
-
-#define FILE_SIZE_MAX (256 << 20)
 
 /* A larger state file is replaced instead of extended. */
 #define APPEND_SIZE_MAX ((size_t)32 << 10)
 
 #define BUNDLE_FILE FOLLOWER_STATE_FILE ".bundle"
-#define TEMPORARY FOLLOWER_STATE_FILE ".new"
 
 void
 follower_state_fini(struct follower_state *state)
@@ -40,30 +37,31 @@ follower_state_set_failure(
 	state->failure.output = stage != NULL ? mem_copy_string(output) : NULL;
 }
 
-char *
-follower_file_read(int directory, const char *name, size_t *ret_len)
+bool
+follower_file_read(
+	int directory, const char *file, const char *name, struct bundle *ret_bundle)
 {
-	int fd =
-		openat(directory, name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	struct buffer text;
 
-	if (fd < 0)
-		return NULL;
+	buffer_init(&text, FOLLOWER_FILE_SIZE_MAX);
 
-	off_t size = lseek(fd, 0, SEEK_END);
-	char *content =
-		size >= 0 && size <= FILE_SIZE_MAX ? mem_new((size_t)size + 1) : NULL;
-	int error = content != NULL ? EIO : EFBIG;
+	bool is_valid =
+		file_read_at(directory, file, &text) &&
+		bundle_parse(buffer_bytes(&text), name, NULL, ret_bundle) == NULL;
 
-	if (content != NULL && pread(fd, content, (size_t)size, 0) != size) {
-		free(content);
-		content = NULL;
-	}
-	close(fd);
-	if (content != NULL)
-		*ret_len = (size_t)size;
-	else
-		errno = error;
-	return content;
+	buffer_fini(&text);
+	return is_valid;
+}
+
+bool
+follower_file_write(
+	int directory, const char *name, struct bytes content, bool is_durable)
+{
+	struct state_file file = {directory, name, ".new", .lock = STATE_UNLOCKED};
+	bool is_written = state_file_replace(&file, content, is_durable);
+
+	state_file_close(&file);
+	return is_written;
 }
 
 static bool
@@ -95,18 +93,10 @@ static void
 recover_fallback(struct follower_state *state, int directory, const char *name)
 {
 	struct bundle bundle = {0};
-	size_t len = 0;
-	char *text = follower_file_read(directory, BUNDLE_FILE, &len);
 
-	if (text == NULL)
-		return;
-
-	struct sha256 digest = sha256_compute(bytes_of(text, len));
-
-	if (bundle_parse(bytes_of(text, len), name, &digest, &bundle) == NULL)
-		state->installed = state->fallback = digest;
+	if (follower_file_read(directory, BUNDLE_FILE, name, &bundle))
+		state->installed = state->fallback = bundle.digest;
 	bundle_fini(&bundle);
-	free(text);
 }
 
 /* An incomplete line is from an interrupted save, unless an editor has only dropped the
@@ -158,23 +148,6 @@ follower_state_load(struct follower_state *state, int directory, const char *nam
 	return error == EILSEQ ? "it is damaged" : strerror(error);
 }
 
-bool
-follower_file_write(
-	int directory, const char *name, struct bytes content, bool is_durable)
-{
-	struct atomic_file file;
-	bool is_written = atomic_file_open(&file, directory, TEMPORARY, 0600) &&
-			  file_write_all(file.fd, content);
-
-	if (is_written && is_durable)
-		is_written = atomic_file_commit(&file, directory, name, true) &&
-			     directory_flush(directory);
-	else if (is_written)
-		is_written = renameat(directory, TEMPORARY, directory, name) == 0;
-	atomic_file_close(&file);
-	return is_written;
-}
-
 static bool
 save_line(struct state_file *file, struct bytes line, bool is_durable)
 {
@@ -219,11 +192,9 @@ bool
 follower_state_load_bundle(int directory, const char *name, const struct sha256 *digest,
 	struct bundle *ret_bundle)
 {
-	size_t len = 0;
-	char *text = follower_file_read(directory, BUNDLE_FILE, &len);
-	bool is_valid = text != NULL && bundle_parse(bytes_of(text, len), name, digest,
-						ret_bundle) == NULL;
-
-	free(text);
-	return is_valid;
+	if (follower_file_read(directory, BUNDLE_FILE, name, ret_bundle) &&
+		sha256_equal(&ret_bundle->digest, digest))
+		return true;
+	bundle_fini(ret_bundle);
+	return false;
 }

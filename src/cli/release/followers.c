@@ -6,6 +6,7 @@
 
 #include "base/bytes.h"
 #include "base/mem.h"
+#include "cli/run/daemon.h"
 #include "cli/run/loop.h"
 #include "format/field.h"
 #include "format/layout.h"
@@ -81,12 +82,10 @@ read_changes(struct followers *followers)
 	{
 		struct release_key parts = layout_parse_key(key);
 		bool is_fact = parts.kind == RELEASE_KEY_REPORT;
-		json_t *params = json_pack("{ss sb}", "key", key, "all", is_fact);
 		json_t *item = NULL;
 
-		result = rumor_call(
-			followers->invocation->rumor, "kv.get", params, &item);
-		json_decref(params);
+		result = daemon_try(followers->invocation->rumor, "kv.get",
+			json_pack("{ss sb}", "key", key, "all", is_fact), &item);
 		if (result != RUMOR_OK && result != RUMOR_NEGATIVE)
 			return result;
 		(is_fact ? take_report : take_presence)(
@@ -145,13 +144,10 @@ find_keys(struct followers *followers, const char *prefix, bool watches)
 	if (watches)
 		return rumor_watch(rumor, &watch, NULL);
 
-	json_t *params = json_pack(
-		"{ss sb sb}", "prefix", prefix, "keys_only", 1, "all", watch.all);
-	enum rumor_result result =
-		rumor_list_objects(rumor, params, on_item, followers);
-
-	json_decref(params);
-	return result;
+	return daemon_list(rumor,
+		json_pack("{ss sb sb}", "prefix", prefix, "keys_only", 1, "all",
+			watch.all),
+		on_item, followers);
 }
 
 enum rumor_result
@@ -191,24 +187,13 @@ followers_fini(struct followers *followers)
 void
 followers_check_hosts(struct followers *followers)
 {
-	json_t *answer = NULL;
-	json_t *alive = json_object();
-	json_t *member;
-	size_t i;
+	json_t *states = json_object();
 
-	rumor_call(followers->invocation->rumor, "member.list", NULL, &answer);
-	json_array_foreach(json_object_get(answer, "items"), i, member)
-	{
-		const char *state = field_text(member, "state");
-
-		if (strcmp(state, "alive") == 0 || strcmp(state, "suspect") == 0)
-			json_object_set(alive, field_text(member, "name"), member);
-	}
-	for (i = 0; i < followers->count; i++)
-		followers->all[i].is_host_alive =
-			json_object_get(alive, followers->all[i].node) != NULL;
-	json_decref(alive);
-	json_decref(answer);
+	daemon_member_states(followers->invocation->rumor, states);
+	for (size_t i = 0; i < followers->count; i++)
+		followers->all[i].is_host_alive = member_state_is_live(
+			field_text(states, followers->all[i].node));
+	json_decref(states);
 }
 
 static bool

@@ -106,10 +106,8 @@ add_name(void *context, const json_t *item)
 enum rumor_result
 inspection_list_names(struct rumor *rumor, json_t *names)
 {
-	json_t *params = json_pack(
-		"{s[ss] sb}", "prefix", FOLLOWING_ROOT, RELEASE_ROOT, "keys_only", 1);
-	enum rumor_result result = rumor_list_objects(rumor, params, add_name, names);
-
-	json_decref(params);
-	return result;
+	return daemon_list(rumor,
+		json_pack("{s[ss] sb}", "prefix", FOLLOWING_ROOT, RELEASE_ROOT,
+			"keys_only", 1),
+		add_name, names);
 }

@@ -39,14 +39,14 @@ on_control(void *context, const struct rumor_change *change)
 static enum rumor_result
 await_sync(struct pusher *pusher, struct invocation *invocation)
 {
-	json_t *params = json_pack("{sb si}", "synced", 1, "timeout_ms",
-		pusher->timeout_ms < SYNC_MS ? (int)pusher->timeout_ms : SYNC_MS);
 	json_t *answer = NULL;
-	enum rumor_result result =
-		rumor_call(invocation->rumor, "cluster.wait", params, &answer);
+	enum rumor_result result = daemon_try(invocation->rumor, "cluster.wait",
+		json_pack("{sb si}", "synced", 1, "timeout_ms",
+			pusher->timeout_ms < SYNC_MS ? (int)pusher->timeout_ms
+						     : SYNC_MS),
+		&answer);
 
 	json_decref(answer);
-	json_decref(params);
 	/* The text says what the node is waiting for. */
 	return result == RUMOR_OK
 		       ? result
@@ -97,9 +97,11 @@ await_reconnection(struct pusher *pusher)
 	if (uptime_ms >= RECONNECT_MS)
 		return;
 	followers_check_hosts(&pusher->followers);
-	pusher->loop.alarm_ms = loop_now() + RECONNECT_MS - uptime_ms;
+
+	uint64_t until_ms = loop_now() + RECONNECT_MS - uptime_ms;
+
 	while (has_stopped_follower(&pusher->followers) &&
-		loop_next(&pusher->loop) != EVENT_TIME)
+		loop_next(&pusher->loop, until_ms) != EVENT_TIME)
 		followers_update(&pusher->followers);
 }
 
@@ -348,7 +350,6 @@ pusher_await(struct pusher *pusher, const struct expectation *expectation)
 				show_missing(pusher, expectation);
 			return verdict;
 		}
-		pusher->loop.alarm_ms = is_early ? earliest_ms : now_ms + TICK_MS;
-		loop_next(&pusher->loop);
+		loop_next(&pusher->loop, is_early ? earliest_ms : now_ms + TICK_MS);
 	}
 }

@@ -55,12 +55,7 @@ call(const struct repository *repository, const char *method, json_t *params,
 		json_object_set_new(params, "wait", json_string("majority"));
 		json_object_set_new(params, "timeout_ms", json_integer(quorum_ms));
 	}
-
-	enum rumor_result result =
-		rumor_call(repository->invocation->rumor, method, params, ret_result);
-
-	json_decref(params);
-	return result;
+	return daemon_try(repository->invocation->rumor, method, params, ret_result);
 }
 
 static json_t *
@@ -300,11 +295,11 @@ json_t *
 repository_list_bundles(const struct repository *repository)
 {
 	char *prefix = layout_key(repository->name, "");
-	json_t *params = json_pack("{ss sb}", "prefix", prefix, "keys_only", 1);
 	json_t *bundles = json_object();
 
-	rumor_list_objects(repository->invocation->rumor, params, add_bundle, bundles);
-	json_decref(params);
+	daemon_list(repository->invocation->rumor,
+		json_pack("{ss sb}", "prefix", prefix, "keys_only", 1), add_bundle,
+		bundles);
 	free(prefix);
 	return bundles;
 }

@@ -107,12 +107,12 @@ unlock_key(struct signer *signer)
 		directory = "/tmp";
 
 	char *path = mem_format("%s/rumor-agent-%s", directory, id);
-	char **command_line = tool_copy_arguments((const char *const[]){"sh", "-c",
-		"exec ssh-agent -D -a \"$0\" </dev/null >/dev/null 2>&1", path, NULL});
+	const char *const words[] = {"sh", "-c",
+		"exec ssh-agent -D -a \"$0\" </dev/null >/dev/null 2>&1", path, NULL};
 	struct stat status = {0};
 
-	child_start(
-		&signer->agent, &(struct child_setup){.command_line = command_line});
+	child_start(&signer->agent,
+		&(struct child_setup){.command_line = child_words(words)});
 	while (lstat(path, &status) != 0 && daemon_pause(until_ms)) {
 	}
 	if (S_ISSOCK(status.st_mode) && status.st_uid == geteuid()) {
@@ -126,7 +126,6 @@ unlock_key(struct signer *signer)
 			result = refuse_key(signer->key, &run);
 		tool_run_fini(&run);
 	}
-	tool_free_arguments(command_line);
 	free(path);
 	return result;
 }
@@ -199,21 +198,9 @@ copy_allowed(const char *path, struct tool_file *ret_file)
 	char *error = text_read_file(&text, path, ALLOWED_SIZE_MAX) != ERR_OK
 			      ? mem_format("cannot read %s", text.error)
 			      : NULL;
-	size_t len = 0;
 
-	for (const char *at = text.data; *at != '\0';) {
-		size_t line_end_len = text_line_end_len(at);
-		size_t step = line_end_len > 0 ? line_end_len : text_char_len(at);
-
-		if (line_end_len > 0 || text_space_len(at) > 0) {
-			text.data[len++] = line_end_len > 0 ? '\n' : ' ';
-		} else {
-			memmove(text.data + len, at, step);
-			len += step;
-		}
-		at += step;
-	}
-	*ret_file = tool_file_open(bytes_of(text.data, len));
+	text_simplify(text.data);
+	*ret_file = tool_file_open(bytes_of_string(text.data));
 	text_fini(&text);
 	return error;
 }

@@ -52,29 +52,6 @@ tool_file_rename(const struct tool_file *file, char *message, const char *name)
 	return message;
 }
 
-char **
-tool_copy_arguments(const char *const *arguments)
-{
-	size_t count = 0;
-
-	while (arguments[count] != NULL)
-		count++;
-
-	char **copy = mem_new_array(count + 1, sizeof(*copy));
-
-	for (size_t i = 0; i < count; i++)
-		copy[i] = mem_copy_string(arguments[i]);
-	return copy;
-}
-
-void
-tool_free_arguments(char **arguments)
-{
-	for (size_t i = 0; arguments[i] != NULL; i++)
-		free(arguments[i]);
-	free(arguments);
-}
-
 /* Returns the content of a file as a string, and closes it. */
 static char *
 take_text(int fd)
@@ -112,7 +89,6 @@ struct tool_run
 tool_run(const char *const *arguments, const char *const *environment,
 	struct bytes input)
 {
-	char **command_line = tool_copy_arguments(arguments);
 	int output = memfd_create("output", MFD_CLOEXEC);
 	int errors = memfd_create("errors", MFD_CLOEXEC);
 	int saved = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0);
@@ -122,7 +98,7 @@ tool_run(const char *const *arguments, const char *const *environment,
 	child_init(&child);
 	if (output >= 0 && saved >= 0 && dup2(errors, STDERR_FILENO) >= 0) {
 		child_start(&child, &(struct child_setup){
-					    .command_line = command_line,
+					    .command_line = child_words(arguments),
 					    .environment = environment,
 					    .has_input = true,
 					    .input = input,
@@ -135,7 +111,6 @@ tool_run(const char *const *arguments, const char *const *environment,
 		close(saved);
 	run.output = take_text(output);
 	run.errors = take_line(errors);
-	tool_free_arguments(command_line);
 	return run;
 }
 

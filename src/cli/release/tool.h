@@ -16,10 +16,6 @@ struct tool_run tool_run(const char *const *arguments, const char *const *enviro
 	struct bytes input);
 void tool_run_fini(struct tool_run *run);
 
-/* Returns a copy of the arguments for struct child_setup; see tool_free_arguments(). */
-char **tool_copy_arguments(const char *const *arguments);
-void tool_free_arguments(char **arguments);
-
 /* A file in memory that a tool can open by its path. If it cannot be created, the tool
  * fails to open it. */
 struct tool_file {

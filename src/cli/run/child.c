@@ -131,18 +131,10 @@ child_start(struct child *child, const struct child_setup *setup)
 bool
 child_try_shell(struct child *child, const char *command, struct child_setup setup)
 {
-	char shell[] = "/bin/sh";
-	char option[] = "-c";
-	char *const words[] = {shell, option, mem_copy_string(command), NULL};
+	const char *const words[] = {"/bin/sh", "-c", command, NULL};
 
-	setup.command_line = words;
-
-	bool is_started = child_try_start(child, &setup);
-	int error = errno;
-
-	free(words[2]);
-	errno = error;
-	return is_started;
+	setup.command_line = child_words(words);
+	return child_try_start(child, &setup);
 }
 
 bool

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <stdbool.h>
+#include <stdint.h>
 #include <sys/types.h>
 
 #include "base/bytes.h"
@@ -50,7 +51,7 @@ struct child {
 
 /* What to run, and how. Optional members are left zero. */
 struct child_setup {
-	char *const *command_line;      /* ends with NULL */
+	char *const *command_line;      /* ends with NULL; see child_words() */
 	const char *const *environment; /* NAME=VALUE to add; ends with NULL */
 	char *const *whole_environment; /* replaces the command's; ends with NULL */
 	bool has_input; /* its standard input is `input`, not that of the command */
@@ -71,6 +72,14 @@ struct child_setup {
 	struct rumor *rumor;
 	unsigned lock_id;
 };
+
+/* execve(2) changes no argument, although its type would allow that. */
+static inline char *const *
+child_words(const char *const *words)
+{
+	// NOLINTNEXTLINE(performance-no-int-to-ptr): drops the const
+	return (char *const *)(uintptr_t)words;
+}
 
 /* The exit statuses of a program that cannot be run, as in a shell. */
 #define CHILD_NOT_RUNNABLE 126

@@ -80,6 +80,46 @@ daemon_ask(struct invocation *invocation, const char *method, json_t *params,
 		       : report_failure(invocation, result, NULL);
 }
 
+enum rumor_result
+daemon_try(struct rumor *rumor, const char *method, json_t *params, json_t **ret_result)
+{
+	enum rumor_result result = rumor_call(rumor, method, params, ret_result);
+
+	json_decref(params);
+	return result;
+}
+
+enum rumor_result
+daemon_list(struct rumor *rumor, json_t *params, rumor_object_handler handler,
+	void *context)
+{
+	enum rumor_result result = rumor_list_objects(rumor, params, handler, context);
+
+	json_decref(params);
+	return result;
+}
+
+/* The socket stays open during a restart in place, so the first retry needs no pause.
+ */
+enum rumor_result
+daemon_wait(struct rumor *rumor, const char *method, json_t *params, uint64_t until_ms,
+	json_t **ret_result)
+{
+	unsigned failure_count = 0;
+	enum rumor_result result;
+
+	do {
+		uint64_t now_ms = loop_now();
+		uint64_t left_ms = now_ms < until_ms ? until_ms - now_ms : 1;
+
+		json_object_set_new(
+			params, "timeout_ms", json_integer((json_int_t)left_ms));
+		result = rumor_call(rumor, method, params, ret_result);
+	} while (result == RUMOR_UNREACHABLE &&
+		 (++failure_count == 1 || daemon_pause(until_ms)));
+	return result;
+}
+
 struct pipeline {
 	pipeline_handler handler;
 	void *context;
@@ -184,36 +224,31 @@ daemon_set_timeout(struct invocation *invocation)
 	json_object_set_new(invocation->params, "timeout_ms", json_integer(timeout_ms));
 }
 
-char *
-daemon_other_members(struct invocation *invocation, const json_t *members)
+enum rumor_result
+daemon_member_states(struct rumor *rumor, json_t *states)
 {
-	char *names = NULL;
-	size_t names_len = 0;
-	size_t count = 0;
-	json_t *answer = NULL;
+	json_t *list = NULL;
+	enum rumor_result result = rumor_call(rumor, "member.list", NULL, &list);
 	size_t i;
 	json_t *member;
 
-	if (daemon_ask(invocation, "member.list", NULL, &answer) != RUMOR_OK)
-		return NULL;
-
-	FILE *stream = mem_open_stream(&names, &names_len);
-
-	json_array_foreach(json_object_get(answer, "items"), i, member)
+	/* A reinstalled host is listed under its former identity too. */
+	json_array_foreach(json_object_get(list, "items"), i, member)
 	{
 		const char *name = field_text(member, "name");
-		const char *state = field_text(member, "state");
 
-		if ((strcmp(state, "alive") == 0 || strcmp(state, "suspect") == 0) &&
-			json_object_get(members, name) == NULL)
-			fprintf(stream, "%s%s", count++ > 0 ? ", " : "", name);
+		if (!member_state_is_live(field_text(states, name)) ||
+			strcmp(field_text(member, "state"), "alive") == 0)
+			json_object_set(states, name, json_object_get(member, "state"));
 	}
-	fclose(stream);
-	json_decref(answer);
-	if (names_len > 0)
-		return names;
-	free(names);
-	return NULL;
+	json_decref(list);
+	return result;
+}
+
+bool
+member_state_is_live(const char *state)
+{
+	return strcmp(state, "alive") == 0 || strcmp(state, "suspect") == 0;
 }
 
 bool

@@ -26,6 +26,17 @@ bool daemon_pause(uint64_t until_ms);
 enum rumor_result daemon_ask(struct invocation *invocation, const char *method,
 	json_t *params, json_t **ret_result);
 
+/* Like rumor_call() and rumor_list_objects(), but release `params`. */
+enum rumor_result daemon_try(
+	struct rumor *rumor, const char *method, json_t *params, json_t **ret_result);
+enum rumor_result daemon_list(struct rumor *rumor, json_t *params,
+	rumor_object_handler handler, void *context);
+
+/* Like rumor_call(), for a method that waits. It gets the time that is left as
+ * `timeout_ms`, and is repeated if the daemon restarts. */
+enum rumor_result daemon_wait(struct rumor *rumor, const char *method, json_t *params,
+	uint64_t until_ms, json_t **ret_result);
+
 /* Gets the response to one request of a pipeline. report_failure() describes it. */
 typedef enum rumor_result (*pipeline_handler)(
 	void *context, size_t index, const struct rumor_response *response);
@@ -52,10 +63,9 @@ enum rumor_result daemon_show_version(
  * rumor_call() then waits a little longer. */
 void daemon_set_timeout(struct invocation *invocation);
 
-/* Returns the names of the live members that are not names in the object `members`,
- * with commas between them; free() them. NULL if there are none, or after a failure,
- * which is reported. */
-char *daemon_other_members(struct invocation *invocation, const json_t *members);
+/* Adds the state of each member to `states`, by name. Does not report a failure. */
+enum rumor_result daemon_member_states(struct rumor *rumor, json_t *states);
+bool member_state_is_live(const char *state);
 
 /* Like rumor_value_get(), but false only if the item has no valid value. */
 bool item_value(const json_t *item, void **ret_value, size_t *ret_len);

@@ -4,7 +4,6 @@
 #include <limits.h>
 #include <poll.h>
 #include <signal.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/signalfd.h>
 #include <time.h>
@@ -127,7 +126,7 @@ take_news(struct loop *loop)
 }
 
 enum event
-loop_next_until(struct loop *loop, uint64_t until_ms)
+loop_next(struct loop *loop, uint64_t until_ms)
 {
 	struct pollfd polls[] = {
 		{.fd = loop->signals, .events = POLLIN},
@@ -163,16 +162,6 @@ loop_next_until(struct loop *loop, uint64_t until_ms)
 		return EVENT_TIME;
 	take_news(loop);
 	return EVENT_DAEMON;
-}
-
-enum event
-loop_next(struct loop *loop)
-{
-	enum event event = loop_next_until(loop, loop->alarm_ms);
-
-	if (event == EVENT_TIME)
-		loop->alarm_ms = 0;
-	return event;
 }
 
 void

@@ -22,7 +22,7 @@ enum event {
 	EVENT_END,    /* the program has ended, see `status` */
 	EVENT_LOST,  /* it is being stopped: its lock is lost, or a server has exited */
 	EVENT_CHECK, /* the check has ended, see its `status` */
-	EVENT_TIME,  /* `alarm_ms` has come, and is 0 again */
+	EVENT_TIME,  /* `until_ms` has come */
 	EVENT_DAEMON, /* the handlers of `rumor` were called, see `away_since_ms` */
 };
 
@@ -31,7 +31,6 @@ struct loop {
 	struct child child;    /* the program; can be started at any time */
 	struct child check;    /* a second one, which may run beside it */
 	struct capture output; /* is read while the loop waits; may be opened */
-	uint64_t alarm_ms;     /* on the clock of loop_now(); 0 = never */
 	bool has_output;       /* the command itself writes to standard output */
 	int signals;           /* descriptor for caught signals; -1 if they are not */
 	bool has_complained;   /* that the daemon is away */
@@ -65,10 +64,8 @@ void loop_catch_signals(struct loop *loop);
  * change it. */
 void loop_catch_signals_to_pass(struct loop *loop);
 
-enum event loop_next(struct loop *loop);
-
-/* The same with another time for EVENT_TIME, or 0 for none. Leaves `alarm_ms` alone. */
-enum event loop_next_until(struct loop *loop, uint64_t until_ms);
+/* Waits for an event. `until_ms` is on the clock of loop_now(); 0 is never. */
+enum event loop_next(struct loop *loop, uint64_t until_ms);
 
 /* Passes the last signal on to the program, unless a terminal has sent it to both. */
 void loop_pass_signal(const struct loop *loop);

@@ -174,7 +174,7 @@ supervisor_next(struct supervisor *supervisor, uint64_t until_ms)
 {
 	const struct supervisor_hooks *hooks = supervisor->hooks;
 	struct loop *loop = &supervisor->loop;
-	enum event event = loop_next_until(loop, until_ms);
+	enum event event = loop_next(loop, until_ms);
 
 	if (event == EVENT_DAEMON)
 		inspect_watch(supervisor, loop->result);

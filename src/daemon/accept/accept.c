@@ -197,7 +197,7 @@ set_pending(struct acceptor *acceptor, struct attempt *attempt)
 		pending_write(
 			acceptor->keys->folder, attempt->text, attempt->wants_merge);
 	else
-		pending_remove(acceptor->keys->folder);
+		switch_remove_file(acceptor->keys->folder, SWITCH_PENDING_FILE);
 }
 
 /* Replaces the current attempt by the pending one, if any. */
@@ -228,7 +228,7 @@ load_pending(struct acceptor *acceptor)
 		acceptor->pending->wants_merge = merges;
 	} else {
 		log_message(LOG_WARNING, "dropping the pending invitation: %s", reason);
-		pending_remove(directory);
+		switch_remove_file(directory, SWITCH_PENDING_FILE);
 	}
 	sodium_free(text);
 }

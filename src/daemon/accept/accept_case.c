@@ -2,14 +2,13 @@
 #include "daemon/accept/accept_case.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "base/mem.h"
 #include "conf/conf.h"
 #include "conf/keys.h"
 #include "conf/load.h"
+#include "daemon/accept/cluster_switch.h"
 #include "daemon/accept/inquiry.h"
 #include "daemon/accept/invite.h"
 #include "daemon/keyring/keys.h"
@@ -116,16 +115,6 @@ case_is_connected(const struct node *node, const struct contact_view *target)
 }
 
 static bool
-has_file(const char *directory, const char *name)
-{
-	char *path = mem_format("%s/%s", directory, name);
-	bool exists = access(path, F_OK) == 0;
-
-	free(path);
-	return exists;
-}
-
-static bool
 is_upgrading(const struct keys *keys)
 {
 	struct member_view member;
@@ -135,8 +124,8 @@ is_upgrading(const struct keys *keys)
 		if (!member.is_self && strncmp(member.software, "0.1.", 4) != 0)
 			return false;
 	return keyring_best(keys->keyring)->number == 1 &&
-	       has_file(keys->folder, IMPORT_FILE) &&
-	       !has_file(keys->folder, CONF_ACCEPTED_FILE);
+	       switch_has_file(keys->folder, IMPORT_FILE) &&
+	       !switch_has_file(keys->folder, CONF_ACCEPTED_FILE);
 }
 
 /* --- keys and names --- */

@@ -75,12 +75,3 @@ pending_write(const char *directory, const char *invitation, bool merges)
 			reason);
 	file_fini(&file);
 }
-
-void
-pending_remove(const char *directory)
-{
-	char *path = path_in(directory);
-
-	unlink(path);
-	free(path);
-}

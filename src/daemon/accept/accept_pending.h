@@ -16,5 +16,3 @@ char *pending_read(const char *directory, bool *ret_merges);
 
 /* A failure is logged. */
 void pending_write(const char *directory, const char *invitation, bool merges);
-
-void pending_remove(const char *directory);

@@ -42,8 +42,8 @@ path_in(const char *directory, const char *name)
 			      : mem_format("%s/%s", directory, name);
 }
 
-static void
-remove_in(const char *directory, const char *name)
+void
+switch_remove_file(const char *directory, const char *name)
 {
 	char *path = path_in(directory, name);
 
@@ -52,8 +52,8 @@ remove_in(const char *directory, const char *name)
 	free(path);
 }
 
-static bool
-exists_in(const char *directory, const char *name)
+bool
+switch_has_file(const char *directory, const char *name)
 {
 	char *path = path_in(directory, name);
 	bool exists = access(path, F_OK) == 0;
@@ -100,11 +100,11 @@ discard(const char *directory, const json_t *record)
 	if (key_name_of(record) != NULL) {
 		char *staged = mem_format("%s" STAGED, key_name_of(record));
 
-		remove_in(directory, staged);
+		switch_remove_file(directory, staged);
 		free(staged);
 	}
-	remove_in(directory, CONF_ACCEPTED_FILE STAGED);
-	remove_in(directory, PREPARE_FILE);
+	switch_remove_file(directory, CONF_ACCEPTED_FILE STAGED);
+	switch_remove_file(directory, PREPARE_FILE);
 }
 
 /* --- committing --- */
@@ -269,7 +269,7 @@ switch_commit(const struct cluster_switch *change, json_t *result,
 	if (err == ERR_OK)
 		err = move_in(directory, PREPARE_FILE, COMMIT_FILE, reason);
 	/* The rename decides, even if it could not be flushed. */
-	if (err != ERR_OK && exists_in(directory, COMMIT_FILE))
+	if (err != ERR_OK && switch_has_file(directory, COMMIT_FILE))
 		err = ERR_OK;
 	if (err != ERR_OK) {
 		discard(directory, record);
@@ -314,7 +314,7 @@ install(const struct folder *folder, const json_t *record, char *reason)
 	}
 	if (err != ERR_OK)
 		return err;
-	remove_in(directory, SWITCH_PENDING_FILE);
+	switch_remove_file(directory, SWITCH_PENDING_FILE);
 	err = move_in(directory, CONF_ACCEPTED_FILE STAGED, CONF_ACCEPTED_FILE, reason);
 	if (err == ERR_OK)
 		err = move_in(directory, COMMIT_FILE, SWITCH_JOIN_FILE, reason);
@@ -324,7 +324,7 @@ install(const struct folder *folder, const json_t *record, char *reason)
 static enum err
 finish_locked(const struct folder *folder, char *reason)
 {
-	bool is_committed = exists_in(folder->path, COMMIT_FILE);
+	bool is_committed = switch_has_file(folder->path, COMMIT_FILE);
 	json_t *record =
 		read_record(folder->path, is_committed ? COMMIT_FILE : PREPARE_FILE);
 	enum err err = ERR_NOT_FOUND;
@@ -350,7 +350,8 @@ switch_finish(const char *directory)
 	char reason[STORAGE_REASON_SIZE];
 	enum err err;
 
-	if (!exists_in(directory, COMMIT_FILE) && !exists_in(directory, PREPARE_FILE))
+	if (!switch_has_file(directory, COMMIT_FILE) &&
+		!switch_has_file(directory, PREPARE_FILE))
 		return ERR_NOT_FOUND;
 	folder.path = mem_copy_string(directory);
 	err = folder_open(&folder, true, reason);
@@ -368,7 +369,7 @@ switch_check(
 {
 	json_t *record;
 
-	if (!exists_in(directory, COMMIT_FILE))
+	if (!switch_has_file(directory, COMMIT_FILE))
 		return ERR_OK;
 	errno = 0;
 	record = read_record(directory, COMMIT_FILE);
@@ -381,7 +382,7 @@ switch_check(
 	if (key_name_of(record) != NULL) {
 		char *staged = mem_format("%s" STAGED, key_name_of(record));
 
-		if (exists_in(directory, staged))
+		if (switch_has_file(directory, staged))
 			*ret_key_path = path_in(directory, staged);
 		free(staged);
 	}
@@ -397,10 +398,4 @@ switch_read_join(const char *directory)
 
 	json_decref(record);
 	return join;
-}
-
-void
-switch_end_join(const char *directory)
-{
-	remove_in(directory, SWITCH_JOIN_FILE);
 }

@@ -56,4 +56,6 @@ MUST_CHECK enum err switch_check(
 /* Returns `join` of the last installed switch as a new reference, or NULL. */
 json_t *switch_read_join(const char *directory);
 
-void switch_end_join(const char *directory);
+/* For a file in the state directory. */
+bool switch_has_file(const char *directory, const char *name);
+void switch_remove_file(const char *directory, const char *name);

@@ -67,7 +67,7 @@ is_imported(const struct joining *joining)
 static void
 end(struct joining *joining)
 {
-	switch_end_join(joining->directory);
+	switch_remove_file(joining->directory, SWITCH_JOIN_FILE);
 	json_decref(joining->plan);
 	joining->plan = NULL;
 }

@@ -11,6 +11,7 @@
 #include "base/err.h"
 #include "base/mem.h"
 #include "base/timestamp.h"
+#include "format/field.h"
 #include "gossip/request.h"
 #include "os/log.h"
 
@@ -90,12 +91,6 @@ note_failure(const struct dump_import *import, const char *key, const char *why)
 
 /* --- one key --- */
 
-static const char *
-text_of(const json_t *line, const char *name)
-{
-	return json_string_value(json_object_get(line, name));
-}
-
 static enum err
 add_key(const struct dump_import *import, const char *key, const struct write *write,
 	struct now now)
@@ -125,9 +120,9 @@ add_key(const struct dump_import *import, const char *key, const struct write *w
 static enum err
 import_item(const struct dump_import *import, const char *key, struct now now)
 {
-	const char *value = text_of(import->line, "value");
-	const char *encoded = text_of(import->line, "value_b64");
-	const char *expires = text_of(import->line, "expires");
+	const char *value = field_string(import->line, "value");
+	const char *encoded = field_string(import->line, "value_b64");
+	const char *expires = field_string(import->line, "expires");
 	struct write write = {.key = bytes_of_string(key)};
 	uint64_t expires_ms = 0;
 	uint8_t *decoded;
@@ -159,8 +154,8 @@ import_item(const struct dump_import *import, const char *key, struct now now)
 static const char *
 next_key(struct dump_import *import)
 {
-	while (text_of(import->line, "key") == NULL) {
-		const char *mark = text_of(import->line, "dump");
+	while (field_string(import->line, "key") == NULL) {
+		const char *mark = field_string(import->line, "dump");
 		ssize_t len = -1;
 
 		import->is_whole |= mark != NULL && strcmp(mark, "end") == 0;
@@ -174,7 +169,7 @@ next_key(struct dump_import *import)
 			return NULL;
 		import->read_size += (size_t)len;
 	}
-	return text_of(import->line, "key");
+	return field_string(import->line, "key");
 }
 
 /* Returns false if the key has to be tried again later. */

@@ -16,11 +16,13 @@
 #include "base/bytes.h"
 #include "base/mem.h"
 #include "base/now.h"
+#include "base/text.h"
 #include "daemon/disk/file_writer.h"
 #include "gossip/node.h"
 #include "gossip/request.h"
 #include "gossip/settings.h"
 #include "os/log.h"
+#include "os/text_file.h"
 #include "storage/storage.h"
 
 /* The least time between two writes, and after a failure. The ages of lost peers are
@@ -36,7 +38,6 @@
 
 #define BLANKS " \t"
 #define CLUSTER_WORD "cluster "
-#define BYTE_ORDER_MARK "\xef\xbb\xbf"
 
 static const char *const state_words[PEER_STATE_COUNT] = {
 	[PEER_LIVE] = "live",
@@ -128,10 +129,9 @@ take_lines(struct peers_file *file, char *text)
 	bool is_damaged = false;
 	char *rest;
 
-	if (strncmp(text, BYTE_ORDER_MARK, strlen(BYTE_ORDER_MARK)) == 0)
-		text += strlen(BYTE_ORDER_MARK);
-	for (char *line = strtok_r(text, "\r\n", &rest); line != NULL;
-		line = strtok_r(NULL, "\r\n", &rest)) {
+	text_simplify(text);
+	for (char *line = strtok_r(text, "\n", &rest); line != NULL;
+		line = strtok_r(NULL, "\n", &rest)) {
 		struct remembered_peer peer;
 
 		line += strspn(line, BLANKS);
@@ -158,21 +158,15 @@ take_lines(struct peers_file *file, char *text)
 static void
 load(struct peers_file *file)
 {
-	int fd = open(file->path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-	char *text = mem_new(FILE_SIZE_MAX + 1);
-	ssize_t len = fd < 0 ? -1 : read(fd, text, FILE_SIZE_MAX);
+	struct text text;
+	enum err err = text_read_file(&text, file->path, FILE_SIZE_MAX);
 
-	if (len < 0 && errno != ENOENT)
-		note_damage(file, strerror(errno));
-	else if (len == 0)
-		note_damage(file, "the file is empty");
-	else if (len > 0 && strlen(text) != (size_t)len)
-		note_damage(file, "not a text file");
-	else if (len > 0)
-		take_lines(file, text);
-	if (fd >= 0)
-		close(fd);
-	free(text);
+	if (err == ERR_OK && text.len > 0)
+		take_lines(file, text.data);
+	else if (err != ERR_NOT_FOUND)
+		note_damage(file, err == ERR_OK ? "the file is empty"
+						: text.error + strlen(file->path) + 1);
+	text_fini(&text);
 }
 
 /* --- writing --- */
