@@ -252,10 +252,9 @@ struct rumor_watch {
 	bool all;         /* also keys that lists leave out, see kv.list */
 	rumor_change_handler handler;
 	void *context;
-	unsigned
-		block_ms; /* how long rumor_watch() waits for a sync; 0 = the timeout */
-	bool synced_only; /* never list the keys of a node that has not synced */
-	bool no_hold;     /* report deletions even if the node has lost its state */
+	unsigned block_ms; /* rumor_watch()'s wait for a sync; 0 = the timeout */
+	bool synced_only;  /* never list the keys of a node that has not synced */
+	bool no_hold;      /* report deletions even if the node has lost its state */
 	char reserved[4 * sizeof(void *) - sizeof(unsigned) - 2 * sizeof(bool)];
 };
 

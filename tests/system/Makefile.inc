@@ -20,6 +20,7 @@ SHORT_SYSTEM_TESTS = \
 	tests/system/diff.test \
 	tests/system/dump-load.test \
 	tests/system/durable.test \
+	tests/system/edited-files.test \
 	tests/system/example-faults.test \
 	tests/system/example-locks.test \
 	tests/system/exec.test \
@@ -100,6 +101,7 @@ LONG_SYSTEM_TESTS = \
 	tests/system/many.test \
 	tests/system/memory.test \
 	tests/system/monitoring.test \
+	tests/system/out-of-memory.test \
 	tests/system/overload.test \
 	tests/system/page.test \
 	tests/system/partition.test \

@@ -75,6 +75,19 @@ START_TEST(spaces_and_quotes_are_recognized)
 }
 END_TEST
 
+/* The second byte of this letter is a no-break space in Latin-1. */
+START_TEST(spaces_are_handled_by_characters)
+{
+	char text[] = "\u00a0a\tà\r\nb\r";
+
+	ck_assert(bytes_equal(
+		text_trim(bytes_of_string("\u00a0 là\t")), bytes_of_string("là")));
+	ck_assert(text_simplify(text));
+	ck_assert_str_eq(text, " a à\nb\n");
+	ck_assert(!text_simplify(text));
+}
+END_TEST
+
 static void
 expect_error(const char *path, enum err err, const char *part)
 {
@@ -126,6 +139,7 @@ main(void)
 	tcase_add_loop_test(tcase, encodings_are_read_or_named, 0, COUNT(encodings));
 	tcase_add_test(tcase, lines_end_with_lf_crlf_or_cr);
 	tcase_add_test(tcase, spaces_and_quotes_are_recognized);
+	tcase_add_test(tcase, spaces_are_handled_by_characters);
 	tcase_add_test(tcase, what_is_no_small_file_is_refused);
 	tcase_add_test(tcase, a_fifo_needs_a_writer);
 	return run_suite(suite);

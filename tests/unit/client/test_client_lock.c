@@ -20,9 +20,13 @@ START_TEST(a_lock_takes_one_request_and_so_does_its_release)
 	ck_assert_uint_eq(rumor_lock_token(rumor, id), 9007199254740993);
 	ck_assert_uint_eq(rumor_lock_slot(rumor, id), 1);
 	ck_assert_str_eq(rumor_lock_key(rumor, id), "k");
+	ck_assert_int_eq(json_integer_value(json_object_get(
+				 rumor_lock_object(rumor, id), "lease_ms")),
+		60000);
 	ck_assert_int_eq(rumor_unlock(rumor, id), RUMOR_OK);
 	ck_assert_uint_eq(rumor_lock_token(rumor, id), 0);
 	ck_assert_ptr_null(rumor_lock_key(rumor, id));
+	ck_assert_ptr_null(rumor_lock_object(rumor, id));
 	ck_assert_int_eq(rumor_unlock(rumor, id), RUMOR_INVALID);
 	end();
 	ck_assert_uint_eq(fake.request_count, 2);

@@ -158,8 +158,90 @@ START_TEST(a_read_says_whether_it_is_incomplete)
 	ck_assert_int_eq(
 		rumor_get(rumor, "a", &value, &value_len, NULL), RUMOR_NEGATIVE);
 	ck_assert(!rumor_is_incomplete(rumor));
+	ck_assert(rumor_was_incomplete(rumor));
 	ck_assert_int_eq(rumor_list_objects(rumor, NULL, ignore_item, NULL), RUMOR_OK);
 	ck_assert(rumor_is_incomplete(rumor));
+	end();
+}
+END_TEST
+
+START_TEST(a_watch_is_described)
+{
+	unsigned id = begin_watch(ANSWERS(ALONE(1, "old"), A(2) B(2) WATCHED(2),
+		HANG_UP, ALONE(4, "new"), B(5) WATCHED(5), SILENCE));
+	struct rumor_watch_info info = rumor_watch_describe(rumor, id);
+
+	ck_assert_str_eq(info.state_id, "old");
+	ck_assert(info.is_connected && info.was_isolated && !info.is_listing);
+	restart();
+	info = rumor_watch_describe(rumor, id);
+	ck_assert_str_eq(info.state_id, "new");
+	ck_assert_uint_eq(info.withheld_count, 1);
+	ck_assert_str_eq(rumor_watch_source(rumor, id, "a"), "old");
+	ck_assert_str_eq(rumor_watch_source(rumor, id, "b"), "new");
+	ck_assert(!rumor_state_succeeds(info.status, "old"));
+	ck_assert(rumor_state_succeeds(info.status, "new"));
+	ck_assert_ptr_null(rumor_watch_describe(rumor, id + 1).status);
+	end();
+}
+END_TEST
+
+START_TEST(a_watch_with_no_hold_accepts_a_new_state)
+{
+	begin(ANSWERS(ALONE(1, "old"), A(2) WATCHED(2), HANG_UP, ALONE(4, "new"),
+		WATCHED(5)));
+	rumor->node.is_synced = false;
+	ck_assert_int_eq(
+		rumor_watch(rumor,
+			&(struct rumor_watch){.handler = take_change, .no_hold = true},
+			NULL),
+		RUMOR_OK);
+	restart();
+	ASSERT_TOLD("-a ready ");
+	end();
+}
+END_TEST
+
+START_TEST(a_watch_can_insist_on_a_sync)
+{
+	const struct rumor_watch watch = {
+		.handler = take_change, .block_ms = 20, .synced_only = true};
+	unsigned id;
+
+	begin(ANSWERS(UNSYNCED(1), NOT_IN_TIME(2), UNSYNCED(3), UNSYNCED(4), SYNCED(5),
+		A(6) WATCHED(6)));
+	rumor->node.is_synced = false;
+	ck_assert_int_eq(rumor_watch(rumor, &watch, &id), RUMOR_OK);
+	ASSERT_TOLD("");
+	ck_assert(rumor_watch_describe(rumor, id).has_waited);
+	ck_assert_str_ne(rumor_watch_describe(rumor, id).wait_reason, "");
+	process_until("a=1 ready ");
+	end();
+	ASSERT_REQUEST(fake, 1, "\"timeout_ms\":20}");
+}
+END_TEST
+
+START_TEST(a_watch_lists_again_after_a_sync_on_request)
+{
+	unsigned id = begin_watch(ANSWERS(ALONE(1, "new"), A(2) WATCHED(2),
+		JOINED(3, "new"), DONE(4), A(5) WATCHED(5)));
+
+	ASSERT_TOLD("a=1 ready ");
+	rumor_watch_await_peer(rumor, id);
+	process_until("ready ");
+	ck_assert(rumor_state_succeeds(rumor_watch_describe(rumor, id).status, "old"));
+	end();
+}
+END_TEST
+
+START_TEST(a_dropped_connection_is_restored_with_its_watch)
+{
+	begin_watch(ANSWERS(ALONE(1, "old"), A(2) B(2) WATCHED(2), ALONE(3, "old"),
+		A(4) WATCHED(4)));
+	ASSERT_TOLD("a=1 b=2 ready ");
+	rumor_reconnect(rumor);
+	process_until("ready ");
+	ASSERT_TOLD("-b ready ");
 	end();
 }
 END_TEST
@@ -178,5 +260,10 @@ main(void)
 	tcase_add_test(tcase, members_are_withheld_too);
 	tcase_add_test(tcase, a_daemon_of_0_2_is_judged_by_its_sync_and_its_peers);
 	tcase_add_test(tcase, a_read_says_whether_it_is_incomplete);
+	tcase_add_test(tcase, a_watch_is_described);
+	tcase_add_test(tcase, a_watch_with_no_hold_accepts_a_new_state);
+	tcase_add_test(tcase, a_watch_can_insist_on_a_sync);
+	tcase_add_test(tcase, a_watch_lists_again_after_a_sync_on_request);
+	tcase_add_test(tcase, a_dropped_connection_is_restored_with_its_watch);
 	return run_suite(suite);
 }
