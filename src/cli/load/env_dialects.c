@@ -91,9 +91,30 @@ has_second_statement(const char *value, struct env_line line)
 	return true;
 }
 
+/* Whether the comment after the value begins within quotes, as in ["a #b"]. An
+ * apostrophe or an inch mark opens none. */
+static bool
+has_quoted_comment(const char *value, struct bytes comment)
+{
+	const char *open = NULL;
+
+	for (const char *at = value; *at != '\0'; at++)
+		if (open != NULL && *at == '\\' && at[1] != '\0')
+			at++;
+		else if (open != NULL && *at == *open)
+			open = NULL;
+		else if (open == NULL && is_one_of(*at, "\"'") &&
+			 !isalnum((unsigned char)at[-1]))
+			open = at;
+	return open != NULL && memchr(comment.data, *open, comment.len) != NULL;
+}
+
 static const char *
 check_unquoted(const char *value, struct env_line line)
 {
+	if (has_quoted_comment(value, line.comment))
+		return "only sh and systemd keep a \"#\" in quotes inside a value; "
+		       "quote all of it";
 	if (is_one_of(value[0], "{["))
 		return NULL;
 	if (value[0] == '`' || strchr(value, '`') != strrchr(value, '`'))
@@ -125,7 +146,6 @@ env_check_escape(const char *value, const char *backslash)
 {
 	if (!is_one_of(backslash[1], "'abfv") || has_drive_letter(value))
 		return NULL;
-	return "only Python and Compose read \\', \\a, \\b, \\f and \\v as escapes; "
-	       "write "
-	       "\\\\ for a backslash";
+	return "only Python and Compose read a backslash before ', a, b, f or v as an "
+	       "escape; double the backslash if it is meant literally";
 }

@@ -15,12 +15,13 @@
  */
 
 struct env_line {
-	bool is_exported; /* it begins with "export", and so is meant for sh too */
-	bool is_last;     /* only white space follows it */
-	bool expands;     /* "\$" is a dollar sign */
+	bool is_exported;     /* it begins with "export", and so is meant for sh too */
+	bool is_last;         /* only white space follows it */
+	bool expands;         /* "\$" is a dollar sign */
+	struct bytes comment; /* the rest of the line after the value */
 };
 
-/* `value` is trimmed, and has no comment. */
+/* `value` is trimmed, has no comment, and does not begin with a quote. */
 const char *env_check_unquoted(struct bytes value, struct env_line line);
 
 /* `backslash` is a backslash in the double quotes whose content begins at `value`. */

@@ -27,6 +27,8 @@
 #define VARIABLE_CHARACTERS \
 	"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_"
 
+#define LITERAL_DOLLAR_ADVICE "put a backslash before a literal dollar sign"
+
 struct reader {
 	struct load_parser *parser;
 	const char *at; /* in the entry at the start of the source */
@@ -99,16 +101,16 @@ skip_blanks(struct reader *reader)
 static bool
 refuse_reference(const struct reader *reader)
 {
-	return fail(reader, "--expand supports $NAME, ${NAME} and ${NAME:-TEXT}; write "
-			    "\\$ for a dollar sign");
+	return fail(reader, "--expand supports $NAME, ${NAME} and "
+			    "${NAME:-TEXT}; " LITERAL_DOLLAR_ADVICE);
 }
 
 static bool
 refuse_name(const struct reader *reader, struct bytes name)
 {
-	char *reason = mem_format(
-		"%.*s is not set in an earlier line; write \\$ for a dollar sign",
-		(int)name.len, (const char *)name.data);
+	char *reason =
+		mem_format("%.*s is not set in an earlier line; " LITERAL_DOLLAR_ADVICE,
+			(int)name.len, (const char *)name.data);
 
 	fail(reader, reason);
 	free(reason);
@@ -219,6 +221,10 @@ read_quoted_parts(struct reader *reader)
 		for (; strncmp(reader->at, "\\'", 2) == 0; reader->at += 2)
 			put(reader, bytes_of_string("'"));
 	}
+	if (*reader->at == '#' && !reader->is_too_long)
+		return fail(
+			reader, "sh and systemd read a \"#\" after the closing quote "
+				"as part of the value; put a blank before a comment");
 	skip_blanks(reader);
 	if (is_line_end(reader->at) || *reader->at == '#' || reader->is_too_long)
 		return true;
@@ -253,6 +259,7 @@ read_unquoted(struct reader *reader, bool is_after_blank, bool is_exported)
 		.is_exported = is_exported,
 		.is_last = end[strspn(end, "\r\n")] == '\0',
 		.expands = reader->variables != NULL,
+		.comment = bytes_of(end, strcspn(end, "\r\n")),
 	};
 	const char *error = env_check_unquoted(
 		bytes_of(reader->at, (size_t)(end - reader->at)), line);

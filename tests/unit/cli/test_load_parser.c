@@ -180,6 +180,7 @@ static const struct {
 		"\ufeff# it's\r\n\r\nexport A = 1 2 \u00a0# c\r\nexport=\r\n"
 		"C=#x#y\rD= # c",
 		"3 A=1 2;4 export=;5 C=#x#y;6 D=;"},
+	{FORMAT_ENV, "A=it's # Bob's\nB=[\"a\"] # \"b\"", "1 A=it's;2 B=[\"a\"];"},
 	{FORMAT_ENV, "A=\"a\\n\\\"\\$b\\d # \\\nc\" # c\nB='$x\\n\r\ny'\nC=c:\\new\\",
 		"1 A=a\\n\"$b\\\\d # c;3 B=$x\\\\n\\ny;5 C=c:\\\\new\\\\;"},
 	{FORMAT_ENV, "A='it'\\''s '\"'\"\nB=a=b'c", "1 A=it's ';2 B=a=b'c;"},
@@ -394,7 +395,7 @@ static const char *const dialect_lines[] = {"A=one\\", "A=-a \\", "A=a\\ b", "A=
 	"export a=1 b=2", "A=1; export A", "export A=1;", "A=a\"b c\"", "A=a'b c'",
 	"export A=--x=\"a b\"", "export A=(1 2)", "export A=~/x", "A=\"it\\'s\"",
 	"A=\"a\\fb\"", "A='it\\'s'", "A: 1", "A+=1", "declare -x A=1", "export A",
-	"'A'=1"};
+	"'A'=1", "A='a'#b", "A={\"a\":\"x #y\"}", "A=--name='a #b'"};
 
 START_TEST(a_line_of_one_dialect_is_refused)
 {
