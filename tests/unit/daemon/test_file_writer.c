@@ -153,7 +153,7 @@ START_TEST(it_ends_at_the_first_that_fails)
 	file_writer_start(writer, files);
 	while (done_count == 0)
 		event_base_loop(base, EVLOOP_ONCE);
-	ck_assert_int_eq(last_result, ERR_INVALID);
+	ck_assert_int_eq(last_result, ERR_IO);
 	ck_assert_ptr_nonnull(strstr(last_reason, "missing/a does not exist"));
 }
 END_TEST
