@@ -15,6 +15,32 @@
 /* The source of files of release 0.2 that the node knew nothing about. */
 #define SOURCE_LOST "lost"
 
+#define SELF "@self/"
+
+/* Keys arrive with the node's name for "@self". */
+static char *
+key_of(const struct mirrored_keys *keys, const char *name)
+{
+	int len = (int)keys->skipped_len;
+	int self_len = (int)strlen(SELF);
+
+	if (!bytes_has_prefix(bytes_of_string(keys->prefix), bytes_of_string(SELF)))
+		return mem_format("%.*s%s", len, keys->prefix, name);
+	return mem_format("@%s/%.*s%s", supervisor_info(keys->supervisor).node,
+		len - self_len, keys->prefix + self_len, name);
+}
+
+/* Skips as many components of the key as the prefix has complete ones. */
+static const char *
+name_of(const struct mirrored_keys *keys, const char *key)
+{
+	for (const char *at = keys->prefix; (at = strchr(at, '/')) != NULL; at++) {
+		key += strcspn(key, "/");
+		key += *key == '/';
+	}
+	return key;
+}
+
 static const char *
 source_of(const struct mirrored_keys *keys, const char *key)
 {
@@ -83,8 +109,7 @@ review_files(struct mirrored_keys *keys)
 			ledger_set_source(
 				ledger, name, last[0] != '\0' ? last : SOURCE_LOST);
 		} else if (applier_has(keys->applier, name)) {
-			char *key = mem_format(
-				"%.*s%s", (int)keys->skipped_len, keys->prefix, name);
+			char *key = key_of(keys, name);
 
 			ledger_set_source(ledger, name, source_of(keys, key));
 			free(key);
@@ -152,7 +177,7 @@ on_change(void *context, const struct rumor_change *change)
 		return;
 	}
 
-	const char *name = change->key + keys->skipped_len;
+	const char *name = name_of(keys, change->key);
 
 	if (file_name_is_valid(name) && change->kind == RUMOR_SET) {
 		take_key(keys, change, name);
@@ -170,6 +195,7 @@ mirrored_keys_on_change(void *context, const char *name, bool is_removed)
 {
 	struct mirrored_keys *keys = context;
 	const struct invocation *invocation = keys->supervisor->invocation;
+	char *key;
 	char *row;
 
 	if (invocation->command_line == NULL)
@@ -178,10 +204,11 @@ mirrored_keys_on_change(void *context, const char *name, bool is_removed)
 	if (is_removed && keys->batch.run_count == 0 &&
 		!invocation_has(invocation, "once"))
 		return;
-	row = mem_format("%s\t%.*s%s\n", is_removed ? "gone" : "set",
-		(int)keys->skipped_len, keys->prefix, name);
+	key = key_of(keys, name);
+	row = mem_format("%s\t%s\n", is_removed ? "gone" : "set", key);
 	batch_put(&keys->batch, name, bytes_of_string(row));
 	free(row);
+	free(key);
 }
 
 enum rumor_result
