@@ -222,9 +222,9 @@ read_quoted_parts(struct reader *reader)
 			put(reader, bytes_of_string("'"));
 	}
 	if (*reader->at == '#' && !reader->is_too_long)
-		return fail(
-			reader, "sh and systemd read a \"#\" after the closing quote "
-				"as part of the value; put a blank before a comment");
+		return fail(reader,
+			"sh and systemd read a \"#\" after the closing quote "
+			"as part of the value; put a blank before a comment");
 	skip_blanks(reader);
 	if (is_line_end(reader->at) || *reader->at == '#' || reader->is_too_long)
 		return true;
