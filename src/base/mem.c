@@ -15,6 +15,9 @@ mem_fail(void)
 {
 	struct pollfd errors = {.fd = STDERR_FILENO, .events = POLLOUT};
 
+	/* Keeps a second thread from ending the process before this one has said why.
+	 */
+	flockfile(stderr);
 	/* The process would block if standard error is a full pipe. */
 	if (poll(&errors, 1, 0) > 0)
 		fprintf(stderr, "%s: out of memory\n", program_invocation_short_name);

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/mem.h"
 
+#include <pthread.h>
 #include <signal.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "run.h"
 
@@ -124,6 +126,33 @@ START_TEST(without_memory_the_process_ends)
 }
 END_TEST
 
+#define HANDLER_FINISHED 42
+
+static void *
+fail_too(void *context)
+{
+	(void)context;
+	mem_fail();
+}
+
+static void
+explain_slowly(void)
+{
+	pthread_t thread;
+
+	if (pthread_create(&thread, NULL, fail_too, NULL) != 0)
+		abort();
+	usleep(100000);
+	_Exit(HANDLER_FINISHED);
+}
+
+START_TEST(a_second_thread_does_not_interrupt_the_exit)
+{
+	at_quick_exit(explain_slowly);
+	mem_fail();
+}
+END_TEST
+
 int
 main(void)
 {
@@ -141,5 +170,7 @@ main(void)
 	tcase_add_test_raise_signal(
 		tcase, resizing_to_a_size_that_overflows_aborts, SIGABRT);
 	tcase_add_exit_test(tcase, without_memory_the_process_ends, MEM_EXHAUSTED);
+	tcase_add_exit_test(
+		tcase, a_second_thread_does_not_interrupt_the_exit, HANDLER_FINISHED);
 	return run_suite(suite);
 }
