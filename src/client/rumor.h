@@ -252,10 +252,17 @@ struct rumor_watch {
 	bool all;         /* also keys that lists leave out, see kv.list */
 	rumor_change_handler handler;
 	void *context;
-	unsigned block_ms; /* rumor_watch()'s wait for a sync; 0 = the timeout */
-	bool synced_only;  /* never list the keys of a node that has not synced */
-	bool no_hold;      /* report deletions even if the node has lost its state */
-	char reserved[4 * sizeof(void *) - sizeof(unsigned) - 2 * sizeof(bool)];
+	/* These take the place of what earlier releases reserved. */
+	__extension__ union {
+		void *reserved[4];
+		struct {
+			unsigned block_ms; /* the wait for a sync; 0 = the timeout */
+			bool synced_only;  /* never list before the node has synced */
+			bool no_hold;      /* never withhold deletions */
+			char unused[4 * sizeof(void *) - sizeof(unsigned) -
+				    2 * sizeof(bool)];
+		};
+	};
 };
 
 /* Calls the handler for all that is there, then once with RUMOR_READY, and returns. If
