@@ -30,6 +30,9 @@
 /* A larger batch would not hold a single revision. */
 #define BATCH_LEN_MAX ((uint32_t)2 << 20)
 
+/* How far a revert may reach back before a founder's first start. */
+#define FOUNDING_MARGIN_MS ((uint64_t)12 * 3600 * 1000)
+
 bool
 history_is_excluded(const struct history_settings *settings, struct bytes key)
 {
@@ -285,8 +288,8 @@ add_missed(struct history_file *file, const struct survey *survey)
 	gaps_add_buckets(&file->gaps, until_ms, GAP_CRASH);
 }
 
-/* A new state had no keys before, and gets a gap if it joins a cluster. A time that no
- * history could reach is still refused, since it is probably mistyped. */
+/* A new state had no keys before, and gets a gap if it joins a cluster. A much earlier
+ * time is still refused: it is mistyped, or means a cluster whose dump was loaded. */
 static void
 add_start(struct history_file *file, bool is_damaged)
 {
@@ -295,9 +298,9 @@ add_start(struct history_file *file, bool is_damaged)
 	if (!settings->is_new_state)
 		gaps_add_prefix(&file->gaps, (struct bytes){0},
 			is_damaged ? GAP_DAMAGE : GAP_STARTED, settings->start_ms);
-	else if (settings->start_ms > settings->age_max_ms)
+	else if (settings->start_ms > FOUNDING_MARGIN_MS)
 		gaps_add_prefix(&file->gaps, (struct bytes){0}, GAP_STARTED,
-			settings->start_ms - settings->age_max_ms);
+			settings->start_ms - FOUNDING_MARGIN_MS);
 }
 
 static void
