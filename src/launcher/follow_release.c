@@ -190,9 +190,13 @@ read_file(struct settings *settings)
 
 	enum err err = text_read_file(&text, settings->path, FILE_SIZE_MAX);
 
-	if (err == ERR_NOT_FOUND)
-		refuse(settings, "the file does not exist; create it with the line "
-				 "'directory = PATH'");
+	if (err == ERR_NOT_FOUND) {
+		fprintf(stderr,
+			"%s does not exist: create it with the line 'directory = "
+			"PATH'; see rumor-release(1)\n",
+			settings->path);
+		_exit(EXIT_INVALID);
+	}
 	if (err != ERR_OK) {
 		fprintf(stderr, "%s\n", text.error);
 		_exit(err == ERR_IO ? EX_TEMPFAIL : EXIT_INVALID);
