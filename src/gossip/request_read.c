@@ -61,21 +61,19 @@ version_of(const struct record *record)
 struct bytes
 node_full_key(const struct node *node, struct bytes key, uint8_t space[FULL_KEY_SIZE])
 {
-	static const char self[] = "@self";
-	const char *name = node->settings.name;
-	size_t name_len = strlen(name);
+	struct bytes name = bytes_of_string(node->settings.name);
 
-	assert(name_len <= NODE_NAME_LEN_MAX);
+	assert(name.len <= NODE_NAME_LEN_MAX);
 	if (!bytes_has_prefix(key, bytes_of_string("@self/")) || key.len > KEY_LEN_MAX)
 		return key;
 
-	size_t rest_len = key.len - strlen(self);
+	struct bytes rest = bytes_after(key, strlen("@self"));
 
+	assert(1 + name.len + rest.len <= FULL_KEY_SIZE);
 	space[0] = '@';
-	memcpy(space + 1, name, name_len);
-	memcpy(space + 1 + name_len, key.data + strlen(self), rest_len);
-	assert(1 + name_len + rest_len <= FULL_KEY_SIZE);
-	return bytes_of(space, 1 + name_len + rest_len);
+	memcpy(space + 1, name.data, name.len);
+	memcpy(space + 1 + name.len, rest.data, rest.len);
+	return bytes_of(space, 1 + name.len + rest.len);
 }
 
 /* `all` also shows the facts of nodes that are not alive. */
