@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/mem.h"
 
+#include <poll.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "run.h"
 
@@ -142,7 +142,7 @@ explain_slowly(void)
 
 	if (pthread_create(&thread, NULL, fail_too, NULL) != 0)
 		abort();
-	usleep(100000);
+	poll(NULL, 0, 100);
 	_Exit(HANDLER_FINISHED);
 }
 
