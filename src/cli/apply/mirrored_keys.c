@@ -10,24 +10,20 @@
 #include "cli/apply/ledger.h"
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
+#include "cli/run/daemon.h"
 #include "cli/run/loop.h"
 
 /* The source of files of release 0.2 that the node knew nothing about. */
 #define SOURCE_LOST "lost"
 
-#define SELF "@self/"
-
-/* Keys arrive with the node's name for "@self". */
 static char *
 key_of(const struct mirrored_keys *keys, const char *name)
 {
-	int len = (int)keys->skipped_len;
-	int self_len = (int)strlen(SELF);
+	char *typed = mem_format("%.*s%s", (int)keys->skipped_len, keys->prefix, name);
+	char *key = daemon_full_key(typed, supervisor_info(keys->supervisor).node);
 
-	if (!bytes_has_prefix(bytes_of_string(keys->prefix), bytes_of_string(SELF)))
-		return mem_format("%.*s%s", len, keys->prefix, name);
-	return mem_format("@%s/%.*s%s", supervisor_info(keys->supervisor).node,
-		len - self_len, keys->prefix + self_len, name);
+	free(typed);
+	return key;
 }
 
 /* Skips as many components of the key as the prefix has complete ones. */

@@ -13,13 +13,13 @@
 #include "cli/exec/environment.h"
 #include "cli/run/batch.h"
 #include "cli/run/child.h"
+#include "cli/run/daemon.h"
 #include "cli/run/guard.h"
 #include "cli/run/loop.h"
 #include "cli/run/supervisor.h"
 #include "client/rumor.h"
 #include "os/option.h"
 
-#define SELF "@self/"
 #define DEBOUNCE_MS 200
 
 enum phase {
@@ -54,10 +54,7 @@ set_prefixes(struct runner *runner, const char *node)
 		char *prefix = mem_format("%s%s", typed, is_closed ? "" : "/");
 
 		free(runner->rules.prefixes[i]);
-		runner->rules.prefixes[i] =
-			strncmp(prefix, SELF, strlen(SELF)) == 0
-				? mem_format("@%s/%s", node, prefix + strlen(SELF))
-				: mem_copy_string(prefix);
+		runner->rules.prefixes[i] = daemon_full_key(prefix, node);
 		free(prefix);
 	}
 }

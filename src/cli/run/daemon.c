@@ -251,6 +251,16 @@ member_state_is_live(const char *state)
 	return strcmp(state, "alive") == 0 || strcmp(state, "suspect") == 0;
 }
 
+char *
+daemon_full_key(const char *key, const char *node)
+{
+	static const char self[] = "@self/";
+
+	if (strncmp(key, self, strlen(self)) != 0)
+		return mem_copy_string(key);
+	return mem_format("@%s/%s", node, key + strlen(self));
+}
+
 bool
 item_value(const json_t *item, void **ret_value, size_t *ret_len)
 {

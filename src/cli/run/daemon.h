@@ -67,6 +67,10 @@ void daemon_set_timeout(struct invocation *invocation);
 enum rumor_result daemon_member_states(struct rumor *rumor, json_t *states);
 bool member_state_is_live(const char *state);
 
+/* Returns the key or prefix as the daemon reports it, with the name of the node for
+ * "@self"; free() it. */
+char *daemon_full_key(const char *key, const char *node);
+
 /* Like rumor_value_get(), but false only if the item has no valid value. */
 bool item_value(const json_t *item, void **ret_value, size_t *ret_len);
 
