@@ -25,11 +25,15 @@
 static char *
 absent_names(const json_t *grace, const char *separator)
 {
-	json_t *absent = json_object_get(grace, "absent");
+	json_t *absent = json_array();
+	char *names;
 
+	json_array_extend(absent, json_object_get(grace, "absent"));
 	if (field_is_true(grace, "more"))
 		json_array_append_new(absent, json_string("(others)"));
-	return field_join(absent, separator);
+	names = field_join(absent, separator);
+	json_decref(absent);
+	return names;
 }
 
 static json_t *
