@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "daemon/disk/peers_file.h"
 
-#include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -115,12 +113,21 @@ peers_file_parse(const char *line, struct remembered_peer *ret_peer)
 	return ERR_OK;
 }
 
+/* `error` names the file. */
+static void
+note_error(struct peers_file *file, const char *error)
+{
+	log_message(LOG_WARNING, "%s; some remembered peers may be lost", error);
+	node_restore_peer(file->node, NULL);
+}
+
 static void
 note_damage(struct peers_file *file, const char *what)
 {
-	log_message(LOG_WARNING, "%s: %s; some remembered peers may be lost",
-		file->path, what);
-	node_restore_peer(file->node, NULL);
+	char *error = mem_format("%s: %s", file->path, what);
+
+	note_error(file, error);
+	free(error);
 }
 
 static void
@@ -163,9 +170,10 @@ load(struct peers_file *file)
 
 	if (err == ERR_OK && text.len > 0)
 		take_lines(file, text.data);
+	else if (err == ERR_OK)
+		note_damage(file, "the file is empty");
 	else if (err != ERR_NOT_FOUND)
-		note_damage(file, err == ERR_OK ? "the file is empty"
-						: text.error + strlen(file->path) + 1);
+		note_error(file, text.error);
 	text_fini(&text);
 }
 
