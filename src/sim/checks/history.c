@@ -389,6 +389,9 @@ history_age(struct history *history, const struct host *host)
 		struct holding *held = &history->held[host->index][key];
 		struct entry *entry = &history->entries[held->entry];
 
+		if (history->last[key] != 0 &&
+			has_dropped_fact(history, host, history->last[key]))
+			history->has_forgotten_owner[key] = true;
 		if (held->entry != 0 && has_dropped_fact(history, host, held->entry)) {
 			size_t number = held->entry;
 
@@ -489,6 +492,8 @@ follow_key(struct history *history, const struct host *host, unsigned key)
 	if (held->entry != 0 && history_compare(shown->item.version, before) < 0 &&
 		history_compare(before, highest_version(history, key, is_over)) > 0 &&
 		!has_expired_early(history, held) &&
+		(!history->has_forgotten_owner[key] ||
+			workload_owner(key) == host->index) &&
 		!is_former_fact(
 			&history->entries[held->entry], &history->entries[number]) &&
 		history_is_keeper(history, host->index, held->entry))

@@ -34,7 +34,8 @@
  * A host drops the facts of a member that it forgets. So where members are forgotten,
  * only the owner's copy of a fact counts: the fact is excused when its owner loses it,
  * and any other copy may go back. In other runs that happens only when a host starts
- * with its clock far ahead, and counts as the loss of that copy.
+ * with its clock far ahead, and counts as the loss of that copy. The member's tombstone
+ * can reach hosts that also take it for gone, so their copies may go back too.
  */
 
 #define HISTORY_FAULT_SIZE 160
@@ -88,6 +89,7 @@ struct history {
 	uint64_t way_us; /* how long a write can be on its way, during which it does not
 			    age */
 	bool forgets;    /* members may be forgotten during the run */
+	bool has_forgotten_owner[HISTORY_KEY_COUNT]; /* by a clock far ahead */
 	char fault[HISTORY_FAULT_SIZE]; /* the first rule that was broken, "" for none
 					 */
 };
