@@ -777,6 +777,28 @@ START_TEST(a_change_among_equal_states_needs_no_stream)
 }
 END_TEST
 
+START_TEST(a_host_that_is_restored_with_its_memory_learns_the_new_list)
+{
+	struct path path = scene_local();
+	struct host *restored;
+	struct host *voter;
+
+	world = world_new(&path, 1);
+	world->records = true;
+	grow(world, 8);
+	restored = _i == 0 ? find_spare(world) : find_voter(world, 2);
+	voter = find_voter(world, 1);
+	host_remember(restored);
+	host_crash(voter);
+	world_run(world, 30 * SECOND_US);
+	host_restart(voter);
+	world_run(world, 30 * SECOND_US);
+	host_put_back(restored);
+	ck_assert_uint_lt(view_of(restored).epoch, view_of(voter).epoch);
+	await_voters(world);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -785,6 +807,8 @@ main(void)
 
 	tcase_add_checked_fixture(core, NULL, tear_down);
 	tcase_add_loop_test(core, a_quorum_is_back_within_3_s_of_a_majority, 0, 5);
+	tcase_add_loop_test(core,
+		a_host_that_is_restored_with_its_memory_learns_the_new_list, 0, 2);
 	tcase_add_test(core, expiry_gives_a_minority_no_quorum);
 	tcase_add_test(core, new_hosts_give_a_minority_no_quorum);
 	tcase_add_loop_test(

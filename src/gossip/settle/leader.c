@@ -12,6 +12,7 @@
 #include "gossip/membership/distance.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/remembered.h"
+#include "gossip/membership/roster.h"
 #include "gossip/membership/self.h"
 #include "gossip/settle/host.h"
 #include "gossip/settle/post.h"
@@ -397,6 +398,7 @@ remind(struct leader *leader, const struct member *to)
 	if (leader->led_by == to->start &&
 		list_id_equal(leader->led_list, leader->voters->list.id)) {
 		leader->remind_at_us = 0;
+		leader->is_unsure = false;
 		return;
 	}
 	if (!has_come(leader, leader->remind_at_us))
@@ -413,11 +415,12 @@ report(struct leader *leader, const struct member *to)
 {
 	struct voters *voters = leader->voters;
 	uint64_t self = host_of(leader)->members->self->short_id;
+	bool is_voter = voter_list_find(&voters->list, self) != NULL;
 
-	if (to == NULL || voter_list_find(&voters->list, self) == NULL)
-		return;
-	remind(leader, to);
-	if ((voters_has_vote(voters, &voters->list) && !voters->post->is_failing) ||
+	if (to != NULL && (is_voter || leader->is_unsure))
+		remind(leader, to);
+	if (to == NULL || !is_voter ||
+		(voters_has_vote(voters, &voters->list) && !voters->post->is_failing) ||
 		!has_come(leader, leader->report_at_us))
 		return;
 	leader->report_at_us = now_us(leader) + REPORT_INTERVAL_US;
@@ -707,12 +710,28 @@ look_due_us(const struct leader *leader)
 	return leader->at_us;
 }
 
+/* A host that is restored from a snapshot of its memory has an old list, but the same
+ * start, which the leader does not tell again. Like the list, it has missed the changes
+ * of members that led to it. */
+static void
+note_missed_members(struct leader *leader)
+{
+	uint64_t count = host_of(leader)->roster->missed_count;
+
+	if (leader->missed_count == count)
+		return;
+	leader->missed_count = count;
+	leader->is_unsure = leader->is_changed = true;
+	leader->led_by = 0;
+}
+
 void
 leader_tick(struct leader *leader)
 {
 	const struct members *members = host_of(leader)->members;
 
 	change_tick(&leader->change);
+	note_missed_members(leader);
 	if (now_us(leader) < look_due_us(leader))
 		return;
 	voters_update(leader->voters);
