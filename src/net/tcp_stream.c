@@ -32,6 +32,9 @@
 /* A stream that ends after a silence this long, plus round trips, has stalled. */
 #define STALL_US (1 * SECOND_US)
 
+/* For how long a peer may go on sending on a stream that this host has closed. */
+#define FLOOD_US (100 * MS_US)
+
 /* For how long a host gets small segments after that. */
 #define NARROW_LIFE_US (3600 * SECOND_US)
 
@@ -448,6 +451,8 @@ hand_over(struct tcp_stream *stream, size_t len)
 	bool has_moved;
 
 	if (stream->closing) {
+		if (stream->state == TCP_STREAM_LINGERING && !stream->is_flooded)
+			expect_within(stream, FLOOD_US);
 		stream->is_flooded = stream->state == TCP_STREAM_LINGERING;
 		return;
 	}
