@@ -52,10 +52,10 @@ libcore_la_SOURCES += \
 	%D%/sync/datagram_sync.c %D%/sync/datagram_sync.h %D%/sync/exchange.c %D%/sync/exchange.h \
 	%D%/sync/exchanges.c %D%/sync/exchanges.h %D%/sync/fetch.h \
 	%D%/sync/fetches.c %D%/sync/fetches.h %D%/sync/first_sync.c %D%/sync/first_sync.h \
-	%D%/sync/join.c %D%/sync/join.h %D%/sync/patience.c %D%/sync/patience.h \
-	%D%/sync/peer.c %D%/sync/peer.h %D%/sync/pull.c %D%/sync/pull.h \
-	%D%/sync/race.c %D%/sync/race.h %D%/sync/seeds.c %D%/sync/seeds.h \
-	%D%/sync/sketch_ranges.c %D%/sync/sketch_ranges.h \
+	%D%/sync/holders.c %D%/sync/holders.h %D%/sync/join.c %D%/sync/join.h \
+	%D%/sync/patience.c %D%/sync/patience.h %D%/sync/peer.c %D%/sync/peer.h \
+	%D%/sync/pull.c %D%/sync/pull.h %D%/sync/race.c %D%/sync/race.h \
+	%D%/sync/seeds.c %D%/sync/seeds.h %D%/sync/sketch_ranges.c %D%/sync/sketch_ranges.h \
 	%D%/sync/state_diff.c %D%/sync/state_diff.h %D%/sync/stream_sync.c %D%/sync/stream_sync.h \
 	%D%/sync/sync_member.h %D%/sync/transfer.c %D%/sync/transfer.h \
-	%D%/sync/tunnel.c %D%/sync/tunnel.h
+	%D%/sync/tunnel.c %D%/sync/tunnel.h %D%/sync/uploads.c %D%/sync/uploads.h

@@ -160,9 +160,10 @@ init_reconciliation(struct node *node)
 		.drops = &node->drops,
 		.probes = &node->probes,
 		.outbox = &node->outbox,
+		.uploads = &node->uploads,
 		.header = &node->header,
 		.now = &node->now,
-		.wanted = &node->fetches.by_hash,
+		.fetches = &node->fetches,
 		.voters = &node->quorum.voters.list,
 		.synced_voters = &node->quorum.synced_list,
 	};
@@ -180,6 +181,7 @@ init_reconciliation(struct node *node)
 	};
 	exchanges_init(&node->exchanges, &host, &node->self, &node->roster,
 		&node->outputs, settings);
+	uploads_init(&node->uploads, &node->now, &node->outputs);
 	fetches_init(&node->fetches, settings, &host, &node->exchanges);
 	table_set_seed(&node->fetches.by_hash, prng_next(&node->prng));
 	node->datagram_sync = (struct datagram_sync){
@@ -196,6 +198,7 @@ init_reconciliation(struct node *node)
 		.exchanges = &node->exchanges,
 		.datagram_sync = &node->datagram_sync,
 		.wanted = &node->fetches.by_hash,
+		.uploads = &node->uploads,
 		.pacing = &node->plumtree.pacing,
 		.compare_at_us = DEADLINE_NONE,
 	};
@@ -544,6 +547,7 @@ node_tick(struct node *node, struct now now)
 	anti_entropy_tick(&node->anti_entropy, now);
 	exchanges_tick(&node->exchanges, now);
 	fetches_tick(&node->fetches, now);
+	uploads_tick(&node->uploads);
 	join_tick(&node->join, now);
 	first_sync_tick(&node->first_sync, now);
 	self_tick(&node->self, now);
@@ -574,6 +578,7 @@ node_deadline(const struct node *node)
 		anti_entropy_deadline(&node->anti_entropy),
 		exchanges_deadline(&node->exchanges),
 		fetches_deadline(&node->fetches),
+		uploads_deadline(&node->uploads),
 		join_deadline(&node->join),
 		first_sync_deadline(&node->first_sync),
 		node->self.tell_at_us,

@@ -38,6 +38,7 @@
 #include "gossip/sync/fetches.h"
 #include "gossip/sync/first_sync.h"
 #include "gossip/sync/join.h"
+#include "gossip/sync/uploads.h"
 #include "gossip/types.h"
 #include "wire/header.h"
 
@@ -84,6 +85,7 @@ struct node {
 	struct merge merge;
 	struct exchanges exchanges;
 	struct fetches fetches;
+	struct uploads uploads;
 	struct datagram_sync datagram_sync;
 	struct anti_entropy anti_entropy;
 	struct first_sync first_sync;

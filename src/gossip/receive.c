@@ -287,12 +287,22 @@ on_record(
 		mongering_on_known(&node->mongering, arrival->from, hash);
 }
 
+/* A record that is being fetched needs no GRAFT. */
+static void
+note_holder(struct node *node, uint64_t member, const struct hash_list *hashes)
+{
+	for (size_t i = 0; i < hashes->count; i++)
+		if (fetches_note_holder(&node->fetches, hash_at(hashes, i), member))
+			missing_end(&node->plumtree.missing, hash_at(hashes, i));
+}
+
 static void
 on_ihave(
 	struct node *node, const struct arrival *arrival, const struct message *message)
 {
 	assert(arrival->member != NULL);
 	plumtree_on_ihave(&node->plumtree, arrival->sender, message, node->now.mono_us);
+	note_holder(node, arrival->sender, &message->hashes);
 	mongering_on_ihave(&node->mongering, message);
 }
 
@@ -307,6 +317,16 @@ on_large(
 		plumtree_on_large(&node->plumtree, arrival->sender, hash);
 		fetches_add(&node->fetches, hash, arrival->sender, node->now.mono_us);
 	}
+}
+
+static void
+on_interest(
+	struct node *node, const struct arrival *arrival, const struct message *message)
+{
+	for (size_t i = 0; i < message->hashes.count && !node->uploads.is_full; i++)
+		if (store_find_hash(&node->store, hash_at(&message->hashes, i)) != NULL)
+			outbox_put_hash(&node->outbox, arrival->from, MESSAGE_LARGE,
+				hash_at(&message->hashes, i));
 }
 
 static void
@@ -371,6 +391,7 @@ on_offer(
 			missing_add(&node->plumtree.missing, hash, arrival->sender,
 				node->now.mono_us, 0);
 	}
+	note_holder(node, arrival->sender, &message->hashes);
 }
 
 static void
@@ -512,6 +533,7 @@ static const struct {
 	[MESSAGE_CHANGED] = {on_quorum, KNOWN_MEMBER},
 	[MESSAGE_FARTHEST] = {on_farthest, MEMBER},
 	[MESSAGE_RELAY] = {on_relay, MEMBER},
+	[MESSAGE_INTEREST] = {on_interest, MODEST_MEMBER},
 };
 
 static void

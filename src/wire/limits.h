@@ -8,10 +8,14 @@
  * gossip/settings.h). */
 
 #define WIRE_VERSION 2
-#define WIRE_FEATURES 2        /* the highest feature level that this build supports */
+#define WIRE_FEATURES 3        /* the highest feature level that this build supports */
 #define WIRE_FEATURES_MIN 1    /* the level that every node of this version supports */
 #define WIRE_FEATURES_VOTERS 2 /* the level that voters need */
 #define WIRE_FEATURES_PATHS 2  /* the level of FARTHEST and RELAY */
+#define WIRE_FEATURES_QUEUES 3 /* the level of BUSY, RECEIPT and INTEREST */
+
+/* A record up to this size is transferred at once, without BUSY or RECEIPT. */
+#define WIRE_UNQUEUED_SIZE_MAX 8192
 
 /* How many members may forward one RELAY. */
 #define WIRE_RELAY_HOPS_MAX 7

@@ -273,6 +273,12 @@ code_part(const struct codec *codec, struct message *message)
 	code_rest(codec, &message->part.bytes);
 }
 
+static void
+code_receipt(const struct codec *codec, struct message *message)
+{
+	code_varint(codec, &message->receipt, UINT64_MAX);
+}
+
 /* A number below `count`, as a byte. */
 static unsigned
 code_choice(const struct codec *codec, unsigned choice, unsigned count)
@@ -523,6 +529,8 @@ static void (*const message_bodies[MESSAGE_TYPE_COUNT])(
 	[MESSAGE_CHANGED] = code_changed,
 	[MESSAGE_FARTHEST] = code_farthest,
 	[MESSAGE_RELAY] = code_relay,
+	[MESSAGE_RECEIPT] = code_receipt,
+	[MESSAGE_INTEREST] = code_hashes,
 };
 
 /* The length precedes the body, but is only known afterwards. So the body is written

@@ -80,6 +80,11 @@ enum message_type {
 	/* Feature level 2: partial meshes (gossip/membership/relays.h). */
 	MESSAGE_RELAY = 40, /* pass these messages, or this stream, on to that member */
 
+	/* Feature level 3: queues for large records (gossip/sync/uploads.h). */
+	MESSAGE_BUSY = 41,     /* stream: your FETCH waits behind others */
+	MESSAGE_RECEIPT = 42,  /* stream: I have the record up to this offset */
+	MESSAGE_INTEREST = 43, /* announce these again if you could send them now */
+
 	MESSAGE_TYPE_COUNT,
 };
 
@@ -263,6 +268,7 @@ struct message {
 			uint64_t tomb_ms;
 			struct bytes bytes;
 		} part;
+		uint64_t receipt;             /* an offset, as in a FETCH */
 		struct settle_request settle; /* SETTLE and PROPOSE */
 		struct {
 			uint64_t ballot;

@@ -10,6 +10,7 @@ COMPAT_TESTS = \
 	tests/compat/data.test \
 	tests/compat/feature-level.test \
 	tests/compat/import.test \
+	tests/compat/large-values.test \
 	tests/compat/lost-state.test \
 	tests/compat/programs.test \
 	tests/compat/reload.test \

@@ -4,7 +4,9 @@
 #include <assert.h>
 
 #include "conf/conf.h"
+#include "gossip/node_parts.h"
 #include "wire/header.h"
+#include "wire/limits.h"
 #include "wire/member_info.h"
 #include "wire/message.h"
 
@@ -75,6 +77,21 @@ cast_node(const struct settings *settings)
 	set(node, "@self/role", settings->name);
 	set(node, "app/primary", settings->name);
 	return node;
+}
+
+uint64_t
+cast_hold_large(struct node *node)
+{
+	static const uint8_t value[WIRE_UNQUEUED_SIZE_MAX + 1000];
+	const struct record_view view = {.kind = RECORD_SHARED,
+		.stamp = 1,
+		.writer = 1,
+		.key = bytes_of_string("large"),
+		.value = bytes_of(value, sizeof(value))};
+	uint64_t hash = store_hash(&node->store, &view);
+
+	(void)store_apply(&node->store, &view, hash);
+	return hash;
 }
 
 size_t

@@ -24,6 +24,9 @@ struct settings cast_settings(enum cast cast);
 /* A node of these settings with two keys of its own. */
 struct node *cast_node(const struct settings *settings);
 
+/* Gives the node a record of several parts, and returns its hash. */
+uint64_t cast_hold_large(struct node *node);
+
 /* A datagram from a node of these settings with its own member record, as it would be
  * gossiped when written so long after the start. Takes up to `size` bytes and returns
  * how many. */
@@ -35,6 +38,7 @@ static inline bool
 cast_is_for_streams(unsigned type)
 {
 	return type == MESSAGE_FETCH || type == MESSAGE_PART || type == MESSAGE_MORE ||
-	       type == MESSAGE_LIST || type == MESSAGE_EXACT ||
+	       type == MESSAGE_LIST || type == MESSAGE_EXACT || type == MESSAGE_BUSY ||
+	       type == MESSAGE_RECEIPT ||
 	       (type >= MESSAGE_TOMBSTONES && type < MESSAGE_CALL);
 }

@@ -2,16 +2,16 @@
 #include <string.h>
 
 #include "base/prng.h"
+#include "fuzz.h"
 #include "gossip/node.h"
 #include "gossip/node_parts.h"
 #include "gossip/request.h"
 #include "gossip/sync/exchange.h"
 #include "gossip/sync/exchanges.h"
-#include "wire/header.h"
-#include "wire/message.h"
-#include "fuzz.h"
 #include "steps.h"
 #include "subject.h"
+#include "wire/header.h"
+#include "wire/message.h"
 
 /*
  * A node that gets any bytes on a stream, in any portions, and answers in between. Two
@@ -38,6 +38,8 @@ open_stream(struct subject *subject, unsigned flags)
 {
 	uint32_t stream;
 
+	if ((flags & STREAM_HOLDING) != 0)
+		(void)cast_hold_large(subject->node);
 	if ((flags & STREAM_OUTGOING) == 0) {
 		MUST(node_stream_accept(subject->node, &stranger, subject->now,
 			     &stream) == ERR_OK);
@@ -72,7 +74,7 @@ fill(struct subject *subject, uint32_t stream, size_t size, struct said *said)
 static bool
 is_for_streams(enum message_type type)
 {
-	return type == MESSAGE_RECORD ||
+	return type == MESSAGE_RECORD || type == MESSAGE_LARGE ||
 	       (type >= MESSAGE_FETCH && type != MESSAGE_GIVE);
 }
 

@@ -2,15 +2,15 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "cast.h"
+#include "golden.h"
 #include "gossip/node_parts.h"
 #include "gossip/request.h"
 #include "gossip/state/sketch.h"
 #include "gossip/sync/exchange.h"
+#include "steps.h"
 #include "wire/header.h"
 #include "wire/message.h"
-#include "cast.h"
-#include "golden.h"
-#include "steps.h"
 
 /*
  * Writes the seeds of the fuzz targets into the folder given: the golden packets, and
@@ -22,8 +22,8 @@ static const char *const golden_names[] = {"ping", "ack", "ack_agrees", "ping_re
 	"nack", "suspect", "record_shared", "record_fact", "record_ephemeral",
 	"record_deleted", "record_member", "ihave", "prune", "fetch", "part", "sketch",
 	"more", "tombstones", "state", "head", "settle", "promise", "reach", "reached",
-	"propose", "vote", "voters", "change", "changed", "farthest", "relay", "header",
-	"member_info", "sealed"};
+	"propose", "vote", "voters", "change", "changed", "farthest", "relay",
+	"receipt", "header", "member_info", "sealed"};
 
 #define GOLDEN_COUNT (sizeof(golden_names) / sizeof(golden_names[0]))
 #define GOLDEN_MESSAGE_COUNT (GOLDEN_COUNT - 3)
@@ -39,6 +39,7 @@ static const struct {
 	{"large", MESSAGE_LARGE, "ihave"},
 	{"want", MESSAGE_WANT, "ihave"},
 	{"offer", MESSAGE_OFFER, "ihave"},
+	{"interest", MESSAGE_INTEREST, "ihave"},
 	{"pull", MESSAGE_PULL, "prune"},
 	{"relieve", MESSAGE_RELIEVE, "prune"},
 	{"give", MESSAGE_GIVE, "record_shared"},
@@ -286,6 +287,32 @@ save_look(void)
 
 	hash_list_add(&said[1].hashes, hash_of_own("app/primary"));
 	save_said("look", said, sizeof(said) / sizeof(said[0]));
+}
+
+/* A taker that queues for a record, and acknowledges it. */
+static void
+save_queued_fetch(void)
+{
+	static const uint8_t padding[600];
+	uint8_t input[WIRE_DATAGRAM_SIZE_MAX];
+	struct writer writer = writer_of(input, sizeof(input));
+	struct settings settings = cast_settings(CAST_SELF);
+	struct node *node = cast_node(&settings);
+	struct header header = node->header;
+
+	header.sender = cast_settings(CAST_WEB1).identity.start;
+	write_u16(&writer, STREAM_HOLDING | 1 << 8);
+	header_write(&writer, &header);
+	message_write(&writer, &(struct message){.type = MESSAGE_FETCH,
+				       .fetch.hash = cast_hold_large(node)});
+	/* An unknown message lets the node respond before the receipts arrive. */
+	write_u8(&writer, 200);
+	write_blob(&writer, bytes_of(padding, sizeof(padding)));
+	for (uint64_t offset = 1; offset <= 4096; offset *= 2)
+		message_write(&writer,
+			&(struct message){.type = MESSAGE_RECEIPT, .receipt = offset});
+	node_free(node);
+	save("stream", "queued_fetch", writer_bytes(&writer));
 }
 
 /* A stream that asks to be relayed to `target`, and continues without waiting. */
@@ -719,6 +746,7 @@ main(int argc, char **argv)
 	save_symbols("symbols_few", SKETCH_RANGE_ALL, 4, true);
 	save_symbols("symbols_range", 3, 8, false);
 	save_look();
+	save_queued_fetch();
 	save_relayed("relay_to_self", CAST_SELF);
 	save_relayed("relay_onward", CAST_DB1);
 	save_voter_requests();

@@ -32,3 +32,4 @@
 #define STREAM_OUTGOING 0x01  /* the node opened it */
 #define STREAM_COMPARING 0x02 /* and begins with symbols, */
 #define STREAM_ASKING 0x04    /* or asks for all hashes, instead of telling them */
+#define STREAM_HOLDING 0x08   /* the node has a record that takers queue for */

@@ -26,6 +26,7 @@ SMALL_SIM_TESTS = \
 	tests/sim/test_cluster \
 	tests/sim/test_copies \
 	tests/sim/test_crashes \
+	tests/sim/test_doubling \
 	tests/sim/test_handshake \
 	tests/sim/test_heavy_loss \
 	tests/sim/test_history \
@@ -77,6 +78,7 @@ tests_sim_test_demers_LDADD = $(SIM_LIBS)
 tests_sim_test_handshake_LDADD = $(SIM_LIBS)
 tests_sim_test_idle_LDADD = $(SIM_LIBS)
 tests_sim_test_heavy_loss_LDADD = $(SIM_LIBS)
+tests_sim_test_doubling_LDADD = $(SIM_LIBS)
 tests_sim_test_large_LDADD = $(SIM_LIBS)
 tests_sim_test_ledger_LDADD = $(SIM_LIBS)
 tests_sim_test_leave_LDADD = $(SIM_LIBS)

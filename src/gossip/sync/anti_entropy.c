@@ -13,6 +13,7 @@
 #include "gossip/sync/completion.h"
 #include "gossip/sync/stream_sync.h"
 #include "gossip/sync/sync_member.h"
+#include "gossip/types.h"
 
 /* The shortest time between two streams that this node opens for repairs. */
 #define EXCHANGE_INTERVAL_US (500 * MS_US)
@@ -27,8 +28,8 @@
  * stream. Sketches are tried again after that, because a firewall may block streams. */
 #define SKETCH_TRY_COUNT 4
 
-/* While large records are being fetched, all hashes are only exchanged after this many
- * rounds of sketches. */
+/* While large records are being transferred, all hashes are only exchanged after this
+ * many rounds of sketches. */
 #define ROUND_ANYWAY 8
 
 /* The number of symbols in the first sketch: at least this many, and more for each
@@ -87,9 +88,17 @@ all_is_cheaper(const struct anti_entropy *anti_entropy, uint64_t their_count)
 	return more > FEW_COUNT && more > both / 2;
 }
 
+/* Large records that are on their way explain a difference that lasts, and more repairs
+ * would only take their bandwidth. */
+static bool
+is_transferring(const struct anti_entropy *anti_entropy)
+{
+	return table_count(anti_entropy->wanted) != 0 ||
+	       !TAILQ_EMPTY(&anti_entropy->uploads->queue);
+}
+
 /* Returns whether this repair should exchange all hashes, which is the case after some
- * sketches, and then after twice as many each time. While large records are being
- * fetched they explain the difference, so it waits longer. */
+ * sketches, and then after twice as many each time. */
 static bool
 is_turn_for_all(const struct anti_entropy *anti_entropy, const struct member *member)
 {
@@ -97,7 +106,7 @@ is_turn_for_all(const struct anti_entropy *anti_entropy, const struct member *me
 	uint64_t round = turn / (SKETCH_TRY_COUNT + 1);
 
 	return turn % (SKETCH_TRY_COUNT + 1) == 0 && (round & (round - 1)) == 0 &&
-	       (table_count(anti_entropy->wanted) == 0 || round >= ROUND_ANYWAY);
+	       (!is_transferring(anti_entropy) || round >= ROUND_ANYWAY);
 }
 
 static bool
@@ -117,7 +126,8 @@ symbols_to_ask(const struct anti_entropy *anti_entropy, const struct member *mem
 	size_t count_max = datagram_sync_symbols_max(anti_entropy->datagram_sync);
 	uint64_t more = more_of(anti_entropy, state->record_count);
 
-	if (sync_member_of(member)->repair_count >= SKETCH_TRY_COUNT / 2)
+	if (sync_member_of(member)->repair_count >= SKETCH_TRY_COUNT / 2 &&
+		!is_transferring(anti_entropy))
 		return count_max;
 	return more < count_max / ASK_COUNT_EACH
 		       ? ASK_COUNT_MIN + ASK_COUNT_EACH * (size_t)more
@@ -190,7 +200,7 @@ repair_difference(struct anti_entropy *anti_entropy, struct member *member,
 			 now))
 		return;
 	sync->repair_at_us = now.mono_us + again_us(member);
-	if (sync->repair_count < SKETCH_TRY_COUNT)
+	if (sync->repair_count < SKETCH_TRY_COUNT && !is_transferring(anti_entropy))
 		look_again(anti_entropy, member, sync->repair_at_us);
 }
 

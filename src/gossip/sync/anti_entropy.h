@@ -6,6 +6,7 @@
 #include "gossip/membership/probe.h"
 #include "gossip/sync/datagram_sync.h"
 #include "gossip/sync/exchanges.h"
+#include "gossip/sync/uploads.h"
 #include "wire/message.h"
 
 /*
@@ -29,6 +30,7 @@ struct anti_entropy {
 	struct exchanges *exchanges;
 	struct datagram_sync *datagram_sync;
 	const struct table *wanted;
+	const struct uploads *uploads;
 	const struct pacing *pacing;
 	uint64_t doubtful; /* the short id of the member to ask again; 0 for none */
 	uint64_t gap; /* the difference of the fingerprints when it was last asked */

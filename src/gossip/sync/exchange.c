@@ -208,8 +208,8 @@ exchange_size(const struct exchange *exchange)
 
 	if (exchange->stream_sync != NULL)
 		size += stream_sync_size(exchange->stream_sync);
-	if (exchange->transfer != NULL)
-		size += exchange->transfer->size;
+	if (exchange->transfer != NULL && exchange->transfer->data != NULL)
+		size += exchange->transfer->upload.size;
 	return size;
 }
 
@@ -270,7 +270,7 @@ say_voters(struct exchange *exchange)
 	struct message message = {.type = MESSAGE_VOTERS};
 
 	if (exchange->stream_sync == NULL ||
-		exchange->features < WIRE_FEATURES_VOTERS || list == NULL ||
+		exchange->peer.features < WIRE_FEATURES_VOTERS || list == NULL ||
 		list->id.epoch == 0)
 		return;
 	message.voters.list = *list;
@@ -336,7 +336,7 @@ exchange_say_first(struct exchange *exchange)
 	if (task->is_exact)
 		peer_say(peer, &(struct message){.type = MESSAGE_EXACT}, 0);
 	if (task->fetch != NULL)
-		exchange->transfer = transfer_new(peer, task->fetch);
+		exchange->transfer = transfer_new(peer, exchange->stream, task->fetch);
 	else
 		begin_comparison(exchange,
 			stream_sync_new(peer, task->symbol_count, task->diff));
@@ -384,7 +384,7 @@ exchange_go_inside(
 {
 	exchange->tunnel.is_inside = true;
 	exchange->header_seen = false;
-	exchange->features = 0;
+	exchange->peer.features = 0;
 	exchange->peer.source.start = 0;
 	exchange->peer.source.address = *address;
 	exchange->peer.source.member = member;
@@ -426,7 +426,7 @@ take_header(struct exchange *exchange)
 	}
 	exchange->header_seen = true;
 	exchange->peer.source.start = header.sender;
-	exchange->features = header.features;
+	exchange->peer.features = header.features;
 	say_voters(exchange);
 	if (!exchange->begun)
 		exchange_begin(exchange);
@@ -442,11 +442,28 @@ choose_way(struct exchange *exchange, const struct message *message)
 	if (exchange->stream_sync != NULL || exchange->transfer != NULL)
 		return;
 	if (message->type == MESSAGE_FETCH)
-		exchange->transfer = transfer_new(peer, NULL);
+		exchange->transfer = transfer_new(peer, exchange->stream, NULL);
 	else if (message->type == MESSAGE_SKETCH || message->type == MESSAGE_LIST ||
 		 message->type == MESSAGE_RECORD || message->type == MESSAGE_MORE ||
 		 message->type == MESSAGE_LOOK)
 		begin_comparison(exchange, stream_sync_new_answer(peer, message->type));
+}
+
+/* A complete fetch does not wait until the giver has its last receipt. */
+static enum err
+take_for_transfer(struct exchange *exchange, const struct message *message)
+{
+	struct transfer *transfer = exchange->transfer;
+	struct fetch *fetch = exchange->task.fetch;
+	enum err err = transfer_take(transfer, message);
+
+	if (message->type == MESSAGE_BUSY)
+		patience_begin(&exchange->patience, exchange->peer.host->now->mono_us);
+	if (fetch != NULL && fetch->complete && transfer->receipt != 0) {
+		fetch->stream = 0;
+		exchange->task.fetch = transfer->fetch = NULL;
+	}
+	return err;
 }
 
 static enum err
@@ -487,7 +504,7 @@ take_message(struct exchange *exchange, const struct message *message)
 	}
 	choose_way(exchange, message);
 	if (exchange->transfer != NULL)
-		return transfer_take(exchange->transfer, message);
+		return take_for_transfer(exchange, message);
 	if (exchange->stream_sync != NULL)
 		return stream_sync_take(exchange->stream_sync, message);
 	return ERR_MALFORMED;

@@ -44,7 +44,6 @@ struct exchange {
 	struct buffer in;
 	bool begun;
 	bool header_seen;
-	uint8_t features; /* in that header */
 	bool is_exact;    /* the peer has asked for an exact exchange */
 	bool is_gathered; /* records can be sent; see exchanges.h */
 	bool goes_on;     /* it was interrupted, so that others get their turn */

@@ -24,16 +24,25 @@ struct fetch {
 	struct giver *giver;  /* in one of its queues */
 	uint64_t begin_at_us; /* it is not asked for before */
 
-	uint32_t stream; /* 0 if it is not being fetched now */
-	uint8_t *data;   /* the bytes that have arrived */
+	bool is_under_way; /* it is in that queue of its giver */
+	uint8_t *data;     /* the bytes that have arrived */
 	size_t len;
-	size_t size;          /* of the record; 0 until the first part arrives */
-	uint64_t began_us;    /* of the last attempt, */
-	size_t began_len;     /* and `len` at that time */
-	size_t stalled_count; /* of attempts that ended so */
-	bool is_under_way;    /* it is in that queue of its giver */
-	bool complete;        /* everything has arrived, and was accepted or not */
-	bool denied;          /* the peer does not have it */
+	size_t size;   /* of the record; 0 until the first part arrives */
+	bool complete; /* everything has arrived, and was accepted or not */
+
+	/* Earlier attempts, by how they ended. */
+	size_t stalled_count;
+	size_t refused_count; /* the holder's queue was full */
+	size_t left_count;    /* it was abandoned as slow */
+
+	/* The last attempt. */
+	uint32_t stream;    /* 0 if it is over */
+	uint64_t asked_us;  /* when it began */
+	uint64_t queued_us; /* since when it waits at the holder; 0 if it does not */
+	uint64_t began_us;  /* when it began, or that wait ended */
+	size_t gained_len;  /* since then */
+	uint64_t looked_us; /* when other holders were last sent INTEREST */
+	bool denied;        /* the peer does not have it */
 };
 
 /* Drops the bytes that have arrived. */

@@ -14,6 +14,7 @@
 #include "gossip/sync/exchange.h"
 #include "gossip/sync/exchanges.h"
 #include "gossip/sync/fetch.h"
+#include "gossip/sync/holders.h"
 #include "gossip/sync/peer.h"
 #include "gossip/sync/sync_member.h"
 
@@ -27,17 +28,19 @@
 /* The pause between two streams for the same record grows by this with each attempt. */
 #define AGAIN_US (50 * MS_US)
 
-/* A fetch is slow if it takes longer than this, plus the round trips for connecting and
- * for TCP's slow start. */
-#define SLOW_US (500 * MS_US)
-#define SLOW_ROUND_TRIP_COUNT 12
+/* A taker leaves a holder's queue after this time, before the stream counts as idle. */
+#define QUEUED_MAX_US (10 * SECOND_US)
+
+/* The pause after a holder's queue was full, which doubles each time. */
+#define REFUSED_FIRST_US (250 * MS_US)
+#define REFUSED_MAX_US (16 * SECOND_US)
 
 /* If several hosts are slow, the link of this node probably is. They take turns, but
  * one that needs longer than this does not hold up the others. */
 #define SLOW_TURN_US (20 * SECOND_US)
 
-/* From how many records of a slow host the next one is drawn. */
-#define DRAW_COUNT_MAX 32
+/* From how many records the next one is drawn. */
+#define DRAW_COUNT_MAX 128
 
 /* After a stall the next attempt gets this much more time, doubled for each further
  * one: the link may pause for longer than it has so far. */
@@ -81,57 +84,6 @@ fetches_fini(struct fetches *fetches)
 		free(giver);
 	}
 	table_fini(&fetches->by_hash);
-}
-
-/* --- what is wanted --- */
-
-/* Returns whether the member was added, as the last one. */
-static bool
-add_holder(struct fetch *fetch, uint64_t member)
-{
-	assert(fetch->holder_count <= HOLDER_COUNT_MAX);
-	for (size_t i = 0; i < fetch->holder_count; i++)
-		if (fetch->holders[i] == member)
-			return false;
-	if (fetch->holder_count == HOLDER_COUNT_MAX)
-		return false;
-	fetch->holders[fetch->holder_count++] = member;
-	return true;
-}
-
-static enum link_speed
-speed_of(const struct fetches *fetches, const struct fetch *fetch, size_t index)
-{
-	const struct member *member =
-		members_find(fetches->members, fetch->holders[index]);
-
-	return member == NULL ? SPEED_SLOW : sync_member_of(member)->speed;
-}
-
-/* Removes the member that was asked last. */
-static void
-drop_holder(struct fetch *fetch)
-{
-	assert(fetch->turn < fetch->holder_count);
-	fetch->holders[fetch->turn] = fetch->holders[--fetch->holder_count];
-}
-
-/* Returns the member to ask: the one whose turn it is, at first the one that announced
- * the record first. Those that are not alive are removed. Returns NULL if none is left.
- */
-static const struct member *
-next_holder(const struct fetches *fetches, struct fetch *fetch)
-{
-	while (fetch->holder_count != 0) {
-		const struct member *member;
-
-		fetch->turn %= fetch->holder_count;
-		member = members_find(fetches->members, fetch->holders[fetch->turn]);
-		if (member != NULL && member_is_live(member))
-			return member;
-		drop_holder(fetch);
-	}
-	return NULL;
 }
 
 /* --- who has it --- */
@@ -181,7 +133,7 @@ forget(struct fetches *fetches, struct fetch *fetch)
 static void
 queue_up(struct fetches *fetches, struct fetch *fetch)
 {
-	const struct member *member = next_holder(fetches, fetch);
+	const struct member *member = holders_next(fetches->members, fetch);
 
 	if (member == NULL) {
 		forget(fetches, fetch);
@@ -231,46 +183,6 @@ make_room(struct fetches *fetches, const struct member *member)
 	return most != own;
 }
 
-/* Moves a waiting record to its latest holder, if that one promises to be faster. */
-static void
-consider_latest(struct fetches *fetches, struct fetch *fetch)
-{
-	struct giver *giver = fetch->giver;
-	size_t latest = fetch->holder_count - 1;
-	enum link_speed present = speed_of(fetches, fetch, fetch->turn);
-
-	if (fetch->is_under_way || present >= speed_of(fetches, fetch, latest))
-		return;
-	leave_queue(fetches, fetch);
-	fetch->turn = latest;
-	queue_up(fetches, fetch);
-	forget_idle(fetches, giver);
-}
-
-void
-fetches_add(struct fetches *fetches, uint64_t hash, uint64_t member, uint64_t now_us)
-{
-	const struct member *holder = members_find(fetches->members, member);
-	struct fetch *fetch = table_find(&fetches->by_hash, hash);
-
-	if (store_knows(fetches->store, hash) || holder == NULL)
-		return;
-	if (fetch != NULL) {
-		if (add_holder(fetch, member))
-			consider_latest(fetches, fetch);
-		return;
-	}
-	if (table_count(&fetches->by_hash) == FETCH_COUNT_MAX &&
-		!make_room(fetches, holder))
-		return;
-	fetch = mem_new(sizeof(*fetch));
-	fetch->hash = hash;
-	fetch->begin_at_us = now_us;
-	(void)add_holder(fetch, member);
-	table_put(&fetches->by_hash, hash, fetch);
-	queue_up(fetches, fetch);
-}
-
 /* --- fetching --- */
 
 static bool
@@ -285,12 +197,13 @@ is_over(const struct fetches *fetches, const struct fetch *fetch)
 static bool
 begin(struct fetches *fetches, struct fetch *fetch, struct now now)
 {
-	const struct member *member = next_holder(fetches, fetch);
+	const struct member *member = holders_next(fetches->members, fetch);
 
 	assert(fetch->stream == 0 && !fetch->complete);
 	fetch->denied = false;
-	fetch->began_us = now.mono_us;
-	fetch->began_len = fetch->len;
+	fetch->asked_us = fetch->began_us = now.mono_us;
+	fetch->gained_len = 0;
+	fetch->queued_us = 0;
 	fetch->begin_at_us = now.mono_us + (1 + fetch->asked_count) * AGAIN_US;
 	if (member != NULL && exchanges_start(fetches->exchanges, &member->address,
 				      &(struct task){.fetch = fetch}) == NULL)
@@ -320,6 +233,7 @@ stalls_at_us(const struct fetches *fetches, const struct fetch *fetch)
 	uint64_t busy_us = fetches->exchanges->busy_us;
 	uint64_t starved_us = 0;
 	uint64_t more_us = 0;
+	uint64_t at_us;
 
 	if (exchange->received_len > 2 * fetch->len + EXCESS_SIZE_MAX)
 		return 0;
@@ -333,41 +247,61 @@ stalls_at_us(const struct fetches *fetches, const struct fetch *fetch)
 		busy_us > fetch->began_us)
 		starved_us = busy_us - (exchange->heard_us != 0 ? exchange->heard_us
 								: fetch->began_us);
-	return exchange_stalls_at_us(exchange) + more_us +
-	       (starved_us < STALL_MAX_US ? starved_us : STALL_MAX_US);
+	at_us = exchange_stalls_at_us(exchange) + more_us +
+		(starved_us < STALL_MAX_US ? starved_us : STALL_MAX_US);
+	if (fetch->queued_us != 0 && at_us > fetch->queued_us + QUEUED_MAX_US)
+		return fetch->queued_us + QUEUED_MAX_US;
+	return at_us;
 }
 
-/* Judges the holder by an attempt that ends now. */
+/* Accounts for an attempt that ends now. One in which the holder was busy, or which
+ * brought something to keep, does not count. */
 static void
-note_speed(const struct fetches *fetches, const struct fetch *fetch, struct now now)
+account(const struct fetches *fetches, struct fetch *fetch, uint64_t now_us)
 {
-	struct member *member =
-		members_find(fetches->members, fetch->holders[fetch->turn]);
+	holders_note_speed(fetches->members, fetch, now_us);
+	if (fetch->queued_us != 0 ||
+		(fetch->gained_len >= PART_SIZE && fetch->len >= fetch->gained_len))
+		fetch->asked_count--;
+}
 
-	if (member == NULL || (fetch->stream == 0 && !fetch->complete))
-		return;
-	if (now.mono_us - fetch->began_us >
-		SLOW_US + SLOW_ROUND_TRIP_COUNT * member->rtt_low_us)
-		sync_member_edit(member)->speed = SPEED_SLOW;
-	else if (fetch->complete)
-		sync_member_edit(member)->speed = SPEED_FAST;
+/* Prepares the running attempt to give way to the holder with that index. */
+static void
+leave_for(const struct fetches *fetches, struct fetch *fetch, size_t index,
+	uint64_t now_us)
+{
+	account(fetches, fetch, now_us);
+	fetch->left_count += fetch->queued_us == 0;
+	fetch->turn = index;
+	fetch->begin_at_us = now_us;
 }
 
 /* Returns whether the attempt is over, and then prepares the next one. */
 static bool
 conclude(const struct fetches *fetches, struct fetch *fetch, struct now now)
 {
-	if (fetch->stream != 0 && !fetch->complete &&
-		!store_knows(fetches->store, fetch->hash)) {
-		if (now.mono_us < stalls_at_us(fetches, fetch))
+	bool is_running = fetch->stream != 0 && !fetch->complete &&
+			  !store_knows(fetches->store, fetch->hash);
+
+	if (is_running && now.mono_us < stalls_at_us(fetches, fetch)) {
+		size_t next = fetch->turn;
+
+		if (now.mono_us >= holders_look_at_us(fetches->members, fetch))
+			next = holders_look(fetches->members, fetch,
+				fetches->exchanges->host.outbox, now.mono_us);
+		if (next == fetch->turn)
 			return false;
-		fetch->stalled_count++;
+		leave_for(fetches, fetch, next, now.mono_us);
+		return true;
 	}
-	note_speed(fetches, fetch, now);
-	if (fetch->len >= fetch->began_len + PART_SIZE)
-		fetch->asked_count--;
+	fetch->stalled_count += is_running && fetch->queued_us == 0;
+	if (!is_running && fetch->queued_us != 0)
+		fetch->begin_at_us =
+			now.mono_us + backoff_us(REFUSED_FIRST_US, REFUSED_MAX_US,
+					      fetch->refused_count++);
+	account(fetches, fetch, now.mono_us);
 	if (fetch->denied)
-		drop_holder(fetch);
+		holders_drop(fetch);
 	else
 		fetch->turn++;
 	return true;
@@ -424,8 +358,10 @@ slow_turn_ends_us(const struct fetches *fetches)
 	{
 		const struct fetch *fetch = TAILQ_FIRST(&giver->under_way);
 
-		if (fetch != NULL && fetch->began_us + SLOW_TURN_US > end_us &&
-			speed_of(fetches, fetch, fetch->turn) == SPEED_SLOW)
+		if (fetch != NULL && fetch->queued_us == 0 &&
+			fetch->began_us + SLOW_TURN_US > end_us &&
+			holders_speed(fetches->members, fetch, fetch->turn) ==
+				SPEED_SLOW)
 			end_us = fetch->began_us + SLOW_TURN_US;
 	}
 	return end_us;
@@ -441,7 +377,7 @@ next_at_us(const struct fetches *fetches, const struct giver *giver, uint64_t sl
 
 	if (first == NULL)
 		return DEADLINE_NONE;
-	speed = speed_of(fetches, first, first->turn);
+	speed = holders_speed(fetches->members, first, first->turn);
 	if (speed != SPEED_FAST && giver->under_way_count != 0)
 		return DEADLINE_NONE;
 	return speed == SPEED_SLOW && slow_us > first->begin_at_us ? slow_us
@@ -503,7 +439,8 @@ interrupt(struct fetches *fetches, const struct giver *greedy)
 	end(fetches, oldest);
 }
 
-/* Returns the first waiting record, or a random one that is due for a slow host. */
+/* Returns the first waiting record, or a random one that is due unless the host is
+ * fast. */
 static struct fetch *
 draw(const struct fetches *fetches, const struct giver *giver, uint64_t now_us)
 {
@@ -511,7 +448,7 @@ draw(const struct fetches *fetches, const struct giver *giver, uint64_t now_us)
 	struct fetch *drawn = first;
 	size_t count = giver->waiting_count;
 
-	if (speed_of(fetches, first, first->turn) != SPEED_SLOW)
+	if (holders_speed(fetches->members, first, first->turn) == SPEED_FAST)
 		return first;
 	count = (size_t)prng_below(fetches->exchanges->host.probes->prng,
 		count < DRAW_COUNT_MAX ? count : DRAW_COUNT_MAX);
@@ -578,9 +515,75 @@ fetches_deadline(const struct fetches *fetches)
 				return fetches->exchanges->host.now->mono_us;
 			if (stalls_at_us(fetches, fetch) < deadline)
 				deadline = stalls_at_us(fetches, fetch);
+			if (holders_look_at_us(fetches->members, fetch) < deadline)
+				deadline = holders_look_at_us(fetches->members, fetch);
 		}
 	}
 	return deadline;
+}
+
+/* --- announcements --- */
+
+/* A member has announced a record, and probably has a free slot. A record that waits
+ * here moves to it, unless it is slower than the present one. */
+static void
+consider(struct fetches *fetches, struct fetch *fetch, size_t index, uint64_t now_us)
+{
+	struct giver *giver = fetch->giver;
+	enum link_speed present = holders_speed(fetches->members, fetch, fetch->turn);
+
+	/* A member must not lure the record away until it is given up. */
+	if (fetch->asked_count > ASK_COUNT_MAX)
+		return;
+	if (fetch->is_under_way) {
+		if (fetch->stream == 0 ||
+			!holders_is_better(fetches->members, fetch, index, now_us))
+			return;
+		leave_for(fetches, fetch, index, now_us);
+		end(fetches, fetch);
+	} else {
+		if (index == fetch->turn ||
+			present > holders_speed(fetches->members, fetch, index))
+			return;
+		leave_queue(fetches, fetch);
+		fetch->turn = index;
+		fetch->begin_at_us = now_us;
+		queue_up(fetches, fetch);
+	}
+	forget_idle(fetches, giver);
+}
+
+void
+fetches_add(struct fetches *fetches, uint64_t hash, uint64_t member, uint64_t now_us)
+{
+	const struct member *holder = members_find(fetches->members, member);
+	struct fetch *fetch = table_find(&fetches->by_hash, hash);
+
+	if (store_knows(fetches->store, hash) || holder == NULL)
+		return;
+	if (fetch != NULL) {
+		consider(fetches, fetch, holders_add(fetch, member), now_us);
+		return;
+	}
+	if (table_count(&fetches->by_hash) == FETCH_COUNT_MAX &&
+		!make_room(fetches, holder))
+		return;
+	fetch = mem_new(sizeof(*fetch));
+	fetch->hash = hash;
+	fetch->begin_at_us = now_us;
+	(void)holders_add(fetch, member);
+	table_put(&fetches->by_hash, hash, fetch);
+	queue_up(fetches, fetch);
+}
+
+bool
+fetches_note_holder(struct fetches *fetches, uint64_t hash, uint64_t member)
+{
+	struct fetch *fetch = table_find(&fetches->by_hash, hash);
+
+	if (fetch != NULL)
+		(void)holders_add(fetch, member);
+	return fetch != NULL;
 }
 
 static size_t

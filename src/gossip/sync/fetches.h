@@ -24,8 +24,9 @@ struct exchanges;
  *
  * Parallel streams only hide latency; where the bandwidth is the limit, they cause loss
  * and long queues. So a host gives one record at a time unless its last one came
- * quickly. Records are taken from a slow host in random order, and from another host if
- * possible, so that its peers fetch different ones and pass them on to each other.
+ * quickly. Until then its records are taken in random order, so that its peers fetch
+ * different ones and pass them on to each other. holders.h chooses among the members
+ * that have a record, and uploads.h decides whom they serve.
  */
 TAILQ_HEAD(fetch_queue, fetch);
 
@@ -59,6 +60,10 @@ void fetches_fini(struct fetches *fetches);
  * later. */
 void fetches_add(
 	struct fetches *fetches, uint64_t hash, uint64_t member, uint64_t now_us);
+
+/* Notes that a member has a record but may be busy, if that record is being fetched.
+ * Returns whether it is. */
+bool fetches_note_holder(struct fetches *fetches, uint64_t hash, uint64_t member);
 
 /* Starts fetches if there is room, and ends those that are complete or impossible. */
 void fetches_tick(struct fetches *fetches, struct now now);

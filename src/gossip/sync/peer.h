@@ -20,9 +20,10 @@ struct exchange_host {
 	struct drop_counters *drops;
 	struct probes *probes;
 	struct outbox *outbox;
+	struct fetches *fetches;
+	struct uploads *uploads;
 	const struct header *header;
-	const struct now *now;      /* the current time */
-	const struct table *wanted; /* the large records that are fetched, by hash */
+	const struct now *now;            /* the current time */
 	const struct voter_list *voters;  /* of this node, to be sent; may be NULL */
 	struct voter_list *synced_voters; /* receives those of peers; may be NULL */
 };
@@ -34,6 +35,7 @@ struct exchange_host {
 struct peer {
 	const struct exchange_host *host;
 	struct source source; /* the peer, as the source of the records that it sends */
+	uint8_t features;     /* in its header */
 	struct buffer buffer;
 	bool awaits; /* a large record is being fetched over another stream */
 };

@@ -16,7 +16,9 @@
 #include "gossip/state/sketch.h"
 #include "gossip/state/store.h"
 #include "gossip/state/tombstones.h"
+#include "gossip/sync/fetches.h"
 #include "gossip/sync/state_diff.h"
+#include "gossip/sync/uploads.h"
 #include "gossip/types.h"
 #include "wire/limits.h"
 #include "wire/record.h"
@@ -354,6 +356,28 @@ say_gives(struct stream_sync *stream_sync)
 	return true;
 }
 
+/* A record on this stream would bypass the takers that wait, and share their link. An
+ * exact exchange cannot do without it. */
+static bool
+has_to_queue(const struct stream_sync *stream_sync, const struct record *record)
+{
+	const struct peer *peer = stream_sync->peer;
+
+	return peer->host->uploads->is_full && peer->features >= WIRE_FEATURES_QUEUES &&
+	       !is_small(record, WIRE_UNQUEUED_SIZE_MAX) && !stream_sync->heads_only &&
+	       !stream_sync->is_exact && !stream_sync->is_tapping;
+}
+
+static void
+say_large(struct stream_sync *stream_sync, uint64_t hash)
+{
+	uint64_t room;
+	struct message message = {.type = MESSAGE_LARGE, .hashes = hash_list_of(&room)};
+
+	hash_list_add(&message.hashes, hash);
+	peer_say(stream_sync->peer, &message, sizeof(room));
+}
+
 static bool
 say_sends(struct stream_sync *stream_sync)
 {
@@ -363,7 +387,9 @@ say_sends(struct stream_sync *stream_sync)
 	if (!buffer_pop(&stream_sync->sends, &hash))
 		return false;
 	record = store_find_hash(stream_sync->store, hash);
-	if (record != NULL)
+	if (record != NULL && has_to_queue(stream_sync, record))
+		say_large(stream_sync, hash);
+	else if (record != NULL)
 		say_record(stream_sync, record);
 	return true;
 }
@@ -427,7 +453,9 @@ say_unlisted(struct stream_sync *stream_sync)
 	record = next_unlisted(stream_sync, &end);
 	if (record == NULL) {
 		stream_sync->sent_all = end && !say_more_tombstones(stream_sync);
-	} else if (!has_state || is_small(record, LISTED_GIVE_SIZE_MAX) ||
+	} else if (!has_state ||
+		   (is_small(record, LISTED_GIVE_SIZE_MAX) &&
+			   !has_to_queue(stream_sync, record)) ||
 		   !buffer_push(&stream_sync->gives, record->hash)) {
 		stream_sync->given_count++;
 		say_record(stream_sync, record);
@@ -543,7 +571,7 @@ ask_for(struct stream_sync *stream_sync, uint64_t hash)
 	struct peer *peer = stream_sync->peer;
 
 	if (!stream_sync->is_exact && !stream_sync->is_tapping &&
-		table_find(peer->host->wanted, hash) != NULL)
+		table_find(&peer->host->fetches->by_hash, hash) != NULL)
 		peer->awaits = true;
 	else
 		(void)!buffer_push(&stream_sync->wants, hash);
@@ -636,6 +664,21 @@ on_offer(struct stream_sync *stream_sync, const struct message *message)
 		if (!note_held(stream_sync, hash))
 			ask_for(stream_sync, hash);
 	}
+	return true;
+}
+
+/* Handles hashes that the peer sends in place of records, which have to be fetched. */
+static bool
+on_large(struct stream_sync *stream_sync, const struct message *message)
+{
+	struct peer *peer = stream_sync->peer;
+
+	if (stream_sync->heads_only || stream_sync->is_exact || stream_sync->is_tapping)
+		return false;
+	for (size_t i = 0; i < message->hashes.count; i++)
+		fetches_add(peer->host->fetches, hash_at(&message->hashes, i),
+			peer->source.member, peer->host->now->mono_us);
+	peer->awaits = true;
 	return true;
 }
 
@@ -814,6 +857,8 @@ stream_sync_take(struct stream_sync *stream_sync, const struct message *message)
 		taken = on_want(stream_sync, message);
 	else if (message->type == MESSAGE_OFFER)
 		taken = on_offer(stream_sync, message);
+	else if (message->type == MESSAGE_LARGE)
+		taken = on_large(stream_sync, message);
 	else if (message->type == MESSAGE_RECORD)
 		taken = on_record(stream_sync, message);
 	else if (message->type == MESSAGE_HEAD)

@@ -26,10 +26,12 @@
  *	RECORD ..., DONE           ->
  *
  * Small records are sent at once. Of larger ones the hash is offered first, because the
- * peer may have received them in the meantime. A record that loses is answered with the
- * one that wins. A teller that sends a LIST also gets the tombstones: it may have been
- * away for long, and would otherwise bring back what was deleted. Keys that it has got
- * elsewhere since its list are checked against them before it sends READY.
+ * peer may have received them in the meantime. While other takers wait (uploads.h), a
+ *WANT for a large record is answered with LARGE, and the peer fetches it. A record that
+ *loses is answered with the one that wins. A teller that sends a LIST also gets the
+ *tombstones: it may have been away for long, and would otherwise bring back what was
+ *deleted. Keys that it has got elsewhere since its list are checked against them before
+ *it sends READY.
  *
  * The symbols describe the states at the start. Later writes reach both nodes by the
  * broadcast.

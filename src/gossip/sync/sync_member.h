@@ -8,7 +8,7 @@
 /* Whether the bandwidth limits transfers; see fetches.h. */
 enum link_speed {
 	SPEED_SLOW = -1,
-	SPEED_UNKNOWN,
+	SPEED_UNKNOWN, /* or in between */
 	SPEED_FAST,
 };
 
@@ -29,14 +29,16 @@ struct sync_member {
 	uint64_t streamed_us;      /* when a stream with it last made progress */
 	uint64_t stream_relay;     /* short id of a relay for streams only; tunnel.h */
 	uint64_t stream_relay_until_us;
-	enum link_speed speed;    /* of the last fetch from it */
-	enum init_claim init;     /* as reported with its fingerprint */
-	bool is_synced;           /* likewise */
-	bool agreement_known;     /* it has reported a fingerprint */
-	bool was_uninitialized;   /* so its state may have come from this node */
-	bool has_sent_tombstones; /* to this node, while it was initialized */
-	bool has_direct_streams;  /* the last direct one was established */
-	bool is_taken;            /* this node has received its complete state */
+	enum link_speed speed;        /* of the last fetch from it */
+	uint64_t fetch_rate;          /* of the last slow one, in bytes per second, */
+	uint64_t fetch_rate_until_us; /* and until when that is believed */
+	enum init_claim init;         /* as reported with its fingerprint */
+	bool is_synced;               /* likewise */
+	bool agreement_known;         /* it has reported a fingerprint */
+	bool was_uninitialized;       /* so its state may have come from this node */
+	bool has_sent_tombstones;     /* to this node, while it was initialized */
+	bool has_direct_streams;      /* the last direct one was established */
+	bool is_taken;                /* this node has received its complete state */
 	bool is_missed; /* it did not respond when this node collected all states */
 };
 

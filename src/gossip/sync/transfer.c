@@ -4,25 +4,30 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "base/address.h"
 #include "base/bytes.h"
 #include "base/mem.h"
 #include "base/pack.h"
 #include "gossip/broadcast/merge.h"
+#include "gossip/membership/members.h"
 #include "gossip/state/store.h"
 #include "gossip/sync/fetch.h"
 #include "wire/limits.h"
 
-/* Size, offset and ages of a PART; hash and offset of a FETCH. */
+/* Size, offset and ages of a PART; hash and offset of a FETCH; a RECEIPT. */
 #define PART_OVERHEAD_MAX (10 + 10 + RECORD_AGES_LEN_MAX)
 #define FETCH_LEN_MAX (8 + 10)
+#define RECEIPT_LEN_MAX 10
 
 struct transfer *
-transfer_new(struct peer *peer, struct fetch *fetch)
+transfer_new(struct peer *peer, uint32_t stream, struct fetch *fetch)
 {
 	struct transfer *transfer = mem_new(sizeof(*transfer));
 
 	transfer->peer = peer;
+	transfer->is_taker = fetch != NULL;
 	transfer->fetch = fetch;
+	transfer->upload.stream = stream;
 	return transfer;
 }
 
@@ -31,7 +36,9 @@ transfer_free(struct transfer *transfer)
 {
 	if (transfer == NULL)
 		return;
-	assert(transfer->fetch == NULL || transfer->data == NULL);
+	assert(!transfer->is_taker || transfer->data == NULL);
+	if (transfer->is_queued)
+		uploads_remove(transfer->peer->host->uploads, &transfer->upload);
 	free(transfer->data);
 	free(transfer);
 }
@@ -39,9 +46,21 @@ transfer_free(struct transfer *transfer)
 bool
 transfer_is_done(const struct transfer *transfer)
 {
-	if (transfer->fetch != NULL)
-		return transfer->fetch->complete;
-	return transfer->asked && transfer->sent == transfer->size;
+	const struct upload *upload = &transfer->upload;
+
+	if (transfer->is_taker)
+		return transfer->fetch != NULL && transfer->fetch->complete;
+	return transfer->is_over ||
+	       (transfer->asked &&
+		       (transfer->is_queued ? upload->received : upload->sent) ==
+			       upload->size);
+}
+
+static bool
+uses_queue(const struct transfer *transfer, size_t size)
+{
+	return transfer->peer->features >= WIRE_FEATURES_QUEUES &&
+	       size > WIRE_UNQUEUED_SIZE_MAX;
 }
 
 /* --- saying --- */
@@ -54,12 +73,62 @@ say_fetch(struct transfer *transfer)
 		.fetch = {transfer->fetch->hash, transfer->fetch->len},
 	};
 
-	if (transfer->asked)
-		return false;
 	assert(!transfer->fetch->complete);
 	transfer->asked = true;
 	peer_say(transfer->peer, &message, FETCH_LEN_MAX);
 	return true;
+}
+
+static bool
+say_receipt(struct transfer *transfer)
+{
+	struct message message = {
+		.type = MESSAGE_RECEIPT, .receipt = transfer->receipt};
+
+	if (transfer->receipt == 0)
+		return false;
+	transfer->receipt = 0;
+	peer_say(transfer->peer, &message, RECEIPT_LEN_MAX);
+	return true;
+}
+
+static bool
+say_busy(struct transfer *transfer)
+{
+	peer_say(transfer->peer, &(struct message){.type = MESSAGE_BUSY}, 0);
+	return true;
+}
+
+/* Returns the record that was asked for; NULL if this node does not have it any more.
+ */
+static const struct record *
+find_record(const struct transfer *transfer)
+{
+	const struct record *record =
+		store_find_hash(transfer->peer->host->store, transfer->hash);
+
+	return record == NULL || record->deleted ? NULL : record;
+}
+
+/* The copy outlasts the record, but a taker that waits needs none. */
+static bool
+copy_record(struct transfer *transfer)
+{
+	const struct store *store = transfer->peer->host->store;
+	const struct record *record = find_record(transfer);
+	struct record_view view;
+	struct writer writer;
+
+	if (record == NULL)
+		return false;
+	view = record_view(store, record);
+	transfer->asked_ms = store->now_ms;
+	transfer->view =
+		(struct record_view){.left_ms = view.left_ms, .tomb_ms = view.tomb_ms};
+	transfer->data = mem_new(transfer->upload.size);
+	writer = writer_of(transfer->data, transfer->upload.size);
+	record_write(&writer, &view);
+	return !writer.failed && writer.len == transfer->upload.size;
 }
 
 /* Returns what is left of an age now. A large record can take so long that this
@@ -73,26 +142,45 @@ left_by_now(const struct transfer *transfer, uint64_t age_ms)
 	return age_ms > spent_ms ? age_ms - spent_ms : 0;
 }
 
+static bool
+say_part(struct transfer *transfer, size_t len)
+{
+	struct upload *upload = &transfer->upload;
+	struct message message = {.type = MESSAGE_PART};
+
+	if (transfer->data == NULL && !copy_record(transfer)) {
+		transfer->is_over = true;
+		return false;
+	}
+	message.part.size = upload->size;
+	message.part.offset = upload->sent;
+	message.part.left_ms = left_by_now(transfer, transfer->view.left_ms);
+	message.part.tomb_ms = left_by_now(transfer, transfer->view.tomb_ms);
+	message.part.bytes = bytes_of(transfer->data + upload->sent, len);
+	peer_say(transfer->peer, &message, PART_OVERHEAD_MAX + len);
+	upload->sent += len;
+	return true;
+}
+
 bool
 transfer_say(struct transfer *transfer)
 {
-	size_t len = transfer->size - transfer->sent;
-	struct message message = {.type = MESSAGE_PART};
+	struct uploads *uploads = transfer->peer->host->uploads;
+	struct upload *upload = &transfer->upload;
+	size_t len = upload->size - upload->sent;
 
-	assert(transfer->sent <= transfer->size);
-	if (transfer->fetch != NULL)
-		return say_fetch(transfer);
-	if (len == 0)
+	assert(upload->sent <= upload->size);
+	if (transfer->is_taker)
+		return transfer->asked ? say_receipt(transfer) : say_fetch(transfer);
+	if (len == 0 || transfer->is_over)
 		return false;
 	len = len < PART_SIZE ? len : PART_SIZE;
-	message.part.size = transfer->size;
-	message.part.offset = transfer->sent;
-	message.part.left_ms = left_by_now(transfer, transfer->view.left_ms);
-	message.part.tomb_ms = left_by_now(transfer, transfer->view.tomb_ms);
-	message.part.bytes = bytes_of(transfer->data + transfer->sent, len);
-	peer_say(transfer->peer, &message, PART_OVERHEAD_MAX + len);
-	transfer->sent += len;
-	return true;
+	if (!transfer->is_queued)
+		return say_part(transfer, len);
+	if (uploads_take_busy(uploads, upload))
+		return say_busy(transfer);
+	len = uploads_next_part(uploads, upload, len);
+	return len != 0 && say_part(transfer, len);
 }
 
 /* --- taking --- */
@@ -102,29 +190,54 @@ transfer_say(struct transfer *transfer)
 static enum err
 on_fetch(struct transfer *transfer, const struct message *message)
 {
-	const struct store *store = transfer->peer->host->store;
-	const struct record *record = store_find_hash(store, message->fetch.hash);
+	const struct exchange_host *host = transfer->peer->host;
+	struct upload *upload = &transfer->upload;
+	const struct member *taker =
+		members_find(host->members, transfer->peer->source.member);
+	const struct record *record;
 	struct record_view view;
-	struct writer writer;
 
-	if (transfer->fetch != NULL || transfer->asked)
+	if (transfer->is_taker || transfer->asked)
 		return ERR_MALFORMED;
-	assert(transfer->data == NULL);
 	transfer->asked = true;
-	if (record == NULL || record->deleted)
+	transfer->hash = message->fetch.hash;
+	record = find_record(transfer);
+	if (record == NULL)
 		return ERR_OK;
-	view = record_view(store, record);
-	transfer->asked_ms = store->now_ms;
-	transfer->view =
-		(struct record_view){.left_ms = view.left_ms, .tomb_ms = view.tomb_ms};
-	transfer->size = record_len(&view);
+	view = record_view(host->store, record);
+	upload->size = record_len(&view);
 	/* An offset beyond the end cannot be of this record, so send all of it. */
-	if (message->fetch.offset < transfer->size)
-		transfer->sent = (size_t)message->fetch.offset;
-	transfer->data = mem_new(transfer->size);
-	writer = writer_of(transfer->data, transfer->size);
-	record_write(&writer, &view);
-	assert(!writer.failed && writer.len == transfer->size);
+	if (message->fetch.offset < upload->size)
+		upload->sent = (size_t)message->fetch.offset;
+	if (!uses_queue(transfer, upload->size))
+		return ERR_OK;
+	upload->host = address_host(&transfer->peer->source.address);
+	transfer->is_queued = uploads_add(
+		host->uploads, upload, taker == NULL ? 0 : taker->rtt_low_us);
+	if (!transfer->is_queued)
+		transfer->is_over = say_busy(transfer);
+	return ERR_OK;
+}
+
+static enum err
+on_receipt(struct transfer *transfer, const struct message *message)
+{
+	return transfer->is_queued && uploads_on_receipt(transfer->peer->host->uploads,
+					      &transfer->upload, message->receipt)
+		       ? ERR_OK
+		       : ERR_MALFORMED;
+}
+
+static enum err
+on_busy(struct transfer *transfer)
+{
+	struct fetch *fetch = transfer->fetch;
+
+	if (fetch == NULL || fetch->complete)
+		return ERR_MALFORMED;
+	transfer->answered = true;
+	if (fetch->queued_us == 0)
+		fetch->queued_us = transfer->peer->host->now->mono_us;
 	return ERR_OK;
 }
 
@@ -180,10 +293,19 @@ on_part(struct transfer *transfer, const struct message *message)
 		fetch->size = (size_t)message->part.size;
 		fetch->data = mem_new(fetch->size);
 	}
+	/* The time in the queue says nothing about the link. */
+	if (fetch->queued_us != 0) {
+		fetch->queued_us = 0;
+		fetch->began_us = transfer->peer->host->now->mono_us;
+		fetch->gained_len = 0;
+	}
 	memcpy(fetch->data + fetch->len, message->part.bytes.data,
 		message->part.bytes.len);
 	fetch->len += message->part.bytes.len;
+	fetch->gained_len += message->part.bytes.len;
 	transfer->answered = true;
+	if (uses_queue(transfer, fetch->size))
+		transfer->receipt = fetch->len;
 	if (fetch->len < fetch->size)
 		return ERR_OK;
 	err = take_whole(transfer, message);
@@ -198,5 +320,9 @@ transfer_take(struct transfer *transfer, const struct message *message)
 		return on_fetch(transfer, message);
 	if (message->type == MESSAGE_PART)
 		return on_part(transfer, message);
+	if (message->type == MESSAGE_RECEIPT)
+		return on_receipt(transfer, message);
+	if (message->type == MESSAGE_BUSY)
+		return on_busy(transfer);
 	return ERR_MALFORMED;
 }

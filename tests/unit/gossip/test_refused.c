@@ -85,7 +85,8 @@ static bool
 is_for_streams(unsigned type)
 {
 	return type == MESSAGE_FETCH || type == MESSAGE_PART || type == MESSAGE_MORE ||
-	       type == MESSAGE_LIST || type >= MESSAGE_TOMBSTONES;
+	       type == MESSAGE_LIST ||
+	       (type >= MESSAGE_TOMBSTONES && type != MESSAGE_INTEREST);
 }
 
 START_TEST(messages_of_streams_are_malformed_in_datagrams)

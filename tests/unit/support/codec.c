@@ -121,6 +121,10 @@ assert_same_row(const struct symbol_row *a, const struct symbol_row *b)
 static void
 assert_same_sketch(const struct message *a, const struct message *b)
 {
+	if (a->type != MESSAGE_SKETCH) {
+		assert_same_row(&a->more, &b->more);
+		return;
+	}
 	assert_same_row(&a->sketch.row, &b->sketch.row);
 	ck_assert(a->sketch.last == b->sketch.last);
 	ck_assert_uint_eq(a->sketch.item_count, b->sketch.item_count);
@@ -137,6 +141,10 @@ assert_same_sketch(const struct message *a, const struct message *b)
 static void
 assert_same_transfer(const struct message *a, const struct message *b)
 {
+	if (a->type == MESSAGE_RECEIPT) {
+		ck_assert_uint_eq(a->receipt, b->receipt);
+		return;
+	}
 	if (a->type == MESSAGE_FETCH) {
 		ck_assert_uint_eq(a->fetch.hash, b->fetch.hash);
 		ck_assert_uint_eq(a->fetch.offset, b->fetch.offset);
@@ -324,6 +332,7 @@ assert_same_message(const struct message *a, const struct message *b)
 	case MESSAGE_IHAVE:
 	case MESSAGE_GRAFT:
 	case MESSAGE_LARGE:
+	case MESSAGE_INTEREST:
 	case MESSAGE_LIST:
 	case MESSAGE_WANT:
 	case MESSAGE_OFFER:
@@ -336,14 +345,13 @@ assert_same_message(const struct message *a, const struct message *b)
 		assert_same_state(&a->state, &b->state);
 		break;
 	case MESSAGE_SKETCH:
-		assert_same_sketch(a, b);
-		break;
 	case MESSAGE_MORE:
 	case MESSAGE_LOOK:
-		assert_same_row(&a->more, &b->more);
+		assert_same_sketch(a, b);
 		break;
 	case MESSAGE_FETCH:
 	case MESSAGE_PART:
+	case MESSAGE_RECEIPT:
 		assert_same_transfer(a, b);
 		break;
 	case MESSAGE_REACH:
@@ -363,6 +371,7 @@ assert_same_message(const struct message *a, const struct message *b)
 	case MESSAGE_RELAY:
 		assert_same_path(a, b);
 		break;
+	case MESSAGE_BUSY:
 	case MESSAGE_EXACT:
 	case MESSAGE_PRUNE:
 	case MESSAGE_RELIEVE:

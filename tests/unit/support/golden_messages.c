@@ -399,6 +399,13 @@ farthest(struct room *room)
 }
 
 static struct message
+receipt(struct room *room)
+{
+	(void)room;
+	return (struct message){.type = MESSAGE_RECEIPT, .receipt = 8192};
+}
+
+static struct message
 relay(struct room *room)
 {
 	struct writer writer = writer_of(room->data, sizeof(room->data));
@@ -519,6 +526,7 @@ const struct golden_message golden_messages[GOLDEN_MESSAGE_COUNT] = {
 	{"prune", prune},
 	{"fetch", fetch},
 	{"part", part},
+	{"receipt", receipt},
 	{"sketch", sketch},
 	{"more", more},
 	{"tombstones", tombstones},

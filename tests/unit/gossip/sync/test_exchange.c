@@ -164,7 +164,7 @@ START_TEST(messages_of_datagrams_have_no_place)
 {
 	static const enum message_type types[] = {MESSAGE_PRUNE, MESSAGE_PULL,
 		MESSAGE_IHAVE, MESSAGE_PING, MESSAGE_NACK, MESSAGE_SUSPECT,
-		MESSAGE_GRAFT, MESSAGE_LARGE};
+		MESSAGE_GRAFT, MESSAGE_INTEREST};
 
 	for (size_t i = 0; i < 2 * sizeof(types) / sizeof(types[0]); i++) {
 		begin(true, i % 2 == 0 ? EXCHANGE_TELL : 16);

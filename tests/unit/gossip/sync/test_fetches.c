@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 #include "gossip/sync/fetches.h"
 
+#include "bench.h"
 #include "gossip/membership/members.h"
 #include "gossip/node.h"
 #include "gossip/state/store.h"
 #include "gossip/sync/exchange.h"
 #include "gossip/sync/fetch.h"
 #include "gossip/sync/sync_member.h"
-#include "bench.h"
 #include "run.h"
 
 /* One node that hears of large records from members 2 to 7. */
@@ -342,20 +342,20 @@ START_TEST(what_cannot_be_had_holds_up_nothing_for_long)
 }
 END_TEST
 
-START_TEST(no_more_holders_are_noted_than_there_is_room_for)
+START_TEST(new_holders_displace_old_ones)
 {
 	for (unsigned i = 2; i <= 7; i++) {
 		tell(i, 1);
 		tell(i, 1);
 	}
 	ck_assert_uint_eq(table_count(&fetches->by_hash), 1);
-	for (unsigned i = 2; i < 2 + HOLDER_COUNT_MAX; i++) {
+	for (unsigned i = 0; i < HOLDER_COUNT_MAX; i++) {
 		bench_pass_us(&bench, 8 * AGAIN_US);
-		assert_opened_to(i);
+		assert_opened_to(i == 0 ? 7 : 3 + i);
 		close_stream(stream());
 	}
 	bench_pass_us(&bench, 8 * AGAIN_US);
-	assert_opened_to(2);
+	assert_opened_to(7);
 }
 END_TEST
 
@@ -599,6 +599,175 @@ START_TEST(a_waiting_record_moves_to_a_faster_host)
 }
 END_TEST
 
+/* --- busy holders --- */
+
+static void
+hear_busy(uint32_t number, unsigned from)
+{
+	uint8_t bytes[WIRE_HEADER_SIZE + WIRE_MESSAGE_OVERHEAD_MAX];
+	struct writer writer = writer_of(bytes, sizeof(bytes));
+	struct header header = bench.node->header;
+	const struct exchange *exchange =
+		table_find(&bench.node->exchanges.by_stream, number);
+
+	header.sender = sample_start(from);
+	if (!exchange->header_seen)
+		header_write(&writer, &header);
+	message_write(&writer, &(struct message){.type = MESSAGE_BUSY});
+	ck_assert_int_eq(node_stream_receive(bench.node, number, writer_bytes(&writer),
+				 bench_now(&bench)),
+		ERR_OK);
+	bench_take(&bench);
+}
+
+/* Member 2 has queued the fetch, and member 3 has the record too. */
+static uint32_t
+wait_at_two(void)
+{
+	uint32_t number = begin_fetch(2);
+
+	hear_busy(number, 2);
+	tell_now(3, 1);
+	ck_assert(is_open(number));
+	return number;
+}
+
+START_TEST(busy_is_neither_a_denial_nor_an_attempt)
+{
+	tell_now(2, 1);
+	for (unsigned i = 0; i < 3 * ASK_COUNT_MAX; i++) {
+		uint32_t number = stream();
+
+		connect_stream(number);
+		hear_busy(number, 2);
+		close_stream(number);
+		bench_pass_us(&bench, 0);
+		bench_pass_us(&bench, 200 * MS_US);
+		ck_assert_uint_eq(opened(), 0);
+		bench_pass_us(&bench, 16 * SECOND_US);
+		assert_opened_to(2);
+	}
+}
+END_TEST
+
+START_TEST(a_queue_is_left_after_ten_seconds)
+{
+	uint32_t number = begin_fetch(2);
+
+	for (int i = 0; i < 10; i++) {
+		ck_assert(is_open(number));
+		hear_busy(number, 2);
+		bench_pass_us(&bench, SECOND_US);
+	}
+	ck_assert(!is_open(number));
+	assert_opened_to(2);
+}
+END_TEST
+
+START_TEST(a_queued_fetch_moves_to_a_holder_with_a_free_slot)
+{
+	uint32_t number = wait_at_two();
+
+	bench_pass_us(&bench, 50 * MS_US);
+	ck_assert_uint_eq(sent_count(sent, MESSAGE_INTEREST, 3), 1);
+	ck_assert_uint_eq(sent_count(sent, MESSAGE_INTEREST, 2), 0);
+	ck_assert(is_open(number));
+	tell_now(3, 1);
+	ck_assert(!is_open(number));
+	assert_opened_to(3);
+}
+END_TEST
+
+START_TEST(who_announces_and_then_fails_cannot_keep_a_fetch_from_its_turn)
+{
+	uint32_t number = wait_at_two();
+
+	for (unsigned i = 0; i < ASK_COUNT_MAX; i++) {
+		bench_pass_us(&bench, 50 * MS_US);
+		tell_now(3, 1);
+		assert_opened_to(3);
+		close_stream(stream());
+		bench_pass_us(&bench, 8 * AGAIN_US);
+		assert_opened_to(2);
+		number = stream();
+		connect_stream(number);
+		hear_busy(number, 2);
+	}
+	bench_pass_us(&bench, 50 * MS_US);
+	tell_now(3, 1);
+	ck_assert(is_open(number));
+}
+END_TEST
+
+START_TEST(an_older_holder_is_taken_to_be_free)
+{
+	bench_member(&bench, 3)->features = WIRE_FEATURES_QUEUES - 1;
+	(void)wait_at_two();
+	bench_pass_us(&bench, 50 * MS_US);
+	ck_assert_uint_eq(sent_count(sent, MESSAGE_INTEREST, 3), 0);
+	assert_opened_to(3);
+}
+END_TEST
+
+START_TEST(a_record_that_is_being_fetched_is_not_requested)
+{
+	uint32_t number = begin_fetch(2);
+
+	bench_tell_hash(&bench, 3, _i == 0 ? MESSAGE_IHAVE : MESSAGE_OFFER, hash_of(1));
+	ck_assert_uint_eq(sent_count(sent, MESSAGE_GRAFT, 3), 0);
+	bench_pass_us(&bench, 100 * MS_US);
+	ck_assert_uint_eq(sent_count(sent, MESSAGE_GRAFT, 3), 0);
+	ck_assert_uint_eq(fetch_of(number)->holder_count, 2);
+}
+END_TEST
+
+START_TEST(a_slow_fetch_moves_but_not_back_to_a_holder_that_was_no_faster)
+{
+	uint32_t number = begin_fetch(2);
+
+	ck_assert_int_eq(hear_part(number, 2, 0, 100), ERR_OK);
+	bench_pass_us(&bench, 600 * MS_US);
+	tell_now(3, 1);
+	assert_opened_to(3);
+	number = stream();
+	ck_assert_uint_eq(fetch_of(number)->len, 100);
+	connect_stream(number);
+	ck_assert_int_eq(hear_part(number, 3, 100, 200), ERR_OK);
+	bench_pass_us(&bench, 1200 * MS_US);
+	tell_now(2, 1);
+	ck_assert(is_open(number));
+	tell_now(4, 1);
+	assert_opened_to(4);
+}
+END_TEST
+
+START_TEST(a_fetch_that_is_nearly_complete_stays)
+{
+	uint32_t number = begin_fetch(2);
+
+	ck_assert_int_eq(hear_part(number, 2, 0, RECORD_SIZE - 100), ERR_OK);
+	bench_pass_us(&bench, 600 * MS_US);
+	tell_now(3, 1);
+	ck_assert(is_open(number));
+}
+END_TEST
+
+START_TEST(only_a_holder_with_a_free_slot_responds_to_interest)
+{
+	struct upload upload = {.stream = 1, .size = WIRE_VALUE_LEN_MAX};
+
+	bench_tell_hash(&bench, 2, MESSAGE_INTEREST, hash_of(1));
+	ck_assert_uint_eq(sent_count(sent, MESSAGE_LARGE, 2), 0);
+	hold(1);
+	ck_assert(uploads_add(&bench.node->uploads, &upload, 0));
+	bench_tell_hash(&bench, 2, MESSAGE_INTEREST, hash_of(1));
+	ck_assert_uint_eq(sent_count(sent, MESSAGE_LARGE, 2), 0);
+	uploads_remove(&bench.node->uploads, &upload);
+	bench_tell_hash(&bench, 2, MESSAGE_INTEREST, hash_of(1));
+	ck_assert_uint_eq(sent_count(sent, MESSAGE_LARGE, 2), 1);
+}
+END_TEST
+
 /* --- the end --- */
 
 START_TEST(what_came_in_another_way_is_not_fetched_any_further)
@@ -657,6 +826,26 @@ START_TEST(nothing_is_due_when_nothing_is_wanted)
 }
 END_TEST
 
+static void
+add_busy(Suite *suite)
+{
+	TCase *busy = add_case(suite, "busy holders");
+
+	tcase_add_checked_fixture(busy, set_up, tear_down);
+	tcase_add_test(busy, busy_is_neither_a_denial_nor_an_attempt);
+	tcase_add_test(busy, a_queue_is_left_after_ten_seconds);
+	tcase_add_test(busy, a_queued_fetch_moves_to_a_holder_with_a_free_slot);
+	tcase_add_test(
+		busy, who_announces_and_then_fails_cannot_keep_a_fetch_from_its_turn);
+	tcase_add_test(busy, an_older_holder_is_taken_to_be_free);
+	tcase_add_loop_test(
+		busy, a_record_that_is_being_fetched_is_not_requested, 0, 2);
+	tcase_add_test(
+		busy, a_slow_fetch_moves_but_not_back_to_a_holder_that_was_no_faster);
+	tcase_add_test(busy, a_fetch_that_is_nearly_complete_stays);
+	tcase_add_test(busy, only_a_holder_with_a_free_slot_responds_to_interest);
+}
+
 int
 main(void)
 {
@@ -680,7 +869,7 @@ main(void)
 	tcase_add_test(whom, holders_that_are_forgotten_are_passed_over);
 	tcase_add_test(whom, who_answers_with_nothing_is_not_asked_again);
 	tcase_add_test(whom, what_cannot_be_had_holds_up_nothing_for_long);
-	tcase_add_test(whom, no_more_holders_are_noted_than_there_is_room_for);
+	tcase_add_test(whom, new_holders_displace_old_ones);
 	tcase_add_checked_fixture(many, set_up, tear_down);
 	tcase_add_test(many, a_few_are_fetched_at_a_time_in_their_order);
 	tcase_add_test(many, when_one_has_come_the_next_one_begins);
@@ -705,5 +894,6 @@ main(void)
 		end, what_turns_out_wrong_is_asked_of_another_from_the_beginning);
 	tcase_add_test(end, a_node_may_go_while_it_fetches);
 	tcase_add_test(end, nothing_is_due_when_nothing_is_wanted);
+	add_busy(suite);
 	return run_suite(suite);
 }

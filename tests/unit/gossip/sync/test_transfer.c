@@ -3,12 +3,12 @@
 
 #include <stdlib.h>
 
+#include "exchange_bench.h"
 #include "gossip/request.h"
 #include "gossip/state/store.h"
 #include "gossip/sync/exchange.h"
-#include "gossip/sync/fetches.h"
 #include "gossip/sync/fetch.h"
-#include "exchange_bench.h"
+#include "gossip/sync/fetches.h"
 
 /* Node 1 takes, node 2 gives, unless said otherwise. */
 
@@ -128,9 +128,92 @@ START_TEST(a_large_record_comes_in_parts)
 	carry_to_the_end();
 	ck_assert(has(&one, "k", value));
 	ck_assert(fetch.complete);
-	ck_assert(exchange_is_done(one.exchange));
+	ck_assert_uint_eq(fetch.stream, 0);
+	ck_assert(!exchange_is_done(one.exchange));
 	ck_assert(exchange_is_done(two.exchange));
 	ck_assert_uint_lt(two.sent_size, record_size + 200);
+}
+END_TEST
+
+/* Node 2 has so many other takers, which have asked for the same. */
+static void
+occupy(struct upload *uploads, size_t count)
+{
+	for (size_t i = 0; i < count; i++) {
+		uploads[i] =
+			(struct upload){.stream = 100, .host = i, .size = record_size};
+		ck_assert(uploads_add(&two.node->uploads, &uploads[i], 0));
+	}
+}
+
+static void
+vacate(struct upload *uploads, size_t count)
+{
+	for (size_t i = 0; i < count; i++)
+		uploads_remove(&two.node->uploads, &uploads[i]);
+}
+
+START_TEST(a_taker_waits_for_its_turn)
+{
+	struct upload other;
+
+	open_to_two();
+	occupy(&other, 1);
+	carry_to_the_end();
+	ck_assert_uint_ne(fetch.queued_us, 0);
+	ck_assert_uint_eq(fetch.len, 0);
+	ck_assert(!exchange_is_done(two.exchange));
+	vacate(&other, 1);
+	carry_to_the_end();
+	ck_assert(has(&one, "k", value));
+	ck_assert_uint_eq(fetch.queued_us, 0);
+}
+END_TEST
+
+START_TEST(a_full_queue_closes_the_stream_after_busy)
+{
+	struct upload others[9];
+
+	open_to_two();
+	occupy(others, 9);
+	carry_to_the_end();
+	ck_assert_uint_ne(fetch.queued_us, 0);
+	ck_assert(exchange_is_done(two.exchange));
+	vacate(others, 9);
+}
+END_TEST
+
+START_TEST(a_record_that_is_replaced_while_the_taker_waits_is_not_sent)
+{
+	struct upload other;
+
+	open_to_two();
+	occupy(&other, 1);
+	carry_to_the_end();
+	set(&two, "k", "newer");
+	vacate(&other, 1);
+	carry_to_the_end();
+	ck_assert_uint_eq(fetch.len, 0);
+	ck_assert(exchange_is_done(two.exchange));
+}
+END_TEST
+
+START_TEST(older_peers_and_records_of_one_part_do_not_wait)
+{
+	struct upload other;
+
+	if (_i == 0)
+		write_large(WIRE_UNQUEUED_SIZE_MAX - 100);
+	else
+		one.node->header.features = two.node->header.features =
+			WIRE_FEATURES_QUEUES - 1;
+	open_to_two();
+	occupy(&other, 1);
+	carry_to_the_end();
+	ck_assert(has(&one, "k", value));
+	ck_assert(exchange_is_done(one.exchange));
+	ck_assert(exchange_is_done(two.exchange));
+	vacate(&other, 1);
 }
 END_TEST
 
@@ -239,8 +322,8 @@ START_TEST(from_beyond_the_end_it_is_given_from_the_beginning)
 	say_fetch(store_find(&one.node->store, SPACE_KEYS, bytes_of_string("k"))->hash,
 		_i == 0 ? record_size : UINT64_MAX);
 	ck_assert_int_eq(hear(), ERR_OK);
-	ck_assert_uint_eq(one.exchange->transfer->sent, 0);
-	ck_assert_uint_ge(one.exchange->transfer->size, VALUE_LEN);
+	ck_assert_uint_eq(one.exchange->transfer->upload.sent, 0);
+	ck_assert_uint_ge(one.exchange->transfer->upload.size, VALUE_LEN);
 }
 END_TEST
 
@@ -395,6 +478,12 @@ add_well(Suite *suite)
 
 	tcase_add_checked_fixture(tcase, set_up_large, tear_down_large);
 	tcase_add_test(tcase, a_large_record_comes_in_parts);
+	tcase_add_test(tcase, a_taker_waits_for_its_turn);
+	tcase_add_test(tcase, a_full_queue_closes_the_stream_after_busy);
+	tcase_add_test(
+		tcase, a_record_that_is_replaced_while_the_taker_waits_is_not_sent);
+	tcase_add_loop_test(
+		tcase, older_peers_and_records_of_one_part_do_not_wait, 0, 2);
 	tcase_add_test(tcase, so_does_the_largest);
 	tcase_add_test(tcase, what_a_stream_began_another_one_ends);
 	tcase_add_test(tcase, the_last_byte_may_be_all_that_is_left);
