@@ -6,7 +6,8 @@ libcore_la_SOURCES += \
 	%D%/outage.c %D%/outage.h %D%/outbox.c %D%/outbox.h %D%/outputs.c %D%/outputs.h \
 	%D%/receive.c %D%/request.h %D%/request_members.c %D%/request_read.c %D%/request_status.c \
 	%D%/request_write.c %D%/settings.h %D%/types.h \
-	%D%/broadcast/broadcast_member.h %D%/broadcast/demand.c %D%/broadcast/demand.h \
+	%D%/broadcast/broadcast_member.h %D%/broadcast/congestion.c %D%/broadcast/congestion.h \
+	%D%/broadcast/demand.c %D%/broadcast/demand.h \
 	%D%/broadcast/lazy_push.c %D%/broadcast/lazy_push.h \
 	%D%/broadcast/merge.c %D%/broadcast/merge.h %D%/broadcast/missing.c %D%/broadcast/missing.h \
 	%D%/broadcast/mongering.c %D%/broadcast/mongering.h \

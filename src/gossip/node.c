@@ -200,6 +200,7 @@ init_reconciliation(struct node *node)
 		.wanted = &node->fetches.by_hash,
 		.uploads = &node->uploads,
 		.pacing = &node->plumtree.pacing,
+		.missing = &node->plumtree.missing,
 		.compare_at_us = DEADLINE_NONE,
 	};
 }

@@ -32,6 +32,7 @@ UNIT_TESTS = \
 	%D%/gossip/membership/test_roster_suspects %D%/gossip/membership/test_routes \
 	%D%/gossip/membership/test_schedule %D%/gossip/membership/test_suspicion \
 	%D%/gossip/broadcast/test_lazy_push %D%/gossip/broadcast/test_merge \
+	%D%/gossip/broadcast/test_congestion \
 	%D%/gossip/broadcast/test_missing %D%/gossip/broadcast/test_mongering \
 	%D%/gossip/broadcast/test_pacing %D%/gossip/broadcast/test_plumtree \
 	%D%/gossip/broadcast/test_plumtree_tree %D%/gossip/broadcast/test_plumtree_zones \

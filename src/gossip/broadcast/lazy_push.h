@@ -23,9 +23,9 @@
  * over all links. A record that had to be requested somewhere on its way is announced
  * like that too, but does not affect later ones. All waits grow with the round trip.
  *
- * What came by stripes is announced later, to the next member on the first ring and to
- * one more neighbour in turn. Nobody is told of a record that it has sent or is known
- * to have.
+ * What came by stripes or during a congestion is announced later, to the next member on
+ * the first ring and to one more neighbour in turn. Nobody is told of a record that it
+ * has sent or is known to have.
  */
 
 /* How often a record is announced. */

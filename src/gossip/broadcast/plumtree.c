@@ -6,6 +6,7 @@
 #include "base/heap.h"
 #include "base/now.h"
 #include "gossip/broadcast/broadcast_member.h"
+#include "gossip/broadcast/congestion.h"
 #include "gossip/broadcast/source.h"
 #include "gossip/broadcast/stripes.h"
 #include "gossip/membership/borders.h"
@@ -66,6 +67,20 @@ plumtree_fini(struct plumtree *plumtree)
 	missing_fini(&plumtree->missing);
 	lazy_push_fini(&plumtree->lazy_push);
 	pacing_fini(&plumtree->pacing);
+}
+
+static bool
+is_congested(const struct plumtree *plumtree, uint64_t now_us)
+{
+	return congestion_is_present(&plumtree->missing.congestion, now_us);
+}
+
+/* Returns whether missing records point to an overload, and not to random loss. */
+static bool
+is_strained(const struct plumtree *plumtree, uint64_t now_us)
+{
+	return pacing_is_busy(&plumtree->pacing, now_us) ||
+	       is_congested(plumtree, now_us);
 }
 
 /* --- who has what --- */
@@ -150,9 +165,23 @@ is_pushed_to(const struct overlay *overlay, const struct neighbour *neighbour,
 			       : neighbour->is_branch || neighbour->eager;
 }
 
+/* Pushes know no flow control, but requests do. So a congested node only announces the
+ * writes of others within its zone. For longer, it does so for what anti-entropy has
+ * brought: most nodes have that, and the pushes would start the congestion anew. */
+static bool
+is_left_to_requests(const struct plumtree *plumtree, const struct record *record,
+	const struct news *news, uint64_t now_us)
+{
+	if (news->from == 0 || record->kind == RECORD_MEMBER)
+		return false;
+	return news->hops == 0 && news->course == COURSE_WIDE
+		       ? congestion_is_recent(&plumtree->missing.congestion, now_us)
+		       : is_congested(plumtree, now_us);
+}
+
 static void
-push_eagerly(
-	struct plumtree *plumtree, const struct record *record, const struct news *news)
+push_eagerly(struct plumtree *plumtree, const struct record *record,
+	const struct news *news, bool skips_zone)
 {
 	struct overlay *overlay = plumtree->overlay;
 	struct record_view view = record_view(plumtree->store, record);
@@ -175,7 +204,7 @@ push_eagerly(
 					plumtree, record, &neighbour->member->address);
 			continue;
 		}
-		if (eager)
+		if (eager && !(is_inside && skips_zone))
 			pacing_send(&plumtree->pacing, record, neighbour->member,
 				news->hops, is_inside ? news->course : COURSE_ACROSS);
 		else
@@ -244,6 +273,7 @@ pass_on(struct plumtree *plumtree, const struct record *record, const struct new
 	uint64_t now_us)
 {
 	bool is_striped = is_by_stripe(plumtree, record, news, now_us);
+	bool is_left = is_left_to_requests(plumtree, record, news, now_us);
 	uint64_t sent_us = now_us;
 
 	/* It may be on its way to others as well. */
@@ -251,12 +281,14 @@ pass_on(struct plumtree *plumtree, const struct record *record, const struct new
 	pacing_note(&plumtree->pacing, record, overlay_count_max(plumtree->overlay),
 		now_us);
 	if (!is_striped)
-		push_eagerly(plumtree, record, news);
+		push_eagerly(plumtree, record, news, is_left);
 	else if (news->course == COURSE_STRIPE || news->from == 0)
 		pass_by_stripe(plumtree, record, news, now_us);
 	if (is_striped)
 		sent_us += pacing_delay_us(&plumtree->pacing);
-	lazy_push_add(&plumtree->lazy_push, news, is_striped, sent_us, now_us);
+	lazy_push_add(&plumtree->lazy_push, news,
+		is_striped || is_left || is_congested(plumtree, now_us), sent_us,
+		now_us);
 	if (news->hops == WIRE_HOPS_MAX)
 		lazy_push_hurry(&plumtree->lazy_push, now_us);
 }
@@ -302,6 +334,7 @@ patience_us(const struct plumtree *plumtree, const struct member *member, bool i
 	/* Without a tree it never comes by itself. */
 	if (settings->strategy != STRATEGY_PLUMTREE)
 		return 0;
+	us += congestion_backoff_us(member, now_us);
 	/* While everybody is a neighbour, the copy from the origin arrives before any
 	 * announcement. From another zone both take as long. */
 	if (member != NULL && !plumtree->overlay->direct &&
@@ -363,7 +396,7 @@ ask(struct plumtree *plumtree, const struct missing *missing, uint64_t now_us)
 		pacing_is_overloaded(&plumtree->pacing, now_us))
 		return;
 	demand_spend(&plumtree->demand, member, QUESTION_SIZE, now_us);
-	if (!pacing_is_busy(&plumtree->pacing, now_us)) {
+	if (!is_strained(plumtree, now_us)) {
 		plumtree_on_loss(plumtree, now_us);
 		make_eager(plumtree, missing->asked, now_us);
 	}
@@ -407,7 +440,7 @@ plumtree_on_graft(struct plumtree *plumtree, const struct member *member,
 	bool busy = pacing_is_busy(&plumtree->pacing, now_us);
 
 	assert(member_is_live(member));
-	if (!busy) {
+	if (!is_strained(plumtree, now_us)) {
 		make_eager(plumtree, member->short_id, now_us);
 		lazy_push_hurry(&plumtree->lazy_push, now_us);
 	}
@@ -457,6 +490,26 @@ on_duplicate(struct plumtree *plumtree, struct neighbour *neighbour,
 	outbox_put(plumtree->outbox, address, &prune);
 }
 
+/* Times the answer to the last request, also if the record has come already. */
+static void
+note_answer(struct plumtree *plumtree, uint64_t from, uint64_t hash, uint64_t now_us)
+{
+	const struct missing *missing = missing_find(&plumtree->missing, hash);
+	struct delivery *delivery = recent_note(&plumtree->recent, hash);
+
+	if (missing != NULL) {
+		delivery->asked = missing->asked;
+		delivery->asked_us = missing->asked_us;
+	}
+	if (from != 0 && from == delivery->asked)
+		congestion_on_answer(&plumtree->missing.congestion,
+			&(struct answer){.from = from,
+				.delay_us = now_us - delivery->asked_us,
+				.outstanding_count = plumtree->missing.requested_count,
+				.is_duplicate = missing == NULL},
+			now_us);
+}
+
 /* Members that have announced a record have it. */
 static void
 note_announcers(struct plumtree *plumtree, uint64_t hash)
@@ -478,6 +531,7 @@ plumtree_on_record(struct plumtree *plumtree, const struct source *source,
 	see_changes(plumtree);
 	neighbour = overlay_find(plumtree->overlay, source->member);
 	note_announcers(plumtree, hash);
+	note_answer(plumtree, source->member, hash, now_us);
 	missing_end(&plumtree->missing, hash);
 	note_had(plumtree, neighbour, hash);
 	if (source->course == COURSE_ACROSS) {
@@ -515,6 +569,7 @@ void
 plumtree_on_striped(
 	struct plumtree *plumtree, uint64_t from, uint64_t hash, uint64_t now_us)
 {
+	note_answer(plumtree, from, hash, now_us);
 	missing_come(&plumtree->missing, hash, from, now_us);
 	recent_note(&plumtree->recent, hash)->streamed = true;
 	note_had(plumtree, overlay_find(plumtree->overlay, from), hash);

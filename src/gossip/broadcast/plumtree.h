@@ -41,6 +41,10 @@ struct source;
  * go by stripes (pacing.h, stripes.h). Meanwhile links stay as they are, nothing is
  * taken for lost, and missing records are asked for later.
  *
+ * Without a budget, a node learns of an overload from its requests (congestion.h).
+ * While it is congested, it still pushes its own writes, but only announces those of
+ * others, and does so in batches. Links stay as they are.
+ *
  * Records that wait are named by hash and looked up when they are sent. So two versions
  * of one key never leave in the same turn: only the newer one is still held.
  */

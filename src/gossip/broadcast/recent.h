@@ -23,7 +23,9 @@ struct delivery {
 	bool shed; /* a copy was dropped, so it is not announced: that would only
 		      make others ask for it */
 	uint64_t had_by[NEIGHBOUR_COUNT_MAX / 64 + 1];
-	uint64_t at_us; /* when it was noted first */
+	uint64_t asked;    /* who was last sent a request for it, 0 for nobody, */
+	uint64_t asked_us; /* and when */
+	uint64_t at_us;    /* when it was noted first */
 };
 
 struct recent {

@@ -57,6 +57,8 @@ anti_entropy_with(struct anti_entropy *anti_entropy, const struct member *member
 {
 	assert(member != anti_entropy->members->self);
 	if (now.mono_us < anti_entropy->exchange_at_us ||
+		(member->state == MEMBER_ALIVE &&
+			missing_fills_link(anti_entropy->missing, now.mono_us)) ||
 		pacing_is_overloaded(anti_entropy->pacing, now.mono_us) ||
 		!exchanges_open(
 			anti_entropy->exchanges, &member->address, symbol_count))

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "base/now.h"
+#include "gossip/broadcast/missing.h"
 #include "gossip/broadcast/pacing.h"
 #include "gossip/membership/probe.h"
 #include "gossip/sync/datagram_sync.h"
@@ -32,6 +33,7 @@ struct anti_entropy {
 	const struct table *wanted;
 	const struct uploads *uploads;
 	const struct pacing *pacing;
+	const struct missing_records *missing;
 	uint64_t doubtful; /* the short id of the member to ask again; 0 for none */
 	uint64_t gap; /* the difference of the fingerprints when it was last asked */
 	size_t asked_count;
@@ -72,8 +74,8 @@ void anti_entropy_on_sketch(struct anti_entropy *anti_entropy,
 	const struct member *member, const struct message *message, struct now now);
 
 /* Opens a stream to compare states with a member, and returns true. If a stream was
- * opened a moment ago or this node is overloaded, returns false. `symbol_count` is that
- * of exchanges_open(). */
+ * opened a moment ago or this node's link is full, returns false. `symbol_count` is
+ * that of exchanges_open(). */
 bool anti_entropy_with(struct anti_entropy *anti_entropy, const struct member *member,
 	size_t symbol_count, struct now now);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "gossip/broadcast/missing.h"
 
+#include "gossip/broadcast/broadcast_member.h"
 #include "run.h"
 #include "sample.h"
 
@@ -24,6 +25,7 @@ set_up(void)
 	settings = sample_settings(1);
 	settings.graft_timeout_us = TIMEOUT_US;
 	members_init(&members, 100);
+	members.extension.size = sizeof(struct broadcast_member);
 	for (unsigned i = 1; i <= 7; i++) {
 		struct settings theirs = sample_settings(i);
 		struct member_info info = sample_info(i);
@@ -280,14 +282,64 @@ START_TEST(beyond_a_limit_nothing_is_noted)
 }
 END_TEST
 
-START_TEST(all_may_be_given_up_at_the_same_time)
+START_TEST(a_flood_of_unanswered_records_is_soon_left_to_anti_entropy)
 {
 	size_t counts[8];
 
 	fill();
 	count_questions(counts);
-	ck_assert_uint_eq(counts[3], (size_t)ASK_COUNT * LIMIT);
+	ck_assert_uint_lt(counts[3], 2000);
 	expect_nothing();
+}
+END_TEST
+
+/* --- the cap --- */
+
+static size_t
+ask_all(void)
+{
+	size_t count = 0;
+
+	while (missing_next_due(&records, time_us, false) != NULL)
+		count++;
+	missing_check(&records);
+	return count;
+}
+
+static void
+exceed_cap(void)
+{
+	for (uint64_t hash = 1; hash <= 1000; hash++)
+		add(hash, 3, time_us);
+	ck_assert_uint_eq(ask_all(), records.congestion.cap);
+}
+
+START_TEST(answers_make_room_for_a_batch_of_the_newest_records)
+{
+	exceed_cap();
+	for (uint64_t hash = 1; hash < 8; hash++)
+		missing_end(&records, hash);
+	ck_assert_uint_eq(ask_all(), 0);
+	missing_end(&records, 8);
+	ck_assert_uint_eq(ask_all(), 8);
+	ck_assert_uint_eq(missing_find(&records, 1000)->asked_count, 1);
+	ck_assert_uint_eq(missing_find(&records, 992)->asked_count, 0);
+}
+END_TEST
+
+START_TEST(queued_records_are_kept_for_a_minute_while_answers_are_late)
+{
+	ck_assert_uint_eq(ask_all(), 0);
+	exceed_cap();
+	records.congestion.late_until_us = UINT64_MAX;
+	time_us += 59 * SECOND_US;
+	(void)ask_all();
+	ck_assert(missing_fills_link(&records, time_us));
+	ck_assert_uint_eq(table_count(&records.by_hash), 1000);
+	time_us += SECOND_US;
+	(void)ask_all();
+	ck_assert(!missing_fills_link(&records, time_us));
+	ck_assert_uint_eq(records.queued_count, 0);
 }
 END_TEST
 
@@ -378,6 +430,10 @@ main(void)
 	tcase_add_test(patience, while_busy_an_answer_may_come_late);
 	tcase_add_checked_fixture(limits, set_up, tear_down);
 	tcase_add_test(limits, beyond_a_limit_nothing_is_noted);
-	tcase_add_test(limits, all_may_be_given_up_at_the_same_time);
+	tcase_add_test(
+		limits, a_flood_of_unanswered_records_is_soon_left_to_anti_entropy);
+	tcase_add_test(limits, answers_make_room_for_a_batch_of_the_newest_records);
+	tcase_add_test(
+		limits, queued_records_are_kept_for_a_minute_while_answers_are_late);
 	return run_suite(suite);
 }
