@@ -120,6 +120,8 @@ run(struct trial *trial)
 	collect(trial, &spread, bytes / (double)options->nodes / span_s);
 	if (options->ways)
 		spread_print_way(&spread, trial->seed);
+	if (options->doubling)
+		spread_print_doubling(&spread, trial->seed);
 	spread_fini(&spread);
 }
 

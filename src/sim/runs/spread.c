@@ -451,3 +451,18 @@ spread_print_way(const struct spread *spread, uint64_t seed)
 	print_way_to(slowest, slowest->count - 1);
 	fputc('\n', stderr);
 }
+
+void
+spread_print_doubling(const struct spread *spread, uint64_t seed)
+{
+	const struct update *slowest = spread_slowest(spread);
+
+	assert(slowest != NULL);
+	fprintf(stderr, "seed %" PRIu64 ", write %zu:\n%8s %10s\n", seed,
+		(size_t)(slowest - spread->updates) + 1, "holders", "ms");
+	for (size_t count = 1; count < slowest->count;) {
+		count = 2 * count < slowest->count ? 2 * count : slowest->count;
+		fprintf(stderr, "%8zu %10.1f\n", count,
+			(double)slowest->arrivals[count - 1].after_us / 1e3);
+	}
+}

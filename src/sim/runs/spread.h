@@ -68,6 +68,9 @@ const struct update *spread_slowest(const struct spread *spread);
 /* Prints by way of whom that write came to that host, in a line on standard error. */
 void spread_print_way(const struct spread *spread, uint64_t seed);
 
+/* Prints on standard error when 2, 4, 8 and so on hosts had that write. */
+void spread_print_doubling(const struct spread *spread, uint64_t seed);
+
 /* Whether all hosts have all of them. For world_run_until(). */
 bool spread_is_complete(const struct world *world, const void *spread);
 

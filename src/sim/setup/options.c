@@ -356,6 +356,7 @@ static const struct option {
 	{"--writers", "N", "0", ON(LOAD), {COUNT(writers)}, "nodes that write; 0 for all"},
 	{"--slow", "N:SIZE", NULL, ON(LOAD), {COUNT(slow), SIZE(slow_bytes_per_s)}, "limit N nodes to sending SIZE bytes per second"},
 	{"--ways", "", NULL, ON(BROADCAST) | ON(SHOCK), {VALUE(read_flag, ways)}, "print the path of each run's slowest write"},
+	{"--doubling", "", NULL, ON(BROADCAST), {VALUE(read_flag, doubling)}, "print when 2, 4, 8, ... nodes had the slowest write"},
 	{"--no-operator", "", NULL, ON(SWEEP), {VALUE(read_flag, no_operator)}, "faults only: no operator actions or durable writes"},
 	{"--verbose", "", NULL, ON(QUORUM), {VALUE(read_flag, verbose)}, "print faults, voter lists and results as they occur"},
 	{"--few-views", "", NULL, ON(BROADCAST) | ON(IDLE), {VALUE(read_few_views, views)}, "deprecated alias for --views few"},

@@ -81,7 +81,8 @@ struct options {
 	uint64_t crash;
 	enum shock shock;
 	double sudden_loss;
-	bool ways; /* tell how the slowest writes travelled */
+	bool ways;     /* tell how the slowest writes travelled */
+	bool doubling; /* print when their holders doubled */
 	double stall_share;
 	struct delay stall; /* how long */
 	double degraded_share;
