@@ -15,6 +15,7 @@ BENCHMARKS = \
 	bench/serf.test \
 	bench/services.test \
 	bench/slow-link.test \
+	bench/spread.test \
 	bench/storage.test \
 	bench/strategies.test \
 	bench/tail.test \

@@ -6,7 +6,7 @@
  * the next batch once all are answered. Apart from the texts, both servers are treated
  * alike.
  *
- * rate json|resp set|get CLIENTS BATCH REQUESTS SOCKET [KEYS [FIRST]]
+ * rate json|resp set|quorum-set|get CLIENTS BATCH REQUESTS SOCKET [KEYS [FIRST]]
  *
  * Values have 64 bytes. There are 10,000 keys unless KEYS says otherwise, which follow
  * each other in the same mixed order again and again, so that as many requests to set
@@ -46,6 +46,8 @@ struct language {
 static const struct language languages[] = {
 	{"json", "set", JSON "\"kv.set\",\"params\":{\"key\":\"",
 		"\",\"value\":\"" VALUE "\"}}\n", "\"version\""},
+	{"json", "quorum-set", JSON "\"kv.set\",\"params\":{\"key\":\"",
+		"\",\"value\":\"" VALUE "\",\"wait\":\"majority\"}}\n", "\"version\""},
 	{"json", "get", JSON "\"kv.get\",\"params\":{\"key\":\"", "\"}}\n", VALUE},
 	{"resp", "set", "*3\r\n$3\r\nSET\r\n$9\r\n", "\r\n$64\r\n" VALUE "\r\n", "+OK"},
 	{"resp", "get", "*2\r\n$3\r\nGET\r\n$9\r\n", "\r\n", VALUE},
@@ -195,8 +197,9 @@ main(int argc, char **argv)
 	if (language == NULL || load.key_count == 0 || load.key_count > KEY_COUNT_MAX ||
 		client_count == 0 || client_count > CLIENT_COUNT_MAX ||
 		load.batch == 0 || load.batch > BATCH_MAX || count == 0) {
-		fprintf(stderr, "usage: rate json|resp set|get CLIENTS BATCH REQUESTS "
-				"SOCKET [KEYS [FIRST]]\n");
+		fprintf(stderr,
+			"usage: rate json|resp set|quorum-set|get CLIENTS BATCH "
+			"REQUESTS SOCKET [KEYS [FIRST]]\n");
 		return 2;
 	}
 	for (size_t i = 0; i < client_count; i++)

@@ -26,8 +26,8 @@ UNPACKED_PACKAGES=(etcd-client etcd-server nginx prometheus)
 # For `make bench`. The servers are unpacked too, so that no service starts.
 BENCH_PACKAGES=(
 	bind9-dnsutils dnsmasq-base e2fsprogs gnuplot-nox hyperfine iproute2 jq
-	nftables procps python3 python3-msgpack redis-tools socat time vde-switch
-	vde-wirefilter
+	nftables nghttp2-client procps python3 python3-msgpack redis-tools socat time
+	vde-switch vde-wirefilter
 )
 BENCH_UNPACKED_PACKAGES=(etcd-client etcd-server redis-server serf)
 
