@@ -13,7 +13,7 @@
 
 #define RATE 500000
 #define SLOW_RATE 32000
-#define SIZE 1000000
+#define SIZE ((size_t)1000000)
 #define COPY_US (2100 * MS_US)
 #define WRITER 7
 #define SEED_COUNT 4

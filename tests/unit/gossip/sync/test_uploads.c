@@ -13,7 +13,7 @@
 
 #define TAKER_COUNT_MAX 10
 #define SIZE 1000000
-#define RATE 500
+#define RATE ((size_t)500)
 #define COPY_MS (SIZE / RATE)
 
 struct taker {
