@@ -417,9 +417,11 @@ report(struct leader *leader, const struct member *to)
 	uint64_t self = host_of(leader)->members->self->short_id;
 	bool is_voter = voter_list_find(&voters->list, self) != NULL;
 
-	if (to != NULL && (is_voter || leader->is_unsure))
+	if (to == NULL)
+		return;
+	if (is_voter || leader->is_unsure)
 		remind(leader, to);
-	if (to == NULL || !is_voter ||
+	if (!is_voter ||
 		(voters_has_vote(voters, &voters->list) && !voters->post->is_failing) ||
 		!has_come(leader, leader->report_at_us))
 		return;

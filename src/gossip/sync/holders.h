@@ -22,8 +22,8 @@ size_t holders_add(struct fetch *fetch, uint64_t member);
 /* Removes the holder whose turn it is. */
 void holders_drop(struct fetch *fetch);
 
-/* Returns the holder whose turn it is, at first the one that announced the record
- * first. Those that are not alive are removed. Returns NULL if none is left. */
+/* Returns the holder whose turn it is. Those that are not alive are removed. Returns
+ * NULL if none is left. */
 const struct member *holders_next(const struct members *members, struct fetch *fetch);
 
 enum link_speed holders_speed(

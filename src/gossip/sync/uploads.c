@@ -4,6 +4,7 @@
 #include <assert.h>
 
 #include "base/heap.h"
+#include "gossip/membership/distance.h"
 #include "gossip/outputs.h"
 #include "gossip/types.h"
 
@@ -12,7 +13,6 @@
  * counts twice: probes and locks wait behind the window. */
 #define RECEIPT_DELAY_US (50 * MS_US)
 #define QUEUE_GROWTH_US (100 * MS_US)
-#define ROUND_TRIP_MAX_US (8 * SECOND_US)
 #define WINDOW_SIZE_MIN ((size_t)4 * 1024)
 #define WINDOW_SIZE_MAX ((size_t)64 * 1024 * 1024)
 #define WINDOW_PART_COUNT 3
@@ -75,7 +75,7 @@ round_trip_us(const struct uploads *uploads)
 {
 	uint64_t us = larger(uploads->sample_us, uploads->farthest_us);
 
-	return us < ROUND_TRIP_MAX_US ? us : ROUND_TRIP_MAX_US;
+	return us < RESPONSE_TIME_MAX_US ? us : RESPONSE_TIME_MAX_US;
 }
 
 static uint64_t
@@ -276,8 +276,9 @@ uploads_add(struct uploads *uploads, struct upload *upload, uint64_t path_us)
 		begin_period(uploads);
 		uploads->farthest_us = path_us;
 		plan_sample(uploads);
+	} else if (path_us > uploads->farthest_us) {
+		uploads->farthest_us = path_us;
 	}
-	uploads->farthest_us = larger(uploads->farthest_us, path_us);
 	upload->received = upload->sent;
 	upload->busy_at_us = uploads->now->mono_us;
 	if (next != NULL)
