@@ -9,6 +9,7 @@
 #include "base/err.h"
 #include "base/heap.h"
 #include "base/mem.h"
+#include "base/pack.h"
 #include "base/table.h"
 #include "format/kept.h"
 #include "gossip/broadcast/demand.h"
@@ -25,6 +26,8 @@
 #include "gossip/sync/seeds.h"
 #include "gossip/sync/sync_member.h"
 #include "wire/limits.h"
+#include "wire/member_info.h"
+#include "wire/record.h"
 
 /* With how many symbols the state of a suspect is compared. */
 #define SUSPECT_SYMBOL_COUNT 64
@@ -41,6 +44,8 @@ copy_settings(struct node *node, const struct settings *settings)
 	assert(settings->name[0] != '\0' &&
 		strlen(settings->name) <= NODE_NAME_LEN_MAX);
 	node->settings = *settings;
+	if (settings->feature_level == 0)
+		node->settings.feature_level = WIRE_FEATURES;
 	for (size_t i = 0; i < NODE_TEXT_COUNT; i++) {
 		node->texts[i] = mem_copy_string(*texts[i]);
 		*texts[i] = node->texts[i];
@@ -55,7 +60,7 @@ init_state(struct node *node)
 	prng_init(&node->prng, settings->seed);
 	node->header = (struct header){
 		.version = WIRE_VERSION,
-		.features = WIRE_FEATURES,
+		.features = settings->feature_level,
 		.cluster = header_cluster(settings->cluster),
 		.sender = settings->identity.start,
 	};
@@ -292,6 +297,22 @@ node_turn(struct node *node, struct now now)
 
 /* --- persistent state --- */
 
+/* Takes what this node's record of its last run says, if the row is that record. */
+static void
+restore_self(struct node *node, const struct row *row)
+{
+	struct reader reader = reader_of(row->value);
+	struct record_view view;
+	struct member_info info;
+
+	if (!bytes_equal(row->key, bytes_of(node->members.self->id, NODE_ID_SIZE)) ||
+		record_read(&reader, &view) != ERR_OK ||
+		member_info_read(view.value, &info) != ERR_OK)
+		return;
+	zones_restore(&node->zones, info.zone, node->now);
+	node->quorum.was_downgraded = info.features < WIRE_FEATURES_VOTERS;
+}
+
 enum err
 node_restore(struct node *node, const struct row *row, struct now now)
 {
@@ -305,7 +326,7 @@ node_restore(struct node *node, const struct row *row, struct now now)
 	err = disk_rows_restore(&node->disk_rows, row, &stamp);
 	hlc_observe(&node->hlc, stamp);
 	if (err == ERR_OK && row->table == KEPT_MEMBER)
-		zones_restore(&node->zones, row, now);
+		restore_self(node, row);
 	return err;
 }
 

@@ -503,6 +503,7 @@ static const struct {
 	void (*take)(struct node *node, const struct arrival *arrival,
 		const struct message *message);
 	enum sender from;
+	uint8_t level; /* the feature level that has introduced it, unless the first */
 } handlers[MESSAGE_TYPE_COUNT] = {
 	[MESSAGE_PING] = {on_ping, ANYBODY},
 	[MESSAGE_ACK] = {on_ack, ANYBODY},
@@ -526,14 +527,14 @@ static const struct {
 	[MESSAGE_PROMISE] = {on_quorum, MEMBER},
 	[MESSAGE_REACH] = {on_reach, MEMBER},
 	[MESSAGE_REACHED] = {on_reached, MEMBER},
-	[MESSAGE_PROPOSE] = {on_quorum, KNOWN_MEMBER},
-	[MESSAGE_VOTE] = {on_quorum, KNOWN_MEMBER},
-	[MESSAGE_VOTERS] = {on_quorum, KNOWN_MEMBER},
-	[MESSAGE_CHANGE] = {on_quorum, KNOWN_MEMBER},
-	[MESSAGE_CHANGED] = {on_quorum, KNOWN_MEMBER},
-	[MESSAGE_FARTHEST] = {on_farthest, MEMBER},
-	[MESSAGE_RELAY] = {on_relay, MEMBER},
-	[MESSAGE_INTEREST] = {on_interest, MODEST_MEMBER},
+	[MESSAGE_PROPOSE] = {on_quorum, KNOWN_MEMBER, WIRE_FEATURES_VOTERS},
+	[MESSAGE_VOTE] = {on_quorum, KNOWN_MEMBER, WIRE_FEATURES_VOTERS},
+	[MESSAGE_VOTERS] = {on_quorum, KNOWN_MEMBER, WIRE_FEATURES_VOTERS},
+	[MESSAGE_CHANGE] = {on_quorum, KNOWN_MEMBER, WIRE_FEATURES_VOTERS},
+	[MESSAGE_CHANGED] = {on_quorum, KNOWN_MEMBER, WIRE_FEATURES_VOTERS},
+	[MESSAGE_FARTHEST] = {on_farthest, MEMBER, WIRE_FEATURES_PATHS},
+	[MESSAGE_RELAY] = {on_relay, MEMBER, WIRE_FEATURES_PATHS},
+	[MESSAGE_INTEREST] = {on_interest, MODEST_MEMBER, WIRE_FEATURES_QUEUES},
 };
 
 static void
@@ -545,7 +546,8 @@ handle(struct node *node, const struct arrival *arrival, const struct message *m
 	bool is_member = is_known && member_is_live(member);
 
 	assert(member == NULL || member->short_id == arrival->sender);
-	if (member == NULL && is_relayed(arrival))
+	if ((member == NULL && is_relayed(arrival)) ||
+		handlers[message->type].level > node->settings.feature_level)
 		return;
 	if (from == ANYBODY || (is_known && from == KNOWN_MEMBER) ||
 		(is_member && (from == MEMBER || may_ask(node, arrival))))

@@ -49,6 +49,9 @@ struct settings {
 	const char *name; /* node.name */
 	const char *zone; /* node.zone */
 	const char *software;
+	/* Lets the simulator run a node as an older release would; 0 for WIRE_FEATURES.
+	 */
+	uint8_t feature_level;
 	struct address address; /* where other nodes reach this one, as far as known */
 	bool is_advertised;     /* that is node.advertise, and stays */
 	const char *cluster;    /* cluster.name */

@@ -369,7 +369,9 @@ members_put(struct members *members, const uint8_t id[NODE_ID_SIZE],
 	set_start(members, member, info->start, info->claim == CLAIM_ALIVE);
 	member->told[0] = info->address;
 	member->told[1] = info->other;
-	member->features = info->features;
+	member->features = member->announced_features = info->features;
+	if (members->self != NULL && members->self->features < info->features)
+		member->features = members->self->features;
 	member->stamp = stamp;
 	member->told_dead = info->claim == CLAIM_DEAD;
 	insert(members, member);
@@ -589,7 +591,7 @@ member_info_of(const struct member *member, enum member_claim claim)
 		.claim = claim,
 		.address = member->told[0],
 		.other = member->told[1],
-		.features = member->features,
+		.features = member->announced_features,
 		.name = bytes_of_string(member->name),
 		.zone = bytes_of_string(member->zone),
 		.software = bytes_of_string(member->software),

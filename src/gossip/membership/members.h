@@ -34,10 +34,11 @@ struct member {
 	bool answers;           /* there: else it has only told that address */
 	struct address other;   /* where it may be reached as well, or none */
 	bool other_answers;
-	uint64_t compared_us; /* when the two were last; 0 = never */
-	uint8_t features;     /* the highest level that it speaks */
-	uint64_t start;       /* names its present life: the sender in headers */
-	uint64_t stamp;       /* of the member record that this is from */
+	uint64_t compared_us;       /* when the two were last; 0 = never */
+	uint8_t announced_features; /* the highest level that it speaks */
+	uint8_t features;           /* and the highest that this node does too */
+	uint64_t start;             /* names its present life: the sender in headers */
+	uint64_t stamp;             /* of the member record that this is from */
 	enum member_state state;
 	struct suspicion *suspicion; /* while its state is MEMBER_SUSPECT, else NULL */
 	uint64_t awaited_us; /* since when it is awaited, see roster.h; 0 = not */

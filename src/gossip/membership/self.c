@@ -154,7 +154,7 @@ self_start(struct self *self, struct now now)
 		.start = settings->identity.start,
 		.claim = CLAIM_ALIVE,
 		.address = settings->address,
-		.features = WIRE_FEATURES,
+		.features = settings->feature_level,
 		.name = bytes_of_string(settings->name),
 		.zone = bytes_of_string(settings->zone),
 		.software = bytes_of_string(settings->software),

@@ -5,14 +5,10 @@
 
 #include "base/backoff.h"
 #include "base/bytes.h"
-#include "base/err.h"
-#include "base/pack.h"
 #include "base/prng.h"
 #include "gossip/membership/distance.h"
 #include "gossip/settings.h"
 #include "gossip/types.h"
-#include "wire/member_info.h"
-#include "wire/record.h"
 
 /* What is measured while this node is so late itself says nothing about distance. */
 #define BUSY_US (5 * MS_US)
@@ -263,20 +259,11 @@ is_in_doubt(const struct zones *zones)
 /* --- when --- */
 
 void
-zones_restore(struct zones *zones, const struct row *row, struct now now)
+zones_restore(struct zones *zones, struct bytes zone, struct now now)
 {
-	struct member *self = zones->members->self;
-	struct reader reader = reader_of(row->value);
-	struct record_view view;
-	struct member_info info;
-
-	assert(row->table == KEPT_MEMBER);
-	if (self->zone[0] == '\0' &&
-		bytes_equal(row->key, bytes_of(self->id, NODE_ID_SIZE)) &&
-		record_read(&reader, &view) == ERR_OK &&
-		member_info_read(view.value, &info) == ERR_OK && info.zone.len != 0 &&
-		info.zone.data[0] == ZONE_MEASURED)
-		self_set_zone(zones->self, info.zone, now);
+	if (zones->members->self->zone[0] == '\0' && zone.len != 0 &&
+		zone.data[0] == ZONE_MEASURED)
+		self_set_zone(zones->self, zone, now);
 }
 
 void

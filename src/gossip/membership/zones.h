@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
+#include "base/bytes.h"
 #include "base/now.h"
-#include "format/kept.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/overlay.h"
 #include "gossip/membership/probe.h"
@@ -37,9 +37,8 @@ struct zones {
 	uint64_t look_at_us; /* when to look next */
 };
 
-/* Begins with the measured zone in which this node was before it started, if the row is
- * its own member record. */
-void zones_restore(struct zones *zones, const struct row *row, struct now now);
+/* Begins with the zone of this node's last run, if that was measured. */
+void zones_restore(struct zones *zones, struct bytes zone, struct now now);
 
 /* A round of probes has begun, so much later than planned. */
 void zones_on_round(struct zones *zones, uint64_t late_us, struct now now);

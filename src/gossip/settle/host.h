@@ -21,5 +21,8 @@ struct quorum_host {
 	struct exchanges *exchanges;
 	struct outbox *outbox;
 	struct outputs *outputs;
-	struct prng *prng; /* set by quorum_init() */
+
+	/* Set by quorum_init(). */
+	struct prng *prng;
+	bool has_rows; /* votes and leases are stored; never at feature level 1 */
 };

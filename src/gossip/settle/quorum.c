@@ -24,6 +24,8 @@ quorum_init(struct quorum *quorum, const struct quorum_host *host)
 {
 	quorum->host = *host;
 	quorum->host.prng = &quorum->prng;
+	quorum->host.has_rows = host->settings->keeps &&
+				host->settings->feature_level >= WIRE_FEATURES_VOTERS;
 	prng_init(
 		&quorum->prng, ~host->settings->seed ^ host->settings->identity.start);
 	post_init(&quorum->post, &quorum->host);
@@ -61,6 +63,8 @@ is_lease_row(const struct row *row)
 enum err
 quorum_restore(struct quorum *quorum, const struct row *row)
 {
+	if (!quorum->host.has_rows)
+		return ERR_OK;
 	if (bytes_equal(row->key, bytes_of_string(VOTERS_ROW_KEY)))
 		return voters_restore(&quorum->voters, row);
 	return is_lease_row(row) ? leases_restore(&quorum->leases, row) : ERR_OK;
@@ -75,8 +79,10 @@ quorum_restored(struct quorum *quorum)
 	promises_inherit(&quorum->promises, voters->ceiling);
 	/* Release 0.2 stored no leases. A voter that has lost some has lost its vote.
 	 */
-	if (voters->is_restored ? settings->has_lost_writes && voters->list.count == 0
-				: settings->up_ms != 0)
+	if (quorum->was_downgraded ||
+		(voters->is_restored
+				? settings->has_lost_writes && voters->list.count == 0
+				: settings->up_ms != 0))
 		leases_assume_unknown(&quorum->leases);
 }
 

@@ -44,6 +44,8 @@ struct quorum {
 	struct settlings settlings;
 	struct leader leader;
 	struct voter_list synced_list; /* received on a stream in this turn, or zero */
+	bool was_downgraded; /* release 0.2 ran last, so any rows are from before that
+			      */
 };
 
 /* This node must be a member already. */

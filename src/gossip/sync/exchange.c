@@ -426,7 +426,8 @@ take_header(struct exchange *exchange)
 	}
 	exchange->header_seen = true;
 	exchange->peer.source.start = header.sender;
-	exchange->peer.features = header.features;
+	exchange->peer.features =
+		header.features < own->features ? header.features : own->features;
 	say_voters(exchange);
 	if (!exchange->begun)
 		exchange_begin(exchange);

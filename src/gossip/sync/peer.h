@@ -35,7 +35,7 @@ struct exchange_host {
 struct peer {
 	const struct exchange_host *host;
 	struct source source; /* the peer, as the source of the records that it sends */
-	uint8_t features;     /* in its header */
+	uint8_t features;     /* the highest level of both headers */
 	struct buffer buffer;
 	bool awaits; /* a large record is being fetched over another stream */
 };

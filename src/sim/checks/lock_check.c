@@ -34,7 +34,7 @@ fail_with_two(struct lock_check *check, uint64_t token)
 static void
 check_data(struct lock_check *check, const struct lock_grant *grant, uint64_t data)
 {
-	if (grant->data < data)
+	if (grant->data < data && !check->is_weak)
 		run_log_fail(check->log,
 			"%s: holder %" PRIx64 " misses write %" PRIx64
 			" of an earlier holder",
@@ -48,7 +48,7 @@ lock_check_grant(struct lock_check *check, uint64_t token, uint64_t data)
 
 	if (check->until_us > check->log->world->network.now_us)
 		fail_with_two(check, token);
-	if (token <= last_token(check))
+	if (token <= last_token(check) && !check->is_weak)
 		run_log_fail(check->log, "%s: token %" PRIx64 " follows %" PRIx64,
 			check->key, token, last_token(check));
 	check_data(check, &grant, check->handed_over);

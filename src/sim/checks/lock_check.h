@@ -14,6 +14,7 @@
 struct lock_check {
 	struct run_log *log;
 	const char *key;
+	bool is_weak;              /* tokens and data are not checked */
 	struct lock_grant *grants; /* the last one is the holder */
 	size_t count;
 	size_t size;

@@ -40,7 +40,7 @@ check_chain(struct register_check *check, uint64_t acknowledged,
 {
 	uint64_t stamp = later->version.stamp;
 
-	if (!later->is_conditional || stamp <= acknowledged ||
+	if (check->is_weak || !later->is_conditional || stamp <= acknowledged ||
 		(later->base != 0 ? later->base >= acknowledged
 				  : has_delete(check, acknowledged, stamp)))
 		return;
@@ -59,7 +59,7 @@ register_check_write(struct register_check *check, const struct register_write *
 	for (size_t i = 0; i < check->count; i++) {
 		uint64_t other = check->writes[i].version.stamp;
 
-		if (other == stamp)
+		if (other == stamp && !check->is_weak)
 			run_log_fail(check->log,
 				"%s: two writes have timestamp %" PRIx64, check->key,
 				stamp);
@@ -67,7 +67,7 @@ register_check_write(struct register_check *check, const struct register_write *
 			other > previous)
 			previous = other;
 	}
-	if (stamp <= write->floor)
+	if (stamp <= write->floor && !check->is_weak)
 		run_log_fail(check->log,
 			"%s: write %" PRIx64 " is below %" PRIx64
 			", which was acknowledged before",
@@ -79,12 +79,29 @@ register_check_write(struct register_check *check, const struct register_write *
 	check->writes[check->count++] = *write;
 }
 
+/* An absent key is no one version: it may have been deleted in between. */
+static void
+check_rivals(struct register_check *check, const struct register_write *write)
+{
+	for (size_t i = 0;
+		write->is_conditional && write->base != 0 && i < check->count; i++) {
+		const struct register_write *other = &check->writes[i];
+
+		if (other->is_acknowledged && other->is_conditional &&
+			other->base == write->base)
+			run_log_fail(check->log,
+				"%s: two writes on %" PRIx64 " are acknowledged",
+				check->key, write->base);
+	}
+}
+
 void
 register_check_acknowledge(struct register_check *check, struct version version)
 {
 	struct register_write *write = find(check, version);
 
 	assert(write != NULL);
+	check_rivals(check, write);
 	write->is_acknowledged = true;
 	if (version.stamp > check->acknowledged)
 		check->acknowledged = version.stamp;
@@ -99,7 +116,7 @@ register_check_read(
 	if (version.stamp != 0 && find(check, version) == NULL)
 		run_log_fail(check->log, "%s: failed write %" PRIx64 " is visible",
 			check->key, version.stamp);
-	if (version.stamp < floor &&
+	if (version.stamp < floor && !check->is_weak &&
 		(version.stamp != 0 || !has_delete(check, floor, UINT64_MAX)))
 		run_log_fail(check->log,
 			"%s: a quorum read returns %" PRIx64

@@ -16,6 +16,9 @@
 struct register_check {
 	struct run_log *log;
 	const char *key;
+	/* Checks only that at most one write on each version is acknowledged, and that
+	 * no failed write is visible. */
+	bool is_weak;
 	struct register_write *writes;
 	size_t count;
 	size_t size;

@@ -135,6 +135,15 @@ clients_excuse(struct clients *clients, enum key_set_id id)
 		clients->key_sets[id].locks[i].log = &clients->unchecked;
 }
 
+void
+clients_weaken(struct clients *clients, enum key_set_id id)
+{
+	for (size_t i = 0; i < REGISTER_COUNT; i++)
+		clients->key_sets[id].registers[i].is_weak = true;
+	for (size_t i = 0; i < LOCK_COUNT; i++)
+		clients->key_sets[id].locks[i].is_weak = true;
+}
+
 /* --- holding a lock --- */
 
 static void

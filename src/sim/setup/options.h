@@ -99,6 +99,7 @@ struct options {
 	uint64_t slow_bytes_per_s;
 	bool no_operator; /* a sweep has only faults */
 	bool verbose;
+	uint64_t oldest_level; /* 0 if the seed decides */
 
 	/* as options_parse() got them */
 	const char *const *arguments;
