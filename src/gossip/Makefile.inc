@@ -34,13 +34,17 @@ libcore_la_SOURCES += \
 	%D%/membership/self.c %D%/membership/self.h \
 	%D%/membership/suspicion.c %D%/membership/suspicion.h \
 	%D%/membership/zones.c %D%/membership/zones.h \
-	%D%/settle/change.c %D%/settle/change.h %D%/settle/freeze.c %D%/settle/freeze.h \
-	%D%/settle/host.h %D%/settle/leader.c %D%/settle/leader.h \
+	%D%/settle/acceptor.c %D%/settle/acceptor.h %D%/settle/change.c %D%/settle/change.h \
+	%D%/settle/compat_acceptor.c %D%/settle/compat_acceptor.h %D%/settle/compat_proposer.c \
+	%D%/settle/freeze.c %D%/settle/freeze.h %D%/settle/host.h \
+	%D%/settle/inquiry.c %D%/settle/inquiry.h %D%/settle/leader.c %D%/settle/leader.h \
 	%D%/settle/leases.c %D%/settle/leases.h %D%/settle/locks.c %D%/settle/locks.h \
 	%D%/settle/poll.c %D%/settle/poll.h %D%/settle/post.c %D%/settle/post.h \
-	%D%/settle/promises.c %D%/settle/promises.h %D%/settle/quorum.c %D%/settle/quorum.h \
+	%D%/settle/promises.c %D%/settle/promises.h %D%/settle/proposer.c \
+	%D%/settle/protocol.c %D%/settle/protocol.h %D%/settle/quorum.c %D%/settle/quorum.h \
 	%D%/settle/selection.c %D%/settle/selection.h %D%/settle/settling.c %D%/settle/settling.h \
-	%D%/settle/survey.c %D%/settle/survey.h %D%/settle/voters.c %D%/settle/voters.h \
+	%D%/settle/settling_parts.h %D%/settle/survey.c %D%/settle/survey.h \
+	%D%/settle/voters.c %D%/settle/voters.h \
 	%D%/state/digest.c %D%/state/digest.h %D%/state/dirty.c %D%/state/dirty.h \
 	%D%/state/disk_rows.c %D%/state/disk_rows.h %D%/state/hlc.c %D%/state/hlc.h \
 	%D%/state/key.c %D%/state/key.h %D%/state/news.c %D%/state/news.h \

@@ -12,6 +12,7 @@
 #include "gossip/outputs.h"
 #include "gossip/settle/host.h"
 #include "gossip/settle/promises.h"
+#include "gossip/settle/protocol.h"
 #include "gossip/settle/voters.h"
 #include "gossip/state/own_writes.h"
 #include "gossip/state/store.h"
@@ -268,8 +269,7 @@ release(struct lock *lock)
 	if (own != NULL && own->holder == host_of(locks)->members->self->start)
 		leases_remove(locks->leases, own);
 	delete_record(lock);
-	/* For release 0.2, the delete ends the lease. */
-	if (voters_are_mixed(locks->polls->voters)) {
+	if (!protocol_choose(locks->polls->voters)->hands_over) {
 		end(lock);
 		return;
 	}
@@ -285,7 +285,7 @@ hand_over(struct lock *lock)
 	struct poll *poll = &lock->ending;
 
 	(void)poll_plan(poll);
-	if (poll->is_legacy || poll->voters.needed == 0) {
+	if (!poll_can_hand_over(poll)) {
 		release(lock);
 		return;
 	}
@@ -310,7 +310,7 @@ on_ending(struct poll *poll, bool is_timer)
 	}
 	if (has_quorum)
 		hide(lock);
-	if (poll->is_legacy || (has_quorum && poll_is_unanimous(poll)))
+	if (!poll->protocol->hands_over || (has_quorum && poll_is_unanimous(poll)))
 		end(lock);
 	else if (poll_is_stale(poll))
 		begin_release(lock);

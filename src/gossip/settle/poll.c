@@ -87,6 +87,7 @@ poll_init(struct poll *poll, struct polls *polls, struct poll_terms terms,
 	*poll = (struct poll){
 		.polls = polls,
 		.terms = terms,
+		.protocol = protocol_choose(polls->voters),
 		.proceed = proceed,
 		.request = {.key = key},
 	};
@@ -101,6 +102,18 @@ poll_fini(struct poll *poll)
 
 /* --- how many are enough --- */
 
+bool
+poll_counts_members(const struct poll *poll)
+{
+	return poll->voters.needed == 0 || poll->protocol->counts_members;
+}
+
+bool
+poll_can_hand_over(const struct poll *poll)
+{
+	return poll->voters.needed != 0 && poll->protocol->hands_over;
+}
+
 /* Of the members, if `live_count` of them are live. */
 static size_t
 members_needed(const struct poll *poll, size_t live_count)
@@ -113,7 +126,7 @@ members_needed(const struct poll *poll, size_t live_count)
 		needed = (count > members->live_count ? count : members->live_count) /
 				 2 +
 			 1;
-	else if (poll->voters.needed == 0 || poll->is_legacy)
+	else if (poll_counts_members(poll))
 		needed = remembered_cluster_size(members) / 2 + 1;
 	return poll->terms.asks_all && live_count > needed ? live_count : needed;
 }
@@ -125,7 +138,7 @@ poll_plan(struct poll *poll)
 	const struct quorum_host *host = voters->host;
 	size_t count = poll->terms.member_count;
 
-	poll->is_legacy = voters_are_mixed(voters);
+	poll->protocol = protocol_choose(voters);
 	poll->request.list = voters->list.id;
 	poll->request.ignores_list = count != 0 && count < voters->list.count;
 	poll->voters = poll->all = (struct tally){0};
@@ -233,19 +246,15 @@ ask(struct poll *poll, struct respondent *respondent)
 {
 	enum settle_step step = poll->request.step;
 	struct message message = {
-		.type = poll->is_legacy ? MESSAGE_SETTLE : MESSAGE_PROPOSE,
+		.type = poll->protocol->request_type,
 		.settle = poll->request,
 	};
 
 	if (step == SETTLE_COMPARE || step == SETTLE_HAND_OVER)
 		message.settle.fingerprint = host_of(poll)->store->fingerprint;
 	message.settle.ticket = respondent->ticket;
-	/* A promise that ends at once compares the versions, too. */
-	if (poll->is_legacy && step == SETTLE_READ) {
-		message.settle.step = SETTLE_ASK;
-		message.settle.life_ms = 0;
-	}
-	assert(!poll->is_legacy || message.settle.step < SETTLE_STEP_COUNT);
+	if (poll->protocol->translate_request != NULL)
+		poll->protocol->translate_request(&message.settle);
 	respondent->at_us = now_us(poll);
 	post_send(poll->polls->voters->post, respondent->member, &message);
 }
@@ -488,23 +497,24 @@ polls_receive(struct polls *polls, uint64_t member, const struct message *messag
 {
 	struct poll *poll = table_find(&polls->by_id, message->promise.ballot);
 	const struct respondent key = {.member = member};
-	enum promise_answer answer = message->promise.answer;
+	struct message vote = *message;
 	struct respondent *respondent;
+	enum promise_answer answer;
 
 	if (poll == NULL || poll->all.asked == 0 ||
 		message->promise.round != poll->request.round ||
-		poll->is_legacy != (message->type == MESSAGE_PROMISE))
+		message->type != poll->protocol->response_type)
 		return;
 	respondent = bsearch(&key, poll->respondents, poll->all.asked, sizeof(key),
 		compare_respondents);
 	/* An answer may have been overtaken by a later one. */
 	if (respondent == NULL || has_agreed(respondent))
 		return;
-	if (!poll->is_legacy && answer != PROMISE_REFUSED)
-		check_vote(poll, respondent, message->promise.is_vote);
-	if (poll->is_legacy && poll->request.step == SETTLE_READ &&
-		answer != PROMISE_NEWER && answer != PROMISE_REFUSED)
-		answer = PROMISE_GIVEN;
+	if (poll->protocol->translate_response != NULL)
+		poll->protocol->translate_response(poll->request.step, &vote);
+	answer = vote.promise.answer;
+	if (answer != PROMISE_REFUSED)
+		check_vote(poll, respondent, vote.promise.is_vote);
 	set_answer(poll, respondent, answer);
 	if (answer == PROMISE_NEWER && respondent->version.stamp == 0)
 		respondent->version =
@@ -522,7 +532,6 @@ has_caught_up(const struct poll *poll, const struct respondent *respondent)
 {
 	const struct quorum_host *host = host_of(poll);
 	struct member *member = member_of(poll, respondent);
-	struct version here;
 
 	/* The first difference may be a write that is on its way. */
 	if (poll->request.step == SETTLE_COMPARE)
@@ -530,12 +539,10 @@ has_caught_up(const struct poll *poll, const struct respondent *respondent)
 		       member != NULL &&
 		       pull_since(host->exchanges, member, poll->began_us, false) ==
 			       PULL_DONE;
-	if (respondent->answer != PROMISE_NEWER)
-		return false;
-	here = promises_look(host->store, poll->request.key);
-	/* A PROMISE has no hash. */
-	return poll->is_legacy ? here.stamp >= respondent->version.stamp
-			       : !version_is_newer(respondent->version, here);
+	return respondent->answer == PROMISE_NEWER &&
+	       poll->protocol->has_version(
+		       promises_look(host->store, poll->request.key),
+		       respondent->version);
 }
 
 void

@@ -8,6 +8,7 @@
 #include "base/bytes.h"
 #include "base/heap.h"
 #include "base/table.h"
+#include "gossip/settle/protocol.h"
 #include "gossip/settle/voters.h"
 #include "gossip/types.h"
 #include "wire/message.h"
@@ -19,8 +20,7 @@
  * responses to former rounds are ignored.
  *
  * A quorum is a majority of the voters. Without voters it is a majority of the members
- * that this node knows. Both are needed if the terms ask for members, and while a
- * member runs release 0.2; the request is then a SETTLE, without a ballot.
+ * that this node knows. Both are needed if the terms or the protocol ask for members.
  */
 struct polls {
 	struct voters *voters;
@@ -56,7 +56,7 @@ struct poll {
 
 	/* The current round. */
 	struct timer timer;
-	bool is_legacy;
+	const struct protocol *protocol;
 	uint64_t began_us;
 	size_t repeat_count;
 	struct respondent *respondents; /* sorted by member */
@@ -84,9 +84,14 @@ void poll_init(struct poll *poll, struct polls *polls, struct poll_terms terms,
 	struct bytes key, void (*proceed)(struct poll *poll, bool is_timer));
 void poll_fini(struct poll *poll);
 
-/* Sets `is_legacy` and how many responses are needed. Returns false if this node does
+/* Sets the protocol and how many responses are needed. Returns false if this node does
  * not know enough live members, or cannot tell yet what a quorum is. */
 bool poll_plan(struct poll *poll);
+
+/* For a poll that is planned: whether a quorum needs a majority of the known members,
+ * and whether it has voters to which a lock can be handed over. */
+bool poll_counts_members(const struct poll *poll);
+bool poll_can_hand_over(const struct poll *poll);
 
 /* Begins a round. `version` is as promises_look() gives it. */
 void poll_begin(struct poll *poll, enum settle_step step, struct version version,

@@ -12,19 +12,11 @@
 #include "gossip/settle/leases.h"
 #include "gossip/settle/voters.h"
 #include "gossip/types.h"
-#include "wire/message.h"
 
-struct member;
 struct store;
 
 /*
- * The acceptor of CASPaxos (Rystsov 2018), for each key. The ballot is the timestamp of
- * the proposed write, and the store holds the accepted value.
- *
- * This node promises a ballot if it has nothing newer than the version that the write
- * replaces, and the ballot exceeds all that it has stored or promised for the key. It
- * confirms a write that it has flushed, unless it has promised a higher ballot. Gossip
- * stores writes regardless of promises, which is harmless: only confirmations count.
+ * The ballots that this node has promised as an acceptor (acceptor.h), for each key.
  *
  * Promises are kept in memory for a few seconds. One number stands for all that are
  * forgotten, and a ceiling on disk for those of earlier runs.
@@ -32,14 +24,28 @@ struct store;
  * Safety does not need more. So that rival writers do not spoil each other's attempts,
  * a promise also reserves the key until it is released or expires. A member may reserve
  * as many keys as are still free for the others, so that none can have them all.
- *
- * A SETTLE of release 0.2 has no ballot. It needs exactly the named version, and is
- * confirmed only if its reservation has never lapsed.
  */
 #define PROMISE_COUNT_MAX 16384
 
 /* How long a key stays reserved without a word from the writer. */
 #define PROMISE_LIFE_MS (2 * SECOND_MS)
+
+/* One attempt of a member to write a key. */
+struct attempt {
+	uint64_t asker;   /* its short id */
+	uint64_t name;    /* the same in all requests of the attempt */
+	uint64_t request; /* the random id of the request */
+};
+
+/* What is promised of one key. */
+struct promise {
+	struct timer timer; /* in `ends` while it reserves the key, then in `spent` */
+	uint64_t key;       /* from lease_key_of() */
+	uint64_t floor;     /* the highest ballot */
+	bool is_reserved;
+	struct attempt attempt; /* for which it is */
+	uint64_t stamp;         /* of the write; 0 until this node had it */
+};
 
 struct promises {
 	struct voters *voters;
@@ -68,15 +74,25 @@ bool version_is_newer(struct version version, struct version other);
 /* Treats every key as promised to this ballot. */
 void promises_inherit(struct promises *promises, uint64_t ballot);
 
-/* A PROMISE or a VOTE. */
-struct response {
-	struct message message;
-	uint64_t change; /* it may be sent when this one is flushed */
-};
+/* Returns NULL if the key has no promise of its own. The result is valid until the next
+ * call. */
+struct promise *promises_find(struct promises *promises, uint64_t key);
 
-/* Answers a SETTLE or a PROPOSE of a member, which may be this node itself. False when
- * it wants no answer. */
-bool promises_answer(struct promises *promises, const struct message *question,
-	struct member *asker, struct response *ret_response);
+/* Returns the highest ballot that may have been promised. `promise` may be NULL. */
+uint64_t promises_floor(const struct promises *promises, const struct promise *promise);
+
+/* Promises a ballot. That counts once the row of the voters is flushed. */
+void promises_raise(
+	struct promises *promises, struct promise *promise, uint64_t ballot);
+
+/* Reserves a key that is free, or extends the reservation of this attempt. Returns NULL
+ * if there is no room. */
+struct promise *promises_reserve(struct promises *promises, uint64_t key,
+	const struct attempt *attempt, uint64_t life_ms);
+
+/* These accept a `promise` that is NULL. */
+void promises_unreserve(struct promises *promises, struct promise *promise);
+bool promise_is_reserved_for(
+	const struct promise *promise, const struct attempt *attempt);
 
 void promises_check(const struct promises *promises);

@@ -13,6 +13,8 @@
 #include "gossip/settings.h"
 #include "gossip/settle/change.h"
 #include "gossip/settle/freeze.h"
+#include "gossip/settle/inquiry.h"
+#include "gossip/settle/protocol.h"
 #include "gossip/settle/survey.h"
 #include "gossip/state/readiness.h"
 #include "wire/limits.h"
@@ -113,7 +115,8 @@ answer(struct quorum *quorum, struct member *member, const struct message *reque
 	struct response response;
 	const struct message *message = &response.message;
 
-	if (!promises_answer(&quorum->promises, request, member, &response))
+	if (!protocol_of(request)->answer(
+		    &quorum->promises, &request->settle, member, &response))
 		return;
 	if (message->promise.answer == PROMISE_NEWER)
 		post_record(post, member->short_id, request->settle.key);

@@ -27,10 +27,12 @@ struct member;
  * connects the modules of this directory to each other and to the node:
  *
  *	settling, locks   operations of this node, by requests to a quorum (poll)
- *	promises, leases  what this node has answered to such requests
- *	voters            who is asked
- *	leader, change    when and how this node replaces the voters (survey, selection)
- *	freeze            what this node has answered to such a change
+ *	acceptor          how this node answers such requests (inquiry)
+ *	promises, leases  what it has answered
+ *	protocol          the choice between proposer and acceptor, and their compat_
+ *files voters            who is asked leader, change    when and how this node replaces
+ *the voters (survey, selection) freeze            what this node has answered to such a
+ *change
  */
 struct quorum {
 	struct quorum_host host;

@@ -15,6 +15,8 @@
 #include "gossip/settle/host.h"
 #include "gossip/settle/leases.h"
 #include "gossip/settle/promises.h"
+#include "gossip/settle/protocol.h"
+#include "gossip/settle/settling_parts.h"
 #include "gossip/settle/voters.h"
 #include "gossip/state/hlc.h"
 #include "gossip/state/own_writes.h"
@@ -23,25 +25,6 @@
 
 /* Members that have confirmed a write keep their promise for so long at least. */
 #define PROMISE_LIFE_MIN_MS 250
-
-/* On a long link a reservation has to last until the confirmation arrives. */
-#define PROMISE_RTT_COUNT 2
-
-/* A lease that took longer than this to grant is asked for again, since too little of
- * it would be left. */
-#define LEASE_FRESH_US (2500 * MS_US)
-
-/* For the messages of release 0.2: promises older than this are asked for again before
- * anything is written. */
-#define PROMISE_FRESH_US (1 * SECOND_US)
-
-/* Likewise: until so long after it asked for promises, the writer also counts members
- * that have the write and had not promised it, so that it does not fail when one that
- * had promised it dies. Until then no other writer can have the promises of more than
- * half: those that were given to this one last for PROMISE_LIFE_MS, and all that
- * another one writes with are younger than PROMISE_FRESH_US. A quarter is for clocks
- * that run differently. */
-#define HAS_COUNTS_US ((PROMISE_LIFE_MS * MS_US - PROMISE_FRESH_US) * 3 / 4)
 
 /* Who collides waits for a random part of some times what the attempt took, which
  * doubles with each one, within these limits. */
@@ -62,89 +45,7 @@
 #define SYNC_RTT_COUNT 8
 #define SYNC_MAX_US (30 * SECOND_US)
 
-#define GIVEN ANSWER_BIT(PROMISE_GIVEN)
-
-/* The answers that asking again does not change. */
-#define REFUSALS                                                 \
-	(ANSWER_BIT(PROMISE_BUSY) | ANSWER_BIT(PROMISE_LOCKED) | \
-		ANSWER_BIT(PROMISE_NEWER) | ANSWER_BIT(PROMISE_LOW))
-
-enum stage {
-	STAGE_PAUSED,  /* until the next attempt */
-	STAGE_READING, /* whether this node lacks a version */
-	STAGE_ASKING,  /* for promises */
-	STAGE_WRITTEN, /* in this turn, so nobody else can have it */
-	STAGE_CONFIRMING,
-	STAGE_SYNCING,     /* a lock is held, and the state of the voters is fetched */
-	STAGE_CATCHING_UP, /* the same without the lock, as it has taken too long */
-	STAGE_OVER,
-};
-
-struct settling {
-	LIST_ENTRY(settling) entry;
-	struct timer timer;
-	struct settlings *settlings;
-	enum stage stage;
-	struct settling_task task;
-	struct poll poll;
-	struct version before; /* what this node had when the attempt began */
-	bool takes_back;       /* it resumes a lock whose record has ended */
-	struct version after;  /* what this node had after its last write */
-	struct settled result;
-	uint64_t began_us; /* the attempt */
-	uint64_t asked_us; /* for the promises with which it has written */
-	size_t attempt_count;
-	size_t catch_up_count;
-	uint8_t bytes[]; /* key, then value */
-};
-
 static void begin_attempt(struct settling *settling);
-
-static const struct quorum_host *
-host_of(const struct settling *settling)
-{
-	return settling->settlings->polls->voters->host;
-}
-
-static uint64_t
-now_us(const struct settling *settling)
-{
-	return host_of(settling)->now->mono_us;
-}
-
-static uint64_t
-round_trip_us(const struct settling *settling)
-{
-	return voters_round_trip_us(settling->settlings->polls->voters);
-}
-
-/* Release 0.2 takes a longer life for that of a lock. */
-static uint64_t
-promise_life_ms(const struct settling *settling)
-{
-	uint64_t life_ms = PROMISE_RTT_COUNT * round_trip_us(settling) / MS_US;
-
-	return settling->poll.is_legacy || life_ms < PROMISE_LIFE_MS ? PROMISE_LIFE_MS
-								     : life_ms;
-}
-
-static struct version
-look(const struct settling *settling)
-{
-	return promises_look(host_of(settling)->store, settling->task.view.key);
-}
-
-static bool
-is_lock(const struct settling *settling)
-{
-	return settling->task.view.kind == RECORD_EPHEMERAL;
-}
-
-static bool
-has_written(const struct settling *settling)
-{
-	return settling->result.version.stamp != 0;
-}
 
 /* --- ends --- */
 
@@ -154,7 +55,7 @@ lock_task_of(const struct settling *settling)
 	const struct settling_task *task = &settling->task;
 	struct version version = settling->result.version;
 
-	if (!has_written(settling))
+	if (!settling_has_written(settling))
 		version.stamp = settling->poll.request.proposal;
 	return (struct lock_task){
 		.key = task->view.key,
@@ -166,50 +67,44 @@ lock_task_of(const struct settling *settling)
 	};
 }
 
-/* Releases the promises and leases of an attempt that has not succeeded. */
-static void
-withdraw(struct settling *settling)
+void
+settling_drop_lease(struct settling *settling)
 {
 	struct locks *locks = settling->settlings->locks;
 	struct lock_task task = lock_task_of(settling);
-	bool has_leases = settling->stage == STAGE_ASKING && !settling->poll.is_legacy;
 
-	if (!is_lock(settling) || (!has_written(settling) && !has_leases)) {
-		poll_release(&settling->poll);
-		return;
-	}
-	if (settling->poll.is_legacy)
-		poll_release(&settling->poll);
 	poll_stop(&settling->poll);
-	/* Who named the lock has had it, and may still do what it is for. */
-	if (has_written(settling) && settling->task.version.stamp != 0) {
-		task.asked_us = now_us(settling);
+	/* A client that named the lock has held it, and its program may still run. */
+	if (settling_has_written(settling) && settling->task.version.stamp != 0) {
+		task.asked_us = settling_now_us(settling);
 		locks_let_expire(locks, &task);
 	} else {
 		locks_abandon(locks, &task);
 	}
 }
 
-static void
-end(struct settling *settling, enum err err)
+void
+settling_finish(struct settling *settling, enum err err)
 {
 	if (err == ERR_OK)
 		poll_release(&settling->poll);
 	else
-		withdraw(settling);
+		settling->poll.protocol->withdraw(settling);
 	settling->result.is_done = err == ERR_OK;
 	/* Any other error would say that nothing was written. */
 	settling->result.failure =
-		err != ERR_OK && has_written(settling) ? ERR_TIMEOUT : err;
+		err != ERR_OK && settling_has_written(settling) ? ERR_TIMEOUT : err;
 	settling->stage = STAGE_OVER;
 	heap_cancel(&settling->settlings->timers, &settling->timer);
 }
 
-static void
-pause(struct settling *settling)
+void
+settling_pause(struct settling *settling)
 {
-	uint64_t took_us = now_us(settling) - settling->began_us + ATTEMPT_MIN_US;
-	uint64_t most_us = PAUSE_RTT_COUNT * round_trip_us(settling);
+	uint64_t took_us =
+		settling_now_us(settling) - settling->began_us + ATTEMPT_MIN_US;
+	uint64_t most_us = PAUSE_RTT_COUNT *
+			   voters_round_trip_us(settling->settlings->polls->voters);
 	uint64_t pause_us =
 		backoff_us(2 * took_us, most_us > PAUSE_MAX_US ? most_us : PAUSE_MAX_US,
 			settling->attempt_count);
@@ -218,36 +113,25 @@ pause(struct settling *settling)
 	if (settling->attempt_count < ATTEMPT_DOUBLED_MAX)
 		settling->attempt_count++;
 	heap_set(&settling->settlings->timers, &settling->timer,
-		now_us(settling) + 1 + prng_below(host_of(settling)->prng, pause_us));
-}
-
-/* Whether the key was written since this attempt began. */
-static bool
-has_changed(const struct settling *settling)
-{
-	const struct poll *poll = &settling->poll;
-	struct version here = look(settling);
-
-	if (!poll->is_legacy && here.stamp >= poll->request.proposal)
-		return true;
-	return !poll->request.is_blind && here.hash != settling->before.hash;
+		settling_now_us(settling) + 1 +
+			prng_below(settling_host(settling)->prng, pause_us));
 }
 
 /* Another member is at the key, or has a newer version of it. */
 static void
 give_way(struct settling *settling)
 {
-	withdraw(settling);
+	settling->poll.protocol->withdraw(settling);
 	settling->stage = STAGE_PAUSED;
-	if (has_changed(settling) || poll_is_stale(&settling->poll))
+	if (settling->poll.protocol->has_changed(settling) ||
+		poll_is_stale(&settling->poll))
 		begin_attempt(settling);
 	else
-		pause(settling);
+		settling_pause(settling);
 }
 
-/* Whether it is no use to wait for more responses, after some refusals. */
-static bool
-is_hopeless(const struct settling *settling, bool is_timer)
+bool
+settling_is_hopeless(const struct settling *settling, bool is_timer)
 {
 	const struct poll *poll = &settling->poll;
 	const size_t *counts = poll->all.counts;
@@ -279,8 +163,8 @@ begin_sync(struct settling *settling)
 	poll_stop(poll);
 	poll->terms = settling->task.terms;
 	(void)poll_plan(poll);
-	if (poll->is_legacy || poll->voters.needed == 0 || settling->task.token != 0) {
-		end(settling, ERR_OK);
+	if (!poll_can_hand_over(poll) || settling->task.token != 0) {
+		settling_finish(settling, ERR_OK);
 		return;
 	}
 	poll->terms = (struct poll_terms){0};
@@ -305,7 +189,7 @@ is_sync_overdue(const struct settling *settling)
 	uint64_t rtt_us = poll->began_us - settling->asked_us;
 
 	return settling->task.version.stamp == 0 &&
-	       now_us(settling) - poll->began_us >=
+	       settling_now_us(settling) - poll->began_us >=
 		       backoff_us(SYNC_FIRST_US + SYNC_RTT_COUNT * rtt_us, SYNC_MAX_US,
 			       settling->catch_up_count);
 }
@@ -313,11 +197,11 @@ is_sync_overdue(const struct settling *settling)
 static void
 catch_up(struct settling *settling)
 {
-	withdraw(settling);
+	settling->poll.protocol->withdraw(settling);
 	settling->result.version = (struct version){0};
 	settling->stage = STAGE_CATCHING_UP;
 	settling->catch_up_count++;
-	poll_begin(&settling->poll, SETTLE_COMPARE, look(settling), 0);
+	poll_begin(&settling->poll, SETTLE_COMPARE, settling_here(settling), 0);
 }
 
 static void
@@ -342,33 +226,54 @@ on_synced(struct settling *settling)
 
 	poll_catch_up(poll);
 	if (lock.state != LOCK_HELD || lock.version.hash != settling->after.hash)
-		end(settling, ERR_TIMEOUT);
+		settling_finish(settling, ERR_TIMEOUT);
 	else if (poll_has_quorum(poll, GIVEN))
-		end(settling, ERR_OK);
+		settling_finish(settling, ERR_OK);
 	else if (poll_is_stale(poll))
 		begin_sync(settling);
-	else if (is_sync_overdue(settling) && !voters_are_mixed(poll->polls->voters))
+	else if (is_sync_overdue(settling) &&
+		 protocol_choose(poll->polls->voters)->hands_over)
 		catch_up(settling);
 }
 
 /* --- writing --- */
 
-static void
-confirm(struct settling *settling)
+void
+settling_confirm(struct settling *settling, uint64_t life_ms)
 {
-	uint64_t life_ms = 4 * (now_us(settling) - settling->began_us) / MS_US;
-
 	/* If the release is lost, others wait until the promises end. */
-	if (life_ms < PROMISE_LIFE_MIN_MS)
-		life_ms = PROMISE_LIFE_MIN_MS;
-	if (life_ms > PROMISE_LIFE_MS)
-		life_ms = PROMISE_LIFE_MS;
-	if (is_lock(settling) && voters_are_mixed(settling->settlings->polls->voters)) {
-		life_ms = LOCK_LIFE_MS;
-		settling->asked_us = now_us(settling);
+	if (life_ms == 0) {
+		life_ms = 4 * (settling_now_us(settling) - settling->began_us) / MS_US;
+		if (life_ms < PROMISE_LIFE_MIN_MS)
+			life_ms = PROMISE_LIFE_MIN_MS;
+		if (life_ms > PROMISE_LIFE_MS)
+			life_ms = PROMISE_LIFE_MS;
 	}
 	settling->stage = STAGE_CONFIRMING;
 	poll_begin(&settling->poll, SETTLE_CONFIRM, settling->after, life_ms);
+}
+
+static void
+confirm(struct settling *settling)
+{
+	protocol_choose(settling->settlings->polls->voters)->confirm(settling);
+}
+
+bool
+settling_take_confirmation(struct settling *settling, unsigned answers)
+{
+	const struct poll *poll = &settling->poll;
+	bool has_quorum = poll_has_quorum(poll, answers);
+
+	if (has_quorum && settling_is_lock(settling))
+		hold(settling);
+	else if (has_quorum)
+		settling_finish(settling, ERR_OK);
+	else if (poll_is_stale(poll))
+		confirm(settling);
+	else
+		return false;
+	return true;
 }
 
 /* Members that are no voters are asked in the next tick, since the record is broadcast
@@ -376,21 +281,19 @@ confirm(struct settling *settling)
 static void
 write_key(struct settling *settling)
 {
-	const struct quorum_host *host = host_of(settling);
+	const struct quorum_host *host = settling_host(settling);
 	struct poll *poll = &settling->poll;
 	struct record_view view = settling->task.view;
 	uint64_t hash;
 
-	if (poll->is_legacy)
-		poll->request.proposal =
-			hlc_issue(host->hlc, host->now->wall_ms, look(settling).stamp);
-	view.stamp = poll->request.proposal;
+	view.stamp = poll->protocol->issue_stamp(settling);
 	/* An unconfirmed write with a lower ballot may surface at any time. */
 	if (view.deleted || view.life_ms != 0)
 		view.tomb_ms = host->settings->tombstone_life_ms;
 	if (host->self->is_leaving || own_write_issued(host->own_writes, &view,
 					      settling->task.user, &hash) != ERR_OK) {
-		end(settling, host->self->is_leaving ? ERR_LEFT : ERR_CONFLICT);
+		settling_finish(
+			settling, host->self->is_leaving ? ERR_LEFT : ERR_CONFLICT);
 		return;
 	}
 	settling->asked_us = poll->began_us;
@@ -399,49 +302,12 @@ write_key(struct settling *settling)
 	if (poll->all.needed != 0) {
 		settling->stage = STAGE_WRITTEN;
 		heap_set(&settling->settlings->timers, &settling->timer,
-			now_us(settling));
-	} else if (is_lock(settling)) {
+			settling_now_us(settling));
+	} else if (settling_is_lock(settling)) {
 		hold(settling);
 	} else {
 		confirm(settling);
 	}
-}
-
-static void
-on_confirmed(struct settling *settling, bool is_timer)
-{
-	const struct poll *poll = &settling->poll;
-	unsigned has = ANSWER_BIT(PROMISE_HAS);
-	/* A lock needs the promises themselves, since it outlives its record. */
-	bool counts = !is_lock(settling) &&
-		      now_us(settling) - settling->asked_us < HAS_COUNTS_US;
-
-	if (poll_has_quorum(poll, counts ? GIVEN | has : GIVEN)) {
-		if (is_lock(settling))
-			hold(settling);
-		else
-			end(settling, ERR_OK);
-	} else if (poll_is_stale(poll)) {
-		confirm(settling);
-	} else if (poll->is_legacy || is_lock(settling)) {
-		if (!poll_can_succeed(poll, counts ? REFUSALS : REFUSALS | has))
-			end(settling, ERR_TIMEOUT);
-	} else if (is_hopeless(settling, is_timer) &&
-		   (poll->all.counts[PROMISE_LOW] > 0 ||
-			   !poll_can_succeed(poll, REFUSALS))) {
-		poll_release(&settling->poll);
-		pause(settling);
-	}
-}
-
-static bool
-is_too_old(const struct settling *settling)
-{
-	uint64_t age_us = now_us(settling) - settling->poll.began_us;
-
-	if (settling->poll.is_legacy)
-		return age_us > PROMISE_FRESH_US;
-	return is_lock(settling) && age_us > LEASE_FRESH_US;
 }
 
 static void
@@ -450,25 +316,26 @@ on_promises(struct settling *settling, bool is_timer)
 	const struct poll *poll = &settling->poll;
 	const size_t *counts = poll->all.counts;
 	/* Majorities of members need not overlap, so every objection is heeded. */
-	bool is_wary = poll->is_legacy || poll->voters.needed == 0;
+	bool is_wary = poll_counts_members(poll);
 	bool has_quorum = poll_has_quorum(poll, GIVEN);
 	bool is_over =
 		(is_wary && counts[PROMISE_LOCKED] + counts[PROMISE_NEWER] > 0) ||
-		(!has_quorum && is_hopeless(settling, is_timer));
+		(!has_quorum && settling_is_hopeless(settling, is_timer));
 
-	hlc_observe(host_of(settling)->hlc, poll->stamp);
+	hlc_observe(settling_host(settling)->hlc, poll->stamp);
 	if (is_over && counts[PROMISE_LOCKED] > 0 &&
 		(is_wary || counts[PROMISE_BUSY] + counts[PROMISE_LOW] == 0 ||
 			!poll_can_succeed(poll, ANSWER_BIT(PROMISE_LOCKED)))) {
 		settling->result.holder_id = poll->holder;
-		end(settling, ERR_CONFLICT);
+		settling_finish(settling, ERR_CONFLICT);
 	} else if (settling->takes_back && counts[PROMISE_OLDER] > 0 &&
 		   !poll_can_succeed(poll,
 			   ANSWER_BIT(PROMISE_OLDER) | ANSWER_BIT(PROMISE_NEWER))) {
 		/* They do not remember that lock. */
-		end(settling, ERR_CONFLICT);
-	} else if (is_over || has_changed(settling) || poll_is_stale(poll) ||
-		   (has_quorum && is_too_old(settling))) {
+		settling_finish(settling, ERR_CONFLICT);
+	} else if (is_over || poll->protocol->has_changed(settling) ||
+		   poll_is_stale(poll) ||
+		   (has_quorum && poll->protocol->is_too_late(settling))) {
 		give_way(settling);
 	} else if (has_quorum) {
 		write_key(settling);
@@ -495,11 +362,11 @@ static enum err
 check_condition(struct settling *settling)
 {
 	const struct settling_task *task = &settling->task;
-	struct version here = look(settling);
+	struct version here = settling_here(settling);
 
 	settling->before = here;
 	settling->takes_back = false;
-	if (has_written(settling))
+	if (settling_has_written(settling))
 		return here.stamp == settling->after.stamp &&
 				       here.hash == settling->after.hash
 			       ? ERR_OK
@@ -509,33 +376,26 @@ check_condition(struct settling *settling)
 	if (!task->has_condition || here.hash == task->version.hash)
 		return ERR_OK;
 	/* The record of a lock has ended when its node starts again. */
-	settling->takes_back = is_lock(settling) && here.hash == 0 &&
+	settling->takes_back = settling_is_lock(settling) && here.hash == 0 &&
 			       (here.stamp <= task->version.stamp || task->token != 0);
 	return settling->takes_back || is_resumed(settling) ? ERR_OK : ERR_CONFLICT;
 }
 
-static void
-ask(struct settling *settling)
+void
+settling_ask(struct settling *settling, uint64_t life_ms)
 {
-	const struct quorum_host *host = host_of(settling);
+	const struct quorum_host *host = settling_host(settling);
 	const struct settling_task *task = &settling->task;
 	struct poll *poll = &settling->poll;
 	uint64_t above = poll->stamp > settling->before.stamp ? poll->stamp
 							      : settling->before.stamp;
 
-	if (!poll->is_legacy && settling->before.stamp >= HLC_STAMP_MAX) {
-		end(settling, ERR_CONFLICT);
-		return;
-	}
 	poll->request.proposal = hlc_issue(host->hlc, host->now->wall_ms,
 		above < HLC_STAMP_MAX ? above : settling->before.stamp);
 	poll->request.token = task->token;
-	poll->request.is_blind = !poll->is_legacy && !task->has_condition &&
-				 !task->view.deleted && !has_written(settling);
 	settling->stage = STAGE_ASKING;
-	poll_begin(poll, is_lock(settling) ? SETTLE_LOCK : SETTLE_ASK,
-		settling->takes_back ? task->version : settling->before,
-		promise_life_ms(settling));
+	poll_begin(poll, settling_is_lock(settling) ? SETTLE_LOCK : SETTLE_ASK,
+		settling->takes_back ? task->version : settling->before, life_ms);
 }
 
 static void
@@ -544,18 +404,19 @@ on_read(struct settling *settling, bool is_timer)
 	struct poll *poll = &settling->poll;
 	/* Those who have agreed that the key is absent may have deleted this version.
 	 */
-	bool has_appeared = poll->request.hash == 0 && look(settling).hash != 0;
+	bool has_appeared =
+		poll->request.hash == 0 && settling_here(settling).hash != 0;
 	enum err err;
 
 	poll_catch_up(poll);
 	if (poll->all.counts[PROMISE_BUSY] > 0 || poll_is_stale(poll) ||
 		(is_timer && !poll_can_succeed(poll, 0))) {
 		poll_stop(poll);
-		pause(settling);
+		settling_pause(settling);
 	} else if (poll_has_quorum(poll, GIVEN)) {
 		err = settling->task.is_read ? ERR_OK : check_condition(settling);
 		if ((settling->task.is_read || err != ERR_OK) && !has_appeared)
-			end(settling, err);
+			settling_finish(settling, err);
 		else
 			begin_attempt(settling);
 	}
@@ -572,7 +433,7 @@ note_tally(struct settling *settling)
 		tally->needed != 0 &&
 		(poll->all.needed == 0 ||
 			(tally->counts[PROMISE_GIVEN] < tally->needed &&
-				host_of(settling)->members->live_count >=
+				settling_host(settling)->members->live_count >=
 					poll->all.needed));
 	if (!result->counts_voters)
 		tally = &poll->all;
@@ -592,20 +453,21 @@ begin_attempt(struct settling *settling)
 	poll_stop(poll);
 	is_ready = poll_plan(poll);
 	settling->stage = STAGE_PAUSED;
-	settling->began_us = now_us(settling);
+	settling->began_us = settling_now_us(settling);
 	note_tally(settling);
-	/* Without voters a conflict is judged here, as in release 0.2. */
-	if (err != ERR_OK && (has_written(settling) || poll->is_legacy ||
-				     (is_ready && poll->voters.needed == 0))) {
-		end(settling, err);
+	/* Without voters, this node's own version decides a conflict. */
+	if (err != ERR_OK &&
+		(settling_has_written(settling) || !poll->protocol->reads_conflicts ||
+			(is_ready && poll->voters.needed == 0))) {
+		settling_finish(settling, err);
 	} else if (!is_ready) {
-		pause(settling);
+		settling_pause(settling);
 	} else if (is_read || err != ERR_OK) {
 		settling->stage = STAGE_READING;
-		poll_begin(poll, SETTLE_READ, look(settling),
-			is_lock(settling) ? LOCK_LIFE_MS : 0);
+		poll_begin(poll, SETTLE_READ, settling_here(settling),
+			settling_is_lock(settling) ? LOCK_LIFE_MS : 0);
 	} else {
-		ask(settling);
+		poll->protocol->prepare(settling);
 	}
 }
 
@@ -622,7 +484,7 @@ proceed(struct poll *poll, bool is_timer)
 	else if (settling->stage == STAGE_ASKING)
 		on_promises(settling, is_timer);
 	else if (settling->stage == STAGE_CONFIRMING)
-		on_confirmed(settling, is_timer);
+		poll->protocol->on_confirmed(settling, is_timer);
 	else if (settling->stage == STAGE_SYNCING)
 		on_synced(settling);
 	else if (settling->stage == STAGE_CATCHING_UP)
@@ -689,7 +551,7 @@ void
 settling_end(struct settling *settling)
 {
 	if (settling->stage != STAGE_OVER)
-		end(settling, ERR_TIMEOUT);
+		settling_finish(settling, ERR_TIMEOUT);
 	settling_free(settling);
 }
 

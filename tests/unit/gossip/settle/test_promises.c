@@ -5,6 +5,7 @@
 
 #include "five.h"
 #include "gossip/node_parts.h"
+#include "gossip/settle/compat_acceptor.h"
 #include "run.h"
 #include "sample.h"
 
@@ -184,7 +185,7 @@ ask_from(unsigned asker, const char *key)
 	struct response response;
 
 	node_turn(node, lan_now(&five, 1));
-	ck_assert(promises_answer(&node->quorum.promises, &question,
+	ck_assert(compat_acceptor_answer(&node->quorum.promises, &question.settle,
 		members_find(&node->members, sample_short_id(asker)), &response));
 	return response.message.promise.answer;
 }

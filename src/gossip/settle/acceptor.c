@@ -1,0 +1,199 @@
+/* SPDX-License-Identifier: MIT */
+#include "gossip/settle/acceptor.h"
+
+#include <stddef.h>
+#include <stdint.h>
+
+#include "gossip/membership/members.h"
+#include "gossip/settle/leases.h"
+#include "gossip/settle/post.h"
+#include "gossip/settle/voters.h"
+#include "gossip/state/hlc.h"
+#include "gossip/state/readiness.h"
+#include "gossip/state/store.h"
+#include "gossip/sync/pull.h"
+#include "wire/voters.h"
+
+/* A node that is not synced may lack any write, unless it has voted for them. */
+static bool
+is_informed(const struct inquiry *inquiry)
+{
+	return readiness_is_synced(inquiry->host->readiness) ||
+	       inquiry->response.message.promise.is_vote;
+}
+
+/* Whether this node cannot promise anything at the moment. */
+static bool
+abstains(const struct inquiry *inquiry)
+{
+	return !is_informed(inquiry) || (voters_has_rival(inquiry->promises->voters) &&
+						!inquiry->request->ignores_list &&
+						!inquiry_names_lease(inquiry));
+}
+
+/* Reports the ballot to exceed. */
+static enum promise_answer
+reject_as_low(struct inquiry *inquiry)
+{
+	uint64_t floor = promises_floor(inquiry->promises, inquiry->promise);
+
+	if (floor > inquiry->here.stamp)
+		inquiry->response.message.promise.stamp = floor;
+	return PROMISE_LOW;
+}
+
+static enum promise_answer
+on_ask(struct inquiry *inquiry)
+{
+	struct promises *promises = inquiry->promises;
+	uint64_t ballot = inquiry->request->proposal;
+	enum promise_answer answer = inquiry_check_base(inquiry, false);
+
+	if (answer != PROMISE_GIVEN)
+		return answer;
+	if (abstains(inquiry) || ballot >= HLC_STAMP_MAX)
+		return PROMISE_REFUSED;
+	answer = inquiry_check_free(inquiry);
+	if (answer != PROMISE_GIVEN)
+		return answer;
+	if (ballot <= inquiry->here.stamp ||
+		ballot < promises_floor(promises, inquiry->promise) +
+				 !inquiry_is_repeated(inquiry))
+		return reject_as_low(inquiry);
+	answer = inquiry_reserve(inquiry);
+	if (answer != PROMISE_GIVEN)
+		return answer;
+	promises_raise(promises, inquiry->promise, ballot);
+	hlc_observe(inquiry->host->hlc, ballot);
+	inquiry->response.change = promises->voters->change;
+	return inquiry->request->step == SETTLE_LOCK ? inquiry_grant(inquiry, ballot)
+						     : PROMISE_GIVEN;
+}
+
+static enum promise_answer
+on_confirm(struct inquiry *inquiry)
+{
+	/* A record with a short TTL may have come and gone. */
+	bool has_expired = inquiry->here.hash == 0 &&
+			   store_knows(inquiry->host->store, inquiry->named.hash);
+
+	if (inquiry->here.stamp > inquiry->named.stamp ||
+		version_is_newer(inquiry->here, inquiry->named))
+		return PROMISE_NEWER;
+	if (inquiry->here.stamp < inquiry->named.stamp ||
+		(inquiry->here.hash != inquiry->named.hash && !has_expired))
+		return PROMISE_OLDER;
+	if (promises_floor(inquiry->promises, inquiry->promise) > inquiry->named.stamp)
+		return reject_as_low(inquiry);
+	inquiry_note_written(inquiry);
+	return PROMISE_GIVEN;
+}
+
+/* A request for a lock, which has a life, waits for one that is being released. */
+static enum promise_answer
+on_read(const struct inquiry *inquiry)
+{
+	const struct lease *lease =
+		leases_first(inquiry->promises->leases, inquiry->key);
+
+	if (!is_informed(inquiry))
+		return PROMISE_REFUSED;
+	if (version_is_newer(inquiry->here, inquiry->named))
+		return PROMISE_NEWER;
+	return inquiry->request->life_ms != 0 && lease != NULL && lease->is_ending
+		       ? PROMISE_BUSY
+		       : PROMISE_GIVEN;
+}
+
+static bool
+has_same_state(const struct inquiry *inquiry)
+{
+	return inquiry->asker == inquiry->host->members->self ||
+	       inquiry->request->fingerprint == inquiry->host->store->fingerprint;
+}
+
+/* The first difference may be a write that is on its way. So only a repeated request,
+ * which has a ticket, starts a pull. */
+static enum promise_answer
+on_hand_over(struct inquiry *inquiry)
+{
+	struct lease *lease = leases_find(inquiry->promises->leases,
+		(struct lease_id){inquiry->key, inquiry->named.stamp});
+	uint64_t now_us = inquiry->host->now->mono_us;
+	uint64_t ticket = inquiry->request->ticket;
+	bool has_ticket = ticket != 0 && ticket <= now_us;
+
+	if (lease != NULL)
+		lease->is_ending = true;
+	inquiry->response.message.promise.ticket = has_ticket ? ticket : now_us;
+	if (!has_same_state(inquiry) &&
+		(!has_ticket || pull_since(inquiry->host->exchanges, inquiry->asker,
+					ticket, false) != PULL_DONE))
+		return PROMISE_OLDER;
+	inquiry->response.change = post_last_change(inquiry->promises->voters->post);
+	return PROMISE_GIVEN;
+}
+
+/* Whether the voter list allows a response to this step. */
+static bool
+may_answer(const struct voters *voters, const struct inquiry *inquiry)
+{
+	enum settle_step step = inquiry->request->step;
+
+	if (inquiry->request->ignores_list)
+		return true;
+	if (!list_id_equal(inquiry->request->list, voters->list.id))
+		return false;
+	if (step == SETTLE_READ || step == SETTLE_COMPARE)
+		return voters->accepted_ballot == 0;
+	return step == SETTLE_HOLD ? !voters_is_sealed(voters)
+				   : !voters_is_frozen(voters);
+}
+
+static enum promise_answer
+answer_step(struct inquiry *inquiry)
+{
+	if (!may_answer(inquiry->promises->voters, inquiry))
+		return PROMISE_REFUSED;
+	switch (inquiry->request->step) {
+	case SETTLE_ASK:
+	case SETTLE_LOCK:
+		return on_ask(inquiry);
+	case SETTLE_CONFIRM:
+		return on_confirm(inquiry);
+	case SETTLE_HOLD:
+		return inquiry_renew(inquiry);
+	case SETTLE_READ:
+		return on_read(inquiry);
+	case SETTLE_COMPARE:
+		return has_same_state(inquiry) ? PROMISE_GIVEN : PROMISE_OLDER;
+	case SETTLE_HAND_OVER:
+		return on_hand_over(inquiry);
+	case SETTLE_RELEASE:
+	case PROPOSE_STEP_COUNT:
+		break;
+	}
+	return PROMISE_GIVEN;
+}
+
+bool
+acceptor_answer(struct promises *promises, const struct settle_request *request,
+	struct member *asker, struct response *ret_response)
+{
+	const struct voters *voters = promises->voters;
+	struct inquiry inquiry;
+	struct message *vote = &inquiry.response.message;
+
+	inquiry_init(&inquiry, promises, request, asker, request->proposal);
+	if (request->step == SETTLE_RELEASE) {
+		inquiry_release(&inquiry);
+		/* Only the end of a lease is worth repeating. */
+		if (request->life_ms == 0)
+			return false;
+	}
+	vote->type = MESSAGE_VOTE;
+	vote->promise.is_vote = voters_has_vote(voters, &voters->list);
+	vote->promise.answer = answer_step(&inquiry);
+	*ret_response = inquiry.response;
+	return true;
+}

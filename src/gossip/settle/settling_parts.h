@@ -1,0 +1,109 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <sys/queue.h>
+
+#include "base/err.h"
+#include "base/heap.h"
+#include "gossip/settle/host.h"
+#include "gossip/settle/poll.h"
+#include "gossip/settle/promises.h"
+#include "gossip/settle/settling.h"
+#include "gossip/types.h"
+#include "wire/message.h"
+#include "wire/record.h"
+
+/* An operation and its steps, for the two proposers (protocol.h). */
+
+#define GIVEN ANSWER_BIT(PROMISE_GIVEN)
+
+/* The answers that asking again does not change. */
+#define REFUSALS                                                 \
+	(ANSWER_BIT(PROMISE_BUSY) | ANSWER_BIT(PROMISE_LOCKED) | \
+		ANSWER_BIT(PROMISE_NEWER) | ANSWER_BIT(PROMISE_LOW))
+
+enum stage {
+	STAGE_PAUSED,  /* until the next attempt */
+	STAGE_READING, /* whether this node lacks a version */
+	STAGE_ASKING,  /* for promises */
+	STAGE_WRITTEN, /* in this turn, so nobody else can have it */
+	STAGE_CONFIRMING,
+	STAGE_SYNCING,     /* a lock is held, and the state of the voters is fetched */
+	STAGE_CATCHING_UP, /* the same without the lock, as it has taken too long */
+	STAGE_OVER,
+};
+
+struct settling {
+	LIST_ENTRY(settling) entry;
+	struct timer timer;
+	struct settlings *settlings;
+	enum stage stage;
+	struct settling_task task;
+	struct poll poll;
+	struct version before; /* what this node had when the attempt began */
+	bool takes_back;       /* it resumes a lock whose record has ended */
+	struct version after;  /* what this node had after its last write */
+	struct settled result;
+	uint64_t began_us; /* the attempt */
+	uint64_t asked_us; /* for the promises with which it has written */
+	size_t attempt_count;
+	size_t catch_up_count;
+	uint8_t bytes[]; /* key, then value */
+};
+
+static inline const struct quorum_host *
+settling_host(const struct settling *settling)
+{
+	return settling->settlings->polls->voters->host;
+}
+
+static inline uint64_t
+settling_now_us(const struct settling *settling)
+{
+	return settling_host(settling)->now->mono_us;
+}
+
+/* Returns what this node has under the key. */
+static inline struct version
+settling_here(const struct settling *settling)
+{
+	return promises_look(settling_host(settling)->store, settling->task.view.key);
+}
+
+static inline bool
+settling_is_lock(const struct settling *settling)
+{
+	return settling->task.view.kind == RECORD_EPHEMERAL;
+}
+
+static inline bool
+settling_has_written(const struct settling *settling)
+{
+	return settling->result.version.stamp != 0;
+}
+
+/* Begins the round that asks for promises, which reserve the key for `life_ms`. */
+void settling_ask(struct settling *settling, uint64_t life_ms);
+
+/* Begins the round that confirms the write. With a `life_ms` of 0, the reservations are
+ * extended by what the attempt suggests. */
+void settling_confirm(struct settling *settling, uint64_t life_ms);
+
+/* Returns true if a quorum has given one of these answers, or the round was repeated in
+ * a new voter list. The operation has moved on then. */
+bool settling_take_confirmation(struct settling *settling, unsigned answers);
+
+/* Whether it is no use to wait for more responses, after some refusals. */
+bool settling_is_hopeless(const struct settling *settling, bool is_timer);
+
+/* Gives up the lease of a lock whose attempt has failed. */
+void settling_drop_lease(struct settling *settling);
+
+/* Plans the next attempt, after a random time. */
+void settling_pause(struct settling *settling);
+
+/* Ends the operation with this result. */
+void settling_finish(struct settling *settling, enum err err);
