@@ -232,6 +232,9 @@ struct voter_view {
 	uint8_t id[NODE_ID_SIZE / 2];     /* the first half of the node's id */
 	char name[NODE_NAME_LEN_MAX + 1]; /* "" if this node has never known it */
 	enum voter_state state;
+	uint64_t absent_ms; /* for how long it has not been present */
+	bool is_forgotten;  /* it is absent, and an override does not count it */
+	bool is_replaced;   /* it is absent, and a live member has its name */
 };
 
 /* See node_quorum(). */
@@ -241,6 +244,8 @@ struct quorum_view {
 	bool has_quorum;      /* as far as failure detection can tell */
 	size_t present_count; /* of the voters for BASIS_VOTERS, else of the members */
 	size_t needed_count;
+	size_t tolerated_count; /* further failures that leave a quorum */
+	uint64_t lost_ms;       /* for how long the voters have lacked a majority */
 
 	/* There may be voters for BASIS_OLD_RELEASE too; both majorities are needed. */
 	struct voter_view voters[VOTER_COUNT_MAX];
@@ -253,6 +258,11 @@ struct quorum_view {
 	bool is_merging;    /* another list has a quorum too; nothing is granted */
 	bool is_overriding; /* this node replaces the list after node_forget() */
 	uint64_t lock_wait_ms; /* until this node agrees to new locks again */
+	bool has_leases;       /* this node holds a lock, or has granted one */
+
+	/* Whom the operator has to forget to override the voters. */
+	struct voter_view to_forget[VOTER_COUNT_MAX];
+	size_t to_forget_count;
 };
 
 /* --- how a write spreads --- */

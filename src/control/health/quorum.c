@@ -18,27 +18,6 @@ is_voter(const struct voter_view *voter, const uint8_t id[NODE_ID_SIZE])
 	return memcmp(voter->id, id, sizeof(voter->id)) == 0;
 }
 
-static struct absence
-absence_of(const struct voter_view *voter, const struct node *node)
-{
-	struct absence absence = {.is_forgotten = true};
-	struct member_view member;
-	struct remembered_peer peer;
-	size_t cursor = 0;
-
-	while (node_next_member(node, &cursor, &member))
-		if (is_voter(voter, member.id))
-			absence.is_forgotten = false;
-		else if (member_view_is_live(&member) &&
-			 strcmp(member.name, voter->name) == 0)
-			absence.is_replaced = true;
-	cursor = 0;
-	while (node_next_peer(node, &cursor, &peer))
-		if (is_voter(voter, peer.id) && peer.state == PEER_MISSING)
-			absence.is_forgotten = false;
-	return absence;
-}
-
 void
 quorum_report_take(struct quorum_report *report, const struct node *node)
 {
@@ -50,9 +29,6 @@ quorum_report_take(struct quorum_report *report, const struct node *node)
 	report->is_weak = view->basis == BASIS_OLD_RELEASE ||
 			  view->basis == BASIS_ABSENT_MEMBER ||
 			  view->basis == BASIS_NO_STORAGE;
-	for (size_t i = 0; i < view->voter_count; i++)
-		if (view->voters[i].state == VOTER_ABSENT)
-			report->absences[i] = absence_of(&view->voters[i], node);
 }
 
 bool
@@ -106,7 +82,7 @@ append_voters(char text[QUORUM_TEXT_SIZE], const struct quorum_report *report,
 		if (report->view.voters[i].state != state)
 			continue;
 		append(text, "%s%s", separator,
-			report->absences[i].is_replaced ? "the former " : "");
+			report->view.voters[i].is_replaced ? "the former " : "");
 		append_voter(text, &report->view.voters[i]);
 		separator = ", ";
 	}
@@ -141,30 +117,15 @@ append_return(char text[QUORUM_TEXT_SIZE], const struct quorum_report *report)
 		append(text, ", since void votes are repaired once all voters are up");
 }
 
-/* Forgetting a voter starts the override, even one that is forgotten already. A command
- * must name no more than one of those, since the override removes their last trace. */
 static void
-append_override(char text[QUORUM_TEXT_SIZE], const struct quorum_report *report)
+append_override(char text[QUORUM_TEXT_SIZE], const struct quorum_view *view)
 {
-	const struct quorum_view *view = &report->view;
-	const struct voter_view *forgotten = NULL;
-	bool has_operand = false;
-
 	append(text, "; only if the absent voters are permanently gone, override them, "
 		     "at the risk of lost quorum writes and two holders of a lock: "
 		     "rumor forget");
-	for (size_t i = 0; i < view->voter_count; i++) {
-		if (report->absences[i].is_forgotten) {
-			forgotten = &view->voters[i];
-		} else if (view->voters[i].state == VOTER_ABSENT) {
-			append(text, " ");
-			append_voter(text, &view->voters[i]);
-			has_operand = true;
-		}
-	}
-	if (!has_operand && forgotten != NULL) {
+	for (size_t i = 0; i < view->to_forget_count; i++) {
 		append(text, " ");
-		append_voter(text, forgotten);
+		append_voter(text, &view->to_forget[i]);
 	}
 }
 
@@ -193,7 +154,7 @@ explain_voters(char text[QUORUM_TEXT_SIZE], const struct quorum_report *report)
 	} else {
 		append(text, "; ");
 		append_return(text, report);
-		append_override(text, report);
+		append_override(text, view);
 	}
 }
 

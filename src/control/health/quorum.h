@@ -20,12 +20,6 @@ struct quorum_report {
 	struct quorum_view view;
 	bool is_available; /* quorum writes and locks can succeed */
 	bool is_weak;      /* several members have only the guarantees of release 0.2 */
-
-	/* For each absent voter. */
-	struct absence {
-		bool is_forgotten; /* an override does not count it */
-		bool is_replaced;  /* a live member has its name */
-	} absences[VOTER_COUNT_MAX];
 };
 
 /* Takes time in proportion to the number of members. */

@@ -33,7 +33,7 @@ is_dropping(const struct quorum_report *quorum)
 	if (quorum->view.basis != BASIS_VOTERS || !quorum->is_available)
 		return false;
 	for (size_t i = 0; i < quorum->view.voter_count; i++)
-		if (quorum->absences[i].is_forgotten)
+		if (quorum->view.voters[i].is_forgotten)
 			return true;
 	return false;
 }

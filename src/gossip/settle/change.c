@@ -246,6 +246,11 @@ ask(struct change_run *change)
 static void
 end(struct change_run *change, bool is_decided)
 {
+	/* The sources have thawed by then if this process was paused. */
+	uint64_t thawed_us = change->refresh_at_us + FREEZE_US;
+
+	change->frozen_us = (now_us(change) < thawed_us ? now_us(change) : thawed_us) -
+			    change->began_us;
 	if (!is_decided)
 		send_all(change, &change->sources, CHANGE_THAW);
 	change->failure_count = is_decided ? 0 : change->failure_count + 1;
@@ -384,6 +389,8 @@ change_begin(struct change_run *change, enum change_kind kind,
 		change->ballot_seen = voters->promised;
 	change->ballot = hlc_issue(host->hlc, host->now->wall_ms, change->ballot_seen);
 	change->kind = kind;
+	if (!list_id_equal(change->old, voters->list.id))
+		change->failure_count = 0;
 	change->old = voters->list.id;
 	change->next = *next;
 	if (id->epoch == 0 && kind == CHANGE_KIND_NORMAL &&

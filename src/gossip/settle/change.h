@@ -68,10 +68,11 @@ struct change_run {
 	uint64_t repeat_at_us; /* when to ask again */
 	uint64_t repeat_count;
 	uint64_t refresh_at_us; /* when to keep the sources frozen */
-	uint64_t failure_count; /* of attempts in a row */
+	uint64_t failure_count; /* of attempts in a row to replace `old` */
 	uint64_t slow_count;    /* and how many of them have stalled in the copy */
 	uint64_t began_us;      /* when the last attempt did */
 	uint64_t ended_us;
+	uint64_t frozen_us; /* for how long it has kept the sources frozen, at most */
 };
 
 void change_init(struct change_run *change, struct promises *promises);

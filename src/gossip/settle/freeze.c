@@ -45,7 +45,8 @@ freeze(struct voters *voters, const struct member *coordinator,
 			voters->frozen_by != coordinator->start;
 
 	if (!list_id_equal(request->change.list, voters->list.id) || is_taken ||
-		ballot <= voters->promised || ballot >= HLC_STAMP_MAX)
+		ballot <= voters->promised || ballot == voters->thawed_ballot ||
+		ballot >= HLC_STAMP_MAX)
 		return false;
 	voters->promised = ballot;
 	voters->frozen_by = coordinator->start;
@@ -96,7 +97,9 @@ may_take_copy(const struct voters *voters, const struct message *request)
 	struct list_id old = request->change.list;
 	struct list_id own = voters->list.id;
 
-	if (!voters_has_vote(voters, next) || voters_is_retired(voters, next->id))
+	/* A copy that arrives after the decision would start its leases again. */
+	if (!voters_has_vote(voters, next) || voters_is_retired(voters, next->id) ||
+		voters_is_retired(voters, old))
 		return false;
 	if (own.lineage == next->id.lineage && own.lineage != old.lineage)
 		return own.epoch == next->id.epoch && !voters_is_frozen(voters);
@@ -159,6 +162,9 @@ freeze_answer(struct promises *promises, struct member *coordinator,
 	uint64_t change = 0;
 
 	if (step == CHANGE_THAW) {
+		/* It may have overtaken its freeze, which would block the next attempt.
+		 */
+		voters->thawed_ballot = request->change.ballot;
 		if (is_frozen_by(voters, coordinator, request))
 			voters->frozen_until_us = 0;
 		return;

@@ -21,7 +21,6 @@
 #include "gossip/state/readiness.h"
 #include "gossip/types.h"
 #include "wire/limits.h"
-#include "wire/member_info.h"
 
 /* A look may take time in proportion to the members. */
 #define LOOK_INTERVAL_US (5 * MS_US)
@@ -133,7 +132,8 @@ may_change(struct leader *leader, bool is_urgent)
 
 	if (change->stage != CHANGE_IDLE)
 		return false;
-	if (change->failure_count > 0)
+	if (change->failure_count > 0 &&
+		list_id_equal(change->old, leader->voters->list.id))
 		pause_us = backoff_us(RETRY_FIRST_US,
 			is_urgent || leader->members_changed_us > change->ended_us
 				? RETRY_URGENT_US
@@ -142,8 +142,8 @@ may_change(struct leader *leader, bool is_urgent)
 	if (pause_us > 0)
 		pause_us -= leader->retry_jitter % (pause_us / 2);
 	/* Writes and renewals need their turn between changes. */
-	if (!is_urgent && pause_us < change->ended_us - change->began_us)
-		pause_us = change->ended_us - change->began_us;
+	if (!is_urgent && pause_us < change->frozen_us)
+		pause_us = change->frozen_us;
 	return has_come(leader, leader->voters->frozen_until_us) &&
 	       has_come(leader, change->ended_us + pause_us);
 }
@@ -304,7 +304,7 @@ can_repair(const struct leader *leader)
 	for (size_t i = 0; i < voters->list.count; i++)
 		if (voters_state_of(voters, &voters->list.voters[i]) != VOTER_ABSENT)
 			count++;
-		else if (!has_name_replied(leader, voters->names[i]))
+		else if (!has_name_replied(leader, voters->seats[i].name))
 			return false;
 	return 2 * count >= voters->list.count && reachable_count(voters) > 0;
 }
@@ -511,19 +511,6 @@ leader_leave(struct leader *leader)
 
 /* --- the operator's override --- */
 
-/* A peer that is still remembered has only expired. */
-static bool
-is_forgotten(const struct members *members, uint64_t id)
-{
-	const struct remembered *list = &members->remembered;
-
-	for (size_t i = 0; i < list->count; i++)
-		if (short_id_of(list->peers[i].id) == id &&
-			list->peers[i].state == PEER_MISSING)
-			return false;
-	return members_find(members, id) == NULL;
-}
-
 /* Returns whether an override is necessary and possible, and how many voters it takes.
  */
 static bool
@@ -537,9 +524,8 @@ can_override(const struct leader *leader, size_t *ret_count)
 		(has_majority(voters, list) && !survey_is_stranded(&leader->survey)))
 		return false;
 	for (size_t i = 0; i < list->count; i++)
-		count +=
-			!voters->is_foreign[i] &&
-			!is_forgotten(host_of(leader)->members, list->voters[i].member);
+		count += !voters->is_foreign[i] &&
+			 !voters_is_forgotten(voters, list->voters[i].member);
 	*ret_count = count == 0 ? 0 : count / 2 + 1;
 	return reachable_count(voters) >= *ret_count;
 }
@@ -555,9 +541,10 @@ is_called(const struct voters *voters, const struct voter *voter, struct bytes t
 			(unsigned)(voter->member >> 8 * i & 0xff));
 	return bytes_has_prefix(text, bytes_of_string(id)) ||
 	       (listed != NULL &&
-		       bytes_equal(text,
-			       bytes_of_string(
-				       voters->names[listed - voters->list.voters])));
+		       bytes_equal(
+			       text, bytes_of_string(
+					     voters->seats[listed - voters->list.voters]
+						     .name)));
 }
 
 static bool
@@ -727,6 +714,18 @@ note_missed_members(struct leader *leader)
 	leader->led_by = 0;
 }
 
+static void
+note_loss(struct leader *leader)
+{
+	const struct voters *voters = leader->voters;
+
+	if (voters->list.count == 0 || (has_majority(voters, &voters->list) &&
+					       !survey_is_stranded(&leader->survey)))
+		leader->lost_us = 0;
+	else if (leader->lost_us == 0)
+		leader->lost_us = now_us(leader);
+}
+
 void
 leader_tick(struct leader *leader)
 {
@@ -747,6 +746,7 @@ leader_tick(struct leader *leader)
 	leader->at_us = DEADLINE_NONE;
 	if (!act(leader))
 		survey_stop(&leader->survey);
+	note_loss(leader);
 }
 
 uint64_t

@@ -43,6 +43,8 @@ struct leader {
 	uint64_t report_at_us; /* when to tell the leader that this node cannot vote */
 	uint64_t question_at_us; /* when the voters may be asked about a rival again */
 	uint64_t leaving_us;     /* since when this node is */
+	uint64_t
+		lost_us; /* since when the voters lack a majority; 0 if they have one */
 	struct list_id overridden; /* the list that the operator has given up */
 
 	uint64_t led_by;         /* the instance of the leader that was last heard, */

@@ -208,6 +208,12 @@ leases_unknown_ms(const struct leases *leases)
 	return lease == NULL ? 0 : view_of(leases, lease).left_ms;
 }
 
+bool
+leases_has_lock(const struct leases *leases)
+{
+	return find_after(leases, unknown_id) != NULL;
+}
+
 /* --- copying --- */
 
 void

@@ -79,6 +79,9 @@ void leases_expire(struct leases *leases);
 void leases_assume_unknown(struct leases *leases);
 uint64_t leases_unknown_ms(const struct leases *leases);
 
+/* Whether there is a lease besides that one. */
+bool leases_has_lock(const struct leases *leases);
+
 /* Returns the leases after `cursor`, which is zero at first; and adds those of another
  * node. */
 void leases_read(const struct leases *leases, struct lease_id cursor,

@@ -2,24 +2,16 @@
 #include "gossip/settle/quorum.h"
 
 #include <stddef.h>
-#include <stdio.h>
 
 #include "base/bytes.h"
 #include "base/heap.h"
-#include "base/pack.h"
 #include "gossip/membership/members.h"
-#include "gossip/membership/remembered.h"
-#include "gossip/membership/roster.h"
 #include "gossip/settings.h"
 #include "gossip/settle/change.h"
 #include "gossip/settle/freeze.h"
 #include "gossip/settle/inquiry.h"
 #include "gossip/settle/protocol.h"
-#include "gossip/settle/survey.h"
-#include "gossip/state/readiness.h"
 #include "wire/limits.h"
-
-_Static_assert(VOTER_COUNT_MAX == WIRE_VOTER_COUNT_MAX, "a view has room for a list");
 
 void
 quorum_init(struct quorum *quorum, const struct quorum_host *host)
@@ -191,109 +183,6 @@ quorum_deadline(const struct quorum *quorum)
 		if (deadlines[i] < earliest)
 			earliest = deadlines[i];
 	return earliest;
-}
-
-/* --- describing --- */
-
-static void
-describe_voters(const struct survey *survey, struct quorum_view *view)
-{
-	const struct voters *voters = survey->voters;
-	const struct voter_list *list =
-		view->is_stranded ? &voters->accepted : &voters->list;
-
-	for (size_t i = 0; i < list->count; i++) {
-		const struct voter *voter = &list->voters[i];
-		const struct voter *listed =
-			voter_list_find(&voters->list, voter->member);
-		const struct member *member =
-			members_find(voters->host->members, voter->member);
-		struct voter_view *entry = &view->voters[view->voter_count++];
-		struct writer id = writer_of(entry->id, sizeof(entry->id));
-
-		write_u64(&id, voter->member);
-		entry->state = survey_state_of(survey, voter);
-		if (member != NULL || listed != NULL)
-			snprintf(entry->name, sizeof(entry->name), "%s",
-				member != NULL
-					? member->name
-					: voters->names[listed - voters->list.voters]);
-	}
-	view->present_count = survey_count(survey, list, VOTER_PRESENT);
-	view->needed_count = list->count == 0 ? 0 : voter_list_majority(list);
-	view->has_quorum = view->present_count >= view->needed_count;
-}
-
-/* Returns a member that runs an older release, or else one that is dead and counts. */
-static const char *
-find_obstacle(const struct members *members, bool is_mixed)
-{
-	for (size_t i = 0; i < members->count; i++) {
-		const struct member *member = members->sorted[i];
-
-		if (is_mixed ? member->features < WIRE_FEATURES_VOTERS
-			     : member->state == MEMBER_DEAD &&
-					members_find_namesake(members, member) == NULL)
-			return member->name;
-	}
-	for (size_t i = 0; !is_mixed && i < members->remembered.count; i++)
-		if (members->remembered.peers[i].state == PEER_MISSING)
-			return members->remembered.peers[i].name;
-	return "";
-}
-
-static enum quorum_basis
-basis_of(const struct quorum *quorum, size_t member_count)
-{
-	const struct quorum_host *host = &quorum->host;
-
-	if (roster_feature_level(host->roster) < WIRE_FEATURES_VOTERS)
-		return BASIS_OLD_RELEASE;
-	if (quorum->voters.list.count > 0)
-		return BASIS_VOTERS;
-	if (!readiness_is_synced(host->readiness))
-		return BASIS_PENDING;
-	if (member_count <= 1)
-		return BASIS_ALONE;
-	if (host->members->live_count < member_count)
-		return BASIS_ABSENT_MEMBER;
-	return host->now->mono_us < quorum->voters.founding_until_us ||
-			       voters_is_frozen(&quorum->voters)
-		       ? BASIS_PENDING
-		       : BASIS_NO_STORAGE;
-}
-
-void
-quorum_describe(const struct quorum *quorum, struct quorum_view *ret_view)
-{
-	const struct voters *voters = &quorum->voters;
-	const struct members *members = quorum->host.members;
-	size_t member_count = remembered_cluster_size(members);
-	struct quorum_view view = {
-		.basis = basis_of(quorum, member_count),
-		.epoch = voters->list.id.epoch,
-		.is_voter = voters_has_vote(voters, &voters->list),
-		.is_changing = voters_is_frozen(voters) ||
-			       quorum->leader.change.stage != CHANGE_IDLE,
-		.is_growing = leader_expects_voters(&quorum->leader),
-		.is_stranded = voters->list.count > 0 &&
-			       survey_is_stranded(&quorum->leader.survey),
-		.is_merging = voters_has_rival(voters),
-		.is_overriding = leader_is_overriding(&quorum->leader),
-		.lock_wait_ms = leases_unknown_ms(&quorum->leases),
-	};
-
-	describe_voters(&quorum->leader.survey, &view);
-	if (view.basis != BASIS_VOTERS) {
-		view.present_count = members->live_count;
-		view.needed_count = member_count / 2 + 1;
-		view.has_quorum &= readiness_is_synced(quorum->host.readiness) &&
-				   view.present_count >= view.needed_count;
-	}
-	if (view.basis == BASIS_OLD_RELEASE || view.basis == BASIS_ABSENT_MEMBER)
-		snprintf(view.obstacle, sizeof(view.obstacle), "%s",
-			find_obstacle(members, view.basis == BASIS_OLD_RELEASE));
-	*ret_view = view;
 }
 
 void

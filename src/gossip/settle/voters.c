@@ -11,10 +11,12 @@
 #include "base/prng.h"
 #include "gossip/membership/distance.h"
 #include "gossip/membership/members.h"
+#include "gossip/membership/remembered.h"
 #include "gossip/membership/roster.h"
 #include "gossip/membership/self.h"
 #include "gossip/state/readiness.h"
 #include "wire/limits.h"
+#include "wire/member_info.h"
 
 /* The leaders of rival lists address each other's voters every second, plus two round
  * trips. */
@@ -66,16 +68,21 @@ voters_init(struct voters *voters, const struct quorum_host *host, struct post *
 }
 
 static void
-learn_names(struct voters *voters)
+update_seats(struct voters *voters)
 {
 	for (size_t i = 0; i < voters->list.count; i++) {
-		const struct member *member = members_find(
-			voters->host->members, voters->list.voters[i].member);
+		const struct voter *voter = &voters->list.voters[i];
+		const struct member *member =
+			members_find(voters->host->members, voter->member);
+		struct seat *seat = &voters->seats[i];
 
-		if (member == NULL || voters->names[i][0] != '\0')
+		if (voters_state_of(voters, voter) == VOTER_PRESENT)
+			seat->absent_us = 0;
+		else if (seat->absent_us == 0)
+			seat->absent_us = now_us(voters);
+		if (member == NULL || seat->name[0] != '\0')
 			continue;
-		snprintf(
-			voters->names[i], sizeof(voters->names[i]), "%s", member->name);
+		snprintf(seat->name, sizeof(seat->name), "%s", member->name);
 		voters_save(voters);
 	}
 }
@@ -88,7 +95,7 @@ voters_update(struct voters *voters)
 		draw_vote(voters);
 		voters_save(voters);
 	}
-	learn_names(voters);
+	update_seats(voters);
 }
 
 bool
@@ -158,6 +165,20 @@ voters_is_retired(const struct voters *voters, struct list_id id)
 	return false;
 }
 
+/* A peer that is still remembered has only expired. */
+bool
+voters_is_forgotten(const struct voters *voters, uint64_t member)
+{
+	const struct members *members = voters->host->members;
+	const struct remembered *list = &members->remembered;
+
+	for (size_t i = 0; i < list->count; i++)
+		if (short_id_of(list->peers[i].id) == member &&
+			list->peers[i].state == PEER_MISSING)
+			return false;
+	return members_find(members, member) == NULL;
+}
+
 enum voter_state
 voters_state_of(const struct voters *voters, const struct voter *voter)
 {
@@ -217,23 +238,22 @@ voters_note_vote(struct voters *voters, uint64_t member, bool is_valid)
 static void
 adopt(struct voters *voters, const struct voter_list *list)
 {
-	char names[WIRE_VOTER_COUNT_MAX][NODE_NAME_LEN_MAX + 1] = {0};
+	struct seat seats[WIRE_VOTER_COUNT_MAX] = {0};
 
 	for (size_t i = 0; i < list->count; i++) {
 		const struct voter *old =
 			voter_list_find(&voters->list, list->voters[i].member);
 
 		if (old != NULL)
-			memcpy(names[i], voters->names[old - voters->list.voters],
-				sizeof(names[i]));
+			seats[i] = voters->seats[old - voters->list.voters];
 	}
-	memcpy(voters->names, names, sizeof(names));
+	memcpy(voters->seats, seats, sizeof(seats));
 	memset(voters->is_void, 0, sizeof(voters->is_void));
 	memset(voters->is_foreign, 0, sizeof(voters->is_foreign));
 	voters->list = *list;
 	voters->version++;
 	thaw(voters);
-	learn_names(voters);
+	update_seats(voters);
 	voters_save(voters);
 }
 
@@ -382,7 +402,7 @@ voters_fill_row(struct voters *voters, struct row *row)
 	voter_list_write(&writer, &voters->accepted);
 	voter_list_write(&writer, &voters->list);
 	for (size_t i = 0; i < voters->list.count; i++)
-		write_blob(&writer, bytes_of_string(voters->names[i]));
+		write_blob(&writer, bytes_of_string(voters->seats[i].name));
 	write_varint(&writer, voters->retired_count);
 	for (size_t i = 0; i < voters->retired_count; i++)
 		list_id_write(&writer, voters->retired[i]);
@@ -414,7 +434,7 @@ voters_restore(struct voters *voters, const struct row *row)
 		struct bytes name = read_blob(&reader, NODE_NAME_LEN_MAX);
 
 		if (name.len > 0)
-			memcpy(voters->names[i], name.data, name.len);
+			memcpy(voters->seats[i].name, name.data, name.len);
 	}
 	voters->retired_count =
 		(size_t)read_varint_max(&reader, WIRE_RETIRED_COUNT_MAX);

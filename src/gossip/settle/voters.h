@@ -19,6 +19,12 @@
 	(5 * 8 + 2 * VOTER_LIST_LEN_MAX + 1 + WIRE_RETIRED_COUNT_MAX * 18 + \
 		WIRE_VOTER_COUNT_MAX * (1 + NODE_NAME_LEN_MAX))
 
+/* What this node knows of a voter for as long as it stays in the list. */
+struct seat {
+	char name[NODE_NAME_LEN_MAX + 1];
+	uint64_t absent_us; /* since when it is absent or void; 0 while it is present */
+};
+
 /*
  * The voter list as this node knows it, and its own vote. Every node stores the list,
  * so that it never falls back to counting members.
@@ -37,7 +43,7 @@ struct voters {
 
 	/* The row on disk. */
 	struct voter_list list;
-	char names[WIRE_VOTER_COUNT_MAX][NODE_NAME_LEN_MAX + 1];
+	struct seat seats[WIRE_VOTER_COUNT_MAX];        /* only their names */
 	struct list_id retired[WIRE_RETIRED_COUNT_MAX]; /* the latest last */
 	size_t retired_count;
 	uint64_t owner;             /* the short id that the vote belongs to */
@@ -52,7 +58,8 @@ struct voters {
 	/* See freeze.h. */
 	uint64_t frozen_by; /* the start of the coordinator */
 	uint64_t frozen_until_us;
-	bool is_sealed; /* it has read the leases */
+	bool is_sealed;         /* it has read the leases */
+	uint64_t thawed_ballot; /* of the last attempt that was given up */
 
 	bool is_restored; /* there was a row */
 	/* The voter has reported a rival list, or for `is_void` another vote ID. */
@@ -72,7 +79,7 @@ void voters_init(
 /* Has the row written, after one of its fields was changed. */
 void voters_save(struct voters *voters);
 
-/* Gives up the vote if the node was cloned or has a new id, and learns names. */
+/* Gives up the vote if the node was cloned or has a new id, and updates the seats. */
 void voters_update(struct voters *voters);
 
 /* Whether the list names this node with its vote ID. */
@@ -90,6 +97,10 @@ bool voters_are_mixed(struct voters *voters);
 
 bool voters_has_rival(const struct voters *voters);
 bool voters_is_retired(const struct voters *voters, struct list_id id);
+
+/* Whether the operator has removed the member with this short id, as far as this node
+ * can tell. */
+bool voters_is_forgotten(const struct voters *voters, uint64_t member);
 
 /* The state of an entry of any list, and how many of a list are VOTER_PRESENT. */
 enum voter_state voters_state_of(

@@ -122,10 +122,8 @@ rescue_quorum(struct world *world)
 		struct quorum_view view;
 
 		node_quorum(world->hosts[i]->node, &view);
-		for (size_t j = 0; !view.has_quorum && j < view.voter_count; j++) {
-			if (view.voters[j].state != VOTER_ABSENT)
-				continue;
-			rescue_forget_voter(world->hosts[i], &view.voters[j]);
+		for (size_t j = 0; !view.has_quorum && j < view.to_forget_count; j++) {
+			rescue_forget_voter(world->hosts[i], &view.to_forget[j]);
 			has_acted = true;
 		}
 	}

@@ -29,8 +29,10 @@ report_of(const char *states)
 		report.view.voters[i].state = states[i] == 'p'   ? VOTER_PRESENT
 					      : states[i] == 'v' ? VOTER_VOID
 								 : VOTER_ABSENT;
-		report.absences[i].is_forgotten = states[i] == 'f';
-		report.absences[i].is_replaced = states[i] == 'r';
+		report.view.voters[i].is_replaced = states[i] == 'r';
+		if (states[i] == 'a' || states[i] == 'r')
+			report.view.to_forget[report.view.to_forget_count++] =
+				report.view.voters[i];
 	}
 	return report;
 }
@@ -39,7 +41,6 @@ static const char *const losses[][2] = {
 	{"paa", "1 of 3 voters present, 2 needed; 1 of b, c must return" OVERRIDE
 		"b c"},
 	{"pfa", "1 of 3 voters present, 2 needed; 1 of b, c must return" OVERRIDE "c"},
-	{"pff", "1 of 3 voters present, 2 needed; 1 of b, c must return" OVERRIDE "c"},
 	{"pr", "1 of 2 voters present, 2 needed; the former b must return" OVERRIDE
 	       "b"},
 	{"a", "0 of 1 voters present, 1 needed; a must return (the last host of a "
@@ -76,7 +77,7 @@ START_TEST(a_change_in_progress_is_explained)
 {
 	struct quorum_report report = report_of("pa");
 
-	report.view.voters[1] =
+	report.view.to_forget[0] =
 		(struct voter_view){.id = {0xab, 1}, .state = VOTER_ABSENT};
 	expect_loss(&report, "rumor forget ab01000000000000");
 	report.view.is_stranded = true;
