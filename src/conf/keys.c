@@ -39,6 +39,7 @@ const struct conf_key conf_keys[] = {
 	{"node.bind", ENDPOINT(node.bind), "[::]:7117", NULL, NULL},
 	{"node.advertise", ADDRESS(settings.address), "", NULL, NULL},
 	{"node.zone", NAME(zone), "", "0", "64"},
+	{"node.voter", WORD(settings.voter_role, enum voter_role), "auto", "auto, permanent, never", NULL},
 
 	{"cluster.name", NAME(cluster), "default", "1", "64"},
 	{"cluster.join", SEEDS(cluster.join), "", NULL, NULL},

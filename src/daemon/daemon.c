@@ -54,12 +54,10 @@ static const struct timeval last_requests = {.tv_usec = 10 * 1000};
 
 /* --- leaving --- */
 
-/* Asks the node to leave the cluster; then the daemon exits. */
+/* Has the node say goodbye, with node_leave() or node_stop(); then the daemon exits. */
 static void
-daemon_leave(void *context)
+depart(struct daemon *daemon, void (*say_goodbye)(struct node *node, struct now now))
 {
-	struct daemon *daemon = context;
-
 	if (daemon->leaving)
 		return;
 	/* The reload cannot be cancelled any more. The signal is blocked, so it stays
@@ -73,7 +71,13 @@ daemon_leave(void *context)
 	service_stopping();
 	log_message(LOG_INFO, "leaving");
 	control_stop_telling(daemon->driver.control);
-	node_leave(daemon->driver.node, driver_update_time(&daemon->driver));
+	say_goodbye(daemon->driver.node, driver_update_time(&daemon->driver));
+}
+
+static void
+daemon_leave(void *context)
+{
+	depart(context, node_leave);
 }
 
 /* The first signal asks the node to leave, a second does not wait for that. */
@@ -84,11 +88,13 @@ on_stop_signal(evutil_socket_t signal, short what, void *context)
 
 	(void)what;
 	log_message(LOG_INFO, "%s", strsignal((int)signal));
-	if (daemon->leaving) {
+	if (daemon->has_stop_signal) {
 		event_base_loopbreak(daemon->base);
 		return;
 	}
-	daemon_leave(daemon);
+	/* During a reload, the signal is passed on to the new program. */
+	daemon->has_stop_signal = !daemon->begins_anew;
+	depart(daemon, node_stop);
 	driver_flush(&daemon->driver);
 }
 

@@ -39,6 +39,7 @@ struct daemon {
 	bool is_new_node;  /* and the next start has no state */
 	struct event *events[EVENT_COUNT];
 	bool leaving;
+	bool has_stop_signal;
 	bool begins_anew;
 	size_t last_requests_count; /* how often it has waited for them since */
 	bool reload_is_wanted; /* the check that runs is not only for rumor accept */

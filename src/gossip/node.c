@@ -19,7 +19,9 @@
 #include "gossip/membership/remembered.h"
 #include "gossip/membership/routes.h"
 #include "gossip/node.h"
+#include "gossip/request.h"
 #include "gossip/settle/host.h"
+#include "gossip/settle/locks.h"
 #include "gossip/settle/post.h"
 #include "gossip/sync/completion.h"
 #include "gossip/sync/peer.h"
@@ -343,12 +345,15 @@ void
 node_restored(struct node *node, struct now now)
 {
 	const struct settings *settings = &node->settings;
+	struct item item = {0};
 
 	assert(node->members.count == 1);
 	node_turn(node, now);
 	roster_restore(&node->roster, now);
 	join_restore(&node->join);
 	quorum_restored(&node->quorum);
+	while (node_next_own_ephemeral(node, &item))
+		locks_restore(&node->quorum.locks, item.key, item.version);
 	if (settings->away_ms > settings->tombstone_life_ms)
 		node->exchanges.away_ms = settings->away_ms;
 }

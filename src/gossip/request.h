@@ -124,16 +124,15 @@ struct settle {
 	bool asks_all;       /* all live members, not only more than half of all */
 	size_t member_count; /* count as if there were so many; 0 for those known */
 	uint64_t token;      /* of a lock that is resumed; needs `if_version` */
+	uint64_t lease_ms;   /* of a lock; 0 for LOCK_LIFE_MS */
 	uint64_t grace_ms;   /* a lock is lost with so much of its lease left; 0 for
-				LOCK_GRACE_MS */
+				lease_default_grace_ms() */
 };
-
-#define LOCK_GRACE_MS 10000
-#define LOCK_GRACE_MS_MAX 12000
 
 struct settling;
 
-/* Begins a quorum operation. As node_set() when it fails at once. The caller looks
+/* Begins a quorum operation. As node_set() when it fails at once, and ERR_INVALID for a
+ * lock that is resumed with a shorter lease. The caller looks
  * after each turn of the node how far it is, gives it up when it takes too long, and
  * calls node_end_settle() after all. A lock that is granted is renewed until it is
  * released, or somebody else writes it. When the renewals fail for long, OUTPUT_LOST
@@ -245,6 +244,9 @@ MUST_CHECK enum err node_forget(
  * confirmed, and the others have a quorum without it, or after a bounded time. Writes
  * are refused from now on. */
 void node_leave(struct node *node, struct now now);
+
+/* The same for a node that is expected back. A permanent voter keeps its vote. */
+void node_stop(struct node *node, struct now now);
 
 /* --- how a write spreads --- */
 

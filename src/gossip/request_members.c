@@ -12,6 +12,7 @@
 #include "gossip/membership/roster.h"
 #include "gossip/node_parts.h"
 #include "gossip/settle/leader.h"
+#include "gossip/settle/voters.h"
 #include "gossip/state/own_writes.h"
 #include "gossip/state/owners.h"
 #include "gossip/state/readiness.h"
@@ -204,6 +205,18 @@ node_leave(struct node *node, struct now now)
 	node->store.owners.leaver = node->members.self->short_id;
 	leader_leave(&node->quorum.leader);
 	assert(node->self.is_leaving);
+}
+
+void
+node_stop(struct node *node, struct now now)
+{
+	const struct voters *voters = &node->quorum.voters;
+
+	if (!node->self.is_leaving)
+		node->self.keeps_vote =
+			node->settings.voter_role == VOTER_ROLE_PERMANENT &&
+			voters_has_vote(voters, &voters->list);
+	node_leave(node, now);
 }
 
 /* --- what a member holds otherwise --- */

@@ -6,6 +6,7 @@
 
 #include "base/bytes.h"
 #include "base/err.h"
+#include "format/lease_terms.h"
 #include "gossip/membership/members.h"
 #include "gossip/node_parts.h"
 #include "gossip/settle/locks.h"
@@ -285,6 +286,7 @@ node_settle(struct node *node, const struct settle *settle, struct now now,
 {
 	const struct write *write = &settle->write;
 	uint8_t space[FULL_KEY_SIZE];
+	uint64_t lease_ms = settle->lease_ms != 0 ? settle->lease_ms : LOCK_LIFE_MS;
 	struct settling_task task = {
 		.is_read = settle->kind == SETTLE_KIND_GET,
 		/* Nobody takes a lock from its holder, unless he names it. */
@@ -292,12 +294,15 @@ node_settle(struct node *node, const struct settle *settle, struct now now,
 				 write->if_version.stamp != 0,
 		.terms = {settle->asks_all, settle->member_count},
 		.token = settle->token,
-		.grace_ms = settle->grace_ms != 0 ? settle->grace_ms : LOCK_GRACE_MS,
+		.lease_ms = lease_ms,
+		.grace_ms = settle->grace_ms != 0 ? settle->grace_ms
+						  : lease_default_grace_ms(lease_ms),
 		.user = node->own_writes.user,
 	};
 	enum err err;
 
-	assert(task.grace_ms <= LOCK_GRACE_MS_MAX);
+	assert(lease_ms >= LOCK_LIFE_MS_MIN && lease_ms <= LOCK_LIFE_MS);
+	assert(task.grace_ms <= LOCK_GRACE_MS_MAX(lease_ms));
 	assert(task.token == 0 ||
 		(write->is_ephemeral && write->if_version.stamp != 0));
 	node_turn(node, now);
@@ -308,6 +313,9 @@ node_settle(struct node *node, const struct settle *settle, struct now now,
 		WIRE_HEADER_SIZE + PROPOSE_OVERHEAD_MAX + task.view.key.len >
 			node->settings.packet_size_max)
 		return ERR_TOO_LARGE;
+	if (task.token != 0 && locks_would_shorten(&node->quorum.locks, task.view.key,
+				       task.token, lease_ms))
+		return ERR_INVALID;
 	task.version = node_resolve_version(node, task.view.key, write->if_version);
 	*ret_settling = settling_new(&node->quorum.settlings, &task);
 	return ERR_OK;

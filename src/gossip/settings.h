@@ -28,6 +28,13 @@ enum bootstrap {
 	BOOTSTRAP_NEVER,
 };
 
+/* Whether a node votes, and what becomes of its vote when it stops: node.voter. */
+enum voter_role {
+	VOTER_ROLE_AUTO,      /* it hands the vote over if the quorum depends on it */
+	VOTER_ROLE_PERMANENT, /* it keeps the vote, as if it had crashed */
+	VOTER_ROLE_NEVER, /* it only keeps a seat that it has, until there is a spare */
+};
+
 /* How a state came to be initialized. The numbers are stored with it. */
 enum init_state {
 	INIT_UNRECORDED, /* it is new, or from a release that did not record this */
@@ -48,6 +55,7 @@ struct settings {
 	struct identity identity;
 	const char *name; /* node.name */
 	const char *zone; /* node.zone */
+	enum voter_role voter_role;
 	const char *software;
 	/* Lets the simulator run a node as an older release would; 0 for WIRE_FEATURES.
 	 */

@@ -189,9 +189,6 @@ struct settled {
 	const char *holder; /* its name, "" when unknown or nobody */
 };
 
-/* How long a lease lasts after its last renewal. */
-#define LOCK_LIFE_MS 15000
-
 enum lock_state {
 	LOCK_NONE,
 	LOCK_HELD,

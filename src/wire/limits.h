@@ -13,6 +13,7 @@
 #define WIRE_FEATURES_VOTERS 2 /* the level that voters need */
 #define WIRE_FEATURES_PATHS 2  /* the level of FARTHEST and RELAY */
 #define WIRE_FEATURES_QUEUES 3 /* the level of BUSY, RECEIPT and INTEREST */
+#define WIRE_FEATURES_LEASES 3 /* the level that reads the length of a lease */
 
 /* A record up to this size is transferred at once, without BUSY or RECEIPT. */
 #define WIRE_UNQUEUED_SIZE_MAX 8192

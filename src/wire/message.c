@@ -344,6 +344,21 @@ code_settle(const struct codec *codec, struct message *message)
 					 message->settle.key.len > WIRE_KEY_LEN_MAX;
 }
 
+/* Level 2 ignores whatever follows the key, so that is never a format error. */
+static void
+code_lease_length(const struct codec *codec, uint64_t *lease_ms)
+{
+	if (codec->writer == NULL) {
+		struct reader rest = *codec->reader;
+
+		*lease_ms = read_varint(&rest);
+		if (rest.failed)
+			*lease_ms = 0;
+	} else if (*lease_ms != 0) {
+		write_varint(codec->writer, *lease_ms);
+	}
+}
+
 static void
 code_propose(const struct codec *codec, struct message *message)
 {
@@ -361,6 +376,7 @@ code_propose(const struct codec *codec, struct message *message)
 		message->settle.key = read_blob(codec->reader, WIRE_KEY_LEN_MAX);
 		codec->reader->failed |= message->settle.key.len == 0;
 	}
+	code_lease_length(codec, &message->settle.lease_ms);
 }
 
 /* The fields that PROMISE and VOTE begin with. */

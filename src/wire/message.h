@@ -174,6 +174,7 @@ struct settle_request {
 	uint64_t token;       /* of a lock that is resumed or renewed */
 	uint64_t fingerprint; /* COMPARE and HAND_OVER */
 	uint64_t ticket;      /* HAND_OVER: from the last VOTE of this round */
+	uint64_t lease_ms;    /* LOCK and HOLD: its length; 0 for the default */
 };
 
 /* The most bytes of a PROPOSE besides its key. */

@@ -74,7 +74,7 @@ lease_write(struct writer *writer, const struct lease_view *lease)
 struct lease_view
 lease_read(struct reader *reader)
 {
-	struct lease_view lease;
+	struct lease_view lease = {0};
 
 	lease.id.key = read_u64(reader);
 	lease.id.stamp = read_u64(reader);

@@ -48,6 +48,7 @@ struct lease_view {
 	uint64_t token;  /* the fencing token: the stamp of the first grant */
 	uint64_t holder; /* its start */
 	uint64_t left_ms;
+	uint64_t length_ms; /* of each renewal; 0 if unknown. It is not on the wire */
 };
 
 #define LEASE_LEN_MAX (4 * 8 + 3)

@@ -8,10 +8,12 @@
  * it knows to have lost its majority to others. Thawing and the copy are as in paxos.pml,
  * and lists that have a quorum merge as in merge.pml; both are left out.
  *
+ * With SOLE, only the member with the lowest number is a voter, as with node.voter = never.
  * With STALE, a node judges its voters by the lists that they had when it last heard them.
  */
 #define OPTIONS(X) \
-	X(ATTEMPTS) X(VIEW) X(STALE) X(WITHOUT_ALL_MEMBERS) X(WITHOUT_DROP) X(WITHOUT_DROP_CHECK)
+	X(ATTEMPTS) X(VIEW) X(SOLE) X(STALE) \
+	X(WITHOUT_ALL_MEMBERS) X(WITHOUT_DROP) X(WITHOUT_DROP_CHECK)
 #define PROPERTIES(X) X(one_first_list) X(no_quorum_dropped) X(lists_have_quorums)
 #include "common.pml"
 
@@ -24,13 +26,14 @@ byte foreign[4]; /* the voters that had another list when last heard */
 byte members[4], sources[4], acceptors[4], highest[4], proposal[4];
 byte decided, had_quorum;
 
+#define VOTERS(l) (SOLE -> members[l] & ~(members[l] - 1) : members[l])
 #define ENOUGH(set, a) (WITHOUT_ALL_MEMBERS -> MAJORITY(set, members[a]) : (set) == members[a])
 #define HOLDS(v, l) (list[v] == (l) -> BIT(v) : 0)
 #define HOLDERS(l) (HOLDS(0, l) | HOLDS(1, l) | HOLDS(2, l) | HOLDS(3, l))
-#define HAS_QUORUM(l) MAJORITY(HOLDERS(l), members[l])
+#define HAS_QUORUM(l) MAJORITY(HOLDERS(l), VOTERS(l))
 
 /* Whether attempt a counts enough voters of list l to propose it. */
-#define CAN_PROPOSE(a, l) ((l) && MAJORITY(members[a], members[l]))
+#define CAN_PROPOSE(a, l) ((l) && MAJORITY(members[a], VOTERS(l)))
 
 #define CAN_FREEZE(v, a) (HAS(members[a], v) && !list[v] && !proposal[a] && (a) > promise[v])
 inline on_freeze(v, a)
@@ -63,7 +66,7 @@ inline on_accept(v, a)
 
 inline adopt(v, l)
 {
-	require(no_quorum_dropped, !HAS(had_quorum, list[v]) || !HAS(members[list[v]], v));
+	require(no_quorum_dropped, !HAS(had_quorum, list[v]) || !HAS(VOTERS(list[v]), v));
 	reached_if(list[v], drop);
 	list[v] = l;
 	promise[v] = 0;
@@ -74,10 +77,10 @@ inline adopt(v, l)
 
 #define LOYAL(v) (STALE -> ~foreign[v] : HOLDERS(list[v]) | HOLDERS(0))
 #define IS_ABANDONED(v) \
-	(!WITHOUT_DROP && (WITHOUT_DROP_CHECK || !MAJORITY(LOYAL(v), members[list[v]])))
+	(!WITHOUT_DROP && (WITHOUT_DROP_CHECK || !MAJORITY(LOYAL(v), VOTERS(list[v]))))
 
 /* Node v gets the list of node u, and that is news. */
-#define IS_FOREIGN(v, u) (STALE && list[u] != list[v] && HAS(members[list[v]], u))
+#define IS_FOREIGN(v, u) (STALE && list[u] != list[v] && HAS(VOTERS(list[v]), u))
 #define CAN_HEAR(v, u) \
 	(list[v] && list[u] && \
 	(IS_FOREIGN(v, u) != HAS(foreign[v], u) || (list[u] != list[v] && IS_ABANDONED(v))))

@@ -8,10 +8,14 @@
  * count down. With RELEASES, clients give up, release and delete their record. With
  * STALE, requests still arrive after their round has ended. With SLOW, a client learns of
  * its majority at any later time; otherwise at once, which lets it hold the longest.
+ *
+ * The clients in the set SHORT have a lease of one tick, which the voters in the set
+ * UNAWARE ignore. A voter's restart gives it its own length again.
  */
 #define OPTIONS(X) \
 	CHANGE_OPTIONS(X) X(CLIENTS) X(RENEWERS) X(TICKS) X(TIE) X(RESUME) X(RELEASES) \
-	X(RESTARTS) X(STALE) X(SLOW) \
+	X(RESTARTS) X(STALE) X(SLOW) X(SHORT) X(UNAWARE) X(WITHOUT_FIXED_LENGTH) \
+	X(WITHOUT_LONGEST_WAIT) \
 	X(WITHOUT_LEASE_CHECK) X(WITHOUT_BALLOT_CHECK) X(WITHOUT_CEILING) X(WITHOUT_OWNER) \
 	X(WITHOUT_SEND_TIME) X(WITHOUT_STORED_LEASE) X(WITHOUT_STORED_RENEWAL) X(WITHOUT_REARM) \
 	X(WITHOUT_CONTINUITY) X(WITHOUT_RESUME_CONTINUITY) X(WITHOUT_RAISED_TIMESTAMP) \
@@ -48,6 +52,10 @@ byte resumed;    /* the ballot of the resume */
 byte written[3]; /* the timestamp of its record */
 #define BALLOT(c) ((c) == 0 && resumed -> resumed : TOKEN(c))
 
+#define IS_SHORT(c) (HAS(SHORT, c) || (WITHOUT_FIXED_LENGTH && (c) == 0 && resumed))
+#define LENGTH(c) (IS_SHORT(c) -> 1 : TICKS)
+#define GRANTED(v, c) (HAS(UNAWARE, v) -> TICKS : LENGTH(c))
+
 byte newest; /* the highest timestamp of any record or delete */
 byte last_token;
 
@@ -77,13 +85,13 @@ inline read_source(v)
 
 #define store_copy(v) merge(v, COPY)
 #define forget_copy() drop_all(COPY); promise[COPY] = 0
-#define on_decision() when(FORCED && !WITHOUT_WAIT, wait = TICKS)
+#define on_decision() when(FORCED && !WITHOUT_WAIT, wait = (WITHOUT_LONGEST_WAIT -> 1 : TICKS))
 #include "change.pml"
 
 inline send(c, request)
 {
 	state[c] = request;
-	pending[c] = TICKS;
+	pending[c] = LENGTH(c);
 	votes[c] = 0
 }
 
@@ -146,7 +154,7 @@ inline grant(v, c, is_stored, is_raised)
 	when(!LEASE(v, c) && is_stored && (WITHOUT_REARM || WITHOUT_STORED_RENEWAL),
 		on_disk[AT(v, c)] = TICKS);
 	when(c == 0 && (is_raised || !LEASE(v, c)), raised[v] = resumed);
-	LEASE(v, c) = TICKS
+	LEASE(v, c) = GRANTED(v, c)
 }
 
 inline on_lock(v, c)
@@ -169,7 +177,7 @@ inline restart(v)
 		:: WITHOUT_STORED_LEASE || (WITHOUT_STORED_RENEWAL && !on_disk[AT(v, j)]) ->
 			drop(v, j)
 		:: WITHOUT_REARM -> LEASE(v, j) = on_disk[AT(v, j)]
-		:: else -> when(LEASE(v, j), LEASE(v, j) = TICKS)
+		:: else -> when(LEASE(v, j), LEASE(v, j) = GRANTED(v, j))
 		fi
 	}
 	when(WITHOUT_CEILING, promise[v] = 0)
@@ -182,7 +190,7 @@ inline restart(v)
 		CAN_LOCK(v, c) -> on_lock(v, c) \
 	} \
 	:: d_step { state[c] == RENEWING && IS_ASKED(v, c) && CAN_RENEW(v, c) -> on_renew(v, c) } \
-	:: d_step { STALE && state[c] != IDLE && CAN_RENEW(v, c) -> LEASE(v, c) = TICKS } \
+	:: d_step { STALE && state[c] != IDLE && CAN_RENEW(v, c) -> LEASE(v, c) = GRANTED(v, c) } \
 	:: d_step { /* RELEASE, or a newer record */ \
 		LEASE(v, c) && (TIMESTAMP(v, c) < newest || state[c] == RELEASED || \
 			(state[c] == ORPHANED && WITHOUT_KEPT_LEASE)) -> drop(v, c) \

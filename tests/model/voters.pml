@@ -4,14 +4,17 @@
  *
  * A write and a change are one step each here, taken by any set of nodes that can reach
  * each other; the other models justify that. Scenarios:
- *   STOPS    nodes stop cleanly and return
- *   EXPIRY   a node takes any other one for expired, also one that is only cut off
- *   SPARES   a list grows, shrinks or has voters replaced
- *   LOSSES   so many nodes lose their state
+ *   STOPS      nodes stop cleanly and return
+ *   PERMANENT  the set of nodes that then keep their vote
+ *   FORGETS    the operator forgets the nodes that one node cannot reach
+ *   EXPIRY     a node takes any other one for expired, also one that is only cut off
+ *   SPARES     a list grows, shrinks or has voters replaced
+ *   LOSSES     so many nodes lose their state
  */
 #define OPTIONS(X) \
 	X(NODES) X(CHANGES) X(STOPS) X(EXPIRY) X(SPARES) X(LOSSES) X(WITHOUT_STOP_CHANGE) \
-	X(WITHOUT_EXPIRY_CHANGE) X(WITHOUT_VOTE_ID) X(WITHOUT_ALL_HOSTS) X(WITHOUT_CURRENT_LIST)
+	X(WITHOUT_EXPIRY_CHANGE) X(WITHOUT_VOTE_ID) X(WITHOUT_ALL_HOSTS) X(WITHOUT_CURRENT_LIST) \
+	X(PERMANENT) X(FORGETS) X(WITHOUT_SAFE_FORGET)
 #define PROPERTIES(X) X(one_quorum) X(write_survives)
 #include "common.pml"
 
@@ -92,9 +95,14 @@ inline act()
 {
 	if
 	:: d_step { MAJORITY(VOTES(set, e), voters[e] & ~uncounted[v]) -> write(set, e) }
-	:: d_step { STOPS -> stop(v, set); reached(stop) } /* no change is needed, or it times out */
+	:: d_step { /* no change is needed or wanted, or it times out */
+		STOPS ->
+		stop(v, set);
+		reached_if(HAS(PERMANENT & voters[e], v) && !MAJORITY(running, voters[e]), stop_with_vote);
+		reached(stop)
+	}
 	:: d_step {
-		STOPS && !WITHOUT_STOP_CHANGE && !MAJORITY(STAYING, voters[e]) &&
+		STOPS && !HAS(PERMANENT, v) && !WITHOUT_STOP_CHANGE && !MAJORITY(STAYING, voters[e]) &&
 		IS_QUORUM(set, e) && CAN_COPY(set, STAYING) ->
 		change(set, e, STAYING);
 		stop(v, set);
@@ -105,6 +113,13 @@ inline act()
 		reached_if(voters[e] & ~set, expired_voter_dropped);
 		next = voters[e] & set;
 		change(set, e, next)
+	}
+	:: d_step { /* without a quorum this is an override */
+		FORGETS && (voters[e] & ~set) && (IS_QUORUM(set, e) || WITHOUT_SAFE_FORGET) &&
+		CAN_COPY(set, set) ->
+		next = set;
+		change(set, e, next);
+		reached(forgotten_voter_dropped)
 	}
 	:: d_step { WITHOUT_EXPIRY_CHANGE -> uncounted[v] = ALL & ~set }
 	:: d_step {

@@ -13,7 +13,7 @@
 	X(WITHOUT_PREPARE_MAJORITY) X(WITHOUT_CONFIRM_MAJORITY) X(WITHOUT_PROMISE_CHECK) \
 	X(WITHOUT_FLUSH) X(WITHOUT_READ_MAJORITY) X(WITHOUT_ONE_LIST) X(WITHOUT_FROZEN_READS) \
 	X(WITHOUT_COPIED_RECORDS) X(WITHOUT_COPIED_TOMBSTONES) X(WITHOUT_COPIED_PROMISE) \
-	X(WITHOUT_COPY_FLUSH)
+	X(WITHOUT_COPY_FLUSH) X(WITHOUT_EXACT_CONFIRMATION)
 #define PROPERTIES(X) X(one_chain) X(fresh_read)
 #include "common.pml"
 
@@ -75,7 +75,8 @@ inline check_chain()
 /* A voter that lacks the record is sent it with the request. */
 #define CAN_CONFIRM(v, w) \
 	(state[w] == CONFIRMING && VOTES_IN(v, list[w]) && !HAS(votes[w], v) && \
-	record[v] <= (w) && (promise[v] <= BALLOT(w) || WITHOUT_PROMISE_CHECK))
+	(record[v] > (w) -> WITHOUT_EXACT_CONFIRMATION : \
+		promise[v] <= BALLOT(w) || WITHOUT_PROMISE_CHECK))
 
 /* The majority completes at once. A later completion only delays the record, as slow
  * gossip does, or the acknowledgement, which weakens both properties. */
@@ -99,8 +100,8 @@ inline on_prepare(v, w)
 inline on_confirm(v, w)
 {
 	learn(v, list[w]);
-	record[v] = w;
-	when(!WITHOUT_FLUSH, flushed[v] = w);
+	record[v] = MAX(record[v], w);
+	when(!WITHOUT_FLUSH, flushed[v] = record[v]);
 	votes[w] = votes[w] | BIT(v);
 	if
 	:: MAJORITY(votes[w], VOTERS(list[w])) || WITHOUT_CONFIRM_MAJORITY ->

@@ -24,6 +24,7 @@ SMALL_SIM_TESTS = \
 	tests/sim/test_changelog \
 	tests/sim/test_clocks \
 	tests/sim/test_cluster \
+	tests/sim/test_contention \
 	tests/sim/test_copies \
 	tests/sim/test_crashes \
 	tests/sim/test_doubling \
@@ -51,6 +52,7 @@ SMALL_SIM_TESTS = \
 	tests/sim/test_stall \
 	tests/sim/test_sweep \
 	tests/sim/test_synced \
+	tests/sim/test_voter_roles \
 	tests/sim/test_voters \
 	tests/sim/test_world
 
@@ -65,6 +67,8 @@ tests_sim_test_settled_LDADD = $(SIM_LIBS)
 tests_sim_test_leases_LDADD = $(SIM_LIBS)
 tests_sim_test_quorum_cost_LDADD = $(SIM_LIBS)
 tests_sim_test_voters_LDADD = $(SIM_LIBS)
+tests_sim_test_voter_roles_LDADD = $(SIM_LIBS)
+tests_sim_test_contention_LDADD = $(SIM_LIBS)
 tests_sim_test_zones_LDADD = $(SIM_LIBS)
 tests_sim_test_apart_LDADD = $(SIM_LIBS)
 tests_sim_test_admin_LDADD = $(SIM_LIBS)

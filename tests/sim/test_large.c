@@ -11,6 +11,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
+#include "format/lease_terms.h"
 #include "run.h"
 
 #define HOST_COUNT 16
@@ -365,8 +366,8 @@ START_TEST(a_lock_survives_a_change_of_distant_voters)
 	grow_distant(3);
 	host = world->hosts[1];
 	lock.grace_ms = LOCK_LIFE_MS - 7 * round_trips_ms[_i];
-	if (lock.grace_ms > LOCK_GRACE_MS)
-		lock.grace_ms = LOCK_GRACE_MS;
+	if (lock.grace_ms > lease_default_grace_ms(LOCK_LIFE_MS))
+		lock.grace_ms = lease_default_grace_ms(LOCK_LIFE_MS);
 	ck_assert_int_eq(finish(host, begin(host, lock), 4 * round_trip_us), ERR_OK);
 	grow_distant(5);
 	world_run(world, 60 * SECOND_US);

@@ -40,6 +40,80 @@ START_TEST(a_dead_holders_lock_is_free_within_16_s)
 }
 END_TEST
 
+static void
+lock_briefly(struct host *host)
+{
+	struct settle settle = lock_of("lock");
+
+	settle.lease_ms = 5 * SECOND_MS;
+	ck_assert_int_eq(finish(host, begin(host, settle), 5 * SECOND_US), ERR_OK);
+}
+
+/* In the later cases, the other voters restart just before. */
+START_TEST(a_short_lease_is_free_within_6_s)
+{
+	struct host *holder;
+	struct host *waiter;
+	uint64_t lease_us;
+	uint64_t took_us;
+
+	world = voting_world(_i % 2 == 0 ? 3 : 7, (uint64_t)_i);
+	holder = find_voter(world, (size_t)_i % 2);
+	waiter = find_voter(world, 2);
+	lock_briefly(holder);
+	world_run(world, 20 * SECOND_US + (uint64_t)_i * 170 * MS_US);
+	for (size_t i = 0; _i >= 4 && i < world->count; i++) {
+		if (world->hosts[i] == holder)
+			continue;
+		host_crash(world->hosts[i]);
+		host_restart(world->hosts[i]);
+		world_run(world, 300 * MS_US);
+	}
+	ck_assert_int_eq(lock_at(holder, "lock").state, LOCK_HELD);
+	lease_us = lock_at(holder, "lock").until_us - host_now(holder).mono_us;
+	host_crash(holder);
+	took_us = await_lock(waiter, "lock");
+	ck_assert_uint_ge(took_us, lease_us);
+	ck_assert_uint_le(took_us, 6 * SECOND_US);
+}
+END_TEST
+
+START_TEST(voters_of_release_0_3_keep_a_short_lease_for_15_s)
+{
+	world = voting_world(3, 1);
+	for (size_t i = 1; i < 3; i++) {
+		host_stop(world->hosts[i]);
+		world->hosts[i]->settings.feature_level = 2;
+		host_restart(world->hosts[i]);
+	}
+	world_run(world, 5 * SECOND_US);
+	lock_briefly(world->hosts[0]);
+	host_crash(world->hosts[0]);
+	ck_assert_uint_gt(await_lock(world->hosts[1], "lock"), 14 * SECOND_US);
+}
+END_TEST
+
+START_TEST(a_lock_cannot_be_resumed_with_a_shorter_lease)
+{
+	struct settle settle = lock_of("lock");
+	struct settling *settling;
+	struct host *host;
+
+	world = voting_world(3, 1);
+	host = world->hosts[0];
+	ck_assert_int_eq(try_lock(host, "lock"), ERR_OK);
+	settle.token = lock_at(host, "lock").token;
+	settle.write.if_version = lock_at(host, "lock").version;
+	host_crash(host);
+	host_restart(host);
+	settle.lease_ms = 5 * SECOND_MS;
+	ck_assert_int_eq(node_settle(host->node, &settle, host_now(host), &settling),
+		ERR_INVALID);
+	settle.lease_ms = 15 * SECOND_MS;
+	ck_assert_int_eq(finish(host, begin(host, settle), 5 * SECOND_US), ERR_OK);
+}
+END_TEST
+
 static struct host *
 find_other_voter(const struct host *holder)
 {
@@ -60,7 +134,10 @@ START_TEST(a_lock_survives_scaling_down_from_7_to_3)
 
 	world = voting_world(7, (uint64_t)_i);
 	holder = _i % 2 == 0 ? find_spare(world) : find_voter(world, (size_t)_i % 5);
-	ck_assert_int_eq(try_lock(holder, "lock"), ERR_OK);
+	if (_i < 10)
+		ck_assert_int_eq(try_lock(holder, "lock"), ERR_OK);
+	else
+		lock_briefly(holder);
 	while (running_count(world) > 3) {
 		host_crash(find_other_voter(holder));
 		world_run(world, 5 * SECOND_US);
@@ -258,7 +335,10 @@ main(void)
 
 	tcase_add_checked_fixture(core, NULL, tear_down);
 	tcase_add_loop_test(core, a_dead_holders_lock_is_free_within_16_s, 0, 6);
-	tcase_add_loop_test(core, a_lock_survives_scaling_down_from_7_to_3, 0, 10);
+	tcase_add_loop_test(core, a_short_lease_is_free_within_6_s, 0, 8);
+	tcase_add_test(core, voters_of_release_0_3_keep_a_short_lease_for_15_s);
+	tcase_add_test(core, a_lock_cannot_be_resumed_with_a_shorter_lease);
+	tcase_add_loop_test(core, a_lock_survives_scaling_down_from_7_to_3, 0, 20);
 	tcase_add_loop_test(core, a_merge_keeps_the_locks_of_both_clusters, 0, 4);
 	tcase_add_loop_test(core, a_change_copies_more_leases_than_fit_a_page, 0, 2);
 	tcase_add_test(core, a_handover_succeeds_under_5000_writes_a_second);

@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "run.h"
+#include "sim/runs/rescue.h"
 
 #define QUORUM_US (3 * SECOND_US)
 
@@ -16,38 +17,6 @@ tear_down(void)
 {
 	world_check(world);
 	world_free(world);
-}
-
-static bool has_left[16];
-
-static void
-on_noticed(
-	struct observer *observer, const struct host *host, const struct notice *notice)
-{
-	(void)observer;
-	has_left[host->index] |= notice->kind == NOTICE_LEAVE_DONE;
-}
-
-/* Stops these hosts cleanly, at the same time. */
-static void
-stop_cleanly(size_t first, size_t count)
-{
-	struct observer leaving = {.noticed = on_noticed};
-	size_t running = running_count(world) - count;
-
-	world_observe(world, &leaving);
-	for (size_t i = first; i < first + count; i++) {
-		has_left[i] = false;
-		host_ask(world->hosts[i], (struct input){.kind = INPUT_LEAVE});
-	}
-	for (unsigned ms = 0; running_count(world) > running; ms++) {
-		ck_assert_uint_le(ms, 3100);
-		world_run(world, MS_US);
-		for (size_t i = first; i < first + count; i++)
-			if (has_left[i] && world->hosts[i]->node != NULL)
-				host_stop(world->hosts[i]);
-	}
-	world_unobserve(world, &leaving);
 }
 
 static void
@@ -62,15 +31,6 @@ expect_no_quorum(struct host *host)
 {
 	ck_assert_int_eq(quorum_write(host, "lost", 10 * SECOND_US), ERR_TIMEOUT);
 	ck_assert(!view_of(host).has_quorum);
-}
-
-static void
-lose_vote(struct host *host)
-{
-	host_crash(host);
-	host->settings.has_lost_writes = true;
-	host_restart(host);
-	host->settings.has_lost_writes = false;
 }
 
 static void
@@ -150,10 +110,10 @@ END_TEST
 START_TEST(after_a_staged_shutdown_the_last_host_must_return)
 {
 	world = voting_world(3, (uint64_t)_i);
-	stop_cleanly(2, 1);
-	stop_cleanly(1, 1);
+	stop_cleanly(world, 2, 1);
+	stop_cleanly(world, 1, 1);
 	ck_assert_int_eq(quorum_write(world->hosts[0], "last", QUORUM_US), ERR_OK);
-	stop_cleanly(0, 1);
+	stop_cleanly(world, 0, 1);
 	host_restart(world->hosts[1]);
 	host_restart(world->hosts[2]);
 	expect_no_quorum(world->hosts[1]);
@@ -168,7 +128,7 @@ START_TEST(hosts_that_stop_together_leave_a_quorum)
 {
 	world = voting_world(5, (uint64_t)_i);
 	ck_assert_int_eq(quorum_write(world->hosts[4], "first", QUORUM_US), ERR_OK);
-	stop_cleanly(2, 3);
+	stop_cleanly(world, 2, 3);
 	expect_acknowledged(world->hosts[0], "first");
 }
 END_TEST
@@ -176,7 +136,7 @@ END_TEST
 START_TEST(after_a_shutdown_of_all_any_majority_has_a_quorum)
 {
 	world = voting_world(3, (uint64_t)_i);
-	stop_cleanly(0, 3);
+	stop_cleanly(world, 0, 3);
 	for (size_t i = 0; i < 3; i++)
 		if (i != (size_t)_i % 3)
 			host_restart(world->hosts[i]);
@@ -327,6 +287,117 @@ START_TEST(an_interrupted_first_list_is_finished_by_one_of_many)
 	add_hosts_at_once(30);
 	host_restart(interrupt_change(&accepted));
 	ck_assert(world_run_until(world, has_full_list, NULL, 10 * SECOND_US));
+}
+END_TEST
+
+/* An attempt ends at the first refusal, so its thaw often overtakes its freeze. */
+START_TEST(rival_attempts_at_a_first_list_end_despite_reordering)
+{
+	struct path path = {.delay = {.kind = DELAY_EXPONENTIAL, .a_us = 20 * MS_US},
+		.reorder = 0.1,
+		.reorder_us = 100 * MS_US};
+	struct voter_list accepted;
+
+	world = world_new(&path, (uint64_t)_i);
+	add_hosts_at_once(20);
+	host_restart(interrupt_change(&accepted));
+	for (size_t i = 0; i < world->count; i++)
+		world->hosts[i]->side = (unsigned)i;
+	world_run(world, 20 * SECOND_US);
+	for (size_t i = 0; i < world->count; i++)
+		world->hosts[i]->side = 0;
+	ck_assert(world_run_until(world, world_knows_all, NULL, 60 * SECOND_US));
+	ck_assert(world_run_until(world, has_full_list, NULL, 10 * SECOND_US));
+}
+END_TEST
+
+START_TEST(a_leader_that_was_paused_in_a_change_repeats_it_soon)
+{
+	struct host *leader;
+	uint64_t epoch;
+
+	world = voting_world(3, 1);
+	leader = find_voter(world, 0);
+	epoch = view_of(leader).epoch;
+	world_add(world);
+	while (leader->node->quorum.leader.change.stage == CHANGE_IDLE)
+		world_run(world, MS_US / 10);
+	for (size_t i = 0; i < world->count; i++)
+		host_stall(world->hosts[i]);
+	world_run(world, 40 * SECOND_US);
+	for (size_t i = 0; i < world->count; i++)
+		host_resume(world->hosts[i]);
+	ck_assert_uint_eq(view_of(leader).epoch, epoch);
+	ck_assert(world_run_until(world, has_full_list, NULL, 5 * SECOND_US));
+}
+END_TEST
+
+static void
+crash_by_id(const struct voter_list *list, const struct host *except)
+{
+	for (size_t i = 0; i < world->count; i++) {
+		struct host *host = world->hosts[i];
+
+		if (host != except && host->node != NULL &&
+			voter_list_find(list, host->node->members.self->short_id) !=
+				NULL)
+			host_crash(host);
+	}
+}
+
+/* The next list drops two dead voters, and its change is interrupted. */
+START_TEST(the_advice_covers_voters_that_only_the_old_list_has)
+{
+	struct voter_list accepted;
+	struct voter_list old;
+	struct host *survivor;
+
+	world = voting_world(8, (uint64_t)_i);
+	survivor = find_voter(world, 1);
+	old = *host_voters(survivor);
+	host_crash(find_voter(world, 3));
+	host_crash(find_voter(world, 4));
+	interrupt_change(&accepted);
+	crash_by_id(&old, survivor);
+	crash_by_id(&accepted, survivor);
+	world_run(world, 20 * SECOND_US);
+	ck_assert(view_of(survivor).is_stranded);
+	ck_assert_uint_eq(view_of(survivor).to_forget_count, 4);
+	for (size_t round = 0; round < 2; round++) {
+		struct quorum_view view = view_of(survivor);
+
+		ck_assert_int_eq(view.has_quorum, round == 1);
+		for (size_t i = 0; i < view.to_forget_count; i++)
+			rescue_forget_voter(survivor, &view.to_forget[i]);
+		world_run(world, 5 * SECOND_US);
+	}
+	ck_assert_int_eq(quorum_write(survivor, "new", QUORUM_US), ERR_OK);
+}
+END_TEST
+
+START_TEST(the_advice_names_one_voter_when_all_absent_ones_are_forgotten)
+{
+	struct host *spare;
+	struct quorum_view view;
+
+	world = voting_world(6, 1);
+	spare = find_spare(world);
+	crash_by_id(host_voters(spare), spare);
+	world_run(world, 20 * SECOND_US);
+	ck_assert_uint_eq(view_of(spare).to_forget_count, 5);
+	for (size_t i = spare->node->members.count; i-- > 0;) {
+		struct member *member = spare->node->members.sorted[i];
+
+		if (!member_is_live(member))
+			ck_assert_int_eq(roster_forget(&spare->node->roster, member,
+						 host_now(spare)),
+				ERR_OK);
+	}
+	traffic_settle(spare);
+	view = view_of(spare);
+	ck_assert_uint_eq(view.to_forget_count, 1);
+	rescue_forget_voter(spare, &view.to_forget[0]);
+	ck_assert_int_eq(quorum_write(spare, "new", QUORUM_US), ERR_OK);
 }
 END_TEST
 
@@ -747,8 +818,8 @@ START_TEST(a_restored_host_forms_no_list_while_it_is_cut_off)
 
 	world = voting_world(3, 1);
 	host = world->hosts[0];
-	stop_cleanly(2, 1);
-	stop_cleanly(1, 1);
+	stop_cleanly(world, 2, 1);
+	stop_cleanly(world, 1, 1);
 	host_save(host);
 	host_restart(world->hosts[1]);
 	host_restart(world->hosts[2]);
@@ -771,8 +842,8 @@ START_TEST(a_change_among_equal_states_needs_no_stream)
 	world_run(world, SECOND_US);
 	for (size_t i = 0; i < world->count; i++)
 		world->hosts[i]->blocks_streams = true;
-	stop_cleanly(2, 1);
-	stop_cleanly(1, 1);
+	stop_cleanly(world, 2, 1);
+	stop_cleanly(world, 1, 1);
 	ck_assert_uint_eq(view_of(world->hosts[0]).voter_count, 1);
 }
 END_TEST
@@ -836,6 +907,13 @@ main(void)
 		core, an_override_does_not_wait_for_voters_with_another_list, 0, 3);
 	tcase_add_test(core, no_change_is_forced_until_a_reinstalled_host_responds);
 	tcase_add_loop_test(core, voters_spread_over_zones, 0, 3);
+	tcase_add_loop_test(
+		core, rival_attempts_at_a_first_list_end_despite_reordering, 0, 6);
+	tcase_add_test(core, a_leader_that_was_paused_in_a_change_repeats_it_soon);
+	tcase_add_loop_test(
+		core, the_advice_covers_voters_that_only_the_old_list_has, 0, 3);
+	tcase_add_test(
+		core, the_advice_names_one_voter_when_all_absent_ones_are_forgotten);
 	tcase_add_test(core, a_leader_that_missed_its_list_is_told);
 	tcase_add_test(core, hosts_without_storage_never_vote);
 	tcase_add_test(core, blocked_tcp_does_not_keep_the_voters_frozen);

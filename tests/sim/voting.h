@@ -91,6 +91,50 @@ find_spare(const struct world *world)
 	ck_abort_msg("all hosts vote");
 }
 
+/* --- faults --- */
+
+struct departures {
+	struct observer observer;
+	bool has_left[16];
+};
+
+static inline void
+note_departure(
+	struct observer *observer, const struct host *host, const struct notice *notice)
+{
+	((struct departures *)observer)->has_left[host->index] |=
+		notice->kind == NOTICE_LEAVE_DONE;
+}
+
+/* Stops these hosts cleanly, at the same time. */
+static inline void
+stop_cleanly(struct world *world, size_t first, size_t count)
+{
+	struct departures departures = {.observer.noticed = note_departure};
+	size_t running = running_count(world) - count;
+
+	world_observe(world, &departures.observer);
+	for (size_t i = first; i < first + count; i++)
+		host_ask(world->hosts[i], (struct input){.kind = INPUT_LEAVE});
+	for (unsigned ms = 0; running_count(world) > running; ms++) {
+		ck_assert_uint_le(ms, 3100);
+		world_run(world, MS_US);
+		for (size_t i = first; i < first + count; i++)
+			if (departures.has_left[i] && world->hosts[i]->node != NULL)
+				host_stop(world->hosts[i]);
+	}
+	world_unobserve(world, &departures.observer);
+}
+
+static inline void
+lose_vote(struct host *host)
+{
+	host_crash(host);
+	host->settings.has_lost_writes = true;
+	host_restart(host);
+	host->settings.has_lost_writes = false;
+}
+
 /* --- operations --- */
 
 static inline struct settling *

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include <inttypes.h>
 #include <stdint.h>
 
 #include "base/bytes.h"
@@ -13,6 +14,7 @@
 #include "control/methods/settle.h"
 #include "control/rpc/failure.h"
 #include "control/rpc/reply.h"
+#include "format/lease_terms.h"
 #include "gossip/request.h"
 #include "gossip/types.h"
 
@@ -24,6 +26,12 @@ lock_acquire(struct call *call)
 	if (args->token != 0 && args->if_version.stamp == 0)
 		return failure_set(&call->failure, ERR_INVALID,
 			"\"token\" resumes a lock and requires \"if_version\"");
+	if (args->lease_ms != 0 && args->grace_ms != 0 &&
+		(args->grace_ms < LOCK_GRACE_MS_MIN ||
+			args->grace_ms > LOCK_GRACE_MS_MAX(args->lease_ms)))
+		return failure_set(&call->failure, ERR_INVALID,
+			"with this lease, \"grace_ms\" must be from %d to %" PRIu64,
+			LOCK_GRACE_MS_MIN, LOCK_GRACE_MS_MAX(args->lease_ms));
 	args->ephemeral = true;
 	if (args->wait.data == NULL)
 		args->wait = bytes_of_string("majority");

@@ -91,8 +91,11 @@ static const struct param acquire_params[] = {
 	KEY,
 	VALUE,
 	VALUE_B64,
-	PARAM(grace_ms, INTEGER, OPTIONAL, 1, LOCK_GRACE_MS_MAX,
-		"report the lock as lost with this much of its lease left (default 10000)"),
+	PARAM(lease_ms, INTEGER, OPTIONAL, LOCK_LIFE_MS_MIN, LOCK_LIFE_MS,
+		"length of the lease (default 15000); repeat it to resume the lock"),
+	PARAM(grace_ms, INTEGER, OPTIONAL, 1, LOCK_GRACE_MS_MAX(LOCK_LIFE_MS),
+		"report the lock as lost with this much of its lease left "
+		"(default: the lease less 5000, at least 2000)"),
 	PARAM(if_version, VERSION, OPTIONAL, 0, 0, "replace the lock with this version"),
 	PARAM(token, TOKEN, OPTIONAL, 0, 0, "resume the lock with this fencing token"),
 	DURABLE,

@@ -11,9 +11,9 @@
 #include "base/now.h"
 #include "base/size.h"
 #include "control/call/call.h"
-#include "control/methods/methods.h"
 #include "control/health/readiness.h"
 #include "control/methods/kv.h"
+#include "control/methods/methods.h"
 #include "control/rpc/failure.h"
 #include "control/rpc/reply.h"
 #include "gossip/request.h"
@@ -33,7 +33,8 @@ fail_held(struct call *call, const char *holder)
 	if (holder[0] == '\0')
 		holder = "a former member";
 	failure_set(&call->failure, ERR_CONFLICT,
-		"%s holds this lock; it expires 15 s after its last renewal, unless "
+		"%s holds this lock; it expires at most 15 s after its last renewal, "
+		"unless "
 		"released",
 		holder);
 	call->failure.reason = "held";
@@ -205,6 +206,7 @@ settle_run(struct call *call, enum settle_kind kind)
 		.asks_all = bytes_equal(args->wait, bytes_of_string("all")),
 		.member_count = size_clamp(args->members),
 		.token = args->token,
+		.lease_ms = args->lease_ms,
 		.grace_ms = args->grace_ms,
 	};
 	struct work work = {
@@ -217,6 +219,11 @@ settle_run(struct call *call, enum settle_kind kind)
 	if (err != ERR_OK)
 		return err;
 	err = node_settle(call_node(call), &settle, call->now, &work.settling);
+	if (err == ERR_INVALID && args->token != 0 && args->lease_ms != 0)
+		return failure_set(&call->failure, err,
+			"cannot resume the lock: the key is invalid, or \"lease_ms\" "
+			"is "
+			"shorter than when it was acquired");
 	if (err != ERR_OK)
 		return kv_fail(call, err);
 	call->work = mem_copy(&work, sizeof(work));

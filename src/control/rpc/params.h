@@ -22,6 +22,7 @@ struct args {
 	bool durable;
 	struct bytes wait;
 	uint64_t token;
+	uint64_t lease_ms;
 	uint64_t grace_ms;
 
 	const json_t *prefix; /* a string, or an array of them */

@@ -15,7 +15,6 @@
 #include "gossip/state/own_writes.h"
 #include "gossip/state/store.h"
 #include "gossip/types.h"
-#include "wire/limits.h"
 #include "wire/message.h"
 
 /* How long the answer to a ping takes at most to end the suspicion that came with it,
@@ -39,15 +38,19 @@
 /* --- records about members --- */
 
 static uint64_t
-life_of(enum member_claim claim, uint64_t forget_after_ms)
+life_of(const struct self *self, enum member_claim claim)
 {
+	uint64_t forget_after_ms = self->settings->forget_after_ms;
+
 	switch (claim) {
 	case CLAIM_ALIVE:
 		break;
 	case CLAIM_DEAD:
 		return forget_after_ms;
 	case CLAIM_LEFT:
-		return forget_after_ms < LEFT_LIFE_MS ? forget_after_ms : LEFT_LIFE_MS;
+		return self->keeps_vote || forget_after_ms < LEFT_LIFE_MS
+			       ? forget_after_ms
+			       : LEFT_LIFE_MS;
 	}
 	return 0;
 }
@@ -84,7 +87,7 @@ self_write_member(const struct self *self, struct member *member,
 	struct record_view view = {
 		.kind = RECORD_MEMBER,
 		.stamp = claim == CLAIM_DEAD ? member->stamp + 1 : 0,
-		.life_ms = life_of(claim, self->settings->forget_after_ms),
+		.life_ms = life_of(self, claim),
 		.key = bytes_of(member->id, NODE_ID_SIZE),
 	};
 	enum err err;

@@ -51,6 +51,7 @@ struct self {
 	size_t needed_count;
 	uint64_t tell_at_us; /* when to tell others again; DEADLINE_NONE for never */
 	uint64_t leave_end_us;
+	bool keeps_vote;  /* so it is remembered for as long as a dead member */
 	bool is_detained; /* NOTICE_LEAVE_DONE waits for self_dismiss() */
 	bool has_clone;   /* this id was used by a run that the state does not know */
 };

@@ -4,7 +4,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "format/lease_terms.h"
 #include "gossip/membership/members.h"
+#include "gossip/settings.h"
 #include "gossip/settle/leases.h"
 #include "gossip/settle/post.h"
 #include "gossip/settle/voters.h"
@@ -12,6 +14,7 @@
 #include "gossip/state/readiness.h"
 #include "gossip/state/store.h"
 #include "gossip/sync/pull.h"
+#include "wire/limits.h"
 #include "wire/voters.h"
 
 /* A node that is not synced may lack any write, unless it has voted for them. */
@@ -42,6 +45,20 @@ reject_as_low(struct inquiry *inquiry)
 	return PROMISE_LOW;
 }
 
+/* A writer knows its own version first, and asks for the key again in the packet that
+ * releases it. So after a write that others have waited for, it has to pause once. */
+static bool
+has_to_yield(const struct inquiry *inquiry)
+{
+	struct promise *promise = inquiry->promise;
+
+	if (promise == NULL || promise->is_reserved || !promise->has_rival ||
+		promise->stamp == 0 || promise->attempt.asker != inquiry->attempt.asker)
+		return false;
+	promise->has_rival = false;
+	return true;
+}
+
 static enum promise_answer
 on_ask(struct inquiry *inquiry)
 {
@@ -49,11 +66,14 @@ on_ask(struct inquiry *inquiry)
 	uint64_t ballot = inquiry->request->proposal;
 	enum promise_answer answer = inquiry_check_base(inquiry, false);
 
+	if (inquiry->promise != NULL && inquiry->promise->is_reserved &&
+		!inquiry_has_reservation(inquiry))
+		inquiry->promise->has_rival = true;
 	if (answer != PROMISE_GIVEN)
 		return answer;
 	if (abstains(inquiry) || ballot >= HLC_STAMP_MAX)
 		return PROMISE_REFUSED;
-	answer = inquiry_check_free(inquiry);
+	answer = has_to_yield(inquiry) ? PROMISE_BUSY : inquiry_check_free(inquiry);
 	if (answer != PROMISE_GIVEN)
 		return answer;
 	if (ballot <= inquiry->here.stamp ||
@@ -176,6 +196,17 @@ answer_step(struct inquiry *inquiry)
 	return PROMISE_GIVEN;
 }
 
+static uint64_t
+lease_ms_of(const struct inquiry *inquiry)
+{
+	uint64_t lease_ms = inquiry->request->lease_ms;
+
+	if (inquiry->host->settings->feature_level < WIRE_FEATURES_LEASES ||
+		lease_ms < LOCK_LIFE_MS_MIN || lease_ms > LOCK_LIFE_MS)
+		return LOCK_LIFE_MS;
+	return lease_ms;
+}
+
 bool
 acceptor_answer(struct promises *promises, const struct settle_request *request,
 	struct member *asker, struct response *ret_response)
@@ -191,6 +222,7 @@ acceptor_answer(struct promises *promises, const struct settle_request *request,
 		if (request->life_ms == 0)
 			return false;
 	}
+	inquiry.lease_ms = lease_ms_of(&inquiry);
 	vote->type = MESSAGE_VOTE;
 	vote->promise.is_vote = voters_has_vote(voters, &voters->list);
 	vote->promise.answer = answer_step(&inquiry);

@@ -11,6 +11,7 @@
 
 #include "base/err.h"
 #include "base/now.h"
+#include "format/lease_terms.h"
 #include "gossip/settle/compat_acceptor.h"
 #include "gossip/settle/host.h"
 #include "gossip/settle/poll.h"

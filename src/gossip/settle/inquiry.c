@@ -3,6 +3,7 @@
 
 #include <stddef.h>
 
+#include "format/lease_terms.h"
 #include "gossip/membership/members.h"
 #include "gossip/settle/leases.h"
 #include "gossip/settle/post.h"
@@ -104,7 +105,8 @@ inquiry_grant(struct inquiry *inquiry, uint64_t stamp)
 		.id = {inquiry->key, stamp},
 		.token = inquiry->request->token != 0 ? inquiry->request->token : stamp,
 		.holder = inquiry->asker->start,
-		.left_ms = LOCK_LIFE_MS,
+		.left_ms = inquiry->lease_ms != 0 ? inquiry->lease_ms : LOCK_LIFE_MS,
+		.length_ms = inquiry->lease_ms,
 	};
 	struct lease *lease =
 		stamp != 0 ? leases_put(inquiry->promises->leases, &view) : NULL;

@@ -30,6 +30,7 @@ struct inquiry {
 	uint64_t key; /* from lease_key_of() */
 	struct version here;
 	struct version named;
+	uint64_t lease_ms;        /* the length that the request states, or 0 */
 	struct promise *promise;  /* NULL when there is none */
 	struct response response; /* without its type and its answer at first */
 };

@@ -14,6 +14,7 @@
 #include "gossip/membership/remembered.h"
 #include "gossip/membership/roster.h"
 #include "gossip/membership/self.h"
+#include "gossip/settings.h"
 #include "gossip/settle/host.h"
 #include "gossip/settle/post.h"
 #include "gossip/settle/selection.h"
@@ -108,7 +109,9 @@ have_members_changed(const struct leader *leader)
 void
 leader_init(struct leader *leader, struct promises *promises)
 {
-	*leader = (struct leader){.voters = promises->voters, .at_us = DEADLINE_NONE};
+	/* A reload may change node.voter, and the leader asks only new instances. */
+	*leader = (struct leader){
+		.voters = promises->voters, .at_us = DEADLINE_NONE, .is_unsure = true};
 	survey_init(&leader->survey, leader->voters);
 	change_init(&leader->change, promises);
 }
@@ -186,7 +189,8 @@ is_whole(const struct leader *leader)
 {
 	const struct members *members = host_of(leader)->members;
 
-	return voters_candidacy(leader->voters) == CANDIDACY_READY &&
+	return leader->voters->vote != 0 &&
+	       voters_candidacy(leader->voters) != CANDIDACY_LATER &&
 	       members->live_count > 1 &&
 	       members->live_count == remembered_cluster_size(members) &&
 	       !voters_are_mixed(leader->voters);
@@ -205,6 +209,25 @@ turn_us(const struct leader *leader)
 		if (members->live[i]->short_id < members->self->short_id)
 			at_us += FOUNDING_TURN_US + members->live[i]->rtt_us;
 	return at_us;
+}
+
+/* One voter is a single point of failure, which a majority of the members is not. So it
+ * needs an operator who has chosen that with node.voter. */
+static bool
+may_vote_alone(const struct leader *leader)
+{
+	const struct quorum_host *host = host_of(leader);
+	bool is_chosen = host->settings->voter_role == VOTER_ROLE_PERMANENT;
+	size_t eligible_count = 0;
+
+	for (size_t i = 0; i < host->members->live_count; i++) {
+		struct candidate candidate =
+			survey_look(&leader->survey, host->members->live[i]);
+
+		eligible_count += candidate.candidacy != CANDIDACY_NEVER;
+		is_chosen |= candidate_declines(candidate);
+	}
+	return is_chosen && eligible_count == 1;
 }
 
 /* Returns whether this node acts as the founder. */
@@ -226,7 +249,8 @@ found(struct leader *leader)
 			now_us(leader) + FOUNDING_WAIT_US +
 			FOUNDING_RESPONSE_COUNT * response_us(leader);
 	}
-	if (founder != NULL && member_is_live(founder) && !has_accepted)
+	if (!has_accepted && (voters_candidacy(leader->voters) == CANDIDACY_NEVER ||
+				     (founder != NULL && member_is_live(founder))))
 		return false;
 	if (!has_come(leader, turn_us(leader)))
 		return false;
@@ -237,7 +261,7 @@ found(struct leader *leader)
 		return true;
 	if (leader->survey.open_count == 0 && may_change(leader, has_accepted) &&
 		selection_propose(&leader->survey, SELECTION_SHRINK, &next) &&
-		next.count > 1)
+		(next.count > 1 || (next.count == 1 && may_vote_alone(leader))))
 		begin(leader, CHANGE_KIND_FIRST, &next, 0);
 	return true;
 }
@@ -502,10 +526,11 @@ leader_leave(struct leader *leader)
 
 	if (self->is_leaving)
 		return;
-	self->is_detained = voters_has_vote(leader->voters, &leader->voters->list);
+	self->is_detained = !self->keeps_vote &&
+			    voters_has_vote(leader->voters, &leader->voters->list);
 	leader->leaving_us = now_us(leader);
 	self_leave(self, *host_of(leader)->now);
-	if (self->is_detained)
+	if (self->is_detained || self->keeps_vote)
 		tell_leavers(leader);
 }
 

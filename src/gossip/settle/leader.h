@@ -51,7 +51,7 @@ struct leader {
 	struct list_id led_list; /* and its list */
 	uint64_t remind_at_us;   /* when to tell a silent leader the list; 0 if not */
 	uint64_t missed_count;   /* of the roster, at the last tick */
-	bool is_unsure;          /* its list may be that of a snapshot */
+	bool is_unsure; /* it has to exchange VOTERS with the leader, even as a spare */
 };
 
 void leader_init(struct leader *leader, struct promises *promises);

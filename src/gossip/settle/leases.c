@@ -8,9 +8,9 @@
 #include "base/mem.h"
 #include "base/now.h"
 #include "base/pack.h"
+#include "format/lease_terms.h"
 #include "gossip/membership/members.h"
 #include "gossip/state/digest.h"
-#include "gossip/types.h"
 
 /* The lease for every key. */
 static const struct lease_id unknown_id = {.key = 0, .stamp = 1};
@@ -110,6 +110,12 @@ leases_next(const struct lease *lease)
 	return next != NULL && next->id.key == lease->id.key ? next : NULL;
 }
 
+uint64_t
+lease_length_ms(const struct lease *lease)
+{
+	return lease->length_ms != 0 ? lease->length_ms : LOCK_LIFE_MS;
+}
+
 static struct lease_view
 view_of(const struct leases *leases, const struct lease *lease)
 {
@@ -135,6 +141,7 @@ add(struct leases *leases, const struct lease_view *view)
 
 	lease->id = view->id;
 	lease->holder = view->holder;
+	lease->length_ms = view->holder != 0 ? view->length_ms : 0;
 	lease->member = holder != NULL ? holder->short_id : 0;
 	lease->change =
 		post_note_row(leases->post, format_row_key(view->id, lease->row_key));
@@ -158,6 +165,11 @@ put(struct leases *leases, const struct lease_view *view, size_t count_max)
 		shares_remove(&leases->by_holder, lease->holder, 1);
 		shares_add(&leases->by_holder, 0, 1);
 		lease->holder = 0;
+		lease->length_ms = 0;
+		lease->change = post_note_row(leases->post, row_key_of(&lease->node));
+	}
+	if (lease->holder != 0 && view->length_ms > lease->length_ms) {
+		lease->length_ms = view->length_ms;
 		lease->change = post_note_row(leases->post, row_key_of(&lease->node));
 	}
 	lease->token = view->token;
@@ -249,7 +261,11 @@ leases_restore(struct leases *leases, const struct row *row)
 
 	if (reader.failed || !bytes_equal(row->key, format_row_key(view.id, space)))
 		return ERR_MALFORMED;
-	view.left_ms = LOCK_LIFE_MS;
+	/* The rows of release 0.3 end here. */
+	view.length_ms = read_varint_max(&reader, LOCK_LIFE_MS);
+	if (reader.failed || view.length_ms < LOCK_LIFE_MS_MIN)
+		view.length_ms = 0;
+	view.left_ms = view.length_ms != 0 ? view.length_ms : LOCK_LIFE_MS;
 	put(leases, &view, SIZE_MAX);
 	return ERR_OK;
 }
@@ -265,6 +281,7 @@ leases_fill_row(struct leases *leases, struct row *row)
 		return;
 	view = view_of(leases, lease);
 	lease_write(&writer, &view);
+	write_varint(&writer, lease->length_ms);
 	assert(!writer.failed);
 	row->removed = false;
 	row->value = writer_bytes(&writer);

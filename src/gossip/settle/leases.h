@@ -16,7 +16,7 @@
 /*
  * The leases that this node has granted, or that its own locks have. Each is a row on
  * disk from its grant to its end. Renewals are not stored: after a restart every stored
- * lease lasts the full LOCK_LIFE_MS again.
+ * lease has its full length again, or LOCK_LIFE_MS if that is unknown.
  *
  * A lease belongs to one start of its holder. A later start may have forgotten its last
  * timestamp and use the same ballot again, and must not release the lease then.
@@ -37,11 +37,12 @@ struct lease {
 	struct timer timer; /* when it expires */
 	struct lease_id id;
 	uint64_t token;
-	uint64_t holder;   /* its start; 0 if several requests had this ballot */
-	uint64_t member;   /* its short id, for error messages; 0 if unknown */
-	uint64_t change;   /* the number of the change that stores it */
-	bool is_contended; /* its request may yet fail to get a quorum */
-	bool is_ending;    /* its holder is about to release it */
+	uint64_t length_ms; /* 0 until a request of its only holder has stated it */
+	uint64_t holder;    /* its start; 0 if several requests had this ballot */
+	uint64_t member;    /* its short id, for error messages; 0 if unknown */
+	uint64_t change;    /* the number of the change that stores it */
+	bool is_contended;  /* its request may yet fail to get a quorum */
+	bool is_ending;     /* its holder is about to release it */
 	uint8_t row_key[LEASE_ROW_KEY_LEN];
 };
 
@@ -50,7 +51,7 @@ struct leases {
 	struct tree by_id;
 	struct heap ends;
 	struct shares by_holder;
-	uint8_t row_value[LEASE_LEN_MAX];
+	uint8_t row_value[LEASE_LEN_MAX + 2]; /* with the length */
 };
 
 /* Returns what stands for a key in a lease_id. Nobody can find another key for it. */
@@ -65,6 +66,9 @@ struct lease *leases_find(const struct leases *leases, struct lease_id id);
 /* Return the leases of one key by their stamps, and then NULL. */
 struct lease *leases_first(const struct leases *leases, uint64_t key);
 struct lease *leases_next(const struct lease *lease);
+
+/* Returns how long a renewal of the lease lasts at most. */
+uint64_t lease_length_ms(const struct lease *lease);
 
 /* Adds a lease, or extends it. Returns NULL if there is no room. */
 struct lease *leases_put(struct leases *leases, const struct lease_view *view);

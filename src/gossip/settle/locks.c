@@ -7,6 +7,7 @@
 
 #include "base/mem.h"
 #include "base/now.h"
+#include "format/lease_terms.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/self.h"
 #include "gossip/outputs.h"
@@ -19,7 +20,6 @@
 #include "wire/message.h"
 #include "wire/voters.h"
 
-#define LIFE_US (LOCK_LIFE_MS * MS_US)
 #define RENEWAL_INTERVAL_US (1 * SECOND_US)
 
 /* A renewal is not replaced by the next one while its responses may be on their way. */
@@ -131,6 +131,7 @@ provide(struct locks *locks, const struct lock_task *task)
 	poll_init(&lock->ending, locks->polls, task->terms, lock->task.key, on_ending);
 	lock->renewal.request.proposal = task->version.stamp;
 	lock->renewal.request.token = task->token;
+	lock->renewal.request.lease_ms = task->lease_ms;
 	lock->ending.request.proposal = task->version.stamp;
 	LIST_INSERT_HEAD(&locks->all, lock, entry);
 	if (task->version.hash != 0)
@@ -162,9 +163,15 @@ locks_fini(struct locks *locks)
 /* --- renewing --- */
 
 static uint64_t
+until_us(const struct lock *lock)
+{
+	return lock->task.asked_us + lock->task.lease_ms * MS_US;
+}
+
+static uint64_t
 lost_at_us(const struct lock *lock)
 {
-	return lock->task.asked_us + LIFE_US - lock->task.grace_ms * MS_US;
+	return until_us(lock) - lock->task.grace_ms * MS_US;
 }
 
 /* After a reload, the lease on this node is all that tells a lock from another
@@ -176,7 +183,8 @@ keep_own_lease(const struct lock *lock)
 		.id = lease_id_of(&lock->task),
 		.token = lock->task.token,
 		.holder = host_of(lock->locks)->members->self->start,
-		.left_ms = LOCK_LIFE_MS,
+		.left_ms = lock->task.lease_ms,
+		.length_ms = lock->task.lease_ms,
 	};
 
 	(void)leases_put(lock->locks->leases, &view);
@@ -229,7 +237,7 @@ lose(struct lock *lock)
 	lock->stage = STAGE_LOST;
 	poll_stop(&lock->renewal);
 	poll_stop(&lock->ending);
-	heap_set(&lock->locks->timers, &lock->timer, lock->task.asked_us + LIFE_US);
+	heap_set(&lock->locks->timers, &lock->timer, until_us(lock));
 }
 
 void
@@ -245,6 +253,34 @@ void
 locks_let_expire(struct locks *locks, const struct lock_task *task)
 {
 	lose(provide(locks, task));
+}
+
+void
+locks_restore(struct locks *locks, struct bytes key, struct version version)
+{
+	struct lock_task task = {
+		.key = key,
+		.version = version,
+		.asked_us = host_of(locks)->now->mono_us,
+	};
+	const struct lease *lease = leases_find(locks->leases, lease_id_of(&task));
+
+	if (lease == NULL)
+		return;
+	task.token = lease->token;
+	task.lease_ms = lease_length_ms(lease);
+	locks_let_expire(locks, &task);
+}
+
+bool
+locks_would_shorten(
+	const struct locks *locks, struct bytes key, uint64_t token, uint64_t lease_ms)
+{
+	const struct lease *lease = leases_first(locks->leases, lease_key_of(key));
+
+	while (lease != NULL && (lease->token != token || lease->length_ms <= lease_ms))
+		lease = leases_next(lease);
+	return lease != NULL;
 }
 
 /* --- releasing --- */
@@ -275,7 +311,7 @@ release(struct lock *lock)
 	}
 	lock->stage = STAGE_RELEASING;
 	poll_stop(&lock->renewal);
-	heap_set(&locks->timers, &lock->timer, now_us(lock) + LIFE_US);
+	heap_set(&locks->timers, &lock->timer, now_us(lock) + LOCK_LIFE_MS * MS_US);
 	begin_release(lock);
 }
 
@@ -326,23 +362,13 @@ bool
 locks_release(struct locks *locks, struct bytes key, struct version version)
 {
 	struct lock *lock = find(locks, key);
-	struct lock_task task = {
-		.key = key,
-		.version = version,
-		.asked_us = host_of(locks)->now->mono_us,
-	};
 
-	if (lock != NULL && lock->task.version.hash == version.hash) {
-		if (lock->stage == STAGE_HELD) {
-			lock->ending_us = now_us(lock);
-			hand_over(lock);
-		}
-		return true;
-	}
-	if (leases_find(locks->leases, lease_id_of(&task)) == NULL)
+	if (lock == NULL || lock->task.version.hash != version.hash)
 		return false;
-	/* The holder has not resumed the lock since a reload, and may still run. */
-	locks_let_expire(locks, &task);
+	if (lock->stage == STAGE_HELD) {
+		lock->ending_us = now_us(lock);
+		hand_over(lock);
+	}
 	return true;
 }
 
@@ -363,7 +389,7 @@ locks_look(const struct locks *locks, struct bytes key)
 		view.state = lock->stage == STAGE_HELD ? LOCK_HELD : LOCK_RELEASING;
 	view.version = lock->task.version;
 	view.token = lock->task.token;
-	view.until_us = lock->task.asked_us + LIFE_US;
+	view.until_us = until_us(lock);
 	return view;
 }
 

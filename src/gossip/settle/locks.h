@@ -36,6 +36,7 @@ struct lock_task {
 	struct version version;
 	uint64_t token;
 	struct poll_terms terms;
+	uint64_t lease_ms; /* the same for all versions of a token */
 	uint64_t grace_ms;
 	uint64_t asked_us; /* when the request was sent that a quorum has granted */
 };
@@ -48,6 +49,15 @@ void locks_hold(struct locks *locks, const struct lock_task *task, struct poll *
 
 /* Lets the lease of a written key run out, since its holder may still be at work. */
 void locks_let_expire(struct locks *locks, const struct lock_task *task);
+
+/* To be called for each ephemeral key of this node that has survived a reload. If it is
+ * a lock, it ends with its lease unless it is resumed. */
+void locks_restore(struct locks *locks, struct bytes key, struct version version);
+
+/* Whether the lock with this token is known to have a longer lease. Its holder may
+ * still count on that while it resumes the lock. */
+bool locks_would_shorten(
+	const struct locks *locks, struct bytes key, uint64_t token, uint64_t lease_ms);
 
 /* Deletes the key if it has that version, and ends the lease, without a handover. For
  * an attempt that has written nothing, the stamp is its ballot and the hash 0. */

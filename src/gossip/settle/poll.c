@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "base/now.h"
 #include "base/prng.h"
+#include "format/lease_terms.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/probe.h"
 #include "gossip/membership/remembered.h"
@@ -55,6 +56,14 @@ static struct member *
 member_of(const struct poll *poll, const struct respondent *respondent)
 {
 	return members_find(host_of(poll)->members, respondent->member);
+}
+
+static bool
+is_live(const struct poll *poll, const struct respondent *respondent)
+{
+	const struct member *member = member_of(poll, respondent);
+
+	return member != NULL && member_is_live(member);
 }
 
 static bool
@@ -161,12 +170,9 @@ plan_again(struct poll *poll)
 
 	if (poll->all.needed == 0)
 		return;
-	for (size_t i = 0; i < poll->all.asked; i++) {
-		const struct member *member = member_of(poll, &poll->respondents[i]);
-
+	for (size_t i = 0; i < poll->all.asked; i++)
 		count += has_agreed(&poll->respondents[i]) ||
-			 (member != NULL && member_is_live(member));
-	}
+			 is_live(poll, &poll->respondents[i]);
 	poll->all.needed = members_needed(poll, count);
 }
 
@@ -194,6 +200,22 @@ poll_can_succeed(const struct poll *poll, unsigned answers)
 	return poll->voters.asked - count_of(&poll->voters, answers) >=
 		       poll->voters.needed &&
 	       poll->all.asked - count_of(&poll->all, answers) >= poll->all.needed;
+}
+
+bool
+poll_can_succeed_soon(const struct poll *poll, unsigned answers)
+{
+	struct poll live = *poll;
+
+	for (size_t i = 0; i < poll->all.asked; i++) {
+		const struct respondent *respondent = &poll->respondents[i];
+
+		if (respondent->has_answered || is_live(poll, respondent))
+			continue;
+		live.all.asked--;
+		live.voters.asked -= respondent->is_voter;
+	}
+	return poll_can_succeed(&live, answers);
 }
 
 /* --- asking --- */
@@ -253,6 +275,9 @@ ask(struct poll *poll, struct respondent *respondent)
 	if (step == SETTLE_COMPARE || step == SETTLE_HAND_OVER)
 		message.settle.fingerprint = host_of(poll)->store->fingerprint;
 	message.settle.ticket = respondent->ticket;
+	if ((step != SETTLE_LOCK && step != SETTLE_HOLD) ||
+		poll->request.lease_ms == LOCK_LIFE_MS)
+		message.settle.lease_ms = 0;
 	if (poll->protocol->translate_request != NULL)
 		poll->protocol->translate_request(&message.settle);
 	respondent->at_us = now_us(poll);
@@ -286,7 +311,7 @@ poll_begin(struct poll *poll, enum settle_step step, struct version version,
 	poll->request.stamp = version.stamp;
 	poll->request.hash = version.hash;
 	poll->request.life_ms = life_ms;
-	poll->began_us = now_us(poll);
+	poll->began_us = poll->reserved_us = now_us(poll);
 	poll->repeat_count = 0;
 	poll->holder = 0;
 	(void)poll_plan(poll);
@@ -299,6 +324,18 @@ poll_begin(struct poll *poll, enum settle_step step, struct version version,
 				poll->request.key);
 		ask(poll, respondent);
 	}
+}
+
+void
+poll_keep_reservations(struct poll *poll)
+{
+	if (now_us(poll) - poll->reserved_us < poll->request.life_ms * MS_US / 3)
+		return;
+	poll->reserved_us = now_us(poll);
+	poll->request.life_ms = PROMISE_LIFE_MS;
+	for (size_t i = 0; i < poll->all.asked; i++)
+		if (has_agreed(&poll->respondents[i]))
+			ask(poll, &poll->respondents[i]);
 }
 
 bool
@@ -368,13 +405,10 @@ poll_is_awaited(const struct poll *poll, uint64_t patience_us)
 bool
 poll_is_unanimous(const struct poll *poll)
 {
-	for (size_t i = 0; i < poll->all.asked; i++) {
-		const struct member *member = member_of(poll, &poll->respondents[i]);
-
-		if (!has_agreed(&poll->respondents[i]) && member != NULL &&
-			member_is_live(member))
+	for (size_t i = 0; i < poll->all.asked; i++)
+		if (!has_agreed(&poll->respondents[i]) &&
+			is_live(poll, &poll->respondents[i]))
 			return false;
-	}
 	return true;
 }
 

@@ -58,6 +58,7 @@ struct poll {
 	struct timer timer;
 	const struct protocol *protocol;
 	uint64_t began_us;
+	uint64_t reserved_us; /* when the reservations were last extended */
 	size_t repeat_count;
 	struct respondent *respondents; /* sorted by member */
 	size_t size;
@@ -117,6 +118,13 @@ bool poll_has_quorum(const struct poll *poll, unsigned answers);
 
 /* Whether a quorum is possible without those who have given one of these answers. */
 bool poll_can_succeed(const struct poll *poll, unsigned answers);
+
+/* The same, also without those who are dead and have not responded. */
+bool poll_can_succeed_soon(const struct poll *poll, unsigned answers);
+
+/* Repeats the request to those who have agreed if their reservations will soon expire,
+ * which then last for PROMISE_LIFE_MS. */
+void poll_keep_reservations(struct poll *poll);
 
 /* Whether a live member may still be about to respond, given its round trip and this
  * much time for its disk. */

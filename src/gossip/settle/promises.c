@@ -8,7 +8,6 @@
 #include "base/now.h"
 #include "base/shares.h"
 #include "gossip/settings.h"
-#include "gossip/settle/host.h"
 #include "gossip/state/hlc.h"
 #include "gossip/state/store.h"
 #include "wire/record.h"
@@ -179,6 +178,7 @@ promises_reserve(struct promises *promises, uint64_t key, const struct attempt *
 		assert(!promise->is_reserved);
 		heap_cancel(&promises->spent, &promise->timer);
 		promise->is_reserved = true;
+		promise->has_rival = false;
 		promise->attempt = *attempt;
 		shares_add(&promises->by_asker, attempt->asker, 1);
 	}

@@ -45,6 +45,7 @@ struct promise {
 	bool is_reserved;
 	struct attempt attempt; /* for which it is */
 	uint64_t stamp;         /* of the write; 0 until this node had it */
+	bool has_rival; /* another attempt has asked since the reservation began */
 };
 
 struct promises {

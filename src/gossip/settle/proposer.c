@@ -83,9 +83,13 @@ on_confirmed(struct settling *settling, bool is_timer)
 	if (settling_is_lock(settling)) {
 		if (!poll_can_succeed(poll, REFUSALS))
 			settling_finish(settling, ERR_TIMEOUT);
-	} else if (settling_is_hopeless(settling, is_timer) &&
-		   (poll->all.counts[PROMISE_LOW] > 0 ||
-			   !poll_can_succeed(poll, REFUSALS))) {
+	} else if (poll_can_succeed_soon(poll, REFUSALS)) {
+		/* A rival that replaced the write now would leave its outcome unknown.
+		 */
+		if (is_timer)
+			poll_keep_reservations(poll);
+	} else if (poll->all.counts[PROMISE_LOW] > 0 ||
+		   !poll_can_succeed(poll, REFUSALS)) {
 		poll_release(poll);
 		settling_pause(settling);
 	}

@@ -46,7 +46,8 @@ view_of(const struct survey *survey, const struct voter *voter)
 
 	write_u64(&id, voter->member);
 	if (listed != NULL) {
-		const struct seat *seat = &voters->seats[listed - voters->list.voters];
+		const struct voter_seat *seat =
+			&voters->seats[listed - voters->list.voters];
 
 		snprintf(view.name, sizeof(view.name), "%s", seat->name);
 		if (view.state != VOTER_PRESENT)

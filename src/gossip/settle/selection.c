@@ -65,11 +65,12 @@ entry_of(const struct survey *survey, const struct member *member)
 	return (struct voter){member->short_id, survey_look(survey, member).vote};
 }
 
-/* Sorts the current voters into those that stay, and those that are absent. One that is
- * forgotten, has another lineage, or whose host has a new id, is in neither. */
+/* Sorts the current voters into those that stay, those that wait for a spare, and those
+ * that are absent. One that is forgotten, has another lineage, or whose host has a new
+ * id, is in none. */
 static void
 sort_out(const struct survey *survey, struct voter_list *present,
-	struct voter_list *absent)
+	struct voter_list *declining, struct voter_list *absent)
 {
 	const struct members *members = members_of(survey);
 	const struct voter_list *list = &survey->voters->list;
@@ -87,6 +88,9 @@ sort_out(const struct survey *survey, struct voter_list *present,
 				absent->voters[absent->count++] = *voter;
 		} else if (candidate.candidacy == CANDIDACY_READY) {
 			present->voters[present->count++] = entry_of(survey, member);
+		} else if (candidate_declines(candidate)) {
+			declining->voters[declining->count++] =
+				entry_of(survey, member);
 		} else if (candidate.is_known ||
 			   member->features < WIRE_FEATURES_VOTERS) {
 			absent->voters[absent->count++] = *voter;
@@ -131,17 +135,21 @@ selection_propose(const struct survey *survey, enum selection_level level,
 	struct voter_list *ret_next)
 {
 	struct voter_list next = {0};
+	struct voter_list declining = {0};
 	struct voter_list absent = {0};
 	const struct member *spare;
 	size_t count_max = WIRE_VOTER_COUNT_MAX;
 	size_t count_min;
 
-	sort_out(survey, &next, &absent);
-	count_min = level == SELECTION_SHRINK ? 0 : next.count + absent.count;
+	sort_out(survey, &next, &declining, &absent);
+	count_min = next.count + declining.count +
+		    (level == SELECTION_SHRINK ? 0 : absent.count);
 	if (level == SELECTION_FILL && count_min == WIRE_VOTER_COUNT_MAX)
 		count_max = next.count;
 	while (next.count < count_max && (spare = find_spare(survey, &next)) != NULL)
 		next.voters[next.count++] = entry_of(survey, spare);
+	for (size_t i = 0; i < declining.count && next.count < count_min; i++)
+		next.voters[next.count++] = declining.voters[i];
 	for (size_t i = 0; i < absent.count && next.count < count_min; i++)
 		next.voters[next.count++] = absent.voters[i];
 	if (level == SELECTION_SPREAD)

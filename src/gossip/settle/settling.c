@@ -10,6 +10,7 @@
 #include "base/mem.h"
 #include "base/now.h"
 #include "base/prng.h"
+#include "format/lease_terms.h"
 #include "gossip/membership/self.h"
 #include "gossip/settings.h"
 #include "gossip/settle/host.h"
@@ -62,6 +63,7 @@ lock_task_of(const struct settling *settling)
 		.version = version,
 		.token = task->token != 0 ? task->token : version.stamp,
 		.terms = task->terms,
+		.lease_ms = task->lease_ms,
 		.grace_ms = task->grace_ms,
 		.asked_us = settling->asked_us,
 	};
@@ -130,8 +132,9 @@ give_way(struct settling *settling)
 		settling_pause(settling);
 }
 
-bool
-settling_is_hopeless(const struct settling *settling, bool is_timer)
+/* Whether it is no use to wait for more responses, after some refusals. */
+static bool
+is_hopeless(const struct settling *settling, bool is_timer)
 {
 	const struct poll *poll = &settling->poll;
 	const size_t *counts = poll->all.counts;
@@ -320,7 +323,7 @@ on_promises(struct settling *settling, bool is_timer)
 	bool has_quorum = poll_has_quorum(poll, GIVEN);
 	bool is_over =
 		(is_wary && counts[PROMISE_LOCKED] + counts[PROMISE_NEWER] > 0) ||
-		(!has_quorum && settling_is_hopeless(settling, is_timer));
+		(!has_quorum && is_hopeless(settling, is_timer));
 
 	hlc_observe(settling_host(settling)->hlc, poll->stamp);
 	if (is_over && counts[PROMISE_LOCKED] > 0 &&
@@ -393,6 +396,7 @@ settling_ask(struct settling *settling, uint64_t life_ms)
 	poll->request.proposal = hlc_issue(host->hlc, host->now->wall_ms,
 		above < HLC_STAMP_MAX ? above : settling->before.stamp);
 	poll->request.token = task->token;
+	poll->request.lease_ms = task->lease_ms;
 	settling->stage = STAGE_ASKING;
 	poll_begin(poll, settling_is_lock(settling) ? SETTLE_LOCK : SETTLE_ASK,
 		settling->takes_back ? task->version : settling->before, life_ms);

@@ -42,6 +42,7 @@ struct settling_task {
 	struct version version;  /* stamp 0 when there must be none */
 	struct poll_terms terms;
 	uint64_t token; /* of a lock that is resumed, else 0 */
+	uint64_t lease_ms;
 	uint64_t grace_ms;
 	struct user user;
 };

@@ -96,9 +96,6 @@ void settling_confirm(struct settling *settling, uint64_t life_ms);
  * a new voter list. The operation has moved on then. */
 bool settling_take_confirmation(struct settling *settling, unsigned answers);
 
-/* Whether it is no use to wait for more responses, after some refusals. */
-bool settling_is_hopeless(const struct settling *settling, bool is_timer);
-
 /* Gives up the lease of a lock whose attempt has failed. */
 void settling_drop_lease(struct settling *settling);
 

@@ -34,6 +34,13 @@ struct candidate {
 	uint64_t vote;
 };
 
+/* Whether it could vote, but has node.voter = never. */
+static inline bool
+candidate_declines(struct candidate candidate)
+{
+	return candidate.candidacy == CANDIDACY_NEVER && candidate.vote != 0;
+}
+
 void survey_init(struct survey *survey, struct voters *voters);
 void survey_fini(struct survey *survey);
 

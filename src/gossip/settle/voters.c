@@ -74,7 +74,7 @@ update_seats(struct voters *voters)
 		const struct voter *voter = &voters->list.voters[i];
 		const struct member *member =
 			members_find(voters->host->members, voter->member);
-		struct seat *seat = &voters->seats[i];
+		struct voter_seat *seat = &voters->seats[i];
 
 		if (voters_state_of(voters, voter) == VOTER_PRESENT)
 			seat->absent_us = 0;
@@ -112,7 +112,7 @@ voters_candidacy(const struct voters *voters)
 {
 	const struct quorum_host *host = voters->host;
 
-	if (voters->vote == 0)
+	if (voters->vote == 0 || host->settings->voter_role == VOTER_ROLE_NEVER)
 		return CANDIDACY_NEVER;
 	return readiness_is_synced(host->readiness) && !host->self->is_leaving &&
 			       !voters->post->is_failing
@@ -238,7 +238,7 @@ voters_note_vote(struct voters *voters, uint64_t member, bool is_valid)
 static void
 adopt(struct voters *voters, const struct voter_list *list)
 {
-	struct seat seats[WIRE_VOTER_COUNT_MAX] = {0};
+	struct voter_seat seats[WIRE_VOTER_COUNT_MAX] = {0};
 
 	for (size_t i = 0; i < list->count; i++) {
 		const struct voter *old =

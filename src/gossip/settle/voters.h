@@ -20,7 +20,7 @@
 		WIRE_VOTER_COUNT_MAX * (1 + NODE_NAME_LEN_MAX))
 
 /* What this node knows of a voter for as long as it stays in the list. */
-struct seat {
+struct voter_seat {
 	char name[NODE_NAME_LEN_MAX + 1];
 	uint64_t absent_us; /* since when it is absent or void; 0 while it is present */
 };
@@ -43,7 +43,7 @@ struct voters {
 
 	/* The row on disk. */
 	struct voter_list list;
-	struct seat seats[WIRE_VOTER_COUNT_MAX];        /* only their names */
+	struct voter_seat seats[WIRE_VOTER_COUNT_MAX];  /* only their names */
 	struct list_id retired[WIRE_RETIRED_COUNT_MAX]; /* the latest last */
 	size_t retired_count;
 	uint64_t owner;             /* the short id that the vote belongs to */

@@ -7,9 +7,11 @@
 #include "base/bytes.h"
 #include "base/err.h"
 #include "base/now.h"
+#include "format/lease_terms.h"
 #include "gossip/types.h"
 #include "sim/world/recording.h"
 #include "sim/world/traffic.h"
+#include "wire/limits.h"
 
 #define TIMEOUT_US (5 * SECOND_US)
 
@@ -413,13 +415,24 @@ client_read(
 	begin(clients, client, (struct settle){.kind = SETTLE_KIND_GET});
 }
 
+static bool
+has_short_leases(const struct host *host)
+{
+	return host->settings.feature_level >= WIRE_FEATURES_LEASES;
+}
+
 void
 client_acquire(
 	struct clients *clients, struct client *client, enum key_set_id id, size_t key)
 {
 	choose(clients, client, CLIENT_ACQUIRING, id, key);
+	client->lease_ms = 0;
+	if (has_short_leases(client->host) && is_in(clients, 2))
+		client->lease_ms =
+			is_in(clients, 2) ? LOCK_LIFE_MS_MIN : 2 * LOCK_LIFE_MS_MIN;
 	begin(clients, client,
-		(struct settle){.grace_ms = is_in(clients, 2) ? 0 : SECOND_MS});
+		(struct settle){.lease_ms = client->lease_ms,
+			.grace_ms = is_in(clients, 2) ? 0 : SECOND_MS});
 }
 
 /* Replaces or deletes the version that this node has. */
@@ -466,7 +479,8 @@ start(struct clients *clients, struct client *client, enum key_set_id id)
 static void
 resume(struct clients *clients, struct client *client)
 {
-	if (now_us(client) >= client->lock.until_us) {
+	if (now_us(client) >= client->lock.until_us ||
+		(client->lease_ms != 0 && !has_short_leases(client->host))) {
 		client->state = CLIENT_IDLE;
 		return;
 	}
@@ -475,7 +489,8 @@ resume(struct clients *clients, struct client *client)
 	client->data = 0;
 	begin(clients, client,
 		(struct settle){.write.if_version = client->lock.version,
-			.token = client->lock.token});
+			.token = client->lock.token,
+			.lease_ms = client->lease_ms});
 }
 
 static void

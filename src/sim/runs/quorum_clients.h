@@ -56,7 +56,8 @@ struct client {
 	uint64_t timeout_us;
 	struct register_write write; /* the last version of its operation */
 	struct lock_view lock;       /* `until_us` is time of the world */
-	uint64_t data; /* the timestamp of its last write under the lock */
+	uint64_t data;     /* the timestamp of its last write under the lock */
+	uint64_t lease_ms; /* 0 for the default */
 	uint64_t release_us;
 	uint64_t acknowledged_us; /* when its last write was */
 };

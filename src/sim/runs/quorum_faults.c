@@ -65,6 +65,18 @@ draw_level(struct quorum_faults *run)
 				 &run->faults, WIRE_FEATURES - run->oldest_level + 1));
 }
 
+/* The first host of each cluster can always vote. */
+static void
+draw_settings(struct quorum_faults *run, size_t index, struct settings *settings)
+{
+	settings->feature_level = draw_level(run);
+	settings->voter_role = VOTER_ROLE_AUTO;
+	if (run->has_roles && settings->feature_level == WIRE_FEATURES)
+		settings->voter_role = (enum voter_role)faults_draw(
+			&run->faults, index >= run->cluster_count ? VOTER_ROLE_NEVER + 1
+								  : VOTER_ROLE_NEVER);
+}
+
 /* A host that is down has the new level when it starts. */
 static void
 reinstall(struct quorum_faults *run, struct host *host)
@@ -72,9 +84,10 @@ reinstall(struct quorum_faults *run, struct host *host)
 	bool was_running = host->node != NULL;
 
 	faults_stop(&run->faults, host, true);
-	host->settings.feature_level = draw_level(run);
-	run_log_note(run->faults.log, "fault: %s gets feature level %u", host->name,
-		host->settings.feature_level);
+	draw_settings(run, host->index, &host->settings);
+	run_log_note(run->faults.log,
+		"fault: %s gets feature level %u and voter role %d", host->name,
+		host->settings.feature_level, (int)host->settings.voter_role);
 	/* Release 0.2 keeps the rows that it ignores until it compacts its journal. */
 	if (host->settings.feature_level < WIRE_FEATURES_VOTERS &&
 		faults_one_in(&run->faults, 2))
@@ -112,7 +125,7 @@ quorum_faults_add(struct quorum_faults *run, bool has_storage)
 	if (run->kinds >> 31 != 0)
 		world->settings.zone = name;
 	world->settings.keeps = has_storage;
-	world->settings.feature_level = draw_level(run);
+	draw_settings(run, world->count, &world->settings);
 	host = world_add(world);
 	world->settings.zone = zone;
 	faults_set_side(&run->faults, host, 0);
@@ -283,6 +296,7 @@ quorum_faults_init(struct quorum_faults *run, struct voter_check *voters,
 	prng_init(&run->faults.prng, seed);
 	run->kinds = (unsigned)prng_next(&run->faults.prng);
 	run->kinds |= (unsigned)faults_draw(&run->faults, 1U << KIND_COUNT);
+	run->has_roles = faults_one_in(&run->faults, 3);
 	world_observe(world, &run->observer);
 }
 
@@ -311,7 +325,8 @@ quorum_faults_strike(struct quorum_faults *run)
 	if (faults_one_in(&run->faults, 6))
 		run->ambush = (enum change_stage)(
 			CHANGE_FREEZING + faults_draw(&run->faults, CHANGE_DECIDING));
-	if (run->oldest_level < WIRE_FEATURES && faults_one_in(&run->faults, 6))
+	if ((run->oldest_level < WIRE_FEATURES || run->has_roles) &&
+		faults_one_in(&run->faults, 6))
 		reinstall(run, faults_draw_host(&run->faults));
 	else if (faults_one_in(&run->faults, 3))
 		repair(run);

@@ -18,6 +18,8 @@ struct quorum_faults {
 	unsigned kinds;        /* a bit for each kind that this run has */
 	bool has_one_list;     /* may be set: hosts may join, and lose their state */
 	unsigned oldest_level; /* the lowest feature level that a host may have */
+	size_t cluster_count;  /* to be set: with how many the run begins */
+	bool has_roles;        /* hosts have a random node.voter */
 	bool began_mixed; /* that was 1: the members are fixed until `has_one_list` */
 	enum change_stage ambush; /* a fault waits for a change to get so far */
 	struct voter_knowledge saved[VOTER_CHECK_HOST_COUNT_MAX]; /* in backups */

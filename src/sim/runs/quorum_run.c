@@ -121,7 +121,7 @@ add_hosts(struct run *run)
 		count = 1 + (size_t)prng_below(&run->prng, QUORUM_NODE_COUNT_MAX);
 	run->has_two_clusters = run->chaos.faults.are_apart =
 		count >= 4 && !is_mixed && is_in(run, 4);
-	cluster_count = run->has_two_clusters ? 2 : 1;
+	cluster_count = run->chaos.cluster_count = run->has_two_clusters ? 2 : 1;
 	if (!run->has_two_clusters && !is_mixed && is_in(run, 4))
 		world->settings.forget_after_ms = 5 * SECOND_MS;
 	while (world->count < count) {

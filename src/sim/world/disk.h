@@ -4,6 +4,7 @@
 #include "base/bytes.h"
 #include "base/now.h"
 #include "base/tree.h"
+#include "format/kept.h"
 #include "gossip/node.h"
 #include "gossip/settings.h"
 #include "gossip/types.h"

@@ -167,7 +167,7 @@ input_give(struct node *node, const struct input *input)
 	case INPUT_TOUCH:
 		return write_key(node, input);
 	case INPUT_LEAVE:
-		node_leave(node, input->now);
+		node_stop(node, input->now);
 		break;
 	case INPUT_BOOTSTRAP:
 		return node_bootstrap(node, input->now);

@@ -7,8 +7,8 @@
 #include <unistd.h>
 
 #include "base/mem.h"
-#include "control/methods/methods.h"
 #include "control/clients/server.h"
+#include "control/methods/methods.h"
 #include "control/rpc/arena.h"
 #include "control/rpc/long_strings.h"
 #include "one_world.h"
@@ -90,7 +90,8 @@ accepts(const struct param *param, const char *fraction)
 	struct param alone[] = {*param, {0}};
 	struct failure failure = {0};
 	struct args args;
-	char *text = mem_format("{\"params\":{\"%s\":1%s}}", param->name, fraction);
+	char *text = mem_format("{\"params\":{\"%s\":%lld%s}}", param->name,
+		(long long)(param->min > 1 ? param->min : 1), fraction);
 	json_t *request = parse(text);
 	enum err err = params_read(alone, request, &args, &failure);
 

@@ -263,6 +263,23 @@ START_TEST(messages_survive_with_and_without_trailing_bytes)
 }
 END_TEST
 
+START_TEST(the_length_of_a_lease_follows_the_key)
+{
+	uint8_t data[WIRE_DATAGRAM_SIZE_MAX];
+	struct message message = largest(MESSAGE_PROPOSE);
+	size_t plain_len = encode_body(data, &message).len;
+	struct message back;
+	struct bytes body;
+
+	message.settle.lease_ms = 5000;
+	body = encode_body(data, &message);
+	ck_assert_uint_eq(body.len, plain_len + 2);
+	ck_assert_mem_eq(body.data + plain_len, "\x88\x27", 2);
+	ck_assert_int_eq(decode_body(MESSAGE_PROPOSE, body, &back), MESSAGE_TAKEN);
+	ck_assert_uint_eq(back.settle.lease_ms, 5000);
+}
+END_TEST
+
 START_TEST(truncated_bodies_are_rejected)
 {
 	uint8_t data[WIRE_DATAGRAM_SIZE_MAX];
@@ -403,6 +420,7 @@ main(void)
 	TCase *valid = add_case(suite, "valid");
 	TCase *invalid = add_case(suite, "invalid");
 
+	tcase_add_test(valid, the_length_of_a_lease_follows_the_key);
 	tcase_add_loop_test(
 		valid, messages_survive_with_and_without_trailing_bytes, 0, TYPE_COUNT);
 	tcase_add_test(valid, messages_without_a_key_fit_in_the_smallest_packet);
