@@ -113,10 +113,10 @@ libcli_la_SOURCES = \
 	%D%/run/event_queue.c %D%/run/event_queue.h \
 	%D%/run/events.c %D%/run/events.h \
 	%D%/run/guard.c %D%/run/guard.h \
+	%D%/run/health.c %D%/run/health.h \
 	%D%/run/loop.c %D%/run/loop.h \
 	%D%/run/signals.c %D%/run/signals.h \
 	%D%/run/supervisor.c %D%/run/supervisor.h \
-	%D%/service/health.c %D%/service/health.h \
 	%D%/service/listing.c %D%/service/listing.h \
 	%D%/service/listing_file.c %D%/service/listing_file.h \
 	%D%/service/registration.c %D%/service/registration.h

@@ -10,10 +10,10 @@
 #include "client/call.h"
 #include "client/connection.h"
 #include "client/session.h"
+#include "format/lease_terms.h"
 #include "os/clock.h"
 
-/* The daemon's length of a lease and its interval between renewals. */
-#define LEASE_MS 15000
+/* The daemon's interval between renewals. */
 #define RENEWAL_MS 1000
 
 /* The pause before a request or a connection attempt is repeated. It is also the time
@@ -43,6 +43,7 @@ struct lease *
 lease_add(struct rumor *rumor, json_t *params)
 {
 	json_int_t grace_ms = json_integer_value(json_object_get(params, "grace_ms"));
+	json_int_t length_ms = json_integer_value(json_object_get(params, "lease_ms"));
 	struct lease *lease = malloc(sizeof(*lease));
 	json_t *copy = json_deep_copy(params);
 
@@ -54,11 +55,14 @@ lease_add(struct rumor *rumor, json_t *params)
 	*lease = (struct lease){
 		.next = rumor->leases,
 		.params = copy,
-		.grace_ms = grace_ms > 0 ? (unsigned)grace_ms : LEASE_GRACE_MS_DEFAULT,
+		.length_ms = length_ms > 0 ? (unsigned)length_ms : LOCK_LIFE_MS,
 		.request_id = rumor->id + 1,
 		.request = LEASE_ACQUIRE,
 		.sent_ms = clock_boot_ms(),
 	};
+	lease->grace_ms = grace_ms > 0
+				  ? (unsigned)grace_ms
+				  : (unsigned)lease_default_grace_ms(lease->length_ms);
 	rumor->leases = lease;
 	return lease;
 }
@@ -207,12 +211,13 @@ queue_resume(struct rumor *rumor, const struct lease *lease, uint64_t now_ms)
 
 	snprintf(token, sizeof(token), "%" PRIu64, lease->token);
 
-	json_t *params = json_pack("{sO sO* sO* ss sO* sO* ss sI}", "key",
+	json_t *params = json_pack("{sO sO* sO* ss sO* sO* sO* ss sI}", "key",
 		lease_key(lease), "value", json_object_get(first, "value"), "value_b64",
 		json_object_get(first, "value_b64"), "wait",
 		string_or(first, "wait", "majority"), "members",
 		json_object_get(first, "members"), "durable",
-		json_object_get(first, "durable"), "if_version", lease->version,
+		json_object_get(first, "durable"), "lease_ms",
+		json_object_get(first, "lease_ms"), "if_version", lease->version,
 		"timeout_ms",
 		(json_int_t)(timeout_ms < RESUME_MS_MAX ? timeout_ms : RESUME_MS_MAX));
 	json_t *more = is_legacy ? json_pack("{sb}", "ephemeral", 1)
@@ -288,9 +293,9 @@ next_check_ms(const struct lease *lease)
 
 	if (lease->is_legacy)
 		return lease->sent_ms + LEGACY_CHECK_MS;
-	if (lease->deadline_ms + RENEWAL_MS + RETRY_MS < soonest_ms + LEASE_MS)
+	if (lease->deadline_ms + RENEWAL_MS + RETRY_MS < soonest_ms + lease->length_ms)
 		return soonest_ms;
-	return lease->deadline_ms + RENEWAL_MS + RETRY_MS - LEASE_MS;
+	return lease->deadline_ms + RENEWAL_MS + RETRY_MS - lease->length_ms;
 }
 
 static void

@@ -14,7 +14,6 @@
  * has given it up. Nothing here blocks.
  */
 
-#define LEASE_GRACE_MS_DEFAULT 10000
 #define LEASE_VERSION_SIZE 64
 
 enum lease_state {
@@ -37,6 +36,7 @@ struct lease {
 	json_t *grant;  /* its result */
 	char version[LEASE_VERSION_SIZE]; /* of the key; a resume changes it */
 	uint64_t token;
+	unsigned length_ms; /* of each renewal */
 	unsigned grace_ms;
 
 	enum lease_state state;

@@ -5,12 +5,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/now.h"
 #include "client/call.h"
 #include "client/connection.h"
 #include "client/lease.h"
 #include "client/ownership.h"
 #include "client/rumor.h"
 #include "client/session.h"
+#include "format/lease_terms.h"
 #include "os/clock.h"
 
 /* A request may take this long even if the wait is about to end: a shorter one could
@@ -24,6 +26,10 @@
 
 /* Slot n > 1 is the key with this mark and n. */
 #define SLOT_MARK "#"
+
+_Static_assert(RUMOR_LOCK_LEASE_MS_MIN == LOCK_LIFE_MS_MIN &&
+		       RUMOR_LOCK_LEASE_MS_MAX == LOCK_LIFE_MS,
+	"the public limits are the daemon's");
 
 struct slot {
 	json_t *key;
@@ -62,9 +68,25 @@ attempt_ms(const struct waiting *waiting)
 }
 
 static unsigned
+lease_ms(const struct rumor_lock *lock)
+{
+	return lock->lease_ms > 0 ? lock->lease_ms : LOCK_LIFE_MS;
+}
+
+static unsigned
 grace_ms(const struct rumor_lock *lock)
 {
-	return lock->grace_ms > 0 ? lock->grace_ms : LEASE_GRACE_MS_DEFAULT;
+	return lock->grace_ms > 0 ? lock->grace_ms
+				  : (unsigned)lease_default_grace_ms(lease_ms(lock));
+}
+
+/* Older daemons reject a parameter that they do not know, so it is only sent if needed.
+ */
+static bool
+put_unless(json_t *params, const char *name, size_t value, size_t usual)
+{
+	return value == usual ||
+	       json_object_set_new(params, name, json_integer((json_int_t)value)) == 0;
 }
 
 static enum rumor_result
@@ -82,9 +104,8 @@ request(const struct waiting *waiting, json_t *key, bool is_legacy)
 	enum rumor_result result;
 
 	if (rumor_value_put(params, lock->value, lock->value_len) &&
-		(lock->members == 0 ||
-			json_object_set_new(params, "members",
-				json_integer((json_int_t)lock->members)) == 0))
+		put_unless(params, "members", lock->members, 0) &&
+		put_unless(params, "lease_ms", lease_ms(lock), LOCK_LIFE_MS))
 		result = rumor_call(waiting->rumor,
 			is_legacy ? "kv.set" : "lock.acquire", params, &grant);
 	else
@@ -202,7 +223,20 @@ start_watch(struct waiting *waiting)
 		waiting->watch_id = 0;
 }
 
-/* Returns true once a slot is due, and false if the wait is over before that. */
+static bool
+is_eligible(struct waiting *waiting)
+{
+	const struct rumor_lock *lock = waiting->lock;
+
+	if (lock->is_eligible == NULL || lock->is_eligible(lock->context))
+		return true;
+	snprintf(waiting->error_reason, ERROR_REASON_SIZE, "ineligible");
+	snprintf(waiting->error_text, ERROR_TEXT_SIZE,
+		"the client is not eligible for the lock");
+	return false;
+}
+
+/* Returns true once an attempt is due, and false if the wait is over before that. */
 static bool
 await_slot(struct waiting *waiting)
 {
@@ -217,8 +251,12 @@ await_slot(struct waiting *waiting)
 		for (unsigned i = 0; i < waiting->slot_count; i++)
 			if (waiting->slots[i].due_ms < due_ms)
 				due_ms = waiting->slots[i].due_ms;
-		if (clock_boot_ms() >= due_ms)
+		if (!is_eligible(waiting))
+			due_ms = waiting->until_ms;
+		else if (clock_boot_ms() >= due_ms)
 			return true;
+		if (waiting->lock->is_eligible != NULL)
+			due_ms = earlier_ms(due_ms, clock_boot_ms() + PAUSE_ABSENT_MS);
 		session_step(rumor, due_ms);
 	}
 }
@@ -235,7 +273,8 @@ is_worth_retrying(const struct waiting *waiting, enum rumor_result result)
 static enum rumor_result
 acquire(struct waiting *waiting)
 {
-	enum rumor_result result = try_slots(waiting);
+	enum rumor_result result =
+		is_eligible(waiting) ? try_slots(waiting) : RUMOR_CONFLICT;
 
 	while (waiting->lock->wait_ms > 0 && is_worth_retrying(waiting, result)) {
 		if (result == RUMOR_CONFLICT && waiting->watch_id == 0)
@@ -275,6 +314,25 @@ make_slots(struct waiting *waiting)
 	return RUMOR_OK;
 }
 
+/* Returns NULL if the request is valid. */
+static const char *
+find_error(const struct rumor_lock *lock)
+{
+	if (lock->key == NULL)
+		return "a lock requires a key";
+	if (lock->limit > RUMOR_LOCK_LIMIT_MAX)
+		return "the limit exceeds 1000";
+	if (lock->grace_ms > RUMOR_LOCK_GRACE_MS_MAX)
+		return "the grace period exceeds 12 s";
+	if (lease_ms(lock) < LOCK_LIFE_MS_MIN || lease_ms(lock) > LOCK_LIFE_MS)
+		return "the lease must be from 5 to 15 s";
+	if (lock->lease_ms != 0 &&
+		(grace_ms(lock) < LOCK_GRACE_MS_MIN ||
+			grace_ms(lock) > LOCK_GRACE_MS_MAX(lock->lease_ms)))
+		return "the grace period must be from 2 s to the lease less 3 s";
+	return NULL;
+}
+
 enum rumor_result
 rumor_lock(struct rumor *rumor, const struct rumor_lock *lock, unsigned *ret_id)
 {
@@ -287,13 +345,8 @@ rumor_lock(struct rumor *rumor, const struct rumor_lock *lock, unsigned *ret_id)
 								: UINT64_MAX,
 	};
 
-	if (lock->key == NULL)
-		return fail(rumor, RUMOR_INVALID, "invalid", "a lock requires a key");
-	if (lock->limit > RUMOR_LOCK_LIMIT_MAX)
-		return fail(rumor, RUMOR_INVALID, "invalid", "the limit exceeds 1000");
-	if (lock->grace_ms > RUMOR_LOCK_GRACE_MS_MAX)
-		return fail(rumor, RUMOR_INVALID, "invalid",
-			"the grace period exceeds 12 s");
+	if (find_error(lock) != NULL)
+		return fail(rumor, RUMOR_INVALID, "invalid", find_error(lock));
 	session_enter(rumor);
 
 	enum rumor_result result = make_slots(&waiting);

@@ -178,6 +178,8 @@ enum rumor_result rumor_list(struct rumor *rumor, const char *prefix,
 
 #define RUMOR_LOCK_LIMIT_MAX 1000
 #define RUMOR_LOCK_GRACE_MS_MAX 12000
+#define RUMOR_LOCK_LEASE_MS_MIN 5000
+#define RUMOR_LOCK_LEASE_MS_MAX 15000
 
 /* Which lock to acquire. Optional members are left zero. */
 struct rumor_lock {
@@ -186,9 +188,21 @@ struct rumor_lock {
 	size_t value_len;
 	uint64_t wait_ms; /* how long to keep trying; 0 = once, UINT64_MAX = for ever */
 	unsigned limit;   /* how many may hold it at a time; 0 = 1 */
-	unsigned grace_ms; /* the time to stop after "kv.lost"; 0 = 10000 */
+	unsigned grace_ms; /* the time to stop after "kv.lost"; 0 = the lease less 5000,
+			      and at least 2000 */
 	size_t members;    /* as in struct rumor_write */
-	void *reserved[4];
+	/* These take the place of what earlier releases reserved. */
+	__extension__ union {
+		void *reserved[4];
+		struct {
+			/* Called before each attempt, and every 200 ms while waiting.
+			 * No attempt is made while it returns false. */
+			bool (*is_eligible)(void *context);
+			void *context;
+			unsigned lease_ms; /* from 5000 to 15000; 0 = 15000 */
+			char unused[2 * sizeof(void *) - sizeof(unsigned)];
+		};
+	};
 };
 
 /* Acquires a cluster-wide lock, or one of `limit` slots. Returns RUMOR_CONFLICT if it
@@ -198,7 +212,10 @@ struct rumor_lock {
  * The lock is a lease that the daemon renews, and that survives a reload or a short
  * restart. If only `grace_ms` of it are left, rumor_process() calls the notification
  * handler with "kv.lost" and the `key`, even if the daemon hangs. The id is valid until
- * rumor_unlock(), also after a loss. */
+ * rumor_unlock(), also after a loss.
+ *
+ * With a `lease_ms`, the grace period must be from 2000 to the lease less 3000. Daemons
+ * before 0.4 reject a lease below 15000 with RUMOR_INVALID. */
 enum rumor_result rumor_lock(
 	struct rumor *rumor, const struct rumor_lock *lock, unsigned *ret_id);
 

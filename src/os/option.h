@@ -3,6 +3,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 #include "base/err.h"
 
@@ -18,8 +19,11 @@ enum option_kind {
 	OPTION_COUNT, /* a number from 1 on */
 	OPTION_TIME,  /* how long to wait, in milliseconds */
 	OPTION_PAUSE, /* the same, but it may be 0 */
+	OPTION_WAIT,  /* as OPTION_TIME, or OPTION_FOREVER_MS for "forever" */
 	OPTION_TTL,   /* a time to live in milliseconds; 0 for "none" */
 };
+
+#define OPTION_FOREVER_MS (UINT64_C(1) << 53) /* a JSON number is still exact */
 
 struct option_entry {
 	const char *name;     /* without the hyphens; NULL ends a table */

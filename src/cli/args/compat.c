@@ -121,6 +121,7 @@ compat_number(const struct option_entry *entry, const char *argument)
 		argument += strspn(argument, " \t\n\v\f\r");
 		return argument + (*argument == '+');
 	case OPTION_TIME:
+	case OPTION_WAIT:
 		return is_between(argument, "24d", "2147483647ms") ? "24d" : argument;
 	case OPTION_TTL:
 		return is_between(argument, "100000000d", "9007199254740991ms")

@@ -234,6 +234,7 @@ read_number(const struct invocation *invocation, const struct option_entry *entr
 		[OPTION_COUNT] = {UNITS_COUNT, "1", "1000000"},
 		/* poll(2) takes an int of milliseconds. */
 		[OPTION_TIME] = {UNITS_DURATION, "1ms", "24d"},
+		[OPTION_WAIT] = {UNITS_DURATION, "1ms", "24d"},
 		[OPTION_PAUSE] = {UNITS_DURATION, "0s", "24d"},
 		/* A larger number of milliseconds would not be exact in every JSON
 		   reader. */
@@ -242,6 +243,10 @@ read_number(const struct invocation *invocation, const struct option_entry *entr
 	char reason[UNITS_REASON_SIZE];
 	uint64_t number = 0;
 
+	if (entry->kind == OPTION_WAIT && strcmp(argument, "forever") == 0) {
+		*ret_number = OPTION_FOREVER_MS;
+		return RUMOR_OK;
+	}
 	argument = compat_number(entry, argument);
 	if ((entry->kind != OPTION_TTL || strcmp(argument, "none") != 0) &&
 		units_parse(&ranges[entry->kind], argument, &number, reason) != ERR_OK)

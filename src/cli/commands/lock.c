@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include <inttypes.h>
+#include <limits.h>
 #include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -7,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/mem.h"
+#include "base/now.h"
 #include "base/size.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
@@ -14,6 +16,7 @@
 #include "cli/commands/quorum.h"
 #include "cli/run/child.h"
 #include "cli/run/daemon.h"
+#include "cli/run/health.h"
 #include "cli/run/loop.h"
 #include "client/rumor.h"
 #include "format/field.h"
@@ -21,6 +24,60 @@
 
 /* Longer than the name of a node and the number of a process. */
 #define HOLDER_SIZE 512
+
+/* The share of the lease that a program has to stop: 6 s of 15, and 2 s of 5. */
+#define GRACE_MS(lease_ms) ((lease_ms)*2 / 5)
+
+/* A check that is so much overdue has waited for an attempt to get the lock. */
+#define CHECK_STALE_MS 1000
+
+struct contender {
+	struct invocation *invocation;
+	struct loop loop;
+	struct health health;
+};
+
+/* --- the check --- */
+
+/* Waits for an event or for `until_ms`, and keeps the check going. */
+static enum event
+next_event(struct contender *contender, uint64_t until_ms)
+{
+	struct health *health = &contender->health;
+	enum event event =
+		loop_next(&contender->loop, earlier_ms(until_ms, health->due_ms));
+
+	if (event == EVENT_CHECK)
+		health_take_result(health, contender->loop.check.status);
+	health_advance(health);
+	return event;
+}
+
+static bool
+is_eligible(void *context)
+{
+	struct contender *contender = context;
+
+	(void)next_event(contender, loop_now());
+	return contender->health.is_healthy;
+}
+
+/* Waits for a run of the check that is under way or overdue. None may run while the
+ * guard starts, which would keep its socket open. */
+static bool
+is_still_healthy(struct contender *contender)
+{
+	struct health *health = &contender->health;
+
+	if (loop_now() >= health->due_ms + CHECK_STALE_MS &&
+		!child_runs(&contender->loop.check))
+		health_advance(health);
+	while (health->is_healthy && child_runs(&contender->loop.check))
+		(void)next_event(contender, 0);
+	return health->is_healthy;
+}
+
+/* --- acquiring --- */
 
 /* Says why the lock was not acquired, and who has it. */
 static enum rumor_result
@@ -32,6 +89,9 @@ report_refusal(const struct invocation *invocation, const struct rumor_lock *loc
 	void *holder;
 	size_t holder_len;
 
+	if (strcmp(rumor_error_reason(rumor), "ineligible") == 0)
+		return report(lock->wait_ms > 0 ? result : RUMOR_REFUSED,
+			"did not acquire %s, because the check fails", lock->key);
 	if (!is_held && strcmp(rumor_error_reason(rumor), "conflict") != 0)
 		return report_failure(invocation, result, lock->key);
 	if (lock->limit > 1)
@@ -54,6 +114,36 @@ report_refusal(const struct invocation *invocation, const struct rumor_lock *loc
 	return result;
 }
 
+/* Contends only while the last run of the check has passed. */
+static enum rumor_result
+acquire(struct contender *contender, struct rumor_lock lock, unsigned *ret_id)
+{
+	struct rumor *rumor = contender->invocation->rumor;
+	struct health *health = &contender->health;
+	uint64_t fall_count = health->settings.fall_count;
+	enum rumor_result result;
+
+	health->settings.fall_count = 1;
+	while (!health->is_healthy && !health->has_reported_failure)
+		(void)next_event(contender, 0);
+
+	uint64_t until_ms = loop_now() + lock.wait_ms;
+
+	while ((result = rumor_lock(rumor, &lock, ret_id)) == RUMOR_OK &&
+		!is_still_healthy(contender)) {
+		(void)rumor_unlock(rumor, *ret_id);
+		if (lock.wait_ms > 0)
+			lock.wait_ms =
+				until_ms > loop_now() ? until_ms - loop_now() : 1;
+	}
+	health->settings.fall_count = fall_count;
+	return result == RUMOR_OK
+		       ? result
+		       : report_refusal(contender->invocation, &lock, result);
+}
+
+/* --- holding --- */
+
 static void
 start_program(struct loop *loop, const struct invocation *invocation, unsigned id)
 {
@@ -72,89 +162,163 @@ start_program(struct loop *loop, const struct invocation *invocation, unsigned i
 	child_start(&loop->child, &(struct child_setup){
 					  .command_line = invocation->command_line,
 					  .environment = environment,
+					  .stop_ms = (unsigned)invocation_number(
+						  invocation, "kill_ms", 0),
 					  .rumor = loop->rumor,
 					  .lock_id = id,
 				  });
 }
 
-/* Runs the program, and returns the exit status. */
-static int
-hold(const struct invocation *invocation, unsigned id)
+/* Returns whether the program was stopped because of its lock or its check. */
+static bool
+supervise(struct contender *contender, const char *key)
 {
-	const char *program = invocation->command_line[0];
-	const char *key = rumor_lock_key(invocation->rumor, id);
-	bool is_reported = false;
-	struct loop loop;
+	const char *program = contender->invocation->command_line[0];
+	struct health *health = &contender->health;
+	struct loop *loop = &contender->loop;
+	bool is_stopped = false;
 	enum event event;
 
-	quorum_warn(rumor_lock_object(invocation->rumor, id));
-	loop_init(&loop, invocation);
-	start_program(&loop, invocation, id);
-	while ((event = loop_next(&loop, 0)) != EVENT_END) {
+	while ((event = next_event(contender, 0)) != EVENT_END) {
 		if (event == EVENT_SIGNAL) {
-			loop_pass_signal(&loop);
+			loop_pass_signal(loop);
 		} else if (event == EVENT_LOST) {
 			report(RUMOR_CONFLICT, "lost the lock %s; stopping %s", key,
 				program);
-			is_reported = true;
+			is_stopped = true;
+		} else if (health->due_ms != 0 && !health->is_healthy) {
+			child_stop(&loop->child);
+			report(RUMOR_CONFLICT, "giving up the lock %s; stopping %s",
+				key, program);
+			is_stopped = true;
 		}
+		/* The check of a server that shuts down fails, and must not cut that
+		 * short. */
+		if (is_stopped || loop_is_shutdown(loop))
+			health_stop(health);
 	}
-	if (loop.child.is_lock_lost && !is_reported)
+	return is_stopped;
+}
+
+/* Runs the program, and returns the exit status. */
+static int
+hold(struct contender *contender, unsigned id)
+{
+	const struct invocation *invocation = contender->invocation;
+	const char *program = invocation->command_line[0];
+	const char *key = rumor_lock_key(invocation->rumor, id);
+	struct loop *loop = &contender->loop;
+
+	quorum_warn(rumor_lock_object(invocation->rumor, id));
+	start_program(loop, invocation, id);
+
+	bool is_stopped = supervise(contender, key);
+
+	if (loop->child.is_lock_lost && !is_stopped)
 		report(RUMOR_CONFLICT, "lost the lock %s before %s exited", key,
 			program);
-	if (loop.child.is_lock_kept) {
+	if (loop->child.is_lock_kept) {
 		report(RUMOR_OK,
 			"%s stays locked until the background processes of %s exit",
 			key, program);
 	}
-	loop_pass_interrupt(&loop);
-	loop_fini(&loop);
-	return loop.child.is_lock_lost && loop.status == 0 ? RUMOR_CONFLICT
-							   : loop.status;
+	loop_pass_interrupt(loop);
+	return (is_stopped || loop->child.is_lock_lost) && loop->status == 0
+		       ? RUMOR_CONFLICT
+		       : loop->status;
 }
 
-static enum rumor_result
-run(struct invocation *invocation)
-{
-	uint64_t limit = field_count(invocation->params, "limit");
-	char holder[HOLDER_SIZE];
-	json_t *info;
-	unsigned id;
+/* --- the command --- */
 
-	if (limit > RUMOR_LOCK_LIMIT_MAX)
+static enum rumor_result
+check_arguments(const struct invocation *invocation)
+{
+	uint64_t lease_ms =
+		invocation_number(invocation, "lease_ms", RUMOR_LOCK_LEASE_MS_MAX);
+
+	if (field_count(invocation->params, "limit") > RUMOR_LOCK_LIMIT_MAX)
 		return report_usage(invocation, "--limit must be from 1 to %d",
 			RUMOR_LOCK_LIMIT_MAX);
+	if (lease_ms < RUMOR_LOCK_LEASE_MS_MIN || lease_ms > RUMOR_LOCK_LEASE_MS_MAX)
+		return report_usage(invocation, "--lease must be from 5s to 15s");
+	return RUMOR_OK;
+}
 
-	enum rumor_result result = daemon_await(invocation, invocation->timeout_ms);
+/* Connects, and writes the value that shows others who holds the lock. */
+static enum rumor_result
+name_holder(struct invocation *invocation, char holder[HOLDER_SIZE])
+{
+	bool waits_forever =
+		field_count(invocation->params, "wait") == OPTION_FOREVER_MS;
+	enum rumor_result result = daemon_await(
+		invocation, waits_forever ? UINT_MAX : invocation->timeout_ms);
+	json_t *info;
 
 	if (result == RUMOR_OK)
 		result = daemon_ask(invocation, "server.info", NULL, &info);
 	if (result != RUMOR_OK)
 		return result;
-	snprintf(holder, sizeof(holder), "%s pid %ld", field_text(info, "node"),
+	snprintf(holder, HOLDER_SIZE, "%s pid %ld", field_text(info, "node"),
 		(long)getpid());
 	json_decref(info);
+	return RUMOR_OK;
+}
+
+static enum rumor_result
+run(struct invocation *invocation)
+{
+	unsigned lease_ms = (unsigned)invocation_number(
+		invocation, "lease_ms", RUMOR_LOCK_LEASE_MS_MAX);
+	struct contender contender = {.invocation = invocation};
+	enum rumor_result result = check_arguments(invocation);
+	struct health_settings settings;
+	char holder[HOLDER_SIZE];
+	unsigned id;
+
+	if (result == RUMOR_OK)
+		result = health_read_options(invocation, "this host", &settings);
+	if (result == RUMOR_OK)
+		result = name_holder(invocation, holder);
+	if (result != RUMOR_OK)
+		return result;
 
 	const struct rumor_lock lock = {
 		.key = invocation->operands[0],
 		.value = holder,
 		.value_len = strlen(holder),
 		.wait_ms = field_count(invocation->params, "wait"),
-		.limit = (unsigned)limit,
-		.grace_ms = CHILD_LOCK_GRACE_MS,
+		.limit = (unsigned)field_count(invocation->params, "limit"),
+		.grace_ms = GRACE_MS(lease_ms),
 		.members = size_clamp(field_count(invocation->params, "members")),
+		.is_eligible = settings.command != NULL ? is_eligible : NULL,
+		.context = &contender,
+		.lease_ms = lease_ms,
 	};
 
-	result = rumor_lock(invocation->rumor, &lock, &id);
-	return result == RUMOR_OK ? (enum rumor_result)hold(invocation, id)
-				  : report_refusal(invocation, &lock, result);
+	loop_init(&contender.loop, invocation);
+	result = health_init(&contender.health, &contender.loop, &settings);
+	if (result == RUMOR_OK)
+		result = acquire(&contender, lock, &id);
+	if (result == RUMOR_OK)
+		result = (enum rumor_result)hold(&contender, id);
+	health_stop(&contender.health);
+	loop_fini(&contender.loop);
+	return result;
 }
 
 static const struct option_entry options[] = {
-	{"wait", "TIME", "wait up to TIME for the lock", .param = "wait",
-		.kind = OPTION_TIME},
+	{"wait", "TIME", "wait up to TIME for the lock, or \"forever\"",
+		.param = "wait", .kind = OPTION_WAIT},
+	{"lease", "TIME", "free it this long after a crash; 5s to 15s (15s)",
+		.param = "lease_ms", .kind = OPTION_TIME},
 	{"limit", "N", "allow up to N holders at a time", .param = "limit",
 		.kind = OPTION_COUNT},
+	{.name = "check",
+		.argument = "COMMAND",
+		.summary = "hold the lock only while this command succeeds"},
+	OPTIONS_OF_CHECK,
+	{"kill-timeout", "TIME", "send SIGKILL this long after SIGTERM (5s)",
+		.param = "kill_ms", .kind = OPTION_TIME},
 	OPTION_MEMBERS,
 	{0},
 };
@@ -167,11 +331,12 @@ const struct command command_lock = {
 	.text = "Acquires the lock KEY, runs PROGRAM, releases the lock when PROGRAM "
 		"exits, and returns its exit status. If PROGRAM was not run, the exit "
 		"status is 5 if the lock is held, 4 if the wait timed out or there is "
-		"no quorum, and 3 if the daemon is not running. If the lock is lost, "
-		"for example because a majority of voters is no longer reachable, "
-		"PROGRAM receives SIGTERM, followed 5 s later by SIGKILL, and the exit "
-		"status is not 0. RUMOR_LOCK_TOKEN holds a fencing token, and "
-		"RUMOR_LOCK_SLOT the slot from 1 to N.",
+		"no quorum, 7 if the check fails, and 3 if the daemon is not running. "
+		"If the check begins to fail, or the lock is lost, for example because "
+		"a majority of voters is no longer reachable, PROGRAM receives "
+		"SIGTERM, and SIGKILL before the lease ends; the exit status is then "
+		"not 0. RUMOR_LOCK_TOKEN holds a fencing token, and RUMOR_LOCK_SLOT "
+		"the slot from 1 to N.",
 	.options = options,
 	/* Longer than the 15 s for which a restarted 0.2 daemon grants no lock. */
 	.timeout_ms = 20000,

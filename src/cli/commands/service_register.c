@@ -1,7 +1,4 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
-#include <string.h>
-
 #include "base/address.h"
 #include "base/now.h"
 #include "cli/args/command.h"
@@ -10,9 +7,9 @@
 #include "cli/commands/service.h"
 #include "cli/run/child.h"
 #include "cli/run/daemon.h"
+#include "cli/run/health.h"
 #include "cli/run/loop.h"
 #include "cli/run/supervisor.h"
-#include "cli/service/health.h"
 #include "cli/service/registration.h"
 #include "client/rumor.h"
 #include "format/field.h"
@@ -147,7 +144,7 @@ serve(struct registrar *registrar)
 }
 
 static enum rumor_result
-start(struct registrar *registrar)
+start(struct registrar *registrar, const struct health_settings *settings)
 {
 	struct invocation *invocation = registrar->invocation;
 	/* Until it has synced, a node may only guess its address. */
@@ -155,20 +152,12 @@ start(struct registrar *registrar)
 		.handler = on_member,
 		.synced_only = true,
 		.no_hold = true};
-	const struct health_settings settings = {
-		.service = invocation->operands[0],
-		.command = invocation_option(invocation, "check"),
-		.interval_ms = invocation_number(invocation, "interval_ms", 2000),
-		.timeout_ms = invocation_number(invocation, "check_ms", 2000),
-		.rise_count = invocation_number(invocation, "rise", 2),
-		.fall_count = invocation_number(invocation, "fall", 3),
-	};
 	uint64_t until_ms = loop_now() + invocation->timeout_ms;
-	enum rumor_result result;
+	enum rumor_result result =
+		health_init(&registrar->health, &registrar->supervisor.loop, settings);
 
-	if (!health_init(&registrar->health, &registrar->supervisor.loop, &settings))
-		return report(
-			RUMOR_REFUSED, "cannot prepare the check: %s", strerror(errno));
+	if (result != RUMOR_OK)
+		return result;
 	do
 		result = registration_check_access(&registrar->registration);
 	while (result == RUMOR_UNREACHABLE && daemon_pause(until_ms));
@@ -183,10 +172,7 @@ static enum rumor_result
 check_arguments(
 	const struct invocation *invocation, char ret_address[ADDRESS_TEXT_SIZE])
 {
-	static const char *const of_check[] = {
-		"interval", "check-timeout", "rise", "fall"};
 	const char *address = invocation_option(invocation, "address");
-	const char *check = invocation_option(invocation, "check");
 
 	if (invocation_number(invocation, "port", 0) > UINT16_MAX)
 		return report_usage(
@@ -197,13 +183,6 @@ check_arguments(
 			"brackets or port",
 			address);
 	}
-	/* An empty command would always pass. */
-	if (check != NULL && check[strspn(check, " \t\n")] == '\0')
-		return report_usage(invocation, "--check: the command is empty");
-	for (size_t i = 0; i < sizeof(of_check) / sizeof(of_check[0]); i++)
-		if (check == NULL && invocation_has(invocation, of_check[i]))
-			report(RUMOR_OK, "warning: --%s has no effect without --check",
-				of_check[i]);
 	return service_check_arguments(invocation);
 }
 
@@ -218,7 +197,11 @@ run(struct invocation *invocation)
 	};
 	char address[ADDRESS_TEXT_SIZE] = "";
 	enum rumor_result result = check_arguments(invocation, address);
+	struct health_settings settings;
 
+	if (result == RUMOR_OK)
+		result = health_read_options(
+			invocation, invocation->operands[0], &settings);
 	if (result == RUMOR_OK)
 		result = supervisor_connect(
 			&registrar.supervisor, invocation->timeout_ms);
@@ -227,7 +210,7 @@ run(struct invocation *invocation)
 	registration_init(&registrar.registration, invocation->rumor,
 		invocation->operands[0], address[0] != '\0' ? address : NULL,
 		invocation->params);
-	result = start(&registrar);
+	result = start(&registrar, &settings);
 	if (result == RUMOR_OK)
 		result = serve(&registrar);
 	registration_fini(&registrar.registration);
@@ -245,14 +228,7 @@ static const struct option_entry options[] = {
 	{.name = "check",
 		.argument = "COMMAND",
 		.summary = "list it only while this command succeeds"},
-	{"interval", "TIME", "pause between checks (2s)", .param = "interval_ms",
-		.kind = OPTION_TIME},
-	{"check-timeout", "TIME", "fail a check that takes longer (2s)",
-		.param = "check_ms", .kind = OPTION_TIME},
-	{"rise", "N", "list it after N passes in a row (2)", .param = "rise",
-		.kind = OPTION_COUNT},
-	{"fall", "N", "remove it after N failures in a row (3)", .param = "fall",
-		.kind = OPTION_COUNT},
+	OPTIONS_OF_CHECK,
 	OPTION_KILL_TIMEOUT,
 	{0},
 };

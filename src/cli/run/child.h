@@ -38,8 +38,8 @@ struct child {
 	bool is_lock_kept; /* for processes that the program left in the background */
 };
 
-/* The grace period that such a lock needs: 5 s from SIGTERM to SIGKILL, and 1 s. */
-#define CHILD_LOCK_GRACE_MS 6000
+/* What is left of the lease of a lost lock when its program gets SIGKILL. */
+#define CHILD_KILL_MARGIN_MS 1000
 
 /* The default of --kill-timeout, for servers. */
 #define CHILD_SERVER_STOP_MS 30000

@@ -24,9 +24,8 @@
 #include "os/file.h"
 #include "os/pid1.h"
 
-/* The time between SIGTERM and SIGKILL, and what must be left of a lease then. */
+/* The default time between SIGTERM and SIGKILL. */
 #define STOP_MS 5000
-#define KILL_MARGIN_MS (CHILD_LOCK_GRACE_MS - STOP_MS)
 
 /* The longest sleep after the program has exited or was asked to. SIGKILL is repeated
  * at this interval, setsid(2) in a descendant causes no event, and the timeout of
@@ -153,8 +152,9 @@ on_notification(void *context, const char *method, const json_t *params)
 {
 	struct guard *guard = context;
 	unsigned left_ms = rumor_lock_remaining_ms(guard->rumor, guard->lock_id);
-	uint64_t kill_ms = clock_boot_ms() +
-			   (left_ms > KILL_MARGIN_MS ? left_ms - KILL_MARGIN_MS : 0);
+	uint64_t kill_ms =
+		clock_boot_ms() +
+		(left_ms > CHILD_KILL_MARGIN_MS ? left_ms - CHILD_KILL_MARGIN_MS : 0);
 
 	(void)params;
 	if (strcmp(method, "kv.lost") != 0)

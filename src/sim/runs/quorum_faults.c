@@ -231,19 +231,27 @@ forget(struct quorum_faults *run, struct host *host)
 void
 quorum_faults_rescue(struct quorum_faults *run)
 {
-	struct host *host = run->faults.world->hosts[0];
-	struct quorum_view view;
+	const struct world *world = run->faults.world;
+	bool has_acted = false;
 
 	if (voter_check_can_spare(run->voters, NULL, false))
 		return;
 	/* A node also gives up its vote if it suspects a clone. */
 	if (!voter_check_can_spare(run->voters, NULL, true))
-		forget_dead(run, host);
-	/* Only its name can link a wiped voter to its host. */
-	node_quorum(host->node, &view);
-	for (size_t i = 0; i < view.voter_count; i++)
-		if (view.voters[i].name[0] == '\0')
-			rescue_forget_voter(host, &view.voters[i]);
+		forget_dead(run, world->hosts[0]);
+	/* Only its name can link a wiped voter to its host, and the leader may lack
+	 * that. */
+	for (size_t i = 0; i < world->count && !has_acted; i++) {
+		struct quorum_view view;
+
+		node_quorum(world->hosts[i]->node, &view);
+		for (size_t j = 0; j < view.voter_count; j++) {
+			if (view.voters[j].name[0] != '\0')
+				continue;
+			rescue_forget_voter(world->hosts[i], &view.voters[j]);
+			has_acted = true;
+		}
+	}
 }
 
 /* --- choosing --- */

@@ -45,8 +45,40 @@ START_TEST(invalid_locks_are_rejected)
 	ck_assert_int_eq(LOCK(.key = "\xff"), RUMOR_INVALID);
 	ck_assert_int_eq(LOCK(.key = "k", .limit = 1001), RUMOR_INVALID);
 	ck_assert_int_eq(LOCK(.key = "k", .grace_ms = 12001), RUMOR_INVALID);
+	ck_assert_int_eq(LOCK(.key = "k", .lease_ms = 4999), RUMOR_INVALID);
+	ck_assert_int_eq(LOCK(.key = "k", .lease_ms = 15001), RUMOR_INVALID);
+	ck_assert_int_eq(
+		LOCK(.key = "k", .lease_ms = 5000, .grace_ms = 1999), RUMOR_INVALID);
+	ck_assert_int_eq(
+		LOCK(.key = "k", .lease_ms = 5000, .grace_ms = 2001), RUMOR_INVALID);
 	end();
 	ck_assert_uint_eq(fake.request_count, 0);
+}
+END_TEST
+
+static bool
+count_down(void *context)
+{
+	int *left = context;
+
+	return --*left < 0;
+}
+
+START_TEST(a_client_contends_only_while_it_is_eligible)
+{
+	int left = 3;
+
+	begin(ANSWERS(WATCHED(1), LEASE(2, "1", 5000), DONE(3)));
+	ck_assert_int_eq(LOCK(.key = "k", .is_eligible = count_down, .context = &left),
+		RUMOR_CONFLICT);
+	ck_assert_str_eq(rumor_error_reason(rumor), "ineligible");
+	ck_assert_int_eq(LOCK(.key = "k", .is_eligible = count_down, .context = &left,
+				 .wait_ms = 60000, .lease_ms = 5000),
+		RUMOR_OK);
+	ck_assert_int_eq(left, -1);
+	end();
+	ASSERT_REQUEST(fake, 1, "\"grace_ms\":2000,");
+	ASSERT_REQUEST(fake, 1, "\"lease_ms\":5000");
 }
 END_TEST
 
@@ -159,6 +191,7 @@ main(void)
 	tcase_set_timeout(tcase, 20);
 	tcase_add_test(tcase, a_lock_takes_one_request_and_so_does_its_release);
 	tcase_add_test(tcase, invalid_locks_are_rejected);
+	tcase_add_test(tcase, a_client_contends_only_while_it_is_eligible);
 	tcase_add_test(tcase, a_semaphore_takes_the_first_free_slot);
 	tcase_add_test(tcase, a_waiter_takes_the_slot_that_is_released);
 	tcase_add_test(tcase, a_waiter_polls_for_the_lock_of_a_dead_holder);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/service/health.h"
+#include "cli/run/health.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -21,7 +21,32 @@
 
 #define OUTPUT_SIZE 200
 
-bool
+enum rumor_result
+health_read_options(const struct invocation *invocation, const char *service,
+	struct health_settings *ret_settings)
+{
+	static const struct option_entry options[] = {OPTIONS_OF_CHECK};
+	const char *check = invocation_option(invocation, "check");
+
+	/* An empty command would always pass. */
+	if (check != NULL && check[strspn(check, " \t\n")] == '\0')
+		return report_usage(invocation, "--check: the command is empty");
+	for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++)
+		if (check == NULL && invocation_has(invocation, options[i].name))
+			report(RUMOR_OK, "warning: --%s has no effect without --check",
+				options[i].name);
+	*ret_settings = (struct health_settings){
+		.service = service,
+		.command = check,
+		.interval_ms = invocation_number(invocation, "interval_ms", 2000),
+		.timeout_ms = invocation_number(invocation, "check_ms", 2000),
+		.rise_count = invocation_number(invocation, "rise", 2),
+		.fall_count = invocation_number(invocation, "fall", 3),
+	};
+	return RUMOR_OK;
+}
+
+enum rumor_result
 health_init(struct health *health, struct loop *loop,
 	const struct health_settings *settings)
 {
@@ -31,8 +56,11 @@ health_init(struct health *health, struct loop *loop,
 		.settings = *settings,
 		.loop = loop,
 	};
-	return settings->command == NULL ||
-	       capture_open(&loop->output, OUTPUT_SIZE, false);
+	if (settings->command != NULL &&
+		!capture_open(&loop->output, OUTPUT_SIZE, false))
+		return report(
+			RUMOR_REFUSED, "cannot prepare the check: %s", strerror(errno));
+	return RUMOR_OK;
 }
 
 void

@@ -5,8 +5,23 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "base/err.h"
+#include "cli/args/invocation.h"
 #include "cli/run/loop.h"
+#include "client/rumor.h"
+#include "os/option.h"
+
+/* The options that go with --check; see health_read_options(). */
+/* clang-format off */
+#define OPTIONS_OF_CHECK \
+	{"interval", "TIME", "pause between checks (2s)", .param = "interval_ms", \
+		.kind = OPTION_TIME}, \
+	{"check-timeout", "TIME", "fail a check that takes longer (2s)", \
+		.param = "check_ms", .kind = OPTION_TIME}, \
+	{"rise", "N", "healthy after N passes in a row (2)", .param = "rise", \
+		.kind = OPTION_COUNT}, \
+	{"fall", "N", "unhealthy after N failures in a row (3)", .param = "fall", \
+		.kind = OPTION_COUNT}
+/* clang-format on */
 
 struct health_settings {
 	const char *service;  /* for messages */
@@ -34,8 +49,12 @@ struct health {
 	bool has_reported_failure;
 };
 
-/* Sets errno if it fails. */
-MUST_CHECK bool health_init(struct health *health, struct loop *loop,
+/* Reads --check and OPTIONS_OF_CHECK. Reports a mistake. */
+enum rumor_result health_read_options(const struct invocation *invocation,
+	const char *service, struct health_settings *ret_settings);
+
+/* Reports a failure. */
+enum rumor_result health_init(struct health *health, struct loop *loop,
 	const struct health_settings *settings);
 
 /* Ends the checks; the service stays unhealthy. Can be
