@@ -12,7 +12,7 @@ Checks rumord on this host, and its view of the cluster. Requires rumor and jq.
 
   -s, --socket=SOCKET    control socket (default: as for rumor)
   -t, --timeout=SECONDS  time to wait for the daemon (default: 10)
-  -v, --verbose          also print the notes of \`rumor status\`
+  -v, --verbose          print all notes of \`rumor status\`, not only those on voters
   -h, --help             print this help
   -V, --version          print the version
 
@@ -91,7 +91,8 @@ esac
 summary=$(jq -Rr --argjson verbose $is_verbose 'fromjson? | [
 	(.verdict.ok | booleans),
 	.members.alive,
-	([.verdict.reasons[] | select(.problem or $verbose).message] | join("; "))
+	([.verdict.reasons[] | select(.cause | not) | select(.problem or $verbose or
+		(.reason | IN("no-quorum", "absent-voter", "quorum-at-risk"))).message] | join("; "))
 ] | join(" ")' <<<"$output" 2>/dev/null)
 [[ $summary =~ ^(true|false)\ ([0-9]+)\ (.*)$ ]] ||
 	finish UNKNOWN "cannot parse the output of rumor status: $output"

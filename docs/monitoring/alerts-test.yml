@@ -171,3 +171,34 @@ tests:
             exp_annotations:
               summary: "rumord in cluster prod: no quorum"
               description: Locks and quorum writes fail. Run rumor status to see which voters must return.
+
+  # --- web3 is cut off, which leaves the others without a margin ---
+  - interval: 1m
+    input_series:
+      - series: rumord_info{job="rumord", instance="web1", node="web1", cluster="prod"}
+        values: 1x60
+      - series: rumord_info{job="rumord", instance="web3", node="web3", cluster="prod"}
+        values: 1x60
+      - series: rumord_reason{job="rumord", instance="web1", reason="quorum-at-risk", kind="note"}
+        values: 1x60
+      - series: rumord_reason{job="rumord", instance="web3", reason="alone", kind="problem"}
+        values: 1x60
+      - series: rumord_reason{job="rumord", instance="web3", reason="no-quorum", kind="problem"}
+        values: 1x60
+    alert_rule_test:
+      - alertname: RumordQuorumAtRisk
+        eval_time: 5m
+      - alertname: RumordQuorumAtRisk
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: prod, reason: quorum-at-risk}
+            exp_annotations:
+              summary: "rumord in cluster prod: quorum-at-risk"
+              description: Reported by 1 of the hosts, including web1. Run rumor status on that host for details.
+      - alertname: RumordProblem
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: prod, reason: alone}
+            exp_annotations:
+              summary: "rumord in cluster prod: alone"
+              description: Reported by 1 of the hosts, including web3. Run rumor status on that host for details.

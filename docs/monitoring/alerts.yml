@@ -13,8 +13,14 @@ groups:
           max_over_time(rumord_reason[5m])
           * on (job, instance) group_left (cluster, node) rumord_info == 1
 
+      # Without those that only follow from a host being cut off.
+      - record: rumord:cause
+        expr: >-
+          rumord:reason unless (rumord:reason{reason=~"dead-members|no-quorum|stale|unasked|weak-quorum"}
+          and on (job, instance) rumord:reason{reason=~"alone|key|no-address"})
+
       - alert: RumordProblem
-        expr: count by (cluster, reason) (rumord:reason{kind="problem", reason!="leaving"})
+        expr: count by (cluster, reason) (rumord:cause{kind="problem", reason!="leaving"})
         for: 10m
         labels:
           severity: warning
@@ -28,10 +34,20 @@ groups:
 
       # Conditions that are harmless for now, but should not persist.
       - alert: RumordNote
-        expr: count by (cluster, reason) (rumord:reason{kind="note", reason!~"insecure|suspects"})
+        expr: >-
+          count by (cluster, reason)
+          (rumord:cause{kind="note", reason!~"insecure|suspects|absent-voter|quorum-at-risk"})
         for: 1h
         labels:
           severity: info
+        annotations: *reason
+
+      # There is a quorum, but with fewer voters than it should have.
+      - alert: RumordQuorumAtRisk
+        expr: count by (cluster, reason) (rumord:cause{reason=~"absent-voter|quorum-at-risk"})
+        for: 10m
+        labels:
+          severity: warning
         annotations: *reason
 
       # No node has a quorum. A minority without one raises RumordSplit instead.

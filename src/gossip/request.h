@@ -206,9 +206,16 @@ struct member_view {
 	/* Of who is dead or has left. */
 	uint64_t gone_ms;   /* for how long it is */
 	uint64_t forget_ms; /* when it will be forgotten, from now on */
-	bool is_replaced; /* a live member has its name, or is the same host with a new
+	bool is_replaced; /* a later member has its name, or is the same host with a new
 			     one */
 };
+
+/* Returns the state to report. Nobody waits for a replaced member, so it has left. */
+static inline enum member_state
+member_view_state(const struct member_view *view)
+{
+	return view->is_replaced ? MEMBER_LEFT : view->state;
+}
 
 static inline bool
 member_view_is_live(const struct member_view *view)

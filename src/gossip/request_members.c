@@ -61,7 +61,7 @@ view_end(const struct node *node, const struct member *member, struct member_vie
 		view->gone_ms = node->now.wall_ms;
 	view->forget_ms = end.left_ms;
 	view->is_replaced = member->short_id == node->facts.former ||
-			    members_find_namesake(&node->members, member) != NULL;
+			    members_has_successor(&node->members, member);
 }
 
 static void

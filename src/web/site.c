@@ -210,6 +210,8 @@ tell_health(struct evhttp_request *request, const struct rumor_response *respons
 	evbuffer_add_printf(text, "%s\n", is_ok ? "ok" : "degraded");
 	json_array_foreach(reasons, i, reason)
 	{
+		if (json_object_get(reason, "cause") != NULL)
+			continue;
 		evbuffer_add_printf(text, "%s: %s\n",
 			json_string_value(json_object_get(reason, "reason")),
 			json_string_value(json_object_get(reason, "message")));

@@ -6,6 +6,7 @@
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
 #include "format/field.h"
+#include "os/option.h"
 
 static void
 show(const struct invocation *invocation, const json_t *result)
@@ -51,6 +52,14 @@ run(struct invocation *invocation)
 	return result;
 }
 
+static const struct option_entry options[] = {
+	{.name = "safe",
+		.summary = "change nothing unless there is a quorum",
+		.param = "safe"},
+	OPTION_JSON,
+	{0},
+};
+
 const struct command command_forget = {
 	.name = "forget",
 	.operands = "NODE...",
@@ -58,9 +67,10 @@ const struct command command_forget = {
 	.summary = "remove nodes that will not return",
 	.text = "Removes each NODE, given by name or ID, and its facts from all nodes. "
 		"It must be dead or have left, and it rejoins if it restarts with a "
-		"valid cluster key. The exit status is 1 if NODE is unknown, and 5 if "
-		"it may still be alive. Forgetting voters while there is no quorum "
-		"overrides them, which is safe only if they are permanently gone.",
-	.options = only_json,
+		"valid cluster key. The exit status is 1 if NODE is unknown, 5 if it "
+		"may still be alive, and 4 if --safe finds no quorum. Without --safe, "
+		"forgetting voters while there is no quorum overrides them: if they "
+		"are only cut off, a lock can then have two holders.",
+	.options = options,
 	.run = run,
 };

@@ -77,7 +77,8 @@ format_agreement(const json_t *member, char *text, size_t size)
 	if (field_is_true(member, "self"))
 		snprintf(text, size, "self");
 	else if (json_object_get(member, "gone_ms") != NULL)
-		snprintf(text, size, "gone for %s, forgotten in %s",
+		snprintf(text, size, "%sgone for %s, forgotten in %s",
+			field_is_true(member, "replaced") ? "replaced, " : "",
 			units_round_duration(field_count(member, "gone_ms"), gone),
 			units_round_duration(field_count(member, "forget_ms"), left));
 	else if (via != NULL)

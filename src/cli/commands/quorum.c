@@ -43,7 +43,9 @@ write_voters(const json_t *voters)
 		output_text(i == 0 ? "" : ", ");
 		fields_write(voter,
 			field_text(voter, "name")[0] != '\0' ? "{name}" : "{id}");
-		if (strcmp(field_text(voter, "state"), "present") != 0)
+		if (field_is_true(voter, "replaced"))
+			output_text(" (absent, replaced)");
+		else if (strcmp(field_text(voter, "state"), "present") != 0)
 			fields_write(voter, " ({state})");
 	}
 	output_text(json_array_size(voters) == 0 ? "none\n" : "\n");
@@ -70,6 +72,12 @@ quorum_show(const json_t *quorum)
 		fields_write(quorum, "; no new locks for {lock_wait_ms}");
 	output_text("\n");
 	write_voters(json_object_get(quorum, "voters"));
+	if (field_is_true(quorum, "available") &&
+		json_object_get(quorum, "tolerated_failures") != NULL)
+		fields_write(quorum,
+			field_count(quorum, "tolerated_failures") == 1
+				? "tolerates   1 failure\n"
+				: "tolerates   {tolerated_failures} failures\n");
 }
 
 void

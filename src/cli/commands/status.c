@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <inttypes.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/units.h"
 #include "cli/args/command.h"
@@ -10,6 +11,22 @@
 #include "cli/run/daemon.h"
 #include "client/rumor.h"
 #include "format/field.h"
+
+/* Writes the keywords of the reasons that follow from this one. */
+static void
+write_effects(const json_t *reasons, const char *cause)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < json_array_size(reasons); i++) {
+		const json_t *reason = json_array_get(reasons, i);
+
+		if (strcmp(field_text(reason, "cause"), cause) == 0)
+			fields_write(reason,
+				count++ == 0 ? " (implies {reason}" : ", {reason}");
+	}
+	output_text(count > 0 ? ")\n" : "\n");
+}
 
 /* Writes whether there is a problem, and a line for each problem and note. */
 static void
@@ -24,11 +41,14 @@ write_verdict(const json_t *verdict)
 	for (size_t i = 0; i < json_array_size(reasons); i++) {
 		const json_t *reason = json_array_get(reasons, i);
 
+		if (json_object_get(reason, "cause") != NULL)
+			continue;
 		if (field_is_true(reason, "problem"))
 			output_styled(STYLE_RED, "problem     ");
 		else
 			output_styled(STYLE_YELLOW, "note        ");
-		fields_write(reason, "{reason}: {message}\n");
+		fields_write(reason, "{reason}: {message}");
+		write_effects(reasons, field_text(reason, "reason"));
 	}
 }
 
@@ -172,7 +192,8 @@ const struct command command_status = {
 	.summary = "print the health of this node and its cluster",
 	.text = "The exit status is 1 if there is a problem: for example, this node is "
 		"leaving, its disk is failing, its state is full, no other node "
-		"responds, or a live member's state keeps differing from this node's. "
+		"responds, the quorum is lost, or a live member's state keeps "
+		"differing from this node's. "
 		"See rumor(1) for all problems and notes.",
 	.options = only_json,
 	.method = "cluster.status",

@@ -63,7 +63,7 @@ member_write(const struct member_view *view, const struct quorum_view *quorum,
 	reply_text(reply, "name", view->name);
 	reply_hex(reply, "id", bytes_of(view->id, sizeof(view->id)));
 	reply_text(reply, "address", address_format(&view->address, address));
-	reply_text(reply, "state", member_state_name(view->state));
+	reply_text(reply, "state", member_state_name(member_view_state(view)));
 	reply_word(reply, "start", view->start);
 	reply_text(reply, "zone", view->zone);
 	reply_text(reply, "version", view->software);
@@ -81,6 +81,7 @@ member_write(const struct member_view *view, const struct quorum_view *quorum,
 		reply_time(reply, "gone_since", now.wall_ms - view->gone_ms);
 		reply_uint(reply, "gone_ms", view->gone_ms);
 		reply_uint(reply, "forget_ms", view->forget_ms);
+		reply_bool(reply, "replaced", view->is_replaced);
 	}
 	compat_write_member(view, reply);
 	reply_close(reply, '}');

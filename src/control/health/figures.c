@@ -33,8 +33,8 @@ figures_add_member(struct figures *figures, const struct member_view *view)
 	struct group *groups = figures->groups;
 	bool is_live = member_view_is_live(view);
 
-	add_if(&groups[REASON_DEAD_MEMBERS],
-		view->state == MEMBER_DEAD && !view->is_replaced, view);
+	add_if(&groups[REASON_DEAD_MEMBERS], member_view_state(view) == MEMBER_DEAD,
+		view);
 	add_if(&groups[REASON_SUSPECTS],
 		view->state == MEMBER_SUSPECT && !view->by_streams, view);
 	add_if(&groups[REASON_NO_UDP], is_live && view->by_streams, view);
@@ -96,8 +96,11 @@ figures_take(struct figures *figures, const struct control *control)
 		figures->disk.stale_since_ms = 0;
 	for (int drop = 0; drop < DROP_COUNT; drop++)
 		figures->status.drops[drop] += figures->strain.drops[drop];
-	while (node_next_member(host->node, &cursor, &view))
+	while (node_next_member(host->node, &cursor, &view)) {
 		figures_add_member(figures, &view);
+		figures->status.members[view.state]--;
+		figures->status.members[member_view_state(&view)]++;
+	}
 	add_lost_peers(figures, host->node);
 }
 

@@ -6,9 +6,14 @@
 #include <string.h>
 
 #include "base/bytes.h"
+#include "base/now.h"
+#include "base/units.h"
 #include "control/rpc/reply.h"
 #include "gossip/request.h"
 #include "gossip/settings.h"
+
+/* A reboot takes less. */
+#define ABSENCE_MS (60 * SECOND_MS)
 
 /* --- the report --- */
 
@@ -184,6 +189,48 @@ quorum_explain_loss(const struct quorum_report *report, char text[QUORUM_TEXT_SI
 }
 
 void
+quorum_explain_absence(const struct quorum_report *report, char text[QUORUM_TEXT_SIZE])
+{
+	const struct quorum_view *view = &report->view;
+	char time[UNITS_TEXT_SIZE];
+
+	text[0] = '\0';
+	for (size_t i = 0; report->is_available && i < view->voter_count; i++) {
+		const struct voter_view *voter = &view->voters[i];
+
+		if (voter->absent_ms < ABSENCE_MS)
+			continue;
+		append(text, "%s%s", text[0] == '\0' ? "no vote from " : ", ",
+			voter->is_replaced ? "the former " : "");
+		append_voter(text, voter);
+		append(text, " (for %s)", units_round_duration(voter->absent_ms, time));
+	}
+	if (text[0] != '\0')
+		append(text, ": start it, add a host that can vote, or if it is gone "
+			     "permanently, run: rumor forget --safe NODE");
+}
+
+void
+quorum_explain_risk(const struct quorum_report *report, char text[QUORUM_TEXT_SIZE])
+{
+	const struct quorum_view *view = &report->view;
+	bool is_complete = count_voters(view, VOTER_PRESENT) == view->voter_count;
+
+	text[0] = '\0';
+	if (!report->is_available || view->tolerated_count > 0 ||
+		view->basis == BASIS_ALONE || (is_complete && !view->has_leases))
+		return;
+	append(text, "the next crash of a %s would lose the quorum%s: ",
+		view->basis == BASIS_VOTERS ? "voter" : "member",
+		view->has_leases ? ", and with it the locks that are held" : "");
+	append_voters(text, report, VOTER_ABSENT);
+	append(text,
+		count_voters(view, VOTER_ABSENT) > 0
+			? " must return before another host is stopped"
+			: "it takes three hosts with a vote to tolerate a failure");
+}
+
+void
 quorum_explain_weakness(const struct quorum_report *report, char text[QUORUM_TEXT_SIZE])
 {
 	const struct quorum_view *view = &report->view;
@@ -195,15 +242,19 @@ quorum_explain_weakness(const struct quorum_report *report, char text[QUORUM_TEX
 	append(text, "locks and quorum writes have only the guarantees of version 0.2, "
 		     "and may not survive a partition or a crash, because ");
 	if (view->basis == BASIS_OLD_RELEASE)
-		append(text, "%s runs that version: upgrade or forget it", obstacle);
+		append(text,
+			"%s runs that version: upgrade or forget it (rumor forget "
+			"--safe)",
+			obstacle);
 	else if (view->basis == BASIS_ABSENT_MEMBER)
 		append(text,
 			"all members must be up to choose the first voters, and %s is "
-			"not: start or forget it",
+			"not: start or forget it (rumor forget --safe)",
 			obstacle);
 	else
 		append(text, "no voters could be chosen: that needs two members with a "
-			     "working storage.path, and TCP between them");
+			     "working storage.path and TCP between them, and one "
+			     "without node.voter = never");
 }
 
 /* --- JSON --- */
@@ -225,6 +276,10 @@ write_voters(const struct quorum_view *view, struct reply *reply)
 		reply_text(reply, "name", voter->name);
 		reply_hex(reply, "id", bytes_of(voter->id, sizeof(voter->id)));
 		reply_text(reply, "state", states[voter->state]);
+		if (voter->state != VOTER_PRESENT)
+			reply_uint(reply, "absent_ms", voter->absent_ms);
+		if (voter->is_replaced)
+			reply_bool(reply, "replaced", true);
 		reply_close(reply, '}');
 	}
 	reply_close(reply, ']');
@@ -251,6 +306,7 @@ quorum_report_write(const struct quorum_report *report, struct reply *reply)
 	reply_uint(reply, "present", view->present_count);
 	reply_uint(reply, "needed", view->needed_count);
 	write_voters(view, reply);
+	reply_uint(reply, "tolerated_failures", view->tolerated_count);
 	reply_uint(reply, "epoch", view->epoch);
 	reply_bool(reply, "changing", view->is_changing || view->is_overriding);
 	reply_uint(reply, "lock_wait_ms", view->lock_wait_ms);

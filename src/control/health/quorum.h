@@ -38,6 +38,14 @@ void quorum_format_voters(
 void quorum_explain_loss(
 	const struct quorum_report *report, char text[QUORUM_TEXT_SIZE]);
 
+/* Which voters have been away for long, while there is a quorum. */
+void quorum_explain_absence(
+	const struct quorum_report *report, char text[QUORUM_TEXT_SIZE]);
+
+/* That one more failure would end the quorum, if a voter is away or a lock is held. */
+void quorum_explain_risk(
+	const struct quorum_report *report, char text[QUORUM_TEXT_SIZE]);
+
 /* Why the guarantees are weak, and what ends that. */
 void quorum_explain_weakness(
 	const struct quorum_report *report, char text[QUORUM_TEXT_SIZE]);

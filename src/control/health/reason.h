@@ -27,7 +27,10 @@ enum reason {
 	REASON_NO_TCP,
 	REASON_DISAGREEMENT,
 	REASON_SAME_NAME,
+	REASON_LOST_QUORUM, /* the problem that the next note becomes */
 	REASON_NO_QUORUM,
+	REASON_ABSENT_VOTER,
+	REASON_QUORUM_AT_RISK,
 	REASON_WEAK_QUORUM,
 	REASON_SUSPECTS,
 	REASON_INDIRECT,
@@ -49,6 +52,7 @@ enum reason {
 extern const struct reason_kind {
 	const char *word; /* for programs, such as "dead-members" */
 	bool is_problem;
+	bool follows_isolation; /* it says nothing new if no other node responds */
 } reasons[REASON_COUNT];
 
 /* A member whose state has differed for longer is reported: repair takes less. */
@@ -58,6 +62,8 @@ extern const struct reason_kind {
 
 struct verdict {
 	bool is_ok; /* there is no problem */
+	const char
+		*isolation; /* the word of the reason why no node responds, or NULL */
 	char texts[REASON_COUNT]
 		  [REASON_TEXT_SIZE]; /* "" when the reason does not hold */
 };

@@ -21,6 +21,9 @@
 /* A stray packet is reported for this long. */
 #define LATELY_US (60 * SECOND_US)
 
+/* A reboot of the voters or a partition should be over by then. */
+#define QUORUM_LOST_MS (10 * SECOND_MS)
+
 /* The share of a limit that counts as nearly full. */
 #define NEARLY_FULL 0.95
 
@@ -195,6 +198,14 @@ judge_alone(struct verdict *verdict, const struct figures *figures)
 	if (!is_alone(figures) || verdict->texts[REASON_KEY][0] != '\0')
 		return;
 	say(verdict, REASON_ALONE, "no other node responds");
+	/* The configuration has worked before. */
+	if (status->synced && figures->groups[REASON_DEAD_MEMBERS].count > 0) {
+		say(verdict, REASON_ALONE,
+			"%s: check the network, and that rumord runs on the others; if "
+			"they are gone permanently, see rumor help forget",
+			figures->quorum.is_available ? "" : ", so there is no quorum");
+		return;
+	}
 	for (size_t i = 0; i < count && i < SEED_NAMED_MAX; i++)
 		say(verdict, REASON_ALONE, "%s%s%s",
 			i == 0 ? "; seeds in cluster.join: " : ", ", strain->seeds[i],
@@ -287,7 +298,7 @@ judge_dead(struct verdict *verdict, const struct figures *figures)
 
 	say_group(verdict, figures, REASON_DEAD_MEMBERS, "no response from ",
 		": check that the host is up and rumord is running; if it is gone "
-		"permanently, run: rumor forget");
+		"permanently, run: rumor forget --safe");
 	if (dead->count > GROUP_NAMED_MAX) {
 		say(verdict, REASON_DEAD_MEMBERS,
 			" NODE...; rumor members --state dead lists them");
@@ -324,16 +335,20 @@ judge_members(struct verdict *verdict, const struct figures *figures)
 
 _Static_assert(QUORUM_TEXT_SIZE <= REASON_TEXT_SIZE, "a reason has room for the text");
 
-/* These are notes, because plain reads and writes need no quorum. */
 static void
 judge_quorum(struct verdict *verdict, const struct figures *figures)
 {
 	const struct status *status = &figures->status;
+	const struct quorum_report *quorum = &figures->quorum;
+	enum reason loss = quorum->view.lost_ms >= QUORUM_LOST_MS ? REASON_LOST_QUORUM
+								  : REASON_NO_QUORUM;
 
 	if (!status->synced || status->leaving || status->up_us < YOUNG_US)
 		return;
-	quorum_explain_loss(&figures->quorum, verdict->texts[REASON_NO_QUORUM]);
-	quorum_explain_weakness(&figures->quorum, verdict->texts[REASON_WEAK_QUORUM]);
+	quorum_explain_loss(quorum, verdict->texts[loss]);
+	quorum_explain_absence(quorum, verdict->texts[REASON_ABSENT_VOTER]);
+	quorum_explain_risk(quorum, verdict->texts[REASON_QUORUM_AT_RISK]);
+	quorum_explain_weakness(quorum, verdict->texts[REASON_WEAK_QUORUM]);
 }
 
 static void
@@ -452,6 +467,19 @@ judge_time(struct verdict *verdict, const struct figures *figures)
 			status->health);
 }
 
+static const char *
+find_isolation(const struct verdict *verdict, const struct figures *figures)
+{
+	static const enum reason causes[] = {
+		REASON_NO_ADDRESS, REASON_KEY, REASON_ALONE};
+
+	for (size_t i = 0; is_alone(figures) && i < sizeof(causes) / sizeof(causes[0]);
+		i++)
+		if (verdict->texts[causes[i]][0] != '\0')
+			return reasons[causes[i]].word;
+	return NULL;
+}
+
 void
 verdict_reach(struct verdict *verdict, const struct figures *figures)
 {
@@ -463,6 +491,7 @@ verdict_reach(struct verdict *verdict, const struct figures *figures)
 	judge_state(verdict, &figures->status);
 	judge_resources(verdict, figures);
 	judge_time(verdict, figures);
+	verdict->isolation = find_isolation(verdict, figures);
 	for (size_t i = 0; i < REASON_COUNT; i++)
 		if (reasons[i].is_problem && verdict->texts[i][0] != '\0')
 			verdict->is_ok = false;

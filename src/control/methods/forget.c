@@ -2,6 +2,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/bytes.h"
@@ -19,6 +20,10 @@
 
 /* Less than the default timeout of clients. */
 #define NEW_LIST_TIMEOUT_MS 4000
+
+/* For "safe": how long a quorum may take to respond, and which key it is asked for. */
+#define PROOF_TIMEOUT_MS 2000
+#define PROOF_KEY "quorum"
 
 struct work {
 	size_t count;
@@ -98,8 +103,8 @@ await_list(struct call *call)
 		NEW_LIST_TIMEOUT_MS);
 }
 
-enum err
-member_forget(struct call *call)
+static enum err
+forget(struct call *call)
 {
 	struct bytes member = call->args.node;
 	const struct key_host *keys = &call->control->host.keys;
@@ -126,4 +131,75 @@ member_forget(struct call *call)
 	call->control->is_changed = true;
 	call_follow_node(call);
 	return await_list(call);
+}
+
+/* --- "safe" --- */
+
+static enum err
+fail_unsafe(struct call *call)
+{
+	failure_set(&call->failure, ERR_TIMEOUT,
+		"%.*s was not forgotten, because this host has no quorum and may be "
+		"cut off; only if the absent hosts are switched off for good, repeat "
+		"the command without --safe",
+		(int)call->args.node.len, (const char *)call->args.node.data);
+	call->failure.reason = "unsettled";
+	return ERR_TIMEOUT;
+}
+
+struct proof {
+	struct settling *read;
+};
+
+static void
+end_proof(struct call *call)
+{
+	const struct proof *proof = call->work;
+
+	node_end_settle(call_node(call), proof->read, call->now);
+}
+
+static enum err
+await_proof(struct call *call)
+{
+	const struct proof *proof = call->work;
+	uint64_t until_us = call->began_us + PROOF_TIMEOUT_MS * MS_US;
+	struct quorum_report quorum;
+
+	if (!node_settled(call_node(call), proof->read).is_done) {
+		if (call->now.mono_us >= until_us)
+			return fail_unsafe(call);
+		call_wait(call, await_proof, until_us);
+		return ERR_OK;
+	}
+	end_proof(call);
+	free(call->work);
+	call->work = NULL;
+	call->end = NULL;
+	quorum_report_take(&quorum, call_node(call));
+	return quorum.is_available ? forget(call) : fail_unsafe(call);
+}
+
+/* Failure detection declares the other side of a partition dead one by one, so it still
+ * sees a quorum when the first of them can be forgotten. A quorum read does not. */
+static enum err
+forget_safely(struct call *call)
+{
+	const struct settle read = {
+		.kind = SETTLE_KIND_GET, .write.key = bytes_of_string(PROOF_KEY)};
+	struct proof proof;
+
+	if (node_settle(call_node(call), &read, call->now, &proof.read) != ERR_OK)
+		return fail_unsafe(call);
+	call->work = mem_copy(&proof, sizeof(proof));
+	call->end = end_proof;
+	call->control->is_changed = true;
+	call_follow_node(call);
+	return await_proof(call);
+}
+
+enum err
+member_forget(struct call *call)
+{
+	return call->args.safe ? forget_safely(call) : forget(call);
 }

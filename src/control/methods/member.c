@@ -16,7 +16,8 @@ is_wanted(const struct call *call, const struct member_view *view)
 	struct bytes state = call->args.state;
 
 	return state.data == NULL ||
-	       bytes_equal(state, bytes_of_string(member_state_name(view->state)));
+	       bytes_equal(state,
+		       bytes_of_string(member_state_name(member_view_state(view))));
 }
 
 enum err

@@ -4,7 +4,7 @@
 #include "control/api/keys.h"
 #include "control/api/settings.h"
 #include "control/rpc/params.h"
-#include "gossip/request.h"
+#include "format/lease_terms.h"
 #include "gossip/settings.h"
 
 /* The largest integer that every JSON library reads exactly. */
@@ -192,6 +192,7 @@ static const struct param join_params[] = {
 static const struct param forget_params[] = {
 	PARAM(node, TEXT, REQUIRED, 1, NODE_NAME_LEN_MAX,
 		"name or ID of a member that is dead or has left"),
+	PARAM(safe, BOOLEAN, OPTIONAL, 0, 0, "change nothing unless a quorum responds"),
 	{0}
 };
 

@@ -105,7 +105,7 @@ fail_unsettled(struct call *call, const struct settled *settled)
 	else if (reachable < settled->enough)
 		failure_set(&call->failure, ERR_TIMEOUT,
 			"%s: no quorum (%zu %s%s needed, %zu reachable); %s until they "
-			"are removed with rumor forget",
+			"return; see rumor status",
 			what, settled->enough, who, plural, reachable,
 			settled->counts_voters ? "absent voters count"
 					       : "dead members count");

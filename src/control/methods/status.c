@@ -34,6 +34,9 @@ write_verdict(const struct verdict *verdict, struct reply *reply)
 		reply_text(reply, "reason", reasons[i].word);
 		reply_bool(reply, "problem", reasons[i].is_problem);
 		reply_text(reply, "message", verdict->texts[i]);
+		if (reasons[i].follows_isolation && verdict->isolation != NULL &&
+			verdict->isolation != reasons[i].word)
+			reply_text(reply, "cause", verdict->isolation);
 		reply_close(reply, '}');
 	}
 	reply_close(reply, ']');

@@ -54,6 +54,7 @@ struct args {
 	struct bytes invitation;
 	bool merge;
 	bool force;
+	bool safe;
 	bool values;
 	bool exclusive;
 

@@ -160,8 +160,10 @@ take_out(struct members *members, const struct member *member)
 		remove_live(members, member);
 }
 
-struct member *
-members_find_namesake(const struct members *members, const struct member *member)
+/* Returns another member with the name that is live, or has a record after `stamp`. */
+static struct member *
+find_namesake(
+	const struct members *members, const struct member *member, uint64_t stamp)
 {
 	size_t place = place_of(members->sorted, members->count, member, compare_place);
 
@@ -172,10 +174,22 @@ members_find_namesake(const struct members *members, const struct member *member
 
 		if (strcmp(other->name, member->name) != 0)
 			break;
-		if (other != member && member_is_live(other))
+		if (other != member && (member_is_live(other) || other->stamp > stamp))
 			return other;
 	}
 	return NULL;
+}
+
+struct member *
+members_find_namesake(const struct members *members, const struct member *member)
+{
+	return find_namesake(members, member, UINT64_MAX);
+}
+
+bool
+members_has_successor(const struct members *members, const struct member *member)
+{
+	return find_namesake(members, member, member->stamp) != NULL;
 }
 
 bool

@@ -134,6 +134,9 @@ struct member *members_find_at(
 struct member *members_find_namesake(
 	const struct members *members, const struct member *member);
 
+/* Whether another member with its name is live, or has started or left since. */
+bool members_has_successor(const struct members *members, const struct member *member);
+
 /* Whether there are as many live members as there may be, so that none can be replaced.
  */
 bool members_are_full(const struct members *members);

@@ -35,8 +35,9 @@ const isHampered = member => isDifferent(member) || troubles(member).length > 0;
 function stateText(member) {
 	const since = 'gone_ms' in member ? ` for ${duration(member.gone_ms)}` : '';
 	const path = member.via ? ` via ${member.via}` : '';
+	const state = member.replaced ? 'replaced, gone' : member.state;
 
-	return [member.state + since + path, ...troubles(member)].join(', ');
+	return [state + since + path, ...troubles(member)].join(', ');
 }
 
 function agreementText(member) {
@@ -138,6 +139,22 @@ export function showMembers(list) {
 	members = list;
 	sort();
 	show();
+}
+
+function voterText({name, id, state, replaced}) {
+	return (name || id) + (state === 'present' ? '' : ` (${state}${replaced ? ', replaced' : ''})`);
+}
+
+function marginText({available, tolerated_failures: failures}) {
+	if (!available)
+		return 'There is no quorum.';
+	return failures === undefined ? '' : `The quorum tolerates ${count(failures, 'failure')}.`;
+}
+
+// Daemons of 0.2 report no quorum.
+export function showVoters(quorum) {
+	setText(byId('members-voters'), !quorum?.voters.length ? ''
+		: `Voters: ${quorum.voters.map(voterText).join(', ')}. ${marginText(quorum)}`);
 }
 
 filter.addEventListener('input', show);

@@ -4,7 +4,7 @@ import {byId, element, keptList, setText} from './dom.js';
 import {showFigures} from './figures.js';
 import {count, timeOfDay} from './format.js';
 import {keyChanged, startKeys} from './keys.js';
-import {showMembers} from './members.js';
+import {showMembers, showVoters} from './members.js';
 import {noteLiveHosts, showReleases, startReleases} from './releases.js';
 import {showServices, startServices} from './services.js';
 import {addChange, addReach, forgetWrites} from './writes.js';
@@ -66,7 +66,8 @@ function aboutMembers({members: {alive, suspect, dead}, node: {name, cluster}, i
 }
 
 function showStatus(status) {
-	const {ok, reasons} = status.verdict;
+	const {ok} = status.verdict;
+	const reasons = status.verdict.reasons.filter(reason => !reason.cause);
 	const problems = reasons.filter(reason => reason.problem).length;
 
 	node = status.node.name;
@@ -75,6 +76,7 @@ function showStatus(status) {
 		: reasons.length === 0 ? 'Healthy'
 		: `Healthy, with ${count(reasons.length, 'note')}`, aboutMembers(status), reasons);
 	showFigures(status);
+	showVoters(status.quorum);
 }
 
 // --- what rumor-web tells ---

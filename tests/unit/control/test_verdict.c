@@ -84,7 +84,8 @@ START_TEST(every_reason_has_a_word_of_its_own)
 {
 	for (int i = 0; i < REASON_COUNT; i++)
 		for (int j = 0; j < i; j++)
-			ck_assert_str_ne(reasons[i].word, reasons[j].word);
+			if (i != REASON_NO_QUORUM || j != REASON_LOST_QUORUM)
+				ck_assert_str_ne(reasons[i].word, reasons[j].word);
 }
 END_TEST
 
@@ -236,23 +237,83 @@ START_TEST(who_has_just_started_is_not_alone_yet)
 }
 END_TEST
 
+static void
+set_voters(size_t present_count)
+{
+	struct quorum_view *view = &figures.quorum.view;
+
+	*view = (struct quorum_view){
+		.voter_count = 3, .tolerated_count = present_count == 3};
+	for (size_t i = 0; i < 3; i++) {
+		view->voters[i].name[0] = (char)('a' + i);
+		view->voters[i].state =
+			i < present_count ? VOTER_PRESENT : VOTER_ABSENT;
+	}
+	figures.quorum.is_available = present_count >= 2;
+}
+
+START_TEST(a_lost_quorum_is_a_problem_after_10_s)
+{
+	char text[QUORUM_TEXT_SIZE];
+
+	set_voters(1);
+	quorum_explain_loss(&figures.quorum, text);
+	figures.quorum.view.lost_ms = 9999;
+	expect(REASON_NO_QUORUM, text);
+	ck_assert(verdict.is_ok);
+	figures.quorum.view.lost_ms = 10000;
+	expect(REASON_LOST_QUORUM, text);
+	ck_assert(!verdict.is_ok);
+}
+END_TEST
+
+START_TEST(a_quorum_without_a_margin_is_noted_if_it_matters)
+{
+	struct quorum_view *view = &figures.quorum.view;
+
+	set_voters(3);
+	view->has_leases = true;
+	expect_nothing();
+	view->tolerated_count = 0;
+	view->voter_count = 2;
+	expect(REASON_QUORUM_AT_RISK, "the next crash of a voter would lose the "
+				      "quorum, and with it the locks "
+				      "that are held: it takes three hosts with a vote "
+				      "to tolerate a failure");
+	view->has_leases = false;
+	expect_nothing();
+	set_voters(2);
+	view->voters[2].absent_ms = 59999;
+	expect(REASON_QUORUM_AT_RISK,
+		"the next crash of a voter would lose the quorum: c "
+		"must return before another host is stopped");
+	view->tolerated_count = 1;
+	view->voters[2].absent_ms = 60000;
+	expect(REASON_ABSENT_VOTER, "no vote from c (for 1m0s): start it, add a host "
+				    "that can vote, or if it is "
+				    "gone permanently, run: rumor forget --safe NODE");
+}
+END_TEST
+
 START_TEST(the_dead_are_named_with_what_to_do)
 {
 	add("web3", MEMBER_DEAD, (struct member_view){.gone_ms = 312000});
 	expect(REASON_DEAD_MEMBERS,
 		"no response from web3 (for 5m12s): check that the host is up and "
-		"rumord is running; if it is gone permanently, run: rumor forget web3");
+		"rumord is running; if it is gone permanently, run: rumor forget "
+		"--safe web3");
 	add("web4", MEMBER_DEAD, (struct member_view){.gone_ms = 1000});
 	expect(REASON_DEAD_MEMBERS,
 		"no response from web3 (for 5m12s) and web4 (for 1s): check that the "
 		"host is up and rumord is running; if it is gone permanently, run: "
-		"rumor forget web3 web4");
+		"rumor forget --safe web3 web4");
 	add("web5", MEMBER_DEAD, (struct member_view){0});
 	add("web6", MEMBER_DEAD, (struct member_view){0});
 	expect(REASON_DEAD_MEMBERS,
 		"no response from web3 (for 5m12s), web4 (for 1s), web5 (for 0ms) and "
 		"1 more: check that the host is up and rumord is running; if it is "
-		"gone permanently, run: rumor forget NODE...; rumor members --state "
+		"gone permanently, run: rumor forget --safe NODE...; rumor members "
+		"--state "
 		"dead lists them");
 }
 END_TEST
@@ -468,6 +529,8 @@ main(void)
 	tcase_add_test(others, an_insecure_node_says_so);
 	tcase_add_test(others, who_is_alone_is_told_whom_it_has_asked);
 	tcase_add_test(others, who_has_just_started_is_not_alone_yet);
+	tcase_add_test(others, a_lost_quorum_is_a_problem_after_10_s);
+	tcase_add_test(others, a_quorum_without_a_margin_is_noted_if_it_matters);
 	tcase_add_test(others, the_dead_are_named_with_what_to_do);
 	tcase_add_test(others, who_was_replaced_is_no_loss);
 	tcase_add_test(others, what_is_closed_between_two_is_told_with_the_port);
