@@ -24,6 +24,7 @@ SHORT_SYSTEM_TESTS = \
 	tests/system/example-faults.test \
 	tests/system/example-locks.test \
 	tests/system/exec.test \
+	tests/system/failover.test \
 	tests/system/five-nodes.test \
 	tests/system/history.test \
 	tests/system/idempotent.test \
@@ -66,6 +67,7 @@ LONG_SYSTEM_TESTS = \
 	tests/hosts/lost-state.test \
 	tests/hosts/names.test \
 	tests/hosts/partial-mesh.test \
+	tests/hosts/quorum.test \
 	tests/hosts/release-faults.test \
 	tests/hosts/release-nginx.test \
 	tests/hosts/release-pairs.test \

@@ -264,7 +264,8 @@ own_network()
 follow_advice()
 {
 	local advised
-	read -ra advised <<<"$(on "$1" status | sed -n 's/^note *no-quorum: .*: rumor forget //p')"
+	read -ra advised <<<"$(on "$1" status --json | jq -r '.quorum.message // ""' |
+		sed -n 's/.*: rumor forget //p')"
 	[ ${#advised[@]} -gt 0 ] && on "$1" forget "${advised[@]}" 2>"$work/forget.err"
 }
 

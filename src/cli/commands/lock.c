@@ -254,10 +254,15 @@ name_holder(struct invocation *invocation, char holder[HOLDER_SIZE])
 		invocation, waits_forever ? UINT_MAX : invocation->timeout_ms);
 	json_t *info;
 
-	if (result == RUMOR_OK)
-		result = daemon_ask(invocation, "server.info", NULL, &info);
 	if (result != RUMOR_OK)
 		return result;
+	do
+		result = rumor_call(invocation->rumor, "server.info", NULL, &info);
+	while (waits_forever &&
+		(result == RUMOR_UNREACHABLE || result == RUMOR_TIMEOUT) &&
+		daemon_pause(UINT64_MAX));
+	if (result != RUMOR_OK)
+		return report_failure(invocation, result, NULL);
 	snprintf(holder, HOLDER_SIZE, "%s pid %ld", field_text(info, "node"),
 		(long)getpid());
 	json_decref(info);
