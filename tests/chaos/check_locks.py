@@ -38,13 +38,18 @@ def check_tokens(holds):
         previous = hold
 
 
+def met_old_daemon(hold):
+    """Whether the host was downgraded while the command waited."""
+    return hold.status == 2 and "too old for --lease" in (hold.stderr or "")
+
+
 def check_status(holds):
     for hold in holds:
         if hold.status == 0 and hold.lost:
             yield Violation("lock-status", "a lost lock exited with 0", [hold])
         elif hold.status == 0 and hold.first is None:
             yield Violation("lock-status", "exit status 0 without the program", [hold])
-        elif hold.status not in EXIT_STATUSES:
+        elif hold.status not in EXIT_STATUSES and not met_old_daemon(hold):
             yield Violation("crash", f"rumor lock ended with status {hold.status}", [hold])
 
 

@@ -34,6 +34,8 @@ class Cluster:
         self.recorder = recorder
         self.hosts = []
         self.daemons = {}
+        self.kinds = {}  # for the next start
+        self.old_hosts = set()  # that were last started with the previous release
         os.mkdir("/run/chaos")
         with open(os.open("/run/chaos/key", os.O_WRONLY | os.O_CREAT, 0o600), "wb") as key:
             key.write(base64.b64encode(os.urandom(32)) + b"\n")
@@ -49,10 +51,19 @@ class Cluster:
     def launch(self, host, options):
         environment = dict(os.environ, LD_PRELOAD=self.programs.skew,
                            SKEW_FILE=f"/run/chaos/{host}.skew")
+        # A release that is tested on its own has neither.
+        kind = self.kinds.get(host, "auto") if self.programs.old_rumord else "auto"
+        command = self.command
+        self.old_hosts.discard(host)
+        if kind == "old":
+            command = [self.programs.old_rumord, *command[1:]]
+            self.old_hosts.add(host)
+        elif kind != "auto":
+            command = [*command, "--set", f"node.voter={kind}"]
         with open(self.directory / f"{host}.log", "a") as log:
             print(f"--- started at {self.recorder.now():.3f}", file=log, flush=True)
             self.daemons[host] = subprocess.Popen(
-                ["nsenter", f"--net=/run/netns/{host}", *self.command, "--name", host,
+                ["nsenter", f"--net=/run/netns/{host}", *command, "--name", host,
                  "--bind", f"{address(host)}:7117", "--control", socket_path(host),
                  "--state-dir", self.directory / host, *options],
                 env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
@@ -106,6 +117,17 @@ class Cluster:
         self.launch(hosts[0], [])
         self.await_responses(hosts[:1])
         self.join(hosts[1:])
+
+    def configure(self, hosts, kind):
+        self.kinds.update(dict.fromkeys(hosts, kind))
+
+    def has_new_features(self, host):
+        return bool(self.programs.old_rumord) and host not in self.old_hosts
+
+    def forget_dead(self, host):
+        if self.has_new_features(host):
+            for member in call(host, "member.list", state="dead").get("items", []):
+                call(host, "member.forget", node=member["id"], safe=True)
 
     def join(self, hosts):
         self.hosts += hosts

@@ -78,7 +78,7 @@ class Experiment:
 
     def lock_client(self, host):
         return LockClient(host, self.programs.rumor, self.recorder, random.Random(),
-                          self.stopping)
+                          self.stopping, self.cluster.has_new_features(host))
 
     def repeat(self, probability, action):
         while not self.stopping.wait(TICK_SECONDS - time.monotonic() % TICK_SECONDS):
@@ -116,6 +116,10 @@ class Experiment:
             self.spawn(self.lock_client(host).hold, key, 1, SCHEDULED_LOCK_WAIT_SECONDS,
                        seconds)
 
+    def forget(self, hosts):
+        for host in hosts:
+            self.spawn(self.cluster.forget_dead, host)
+
     def settle(self):
         whole_since = None
 
@@ -134,6 +138,7 @@ class Experiment:
         actions = {
             "cluster": self.create, "join": self.join, "hold": self.hold,
             "settle": self.settle, "sleep": time.sleep,
+            "configure": cluster.configure, "forget": self.forget,
             "start": cluster.start, "stop": cluster.stop, "kill": cluster.kill,
             "pause": cluster.pause, "resume": cluster.resume, "reload": cluster.reload,
             "wipe": cluster.wipe, "clock": cluster.clock,

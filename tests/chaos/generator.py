@@ -3,7 +3,7 @@
 
 import random
 
-from schedule import Schedule
+from schedule import HOST_KINDS, Schedule
 
 HOST_COUNT_MAX = 9
 
@@ -17,8 +17,24 @@ class Generator:
         self.random = random.Random(seed)
         self.seconds = seconds
         self.schedule = Schedule()
-        self.add = self.schedule.add
+        self.operator = random.Random(-seed - 1000003)
         self.lock = None
+
+    def add(self, action, *arguments):
+        """Adds a step, with what an operator or a clean-up job might do around it."""
+        if action in ("cluster", "join", "start"):
+            for host in arguments[0]:
+                self.configure(host)
+        self.schedule.add(action, *arguments)
+        if action == "sleep" and arguments[0] > 2 and self.operator.random() < 0.3:
+            if hosts := self.schedule.hosts("up"):
+                self.schedule.add("forget", hosts)
+
+    def configure(self, host):
+        """Three hosts can always vote, so that one of them may lose its disk."""
+        kinds = [kind for kind in HOST_KINDS if kind != "never" or int(host[1:]) > 3]
+        if self.operator.random() < 0.7:
+            self.schedule.add("configure", [host], self.operator.choice(kinds))
 
     def generate(self):
         self.add("cluster", self.new_hosts(self.random.choice([3, 3, 4, 5, 5, 7])))

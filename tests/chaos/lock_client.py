@@ -23,19 +23,23 @@ while read -r line; do echo "$line"; done
 # On SIGTERM the program exits with 0, as servers do, or goes on until it is killed.
 TERM_HANDLERS = ["exit 0", "trap '' TERM; echo SIGTERM; exec cat"]
 
+LEASE_OPTIONS = [[], ["--lease", "5s"], ["--lease", "5s"], ["--lease", "8s"]]
+
 
 class LockClient:
-    def __init__(self, host, rumor, recorder, random, stopping):
+    def __init__(self, host, rumor, recorder, random, stopping, has_leases):
         self.host = host
         self.rumor = rumor
         self.recorder = recorder
         self.random = random
         self.stopping = stopping
+        self.leases = LEASE_OPTIONS if has_leases else [[]]
 
     def hold(self, key, limit, wait_seconds, hold_seconds):
         """Returns the recorded event, which has `first` if the program ran."""
         command = [self.rumor, "--socket", socket_path(self.host), "--timeout", "5s", "lock",
-                   "--wait", f"{wait_seconds}s", *(["--limit", str(limit)] * (limit > 1)), key,
+                   "--wait", f"{wait_seconds}s", *(["--limit", str(limit)] * (limit > 1)),
+                   *self.random.choice(self.leases), key,
                    "--", "sh", "-c", PROGRAM, self.random.choice(TERM_HANDLERS)]
         event = {"begin": self.recorder.now(), "host": self.host, "key": key, "limit": limit}
         with tempfile.TemporaryFile(dir="/run/chaos") as errors:

@@ -19,6 +19,9 @@ TRANSITIONS = {
     "wipe": ({"up"}, "up"),
 }
 
+# The values of node.voter, and a host that runs the previous release.
+HOST_KINDS = ["auto", "permanent", "never", "old"]
+
 
 def host_list(text):
     if not re.fullmatch(r"n[1-9]\d?(,n[1-9]\d?)*", text):
@@ -41,6 +44,12 @@ def percent(text):
     return int(text)
 
 
+def host_kind(text):
+    if text not in HOST_KINDS:
+        raise ValueError(f"'{text}' is none of {', '.join(HOST_KINDS)}")
+    return text
+
+
 ARGUMENT_TYPES = {
     **{action: [host_list] for action in TRANSITIONS},
     "partition": [host_list, host_list],
@@ -50,6 +59,8 @@ ARGUMENT_TYPES = {
     "heal": [],
     "clock": [host_list, int],
     "hold": [host_list, str, seconds],
+    "configure": [host_list, host_kind],
+    "forget": [host_list],
     "settle": [],
     "sleep": [seconds],
 }
@@ -77,7 +88,7 @@ class Schedule:
 
     def add(self, action, *arguments):
         """Raises ValueError if the step is impossible or unsafe."""
-        if (action == "cluster") != (not self.steps):
+        if action != "configure" and (action == "cluster") != (not self.states):
             raise ValueError("cluster must be the first step, and only the first")
         if action == "settle" and (self.has_network_fault or self.hosts("down", "paused")):
             raise ValueError("settle needs a healed network and all hosts up")
@@ -128,7 +139,7 @@ def parse(text):
             schedule.add(words[0], *(read(word) for read, word in zip(types, words[1:])))
         except ValueError as error:
             raise ValueError(f"line {number}: {error}") from None
-    if not schedule.steps:
+    if not schedule.states:
         raise ValueError("the schedule is empty")
     schedule.restore()
     return schedule

@@ -47,6 +47,10 @@ class Locks(unittest.TestCase):
     def test_the_command_must_not_crash(self):
         self.assertEqual({"crash"}, kinds(hold(1, 2, lost=True, status=-6)))
 
+    def test_only_a_downgraded_daemon_may_reject_an_option(self):
+        self.assertFalse(kinds(Event(status=2, stderr="this rumord is too old for --lease")))
+        self.assertEqual({"crash"}, kinds(Event(status=2, stderr="unknown option")))
+
 
 class Handover(unittest.TestCase):
     stale = hold(5, 6, host="n2", saw="1")
