@@ -461,6 +461,11 @@ probes_ask(struct probes *probes, const struct address *address, bool is_brief,
 	struct probe *probe = probe_new(probes, PROBE_SEED, 0, address, now_us);
 
 	probe->is_brief = is_brief;
+	/* A seed that has lost its state waits only seconds before it bootstraps,
+	 * whatever the round trips in the cluster were. A later response still counts.
+	 */
+	if (is_brief && probe->response_us > probes->settings->probe_timeout_us)
+		probe->response_us = probes->settings->probe_timeout_us;
 	send_ping(probes, probe);
 	probe->end_us = now_us + probe_time_us(probes, probe);
 	heap_set(&probes->timers, &probe->timer,

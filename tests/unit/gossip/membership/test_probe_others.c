@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "probe_bench.h"
 
+#include "gossip/membership/distance.h"
+
 /* Who was asked last, 2 and on. */
 static unsigned relays[VERIFIER_COUNT + 1];
 static size_t relay_count;
@@ -528,6 +530,20 @@ START_TEST(nobody_can_guess_the_next_number)
 }
 END_TEST
 
+/* The seed drops the first ping if it is encrypted for its last start. */
+START_TEST(a_brief_probe_of_a_seed_is_repeated_soon_after_slow_links)
+{
+	struct address seed = sample_address(20);
+	uint64_t now_us = bench_now(&bench).mono_us;
+
+	members_note_round_trip(&bench.node->members, 2 * SECOND_US, 0, now_us);
+	probes_ask(probes, &seed, true, now_us);
+	bench_take(&bench);
+	ck_assert_uint_eq(sent_count(&bench.sent, MESSAGE_PING, 20), 1);
+	ck_assert_uint_eq(pass_counting_us(TIMEOUT_US + MS_US, MESSAGE_PING, 20), 1);
+}
+END_TEST
+
 static void
 add_indirect(Suite *suite)
 {
@@ -570,6 +586,8 @@ add_other_kinds(Suite *suite)
 	tcase_add_test(tcase, those_asked_to_verify_may_answer_at_once);
 	tcase_add_test(tcase, only_rounds_and_verifications_accuse);
 	tcase_add_test(tcase, an_answer_tells_what_was_asked);
+	tcase_add_test(
+		tcase, a_brief_probe_of_a_seed_is_repeated_soon_after_slow_links);
 	tcase_add_test(tcase, nobody_can_guess_the_next_number);
 }
 
