@@ -170,6 +170,7 @@ init_reconciliation(struct node *node)
 		.uploads = &node->uploads,
 		.header = &node->header,
 		.now = &node->now,
+		.datagram_sync = &node->datagram_sync,
 		.fetches = &node->fetches,
 		.voters = &node->quorum.voters.list,
 		.synced_voters = &node->quorum.synced_list,

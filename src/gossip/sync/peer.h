@@ -20,6 +20,7 @@ struct exchange_host {
 	struct drop_counters *drops;
 	struct probes *probes;
 	struct outbox *outbox;
+	struct datagram_sync *datagram_sync;
 	struct fetches *fetches;
 	struct uploads *uploads;
 	const struct header *header;

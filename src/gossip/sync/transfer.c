@@ -11,6 +11,7 @@
 #include "gossip/broadcast/merge.h"
 #include "gossip/membership/members.h"
 #include "gossip/state/store.h"
+#include "gossip/sync/datagram_sync.h"
 #include "gossip/sync/fetch.h"
 #include "wire/limits.h"
 
@@ -253,6 +254,19 @@ part_fits(const struct fetch *fetch, const struct message *message)
 	       message->part.bytes.len <= size - fetch->len;
 }
 
+/* A comparison may not show the holder what wins, as with the fact of a former member.
+ */
+static void
+correct_holder(const struct transfer *transfer, const struct record_view *loser)
+{
+	const struct exchange_host *host = transfer->peer->host;
+	const struct member *holder =
+		members_find_start(host->members, transfer->peer->source.start);
+
+	if (holder != NULL)
+		datagram_sync_correct(host->datagram_sync, &holder->address, loser);
+}
+
 static enum err
 take_whole(struct transfer *transfer, const struct message *last)
 {
@@ -269,8 +283,9 @@ take_whole(struct transfer *transfer, const struct message *last)
 		last->part.left_ms < view.life_ms ? last->part.left_ms : view.life_ms;
 	view.tomb_ms = last->part.tomb_ms;
 	fetch->complete = true;
-	(void)merge_record(
-		host->merge, &view, fetch->hash, &transfer->peer->source, *host->now);
+	if (merge_record(host->merge, &view, fetch->hash, &transfer->peer->source,
+		    *host->now) == STORE_OBSOLETE)
+		correct_holder(transfer, &view);
 	return ERR_OK;
 }
 

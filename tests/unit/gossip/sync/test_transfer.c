@@ -135,6 +135,27 @@ START_TEST(a_large_record_comes_in_parts)
 }
 END_TEST
 
+/* Comparisons would not show it a winner that is hidden. */
+START_TEST(the_holder_of_a_record_that_loses_is_given_the_winner)
+{
+	static struct sent sent;
+
+	erase(&two, "k");
+	begin_with(0);
+	write_large(VALUE_LEN);
+	pass_ms(1);
+	set(&one, "k", "later");
+	sent_take(&sent, one.node);
+	pass_ms(400);
+	sent_take(&sent, one.node);
+	open_to_two();
+	carry_to_the_end();
+	sent_take(&sent, one.node);
+	ck_assert(has(&one, "k", "later"));
+	ck_assert_uint_eq(sent_count(&sent, MESSAGE_GIVE, OTHER), 1);
+}
+END_TEST
+
 /* Node 2 has so many other takers, which have asked for the same. */
 static void
 occupy(struct upload *uploads, size_t count)
@@ -478,6 +499,7 @@ add_well(Suite *suite)
 
 	tcase_add_checked_fixture(tcase, set_up_large, tear_down_large);
 	tcase_add_test(tcase, a_large_record_comes_in_parts);
+	tcase_add_test(tcase, the_holder_of_a_record_that_loses_is_given_the_winner);
 	tcase_add_test(tcase, a_taker_waits_for_its_turn);
 	tcase_add_test(tcase, a_full_queue_closes_the_stream_after_busy);
 	tcase_add_test(
