@@ -380,6 +380,12 @@ node_flushed(struct node *node, uint64_t number, bool is_failing, struct now now
 }
 
 void
+node_note_sought(struct node *node)
+{
+	node->first_sync.is_sought = true;
+}
+
+void
 node_abstain(struct node *node, struct now now)
 {
 	struct prng *prng = &node->quorum.prng;

@@ -51,6 +51,10 @@ void node_restored(struct node *node, struct now now);
 void node_receive(struct node *node, const struct address *from, struct bytes datagram,
 	struct now now);
 
+/* A datagram with the cluster key was dropped, because it was for a former start. So a
+ * cluster probably exists, and the node waits longer before it bootstraps. */
+void node_note_sought(struct node *node);
+
 /* Does what is due by now, if anything is. */
 void node_tick(struct node *node, struct now now);
 

@@ -619,17 +619,20 @@ plain_datagram(struct sealer *sealer, const struct arrival *arrival)
 }
 
 /* Keeps a datagram until its sender has answered. What was sent to another start is of
- * no use here: somebody may have recorded it. */
-static void
+ * no use here: somebody may have recorded it. Returns whether it is kept. */
+static bool
 hold(struct sealer *sealer, const struct arrival *arrival, struct bytes datagram)
 {
 	const struct packet *packet = &arrival->packet;
 
-	if (packet->to != TO_ANYBODY && packet->to != packet_to(sealer->header.sender))
+	if (packet->to != TO_ANYBODY &&
+		packet->to != packet_to(sealer->header.sender)) {
 		seal_drop(sealer->drops, ERR_TIMEOUT, arrival->from);
-	else
-		held_put(&sealer->held, packet->start, packet->number, arrival->from,
-			datagram, arrival->now_us);
+		return false;
+	}
+	held_put(&sealer->held, packet->start, packet->number, arrival->from, datagram,
+		arrival->now_us);
+	return true;
 }
 
 static void
@@ -647,7 +650,7 @@ take_datagram(
 		return;
 	}
 	if (proved_peer(sealer, arrival) == NULL)
-		hold(sealer, arrival, datagram);
+		ret_opened->is_for_former_start = !hold(sealer, arrival, datagram);
 	peer = accept(sealer, arrival, ret_opened);
 	if (peer != NULL) {
 		ret_opened->datagram = datagram;

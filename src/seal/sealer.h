@@ -25,10 +25,12 @@ struct sealer;
 #define SEALER_DATAGRAM_SIZE_MAX 1452
 #define SEALER_OVERHEAD_MAX 20
 
-/* What a packet contains. Both are valid until the next call and may be empty. */
+/* What a packet contains. The bytes are valid until the next call and may be empty. */
 struct opened {
 	struct bytes datagram; /* for the node */
 	struct bytes reply;    /* to be sent to the address that the packet came from */
+	bool is_for_former_start; /* an authentic datagram was dropped for that reason
+				   */
 };
 
 /* `header` is that of the node's datagrams. The keyring is borrowed, and so are the

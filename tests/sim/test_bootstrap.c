@@ -246,6 +246,25 @@ START_TEST(a_recreated_seed_is_found_before_it_bootstraps)
 }
 END_TEST
 
+/* The seed can read none of these pings, so one lost handshake could hide the cluster.
+ */
+START_TEST(a_seed_that_is_pinged_for_its_former_start_waits_for_its_cluster)
+{
+	begin(_i, 1);
+	world->is_encrypted = true;
+	world_add(world);
+	world_add(world);
+	await_cluster(10 * SECOND_US);
+	scene_write(world, 0, "key", "value", 0);
+	world_run(world, 3 * SECOND_US);
+	replace(0);
+	paths_own(&world->paths, 0, 1)->cut = true;
+	world_run(world, 8 * SECOND_US);
+	paths_own(&world->paths, 0, 1)->cut = false;
+	await_key(0, 5 * SECOND_US);
+}
+END_TEST
+
 START_TEST(replacing_all_hosts_keeps_the_tombstones)
 {
 	form_cluster(_i, _i % 2 == 0);
@@ -352,6 +371,7 @@ main(void)
 		the_first_host_finds_its_peers_without_a_journal,
 		a_new_host_does_not_bootstrap_for_one_that_seeks_its_cluster,
 		a_recreated_seed_is_found_before_it_bootstraps,
+		a_seed_that_is_pinged_for_its_former_start_waits_for_its_cluster,
 		replacing_all_hosts_keeps_the_tombstones,
 		an_empty_cluster_does_not_vouch_for_missing_keys,
 		the_last_survivor_boots,

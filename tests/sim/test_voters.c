@@ -734,6 +734,34 @@ START_TEST(voters_add_no_idle_traffic)
 }
 END_TEST
 
+/* Only the operator can end this state, and it may last for days. */
+START_TEST(a_list_without_a_majority_rarely_contacts_its_rival)
+{
+	struct message_counter counter = {.observer = {.seen = count_messages}};
+	struct path path = scene_local();
+
+	world = world_new(&path, (uint64_t)_i);
+	world->settings.keeps = true;
+	world->settings.seed_count = 6;
+	for (unsigned i = 0; i < 6; i++)
+		world_add(world)->side = i % 2;
+	world_run(world, 20 * SECOND_US);
+	host_crash(world->hosts[0]);
+	host_crash(world->hosts[2]);
+	for (size_t i = 0; i < world->count; i++)
+		world->hosts[i]->side = 0;
+	world_run(world, 120 * SECOND_US);
+	expect_no_quorum(world->hosts[4]);
+	world_observe(world, &counter.observer);
+	world_run(world, 60 * SECOND_US);
+	world_unobserve(world, &counter.observer);
+	ck_assert_uint_le(counter.count, 40);
+	host_restart(world->hosts[0]);
+	host_restart(world->hosts[2]);
+	ck_assert(world_run_until(world, has_full_list, NULL, 10 * SECOND_US));
+}
+END_TEST
+
 static void
 reinstall(struct host *host)
 {
@@ -921,6 +949,8 @@ main(void)
 	tcase_add_test(core, a_change_is_quick_after_a_time_of_slow_links);
 	tcase_add_loop_test(core, rival_writes_go_on_while_a_voter_is_silent, 0, 20);
 	tcase_add_loop_test(core, voters_add_no_idle_traffic, 0, 2);
+	tcase_add_loop_test(
+		core, a_list_without_a_majority_rarely_contacts_its_rival, 0, 3);
 	tcase_add_test(core, two_hosts_recover_when_one_is_reinstalled);
 	tcase_add_test(core, a_reinstalled_majority_needs_the_operator);
 	tcase_add_test(core, a_read_returns_no_value_that_a_voter_has_deleted);

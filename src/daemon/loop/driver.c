@@ -204,6 +204,8 @@ receive_sealed(struct driver *driver, const struct udp_datagram *packet)
 		node_abstain(driver->node, driver->now);
 		driver->has_abstained = true;
 	}
+	if (opened.is_for_former_start)
+		node_note_sought(driver->node);
 	if (opened.reply.len > 0)
 		udp_send(driver->udp, &packet->peer, opened.reply);
 	if (opened.datagram.len > 0)

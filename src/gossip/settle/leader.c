@@ -89,12 +89,6 @@ has_come(struct leader *leader, uint64_t at_us)
 	return now_us(leader) >= at_us;
 }
 
-static bool
-has_majority(const struct voters *voters, const struct voter_list *list)
-{
-	return voters_present_count(voters, list) >= voter_list_majority(list);
-}
-
 /* Since the last look. */
 static bool
 have_members_changed(const struct leader *leader)
@@ -361,10 +355,10 @@ lead(struct leader *leader)
 	struct voter_list next;
 
 	survey(leader);
-	if (!has_majority(voters, &voters->list)) {
+	if (!voters_have_majority(voters, &voters->list)) {
 		if (can_repair(leader) && has_surveyed(leader) &&
 			selection_propose(&leader->survey, SELECTION_REPLACE, &next) &&
-			has_majority(voters, &next) && may_change(leader, true))
+			voters_have_majority(voters, &next) && may_change(leader, true))
 			begin(leader, CHANGE_KIND_REPAIR, &next,
 				reachable_count(voters));
 	} else if (voters_has_rival(voters)) {
@@ -391,7 +385,7 @@ abandon(struct leader *leader)
 		!has_surveyed(leader))
 		return;
 	(void)selection_propose(survey, SELECTION_REPLACE, &next);
-	if (has_majority(voters, &next) && may_change(leader, true))
+	if (voters_have_majority(voters, &next) && may_change(leader, true))
 		begin(leader, CHANGE_KIND_REPAIR, &next, reachable_count(voters));
 }
 
@@ -401,7 +395,7 @@ recover(struct leader *leader)
 {
 	const struct voters *voters = leader->voters;
 	struct voter_list same = voters->list;
-	bool can_vote = has_majority(voters, &voters->list);
+	bool can_vote = voters_have_majority(voters, &voters->list);
 
 	same.id = (struct list_id){0};
 	survey(leader);
@@ -465,7 +459,7 @@ is_needed(const struct leader *leader)
 	size_t count = voters_present_count(voters, &voters->list);
 
 	if (!voters_has_vote(voters, &voters->list) || members->live_count == 0 ||
-		has_majority(voters, &voters->list))
+		voters_have_majority(voters, &voters->list))
 		return false;
 	for (size_t i = 0; i < voters->list.count; i++) {
 		const struct member *member =
@@ -545,8 +539,8 @@ can_override(const struct leader *leader, size_t *ret_count)
 	const struct voter_list *list = &voters->list;
 	size_t count = 0;
 
-	if (list->count == 0 ||
-		(has_majority(voters, list) && !survey_is_stranded(&leader->survey)))
+	if (list->count == 0 || (voters_have_majority(voters, list) &&
+					!survey_is_stranded(&leader->survey)))
 		return false;
 	for (size_t i = 0; i < list->count; i++)
 		count += !voters->is_foreign[i] &&
@@ -744,7 +738,7 @@ note_loss(struct leader *leader)
 {
 	const struct voters *voters = leader->voters;
 
-	if (voters->list.count == 0 || (has_majority(voters, &voters->list) &&
+	if (voters->list.count == 0 || (voters_have_majority(voters, &voters->list) &&
 					       !survey_is_stranded(&leader->survey)))
 		leader->lost_us = 0;
 	else if (leader->lost_us == 0)

@@ -451,7 +451,7 @@ contact_voters(struct polls *polls)
 	const struct voter_list *list = &polls->voters->list;
 
 	if (host->now->mono_us < polls->contact_at_us ||
-		voters_present_count(polls->voters, list) >= voter_list_majority(list))
+		voters_have_majority(polls->voters, list))
 		return;
 	polls->contact_at_us = host->now->mono_us + CONTACT_INTERVAL_US;
 	for (size_t i = 0; i < list->count; i++) {

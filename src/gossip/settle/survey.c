@@ -79,12 +79,21 @@ provide(struct survey *survey, const struct member *member)
 	return standing;
 }
 
+/* Without a majority no merge can begin, and that may last for days. */
+static bool
+may_merge(const struct voters *voters)
+{
+	return voters->accepted.count > 0 ||
+	       voters_have_majority(voters, &voters->list);
+}
+
 static uint64_t
 due_us(const struct survey *survey, const struct member *member,
 	struct standing *standing)
 {
 	struct list_id own = survey->voters->list.id;
-	bool is_rival = standing->has_quorum && standing->list.lineage != own.lineage;
+	bool is_rival = standing->has_quorum && standing->list.lineage != own.lineage &&
+			may_merge(survey->voters);
 
 	if (standing->candidate.is_known && list_id_equal(standing->list, own) &&
 		standing->candidate.candidacy != CANDIDACY_LATER)

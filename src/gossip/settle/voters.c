@@ -206,6 +206,12 @@ voters_present_count(const struct voters *voters, const struct voter_list *list)
 	return count;
 }
 
+bool
+voters_have_majority(const struct voters *voters, const struct voter_list *list)
+{
+	return voters_present_count(voters, list) >= voter_list_majority(list);
+}
+
 uint64_t
 voters_round_trip_us(const struct voters *voters)
 {
@@ -334,8 +340,7 @@ voters_tell(struct voters *voters, uint64_t member, bool wants_reply)
 		.type = MESSAGE_VOTERS,
 		.voters = {.wants_reply = wants_reply,
 			.has_quorum = voter_list_find(list, self_id(voters)) != NULL &&
-				      voters_present_count(voters, list) >=
-					      voter_list_majority(list),
+				      voters_have_majority(voters, list),
 			.candidacy = voters_candidacy(voters),
 			.vote = voters->vote,
 			.list = *list,

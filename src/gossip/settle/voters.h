@@ -107,6 +107,9 @@ enum voter_state voters_state_of(
 	const struct voters *voters, const struct voter *voter);
 size_t voters_present_count(const struct voters *voters, const struct voter_list *list);
 
+/* Whether a majority of that list is present. */
+bool voters_have_majority(const struct voters *voters, const struct voter_list *list);
+
 /* Returns the longest round trip to a live voter; 0 if none is measured. */
 uint64_t voters_round_trip_us(const struct voters *voters);
 

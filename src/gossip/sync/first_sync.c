@@ -20,6 +20,10 @@
 #define SYNC_INTERVAL_US (100 * MS_US)
 #define SYNC_FIRST_US (5 * SECOND_US)
 
+/* The same for an uninitialized node that a cluster seems to seek. It is limited,
+ * because the datagrams may be replays. */
+#define SOUGHT_US (20 * SECOND_US)
+
 /* On a long link it takes so many round trips until all who start together have met. */
 #define SYNC_FIRST_ROUND_TRIP_COUNT 10
 
@@ -236,6 +240,9 @@ has_waited(const struct first_sync *first)
 {
 	uint64_t wait_us = SYNC_FIRST_ROUND_TRIP_COUNT * first->seeds->round_trip_us;
 
+	if (first->is_sought && !readiness_is_initialized(first->readiness) &&
+		wait_us < SOUGHT_US)
+		wait_us = SOUGHT_US;
 	return now_us(first) - first->start_us >=
 		       (wait_us > SYNC_FIRST_US ? wait_us : SYNC_FIRST_US) ||
 	       (!had_peers(first) && seeds_are_self(first->seeds) &&

@@ -33,6 +33,7 @@ struct first_sync {
 	uint64_t start_us;
 	uint64_t sync_at_us;   /* when to look for a synced member again */
 	uint64_t redial_at_us; /* seeds_redial() is not called before */
+	bool is_sought;        /* see node_note_sought() */
 };
 
 void first_sync_init(struct first_sync *first, const struct settings *settings,

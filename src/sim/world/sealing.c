@@ -154,6 +154,8 @@ sealing_receive(struct host *host, const struct host *from, struct bytes packet)
 	if (host->sealer != NULL)
 		sealer_open(host->sealer, &from->address, packet,
 			host_now(host).mono_us, &opened);
+	if (opened.is_for_former_start)
+		host_give(host, (struct input){.kind = INPUT_SOUGHT});
 	if (opened.reply.len > 0)
 		transmit(host, link_find(host->world, &from->address), opened.reply);
 	if (opened.datagram.len > 0)
