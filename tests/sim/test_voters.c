@@ -876,6 +876,35 @@ START_TEST(a_change_among_equal_states_needs_no_stream)
 }
 END_TEST
 
+START_TEST(a_host_that_is_restored_to_before_the_first_list_asks_for_it)
+{
+	struct path path = scene_local();
+	struct host *founder = NULL;
+	struct host *restored;
+
+	world = world_new(&path, (uint64_t)_i);
+	world->records = true;
+	world->settings.keeps = true;
+	world->settings.seed_count = 5;
+	while (world->count < 5)
+		world_add(world);
+	while (founder == NULL) {
+		world_run(world, MS_US / 10);
+		for (size_t i = 0; i < world->count; i++)
+			if (world->hosts[i]->node->quorum.leader.change.stage !=
+				CHANGE_IDLE)
+				founder = world->hosts[i];
+	}
+	restored = world->hosts[(founder->index + 1) % world->count];
+	host_remember(restored);
+	await_voters(world);
+	world_run(world, 10 * SECOND_US);
+	host_put_back(restored);
+	ck_assert_uint_eq(view_of(restored).voter_count, 0);
+	await_voters(world);
+}
+END_TEST
+
 START_TEST(a_host_that_is_restored_with_its_memory_learns_the_new_list)
 {
 	struct path path = scene_local();
@@ -951,6 +980,8 @@ main(void)
 	tcase_add_loop_test(core, voters_add_no_idle_traffic, 0, 2);
 	tcase_add_loop_test(
 		core, a_list_without_a_majority_rarely_contacts_its_rival, 0, 3);
+	tcase_add_loop_test(core,
+		a_host_that_is_restored_to_before_the_first_list_asks_for_it, 0, 5);
 	tcase_add_test(core, two_hosts_recover_when_one_is_reinstalled);
 	tcase_add_test(core, a_reinstalled_majority_needs_the_operator);
 	tcase_add_test(core, a_read_returns_no_value_that_a_voter_has_deleted);

@@ -85,8 +85,8 @@ suspicions_unconfirmed_until_us(const struct suspicions *suspicions,
 	uint64_t last_us =
 		suspicion->start_us + span_us * suspicions->settings->health_max;
 
-	if (suspicion->accuser_count > 1 || members->live_count <= 2 ||
-		suspicions->settings->verifier_count == 0)
+	if (suspicion->accuser_count > 1 || member->told_dead ||
+		members->live_count <= 2 || suspicions->settings->verifier_count == 0)
 		return 0;
 	return (members->heard_us < last_us ? members->heard_us : last_us) + span_us;
 }

@@ -224,6 +224,21 @@ may_vote_alone(const struct leader *leader)
 	return is_chosen && eligible_count == 1;
 }
 
+/* The founder tells its list to each start once, and a host that is restored from a
+ * snapshot of its memory may have lost it again. The pauses double, because there may
+ * never be a list. */
+static void
+remind_founder(struct leader *leader, const struct member *founder)
+{
+	if (!has_come(leader, leader->ask_at_us))
+		return;
+	if (leader->ask_at_us != 0)
+		voters_tell(leader->voters, founder->short_id, false);
+	leader->ask_at_us = now_us(leader) + REPORT_INTERVAL_US +
+			    (now_us(leader) - leader->whole_us);
+	look_at(leader, leader->ask_at_us);
+}
+
 /* Returns whether this node acts as the founder. */
 static bool
 found(struct leader *leader)
@@ -243,8 +258,11 @@ found(struct leader *leader)
 			now_us(leader) + FOUNDING_WAIT_US +
 			FOUNDING_RESPONSE_COUNT * response_us(leader);
 	}
-	if (!has_accepted && (voters_candidacy(leader->voters) == CANDIDACY_NEVER ||
-				     (founder != NULL && member_is_live(founder))))
+	if (!has_accepted && founder != NULL && member_is_live(founder)) {
+		remind_founder(leader, founder);
+		return false;
+	}
+	if (!has_accepted && voters_candidacy(leader->voters) == CANDIDACY_NEVER)
 		return false;
 	if (!has_come(leader, turn_us(leader)))
 		return false;

@@ -161,6 +161,20 @@ START_TEST(packets_extend_an_unconfirmed_suspicion_up_to_a_limit)
 }
 END_TEST
 
+/* The others may have forgotten the member, and then confirm nothing. */
+START_TEST(a_record_of_its_death_confirms_a_suspicion)
+{
+	bench_member(&bench, 2)->told_dead = true;
+	fail_round(2);
+	for (unsigned s = 1; s <= 6; s++) {
+		bench.time_us += SECOND_US;
+		speak(3);
+		roster_tick(roster, bench_now(&bench));
+	}
+	ck_assert_int_eq(state_of(2), MEMBER_DEAD);
+}
+END_TEST
+
 START_TEST(the_next_probe_of_the_round_starts_no_second_look)
 {
 	suspect(2);
@@ -560,6 +574,7 @@ add_suspicions(Suite *suite)
 	tcase_add_test(tcase, a_failed_probe_makes_suspect_here_alone);
 	tcase_add_test(tcase, a_suspect_is_looked_at_at_once_by_others_too);
 	tcase_add_test(tcase, looking_goes_on_while_a_member_is_suspected);
+	tcase_add_test(tcase, a_record_of_its_death_confirms_a_suspicion);
 	tcase_add_test(tcase, the_next_probe_of_the_round_starts_no_second_look);
 	tcase_add_test(tcase, who_cannot_reach_it_either_confirms);
 	tcase_add_test(tcase, everybody_confirms_once);
