@@ -94,6 +94,41 @@ START_TEST(after_a_power_cut_all_wait_for_what_any_of_them_had)
 }
 END_TEST
 
+/* Its death takes long to establish when few members know it. */
+START_TEST(nobody_waits_for_a_host_that_is_reinstalled_meanwhile)
+{
+	struct path path = scene_local();
+	struct host *host;
+
+	world = world_new(&path, (uint64_t)_i);
+	world->settings.keeps = true;
+	world->settings.seed_count = 3;
+	world->settings.suspicion_min_us = 60 * SECOND_US;
+	while (world->count < HOST_COUNT)
+		world_add(world);
+	ck_assert(world_run_until(world, world_is_synced, NULL, 10 * SECOND_US));
+	world_run(world, 10 * SECOND_US);
+	host = world->hosts[_i % HOST_COUNT];
+	/* Nobody can collect all that it has in the seconds that remain to it. */
+	host->side = 1;
+	fill(host->index, 0, KEY_COUNT);
+	world_run(world, 2 * SECOND_US);
+	for (size_t i = 0; i < HOST_COUNT; i++)
+		host_crash(world->hosts[i]);
+	host->side = 0;
+	host->bytes_per_s = 10000;
+	for (size_t i = 0; i < HOST_COUNT; i++)
+		host_restart(world->hosts[i]);
+	world_run(world, SECOND_US);
+	host_crash(host);
+	host_replace_disk(host, NULL);
+	host->bytes_per_s = 0;
+	host_restart(host);
+	ck_assert(world_run_until(world, world_is_synced, NULL, 20 * SECOND_US));
+	world_free(world);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -106,5 +141,7 @@ main(void)
 		tcase, newcomers_beside_a_full_host_wait_for_its_keys, 0, count);
 	tcase_add_loop_test(
 		tcase, after_a_power_cut_all_wait_for_what_any_of_them_had, 0, count);
+	tcase_add_loop_test(
+		tcase, nobody_waits_for_a_host_that_is_reinstalled_meanwhile, 0, count);
 	return run_suite(suite);
 }

@@ -3,6 +3,7 @@
 
 #include <assert.h>
 
+#include "base/address.h"
 #include "base/heap.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/probe.h"
@@ -106,6 +107,19 @@ struct survey {
 	const struct member *first[INIT_CLAIM_COUNT];
 };
 
+/* Whether a suspect's address now belongs to another member, as after a reinstall. It
+ * can take a minute to declare it dead if no other member knows it. */
+static bool
+is_displaced(const struct members *members, const struct member *member)
+{
+	for (size_t i = 0; member->state == MEMBER_SUSPECT && i < members->live_count;
+		i++)
+		if (members->live[i]->heard_us > member->heard_us &&
+			address_equal(&members->live[i]->address, &member->address))
+			return true;
+	return false;
+}
+
 static struct survey
 take_survey(const struct first_sync *first)
 {
@@ -119,7 +133,8 @@ take_survey(const struct first_sync *first)
 		const struct sync_member *sync = sync_member_of(member);
 		const struct member **least = &survey.first[sync->init];
 
-		if (!sync_member_answers(first->members, member))
+		if (!sync_member_answers(members, member) ||
+			is_displaced(members, member))
 			continue;
 		survey.count++;
 		if (sync->is_synced &&
