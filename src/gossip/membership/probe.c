@@ -435,6 +435,7 @@ void
 probes_try_direct(struct probes *probes, struct member *member,
 	const struct member *relay, uint64_t now_us)
 {
+	uint64_t relay_id = relay == NULL ? 0 : relay->short_id;
 	struct probe *probe;
 
 	if (member->is_tried)
@@ -442,9 +443,13 @@ probes_try_direct(struct probes *probes, struct member *member,
 	member->is_tried = true;
 	probe = probe_new(
 		probes, PROBE_DIRECT, member->short_id, &member->address, now_us);
-	probe->relay = relay == NULL ? 0 : relay->short_id;
 	probe->is_brief = relay == NULL;
+	/* If the direct path was in use, its last ping was probably only late or lost.
+	 * So the trial waits for the first retry. */
+	if (member->via != 0 || member->direct_us == 0)
+		probe->relay = relay_id;
 	begin(probes, probe);
+	probe->relay = relay_id;
 }
 
 static uint64_t

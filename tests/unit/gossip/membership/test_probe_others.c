@@ -544,6 +544,22 @@ START_TEST(a_brief_probe_of_a_seed_is_repeated_soon_after_slow_links)
 }
 END_TEST
 
+/* With jitter, a relayed ACK often overtakes the direct one. */
+START_TEST(a_relay_is_tried_at_once_only_if_the_direct_path_is_unproven)
+{
+	uint64_t now_us = bench_now(&bench).mono_us;
+
+	bench_join_up_to(&bench, 3);
+	bench_member(&bench, 2)->direct_us = _i == 0 ? 0 : now_us;
+	probes_try_direct(
+		probes, bench_member(&bench, 2), bench_member(&bench, 3), now_us);
+	bench_take(&bench);
+	ck_assert_uint_eq(sent_count(&bench.sent, MESSAGE_PING, 2), 1);
+	ck_assert_uint_eq(sent_count(&bench.sent, MESSAGE_RELAY, 3), _i == 0);
+	ck_assert_uint_eq(pass_counting_us(REPEAT_US, MESSAGE_RELAY, 3), 1);
+}
+END_TEST
+
 static void
 add_indirect(Suite *suite)
 {
@@ -586,6 +602,8 @@ add_other_kinds(Suite *suite)
 	tcase_add_test(tcase, those_asked_to_verify_may_answer_at_once);
 	tcase_add_test(tcase, only_rounds_and_verifications_accuse);
 	tcase_add_test(tcase, an_answer_tells_what_was_asked);
+	tcase_add_loop_test(tcase,
+		a_relay_is_tried_at_once_only_if_the_direct_path_is_unproven, 0, 2);
 	tcase_add_test(
 		tcase, a_brief_probe_of_a_seed_is_repeated_soon_after_slow_links);
 	tcase_add_test(tcase, nobody_can_guess_the_next_number);
