@@ -123,6 +123,8 @@ START_TEST(nobody_waits_for_a_host_that_is_reinstalled_meanwhile)
 	host_crash(host);
 	host_replace_disk(host, NULL);
 	host->bytes_per_s = 0;
+	if (_i / HOST_COUNT % 2 == 1)
+		host->address.port++;
 	host_restart(host);
 	ck_assert(world_run_until(world, world_is_synced, NULL, 20 * SECOND_US));
 	world_free(world);

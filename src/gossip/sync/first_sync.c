@@ -3,11 +3,11 @@
 
 #include <assert.h>
 
-#include "base/address.h"
 #include "base/heap.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/probe.h"
 #include "gossip/membership/remembered.h"
+#include "gossip/membership/suspicion.h"
 #include "gossip/outputs.h"
 #include "gossip/settings.h"
 #include "gossip/state/store.h"
@@ -32,6 +32,11 @@
  * each member. That node may be unable to finish. */
 #define LEADER_TIME_US (30 * SECOND_US)
 #define LEADER_TIME_EACH_US (1 * SECOND_US)
+
+/* A member that this node waits for is probed after so long without a packet from it,
+ * and is passed over after so many probes as a suspect. */
+#define SILENCE_US (1 * SECOND_US)
+#define SILENT_PROBE_COUNT 4
 
 /* How often a load balancer is dialled until then. */
 #define REDIAL_INTERVAL_US (200 * MS_US)
@@ -107,17 +112,16 @@ struct survey {
 	const struct member *first[INIT_CLAIM_COUNT];
 };
 
-/* Whether a suspect's address now belongs to another member, as after a reinstall. It
- * can take a minute to declare it dead if no other member knows it. */
+/* Whether a suspect has ignored several probes. If no other member knows it, as after a
+ * reinstall, nobody confirms the suspicion, and its death takes a minute. */
 static bool
-is_displaced(const struct members *members, const struct member *member)
+has_gone_silent(const struct first_sync *first, const struct member *member)
 {
-	for (size_t i = 0; member->state == MEMBER_SUSPECT && i < members->live_count;
-		i++)
-		if (members->live[i]->heard_us > member->heard_us &&
-			address_equal(&members->live[i]->address, &member->address))
-			return true;
-	return false;
+	return member->state == MEMBER_SUSPECT &&
+	       now_us(first) - member->suspicion->start_us >
+		       SILENT_PROBE_COUNT *
+			       probes_verify_time_us(first->exchanges->host.probes,
+				       member, now_us(first));
 }
 
 static struct survey
@@ -134,7 +138,7 @@ take_survey(const struct first_sync *first)
 		const struct member **least = &survey.first[sync->init];
 
 		if (!sync_member_answers(members, member) ||
-			is_displaced(members, member))
+			has_gone_silent(first, member))
 			continue;
 		survey.count++;
 		if (sync->is_synced &&
@@ -265,6 +269,18 @@ has_waited(const struct first_sync *first)
 			       first->settings->has_new_key));
 }
 
+/* The probe round may not come to this member for many seconds. */
+static void
+probe_if_silent(struct first_sync *first, const struct member *member)
+{
+	if (member->state != MEMBER_ALIVE ||
+		now_us(first) - member->heard_us < SILENCE_US ||
+		now_us(first) < first->probe_at_us)
+		return;
+	first->probe_at_us = now_us(first) + SILENCE_US;
+	probes_start(first->exchanges->host.probes, PROBE_ROUND, member, now_us(first));
+}
+
 /* Leaves it to the node with the smallest id to collect the states, or does so. */
 static void
 elect(struct first_sync *first, const struct survey *survey)
@@ -279,13 +295,16 @@ elect(struct first_sync *first, const struct survey *survey)
 
 	if (claim == INIT_CLAIM_PASSIVE ||
 		(leader != NULL && leader->short_id < first->members->self->short_id &&
-			now_us(first) - first->start_us < limit_us))
+			now_us(first) - first->start_us < limit_us)) {
 		probes_start(first->exchanges->host.probes, PROBE_MEASURE, leader,
 			now_us(first));
-	else if (has_waited(first) && survey->untaken != NULL)
+		probe_if_silent(first, leader);
+	} else if (has_waited(first) && survey->untaken != NULL) {
 		sync_with(first, survey->untaken);
-	else if (has_waited(first))
+		probe_if_silent(first, survey->untaken);
+	} else if (has_waited(first)) {
 		become_first(first);
+	}
 }
 
 static void

@@ -33,6 +33,7 @@ struct first_sync {
 	uint64_t start_us;
 	uint64_t sync_at_us;   /* when to look for a synced member again */
 	uint64_t redial_at_us; /* seeds_redial() is not called before */
+	uint64_t probe_at_us;  /* a silent member is not probed before */
 	bool is_sought;        /* see node_note_sought() */
 };
 
