@@ -33,10 +33,9 @@
 #define LEADER_TIME_US (30 * SECOND_US)
 #define LEADER_TIME_EACH_US (1 * SECOND_US)
 
-/* A member that this node waits for is probed after so long without a packet from it,
- * and is passed over after so many probes as a suspect. */
+/* A member that this node waits for is probed after so long without a packet from it.
+ * It is passed over when it has been a suspect for as long, and for another probe. */
 #define SILENCE_US (1 * SECOND_US)
-#define SILENT_PROBE_COUNT 4
 
 /* How often a load balancer is dialled until then. */
 #define REDIAL_INTERVAL_US (200 * MS_US)
@@ -112,16 +111,16 @@ struct survey {
 	const struct member *first[INIT_CLAIM_COUNT];
 };
 
-/* Whether a suspect has ignored several probes. If no other member knows it, as after a
+/* Whether a suspect has ignored another probe. If no other member knows it, as after a
  * reinstall, nobody confirms the suspicion, and its death takes a minute. */
 static bool
 has_gone_silent(const struct first_sync *first, const struct member *member)
 {
+	uint64_t probe_us = probes_verify_time_us(
+		first->exchanges->host.probes, member, now_us(first));
+
 	return member->state == MEMBER_SUSPECT &&
-	       now_us(first) - member->suspicion->start_us >
-		       SILENT_PROBE_COUNT *
-			       probes_verify_time_us(first->exchanges->host.probes,
-				       member, now_us(first));
+	       now_us(first) - member->suspicion->start_us > SILENCE_US + probe_us;
 }
 
 static struct survey
