@@ -762,6 +762,30 @@ START_TEST(a_list_without_a_majority_rarely_contacts_its_rival)
 }
 END_TEST
 
+/* Only the last voter knows that it has accepted a list of hosts that are gone. */
+START_TEST(a_repair_that_cannot_succeed_is_rarely_repeated)
+{
+	struct message_counter counter = {.observer = {.seen = count_messages}};
+	struct voters *last;
+
+	world = voting_world(3, (uint64_t)_i);
+	lose_vote(find_voter(world, 1));
+	lose_vote(find_voter(world, 2));
+	last = &find_voter(world, 2)->node->quorum.voters;
+	last->accepted_ballot = 1;
+	last->accepted = last->list;
+	last->accepted.id.epoch++;
+	last->accepted.voters[0].member++;
+	last->accepted.voters[1].member++;
+	world_run(world, 120 * SECOND_US);
+	world_observe(world, &counter.observer);
+	world_run(world, 60 * SECOND_US);
+	world_unobserve(world, &counter.observer);
+	ck_assert(!view_of(find_voter(world, 0)).has_quorum);
+	ck_assert_uint_le(counter.count, 100);
+}
+END_TEST
+
 static void
 reinstall(struct host *host)
 {
@@ -982,6 +1006,8 @@ main(void)
 		core, a_list_without_a_majority_rarely_contacts_its_rival, 0, 3);
 	tcase_add_loop_test(core,
 		a_host_that_is_restored_to_before_the_first_list_asks_for_it, 0, 5);
+	tcase_add_loop_test(
+		core, a_repair_that_cannot_succeed_is_rarely_repeated, 0, 3);
 	tcase_add_test(core, two_hosts_recover_when_one_is_reinstalled);
 	tcase_add_test(core, a_reinstalled_majority_needs_the_operator);
 	tcase_add_test(core, a_read_returns_no_value_that_a_voter_has_deleted);

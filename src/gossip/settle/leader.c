@@ -366,6 +366,18 @@ improve(struct leader *leader)
 		begin(leader, CHANGE_KIND_NORMAL, &next, 0);
 }
 
+/* Whether the last attempt had to propose a list that another voter has accepted, and
+ * that list lacks a majority. Only a member's return or the operator can end that. */
+static bool
+is_blocked(const struct leader *leader)
+{
+	const struct change_run *change = &leader->change;
+
+	return change->accepted_ballot > change->void_ballot &&
+	       survey_count(&leader->survey, &change->accepted, VOTER_PRESENT) <
+		       voter_list_majority(&change->accepted);
+}
+
 static void
 lead(struct leader *leader)
 {
@@ -376,7 +388,8 @@ lead(struct leader *leader)
 	if (!voters_have_majority(voters, &voters->list)) {
 		if (can_repair(leader) && has_surveyed(leader) &&
 			selection_propose(&leader->survey, SELECTION_REPLACE, &next) &&
-			voters_have_majority(voters, &next) && may_change(leader, true))
+			voters_have_majority(voters, &next) &&
+			may_change(leader, !is_blocked(leader)))
 			begin(leader, CHANGE_KIND_REPAIR, &next,
 				reachable_count(voters));
 	} else if (voters_has_rival(voters)) {
