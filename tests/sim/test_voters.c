@@ -786,6 +786,30 @@ START_TEST(a_repair_that_cannot_succeed_is_rarely_repeated)
 }
 END_TEST
 
+/* Each repair retires a lineage, and a node stores only the last few. */
+START_TEST(a_late_message_does_not_revive_a_retired_list)
+{
+	struct message late = {.type = MESSAGE_VOTERS};
+	struct voters *voters;
+	struct list_id id;
+
+	world = voting_world(2, (uint64_t)_i);
+	voters = &world->hosts[0]->node->quorum.voters;
+	for (size_t i = 0; i <= WIRE_RETIRED_COUNT_MAX; i++) {
+		late.voters.list = voters->list;
+		late.voters.retired_count = voters->retired_count;
+		memcpy(late.voters.retired, voters->retired, sizeof(voters->retired));
+		lose_vote(world->hosts[1]);
+		world_run(world, 5 * SECOND_US);
+	}
+	id = voters->list.id;
+	ck_assert_uint_eq(late.voters.retired_count, WIRE_RETIRED_COUNT_MAX);
+	voters_receive(voters, world->hosts[1]->node->members.self->short_id, &late);
+	ck_assert(list_id_equal(voters->list.id, id));
+	ck_assert(voters_is_retired(voters, late.voters.list.id));
+}
+END_TEST
+
 static void
 reinstall(struct host *host)
 {
@@ -1008,6 +1032,7 @@ main(void)
 		a_host_that_is_restored_to_before_the_first_list_asks_for_it, 0, 5);
 	tcase_add_loop_test(
 		core, a_repair_that_cannot_succeed_is_rarely_repeated, 0, 3);
+	tcase_add_loop_test(core, a_late_message_does_not_revive_a_retired_list, 0, 3);
 	tcase_add_test(core, two_hosts_recover_when_one_is_reinstalled);
 	tcase_add_test(core, a_reinstalled_majority_needs_the_operator);
 	tcase_add_test(core, a_read_returns_no_value_that_a_voter_has_deleted);

@@ -281,6 +281,20 @@ retire(struct voters *voters, struct list_id id)
 	voters_save(voters);
 }
 
+/* A message may be late. If its older lineages displaced those that this node has
+ * retired since, the node could adopt one of them again. */
+static bool
+is_worth_retiring(const struct voters *voters, uint64_t lineage)
+{
+	for (size_t i = 0; i < voters->retired_count; i++)
+		if (voters->retired[i].lineage == lineage)
+			return true;
+	return voters->retired_count < WIRE_RETIRED_COUNT_MAX ||
+	       lineage == voters->list.id.lineage ||
+	       lineage == voters->accepted.id.lineage ||
+	       (lineage == voters->rival.id.lineage && voters_has_rival(voters));
+}
+
 static bool
 knows_a_voter(const struct voters *voters, const struct voter_list *list)
 {
@@ -370,7 +384,8 @@ voters_receive(struct voters *voters, uint64_t member, const struct message *mes
 	bool is_rival;
 
 	for (size_t i = 0; i < message->voters.retired_count; i++)
-		retire(voters, message->voters.retired[i]);
+		if (is_worth_retiring(voters, message->voters.retired[i].lineage))
+			retire(voters, message->voters.retired[i]);
 	is_rival = theirs->id.lineage != voters->list.id.lineage &&
 		   theirs->id.epoch != 0 && !voters_is_retired(voters, theirs->id);
 	if (voter != NULL)
