@@ -45,15 +45,18 @@ class LockClient:
         with tempfile.TemporaryFile(dir="/run/chaos") as errors:
             process = subprocess.Popen(command, bufsize=0, stdin=subprocess.PIPE,
                                        stdout=subprocess.PIPE, stderr=errors)
-            with process.stdin, process.stdout:
-                if greeting := self.receive(process):
-                    slot, token = greeting.strip().split(":")
-                    event.update(first=self.recorder.now(), slot=int(slot), token=token or None)
-                    self.accompany(process, event, hold_seconds)
-            try:
-                status = process.wait(HANG_SECONDS)
-            except subprocess.TimeoutExpired:
-                raise Hang(f"rumor lock {key} on {self.host} did not exit") from None
+            # The output stays open to the end, since the program may still write on SIGTERM.
+            with process.stdout:
+                with process.stdin:
+                    if greeting := self.receive(process):
+                        slot, token = greeting.strip().split(":")
+                        event.update(first=self.recorder.now(), slot=int(slot),
+                                     token=token or None)
+                        self.accompany(process, event, hold_seconds)
+                try:
+                    status = process.wait(HANG_SECONDS)
+                except subprocess.TimeoutExpired:
+                    raise Hang(f"rumor lock {key} on {self.host} did not exit") from None
             errors.seek(0)
             stderr = errors.read().decode(errors="replace").strip()
         return self.recorder.record("hold", **event, status=status, stderr=stderr or None)
