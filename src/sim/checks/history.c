@@ -319,7 +319,9 @@ is_held(const struct history *history, size_t number, const struct host *except,
 static void
 excuse_key(struct history *history, unsigned key, size_t lost)
 {
-	struct version version = entry_version(history, &history->entries[lost]);
+	/* Also if it has expired since, it had replaced the writes that it outranked.
+	 */
+	struct version version = history->entries[lost].version;
 
 	for (size_t i = history->last[key]; i != 0; i = history->entries[i].before)
 		if (history_compare(entry_version(history, &history->entries[i]),
