@@ -810,6 +810,31 @@ START_TEST(a_late_message_does_not_revive_a_retired_list)
 }
 END_TEST
 
+/* As a host that was restored from its memory, and was then told by the rival. */
+START_TEST(a_merge_tells_members_that_the_leader_has_told_before)
+{
+	struct path path = scene_local();
+	struct host *stray = NULL;
+	struct host *rival;
+
+	world = world_new(&path, (uint64_t)_i);
+	world->settings.keeps = true;
+	world->settings.seed_count = 9;
+	for (unsigned i = 0; i < 9; i++)
+		world_add(world)->side = i >= 7;
+	world_run(world, 20 * SECOND_US);
+	rival = world->hosts[8];
+	ck_assert_uint_eq(host_voters(rival)->count, 2);
+	for (size_t i = 0; i < 7; i++)
+		if (!view_of(world->hosts[i]).is_voter)
+			stray = world->hosts[i];
+	ck_assert_ptr_nonnull(stray);
+	stray->node->quorum.voters.list = *host_voters(rival);
+	world->hosts[7]->side = rival->side = 0;
+	await_voters(world);
+}
+END_TEST
+
 static void
 reinstall(struct host *host)
 {
@@ -1033,6 +1058,8 @@ main(void)
 	tcase_add_loop_test(
 		core, a_repair_that_cannot_succeed_is_rarely_repeated, 0, 3);
 	tcase_add_loop_test(core, a_late_message_does_not_revive_a_retired_list, 0, 3);
+	tcase_add_loop_test(
+		core, a_merge_tells_members_that_the_leader_has_told_before, 0, 10);
 	tcase_add_test(core, two_hosts_recover_when_one_is_reinstalled);
 	tcase_add_test(core, a_reinstalled_majority_needs_the_operator);
 	tcase_add_test(core, a_read_returns_no_value_that_a_voter_has_deleted);

@@ -148,6 +148,11 @@ survey_run(struct survey *survey)
 	/* Most entries are of members that have gone. */
 	if (table_count(&survey->by_member) > 2 * members->count + BATCH_COUNT)
 		survey_stop(survey);
+	/* After a merge, a member that was told before may have the retired list: it
+	 * was restored from a snapshot meanwhile, and the rival told it first. */
+	if (survey->retired_version != survey->voters->retired_version)
+		survey_stop(survey);
+	survey->retired_version = survey->voters->retired_version;
 	if (survey->began_us == 0)
 		survey->began_us = now_us;
 	survey->open_count = survey->later_count = 0;

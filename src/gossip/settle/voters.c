@@ -278,6 +278,8 @@ retire(struct voters *voters, struct list_id id)
 	else if (i == voters->retired_count)
 		voters->retired_count++;
 	voters->retired[i] = id;
+	voters->retired_version++;
+	voters->version++;
 	voters_save(voters);
 }
 

@@ -46,6 +46,7 @@ struct voters {
 	struct voter_seat seats[WIRE_VOTER_COUNT_MAX];  /* only their names */
 	struct list_id retired[WIRE_RETIRED_COUNT_MAX]; /* the latest last */
 	size_t retired_count;
+	uint64_t retired_version;   /* changes when they do */
 	uint64_t owner;             /* the short id that the vote belongs to */
 	uint64_t vote;              /* 0 without storage */
 	uint64_t ceiling;           /* no promise for any key has exceeded it */
