@@ -12,6 +12,7 @@
 #include "base/hash.h"
 #include "base/now.h"
 #include "base/prng.h"
+#include "gossip/node_parts.h"
 #include "gossip/request.h"
 #include "gossip/settings.h"
 #include "gossip/types.h"
@@ -234,10 +235,31 @@ quiet_budget(const struct world *world)
 	return budget;
 }
 
+/* In bytes per node and second. */
+static double
+measure_traffic(struct world *world)
+{
+	double bytes = world->network.bytes_sent;
+
+	world_run(world, QUIET_TIME_US);
+	return (world->network.bytes_sent - bytes) * 1e6 / (double)QUIET_TIME_US /
+	       (double)world->count;
+}
+
+static size_t
+zoned_count(const struct world *world)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < world->count; i++)
+		count += world->hosts[i]->node->members.self->zone[0] != '\0';
+	return count;
+}
+
 static bool
 check_quiet(struct run *run)
 {
-	double bytes;
+	size_t zoned;
 	double each;
 
 	world_run(run->world, SETTLE_TIME_US);
@@ -245,10 +267,11 @@ check_quiet(struct run *run)
 	 * start. The cluster is not idle until these have spread. */
 	if (!world_run_until(run->world, world_agrees, NULL, SETTLE_TIME_US))
 		return fail(run, "the nodes converged, then diverged");
-	bytes = run->world->network.bytes_sent;
-	world_run(run->world, QUIET_TIME_US);
-	each = (run->world->network.bytes_sent - bytes) * 1e6 / (double)QUIET_TIME_US /
-	       (double)run->world->count;
+	zoned = zoned_count(run->world);
+	each = measure_traffic(run->world);
+	/* Nor is it while the nodes announce their first measured zones. */
+	if (zoned_count(run->world) > zoned)
+		each = measure_traffic(run->world);
 	return each <= quiet_budget(run->world) ||
 	       fail(run, "too much idle traffic: %.0f bytes per node and second", each);
 }
