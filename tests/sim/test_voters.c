@@ -835,6 +835,62 @@ START_TEST(a_merge_tells_members_that_the_leader_has_told_before)
 }
 END_TEST
 
+/* As after a change that was interrupted: the voter has accepted its list again, with
+ * so many votes that are lost, and stays frozen for that long. */
+static void
+accept_again(struct host *host, size_t lost_count, uint64_t frozen_us)
+{
+	struct voters *voters = &host->node->quorum.voters;
+
+	voters->accepted_ballot = 1;
+	voters->accepted = voters->list;
+	voters->accepted.id.epoch++;
+	for (size_t i = 0; i < lost_count; i++)
+		voters->accepted.voters[i].vote += 2;
+	voters->frozen_until_us = host_now(host).mono_us + frozen_us;
+	voters->version++;
+}
+
+START_TEST(a_rival_does_not_keep_a_list_of_lost_votes_from_being_replaced)
+{
+	struct path path = scene_local();
+
+	world = world_new(&path, (uint64_t)_i);
+	world->settings.keeps = true;
+	world->settings.seed_count = 6;
+	for (unsigned i = 0; i < 6; i++)
+		world_add(world)->side = i % 2;
+	world_run(world, 20 * SECOND_US);
+	for (size_t i = 0; i < world->count; i++) {
+		accept_again(world->hosts[i], 2, 40 * SECOND_US);
+		world->hosts[i]->side = 0;
+	}
+	await_voters(world);
+}
+END_TEST
+
+/* The freeze ends at a fixed time, at which two coordinators would collide again. */
+START_TEST(a_coordinator_retries_after_its_pause_and_not_after_its_freeze)
+{
+	const struct change_run *change;
+	struct host *host;
+
+	world = voting_world(3, (uint64_t)_i);
+	host = world->hosts[0];
+	change = &host->node->quorum.leader.change;
+	host->node->settings.suspicion_min_us = 60 * SECOND_US;
+	host->side = 1;
+	world_run(world, 5 * SECOND_US);
+	accept_again(host, 0, 0);
+	for (unsigned ms = 0; change->failure_count == 0; ms++) {
+		ck_assert_uint_lt(ms, 10000);
+		world_run(world, MS_US);
+	}
+	world_run(world, 100 * MS_US);
+	ck_assert_int_eq(change->stage, CHANGE_FREEZING);
+}
+END_TEST
+
 static void
 reinstall(struct host *host)
 {
@@ -1060,6 +1116,10 @@ main(void)
 	tcase_add_loop_test(core, a_late_message_does_not_revive_a_retired_list, 0, 3);
 	tcase_add_loop_test(
 		core, a_merge_tells_members_that_the_leader_has_told_before, 0, 10);
+	tcase_add_loop_test(core,
+		a_rival_does_not_keep_a_list_of_lost_votes_from_being_replaced, 0, 3);
+	tcase_add_loop_test(core,
+		a_coordinator_retries_after_its_pause_and_not_after_its_freeze, 0, 5);
 	tcase_add_test(core, two_hosts_recover_when_one_is_reinstalled);
 	tcase_add_test(core, a_reinstalled_majority_needs_the_operator);
 	tcase_add_test(core, a_read_returns_no_value_that_a_voter_has_deleted);

@@ -281,15 +281,12 @@ static void
 choose_proposal(struct change_run *change)
 {
 	const struct voters *voters = voters_of(change);
-	const struct voter_list *rival = &voters->rival;
 
 	if (must_honour(change)) {
 		change->next = change->accepted;
 		/* What was accepted in a merge is the other lineage, as it is now. */
-		if (voters_has_rival(voters) &&
-			(rival->id.lineage == change->next.id.lineage ||
-				voters_is_retired(voters, change->next.id)))
-			change->next = *rival;
+		if (voters_rival_succeeds(voters, change->next.id))
+			change->next = voters->rival;
 	}
 	change->targets.count = 0;
 	change->targets.needed =

@@ -167,6 +167,10 @@ freeze_answer(struct promises *promises, struct member *coordinator,
 		voters->thawed_ballot = request->change.ballot;
 		if (is_frozen_by(voters, coordinator, request))
 			voters->frozen_until_us = 0;
+		/* Its next attempt must follow the random pause. At the fixed end of
+		 * the freeze, two coordinators would collide again and again. */
+		if (coordinator == voters->host->members->self)
+			voters->version++;
 		return;
 	}
 	if (step >= CHANGE_ACCEPT && request->change.next.id.epoch == 0)

@@ -254,9 +254,10 @@ survey_count(const struct survey *survey, const struct voter_list *list,
 bool
 survey_is_stranded(const struct survey *survey)
 {
-	const struct voter_list *accepted = &survey->voters->accepted;
+	const struct voters *voters = survey->voters;
+	const struct voter_list *accepted = &voters->accepted;
 
-	return accepted->count > 0 && !voters_has_rival(survey->voters) &&
+	return accepted->count > 0 && !voters_rival_succeeds(voters, accepted->id) &&
 	       survey_count(survey, accepted, VOTER_PRESENT) <
 		       voter_list_majority(accepted);
 }

@@ -156,6 +156,13 @@ voters_has_rival(const struct voters *voters)
 }
 
 bool
+voters_rival_succeeds(const struct voters *voters, struct list_id id)
+{
+	return voters_has_rival(voters) && (voters->rival.id.lineage == id.lineage ||
+						   voters_is_retired(voters, id));
+}
+
+bool
 voters_is_retired(const struct voters *voters, struct list_id id)
 {
 	for (size_t i = 0; i < voters->retired_count; i++)

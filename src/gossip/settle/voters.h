@@ -99,6 +99,9 @@ bool voters_are_mixed(struct voters *voters);
 bool voters_has_rival(const struct voters *voters);
 bool voters_is_retired(const struct voters *voters, struct list_id id);
 
+/* Whether there is a rival that is that list, or has taken its place. */
+bool voters_rival_succeeds(const struct voters *voters, struct list_id id);
+
 /* Whether the operator has removed the member with this short id, as far as this node
  * can tell. */
 bool voters_is_forgotten(const struct voters *voters, uint64_t member);
