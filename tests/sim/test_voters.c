@@ -891,6 +891,50 @@ START_TEST(a_coordinator_retries_after_its_pause_and_not_after_its_freeze)
 }
 END_TEST
 
+/* Each freezes itself and is refused by the other. Waiting for the third voter would
+ * make their next attempts overlap too. */
+START_TEST(two_coordinators_do_not_wait_for_a_voter_that_has_left)
+{
+	world = voting_world(3, (uint64_t)_i);
+	stop_cleanly(world, 2, 1);
+	world_run(world, 10 * SECOND_US);
+	ck_assert_uint_eq(view_of(world->hosts[0]).voter_count, 3);
+	accept_again(world->hosts[0], 0, 0);
+	accept_again(world->hosts[1], 0, 0);
+	traffic_settle(world->hosts[0]);
+	traffic_settle(world->hosts[1]);
+	ck_assert_int_eq(quorum_write(world->hosts[0], "soon", 500 * MS_US), ERR_OK);
+}
+END_TEST
+
+START_TEST(a_write_asks_a_voter_that_becomes_a_member_again)
+{
+	struct path path = scene_local();
+	struct host *host;
+
+	world = world_new(&path, (uint64_t)_i);
+	world->settings.forget_after_ms = 5 * SECOND_MS;
+	grow(world, 3);
+	host = world->hosts[0];
+	host_crash(world->hosts[1]);
+	host_crash(world->hosts[2]);
+	world_run(world, 60 * SECOND_US);
+	ck_assert_uint_eq(host->node->members.count, 1);
+
+	/* The third voter seems to be live, and never responds. */
+	host->node->settings.suspicion_min_us = 60 * SECOND_US;
+	world->hosts[1]->settings.suspicion_min_us = 60 * SECOND_US;
+	host_restart(world->hosts[2]);
+	for (unsigned ms = 0; host->node->members.live_count == 1; ms++) {
+		ck_assert_uint_lt(ms, 10000);
+		world_run(world, MS_US);
+	}
+	host_crash(world->hosts[2]);
+	host_restart(world->hosts[1]);
+	ck_assert_int_eq(quorum_write(host, "back", QUORUM_US), ERR_OK);
+}
+END_TEST
+
 static void
 reinstall(struct host *host)
 {
@@ -1056,6 +1100,35 @@ START_TEST(a_host_that_is_restored_with_its_memory_learns_the_new_list)
 }
 END_TEST
 
+/* It has missed no record of another member. */
+START_TEST(a_restored_host_that_was_declared_dead_learns_the_new_list)
+{
+	struct path path = scene_local();
+	struct voter_list next;
+	struct host *restored;
+	struct host *leader;
+
+	world = world_new(&path, (uint64_t)_i);
+	world->records = true;
+	grow(world, 8);
+	world_run(world, 30 * SECOND_US);
+	restored = find_spare(world);
+	leader = find_voter(world, 0);
+	host_remember(restored);
+	next = *host_voters(leader);
+	next.id = (struct list_id){0};
+	change_begin(
+		&leader->node->quorum.leader.change, CHANGE_KIND_NORMAL, &next, 0, 0);
+	traffic_settle(leader);
+	world_run(world, 10 * SECOND_US);
+	host_crash(restored);
+	world_run(world, 5 * SECOND_US);
+	host_put_back(restored);
+	ck_assert_uint_lt(view_of(restored).epoch, view_of(leader).epoch);
+	await_voters(world);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -1066,6 +1139,8 @@ main(void)
 	tcase_add_loop_test(core, a_quorum_is_back_within_3_s_of_a_majority, 0, 5);
 	tcase_add_loop_test(core,
 		a_host_that_is_restored_with_its_memory_learns_the_new_list, 0, 2);
+	tcase_add_loop_test(
+		core, a_restored_host_that_was_declared_dead_learns_the_new_list, 0, 5);
 	tcase_add_test(core, expiry_gives_a_minority_no_quorum);
 	tcase_add_test(core, new_hosts_give_a_minority_no_quorum);
 	tcase_add_loop_test(
@@ -1120,6 +1195,10 @@ main(void)
 		a_rival_does_not_keep_a_list_of_lost_votes_from_being_replaced, 0, 3);
 	tcase_add_loop_test(core,
 		a_coordinator_retries_after_its_pause_and_not_after_its_freeze, 0, 5);
+	tcase_add_loop_test(
+		core, two_coordinators_do_not_wait_for_a_voter_that_has_left, 0, 10);
+	tcase_add_loop_test(
+		core, a_write_asks_a_voter_that_becomes_a_member_again, 0, 5);
 	tcase_add_test(core, two_hosts_recover_when_one_is_reinstalled);
 	tcase_add_test(core, a_reinstalled_majority_needs_the_operator);
 	tcase_add_test(core, a_read_returns_no_value_that_a_voter_has_deleted);

@@ -48,9 +48,11 @@ struct roster {
 	uint64_t look_at_us; /* when to look next for whom to forget and to take */
 	bool leaves_out; /* somebody is left out, and NOTICE_MEMBERS_FULL was given */
 	uint64_t full_until_us; /* nobody makes room before */
-	uint64_t speaker;      /* a start that was heard and is no member; 0 for none */
-	size_t doubt_count;    /* at how many that were never heard to look next */
-	uint64_t missed_count; /* of member records that came past the broadcast */
+	uint64_t speaker;   /* a start that was heard and is no member; 0 for none */
+	size_t doubt_count; /* at how many that were never heard to look next */
+	/* Signs that this node was out of touch: member records that came past the
+	 * broadcast, and those of others about it. */
+	uint64_t missed_count;
 };
 
 /* Takes the members as the store has them at a start. */

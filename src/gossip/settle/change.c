@@ -108,12 +108,21 @@ parties_of(struct change_run *change)
 						    : &change->sources;
 }
 
+bool
+change_is_leaving(const struct change_run *change, const struct member *member)
+{
+	return member->state == MEMBER_LEFT &&
+	       (member == host_of(change)->members->self ||
+		       now_us(change) - member->heard_us < LEAVING_US);
+}
+
 static void
 add(struct change_run *change, struct parties *parties, uint64_t id)
 {
 	const struct member *member = members_find(host_of(change)->members, id);
 
-	if (member == NULL || member->state == MEMBER_DEAD)
+	if (member == NULL ||
+		!(member_is_live(member) || change_is_leaving(change, member)))
 		return;
 	parties->items = mem_grow(parties->items, parties->count, &parties->size,
 		sizeof(*parties->items));

@@ -29,6 +29,9 @@ enum change_kind {
 	CHANGE_KIND_OVERRIDE, /* a majority of the voters that are not forgotten */
 };
 
+/* A voter that leaves stays for so long at most, to hand over its vote. */
+#define LEAVING_US (3 * SECOND_US)
+
 enum change_stage {
 	CHANGE_IDLE,
 	CHANGE_FREEZING,
@@ -40,6 +43,7 @@ enum change_stage {
 	CHANGE_DECIDING,
 };
 
+struct member;
 struct party;
 
 struct parties {
@@ -77,6 +81,9 @@ struct change_run {
 
 void change_init(struct change_run *change, struct promises *promises);
 void change_fini(struct change_run *change);
+
+/* Whether the member has left, but may still be running. */
+bool change_is_leaving(const struct change_run *change, const struct member *member);
 
 /* Starts an attempt; none may be running. `next` gets its id here, unless it has one.
  * A repair or an override needs `source_count` sources. */

@@ -42,7 +42,6 @@
 
 /* Voters that are stopped together see that before they hand over to each other. */
 #define LEAVING_PAUSE_US (100 * MS_US)
-#define LEAVING_US (3 * SECOND_US)
 
 #define RETRY_FIRST_US (20 * MS_US)
 #define RETRY_URGENT_US (1 * SECOND_US)
@@ -496,9 +495,7 @@ is_needed(const struct leader *leader)
 		const struct member *member =
 			members_find(members, voters->list.voters[i].member);
 
-		count += member == members->self ||
-			 (member != NULL && member->state == MEMBER_LEFT &&
-				 now_us(leader) - member->heard_us < LEAVING_US);
+		count += member != NULL && change_is_leaving(&leader->change, member);
 	}
 	return count >= voter_list_majority(&voters->list);
 }

@@ -229,6 +229,15 @@ compare_respondents(const void *a, const void *b)
 	return (first > second) - (first < second);
 }
 
+static bool
+is_listed(const struct poll *poll, uint64_t member)
+{
+	for (size_t i = 0; i < poll->all.asked; i++)
+		if (poll->respondents[i].member == member)
+			return true;
+	return false;
+}
+
 static void
 add(struct poll *poll, const struct member *member, bool is_voter)
 {
@@ -239,7 +248,32 @@ add(struct poll *poll, const struct member *member, bool is_voter)
 	poll->voters.asked += is_voter;
 }
 
-/* Dead voters are asked too: they may be back before gossip says so. */
+static void
+sort_respondents(struct poll *poll)
+{
+	if (poll->all.asked > 1)
+		qsort(poll->respondents, poll->all.asked, sizeof(*poll->respondents),
+			compare_respondents);
+}
+
+/* Adds the voters that are members and not yet respondents, and returns whether there
+ * were any. Dead ones are asked too: they may be back before gossip says so. */
+static bool
+add_voters(struct poll *poll)
+{
+	const struct voter_list *list = &poll->polls->voters->list;
+	size_t count = poll->all.asked;
+
+	for (size_t i = 0; poll->voters.needed != 0 && i < list->count; i++) {
+		const struct member *member =
+			members_find(host_of(poll)->members, list->voters[i].member);
+
+		if (member != NULL && !is_listed(poll, member->short_id))
+			add(poll, member, true);
+	}
+	return poll->all.asked > count;
+}
+
 static void
 list_respondents(struct poll *poll)
 {
@@ -247,20 +281,12 @@ list_respondents(struct poll *poll)
 	const struct voter_list *list = &poll->polls->voters->list;
 	bool has_voters = poll->voters.needed != 0;
 
-	for (size_t i = 0; has_voters && i < list->count; i++) {
-		const struct member *member =
-			members_find(members, list->voters[i].member);
-
-		if (member != NULL)
-			add(poll, member, true);
-	}
+	(void)add_voters(poll);
 	for (size_t i = 0; poll->all.needed != 0 && i < members->live_count; i++)
 		if (!has_voters ||
 			voter_list_find(list, members->live[i]->short_id) == NULL)
 			add(poll, members->live[i], false);
-	if (poll->all.asked > 1)
-		qsort(poll->respondents, poll->all.asked, sizeof(*poll->respondents),
-			compare_respondents);
+	sort_respondents(poll);
 }
 
 static void
@@ -426,6 +452,9 @@ may_change(const struct poll *poll, const struct respondent *respondent)
 static void
 repeat(struct poll *poll)
 {
+	/* A voter that had expired or was forgotten may have returned. */
+	if (add_voters(poll))
+		sort_respondents(poll);
 	for (size_t i = 0; i < poll->all.asked; i++) {
 		struct respondent *respondent = &poll->respondents[i];
 		bool lacks_write = respondent->has_answered
