@@ -891,6 +891,52 @@ START_TEST(a_coordinator_retries_after_its_pause_and_not_after_its_freeze)
 }
 END_TEST
 
+/* One voter is reserved for long, so that all rivals have become patient. */
+START_TEST(a_write_does_not_wait_long_for_a_voter_that_stays_silent)
+{
+	struct settling *settlings[9] = {0};
+	struct host *frozen;
+	size_t done_count = 0;
+
+	world = voting_world(9, (uint64_t)_i);
+	for (size_t i = 0; i < 9; i++)
+		world->hosts[i]->node->settings.suspicion_min_us = 60 * SECOND_US;
+	frozen = find_voter(world, 2);
+	host_stall(find_voter(world, 3));
+	host_stall(find_voter(world, 4));
+	frozen->node->quorum.voters.frozen_until_us =
+		host_now(frozen).mono_us + 5 * SECOND_US;
+	for (size_t i = 0; i < 9; i++)
+		if (!world->hosts[i]->stalled)
+			settlings[i] = begin(world->hosts[i], write_of("key", "rival"));
+	world_run(world, 5 * SECOND_US + QUORUM_US / 2);
+	for (size_t i = 0; i < 9; i++)
+		if (settlings[i] != NULL)
+			done_count +=
+				finish(world->hosts[i], settlings[i], 0) == ERR_OK;
+	ck_assert_uint_eq(done_count, 7);
+}
+END_TEST
+
+/* As after an override on a host without storage, which then adopted another list. */
+START_TEST(forget_replaces_a_list_that_is_retired_without_a_successor)
+{
+	struct voters *voters;
+	struct host *host;
+
+	world = voting_world(3, 1);
+	host = world->hosts[0];
+	voters = &host->node->quorum.voters;
+	host_crash(world->hosts[1]);
+	host_crash(world->hosts[2]);
+	voters_succeed(voters, voters->list.id, &(struct voter_list){0});
+	expect_no_quorum(host);
+	forget(host, "n1");
+	forget(host, "n2");
+	ck_assert_int_eq(quorum_write(host, "alone", QUORUM_US), ERR_OK);
+}
+END_TEST
+
 /* Each freezes itself and is refused by the other. Waiting for the third voter would
  * make their next attempts overlap too. */
 START_TEST(two_coordinators_do_not_wait_for_a_voter_that_has_left)
@@ -1199,6 +1245,10 @@ main(void)
 		core, two_coordinators_do_not_wait_for_a_voter_that_has_left, 0, 10);
 	tcase_add_loop_test(
 		core, a_write_asks_a_voter_that_becomes_a_member_again, 0, 5);
+	tcase_add_loop_test(
+		core, a_write_does_not_wait_long_for_a_voter_that_stays_silent, 0, 10);
+	tcase_add_test(
+		core, forget_replaces_a_list_that_is_retired_without_a_successor);
 	tcase_add_test(core, two_hosts_recover_when_one_is_reinstalled);
 	tcase_add_test(core, a_reinstalled_majority_needs_the_operator);
 	tcase_add_test(core, a_read_returns_no_value_that_a_voter_has_deleted);

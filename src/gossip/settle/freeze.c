@@ -96,10 +96,13 @@ may_take_copy(const struct voters *voters, const struct message *request)
 	const struct voter_list *next = &request->change.next;
 	struct list_id old = request->change.list;
 	struct list_id own = voters->list.id;
+	/* The successor of a retired list may be lost, and only a forced change helps.
+	 */
+	bool replaces_own = list_id_equal(own, old) && next->id.lineage != old.lineage;
 
 	/* A copy that arrives after the decision would start its leases again. */
 	if (!voters_has_vote(voters, next) || voters_is_retired(voters, next->id) ||
-		voters_is_retired(voters, old))
+		(voters_is_retired(voters, old) && !replaces_own))
 		return false;
 	if (own.lineage == next->id.lineage && own.lineage != old.lineage)
 		return own.epoch == next->id.epoch && !voters_is_frozen(voters);

@@ -429,6 +429,20 @@ poll_is_awaited(const struct poll *poll, uint64_t patience_us)
 }
 
 bool
+poll_is_rest_silent(const struct poll *poll, uint64_t since_us)
+{
+	for (size_t i = 0; i < poll->all.asked; i++) {
+		const struct member *member = member_of(poll, &poll->respondents[i]);
+
+		if (!poll->respondents[i].has_answered && member != NULL &&
+			(member->heard_us >= since_us ||
+				member == host_of(poll)->members->self))
+			return false;
+	}
+	return true;
+}
+
+bool
 poll_is_unanimous(const struct poll *poll)
 {
 	for (size_t i = 0; i < poll->all.asked; i++)

@@ -130,6 +130,9 @@ void poll_keep_reservations(struct poll *poll);
  * much time for its disk. */
 bool poll_is_awaited(const struct poll *poll, uint64_t patience_us);
 
+/* Whether no member that has yet to respond has sent any packet since that time. */
+bool poll_is_rest_silent(const struct poll *poll, uint64_t since_us);
+
 /* Whether all live members that were asked have agreed. */
 bool poll_is_unanimous(const struct poll *poll);
 

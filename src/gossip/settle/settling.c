@@ -141,11 +141,13 @@ is_hopeless(const struct settling *settling, bool is_timer)
 	size_t count = settling->attempt_count;
 	bool is_refused = false;
 
-	/* In a tie, rivals that wait for a silent voter would block each other. */
+	/* In a tie, rivals that wait for a silent voter would block each other. And one
+	 * that only has a slow disk has been heard by now. */
 	if (counts[PROMISE_LOCKED] > 0)
 		count = ATTEMPT_DOUBLED_MAX;
-	else if (counts[PROMISE_GIVEN] > 0 &&
-		 counts[PROMISE_GIVEN] <= counts[PROMISE_BUSY])
+	else if ((counts[PROMISE_GIVEN] > 0 &&
+			 counts[PROMISE_GIVEN] <= counts[PROMISE_BUSY]) ||
+		 poll_is_rest_silent(poll, settling->created_us))
 		count = 0;
 	for (unsigned answer = 0; answer < VOTE_ANSWER_COUNT; answer++)
 		is_refused |= (REFUSALS & ANSWER_BIT(answer)) != 0 &&
@@ -535,6 +537,7 @@ settling_new(struct settlings *settlings, const struct settling_task *task)
 	if (value.len != 0)
 		memcpy(settling->bytes + key.len, value.data, value.len);
 	settling->settlings = settlings;
+	settling->created_us = settling_now_us(settling);
 	settling->task = *task;
 	settling->task.view.key = bytes_of(settling->bytes, key.len);
 	settling->task.view.value = bytes_of(settling->bytes + key.len, value.len);

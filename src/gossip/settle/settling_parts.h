@@ -47,6 +47,7 @@ struct settling {
 	bool takes_back;       /* it resumes a lock whose record has ended */
 	struct version after;  /* what this node had after its last write */
 	struct settled result;
+	uint64_t created_us;
 	uint64_t began_us; /* the attempt */
 	uint64_t asked_us; /* for the promises with which it has written */
 	size_t attempt_count;
