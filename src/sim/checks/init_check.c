@@ -161,6 +161,8 @@ on_notice(
 
 	if (notice->kind == NOTICE_BOOTSTRAPPED && own->is_in_input)
 		check_bootstrap(check, host, own->had_peers);
+	if (notice->kind == NOTICE_ID_CHANGED)
+		check->cloned_us = check->world->network.now_us;
 }
 
 /* --- from time to time --- */
@@ -204,7 +206,9 @@ check_progress(struct init_check *check, const struct host *host)
 			"is initialized and alone, but does not become synced");
 	if (is_waiting && had_time)
 		fail(check, host, "is initialized, but does not become synced");
-	if (own->is_new && had_time && !host_has_joined(host) &&
+	if (own->is_new && had_time &&
+		!(check->cloned_us > own->start_us ? host_is_synced(host)
+						   : host_has_joined(host)) &&
 		has_cluster(check, host, true))
 		fail(check, host, "does not sync from a healthy cluster");
 }

@@ -11,7 +11,8 @@
  * - It never bootstraps by itself while it remembers a peer that has not expired.
  * - If it has seeds, it does not bootstrap while a healthy cluster has it as a seed.
  * - A new state syncs from a peer within INIT_CHECK_SYNC_US if a healthy
- *   cluster has it as a seed, or it has a member of that cluster as one.
+ *   cluster has it as a seed, or it has a member of that cluster as one. If two hosts
+ *   shared an ID meanwhile, it may record that state as its own instead of as joined.
  * - An initialized node is synced after INIT_CHECK_SYNC_US on a healthy network, and
  *   after INIT_CHECK_ALONE_US alone: without a link to a running host, and without a
  *   live member that has answered since its start.
@@ -41,6 +42,7 @@ struct init_check {
 	struct world *world;
 	struct init_host *hosts;        /* by index */
 	uint64_t healthy_us;            /* since when the network is healthy */
+	uint64_t cloned_us;             /* when a node last gave up a shared ID */
 	char fault[HISTORY_FAULT_SIZE]; /* the first violation, "" for none */
 };
 

@@ -176,6 +176,10 @@ ledger_init(struct ledger *ledger, struct world *world)
 	};
 	for (size_t i = 0; i < LEDGER_KEY_COUNT; i++)
 		snprintf(ledger->keys[i].name, HISTORY_KEY_SIZE, "durable/%02zu", i);
+	/* An exchange that is running already cannot bring the writes to come. */
+	for (size_t i = 0; i < world->count; i++)
+		if (world->hosts[i]->node != NULL)
+			begin_life(ledger, world->hosts[i]);
 	world_observe(world, &ledger->observer);
 }
 

@@ -290,6 +290,10 @@ look(struct clients *clients, struct client *client)
 {
 	struct settled settled = node_settled(client->host->node, client->settling);
 
+	/* Under the protocol of 0.2 the record of a resume ends the old lease. */
+	if (client->state == CLIENT_RESUMING && settled.version.stamp != 0 &&
+		lock_of(client)->is_weak)
+		lock_check_hold(lock_of(client), client->lock.token, 0);
 	if (!settled.is_done && settled.failure == ERR_OK)
 		return;
 	end_operation(client);
