@@ -145,6 +145,19 @@ START_TEST(after_a_shutdown_of_all_any_majority_has_a_quorum)
 }
 END_TEST
 
+START_TEST(voters_that_return_apart_have_a_quorum_3_s_after_the_partition)
+{
+	world = voting_world(2, (uint64_t)_i);
+	stop_cleanly(world, 0, 2);
+	world->hosts[1]->side = 1;
+	host_restart(world->hosts[0]);
+	host_restart(world->hosts[1]);
+	world_run(world, (uint64_t)(1 + _i * _i) * 300 * MS_US);
+	world->hosts[1]->side = 0;
+	ck_assert_int_eq(quorum_write(world->hosts[0], "back", QUORUM_US), ERR_OK);
+}
+END_TEST
+
 /* --- overrides and lost votes --- */
 
 START_TEST(forget_overrides_the_voters_and_locks_wait_15_s)
@@ -1175,33 +1188,34 @@ START_TEST(a_restored_host_that_was_declared_dead_learns_the_new_list)
 }
 END_TEST
 
-int
-main(void)
+static void
+add_tests_of_lost_quorums(TCase *core)
 {
-	Suite *suite = suite_create("voters");
-	TCase *core = add_case(suite, "core");
-
-	tcase_add_checked_fixture(core, NULL, tear_down);
 	tcase_add_loop_test(core, a_quorum_is_back_within_3_s_of_a_majority, 0, 5);
-	tcase_add_loop_test(core,
-		a_host_that_is_restored_with_its_memory_learns_the_new_list, 0, 2);
-	tcase_add_loop_test(
-		core, a_restored_host_that_was_declared_dead_learns_the_new_list, 0, 5);
 	tcase_add_test(core, expiry_gives_a_minority_no_quorum);
 	tcase_add_test(core, new_hosts_give_a_minority_no_quorum);
+	tcase_add_test(core, a_leader_that_missed_its_list_is_told);
 	tcase_add_loop_test(
 		core, after_a_staged_shutdown_the_last_host_must_return, 0, 6);
 	tcase_add_loop_test(core, hosts_that_stop_together_leave_a_quorum, 0, 6);
 	tcase_add_loop_test(
 		core, after_a_shutdown_of_all_any_majority_has_a_quorum, 0, 6);
+	tcase_add_loop_test(core,
+		voters_that_return_apart_have_a_quorum_3_s_after_the_partition, 0, 10);
 	tcase_add_test(core, forget_overrides_the_voters_and_locks_wait_15_s);
 	tcase_add_loop_test(core, forget_takes_the_short_id_of_a_voter, 0, 2);
-	tcase_add_test(core, a_list_of_unknown_voters_gives_way_only_to_known_ones);
 	tcase_add_test(core, a_lost_vote_counts_only_after_a_change);
 	tcase_add_loop_test(core, two_hosts_recover_from_a_lost_vote, CHANGE_FREEZING,
 		CHANGE_DECIDING + 1);
 	tcase_add_loop_test(
 		core, an_interrupted_first_list_is_finished_by_one_of_many, 0, 4);
+	tcase_add_loop_test(
+		core, rival_attempts_at_a_first_list_end_despite_reordering, 0, 6);
+	tcase_add_test(core, a_leader_that_was_paused_in_a_change_repeats_it_soon);
+	tcase_add_loop_test(
+		core, the_advice_covers_voters_that_only_the_old_list_has, 0, 3);
+	tcase_add_test(
+		core, the_advice_names_one_voter_when_all_absent_ones_are_forgotten);
 	tcase_add_loop_test(
 		core, a_first_list_that_has_lost_its_votes_is_replaced, 0, 4);
 	tcase_add_loop_test(
@@ -1212,16 +1226,14 @@ main(void)
 		core, a_repair_does_not_wait_for_voters_with_another_list, 0, 3);
 	tcase_add_loop_test(
 		core, an_override_does_not_wait_for_voters_with_another_list, 0, 3);
+	tcase_add_test(core, a_list_of_unknown_voters_gives_way_only_to_known_ones);
 	tcase_add_test(core, no_change_is_forced_until_a_reinstalled_host_responds);
+}
+
+static void
+add_tests_of_changes(TCase *core)
+{
 	tcase_add_loop_test(core, voters_spread_over_zones, 0, 3);
-	tcase_add_loop_test(
-		core, rival_attempts_at_a_first_list_end_despite_reordering, 0, 6);
-	tcase_add_test(core, a_leader_that_was_paused_in_a_change_repeats_it_soon);
-	tcase_add_loop_test(
-		core, the_advice_covers_voters_that_only_the_old_list_has, 0, 3);
-	tcase_add_test(
-		core, the_advice_names_one_voter_when_all_absent_ones_are_forgotten);
-	tcase_add_test(core, a_leader_that_missed_its_list_is_told);
 	tcase_add_test(core, hosts_without_storage_never_vote);
 	tcase_add_test(core, blocked_tcp_does_not_keep_the_voters_frozen);
 	tcase_add_test(core, a_host_becomes_a_voter_when_its_tcp_works_again);
@@ -1230,8 +1242,6 @@ main(void)
 	tcase_add_loop_test(core, voters_add_no_idle_traffic, 0, 2);
 	tcase_add_loop_test(
 		core, a_list_without_a_majority_rarely_contacts_its_rival, 0, 3);
-	tcase_add_loop_test(core,
-		a_host_that_is_restored_to_before_the_first_list_asks_for_it, 0, 5);
 	tcase_add_loop_test(
 		core, a_repair_that_cannot_succeed_is_rarely_repeated, 0, 3);
 	tcase_add_loop_test(core, a_late_message_does_not_revive_a_retired_list, 0, 3);
@@ -1242,18 +1252,35 @@ main(void)
 	tcase_add_loop_test(core,
 		a_coordinator_retries_after_its_pause_and_not_after_its_freeze, 0, 5);
 	tcase_add_loop_test(
-		core, two_coordinators_do_not_wait_for_a_voter_that_has_left, 0, 10);
-	tcase_add_loop_test(
-		core, a_write_asks_a_voter_that_becomes_a_member_again, 0, 5);
-	tcase_add_loop_test(
 		core, a_write_does_not_wait_long_for_a_voter_that_stays_silent, 0, 10);
 	tcase_add_test(
 		core, forget_replaces_a_list_that_is_retired_without_a_successor);
+	tcase_add_loop_test(
+		core, two_coordinators_do_not_wait_for_a_voter_that_has_left, 0, 10);
+	tcase_add_loop_test(
+		core, a_write_asks_a_voter_that_becomes_a_member_again, 0, 5);
 	tcase_add_test(core, two_hosts_recover_when_one_is_reinstalled);
 	tcase_add_test(core, a_reinstalled_majority_needs_the_operator);
 	tcase_add_test(core, a_read_returns_no_value_that_a_voter_has_deleted);
 	tcase_add_test(core, a_new_member_is_expected_to_vote_until_it_does);
 	tcase_add_test(core, a_restored_host_forms_no_list_while_it_is_cut_off);
 	tcase_add_test(core, a_change_among_equal_states_needs_no_stream);
+	tcase_add_loop_test(core,
+		a_host_that_is_restored_to_before_the_first_list_asks_for_it, 0, 5);
+	tcase_add_loop_test(core,
+		a_host_that_is_restored_with_its_memory_learns_the_new_list, 0, 2);
+	tcase_add_loop_test(
+		core, a_restored_host_that_was_declared_dead_learns_the_new_list, 0, 5);
+}
+
+int
+main(void)
+{
+	Suite *suite = suite_create("voters");
+	TCase *core = add_case(suite, "core");
+
+	tcase_add_checked_fixture(core, NULL, tear_down);
+	add_tests_of_lost_quorums(core);
+	add_tests_of_changes(core);
 	return run_suite(suite);
 }

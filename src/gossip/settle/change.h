@@ -5,6 +5,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/now.h"
 #include "gossip/settle/promises.h"
 #include "wire/message.h"
 #include "wire/voters.h"

@@ -18,6 +18,7 @@ struct task {
 	struct state_diff *diff; /* for `rumor diff`; NULL for none */
 	size_t symbol_count;     /* otherwise for a repair; see stream_sync_new() */
 	bool is_exact;           /* of a repair; see pull.h */
+	bool is_blind;           /* the address has not responded to a ping */
 };
 
 /*

@@ -131,17 +131,17 @@ close_stream(struct exchanges *exchanges, struct exchange *exchange)
 }
 
 /* Returns whether this node has opened a stream for a repair to this address. */
-static bool
-is_open_to(const struct exchanges *exchanges, const struct address *address)
+static struct exchange *
+find_open_to(const struct exchanges *exchanges, const struct address *address)
 {
 	size_t cursor = 0;
-	const struct exchange *exchange;
+	struct exchange *exchange;
 
 	while ((exchange = table_next(&exchanges->by_stream, &cursor)) != NULL)
 		if (exchange->outgoing && exchange_repairs(exchange) &&
 			address_equal(&exchange->peer.source.address, address))
-			return true;
-	return false;
+			return exchange;
+	return NULL;
 }
 
 bool
@@ -366,17 +366,36 @@ exchanges_start_through(struct exchanges *exchanges, const struct member *member
 	return start(exchanges, &member->address, member, relay, task);
 }
 
-bool
-exchanges_open(
-	struct exchanges *exchanges, const struct address *address, size_t symbol_count)
+static bool
+open_once(struct exchanges *exchanges, const struct address *address, struct task task)
 {
-	const struct task task = {.symbol_count = symbol_count};
-
-	if (is_open_to(exchanges, address) ||
+	if (find_open_to(exchanges, address) != NULL ||
 		exchanges_start(exchanges, address, &task) == NULL)
 		return false;
 	exchanges->opened++;
 	return true;
+}
+
+bool
+exchanges_open(
+	struct exchanges *exchanges, const struct address *address, size_t symbol_count)
+{
+	return open_once(
+		exchanges, address, (struct task){.symbol_count = symbol_count});
+}
+
+void
+exchanges_open_to_seed(struct exchanges *exchanges, const struct address *address,
+	size_t symbol_count, uint64_t pinged_us, bool has_responded)
+{
+	struct exchange *open = find_open_to(exchanges, address);
+
+	if (has_responded && open != NULL && open->task.is_blind && !open->begun &&
+		open->opened_us < pinged_us)
+		close_stream(exchanges, open);
+	(void)open_once(exchanges, address,
+		(struct task){
+			.symbol_count = symbol_count, .is_blind = !has_responded});
 }
 
 enum err

@@ -59,6 +59,11 @@ void exchanges_fini(struct exchanges *exchanges);
 bool exchanges_open(struct exchanges *exchanges, const struct address *address,
 	size_t symbol_count);
 
+/* The same after a ping. A connection that was attempted while the seed was silent is
+ * replaced when a later ping gets a response: TCP would take seconds to try again. */
+void exchanges_open_to_seed(struct exchanges *exchanges, const struct address *address,
+	size_t symbol_count, uint64_t pinged_us, bool has_responded);
+
 /* Opens a stream for this task; returns NULL if there are too many. To addresses that
  * members have told, and that have not answered yet, there are only a few in a second:
  * somebody else may be there. A member without a direct path is reached through its

@@ -466,8 +466,9 @@ contact(struct seeds *seeds)
 		if (!is_known(seeds, seed)) {
 			seeds->tried_us = now_us(seeds);
 			seeds->round_trip_us = seed->round_trip_us;
-			(void)!exchanges_open(seeds->exchanges, &seed->address,
-				seeds_symbol_count(seeds));
+			exchanges_open_to_seed(seeds->exchanges, &seed->address,
+				seeds_symbol_count(seeds), seed->asked_us,
+				seed->state == SEED_ANSWERED);
 		}
 		finish(seeds, seed);
 	}
