@@ -244,7 +244,9 @@ look_at(const struct history *history, const struct host *host, unsigned key)
 {
 	struct bytes name = bytes_of_string(history->names[key]);
 	struct record_view view = {.deleted = true};
+	const struct holding *before = &history->held[host->index][key];
 	struct version version = {0};
+	struct holding now;
 	struct item item;
 
 	if (host->node == NULL) {
@@ -259,8 +261,12 @@ look_at(const struct history *history, const struct host *host, unsigned key)
 		version.stamp = store_stamp(
 			&host->node->store, &(struct record_view){.key = name});
 	}
-	return (struct holding){.entry = find_value(history, key, version, view.value),
+	now = (struct holding){.entry = find_value(history, key, version, view.value),
 		.stands = version.hash != 0};
+	/* A value that ends too early in memory does so on the disk, too. */
+	if (now.stands && now.entry == before->entry)
+		now.ends_us = before->ends_us;
+	return now;
 }
 
 void
