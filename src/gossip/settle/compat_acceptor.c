@@ -39,8 +39,11 @@ on_confirm(struct inquiry *inquiry)
 	if (answer != PROMISE_GIVEN)
 		return answer;
 	if (!inquiry_has_reservation(inquiry)) {
-		/* Nobody else gets a yes for the version that was replaced. */
-		promises_unreserve(inquiry->promises, inquiry->promise);
+		/* Nobody else gets a yes for the version that was replaced. But this
+		 * request may be late, and the next writer has reserved its version. */
+		if (inquiry->promise != NULL &&
+			inquiry->promise->base < inquiry->named.stamp)
+			promises_unreserve(inquiry->promises, inquiry->promise);
 		return PROMISE_HAS;
 	}
 	inquiry_note_written(inquiry);

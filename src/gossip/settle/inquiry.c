@@ -204,6 +204,7 @@ inquiry_reserve(struct inquiry *inquiry)
 
 	if (promise == NULL)
 		return PROMISE_BUSY;
+	promise->base = inquiry->here.stamp;
 	inquiry->promise = promise;
 	return PROMISE_GIVEN;
 }

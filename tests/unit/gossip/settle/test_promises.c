@@ -172,6 +172,43 @@ START_TEST(a_lock_that_is_not_settled_leaves_no_key)
 }
 END_TEST
 
+/* --- the protocol of 0.2 --- */
+
+/* Asks node 1 about the version that it has of the key. */
+static enum promise_answer
+answer_to(unsigned asker, enum settle_step step)
+{
+	struct node *node = five.nodes[1];
+	const struct settle_request request = {.ballot = asker,
+		.step = step,
+		.life_ms = PROMISE_LIFE_MS,
+		.stamp = five_version(1).stamp,
+		.hash = five_version(1).hash,
+		.key = bytes_of_string("key")};
+	struct response response;
+
+	node_turn(node, lan_now(&five, 1));
+	ck_assert(compat_acceptor_answer(&node->quorum.promises, &request,
+		members_find(&node->members, sample_short_id(asker)), &response));
+	return response.message.promise.answer;
+}
+
+START_TEST(a_late_confirm_cancels_no_reservation_on_its_own_version)
+{
+	lan_set(&five, 2, "key", "first");
+	lan_run_ms(&five, 100);
+	ck_assert_int_eq(answer_to(3, SETTLE_ASK), PROMISE_GIVEN);
+	ck_assert_int_eq(answer_to(2, SETTLE_CONFIRM), PROMISE_HAS);
+	ck_assert_int_eq(answer_to(4, SETTLE_ASK), PROMISE_BUSY);
+
+	/* It does cancel one on the version that the write has replaced. */
+	lan_set(&five, 2, "key", "second");
+	lan_run_ms(&five, 100);
+	ck_assert_int_eq(answer_to(2, SETTLE_CONFIRM), PROMISE_HAS);
+	ck_assert_int_eq(answer_to(4, SETTLE_ASK), PROMISE_GIVEN);
+}
+END_TEST
+
 /* --- members that do as they like --- */
 
 static enum promise_answer
@@ -279,6 +316,8 @@ main(void)
 	tcase_add_test(locks, a_lock_that_is_not_settled_leaves_no_key);
 
 	tcase_add_checked_fixture(hostile, five_set_up, five_tear_down);
+	tcase_add_test(
+		hostile, a_late_confirm_cancels_no_reservation_on_its_own_version);
 	tcase_add_test(hostile, no_member_can_have_all_promises);
 	tcase_add_test(hostile, nothing_that_a_member_says_does_harm);
 	return run_suite(suite);
