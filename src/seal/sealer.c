@@ -335,7 +335,9 @@ ask(struct sealer *sealer, const struct arrival *arrival, struct opened *ret_ope
 	reply_filled(sealer, arrival, &writer, ret_opened);
 }
 
-/* Answers a question. If there is room, asks one as well. */
+/* Answers a question. If there is room, asks one as well, unless packets to that
+ * address are sealed for its sender already: a late one may have brought a former start
+ * back. */
 static void
 answer(struct sealer *sealer, const struct arrival *arrival, uint64_t number,
 	struct opened *ret_opened)
@@ -345,11 +347,12 @@ answer(struct sealer *sealer, const struct arrival *arrival, uint64_t number,
 	uint64_t recent = first_recent(sealer, arrival->now_us);
 	uint64_t held =
 		contacts_take(&sealer->contacts, arrival->from, arrival->now_us);
+	const struct peer *peer = proved_peer(sealer, arrival);
 
 	write_u8(&writer, CONTROL_ANSWER);
 	write_u64(&writer, number);
 	write_varint(&writer, sealer->number + 1 - (held < recent ? held : recent));
-	if (proved_peer(sealer, arrival) == NULL &&
+	if ((peer == NULL || peer != peers_find_at(&sealer->peers, arrival->from)) &&
 		writer.len + 8 <= room(sealer, arrival))
 		write_u64(&writer, question(sealer, arrival));
 	if (!writer.failed && writer.len <= room(sealer, arrival))

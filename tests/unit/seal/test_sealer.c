@@ -506,6 +506,27 @@ START_TEST(a_new_start_is_learnt_from_its_question)
 }
 END_TEST
 
+START_TEST(a_late_packet_of_a_former_start_costs_one_datagram)
+{
+	size_t late;
+
+	say(1, 0, ping);
+	deliver_all();
+	late = delivered_count++;
+	say(1, 0, "from the old start");
+	start_side(1, 11);
+	say(1, 0, ping);
+	deliver_all();
+	deliver(late);
+	assert_heard(0, 3, "from the old start");
+	say(0, 1, "this goes to the old start");
+	deliver_all();
+	say(0, 1, "to the new one");
+	deliver_all();
+	assert_heard(1, 1, "to the new one");
+}
+END_TEST
+
 START_TEST(a_new_key_comes_over_the_old_one)
 {
 	say(0, 1, ping);
@@ -652,6 +673,7 @@ sealer_suite(void)
 	tcase_add_test(tests, who_repeats_a_packet_elsewhere_uses_up_no_question);
 	tcase_add_test(tests, who_repeats_a_packet_keeps_nobody_from_a_new_key);
 	tcase_add_test(tests, a_new_start_is_learnt_from_its_question);
+	tcase_add_test(tests, a_late_packet_of_a_former_start_costs_one_datagram);
 	tcase_add_test(tests, a_new_key_comes_over_the_old_one);
 	tcase_add_test(tests,
 		a_key_that_the_other_one_has_is_used_while_a_better_one_is_written);
