@@ -931,6 +931,33 @@ START_TEST(a_write_does_not_wait_long_for_a_voter_that_stays_silent)
 }
 END_TEST
 
+/* The third voter of a write takes a higher ballot before the confirmation arrives. */
+START_TEST(a_write_tries_again_if_only_a_silent_voter_could_confirm_it)
+{
+	struct settling *settling;
+	struct host *host;
+	struct host *third;
+
+	world = voting_world(5, (uint64_t)_i);
+	for (size_t i = 0; i < 5; i++)
+		world->hosts[i]->node->settings.suspicion_min_us = 60 * SECOND_US;
+	host = find_voter(world, 0);
+	third = find_voter(world, 2);
+	host_stall(find_voter(world, 3));
+	host_stall(find_voter(world, 4));
+	world_run(world, 10 * MS_US);
+	settling = begin(host, write_of("key", "value"));
+	for (unsigned i = 0; node_settled(host->node, settling).version.stamp == 0;
+		i++) {
+		ck_assert_uint_lt(i, 10000);
+		world_run(world, MS_US / 100);
+	}
+	promises_inherit(&third->node->quorum.promises,
+		node_settled(host->node, settling).version.stamp + 1);
+	ck_assert_int_eq(finish(host, settling, QUORUM_US), ERR_OK);
+}
+END_TEST
+
 /* As after an override on a host without storage, which then adopted another list. */
 START_TEST(forget_replaces_a_list_that_is_retired_without_a_successor)
 {
@@ -1251,6 +1278,8 @@ add_tests_of_changes(TCase *core)
 		a_rival_does_not_keep_a_list_of_lost_votes_from_being_replaced, 0, 3);
 	tcase_add_loop_test(core,
 		a_coordinator_retries_after_its_pause_and_not_after_its_freeze, 0, 5);
+	tcase_add_loop_test(core,
+		a_write_tries_again_if_only_a_silent_voter_could_confirm_it, 0, 3);
 	tcase_add_loop_test(
 		core, a_write_does_not_wait_long_for_a_voter_that_stays_silent, 0, 10);
 	tcase_add_test(

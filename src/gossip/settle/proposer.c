@@ -21,6 +21,9 @@
  * it would be left. */
 #define LEASE_FRESH_US (2500 * MS_US)
 
+/* How long a voter may need for its disk before it sends anything. */
+#define CONFIRM_PATIENCE_US (1 * SECOND_US)
+
 static bool
 has_version(struct version here, struct version reported)
 {
@@ -73,6 +76,17 @@ confirm(struct settling *settling)
 	settling_confirm(settling, 0);
 }
 
+/* Whether a retry is better than waiting for the voters that have not responded. */
+static bool
+is_stalled(const struct settling *settling)
+{
+	const struct poll *poll = &settling->poll;
+
+	return poll->all.counts[PROMISE_LOW] > 0 &&
+	       poll_is_rest_silent(poll, settling->created_us) &&
+	       !poll_is_awaited(poll, CONFIRM_PATIENCE_US);
+}
+
 static void
 on_confirmed(struct settling *settling, bool is_timer)
 {
@@ -83,7 +97,7 @@ on_confirmed(struct settling *settling, bool is_timer)
 	if (settling_is_lock(settling)) {
 		if (!poll_can_succeed(poll, REFUSALS))
 			settling_finish(settling, ERR_TIMEOUT);
-	} else if (poll_can_succeed_soon(poll, REFUSALS)) {
+	} else if (poll_can_succeed_soon(poll, REFUSALS) && !is_stalled(settling)) {
 		/* A rival that replaced the write now would leave its outcome unknown.
 		 */
 		if (is_timer)
