@@ -155,7 +155,9 @@ replace_failed_host()
 	power_on web1
 	bring web1 "$packages"/rumord_*.deb
 	check "the first host fails" wait_until 30 says web2 web1 dead
-	check "recipe: forget it" recipe forget web1=web2 web3=web1
+	check "recipe: forgetting it is refused, since web3 is stopped too" \
+		exits 1 recipe forget web1=web2 web3=web1
+	check "the quorum is overridden" on web2 forget web1 web3
 	each 60 web1 is_up || diag "web1 has not booted"
 	check "recipe: add it again, reinstalled" add web1 web2
 	check "it has the data when the recipe ends" has_data web1
@@ -245,7 +247,7 @@ theft()
 	on web5 set after/thief 1
 	check "the others exchange writes" wait_until 20 reads web4 after/theft 1
 	check "and list it as dead" each 30 "$trusted" says web5 dead
-	check "recipe: forget it" recipe forget web3=web5
+	check "recipe: forget it" recipe forget-stolen web3=web5
 	in_host web5 systemctl restart rumord
 	on web5 join --timeout 1s web1 web4 >/dev/null 2>&1
 	check "it keeps trying, and is refused" each 20 "$trusted" refuses_a_key
