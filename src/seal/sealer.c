@@ -335,9 +335,8 @@ ask(struct sealer *sealer, const struct arrival *arrival, struct opened *ret_ope
 	reply_filled(sealer, arrival, &writer, ret_opened);
 }
 
-/* Answers a question. If there is room, asks one as well, unless packets to that
- * address are sealed for its sender already: a late one may have brought a former start
- * back. */
+/* Answers a question. If there is room, asks one as well if the sender is not proved,
+ * or if a late packet has made a former start the peer at its address again. */
 static void
 answer(struct sealer *sealer, const struct arrival *arrival, uint64_t number,
 	struct opened *ret_opened)

@@ -904,7 +904,15 @@ START_TEST(a_coordinator_retries_after_its_pause_and_not_after_its_freeze)
 }
 END_TEST
 
-/* One voter is reserved for long, so that all rivals have become patient. */
+/* A silent host stays a live member for a minute. */
+static void
+delay_deaths(void)
+{
+	for (size_t i = 0; i < world->count; i++)
+		world->hosts[i]->node->settings.suspicion_min_us = 60 * SECOND_US;
+}
+
+/* One voter is frozen for long, so that all rivals have become patient. */
 START_TEST(a_write_does_not_wait_long_for_a_voter_that_stays_silent)
 {
 	struct settling *settlings[9] = {0};
@@ -912,8 +920,7 @@ START_TEST(a_write_does_not_wait_long_for_a_voter_that_stays_silent)
 	size_t done_count = 0;
 
 	world = voting_world(9, (uint64_t)_i);
-	for (size_t i = 0; i < 9; i++)
-		world->hosts[i]->node->settings.suspicion_min_us = 60 * SECOND_US;
+	delay_deaths();
 	frozen = find_voter(world, 2);
 	host_stall(find_voter(world, 3));
 	host_stall(find_voter(world, 4));
@@ -939,8 +946,7 @@ START_TEST(a_write_tries_again_if_only_a_silent_voter_could_confirm_it)
 	struct host *third;
 
 	world = voting_world(5, (uint64_t)_i);
-	for (size_t i = 0; i < 5; i++)
-		world->hosts[i]->node->settings.suspicion_min_us = 60 * SECOND_US;
+	delay_deaths();
 	host = find_voter(world, 0);
 	third = find_voter(world, 2);
 	host_stall(find_voter(world, 3));

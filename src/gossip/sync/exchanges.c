@@ -130,7 +130,7 @@ close_stream(struct exchanges *exchanges, struct exchange *exchange)
 	end(exchanges, exchange);
 }
 
-/* Returns whether this node has opened a stream for a repair to this address. */
+/* Returns the repair that this node has opened to this address, or NULL. */
 static struct exchange *
 find_open_to(const struct exchanges *exchanges, const struct address *address)
 {

@@ -174,23 +174,31 @@ END_TEST
 
 /* --- the protocol of 0.2 --- */
 
+/* Returns what node 1 responds. */
+static enum promise_answer
+send_request(unsigned asker, const struct settle_request *request)
+{
+	struct node *node = five.nodes[1];
+	struct response response;
+
+	node_turn(node, lan_now(&five, 1));
+	ck_assert(compat_acceptor_answer(&node->quorum.promises, request,
+		members_find(&node->members, sample_short_id(asker)), &response));
+	return response.message.promise.answer;
+}
+
 /* Asks node 1 about the version that it has of the key. */
 static enum promise_answer
 answer_to(unsigned asker, enum settle_step step)
 {
-	struct node *node = five.nodes[1];
 	const struct settle_request request = {.ballot = asker,
 		.step = step,
 		.life_ms = PROMISE_LIFE_MS,
 		.stamp = five_version(1).stamp,
 		.hash = five_version(1).hash,
 		.key = bytes_of_string("key")};
-	struct response response;
 
-	node_turn(node, lan_now(&five, 1));
-	ck_assert(compat_acceptor_answer(&node->quorum.promises, &request,
-		members_find(&node->members, sample_short_id(asker)), &response));
-	return response.message.promise.answer;
+	return send_request(asker, &request);
 }
 
 START_TEST(a_late_confirm_cancels_no_reservation_on_its_own_version)
@@ -218,13 +226,8 @@ ask_from(unsigned asker, const char *key)
 		.type = MESSAGE_SETTLE,
 		.settle = {.ballot = 1, .life_ms = 2000, .key = bytes_of_string(key)},
 	};
-	struct node *node = five.nodes[1];
-	struct response response;
 
-	node_turn(node, lan_now(&five, 1));
-	ck_assert(compat_acceptor_answer(&node->quorum.promises, &question.settle,
-		members_find(&node->members, sample_short_id(asker)), &response));
-	return response.message.promise.answer;
+	return send_request(asker, &question.settle);
 }
 
 /* Asks for one key after another until there is no promise; how many there were. */
