@@ -38,6 +38,7 @@ SMALL_SIM_TESTS = \
 	tests/sim/test_leave \
 	tests/sim/test_long_delay \
 	tests/sim/test_lost_peers \
+	tests/sim/test_lost_quorum \
 	tests/sim/test_mass_restart \
 	tests/sim/test_one_way \
 	tests/sim/test_order \
@@ -46,12 +47,14 @@ SMALL_SIM_TESTS = \
 	tests/sim/test_rivals \
 	tests/sim/test_scalecube \
 	tests/sim/test_shock \
+	tests/sim/test_silent_voters \
 	tests/sim/test_sim_options \
 	tests/sim/test_spread \
 	tests/sim/test_stale_facts \
 	tests/sim/test_stall \
 	tests/sim/test_sweep \
 	tests/sim/test_synced \
+	tests/sim/test_voter_lists \
 	tests/sim/test_voter_roles \
 	tests/sim/test_voters \
 	tests/sim/test_world
@@ -67,6 +70,9 @@ tests_sim_test_settled_LDADD = $(SIM_LIBS)
 tests_sim_test_leases_LDADD = $(SIM_LIBS)
 tests_sim_test_quorum_cost_LDADD = $(SIM_LIBS)
 tests_sim_test_voters_LDADD = $(SIM_LIBS)
+tests_sim_test_voter_lists_LDADD = $(SIM_LIBS)
+tests_sim_test_lost_quorum_LDADD = $(SIM_LIBS)
+tests_sim_test_silent_voters_LDADD = $(SIM_LIBS)
 tests_sim_test_voter_roles_LDADD = $(SIM_LIBS)
 tests_sim_test_contention_LDADD = $(SIM_LIBS)
 tests_sim_test_zones_LDADD = $(SIM_LIBS)

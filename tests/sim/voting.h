@@ -13,6 +13,9 @@
 
 /* What the scenarios with voters have in common. */
 
+/* The time within which a majority that is back has a quorum. */
+#define QUORUM_US (3 * SECOND_US)
+
 static inline bool
 has_full_list(const struct world *world, const void *context)
 {
@@ -237,6 +240,28 @@ unlock(struct host *host, const char *key)
 	node_release(host->node, bytes_of_string(key), lock_at(host, key).version,
 		host_now(host));
 	traffic_settle(host);
+}
+
+static inline void
+expect_acknowledged(struct host *host, const char *value)
+{
+	ck_assert_int_eq(quorum_read(host), ERR_OK);
+	expect_value(host, "key", value);
+}
+
+static inline void
+expect_no_quorum(struct host *host)
+{
+	ck_assert_int_eq(quorum_write(host, "lost", 10 * SECOND_US), ERR_TIMEOUT);
+	ck_assert(!view_of(host).has_quorum);
+}
+
+static inline void
+forget(struct host *host, const char *name)
+{
+	ck_assert_int_eq(host_ask(host, (struct input){.kind = INPUT_FORGET,
+						.key = bytes_of_string(name)}),
+		ERR_OK);
 }
 
 /* --- traffic --- */
