@@ -442,6 +442,41 @@ START_TEST(a_change_among_equal_states_needs_no_stream)
 }
 END_TEST
 
+static bool
+is_gone(const struct world *unused, const void *member)
+{
+	(void)unused;
+	return !member_is_live(member);
+}
+
+/* A slow link has made the coordinator patient. */
+START_TEST(a_change_does_not_wait_for_a_voter_that_is_gone)
+{
+	enum change_stage stage = (enum change_stage)_i;
+	struct change_run *change;
+	struct voter_list next;
+	struct host *leader;
+	struct member *other;
+
+	world = voting_world(2, 1);
+	world->flush_us = 5 * MS_US;
+	leader = find_voter(world, 0);
+	change = &leader->node->quorum.leader.change;
+	next = *host_voters(leader);
+	next.id = (struct list_id){0};
+	other = members_find(&leader->node->members, next.voters[1].member);
+	change_begin(change, CHANGE_KIND_NORMAL, &next, 0, 0);
+	traffic_settle(leader);
+	while (change->stage < stage)
+		world_run(world, MS_US / 100);
+	change->rtt_us = 5 * SECOND_US;
+	host_crash(find_voter(world, 1));
+	ck_assert(world_run_until(world, is_gone, other, 5 * SECOND_US));
+	world_run(world, SECOND_US / 2);
+	ck_assert_int_eq(change->stage, CHANGE_IDLE);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -477,5 +512,7 @@ main(void)
 		core, two_coordinators_do_not_wait_for_a_voter_that_has_left, 0, 10);
 	tcase_add_test(core, a_new_member_is_expected_to_vote_until_it_does);
 	tcase_add_test(core, a_change_among_equal_states_needs_no_stream);
+	tcase_add_loop_test(core, a_change_does_not_wait_for_a_voter_that_is_gone,
+		CHANGE_FETCHING, CHANGE_DECIDING);
 	return run_suite(suite);
 }

@@ -116,13 +116,19 @@ change_is_leaving(const struct change_run *change, const struct member *member)
 		       now_us(change) - member->heard_us < LEAVING_US);
 }
 
+static bool
+may_respond(const struct change_run *change, const struct member *member)
+{
+	return member != NULL &&
+	       (member_is_live(member) || change_is_leaving(change, member));
+}
+
 static void
 add(struct change_run *change, struct parties *parties, uint64_t id)
 {
 	const struct member *member = members_find(host_of(change)->members, id);
 
-	if (member == NULL ||
-		!(member_is_live(member) || change_is_leaving(change, member)))
+	if (!may_respond(change, member))
 		return;
 	parties->items = mem_grow(parties->items, parties->count, &parties->size,
 		sizeof(*parties->items));
@@ -537,6 +543,22 @@ stall_us(const struct change_run *change)
 	return STALL_US;
 }
 
+/* The next attempt can ask others in their place. */
+static void
+fail_gone_parties(struct change_run *change)
+{
+	struct parties *parties = parties_of(change);
+
+	for (size_t i = 0; i < parties->count; i++) {
+		struct party *party = &parties->items[i];
+
+		party->has_failed |=
+			is_due(change, party) &&
+			!may_respond(change,
+				members_find(host_of(change)->members, party->member));
+	}
+}
+
 void
 change_tick(struct change_run *change)
 {
@@ -557,6 +579,7 @@ change_tick(struct change_run *change)
 		if (!is_decided)
 			send_all(change, &change->sources, CHANGE_FREEZE);
 	}
+	fail_gone_parties(change);
 	if (now_us(change) >= change->repeat_at_us)
 		ask(change);
 	advance(change);
