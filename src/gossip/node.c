@@ -121,6 +121,7 @@ init_membership(struct node *node)
 	probes_init(&node->probes, settings, &node->members, &node->store, &node->hlc,
 		&node->outbox, &node->prng, node->now.mono_us);
 	node->probes.readiness = &node->readiness;
+	node->probes.voter_list = &node->quorum.voters.list.id;
 	relays_init(&node->relays, &node->probes, &node->outputs);
 	own_address_init(
 		&node->own_address, &settings->address, settings->is_advertised);

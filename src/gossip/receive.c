@@ -83,6 +83,8 @@ on_ping(struct node *node, const struct arrival *arrival, const struct message *
 			&node->relays, arrival->member, node->now.mono_us);
 	roster_admit(&node->roster, arrival->member);
 	on_state(node, arrival, &message->ping.state, NULL);
+	if (probes_show_other_list(&node->probes, arrival->member, message->ping.probe))
+		voters_compare(&node->quorum.voters, arrival->member);
 }
 
 /* An answer that waited, as while this node was stopped, tells an old time. */

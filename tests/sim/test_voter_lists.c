@@ -297,8 +297,8 @@ START_TEST(a_host_that_is_restored_with_its_memory_learns_the_new_list)
 }
 END_TEST
 
-/* It has missed no record of another member. */
-START_TEST(a_restored_host_that_was_declared_dead_learns_the_new_list)
+/* Neither its state nor that of another member differs. */
+START_TEST(a_restored_host_that_has_missed_only_the_list_learns_it)
 {
 	struct path path = scene_local();
 	struct voter_list next;
@@ -318,11 +318,49 @@ START_TEST(a_restored_host_that_was_declared_dead_learns_the_new_list)
 		&leader->node->quorum.leader.change, CHANGE_KIND_NORMAL, &next, 0, 0);
 	traffic_settle(leader);
 	world_run(world, 10 * SECOND_US);
-	host_crash(restored);
-	world_run(world, 5 * SECOND_US);
 	host_put_back(restored);
 	ck_assert_uint_lt(view_of(restored).epoch, view_of(leader).epoch);
+	ck_assert(world_run_until(world, has_full_list, NULL, 10 * SECOND_US));
+}
+END_TEST
+
+/* Each leader has told all members its list, but half of them have lost it again. */
+START_TEST(lineages_that_a_snapshot_has_separated_merge)
+{
+	struct path path = scene_local();
+	struct voter_list other = {.count = VOTER_COUNT_MAX};
+	bool is_restored[40];
+	size_t count = 0;
+
+	world = world_new(&path, (uint64_t)_i);
+	world->records = true;
+	grow(world, 40);
+	other.id = host_voters(world->hosts[0])->id;
+	other.id.lineage++;
+	for (size_t i = 0; i < world->count; i++) {
+		struct node *node = world->hosts[i]->node;
+
+		is_restored[i] = i % 2 == 0 || view_of(world->hosts[i]).is_voter;
+		if (is_restored[i])
+			host_remember(world->hosts[i]);
+		else if (count < other.count)
+			other.voters[count++] = (struct voter){
+				node->members.self->short_id, node->quorum.voters.vote};
+	}
+	for (size_t i = 0; i < world->count; i++) {
+		struct voters *voters = &world->hosts[i]->node->quorum.voters;
+
+		voters->list.count = 0;
+		voters_learn(voters, &other);
+		traffic_settle(world->hosts[i]);
+	}
 	await_voters(world);
+	world_run(world, SECOND_US);
+	for (size_t i = 0; i < world->count; i++)
+		if (is_restored[i])
+			host_put_back(world->hosts[i]);
+	ck_assert(!has_full_list(world, NULL));
+	ck_assert(world_run_until(world, has_full_list, NULL, 15 * SECOND_US));
 }
 END_TEST
 
@@ -352,6 +390,7 @@ main(void)
 	tcase_add_loop_test(core,
 		a_host_that_is_restored_with_its_memory_learns_the_new_list, 0, 2);
 	tcase_add_loop_test(
-		core, a_restored_host_that_was_declared_dead_learns_the_new_list, 0, 5);
+		core, a_restored_host_that_has_missed_only_the_list_learns_it, 0, 5);
+	tcase_add_loop_test(core, lineages_that_a_snapshot_has_separated_merge, 0, 5);
 	return run_suite(suite);
 }

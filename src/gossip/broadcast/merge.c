@@ -152,9 +152,7 @@ merge_record(struct merge *merge, const struct record_view *view, uint64_t hash,
 	/* Of what comes past the overlay only what a node says of itself is news. The
 	 * rest is old: it was part of the state of the sender. */
 	is_news = source->pass_on && (!source->streamed || info.start == source->start);
-	if (view->kind == RECORD_MEMBER) {
-		merge->roster->missed_count += source->streamed;
+	if (view->kind == RECORD_MEMBER)
 		roster_take(merge->roster, view, is_news, now);
-	}
 	return STORE_APPLIED;
 }

@@ -4,6 +4,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "base/hash.h"
 #include "base/mem.h"
 #include "gossip/membership/distance.h"
 #include "gossip/membership/indirect.h"
@@ -27,6 +28,11 @@
  * valid sample even if it arrives after a retry. */
 #define NUMBER_REPEATED 1U
 #define NUMBER_FLAGS NUMBER_REPEATED
+
+/* This bit is a hash of the voter list, salted with the random bits above it. So lists
+ * are compared all the time, without adding a byte to the idle traffic. */
+#define NUMBER_PARITY 2U
+#define NUMBER_RANDOM_SHIFT 2
 
 /* So many requests without a response start the search for another path. */
 #define UNANSWERED_COUNT 3
@@ -89,6 +95,24 @@ probes_summary(const struct probes *probes)
 		.synced = readiness_is_synced(probes->readiness),
 		.init = readiness_claim(probes->readiness),
 	};
+}
+
+static uint32_t
+with_parity(const struct probes *probes, uint32_t number)
+{
+	uint64_t hash = hash_pair(probes->voter_list->lineage,
+		probes->voter_list->epoch, number >> NUMBER_RANDOM_SHIFT);
+
+	return (number & ~NUMBER_PARITY) | ((uint32_t)hash & NUMBER_PARITY);
+}
+
+bool
+probes_show_other_list(
+	const struct probes *probes, const struct member *sender, uint32_t number)
+{
+	return probes->settings->feature_level >= WIRE_FEATURES_PARITY &&
+	       sender->features >= WIRE_FEATURES_PARITY &&
+	       with_parity(probes, number) != number;
 }
 
 static void
@@ -296,7 +320,8 @@ probe_new(struct probes *probes, enum probe_kind kind, uint64_t target,
 	assert(address->port != 0);
 	/* Nobody can answer a ping without having read it. */
 	do
-		probe->number = (uint32_t)prng_next(probes->prng) & ~NUMBER_FLAGS;
+		probe->number = with_parity(
+			probes, (uint32_t)prng_next(probes->prng) & ~NUMBER_FLAGS);
 	while (table_find(&probes->by_number, probe->number) != NULL);
 	probe->kind = kind;
 	probe->target = target;

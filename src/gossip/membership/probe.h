@@ -13,6 +13,7 @@
 #include "gossip/state/readiness.h"
 #include "gossip/state/store.h"
 #include "wire/message.h"
+#include "wire/voters.h"
 
 /*
  * Pings and their answers (SWIM §4.1 with Lifeguard §IV.A).
@@ -106,7 +107,8 @@ struct probes {
 	struct members *members;
 	const struct store *store;
 	const struct hlc *hlc;
-	const struct readiness *readiness; /* set after probes_init() */
+	const struct readiness *readiness; /* set after probes_init(), */
+	const struct list_id *voter_list;  /* and so is this */
 	struct outbox *outbox;
 	struct prng *prng;
 	struct health health;
@@ -141,6 +143,11 @@ void probes_fini(struct probes *probes);
 
 /* The state of this node, as it is told to others. */
 struct state_summary probes_summary(const struct probes *probes);
+
+/* Returns whether the number of a ping shows that its sender has another voter list.
+ * Half of the pings of such a member do. */
+bool probes_show_other_list(
+	const struct probes *probes, const struct member *sender, uint32_t number);
 
 /* Returns for how long a verification of the member lasts. */
 uint64_t probes_verify_time_us(

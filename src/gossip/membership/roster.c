@@ -550,7 +550,6 @@ roster_take(struct roster *roster, const struct record_view *view, bool is_news,
 	else if (member_info_read(view->value, &info) != ERR_OK)
 		return;
 	else if (is_about_self(roster, view)) {
-		roster->missed_count++;
 		if (self_take(roster->self, view, &info, now))
 			take_other(roster, view, &info, false, now);
 	} else if (has_room(roster, view, &info, now)) {

@@ -50,9 +50,6 @@ struct roster {
 	uint64_t full_until_us; /* nobody makes room before */
 	uint64_t speaker;   /* a start that was heard and is no member; 0 for none */
 	size_t doubt_count; /* at how many that were never heard to look next */
-	/* Signs that this node was out of touch: member records that came past the
-	 * broadcast, and those of others about it. */
-	uint64_t missed_count;
 };
 
 /* Takes the members as the store has them at a start. */

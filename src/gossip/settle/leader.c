@@ -12,7 +12,6 @@
 #include "gossip/membership/distance.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/remembered.h"
-#include "gossip/membership/roster.h"
 #include "gossip/membership/self.h"
 #include "gossip/settings.h"
 #include "gossip/settle/host.h"
@@ -104,7 +103,7 @@ leader_init(struct leader *leader, struct promises *promises)
 {
 	/* A reload may change node.voter, and the leader asks only new instances. */
 	*leader = (struct leader){
-		.voters = promises->voters, .at_us = DEADLINE_NONE, .is_unsure = true};
+		.voters = promises->voters, .at_us = DEADLINE_NONE, .is_new = true};
 	survey_init(&leader->survey, leader->voters);
 	change_init(&leader->change, promises);
 }
@@ -223,21 +222,6 @@ may_vote_alone(const struct leader *leader)
 	return is_chosen && eligible_count == 1;
 }
 
-/* The founder tells its list to each start once, and a host that is restored from a
- * snapshot of its memory may have lost it again. The pauses double, because there may
- * never be a list. */
-static void
-remind_founder(struct leader *leader, const struct member *founder)
-{
-	if (!has_come(leader, leader->ask_at_us))
-		return;
-	if (leader->ask_at_us != 0)
-		voters_tell(leader->voters, founder->short_id, false);
-	leader->ask_at_us = now_us(leader) + REPORT_INTERVAL_US +
-			    (now_us(leader) - leader->whole_us);
-	look_at(leader, leader->ask_at_us);
-}
-
 /* Returns whether this node acts as the founder. */
 static bool
 found(struct leader *leader)
@@ -257,11 +241,8 @@ found(struct leader *leader)
 			now_us(leader) + FOUNDING_WAIT_US +
 			FOUNDING_RESPONSE_COUNT * response_us(leader);
 	}
-	if (!has_accepted && founder != NULL && member_is_live(founder)) {
-		remind_founder(leader, founder);
-		return false;
-	}
-	if (!has_accepted && voters_candidacy(leader->voters) == CANDIDACY_NEVER)
+	if (!has_accepted && (voters_candidacy(leader->voters) == CANDIDACY_NEVER ||
+				     (founder != NULL && member_is_live(founder))))
 		return false;
 	if (!has_come(leader, turn_us(leader)))
 		return false;
@@ -446,7 +427,7 @@ remind(struct leader *leader, const struct member *to)
 	if (leader->led_by == to->start &&
 		list_id_equal(leader->led_list, leader->voters->list.id)) {
 		leader->remind_at_us = 0;
-		leader->is_unsure = false;
+		leader->is_new = false;
 		return;
 	}
 	if (!has_come(leader, leader->remind_at_us))
@@ -467,7 +448,7 @@ report(struct leader *leader, const struct member *to)
 
 	if (to == NULL)
 		return;
-	if (is_voter || leader->is_unsure)
+	if (is_voter || leader->is_new)
 		remind(leader, to);
 	if (!is_voter ||
 		(voters_has_vote(voters, &voters->list) && !voters->post->is_failing) ||
@@ -746,21 +727,6 @@ look_due_us(const struct leader *leader)
 	return leader->at_us;
 }
 
-/* A host that is restored from a snapshot of its memory has an old list, but the same
- * start, which the leader does not tell again. Like the list, it has missed the changes
- * of members that led to it. */
-static void
-note_missed_members(struct leader *leader)
-{
-	uint64_t count = host_of(leader)->roster->missed_count;
-
-	if (leader->missed_count == count)
-		return;
-	leader->missed_count = count;
-	leader->is_unsure = leader->is_changed = true;
-	leader->led_by = 0;
-}
-
 static void
 note_loss(struct leader *leader)
 {
@@ -779,7 +745,6 @@ leader_tick(struct leader *leader)
 	const struct members *members = host_of(leader)->members;
 
 	change_tick(&leader->change);
-	note_missed_members(leader);
 	if (now_us(leader) < look_due_us(leader))
 		return;
 	voters_update(leader->voters);

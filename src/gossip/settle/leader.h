@@ -49,10 +49,8 @@ struct leader {
 
 	uint64_t led_by;         /* the instance of the leader that was last heard, */
 	struct list_id led_list; /* and its list */
-	uint64_t ask_at_us;      /* when to ask the founder for its list; 0 at first */
 	uint64_t remind_at_us;   /* when to tell a silent leader the list; 0 if not */
-	uint64_t missed_count;   /* of the roster, at the last tick */
-	bool is_unsure; /* it has to exchange VOTERS with the leader, even as a spare */
+	bool is_new;             /* it has not exchanged VOTERS with a leader yet */
 };
 
 void leader_init(struct leader *leader, struct promises *promises);

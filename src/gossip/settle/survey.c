@@ -148,11 +148,6 @@ survey_run(struct survey *survey)
 	/* Most entries are of members that have gone. */
 	if (table_count(&survey->by_member) > 2 * members->count + BATCH_COUNT)
 		survey_stop(survey);
-	/* After a merge, a member that was told before may have the retired list: it
-	 * was restored from a snapshot meanwhile, and the rival told it first. */
-	if (survey->retired_version != survey->voters->retired_version)
-		survey_stop(survey);
-	survey->retired_version = survey->voters->retired_version;
 	if (survey->began_us == 0)
 		survey->began_us = now_us;
 	survey->open_count = survey->later_count = 0;
@@ -182,6 +177,16 @@ survey_run(struct survey *survey)
 	return next_us;
 }
 
+/* Whether a member that had this list has gone over to a rival. */
+static bool
+has_defected(
+	const struct voters *voters, const struct standing *standing, struct list_id id)
+{
+	return standing->candidate.is_known &&
+	       list_id_equal(standing->list, voters->list.id) && id.epoch != 0 &&
+	       id.lineage != voters->list.id.lineage;
+}
+
 bool
 survey_receive(struct survey *survey, const struct member *member,
 	const struct message *message)
@@ -192,6 +197,11 @@ survey_receive(struct survey *survey, const struct member *member,
 
 	if (standing == NULL)
 		return false;
+	/* Others may have done so too, and the voters of the rival have to be found. */
+	if (has_defected(survey->voters, standing, message->voters.list.id)) {
+		survey_stop(survey);
+		return true;
+	}
 	before = standing->candidate;
 	is_same_list = list_id_equal(standing->list, message->voters.list.id);
 	standing->candidate = (struct candidate){

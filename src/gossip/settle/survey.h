@@ -23,9 +23,8 @@ struct survey {
 	struct table by_member;
 	size_t open_count;  /* live members that have not replied, as of the last run */
 	size_t later_count; /* and those that have, but are not ready yet */
-	uint64_t connect_at_us;   /* when to try a member that took no stream */
-	uint64_t retired_version; /* that of the voters, at the last run */
-	uint64_t began_us;        /* 0 while there is no survey */
+	uint64_t connect_at_us; /* when to try a member that took no stream */
+	uint64_t began_us;      /* 0 while there is no survey */
 };
 
 /* What a member can do for the voter list of this node. */

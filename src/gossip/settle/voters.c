@@ -22,6 +22,9 @@
  * trips. */
 #define RIVAL_US (2500 * MS_US)
 
+/* Two lists may coexist for days, if one of them lacks a majority. */
+#define COMPARE_INTERVAL_US (20 * SECOND_US)
+
 static uint64_t
 now_us(const struct voters *voters)
 {
@@ -285,7 +288,6 @@ retire(struct voters *voters, struct list_id id)
 	else if (i == voters->retired_count)
 		voters->retired_count++;
 	voters->retired[i] = id;
-	voters->retired_version++;
 	voters->version++;
 	voters_save(voters);
 }
@@ -372,6 +374,15 @@ voters_tell(struct voters *voters, uint64_t member, bool wants_reply)
 
 	memcpy(message.voters.retired, voters->retired, sizeof(voters->retired));
 	post_send(voters->post, member, &message);
+}
+
+void
+voters_compare(struct voters *voters, const struct member *member)
+{
+	if (now_us(voters) < voters->compare_at_us || !member_is_live(member))
+		return;
+	voters->compare_at_us = now_us(voters) + COMPARE_INTERVAL_US;
+	voters_tell(voters, member->short_id, true);
 }
 
 static bool

@@ -14,6 +14,8 @@
 #include "wire/message.h"
 #include "wire/voters.h"
 
+struct member;
+
 #define VOTERS_ROW_KEY "quorum/voters"
 #define VOTERS_ROW_LEN_MAX                                                  \
 	(5 * 8 + 2 * VOTER_LIST_LEN_MAX + 1 + WIRE_RETIRED_COUNT_MAX * 18 + \
@@ -46,7 +48,6 @@ struct voters {
 	struct voter_seat seats[WIRE_VOTER_COUNT_MAX];  /* only their names */
 	struct list_id retired[WIRE_RETIRED_COUNT_MAX]; /* the latest last */
 	size_t retired_count;
-	uint64_t retired_version;   /* changes when they do */
 	uint64_t owner;             /* the short id that the vote belongs to */
 	uint64_t vote;              /* 0 without storage */
 	uint64_t ceiling;           /* no promise for any key has exceeded it */
@@ -69,6 +70,7 @@ struct voters {
 	struct voter_list rival; /* the last one that had a quorum */
 	uint64_t rival_until_us;
 	uint64_t founding_until_us; /* requests wait for the first list until then */
+	uint64_t compare_at_us;     /* see voters_compare() */
 	uint64_t version;           /* changes with all that leader.h acts on */
 	bool is_mixed;              /* see voters_are_mixed(); as of */
 	uint64_t mixed_version;     /* this version of the members */
@@ -131,6 +133,11 @@ void voters_succeed(
 void voters_tell(struct voters *voters, uint64_t member, bool wants_reply);
 void voters_receive(
 	struct voters *voters, uint64_t member, const struct message *message);
+
+/* Exchanges VOTERS with a member that has another list, unless this was done lately.
+ * The leader tells each member only once, so nothing else would correct a host that is
+ * restored from a snapshot of its memory. */
+void voters_compare(struct voters *voters, const struct member *member);
 
 /* --- the row; see node_restore() and node_next_row() --- */
 
