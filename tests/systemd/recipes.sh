@@ -157,6 +157,7 @@ replace_failed_host()
 	check "the first host fails" wait_until 30 says web2 web1 dead
 	check "recipe: forgetting it is refused, since web3 is stopped too" \
 		exits 1 recipe forget web1=web2 web3=web1
+	check "for lack of a quorum" grep -q 'web1 was not forgotten.*no quorum' <<<"$recipe_output"
 	check "the quorum is overridden" on web2 forget web1 web3
 	each 60 web1 is_up || diag "web1 has not booted"
 	check "recipe: add it again, reinstalled" add web1 web2
@@ -266,6 +267,20 @@ theft()
 	power_off web5
 }
 
+forget_failed_host()
+{
+	check "recipe: add web6" add web6 web4
+	check_cluster "web1 web4 web6"
+	power_off web6
+	check "it fails" wait_until 30 says web1 web6 dead
+	check "recipe: forget it" recipe forget web3=web6
+	check_cluster "web1 web4"
+	new_host web6
+	power_on web6
+	bring web6 "$packages"/rumord_*.deb
+	each 60 web6 is_up || diag "web6 has not booted"
+}
+
 # No seed of web4 returns.
 last_survivor()
 {
@@ -294,5 +309,6 @@ run_recipes()
 	lose_all_state
 	renew_timestamps
 	theft
+	forget_failed_host
 	last_survivor
 }
