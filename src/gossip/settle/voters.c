@@ -216,6 +216,18 @@ voters_present_count(const struct voters *voters, const struct voter_list *list)
 	return count;
 }
 
+size_t
+voters_reachable_count(const struct voters *voters)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < voters->list.count; i++)
+		count += !voters->is_foreign[i] &&
+			 voters_state_of(voters, &voters->list.voters[i]) !=
+				 VOTER_ABSENT;
+	return count;
+}
+
 bool
 voters_have_majority(const struct voters *voters, const struct voter_list *list)
 {

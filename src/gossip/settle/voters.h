@@ -113,6 +113,10 @@ enum voter_state voters_state_of(
 	const struct voters *voters, const struct voter *voter);
 size_t voters_present_count(const struct voters *voters, const struct voter_list *list);
 
+/* How many voters can take part in a forced change: the live ones, with or without a
+ * vote, unless they have another lineage. */
+size_t voters_reachable_count(const struct voters *voters);
+
 /* Whether a majority of that list is present. */
 bool voters_have_majority(const struct voters *voters, const struct voter_list *list);
 

@@ -1,0 +1,92 @@
+/* SPDX-License-Identifier: MIT */
+/* The role of leader.h in which a voter that leaves hands over its vote. */
+#include <stddef.h>
+
+#include "base/heap.h"
+#include "base/now.h"
+#include "gossip/membership/members.h"
+#include "gossip/membership/self.h"
+#include "gossip/settle/change.h"
+#include "gossip/settle/leader_parts.h"
+#include "gossip/settle/selection.h"
+#include "gossip/settle/voters.h"
+#include "gossip/types.h"
+
+/* Voters that are stopped together see that before they hand over to each other. */
+#define LEAVING_PAUSE_US (100 * MS_US)
+
+/* Whether the voters that stay lack a majority, and have one with those that leave. */
+static bool
+is_needed(const struct leader *leader)
+{
+	const struct voters *voters = leader->voters;
+	const struct members *members = host_of(leader)->members;
+	size_t count = voters_present_count(voters, &voters->list);
+
+	if (!voters_has_vote(voters, &voters->list) || members->live_count == 0 ||
+		voters_have_majority(voters, &voters->list))
+		return false;
+	for (size_t i = 0; i < voters->list.count; i++) {
+		const struct member *member =
+			members_find(members, voters->list.voters[i].member);
+
+		count += member != NULL && change_is_leaving(&leader->change, member);
+	}
+	return count >= voter_list_majority(&voters->list);
+}
+
+/* A goodbye goes to live members only, but a voter that is leaving too must not hand
+ * over to this node. */
+static void
+tell_leavers(const struct leader *leader)
+{
+	const struct quorum_host *host = host_of(leader);
+	const struct voter_list *list = &leader->voters->list;
+
+	for (size_t i = 0; i < list->count; i++) {
+		const struct member *member =
+			members_find(host->members, list->voters[i].member);
+
+		if (member != NULL && member != host->members->self &&
+			member->state == MEMBER_LEFT)
+			self_send_member(
+				host->self, host->members->self, &member->address);
+	}
+}
+
+void
+handover_act(struct leader *leader)
+{
+	struct self *self = host_of(leader)->self;
+	bool is_done = !is_needed(leader) && leader->change.stage != CHANGE_DECIDING;
+	struct voter_list next;
+
+	/* Others that leave at the same time are known once they have been told. */
+	if (leader_has_come(leader, leader->leaving_us + LEAVING_US) ||
+		(is_done && self->tell_at_us == DEADLINE_NONE)) {
+		self_dismiss(self);
+		return;
+	}
+	leader_look_at(leader, now_us(leader) + LOOK_INTERVAL_US);
+	if (!is_needed(leader) || !leader_has_surveyed(leader) ||
+		!leader_has_come(leader, leader->leaving_us + LEAVING_PAUSE_US))
+		return;
+	if (selection_propose(&leader->survey, SELECTION_SHRINK, &next) &&
+		next.count > 0 && leader_may_change(leader, true))
+		leader_begin(leader, CHANGE_KIND_NORMAL, &next, 0);
+}
+
+void
+leader_leave(struct leader *leader)
+{
+	struct self *self = host_of(leader)->self;
+
+	if (self->is_leaving)
+		return;
+	self->is_detained = !self->keeps_vote &&
+			    voters_has_vote(leader->voters, &leader->voters->list);
+	leader->leaving_us = now_us(leader);
+	self_leave(self, *host_of(leader)->now);
+	if (self->is_detained || self->keeps_vote)
+		tell_leavers(leader);
+}

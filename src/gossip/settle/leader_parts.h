@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/now.h"
+#include "gossip/settle/change.h"
+#include "gossip/settle/host.h"
+#include "gossip/settle/leader.h"
+#include "gossip/settle/voters.h"
+#include "wire/voters.h"
+
+/* What the roles of leader.h share. Each *look* lets one role act, which plans the next
+ * look for whatever it waits for. */
+
+/* A look may take time in proportion to the members. */
+#define LOOK_INTERVAL_US (5 * MS_US)
+
+static inline const struct quorum_host *
+host_of(const struct leader *leader)
+{
+	return leader->voters->host;
+}
+
+static inline uint64_t
+now_us(const struct leader *leader)
+{
+	return host_of(leader)->now->mono_us;
+}
+
+/* Returns how long the farthest member may take to respond; 0 on a local network. */
+uint64_t leader_response_us(const struct leader *leader);
+
+/* Plans a look for that time at the latest. */
+void leader_look_at(struct leader *leader, uint64_t at_us);
+
+/* Returns whether that time has come, and plans a look for it otherwise. */
+bool leader_has_come(struct leader *leader, uint64_t at_us);
+
+/* Continues the survey. The second also returns whether an urgent change may rely on
+ * it. */
+void leader_survey(struct leader *leader);
+bool leader_has_surveyed(struct leader *leader);
+
+/* Whether no change is running, here or elsewhere, and the last failure is long enough
+ * ago. The pause is short if the quorum depends on it, or the members have changed. */
+bool leader_may_change(struct leader *leader, bool is_urgent);
+
+/* See change_begin(). */
+void leader_begin(struct leader *leader, enum change_kind kind,
+	const struct voter_list *next, size_t source_count);
+
+/* --- the roles besides leading a list --- */
+
+/* Returns whether this node acts as the founder. */
+bool founder_act(struct leader *leader);
+
+/* Hands the vote over if the others need that, and then lets the node leave. */
+void handover_act(struct leader *leader);
+
+/* Returns whether the override still stands. */
+bool override_act(struct leader *leader);
