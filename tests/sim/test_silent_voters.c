@@ -68,6 +68,33 @@ START_TEST(a_write_does_not_wait_long_for_a_voter_that_stays_silent)
 }
 END_TEST
 
+/* Two voters are reserved for an attempt whose release was lost, and the last round
+ * trip to the silent one was long. */
+START_TEST(a_refused_write_does_not_keep_its_reservations_for_long)
+{
+	const struct attempt lost = {.asker = 1, .name = 1};
+	struct settling *settling;
+	struct host *silent;
+	struct host *host;
+
+	world = voting_world(5, (uint64_t)_i);
+	delay_deaths();
+	host = find_voter(world, 0);
+	silent = find_voter(world, 4);
+	ck_assert_int_eq(quorum_write(host, "first", QUORUM_US), ERR_OK);
+	host_stall(silent);
+	world_run(world, 10 * MS_US);
+	members_find(&host->node->members, silent->node->members.self->short_id)
+		->rtt_us = SECOND_US;
+	for (size_t i = 2; i < 4; i++)
+		ck_assert_ptr_nonnull(
+			promises_reserve(&find_voter(world, i)->node->quorum.promises,
+				lease_key_of(bytes_of_string("key")), &lost, 100));
+	settling = begin(host, write_of("key", "slow"));
+	ck_assert_int_eq(finish(host, settling, SECOND_US), ERR_OK);
+}
+END_TEST
+
 /* The third voter of a write takes a higher ballot before the confirmation arrives. */
 START_TEST(a_write_tries_again_if_only_a_silent_voter_could_confirm_it)
 {
@@ -167,5 +194,7 @@ main(void)
 	tcase_add_loop_test(
 		core, a_write_asks_a_voter_that_becomes_a_member_again, 0, 5);
 	tcase_add_test(core, a_read_returns_no_value_that_a_voter_has_deleted);
+	tcase_add_loop_test(
+		core, a_refused_write_does_not_keep_its_reservations_for_long, 0, 5);
 	return run_suite(suite);
 }

@@ -39,6 +39,10 @@
 #define PATIENCE_FIRST_US (20 * MS_US)
 #define PATIENCE_MAX_US (640 * MS_US)
 
+/* The most that it waits then for voters that have sent nothing, whose round trips may
+ * have been measured on a link that was slow. */
+#define SILENCE_MAX_US (250 * MS_US)
+
 /* A lock that waits for the state of the voters blocks everybody else. After this long,
  * plus some round trips, it is released until the state has arrived. The limit doubles
  * each time, for links on which every pull is slow. */
@@ -139,6 +143,8 @@ is_hopeless(const struct settling *settling, bool is_timer)
 	const struct poll *poll = &settling->poll;
 	const size_t *counts = poll->all.counts;
 	size_t count = settling->attempt_count;
+	bool is_silent = counts[PROMISE_LOCKED] == 0 &&
+			 poll_is_rest_silent(poll, settling->created_us);
 	bool is_refused = false;
 
 	/* In a tie, rivals that wait for a silent voter would block each other. And one
@@ -147,15 +153,19 @@ is_hopeless(const struct settling *settling, bool is_timer)
 		count = ATTEMPT_DOUBLED_MAX;
 	else if ((counts[PROMISE_GIVEN] > 0 &&
 			 counts[PROMISE_GIVEN] <= counts[PROMISE_BUSY]) ||
-		 poll_is_rest_silent(poll, settling->created_us))
+		 is_silent)
 		count = 0;
 	for (unsigned answer = 0; answer < VOTE_ANSWER_COUNT; answer++)
 		is_refused |= (REFUSALS & ANSWER_BIT(answer)) != 0 &&
 			      poll->all.counts[answer] > 0;
-	return !poll_can_succeed(poll, REFUSALS) ||
-	       (is_timer && is_refused &&
-		       !poll_is_awaited(poll,
-			       backoff_us(PATIENCE_FIRST_US, PATIENCE_MAX_US, count)));
+	if (!poll_can_succeed(poll, REFUSALS))
+		return true;
+	if (!is_timer || !is_refused)
+		return false;
+	return (is_silent &&
+		       settling_now_us(settling) - poll->began_us >= SILENCE_MAX_US) ||
+	       !poll_is_awaited(
+		       poll, backoff_us(PATIENCE_FIRST_US, PATIENCE_MAX_US, count));
 }
 
 /* --- locks --- */
