@@ -174,6 +174,25 @@ START_TEST(a_restarted_node_that_does_not_become_synced_is_reported)
 }
 END_TEST
 
+/* It syncs from a seed that has just started, and is not synced either. */
+START_TEST(the_wait_for_a_seed_does_not_count_towards_the_time_to_sync)
+{
+	struct host *host = world->hosts[1];
+
+	stop_all();
+	host_replace_disk(host, NULL);
+	host_restart(host);
+	expect_no_fault();
+	world_run(world, WAIT_US);
+	host_restart(first);
+	for (unsigned ms = 0; ms < 5000 && !host_is_initialized(host); ms++)
+		world_run(world, MS_US);
+	ck_assert(host_is_initialized(host));
+	ck_assert(!host_is_synced(host));
+	expect_no_fault();
+}
+END_TEST
+
 /* --- when the operator has to step in --- */
 
 /* All hosts lose their journals, then all but one, then their whole directories. */
@@ -226,6 +245,8 @@ main(void)
 	tcase_add_loop_test(
 		tcase, a_survivor_that_does_not_become_synced_is_reported, 0, 2);
 	tcase_add_test(tcase, a_restarted_node_that_does_not_become_synced_is_reported);
+	tcase_add_test(
+		tcase, the_wait_for_a_seed_does_not_count_towards_the_time_to_sync);
 	tcase = add_case(suite, "rescue");
 	tcase_add_checked_fixture(tcase, setup, teardown);
 	tcase_add_loop_test(tcase,

@@ -130,6 +130,8 @@ check_bootstrap(struct init_check *check, const struct host *host, bool had_peer
 static void
 check_levels(struct init_check *check, const struct host *host)
 {
+	track(check, &check->hosts[host->index].initialized_us,
+		host_is_initialized(host));
 	track(check, &check->hosts[host->index].synced_us,
 		host_is_synced(host) && !host->node->self.is_leaving);
 }
@@ -183,6 +185,7 @@ begin_life(struct init_check *check, const struct host *host)
 	check->hosts[host->index] = (struct init_host){
 		.life = host_life(host),
 		.start_us = check->world->network.now_us,
+		.initialized_us = DEADLINE_NONE,
 		.synced_us = DEADLINE_NONE,
 		.alone_us = DEADLINE_NONE,
 		.is_new = has_just_started(host) && stored == INIT_UNRECORDED,
@@ -204,7 +207,8 @@ check_progress(struct init_check *check, const struct host *host)
 	if (has_lasted(check, own->alone_us, INIT_CHECK_ALONE_US))
 		fail(check, host,
 			"is initialized and alone, but does not become synced");
-	if (is_waiting && had_time)
+	if (is_waiting && had_time &&
+		has_lasted(check, own->initialized_us, INIT_CHECK_SYNC_US))
 		fail(check, host, "is initialized, but does not become synced");
 	if (own->is_new && had_time &&
 		!(check->cloned_us > own->start_us ? host_is_synced(host)

@@ -13,9 +13,9 @@
  * - A new state syncs from a peer within INIT_CHECK_SYNC_US if a healthy
  *   cluster has it as a seed, or it has a member of that cluster as one. If two hosts
  *   shared an ID meanwhile, it may record that state as its own instead of as joined.
- * - An initialized node is synced after INIT_CHECK_SYNC_US on a healthy network, and
- *   after INIT_CHECK_ALONE_US alone: without a link to a running host, and without a
- *   live member that has answered since its start.
+ * - A node is synced INIT_CHECK_SYNC_US after its initialization on a healthy network,
+ *   and after INIT_CHECK_ALONE_US alone: without a link to a running host, and
+ *   without a live member that has answered since its start.
  *
  * The network is healthy while no host is stalled, cut off, degraded or throttled and
  * no path is cut or clogged; the usual loss of the paths does not count. A cluster is
@@ -30,6 +30,7 @@
 struct init_host {
 	uint64_t life; /* see host_life() */
 	uint64_t start_us;
+	uint64_t initialized_us;
 	uint64_t synced_us; /* since when it is synced */
 	uint64_t alone_us;  /* since when it waits alone */
 	bool is_new;        /* it started on an empty state */
