@@ -319,6 +319,8 @@ needs_stranger(const struct seeds *seeds)
 	const struct readiness *readiness = seeds->exchanges->host.readiness;
 
 	return members_of(seeds)->count == 1 ||
+	       (members_of(seeds)->live_count == 1 &&
+		       !readiness_is_initialized(readiness)) ||
 	       (readiness_claim(readiness) == INIT_CLAIM_SEEKING &&
 		       !exchanges_are_opening(seeds->exchanges));
 }

@@ -68,6 +68,19 @@ START_TEST(who_knows_nobody_joins_those_who_ping_it)
 }
 END_TEST
 
+/* It has only ever met other uninitialized nodes. */
+START_TEST(an_uninitialized_node_whose_members_are_dead_joins_a_stranger)
+{
+	bench_join_up_to(&bench, 2);
+	bench_bury(&bench, 2, MEMBER_DEAD);
+	bench_tell(&bench, 3,
+		&(struct message){
+			.type = MESSAGE_PING, .ping.state.init = INIT_CLAIM_WILLING});
+	pass_us(0);
+	ck_assert_uint_eq(sent_count(sent, MESSAGE_PING, 3), 1);
+}
+END_TEST
+
 /* Else both would open a stream, and the newcomer get the whole state twice. */
 START_TEST(who_is_the_first_lets_newcomers_join_by_themselves)
 {
@@ -139,6 +152,8 @@ main(void)
 
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
 	tcase_add_test(tcase, who_knows_nobody_joins_those_who_ping_it);
+	tcase_add_test(
+		tcase, an_uninitialized_node_whose_members_are_dead_joins_a_stranger);
 	tcase_add_test(tcase, who_is_the_first_lets_newcomers_join_by_themselves);
 	tcase_add_test(tcase, who_knows_others_asks_strangers_after_a_moment);
 	tcase_add_test(tcase, a_stranger_that_does_not_answer_is_left_alone);
