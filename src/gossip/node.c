@@ -395,7 +395,6 @@ node_abstain(struct node *node, struct now now)
 	/* Copies of one memory image must not draw the same vote ID. */
 	prng_init(prng, prng_next(prng) ^ now.mono_us ^ now.wall_ms << 20);
 	node->self.has_clone = true;
-	node->quorum.leader.is_changed = true;
 }
 
 struct changes

@@ -477,6 +477,22 @@ START_TEST(a_change_does_not_wait_for_a_voter_that_is_gone)
 }
 END_TEST
 
+/* As after a late record of a run that its state does not know. No member changes. */
+START_TEST(a_voter_that_suspects_a_clone_is_admitted_again)
+{
+	struct host *host;
+	uint64_t vote;
+
+	world = voting_world(3, 1);
+	world_run(world, 60 * SECOND_US);
+	host = find_voter(world, (size_t)_i);
+	vote = host->node->quorum.voters.vote;
+	host->node->self.has_clone = true;
+	ck_assert(world_run_until(world, has_full_list, NULL, 5 * SECOND_US));
+	ck_assert_uint_ne(host->node->quorum.voters.vote, vote);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -514,5 +530,7 @@ main(void)
 	tcase_add_test(core, a_change_among_equal_states_needs_no_stream);
 	tcase_add_loop_test(core, a_change_does_not_wait_for_a_voter_that_is_gone,
 		CHANGE_FETCHING, CHANGE_DECIDING);
+	tcase_add_loop_test(
+		core, a_voter_that_suspects_a_clone_is_admitted_again, 0, 3);
 	return run_suite(suite);
 }

@@ -430,6 +430,7 @@ look_due_us(const struct leader *leader)
 		return DEADLINE_NONE;
 	if (soon_us < leader->at_us &&
 		(leader->is_changed || leader->voters_version != voters->version ||
+			host_of(leader)->self->has_clone ||
 			have_members_changed(leader)))
 		return soon_us > now_us(leader) ? soon_us : now_us(leader);
 	return leader->at_us;
