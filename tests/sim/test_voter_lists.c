@@ -297,7 +297,8 @@ START_TEST(a_host_that_is_restored_with_its_memory_learns_the_new_list)
 }
 END_TEST
 
-/* Neither its state nor that of another member differs. */
+/* It has missed no record of another member. From the sixth case on it was declared
+ * dead. */
 START_TEST(a_restored_host_that_has_missed_only_the_list_learns_it)
 {
 	struct path path = scene_local();
@@ -305,7 +306,7 @@ START_TEST(a_restored_host_that_has_missed_only_the_list_learns_it)
 	struct host *restored;
 	struct host *leader;
 
-	world = world_new(&path, (uint64_t)_i);
+	world = world_new(&path, (uint64_t)_i % 5);
 	world->records = true;
 	grow(world, 8);
 	world_run(world, 30 * SECOND_US);
@@ -318,6 +319,10 @@ START_TEST(a_restored_host_that_has_missed_only_the_list_learns_it)
 		&leader->node->quorum.leader.change, CHANGE_KIND_NORMAL, &next, 0, 0);
 	traffic_settle(leader);
 	world_run(world, 10 * SECOND_US);
+	if (_i >= 5) {
+		host_crash(restored);
+		world_run(world, 5 * SECOND_US);
+	}
 	host_put_back(restored);
 	ck_assert_uint_lt(view_of(restored).epoch, view_of(leader).epoch);
 	ck_assert(world_run_until(world, has_full_list, NULL, 10 * SECOND_US));
@@ -390,7 +395,7 @@ main(void)
 	tcase_add_loop_test(core,
 		a_host_that_is_restored_with_its_memory_learns_the_new_list, 0, 2);
 	tcase_add_loop_test(
-		core, a_restored_host_that_has_missed_only_the_list_learns_it, 0, 5);
+		core, a_restored_host_that_has_missed_only_the_list_learns_it, 0, 10);
 	tcase_add_loop_test(core, lineages_that_a_snapshot_has_separated_merge, 0, 5);
 	return run_suite(suite);
 }
