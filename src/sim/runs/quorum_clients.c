@@ -294,6 +294,7 @@ look(struct clients *clients, struct client *client)
 
 	/* Under the protocol of 0.2 the record of a resume ends the old lease. */
 	if (client->state == CLIENT_RESUMING && settled.version.stamp != 0 &&
+		lock_of(client)->is_weak &&
 		voters_are_mixed(&client->host->node->quorum.voters))
 		lock_check_hold(lock_of(client), client->lock.token, 0);
 	if (!settled.is_done && settled.failure == ERR_OK)
