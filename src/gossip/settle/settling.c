@@ -143,10 +143,18 @@ is_hopeless(const struct settling *settling, bool is_timer)
 	const struct poll *poll = &settling->poll;
 	const size_t *counts = poll->all.counts;
 	size_t count = settling->attempt_count;
-	bool is_silent = counts[PROMISE_LOCKED] == 0 &&
-			 poll_is_rest_silent(poll, settling->created_us);
+	bool is_silent;
 	bool is_refused = false;
 
+	for (unsigned answer = 0; answer < VOTE_ANSWER_COUNT; answer++)
+		is_refused |=
+			(REFUSALS & ANSWER_BIT(answer)) != 0 && counts[answer] > 0;
+	if (!poll_can_succeed(poll, REFUSALS))
+		return true;
+	if (!is_timer || !is_refused)
+		return false;
+	is_silent = counts[PROMISE_LOCKED] == 0 &&
+		    poll_is_rest_silent(poll, settling->created_us);
 	/* In a tie, rivals that wait for a silent voter would block each other. And one
 	 * that only has a slow disk has been heard by now. */
 	if (counts[PROMISE_LOCKED] > 0)
@@ -155,13 +163,6 @@ is_hopeless(const struct settling *settling, bool is_timer)
 			 counts[PROMISE_GIVEN] <= counts[PROMISE_BUSY]) ||
 		 is_silent)
 		count = 0;
-	for (unsigned answer = 0; answer < VOTE_ANSWER_COUNT; answer++)
-		is_refused |= (REFUSALS & ANSWER_BIT(answer)) != 0 &&
-			      poll->all.counts[answer] > 0;
-	if (!poll_can_succeed(poll, REFUSALS))
-		return true;
-	if (!is_timer || !is_refused)
-		return false;
 	return (is_silent &&
 		       settling_now_us(settling) - poll->began_us >= SILENCE_MAX_US) ||
 	       !poll_is_awaited(
