@@ -17,6 +17,7 @@
 #include "gossip/membership/relays.h"
 #include "gossip/membership/routes.h"
 #include "gossip/node.h"
+#include "gossip/settle/voters.h"
 #include "gossip/state/key.h"
 #include "gossip/sync/calls.h"
 #include "gossip/sync/completion.h"

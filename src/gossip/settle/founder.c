@@ -11,6 +11,8 @@
 #include "gossip/settle/selection.h"
 #include "gossip/settle/survey.h"
 #include "gossip/settle/voters.h"
+#include "wire/message.h"
+#include "wire/voters.h"
 
 /* Each member gives those with lower ids so long to found the first list, and requests
  * wait for that list for so long. */
@@ -21,7 +23,7 @@
 static bool
 is_whole(const struct leader *leader)
 {
-	const struct members *members = host_of(leader)->members;
+	const struct members *members = leader_host(leader)->members;
 
 	return leader->voters->vote != 0 &&
 	       voters_candidacy(leader->voters) != CANDIDACY_LATER &&
@@ -35,7 +37,7 @@ is_whole(const struct leader *leader)
 static uint64_t
 turn_us(const struct leader *leader)
 {
-	const struct members *members = host_of(leader)->members;
+	const struct members *members = leader_host(leader)->members;
 	uint64_t at_us = leader->whole_us > leader->yielded_us ? leader->whole_us
 							       : leader->yielded_us;
 
@@ -50,7 +52,7 @@ turn_us(const struct leader *leader)
 static bool
 may_vote_alone(const struct leader *leader)
 {
-	const struct quorum_host *host = host_of(leader);
+	const struct quorum_host *host = leader_host(leader);
 	bool is_chosen = host->settings->voter_role == VOTER_ROLE_PERMANENT;
 	size_t eligible_count = 0;
 
@@ -67,7 +69,7 @@ may_vote_alone(const struct leader *leader)
 bool
 founder_act(struct leader *leader)
 {
-	const struct members *members = host_of(leader)->members;
+	const struct members *members = leader_host(leader)->members;
 	const struct member *founder = members_find_start(members, leader->founder);
 	bool has_accepted = leader->voters->accepted_ballot != 0;
 	struct voter_list next;
@@ -77,9 +79,9 @@ founder_act(struct leader *leader)
 		return false;
 	}
 	if (leader->whole_us == 0) {
-		leader->whole_us = now_us(leader);
+		leader->whole_us = leader_now_us(leader);
 		leader->voters->founding_until_us =
-			now_us(leader) + FOUNDING_WAIT_US +
+			leader_now_us(leader) + FOUNDING_WAIT_US +
 			FOUNDING_RESPONSE_COUNT * leader_response_us(leader);
 	}
 	if (!has_accepted && (voters_candidacy(leader->voters) == CANDIDACY_NEVER ||

@@ -11,6 +11,7 @@
 #include "gossip/settle/selection.h"
 #include "gossip/settle/voters.h"
 #include "gossip/types.h"
+#include "wire/voters.h"
 
 /* Voters that are stopped together see that before they hand over to each other. */
 #define LEAVING_PAUSE_US (100 * MS_US)
@@ -20,7 +21,7 @@ static bool
 is_needed(const struct leader *leader)
 {
 	const struct voters *voters = leader->voters;
-	const struct members *members = host_of(leader)->members;
+	const struct members *members = leader_host(leader)->members;
 	size_t count = voters_present_count(voters, &voters->list);
 
 	if (!voters_has_vote(voters, &voters->list) || members->live_count == 0 ||
@@ -40,7 +41,7 @@ is_needed(const struct leader *leader)
 static void
 tell_leavers(const struct leader *leader)
 {
-	const struct quorum_host *host = host_of(leader);
+	const struct quorum_host *host = leader_host(leader);
 	const struct voter_list *list = &leader->voters->list;
 
 	for (size_t i = 0; i < list->count; i++) {
@@ -57,7 +58,7 @@ tell_leavers(const struct leader *leader)
 void
 handover_act(struct leader *leader)
 {
-	struct self *self = host_of(leader)->self;
+	struct self *self = leader_host(leader)->self;
 	bool is_done = !is_needed(leader) && leader->change.stage != CHANGE_DECIDING;
 	struct voter_list next;
 
@@ -67,7 +68,7 @@ handover_act(struct leader *leader)
 		self_dismiss(self);
 		return;
 	}
-	leader_look_at(leader, now_us(leader) + LOOK_INTERVAL_US);
+	leader_look_at(leader, leader_now_us(leader) + LOOK_INTERVAL_US);
 	if (!is_needed(leader) || !leader_has_surveyed(leader) ||
 		!leader_has_come(leader, leader->leaving_us + LEAVING_PAUSE_US))
 		return;
@@ -79,14 +80,14 @@ handover_act(struct leader *leader)
 void
 leader_leave(struct leader *leader)
 {
-	struct self *self = host_of(leader)->self;
+	struct self *self = leader_host(leader)->self;
 
 	if (self->is_leaving)
 		return;
 	self->is_detained = !self->keeps_vote &&
 			    voters_has_vote(leader->voters, &leader->voters->list);
-	leader->leaving_us = now_us(leader);
-	self_leave(self, *host_of(leader)->now);
+	leader->leaving_us = leader_now_us(leader);
+	self_leave(self, *leader_host(leader)->now);
 	if (self->is_detained || self->keeps_vote)
 		tell_leavers(leader);
 }

@@ -43,7 +43,18 @@
 uint64_t
 leader_response_us(const struct leader *leader)
 {
-	return members_response_time_us(host_of(leader)->members, NULL, now_us(leader));
+	return members_response_time_us(
+		leader_host(leader)->members, NULL, leader_now_us(leader));
+}
+
+bool
+leader_lacks_quorum(const struct leader *leader)
+{
+	const struct voters *voters = leader->voters;
+
+	return voters->list.count != 0 &&
+	       (!voters_have_majority(voters, &voters->list) ||
+		       survey_is_stranded(&leader->survey));
 }
 
 void
@@ -56,16 +67,16 @@ leader_look_at(struct leader *leader, uint64_t at_us)
 bool
 leader_has_come(struct leader *leader, uint64_t at_us)
 {
-	if (now_us(leader) < at_us)
+	if (leader_now_us(leader) < at_us)
 		leader_look_at(leader, at_us);
-	return now_us(leader) >= at_us;
+	return leader_now_us(leader) >= at_us;
 }
 
 /* Since the last look. */
 static bool
 have_members_changed(const struct leader *leader)
 {
-	const struct members *members = host_of(leader)->members;
+	const struct members *members = leader_host(leader)->members;
 
 	return leader->members_version !=
 		       members->version + members->remembered.version ||
@@ -125,7 +136,7 @@ leader_begin(struct leader *leader, enum change_kind kind,
 		void_ballot = UINT64_MAX;
 	else if (kind != CHANGE_KIND_NORMAL && survey_is_stranded(&leader->survey))
 		void_ballot = leader->voters->accepted_ballot;
-	leader->retry_jitter = prng_next(host_of(leader)->prng);
+	leader->retry_jitter = prng_next(leader_host(leader)->prng);
 	leader->imperfect_us = 0;
 	change_begin(&leader->change, kind, next, source_count, void_ballot);
 	leader->is_changed = true;
@@ -154,8 +165,8 @@ find_leader(const struct leader *leader)
 	const struct voter_list *list = &leader->voters->list;
 
 	for (size_t i = 0; i < list->count; i++) {
-		const struct member *member =
-			members_find(host_of(leader)->members, list->voters[i].member);
+		const struct member *member = members_find(
+			leader_host(leader)->members, list->voters[i].member);
 
 		if (member != NULL && member_is_live(member) &&
 			!leader->voters->is_foreign[i] &&
@@ -168,7 +179,7 @@ find_leader(const struct leader *leader)
 static bool
 has_name_replied(const struct leader *leader, const char *name)
 {
-	const struct members *members = host_of(leader)->members;
+	const struct members *members = leader_host(leader)->members;
 
 	for (size_t i = 0; i < members->live_count; i++)
 		if (strcmp(members->live[i]->name, name) == 0 &&
@@ -184,11 +195,11 @@ static bool
 can_repair(const struct leader *leader)
 {
 	const struct voters *voters = leader->voters;
-	const struct members *members = host_of(leader)->members;
+	const struct members *members = leader_host(leader)->members;
 	size_t count = 0;
 
 	/* A restored backup may have a list that its peers have long replaced. */
-	if (!readiness_is_synced(host_of(leader)->readiness) ||
+	if (!readiness_is_synced(leader_host(leader)->readiness) ||
 		(members->live_count == 1 && remembered_sought_count(members) > 0))
 		return false;
 	for (size_t i = 0; i < voters->list.count; i++)
@@ -210,7 +221,7 @@ improve(struct leader *leader)
 		return;
 	}
 	if (leader->imperfect_us == 0)
-		leader->imperfect_us = now_us(leader);
+		leader->imperfect_us = leader_now_us(leader);
 	if (leader_has_come(leader, leader->imperfect_us + REPLACE_AFTER_US))
 		level = leader_has_come(leader, leader->imperfect_us + SPREAD_AFTER_US)
 				? SELECTION_SPREAD
@@ -252,7 +263,7 @@ lead(struct leader *leader)
 		if (voters->rival.id.lineage < voters->list.id.lineage &&
 			leader_may_change(leader, true))
 			leader_begin(leader, CHANGE_KIND_NORMAL, &voters->rival, 0);
-	} else if (readiness_is_synced(host_of(leader)->readiness)) {
+	} else if (readiness_is_synced(leader_host(leader)->readiness)) {
 		improve(leader);
 	}
 }
@@ -309,7 +320,7 @@ remind(struct leader *leader, const struct member *to)
 		return;
 	if (leader->remind_at_us != 0)
 		voters_tell(leader->voters, to->short_id, true);
-	leader->remind_at_us = now_us(leader) + REPORT_INTERVAL_US;
+	leader->remind_at_us = leader_now_us(leader) + REPORT_INTERVAL_US;
 	leader_look_at(leader, leader->remind_at_us);
 }
 
@@ -318,7 +329,7 @@ static void
 report(struct leader *leader, const struct member *to)
 {
 	struct voters *voters = leader->voters;
-	uint64_t self = host_of(leader)->members->self->short_id;
+	uint64_t self = leader_host(leader)->members->self->short_id;
 	bool is_voter = voter_list_find(&voters->list, self) != NULL;
 
 	if (to == NULL)
@@ -329,7 +340,7 @@ report(struct leader *leader, const struct member *to)
 		(voters_has_vote(voters, &voters->list) && !voters->post->is_failing) ||
 		!leader_has_come(leader, leader->report_at_us))
 		return;
-	leader->report_at_us = now_us(leader) + REPORT_INTERVAL_US;
+	leader->report_at_us = leader_now_us(leader) + REPORT_INTERVAL_US;
 	leader_look_at(leader, leader->report_at_us);
 	voters_tell(voters, to->short_id, false);
 }
@@ -343,9 +354,9 @@ question_voters(struct leader *leader)
 {
 	struct voters *voters = leader->voters;
 
-	if (!voters_has_rival(voters) || now_us(leader) < leader->question_at_us)
+	if (!voters_has_rival(voters) || leader_now_us(leader) < leader->question_at_us)
 		return;
-	leader->question_at_us = now_us(leader) + QUESTION_INTERVAL_US;
+	leader->question_at_us = leader_now_us(leader) + QUESTION_INTERVAL_US;
 	for (size_t i = 0; i < voters->list.count; i++)
 		if (!voters->is_foreign[i] &&
 			voters_state_of(voters, &voters->list.voters[i]) !=
@@ -360,7 +371,7 @@ leader_receive(struct leader *leader, const struct member *member,
 	const struct member *first = find_leader(leader);
 
 	if (message->voters.wants_reply && message->voters.list.count == 0 &&
-		member->short_id < host_of(leader)->members->self->short_id)
+		member->short_id < leader_host(leader)->members->self->short_id)
 		leader->founder = member->start;
 	if (first != NULL && member == first) {
 		leader->led_by = member->start;
@@ -374,29 +385,30 @@ leader_receive(struct leader *leader, const struct member *member,
 void
 leader_yield(struct leader *leader, const struct member *coordinator)
 {
-	if (coordinator != host_of(leader)->members->self)
-		leader->yielded_us = now_us(leader);
+	if (coordinator != leader_host(leader)->members->self)
+		leader->yielded_us = leader_now_us(leader);
 }
 
 bool
 leader_expects_voters(const struct leader *leader)
 {
 	const struct voters *voters = leader->voters;
-	const struct members *members = host_of(leader)->members;
+	const struct members *members = leader_host(leader)->members;
 	size_t count = voters_present_count(voters, &voters->list);
 
 	return voters->vote != 0 && !voters->is_mixed && members->live_count > 1 &&
 	       count < members->live_count &&
 	       voters->list.count < WIRE_VOTER_COUNT_MAX &&
 	       (have_members_changed(leader) ||
-		       now_us(leader) < leader->members_changed_us + ADMISSION_US);
+		       leader_now_us(leader) <
+			       leader->members_changed_us + ADMISSION_US);
 }
 
 /* Returns whether this node has a role that needs the survey. */
 static bool
 act(struct leader *leader)
 {
-	const struct quorum_host *host = host_of(leader);
+	const struct quorum_host *host = leader_host(leader);
 	const struct member *first = find_leader(leader);
 
 	if (host->self->is_leaving) {
@@ -430,40 +442,38 @@ look_due_us(const struct leader *leader)
 		return DEADLINE_NONE;
 	if (soon_us < leader->at_us &&
 		(leader->is_changed || leader->voters_version != voters->version ||
-			host_of(leader)->self->has_clone ||
+			leader_host(leader)->self->has_clone ||
 			have_members_changed(leader)))
-		return soon_us > now_us(leader) ? soon_us : now_us(leader);
+		return soon_us > leader_now_us(leader) ? soon_us
+						       : leader_now_us(leader);
 	return leader->at_us;
 }
 
 static void
 note_loss(struct leader *leader)
 {
-	const struct voters *voters = leader->voters;
-
-	if (voters->list.count == 0 || (voters_have_majority(voters, &voters->list) &&
-					       !survey_is_stranded(&leader->survey)))
+	if (!leader_lacks_quorum(leader))
 		leader->lost_us = 0;
 	else if (leader->lost_us == 0)
-		leader->lost_us = now_us(leader);
+		leader->lost_us = leader_now_us(leader);
 }
 
 void
 leader_tick(struct leader *leader)
 {
-	const struct members *members = host_of(leader)->members;
+	const struct members *members = leader_host(leader)->members;
 
 	change_tick(&leader->change);
-	if (now_us(leader) < look_due_us(leader))
+	if (leader_now_us(leader) < look_due_us(leader))
 		return;
 	voters_update(leader->voters);
 	if (have_members_changed(leader))
-		leader->members_changed_us = now_us(leader);
+		leader->members_changed_us = leader_now_us(leader);
 	leader->members_version = members->version + members->remembered.version;
 	leader->voters_version = leader->voters->version;
 	leader->candidacy = voters_candidacy(leader->voters);
 	leader->is_changed = false;
-	leader->looked_us = now_us(leader);
+	leader->looked_us = leader_now_us(leader);
 	leader->at_us = DEADLINE_NONE;
 	if (!act(leader))
 		survey_stop(&leader->survey);

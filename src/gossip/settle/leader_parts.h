@@ -19,19 +19,22 @@
 #define LOOK_INTERVAL_US (5 * MS_US)
 
 static inline const struct quorum_host *
-host_of(const struct leader *leader)
+leader_host(const struct leader *leader)
 {
 	return leader->voters->host;
 }
 
 static inline uint64_t
-now_us(const struct leader *leader)
+leader_now_us(const struct leader *leader)
 {
-	return host_of(leader)->now->mono_us;
+	return leader_host(leader)->now->mono_us;
 }
 
 /* Returns how long the farthest member may take to respond; 0 on a local network. */
 uint64_t leader_response_us(const struct leader *leader);
+
+/* Whether there is a list, and it or the accepted one lacks a majority. */
+bool leader_lacks_quorum(const struct leader *leader);
 
 /* Plans a look for that time at the latest. */
 void leader_look_at(struct leader *leader, uint64_t at_us);

@@ -7,10 +7,10 @@
 #include "gossip/settle/change.h"
 #include "gossip/settle/leader_parts.h"
 #include "gossip/settle/selection.h"
-#include "gossip/settle/survey.h"
 #include "gossip/settle/voters.h"
 #include "gossip/types.h"
 #include "wire/limits.h"
+#include "wire/voters.h"
 
 /* Returns whether an override is necessary and possible, and how many voters it takes.
  */
@@ -21,8 +21,7 @@ can_override(const struct leader *leader, size_t *ret_count)
 	const struct voter_list *list = &voters->list;
 	size_t count = 0;
 
-	if (list->count == 0 || (voters_have_majority(voters, list) &&
-					!survey_is_stranded(&leader->survey)))
+	if (!leader_lacks_quorum(leader))
 		return false;
 	for (size_t i = 0; i < list->count; i++)
 		count += !voters->is_foreign[i] &&
