@@ -334,7 +334,7 @@ START_TEST(lineages_that_a_snapshot_has_separated_merge)
 {
 	struct path path = scene_local();
 	struct voter_list other = {.count = VOTER_COUNT_MAX};
-	bool is_restored[40];
+	bool is_restored[40] = {false};
 	size_t count = 0;
 
 	world = world_new(&path, (uint64_t)_i);

@@ -222,12 +222,10 @@ END_TEST
 static enum promise_answer
 ask_from(unsigned asker, const char *key)
 {
-	struct message question = {
-		.type = MESSAGE_SETTLE,
-		.settle = {.ballot = 1, .life_ms = 2000, .key = bytes_of_string(key)},
-	};
+	struct settle_request request = {
+		.ballot = 1, .life_ms = 2000, .key = bytes_of_string(key)};
 
-	return send_request(asker, &question.settle);
+	return send_request(asker, &request);
 }
 
 /* Asks for one key after another until there is no promise; how many there were. */
