@@ -105,8 +105,8 @@ doubt(struct roster *roster, struct member *member, struct now now)
 	assert(member_is_live(member));
 	suspicions_clear(roster->suspicions, member);
 	suspect(roster, member, 0, now);
-	/* It may be a suspect already, and said to be in another zone now. */
-	overlay_remove(roster->overlay, member);
+	/* The record may have moved it out of this node's zone, or into it. */
+	overlay_add(roster->overlay, member);
 	probes_start(roster->probes, PROBE_ROUND, member, now.mono_us);
 }
 

@@ -479,6 +479,22 @@ START_TEST(what_is_read_may_move_a_suspect_to_another_zone)
 }
 END_TEST
 
+START_TEST(a_suspect_that_moves_into_the_zone_becomes_a_neighbour)
+{
+	struct overlay *overlay = &bench.node->overlay;
+
+	for (unsigned number = 2; number <= 4; number++)
+		hear((struct word){.about = number, .claim = CLAIM_ALIVE, .zone = "y"});
+	hear((struct word){
+		.about = 2, .claim = CLAIM_DEAD, .is_read = true, .zone = "y"});
+	ck_assert_ptr_null(overlay_find(overlay, sample_short_id(2)));
+	read_death(2);
+	ck_assert_int_eq(state_of(2), MEMBER_SUSPECT);
+	ck_assert_ptr_nonnull(overlay_find(overlay, sample_short_id(2)));
+	overlay_check(overlay);
+}
+END_TEST
+
 /* --- many nodes --- */
 
 static void
@@ -627,6 +643,7 @@ add_verdicts(Suite *suite)
 		tcase, who_speaks_after_its_death_was_read_lives_and_is_told_of_it);
 	tcase_add_test(tcase, whoever_reads_of_a_death_asks_the_dead);
 	tcase_add_test(tcase, what_is_read_may_move_a_suspect_to_another_zone);
+	tcase_add_test(tcase, a_suspect_that_moves_into_the_zone_becomes_a_neighbour);
 }
 
 int
