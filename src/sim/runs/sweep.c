@@ -108,14 +108,16 @@ write_somewhere(struct run *run)
 }
 
 /* A node that changes its id leaves its facts to the copy that keeps the id. They go if
- * that is forgotten before the node has taken them over. */
+ * that is forgotten before the node has taken them over. A node without storage also
+ * loses them if it restarts before that, since it receives no facts of dead nodes. */
 static void
 on_noticed(
 	struct observer *observer, const struct host *host, const struct notice *notice)
 {
 	struct history *history = &((struct run *)observer)->history;
 
-	if (notice->kind == NOTICE_ID_CHANGED && history->forgets)
+	if (notice->kind == NOTICE_ID_CHANGED &&
+		(history->forgets || !host->settings.keeps))
 		history_replace(history, host);
 }
 
