@@ -292,6 +292,42 @@ START_TEST(an_early_expiry_is_excused_once_no_other_copy_is_left)
 }
 END_TEST
 
+/* The same for copies that are replaced by clones of the aged host's disk, on which the
+ * value has seconds left. In the second case one host keeps its own disk. */
+START_TEST(an_early_expiry_is_excused_on_clones_of_an_aged_disk)
+{
+	const struct entry *entry = set_one(true);
+	struct host *aged = world->hosts[0];
+
+	for (size_t i = 1; i < history.entry_count; i++)
+		history.entries[i].excused = true;
+	world->hosts[1]->side = 1;
+	host_stop(aged);
+	host_boot(aged);
+	host_set_clock(aged, (int64_t)(entry->life_us / MS_US) - 5000);
+	history_look(&history);
+	host_restart(aged);
+	history_age(&history, aged);
+	history_look(&history);
+	host_stop(aged);
+	for (size_t i = _i == 0 ? 1 : 2; i < HOST_COUNT; i++) {
+		history_look(&history);
+		host_stop(world->hosts[i]);
+		host_replace_disk(world->hosts[i], &aged->disk);
+		history_lose(&history, world->hosts[i]);
+		host_restart(world->hosts[i]);
+		history_age(&history, world->hosts[i]);
+	}
+	host_restart(aged);
+	world_run(world, 6 * SECOND_US);
+	add_older(&aged->node->store, *entry);
+	if (_i == 0)
+		ck_assert_msg(history_check_end(&history), "%s", history.fault);
+	else
+		expect_fault(history_check_end(&history), "is missing");
+}
+END_TEST
+
 int
 main(void)
 {
@@ -312,5 +348,7 @@ main(void)
 		tcase, only_a_wrong_clock_excuses_a_value_that_expires_early, 0, 3);
 	tcase_add_loop_test(
 		tcase, an_early_expiry_is_excused_once_no_other_copy_is_left, 0, 2);
+	tcase_add_loop_test(
+		tcase, an_early_expiry_is_excused_on_clones_of_an_aged_disk, 0, 2);
 	return run_suite(suite);
 }

@@ -396,6 +396,7 @@ history_age(struct history *history, const struct host *host)
 	for (unsigned key = 0; key < HISTORY_KEY_COUNT; key++) {
 		struct holding *held = &history->held[host->index][key];
 		struct entry *entry = &history->entries[held->entry];
+		struct holding loaded;
 
 		if (history->last[key] != 0 &&
 			has_dropped_fact(history, host, history->last[key]))
@@ -417,6 +418,11 @@ history_age(struct history *history, const struct host *host)
 			entry->aged_us += (uint64_t)host->aged_ms * MS_US;
 			*held = (struct holding){0};
 		}
+		/* Its disk may be a clone of one on which the value has aged. */
+		loaded = look_at(history, host, key);
+		if (loaded.stands && loaded.entry == held->entry)
+			held->ends_us = loaded.ends_us;
+		allow_early_ends(history, key);
 	}
 }
 
