@@ -166,18 +166,19 @@ are_upgraded(const struct world *world, const void *context)
 	return run->chaos.oldest_level >= WIRE_FEATURES_VOTERS;
 }
 
-/* Whether one cluster has handed over to the other. */
+/* Whether one cluster has handed over to the other. A repair retires a list too, so the
+ * node must also have the other cluster's lineage. */
 static bool
 have_merged(const struct run *run)
 {
 	for (size_t i = 0; i < run->world->count; i++) {
 		const struct node *node = run->world->hosts[i]->node;
 
-		if (node != NULL &&
-			(voters_is_retired(&node->quorum.voters, run->firsts[0]) ||
-				voters_is_retired(
-					&node->quorum.voters, run->firsts[1])))
-			return true;
+		for (size_t j = 0; node != NULL && j < 2; j++)
+			if (voters_is_retired(&node->quorum.voters, run->firsts[j]) &&
+				node->quorum.voters.list.id.lineage ==
+					run->firsts[1 - j].lineage)
+				return true;
 	}
 	return false;
 }
