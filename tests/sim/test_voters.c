@@ -413,6 +413,25 @@ START_TEST(two_coordinators_do_not_wait_for_a_voter_that_has_left)
 }
 END_TEST
 
+/* Each has frozen two of five voters, and waits for the fifth, which is silent. The
+ * attempts of one begin in the middle of the other's. */
+START_TEST(two_coordinators_do_not_take_turns_in_failing)
+{
+	world = voting_world(5, (uint64_t)_i);
+	for (size_t i = 0; i < world->count; i++) {
+		world->hosts[i]->node->settings.suspicion_min_us = 60 * SECOND_US;
+		world->hosts[i]->side = i == 4 ? 2 : i % 2;
+	}
+	for (size_t i = 0; i < 2; i++) {
+		accept_again(world->hosts[i], 0, 0);
+		traffic_settle(world->hosts[i]);
+		world_run(world, 200 * MS_US);
+	}
+	world->hosts[1]->side = world->hosts[3]->side = 0;
+	ck_assert_int_eq(quorum_write(world->hosts[0], "soon", QUORUM_US), ERR_OK);
+}
+END_TEST
+
 START_TEST(a_new_member_is_expected_to_vote_until_it_does)
 {
 	struct host *old;
@@ -526,6 +545,7 @@ main(void)
 		a_coordinator_retries_after_its_pause_and_not_after_its_freeze, 0, 5);
 	tcase_add_loop_test(
 		core, two_coordinators_do_not_wait_for_a_voter_that_has_left, 0, 10);
+	tcase_add_loop_test(core, two_coordinators_do_not_take_turns_in_failing, 0, 10);
 	tcase_add_test(core, a_new_member_is_expected_to_vote_until_it_does);
 	tcase_add_test(core, a_change_among_equal_states_needs_no_stream);
 	tcase_add_loop_test(core, a_change_does_not_wait_for_a_voter_that_is_gone,

@@ -258,6 +258,13 @@ ask(struct change_run *change)
 
 /* --- stages --- */
 
+static bool
+is_freeze_refused(const struct change_run *change)
+{
+	return change->stage == CHANGE_FREEZING &&
+	       count_done(&change->sources, CHANGE_IDLE) < change->sources.count;
+}
+
 static void
 end(struct change_run *change, bool is_decided)
 {
@@ -266,6 +273,7 @@ end(struct change_run *change, bool is_decided)
 
 	change->frozen_us = (now_us(change) < thawed_us ? now_us(change) : thawed_us) -
 			    change->began_us;
+	change->was_refused = is_freeze_refused(change);
 	if (!is_decided)
 		send_all(change, &change->sources, CHANGE_THAW);
 	change->failure_count = is_decided ? 0 : change->failure_count + 1;
@@ -537,8 +545,7 @@ stall_us(const struct change_run *change)
 	if (change->stage != CHANGE_FREEZING)
 		return backoff_us(STALL_US + STALL_RTT_COUNT * change->rtt_us,
 			STALL_MAX_US, change->slow_count);
-	if (count_done(&change->sources, CHANGE_IDLE) < change->sources.count ||
-		refused_us > STALL_US)
+	if (is_freeze_refused(change) || refused_us > STALL_US)
 		return refused_us;
 	return STALL_US;
 }

@@ -78,6 +78,7 @@ struct change_run {
 	uint64_t began_us;      /* when the last attempt did */
 	uint64_t ended_us;
 	uint64_t frozen_us; /* for how long it has kept the sources frozen, at most */
+	bool was_refused;   /* and whether it failed in the freeze, after a refusal */
 };
 
 void change_init(struct change_run *change, struct promises *promises);

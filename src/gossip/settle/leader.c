@@ -119,6 +119,9 @@ leader_may_change(struct leader *leader, bool is_urgent)
 			change->failure_count - 1);
 	if (pause_us > 0)
 		pause_us -= leader->retry_jitter % (pause_us / 2);
+	/* With pauses shorter than their attempts, rivals would keep overlapping. */
+	if (pause_us > 0 && change->was_refused && change->failure_count > 1)
+		pause_us += change->frozen_us;
 	/* Writes and renewals need their turn between changes. */
 	if (!is_urgent && pause_us < change->frozen_us)
 		pause_us = change->frozen_us;
