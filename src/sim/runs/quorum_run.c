@@ -43,6 +43,7 @@ struct run {
 	struct quorum_faults chaos;
 	bool has_two_clusters;
 	struct list_id firsts[2]; /* their first lists */
+	bool may_change_cluster[VOTER_CHECK_HOST_COUNT_MAX];
 	uint64_t meeting_us;
 	uint64_t upgrade_us; /* when feature level 1 ends */
 };
@@ -193,15 +194,29 @@ choose_keys(struct run *run, const struct host *host)
 		return run->chaos.has_one_list ? KEYS_FIRST : KEYS_EARLY;
 	if (run->chaos.has_one_list)
 		return is_in(run, 2) ? KEYS_FIRST : KEYS_SECOND;
-	/* A host without storage may start again in the other cluster. */
-	if (!host->settings.keeps)
+	if (run->may_change_cluster[host->index])
 		return KEYS_EARLY;
 	return host->index % 2 == 0 ? KEYS_FIRST : KEYS_SECOND;
+}
+
+/* A host that knows none of its voters may join the other cluster: it has no storage,
+ * or has started with its clock so far ahead that it forgot the dead ones. */
+static void
+note_forgetful_hosts(struct run *run)
+{
+	for (size_t i = 0; i < run->world->count; i++) {
+		const struct host *host = run->world->hosts[i];
+
+		run->may_change_cluster[i] |=
+			!host->settings.keeps ||
+			host->aged_ms >= (int64_t)host->settings.forget_after_ms;
+	}
 }
 
 static void
 update_guarantees(struct run *run)
 {
+	note_forgetful_hosts(run);
 	if (run->chaos.began_mixed)
 		clients_weaken(&run->clients, KEYS_EARLY);
 	else if (run->world->count > 1)
