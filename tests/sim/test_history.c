@@ -231,6 +231,16 @@ bring_back_older(struct host *host, struct entry newer)
 		store_apply(store, &view, store_hash(store, &view)), STORE_APPLIED);
 }
 
+static void
+reboot_with_clock(struct host *host, int64_t ahead_ms)
+{
+	host_stop(host);
+	host_boot(host);
+	host_set_clock(host, ahead_ms);
+	history_look(&history);
+	host_restart(host);
+}
+
 /* A host reboots with a clock that is almost a day ahead, so a value with a TTL of a
  * day expires there seconds later. In the second case the history does not learn of the
  * wrong clock, and in the third the value had replaced one that must not come back yet.
@@ -242,11 +252,7 @@ START_TEST(only_a_wrong_clock_excuses_a_value_that_expires_early)
 
 	entry->older_until_us = _i == 2 ? 3600 * SECOND_US : 0;
 	host->side = 1;
-	host_stop(host);
-	host_boot(host);
-	host_set_clock(host, (int64_t)(entry->life_us / MS_US) - 5000);
-	history_look(&history);
-	host_restart(host);
+	reboot_with_clock(host, (int64_t)(entry->life_us / MS_US) - 5000);
 	if (_i != 1)
 		history_age(&history, host);
 	ck_assert_msg(history_check(&history), "%s", history.fault);
@@ -270,11 +276,7 @@ START_TEST(an_early_expiry_is_excused_once_no_other_copy_is_left)
 	for (size_t i = 1; i < history.entry_count; i++)
 		history.entries[i].excused = true;
 	aged->side = 1;
-	host_stop(aged);
-	host_boot(aged);
-	host_set_clock(aged, 2 * (int64_t)(entry->life_us / MS_US));
-	history_look(&history);
-	host_restart(aged);
+	reboot_with_clock(aged, 2 * (int64_t)(entry->life_us / MS_US));
 	history_age(&history, aged);
 	for (size_t i = _i == 0 ? 1 : 2; i < HOST_COUNT; i++) {
 		host_stop(world->hosts[i]);
@@ -302,11 +304,7 @@ START_TEST(an_early_expiry_is_excused_on_clones_of_an_aged_disk)
 	for (size_t i = 1; i < history.entry_count; i++)
 		history.entries[i].excused = true;
 	world->hosts[1]->side = 1;
-	host_stop(aged);
-	host_boot(aged);
-	host_set_clock(aged, (int64_t)(entry->life_us / MS_US) - 5000);
-	history_look(&history);
-	host_restart(aged);
+	reboot_with_clock(aged, (int64_t)(entry->life_us / MS_US) - 5000);
 	history_age(&history, aged);
 	history_look(&history);
 	host_stop(aged);
