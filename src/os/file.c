@@ -80,12 +80,12 @@ directory_flush_parent(const char *path)
 /* Locks an open temporary file. Fails with ENOENT if the previous holder of the lock
  * has renamed or removed it. */
 static bool
-lock(int fd, int directory, const char *name, int flags)
+lock(int fd, int directory, const char *name, int operation)
 {
 	struct stat opened;
 	struct stat named;
 
-	if (flock(fd, LOCK_EX | flags) != 0 || fstat(fd, &opened) != 0 ||
+	if (flock(fd, operation) != 0 || fstat(fd, &opened) != 0 ||
 		fstatat(directory, name, &named, AT_SYMLINK_NOFOLLOW) != 0)
 		return false;
 	errno = ENOENT;
@@ -98,7 +98,7 @@ remove_unused(int directory, const char *name, int flags)
 {
 	int fd =
 		openat(directory, name, O_WRONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
-	bool is_removed = fd >= 0 && lock(fd, directory, name, flags) &&
+	bool is_removed = fd >= 0 && lock(fd, directory, name, LOCK_EX | flags) &&
 			  unlinkat(directory, name, 0) == 0;
 	int error = errno;
 
@@ -119,7 +119,8 @@ atomic_file_open(
 		if (file->fd < 0) {
 			if (errno != EEXIST || !remove_unused(directory, temporary, 0))
 				return false;
-		} else if (lock(file->fd, directory, temporary, 0) || errno != ENOENT) {
+		} else if (lock(file->fd, directory, temporary, LOCK_EX) ||
+			   errno != ENOENT) {
 			/* Where locks fail, no other process can remove the file. */
 			file->temporary = mem_copy_string(temporary);
 			return true;
@@ -154,11 +155,39 @@ atomic_file_flush(struct atomic_file *file)
 	return file->is_flushed;
 }
 
+/* inotify reports the close of a writable descriptor as a change. After the rename,
+ * that would make a program such as dnsmasq read the file a second time. A read-only
+ * descriptor takes the lock over, if the file's mode and the file system allow it. */
+static bool
+close_for_writing(struct atomic_file *file)
+{
+	int reader = openat(
+		file->directory, file->temporary, O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
+
+	if (reader < 0)
+		return true;
+
+	bool is_shared = lock(file->fd, file->directory, file->temporary, LOCK_SH) &&
+			 lock(reader, file->directory, file->temporary, LOCK_SH);
+	bool is_lost = !is_shared && errno == ENOENT;
+
+	close(is_shared ? file->fd : reader);
+	if (is_shared)
+		file->fd = reader;
+	if (is_lost) {
+		/* flock(2) may release a lock while it converts it. */
+		free(file->temporary);
+		file->temporary = NULL;
+		errno = EAGAIN;
+	}
+	return !is_lost;
+}
+
 bool
 atomic_file_commit(
 	struct atomic_file *file, int directory, const char *path, bool replaces)
 {
-	if (!atomic_file_flush(file))
+	if (!atomic_file_flush(file) || !close_for_writing(file))
 		return false;
 	if (!replaces)
 		return linkat(file->directory, file->temporary, directory, path, 0) ==
