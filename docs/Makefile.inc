@@ -36,4 +36,5 @@ EXTRA_DIST += docs/architecture.md docs/compatibility.md docs/protocol.md \
 	docs/decisions/0028-views.md \
 	docs/decisions/0029-events.md \
 	docs/decisions/0030-large-values.md \
-	docs/decisions/0031-congestion.md
+	docs/decisions/0031-congestion.md \
+	docs/decisions/0032-service-states.md

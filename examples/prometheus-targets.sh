@@ -13,18 +13,22 @@
 #     scrape_configs:
 #       - job_name: services
 #         file_sd_configs: [ { files: [ /etc/prometheus/services.json ] } ]
-#         relabel_configs: [ { source_labels: [ service ], target_label: job } ]
+#         relabel_configs:
+#           - { source_labels: [ service ], target_label: job }
+#           - { source_labels: [ __meta_rumor_state ], regex: disabled, action: drop }
 #
-# An instance that fails is no longer a target, so `up == 0` does not fire for it. To alert on
-# dead hosts, add a PORT. The script then writes that port of every member, dead or alive, and
-# exits. If no member has a usable address or any step fails, the old file is kept.
+# An instance that fails, or whose host is dead, remains a target, so `up == 0` fires for it. The
+# last rule prevents that during maintenance.
+#
+# With a PORT, the script instead writes that port of every member, dead or alive, and exits. If
+# no member has a usable address or any step fails, the old file is kept.
 #
 #     rumor watch --members -- prometheus-targets.sh /etc/prometheus/hosts.json 7118
 set -euo pipefail
 export LC_ALL=C
 
 if [ $# -eq 1 ]; then
-	exec rumor service list --tag metrics --format prometheus --output "$1" --watch
+	exec rumor service list --all --tag metrics --format prometheus --output "$1" --watch
 fi
 
 warn()

@@ -101,14 +101,14 @@ systemd-sysusers rumor-web.conf
 if [ $1 -eq 0 ] && [ -d /run/systemd/system ]; then
     systemctl stop 'rumor-release@*.service' || :
 fi
-%systemd_preun rumor-dns.service rumor-hosts.service rumord.service rumord-synced.service
+%systemd_preun rumor-dns.service rumor-hosts.service rumor-zone.service rumord.service rumord-synced.service
 
 %preun -n rumor-web
 %systemd_preun rumor-web.service
 
 %postun
 %systemd_postun_with_reload rumord.service
-%systemd_postun_with_restart rumor-dns.service rumor-hosts.service
+%systemd_postun_with_restart rumor-dns.service rumor-hosts.service rumor-zone.service
 
 %postun -n rumor-web
 %systemd_postun_with_restart rumor-web.service
@@ -128,6 +128,7 @@ fi
 %{_libexecdir}/rumord
 %{_unitdir}/rumor-dns.service
 %{_unitdir}/rumor-hosts.service
+%{_unitdir}/rumor-zone.service
 %{_unitdir}/rumor-release@.service
 %{_unitdir}/rumord.service
 %{_unitdir}/rumord@.service

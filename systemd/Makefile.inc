@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 units = systemd/rumord.service systemd/rumord@.service systemd/rumord-synced.service \
 	systemd/rumor-release@.service systemd/rumor-web.service $(dns_units)
-dns_units = systemd/rumor-hosts.service systemd/rumor-dns.service
+dns_units = systemd/rumor-hosts.service systemd/rumor-dns.service systemd/rumor-zone.service
 sysusers = systemd/sysusers.d/rumord.conf systemd/sysusers.d/rumor-web.conf
 expanded = systemd/rumord-synced.service systemd/rumor-release@.service \
 	systemd/rumor-web.service $(dns_units) $(sysusers)

@@ -202,3 +202,33 @@ tests:
             exp_annotations:
               summary: "rumord in cluster prod: alone"
               description: Reported by 1 of the hosts, including web3. Run rumor status on that host for details.
+
+  # --- db fails everywhere; web is only out of reach of one host ---
+  - interval: 1m
+    input_series:
+      - series: rumord_info{job="rumord", instance="web1", node="web1", cluster="prod"}
+        values: 1x60
+      - series: rumord_info{job="rumord", instance="web2", node="web2", cluster="prod"}
+        values: 1x60
+      - series: rumord_service_instances{job="rumord", instance="web1", service="db", state="passing"}
+        values: 1x9 0x9 1x40
+      - series: rumord_service_instances{job="rumord", instance="web2", service="db", state="passing"}
+        values: 1x9 0x9 1x40
+      - series: rumord_service_instances{job="rumord", instance="web1", service="db", state="failing"}
+        values: _x10 1x9 stale
+      - series: rumord_service_instances{job="rumord", instance="web1", service="web", state="passing"}
+        values: 2x60
+      - series: rumord_service_instances{job="rumord", instance="web2", service="web", state="passing"}
+        values: 0x60
+    alert_rule_test:
+      - alertname: RumordServiceDown
+        eval_time: 11m
+      - alertname: RumordServiceDown
+        eval_time: 13m
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: prod, service: db}
+            exp_annotations:
+              summary: "service db in cluster prod: no passing instance"
+              description: Run rumor service list --all db to see why.
+      - alertname: RumordServiceDown
+        eval_time: 21m

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 # Prometheus alerting rules for rumord; see "Monitoring" in docs/operations.md.
 #
-# Each condition raises one alert per cluster, not one per host that reports it. The expressions
+# Each condition raises one alert per cluster, not one per host that reports it. Most expressions
 # look back over 5 minutes, so a flapping condition raises one continuous alert, and a momentary
 # one raises none.
 groups:
@@ -103,3 +103,15 @@ groups:
           description: >-
             At the limit, writes that grow the state are rejected. Delete unused keys, or raise
             limits.state_size_max on all hosts.
+
+      # No host sees a passing instance, although some are registered.
+      - alert: RumordServiceDown
+        expr: >-
+          max by (cluster, service) (rumord_service_instances{state="passing"}
+          * on (job, instance) group_left (cluster) rumord_info) == 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "service {{ $labels.service }} in cluster {{ $labels.cluster }}: no passing instance"
+          description: Run rumor service list --all {{ $labels.service }} to see why.

@@ -59,6 +59,7 @@ libcli_la_SOURCES = \
 	%D%/commands/revert.c \
 	%D%/commands/service.c %D%/commands/service.h \
 	%D%/commands/service_list.c \
+	%D%/commands/service_maintenance.c \
 	%D%/commands/service_register.c \
 	%D%/commands/set.c \
 	%D%/commands/status.c \
@@ -117,9 +118,14 @@ libcli_la_SOURCES = \
 	%D%/run/loop.c %D%/run/loop.h \
 	%D%/run/signals.c %D%/run/signals.h \
 	%D%/run/supervisor.c %D%/run/supervisor.h \
+	%D%/service/isolation.c %D%/service/isolation.h \
 	%D%/service/listing.c %D%/service/listing.h \
 	%D%/service/listing_file.c %D%/service/listing_file.h \
-	%D%/service/registration.c %D%/service/registration.h
+	%D%/service/maintenance.c %D%/service/maintenance.h \
+	%D%/service/registrar.c %D%/service/registrar.h \
+	%D%/service/registration.c %D%/service/registration.h \
+	%D%/service/status_key.c %D%/service/status_key.h \
+	%D%/service/zone.c %D%/service/zone.h
 libcli_la_LIBADD = libformat.la libos.la
 
 bin_PROGRAMS += rumor

@@ -44,6 +44,12 @@ instance_is_tag(const char *text)
 }
 
 bool
+instance_is_node(const char *text)
+{
+	return consists_of(text, NODE_CHARACTERS, NODE_LEN_MAX);
+}
+
+bool
 instance_parse_address(const char *text, char ret_address[ADDRESS_TEXT_SIZE])
 {
 	struct address address;
@@ -59,26 +65,44 @@ instance_parse_address(const char *text, char ret_address[ADDRESS_TEXT_SIZE])
 	return true;
 }
 
-bool
-instance_has_tag(const json_t *instance, const json_t *tag)
+static bool
+contains(const json_t *array, const json_t *element)
 {
-	const json_t *tags = json_object_get(instance, "tags");
-
-	for (size_t i = 0; i < json_array_size(tags); i++)
-		if (json_equal(json_array_get(tags, i), tag))
+	for (size_t i = 0; i < json_array_size(array); i++)
+		if (json_equal(json_array_get(array, i), element))
 			return true;
 	return false;
 }
 
-static void
-add_tags(json_t *instance, const json_t *source)
+bool
+instance_has_tag(const json_t *instance, const json_t *tag)
 {
-	const json_t *tags = json_object_get(source, "tags");
+	return contains(json_object_get(instance, "tags"), tag);
+}
 
-	for (size_t i = 0; i < json_array_size(tags); i++)
-		if (!instance_has_tag(instance, json_array_get(tags, i)))
-			json_array_append(json_object_get(instance, "tags"),
-				json_array_get(tags, i));
+/* Skips what is not a string: to 0.3, "labels" is an unknown field of any type. */
+static void
+add_strings(json_t *instance, const json_t *source, const char *field)
+{
+	size_t i;
+	json_t *string;
+
+	json_array_foreach(json_object_get(source, field), i, string)
+	{
+		if (!json_is_string(string) ||
+			contains(json_object_get(instance, field), string))
+			continue;
+		if (json_object_get(instance, field) == NULL)
+			json_object_set_new(instance, field, json_array());
+		json_array_append(json_object_get(instance, field), string);
+	}
+}
+
+static void
+add_tags_and_labels(json_t *instance, const json_t *source)
+{
+	add_strings(instance, source, "tags");
+	add_strings(instance, source, "labels");
 }
 
 static const char *
@@ -101,47 +125,25 @@ check_value(const json_t *value, char ret_address[ADDRESS_TEXT_SIZE])
 	return NULL;
 }
 
-static json_t *
-decode(const char *name, const char *node, struct bytes text, const char **ret_problem)
+json_t *
+instance_from_value(const char *name, const char *node, const json_t *value,
+	const char **ret_problem)
 {
-	json_t *value = text.len <= INSTANCE_VALUE_LEN_MAX
-				? json_loadb((const char *)text.data, text.len,
-					  JSON_REJECT_DUPLICATES, NULL)
-				: NULL;
 	char address[ADDRESS_TEXT_SIZE];
-	json_t *instance = NULL;
 
 	if (!instance_is_label(name))
 		*ret_problem = "the service name is not " INSTANCE_LABEL_RULE;
-	else if (!consists_of(node, NODE_CHARACTERS, NODE_LEN_MAX))
+	else if (!instance_is_node(node))
 		*ret_problem = "invalid node name";
 	else
 		*ret_problem = check_value(value, address);
-	if (*ret_problem == NULL) {
-		instance = json_pack("{ss ss ss sI s[]}", "name", name, "node", node,
-			"address", address, "port", port_of(value), "tags");
-		add_tags(instance, value);
-	}
-	json_decref(value);
-	return instance;
-}
-
-json_t *
-instance_decode(const char *key, struct bytes value, const char **ret_problem)
-{
-	*ret_problem = NULL;
-	if (strncmp(key, SERVICE_ROOT, strlen(SERVICE_ROOT)) != 0)
+	if (*ret_problem != NULL)
 		return NULL;
 
-	char *path = mem_copy_string(key + strlen(SERVICE_ROOT));
-	char *id = path;
-	const char *name = strsep(&id, "/");
-	const char *node = strsep(&id, "/");
-	json_t *instance = id != NULL && id[0] != '\0' && strchr(id, '/') == NULL
-				   ? decode(name, node, value, ret_problem)
-				   : NULL;
+	json_t *instance = json_pack("{ss ss ss sI s[]}", "name", name, "node", node,
+		"address", address, "port", port_of(value), "tags");
 
-	free(path);
+	add_tags_and_labels(instance, value);
 	return instance;
 }
 
@@ -161,7 +163,7 @@ instance_format_target(const json_t *instance, char text[ADDRESS_TEXT_SIZE])
 struct entry {
 	char *identity;
 	const char *key;
-	const json_t *instance;
+	json_t *instance;
 };
 
 static int
@@ -172,6 +174,16 @@ compare_entries(const void *first, const void *second)
 	int order = strcmp(a->identity, b->identity);
 
 	return order != 0 ? order : strcmp(a->key, b->key);
+}
+
+static void
+merge_into_last(json_t *instances, const json_t *other)
+{
+	size_t last = json_array_size(instances) - 1;
+	json_t *merged = json_deep_copy(json_array_get(instances, last));
+
+	add_tags_and_labels(merged, other);
+	json_array_set_new(instances, last, merged);
 }
 
 json_t *
@@ -194,11 +206,10 @@ instances_sort(json_t *entries)
 	}
 	qsort(list, count, sizeof(*list), compare_entries);
 	for (size_t i = 0; i < count; i++)
-		if (i > 0 && strcmp(list[i].identity, list[i - 1].identity) == 0)
-			add_tags(json_array_get(sorted, json_array_size(sorted) - 1),
-				list[i].instance);
-		else
-			json_array_append_new(sorted, json_deep_copy(list[i].instance));
+		if (i == 0 || strcmp(list[i].identity, list[i - 1].identity) != 0)
+			json_array_append(sorted, list[i].instance);
+		else if (json_object_get(list[i].instance, "reason") == NULL)
+			merge_into_last(sorted, list[i].instance);
 	for (size_t i = 0; i < count; i++)
 		free(list[i].identity);
 	free(list);

@@ -5,18 +5,16 @@
 #include <stdbool.h>
 
 #include "base/address.h"
-#include "base/bytes.h"
 #include "base/err.h"
 
 /*
- * The instances of services, as stored in the keys service/NAME/NODE/ID; see
- * rumor-service(1). Any member can write these keys, so decoding admits only text that
- * needs no quoting in a hosts file or a configuration file.
+ * The instances of services; see rumor-service(1), and registry.h for their keys. Any
+ * member can write these, so decoding admits only text that needs no quoting in a hosts
+ * file or a configuration file.
  *
- * An instance is a JSON object: {"name", "node", "address", "port", "tags"}.
+ * An instance is a JSON object: {"name", "node", "address", "port", "tags"}, and
+ * "labels" if it has any. Labels are arbitrary text, and only for JSON output.
  */
-#define SERVICE_ROOT "service/"
-
 #define INSTANCE_TAG_COUNT_MAX 32
 #define INSTANCE_VALUE_LEN_MAX 4096
 
@@ -27,14 +25,16 @@
 bool instance_is_label(const char *text);
 
 bool instance_is_tag(const char *text);
+bool instance_is_node(const char *text);
 
 /* Converts an IP address without a port to its canonical form. Rejects the wildcard. */
 MUST_CHECK bool instance_parse_address(
 	const char *text, char ret_address[ADDRESS_TEXT_SIZE]);
 
 /* Returns a new instance, or NULL. `*ret_problem` is then a static text that says what
- * is wrong with the value, or NULL if the key is not meant to be an entry. */
-json_t *instance_decode(const char *key, struct bytes value, const char **ret_problem);
+ * is wrong. `value` may be NULL. */
+json_t *instance_from_value(const char *name, const char *node, const json_t *value,
+	const char **ret_problem);
 
 /* Writes "192.0.2.1:80" or "[2001:db8::1]:80", and returns `text`. */
 const char *instance_format_target(
@@ -44,5 +44,6 @@ bool instance_has_tag(const json_t *instance, const json_t *tag);
 
 /* Takes an object that maps keys to instances, and returns a new array sorted by name,
  * node, address and port. Entries that agree in these are one instance, with the tags
- * of all of them. */
+ * and labels of all of them. An item with a "reason" adds nothing to one with an
+ * earlier key. The array shares its elements with the object. */
 json_t *instances_sort(json_t *entries);

@@ -35,6 +35,7 @@ struct option_entry {
 	const char *param; /* the parameter or setting that it sets; NULL for none */
 	enum option_kind kind;
 	bool is_list; /* it can be repeated, and commas separate several arguments */
+	bool is_repeatable;   /* the same, but commas are part of the argument */
 	const char *excludes; /* an option that cannot be given as well */
 	const char *needed;   /* the error if it is missing; NULL if it is optional */
 };

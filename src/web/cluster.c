@@ -166,10 +166,12 @@ static void
 take_members(void *context, const struct rumor_response *response)
 {
 	struct cluster *cluster = hear(context);
+	json_t *members = json_object_get(response->object, "items");
 
-	if (response->result == RUMOR_OK)
-		pages_publish(&cluster->pages, TOPIC_MEMBERS,
-			json_incref(json_object_get(response->object, "items")));
+	if (response->result != RUMOR_OK)
+		return;
+	services_set_members(cluster->services, members);
+	pages_publish(&cluster->pages, TOPIC_MEMBERS, json_incref(members));
 }
 
 static void

@@ -8,7 +8,8 @@
 #include <jansson.h>
 
 #include "base/bytes.h"
-#include "format/instance.h"
+#include "format/field.h"
+#include "format/registry.h"
 
 /* Stands in for a hidden value, so that the key is validated all the same. */
 #define HIDDEN_VALUE "{\"address\":\"::1\",\"port\":1}"
@@ -18,7 +19,7 @@ service_table_init(struct service_table *table, bool has_values)
 {
 	*table = (struct service_table){
 		.has_values = has_values,
-		.instances = json_object(),
+		.items = json_object(),
 		.invalid = json_object(),
 	};
 }
@@ -26,7 +27,7 @@ service_table_init(struct service_table *table, bool has_values)
 void
 service_table_fini(struct service_table *table)
 {
-	json_decref(table->instances);
+	json_decref(table->items);
 	json_decref(table->invalid);
 }
 
@@ -36,6 +37,14 @@ entry_size(const char *key, const json_t *entry)
 	return strlen(key) + json_dumpb(entry, NULL, 0, JSON_COMPACT | JSON_ENCODE_ANY);
 }
 
+static size_t *
+size_for(struct service_table *table, const json_t *entry)
+{
+	return json_is_object(entry) && registry_kind_of(entry) != REGISTRY_ENTRY
+		       ? &table->other_size
+		       : &table->size;
+}
+
 static void
 remove_entry(struct service_table *table, json_t *entries, const char *key)
 {
@@ -43,63 +52,78 @@ remove_entry(struct service_table *table, json_t *entries, const char *key)
 
 	if (entry == NULL)
 		return;
-	table->size -= entry_size(key, entry);
+	*size_for(table, entry) -= entry_size(key, entry);
 	json_object_del(entries, key);
 }
 
 static void
 add_entry(struct service_table *table, json_t *entries, const char *key, json_t *entry)
 {
-	size_t size = table->size + entry_size(key, entry);
+	size_t size = *size_for(table, entry) + entry_size(key, entry);
 
 	if (size > SERVICE_TABLE_SIZE_MAX) {
 		table->is_truncated = true;
 		return;
 	}
-	table->size = size;
+	*size_for(table, entry) = size;
 	json_object_set(entries, key, entry);
 }
 
 bool
 service_table_apply(struct service_table *table, const json_t *change)
 {
-	const char *key = json_string_value(json_object_get(change, "key"));
+	const char *key = field_text(change, "key");
 	const char *value =
-		table->has_values ? json_string_value(json_object_get(change, "value"))
-				  : HIDDEN_VALUE;
-	const char *problem = NULL;
-	json_t *instance = NULL;
+		table->has_values ? field_text(change, "value") : HIDDEN_VALUE;
+	bool was_known = json_object_get(table->items, key) != NULL;
+	const char *problem;
+	json_t *item = registry_decode(key, bytes_of_string(value), &problem);
 
-	if (key != NULL)
-		instance = instance_decode(
-			key, bytes_of_string(value != NULL ? value : ""), &problem);
-	if (instance == NULL && problem == NULL)
+	if (item == NULL && problem == NULL && !was_known)
 		return false;
-	remove_entry(table, table->instances, key);
+	remove_entry(table, table->items, key);
 	remove_entry(table, table->invalid, key);
-	if (!json_is_true(json_object_get(change, "gone"))) {
-		if (instance != NULL)
-			add_entry(table, table->instances, key, instance);
-		else
+	if (!field_is_true(change, "gone")) {
+		json_object_del(item, "labels");
+		if (item != NULL)
+			add_entry(table, table->items, key, item);
+		else if (problem != NULL)
 			add_entry(table, table->invalid, key, json_true());
 	}
-	json_decref(instance);
+	json_decref(item);
 	return true;
 }
 
 json_t *
-service_table_summary(const struct service_table *table)
+service_table_summary(const struct service_table *table, const json_t *member_states)
 {
-	json_t *items = instances_sort(table->instances);
+	static const char *const hidden[] = {"address", "port", "tags", "reason"};
+	json_t *instances = registry_instances(table->items, member_states);
+	json_t *passing = json_array();
+	json_t *inactive = NULL;
+	size_t i;
+	json_t *instance;
 
-	for (size_t i = 0; !table->has_values && i < json_array_size(items); i++) {
-		const json_t *item = json_array_get(items, i);
+	json_array_foreach(instances, i, instance)
+	{
+		bool is_passing = strcmp(field_text(instance, "state"), "passing") == 0;
 
-		json_array_set_new(items, i,
-			json_pack("{sO sO}", "name", json_object_get(item, "name"),
-				"node", json_object_get(item, "node")));
+		for (size_t j = 0;
+			!table->has_values && j < sizeof(hidden) / sizeof(hidden[0]);
+			j++)
+			json_object_del(instance, hidden[j]);
+		if (is_passing) {
+			json_object_del(instance, "state");
+			if (field_text(instance, "reason")[0] == '\0')
+				json_object_del(instance, "reason");
+			json_array_append(passing, instance);
+		} else if (!table->is_truncated) { /* or it may lack only its entry */
+			inactive = inactive != NULL ? inactive : json_array();
+			json_array_append(inactive, instance);
+		}
 	}
-	return json_pack("{so sI sb}", "items", items, "invalid",
-		(json_int_t)json_object_size(table->invalid), "truncated",
+	json_decref(instances);
+	return json_pack("{so so* sI sb}", "items", passing, "inactive", inactive,
+		"invalid", (json_int_t)json_object_size(table->invalid), "truncated",
 		table->is_truncated);
 }

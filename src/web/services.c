@@ -14,7 +14,8 @@
 #include "base/mem.h"
 #include "base/now.h"
 #include "client/rumor.h"
-#include "format/instance.h"
+#include "format/member_states.h"
+#include "format/registry.h"
 #include "os/clock.h"
 #include "web/channel.h"
 #include "web/pages.h"
@@ -34,19 +35,21 @@ struct services {
 	uint64_t watch_id;
 	bool is_listed; /* the initial listing of the watch is complete */
 	struct service_table table;
+	json_t *member_states;
 	uint64_t next_us; /* the earliest time for another event */
 };
 
 static void
 publish(struct services *services, const char *refusal)
 {
-	json_t *data = service_table_summary(&services->table);
+	json_t *data = service_table_summary(&services->table, services->member_states);
 
 	if (refusal != NULL)
 		json_object_set_new(data, "refused", json_string(refusal));
 	pages_publish(services->pages, TOPIC_SERVICES, data);
 	services->next_us = clock_us(CLOCK_MONOTONIC) +
-			    services->table.size * SECOND_US / TABLE_RATE;
+			    (services->table.size + services->table.other_size) *
+				    SECOND_US / TABLE_RATE;
 }
 
 static void
@@ -99,6 +102,19 @@ services_start(struct services *services, struct channel *channel)
 	services->watch_id = channel_call(channel, request);
 }
 
+void
+services_set_members(struct services *services, const json_t *members)
+{
+	json_t *states = json_object();
+
+	member_states_add(states, members);
+	if (services->channel != NULL && services->is_listed &&
+		!json_equal(states, services->member_states))
+		schedule(services);
+	json_decref(services->member_states);
+	services->member_states = states;
+}
+
 static void
 on_collected(evutil_socket_t fd, short what, void *context)
 {
@@ -143,5 +159,6 @@ services_free(struct services *services)
 {
 	services_stop(services);
 	event_free(services->collect);
+	json_decref(services->member_states);
 	free(services);
 }

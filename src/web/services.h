@@ -3,6 +3,8 @@
 
 #include <stdbool.h>
 
+#include <jansson.h>
+
 struct channel;
 struct event_base;
 struct pages;
@@ -18,6 +20,9 @@ void services_free(struct services *services);
 
 /* Starts watching. Call services_stop() when the channel is closed. */
 void services_start(struct services *services, struct channel *channel);
+
+/* Takes the items of member.list, on which the states of instances depend. */
+void services_set_members(struct services *services, const json_t *members);
 
 /* Forgets all instances. Does nothing if it is not started. */
 void services_stop(struct services *services);

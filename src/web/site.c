@@ -17,12 +17,14 @@
 #include "base/mem.h"
 #include "base/now.h"
 #include "client/rumor.h"
+#include "format/field.h"
 #include "os/clock.h"
 #include "web/channel.h"
 #include "web/cluster.h"
 #include "web/etag.h"
 #include "web/files.h"
 #include "web/hosts.h"
+#include "web/service_scrape.h"
 #include "web/target.h"
 
 #define TEXT "text/plain; charset=utf-8"
@@ -41,6 +43,7 @@ struct site {
 	struct cluster *cluster;
 	struct channel *channel; /* open while requests are waiting */
 	LIST_HEAD(, waiting) all_waiting;
+	struct service_scrape services;
 };
 
 /* --- answering --- */
@@ -95,8 +98,8 @@ answer_line(struct evhttp_request *request, int code, const char *line)
 
 /* --- what the daemon knows --- */
 
-typedef void (*teller)(
-	struct evhttp_request *request, const struct rumor_response *response);
+typedef void (*teller)(const struct site *site, struct evhttp_request *request,
+	const struct rumor_response *response);
 
 /* A request that is answered when the daemon has answered. */
 struct waiting {
@@ -114,7 +117,7 @@ on_response(void *context, const struct rumor_response *response)
 {
 	struct waiting *waiting = context;
 
-	waiting->tell(waiting->request, response);
+	waiting->tell(waiting->site, waiting->request, response);
 	LIST_REMOVE(waiting, entry);
 	if (LIST_EMPTY(&waiting->site->all_waiting))
 		channel_close(waiting->site->channel);
@@ -132,6 +135,8 @@ send_call(struct waiting *waiting)
 		.context = waiting,
 	};
 
+	if (strcmp(waiting->method, "server.metrics") == 0)
+		service_scrape_start(&waiting->site->services, waiting->site->channel);
 	channel_call(waiting->site->channel, request);
 }
 
@@ -143,6 +148,7 @@ on_loss(void *context, const char *why)
 		.result = RUMOR_UNREACHABLE, .error_text = why};
 	struct waiting *next;
 
+	service_scrape_clear(&site->services);
 	for (struct waiting *it = LIST_FIRST(&site->all_waiting); it != NULL;
 		it = next) {
 		next = LIST_NEXT(it, entry);
@@ -172,17 +178,20 @@ ask(struct site *site, struct evhttp_request *request, const char *method,
 }
 
 static void
-tell_metrics(struct evhttp_request *request, const struct rumor_response *response)
+tell_metrics(const struct site *site, struct evhttp_request *request,
+	const struct rumor_response *response)
 {
-	const json_t *text = json_object_get(response->object, "text");
-
-	if (response->result != RUMOR_OK)
+	if (response->result != RUMOR_OK) {
 		answer_line(request, 503, response->error_text);
-	else
-		answer(request, 200,
-			json_string_value(
-				json_object_get(response->object, "content_type")),
-			bytes_of(json_string_value(text), json_string_length(text)));
+		return;
+	}
+
+	char *text = mem_format("%s%s", field_text(response->object, "text"),
+		site->services.text != NULL ? site->services.text : "");
+
+	answer(request, 200, field_text(response->object, "content_type"),
+		bytes_of_string(text));
+	free(text);
 }
 
 static void
@@ -193,7 +202,8 @@ show_metrics(struct site *site, struct evhttp_request *request)
 
 /* Writes what rumor status says first. */
 static void
-tell_health(struct evhttp_request *request, const struct rumor_response *response)
+tell_health(const struct site *site, struct evhttp_request *request,
+	const struct rumor_response *response)
 {
 	const json_t *verdict = json_object_get(response->object, "verdict");
 	const json_t *reasons = json_object_get(verdict, "reasons");
@@ -202,6 +212,7 @@ tell_health(struct evhttp_request *request, const struct rumor_response *respons
 	size_t i;
 	json_t *reason;
 
+	(void)site;
 	if (response->result != RUMOR_OK) {
 		answer_line(request, 503, response->error_text);
 		return;
@@ -240,10 +251,12 @@ refuse_keys(struct evhttp_request *request, int code, const char *why)
 }
 
 static void
-tell_keys(struct evhttp_request *request, const struct rumor_response *response)
+tell_keys(const struct site *site, struct evhttp_request *request,
+	const struct rumor_response *response)
 {
 	char *text;
 
+	(void)site;
 	if (response->result != RUMOR_OK) {
 		refuse_keys(request,
 			response->result == RUMOR_DENIED        ? 403
@@ -422,6 +435,7 @@ site_free(struct site *site)
 		free(waiting);
 	}
 	channel_free(site->channel);
+	service_scrape_clear(&site->services);
 	cluster_free(site->cluster);
 	free(site);
 }

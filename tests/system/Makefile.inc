@@ -42,6 +42,7 @@ SHORT_SYSTEM_TESTS = \
 	tests/system/power-loss.test \
 	tests/system/processes.test \
 	tests/system/reload.test \
+	tests/system/services.test \
 	tests/system/settled.test \
 	tests/system/stuck-log.test \
 	tests/system/terminal.test \
@@ -140,6 +141,7 @@ SANITIZED_SYSTEM_TESTS = \
 	tests/system/reload.test \
 	tests/system/replay.test \
 	tests/system/salvage.test \
+	tests/system/services.test \
 	tests/system/two-daemons.test \
 	tests/system/watch.test \
 	tests/system/web.test
@@ -154,6 +156,7 @@ BOOTED_TESTS = \
 	tests/systemd/recipes-provisioned.test \
 	tests/systemd/recipes-invited.test \
 	tests/systemd/upgrade.test \
+	tests/systemd/balancers.test \
 	tests/systemd/ssh-reader.test \
 	tests/systemd/readme.test \
 	tests/systemd/boot.test \

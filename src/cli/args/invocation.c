@@ -34,6 +34,12 @@ invocation_option(const struct invocation *invocation, const char *name)
 	return invocation_given(invocation, name);
 }
 
+json_t *
+invocation_arguments(const struct invocation *invocation, const char *name)
+{
+	return json_object_get(invocation->options, name);
+}
+
 bool
 invocation_has(const struct invocation *invocation, const char *name)
 {

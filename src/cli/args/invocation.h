@@ -28,6 +28,10 @@ const char *invocation_option(const struct invocation *invocation, const char *n
 /* The same for an option that the command, if there is one yet, need not list. */
 const char *invocation_given(const struct invocation *invocation, const char *name);
 
+/* Returns the arguments of an option that `is_repeatable`, which need not be UTF-8, or
+ * NULL. The other functions take such an option as not given. */
+json_t *invocation_arguments(const struct invocation *invocation, const char *name);
+
 /* Whether the option was given. */
 bool invocation_has(const struct invocation *invocation, const char *name);
 

@@ -60,6 +60,15 @@ store_option(struct invocation *invocation, const struct option_parser *parser)
 {
 	const char *name = parser->entry->name;
 	const char *former = invocation_given(invocation, name);
+
+	if (parser->entry->is_repeatable) {
+		if (json_object_get(invocation->options, name) == NULL)
+			json_object_set_new(invocation->options, name, json_array());
+		json_array_append_new(json_object_get(invocation->options, name),
+			json_string_nocheck(parser->argument));
+		return;
+	}
+
 	char *text = parser->entry->is_list && former != NULL
 			     ? mem_format("%s,%s", former, parser->argument)
 			     : mem_copy_string(parser->argument);

@@ -17,8 +17,8 @@
 #include "cli/service/listing.h"
 #include "client/rumor.h"
 #include "format/field.h"
-#include "format/instance.h"
 #include "format/layout.h"
+#include "format/registry.h"
 
 /* Somebody waits at the prompt. */
 #define TIMEOUT_MS 500
@@ -95,7 +95,8 @@ offer_keys(
 				LAST_CHARACTER);
 			slash[is_path] = '\0';
 		}
-		candidate_offer(typed, key + strlen(root), NULL);
+		if (strcmp(key, SERVICE_ROOT SERVICE_DISABLED) != 0)
+			candidate_offer(typed, key + strlen(root), NULL);
 	}
 }
 

@@ -15,6 +15,7 @@
 #include "cli/run/daemon.h"
 #include "client/rumor.h"
 #include "format/field.h"
+#include "format/member_states.h"
 #include "os/option.h"
 
 /* The last digits of a sum of fractions are not exact; 0.1 + 0.2 has to be 0.3. */

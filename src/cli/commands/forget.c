@@ -5,6 +5,7 @@
 #include "cli/commands/quorum.h"
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
+#include "cli/service/status_key.h"
 #include "format/field.h"
 #include "os/option.h"
 
@@ -23,13 +24,38 @@ show(const struct invocation *invocation, const json_t *result)
 	quorum_warn(result);
 }
 
+/* `nodes` has the names of the former members, and loses those still in use. */
+static void
+unregister_services(struct rumor *rumor, json_t *nodes)
+{
+	json_t *remaining = json_object();
+	const char *name;
+	json_t *state;
+
+	if (daemon_member_states(rumor, remaining) == RUMOR_OK) {
+		json_object_foreach(remaining, name, state)
+		{
+			json_object_del(nodes, name);
+		}
+		status_keys_delete_of(rumor, nodes);
+	}
+	json_decref(remaining);
+}
+
 /* Tries to forget every node, also after a failure, and returns the first failure. */
 static enum rumor_result
 run(struct invocation *invocation)
 {
-	enum rumor_result result = RUMOR_OK;
+	enum rumor_result result = daemon_connect(invocation);
+
+	if (result != RUMOR_OK)
+		return result;
+
+	json_t *nodes = json_object();
 	json_t *last = NULL;
 
+	/* An operand can be an ID. */
+	daemon_member_states(invocation->rumor, nodes);
 	for (size_t i = 0; i < invocation->operand_count; i++) {
 		enum rumor_result one = invocation_put_operand(invocation, i);
 		json_t *answer = NULL;
@@ -39,6 +65,8 @@ run(struct invocation *invocation)
 				invocation->params, &answer);
 		if (one == RUMOR_OK) {
 			show(invocation, answer);
+			json_object_set_new(
+				nodes, invocation->operands[i], json_null());
 			json_decref(last);
 			last = answer;
 		}
@@ -48,6 +76,9 @@ run(struct invocation *invocation)
 			result = one;
 	}
 	quorum_warn_of_loss(json_object_get(last, "quorum"));
+	if (last != NULL)
+		unregister_services(invocation->rumor, nodes);
+	json_decref(nodes);
 	json_decref(last);
 	return result;
 }

@@ -35,6 +35,8 @@ service_check_arguments(const struct invocation *invocation)
 static const struct command *const subcommands[] = {
 	&command_service_register,
 	&command_service_list,
+	&command_service_disable,
+	&command_service_enable,
 	NULL,
 };
 
@@ -44,7 +46,8 @@ const struct command command_service = {
 	.summary = "register and find health-checked services",
 	.text = "An instance of a service is an address and a port. `register` lists "
 		"one while it is healthy. `list` prints the instances on any host, or "
-		"keeps them in a file for DNS, Prometheus or a load balancer. See "
+		"keeps them in a file for DNS, Prometheus or a load balancer. "
+		"`disable` and `enable` start and end maintenance. See "
 		"rumor-service(1).",
 	.subcommands = subcommands,
 };

@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
+#include "cli/args/report.h"
 #include "cli/commands/service.h"
 #include "cli/io/output.h"
 #include "cli/run/batch.h"
@@ -13,9 +14,12 @@
 #include "cli/service/listing.h"
 #include "cli/service/listing_file.h"
 #include "client/rumor.h"
+#include "format/field.h"
 #include "format/instance.h"
+#include "format/registry.h"
 #include "os/option.h"
 
+#define FORMATS "text, json, hosts, zone or prometheus"
 #define DOMAIN_DEFAULT "service.internal"
 
 /* Leaves room for a tag and a service in a DNS name of 253 characters. */
@@ -46,11 +50,15 @@ read_format(const struct invocation *invocation, struct listing *listing)
 		strcmp(listing->format->name, name) != 0)
 		listing->format++;
 	if (listing->format->name == NULL)
+		return report_usage(
+			invocation, "unknown format %s; expected " FORMATS, name);
+	if (domain != NULL && !listing->format->is_dns)
+		return report_usage(
+			invocation, "--domain requires --format hosts or zone");
+	if (listing->has_all && listing->format->is_dns)
 		return report_usage(invocation,
-			"unknown format %s; expected text, json, hosts or prometheus",
+			"--all cannot be used with --format %s, which has no states",
 			name);
-	if (domain != NULL && strcmp(name, "hosts") != 0)
-		return report_usage(invocation, "--domain requires --format hosts");
 	if (domain != NULL && !is_domain(domain))
 		return report_usage(invocation,
 			"invalid domain \"%s\": expected a lowercase name such "
@@ -72,9 +80,11 @@ check_mode(const struct invocation *invocation)
 		return report_usage(invocation, "--watch requires --output FILE");
 	if (!invocation_has(invocation, "watch") &&
 		(has_program || invocation_has(invocation, "debounce") ||
-			invocation_has(invocation, "no-hold")))
+			invocation_has(invocation, "no-hold") ||
+			invocation_has(invocation, "keep-when-isolated")))
 		return report_usage(invocation,
-			"--debounce, --no-hold and -- PROGRAM require --watch");
+			"--debounce, --no-hold, --keep-when-isolated and "
+			"-- PROGRAM require --watch");
 	return service_check_arguments(invocation);
 }
 
@@ -87,6 +97,47 @@ take_item(void *context, const char *key, const void *value, size_t value_len,
 	return true;
 }
 
+static bool
+covers_instance(const json_t *maintenance, json_t *items)
+{
+	const char *name = field_string(maintenance, "name");
+	const char *key;
+	json_t *item;
+
+	json_object_foreach(items, key, item)
+	{
+		if (strcmp(field_text(item, "node"), field_text(maintenance, "node")) ==
+				0 &&
+			(name == NULL || strcmp(field_text(item, "name"), name) == 0) &&
+			registry_kind_of(item) != REGISTRY_MAINTENANCE)
+			return true;
+	}
+	return false;
+}
+
+/* Maintenance that was never ended would surprise whoever starts the service. */
+static void
+note_idle_maintenance(const struct listing *listing)
+{
+	const char *key;
+	json_t *item;
+
+	output_flush();
+	json_object_foreach(listing->items, key, item)
+	{
+		const char *name = field_string(item, "name");
+		const char *reason = field_text(item, "reason");
+
+		if (registry_kind_of(item) == REGISTRY_MAINTENANCE &&
+			strstr(key, SERVICE_NODE_DISABLED) == NULL &&
+			!covers_instance(item, listing->items))
+			report(RUMOR_OK, "%s is disabled on %s%s%s",
+				name != NULL ? name : "every service",
+				field_text(item, "node"), reason[0] != '\0' ? ": " : "",
+				reason);
+	}
+}
+
 static enum rumor_result
 print(struct listing *listing, struct invocation *invocation)
 {
@@ -94,17 +145,26 @@ print(struct listing *listing, struct invocation *invocation)
 
 	if (result != RUMOR_OK)
 		return result;
-	result = rumor_list(invocation->rumor, listing->prefix, take_item, listing);
+	listing_add_prefixes(listing, invocation->rumor);
+	for (size_t i = 0; i < listing->prefix_count && result == RUMOR_OK; i++)
+		result = rumor_list(
+			invocation->rumor, listing->prefixes[i], take_item, listing);
+	if (result == RUMOR_OK && listing->has_all)
+		result =
+			daemon_member_states(invocation->rumor, listing->member_states);
 	if (result != RUMOR_OK)
 		return report_failure(invocation, result, NULL);
 
-	char *text = listing_render(listing);
+	char *text = listing_render(listing, NULL);
 
 	output_text(text);
 	free(text);
-	if (json_object_size(listing->entries) > 0)
+	if (listing->has_all && listing->tags == NULL)
+		note_idle_maintenance(listing);
+	if (listing->count > 0)
 		return RUMOR_OK;
-	return report_nothing(invocation, "no healthy instance of %s%s",
+	return report_nothing(invocation, "no %s instance of %s%s",
+		listing->has_all ? "registered" : "healthy",
 		invocation->operand_count > 0 ? invocation->operands[0] : "any service",
 		listing->tags != NULL ? " has these tags" : "");
 }
@@ -112,7 +172,10 @@ print(struct listing *listing, struct invocation *invocation)
 static enum rumor_result
 run(struct invocation *invocation)
 {
-	struct listing listing = {.tags = json_object_get(invocation->params, "tags")};
+	struct listing listing = {
+		.tags = json_object_get(invocation->params, "tags"),
+		.has_all = invocation_has(invocation, "all"),
+	};
 	enum rumor_result result = check_mode(invocation);
 
 	if (result == RUMOR_OK)
@@ -124,26 +187,32 @@ run(struct invocation *invocation)
 			       ? mem_format(SERVICE_ROOT "%s/", invocation->operands[0])
 			       : mem_copy_string(SERVICE_ROOT);
 
-	listing.prefix = prefix;
-	listing.entries = json_object();
+	listing.prefixes[listing.prefix_count++] = prefix;
+	listing.items = json_object();
+	listing.member_states = json_object();
 	result = invocation_has(invocation, "output")
 			 ? listing_file_run(&listing, invocation)
 			 : print(&listing, invocation);
-	json_decref(listing.entries);
+	json_decref(listing.member_states);
+	json_decref(listing.items);
 	free(prefix);
 	return result;
 }
 
 static const struct option_entry options[] = {
+	{.name = "all",
+		.summary = "also instances that are not passing, with all states"},
 	{"tag", "TAG", "only instances with this tag; can be repeated", .param = "tags",
 		.is_list = true},
-	{"format", "TYPE", "text, json, hosts or prometheus", .excludes = "json"},
+	{"format", "TYPE", FORMATS, .excludes = "json"},
 	{.name = "domain",
 		.argument = "DOMAIN",
-		.summary = "the domain for hosts (" DOMAIN_DEFAULT ")"},
+		.summary = "the domain for DNS (" DOMAIN_DEFAULT ")"},
 	{"output", "FILE", "replace FILE instead of printing", .letter = 'o'},
 	{.name = "watch", .summary = "keep FILE current"},
 	{.name = "no-hold", .summary = "remove instances even if the state was lost"},
+	{"keep-when-isolated", "TIME", "keep instances while no member is reachable",
+		.param = "keep_ms", .kind = OPTION_TIME, .excludes = "all"},
 	BATCH_OPTIONS,
 	OPTION_ALLOW_EMPTY,
 	OPTION_JSON,
@@ -155,9 +224,10 @@ const struct command command_service_list = {
 	.operands = "[SERVICE] [-- PROGRAM...]",
 	.summary = "print the healthy instances, or keep them in a file",
 	.text = "Each row is the service, ADDRESS:PORT, the node and the tags, "
-		"separated by tabs. The exit status is 1 if nothing matches, unless "
-		"--allow-empty is given. With --output and --watch, the command keeps "
-		"running, and runs PROGRAM at startup and after each change of FILE.",
+		"separated by tabs; --all adds the state and its reason. The exit "
+		"status is 1 if nothing matches, unless --allow-empty is given. With "
+		"--output and --watch, the command keeps running, and runs PROGRAM at "
+		"startup and after each change of FILE.",
 	.options = options,
 	.run = run,
 };

@@ -10,6 +10,7 @@
 #include "cli/run/loop.h"
 #include "format/field.h"
 #include "format/layout.h"
+#include "format/member_states.h"
 #include "format/sha256.h"
 
 /* Returns the entry of a follower, which is added if it is new. */

@@ -14,6 +14,7 @@
 #include "cli/io/output.h"
 #include "cli/run/loop.h"
 #include "format/field.h"
+#include "format/member_states.h"
 
 /* The time between two attempts to reach a daemon that does not run. */
 #define PAUSE_MS 50
@@ -229,26 +230,10 @@ daemon_member_states(struct rumor *rumor, json_t *states)
 {
 	json_t *list = NULL;
 	enum rumor_result result = rumor_call(rumor, "member.list", NULL, &list);
-	size_t i;
-	json_t *member;
 
-	/* A reinstalled host is listed under its former identity too. */
-	json_array_foreach(json_object_get(list, "items"), i, member)
-	{
-		const char *name = field_text(member, "name");
-
-		if (!member_state_is_live(field_text(states, name)) ||
-			strcmp(field_text(member, "state"), "alive") == 0)
-			json_object_set(states, name, json_object_get(member, "state"));
-	}
+	member_states_add(states, json_object_get(list, "items"));
 	json_decref(list);
 	return result;
-}
-
-bool
-member_state_is_live(const char *state)
-{
-	return strcmp(state, "alive") == 0 || strcmp(state, "suspect") == 0;
 }
 
 char *

@@ -65,7 +65,6 @@ void daemon_set_timeout(struct invocation *invocation);
 
 /* Adds the state of each member to `states`, by name. Does not report a failure. */
 enum rumor_result daemon_member_states(struct rumor *rumor, json_t *states);
-bool member_state_is_live(const char *state);
 
 /* Returns the key or prefix as the daemon reports it, with the name of the node for
  * "@self"; free() it. */

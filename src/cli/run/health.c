@@ -101,9 +101,11 @@ count_failure(struct health *health, const char *what)
 	health->has_reported_failure = true;
 	while (output.len > 0 && isspace(output.data[output.len - 1]))
 		output.len--;
-	report(RUMOR_OK, "%s is unhealthy: the check %s%s%.*s",
-		health->settings.service, what, output.len > 0 ? ": " : "",
-		(int)output.len, output.len > 0 ? (const char *)output.data : "");
+	snprintf(health->failure, sizeof(health->failure), "the check %s%s%.*s", what,
+		output.len > 0 ? ": " : "", (int)output.len,
+		output.len > 0 ? (const char *)output.data : "");
+	report(RUMOR_OK, "%s is unhealthy: %s", health->settings.service,
+		health->failure);
 }
 
 static void

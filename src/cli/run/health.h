@@ -23,6 +23,8 @@
 		.kind = OPTION_COUNT}
 /* clang-format on */
 
+#define HEALTH_FAILURE_SIZE 320
+
 struct health_settings {
 	const char *service;  /* for messages */
 	const char *command;  /* for sh -c; NULL if the service is always healthy */
@@ -39,6 +41,7 @@ struct health_settings {
  */
 struct health {
 	bool is_healthy;
+	char failure[HEALTH_FAILURE_SIZE]; /* why it last became unhealthy, or "" */
 	uint64_t due_ms; /* of health_advance(), by loop_now(); 0 without a check */
 
 	struct health_settings settings;

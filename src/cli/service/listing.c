@@ -7,9 +7,12 @@
 #include "base/address.h"
 #include "base/mem.h"
 #include "cli/args/report.h"
+#include "cli/run/daemon.h"
+#include "cli/service/zone.h"
 #include "client/rumor.h"
 #include "format/field.h"
 #include "format/instance.h"
+#include "format/registry.h"
 
 /* --- formats --- */
 
@@ -36,6 +39,14 @@ write_text(const json_t *instances, const char *domain, FILE *stream)
 			instance_format_target(instance, target),
 			field_text(instance, "node"));
 		write_tags(instance, stream);
+		/* Shells and awk would skip an empty column. */
+		if (field_string(instance, "state") != NULL)
+			fprintf(stream, "%s\t%s\t%s",
+				json_array_size(json_object_get(instance, "tags")) == 0
+					? "-"
+					: "",
+				field_text(instance, "state"),
+				field_text(instance, "reason"));
 		fprintf(stream, "\n");
 	}
 }
@@ -86,7 +97,8 @@ write_hosts(const json_t *instances, const char *domain, FILE *stream)
 	json_decref(written);
 }
 
-/* Tags are a meta label, so that changing one does not start new time series. */
+/* Tags and the state are meta labels, so that a change does not start new time series.
+ */
 static void
 write_prometheus(const json_t *instances, const char *domain, FILE *stream)
 {
@@ -103,17 +115,22 @@ write_prometheus(const json_t *instances, const char *domain, FILE *stream)
 			i > 0 ? "," : "", instance_format_target(instance, target),
 			field_text(instance, "name"), field_text(instance, "node"));
 		write_tags(instance, stream);
-		fprintf(stream, ",\"}}");
+		fprintf(stream, ",\"");
+		if (field_string(instance, "state") != NULL)
+			fprintf(stream, ",\"__meta_rumor_state\":\"%s\"",
+				field_text(instance, "state"));
+		fprintf(stream, "}}");
 	}
 	fprintf(stream, "%s]\n", json_array_size(instances) > 0 ? "\n" : "");
 }
 
 const struct listing_format listing_formats[] = {
-	{"text", write_text},
-	{"json", write_json},
-	{"hosts", write_hosts},
-	{"prometheus", write_prometheus},
-	{NULL, NULL},
+	{"text", .write = write_text},
+	{"json", .write = write_json},
+	{"hosts", write_hosts, .is_dns = true},
+	{"zone", zone_write_records, zone_complete, .is_dns = true},
+	{"prometheus", .write = write_prometheus},
+	{0},
 };
 
 /* --- entries --- */
@@ -127,37 +144,97 @@ has_tags(const json_t *instance, const json_t *tags)
 	return true;
 }
 
+static bool
+is_selected(const struct listing *listing, const json_t *item)
+{
+	enum registry_kind kind = registry_kind_of(item);
+
+	if (kind == REGISTRY_MAINTENANCE)
+		return true;
+	return (kind == REGISTRY_ENTRY || listing->has_all) &&
+	       has_tags(item, listing->tags);
+}
+
+void
+listing_add_prefixes(struct listing *listing, struct rumor *rumor)
+{
+	json_t *answer = NULL;
+
+	if (listing->has_all && strcmp(listing->prefixes[0], SERVICE_ROOT) != 0 &&
+		daemon_try(rumor, "kv.list",
+			json_pack("{ss si}", "prefix", DISABLED_NODES_ROOT, "limit", 1),
+			&answer) != RUMOR_DENIED)
+		listing->prefixes[listing->prefix_count++] = DISABLED_NODES_ROOT;
+	json_decref(answer);
+}
+
 void
 listing_put(struct listing *listing, const char *key, struct bytes value)
 {
 	const char *problem;
-	json_t *instance = instance_decode(key, value, &problem);
+	json_t *item = registry_decode(key, value, &problem);
 
 	if (problem != NULL)
 		report(RUMOR_OK, "skipping %s: %s", key, problem);
-	if (instance != NULL && has_tags(instance, listing->tags))
-		json_object_set(listing->entries, key, instance);
+	if (item != NULL && is_selected(listing, item))
+		json_object_set(listing->items, key, item);
 	else
 		listing_remove(listing, key);
-	json_decref(instance);
+	json_decref(item);
 }
 
 void
 listing_remove(struct listing *listing, const char *key)
 {
-	json_object_del(listing->entries, key);
+	json_object_del(listing->items, key);
+}
+
+static json_t *
+select_instances(const struct listing *listing)
+{
+	if (listing->has_all)
+		return registry_instances(listing->items, listing->member_states);
+
+	json_t *entries = json_object();
+	const char *key;
+	json_t *item;
+
+	/* The registrars of kept entries cannot learn of maintenance. */
+	json_object_foreach(listing->kept, key, item)
+	{
+		if (registry_find_maintenance(listing->items, item) == NULL)
+			json_object_set(entries, key, item);
+	}
+	json_object_foreach(listing->items, key, item)
+	{
+		if (registry_kind_of(item) == REGISTRY_ENTRY)
+			json_object_set_nocheck(entries, key, item);
+	}
+
+	json_t *instances = instances_sort(entries);
+
+	json_decref(entries);
+	return instances;
 }
 
 char *
-listing_render(const struct listing *listing)
+listing_render(struct listing *listing, const char *former)
 {
-	json_t *instances = instances_sort(listing->entries);
-	char *text = NULL;
+	const struct listing_format *format = listing->format;
+	json_t *instances = select_instances(listing);
+	char *written = NULL;
 	size_t len = 0;
-	FILE *stream = mem_open_stream(&text, &len);
+	FILE *stream = mem_open_stream(&written, &len);
 
-	listing->format->write(instances, listing->domain, stream);
+	listing->count = json_array_size(instances);
+	format->write(instances, listing->domain, stream);
 	json_decref(instances);
 	(void)fclose(stream);
+	if (format->complete == NULL)
+		return written;
+
+	char *text = format->complete(written, listing->domain, former);
+
+	free(written);
 	return text;
 }

@@ -8,15 +8,20 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/buffer.h"
 #include "base/bytes.h"
+#include "base/err.h"
 #include "base/mem.h"
 #include "base/now.h"
 #include "cli/args/report.h"
 #include "cli/run/batch.h"
 #include "cli/run/child.h"
+#include "cli/run/daemon.h"
 #include "cli/run/loop.h"
 #include "cli/run/supervisor.h"
+#include "cli/service/isolation.h"
 #include "client/rumor.h"
+#include "format/registry.h"
 #include "os/file.h"
 
 /* Long enough to collect the entries of one host that has died. */
@@ -30,6 +35,9 @@
 
 #define WRITE_RETRY_MS 1000
 #define PROGRAM_RETRY_MS 5000
+
+/* Of a former file that is read. */
+#define FILE_LEN_MAX ((size_t)256 * 1024 * 1024)
 
 /* --- the file --- */
 
@@ -103,6 +111,25 @@ replace_file(const char *given, const char *text, bool *is_temporary)
 	return reason;
 }
 
+/* Returns the content, or NULL; free() it. */
+static char *
+read_file(const char *path)
+{
+	int fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+	struct buffer content;
+	char *text = NULL;
+
+	if (fd < 0)
+		return NULL;
+	buffer_init(&content, FILE_LEN_MAX);
+	if (file_read_all(fd, &content) &&
+		buffer_append(&content, bytes_of("", 1)) == ERR_OK)
+		text = mem_copy(buffer_bytes(&content).data, buffer_len(&content));
+	buffer_fini(&content);
+	close(fd);
+	return text;
+}
+
 /* --- following the keys --- */
 
 struct keeper {
@@ -114,7 +141,28 @@ struct keeper {
 	char *text;        /* as last written; NULL before that */
 	uint64_t hold_ms;  /* no write is due before this time */
 	bool is_failing;   /* the last write */
+	bool needs_members;
+	struct isolation isolation;
 };
+
+static void
+schedule_write(struct keeper *keeper)
+{
+	batch_note_change(&keeper->writes, loop_now());
+	if (keeper->writes.due_ms < keeper->hold_ms)
+		keeper->writes.due_ms = keeper->hold_ms;
+}
+
+static void
+remove_item(struct keeper *keeper, const char *key)
+{
+	json_t *item = json_object_get(keeper->listing->items, key);
+
+	if (keeper->isolation.keep_ms != 0 && item != NULL &&
+		registry_kind_of(item) == REGISTRY_ENTRY)
+		isolation_note_removal(&keeper->isolation, key, item, loop_now());
+	listing_remove(keeper->listing, key);
+}
 
 static void
 on_change(void *context, const struct rumor_change *change)
@@ -125,12 +173,55 @@ on_change(void *context, const struct rumor_change *change)
 		listing_put(keeper->listing, change->key,
 			bytes_of(change->value, change->value_len));
 	else if (change->kind == RUMOR_GONE)
-		listing_remove(keeper->listing, change->key);
+		remove_item(keeper, change->key);
 	else if (keeper->text != NULL)
 		keeper->hold_ms = loop_now() + RETURN_MS;
-	batch_note_change(&keeper->writes, loop_now());
-	if (keeper->writes.due_ms < keeper->hold_ms)
-		keeper->writes.due_ms = keeper->hold_ms;
+	schedule_write(keeper);
+}
+
+static void
+on_member(void *context, const struct rumor_change *change)
+{
+	(void)change;
+	schedule_write(context);
+}
+
+static enum rumor_result
+watch_members(struct keeper *keeper)
+{
+	const struct rumor_watch watch = {.members = true,
+		.handler = on_member,
+		.context = keeper,
+		.no_hold = true};
+	enum rumor_result result =
+		rumor_watch_async(keeper->invocation->rumor, &watch, NULL);
+
+	return result == RUMOR_OK ? RUMOR_OK
+				  : report_failure(keeper->invocation, result, NULL);
+}
+
+/* Asks the daemon, since the watch of the members may lag behind that of the keys.
+ * While the daemon is away or has yet to sync, the former states stay. */
+static enum rumor_result
+read_members(struct keeper *keeper)
+{
+	struct rumor *rumor = keeper->invocation->rumor;
+	struct listing *listing = keeper->listing;
+
+	if (rumor_watch_status(rumor, keeper->supervisor.watch_id) !=
+		RUMOR_WATCH_WAITING) {
+		json_t *states = json_object();
+		enum rumor_result result = daemon_member_states(rumor, states);
+
+		json_decref(result == RUMOR_OK ? listing->member_states : states);
+		if (result != RUMOR_OK)
+			return result;
+		listing->member_states = states;
+	}
+	if (keeper->isolation.keep_ms != 0)
+		isolation_update(
+			&keeper->isolation, listing->member_states, loop_now());
+	return RUMOR_OK;
 }
 
 static bool
@@ -139,12 +230,12 @@ is_missing(const struct keeper *keeper)
 	return access(invocation_option(keeper->invocation, "output"), F_OK) != 0;
 }
 
-/* Returns an error unless the file is current, or the write will be retried. */
+/* Returns an error unless the file is current, or the write will be retried. Takes over
+ * the text. */
 static enum rumor_result
-update_file(struct keeper *keeper)
+write_file(struct keeper *keeper, char *text)
 {
 	const char *path = invocation_option(keeper->invocation, "output");
-	char *text = listing_render(keeper->listing);
 	bool is_new = keeper->text == NULL || strcmp(keeper->text, text) != 0 ||
 		      is_missing(keeper);
 	bool is_temporary = false;
@@ -152,7 +243,6 @@ update_file(struct keeper *keeper)
 	bool retries = invocation_has(keeper->invocation, "watch") &&
 		       (is_temporary || keeper->text != NULL || keeper->is_failing);
 
-	batch_begin(&keeper->writes);
 	if (reason != NULL) {
 		if (!keeper->is_failing)
 			report(RUMOR_OK, "cannot write %s: %s%s", path, reason,
@@ -172,6 +262,43 @@ update_file(struct keeper *keeper)
 	return RUMOR_OK;
 }
 
+/* Returns an error as write_file() does. */
+static enum rumor_result
+update_file(struct keeper *keeper)
+{
+	struct invocation *invocation = keeper->invocation;
+	const char *path = invocation_option(invocation, "output");
+	bool is_watching = invocation_has(invocation, "watch");
+
+	batch_begin(&keeper->writes);
+	keeper->isolation.due_ms = 0;
+
+	enum rumor_result result =
+		keeper->needs_members ? read_members(keeper) : RUMOR_OK;
+
+	if (result != RUMOR_OK) {
+		batch_fail(&keeper->writes, loop_now());
+		return is_watching ? RUMOR_OK
+				   : report_failure(invocation, result, NULL);
+	}
+
+	char *found = keeper->text == NULL && keeper->listing->format->complete != NULL
+			      ? read_file(path)
+			      : NULL;
+	char *text =
+		listing_render(keeper->listing, found != NULL ? found : keeper->text);
+
+	free(found);
+	if (!is_watching && keeper->listing->count == 0)
+		result = report_nothing(invocation,
+			"no instance matches; %s is unchanged (see --allow-empty)",
+			path);
+	if (result == RUMOR_OK)
+		return write_file(keeper, text);
+	free(text);
+	return result;
+}
+
 static uint64_t
 advance(void *context)
 {
@@ -179,6 +306,8 @@ advance(void *context)
 	struct loop *loop = &keeper->supervisor.loop;
 
 	if (batch_is_due(&keeper->writes, loop_now()) ||
+		(keeper->isolation.due_ms != 0 &&
+			keeper->isolation.due_ms <= loop_now()) ||
 		(keeper->writes.due_ms == 0 && is_missing(keeper)))
 		update_file(keeper);
 	if (!child_runs(&loop->child) && batch_is_due(&keeper->runs, loop_now())) {
@@ -190,7 +319,10 @@ advance(void *context)
 				.input = bytes_of_string(keeper->text),
 			});
 	}
-	return earlier_ms(earlier_ms(keeper->writes.due_ms, loop_now() + INSPECT_MS),
+
+	uint64_t write_ms = earlier_ms(keeper->writes.due_ms, keeper->isolation.due_ms);
+
+	return earlier_ms(earlier_ms(write_ms, loop_now() + INSPECT_MS),
 		child_runs(&loop->child) ? 0 : keeper->runs.due_ms);
 }
 
@@ -212,14 +344,15 @@ listing_file_run(struct listing *listing, struct invocation *invocation)
 	static const struct supervisor_hooks hooks = {
 		.advance = advance, .on_exit = on_program_exit};
 	bool is_watching = invocation_has(invocation, "watch");
+	uint64_t keep_ms = invocation_number(invocation, "keep_ms", 0);
 	struct keeper keeper = {
 		.listing = listing,
 		.invocation = invocation,
 		.supervisor = {invocation, &hooks, .context = &keeper},
+		.needs_members = listing->has_all || keep_ms != 0,
 	};
-	const struct rumor_watch watch = {
-		.prefixes = &listing->prefix,
-		.prefix_count = 1,
+	struct rumor_watch watch = {
+		.prefixes = listing->prefixes,
 		.handler = on_change,
 		.synced_only = true,
 		.no_hold = invocation_has(invocation, "no-hold"),
@@ -236,15 +369,15 @@ listing_file_run(struct listing *listing, struct invocation *invocation)
 	keeper.writes.retry_ms = WRITE_RETRY_MS;
 	keeper.runs.retry_ms =
 		invocation_number(invocation, "retry_ms", PROGRAM_RETRY_MS);
+	isolation_init(&keeper.isolation, keep_ms);
+	listing->kept = keeper.isolation.kept;
+	listing_add_prefixes(listing, invocation->rumor);
+	watch.prefix_count = listing->prefix_count;
 	result = supervisor_watch(&keeper.supervisor, watch);
 	if (result == RUMOR_OK)
 		result = supervisor_await_listing(&keeper.supervisor, until_ms, NULL);
-	if (result == RUMOR_OK && !is_watching &&
-		json_object_size(listing->entries) == 0) {
-		result = report_nothing(invocation,
-			"no instance matches; %s is unchanged (see --allow-empty)",
-			invocation_option(invocation, "output"));
-	}
+	if (result == RUMOR_OK && is_watching && keeper.needs_members)
+		result = watch_members(&keeper);
 	if (result == RUMOR_OK)
 		result = update_file(&keeper);
 	if (result == RUMOR_OK && is_watching) {
@@ -253,6 +386,7 @@ listing_file_run(struct listing *listing, struct invocation *invocation)
 		result = supervisor_run(&keeper.supervisor);
 	}
 	free(keeper.text);
+	isolation_fini(&keeper.isolation);
 	batch_fini(&keeper.writes);
 	batch_fini(&keeper.runs);
 	supervisor_fini(&keeper.supervisor);

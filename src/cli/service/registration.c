@@ -11,7 +11,7 @@
 #include "cli/args/report.h"
 #include "cli/run/events.h"
 #include "format/field.h"
-#include "format/instance.h"
+#include "format/registry.h"
 
 void
 registration_init(struct registration *registration, struct rumor *rumor,
@@ -24,10 +24,10 @@ registration_init(struct registration *registration, struct rumor *rumor,
 	*registration = (struct registration){
 		.rumor = rumor,
 		.name = name,
-		.value = json_pack("{ss? sO so ss}", "address", address, "port",
+		.value = json_pack("{ss? sO so sO* ss}", "address", address, "port",
 			json_object_get(params, "port"), "tags",
-			tags != NULL ? json_incref(tags) : json_array(), "owner",
-			owner),
+			tags != NULL ? json_incref(tags) : json_array(), "labels",
+			json_object_get(params, "labels"), "owner", owner),
 		.has_fixed_address = address != NULL,
 	};
 }
@@ -36,6 +36,7 @@ void
 registration_fini(struct registration *registration)
 {
 	json_decref(registration->value);
+	free(registration->node);
 	free(registration->stem);
 	free(registration->key);
 }
@@ -47,22 +48,46 @@ make_stem(const struct registration *registration, const char *node)
 		field_count(registration->value, "port"));
 }
 
-void
-registration_set_node(struct registration *registration, const json_t *member)
+static void
+set_node(struct registration *registration, const char *node)
 {
-	char *stem = make_stem(registration, field_text(member, "name"));
-	char text[ADDRESS_TEXT_SIZE];
-	struct address address;
+	char *stem = make_stem(registration, node);
 
 	registration->has_moved |=
 		registration->key != NULL && strcmp(registration->stem, stem) != 0;
 	free(registration->stem);
 	registration->stem = stem;
-	if (!registration->has_fixed_address &&
-		address_parse(field_text(member, "address"), 1, &address) == ERR_OK) {
+	free(registration->node);
+	registration->node = mem_copy_string(node);
+}
+
+void
+registration_note_member(struct registration *registration, const json_t *member)
+{
+	bool is_self = field_is_true(member, "self");
+	char text[ADDRESS_TEXT_SIZE];
+	struct address address;
+
+	if (is_self)
+		set_node(registration, field_text(member, "name"));
+	if (registration->has_fixed_address ||
+		address_parse(field_text(member, "address"), 1, &address) != ERR_OK)
+		return;
+	if (!is_self) {
+		registration->has_remote_member |= !address_is_loopback(&address);
+	} else if (!address_is_loopback(&address) || !registration->has_remote_member ||
+		   json_is_null(json_object_get(registration->value, "address"))) {
+		registration->is_on_loopback = address_is_loopback(&address);
 		json_object_set_new(registration->value, "address",
 			json_string(address_format_host(&address, text)));
 	}
+}
+
+bool
+registration_has_address(const struct registration *registration)
+{
+	return registration->node != NULL &&
+	       !(registration->is_on_loopback && registration->has_remote_member);
 }
 
 enum rumor_result
@@ -168,7 +193,7 @@ create_entry(struct registration *registration)
 }
 
 enum rumor_result
-registration_update(struct registration *registration, bool is_listed)
+registration_update(struct registration *registration, bool is_listed, bool may_create)
 {
 	char *version = NULL;
 	enum rumor_result result = find_entry(registration, &version);
@@ -185,6 +210,7 @@ registration_update(struct registration *registration, bool is_listed)
 	free(registration->key);
 	registration->key = NULL;
 	registration->has_moved = false;
-	return is_listed && registration->stem != NULL ? create_entry(registration)
-						       : RUMOR_OK;
+	return is_listed && may_create && registration->stem != NULL
+		       ? create_entry(registration)
+		       : RUMOR_OK;
 }

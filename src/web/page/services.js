@@ -15,7 +15,8 @@ const showItems = keptList(byId('services-list'), makeService, updateService);
 const limitServices = limiter(byId('services-more'), SERVICES, 'service');
 const {compare} = new Intl.Collator('en', {numeric: true});
 
-let event = {items: []};
+let event = {};
+let instances = [];
 let hasValues = true;
 
 // Returns a function that shortens a list, and makes the button offer the rest.
@@ -45,8 +46,8 @@ function targetOf({address, port}) {
 }
 
 function matches(instance, words) {
-	const {name, node, tags = []} = instance;
-	const text = [name, node, targetOf(instance), ...tags].join(' ').toLowerCase();
+	const {name, node, state, reason = '', tags = []} = instance;
+	const text = [name, node, targetOf(instance), state, reason, ...tags].join(' ').toLowerCase();
 
 	return words.every(word => text.includes(word));
 }
@@ -54,7 +55,8 @@ function matches(instance, words) {
 function makeRow() {
 	const tags = element('ul');
 	const row = element('tr', '', element('td', 'node'),
-		element('td', 'target', element('code')), element('td', 'tags', tags));
+		element('td', 'target', element('code')),
+		element('td', 'state', element('span'), element('p')), element('td', 'tags', tags));
 
 	row.setAttribute('role', 'row');
 	for (const cell of row.cells)
@@ -66,18 +68,24 @@ function makeRow() {
 function updateRow(row, instance) {
 	setText(row.cells[0], instance.node);
 	setText(row.cells[1].firstChild, targetOf(instance));
+	row.dataset.state = instance.state;
+	setText(row.cells[2].firstChild, instance.state);
+	setText(row.cells[2].lastChild, instance.reason ?? '');
 	row.showTags((instance.tags ?? []).map(id => ({id})));
 }
 
 // --- services ---
 
-function servicesOf(instances) {
+const isPassing = instance => instance.state === 'passing';
+
+// Services with an instance that is not passing come first, as do those instances.
+function servicesOf(found) {
 	const services = new Map();
 
-	for (const instance of instances) {
+	for (const instance of found) {
 		if (!services.has(instance.name))
-			services.set(instance.name, {id: instance.name, instances: []});
-		services.get(instance.name).instances.push(instance);
+			services.set(instance.name, {id: instance.name, rows: []});
+		services.get(instance.name).rows.push(instance);
 	}
 	return [...services.values()];
 }
@@ -92,18 +100,20 @@ function makeService({id}) {
 	return node;
 }
 
-function updateService(node, {instances}) {
-	const nodes = count(new Set(instances.map(instance => instance.node)).size, 'node');
+function updateService(node, {rows}) {
+	const nodes = count(new Set(rows.map(instance => instance.node)).size, 'node');
+	const passing = rows.filter(isPassing).length;
+	const total = hasValues ? `${count(rows.length, 'instance')} on ${nodes}` : `on ${nodes}`;
 
 	setText(node.querySelector('.head p'),
-		hasValues ? `${count(instances.length, 'instance')} on ${nodes}` : `on ${nodes}`);
-	node.showRows(node.limitRows(instances).map(instance =>
+		passing === rows.length ? total : `${total}, ${passing > 0 ? whole(passing) : 'none'} passing`);
+	node.showRows(node.limitRows(rows).map(instance =>
 		({...instance, id: `${instance.node} ${targetOf(instance)}`})));
 }
 
 function note() {
 	return [
-		!hasValues && 'Addresses and tags are hidden (rumor-web --no-values).',
+		!hasValues && 'Addresses, tags and reasons are hidden (rumor-web --no-values).',
 		event.truncated && 'There are too many instances to show all.',
 		event.invalid > 0 && `Ignoring ${count(event.invalid, 'invalid key')}.`,
 		(event.truncated || event.invalid > 0) && 'For details, run rumor service list.',
@@ -112,14 +122,14 @@ function note() {
 
 function show() {
 	const words = filter.value.toLowerCase().split(/\s+/).filter(Boolean);
-	const found = event.items.filter(instance => matches(instance, words));
+	const found = instances.filter(instance => matches(instance, words));
 	const services = servicesOf(found);
 
-	byId('services').hidden = event.items.length === 0 && !event.truncated;
+	byId('services').hidden = instances.length === 0 && !event.truncated;
 	byId('services').classList.toggle('valueless', !hasValues);
-	filter.hidden = event.items.length < FILTER_MIN && words.length === 0;
+	filter.hidden = instances.length < FILTER_MIN && words.length === 0;
 	setText(byId('services-count'), words.length === 0 ? count(services.length, 'service')
-		: `${whole(found.length)} of ${count(event.items.length, 'instance')}`);
+		: `${whole(found.length)} of ${count(instances.length, 'instance')}`);
 	setText(byId('services-note'), note());
 	showItems(limitServices(services));
 }
@@ -130,7 +140,9 @@ export function startServices(values) {
 
 export function showServices(data) {
 	event = data;
-	event.items.sort((a, b) => compare(a.name, b.name) || compare(a.node, b.node));
+	instances = data.items.map(item => ({...item, state: 'passing'})).concat(data.inactive ?? []);
+	instances.sort((a, b) =>
+		isPassing(a) - isPassing(b) || compare(a.name, b.name) || compare(a.node, b.node));
 	show();
 }
 

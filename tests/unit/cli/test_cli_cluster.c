@@ -163,24 +163,29 @@ END_TEST
 
 /* --- forget --- */
 
+/* The response to member.list or kv.list. */
+#define NO_ITEMS(id) RESULT(id, "{\"items\":[]}")
+
 START_TEST(each_node_is_forgotten)
 {
 	struct run run =
-		RUN_WITH(ANSWERS(RESULT(1, "{\"count\":1}") RESULT(2, "{\"count\":2}")),
+		RUN_WITH(ANSWERS(NO_ITEMS(1), RESULT(2, "{\"count\":1}"),
+				 RESULT(3, "{\"count\":2}"), NO_ITEMS(4), NO_ITEMS(5)),
 			"forget", "web3", "web4");
 
 	ASSERT_RUN(run, 0, "", "");
-	ck_assert_ptr_nonnull(strstr(fake.requests[0], "\"member.forget\""));
-	ck_assert_ptr_nonnull(strstr(fake.requests[0], "{\"node\":\"web3\"}"));
-	ck_assert_ptr_nonnull(strstr(fake.requests[1], "{\"node\":\"web4\"}"));
+	ck_assert_ptr_nonnull(strstr(fake.requests[1], "\"member.forget\""));
+	ck_assert_ptr_nonnull(strstr(fake.requests[1], "{\"node\":\"web3\"}"));
+	ck_assert_ptr_nonnull(strstr(fake.requests[2], "{\"node\":\"web4\"}"));
 }
 END_TEST
 
 START_TEST(who_cannot_be_forgotten_keeps_no_other_from_it)
 {
 	struct run run =
-		RUN_WITH(ANSWERS(ERROR(1, 5, "conflict", "alive") ERROR(2, 1,
-				 "not_found", "unknown") RESULT(3, "{\"count\":1}")),
+		RUN_WITH(ANSWERS(NO_ITEMS(1), ERROR(2, 5, "conflict", "alive"),
+				 ERROR(3, 1, "not_found", "unknown"),
+				 RESULT(4, "{\"count\":1}"), NO_ITEMS(5), NO_ITEMS(6)),
 			"forget", "web1", "web2", "web3", "--json");
 
 	ASSERT_RUN(run, 5, "{\"count\":1}\n", "rumor: alive\nrumor: unknown\n");
@@ -247,7 +252,8 @@ START_TEST(metrics_are_written_as_the_daemon_has_them)
 {
 	struct run run = RUN_WITH(
 		ANSWERS(RESULT(1, "{\"text\":\"# HELP a b.\\na{c=\\\"\\\\\\\"\\\"} "
-				  "1\\n\"}")),
+				  "1\\n\"}"),
+			NO_ITEMS(2), NO_ITEMS(3)),
 		"metrics");
 
 	ASSERT_RUN(run, 0, "# HELP a b.\na{c=\"\\\"\"} 1\n", "");

@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include <jansson.h>
+
+/*
+ * --keep-when-isolated: decides which entries a listing keeps while this node reaches
+ * no other member. These are the entries that went with their dead nodes, from 30 s
+ * before the isolation on. An entry that was removed by a live node is never kept.
+ *
+ * Times are those of loop_now().
+ */
+struct isolation {
+	uint64_t keep_ms;
+	json_t *kept;    /* the result of the last update: instances by key */
+	uint64_t due_ms; /* of the next update; 0 if only a change needs one */
+
+	json_t *removed;    /* [instance, time] by key */
+	uint64_t start_ms;  /* of the isolation; 0 if there is none */
+	uint64_t end_ms;    /* of keeping; 0 until an entry is kept */
+	uint64_t return_ms; /* when a member was reached again; 0 before that */
+};
+
+void isolation_init(struct isolation *isolation, uint64_t keep_ms);
+void isolation_fini(struct isolation *isolation);
+
+void isolation_note_removal(struct isolation *isolation, const char *key,
+	json_t *instance, uint64_t now_ms);
+
+/* Updates `kept`, and reports when that begins and ends. `member_states` must have been
+ * read after the last removal. */
+void isolation_update(
+	struct isolation *isolation, json_t *member_states, uint64_t now_ms);
