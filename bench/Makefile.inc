@@ -14,6 +14,7 @@ BENCHMARKS = \
 	bench/seal-cost.test \
 	bench/serf.test \
 	bench/services.test \
+	bench/dns.test \
 	bench/slow-link.test \
 	bench/spread.test \
 	bench/storage.test \

@@ -25,11 +25,11 @@ UNPACKED_PACKAGES=(etcd-client etcd-server nginx prometheus)
 
 # For `make bench`. The servers are unpacked too, so that no service starts.
 BENCH_PACKAGES=(
-	bind9-dnsutils dnsmasq-base e2fsprogs gnuplot-nox hyperfine iproute2 jq
-	nftables nghttp2-client procps python3 python3-msgpack redis-tools socat time
-	vde-switch vde-wirefilter
+	bind9-dnsutils dnsmasq-base e2fsprogs gnuplot-nox hyperfine iproute2 jq libcap-ng0 libdnssec9
+	libedit2 libknot13 liburcu8 libzscanner4 nftables nghttp2-client procps python3
+	python3-msgpack redis-tools socat time vde-switch vde-wirefilter
 )
-BENCH_UNPACKED_PACKAGES=(etcd-client etcd-server redis-server serf)
+BENCH_UNPACKED_PACKAGES=(etcd-client etcd-server knot redis-server serf)
 
 # How to recognize the content of a package that did not come from apt.
 declare -A PACKAGE_PROBES=(

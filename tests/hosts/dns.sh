@@ -8,7 +8,7 @@
 unit_command()
 {
 	sed -nE -e ':join' -e '/\\$/ { N; s/\\\n//; b join }' \
-		-e "s|@bindir@/||; s|%t|$work/$2.run|g" \
+		-e "s|@bindir@/||; s|%[tS]|$work/$2.run|g" \
 		-e 's/^Environment=//p; s/^ExecStart=/exec /p' "$top/systemd/$1.service.in"
 }
 
