@@ -14,6 +14,7 @@
 #include "client/rumor.h"
 #include "format/field.h"
 #include "format/instance.h"
+#include "format/member_states.h"
 #include "format/registry.h"
 #include "os/option.h"
 
@@ -180,17 +181,9 @@ await_removal(struct target *target)
 static enum rumor_result
 judge_dead_node(const struct target *target, json_t *states)
 {
-	size_t reached_count = 0;
-	size_t count = 0;
-	const char *name;
-	json_t *state;
+	size_t count = json_object_size(states) - member_states_count(states, "left");
 
-	json_object_foreach(states, name, state)
-	{
-		reached_count += strcmp(json_string_value(state), "alive") == 0;
-		count += strcmp(json_string_value(state), "left") != 0;
-	}
-	if (2 * reached_count >= count)
+	if (2 * member_states_count(states, "alive") >= count)
 		return report(RUMOR_OK,
 			"warning: %s is dead; it will learn of the maintenance when it "
 			"returns",
@@ -208,8 +201,10 @@ store_maintenance(struct target *target)
 	enum rumor_result result =
 		write_key(target, target->name, SERVICE_DISABLED, reason);
 
-	if (result != RUMOR_OK || target->name == NULL)
-		return result == RUMOR_OK ? write_copies(target, reason) : result;
+	if (result != RUMOR_OK)
+		return result;
+	if (target->name == NULL)
+		return write_copies(target, reason);
 	if (count_of(target, REGISTRY_ENTRY) + count_of(target, REGISTRY_STATUS) == 0)
 		report(RUMOR_OK,
 			"warning: %s is not registered on %s; it will start disabled",

@@ -8,6 +8,7 @@
 #include "cli/args/report.h"
 #include "client/rumor.h"
 #include "format/field.h"
+#include "format/member_states.h"
 
 /* A node that is cut off declares the others dead one after another. */
 #define LOOKBACK_MS 30000
@@ -38,20 +39,6 @@ isolation_note_removal(
 {
 	json_object_set_new(isolation->removed, key,
 		json_pack("[O I]", instance, (json_int_t)now_ms));
-}
-
-static bool
-is_alone(json_t *member_states)
-{
-	size_t alive_count = 0;
-	const char *name;
-	json_t *state;
-
-	json_object_foreach(member_states, name, state)
-	{
-		alive_count += strcmp(json_string_value(state), "alive") == 0;
-	}
-	return alive_count <= 1;
 }
 
 static void
@@ -103,7 +90,8 @@ isolation_update(struct isolation *isolation, json_t *member_states, uint64_t no
 	bool was_keeping = json_object_size(isolation->kept) > 0;
 	char text[UNITS_TEXT_SIZE];
 
-	track_period(isolation, is_alone(member_states), now_ms);
+	track_period(
+		isolation, member_states_count(member_states, "alive") <= 1, now_ms);
 	select_entries(isolation, member_states, now_ms);
 
 	bool is_keeping = json_object_size(isolation->kept) > 0;
