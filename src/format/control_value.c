@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "format/field.h"
 #include "format/layout.h"
 
 #define YEAR_MS (UINT64_C(365) * 24 * 3600 * 1000)
@@ -14,6 +15,7 @@ void
 control_value_fini(struct control_value *value)
 {
 	json_decref(value->admitted);
+	json_decref(value->skipped);
 	json_decref(value->document);
 	*value = (struct control_value){0};
 }
@@ -76,32 +78,56 @@ read_previous(struct control_value *value, const json_t *document)
 	return true;
 }
 
-static bool
-read_admitted(struct control_value *value, const json_t *admitted)
+static void
+add_host(json_t **hosts, const char *node)
 {
-	for (size_t i = 0; i < json_array_size(admitted); i++) {
-		const char *node = json_string_value(json_array_get(admitted, i));
+	if (*hosts == NULL)
+		*hosts = json_object();
+	json_object_set_new(*hosts, node, json_true());
+}
+
+static bool
+read_hosts(json_t **hosts, const json_t *names)
+{
+	for (size_t i = 0; i < json_array_size(names); i++) {
+		const char *node = json_string_value(json_array_get(names, i));
 
 		if (node == NULL)
 			return false;
-		control_value_admit(value, node);
+		add_host(hosts, node);
 	}
-	return json_is_array(admitted);
+	return json_is_array(names);
+}
+
+static json_t *
+names_of(json_t *hosts)
+{
+	json_t *names = json_array();
+	const char *node;
+	json_t *unused;
+
+	json_object_foreach(hosts, node, unused)
+		json_array_append_new(names, json_string(node));
+	return names;
 }
 
 static const char *
 read_fields(struct control_value *value, const json_t *document)
 {
 	const json_t *signature = json_object_get(document, "signature");
+	const json_t *skipped = json_object_get(document, "skipped");
 
+	value->has_pusher_key = field_is_true(document, "pusher_key");
 	if (!read_number(document, "serial", &value->serial) || value->serial == 0)
 		return "its serial is not an integer from 1 to 2^53 - 1";
 	if (!sha256_from_json(json_object_get(document, "stable"), &value->stable) ||
 		!sha256_from_json(
 			json_object_get(document, "candidate"), &value->candidate))
 		return "its stable or candidate release is neither a hash nor null";
-	if (!read_admitted(value, json_object_get(document, "admitted")))
+	if (!read_hosts(&value->admitted, json_object_get(document, "admitted")))
 		return "its list of admitted hosts is malformed";
+	if (skipped != NULL && !read_hosts(&value->skipped, skipped))
+		return "its list of skipped hosts is malformed";
 	if (!read_previous(value, document))
 		return "its list of previous releases is malformed";
 	if (!read_number(document, "batch", &value->batch) ||
@@ -116,7 +142,7 @@ const char *
 control_value_parse(json_t *document, const char *name, struct control_value *ret_value)
 {
 	struct control_value value = {.document = json_incref(document)};
-	const char *error = layout_check(document, name);
+	const char *error = layout_check(document, name, RELEASE_FORMAT);
 
 	if (error == NULL)
 		error = read_fields(&value, document);
@@ -130,14 +156,9 @@ control_value_parse(json_t *document, const char *name, struct control_value *re
 void
 control_value_encode(struct control_value *value, const char *name)
 {
-	json_t *admitted = json_array();
 	json_t *previous = json_array();
 	json_t *rolled_back = json_array();
-	const char *node;
-	json_t *unused;
 
-	json_object_foreach(value->admitted, node, unused)
-		json_array_append_new(admitted, json_string(node));
 	for (size_t i = 0; i < value->previous_count; i++) {
 		const struct sha256 *digest = &value->previous[i].digest;
 
@@ -149,9 +170,15 @@ control_value_encode(struct control_value *value, const char *name)
 	value->document = json_pack("{si ss sI so so so so so sI sI}", "format",
 		RELEASE_FORMAT, "name", name, "serial", (json_int_t)value->serial,
 		"stable", sha256_to_json(&value->stable), "candidate",
-		sha256_to_json(&value->candidate), "admitted", admitted, "previous",
-		previous, "rolled_back", rolled_back, "batch", (json_int_t)value->batch,
-		"pause_ms", (json_int_t)value->pause_ms);
+		sha256_to_json(&value->candidate), "admitted",
+		names_of(value->admitted), "previous", previous, "rolled_back",
+		rolled_back, "batch", (json_int_t)value->batch, "pause_ms",
+		(json_int_t)value->pause_ms);
+	if (json_object_size(value->skipped) > 0)
+		json_object_set_new(
+			value->document, "skipped", names_of(value->skipped));
+	if (value->has_pusher_key)
+		json_object_set_new(value->document, "pusher_key", json_true());
 }
 
 char *
@@ -258,9 +285,7 @@ control_value_select(
 void
 control_value_admit(struct control_value *value, const char *node)
 {
-	if (value->admitted == NULL)
-		value->admitted = json_object();
-	json_object_set_new(value->admitted, node, json_true());
+	add_host(&value->admitted, node);
 }
 
 void
@@ -268,7 +293,9 @@ control_value_drop_candidate(struct control_value *value)
 {
 	value->candidate = (struct sha256){0};
 	json_object_clear(value->admitted);
+	json_object_clear(value->skipped);
 	value->batch = value->pause_ms = 0;
+	value->has_pusher_key = false;
 }
 
 void

@@ -26,6 +26,8 @@ struct control_value {
 	json_t *admitted;        /* the hosts that run it, as the keys of an object */
 	uint64_t batch;          /* hosts per step; 0 for all */
 	uint64_t pause_ms;       /* between steps */
+	json_t *skipped;     /* the hosts that are not waited for, like `admitted` */
+	bool has_pusher_key; /* so without such a key the rollout is abandoned */
 	struct {
 		struct sha256 digest;
 		bool is_rolled_back;    /* so a plain rollback skips it */

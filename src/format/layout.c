@@ -36,11 +36,13 @@ layout_parse(struct bytes text)
 }
 
 const char *
-layout_check(const json_t *document, const char *name)
+layout_check(const json_t *document, const char *name, int format_max)
 {
+	json_int_t format = json_integer_value(json_object_get(document, "format"));
+
 	if (!json_is_object(document))
 		return "it is not a valid JSON object";
-	if (json_integer_value(json_object_get(document, "format")) != RELEASE_FORMAT)
+	if (format < RELEASE_FORMAT || format > format_max)
 		return "its format is unknown to this version of rumor";
 	if (strcmp(field_text(document, "name"), name) != 0)
 		return "it belongs to a release with another name";

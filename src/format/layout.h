@@ -9,18 +9,23 @@
 /*
  * The keys of a release; rumor-release(1) describes their values.
  *
- *   release/NAME/SHA256     a bundle
- *   release/NAME/control    the control value
- *   @NODE/release/NAME/ID   the report of a follower
- *   following/NAME/NODE/ID  exists while that follower runs; ephemeral
- *   following/NAME/NODE     names a host with followers after it has been forgotten
+ *   release/NAME/SHA256            a bundle
+ *   release/NAME/control           the control value
+ *   release/NAME/pusher/ID         exists while a pusher runs a rollout; ephemeral
+ *   release/NAME/withdrawn/SHA256  who withdrew that release, when and why
+ *   @NODE/release/NAME/ID          the report of a follower
+ *   following/NAME/NODE/ID         exists while that follower runs; ephemeral
+ *   following/NAME/NODE            names a host with followers after it is forgotten
  */
 #define RELEASE_ROOT "release/"
 #define RELEASE_CONTROL "control"
+#define RELEASE_PUSHER "pusher/"
+#define RELEASE_WITHDRAWN "withdrawn/"
 #define FOLLOWING_ROOT "following/"
 
-/* The `format` of bundles and control values. */
+/* The `format` of control values and bundles, and that of a bundle with links. */
 #define RELEASE_FORMAT 1
+#define RELEASE_FORMAT_LINKS 2
 
 #define RELEASE_NAME_LEN_MAX 64
 #define RELEASE_NODE_LEN_MAX 255
@@ -52,4 +57,4 @@ char *layout_key(const char *name, const char *leaf);
 json_t *layout_parse(struct bytes text);
 
 /* Checks the fields `format` and `name`. Returns NULL, or what is wrong. */
-const char *layout_check(const json_t *document, const char *name);
+const char *layout_check(const json_t *document, const char *name, int format_max);

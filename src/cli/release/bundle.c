@@ -206,7 +206,7 @@ bundle_parse(struct bytes text, const char *name, const struct sha256 *digest,
 		return "its content does not match its hash";
 
 	json_t *document = layout_parse(text);
-	const char *error = layout_check(document, name);
+	const char *error = layout_check(document, name, RELEASE_FORMAT);
 
 	if (error == NULL)
 		error = read_files(&bundle, json_object_get(document, "files"));
