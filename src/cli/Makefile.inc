@@ -13,6 +13,7 @@ libcli_la_SOURCES = \
 	%D%/apply/mirrored_keys.c %D%/apply/mirrored_keys.h \
 	%D%/apply/plan.c %D%/apply/plan.h \
 	%D%/apply/programs.c %D%/apply/programs.h \
+	%D%/apply/state_directory.c %D%/apply/state_directory.h \
 	%D%/apply/transaction.c %D%/apply/transaction.h \
 	%D%/args/command.c %D%/args/command.h \
 	%D%/args/compat.c %D%/args/compat.h \
@@ -51,6 +52,7 @@ libcli_la_SOURCES = \
 	%D%/commands/quorum.c %D%/commands/quorum.h \
 	%D%/commands/reach.c \
 	%D%/commands/release.c %D%/commands/release.h \
+	%D%/commands/release_delete.c \
 	%D%/commands/release_diff.c \
 	%D%/commands/release_follow.c \
 	%D%/commands/release_push.c \
@@ -105,6 +107,8 @@ libcli_la_SOURCES = \
 	%D%/release/rollout.c %D%/release/rollout.h \
 	%D%/release/signature.c %D%/release/signature.h \
 	%D%/release/tool.c %D%/release/tool.h \
+	%D%/release/unpack.c %D%/release/unpack.h \
+	%D%/release/withdrawals.c %D%/release/withdrawals.h \
 	%D%/run/batch.c %D%/run/batch.h \
 	%D%/run/capture.c %D%/run/capture.h \
 	%D%/run/child.c %D%/run/child.h \

@@ -229,11 +229,46 @@ control_value_target(const struct control_value *value, const char *node)
 }
 
 bool
-control_value_refers_to(const struct control_value *value, const struct sha256 *digest)
+control_value_has_promoted(
+	const struct control_value *value, const struct sha256 *digest)
 {
 	return sha256_equal(&value->stable, digest) ||
-	       sha256_equal(&value->candidate, digest) ||
 	       find_previous(value, digest) < value->previous_count;
+}
+
+bool
+control_value_refers_to(const struct control_value *value, const struct sha256 *digest)
+{
+	return sha256_equal(&value->candidate, digest) ||
+	       control_value_has_promoted(value, digest);
+}
+
+bool
+control_value_is_rolled_back(
+	const struct control_value *value, const struct sha256 *digest)
+{
+	size_t index = find_previous(value, digest);
+
+	return index < value->previous_count && value->previous[index].is_rolled_back;
+}
+
+bool
+control_value_precedes(const struct control_value *value, const struct sha256 *older,
+	const struct sha256 *newer)
+{
+	const struct sha256 *predecessor = control_value_predecessor(value);
+
+	if (sha256_equal(older, newer) || !control_value_has_promoted(value, older))
+		return false;
+	if (!control_value_has_promoted(value, newer))
+		return true;
+	if (sha256_equal(older, &value->stable))
+		return control_value_is_rolled_back(value, newer);
+	/* The releases above the predecessor were rolled back to the stable one. */
+	if (sha256_equal(newer, &value->stable))
+		return predecessor != NULL &&
+		       find_previous(value, older) >= find_previous(value, predecessor);
+	return find_previous(value, older) > find_previous(value, newer);
 }
 
 const struct sha256 *

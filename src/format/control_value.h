@@ -66,6 +66,18 @@ const struct sha256 *control_value_target(
 bool control_value_refers_to(
 	const struct control_value *value, const struct sha256 *digest);
 
+/* Whether the history shows that one release came before another. A release that it
+ * does not list, such as a candidate, is the latest. */
+bool control_value_precedes(const struct control_value *value,
+	const struct sha256 *older, const struct sha256 *newer);
+
+/* Whether the release is the stable one, or was. */
+bool control_value_has_promoted(
+	const struct control_value *value, const struct sha256 *digest);
+
+bool control_value_is_rolled_back(
+	const struct control_value *value, const struct sha256 *digest);
+
 /* Returns the release that a plain rollback restores, or NULL. */
 const struct sha256 *control_value_predecessor(const struct control_value *value);
 

@@ -24,11 +24,12 @@ follower_status_name(enum follower_status status)
 json_t *
 follower_report_encode(const struct follower_report *fact)
 {
-	json_t *document = json_pack("{ss ss sI so ss sb ss* ss*}", "instance",
+	json_t *document = json_pack("{ss ss sI so ss sb ss* ss* ss* sI}", "instance",
 		fact->instance, "directory", fact->directory, "serial",
 		(json_int_t)fact->serial, "hash", sha256_to_json(&fact->digest),
 		"outcome", names[fact->outcome], "verifies", fact->verifies, "stage",
-		fact->stage, "output", fact->output);
+		fact->stage, "output", fact->output, "warning", fact->warning, "format",
+		(json_int_t)fact->format);
 
 	if (fact->outcome == FOLLOWER_REJECTED) {
 		json_object_set_new(
@@ -49,6 +50,8 @@ follower_report_parse(const json_t *document, struct follower_report *ret_fact)
 		.verifies = field_is_true(document, "verifies"),
 		.stage = field_text(document, "stage"),
 		.output = field_text(document, "output"),
+		.warning = field_text(document, "warning"),
+		.format = field_count(document, "format"),
 		.rejected = field_count(document, "rejected"),
 		.accepted = json_object_get(document, "accepted"),
 	};

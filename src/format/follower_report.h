@@ -34,6 +34,8 @@ struct follower_report {
 	bool verifies; /* it has --allowed-signers */
 	const char *stage;
 	const char *output;
+	const char *warning; /* about the files in place */
+	uint64_t format; /* the highest of a bundle that it can install; 0 means 1 */
 
 	/* If rejected: the serial of that value, or 0, and the last accepted value,
 	 * from which the owner of the signing key can recover; may be NULL. */
@@ -41,7 +43,7 @@ struct follower_report {
 	json_t *accepted;
 };
 
-/* The strings must be UTF-8; `stage` and `output` may be NULL. */
+/* The strings must be UTF-8; `stage`, `output` and `warning` may be NULL. */
 json_t *follower_report_encode(const struct follower_report *fact);
 
 /* Returns the state of a running follower on `node` that has written this report:

@@ -82,7 +82,8 @@ is_command(const char *name)
 static bool
 is_flag(const char *name)
 {
-	return strcmp(name, "json") == 0 || strcmp(name, "overwrite") == 0;
+	return strcmp(name, "json") == 0 || strcmp(name, "overwrite") == 0 ||
+	       strcmp(name, "outside-links") == 0;
 }
 
 /* The shell prints the error. If it cannot be run, the command gets the benefit of the
@@ -137,6 +138,9 @@ check_value(const struct settings *settings, struct setting setting)
 	if (is_flag(setting.name) && strcmp(setting.value, "yes") != 0 &&
 		strcmp(setting.value, "no") != 0)
 		refuse(settings, "%s must be yes or no", setting.name);
+	if (strcmp(setting.name, "state-dir") == 0 && setting.value[0] != '/')
+		refuse(settings, "state-dir must be an absolute path, not '%s'",
+			setting.value);
 }
 
 /* --- the file --- */

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <libgen.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/file.h>
@@ -52,6 +53,15 @@ file_read_at(int directory, const char *name, struct buffer *content)
 		close(fd);
 	errno = error;
 	return is_read;
+}
+
+char *
+link_read_at(int directory, const char *name)
+{
+	char target[PATH_MAX];
+	ssize_t len = readlinkat(directory, name, target, sizeof(target));
+
+	return len >= 0 ? mem_format("%.*s", (int)len, target) : NULL;
 }
 
 bool

@@ -20,6 +20,9 @@ MUST_CHECK bool file_read_all(int fd, struct buffer *content);
  */
 MUST_CHECK bool file_read_at(int directory, const char *name, struct buffer *content);
 
+/* Returns the target of a symbolic link, or NULL; free() it. */
+char *link_read_at(int directory, const char *name);
+
 /* Makes the entries of an open directory durable. */
 MUST_CHECK bool directory_flush(int fd);
 

@@ -22,6 +22,7 @@ FUZZ_TARGETS = \
 	tests/fuzz/fuzz_load \
 	tests/fuzz/fuzz_message \
 	tests/fuzz/fuzz_release \
+	tests/fuzz/fuzz_release_tree \
 	tests/fuzz/fuzz_sealed_stream \
 	tests/fuzz/fuzz_sealer \
 	tests/fuzz/fuzz_service \
@@ -106,6 +107,10 @@ tests_fuzz_fuzz_message_LDADD = libconf.la libcore.la
 tests_fuzz_fuzz_release_SOURCES = tests/fuzz/fuzz_release.c $(FUZZ_MAIN)
 tests_fuzz_fuzz_release_LDFLAGS = $(FUZZ_LINK)
 tests_fuzz_fuzz_release_LDADD = libcli.la libclient.la libbase.la $(JANSSON_LIBS)
+tests_fuzz_fuzz_release_tree_SOURCES = tests/fuzz/fuzz_release_tree.c \
+	$(FUZZ_SCRATCH) $(FUZZ_MAIN)
+tests_fuzz_fuzz_release_tree_LDFLAGS = $(FUZZ_LINK)
+tests_fuzz_fuzz_release_tree_LDADD = $(rumor_LDADD)
 tests_fuzz_fuzz_sealed_stream_SOURCES = tests/fuzz/fuzz_sealed_stream.c $(FUZZ_SEAL) \
 	$(FUZZ_MAIN)
 tests_fuzz_fuzz_sealed_stream_LDFLAGS = $(FUZZ_LINK)

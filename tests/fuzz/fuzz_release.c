@@ -34,6 +34,24 @@ check_path(const char *path)
 	free(enclosed);
 }
 
+/* A contained target climbs no higher than the top, and then only descends. */
+static void
+check_link(const struct bundle *bundle, const struct bundle_file *link)
+{
+	const char *target = link->content;
+	const char *slash = link->path;
+
+	MUST(link->len > 0 && strlen(target) == link->len);
+	if (!bundle_contains_target(bundle, link))
+		return;
+	target += strncmp(target, "./", 2) == 0 ? 2 : 0;
+	for (; strncmp(target, "../", 3) == 0; target += 3) {
+		slash = strchr(slash + 1, '/');
+		MUST(slash != NULL);
+	}
+	check_path(target);
+}
+
 static void
 check_bundle(struct bytes text)
 {
@@ -49,6 +67,8 @@ check_bundle(struct bytes text)
 
 		check_path(path);
 		MUST(bundle.files[i].mode <= 0777);
+		if (bundle.files[i].is_link)
+			check_link(&bundle, &bundle.files[i]);
 		for (size_t j = 0; j < bundle.file_count; j++) {
 			const char *other = bundle.files[j].path;
 

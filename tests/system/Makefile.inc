@@ -41,6 +41,8 @@ SHORT_SYSTEM_TESTS = \
 	tests/system/pasted.test \
 	tests/system/power-loss.test \
 	tests/system/processes.test \
+	tests/system/release-pipeline.test \
+	tests/system/release-trees.test \
 	tests/system/reload.test \
 	tests/system/services.test \
 	tests/system/settled.test \
@@ -138,6 +140,8 @@ SANITIZED_SYSTEM_TESTS = \
 	tests/system/lock.test \
 	tests/system/mirror.test \
 	tests/system/release.test \
+	tests/system/release-pipeline.test \
+	tests/system/release-trees.test \
 	tests/system/reload.test \
 	tests/system/replay.test \
 	tests/system/salvage.test \
@@ -166,6 +170,7 @@ BOOTED_TESTS = \
 
 EXTRA_DIST += $(SYSTEM_TESTS) tests/system/packages.test $(BOOTED_TESTS) \
 	tests/hosts/README.md tests/hosts/lib.sh tests/hosts/name-server tests/system/lib.sh \
+	tests/system/release.sh \
 	tests/hosts/dns.sh tests/hosts/http-load tests/hosts/newcomer.sh tests/hosts/releases.sh \
 	tests/systemd/lib.sh tests/systemd/README.md tests/systemd/hosts tests/systemd/tree \
 	tests/systemd/guide.sh tests/systemd/recipes.sh \

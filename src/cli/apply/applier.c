@@ -37,6 +37,9 @@
  * the reload program itself, and scans back off. */
 #define REPAIR_COUNT_MAX 20
 
+/* For the check of the restored files while the process is being stopped. */
+#define LAST_CHECK_MS 5000
+
 #define MIRROR_USER "mirror "
 #define RELEASE_USER "release "
 
@@ -51,6 +54,9 @@ struct applier {
 	struct file_set applied;
 	struct file_set applying; /* changes that are being applied */
 	struct file_set pending;  /* later ones */
+	json_t *applied_modes;    /* of directories; each may be NULL */
+	json_t *pending_modes;
+	bool is_forced; /* the running transaction */
 	bool has_applied;
 	bool is_unknown; /* the directory has been opened since its files were compared
 			  */
@@ -100,6 +106,12 @@ on_refusal(void *context, struct file *file, int error)
 	struct applier *applier = context;
 	bool is_strict = applier->setup.is_strict;
 
+	/* Something newer of the host is in the way, which must not block an undo. */
+	if (file->is_foreign) {
+		report(RUMOR_OK, "warning: cannot restore %s/%s: %s",
+			applier->setup.path, file->name, strerror(error));
+		return;
+	}
 	applier->skipped_count++;
 	if (file->refusal == error && !is_strict)
 		return;
@@ -161,6 +173,20 @@ applier_run(struct applier *applier, char *const *command_line, const char *comm
 		programs_run(applier->setup.supervisor, program, &applier->failure));
 }
 
+bool
+applier_needs_reload(const struct applier *applier)
+{
+	return applier->directory.ledger.needs_reload;
+}
+
+void
+applier_note_reload(struct applier *applier)
+{
+	ledger_set_needs_reload(&applier->directory.ledger, false);
+	/* If this is lost, a restart only reloads once more. */
+	ledger_write(&applier->directory.ledger);
+}
+
 /* --- the set of files --- */
 
 void
@@ -168,6 +194,28 @@ applier_set(struct applier *applier, const char *name, struct bytes content, int
 {
 	file_set_put(&applier->pending,
 		file_new(name, content, mode < 0 ? -1 : mode & 0777));
+}
+
+void
+applier_set_link(struct applier *applier, const char *name, const char *target)
+{
+	struct file *file = file_new(name, bytes_of_string(target), -1);
+
+	file->is_link = true;
+	file_set_put(&applier->pending, file);
+}
+
+void
+applier_set_foreign(struct applier *applier, struct file *file)
+{
+	file_set_put(&applier->pending, file);
+}
+
+void
+applier_set_directory_modes(struct applier *applier, json_t *modes)
+{
+	json_decref(applier->pending_modes);
+	applier->pending_modes = modes;
 }
 
 void
@@ -210,6 +258,7 @@ void
 applier_discard(struct applier *applier)
 {
 	file_set_clear(&applier->pending);
+	applier_set_directory_modes(applier, json_incref(applier->applied_modes));
 }
 
 /* Adds a removal to `changes` for each owned file that is in no set. */
@@ -239,7 +288,8 @@ accept_changes(struct applier *applier, struct file_set *changes)
 		struct file *old = file_set_find(&applier->applied, file->name);
 
 		file_set_take(changes, file);
-		if (!file->is_removal && file_name_is_valid(file->name)) {
+		if (!file->is_removal && !file->is_foreign &&
+			file_name_is_valid(file->name)) {
 			file_set_put(&applier->applied, file);
 			continue;
 		}
@@ -281,22 +331,46 @@ undo(struct applier *applier, struct transaction *transaction,
 	return APPLIER_FAILED;
 }
 
-/* Returns whether the check has passed. */
-static bool
-run_check(struct applier *applier, struct transaction *transaction)
+/* Returns the exit status. */
+static int
+run_check(struct applier *applier, const struct transaction *transaction)
 {
+	bool can_undo = transaction->count > 0 && !applier->is_forced;
 	const struct program check = {
 		.command = applier->check,
 		.name = "the check",
-		.effect =
-			transaction->count > 0 ? "; restoring the previous files" : "",
+		.effect = can_undo ? "; restoring the previous files" : "",
 		.is_captured = applier->setup.is_strict,
 	};
-	int status = programs_run(applier->setup.supervisor, check, &applier->failure);
 
-	if (status == PROGRAMS_SIGNALLED)
-		undo(applier, transaction, APPLIER_FAILED);
-	return end_if_signalled(applier, status) == 0;
+	return programs_run(applier->setup.supervisor, check, &applier->failure);
+}
+
+/* Undoes a transaction that the check has seen. The first failure is the one to keep.
+ */
+static enum applier_outcome
+undo_and_check(struct applier *applier, struct transaction *transaction, int status)
+{
+	const struct applier_setup *setup = &applier->setup;
+	const struct program check = {
+		.command = applier->check,
+		.name = "the check of the restored files",
+		.effect = "",
+		.is_captured = setup->is_strict,
+		.limit_ms = status == PROGRAMS_SIGNALLED ? LAST_CHECK_MS : 0,
+	};
+	enum applier_outcome outcome = undo(applier, transaction, APPLIER_REJECTED);
+	struct failure unused;
+
+	if (outcome == APPLIER_REJECTED && transaction->count > 0 &&
+		check.command != NULL) {
+		if (setup->on_undo != NULL)
+			setup->on_undo(setup->context);
+		end_if_signalled(
+			applier, programs_run(setup->supervisor, check, &unused));
+	}
+	end_if_signalled(applier, status);
+	return outcome;
 }
 
 static void
@@ -324,18 +398,27 @@ carry_out(struct applier *applier, const struct plan_request *request,
 
 	if (is_planned && applier->setup.is_strict && applier->skipped_count > 0)
 		return APPLIER_FAILED;
+	if (transaction->count > 0 && !applier->setup.is_strict)
+		ledger_set_needs_reload(transaction->ledger, true);
 	if (!is_planned || !transaction_perform(transaction)) {
 		applier->failure.number = errno;
 		if (!is_quiet)
 			fail_to_write(applier, transaction->failed_name, errno);
 		return undo(applier, transaction, APPLIER_FAILED);
 	}
-	if (applier->check != NULL &&
-		(transaction->count > 0 || !applier->has_applied) &&
-		!run_check(applier, transaction))
-		return undo(applier, transaction, APPLIER_REJECTED);
-	if (!transaction_commit(transaction))
-		return undo(applier, transaction, fail_to_write(applier, NULL, errno));
+
+	bool needs_check = transaction->count > 0 || !applier->has_applied;
+	int status = applier->check != NULL && needs_check
+			     ? run_check(applier, transaction)
+			     : 0;
+
+	if (status == PROGRAMS_SIGNALLED || (status != 0 && !applier->is_forced))
+		return undo_and_check(applier, transaction, status);
+	if (!transaction_commit(transaction)) {
+		fail_to_write(applier, NULL, errno);
+		undo_and_check(applier, transaction, 0);
+		return APPLIER_FAILED;
+	}
 	finish(applier, transaction, adopted);
 	return transaction->count > 0 ? APPLIER_CHANGED : APPLIER_UNCHANGED;
 }
@@ -360,11 +443,15 @@ transact(struct applier *applier, struct file_set *changes, bool checks_all,
 		.applied = &applier->applied,
 		.changes = changes,
 		.checks_all = checks_all,
+		.directory_modes = changes == &applier->applying
+					   ? applier->pending_modes
+					   : applier->applied_modes,
 		.on_refusal = on_refusal,
 		.context = applier,
 	};
 	struct transaction transaction;
 	struct file_set adopted;
+	bool needed_reload = directory->ledger.needs_reload;
 	enum applier_outcome outcome;
 
 	transaction_init(&transaction, directory->fd, &directory->ledger);
@@ -374,27 +461,19 @@ transact(struct applier *applier, struct file_set *changes, bool checks_all,
 	file_set_clear(&adopted);
 	if (is_success(outcome))
 		accept_changes(applier, changes);
+	if (outcome == APPLIER_REJECTED && !needed_reload)
+		applier_note_reload(applier);
 	return outcome;
 }
 
 /* --- applying --- */
 
-static bool
-prepare(struct applier *applier)
+bool
+applier_prepare(struct applier *applier)
 {
-	const char *failure =
-		directory_prepare(&applier->directory, &applier->is_unknown);
-
 	applier->skipped_count = 0;
-	if (failure != NULL && errno == EAGAIN) {
-		failure_report(&applier->failure, errno,
-			"another rumor mirror or release follower is using %s",
-			applier->setup.path);
-	} else if (failure != NULL) {
-		failure_report(&applier->failure, errno, "cannot %s %s: %s", failure,
-			applier->setup.path, strerror(errno));
-	}
-	return failure == NULL;
+	return directory_prepare(
+		&applier->directory, &applier->is_unknown, &applier->failure);
 }
 
 /* Applies one change on its own. A name that the file system rejects is skipped. */
@@ -426,7 +505,7 @@ apply_singly(struct applier *applier)
 {
 	struct file *next;
 
-	if (!prepare(applier))
+	if (!applier_prepare(applier))
 		return APPLIER_FAILED;
 	for (int is_removal = 1; is_removal >= 0; is_removal--) {
 		for (struct file *file = file_set_first(&applier->applying);
@@ -445,7 +524,7 @@ applier_apply(struct applier *applier)
 	bool may_split = applier->check == NULL && !applier->setup.is_strict;
 	enum applier_outcome outcome;
 
-	if (!prepare(applier))
+	if (!applier_prepare(applier))
 		return APPLIER_FAILED;
 	applier->applying = applier->pending;
 	file_set_init(&applier->pending);
@@ -460,6 +539,8 @@ applier_apply(struct applier *applier)
 		return outcome;
 	if (!applier->has_applied)
 		applier->scan_ms = loop_now() + SCAN_INTERVAL_MS;
+	json_decref(applier->applied_modes);
+	applier->applied_modes = json_incref(applier->pending_modes);
 	ledger_set_user(&applier->directory.ledger, applier->user);
 	applier->has_applied = true;
 	applier->is_unknown = false;
@@ -469,13 +550,24 @@ applier_apply(struct applier *applier)
 	return outcome;
 }
 
+enum applier_outcome
+applier_force(struct applier *applier)
+{
+	applier->is_forced = true;
+
+	enum applier_outcome outcome = applier_apply(applier);
+
+	applier->is_forced = false;
+	return outcome;
+}
+
 static enum applier_outcome
 repair(struct applier *applier)
 {
 	struct file_set leftovers;
 	enum applier_outcome outcome;
 
-	if (!prepare(applier))
+	if (!applier_prepare(applier))
 		return APPLIER_FAILED;
 	file_set_init(&leftovers);
 	if (applier->is_unknown)
@@ -533,6 +625,7 @@ read_options(const struct invocation *invocation, bool finds_owner,
 	struct access_choice *ret_choice)
 {
 	const char *check = invocation_option(invocation, "check");
+	const char *state_path = invocation_option(invocation, "state-dir");
 	enum rumor_result result =
 		access_options_read(invocation, finds_owner, ret_choice);
 
@@ -540,6 +633,8 @@ read_options(const struct invocation *invocation, bool finds_owner,
 	if (result == RUMOR_OK && check != NULL &&
 		check[strspn(check, " \t\n")] == '\0')
 		return report_usage(invocation, "--check needs a command");
+	if (result == RUMOR_OK && state_path != NULL && state_path[0] == '\0')
+		return report_usage(invocation, "--state-dir needs a directory");
 	return result;
 }
 
@@ -602,11 +697,12 @@ applier_open(const struct invocation *invocation, const struct applier_setup *se
 	applier->check = invocation_option(invocation, "check");
 	applier->choice = choice;
 	applier->overwrites = invocation_has(invocation, "overwrite");
-	directory_init(&applier->directory, setup->path);
+	directory_init(&applier->directory, setup->path,
+		invocation_option(invocation, "state-dir"));
 	file_set_init(&applier->applied);
 	file_set_init(&applier->applying);
 	file_set_init(&applier->pending);
-	if (prepare(applier))
+	if (applier_prepare(applier))
 		result = claim_directory(applier);
 	else
 		result = applier->failure.number == EAGAIN ? RUMOR_CONFLICT
@@ -625,12 +721,14 @@ applier_close(struct applier *applier)
 	directory_fini(&applier->directory);
 	file_set_clear(&applier->applied);
 	file_set_clear(&applier->pending);
+	json_decref(applier->applied_modes);
+	json_decref(applier->pending_modes);
 	free(applier->user);
 	free(applier);
 }
 
-bool
-applier_was_interrupted(const char *path)
+static bool
+has_undo_log(const char *path)
 {
 	int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	bool is_pending = fd >= 0 && transaction_is_pending(fd);
@@ -638,6 +736,26 @@ applier_was_interrupted(const char *path)
 	if (fd >= 0)
 		close(fd);
 	return is_pending;
+}
+
+bool
+applier_was_interrupted(const struct invocation *invocation, const char *path)
+{
+	const char *state_path = invocation_option(invocation, "state-dir");
+
+	return has_undo_log(path) || (state_path != NULL && has_undo_log(state_path));
+}
+
+int
+applier_chosen_mode(const struct applier *applier)
+{
+	return applier->choice.mode;
+}
+
+int
+applier_state_directory(const struct applier *applier)
+{
+	return applier->directory.state_fd;
 }
 
 int

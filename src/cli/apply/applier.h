@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
+#include <jansson.h>
 #include <stdbool.h>
 #include <stddef.h>
 
@@ -14,7 +15,8 @@
  *
  * The caller describes changes to the set. applier_apply() saves an undo log, renames
  * the changed files into place and runs the check; if that fails, or the process is
- * killed, the previous files are restored. The caller then runs the reload program.
+ * killed, the previous files are restored, and the check runs on those: it may have
+ * rendered files of its own. The caller then runs the reload program.
  * Files change only within applier_apply() and applier_repair().
  *
  * Functions that wait wait in the caller's supervisor, so watch handlers are called
@@ -23,6 +25,7 @@
  * programs, restore unchecked files and end the process.
  */
 struct applier;
+struct file;
 struct ledger;
 
 /* The options that applier_open() reads. */
@@ -32,7 +35,9 @@ struct ledger;
 		.summary = "restore the old files if this shell command fails"}, \
 	{.name = "mode", .argument = "MODE", .summary = "give the files this octal mode"}, \
 	{.name = "owner", .argument = "USER[:GROUP]", .summary = "give the files this owner"}, \
-	{.name = "overwrite", .summary = "also replace files that rumor did not create"}
+	{.name = "overwrite", .summary = "also replace files that rumor did not create"}, \
+	{.name = "state-dir", .argument = "DIRECTORY", \
+		.summary = "keep rumor's own files in this directory"}
 /* clang-format on */
 
 /* For a file that keeps its mode, or gets the default. */
@@ -53,6 +58,8 @@ struct applier_setup {
 	bool (*keeps)(void *context, const char *name);
 	/* Optional. Called for each file that was written or unset, after the check. */
 	void (*on_change)(void *context, const char *name, bool is_removed);
+	/* Optional. Called before the check runs on files that were restored. */
+	void (*on_undo)(void *context);
 	void *context;
 };
 
@@ -77,7 +84,14 @@ void applier_close(struct applier *applier);
 
 /* Whether a change to this directory was interrupted, which applier_open() would undo.
  */
-bool applier_was_interrupted(const char *path);
+bool applier_was_interrupted(const struct invocation *invocation, const char *path);
+
+/* Opens the directory again if it has been replaced, as applier_apply() does. Reports a
+ * failure. */
+bool applier_prepare(struct applier *applier);
+
+/* Returns the mode of --mode, or APPLIER_ANY_MODE. */
+int applier_chosen_mode(const struct applier *applier);
 
 /* --- the set of files --- */
 
@@ -86,8 +100,17 @@ bool applier_was_interrupted(const char *path);
  * never written. */
 void applier_set(
 	struct applier *applier, const char *name, struct bytes content, int mode);
+void applier_set_link(struct applier *applier, const char *name, const char *target);
 void applier_unset(struct applier *applier, const char *name);
 void applier_unset_all(struct applier *applier);
+
+/* Adds a file from file_new_foreign(), and takes it over. */
+void applier_set_foreign(struct applier *applier, struct file *file);
+
+/* Limits the permissions of the subdirectories that the applier has created. Takes over
+ * an object with a number for each name, such as "a/b/"; 0 leaves a mode as it is. A
+ * wider limit than before restores what the narrower one has removed. */
+void applier_set_directory_modes(struct applier *applier, json_t *modes);
 
 bool applier_has(const struct applier *applier, const char *name);
 
@@ -98,6 +121,9 @@ void applier_discard(struct applier *applier);
  * The check runs if a file has changed, and in the first call. After a failure, which
  * is reported, the changes stay pending for the next call. */
 enum applier_outcome applier_apply(struct applier *applier);
+
+/* The same, but the changes stay even if the check fails. */
+enum applier_outcome applier_force(struct applier *applier);
 
 /* Undoes outside changes to the applied files or their directory, with the check, and
  * leaves pending changes alone. Call it after each event: it looks
@@ -120,6 +146,11 @@ size_t applier_skipped_count(const struct applier *applier);
 int applier_run(
 	struct applier *applier, char *const *command_line, const char *command);
 
+/* Unless strict: whether files have changed since applier_note_reload(), also in an
+ * earlier run. */
+bool applier_needs_reload(const struct applier *applier);
+void applier_note_reload(struct applier *applier);
+
 /* Why the last call failed: a message and, if strict, the end of the program's output.
  * Valid UTF-8 of at most 4 KiB, until the next call. */
 const char *applier_error(const struct applier *applier);
@@ -130,10 +161,11 @@ const char *applier_error(const struct applier *applier);
  * the first successful applier_apply(). Otherwise NULL. */
 const char *applier_former_prefix(const struct applier *applier);
 
-/* Returns the descriptor of the directory, in which the caller may keep files whose
- * names begin with ".rumor-mirror-". It changes when the directory has been replaced.
- */
+/* Return the descriptors of the directory, and of the one in which the caller may keep
+ * files whose names begin with ".rumor-mirror-". They change when a directory has been
+ * replaced. */
 int applier_directory(const struct applier *applier);
+int applier_state_directory(const struct applier *applier);
 
 /* Gives access to the sources of files. Changes are written with the next apply. */
 struct ledger *applier_ledger(struct applier *applier);

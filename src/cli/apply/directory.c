@@ -3,9 +3,11 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "cli/apply/state_directory.h"
 #include "cli/apply/transaction.h"
 #include "cli/args/report.h"
 #include "cli/io/state_file.h"
@@ -13,9 +15,10 @@
 #include "os/file.h"
 
 void
-directory_init(struct directory *directory, const char *path)
+directory_init(struct directory *directory, const char *path, const char *state_path)
 {
-	*directory = (struct directory){.path = path, .fd = -1};
+	*directory = (struct directory){
+		.path = path, .state_path = state_path, .fd = -1, .state_fd = -1};
 	ledger_init(&directory->ledger);
 }
 
@@ -24,8 +27,23 @@ directory_fini(struct directory *directory)
 {
 	ledger_fini(&directory->ledger);
 	file_access_free(directory->access);
+	if (directory->state_fd >= 0 && directory->state_path != NULL)
+		close(directory->state_fd);
 	if (directory->fd >= 0)
 		close(directory->fd);
+}
+
+/* Reports errno, and returns false. */
+static bool
+fail(struct failure *failure, const char *action, const char *path)
+{
+	if (errno == EAGAIN)
+		failure_report(failure, errno,
+			"another rumor mirror or release follower is using %s", path);
+	else
+		failure_report(failure, errno, "cannot %s %s: %s", action, path,
+			strerror(errno));
+	return false;
 }
 
 static bool
@@ -34,61 +52,107 @@ is_in_place(const struct directory *directory)
 	struct stat opened;
 	struct stat named;
 
-	return directory->fd >= 0 &&
-	       directory->ledger.file.directory == directory->fd &&
-	       fstat(directory->fd, &opened) == 0 &&
+	return directory->fd >= 0 && fstat(directory->fd, &opened) == 0 &&
 	       stat(directory->path, &named) == 0 && opened.st_dev == named.st_dev &&
 	       opened.st_ino == named.st_ino &&
 	       state_file_is_in_place(&directory->ledger.file);
 }
 
-static const char *
-reopen(struct directory *directory)
+/* Excludes a process whose ledger is elsewhere. A directory can only have read locks,
+ * so each process takes one and looks for others. Unlike flock(2), this lock is not
+ * inherited by the guards of programs, which outlive a killed process. */
+static bool
+lock(const struct directory *directory, struct failure *failure)
 {
-	bool is_created =
-		mkdir(directory->path, directory->access != NULL ? 0700 : 0777) == 0;
+	struct flock own = {.l_type = F_RDLCK, .l_whence = SEEK_SET};
+	struct flock other = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
 
-	if (is_created ? !directory_flush_parent(directory->path) : errno != EEXIST)
-		return "create";
-
-	int fd = open(directory->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-
-	if (fd < 0)
-		return "open";
-	if (directory->fd >= 0)
-		close(directory->fd);
-	directory->fd = fd;
-	/* If this fails, the directory stays private. */
-	if (is_created)
-		file_access_apply(fd, directory->access, ACCESS_NOT_CHOSEN);
-	return ledger_open(&directory->ledger, fd) ? NULL : "write to";
+	if (fcntl(directory->fd, F_SETLK, &own) != 0 ||
+		fcntl(directory->fd, F_GETLK, &other) != 0 || other.l_type == F_UNLCK)
+		return true;
+	errno = EAGAIN;
+	return fail(failure, "lock", directory->path);
 }
 
-const char *
-directory_prepare(struct directory *directory, bool *is_new)
+/* Replaces `*fd`. A directory that it creates gets `access`, or else `mode`. */
+static bool
+open_or_create(const char *path, mode_t mode, const struct file_access *access, int *fd,
+	struct failure *failure)
+{
+	bool is_created = mkdir(path, access != NULL ? 0700 : mode) == 0;
+
+	if (is_created ? !directory_flush_parent(path) : errno != EEXIST)
+		return fail(failure, "create", path);
+
+	int opened = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+	if (opened < 0)
+		return fail(failure, "open", path);
+	if (*fd >= 0)
+		close(*fd);
+	*fd = opened;
+	/* If this fails, the directory stays private. */
+	if (is_created)
+		file_access_apply(opened, access, ACCESS_NOT_CHOSEN);
+	return true;
+}
+
+static bool
+open_state(struct directory *directory, struct failure *failure)
+{
+	bool is_first = directory->state_fd < 0;
+
+	/* The move closes a descriptor of the directory, which releases its lock. */
+	return open_or_create(directory->state_path, 0700, NULL, &directory->state_fd,
+		       failure) &&
+	       state_directory_check(directory, failure) &&
+	       (!is_first || (state_directory_move(directory, failure) &&
+				     lock(directory, failure)));
+}
+
+static bool
+reopen(struct directory *directory, struct failure *failure)
+{
+	bool is_separate = directory->state_path != NULL;
+
+	state_file_close(&directory->ledger.file);
+	if (!open_or_create(
+		    directory->path, 0777, directory->access, &directory->fd, failure))
+		return false;
+	if (!is_separate)
+		directory->state_fd = directory->fd;
+	if (!lock(directory, failure) ||
+		(is_separate && !open_state(directory, failure)))
+		return false;
+	if (!ledger_open(&directory->ledger, directory->state_fd))
+		return fail(failure, "write to",
+			is_separate ? directory->state_path : directory->path);
+	return !is_separate || state_directory_claim(directory, failure);
+}
+
+bool
+directory_prepare(struct directory *directory, bool *is_new, struct failure *failure)
 {
 	struct stat status;
 	bool was_undone = false;
 
 	if (!is_in_place(directory)) {
-		const char *failure = reopen(directory);
-
 		*is_new = true;
-		if (failure != NULL)
-			return failure;
+		if (!reopen(directory, failure))
+			return false;
 	}
 	if (fstat(directory->fd, &status) != 0)
-		return "open";
+		return fail(failure, "open", directory->path);
 	file_access_free(directory->access);
 	directory->access = file_access_read(directory->fd, &status);
-	if (!transaction_is_pending(directory->fd))
-		return NULL;
+	if (!transaction_is_pending(directory->state_fd))
+		return true;
 	*is_new = true;
 	if (!transaction_recover(directory->fd, &directory->ledger, &was_undone))
-		return "undo the interrupted change in";
+		return fail(failure, "undo the interrupted change in", directory->path);
 	if (was_undone) {
 		report(RUMOR_OK, "restored the files in %s after an interrupted change",
 			directory->path);
 	}
-	return NULL;
+	return true;
 }

@@ -3,25 +3,30 @@
 
 #include <stdbool.h>
 
+#include "cli/apply/failure.h"
 #include "cli/apply/ledger.h"
 #include "cli/io/file_access.h"
 
-/* The applier's directory. It follows the path if somebody removes or replaces it. */
+/* The applier's directory, and the one with its state, which may be the same. It
+ * follows their paths if somebody removes or replaces them. */
 struct directory {
 	const char *path;
-	int fd; /* -1 until it has been opened */
+	const char *state_path; /* NULL if the state is in `path` */
+	int fd;                 /* -1 until it has been opened */
+	int state_fd;           /* likewise; `fd` if there is no `state_path` */
 	struct file_access
 		*access; /* as last seen, for when it has to be created again */
 	struct ledger ledger;
 };
 
-void directory_init(struct directory *directory, const char *path);
+void directory_init(
+	struct directory *directory, const char *path, const char *state_path);
 void directory_fini(struct directory *directory);
 
-/* Makes sure that the directory at the path exists, is open and locked, and has no
- * interrupted transaction. Sets `*is_new` if any of that took work, after which its
- * files are unknown.
+/* Makes sure that both directories exist, are open and locked, and have no interrupted
+ * transaction. Sets `*is_new` if any of that took work, after which the files are
+ * unknown. The first call moves existing state to `state_path`.
  *
- * Returns NULL, or what has failed, such as "create", with errno set. EAGAIN means that
- * another process has the lock. */
-const char *directory_prepare(struct directory *directory, bool *is_new);
+ * Reports a failure. Its number is EAGAIN if another process has a lock. */
+bool directory_prepare(
+	struct directory *directory, bool *is_new, struct failure *failure);

@@ -7,17 +7,36 @@
 
 #include "base/mem.h"
 
+static struct file *
+allocate(const char *name, struct bytes content, int mode, const char *access)
+{
+	size_t name_size = strlen(name) + 1;
+	size_t access_size = strlen(access) + 1;
+	struct file *file =
+		mem_new(sizeof(*file) + name_size + access_size + content.len + 1);
+	char *data = file->name + name_size + access_size;
+
+	memcpy(file->name, name, name_size);
+	file->access = memcpy(file->name + name_size, access, access_size);
+	if (content.len > 0)
+		memcpy(data, content.data, content.len);
+	file->content = bytes_of(data, content.len);
+	file->mode = mode;
+	return file;
+}
+
 struct file *
 file_new(const char *name, struct bytes content, int mode)
 {
-	size_t name_size = strlen(name) + 1;
-	struct file *file = mem_new(sizeof(*file) + name_size + content.len);
+	return allocate(name, content, mode, "");
+}
 
-	memcpy(file->name, name, name_size);
-	if (content.len > 0)
-		memcpy(file->name + name_size, content.data, content.len);
-	file->content = bytes_of(file->name + name_size, content.len);
-	file->mode = mode;
+struct file *
+file_new_foreign(const char *name, struct bytes content, int mode, const char *access)
+{
+	struct file *file = allocate(name, content, mode, access);
+
+	file->is_foreign = true;
 	return file;
 }
 

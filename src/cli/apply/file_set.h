@@ -11,9 +11,12 @@
 /* A file that a directory should have, or the removal of one. */
 struct file {
 	struct tree_node node;
-	struct bytes content;
-	int mode; /* -1 for any */
+	struct bytes content; /* followed by a NUL */
+	int mode;             /* -1 for any */
 	bool is_removal;
+	bool is_link;       /* a symbolic link, whose content is its target */
+	bool is_foreign;    /* the host's own file, which is given up once it is back */
+	const char *access; /* of such a file, from file_access_format(); or "" */
 	int refusal;        /* the errno last reported for why it cannot exist, or 0 */
 	uint64_t signature; /* of its inode when that was last found correct, or 0 */
 	char name[];
@@ -21,6 +24,8 @@ struct file {
 
 /* Returns a file with a copy of the content; free() it. */
 struct file *file_new(const char *name, struct bytes content, int mode);
+struct file *file_new_foreign(
+	const char *name, struct bytes content, int mode, const char *access);
 struct file *file_new_removal(const char *name);
 
 /* Files in the order of their names. The set owns them. */

@@ -143,15 +143,43 @@ add_owner_line(struct ledger *ledger, const struct ledger_entry *entry)
 	add_line(ledger, inode, "", entry->name);
 }
 
+static void
+add_modes_line(struct ledger *ledger, const struct ledger_entry *entry)
+{
+	char modes[24];
+
+	snprintf(modes, sizeof(modes), "%o %o", entry->full_mode, entry->set_mode);
+	add_line(ledger, "modes ", modes, entry->name);
+}
+
+static void
+set_text(struct ledger *ledger, const char *keyword, char **field, const char *text)
+{
+	if (*field != NULL && strcmp(*field, text) == 0)
+		return;
+	free(*field);
+	*field = mem_format("%.*s", (int)strcspn(text, "\n"), text);
+	add_line(ledger, keyword, "", *field);
+}
+
 void
 ledger_set_user(struct ledger *ledger, const char *user)
 {
-	if (ledger->user != NULL && strcmp(ledger->user, user) == 0)
-		return;
-	free(ledger->user);
-	ledger->user = mem_copy_string(user);
-	ledger->user[strcspn(user, "\n")] = '\0';
-	add_line(ledger, "for", "", ledger->user);
+	set_text(ledger, "for", &ledger->user, user);
+}
+
+void
+ledger_set_place(struct ledger *ledger, const char *place)
+{
+	set_text(ledger, "in", &ledger->place, place);
+}
+
+void
+ledger_set_needs_reload(struct ledger *ledger, bool needs_reload)
+{
+	if (ledger->needs_reload != needs_reload)
+		add_line(ledger, "reload", "", needs_reload ? "1" : "0");
+	ledger->needs_reload = needs_reload;
 }
 
 bool
@@ -217,6 +245,20 @@ ledger_set_access(struct ledger *ledger, const char *name, const char *access)
 	remove_if_empty(ledger, entry);
 }
 
+void
+ledger_set_modes(struct ledger *ledger, const char *name, mode_t full, mode_t set)
+{
+	struct ledger_entry *entry = ledger_find(ledger, name);
+
+	if (full == set)
+		full = set = 0;
+	if (entry == NULL || (entry->full_mode == full && entry->set_mode == set))
+		return;
+	entry->full_mode = full;
+	entry->set_mode = set;
+	add_modes_line(ledger, entry);
+}
+
 /* --- the file --- */
 
 static void
@@ -230,6 +272,10 @@ add_all_lines(struct ledger *ledger)
 	ledger->line_count = 0;
 	if (ledger->user != NULL)
 		add_line(ledger, "for", "", ledger->user);
+	if (ledger->place != NULL)
+		add_line(ledger, "in", "", ledger->place);
+	if (ledger->needs_reload)
+		add_line(ledger, "reload", "", "1");
 	for (struct ledger_entry *entry = ledger_first(ledger); entry != NULL;
 		entry = next) {
 		next = ledger_next(entry);
@@ -242,16 +288,18 @@ add_all_lines(struct ledger *ledger)
 			add_owner_line(ledger, entry);
 		if (entry->access != NULL)
 			add_line(ledger, "access ", entry->access, entry->name);
+		if (entry->set_mode != 0)
+			add_modes_line(ledger, entry);
 	}
 }
 
-bool
-ledger_flush(struct ledger *ledger)
+static bool
+save(struct ledger *ledger, bool is_durable)
 {
 	bool is_done =
 		ledger->line_count <= 3 * ledger->entries.count + STALE_LINE_COUNT &&
 		state_file_append(
-			&ledger->file, buffer_bytes(&ledger->unwritten), true);
+			&ledger->file, buffer_bytes(&ledger->unwritten), is_durable);
 
 	if (!is_done) {
 		add_all_lines(ledger);
@@ -262,10 +310,32 @@ ledger_flush(struct ledger *ledger)
 	return is_done;
 }
 
+bool
+ledger_flush(struct ledger *ledger)
+{
+	return save(ledger, true);
+}
+
+bool
+ledger_write(struct ledger *ledger)
+{
+	return save(ledger, false);
+}
+
 struct reading {
 	struct ledger *ledger;
 	const char *source; /* of the last "state" line */
 };
+
+static void
+read_modes(struct ledger *ledger, char *text)
+{
+	mode_t full = (mode_t)strtoul(text, &text, 8) & 0777;
+	mode_t set = (mode_t)strtoul(text, &text, 8) & 0777;
+
+	if (*text == ' ')
+		ledger_set_modes(ledger, text + 1, full, set);
+}
 
 /* An incomplete line was cut short by a crash, and may name another file. */
 static bool
@@ -283,6 +353,12 @@ read_line(void *context, const struct state_line *state_line)
 	*rest++ = '\0';
 	if (strcmp(line, "for") == 0) {
 		ledger_set_user(ledger, rest);
+	} else if (strcmp(line, "in") == 0) {
+		ledger_set_place(ledger, rest);
+	} else if (strcmp(line, "reload") == 0) {
+		ledger_set_needs_reload(ledger, rest[0] != '0');
+	} else if (strcmp(line, "modes") == 0) {
+		read_modes(ledger, rest);
 	} else if (strcmp(line, "state") == 0) {
 		reading->source = intern(ledger, rest);
 	} else if (strcmp(line, "access") == 0 && (name = strchr(rest, ' ')) != NULL) {
@@ -302,6 +378,10 @@ merge(struct ledger *ledger, const struct ledger *known)
 {
 	if (known->user != NULL)
 		ledger_set_user(ledger, known->user);
+	if (known->place != NULL)
+		ledger_set_place(ledger, known->place);
+	if (known->needs_reload)
+		ledger_set_needs_reload(ledger, true);
 	for (const struct ledger_entry *entry = ledger_first(known); entry != NULL;
 		entry = ledger_next(entry)) {
 		if (entry->source != NULL)
@@ -310,6 +390,9 @@ merge(struct ledger *ledger, const struct ledger *known)
 			ledger_set_inode(ledger, entry->name, entry->inode);
 		if (entry->access != NULL)
 			ledger_set_access(ledger, entry->name, entry->access);
+		if (entry->set_mode != 0)
+			ledger_set_modes(
+				ledger, entry->name, entry->full_mode, entry->set_mode);
 	}
 }
 
@@ -359,6 +442,7 @@ ledger_fini(struct ledger *ledger)
 		remove_entry(ledger, ledger_first(ledger));
 	json_decref(ledger->sources);
 	free(ledger->user);
+	free(ledger->place);
 	buffer_fini(&ledger->unwritten);
 	state_file_close(&ledger->file);
 }

@@ -15,9 +15,12 @@
  * excludes other processes. It is a log in which the last line for a name counts:
  *
  *   for USER            what the files are for, such as "mirror app/"
+ *   in PATH             their directory, if that is not the one of this file
+ *   reload 0|1          whether files have changed since the last reload
  *   state SOURCE        the source of the names that follow
  *   INODE NAME          the name is owned, or with inode 0 no longer
  *   access ACCESS NAME  the last access that was seen, or "-" if it was the default
+ *   modes FULL SET NAME the mode that a directory had, and what it was narrowed to
  *
  * Ownership goes by name. The inode is there for release 0.2, which skips the other
  * lines. Access outlives ownership, so that a file that returns is as private as
@@ -33,6 +36,8 @@ struct ledger_entry {
 	uint64_t inode;     /* 0 unless the name is owned */
 	const char *source; /* where its key was last seen; NULL if nowhere */
 	char *access;       /* as from file_access_format(); NULL for the default */
+	mode_t full_mode;   /* of a directory, before it was narrowed */
+	mode_t set_mode;    /* afterwards; 0 if it has not been narrowed */
 	char name[];
 };
 
@@ -40,6 +45,8 @@ struct ledger {
 	struct tree entries;
 	json_t *sources; /* holds their strings */
 	char *user;      /* NULL if it is not recorded */
+	char *place;     /* likewise */
+	bool needs_reload;
 	struct state_file file;
 	struct buffer unwritten;
 	const char *last_source; /* in the file and `unwritten` */
@@ -58,6 +65,9 @@ bool ledger_open(struct ledger *ledger, int directory);
 /* Makes all changes durable. */
 bool ledger_flush(struct ledger *ledger);
 
+/* The same, but a power loss may undo them. */
+bool ledger_write(struct ledger *ledger);
+
 /* Return NULL if there is no such entry. */
 struct ledger_entry *ledger_find(const struct ledger *ledger, const char *name);
 struct ledger_entry *ledger_first(const struct ledger *ledger);
@@ -70,6 +80,8 @@ const char *ledger_source_of(const struct ledger *ledger, const char *name);
 const char *ledger_access_of(const struct ledger *ledger, const char *name);
 
 void ledger_set_user(struct ledger *ledger, const char *user);
+void ledger_set_place(struct ledger *ledger, const char *place);
+void ledger_set_needs_reload(struct ledger *ledger, bool needs_reload);
 
 /* Whether any name is owned. */
 bool ledger_has_files(const struct ledger *ledger);
@@ -82,3 +94,6 @@ void ledger_disown_all(struct ledger *ledger);
 void ledger_set_inode(struct ledger *ledger, const char *name, uint64_t inode);
 void ledger_set_source(struct ledger *ledger, const char *name, const char *source);
 void ledger_set_access(struct ledger *ledger, const char *name, const char *access);
+
+/* Does nothing unless the name has an entry. Equal modes unset both. */
+void ledger_set_modes(struct ledger *ledger, const char *name, mode_t full, mode_t set);

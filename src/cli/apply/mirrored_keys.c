@@ -198,7 +198,8 @@ mirrored_keys_on_change(void *context, const char *name, bool is_removed)
 		return;
 	/* Programs written for 0.2 expect no such rows in their first run. */
 	if (is_removed && keys->batch.run_count == 0 &&
-		!invocation_has(invocation, "once"))
+		!invocation_has(invocation, "once") &&
+		!invocation_has(invocation, "if-changed"))
 		return;
 	key = key_of(keys, name);
 	row = mem_format("%s\t%s\n", is_removed ? "gone" : "set", key);

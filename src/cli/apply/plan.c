@@ -115,6 +115,24 @@ choice_for(const struct plan *plan, int mode, bool is_directory)
 	return choice;
 }
 
+/* The host's own file returns as it was, whatever the options say. */
+static struct access_choice
+choice_for_file(const struct plan *plan, const struct file *file)
+{
+	struct access_choice choice =
+		file->is_foreign ? ACCESS_NOT_CHOSEN : choice_for(plan, -1, false);
+	struct file_access *access = file_access_parse(file->access);
+
+	if (file->is_link || choice.mode < 0)
+		choice.mode = file->mode;
+	if (access != NULL) {
+		choice.uid = access->uid;
+		choice.gid = access->gid;
+	}
+	file_access_free(access);
+	return choice;
+}
+
 /* Reads the access of what look() has found in the entered directory, and remembers it
  * for when that is gone. */
 static struct file_access *
@@ -148,6 +166,93 @@ remembered_access(const struct plan *plan, const char *name)
 	if (access != NULL && !file_name_is_directory(name))
 		access->mode &= 0777;
 	return access;
+}
+
+/* --- the modes of directories --- */
+
+/* Returns the permissions that a directory may have; 0 for any. */
+static mode_t
+mode_limit_of(const struct plan *plan, const char *name)
+{
+	return (mode_t)json_integer_value(
+		json_object_get(plan->request->directory_modes, name));
+}
+
+/* Returns the permissions that a directory would have if no limit had been applied. If
+ * somebody has changed its mode since then, that is their choice. */
+static mode_t
+full_mode_of(const struct plan *plan, const char *name, mode_t mode)
+{
+	const struct ledger_entry *entry = ledger_find(plan->ledger, name);
+
+	mode &= 0777;
+	return entry != NULL && entry->set_mode != 0 && entry->set_mode == mode
+		       ? entry->full_mode
+		       : mode;
+}
+
+static void
+limit_new_directory(const struct plan *plan, struct step *step)
+{
+	mode_t limit = mode_limit_of(plan, step->name);
+
+	if (limit == 0)
+		return;
+	if (step->access == NULL) {
+		step->full_mode = 0777 & ~file_access_umask();
+		step->mode = limit & ~file_access_umask();
+		return;
+	}
+	step->full_mode = full_mode_of(plan, step->name, step->access->mode);
+	step->mode = step->full_mode & limit;
+	step->access->mode = (step->access->mode & 07000) | step->mode;
+}
+
+static void
+add_mode_change(
+	struct plan *plan, const char *name, const struct stat *status, mode_t mode)
+{
+	struct step *step = transaction_add(plan->transaction, STEP_CHMOD, name);
+
+	step->access = file_access_read(-1, status);
+	step->access->mode = status->st_mode & 0777;
+	step->full_mode = full_mode_of(plan, name, status->st_mode);
+	step->mode = mode;
+	step->is_early = (mode & ~status->st_mode) == 0;
+}
+
+/* Permissions are removed before the new files appear, and added after the old ones
+ * have gone. */
+static void
+limit_directory(struct plan *plan, const char *name)
+{
+	mode_t limit = mode_limit_of(plan, name);
+	struct stat status;
+
+	if (limit == 0)
+		ledger_set_modes(plan->ledger, name, 0, 0);
+	if (limit == 0 || !ledger_owns(plan->ledger, name) ||
+		find_step(plan, name) != NULL || !look(plan, name, &status) ||
+		!S_ISDIR(status.st_mode))
+		return;
+
+	mode_t old = status.st_mode & 0777;
+	mode_t new = full_mode_of(plan, name, old) & limit;
+
+	if ((old & ~new) != 0)
+		add_mode_change(plan, name, &status, old & new);
+	if ((new & ~old) != 0)
+		add_mode_change(plan, name, &status, new);
+}
+
+static void
+limit_directories(struct plan *plan)
+{
+	const char *name;
+	json_t *limit;
+
+	json_object_foreach(plan->request->directory_modes, name, limit)
+		limit_directory(plan, name);
 }
 
 /* --- directories --- */
@@ -200,6 +305,7 @@ enter_one(struct plan *plan, const char *name, bool creates)
 		step->is_early = plan->is_new = true;
 		step->access = remembered_access(plan, name);
 		step->choice = choice_for(plan, -1, true);
+		limit_new_directory(plan, step);
 	}
 	file_access_free(plan->access);
 	plan->access = access;
@@ -340,6 +446,16 @@ signature_of(const struct plan *plan, const struct stat *status)
 }
 
 static bool
+has_target(const struct plan *plan, struct bytes target)
+{
+	char *found = link_read_at(plan->parent.fd, plan->parent.leaf);
+	bool is_same = found != NULL && bytes_equal(bytes_of_string(found), target);
+
+	free(found);
+	return is_same;
+}
+
+static bool
 has_content(const struct plan *plan, const struct stat *status, struct bytes content)
 {
 	if (!S_ISREG(status->st_mode) || (uint64_t)status->st_size != content.len)
@@ -362,9 +478,14 @@ add_write(struct plan *plan, enum step_kind kind, const struct file *file,
 {
 	struct step *step = transaction_add(plan->transaction, kind, file->name);
 
+	if (file->access[0] != '\0') {
+		file_access_free(access);
+		access = file_access_parse(file->access);
+	}
 	step->access = access != NULL ? access : remembered_access(plan, file->name);
-	step->choice = choice_for(plan, file->mode, false);
+	step->choice = choice_for_file(plan, file);
 	step->content = file->content;
+	step->is_link = file->is_link;
 }
 
 static void
@@ -385,14 +506,15 @@ adopt(struct plan *plan, const char *name, const struct stat *status)
 static bool
 plan_replacement(struct plan *plan, struct file *file, const struct stat *status)
 {
-	struct access_choice choice = choice_for(plan, file->mode, false);
+	struct access_choice choice = choice_for_file(plan, file);
 	uint64_t signature = signature_of(plan, status);
 	struct file_access *access = NULL;
 
 	if (signature != 0 && signature == file->signature)
 		return true;
 
-	bool is_same = has_content(plan, status, file->content);
+	bool is_same = file->is_link ? has_target(plan, file->content)
+				     : has_content(plan, status, file->content);
 	bool is_widened =
 		choice.mode >= 0 && ((mode_t)choice.mode & ~status->st_mode) != 0;
 
@@ -401,8 +523,9 @@ plan_replacement(struct plan *plan, struct file *file, const struct stat *status
 		return fail(EEXIST);
 	if (S_ISREG(status->st_mode)) {
 		access = observe(plan, file->name, status, file->mode);
-	} else if (S_ISLNK(status->st_mode) &&
+	} else if (S_ISLNK(status->st_mode) && file->mode < 0 && !file->is_link &&
 		   ledger_access_of(plan->ledger, file->name) == NULL) {
+		/* Not for a release, which could have chosen the target. */
 		char *path = mem_format("%s/%s", plan->request->path, file->name);
 
 		access = file_access_of_link(path);
@@ -564,6 +687,8 @@ plan_make(const struct plan_request *request, struct transaction *transaction,
 
 	int error = plan_changes(&plan) && plan_applied(&plan) ? 0 : errno;
 
+	if (error == 0)
+		limit_directories(&plan);
 	parent_close(&plan.parent);
 	leave(&plan);
 	json_decref(plan.planned);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
+#include <jansson.h>
 #include <stdbool.h>
 
 #include "cli/apply/file_set.h"
@@ -24,6 +25,7 @@ struct plan_request {
 	const struct file_set *applied;
 	const struct file_set *changes; /* which override `applied` */
 	bool checks_all;                /* all applied files, not only the changes */
+	json_t *directory_modes;        /* see applier_set_directory_modes(); or NULL */
 
 	/* Called for a file that cannot exist, with the reason as an errno: EEXIST if
 	 * somebody else's file has the name. */

@@ -65,7 +65,9 @@ programs_run(
 	struct supervisor *supervisor, struct program program, struct failure *failure)
 {
 	struct loop *loop = &supervisor->loop;
-	uint64_t until_ms = loop_now() + PROGRAMS_LIMIT_MS;
+	unsigned limit_ms =
+		program.limit_ms != 0 ? program.limit_ms : PROGRAMS_LIMIT_MS;
+	uint64_t until_ms = loop_now() + limit_ms;
 	enum event cause = EVENT_CHECK;
 
 	start(loop, program);
@@ -81,8 +83,8 @@ programs_run(
 	if (cause == EVENT_SIGNAL)
 		return PROGRAMS_SIGNALLED;
 	if (cause == EVENT_TIME)
-		failure_report(failure, 0, "%s did not finish within %d s%s",
-			program.name, PROGRAMS_LIMIT_MS / 1000, program.effect);
+		failure_report(failure, 0, "%s did not finish within %u s%s",
+			program.name, limit_ms / 1000, program.effect);
 	else if (loop->check.status != 0)
 		failure_report(failure, 0, "%s failed with exit status %d%s",
 			program.name, loop->check.status, program.effect);

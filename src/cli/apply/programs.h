@@ -23,7 +23,8 @@ struct program {
 	const char *command;       /* this is run by the shell */
 	const char *name;          /* begins the message for a failure, */
 	const char *effect;        /* and this ends it */
-	bool is_captured; /* the end of its output becomes part of the failure */
+	bool is_captured;  /* the end of its output becomes part of the failure */
+	unsigned limit_ms; /* 0 for PROGRAMS_LIMIT_MS */
 };
 
 /* Returns the exit status, and reports a failure. */

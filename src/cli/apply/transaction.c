@@ -20,7 +20,6 @@
 #include "os/clock.h"
 #include "os/file.h"
 
-#define UNDO_NAME FILE_NAME_RESERVED ".undo"
 #define LOG_NAME "log"
 #define DIRECTORY_FLAGS (O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)
 
@@ -102,6 +101,12 @@ is_absent(void)
 	       errno == ELOOP || errno == ENAMETOOLONG;
 }
 
+static int
+state_directory_of(const struct transaction *transaction)
+{
+	return transaction->ledger->file.directory;
+}
+
 /* --- passes over the steps --- */
 
 enum pass {
@@ -166,7 +171,7 @@ write_log(struct transaction *transaction)
 	fprintf(stream, "%" PRIx64 "\n", transaction->id);
 	for (size_t i = 0; i < transaction->count; i++) {
 		const struct step *step = &transaction->steps[i];
-		char *detail = step->kind == STEP_RMDIR
+		char *detail = step->kind == STEP_RMDIR || step->kind == STEP_CHMOD
 				       ? file_access_format(step->access)
 				       : mem_format("%" PRIx64,
 						 step->kind == STEP_CREATE
@@ -186,7 +191,7 @@ write_log(struct transaction *transaction)
 
 	free(text);
 	return is_done && directory_flush(transaction->undo) &&
-	       directory_flush(transaction->directory);
+	       directory_flush(state_directory_of(transaction));
 }
 
 static bool
@@ -195,7 +200,7 @@ read_step(struct transaction *transaction, char *line)
 	char *name = strlen(line) > 4 ? strchr(line + 4, ' ') : NULL;
 	struct step *step;
 
-	if (name == NULL || strchr("crdmx", line[0]) == NULL ||
+	if (name == NULL || strchr("crdmxa", line[0]) == NULL ||
 		!file_name_is_valid_entry(name + 1))
 		return false;
 	*name++ = '\0';
@@ -248,7 +253,7 @@ remove_log(struct transaction *transaction)
 		unlinkat(transaction->undo, entry->d_name, 0);
 	closedir(stream);
 	transaction->undo = -1;
-	unlinkat(transaction->directory, UNDO_NAME, AT_REMOVEDIR);
+	unlinkat(state_directory_of(transaction), TRANSACTION_UNDO_NAME, AT_REMOVEDIR);
 	return true;
 }
 
@@ -271,12 +276,45 @@ static bool
 make_directory(struct transaction *transaction, const struct step *step,
 	const struct parent *parent)
 {
-	if (mkdirat(parent->fd, parent->leaf, step->access != NULL ? 0700 : 0777) != 0)
+	mode_t mode = step->mode != 0 ? step->mode : 0777;
+
+	if (mkdirat(parent->fd, parent->leaf, step->access != NULL ? 0700 : mode) != 0)
 		return false;
 
 	int fd = openat(parent->fd, parent->leaf, DIRECTORY_FLAGS);
 
 	return close_keeping_errno(fd, fd >= 0 && claim(transaction, step, fd));
+}
+
+/* Keeps the set-group-ID and sticky bits. */
+static bool
+change_mode(const struct parent *parent, mode_t mode)
+{
+	int fd = openat(parent->fd, parent->leaf, DIRECTORY_FLAGS);
+	struct stat status;
+
+	return close_keeping_errno(
+		fd, fd >= 0 && fstat(fd, &status) == 0 &&
+			    fchmod(fd, (status.st_mode & 07000) | (mode & 0777)) == 0 &&
+			    directory_flush(fd));
+}
+
+static bool
+make_temporary_link(struct transaction *transaction, const struct step *step,
+	const struct places *places)
+{
+	int directory = places->parent.fd;
+	struct stat status;
+
+	if (symlinkat((const char *)step->content.data, directory, places->temporary) !=
+			0 ||
+		fchownat(directory, places->temporary, step->choice.uid,
+			step->choice.gid, AT_SYMLINK_NOFOLLOW) != 0 ||
+		fstatat(directory, places->temporary, &status, AT_SYMLINK_NOFOLLOW) !=
+			0)
+		return false;
+	ledger_set_inode(transaction->ledger, step->name, status.st_ino);
+	return true;
 }
 
 static bool
@@ -323,6 +361,8 @@ prepare(struct transaction *transaction, struct step *step, const struct places 
 {
 	if (step->kind == STEP_MKDIR)
 		return make_directory(transaction, step, &places->parent);
+	if (step->kind == STEP_CHMOD && step->is_early)
+		return change_mode(&places->parent, step->mode);
 	if (step->kind == STEP_REMOVE && step->is_early)
 		return move_to_backup(transaction, places);
 	if (step->kind == STEP_REPLACE &&
@@ -333,6 +373,8 @@ prepare(struct transaction *transaction, struct step *step, const struct places 
 			return false;
 		step->lacks_link = true;
 	}
+	if (step->is_link)
+		return make_temporary_link(transaction, step, places);
 	return (step->kind != STEP_CREATE && step->kind != STEP_REPLACE) ||
 	       write_temporary(transaction, step, places);
 }
@@ -346,6 +388,8 @@ publish(struct transaction *transaction, struct step *step, const struct places 
 		return true;
 	if (step->kind == STEP_REMOVE)
 		return move_to_backup(transaction, places);
+	if (step->kind == STEP_CHMOD)
+		return change_mode(parent, step->mode);
 	if (step->kind == STEP_RMDIR)
 		return unlinkat(parent->fd, parent->leaf, AT_REMOVEDIR) == 0;
 	return (!step->lacks_link || move_to_backup(transaction, places)) &&
@@ -373,9 +417,10 @@ transaction_perform(struct transaction *transaction)
 	if (transaction->count == 0)
 		return true;
 	move_early_steps_first(transaction);
-	if (mkdirat(transaction->directory, UNDO_NAME, 0700) != 0)
+	if (mkdirat(state_directory_of(transaction), TRANSACTION_UNDO_NAME, 0700) != 0)
 		return false;
-	transaction->undo = openat(transaction->directory, UNDO_NAME, DIRECTORY_FLAGS);
+	transaction->undo = openat(state_directory_of(transaction),
+		TRANSACTION_UNDO_NAME, DIRECTORY_FLAGS);
 	return transaction->undo >= 0 && write_log(transaction) &&
 	       each_step(transaction, PASS_STRICT, prepare) &&
 	       each_step(transaction, PASS_STRICT, flush_temporary) &&
@@ -395,6 +440,9 @@ transaction_commit(struct transaction *transaction)
 
 		if (step->kind == STEP_REMOVE || step->kind == STEP_RMDIR)
 			ledger_set_inode(transaction->ledger, step->name, 0);
+		if (step->mode != 0)
+			ledger_set_modes(transaction->ledger, step->name,
+				step->full_mode, step->mode);
 	}
 	return true;
 }
@@ -429,11 +477,17 @@ is_superseded(const struct step *step, const struct parent *parent)
 
 	if (step->hash == 0)
 		return false;
+
+	char *target = link_read_at(parent->fd, parent->leaf);
+
 	buffer_init(&found, CREATED_SIZE_MAX);
-	if (file_read_at(parent->fd, parent->leaf, &found))
+	if (target != NULL)
+		is_other = hash_bytes(bytes_of_string(target), 0) != step->hash;
+	else if (file_read_at(parent->fd, parent->leaf, &found))
 		is_other = hash_bytes(buffer_bytes(&found), 0) != step->hash;
 	else
-		is_other = errno == EFBIG || errno == ELOOP || errno == ESPIPE;
+		is_other = errno == EFBIG || errno == ESPIPE;
+	free(target);
 	buffer_fini(&found);
 	return is_other;
 }
@@ -461,6 +515,11 @@ revert(struct transaction *transaction, struct step *step, const struct places *
 	case STEP_RMDIR:
 		return make_directory(transaction, step, parent) || errno == EEXIST ||
 		       errno == ENOENT;
+	case STEP_CHMOD:
+		/* If it is not permitted, neither was the step. */
+		return step->access == NULL ||
+		       change_mode(parent, step->access->mode) || is_absent() ||
+		       errno == EPERM;
 	}
 	return false;
 }
@@ -482,11 +541,12 @@ transaction_undo(struct transaction *transaction)
 }
 
 bool
-transaction_is_pending(int directory)
+transaction_is_pending(int state_directory)
 {
 	struct stat status;
 
-	return fstatat(directory, UNDO_NAME, &status, AT_SYMLINK_NOFOLLOW) == 0;
+	return fstatat(state_directory, TRANSACTION_UNDO_NAME, &status,
+		       AT_SYMLINK_NOFOLLOW) == 0;
 }
 
 bool
@@ -496,7 +556,8 @@ transaction_recover(int directory, struct ledger *ledger, bool *ret_was_undone)
 	bool is_done;
 
 	transaction_init(&transaction, directory, ledger);
-	transaction.undo = openat(directory, UNDO_NAME, DIRECTORY_FLAGS);
+	transaction.undo = openat(state_directory_of(&transaction),
+		TRANSACTION_UNDO_NAME, DIRECTORY_FLAGS);
 	if (transaction.undo < 0) {
 		*ret_was_undone = false;
 		return errno == ENOENT;

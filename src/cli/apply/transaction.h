@@ -6,6 +6,7 @@
 #include <stdint.h>
 
 #include "base/bytes.h"
+#include "cli/apply/file_name.h"
 #include "cli/apply/ledger.h"
 #include "cli/io/file_access.h"
 
@@ -15,8 +16,11 @@
  * The steps are first written to .rumor-mirror.undo/log. New files are then written
  * under temporary names beside their targets, where they inherit group and ACL, and
  * each old file gets a hard link in .rumor-mirror.undo/. When all that is on disk, the
- * files are renamed in one pass. Removing the log commits the transaction.
+ * files are renamed in one pass. Removing the log commits the transaction. The undo
+ * directory is beside the ledger.
  */
+
+#define TRANSACTION_UNDO_NAME FILE_NAME_RESERVED ".undo"
 
 /* The values are the letters in the log. */
 enum step_kind {
@@ -25,6 +29,7 @@ enum step_kind {
 	STEP_REMOVE = 'd',
 	STEP_MKDIR = 'm',
 	STEP_RMDIR = 'x',
+	STEP_CHMOD = 'a', /* of a directory, from that of `access` to `mode` */
 };
 
 struct step {
@@ -37,6 +42,11 @@ struct step {
 	struct file_access *access; /* NULL for the default */
 	struct access_choice choice;
 	struct bytes content; /* borrowed */
+	bool is_link;         /* so the content is a string */
+
+	/* For a directory that is narrowed; otherwise 0. See ledger_set_modes(). */
+	mode_t full_mode;
+	mode_t mode;
 
 	int fd;          /* of the new file until it is flushed; otherwise -1 */
 	uint64_t hash;   /* of a created file, if the step was read from the log */
@@ -73,8 +83,8 @@ bool transaction_commit(struct transaction *transaction);
 /* If this fails the log stays, for transaction_recover(). */
 bool transaction_undo(struct transaction *transaction);
 
-/* Whether a transaction has left something behind in the directory. */
-bool transaction_is_pending(int directory);
+/* Whether a transaction has left something behind in the ledger's directory. */
+bool transaction_is_pending(int state_directory);
 
 /* Undoes it, unless it was committed. */
 bool transaction_recover(int directory, struct ledger *ledger, bool *ret_was_undone);

@@ -41,6 +41,8 @@ on_program_exit(void *context, int status)
 			mirror->invocation->command_line[0], status);
 	mirror->needs_reload |= status != 0;
 	mirror->has_reloaded = status == 0;
+	if (!mirror->needs_reload)
+		applier_note_reload(mirror->applier);
 	batch_end(&mirror->keys.batch, status != 0, loop_now());
 }
 
@@ -165,6 +167,8 @@ run_connected(struct mirror *mirror, uint64_t until_ms)
 	struct invocation *invocation = mirror->invocation;
 	enum rumor_result result;
 
+	mirror->needs_reload = !invocation_has(invocation, "if-changed") ||
+			       applier_needs_reload(mirror->applier);
 	loop_catch_signals(&mirror->supervisor.loop);
 	result = mirrored_keys_start(
 		&mirror->keys, &mirror->supervisor, mirror->applier);
@@ -186,7 +190,6 @@ run(struct invocation *invocation)
 	struct mirror mirror = {
 		.invocation = invocation,
 		.supervisor = {invocation, &hooks, .context = &mirror},
-		.needs_reload = true,
 	};
 	enum rumor_result result = applier_check_options(invocation, true);
 
@@ -196,7 +199,8 @@ run(struct invocation *invocation)
 		return report_usage(
 			invocation, "--once excludes --retry and --debounce");
 	/* At boot, services may need their files before the daemon is there. */
-	if (result == RUMOR_OK && applier_was_interrupted(invocation->operands[1]))
+	if (result == RUMOR_OK &&
+		applier_was_interrupted(invocation, invocation->operands[1]))
 		result = open_directory(&mirror);
 	if (result == RUMOR_OK)
 		result = supervisor_connect(&mirror.supervisor, invocation->timeout_ms);
@@ -213,6 +217,8 @@ static const struct option_entry options[] = {
 	APPLIER_OPTIONS,
 	BATCH_OPTIONS,
 	{.name = "once", .summary = "update the files, run PROGRAM and exit"},
+	{.name = "if-changed",
+		.summary = "run PROGRAM at startup only if a file has changed"},
 	{.name = "no-hold",
 		.summary = "remove files even if the node has lost its state"},
 	{0},

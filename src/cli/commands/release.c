@@ -12,6 +12,7 @@ static const struct command *const subcommands[] = {
 	&command_release_rollback,
 	&command_release_resume,
 	&command_release_abort,
+	&command_release_delete,
 	NULL,
 };
 

@@ -52,6 +52,7 @@ load_directory(struct invocation *invocation, const char *path, struct bundle *b
 
 	if (result == RUMOR_OK)
 		result = bundle_scan(bundle, path,
+			invocation_arguments(invocation, "exclude"),
 			(size_t)field_count(
 				json_object_get(info, "limits"), "value_bytes"));
 	json_decref(info);
@@ -120,9 +121,11 @@ is_binary(struct bytes content)
 	return !bytes_is_utf8(content) || memchr(content.data, 0, content.len) != NULL;
 }
 
-/* Returns a unified diff, or NULL after a failure, which is reported; free() it. */
+/* These return a unified diff, or NULL after a failure, which is reported; free() it.
+ */
+
 static char *
-diff_text(
+diff_content(
 	const char *path, const struct bundle_file *from, const struct bundle_file *to)
 {
 	if (bytes_equal(content_of(from), content_of(to)))
@@ -150,10 +153,36 @@ diff_text(
 	return text;
 }
 
+/* Shows a link as a file with one line, so that its target is not taken for content. */
+static char *
+diff_text(
+	const char *path, const struct bundle_file *from, const struct bundle_file *to)
+{
+	const struct bundle_file *sides[] = {from, to};
+	struct bundle_file links[2] = {{0}};
+
+	for (size_t i = 0; i < 2; i++) {
+		if (sides[i] == NULL || !sides[i]->is_link)
+			continue;
+		links[i].content = mem_format(
+			"symbolic link to %s\n", (const char *)sides[i]->content);
+		links[i].len = strlen(links[i].content);
+		sides[i] = &links[i];
+	}
+
+	char *text = diff_content(path, sides[0], sides[1]);
+
+	free(links[0].content);
+	free(links[1].content);
+	return text;
+}
+
 static json_t *
 mode_of(const struct bundle_file *file)
 {
-	return file != NULL ? json_sprintf("%04o", file->mode) : json_null();
+	if (file == NULL)
+		return json_null();
+	return file->is_link ? json_string("link") : json_sprintf("%04o", file->mode);
 }
 
 static enum rumor_result
@@ -172,7 +201,8 @@ write_change(const struct invocation *invocation, const char *path,
 			change, "old_mode", mode_of(from), "new_mode", mode_of(to),
 			"diff", text));
 	} else {
-		if (from != NULL && to != NULL && from->mode != to->mode)
+		if (from != NULL && to != NULL && from->mode != to->mode &&
+			!from->is_link && !to->is_link)
 			output_line("%s %s (mode %04o to %04o)", change, path,
 				from->mode, to->mode);
 		else
@@ -183,11 +213,36 @@ write_change(const struct invocation *invocation, const char *path,
 	return RUMOR_NEGATIVE;
 }
 
+/* Directories come and go with their files, so only a change of mode is shown. */
+static enum rumor_result
+compare_directories(const struct invocation *invocation, const struct bundle *from,
+	const struct bundle *to)
+{
+	enum rumor_result result = RUMOR_OK;
+	const char *name;
+	json_t *mode;
+
+	json_object_foreach(to->directories, name, mode)
+	{
+		int modes[] = {bundle_directory_mode(from, name),
+			bundle_directory_mode(to, name)};
+		const struct bundle_file old = {
+			.mode = modes[0] < 0 ? 0755 : (unsigned)modes[0]};
+		const struct bundle_file new = {
+			.mode = modes[1] < 0 ? 0755 : (unsigned)modes[1]};
+
+		if (json_object_get(from->directories, name) != NULL &&
+			!bundle_directory_equal(from, to, name))
+			result = write_change(invocation, name, &old, &new);
+	}
+	return result;
+}
+
 static enum rumor_result
 compare(const struct invocation *invocation, const struct bundle *from,
 	const struct bundle *to)
 {
-	enum rumor_result result = RUMOR_OK;
+	enum rumor_result result = compare_directories(invocation, from, to);
 	size_t i = 0;
 	size_t j = 0;
 
@@ -233,7 +288,8 @@ run(struct invocation *invocation)
 	return result;
 }
 
-static const struct option_entry options[] = {OPTION_ALLOWED_SIGNERS, OPTION_JSON, {0}};
+static const struct option_entry options[] = {
+	OPTION_EXCLUDE, OPTION_ALLOWED_SIGNERS, OPTION_JSON, {0}};
 
 const struct command command_release_diff = {
 	.name = "release diff",

@@ -120,7 +120,8 @@ consider(struct release_follower *follower, json_t *document)
 		follower->read_ms = loop_now() + RECHECK_MS;
 	} else if (value.serial != follower->installer.state.control.serial ||
 		   !control_value_equal(&value, &follower->installer.state.control)) {
-		installer_accept(&follower->installer, &value);
+		installer_accept(&follower->installer, &value,
+			follower->presence.node != NULL ? follower->presence.node : "");
 	}
 	control_value_fini(&value);
 	return error;
@@ -183,7 +184,7 @@ update_report(struct release_follower *follower)
 	struct follower_report current = installer_report(&follower->installer);
 	struct presence *presence = &follower->presence;
 	/* A pusher waits for each serial of the admitted hosts. */
-	bool can_wait = current.outcome == FOLLOWER_OK &&
+	bool can_wait = current.outcome == FOLLOWER_OK && presence->node != NULL &&
 			!control_value_admits(
 				&follower->installer.state.control, presence->node);
 	json_t *former = json_incref(presence->fact);
@@ -313,15 +314,67 @@ reports_prefix(const struct release_follower *follower, const char *key)
 	return prefix;
 }
 
+/* --- --once --- */
+
+/* Returns RUMOR_TIMEOUT, unreported, while the bundle is missing. No pusher knows this
+ * follower, so it never takes a candidate. */
+static enum rumor_result
+install_stable(struct release_follower *follower)
+{
+	struct installer *installer = &follower->installer;
+	const char *name = follower->repository.name;
+	enum rumor_result result = read_control(follower);
+
+	if (result != RUMOR_OK)
+		return report_failure(follower->invocation, result, NULL);
+	if (follower->repository.version == NULL)
+		return report(RUMOR_NEGATIVE, "no release named %s", name);
+	if (follower->rejection != NULL)
+		return report(RUMOR_DENIED, "%s: %s", name, follower->rejection);
+	if (!sha256_is_set(&installer->state.control.stable))
+		return report(RUMOR_NEGATIVE, "%s has no stable release", name);
+	installer_advance(installer, "");
+
+	enum follower_status outcome = installer_report(installer).outcome;
+
+	if (outcome == FOLLOWER_WAITING)
+		return RUMOR_TIMEOUT;
+	update_report(follower);
+	return outcome == FOLLOWER_OK ? RUMOR_OK : RUMOR_NEGATIVE;
+}
+
+static enum rumor_result
+run_once(struct release_follower *follower)
+{
+	struct supervisor *supervisor = &follower->supervisor;
+	uint64_t until_ms = loop_now() + follower->invocation->timeout_ms;
+	enum rumor_result result = supervisor_await_listing(
+		supervisor, until_ms, follower->invocation->operands[1]);
+
+	if (result != RUMOR_OK)
+		return result;
+	do
+		result = install_stable(follower);
+	while (result == RUMOR_TIMEOUT &&
+		supervisor_wait(supervisor, until_ms) != EVENT_TIME);
+	if (result == RUMOR_TIMEOUT && follower->installer.obstacle != NULL)
+		report(result, "%s: %s", follower->repository.name,
+			follower->installer.obstacle);
+	return result;
+}
+
+/* --- the command --- */
+
 static enum rumor_result
 follow_release(struct release_follower *follower)
 {
+	bool is_once = invocation_has(follower->invocation, "once");
 	char *key = layout_key(follower->repository.name, "");
 	char *reports = reports_prefix(follower, key);
 	const char *const prefixes[] = {key, reports};
 	const struct rumor_watch watch = {
 		.prefixes = prefixes,
-		.prefix_count = 2,
+		.prefix_count = is_once ? 1 : 2,
 		.keys_only = true,
 		.handler = on_change,
 		.no_hold = true, /* deleted keys remove no files */
@@ -333,7 +386,9 @@ follow_release(struct release_follower *follower)
 
 	free(reports);
 	free(key);
-	return result == RUMOR_OK ? supervisor_run(&follower->supervisor) : result;
+	if (result != RUMOR_OK)
+		return result;
+	return is_once ? run_once(follower) : supervisor_run(&follower->supervisor);
 }
 
 static enum rumor_result
@@ -385,13 +440,12 @@ run(struct invocation *invocation)
 
 	if (result == RUMOR_OK)
 		result = prepare(&follower);
-	if (result == RUMOR_OK) {
-		/* The files are whole, so at boot the service need not wait for the
-		 * cluster. */
+	/* The files are whole, so at boot the service need not wait for the cluster. */
+	if (result == RUMOR_OK && !invocation_has(invocation, "once"))
 		service_ready("following");
+	if (result == RUMOR_OK)
 		result = supervisor_connect(
 			&follower.supervisor, invocation->timeout_ms);
-	}
 	if (result == RUMOR_OK) {
 		verify_stored(&follower);
 		presence_init(
@@ -414,6 +468,8 @@ static const struct option_entry options[] = {
 		.summary = "fail if this shell command fails after the reload"},
 	{"settle", "TIME", "wait before the health check (1s)", .param = "settle_ms",
 		.kind = OPTION_PAUSE},
+	{.name = "outside-links", .summary = "accept symbolic links with any target"},
+	{.name = "once", .summary = "install the stable release and exit"},
 	OPTION_ALLOWED_SIGNERS,
 	OPTION_JSON,
 	{0},
@@ -427,7 +483,7 @@ const struct command command_release_follow = {
 		"PROGRAM "
 		"to reload the service, then --health, and reports the outcome to the "
 		"cluster. Other files in DIRECTORY are left alone. Runs until it is "
-		"stopped.",
+		"stopped, unless --once is given.",
 	.options = options,
 	.run = run,
 };

@@ -1,12 +1,10 @@
 /* SPDX-License-Identifier: MIT */
-#include <pwd.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "base/bytes.h"
 #include "base/mem.h"
-#include "base/printable.h"
 #include "base/timestamp.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
@@ -17,10 +15,12 @@
 #include "cli/release/pusher.h"
 #include "cli/release/repository.h"
 #include "cli/release/rollout.h"
+#include "cli/release/withdrawals.h"
 #include "cli/run/daemon.h"
 #include "client/rumor.h"
 #include "format/control_value.h"
 #include "format/field.h"
+#include "format/layout.h"
 #include "format/sha256.h"
 #include "os/clock.h"
 #include "os/option.h"
@@ -40,15 +40,72 @@ set_stages(struct pusher *pusher)
 		pusher->control.batch = field_count(params, "batch");
 	if (json_object_get(params, "pause_ms") != NULL)
 		pusher->control.pause_ms = field_count(params, "pause_ms");
+	json_object_update(pusher->skipped, pusher->control.skipped);
+	json_decref(pusher->control.skipped);
+	pusher->control.skipped = json_copy(pusher->skipped);
+}
+
+static bool
+is_staged(const struct invocation *invocation)
+{
+	return invocation_has(invocation, "batch") ||
+	       invocation_has(invocation, "canary");
 }
 
 static enum rumor_result
 check_stages(const struct invocation *invocation)
 {
-	return invocation_has(invocation, "pause") &&
-			       !invocation_has(invocation, "batch")
-		       ? report_usage(invocation, "--pause requires --batch")
+	return invocation_has(invocation, "pause") && !is_staged(invocation)
+		       ? report_usage(
+				 invocation, "--pause requires --batch or --canary")
 		       : RUMOR_OK;
+}
+
+static bool
+has_private_directory(const struct bundle *bundle)
+{
+	const char *name;
+	json_t *mode;
+
+	json_object_foreach(bundle->directories, name, mode)
+	{
+		if ((json_integer_value(mode) & 0055) != 0055)
+			return true;
+	}
+	return false;
+}
+
+/* Followers of release 0.3 cannot read links, and ignore the modes of directories. */
+static enum rumor_result
+check_old_followers(const struct pusher *pusher, const struct bundle *bundle)
+{
+	enum rumor_result result = RUMOR_OK;
+	char *hosts = NULL;
+
+	for (size_t i = 0; i < pusher->followers.count; i++) {
+		const struct known_follower *follower = &pusher->followers.all[i];
+
+		if (follower->document != NULL &&
+			follower->fact.format < RELEASE_FORMAT_LINKS)
+			progress_list_name(&hosts, follower->node);
+	}
+	if (hosts != NULL && bundle_has_links(bundle))
+		result = report(RUMOR_INVALID,
+			"the release has symbolic links, which the followers on %s "
+			"cannot install; upgrade and "
+			"restart them, or omit the links with --exclude; to retire a "
+			"follower, stop it and "
+			"run rumor del --prefix @self/" RELEASE_ROOT
+			"%s/ there, or rumor forget --safe HOST if the host is gone",
+			hosts, pusher->repository.name);
+	else if (hosts != NULL && has_private_directory(bundle))
+		report(RUMOR_OK,
+			"warning: the release has private directories, but the "
+			"followers on %s "
+			"ignore their modes; upgrade and restart them",
+			hosts);
+	free(hosts);
+	return result;
 }
 
 static enum rumor_result
@@ -62,43 +119,22 @@ start_rollout(struct pusher *pusher, const struct sha256 *candidate)
 
 /* --- push --- */
 
-static char *
-author_of(const char *node)
-{
-	const struct passwd *entry = getpwuid(getuid());
-	const char *user = getuid() == 0 ? getenv("SUDO_USER") : NULL;
-
-	if (user == NULL && entry != NULL)
-		user = entry->pw_name;
-
-	char *raw = user != NULL ? mem_format("%s@%s", user, node)
-				 : mem_format("%u@%s", (unsigned)getuid(), node);
-	char *author = printable_string(raw);
-
-	free(raw);
-	return author;
-}
-
 /* Reads the directory. `*ret_text` is the value of the bundle's key; free() it. */
 static enum rumor_result
-make_bundle(struct invocation *invocation, struct bundle *bundle, char **ret_text)
+make_bundle(const struct pusher *pusher, struct bundle *bundle, char **ret_text)
 {
+	const struct invocation *invocation = pusher->repository.invocation;
 	const char *directory = invocation->operands[1];
+	size_t size_max = pusher->value_size_max;
 	char time[TIMESTAMP_TEXT_SIZE];
-	json_t *info = NULL;
-	enum rumor_result result = daemon_ask(invocation, "server.info", NULL, &info);
 
-	if (result != RUMOR_OK)
-		return result;
-
-	size_t size_max =
-		(size_t)field_count(json_object_get(info, "limits"), "value_bytes");
-
-	bundle->author = author_of(field_text(info, "node"));
+	bundle->author = mem_copy_string(pusher->author);
 	bundle->time = mem_copy_string(timestamp_format(clock_wall_ms(), time));
 	bundle->message = mem_copy_string(field_text(invocation->params, "message"));
-	json_decref(info);
-	result = bundle_scan(bundle, directory, size_max);
+
+	enum rumor_result result = bundle_scan(bundle, directory,
+		invocation_arguments(invocation, "exclude"), size_max);
+
 	if (result != RUMOR_OK)
 		return result;
 	if (bundle->file_count == 0 && !invocation_has(invocation, "allow-empty"))
@@ -126,38 +162,95 @@ has_files_of(const struct pusher *pusher, const struct sha256 *digest,
 	return is_same;
 }
 
+/* A scheduled job would otherwise undo a rollback without a word. */
+static void
+warn_if_withdrawn(const struct pusher *pusher, const struct bundle *bundle)
+{
+	const struct control_value *control = &pusher->control;
+	struct sha256 files = bundle_hash_files(bundle);
+	json_t *records = withdrawals_list(&pusher->repository);
+	const json_t *record = withdrawals_find(records, "files_hash", files.hex);
+	char *fate =
+		record != NULL && strcmp(field_text(record, "state"), "replaced") != 0
+			? withdrawal_describe(record)
+			: NULL;
+	const char *hash = field_text(record, "hash");
+
+	/* The record may be gone, and a pusher of release 0.3 writes none. */
+	for (size_t i = 0; fate == NULL && i < control->previous_count; i++) {
+		hash = control->previous[i].digest.hex;
+		if (control->previous[i].is_rolled_back &&
+			has_files_of(pusher, &control->previous[i].digest, bundle))
+			fate = mem_copy_string("rolled back");
+	}
+	if (fate != NULL)
+		report(RUMOR_OK,
+			"warning: these are the files of " SHA256_SHORT
+			", which was %s",
+			hash, fate);
+	free(fate);
+	json_decref(records);
+}
+
+static enum rumor_result
+resume_push(struct pusher *pusher)
+{
+	set_stages(pusher);
+
+	/* Followers reject what is in the store. */
+	enum rumor_result result =
+		pusher->is_recovered ? pusher_write(pusher) : RUMOR_OK;
+
+	if (result == RUMOR_CONFLICT)
+		report(result, "the release %s was changed by somebody else",
+			pusher->repository.name);
+	return result == RUMOR_OK ? rollout_run(pusher, true) : result;
+}
+
+static enum rumor_result
+refuse_second_rollout(const struct pusher *pusher)
+{
+	const char *name = pusher->repository.name;
+	const char *hash = pusher->control.candidate.hex;
+	char *author = repository_find_pusher(&pusher->repository);
+
+	if (author != NULL)
+		report(RUMOR_CONFLICT,
+			"the rollout of " SHA256_SHORT
+			" is unfinished, and %s is running it; wait for it, or "
+			"supersede it with --replace",
+			hash, author);
+	else
+		report(RUMOR_CONFLICT,
+			"the rollout of " SHA256_SHORT
+			" is unfinished; run rumor release resume %s or abort %s, or "
+			"supersede it with --replace",
+			hash, name, name);
+	free(author);
+	return RUMOR_CONFLICT;
+}
+
 static enum rumor_result
 push_bundle(struct pusher *pusher, const struct bundle *bundle, const char *text)
 {
+	const struct invocation *invocation = pusher->repository.invocation;
 	const struct control_value *control = &pusher->control;
-	const char *name = pusher->repository.name;
 
-	if (has_files_of(pusher, &control->candidate, bundle) &&
-		!invocation_has(pusher->repository.invocation, "force")) {
-		set_stages(pusher);
-
-		/* Followers reject what is in the store. */
-		enum rumor_result written =
-			pusher->is_recovered ? pusher_write(pusher) : RUMOR_OK;
-
-		if (written == RUMOR_CONFLICT)
-			report(written, "the release %s was changed by somebody else",
-				name);
-		return written == RUMOR_OK ? rollout_run(pusher, true) : written;
-	}
 	if (sha256_is_set(&control->candidate) &&
-		!invocation_has(pusher->repository.invocation, "force"))
-		return report(RUMOR_CONFLICT,
-			"the rollout of " SHA256_SHORT
-			" is unfinished; wait for it, run rumor "
-			"release resume %s or abort %s, or replace it with --force",
-			control->candidate.hex, name, name);
+		!invocation_has(invocation, "replace") &&
+		!invocation_has(invocation, "force"))
+		return has_files_of(pusher, &control->candidate, bundle)
+			       ? resume_push(pusher)
+			       : refuse_second_rollout(pusher);
 	if (has_files_of(pusher, &control->stable, bundle))
 		return rollout_confirm(pusher);
 
-	enum rumor_result result =
-		repository_set_bundle(&pusher->repository, &bundle->digest, text);
+	enum rumor_result result = check_old_followers(pusher, bundle);
 
+	if (result != RUMOR_OK)
+		return result;
+	warn_if_withdrawn(pusher, bundle);
+	result = repository_set_bundle(&pusher->repository, &bundle->digest, text);
 	if (result != RUMOR_OK)
 		return result;
 	result = start_rollout(pusher, &bundle->digest);
@@ -181,7 +274,7 @@ run_push(struct invocation *invocation)
 			BUNDLE_MESSAGE_LEN_MAX);
 	result = pusher_init(&pusher, invocation, PUSHER_PUSH);
 	if (result == RUMOR_OK)
-		result = make_bundle(invocation, &bundle, &text);
+		result = make_bundle(&pusher, &bundle, &text);
 	if (result == RUMOR_OK)
 		result = push_bundle(&pusher, &bundle, text);
 	free(text);
@@ -247,9 +340,13 @@ roll_back(struct pusher *pusher)
 	if (result != RUMOR_OK)
 		return report(result, "cannot use the bundle " SHA256_SHORT ": %s",
 			target.hex, error);
+	if (!invocation_has(invocation, "force"))
+		result = check_old_followers(pusher, &bundle);
 	bundle_fini(&bundle);
-	return invocation_has(invocation, "batch") ? start_rollout(pusher, &target)
-						   : rollout_switch(pusher, target);
+	if (result != RUMOR_OK)
+		return result;
+	return is_staged(invocation) ? start_rollout(pusher, &target)
+				     : rollout_switch(pusher, target);
 }
 
 static enum rumor_result
@@ -309,22 +406,28 @@ run_abort(struct invocation *invocation)
 	{"batch", "N", "admit N hosts at a time", .param = "batch", .kind = OPTION_COUNT}, \
 	{"pause", "TIME", "wait for this time between batches", .param = "pause_ms", \
 		.kind = OPTION_PAUSE}
+#define OPTION_CANARY \
+	{"canary", "HOST", "admit this host before all others", .param = "canary", .is_list = true}
 #define OPTION_EMERGENCY \
 	{.name = "force", .summary = "do without a quorum or a trusted control value"}
 #define PUSHER_OPTIONS \
+	{"skip", "HOST", "do not wait for this host", .param = "skip", .is_list = true}, \
 	{.name = "sign", .argument = "SSH_KEY", .summary = "sign with this SSH key"}, \
 	OPTION_ALLOWED_SIGNERS, OPTION_JSON, {0}
 /* clang-format on */
 
 static const struct option_entry push_options[] = {
 	{"message", "TEXT", "describe the release", .letter = 'm', .param = "message"},
+	OPTION_EXCLUDE,
 	STAGE_OPTIONS,
+	OPTION_CANARY,
+	{.name = "replace", .summary = "supersede an unfinished rollout"},
 	{.name = "allow-empty", .summary = "accept a directory without files"},
 	{.name = "force", .summary = "replace a rollout or an untrusted control value"},
 	PUSHER_OPTIONS,
 };
 static const struct option_entry rollback_options[] = {
-	STAGE_OPTIONS, OPTION_EMERGENCY, PUSHER_OPTIONS};
+	STAGE_OPTIONS, OPTION_CANARY, OPTION_EMERGENCY, PUSHER_OPTIONS};
 static const struct option_entry resume_options[] = {STAGE_OPTIONS, PUSHER_OPTIONS};
 static const struct option_entry abort_options[] = {OPTION_EMERGENCY, PUSHER_OPTIONS};
 
@@ -348,7 +451,8 @@ const struct command command_release_rollback = {
 	.summary = "return to an earlier release",
 	.text = "Without HASH, goes one release further back each time, or aborts a "
 		"rollout "
-		"that is in progress. All hosts change at once unless --batch is "
+		"that is in progress. All hosts change at once unless --batch or "
+		"--canary is "
 		"given.",
 	.options = rollback_options,
 	.timeout_ms = BATCH_TIMEOUT_MS,

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/mem.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
@@ -13,6 +14,7 @@
 #include "cli/release/inspection.h"
 #include "cli/release/progress.h"
 #include "cli/release/repository.h"
+#include "cli/release/withdrawals.h"
 #include "cli/run/daemon.h"
 #include "client/rumor.h"
 #include "format/control_value.h"
@@ -55,22 +57,46 @@ log_entry(const struct inspection *inspection, const struct sha256 *digest,
 	return entry;
 }
 
+/* Adds what a record knows, and the entry lacks. The record may be NULL. */
 static json_t *
-summary_of(const json_t *entry)
+add_withdrawal(json_t *entry, const json_t *record)
 {
-	return first_line(field_is_true(entry, "available")
-				  ? field_text(entry, "message")
-				  : "(the bundle is missing or invalid)");
+	static const char *const fields[] = {"time", "author", "message",
+		"withdrawn_by", "withdrawn_time", "reason", NULL};
+
+	for (const char *const *field = fields; *field != NULL; field++)
+		if (field_string(entry, *field) == NULL &&
+			field_string(record, *field) != NULL)
+			json_object_set(entry, *field, json_object_get(record, *field));
+	return entry;
 }
 
-static void
-write_log(const struct inspection *inspection, bool is_json)
+static json_t *
+summary_of(const json_t *entry, const json_t *record)
+{
+	const char *message = field_text(entry, "message");
+
+	if (record == NULL)
+		return first_line(field_is_true(entry, "available")
+					  ? message
+					  : "(the bundle is missing or invalid)");
+
+	char *fate = withdrawal_describe(record);
+	json_t *summary = json_sprintf("%.*s%s(%s)", (int)strcspn(message, "\n"),
+		message, message[0] != '\0' ? " " : "", fate);
+
+	free(fate);
+	return summary;
+}
+
+/* Returns the releases that the control value lists, and then those that only have a
+ * record. */
+static json_t *
+log_entries(const struct inspection *inspection, const json_t *records)
 {
 	const struct control_value *control = &inspection->control;
 	json_t *entries = json_array();
-	json_t *rows = json_array();
-	json_t *entry;
-	size_t i;
+	struct sha256 digest;
 
 	if (sha256_is_set(&control->candidate))
 		json_array_append_new(entries,
@@ -78,14 +104,47 @@ write_log(const struct inspection *inspection, bool is_json)
 	if (sha256_is_set(&control->stable))
 		json_array_append_new(
 			entries, log_entry(inspection, &control->stable, "stable"));
-	for (i = 0; i < control->previous_count; i++)
+	for (size_t i = 0; i < control->previous_count; i++) {
+		bool is_rolled_back = control->previous[i].is_rolled_back;
+
+		digest = control->previous[i].digest;
 		json_array_append_new(entries,
-			log_entry(inspection, &control->previous[i].digest,
-				control->previous[i].is_rolled_back ? "rolled-back"
-								    : "previous"));
+			add_withdrawal(
+				log_entry(inspection, &digest,
+					is_rolled_back ? "rolled-back" : "previous"),
+				is_rolled_back
+					? withdrawals_find(records, "hash", digest.hex)
+					: NULL));
+	}
+	for (size_t i = 0; i < json_array_size(records); i++) {
+		const json_t *record = json_array_get(records, i);
+
+		if (sha256_parse(field_text(record, "hash"), &digest) &&
+			!control_value_refers_to(control, &digest))
+			json_array_append_new(entries,
+				add_withdrawal(log_entry(inspection, &digest,
+						       field_text(record, "state")),
+					record));
+	}
+	return entries;
+}
+
+static void
+write_log(const struct inspection *inspection, bool is_json)
+{
+	json_t *records = withdrawals_list(&inspection->repository);
+	json_t *entries = log_entries(inspection, records);
+	json_t *rows = json_array();
+	json_t *entry;
+	size_t i;
+
 	json_array_foreach(entries, i, entry)
 	{
 		const char *state = field_text(entry, "state");
+		const json_t *record = field_string(entry, "withdrawn_by") != NULL
+					       ? withdrawals_find(records, "hash",
+							 field_text(entry, "hash"))
+					       : NULL;
 
 		if (is_json)
 			output_json(entry);
@@ -97,12 +156,13 @@ write_log(const struct inspection *inspection, bool is_json)
 					      short_hash(entry), state,
 					      field_text(entry, "time"),
 					      field_text(entry, "author"),
-					      summary_of(entry)));
+					      summary_of(entry, record)));
 	}
 	output_table(json_pack("[ssssss]", STYLE_BOLD, "HASH", "STATE", "TIME",
 			     "AUTHOR", "MESSAGE"),
 		rows);
 	json_decref(entries);
+	json_decref(records);
 }
 
 static enum rumor_result
@@ -142,7 +202,7 @@ write_release(const struct inspection *inspection, const struct sha256 *digest,
 		return;
 
 	json_t *entry = log_entry(inspection, digest, state);
-	json_t *summary = summary_of(entry);
+	json_t *summary = summary_of(entry, NULL);
 
 	output_line("%-10s " SHA256_SHORT "  %s  %s  %s", state, digest->hex,
 		field_text(entry, "time"), field_text(entry, "author"),
@@ -171,7 +231,42 @@ write_outputs(const json_t *followers)
 
 		output_text(quoted);
 		free(quoted);
+		if (field_string(follower, "warning") != NULL)
+			output_line("%s: warning: %s", field_text(follower, "node"),
+				field_text(follower, "warning"));
 	}
+}
+
+static void
+write_rollout(const json_t *status, size_t admitted_count)
+{
+	const char *state = field_text(status, "rollout");
+
+	if (strcmp(state, "running") == 0)
+		output_line("%-10s running, by %s; hosts admitted: %zu", "rollout",
+			field_text(status, "pusher"), admitted_count);
+	else if (strcmp(state, "abandoned") == 0)
+		output_line("%-10s abandoned; resume or abort it, or push with "
+			    "--replace; hosts admitted: %zu",
+			"rollout", admitted_count);
+	else
+		output_line("%-10s in progress or paused; hosts admitted: %zu",
+			"rollout", admitted_count);
+}
+
+/* A pusher of release 0.3 has no key, so its absence proves nothing. */
+static void
+add_rollout(json_t *status, const struct inspection *inspection)
+{
+	char *pusher = repository_find_pusher(&inspection->repository);
+	const char *state =
+		inspection->control.has_pusher_key ? "abandoned" : "unknown";
+
+	json_object_update_new(status,
+		json_pack("{ss ss* sO*}", "rollout", pusher != NULL ? "running" : state,
+			"pusher", pusher, "skipped",
+			json_object_get(inspection->control.document, "skipped")));
+	free(pusher);
 }
 
 static void
@@ -186,8 +281,7 @@ write_status(const struct inspection *inspection, const json_t *status)
 	write_release(inspection, &control->stable, "stable");
 	write_release(inspection, &control->candidate, "candidate");
 	if (sha256_is_set(&control->candidate))
-		output_line("%-10s in progress or paused; hosts admitted: %zu",
-			"rollout", json_object_size(control->admitted));
+		write_rollout(status, json_object_size(control->admitted));
 	else if (!sha256_is_set(&control->stable))
 		output_line("%-10s none", "stable");
 	for (size_t i = 0; i < json_array_size(followers); i++) {
@@ -253,6 +347,8 @@ show(const struct inspection *inspection, struct followers *followers)
 	bool is_known =
 		inspection->repository.version != NULL || json_array_size(items) > 0;
 
+	if (sha256_is_set(&control->candidate))
+		add_rollout(status, inspection);
 	if (is_known && invocation_has(followers->invocation, "json"))
 		output_json(status);
 	else if (is_known)
@@ -328,7 +424,7 @@ const struct command command_release_status = {
 const struct command command_release_log = {
 	.name = "release log",
 	.operands = "RELEASE",
-	.summary = "list the current and the ten previous releases",
+	.summary = "list the current, previous and withdrawn releases",
 	.options = options,
 	.run = run_log,
 };

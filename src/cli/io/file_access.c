@@ -165,8 +165,8 @@ file_access_apply(int fd, const struct file_access *access, struct access_choice
 
 /* --- comparing --- */
 
-static mode_t
-current_umask(void)
+mode_t
+file_access_umask(void)
 {
 	mode_t mask = umask(0);
 
@@ -179,7 +179,7 @@ file_access_is_default(const struct file_access *access, bool is_directory,
 	const struct file_access *parent, struct access_choice choice)
 {
 	mode_t inherited = parent->mode & S_ISGID;
-	mode_t mode = (is_directory ? 0777 | inherited : 0666) & ~current_umask();
+	mode_t mode = (is_directory ? 0777 | inherited : 0666) & ~file_access_umask();
 
 	return access->attributes[ACL].data == NULL &&
 	       access->attributes[DEFAULT_ACL].data == NULL &&

@@ -47,6 +47,8 @@ struct file_access *file_access_of_link(const char *path);
 bool file_access_apply(
 	int fd, const struct file_access *access, struct access_choice choice);
 
+mode_t file_access_umask(void);
+
 /* Whether a new file or directory in `parent` would get this access anyway. A private
  * one never counts, since the umask or the choice may change. */
 bool file_access_is_default(const struct file_access *access, bool is_directory,

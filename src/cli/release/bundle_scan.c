@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <dirent.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,11 +14,16 @@
 #include "base/mem.h"
 #include "cli/apply/file_name.h"
 #include "cli/args/report.h"
+#include "os/file.h"
+
+/* The highest setting of limits.value_size_max. */
+#define VALUE_SIZE_MAX ((size_t)1 << 20)
 
 struct scan {
 	struct bundle *bundle;
 	const char *root;
 	int root_fd;
+	const json_t *excluded;
 	size_t size_max;
 	size_t size;         /* of the paths and contents so far */
 	json_t *directories; /* all that were found; each is "" or ends with a slash */
@@ -28,8 +34,11 @@ bundle_refuse_size(const char *directory, size_t size_max)
 {
 	return report(RUMOR_REFUSED,
 		"the bundle of %s is larger than limits.value_size_max (%zu bytes); "
-		"split the release, or raise that limit on all hosts",
-		directory, size_max);
+		"split the release, or omit files with --exclude%s",
+		directory, size_max,
+		size_max < VALUE_SIZE_MAX
+			? ", or raise that limit on all hosts, to at most 1MiB"
+			: "");
 }
 
 static enum rumor_result
@@ -66,28 +75,71 @@ read_file(struct scan *scan, int fd, const char *path, const struct stat *status
 }
 
 static enum rumor_result
+read_link(struct scan *scan, const char *path)
+{
+	char *target = link_read_at(scan->root_fd, path);
+	const char *error = target != NULL ? bundle_add_link(scan->bundle, path, target)
+					   : strerror(errno);
+
+	free(target);
+	return error == NULL ? RUMOR_OK : refuse(scan, path, error);
+}
+
+/* As in gitignore(5): a final slash selects directories, and a pattern with any other
+ * slash is relative to the top. */
+static bool
+matches(const char *pattern, const char *path, bool is_directory)
+{
+	size_t len = strlen(pattern);
+	bool needs_directory = len > 0 && pattern[len - 1] == '/';
+	char *glob = mem_format("%.*s", (int)(len - needs_directory), pattern);
+	const char *start = glob + (strncmp(glob, "./", 2) == 0 ? 2 : glob[0] == '/');
+	const char *subject =
+		strchr(glob, '/') != NULL ? path : path + file_name_parent_len(path);
+	bool is_match = (is_directory || !needs_directory) &&
+			fnmatch(start, subject, FNM_PATHNAME) == 0;
+
+	free(glob);
+	return is_match;
+}
+
+static bool
+is_excluded(const struct scan *scan, const char *path, bool is_directory)
+{
+	for (size_t i = 0; i < json_array_size(scan->excluded); i++)
+		if (matches(json_string_value(json_array_get(scan->excluded, i)), path,
+			    is_directory))
+			return true;
+	return false;
+}
+
+static enum rumor_result
 add_entry(struct scan *scan, const char *path)
 {
 	const char *error = bundle_check_path(path);
-	struct stat status;
+	struct stat status = {0};
 
+	if (fstatat(scan->root_fd, path, &status, AT_SYMLINK_NOFOLLOW) != 0)
+		error = strerror(errno);
+	if (is_excluded(scan, path, S_ISDIR(status.st_mode)))
+		return RUMOR_OK;
 	if (error != NULL)
 		return refuse(scan, path, error);
-	if (fstatat(scan->root_fd, path, &status, AT_SYMLINK_NOFOLLOW) != 0)
-		return refuse(scan, path, strerror(errno));
 	if (S_ISDIR(status.st_mode)) {
 		json_array_append_new(scan->directories, json_sprintf("%s/", path));
+		bundle_add_directory(scan->bundle, path, status.st_mode & 0777);
 		return RUMOR_OK;
 	}
 	if (S_ISLNK(status.st_mode))
-		return refuse(scan, path,
-			"a release cannot hold a symbolic link; push a copy made with "
-			"cp -rL");
+		return read_link(scan, path);
 	if (!S_ISREG(status.st_mode))
-		return refuse(scan, path, "a release can hold only regular files");
+		return refuse(scan, path,
+			"a release can hold only regular files and symbolic links; "
+			"omit it with --exclude");
 	if ((status.st_mode & (S_ISUID | S_ISGID)) != 0)
 		return refuse(scan, path,
-			"a release cannot hold a set-user-ID or set-group-ID file");
+			"a release cannot hold a set-user-ID or set-group-ID file; "
+			"omit it with --exclude");
 
 	int fd = openat(
 		scan->root_fd, path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
@@ -135,12 +187,14 @@ add_directory(struct scan *scan, const char *directory)
 }
 
 enum rumor_result
-bundle_scan(struct bundle *bundle, const char *directory, size_t size_max)
+bundle_scan(struct bundle *bundle, const char *directory, const json_t *excluded,
+	size_t size_max)
 {
 	struct scan scan = {
 		.bundle = bundle,
 		.root = directory,
 		.root_fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC),
+		.excluded = excluded,
 		.size_max = size_max,
 	};
 	enum rumor_result result = RUMOR_OK;

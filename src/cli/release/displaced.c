@@ -3,131 +3,386 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/buffer.h"
 #include "base/bytes.h"
 #include "base/mem.h"
+#include "base/text.h"
 #include "cli/apply/file_name.h"
+#include "cli/apply/file_set.h"
 #include "cli/apply/ledger.h"
-#include "cli/release/follower_state.h"
+#include "cli/args/report.h"
+#include "cli/io/file_access.h"
+#include "cli/run/daemon.h"
+#include "client/rumor.h"
+#include "format/control_value.h"
+#include "format/field.h"
+#include "format/layout.h"
+#include "format/sha256.h"
 #include "os/file.h"
 
 #define DISPLACED_FILE FOLLOWER_STATE_FILE ".displaced"
 #define BUNDLE_NAME "displaced"
 
-/* Adds the saved files that still count, except those in `excluded`, which may be NULL.
- */
-static void
-load(struct applier *applier, const struct bundle *excluded, struct bundle *files)
+/* --- the directory --- */
+
+static bool
+is_owned(const struct displaced *displaced, const char *path)
 {
-	struct bundle saved = {0};
-
-	follower_file_read(
-		applier_directory(applier), DISPLACED_FILE, BUNDLE_NAME, &saved);
-	for (size_t i = 0; i < saved.file_count; i++) {
-		struct bundle_file *file = &saved.files[i];
-
-		if (ledger_owns(applier_ledger(applier), file->path) &&
-			(excluded == NULL ||
-				bundle_find(excluded, file->path) == NULL)) {
-			bundle_add(files, file->path, file->mode, file->content,
-				file->len);
-			file->content = NULL;
-		}
-	}
-	bundle_fini(&saved);
+	return ledger_owns(applier_ledger(displaced->applier), path);
 }
 
-/* Adds the file at a path, if there is a regular one. */
+/* Whether anything but a directory has the path. In any case call parent_close(). */
 static bool
-add_existing(struct bundle *files, struct parent *parent, const char *path)
+look(const struct displaced *displaced, const char *path, struct parent *parent,
+	struct stat *ret_status)
 {
+	parent_init(parent, applier_directory(displaced->applier));
+	return parent_open(parent, path) &&
+	       fstatat(parent->fd, parent->leaf, ret_status, AT_SYMLINK_NOFOLLOW) ==
+		       0 &&
+	       !S_ISDIR(ret_status->st_mode);
+}
+
+static bool
+belongs_to_host(const struct displaced *displaced, const char *path)
+{
+	struct parent parent;
 	struct stat status;
+
+	if (is_owned(displaced, path))
+		return false;
+
+	bool exists = look(displaced, path, &parent, &status);
+
+	parent_close(&parent);
+	return exists;
+}
+
+static bool
+add_link(json_t *item, const struct parent *parent)
+{
+	char *target = link_read_at(parent->fd, parent->leaf);
+
+	if (target == NULL)
+		return false;
+	json_object_set_new(item, "is_link", json_true());
+	item_put_value(item, bytes_of_string(target));
+	free(target);
+	return true;
+}
+
+static bool
+add_content(json_t *item, int fd, const struct stat *status)
+{
 	struct buffer content;
 
-	if (!parent_open(parent, path) ||
-		fstatat(parent->fd, parent->leaf, &status, AT_SYMLINK_NOFOLLOW) != 0 ||
-		!S_ISREG(status.st_mode))
-		return true;
-	buffer_init(&content, FOLLOWER_FILE_SIZE_MAX);
+	/* Escapes make the file larger than its content. */
+	buffer_init(&content, FOLLOWER_FILE_SIZE_MAX / 8);
 
-	bool is_read = file_read_at(parent->fd, parent->leaf, &content);
-	struct bytes bytes = buffer_bytes(&content);
+	bool is_read = fd >= 0 && file_read_all(fd, &content);
 
+	json_object_set_new(item, "mode", json_sprintf("%04o", status->st_mode & 0777));
 	if (is_read)
-		bundle_add(files, path, status.st_mode & 0777,
-			mem_copy(bytes.data, bytes.len), bytes.len);
+		item_put_value(item, buffer_bytes(&content));
 	buffer_fini(&content);
 	return is_read;
 }
 
-bool
-displaced_save(struct applier *applier, const struct bundle *bundle)
+/* Returns the item for what look() has found, or NULL with errno set. */
+static json_t *
+read_item(const char *path, const struct parent *parent, const struct stat *status)
 {
-	struct bundle files = {.author = mem_copy_string(""),
-		.time = mem_copy_string(""),
-		.message = mem_copy_string("")};
-	struct parent parent;
-	bool is_saved = true;
+	int fd = openat(parent->fd, parent->leaf,
+		O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	json_t *item = json_pack("{ss}", "path", path);
+	bool is_read = S_ISLNK(status->st_mode) ? add_link(item, parent)
+						: add_content(item, fd, status);
+	int error = errno;
+	struct file_access *access = file_access_read(fd, status);
+	char *text = file_access_format(access);
 
-	load(applier, NULL, &files);
+	json_object_set_new(item, "access", json_string(text));
+	free(text);
+	file_access_free(access);
+	if (fd >= 0)
+		close(fd);
+	if (is_read)
+		return item;
+	json_decref(item);
+	errno = error;
+	return NULL;
+}
 
-	size_t former_count = files.file_count;
+/* --- the file --- */
 
-	parent_init(&parent, applier_directory(applier));
-	for (size_t i = 0; i < bundle->file_count && is_saved; i++)
-		if (!ledger_owns(applier_ledger(applier), bundle->files[i].path))
-			is_saved = add_existing(&files, &parent, bundle->files[i].path);
-	parent_close(&parent);
+/* Returns NULL with errno set if it cannot be read. */
+static json_t *
+read_document(int directory)
+{
+	json_t *document = NULL;
+	struct buffer raw;
+	struct text text;
 
-	char *text = is_saved && files.file_count > former_count
-			     ? bundle_encode(&files, BUNDLE_NAME)
-			     : NULL;
+	buffer_init(&raw, SIZE_MAX / 4);
+	if (file_read_at(directory, DISPLACED_FILE, &raw)) {
+		if (text_decode(&text, buffer_bytes(&raw), DISPLACED_FILE) == ERR_OK)
+			document = layout_parse(bytes_of(text.data, text.len));
+		text_fini(&text);
+		errno = EBADMSG;
+	}
+	buffer_fini(&raw);
+	return document;
+}
 
-	if (text != NULL)
-		is_saved = follower_file_write(applier_directory(applier),
-			DISPLACED_FILE, bytes_of_string(text), true);
-	else if (is_saved && former_count == 0)
-		displaced_forget(applier);
+static bool
+save(struct displaced *displaced)
+{
+	int directory = applier_state_directory(displaced->applier);
+	const char *path;
+	json_t *item;
+
+	if (!displaced->is_unsaved)
+		return true;
+
+	json_t *files = json_array();
+	json_t *document = json_pack("{si ss so}", "format", RELEASE_FORMAT, "name",
+		BUNDLE_NAME, "files", files);
+
+	json_object_foreach(displaced->items, path, item)
+		json_array_append(files, item);
+
+	char *text = json_dumps(document, JSON_COMPACT);
+
+	if (json_array_size(files) > 0)
+		displaced->is_unsaved = !follower_file_write(
+			directory, DISPLACED_FILE, bytes_of_string(text), true);
+	else
+		displaced->is_unsaved =
+			unlinkat(directory, DISPLACED_FILE, 0) != 0 && errno != ENOENT;
 
 	int error = errno;
 
 	free(text);
-	bundle_fini(&files);
+	json_decref(document);
 	errno = error;
+	return !displaced->is_unsaved;
+}
+
+/* --- releases --- */
+
+static bool
+is_tentative(const json_t *item)
+{
+	return field_string(item, "by") != NULL || field_string(item, "older") == NULL;
+}
+
+/* The history forgets a release, so this is recorded while it is known. */
+static void
+note_promotion(struct displaced *displaced, json_t *item)
+{
+	const struct follower_state *state = displaced->state;
+	struct sha256 by;
+
+	if (sha256_parse(field_string(item, "by"), &by) &&
+		(control_value_has_promoted(&state->control, &by) ||
+			sha256_equal(&state->fallback, &by))) {
+		json_object_del(item, "by");
+		displaced->is_unsaved = true;
+	}
+}
+
+static json_t *
+releases_before(const struct follower_state *state, const struct sha256 *digest)
+{
+	const struct control_value *control = &state->control;
+	char *text = NULL;
+	size_t len = 0;
+	FILE *stream = mem_open_stream(&text, &len);
+
+	fprintf(stream, SHA256_SHORT, state->fallback.hex);
+	for (size_t i = 0; i <= control->previous_count; i++) {
+		const struct sha256 *other = i < control->previous_count
+						     ? &control->previous[i].digest
+						     : &control->stable;
+
+		if (control_value_precedes(control, other, digest))
+			fprintf(stream, " " SHA256_SHORT, other->hex);
+	}
+	(void)fclose(stream);
+
+	json_t *older = json_string(text);
+
+	free(text);
+	return older;
+}
+
+static bool
+returns_with(const json_t *item, const struct sha256 *digest)
+{
+	char hash[SHA256_SHORT_LEN + 1];
+
+	snprintf(hash, sizeof(hash), SHA256_SHORT, digest->hex);
+	return is_tentative(item) ||
+	       (sha256_is_set(digest) &&
+		       strstr(field_text(item, "older"), hash) != NULL);
+}
+
+/* --- one change --- */
+
+/* A takeover has failed or been undone, or the host has made a new file. */
+static void
+forget_returned(struct displaced *displaced)
+{
+	const char *path;
+	json_t *item;
+	void *next;
+
+	json_object_foreach_safe(displaced->items, next, path, item)
+	{
+		if (belongs_to_host(displaced, path)) {
+			json_object_del(displaced->items, path);
+			displaced->is_unsaved = true;
+		}
+	}
+}
+
+void
+displaced_init(struct displaced *displaced, struct applier *applier,
+	const struct follower_state *state)
+{
+	json_t *document = read_document(applier_state_directory(applier));
+	const json_t *files = json_object_get(document, "files");
+
+	if (document == NULL && errno != ENOENT)
+		report(RUMOR_OK, "warning: ignoring " DISPLACED_FILE ": %s",
+			strerror(errno));
+	*displaced = (struct displaced){applier, state, json_object(), false};
+	for (size_t i = 0; i < json_array_size(files); i++) {
+		json_t *item = json_array_get(files, i);
+		const char *path = field_text(item, "path");
+
+		/* Release 0.3 left the items of restored files in place. */
+		if (bundle_check_path(path) == NULL &&
+			(field_string(item, "older") != NULL ||
+				is_owned(displaced, path))) {
+			json_object_set(displaced->items, path, item);
+			note_promotion(displaced, item);
+		}
+	}
+	json_decref(document);
+}
+
+void
+displaced_fini(struct displaced *displaced)
+{
+	forget_returned(displaced);
+	/* Until the ledger has given a file up, a restart would remove it. */
+	if (ledger_flush(applier_ledger(displaced->applier)))
+		save(displaced);
+	json_decref(displaced->items);
+}
+
+/* Returns false with errno set if there is a file that cannot be read. */
+static bool
+take_over(struct displaced *displaced, const char *path)
+{
+	struct parent parent;
+	struct stat status;
+	bool is_saved = true;
+
+	if (look(displaced, path, &parent, &status) &&
+		(S_ISREG(status.st_mode) || S_ISLNK(status.st_mode))) {
+		json_t *item = read_item(path, &parent, &status);
+
+		is_saved = item != NULL &&
+			   json_object_set_new(displaced->items, path, item) == 0;
+	}
+	parent_close(&parent);
 	return is_saved;
 }
 
-void
-displaced_restore(
-	struct applier *applier, const struct bundle *bundle, struct bundle *restored)
+bool
+displaced_save(struct displaced *displaced, const struct bundle *bundle)
 {
-	load(applier, bundle, restored);
-	for (size_t i = 0; i < restored->file_count; i++) {
-		const struct bundle_file *file = &restored->files[i];
+	json_t *older = releases_before(displaced->state, &bundle->digest);
+	bool is_read = true;
 
-		applier_set(applier, file->path, bytes_of(file->content, file->len),
-			(int)file->mode);
+	for (size_t i = 0; i < bundle->file_count && is_read; i++) {
+		const char *path = bundle->files[i].path;
+
+		is_read = is_owned(displaced, path) || take_over(displaced, path);
+
+		json_t *item = json_object_get(displaced->items, path);
+
+		if (item != NULL && is_tentative(item) &&
+			strcmp(field_text(item, "by"), bundle->digest.hex) != 0) {
+			json_object_set_new(
+				item, "by", json_string(bundle->digest.hex));
+			json_object_set(item, "older", older);
+			displaced->is_unsaved = true;
+		}
 	}
+	json_decref(older);
+	return is_read && save(displaced);
+}
+
+bool
+displaced_has_link(const struct displaced *displaced, const struct bundle_file *link)
+{
+	const json_t *item = json_object_get(displaced->items, link->path);
+	struct parent parent;
+	struct stat status;
+	char *target = look(displaced, link->path, &parent, &status)
+			       ? link_read_at(parent.fd, parent.leaf)
+			       : NULL;
+	bool has_link = (target != NULL && strcmp(target, link->content) == 0) ||
+			(field_is_true(item, "is_link") &&
+				strcmp(field_text(item, "value"), link->content) == 0);
+
+	free(target);
+	parent_close(&parent);
+	return has_link;
+}
+
+/* Whoever can write to the directory can replace the file, so it grants no set-ID bits.
+ */
+static void
+restore(struct applier *applier, const char *path, const json_t *item)
+{
+	bool is_link = field_is_true(item, "is_link");
+	int mode =
+		is_link ? -1 : (int)(strtoul(field_text(item, "mode"), NULL, 8) & 0777);
+	void *content;
+	size_t len;
+
+	if (!item_value(item, &content, &len))
+		return;
+
+	struct file *file = file_new_foreign(
+		path, bytes_of(content, len), mode, field_text(item, "access"));
+
+	file->is_link = is_link;
+	applier_set_foreign(applier, file);
+	free(content);
 }
 
 void
-displaced_disown(struct applier *applier, const struct bundle *restored)
+displaced_restore(const struct displaced *displaced, const struct bundle *bundle)
 {
-	/* The applier does not remove a file that it does not own. */
-	for (size_t i = 0; i < restored->file_count; i++) {
-		ledger_set_inode(applier_ledger(applier), restored->files[i].path, 0);
-		applier_unset(applier, restored->files[i].path);
-	}
-	if (restored->file_count > 0)
-		applier_apply(applier);
-}
+	const char *path;
+	json_t *item;
 
-void
-displaced_forget(struct applier *applier)
-{
-	unlinkat(applier_directory(applier), DISPLACED_FILE, 0);
+	json_object_foreach(displaced->items, path, item)
+	{
+		if (!bundle_occupies(bundle, path) &&
+			returns_with(item, &bundle->digest) &&
+			!belongs_to_host(displaced, path))
+			restore(displaced->applier, path, item);
+	}
 }

@@ -11,7 +11,7 @@
 #include "format/control_value.h"
 #include "format/sha256.h"
 
-/* What a follower keeps across restarts, in a file of the directory that it fills. The
+/* What a follower keeps across restarts, in a file of its state directory. The
  * file has a JSON object on each line, and the last complete line counts: a release
  * takes four saves, and appending costs less than replacing a file. */
 #define FOLLOWER_STATE_FILE ".rumor-mirror-release"

@@ -219,6 +219,17 @@ followers_lists(const struct followers *followers, size_t index)
 	return !follower->is_host_alive;
 }
 
+const struct known_follower *
+followers_find_host(
+	const struct followers *followers, const char *node, bool is_running)
+{
+	for (size_t i = 0; i < followers->count; i++)
+		if (strcmp(followers->all[i].node, node) == 0 &&
+			(!is_running || followers->all[i].instance != NULL))
+			return &followers->all[i];
+	return NULL;
+}
+
 bool
 known_follower_has_reported(const struct known_follower *follower)
 {
@@ -244,10 +255,12 @@ known_follower_to_json(
 	const struct follower_report *fact = &follower->fact;
 	bool is_outcome = status <= FOLLOWER_REJECTED;
 
-	return json_pack("{ss ss ss ss so sI ss* ss*}", "node", follower->node, "id",
-		follower->id, "directory", field_text(follower->document, "directory"),
-		"state", follower_status_name(status), "hash",
-		sha256_to_json(&fact->digest), "serial", (json_int_t)fact->serial,
-		"stage", is_outcome && fact->stage[0] != '\0' ? fact->stage : NULL,
-		"output", is_outcome && fact->output[0] != '\0' ? fact->output : NULL);
+	return json_pack("{ss ss ss ss so sI ss* ss* ss*}", "node", follower->node,
+		"id", follower->id, "directory",
+		field_text(follower->document, "directory"), "state",
+		follower_status_name(status), "hash", sha256_to_json(&fact->digest),
+		"serial", (json_int_t)fact->serial, "stage",
+		is_outcome && fact->stage[0] != '\0' ? fact->stage : NULL, "output",
+		is_outcome && fact->output[0] != '\0' ? fact->output : NULL, "warning",
+		is_outcome && fact->warning[0] != '\0' ? fact->warning : NULL);
 }

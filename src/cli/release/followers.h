@@ -51,6 +51,10 @@ void followers_check_hosts(struct followers *followers);
  * does not repeat a host that has other entries. */
 bool followers_lists(const struct followers *followers, size_t index);
 
+/* Returns the first follower of a host, or the first that is running; or NULL. */
+const struct known_follower *followers_find_host(
+	const struct followers *followers, const char *node, bool is_running);
+
 /* Whether it is running, and the report is from this run. */
 bool known_follower_has_reported(const struct known_follower *follower);
 

@@ -13,10 +13,11 @@
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
 #include "cli/release/bundle.h"
-#include "cli/release/displaced.h"
+#include "cli/release/unpack.h"
 #include "cli/run/child.h"
 #include "cli/run/loop.h"
 #include "format/field.h"
+#include "format/layout.h"
 
 /* The delay doubles, so the last retry is about two minutes after the failure. */
 #define RETRY_FIRST_MS 1000
@@ -32,6 +33,17 @@
 /* Between the health checks of a candidate whose rollout has pauses. */
 #define HEALTH_INTERVAL_MS 1000
 
+/* How long a pusher has to abort a candidate that has failed here. */
+#define REVERT_MS 10000
+
+static void
+on_undo(void *context)
+{
+	const struct installer *installer = context;
+
+	child_export("RUMOR_RELEASE_HASH", installer->state.installed.hex);
+}
+
 enum rumor_result
 installer_init(struct installer *installer, const struct repository *repository,
 	struct supervisor *supervisor)
@@ -40,7 +52,12 @@ installer_init(struct installer *installer, const struct repository *repository,
 	const struct applier_setup setup = {.path = invocation->operands[1],
 		.name = repository->name,
 		.supervisor = supervisor,
-		.is_strict = true};
+		.is_strict = true,
+		.on_undo = on_undo,
+		.context = installer};
+	const char *state_path = invocation_has(invocation, "state-dir")
+					 ? invocation_option(invocation, "state-dir")
+					 : setup.path;
 	struct follower_state *state = &installer->state;
 
 	*installer = (struct installer){
@@ -51,10 +68,9 @@ installer_init(struct installer *installer, const struct repository *repository,
 				     : SETTLE_MS,
 		.health = invocation_option(invocation, "health"),
 		.verifies = invocation_has(invocation, "allowed-signers"),
-		.umask = umask(0),
 		.is_retry_due = true,
 	};
-	umask(installer->umask);
+
 	enum rumor_result result =
 		applier_open(invocation, &setup, &installer->applier);
 
@@ -62,17 +78,17 @@ installer_init(struct installer *installer, const struct repository *repository,
 		return result;
 
 	const char *error = follower_state_load(
-		state, applier_directory(installer->applier), repository->name);
+		state, applier_state_directory(installer->applier), repository->name);
 
 	if (error != NULL && installer->verifies)
 		return report(RUMOR_INVALID,
 			"cannot read %s/" FOLLOWER_STATE_FILE
 			": %s; if you remove it, an old "
 			"signed release can be replayed to this host once",
-			setup.path, error);
+			state_path, error);
 	if (error != NULL)
 		report(RUMOR_OK, "warning: ignoring %s/" FOLLOWER_STATE_FILE ": %s",
-			setup.path, error);
+			state_path, error);
 	state->needs_reload |= state->is_applying || error != NULL;
 	child_export("RUMOR_RELEASE_NAME", repository->name);
 	return RUMOR_OK;
@@ -86,21 +102,7 @@ installer_fini(struct installer *installer)
 	follower_state_fini(&installer->state);
 	bundle_fini(&installer->bundle);
 	free(installer->obstacle);
-}
-
-void
-installer_accept(struct installer *installer, struct control_value *value)
-{
-	struct follower_state *state = &installer->state;
-
-	control_value_fini(&state->control);
-	state->control = *value;
-	*value = (struct control_value){0};
-	state->is_verified = installer->verifies;
-	follower_state_set_failure(state, NULL, NULL);
-	installer->is_unsaved = true;
-	installer->retry_count = 0;
-	installer->alarm_ms = 0;
+	free(installer->warning);
 }
 
 /* --- the state --- */
@@ -111,11 +113,41 @@ has_failed(const struct installer *installer)
 	return installer->state.failure.stage != NULL;
 }
 
-/* Returns false, to end the attempt. */
+static bool
+has_failed_candidate(const struct installer *installer, const char *node)
+{
+	return has_failed(installer) &&
+	       control_value_admits(&installer->state.control, node);
+}
+
+void
+installer_accept(
+	struct installer *installer, struct control_value *value, const char *node)
+{
+	struct follower_state *state = &installer->state;
+	bool keeps_failure = has_failed_candidate(installer, node) &&
+			     control_value_admits(value, node) &&
+			     sha256_equal(&value->candidate, &state->control.candidate);
+
+	control_value_fini(&state->control);
+	state->control = *value;
+	*value = (struct control_value){0};
+	state->is_verified = installer->verifies;
+	installer->is_unsaved = true;
+	if (keeps_failure)
+		return;
+	follower_state_set_failure(state, NULL, NULL);
+	installer->retry_count = 0;
+	installer->alarm_ms = installer->revert_ms = 0;
+}
+
+/* Returns false, to end the attempt. The failure of a candidate outlasts those of the
+ * return from it. */
 static bool
 fail(struct installer *installer, const char *stage, const char *output)
 {
-	follower_state_set_failure(&installer->state, stage, output);
+	if (!has_failed(installer))
+		follower_state_set_failure(&installer->state, stage, output);
 	installer->is_unsaved = true;
 	return false;
 }
@@ -125,74 +157,52 @@ save(struct installer *installer)
 {
 	if (installer->is_unsaved)
 		installer->is_unsaved = !follower_state_save(&installer->state,
-			applier_directory(installer->applier),
+			applier_state_directory(installer->applier),
 			installer->repository->name, installer->verifies);
 	return !installer->is_unsaved;
-}
-
-static bool
-fail_to_write(struct installer *installer, const char *what)
-{
-	char *output = mem_format("cannot save %s: %s", what, strerror(errno));
-
-	report(RUMOR_OK, "%s", output);
-	fail(installer, "write", output);
-	free(output);
-	return false;
 }
 
 /* Files must not change unless a restart would know about it. */
 static bool
 save_or_fail(struct installer *installer)
 {
+	struct failure failure;
+
 	/* If the directory is gone, the applier creates it again. */
-	return save(installer) || errno == ENOENT || errno == EBADF ||
-	       fail_to_write(installer, FOLLOWER_STATE_FILE);
+	if (save(installer) || errno == ENOENT || errno == EBADF)
+		return true;
+	failure_report(&failure, errno, "cannot save " FOLLOWER_STATE_FILE ": %s",
+		strerror(errno));
+	return fail(installer, "write", failure.text);
 }
 
 /* --- steps; each returns whether the next can follow --- */
 
-static bool
-note_outcome(struct installer *installer, enum applier_outcome outcome)
+static void
+note_change(struct installer *installer)
 {
-	if (outcome == APPLIER_CHANGED) {
-		installer->state.needs_reload = true;
-		installer->is_unsaved = true;
-	}
-	if (outcome != APPLIER_REJECTED && outcome != APPLIER_FAILED)
-		return true;
-	return fail(installer, outcome == APPLIER_REJECTED ? "check" : "write",
-		applier_error(installer->applier));
+	installer->state.needs_reload = true;
+	installer->is_unsaved = true;
 }
 
 static bool
 replace_files(struct installer *installer, const struct bundle *bundle)
 {
-	struct applier *applier = installer->applier;
-	struct bundle restored = {0};
+	const struct unpacker unpacker = {installer->repository->invocation,
+		installer->applier, &installer->state};
+	struct failure failure;
+	enum applier_outcome outcome = unpack_bundle(&unpacker, bundle, &failure);
 
-	if (sha256_is_set(&bundle->digest) &&
-		sha256_equal(&bundle->digest, &installer->state.control.candidate) &&
-		!displaced_save(applier, bundle))
-		return fail_to_write(
-			installer, "the files that the release would replace");
-	applier_unset_all(applier);
-	for (size_t i = 0; i < bundle->file_count; i++) {
-		const struct bundle_file *file = &bundle->files[i];
-
-		applier_set(applier, file->path, bytes_of(file->content, file->len),
-			(int)(file->mode & ~installer->umask));
-	}
-	displaced_restore(applier, bundle, &restored);
-
-	bool is_applied = note_outcome(installer, applier_apply(applier));
-
-	if (is_applied)
-		displaced_disown(applier, &restored);
-	else
-		applier_discard(applier);
-	bundle_fini(&restored);
-	return is_applied;
+	if (outcome == APPLIER_REJECTED || outcome == APPLIER_FAILED)
+		return fail(installer, outcome == APPLIER_REJECTED ? "check" : "write",
+			failure.text);
+	if (outcome == APPLIER_CHANGED)
+		note_change(installer);
+	free(installer->warning);
+	installer->warning = unpack_check_directories(&unpacker, bundle);
+	if (installer->warning != NULL)
+		report(RUMOR_OK, "warning: %s", installer->warning);
+	return true;
 }
 
 static bool
@@ -258,7 +268,7 @@ install(struct installer *installer, const struct sha256 *target)
 		repository_get_bundle(installer->repository, target, &bundle, &error);
 
 	if (result != RUMOR_OK &&
-		!follower_state_load_bundle(applier_directory(installer->applier),
+		!follower_state_load_bundle(applier_state_directory(installer->applier),
 			installer->repository->name, target, &bundle))
 		return do_without_bundle(installer, target, result, error);
 	if (!apply(installer, &bundle)) {
@@ -328,11 +338,10 @@ remember_stable(struct installer *installer)
 		return;
 	installer->is_unsaved |= !sha256_equal(&state->fallback, stable);
 	state->fallback = *stable;
-	displaced_forget(installer->applier);
 	if (sha256_equal(&installer->copied, stable) ||
 		!sha256_equal(&installer->bundle.digest, stable))
 		return;
-	if (follower_state_save_bundle(applier_directory(installer->applier),
+	if (follower_state_save_bundle(applier_state_directory(installer->applier),
 		    bytes_of(installer->bundle.text, installer->bundle.text_len))) {
 		installer->copied = *stable;
 		return;
@@ -346,11 +355,11 @@ remember_stable(struct installer *installer)
 }
 
 static void
-attempt(struct installer *installer, const char *node, bool is_alarm)
+attempt(struct installer *installer, bool is_candidate, bool is_alarm)
 {
 	struct follower_state *state = &installer->state;
-	struct sha256 target = *control_value_target(&state->control, node);
-	bool is_candidate = control_value_admits(&state->control, node);
+	struct sha256 target =
+		is_candidate ? state->control.candidate : state->control.stable;
 
 	/* The first release was withdrawn, or the history was lost. */
 	if (!sha256_is_set(&target))
@@ -371,27 +380,47 @@ attempt(struct installer *installer, const char *node, bool is_alarm)
 	}
 }
 
+/* Without a pusher, nobody else takes this host off a candidate that has failed. */
+static void
+revert(struct installer *installer, bool may_retry)
+{
+	const struct follower_state *state = &installer->state;
+
+	if (installer->revert_ms == 0)
+		installer->alarm_ms = installer->revert_ms = loop_now() + REVERT_MS;
+	if (!may_retry || loop_now() < installer->revert_ms)
+		return;
+	if (sha256_equal(&state->installed, &state->control.candidate))
+		report(RUMOR_OK,
+			"%s: no pusher has aborted " SHA256_SHORT
+			"; returning to the stable release",
+			installer->repository->name, state->installed.hex);
+	attempt(installer, false, false);
+}
+
 void
 installer_advance(struct installer *installer, const char *node)
 {
 	struct follower_state *state = &installer->state;
 	bool is_alarm = installer->alarm_ms != 0 && loop_now() >= installer->alarm_ms;
-	bool may_retry = (installer->is_retry_due || is_alarm) &&
-			 !control_value_admits(&state->control, node);
+	bool may_retry = installer->is_retry_due || is_alarm;
+	bool is_admitted = control_value_admits(&state->control, node);
 
 	if (is_alarm)
 		installer->alarm_ms = 0;
 	if (state->control.serial == 0)
 		return;
 	installer->is_retry_due = false;
-	if (has_failed(installer) && may_retry) {
+	if (has_failed(installer) && may_retry && !is_admitted) {
 		follower_state_set_failure(state, NULL, NULL);
 		installer->is_unsaved = true;
 	}
 	free(installer->obstacle);
 	installer->obstacle = NULL;
 	if (!has_failed(installer))
-		attempt(installer, node, is_alarm);
+		attempt(installer, is_admitted, is_alarm);
+	if (has_failed_candidate(installer, node))
+		revert(installer, may_retry);
 	remember_stable(installer);
 	/* A serial is confirmed only once a restart would remember it. */
 	if (!save(installer) && !has_failed(installer))
@@ -406,8 +435,8 @@ installer_repair(struct installer *installer)
 					       : APPLIER_UNCHANGED;
 
 	if (installer->state.control.serial != 0 &&
-		faccessat(applier_directory(installer->applier), FOLLOWER_STATE_FILE,
-			F_OK, 0) != 0) {
+		faccessat(applier_state_directory(installer->applier),
+			FOLLOWER_STATE_FILE, F_OK, 0) != 0) {
 		installer->is_unsaved = true;
 		installer->copied = (struct sha256){0};
 		save(installer);
@@ -415,7 +444,7 @@ installer_repair(struct installer *installer)
 	if (outcome == APPLIER_UNCHANGED)
 		return false;
 	if (outcome == APPLIER_CHANGED) {
-		note_outcome(installer, outcome);
+		note_change(installer);
 		installer->is_retry_due = true;
 	} else {
 		/* A full attempt records the failure, and limits the retries. */
@@ -432,6 +461,8 @@ installer_report(const struct installer *installer)
 		.serial = state->control.serial,
 		.digest = state->installed,
 		.verifies = installer->verifies,
+		.warning = installer->warning,
+		.format = RELEASE_FORMAT_LINKS,
 		.accepted = state->control.document,
 	};
 

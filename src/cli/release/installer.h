@@ -3,7 +3,6 @@
 
 #include <stdbool.h>
 #include <stdint.h>
-#include <sys/types.h>
 
 #include "cli/apply/applier.h"
 #include "cli/release/bundle.h"
@@ -20,8 +19,10 @@
  * names for this host: files, check, reload, health check. The state on disk says which
  * of these is still owed, so a restart neither skips nor repeats one.
  *
- * A failed candidate is not tried again until the serial changes. Any other release is
- * retried a few times, since its service may only have been down.
+ * A failed candidate is not tried again, and its failure is reported for as long as it
+ * is this host's candidate. If no pusher aborts it in time, the host returns to the
+ * stable release by itself. Any other release is retried a few times, since its service
+ * may only have been down.
  */
 struct installer {
 	const struct repository *repository;
@@ -30,7 +31,6 @@ struct installer {
 	uint64_t settle_ms; /* before the health check */
 	const char *health; /* a shell command, or NULL */
 	bool verifies;      /* so the state must be durable */
-	mode_t umask;
 
 	struct follower_state state;
 	bool is_unsaved;
@@ -42,6 +42,9 @@ struct installer {
 	char *obstacle; /* why the target's bundle cannot be used; NULL if it can */
 	bool is_bundle_invalid; /* rather than missing */
 
+	char *warning; /* about the installed release, or NULL */
+
+	uint64_t revert_ms; /* when to leave a failed candidate; 0 if there is none */
 	bool is_retry_due;
 	unsigned retry_count;
 	uint64_t alarm_ms; /* for a retry or the next health check; 0 for none */
@@ -54,7 +57,8 @@ enum rumor_result installer_init(struct installer *installer,
 void installer_fini(struct installer *installer);
 
 /* Takes over a control value that the caller has found trustworthy. */
-void installer_accept(struct installer *installer, struct control_value *value);
+void installer_accept(
+	struct installer *installer, struct control_value *value, const char *node);
 
 /* Does whatever is owed. Call it after a change of the release's keys, and at
  * `alarm_ms` and `copy_ms`. */

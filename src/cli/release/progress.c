@@ -168,6 +168,9 @@ progress_follower(const struct progress *progress, struct known_follower *follow
 			report_output(follower);
 	}
 	output_flush();
+	if (status == FOLLOWER_OK && follower->fact.warning[0] != '\0')
+		report(RUMOR_OK, "warning: %s: %s", follower->node,
+			follower->fact.warning);
 }
 
 static void
@@ -181,12 +184,12 @@ add_once(json_t *names, const char *name)
 }
 
 static void
-write_absent(const char *what, const json_t *names)
+write_hosts(const char *what, const json_t *names)
 {
 	char *list = join_names(names);
 
 	if (list != NULL)
-		output_line("%s (will catch up on return): %s", what, list);
+		output_line("%s: %s", what, list);
 	free(list);
 }
 
@@ -197,6 +200,7 @@ progress_done(const struct progress *progress, const char *result)
 	struct followers *followers = progress->followers;
 	json_t *off = json_array();
 	json_t *stopped = json_array();
+	json_t *skipped = json_array();
 	size_t confirmed = 0;
 	size_t live = 0;
 
@@ -207,19 +211,22 @@ progress_done(const struct progress *progress, const char *result)
 		if (follower->instance == NULL && followers_lists(followers, i))
 			add_once(follower->is_host_alive ? stopped : off,
 				follower->node);
+		if (json_object_get(progress->skipped, follower->node) != NULL)
+			add_once(skipped, follower->node);
 		live += follower->instance != NULL;
 		confirmed += known_follower_has_reported(follower) &&
 			     follower->fact.outcome == FOLLOWER_OK &&
 			     sha256_equal(&follower->fact.digest, &control->stable);
 	}
-	if (emit(progress,
-		    json_pack("{ss ss ss so sI sI sO sO}", "event", "done", "result",
-			    result, "name", followers->name, "stable",
-			    sha256_to_json(&control->stable), "serial",
-			    (json_int_t)control->serial, "confirmed",
-			    (json_int_t)confirmed, "off", off, "stopped", stopped))) {
-		write_absent("hosts that are off", off);
-		write_absent("stopped followers", stopped);
+	if (emit(progress, json_pack("{ss ss ss so sI sI sO sO sO}", "event", "done",
+				   "result", result, "name", followers->name, "stable",
+				   sha256_to_json(&control->stable), "serial",
+				   (json_int_t)control->serial, "confirmed",
+				   (json_int_t)confirmed, "off", off, "stopped",
+				   stopped, "skipped", skipped))) {
+		write_hosts("hosts that are off (will catch up on return)", off);
+		write_hosts("stopped followers (will catch up on return)", stopped);
+		write_hosts("skipped hosts (not waited for)", skipped);
 		if (sha256_is_set(&control->stable) && live == 0)
 			output_line("%s: " SHA256_SHORT " is stable", followers->name,
 				control->stable.hex);
@@ -240,4 +247,5 @@ progress_done(const struct progress *progress, const char *result)
 			followers->name);
 	json_decref(off);
 	json_decref(stopped);
+	json_decref(skipped);
 }

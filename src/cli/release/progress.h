@@ -14,6 +14,7 @@ struct progress {
 	struct followers *followers;
 	const struct control_value *control;
 	bool is_json;
+	json_t *skipped; /* hosts, as the keys of an object */
 };
 
 /* `hosts` is an array of the names that were just admitted. */

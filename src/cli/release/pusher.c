@@ -1,11 +1,17 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/release/pusher.h"
 
+#include <pwd.h>
 #include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
 
+#include "base/mem.h"
+#include "base/printable.h"
 #include "cli/args/report.h"
 #include "cli/release/baseline.h"
 #include "cli/release/hashing.h"
+#include "cli/release/withdrawals.h"
 #include "cli/run/daemon.h"
 #include "format/field.h"
 #include "format/follower_report.h"
@@ -105,6 +111,79 @@ await_reconnection(struct pusher *pusher)
 		followers_update(&pusher->followers);
 }
 
+static char *
+author_of(const char *node)
+{
+	const struct passwd *entry = getpwuid(getuid());
+	const char *user = getuid() == 0 ? getenv("SUDO_USER") : NULL;
+
+	if (user == NULL && entry != NULL)
+		user = entry->pw_name;
+
+	char *raw = user != NULL ? mem_format("%s@%s", user, node)
+				 : mem_format("%u@%s", (unsigned)getuid(), node);
+	char *author = printable_string(raw);
+
+	free(raw);
+	return author;
+}
+
+static enum rumor_result
+read_info(struct pusher *pusher, struct invocation *invocation)
+{
+	json_t *info = NULL;
+	enum rumor_result result = daemon_ask(invocation, "server.info", NULL, &info);
+
+	pusher->author = author_of(field_text(info, "node"));
+	pusher->value_size_max =
+		(size_t)field_count(json_object_get(info, "limits"), "value_bytes");
+	json_decref(info);
+	return result;
+}
+
+/* Returns the arguments of an option as the keys of an object. */
+static json_t *
+hosts_of(const struct invocation *invocation, const char *param)
+{
+	const json_t *names = json_object_get(invocation->params, param);
+	json_t *hosts = json_object();
+
+	for (size_t i = 0; i < json_array_size(names); i++)
+		json_object_set_new(hosts, json_string_value(json_array_get(names, i)),
+			json_true());
+	return hosts;
+}
+
+/* A pipeline may skip a host that has since been retired, but a release must not do
+ * without its canary. */
+static enum rumor_result
+check_hosts(const struct pusher *pusher)
+{
+	const char *name = pusher->repository.name;
+	const char *node;
+	json_t *unused;
+
+	json_object_foreach(pusher->skipped, node, unused)
+	{
+		if (followers_find_host(&pusher->followers, node, false) == NULL)
+			report(RUMOR_OK,
+				"warning: --skip: %s is not a host that follows %s",
+				node, name);
+	}
+	json_object_foreach(pusher->canaries, node, unused)
+	{
+		if (json_object_get(pusher->skipped, node) != NULL)
+			return report(RUMOR_INVALID,
+				"%s is given to both --canary and --skip", node);
+		if (followers_find_host(&pusher->followers, node, true) == NULL)
+			return report(RUMOR_INVALID,
+				"the canary %s has no running follower; choose a host "
+				"from rumor release status %s",
+				node, name);
+	}
+	return RUMOR_OK;
+}
+
 static enum rumor_result
 load_control(struct pusher *pusher, bool is_push, bool is_forced)
 {
@@ -139,9 +218,12 @@ pusher_init(struct pusher *pusher, struct invocation *invocation, enum pusher_ro
 		.repository = {invocation, name, invocation->timeout_ms,
 			.may_skip_quorum = is_forced && role == PUSHER_REVERT},
 		.progress = {&pusher->followers, &pusher->control,
-			invocation_has(invocation, "json")},
+			.is_json = invocation_has(invocation, "json")},
 		.timeout_ms = invocation->timeout_ms,
+		.canaries = hosts_of(invocation, "canary"),
+		.skipped = hosts_of(invocation, "skip"),
 	};
+	pusher->progress.skipped = pusher->skipped;
 	/* Here --timeout is for followers, not for the responses of the daemon. */
 	invocation->timeout_ms = RUMOR_TIMEOUT_MS;
 	if (result == RUMOR_OK && allowed != NULL && key == NULL)
@@ -157,11 +239,15 @@ pusher_init(struct pusher *pusher, struct invocation *invocation, enum pusher_ro
 	loop_init(&pusher->loop, invocation);
 	result = await_sync(pusher, invocation);
 	if (result == RUMOR_OK)
+		result = read_info(pusher, invocation);
+	if (result == RUMOR_OK)
 		result = followers_init(&pusher->followers, invocation, name, true);
 	if (result == RUMOR_OK)
 		result = watch_control(pusher, invocation);
 	if (result == RUMOR_OK)
 		await_reconnection(pusher);
+	if (result == RUMOR_OK)
+		result = check_hosts(pusher);
 	return result == RUMOR_OK ? load_control(pusher, role == PUSHER_PUSH, is_forced)
 				  : result;
 }
@@ -176,6 +262,9 @@ pusher_fini(struct pusher *pusher)
 	repository_fini(&pusher->repository);
 	signer_fini(&pusher->signer);
 	free(pusher->culprits);
+	free(pusher->author);
+	json_decref(pusher->canaries);
+	json_decref(pusher->skipped);
 }
 
 /* --- writing --- */
@@ -194,6 +283,59 @@ next_serial(const struct pusher *pusher)
 	return last < now_ms ? now_ms : last + 1;
 }
 
+/* Returns why the candidate of a control value has failed, or NULL; free() it. */
+static char *
+find_failure(const struct pusher *pusher, const struct control_value *control)
+{
+	for (size_t i = 0; i < pusher->followers.count; i++) {
+		const struct known_follower *follower = &pusher->followers.all[i];
+
+		if (control_value_admits(control, follower->node) &&
+			follower->fact.outcome == FOLLOWER_FAILED &&
+			follower->fact.serial == control->serial)
+			return mem_format("failed on %s (%.16s)", follower->node,
+				follower->fact.stage);
+	}
+	return pusher->culprits != NULL
+		       ? mem_format("not confirmed by %s", pusher->culprits)
+		       : NULL;
+}
+
+/* Records the releases that the last step has withdrawn. */
+static void
+record_withdrawals(const struct pusher *pusher, const struct control_value *former)
+{
+	const struct control_value *control = &pusher->control;
+	const struct sha256 *candidate = &former->candidate;
+
+	if (sha256_is_set(candidate) && !sha256_equal(candidate, &control->candidate) &&
+		!sha256_equal(candidate, &control->stable)) {
+		bool is_replaced = sha256_is_set(&control->candidate) ||
+				   !sha256_equal(&former->stable, &control->stable);
+		char *reason = find_failure(pusher, former);
+		const char *state = is_replaced ? "replaced" : "aborted";
+
+		withdrawals_add(
+			&pusher->repository, &(struct withdrawal){*candidate,
+						     reason != NULL ? "failed" : state,
+						     reason, pusher->author});
+		free(reason);
+	}
+	/* A recovery also marks releases, but returns to none of them. */
+	if (!sha256_is_set(&control->stable) ||
+		!control_value_has_promoted(former, &control->stable))
+		return;
+	for (size_t i = 0; i < control->previous_count; i++) {
+		const struct sha256 *digest = &control->previous[i].digest;
+
+		if (control->previous[i].is_rolled_back &&
+			!control_value_is_rolled_back(former, digest))
+			withdrawals_add(&pusher->repository,
+				&(struct withdrawal){
+					*digest, "rolled-back", NULL, pusher->author});
+	}
+}
+
 enum rumor_result
 pusher_write(struct pusher *pusher)
 {
@@ -202,7 +344,9 @@ pusher_write(struct pusher *pusher)
 	bool sweeps =
 		!sha256_is_set(&control->candidate) && sha256_is_set(&control->stable);
 	json_t *bundles = sweeps ? repository_list_bundles(&pusher->repository) : NULL;
+	struct control_value former = {0};
 
+	control_value_parse(control->document, pusher->repository.name, &former);
 	control->serial = next_serial(pusher);
 	control_value_encode(control, pusher->repository.name);
 
@@ -212,8 +356,10 @@ pusher_write(struct pusher *pusher)
 		result = repository_set_control(&pusher->repository, control);
 	if (result == RUMOR_OK) {
 		pusher->has_written = true;
+		record_withdrawals(pusher, &former);
 		repository_sweep(&pusher->repository, bundles, control);
 	}
+	control_value_fini(&former);
 	json_decref(bundles);
 	return result;
 }
@@ -267,11 +413,12 @@ assess_follower(struct pusher *pusher, const struct expectation *expectation,
 }
 
 static bool
-is_expected(
-	const struct expectation *expectation, const struct known_follower *follower)
+is_expected(const struct pusher *pusher, const struct expectation *expectation,
+	const struct known_follower *follower)
 {
-	return expectation->hosts == NULL ||
-	       json_object_get(expectation->hosts, follower->node) != NULL;
+	return json_object_get(pusher->skipped, follower->node) == NULL &&
+	       (expectation->hosts == NULL ||
+		       json_object_get(expectation->hosts, follower->node) != NULL);
 }
 
 enum verdict
@@ -284,7 +431,7 @@ pusher_assess(struct pusher *pusher, const struct expectation *expectation)
 	for (size_t i = 0; i < pusher->followers.count; i++) {
 		struct known_follower *follower = &pusher->followers.all[i];
 
-		if (!is_expected(expectation, follower))
+		if (!is_expected(pusher, expectation, follower))
 			continue;
 		verdict = assess_follower(pusher, expectation, follower);
 		if (verdict != VERDICT_CONFIRMED)
@@ -315,7 +462,7 @@ show_missing(struct pusher *pusher, const struct expectation *expectation)
 	for (size_t i = 0; i < pusher->followers.count; i++) {
 		struct known_follower *follower = &pusher->followers.all[i];
 
-		if (!is_expected(expectation, follower))
+		if (!is_expected(pusher, expectation, follower))
 			continue;
 
 		enum verdict verdict = assess_follower(pusher, expectation, follower);

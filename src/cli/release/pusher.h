@@ -24,6 +24,10 @@ struct pusher {
 	struct progress progress;
 	struct loop loop;
 	unsigned timeout_ms; /* for each wait */
+	char *author;        /* USER@NODE */
+	size_t value_size_max;
+	json_t *canaries; /* the first batch, as the keys of an object; may be empty */
+	json_t *skipped;  /* the hosts that are not waited for, likewise */
 
 	struct control_value control; /* as last written, until the caller changes it */
 	bool is_recovered;            /* see struct baseline */
@@ -45,8 +49,9 @@ enum rumor_result pusher_init(
 	struct pusher *pusher, struct invocation *invocation, enum pusher_role role);
 void pusher_fini(struct pusher *pusher);
 
-/* Gives `control` a new serial, signs it and writes it. At the end of a rollout,
- * removes unreferenced bundles. Reports a failure, except for RUMOR_CONFLICT. */
+/* Gives `control` a new serial, signs it and writes it. Records what that
+ * withdraws. At the end of a rollout, removes unreferenced bundles. Reports a failure,
+ * except for RUMOR_CONFLICT. */
 enum rumor_result pusher_write(struct pusher *pusher);
 
 /* Whom to wait for, and for how long. */

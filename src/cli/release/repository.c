@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "cli/args/report.h"
 #include "cli/run/daemon.h"
+#include "cli/run/events.h"
 #include "cli/run/loop.h"
 #include "format/field.h"
 #include "format/layout.h"
@@ -346,4 +347,65 @@ repository_discard_bundle(struct repository *repository, const struct sha256 *di
 		delete_bundle(repository, digest, NULL);
 	control_value_fini(&winner);
 	json_decref(document);
+}
+
+enum rumor_result
+repository_delete_control(struct repository *repository)
+{
+	json_t *params = params_for(repository, RELEASE_CONTROL);
+	json_t *answer = NULL;
+
+	json_object_set_new(params, "if_version", json_string(repository->version));
+
+	enum rumor_result result =
+		call(repository, "kv.delete", params, CONTROL_MS, &answer);
+
+	json_decref(answer);
+	return result == RUMOR_OK ? result
+				  : report_failure(repository->invocation, result,
+					    "cannot delete the control value");
+}
+
+/* --- the keys of pushers --- */
+
+bool
+repository_announce_pusher(const struct repository *repository, const char *author)
+{
+	char id[EVENT_ID_SIZE];
+
+	event_make_id(id);
+
+	char *key = mem_format(
+		RELEASE_ROOT "%s/" RELEASE_PUSHER "%s", repository->name, id);
+	const struct rumor_write write = {.key = key,
+		.value = author,
+		.value_len = strlen(author),
+		.ephemeral = true};
+	enum rumor_result result =
+		rumor_set(repository->invocation->rumor, &write, NULL);
+
+	free(key);
+	return result == RUMOR_OK;
+}
+
+static bool
+take_pusher(void *context, const json_t *item)
+{
+	char **author = context;
+
+	if (*author == NULL && field_is_true(item, "ephemeral"))
+		*author = mem_copy_string(field_text(item, "value"));
+	return true;
+}
+
+char *
+repository_find_pusher(const struct repository *repository)
+{
+	char *prefix = layout_key(repository->name, RELEASE_PUSHER);
+	char *author = NULL;
+
+	daemon_list(repository->invocation->rumor, json_pack("{ss}", "prefix", prefix),
+		take_pusher, &author);
+	free(prefix);
+	return author;
 }

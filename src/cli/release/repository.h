@@ -74,3 +74,16 @@ void repository_sweep(const struct repository *repository, json_t *bundles,
 /* Removes a bundle of our own after a conflict, unless the winner refers to it. */
 void repository_discard_bundle(
 	struct repository *repository, const struct sha256 *digest);
+
+/* Deletes the control value that was last read, by a quorum compare-and-set. */
+enum rumor_result repository_delete_control(struct repository *repository);
+
+/* --- the keys of pushers --- */
+
+/* Shows that `author` runs a rollout, until the connection ends. Returns whether that
+ * has worked. */
+bool repository_announce_pusher(
+	const struct repository *repository, const char *author);
+
+/* Returns the author of a running pusher, or NULL; free() it. */
+char *repository_find_pusher(const struct repository *repository);

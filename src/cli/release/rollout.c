@@ -150,10 +150,12 @@ rollout_confirm(struct pusher *pusher)
 
 	/* A new serial makes a follower try again. */
 	for (size_t i = 0; i < pusher->followers.count; i++) {
-		enum follower_status status =
-			known_follower_status(&pusher->followers.all[i], control);
+		const struct known_follower *follower = &pusher->followers.all[i];
+		enum follower_status status = known_follower_status(follower, control);
 
-		needs_step |= status == FOLLOWER_FAILED || status == FOLLOWER_REJECTED;
+		needs_step |=
+			(status == FOLLOWER_FAILED || status == FOLLOWER_REJECTED) &&
+			json_object_get(pusher->skipped, follower->node) == NULL;
 	}
 	return needs_step ? promote(pusher, control->stable, 0, "unchanged")
 			  : finish(pusher, NULL, 0, "unchanged");
@@ -193,7 +195,16 @@ next_batch(const struct pusher *pusher)
 	const struct control_value *control = &pusher->control;
 	json_t *hosts = json_array();
 	const char *last = "";
+	json_t *unused;
 
+	if (json_object_size(control->admitted) == 0) {
+		const char *canary;
+
+		json_object_foreach(pusher->canaries, canary, unused)
+			json_array_append_new(hosts, json_string(canary));
+	}
+	if (json_array_size(hosts) > 0)
+		return hosts;
 	for (size_t i = 0;
 		i < pusher->followers.count &&
 		(control->batch == 0 || json_array_size(hosts) < control->batch);
@@ -201,7 +212,8 @@ next_batch(const struct pusher *pusher)
 		const struct known_follower *follower = &pusher->followers.all[i];
 
 		if (follower->instance == NULL || strcmp(follower->node, last) == 0 ||
-			control_value_admits(control, follower->node))
+			control_value_admits(control, follower->node) ||
+			json_object_get(pusher->skipped, follower->node) != NULL)
 			continue;
 		last = follower->node;
 		json_array_append_new(hosts, json_string(last));
@@ -276,20 +288,15 @@ static void
 note_lost_hosts(struct pusher *pusher)
 {
 	struct followers *followers = &pusher->followers;
-	json_t *live = json_object();
 
-	for (size_t i = 0; i < followers->count; i++)
-		if (followers->all[i].instance != NULL)
-			json_object_set_new(live, followers->all[i].node, json_true());
 	for (size_t i = 0; i < followers->count; i++) {
 		struct known_follower *follower = &followers->all[i];
 
 		if (control_value_admits(&pusher->control, follower->node) &&
-			json_object_get(live, follower->node) == NULL &&
+			followers_find_host(followers, follower->node, true) == NULL &&
 			followers_lists(followers, i))
 			follower->vanished_ms = loop_now();
 	}
-	json_decref(live);
 }
 
 enum rumor_result
@@ -300,6 +307,8 @@ rollout_run(struct pusher *pusher, bool is_resumed)
 	enum rumor_result result;
 
 	advise_on_signal(pusher->repository.name);
+	control->has_pusher_key =
+		repository_announce_pusher(&pusher->repository, pusher->author);
 	if (is_resumed && json_object_size(control->admitted) > 0) {
 		note_lost_hosts(pusher);
 		verdict = await_batch(pusher);

@@ -179,12 +179,15 @@ tear_down(void)
 	remove_tree(around);
 }
 
-/* --- helpers. A set of files is written "NAME=CONTENT NAME=CONTENT " --- */
+/* --- helpers. A set of files is written "NAME=CONTENT LINK=>TARGET " --- */
 
 static void
 set(const char *name, const char *content)
 {
-	applier_set(applier, name, bytes_of_string(content), APPLIER_ANY_MODE);
+	if (content[0] == '>')
+		applier_set_link(applier, name, content + 1);
+	else
+		applier_set(applier, name, bytes_of_string(content), APPLIER_ANY_MODE);
 }
 
 static void
@@ -257,6 +260,13 @@ mode_of(const char *path)
 static void
 list_into(FILE *stream, const char *path) // NOLINT(misc-no-recursion): a small tree
 {
+	char target[16] = ">";
+
+	if (readlink(path, target + 1, sizeof(target) - 2) > 0 && is_strict) {
+		fprintf(stream, "%s=%s ", path + strlen("in/"), target);
+		return;
+	}
+
 	struct dirent **entries;
 	int count = scandir(path, &entries, NULL, alphasort);
 
@@ -264,7 +274,7 @@ list_into(FILE *stream, const char *path) // NOLINT(misc-no-recursion): a small 
 		fprintf(stream, "%s=%s ", path + strlen("in/"), content_of(path));
 		return;
 	}
-	if (count == 2)
+	if (count == 2 && strcmp(path, "in") != 0)
 		fprintf(stream, "%s/ ", path + strlen("in/"));
 	for (int i = 0; i < count; i++) {
 		const char *name = entries[i]->d_name;
@@ -572,6 +582,18 @@ START_TEST(a_replaced_link_is_as_private_as_its_target)
 }
 END_TEST
 
+START_TEST(a_file_of_a_release_takes_no_access_from_a_link)
+{
+	write_file("target", "0");
+	ck_assert_int_eq(setxattr("target", ACL_NAME, acl, sizeof(acl), 0), 0);
+	apply("a=>../target ");
+	applier_set(applier, "a", bytes_of_string("1"), 0640);
+	ck_assert_int_eq(applier_apply(applier), APPLIER_CHANGED);
+	ck_assert_uint_eq(mode_of("in/a"), 0640);
+	ck_assert(!has_acl("in/a"));
+}
+END_TEST
+
 START_TEST(a_chosen_mode_is_enforced_on_own_files)
 {
 	applier_set(applier, "script", bytes_of_string("1"), 04755);
@@ -596,8 +618,15 @@ END_TEST
 
 /* --- faults --- */
 
-#define OLD "a=1 b/c=1 d=1 e/f/g=1 same=1 theirs=0 "
-#define NEW "a=2 b=2 d/e=2 h/i/j=2 same=1 theirs=2 "
+#define OLD "a=1 b/c=1 d=1 e/f/g=1 k/l=>../a k/m=1 k/n=>m same=1 theirs=0 "
+#define NEW "a=2 b=2 d/e=2 h/i/j=2 k/l=2 k/m=>l k/o=>l same=1 theirs=2 "
+
+static void
+set_new(void)
+{
+	set_all(NEW);
+	applier_set_directory_modes(applier, json_pack("{si}", "k/", 0705));
+}
 
 static void
 start_from_old(int variant)
@@ -606,8 +635,13 @@ start_from_old(int variant)
 	has_no_links = variant == 1;
 	applier_close(applier);
 	remove_tree("in");
+	remove_tree("state");
+	if (variant == 2)
+		json_object_set_new(
+			invocation.options, "state-dir", json_string("state"));
 	open_applier();
-	apply("a=1 b/c=1 d=1 e/f/g=1 same=1 ");
+	applier_set_directory_modes(applier, json_pack("{si}", "k/", 0750));
+	apply("a=1 b/c=1 d=1 e/f/g=1 k/l=>../a k/m=1 k/n=>m same=1 ");
 	write_file("in/theirs", "0");
 	ck_assert_int_eq(chmod("in/e/f", 0700), 0);
 	reopen_with("overwrite", "");
@@ -623,15 +657,17 @@ is_old_or_new(void)
 		ck_assert_uint_eq(mode_of("in/e/f"), 0700);
 	else
 		ck_assert_str_eq(listing(), NEW);
+	ck_assert_uint_eq(mode_of("in/k"), is_old ? 0750 : 0705);
 	/* Exactly the right files are owned. */
 	apply("");
 	ck_assert_str_eq(listing(), is_old ? "theirs=0 " : "");
 	return is_old;
 }
 
-/* Returns whether a process that recovers and applies `files` was killed. */
+/* Returns whether a process that recovers and perhaps applies the new files was killed.
+ */
 static bool
-is_killed_at(int call, const char *files)
+is_killed_at(int call, bool applies)
 {
 	int status;
 	pid_t child = fork();
@@ -643,9 +679,9 @@ is_killed_at(int call, const char *files)
 		calls_until_fault = call;
 		if (applier_open(&invocation, &setup, &applier) != RUMOR_OK)
 			_exit(1);
-		if (files != NULL)
-			set_all(files);
-		_exit(files != NULL && applier_apply(applier) != APPLIER_CHANGED);
+		if (applies)
+			set_new();
+		_exit(applies && applier_apply(applier) != APPLIER_CHANGED);
 	}
 	ck_assert_int_eq(waitpid(child, &status, 0), child);
 	ck_assert(WIFEXITED(status) && WEXITSTATUS(status) != 1);
@@ -660,9 +696,9 @@ START_TEST(a_kill_at_any_point_leaves_the_old_files_or_the_new)
 	for (int call = 1; was_killed; call++) {
 		start_from_old(_i);
 		applier_close(applier);
-		was_killed = is_killed_at(call, NEW);
+		was_killed = is_killed_at(call, true);
 		/* So is the recovery. */
-		is_killed_at(2 + call % 23, NULL);
+		is_killed_at(2 + call % 23, false);
 		open_applier();
 		old_count += is_old_or_new();
 	}
@@ -677,7 +713,7 @@ START_TEST(an_error_at_any_point_leaves_the_old_files)
 	fault_error = EIO;
 	for (int call = 1; calls_until_fault == 0; call++) {
 		start_from_old(_i);
-		set_all(NEW);
+		set_new();
 		calls_until_fault = call;
 
 		bool has_failed = applier_apply(applier) == APPLIER_FAILED;
@@ -811,10 +847,11 @@ main(void)
 	tcase_add_test(tcase, access_outlives_the_directory);
 	tcase_add_test(tcase, only_a_new_file_inherits_the_default_acl);
 	tcase_add_test(tcase, a_replaced_link_is_as_private_as_its_target);
+	tcase_add_test(tcase, a_file_of_a_release_takes_no_access_from_a_link);
 	tcase_add_test(tcase, a_chosen_mode_is_enforced_on_own_files);
 	tcase_add_loop_test(
-		tcase, a_kill_at_any_point_leaves_the_old_files_or_the_new, 0, 2);
-	tcase_add_loop_test(tcase, an_error_at_any_point_leaves_the_old_files, 0, 2);
+		tcase, a_kill_at_any_point_leaves_the_old_files_or_the_new, 0, 3);
+	tcase_add_loop_test(tcase, an_error_at_any_point_leaves_the_old_files, 0, 3);
 	tcase_add_loop_test(tcase, the_directory_converges, 1, 4);
 	return run_suite(suite);
 }

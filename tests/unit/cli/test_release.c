@@ -77,6 +77,7 @@ START_TEST(unsafe_bundles_are_rejected)
 		{FILE_WITH("\"mode\":\"02755\",\"value\":\"\""), "mode"},
 		{FILE_WITH("\"mode\":420,\"value\":\"\""), "mode"},
 		{FILE_WITH("\"mode\":\"0644\""), "content"},
+		{FILE_WITH("\"link\":\"b\""), "mode"}, /* not in format 1 */
 		{FILE_WITH("\"mode\":\"0644\",\"value_b64\":\"!\""), "content"},
 		{FILE_WITH("\"mode\":\"0644\",\"value\":\"\",\"value_b64\":\"\""),
 			"content"},
@@ -146,14 +147,11 @@ release(char digit)
 	return digest;
 }
 
-/* Applies steps: a digit promotes that release, and "<" rolls back. Returns the stable
- * release and the previous ones, with "!" after each that was rolled back. */
-static const char *
-history_after(const char *steps)
+/* Applies steps: a digit promotes that release, and "<" rolls back. */
+static struct control_value
+value_after(const char *steps)
 {
-	static char text[2 * PREVIOUS_COUNT_MAX + 2];
 	struct control_value value = {0};
-	size_t len = 0;
 
 	for (; *steps != '\0'; steps++) {
 		const struct sha256 *predecessor = control_value_predecessor(&value);
@@ -163,6 +161,18 @@ history_after(const char *steps)
 		else if (predecessor != NULL)
 			control_value_promote(&value, *predecessor);
 	}
+	return value;
+}
+
+/* Returns the stable release and the previous ones, with "!" after each that was rolled
+ * back. */
+static const char *
+history_after(const char *steps)
+{
+	static char text[2 * PREVIOUS_COUNT_MAX + 2];
+	struct control_value value = value_after(steps);
+	size_t len = 0;
+
 	text[len++] = value.stable.hex[0];
 	for (size_t i = 0; i < value.previous_count; i++) {
 		text[len++] = value.previous[i].digest.hex[0];
@@ -182,6 +192,36 @@ START_TEST(rollbacks_never_return_to_what_was_rolled_back)
 	ck_assert_str_eq(history_after("12<2"), "21");
 	ck_assert_str_eq(history_after("122"), "21");
 	ck_assert_str_eq(history_after("0123456789ab"), "ba987654321");
+}
+END_TEST
+
+/* Returns the releases that precede one after the steps. */
+static const char *
+releases_before(const char *steps, char digit)
+{
+	static char text[PREVIOUS_COUNT_MAX];
+	struct control_value value = value_after(steps);
+	const struct sha256 newer = release(digit);
+	size_t len = 0;
+
+	for (const char *other = "12345"; *other != '\0'; other++) {
+		const struct sha256 older = release(*other);
+
+		if (control_value_precedes(&value, &older, &newer))
+			text[len++] = *other;
+	}
+	text[len] = '\0';
+	return text;
+}
+
+START_TEST(the_history_orders_releases)
+{
+	ck_assert_str_eq(releases_before("123", '5'), "123");
+	ck_assert_str_eq(releases_before("123", '3'), "12");
+	ck_assert_str_eq(releases_before("123", '2'), "1");
+	ck_assert_str_eq(releases_before("123<", '2'), "1");
+	ck_assert_str_eq(releases_before("123<", '3'), "12");
+	ck_assert_str_eq(releases_before("12<34<", '3'), "12");
 }
 END_TEST
 
@@ -448,6 +488,7 @@ main(void)
 	tcase_add_test(tcase, paths_have_limits);
 	tcase_add_test(tcase, a_bundle_is_bound_to_its_hash_and_name);
 	tcase_add_test(tcase, rollbacks_never_return_to_what_was_rolled_back);
+	tcase_add_test(tcase, the_history_orders_releases);
 	tcase_add_test(tcase, the_signed_text_has_every_field);
 	tcase_add_test(tcase, malformed_control_values_are_rejected);
 	tcase_add_test(tcase, stale_reports_confirm_nothing);
