@@ -4,6 +4,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include <jansson.h>
@@ -18,6 +19,8 @@
 #define ID_LEN 12
 #define INSTANCE_LEN 16
 #define DIRECTORY_SIZE_MAX 200
+#define AUTHOR_SIZE_MAX 200
+#define TIME_SIZE_MAX 40
 
 /* --- keys --- */
 
@@ -28,15 +31,36 @@ is_hex(const char *text, size_t len)
 	       text[len] == '\0';
 }
 
-/* Returns the kind RELEASE_KEY_OTHER for every key that the table has no use for. */
-static struct release_key
-parse_key(const char *text)
+enum release_entry_kind
+release_entry_kind(const char *key)
 {
-	struct release_key key = layout_parse_key(text);
+	struct release_key parts = layout_parse_key(key);
 
-	if (key.kind != RELEASE_KEY_CONTROL && !is_hex(key.id, ID_LEN))
-		key.kind = RELEASE_KEY_OTHER;
-	return key;
+	if (parts.kind == RELEASE_KEY_CONTROL)
+		return RELEASE_ENTRY_CONTROL;
+	if (parts.kind == RELEASE_KEY_REPORT || parts.kind == RELEASE_KEY_PRESENCE)
+		return is_hex(parts.id, ID_LEN) ? RELEASE_ENTRY_FOLLOWER
+						: RELEASE_ENTRY_NONE;
+	if (strncmp(key, RELEASE_ROOT, strlen(RELEASE_ROOT)) != 0 ||
+		!layout_name_is_valid(parts.name))
+		return RELEASE_ENTRY_NONE;
+
+	const char *leaf = key + strlen(RELEASE_ROOT) + strlen(parts.name) + 1;
+
+	if (strncmp(leaf, RELEASE_PUSHER, strlen(RELEASE_PUSHER)) == 0)
+		return RELEASE_ENTRY_PUSHER;
+	return is_hex(leaf, SHA256_LEN) ? RELEASE_ENTRY_BUNDLE : RELEASE_ENTRY_NONE;
+}
+
+bool
+release_item_exists(const json_t *item)
+{
+	const char *key = field_text(item, "key");
+
+	if (layout_parse_key(key).kind == RELEASE_KEY_PRESENCE ||
+		release_entry_kind(key) == RELEASE_ENTRY_PUSHER)
+		return field_is_true(item, "ephemeral");
+	return !field_is_true(item, "gone");
 }
 
 /* --- values --- */
@@ -90,6 +114,45 @@ shorten_report(const char *text)
 	return shortened;
 }
 
+/* Reads a separator and the JSON value after it. Returns NULL if either is missing. */
+static json_t *
+take_json(const char **at, char separator)
+{
+	json_error_t error;
+	json_t *value = NULL;
+
+	*at += strspn(*at, " \t\r\n");
+	if (**at == separator)
+		value = json_loads(
+			*at + 1, JSON_DECODE_ANY | JSON_DISABLE_EOF_CHECK, &error);
+	if (value != NULL)
+		*at += 1 + error.position;
+	return value;
+}
+
+/* `text` may end anywhere, so this reads field by field until one is incomplete. */
+static json_t *
+shorten_bundle(const char *text, const char *name)
+{
+	json_t *all = json_object();
+	json_t *shortened = NULL;
+	json_t *field;
+
+	for (char separator = '{'; (field = take_json(&text, separator)) != NULL;
+		separator = ',') {
+		json_object_set_new(
+			all, json_string_value(field), take_json(&text, ':'));
+		json_decref(field);
+	}
+	if (layout_check(all, name, RELEASE_FORMAT_LINKS) == NULL)
+		shortened = json_pack("{so* so* so*}", "author",
+			cut_text(all, "author", AUTHOR_SIZE_MAX), "time",
+			cut_text(all, "time", TIME_SIZE_MAX), "message",
+			cut_text(all, "message", RELEASE_MESSAGE_SIZE_MAX));
+	json_decref(all);
+	return shortened;
+}
+
 /* --- the table --- */
 
 void
@@ -107,22 +170,24 @@ release_table_fini(struct release_table *table)
 bool
 release_table_add(struct release_table *table, const char *key)
 {
-	enum release_key_kind kind = parse_key(key).kind;
-	size_t other_count = json_object_size(table->values) - table->control_count;
+	static const size_t limits[] = {
+		[RELEASE_ENTRY_CONTROL] = RELEASE_COUNT_MAX,
+		[RELEASE_ENTRY_FOLLOWER] = RELEASE_FOLLOWER_KEY_COUNT_MAX,
+		[RELEASE_ENTRY_PUSHER] = RELEASE_PUSHER_COUNT_MAX,
+		[RELEASE_ENTRY_BUNDLE] = RELEASE_BUNDLE_COUNT_MAX,
+	};
+	enum release_entry_kind kind = release_entry_kind(key);
 
-	if (kind == RELEASE_KEY_OTHER)
+	if (kind == RELEASE_ENTRY_NONE)
 		return false;
 	if (json_object_get(table->values, key) != NULL)
 		return true;
-	if (kind == RELEASE_KEY_CONTROL
-			? table->control_count == RELEASE_COUNT_MAX
-			: other_count == RELEASE_FOLLOWER_KEY_COUNT_MAX) {
-		table->is_truncated = true;
+	if (table->counts[kind] == limits[kind]) {
+		table->is_truncated |= kind != RELEASE_ENTRY_BUNDLE;
 		return false;
 	}
 	json_object_set_new(table->values, key, json_null());
-	if (kind == RELEASE_KEY_CONTROL)
-		table->control_count++;
+	table->counts[kind]++;
 	return true;
 }
 
@@ -131,17 +196,40 @@ release_table_add(struct release_table *table, const char *key)
 void
 release_table_set(struct release_table *table, const char *key, const char *value)
 {
-	enum release_key_kind kind = parse_key(key).kind;
+	enum release_key_kind kind = layout_parse_key(key).kind;
 	json_t *kept = NULL;
 
 	if (json_object_get(table->values, key) == NULL)
 		return;
 	if (value != NULL && kind == RELEASE_KEY_REPORT)
 		kept = shorten_report(value);
+	else if (value != NULL && release_entry_kind(key) == RELEASE_ENTRY_BUNDLE)
+		kept = shorten_bundle(value, layout_parse_key(key).name);
 	else if (value != NULL &&
 		 (kind == RELEASE_KEY_CONTROL || is_hex(value, INSTANCE_LEN)))
 		kept = json_string(value);
 	json_object_set_new(table->values, key, kept != NULL ? kept : json_false());
+}
+
+/* Unlike kv.get, kv.list can truncate a value. A key is the first with its prefix. */
+json_t *
+release_table_query(const char *key)
+{
+	bool is_bundle = release_entry_kind(key) == RELEASE_ENTRY_BUNDLE;
+
+	return json_pack("{ss si si sb}", "prefix", key, "limit", 1, "value_max",
+		is_bundle ? RELEASE_HEADER_SIZE_MAX : RELEASE_VALUE_SIZE_MAX, "all", 1);
+}
+
+void
+release_table_take(struct release_table *table, const json_t *result)
+{
+	const json_t *item = json_array_get(json_object_get(result, "items"), 0);
+	const char *key = field_text(item, "key");
+	bool is_usable = !field_is_true(item, "cut") ||
+			 release_entry_kind(key) == RELEASE_ENTRY_BUNDLE;
+
+	release_table_set(table, key, is_usable ? field_string(item, "value") : NULL);
 }
 
 bool
@@ -149,8 +237,7 @@ release_table_remove(struct release_table *table, const char *key)
 {
 	if (json_object_del(table->values, key) != 0)
 		return false;
-	if (parse_key(key).kind == RELEASE_KEY_CONTROL)
-		table->control_count--;
+	table->counts[release_entry_kind(key)]--;
 	return true;
 }
 
@@ -165,8 +252,8 @@ child(json_t *parent, const char *field)
 	return json_object_get(parent, field);
 }
 
-/* Returns {NAME: {control, is_shown, followers: {NODE/ID: {node, id, report,
- * presence}}}}. */
+/* Returns {NAME: {control, is_shown, has_pusher, followers: {NODE/ID: {node, id,
+ * report, presence}}}}. */
 static json_t *
 group_by_release(const struct release_table *table)
 {
@@ -176,11 +263,16 @@ group_by_release(const struct release_table *table)
 
 	json_object_foreach(table->values, text, value)
 	{
-		struct release_key key = parse_key(text);
+		struct release_key key = layout_parse_key(text);
+		enum release_entry_kind kind = release_entry_kind(text);
 		json_t *group = child(groups, key.name);
 		char label[sizeof(key.node) + ID_LEN + 1];
 		json_t *follower;
 
+		if (kind == RELEASE_ENTRY_PUSHER)
+			json_object_set_new(group, "has_pusher", json_true());
+		if (kind == RELEASE_ENTRY_PUSHER || kind == RELEASE_ENTRY_BUNDLE)
+			continue;
 		if (key.kind != RELEASE_KEY_REPORT)
 			json_object_set_new(group, "is_shown", json_true());
 		if (key.kind == RELEASE_KEY_CONTROL)
@@ -245,8 +337,21 @@ release_state(const json_t *value, const struct control_value *control)
 	return sha256_is_set(&control->stable) ? "stable" : "none";
 }
 
+/* Returns NULL if the bundle is absent, unread or invalid. */
 static json_t *
-describe_release(const char *name, const json_t *group, size_t *output_count)
+find_bundle(const struct release_table *table, const char *name,
+	const struct sha256 *digest)
+{
+	char *key = layout_key(name, digest->hex);
+	json_t *bundle = json_object_get(table->values, key);
+
+	free(key);
+	return json_is_object(bundle) ? bundle : NULL;
+}
+
+static json_t *
+describe_release(const struct release_table *table, const char *name,
+	const json_t *group, size_t *output_count)
 {
 	const json_t *value = json_object_get(group, "control");
 	json_t *followers = json_object_get(group, "followers");
@@ -267,11 +372,17 @@ describe_release(const char *name, const json_t *group, size_t *output_count)
 			list, describe_follower(follower, &control, output_count));
 	}
 
-	json_t *item = json_pack("{ss ss so so so}", "name", name, "state",
+	json_t *item = json_pack("{ss ss so so sO* sO* so}", "name", name, "state",
 		release_state(value, &control), "stable",
 		sha256_to_json(&control.stable), "candidate",
-		sha256_to_json(&control.candidate), "followers", list);
+		sha256_to_json(&control.candidate), "stable_bundle",
+		find_bundle(table, name, &control.stable), "candidate_bundle",
+		find_bundle(table, name, &control.candidate), "followers", list);
 
+	if (sha256_is_set(&control.candidate) && control.has_pusher_key &&
+		!table->is_truncated)
+		json_object_set_new(item, "abandoned",
+			json_boolean(!field_is_true(group, "has_pusher")));
 	control_value_fini(&control);
 	json_decref(document);
 	return item;
@@ -289,8 +400,8 @@ release_table_summary(const struct release_table *table)
 	json_object_foreach(groups, name, group)
 	{
 		if (json_object_get(group, "is_shown") != NULL)
-			json_array_append_new(
-				items, describe_release(name, group, &output_count));
+			json_array_append_new(items,
+				describe_release(table, name, group, &output_count));
 	}
 	json_decref(groups);
 	return items;

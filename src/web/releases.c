@@ -24,8 +24,9 @@
 #define COLLECT_US (100 * MS_US)
 #define EVENT_RATE UINT64_C(250000)
 
-static_assert(
-	RELEASE_COUNT_MAX + RELEASE_FOLLOWER_KEY_COUNT_MAX < RUMOR_ASYNC_COUNT_MAX,
+static_assert(RELEASE_COUNT_MAX + RELEASE_FOLLOWER_KEY_COUNT_MAX +
+			      RELEASE_PUSHER_COUNT_MAX + RELEASE_BUNDLE_COUNT_MAX <
+		      RUMOR_ASYNC_COUNT_MAX,
 	"all values are requested at once");
 
 struct releases {
@@ -63,14 +64,16 @@ publish(struct releases *releases)
 }
 
 static void
-take_change(struct releases *releases, const json_t *params, bool is_gone)
+on_change(void *context, const char *method, const json_t *params)
 {
+	struct releases *releases = context;
 	const char *key = json_string_value(json_object_get(params, "key"));
 	bool was_truncated = releases->table.is_truncated;
 
+	(void)method;
 	if (key == NULL)
 		return;
-	if (is_gone) {
+	if (!release_item_exists(params)) {
 		json_object_del(releases->unread, key);
 		if (release_table_remove(&releases->table, key))
 			releases->has_changed = true;
@@ -82,22 +85,6 @@ take_change(struct releases *releases, const json_t *params, bool is_gone)
 		releases->has_changed = true;
 	}
 	schedule(releases);
-}
-
-static void
-on_change(void *context, const char *method, const json_t *params)
-{
-	(void)method;
-	take_change(context, params, json_is_true(json_object_get(params, "gone")));
-}
-
-/* A permanent key in the place of a presence key proves nothing. */
-static void
-on_presence(void *context, const char *method, const json_t *params)
-{
-	(void)method;
-	take_change(
-		context, params, !json_is_true(json_object_get(params, "ephemeral")));
 }
 
 static void
@@ -113,15 +100,9 @@ static void
 on_value(void *context, const struct rumor_response *response)
 {
 	struct releases *releases = context;
-	const json_t *item =
-		json_array_get(json_object_get(response->object, "items"), 0);
-	const char *key = json_string_value(json_object_get(item, "key"));
-	const char *value = json_string_value(json_object_get(item, "value"));
 
 	note_refusal(releases, response);
-	if (key != NULL)
-		release_table_set(&releases->table, key,
-			json_is_true(json_object_get(item, "cut")) ? NULL : value);
+	release_table_take(&releases->table, response->object);
 }
 
 /* The handler runs after the responses to all earlier requests. */
@@ -145,7 +126,6 @@ on_values_read(void *context, const struct rumor_response *response)
 	schedule(releases);
 }
 
-/* Unlike kv.get, kv.list can truncate a value. A key is the first with its prefix. */
 static void
 on_collected(evutil_socket_t fd, short what, void *context)
 {
@@ -157,12 +137,9 @@ on_collected(evutil_socket_t fd, short what, void *context)
 	(void)what;
 	json_object_foreach(releases->unread, key, value)
 	{
-		json_t *params = json_pack("{ss si si sb}", "prefix", key, "limit", 1,
-			"value_max", RELEASE_VALUE_SIZE_MAX, "all", 1);
-
 		channel_call(
 			releases->channel, (struct rumor_request){.method = "kv.list",
-						   .params = params,
+						   .params = release_table_query(key),
 						   .handler = on_value,
 						   .context = releases});
 	}
@@ -179,7 +156,7 @@ on_listed(void *context, const struct rumor_response *response)
 }
 
 static void
-watch(struct releases *releases, const char *prefix, rumor_notification_handler handler)
+watch(struct releases *releases, const char *prefix)
 {
 	/* The report of a host that is off still says which files it has. */
 	json_t *params = json_pack("{ss sb sb}", "prefix", prefix, "keys_only", 1,
@@ -188,7 +165,7 @@ watch(struct releases *releases, const char *prefix, rumor_notification_handler 
 	channel_call(releases->channel, (struct rumor_request){.method = "kv.watch",
 						.params = params,
 						.handler = note_refusal,
-						.notification_handler = handler,
+						.notification_handler = on_change,
 						.context = releases});
 }
 
@@ -198,9 +175,9 @@ releases_start(struct releases *releases, struct channel *channel)
 	releases->channel = channel;
 	release_table_init(&releases->table);
 	releases->unread = json_object();
-	watch(releases, "release/", on_change);
-	watch(releases, "following/", on_presence);
-	watch(releases, "@", on_change);
+	watch(releases, "release/");
+	watch(releases, "following/");
+	watch(releases, "@");
 	ask_barrier(releases, on_listed);
 }
 

@@ -10,7 +10,7 @@ struct pages;
 /*
  * Sends the `releases` event to the pages whenever its data changes. It watches only
  * the names of keys and then reads the values that it needs, so the daemon never sends
- * it a bundle. Without `has_values` it reads no value at all.
+ * it more than the start of a bundle. Without `has_values` it reads no value at all.
  */
 struct releases;
 

@@ -33,11 +33,22 @@ delete_key(void *context, const char *key, const char *value)
 }
 
 static void
+check_bundle(const json_t *bundle)
+{
+	MUST(bundle == NULL || json_is_object(bundle));
+	MUST(json_object_get(bundle, "files") == NULL);
+	MUST(json_string_length(json_object_get(bundle, "message")) <=
+		RELEASE_MESSAGE_SIZE_MAX + strlen("\u2026"));
+}
+
+static void
 check_release(const json_t *release)
 {
 	const json_t *followers = json_object_get(release, "followers");
 
 	MUST(json_is_string(json_object_get(release, "name")));
+	check_bundle(json_object_get(release, "stable_bundle"));
+	check_bundle(json_object_get(release, "candidate_bundle"));
 	for (size_t i = 0; i < json_array_size(followers); i++) {
 		const json_t *follower = json_array_get(followers, i);
 
@@ -60,13 +71,15 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	char *text = json_dumps(items, 0);
 
 	MUST(text != NULL);
-	MUST(json_array_size(items) >= table.control_count);
+	MUST(json_array_size(items) >= table.counts[RELEASE_ENTRY_CONTROL]);
 	for (size_t i = 0; i < json_array_size(items); i++)
 		check_release(json_array_get(items, i));
 	free(text);
 	json_decref(items);
 	for_each_line(bytes_of(data, size), delete_key, &table);
-	MUST(table.control_count == 0 && json_object_size(table.values) == 0);
+	MUST(json_object_size(table.values) == 0);
+	for (size_t kind = 0; kind < RELEASE_ENTRY_NONE; kind++)
+		MUST(table.counts[kind] == 0);
 	release_table_fini(&table);
 	return 0;
 }

@@ -2,7 +2,7 @@
 // Which host runs which release. Followers with the same files and state share a row, and
 // those with a problem come first.
 import {byId, element, keptList, setText} from './dom.js';
-import {count, whole} from './format.js';
+import {count, exactTime, whole} from './format.js';
 
 // Until "Show all" is pressed.
 const ROWS_MAX = 8;
@@ -126,10 +126,11 @@ function progressOf(followers, {candidate, stable}) {
 function summaryOf(followers, release, {done, failed}) {
 	const live = followers.filter(isLive).length;
 	const share = `${whole(done)} of ${count(live, 'running follower')}`;
+	const rollout = release.abandoned ? 'Rollout abandoned by its pusher' : 'Rollout';
 
 	if (release.state in NO_RELEASE)
 		return NO_RELEASE[release.state];
-	return (release.state === 'rollout' ? `Rollout: the candidate is on ${share}`
+	return (release.state === 'rollout' ? `${rollout}: the candidate is on ${share}`
 		: live === 0 ? 'No follower is running' : `The stable release is on ${share}`) +
 		(failed > 0 ? `; ${count(failed, 'problem')}` : '');
 }
@@ -150,6 +151,16 @@ function makeRelease({name}) {
 	return node;
 }
 
+function updateBundle(node, hash, {author, time, message = ''} = {}) {
+	const ms = Date.parse(time);
+
+	node.hidden = !hash;
+	setHash(node.querySelector('code'), hash);
+	setText(node.querySelector('bdi'), author ? `by ${author}` : '');
+	setText(node.querySelector('time'), Number.isNaN(ms) ? '' : exactTime(ms));
+	setText(node.querySelector('.message'), message.trim());
+}
+
 function updateRelease(node, release) {
 	const part = selector => node.querySelector(selector);
 	// Without access to all keys, the followers would look as if they had stopped.
@@ -159,13 +170,11 @@ function updateRelease(node, release) {
 	const rows = rowsOf(followers, release);
 	const isExpanded = expanded.has(release.name);
 
-	for (const role of ['stable', 'candidate']) {
-		part(`.${role}`).hidden = !release[role];
-		setHash(part(`.${role} code`), release[role]);
-	}
+	for (const role of ['stable', 'candidate'])
+		updateBundle(part(`.${role}`), release[role], release[`${role}_bundle`]);
 	setText(part('.summary'), isKnown ? summaryOf(followers, release, progress) : '');
 	part('.summary').classList.toggle('problem',
-		progress.failed > 0 || release.state === 'invalid');
+		progress.failed > 0 || release.abandoned === true || release.state === 'invalid');
 	part('.progress').hidden = !isKnown || release.state !== 'rollout';
 	for (const [name, n] of Object.entries(progress))
 		part(`.progress .${name}`).style.flexGrow = n;

@@ -19,12 +19,17 @@
 #define HASH INSTANCE INSTANCE INSTANCE INSTANCE
 
 #define CONTROL_KEY "release/app/control"
+#define BUNDLE_KEY "release/app/" HASH
+#define PUSHER_KEY "release/app/pusher/" ID
 #define REPORT_KEY "@web1/release/app/" ID
 #define PRESENCE_KEY "following/app/web1/" ID
 
 /* With single quotes for double ones; see put(). */
 #define CONTROL(fields) "{'format':1,'name':'app','serial':7,'previous':[]," fields "}"
 #define STABLE CONTROL("'stable':'" HASH "','candidate':null,'admitted':[]")
+#define ROLLOUT(fields) \
+	CONTROL("'stable':null,'candidate':'" HASH "','admitted':[]" fields)
+#define BUNDLE(rest) "{'format':1,'name':'app'," rest
 #define REPORT(fields) "{'instance':'" INSTANCE "','hash':'" HASH "'," fields "}"
 
 static struct release_table table;
@@ -82,7 +87,10 @@ text_of(const json_t *object, const char *field)
 }
 
 static const char *const other_keys[] = {
-	"release/app/" HASH,
+	"release/app/withdrawn/" HASH,
+	"release/app/control" HASH,
+	"release/<b>/" HASH,
+	"following/app/pusher/x",
 	"release/app/control/x",
 	"release//control",
 	"release/.app/control",
@@ -98,7 +106,7 @@ static const char *const other_keys[] = {
 	"@",
 };
 
-START_TEST(bundles_and_other_keys_are_ignored)
+START_TEST(other_keys_are_ignored)
 {
 	ck_assert(!release_table_add(&table, other_keys[_i]));
 	release_table_set(&table, other_keys[_i], INSTANCE);
@@ -210,11 +218,57 @@ START_TEST(outputs_are_limited_in_size_and_count)
 }
 END_TEST
 
+static const struct {
+	const char *start;
+	const char *author;
+	const char *message;
+} bundles[] = {
+	{BUNDLE("'author':'ann','message':'new','files':[]}"), "ann", "new"},
+	{BUNDLE("'author':'ann','message':'new','files':[{'path':'a"), "ann", "new"},
+	{BUNDLE("'author':'ann','message':'ne"), "ann", NULL},
+	{BUNDLE("'author':7,'message':'\\',\\'files\\':','fi"), NULL, "\",\"files\":"},
+	{BUNDLE("'message':'a\\u0000b'}"), NULL, NULL},
+	{BUNDLE("7:'x','files':[{'message':'inner'}]}"), NULL, NULL},
+	{" {\n 'name' : 'app', 'format' : 2 ,\n 'message' : 'new'", NULL, "new"},
+	{"{'format':3,'name':'app','message':'new'}", NULL, NULL},
+	{"{'format':1,'name':'db','message':'new'}", NULL, NULL},
+	{"", NULL, NULL},
+	{NULL, NULL, NULL},
+};
+
+START_TEST(the_start_of_a_bundle_yields_its_complete_fields)
+{
+	put(CONTROL_KEY, STABLE);
+	put(BUNDLE_KEY, bundles[_i].start);
+
+	const json_t *bundle = json_object_get(first_release(), "stable_bundle");
+
+	ck_assert_pstr_eq(text_of(bundle, "author"), bundles[_i].author);
+	ck_assert_pstr_eq(text_of(bundle, "message"), bundles[_i].message);
+}
+END_TEST
+
+START_TEST(a_message_is_limited_in_size)
+{
+	char *text =
+		mem_format(BUNDLE("'message':'%0*d'"), 2 * RELEASE_MESSAGE_SIZE_MAX, 0);
+
+	put(BUNDLE_KEY, text);
+	free(text);
+	ck_assert_ptr_null(first_release());
+	put(CONTROL_KEY, ROLLOUT(""));
+	ck_assert_uint_eq(
+		strlen(text_of(json_object_get(first_release(), "candidate_bundle"),
+			"message")),
+		RELEASE_MESSAGE_SIZE_MAX + strlen("\u2026"));
+}
+END_TEST
+
 /* Returns how many keys were accepted before the first that was not. */
 static int
 fill(const char *prefix, const char *suffix)
 {
-	char key[64];
+	char key[128];
 	int count = -1;
 
 	do
@@ -234,6 +288,28 @@ START_TEST(followers_and_releases_have_separate_limits)
 }
 END_TEST
 
+START_TEST(too_many_bundles_do_not_truncate_the_table)
+{
+	ck_assert_int_eq(fill("release/app", "/" HASH), RELEASE_BUNDLE_COUNT_MAX);
+	ck_assert(!table.is_truncated);
+	put(PRESENCE_KEY, INSTANCE);
+}
+END_TEST
+
+START_TEST(a_rollout_is_abandoned_only_if_its_pusher_is_known_to_be_gone)
+{
+	put(CONTROL_KEY, ROLLOUT(""));
+	ck_assert_ptr_null(json_object_get(first_release(), "abandoned"));
+	put(CONTROL_KEY, ROLLOUT(",'pusher_key':true"));
+	put(PUSHER_KEY, "");
+	ck_assert(json_is_false(json_object_get(first_release(), "abandoned")));
+	ck_assert(release_table_remove(&table, PUSHER_KEY));
+	ck_assert(json_is_true(json_object_get(first_release(), "abandoned")));
+	ck_assert_int_eq(fill("release/db/pusher/", ""), RELEASE_PUSHER_COUNT_MAX);
+	ck_assert_ptr_null(json_object_get(first_release(), "abandoned"));
+}
+END_TEST
+
 int
 main(void)
 {
@@ -241,8 +317,7 @@ main(void)
 	TCase *tcase = add_case(suite, "releases");
 
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
-	tcase_add_loop_test(
-		tcase, bundles_and_other_keys_are_ignored, 0, COUNT(other_keys));
+	tcase_add_loop_test(tcase, other_keys_are_ignored, 0, COUNT(other_keys));
 	tcase_add_loop_test(tcase, the_control_value_decides_the_state_of_a_release, 0,
 		COUNT(controls));
 	tcase_add_loop_test(tcase, a_report_counts_only_for_its_instance_and_serial, 0,
@@ -250,5 +325,11 @@ main(void)
 	tcase_add_test(tcase, a_release_goes_with_its_control_key_and_last_follower);
 	tcase_add_test(tcase, outputs_are_limited_in_size_and_count);
 	tcase_add_test(tcase, followers_and_releases_have_separate_limits);
+	tcase_add_loop_test(tcase, the_start_of_a_bundle_yields_its_complete_fields, 0,
+		COUNT(bundles));
+	tcase_add_test(tcase, a_message_is_limited_in_size);
+	tcase_add_test(tcase, too_many_bundles_do_not_truncate_the_table);
+	tcase_add_test(
+		tcase, a_rollout_is_abandoned_only_if_its_pusher_is_known_to_be_gone);
 	return run_suite(suite);
 }
