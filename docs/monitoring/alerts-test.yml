@@ -232,3 +232,67 @@ tests:
               description: Run rumor service list --all db to see why.
       - alertname: RumordServiceDown
         eval_time: 21m
+
+  # --- followers of nginx fail and reject; one of app fails briefly, and one is off ---
+  - interval: 1m
+    input_series:
+      - series: rumord_info{job="rumord", instance="web1", node="web1", cluster="prod"}
+        values: 1x60
+      - series: rumord_info{job="rumord", instance="web2", node="web2", cluster="prod"}
+        values: 1x60
+      - series: rumord_release_followers{job="rumord", instance="web1", release="nginx", state="failed"}
+        values: 0x9 2x19 0x30
+      - series: rumord_release_followers{job="rumord", instance="web2", release="nginx", state="failed"}
+        values: 0x9 2x19 0x30
+      - series: rumord_release_followers{job="rumord", instance="web1", release="nginx", state="rejected"}
+        values: 0x9 1x19 0x30
+      - series: rumord_release_followers{job="rumord", instance="web2", release="nginx", state="rejected"}
+        values: 0x60
+      - series: rumord_release_followers{job="rumord", instance="web1", release="app", state="failed"}
+        values: 0x9 1x1 0x48
+      - series: rumord_release_followers{job="rumord", instance="web1", release="app", state="off"}
+        values: 1x60
+    alert_rule_test:
+      - alertname: RumordReleaseFailed
+        eval_time: 14m
+      - alertname: RumordReleaseFailed
+        eval_time: 21m
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: prod, release: nginx, state: failed}
+            exp_annotations:
+              summary: "release nginx in cluster prod: failed on 2 of the followers"
+              description: Run rumor release status nginx to see why.
+          - exp_labels: {severity: warning, cluster: prod, release: nginx, state: rejected}
+            exp_annotations:
+              summary: "release nginx in cluster prod: rejected on 1 of the followers"
+              description: Run rumor release status nginx to see why.
+      - alertname: RumordReleaseFailed
+        eval_time: 40m
+
+  # --- the pusher of nginx is gone; that of app is only out of reach of one host ---
+  - interval: 1m
+    input_series:
+      - series: rumord_info{job="rumord", instance="web1", node="web1", cluster="prod"}
+        values: 1x60
+      - series: rumord_info{job="rumord", instance="web2", node="web2", cluster="prod"}
+        values: 1x60
+      - series: rumord_release_abandoned{job="rumord", instance="web1", release="nginx"}
+        values: 0x9 1x19 0x30
+      - series: rumord_release_abandoned{job="rumord", instance="web2", release="nginx"}
+        values: 0x9 1x19 0x30
+      - series: rumord_release_abandoned{job="rumord", instance="web1", release="app"}
+        values: 0x60
+      - series: rumord_release_abandoned{job="rumord", instance="web2", release="app"}
+        values: 1x60
+    alert_rule_test:
+      - alertname: RumordRolloutAbandoned
+        eval_time: 12m
+      - alertname: RumordRolloutAbandoned
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: prod, release: nginx}
+            exp_annotations:
+              summary: "release nginx in cluster prod: the rollout is abandoned"
+              description: Its pusher is gone, so hosts may run different releases. Run rumor release status nginx, then resume or abort the rollout.
+      - alertname: RumordRolloutAbandoned
+        eval_time: 31m

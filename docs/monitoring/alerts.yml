@@ -115,3 +115,31 @@ groups:
         annotations:
           summary: "service {{ $labels.service }} in cluster {{ $labels.cluster }}: no passing instance"
           description: Run rumor service list --all {{ $labels.service }} to see why.
+
+      # Any host's view counts, because a host that is cut off sees other followers as off.
+      # Only rumor-web exports the metrics of releases.
+      - alert: RumordReleaseFailed
+        expr: >-
+          max by (cluster, release, state)
+          (max_over_time(rumord_release_followers{state=~"failed|rejected"}[5m])
+          * on (job, instance) group_left (cluster) rumord_info) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "release {{ $labels.release }} in cluster {{ $labels.cluster }}: {{ $labels.state }} on {{ $value }} of the followers"
+          description: Run rumor release status {{ $labels.release }} to see why.
+
+      # All hosts must agree, because a host that is cut off does not see the pusher.
+      - alert: RumordRolloutAbandoned
+        expr: >-
+          min by (cluster, release) (rumord_release_abandoned
+          * on (job, instance) group_left (cluster) rumord_info) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "release {{ $labels.release }} in cluster {{ $labels.cluster }}: the rollout is abandoned"
+          description: >-
+            Its pusher is gone, so hosts may run different releases. Run
+            rumor release status {{ $labels.release }}, then resume or abort the rollout.

@@ -21,7 +21,7 @@ libweb_la_SOURCES = \
 	%D%/channel.c %D%/channel.h %D%/cluster.c %D%/cluster.h %D%/etag.c %D%/etag.h \
 	%D%/files.h %D%/hosts.c %D%/hosts.h %D%/http.c %D%/http.h \
 	%D%/options.c %D%/options.h %D%/pages.c %D%/pages.h %D%/reach.c %D%/reach.h \
-	%D%/release_table.c %D%/release_table.h \
+	%D%/release_scrape.c %D%/release_scrape.h %D%/release_table.c %D%/release_table.h \
 	%D%/releases.c %D%/releases.h %D%/service_scrape.c %D%/service_scrape.h \
 	%D%/service_table.c %D%/service_table.h \
 	%D%/services.c %D%/services.h %D%/site.c %D%/site.h %D%/target.c %D%/target.h \

@@ -24,6 +24,7 @@
 #include "web/etag.h"
 #include "web/files.h"
 #include "web/hosts.h"
+#include "web/release_scrape.h"
 #include "web/service_scrape.h"
 #include "web/target.h"
 
@@ -44,6 +45,7 @@ struct site {
 	struct channel *channel; /* open while requests are waiting */
 	LIST_HEAD(, waiting) all_waiting;
 	struct service_scrape services;
+	struct release_scrape releases;
 };
 
 /* --- answering --- */
@@ -101,14 +103,19 @@ answer_line(struct evhttp_request *request, int code, const char *line)
 typedef void (*teller)(const struct site *site, struct evhttp_request *request,
 	const struct rumor_response *response);
 
+struct query {
+	const char *method;
+	json_t *params;
+	teller tell;
+	bool needs_scrapes; /* of services and releases */
+};
+
 /* A request that is answered when the daemon has answered. */
 struct waiting {
 	LIST_ENTRY(waiting) entry;
 	struct evhttp_request *request;
 	struct site *site;
-	teller tell;
-	const char *method;
-	json_t *params;
+	struct query query;
 	uint64_t retry_until_us; /* 0 after a retry */
 };
 
@@ -117,11 +124,11 @@ on_response(void *context, const struct rumor_response *response)
 {
 	struct waiting *waiting = context;
 
-	waiting->tell(waiting->site, waiting->request, response);
+	waiting->query.tell(waiting->site, waiting->request, response);
 	LIST_REMOVE(waiting, entry);
 	if (LIST_EMPTY(&waiting->site->all_waiting))
 		channel_close(waiting->site->channel);
-	json_decref(waiting->params);
+	json_decref(waiting->query.params);
 	free(waiting);
 }
 
@@ -129,15 +136,38 @@ static void
 send_call(struct waiting *waiting)
 {
 	struct rumor_request request = {
-		.method = waiting->method,
-		.params = json_incref(waiting->params),
+		.method = waiting->query.method,
+		.params = json_incref(waiting->query.params),
 		.handler = on_response,
 		.context = waiting,
 	};
 
-	if (strcmp(waiting->method, "server.metrics") == 0)
-		service_scrape_start(&waiting->site->services, waiting->site->channel);
 	channel_call(waiting->site->channel, request);
+}
+
+static void
+on_scrapes_sent(void *context, const struct rumor_response *response)
+{
+	(void)response;
+	send_call(context);
+}
+
+/* Responses arrive in order. After one round trip the scrapes have made all their
+ * calls, so they end before the response to the query. */
+static void
+start_query(struct waiting *waiting)
+{
+	struct site *site = waiting->site;
+
+	if (!waiting->query.needs_scrapes) {
+		send_call(waiting);
+		return;
+	}
+	service_scrape_start(&site->services, site->channel);
+	release_scrape_start(&site->releases, site->channel);
+	channel_call(site->channel, (struct rumor_request){.method = "server.info",
+					    .handler = on_scrapes_sent,
+					    .context = waiting});
 }
 
 static void
@@ -149,12 +179,13 @@ on_loss(void *context, const char *why)
 	struct waiting *next;
 
 	service_scrape_clear(&site->services);
+	release_scrape_clear(&site->releases);
 	for (struct waiting *it = LIST_FIRST(&site->all_waiting); it != NULL;
 		it = next) {
 		next = LIST_NEXT(it, entry);
 		if (clock_us(CLOCK_MONOTONIC) < it->retry_until_us) {
 			it->retry_until_us = 0;
-			send_call(it);
+			start_query(it);
 		} else {
 			on_response(it, &response);
 		}
@@ -162,18 +193,15 @@ on_loss(void *context, const char *why)
 }
 
 static void
-ask(struct site *site, struct evhttp_request *request, const char *method,
-	json_t *params, teller tell)
+ask(struct site *site, struct evhttp_request *request, struct query query)
 {
 	struct waiting *waiting = mem_new(sizeof(*waiting));
 
 	waiting->request = request;
-	waiting->tell = tell;
 	waiting->site = site;
-	waiting->method = method;
-	waiting->params = params;
+	waiting->query = query;
 	waiting->retry_until_us = clock_us(CLOCK_MONOTONIC) + RETRY_US;
-	send_call(waiting);
+	start_query(waiting);
 	LIST_INSERT_HEAD(&site->all_waiting, waiting, entry);
 }
 
@@ -186,8 +214,9 @@ tell_metrics(const struct site *site, struct evhttp_request *request,
 		return;
 	}
 
-	char *text = mem_format("%s%s", field_text(response->object, "text"),
-		site->services.text != NULL ? site->services.text : "");
+	char *text = mem_format("%s%s%s", field_text(response->object, "text"),
+		site->services.text != NULL ? site->services.text : "",
+		site->releases.text != NULL ? site->releases.text : "");
 
 	answer(request, 200, field_text(response->object, "content_type"),
 		bytes_of_string(text));
@@ -197,7 +226,10 @@ tell_metrics(const struct site *site, struct evhttp_request *request,
 static void
 show_metrics(struct site *site, struct evhttp_request *request)
 {
-	ask(site, request, "server.metrics", NULL, tell_metrics);
+	ask(site, request,
+		(struct query){.method = "server.metrics",
+			.tell = tell_metrics,
+			.needs_scrapes = true});
 }
 
 /* Writes what rumor status says first. */
@@ -235,7 +267,8 @@ tell_health(const struct site *site, struct evhttp_request *request,
 static void
 show_health(struct site *site, struct evhttp_request *request)
 {
-	ask(site, request, "cluster.status", NULL, tell_health);
+	ask(site, request,
+		(struct query){.method = "cluster.status", .tell = tell_health});
 }
 
 /* What is wrong is told as JSON, too. */
@@ -302,7 +335,9 @@ show_keys(struct site *site, struct evhttp_request *request)
 		json_object_set_new(params, "value_max", json_integer(VALUE_SIZE_MAX));
 	else
 		json_object_set_new(params, "keys_only", json_true());
-	ask(site, request, "kv.list", params, tell_keys);
+	ask(site, request,
+		(struct query){
+			.method = "kv.list", .params = params, .tell = tell_keys});
 }
 
 /* --- the page --- */
@@ -431,11 +466,12 @@ site_free(struct site *site)
 		struct waiting *waiting = LIST_FIRST(&site->all_waiting);
 
 		LIST_REMOVE(waiting, entry);
-		json_decref(waiting->params);
+		json_decref(waiting->query.params);
 		free(waiting);
 	}
 	channel_free(site->channel);
 	service_scrape_clear(&site->services);
+	release_scrape_clear(&site->releases);
 	cluster_free(site->cluster);
 	free(site);
 }
