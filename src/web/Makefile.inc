@@ -20,6 +20,7 @@ noinst_LTLIBRARIES += libweb.la
 libweb_la_SOURCES = \
 	%D%/channel.c %D%/channel.h %D%/cluster.c %D%/cluster.h %D%/etag.c %D%/etag.h \
 	%D%/files.h %D%/hosts.c %D%/hosts.h %D%/http.c %D%/http.h \
+	%D%/internal_key.c %D%/internal_key.h \
 	%D%/options.c %D%/options.h %D%/pages.c %D%/pages.h %D%/reach.c %D%/reach.h \
 	%D%/release_scrape.c %D%/release_scrape.h %D%/release_table.c %D%/release_table.h \
 	%D%/releases.c %D%/releases.h %D%/service_scrape.c %D%/service_scrape.h \

@@ -14,8 +14,10 @@
 #include "base/mem.h"
 #include "base/now.h"
 #include "client/rumor.h"
+#include "format/field.h"
 #include "os/clock.h"
 #include "web/channel.h"
+#include "web/internal_key.h"
 #include "web/pages.h"
 #include "web/reach.h"
 #include "web/releases.h"
@@ -35,7 +37,7 @@
 #define MEMBERS_SOON_US (50 * MS_US)
 #define MEMBERS_RATE UINT64_C(1000000)
 
-/* How many changes are told in a second. */
+/* How many changes are told in a second, of internal keys and of others each. */
 #define CHANGE_RATE_MAX 20
 
 struct cluster {
@@ -54,6 +56,7 @@ struct cluster {
 	/* The changes in this second. */
 	struct event *second;
 	size_t change_count;
+	size_t internal_change_count;
 };
 
 static void
@@ -72,20 +75,36 @@ tell_down(struct cluster *cluster, const char *why)
 	pages_publish(&cluster->pages, TOPIC_STATUS, json_pack("{ss}", "down", why));
 }
 
+static void
+tell_change(struct cluster *cluster, json_t *change, bool is_internal)
+{
+	if (is_internal)
+		json_object_set_new(change, "internal", json_true());
+	pages_publish(&cluster->pages, TOPIC_CHANGE, change);
+}
+
+static void
+tell_skipped(struct cluster *cluster, size_t count, bool is_internal)
+{
+	if (count > CHANGE_RATE_MAX)
+		tell_change(cluster,
+			json_pack("{sI}", "skipped",
+				(json_int_t)(count - CHANGE_RATE_MAX)),
+			is_internal);
+}
+
 /* The second is over: tells how many changes it had beyond those that were told. */
 static void
 on_second(evutil_socket_t fd, short what, void *context)
 {
 	struct cluster *cluster = context;
-	size_t count = cluster->change_count;
 
 	(void)fd;
 	(void)what;
+	tell_skipped(cluster, cluster->change_count, false);
+	tell_skipped(cluster, cluster->internal_change_count, true);
 	cluster->change_count = 0;
-	if (count > CHANGE_RATE_MAX)
-		pages_publish(&cluster->pages, TOPIC_CHANGE,
-			json_pack("{sI}", "skipped",
-				(json_int_t)(count - CHANGE_RATE_MAX)));
+	cluster->internal_change_count = 0;
 }
 
 /* --- what the daemon says --- */
@@ -105,20 +124,24 @@ take_change(void *context, const char *method, const json_t *params)
 {
 	struct cluster *cluster = hear(context);
 	bool is_gone = json_is_true(json_object_get(params, "gone"));
+	bool is_internal = key_is_internal(field_text(params, "key"));
+	size_t *count =
+		is_internal ? &cluster->internal_change_count : &cluster->change_count;
 
 	if (strcmp(method, "kv.changed") != 0)
 		return;
 	if (!is_gone)
 		reach_note(&cluster->reach,
 			json_string_value(json_object_get(params, "key")));
-	if (cluster->change_count == 0)
+	if (cluster->change_count + cluster->internal_change_count == 0)
 		await(cluster->second, SECOND_US);
-	if (++cluster->change_count > CHANGE_RATE_MAX)
+	if (++*count > CHANGE_RATE_MAX)
 		return;
-	pages_publish(&cluster->pages, TOPIC_CHANGE,
+	tell_change(cluster,
 		json_pack("{sO* sO* sb sI}", "key", json_object_get(params, "key"),
 			"version", json_object_get(params, "version"), "gone", is_gone,
-			"at_ms", (json_int_t)(clock_us(CLOCK_REALTIME) / MS_US)));
+			"at_ms", (json_int_t)(clock_us(CLOCK_REALTIME) / MS_US)),
+		is_internal);
 }
 
 /* Has the members asked for as soon as their size allows. */

@@ -24,6 +24,7 @@
 #include "web/etag.h"
 #include "web/files.h"
 #include "web/hosts.h"
+#include "web/internal_key.h"
 #include "web/release_scrape.h"
 #include "web/service_scrape.h"
 #include "web/target.h"
@@ -288,6 +289,8 @@ tell_keys(const struct site *site, struct evhttp_request *request,
 	const struct rumor_response *response)
 {
 	char *text;
+	size_t i;
+	json_t *item;
 
 	(void)site;
 	if (response->result != RUMOR_OK) {
@@ -297,6 +300,11 @@ tell_keys(const struct site *site, struct evhttp_request *request,
 								: 400,
 			response->error_text);
 		return;
+	}
+	json_array_foreach(json_object_get(response->object, "items"), i, item)
+	{
+		if (key_is_internal(field_text(item, "key")))
+			json_object_set_new(item, "internal", json_true());
 	}
 	text = json_dumps(response->object, JSON_COMPACT);
 	answer(request, 200, JSON, bytes_of_string(text));

@@ -19,10 +19,14 @@ const REST_FACTOR = 4;
 // No key with the same beginning comes after this.
 const LAST = '\u{10ffff}';
 
+// The prefixes that can have both internal keys and others: none, "@" and "@NODE/".
+const MIXED = /^(@([^/]*\/)?)?$/;
+
 const input = byId('keys-prefix');
 const more = byId('keys-more');
 const note = byId('keys-note');
 const showRows = keptList(byId('keys-rows'), makeRow, updateRow);
+const showInternalRows = keptList(byId('keys-internal-rows'), makeRow, updateRow);
 
 let prefix = '';
 let steps = 1;
@@ -152,7 +156,13 @@ function addItem(rows, item) {
 		rows.at(-1).count++;
 	else
 		rows.push({id: `${localName(folder)} of ${folder}`, folder, count: 1});
+	rows.at(-1).hasUserKey ||= !item.internal;
 }
+
+// The unread part of a mixed prefix may have keys of the user.
+const isFolded = row =>
+	MIXED.test(prefix) && !row.hasUserKey && !(row.isCut && MIXED.test(row.folder));
+const unfolded = rows => rows.filter(row => !isFolded(row));
 
 async function ask(after, signal) {
 	const answer = await fetch(`keys?${new URLSearchParams({prefix, after})}`, {signal});
@@ -169,7 +179,7 @@ async function readRows(signal) {
 	const rows = [];
 	let after = '';
 
-	for (let i = 0; i < steps * REQUEST_COUNT && rows.length < steps * ROW_COUNT; i++) {
+	for (let i = 0; i < steps * REQUEST_COUNT && unfolded(rows).length < steps * ROW_COUNT; i++) {
 		const {items, next, incomplete} = await ask(after, signal);
 
 		items.forEach(item => addItem(rows, item));
@@ -206,7 +216,9 @@ async function read() {
 	try {
 		const [rows, hasMore, isIncomplete] = await readRows(signal);
 
-		showRows(rows);
+		showRows(unfolded(rows));
+		showInternalRows(rows.filter(isFolded));
+		byId('keys-internal').hidden = !rows.some(isFolded);
 		more.hidden = !hasMore;
 		say(isIncomplete ? 'This node is not initialized, so keys may be missing.'
 			: rows.length === 0 && prefix === '' ? 'There are no keys yet.'

@@ -9,9 +9,11 @@ const CHANGE_COUNT = 50;
 const SHOWN_COUNT = 12;
 
 const list = byId('changes-list');
+const withInternal = byId('changes-internal');
 const showChanges = keptList(list, makeChange, updateChange);
 
 let changes = []; // the newest first
+let userChanges = []; // the same without internal keys, which could crowd them out
 let reaches = []; // the newest last
 let nextId = 0;
 let shownId = 0; // up to which they are shown
@@ -91,7 +93,7 @@ function showReaches() {
 export function addReach(reach) {
 	reaches = [...reaches, reach].slice(-BAR_COUNT);
 	showReaches();
-	for (const change of changes)
+	for (const change of [...changes, ...userChanges])
 		if (change.key === reach.key && change.version === reach.version)
 			change.reach = reach;
 	show();
@@ -119,27 +121,34 @@ function updateChange(row, change) {
 // Nothing moves away under the pointer: what is new waits.
 function show() {
 	const isHeld = isInUse(list) && list.childElementCount === SHOWN_COUNT;
+	const selected = withInternal.checked ? changes : userChanges;
+	const newCount = selected.filter(change => change.id >= shownId).length;
 
-	setText(byId('changes-new'), isHeld && shownId < nextId ? `${nextId - shownId} new` : '');
+	setText(byId('changes-new'), !isHeld || newCount === 0 ? ''
+		: `${newCount}${newCount === CHANGE_COUNT ? '+' : ''} new`);
 	if (isHeld)
 		return;
 	shownId = nextId;
-	byId('changes-none').hidden = changes.length > 0;
-	showChanges(changes.slice(0, SHOWN_COUNT));
+	byId('changes-none').hidden = selected.length > 0;
+	showChanges(selected.slice(0, SHOWN_COUNT));
 }
 
 export function addChange(change) {
 	changes = [{at_ms: Date.now(), ...change, id: nextId++}, ...changes]
 		.slice(0, CHANGE_COUNT);
+	if (!change.internal)
+		userChanges = [changes[0], ...userChanges].slice(0, CHANGE_COUNT);
 	show();
 }
 
 // They are all told again after the connection was lost.
 export function forgetWrites() {
 	changes = [];
+	userChanges = [];
 	reaches = [];
 }
 
+withInternal.addEventListener('change', show);
 list.addEventListener('pointerleave', show);
 list.addEventListener('focusout', () => setTimeout(show));
 for (let i = 0; i < BAR_COUNT; i++)
