@@ -91,6 +91,7 @@ libcli_la_SOURCES = \
 	%D%/load/load_rules.c %D%/load/load_rules.h \
 	%D%/load/load_source.c %D%/load/load_source.h \
 	%D%/load/load_tally.c %D%/load/load_tally.h \
+	%D%/load/release_guard.c %D%/load/release_guard.h \
 	%D%/release/baseline.c %D%/release/baseline.h \
 	%D%/release/bundle.c %D%/release/bundle.h \
 	%D%/release/bundle_scan.c %D%/release/bundle_scan.h \

@@ -41,6 +41,7 @@ SHORT_SYSTEM_TESTS = \
 	tests/system/pasted.test \
 	tests/system/power-loss.test \
 	tests/system/processes.test \
+	tests/system/release-backup.test \
 	tests/system/release-pipeline.test \
 	tests/system/release-trees.test \
 	tests/system/reload.test \

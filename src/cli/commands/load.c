@@ -14,6 +14,7 @@
 #include "cli/load/load_parser.h"
 #include "cli/load/load_rules.h"
 #include "cli/load/load_tally.h"
+#include "cli/load/release_guard.h"
 #include "cli/run/daemon.h"
 #include "client/rumor.h"
 #include "format/field.h"
@@ -228,6 +229,26 @@ check(struct load *load)
 
 /* --- loading --- */
 
+/* Takes the keys that releases need out of those that --mirror removes. */
+static enum rumor_result
+protect_releases(struct load *load)
+{
+	struct release_guard guard = {load->invocation, .plans = json_object()};
+	struct entry *entry;
+
+	TAILQ_FOREACH(entry, &load->input.entries.list, link)
+	{
+		release_guard_plan(&guard, entry->key, entry->item.value);
+	}
+	TAILQ_FOREACH(entry, &load->input.entries.list, link)
+	{
+		if (entry->is_listed && release_guard_keeps(&guard, entry->key, true))
+			entry->fate = FATE_PROTECTED;
+	}
+	json_decref(guard.plans);
+	return guard.result;
+}
+
 static enum rumor_result
 apply(struct load *load)
 {
@@ -236,6 +257,8 @@ apply(struct load *load)
 
 	if (result == RUMOR_OK)
 		result = list_keys(load, add_other);
+	if (result == RUMOR_OK && load->input.mirror != NULL)
+		result = protect_releases(load);
 	if (result == RUMOR_OK && load->input.mirror != NULL)
 		result = load_pass_run(&load->pass, &load->input.entries);
 	TAILQ_FOREACH(entry, &load->input.entries.list, link)

@@ -16,6 +16,7 @@
 #include "cli/commands/history.h"
 #include "cli/commands/wait.h"
 #include "cli/io/output.h"
+#include "cli/load/release_guard.h"
 #include "cli/run/daemon.h"
 #include "cli/run/loop.h"
 #include "client/rumor.h"
@@ -28,8 +29,9 @@
 
 struct revert {
 	struct invocation *invocation;
-	/* The items of history.plan. Those that shrink the state are written first, so
-	 * that it never exceeds its final size. */
+	json_t *plan; /* the items of history.plan */
+	/* Those that shrink the state are written first, so that it never exceeds its
+	 * final size. */
 	json_t *shrinking;
 	json_t *growing;
 	json_t *conflicts;
@@ -71,23 +73,54 @@ static void
 take_page(void *context, json_t *page)
 {
 	struct revert *revert = context;
-	const json_t *items = json_object_get(page, "items");
 
-	for (size_t i = 0; i < json_array_size(items); i++) {
-		json_t *item = json_array_get(items, i);
-		json_int_t growth =
-			json_integer_value(json_object_get(item, "growth_bytes"));
-
-		if (strcmp(field_text(item, "action"), "conflict") == 0)
-			json_array_append(revert->conflicts, item);
-		else
-			json_array_append(
-				growth > 0 ? revert->growing : revert->shrinking, item);
-		revert->growth += growth;
-	}
+	json_array_extend(revert->plan, json_object_get(page, "items"));
 	revert->free_size = field_count(page, "free_bytes");
 	if (revert->gap == NULL)
 		revert->gap = json_incref(json_object_get(page, "gap"));
+}
+
+static void
+add_step(struct revert *revert, json_t *step)
+{
+	json_int_t growth = json_integer_value(json_object_get(step, "growth_bytes"));
+
+	if (strcmp(field_text(step, "action"), "conflict") == 0)
+		json_array_append(revert->conflicts, step);
+	else
+		json_array_append(
+			growth > 0 ? revert->growing : revert->shrinking, step);
+	revert->growth += growth;
+}
+
+/* Leaves out what would break a release, unless the user has named the key. */
+static enum rumor_result
+select_steps(struct revert *revert)
+{
+	struct release_guard guard = {revert->invocation, .plans = json_object()};
+	bool is_prefix = invocation_has(revert->invocation, "prefix");
+	uint64_t protected_count = 0;
+	json_t *step;
+	size_t i;
+
+	json_array_foreach(revert->plan, i, step)
+	{
+		release_guard_plan(&guard, field_text(step, "key"),
+			bytes_of_string(field_text(step, "value")));
+	}
+	json_array_foreach(revert->plan, i, step)
+	{
+		bool is_set = strcmp(field_text(step, "action"), "set") == 0;
+
+		if (is_prefix &&
+			release_guard_keeps(&guard, field_text(step, "key"), !is_set))
+			protected_count++;
+		else
+			add_step(revert, step);
+	}
+	release_guard_report(protected_count);
+	json_decref(guard.plans);
+	return guard.result;
 }
 
 /* --- output --- */
@@ -280,6 +313,7 @@ run(struct invocation *invocation)
 {
 	struct revert revert = {
 		.invocation = invocation,
+		.plan = json_array(),
 		.shrinking = json_array(),
 		.growing = json_array(),
 		.conflicts = json_array(),
@@ -295,9 +329,12 @@ run(struct invocation *invocation)
 		result = history_read_pages(
 			invocation, "history.plan", take_page, &revert);
 	if (result == RUMOR_OK)
+		result = select_steps(&revert);
+	if (result == RUMOR_OK)
 		result = check_plan(&revert);
 	if (result == RUMOR_OK)
 		result = carry_out(&revert);
+	json_decref(revert.plan);
 	json_decref(revert.shrinking);
 	json_decref(revert.growing);
 	json_decref(revert.conflicts);

@@ -11,6 +11,7 @@
 #include "base/bytes.h"
 #include "base/timestamp.h"
 #include "cli/args/report.h"
+#include "cli/load/release_guard.h"
 #include "cli/run/daemon.h"
 #include "format/field.h"
 #include "os/clock.h"
@@ -63,8 +64,12 @@ make_write(const struct load_pass *pass, const struct task *task, uint64_t now_m
 	const struct load_item *item = &task->entry->item;
 	uint64_t ttl_ms =
 		item->expires_ms != 0 ? item->expires_ms - now_ms : item->ttl_ms;
-	/* There a conditional write would give way to the values of the cluster. */
-	bool has_condition = !(pass->overwrites && pass->is_uninitialized);
+	/* There a conditional write would give way to the values of the cluster, as
+	 * only the keys that releases depend on should. */
+	bool has_condition =
+		!(pass->overwrites && pass->is_uninitialized) ||
+		(task->version == NULL && release_guard_keeps_value(task->entry->key,
+						  item->value, bytes_of_string("")));
 	json_t *params = json_pack("{ss so* sO* so*}", "key", task->entry->key,
 		"ttl_ms", ttl_ms != 0 ? json_integer((json_int_t)ttl_ms) : NULL,
 		"if_version", has_condition ? task->version : NULL, "if_absent",
@@ -171,6 +176,10 @@ take_read(const struct load_pass *pass, struct task *task, const json_t *there)
 		finish(task, FATE_FOREIGN);
 	else if (there != NULL && !pass->overwrites)
 		finish(task, FATE_KEEP);
+	else if (there != NULL && release_guard_keeps_value(entry->key,
+					  bytes_of_string(field_text(there, "value")),
+					  entry->item.value))
+		finish(task, FATE_PROTECTED);
 	else if (pass->is_dry_run)
 		finish(task, there != NULL ? FATE_CHANGE : FATE_ADD);
 	else

@@ -22,9 +22,10 @@ enum fate {
 	FATE_EXPIRED, /* the item has expired */
 	FATE_FOREIGN, /* a fact that only another node can change */
 	FATE_REFUSED,
-	FATE_REMOVE, /* the key is not in the dump, see --mirror */
-	FATE_EXTRA,  /* the key is not in the dump, see --extra */
-	FATE_NONE,   /* unknown so far, or a key to remove that was already gone */
+	FATE_REMOVE,    /* the key is not in the dump, see --mirror */
+	FATE_EXTRA,     /* the key is not in the dump, see --extra */
+	FATE_PROTECTED, /* a release needs the key as it is */
+	FATE_NONE,      /* unknown so far, or a key to remove that was already gone */
 };
 
 struct entry {

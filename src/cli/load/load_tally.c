@@ -9,6 +9,7 @@
 #include "cli/args/escape.h"
 #include "cli/args/report.h"
 #include "cli/io/output.h"
+#include "cli/load/release_guard.h"
 
 /* How many refused keys are reported one by one. A daemon that is full could refuse a
  * million. */
@@ -25,6 +26,7 @@ static const char *const fates[FATE_NONE][2] = {
 	[FATE_REFUSED] = {"refused", "refused"},
 	[FATE_REMOVE] = {"remove", "removed"},
 	[FATE_EXTRA] = {"extra", "only in the cluster"},
+	[FATE_PROTECTED] = {"protect", "protected"},
 };
 
 /* A key that is refused may not be UTF-8, which JSON cannot hold. */
@@ -82,7 +84,8 @@ static bool
 is_shown(const struct load_tally *tally, size_t fate)
 {
 	return (fate != FATE_REMOVE || tally->has_removed) &&
-	       (fate != FATE_EXTRA || tally->has_extra);
+	       (fate != FATE_EXTRA || tally->has_extra) &&
+	       (fate != FATE_PROTECTED || tally->counts[fate] > 0);
 }
 
 static void
@@ -143,6 +146,7 @@ load_tally_conclude(const struct load_tally *tally)
 			" (load the dump on those nodes to restore them)",
 			foreign);
 	}
+	release_guard_report(tally->counts[FATE_PROTECTED]);
 	if (refused > REFUSED_TOLD_MAX) {
 		report(RUMOR_REFUSED,
 			"refused keys: %" PRIu64 " (the first %d are listed above)",
