@@ -142,23 +142,17 @@ check_file(const struct bundle *bundle, const struct bundle_file *file)
 	free(path);
 }
 
-/* Whether the link of a bundle leads inside, or has been there before. */
+/* Whether a link leads inside, or is the host's own. */
 static bool
-is_permitted(const struct bundle *bundle, const struct bundle_file *file,
-	const json_t *before)
+is_permitted(const struct bundle *bundle, const struct bundle_file *file)
 {
-	char *path = mem_format("top/in/%s", file->path);
-	const char *former = json_string_value(json_object_get(before, path));
-
-	free(path);
 	return !file->is_link || bundle_contains_target(bundle, file) ||
 	       (strcmp(file->path, "exit") == 0 &&
-		       strcmp(file->content, "../out") == 0) ||
-	       (former != NULL && strcmp(strchr(former, ' ') + 1, file->content) == 0);
+		       strcmp(file->content, "../out") == 0);
 }
 
 static void
-install(const struct unpacker *unpacker, json_t *files, uint8_t mode)
+install(struct unpacker *unpacker, json_t *files, uint8_t mode)
 {
 	json_t *document = json_pack("{si ss sO s[{ss ss}]}", "format", 2, "name",
 		"app", "files", files, "directories", "path", "d", "mode",
@@ -177,7 +171,7 @@ install(const struct unpacker *unpacker, json_t *files, uint8_t mode)
 	for (size_t i = 0; is_installed && i < bundle.file_count; i++) {
 		check_file(&bundle, &bundle.files[i]);
 		MUST(invocation_has(unpacker->invocation, "outside-links") ||
-			is_permitted(&bundle, &bundle.files[i], before));
+			is_permitted(&bundle, &bundle.files[i]));
 	}
 	MUST(is_installed || json_equal(before, after));
 	json_object_foreach(after, path, entry)
@@ -191,7 +185,7 @@ install(const struct unpacker *unpacker, json_t *files, uint8_t mode)
 }
 
 static void
-install_all(const struct unpacker *unpacker, const uint8_t *data, size_t size)
+install_all(struct unpacker *unpacker, const uint8_t *data, size_t size)
 {
 	json_t *files = json_array();
 	struct failure failure;

@@ -288,7 +288,7 @@ accept_changes(struct applier *applier, struct file_set *changes)
 		struct file *old = file_set_find(&applier->applied, file->name);
 
 		file_set_take(changes, file);
-		if (!file->is_removal && !file->is_foreign &&
+		if (!file->is_removal && !file->is_given_up &&
 			file_name_is_valid(file->name)) {
 			file_set_put(&applier->applied, file);
 			continue;

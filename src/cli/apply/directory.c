@@ -101,13 +101,19 @@ static bool
 open_state(struct directory *directory, struct failure *failure)
 {
 	bool is_first = directory->state_fd < 0;
+	bool is_created = access(directory->state_path, F_OK) != 0;
 
+	if (!open_or_create(
+		    directory->state_path, 0700, NULL, &directory->state_fd, failure))
+		return false;
+	if (!state_directory_check(directory, failure)) {
+		if (is_created)
+			rmdir(directory->state_path);
+		return false;
+	}
 	/* The move closes a descriptor of the directory, which releases its lock. */
-	return open_or_create(directory->state_path, 0700, NULL, &directory->state_fd,
-		       failure) &&
-	       state_directory_check(directory, failure) &&
-	       (!is_first || (state_directory_move(directory, failure) &&
-				     lock(directory, failure)));
+	return !is_first ||
+	       (state_directory_move(directory, failure) && lock(directory, failure));
 }
 
 static bool

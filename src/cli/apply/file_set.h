@@ -15,8 +15,9 @@ struct file {
 	int mode;             /* -1 for any */
 	bool is_removal;
 	bool is_link;       /* a symbolic link, whose content is its target */
-	bool is_foreign;    /* the host's own file, which is given up once it is back */
-	const char *access; /* of such a file, from file_access_format(); or "" */
+	bool is_foreign;    /* the host's own file, to which no option applies */
+	bool is_given_up;   /* it is no longer owned once it is in place */
+	const char *access; /* of a foreign file, from file_access_format(); or "" */
 	int refusal;        /* the errno last reported for why it cannot exist, or 0 */
 	uint64_t signature; /* of its inode when that was last found correct, or 0 */
 	char name[];

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/bytes.h"
@@ -58,76 +59,71 @@ state_directory_check(const struct directory *directory, struct failure *failure
 static int
 is_state(const struct dirent *entry)
 {
-	return strcmp(entry->d_name, TRANSACTION_UNDO_NAME) == 0 ||
+	return strcmp(entry->d_name, LEDGER_NAME) == 0 ||
+	       strcmp(entry->d_name, TRANSACTION_UNDO_NAME) == 0 ||
 	       bytes_has_prefix(bytes_of_string(entry->d_name),
 		       bytes_of_string(FILE_NAME_RESERVED "-"));
 }
 
 static bool
-move(const struct directory *directory, const char *name)
+exists(int directory, const char *name)
 {
-	return renameat(directory->fd, name, directory->state_fd, name) == 0;
+	struct stat status;
+
+	return fstatat(directory, name, &status, AT_SYMLINK_NOFOLLOW) == 0;
 }
 
+/* Sets errno on failure; EEXIST if a name is in both directories. */
 static bool
-flush(const struct directory *directory)
-{
-	return directory_flush(directory->state_fd) && directory_flush(directory->fd);
-}
-
-/* The ledger goes last, since it shows that there is something to move. */
-static bool
-move_all(const struct directory *directory)
-{
-	struct dirent **entries = NULL;
-	int count = scandir(directory->path, &entries, is_state, NULL);
-	bool is_moved = count >= 0;
-
-	for (int i = 0; i < count; i++) {
-		is_moved = is_moved && move(directory, entries[i]->d_name);
-		free(entries[i]);
-	}
-	free(entries);
-	return is_moved && flush(directory) && move(directory, LEDGER_NAME) &&
-	       flush(directory);
-}
-
-static bool
-has_ledger(int fd)
-{
-	return faccessat(fd, LEDGER_NAME, F_OK, 0) == 0;
-}
-
-bool
-state_directory_move(const struct directory *directory, struct failure *failure)
+move_all(const struct directory *directory, struct dirent *const *entries, int count)
 {
 	/* A process of release 0.3 locks only the ledger. */
 	struct state_file ledger = {
 		directory->fd, LEDGER_NAME, ".new", STATE_LOCK_OWN, .mode = 0644};
 
-	if (!has_ledger(directory->fd))
-		return true;
-	if (has_ledger(directory->state_fd)) {
-		failure_report(failure, EEXIST,
-			"both %s and %s have state; remove " FILE_NAME_RESERVED
-			"* from the one whose state is obsolete",
-			directory->path, directory->state_path);
-		return false;
+	for (int i = 0; i < count; i++) {
+		if (exists(directory->state_fd, entries[i]->d_name)) {
+			errno = EEXIST;
+			return false;
+		}
 	}
 
-	bool is_moved = state_file_open(&ledger) && move_all(directory);
+	bool is_moved = !exists(directory->fd, LEDGER_NAME) || state_file_open(&ledger);
 
+	for (int i = 0; is_moved && i < count; i++)
+		is_moved = renameat(directory->fd, entries[i]->d_name,
+				   directory->state_fd, entries[i]->d_name) == 0;
 	state_file_close(&ledger);
-	if (is_moved)
-		report(RUMOR_OK, "moved the state from %s to %s", directory->path,
-			directory->state_path);
-	else
+	return is_moved && directory_flush(directory->state_fd) &&
+	       directory_flush(directory->fd);
+}
+
+bool
+state_directory_move(const struct directory *directory, struct failure *failure)
+{
+	const char *from = directory->path;
+	const char *to = directory->state_path;
+	struct dirent **entries = NULL;
+	int count = scandir(from, &entries, is_state, NULL);
+	bool is_moved =
+		count == 0 || (count > 0 && move_all(directory, entries, count));
+
+	if (is_moved && count > 0)
+		report(RUMOR_OK, "moved the state from %s to %s", from, to);
+	else if (!is_moved && errno == EEXIST)
 		failure_report(failure, errno,
-			"cannot move the state from %s to %s: %s", directory->path,
-			directory->state_path,
+			"both %s and %s have state; remove " FILE_NAME_RESERVED
+			"* from the one whose state is obsolete",
+			from, to);
+	else if (!is_moved)
+		failure_report(failure, errno,
+			"cannot move the state from %s to %s: %s", from, to,
 			errno == EAGAIN
 				? "another rumor mirror or release follower is using it"
 				: strerror(errno));
+	for (int i = 0; i < count; i++)
+		free(entries[i]);
+	free(entries);
 	return is_moved;
 }
 
@@ -138,7 +134,9 @@ state_directory_claim(struct directory *directory, struct failure *failure)
 	char *place = place_of(directory->path);
 	/* Later, the path may lead elsewhere because somebody has replaced a link. */
 	bool is_first = directory->access == NULL;
+	/* An image may have been built under another path. */
 	bool is_other = is_first && ledger->place != NULL &&
+			exists(AT_FDCWD, ledger->place) &&
 			strcmp(ledger->place, place) != 0 && ledger_has_files(ledger);
 
 	if (is_other)

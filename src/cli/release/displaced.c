@@ -16,7 +16,6 @@
 #include "cli/apply/file_name.h"
 #include "cli/apply/file_set.h"
 #include "cli/apply/ledger.h"
-#include "cli/args/report.h"
 #include "cli/io/file_access.h"
 #include "cli/run/daemon.h"
 #include "client/rumor.h"
@@ -26,7 +25,6 @@
 #include "format/sha256.h"
 #include "os/file.h"
 
-#define DISPLACED_FILE FOLLOWER_STATE_FILE ".displaced"
 #define BUNDLE_NAME "displaced"
 
 /* --- the directory --- */
@@ -176,23 +174,22 @@ save(struct displaced *displaced)
 
 /* --- releases --- */
 
-static bool
-is_tentative(const json_t *item)
-{
-	return field_string(item, "by") != NULL || field_string(item, "older") == NULL;
-}
-
-/* The history forgets a release, so this is recorded while it is known. */
+/* The history forgets a release, so this is recorded while it is known. The candidate
+ * of a staged rollback is in the history from its earlier time. */
 static void
 note_promotion(struct displaced *displaced, json_t *item)
 {
 	const struct follower_state *state = displaced->state;
 	struct sha256 by;
 
-	if (sha256_parse(field_string(item, "by"), &by) &&
-		(control_value_has_promoted(&state->control, &by) ||
-			sha256_equal(&state->fallback, &by))) {
-		json_object_del(item, "by");
+	if (field_is_true(item, "is_promoted") ||
+		!sha256_parse(field_string(item, "by"), &by))
+		return;
+	if (sha256_equal(&state->control.stable, &by) ||
+		sha256_equal(&state->fallback, &by) ||
+		(!field_is_true(item, "is_rollback") &&
+			control_value_has_promoted(&state->control, &by))) {
+		json_object_set_new(item, "is_promoted", json_true());
 		displaced->is_unsaved = true;
 	}
 }
@@ -222,15 +219,28 @@ releases_before(const struct follower_state *state, const struct sha256 *digest)
 	return older;
 }
 
+/* Whether installing a release undoes the takeover. A host that was off may have missed
+ * the rollback itself. */
 static bool
-returns_with(const json_t *item, const struct sha256 *digest)
+is_undone_by(const struct displaced *displaced, const json_t *item,
+	const struct sha256 *digest)
 {
 	char hash[SHA256_SHORT_LEN + 1];
+	struct sha256 by;
 
 	snprintf(hash, sizeof(hash), SHA256_SHORT, digest->hex);
-	return is_tentative(item) ||
+	return !field_is_true(item, "is_promoted") ||
 	       (sha256_is_set(digest) &&
-		       strstr(field_text(item, "older"), hash) != NULL);
+		       strstr(field_text(item, "older"), hash) != NULL) ||
+	       (sha256_parse(field_string(item, "by"), &by) &&
+		       control_value_is_rolled_back(&displaced->state->control, &by));
+}
+
+static bool
+is_candidate(const struct displaced *displaced, const struct bundle *bundle)
+{
+	return sha256_is_set(&bundle->digest) &&
+	       sha256_equal(&bundle->digest, &displaced->state->control.candidate);
 }
 
 /* --- one change --- */
@@ -252,16 +262,14 @@ forget_returned(struct displaced *displaced)
 	}
 }
 
-void
+bool
 displaced_init(struct displaced *displaced, struct applier *applier,
 	const struct follower_state *state)
 {
 	json_t *document = read_document(applier_state_directory(applier));
 	const json_t *files = json_object_get(document, "files");
+	int error = errno;
 
-	if (document == NULL && errno != ENOENT)
-		report(RUMOR_OK, "warning: ignoring " DISPLACED_FILE ": %s",
-			strerror(errno));
 	*displaced = (struct displaced){applier, state, json_object(), false};
 	for (size_t i = 0; i < json_array_size(files); i++) {
 		json_t *item = json_array_get(files, i);
@@ -276,6 +284,8 @@ displaced_init(struct displaced *displaced, struct applier *applier,
 		}
 	}
 	json_decref(document);
+	errno = error;
+	return document != NULL || error == ENOENT;
 }
 
 void
@@ -311,6 +321,9 @@ bool
 displaced_save(struct displaced *displaced, const struct bundle *bundle)
 {
 	json_t *older = releases_before(displaced->state, &bundle->digest);
+	bool is_rollback =
+		is_candidate(displaced, bundle) &&
+		control_value_has_promoted(&displaced->state->control, &bundle->digest);
 	bool is_read = true;
 
 	for (size_t i = 0; i < bundle->file_count && is_read; i++) {
@@ -320,13 +333,14 @@ displaced_save(struct displaced *displaced, const struct bundle *bundle)
 
 		json_t *item = json_object_get(displaced->items, path);
 
-		if (item != NULL && is_tentative(item) &&
-			strcmp(field_text(item, "by"), bundle->digest.hex) != 0) {
-			json_object_set_new(
-				item, "by", json_string(bundle->digest.hex));
-			json_object_set(item, "older", older);
-			displaced->is_unsaved = true;
-		}
+		if (item == NULL || !is_undone_by(displaced, item, &bundle->digest) ||
+			strcmp(field_text(item, "by"), bundle->digest.hex) == 0)
+			continue;
+		json_object_update_new(
+			item, json_pack("{ss sO sb sb}", "by", bundle->digest.hex,
+				      "older", older, "is_rollback", is_rollback,
+				      "is_promoted", false));
+		displaced->is_unsaved = true;
 	}
 	json_decref(older);
 	return is_read && save(displaced);
@@ -341,7 +355,9 @@ displaced_has_link(const struct displaced *displaced, const struct bundle_file *
 	char *target = look(displaced, link->path, &parent, &status)
 			       ? link_read_at(parent.fd, parent.leaf)
 			       : NULL;
-	bool has_link = (target != NULL && strcmp(target, link->content) == 0) ||
+	/* A link of an earlier release may lead elsewhere in this one. */
+	bool has_link = (target != NULL && !is_owned(displaced, link->path) &&
+				strcmp(target, link->content) == 0) ||
 			(field_is_true(item, "is_link") &&
 				strcmp(field_text(item, "value"), link->content) == 0);
 
@@ -353,7 +369,7 @@ displaced_has_link(const struct displaced *displaced, const struct bundle_file *
 /* Whoever can write to the directory can replace the file, so it grants no set-ID bits.
  */
 static void
-restore(struct applier *applier, const char *path, const json_t *item)
+restore(struct applier *applier, const char *path, const json_t *item, bool is_final)
 {
 	bool is_link = field_is_true(item, "is_link");
 	int mode =
@@ -368,21 +384,26 @@ restore(struct applier *applier, const char *path, const json_t *item)
 		path, bytes_of(content, len), mode, field_text(item, "access"));
 
 	file->is_link = is_link;
+	file->is_given_up = is_final;
 	applier_set_foreign(applier, file);
 	free(content);
 }
 
-void
+bool
 displaced_restore(const struct displaced *displaced, const struct bundle *bundle)
 {
+	bool is_final = !is_candidate(displaced, bundle);
+	bool has_restored = false;
 	const char *path;
 	json_t *item;
 
 	json_object_foreach(displaced->items, path, item)
 	{
-		if (!bundle_occupies(bundle, path) &&
-			returns_with(item, &bundle->digest) &&
-			!belongs_to_host(displaced, path))
-			restore(displaced->applier, path, item);
+		if (bundle_occupies(bundle, path) || belongs_to_host(displaced, path) ||
+			!is_undone_by(displaced, item, &bundle->digest))
+			continue;
+		restore(displaced->applier, path, item, is_final);
+		has_restored = true;
 	}
+	return has_restored && !is_final;
 }

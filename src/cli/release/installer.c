@@ -188,8 +188,8 @@ note_change(struct installer *installer)
 static bool
 replace_files(struct installer *installer, const struct bundle *bundle)
 {
-	const struct unpacker unpacker = {installer->repository->invocation,
-		installer->applier, &installer->state};
+	struct unpacker unpacker = {installer->repository->invocation,
+		installer->applier, .state = &installer->state};
 	struct failure failure;
 	enum applier_outcome outcome = unpack_bundle(&unpacker, bundle, &failure);
 
@@ -198,6 +198,7 @@ replace_files(struct installer *installer, const struct bundle *bundle)
 			failure.text);
 	if (outcome == APPLIER_CHANGED)
 		note_change(installer);
+	installer->is_provisional = unpacker.is_provisional;
 	free(installer->warning);
 	installer->warning = unpack_check_directories(&unpacker, bundle);
 	if (installer->warning != NULL)
@@ -258,6 +259,9 @@ install(struct installer *installer, const struct sha256 *target)
 	struct bundle bundle = {0};
 	const char *error = NULL;
 
+	if (installer->is_provisional &&
+		!sha256_equal(target, &installer->state.control.candidate))
+		installer->has_applied = false;
 	if (is_installed(installer, target) &&
 		(installer->has_applied || !sha256_is_set(target)))
 		return true;

@@ -35,6 +35,7 @@ struct installer {
 	struct follower_state state;
 	bool is_unsaved;
 	bool has_applied;     /* the applier has the files of `state.installed` */
+	bool is_provisional;  /* see struct unpacker */
 	struct bundle bundle; /* the last one that this process has installed */
 	struct sha256 copied; /* the bundle whose copy has been saved */
 	uint64_t copy_ms;     /* when to try again after that has failed; otherwise 0 */

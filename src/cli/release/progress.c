@@ -193,6 +193,21 @@ write_hosts(const char *what, const json_t *names)
 	free(list);
 }
 
+static void
+warn_if_unchecked(const struct progress *progress, size_t live_count)
+{
+	const struct followers *followers = progress->followers;
+
+	for (size_t i = 0; i < followers->count; i++)
+		if (followers->all[i].instance != NULL &&
+			json_object_get(progress->skipped, followers->all[i].node) ==
+				NULL)
+			return;
+	report(RUMOR_OK,
+		"warning: %s has no live followers%s, so no host has checked it",
+		followers->name, live_count > 0 ? " but the skipped ones" : "");
+}
+
 void
 progress_done(const struct progress *progress, const char *result)
 {
@@ -241,10 +256,7 @@ progress_done(const struct progress *progress, const char *result)
 			output_line("%s has no stable release", followers->name);
 	}
 	output_flush();
-	if (live == 0)
-		report(RUMOR_OK,
-			"warning: %s has no live followers, so no host has checked it",
-			followers->name);
+	warn_if_unchecked(progress, live);
 	json_decref(off);
 	json_decref(stopped);
 	json_decref(skipped);

@@ -220,6 +220,7 @@ pusher_init(struct pusher *pusher, struct invocation *invocation, enum pusher_ro
 		.progress = {&pusher->followers, &pusher->control,
 			.is_json = invocation_has(invocation, "json")},
 		.timeout_ms = invocation->timeout_ms,
+		.is_push = role == PUSHER_PUSH,
 		.canaries = hosts_of(invocation, "canary"),
 		.skipped = hosts_of(invocation, "skip"),
 	};
@@ -310,7 +311,8 @@ record_withdrawals(const struct pusher *pusher, const struct control_value *form
 
 	if (sha256_is_set(candidate) && !sha256_equal(candidate, &control->candidate) &&
 		!sha256_equal(candidate, &control->stable)) {
-		bool is_replaced = sha256_is_set(&control->candidate) ||
+		bool is_replaced = pusher->is_push ||
+				   sha256_is_set(&control->candidate) ||
 				   !sha256_equal(&former->stable, &control->stable);
 		char *reason = find_failure(pusher, former);
 		const char *state = is_replaced ? "replaced" : "aborted";
@@ -321,6 +323,8 @@ record_withdrawals(const struct pusher *pusher, const struct control_value *form
 						     reason, pusher->author});
 		free(reason);
 	}
+	if (control_value_is_rolled_back(former, &control->stable))
+		withdrawals_remove(&pusher->repository, control->stable.hex);
 	/* A recovery also marks releases, but returns to none of them. */
 	if (!sha256_is_set(&control->stable) ||
 		!control_value_has_promoted(former, &control->stable))

@@ -32,6 +32,7 @@ struct pusher {
 	struct control_value control; /* as last written, until the caller changes it */
 	bool is_recovered;            /* see struct baseline */
 	bool has_written;
+	bool is_push;
 	uint64_t serial_seen;
 	bool has_control_changed; /* in the store, perhaps by this pusher */
 	char *culprits;           /* the hosts that ended the last wait; may be NULL */

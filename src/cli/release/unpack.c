@@ -55,7 +55,9 @@ static bool
 check_links(const struct unpacker *unpacker, const struct bundle *bundle,
 	const struct displaced *displaced, struct failure *failure)
 {
-	if (invocation_has(unpacker->invocation, "outside-links"))
+	/* An abort must work although the option has been removed. */
+	if (invocation_has(unpacker->invocation, "outside-links") ||
+		sha256_equal(&bundle->digest, &unpacker->state->fallback))
 		return true;
 	for (size_t i = 0; i < bundle->file_count; i++) {
 		const struct bundle_file *file = &bundle->files[i];
@@ -97,7 +99,7 @@ set_files(const struct unpacker *unpacker, const struct bundle *bundle)
 }
 
 static enum applier_outcome
-replace_files(const struct unpacker *unpacker, const struct bundle *bundle,
+replace_files(struct unpacker *unpacker, const struct bundle *bundle,
 	struct displaced *displaced, struct failure *failure)
 {
 	struct applier *applier = unpacker->applier;
@@ -111,7 +113,7 @@ replace_files(const struct unpacker *unpacker, const struct bundle *bundle,
 		return APPLIER_FAILED;
 	}
 	set_files(unpacker, bundle);
-	displaced_restore(displaced, bundle);
+	unpacker->is_provisional = displaced_restore(displaced, bundle);
 
 	enum applier_outcome outcome = sha256_is_set(&bundle->digest)
 					       ? applier_apply(applier)
@@ -123,8 +125,8 @@ replace_files(const struct unpacker *unpacker, const struct bundle *bundle,
 }
 
 enum applier_outcome
-unpack_bundle(const struct unpacker *unpacker, const struct bundle *bundle,
-	struct failure *failure)
+unpack_bundle(
+	struct unpacker *unpacker, const struct bundle *bundle, struct failure *failure)
 {
 	struct displaced displaced;
 
@@ -135,11 +137,16 @@ unpack_bundle(const struct unpacker *unpacker, const struct bundle *bundle,
 			applier_error(unpacker->applier));
 		return APPLIER_FAILED;
 	}
-	displaced_init(&displaced, unpacker->applier, unpacker->state);
 
-	enum applier_outcome outcome =
-		replace_files(unpacker, bundle, &displaced, failure);
+	enum applier_outcome outcome = APPLIER_FAILED;
 
+	if (displaced_init(&displaced, unpacker->applier, unpacker->state))
+		outcome = replace_files(unpacker, bundle, &displaced, failure);
+	else
+		failure_report(failure, errno,
+			"cannot read the host's own files in " DISPLACED_FILE
+			": %s; repair that file, or remove it to give them up",
+			errno == EBADMSG ? "it is damaged" : strerror(errno));
 	displaced_fini(&displaced);
 	return outcome;
 }

@@ -15,12 +15,15 @@ struct unpacker {
 	const struct invocation *invocation;
 	struct applier *applier;
 	const struct follower_state *state; /* from before the change */
+
+	/* The result: the bundle has to be unpacked again when it is stable. */
+	bool is_provisional;
 };
 
 /* Replaces the files of the installed release, and restores those of the host that
  * return. An all-zero bundle stands for no release, which the check cannot reject.
  * Reports a failure, and stores it. */
-enum applier_outcome unpack_bundle(const struct unpacker *unpacker,
+enum applier_outcome unpack_bundle(struct unpacker *unpacker,
 	const struct bundle *bundle, struct failure *failure);
 
 /* Returns NULL, or a warning that a directory of the host is more open than in the

@@ -98,17 +98,22 @@ withdrawals_find(const json_t *records, const char *field, const char *text)
 }
 
 void
+withdrawals_remove(const struct repository *repository, const char *hash)
+{
+	char *key = key_of(repository, hash);
+
+	rumor_delete(repository->invocation->rumor, key, NULL);
+	free(key);
+}
+
+void
 withdrawals_trim(const struct repository *repository, size_t count)
 {
 	json_t *records = withdrawals_list(repository);
 
-	for (size_t i = count; i < json_array_size(records); i++) {
-		char *key = key_of(
+	for (size_t i = count; i < json_array_size(records); i++)
+		withdrawals_remove(
 			repository, field_text(json_array_get(records, i), "hash"));
-
-		rumor_delete(repository->invocation->rumor, key, NULL);
-		free(key);
-	}
 	json_decref(records);
 }
 

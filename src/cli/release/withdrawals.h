@@ -30,6 +30,8 @@ void withdrawals_add(
 /* Returns an array of the valid records, the latest first. */
 json_t *withdrawals_list(const struct repository *repository);
 
+void withdrawals_remove(const struct repository *repository, const char *hash);
+
 /* Removes all but the latest records. */
 void withdrawals_trim(const struct repository *repository, size_t count);
 
