@@ -92,6 +92,7 @@ libcli_la_SOURCES = \
 	%D%/load/load_source.c %D%/load/load_source.h \
 	%D%/load/load_tally.c %D%/load/load_tally.h \
 	%D%/load/release_guard.c %D%/load/release_guard.h \
+	%D%/release/allowed_signers.c %D%/release/allowed_signers.h \
 	%D%/release/baseline.c %D%/release/baseline.h \
 	%D%/release/bundle.c %D%/release/bundle.h \
 	%D%/release/bundle_scan.c %D%/release/bundle_scan.h \
@@ -107,6 +108,7 @@ libcli_la_SOURCES = \
 	%D%/release/repository.c %D%/release/repository.h \
 	%D%/release/rollout.c %D%/release/rollout.h \
 	%D%/release/signature.c %D%/release/signature.h \
+	%D%/release/sshsig.c %D%/release/sshsig.h \
 	%D%/release/tool.c %D%/release/tool.h \
 	%D%/release/unpack.c %D%/release/unpack.h \
 	%D%/release/withdrawals.c %D%/release/withdrawals.h \

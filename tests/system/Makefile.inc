@@ -44,6 +44,7 @@ SHORT_SYSTEM_TESTS = \
 	tests/system/release-backup.test \
 	tests/system/release-pipeline.test \
 	tests/system/release-trees.test \
+	tests/system/release-signers.test \
 	tests/system/reload.test \
 	tests/system/services.test \
 	tests/system/settled.test \
@@ -140,6 +141,7 @@ SANITIZED_SYSTEM_TESTS = \
 	tests/system/library.test \
 	tests/system/lock.test \
 	tests/system/mirror.test \
+	tests/system/release-signers.test \
 	tests/system/release.test \
 	tests/system/release-pipeline.test \
 	tests/system/release-trees.test \

@@ -1,95 +1,133 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/release/signature.h"
 
+#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/base64.h"
 #include "base/bytes.h"
 #include "base/err.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "cli/args/report.h"
+#include "cli/release/allowed_signers.h"
+#include "cli/release/sshsig.h"
 #include "cli/release/tool.h"
 #include "cli/run/daemon.h"
 #include "cli/run/events.h"
 #include "cli/run/loop.h"
+#include "os/clock.h"
 #include "os/text_file.h"
-
-/* In a signature the public key follows "SSHSIG" and a version; see PROTOCOL.sshsig in
- * OpenSSH. */
-#define PUBLIC_KEY_OFFSET 10
 
 #define AGENT_START_MS 5000
 
-#define ALLOWED_SIZE_MAX ((size_t)16 << 20)
+#define KEY_SIZE_MAX ((size_t)1 << 20)
 
 /* --- signing --- */
 
+static const char *
+key_path(const struct signer *signer)
+{
+	return signer->is_copied ? signer->copy.path : signer->key;
+}
+
 static struct tool_run
-sign_text(const char *key, const char *text, bool may_ask)
+sign_text(const struct signer *signer, const char *text, bool may_ask)
 {
 	const char *const arguments[] = {"ssh-keygen", "-q", "-Y", "sign", "-n",
-		SIGNATURE_NAMESPACE, "-f", key, NULL};
+		SIGNATURE_NAMESPACE, "-f", key_path(signer), NULL};
 	const char *const no_prompt[] = {
 		"SSH_ASKPASS_REQUIRE=force", "SSH_ASKPASS=false", NULL};
 
 	return tool_run(arguments, may_ask ? NULL : no_prompt, bytes_of_string(text));
 }
 
+static const char *
+explain(const struct signer *signer, const char *errors)
+{
+	/* This follows a banner about a key that others can read. */
+	const char *too_open = strstr(errors, "Permissions 0");
+
+	if (too_open != NULL)
+		return too_open;
+	if (errors[0] == '\0' || strstr(errors, "Enter passphrase") != NULL)
+		return "no valid passphrase or signature";
+	/* Of a file that it cannot parse, ssh-keygen says that it does not exist. */
+	if (strstr(errors, "load public key") != NULL &&
+		access(key_path(signer), R_OK) == 0)
+		return "not a key in the format of OpenSSH, with LF line endings";
+	return errors;
+}
+
 static enum rumor_result
-refuse_key(const char *key, const struct tool_run *run)
+refuse_key(const struct signer *signer, const struct tool_run *run)
 {
-	return report(RUMOR_INVALID, "cannot sign with %s: %s", key,
-		run->errors[0] != '\0' ? run->errors
-				       : "no valid passphrase or signature");
+	char *message = mem_copy_string(explain(signer, run->errors));
+
+	if (signer->is_copied)
+		message = tool_file_rename(&signer->copy, message, signer->key);
+	report(RUMOR_INVALID, "cannot sign with %s: %s", signer->key, message);
+	free(message);
+	return RUMOR_INVALID;
 }
 
-/* Returns the string of the SSH wire format at an offset; empty if it is cut off. */
-static struct bytes
-string_at(struct bytes bytes, size_t offset)
+/* A pipe can be read only once, and ssh-keygen has another standard input. */
+static enum rumor_result
+copy_key(struct signer *signer)
 {
-	size_t len = 0;
+	struct stat key;
+	struct stat input = {0};
+	struct text text;
+	enum rumor_result result = RUMOR_OK;
 
-	if (bytes.len < offset + 4)
-		return bytes_of("", 0);
-	for (size_t i = 0; i < 4; i++)
-		len = len << 8 | bytes.data[offset + i];
-	return bytes_of(
-		bytes.data + offset + 4, len <= bytes.len - offset - 4 ? len : 0);
+	fstat(STDIN_FILENO, &input);
+	if (stat(signer->key, &key) != 0 ||
+		(S_ISREG(key.st_mode) &&
+			(key.st_dev != input.st_dev || key.st_ino != input.st_ino)))
+		return RUMOR_OK;
+	if (text_read_file(&text, signer->key, KEY_SIZE_MAX) != ERR_OK)
+		result = report(RUMOR_INVALID, "cannot sign with %s", text.error);
+	signer->copy = tool_file_open(bytes_of(text.data, text.len));
+	signer->is_copied = true;
+	text_fini(&text);
+	return result;
 }
 
-/* Returns an allowed_signers line for the key that made a signature, or NULL. Unlike a
- * .pub file, this cannot be missing or belong to another key. */
+/* Returns the path where ssh-keygen looks for the private key; free() it. */
 static char *
-line_of_signer(const char *armored)
+private_path(const char *key)
 {
-	char *text = mem_new(strlen(armored) + 1);
-	uint8_t *blob = mem_new(strlen(armored) + 1);
-	size_t text_len = 0;
-	size_t blob_len = 0;
-	char *line = NULL;
+	size_t len = strlen(key);
 
-	for (const char *at = armored + strcspn(armored, "\n");
-		*at != '\0' && *at != '-'; at++)
-		if (*at != '\n')
-			text[text_len++] = *at;
-	if (base64_decode(bytes_of(text, text_len), blob, &blob_len) == ERR_OK) {
-		struct bytes key =
-			string_at(bytes_of(blob, blob_len), PUBLIC_KEY_OFFSET);
-		struct bytes type = string_at(key, 0);
+	if (fnmatch("?*-cert.pub", key, 0) == 0)
+		len -= strlen("-cert.pub");
+	else if (fnmatch("?*.pub", key, 0) == 0)
+		len -= strlen(".pub");
+	return mem_format("%.*s", (int)len, key);
+}
 
-		base64_encode(key, text);
-		if (type.len > 0)
-			line = mem_format("self %.*s %.*s\n", (int)type.len,
-				(const char *)type.data,
-				(int)base64_encoded_len(key.len), text);
-	}
-	free(blob);
-	free(text);
-	return line;
+/* ssh-add would ask a script with a wrong passphrase for ever. Without a terminal it
+ * reads the passphrase from a pipe instead. */
+static enum rumor_result
+add_key(const struct signer *signer)
+{
+	static const char script[] =
+		"[ \"$SSH_ASKPASS_REQUIRE\" = force ] && [ \"$SSH_ASKPASS\" ] &&"
+		"command -v setsid || exec ssh-add -q -- \"$0\"\n"
+		"\"$SSH_ASKPASS\" \"Enter passphrase for $0: \" |"
+		"SSH_ASKPASS_REQUIRE=never setsid ssh-add -q -- \"$0\"";
+	char *key = private_path(key_path(signer));
+	struct tool_run run =
+		tool_run((const char *const[]){"sh", "-c", script, key, NULL}, NULL,
+			bytes_of("", 0));
+	enum rumor_result result =
+		run.status == 0 ? RUMOR_OK : refuse_key(signer, &run);
+
+	tool_run_fini(&run);
+	free(key);
+	return result;
 }
 
 /* Every step is signed, and an abort must not wait for somebody to type a passphrase.
@@ -117,16 +155,39 @@ unlock_key(struct signer *signer)
 	}
 	if (S_ISSOCK(status.st_mode) && status.st_uid == geteuid()) {
 		child_export("SSH_AUTH_SOCK", path);
-
-		struct tool_run run = tool_run(
-			(const char *const[]){"ssh-add", "-q", "--", signer->key, NULL},
-			NULL, bytes_of("", 0));
-
-		if (run.status != 0)
-			result = refuse_key(signer->key, &run);
-		tool_run_fini(&run);
+		result = add_key(signer);
 	}
 	free(path);
+	return result;
+}
+
+/* Followers would reject such a signature, and then also the abort. A file that lacks
+ * the key is no reason to refuse it, since it may list only the colleagues. */
+static enum rumor_result
+check_own(
+	const struct signer *signer, const char *armored, const char *text, bool warns)
+{
+	struct sshsig sshsig;
+
+	sshsig_init(&sshsig, armored, text);
+
+	char *error = sshsig_check_dates(&sshsig);
+	bool is_listed = true;
+	enum rumor_result result = RUMOR_OK;
+
+	if (error == NULL && signer->allowed != NULL)
+		error = allowed_signers_verify(signer->allowed, &sshsig, &is_listed);
+	if (error != NULL && is_listed)
+		result = report(RUMOR_INVALID,
+			"cannot sign with %s: %s; use a valid key or certificate",
+			signer->key, error);
+	else if (error != NULL && warns)
+		report(RUMOR_OK,
+			"warning: %s is not in %s; followers with that file will "
+			"reject its signatures",
+			signer->key, signer->allowed);
+	sshsig_fini(&sshsig);
+	free(error);
 	return result;
 }
 
@@ -135,19 +196,25 @@ try_key(struct signer *signer)
 {
 	/* This is not JSON, so its signature is of no use. */
 	static const char trial[] = "trial";
-	struct tool_run run = sign_text(signer->key, trial, false);
+	struct tool_run run = sign_text(signer, trial, false);
 	enum rumor_result result = RUMOR_OK;
 
 	if (run.status != 0 && strstr(run.errors, "passphrase") != NULL)
 		result = unlock_key(signer);
 	if (run.status != 0 && result == RUMOR_OK) {
 		tool_run_fini(&run);
-		run = sign_text(signer->key, trial, true);
+		run = sign_text(signer, trial, true);
 	}
-	if (run.status == 0)
-		signer->own_line = line_of_signer(run.output);
-	if (signer->own_line == NULL && result == RUMOR_OK)
-		result = refuse_key(signer->key, &run);
+	if (run.status == 0) {
+		struct sshsig sshsig;
+
+		sshsig_init(&sshsig, run.output, trial);
+		signer->fingerprint = sshsig_fingerprint(&sshsig);
+		result = check_own(signer, run.output, trial, true);
+		sshsig_fini(&sshsig);
+	}
+	if (signer->fingerprint == NULL && result == RUMOR_OK)
+		result = refuse_key(signer, &run);
 	tool_run_fini(&run);
 	return result;
 }
@@ -159,12 +226,15 @@ signer_sign(const struct signer *signer, struct control_value *value)
 		return RUMOR_OK;
 
 	char *text = control_value_signed_text(value);
-	struct tool_run run = sign_text(signer->key, text, true);
+	struct tool_run run = sign_text(signer, text, true);
 	bool is_signed =
 		run.status == 0 && json_object_set_new(value->document, "signature",
 					   json_string(run.output)) == 0;
-	enum rumor_result result = is_signed ? RUMOR_OK : refuse_key(signer->key, &run);
+	enum rumor_result result = is_signed ? RUMOR_OK : refuse_key(signer, &run);
 
+	/* The key may expire during a rollout. */
+	if (result == RUMOR_OK)
+		result = check_own(signer, run.output, text, false);
 	tool_run_fini(&run);
 	free(text);
 	return result;
@@ -172,91 +242,19 @@ signer_sign(const struct signer *signer, struct control_value *value)
 
 /* --- verifying --- */
 
-static char *
-verify_as(const char *principal, const char *allowed, const char *signature,
-	const char *text)
+static bool
+is_own(const struct signer *signer, const struct sshsig *sshsig)
 {
-	const char *const arguments[] = {"ssh-keygen", "-Y", "verify", "-n",
-		SIGNATURE_NAMESPACE, "-f", allowed, "-I", principal, "-s", signature,
-		NULL};
-	struct tool_run run = tool_run(arguments, NULL, bytes_of_string(text));
-	char *error = run.status == 0 ? NULL
-				      : mem_format("its signature is not valid (%s)",
-						run.errors);
+	char *fingerprint = signer->key != NULL ? sshsig_fingerprint(sshsig) : NULL;
+	bool is_same =
+		fingerprint != NULL && strcmp(fingerprint, signer->fingerprint) == 0;
 
-	tool_run_fini(&run);
-	return error;
-}
-
-/* ssh-keygen takes a byte order mark for part of a name, and so a comment after it for
- * a signer. It gets a copy with plain spaces and line ends. Returns NULL or the error.
- */
-static char *
-copy_allowed(const char *path, struct tool_file *ret_file)
-{
-	struct text text;
-	char *error = text_read_file(&text, path, ALLOWED_SIZE_MAX) != ERR_OK
-			      ? mem_format("cannot read %s", text.error)
-			      : NULL;
-
-	text_simplify(text.data);
-	*ret_file = tool_file_open(bytes_of_string(text.data));
-	text_fini(&text);
-	return error;
+	free(fingerprint);
+	return is_same;
 }
 
 static char *
-verify_copy(const char *allowed, const char *signature, const char *text)
-{
-	const char *const arguments[] = {"ssh-keygen", "-Y", "find-principals", "-f",
-		allowed, "-s", signature, NULL};
-	struct tool_run run = tool_run(arguments, NULL, bytes_of("", 0));
-	char *error =
-		mem_format("it is not signed by a key in %s (%s)", allowed, run.errors);
-	char *rest = run.status == 0 ? run.output : NULL;
-
-	while (error != NULL && rest != NULL) {
-		const char *principal = strsep(&rest, "\n");
-
-		if (principal[0] != '\0') {
-			free(error);
-			error = verify_as(principal, allowed, signature, text);
-		}
-	}
-	tool_run_fini(&run);
-	return error;
-}
-
-static char *
-verify_allowed(const char *allowed, const char *signature, const char *text)
-{
-	struct tool_file copy;
-	char *error = copy_allowed(allowed, &copy);
-
-	if (error == NULL)
-		error = tool_file_rename(
-			&copy, verify_copy(copy.path, signature, text), allowed);
-	tool_file_close(&copy);
-	return error;
-}
-
-static char *
-verify_own(const struct signer *signer, const char *signature, const char *text)
-{
-	struct tool_file allowed = tool_file_open(bytes_of_string(signer->own_line));
-	char *error = verify_as("self", allowed.path, signature, text);
-
-	tool_file_close(&allowed);
-	if (error == NULL)
-		return NULL;
-	free(error);
-	return mem_format("it has no valid signature by %s, and no --allowed-signers "
-			  "lists other keys",
-		signer->key);
-}
-
-char *
-signer_verify(const struct signer *signer, const struct control_value *value)
+verify_at(const struct signer *signer, const struct control_value *value, time_t time)
 {
 	const char *signature = control_value_signature(value);
 
@@ -265,61 +263,62 @@ signer_verify(const struct signer *signer, const struct control_value *value)
 	if (signature == NULL)
 		return mem_copy_string("it is not signed");
 
-	struct tool_file file = tool_file_open(bytes_of_string(signature));
 	char *text = control_value_signed_text(value);
-	char *error = signer->key != NULL ? verify_own(signer, file.path, text) : NULL;
+	struct sshsig sshsig;
+	bool is_listed;
 
-	if (signer->key == NULL || (error != NULL && signer->allowed != NULL)) {
-		free(error);
-		error = verify_allowed(signer->allowed, file.path, text);
-	}
+	sshsig_init(&sshsig, signature, text);
+	sshsig.time = time;
+
+	char *error = sshsig_check_dates(&sshsig);
+
+	if (error == NULL && !is_own(signer, &sshsig))
+		error = signer->allowed != NULL
+				? allowed_signers_verify(
+					  signer->allowed, &sshsig, &is_listed)
+				: mem_format("it has no valid signature by %s",
+					  signer->key);
+	sshsig_fini(&sshsig);
 	free(text);
-	tool_file_close(&file);
 	return error;
 }
 
-/* --- the signer --- */
-
-/* The file is read for each signature, so a pipe will not do. */
-static enum rumor_result
-check_allowed(const char *path)
+char *
+signer_verify(const struct signer *signer, const struct control_value *value)
 {
-	struct stat status;
-	struct tool_file copy;
-
-	if (stat(path, &status) == 0 && !S_ISREG(status.st_mode))
-		return report(RUMOR_INVALID, "%s is not a regular file", path);
-
-	char *error = copy_allowed(path, &copy);
-
-	tool_file_close(&copy);
-	if (error != NULL) {
-		report(RUMOR_INVALID, "%s", error);
-		free(error);
-		return RUMOR_INVALID;
-	}
-
-	struct tool_run run =
-		tool_run((const char *const[]){"ssh-keygen", "-Y", "verify", NULL},
-			NULL, bytes_of("", 0));
-	bool is_missing = run.status == CHILD_NOT_FOUND;
-
-	tool_run_fini(&run);
-	return is_missing
-		       ? report(RUMOR_INVALID,
-				 "--allowed-signers requires ssh-keygen; install the "
-				 "OpenSSH client")
-		       : RUMOR_OK;
+	return verify_at(signer, value, 0);
 }
+
+bool
+signer_was_valid(const struct signer *signer, const struct control_value *value)
+{
+	if (value->serial > clock_wall_ms())
+		return false;
+
+	char *error = verify_at(signer, value, (time_t)(value->serial / 1000));
+	bool was_valid = error == NULL;
+
+	free(error);
+	return was_valid;
+}
+
+/* --- the signer --- */
 
 enum rumor_result
 signer_init(struct signer *signer, const char *key, const char *allowed)
 {
 	*signer = (struct signer){.key = key, .allowed = allowed};
 	child_init(&signer->agent);
+	if (signer_verifies(signer) && !child_is_runnable("ssh-keygen"))
+		return report(RUMOR_INVALID,
+			"%s requires ssh-keygen; install the OpenSSH client",
+			key != NULL ? "--sign" : "--allowed-signers");
 
-	enum rumor_result result = allowed != NULL ? check_allowed(allowed) : RUMOR_OK;
+	enum rumor_result result =
+		allowed != NULL ? allowed_signers_check(allowed) : RUMOR_OK;
 
+	if (result == RUMOR_OK && key != NULL)
+		result = copy_key(signer);
 	return result == RUMOR_OK && key != NULL ? try_key(signer) : result;
 }
 
@@ -327,7 +326,9 @@ void
 signer_fini(struct signer *signer)
 {
 	child_fini(&signer->agent);
-	free(signer->own_line);
+	free(signer->fingerprint);
+	if (signer->is_copied)
+		tool_file_close(&signer->copy);
 }
 
 bool

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/mem.h"
@@ -18,10 +19,11 @@
 struct tool_file
 tool_file_open(struct bytes content)
 {
-	/* The tool inherits it. */
+	/* The tool inherits it, and ssh-keygen refuses a key that others can read. */
 	struct tool_file file = {.fd = memfd_create("tool", 0)};
 
-	if (file.fd >= 0 && !file_write_all(file.fd, content))
+	if (file.fd >= 0 &&
+		(fchmod(file.fd, 0600) != 0 || !file_write_all(file.fd, content)))
 		tool_file_close(&file);
 	snprintf(file.path, sizeof(file.path), "/proc/self/fd/%d", file.fd);
 	return file;
@@ -67,9 +69,9 @@ take_text(int fd)
 }
 
 static char *
-take_line(int fd)
+make_line(const char *log)
 {
-	char *text = take_text(fd);
+	char *text = mem_copy_string(log);
 	size_t len = strnlen(text, ERRORS_LEN_MAX);
 
 	for (size_t i = 0; i < len; i++)
@@ -110,7 +112,8 @@ tool_run(const char *const *arguments, const char *const *environment,
 	if (saved >= 0)
 		close(saved);
 	run.output = take_text(output);
-	run.errors = take_line(errors);
+	run.log = take_text(errors);
+	run.errors = make_line(run.log);
 	return run;
 }
 
@@ -119,4 +122,5 @@ tool_run_fini(struct tool_run *run)
 {
 	free(run->output);
 	free(run->errors);
+	free(run->log);
 }

@@ -8,6 +8,7 @@ struct tool_run {
 	int status;
 	char *output;
 	char *errors; /* as one line of valid UTF-8 */
+	char *log;    /* the same in full, as it was printed */
 };
 
 /* The arguments and the additions to the environment end with NULL; `environment` may
