@@ -61,14 +61,17 @@ take_evidence(struct baseline *baseline)
 				serial_is_plausible(value.serial, clock_wall_ms()));
 		char *error = is_newer ? signer_verify(baseline->signer, &value) : NULL;
 
-		if (is_newer && error == NULL) {
+		if (is_newer &&
+			(error == NULL || signer_was_valid(baseline->signer, &value))) {
 			control_value_fini(&baseline->control);
 			baseline->control = value;
+			free(baseline->expiry);
+			baseline->expiry = error;
 			is_found = true;
 		} else {
 			control_value_fini(&value);
+			free(error);
 		}
-		free(error);
 	}
 	return is_found;
 }
@@ -134,43 +137,99 @@ static enum rumor_result
 check_key(const struct baseline *baseline, bool is_signed)
 {
 	const char *name = baseline->repository->name;
+	bool is_required = has_verifying_follower(baseline);
 
 	if (baseline->signer->key != NULL || (baseline->is_push && baseline->is_forced))
 		return RUMOR_OK;
 	if (is_signed || control_value_signature(&baseline->control) != NULL)
 		return report(RUMOR_DENIED, "the release %s is signed; use --sign%s",
 			name,
-			baseline->is_push ? ", or --force to stop signing it" : "");
-	if (baseline->is_push && has_verifying_follower(baseline))
+			baseline->is_push && !is_required
+				? ", or --force to stop signing it"
+				: "");
+	if (baseline->is_push && is_required)
 		return report(RUMOR_DENIED,
-			"a follower of %s accepts only signed releases; use --sign",
-			name);
+			"a follower of %s accepts only signed releases; use --sign%s",
+			name,
+			baseline->control.serial != 0
+				? " and --force, which starts a new history"
+				: "");
 	return RUMOR_OK;
 }
 
-/* Returns NULL if the document can be built on, or else the reason; free() it. */
+/* Returns NULL if the document is genuine and the newest, or else the reason; free()
+ * it. */
 static char *
-judge(struct baseline *baseline, json_t *document, uint64_t serial_witnessed)
+judge(struct baseline *baseline, json_t *document, uint64_t serial_witnessed,
+	bool *ret_is_other_signer)
 {
-	const char *malformed = control_value_parse(
-		document, baseline->repository->name, &baseline->control);
+	struct control_value *control = &baseline->control;
+	const char *malformed =
+		control_value_parse(document, baseline->repository->name, control);
 
 	if (malformed != NULL)
 		return mem_copy_string(malformed);
 
-	char *error = signer_verify(baseline->signer, &baseline->control);
+	char *error = signer_verify(baseline->signer, control);
 
-	if (error != NULL)
-		control_value_fini(&baseline->control);
-	else if (serial_witnessed > baseline->control.serial || take_evidence(baseline))
-		error = mem_copy_string("a follower has seen a newer one");
-	return error;
+	if (error != NULL && !signer_was_valid(baseline->signer, control)) {
+		*ret_is_other_signer = control_value_signature(control) != NULL;
+		control_value_fini(control);
+		return error;
+	}
+	baseline->expiry = error;
+	return serial_witnessed > control->serial || take_evidence(baseline)
+		       ? mem_copy_string("a follower has seen a newer one")
+		       : NULL;
+}
+
+/* Reports that the value in the store is not trusted, and what works instead. */
+static enum rumor_result
+distrust(const struct baseline *baseline, const char *error, bool is_other_signer,
+	bool may_replace)
+{
+	const char *name = baseline->repository->name;
+	bool has_stable = sha256_is_set(&baseline->control.stable);
+	const char *colleague =
+		baseline->signer->allowed != NULL
+			? "if a colleague signed it, allow their key in the file; "
+			: "if a colleague signed it, use --allowed-signers; ";
+
+	if (may_replace)
+		return report(RUMOR_OK,
+			"warning: not using the control value of %s: %s; %s", name,
+			error,
+			has_stable ? "using the last one that a follower accepted"
+				   : "the stable release is unknown");
+	return report(RUMOR_DENIED, "the control value of %s is not trusted: %s; %s%s",
+		name, error, is_other_signer ? colleague : "",
+		has_stable ? "to continue from the last one that a follower accepted, "
+			     "use --force with push, rollback or abort"
+			   : "to replace it, which can lose the history, use --force "
+			     "with push");
+}
+
+static enum rumor_result
+check_expiry(struct baseline *baseline)
+{
+	const char *name = baseline->repository->name;
+
+	if (!baseline->is_forced)
+		return report(RUMOR_DENIED,
+			"the control value of %s is no longer trusted: %s; to sign it "
+			"again and keep the history, use --force with push, rollback "
+			"or abort",
+			name, baseline->expiry);
+	baseline->is_recovered = true;
+	return report(RUMOR_OK,
+		"warning: the control value of %s is no longer trusted: %s; using it, "
+		"since it was valid at the time of its serial",
+		name, baseline->expiry);
 }
 
 enum rumor_result
 baseline_load(struct baseline *baseline)
 {
-	const char *name = baseline->repository->name;
 	/* Before the read, or another pusher's step would look like a replay. */
 	uint64_t serial_witnessed = highest_serial(baseline, true);
 	json_t *document = NULL;
@@ -182,31 +241,34 @@ baseline_load(struct baseline *baseline)
 		return result;
 
 	bool is_signed = json_object_get(document, "signature") != NULL;
-	char *error = is_missing ? NULL : judge(baseline, document, serial_witnessed);
+	bool is_other_signer = false;
+	char *error = is_missing ? NULL
+				 : judge(baseline, document, serial_witnessed,
+					   &is_other_signer);
 
 	json_decref(document);
-	if (is_missing || (error != NULL && baseline->is_forced))
+	/* Also without --force, since the advice depends on what can be recovered. */
+	if (is_missing || error != NULL)
 		recover(baseline);
 	if (is_missing && (baseline->control.serial != 0 || serial_witnessed != 0))
 		error = mem_copy_string("it has been deleted");
 	baseline->serial_seen = highest_serial(baseline, false);
 	result = check_key(baseline, is_signed);
-	if (result == RUMOR_OK && error != NULL) {
-		if (baseline->is_forced || (is_missing && baseline->is_push))
-			report(RUMOR_OK,
-				"warning: not using the control value of %s: %s; %s",
-				name, error,
-				sha256_is_set(&baseline->control.stable)
-					? "using the last one that a follower accepted"
-					: "the stable release is unknown");
-		else
-			result = report(RUMOR_DENIED,
-				"the control value of %s is not trusted: %s; if a "
-				"colleague signed it, use --allowed-signers; to "
-				"replace it, which can lose the history, use --force "
-				"with push, rollback or abort",
-				name, error);
-	}
+
+	bool may_restore = is_missing && baseline->is_push && baseline->expiry == NULL;
+
+	if (result == RUMOR_OK && error != NULL)
+		result = distrust(baseline, error, is_other_signer,
+			baseline->is_forced || may_restore);
+	if (result == RUMOR_OK && baseline->expiry != NULL)
+		result = check_expiry(baseline);
+	/* A forced push renews or removes the signature, even of the same files. */
+	if (baseline->is_push && baseline->is_forced)
+		baseline->is_recovered |=
+			baseline->signer->key != NULL ||
+			(is_signed && !has_verifying_follower(baseline));
+	free(baseline->expiry);
+	baseline->expiry = NULL;
 	free(error);
 	return result;
 }

@@ -14,6 +14,7 @@
  * Decides which control value a pusher may build on. Whatever it builds on is signed
  * again, so a value that is forged or replayed must not get this far. In its place the
  * pusher can take the newest value that a follower has accepted, verified likewise.
+ * A value whose signature has expired since the time of its serial needs --force.
  */
 struct baseline {
 	struct repository *repository;
@@ -25,8 +26,10 @@ struct baseline {
 
 	struct control_value
 		control;      /* for the caller to keep; all zero if there is none */
-	bool is_recovered;    /* it is not the value in the store */
+	bool is_recovered;    /* it must be written, even if nothing changes */
 	uint64_t serial_seen; /* the highest that a follower has plausibly seen */
+
+	char *expiry; /* while loading: why `control` is no longer valid, or NULL */
 };
 
 /* Sets the second group of fields. Reports a failure: RUMOR_DENIED if the value is not
