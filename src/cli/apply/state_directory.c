@@ -13,9 +13,11 @@
 #include "base/bytes.h"
 #include "base/mem.h"
 #include "cli/apply/file_name.h"
+#include "cli/apply/ledger.h"
 #include "cli/apply/transaction.h"
 #include "cli/args/escape.h"
 #include "cli/args/report.h"
+#include "cli/io/state_file.h"
 #include "client/rumor.h"
 #include "os/file.h"
 

@@ -7,7 +7,6 @@
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
-#include "cli/commands/release.h"
 #include "cli/commands/wait.h"
 #include "cli/io/output.h"
 #include "cli/release/followers.h"
@@ -19,6 +18,7 @@
 #include "format/control_value.h"
 #include "format/field.h"
 #include "format/layout.h"
+#include "os/option.h"
 
 static enum rumor_result
 check_unused(const struct repository *repository, const struct followers *followers)

@@ -11,7 +11,6 @@
 #include "cli/apply/file_name.h"
 #include "cli/release/hashing.h"
 #include "cli/run/daemon.h"
-#include "client/rumor.h"
 #include "format/field.h"
 #include "format/layout.h"
 

@@ -18,7 +18,6 @@
 #include "cli/apply/ledger.h"
 #include "cli/io/file_access.h"
 #include "cli/run/daemon.h"
-#include "client/rumor.h"
 #include "format/control_value.h"
 #include "format/field.h"
 #include "format/layout.h"

@@ -10,6 +10,7 @@
 
 #include "base/bytes.h"
 #include "base/mem.h"
+#include "cli/apply/failure.h"
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
 #include "cli/release/bundle.h"
