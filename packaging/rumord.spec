@@ -116,7 +116,7 @@ fi
 %files
 %license LICENSE
 %doc NEWS README.md SECURITY.md docs/compatibility.md docs/consistency.md
-%doc docs/operations.md docs/performance.md
+%doc docs/operations.md docs/performance.md docs/pipelines.md
 %dir %{_sysconfdir}/rumord
 %dir %{_sysconfdir}/rumord/conf.d
 %dir %{_sysconfdir}/rumord/releases
