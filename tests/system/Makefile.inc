@@ -164,6 +164,7 @@ BOOTED_TESTS = \
 	tests/systemd/recipes-invited.test \
 	tests/systemd/upgrade.test \
 	tests/systemd/balancers.test \
+	tests/systemd/releases.test \
 	tests/systemd/ssh-reader.test \
 	tests/systemd/readme.test \
 	tests/systemd/boot.test \

@@ -37,7 +37,7 @@ recipe()
 {
 	local text
 	text=$(recipe_text "$@") || {
-		diag "docs/operations.md has no recipe $1"
+		diag "${guide:-docs/operations.md} has no recipe $1"
 		return 1
 	}
 	mkdir -p "$admin"
