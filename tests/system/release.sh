@@ -3,6 +3,8 @@
 # Followers, pushers and a service for the tests of rumor release. Sourced after lib.sh.
 # shellcheck disable=SC2034,SC2154 # variables of lib.sh and of the tests
 
+declare -A pid
+
 cd "$work" || exit 1
 umask 022
 unset SSH_AUTH_SOCK SUDO_USER

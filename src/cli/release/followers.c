@@ -6,6 +6,7 @@
 
 #include "base/bytes.h"
 #include "base/mem.h"
+#include "cli/args/report.h"
 #include "cli/run/daemon.h"
 #include "cli/run/loop.h"
 #include "format/field.h"
@@ -166,6 +167,12 @@ followers_init(struct followers *followers, struct invocation *invocation,
 		result = find_keys(followers, "@", watches);
 	if (result == RUMOR_OK)
 		result = read_changes(followers);
+	/* The daemon's advice, to use another prefix, cannot be followed here. */
+	if (result == RUMOR_DENIED)
+		return report(result,
+			"cannot see the followers of %s; control.rules must let this "
+			"user read " FOLLOWING_ROOT "%s/ and @",
+			name, name);
 	return result == RUMOR_OK ? result : report_failure(invocation, result, NULL);
 }
 
