@@ -75,7 +75,10 @@ first_port=$((first_port + RANDOM % 100))
 # free_ports COUNT: as in tools/daemons.sh, but from that block
 free_ports()
 {
-	free_ports_from $((first_port + $(wc -l <"$work/.used-ports") % 150)) "$1" |
+	local last
+	# The daemon that got the last port may not have bound it yet.
+	last=$(tail -n 1 "$work/.used-ports")
+	free_ports_from $((first_port + (${last:-first_port - 1} + 1 - first_port) % 150)) "$1" |
 		tee -a "$work/.used-ports"
 }
 
