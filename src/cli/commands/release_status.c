@@ -89,10 +89,10 @@ summary_of(const json_t *entry, const json_t *record)
 	return summary;
 }
 
-/* Returns the releases that the control value lists, and then those that only have a
- * record. */
+/* Returns the releases that the control value lists and, if it `has_all`, then those
+ * that only have a record. */
 static json_t *
-log_entries(const struct inspection *inspection, const json_t *records)
+log_entries(const struct inspection *inspection, const json_t *records, bool has_all)
 {
 	const struct control_value *control = &inspection->control;
 	json_t *entries = json_array();
@@ -116,7 +116,7 @@ log_entries(const struct inspection *inspection, const json_t *records)
 					? withdrawals_find(records, "hash", digest.hex)
 					: NULL));
 	}
-	for (size_t i = 0; i < json_array_size(records); i++) {
+	for (size_t i = 0; has_all && i < json_array_size(records); i++) {
 		const json_t *record = json_array_get(records, i);
 
 		if (sha256_parse(field_text(record, "hash"), &digest) &&
@@ -133,7 +133,10 @@ static void
 write_log(const struct inspection *inspection, bool is_json)
 {
 	json_t *records = withdrawals_list(&inspection->repository);
-	json_t *entries = log_entries(inspection, records);
+	/* Programs written for release 0.3 expect only the releases that are kept. */
+	bool has_all =
+		!is_json || invocation_has(inspection->repository.invocation, "all");
+	json_t *entries = log_entries(inspection, records, has_all);
 	json_t *rows = json_array();
 	json_t *entry;
 	size_t i;
@@ -411,6 +414,14 @@ run_status(struct invocation *invocation)
 
 static const struct option_entry options[] = {OPTION_ALLOWED_SIGNERS, OPTION_JSON, {0}};
 
+static const struct option_entry log_options[] = {
+	{.name = "all",
+		.summary = "with --json, also list failed and aborted releases"},
+	OPTION_ALLOWED_SIGNERS,
+	OPTION_JSON,
+	{0},
+};
+
 const struct command command_release_status = {
 	.name = "release status",
 	.operands = "[RELEASE]",
@@ -425,6 +436,6 @@ const struct command command_release_log = {
 	.name = "release log",
 	.operands = "RELEASE",
 	.summary = "list the current, previous and withdrawn releases",
-	.options = options,
+	.options = log_options,
 	.run = run_log,
 };
