@@ -5,6 +5,7 @@
 
 #include "base/mem.h"
 #include "format/field.h"
+#include "format/sha256.h"
 
 #define ALPHANUMERIC "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
 
@@ -79,6 +80,20 @@ take_name(const char **at, struct release_key *key)
 	       layout_name_is_valid(key->name);
 }
 
+/* Reads what follows "release/NAME/". */
+static enum release_key_kind
+take_leaf(const char **at)
+{
+	struct sha256 digest;
+
+	if (sha256_parse(*at, &digest))
+		return RELEASE_KEY_BUNDLE;
+	if (skip(at, RELEASE_PUSHER))
+		return RELEASE_KEY_PUSHER;
+	return skip(at, RELEASE_CONTROL) && **at == '\0' ? RELEASE_KEY_CONTROL
+							 : RELEASE_KEY_OTHER;
+}
+
 /* Reads what follows "following/NAME/". */
 static enum release_key_kind
 take_follower(const char **at, struct release_key *key)
@@ -102,8 +117,8 @@ layout_parse_key(const char *text)
 	const char *at = text;
 
 	if (skip(&at, RELEASE_ROOT)) {
-		if (take_name(&at, &key) && skip(&at, RELEASE_CONTROL) && *at == '\0')
-			key.kind = RELEASE_KEY_CONTROL;
+		if (take_name(&at, &key))
+			key.kind = take_leaf(&at);
 	} else if (skip(&at, FOLLOWING_ROOT)) {
 		if (take_name(&at, &key))
 			key.kind = take_follower(&at, &key);

@@ -41,24 +41,18 @@ release_entry_kind(const char *key)
 	if (parts.kind == RELEASE_KEY_REPORT || parts.kind == RELEASE_KEY_PRESENCE)
 		return is_hex(parts.id, ID_LEN) ? RELEASE_ENTRY_FOLLOWER
 						: RELEASE_ENTRY_NONE;
-	if (strncmp(key, RELEASE_ROOT, strlen(RELEASE_ROOT)) != 0 ||
-		!layout_name_is_valid(parts.name))
-		return RELEASE_ENTRY_NONE;
-
-	const char *leaf = key + strlen(RELEASE_ROOT) + strlen(parts.name) + 1;
-
-	if (strncmp(leaf, RELEASE_PUSHER, strlen(RELEASE_PUSHER)) == 0)
+	if (parts.kind == RELEASE_KEY_PUSHER)
 		return RELEASE_ENTRY_PUSHER;
-	return is_hex(leaf, SHA256_LEN) ? RELEASE_ENTRY_BUNDLE : RELEASE_ENTRY_NONE;
+	return parts.kind == RELEASE_KEY_BUNDLE ? RELEASE_ENTRY_BUNDLE
+						: RELEASE_ENTRY_NONE;
 }
 
 bool
 release_item_exists(const json_t *item)
 {
-	const char *key = field_text(item, "key");
+	enum release_key_kind kind = layout_parse_key(field_text(item, "key")).kind;
 
-	if (layout_parse_key(key).kind == RELEASE_KEY_PRESENCE ||
-		release_entry_kind(key) == RELEASE_ENTRY_PUSHER)
+	if (kind == RELEASE_KEY_PRESENCE || kind == RELEASE_KEY_PUSHER)
 		return field_is_true(item, "ephemeral");
 	return !field_is_true(item, "gone");
 }

@@ -2,7 +2,6 @@
 #include "cli/load/release_guard.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -119,18 +118,14 @@ release_guard_keeps(struct release_guard *guard, const char *key, bool is_delete
 	if (strncmp(key, RELEASE_ROOT, strlen(RELEASE_ROOT)) != 0)
 		return false;
 
-	const char *start = key + strlen(RELEASE_ROOT);
-	const char *slash = strchr(start, '/');
-	char name[RELEASE_NAME_LEN_MAX + 1];
+	struct release_key parsed = layout_parse_key(key);
 	struct sha256 digest;
 
-	if (slash == NULL || slash - start > RELEASE_NAME_LEN_MAX)
-		return false;
-	snprintf(name, sizeof(name), "%.*s", (int)(slash - start), start);
-	if (json_is_true(json_object_get(guard->plans, name)))
-		return is_delete || strcmp(slash + 1, RELEASE_CONTROL) == 0;
-	return is_delete && sha256_parse(slash + 1, &digest) &&
-	       needs_bundle(guard, name, &digest);
+	if (json_is_true(json_object_get(guard->plans, parsed.name)))
+		return is_delete || parsed.kind == RELEASE_KEY_CONTROL;
+	return is_delete && parsed.kind == RELEASE_KEY_BUNDLE &&
+	       sha256_parse(parsed.id, &digest) &&
+	       needs_bundle(guard, parsed.name, &digest);
 }
 
 void

@@ -108,9 +108,11 @@ static void
 note_key(struct followers *followers, const char *key)
 {
 	struct release_key parts = layout_parse_key(key);
+	bool is_follower = parts.kind == RELEASE_KEY_REPORT ||
+			   parts.kind == RELEASE_KEY_PRESENCE ||
+			   parts.kind == RELEASE_KEY_HOST;
 
-	if (parts.kind != RELEASE_KEY_OTHER && parts.kind != RELEASE_KEY_CONTROL &&
-		strcmp(parts.name, followers->name) == 0)
+	if (is_follower && strcmp(parts.name, followers->name) == 0)
 		json_object_set_new(followers->changed, key, json_true());
 }
 

@@ -283,12 +283,10 @@ repository_set_bundle(
 static bool
 add_bundle(void *context, const json_t *item)
 {
-	const char *key = field_text(item, "key");
-	const char *name = key + strlen(RELEASE_ROOT);
-	struct sha256 digest;
+	struct release_key key = layout_parse_key(field_text(item, "key"));
 
-	if (sha256_parse(name + strcspn(name, "/") + 1, &digest))
-		json_object_set(context, digest.hex, json_object_get(item, "version"));
+	if (key.kind == RELEASE_KEY_BUNDLE)
+		json_object_set(context, key.id, json_object_get(item, "version"));
 	return true;
 }
 
