@@ -106,7 +106,9 @@ delete_release(struct repository *repository, const struct followers *followers)
 			report(RUMOR_NEGATIVE, "no release named %s", repository->name);
 	if (result == RUMOR_OK) {
 		repository_sweep(repository, bundles, &(struct control_value){0});
-		withdrawals_trim(repository, 0);
+		for (size_t i = 0; i < json_array_size(records); i++)
+			withdrawals_remove(repository,
+				field_text(json_array_get(records, i), "hash"));
 
 		json_t *others = delete_followers(followers);
 

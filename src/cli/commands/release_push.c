@@ -92,17 +92,15 @@ check_old_followers(const struct pusher *pusher, const struct bundle *bundle)
 	if (hosts != NULL && bundle_has_links(bundle))
 		result = report(RUMOR_INVALID,
 			"the release has symbolic links, which the followers on %s "
-			"cannot install; upgrade and "
-			"restart them, or omit the links with --exclude; to retire a "
-			"follower, stop it and "
+			"cannot install; upgrade and restart them, or omit the links "
+			"with --exclude; to retire a follower, stop it and "
 			"run rumor del --prefix @self/" RELEASE_ROOT
 			"%s/ there, or rumor forget --safe HOST if the host is gone",
 			hosts, pusher->repository.name);
 	else if (hosts != NULL && has_private_directory(bundle))
 		report(RUMOR_OK,
 			"warning: the release has private directories, but the "
-			"followers on %s "
-			"ignore their modes; upgrade and restart them",
+			"followers on %s ignore their modes; upgrade and restart them",
 			hosts);
 	free(hosts);
 	return result;

@@ -37,16 +37,16 @@ follower_state_set_failure(
 	state->failure.output = stage != NULL ? mem_copy_string(output) : NULL;
 }
 
-bool
-follower_file_read(
-	int directory, const char *file, const char *name, struct bundle *ret_bundle)
+/* Does not follow a symbolic link. */
+static bool
+read_bundle(int directory, const char *name, struct bundle *ret_bundle)
 {
 	struct buffer text;
 
 	buffer_init(&text, FOLLOWER_FILE_SIZE_MAX);
 
 	bool is_valid =
-		file_read_at(directory, file, &text) &&
+		file_read_at(directory, BUNDLE_FILE, &text) &&
 		bundle_parse(buffer_bytes(&text), name, NULL, ret_bundle) == NULL;
 
 	buffer_fini(&text);
@@ -94,7 +94,7 @@ recover_fallback(struct follower_state *state, int directory, const char *name)
 {
 	struct bundle bundle = {0};
 
-	if (follower_file_read(directory, BUNDLE_FILE, name, &bundle))
+	if (read_bundle(directory, name, &bundle))
 		state->installed = state->fallback = bundle.digest;
 	bundle_fini(&bundle);
 }
@@ -192,7 +192,7 @@ bool
 follower_state_load_bundle(int directory, const char *name, const struct sha256 *digest,
 	struct bundle *ret_bundle)
 {
-	if (follower_file_read(directory, BUNDLE_FILE, name, ret_bundle) &&
+	if (read_bundle(directory, name, ret_bundle) &&
 		sha256_equal(&ret_bundle->digest, digest))
 		return true;
 	bundle_fini(ret_bundle);

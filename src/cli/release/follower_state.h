@@ -59,13 +59,10 @@ MUST_CHECK bool follower_state_save_bundle(int directory, struct bytes text);
 MUST_CHECK bool follower_state_load_bundle(int directory, const char *name,
 	const struct sha256 *digest, struct bundle *ret_bundle);
 
-/* --- for these and other private files with a bundle --- */
+/* --- for these and other private files --- */
 
 #define FOLLOWER_FILE_SIZE_MAX ((size_t)256 << 20)
 
-/* `name` is that in the bundle. Does not follow a symbolic link. */
-bool follower_file_read(
-	int directory, const char *file, const char *name, struct bundle *ret_bundle);
 /* Sets errno on failure. */
 MUST_CHECK bool follower_file_write(
 	int directory, const char *name, struct bytes content, bool is_durable);

@@ -185,13 +185,13 @@ check_hosts(const struct pusher *pusher)
 }
 
 static enum rumor_result
-load_control(struct pusher *pusher, bool is_push, bool is_forced)
+load_control(struct pusher *pusher, bool is_forced)
 {
 	struct baseline baseline = {
 		.repository = &pusher->repository,
 		.followers = &pusher->followers,
 		.signer = &pusher->signer,
-		.is_push = is_push,
+		.is_push = pusher->is_push,
 		.is_forced = is_forced,
 	};
 	enum rumor_result result = baseline_load(&baseline);
@@ -199,7 +199,7 @@ load_control(struct pusher *pusher, bool is_push, bool is_forced)
 	pusher->control = baseline.control;
 	pusher->is_recovered = baseline.is_recovered;
 	pusher->serial_seen = baseline.serial_seen;
-	if (result == RUMOR_OK && !is_push && pusher->control.serial == 0)
+	if (result == RUMOR_OK && !pusher->is_push && pusher->control.serial == 0)
 		return report(
 			RUMOR_NEGATIVE, "no release named %s", pusher->repository.name);
 	return result;
@@ -249,8 +249,7 @@ pusher_init(struct pusher *pusher, struct invocation *invocation, enum pusher_ro
 		await_reconnection(pusher);
 	if (result == RUMOR_OK)
 		result = check_hosts(pusher);
-	return result == RUMOR_OK ? load_control(pusher, role == PUSHER_PUSH, is_forced)
-				  : result;
+	return result == RUMOR_OK ? load_control(pusher, is_forced) : result;
 }
 
 void

@@ -67,10 +67,9 @@ check_links(const struct unpacker *unpacker, const struct bundle *bundle,
 			continue;
 		failure_report(failure, EPERM,
 			"cannot create the link %s/%s -> %s: its target is not a "
-			"relative path to a "
-			"regular file of the release; change the link, omit it with "
-			"--exclude, or "
-			"run this follower with --outside-links",
+			"relative path to a regular file of the release; change the "
+			"link, omit it with --exclude, or run this follower with "
+			"--outside-links",
 			unpacker->invocation->operands[1], file->path,
 			(const char *)file->content);
 		return false;

@@ -106,12 +106,12 @@ withdrawals_remove(const struct repository *repository, const char *hash)
 	free(key);
 }
 
-void
-withdrawals_trim(const struct repository *repository, size_t count)
+static void
+remove_oldest(const struct repository *repository)
 {
 	json_t *records = withdrawals_list(repository);
 
-	for (size_t i = count; i < json_array_size(records); i++)
+	for (size_t i = WITHDRAWAL_COUNT_MAX; i < json_array_size(records); i++)
 		withdrawals_remove(
 			repository, field_text(json_array_get(records, i), "hash"));
 	json_decref(records);
@@ -157,7 +157,7 @@ withdrawals_add(
 		rumor_set(repository->invocation->rumor, &write, NULL);
 
 	if (result == RUMOR_OK)
-		withdrawals_trim(repository, WITHDRAWAL_COUNT_MAX);
+		remove_oldest(repository);
 	else
 		report_failure(repository->invocation, result,
 			"warning: cannot add to the log");

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <jansson.h>
-#include <stddef.h>
 
 #include "cli/release/repository.h"
 #include "format/sha256.h"
@@ -31,9 +30,6 @@ void withdrawals_add(
 json_t *withdrawals_list(const struct repository *repository);
 
 void withdrawals_remove(const struct repository *repository, const char *hash);
-
-/* Removes all but the latest records. */
-void withdrawals_trim(const struct repository *repository, size_t count);
 
 /* Returns the latest record that has this text in a field, or NULL. */
 json_t *withdrawals_find(const json_t *records, const char *field, const char *text);
