@@ -17,6 +17,8 @@ set_path()
 # spawn JOB NAME COMMAND...: for that daemon, with output in JOB.out and JOB.err
 spawn()
 {
+	# The job's own redirections may come after the caller has read an earlier job's output.
+	: >"$work/$1.out" 2>"$work/$1.err"
 	RUMOR_SOCKET=$work/$2.sock setsid "${@:3}" </dev/null >"$work/$1.out" 2>"$work/$1.err" &
 	job[$1]=$!
 }
