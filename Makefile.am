@@ -37,6 +37,7 @@ include src/control/Makefile.inc
 include src/daemon/Makefile.inc
 include src/client/Makefile.inc
 include src/cli/Makefile.inc
+include src/http/Makefile.inc
 include src/web/Makefile.inc
 include src/launcher/Makefile.inc
 include etc/Makefile.inc

@@ -125,7 +125,6 @@ libcli_la_SOURCES = \
 	%D%/run/loop.c %D%/run/loop.h \
 	%D%/run/signals.c %D%/run/signals.h \
 	%D%/run/supervisor.c %D%/run/supervisor.h \
-	%D%/service/isolation.c %D%/service/isolation.h \
 	%D%/service/listing.c %D%/service/listing.h \
 	%D%/service/listing_file.c %D%/service/listing_file.h \
 	%D%/service/maintenance.c %D%/service/maintenance.h \

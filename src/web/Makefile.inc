@@ -18,18 +18,16 @@ WEB_PAGE = \
 
 noinst_LTLIBRARIES += libweb.la
 libweb_la_SOURCES = \
-	%D%/channel.c %D%/channel.h %D%/cluster.c %D%/cluster.h %D%/etag.c %D%/etag.h \
-	%D%/files.h %D%/hosts.c %D%/hosts.h %D%/http.c %D%/http.h \
-	%D%/internal_key.c %D%/internal_key.h \
+	%D%/cluster.c %D%/cluster.h %D%/etag.c %D%/etag.h %D%/files.h \
 	%D%/options.c %D%/options.h %D%/pages.c %D%/pages.h %D%/reach.c %D%/reach.h \
 	%D%/release_scrape.c %D%/release_scrape.h %D%/release_table.c %D%/release_table.h \
 	%D%/releases.c %D%/releases.h %D%/service_scrape.c %D%/service_scrape.h \
 	%D%/service_table.c %D%/service_table.h \
-	%D%/services.c %D%/services.h %D%/site.c %D%/site.h %D%/target.c %D%/target.h \
+	%D%/services.c %D%/services.h %D%/site.c %D%/site.h \
 	%D%/web.c %D%/web.h
 nodist_libweb_la_SOURCES = web_files.c
 libweb_la_CPPFLAGS = $(AM_CPPFLAGS) -DSOCKET_PATH='"$(runstatedir)/rumord/ro.sock"'
-libweb_la_LIBADD = libformat.la libos.la
+libweb_la_LIBADD = libhttp.la libformat.la libos.la
 
 sbin_PROGRAMS += rumor-web
 rumor_web_SOURCES = src/web/main.c

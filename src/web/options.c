@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "os/option.h"
 
+#define PORT 7118
 #define LISTEN "127.0.0.1:7118"
 
 /* clang-format off */
@@ -75,7 +76,7 @@ options_read(int argc, char *argv[], struct options *options)
 	}
 	if (parser.error[0] != '\0')
 		fprintf(stderr, "rumor-web: %s\n", parser.error);
-	else if (!http_place_parse(options->listen, &options->place))
+	else if (!http_place_parse(options->listen, PORT, &options->place))
 		fprintf(stderr,
 			"rumor-web: invalid listen address '%s': expected IP:PORT or "
 			"unix:PATH\n",

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
-#include "web/http.h"
+#include "http/server.h"
 #include "web/site.h"
 
 /* The command line of rumor-web. */

@@ -9,8 +9,8 @@
 #include "base/mem.h"
 #include "base/now.h"
 #include "client/rumor.h"
+#include "http/channel.h"
 #include "os/clock.h"
-#include "web/channel.h"
 #include "web/pages.h"
 
 #define PAUSE_US (1 * SECOND_US)

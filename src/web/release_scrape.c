@@ -11,7 +11,7 @@
 #include "format/follower_report.h"
 #include "format/layout.h"
 #include "format/member_states.h"
-#include "web/channel.h"
+#include "http/channel.h"
 
 #define FOLLOWERS "rumord_release_followers"
 #define ABANDONED "rumord_release_abandoned"

@@ -14,8 +14,8 @@
 #include "base/mem.h"
 #include "base/now.h"
 #include "client/rumor.h"
+#include "http/channel.h"
 #include "os/clock.h"
-#include "web/channel.h"
 #include "web/pages.h"
 #include "web/release_table.h"
 

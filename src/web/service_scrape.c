@@ -8,7 +8,7 @@
 #include "client/rumor.h"
 #include "format/member_states.h"
 #include "format/registry.h"
-#include "web/channel.h"
+#include "http/channel.h"
 
 void
 service_scrape_clear(struct service_scrape *scrape)

@@ -16,8 +16,8 @@
 #include "client/rumor.h"
 #include "format/member_states.h"
 #include "format/registry.h"
+#include "http/channel.h"
 #include "os/clock.h"
-#include "web/channel.h"
 #include "web/pages.h"
 #include "web/service_table.h"
 

@@ -18,19 +18,17 @@
 #include "base/now.h"
 #include "client/rumor.h"
 #include "format/field.h"
+#include "format/internal_key.h"
+#include "http/channel.h"
+#include "http/hosts.h"
+#include "http/response.h"
+#include "http/target.h"
 #include "os/clock.h"
-#include "web/channel.h"
 #include "web/cluster.h"
 #include "web/etag.h"
 #include "web/files.h"
-#include "web/hosts.h"
-#include "web/internal_key.h"
 #include "web/release_scrape.h"
 #include "web/service_scrape.h"
-#include "web/target.h"
-
-#define TEXT "text/plain; charset=utf-8"
-#define JSON "application/json"
 
 /* The most keys in one answer, and the most bytes of each value. */
 #define KEY_COUNT_MAX 100
@@ -51,7 +49,8 @@ struct site {
 
 /* --- answering --- */
 
-/* Nothing of the page comes from elsewhere, and no other page may use or frame it. */
+/* Nothing of the page comes from elsewhere, and no other page may use or frame it. Each
+ * connection serves one request, so nothing that follows can be taken for another. */
 static const char *const headers[][2] = {
 	{"Connection", "close"},
 	{"Content-Security-Policy",
@@ -62,42 +61,6 @@ static const char *const headers[][2] = {
 	{"Referrer-Policy", "no-referrer"},
 	{"X-Content-Type-Options", "nosniff"},
 };
-
-static void
-set_header(struct evhttp_request *request, const char *name, const char *value)
-{
-	evhttp_add_header(evhttp_request_get_output_headers(request), name, value);
-}
-
-static bool
-is_head(const struct evhttp_request *request)
-{
-	return evhttp_request_get_command(request) == EVHTTP_REQ_HEAD;
-}
-
-/* In a response to HEAD, libevent 2.1 would send the body and omit its length. */
-static void
-answer(struct evhttp_request *request, int code, const char *type, struct bytes body)
-{
-	char length[24];
-
-	snprintf(length, sizeof(length), "%zu", body.len);
-	set_header(request, "Content-Type", type);
-	set_header(request, "Content-Length", length);
-	if (!is_head(request))
-		evbuffer_add(
-			evhttp_request_get_output_buffer(request), body.data, body.len);
-	evhttp_send_reply(request, code, NULL, NULL);
-}
-
-static void
-answer_line(struct evhttp_request *request, int code, const char *line)
-{
-	char *text = mem_format("%s\n", line);
-
-	answer(request, code, TEXT, bytes_of_string(text));
-	free(text);
-}
 
 /* --- what the daemon knows --- */
 
@@ -211,7 +174,7 @@ tell_metrics(const struct site *site, struct evhttp_request *request,
 	const struct rumor_response *response)
 {
 	if (response->result != RUMOR_OK) {
-		answer_line(request, 503, response->error_text);
+		http_respond_line(request, 503, response->error_text);
 		return;
 	}
 
@@ -219,7 +182,7 @@ tell_metrics(const struct site *site, struct evhttp_request *request,
 		site->services.text != NULL ? site->services.text : "",
 		site->releases.text != NULL ? site->releases.text : "");
 
-	answer(request, 200, field_text(response->object, "content_type"),
+	http_respond(request, 200, field_text(response->object, "content_type"),
 		bytes_of_string(text));
 	free(text);
 }
@@ -247,7 +210,7 @@ tell_health(const struct site *site, struct evhttp_request *request,
 
 	(void)site;
 	if (response->result != RUMOR_OK) {
-		answer_line(request, 503, response->error_text);
+		http_respond_line(request, 503, response->error_text);
 		return;
 	}
 	text = evbuffer_new();
@@ -260,7 +223,7 @@ tell_health(const struct site *site, struct evhttp_request *request,
 			json_string_value(json_object_get(reason, "reason")),
 			json_string_value(json_object_get(reason, "message")));
 	}
-	answer(request, is_ok ? 200 : 503, TEXT,
+	http_respond(request, is_ok ? 200 : 503, HTTP_TEXT,
 		bytes_of(evbuffer_pullup(text, -1), evbuffer_get_length(text)));
 	evbuffer_free(text);
 }
@@ -279,7 +242,7 @@ refuse_keys(struct evhttp_request *request, int code, const char *why)
 	json_t *error = json_pack("{ss}", "error", why);
 	char *text = json_dumps(error, JSON_COMPACT);
 
-	answer(request, code, JSON, bytes_of_string(text));
+	http_respond(request, code, HTTP_JSON, bytes_of_string(text));
 	free(text);
 	json_decref(error);
 }
@@ -307,7 +270,7 @@ tell_keys(const struct site *site, struct evhttp_request *request,
 			json_object_set_new(item, "internal", json_true());
 	}
 	text = json_dumps(response->object, JSON_COMPACT);
-	answer(request, 200, JSON, bytes_of_string(text));
+	http_respond(request, 200, HTTP_JSON, bytes_of_string(text));
 	free(text);
 }
 
@@ -354,13 +317,13 @@ static void
 show_events(struct site *site, struct evhttp_request *request)
 {
 	if (cluster_is_full(site->cluster)) {
-		answer_line(request, 503, "too many pages are open");
+		http_respond_line(request, 503, "too many pages are open");
 		return;
 	}
-	set_header(request, "Content-Type", "text/event-stream");
+	http_set_header(request, "Content-Type", "text/event-stream");
 	/* nginx would hold events back otherwise. */
-	set_header(request, "X-Accel-Buffering", "no");
-	if (is_head(request))
+	http_set_header(request, "X-Accel-Buffering", "no");
+	if (http_is_head(request))
 		evhttp_send_reply(request, 200, NULL, NULL);
 	else
 		cluster_show(site->cluster, request);
@@ -375,15 +338,15 @@ show_file(struct evhttp_request *request, const struct file *file)
 	int code;
 
 	snprintf(tag, sizeof(tag), "\"%016" PRIx64 "\"", hash_bytes(data, 0));
-	set_header(request, "ETag", tag);
-	set_header(request, "Cache-Control", "no-cache");
+	http_set_header(request, "ETag", tag);
+	http_set_header(request, "Cache-Control", "no-cache");
 	code = etag_status(evhttp_request_get_input_headers(request), tag);
 	if (code == 200)
-		answer(request, code, file->type, data);
+		http_respond(request, code, file->type, data);
 	else if (code == 304)
 		evhttp_send_reply(request, code, NULL, NULL);
 	else
-		answer_line(request, code, "the file does not match If-Match");
+		http_respond_line(request, code, "the file does not match If-Match");
 }
 
 /* --- paths --- */
@@ -408,12 +371,12 @@ show(struct site *site, struct evhttp_request *request, const char *path)
 		if (strcmp(path, "/keys") == 0)
 			refuse_keys(request, 400, why);
 		else
-			answer_line(request, 400, why);
+			http_respond_line(request, 400, why);
 		return;
 	}
 	for (size_t i = 0; i < sizeof(routes) / sizeof(routes[0]); i++) {
 		if (strcmp(routes[i].path, path) == 0) {
-			set_header(request, "Cache-Control", "no-store");
+			http_set_header(request, "Cache-Control", "no-store");
 			routes[i].show(site, request);
 			return;
 		}
@@ -424,20 +387,7 @@ show(struct site *site, struct evhttp_request *request, const char *path)
 			return;
 		}
 	}
-	answer_line(request, 404, "not found");
-}
-
-/* The name can be in the first line as well. */
-static bool
-is_for_us(const struct site *site, struct evhttp_request *request)
-{
-	const struct site_settings *settings = site->settings;
-	const char *first = evhttp_uri_get_host(evhttp_request_get_evhttp_uri(request));
-	const char *header =
-		evhttp_find_header(evhttp_request_get_input_headers(request), "Host");
-
-	return host_is_allowed(first, settings->hosts, settings->host_count) &&
-	       host_is_allowed(header, settings->hosts, settings->host_count);
+	http_respond_line(request, 404, "not found");
 }
 
 void
@@ -447,11 +397,12 @@ site_answer(struct evhttp_request *request, void *context)
 	const char *path = evhttp_uri_get_path(evhttp_request_get_evhttp_uri(request));
 
 	for (size_t i = 0; i < sizeof(headers) / sizeof(headers[0]); i++)
-		set_header(request, headers[i][0], headers[i][1]);
-	if (is_for_us(site, request))
+		http_set_header(request, headers[i][0], headers[i][1]);
+	if (request_host_is_allowed(
+		    request, site->settings->hosts, site->settings->host_count))
 		show(site, request, path == NULL || path[0] == '\0' ? "/" : path);
 	else
-		answer_line(request, 403,
+		http_respond_line(request, 403,
 			"unknown host name; allow it with rumor-web --host");
 }
 

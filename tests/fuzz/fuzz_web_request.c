@@ -7,10 +7,10 @@
 #include <event2/keyvalq_struct.h>
 
 #include "fuzz.h"
+#include "http/hosts.h"
+#include "http/target.h"
 #include "lines.h"
 #include "web/etag.h"
-#include "web/hosts.h"
-#include "web/target.h"
 
 /*
  * The parts of an HTTP request that libevent leaves to rumor-web, one a line: "GET

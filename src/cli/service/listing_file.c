@@ -19,8 +19,8 @@
 #include "cli/run/daemon.h"
 #include "cli/run/loop.h"
 #include "cli/run/supervisor.h"
-#include "cli/service/isolation.h"
 #include "client/rumor.h"
+#include "format/isolation.h"
 #include "format/registry.h"
 #include "os/file.h"
 
@@ -218,9 +218,14 @@ read_members(struct keeper *keeper)
 			return result;
 		listing->member_states = states;
 	}
-	if (keeper->isolation.keep_ms != 0)
-		isolation_update(
-			&keeper->isolation, listing->member_states, loop_now());
+	if (keeper->isolation.keep_ms == 0)
+		return RUMOR_OK;
+
+	const char *message = isolation_update(
+		&keeper->isolation, listing->member_states, loop_now());
+
+	if (message != NULL)
+		report(RUMOR_OK, "%s", message);
 	return RUMOR_OK;
 }
 

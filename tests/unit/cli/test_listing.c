@@ -9,8 +9,8 @@
 #include <jansson.h>
 
 #include "base/mem.h"
-#include "cli/service/isolation.h"
 #include "cli/service/zone.h"
+#include "format/isolation.h"
 #include "run.h"
 
 /* --- zones --- */

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-#include "web/hosts.h"
+#include "http/hosts.h"
 
 #include "base/address.h"
+#include "http/server.h"
 #include "run.h"
-#include "web/http.h"
 
 static char name[] = "cluster.example.org";
 static const char *const names[] = {name};
@@ -54,17 +54,17 @@ START_TEST(a_place_is_an_address_or_a_socket)
 {
 	struct http_place place;
 
-	ck_assert(http_place_parse("127.0.0.1", &place));
-	ck_assert_uint_eq(place.address.port, HTTP_PORT);
-	ck_assert(http_place_parse("[::1]:80", &place));
+	ck_assert(http_place_parse("127.0.0.1", 7118, &place));
+	ck_assert_uint_eq(place.address.port, 7118);
+	ck_assert(http_place_parse("[::1]:80", 7118, &place));
 	ck_assert_uint_eq(place.address.port, 80);
 	ck_assert_ptr_null(place.path);
-	ck_assert(http_place_parse("unix:/run/a", &place));
+	ck_assert(http_place_parse("unix:/run/a", 7118, &place));
 	ck_assert_str_eq(place.path, "/run/a");
-	ck_assert(!http_place_parse("localhost", &place));
-	ck_assert(!http_place_parse("7118", &place));
-	ck_assert(!http_place_parse("/run/a", &place));
-	ck_assert(!http_place_parse("unix:", &place));
+	ck_assert(!http_place_parse("localhost", 7118, &place));
+	ck_assert(!http_place_parse("7118", 7118, &place));
+	ck_assert(!http_place_parse("/run/a", 7118, &place));
+	ck_assert(!http_place_parse("unix:", 7118, &place));
 }
 END_TEST
 

@@ -12,9 +12,9 @@
 #include <event2/event.h>
 
 #include "base/mem.h"
+#include "http/server.h"
 #include "loop.h"
 #include "run.h"
-#include "web/http.h"
 
 /* A server that shows each browser the same events, and a browser. */
 static struct event_base *base;
@@ -59,7 +59,10 @@ is_closed(void)
 static void
 set_up(void)
 {
-	struct http_place place = {.path = path};
+	struct http_settings settings = {.place.path = path,
+		.handler = show,
+		.context = &pages,
+		.descriptor_count_max = 96};
 
 	signal(SIGPIPE, SIG_IGN);
 	snprintf(folder, sizeof(folder), "/tmp/test_web_pages.XXXXXX");
@@ -67,7 +70,7 @@ set_up(void)
 	snprintf(path, sizeof(path), "%s/http.sock", folder);
 	base = event_base_new();
 	pages_init(&pages, base);
-	http = http_new(base, &place, show, &pages);
+	http = http_new(base, &settings);
 	ck_assert_ptr_nonnull(http);
 	browser = connect_browser();
 	ck_assert(loop_until(base, is_shown));

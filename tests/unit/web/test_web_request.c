@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "web/target.h"
+#include "http/target.h"
 
 #include <stdlib.h>
 #include <sys/queue.h>

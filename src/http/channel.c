@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "web/channel.h"
+#include "http/channel.h"
 
 #include <errno.h>
 #include <stdbool.h>

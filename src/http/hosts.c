@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: MIT */
-#include "web/hosts.h"
+#include "http/hosts.h"
 
 #include <string.h>
 #include <strings.h>
+
+#include <event2/http.h>
 
 #include "base/address.h"
 #include "base/err.h"
@@ -24,4 +26,16 @@ host_is_allowed(const char *host, const char *const *names, size_t name_count)
 		if (strcasecmp(split.host, names[i]) == 0)
 			return true;
 	return strcasecmp(split.host, "localhost") == 0;
+}
+
+bool
+request_host_is_allowed(
+	struct evhttp_request *request, const char *const *names, size_t name_count)
+{
+	const char *first = evhttp_uri_get_host(evhttp_request_get_evhttp_uri(request));
+	const char *header =
+		evhttp_find_header(evhttp_request_get_input_headers(request), "Host");
+
+	return host_is_allowed(first, names, name_count) &&
+	       host_is_allowed(header, names, name_count);
 }

@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/service/isolation.h"
+#include "format/isolation.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "base/now.h"
 #include "base/units.h"
-#include "cli/args/report.h"
-#include "client/rumor.h"
 #include "format/field.h"
 #include "format/member_states.h"
 
@@ -84,7 +83,7 @@ select_entries(
 	}
 }
 
-void
+const char *
 isolation_update(struct isolation *isolation, json_t *member_states, uint64_t now_ms)
 {
 	bool was_keeping = json_object_size(isolation->kept) > 0;
@@ -101,12 +100,12 @@ isolation_update(struct isolation *isolation, json_t *member_states, uint64_t no
 	if (is_keeping && isolation->end_ms == 0)
 		isolation->end_ms = now_ms + isolation->keep_ms;
 	isolation->due_ms = is_keeping ? earlier_ms(isolation->end_ms, returned_ms) : 0;
-	if (is_keeping && !was_keeping)
-		report(RUMOR_OK,
-			"no other member is reachable; keeping their instances for up "
-			"to %s",
-			units_round_duration(isolation->keep_ms, text));
-	else if (was_keeping && !is_keeping)
-		report(RUMOR_OK,
-			"no longer keeping the instances of unreachable members");
+	if (is_keeping == was_keeping)
+		return NULL;
+	if (!is_keeping)
+		return "no longer keeping the instances of unreachable members";
+	snprintf(isolation->message, sizeof(isolation->message),
+		"no other member is reachable; keeping their instances for up to %s",
+		units_round_duration(isolation->keep_ms, text));
+	return isolation->message;
 }

@@ -11,7 +11,7 @@
  * no other member. These are the entries that went with their dead nodes, from 30 s
  * before the isolation on. An entry that was removed by a live node is never kept.
  *
- * Times are those of loop_now().
+ * Times are from one monotonic clock.
  */
 struct isolation {
 	uint64_t keep_ms;
@@ -22,6 +22,7 @@ struct isolation {
 	uint64_t start_ms;  /* of the isolation; 0 if there is none */
 	uint64_t end_ms;    /* of keeping; 0 until an entry is kept */
 	uint64_t return_ms; /* when a member was reached again; 0 before that */
+	char message[128];
 };
 
 void isolation_init(struct isolation *isolation, uint64_t keep_ms);
@@ -30,7 +31,7 @@ void isolation_fini(struct isolation *isolation);
 void isolation_note_removal(struct isolation *isolation, const char *key,
 	json_t *instance, uint64_t now_ms);
 
-/* Updates `kept`, and reports when that begins and ends. `member_states` must have been
- * read after the last removal. */
-void isolation_update(
+/* Updates `kept`. Returns a message for the log when keeping begins or ends, and
+ * otherwise NULL. `member_states` must have been read after the last removal. */
+const char *isolation_update(
 	struct isolation *isolation, json_t *member_states, uint64_t now_ms);

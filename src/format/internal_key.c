@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "web/internal_key.h"
+#include "format/internal_key.h"
 
 #include <stddef.h>
 #include <string.h>

@@ -4,6 +4,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+struct evhttp_request;
+
 /*
  * Returns whether a request with this Host header is answered; `names` are the names
  * that the operator allows.
@@ -14,3 +16,7 @@
  * looked up. Browsers always send the header, so a request without one is allowed.
  */
 bool host_is_allowed(const char *host, const char *const *names, size_t name_count);
+
+/* The same for both the header and the first line of a request. */
+bool request_host_is_allowed(
+	struct evhttp_request *request, const char *const *names, size_t name_count);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "web/target.h"
+#include "http/target.h"
 
 #include <ctype.h>
 #include <stdlib.h>

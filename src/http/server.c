@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-#include "web/http.h"
+#include "http/server.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <netdb.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -22,42 +24,43 @@
 #include "os/clock.h"
 #include "os/socket_file.h"
 
-/* How long a client may take for each part of its request, and for the answer. */
-#define TIMEOUT_S 10
-
 #define HEADERS_SIZE_MAX 16384
 
-/* The descriptors that connections may take, including those to the daemon. Further
- * clients wait until there is room. */
-#define DESCRIPTOR_COUNT_MAX 96
 #define ROOM_US (100 * MS_US)
 
 /* The group may connect: a reverse proxy. */
 #define SOCKET_MODE 0660
-#define BACKLOG 128
+#define BACKLOG 1024
 
 struct http {
 	struct evhttp *server;
 	struct evconnlistener *listener;
 	struct event *room; /* fires to see whether there is room again */
 	struct socket_file file;
+	int descriptor_count_max;
 };
 
 #define UNIX_PREFIX "unix:"
 
 bool
-http_place_parse(const char *text, struct http_place *ret_place)
+http_place_parse(const char *text, uint16_t default_port, struct http_place *ret_place)
 {
 	struct http_place place = {0};
 
 	if (strncmp(text, UNIX_PREFIX, strlen(UNIX_PREFIX)) == 0)
 		place.path = text + strlen(UNIX_PREFIX);
-	else if (address_parse(text, HTTP_PORT, &place.address) != ERR_OK)
+	else if (address_parse(text, default_port, &place.address) != ERR_OK)
 		return false;
 	if (place.path != NULL && place.path[0] == '\0')
 		return false;
 	*ret_place = place;
 	return true;
+}
+
+bool
+http_place_is_local(const struct http_place *place)
+{
+	return place->path != NULL || address_is_loopback(&place->address);
 }
 
 /* --- the number of connections --- */
@@ -71,7 +74,7 @@ has_room(const struct http *http)
 
 	if (fd >= 0)
 		close(fd);
-	return fd >= 0 && fd < DESCRIPTOR_COUNT_MAX;
+	return fd >= 0 && fd < http->descriptor_count_max;
 }
 
 static void
@@ -148,25 +151,48 @@ listen_at(struct event_base *base, const struct http_place *place,
 			     : NULL;
 }
 
+/* Connections inherit this. Otherwise the end of a long response can wait for a delayed
+ * acknowledgement. A Unix socket rejects the option, and does not need it. */
+static void
+disable_nagle(struct evconnlistener *listener)
+{
+	const int on = 1;
+
+	(void)setsockopt(evconnlistener_get_fd(listener), IPPROTO_TCP, TCP_NODELAY, &on,
+		sizeof(on));
+}
+
+static void
+limit_bodies(struct evhttp *server, size_t size_max)
+{
+	evhttp_set_max_body_size(server, (ev_ssize_t)size_max);
+	evhttp_set_allowed_methods(
+		server, size_max > 0 ? UINT16_MAX : EVHTTP_REQ_GET | EVHTTP_REQ_HEAD);
+	/* A client that is still sending would get a reset instead of the 413. */
+	if (size_max > 0)
+		evhttp_set_flags(server, EVHTTP_SERVER_LINGERING_CLOSE);
+}
+
 struct http *
-http_new(struct event_base *base, const struct http_place *place, http_handler handler,
-	void *context)
+http_new(struct event_base *base, const struct http_settings *settings)
 {
 	struct http *http = mem_new(sizeof(*http));
 
-	http->listener = listen_at(base, place, &http->file);
+	http->listener = listen_at(base, &settings->place, &http->file);
 	if (http->listener == NULL) {
 		free(http);
 		return NULL;
 	}
+	disable_nagle(http->listener);
+	http->descriptor_count_max = settings->descriptor_count_max;
 	http->room = event_new(base, -1, 0, on_room, http);
 	http->server = evhttp_new(base);
-	evhttp_set_allowed_methods(http->server, EVHTTP_REQ_GET | EVHTTP_REQ_HEAD);
+	limit_bodies(http->server, settings->body_size_max);
 	evhttp_set_max_headers_size(http->server, HEADERS_SIZE_MAX);
-	evhttp_set_max_body_size(http->server, 0);
-	evhttp_set_timeout(http->server, TIMEOUT_S);
+	evhttp_set_timeout(http->server, HTTP_TIMEOUT_S);
+	evhttp_set_default_content_type(http->server, NULL);
 	evhttp_set_bevcb(http->server, on_connection, http);
-	evhttp_set_gencb(http->server, handler, context);
+	evhttp_set_gencb(http->server, settings->handler, settings->context);
 	evhttp_bind_listener(http->server, http->listener);
 	return http;
 }

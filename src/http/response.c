@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: MIT */
+#include "http/response.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include <event2/buffer.h>
+#include <event2/http.h>
+
+#include "base/mem.h"
+
+void
+http_set_header(struct evhttp_request *request, const char *name, const char *value)
+{
+	evhttp_add_header(evhttp_request_get_output_headers(request), name, value);
+}
+
+bool
+http_is_head(const struct evhttp_request *request)
+{
+	return evhttp_request_get_command(request) == EVHTTP_REQ_HEAD;
+}
+
+/* In a response to HEAD, libevent 2.1 would send the body and omit its length. */
+void
+http_respond(
+	struct evhttp_request *request, int status, const char *type, struct bytes body)
+{
+	char length[24];
+
+	snprintf(length, sizeof(length), "%zu", body.len);
+	http_set_header(request, "Content-Type", type);
+	http_set_header(request, "Content-Length", length);
+	if (!http_is_head(request))
+		evbuffer_add(
+			evhttp_request_get_output_buffer(request), body.data, body.len);
+	/* libevent 2.1 has no phrase for this status. */
+	evhttp_send_reply(
+		request, status, status == 429 ? "Too Many Requests" : NULL, NULL);
+}
+
+void
+http_respond_line(struct evhttp_request *request, int status, const char *line)
+{
+	char *text = mem_format("%s\n", line);
+
+	http_respond(request, status, HTTP_TEXT, bytes_of_string(text));
+	free(text);
+}
