@@ -39,6 +39,7 @@ include src/client/Makefile.inc
 include src/cli/Makefile.inc
 include src/http/Makefile.inc
 include src/web/Makefile.inc
+include src/consul/Makefile.inc
 include src/launcher/Makefile.inc
 include etc/Makefile.inc
 include completions/Makefile.inc

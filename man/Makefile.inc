@@ -7,6 +7,7 @@ dist_man_MANS = \
 	man/rumor-sim.1 \
 	man/librumor.3 \
 	man/rumor-control.7 \
+	man/rumor-consul.8 \
 	man/rumor-web.8 \
 	man/rumord.8 \
 	man/rumord.conf.5

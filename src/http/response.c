@@ -40,10 +40,16 @@ http_respond(
 }
 
 void
+http_respond_text(struct evhttp_request *request, int status, const char *text)
+{
+	http_respond(request, status, HTTP_TEXT, bytes_of_string(text));
+}
+
+void
 http_respond_line(struct evhttp_request *request, int status, const char *line)
 {
 	char *text = mem_format("%s\n", line);
 
-	http_respond(request, status, HTTP_TEXT, bytes_of_string(text));
+	http_respond_text(request, status, text);
 	free(text);
 }

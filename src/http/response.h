@@ -19,5 +19,6 @@ bool http_is_head(const struct evhttp_request *request);
 void http_respond(struct evhttp_request *request, int status, const char *type,
 	struct bytes body);
 
-/* The same for one line of plain text, which is given without its newline. */
+/* The same for plain text, and for text to which a newline is added. */
+void http_respond_text(struct evhttp_request *request, int status, const char *text);
 void http_respond_line(struct evhttp_request *request, int status, const char *line);

@@ -8,6 +8,9 @@
  * C strings, where "%00" would cut a value short and so select more than was asked for.
  */
 
+#define TARGET_ERROR \
+	"invalid URL: expected percent-encoded UTF-8 without NUL, and no fragment"
+
 /* Whether every escape has two hex digits, the decoded text is UTF-8 without NUL, and
  * there is no fragment. */
 bool target_is_valid(const char *target);

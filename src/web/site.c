@@ -365,13 +365,10 @@ static void
 show(struct site *site, struct evhttp_request *request, const char *path)
 {
 	if (!target_is_valid(evhttp_request_get_uri(request))) {
-		const char *why = "invalid URL: expected percent-encoded UTF-8 "
-				  "without NUL, and no fragment";
-
 		if (strcmp(path, "/keys") == 0)
-			refuse_keys(request, 400, why);
+			refuse_keys(request, 400, TARGET_ERROR);
 		else
-			http_respond_line(request, 400, why);
+			http_respond_line(request, 400, TARGET_ERROR);
 		return;
 	}
 	for (size_t i = 0; i < sizeof(routes) / sizeof(routes[0]); i++) {

@@ -3,7 +3,7 @@
 # Real daemons for a test, on loopback; tests/hosts/lib.sh gives each a host of its own.
 # Sourced. Whatever it starts ends with the test.
 #
-# Binaries are those of the build, or $RUMORD, $RUMOR and $RUMOR_WEB.
+# Binaries are those of the build, or $RUMORD, $RUMOR, $RUMOR_WEB and $RUMOR_CONSUL.
 
 set -u
 export LC_ALL=C
@@ -27,6 +27,7 @@ if [ -z "${RUMOR:-}" ] && [ -x "$build/.libs/rumor" ]; then
 fi
 RUMOR=${RUMOR:-$build/rumor}
 RUMOR_WEB=${RUMOR_WEB:-$build/rumor-web}
+RUMOR_CONSUL=${RUMOR_CONSUL:-$build/rumor-consul}
 # By default the sanitizers exit with 1, which from rumor means "not found".
 export ASAN_OPTIONS="${ASAN_OPTIONS-detect_leaks=1}:exitcode=99"
 # Some tests preload a library, which then comes before the sanitizer's.

@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include <jansson.h>
+
+#include "base/bytes.h"
+#include "consul/index.h"
+#include "consul/query.h"
+#include "format/isolation.h"
+
+/*
+ * The nodes and service instances, with their indexes. Changes are collected, and
+ * become visible together in catalog_publish().
+ *
+ * A node is {"name", "id", "address", "is_live"}. An instance is as from
+ * registry_instances(), with its node in "member". If that has left or is unknown, it
+ * has no ID, and the address of the instance.
+ */
+struct catalog {
+	json_t *items;   /* of the registry, by key */
+	json_t *members; /* by ID */
+	struct isolation isolation;
+
+	json_t *nodes;    /* by name, and in that order; without those that have left */
+	json_t *services; /* {"index", "instances"} by name, and in that order */
+	size_t instance_count;
+	uint64_t index; /* of the last change */
+	uint64_t nodes_index;
+	uint64_t absent_index; /* of every service without instances */
+};
+
+/* `keep_ms` is the time for format/isolation.h, or 0. */
+void catalog_init(struct catalog *catalog, uint64_t keep_ms, uint64_t wall_us);
+void catalog_fini(struct catalog *catalog);
+
+/* Returns why the key is an invalid entry, or NULL. */
+const char *catalog_set_key(
+	struct catalog *catalog, const char *key, struct bytes value);
+void catalog_delete_key(struct catalog *catalog, const char *key, uint64_t mono_ms);
+
+/* `member` is an item of member.list. */
+void catalog_set_member(struct catalog *catalog, const json_t *member);
+void catalog_delete_member(struct catalog *catalog, const json_t *member);
+
+/* Returns a message for the log, or NULL. Call it again at `isolation.due_ms`, unless
+ * that is 0. */
+const char *catalog_publish(
+	struct catalog *catalog, uint64_t mono_ms, uint64_t wall_us);
+
+/* Returns the array of a service's instances, or NULL. Names ignore case. */
+const json_t *catalog_instances(const struct catalog *catalog, const char *name);
+
+struct summary catalog_summarize(
+	const struct catalog *catalog, const struct query *query);

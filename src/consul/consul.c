@@ -1,0 +1,82 @@
+/* SPDX-License-Identifier: MIT */
+#include "consul/consul.h"
+
+#include <sys/resource.h>
+
+#include <event2/event.h>
+
+#include "consul/api.h"
+#include "consul/options.h"
+#include "http/program.h"
+#include "http/server.h"
+#include "os/log.h"
+
+#define CONNECTION_COUNT_MAX 2048
+
+/* Descriptors for the connections to the daemon, which clients must not use up. */
+#define RESERVED_COUNT 64
+
+/* Consul's limit for a value. A read-only server takes a body only to give the reason
+ * why it refuses the request. */
+#define BODY_SIZE_MAX ((size_t)512 * 1024)
+#define READ_ONLY_BODY_SIZE_MAX ((size_t)32 * 1024)
+
+/* Returns how many descriptors clients may take. Raises the soft limit if need be. */
+static int
+claim_descriptors(void)
+{
+	const rlim_t wanted = CONNECTION_COUNT_MAX + RESERVED_COUNT;
+	struct rlimit limit;
+
+	if (getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur >= wanted)
+		return CONNECTION_COUNT_MAX;
+	limit.rlim_cur = limit.rlim_max < wanted ? limit.rlim_max : wanted;
+	(void)setrlimit(RLIMIT_NOFILE, &limit);
+
+	int count = (int)limit.rlim_cur;
+
+	return count >= 2 * RESERVED_COUNT ? count - RESERVED_COUNT : count / 2;
+}
+
+static int
+run(struct options *options)
+{
+	struct event_base *base = event_base_new();
+	int descriptor_count = claim_descriptors();
+
+	/* The other connections stay available to requests that do not wait. */
+	options->settings.waiting_count_max = (size_t)descriptor_count * 3 / 4;
+
+	struct api *api = api_new(base, &options->settings);
+	const struct http_settings settings = {
+		.place = options->place,
+		.handler = api_handle,
+		.context = api,
+		.descriptor_count_max = descriptor_count,
+		.body_size_max = options->settings.allows_writes
+					 ? BODY_SIZE_MAX
+					 : READ_ONLY_BODY_SIZE_MAX,
+	};
+	int status = http_program_serve(base, &settings, options->listen);
+
+	api_free(api);
+	event_base_free(base);
+	return status;
+}
+
+int
+consul_main(int argc, char *argv[])
+{
+	struct options options;
+
+	http_program_init();
+
+	enum options_result result = options_read(argc, argv, &options);
+	int status = result == OPTIONS_BAD ? 2 : 0;
+
+	if (result == OPTIONS_RUN)
+		status = run(&options);
+	options_fini(&options);
+	log_flush();
+	return status;
+}

@@ -1,0 +1,308 @@
+/* SPDX-License-Identifier: MIT */
+#include "consul/feed.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <syslog.h>
+
+#include <event2/event.h>
+
+#include "base/mem.h"
+#include "base/now.h"
+#include "client/rumor.h"
+#include "format/field.h"
+#include "format/registry.h"
+#include "os/clock.h"
+#include "os/log.h"
+#include "os/service.h"
+
+#define TICK_US SECOND_US
+
+/* Long enough to collect the entries of a host that has died, with its new state. */
+#define COLLECT_US (50 * MS_US)
+
+/* After a restart of the daemon, local registrars take up to a second to reconnect. */
+#define RETURN_US (1500 * MS_US)
+
+static void
+schedule(struct event *timer, uint64_t delay_us)
+{
+	struct timeval delay = timeval_of(delay_us);
+
+	event_add(timer, &delay);
+}
+
+static bool
+is_listed(const struct feed *feed, unsigned id)
+{
+	enum rumor_watch_state state = rumor_watch_status(feed->rumor, id);
+
+	return state == RUMOR_WATCH_CURRENT || state == RUMOR_WATCH_HOLDING;
+}
+
+/* --- keys --- */
+
+static void
+on_key(void *context, const struct rumor_change *change)
+{
+	struct feed *feed = context;
+	const char *key = NULL;
+
+	if (change->kind == RUMOR_READY) {
+		feed->has_keys = true;
+	} else {
+		uint64_t wall_us = clock_us(CLOCK_REALTIME);
+
+		key = change->key + strlen(feed->settings->root);
+		/* The root itself has no name in Consul. */
+		if (key[0] == '\0')
+			return;
+		if (change->kind == RUMOR_GONE)
+			mirror_delete(&feed->mirror, key, wall_us);
+		else
+			mirror_set(&feed->mirror, key,
+				bytes_of(change->value, change->value_len),
+				change->version, wall_us);
+	}
+	feed->listener.on_key(feed->listener.context, key);
+}
+
+/* --- the catalog --- */
+
+static void
+on_publish(evutil_socket_t fd, short what, void *context)
+{
+	struct feed *feed = context;
+	uint64_t now_ms = clock_boot_ms();
+
+	(void)fd;
+	(void)what;
+	feed->is_publish_due = false;
+	if (!is_listed(feed, feed->services_id) || !is_listed(feed, feed->members_id))
+		return;
+
+	const char *message =
+		catalog_publish(&feed->catalog, now_ms, clock_us(CLOCK_REALTIME));
+	uint64_t due_ms = feed->catalog.isolation.due_ms;
+
+	if (message != NULL)
+		log_message(LOG_WARNING, "%s", message);
+	if (due_ms != 0)
+		schedule(
+			feed->publish, due_ms > now_ms ? (due_ms - now_ms) * MS_US : 0);
+	feed->has_catalog = true;
+	feed->listener.on_catalog(feed->listener.context);
+}
+
+static void
+note_catalog_change(struct feed *feed, const struct rumor_change *change)
+{
+	if (change->kind == RUMOR_READY && feed->has_catalog)
+		schedule(feed->publish, RETURN_US);
+	else if (!feed->is_publish_due)
+		schedule(feed->publish, COLLECT_US);
+	feed->is_publish_due = true;
+}
+
+static void
+on_service(void *context, const struct rumor_change *change)
+{
+	struct feed *feed = context;
+	const char *problem = NULL;
+
+	if (change->kind == RUMOR_SET)
+		problem = catalog_set_key(&feed->catalog, change->key,
+			bytes_of(change->value, change->value_len));
+	else if (change->kind == RUMOR_GONE)
+		catalog_delete_key(&feed->catalog, change->key, clock_boot_ms());
+	if (problem != NULL)
+		log_message(LOG_WARNING, "skipping %s: %s", change->key, problem);
+	note_catalog_change(feed, change);
+}
+
+static void
+on_member(void *context, const struct rumor_change *change)
+{
+	struct feed *feed = context;
+
+	if (change->kind == RUMOR_SET)
+		catalog_set_member(&feed->catalog, change->object);
+	else if (change->kind == RUMOR_GONE)
+		catalog_delete_member(&feed->catalog, change->object);
+	note_catalog_change(feed, change);
+}
+
+/* --- problems --- */
+
+static const char *
+problem_of(const struct feed *feed, unsigned id)
+{
+	enum rumor_watch_state state = rumor_watch_status(feed->rumor, id);
+	struct rumor_watch_info info = rumor_watch_describe(feed->rumor, id);
+
+	if (feed->is_hung)
+		return "rumord does not respond";
+	if (state == RUMOR_WATCH_CURRENT)
+		return NULL;
+	if (state == RUMOR_WATCH_HOLDING)
+		return "rumord has lost its state; the keys that it lacks are served "
+		       "until it has synced from a peer";
+	if (info.is_connected && info.wait_reason[0] != '\0')
+		return info.wait_reason;
+	return feed->error != NULL ? feed->error : "rumord has yet to send its listing";
+}
+
+bool
+feed_is_following(const struct feed *feed)
+{
+	return is_listed(feed, feed->keys_id);
+}
+
+const char *
+feed_keys_problem(const struct feed *feed)
+{
+	return problem_of(feed, feed->keys_id);
+}
+
+const char *
+feed_catalog_problem(const struct feed *feed)
+{
+	const char *problem = problem_of(feed, feed->services_id);
+
+	return problem != NULL ? problem : problem_of(feed, feed->members_id);
+}
+
+static void
+log_problem(struct feed *feed)
+{
+	const char *problem = feed_keys_problem(feed);
+
+	if (problem == NULL)
+		problem = feed_catalog_problem(feed);
+	if (problem == NULL
+			? feed->logged == NULL
+			: feed->logged != NULL && strcmp(problem, feed->logged) == 0)
+		return;
+	if (problem != NULL)
+		log_message(LOG_WARNING, "not up to date: %s", problem);
+	else
+		log_message(LOG_INFO, "up to date");
+	service_status(problem != NULL ? problem : "listening");
+	free(feed->logged);
+	feed->logged = problem != NULL ? mem_copy_string(problem) : NULL;
+}
+
+/* --- the connection --- */
+
+static void
+on_status(void *context, const struct rumor_response *response)
+{
+	struct feed *feed = context;
+	bool is_first = feed->node == NULL;
+
+	feed->is_status_pending = false;
+	feed->is_hung = response->result == RUMOR_TIMEOUT;
+	feed->has_quorum =
+		field_is_true(json_object_get(response->object, "quorum"), "available");
+	if (feed->has_quorum)
+		feed->quorum_us = clock_us(CLOCK_MONOTONIC);
+	if (response->result != RUMOR_OK)
+		return;
+	json_decref(feed->node);
+	feed->node = json_incref(json_object_get(response->object, "node"));
+	if (is_first)
+		feed->listener.on_catalog(feed->listener.context);
+}
+
+static void
+request_status(struct feed *feed)
+{
+	const struct rumor_request request = {
+		.method = "cluster.status", .handler = on_status, .context = feed};
+
+	if (!feed->is_status_pending)
+		feed->is_status_pending =
+			rumor_call_async(feed->rumor, &request, NULL) == RUMOR_OK;
+}
+
+static void
+on_tick(evutil_socket_t fd, short what, void *context)
+{
+	(void)fd;
+	(void)what;
+	log_problem(context);
+	request_status(context);
+}
+
+/* An error stays while a watch waits, since librumor forgets it at each retry. */
+static void
+on_readable(evutil_socket_t fd, short what, void *context)
+{
+	struct feed *feed = context;
+
+	(void)fd;
+	(void)what;
+	if (rumor_process(feed->rumor) != RUMOR_OK) {
+		free(feed->error);
+		feed->error = mem_copy_string(rumor_error_text(feed->rumor));
+	}
+}
+
+static unsigned
+start_watch(struct feed *feed, const char *prefix, rumor_change_handler handler)
+{
+	const struct rumor_watch watch = {
+		.prefixes = &prefix,
+		.prefix_count = prefix != NULL ? 1 : 0,
+		.members = prefix == NULL,
+		.no_hold = prefix == NULL,
+		.handler = handler,
+		.context = feed,
+	};
+	unsigned id = 0;
+
+	if (rumor_watch_async(feed->rumor, &watch, &id) != RUMOR_OK)
+		mem_fail();
+	return id;
+}
+
+void
+feed_init(struct feed *feed, struct event_base *base,
+	const struct consul_settings *settings, struct feed_listener listener)
+{
+	uint64_t wall_us = clock_us(CLOCK_REALTIME);
+
+	*feed = (struct feed){
+		.settings = settings,
+		.listener = listener,
+		.quorum_us = clock_us(CLOCK_MONOTONIC),
+	};
+	mirror_init(&feed->mirror, wall_us);
+	catalog_init(&feed->catalog, settings->keep_when_isolated_ms, wall_us);
+	if (rumor_open_async(settings->socket_path, 0, &feed->rumor) != RUMOR_OK)
+		mem_fail();
+	feed->readable = event_new(
+		base, rumor_fd(feed->rumor), EV_READ | EV_PERSIST, on_readable, feed);
+	feed->tick = event_new(base, -1, EV_PERSIST, on_tick, feed);
+	feed->publish = evtimer_new(base, on_publish, feed);
+	event_add(feed->readable, NULL);
+	schedule(feed->tick, TICK_US);
+	request_status(feed);
+	feed->keys_id = start_watch(feed, settings->root, on_key);
+	feed->services_id = start_watch(feed, SERVICE_ROOT, on_service);
+	feed->members_id = start_watch(feed, NULL, on_member);
+}
+
+void
+feed_fini(struct feed *feed)
+{
+	event_free(feed->readable);
+	event_free(feed->tick);
+	event_free(feed->publish);
+	rumor_close(feed->rumor);
+	mirror_fini(&feed->mirror);
+	catalog_fini(&feed->catalog);
+	json_decref(feed->node);
+	free(feed->error);
+	free(feed->logged);
+}

@@ -1,0 +1,202 @@
+/* SPDX-License-Identifier: MIT */
+#include "consul/mirror.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+
+/* The field names and indexes of a key in a response. */
+#define ENTRY_OVERHEAD 120
+
+static struct mirror_entry *
+entry_of(const struct tree_node *node)
+{
+	return tree_element(node, struct mirror_entry, node);
+}
+
+static struct bytes
+key_of(const struct tree_node *node)
+{
+	const struct mirror_entry *entry = entry_of(node);
+
+	return bytes_of(entry->key, entry->key_len);
+}
+
+/* Also returns tombstones. */
+static struct mirror_entry *
+find_any(const struct mirror *mirror, const char *key)
+{
+	return entry_of(tree_find(&mirror->entries, bytes_of_string(key)));
+}
+
+static bool
+is_under(const struct tree_node *node, const char *prefix)
+{
+	return node != NULL && bytes_has_prefix(key_of(node), bytes_of_string(prefix));
+}
+
+/* --- changes --- */
+
+void
+mirror_init(struct mirror *mirror, uint64_t wall_us)
+{
+	uint64_t index = index_next(0, wall_us);
+
+	*mirror = (struct mirror){.index = index, .floor = index};
+	tree_init(&mirror->entries, key_of);
+}
+
+static void
+drop_entries(struct mirror *mirror, bool keeps_live)
+{
+	struct tree_node *next;
+
+	for (struct tree_node *it = tree_first(&mirror->entries); it != NULL;
+		it = next) {
+		next = tree_next(it);
+		if (keeps_live && !entry_of(it)->is_deleted)
+			continue;
+		tree_remove(&mirror->entries, it);
+		free(entry_of(it));
+	}
+	mirror->tombstone_count = 0;
+	mirror->floor = mirror->index;
+}
+
+void
+mirror_fini(struct mirror *mirror)
+{
+	drop_entries(mirror, false);
+}
+
+static struct mirror_entry *
+put(struct mirror *mirror, const char *key, struct bytes value, const char *version,
+	uint64_t wall_us)
+{
+	struct mirror_entry *old = find_any(mirror, key);
+	size_t key_size = strlen(key) + 1;
+	struct mirror_entry *entry = mem_new(sizeof(*entry) + key_size + value.len);
+
+	mirror->index = index_next(mirror->index, wall_us);
+	entry->modify_index = mirror->index;
+	entry->create_index =
+		old != NULL && !old->is_deleted ? old->create_index : mirror->index;
+	entry->key_len = (uint32_t)(key_size - 1);
+	entry->value_len = (uint32_t)value.len;
+	snprintf(entry->version, sizeof(entry->version), "%s", version);
+	memcpy(entry->key, key, key_size);
+	if (value.len > 0)
+		memcpy(entry->key + key_size, value.data, value.len);
+	if (old == NULL) {
+		tree_insert(&mirror->entries, &entry->node);
+		return entry;
+	}
+	if (old->is_deleted)
+		mirror->tombstone_count--;
+	tree_replace(&mirror->entries, &old->node, &entry->node);
+	free(old);
+	return entry;
+}
+
+void
+mirror_set(struct mirror *mirror, const char *key, struct bytes value,
+	const char *version, uint64_t wall_us)
+{
+	put(mirror, key, value, version, wall_us);
+}
+
+void
+mirror_delete(struct mirror *mirror, const char *key, uint64_t wall_us)
+{
+	const struct mirror_entry *old = mirror_find(mirror, key);
+
+	if (old == NULL)
+		return;
+	put(mirror, key, bytes_of(NULL, 0), old->version, wall_us)->is_deleted = true;
+	if (++mirror->tombstone_count > MIRROR_TOMBSTONE_COUNT_MAX)
+		drop_entries(mirror, true);
+}
+
+/* --- reading --- */
+
+const struct mirror_entry *
+mirror_find(const struct mirror *mirror, const char *key)
+{
+	const struct mirror_entry *entry = find_any(mirror, key);
+
+	return entry != NULL && !entry->is_deleted ? entry : NULL;
+}
+
+static const struct mirror_entry *
+skip_tombstones(const struct tree_node *node, const char *prefix)
+{
+	for (; is_under(node, prefix); node = tree_next(node))
+		if (!entry_of(node)->is_deleted)
+			return entry_of(node);
+	return NULL;
+}
+
+const struct mirror_entry *
+mirror_first(const struct mirror *mirror, const char *prefix, const char *after)
+{
+	const struct tree *entries = &mirror->entries;
+
+	return skip_tombstones(
+		after != NULL ? tree_find_after(entries, bytes_of_string(after))
+			      : tree_find_from(entries, bytes_of_string(prefix)),
+		prefix);
+}
+
+const struct mirror_entry *
+mirror_next(const struct mirror_entry *entry, const char *prefix)
+{
+	return skip_tombstones(tree_next(&entry->node), prefix);
+}
+
+struct bytes
+mirror_value(const struct mirror_entry *entry)
+{
+	return bytes_of(entry->key + entry->key_len + 1, entry->value_len);
+}
+
+static size_t
+size_of(const struct mirror_entry *entry)
+{
+	return entry->is_deleted
+		       ? 0
+		       : (size_t)ENTRY_OVERHEAD + entry->key_len + entry->value_len;
+}
+
+struct summary
+mirror_summarize(const struct mirror *mirror, const char *name, bool is_prefix)
+{
+	struct summary summary = {.index = mirror->floor};
+
+	if (!is_prefix) {
+		const struct mirror_entry *entry = find_any(mirror, name);
+
+		return entry != NULL
+			       ? (struct summary){entry->modify_index, size_of(entry)}
+			       : summary;
+	}
+	for (const struct tree_node *it =
+			tree_find_from(&mirror->entries, bytes_of_string(name));
+		is_under(it, name); it = tree_next(it)) {
+		const struct mirror_entry *entry = entry_of(it);
+
+		if (entry->modify_index > summary.index)
+			summary.index = entry->modify_index;
+		summary.size += size_of(entry);
+	}
+	return summary;
+}
+
+bool
+mirror_has_seen(const struct mirror *mirror, const char *key, const char *version)
+{
+	const struct mirror_entry *entry = find_any(mirror, key);
+
+	return entry != NULL && strcmp(entry->version, version) >= 0;
+}

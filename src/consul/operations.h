@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <stdbool.h>
+
+#include "base/bytes.h"
+#include "consul/feed.h"
+
+struct event_base;
+
+/*
+ * Runs quorum reads and writes of single keys on the daemon, several at a time. An
+ * operation ends only when the mirror reflects it, so that a client reads its own
+ * writes. While the daemon restarts, operations wait for it.
+ */
+struct operations;
+
+#define OPERATIONS_RUNNING_MAX 16
+
+enum operation_kind {
+	OPERATION_GET,
+	OPERATION_SET,
+	OPERATION_DELETE,
+};
+
+struct operation_result {
+	int status;        /* of HTTP; 200 unless there is an error */
+	const char *error; /* valid until the handler returns; or NULL */
+	bool is_conflict;  /* the condition did not hold, and nothing was written */
+};
+
+/* Called once, from the event loop. It may start operations. */
+typedef void (*operation_handler)(void *context, const struct operation_result *result);
+
+struct operation_request {
+	enum operation_kind kind;
+	const char *key; /* without the root */
+	struct bytes value;
+	const char *if_version; /* or NULL */
+	bool if_absent;
+	operation_handler handler;
+	void *context;
+};
+
+/* The feed must outlive the result. */
+struct operations *operations_new(struct event_base *base,
+	const struct consul_settings *settings, const struct feed *feed);
+
+/* Drops all operations without calling their handlers. */
+void operations_free(struct operations *operations);
+
+/* Copies the request. Reading or deleting an absent key is no error. */
+void operations_start(
+	struct operations *operations, const struct operation_request *request);
+
+/* Starts a quorum read that only shows that a quorum responds. */
+void operations_probe(
+	struct operations *operations, operation_handler handler, void *context);
+
+/* To be called when the mirror has changed. */
+void operations_note_change(struct operations *operations);

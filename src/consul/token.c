@@ -1,0 +1,100 @@
+/* SPDX-License-Identifier: MIT */
+#include "consul/token.h"
+
+#include <string.h>
+#include <strings.h>
+#include <sys/stat.h>
+#include <syslog.h>
+
+#include <event2/http.h>
+
+#include "base/bytes.h"
+#include "base/mem.h"
+#include "base/text.h"
+#include "os/log.h"
+#include "os/text_file.h"
+
+#define FILE_SIZE_MAX 4096
+#define BEARER "Bearer "
+
+/* Returns nothing unless there is exactly one word, of printable ASCII. */
+static struct bytes
+find_word(char *text)
+{
+	text_simplify(text);
+
+	const char *start = text + strspn(text, " \n");
+	const char *end = start;
+
+	while (*end > ' ' && *end <= '~')
+		end++;
+	return bytes_of(
+		start, end[strspn(end, " \n")] == '\0' ? (size_t)(end - start) : 0);
+}
+
+static void
+warn_if_public(const char *path)
+{
+	struct stat status;
+
+	if (stat(path, &status) == 0 && S_ISREG(status.st_mode) &&
+		(status.st_mode & S_IROTH) != 0)
+		log_message(LOG_WARNING,
+			"every user can read the token in %s; run chmod o-r on it",
+			path);
+}
+
+char *
+token_read(const char *path, char **ret_token)
+{
+	struct text text;
+	bool is_read = text_read_file(&text, path, FILE_SIZE_MAX) == ERR_OK;
+	struct bytes word = is_read ? find_word(text.data) : bytes_of(NULL, 0);
+	char *error = NULL;
+
+	if (!is_read) {
+		error = mem_format("cannot read the token: %s", text.error);
+	} else if (word.len == 0) {
+		error = mem_format(
+			"invalid token in %s: expected one line of printable "
+			"ASCII without spaces",
+			path);
+	} else {
+		*ret_token = mem_format("%.*s", (int)word.len, (const char *)word.data);
+		warn_if_public(path);
+	}
+	text_fini(&text);
+	return error;
+}
+
+static bool
+matches(const char *token, const char *given)
+{
+	size_t len = strlen(token);
+	volatile unsigned char difference = 0;
+
+	if (given == NULL || strlen(given) != len)
+		return false;
+	for (size_t i = 0; i < len; i++)
+		difference |= (unsigned char)(token[i] ^ given[i]);
+	return difference == 0;
+}
+
+static const char *
+find_bearer(const struct evkeyvalq *headers)
+{
+	const char *value = evhttp_find_header(headers, "Authorization");
+
+	if (value == NULL || strncasecmp(value, BEARER, strlen(BEARER)) != 0)
+		return NULL;
+	value += strlen(BEARER);
+	return value + strspn(value, " ");
+}
+
+bool
+token_is_presented(
+	const char *token, const struct evkeyvalq *headers, const char *parameter)
+{
+	return matches(token, evhttp_find_header(headers, "X-Consul-Token")) ||
+	       matches(token, find_bearer(headers)) || matches(token, parameter);
+}

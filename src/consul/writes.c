@@ -1,0 +1,186 @@
+/* SPDX-License-Identifier: MIT */
+#include "consul/writes.h"
+
+#include <stdlib.h>
+
+#include <event2/buffer.h>
+#include <event2/http.h>
+
+#include "base/bytes.h"
+#include "base/mem.h"
+#include "consul/mirror.h"
+#include "http/response.h"
+
+/* Of one recursive delete, so that other requests get their turn. */
+#define DELETES_RUNNING_MAX (OPERATIONS_RUNNING_MAX / 2)
+
+struct pending_write {
+	LIST_ENTRY(pending_write) entry;
+	struct writes *writes;
+	struct evhttp_request *request;
+	size_t running_count;
+	bool is_conflict;
+	int status;
+	char *error; /* the first one; or NULL */
+
+	/* Of a recursive delete. */
+	char *prefix;
+	char *last_key; /* NULL before the first */
+};
+
+static void
+respond_bool(struct evhttp_request *request, bool value)
+{
+	http_respond(
+		request, 200, HTTP_JSON, bytes_of_string(value ? "true" : "false"));
+}
+
+static struct pending_write *
+write_new(struct writes *writes, struct evhttp_request *request)
+{
+	struct pending_write *write = mem_new(sizeof(*write));
+
+	write->writes = writes;
+	write->request = request;
+	LIST_INSERT_HEAD(&writes->pending, write, entry);
+	return write;
+}
+
+static void
+write_free(struct pending_write *write)
+{
+	LIST_REMOVE(write, entry);
+	free(write->error);
+	free(write->prefix);
+	free(write->last_key);
+	free(write);
+}
+
+static void on_result(void *context, const struct operation_result *result);
+
+static void
+start_operation(struct pending_write *write, struct operation_request request)
+{
+	request.handler = on_result;
+	request.context = write;
+	write->running_count++;
+	operations_start(write->writes->operations, &request);
+}
+
+static void
+delete_more(struct pending_write *write)
+{
+	const struct mirror_entry *entry = mirror_first(
+		&write->writes->feed->mirror, write->prefix, write->last_key);
+
+	for (; entry != NULL && write->running_count < DELETES_RUNNING_MAX;
+		entry = mirror_next(entry, write->prefix)) {
+		start_operation(
+			write, (struct operation_request){
+				       .kind = OPERATION_DELETE, .key = entry->key});
+		free(write->last_key);
+		write->last_key = mem_copy_string(entry->key);
+	}
+}
+
+/* Starts further deletes, or responds once nothing runs. */
+static void
+advance(struct pending_write *write)
+{
+	if (write->prefix != NULL && write->error == NULL)
+		delete_more(write);
+	if (write->running_count > 0)
+		return;
+	if (write->error != NULL)
+		http_respond_text(write->request, write->status, write->error);
+	else
+		respond_bool(write->request, !write->is_conflict);
+	write_free(write);
+}
+
+static void
+on_result(void *context, const struct operation_result *result)
+{
+	struct pending_write *write = context;
+
+	write->running_count--;
+	write->is_conflict |= result->is_conflict;
+	if (result->error != NULL && write->error == NULL) {
+		write->status = result->status;
+		write->error = mem_format("%s%s",
+			write->last_key != NULL ? "some keys may remain: " : "",
+			result->error);
+	}
+	advance(write);
+}
+
+/* Without the probe, a node that is cut off would report success for keys that it has
+ * not received. */
+static void
+delete_tree(struct writes *writes, struct evhttp_request *request, const char *prefix)
+{
+	struct pending_write *write = write_new(writes, request);
+
+	write->prefix = mem_copy_string(prefix);
+	if (writes->settings->has_plain_writes) {
+		advance(write);
+	} else {
+		write->running_count++;
+		operations_probe(writes->operations, on_result, write);
+	}
+}
+
+static void
+write_key(struct writes *writes, struct evhttp_request *request,
+	const struct query *query)
+{
+	const struct mirror_entry *entry =
+		mirror_find(&writes->feed->mirror, query->name);
+	struct evbuffer *body = evhttp_request_get_input_buffer(request);
+	size_t len = evbuffer_get_length(body);
+	struct operation_request operation = {
+		.kind = query->method == QUERY_PUT ? OPERATION_SET : OPERATION_DELETE,
+		.key = query->name,
+		.value = len > 0 ? bytes_of(evbuffer_pullup(body, -1), len)
+				 : bytes_of_string(""),
+	};
+
+	if (query->has_cas && query->cas == 0 && query->method == QUERY_PUT) {
+		operation.if_absent = true;
+	} else if (query->has_cas) {
+		if (entry == NULL || entry->modify_index != query->cas) {
+			respond_bool(request, false);
+			return;
+		}
+		operation.if_version = entry->version;
+	}
+	start_operation(write_new(writes, request), operation);
+	evbuffer_drain(body, len);
+}
+
+void
+writes_handle(struct writes *writes, struct evhttp_request *request,
+	const struct query *query)
+{
+	if (query->has_cas && writes->settings->has_plain_writes)
+		http_respond_text(request, 501,
+			"cas needs quorum writes, which --plain-writes turns off");
+	else if ((query->has_cas || query->is_recursive) && !writes->feed->has_keys)
+		http_respond_text(request, 503, feed_keys_problem(writes->feed));
+	else if (query->is_recursive)
+		delete_tree(writes, request, query->name);
+	else
+		write_key(writes, request, query);
+}
+
+void
+writes_fini(struct writes *writes)
+{
+	struct pending_write *next;
+
+	for (struct pending_write *it = LIST_FIRST(&writes->pending); it != NULL;
+		it = next) {
+		next = LIST_NEXT(it, entry);
+		write_free(it);
+	}
+}
