@@ -194,6 +194,25 @@ unpack_packages()
 	)
 }
 
+# install_conda_packages DIRECTORY PACKAGE...: from conda-forge, unless DIRECTORY/bin has a
+# program of each name. Needs micromamba.
+install_conda_packages()
+{
+	local directory=$1 package action=create missing=() output
+	shift
+	for package; do
+		[ -x "$directory/bin/${package%%=*}" ] || missing+=("$package")
+	done
+	[ ${#missing[@]} -gt 0 ] || return 0
+	# Creating it again would remove the packages that it has.
+	[ ! -d "$directory/conda-meta" ] || action=install
+	# To micromamba, a relative path without a slash is the name of an environment.
+	output=$(micromamba "$action" -y -p "$(realpath -m "$directory")" --override-channels \
+		-c conda-forge "${missing[@]}" 2>&1 </dev/null) && return 0
+	tail -n 20 <<<"$output" >&2
+	return 1
+}
+
 # package_version FOLDER PACKAGE: its upstream version, unpacked in FOLDER or installed
 package_version()
 {
