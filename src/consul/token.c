@@ -8,7 +8,6 @@
 
 #include <event2/http.h>
 
-#include "base/bytes.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "os/log.h"
@@ -17,9 +16,8 @@
 #define FILE_SIZE_MAX 4096
 #define BEARER "Bearer "
 
-/* Returns nothing unless there is exactly one word, of printable ASCII. */
-static struct bytes
-find_word(char *text)
+char *
+token_parse(char *text)
 {
 	text_simplify(text);
 
@@ -28,8 +26,9 @@ find_word(char *text)
 
 	while (*end > ' ' && *end <= '~')
 		end++;
-	return bytes_of(
-		start, end[strspn(end, " \n")] == '\0' ? (size_t)(end - start) : 0);
+	if (end == start || end[strspn(end, " \n")] != '\0')
+		return NULL;
+	return mem_format("%.*s", (int)(end - start), start);
 }
 
 static void
@@ -49,18 +48,18 @@ token_read(const char *path, char **ret_token)
 {
 	struct text text;
 	bool is_read = text_read_file(&text, path, FILE_SIZE_MAX) == ERR_OK;
-	struct bytes word = is_read ? find_word(text.data) : bytes_of(NULL, 0);
+	char *token = is_read ? token_parse(text.data) : NULL;
 	char *error = NULL;
 
 	if (!is_read) {
 		error = mem_format("cannot read the token: %s", text.error);
-	} else if (word.len == 0) {
+	} else if (token == NULL) {
 		error = mem_format(
 			"invalid token in %s: expected one line of printable "
 			"ASCII without spaces",
 			path);
 	} else {
-		*ret_token = mem_format("%.*s", (int)word.len, (const char *)word.data);
+		*ret_token = token;
 		warn_if_public(path);
 	}
 	text_fini(&text);

@@ -7,8 +7,11 @@ struct evkeyvalq;
 
 /* The one secret that authorizes a client. No message ever contains it. */
 
-/* Reads a file with one line of printable ASCII. Returns NULL and a new token, or a new
- * error message. */
+/* Returns a new token, or NULL unless the text is one word of printable ASCII with any
+ * white space around it. Changes the text. */
+char *token_parse(char *text);
+
+/* Reads that from a file. Returns NULL and a new token, or a new error message. */
 char *token_read(const char *path, char **ret_token);
 
 /* Whether a request has the token in X-Consul-Token, as a bearer token, or in its

@@ -11,6 +11,7 @@
 
 FUZZ_TARGETS = \
 	tests/fuzz/fuzz_conf \
+	tests/fuzz/fuzz_consul \
 	tests/fuzz/fuzz_contact \
 	tests/fuzz/fuzz_control \
 	tests/fuzz/fuzz_conversation \
@@ -137,6 +138,9 @@ tests_fuzz_fuzz_web_releases_SOURCES = tests/fuzz/fuzz_web_releases.c \
 	tests/fuzz/lines.h $(FUZZ_MAIN)
 tests_fuzz_fuzz_web_releases_LDFLAGS = $(FUZZ_LINK)
 tests_fuzz_fuzz_web_releases_LDADD = $(rumor_web_LDADD)
+tests_fuzz_fuzz_consul_SOURCES = tests/fuzz/fuzz_consul.c tests/fuzz/lines.h $(FUZZ_MAIN)
+tests_fuzz_fuzz_consul_LDFLAGS = $(FUZZ_LINK)
+tests_fuzz_fuzz_consul_LDADD = $(rumor_consul_LDADD)
 tests_fuzz_fuzz_web_request_SOURCES = tests/fuzz/fuzz_web_request.c \
 	tests/fuzz/lines.h $(FUZZ_MAIN)
 tests_fuzz_fuzz_web_request_LDFLAGS = $(FUZZ_LINK)

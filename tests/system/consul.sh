@@ -1,10 +1,9 @@
-# shellcheck shell=bash disable=SC2154
+# shellcheck shell=bash disable=SC2004,SC2034,SC2154
 # SPDX-License-Identifier: MIT
 # rumor-consul for a test. Sourced after lib.sh.
 
 token=a-token-for-tests
 (umask 077 && echo "$token" >"$work/token")
-# shellcheck disable=SC2034 # for the tests
 writable=(--allow-writes --token-file "$work/token")
 
 # start_gateway NAME DAEMON [OPTION...]: rumor-consul as a process of that name, on a free port

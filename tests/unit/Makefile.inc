@@ -93,6 +93,8 @@ UNIT_TESTS = \
 	%D%/cli/test_cli_sealed %D%/cli/test_cli_watch %D%/cli/test_escape \
 	%D%/cli/test_event_queue %D%/cli/test_applier %D%/cli/test_listing \
 	%D%/cli/test_load_parser %D%/cli/test_release %D%/cli/test_words \
+	%D%/consul/test_consul_catalog %D%/consul/test_consul_mirror \
+	%D%/consul/test_consul_request \
 	%D%/web/test_web_hosts %D%/web/test_web_pages %D%/web/test_web_releases \
 	%D%/web/test_web_request
 
@@ -147,6 +149,7 @@ UNIT_CLIENT = %D%/client/client_side.$(OBJEXT) %D%/libsupport.a libclient.la lib
 	$(JANSSON_LIBS) $(CHECK_LIBS)
 UNIT_CLI = %D%/libsupport.a $(rumor_LDADD) $(CHECK_LIBS)
 UNIT_CLI_PROGRAM = %D%/cli/program.$(OBJEXT) $(UNIT_CLI)
+UNIT_CONSUL = %D%/libsupport.a $(rumor_consul_LDADD) $(CHECK_LIBS)
 UNIT_WEB = %D%/libsupport.a $(rumor_web_LDADD) $(CHECK_LIBS)
 
 %C%_gossip_state_test_disk_rows_LDADD = $(STORE_BENCH)
@@ -210,6 +213,9 @@ UNIT_WEB = %D%/libsupport.a $(rumor_web_LDADD) $(CHECK_LIBS)
 %C%_cli_test_load_parser_LDADD = $(UNIT_CLI)
 %C%_cli_test_release_LDADD = $(UNIT_CLI_PROGRAM)
 %C%_cli_test_words_LDADD = $(UNIT_CLI)
+%C%_consul_test_consul_catalog_LDADD = $(UNIT_CONSUL)
+%C%_consul_test_consul_mirror_LDADD = $(UNIT_CONSUL)
+%C%_consul_test_consul_request_LDADD = $(UNIT_CONSUL)
 %C%_web_test_web_hosts_LDADD = $(UNIT_WEB)
 %C%_web_test_web_pages_LDADD = $(UNIT_WEB)
 %C%_web_test_web_releases_LDADD = $(UNIT_WEB)

@@ -1,0 +1,232 @@
+/* SPDX-License-Identifier: MIT */
+#include "consul/catalog.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "consul/catalog_json.h"
+#include "format/field.h"
+#include "run.h"
+
+#define INSTANCE "{\"address\": \"10.0.0.2\", \"port\": 80}"
+#define KEEP_MS 60000
+
+static struct catalog catalog;
+static uint64_t now_ms;
+static json_t *response;
+
+static void
+set_member(const char *name, const char *id, const char *state)
+{
+	json_t *member = json_pack("{ss ss ss ss}", "name", name, "id", id, "state",
+		state, "address", "[fd00::1]:7117");
+
+	catalog_set_member(&catalog, member);
+	json_decref(member);
+}
+
+static void
+set_key(const char *key, const char *value)
+{
+	ck_assert_ptr_null(catalog_set_key(&catalog, key, bytes_of_string(value)));
+}
+
+static void
+publish(void)
+{
+	catalog_publish(&catalog, now_ms, now_ms * 1000);
+}
+
+static void
+set_up(void)
+{
+	now_ms = 1000000;
+	catalog_init(&catalog, KEEP_MS, now_ms * 1000);
+	set_member("n1", "1", "alive");
+	set_member("n2", "2", "alive");
+	set_key("service/web/n2/80", INSTANCE);
+	set_key("service/web/n2:80", INSTANCE);
+	publish();
+}
+
+static void
+tear_down(void)
+{
+	json_decref(response);
+	response = NULL;
+	catalog_fini(&catalog);
+}
+
+/* Sets `response`, and returns the index. */
+static uint64_t
+get(const char *path, const char *parameters)
+{
+	struct query query;
+	char *text;
+	size_t len;
+	FILE *stream = mem_open_stream(&text, &len);
+
+	ck_assert(query_parse(&query, QUERY_GET, path, parameters));
+	catalog_json_write(&catalog, &query, "dc1", stream);
+	ck_assert_int_eq(fclose(stream), 0);
+	json_decref(response);
+	response = json_loads(text, JSON_DECODE_ANY, NULL);
+	ck_assert_ptr_nonnull(response);
+
+	uint64_t index = catalog_summarize(&catalog, &query).index;
+
+	free(text);
+	query_fini(&query);
+	return index;
+}
+
+static size_t
+count(const char *path, const char *parameters)
+{
+	get(path, parameters);
+	return json_array_size(response);
+}
+
+/* A field of a check of the first instance of web. */
+static const char *
+check_field(size_t number, const char *name)
+{
+	get("/v1/health/service/web", NULL);
+	return field_text(
+		json_array_get(
+			json_object_get(json_array_get(response, 0), "Checks"), number),
+		name);
+}
+
+START_TEST(a_failing_instance_stays_with_a_critical_check)
+{
+	uint64_t before = get("/v1/health/service/web", NULL);
+
+	ck_assert_str_eq(check_field(1, "Status"), "passing");
+	catalog_delete_key(&catalog, "service/web/n2/80", now_ms);
+	set_key("service/web/n2:80",
+		"{\"address\": \"10.0.0.2\", \"port\": 80, \"reason\": \"no disk\"}");
+	ck_assert_uint_eq(get("/v1/health/service/web", NULL), before);
+	publish();
+	ck_assert_uint_gt(get("/v1/health/service/web", NULL), before);
+	ck_assert_str_eq(check_field(0, "Status"), "passing");
+	ck_assert_str_eq(check_field(1, "Status"), "critical");
+	ck_assert_str_eq(check_field(1, "Output"), "no disk");
+	ck_assert_uint_eq(count("/v1/health/service/web", "passing"), 0);
+	ck_assert_uint_eq(count("/v1/catalog/service/web", NULL), 1);
+	ck_assert_uint_eq(count("/v1/health/state/critical", NULL), 1);
+}
+END_TEST
+
+START_TEST(a_disabled_instance_is_in_maintenance)
+{
+	catalog_delete_key(&catalog, "service/web/n2/80", now_ms);
+	set_key("service/+disabled/n2", "new kernel");
+	publish();
+	ck_assert_str_eq(
+		check_field(1, "CheckID"), "_service_maintenance:web:10.0.0.2:80");
+	ck_assert_str_eq(check_field(1, "Notes"), "new kernel");
+	ck_assert_str_eq(check_field(1, "Status"), "critical");
+}
+END_TEST
+
+START_TEST(only_what_has_changed_gets_a_new_index)
+{
+	uint64_t web = get("/v1/health/service/web", NULL);
+	uint64_t nodes = get("/v1/catalog/nodes", NULL);
+	uint64_t all = get("/v1/catalog/services", NULL);
+	uint64_t db = get("/v1/health/service/db", NULL);
+
+	set_member("n2", "2", "suspect");
+	publish();
+	ck_assert_uint_eq(get("/v1/catalog/services", NULL), all);
+	set_key("service/db/n1/80", INSTANCE);
+	publish();
+	ck_assert_uint_eq(get("/v1/health/service/web", NULL), web);
+	ck_assert_uint_eq(get("/v1/catalog/nodes", NULL), nodes);
+	ck_assert_uint_gt(get("/v1/catalog/services", NULL), all);
+	ck_assert_uint_gt(get("/v1/health/service/db", NULL), db);
+}
+END_TEST
+
+START_TEST(the_last_instance_leaves_a_new_index)
+{
+	uint64_t before = get("/v1/health/service/web", NULL);
+	uint64_t all = get("/v1/catalog/services", NULL);
+
+	catalog_delete_key(&catalog, "service/web/n2/80", now_ms);
+	catalog_delete_key(&catalog, "service/web/n2:80", now_ms);
+	publish();
+	ck_assert_uint_gt(get("/v1/health/service/web", NULL), before);
+	ck_assert_uint_gt(get("/v1/catalog/services", NULL), all);
+	ck_assert_uint_eq(json_object_size(response), 0);
+}
+END_TEST
+
+START_TEST(tags_and_labels_select_instances)
+{
+	set_key("service/web/n1/81", "{\"address\": \"::1\", \"port\": 81, \"tags\": "
+				     "[\"v2\"], \"labels\": [\"rule=Host(`a`)\"]}");
+	publish();
+	ck_assert_uint_eq(count("/v1/catalog/service/WEB", NULL), 2);
+	ck_assert_uint_eq(count("/v1/catalog/service/web", "tag=V2"), 1);
+	ck_assert_uint_eq(
+		count("/v1/health/service/web", "tag=v2&tag=rule=Host(`a`)"), 1);
+	ck_assert_uint_eq(count("/v1/health/service/web", "tag=v2&tag=v3"), 0);
+}
+END_TEST
+
+START_TEST(a_reinstalled_host_is_one_node)
+{
+	set_member("n2", "0", "dead");
+	set_member("n2", "3", "dead");
+	set_member("n3", "4", "left");
+	publish();
+	ck_assert_uint_eq(count("/v1/catalog/nodes", NULL), 2);
+	ck_assert_str_eq(field_text(json_array_get(response, 1), "Address"), "fd00::1");
+	ck_assert_str_eq(check_field(0, "Status"), "passing");
+}
+END_TEST
+
+START_TEST(a_permanent_entry_passes_without_a_member)
+{
+	set_key("service/web/appliance/80", INSTANCE);
+	publish();
+	ck_assert_uint_eq(count("/v1/health/service/web", "passing"), 2);
+	ck_assert_str_eq(check_field(0, "CheckID"), "service:web:10.0.0.2:80");
+}
+END_TEST
+
+START_TEST(an_isolated_node_keeps_instances_for_a_time)
+{
+	catalog_delete_key(&catalog, "service/web/n2/80", now_ms);
+	set_member("n2", "2", "dead");
+	publish();
+	ck_assert_uint_eq(count("/v1/health/service/web", "passing"), 1);
+	ck_assert_uint_eq(catalog.isolation.due_ms, now_ms + KEEP_MS);
+	now_ms += KEEP_MS;
+	publish();
+	ck_assert_uint_eq(count("/v1/health/service/web", "passing"), 0);
+	ck_assert_str_eq(check_field(0, "Status"), "critical");
+	ck_assert_str_eq(check_field(1, "Output"), "its node is dead");
+}
+END_TEST
+
+int
+main(void)
+{
+	Suite *suite = suite_create("consul_catalog");
+	TCase *tcase = add_case(suite, "catalog");
+
+	tcase_add_checked_fixture(tcase, set_up, tear_down);
+	tcase_add_test(tcase, a_failing_instance_stays_with_a_critical_check);
+	tcase_add_test(tcase, a_disabled_instance_is_in_maintenance);
+	tcase_add_test(tcase, only_what_has_changed_gets_a_new_index);
+	tcase_add_test(tcase, the_last_instance_leaves_a_new_index);
+	tcase_add_test(tcase, tags_and_labels_select_instances);
+	tcase_add_test(tcase, a_reinstalled_host_is_one_node);
+	tcase_add_test(tcase, a_permanent_entry_passes_without_a_member);
+	tcase_add_test(tcase, an_isolated_node_keeps_instances_for_a_time);
+	return run_suite(suite);
+}
