@@ -84,12 +84,9 @@ serve(struct api *api, struct evhttp_request *request, struct query *query)
 static void
 parse_and_serve(struct api *api, struct evhttp_request *request)
 {
-	const struct evhttp_uri *uri = evhttp_request_get_evhttp_uri(request);
-	const char *path = evhttp_uri_get_path(uri);
 	struct query query;
 
-	if (query_parse(&query, method_of(request), path != NULL ? path : "",
-		    evhttp_uri_get_query(uri))) {
+	if (query_parse(&query, method_of(request), evhttp_request_get_uri(request))) {
 		serve(api, request, &query);
 	} else {
 		if (query.error_status == 405)

@@ -271,17 +271,20 @@ struct summary
 catalog_summarize(const struct catalog *catalog, const struct query *query)
 {
 	size_t node_count = json_object_size(catalog->nodes);
+	struct summary summary = {.index = catalog->index};
 
-	if (query->endpoint == QUERY_NODES)
-		return (struct summary){catalog->nodes_index, node_count * ITEM_SIZE};
-	if (query->endpoint != QUERY_SERVICE && query->endpoint != QUERY_HEALTH)
-		return (struct summary){catalog->index,
-			(node_count + catalog->instance_count) * ITEM_SIZE};
+	if (query->endpoint == QUERY_SERVICE || query->endpoint == QUERY_HEALTH) {
+		const json_t *service = find_service(catalog, query->name);
 
-	const json_t *service = find_service(catalog, query->name);
-
-	return (struct summary){
-		service != NULL ? field_count(service, "index") : catalog->absent_index,
-		json_array_size(json_object_get(service, "instances")) * ITEM_SIZE,
-	};
+		summary.index = service != NULL ? field_count(service, "index")
+						: catalog->absent_index;
+		summary.size = json_array_size(json_object_get(service, "instances")) *
+			       ITEM_SIZE;
+	} else if (query->endpoint == QUERY_NODES) {
+		summary.index = catalog->nodes_index;
+		summary.size = node_count * ITEM_SIZE;
+	} else {
+		summary.size = (node_count + catalog->instance_count) * ITEM_SIZE;
+	}
+	return summary;
 }

@@ -16,9 +16,8 @@
 /* Descriptors for the connections to the daemon, which clients must not use up. */
 #define RESERVED_COUNT 64
 
-/* Consul's limit for a value. A read-only server takes a body only to give the reason
- * why it refuses the request. */
-#define BODY_SIZE_MAX ((size_t)512 * 1024)
+/* A read-only server takes a body only to give the reason why it refuses the request.
+ * Otherwise the limit is that of Consul. */
 #define READ_ONLY_BODY_SIZE_MAX ((size_t)32 * 1024)
 
 /* Returns how many descriptors clients may take. Raises the soft limit if need be. */
@@ -54,7 +53,7 @@ run(struct options *options)
 		.context = api,
 		.descriptor_count_max = descriptor_count,
 		.body_size_max = options->settings.allows_writes
-					 ? BODY_SIZE_MAX
+					 ? HTTP_BODY_SIZE_MAX
 					 : READ_ONLY_BODY_SIZE_MAX,
 	};
 	int status = http_program_serve(base, &settings, options->listen);

@@ -32,14 +32,6 @@ schedule(struct event *timer, uint64_t delay_us)
 	event_add(timer, &delay);
 }
 
-static bool
-is_listed(const struct feed *feed, unsigned id)
-{
-	enum rumor_watch_state state = rumor_watch_status(feed->rumor, id);
-
-	return state == RUMOR_WATCH_CURRENT || state == RUMOR_WATCH_HOLDING;
-}
-
 /* --- keys --- */
 
 static void
@@ -78,7 +70,7 @@ on_publish(evutil_socket_t fd, short what, void *context)
 	(void)fd;
 	(void)what;
 	feed->is_publish_due = false;
-	if (!is_listed(feed, feed->services_id) || !is_listed(feed, feed->members_id))
+	if (!source_is_listed(&feed->services))
 		return;
 
 	const char *message =
@@ -134,51 +126,23 @@ on_member(void *context, const struct rumor_change *change)
 
 /* --- problems --- */
 
-static const char *
-problem_of(const struct feed *feed, unsigned id)
+static void
+on_denial(void *context)
 {
-	enum rumor_watch_state state = rumor_watch_status(feed->rumor, id);
-	struct rumor_watch_info info = rumor_watch_describe(feed->rumor, id);
+	struct feed *feed = context;
 
-	if (feed->is_hung)
-		return "rumord does not respond";
-	if (state == RUMOR_WATCH_CURRENT)
-		return NULL;
-	if (state == RUMOR_WATCH_HOLDING)
-		return "rumord has lost its state; the keys that it lacks are served "
-		       "until it has synced from a peer";
-	if (info.is_connected && info.wait_reason[0] != '\0')
-		return info.wait_reason;
-	return feed->error != NULL ? feed->error : "rumord has yet to send its listing";
-}
-
-bool
-feed_is_following(const struct feed *feed)
-{
-	return is_listed(feed, feed->keys_id);
-}
-
-const char *
-feed_keys_problem(const struct feed *feed)
-{
-	return problem_of(feed, feed->keys_id);
-}
-
-const char *
-feed_catalog_problem(const struct feed *feed)
-{
-	const char *problem = problem_of(feed, feed->services_id);
-
-	return problem != NULL ? problem : problem_of(feed, feed->members_id);
+	feed->listener.on_key(feed->listener.context, NULL);
+	feed->listener.on_catalog(feed->listener.context);
 }
 
 static void
 log_problem(struct feed *feed)
 {
-	const char *problem = feed_keys_problem(feed);
+	const char *problem =
+		feed->is_hung ? "rumord does not respond" : source_problem(&feed->keys);
 
 	if (problem == NULL)
-		problem = feed_catalog_problem(feed);
+		problem = source_problem(&feed->services);
 	if (problem == NULL
 			? feed->logged == NULL
 			: feed->logged != NULL && strcmp(problem, feed->logged) == 0)
@@ -192,7 +156,7 @@ log_problem(struct feed *feed)
 	feed->logged = problem != NULL ? mem_copy_string(problem) : NULL;
 }
 
-/* --- the connection --- */
+/* --- the status --- */
 
 static void
 on_status(void *context, const struct rumor_response *response)
@@ -204,8 +168,9 @@ on_status(void *context, const struct rumor_response *response)
 	feed->is_hung = response->result == RUMOR_TIMEOUT;
 	feed->has_quorum =
 		field_is_true(json_object_get(response->object, "quorum"), "available");
-	if (feed->has_quorum)
-		feed->quorum_us = clock_us(CLOCK_MONOTONIC);
+	if (feed->has_quorum &&
+		(feed->keys.is_denied || source_problem(&feed->keys) == NULL))
+		feed->contact_us = clock_us(CLOCK_MONOTONIC);
 	if (response->result != RUMOR_OK)
 		return;
 	json_decref(feed->node);
@@ -222,7 +187,7 @@ request_status(struct feed *feed)
 
 	if (!feed->is_status_pending)
 		feed->is_status_pending =
-			rumor_call_async(feed->rumor, &request, NULL) == RUMOR_OK;
+			rumor_call_async(feed->keys.rumor, &request, NULL) == RUMOR_OK;
 }
 
 static void
@@ -234,38 +199,6 @@ on_tick(evutil_socket_t fd, short what, void *context)
 	request_status(context);
 }
 
-/* An error stays while a watch waits, since librumor forgets it at each retry. */
-static void
-on_readable(evutil_socket_t fd, short what, void *context)
-{
-	struct feed *feed = context;
-
-	(void)fd;
-	(void)what;
-	if (rumor_process(feed->rumor) != RUMOR_OK) {
-		free(feed->error);
-		feed->error = mem_copy_string(rumor_error_text(feed->rumor));
-	}
-}
-
-static unsigned
-start_watch(struct feed *feed, const char *prefix, rumor_change_handler handler)
-{
-	const struct rumor_watch watch = {
-		.prefixes = &prefix,
-		.prefix_count = prefix != NULL ? 1 : 0,
-		.members = prefix == NULL,
-		.no_hold = prefix == NULL,
-		.handler = handler,
-		.context = feed,
-	};
-	unsigned id = 0;
-
-	if (rumor_watch_async(feed->rumor, &watch, &id) != RUMOR_OK)
-		mem_fail();
-	return id;
-}
-
 void
 feed_init(struct feed *feed, struct event_base *base,
 	const struct consul_settings *settings, struct feed_listener listener)
@@ -275,34 +208,30 @@ feed_init(struct feed *feed, struct event_base *base,
 	*feed = (struct feed){
 		.settings = settings,
 		.listener = listener,
-		.quorum_us = clock_us(CLOCK_MONOTONIC),
+		.contact_us = clock_us(CLOCK_MONOTONIC),
 	};
 	mirror_init(&feed->mirror, wall_us);
 	catalog_init(&feed->catalog, settings->keep_when_isolated_ms, wall_us);
-	if (rumor_open_async(settings->socket_path, 0, &feed->rumor) != RUMOR_OK)
-		mem_fail();
-	feed->readable = event_new(
-		base, rumor_fd(feed->rumor), EV_READ | EV_PERSIST, on_readable, feed);
+	source_init(&feed->keys, base, settings->socket_path, on_denial, feed);
+	source_init(&feed->services, base, settings->socket_path, on_denial, feed);
 	feed->tick = event_new(base, -1, EV_PERSIST, on_tick, feed);
 	feed->publish = evtimer_new(base, on_publish, feed);
-	event_add(feed->readable, NULL);
 	schedule(feed->tick, TICK_US);
 	request_status(feed);
-	feed->keys_id = start_watch(feed, settings->root, on_key);
-	feed->services_id = start_watch(feed, SERVICE_ROOT, on_service);
-	feed->members_id = start_watch(feed, NULL, on_member);
+	source_watch(&feed->keys, settings->root, on_key);
+	source_watch(&feed->services, SERVICE_ROOT, on_service);
+	source_watch(&feed->services, NULL, on_member);
 }
 
 void
 feed_fini(struct feed *feed)
 {
-	event_free(feed->readable);
 	event_free(feed->tick);
 	event_free(feed->publish);
-	rumor_close(feed->rumor);
+	source_fini(&feed->keys);
+	source_fini(&feed->services);
 	mirror_fini(&feed->mirror);
 	catalog_fini(&feed->catalog);
 	json_decref(feed->node);
-	free(feed->error);
 	free(feed->logged);
 }

@@ -27,6 +27,7 @@ index_next(uint64_t last, uint64_t wall_us)
 
 /* What a query selects. */
 struct summary {
-	uint64_t index; /* changes whenever the selection does */
-	size_t size;    /* of the response, roughly */
+	uint64_t index;    /* changes whenever the selection does */
+	size_t size;       /* of the response, roughly */
+	size_t value_size; /* the part of it that values of keys take */
 };

@@ -161,34 +161,30 @@ mirror_value(const struct mirror_entry *entry)
 	return bytes_of(entry->key + entry->key_len + 1, entry->value_len);
 }
 
-static size_t
-size_of(const struct mirror_entry *entry)
+static void
+add_entry(struct summary *summary, const struct mirror_entry *entry)
 {
-	return entry->is_deleted
-		       ? 0
-		       : (size_t)ENTRY_OVERHEAD + entry->key_len + entry->value_len;
+	if (entry->modify_index > summary->index)
+		summary->index = entry->modify_index;
+	if (entry->is_deleted)
+		return;
+	summary->size += (size_t)ENTRY_OVERHEAD + entry->key_len + entry->value_len;
+	summary->value_size += entry->value_len;
 }
 
 struct summary
 mirror_summarize(const struct mirror *mirror, const char *name, bool is_prefix)
 {
+	const struct tree_node *it =
+		tree_find_from(&mirror->entries, bytes_of_string(name));
 	struct summary summary = {.index = mirror->floor};
 
-	if (!is_prefix) {
-		const struct mirror_entry *entry = find_any(mirror, name);
-
-		return entry != NULL
-			       ? (struct summary){entry->modify_index, size_of(entry)}
-			       : summary;
-	}
-	for (const struct tree_node *it =
-			tree_find_from(&mirror->entries, bytes_of_string(name));
-		is_under(it, name); it = tree_next(it)) {
-		const struct mirror_entry *entry = entry_of(it);
-
-		if (entry->modify_index > summary.index)
-			summary.index = entry->modify_index;
-		summary.size += size_of(entry);
+	if (is_prefix) {
+		for (; is_under(it, name); it = tree_next(it))
+			add_entry(&summary, entry_of(it));
+	} else if (it != NULL && strcmp(entry_of(it)->key, name) == 0) {
+		summary.index = 0;
+		add_entry(&summary, entry_of(it));
 	}
 	return summary;
 }

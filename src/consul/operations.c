@@ -21,8 +21,6 @@
 #define TIMEOUT_US (5 * SECOND_US)
 #define DEADLINE_CHECK_US (100 * MS_US)
 
-#define PROBE_KEY "rumor-consul-probe"
-
 struct operation {
 	STAILQ_ENTRY(operation) entry;
 	enum operation_kind kind;
@@ -186,7 +184,7 @@ static void
 await_mirror(struct slot *slot, uint64_t now_us)
 {
 	const struct feed *feed = slot->operations->feed;
-	const char *problem = feed_keys_problem(feed);
+	const char *problem = source_problem(&feed->keys);
 	bool is_late = now_us >= slot->operation->deadline_us;
 
 	if (is_mirrored(&feed->mirror, slot->operation) || (is_late && problem == NULL))
@@ -199,7 +197,7 @@ static void
 expire_next(struct operations *operations)
 {
 	struct operation *operation = STAILQ_FIRST(&operations->queue);
-	const char *problem = feed_keys_problem(operations->feed);
+	const char *problem = source_problem(&operations->feed->keys);
 	char *error = mem_format("the request was not sent to rumord: %s",
 		problem != NULL ? problem : "too many earlier ones wait for a quorum");
 
@@ -226,7 +224,7 @@ on_advance(evutil_socket_t fd, short what, void *context)
 		if (slot->operation != NULL && slot->operation->is_answered)
 			await_mirror(slot, now_us);
 		if (slot->operation == NULL && !STAILQ_EMPTY(&operations->queue) &&
-			feed_is_following(operations->feed))
+			source_problem(&operations->feed->keys) == NULL)
 			send_next(slot);
 		is_busy |= slot->operation != NULL;
 	}
@@ -252,7 +250,7 @@ params_of(
 	if (request->kind == OPERATION_SET &&
 		!rumor_value_put(params, request->value.data, request->value.len))
 		mem_fail();
-	if (request->kind == OPERATION_GET || !settings->has_plain_writes) {
+	if (!request->is_plain) {
 		json_object_set_new(params, "wait", json_string("majority"));
 		json_object_set_new(params, "timeout_ms",
 			json_integer((json_int_t)(TIMEOUT_US / MS_US)));
@@ -275,16 +273,6 @@ operations_start(struct operations *operations, const struct operation_request *
 	};
 	STAILQ_INSERT_TAIL(&operations->queue, operation, entry);
 	operations_note_change(operations);
-}
-
-void
-operations_probe(
-	struct operations *operations, operation_handler handler, void *context)
-{
-	operations_start(operations, &(struct operation_request){.kind = OPERATION_GET,
-					     .key = PROBE_KEY,
-					     .handler = handler,
-					     .context = context});
 }
 
 struct operations *

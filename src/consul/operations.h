@@ -11,11 +11,15 @@ struct event_base;
 /*
  * Runs quorum reads and writes of single keys on the daemon, several at a time. An
  * operation ends only when the mirror reflects it, so that a client reads its own
- * writes. While the daemon restarts, operations wait for it.
+ * writes. Operations wait while the mirror is not current: a daemon that has lost its
+ * state may take itself for a cluster of one, and so for a quorum.
  */
 struct operations;
 
 #define OPERATIONS_RUNNING_MAX 16
+
+/* Reading it only shows that a quorum responds. */
+#define OPERATION_PROBE_KEY "rumor-consul-probe"
 
 enum operation_kind {
 	OPERATION_GET,
@@ -38,6 +42,7 @@ struct operation_request {
 	struct bytes value;
 	const char *if_version; /* or NULL */
 	bool if_absent;
+	bool is_plain; /* without a quorum */
 	operation_handler handler;
 	void *context;
 };
@@ -52,10 +57,6 @@ void operations_free(struct operations *operations);
 /* Copies the request. Reading or deleting an absent key is no error. */
 void operations_start(
 	struct operations *operations, const struct operation_request *request);
-
-/* Starts a quorum read that only shows that a quorum responds. */
-void operations_probe(
-	struct operations *operations, operation_handler handler, void *context);
 
 /* To be called when the mirror has changed. */
 void operations_note_change(struct operations *operations);

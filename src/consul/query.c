@@ -176,9 +176,8 @@ is_false(const char *text)
 
 /* Sets `*ret_name` to what the name stands for, if the endpoint has one. */
 static bool
-read_path(struct query *query, char *path, const char **ret_name)
+read_path(struct query *query, const char *path, const char **ret_name)
 {
-	merge_slashes(decode(path, '+'));
 	/* Clients and proxies would resolve these, and so reach another key. */
 	if (has_dot_segment(path))
 		return fail(query, 400, "invalid path: it has a . or .. segment");
@@ -313,21 +312,31 @@ read_parameters(struct query *query, char *text)
 					  : read_write_parameters(query, values);
 }
 
-bool
-query_parse(struct query *query, enum query_method method, const char *path,
-	const char *parameters)
+static char *
+skip_authority(char *target)
 {
-	size_t path_len = strlen(path);
+	char *slashes = target[0] != '/' ? strstr(target, "://") : NULL;
+
+	return slashes != NULL ? slashes + 3 + strcspn(slashes + 3, "/") : target;
+}
+
+bool
+query_parse(struct query *query, enum query_method method, const char *target)
+{
+	*query = (struct query){.method = method, .text = mem_copy_string(target)};
+
+	char *parameters = query->text;
+	char *path = decode(skip_authority(strsep(&parameters, "?")), '+');
+	bool has_empty_segment = strstr(path, "//") != NULL;
 	const char *name = NULL;
 
-	*query = (struct query){
-		.method = method,
-		.text = mem_format("%s?%s", path, parameters != NULL ? parameters : ""),
-	};
-	query->text[path_len] = '\0';
-	if (!read_path(query, query->text, &name) || !check_method(query) ||
-		!read_parameters(query, query->text + path_len + 1))
+	merge_slashes(path);
+	if (!read_path(query, path, &name) || !check_method(query) ||
+		!read_parameters(query, parameters))
 		return false;
+	/* In a script, app/$EMPTY/ would otherwise select all of app/. */
+	if (method == QUERY_DELETE && query->is_recursive && has_empty_segment)
+		return fail(query, 400, "invalid prefix: it has repeated slashes");
 	if (name != NULL && query->name[0] == '\0' && !query_has_prefix(query))
 		return fail_owned(query, 400, mem_format("Missing %s name", name));
 	return true;

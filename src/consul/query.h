@@ -69,10 +69,9 @@ struct query {
 	char *text; /* holds the strings */
 };
 
-/* Parses "PATH" and "NAME=VALUE&FLAG", which may be NULL. Both must be parts of a
- * target that target_is_valid() accepts. Call query_fini() after any result. */
-bool query_parse(struct query *query, enum query_method method, const char *path,
-	const char *parameters);
+/* Parses "/PATH?NAME=VALUE&FLAG", or an absolute URL, which target_is_valid() must have
+ * accepted. Call query_fini() after any result. */
+bool query_parse(struct query *query, enum query_method method, const char *target);
 void query_fini(struct query *query);
 
 /* Whether `name` is a prefix of keys. */

@@ -17,14 +17,18 @@
 #include "consul/index.h"
 #include "consul/kv_json.h"
 #include "http/response.h"
+#include "http/server.h"
 #include "os/clock.h"
 
 /* Spares a client that starts together with this program an error. */
 #define LISTING_WAIT_US SECOND_US
 
 #define UNSENT_SIZE_MAX ((size_t)32 * 1024 * 1024)
-#define SMALL_SIZE_MAX ((size_t)16 * 1024)
+#define SMALL_SIZE_MAX ((size_t)64 * 1024)
 #define ROOM_CHECK_US (20 * MS_US)
+
+/* Outlasts a client that has stopped reading. */
+#define ROOM_WAIT_US (SECOND_US * 2 * HTTP_TIMEOUT_S)
 
 struct pending_read {
 	LIST_ENTRY(pending_read) entry;
@@ -32,7 +36,8 @@ struct pending_read {
 	struct evhttp_request *request;
 	struct query query;
 	uint64_t began_us;
-	struct event *wake; /* NULL unless it waits for a change, or for room */
+	uint64_t room_until_us; /* 0 unless it waits for room */
+	struct event *wake;     /* NULL unless it waits for a change, or for room */
 	bool is_interrupted;
 	bool is_confirmed; /* by a quorum */
 };
@@ -57,6 +62,14 @@ read_free(struct pending_read *read)
 	LIST_REMOVE(read, entry);
 	query_fini(&read->query);
 	free(read);
+}
+
+static const struct source *
+source_of(const struct pending_read *read)
+{
+	const struct feed *feed = read->reads->feed;
+
+	return read->query.endpoint == QUERY_KV ? &feed->keys : &feed->services;
 }
 
 /* --- responses; they free the read --- */
@@ -86,14 +99,14 @@ static void
 set_index_headers(const struct pending_read *read, uint64_t index)
 {
 	const struct feed *feed = read->reads->feed;
+	bool is_current = feed->has_quorum && source_problem(source_of(read)) == NULL;
 
 	set_number(read->request, "X-Consul-Index", index);
-	http_set_header(read->request, "X-Consul-KnownLeader",
-		feed->has_quorum ? "true" : "false");
+	http_set_header(
+		read->request, "X-Consul-KnownLeader", is_current ? "true" : "false");
 	set_number(read->request, "X-Consul-LastContact",
-		feed->has_quorum
-			? 0
-			: (clock_us(CLOCK_MONOTONIC) - feed->quorum_us) / MS_US);
+		is_current ? 0
+			   : (clock_us(CLOCK_MONOTONIC) - feed->contact_us) / MS_US);
 }
 
 /* Returns false for 404. */
@@ -147,7 +160,7 @@ respond(struct pending_read *read, uint64_t index)
 	else
 		free(body);
 	read_free(read);
-	evhttp_send_reply(request, is_found ? 200 : 404, NULL, NULL);
+	http_send(request, is_found ? 200 : 404);
 }
 
 /* --- waiting --- */
@@ -207,34 +220,45 @@ static void
 ask_quorum(struct pending_read *read)
 {
 	const struct query *query = &read->query;
+	bool is_key = query->endpoint == QUERY_KV && !query_has_prefix(query);
 
 	stop_waiting(read);
-	if (query->endpoint != QUERY_KV || query_has_prefix(query))
-		operations_probe(read->reads->operations, on_quorum, read);
-	else
-		operations_start(read->reads->operations,
-			&(struct operation_request){.kind = OPERATION_GET,
-				.key = query->name,
-				.handler = on_quorum,
-				.context = read});
+	operations_start(read->reads->operations,
+		&(struct operation_request){.kind = OPERATION_GET,
+			.key = is_key ? query->name : OPERATION_PROBE_KEY,
+			.handler = on_quorum,
+			.context = read});
 }
 
-/* Returns why there is nothing to serve yet, or NULL. */
-static const char *
-find_obstacle(const struct feed *feed, const struct query *query)
+static void
+wait_for_room(struct pending_read *read, uint64_t now_us)
 {
-	bool is_kv = query->endpoint == QUERY_KV;
-	bool is_ready = is_kv                        ? feed->has_keys
-			: query_is_about_self(query) ? feed->node != NULL
-						     : feed->has_catalog;
+	if (read->room_until_us == 0)
+		read->room_until_us = now_us + ROOM_WAIT_US;
+	if (now_us < read->room_until_us && !read->is_interrupted)
+		wait_for(read, ROOM_CHECK_US);
+	else
+		refuse(read, 429, "too many responses are unread; try again later");
+}
 
-	if (is_ready)
-		return NULL;
+static void
+wait_for_listing(struct pending_read *read, uint64_t waited_us)
+{
+	const char *problem = source_problem(source_of(read));
 
-	const char *problem =
-		is_kv ? feed_keys_problem(feed) : feed_catalog_problem(feed);
+	if (waited_us < LISTING_WAIT_US && !read->is_interrupted)
+		wait_for(read, LISTING_WAIT_US - waited_us);
+	else
+		refuse(read, 503,
+			problem != NULL ? problem : "rumor-consul is starting");
+}
 
-	return problem != NULL ? problem : "rumor-consul is starting";
+static bool
+has_listing(const struct feed *feed, const struct query *query)
+{
+	if (query->endpoint == QUERY_KV)
+		return feed->has_keys;
+	return query_is_about_self(query) ? feed->node != NULL : feed->has_catalog;
 }
 
 static struct summary
@@ -248,34 +272,41 @@ summarize(const struct feed *feed, const struct query *query)
 }
 
 static void
+advance_listed(struct pending_read *read, uint64_t now_us)
+{
+	const struct query *query = &read->query;
+	struct summary summary = summarize(read->reads->feed, query);
+	uint64_t until_us = read->began_us + query->wait_us;
+	bool is_large = summary.size - (query->is_keys_only ? summary.value_size : 0) >
+			SMALL_SIZE_MAX;
+	bool needs_quorum = query->is_consistent && !read->is_confirmed;
+
+	if (read->is_interrupted && (is_large || needs_quorum))
+		refuse(read, 400, "the client has not waited for the response");
+	else if (query->index != 0 && query->index == summary.index &&
+		 now_us < until_us && !read->is_interrupted)
+		wait_for(read, until_us - now_us);
+	else if (needs_quorum)
+		ask_quorum(read);
+	else if (is_large && unsent_size >= UNSENT_SIZE_MAX)
+		wait_for_room(read, now_us);
+	else
+		respond(read, summary.index);
+}
+
+static void
 advance(struct pending_read *read)
 {
-	const struct feed *feed = read->reads->feed;
-	const struct query *query = &read->query;
-	const char *obstacle = find_obstacle(feed, query);
-	uint64_t waited_us = clock_us(CLOCK_MONOTONIC) - read->began_us;
+	uint64_t now_us = clock_us(CLOCK_MONOTONIC);
 
-	if (obstacle != NULL) {
-		if (waited_us < LISTING_WAIT_US && !read->is_interrupted)
-			wait_for(read, LISTING_WAIT_US - waited_us);
-		else
-			refuse(read, 503, obstacle);
-		return;
-	}
-
-	struct summary summary = summarize(feed, query);
-
-	if (query->index != 0 && query->index == summary.index &&
-		waited_us < query->wait_us && !read->is_interrupted)
-		wait_for(read, query->wait_us - waited_us);
-	else if (query->is_consistent && !read->is_confirmed)
-		ask_quorum(read);
-	else if (summary.size <= SMALL_SIZE_MAX || unsent_size < UNSENT_SIZE_MAX)
-		respond(read, summary.index);
-	else if (read->is_interrupted)
-		refuse(read, 429, "too many responses are unread; try again later");
+	if (source_of(read)->is_denied && !query_is_about_self(&read->query))
+		refuse(read, 403, source_problem(source_of(read)));
+	else if (!has_listing(read->reads->feed, &read->query))
+		wait_for_listing(read, now_us - read->began_us);
+	else if (read->room_until_us != 0 && unsent_size >= UNSENT_SIZE_MAX)
+		wait_for_room(read, now_us);
 	else
-		wait_for(read, ROOM_CHECK_US);
+		advance_listed(read, now_us);
 }
 
 void

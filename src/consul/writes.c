@@ -61,6 +61,7 @@ static void on_result(void *context, const struct operation_result *result);
 static void
 start_operation(struct pending_write *write, struct operation_request request)
 {
+	request.is_plain = write->writes->settings->has_plain_writes;
 	request.handler = on_result;
 	request.context = write;
 	write->running_count++;
@@ -106,7 +107,8 @@ on_result(void *context, const struct operation_result *result)
 	write->running_count--;
 	write->is_conflict |= result->is_conflict;
 	if (result->error != NULL && write->error == NULL) {
-		write->status = result->status;
+		/* Other statuses promise that nothing was written. */
+		write->status = write->last_key != NULL ? 500 : result->status;
 		write->error = mem_format("%s%s",
 			write->last_key != NULL ? "some keys may remain: " : "",
 			result->error);
@@ -122,12 +124,8 @@ delete_tree(struct writes *writes, struct evhttp_request *request, const char *p
 	struct pending_write *write = write_new(writes, request);
 
 	write->prefix = mem_copy_string(prefix);
-	if (writes->settings->has_plain_writes) {
-		advance(write);
-	} else {
-		write->running_count++;
-		operations_probe(writes->operations, on_result, write);
-	}
+	start_operation(write, (struct operation_request){.kind = OPERATION_GET,
+				       .key = OPERATION_PROBE_KEY});
 }
 
 static void
@@ -162,11 +160,15 @@ void
 writes_handle(struct writes *writes, struct evhttp_request *request,
 	const struct query *query)
 {
+	const struct source *keys = &writes->feed->keys;
+
 	if (query->has_cas && writes->settings->has_plain_writes)
 		http_respond_text(request, 501,
 			"cas needs quorum writes, which --plain-writes turns off");
-	else if ((query->has_cas || query->is_recursive) && !writes->feed->has_keys)
-		http_respond_text(request, 503, feed_keys_problem(writes->feed));
+	else if (keys->is_denied)
+		http_respond_text(request, 403, source_problem(keys));
+	else if (query->has_cas && !writes->feed->has_keys)
+		http_respond_text(request, 503, source_problem(keys));
 	else if (query->is_recursive)
 		delete_tree(writes, request, query->name);
 	else

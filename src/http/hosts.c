@@ -32,7 +32,10 @@ bool
 request_host_is_allowed(
 	struct evhttp_request *request, const char *const *names, size_t name_count)
 {
-	const char *first = evhttp_uri_get_host(evhttp_request_get_evhttp_uri(request));
+	const struct evhttp_uri *uri = evhttp_request_get_evhttp_uri(request);
+	/* libevent also finds a host in a path that begins with two slashes. */
+	const char *first =
+		evhttp_uri_get_scheme(uri) != NULL ? evhttp_uri_get_host(uri) : NULL;
 	const char *header =
 		evhttp_find_header(evhttp_request_get_input_headers(request), "Host");
 

@@ -5,6 +5,8 @@
 #include <stdlib.h>
 
 #include <event2/buffer.h>
+#include <event2/bufferevent.h>
+#include <event2/event.h>
 #include <event2/http.h>
 
 #include "base/mem.h"
@@ -21,6 +23,21 @@ http_is_head(const struct evhttp_request *request)
 	return evhttp_request_get_command(request) == EVHTTP_REQ_HEAD;
 }
 
+void
+http_send(struct evhttp_request *request, int status)
+{
+	struct evhttp_connection *connection = evhttp_request_get_connection(request);
+
+	/* libevent 2.1 has no phrase for this status. */
+	evhttp_send_reply(
+		request, status, status == 429 ? "Too Many Requests" : NULL, NULL);
+	/* It would also read meanwhile, and cut the response short at the end of the
+	 * input or at the read timeout. */
+	if (connection != NULL)
+		bufferevent_disable(
+			evhttp_connection_get_bufferevent(connection), EV_READ);
+}
+
 /* In a response to HEAD, libevent 2.1 would send the body and omit its length. */
 void
 http_respond(
@@ -34,9 +51,7 @@ http_respond(
 	if (!http_is_head(request))
 		evbuffer_add(
 			evhttp_request_get_output_buffer(request), body.data, body.len);
-	/* libevent 2.1 has no phrase for this status. */
-	evhttp_send_reply(
-		request, status, status == 429 ? "Too Many Requests" : NULL, NULL);
+	http_send(request, status);
 }
 
 void

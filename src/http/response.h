@@ -15,7 +15,11 @@ void http_set_header(
 
 bool http_is_head(const struct evhttp_request *request);
 
-/* Sends the response with a copy of the body. The request is invalid afterwards. */
+/* Sends the response with the body that is in the request's output buffer. The request
+ * is invalid afterwards. */
+void http_send(struct evhttp_request *request, int status);
+
+/* The same with a copy of the body. */
 void http_respond(struct evhttp_request *request, int status, const char *type,
 	struct bytes body);
 

@@ -12,6 +12,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <event2/buffer.h>
 #include <event2/bufferevent.h>
 #include <event2/event.h>
 #include <event2/http.h>
@@ -25,6 +26,9 @@
 #include "os/socket_file.h"
 
 #define HEADERS_SIZE_MAX 16384
+
+/* Of what libevent has read from a connection, but not parsed. */
+#define INPUT_SIZE_MAX (HTTP_BODY_SIZE_MAX + (size_t)4 * HEADERS_SIZE_MAX)
 
 #define ROOM_US (100 * MS_US)
 
@@ -98,12 +102,25 @@ on_room(evutil_socket_t fd, short what, void *context)
 	look_for_room(context);
 }
 
+/* evhttp does not limit a line that gives the size of a chunk. With a read watermark,
+ * libevent 2.1 would spin. */
+static void
+on_input(struct evbuffer *input, const struct evbuffer_cb_info *change, void *stream)
+{
+	if (change->n_added > 0 && evbuffer_get_length(input) > INPUT_SIZE_MAX)
+		bufferevent_trigger_event(stream, BEV_EVENT_READING | BEV_EVENT_ERROR,
+			BEV_TRIG_DEFER_CALLBACKS);
+}
+
 /* There is a new connection, which needs a stream. */
 static struct bufferevent *
 on_connection(struct event_base *base, void *context)
 {
+	struct bufferevent *stream = bufferevent_socket_new(base, -1, 0);
+
 	look_for_room(context);
-	return bufferevent_socket_new(base, -1, 0);
+	evbuffer_add_cb(bufferevent_get_input(stream), on_input, stream);
+	return stream;
 }
 
 /* --- listening --- */

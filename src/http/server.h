@@ -25,6 +25,9 @@ struct http_place {
 /* How long a client may take for each part of its request, and for the response. */
 #define HTTP_TIMEOUT_S 10
 
+/* The most that a server may allow. */
+#define HTTP_BODY_SIZE_MAX ((size_t)512 * 1024)
+
 /* Reads "127.0.0.1:7118" or "unix:/run/x.sock", which has to outlive the place. */
 bool http_place_parse(
 	const char *text, uint16_t default_port, struct http_place *ret_place);

@@ -64,15 +64,12 @@ check_response(struct state *state, const struct query *query)
 static void
 check_request(struct state *state, enum query_method method, const char *target)
 {
-	if (!target_is_valid(target))
-		return;
-
-	char *path = mem_copy_string(target);
-	char *parameters = path;
+	const char *parameters = strchr(target, '?');
 	struct query query;
 
-	strsep(&parameters, "?");
-	if (query_parse(&query, method, path, parameters)) {
+	if (!target_is_valid(target))
+		return;
+	if (query_parse(&query, method, target)) {
 		MUST(bytes_is_utf8(bytes_of_string(query.name)));
 		MUST(query.name[0] != '/' && strstr(query.name, "//") == NULL);
 		MUST(query.wait_us <= QUERY_WAIT_US_MAX);
@@ -86,7 +83,6 @@ check_request(struct state *state, enum query_method method, const char *target)
 		MUST(query.error_status >= 400 && query.error != NULL);
 	}
 	query_fini(&query);
-	free(path);
 }
 
 static void

@@ -60,14 +60,14 @@ tear_down(void)
 
 /* Sets `response`, and returns the index. */
 static uint64_t
-get(const char *path, const char *parameters)
+get(const char *target)
 {
 	struct query query;
 	char *text;
 	size_t len;
 	FILE *stream = mem_open_stream(&text, &len);
 
-	ck_assert(query_parse(&query, QUERY_GET, path, parameters));
+	ck_assert(query_parse(&query, QUERY_GET, target));
 	catalog_json_write(&catalog, &query, "dc1", stream);
 	ck_assert_int_eq(fclose(stream), 0);
 	json_decref(response);
@@ -82,9 +82,9 @@ get(const char *path, const char *parameters)
 }
 
 static size_t
-count(const char *path, const char *parameters)
+count(const char *target)
 {
-	get(path, parameters);
+	get(target);
 	return json_array_size(response);
 }
 
@@ -92,7 +92,7 @@ count(const char *path, const char *parameters)
 static const char *
 check_field(size_t number, const char *name)
 {
-	get("/v1/health/service/web", NULL);
+	get("/v1/health/service/web");
 	return field_text(
 		json_array_get(
 			json_object_get(json_array_get(response, 0), "Checks"), number),
@@ -101,21 +101,21 @@ check_field(size_t number, const char *name)
 
 START_TEST(a_failing_instance_stays_with_a_critical_check)
 {
-	uint64_t before = get("/v1/health/service/web", NULL);
+	uint64_t before = get("/v1/health/service/web");
 
 	ck_assert_str_eq(check_field(1, "Status"), "passing");
 	catalog_delete_key(&catalog, "service/web/n2/80", now_ms);
 	set_key("service/web/n2:80",
 		"{\"address\": \"10.0.0.2\", \"port\": 80, \"reason\": \"no disk\"}");
-	ck_assert_uint_eq(get("/v1/health/service/web", NULL), before);
+	ck_assert_uint_eq(get("/v1/health/service/web"), before);
 	publish();
-	ck_assert_uint_gt(get("/v1/health/service/web", NULL), before);
+	ck_assert_uint_gt(get("/v1/health/service/web"), before);
 	ck_assert_str_eq(check_field(0, "Status"), "passing");
 	ck_assert_str_eq(check_field(1, "Status"), "critical");
 	ck_assert_str_eq(check_field(1, "Output"), "no disk");
-	ck_assert_uint_eq(count("/v1/health/service/web", "passing"), 0);
-	ck_assert_uint_eq(count("/v1/catalog/service/web", NULL), 1);
-	ck_assert_uint_eq(count("/v1/health/state/critical", NULL), 1);
+	ck_assert_uint_eq(count("/v1/health/service/web?passing"), 0);
+	ck_assert_uint_eq(count("/v1/catalog/service/web"), 1);
+	ck_assert_uint_eq(count("/v1/health/state/critical"), 1);
 }
 END_TEST
 
@@ -133,33 +133,33 @@ END_TEST
 
 START_TEST(only_what_has_changed_gets_a_new_index)
 {
-	uint64_t web = get("/v1/health/service/web", NULL);
-	uint64_t nodes = get("/v1/catalog/nodes", NULL);
-	uint64_t all = get("/v1/catalog/services", NULL);
-	uint64_t db = get("/v1/health/service/db", NULL);
+	uint64_t web = get("/v1/health/service/web");
+	uint64_t nodes = get("/v1/catalog/nodes");
+	uint64_t all = get("/v1/catalog/services");
+	uint64_t db = get("/v1/health/service/db");
 
 	set_member("n2", "2", "suspect");
 	publish();
-	ck_assert_uint_eq(get("/v1/catalog/services", NULL), all);
+	ck_assert_uint_eq(get("/v1/catalog/services"), all);
 	set_key("service/db/n1/80", INSTANCE);
 	publish();
-	ck_assert_uint_eq(get("/v1/health/service/web", NULL), web);
-	ck_assert_uint_eq(get("/v1/catalog/nodes", NULL), nodes);
-	ck_assert_uint_gt(get("/v1/catalog/services", NULL), all);
-	ck_assert_uint_gt(get("/v1/health/service/db", NULL), db);
+	ck_assert_uint_eq(get("/v1/health/service/web"), web);
+	ck_assert_uint_eq(get("/v1/catalog/nodes"), nodes);
+	ck_assert_uint_gt(get("/v1/catalog/services"), all);
+	ck_assert_uint_gt(get("/v1/health/service/db"), db);
 }
 END_TEST
 
 START_TEST(the_last_instance_leaves_a_new_index)
 {
-	uint64_t before = get("/v1/health/service/web", NULL);
-	uint64_t all = get("/v1/catalog/services", NULL);
+	uint64_t before = get("/v1/health/service/web");
+	uint64_t all = get("/v1/catalog/services");
 
 	catalog_delete_key(&catalog, "service/web/n2/80", now_ms);
 	catalog_delete_key(&catalog, "service/web/n2:80", now_ms);
 	publish();
-	ck_assert_uint_gt(get("/v1/health/service/web", NULL), before);
-	ck_assert_uint_gt(get("/v1/catalog/services", NULL), all);
+	ck_assert_uint_gt(get("/v1/health/service/web"), before);
+	ck_assert_uint_gt(get("/v1/catalog/services"), all);
 	ck_assert_uint_eq(json_object_size(response), 0);
 }
 END_TEST
@@ -169,11 +169,10 @@ START_TEST(tags_and_labels_select_instances)
 	set_key("service/web/n1/81", "{\"address\": \"::1\", \"port\": 81, \"tags\": "
 				     "[\"v2\"], \"labels\": [\"rule=Host(`a`)\"]}");
 	publish();
-	ck_assert_uint_eq(count("/v1/catalog/service/WEB", NULL), 2);
-	ck_assert_uint_eq(count("/v1/catalog/service/web", "tag=V2"), 1);
-	ck_assert_uint_eq(
-		count("/v1/health/service/web", "tag=v2&tag=rule=Host(`a`)"), 1);
-	ck_assert_uint_eq(count("/v1/health/service/web", "tag=v2&tag=v3"), 0);
+	ck_assert_uint_eq(count("/v1/catalog/service/WEB"), 2);
+	ck_assert_uint_eq(count("/v1/catalog/service/web?tag=V2"), 1);
+	ck_assert_uint_eq(count("/v1/health/service/web?tag=v2&tag=rule=Host(`a`)"), 1);
+	ck_assert_uint_eq(count("/v1/health/service/web?tag=v2&tag=v3"), 0);
 }
 END_TEST
 
@@ -183,7 +182,7 @@ START_TEST(a_reinstalled_host_is_one_node)
 	set_member("n2", "3", "dead");
 	set_member("n3", "4", "left");
 	publish();
-	ck_assert_uint_eq(count("/v1/catalog/nodes", NULL), 2);
+	ck_assert_uint_eq(count("/v1/catalog/nodes"), 2);
 	ck_assert_str_eq(field_text(json_array_get(response, 1), "Address"), "fd00::1");
 	ck_assert_str_eq(check_field(0, "Status"), "passing");
 }
@@ -193,7 +192,7 @@ START_TEST(a_permanent_entry_passes_without_a_member)
 {
 	set_key("service/web/appliance/80", INSTANCE);
 	publish();
-	ck_assert_uint_eq(count("/v1/health/service/web", "passing"), 2);
+	ck_assert_uint_eq(count("/v1/health/service/web?passing"), 2);
 	ck_assert_str_eq(check_field(0, "CheckID"), "service:web:10.0.0.2:80");
 }
 END_TEST
@@ -203,11 +202,11 @@ START_TEST(an_isolated_node_keeps_instances_for_a_time)
 	catalog_delete_key(&catalog, "service/web/n2/80", now_ms);
 	set_member("n2", "2", "dead");
 	publish();
-	ck_assert_uint_eq(count("/v1/health/service/web", "passing"), 1);
+	ck_assert_uint_eq(count("/v1/health/service/web?passing"), 1);
 	ck_assert_uint_eq(catalog.isolation.due_ms, now_ms + KEEP_MS);
 	now_ms += KEEP_MS;
 	publish();
-	ck_assert_uint_eq(count("/v1/health/service/web", "passing"), 0);
+	ck_assert_uint_eq(count("/v1/health/service/web?passing"), 0);
 	ck_assert_str_eq(check_field(0, "Status"), "critical");
 	ck_assert_str_eq(check_field(1, "Output"), "its node is dead");
 }

@@ -19,59 +19,61 @@
 static const struct {
 	enum query_method method;
 	int status; /* 0 if it is valid */
-	const char *path;
-	const char *parameters;
+	const char *target;
 	const char *text; /* the name, or a part of the error */
 } requests[] = {
-	{QUERY_GET, 0, "/v1/kv/a/b", NULL, "a/b"},
-	{QUERY_GET, 0, "/v1/kv//a///b/", "", "a/b/"},
-	{QUERY_GET, 0, "/v1/kv/a+%20%2F%c3%a9%2500", NULL, "a+ /\xc3\xa9%00"},
-	{QUERY_GET, 0, "/v1/kv/.a/..b/...", NULL, ".a/..b/..."},
-	{QUERY_GET, 0, "/v1/kv/", "recurse", ""},
-	{QUERY_GET, 0, "/v1/kv/", "&keys=&&separator=/", ""},
-	{QUERY_GET, 0, "/v1/kv/a", "index=-1&wait=&filter=&dc=", "a"},
-	{QUERY_GET, 0, "/v1/health/service/web", "cached&near=_agent&pretty", "web"},
-	{QUERY_GET, 0, "/v1/catalog/services", "stale", ""},
-	{QUERY_PUT, 0, "/v1/kv/a", "flags=0&cas=0", "a"},
-	{QUERY_DELETE, 0, "/v1/kv/", "recurse=true", ""},
+	{QUERY_GET, 0, "/v1/kv/a/b", "a/b"},
+	{QUERY_GET, 0, "/v1/kv//a///b/?", "a/b/"},
+	{QUERY_GET, 0, "/v1/kv/a+%20%2F%c3%a9%2500", "a+ /\xc3\xa9%00"},
+	{QUERY_GET, 0, "/v1/kv/.a/..b/...", ".a/..b/..."},
+	{QUERY_GET, 0, "/v1/kv/?recurse", ""},
+	{QUERY_GET, 0, "/v1/kv/?&keys=&&separator=/", ""},
+	{QUERY_GET, 0, "/v1/kv/a?index=-1&wait=&filter=&dc=", "a"},
+	{QUERY_GET, 0, "/v1/health/service/web?cached&near=_agent&pretty", "web"},
+	{QUERY_GET, 0, "/v1/catalog/services?stale", ""},
+	{QUERY_GET, 0, "//v1/kv/a://b", "a:/b"},
+	{QUERY_GET, 0, "http://localhost:8500/v1/kv/a?raw", "a"},
+	{QUERY_PUT, 0, "/v1/kv/a?flags=0&cas=0", "a"},
+	{QUERY_DELETE, 0, "/v1/kv/?recurse=true", ""},
 
-	{QUERY_GET, 400, "/v1/kv/", NULL, "Missing key name"},
-	{QUERY_PUT, 400, "/v1/kv/", "recurse", "Missing key name"},
-	{QUERY_DELETE, 400, "/v1/kv/", "keys", "Missing key name"},
-	{QUERY_GET, 400, "/v1/health/service/", "recurse", "Missing service name"},
-	{QUERY_GET, 400, "/v1/kv/a/../b", NULL, "segment"},
-	{QUERY_DELETE, 400, "/v1/kv/a/%2e", "recurse", "segment"},
-	{QUERY_GET, 400, "/v1/kv/a", "index=1e3", "index"},
-	{QUERY_GET, 400, "/v1/kv/a", "index=18446744073709551616", "index"},
-	{QUERY_GET, 400, "/v1/kv/a", "wait=5", "wait"},
-	{QUERY_GET, 400, "/v1/kv/a", "stale&consistent", "exclude"},
-	{QUERY_GET, 400, "/v1/health/service/a", "passing=yes", "passing"},
-	{QUERY_PUT, 400, "/v1/kv/a", "cas", "cas"},
-	{QUERY_PUT, 400, "/v1/kv/a", "cas=-1", "cas"},
-	{QUERY_DELETE, 400, "/v1/kv/a", "recurse&cas=1", "exclude"},
-	{QUERY_DELETE, 400, "/v1/kv/a", "recurse=false", "omit recurse"},
+	{QUERY_GET, 400, "/v1/kv/", "Missing key name"},
+	{QUERY_PUT, 400, "/v1/kv/?recurse", "Missing key name"},
+	{QUERY_DELETE, 400, "/v1/kv/?keys", "Missing key name"},
+	{QUERY_GET, 400, "/v1/health/service/?recurse", "Missing service name"},
+	{QUERY_GET, 400, "/v1/kv/a/../b", "segment"},
+	{QUERY_DELETE, 400, "/v1/kv/a/%2e?recurse", "segment"},
+	{QUERY_GET, 400, "/v1/kv/a?index=1e3", "index"},
+	{QUERY_GET, 400, "/v1/kv/a?index=18446744073709551616", "index"},
+	{QUERY_GET, 400, "/v1/kv/a?wait=5", "wait"},
+	{QUERY_GET, 400, "/v1/kv/a?stale&consistent", "exclude"},
+	{QUERY_GET, 400, "/v1/health/service/a?passing=yes", "passing"},
+	{QUERY_PUT, 400, "/v1/kv/a?cas", "cas"},
+	{QUERY_PUT, 400, "/v1/kv/a?cas=-1", "cas"},
+	{QUERY_DELETE, 400, "/v1/kv/a?recurse&cas=1", "exclude"},
+	{QUERY_DELETE, 400, "/v1/kv/a?recurse=false", "omit recurse"},
+	{QUERY_DELETE, 400, "/v1/kv/app//?recurse", "slashes"},
+	{QUERY_DELETE, 400, "/v1/kv/%2F?recurse", "slashes"},
 
-	{QUERY_OTHER, 405, "/v1/kv/a", NULL, "method"},
-	{QUERY_PUT, 405, "/v1/catalog/nodes", NULL, "method"},
+	{QUERY_OTHER, 405, "/v1/kv/a", "method"},
+	{QUERY_PUT, 405, "/v1/catalog/nodes", "method"},
 
-	{QUERY_PUT, 501, "/v1/session/create", NULL, "rumor lock"},
-	{QUERY_PUT, 501, "/v1/kv/a", "acquire=1", "rumor lock"},
-	{QUERY_PUT, 501, "/v1/kv/a", "%72elease", "rumor lock"},
-	{QUERY_PUT, 501, "/v1/kv/a", "flags=1", "flags"},
-	{QUERY_PUT, 501, "/v1/kv/a", "CAS=1", "'CAS'"},
-	{QUERY_PUT, 501, "/v1/txn", NULL, "transactions"},
-	{QUERY_PUT, 501, "/v1/agent/service/register", NULL, "rumor service"},
-	{QUERY_GET, 501, "/v1/health/service/a", "filter=x", "filters"},
-	{QUERY_GET, 501, "/v1/catalog/nodes", "node-meta=a:b", "'node-meta'"},
-	{QUERY_GET, 501, "/v1/catalog/nodes/x", NULL, "/v1/catalog/nodes/x"},
-	{QUERY_GET, 501, "", NULL, "endpoint"},
+	{QUERY_PUT, 501, "/v1/session/create", "rumor lock"},
+	{QUERY_PUT, 501, "/v1/kv/a?acquire=1", "rumor lock"},
+	{QUERY_PUT, 501, "/v1/kv/a?%72elease", "rumor lock"},
+	{QUERY_PUT, 501, "/v1/kv/a?flags=1", "flags"},
+	{QUERY_PUT, 501, "/v1/kv/a?CAS=1", "'CAS'"},
+	{QUERY_PUT, 501, "/v1/txn", "transactions"},
+	{QUERY_PUT, 501, "/v1/agent/service/register", "rumor service"},
+	{QUERY_GET, 501, "/v1/health/service/a?filter=x", "filters"},
+	{QUERY_GET, 501, "/v1/catalog/nodes?node-meta=a:b", "'node-meta'"},
+	{QUERY_GET, 501, "/v1/catalog/nodes/x", "/v1/catalog/nodes/x"},
+	{QUERY_GET, 501, "", "endpoint"},
 };
 
 START_TEST(a_request_is_understood_or_refused)
 {
 	struct query query;
-	bool is_valid = query_parse(&query, requests[_i].method, requests[_i].path,
-		requests[_i].parameters);
+	bool is_valid = query_parse(&query, requests[_i].method, requests[_i].target);
 
 	ck_assert_int_eq(query.error_status, requests[_i].status);
 	ck_assert_int_eq(is_valid, requests[_i].status == 0);
@@ -87,7 +89,8 @@ START_TEST(parameters_are_decoded_and_the_first_applies)
 {
 	struct query query;
 
-	ck_assert(query_parse(&query, QUERY_GET, "/v1/health/service/web",
+	ck_assert(query_parse(&query, QUERY_GET,
+		"/v1/health/service/web?"
 		"tag=a+b&index=7&tag=c%3D%26&index=8&passing=False&token=t%2B"));
 	ck_assert_uint_eq(query.index, 7);
 	ck_assert_uint_eq(query.wait_us, QUERY_WAIT_US_DEFAULT);
@@ -102,13 +105,12 @@ END_TEST
 
 START_TEST(the_number_of_tags_is_limited)
 {
-	char tags[4 * (QUERY_TAG_COUNT_MAX + 1) + 1] = "";
+	char target[256] = "/v1/catalog/service/a?";
 	struct query query;
 
 	for (size_t i = 0; i <= QUERY_TAG_COUNT_MAX; i++) {
-		memcpy(tags + 4 * i, "tag&", 5);
-		ck_assert_int_eq(
-			query_parse(&query, QUERY_GET, "/v1/catalog/service/a", tags),
+		memcpy(target + strlen(target), "tag&", 5);
+		ck_assert_int_eq(query_parse(&query, QUERY_GET, target),
 			i < QUERY_TAG_COUNT_MAX);
 		query_fini(&query);
 	}
