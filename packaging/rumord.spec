@@ -43,6 +43,20 @@ This package contains a web interface with a live view of the cluster's
 members, keys and write propagation times. It also serves Prometheus metrics
 and a health check endpoint. By default it accepts only local connections.
 
+%package -n rumor-consul
+Summary:        Configuration and discovery for Consul clients
+Requires:       %{name}%{?_isa} = %{version}-%{release}
+
+%description -n rumor-consul
+rumord is a gossip daemon with an eventually consistent key-value store.
+
+This package serves the cluster's keys and services through a subset of
+Consul's HTTP API, for programs such as consul-template, Prometheus, Traefik
+and Ansible. It has no sessions, locks, transactions or registration.
+
+The service is installed disabled. By default it is read-only, and accepts
+only local connections.
+
 %package libs
 Summary:        Client library for the rumord gossip daemon
 
@@ -97,6 +111,10 @@ systemd-sysusers rumord.conf
 systemd-sysusers rumor-web.conf
 %systemd_post rumor-web.service
 
+%post -n rumor-consul
+systemd-sysusers rumor-consul.conf
+%systemd_post rumor-consul.service
+
 %preun
 if [ $1 -eq 0 ] && [ -d /run/systemd/system ]; then
     systemctl stop 'rumor-release@*.service' || :
@@ -106,12 +124,18 @@ fi
 %preun -n rumor-web
 %systemd_preun rumor-web.service
 
+%preun -n rumor-consul
+%systemd_preun rumor-consul.service
+
 %postun
 %systemd_postun_with_reload rumord.service
 %systemd_postun_with_restart rumor-dns.service rumor-hosts.service rumor-zone.service
 
 %postun -n rumor-web
 %systemd_postun_with_restart rumor-web.service
+
+%postun -n rumor-consul
+%systemd_postun_with_restart rumor-consul.service
 
 %files
 %license LICENSE
@@ -156,6 +180,13 @@ fi
 %{_unitdir}/rumor-web.service
 %{_sysusersdir}/rumor-web.conf
 %{_mandir}/man8/rumor-web.8*
+
+%files -n rumor-consul
+%license LICENSE
+%{_sbindir}/rumor-consul
+%{_unitdir}/rumor-consul.service
+%{_sysusersdir}/rumor-consul.conf
+%{_mandir}/man8/rumor-consul.8*
 
 %files libs
 %license LICENSE

@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: MIT
 units = systemd/rumord.service systemd/rumord@.service systemd/rumord-synced.service \
-	systemd/rumor-release@.service systemd/rumor-web.service $(dns_units)
+	systemd/rumor-release@.service $(http_units) $(dns_units)
+http_units = systemd/rumor-consul.service systemd/rumor-web.service
 dns_units = systemd/rumor-hosts.service systemd/rumor-dns.service systemd/rumor-zone.service
-sysusers = systemd/sysusers.d/rumord.conf systemd/sysusers.d/rumor-web.conf
+sysusers = systemd/sysusers.d/rumord.conf systemd/sysusers.d/rumor-consul.conf \
+	systemd/sysusers.d/rumor-web.conf
 expanded = systemd/rumord-synced.service systemd/rumor-release@.service \
-	systemd/rumor-web.service $(dns_units) $(sysusers)
+	$(http_units) $(dns_units) $(sysusers)
 EXTRA_DIST += systemd/rumord.service.in systemd/sandbox \
 	systemd/nginx.conf.example $(expanded:=.in)
 CLEANFILES += $(units) $(sysusers)
