@@ -6,7 +6,7 @@ libconsul_la_SOURCES = \
 	%D%/consul.c %D%/consul.h %D%/duration.c %D%/duration.h %D%/feed.c %D%/feed.h \
 	%D%/index.h %D%/kv_json.c %D%/kv_json.h %D%/mirror.c %D%/mirror.h \
 	%D%/operations.c %D%/operations.h %D%/options.c %D%/options.h %D%/query.c %D%/query.h \
-	%D%/reads.c %D%/reads.h %D%/settings.h %D%/source.c %D%/source.h \
+	%D%/reads.c %D%/reads.h %D%/settings.h %D%/subscription.c %D%/subscription.h \
 	%D%/token.c %D%/token.h %D%/writes.c %D%/writes.h
 libconsul_la_CPPFLAGS = $(AM_CPPFLAGS) -DSOCKET_DIRECTORY='"$(runstatedir)/rumord"'
 libconsul_la_LIBADD = libhttp.la libformat.la libos.la

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/address.h"
+#include "base/err.h"
 #include "base/mem.h"
 #include "format/field.h"
 #include "format/member_states.h"

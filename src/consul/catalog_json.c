@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 #include "consul/catalog_json.h"
 
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
 #include "base/address.h"
-#include "base/mem.h"
+#include "base/err.h"
 #include "format/field.h"
 #include "format/instance.h"
 

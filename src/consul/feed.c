@@ -7,6 +7,7 @@
 
 #include <event2/event.h>
 
+#include "base/bytes.h"
 #include "base/mem.h"
 #include "base/now.h"
 #include "client/rumor.h"
@@ -70,7 +71,7 @@ on_publish(evutil_socket_t fd, short what, void *context)
 	(void)fd;
 	(void)what;
 	feed->is_publish_due = false;
-	if (!source_is_listed(&feed->services))
+	if (!subscription_is_listed(&feed->services))
 		return;
 
 	const char *message =
@@ -138,11 +139,11 @@ on_denial(void *context)
 static void
 log_problem(struct feed *feed)
 {
-	const char *problem =
-		feed->is_hung ? "rumord does not respond" : source_problem(&feed->keys);
+	const char *problem = feed->is_hung ? "rumord does not respond"
+					    : subscription_problem(&feed->keys);
 
 	if (problem == NULL)
-		problem = source_problem(&feed->services);
+		problem = subscription_problem(&feed->services);
 	if (problem == NULL
 			? feed->logged == NULL
 			: feed->logged != NULL && strcmp(problem, feed->logged) == 0)
@@ -169,7 +170,7 @@ on_status(void *context, const struct rumor_response *response)
 	feed->has_quorum =
 		field_is_true(json_object_get(response->object, "quorum"), "available");
 	if (feed->has_quorum &&
-		(feed->keys.is_denied || source_problem(&feed->keys) == NULL))
+		(feed->keys.is_denied || subscription_problem(&feed->keys) == NULL))
 		feed->contact_us = clock_us(CLOCK_MONOTONIC);
 	if (response->result != RUMOR_OK)
 		return;
@@ -212,15 +213,16 @@ feed_init(struct feed *feed, struct event_base *base,
 	};
 	mirror_init(&feed->mirror, wall_us);
 	catalog_init(&feed->catalog, settings->keep_when_isolated_ms, wall_us);
-	source_init(&feed->keys, base, settings->socket_path, on_denial, feed);
-	source_init(&feed->services, base, settings->socket_path, on_denial, feed);
+	subscription_init(&feed->keys, base, settings->socket_path, on_denial, feed);
+	subscription_init(
+		&feed->services, base, settings->socket_path, on_denial, feed);
 	feed->tick = event_new(base, -1, EV_PERSIST, on_tick, feed);
 	feed->publish = evtimer_new(base, on_publish, feed);
 	schedule(feed->tick, TICK_US);
 	request_status(feed);
-	source_watch(&feed->keys, settings->root, on_key);
-	source_watch(&feed->services, SERVICE_ROOT, on_service);
-	source_watch(&feed->services, NULL, on_member);
+	subscription_watch(&feed->keys, settings->root, on_key);
+	subscription_watch(&feed->services, SERVICE_ROOT, on_service);
+	subscription_watch(&feed->services, NULL, on_member);
 }
 
 void
@@ -228,8 +230,8 @@ feed_fini(struct feed *feed)
 {
 	event_free(feed->tick);
 	event_free(feed->publish);
-	source_fini(&feed->keys);
-	source_fini(&feed->services);
+	subscription_fini(&feed->keys);
+	subscription_fini(&feed->services);
 	mirror_fini(&feed->mirror);
 	catalog_fini(&feed->catalog);
 	json_decref(feed->node);

@@ -9,7 +9,7 @@
 #include "consul/catalog.h"
 #include "consul/mirror.h"
 #include "consul/settings.h"
-#include "consul/source.h"
+#include "consul/subscription.h"
 
 struct event;
 struct event_base;
@@ -30,10 +30,10 @@ struct feed_listener {
  */
 struct feed {
 	struct mirror mirror;
-	struct source keys;
+	struct subscription keys;
 	bool has_keys; /* the first listing is complete */
 	struct catalog catalog;
-	struct source services; /* and members */
+	struct subscription services; /* and members */
 	bool has_catalog;
 	json_t *node; /* that field of cluster.status; NULL at first */
 	bool has_quorum;

@@ -13,6 +13,7 @@
 #include "base/now.h"
 #include "client/rumor.h"
 #include "consul/mirror.h"
+#include "consul/subscription.h"
 #include "format/field.h"
 #include "http/channel.h"
 #include "os/clock.h"
@@ -184,7 +185,7 @@ static void
 await_mirror(struct slot *slot, uint64_t now_us)
 {
 	const struct feed *feed = slot->operations->feed;
-	const char *problem = source_problem(&feed->keys);
+	const char *problem = subscription_problem(&feed->keys);
 	bool is_late = now_us >= slot->operation->deadline_us;
 
 	if (is_mirrored(&feed->mirror, slot->operation) || (is_late && problem == NULL))
@@ -197,7 +198,7 @@ static void
 expire_next(struct operations *operations)
 {
 	struct operation *operation = STAILQ_FIRST(&operations->queue);
-	const char *problem = source_problem(&operations->feed->keys);
+	const char *problem = subscription_problem(&operations->feed->keys);
 	char *error = mem_format("the request was not sent to rumord: %s",
 		problem != NULL ? problem : "too many earlier ones wait for a quorum");
 
@@ -224,7 +225,7 @@ on_advance(evutil_socket_t fd, short what, void *context)
 		if (slot->operation != NULL && slot->operation->is_answered)
 			await_mirror(slot, now_us);
 		if (slot->operation == NULL && !STAILQ_EMPTY(&operations->queue) &&
-			source_problem(&operations->feed->keys) == NULL)
+			subscription_problem(&operations->feed->keys) == NULL)
 			send_next(slot);
 		is_busy |= slot->operation != NULL;
 	}

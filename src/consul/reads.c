@@ -13,9 +13,12 @@
 
 #include "base/mem.h"
 #include "base/now.h"
+#include "consul/catalog.h"
 #include "consul/catalog_json.h"
 #include "consul/index.h"
 #include "consul/kv_json.h"
+#include "consul/mirror.h"
+#include "consul/subscription.h"
 #include "http/response.h"
 #include "http/server.h"
 #include "os/clock.h"
@@ -64,8 +67,8 @@ read_free(struct pending_read *read)
 	free(read);
 }
 
-static const struct source *
-source_of(const struct pending_read *read)
+static const struct subscription *
+subscription_of(const struct pending_read *read)
 {
 	const struct feed *feed = read->reads->feed;
 
@@ -99,7 +102,8 @@ static void
 set_index_headers(const struct pending_read *read, uint64_t index)
 {
 	const struct feed *feed = read->reads->feed;
-	bool is_current = feed->has_quorum && source_problem(source_of(read)) == NULL;
+	bool is_current =
+		feed->has_quorum && subscription_problem(subscription_of(read)) == NULL;
 
 	set_number(read->request, "X-Consul-Index", index);
 	http_set_header(
@@ -244,7 +248,7 @@ wait_for_room(struct pending_read *read, uint64_t now_us)
 static void
 wait_for_listing(struct pending_read *read, uint64_t waited_us)
 {
-	const char *problem = source_problem(source_of(read));
+	const char *problem = subscription_problem(subscription_of(read));
 
 	if (waited_us < LISTING_WAIT_US && !read->is_interrupted)
 		wait_for(read, LISTING_WAIT_US - waited_us);
@@ -299,8 +303,8 @@ advance(struct pending_read *read)
 {
 	uint64_t now_us = clock_us(CLOCK_MONOTONIC);
 
-	if (source_of(read)->is_denied && !query_is_about_self(&read->query))
-		refuse(read, 403, source_problem(source_of(read)));
+	if (subscription_of(read)->is_denied && !query_is_about_self(&read->query))
+		refuse(read, 403, subscription_problem(subscription_of(read)));
 	else if (!has_listing(read->reads->feed, &read->query))
 		wait_for_listing(read, now_us - read->began_us);
 	else if (read->room_until_us != 0 && unsent_size >= UNSENT_SIZE_MAX)

@@ -8,6 +8,7 @@
 
 #include <event2/http.h>
 
+#include "base/err.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "os/log.h"

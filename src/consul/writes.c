@@ -9,6 +9,7 @@
 #include "base/bytes.h"
 #include "base/mem.h"
 #include "consul/mirror.h"
+#include "consul/subscription.h"
 #include "http/response.h"
 
 /* Of one recursive delete, so that other requests get their turn. */
@@ -160,15 +161,15 @@ void
 writes_handle(struct writes *writes, struct evhttp_request *request,
 	const struct query *query)
 {
-	const struct source *keys = &writes->feed->keys;
+	const struct subscription *keys = &writes->feed->keys;
 
 	if (query->has_cas && writes->settings->has_plain_writes)
 		http_respond_text(request, 501,
 			"cas needs quorum writes, which --plain-writes turns off");
 	else if (keys->is_denied)
-		http_respond_text(request, 403, source_problem(keys));
+		http_respond_text(request, 403, subscription_problem(keys));
 	else if (query->has_cas && !writes->feed->has_keys)
-		http_respond_text(request, 503, source_problem(keys));
+		http_respond_text(request, 503, subscription_problem(keys));
 	else if (query->is_recursive)
 		delete_tree(writes, request, query->name);
 	else

@@ -13,7 +13,7 @@
  * file or a configuration file.
  *
  * An instance is a JSON object: {"name", "node", "address", "port", "tags"}, and
- * "labels" if it has any. Labels are arbitrary text, and only for JSON output.
+ * "labels" if it has any. Labels are arbitrary text, only for JSON and Consul.
  */
 #define INSTANCE_TAG_COUNT_MAX 32
 #define INSTANCE_VALUE_LEN_MAX 4096
