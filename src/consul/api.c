@@ -110,7 +110,8 @@ api_handle(struct evhttp_request *request, void *context)
 		http_respond_text(request, 400,
 			"invalid request: expected one Content-Length, or chunked "
 			"encoding");
-	else if (!request_host_is_allowed(
+	else if (!settings->accepts_any_host &&
+		 !request_host_is_allowed(
 			 request, settings->hosts, settings->host_count))
 		http_respond_text(request, 403,
 			"unknown host name; allow it with rumor-consul --host");

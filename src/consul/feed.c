@@ -136,6 +136,18 @@ on_denial(void *context)
 	feed->listener.on_catalog(feed->listener.context);
 }
 
+/* Ignores numbers, such as the age of the state. */
+static bool
+is_same_message(const char *a, const char *b)
+{
+	for (;; a++, b++) {
+		a += strspn(a, "0123456789");
+		b += strspn(b, "0123456789");
+		if (*a != *b || *a == '\0')
+			return *a == *b;
+	}
+}
+
 static void
 log_problem(struct feed *feed)
 {
@@ -144,9 +156,9 @@ log_problem(struct feed *feed)
 
 	if (problem == NULL)
 		problem = subscription_problem(&feed->services);
-	if (problem == NULL
-			? feed->logged == NULL
-			: feed->logged != NULL && strcmp(problem, feed->logged) == 0)
+	if (problem == NULL ? feed->logged == NULL
+			    : feed->logged != NULL &&
+				      is_same_message(problem, feed->logged))
 		return;
 	if (problem != NULL)
 		log_message(LOG_WARNING, "not up to date: %s", problem);

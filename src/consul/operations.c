@@ -122,6 +122,12 @@ on_response(void *context, const struct rumor_response *response)
 		(is_missing &&
 			json_object_get(operation->params, "if_version") != NULL)) {
 		finish(slot, (struct operation_result){200, .is_conflict = true});
+	} else if (strcmp(response->error_reason, "read_only") == 0) {
+		finish(slot, (struct operation_result){
+				     403, .error = "rumor-consul has only rumord's "
+						   "read-only socket; grant "
+						   "it access with control.rules, see "
+						   "rumor-consul(8)"});
 	} else if (response->result != RUMOR_OK && !is_missing) {
 		finish(slot, (struct operation_result){status_of(response),
 				     .error = response->error_text});

@@ -164,6 +164,7 @@ complete(struct options *options)
 		return mem_format(
 			"invalid listen address '%s': expected IP:PORT or unix:PATH",
 			options->listen);
+	settings->accepts_any_host = options->place.path != NULL;
 	if (!instance_is_label(settings->datacenter))
 		return mem_format(
 			"invalid datacenter '%s': expected " INSTANCE_LABEL_RULE,

@@ -12,6 +12,7 @@ struct consul_settings {
 	const char *datacenter;
 	const char **hosts; /* names that are allowed in the Host header */
 	size_t host_count;
+	bool accepts_any_host; /* on a Unix socket, which no browser reaches */
 
 	char *token; /* NULL if no request needs one */
 	bool reads_need_token;
