@@ -23,6 +23,16 @@ command -v npm >/dev/null || FULL_TEST_PACKAGES+=(npm)
 # Tests need programs of these, but not the services that installing them would start.
 UNPACKED_PACKAGES=(etcd-client etcd-server nginx prometheus)
 
+# The Consul clients that tests/system/consul-clients/fetch obtains. Installing Ansible would
+# compile 250 MB of modules, so only the libraries that it and python3-consul import are installed.
+CONSUL_UNPACKED_PACKAGES=(ansible ansible-core python3-consul)
+FULL_TEST_PACKAGES+=(
+	python3-cryptography python3-jinja2 python3-packaging python3-requests python3-resolvelib
+	python3-six python3-yaml
+)
+# tests/system/consul-compare.test records the responses of this version of Consul.
+CONSUL_CONDA_PACKAGES=(consul=1.7.3 prometheus traefik)
+
 # For `make bench`. The servers are unpacked too, so that no service starts.
 BENCH_PACKAGES=(
 	bind9-dnsutils dnsmasq-base e2fsprogs gnuplot-nox hyperfine iproute2 jq libcap-ng0 libdnssec9

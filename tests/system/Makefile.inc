@@ -15,6 +15,8 @@ SHORT_SYSTEM_TESTS = \
 	tests/system/audit.test \
 	tests/system/commands.test \
 	tests/system/concurrent-writes.test \
+	tests/system/consul.test \
+	tests/system/consul-limits.test \
 	tests/system/control.test \
 	tests/system/copied-state.test \
 	tests/system/diff.test \
@@ -63,6 +65,7 @@ LONG_SYSTEM_TESTS = \
 	tests/hosts/addresses.test \
 	tests/hosts/balancer.test \
 	tests/hosts/clocks.test \
+	tests/hosts/consul.test \
 	tests/hosts/crowds.test \
 	tests/hosts/dead-neighbours.test \
 	tests/hosts/discovery.test \
@@ -133,6 +136,8 @@ LONG_SYSTEM_TESTS = \
 SANITIZED_SYSTEM_TESTS = \
 	tests/hosts/discovery.test \
 	tests/hosts/rotation.test \
+	tests/system/consul.test \
+	tests/system/consul-limits.test \
 	tests/system/control.test \
 	tests/system/exec.test \
 	tests/system/five-nodes.test \
@@ -157,6 +162,21 @@ SANITIZED_SYSTEM_TESTS = \
 # files and name lookups.
 THREAD_SYSTEM_TESTS = tests/system/commands.test tests/system/history.test
 
+# Real Consul clients, and Consul itself: make check-system SYSTEM_TESTS='$(CONSUL_TESTS)'.
+# They are downloaded into the directory $CONSUL_CLIENTS, by default consul-clients/.
+CONSUL_TESTS = tests/system/consul-clients.test tests/system/consul-compare.test
+EXTRA_DIST += $(CONSUL_TESTS) \
+	tests/system/consul-clients/.npmrc \
+	tests/system/consul-clients/client.mjs \
+	tests/system/consul-clients/client.py \
+	tests/system/consul-clients/compare.py \
+	tests/system/consul-clients/fetch \
+	tests/system/consul-clients/lib.sh \
+	tests/system/consul-clients/package-lock.json \
+	tests/system/consul-clients/package.json \
+	tests/system/consul-clients/playbook.yml \
+	tests/system/consul-clients/requests
+
 # The packages on hosts that boot systemd: make check-system SYSTEM_TESTS='$(BOOTED_TESTS)'.
 # tests/system/packages.test makes them, in the directory $PACKAGES.
 BOOTED_TESTS = \
@@ -174,7 +194,7 @@ BOOTED_TESTS = \
 
 EXTRA_DIST += $(SYSTEM_TESTS) tests/system/packages.test $(BOOTED_TESTS) \
 	tests/hosts/README.md tests/hosts/lib.sh tests/hosts/name-server tests/system/lib.sh \
-	tests/system/release.sh \
+	tests/system/release.sh tests/system/consul.sh tests/system/consul-load \
 	tests/hosts/dns.sh tests/hosts/http-load tests/hosts/newcomer.sh tests/hosts/releases.sh \
 	tests/systemd/lib.sh tests/systemd/README.md tests/systemd/hosts tests/systemd/tree \
 	tests/systemd/guide.sh tests/systemd/recipes.sh \
