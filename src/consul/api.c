@@ -104,8 +104,6 @@ api_handle(struct evhttp_request *request, void *context)
 	struct api *api = context;
 	const struct consul_settings *settings = api->settings;
 
-	/* Any member can write a value, so a browser must never run one. */
-	http_set_header(request, "X-Content-Type-Options", "nosniff");
 	if (!persistence_admit(request))
 		http_respond_text(request, 400,
 			"invalid request: expected one Content-Length, or chunked "

@@ -37,10 +37,24 @@ claim_descriptors(void)
 	return count >= 2 * RESERVED_COUNT ? count - RESERVED_COUNT : count / 2;
 }
 
+/* evhttp changes the events of a connection six times for each request. */
+static struct event_base *
+new_batching_base(void)
+{
+	struct event_config *config = event_config_new();
+
+	event_config_set_flag(config, EVENT_BASE_FLAG_EPOLL_USE_CHANGELIST);
+
+	struct event_base *base = event_base_new_with_config(config);
+
+	event_config_free(config);
+	return base;
+}
+
 static int
 run(struct options *options)
 {
-	struct event_base *base = event_base_new();
+	struct event_base *base = new_batching_base();
 	int descriptor_count = claim_descriptors();
 
 	/* The other connections stay available to requests that do not wait. */

@@ -108,9 +108,11 @@ set_index_headers(const struct pending_read *read, uint64_t index)
 	set_number(read->request, "X-Consul-Index", index);
 	http_set_header(
 		read->request, "X-Consul-KnownLeader", is_current ? "true" : "false");
-	set_number(read->request, "X-Consul-LastContact",
-		is_current ? 0
-			   : (clock_us(CLOCK_MONOTONIC) - feed->contact_us) / MS_US);
+	if (is_current)
+		http_set_header(read->request, "X-Consul-LastContact", "0");
+	else
+		set_number(read->request, "X-Consul-LastContact",
+			(clock_us(CLOCK_MONOTONIC) - feed->contact_us) / MS_US);
 }
 
 /* Returns false for 404. */
@@ -149,11 +151,19 @@ respond(struct pending_read *read, uint64_t index)
 	char *body = NULL;
 	size_t len = 0;
 	FILE *stream = mem_open_stream(&body, &len);
+	char buffer[BUFSIZ];
+
+	/* Allocating one of this size makes glibc merge all its small free blocks. */
+	(void)setvbuf(stream, buffer, _IOFBF, sizeof(buffer));
+
 	bool is_found = write_body(read, stream);
 
 	(void)fclose(stream);
 	if (!query_is_about_self(query))
 		set_index_headers(read, index);
+	/* Any member can write a value, so a browser must never run one. */
+	if (is_raw)
+		http_set_header(request, "X-Content-Type-Options", "nosniff");
 	if (is_found)
 		http_set_header(
 			request, "Content-Type", is_raw ? HTTP_TEXT : HTTP_JSON);
