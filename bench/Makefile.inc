@@ -4,6 +4,7 @@
 # The simulations come last, since they alone do not need an idle machine.
 BENCHMARKS = \
 	bench/accuracy.test \
+	bench/consul.test \
 	bench/history.test \
 	bench/hub.test \
 	bench/keys.test \

@@ -51,8 +51,8 @@ Requires:       %{name}%{?_isa} = %{version}-%{release}
 rumord is a gossip daemon with an eventually consistent key-value store.
 
 This package serves the cluster's keys and services through a subset of
-Consul's HTTP API, for programs such as consul-template, Prometheus, Traefik
-and Ansible. It has no sessions, locks, transactions or registration.
+Consul's HTTP API, for programs such as Prometheus, Traefik and Ansible.
+It has no sessions, locks, transactions or registration.
 
 The service is installed disabled. By default it is read-only, and accepts
 only local connections.
