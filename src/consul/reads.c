@@ -84,6 +84,9 @@ refuse(struct pending_read *read, int status, const char *why)
 
 	if (status == 429 || status == 503)
 		http_set_header(request, "Retry-After", "1");
+	/* Otherwise the refused clients would hold the remaining connections. */
+	if (status == 429)
+		http_set_header(request, "Connection", "close");
 	stop_waiting(read);
 	http_respond_text(request, status, why);
 	read_free(read);
