@@ -40,6 +40,16 @@ method_of(const struct evhttp_request *request)
 	return command == EVHTTP_REQ_DELETE ? QUERY_DELETE : QUERY_OTHER;
 }
 
+/* libevent also finds a host in a path that begins with two slashes, which are merged
+ * here. */
+static const char *
+target_host_of(const struct evhttp_request *request)
+{
+	const struct evhttp_uri *uri = evhttp_request_get_evhttp_uri(request);
+
+	return evhttp_uri_get_scheme(uri) != NULL ? evhttp_uri_get_host(uri) : NULL;
+}
+
 /* Returns why the client may not make the query, or NULL. */
 static const char *
 find_denial(const struct consul_settings *settings, struct evhttp_request *request,
@@ -109,8 +119,8 @@ api_handle(struct evhttp_request *request, void *context)
 			"invalid request: expected one Content-Length, or chunked "
 			"encoding");
 	else if (!settings->accepts_any_host &&
-		 !request_host_is_allowed(
-			 request, settings->hosts, settings->host_count))
+		 !request_host_is_allowed(request, target_host_of(request),
+			 settings->hosts, settings->host_count))
 		http_respond_text(request, 403,
 			"unknown host name; allow it with rumor-consul --host");
 	else if (!target_is_valid(evhttp_request_get_uri(request)))

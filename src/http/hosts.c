@@ -29,16 +29,12 @@ host_is_allowed(const char *host, const char *const *names, size_t name_count)
 }
 
 bool
-request_host_is_allowed(
-	struct evhttp_request *request, const char *const *names, size_t name_count)
+request_host_is_allowed(struct evhttp_request *request, const char *target_host,
+	const char *const *names, size_t name_count)
 {
-	const struct evhttp_uri *uri = evhttp_request_get_evhttp_uri(request);
-	/* libevent also finds a host in a path that begins with two slashes. */
-	const char *first =
-		evhttp_uri_get_scheme(uri) != NULL ? evhttp_uri_get_host(uri) : NULL;
 	const char *header =
 		evhttp_find_header(evhttp_request_get_input_headers(request), "Host");
 
-	return host_is_allowed(first, names, name_count) &&
+	return host_is_allowed(target_host, names, name_count) &&
 	       host_is_allowed(header, names, name_count);
 }

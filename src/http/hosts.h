@@ -17,6 +17,7 @@ struct evhttp_request;
  */
 bool host_is_allowed(const char *host, const char *const *names, size_t name_count);
 
-/* The same for both the header and the first line of a request. */
-bool request_host_is_allowed(
-	struct evhttp_request *request, const char *const *names, size_t name_count);
+/* The same for both a request's header and the host in its target, which may be NULL.
+ */
+bool request_host_is_allowed(struct evhttp_request *request, const char *target_host,
+	const char *const *names, size_t name_count);

@@ -391,12 +391,13 @@ void
 site_answer(struct evhttp_request *request, void *context)
 {
 	struct site *site = context;
-	const char *path = evhttp_uri_get_path(evhttp_request_get_evhttp_uri(request));
+	const struct evhttp_uri *uri = evhttp_request_get_evhttp_uri(request);
+	const char *path = evhttp_uri_get_path(uri);
 
 	for (size_t i = 0; i < sizeof(headers) / sizeof(headers[0]); i++)
 		http_set_header(request, headers[i][0], headers[i][1]);
-	if (request_host_is_allowed(
-		    request, site->settings->hosts, site->settings->host_count))
+	if (request_host_is_allowed(request, evhttp_uri_get_host(uri),
+		    site->settings->hosts, site->settings->host_count))
 		show(site, request, path == NULL || path[0] == '\0' ? "/" : path);
 	else
 		http_respond_line(request, 403,
