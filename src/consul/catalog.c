@@ -60,11 +60,8 @@ catalog_set_key(struct catalog *catalog, const char *key, struct bytes value)
 void
 catalog_delete_key(struct catalog *catalog, const char *key, uint64_t mono_ms)
 {
-	json_t *item = json_object_get(catalog->items, key);
-
-	if (catalog->isolation.keep_ms != 0 && item != NULL &&
-		registry_kind_of(item) == REGISTRY_ENTRY)
-		isolation_note_removal(&catalog->isolation, key, item, mono_ms);
+	isolation_note_removal(&catalog->isolation, key,
+		json_object_get(catalog->items, key), mono_ms);
 	json_object_del(catalog->items, key);
 }
 
@@ -152,15 +149,8 @@ static json_t *
 list_instances(const struct catalog *catalog, const json_t *member_states)
 {
 	json_t *items = json_copy(catalog->items);
-	const char *key;
-	json_t *item;
 
-	/* The registrars of kept entries cannot learn of maintenance. */
-	json_object_foreach(catalog->isolation.kept, key, item)
-	{
-		if (registry_find_maintenance(catalog->items, item) == NULL)
-			json_object_set(items, key, item);
-	}
+	isolation_add_kept(items, catalog->isolation.kept, catalog->items);
 
 	json_t *instances = registry_instances(items, member_states);
 

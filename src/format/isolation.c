@@ -8,6 +8,7 @@
 #include "base/units.h"
 #include "format/field.h"
 #include "format/member_states.h"
+#include "format/registry.h"
 
 /* A node that is cut off declares the others dead one after another. */
 #define LOOKBACK_MS 30000
@@ -34,10 +35,26 @@ isolation_fini(struct isolation *isolation)
 
 void
 isolation_note_removal(
-	struct isolation *isolation, const char *key, json_t *instance, uint64_t now_ms)
+	struct isolation *isolation, const char *key, json_t *item, uint64_t now_ms)
 {
-	json_object_set_new(isolation->removed, key,
-		json_pack("[O I]", instance, (json_int_t)now_ms));
+	if (isolation->keep_ms != 0 && item != NULL &&
+		registry_kind_of(item) == REGISTRY_ENTRY)
+		json_object_set_new(isolation->removed, key,
+			json_pack("[O I]", item, (json_int_t)now_ms));
+}
+
+/* The registrars of kept entries cannot learn of maintenance. */
+void
+isolation_add_kept(json_t *entries, json_t *kept, const json_t *items)
+{
+	const char *key;
+	json_t *entry;
+
+	json_object_foreach(kept, key, entry)
+	{
+		if (registry_find_maintenance(items, entry) == NULL)
+			json_object_set(entries, key, entry);
+	}
 }
 
 static void

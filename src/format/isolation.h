@@ -28,8 +28,13 @@ struct isolation {
 void isolation_init(struct isolation *isolation, uint64_t keep_ms);
 void isolation_fini(struct isolation *isolation);
 
-void isolation_note_removal(struct isolation *isolation, const char *key,
-	json_t *instance, uint64_t now_ms);
+/* `item` is what the key had in the registry, or NULL. Only entries count, and none
+ * while `keep_ms` is 0. */
+void isolation_note_removal(
+	struct isolation *isolation, const char *key, json_t *item, uint64_t now_ms);
+
+/* Adds those of `kept`, which may be NULL, that the registry's items do not disable. */
+void isolation_add_kept(json_t *entries, json_t *kept, const json_t *items);
 
 /* Updates `kept`. Returns a message for the log when keeping begins or ends, and
  * otherwise NULL. `member_states` must have been read after the last removal. */

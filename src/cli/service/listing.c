@@ -12,6 +12,7 @@
 #include "client/rumor.h"
 #include "format/field.h"
 #include "format/instance.h"
+#include "format/isolation.h"
 #include "format/registry.h"
 
 /* --- formats --- */
@@ -199,12 +200,7 @@ select_instances(const struct listing *listing)
 	const char *key;
 	json_t *item;
 
-	/* The registrars of kept entries cannot learn of maintenance. */
-	json_object_foreach(listing->kept, key, item)
-	{
-		if (registry_find_maintenance(listing->items, item) == NULL)
-			json_object_set(entries, key, item);
-	}
+	isolation_add_kept(entries, listing->kept, listing->items);
 	json_object_foreach(listing->items, key, item)
 	{
 		if (registry_kind_of(item) == REGISTRY_ENTRY)

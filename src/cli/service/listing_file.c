@@ -21,7 +21,6 @@
 #include "cli/run/supervisor.h"
 #include "client/rumor.h"
 #include "format/isolation.h"
-#include "format/registry.h"
 #include "os/file.h"
 
 /* Long enough to collect the entries of one host that has died. */
@@ -156,11 +155,8 @@ schedule_write(struct keeper *keeper)
 static void
 remove_item(struct keeper *keeper, const char *key)
 {
-	json_t *item = json_object_get(keeper->listing->items, key);
-
-	if (keeper->isolation.keep_ms != 0 && item != NULL &&
-		registry_kind_of(item) == REGISTRY_ENTRY)
-		isolation_note_removal(&keeper->isolation, key, item, loop_now());
+	isolation_note_removal(&keeper->isolation, key,
+		json_object_get(keeper->listing->items, key), loop_now());
 	listing_remove(keeper->listing, key);
 }
 

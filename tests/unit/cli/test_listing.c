@@ -117,7 +117,7 @@ tear_down(void)
 static void
 remove_at(const char *node, uint64_t now_ms)
 {
-	json_t *removed = json_pack("{ss}", "node", node);
+	json_t *removed = json_pack("{ss ss}", "node", node, "address", "192.0.2.1");
 
 	isolation_note_removal(&isolation, node, removed, now_ms);
 	json_decref(removed);
