@@ -59,8 +59,7 @@ find_denial(const struct consul_settings *settings, struct evhttp_request *reque
 
 	if (is_write && !settings->allows_writes)
 		return "Permission denied: rumor-consul is read-only; use rumor set, "
-		       "or "
-		       "start it with --allow-writes";
+		       "or start it with --allow-writes";
 	if ((is_write || settings->reads_need_token) &&
 		!token_is_presented(settings->token,
 			evhttp_request_get_input_headers(request), query->token))
@@ -73,7 +72,7 @@ serve(struct api *api, struct evhttp_request *request, struct query *query)
 {
 	const struct consul_settings *settings = api->settings;
 	const char *denial = find_denial(settings, request, query);
-	bool is_listing = query->endpoint != QUERY_KV || query_has_prefix(query);
+	bool is_listing = !query_is_single_key(query);
 
 	if (denial != NULL)
 		http_respond_text(request, 403, denial);

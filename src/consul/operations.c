@@ -22,6 +22,10 @@
 #define TIMEOUT_US (5 * SECOND_US)
 #define DEADLINE_CHECK_US (100 * MS_US)
 
+#define READ_ONLY_ERROR                                                          \
+	"rumor-consul has only rumord's read-only socket; grant it access with " \
+	"control.rules, see rumor-consul(8)"
+
 struct operation {
 	STAILQ_ENTRY(operation) entry;
 	enum operation_kind kind;
@@ -123,11 +127,7 @@ on_response(void *context, const struct rumor_response *response)
 			json_object_get(operation->params, "if_version") != NULL)) {
 		finish(slot, (struct operation_result){200, .is_conflict = true});
 	} else if (strcmp(response->error_reason, "read_only") == 0) {
-		finish(slot, (struct operation_result){
-				     403, .error = "rumor-consul has only rumord's "
-						   "read-only socket; grant "
-						   "it access with control.rules, see "
-						   "rumor-consul(8)"});
+		finish(slot, (struct operation_result){403, .error = READ_ONLY_ERROR});
 	} else if (response->result != RUMOR_OK && !is_missing) {
 		finish(slot, (struct operation_result){status_of(response),
 				     .error = response->error_text});

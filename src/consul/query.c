@@ -357,6 +357,12 @@ query_has_prefix(const struct query *query)
 }
 
 bool
+query_is_single_key(const struct query *query)
+{
+	return query->endpoint == QUERY_KV && !query_has_prefix(query);
+}
+
+bool
 query_is_about_self(const struct query *query)
 {
 	return query->endpoint >= QUERY_DATACENTERS;

@@ -77,4 +77,5 @@ void query_fini(struct query *query);
 /* Whether `name` is a prefix of keys. */
 bool query_has_prefix(const struct query *query);
 
+bool query_is_single_key(const struct query *query);
 bool query_is_about_self(const struct query *query);

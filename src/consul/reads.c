@@ -149,8 +149,7 @@ respond(struct pending_read *read, uint64_t index)
 {
 	const struct query *query = &read->query;
 	struct evhttp_request *request = read->request;
-	bool is_raw = query->endpoint == QUERY_KV && query->is_raw &&
-		      !query_has_prefix(query);
+	bool is_raw = query->is_raw && query_is_single_key(query);
 	char *body = NULL;
 	size_t len = 0;
 	FILE *stream = mem_open_stream(&body, &len);
@@ -237,7 +236,7 @@ static void
 ask_quorum(struct pending_read *read)
 {
 	const struct query *query = &read->query;
-	bool is_key = query->endpoint == QUERY_KV && !query_has_prefix(query);
+	bool is_key = query_is_single_key(query);
 
 	stop_waiting(read);
 	operations_start(read->reads->operations,
