@@ -29,6 +29,7 @@ include src/os/Makefile.inc
 include src/wire/Makefile.inc
 include src/seal/Makefile.inc
 include src/gossip/Makefile.inc
+include src/rotation/Makefile.inc
 include src/sim/Makefile.inc
 include src/net/Makefile.inc
 include src/storage/Makefile.inc

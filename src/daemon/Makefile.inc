@@ -18,10 +18,7 @@ libdaemon_la_SOURCES = \
 	%D%/keyring/drops.c %D%/keyring/drops.h %D%/keyring/key_changes.c %D%/keyring/key_changes.h \
 	%D%/keyring/key_comments.c %D%/keyring/key_comments.h \
 	%D%/keyring/key_file.c %D%/keyring/key_file.h \
-	%D%/keyring/key_forgotten.c %D%/keyring/key_forgotten.h \
-	%D%/keyring/key_grace.c %D%/keyring/key_grace.h \
-	%D%/keyring/key_history.c %D%/keyring/key_history.h \
-	%D%/keyring/key_retirement.c %D%/keyring/key_retirement.h \
+	%D%/keyring/key_history_file.c %D%/keyring/key_history_file.h \
 	%D%/keyring/keys.c %D%/keyring/keys.h \
 	%D%/loop/driver.c %D%/loop/driver.h %D%/loop/notices.c %D%/loop/notices.h \
 	%D%/loop/quorum_log.c %D%/loop/quorum_log.h %D%/loop/turns.c %D%/loop/turns.h \
@@ -32,5 +29,5 @@ libdaemon_la_SOURCES = \
 
 sbin_PROGRAMS += rumord
 rumord_SOURCES = src/daemon/main.c
-rumord_LDADD = libdaemon.la libcontrol.la libconf.la libnet.la libseal.la libstorage.la libcore.la libbase.la \
-	$(LIBEVENT_LIBS) $(JANSSON_LIBS) $(LMDB_LIBS)
+rumord_LDADD = libdaemon.la libcontrol.la libconf.la libnet.la librotation.la libseal.la \
+	libstorage.la libcore.la libbase.la $(LIBEVENT_LIBS) $(JANSSON_LIBS) $(LMDB_LIBS)

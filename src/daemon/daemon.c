@@ -477,7 +477,7 @@ look_around(struct daemon *daemon)
 	if (now_us < daemon->look_at_us)
 		return;
 	daemon->look_at_us = now_us + LOOK_INTERVAL_US;
-	drops_look(&daemon->drops, &daemon->driver, &daemon->keys.history);
+	drops_look(&daemon->drops, &daemon->driver, &daemon->keys.rotation.history);
 	/* The limit may change, or be near. */
 	memory_guard();
 	update_manager(daemon);

@@ -227,7 +227,7 @@ keyring_receive(struct keyring *keyring, const struct key *over, uint32_t number
 }
 
 enum err
-keyring_make(struct keyring *keyring)
+keyring_make_from(struct keyring *keyring, const uint8_t random[KEY_SECRET_SIZE])
 {
 	uint32_t number = keyring->count > 0 ? keyring->keys[0].number : 0;
 	uint8_t secret[KEY_SECRET_SIZE];
@@ -235,11 +235,24 @@ keyring_make(struct keyring *keyring)
 
 	if (number == UINT32_MAX)
 		return ERR_TOO_LARGE;
+	memcpy(secret, random, sizeof(secret));
 	do {
-		randombytes_buf(secret, sizeof(secret));
 		err = keyring_add(keyring, number + 1, KEY_SHARED, secret);
+		sodium_increment(secret, sizeof(secret));
 	} while (err == ERR_DUPLICATE);
 	sodium_memzero(secret, sizeof(secret));
+	return err;
+}
+
+enum err
+keyring_make(struct keyring *keyring)
+{
+	uint8_t random[KEY_SECRET_SIZE];
+	enum err err;
+
+	randombytes_buf(random, sizeof(random));
+	err = keyring_make_from(keyring, random);
+	sodium_memzero(random, sizeof(random));
 	return err;
 }
 

@@ -99,6 +99,10 @@ MUST_CHECK enum err keyring_receive(struct keyring *keyring, const struct key *o
 /* Adds a new random key that is better than all others. */
 MUST_CHECK enum err keyring_make(struct keyring *keyring);
 
+/* The same with the caller's random bytes. */
+MUST_CHECK enum err keyring_make_from(
+	struct keyring *keyring, const uint8_t random[KEY_SECRET_SIZE]);
+
 /* All keys are on disk now, or there is no disk to keep them on. */
 void keyring_keep(struct keyring *keyring);
 

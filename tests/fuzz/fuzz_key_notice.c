@@ -3,8 +3,8 @@
 
 #include "base/bytes.h"
 #include "base/pack.h"
-#include "daemon/keyring/key_forgotten.h"
-#include "daemon/keyring/key_grace.h"
+#include "rotation/key_forgotten.h"
+#include "rotation/key_grace.h"
 #include "fuzz.h"
 
 /*

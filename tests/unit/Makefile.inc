@@ -60,6 +60,7 @@ UNIT_TESTS = \
 	%D%/gossip/test_changelog %D%/gossip/test_touch \
 	%D%/seal/test_keyring %D%/seal/test_packet %D%/seal/test_sealed_stream \
 	%D%/seal/test_sealer \
+	%D%/rotation/test_key_forgotten %D%/rotation/test_key_grace \
 	%D%/net/test_host_addresses %D%/net/test_resolver %D%/net/test_sockaddr \
 	%D%/net/test_strangers %D%/net/test_tcp %D%/net/test_tcp_stream %D%/net/test_udp \
 	%D%/storage/test_history %D%/storage/test_provenance \
@@ -80,8 +81,8 @@ UNIT_TESTS = \
 	%D%/control/test_metrics %D%/control/test_reply %D%/control/test_seats \
 	%D%/control/test_verdict \
 	%D%/daemon/test_accept_rule %D%/daemon/test_clock_row %D%/daemon/test_file_writer \
-	%D%/daemon/test_invitation %D%/daemon/test_key_file %D%/daemon/test_key_forgotten \
-	%D%/daemon/test_key_grace %D%/daemon/test_key_history %D%/daemon/test_keys_check \
+	%D%/daemon/test_invitation %D%/daemon/test_key_file \
+	%D%/daemon/test_key_history %D%/daemon/test_keys_check \
 	%D%/daemon/test_peers_file %D%/daemon/test_quorum_log %D%/daemon/test_turns \
 	%D%/client/test_client %D%/client/test_client_calls %D%/client/test_client_keys \
 	%D%/client/test_client_async %D%/client/test_client_fork \

@@ -7,6 +7,7 @@
 
 #include "base/bytes.h"
 #include "base/err.h"
+#include "format/key_change.h"
 
 /*
  * The keys that the traffic of the cluster is sealed with, as programs see them. The
@@ -27,14 +28,6 @@ struct key_view {
 	const char *absent[KEY_VIEW_ABSENT_MAX]; /* valid until the end of the turn */
 	size_t absent_count;
 	bool has_more_absent;
-};
-
-enum key_change {
-	KEY_CHANGE_ROTATE,   /* makes a new key, which members bring to each other */
-	KEY_CHANGE_ADD,      /* adds the key in the text, a line as in a key file */
-	KEY_CHANGE_USE,      /* seals with the spare key that the text names */
-	KEY_CHANGE_USE_ONLY, /* the same for any key, and removes all others */
-	KEY_CHANGE_REMOVE,   /* removes the key that the text names */
 };
 
 #define KEY_REASON_SIZE 512

@@ -7,7 +7,7 @@
 #include "base/address.h"
 #include "base/now.h"
 #include "control/health/verdict.h"
-#include "daemon/keyring/key_history.h"
+#include "rotation/key_history.h"
 #include "daemon/loop/driver.h"
 #include "gossip/request.h"
 #include "net/tcp.h"

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "daemon/keyring/keys.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <syslog.h>
@@ -13,7 +12,12 @@
 #include "control/api/control.h"
 #include "daemon/keyring/key_comments.h"
 #include "daemon/keyring/key_file.h"
-#include "daemon/keyring/key_grace.h"
+#include "base/bytes.h"
+#include "base/pack.h"
+#include "daemon/keyring/key_history_file.h"
+#include "net/udp.h"
+#include "rotation/key_history.h"
+#include "rotation/key_outputs.h"
 #include "daemon/loop/driver.h"
 #include "os/log.h"
 #include "seal/keyring.h"
@@ -24,13 +28,6 @@
 /* The file beside the state, and the credential of systemd. */
 #define FILE_NAME "key"
 #define CREDENTIAL_NAME "rumord.key"
-
-/* How long members can have the disk write what they give, and how long one that has
- * refused is left alone. */
-#define WRITE_INTERVAL_US (1 * SECOND_US)
-#define RETRY_INTERVAL_US (10 * SECOND_US)
-
-#define LOOK_INTERVAL_US (1 * SECOND_US)
 
 /* --- opening --- */
 
@@ -85,18 +82,6 @@ write_advice(const struct keys *keys, enum err result)
 	return "";
 }
 
-/* The disk is tried again later. */
-static void
-tell_refused(struct keys *keys, enum err result, const char *reason)
-{
-	if (!keys->has_warned)
-		log_message(LOG_WARNING,
-			"cannot save the new cluster keys, retrying: %s%s", reason,
-			write_advice(keys, result));
-	keys->has_warned = true;
-	keys->is_changed = true;
-}
-
 /* Makes the first key. If another daemon has made the file at the same time, its key
  * counts. */
 static enum err
@@ -126,7 +111,8 @@ make_first(struct keys *keys, char *reason)
 	/* A full disk keeps nobody from running. But who has named the file
 	 * wants the key that belongs there, and no other. */
 	if (err == ERR_IO && keys->conf->security.key_file[0] == '\0') {
-		tell_refused(keys, err, why);
+		rotation_note_unsaved(&keys->rotation, why);
+		keys_flush(keys);
 		keys->is_refused = true;
 		return ERR_OK;
 	}
@@ -180,135 +166,122 @@ keys_open(struct keys *keys, const struct conf *conf, const char *folder,
 	return err;
 }
 
-/* --- writing --- */
-
-/* The keys of `next` count from now on. */
-static void
-take_next(struct keys *keys)
-{
-	const struct key *old = keyring_best(keys->keyring);
-	uint64_t old_name = old->name;
-	const struct key *best;
-
-	keys->is_refused = false;
-	keys->has_warned = false;
-	keyring_keep(keys->next);
-	keyring_replace(keys->keyring, keys->next);
-	best = keyring_best(keys->keyring);
-	if (best->name != old_name)
-		log_message(LOG_NOTICE, "encrypting with key %" PRIu32, best->number);
-	key_history_note(&keys->history, keys->keyring);
-	/* The response to a rotation names the absent members. */
-	if (keys->change_is_open)
-		retirement_collect(&keys->retirement);
-}
+/* --- the outputs of the rotation --- */
 
 static void
-end_change(struct keys *keys, enum err result, const char *reason)
+end_write(struct keys *keys, enum err result, const char *reason)
 {
-	if (keys->change_is_open) {
-		keys->change_is_open = false;
+	char *advised = mem_format(
+		"%s%s", reason, result != ERR_OK ? write_advice(keys, result) : "");
+	bool was_open = keys->rotation.change_is_open;
+
+	if (result == ERR_OK)
+		keys->is_refused = false;
+	rotation_keys_written(&keys->rotation, result, advised, keys->driver->now);
+	if (was_open) {
 		keys->change_result = result;
-		explain(keys->change_reason, "%s%s", reason,
-			result != ERR_OK ? write_advice(keys, result) : "");
+		explain(keys->change_reason, "%s", advised);
 		control_wake(keys->driver->control);
-	} else if (result != ERR_OK) {
-		tell_refused(keys, result, reason);
-		keys->write_us = keys->driver->now.mono_us + RETRY_INTERVAL_US;
 	}
+	free(advised);
 }
 
 static void
-on_written(void *context, enum err result, const char *reason)
+on_keys_written(void *context, enum err result, const char *reason)
+{
+	end_write(context, result, reason);
+	keys_flush(context);
+}
+
+static void
+on_history_written(void *context, enum err result, const char *reason)
 {
 	struct keys *keys = context;
 
-	if (keys->next != NULL && result == ERR_OK)
-		take_next(keys);
-	keys->is_replaced = keys->next == NULL && result == ERR_OK;
-	keyring_free(keys->next);
-	keys->next = NULL;
-	end_change(keys, result, reason);
+	rotation_history_written(&keys->rotation, result, reason);
+	keys_flush(keys);
 }
 
-/* Returns a key that still has a grace period although it may be compromised, or NULL.
- */
-static const struct key *
-find_distrusted(const struct keys *keys, const struct keyring *keyring)
-{
-	for (size_t i = 0; i < keyring_count(keyring); i++) {
-		const struct key *key = keyring_at(keyring, i);
-
-		if (graces_find(&keys->history.graces, key->name) != NULL &&
-			key_is_distrusted(keyring, key))
-			return key;
-	}
-	return NULL;
-}
-
-void
-keys_write(struct keys *keys, struct keyring *next)
+static void
+write_keys(struct keys *keys)
 {
 	struct file files[FILES_MAX] = {{0}};
 
-	for (const struct key *key; (key = find_distrusted(keys, next)) != NULL;) {
-		if (!keys->has_warned)
-			log_message(LOG_NOTICE,
-				"removing key %" PRIu32
-				": a manually added key ends its grace period",
-				key->number);
-		keyring_revoke(next, key->name);
-	}
-	keys->next = next;
 	if (keys->path == NULL) {
-		on_written(keys, ERR_OK, "");
+		end_write(keys, ERR_OK, "");
 		return;
 	}
 	files[0].path = mem_copy_string(keys->path);
-	files[0].text = key_file_text(next, keys->comments);
+	files[0].text = key_file_text(keys->rotation.next, keys->comments);
 	file_writer_start(keys->writer, files);
 }
 
-/* --- what members change --- */
-
-/* Only who manages the credential can put a new key there. */
 static void
-tell_given(struct keys *keys)
+write_history(struct keys *keys, struct bytes bytes)
 {
-	if (keys->is_changed)
-		log_message(LOG_WARNING,
-			"the cluster has a new key, but this host still uses the old "
-			"one; copy the key file from a trusted host into the "
-			"credential " CREDENTIAL_NAME " and restart rumord");
-	keys->is_changed = false;
+	struct file files[FILES_MAX] = {{0}};
+
+	if (keys->history_path == NULL) {
+		rotation_history_written(&keys->rotation, ERR_OK, "");
+		return;
+	}
+	files[0] = key_history_file(keys->history_path, bytes);
+	file_writer_start(keys->history_writer, files);
 }
+
+static void
+perform(struct keys *keys, const struct key_output *output)
+{
+	struct bytes bytes = bytes_of(output->bytes, output->len);
+
+	switch (output->kind) {
+	case KEY_OUTPUT_KEYS:
+		write_keys(keys);
+		break;
+	case KEY_OUTPUT_HISTORY:
+		write_history(keys, bytes);
+		break;
+	case KEY_OUTPUT_PACKET:
+		udp_send(keys->driver->udp, &output->to, bytes);
+		if (output->next == NULL || output->next->kind != KEY_OUTPUT_PACKET)
+			udp_flush(keys->driver->udp);
+		break;
+	case KEY_OUTPUT_PINGED:
+		driver_flush(keys->driver);
+		break;
+	case KEY_OUTPUT_INFO:
+		log_message(LOG_INFO, "%s", output->bytes);
+		break;
+	case KEY_OUTPUT_NOTICE:
+		log_message(LOG_NOTICE, "%s", output->bytes);
+		break;
+	case KEY_OUTPUT_WARNING:
+		log_message(LOG_WARNING, "%s", output->bytes);
+		break;
+	}
+}
+
+void
+keys_flush(struct keys *keys)
+{
+	struct key_output *output;
+
+	while ((output = key_outputs_take(&keys->rotation.outputs)) != NULL) {
+		perform(keys, output);
+		free(output);
+	}
+}
+
+/* --- its inputs --- */
 
 static bool
-may_write(const struct keys *keys, struct now now)
+on_notice(void *context, const struct key *over, struct bytes body,
+	struct writer *response)
 {
-	return !keys->is_given && now.mono_us >= keys->write_us &&
-	       !file_writer_is_busy(keys->writer);
-}
+	struct keys *keys = context;
 
-static void
-remove_outdated(struct keys *keys, struct now now)
-{
-	const struct key *key = retirement_look(&keys->retirement);
-	struct keyring *next;
-
-	if (keys->is_changed || !may_write(keys, now))
-		return;
-	keys->is_changed = find_distrusted(keys, keys->keyring) != NULL;
-	if (key == NULL)
-		return;
-	log_message(LOG_NOTICE, "removing key %" PRIu32 ": all members use a newer one",
-		key->number);
-	next = keyring_copy(keys->keyring);
-	if (key_is_distrusted(keys->keyring, key))
-		keyring_revoke(next, key->name);
-	else
-		keyring_remove(next, key->name);
-	keys_write(keys, next);
+	return rotation_take_notice(
+		&keys->rotation, over, body, response, keys->driver->now);
 }
 
 void
@@ -316,19 +289,8 @@ keys_turn(struct keys *keys, struct now now)
 {
 	if (keys->keyring == NULL || keys->is_replaced)
 		return;
-	keys->is_changed |= sealer_has_new_key(keys->driver->sealer);
-	if (keys->is_given)
-		tell_given(keys);
-	if (keys->is_changed && may_write(keys, now)) {
-		keys->is_changed = false;
-		keys->write_us = now.mono_us + WRITE_INTERVAL_US;
-		keys_write(keys, keyring_copy(keys->keyring));
-	}
-	if (now.mono_us >= keys->look_us) {
-		keys->look_us = now.mono_us + LOOK_INTERVAL_US;
-		remove_outdated(keys, now);
-	}
-	key_history_save(&keys->history, now);
+	rotation_turn(&keys->rotation, now);
+	keys_flush(keys);
 }
 
 /* --- start and end --- */
@@ -336,25 +298,54 @@ keys_turn(struct keys *keys, struct now now)
 void
 keys_start(struct keys *keys, struct driver *driver)
 {
+	struct rotation *rotation = &keys->rotation;
+
 	keys->driver = driver;
-	keys->writer = file_writer_new(driver->base, on_written, keys);
+	keys->writer = file_writer_new(driver->base, on_keys_written, keys);
 	if (keys->keyring == NULL)
 		return;
-	key_history_open(&keys->history, keys->folder, driver->now);
-	key_history_note(&keys->history, keys->keyring);
-	key_history_start(&keys->history, driver->base);
-	retirement_start(&keys->retirement, driver, &keys->history);
+	if (keys->folder != NULL) {
+		keys->history_path = mem_format("%s/" KEY_HISTORY_FILE, keys->folder);
+		keys->history_writer =
+			file_writer_new(driver->base, on_history_written, keys);
+		key_history_load(&rotation->history, keys->history_path, driver->now);
+	}
+	rotation->is_given = keys->is_given;
+	rotation_start(
+		rotation, driver->node, driver->sealer, keys->keyring, driver->now);
+	sealer_on_notice(driver->sealer, on_notice, keys);
+}
+
+/* Waits for the disk. */
+static void
+save_last_history(struct keys *keys)
+{
+	const struct key_history *history = &keys->rotation.history;
+	uint8_t data[KEY_HISTORY_SIZE_MAX];
+	struct writer writer = writer_of(data, sizeof(data));
+	char reason[STORAGE_REASON_SIZE];
+	struct file file;
+
+	key_history_write(history, keys->driver->now, &writer);
+	file = key_history_file(keys->history_path, writer_bytes(&writer));
+	if (file_write(&file, reason) != ERR_OK && history->graces.count > 0)
+		log_message(LOG_WARNING,
+			"cannot save the grace periods of old keys: %s", reason);
+	file_fini(&file);
 }
 
 void
 keys_close(struct keys *keys)
 {
-	if (keys->driver != NULL)
-		key_history_close(&keys->history, keys->driver->now);
+	file_writer_free(keys->history_writer);
+	if (keys->history_path != NULL &&
+		key_history_is_due_at_stop(&keys->rotation.history))
+		save_last_history(keys);
 	file_writer_free(keys->writer);
-	keyring_free(keys->next);
+	rotation_fini(&keys->rotation);
 	keyring_free(keys->keyring);
 	key_comments_free(keys->comments);
+	free(keys->history_path);
 	free(keys->path);
 	*keys = (struct keys){0};
 }

@@ -8,8 +8,7 @@
 #include "base/now.h"
 #include "conf/conf.h"
 #include "daemon/disk/file_writer.h"
-#include "daemon/keyring/key_history.h"
-#include "daemon/keyring/key_retirement.h"
+#include "rotation/rotation.h"
 #include "storage/storage.h"
 
 struct driver;
@@ -19,10 +18,8 @@ struct keyring;
 
 /*
  * The keys of the cluster, as this host keeps them: in the file that security.key_file
- * names, as a credential of systemd, or beside the state.
- *
- * Changed keys only count when they are on disk. So a node that crashes during a change
- * still has all keys that others have heard it with.
+ * names, as a credential of systemd, or beside the state. Connects their rotation to
+ * the files, the socket and the log.
  */
 struct keys {
 	struct keyring *keyring; /* NULL if nothing is sealed */
@@ -35,19 +32,14 @@ struct keys {
 
 	struct driver *driver; /* NULL before the start */
 	struct file_writer *writer;
-	struct keyring *next; /* being written, then it replaces the keyring */
-	bool is_changed;      /* by other members, and that is not on disk yet */
-	bool is_refused;      /* the first key is not on disk yet */
-	bool has_warned;      /* that the file cannot be written, which is retried */
-	bool is_replaced;     /* by those of an invitation, from the next start on */
-	uint64_t write_us;    /* when the key file may be written again */
-	uint64_t look_us;     /* when to look for keys to remove */
-	struct key_history history;
-	struct retirement retirement;
+	bool is_refused;  /* the first key is not on disk yet */
+	bool is_replaced; /* by those of an invitation, from the next start on */
+	struct rotation rotation;
+	char *history_path; /* NULL if the history is not saved */
+	struct file_writer *history_writer;
 
 	/* The last change that a program has asked for. */
 	uint64_t change_number;
-	bool change_is_open; /* it is being written */
 	enum err change_result;
 	char change_reason[STORAGE_REASON_SIZE];
 };
@@ -74,7 +66,5 @@ void keys_close(struct keys *keys);
  * more. To be called in each turn of the event loop. */
 void keys_turn(struct keys *keys, struct now now);
 
-/* Writes the keys of `next`, which is taken over, and then uses them. Keys in a
- * grace period are left out if a better key came by hand. Must not be called while the
- * writer is busy. */
-void keys_write(struct keys *keys, struct keyring *next);
+/* Carries out the outputs of the rotation: call it after an input. */
+void keys_flush(struct keys *keys);

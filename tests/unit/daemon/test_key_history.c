@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-#include "daemon/keyring/key_history.h"
+#include "daemon/keyring/key_history_file.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
-#include <event2/event.h>
-
+#include "rotation/key_history.h"
 #include "run.h"
 #include "seal/keyring.h"
 
@@ -20,8 +19,10 @@ static uint64_t old;
 static void
 set_up(void)
 {
-	struct event_base *base = event_base_new();
-	struct now now = {.wall_ms = 5000};
+	uint8_t data[KEY_HISTORY_SIZE_MAX];
+	struct writer writer = writer_of(data, sizeof(data));
+	char reason[STORAGE_REASON_SIZE];
+	struct file file;
 
 	ck_assert_ptr_nonnull(mkdtemp(folder));
 	snprintf(path, sizeof(path), "%s/" KEY_HISTORY_FILE, folder);
@@ -30,18 +31,18 @@ set_up(void)
 	ck_assert_int_eq(keyring_make(keyring), ERR_OK);
 	keyring_keep(keyring);
 	old = keyring_at(keyring, 1)->name;
-	key_history_open(&history, folder, now);
-	key_history_start(&history, base);
 	key_history_note(&history, keyring);
 	graces_add(&history.graces, old, "away");
-	key_history_close(&history, now);
-	event_base_free(base);
+	key_history_write(&history, (struct now){.wall_ms = 5000}, &writer);
+	file = key_history_file(path, writer_bytes(&writer));
+	ck_assert_int_eq(file_write(&file, reason), ERR_OK);
+	file_fini(&file);
+	history = (struct key_history){0};
 }
 
 static void
 tear_down(void)
 {
-	key_history_close(&history, (struct now){0});
 	keyring_free(keyring);
 	ck_assert_int_eq(unlink(path), 0);
 	ck_assert_int_eq(rmdir(folder), 0);
@@ -52,7 +53,7 @@ START_TEST(the_wall_clock_only_suggests_a_downtime)
 	static const uint64_t cases[][2] = {
 		{0, 0}, {5000 + 2 * GRACE_MS, 2 * GRACE_MS}};
 
-	key_history_open(&history, folder, (struct now){.wall_ms = cases[_i][0]});
+	key_history_load(&history, path, (struct now){.wall_ms = cases[_i][0]});
 	ck_assert(graces_await(&history.graces, old, "away"));
 	ck_assert_uint_eq(graces_find(&history.graces, old)->left_ms, GRACE_MS);
 	ck_assert_uint_eq(history.downtime_ms, cases[_i][1]);
@@ -62,7 +63,7 @@ END_TEST
 START_TEST(a_key_that_left_the_key_file_is_remembered_without_grace)
 {
 	keyring_remove(keyring, old);
-	key_history_open(&history, folder, (struct now){0});
+	key_history_load(&history, path, (struct now){0});
 	key_history_note(&history, keyring);
 	ck_assert(key_history_has(&history, (uint16_t)old));
 	ck_assert(!graces_hold(&history.graces, old));
@@ -71,7 +72,7 @@ END_TEST
 
 START_TEST(present_keys_outlast_any_number_of_rotations)
 {
-	key_history_open(&history, folder, (struct now){0});
+	key_history_load(&history, path, (struct now){0});
 	for (int i = 0; i < 2 * KEY_HISTORY_COUNT_MAX; i++) {
 		ck_assert_int_eq(keyring_make(keyring), ERR_OK);
 		keyring_keep(keyring);
@@ -88,7 +89,7 @@ START_TEST(a_damaged_file_is_ignored)
 	static const off_t sizes[] = {0, 1, 40, 120, 100000};
 
 	ck_assert_int_eq(truncate(path, sizes[_i]), 0);
-	key_history_open(&history, folder, (struct now){0});
+	key_history_load(&history, path, (struct now){0});
 	ck_assert_uint_eq(history.name_count, 0);
 	ck_assert_uint_eq(history.graces.count, 0);
 }

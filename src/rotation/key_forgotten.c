@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "daemon/keyring/key_forgotten.h"
+#include "rotation/key_forgotten.h"
 
 #include <assert.h>
 #include <string.h>

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-#include "daemon/keyring/key_retirement.h"
+#include "rotation/key_retirement.h"
 
 #include <assert.h>
 #include <inttypes.h>
 #include <string.h>
-#include <syslog.h>
 
 #include <sodium.h>
 
@@ -12,15 +11,13 @@
 #include "base/err.h"
 #include "base/now.h"
 #include "base/pack.h"
-#include "daemon/keyring/key_forgotten.h"
-#include "daemon/keyring/key_grace.h"
-#include "daemon/keyring/key_history.h"
-#include "daemon/loop/driver.h"
+#include "rotation/key_forgotten.h"
+#include "rotation/key_grace.h"
+#include "rotation/key_history.h"
 #include "gossip/request.h"
 #include "gossip/settings.h"
 #include "gossip/types.h"
-#include "net/udp.h"
-#include "os/log.h"
+#include "rotation/key_outputs.h"
 #include "seal/keyring.h"
 #include "seal/sealer.h"
 
@@ -78,18 +75,18 @@ oldest_deserving(const struct keyring *keyring)
 
 /* Returns the best key that a member was heard with, or NULL. */
 static const struct key *
-key_of(const struct driver *driver, const struct member_view *view)
+key_of(const struct retirement *retirement, const struct member_view *view)
 {
-	return view->is_self ? keyring_best(driver->keyring)
-			     : keyring_find(driver->keyring,
-				       sealer_key_of(driver->sealer, view->start));
+	return view->is_self ? keyring_best(retirement->keyring)
+			     : keyring_find(retirement->keyring,
+				       sealer_key_of(retirement->sealer, view->start));
 }
 
 static bool
-has_better(const struct driver *driver, const struct member_view *view,
+has_better(const struct retirement *retirement, const struct member_view *view,
 	const struct key *key)
 {
-	const struct key *its = key_of(driver, view);
+	const struct key *its = key_of(retirement, view);
 
 	return its != NULL && key_is_better(its, key);
 }
@@ -105,8 +102,7 @@ has_older(const struct retirement *retirement, const struct key *key, const char
 
 	for (size_t i = 0; i < graces->count; i++) {
 		const struct grace *grace = &graces->items[i];
-		const struct key *other =
-			keyring_find(retirement->driver->keyring, grace->key);
+		const struct key *other = keyring_find(retirement->keyring, grace->key);
 
 		if (other != NULL && key_is_better(key, other) &&
 			graces_await(graces, grace->key, name) &&
@@ -129,11 +125,10 @@ token_for(const struct retirement *retirement, const struct key *its)
 static bool
 owes_response(const struct retirement *retirement, const struct member_view *view)
 {
-	const struct driver *driver = retirement->driver;
-	uint64_t response = sealer_response_of(driver->sealer, view->start);
+	uint64_t response = sealer_response_of(retirement->sealer, view->start);
 
 	return view->feature_level >= NOTICE_FEATURE_LEVEL &&
-	       response - key_of(driver, view)->name >
+	       response - key_of(retirement, view)->name >
 		       key_history_version(retirement->history) + 1;
 }
 
@@ -142,17 +137,15 @@ static bool
 may_need(const struct retirement *retirement, const struct member_view *view,
 	const struct key *key)
 {
-	const struct driver *driver = retirement->driver;
-
 	if (member_view_is_live(view))
-		return !has_better(driver, view, key);
+		return !has_better(retirement, view, key);
 	if (view->is_replaced ||
 		forgotten_has(&retirement->history->forgotten, view->name))
 		return false;
-	if (has_better(driver, view, key))
-		return deserves_grace(driver->keyring, key) &&
+	if (has_better(retirement, view, key))
+		return deserves_grace(retirement->keyring, key) &&
 		       owes_response(retirement, view);
-	return key_of(driver, view) == key ||
+	return key_of(retirement, view) == key ||
 	       !has_older(retirement, key, view->name, view->gone_ms);
 }
 
@@ -170,21 +163,20 @@ add_absentee(struct retirement *retirement, const struct key *key, const char *n
 static void
 collect_members(struct retirement *retirement, const struct key *key)
 {
-	const struct driver *driver = retirement->driver;
 	struct graces *graces = &retirement->history->graces;
 	struct member_view view;
 	size_t cursor = 0;
 
-	while (node_next_member(driver->node, &cursor, &view)) {
+	while (node_next_member(retirement->node, &cursor, &view)) {
 		const struct grace *grace = graces_find(graces, key->name);
 
 		if (!member_view_is_live(&view) && may_need(retirement, &view, key))
 			add_absentee(retirement, key, view.name, view.gone_ms);
-		else if (!view.is_replaced && has_better(driver, &view, key))
+		else if (!view.is_replaced && has_better(retirement, &view, key))
 			(void)graces_release(graces, key->name, view.name);
 		/* A host that cannot save new keys gets a new period when it stops. */
 		else if (grace != NULL && grace->left_ms == 0 &&
-			 member_view_is_live(&view) && key_of(driver, &view) == key)
+			 member_view_is_live(&view) && key_of(retirement, &view) == key)
 			graces_remove(graces, key->name);
 	}
 }
@@ -193,7 +185,7 @@ collect_members(struct retirement *retirement, const struct key *key)
 static void
 collect_peers(struct retirement *retirement, const struct key *key)
 {
-	const struct node *node = retirement->driver->node;
+	const struct node *node = retirement->node;
 	struct remembered_peer peer;
 	struct member_view view;
 	size_t cursor = 0;
@@ -208,13 +200,12 @@ collect_peers(struct retirement *retirement, const struct key *key)
 static void
 release_forgotten(struct retirement *retirement, struct absentee *absentee)
 {
-	const struct driver *driver = retirement->driver;
 	struct key_history *history = retirement->history;
-	uint64_t now_us = driver->now.mono_us;
+	uint64_t now_us = retirement->now.mono_us;
 	struct member_view view;
 	size_t cursor = 0;
 
-	while (node_next_member(driver->node, &cursor, &view)) {
+	while (node_next_member(retirement->node, &cursor, &view)) {
 		if (strcmp(view.name, absentee->name) != 0)
 			continue;
 		absentee->record_until_us = member_view_is_live(&view)
@@ -227,13 +218,13 @@ release_forgotten(struct retirement *retirement, struct absentee *absentee)
 	(void)graces_release(&history->graces, absentee->key, absentee->name);
 	/* The host on which the command ran may have stopped, or may run 0.2. */
 	if (!forgotten_has(&history->forgotten, absentee->name))
-		forgotten_add(&history->forgotten, absentee->name, driver->now);
+		forgotten_add(&history->forgotten, absentee->name, retirement->now);
 }
 
 void
 retirement_collect(struct retirement *retirement)
 {
-	const struct keyring *keyring = retirement->driver->keyring;
+	const struct keyring *keyring = retirement->keyring;
 	struct graces *graces = &retirement->history->graces;
 
 	/* The oldest key comes first, see has_older(). */
@@ -246,7 +237,7 @@ retirement_collect(struct retirement *retirement)
 		collect_peers(retirement, key);
 		collect_members(retirement, key);
 		if (!was_held && graces_hold(graces, key->name))
-			log_message(LOG_NOTICE,
+			key_outputs_log(retirement->outputs, KEY_OUTPUT_NOTICE,
 				"keeping key %" PRIu32 " for absent members for up to "
 				"30 days; see rumor keys list",
 				key->number);
@@ -292,17 +283,15 @@ is_meant(const struct node *node, const char *name, struct bytes text)
 static void
 note_forgotten(struct retirement *retirement, const char *name, struct bytes text)
 {
-	const struct driver *driver = retirement->driver;
-
-	if (is_meant(driver->node, name, text))
-		forgotten_add(&retirement->history->forgotten, name, driver->now);
+	if (is_meant(retirement->node, name, text))
+		forgotten_add(&retirement->history->forgotten, name, retirement->now);
 }
 
 bool
 retirement_forget(struct retirement *retirement, struct bytes member)
 {
 	struct graces *graces = &retirement->history->graces;
-	const struct node *node = retirement->driver->node;
+	const struct node *node = retirement->node;
 	struct remembered_peer peer;
 	struct member_view view;
 	size_t cursor = 0;
@@ -329,16 +318,15 @@ retirement_forget(struct retirement *retirement, struct bytes member)
 static void
 note_returns(struct retirement *retirement)
 {
-	const struct driver *driver = retirement->driver;
 	struct member_view view;
 	size_t cursor = 0;
 
-	while (node_next_member(driver->node, &cursor, &view))
+	while (node_next_member(retirement->node, &cursor, &view))
 		if (!view.is_self && member_view_is_live(&view) &&
 			forgotten_hear(&retirement->history->forgotten, view.name,
-				view.heard_us, driver->now))
-			log_message(LOG_INFO, "forgotten member %s has rejoined",
-				view.name);
+				view.heard_us, retirement->now))
+			key_outputs_log(retirement->outputs, KEY_OUTPUT_INFO,
+				"forgotten member %s has rejoined", view.name);
 }
 
 /* --- notices --- */
@@ -354,18 +342,15 @@ write_notice(const struct retirement *retirement, struct writer *writer)
 	forgotten_write(&retirement->history->forgotten, end - writer->len, writer);
 }
 
-/* Merges a notice or a response, and writes this node's table. A node that has not yet
- * looked for absentees does not respond, as that would say that it knows none. */
-static bool
-on_notice(void *context, const struct key *over, struct bytes body,
-	struct writer *response)
+bool
+retirement_take_notice(struct retirement *retirement, const struct key *over,
+	struct bytes body, struct writer *response)
 {
-	struct retirement *retirement = context;
 	struct key_history *history = retirement->history;
-	const struct keyring *keyring = retirement->driver->keyring;
+	const struct keyring *keyring = retirement->keyring;
 	struct reader reader = reader_of(body);
 	uint64_t downtime_ms = read_u64(&reader);
-	struct now now = retirement->driver->now;
+	struct now now = retirement->now;
 	struct forgotten forgotten;
 	struct graces theirs;
 
@@ -395,14 +380,12 @@ static bool
 is_recipient(const struct retirement *retirement, const struct member_view *view,
 	const struct key *oldest)
 {
-	const struct driver *driver = retirement->driver;
-
 	if (view->is_self || !member_view_is_live(view) ||
 		view->feature_level < NOTICE_FEATURE_LEVEL ||
-		key_of(driver, view) == NULL)
+		key_of(retirement, view) == NULL)
 		return false;
 	return retirement->history->forgotten.count > 0 ||
-	       (oldest != NULL && has_better(driver, view, oldest));
+	       (oldest != NULL && has_better(retirement, view, oldest));
 }
 
 /* Sends this node's table to the members that have not responded to it, and returns
@@ -410,7 +393,6 @@ is_recipient(const struct retirement *retirement, const struct member_view *view
 static bool
 send_notices(struct retirement *retirement, const struct key *oldest)
 {
-	struct driver *driver = retirement->driver;
 	uint8_t body[SEALER_NOTICE_SIZE_MAX];
 	struct writer writer = writer_of(body, sizeof(body));
 	size_t first = retirement->next_member;
@@ -421,27 +403,27 @@ send_notices(struct retirement *retirement, const struct key *oldest)
 
 	write_notice(retirement, &writer);
 	retirement->next_member = 0;
-	for (size_t i = 0; node_next_member(driver->node, &cursor, &view); i++) {
+	for (size_t i = 0; node_next_member(retirement->node, &cursor, &view); i++) {
 		struct address to;
 		struct bytes packet;
 		uint64_t token;
 
 		if (!is_recipient(retirement, &view, oldest))
 			continue;
-		token = token_for(retirement, key_of(driver, &view));
-		if (sealer_response_of(driver->sealer, view.start) == token)
+		token = token_for(retirement, key_of(retirement, &view));
+		if (sealer_response_of(retirement->sealer, view.start) == token)
 			continue;
 		is_complete = false;
 		if (i < first || sent == NOTICE_COUNT_MAX)
 			continue;
-		packet = sealer_seal_notice(driver->sealer, view.start, token,
-			writer_bytes(&writer), driver->now.mono_us, &to);
+		packet = sealer_seal_notice(retirement->sealer, view.start, token,
+			writer_bytes(&writer), retirement->now.mono_us, &to);
 		if (packet.len > 0)
-			udp_send(driver->udp, &to, packet);
+			key_outputs_add(retirement->outputs, KEY_OUTPUT_PACKET, packet)
+				->to = to;
 		if (++sent == NOTICE_COUNT_MAX)
 			retirement->next_member = i + 1;
 	}
-	udp_flush(driver->udp);
 	return is_complete;
 }
 
@@ -452,26 +434,26 @@ send_notices(struct retirement *retirement, const struct key *oldest)
 static void
 ping_unconfirmed(struct retirement *retirement)
 {
-	struct driver *driver = retirement->driver;
-	const struct keyring *keyring = driver->keyring;
+	const struct keyring *keyring = retirement->keyring;
 	struct member_view view;
 	size_t left = PING_COUNT_MAX;
 
 	if (keyring_best(keyring) == keyring_at(keyring, keyring_count(keyring) - 1))
 		return;
 	while (left > 0 &&
-		node_next_member(driver->node, &retirement->next_ping, &view)) {
+		node_next_member(retirement->node, &retirement->next_ping, &view)) {
 		if (member_view_is_live(&view) &&
-			key_of(driver, &view) != keyring_best(keyring) &&
-			driver->now.mono_us - view.heard_us >= PING_AFTER_US) {
-			node_ping(driver->node, view.id, driver->now);
+			key_of(retirement, &view) != keyring_best(keyring) &&
+			retirement->now.mono_us - view.heard_us >= PING_AFTER_US) {
+			node_ping(retirement->node, view.id, retirement->now);
 			left--;
 		}
 	}
 	if (left > 0)
 		retirement->next_ping = 0;
 	if (left < PING_COUNT_MAX)
-		driver_flush(driver);
+		key_outputs_add(
+			retirement->outputs, KEY_OUTPUT_PINGED, bytes_of(NULL, 0));
 }
 
 /* Returns whether some member may need the key: a live one, or any if `counts_absent`.
@@ -483,7 +465,7 @@ is_needed(
 	struct member_view view;
 	size_t cursor = 0;
 
-	while (node_next_member(retirement->driver->node, &cursor, &view))
+	while (node_next_member(retirement->node, &cursor, &view))
 		if ((counts_absent || member_view_is_live(&view)) &&
 			may_need(retirement, &view, key))
 			return true;
@@ -496,7 +478,7 @@ is_needed(
 static void
 apply_responses(struct retirement *retirement)
 {
-	const struct keyring *keyring = retirement->driver->keyring;
+	const struct keyring *keyring = retirement->keyring;
 	struct key_history *history = retirement->history;
 
 	if (retirement->has_compared && history->downtime_ms > 0) {
@@ -520,7 +502,7 @@ apply_responses(struct retirement *retirement)
 static const struct key *
 find_unneeded(const struct retirement *retirement)
 {
-	const struct keyring *keyring = retirement->driver->keyring;
+	const struct keyring *keyring = retirement->keyring;
 
 	for (size_t i = keyring_count(keyring); i-- > 0;) {
 		const struct key *key = keyring_at(keyring, i);
@@ -536,8 +518,7 @@ find_unneeded(const struct retirement *retirement)
 static void
 age(struct retirement *retirement)
 {
-	uint64_t elapsed_ms =
-		(retirement->driver->now.mono_us - retirement->aged_us) / MS_US;
+	uint64_t elapsed_ms = (retirement->now.mono_us - retirement->aged_us) / MS_US;
 
 	graces_age(&retirement->history->graces, elapsed_ms);
 	retirement->aged_us += elapsed_ms * MS_US;
@@ -546,8 +527,7 @@ age(struct retirement *retirement)
 const struct key *
 retirement_look(struct retirement *retirement)
 {
-	const struct driver *driver = retirement->driver;
-	const struct key *oldest = oldest_deserving(driver->keyring);
+	const struct key *oldest = oldest_deserving(retirement->keyring);
 	uint64_t last_candidate = retirement->candidate;
 	const struct key *key;
 	struct status status;
@@ -555,11 +535,11 @@ retirement_look(struct retirement *retirement)
 
 	age(retirement);
 	retirement->candidate = 0;
-	if (keyring_count(driver->keyring) == 1 &&
+	if (keyring_count(retirement->keyring) == 1 &&
 		retirement->history->forgotten.count == 0)
 		return NULL;
 	/* A node that is not synced may not know all members. */
-	node_status(driver->node, &status);
+	node_status(retirement->node, &status);
 	if (!status.synced)
 		return NULL;
 	ping_unconfirmed(retirement);
@@ -574,19 +554,8 @@ retirement_look(struct retirement *retirement)
 	/* Packets may still be on their way, so this takes two looks. */
 	retirement->candidate = key->name;
 	return key->name == last_candidate &&
-			       (is_complete || !deserves_grace(driver->keyring, key))
+			       (is_complete ||
+				       !deserves_grace(retirement->keyring, key))
 		       ? key
 		       : NULL;
-}
-
-void
-retirement_start(struct retirement *retirement, struct driver *driver,
-	struct key_history *history)
-{
-	*retirement = (struct retirement){
-		.driver = driver,
-		.history = history,
-		.aged_us = driver->now.mono_us,
-	};
-	sealer_on_notice(driver->sealer, on_notice, retirement);
 }

@@ -5,13 +5,12 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/bytes.h"
 #include "base/now.h"
-#include "daemon/keyring/key_forgotten.h"
-#include "daemon/keyring/key_grace.h"
+#include "base/pack.h"
+#include "rotation/key_forgotten.h"
+#include "rotation/key_grace.h"
 #include "seal/keyring.h"
-
-struct event_base;
-struct file_writer;
 
 /*
  * What this host knows about cluster keys apart from the keys themselves: their grace
@@ -22,8 +21,11 @@ struct file_writer;
  * Losing the file is harmless: the other members send the grace periods again.
  */
 
-#define KEY_HISTORY_FILE "key-history"
 #define KEY_HISTORY_COUNT_MAX 64
+
+/* The longest result of key_history_write(). */
+#define KEY_HISTORY_SIZE_MAX \
+	(10 + 8 * KEY_HISTORY_COUNT_MAX + GRACES_SIZE_MAX + FORGOTTEN_SIZE_MAX)
 
 struct key_history {
 	struct graces graces;
@@ -37,22 +39,20 @@ struct key_history {
 	uint64_t names[KEY_HISTORY_COUNT_MAX];
 	size_t name_count;
 
-	char *path;                 /* NULL if nothing is saved */
-	struct file_writer *writer; /* NULL before the start */
+	bool is_saving;
 	bool is_dirty;
 	bool has_failed;        /* the last write */
 	uint64_t saved_version; /* see key_history_version() */
 	uint64_t saved_us;
 };
 
-/* Reads the file in the state directory, which may be NULL. A file that cannot be used
- * is logged and ignored. */
-void key_history_open(struct key_history *history, const char *folder, struct now now);
+/* Writes u8 format, u64 wall clock, u8 count and that many u64 names, the grace periods
+ * and the forgotten members. */
+void key_history_write(
+	const struct key_history *history, struct now now, struct writer *writer);
 
-void key_history_start(struct key_history *history, struct event_base *base);
-
-/* Saves what has changed, and waits for the disk. */
-void key_history_close(struct key_history *history, struct now now);
+/* Reads that into a zeroed history. Returns false if it is malformed. */
+bool key_history_read(struct key_history *history, struct bytes bytes, struct now now);
 
 /* Notes the present keys, and ends the grace periods of all others. */
 void key_history_note(struct key_history *history, const struct keyring *keyring);
@@ -63,5 +63,10 @@ bool key_history_has(const struct key_history *history, uint16_t id);
 /* Grows with each change of the grace periods or the forgotten members. */
 uint64_t key_history_version(const struct key_history *history);
 
-/* Starts to save in the background if that is due. */
-void key_history_save(struct key_history *history, struct now now);
+/* Returns whether the history is to be saved now. If so, key_history_end_save() has to
+ * follow. */
+bool key_history_begin_save(struct key_history *history, struct now now);
+void key_history_end_save(struct key_history *history, bool has_failed);
+
+/* Returns whether a host that stops has to save the history. */
+bool key_history_is_due_at_stop(const struct key_history *history);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "daemon/keyring/key_grace.h"
+#include "rotation/key_grace.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -6,11 +6,15 @@
 #include <stdint.h>
 
 #include "base/bytes.h"
+#include "base/now.h"
+#include "base/pack.h"
 
-struct driver;
 struct key;
 struct key_history;
+struct key_outputs;
 struct keyring;
+struct node;
+struct sealer;
 
 /*
  * Decides when an old cluster key can go (docs/decisions/0019-grace-periods.md): when
@@ -22,8 +26,14 @@ struct keyring;
  * or not there is an old key.
  */
 struct retirement {
-	struct driver *driver;
+	/* Set by the rotation. */
+	struct node *node;
+	struct sealer *sealer;
+	const struct keyring *keyring;
 	struct key_history *history;
+	struct key_outputs *outputs;
+	struct now now; /* of the present input */
+
 	uint64_t collected_for; /* the best key when absentees were last collected */
 	uint64_t candidate;     /* the key that nobody used at the last look */
 	uint64_t aged_us;       /* up to when the grace periods have been aged */
@@ -32,12 +42,13 @@ struct retirement {
 	bool has_compared;      /* its downtime with that of another member */
 };
 
-/* The driver has started, and has a keyring. Both arguments are borrowed. */
-void retirement_start(struct retirement *retirement, struct driver *driver,
-	struct key_history *history);
-
 /* Updates the grace periods from the members that this node knows. */
 void retirement_collect(struct retirement *retirement);
+
+/* Merges a notice or a response, and writes this node's table. A node that has not yet
+ * looked for absentees does not respond, as that would say that it knows none. */
+bool retirement_take_notice(struct retirement *retirement, const struct key *over,
+	struct bytes body, struct writer *response);
 
 /* To be called once a second. Returns a key that can be removed, or NULL. */
 const struct key *retirement_look(struct retirement *retirement);
