@@ -23,6 +23,7 @@ static const struct scenario *const commands[COMMAND_COUNT] = {
 	[COMMAND_FAILURE] = &failure_scenario,
 	[COMMAND_IDLE] = &idle_scenario,
 	[COMMAND_JOIN] = &join_scenario,
+	[COMMAND_KEYS] = &keys_scenario,
 	[COMMAND_LOAD] = &load_scenario,
 	[COMMAND_PARTITION] = &partition_scenario,
 	[COMMAND_QUORUM] = &quorum_scenario,

@@ -32,6 +32,7 @@ SMALL_SIM_TESTS = \
 	tests/sim/test_heavy_loss \
 	tests/sim/test_history \
 	tests/sim/test_init_check \
+	tests/sim/test_keys \
 	tests/sim/test_large \
 	tests/sim/test_leases \
 	tests/sim/test_ledger \
@@ -89,6 +90,7 @@ tests_sim_test_handshake_LDADD = $(SIM_LIBS)
 tests_sim_test_idle_LDADD = $(SIM_LIBS)
 tests_sim_test_heavy_loss_LDADD = $(SIM_LIBS)
 tests_sim_test_doubling_LDADD = $(SIM_LIBS)
+tests_sim_test_keys_LDADD = $(SIM_LIBS)
 tests_sim_test_large_LDADD = $(SIM_LIBS)
 tests_sim_test_ledger_LDADD = $(SIM_LIBS)
 tests_sim_test_leave_LDADD = $(SIM_LIBS)

@@ -16,7 +16,7 @@ count_death(struct death_check *deaths, const struct host *host)
 {
 	uint64_t since_us = host->world->network.now_us - host->fault_us;
 
-	if (host->node == NULL)
+	if (host->node == NULL && !host->is_reloading)
 		return;
 	if (host->degraded || host->stalled ||
 		(host->fault_us != 0 && since_us < RECOVERY_US))

@@ -257,6 +257,8 @@ scenario_run(const struct scenario *scenario, const struct options *options)
 	for (size_t i = 0; i < count; i++) {
 		if (scenario->conclude != NULL && !options->json)
 			scenario->conclude(&rows[i]);
+		if (rows[i].has_failed)
+			status = 1;
 		trial_fini(&rows[i]);
 	}
 	free(rows);

@@ -41,6 +41,7 @@ struct trial {
 	size_t column_count;
 	uint64_t trace; /* of all runs of the row */
 	double simulated_s;
+	bool has_failed; /* a check in one of the runs */
 };
 
 /* Adds a value to the column of that name, or only makes the column for NAN. Columns
@@ -79,6 +80,7 @@ extern const struct scenario broadcast_scenario;
 extern const struct scenario failure_scenario;
 extern const struct scenario idle_scenario;
 extern const struct scenario join_scenario;
+extern const struct scenario keys_scenario;
 extern const struct scenario load_scenario;
 extern const struct scenario partition_scenario;
 extern const struct scenario reconcile_scenario;

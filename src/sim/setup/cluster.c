@@ -261,6 +261,11 @@ cluster_empty(const struct options *options, const char *strategy, uint64_t seed
 	world->paths.region_count = options->region_count;
 	world->paths.hub_count = (size_t)options->hubs;
 	world->is_encrypted = options->is_encrypted;
+	if (options->command == COMMAND_KEYS) {
+		world->rotates = true;
+		world->settings.keeps = true;
+		world->settings.seed_count = 1;
+	}
 	return world;
 }
 

@@ -316,7 +316,8 @@ static const struct option {
 	} parts[2];
 	const char *help;
 } table[] = {
-	{"--nodes", "N", "100", ON_CLUSTER, {POSITIVE(nodes)}, "cluster size"},
+	{"--nodes", "N", "100", ON_CLUSTER & ~ON(KEYS), {POSITIVE(nodes)}, "cluster size"},
+	{"--nodes", "N", "5", ON(KEYS), {POSITIVE(nodes)}, "cluster size"},
 	{"--nodes", "N", NULL, ON(SWEEP), {POSITIVE(nodes)}, "cluster size [2 to 20, depending on the seed]"},
 	{"--nodes", "N", NULL, ON(QUORUM), {POSITIVE(nodes)}, "initial cluster size [1 to 9, depending on the seed]"},
 	{"--delay", "DIST", "0.3:1", ON_NETWORK, {VALUE(read_delay, path.delay)}, "one-way delay in ms: 2, 0.3:1 or exp:2"},
@@ -326,7 +327,7 @@ static const struct option {
 	{"--rtt", "MATRIX", NULL, ON_NETWORK, {ALL(read_regions)}, "round-trip times between regions in ms: \"0,80;80,0\""},
 	{"--zones", "N", NULL, ON_NETWORK, {POSITIVE(zones)}, "assign N zones instead of detecting them"},
 	{"--bandwidth", "SIZE", NULL, ON_NETWORK, {SIZE(bytes_per_s)}, "outbound bytes per second per node"},
-	{"--hubs", "N", NULL, ON_CLUSTER, {POSITIVE(hubs)}, "hub and spoke: the other nodes reach only the first N"},
+	{"--hubs", "N", NULL, ON_CLUSTER & ~ON(KEYS), {POSITIVE(hubs)}, "hub and spoke: the other nodes reach only the first N"},
 	{"--insecure", "", NULL, ON_ALL, {VALUE(read_negation, is_encrypted)}, "no encryption, and so no handshakes"},
 	{"--strategy", "LIST", "plumtree", ON_ALL, {ALL(read_strategies)}, "broadcast strategies to compare"},
 	{"--set", "SETTING=VALUE", NULL, ON_ALL, {ALL(read_set)}, "change a setting; see rumord.conf(5)"},
@@ -339,6 +340,7 @@ static const struct option {
 	{"--size", "SIZE", "300", ON(LOAD), {SIZE(value_size)}, "value size"},
 	{"--views", "all|few", NULL, ON(BROADCAST) | ON(IDLE), {VALUE(read_views, views)}, "nodes know all members, or only their neighbours"},
 	{"--duration", "TIME", "60s", ON(IDLE) | ON(PARTITION) | ON(SWEEP), {SECONDS(duration_us)}, "simulated duration"},
+	{"--duration", "TIME", "120s", ON(KEYS), {SECONDS(duration_us)}, "simulated duration"},
 	{"--duration", "TIME", "40s", ON(QUORUM), {SECONDS(duration_us)}, "simulated duration"},
 	{"--duration", "TIME", "20s", ON(FAILURE), {SECONDS(duration_us)}, "simulated duration"},
 	{"--duration", "TIME", "10s", ON(LOAD), {SECONDS(duration_us)}, "simulated duration"},
@@ -348,6 +350,10 @@ static const struct option {
 	{"--degraded", "PERCENT:LOSS", NULL, ON(FAILURE), {SHARE(degraded_share), SHARE(degraded_loss)}, "give this share of nodes this loss rate"},
 	{"--through", "N", "3", ON(JOIN), {POSITIVE(through)}, "number of seed nodes"},
 	{"--spread", "TIME", "0", ON(JOIN), {SECONDS(spread_us)}, "period over which the nodes start"},
+	{"--rotate", "", NULL, ON(KEYS), {VALUE(read_flag, rotates)}, "measure one rotation instead of random faults"},
+	{"--reload", "", NULL, ON(KEYS), {VALUE(read_flag, reloads)}, "measure a reload of every host instead of random faults"},
+	{"--spread", "TIME", "10s", ON(KEYS), {SECONDS(spread_us)}, "period over which the hosts reload"},
+	{"--verbose", "", NULL, ON(KEYS), {VALUE(read_flag, verbose)}, "print faults and changes of key files as they occur"},
 	{"--writes", "N", "10000", ON(PARTITION), {COUNT(writes)}, "writes during the partition"},
 	{"--records", "N", "1000000", ON(RECONCILE), {COUNT(records)}, "records that both nodes hold"},
 	{"--differences", "LIST", "1000", ON(RECONCILE), {ALL(read_differences)}, "records on only one node; a row per number"},
@@ -502,6 +508,8 @@ find_contradiction(const struct options *options)
 	if (options->command == COMMAND_QUORUM &&
 		options->nodes > QUORUM_NODE_COUNT_MAX)
 		return "quorum allows at most 9 nodes";
+	if (options->command == COMMAND_KEYS && !options->is_encrypted)
+		return "keys requires encryption; remove --insecure";
 	if (options->oldest_level > WIRE_FEATURES)
 		return "--oldest-level must be from 1 to 3";
 	if (options->through != 0 && options->through >= options->nodes)

@@ -22,6 +22,7 @@ enum command_id {
 	COMMAND_FAILURE,
 	COMMAND_IDLE,
 	COMMAND_JOIN,
+	COMMAND_KEYS,
 	COMMAND_LOAD,
 	COMMAND_PARTITION,
 	COMMAND_QUORUM,
@@ -98,6 +99,8 @@ struct options {
 	uint64_t slow;
 	uint64_t slow_bytes_per_s;
 	bool no_operator; /* a sweep has only faults */
+	bool rotates;     /* once, in place of random faults */
+	bool reloads;     /* every host, likewise */
 	bool verbose;
 	uint64_t oldest_level; /* 0 if the seed decides */
 

@@ -19,6 +19,8 @@ enum event_kind {
 	EVENT_STREAM_END,   /* `stream` of `to` is gone */
 	EVENT_STREAM_PUMP,  /* the link of `to` has room for more of `stream` */
 	EVENT_STREAM_IDLE,  /* `stream` of `to` may have been idle for too long */
+	EVENT_WRITTEN,  /* `to` has ended a write; `stream` is its key_output_kind */
+	EVENT_RELOADED, /* the daemon of `to` runs again */
 };
 
 struct event {

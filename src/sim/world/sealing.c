@@ -11,6 +11,7 @@
 #include "seal/sealed_stream.h"
 #include "seal/sealer.h"
 #include "seal/siv.h"
+#include "sim/world/host_keys.h"
 #include "sim/world/link.h"
 #include "sim/world/recording.h"
 #include "sim/world/traffic.h"
@@ -66,10 +67,12 @@ sealing_start(struct host *host)
 {
 	if (!host->world->is_encrypted)
 		return;
-	host->sealer = sealer_new(host->world->keyring, &host->node->header,
+	host->sealer = sealer_new(host_keyring(host), &host->node->header,
 		2 * host->settings.member_count_max, host->drops);
-	if (host->snapshot.recording != NULL &&
-		host->recording == host->snapshot.recording)
+	if (host->is_reloading)
+		sealer_go_on(host->sealer, host->handed_number);
+	else if (host->snapshot.recording != NULL &&
+		 host->recording == host->snapshot.recording)
 		sealer_go_on(host->sealer, host->packet_number);
 }
 
@@ -78,6 +81,8 @@ sealing_stop(struct host *host)
 {
 	if (host->sealer != NULL && host->recording == host->snapshot.recording)
 		host->packet_number = sealer_number(host->sealer);
+	if (host->sealer != NULL && host->is_reloading)
+		host->handed_number = sealer_number(host->sealer);
 	sealer_free(host->sealer);
 	host->sealer = NULL;
 }
@@ -100,9 +105,8 @@ sealing_stream_size(const struct world *world, size_t len)
 	return !world->is_encrypted ? len : len + chunk_count * CHUNK_OVERHEAD;
 }
 
-/* `to` is NULL if no host runs at the address. */
-static void
-transmit(struct host *host, const struct host *to, struct bytes packet)
+void
+sealing_transmit(struct host *host, const struct host *to, struct bytes packet)
 {
 	struct network *network = &host->world->network;
 
@@ -131,7 +135,7 @@ sealing_send(struct host *host, const struct address *to, struct bytes datagram)
 	}
 	traffic_show(host, peer, SIGHT_SENT, datagram);
 	for (size_t i = 0; i < count; i++)
-		transmit(host, peer, packets[i]);
+		sealing_transmit(host, peer, packets[i]);
 }
 
 static void
@@ -157,7 +161,8 @@ sealing_receive(struct host *host, const struct host *from, struct bytes packet)
 	if (opened.is_for_former_start)
 		host_give(host, (struct input){.kind = INPUT_SOUGHT});
 	if (opened.reply.len > 0)
-		transmit(host, link_find(host->world, &from->address), opened.reply);
+		sealing_transmit(
+			host, link_find(host->world, &from->address), opened.reply);
 	if (opened.datagram.len > 0)
 		give(host, from, &from->address, opened.datagram);
 	while (host->sealer != NULL && sealer_next_held(host->sealer, &address, &held))

@@ -16,12 +16,15 @@ struct keyring *sealing_keyring_new(void);
 
 /* Gives a host that has a new node a sealer, if the world is encrypted, and frees it.
  * Its sequence numbers continue, so peers do not notice a restored snapshot, and the
- * node has to cope with that by itself. */
+ * node has to cope with that by itself. They also continue after a reload. */
 void sealing_start(struct host *host);
 void sealing_stop(struct host *host);
 
 /* Sends a datagram of the node. */
 void sealing_send(struct host *host, const struct address *to, struct bytes datagram);
+
+/* Sends a packet as it is. `to` is NULL if no host runs at its address. */
+void sealing_transmit(struct host *host, const struct host *to, struct bytes packet);
 
 /* Handles a packet, and gives the node the datagrams that this releases. */
 void sealing_receive(struct host *host, const struct host *from, struct bytes packet);

@@ -15,6 +15,7 @@
 #include "gossip/types.h"
 #include "seal/sealed_stream.h"
 #include "sim/world/disk.h"
+#include "sim/world/host_keys.h"
 #include "sim/world/link.h"
 #include "sim/world/network.h"
 #include "sim/world/recording.h"
@@ -254,7 +255,10 @@ accept_stream(struct host *host, const struct event *event)
 	recording_add(host->recording,
 		&(struct input){
 			.kind = INPUT_ACCEPT, .now = now, .address = from->address});
-	if (node_stream_accept(host->node, &from->address, now, &stream) != ERR_OK) {
+	if ((host->keys != NULL &&
+		    !keyring_reaches(from->keys->keyring, host->keys->keyring)) ||
+		node_stream_accept(host->node, &from->address, now, &stream) !=
+			ERR_OK) {
 		tell_end(from, event->stream, packet_us(host, from));
 		return;
 	}
@@ -332,6 +336,8 @@ streams_deliver(struct host *host, const struct event *event)
 	case EVENT_TICK:
 	case EVENT_FLUSHED:
 	case EVENT_DATAGRAM:
+	case EVENT_WRITTEN:
+	case EVENT_RELOADED:
 		break;
 	}
 }
@@ -475,6 +481,8 @@ traffic_settle(struct host *host)
 {
 	const struct output *output;
 
+	if (host->keys != NULL)
+		host_keys_turn(host);
 	while ((output = next_output(host)) != NULL)
 		perform(host, output);
 	keep_rows(host);
@@ -502,12 +510,17 @@ reaches(const struct host *host, const struct event *event)
 static void
 deliver(struct host *host, struct event *event)
 {
-	if (reaches(host, event)) {
+	if (event->kind == EVENT_RELOADED) {
+		if (host->is_reloading && host->epoch == event->epoch)
+			host_restart(host);
+	} else if (reaches(host, event)) {
 		traffic_show(host, NULL, SIGHT_BEGUN, nothing);
 		if (event->kind == EVENT_TICK)
 			host_give(host, (struct input){.kind = INPUT_TICK});
 		else if (event->kind == EVENT_FLUSHED)
 			flush(host);
+		else if (event->kind == EVENT_WRITTEN)
+			host_keys_written(host, event);
 		else if (event->kind == EVENT_DATAGRAM)
 			sealing_receive(host, host->world->hosts[event->from],
 				bytes_of(event->bytes, event->len));
@@ -515,7 +528,8 @@ deliver(struct host *host, struct event *event)
 			streams_deliver(host, event);
 		traffic_settle(host);
 		traffic_show(host, NULL, SIGHT_ENDED, nothing);
-	} else if (event->kind != EVENT_DATAGRAM && event->kind != EVENT_FLUSHED) {
+	} else if (event->kind != EVENT_DATAGRAM && event->kind != EVENT_FLUSHED &&
+		   event->kind != EVENT_WRITTEN) {
 		streams_fail(host, event);
 	}
 	if (event != host->tick)

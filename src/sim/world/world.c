@@ -20,6 +20,9 @@
 #include "gossip/types.h"
 #include "seal/keyring.h"
 #include "seal/sealer.h"
+#include "rotation/rotation.h"
+#include "sim/world/host_keys.h"
+#include "sim/world/link.h"
 #include "sim/world/sealing.h"
 #include "sim/world/traffic.h"
 #include "wire/limits.h"
@@ -258,18 +261,23 @@ void
 host_restart(struct host *host)
 {
 	struct now now = host_now(host);
+	uint64_t start = host->settings.identity.start;
 
 	host->settings.address = host->address;
 	host->settings.name = host->name;
 	host->settings.zone = host->zone;
 	host->settings.seed = prng_next(&host->world->network.prng);
 	host->settings.identity = host->disk.identity;
-	host->settings.identity.start = prng_next(&host->world->network.prng) | 1;
+	host->settings.identity.start =
+		host->is_reloading ? start : prng_next(&host->world->network.prng) | 1;
 	set_clocks(host, now);
 	if (host->world->records)
 		host->recording = recording_new(&host->settings, now);
 	host->node = node_new(&host->settings, now);
 	sealing_start(host);
+	host->is_reloading = false;
+	if (host->keys != NULL)
+		host_keys_start(host);
 	host->peers_version = 0;
 	if (host->settings.keeps)
 		restore(host);
@@ -303,6 +311,8 @@ world_add(struct world *world)
 	host->boot = draw_boot(world);
 	table_init(&host->peers);
 	heap_init(&host->waiting);
+	if (world->rotates)
+		host->keys = host_keys_new(world->keyring);
 	host_restart(host);
 	return host;
 }
@@ -325,6 +335,8 @@ end_life(struct host *host)
 	struct network *network = &host->world->network;
 
 	traffic_end(host);
+	if (host->keys != NULL)
+		rotation_fini(&host->keys->rotation);
 	sealing_stop(host);
 	node_free(host->node);
 	host->node = NULL;
@@ -354,6 +366,7 @@ world_free(struct world *world)
 		forget_snapshot(host);
 		table_fini(&host->peers);
 		heap_fini(&host->waiting);
+		host_keys_free(host->keys);
 		free(host->tick);
 		free(host);
 	}
@@ -378,8 +391,23 @@ host_stop(struct host *host)
 		host->disk.clocks = host_clocks(host);
 		host_save_peers(host);
 	}
+	if (host->keys != NULL)
+		host_keys_save(host);
 	disk_commit(&host->disk);
 	host_crash(host);
+}
+
+void
+host_reload(struct host *host, uint64_t gap_us)
+{
+	uint64_t fault_us = host->fault_us;
+
+	host->is_reloading = true;
+	host_stop(host);
+	/* A reload does not excuse a death. */
+	host->fault_us = fault_us;
+	link_post(event_new(EVENT_RELOADED, 0, bytes_of(NULL, 0)), host, host,
+		host->world->network.now_us + gap_us);
 }
 
 void

@@ -37,7 +37,8 @@ struct world {
 				 hosts, not names that follow a host that moves */
 	uint64_t flush_us;    /* may be changed: how long a disk takes to flush */
 	bool is_encrypted;    /* may be set before hosts are added; see sealing.h */
-	struct keyring *keyring; /* of all hosts */
+	bool rotates;         /* likewise, if it is encrypted; see host_keys.h */
+	struct keyring *keyring; /* of all hosts, or their first one */
 	struct observer *observers;
 };
 
@@ -68,6 +69,10 @@ struct observer {
 	/* A node gives up a lock. */
 	void (*lost)(
 		struct observer *observer, const struct host *host, struct bytes key);
+
+	/* The key file of a host is about to be replaced. */
+	void (*saving)(struct observer *observer, const struct host *host,
+		const struct keyring *next);
 
 	struct observer *next; /* the world's */
 };
@@ -112,6 +117,9 @@ struct host {
 	struct sealer *sealer; /* NULL when down or not encrypted */
 	struct seal_drops drops[SEAL_DROP_COUNT];
 	uint64_t packet_number; /* the last one of the life that has the snapshot */
+	struct host_keys *keys; /* NULL unless the world rotates */
+	bool is_reloading;      /* it is down for that reason */
+	uint64_t handed_number; /* of the last packet before the reload */
 
 	/* faults, which may be changed */
 	bool degraded;        /* so much that the others may take it for dead */
@@ -187,6 +195,10 @@ void host_save(struct host *host);
 
 /* Stops the process of a host. Everything is committed. */
 void host_stop(struct host *host);
+
+/* Reloads the daemon: it stops, and goes on from its disk with the same start after the
+ * gap, in which its datagrams are lost. */
+void host_reload(struct host *host, uint64_t gap_us);
 
 /* Crashes a host. What was not committed is lost. */
 void host_crash(struct host *host);

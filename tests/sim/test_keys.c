@@ -1,0 +1,166 @@
+/* SPDX-License-Identifier: MIT */
+#include "sim/checks/key_check.h"
+
+#include "run.h"
+#include "scene.h"
+#include "seal/keyring.h"
+#include "sim/runs/scenario.h"
+#include "sim/world/host_keys.h"
+#include "sim/world/traffic.h"
+
+/* Physics: four hosts with disks on a local network, or by seed as in `rumor-sim keys`.
+ */
+
+#define DAY_US (SECOND_US * 3600 * 24)
+#define SETTLE_US (30 * SECOND_US)
+
+static struct world *world;
+static struct host **hosts;
+static struct run_log run_log;
+static struct key_check check;
+
+static void
+set_up(void)
+{
+	struct path path = scene_local();
+
+	world = world_new(&path, 1);
+	world->is_encrypted = true;
+	world->rotates = true;
+	world->settings.keeps = true;
+	world->settings.init = INIT_JOINED;
+	scene_fill(world, 4);
+	hosts = world->hosts;
+	run_log = (struct run_log){.world = world};
+	key_check_init(&check, world, &run_log);
+	world_run(world, SETTLE_US);
+}
+
+static void
+tear_down(void)
+{
+	ck_assert_str_eq(run_log.fault, "");
+	key_check_fini(&check, world);
+	world_free(world);
+}
+
+static void
+begin_rotation(struct host *host)
+{
+	struct key_request request = {.change = KEY_CHANGE_ROTATE};
+	char reason[KEY_REQUEST_REASON_SIZE];
+
+	request.random[1] = (uint8_t)keyring_best(host->keys->file)->number;
+	ck_assert_int_eq(
+		rotation_change(&host->keys->rotation, &request, reason), ERR_OK);
+	traffic_settle(host);
+}
+
+static void
+rotate(struct host *host)
+{
+	begin_rotation(host);
+	world_run(world, SETTLE_US);
+}
+
+static void
+stop(struct host *host)
+{
+	host_stop(host);
+	world_run(world, SETTLE_US);
+}
+
+static void
+start(struct host *host)
+{
+	host_restart(host);
+	world_run(world, SETTLE_US);
+}
+
+static size_t
+key_count(const struct host *host)
+{
+	return keyring_count(host->keys->file);
+}
+
+START_TEST(a_write_is_lost_in_a_crash_but_not_in_a_stop)
+{
+	begin_rotation(hosts[0]);
+	host_crash(hosts[0]);
+	ck_assert_uint_eq(key_count(hosts[0]), 1);
+	begin_rotation(hosts[1]);
+	host_stop(hosts[1]);
+	ck_assert_uint_eq(key_count(hosts[1]), 2);
+}
+END_TEST
+
+START_TEST(a_host_without_a_common_key_gets_no_stream)
+{
+	stop(hosts[3]);
+	keyring_remove(hosts[3]->keys->file, keyring_best(world->keyring)->name);
+	ck_assert_int_eq(
+		keyring_make_from(hosts[3]->keys->file, (uint8_t[KEY_SECRET_SIZE]){7}),
+		ERR_OK);
+	keyring_keep(hosts[3]->keys->file);
+	start(hosts[3]);
+	ck_assert_uint_eq(scene_status(world, 3).stream_bytes_in, 0);
+}
+END_TEST
+
+START_TEST(a_reload_keeps_the_start_and_is_not_taken_for_a_replay)
+{
+	uint64_t start_before = scene_status(world, 0).start;
+
+	host_reload(hosts[0], 100 * MS_US);
+	ck_assert_ptr_null(hosts[0]->node);
+	world_run(world, SETTLE_US);
+	ck_assert_uint_eq(scene_status(world, 0).start, start_before);
+	ck_assert(world_knows_all(world, NULL));
+	for (size_t i = 0; i < SEAL_DROP_COUNT; i++)
+		ck_assert_uint_eq(hosts[1]->drops[i].count, 0);
+}
+END_TEST
+
+/* Returns the trace. */
+static uint64_t
+expect_success(int count, const char *const *arguments, uint64_t seed)
+{
+	struct options options;
+	struct trial trial = {
+		.options = &options, .strategy = "plumtree", .seed = seed};
+
+	options_init(&options, COMMAND_KEYS);
+	ck_assert(options_parse(&options, count, arguments));
+	trial_run(&trial, &keys_scenario);
+	ck_assert(!trial.has_failed);
+	if (options.rotates)
+		ck_assert(trial_summary(&trial, "false_deaths") < 1);
+	trial_fini(&trial);
+	return trial.trace;
+}
+
+START_TEST(a_rotation_with_reloads_and_loss_kills_nobody_and_repeats)
+{
+	static const char *const arguments[] = {
+		"--nodes=20", "--loss=10", "--duration=20s", "--rotate", "--reload"};
+
+	ck_assert_uint_eq(
+		expect_success(5, arguments, 1), expect_success(5, arguments, 1));
+}
+END_TEST
+
+int
+main(void)
+{
+	Suite *suite = suite_create("keys");
+	TCase *tcase = add_case(suite, "four hosts");
+
+	tcase_add_checked_fixture(tcase, set_up, tear_down);
+	tcase_add_test(tcase, a_write_is_lost_in_a_crash_but_not_in_a_stop);
+	tcase_add_test(tcase, a_host_without_a_common_key_gets_no_stream);
+	tcase_add_test(tcase, a_reload_keeps_the_start_and_is_not_taken_for_a_replay);
+	tcase = add_case(suite, "by seed");
+	tcase_add_test(
+		tcase, a_rotation_with_reloads_and_loss_kills_nobody_and_repeats);
+	return run_suite(suite);
+}
