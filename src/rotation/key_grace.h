@@ -43,7 +43,7 @@ struct absentee {
 	uint64_t key;
 	char name[WIRE_NAME_LEN_MAX + 1];
 	bool is_released;         /* it has returned, or was forgotten */
-	uint64_t record_until_us; /* when its member record expires; 0 if unknown */
+	uint64_t record_until_us; /* the uptime at which its record expires, or 0 */
 };
 
 struct graces {

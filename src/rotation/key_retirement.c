@@ -196,12 +196,13 @@ collect_peers(struct retirement *retirement, const struct key *key)
 			add_absentee(retirement, key, peer.name, peer.lost_ms);
 }
 
-/* A member record that is gone before its time was removed by `rumor forget`. */
+/* A member record that is gone before its time was removed by `rumor forget`. Records
+ * expire by the node's time, which lags after a suspend until the node's next input. */
 static void
-release_forgotten(struct retirement *retirement, struct absentee *absentee)
+release_forgotten(
+	struct retirement *retirement, struct absentee *absentee, uint64_t now_us)
 {
 	struct key_history *history = retirement->history;
-	uint64_t now_us = retirement->now.mono_us;
 	struct member_view view;
 	size_t cursor = 0;
 
@@ -226,7 +227,9 @@ retirement_collect(struct retirement *retirement)
 {
 	const struct keyring *keyring = retirement->keyring;
 	struct graces *graces = &retirement->history->graces;
+	struct status status;
 
+	node_status(retirement->node, &status);
 	/* The oldest key comes first, see has_older(). */
 	for (size_t i = keyring_count(keyring); i-- > 0;) {
 		const struct key *key = keyring_at(keyring, i);
@@ -244,7 +247,8 @@ retirement_collect(struct retirement *retirement)
 	}
 	for (size_t i = 0; i < graces->absentee_count; i++)
 		if (!graces->absentees[i].is_released)
-			release_forgotten(retirement, &graces->absentees[i]);
+			release_forgotten(
+				retirement, &graces->absentees[i], status.up_us);
 	retirement->collected_for = keyring_best(keyring)->name;
 }
 

@@ -121,6 +121,23 @@ START_TEST(a_reload_keeps_the_start_and_is_not_taken_for_a_replay)
 }
 END_TEST
 
+START_TEST(an_old_key_is_kept_for_30_days)
+{
+	stop(hosts[3]);
+	stop(hosts[2]);
+	stop(hosts[1]);
+	rotate(hosts[0]);
+	for (int days = 1; days <= 30; days++) {
+		ck_assert_uint_eq(key_count(hosts[0]), 2);
+		host_stall(hosts[0]);
+		world_run(world, DAY_US);
+		host_resume(hosts[0]);
+		world_run(world, 4 * SETTLE_US);
+	}
+	ck_assert_uint_eq(key_count(hosts[0]), 1);
+}
+END_TEST
+
 /* Returns the trace. */
 static uint64_t
 expect_success(int count, const char *const *arguments, uint64_t seed)
@@ -159,6 +176,7 @@ main(void)
 	tcase_add_test(tcase, a_write_is_lost_in_a_crash_but_not_in_a_stop);
 	tcase_add_test(tcase, a_host_without_a_common_key_gets_no_stream);
 	tcase_add_test(tcase, a_reload_keeps_the_start_and_is_not_taken_for_a_replay);
+	tcase_add_test(tcase, an_old_key_is_kept_for_30_days);
 	tcase = add_case(suite, "by seed");
 	tcase_add_test(
 		tcase, a_rotation_with_reloads_and_loss_kills_nobody_and_repeats);
