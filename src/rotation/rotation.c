@@ -153,6 +153,19 @@ tell_given(struct rotation *rotation)
 	rotation->is_changed = false;
 }
 
+/* A member that returns offers its best key, which may have been replaced and removed
+ * meanwhile. */
+static void
+drop_outdated_offer(struct keyring *keyring)
+{
+	for (size_t i = 0; i < keyring_count(keyring); i++) {
+		const struct key *key = keyring_at(keyring, i);
+
+		if (!key->is_kept && key_is_better(keyring_best(keyring), key))
+			keyring_remove(keyring, key->name);
+	}
+}
+
 static bool
 may_write(const struct rotation *rotation, struct now now)
 {
@@ -196,7 +209,10 @@ void
 rotation_turn(struct rotation *rotation, struct now now)
 {
 	rotation->retirement.now = now;
-	rotation->is_changed |= sealer_has_new_key(rotation->retirement.sealer);
+	if (sealer_has_new_key(rotation->retirement.sealer)) {
+		drop_outdated_offer(rotation->keyring);
+		rotation->is_changed = true;
+	}
 	if (rotation->is_given)
 		tell_given(rotation);
 	if (rotation->is_changed && may_write(rotation, now)) {

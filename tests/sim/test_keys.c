@@ -138,6 +138,20 @@ START_TEST(an_old_key_is_kept_for_30_days)
 }
 END_TEST
 
+START_TEST(a_returning_member_brings_no_removed_key_back)
+{
+	stop(hosts[3]);
+	rotate(hosts[0]);
+	stop(hosts[2]);
+	(void)rotation_forget(
+		&hosts[0]->keys->rotation, bytes_of_string("n2"), host_now(hosts[0]));
+	rotate(hosts[0]);
+	ck_assert_uint_eq(key_count(hosts[0]), 2);
+	start(hosts[2]);
+	ck_assert_uint_eq(keyring_best(hosts[2]->keys->file)->number, 3);
+}
+END_TEST
+
 /* Returns the trace. */
 static uint64_t
 expect_success(int count, const char *const *arguments, uint64_t seed)
@@ -155,6 +169,12 @@ expect_success(int count, const char *const *arguments, uint64_t seed)
 	trial_fini(&trial);
 	return trial.trace;
 }
+
+START_TEST(keys_rotate_under_random_faults)
+{
+	(void)expect_success(0, NULL, (uint64_t)_i);
+}
+END_TEST
 
 START_TEST(a_rotation_with_reloads_and_loss_kills_nobody_and_repeats)
 {
@@ -177,7 +197,9 @@ main(void)
 	tcase_add_test(tcase, a_host_without_a_common_key_gets_no_stream);
 	tcase_add_test(tcase, a_reload_keeps_the_start_and_is_not_taken_for_a_replay);
 	tcase_add_test(tcase, an_old_key_is_kept_for_30_days);
+	tcase_add_test(tcase, a_returning_member_brings_no_removed_key_back);
 	tcase = add_case(suite, "by seed");
+	tcase_add_loop_test(tcase, keys_rotate_under_random_faults, 1, 25);
 	tcase_add_test(
 		tcase, a_rotation_with_reloads_and_loss_kills_nobody_and_repeats);
 	return run_suite(suite);
