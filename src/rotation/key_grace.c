@@ -163,14 +163,25 @@ graces_remove(struct graces *graces, uint64_t key)
 	graces->version++;
 }
 
+static void
+age(struct grace *grace, uint64_t elapsed_ms)
+{
+	grace->left_ms -= elapsed_ms < grace->left_ms ? elapsed_ms : grace->left_ms;
+}
+
 void
 graces_age(struct graces *graces, uint64_t elapsed_ms)
 {
-	for (size_t i = 0; i < graces->count; i++) {
-		uint64_t *left_ms = &graces->items[i].left_ms;
+	for (size_t i = 0; i < graces->count; i++)
+		age(&graces->items[i], elapsed_ms);
+}
 
-		*left_ms -= elapsed_ms < *left_ms ? elapsed_ms : *left_ms;
-	}
+void
+graces_age_restored(struct graces *graces, uint64_t downtime_ms)
+{
+	for (size_t i = 0; i < graces->count; i++)
+		if (graces->items[i].is_restored)
+			age(&graces->items[i], downtime_ms);
 }
 
 void

@@ -37,6 +37,8 @@ struct grace {
 	/* This node has heard all live members with a better key, so those that leave
 	 * from now on do not need this one. It is not merged. */
 	bool is_closed;
+
+	bool is_restored; /* it began before the last stop of this host; not merged */
 };
 
 struct absentee {
@@ -73,6 +75,9 @@ bool graces_release(struct graces *graces, uint64_t key, const char *name);
 void graces_close(struct graces *graces, uint64_t key);
 void graces_remove(struct graces *graces, uint64_t key);
 void graces_age(struct graces *graces, uint64_t elapsed_ms);
+
+/* The same for the restored periods alone. */
+void graces_age_restored(struct graces *graces, uint64_t downtime_ms);
 
 /* Takes over what another table has about one key. */
 void graces_merge(struct graces *graces, const struct graces *other, uint64_t key);

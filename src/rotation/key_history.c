@@ -45,6 +45,8 @@ key_history_read(struct key_history *history, struct bytes bytes, struct now now
 		forgotten_read(&reader, now, &history->forgotten) != ERR_OK)
 		return false;
 	history->name_count = count;
+	for (size_t i = 0; i < history->graces.count; i++)
+		history->graces.items[i].is_restored = true;
 	if (history->graces.count > 0 && now.wall_ms > saved_ms)
 		history->downtime_ms = now.wall_ms - saved_ms;
 	return true;

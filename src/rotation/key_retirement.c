@@ -486,7 +486,7 @@ apply_responses(struct retirement *retirement)
 	struct key_history *history = retirement->history;
 
 	if (retirement->has_compared && history->downtime_ms > 0) {
-		graces_age(&history->graces, history->downtime_ms);
+		graces_age_restored(&history->graces, history->downtime_ms);
 		history->downtime_ms = 0;
 		history->graces.version++;
 	}

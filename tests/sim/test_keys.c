@@ -152,6 +152,30 @@ START_TEST(a_returning_member_brings_no_removed_key_back)
 }
 END_TEST
 
+static uint64_t
+left_days(const struct host *host, size_t place)
+{
+	uint64_t name = keyring_at(host->keys->file, place)->name;
+
+	return graces_find(&host->keys->rotation.history.graces, name)->left_ms *
+	       MS_US / DAY_US;
+}
+
+START_TEST(a_downtime_shortens_only_the_periods_that_began_before_it)
+{
+	stop(hosts[3]);
+	rotate(hosts[0]);
+	for (size_t i = 0; i < 3; i++)
+		host_stop(hosts[i]);
+	world_run(world, 20 * DAY_US);
+	start(hosts[0]);
+	rotate(hosts[0]);
+	start(hosts[1]);
+	ck_assert_uint_eq(left_days(hosts[0], 1), 29);
+	ck_assert_uint_eq(left_days(hosts[0], 2), 9);
+}
+END_TEST
+
 /* Returns the trace. */
 static uint64_t
 expect_success(int count, const char *const *arguments, uint64_t seed)
@@ -198,6 +222,8 @@ main(void)
 	tcase_add_test(tcase, a_reload_keeps_the_start_and_is_not_taken_for_a_replay);
 	tcase_add_test(tcase, an_old_key_is_kept_for_30_days);
 	tcase_add_test(tcase, a_returning_member_brings_no_removed_key_back);
+	tcase_add_test(
+		tcase, a_downtime_shortens_only_the_periods_that_began_before_it);
 	tcase = add_case(suite, "by seed");
 	tcase_add_loop_test(tcase, keys_rotate_under_random_faults, 1, 25);
 	tcase_add_test(
