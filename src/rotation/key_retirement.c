@@ -132,6 +132,21 @@ owes_response(const struct retirement *retirement, const struct member_view *vie
 		       key_history_version(retirement->history) + 1;
 }
 
+/* Returns whether a member was lost since this node started, without being heard. It
+ * may have any key that the node started with, and may have removed the older ones. */
+static bool
+may_have_unheard(const struct retirement *retirement, const struct member_view *view,
+	const struct key *key)
+{
+	const struct key *first =
+		keyring_find(retirement->keyring, retirement->first_best);
+
+	return key_of(retirement, view) == NULL && first != NULL &&
+	       !key_is_better(key, first) &&
+	       view->gone_ms <
+		       (retirement->now.mono_us - retirement->started_us) / MS_US;
+}
+
 /* Returns whether the key has to stay for this member. */
 static bool
 may_need(const struct retirement *retirement, const struct member_view *view,
@@ -146,6 +161,7 @@ may_need(const struct retirement *retirement, const struct member_view *view,
 		return deserves_grace(retirement->keyring, key) &&
 		       owes_response(retirement, view);
 	return key_of(retirement, view) == key ||
+	       may_have_unheard(retirement, view, key) ||
 	       !has_older(retirement, key, view->name, view->gone_ms);
 }
 

@@ -32,6 +32,8 @@ rotation_start(struct rotation *rotation, struct node *node, struct sealer *seal
 		.keyring = keyring,
 		.history = &rotation->history,
 		.outputs = &rotation->outputs,
+		.started_us = now.mono_us,
+		.first_best = keyring_best(keyring)->name,
 		.aged_us = now.mono_us,
 	};
 }

@@ -48,8 +48,7 @@ void rotation_start(struct rotation *rotation, struct node *node, struct sealer 
 void rotation_fini(struct rotation *rotation);
 
 /* Writes keys that other members have given, and removes those that nobody needs any
- * more. To be called after the node has had input, and so about once a second at least.
- */
+ * more. To be called after the node has had input. */
 void rotation_turn(struct rotation *rotation, struct now now);
 
 /* What the owner's sealer_notice_handler has to call. It has no outputs. */

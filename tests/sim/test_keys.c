@@ -152,6 +152,23 @@ START_TEST(a_returning_member_brings_no_removed_key_back)
 }
 END_TEST
 
+START_TEST(a_restarted_host_keeps_the_key_that_the_others_have_moved_to)
+{
+	begin_rotation(hosts[0]);
+	world_run(world, 10 * MS_US);
+	hosts[0]->keys->writes_fail = true;
+	world_run(world, SETTLE_US);
+	ck_assert_uint_eq(key_count(hosts[0]), 2);
+	ck_assert_uint_eq(key_count(hosts[1]), 1);
+	for (size_t i = 0; i < world->count; i++)
+		host_crash(hosts[i]);
+	hosts[0]->keys->writes_fail = false;
+	start(hosts[0]);
+	rotate(hosts[0]);
+	ck_assert(keyring_reaches(hosts[1]->keys->file, hosts[0]->keys->file));
+}
+END_TEST
+
 static uint64_t
 left_days(const struct host *host, size_t place)
 {
@@ -222,6 +239,8 @@ main(void)
 	tcase_add_test(tcase, a_reload_keeps_the_start_and_is_not_taken_for_a_replay);
 	tcase_add_test(tcase, an_old_key_is_kept_for_30_days);
 	tcase_add_test(tcase, a_returning_member_brings_no_removed_key_back);
+	tcase_add_test(
+		tcase, a_restarted_host_keeps_the_key_that_the_others_have_moved_to);
 	tcase_add_test(
 		tcase, a_downtime_shortens_only_the_periods_that_began_before_it);
 	tcase = add_case(suite, "by seed");
