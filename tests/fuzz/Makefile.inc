@@ -93,7 +93,7 @@ tests_fuzz_fuzz_key_file_SOURCES = tests/fuzz/fuzz_key_file.c $(FUZZ_MAIN)
 tests_fuzz_fuzz_key_file_LDFLAGS = $(FUZZ_LINK)
 tests_fuzz_fuzz_key_file_LDADD = libdaemon.la libstorage.la $(FUZZ_SEAL_LIBS)
 tests_fuzz_fuzz_key_notice_SOURCES = tests/fuzz/fuzz_key_notice.c \
-	$(FUZZ_MAIN)
+	$(FUZZ_NODE) $(FUZZ_SEAL) $(FUZZ_MAIN)
 tests_fuzz_fuzz_key_notice_LDFLAGS = $(FUZZ_LINK)
 tests_fuzz_fuzz_key_notice_LDADD = $(rumord_LDADD)
 tests_fuzz_fuzz_keyring_SOURCES = tests/fuzz/fuzz_keyring.c $(FUZZ_MAIN)
