@@ -38,4 +38,5 @@ EXTRA_DIST += docs/architecture.md docs/compatibility.md docs/protocol.md \
 	docs/decisions/0030-large-values.md \
 	docs/decisions/0031-congestion.md \
 	docs/decisions/0032-service-states.md \
-	docs/decisions/0033-consul-api.md
+	docs/decisions/0033-consul-api.md \
+	docs/decisions/0034-noise.md

@@ -16,6 +16,10 @@ FULL_TEST_PACKAGES=(
 	systemd-container vde-switch vde-wirefilter xz-utils zsh
 )
 
+# For tests/compat/noise.test. Go often comes from another source.
+FULL_TEST_PACKAGES+=(golang-github-flynn-noise-dev golang-siphash-dev)
+command -v go >/dev/null || FULL_TEST_PACKAGES+=(golang-go)
+
 # Node.js often comes from another source, whose package includes npm and conflicts with
 # Debian's.
 command -v npm >/dev/null || FULL_TEST_PACKAGES+=(npm)

@@ -60,6 +60,7 @@ const struct conf_key conf_keys[] = {
 	{"security.key_file", TEXT(security.key_file), "", "0", "1024"},
 	{"security.key_file_permissions", WORD(security.key_file_permissions, int), "strict", "strict, relaxed", NULL},
 	{"security.insecure", WORD(security.insecure, int), "false", "false, true", NULL},
+	{"security.legacy", WORD(security.legacy, int), "true", "false, true", NULL},
 
 	{"storage.path", TEXT(storage.path), RUMORD_STATE_DIR, "1", "1024"},
 	{"storage.sync", WORD(storage.sync, int), "interval", "always, interval, never", NULL},

@@ -424,6 +424,8 @@ start(struct daemon *daemon)
 		err = start_node(daemon);
 	if (err != ERR_OK)
 		return err;
+	if (daemon->handover.start != 0 && daemon->driver.sealer != NULL)
+		handover_sessions(&daemon->handover, daemon->driver.sealer);
 	keys_start(&daemon->keys, &daemon->driver);
 	daemon->acceptor = accept_new(&daemon->keys, &daemon->reload);
 	err = host_start(daemon, daemon_leave, daemon_reload);
@@ -450,7 +452,7 @@ stop(struct daemon *daemon)
 	}
 	if (daemon->hands_over)
 		handover_give(next, daemon->is_switching ? NULL : daemon->conf,
-			daemon->keys.keyring);
+			daemon->keys.keyring, daemon->driver.sealer);
 	else if (daemon->begins_anew)
 		handover_give_rolled_back();
 	if (driver_was_put_back(&daemon->driver))

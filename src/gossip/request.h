@@ -185,6 +185,7 @@ struct member_view {
 	const char *zone;
 	const char *software; /* version of the daemon */
 	unsigned feature_level;
+	bool lacks_noise; /* by that level */
 	struct address address;
 	enum member_state state;
 	uint64_t start; /* random, new at each start of the member */

@@ -38,6 +38,7 @@ drop_name(enum drop drop)
 		[DROP_DAMAGED] = "damaged",
 		[DROP_REPEATED] = "repeated",
 		[DROP_UNPROVED] = "unproved",
+		[DROP_LEGACY] = "legacy",
 	};
 
 	assert(drop < DROP_COUNT);

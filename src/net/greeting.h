@@ -4,11 +4,10 @@
 #include <stdbool.h>
 
 #include "base/err.h"
+#include "seal/sealed_stream.h"
 
 struct event;
 struct event_base;
-struct keyring;
-struct sealed_stream;
 
 /*
  * The beginning of a connection, in which both sides prove that they have a key of the
@@ -19,7 +18,7 @@ struct greeting {
 	/* Called from the event loop when the greeting is over. Without an error, take
 	 * the sealed stream. Otherwise the other side seals nothing (ERR_VERSION), has
 	 * another key (ERR_FOREIGN), is no rumord (ERR_MALFORMED), or has closed the
-	 * connection (ERR_UNREACHABLE). */
+	 * connection (ERR_UNREACHABLE); see also sealed_stream_greet(). */
 	void (*done)(void *context, enum err err);
 	void *context;
 
@@ -33,7 +32,7 @@ struct greeting {
 /* Begins to greet over a connected socket, which is borrowed, as is the keyring. What
  * the other side has said already is taken at once, so `done` may be called. */
 void greeting_begin(struct greeting *greeting, struct event_base *base, int socket,
-	const struct keyring *keyring, bool is_opener);
+	const struct keyring *keyring, enum stream_role role);
 
 /* Does nothing if the greeting has not begun, or has ended. */
 void greeting_end(struct greeting *greeting);

@@ -202,6 +202,7 @@ tcp_new(struct event_base *base, const struct tcp_settings *settings,
 	tcp->strangers = (struct strangers){
 		.base = base,
 		.keyring = settings->keyring,
+		.allows_legacy = settings->allows_legacy,
 		.timeout_us = settings->connect_timeout_us,
 		.known = on_known,
 		.failed = on_stranger_failed,

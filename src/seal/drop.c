@@ -15,5 +15,7 @@ seal_drop(struct seal_drops drops[SEAL_DROP_COUNT], enum err err,
 		why = SEAL_DROP_DAMAGED;
 	else if (err == ERR_DUPLICATE)
 		why = SEAL_DROP_REPEATED;
+	else if (err == ERR_DENIED)
+		why = SEAL_DROP_LEGACY;
 	drops[why] = (struct seal_drops){.count = drops[why].count + 1, .from = *from};
 }

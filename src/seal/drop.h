@@ -13,7 +13,8 @@ enum seal_drop {
 	SEAL_DROP_FOREIGN, /* it is sealed with a key that is not in the keyring */
 	SEAL_DROP_DAMAGED, /* it was changed on its way, or is nothing that is sealed */
 	SEAL_DROP_REPEATED, /* it has arrived before, or is very late */
-	SEAL_DROP_UNPROVED, /* its sender has not answered in time */
+	SEAL_DROP_UNPROVED, /* its sender has not completed a handshake */
+	SEAL_DROP_LEGACY, /* it has the format of 0.2 and 0.3, which is not allowed */
 	SEAL_DROP_COUNT,
 };
 
@@ -26,6 +27,6 @@ struct seal_drops {
 };
 
 /* Counts one. The reason is ERR_VERSION, ERR_FOREIGN, ERR_MALFORMED or ERR_DUPLICATE in
- * the order above; any other error stands for the last one. */
+ * the order above, or ERR_DENIED for the last one; any other is SEAL_DROP_UNPROVED. */
 void seal_drop(struct seal_drops drops[SEAL_DROP_COUNT], enum err err,
 	const struct address *from);

@@ -44,9 +44,7 @@ keyring_new_with_cipher(const char *cluster, const struct cipher *cipher)
 struct keyring *
 keyring_new(const char *cluster)
 {
-	static const struct cipher siv = {siv_seal, siv_open, randombytes_buf};
-
-	return keyring_new_with_cipher(cluster, &siv);
+	return keyring_new_with_cipher(cluster, &cipher_sodium);
 }
 
 void
@@ -167,7 +165,9 @@ derive(const struct keyring *keyring, struct key *key)
 		key->packets.cipher, sizeof(key->packets.cipher), 3, context, base);
 	(void)crypto_kdf_derive_from_key(
 		key->streams, sizeof(key->streams), 4, context, base);
-	key->cipher = keyring->cipher;
+	(void)crypto_kdf_derive_from_key(key->psk, sizeof(key->psk), 5, context, base);
+	(void)crypto_kdf_derive_from_key(
+		key->handshakes, sizeof(key->handshakes), 6, context, base);
 	key->name = 0;
 	for (size_t i = 0; i < sizeof(key->name); i++)
 		key->name = key->name << 8 | name[i];

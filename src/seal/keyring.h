@@ -7,7 +7,8 @@
 
 #include "base/bytes.h"
 #include "base/err.h"
-#include "seal/siv.h"
+#include "seal/cipher.h"
+#include "seal/compat_siv.h"
 
 /*
  * The keys of a cluster. Whoever holds one of them can enter, read and write. There is
@@ -39,10 +40,10 @@ struct key {
 	uint8_t secret[KEY_SECRET_SIZE];
 
 	/* Derived from the secret and the name of the cluster. */
-	struct siv_key packets;
+	uint8_t psk[NOISE_KEY_SIZE];
+	uint8_t handshakes[CIPHER_HASH_KEY_SIZE]; /* for their MACs */
+	struct siv_key packets; /* these two for releases 0.2 and 0.3 */
 	uint8_t streams[32];
-
-	const struct cipher *cipher; /* of its keyring */
 };
 
 /* It is in memory that is locked, left out of core dumps, and wiped when it is freed.

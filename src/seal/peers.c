@@ -8,18 +8,33 @@
 #include "base/mem.h"
 
 void
-peers_init(struct peers *peers, size_t count_max)
+peers_init(struct peers *peers, struct sessions *sessions, size_t count_max)
 {
 	assert(count_max > 0);
-	*peers = (struct peers){.count_max = count_max};
+	*peers = (struct peers){.sessions = sessions, .count_max = count_max};
 	table_init(&peers->by_start);
 	table_init(&peers->by_address);
 	TAILQ_INIT(&peers->order);
 }
 
+static void
+end_sessions(struct peers *peers, struct peer *peer)
+{
+	for (size_t i = 0; i < PEER_SESSION_COUNT; i++) {
+		session_free(peers->sessions, peer->sessions[i]);
+		peer->sessions[i] = NULL;
+	}
+}
+
 void
 peers_fini(struct peers *peers)
 {
+	struct peer *peer;
+
+	TAILQ_FOREACH(peer, &peers->order, link)
+	{
+		end_sessions(peers, peer);
+	}
 	table_fini_values(&peers->by_start);
 	table_fini(&peers->by_address);
 }
@@ -57,6 +72,7 @@ forget(struct peers *peers, struct peer *peer)
 {
 	for (size_t i = 0; i < PEER_ADDRESS_COUNT; i++)
 		leave_address(peers, peer, &peer->addresses[i]);
+	end_sessions(peers, peer);
 	table_remove(&peers->by_start, peer->start);
 	TAILQ_REMOVE(&peers->order, peer, link);
 	free(peer);
@@ -78,7 +94,7 @@ peers_add(struct peers *peers, uint64_t start, uint64_t first)
 }
 
 void
-peers_heard(struct peers *peers, struct peer *peer, const struct address *from)
+peers_heard(struct peers *peers, struct peer *peer, const struct address *from, uint64_t now_us)
 {
 	size_t place = address_index(peer->addresses, PEER_ADDRESS_COUNT, from);
 
@@ -89,7 +105,110 @@ peers_heard(struct peers *peers, struct peer *peer, const struct address *from)
 	memmove(&peer->addresses[1], &peer->addresses[0],
 		place * sizeof(peer->addresses[0]));
 	peer->addresses[0] = *from;
+	peer->heard_us = now_us;
 	table_put(&peers->by_address, address_hash(from), peer);
 	TAILQ_REMOVE(&peers->order, peer, link);
 	TAILQ_INSERT_HEAD(&peers->order, peer, link);
+}
+
+/* --- sessions --- */
+
+void
+peer_add_session(struct peers *peers, struct peer *peer, struct session *session)
+{
+	session->state = SESSION_OPEN;
+	session->owner = peer;
+	peer->is_legacy = false;
+	for (size_t i = 0; i < PEER_SESSION_COUNT && session != NULL; i++) {
+		struct session *older = peer->sessions[i];
+
+		peer->sessions[i] = session;
+		session = older;
+	}
+	session_free(peers->sessions, session);
+}
+
+/* No packet can have been recorded in a new session, so any number may come first. */
+struct peer *
+peers_open(struct peers *peers, struct session *session, const struct address *verified,
+	uint64_t now_us)
+{
+	struct peer *peer = peers_find(peers, session->start);
+
+	if (peer == NULL)
+		peer = peers_add(peers, session->start, 0);
+	peer_add_session(peers, peer, session);
+	peers_heard(peers, peer, verified, now_us);
+	return peer;
+}
+
+void
+peer_make_legacy(struct peers *peers, struct peer *peer, uint64_t first)
+{
+	end_sessions(peers, peer);
+	peer->is_legacy = true;
+	peer->may_announce_noise = true;
+	if (first > peer->window.first)
+		peer->window.first = first;
+}
+
+struct session *
+peer_session(const struct peers *peers, const struct peer *peer, uint64_t now_us)
+{
+	const struct key *best_key = NULL;
+	struct session *best = NULL;
+
+	for (size_t i = 0; i < PEER_SESSION_COUNT; i++) {
+		struct session *session = peer->sessions[i];
+		const struct key *key = session != NULL
+						? session_key(peers->sessions, session, now_us)
+						: NULL;
+
+		if (key != NULL && (best == NULL || key_is_better(key, best_key))) {
+			best = session;
+			best_key = key;
+		}
+	}
+	return best;
+}
+
+void
+peers_expire(struct peers *peers, uint64_t now_us)
+{
+	struct peer *peer;
+
+	TAILQ_FOREACH(peer, &peers->order, link)
+	{
+		for (size_t i = 0; i < PEER_SESSION_COUNT; i++) {
+			struct session *session = peer->sessions[i];
+
+			if (session != NULL &&
+				session_key(peers->sessions, session, now_us) == NULL) {
+				session_free(peers->sessions, session);
+				peer->sessions[i] = NULL;
+			}
+		}
+	}
+}
+
+/* --- cluster keys --- */
+
+const struct key *
+peer_common_key(const struct peer *peer, const struct keyring *keyring)
+{
+	const struct key *best = keyring_find(keyring, peer->key);
+	const struct key *heard = keyring_find(keyring, peer->uses);
+
+	if (best != NULL && key_is_used(best))
+		return best;
+	return heard != NULL && key_is_used(heard) ? heard : NULL;
+}
+
+void
+key_note_better(const struct keyring *keyring, uint64_t *name, const struct key *key)
+{
+	const struct key *old = keyring_find(keyring, *name);
+
+	if (old == NULL || key_is_better(key, old))
+		*name = key->name;
 }

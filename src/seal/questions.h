@@ -8,12 +8,13 @@
 
 #include "base/address.h"
 #include "base/now.h"
-#include "seal/siv.h"
+#include "seal/cipher.h"
 
 /*
  * Questions that only the one can answer who receives packets at an address now. Each
  * is a hash of the start and its address, the time, and a secret of this process, so
- * that nothing is remembered for those who do not answer.
+ * that nothing is remembered for those who do not answer. They are the cookies of
+ * Noise handshakes, with a start of 0, and the challenges of the old format.
  */
 
 /* The longest round trip, queueing included, over which a handshake succeeds. */

@@ -11,10 +11,9 @@
 #include "seal/keyring.h"
 
 /*
- * Seals the bytes of one stream in both directions (docs/protocol.md, §15). In a
- * greeting each side proves that it has a key, for a random number of the other one.
- * Then the bytes are sent in chunks, each encrypted by libsodium's secretstream under a
- * key of this stream alone. So a recorded stream is of no use.
+ * Seals the bytes of one stream in both directions (docs/protocol.md, §15). The greeting
+ * is a Noise handshake, or with releases 0.2 and 0.3 their own one. Then the bytes are
+ * sent in chunks, under keys of this stream alone. So a recorded stream is of no use.
  *
  * The keys of a stream only protect what the node has in its memory anyway, so they are
  * wiped, but not in locked memory like those of the cluster.
@@ -23,27 +22,57 @@ struct sealed_stream;
 
 /* The most bytes in one chunk, and by how much sealing makes it longer. */
 #define CHUNK_LEN_MAX ((size_t)16 * 1024)
-#define CHUNK_OVERHEAD (2 + 17)
+#define CHUNK_OVERHEAD (2 + 16)
+#define CHUNK_OVERHEAD_MAX (2 + 17) /* in the old format */
 
 /* A chunk can only be read whole, which takes seconds on a slow link. So a stream
  * begins with chunks of this size. */
 #define CHUNK_LEN_FIRST ((size_t)1024)
 
 /* The first byte of a greeting. A host that seals nothing answers WIRE_VERSION. */
-#define GREETING_HELLO 0x83
+#define GREETING_HELLO 0x8b
+#define COMPAT_HELLO 0x83
+
+static inline bool
+greeting_is_hello(uint8_t first)
+{
+	return first == GREETING_HELLO || first == COMPAT_HELLO;
+}
 
 /* The three messages of a greeting that offers one key. */
-#define GREETING_HELLO_SIZE 44
-#define GREETING_ANSWER_SIZE 67
-#define GREETING_CONFIRM_SIZE 43
+#define GREETING_HELLO_SIZE 52
+#define GREETING_ANSWER_SIZE 55
+#define GREETING_CONFIRM_SIZE 18
+#define COMPAT_HELLO_SIZE 44
 
 /* The longest message of a greeting. */
-#define GREETING_SIZE_MAX 256
+#define GREETING_SIZE_MAX 512
+
+enum stream_role {
+	STREAM_OPENS_NOISE,
+	STREAM_OPENS_LEGACY,
+	STREAM_ACCEPTS_NOISE,
+	STREAM_ACCEPTS_BOTH,
+};
+
+static inline bool
+stream_role_opens(enum stream_role role)
+{
+	return role == STREAM_OPENS_NOISE || role == STREAM_OPENS_LEGACY;
+}
+
+/* The formats that an opener tries, each on a connection of its own. A host closes the
+ * connection if it does not take the format. */
+enum stream_offer {
+	STREAM_NOISE_ONLY,
+	STREAM_NOISE_FIRST,
+	STREAM_LEGACY_FIRST,
+};
 
 /* The keyring is borrowed. If this side has opened the stream, the first message is
  * appended to `output`. */
 struct sealed_stream *sealed_stream_new(
-	const struct keyring *keyring, bool is_opener, struct buffer *output);
+	const struct keyring *keyring, enum stream_role role, struct buffer *output);
 void sealed_stream_free(struct sealed_stream *stream);
 
 /* Returns how many more bytes of the greeting are expected from the other side, as far
@@ -52,7 +81,7 @@ size_t sealed_stream_greeting_left(const struct sealed_stream *stream);
 
 /* Takes not more bytes than that, and appends the answer to `output`. After an error
  * the stream is of no use: ERR_VERSION if the other side seals nothing, ERR_FOREIGN if
- * it has no key of the keyring, ERR_MALFORMED if it is no rumord. */
+ * it has no key of the keyring, ERR_MALFORMED if it is no rumord. If it opens in the old format, ERR_DENIED if the role excludes that, and ERR_BUSY if it has Noise too. */
 MUST_CHECK enum err sealed_stream_greet(
 	struct sealed_stream *stream, struct bytes bytes, struct buffer *output);
 

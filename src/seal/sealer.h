@@ -2,22 +2,23 @@
 #pragma once
 
 #include "base/address.h"
+#include "base/buffer.h"
 #include "base/bytes.h"
 #include "base/pack.h"
 #include "seal/drop.h"
 #include "seal/keyring.h"
+#include "seal/sealed_stream.h"
 #include "wire/header.h"
 
 /*
- * Seals the datagrams of a node and opens those of others (docs/protocol.md,
+ * Encrypts the datagrams of a node and decrypts those of others (docs/protocol.md,
  * §15). The node writes and reads plain datagrams and knows nothing of it.
  *
- * A datagram only counts if its sender has answered a question that nobody could have
- * answered before. The question is made from the sender's start, its address and the
- * time, so that nothing is remembered for those who do not answer. What came before the
- * answer is held back for a moment, and handed over after it.
+ * Datagrams travel in Noise sessions, and wait while a handshake is under way. Only a
+ * peer that proves to run release 0.2 or 0.3 gets the format of these instead.
  *
- * Nobody who has not answered is sent more bytes than came from its address.
+ * An address that no handshake has verified is sent no more bytes in reply than came
+ * from it.
  */
 struct sealer;
 
@@ -25,41 +26,51 @@ struct sealer;
 #define SEALER_DATAGRAM_SIZE_MAX 1452
 #define SEALER_OVERHEAD_MAX 20
 
-/* What a packet contains. The bytes are valid until the next call and may be empty. */
-struct opened {
-	struct bytes datagram; /* for the node */
-	struct bytes reply;    /* to be sent to the address that the packet came from */
-	bool is_for_former_start; /* an authentic datagram was dropped for that reason
-				   */
+/* The bytes are valid during a call, in which the sealer must not be changed. */
+struct sealer_hooks {
+	void (*send)(void *context, const struct address *to, struct bytes packet);
+
+	/* A datagram for the node. */
+	void (*receive)(
+		void *context, const struct address *from, struct bytes datagram);
+
+	/* A packet seems to be meant for a former start. It may be a replay or forged.
+	 */
+	void (*sought)(void *context);
+
+	/* Returns the feature level of the member with that start or, for 0, of the one
+	 * at the address; 0 if it is unknown. */
+	unsigned (*level)(void *context, const struct address *address, uint64_t start);
+
+	void *context;
 };
 
-/* `header` is that of the node's datagrams. The keyring is borrowed, and so are the
- * `drops`, where packets are counted that do not count. Not more than `peer_count_max`
- * other starts are remembered. */
-struct sealer *sealer_new(struct keyring *keyring, const struct header *header,
-	size_t peer_count_max, struct seal_drops drops[SEAL_DROP_COUNT]);
+struct sealer_settings {
+	struct keyring *keyring;  /* borrowed */
+	struct seal_drops *drops; /* borrowed: SEAL_DROP_COUNT counters */
+	struct header header;     /* of the node's datagrams */
+	size_t peer_count_max;    /* how many other starts are remembered */
+	bool allows_legacy;       /* the format of 0.2 and 0.3 */
+	struct sealer_hooks hooks;
+};
+
+struct sealer *sealer_new(const struct sealer_settings *settings);
 void sealer_free(struct sealer *sealer);
 
-/* The number of the last packet that was sent. A sealer that goes on with the start of
- * another one has to go on from there, before it sends any. */
-uint64_t sealer_number(const struct sealer *sealer);
-void sealer_go_on(struct sealer *sealer, uint64_t number);
+/* Sends a datagram, at once or after a handshake. */
+void sealer_send(struct sealer *sealer, const struct address *to, struct bytes datagram,
+	uint64_t now_us);
 
-/* Seals a datagram, usually as one packet, or as one for each key if it is not known
- * which of them the receiver has. A datagram to an unverified address that is too short
- * to be challenged follows a longer control packet. Returns how many packets there are,
- * valid until the next call. */
-size_t sealer_seal(struct sealer *sealer, const struct address *to,
-	struct bytes datagram, uint64_t now_us, const struct bytes **ret_packets);
+/* Handles a packet that came from that address. */
+void sealer_receive(struct sealer *sealer, const struct address *from,
+	struct bytes packet, uint64_t now_us);
 
-/* Opens a packet that came from that address. */
-void sealer_open(struct sealer *sealer, const struct address *from, struct bytes packet,
-	uint64_t now_us, struct opened *ret_opened);
+/* Wipes the sessions that have ended. Call it every few seconds or more often; it is
+ * not needed for them to stop working. */
+void sealer_tick(struct sealer *sealer, uint64_t now_us);
 
-/* Returns the next datagram that was held back and now counts; valid until the next
- * call. Call it after each sealer_open() until it returns false. */
-bool sealer_next_held(
-	struct sealer *sealer, struct address *ret_from, struct bytes *ret_datagram);
+/* Returns which formats to try for a stream to that address. */
+enum stream_offer sealer_stream_offer(struct sealer *sealer, const struct address *to);
 
 /* Returns the name of the best key that packets of this start came with, or 0. It seals
  * with that key because it knows that this node has it. */
@@ -75,6 +86,21 @@ bool sealer_has_new_key(struct sealer *sealer);
 /* Returns whether others have received packets from this start that it has not sent:
  * the machine was put back with its memory, or copied with it. It needs a new start. */
 bool sealer_was_put_back(const struct sealer *sealer);
+
+/* --- a reload: another sealer continues with the same start --- */
+
+/* The number of the last packet that was sent. The other sealer has to go on from
+ * there, before it sends any. */
+uint64_t sealer_number(const struct sealer *sealer);
+void sealer_go_on(struct sealer *sealer, uint64_t number);
+
+/* Initializes the buffer with the peers and their sessions. It is secret: it must not
+ * reach a disk, and this sealer must not be used afterwards. */
+void sealer_save(const struct sealer *sealer, struct buffer *ret_saved);
+
+/* Gives a new sealer what was saved, on the same monotonic clock. What it cannot read
+ * is skipped, which only costs handshakes. */
+void sealer_restore(struct sealer *sealer, struct bytes saved);
 
 /* --- notices: requests and responses between the owners of two sealers --- */
 

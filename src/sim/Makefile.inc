@@ -25,6 +25,7 @@ libsim_la_SOURCES = \
 	%D%/world/disk.c %D%/world/disk.h %D%/world/link.c %D%/world/link.h \
 	%D%/world/host_keys.c %D%/world/host_keys.h \
 	%D%/world/network.c %D%/world/network.h %D%/world/recording.c %D%/world/recording.h \
+	%D%/world/null_cipher.c %D%/world/null_cipher.h \
 	%D%/world/sealing.c %D%/world/sealing.h %D%/world/traffic.c %D%/world/traffic.h \
 	%D%/world/world.c %D%/world/world.h
 

@@ -14,6 +14,7 @@
 #define WIRE_FEATURES_PATHS 2  /* the level of FARTHEST and RELAY */
 #define WIRE_FEATURES_QUEUES 3 /* the level of BUSY, RECEIPT and INTEREST */
 #define WIRE_FEATURES_LEASES 3 /* the level that reads the length of a lease */
+#define WIRE_FEATURES_NOISE 3  /* the level that encrypts with Noise */
 #define WIRE_FEATURES_PARITY 3 /* the level whose pings reflect the voter list */
 
 /* A record up to this size is transferred at once, without BUSY or RECEIPT. */

@@ -8,10 +8,12 @@ COMPAT_TESTS = \
 	tests/compat/bootstrap.test \
 	tests/compat/clients.test \
 	tests/compat/data.test \
+	tests/compat/encryption.test \
 	tests/compat/feature-level.test \
 	tests/compat/import.test \
 	tests/compat/large-values.test \
 	tests/compat/lost-state.test \
+	tests/compat/noise.test \
 	tests/compat/programs.test \
 	tests/compat/reload.test \
 	tests/compat/upgrade.test \
@@ -19,4 +21,5 @@ COMPAT_TESTS = \
 
 EXTRA_DIST += $(COMPAT_TESTS) tests/compat/README.md tests/compat/derive.sh \
 	tests/compat/facts.jq tests/compat/lib.sh tests/compat/observe \
+	tests/compat/noise-peer/eavesdrop.go tests/compat/noise-peer/main.go \
 	tests/compat/plan.awk tests/compat/probes tests/compat/release tests/compat/schema.jq

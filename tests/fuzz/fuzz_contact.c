@@ -67,7 +67,8 @@ greet(struct exchange *exchange, const struct keyring *keyring)
 {
 	struct greeting greeting = {.done = on_greeted, .context = exchange};
 
-	greeting_begin(&greeting, exchange->base, sockets[1], keyring, false);
+	greeting_begin(
+		&greeting, exchange->base, sockets[1], keyring, STREAM_ACCEPTS_BOTH);
 	while (!exchange->is_greeted)
 		event_base_loop(exchange->base, EVLOOP_ONCE);
 	return greeting_take(&greeting);

@@ -5,19 +5,23 @@
 #include "base/now.h"
 #include "base/pack.h"
 #include "fuzz.h"
+#include "seal/compat_packet.h"
 #include "seal/keyring.h"
-#include "seal/packet.h"
 #include "seal/sealer.h"
+#include "seal/sealer_parts.h"
 #include "steady.h"
 #include "wire/limits.h"
 
 /*
- * Two nodes send each other sealed datagrams. A stranger loses, repeats, redirects and
- * changes their packets and sends any bytes; a member that was taken over seals any
- * bytes with the right key. The nodes get new keys and start again.
+ * Two nodes send each other datagrams. An attacker loses, repeats, redirects and
+ * changes their packets and sends any bytes. A compromised member sends any bytes under
+ * the right key: in the old format, as a handshake with a valid MAC, or in a session.
+ * The nodes get new keys, restart, reload, and are wrong about each other's feature
+ * level.
  *
  * Whatever happens, what a node hears from the other one was sent by it, and is heard
- * once; and who has not proved its address gets no more bytes than it has sent.
+ * once; an unverified address gets no more bytes than it has sent; the two never send
+ * data in the old format; and they can communicate once they are left alone.
  */
 
 enum step {
@@ -25,25 +29,28 @@ enum step {
 	STEP_DELIVER, /* which packet, to whom, from its sender or from elsewhere */
 	STEP_CHANGE,  /* the same; where, how */
 	STEP_RAW,     /* to whom; bytes */
-	STEP_SEALED,  /* to whom; kind, flags, number; bytes */
-	STEP_WAIT,    /* 4^n ms */
+	STEP_SEALED,  /* to whom; bytes; flags, number */
+	STEP_WAIT,    /* 8^n ms */
 	STEP_ROTATE,  /* who */
 	STEP_RESTART, /* who */
+	STEP_RELOAD,  /* who, and whether it allows the old format */
+	STEP_LEVEL,   /* who, and what it takes the other's level for */
+	STEP_SIGNED,  /* to whom; bytes */
+	STEP_CONTROL, /* to whom; bytes */
+	STEP_SETTLE,  /* all packets are delivered in order */
 	STEP_COUNT,
 };
 
-/* What the member that was taken over does. */
-#define SEALED_ANSWER                                                                 \
-	0x01                /* its packet begins with the answer to the last question \
-			     */
+/* What the compromised member does in the old format. */
+#define SEALED_ANSWER 0x01  /* it begins with the answer to the last challenge */
 #define SEALED_CONTROL 0x02 /* it is a control packet */
 #define SEALED_TO_ANYBODY 0x04
 
 #define TEXT_LEN_MAX 255
-#define WIRE_COUNT 32
-#define INTRODUCTION_SIZE_MAX (PACKET_OVERHEAD_MAX + 20)
+#define WIRE_COUNT 64
 #define SENT_COUNT_MAX 512
-#define STEP_COUNT_MAX 1024
+#define STEP_COUNT_MAX 128
+#define FINAL_ROUND_COUNT 4
 
 #define ASK 1
 #define ANSWER 2
@@ -53,10 +60,9 @@ static const uint8_t secret[KEY_SECRET_SIZE] = {1, 2, 3};
 static const struct address stranger = {
 	.family = 4, .ip = {198, 51, 100, 7}, .port = 9};
 
-/* Of the member that was taken over. */
-#define TAKEN_OVER_START 0x7777
-static const struct address taken_over = {
-	.family = 4, .ip = {192, 0, 2, 77}, .port = 7117};
+/* The third side is the compromised member. */
+#define SIDE_COUNT 3
+#define LIAR (&sides[2])
 
 struct side {
 	struct keyring *keyring;
@@ -64,12 +70,13 @@ struct side {
 	struct seal_drops drops[SEAL_DROP_COUNT];
 	struct header header;
 	struct address address;
+	unsigned level;
 	uint8_t heard_count[SENT_COUNT_MAX]; /* by this start */
-	bool has_challenged_stranger;
 };
 
 struct wired {
 	struct address from;
+	struct address to;
 	size_t len;
 	uint8_t data[SEALER_DATAGRAM_SIZE_MAX + SEALER_OVERHEAD_MAX];
 };
@@ -81,26 +88,137 @@ struct sent {
 	uint8_t data[TEXT_LEN_MAX + 2];
 };
 
-static struct side sides[2];
+static struct side sides[SIDE_COUNT];
 static struct wired wire[WIRE_COUNT]; /* the last packets that were sent */
 static size_t wire_count;
+static size_t settled_count;
 static struct sent sent[SENT_COUNT_MAX];
 static size_t sent_count;
 static uint64_t starts;
-static uint64_t question; /* that the member that was taken over was asked last */
-static bool has_liar;     /* the member that was taken over has said something */
+static uint64_t question;   /* that the compromised member was asked last */
+static bool has_liar;       /* the compromised member has said something */
+static size_t stranger_len; /* of what the stranger was sent for its last packet */
 static uint64_t now_us;
+
+/* --- what must hold --- */
+
+static void
+read_question(const struct keyring *keyring, struct bytes bytes)
+{
+	uint8_t room[SEALER_DATAGRAM_SIZE_MAX];
+	struct packet packet;
+	struct reader reader;
+
+	MUST(packet_open(keyring, bytes, room, sizeof(room), &packet) == ERR_OK);
+	reader = reader_of(packet.body);
+	if (read_u8(&reader) == ASK)
+		question = read_u64(&reader);
+}
+
+static void
+on_send(void *context, const struct address *to, struct bytes packet)
+{
+	const struct side *side = context;
+	struct wired *place = &wire[wire_count++ % WIRE_COUNT];
+
+	MUST(packet.len <= sizeof(place->data));
+	MUST(packet.data[0] != COMPAT_DATAGRAM);
+	place->from = side->address;
+	place->to = *to;
+	place->len = packet.len;
+	memcpy(place->data, packet.data, packet.len);
+	if (address_equal(to, &stranger))
+		stranger_len += packet.len;
+	if (address_equal(to, &LIAR->address) && packet.data[0] == COMPAT_CONTROL)
+		read_question(side->keyring, packet);
+}
+
+static void
+on_receive(void *context, const struct address *from, struct bytes datagram)
+{
+	struct side *side = context;
+	struct reader reader = reader_of(datagram);
+	struct header header;
+	size_t place;
+
+	(void)from;
+	MUST(header_read(&reader, &header) == ERR_OK);
+	MUST(header.cluster == side->header.cluster);
+	if (header.sender == LIAR->header.sender)
+		return;
+	place = read_u16(&reader);
+	MUST(!reader.failed && place < sent_count);
+	MUST(header.sender == sent[place].start);
+	MUST(bytes_equal(bytes_after(datagram, WIRE_HEADER_SIZE),
+		bytes_of(sent[place].data, sent[place].len)));
+	MUST(side->heard_count[place]++ == 0);
+}
+
+static void
+on_sought(void *context)
+{
+	(void)context;
+}
+
+static unsigned
+level(void *context, const struct address *address, uint64_t start)
+{
+	const struct side *side = context;
+
+	(void)address, (void)start;
+	return side->level;
+}
+
+/* By relaying a handshake, as a NAT does, the stranger verifies its address. */
+static void
+deliver(struct side *side, const struct address *from, struct bytes packet)
+{
+	bool was_verified = sealer_has_peer_at(side->sealer, &stranger);
+
+	stranger_len = 0;
+	sealer_receive(side->sealer, from, packet, now_us);
+	MUST(was_verified || sealer_has_peer_at(side->sealer, &stranger) ||
+		stranger_len <= packet.len);
+	MUST(has_liar || !sealer_was_put_back(side->sealer));
+	if (sealer_has_new_key(side->sealer))
+		keyring_keep(side->keyring);
+}
 
 /* --- the nodes --- */
 
 static void
-start(struct side *side)
+renew(struct side *side, bool allows_legacy)
 {
 	sealer_free(side->sealer);
+	side->sealer = sealer_new(&(struct sealer_settings){
+		.keyring = side->keyring,
+		.drops = side->drops,
+		.header = side->header,
+		.peer_count_max = 3,
+		.allows_legacy = allows_legacy,
+		.hooks = {on_send, on_receive, on_sought, level, side},
+	});
+}
+
+static void
+start(struct side *side)
+{
 	side->header.sender = ++starts;
-	side->sealer = sealer_new(side->keyring, &side->header, 8, side->drops);
+	renew(side, true);
 	memset(side->heard_count, 0, sizeof(side->heard_count));
-	side->has_challenged_stranger = false;
+}
+
+static void
+reload(struct side *side, bool allows_legacy)
+{
+	uint64_t number = sealer_number(side->sealer);
+	struct buffer saved;
+
+	sealer_save(side->sealer, &saved);
+	renew(side, allows_legacy);
+	sealer_go_on(side->sealer, number);
+	sealer_restore(side->sealer, buffer_bytes(&saved));
+	buffer_fini(&saved);
 }
 
 static void
@@ -108,19 +226,23 @@ set_up(void)
 {
 	steady_random();
 	now_us = 1000 * SECOND_US;
-	wire_count = sent_count = 0;
+	wire_count = settled_count = sent_count = 0;
 	starts = question = 0;
 	has_liar = false;
-	for (size_t i = 0; i < 2; i++) {
+	for (size_t i = 0; i < SIDE_COUNT; i++) {
 		struct side *side = &sides[i];
 
-		side->keyring = keyring_new("fuzz");
+		*side = (struct side){
+			.keyring = keyring_new("fuzz"),
+			.header = {.version = WIRE_VERSION,
+				.cluster = header_cluster("fuzz")},
+			.address = {.family = 4,
+				.ip = {192, 0, 2, (uint8_t)i},
+				.port = 7117},
+			.level = WIRE_FEATURES_NOISE,
+		};
 		MUST(keyring_add(side->keyring, 1, KEY_SHARED, secret) == ERR_OK);
 		keyring_keep(side->keyring);
-		side->header = (struct header){
-			.version = WIRE_VERSION, .cluster = header_cluster("fuzz")};
-		side->address = (struct address){
-			.family = 4, .ip = {192, 0, 2, (uint8_t)i}, .port = 7117};
 		start(side);
 	}
 }
@@ -128,36 +250,20 @@ set_up(void)
 static void
 tear_down(void)
 {
-	for (size_t i = 0; i < 2; i++) {
+	for (size_t i = 0; i < SIDE_COUNT; i++) {
 		sealer_free(sides[i].sealer);
-		sides[i].sealer = NULL;
 		keyring_free(sides[i].keyring);
 	}
 }
 
 static void
-put(const struct address *from, struct bytes packet)
+send(struct side *side, const struct side *to, struct bytes text)
 {
-	struct wired *place = &wire[wire_count++ % WIRE_COUNT];
-
-	MUST(packet.len <= sizeof(place->data));
-	place->from = *from;
-	place->len = packet.len;
-	memcpy(place->data, packet.data, packet.len);
-}
-
-static void
-send(size_t who, struct bytes text)
-{
-	struct side *side = &sides[who];
 	struct sent *place = &sent[sent_count];
 	uint8_t data[WIRE_HEADER_SIZE + sizeof(place->data)];
 	struct writer writer = writer_of(data, sizeof(data));
-	const struct bytes *packets;
-	size_t count;
 
-	if (sent_count == SENT_COUNT_MAX)
-		return;
+	MUST(sent_count < SENT_COUNT_MAX);
 	header_write(&writer, &side->header);
 	write_u16(&writer, (uint16_t)sent_count++);
 	write_raw(&writer, text);
@@ -165,144 +271,64 @@ send(size_t who, struct bytes text)
 	place->start = side->header.sender;
 	place->len = writer.len - WIRE_HEADER_SIZE;
 	memcpy(place->data, data + WIRE_HEADER_SIZE, place->len);
-	count = sealer_seal(side->sealer, &sides[1 - who].address,
-		writer_bytes(&writer), now_us, &packets);
-	MUST(count > 0 && count <= 2 * KEY_COUNT_MAX);
-	for (size_t i = 0; i < count; i++) {
-		MUST(packets[i].len <=
-			(packets[i].data[0] == PACKET_CONTROL
-					? INTRODUCTION_SIZE_MAX
-					: writer.len + SEALER_OVERHEAD_MAX));
-		put(&side->address, packets[i]);
+	sealer_tick(side->sealer, now_us);
+	sealer_send(side->sealer, &to->address, writer_bytes(&writer), now_us);
+}
+
+/* Replies must not cause replies without end. */
+static void
+settle(void)
+{
+	for (size_t count = 0; settled_count < wire_count; count++) {
+		struct wired packet;
+
+		MUST(count < 20 * (size_t)WIRE_COUNT);
+		if (wire_count - settled_count > WIRE_COUNT)
+			settled_count = wire_count - WIRE_COUNT;
+		packet = wire[settled_count++ % WIRE_COUNT];
+		for (size_t i = 0; i < SIDE_COUNT; i++)
+			if (address_equal(&packet.to, &sides[i].address))
+				deliver(&sides[i], &packet.from,
+					bytes_of(packet.data, packet.len));
 	}
 }
 
-/* --- what must hold --- */
-
 static void
-check_heard(struct side *side, struct bytes datagram)
+check_recovery(struct side *from, const struct side *to)
 {
-	struct reader reader = reader_of(datagram);
-	struct header header;
-	size_t place;
-
-	MUST(header_read(&reader, &header) == ERR_OK);
-	MUST(header.cluster == side->header.cluster);
-	if (header.sender == TAKEN_OVER_START)
-		return;
-	place = read_u16(&reader);
-	MUST(!reader.failed && place < sent_count);
-	MUST(header.sender == sent[place].start);
-	MUST(bytes_equal(bytes_of(datagram.data + WIRE_HEADER_SIZE,
-				 datagram.len - WIRE_HEADER_SIZE),
-		bytes_of(sent[place].data, sent[place].len)));
-	MUST(header.sender == side->header.sender || side->heard_count[place]++ == 0);
-}
-
-static uint64_t
-drop_count(const struct side *side)
-{
-	uint64_t count = 0;
-
-	for (size_t i = 0; i < SEAL_DROP_COUNT; i++)
-		count += side->drops[i].count;
-	return count;
-}
-
-/* Returns the answer to the packet. `start_of_sender` is 0 if its address is wrong. */
-static struct bytes
-deliver(struct side *side, const struct address *from, struct bytes packet,
-	uint64_t start_of_sender)
-{
-	bool is_known = sealer_key_of(side->sealer, start_of_sender) != 0;
-	uint64_t drops = drop_count(side);
-	struct opened opened;
-	struct address held_from;
-	struct bytes held;
-
-	sealer_open(side->sealer, from, packet, now_us, &opened);
-	/* By relaying a challenge and its response, as a NAT does, the stranger proves
-	 * its address. */
-	is_known |= (start_of_sender != 0 || side->has_challenged_stranger) &&
-		    opened.datagram.len > 0;
-	side->has_challenged_stranger |= start_of_sender == 0 && opened.reply.len > 0;
-	MUST(is_known || opened.reply.len <= packet.len);
-	MUST(drop_count(side) >= drops);
-	MUST(has_liar || !sealer_was_put_back(side->sealer));
-	if (opened.reply.len > 0)
-		put(&side->address, opened.reply);
-	if (opened.datagram.len > 0)
-		check_heard(side, opened.datagram);
-	while (sealer_next_held(side->sealer, &held_from, &held))
-		check_heard(side, held);
-	if (sealer_has_new_key(side->sealer))
-		keyring_keep(side->keyring);
-	return opened.reply;
+	for (size_t round = 0; round < FINAL_ROUND_COUNT; round++) {
+		now_us += 2 * SECOND_US;
+		send(from, to, bytes_of(NULL, 0));
+		settle();
+	}
+	MUST(to->heard_count[sent_count - 1] == 1);
 }
 
 /* --- the stranger --- */
 
-static const struct wired *
-choose_packet(struct reader *input)
-{
-	size_t count = wire_count < WIRE_COUNT ? wire_count : WIRE_COUNT;
-
-	return count > 0 ? &wire[(wire_count - 1 - read_u8(input) % count) % WIRE_COUNT]
-			 : NULL;
-}
-
-/* The start of a packet stands after its kind, its key and its receiver. */
-static uint64_t
-start_of(struct bytes packet)
-{
-	struct reader reader = reader_of(packet);
-
-	(void)read_raw(&reader, 5);
-	return read_u64(&reader);
-}
-
 static void
 pass_on(struct reader *input, bool changed)
 {
-	const struct wired *chosen = choose_packet(input);
-	unsigned way = read_u8(input);
-	bool from_elsewhere = (way & 2) != 0;
+	size_t count = wire_count < WIRE_COUNT ? wire_count : WIRE_COUNT;
 	struct wired packet;
+	unsigned way;
 
-	if (chosen == NULL)
+	if (count == 0)
 		return;
-	packet = *chosen;
-	if (from_elsewhere)
+	packet = wire[(wire_count - 1 - read_u8(input) % count) % WIRE_COUNT];
+	way = read_u8(input);
+	if ((way & 2) != 0)
 		packet.from = stranger;
+	else if ((way & 4) != 0)
+		packet.from = sides[1 - way % 2].address;
 	if (changed) {
 		packet.data[read_u16(input) % packet.len] ^= read_u8(input);
 		packet.len -= read_u8(input) % packet.len;
 	}
-	(void)deliver(&sides[way % 2], &packet.from, bytes_of(packet.data, packet.len),
-		from_elsewhere ? 0 : start_of(bytes_of(packet.data, packet.len)));
+	deliver(&sides[way % 2], &packet.from, bytes_of(packet.data, packet.len));
 }
 
-static void
-send_raw(struct side *to, struct bytes bytes)
-{
-	MUST(deliver(to, &stranger, bytes, 0).len == 0);
-}
-
-/* --- the member that was taken over --- */
-
-/* Reads the question, if the reply is one. */
-static void
-read_question(const struct keyring *keyring, struct bytes reply)
-{
-	uint8_t room[SEALER_DATAGRAM_SIZE_MAX];
-	struct packet packet;
-	struct reader reader;
-
-	MUST(packet_open(keyring, reply, room, sizeof(room), &packet) == ERR_OK);
-	reader = reader_of(packet.body);
-	if (read_u8(&reader) == ASK)
-		question = read_u64(&reader);
-}
+/* --- the compromised member --- */
 
 static void
 send_sealed(struct side *to, struct reader *input, struct bytes bytes)
@@ -312,16 +338,16 @@ send_sealed(struct side *to, struct reader *input, struct bytes bytes)
 	uint8_t data[sizeof(body) + PACKET_OVERHEAD_MAX];
 	struct writer writer = writer_of(body, sizeof(body));
 	struct packet packet = {
-		.kind = (flags & SEALED_CONTROL) != 0 ? PACKET_CONTROL
-						      : PACKET_DATAGRAM,
-		.key = keyring_at(to->keyring, keyring_count(to->keyring) - 1),
+		.kind = (flags & SEALED_CONTROL) != 0 ? COMPAT_CONTROL
+						      : COMPAT_DATAGRAM,
+		.key = keyring_at(LIAR->keyring, 0),
 		.to = (flags & SEALED_TO_ANYBODY) != 0 ? TO_ANYBODY
 						       : packet_to(to->header.sender),
-		.start = TAKEN_OVER_START,
-		.number = read_u64(input) >> read_u8(input) % 64,
+		.start = LIAR->header.sender,
+		.number = read_u64(input),
 	};
-	struct bytes reply;
 
+	packet.number >>= read_u8(input) % 64;
 	if ((flags & SEALED_ANSWER) != 0) {
 		write_u8(&writer, ANSWER);
 		write_u64(&writer, question);
@@ -329,10 +355,33 @@ send_sealed(struct side *to, struct reader *input, struct bytes bytes)
 	write_raw(&writer, bytes);
 	packet.body = writer_bytes(&writer);
 	has_liar = true;
-	reply = deliver(to, &taken_over, packet_seal(&packet, data, sizeof(data)),
-		TAKEN_OVER_START);
-	if (reply.len > 0)
-		read_question(to->keyring, reply);
+	deliver(to, &LIAR->address, packet_seal(&packet, data, sizeof(data)));
+}
+
+static void
+send_signed(struct side *to, struct bytes bytes)
+{
+	uint8_t data[TEXT_LEN_MAX + HANDSHAKE_MAC_SIZE];
+	struct writer writer = writer_of(data, sizeof(data));
+
+	write_raw(&writer, bytes);
+	deliver(to, &LIAR->address,
+		handshake_sign(keyring_at(LIAR->keyring, 0), &writer));
+}
+
+static void
+send_control(struct side *to, struct bytes bytes)
+{
+	struct peer *peer;
+
+	has_liar = true;
+	send(LIAR, to, bytes_of(NULL, 0));
+	settle();
+	peer = peers_find(&LIAR->sealer->peers, to->header.sender);
+	if (peer != NULL)
+		sealer_emit(LIAR->sealer, &to->address,
+			sealer_seal(LIAR->sealer, peer, true, bytes));
+	settle();
 }
 
 /* --- steps --- */
@@ -349,6 +398,7 @@ static void
 take_step(struct reader *input)
 {
 	enum step step = read_u8(input) % STEP_COUNT;
+	struct side *side;
 	size_t who;
 
 	if (step == STEP_DELIVER || step == STEP_CHANGE) {
@@ -356,18 +406,29 @@ take_step(struct reader *input)
 		return;
 	}
 	who = read_u8(input);
+	side = &sides[who % 2];
 	if (step == STEP_SEND)
-		send(who % 2, read_blob(input, TEXT_LEN_MAX));
+		send(side, &sides[1 - who % 2], read_blob(input, TEXT_LEN_MAX));
 	else if (step == STEP_RAW)
-		send_raw(&sides[who % 2], read_blob(input, SIZE_MAX));
+		deliver(side, &stranger, read_blob(input, SIZE_MAX));
 	else if (step == STEP_SEALED)
-		send_sealed(&sides[who % 2], input, read_blob(input, TEXT_LEN_MAX));
+		send_sealed(side, input, read_blob(input, TEXT_LEN_MAX));
 	else if (step == STEP_WAIT)
-		now_us += MS_US << 2 * (who % 8);
+		now_us += MS_US << 3 * (who % 10);
 	else if (step == STEP_ROTATE)
-		rotate(&sides[who % 2]);
+		rotate(side);
+	else if (step == STEP_RESTART)
+		start(side);
+	else if (step == STEP_RELOAD)
+		reload(side, (who & 2) == 0);
+	else if (step == STEP_LEVEL)
+		side->level = who / 2 % 4;
+	else if (step == STEP_SIGNED)
+		send_signed(side, read_blob(input, TEXT_LEN_MAX));
+	else if (step == STEP_CONTROL)
+		send_control(side, read_blob(input, TEXT_LEN_MAX));
 	else
-		start(&sides[who % 2]);
+		settle();
 }
 
 int
@@ -378,6 +439,11 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	set_up();
 	for (size_t i = 0; i < STEP_COUNT_MAX && reader_left(&input) > 0; i++)
 		take_step(&input);
+	settled_count = wire_count;
+	if (!has_liar) {
+		check_recovery(&sides[0], &sides[1]);
+		check_recovery(&sides[1], &sides[0]);
+	}
 	tear_down();
 	return 0;
 }

@@ -69,7 +69,7 @@ START_TEST(a_handshake_delays_the_first_datagram_and_each_stream_by_a_round_trip
 		world_run(world, SECOND_US);
 		datagram_us[i] = between_us(&timeline, SIGHT_SENT, SIGHT_RECEIVED);
 		stream_us[i] = between_us(&timeline, SIGHT_RECEIVED, SIGHT_HEARD);
-		ck_assert_uint_eq(world->network.handshake_datagrams_sent, 3 * i);
+		ck_assert_uint_eq(world->network.handshake_datagrams_sent, 2 * i);
 		world_free(world);
 	}
 	ck_assert_uint_eq(datagram_us[0], ONE_WAY_US);
@@ -86,7 +86,7 @@ START_TEST(the_first_datagram_crosses_a_slow_and_congested_link)
 
 	while (timeline.first_us[SIGHT_SENT] == 0)
 		world_run(world, MS_US);
-	/* The challenge and the answer each wait in a queue for 0.9 s. */
+	/* The RESPONSE and the datagram each wait in a queue for 0.9 s. */
 	for (size_t i = 0; i < 2; i++) {
 		world->hosts[i]->bytes_per_s = 8000;
 		world->hosts[i]->link_free_us =
@@ -99,7 +99,7 @@ START_TEST(the_first_datagram_crosses_a_slow_and_congested_link)
 }
 END_TEST
 
-/* A ping of 21 bytes and an ACK of 12, each with 24 for encryption and 28 for IP and
+/* A ping of 21 bytes and an ACK of 12, each with 25 for encryption and 28 for IP and
  * UDP; the state in the ping may take a byte more. */
 START_TEST(packets_have_their_real_size)
 {
@@ -111,7 +111,7 @@ START_TEST(packets_have_their_real_size)
 	world_run(world, 10 * SECOND_US);
 	ck_assert_uint_eq(world->network.datagrams_sent - before.datagrams_sent, 40);
 	ck_assert_double_eq_tol((world->network.bytes_sent - before.bytes_sent) / 20,
-		21 + 12 + 2 * (24 + 28), 1.5);
+		21 + 12 + 2 * (25 + 28), 1.5);
 	world_free(world);
 }
 END_TEST

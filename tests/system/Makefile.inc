@@ -201,7 +201,7 @@ EXTRA_DIST += $(SYSTEM_TESTS) tests/system/packages.test $(BOOTED_TESTS) \
 	tests/accept.sh tests/figures.sh tests/tap.sh tests/views.sh tests/bare/run \
 	tools/copy-sources tools/daemons.sh tools/packages.sh
 
-SYSTEM_TOOLS = tests/system/acks tests/system/load tests/system/raise \
+SYSTEM_TOOLS = tests/system/acks tests/system/load tests/system/noise-vectors tests/system/raise \
 	tests/system/spread tests/system/stranger tests/system/told tests/system/trickle \
 	tests/system/watchers
 EXTRA_PROGRAMS += $(SYSTEM_TOOLS)
@@ -211,6 +211,8 @@ tests_system_acks_SOURCES = tests/system/acks.c $(MEASURE)
 tests_system_acks_LDADD =
 tests_system_load_SOURCES = tests/system/load.c $(MEASURE)
 tests_system_load_LDADD =
+tests_system_noise_vectors_SOURCES = tests/system/noise-vectors.c
+tests_system_noise_vectors_LDADD = libseal.la libbase.la
 tests_system_raise_SOURCES = tests/system/raise.c
 tests_system_raise_LDADD = libclient.la libbase.la $(JANSSON_LIBS)
 tests_system_spread_SOURCES = tests/system/spread.c $(MEASURE)

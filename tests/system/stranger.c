@@ -8,6 +8,8 @@
  * stranger record FILE
  *	Keeps all packets in the file until it is asked to end. Prints a line when it
  *	has begun.
+ * stranger print FILE
+ *	Prints each datagram and stream: udp or tcp, the two ports, and its bytes.
  * stranger replay FILE PAUSE_MS PORT...
  *	Sends each datagram of the file, and each stream, to each port once, with a
  *	pause after each.
@@ -188,6 +190,21 @@ load(const char *path)
 		fprintf(stderr, "nothing was recorded in %s\n", path);
 		exit(1);
 	}
+}
+
+static int
+print_all(const char *path)
+{
+	load(path);
+	for (size_t i = 0; i < recorded_count; i++) {
+		const struct recorded *one = &recorded[i];
+
+		printf("%s %u %u ", one->is_stream ? "tcp" : "udp", one->from, one->to);
+		for (size_t j = 0; j < one->len; j++)
+			printf("%02x", one->data[j]);
+		putchar('\n');
+	}
+	return 0;
 }
 
 static struct prng prng;
@@ -439,6 +456,8 @@ main(int argc, char **argv)
 	(void)prctl(PR_SET_PDEATHSIG, SIGTERM);
 	if (strcmp(what, "record") == 0)
 		return record_all(argv[2]);
+	if (strcmp(what, "print") == 0)
+		return print_all(argv[2]);
 	for (size_t i = 0; i < OPEN_COUNT_MAX; i++)
 		streams[i].fd = -1;
 	prng_init(&prng, (uint64_t)getpid());
@@ -459,7 +478,7 @@ main(int argc, char **argv)
 		read_ports(&plan, argv + 6);
 		return attack(&plan);
 	}
-	fprintf(stderr, "usage: stranger record FILE\n"
+	fprintf(stderr, "usage: stranger record|print FILE\n"
 			"       stranger replay FILE PAUSE_MS PORT...\n"
 			"       stranger attack FILE DATAGRAMS DATAGRAMS_A_SECOND "
 			"STREAMS PORT...\n");

@@ -58,8 +58,9 @@ UNIT_TESTS = \
 	%D%/gossip/test_outputs %D%/gossip/test_plain_peer %D%/gossip/test_refused \
 	%D%/gossip/test_request %D%/gossip/test_request_diff %D%/gossip/test_taken_over \
 	%D%/gossip/test_changelog %D%/gossip/test_touch \
-	%D%/seal/test_keyring %D%/seal/test_packet %D%/seal/test_sealed_stream \
-	%D%/seal/test_sealer \
+	%D%/seal/test_compat_datagrams %D%/seal/test_compat_packet %D%/seal/test_keyring \
+	%D%/seal/test_noise %D%/seal/test_sealed_stream %D%/seal/test_sealer \
+	%D%/seal/test_session \
 	%D%/rotation/test_key_forgotten %D%/rotation/test_key_grace \
 	%D%/net/test_host_addresses %D%/net/test_resolver %D%/net/test_sockaddr \
 	%D%/net/test_strangers %D%/net/test_tcp %D%/net/test_tcp_stream %D%/net/test_udp \
@@ -112,6 +113,7 @@ check_LIBRARIES = %D%/libsupport.a
 	%D%/support/golden_messages.c %D%/support/golden_messages.h \
 	%D%/support/lan.c %D%/support/lan.h %D%/support/loop.c %D%/support/loop.h \
 	%D%/support/marks.c \
+	%D%/support/sealers.c %D%/support/sealers.h \
 	%D%/support/rows.c %D%/support/rows.h %D%/support/run.c %D%/support/run.h \
 	%D%/support/sample.c %D%/support/sample.h %D%/support/sent.c %D%/support/sent.h \
 	%D%/support/storage_bench.c %D%/support/storage_bench.h \

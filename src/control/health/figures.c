@@ -27,6 +27,13 @@ forget_stray(struct stray *stray, const struct member_view *view)
 		stray->at_us = 0;
 }
 
+bool
+figures_is_legacy(const struct figures *figures, const struct member_view *view)
+{
+	return !figures->strain.is_insecure && member_view_is_live(view) &&
+	       view->lacks_noise;
+}
+
 void
 figures_add_member(struct figures *figures, const struct member_view *view)
 {
@@ -43,8 +50,11 @@ figures_add_member(struct figures *figures, const struct member_view *view)
 	add_if(&groups[REASON_DISAGREEMENT],
 		is_live && view->differs_us >= VERDICT_DIFFERENT_US, view);
 	add_if(&groups[REASON_SAME_NAME], view->name_conflict, view);
+	add_if(&groups[REASON_LEGACY], figures_is_legacy(figures, view), view);
 	forget_stray(&figures->strain.other_key, view);
 	forget_stray(&figures->strain.open, view);
+	if (!view->lacks_noise)
+		forget_stray(&figures->strain.legacy, view);
 }
 
 /* A peer that counts towards the quorum is a dead member, also without a record. */

@@ -34,6 +34,7 @@ const struct reason_kind reasons[REASON_COUNT] = {
 	[REASON_NOT_SYNCED] = {"not-synced", .is_problem = false},
 	[REASON_STALE] = {"stale", .is_problem = false, .follows_isolation = true},
 	[REASON_INSECURE] = {"insecure", .is_problem = false},
+	[REASON_LEGACY] = {"legacy-encryption", .is_problem = false},
 	[REASON_OTHER_KEY] = {"other-key", .is_problem = false},
 	[REASON_OTHER_CLUSTER] = {"other-cluster", .is_problem = false},
 	[REASON_OTHER_VERSION] = {"other-version", .is_problem = false},

@@ -67,7 +67,7 @@ say_member(struct verdict *verdict, enum reason reason, const struct member_view
 			units_round_duration(view->differs_us / MS_US, time));
 	else if (reason == REASON_INDIRECT)
 		say(verdict, reason, " (via %s)", view->via);
-	else if (reason != REASON_SUSPECTS)
+	else if (reason != REASON_SUSPECTS && reason != REASON_LEGACY)
 		say(verdict, reason, " at %s", address_format(&view->address, address));
 }
 
@@ -170,6 +170,9 @@ judge_keys(struct verdict *verdict, const struct figures *figures, bool is_alone
 			"this host: remove security.insecure there, or install this "
 			"version of rumord",
 			from);
+	else if (is_recent(figures, &strain->legacy))
+		say(verdict, is_alone ? REASON_KEY : REASON_OTHER_KEY, "%s " KEY_ADVICE_LEGACY,
+			address_format_host(&strain->legacy.from, from));
 }
 
 /* A node without seeds that has never known others is alone by choice, and so is one
@@ -331,6 +334,8 @@ judge_members(struct verdict *verdict, const struct figures *figures)
 		"; a suspect is declared dead unless it responds within seconds");
 	say_group(verdict, figures, REASON_INDIRECT,
 		"reached only indirectly: ", "; rumor members shows the relays");
+	say_group(verdict, figures, REASON_LEGACY, "the old encryption, without forward secrecy, is still used by ",
+		"; upgrade to 0.4, then set security.legacy = false");
 }
 
 _Static_assert(QUORUM_TEXT_SIZE <= REASON_TEXT_SIZE, "a reason has room for the text");

@@ -126,6 +126,7 @@ attempt_inquire(struct attempt *attempt, const struct keys *keys,
 					    ? keys->keyring
 					    : NULL,
 			.own_start = status.start,
+			.allows_legacy = keys->conf->security.legacy,
 			.done = done,
 			.context = context,
 		});

@@ -43,6 +43,7 @@ struct contact {
 	int socket;
 	struct event *io;
 	struct event *timer;
+	enum stream_role role;
 	struct greeting greeting;
 	struct sealed_stream *stream;
 	struct buffer input;
@@ -81,7 +82,7 @@ send_plain(struct contact *contact, const struct writer *writer)
 	struct buffer output;
 	struct bytes bytes;
 
-	buffer_init(&output, writer->len + CHUNK_OVERHEAD);
+	buffer_init(&output, writer->len + CHUNK_OVERHEAD_MAX);
 	sealed_stream_send(contact->stream, writer_bytes(writer), &output);
 	bytes = buffer_bytes(&output);
 	(void)send(contact->socket, bytes.data, bytes.len, MSG_NOSIGNAL);
@@ -227,11 +228,22 @@ on_readable(evutil_socket_t socket, short what, void *context)
 
 /* --- connecting --- */
 
+static void connect_as(struct contact *contact, enum stream_role role);
+
 static void
 on_greeted(void *context, enum err err)
 {
 	struct contact *contact = context;
 
+	if (err == ERR_FOREIGN && contact->request.allows_legacy &&
+		contact->role == STREAM_OPENS_NOISE) {
+		greeting_end(&contact->greeting);
+		event_free(contact->io);
+		contact->io = NULL;
+		close(contact->socket);
+		connect_as(contact, STREAM_OPENS_LEGACY);
+		return;
+	}
 	contact->stream = greeting_take(&contact->greeting);
 	if (err == ERR_OK)
 		contact->view.key =
@@ -261,7 +273,7 @@ on_connected(evutil_socket_t socket, short what, void *context)
 	}
 	event_add(contact->timer, &connect_timeout);
 	greeting_begin(&contact->greeting, contact->base, socket,
-		contact->request.keyring, true);
+		contact->request.keyring, contact->role);
 }
 
 static void
@@ -278,6 +290,23 @@ on_timer(evutil_socket_t socket, short what, void *context)
 		finish(contact, contact->socket < 0 ? ERR_UNREACHABLE : ERR_TIMEOUT);
 }
 
+static void
+connect_as(struct contact *contact, enum stream_role role)
+{
+	const struct contact_request *request = &contact->request;
+
+	contact->role = role;
+	contact->socket = socket_connect(
+		request->bind, &request->address, SOCKET_NARROW_SEGMENT_SIZE);
+	if (contact->socket < 0) {
+		event_active(contact->timer, EV_TIMEOUT, 0);
+		return;
+	}
+	contact->io = event_new(contact->base, contact->socket, EV_WRITE, on_connected, contact);
+	event_add(contact->io, NULL);
+	event_add(contact->timer, &connect_timeout);
+}
+
 struct contact *
 contact_new(struct event_base *base, const struct contact_request *request)
 {
@@ -291,15 +320,7 @@ contact_new(struct event_base *base, const struct contact_request *request)
 		contact->cluster = header_cluster(request->cluster);
 	buffer_init(&contact->input, (size_t)2 * WIRE_BODY_LEN_MAX);
 	contact->timer = evtimer_new(base, on_timer, contact);
-	contact->socket = socket_connect(
-		request->bind, &request->address, SOCKET_NARROW_SEGMENT_SIZE);
-	if (contact->socket < 0) {
-		event_active(contact->timer, EV_TIMEOUT, 0);
-		return contact;
-	}
-	contact->io = event_new(base, contact->socket, EV_WRITE, on_connected, contact);
-	event_add(contact->io, NULL);
-	event_add(contact->timer, &connect_timeout);
+	connect_as(contact, STREAM_OPENS_NOISE);
 	return contact;
 }
 

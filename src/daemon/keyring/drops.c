@@ -16,7 +16,7 @@
 
 #define TELL_INTERVAL_US (3600 * SECOND_US)
 
-static_assert(DROP_UNPROVED - DROP_OPEN == (int)SEAL_DROP_UNPROVED,
+static_assert(DROP_LEGACY - DROP_OPEN == (int)SEAL_DROP_LEGACY,
 	"both have the same reasons in the same order");
 
 /* Each follows the address that it is about. Some packets are repeated by the network,
@@ -34,7 +34,8 @@ static const struct {
 		"sends traffic that was modified in transit or is not from rumord"},
 	[SEAL_DROP_REPEATED] = {LOG_DEBUG, "sends replayed or very late packets"},
 	[SEAL_DROP_UNPROVED] = {LOG_DEBUG,
-		"does not respond to the liveness challenge; dropping its traffic"},
+		"has no session with this host; dropping its traffic"},
+	[SEAL_DROP_LEGACY] = {LOG_WARNING, KEY_ADVICE_LEGACY},
 };
 
 static void
@@ -117,4 +118,5 @@ drops_fill(const struct drops *drops, struct strain *strain)
 	strain->other_key = drops->strays[SEAL_DROP_FOREIGN];
 	strain->other_key_was_removed = drops->has_removed_key;
 	strain->open = drops->strays[SEAL_DROP_OPEN];
+	strain->legacy = drops->strays[SEAL_DROP_LEGACY];
 }

@@ -17,8 +17,8 @@
 #include "gossip/types.h"
 #include "os/clock.h"
 #include "os/log.h"
+#include "seal/compat_packet.h"
 #include "seal/drop.h"
-#include "seal/packet.h"
 #include "seal/sealer.h"
 #include "wire/header.h"
 #include "wire/limits.h"
@@ -96,14 +96,10 @@ resolve_seeds(struct driver *driver)
 static void
 send_datagram(struct driver *driver, const struct address *to, struct bytes datagram)
 {
-	const struct bytes *packets = &datagram;
-	size_t count = 1;
-
 	if (driver->sealer != NULL)
-		count = sealer_seal(
-			driver->sealer, to, datagram, driver->now.mono_us, &packets);
-	for (size_t i = 0; i < count; i++)
-		udp_send(driver->udp, to, packets[i]);
+		sealer_send(driver->sealer, to, datagram, driver->now.mono_us);
+	else
+		udp_send(driver->udp, to, datagram);
 }
 
 static void
@@ -172,6 +168,8 @@ driver_end_turn(struct driver *driver)
 {
 	if (driver->has_outputs)
 		driver_flush(driver);
+	if (driver->sealer != NULL)
+		sealer_tick(driver->sealer, driver->now.mono_us);
 	quorum_log_turn(&driver->quorum_log, driver->node, driver->now.mono_us);
 	turns_end(&driver->turns, clock_us(CLOCK_BOOTTIME));
 }
@@ -189,36 +187,54 @@ on_timer(evutil_socket_t fd, short what, void *context)
 	driver_flush(driver);
 }
 
-/* Gives the node what a packet contained, and what had to wait for that. */
 static void
-receive_sealed(struct driver *driver, const struct udp_datagram *packet)
+on_sealed(void *context, const struct address *to, struct bytes packet)
 {
-	struct opened opened;
-	struct address from;
-	struct bytes held;
+	struct driver *driver = context;
 
-	sealer_open(driver->sealer, &packet->peer, packet->bytes, driver->now.mono_us,
-		&opened);
-	/* The restart may be a minute away, and this packet may ask for a vote. */
+	udp_send(driver->udp, to, packet);
+}
+
+/* The restart may be a minute away, and the next packet may ask for a vote. */
+static void
+abstain_if_put_back(struct driver *driver)
+{
 	if (!driver->has_abstained && driver_was_put_back(driver)) {
 		node_abstain(driver->node, driver->now);
 		driver->has_abstained = true;
 	}
-	if (opened.is_for_former_start)
-		node_note_sought(driver->node);
-	if (opened.reply.len > 0)
-		udp_send(driver->udp, &packet->peer, opened.reply);
-	if (opened.datagram.len > 0)
-		node_receive(driver->node, &packet->peer, opened.datagram, driver->now);
-	while (sealer_next_held(driver->sealer, &from, &held))
-		node_receive(driver->node, &from, held, driver->now);
+}
+
+static void
+on_opened(void *context, const struct address *from, struct bytes datagram)
+{
+	struct driver *driver = context;
+
+	abstain_if_put_back(driver);
+	node_receive(driver->node, from, datagram, driver->now);
+}
+
+static void
+on_sought(void *context)
+{
+	struct driver *driver = context;
+
+	node_note_sought(driver->node);
+}
+
+static unsigned
+announced_level(void *context, const struct address *address, uint64_t start)
+{
+	const struct driver *driver = context;
+
+	return node_peer_level(driver->node, address, start);
 }
 
 /* Whether a sealed packet has come, although nothing is sealed here. */
 static bool
 drop_sealed(struct driver *driver, const struct udp_datagram *packet)
 {
-	if (packet->bytes.len == 0 || packet->bytes.data[0] < PACKET_DATAGRAM)
+	if (packet->bytes.len == 0 || packet->bytes.data[0] < COMPAT_DATAGRAM)
 		return false;
 	seal_drop(driver->drops, ERR_FOREIGN, &packet->peer);
 	return true;
@@ -234,11 +250,12 @@ on_datagrams(void *context, const struct udp_datagram *datagrams, size_t count)
 		const struct udp_datagram *datagram = &datagrams[i];
 
 		if (driver->sealer != NULL)
-			receive_sealed(driver, datagram);
+			sealer_receive(driver->sealer, &datagram->peer, datagram->bytes, now.mono_us);
 		else if (!drop_sealed(driver, datagram))
 			node_receive(
 				driver->node, &datagram->peer, datagram->bytes, now);
 	}
+	abstain_if_put_back(driver);
 	driver_flush(driver);
 }
 
@@ -272,6 +289,14 @@ on_received(void *context, uint32_t stream, struct bytes bytes)
 
 	driver->has_outputs = true;
 	return err == ERR_OK;
+}
+
+static enum stream_offer
+stream_offer(void *context, const struct address *to)
+{
+	struct driver *driver = context;
+
+	return sealer_stream_offer(driver->sealer, to);
 }
 
 static uint64_t
@@ -362,21 +387,26 @@ on_kept(void *context)
 
 /* --- opening and closing --- */
 
-/* The number of peers whose packets count without a question is that of members, and
- * more, since some of them start again. */
+/* There are more peers than members, since some of them start again. */
 static void
 begin_to_seal(struct driver *driver, const struct settings *settings)
 {
-	const struct header header = {
-		.version = WIRE_VERSION,
-		.cluster = header_cluster(settings->cluster),
-		.sender = settings->identity.start,
-	};
-
 	if (driver->keyring == NULL)
 		return;
-	driver->sealer = sealer_new(driver->keyring, &header,
-		2 * settings->member_count_max, driver->drops);
+	driver->sealer = sealer_new(&(struct sealer_settings){
+		.keyring = driver->keyring,
+		.drops = driver->drops,
+		.header = {.version = WIRE_VERSION,
+			.cluster = header_cluster(settings->cluster),
+			.sender = settings->identity.start},
+		.peer_count_max = 2 * settings->member_count_max,
+		.allows_legacy = driver->conf->security.legacy,
+		.hooks = {.send = on_sealed,
+			.receive = on_opened,
+			.sought = on_sought,
+			.level = announced_level,
+			.context = driver},
+	});
 	sealer_go_on(driver->sealer, driver->packet_number);
 }
 
@@ -390,6 +420,7 @@ open_sockets(struct driver *driver, const struct conf *conf)
 		.moved = on_moved,
 		.fill = on_fill,
 		.closed = on_closed,
+		.offer = stream_offer,
 		.now_us = stream_time_us,
 	};
 	struct tcp_settings settings = {
@@ -398,6 +429,7 @@ open_sockets(struct driver *driver, const struct conf *conf)
 		/* A stream that is still closing counts here, but not in the node. */
 		.stream_count_max = 2 * conf->settings.stream_count_max,
 		.keyring = driver->keyring,
+		.allows_legacy = conf->security.legacy,
 		.drops = driver->drops,
 	};
 	enum err err = udp_new(

@@ -14,12 +14,14 @@
 
 #include <sodium.h>
 
+#include "base/buffer.h"
 #include "base/bytes.h"
 #include "conf/conf.h"
 #include "conf/keys.h"
 #include "daemon/keyring/key_file.h"
 #include "os/file.h"
 #include "os/log.h"
+#include "seal/sealer.h"
 
 #define VARIABLE "RUMORD_HANDOVER"
 
@@ -52,26 +54,30 @@ write_conf(const struct conf *conf)
 
 /* They share the file of the configuration, which every release closes. */
 static void
-append_keys(int fd, const struct keyring *keyring)
+append_secrets(int fd, const struct keyring *keyring, const struct sealer *sealer)
 {
 	char *text = key_file_text(keyring, NULL);
+	struct buffer sessions;
 
+	sealer_save(sealer, &sessions);
 	if (!file_write_all(fd, bytes_of_string("\n")) ||
-		!file_write_all(fd, bytes_of_string(text)))
+		!file_write_all(fd, bytes_of(text, strlen(text) + 1)) ||
+		!file_write_all(fd, buffer_bytes(&sessions)))
 		log_message(LOG_WARNING,
 			"cannot pass the cluster keys to the new process: %s",
 			strerror(errno));
+	buffer_fini(&sessions);
 	sodium_free(text);
 }
 
 void
 handover_give(struct handover *handover, const struct conf *conf,
-	const struct keyring *keyring)
+	const struct keyring *keyring, const struct sealer *sealer)
 {
 	handover->program = conf != NULL ? open("/proc/self/exe", O_RDONLY) : -1;
 	handover->conf = conf != NULL ? write_conf(conf) : -1;
 	if (handover->conf >= 0 && keyring != NULL)
-		append_keys(handover->conf, keyring);
+		append_secrets(handover->conf, keyring, sealer);
 	put(handover);
 }
 
@@ -124,23 +130,32 @@ handover_take(void)
 	return handover;
 }
 
-/* Returns the text of the file for sodium_free(), or NULL. */
+/* Returns the file with a NUL after it, for sodium_free(); or NULL. */
 static char *
-read_text(const struct handover *handover)
+read_file(const struct handover *handover, size_t *ret_len)
 {
 	struct stat status;
 	char *text;
 
-	if (!handover->is_return || fstat(handover->conf, &status) != 0 ||
-		sodium_init() < 0)
+	if (fstat(handover->conf, &status) != 0 || sodium_init() < 0)
 		return NULL;
-	text = sodium_malloc((size_t)status.st_size + 1);
+	*ret_len = (size_t)status.st_size;
+	text = sodium_malloc(*ret_len + 1);
 	if (text == NULL)
 		return NULL;
-	text[status.st_size] = '\0';
-	if (pread(handover->conf, text, (size_t)status.st_size, 0) != status.st_size)
-		text[0] = '\0';
+	if (pread(handover->conf, text, *ret_len, 0) != status.st_size)
+		*ret_len = 0;
+	text[*ret_len] = '\0';
 	return text;
+}
+
+/* The configuration and the keys only count after a return. */
+static char *
+read_text(const struct handover *handover)
+{
+	size_t len;
+
+	return handover->is_return ? read_file(handover, &len) : NULL;
 }
 
 /* Takes the next line of the configuration; NULL at its end. */
@@ -176,6 +191,17 @@ handover_keys(const struct handover *handover)
 		return NULL;
 	}
 	return memmove(text, rest, strlen(rest) + 1);
+}
+
+void
+handover_sessions(const struct handover *handover, struct sealer *sealer)
+{
+	size_t len = 0;
+	char *text = read_file(handover, &len);
+
+	if (text != NULL && strlen(text) < len)
+		sealer_restore(sealer, bytes_after(bytes_of(text, len), strlen(text) + 1));
+	sodium_free(text);
 }
 
 /* --- the end --- */

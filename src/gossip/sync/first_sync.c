@@ -22,7 +22,7 @@
 #define SYNC_FIRST_US (5 * SECOND_US)
 
 /* The same for an uninitialized node that a cluster seems to seek. It is limited,
- * because the datagrams may be replays. */
+ * because the datagrams may be forged. */
 #define SOUGHT_US (20 * SECOND_US)
 
 /* On a long link it takes so many round trips until all who start together have met. */

@@ -366,6 +366,7 @@ world_free(struct world *world)
 		forget_snapshot(host);
 		table_fini(&host->peers);
 		heap_fini(&host->waiting);
+		buffer_fini(&host->handed_sessions);
 		host_keys_free(host->keys);
 		free(host->tick);
 		free(host);

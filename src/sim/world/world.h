@@ -2,6 +2,7 @@
 #pragma once
 
 #include "base/address.h"
+#include "base/buffer.h"
 #include "base/bytes.h"
 #include "base/err.h"
 #include "base/heap.h"
@@ -114,12 +115,14 @@ struct host {
 	uint64_t epoch; /* counts the lives that have ended */
 	uint64_t boot;  /* random number of this boot of the machine */
 
-	struct sealer *sealer; /* NULL when down or not encrypted */
+	struct sealer *sealer;     /* NULL when down or not encrypted */
+	const struct host *sender; /* of the packet that is being handled */
 	struct seal_drops drops[SEAL_DROP_COUNT];
 	uint64_t packet_number; /* the last one of the life that has the snapshot */
 	struct host_keys *keys; /* NULL unless the world rotates */
 	bool is_reloading;      /* it is down for that reason */
 	uint64_t handed_number; /* of the last packet before the reload */
+	struct buffer handed_sessions; /* and the sessions */
 
 	/* faults, which may be changed */
 	bool degraded;        /* so much that the others may take it for dead */

@@ -224,7 +224,7 @@ greet(struct buffer *said, size_t *ret_sent_len)
 	ssize_t len;
 
 	buffer_init(said, 10 * GREETING_SIZE_MAX);
-	stream = sealed_stream_new(settings.keyring, true, said);
+	stream = sealed_stream_new(settings.keyring, STREAM_OPENS_NOISE, said);
 	say(socket, buffer_bytes(said));
 	*ret_sent_len = buffer_len(said);
 	ck_assert(loop_until(base, was_answered));

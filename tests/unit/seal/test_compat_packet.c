@@ -1,9 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-#include "seal/packet.h"
+#include "seal/compat_packet.h"
 
 #include <string.h>
-
-#include "wire/limits.h"
 
 #include "golden.h"
 #include "run.h"
@@ -35,7 +33,7 @@ seal_ping(uint8_t *room, size_t size)
 {
 	struct golden ping = golden_load("ping");
 	const struct packet packet = {
-		.kind = PACKET_DATAGRAM,
+		.kind = COMPAT_DATAGRAM,
 		.key = keyring_at(keyring, 0),
 		.to = packet_to(UINT64_C(0x1817161514131211)),
 		.start = START,
@@ -102,9 +100,6 @@ START_TEST(what_is_no_packet_of_this_cluster_is_told_apart)
 		ERR_FOREIGN);
 	ck_assert_int_eq(
 		packet_open(keyring, bytes, opened, 1, &packet), ERR_MALFORMED);
-	sealed[0] = WIRE_VERSION;
-	ck_assert_int_eq(packet_open(keyring, bytes, opened, sizeof(opened), &packet),
-		ERR_VERSION);
 	keyring_free(other);
 }
 END_TEST

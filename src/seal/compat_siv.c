@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "seal/siv.h"
+#include "seal/compat_siv.h"
 
 #include <assert.h>
 

@@ -6,6 +6,8 @@
 #include "base/bytes.h"
 
 /*
+ * The cipher for the datagrams of releases 0.2 and 0.3.
+ *
  * Encrypts a packet so that nobody without the key can read or change it. The nonce is
  * made from the packet itself (a synthetic initialization vector: Rogaway and Shrimpton
  * 2006, RFC 5297), with keyed BLAKE2b and XChaCha20. So it does no harm to seal two
@@ -19,18 +21,6 @@
 struct siv_key {
 	uint8_t hash[32];
 	uint8_t cipher[32];
-};
-
-/* What a sealer needs of cryptography. The daemon uses the two functions below and the
- * system's random numbers; the simulator brings its own. */
-struct cipher {
-	void (*seal)(const struct siv_key *key, struct bytes head,
-		const uint8_t salt[SIV_SALT_SIZE], uint8_t *data, size_t len,
-		uint8_t ret_vector[SIV_SIZE]);
-	bool (*open)(const struct siv_key *key, struct bytes head,
-		const uint8_t salt[SIV_SALT_SIZE], uint8_t *data, size_t len,
-		const uint8_t vector[SIV_SIZE]);
-	void (*random)(void *data, size_t len);
 };
 
 /* Encrypts `len` bytes in place and writes their vector. `head` is sent in clear and

@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: MIT */
-#include "seal/packet.h"
+#include "seal/compat_packet.h"
 
 #include <assert.h>
 #include <string.h>
 
 #include "base/pack.h"
-#include "wire/limits.h"
 
 uint16_t
 packet_to(uint64_t start)
@@ -47,7 +46,7 @@ packet_seal(const struct packet *packet, uint8_t *room, size_t size)
 	vector = room + writer.len;
 	memcpy(vector + SIV_SIZE, packet->body.data, packet->body.len);
 	make_salt(packet, salt);
-	packet->key->cipher->seal(&packet->key->packets, writer_bytes(&writer), salt,
+	siv_seal(&packet->key->packets, writer_bytes(&writer), salt,
 		vector + SIV_SIZE, packet->body.len, vector);
 	return bytes_of(room, len);
 }
@@ -64,8 +63,6 @@ packet_open(const struct keyring *keyring, struct bytes bytes, uint8_t *room,
 	struct bytes vector;
 	struct bytes body;
 
-	if (bytes.len > 0 && kind == WIRE_VERSION)
-		return ERR_VERSION;
 	ret_packet->kind = (enum packet_kind)kind;
 	ret_packet->key = keyring_find_id(keyring, id);
 	ret_packet->key_id = id;
@@ -76,7 +73,7 @@ packet_open(const struct keyring *keyring, struct bytes bytes, uint8_t *room,
 	vector = read_raw(&reader, SIV_SIZE);
 	body = read_raw(&reader, reader_left(&reader));
 	if (reader.failed || body.len > size || ret_packet->start == 0 ||
-		(kind != PACKET_DATAGRAM && kind != PACKET_CONTROL))
+		(kind != COMPAT_DATAGRAM && kind != COMPAT_CONTROL))
 		return ERR_MALFORMED;
 	if (ret_packet->key == NULL)
 		return ERR_FOREIGN;
@@ -84,7 +81,7 @@ packet_open(const struct keyring *keyring, struct bytes bytes, uint8_t *room,
 		memcpy(room, body.data, body.len);
 	ret_packet->body = bytes_of(room, body.len);
 	make_salt(ret_packet, salt);
-	if (!ret_packet->key->cipher->open(
+	if (!siv_open(
 		    &ret_packet->key->packets, head, salt, room, body.len, vector.data))
 		return ERR_MALFORMED;
 	return ERR_OK;

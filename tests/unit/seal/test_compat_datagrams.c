@@ -1,0 +1,322 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * When the format of releases 0.2 and 0.3 is used. The test plays a host of these, at
+ * the address and with the start of end 1; tests/compat runs the real ones.
+ */
+#include "seal/compat_datagrams.h"
+
+#include "base/now.h"
+#include "base/pack.h"
+#include "seal/compat_packet.h"
+#include "seal/peer_control.h"
+#include "seal/session.h"
+
+#include "run.h"
+#include "sealers.h"
+
+static const char ping[] = "a ping has 21 bytes..";
+
+static uint64_t old_number = 1000;
+
+static void
+old_sends(enum packet_kind kind, struct bytes body)
+{
+	uint8_t room[SEALER_DATAGRAM_SIZE_MAX];
+	const struct packet packet = {
+		.kind = kind,
+		.key = keyring_best(ends[1].keyring),
+		.to = packet_to(ends[0].start),
+		.start = ends[1].start,
+		.number = ++old_number,
+		.body = body,
+	};
+
+	record(&ends[1].address, &ends[0].address,
+		packet_seal(&packet, room, sizeof(room)));
+}
+
+/* Answers a challenge, or receives a datagram. */
+static void
+old_receives(struct bytes bytes)
+{
+	uint8_t room[SEALER_DATAGRAM_SIZE_MAX];
+	uint8_t answer[COMPAT_PADDED_SIZE];
+	struct writer writer = writer_of(answer, sizeof(answer));
+	struct packet packet;
+	struct reader reader;
+
+	if (packet_open(ends[1].keyring, bytes, room, sizeof(room), &packet) != ERR_OK)
+		return;
+	ends[1].received_count += packet.kind == COMPAT_DATAGRAM;
+	reader = reader_of(packet.body);
+	if (packet.kind != COMPAT_CONTROL || read_u8(&reader) != CONTROL_ASK)
+		return;
+	write_u8(&writer, CONTROL_ANSWER);
+	write_u64(&writer, read_u64(&reader));
+	write_varint(&writer, 1);
+	old_sends(COMPAT_CONTROL, writer_bytes(&writer));
+}
+
+static void
+deliver_one_with_old(void)
+{
+	size_t place = delivered_count++;
+
+	if (address_equal(&recorded[place].to, &ends[1].address))
+		old_receives(recorded_bytes(place));
+	else
+		deliver(place);
+}
+
+static void
+deliver_with_old(void)
+{
+	while (delivered_count < sent_count)
+		deliver_one_with_old();
+}
+
+static void
+meet_old(void)
+{
+	ends[0].level = 2;
+	say(0, 1, ping);
+	deliver_with_old();
+	ck_assert_uint_eq(ends[1].received_count, 1);
+	now_us += SECOND_US;
+}
+
+/* The host reloads into this release. */
+static void
+upgrade(void)
+{
+	end_restart(1, ends[1].start);
+	sealer_go_on(ends[1].sealer, old_number);
+}
+
+static size_t
+count_old(size_t first)
+{
+	return count_type(first, COMPAT_DATAGRAM) + count_type(first, COMPAT_CONTROL);
+}
+
+/* --- with older releases --- */
+
+START_TEST(a_member_of_an_older_release_gets_only_its_format)
+{
+	meet_old();
+	ck_assert_uint_eq(sent_count, 3);
+	old_sends(COMPAT_DATAGRAM, bytes_of_string("back"));
+	deliver_with_old();
+	assert_heard(0, 1, "back");
+	ck_assert_uint_eq(count_old(0), sent_count);
+	ck_assert_int_eq(sealer_stream_offer(ends[0].sealer, &ends[1].address),
+		STREAM_LEGACY_FIRST);
+}
+END_TEST
+
+START_TEST(an_unknown_address_is_challenged_when_it_ignores_noise)
+{
+	ends[0].level = 0;
+	say(0, 1, ping);
+	ck_assert_uint_eq(count_old(0), 0);
+	now_us += 200 * MS_US;
+	say(0, 1, ping);
+	deliver_with_old();
+	ck_assert_uint_eq(ends[1].received_count, 1);
+}
+END_TEST
+
+START_TEST(an_older_release_counts_once_it_has_answered)
+{
+	old_sends(COMPAT_DATAGRAM, bytes_of_string(ping));
+	deliver_one_with_old();
+	ck_assert_uint_eq(ends[0].received_count, 0);
+	ck_assert_uint_le(recorded[1].len, recorded[0].len);
+	deliver_with_old();
+	deliver(0);
+	deliver(2);
+	assert_heard(0, 1, ping);
+}
+END_TEST
+
+START_TEST(a_recording_of_an_older_release_counts_for_no_later_start)
+{
+	old_sends(COMPAT_DATAGRAM, bytes_of_string(ping));
+	deliver_with_old();
+	end_restart(0, 10);
+	for (size_t i = 0, count = sent_count; i < count; i++)
+		if (address_equal(&recorded[i].to, &ends[0].address))
+			deliver(i);
+	deliver_with_old();
+	ck_assert_uint_eq(ends[0].received_count, 0);
+	ck_assert_uint_eq(ends[0].sought_count, 1);
+}
+END_TEST
+
+START_TEST(the_setting_refuses_an_older_release)
+{
+	size_t first;
+
+	meet_old();
+	ends[0].refuses_legacy = true;
+	end_reload(0);
+	first = sent_count;
+	for (size_t i = 0; i < 3; i++) {
+		now_us += SECOND_US;
+		say(0, 1, ping);
+		old_sends(COMPAT_DATAGRAM, bytes_of_string(ping));
+		deliver_with_old();
+	}
+	ck_assert_uint_eq(count_old(first), 3);
+	ck_assert_uint_eq(ends[0].received_count, 0);
+	ck_assert_uint_eq(drop_count(0, SEAL_DROP_LEGACY), 3);
+	ck_assert_int_eq(sealer_stream_offer(ends[0].sealer, &ends[1].address),
+		STREAM_NOISE_ONLY);
+}
+END_TEST
+
+/* --- between nodes that have Noise --- */
+
+/* The parameter says whether they have had a session. */
+START_TEST(silence_causes_no_fallback)
+{
+	if (_i == 1)
+		meet(0, 1);
+	for (size_t i = 0; i < 50; i++) {
+		now_us += 3600 * SECOND_US;
+		say(0, 1, ping);
+	}
+	ck_assert_uint_eq(count_old(0), 0);
+	ck_assert_int_eq(sealer_stream_offer(ends[0].sealer, &ends[1].address),
+		STREAM_NOISE_ONLY);
+}
+END_TEST
+
+/* The parameter is the level that both wrongly assume. */
+START_TEST(dropping_all_noise_packets_gets_no_data_in_the_old_format)
+{
+	ends[0].level = ends[1].level = (unsigned)_i;
+	for (size_t i = 0; i < 20; i++) {
+		now_us += SECOND_US;
+		say(i % 2, 1 - i % 2, ping);
+		for (; delivered_count < sent_count; delivered_count++)
+			if (recorded[delivered_count].data[0] < PACKET_INIT)
+				deliver(delivered_count);
+	}
+	ck_assert_uint_gt(count_type(0, COMPAT_CONTROL), 0);
+	ck_assert_uint_eq(count_type(0, COMPAT_DATAGRAM), 0);
+}
+END_TEST
+
+/* As after a cluster was stopped, upgraded and started. */
+START_TEST(nodes_that_take_each_other_for_older_use_noise)
+{
+	ends[0].level = ends[1].level = 2;
+	ends[1].refuses_legacy = _i == 1;
+	end_restart(1, 11);
+	say(0, 1, ping);
+	deliver_all();
+	assert_heard(1, 1, ping);
+	ck_assert_uint_eq(count_type(0, COMPAT_DATAGRAM), 0);
+}
+END_TEST
+
+/* --- a reload changes the release, and keeps the start --- */
+
+START_TEST(an_upgrade_costs_one_datagram)
+{
+	meet_old();
+	ends[1].refuses_legacy = _i == 1;
+	upgrade();
+	say(0, 1, "in the old format");
+	deliver_all();
+	say(0, 1, "in a session");
+	deliver_all();
+	assert_heard(1, 1, "in a session");
+	ck_assert_uint_eq(count_type(0, COMPAT_DATAGRAM), 2);
+}
+END_TEST
+
+START_TEST(an_announced_upgrade_ends_the_old_format_at_once)
+{
+	size_t first;
+
+	meet_old();
+	first = sent_count;
+	ends[0].level = 3;
+	say(0, 1, ping);
+	ck_assert_uint_eq(count_old(first), 0);
+}
+END_TEST
+
+START_TEST(an_answer_from_before_an_upgrade_does_not_undo_it)
+{
+	size_t late;
+
+	old_sends(COMPAT_DATAGRAM, bytes_of_string(ping));
+	deliver_one_with_old();
+	deliver_one_with_old();
+	late = delivered_count++;
+	upgrade();
+	meet(1, 0);
+	deliver(late);
+	say(0, 1, ping);
+	deliver_all();
+	assert_heard(1, 1, ping);
+	ck_assert_uint_eq(count_type(late, COMPAT_DATAGRAM), 0);
+}
+END_TEST
+
+START_TEST(a_downgrade_is_noticed_by_its_packets)
+{
+	meet(0, 1);
+	old_sends(COMPAT_DATAGRAM, bytes_of_string(ping));
+	deliver_with_old();
+	assert_heard(0, 1, ping);
+	/* Its member record still says level 3. */
+	say(0, 1, ping);
+	say(0, 1, ping);
+	deliver_with_old();
+	ck_assert_uint_eq(ends[1].received_count, 2);
+}
+END_TEST
+
+/* The parameter: 0 if the member is dead, 1 if its record announces the downgrade. */
+START_TEST(a_silent_downgrade_costs_one_datagram)
+{
+	meet(0, 1);
+	now_us += 10 * SECOND_US;
+	ends[0].level = 2 * (unsigned)_i;
+	for (size_t i = 0; i < 2; i++) {
+		say(0, 1, ping);
+		deliver_with_old();
+	}
+	ck_assert_uint_eq(ends[1].received_count, 1);
+}
+END_TEST
+
+int
+main(void)
+{
+	Suite *suite = suite_create("compat_datagrams");
+	TCase *tests = add_case(suite, "compat_datagrams");
+
+	tcase_add_checked_fixture(tests, ends_set_up, ends_tear_down);
+	tcase_add_test(tests, a_member_of_an_older_release_gets_only_its_format);
+	tcase_add_test(tests, an_unknown_address_is_challenged_when_it_ignores_noise);
+	tcase_add_test(tests, an_older_release_counts_once_it_has_answered);
+	tcase_add_test(
+		tests, a_recording_of_an_older_release_counts_for_no_later_start);
+	tcase_add_test(tests, the_setting_refuses_an_older_release);
+	tcase_add_loop_test(tests, silence_causes_no_fallback, 0, 2);
+	tcase_add_loop_test(
+		tests, dropping_all_noise_packets_gets_no_data_in_the_old_format, 0, 3);
+	tcase_add_loop_test(
+		tests, nodes_that_take_each_other_for_older_use_noise, 0, 2);
+	tcase_add_loop_test(tests, an_upgrade_costs_one_datagram, 0, 2);
+	tcase_add_test(tests, an_announced_upgrade_ends_the_old_format_at_once);
+	tcase_add_test(tests, an_answer_from_before_an_upgrade_does_not_undo_it);
+	tcase_add_test(tests, a_downgrade_is_noticed_by_its_packets);
+	tcase_add_loop_test(tests, a_silent_downgrade_costs_one_datagram, 0, 2);
+	return run_suite(suite);
+}
