@@ -362,10 +362,14 @@ try_other_format(struct tcp_stream *stream)
 	event_free(stream->writable);
 	close(stream->socket);
 	stream->is_second_try = true;
-	stream->socket = socket_connect(
-		&tcp->settings.bind, &stream->peer, tcp_segment_size(tcp, &stream->peer));
+	stream->socket = socket_connect(&tcp->settings.bind, &stream->peer,
+		tcp_segment_size(tcp, &stream->peer));
 	watch_socket(stream);
-	tcp_stream_await(stream);
+	/* The timer keeps running. */
+	if (stream->socket >= 0)
+		(void)event_add(stream->writable, NULL);
+	else
+		end(stream);
 }
 
 static void
@@ -549,10 +553,10 @@ watch_socket(struct tcp_stream *stream)
 {
 	struct event_base *base = stream->tcp->base;
 
-	stream->readable =
-		event_new(base, stream->socket, EV_READ | EV_PERSIST, on_readable, stream);
-	stream->writable =
-		event_new(base, stream->socket, EV_WRITE | EV_PERSIST, on_writable, stream);
+	stream->readable = event_new(
+		base, stream->socket, EV_READ | EV_PERSIST, on_readable, stream);
+	stream->writable = event_new(
+		base, stream->socket, EV_WRITE | EV_PERSIST, on_writable, stream);
 	assert(stream->readable != NULL);
 	assert(stream->writable != NULL);
 }

@@ -113,7 +113,8 @@ find_attempt(const struct sealer *sealer, uint64_t challenge)
 	struct attempt *attempt =
 		initiator_find(&sealer->initiator, (uint32_t)challenge >> 8);
 
-	return attempt != NULL && attempt->challenge == challenge >> 32 ? attempt : NULL;
+	return attempt != NULL && attempt->challenge == challenge >> 32 ? attempt
+									: NULL;
 }
 
 /* --- replies --- */
@@ -164,18 +165,43 @@ question(const struct sealer *sealer, const struct arrival *arrival)
 		&sealer->questions, arrival->start, arrival->from, sealer->now_us);
 }
 
+/* Sends as much of a padded body as there is room for, if that is enough. */
+static void
+reply_padded(struct sealer *sealer, const struct incoming *in,
+	const uint8_t body[COMPAT_PADDED_SIZE], size_t len_min)
+{
+	size_t len = room(sealer, in);
+
+	if (len >= len_min)
+		reply(sealer, in,
+			bytes_of(body,
+				len < COMPAT_PADDED_SIZE ? len : COMPAT_PADDED_SIZE));
+}
+
 /* Asks the sender of a packet to prove that it is alive. */
 static void
 ask(struct sealer *sealer, const struct incoming *in)
 {
 	uint8_t body[COMPAT_PADDED_SIZE] = {0};
-	size_t len = room(sealer, in);
 
-	if (len < ASK_SIZE_MIN || !question_is_due(&sealer->questions, in->arrival.start,
-					  in->arrival.from, sealer->now_us))
+	if (room(sealer, in) < ASK_SIZE_MIN ||
+		!question_is_due(&sealer->questions, in->arrival.start,
+			in->arrival.from, sealer->now_us))
 		return;
 	write_ask(question(sealer, &in->arrival), body);
-	reply(sealer, in, bytes_of(body, len < sizeof(body) ? len : sizeof(body)));
+	reply_padded(sealer, in, body, ASK_SIZE_MIN);
+}
+
+/* The sender may have been restored from a snapshot that is older than its upgrade. */
+static void
+report_reached(struct sealer *sealer, const struct incoming *in, uint64_t number)
+{
+	uint8_t body[COMPAT_PADDED_SIZE] = {0};
+	struct writer writer = writer_of(body, sizeof(body));
+
+	write_u8(&writer, CONTROL_REACHED);
+	write_varint(&writer, number);
+	reply_padded(sealer, in, body, writer.len);
 }
 
 /* Answers a challenge. If there is room, adds one if the sender is not proved, or if a
@@ -202,17 +228,18 @@ answer(struct sealer *sealer, const struct incoming *in, uint64_t challenge)
 /* Returns the peer that has sent an answer, whose packets count from `first` on, or
  * NULL. An answer that was held back until after an upgrade must not undo that. */
 static struct peer *
-prove(struct sealer *sealer, const struct arrival *arrival, uint64_t first)
+prove(struct sealer *sealer, const struct incoming *in, uint64_t first)
 {
-	struct peer *peer = peers_find(&sealer->peers, arrival->start);
+	struct peer *peer = peers_find(&sealer->peers, in->arrival.start);
 
-	if (peer == NULL)
-		peer = peers_add(&sealer->peers, arrival->start, first);
-	else if (peer->is_legacy)
-		return peer;
-	else if (arrival->number <= peer->window.reached)
+	if (peer == NULL) {
+		peer = peers_add(&sealer->peers, in->arrival.start, first);
+	} else if (!peer->is_legacy && in->arrival.number <= peer->window.reached) {
+		report_reached(sealer, in, peer->window.reached);
 		return NULL;
-	peer_make_legacy(&sealer->peers, peer, first);
+	}
+	if (!peer->is_legacy)
+		peer_make_legacy(&sealer->peers, peer, first);
 	return peer;
 }
 
@@ -233,10 +260,10 @@ take_answer(struct sealer *sealer, const struct incoming *in, struct reader *rea
 		(attempt == NULL && !question_was(&sealer->questions, challenge,
 					    arrival->start, proved, sealer->now_us)))
 		return;
-	peer = prove(sealer, arrival, arrival->number - age);
+	peer = prove(sealer, in, arrival->number - age);
 	if (peer == NULL)
 		return;
-	peers_heard(&sealer->peers, peer, proved, sealer->now_us);
+	peers_verify(&sealer->peers, peer, proved, sealer->now_us);
 	negotiation_review(sealer, peer, proved);
 	/* A replayed answer does not show that its sender is still alive. */
 	if (window_is_new(&peer->window, arrival->number)) {
@@ -263,7 +290,8 @@ take_unproved(struct sealer *sealer, const struct incoming *in)
 		if (in->to == TO_ANYBODY || is_for_this_start(sealer, in)) {
 			sealer_hold(sealer, &sealer->compat.held, &in->arrival);
 		} else {
-			seal_drop(sealer->settings.drops, ERR_TIMEOUT, in->arrival.from);
+			seal_drop(
+				sealer->settings.drops, ERR_TIMEOUT, in->arrival.from);
 			hooks->sought(hooks->context);
 		}
 	}
@@ -312,15 +340,14 @@ compat_receive(struct sealer *sealer, const struct address *from, struct bytes b
 	 * which keys it has sends the same packet under the others, too. */
 	if (!packet.key->is_kept || packet.start == sealer->settings.header.sender)
 		return;
-	take_packet(sealer,
-		&(struct incoming){
-			.arrival = {.from = from,
-				.key = packet.key,
-				.start = packet.start,
-				.number = packet.number,
-				.is_control = packet.kind == COMPAT_CONTROL,
-				.body = packet.body},
-			.len = bytes.len,
-			.to = packet.to,
-		});
+	take_packet(sealer, &(struct incoming){
+				    .arrival = {.from = from,
+					    .key = packet.key,
+					    .start = packet.start,
+					    .number = packet.number,
+					    .is_control = packet.kind == COMPAT_CONTROL,
+					    .body = packet.body},
+				    .len = bytes.len,
+				    .to = packet.to,
+			    });
 }

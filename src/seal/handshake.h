@@ -11,8 +11,7 @@
 #include "seal/session.h"
 
 /*
- * What both sides of a datagram handshake share. The packets are (docs/protocol.md,
- *§15)
+ * What both sides of a datagram handshake share (docs/protocol.md, §15):
  *
  *	INIT      type, key ID, initiator's index, tick, 0, first message, [cookie,] MAC
  *	RESPONSE  type, initiator's index, tick, second message, MAC

@@ -16,6 +16,10 @@
 /* Forged requests can replace a session only this often. */
 #define REPLACE_AFTER_US (100 * MS_US)
 
+/* A RESPONSE from another address may have been relayed to outrun the right one, so it
+ * only counts if that has not come for so long. */
+#define ELSEWHERE_AFTER_US (1 * SECOND_US)
+
 enum level {
 	LEVEL_UNKNOWN,
 	LEVEL_OLD,
@@ -101,16 +105,25 @@ negotiation_connect(struct sealer *sealer, const struct peer *peer,
 		compat_challenge(sealer, attempt);
 }
 
-/* A reload can change the release and keep the start. After a downgrade, the member
- * record may still say level 3 for a while, so only a change to it means an upgrade. */
+static bool
+is_silent(const struct sealer *sealer, const struct peer *peer)
+{
+	return sealer->now_us - peer->heard_us > HANDSHAKE_US;
+}
+
+/* After a downgrade, the member record may still say level 3 for a while, so only a
+ * change to it means an upgrade. That keeps the start if it is done by a reload. */
 static void
 review_legacy(const struct sealer *sealer, struct peer *peer, const struct address *to)
 {
-	bool announces_noise = announced_level(sealer, to, peer->start) == LEVEL_NOISE;
+	enum level level = announced_level(sealer, to, peer->start);
 
-	if (announces_noise && !peer->may_announce_noise)
+	if (level == LEVEL_UNKNOWN)
+		level = announced_level(sealer, to, 0);
+	if ((level == LEVEL_NOISE && !peer->may_announce_noise) ||
+		(level != LEVEL_OLD && is_silent(sealer, peer)))
 		peer->is_legacy = false;
-	peer->may_announce_noise = announces_noise;
+	peer->may_announce_noise = level == LEVEL_NOISE;
 }
 
 /* An older release drops the packets of a session without a reply. */
@@ -121,8 +134,7 @@ may_be_downgraded(
 	enum level level = announced_level(sealer, to, peer->start);
 
 	return level == LEVEL_OLD ||
-	       (level == LEVEL_UNKNOWN &&
-		       sealer->now_us - peer->heard_us > HANDSHAKE_US);
+	       (level == LEVEL_UNKNOWN && is_silent(sealer, peer));
 }
 
 void
@@ -215,8 +227,13 @@ negotiation_requested(struct sealer *sealer, const struct address *from, uint32_
 }
 
 static void
-take_cookie(struct sealer *sealer, struct attempt *attempt, uint64_t cookie)
+take_cookie(struct sealer *sealer, struct attempt *attempt, const struct address *from,
+	struct reader *reader)
 {
+	uint64_t cookie = read_u64(reader);
+
+	if (reader->failed || !address_equal(from, &attempt->to))
+		return;
 	attempt->cookie = cookie;
 	repeat_init(sealer, attempt);
 }
@@ -242,11 +259,15 @@ take_response(struct sealer *sealer, struct attempt *attempt,
 	const struct address *from, struct bytes packet)
 {
 	const struct keyring *keyring = sealer->settings.keyring;
-	uint8_t tick;
-	struct session *session = attempt_take_response(
-		&sealer->initiator, attempt, packet, sealer->now_us, &tick);
+	struct session *session;
 	struct peer *peer;
+	uint8_t tick;
 
+	if (!address_equal(from, &attempt->to) &&
+		sealer->now_us - attempt->since_us < ELSEWHERE_AFTER_US)
+		return;
+	session = attempt_take_response(
+		&sealer->initiator, attempt, packet, sealer->now_us, &tick);
 	if (session == NULL) {
 		seal_drop(sealer->settings.drops, ERR_MALFORMED, from);
 		return;
@@ -275,5 +296,5 @@ negotiation_receive(
 	else if (attempt != NULL && type == PACKET_RESPONSE)
 		take_response(sealer, attempt, from, packet);
 	else if (attempt != NULL)
-		take_cookie(sealer, attempt, read_u64(&reader));
+		take_cookie(sealer, attempt, from, &reader);
 }

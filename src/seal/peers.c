@@ -94,7 +94,8 @@ peers_add(struct peers *peers, uint64_t start, uint64_t first)
 }
 
 void
-peers_heard(struct peers *peers, struct peer *peer, const struct address *from, uint64_t now_us)
+peers_heard(struct peers *peers, struct peer *peer, const struct address *from,
+	uint64_t now_us)
 {
 	size_t place = address_index(peer->addresses, PEER_ADDRESS_COUNT, from);
 
@@ -109,6 +110,18 @@ peers_heard(struct peers *peers, struct peer *peer, const struct address *from, 
 	table_put(&peers->by_address, address_hash(from), peer);
 	TAILQ_REMOVE(&peers->order, peer, link);
 	TAILQ_INSERT_HEAD(&peers->order, peer, link);
+}
+
+void
+peers_verify(struct peers *peers, struct peer *peer, const struct address *address,
+	uint64_t now_us)
+{
+	const struct peer *former = peers_find_at(peers, address);
+
+	if (former != NULL && former != peer)
+		for (size_t i = 0; i < PEER_ADDRESS_COUNT; i++)
+			leave_address(peers, former, &former->addresses[i]);
+	peers_heard(peers, peer, address, now_us);
 }
 
 /* --- sessions --- */
@@ -138,7 +151,7 @@ peers_open(struct peers *peers, struct session *session, const struct address *v
 	if (peer == NULL)
 		peer = peers_add(peers, session->start, 0);
 	peer_add_session(peers, peer, session);
-	peers_heard(peers, peer, verified, now_us);
+	peers_verify(peers, peer, verified, now_us);
 	return peer;
 }
 
@@ -160,9 +173,9 @@ peer_session(const struct peers *peers, const struct peer *peer, uint64_t now_us
 
 	for (size_t i = 0; i < PEER_SESSION_COUNT; i++) {
 		struct session *session = peer->sessions[i];
-		const struct key *key = session != NULL
-						? session_key(peers->sessions, session, now_us)
-						: NULL;
+		const struct key *key =
+			session != NULL ? session_key(peers->sessions, session, now_us)
+					: NULL;
 
 		if (key != NULL && (best == NULL || key_is_better(key, best_key))) {
 			best = session;

@@ -32,7 +32,7 @@ struct peer {
 	struct session *sessions[PEER_SESSION_COUNT]; /* the newest first; or NULL */
 	struct window window; /* of all its packets, in any session or format */
 	uint64_t heard_us;
-	bool has_sent; /* this node has, since the last request for a handshake */
+	bool has_sent;  /* this node has, since the last request for a handshake */
 	bool is_legacy; /* it has proved to lack Noise, and has no sessions */
 	bool may_announce_noise; /* nevertheless: its member record is out of date */
 	uint64_t key;      /* the name of the best key that it is known to have, */
@@ -70,7 +70,13 @@ bool peer_is_at(const struct peer *peer, const struct address *address);
 struct peer *peers_add(struct peers *peers, uint64_t start, uint64_t first);
 
 /* The peer was heard from that address, where it has proved to be. */
-void peers_heard(struct peers *peers, struct peer *peer, const struct address *from, uint64_t now_us);
+void peers_heard(struct peers *peers, struct peer *peer, const struct address *from,
+	uint64_t now_us);
+
+/* The same after a handshake. If another peer was at the address, it has probably
+ * restarted, so its other addresses need a handshake too. */
+void peers_verify(struct peers *peers, struct peer *peer, const struct address *address,
+	uint64_t now_us);
 
 /* Takes a session whose handshake has verified that address. Returns its peer, which
  * may be new. */
@@ -90,7 +96,9 @@ struct session *peer_session(
 /* Returns a key that is used here and that the peer has as well, or NULL. While the
  * best that it has is not on disk here yet, this is the one that its packets come with.
  */
-const struct key *peer_common_key(const struct peer *peer, const struct keyring *keyring);
+const struct key *peer_common_key(
+	const struct peer *peer, const struct keyring *keyring);
 
 /* Replaces `*name` unless it is that of a key that is at least as good. */
-void key_note_better(const struct keyring *keyring, uint64_t *name, const struct key *key);
+void key_note_better(
+	const struct keyring *keyring, uint64_t *name, const struct key *key);

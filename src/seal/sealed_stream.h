@@ -11,9 +11,10 @@
 #include "seal/keyring.h"
 
 /*
- * Seals the bytes of one stream in both directions (docs/protocol.md, §15). The greeting
- * is a Noise handshake, or with releases 0.2 and 0.3 their own one. Then the bytes are
- * sent in chunks, under keys of this stream alone. So a recorded stream is of no use.
+ * Seals the bytes of one stream in both directions (docs/protocol.md, §15). The
+ * greeting is a Noise handshake, or with releases 0.2 and 0.3 their own one. Then the
+ * bytes are sent in chunks, under keys of this stream alone. So a recorded stream is of
+ * no use.
  *
  * The keys of a stream only protect what the node has in its memory anyway, so they are
  * wiped, but not in locked memory like those of the cluster.
@@ -81,7 +82,9 @@ size_t sealed_stream_greeting_left(const struct sealed_stream *stream);
 
 /* Takes not more bytes than that, and appends the answer to `output`. After an error
  * the stream is of no use: ERR_VERSION if the other side seals nothing, ERR_FOREIGN if
- * it has no key of the keyring, ERR_MALFORMED if it is no rumord. If it opens in the old format, ERR_DENIED if the role excludes that, and ERR_BUSY if it has Noise too. */
+ * it has no key of the keyring, ERR_MALFORMED if it is no rumord. If it opens in the
+ * old format: ERR_BUSY if it has Noise too, and ERR_DENIED if the role excludes that.
+ */
 MUST_CHECK enum err sealed_stream_greet(
 	struct sealed_stream *stream, struct bytes bytes, struct buffer *output);
 

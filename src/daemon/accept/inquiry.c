@@ -147,7 +147,7 @@ check_next(struct inquiry *inquiry)
 				       .bind = request->bind,
 				       .address = inquiry->result.target->address,
 				       .keyring = inquiry->checked,
-.allows_legacy = request->allows_legacy,
+				       .allows_legacy = request->allows_legacy,
 				       .done = on_checked,
 				       .context = inquiry,
 			       });
@@ -215,7 +215,7 @@ on_timer(evutil_socket_t fd, short what, void *context)
 				.bind = request->bind,
 				.address = inquiry->addresses[next],
 				.keyring = request->invited_keys,
-.allows_legacy = request->allows_legacy,
+				.allows_legacy = request->allows_legacy,
 				.cluster = request->invited->settings.cluster,
 				.done = on_contact,
 				.context = inquiry,

@@ -267,6 +267,41 @@ START_TEST(an_answer_from_before_an_upgrade_does_not_undo_it)
 }
 END_TEST
 
+START_TEST(a_snapshot_from_before_an_upgrade_learns_that_it_was_restored)
+{
+	uint8_t room[SEALER_DATAGRAM_SIZE_MAX];
+	struct packet packet;
+	struct reader reader;
+
+	sealer_go_on(ends[1].sealer, old_number + 5000);
+	meet(1, 0);
+	old_sends(COMPAT_DATAGRAM, bytes_of_string(ping));
+	deliver_with_old();
+	ck_assert_int_eq(packet_open(ends[1].keyring, recorded_bytes(sent_count - 1),
+				 room, sizeof(room), &packet),
+		ERR_OK);
+	reader = reader_of(packet.body);
+	ck_assert_uint_eq(read_u8(&reader), CONTROL_REACHED);
+	ck_assert_uint_eq(read_varint(&reader), sealer_number(ends[1].sealer));
+}
+END_TEST
+
+START_TEST(the_old_format_ends_when_another_start_may_be_at_the_address)
+{
+	size_t first;
+
+	meet_old();
+	first = sent_count;
+	/* The member has restarted with level 3; or it has died since. */
+	ends[0].knows_starts = false;
+	ends[0].level = _i == 0 ? 3 : 0;
+	now_us += _i == 0 ? 0 : 10 * SECOND_US;
+	say(0, 1, ping);
+	ck_assert_uint_eq(count_old(first), 0);
+	ck_assert_uint_eq(count_type(first, PACKET_INIT), 1);
+}
+END_TEST
+
 START_TEST(a_downgrade_is_noticed_by_its_packets)
 {
 	meet(0, 1);
@@ -318,5 +353,9 @@ main(void)
 	tcase_add_test(tests, an_answer_from_before_an_upgrade_does_not_undo_it);
 	tcase_add_test(tests, a_downgrade_is_noticed_by_its_packets);
 	tcase_add_loop_test(tests, a_silent_downgrade_costs_one_datagram, 0, 2);
+	tcase_add_test(
+		tests, a_snapshot_from_before_an_upgrade_learns_that_it_was_restored);
+	tcase_add_loop_test(tests,
+		the_old_format_ends_when_another_start_may_be_at_the_address, 0, 2);
 	return run_suite(suite);
 }

@@ -364,6 +364,8 @@ forge(size_t to, size_t from, uint8_t type, const uint8_t *index)
 START_TEST(forged_cookies_block_nothing_and_cause_one_packet)
 {
 	say(0, 1, ping);
+	forge(0, 2, PACKET_COOKIE, recorded[0].data + 3);
+	ck_assert_uint_eq(sent_count, 1);
 	for (size_t i = 0; i < 10; i++)
 		forge(0, 1, PACKET_COOKIE, recorded[0].data + 3);
 	ck_assert_uint_eq(sent_count, 2);
@@ -442,14 +444,54 @@ START_TEST(a_load_balancer_may_choose_another_backend)
 }
 END_TEST
 
-START_TEST(a_response_may_come_from_another_address)
+/* End 1 receives at its address and at `source`, and sends from there. */
+static void
+ping_with_source(const struct address *source, size_t count)
 {
+	const struct address own = ends[1].address;
+
+	for (size_t i = 0; i < count; i++) {
+		now_us += SECOND_US;
+		say(0, 1, ping);
+		if (ends[1].received_count > 0)
+			say(1, 0, ping);
+		for (; delivered_count < sent_count; delivered_count++) {
+			struct recorded *packet = &recorded[delivered_count];
+
+			if (address_equal(&packet->from, &own))
+				packet->from = *source;
+			if (address_equal(&packet->to, source))
+				packet->to = own;
+			deliver(delivered_count);
+		}
+	}
+}
+
+START_TEST(a_peer_may_send_from_another_address_also_after_a_restart)
+{
+	const struct address source = elsewhere(0);
+
+	ping_with_source(&source, 4);
+	ck_assert_uint_ge(ends[1].received_count, 3);
+	ck_assert_uint_ge(ends[0].received_count, 1);
+	end_restart(1, 11);
+	ping_with_source(&source, 4);
+	ck_assert_uint_ge(ends[1].received_count, 2);
+}
+END_TEST
+
+/* The parameter is the end that the attacker relays the INIT to: its sender, or
+ * another. */
+START_TEST(a_faster_response_from_elsewhere_blocks_no_join)
+{
+	const struct address attacker = elsewhere(0);
+
 	say(0, 1, ping);
-	deliver_after(0);
-	recorded[1].from = elsewhere(0);
+	sealer_receive(
+		ends[2 * (size_t)_i].sealer, &attacker, recorded_bytes(0), now_us);
+	sealer_receive(ends[0].sealer, &attacker, recorded_bytes(1), now_us);
 	deliver_all();
 	assert_heard(1, 1, ping);
-	ck_assert(!sealer_has_peer_at(ends[0].sealer, &recorded[1].from));
 }
 END_TEST
 
@@ -799,7 +841,10 @@ main(void)
 	tcase_add_test(tests, a_packet_from_elsewhere_does_not_count);
 	tcase_add_test(tests, a_new_nat_port_loses_no_datagram);
 	tcase_add_test(tests, a_load_balancer_may_choose_another_backend);
-	tcase_add_test(tests, a_response_may_come_from_another_address);
+	tcase_add_test(
+		tests, a_peer_may_send_from_another_address_also_after_a_restart);
+	tcase_add_loop_test(
+		tests, a_faster_response_from_elsewhere_blocks_no_join, 0, 2);
 	tcase_add_test(tests, a_restart_costs_one_datagram);
 	tcase_add_test(tests, a_late_packet_of_a_former_start_costs_one_datagram);
 	tcase_add_test(tests, sessions_and_replay_windows_survive_a_reload);

@@ -65,8 +65,8 @@ level(void *context, const struct address *address, uint64_t start)
 {
 	const struct end *end = context;
 
-	(void)address, (void)start;
-	return end->level;
+	(void)address;
+	return start == 0 || end->knows_starts ? end->level : 0;
 }
 
 static struct header
@@ -136,6 +136,7 @@ ends_set_up(void)
 				.ip = {192, 0, 2, (uint8_t)i},
 				.port = 7117},
 			.level = WIRE_FEATURES_NOISE,
+			.knows_starts = true,
 		};
 		(void)end_add_key(i, 1, KEY_SHARED);
 		end_restart(i, i + 1);

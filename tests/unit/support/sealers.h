@@ -23,6 +23,7 @@ struct end {
 	uint64_t start;
 	bool refuses_legacy; /* from its next start on */
 	unsigned level;      /* that the others announce, as far as it knows */
+	bool knows_starts;   /* else it knows that level only by address */
 	size_t sought_count;
 	size_t received_count;
 	uint8_t last[SEALER_DATAGRAM_SIZE_MAX]; /* that it has received */
