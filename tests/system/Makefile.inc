@@ -183,6 +183,7 @@ BOOTED_TESTS = \
 	tests/systemd/recipes-provisioned.test \
 	tests/systemd/recipes-invited.test \
 	tests/systemd/upgrade.test \
+	tests/systemd/round-trip.test \
 	tests/systemd/balancers.test \
 	tests/systemd/releases.test \
 	tests/systemd/ssh-reader.test \
@@ -197,7 +198,7 @@ EXTRA_DIST += $(SYSTEM_TESTS) tests/system/packages.test $(BOOTED_TESTS) \
 	tests/system/release.sh tests/system/consul.sh tests/system/consul-load \
 	tests/hosts/dns.sh tests/hosts/http-load tests/hosts/newcomer.sh tests/hosts/releases.sh \
 	tests/systemd/lib.sh tests/systemd/README.md tests/systemd/hosts tests/systemd/tree \
-	tests/systemd/guide.sh tests/systemd/recipes.sh \
+	tests/systemd/guide.sh tests/systemd/recipes.sh tests/systemd/upgrading.sh \
 	tests/accept.sh tests/figures.sh tests/tap.sh tests/views.sh tests/bare/run \
 	tools/copy-sources tools/daemons.sh tools/packages.sh
 
