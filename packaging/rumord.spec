@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 Name:           rumord
-Version:        0.3.0
+Version:        0.4.0
 Release:        1%{?dist}
 Summary:        Gossip daemon with an eventually consistent key-value store
 License:        MIT
@@ -204,6 +204,10 @@ fi
 %{_mandir}/man3/*
 
 %changelog
+* Thu Dec 31 2026 The rumord authors <maintainers@rumord.example> - 0.4.0-1
+- New upstream release; see NEWS for the changes and the upgrade steps.
+- Add the package rumor-consul.
+
 * Tue Dec 29 2026 The rumord authors <maintainers@rumord.example> - 0.3.0-1
 - New upstream release; see NEWS for the changes and the upgrade steps.
 
