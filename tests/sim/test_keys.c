@@ -220,7 +220,7 @@ END_TEST
 START_TEST(a_rotation_with_reloads_and_loss_kills_nobody_and_repeats)
 {
 	static const char *const arguments[] = {
-		"--nodes=20", "--loss=10", "--duration=20s", "--rotate", "--reload"};
+		"--nodes=20", "--loss=10", "--duration=20s", "--rotate", "--reload=20"};
 
 	ck_assert_uint_eq(
 		expect_success(5, arguments, 1), expect_success(5, arguments, 1));

@@ -332,9 +332,9 @@ measure(struct run *run, struct trial *trial)
 	death_check_init(&deaths, world);
 	if (options->rotates)
 		rotate(run, world->hosts[draw(run, world->count)]);
-	for (size_t i = 0; options->reloads && i < world->count; i++) {
+	for (size_t i = 0; i < options->reload_count; i++) {
 		host_reload(world->hosts[i], RELOAD_GAP_US);
-		world_run(world, options->spread_us / world->count);
+		world_run(world, options->spread_us / options->reload_count);
 	}
 	seconds = converge(run, begin_us);
 	if (world->network.now_us < begin_us + options->duration_us)
@@ -357,7 +357,7 @@ run_once(struct trial *trial)
 
 	prng_init(&run.prng, ~trial->seed);
 	key_check_init(&run.check, run.world, &run.log);
-	if (options->rotates || options->reloads) {
+	if (options->rotates || options->reload_count > 0) {
 		measure(&run, trial);
 	} else {
 		go_through_faults(&run, options->duration_us);

@@ -351,7 +351,7 @@ static const struct option {
 	{"--through", "N", "3", ON(JOIN), {POSITIVE(through)}, "number of seed nodes"},
 	{"--spread", "TIME", "0", ON(JOIN), {SECONDS(spread_us)}, "period over which the nodes start"},
 	{"--rotate", "", NULL, ON(KEYS), {VALUE(read_flag, rotates)}, "measure one rotation instead of random faults"},
-	{"--reload", "", NULL, ON(KEYS), {VALUE(read_flag, reloads)}, "measure a reload of every host instead of random faults"},
+	{"--reload", "N", NULL, ON(KEYS), {COUNT(reload_count)}, "measure a reload of N hosts instead of random faults"},
 	{"--spread", "TIME", "10s", ON(KEYS), {SECONDS(spread_us)}, "period over which the hosts reload"},
 	{"--verbose", "", NULL, ON(KEYS), {VALUE(read_flag, verbose)}, "print faults and changes of key files as they occur"},
 	{"--writes", "N", "10000", ON(PARTITION), {COUNT(writes)}, "writes during the partition"},
@@ -495,6 +495,8 @@ find_contradiction(const struct options *options)
 
 	if (options->nodes > NODE_COUNT_MAX)
 		return "too many nodes";
+	if (options->reload_count > options->nodes)
+		return "--reload exceeds --nodes";
 	if (options->value_size > WIRE_VALUE_LEN_MAX)
 		return "--size exceeds the maximum of 1MiB";
 	if (faulty > nodes - (options->crash > 0 ? 2 : 0))

@@ -98,9 +98,9 @@ struct options {
 	uint64_t rate;
 	uint64_t slow;
 	uint64_t slow_bytes_per_s;
-	bool no_operator; /* a sweep has only faults */
-	bool rotates;     /* once, in place of random faults */
-	bool reloads;     /* every host, likewise */
+	bool no_operator;      /* a sweep has only faults */
+	bool rotates;          /* once, in place of random faults */
+	uint64_t reload_count; /* of hosts that reload, likewise */
 	bool verbose;
 	uint64_t oldest_level; /* 0 if the seed decides */
 

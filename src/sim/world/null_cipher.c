@@ -4,6 +4,9 @@
 #include <assert.h>
 #include <string.h>
 
+#include "base/bytes.h"
+#include "seal/noise.h"
+
 static void
 write_message(struct bytes payload, uint8_t *message)
 {
@@ -87,12 +90,18 @@ fill_zeros(void *data, size_t len)
 	memset(data, 0, len);
 }
 
-const struct cipher null_cipher = {
-	.write_first = write_first,
-	.read_first = read_first,
-	.write_second = write_second,
-	.read_second = read_second,
-	.encrypt = add_tag,
-	.decrypt = check_tag,
-	.random = fill_zeros,
-};
+const struct cipher *
+null_cipher(void)
+{
+	static const struct cipher cipher = {
+		.write_first = write_first,
+		.read_first = read_first,
+		.write_second = write_second,
+		.read_second = read_second,
+		.encrypt = add_tag,
+		.decrypt = check_tag,
+		.random = fill_zeros,
+	};
+
+	return &cipher;
+}

@@ -7,4 +7,4 @@
  * Leaves packets in plaintext, with the sizes of the real ones, and draws only zeros.
  * The tag of a packet names its session, so it is not accepted in another one.
  */
-extern const struct cipher null_cipher;
+const struct cipher *null_cipher(void);

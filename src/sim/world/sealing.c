@@ -4,7 +4,9 @@
 #include <stdlib.h>
 
 #include "base/address.h"
+#include "base/buffer.h"
 #include "base/err.h"
+#include "gossip/node.h"
 #include "gossip/node_parts.h"
 #include "seal/sealed_stream.h"
 #include "seal/sealer.h"
@@ -20,7 +22,7 @@ struct keyring *
 sealing_keyring_new(void)
 {
 	static const uint8_t secret[KEY_SECRET_SIZE];
-	struct keyring *keyring = keyring_new_with_cipher("", &null_cipher);
+	struct keyring *keyring = keyring_new_with_cipher("", null_cipher());
 
 	if (keyring_add(keyring, 1, KEY_SHARED, secret) != ERR_OK)
 		abort();
