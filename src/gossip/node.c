@@ -4,6 +4,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "base/address.h"
 #include "base/budget.h"
 #include "base/bytes.h"
 #include "base/err.h"

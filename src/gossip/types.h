@@ -147,7 +147,7 @@ enum drop {
 	DROP_DAMAGED,     /* changed on its way, or nothing that is sealed */
 	DROP_REPEATED,    /* datagram that had come before, or is very late */
 	DROP_UNPROVED,    /* sender that did not prove to be alive */
-	DROP_LEGACY, /* encrypted as by 0.2 and 0.3, which is not allowed */
+	DROP_LEGACY,      /* encrypted as by 0.2 and 0.3, which is not allowed */
 	DROP_COUNT,       /* not a reason */
 };
 

@@ -27,7 +27,8 @@ send_all(struct greeting *greeting, struct buffer *output)
 	buffer_fini(output);
 }
 
-/* A host that does not know the key or the format of the opener closes the connection. */
+/* A host that does not know the key or the format of the opener closes the connection.
+ */
 static void
 on_lost(struct greeting *greeting)
 {

@@ -11,6 +11,7 @@
 #include "base/mem.h"
 #include "net/greeting.h"
 #include "os/clock.h"
+#include "seal/sealed_stream.h"
 
 struct stranger {
 	TAILQ_ENTRY(stranger) link;

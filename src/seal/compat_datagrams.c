@@ -3,12 +3,21 @@
 
 #include <assert.h>
 
+#include "base/err.h"
 #include "base/now.h"
 #include "base/pack.h"
 #include "seal/compat_packet.h"
+#include "seal/drop.h"
+#include "seal/initiator.h"
+#include "seal/keyring.h"
 #include "seal/negotiation.h"
 #include "seal/peer_control.h"
+#include "seal/peers.h"
+#include "seal/questions.h"
+#include "seal/sealer.h"
 #include "seal/sealer_parts.h"
+#include "seal/window.h"
+#include "wire/limits.h"
 
 /*
  * CONTROL_ASK     u64 challenge; then padding, to make room for the answer

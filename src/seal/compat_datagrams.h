@@ -37,8 +37,8 @@ struct compat_datagrams {
 };
 
 /* Returns a packet for a verified peer; empty if there is no common key. */
-struct bytes compat_seal(struct sealer *sealer, const struct peer *peer, bool is_control,
-	struct bytes body);
+struct bytes compat_seal(struct sealer *sealer, const struct peer *peer,
+	bool is_control, struct bytes body);
 
 /* Challenges whoever is at the attempt's address. An answer completes the attempt. */
 void compat_challenge(struct sealer *sealer, const struct attempt *attempt);

@@ -46,8 +46,8 @@ packet_seal(const struct packet *packet, uint8_t *room, size_t size)
 	vector = room + writer.len;
 	memcpy(vector + SIV_SIZE, packet->body.data, packet->body.len);
 	make_salt(packet, salt);
-	siv_seal(&packet->key->packets, writer_bytes(&writer), salt,
-		vector + SIV_SIZE, packet->body.len, vector);
+	siv_seal(&packet->key->packets, writer_bytes(&writer), salt, vector + SIV_SIZE,
+		packet->body.len, vector);
 	return bytes_of(room, len);
 }
 

@@ -10,8 +10,8 @@
 #include "seal/keyring.h"
 
 /*
- * One packet of releases 0.2 and 0.3: a head in clear, what proves all of it, and the encrypted body
- * (docs/protocol.md, §15).
+ * One packet of releases 0.2 and 0.3: a head in clear, what proves all of it, and the
+ * encrypted body (docs/protocol.md, §15).
  */
 
 /* The first byte of a packet. That of a plain datagram is its version. */
@@ -42,7 +42,7 @@ size_t packet_overhead(uint64_t number);
 /* Seals a packet into `room`, which is large enough, and returns it. */
 struct bytes packet_seal(const struct packet *packet, uint8_t *room, size_t size);
 
-/* Opens a packet; `room` gets its body. Returns ERR_FOREIGN if the keyring does not have its key, ERR_MALFORMED if it was changed, or
- * is no packet, or too long. */
+/* Opens a packet; `room` gets its body. Returns ERR_FOREIGN if the keyring does not
+ * have its key, ERR_MALFORMED if it was changed, or is no packet, or too long. */
 MUST_CHECK enum err packet_open(const struct keyring *keyring, struct bytes bytes,
 	uint8_t *room, size_t size, struct packet *ret_packet);

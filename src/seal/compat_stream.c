@@ -5,6 +5,9 @@
 
 #include <sodium.h>
 
+#include "base/bytes.h"
+#include "base/err.h"
+#include "base/pack.h"
 #include "seal/sealed_stream.h"
 #include "seal/stream_format.h"
 
@@ -212,8 +215,8 @@ open_chunk(void *state, struct bytes sealed, uint8_t *ret_content)
 {
 	struct compat_stream *stream = state;
 
-	return crypto_secretstream_xchacha20poly1305_pull(&stream->in, ret_content, NULL,
-		       NULL, sealed.data, sealed.len, NULL, 0) == 0;
+	return crypto_secretstream_xchacha20poly1305_pull(&stream->in, ret_content,
+		       NULL, NULL, sealed.data, sealed.len, NULL, 0) == 0;
 }
 
 const struct stream_format compat_stream_format = {

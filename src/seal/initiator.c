@@ -7,7 +7,10 @@
 #include <sodium.h>
 
 #include "base/mem.h"
+#include "base/now.h"
 #include "base/pack.h"
+#include "seal/keyring.h"
+#include "seal/noise.h"
 #include "seal/questions.h"
 
 /* An attempt outlives its queue, so that the rare pings to a dead member count as

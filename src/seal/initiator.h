@@ -11,6 +11,8 @@
 #include "base/bytes.h"
 #include "base/table.h"
 #include "seal/handshake.h"
+#include "seal/keyring.h"
+#include "seal/noise.h"
 #include "seal/session.h"
 
 /*

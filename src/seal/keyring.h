@@ -9,6 +9,7 @@
 #include "base/err.h"
 #include "seal/cipher.h"
 #include "seal/compat_siv.h"
+#include "seal/noise.h"
 
 /*
  * The keys of a cluster. Whoever holds one of them can enter, read and write. There is

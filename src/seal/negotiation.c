@@ -3,9 +3,21 @@
 
 #include <stdbool.h>
 
+#include "base/err.h"
 #include "base/now.h"
 #include "base/pack.h"
+#include "seal/compat_datagrams.h"
+#include "seal/drop.h"
+#include "seal/handshake.h"
+#include "seal/initiator.h"
+#include "seal/keyring.h"
+#include "seal/peers.h"
+#include "seal/questions.h"
+#include "seal/responder.h"
+#include "seal/sealed_stream.h"
 #include "seal/sealer_parts.h"
+#include "seal/session.h"
+#include "wire/limits.h"
 
 /* The shortest time between two repetitions of a handshake packet. */
 #define REPEAT_AFTER_US (10 * MS_US)

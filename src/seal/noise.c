@@ -135,8 +135,8 @@ mix_key_and_hash(struct noise *noise, const uint8_t input[NOISE_KEY_SIZE])
 static void
 encrypt_and_hash(struct noise *noise, struct bytes plaintext, uint8_t *ciphertext)
 {
-	noise_encrypt(
-		noise->k, 0, bytes_of(noise->h, NOISE_HASH_SIZE), plaintext, ciphertext);
+	noise_encrypt(noise->k, 0, bytes_of(noise->h, NOISE_HASH_SIZE), plaintext,
+		ciphertext);
 	mix_hash(noise, bytes_of(ciphertext, plaintext.len + NOISE_TAG_SIZE));
 }
 

@@ -4,6 +4,10 @@
 
 #include <sodium.h>
 
+#include "base/bytes.h"
+#include "base/err.h"
+#include "base/pack.h"
+#include "seal/keyring.h"
 #include "seal/noise.h"
 #include "seal/sealed_stream.h"
 #include "seal/stream_format.h"
@@ -97,8 +101,8 @@ take_answer(void *state, const struct key *key, struct reader *answer,
 	while (place < stream->offer_count && stream->names[place] != key->name)
 		place++;
 	if (place == stream->offer_count ||
-		!noise_read_second(&stream->offers[place], read_raw(answer, ANSWER_SIZE),
-			number, &stream->keys))
+		!noise_read_second(&stream->offers[place],
+			read_raw(answer, ANSWER_SIZE), number, &stream->keys))
 		return false;
 	sodium_memzero(stream->offers, sizeof(stream->offers));
 	*ret_number = read_u32(&payload);
@@ -110,8 +114,8 @@ seal_chunk(void *state, struct bytes content, uint8_t *ret_sealed)
 {
 	struct noise_stream *stream = state;
 
-	noise_encrypt(stream->keys.send, stream->sent_count++, bytes_of(NULL, 0), content,
-		ret_sealed);
+	noise_encrypt(stream->keys.send, stream->sent_count++, bytes_of(NULL, 0),
+		content, ret_sealed);
 }
 
 static bool

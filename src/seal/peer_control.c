@@ -7,9 +7,15 @@
 
 #include <sodium.h>
 
+#include "base/bytes.h"
+#include "base/err.h"
 #include "base/now.h"
 #include "base/pack.h"
+#include "seal/compat_datagrams.h"
+#include "seal/keyring.h"
 #include "seal/negotiation.h"
+#include "seal/peers.h"
+#include "seal/sealer.h"
 #include "seal/sealer_parts.h"
 
 #define CONTROL_SIZE_MAX 64
@@ -174,7 +180,8 @@ sealer_response_of(const struct sealer *sealer, uint64_t start)
 }
 
 void
-peer_control_take(struct sealer *sealer, struct peer *peer, const struct arrival *arrival)
+peer_control_take(
+	struct sealer *sealer, struct peer *peer, const struct arrival *arrival)
 {
 	struct reader reader = reader_of(arrival->body);
 

@@ -8,6 +8,9 @@
 
 #include "base/mem.h"
 #include "base/pack.h"
+#include "seal/cipher.h"
+#include "seal/keyring.h"
+#include "seal/noise.h"
 
 struct half_open {
 	TAILQ_ENTRY(half_open) link;

@@ -11,6 +11,7 @@
 #include "base/err.h"
 #include "base/table.h"
 #include "seal/handshake.h"
+#include "seal/keyring.h"
 #include "seal/questions.h"
 #include "seal/session.h"
 

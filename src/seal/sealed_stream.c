@@ -31,8 +31,8 @@ struct sealed_stream {
 	enum stream_role role;
 	const struct stream_format *format; /* NULL until the first byte of a HELLO */
 	void *state;                        /* of the format */
-	struct buffer input; /* the beginning of a message or chunk */
-	size_t sent_len;     /* counted until the chunks have their full size */
+	struct buffer input;                /* the beginning of a message or chunk */
+	size_t sent_len; /* counted until the chunks have their full size */
 };
 
 /* --- chunks --- */
@@ -91,7 +91,9 @@ chunk_size(const struct sealed_stream *stream, struct bytes beginning)
 static enum err
 open_chunk(struct sealed_stream *stream, struct bytes chunk, uint8_t *room)
 {
-	return stream->format->open(stream->state, bytes_after(chunk, 2), room) ? ERR_OK : ERR_MALFORMED;
+	return stream->format->open(stream->state, bytes_after(chunk, 2), room)
+		       ? ERR_OK
+		       : ERR_MALFORMED;
 }
 
 /* Keeps up to `len` bytes until the others of their message or chunk are here. Returns
@@ -279,7 +281,8 @@ message_size(const struct sealed_stream *stream)
 	case PHASE_HELLO:
 		if (input.len < 2)
 			return COMPAT_HELLO_SIZE; /* the shortest */
-		return 2 + format->prefix_size + input.data[1] * (2 + format->offer_size);
+		return 2 + format->prefix_size +
+		       input.data[1] * (2 + format->offer_size);
 	case PHASE_ANSWER:
 		return 1 + 2 + format->answer_size;
 	case PHASE_CONFIRM:
@@ -312,11 +315,12 @@ check_beginning(struct sealed_stream *stream, struct bytes input)
 	if (stream->phase == PHASE_ANSWER)
 		return type == stream->format->answer_type ? ERR_OK : ERR_MALFORMED;
 	if (!greeting_is_hello(type) ||
-		(input.len >= 2 && (input.data[1] == 0 || input.data[1] > KEY_COUNT_MAX)))
+		(input.len >= 2 &&
+			(input.data[1] == 0 || input.data[1] > KEY_COUNT_MAX)))
 		return ERR_MALFORMED;
 	if (stream->format == NULL)
-		choose_format(stream,
-			type == GREETING_HELLO ? &noise_stream_format : &compat_stream_format);
+		choose_format(stream, type == GREETING_HELLO ? &noise_stream_format
+							     : &compat_stream_format);
 	return ERR_OK;
 }
 
@@ -361,7 +365,8 @@ sealed_stream_key(const struct sealed_stream *stream, uint32_t *ret_their_number
 /* --- life --- */
 
 struct sealed_stream *
-sealed_stream_new(const struct keyring *keyring, enum stream_role role, struct buffer *output)
+sealed_stream_new(
+	const struct keyring *keyring, enum stream_role role, struct buffer *output)
 {
 	struct sealed_stream *stream = mem_new(sizeof(*stream));
 
@@ -370,8 +375,9 @@ sealed_stream_new(const struct keyring *keyring, enum stream_role role, struct b
 	buffer_init(&stream->input, CHUNK_LEN_MAX + CHUNK_OVERHEAD_MAX);
 	if (stream_role_opens(role)) {
 		stream->phase = PHASE_ANSWER;
-		choose_format(stream,
-			role == STREAM_OPENS_NOISE ? &noise_stream_format : &compat_stream_format);
+		choose_format(stream, role == STREAM_OPENS_NOISE
+					      ? &noise_stream_format
+					      : &compat_stream_format);
 		send_hello(stream, output);
 	}
 	return stream;

@@ -11,11 +11,19 @@
 #include "base/err.h"
 #include "base/mem.h"
 #include "base/now.h"
+#include "seal/compat_datagrams.h"
 #include "seal/compat_packet.h"
+#include "seal/held.h"
+#include "seal/initiator.h"
 #include "seal/negotiation.h"
 #include "seal/peer_control.h"
+#include "seal/peers.h"
+#include "seal/questions.h"
+#include "seal/responder.h"
 #include "seal/sealer_parts.h"
+#include "seal/session.h"
 #include "seal/window.h"
+#include "wire/limits.h"
 
 #define TICK_INTERVAL_US (10 * SECOND_US)
 

@@ -6,9 +6,11 @@
 
 #include "base/address.h"
 #include "base/bytes.h"
+#include "base/err.h"
 #include "seal/compat_datagrams.h"
 #include "seal/held.h"
 #include "seal/initiator.h"
+#include "seal/keyring.h"
 #include "seal/peers.h"
 #include "seal/questions.h"
 #include "seal/responder.h"
@@ -76,5 +78,5 @@ void sealer_release(struct sealer *sealer, struct held *held, struct peer *peer,
 	const struct address *from);
 
 /* Counts a packet that could not be decrypted. The key ID matters for ERR_FOREIGN. */
-void sealer_reject(const struct sealer *sealer, enum err err, const struct address *from,
-	uint16_t key_id);
+void sealer_reject(const struct sealer *sealer, enum err err,
+	const struct address *from, uint16_t key_id);

@@ -1,11 +1,17 @@
 /* SPDX-License-Identifier: MIT */
-#include "seal/sealer.h"
-
 #include <assert.h>
 #include <string.h>
 
+#include "base/address.h"
+#include "base/buffer.h"
+#include "base/bytes.h"
 #include "base/pack.h"
+#include "seal/noise.h"
+#include "seal/peers.h"
+#include "seal/sealer.h"
 #include "seal/sealer_parts.h"
+#include "seal/session.h"
+#include "seal/window.h"
 
 /*
  * What a sealer passes to its successor, which may be another build. After a version
@@ -79,8 +85,8 @@ sealer_save(const struct sealer *sealer, struct buffer *ret_saved)
 	buffer_commit(ret_saved, 1);
 	TAILQ_FOREACH_REVERSE(peer, &sealer->peers.order, peer_list, link)
 	{
-		struct writer writer =
-			writer_of(buffer_reserve(ret_saved, PEER_SIZE_MAX), PEER_SIZE_MAX);
+		struct writer writer = writer_of(
+			buffer_reserve(ret_saved, PEER_SIZE_MAX), PEER_SIZE_MAX);
 
 		write_peer(&writer, peer);
 		assert(!writer.failed);

@@ -6,6 +6,7 @@
 #include <stdint.h>
 
 #include "base/bytes.h"
+#include "base/err.h"
 #include "base/now.h"
 #include "base/pack.h"
 #include "base/table.h"
@@ -100,8 +101,9 @@ struct session_packet {
 size_t session_overhead(uint64_t number);
 
 /* Encrypts a packet into `room`, which is large enough, and returns it. */
-struct bytes session_seal(const struct sessions *sessions, const struct session *session,
-	const struct session_packet *packet, uint8_t *room);
+struct bytes session_seal(const struct sessions *sessions,
+	const struct session *session, const struct session_packet *packet,
+	uint8_t *room);
 
 /* Decrypts a packet for this session; `room` gets its body. Returns false if it was
  * changed or is too long. Does not detect replays. */

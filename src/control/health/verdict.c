@@ -171,7 +171,8 @@ judge_keys(struct verdict *verdict, const struct figures *figures, bool is_alone
 			"version of rumord",
 			from);
 	else if (is_recent(figures, &strain->legacy))
-		say(verdict, is_alone ? REASON_KEY : REASON_OTHER_KEY, "%s " KEY_ADVICE_LEGACY,
+		say(verdict, is_alone ? REASON_KEY : REASON_OTHER_KEY,
+			"%s " KEY_ADVICE_LEGACY,
 			address_format_host(&strain->legacy.from, from));
 }
 
@@ -334,7 +335,8 @@ judge_members(struct verdict *verdict, const struct figures *figures)
 		"; a suspect is declared dead unless it responds within seconds");
 	say_group(verdict, figures, REASON_INDIRECT,
 		"reached only indirectly: ", "; rumor members shows the relays");
-	say_group(verdict, figures, REASON_LEGACY, "the old encryption, without forward secrecy, is still used by ",
+	say_group(verdict, figures, REASON_LEGACY,
+		"the old encryption, without forward secrecy, is still used by ",
 		"; upgrade to 0.4, then set security.legacy = false");
 }
 

@@ -16,7 +16,7 @@ struct verdict;
 	"uses a cluster key that was removed here, and is locked out; if it was "     \
 	"decommissioned or stolen, stop or block it, and do not give it the current " \
 	"key: " KEY_ADVICE_MANUAL
-#define KEY_ADVICE_LEGACY \
+#define KEY_ADVICE_LEGACY                                                             \
 	"uses the encryption of releases 0.2 and 0.3, which security.legacy = false " \
 	"refuses; upgrade rumord there, or remove that setting"
 

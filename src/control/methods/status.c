@@ -80,7 +80,8 @@ write_missed(const struct node *node, struct reply *reply)
 }
 
 static void
-write_legacy(const struct figures *figures, const struct node *node, struct reply *reply)
+write_legacy(
+	const struct figures *figures, const struct node *node, struct reply *reply)
 {
 	struct member_view view;
 	size_t cursor = 0;

@@ -302,7 +302,8 @@ connect_as(struct contact *contact, enum stream_role role)
 		event_active(contact->timer, EV_TIMEOUT, 0);
 		return;
 	}
-	contact->io = event_new(contact->base, contact->socket, EV_WRITE, on_connected, contact);
+	contact->io = event_new(
+		contact->base, contact->socket, EV_WRITE, on_connected, contact);
 	event_add(contact->io, NULL);
 	event_add(contact->timer, &connect_timeout);
 }

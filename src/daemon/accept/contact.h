@@ -43,8 +43,8 @@ struct contact_request {
 	const struct endpoint *bind;
 	struct address address;
 	const struct keyring *keyring; /* borrowed until contact_free() */
-	bool allows_legacy; /* tried on a second connection, if Noise is refused */
-	const char *cluster;           /* NULL to stop after the authentication */
+	bool allows_legacy;  /* tried on a second connection, if Noise is refused */
+	const char *cluster; /* NULL to stop after the authentication */
 
 	/* Called once, from the event loop, and may free the contact. Errors are
 	 * ERR_FOREIGN if the keys were rejected, ERR_VERSION if the other side does not

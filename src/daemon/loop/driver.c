@@ -19,6 +19,7 @@
 #include "os/log.h"
 #include "seal/compat_packet.h"
 #include "seal/drop.h"
+#include "seal/sealed_stream.h"
 #include "seal/sealer.h"
 #include "wire/header.h"
 #include "wire/limits.h"
@@ -250,7 +251,8 @@ on_datagrams(void *context, const struct udp_datagram *datagrams, size_t count)
 		const struct udp_datagram *datagram = &datagrams[i];
 
 		if (driver->sealer != NULL)
-			sealer_receive(driver->sealer, &datagram->peer, datagram->bytes, now.mono_us);
+			sealer_receive(driver->sealer, &datagram->peer, datagram->bytes,
+				now.mono_us);
 		else if (!drop_sealed(driver, datagram))
 			node_receive(
 				driver->node, &datagram->peer, datagram->bytes, now);

@@ -200,7 +200,8 @@ handover_sessions(const struct handover *handover, struct sealer *sealer)
 	char *text = read_file(handover, &len);
 
 	if (text != NULL && strlen(text) < len)
-		sealer_restore(sealer, bytes_after(bytes_of(text, len), strlen(text) + 1));
+		sealer_restore(
+			sealer, bytes_after(bytes_of(text, len), strlen(text) + 1));
 	sodium_free(text);
 }
 

@@ -20,15 +20,15 @@ struct handover {
 	uint64_t start;         /* 0 if nothing was handed over */
 	uint64_t packet_number; /* of the last packet that was sent */
 	int program;            /* the program before; -1 if there is no way back */
-	int conf;               /* its configuration, an empty line, its keys, NUL, its sessions */
-	int listening[2];       /* for local programs; -1 for none */
-	bool is_return;         /* the new program could not start */
-	bool is_rolled_back;    /* the program before ran from a VM snapshot */
+	int conf; /* its configuration, an empty line, its keys, NUL, its sessions */
+	int listening[2];    /* for local programs; -1 for none */
+	bool is_return;      /* the new program could not start */
+	bool is_rolled_back; /* the program before ran from a VM snapshot */
 };
 
 /* To be called before the program is started again. Adds the program that runs now and
- * its configuration, keys and sessions, unless `conf` is NULL because there is no way back.
- * The last two are NULL without encryption. */
+ * its configuration, keys and sessions, unless `conf` is NULL because there is no way
+ * back. The last two are NULL without encryption. */
 void handover_give(struct handover *handover, const struct conf *conf,
 	const struct keyring *keyring, const struct sealer *sealer);
 

@@ -144,6 +144,15 @@ START_TEST(the_loss_of_any_handshake_packet_costs_one_datagram)
 }
 END_TEST
 
+START_TEST(a_repeated_init_costs_no_second_key_exchange)
+{
+	say(0, 1, ping);
+	deliver(0);
+	deliver(0);
+	ck_assert(bytes_equal(recorded_bytes(1), recorded_bytes(2)));
+}
+END_TEST
+
 START_TEST(a_session_is_confirmed_by_a_much_later_packet)
 {
 	say(0, 1, "first");
@@ -825,6 +834,7 @@ main(void)
 	tcase_add_test(tests, a_full_queue_loses_the_oldest_datagrams);
 	tcase_add_loop_test(
 		tests, the_loss_of_any_handshake_packet_costs_one_datagram, 0, 3);
+	tcase_add_test(tests, a_repeated_init_costs_no_second_key_exchange);
 	tcase_add_test(tests, a_session_is_confirmed_by_a_much_later_packet);
 	tcase_add_test(tests, the_responder_sends_no_data_before_the_third_packet);
 	tcase_add_loop_test(tests, both_sides_may_begin_at_once, 0, 20);
