@@ -46,26 +46,34 @@ may_lock_out(const struct key_check *check, const struct host *host,
 		       *replaced_us >= heard_us + PERIOD_US);
 }
 
-/* An absent member keeps only one old key valid. A host that was absent itself may
- * never have had that one, and is reached through a third host that has. */
+/* Returns whether a chain of hosts with common keys leads from `its` to `next`, the new
+ * keys of `host`. The best key travels along it. */
 static bool
-has_bridge(const struct key_check *check, const struct host *host,
-	const struct keyring *next, const struct keyring *its)
+is_connected(
+	const struct host *host, const struct keyring *next, const struct keyring *its)
 {
-	for (size_t i = 0; i < keyring_count(its); i++) {
-		uint64_t name = keyring_at(its, i)->name;
+	const struct world *world = host->world;
+	const struct keyring **reached =
+		mem_new_array(world->count, sizeof(struct keyring *));
+	bool *is_reached = mem_new_array(world->count, sizeof(bool));
+	size_t count = 1;
+	size_t done = 0;
 
-		if (table_find(&check->removed, name + host->index) != NULL)
-			continue;
-		for (size_t j = 0; j < host->world->count; j++) {
-			const struct keyring *third = host->world->hosts[j]->keys->file;
+	reached[0] = next;
+	is_reached[host->index] = true;
+	for (; done < count && reached[done] != its; done++) {
+		for (size_t i = 0; i < world->count; i++) {
+			const struct keyring *file = world->hosts[i]->keys->file;
 
-			if (keyring_find(third, name) != NULL &&
-				keyring_reaches(third, next))
-				return true;
+			if (!is_reached[i] && keyring_reaches(file, reached[done])) {
+				is_reached[i] = true;
+				reached[count++] = file;
+			}
 		}
 	}
-	return false;
+	free(reached);
+	free(is_reached);
+	return done < count;
 }
 
 static void
@@ -82,7 +90,7 @@ check_removal(struct key_check *check, const struct host *host,
 		if (key_is_distrusted(next, key) ||
 			may_lock_out(check, host, other, key))
 			check->has_lockout = true;
-		else if (!has_bridge(check, host, next, its))
+		else if (!is_connected(host, next, its))
 			run_log_fail(check->log,
 				"%s locks out %s by removing key %" PRIu32, host->name,
 				other->name, key->number);

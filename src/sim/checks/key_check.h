@@ -7,8 +7,8 @@
 
 /*
  * Watches the key files of a world that rotates. No key may return to a host that has
- * removed it, and no host may remove the last key that it shares with another, except
- * as docs/decisions/0019-grace-periods.md says.
+ * removed it, and no host may remove a key without which another cannot reach it, even
+ * through third hosts, except as docs/decisions/0019-grace-periods.md says.
  */
 struct key_check {
 	struct observer observer;

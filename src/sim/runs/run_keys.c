@@ -120,6 +120,13 @@ forget(struct run *run, struct host *host)
 	}
 }
 
+/* A host with a full keyring takes no further key (decision 0019). */
+static bool
+is_full(const struct host *host)
+{
+	return keyring_count(host->keys->file) == KEY_COUNT_MAX;
+}
+
 /* Copies the best key file to the hosts that cannot get its keys from the others. */
 static void
 invite_locked_out(struct run *run)
@@ -137,7 +144,7 @@ invite_locked_out(struct run *run)
 	for (size_t i = 0; i < run->world->count; i++) {
 		struct host *host = run->world->hosts[i];
 
-		if (keyring_reaches(host->keys->file, best) &&
+		if (!is_full(host) && keyring_reaches(host->keys->file, best) &&
 			(keyring_at(host->keys->file, 0)->number >= MANUAL_NUMBER ||
 				keyring_best(best)->number < MANUAL_NUMBER))
 			continue;
@@ -306,8 +313,11 @@ static double
 converge(struct run *run, uint64_t begin_us)
 {
 	double seconds = cluster_wait(run->world, world_has_one_key, begin_us);
+	bool may_need_help = run->check.has_lockout || run->has_manual_key;
 
-	if (isnan(seconds) && (run->check.has_lockout || run->has_manual_key)) {
+	for (size_t i = 0; i < run->world->count; i++)
+		may_need_help |= is_full(run->world->hosts[i]);
+	if (isnan(seconds) && may_need_help) {
 		invite_locked_out(run);
 		(void)cluster_wait(run->world, world_has_one_key, begin_us);
 	}
