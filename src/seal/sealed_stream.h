@@ -43,7 +43,7 @@ greeting_is_hello(uint8_t first)
 /* The three messages of a greeting that offers one key. */
 #define GREETING_HELLO_SIZE 52
 #define GREETING_ANSWER_SIZE 55
-#define GREETING_CONFIRM_SIZE 18
+#define GREETING_CONFIRM_SIZE CHUNK_OVERHEAD
 #define COMPAT_HELLO_SIZE 44
 
 /* The longest message of a greeting. */
