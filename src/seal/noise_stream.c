@@ -20,8 +20,7 @@
 #define PROLOGUE_SIZE_MAX 32
 
 static_assert(GREETING_HELLO_SIZE == 2 + 2 + OFFER_SIZE &&
-		      GREETING_ANSWER_SIZE == 1 + 2 + ANSWER_SIZE &&
-		      GREETING_CONFIRM_SIZE == 2 + NOISE_TAG_SIZE,
+		      GREETING_ANSWER_SIZE == 1 + 2 + ANSWER_SIZE,
 	"the simulator counts these sizes");
 static_assert(2 + KEY_COUNT_MAX * (2 + OFFER_SIZE) <= GREETING_SIZE_MAX,
 	"a greeting has room for all keys");

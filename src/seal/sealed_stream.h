@@ -9,6 +9,7 @@
 #include "base/bytes.h"
 #include "base/err.h"
 #include "seal/keyring.h"
+#include "seal/noise.h"
 
 /*
  * Seals the bytes of one stream in both directions (docs/protocol.md, §15). The
@@ -23,7 +24,7 @@ struct sealed_stream;
 
 /* The most bytes in one chunk, and by how much sealing makes it longer. */
 #define CHUNK_LEN_MAX ((size_t)16 * 1024)
-#define CHUNK_OVERHEAD (2 + 16)
+#define CHUNK_OVERHEAD (2 + NOISE_TAG_SIZE)
 #define CHUNK_OVERHEAD_MAX (2 + 17) /* in the old format */
 
 /* A chunk can only be read whole, which takes seconds on a slow link. So a stream

@@ -83,6 +83,7 @@ LONG_SYSTEM_TESTS = \
 	tests/hosts/rotation.test \
 	tests/hosts/seeds.test \
 	tests/hosts/services.test \
+	tests/hosts/sessions.test \
 	tests/hosts/slow-links.test \
 	tests/system/accept-killed.test \
 	tests/system/apart.test \

@@ -8,7 +8,7 @@
 /*
  * To be preloaded into a daemon: its wall clock is off by as many seconds as the file
  * says that $SKEW_FILE names, read anew each time. With $SKEW_MONOTONIC, its monotonic
- * clock is off instead.
+ * clock is off instead, and with $SKEW_BOOTTIME the one that includes suspend time.
  */
 int clock_gettime(clockid_t clock, struct timespec *ret_time);
 
@@ -27,13 +27,20 @@ skew_s(void)
 	return strtol(text, NULL, 10);
 }
 
+static clockid_t
+skewed_clock(void)
+{
+	if (getenv("SKEW_BOOTTIME") != NULL)
+		return CLOCK_BOOTTIME;
+	return getenv("SKEW_MONOTONIC") != NULL ? CLOCK_MONOTONIC : CLOCK_REALTIME;
+}
+
 int
 clock_gettime(clockid_t clock, struct timespec *ret_time)
 {
 	int result = (int)syscall(SYS_clock_gettime, clock, ret_time);
 
-	if (result == 0 && clock == (getenv("SKEW_MONOTONIC") != NULL ? CLOCK_MONOTONIC
-								      : CLOCK_REALTIME))
+	if (result == 0 && clock == skewed_clock())
 		ret_time->tv_sec += skew_s();
 	return result;
 }
