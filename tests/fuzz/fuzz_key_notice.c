@@ -246,8 +246,10 @@ drive(struct reader reader)
 	subject_init(&host.subject, STRATEGY_PLUMTREE);
 	(void)!node_bootstrap(host.subject.node, host.subject.now);
 	MUST(keyring_make(host.file) == ERR_OK);
-	host.sealer =
-		sealer_new(host.keyring, &(struct header){.sender = 1}, 8, host.drops);
+	host.sealer = sealer_new(&(struct sealer_settings){.keyring = host.keyring,
+		.drops = host.drops,
+		.header = {.sender = 1},
+		.peer_count_max = 8});
 	restart(&host);
 	for (size_t i = 0; i < STEP_COUNT_MAX && reader_left(&reader) > 0; i++) {
 		take_step(&host, &reader);
