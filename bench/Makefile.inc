@@ -29,7 +29,7 @@ BENCHMARKS = \
 
 TESTS += tests/tidy/bench.test
 EXTRA_DIST += $(BENCHMARKS) bench/previous.test bench/steps.test tests/tidy/bench.test \
-	bench/README.md \
+	bench/sim-keys.test bench/README.md \
 	bench/delay-line bench/lib.sh bench/observe bench/publish bench/report.sh bench/run \
 	bench/simulate.sh bench/reconciliation.gp bench/style.gp bench/variants.gp
 
