@@ -283,8 +283,8 @@ const struct command command_keys = {
 		"shows the keys, how many members use each, and which members lack the "
 		"primary key. `rotate` generates and distributes a new key; if a "
 		"member is absent, the old one stays valid for up to 30 days. Rotation "
-		"does not lock out anyone who knows the old key, because the new key "
-		"is sent encrypted with it. To replace a compromised key, run `add` on "
+		"does not lock out anyone who knows the old key, because they can be "
+		"given the new one. To replace a compromised key, run `add` on "
 		"every host with the new key on standard input, then `use --exclusive "
 		"NUMBER` on every host to switch to it and remove all others. `remove "
 		"NUMBER` removes one key from this host.",

@@ -88,7 +88,7 @@ static const struct figure table[] = {
 	{".node", "insecure", AT(strain.is_insecure), NUMBER, ONE, "rumord_insecure",
 		"1 if traffic between nodes is neither encrypted nor authenticated."},
 	{NULL, NULL, AT(groups[REASON_LEGACY].count), NUMBER, ONE, "rumord_members_legacy",
-		"Live members that use the encryption of releases 0.2 and 0.3."},
+		"Members, live or not, that use the encryption of releases 0.2 and 0.3."},
 	{".node", "local_health", AT(status.health), NUMBER, ONE, "rumord_local_health",
 		"Local health score: 0 if the node keeps up with its work, higher if it responds slowly."},
 

@@ -30,8 +30,7 @@ forget_stray(struct stray *stray, const struct member_view *view)
 bool
 figures_is_legacy(const struct figures *figures, const struct member_view *view)
 {
-	return !figures->strain.is_insecure && member_view_is_live(view) &&
-	       view->lacks_noise;
+	return !figures->strain.is_insecure && !view->is_replaced && view->lacks_noise;
 }
 
 void

@@ -49,8 +49,8 @@ void figures_take(struct figures *figures, const struct control *control);
 /* Counts a member in the groups that it belongs to; figures_take() does so for all. */
 void figures_add_member(struct figures *figures, const struct member_view *view);
 
-/* Returns whether a member uses the encryption of releases 0.2 and 0.3. Members that
- * announce Noise never do so with each other. */
+/* Returns whether a member uses the encryption of releases 0.2 and 0.3. An absent one
+ * counts, since it may return. */
 bool figures_is_legacy(const struct figures *figures, const struct member_view *view);
 
 /* Parts of a Prometheus sample: one label, such as node="web1", and a time in seconds.

@@ -300,6 +300,13 @@ judge_dead(struct verdict *verdict, const struct figures *figures)
 {
 	const struct group *dead = &figures->groups[REASON_DEAD_MEMBERS];
 
+	if (is_recent(figures, &figures->strain.legacy) &&
+		figures->groups[REASON_LEGACY].count > 0) {
+		say_group(verdict, figures, REASON_DEAD_MEMBERS, "no response from ",
+			": security.legacy = false refuses members that run 0.2 or "
+			"0.3; upgrade them, or remove that setting");
+		return;
+	}
 	say_group(verdict, figures, REASON_DEAD_MEMBERS, "no response from ",
 		": check that the host is up and rumord is running; if it is gone "
 		"permanently, run: rumor forget --safe");
@@ -337,7 +344,8 @@ judge_members(struct verdict *verdict, const struct figures *figures)
 		"reached only indirectly: ", "; rumor members shows the relays");
 	say_group(verdict, figures, REASON_LEGACY,
 		"the old encryption, without forward secrecy, is still used by ",
-		"; upgrade to 0.4, then set security.legacy = false");
+		"; upgrade them, change the cluster key, and then set security.legacy "
+		"= false");
 }
 
 _Static_assert(QUORUM_TEXT_SIZE <= REASON_TEXT_SIZE, "a reason has room for the text");

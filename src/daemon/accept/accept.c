@@ -374,8 +374,12 @@ on_inquired(void *context, enum err err)
 	} else if (attempt->rejected_count == REJECTED_ROUND_COUNT) {
 		explain(reason,
 			"%s, which is outdated or damaged; nothing was changed. Get a "
-			"new one with rumor invite",
-			why);
+			"new one with rumor invite%s",
+			why,
+			acceptor->keys->conf->security.legacy
+				? ""
+				: ". If that host runs 0.2 or 0.3, upgrade it first: "
+				  "security.legacy is false here");
 		fail(acceptor, ERR_INVALID, reason);
 	} else {
 		if (err != ERR_FOREIGN)
