@@ -105,6 +105,10 @@ AM_CPPFLAGS += $(CHECK_CFLAGS) -I$(top_srcdir)/%D%/support
 check_PROGRAMS += $(UNIT_TESTS)
 TESTS += $(UNIT_TESTS)
 
+UNIT_SEALERS = %D%/seal/sealers.c %D%/seal/sealers.h
+%C%_seal_test_compat_datagrams_SOURCES = %D%/seal/test_compat_datagrams.c $(UNIT_SEALERS)
+%C%_seal_test_sealer_SOURCES = %D%/seal/test_sealer.c $(UNIT_SEALERS)
+
 check_LIBRARIES = %D%/libsupport.a
 %C%_libsupport_a_SOURCES = \
 	%D%/support/bench.c %D%/support/bench.h %D%/support/codec.c %D%/support/codec.h \
@@ -113,7 +117,6 @@ check_LIBRARIES = %D%/libsupport.a
 	%D%/support/golden_messages.c %D%/support/golden_messages.h \
 	%D%/support/lan.c %D%/support/lan.h %D%/support/loop.c %D%/support/loop.h \
 	%D%/support/marks.c \
-	%D%/support/sealers.c %D%/support/sealers.h \
 	%D%/support/rows.c %D%/support/rows.h %D%/support/run.c %D%/support/run.h \
 	%D%/support/sample.c %D%/support/sample.h %D%/support/sent.c %D%/support/sent.h \
 	%D%/support/storage_bench.c %D%/support/storage_bench.h \
