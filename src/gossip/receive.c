@@ -82,7 +82,9 @@ on_ping(struct node *node, const struct arrival *arrival, const struct message *
 	if (!is_relayed(arrival))
 		relays_on_direct_ping(
 			&node->relays, arrival->member, node->now.mono_us);
-	roster_admit(&node->roster, arrival->member);
+	/* A newcomer's pings to its other seeds may arrive after its record. */
+	if (message->ping.state.record_count > 1)
+		roster_admit(&node->roster, arrival->member);
 	on_state(node, arrival, &message->ping.state, NULL);
 	if (probes_show_other_list(&node->probes, arrival->member, message->ping.probe))
 		voters_compare(&node->quorum.voters, arrival->member);

@@ -8,6 +8,7 @@
 #include "scene.h"
 #include "sim/checks/death_check.h"
 #include "sim/runs/spread.h"
+#include "sim/setup/cluster.h"
 #include "sim/world/link.h"
 
 #include "run.h"
@@ -177,6 +178,29 @@ START_TEST(a_lossy_host_declares_no_healthy_member_dead)
 }
 END_TEST
 
+/* The seeds demand cookies, so some of them get a newcomer's ping after its record. The
+ * records of all members take 15 kB. */
+START_TEST(cookies_do_not_break_up_a_mass_join)
+{
+	const struct path local = scene_local();
+	struct world *world = world_new(&local, 1);
+	double before;
+
+	world->is_encrypted = true;
+	while (world->count < 3) {
+		world_add(world);
+		world->settings.seed_count = world->count;
+	}
+	world_run(world, 5 * SECOND_US);
+	before = world->network.bytes_sent;
+	while (world->count < 300)
+		world_add(world);
+	ck_assert(world_run_until(world, world_knows_all, NULL, SECOND_US));
+	ck_assert_double_le((world->network.bytes_sent - before) / 300, 2 * 15000);
+	world_free(world);
+}
+END_TEST
+
 START_TEST(an_encrypted_run_repeats)
 {
 	const struct path lossy = {.delay = delay_uniform(300, 1000), .loss = 0.1};
@@ -220,6 +244,7 @@ main(void)
 	tcase_add_test(tcase, handshakes_under_loss_do_not_slow_down_later_writes);
 	tcase_add_test(tcase, handshakes_under_loss_do_not_slow_down_failure_detection);
 	tcase_add_test(tcase, a_lossy_host_declares_no_healthy_member_dead);
+	tcase_add_test(tcase, cookies_do_not_break_up_a_mass_join);
 	tcase_add_test(tcase, an_encrypted_run_repeats);
 	tcase_add_test(tcase, spokes_reach_only_hubs);
 	return run_suite(suite);

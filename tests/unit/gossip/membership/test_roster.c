@@ -9,9 +9,10 @@
 #define AWAITED_US SECOND_US
 
 static void
-say_ping(unsigned from)
+say_ping(unsigned from, uint64_t record_count)
 {
-	struct message ping = {.type = MESSAGE_PING};
+	struct message ping = {
+		.type = MESSAGE_PING, .ping.state.record_count = record_count};
 
 	bench_tell(&bench, from, &ping);
 }
@@ -89,7 +90,9 @@ START_TEST(a_newcomer_is_no_neighbour_before_it_pings)
 	hear_alive(7);
 	ck_assert(!is_neighbour(7));
 	ck_assert_uint_eq(bench.node->members.awaited_count, 1);
-	say_ping(7);
+	say_ping(7, 1);
+	ck_assert(!is_neighbour(7));
+	say_ping(7, 2);
 	ck_assert(is_neighbour(7));
 	ck_assert_uint_eq(bench.node->members.awaited_count, 0);
 }
@@ -110,7 +113,7 @@ START_TEST(a_newcomer_that_goes_again_is_not_awaited)
 	hear_alive(7);
 	hear_death(7);
 	ck_assert_uint_eq(bench.node->members.awaited_count, 0);
-	say_ping(7);
+	say_ping(7, 2);
 	ck_assert(!is_neighbour(7));
 }
 END_TEST
