@@ -38,9 +38,10 @@ figures_add_member(struct figures *figures, const struct member_view *view)
 {
 	struct group *groups = figures->groups;
 	bool is_live = member_view_is_live(view);
+	bool is_dead = member_view_state(view) == MEMBER_DEAD;
+	bool is_legacy = figures_is_legacy(figures, view);
 
-	add_if(&groups[REASON_DEAD_MEMBERS], member_view_state(view) == MEMBER_DEAD,
-		view);
+	add_if(&groups[REASON_DEAD_MEMBERS], is_dead, view);
 	add_if(&groups[REASON_SUSPECTS],
 		view->state == MEMBER_SUSPECT && !view->by_streams, view);
 	add_if(&groups[REASON_NO_UDP], is_live && view->by_streams, view);
@@ -49,7 +50,8 @@ figures_add_member(struct figures *figures, const struct member_view *view)
 	add_if(&groups[REASON_DISAGREEMENT],
 		is_live && view->differs_us >= VERDICT_DIFFERENT_US, view);
 	add_if(&groups[REASON_SAME_NAME], view->name_conflict, view);
-	add_if(&groups[REASON_LEGACY], figures_is_legacy(figures, view), view);
+	add_if(&groups[REASON_LEGACY], is_legacy, view);
+	figures->dead_legacy_count += is_dead && is_legacy;
 	forget_stray(&figures->strain.other_key, view);
 	forget_stray(&figures->strain.open, view);
 	if (!view->lacks_noise)

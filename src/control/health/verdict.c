@@ -295,28 +295,36 @@ judge_presence(struct verdict *verdict, const struct figures *figures)
 
 /* --- the others --- */
 
+/* Members that security.legacy refuses may be running, and must not be forgotten. */
 static void
 judge_dead(struct verdict *verdict, const struct figures *figures)
 {
-	const struct group *dead = &figures->groups[REASON_DEAD_MEMBERS];
+	const enum reason reason = REASON_DEAD_MEMBERS;
+	const struct group *dead = &figures->groups[reason];
+	size_t refused_count = is_recent(figures, &figures->strain.legacy)
+				       ? figures->dead_legacy_count
+				       : 0;
 
-	if (is_recent(figures, &figures->strain.legacy) &&
-		figures->groups[REASON_LEGACY].count > 0) {
-		say_group(verdict, figures, REASON_DEAD_MEMBERS, "no response from ",
-			": security.legacy = false refuses members that run 0.2 or "
-			"0.3; upgrade them, or remove that setting");
+	if (dead->count == 0)
 		return;
-	}
-	say_group(verdict, figures, REASON_DEAD_MEMBERS, "no response from ",
-		": check that the host is up and rumord is running; if it is gone "
-		"permanently, run: rumor forget --safe");
+	say_group(verdict, figures, reason, "no response from ", ": ");
+	if (refused_count > 0)
+		say(verdict, reason,
+			"security.legacy = false refuses members that run 0.2 or 0.3; "
+			"upgrade them, or remove that setting");
+	if (refused_count == dead->count)
+		return;
+	say(verdict, reason,
+		"%scheck that the host is up and rumord is running; if it is gone "
+		"permanently, run: rumor forget --safe",
+		refused_count > 0 ? "; for any other member, " : "");
 	if (dead->count > GROUP_NAMED_MAX) {
-		say(verdict, REASON_DEAD_MEMBERS,
-			" NODE...; rumor members --state dead lists them");
+		say(verdict, reason, " NODE...; rumor members --state dead lists them");
 		return;
 	}
 	for (size_t i = 0; i < dead->count; i++)
-		say(verdict, REASON_DEAD_MEMBERS, " %s", dead->named[i].name);
+		if (refused_count == 0 || !figures_is_legacy(figures, &dead->named[i]))
+			say(verdict, reason, " %s", dead->named[i].name);
 }
 
 static void

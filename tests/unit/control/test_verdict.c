@@ -318,6 +318,39 @@ START_TEST(the_dead_are_named_with_what_to_do)
 }
 END_TEST
 
+START_TEST(only_dead_members_that_are_not_refused_should_be_forgotten)
+{
+	const char *text = verdict.texts[REASON_DEAD_MEMBERS];
+
+	figures.strain.legacy.at_us = figures.now.mono_us;
+	add("old", MEMBER_DEAD, (struct member_view){.lacks_noise = true});
+	verdict_reach(&verdict, &figures);
+	ck_assert_str_eq(text,
+		"no response from old (for 0ms): security.legacy = false refuses "
+		"members that run 0.2 or 0.3; upgrade them, or remove that setting");
+	add("new", MEMBER_DEAD, (struct member_view){0});
+	verdict_reach(&verdict, &figures);
+	ck_assert_str_eq(text,
+		"no response from old (for 0ms) and new (for 0ms): security.legacy = "
+		"false refuses members that run 0.2 or 0.3; upgrade them, or remove "
+		"that setting; for any other member, check that the host is up and "
+		"rumord is running; if it is gone permanently, run: rumor forget "
+		"--safe new");
+}
+END_TEST
+
+START_TEST(a_refused_member_that_has_left_does_not_explain_a_death)
+{
+	figures.strain.legacy.at_us = figures.now.mono_us;
+	add("old", MEMBER_LEFT, (struct member_view){.lacks_noise = true});
+	add("new", MEMBER_DEAD, (struct member_view){0});
+	verdict_reach(&verdict, &figures);
+	ck_assert_str_eq(verdict.texts[REASON_DEAD_MEMBERS],
+		"no response from new (for 0ms): check that the host is up and rumord "
+		"is running; if it is gone permanently, run: rumor forget --safe new");
+}
+END_TEST
+
 START_TEST(who_was_replaced_is_no_loss)
 {
 	add("web3", MEMBER_DEAD, (struct member_view){.is_replaced = true});
@@ -532,6 +565,9 @@ main(void)
 	tcase_add_test(others, a_lost_quorum_is_a_problem_after_10_s);
 	tcase_add_test(others, a_quorum_without_a_margin_is_noted_if_it_matters);
 	tcase_add_test(others, the_dead_are_named_with_what_to_do);
+	tcase_add_test(
+		others, only_dead_members_that_are_not_refused_should_be_forgotten);
+	tcase_add_test(others, a_refused_member_that_has_left_does_not_explain_a_death);
 	tcase_add_test(others, who_was_replaced_is_no_loss);
 	tcase_add_test(others, what_is_closed_between_two_is_told_with_the_port);
 	tcase_add_test(others, a_difference_counts_when_it_lasts);
