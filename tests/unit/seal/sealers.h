@@ -19,15 +19,15 @@ struct end {
 	struct keyring *keyring;
 	struct sealer *sealer;
 	struct seal_drops drops[SEAL_DROP_COUNT];
-	struct address address;
 	uint64_t start;
-	bool refuses_legacy; /* from its next start on */
-	unsigned level;      /* that the others announce, as far as it knows */
-	bool knows_starts;   /* else it knows that level only by address */
 	size_t sought_count;
 	size_t received_count;
-	uint8_t last[SEALER_DATAGRAM_SIZE_MAX]; /* that it has received */
 	size_t last_len;
+	uint8_t last[SEALER_DATAGRAM_SIZE_MAX]; /* that it has received */
+	unsigned level;      /* that the others announce, as far as it knows */
+	bool knows_starts;   /* else it knows that level only by address */
+	bool refuses_legacy; /* from its next start on */
+	struct address address;
 };
 
 struct recorded {

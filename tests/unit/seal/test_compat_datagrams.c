@@ -19,13 +19,13 @@ static const char ping[] = "a ping has 21 bytes..";
 static uint64_t old_number = 1000;
 
 static void
-old_sends(enum packet_kind kind, struct bytes body)
+old_sends_to(uint16_t to, enum packet_kind kind, struct bytes body)
 {
 	uint8_t room[SEALER_DATAGRAM_SIZE_MAX];
 	const struct packet packet = {
 		.kind = kind,
 		.key = keyring_best(ends[1].keyring),
-		.to = packet_to(ends[0].start),
+		.to = to,
 		.start = ends[1].start,
 		.number = ++old_number,
 		.body = body,
@@ -33,6 +33,36 @@ old_sends(enum packet_kind kind, struct bytes body)
 
 	record(&ends[1].address, &ends[0].address,
 		packet_seal(&packet, room, sizeof(room)));
+}
+
+static void
+old_sends(enum packet_kind kind, struct bytes body)
+{
+	old_sends_to(packet_to(ends[0].start), kind, body);
+}
+
+static void
+old_says(const char *text)
+{
+	old_sends(COMPAT_DATAGRAM, bytes_of_string(text));
+}
+
+/* Returns the last packet that was sent, which must have this control type. The reader
+ * is behind the type. */
+static struct reader
+last_control(enum control_type type)
+{
+	static uint8_t room[SEALER_DATAGRAM_SIZE_MAX];
+	struct packet packet;
+	struct reader reader;
+
+	ck_assert_int_eq(packet_open(ends[1].keyring, recorded_bytes(sent_count - 1),
+				 room, sizeof(room), &packet),
+		ERR_OK);
+	ck_assert_int_eq(packet.kind, COMPAT_CONTROL);
+	reader = reader_of(packet.body);
+	ck_assert_uint_eq(read_u8(&reader), type);
+	return reader;
 }
 
 /* Answers a challenge, or receives a datagram. */
@@ -105,7 +135,7 @@ START_TEST(a_member_of_an_older_release_gets_only_its_format)
 {
 	meet_old();
 	ck_assert_uint_eq(sent_count, 3);
-	old_sends(COMPAT_DATAGRAM, bytes_of_string("back"));
+	old_says("back");
 	deliver_with_old();
 	assert_heard(0, 1, "back");
 	ck_assert_uint_eq(count_old(0), sent_count);
@@ -128,7 +158,7 @@ END_TEST
 
 START_TEST(an_older_release_counts_once_it_has_answered)
 {
-	old_sends(COMPAT_DATAGRAM, bytes_of_string(ping));
+	old_says(ping);
 	deliver_one_with_old();
 	ck_assert_uint_eq(ends[0].received_count, 0);
 	ck_assert_uint_le(recorded[1].len, recorded[0].len);
@@ -141,7 +171,7 @@ END_TEST
 
 START_TEST(a_recording_of_an_older_release_counts_for_no_later_start)
 {
-	old_sends(COMPAT_DATAGRAM, bytes_of_string(ping));
+	old_says(ping);
 	deliver_with_old();
 	end_restart(0, 10);
 	for (size_t i = 0, count = sent_count; i < count; i++)
@@ -164,7 +194,7 @@ START_TEST(the_setting_refuses_an_older_release)
 	for (size_t i = 0; i < 3; i++) {
 		now_us += SECOND_US;
 		say(0, 1, ping);
-		old_sends(COMPAT_DATAGRAM, bytes_of_string(ping));
+		old_says(ping);
 		deliver_with_old();
 	}
 	ck_assert_uint_eq(count_old(first), 3);
@@ -172,6 +202,201 @@ START_TEST(the_setting_refuses_an_older_release)
 	ck_assert_uint_eq(drop_count(0, SEAL_DROP_LEGACY), 3);
 	ck_assert_int_eq(sealer_stream_offer(ends[0].sealer, &ends[1].address),
 		STREAM_NOISE_ONLY);
+}
+END_TEST
+
+/* --- the guarantees of the old format --- */
+
+START_TEST(a_short_first_datagram_arrives)
+{
+	ends[0].level = 2;
+	say(0, 1, ping + _i);
+	deliver_with_old();
+	ck_assert_uint_eq(ends[1].received_count, 1);
+}
+END_TEST
+
+/* The parameter is the round trip in seconds. */
+START_TEST(the_first_datagram_waits_8_s_for_the_answer)
+{
+	old_says(ping);
+	deliver_one_with_old();
+	now_us += (uint64_t)_i * SECOND_US;
+	deliver_with_old();
+	ck_assert_uint_eq(ends[0].received_count, _i <= 8);
+}
+END_TEST
+
+START_TEST(packets_from_before_the_answer_do_not_count)
+{
+	old_says("recorded long ago");
+	lose_all();
+	old_says(ping);
+	deliver_with_old();
+	deliver(0);
+	assert_heard(0, 1, ping);
+}
+END_TEST
+
+START_TEST(a_replayed_answer_releases_nothing)
+{
+	old_says(ping);
+	deliver_with_old();
+	/* The sender dies after a first packet to another host, which is redirected. */
+	now_us += SECOND_US;
+	old_sends_to(TO_ANYBODY, COMPAT_DATAGRAM, bytes_of_string(ping));
+	deliver(sent_count - 1);
+	deliver(2);
+	assert_heard(0, 1, ping);
+}
+END_TEST
+
+START_TEST(what_was_sent_to_others_does_not_count)
+{
+	meet_old();
+	old_sends_to(packet_to(ends[2].start), COMPAT_DATAGRAM, bytes_of_string(ping));
+	deliver_with_old();
+	ck_assert_uint_eq(ends[0].received_count, 0);
+	ck_assert_uint_eq(drop_count(0, SEAL_DROP_UNPROVED), 1);
+}
+END_TEST
+
+/* The parameter is the length of the body. */
+START_TEST(nobody_gets_more_than_came_from_its_address)
+{
+	const uint8_t body[2 * COMPAT_PADDED_SIZE] = {CONTROL_ASK};
+
+	for (size_t i = 0; i < 2; i++) {
+		size_t place = sent_count;
+
+		old_sends(i == 0 ? COMPAT_DATAGRAM : COMPAT_CONTROL,
+			bytes_of(body, (size_t)_i));
+		deliver(place);
+		ck_assert_uint_le(sent_count, place + 2);
+		ck_assert_uint_le(recorded[sent_count - 1].len, recorded[place].len);
+	}
+	ck_assert(_i < COMPAT_PADDED_SIZE || sent_count == 4);
+}
+END_TEST
+
+START_TEST(any_change_is_noticed)
+{
+	size_t place;
+
+	meet_old();
+	place = sent_count;
+	old_says(ping);
+	for (size_t i = 0; i < recorded[place].len; i++) {
+		recorded[place].data[i] ^= 0x10;
+		deliver(place);
+		recorded[place].data[i] ^= 0x10;
+	}
+	ck_assert_uint_eq(ends[0].received_count, 0);
+	deliver(place);
+	assert_heard(0, 1, ping);
+}
+END_TEST
+
+START_TEST(another_address_has_to_be_proved)
+{
+	meet_old();
+	ends[1].address.port++;
+	old_says(ping);
+	deliver_one_with_old();
+	ck_assert_uint_eq(ends[0].received_count, 0);
+	deliver_with_old();
+	assert_heard(0, 1, ping);
+}
+END_TEST
+
+START_TEST(who_repeats_a_packet_elsewhere_uses_up_no_challenge)
+{
+	old_says(ping);
+	record(&ends[2].address, &ends[0].address, recorded_bytes(0));
+	deliver(1);
+	ck_assert_uint_eq(sent_count, 3);
+	lose_all();
+	deliver(0);
+	deliver_with_old();
+	assert_heard(0, 1, ping);
+}
+END_TEST
+
+START_TEST(a_restored_snapshot_is_told_how_far_it_had_counted)
+{
+	struct reader reader;
+
+	meet_old();
+	for (size_t i = 0; i < 20; i++)
+		old_says(ping);
+	deliver_with_old();
+	old_number -= 10;
+	old_says("after the restore");
+	deliver_with_old();
+	assert_heard(0, 20, ping);
+	reader = last_control(CONTROL_REACHED);
+	ck_assert_uint_eq(read_varint(&reader), old_number + 9);
+}
+END_TEST
+
+START_TEST(a_late_packet_of_a_former_start_is_undone_by_a_challenge)
+{
+	uint8_t ask[COMPAT_PADDED_SIZE] = {CONTROL_ASK};
+	struct reader reader;
+	size_t late;
+
+	meet_old();
+	late = delivered_count++;
+	old_says("from the old start");
+	ends[1].start = 11;
+	old_says(ping);
+	deliver_with_old();
+	deliver(late);
+	assert_heard(0, 2, "from the old start");
+	/* The new start challenges the sender of a packet for the old one. */
+	old_sends(COMPAT_CONTROL, bytes_of(ask, sizeof(ask)));
+	deliver_with_old();
+	reader = last_control(CONTROL_ANSWER);
+	(void)read_u64(&reader);
+	(void)read_varint(&reader);
+	ck_assert_uint_eq(reader_left(&reader), 8);
+}
+END_TEST
+
+START_TEST(a_new_key_is_sent_under_the_old_one)
+{
+	const struct key *key;
+	struct reader reader;
+
+	meet_old();
+	key = end_add_key(0, 2, KEY_SHARED);
+	say(0, 1, ping);
+	old_says(ping);
+	deliver_with_old();
+	ck_assert_uint_eq(ends[1].received_count, 2);
+	reader = last_control(CONTROL_KEY);
+	ck_assert_uint_eq(read_u32(&reader), 2);
+	ck_assert_uint_eq(read_u64(&reader), key->name);
+	(void)end_add_key(1, 2, KEY_SHARED);
+	old_says(ping);
+	deliver_with_old();
+	ck_assert_uint_eq(sealer_key_of(ends[0].sealer, ends[1].start), key->name);
+}
+END_TEST
+
+START_TEST(a_key_that_is_not_on_disk_gets_no_reply)
+{
+	const struct key *key = end_add_key(1, 2, KEY_SHARED);
+
+	ck_assert_int_eq(
+		keyring_add(ends[0].keyring, 2, KEY_SHARED, key->secret), ERR_OK);
+	old_says(ping);
+	deliver_with_old();
+	ck_assert_uint_eq(sent_count, 1);
+	keyring_keep(ends[0].keyring);
+	old_says(ping);
+	deliver_with_old();
+	assert_heard(0, 1, ping);
 }
 END_TEST
 
@@ -253,7 +478,7 @@ START_TEST(an_answer_from_before_an_upgrade_does_not_undo_it)
 {
 	size_t late;
 
-	old_sends(COMPAT_DATAGRAM, bytes_of_string(ping));
+	old_says(ping);
 	deliver_one_with_old();
 	deliver_one_with_old();
 	late = delivered_count++;
@@ -269,19 +494,13 @@ END_TEST
 
 START_TEST(a_snapshot_from_before_an_upgrade_learns_that_it_was_restored)
 {
-	uint8_t room[SEALER_DATAGRAM_SIZE_MAX];
-	struct packet packet;
 	struct reader reader;
 
 	sealer_go_on(ends[1].sealer, old_number + 5000);
 	meet(1, 0);
-	old_sends(COMPAT_DATAGRAM, bytes_of_string(ping));
+	old_says(ping);
 	deliver_with_old();
-	ck_assert_int_eq(packet_open(ends[1].keyring, recorded_bytes(sent_count - 1),
-				 room, sizeof(room), &packet),
-		ERR_OK);
-	reader = reader_of(packet.body);
-	ck_assert_uint_eq(read_u8(&reader), CONTROL_REACHED);
+	reader = last_control(CONTROL_REACHED);
 	ck_assert_uint_eq(read_varint(&reader), sealer_number(ends[1].sealer));
 }
 END_TEST
@@ -305,7 +524,7 @@ END_TEST
 START_TEST(a_downgrade_is_noticed_by_its_packets)
 {
 	meet(0, 1);
-	old_sends(COMPAT_DATAGRAM, bytes_of_string(ping));
+	old_says(ping);
 	deliver_with_old();
 	assert_heard(0, 1, ping);
 	/* Its member record still says level 3. */
@@ -343,6 +562,20 @@ main(void)
 	tcase_add_test(
 		tests, a_recording_of_an_older_release_counts_for_no_later_start);
 	tcase_add_test(tests, the_setting_refuses_an_older_release);
+	tcase_add_loop_test(tests, a_short_first_datagram_arrives, 0, sizeof(ping));
+	tcase_add_loop_test(tests, the_first_datagram_waits_8_s_for_the_answer, 0, 12);
+	tcase_add_test(tests, packets_from_before_the_answer_do_not_count);
+	tcase_add_test(tests, a_replayed_answer_releases_nothing);
+	tcase_add_test(tests, what_was_sent_to_others_does_not_count);
+	tcase_add_loop_test(tests, nobody_gets_more_than_came_from_its_address, 0,
+		2 * COMPAT_PADDED_SIZE);
+	tcase_add_test(tests, any_change_is_noticed);
+	tcase_add_test(tests, another_address_has_to_be_proved);
+	tcase_add_test(tests, who_repeats_a_packet_elsewhere_uses_up_no_challenge);
+	tcase_add_test(tests, a_restored_snapshot_is_told_how_far_it_had_counted);
+	tcase_add_test(tests, a_late_packet_of_a_former_start_is_undone_by_a_challenge);
+	tcase_add_test(tests, a_new_key_is_sent_under_the_old_one);
+	tcase_add_test(tests, a_key_that_is_not_on_disk_gets_no_reply);
 	tcase_add_loop_test(tests, silence_causes_no_fallback, 0, 2);
 	tcase_add_loop_test(
 		tests, dropping_all_noise_packets_gets_no_data_in_the_old_format, 0, 3);
