@@ -48,9 +48,9 @@ enum step {
 
 #define TEXT_LEN_MAX 255
 #define WIRE_COUNT 64
-#define SENT_COUNT_MAX 512
-#define STEP_COUNT_MAX 128
+#define STEP_COUNT_MAX 1024
 #define FINAL_ROUND_COUNT 4
+#define SENT_COUNT_MAX (STEP_COUNT_MAX + 2 * FINAL_ROUND_COUNT)
 
 #define ASK 1
 #define ANSWER 2
