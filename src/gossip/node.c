@@ -4,7 +4,6 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "base/address.h"
 #include "base/budget.h"
 #include "base/bytes.h"
 #include "base/err.h"
@@ -381,26 +380,17 @@ node_flushed(struct node *node, uint64_t number, bool is_failing, struct now now
 	post_on_flushed(&node->quorum.post, number, is_failing);
 }
 
-static const struct member *
-find_any_at(const struct members *members, const struct address *address)
-{
-	const struct member *member = members_find_at(members, address);
-
-	for (size_t i = 0; member == NULL && i < members->count; i++)
-		if (address_equal(&members->sorted[i]->address, address))
-			member = members->sorted[i];
-	return member;
-}
-
 unsigned
 node_peer_level(const struct node *node, const struct address *address, uint64_t start)
 {
 	const struct member *member =
 		start != 0 ? members_find_start(&node->members, start)
-			   : find_any_at(&node->members, address);
+			   : members_find_any_at(&node->members, address);
 
-	if (member == NULL || (!member_is_live(member) && member->announced_features >=
-								  WIRE_FEATURES_NOISE))
+	if (member == NULL)
+		return 0;
+	if (!member_is_live(member) &&
+		member->announced_features >= WIRE_FEATURES_NOISE)
 		return 0;
 	return member->announced_features;
 }

@@ -51,8 +51,8 @@ void node_restored(struct node *node, struct now now);
 void node_receive(struct node *node, const struct address *from, struct bytes datagram,
 	struct now now);
 
-/* A packet seems to be meant for a former start. So a
- * cluster probably exists, and the node waits longer before it bootstraps. */
+/* A packet seems to be meant for a former start. So a cluster probably exists, and the
+ * node waits longer before it bootstraps. */
 void node_note_sought(struct node *node);
 
 /* Returns the feature level of the member with that start or, for 0, of the one at the

@@ -70,7 +70,6 @@ greeting_begin(struct greeting *greeting, struct event_base *base, int socket,
 
 	greeting->socket = socket;
 	greeting->is_opener = stream_role_opens(role);
-	greeting->is_answered = false;
 	greeting->readable =
 		event_new(base, socket, EV_READ | EV_PERSIST, on_readable, greeting);
 	assert(greeting->readable != NULL);

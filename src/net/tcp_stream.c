@@ -393,11 +393,13 @@ choose_role(struct tcp_stream *stream)
 {
 	const struct tcp *tcp = stream->tcp;
 
-	if (tcp->handlers.offer != NULL && !stream->is_second_try)
+	if (stream->is_second_try)
+		return stream->offer == STREAM_LEGACY_FIRST ? STREAM_OPENS_NOISE
+							    : STREAM_OPENS_LEGACY;
+	if (tcp->handlers.offer != NULL)
 		stream->offer = tcp->handlers.offer(tcp->context, &stream->peer);
-	return (stream->offer == STREAM_LEGACY_FIRST) == stream->is_second_try
-		       ? STREAM_OPENS_NOISE
-		       : STREAM_OPENS_LEGACY;
+	return stream->offer == STREAM_LEGACY_FIRST ? STREAM_OPENS_LEGACY
+						    : STREAM_OPENS_NOISE;
 }
 
 /* Greeting has to be done within what is left of the time for connecting. */

@@ -7,16 +7,41 @@
 
 static_assert(RESPONSE_SIZE <= INIT_SIZE, "a replayed INIT amplifies nothing");
 
-struct noise_setup
-handshake_setup(const struct key *key, uint32_t index, uint8_t room[PROLOGUE_SIZE_MAX])
+/* The label keeps a handshake from being accepted by the other transport. */
+static struct writer
+begin_prologue(
+	const char *label, const struct key *key, uint8_t room[PROLOGUE_SIZE_MAX])
 {
 	struct writer writer = writer_of(room, PROLOGUE_SIZE_MAX);
 
-	write_raw(&writer, bytes_of_string("rumord datagrams"));
+	write_raw(&writer, bytes_of_string(label));
 	write_u64(&writer, key->name);
-	write_index(&writer, index);
-	assert(!writer.failed);
-	return (struct noise_setup){.prologue = writer_bytes(&writer), .psk = key->psk};
+	return writer;
+}
+
+static struct noise_setup
+setup_with(const struct writer *prologue, const struct key *key)
+{
+	assert(!prologue->failed);
+	return (struct noise_setup){
+		.prologue = writer_bytes(prologue), .psk = key->psk};
+}
+
+struct noise_setup
+handshake_setup(const struct key *key, uint32_t index, uint8_t room[PROLOGUE_SIZE_MAX])
+{
+	struct writer prologue = begin_prologue("rumord datagrams", key, room);
+
+	write_index(&prologue, index);
+	return setup_with(&prologue, key);
+}
+
+struct noise_setup
+handshake_stream_setup(const struct key *key, uint8_t room[PROLOGUE_SIZE_MAX])
+{
+	struct writer prologue = begin_prologue("rumord stream", key, room);
+
+	return setup_with(&prologue, key);
 }
 
 struct bytes

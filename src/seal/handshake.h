@@ -40,6 +40,10 @@
 struct noise_setup handshake_setup(
 	const struct key *key, uint32_t index, uint8_t room[PROLOGUE_SIZE_MAX]);
 
+/* The same for a stream, whose handshake has neither an index nor a MAC. */
+struct noise_setup handshake_stream_setup(
+	const struct key *key, uint8_t room[PROLOGUE_SIZE_MAX]);
+
 /* Appends the MAC of what was written, and returns the packet. */
 struct bytes handshake_sign(const struct key *key, struct writer *writer);
 

@@ -7,6 +7,7 @@
 #include "base/bytes.h"
 #include "base/err.h"
 #include "base/pack.h"
+#include "seal/handshake.h"
 #include "seal/keyring.h"
 #include "seal/noise.h"
 #include "seal/sealed_stream.h"
@@ -16,8 +17,6 @@
 #define OFFER_SIZE NOISE_OVERHEAD
 #define NUMBER_SIZE 4
 #define ANSWER_SIZE (NOISE_OVERHEAD + NUMBER_SIZE)
-
-#define PROLOGUE_SIZE_MAX 32
 
 static_assert(GREETING_HELLO_SIZE == 2 + 2 + OFFER_SIZE &&
 		      GREETING_ANSWER_SIZE == 1 + 2 + ANSWER_SIZE,
@@ -36,22 +35,12 @@ struct noise_stream {
 	struct noise offers[KEY_COUNT_MAX];
 };
 
-static struct noise_setup
-setup_of(const struct key *key, uint8_t room[PROLOGUE_SIZE_MAX])
-{
-	struct writer writer = writer_of(room, PROLOGUE_SIZE_MAX);
-
-	write_raw(&writer, bytes_of_string("rumord stream"));
-	write_u64(&writer, key->name);
-	return (struct noise_setup){.prologue = writer_bytes(&writer), .psk = key->psk};
-}
-
 static void
 write_offer(void *state, const struct key *key, struct writer *hello)
 {
 	struct noise_stream *stream = state;
 	uint8_t prologue[PROLOGUE_SIZE_MAX];
-	struct noise_setup setup = setup_of(key, prologue);
+	struct noise_setup setup = handshake_stream_setup(key, prologue);
 	uint8_t message[OFFER_SIZE];
 	size_t place = stream->offer_count++;
 
@@ -66,7 +55,7 @@ take_offer(void *state, const struct key *key, struct bytes prefix, struct bytes
 {
 	struct noise_stream *stream = state;
 	uint8_t prologue[PROLOGUE_SIZE_MAX];
-	struct noise_setup setup = setup_of(key, prologue);
+	struct noise_setup setup = handshake_stream_setup(key, prologue);
 	uint8_t number[NUMBER_SIZE];
 	struct writer payload = writer_of(number, sizeof(number));
 	uint8_t message[ANSWER_SIZE];
