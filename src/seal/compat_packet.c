@@ -44,7 +44,8 @@ packet_seal(const struct packet *packet, uint8_t *room, size_t size)
 	write_u64(&writer, packet->start);
 	write_varint(&writer, packet->number);
 	vector = room + writer.len;
-	memcpy(vector + SIV_SIZE, packet->body.data, packet->body.len);
+	if (packet->body.len > 0)
+		memcpy(vector + SIV_SIZE, packet->body.data, packet->body.len);
 	make_salt(packet, salt);
 	siv_seal(&packet->key->packets, writer_bytes(&writer), salt, vector + SIV_SIZE,
 		packet->body.len, vector);
