@@ -37,7 +37,7 @@ struct figures {
 	const char *invited_by; /* the seeds of a pending invitation, or NULL */
 	bool is_kept;           /* whether the state is on disk */
 	struct group groups[REASON_COUNT];
-	size_t dead_legacy_count; /* members in both of these groups */
+	size_t dead_legacy_count; /* dead members that use the old encryption */
 	struct remembered_peer lost[PEER_COUNT_MAX];
 	size_t lost_count;
 	struct verdict verdict;
