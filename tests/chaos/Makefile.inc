@@ -2,7 +2,7 @@
 # Fault injection on real daemons; see README.md.
 
 # make check-system SYSTEM_TESTS='$(CHAOS_TESTS)'
-CHAOS_TESTS = tests/chaos/rejects-0.2.test tests/chaos/seeded.test
+CHAOS_TESTS = tests/chaos/rejects-0.2.test tests/chaos/seeded.test tests/chaos/views.test
 
 TESTS += tests/chaos/unit.test
 EXTRA_DIST += $(CHAOS_TESTS) \
@@ -10,6 +10,7 @@ EXTRA_DIST += $(CHAOS_TESTS) \
 	tests/chaos/check.py \
 	tests/chaos/check_locks.py \
 	tests/chaos/check_registers.py \
+	tests/chaos/check_views.py \
 	tests/chaos/cluster.py \
 	tests/chaos/control.py \
 	tests/chaos/experiment.py \
@@ -17,15 +18,20 @@ EXTRA_DIST += $(CHAOS_TESTS) \
 	tests/chaos/history.py \
 	tests/chaos/lib.sh \
 	tests/chaos/lock_client.py \
+	tests/chaos/missed-death.schedule \
 	tests/chaos/network.py \
 	tests/chaos/register_client.py \
+	tests/chaos/returning-hosts.schedule \
 	tests/chaos/run \
 	tests/chaos/schedule.py \
 	tests/chaos/stopped-majority.schedule \
 	tests/chaos/test_locks.py \
 	tests/chaos/test_registers.py \
 	tests/chaos/test_runs.py \
-	tests/chaos/unit.test
+	tests/chaos/test_views.py \
+	tests/chaos/timeline.py \
+	tests/chaos/unit.test \
+	tests/chaos/watch_client.py
 
 # TIME has its default in tests/fuzz/Makefile.inc.
 chaos: all tests/system/skew.so

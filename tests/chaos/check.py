@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: MIT
-"""Judges a whole history: the safety of each key and lock, and progress."""
+"""Judges a whole history: the safety of each key and lock, the hosts' views, and progress."""
 
 from collections import Counter
 
 from check_locks import check_lock
 from check_registers import check_counter, check_register
+from check_views import check_views, summarize_views
 from history import FEATURES, Event, Violation, group_by, select
 from register_client import COUNTER, count_of
 
@@ -66,6 +67,7 @@ def check(events):
     steps = select(events, "step")
     for holds in group_by("key", select(events, "hold")).values():
         violations += check_lock(holds, steps, "token" in features)
+    violations += check_views(events)
     return [violation for violation in violations if violation.kind not in ignored]
 
 
@@ -88,6 +90,7 @@ def summarize(events):
             f"locks: {len(holds)} held, {sum(bool(hold.lost) for hold in holds)} lost")
     if select(events, "recovered"):
         text += "; recovery: writes %.1f s, lock %.1f s" % recovery_seconds(events)
+    text += "\n  " + summarize_views(events)
     if missing := [name for name in FEATURES if name not in features_of(events)]:
         text += "\n  not tested: " + ", ".join(missing)
     return text

@@ -18,13 +18,17 @@ def socket_path(host):
     return f"/run/chaos/{host}.sock"
 
 
+def encode_request(request_id, method, params):
+    request = {"jsonrpc": "2.0", "id": request_id, "method": method, "params": params}
+    return json.dumps(request).encode() + b"\n"
+
+
 def call(host, method, until_closed=False, **params):
     """Returns the result, or an event with `error` and `message`.
 
     The error is the daemon's reason, "down" if the request was not sent, or "disconnected"
     if no response came.
     """
-    request = {"jsonrpc": "2.0", "id": 1, "method": method, "params": params}
     with socket.socket(socket.AF_UNIX) as connection:
         connection.settimeout(HANG_SECONDS)
         try:
@@ -32,7 +36,7 @@ def call(host, method, until_closed=False, **params):
         except (FileNotFoundError, ConnectionError, BlockingIOError):
             return Event(error="down")
         try:
-            connection.sendall(json.dumps(request).encode() + b"\n")
+            connection.sendall(encode_request(1, method, params))
             with connection.makefile("rb") as stream:
                 line = stream.read() if until_closed else stream.readline()
         except ConnectionError:

@@ -20,6 +20,7 @@ from history import FEATURES, Event, Recorder
 from lock_client import LockClient
 from network import Network
 from register_client import COUNTER, REGISTER, RegisterClient
+from watch_client import watch_forever
 
 # Clients act at multiples of this, so that they collide although their rate is low.
 TICK_SECONDS = 0.25
@@ -91,6 +92,9 @@ class Experiment:
 
     def start_clients(self, hosts):
         for host in hosts:
+            # Not among self.threads, since it also watches the recovery.
+            threading.Thread(target=self.guarded, args=(watch_forever, host, self.recorder),
+                             daemon=True).start()
             self.spawn(self.repeat, 0.6, self.register_client(host).use_register)
             self.spawn(self.repeat, 0.6, self.register_client(host).increment)
             for lock in self.locks.items():

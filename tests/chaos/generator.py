@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Derives a schedule from a seed, as a series of episodes that endanger quorums."""
+"""Derives a schedule from a seed, as a series of episodes that endanger quorums and views."""
 
 import random
 
@@ -11,6 +11,9 @@ HOST_COUNT_MAX = 9
 LONG_SECONDS = (17, 21)
 SHORT_SECONDS = (1, 4)
 
+# Long enough for a host that is cut off to declare the others dead.
+ABSENCE_SECONDS = (10, 20)
+
 
 class Generator:
     def __init__(self, seed, seconds):
@@ -19,6 +22,8 @@ class Generator:
         self.schedule = Schedule()
         self.operator = random.Random(-seed - 1000003)
         self.lock = None
+        # An old release suspends the check for false deaths, so even seeds have none.
+        self.kinds = [kind for kind in HOST_KINDS if kind != "old" or seed % 2]
 
     def add(self, action, *arguments):
         """Adds a step, with what an operator or a clean-up job might do around it."""
@@ -32,7 +37,7 @@ class Generator:
 
     def configure(self, host):
         """Three hosts can always vote, so that one of them may lose its disk."""
-        kinds = [kind for kind in HOST_KINDS if kind != "never" or int(host[1:]) > 3]
+        kinds = [kind for kind in self.kinds if kind != "never" or int(host[1:]) > 3]
         if self.operator.random() < 0.7:
             self.schedule.add("configure", [host], self.operator.choice(kinds))
 
@@ -131,6 +136,31 @@ class Generator:
         self.hold(small[0], seconds)
         self.cut((small, large))
         self.contend(large, seconds)
+
+    def hosts_return(self):
+        """One host, several or half are cut off, together or each alone, and return."""
+        hosts = self.up()
+        half = len(hosts) // 2
+        count = self.random.choice([1, self.random.randint(min(2, half), half), half])
+        absent = hosts[:count]
+        for group in [absent] if self.chance(0.7) else [[host] for host in absent]:
+            self.add("partition", group, [host for host in hosts if host not in group])
+        self.sleep(*self.random.choice([SHORT_SECONDS, ABSENCE_SECONDS]))
+        self.add("heal")
+        self.sleep(2, 4)
+
+    def missed_death(self):
+        """A host dies while another is down, or before it joins."""
+        victim, absent, *_ = self.up()
+        self.add(self.random.choice(["kill", "stop"]), [absent])
+        self.add("kill", [victim])
+        self.sleep(3, 6)
+        self.add("start", [absent])
+        self.sleep(0.5, 1)
+        if joiners := self.new_hosts(self.random.randint(0, 1)):
+            self.add("join", joiners)
+        seconds = self.fault_seconds()
+        self.sleep(seconds, seconds)
 
     def flapping(self):
         for _ in range(self.random.randint(3, 6)):
@@ -240,6 +270,7 @@ EPISODES = [
     Generator.majority_returns_apart, Generator.minority_grows, Generator.join_interrupted,
     Generator.witness_changes_sides, Generator.stranded_write, Generator.paused_holder,
     Generator.restarts, Generator.wiped_disk, Generator.mixture,
+    Generator.hosts_return, Generator.hosts_return, Generator.missed_death,
 ]
 
 

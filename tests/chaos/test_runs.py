@@ -75,6 +75,22 @@ class Schedules(unittest.TestCase):
         self.assertEqual(set(schedule.ARGUMENT_TYPES),
                          {step.action for step in generate(1, 600).steps})
 
+    def test_one_host_several_and_half_are_cut_off_briefly_and_for_long(self):
+        found = set()
+        for seed in range(0, 40, 2):
+            steps = generate(seed, 300).steps
+            for cut, sleep, heal in zip(steps, steps[1:], steps[2:]):
+                if (cut.action, sleep.action, heal.action) == ("partition", "sleep", "heal"):
+                    few, others = map(len, cut.arguments)
+                    size = "one" if few == 1 else "half" if others - few < 2 else "several"
+                    if 1 <= sleep.arguments[0] <= 4 or sleep.arguments[0] >= 10:
+                        found.add((size, sleep.arguments[0] >= 10))
+        self.assertEqual(6, len(found), found)
+
+    def test_only_odd_seeds_have_an_old_release(self):
+        self.assertIn(" old\n", str(generate(1, 600)))
+        self.assertNotIn(" old\n", str(generate(2, 600)))
+
     def test_remaining_faults_are_ended(self):
         parsed = schedule.parse("cluster n1,n2 # two\n\nkill n1\npause n2\nloss n1 5")
         self.assertTrue(str(parsed).endswith("heal\nresume n2\nstart n1\n"))
