@@ -5,6 +5,7 @@
 BENCHMARKS = \
 	bench/accuracy.test \
 	bench/consul.test \
+	bench/fleet.test \
 	bench/history.test \
 	bench/hub.test \
 	bench/keys.test \
@@ -29,7 +30,7 @@ BENCHMARKS = \
 
 TESTS += tests/tidy/bench.test
 EXTRA_DIST += $(BENCHMARKS) bench/previous.test bench/steps.test tests/tidy/bench.test \
-	bench/sim-keys.test bench/README.md \
+	bench/sim-keys.test bench/README.md bench/fleet \
 	bench/delay-line bench/lib.sh bench/observe bench/publish bench/report.sh bench/run \
 	bench/simulate.sh bench/reconciliation.gp bench/style.gp bench/variants.gp
 
