@@ -18,7 +18,7 @@ bail_out()
 
 declare -A prefix=()
 declare -A this=([rumor]=$RUMOR [rumord]=$RUMORD [rumor-sim]=$build/rumor-sim
-	[rumor-web]=$RUMOR_WEB)
+	[rumor-web]=$RUMOR_WEB [rumor-consul]=$RUMOR_CONSUL)
 releases=$("$compat/release" --list) || bail_out "cannot list the releases"
 for release in $releases; do
 	prefix[$release]=$("$compat/release" "$release") ||
@@ -56,6 +56,16 @@ is_current()
 is_at_least()
 {
 	[ "$1" = this ] || printf '%s\n' "$2" "$1" | sort --version-sort --check=quiet
+}
+
+# like NAME REGEX TEXT: passes when the text matches
+like()
+{
+	if [[ $3 =~ $2 ]]; then
+		pass "$1"
+	else
+		fail "$1" "wanted: $2"$'\n'"got:    $3"
+	fi
 }
 
 # spawn NAME COMMAND...: runs it in the background, with its output in NAME.out and NAME.log
