@@ -15,7 +15,7 @@ commands()
 invocations()
 {
 	local name
-	for name in rumord rumor-web rumor; do
+	for name in rumord rumor-consul rumor-web rumor; do
 		! program "$1" "$name" >/dev/null || echo "$name"
 	done
 	commands "$1" | grep . | while read -r name; do
