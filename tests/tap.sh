@@ -93,6 +93,16 @@ silent()
 	empty "$name" "$output"
 }
 
+# like NAME REGEX TEXT: passes when the text matches
+like()
+{
+	if [[ $3 =~ $2 ]]; then
+		pass "$1"
+	else
+		fail "$1" "wanted: $2"$'\n'"got:    $3"
+	fi
+}
+
 # matches GREP_ARGUMENT...: grep for use under silent; finding no match is not a failure
 matches()
 {

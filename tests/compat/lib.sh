@@ -58,16 +58,6 @@ is_at_least()
 	[ "$1" = this ] || printf '%s\n' "$2" "$1" | sort --version-sort --check=quiet
 }
 
-# like NAME REGEX TEXT: passes when the text matches
-like()
-{
-	if [[ $3 =~ $2 ]]; then
-		pass "$1"
-	else
-		fail "$1" "wanted: $2"$'\n'"got:    $3"
-	fi
-}
-
 # spawn NAME COMMAND...: runs it in the background, with its output in NAME.out and NAME.log
 spawn()
 {
