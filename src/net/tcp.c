@@ -14,6 +14,7 @@
 #include "base/mem.h"
 #include "base/table.h"
 #include "net/interface.h"
+#include "net/refusals.h"
 #include "net/sockaddr.h"
 #include "net/socket.h"
 #include "net/strangers.h"
@@ -198,6 +199,7 @@ tcp_new(struct event_base *base, const struct tcp_settings *settings,
 	tcp->context = context;
 	LIST_INIT(&tcp->all);
 	table_init(&tcp->streams);
+	refusals_init(&tcp->refusals);
 	buffer_init(&tcp->plain, TCP_PLAIN_SIZE_MAX);
 	tcp->strangers = (struct strangers){
 		.base = base,
@@ -237,6 +239,7 @@ tcp_free(struct tcp *tcp)
 	if (tcp->listener_pause != NULL)
 		event_free(tcp->listener_pause);
 	table_fini(&tcp->streams);
+	refusals_fini(&tcp->refusals);
 	buffer_fini(&tcp->plain);
 	free(tcp);
 }

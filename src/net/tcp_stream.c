@@ -378,11 +378,15 @@ on_greeted(void *context, enum err err)
 	struct tcp_stream *stream = context;
 
 	if (err == ERR_OK) {
+		refusals_reset(&stream->tcp->refusals, &stream->peer);
 		establish(stream, greeting_take(&stream->greeting));
 	} else if (err == ERR_FOREIGN && stream->offer != STREAM_NOISE_ONLY &&
 		   !stream->is_second_try) {
 		try_other_format(stream);
 	} else {
+		if (err == ERR_FOREIGN &&
+			!refusals_add(&stream->tcp->refusals, &stream->peer))
+			err = ERR_UNREACHABLE;
 		seal_drop(stream->tcp->settings.drops, err, &stream->peer);
 		end(stream);
 	}

@@ -8,6 +8,7 @@
 #include "base/table.h"
 #include "net/greeting.h"
 #include "net/interface.h"
+#include "net/refusals.h"
 #include "net/strangers.h"
 #include "net/tcp.h"
 #include "seal/sealed_stream.h"
@@ -85,6 +86,7 @@ struct tcp {
 	LIST_HEAD(, tcp_stream) all;
 	size_t stream_count;
 	struct strangers strangers;
+	struct refusals refusals;
 	struct narrow_path narrow_paths[NARROW_PATH_COUNT];
 	uint8_t received[TCP_RECEIVE_SIZE];
 	struct buffer plain; /* what is being sealed, or was received */

@@ -134,7 +134,13 @@ assert_refused(enum seal_drop left_why, enum seal_drop right_why)
 START_TEST(another_key_is_told_to_both)
 {
 	open_with(&right, RIGHT, keyring);
-	assert_refused(SEAL_DROP_FOREIGN, SEAL_DROP_FOREIGN);
+	assert_refused(SEAL_DROP_FOREIGN, SEAL_DROP_UNPROVED);
+	for (int count = 2; count <= 3; count++) {
+		right.closed_count = 0;
+		side_connect(&right, RIGHT, &left);
+		ck_assert(loop_until(base, right_closed));
+		ck_assert_uint_eq(drop_count(&right, SEAL_DROP_FOREIGN), count == 3);
+	}
 	ck_assert_uint_eq(left.accepted_count, 0);
 }
 END_TEST
@@ -144,6 +150,20 @@ START_TEST(a_host_that_seals_nothing_is_told_to_who_greets_it)
 	open_with(&left, LEFT, NULL);
 	assert_refused(SEAL_DROP_FOREIGN, SEAL_DROP_OPEN);
 	ck_assert_uint_eq(left.closed_count, left.accepted_count);
+}
+END_TEST
+
+START_TEST(only_refusals_in_a_row_from_one_address_count)
+{
+	struct refusals *refusals = &right.tcp->refusals;
+
+	for (int i = 1; i < REFUSAL_COUNT_MIN; i++)
+		ck_assert(!refusals_add(refusals, &left.tcp->address));
+	ck_assert(!refusals_add(refusals, &right.tcp->address));
+	right.give_len = 1;
+	side_connect(&right, RIGHT, &left);
+	ck_assert(loop_until(base, left_took_all));
+	ck_assert(!refusals_add(refusals, &left.tcp->address));
 }
 END_TEST
 
@@ -279,6 +299,7 @@ main(void)
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
 	tcase_add_test(tcase, another_key_is_told_to_both);
 	tcase_add_test(tcase, a_host_that_seals_nothing_is_told_to_who_greets_it);
+	tcase_add_test(tcase, only_refusals_in_a_row_from_one_address_count);
 	tcase_add_test(tcase, what_is_not_sealed_is_not_accepted);
 	tcase_add_test(tcase, silent_strangers_keep_out_no_member);
 	tcase_add_test(tcase, a_greeting_that_takes_too_long_is_ended);
