@@ -28,7 +28,7 @@
 #define NOTICE_COUNT_MAX 32
 
 /* How many members are pinged in one look, and after how long a silence. */
-#define PING_COUNT_MAX 16
+#define PING_COUNT_MAX 4
 #define PING_AFTER_US (5 * SECOND_US)
 
 /* Allows for the time that failure detection and the spread of a key take. */
@@ -449,29 +449,46 @@ send_notices(struct retirement *retirement, const struct key *oldest)
 
 /* --- deciding --- */
 
+/* Returns the cursor of the member after this node, and counts all members. */
+static size_t
+find_successor(const struct node *node, size_t *ret_count)
+{
+	struct member_view view;
+	size_t successor = 0;
+
+	for (*ret_count = 0; node_next_member(node, ret_count, &view);)
+		if (view.is_self)
+			successor = *ret_count;
+	return successor;
+}
+
 /* An old key stays until every member was heard with a better one. In a large cluster
- * the probes alone could take hours for that. */
+ * the probes alone could take hours for that. Each node begins with its successor, or
+ * all handshakes would queue at the same few members. */
 static void
 ping_unconfirmed(struct retirement *retirement)
 {
 	const struct keyring *keyring = retirement->keyring;
 	struct member_view view;
-	size_t left = PING_COUNT_MAX;
+	size_t sent = 0;
+	size_t first;
+	size_t count;
 
 	if (keyring_best(keyring) == keyring_at(keyring, keyring_count(keyring) - 1))
 		return;
-	while (left > 0 &&
-		node_next_member(retirement->node, &retirement->next_ping, &view)) {
-		if (member_view_is_live(&view) &&
+	first = find_successor(retirement->node, &count);
+	for (size_t i = 0; i < count && sent < PING_COUNT_MAX; i++) {
+		size_t cursor = (first + retirement->next_ping++) % count;
+
+		if (node_next_member(retirement->node, &cursor, &view) &&
+			member_view_is_live(&view) &&
 			key_of(retirement, &view) != keyring_best(keyring) &&
 			retirement->now.mono_us - view.heard_us >= PING_AFTER_US) {
 			node_ping(retirement->node, view.id, retirement->now);
-			left--;
+			sent++;
 		}
 	}
-	if (left > 0)
-		retirement->next_ping = 0;
-	if (left < PING_COUNT_MAX)
+	if (sent > 0)
 		key_outputs_add(
 			retirement->outputs, KEY_OUTPUT_PINGED, bytes_of(NULL, 0));
 }

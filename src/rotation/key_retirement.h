@@ -40,7 +40,7 @@ struct retirement {
 	uint64_t candidate;     /* the key that nobody used at the last look */
 	uint64_t aged_us;       /* up to when the grace periods have been aged */
 	size_t next_member;     /* where the next round of notices begins */
-	size_t next_ping;       /* and that of pings */
+	size_t next_ping;       /* and that of pings, counted from this node */
 	bool has_compared;      /* its downtime with that of another member */
 };
 
