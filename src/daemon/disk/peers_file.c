@@ -29,6 +29,10 @@
 #define RETRY_INTERVAL_US (10 * SECOND_US)
 #define AGE_INTERVAL_US (3600 * SECOND_US)
 
+/* With many peers, one change matters little, and a partition brings dozens. */
+#define MANY_COUNT 16
+#define MANY_INTERVAL_US (3 * SECOND_US)
+
 #define LINE_SIZE ((size_t)256)
 #define FILE_SIZE_MAX ((size_t)64 * 1024)
 
@@ -180,7 +184,7 @@ load(struct peers_file *file)
 /* --- writing --- */
 
 static struct file
-file_of(const struct peers_file *file)
+file_of(struct peers_file *file)
 {
 	size_t size = (PEER_COUNT_MAX + 2) * LINE_SIZE;
 	char *text = sodium_malloc(size);
@@ -203,6 +207,7 @@ file_of(const struct peers_file *file)
 			address_format(&peer.address, address),
 			peer.lost_ms / SECOND_MS, peer.name);
 	}
+	file->written_count = cursor;
 	return (struct file){.path = mem_copy_string(file->path), .text = text};
 }
 
@@ -235,15 +240,22 @@ has_lost_peers(const struct peers_file *file)
 	return false;
 }
 
+static uint64_t
+interval_us(const struct peers_file *file)
+{
+	if (!has_changed(file))
+		return AGE_INTERVAL_US;
+	if (file->is_failing)
+		return RETRY_INTERVAL_US;
+	return file->written_count >= MANY_COUNT ? MANY_INTERVAL_US : WRITE_INTERVAL_US;
+}
+
 void
 peers_file_turn(struct peers_file *file, uint64_t now_us)
 {
-	uint64_t interval_us = file->is_failing ? RETRY_INTERVAL_US : WRITE_INTERVAL_US;
 	struct file files[FILES_MAX] = {{0}};
 
-	if (!has_changed(file))
-		interval_us = AGE_INTERVAL_US;
-	if (now_us - file->written_us < interval_us ||
+	if (now_us - file->written_us < interval_us(file) ||
 		file_writer_is_busy(file->writer) ||
 		(!has_changed(file) && !has_lost_peers(file)))
 		return;

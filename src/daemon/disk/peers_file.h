@@ -29,10 +29,11 @@ struct peers_file {
 	const char *cluster; /* borrowed */
 	struct node *node;
 	struct file_writer *writer;
-	uint64_t version;    /* of the peers that were last given to the writer */
-	bool is_due;         /* the file does not have them */
-	bool is_failing;     /* the last write has failed */
-	uint64_t written_us; /* when it began; 0 for never */
+	uint64_t version;     /* of the peers that were last given to the writer */
+	bool is_due;          /* the file does not have them */
+	bool is_failing;      /* the last write has failed */
+	uint64_t written_us;  /* when it began; 0 for never */
+	size_t written_count; /* of the peers in it */
 };
 
 /* Parses the line of one peer. Returns ERR_MALFORMED if it is not one. */
