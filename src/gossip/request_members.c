@@ -65,6 +65,22 @@ view_end(const struct node *node, const struct member *member, struct member_vie
 			    members_has_successor(&node->members, member);
 }
 
+/* A fingerprint is evidence for ten probe intervals. The node's time may lag by one. */
+#define EVIDENCE_INTERVAL_COUNT 9
+
+/* In a large cluster, a member's next fingerprint may be minutes away. */
+static uint64_t
+differs_us(const struct node *node, const struct member *member)
+{
+	const struct sync_member *sync = sync_member_of(member);
+
+	if (sync->gap == 0 || anti_entropy_agrees(&node->anti_entropy, member) ||
+		node->now.mono_us - sync->told_us >
+			EVIDENCE_INTERVAL_COUNT * node->settings.probe_interval_us)
+		return 0;
+	return sync->told_us - sync->gap_since_us;
+}
+
 static void
 view_member(const struct node *node, const struct member *member,
 	struct member_view *ret_view)
@@ -95,7 +111,7 @@ view_member(const struct node *node, const struct member *member,
 		.is_missed = sync->is_missed,
 		.name_conflict = member_is_live(member) &&
 				 members_find_namesake(&node->members, member) != NULL,
-		.differs_us = sync->gap == 0 ? 0 : sync->told_us - sync->gap_since_us,
+		.differs_us = differs_us(node, member),
 		.by_streams = member->by_streams,
 		.no_streams = member->no_streams,
 		.via = relay != NULL && member_is_live(member) ? relay->name : NULL,
