@@ -39,4 +39,5 @@ EXTRA_DIST += docs/architecture.md docs/compatibility.md docs/protocol.md \
 	docs/decisions/0031-congestion.md \
 	docs/decisions/0032-service-states.md \
 	docs/decisions/0033-consul-api.md \
-	docs/decisions/0034-noise.md
+	docs/decisions/0034-noise.md \
+	docs/decisions/0035-doubtful-deaths.md

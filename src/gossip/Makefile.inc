@@ -21,7 +21,9 @@ libcore_la_SOURCES += \
 	%D%/membership/crossings.c %D%/membership/crossings.h \
 	%D%/membership/distance.c %D%/membership/distance.h \
 	%D%/membership/facts.c %D%/membership/facts.h %D%/membership/health.h \
+	%D%/membership/hearsay.c %D%/membership/hearsay.h \
 	%D%/membership/indirect.c %D%/membership/indirect.h \
+	%D%/membership/mass_failure.c %D%/membership/mass_failure.h \
 	%D%/membership/members.c %D%/membership/members.h \
 	%D%/membership/overlay.c %D%/membership/overlay.h \
 	%D%/membership/own_address.c %D%/membership/own_address.h \

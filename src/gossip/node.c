@@ -16,6 +16,7 @@
 #include "gossip/broadcast/pacing.h"
 #include "gossip/membership/crossings.h"
 #include "gossip/membership/distance.h"
+#include "gossip/membership/mass_failure.h"
 #include "gossip/membership/remembered.h"
 #include "gossip/membership/routes.h"
 #include "gossip/node.h"
@@ -473,6 +474,17 @@ measure_neighbours(struct node *node)
 	}
 }
 
+/* An inflated response time would delay the detection of that member's crash. */
+static void
+measure_inflated(struct node *node)
+{
+	const struct member *member = members_find_inflated(
+		&node->members, &node->inflated_cursor, node->now.mono_us);
+
+	if (member != NULL)
+		probes_start(&node->probes, PROBE_MEASURE, member, node->now.mono_us);
+}
+
 /* Only nodes that have measured a newcomer declare it dead, and in a large cluster the
  * schedule rarely chooses one of them. */
 static void
@@ -561,7 +573,7 @@ on_failed(struct node *node, const struct probe_failure *failure)
 		relays_on_failed(&node->relays, failure, node->now.mono_us);
 	} else if (failure->kind != PROBE_FIND) {
 		roster_on_failed(&node->roster, failure, node->now);
-		if (failure->kind == PROBE_ROUND)
+		if (failure->kind == PROBE_ROUND || failure->sender != 0)
 			try_stream(node, failure->target);
 	}
 }
@@ -579,6 +591,7 @@ node_tick(struct node *node, struct now now)
 		suspicions_delay(&node->suspicions, &node->members, late_us);
 	if (node->probes.round_at_us != round_at_us) {
 		measure_neighbours(node);
+		measure_inflated(node);
 		watch_newcomer(node);
 		compare_with_successor(node);
 		relays_on_round(&node->relays, now.mono_us);
@@ -589,6 +602,7 @@ node_tick(struct node *node, struct now now)
 	}
 	while (probes_next_failed(&node->probes, &failure))
 		on_failed(node, &failure);
+	mass_failure_tick(&node->probes, &node->overlay, now.mono_us);
 	roster_tick(&node->roster, now);
 	look_unasked(node);
 	wake_streams(node);

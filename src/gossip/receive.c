@@ -221,7 +221,8 @@ on_answer(
 		roster_on_heard(&node->roster, answer.member, node->now);
 		relays_on_reached(&node->relays, answer.member, arrival->member,
 			node->now.mono_us);
-	} else if (answer.kind == PROBE_VERIFY) {
+	} else if (answer.kind == PROBE_VERIFY &&
+		   answer.sent_us >= answer.member->heard_us) {
 		roster_on_confirmed(
 			&node->roster, answer.member, arrival->sender, node->now);
 	}

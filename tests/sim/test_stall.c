@@ -7,6 +7,25 @@
 
 #include "run.h"
 
+START_TEST(stalls_do_not_delay_the_detection_of_a_later_crash)
+{
+	struct path path = scene_local();
+	struct world *world = scene_new_encrypted(&path, 3 + 4 * (size_t)_i, 1);
+
+	world_run(world, 15 * SECOND_US);
+	for (int i = 0; i < 12; i++) {
+		host_stall(world->hosts[0]);
+		world_run(world, 2 * SECOND_US);
+		host_resume(world->hosts[0]);
+		world_run(world, 500 * MS_US);
+	}
+	world_run(world, SECOND_US);
+	host_crash(world->hosts[0]);
+	ck_assert(world_run_until(world, world_knows_all, NULL, 3 * SECOND_US));
+	world_free(world);
+}
+END_TEST
+
 START_TEST(hosts_that_stand_still_take_nobody_else_for_dead)
 {
 	struct path path = scene_local();
@@ -43,6 +62,8 @@ main(void)
 	Suite *suite = suite_create("stall");
 	TCase *tcase = add_case(suite, "stall");
 
+	tcase_add_loop_test(
+		tcase, stalls_do_not_delay_the_detection_of_a_later_crash, 0, 6);
 	tcase_add_test(tcase, hosts_that_stand_still_take_nobody_else_for_dead);
 	return run_suite(suite);
 }

@@ -23,6 +23,7 @@ UNIT_TESTS = \
 	%D%/gossip/state/test_store_model %D%/gossip/state/test_tombstones \
 	%D%/gossip/membership/test_borders %D%/gossip/membership/test_clock_skew \
 	%D%/gossip/membership/test_distance %D%/gossip/membership/test_facts \
+	%D%/gossip/membership/test_hearsay \
 	%D%/gossip/membership/test_health %D%/gossip/membership/test_leave \
 	%D%/gossip/membership/test_members %D%/gossip/membership/test_overlay \
 	%D%/gossip/membership/test_own_address %D%/gossip/membership/test_probe \
@@ -168,6 +169,7 @@ UNIT_WEB = %D%/libsupport.a $(rumor_web_LDADD) $(CHECK_LIBS)
 %C%_gossip_membership_test_probe_relay_LDADD = $(PROBE_BENCH)
 %C%_gossip_membership_test_roster_LDADD = $(ROSTER_BENCH)
 %C%_gossip_membership_test_roster_copies_LDADD = $(ROSTER_BENCH)
+%C%_gossip_membership_test_hearsay_LDADD = $(ROSTER_BENCH)
 %C%_gossip_membership_test_roster_suspects_LDADD = $(ROSTER_BENCH)
 %C%_gossip_broadcast_test_lazy_push_LDADD = $(PLUMTREE_BENCH)
 %C%_gossip_broadcast_test_plumtree_LDADD = $(PLUMTREE_BENCH)

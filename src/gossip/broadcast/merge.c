@@ -6,6 +6,7 @@
 
 #include "base/bytes.h"
 #include "gossip/broadcast/plumtree.h"
+#include "gossip/membership/hearsay.h"
 #include "gossip/membership/members.h"
 #include "gossip/state/hlc.h"
 #include "gossip/state/key.h"
@@ -108,6 +109,19 @@ can_take(const struct merge *merge, const struct record_view *view,
 	       store_find(merge->store, SPACE_MEMBERS, view->key) != NULL;
 }
 
+static bool
+is_doubtful(const struct merge *merge, const struct record_view *view,
+	const struct member_info *info, const struct source *source, struct now now)
+{
+	const struct hearsay hearsay = {.view = view,
+		.info = info,
+		.sender = source->member,
+		.is_broadcast = !source->streamed};
+
+	return view->kind == RECORD_MEMBER &&
+	       hearsay_challenge(merge->roster->probes, &hearsay, now.mono_us);
+}
+
 enum store_result
 merge_record(struct merge *merge, const struct record_view *view, uint64_t hash,
 	const struct source *source, struct now now)
@@ -127,7 +141,8 @@ merge_record(struct merge *merge, const struct record_view *view, uint64_t hash,
 		drop_count_stray(merge->drops, DROP_FLOOD, &source->address, now);
 		return STORE_REFUSED;
 	}
-	if (is_refuted(merge, view, now))
+	if (is_refuted(merge, view, now) ||
+		is_doubtful(merge, view, &info, source, now))
 		return STORE_REFUSED;
 	merge->is_broadcast = !source->streamed;
 	result = store_apply(merge->store, view, hash);

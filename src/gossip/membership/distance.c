@@ -19,9 +19,19 @@
  * loss. A shorter one among so many replaces the estimate. */
 #define EARLY_COUNT 4
 
+/* A near sample below this part of the estimate shows that stalls have inflated it. A
+ * longer sample may be an idle moment of a link that queues. */
+#define INFLATED_SHARE 8
+
+/* A longer response time extends the default probe. */
+#define INFLATED_US (250 * MS_US)
+
 /* Up to this round trip, a handshake and a ping fit in the default probe timeout. */
 #define FARTHEST_MIN_US (200 * MS_US)
 #define FARTHEST_LIFE_US (60 * SECOND_US)
+
+/* It lasts at least for so many hops, of a second and a round trip each. */
+#define FARTHEST_HOP_COUNT 5
 
 /* The time in which a newcomer is measured, and the result spreads. */
 #define NEWCOMER_US (12 * SECOND_US)
@@ -44,12 +54,18 @@ void
 member_measured(struct member *member, uint64_t rtt_us)
 {
 	bool is_early = member->rtt_count == 1 || member_needs_measuring(member);
+	bool was_inflated = rtt_us < NEAR_US && member->rtt_us >= NEAR_US &&
+			    rtt_us < member->rtt_us / INFLATED_SHARE;
 	uint64_t off;
 
 	learn_shortest(member, rtt_us);
+	/* One long stall lifts the shortest round trip above NEAR_US. */
+	member->was_near =
+		rtt_us < NEAR_US || (member->was_near && !member_is_far(member));
 	member->late_us = 0;
 	member->rtt_count += member->rtt_count < EARLY_COUNT;
-	if (member->rtt_us == 0 || (is_early && rtt_us < member->rtt_us)) {
+	if (member->rtt_us == 0 || was_inflated ||
+		(is_early && rtt_us < member->rtt_us)) {
 		member->rtt_us = rtt_us == 0 ? 1 : rtt_us;
 		member->rtt_deviation_us = rtt_us / 2;
 		return;
@@ -66,12 +82,15 @@ uint64_t
 members_response_time_us(
 	const struct members *members, const struct member *member, uint64_t now_us)
 {
-	uint64_t time_us = 0;
+	uint64_t guess_us = members->seed_rtt_us;
+	uint64_t time_us;
 
+	if (now_us < members->farthest_until_us && guess_us < members->farthest_us)
+		guess_us = members->farthest_us;
 	if (member != NULL && member->rtt_us != 0)
 		time_us = member->rtt_us + 4 * member->rtt_deviation_us;
-	else if (now_us < members->farthest_until_us)
-		time_us = 2 * members->farthest_us + members->farthest_us / 2;
+	else
+		time_us = 2 * guess_us + guess_us / 2;
 	if (member != NULL && time_us < member->late_us + member->late_us / 2)
 		time_us = member->late_us + member->late_us / 2;
 	return time_us < RESPONSE_TIME_MAX_US ? time_us : RESPONSE_TIME_MAX_US;
@@ -104,6 +123,19 @@ members_note_round_trip(
 	}
 }
 
+void
+members_note_distance(
+	struct members *members, const struct member *member, uint64_t now_us)
+{
+	uint64_t life_us = FARTHEST_HOP_COUNT * (SECOND_US + member->rtt_low_us);
+
+	if (life_us < now_us - member->measured_us)
+		life_us = now_us - member->measured_us;
+	members->seed_rtt_us = 0;
+	members_note_round_trip(members, member->rtt_low_us,
+		life_us < FARTHEST_LIFE_US ? FARTHEST_LIFE_US - life_us : 0, now_us);
+}
+
 bool
 members_tell_farthest(
 	const struct members *members, uint64_t now_us, struct message *ret_message)
@@ -126,6 +158,21 @@ bool
 member_needs_measuring(const struct member *member)
 {
 	return member->rtt_count < EARLY_COUNT && !member_is_near(member);
+}
+
+const struct member *
+members_find_inflated(const struct members *members, size_t *cursor, uint64_t now_us)
+{
+	for (size_t i = 0; i < members->live_count; i++) {
+		const struct member *member =
+			members->live[(*cursor)++ % members->live_count];
+
+		if ((member->rtt_us != 0 || member->late_us != 0) &&
+			(member->was_near || member_needs_measuring(member)) &&
+			members_response_time_us(members, member, now_us) > INFLATED_US)
+			return member;
+	}
+	return NULL;
 }
 
 bool

@@ -37,12 +37,24 @@ uint64_t member_is_new_until_us(const struct member *member);
 void members_note_round_trip(
 	struct members *members, uint64_t rtt_us, uint64_t age_us, uint64_t now_us);
 
+/* Notes the shortest round trip of a member that this node has just measured. Load
+ * passes and distance stays, so the value lasts only for as long as it has been
+ * observed. */
+void members_note_distance(
+	struct members *members, const struct member *member, uint64_t now_us);
+
 /* Makes a FARTHEST message; false if no round trip is long enough to matter. */
 bool members_tell_farthest(
 	const struct members *members, uint64_t now_us, struct message *ret_message);
 
 /* Whether its round trip is unknown, or may be much shorter than the estimate. */
 bool member_needs_measuring(const struct member *member);
+
+/* Returns the next live member whose long response time may be due to a stall, because
+ * it is near or has few samples; NULL if there is none. `*cursor` may begin anywhere.
+ */
+const struct member *members_find_inflated(
+	const struct members *members, size_t *cursor, uint64_t now_us);
 
 /* Less than 5 ms away, there and back. */
 bool member_is_near(const struct member *member);

@@ -4,6 +4,7 @@
 #include <assert.h>
 
 #include "base/mem.h"
+#include "gossip/membership/mass_failure.h"
 #include "gossip/outbox.h"
 #include "gossip/types.h"
 #include "wire/message.h"
@@ -67,10 +68,16 @@ ask_until(struct probes *probes, struct probe *probe,
 	const struct member *member;
 
 	while (probe->asked_count < wanted &&
-		(member = member_walk_next(&walk)) != NULL)
+		(member = member_walk_next(&walk)) != NULL) {
+		size_t count = probe->asked_count;
+
 		if (is_suitable == NULL ||
 			(target != NULL && is_suitable(member, target)))
 			ask(probes, probe, member, wanted);
+		/* One walk may stay among similar names, and so within one rack. */
+		if (probe->kind == PROBE_VERIFY && probe->asked_count > count)
+			walk = members_walk(probes->members, probes->prng);
+	}
 }
 
 /* In a partial mesh, few members reach both ends. Guesses are limited, since all nodes
@@ -83,6 +90,11 @@ ask_likely_relays(struct probes *probes, struct probe *probe, size_t wanted)
 
 	if (members->indirect_count != 0)
 		ask(probes, probe, members_find(members, members->last_relay), wanted);
+	/* In a mass failure, the seed and the handshakes with new members would be
+	 * bottlenecks. */
+	if (probe->kind == PROBE_VERIFY && mass_failure_is_shared(probes) &&
+		members->state_count[MEMBER_SUSPECT] > 1)
+		ask_until(probes, probe, is_reached_directly, wanted);
 	if (may_guess && probe->asked_us >= probes->guess_at_us) {
 		probes->guess_at_us =
 			probe->asked_us + probes->settings->probe_timeout_us;

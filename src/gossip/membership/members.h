@@ -45,6 +45,9 @@ struct member {
 	bool told_dead;  /* its latest record says that it is dead, which this node may
 			    still doubt */
 	bool is_doubted; /* it did not help when it was asked to: see PROBE_SILENT */
+	unsigned challenges; /* a bit for each kind of probes_challenge() that runs */
+	uint64_t credible_until_us; /* a death that it had sent has just proved true */
+	uint64_t returned_us; /* when it was last dead and became alive; 0 = never */
 
 	bool is_proved;     /* it has spoken to this node, so nobody has invented it */
 	uint64_t heard_us;  /* last packet from it, monotonic; 0 = never */
@@ -66,9 +69,11 @@ struct member {
 
 	uint64_t rtt_us; /* smoothed, 0 = unknown */
 	uint64_t rtt_deviation_us;
-	uint64_t rtt_low_us; /* the shortest, which slowly follows longer ones; 0 =
-				unknown */
-	unsigned rtt_count;  /* of samples; only the first few are counted */
+	uint64_t rtt_low_us;  /* the shortest, which slowly follows longer ones; 0 =
+				 unknown */
+	bool was_near;        /* and it has not proved to be far since */
+	unsigned rtt_count;   /* of samples; only the first few are counted */
+	uint64_t measured_us; /* when the first one was taken */
 	uint64_t late_us;    /* a response took this long, after its probe had failed */
 	uint64_t arrived_us; /* when it was announced as a newcomer; 0 = it was not */
 	uint64_t rtt_steady_count; /* how many in a row were about as long as that */
@@ -104,7 +109,8 @@ struct members {
 	uint64_t
 		farthest_us; /* the longest round trip in the cluster, see distance.h */
 	uint64_t farthest_until_us; /* when that expires */
-	bool has_measured_zones;    /* some live member had one, see zones.h */
+	uint64_t seed_rtt_us; /* guessed from a late response, until one is measured */
+	bool has_measured_zones; /* some live member had one, see zones.h */
 	uint64_t version; /* changes when a member is added, removed or changed */
 	/* Short ids of members that may reach what this node cannot, or 0. */
 	uint64_t last_relay;   /* the last one that became a relay */

@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "gossip/membership/distance.h"
 #include "gossip/membership/indirect.h"
+#include "gossip/membership/mass_failure.h"
 #include "gossip/membership/schedule.h"
 #include "gossip/outbox.h"
 #include "gossip/types.h"
@@ -37,9 +38,8 @@
 /* So many requests without a response start the search for another path. */
 #define UNANSWERED_COUNT 3
 
-/* While so many members are suspected, or may be soon, a node that is well looks at no
- * more silent ones. */
-#define SILENT_COUNT_MAX 64
+/* A PROBE_CHECK delays a broadcast, so it gets only this part of the timeout. */
+#define CHECK_SHARE 5
 
 void
 probes_init(struct probes *probes, const struct settings *settings,
@@ -284,6 +284,8 @@ answer_timeout_us(const struct probes *probes, const struct probe *probe)
 static uint64_t
 duration_us(const struct probes *probes, enum probe_kind kind, uint64_t response_us)
 {
+	if (kind == PROBE_CHECK)
+		return probes->settings->probe_timeout_us / CHECK_SHARE + response_us;
 	return longer(stretch(probes, kind, probes->settings->probe_timeout_us),
 		2 * response_us);
 }
@@ -327,6 +329,7 @@ probe_new(struct probes *probes, enum probe_kind kind, uint64_t target,
 	probe->target = target;
 	probe->address = *address;
 	probe->said = probes_summary(probes);
+	probe->stamp = member != NULL ? member->stamp : 0;
 	probe->sent_us = now_us;
 	probe->response_us = members_response_time_us(probes->members, member, now_us);
 	probe->is_past_handshake = member != NULL && member->rtt_us != 0;
@@ -357,6 +360,8 @@ probe_end(struct probes *probes, struct probe *probe)
 		set_doubted(probes, probe->target, false);
 	if (probe->kind == PROBE_DIRECT && member != NULL)
 		member->is_tried = false;
+	if (member != NULL)
+		member->challenges &= ~(1U << probe->kind);
 	probe_free(probe);
 }
 
@@ -392,7 +397,8 @@ probes_relay(struct probes *probes, const struct member *asker,
 static bool
 accuses(enum probe_kind kind)
 {
-	return kind == PROBE_ROUND || kind == PROBE_VERIFY || kind == PROBE_SILENT;
+	return kind == PROBE_ROUND || kind == PROBE_VERIFY || kind == PROBE_SILENT ||
+	       kind == PROBE_DOUBT;
 }
 
 /* Whether the ping is repeated, and something follows when nobody answers. */
@@ -400,7 +406,14 @@ static bool
 is_repeated(enum probe_kind kind)
 {
 	return accuses(kind) || kind == PROBE_PATH || kind == PROBE_SEED ||
-	       kind == PROBE_FIND || kind == PROBE_DIRECT;
+	       kind == PROBE_FIND || kind == PROBE_DIRECT || kind == PROBE_CHECK;
+}
+
+static uint64_t
+repeat_interval_us(const struct probes *probes, const struct probe *probe)
+{
+	return probe_time_us(probes, probe) /
+	       (probe->is_brief ? 2 : probes->settings->probe_attempts);
 }
 
 static void
@@ -408,13 +421,14 @@ begin(struct probes *probes, struct probe *probe)
 {
 	enum probe_kind kind = probe->kind;
 	uint64_t now_us = probe->sent_us;
+	uint64_t retry_us = kind == PROBE_CHECK ? repeat_interval_us(probes, probe)
+						: answer_timeout_us(probes, probe);
 
 	assert(kind != PROBE_RELAY && kind != PROBE_SEED);
 	send_ping(probes, probe);
 	probe->end_us = now_us + probe_time_us(probes, probe);
 	heap_set(&probes->timers, &probe->timer,
-		is_repeated(kind) ? now_us + answer_timeout_us(probes, probe)
-				  : probe->end_us);
+		is_repeated(kind) ? now_us + retry_us : probe->end_us);
 	if (kind == PROBE_VERIFY)
 		indirect_ask(probes, probe, probes->settings->verifier_count, now_us);
 }
@@ -426,6 +440,36 @@ probes_start(struct probes *probes, enum probe_kind kind, const struct member *m
 	assert(kind != PROBE_DIRECT);
 	begin(probes,
 		probe_new(probes, kind, member->short_id, &member->address, now_us));
+}
+
+/* A check delays a broadcast, so only distance extends it beyond the probe timeout. A
+ * member that has not been measured may be as far away as the sender, and needs a
+ * handshake. */
+static uint64_t
+check_response_us(const struct probes *probes, const struct probe *probe,
+	const struct member *member, const struct member *sender)
+{
+	uint64_t timeout_us = probes->settings->probe_timeout_us;
+
+	return longer(probe->response_us < timeout_us ? probe->response_us : timeout_us,
+		member->rtt_us != 0 ? 2 * member->rtt_low_us : 3 * sender->rtt_low_us);
+}
+
+bool
+probes_challenge(struct probes *probes, enum probe_kind kind, struct member *member,
+	const struct member *sender, uint64_t now_us)
+{
+	struct probe *probe;
+
+	if ((member->challenges & (1U << kind | 1U << PROBE_CHECK)) != 0)
+		return false;
+	member->challenges |= 1U << kind;
+	probe = probe_new(probes, kind, member->short_id, &member->address, now_us);
+	probe->sender = sender != NULL ? sender->short_id : 0;
+	if (kind == PROBE_CHECK)
+		probe->response_us = check_response_us(probes, probe, member, sender);
+	begin(probes, probe);
+	return true;
 }
 
 bool
@@ -477,13 +521,6 @@ probes_try_direct(struct probes *probes, struct member *member,
 	probe->relay = relay_id;
 }
 
-static uint64_t
-repeat_interval_us(const struct probes *probes, const struct probe *probe)
-{
-	return probe_time_us(probes, probe) /
-	       (probe->is_brief ? 2 : probes->settings->probe_attempts);
-}
-
 void
 probes_ask(struct probes *probes, const struct address *address, bool is_brief,
 	uint64_t now_us)
@@ -517,7 +554,8 @@ conclude(struct probes *probes, struct probe *probe, struct probe_answer *ret_an
 	};
 	if (probe->kind == PROBE_ROUND)
 		health_improve(&probes->health);
-	if (probe->kind == PROBE_SILENT)
+	/* One that responds at once may only have waited longer for the target. */
+	if (probe->kind == PROBE_SILENT && probe->indirect)
 		health_worsen(&probes->health, 1);
 	if (probe->kind == PROBE_RELAY)
 		send_answer(probes, MESSAGE_RELAYED_ACK, probe);
@@ -544,19 +582,46 @@ find(const struct probes *probes, uint32_t number)
 	return table_find(&probes->by_number, number & ~NUMBER_FLAGS);
 }
 
-/* A sample that would extend probes is checked at once: the first one may include a
- * handshake, and nobody else knows yet that the member is far away. */
+/* Returns for how long this node has not run, or 0 if it is in time. */
+static uint64_t
+lateness_us(const struct probes *probes, uint64_t now_us)
+{
+	uint64_t deadline_us = probes_deadline(probes);
+
+	return now_us > deadline_us && now_us - deadline_us > LATE_US
+		       ? now_us - deadline_us
+		       : 0;
+}
+
+/* After a stall, a response may be read before the overdue tick. */
+static bool
+spans_stall(const struct probes *probes, const struct probe *probe, uint64_t now_us)
+{
+	return probe->sent_us < probes->stalled_us || lateness_us(probes, now_us) != 0;
+}
+
+/* A sample that would extend probes is checked at once. The first one may include a
+ * handshake, and nobody else knows yet that the member is far away. A near member has
+ * probably stalled, and runs now. */
 static void
 take_sample(struct probes *probes, const struct probe *probe, struct member *member,
 	uint64_t now_us)
 {
 	uint64_t rtt_us = now_us - probe->sent_us;
+	bool is_searching = mass_failure_is_searching(probes, now_us);
+	bool is_surprise =
+		member->rtt_count == 0 || (member_is_near(member) && !is_searching);
 
+	if (spans_stall(probes, probe, now_us))
+		return;
+	if (member->rtt_count == 0)
+		member->measured_us = now_us;
 	member_measured(member, rtt_us);
-	if (probe->is_past_handshake)
-		members_note_round_trip(probes->members, member->rtt_low_us, 0, now_us);
-	else if (member->rtt_count == 1 &&
-		 rtt_us > probes->settings->probe_timeout_us / 5)
+	/* The search for many failed members loads all hosts for some seconds. */
+	if (probe->is_past_handshake &&
+		(!is_searching || now_us - member->measured_us >= MASS_FAILURE_US))
+		members_note_distance(probes->members, member, now_us);
+	if (is_surprise && rtt_us > probes->settings->probe_timeout_us / 5)
 		probes_start(probes, PROBE_MEASURE, member, now_us);
 }
 
@@ -566,9 +631,10 @@ take_late(struct probes *probes, struct probe *probe, struct member *member,
 	uint64_t now_us)
 {
 	uint64_t elapsed_us = now_us - probe->sent_us;
+	bool has_stalled = spans_stall(probes, probe, now_us);
 
 	probe_end(probes, probe);
-	if (member == NULL || elapsed_us <= member->late_us)
+	if (member == NULL || has_stalled || elapsed_us <= member->late_us)
 		return;
 	member->late_us = elapsed_us;
 	probes_start(probes, PROBE_MEASURE, member, now_us);
@@ -584,6 +650,8 @@ probes_on_ack(struct probes *probes, uint64_t sender, const struct address *from
 	bool elsewhere;
 
 	if (probe == NULL || (probe->target != 0 && probe->target != sender))
+		return false;
+	if (probe->is_over && probe->kind == PROBE_VERIFY)
 		return false;
 	if (probe->is_over && probe->kind != PROBE_SEED) {
 		take_late(probes, probe, member, now.mono_us);
@@ -603,9 +671,8 @@ probes_on_ack(struct probes *probes, uint64_t sender, const struct address *from
 		return false;
 	elapsed_us = now.mono_us - probe->sent_us;
 	/* All that a joining node knows about the cluster's links. */
-	if (probe->is_over)
-		members_note_round_trip(
-			probes->members, elapsed_us / 2, 0, now.mono_us);
+	if (probe->is_over && !spans_stall(probes, probe, now.mono_us))
+		probes->members->seed_rtt_us = elapsed_us / 2;
 	else if (member != NULL && (number & NUMBER_REPEATED) == 0 &&
 		 (probe->kind != PROBE_PATH || !probe->indirect))
 		take_sample(probes, probe, member, now.mono_us);
@@ -632,15 +699,18 @@ probes_on_answer(struct probes *probes, uint64_t sender, const struct message *m
 {
 	struct probe *probe = table_find(&probes->by_number, message->answer.probe);
 	struct asked *asked =
-		probe == NULL || probe->is_over ? NULL : indirect_find(probe, sender);
+		probe == NULL || (probe->is_over && probe->kind != PROBE_VERIFY)
+			? NULL
+			: indirect_find(probe, sender);
 
 	if (asked == NULL || (message->type == MESSAGE_NACK && asked->has_counted))
 		return false;
 	if (message->type == MESSAGE_NACK) {
-		asked->has_counted = true;
+		asked->has_counted = probe->has_nack = true;
 		*ret_answer = (struct probe_answer){
 			.kind = probe->kind,
 			.member = members_find(probes->members, probe->target),
+			.sent_us = probe->sent_us,
 		};
 	} else {
 		conclude(probes, probe, ret_answer);
@@ -649,16 +719,6 @@ probes_on_answer(struct probes *probes, uint64_t sender, const struct message *m
 }
 
 /* --- time --- */
-
-/* A node that hears badly has probably missed their answers, so it looks at fewer. */
-static bool
-may_look_at_silent(const struct probes *probes)
-{
-	size_t count =
-		probes->silent_count + probes->members->state_count[MEMBER_SUSPECT];
-
-	return count < health_share(&probes->health, SILENT_COUNT_MAX);
-}
 
 /* Pings the members that were asked and have said nothing by now. A verification asks
  * others each time instead. */
@@ -669,7 +729,8 @@ look_at_silent(struct probes *probes, struct probe *probe, uint64_t now_us)
 
 	if (probe->kind == PROBE_VERIFY || waited_us < probe_time_us(probes, probe) / 2)
 		return;
-	for (size_t i = 0; i < probe->asked_count && may_look_at_silent(probes); i++) {
+	for (size_t i = 0;
+		i < probe->asked_count && mass_failure_may_follow(probes, probe); i++) {
 		struct asked *asked = &probe->asked[i];
 		const struct member *member =
 			members_find(probes->members, asked->member);
@@ -692,6 +753,9 @@ ping_again(struct probes *probes, struct probe *probe, uint64_t now_us)
 	assert(is_repeated(probe->kind) && now_us < probe->end_us);
 	if (probe->asked == NULL && (accuses(probe->kind) || probe->kind == PROBE_FIND))
 		indirect_ask(probes, probe, probes->settings->indirect_count, now_us);
+	if (probe->kind == PROBE_VERIFY &&
+		now_us - probe->asked_us > nack_time_us(probes, probe))
+		mass_failure_on_retry(probes, probe, now_us);
 	probe->indirect = true;
 	send_ping(probes, probe);
 	heap_set(&probes->timers, &probe->timer,
@@ -706,7 +770,15 @@ probe_failed(struct probes *probes, const struct probe *probe)
 		&probes->failed_size, sizeof(*probes->failed));
 	probes->failed[probes->failed_count++] = (struct probe_failure){probe->kind,
 		probe->target, probe->address, probe->sent_us, probe->is_reflected,
-		probe->relay, probe->relayed_count};
+		probe->relay, probe->relayed_count, probe->stamp, probe->sender};
+}
+
+static bool
+is_target_gone(const struct probes *probes, const struct probe *probe)
+{
+	const struct member *member = members_find(probes->members, probe->target);
+
+	return member == NULL || !member_is_live(member);
 }
 
 /* A relay tells its asker when its time is over; a later answer is passed on as well.
@@ -731,7 +803,7 @@ relay_again(struct probes *probes, struct probe *probe, uint64_t now_us)
 		send_answer(probes, MESSAGE_NACK, probe);
 		probe->nack_at_us = DEADLINE_NONE;
 		next_us = probe->end_us;
-	} else {
+	} else if (!is_target_gone(probes, probe)) {
 		probe->indirect = true;
 		send_ping(probes, probe);
 	}
@@ -739,19 +811,28 @@ relay_again(struct probes *probes, struct probe *probe, uint64_t now_us)
 		next_us < probe->nack_at_us ? next_us : probe->nack_at_us);
 }
 
-/* The other kinds are numerous when many members fail, and follow one of these. */
+/* The other kinds are numerous when many members fail, and follow one of these. A relay
+ * that has not measured a suspect may wait longer than this node. */
 static bool
 awaits_late_response(enum probe_kind kind)
 {
 	return kind == PROBE_ROUND || kind == PROBE_MEASURE || kind == PROBE_CONTACT ||
-	       kind == PROBE_COMPARE || kind == PROBE_SEED;
+	       kind == PROBE_COMPARE || kind == PROBE_SEED || kind == PROBE_VERIFY;
+}
+
+/* Such a probe has no use once the death of its target is known. */
+static bool
+is_challenge(enum probe_kind kind)
+{
+	return kind == PROBE_DOUBT || kind == PROBE_CHECK;
 }
 
 static void
 probe_due(struct probes *probes, struct probe *probe, uint64_t now_us)
 {
 	assert(!timer_is_set(&probe->timer));
-	if (probe->is_over) {
+	if (probe->is_over ||
+		(is_challenge(probe->kind) && is_target_gone(probes, probe))) {
 		probe_end(probes, probe);
 		return;
 	}
@@ -767,6 +848,7 @@ probe_due(struct probes *probes, struct probe *probe, uint64_t now_us)
 	}
 	if (is_repeated(probe->kind) && !probe->is_there)
 		probe_failed(probes, probe);
+	mass_failure_on_failed(probes, probe, now_us);
 	probe->is_over = true;
 	if (awaits_late_response(probe->kind))
 		heap_set(&probes->timers, &probe->timer, now_us + RESPONSE_TIME_MAX_US);
@@ -808,14 +890,13 @@ start_round(struct probes *probes, struct now now)
 uint64_t
 probes_tick(struct probes *probes, struct now now)
 {
-	uint64_t deadline_us = probes_deadline(probes);
-	uint64_t late_us = 0;
+	uint64_t late_us = lateness_us(probes, now.mono_us);
 	struct timer *timer;
 
-	if (now.mono_us > deadline_us && now.mono_us - deadline_us > LATE_US)
-		late_us = now.mono_us - deadline_us;
-	if (late_us != 0)
+	if (late_us != 0) {
+		probes->stalled_us = now.mono_us;
 		begin_anew(probes, late_us);
+	}
 	while ((timer = heap_pop_due(&probes->timers, now.mono_us)) != NULL)
 		probe_due(
 			probes, timer_element(timer, struct probe, timer), now.mono_us);

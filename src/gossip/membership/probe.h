@@ -32,8 +32,8 @@
  * algorithm). The response itself is no sample, since the member may have been paused.
  *
  * A member that was asked to help and sends no NACK either may be dead itself, so it is
- * pinged as well. When it answers, this node is what hears badly. So of many members
- * that die together each one that is found leads to others.
+ * pinged as well. When it answers only a retry, this node is what hears badly. So of
+ * many members that die together each one that is found leads to others.
  *
  * When a failed probe has made a member suspect, more others are asked to ping it at
  * once, and each NACK confirms the suspicion.
@@ -46,6 +46,9 @@ enum probe_kind {
 	PROBE_ROUND,   /* the probe of the period */
 	PROBE_VERIFY,  /* of a suspect, with the help of more members */
 	PROBE_SILENT,  /* of a member that was asked to help and has said nothing */
+	PROBE_DOUBT,   /* of a member that may be dead, as hearsay.h describes */
+	PROBE_CHECK,   /* likewise, but brief and direct: its failure confirms the death
+			*/
 	PROBE_RELAY,   /* for another member, which asked for it */
 	PROBE_COMPARE, /* to learn the fingerprint again */
 	PROBE_CONTACT, /* to a member that may be dead */
@@ -76,6 +79,7 @@ struct probe {
 	bool is_past_handshake; /* the target had responded before it began */
 	uint64_t target;        /* short id; 0 for any node at that address */
 	struct address address;
+	uint64_t stamp;            /* of the target's member record when it began */
 	struct state_summary said; /* in each of its pings */
 	uint64_t sent_us;
 	uint64_t response_us; /* the response time of the target when it began */
@@ -83,7 +87,9 @@ struct probe {
 	struct asked *asked;  /* NULL when there is none */
 	size_t asked_count;
 	uint64_t asked_us;
-	uint64_t relay; /* PROBE_DIRECT: the short id of the possible relay, or 0 */
+	bool has_nack;   /* from one of them */
+	uint64_t sender; /* see probes_challenge(); short id, or 0 */
+	uint64_t relay;  /* PROBE_DIRECT: the short id of the possible relay, or 0 */
 	size_t relayed_count; /* and the responses through it */
 	struct address asker; /* PROBE_RELAY, as what follows */
 	uint64_t asker_id;
@@ -100,6 +106,8 @@ struct probe_failure {
 	bool is_reflected;
 	uint64_t relay; /* PROBE_DIRECT, as in the probe */
 	size_t relayed_count;
+	uint64_t stamp; /* PROBE_CHECK, as in the probe */
+	uint64_t sender;
 };
 
 struct probes {
@@ -116,9 +124,12 @@ struct probes {
 	struct table by_number;
 	struct heap timers;
 	uint64_t round_at_us;
-	uint64_t guess_at_us; /* when members may be asked that are only guessed to
-				 relay */
-	size_t silent_count;  /* probes of the kind PROBE_SILENT */
+	uint64_t guess_at_us;     /* when members may be asked that are only guessed to
+				     relay */
+	size_t silent_count;      /* probes of the kind PROBE_SILENT */
+	uint64_t stalled_us;      /* when this node last noticed that it had not run */
+	uint64_t likely_until_us; /* see mass_failure.h */
+	uint64_t search_until_us;
 	struct probe_failure *failed; /* to be taken by probes_next_failed() */
 	size_t failed_count;
 	size_t failed_size;
@@ -130,6 +141,7 @@ struct probe_answer {
 	struct member *member;     /* NULL when forgotten meanwhile */
 	struct address address;    /* that was pinged */
 	struct state_summary said; /* in the ping */
+	uint64_t sent_us;          /* for a NACK: when the probe began */
 	uint64_t elapsed_us;       /* since it was first asked */
 	bool reached;      /* false when another member could not reach it either */
 	bool is_repeated;  /* it answers a retry, so a datagram was lost */
@@ -156,6 +168,12 @@ uint64_t probes_verify_time_us(
 /* Pings a member outside the round. */
 void probes_start(struct probes *probes, enum probe_kind kind,
 	const struct member *member, uint64_t now_us);
+
+/* Starts a PROBE_DOUBT or a PROBE_CHECK, unless the member has that or a PROBE_CHECK.
+ * Returns whether it did. `sender` has reported the death, and may be NULL for a
+ * PROBE_DOUBT. */
+bool probes_challenge(struct probes *probes, enum probe_kind kind,
+	struct member *member, const struct member *sender, uint64_t now_us);
 
 /* Starts a PROBE_FIND, unless one has begun within `interval_us` or a path is being
  * tried. Returns whether it did. */

@@ -6,6 +6,7 @@
 #include "base/bytes.h"
 #include "base/heap.h"
 #include "gossip/membership/distance.h"
+#include "gossip/membership/mass_failure.h"
 #include "gossip/membership/overlay.h"
 #include "gossip/membership/remembered.h"
 #include "gossip/membership/routes.h"
@@ -110,6 +111,15 @@ doubt(struct roster *roster, struct member *member, struct now now)
 	probes_start(roster->probes, PROBE_ROUND, member, now.mono_us);
 }
 
+/* In a mass failure, a new suspicion would only repeat the work of the first. */
+static bool
+deserves_doubt(const struct roster *roster, const struct member *member, struct now now)
+{
+	return member->state == MEMBER_ALIVE ||
+	       (member->state == MEMBER_SUSPECT &&
+		       !mass_failure_is_searching(roster->probes, now.mono_us));
+}
+
 /* --- signs of life --- */
 
 void
@@ -155,6 +165,30 @@ roster_admit(struct roster *roster, struct member *member)
 
 /* --- suspicions --- */
 
+/* Returns false if another record about the member wins. */
+static bool
+declare_dead(
+	struct roster *roster, struct member *member, bool is_certain, struct now now)
+{
+	if (!member->told_dead && member->stamp != UINT64_MAX &&
+		self_write_death(roster->self, member, is_certain, now) != ERR_OK)
+		return false;
+	set_gone(roster, member, MEMBER_DEAD);
+	return true;
+}
+
+/* The member may have refuted the death meanwhile, through other nodes. */
+static void
+confirm_death(struct roster *roster, struct member *member,
+	const struct probe_failure *check, struct now now)
+{
+	struct member *sender = members_find(roster->members, check->sender);
+
+	if (check->stamp == member->stamp && declare_dead(roster, member, false, now) &&
+		sender != NULL)
+		sender->credible_until_us = now.mono_us + MASS_FAILURE_US;
+}
+
 /* Asks others to look at a suspect. */
 static void
 verify(struct roster *roster, struct member *member, struct now now)
@@ -175,6 +209,10 @@ roster_on_failed(
 	if (member == NULL || !member_is_live(member) ||
 		member->heard_us > failure->sent_us)
 		return;
+	if (failure->kind == PROBE_CHECK) {
+		confirm_death(roster, member, failure, now);
+		return;
+	}
 	verified_us = member->suspicion == NULL ? 0 : member->suspicion->verified_us;
 	if (failure->kind == PROBE_VERIFY && failure->sent_us != verified_us)
 		return;
@@ -210,6 +248,16 @@ roster_on_confirmed(
 		suspect(roster, member, by, now);
 }
 
+/* If the search for many failed members overloads this host, it may overload the
+ * suspect too. */
+static uint64_t
+overloaded_timeout_us(const struct roster *roster)
+{
+	uint64_t min_us = roster->settings->suspicion_min_us;
+
+	return min_us + min_us * roster->probes->health.score / 4;
+}
+
 /* On a slow link, two verifications take longer than the suspicion timeout. */
 static uint64_t
 earliest_death_us(
@@ -224,6 +272,8 @@ earliest_death_us(
 
 	if (verify_us > roster->settings->probe_timeout_us)
 		earliest_us += roster->settings->suspicion_min_us;
+	else if (mass_failure_is_searching(roster->probes, now_us))
+		earliest_us += overloaded_timeout_us(roster);
 	if (earliest_us < unconfirmed_us)
 		earliest_us = unconfirmed_us;
 	return earliest_us > silent_us ? earliest_us : silent_us;
@@ -244,11 +294,10 @@ decide(struct roster *roster, struct member *member, struct now now)
 		more_us = earliest_us - now.mono_us < more_us
 				  ? earliest_us - now.mono_us
 				  : more_us;
-	else if (member->told_dead || member->stamp == UINT64_MAX ||
-		 self_write_member(roster->self, member, CLAIM_DEAD, now) == ERR_OK) {
+	else if (declare_dead(roster, member,
+			 !mass_failure_is_likely(roster->probes, now.mono_us), now)) {
 		if (!member->is_proved)
 			roster->doubt_count += DOUBT_COUNT_EACH;
-		set_gone(roster, member, MEMBER_DEAD);
 		return;
 	}
 	heap_set(&roster->suspicions->timers, &member->suspicion->timer,
@@ -366,9 +415,18 @@ roster_left_out(const struct roster *roster, char ret_name[NODE_NAME_LEN_MAX + 1
 unsigned
 roster_feature_level(const struct roster *roster)
 {
+	const struct members *members = roster->members;
 	unsigned level = WIRE_FEATURES;
 	struct member_info info;
 
+	/* Every change of a member leads here, and parsing all records takes long. */
+	if (!roster->leaves_out &&
+		members->count == roster->store->live_count[SPACE_MEMBERS]) {
+		for (size_t i = 0; i < members->count; i++)
+			if (members->sorted[i]->announced_features < level)
+				level = members->sorted[i]->announced_features;
+		return level;
+	}
 	for (const struct record *record = first_record(roster); record != NULL;
 		record = store_following(record))
 		if (member_info_read(record_value(record), &info) == ERR_OK &&
@@ -504,13 +562,16 @@ take_other(struct roster *roster, const struct record_view *view,
 		members_put(roster->members, view->key.data, info, view->stamp);
 
 	assert(member != roster->members->self);
+	if (known != NULL && !is_live && info->claim == CLAIM_ALIVE)
+		member->returned_us = now.mono_us;
 	/* Two processes with one id have to hear of each other, and others reach only
 	 * one of them. */
 	if (contradicts && !address_equal(&before, &member->address))
 		self_send_member(roster->self, member, &before);
 	if (info->claim == CLAIM_ALIVE)
 		take_live(roster, member, is_news && starts, now);
-	else if (info->claim == CLAIM_DEAD && !is_news && member_is_live(member))
+	else if (info->claim == CLAIM_DEAD && !is_news &&
+		 deserves_doubt(roster, member, now))
 		doubt(roster, member, now);
 	else
 		set_gone(roster, member,

@@ -19,8 +19,8 @@
  *
  * A suspicion is this node's own business: it asks others to look, tells the suspect,
  * and ends it at any sign of life. When the time to refute is over, it writes a record
- * that the member is dead, which all nodes take for true until the member writes a
- * newer one.
+ * that the member is dead, which holds until the member writes a newer one. Other nodes
+ * believe it or check it first, as hearsay.h describes.
  *
  * Who has just started is live at once, but awaited: it gets the whole state over a
  * stream, so nothing is pushed to it before it has pinged this node, which it does with

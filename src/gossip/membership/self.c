@@ -8,6 +8,7 @@
 #include "base/pack.h"
 #include "base/prng.h"
 #include "gossip/membership/health.h"
+#include "gossip/membership/hearsay.h"
 #include "gossip/membership/overlay.h"
 #include "gossip/outbox.h"
 #include "gossip/outputs.h"
@@ -77,9 +78,9 @@ extension_of(const struct self *self, const struct member *member)
 	return info.extension;
 }
 
-enum err
-self_write_member(const struct self *self, struct member *member,
-	enum member_claim claim, struct now now)
+static enum err
+write_member(const struct self *self, struct member *member, enum member_claim claim,
+	uint64_t life_ms, struct now now)
 {
 	uint8_t value[MEMBER_INFO_LEN_MAX];
 	struct writer writer = writer_of(value, sizeof(value));
@@ -87,7 +88,7 @@ self_write_member(const struct self *self, struct member *member,
 	struct record_view view = {
 		.kind = RECORD_MEMBER,
 		.stamp = claim == CLAIM_DEAD ? member->stamp + 1 : 0,
-		.life_ms = life_of(self, claim),
+		.life_ms = life_ms,
 		.key = bytes_of(member->id, NODE_ID_SIZE),
 	};
 	enum err err;
@@ -105,6 +106,23 @@ self_write_member(const struct self *self, struct member *member,
 	member->stamp = view.stamp;
 	member->told_dead = claim == CLAIM_DEAD;
 	return ERR_OK;
+}
+
+enum err
+self_write_member(const struct self *self, struct member *member,
+	enum member_claim claim, struct now now)
+{
+	return write_member(self, member, claim, life_of(self, claim), now);
+}
+
+enum err
+self_write_death(
+	const struct self *self, struct member *member, bool is_certain, struct now now)
+{
+	uint64_t life_ms = life_of(self, CLAIM_DEAD);
+
+	return write_member(self, member, CLAIM_DEAD,
+		is_certain ? life_ms : (life_ms - 1) | DEATH_TTL_UNCERTAIN, now);
 }
 
 enum err

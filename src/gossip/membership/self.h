@@ -96,6 +96,10 @@ bool self_take(struct self *self, const struct record_view *view,
 MUST_CHECK enum err self_write_member(const struct self *self, struct member *member,
 	enum member_claim claim, struct now now);
 
+/* The same for a death. Unless it `is_certain`, its receivers check it (hearsay.h). */
+MUST_CHECK enum err self_write_death(const struct self *self, struct member *member,
+	bool is_certain, struct now now);
+
 /* Writes that the member is forgotten. ERR_CONFLICT as above. */
 MUST_CHECK enum err self_remove_member(
 	const struct self *self, const struct member *member, struct now now);

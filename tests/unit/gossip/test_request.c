@@ -387,7 +387,7 @@ START_TEST(a_fact_is_shown_while_its_owner_lives)
 {
 	struct bytes key = bytes_of_string("@n2/role");
 
-	bench_join_up_to(&bench, 2);
+	bench_join_up_to(&bench, 3);
 	learn_fact();
 	ck_assert(has("@n2/role", "db"));
 	ck_assert_str_eq(item.origin, "n2");

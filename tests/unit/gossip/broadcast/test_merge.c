@@ -170,6 +170,7 @@ START_TEST(a_death_that_was_read_in_a_state_is_not_passed_on)
 {
 	uint64_t stamp = (bench_now(&bench).wall_ms + 1) << 16;
 
+	bench.node->readiness.state = READINESS_INITIALIZED;
 	ck_assert(!passes_on_death(stamp, true));
 	ck_assert(passes_on_death(stamp + 1, false));
 }

@@ -55,6 +55,33 @@ START_TEST(a_steady_round_trip_is_learned)
 }
 END_TEST
 
+START_TEST(only_a_near_sample_restarts_an_inflated_estimate)
+{
+	struct member member = measured(10, 2 * SECOND_US, 0);
+
+	member_measured(&member, 20 * MS_US);
+	ck_assert_uint_gt(member.rtt_us, SECOND_US);
+	member_measured(&member, 4 * MS_US);
+	ck_assert_uint_eq(member.rtt_us, 4 * MS_US);
+	ck_assert_uint_eq(member.rtt_deviation_us, 2 * MS_US);
+}
+END_TEST
+
+START_TEST(a_long_round_trip_is_gossiped_for_as_long_as_it_was_observed)
+{
+	struct member member = measured(2, SECOND_US, 0);
+	struct members members = {0};
+	struct message message;
+
+	members_note_distance(&members, &member, 2 * SECOND_US);
+	ck_assert(members_tell_farthest(&members, 11 * SECOND_US, &message));
+	ck_assert(!members_tell_farthest(&members, 12 * SECOND_US, &message));
+	members_note_distance(&members, &member, 100 * SECOND_US);
+	ck_assert(members_tell_farthest(&members, 159 * SECOND_US, &message));
+	ck_assert(!members_tell_farthest(&members, 160 * SECOND_US, &message));
+}
+END_TEST
+
 START_TEST(a_measured_member_is_never_unknown)
 {
 	struct member member = {0};
@@ -131,6 +158,9 @@ main(void)
 	tcase_add_test(rtt, the_first_round_trip_is_the_estimate);
 	tcase_add_test(rtt, later_round_trips_move_the_estimate_by_an_eighth);
 	tcase_add_test(rtt, a_steady_round_trip_is_learned);
+	tcase_add_test(rtt, only_a_near_sample_restarts_an_inflated_estimate);
+	tcase_add_test(
+		rtt, a_long_round_trip_is_gossiped_for_as_long_as_it_was_observed);
 	tcase_add_test(rtt, a_measured_member_is_never_unknown);
 	tcase_add_test(tcase, one_short_round_trip_shows_that_a_member_is_near);
 	tcase_add_test(

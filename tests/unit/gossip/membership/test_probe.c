@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "probe_bench.h"
 
+#include "gossip/membership/distance.h"
+
 /* --- the round: SWIM, sections 3.1 and 4.3 --- */
 
 START_TEST(the_first_probe_comes_within_one_period)
@@ -469,6 +471,53 @@ START_TEST(a_node_that_did_not_run_is_not_well)
 }
 END_TEST
 
+/* It is read before the overdue tick, or after it. */
+START_TEST(a_response_that_spans_a_stall_is_no_sample)
+{
+	uint32_t number;
+
+	bench_join_up_to(&bench, 2);
+	number = number_pinged(next_round(2));
+	bench.time_us += 2 * SECOND_US;
+	if (_i == 1)
+		tick_at(bench.time_us);
+	ck_assert(ack(2, number));
+	ck_assert_uint_eq(bench_member(&bench, 2)->rtt_us, 0);
+}
+END_TEST
+
+START_TEST(a_late_response_that_spans_a_stall_extends_nothing)
+{
+	uint32_t number;
+
+	bench_join_up_to(&bench, 2);
+	number = number_pinged(next_round(2));
+	pass_us(TIMEOUT_US);
+	bench.time_us += 2 * SECOND_US;
+	ck_assert(!ack(2, number));
+	ck_assert_uint_eq(bench_member(&bench, 2)->late_us, 0);
+}
+END_TEST
+
+START_TEST(the_late_response_of_a_seed_is_not_gossiped)
+{
+	struct address seed = sample_address(2);
+	struct message message;
+	uint32_t number;
+	uint64_t now_us;
+
+	probes_ask(probes, &seed, false, bench_now(&bench).mono_us);
+	bench_take(&bench);
+	number = number_pinged(2);
+	pass_us(2 * SECOND_US);
+	ck_assert(ack(2, number));
+	now_us = bench_now(&bench).mono_us;
+	ck_assert_uint_gt(
+		members_response_time_us(probes->members, NULL, now_us), 2 * SECOND_US);
+	ck_assert(!members_tell_farthest(probes->members, now_us, &message));
+}
+END_TEST
+
 START_TEST(a_little_late_is_not_late)
 {
 	bench_join_up_to(&bench, 6);
@@ -534,6 +583,9 @@ add_timeouts(Suite *suite)
 	tcase_add_test(tcase, a_node_that_did_not_run_fails_nobody);
 	tcase_add_test(tcase, its_probes_go_on_where_they_were);
 	tcase_add_test(tcase, a_node_that_did_not_run_is_not_well);
+	tcase_add_loop_test(tcase, a_response_that_spans_a_stall_is_no_sample, 0, 2);
+	tcase_add_test(tcase, a_late_response_that_spans_a_stall_extends_nothing);
+	tcase_add_test(tcase, the_late_response_of_a_seed_is_not_gossiped);
 	tcase_add_test(tcase, a_little_late_is_not_late);
 }
 

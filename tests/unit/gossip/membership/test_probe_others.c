@@ -296,16 +296,18 @@ END_TEST
 
 /* Those who answer were not heard, so this node does not hear well; the others say
  * nothing about it. */
-START_TEST(its_answer_is_a_bad_sign)
+START_TEST(its_answer_to_a_retry_is_a_bad_sign)
 {
 	bench_join_up_to(&bench, 10);
 	next_round(10);
 	ask_others();
 	pass_us(3 * REPEAT_US);
-	ck_assert_uint_eq(probes->health.score, 0);
 	ck_assert(ack(relays[0], number_pinged(relays[0])));
-	ck_assert_uint_eq(probes->health.score, 1);
+	ck_assert_uint_eq(probes->health.score, 0);
+	pass_us(REPEAT_US);
 	ck_assert(ack(relays[1], number_pinged(relays[1])));
+	ck_assert_uint_eq(probes->health.score, 1);
+	ck_assert(ack(relays[2], number_pinged(relays[2])));
 	ck_assert_uint_eq(probes->health.score, 2);
 	pass_us(REPEAT_US);
 	ck_assert_uint_eq(probes->health.score, 2);
@@ -581,7 +583,7 @@ add_indirect(Suite *suite)
 	tcase_add_test(tcase, an_answer_after_the_end_is_too_late);
 	tcase_add_test(tcase, an_answered_probe_is_a_good_sign);
 	tcase_add_test(tcase, who_was_asked_and_says_nothing_is_pinged_itself);
-	tcase_add_test(tcase, its_answer_is_a_bad_sign);
+	tcase_add_test(tcase, its_answer_to_a_retry_is_a_bad_sign);
 	tcase_add_test(tcase, its_silence_is_a_failure_of_its_own);
 	tcase_add_test(tcase, a_node_that_is_not_well_pings_none_of_the_silent);
 	tcase_add_test(tcase, a_nack_that_comes_twice_counts_once);

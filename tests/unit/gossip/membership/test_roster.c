@@ -241,6 +241,9 @@ START_TEST(a_member_can_be_forgotten_at_once)
 	hear_removal(2);
 	ck_assert_ptr_null(bench_member(&bench, 2));
 	hear_removal(3);
+	ck_assert_int_eq(state_of(3), MEMBER_ALIVE);
+	bench.node->readiness.state = READINESS_INITIALIZED;
+	hear_removal(3);
 	ck_assert_ptr_null(bench_member(&bench, 3));
 	ck_assert_ptr_null(overlay_find(&bench.node->overlay, sample_short_id(3)));
 }

@@ -35,6 +35,13 @@ report(unsigned from, enum message_type type)
 	bench_tell(&bench, from, &message);
 }
 
+/* Only such a node stores a death that it reads; see test_hearsay.c. */
+static void
+become_unsynced(void)
+{
+	bench.node->readiness.state = READINESS_INITIALIZED;
+}
+
 /* Any word, of which nothing follows. */
 static void
 speak(unsigned from)
@@ -424,6 +431,7 @@ END_TEST
 
 START_TEST(a_death_that_is_read_is_only_a_suspicion)
 {
+	become_unsynced();
 	read_death(2);
 	ck_assert_int_eq(state_of(2), MEMBER_SUSPECT);
 	ck_assert_uint_eq(notices(NOTICE_MEMBER_DEAD, "n2"), 0);
@@ -437,6 +445,7 @@ START_TEST(a_death_that_is_read_and_not_refuted_comes_true_without_a_word)
 {
 	uint64_t hash;
 
+	become_unsynced();
 	read_death(2);
 	hash = held_record(2)->hash;
 	pass_to_verdict();
@@ -451,6 +460,7 @@ START_TEST(who_speaks_after_its_death_was_read_lives_and_is_told_of_it)
 {
 	struct message message = {.type = MESSAGE_PING, .ping = {.probe = 1}};
 
+	become_unsynced();
 	read_death(2);
 	bench_tell(&bench, 2, &message);
 	expect_refuted();
@@ -460,6 +470,7 @@ END_TEST
 
 START_TEST(whoever_reads_of_a_death_asks_the_dead)
 {
+	become_unsynced();
 	read_death(2);
 	ck_assert_uint_eq(sent_count(sent, MESSAGE_PING, 2), 1);
 	ck_assert_uint_eq(sent_count(sent, MESSAGE_SUSPECT, 2), 1);
@@ -470,6 +481,7 @@ END_TEST
 
 START_TEST(what_is_read_may_move_a_suspect_to_another_zone)
 {
+	become_unsynced();
 	read_death(2);
 	hear((struct word){
 		.about = 2, .claim = CLAIM_DEAD, .is_read = true, .zone = "y"});
@@ -483,6 +495,7 @@ START_TEST(a_suspect_that_moves_into_the_zone_becomes_a_neighbour)
 {
 	struct overlay *overlay = &bench.node->overlay;
 
+	become_unsynced();
 	for (unsigned number = 2; number <= 4; number++)
 		hear((struct word){.about = number, .claim = CLAIM_ALIVE, .zone = "y"});
 	hear((struct word){

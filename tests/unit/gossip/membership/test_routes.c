@@ -155,6 +155,7 @@ START_TEST(who_has_itself_forgotten_may_speak_on)
 			.key = bytes_of(member->id, NODE_ID_SIZE)},
 	};
 
+	bench_bury(&bench, 2, MEMBER_DEAD);
 	header.sender = sample_start(2);
 	header_write(&writer, &header);
 	message_write(&writer, &forgotten);

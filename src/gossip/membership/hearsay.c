@@ -1,0 +1,74 @@
+/* SPDX-License-Identifier: MIT */
+#include "gossip/membership/hearsay.h"
+
+#include "base/now.h"
+#include "gossip/membership/mass_failure.h"
+#include "gossip/membership/members.h"
+#include "gossip/outbox.h"
+#include "gossip/state/readiness.h"
+#include "gossip/types.h"
+#include "wire/message.h"
+
+/* For so long after its return, a member may still send the deaths that it declared. */
+#define RETURNING_US (5 * SECOND_US)
+
+/* Whether the record would end a member that this node has reason to consider alive. A
+ * node that is not synced may only have its own outdated state for that. */
+static bool
+contradicts(const struct probes *probes, const struct hearsay *hearsay,
+	const struct member *subject)
+{
+	if (subject == NULL || subject == probes->members->self ||
+		subject->state != MEMBER_ALIVE || subject->told_dead ||
+		hearsay->view->stamp <= subject->stamp)
+		return false;
+	if (!readiness_is_synced(probes->readiness) && subject->heard_us == 0)
+		return false;
+	return hearsay->view->deleted ||
+	       (hearsay->info->claim == CLAIM_DEAD &&
+		       hearsay->info->start == subject->start);
+}
+
+static bool
+has_stayed_alive(const struct member *sender, uint64_t now_us)
+{
+	return sender != NULL && sender->state == MEMBER_ALIVE &&
+	       (sender->returned_us == 0 ||
+		       now_us - sender->returned_us >= RETURNING_US);
+}
+
+/* A short partition may have healed before this node has missed the sender. Checking
+ * every death of a mass failure would overload a large cluster, so there one true death
+ * shows that the sender is on this side. */
+static bool
+is_credible(const struct probes *probes, const struct hearsay *hearsay,
+	const struct member *sender, uint64_t now_us)
+{
+	if ((hearsay->view->life_ms & DEATH_TTL_UNCERTAIN) == 0 &&
+		!mass_failure_is_likely(probes, now_us))
+		return true;
+	return mass_failure_is_shared(probes) && now_us < sender->credible_until_us;
+}
+
+bool
+hearsay_challenge(struct probes *probes, const struct hearsay *hearsay, uint64_t now_us)
+{
+	struct member *subject =
+		members_find(probes->members, short_id_of(hearsay->view->key.data));
+	const struct member *sender = members_find(probes->members, hearsay->sender);
+	enum probe_kind kind = PROBE_DOUBT;
+
+	if (!contradicts(probes, hearsay, subject))
+		return false;
+	if (!hearsay->view->deleted && has_stayed_alive(sender, now_us)) {
+		if (hearsay->is_broadcast &&
+			is_credible(probes, hearsay, sender, now_us))
+			return false;
+		if (hearsay->is_broadcast || mass_failure_is_likely(probes, now_us))
+			kind = PROBE_CHECK;
+	}
+	if (probes_challenge(probes, kind, subject, sender, now_us))
+		outbox_put_record(probes->outbox, &subject->address, hearsay->view, 0,
+			COURSE_WIDE);
+	return true;
+}

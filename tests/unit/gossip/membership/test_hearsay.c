@@ -1,0 +1,189 @@
+/* SPDX-License-Identifier: MIT */
+#include "gossip/membership/hearsay.h"
+
+#include "roster_bench.h"
+
+/* Member 6 reports the death of member 2. */
+
+static void
+pass_ms(unsigned ms)
+{
+	for (unsigned i = 0; i < ms; i += 10)
+		bench_pass_us(&bench, 10 * MS_US);
+}
+
+static void
+hear_uncertain_death(unsigned about)
+{
+	bench.node->settings.forget_after_ms--;
+	hear_death(about);
+	bench.node->settings.forget_after_ms++;
+}
+
+static void
+expect_challenged(void)
+{
+	ck_assert_int_eq(state_of(2), MEMBER_ALIVE);
+	ck_assert_int_eq(held(2).claim, CLAIM_ALIVE);
+	ck_assert_int_eq(told(2).claim, CLAIM_DEAD);
+	ck_assert_uint_eq(sent_count(sent, MESSAGE_RECORD, 0), 1);
+	ck_assert_uint_eq(sent_count(sent, MESSAGE_PING, 2), 1);
+}
+
+static bool
+is_uncertain(unsigned about)
+{
+	return (held_record(about)->terms->life_ms & DEATH_TTL_UNCERTAIN) != 0;
+}
+
+START_TEST(a_death_from_anti_entropy_goes_only_to_its_subject)
+{
+	read_death(2);
+	expect_challenged();
+	read_death(2);
+	ck_assert_uint_eq(sent_count(sent, MESSAGE_PING, 2), 0);
+}
+END_TEST
+
+START_TEST(a_doubtful_death_that_is_true_is_stored_in_the_end)
+{
+	read_death(2);
+	pass_ms(510);
+	ck_assert_int_eq(state_of(2), MEMBER_SUSPECT);
+	read_death(2);
+	ck_assert_int_eq(held(2).claim, CLAIM_DEAD);
+}
+END_TEST
+
+START_TEST(a_sender_is_doubted_for_five_seconds_after_its_return)
+{
+	bench_bury(&bench, 6, MEMBER_DEAD);
+	hear_alive(6);
+	pass_ms(4900);
+	hear_death(2);
+	expect_challenged();
+	pass_ms(100);
+	hear_death(3);
+	ck_assert_int_eq(state_of(3), MEMBER_DEAD);
+}
+END_TEST
+
+START_TEST(a_node_that_is_not_synced_doubts_only_for_members_that_it_has_heard)
+{
+	bench.node->readiness.state = READINESS_INITIALIZED;
+	bench_tell(&bench, 2, &(struct message){.type = MESSAGE_PRUNE});
+	read_death(2);
+	expect_challenged();
+	read_death(3);
+	ck_assert_int_eq(held(3).claim, CLAIM_DEAD);
+}
+END_TEST
+
+START_TEST(the_death_of_a_later_instance_is_stored)
+{
+	hear((struct word){
+		.about = 2, .claim = CLAIM_DEAD, .start = 77, .is_read = true});
+	ck_assert_int_eq(held(2).claim, CLAIM_DEAD);
+}
+END_TEST
+
+START_TEST(an_uncertain_death_is_checked_briefly_and_stays_uncertain)
+{
+	hear_uncertain_death(2);
+	expect_challenged();
+	pass_ms(100);
+	ck_assert_int_eq(state_of(2), MEMBER_DEAD);
+	ck_assert(is_uncertain(2));
+}
+END_TEST
+
+START_TEST(a_refutation_through_others_voids_the_check)
+{
+	hear_uncertain_death(2);
+	hear_alive(2);
+	pass_ms(200);
+	ck_assert_int_eq(state_of(2), MEMBER_ALIVE);
+}
+END_TEST
+
+START_TEST(only_a_large_cluster_believes_a_sender_that_was_right)
+{
+	struct settings settings = sample_settings(1);
+	bool is_large = _i == 1;
+
+	settings.direct_count_max = is_large ? 3 : 32;
+	tear_down();
+	set_up_with(&settings);
+	hear_uncertain_death(2);
+	pass_ms(100);
+	hear_uncertain_death(3);
+	ck_assert_int_eq(state_of(3), is_large ? MEMBER_DEAD : MEMBER_ALIVE);
+}
+END_TEST
+
+/* Suspects member 2, and returns the NACK for the first verification. */
+static struct message
+suspect(void)
+{
+	struct probe_failure failure = {.kind = PROBE_ROUND,
+		.target = sample_short_id(2),
+		.sent_us = bench_now(&bench).mono_us};
+
+	roster_on_failed(roster, &failure, bench_now(&bench));
+	bench_take(&bench);
+	return (struct message){.type = MESSAGE_NACK,
+		.answer.probe = sent_message(sent, MESSAGE_PING_REQ, 0).ping_req.probe};
+}
+
+START_TEST(a_death_is_uncertain_if_a_quarter_of_the_relays_is_silent)
+{
+	struct message nack = suspect();
+
+	for (int step = 0; step < 6; step++) {
+		pass_ms(200);
+		for (unsigned relay = 3 + (unsigned)_i; relay <= 6; relay++)
+			bench_tell(&bench, relay, &nack);
+	}
+	ck_assert_int_eq(state_of(2), MEMBER_DEAD);
+	ck_assert_int_eq(is_uncertain(2), _i);
+}
+END_TEST
+
+START_TEST(a_late_nack_confirms_only_the_suspicion_that_it_belongs_to)
+{
+	struct message nack = suspect();
+
+	pass_ms(700);
+	bench_tell(&bench, 3, &nack);
+	ck_assert_uint_eq(bench_member(&bench, 2)->suspicion->accuser_count, 2);
+	bench_tell(&bench, 2, &(struct message){.type = MESSAGE_PRUNE});
+	(void)suspect();
+	bench_tell(&bench, 4, &nack);
+	ck_assert_uint_eq(bench_member(&bench, 2)->suspicion->accuser_count, 1);
+}
+END_TEST
+
+int
+main(void)
+{
+	Suite *suite = suite_create("hearsay");
+	TCase *tcase = add_case(suite, "hearsay");
+
+	tcase_add_checked_fixture(tcase, set_up, tear_down);
+	tcase_add_test(tcase, a_death_from_anti_entropy_goes_only_to_its_subject);
+	tcase_add_test(tcase, a_doubtful_death_that_is_true_is_stored_in_the_end);
+	tcase_add_test(tcase, a_sender_is_doubted_for_five_seconds_after_its_return);
+	tcase_add_test(tcase,
+		a_node_that_is_not_synced_doubts_only_for_members_that_it_has_heard);
+	tcase_add_test(tcase, the_death_of_a_later_instance_is_stored);
+	tcase_add_test(
+		tcase, an_uncertain_death_is_checked_briefly_and_stays_uncertain);
+	tcase_add_test(tcase, a_refutation_through_others_voids_the_check);
+	tcase_add_loop_test(
+		tcase, only_a_large_cluster_believes_a_sender_that_was_right, 0, 2);
+	tcase_add_loop_test(
+		tcase, a_death_is_uncertain_if_a_quarter_of_the_relays_is_silent, 0, 2);
+	tcase_add_test(
+		tcase, a_late_nack_confirms_only_the_suspicion_that_it_belongs_to);
+	return run_suite(suite);
+}
