@@ -19,6 +19,7 @@ LARGE_SIM_TESTS = \
 SMALL_SIM_TESTS = \
 	tests/sim/test_apart \
 	tests/sim/test_admin \
+	tests/sim/test_bad_host \
 	tests/sim/test_settled \
 	tests/sim/test_bootstrap \
 	tests/sim/test_changelog \
@@ -79,6 +80,7 @@ tests_sim_test_contention_LDADD = $(SIM_LIBS)
 tests_sim_test_zones_LDADD = $(SIM_LIBS)
 tests_sim_test_apart_LDADD = $(SIM_LIBS)
 tests_sim_test_admin_LDADD = $(SIM_LIBS)
+tests_sim_test_bad_host_LDADD = $(SIM_LIBS)
 tests_sim_test_borders_LDADD = $(SIM_LIBS)
 tests_sim_test_changelog_LDADD = $(SIM_LIBS)
 tests_sim_test_clocks_LDADD = $(SIM_LIBS)

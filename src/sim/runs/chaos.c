@@ -96,6 +96,9 @@ chaos_init(struct chaos *chaos, struct history *history, uint64_t seed)
 		.is_mild = true,
 	};
 	chaos->kinds = draw_kinds(&chaos->faults.prng, seed);
+	/* In the other runs, few hosts stay healthy for long. */
+	if (seed / 8 % 2 == 1)
+		faults_confine(&chaos->faults, (enum fault_scope)(seed % 3));
 	history->way_us = WAY_US;
 	for (size_t i = 0; i < KIND_COUNT; i++) {
 		if ((chaos->kinds & 1u << i) == 0)

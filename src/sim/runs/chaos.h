@@ -6,8 +6,8 @@
 #include "sim/setup/options.h"
 #include "sim/world/world.h"
 
-/* The faults of a sweep. The seed of a run decides which kinds of faults it has, and
- * when they come. */
+/* The faults of a sweep. The seed of a run decides which kinds of faults it has, when
+ * they come, and whether they strike one host, several, half or all. */
 struct chaos {
 	struct faults faults;
 	struct history *history;

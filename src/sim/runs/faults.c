@@ -22,15 +22,44 @@ faults_one_in(struct faults *faults, unsigned count)
 	return faults_draw(faults, count) == 0;
 }
 
+void
+faults_confine(struct faults *faults, enum fault_scope scope)
+{
+	size_t count = faults->world->count;
+	const size_t counts[] = {
+		[SCOPE_ONE] = 1,
+		[SCOPE_SEVERAL] = 2 + count / 8,
+		[SCOPE_HALF] = (count + 1) / 2,
+	};
+
+	faults->bad_count = counts[scope];
+	faults->bad_first = (size_t)faults_draw(faults, count);
+}
+
+bool
+faults_is_bad(const struct faults *faults, size_t host)
+{
+	size_t count = faults->world->count;
+
+	return faults->bad_count == 0 ||
+	       (host + count - faults->bad_first) % count < faults->bad_count;
+}
+
+static struct host *
+draw_any_host(struct faults *faults)
+{
+	return faults->world->hosts[faults_draw(faults, faults->world->count)];
+}
+
 struct host *
 faults_draw_host(struct faults *faults)
 {
 	struct host *target = faults->target;
 
 	faults->target = NULL;
-	if (target != NULL)
-		return target;
-	return faults->world->hosts[faults_draw(faults, faults->world->count)];
+	while (target == NULL || !faults_is_bad(faults, target->index))
+		target = draw_any_host(faults);
+	return target;
 }
 
 void
@@ -69,7 +98,7 @@ next_chosen(struct faults *faults, struct choice *choice)
 	while (choice->next < faults->world->count) {
 		struct host *host = faults->world->hosts[choice->next++];
 
-		if (host != choice->except &&
+		if (host != choice->except && faults_is_bad(faults, host->index) &&
 			(host == choice->host || faults_one_in(faults, choice->one_in)))
 			return host;
 	}
@@ -181,7 +210,7 @@ fault_power_cut(struct faults *faults)
 	bool is_all = faults_one_in(faults, 2);
 
 	for (size_t i = 0; i < faults->world->count; i++) {
-		if (!is_all && faults_one_in(faults, 2))
+		if (!faults_is_bad(faults, i) || (!is_all && faults_one_in(faults, 2)))
 			continue;
 		faults_stop(faults, faults->world->hosts[i], false);
 		if (!faults_one_in(faults, 4))
@@ -373,9 +402,18 @@ draw_path(struct faults *faults)
 {
 	/* One by one: arguments may be evaluated in any order. */
 	const struct host *to = faults_draw_host(faults);
-	const struct host *from = faults_draw_host(faults);
+	const struct host *from = draw_any_host(faults);
 
+	if (!faults_is_bad(faults, from->index) && faults_one_in(faults, 2))
+		return paths_own(&faults->world->paths, to->index, from->index);
 	return paths_own(&faults->world->paths, from->index, to->index);
+}
+
+static void
+set_cut(const struct faults *faults, size_t a, size_t b, bool cut)
+{
+	if (faults_is_bad(faults, a) || faults_is_bad(faults, b))
+		paths_set_cut(&faults->world->paths, a, b, cut);
 }
 
 void
@@ -391,18 +429,15 @@ fault_one_way_path(struct faults *faults)
 void
 fault_partial_partition(struct faults *faults)
 {
-	struct paths *paths = &faults->world->paths;
-	size_t middle = faults_draw_host(faults)->index;
+	size_t middle = draw_any_host(faults)->index;
 	bool cut = faults_draw(faults, 2) == 0;
 
-	for (size_t a = 0; a < middle; a++) {
-		for (size_t b = middle + 1; b < faults->world->count; b++) {
-			paths_own(paths, a, b)->cut = cut;
-			paths_own(paths, b, a)->cut = cut;
-		}
-	}
+	for (size_t a = 0; a < middle; a++)
+		for (size_t b = middle + 1; b < faults->world->count; b++)
+			set_cut(faults, a, b, cut);
 }
 
+/* With two sides, bad hosts that were drawn form one of them. */
 void
 fault_partition(struct faults *faults)
 {
@@ -410,15 +445,17 @@ fault_partition(struct faults *faults)
 
 	run_log_note(faults->log, "fault: the network has up to %u sides", sides);
 	for (size_t i = 0; i < faults->world->count; i++)
-		faults_set_side(faults, faults->world->hosts[i],
-			(unsigned)faults_draw(faults, sides));
+		if (faults_is_bad(faults, i))
+			faults_set_side(faults, faults->world->hosts[i],
+				faults->bad_count != 0 && sides == 2
+					? 1
+					: (unsigned)faults_draw(faults, sides));
 }
 
 /* Two halves that are connected by one host only, or united again. */
 void
 fault_bridge(struct faults *faults)
 {
-	struct paths *paths = &faults->world->paths;
 	size_t bridge = faults_draw_host(faults)->index;
 	bool cut = faults_draw(faults, 4) != 0;
 
@@ -426,7 +463,7 @@ fault_bridge(struct faults *faults)
 		cut ? "is a bridge" : "is no bridge");
 	for (size_t a = 0; a < faults->world->count; a++)
 		for (size_t b = 1 - a % 2; b < faults->world->count; b += 2)
-			paths_own(paths, a, b)->cut = cut && a != bridge && b != bridge;
+			set_cut(faults, a, b, cut && a != bridge && b != bridge);
 }
 
 void

@@ -21,6 +21,13 @@ enum fault_event {
 	FAULT_STARTED,
 };
 
+/* How many hosts are bad. */
+enum fault_scope {
+	SCOPE_ONE,
+	SCOPE_SEVERAL,
+	SCOPE_HALF,
+};
+
 struct faults {
 	struct world *world;
 	struct prng prng;
@@ -30,7 +37,13 @@ struct faults {
 	struct host *target; /* may be set: the next host that is drawn */
 	bool has_fixed_addresses;
 	bool are_apart; /* odd hosts cannot reach even ones */
+	size_t bad_first;
+	size_t bad_count; /* 0 if all hosts are bad */
 };
+
+/* Draws the bad hosts. From then on, faults strike only these and their paths. */
+void faults_confine(struct faults *faults, enum fault_scope scope);
+bool faults_is_bad(const struct faults *faults, size_t host);
 
 uint64_t faults_draw(struct faults *faults, uint64_t below);
 bool faults_one_in(struct faults *faults, unsigned count);

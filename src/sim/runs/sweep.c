@@ -19,6 +19,7 @@
 #include "sim/checks/death_check.h"
 #include "sim/checks/init_check.h"
 #include "sim/checks/ledger.h"
+#include "sim/checks/view_check.h"
 #include "sim/checks/voter_check.h"
 #include "sim/runs/admin.h"
 #include "sim/runs/chaos.h"
@@ -69,6 +70,7 @@ struct run {
 	struct history history;
 	struct death_check deaths;
 	struct init_check inits;
+	struct view_check views;
 	struct ledger ledger;
 	struct chaos chaos;
 	struct admin admin; /* all zeros with --no-operator */
@@ -158,6 +160,12 @@ check_inits(struct run *run)
 	return init_check_look(&run->inits) || fail(run, "%s", run->inits.fault);
 }
 
+static bool
+check_views(struct run *run)
+{
+	return view_check_look(&run->views) || fail(run, "%s", run->views.fault);
+}
+
 /* Causes an event in which hosts may lose their state. */
 static bool
 disturb(struct run *run, void (*event)(struct run *run))
@@ -166,7 +174,7 @@ disturb(struct run *run, void (*event)(struct run *run))
 		return fail(run, "%s", run->ledger.fault);
 	event(run);
 	ledger_excuse(&run->ledger);
-	return check_inits(run);
+	return check_inits(run) && check_views(run);
 }
 
 static bool
@@ -297,6 +305,7 @@ heal_until(struct run *run, world_condition condition)
 			return true;
 		(void)init_check_look(&run->inits);
 		rescue_world(run->world);
+		(void)view_check_look(&run->views);
 	}
 	return false;
 }
@@ -361,11 +370,13 @@ check_all(struct run *run)
 				run, "not all nodes are synced a minute after startup");
 		admin_init(&run->admin, &run->chaos, &run->ledger, run->seed);
 	}
+	view_check_init(&run->views, run->world);
 	if (!go_through_faults(run))
 		return false;
 	if (is_mild(run) && run->deaths.false_deaths != 0)
 		return fail(run, "a reachable node was declared dead");
-	if (!disturb(run, heal) || !check_healed(run) || !check_inits(run))
+	if (!disturb(run, heal) || !check_healed(run) || !check_inits(run) ||
+		!check_views(run))
 		return false;
 	world_check(run->world);
 	world_check_disks(run->world);
@@ -400,6 +411,7 @@ sweep_run(const struct options *options, uint64_t seed, struct sweep_result *ret
 	memcpy(ret_result->fault, run.history.fault, sizeof(ret_result->fault));
 	admin_fini(&run.admin);
 	ledger_fini(&run.ledger);
+	view_check_fini(&run.views);
 	init_check_fini(&run.inits);
 	death_check_fini(&run.deaths);
 	history_fini(&run.history);
