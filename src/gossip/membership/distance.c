@@ -26,6 +26,10 @@
 /* A longer response time extends the default probe. */
 #define INFLATED_US (250 * MS_US)
 
+/* After three long samples in a row the link is congested, and more pings only load it.
+ * The shortest round trip cannot tell: one long stall lifts it above NEAR_US. */
+#define RECENT_BITS 7U
+
 /* Up to this round trip, a handshake and a ping fit in the default probe timeout. */
 #define FARTHEST_MIN_US (200 * MS_US)
 #define FARTHEST_LIFE_US (60 * SECOND_US)
@@ -59,9 +63,7 @@ member_measured(struct member *member, uint64_t rtt_us)
 	uint64_t off;
 
 	learn_shortest(member, rtt_us);
-	/* One long stall lifts the shortest round trip above NEAR_US. */
-	member->was_near =
-		rtt_us < NEAR_US || (member->was_near && !member_is_far(member));
+	member->near_bits = (uint8_t)(member->near_bits << 1 | (rtt_us < NEAR_US));
 	member->late_us = 0;
 	member->rtt_count += member->rtt_count < EARLY_COUNT;
 	if (member->rtt_us == 0 || was_inflated ||
@@ -168,7 +170,8 @@ members_find_inflated(const struct members *members, size_t *cursor, uint64_t no
 			members->live[(*cursor)++ % members->live_count];
 
 		if ((member->rtt_us != 0 || member->late_us != 0) &&
-			(member->was_near || member_needs_measuring(member)) &&
+			((member->near_bits & RECENT_BITS) != 0 ||
+				member_needs_measuring(member)) &&
 			members_response_time_us(members, member, now_us) > INFLATED_US)
 			return member;
 	}

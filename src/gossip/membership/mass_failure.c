@@ -75,7 +75,7 @@ mass_failure_on_failed(
 bool
 mass_failure_is_shared(const struct probes *probes)
 {
-	return probes->members->count > probes->settings->direct_count_max;
+	return probes->live_count_before > probes->settings->direct_count_max;
 }
 
 /* A node with poor health has probably missed their responses, so it follows fewer. */
@@ -97,6 +97,9 @@ mass_failure_tick(struct probes *probes, const struct overlay *overlay, uint64_t
 {
 	size_t ring_count = suspect_count(probes) == 0 ? overlay->ring_count : 1;
 
+	if (!mass_failure_is_searching(probes, now_us) ||
+		probes->live_count_before < probes->members->live_count)
+		probes->live_count_before = probes->members->live_count;
 	if (!mass_failure_is_searching(probes, now_us) ||
 		!mass_failure_is_shared(probes))
 		return;

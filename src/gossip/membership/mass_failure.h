@@ -23,7 +23,8 @@ bool mass_failure_is_likely(const struct probes *probes, uint64_t now_us);
 /* Returns whether this node or another one has lately seen such signs. */
 bool mass_failure_is_searching(const struct probes *probes, uint64_t now_us);
 
-/* Returns whether the cluster is so large that its members must share the work. */
+/* Returns whether so many members were live before the failure that they share the
+ * work. */
 bool mass_failure_is_shared(const struct probes *probes);
 
 /* Returns whether another silent relay of this probe may be probed. */

@@ -69,10 +69,11 @@ struct member {
 
 	uint64_t rtt_us; /* smoothed, 0 = unknown */
 	uint64_t rtt_deviation_us;
-	uint64_t rtt_low_us;  /* the shortest, which slowly follows longer ones; 0 =
-				 unknown */
-	bool was_near;        /* and it has not proved to be far since */
-	unsigned rtt_count;   /* of samples; only the first few are counted */
+	uint64_t rtt_low_us; /* the shortest, which slowly follows longer ones; 0 =
+				unknown */
+	uint8_t near_bits;   /* which of the last samples were near; bit 0 is the newest
+			      */
+	unsigned rtt_count;  /* of samples; only the first few are counted */
 	uint64_t measured_us; /* when the first one was taken */
 	uint64_t late_us;    /* a response took this long, after its probe had failed */
 	uint64_t arrived_us; /* when it was announced as a newcomer; 0 = it was not */

@@ -38,7 +38,8 @@
 /* So many requests without a response start the search for another path. */
 #define UNANSWERED_COUNT 3
 
-/* A PROBE_CHECK delays a broadcast, so it gets only this part of the timeout. */
+/* A PROBE_CHECK delays a broadcast, so it gets only this part of the timeout. A full
+ * mesh, where that happens once, can afford a more thorough one. */
 #define CHECK_SHARE 5
 
 void
@@ -284,8 +285,12 @@ answer_timeout_us(const struct probes *probes, const struct probe *probe)
 static uint64_t
 duration_us(const struct probes *probes, enum probe_kind kind, uint64_t response_us)
 {
+	uint64_t check_us = probes->settings->probe_timeout_us / CHECK_SHARE;
+
 	if (kind == PROBE_CHECK)
-		return probes->settings->probe_timeout_us / CHECK_SHARE + response_us;
+		return response_us + (mass_failure_is_shared(probes)
+						     ? check_us
+						     : stretch(probes, kind, check_us));
 	return longer(stretch(probes, kind, probes->settings->probe_timeout_us),
 		2 * response_us);
 }
@@ -412,6 +417,11 @@ is_repeated(enum probe_kind kind)
 static uint64_t
 repeat_interval_us(const struct probes *probes, const struct probe *probe)
 {
+	/* A check has no relays to make up for lost pings. */
+	if (probe->kind == PROBE_CHECK && !mass_failure_is_shared(probes))
+		return probe_time_us(probes, probe) /
+			       (2 * probes->settings->probe_attempts) +
+		       1;
 	return probe_time_us(probes, probe) /
 	       (probe->is_brief ? 2 : probes->settings->probe_attempts);
 }
@@ -609,8 +619,8 @@ take_sample(struct probes *probes, const struct probe *probe, struct member *mem
 {
 	uint64_t rtt_us = now_us - probe->sent_us;
 	bool is_searching = mass_failure_is_searching(probes, now_us);
-	bool is_surprise =
-		member->rtt_count == 0 || (member_is_near(member) && !is_searching);
+	bool is_surprise = member->rtt_count == 0 ||
+			   ((member->near_bits & 1U) != 0 && !is_searching);
 
 	if (spans_stall(probes, probe, now_us))
 		return;

@@ -130,6 +130,7 @@ struct probes {
 	uint64_t stalled_us;      /* when this node last noticed that it had not run */
 	uint64_t likely_until_us; /* see mass_failure.h */
 	uint64_t search_until_us;
+	size_t live_count_before;     /* the search */
 	struct probe_failure *failed; /* to be taken by probes_next_failed() */
 	size_t failed_count;
 	size_t failed_size;

@@ -114,6 +114,9 @@ START_TEST(only_a_large_cluster_believes_a_sender_that_was_right)
 	settings.direct_count_max = is_large ? 3 : 32;
 	tear_down();
 	set_up_with(&settings);
+	/* Departed members do not make a cluster large. */
+	for (unsigned number = 7; number <= 40; number++)
+		hear((struct word){.about = number, .claim = CLAIM_LEFT});
 	hear_uncertain_death(2);
 	pass_ms(100);
 	hear_uncertain_death(3);
