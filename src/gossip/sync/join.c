@@ -18,6 +18,10 @@
  * lost peers and missing seeds. */
 #define SEEKER_COUNT 4
 
+/* A dead member whose name is in use has probably been replaced, so it gets only this
+ * part of the attempts. */
+#define REPLACED_SHARE 8
+
 /* How often they resolve missing seeds, and try one lost peer. */
 #define QUICK_INTERVAL_US (2 * SECOND_US)
 #define LOST_INTERVAL_US (15 * SECOND_US)
@@ -154,7 +158,8 @@ try_dead(struct join *join)
 
 	if (live <= SEEKER_COUNT || prng_below(join->prng, live) < SEEKER_COUNT)
 		member = draw_dead(join);
-	if (member != NULL)
+	if (member != NULL && (members_find_namesake(join->members, member) == NULL ||
+				      prng_below(join->prng, REPLACED_SHARE) == 0))
 		probes_start(join->exchanges->host.probes, PROBE_CONTACT, member,
 			now_us(join));
 }

@@ -62,6 +62,25 @@ START_TEST(the_dead_are_contacted_for_ever)
 }
 END_TEST
 
+START_TEST(a_replaced_member_is_contacted_rarely)
+{
+	struct member_info info = sample_info(3);
+	size_t counts[4] = {0};
+	struct member *member;
+	uint8_t id[NODE_ID_SIZE];
+
+	bench_join_up_to(&bench, 3);
+	bench_bury(&bench, 3, MEMBER_DEAD);
+	member = bench_member(&bench, 3);
+	memcpy(id, member->id, sizeof(id));
+	info.name = bytes_of_string("n2");
+	members_put(&bench.node->members, id, &info, member->stamp);
+	count_pings(800, 3, counts);
+	ck_assert_uint_gt(counts[3], 60);
+	ck_assert_uint_lt(counts[3], 140);
+}
+END_TEST
+
 START_TEST(the_living_and_the_left_are_not)
 {
 	size_t counts[6] = {0};
@@ -109,6 +128,7 @@ main(void)
 
 	tcase_add_checked_fixture(dead, set_up, tear_down);
 	tcase_add_test(dead, the_dead_are_contacted_for_ever);
+	tcase_add_test(dead, a_replaced_member_is_contacted_rarely);
 	tcase_add_test(dead, the_living_and_the_left_are_not);
 	tcase_add_test(dead, the_larger_the_cluster_the_less_each_node_has_to_do);
 	tcase_add_test(dead, a_dead_member_is_not_asked_to_answer_for_its_life);
