@@ -27,8 +27,10 @@
 /* How many members are sent a notice in one look. */
 #define NOTICE_COUNT_MAX 32
 
-/* How many members are pinged in one look, and after how long a silence. */
-#define PING_COUNT_MAX 4
+/* How many members are pinged in one look, or which part of them if that is more, and
+ * after how long a silence. */
+#define PING_COUNT 4
+#define PING_SHARE 64
 #define PING_AFTER_US (5 * SECOND_US)
 
 /* Allows for the time that failure detection and the spread of a key take. */
@@ -477,7 +479,8 @@ ping_unconfirmed(struct retirement *retirement)
 	if (keyring_best(keyring) == keyring_at(keyring, keyring_count(keyring) - 1))
 		return;
 	first = find_successor(retirement->node, &count);
-	for (size_t i = 0; i < count && sent < PING_COUNT_MAX; i++) {
+	for (size_t i = 0;
+		i < count && (sent < PING_COUNT || sent < count / PING_SHARE); i++) {
 		size_t cursor = (first + retirement->next_ping++) % count;
 
 		if (node_next_member(retirement->node, &cursor, &view) &&
