@@ -12,6 +12,10 @@
 /* For so long after its return, a member may still send the deaths that it declared. */
 #define RETURNING_US (5 * SECOND_US)
 
+/* A process responds under a former ID too, but refutes nothing for it. So a death is
+ * believed after so many challenges. */
+#define UNREFUTED_COUNT_MAX 16
+
 /* Whether the record would end a member that this node has reason to consider alive. A
  * node that is not synced may only have its own outdated state for that. */
 static bool
@@ -20,7 +24,8 @@ contradicts(const struct probes *probes, const struct hearsay *hearsay,
 {
 	if (subject == NULL || subject == probes->members->self ||
 		subject->state != MEMBER_ALIVE || subject->told_dead ||
-		hearsay->view->stamp <= subject->stamp)
+		hearsay->view->stamp <= subject->stamp ||
+		subject->unrefuted_count >= UNREFUTED_COUNT_MAX)
 		return false;
 	if (!readiness_is_synced(probes->readiness) && subject->heard_us == 0)
 		return false;
@@ -35,6 +40,15 @@ has_stayed_alive(const struct member *sender, uint64_t now_us)
 	return sender != NULL && sender->state == MEMBER_ALIVE &&
 	       (sender->returned_us == 0 ||
 		       now_us - sender->returned_us >= RETURNING_US);
+}
+
+/* A member that has crashed is silent for longer before anybody declares it dead. */
+static bool
+was_just_heard(
+	const struct probes *probes, const struct member *subject, uint64_t now_us)
+{
+	return subject->heard_us != 0 &&
+	       now_us - subject->heard_us < probes->settings->suspicion_min_us;
 }
 
 /* A short partition may have healed before this node has missed the sender. Checking
@@ -61,14 +75,16 @@ hearsay_challenge(struct probes *probes, const struct hearsay *hearsay, uint64_t
 	if (!contradicts(probes, hearsay, subject))
 		return false;
 	if (!hearsay->view->deleted && has_stayed_alive(sender, now_us)) {
-		if (hearsay->is_broadcast &&
+		if (hearsay->is_broadcast && !was_just_heard(probes, subject, now_us) &&
 			is_credible(probes, hearsay, sender, now_us))
 			return false;
 		if (hearsay->is_broadcast || mass_failure_is_likely(probes, now_us))
 			kind = PROBE_CHECK;
 	}
-	if (probes_challenge(probes, kind, subject, sender, now_us))
+	if (probes_challenge(probes, kind, subject, sender, now_us)) {
+		subject->unrefuted_count++;
 		outbox_put_record(probes->outbox, &subject->address, hearsay->view, 0,
 			COURSE_WIDE);
+	}
 	return true;
 }

@@ -398,6 +398,7 @@ members_put(struct members *members, const uint8_t id[NODE_ID_SIZE],
 	if (members->self != NULL && members->self->features < info->features)
 		member->features = members->self->features;
 	member->stamp = stamp;
+	member->unrefuted_count = 0;
 	member->told_dead = info->claim == CLAIM_DEAD;
 	insert(members, member);
 	assert(table_count(&members->by_short_id) == members->count);

@@ -45,6 +45,7 @@ struct member {
 	bool told_dead;  /* its latest record says that it is dead, which this node may
 			    still doubt */
 	bool is_doubted; /* it did not help when it was asked to: see PROBE_SILENT */
+	unsigned unrefuted_count; /* deaths that it was sent since its last record */
 	unsigned challenges; /* a bit for each kind of probes_challenge() that runs */
 	uint64_t credible_until_us; /* a death that it had sent has just proved true */
 	uint64_t returned_us; /* when it was last dead and became alive; 0 = never */

@@ -279,6 +279,15 @@ earliest_death_us(
 	return earliest_us > silent_us ? earliest_us : silent_us;
 }
 
+/* Otherwise the relays that have confirmed a suspicion may share this node's blind
+ * spot. */
+static bool
+reaches_all(const struct roster *roster, struct now now)
+{
+	return roster->members->indirect_count == 0 &&
+	       !mass_failure_is_likely(roster->probes, now.mono_us);
+}
+
 static void
 decide(struct roster *roster, struct member *member, struct now now)
 {
@@ -294,8 +303,7 @@ decide(struct roster *roster, struct member *member, struct now now)
 		more_us = earliest_us - now.mono_us < more_us
 				  ? earliest_us - now.mono_us
 				  : more_us;
-	else if (declare_dead(roster, member,
-			 !mass_failure_is_likely(roster->probes, now.mono_us), now)) {
+	else if (declare_dead(roster, member, reaches_all(roster, now), now)) {
 		if (!member->is_proved)
 			roster->doubt_count += DOUBT_COUNT_EACH;
 		return;

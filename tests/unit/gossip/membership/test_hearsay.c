@@ -79,6 +79,29 @@ START_TEST(a_node_that_is_not_synced_doubts_only_for_members_that_it_has_heard)
 }
 END_TEST
 
+START_TEST(the_death_of_a_member_that_was_just_heard_is_checked)
+{
+	bench_tell(&bench, 2, &(struct message){.type = MESSAGE_PRUNE});
+	hear_death(2);
+	expect_challenged();
+}
+END_TEST
+
+START_TEST(a_member_that_responds_but_never_refutes_is_not_defended_for_ever)
+{
+	for (int i = 0; i < 16; i++) {
+		struct message ack = {.type = MESSAGE_ACK, .ping.agrees = true};
+
+		read_death(2);
+		expect_challenged();
+		ack.ping.probe = sent_message(sent, MESSAGE_PING, 2).ping.probe;
+		bench_tell(&bench, 2, &ack);
+	}
+	read_death(2);
+	ck_assert_int_eq(held(2).claim, CLAIM_DEAD);
+}
+END_TEST
+
 START_TEST(the_death_of_a_later_instance_is_stored)
 {
 	hear((struct word){
@@ -178,6 +201,9 @@ main(void)
 	tcase_add_test(tcase, a_sender_is_doubted_for_five_seconds_after_its_return);
 	tcase_add_test(tcase,
 		a_node_that_is_not_synced_doubts_only_for_members_that_it_has_heard);
+	tcase_add_test(tcase, the_death_of_a_member_that_was_just_heard_is_checked);
+	tcase_add_test(tcase,
+		a_member_that_responds_but_never_refutes_is_not_defended_for_ever);
 	tcase_add_test(tcase, the_death_of_a_later_instance_is_stored);
 	tcase_add_test(
 		tcase, an_uncertain_death_is_checked_briefly_and_stays_uncertain);
