@@ -36,6 +36,7 @@ struct attempt {
 	struct buffer queue; /* for each datagram: u64 time, u16 length, body */
 	uint64_t since_us;
 	uint64_t sent_us;   /* when the caller last sent for it; 0 = never */
+	uint64_t probed_us; /* when it last tried the old format on a guess */
 	uint64_t cookie;    /* 0 = none */
 	uint32_t challenge; /* a secret for compat_datagrams.h */
 	bool awaits_reply;  /* no unauthenticated reply was acted on since `sent_us` */

@@ -25,6 +25,11 @@
 /* A peer of unknown level that ignores INIT for so long may run an older release. */
 #define PROBE_AFTER_US (100 * MS_US)
 
+/* One that ignores both formats for so long is absent, and gets the old one less often.
+ */
+#define ABSENT_AFTER_US (20 * SECOND_US)
+#define PROBE_ABSENT_US (800 * MS_US)
+
 /* Forged requests can replace a session only this often. */
 #define REPLACE_AFTER_US (100 * MS_US)
 
@@ -98,6 +103,20 @@ is_due(const struct sealer *sealer, struct attempt *attempt)
 	return true;
 }
 
+/* Returns whether to try the old format on a peer of unknown level, and notes that. */
+static bool
+is_probe_due(const struct sealer *sealer, struct attempt *attempt)
+{
+	uint64_t age_us = sealer->now_us - attempt->since_us;
+
+	if (age_us < PROBE_AFTER_US ||
+		(age_us > ABSENT_AFTER_US &&
+			sealer->now_us - attempt->probed_us < PROBE_ABSENT_US))
+		return false;
+	attempt->probed_us = sealer->now_us;
+	return true;
+}
+
 void
 negotiation_connect(struct sealer *sealer, const struct peer *peer,
 	const struct address *to, struct bytes body)
@@ -112,8 +131,7 @@ negotiation_connect(struct sealer *sealer, const struct peer *peer,
 	if (level != LEVEL_OLD)
 		send_init(sealer, attempt, NULL);
 	if (level == LEVEL_OLD ||
-		(level == LEVEL_UNKNOWN &&
-			sealer->now_us - attempt->since_us >= PROBE_AFTER_US))
+		(level == LEVEL_UNKNOWN && is_probe_due(sealer, attempt)))
 		compat_challenge(sealer, attempt);
 }
 

@@ -549,6 +549,23 @@ START_TEST(a_silent_downgrade_costs_one_datagram)
 }
 END_TEST
 
+START_TEST(an_absent_peer_gets_the_old_format_less_often)
+{
+	size_t first;
+
+	ends[0].level = 0;
+	say(0, 1, "ping");
+	now_us += 30 * SECOND_US;
+	first = sent_count;
+	for (int i = 0; i < 8; i++) {
+		say(0, 1, "ping");
+		now_us += 250 * MS_US;
+	}
+	ck_assert_uint_eq(count_type(first, PACKET_INIT), 8);
+	ck_assert_uint_eq(count_type(first, COMPAT_CONTROL), 2);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -586,6 +603,7 @@ main(void)
 	tcase_add_test(tests, an_answer_from_before_an_upgrade_does_not_undo_it);
 	tcase_add_test(tests, a_downgrade_is_noticed_by_its_packets);
 	tcase_add_loop_test(tests, a_silent_downgrade_costs_one_datagram, 0, 2);
+	tcase_add_test(tests, an_absent_peer_gets_the_old_format_less_often);
 	tcase_add_test(
 		tests, a_snapshot_from_before_an_upgrade_learns_that_it_was_restored);
 	tcase_add_loop_test(tests,
