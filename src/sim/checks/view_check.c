@@ -71,6 +71,8 @@ check_pair(struct view_check *check, const struct host *host, size_t index)
 	if (pair->was_shown && !is_shown)
 		fail(check, host, "hid the keys of the healthy host", index);
 	pair->was_shown = now_us >= pair->due_us && is_live && is_shown;
+	if (is_shown)
+		pair->shown_us = now_us;
 	track(&pair->hidden_us, is_known && !is_shown, now_us);
 	track(&pair->stale_us,
 		subject->life == 0 && (is_live || is_shown) &&
@@ -104,6 +106,17 @@ on_sight(struct observer *observer, const struct host *host, const struct host *
 		check_host(check, host);
 }
 
+/* Whether another host may have sent an outdated record since this one started. */
+static bool
+may_be_misled(const struct view_check *check, const struct host *host, size_t subject)
+{
+	for (size_t i = 0; i < check->world->count; i++)
+		if (i != host->index && pair_of(check, i, subject)->shown_us >=
+						check->hosts[host->index].changed_us)
+			return true;
+	return false;
+}
+
 /* The peer's record does not count if the subject has refuted it before it stopped. */
 static void
 check_synced(struct view_check *check, const struct host *host, size_t peer)
@@ -114,7 +127,8 @@ check_synced(struct view_check *check, const struct host *host, size_t peer)
 
 		if (subject->life == 0 && hidden_us > subject->changed_us &&
 			hidden_us < check->hosts[host->index].changed_us &&
-			shows_keys_of(host, subject->start))
+			shows_keys_of(host, subject->start) &&
+			!may_be_misled(check, host, i))
 			fail(check, host, "was synced with the keys of the dead host",
 				i);
 	}

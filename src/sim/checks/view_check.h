@@ -14,7 +14,7 @@
  * - A host that reaches a healthy majority sees within VIEW_CHECK_DEATH_US that another
  *   one is down.
  * - A host that becomes synced hides the keys of each host that is down, if its peer
- *   knew of that death before this host started.
+ *   knew of that death before this host started, and no other has shown them since.
  *
  * A host is healthy while it runs, is synced, is not leaving, has an ID of its own, and
  * neither loses packets nor is throttled. Two hosts reach each other while both paths
@@ -43,6 +43,7 @@ struct view_pair {
 	uint64_t due_us;    /* from when the first rule applies */
 	uint64_t hidden_us; /* since when it holds the death of the other's last life */
 	uint64_t stale_us;  /* since when it should notice that the other is down */
+	uint64_t shown_us;  /* when it last showed the keys of the other; 0 = never */
 	bool was_shown;     /* since `due_us` */
 };
 
