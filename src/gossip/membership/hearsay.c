@@ -27,7 +27,7 @@ contradicts(const struct probes *probes, const struct hearsay *hearsay,
 		hearsay->view->stamp <= subject->stamp ||
 		subject->unrefuted_count >= UNREFUTED_COUNT_MAX)
 		return false;
-	if (!readiness_is_synced(probes->readiness) && subject->heard_us == 0)
+	if (!readiness_is_synced(probes->readiness))
 		return false;
 	return hearsay->view->deleted ||
 	       (hearsay->info->claim == CLAIM_DEAD &&

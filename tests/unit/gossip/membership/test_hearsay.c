@@ -68,14 +68,12 @@ START_TEST(a_sender_is_doubted_for_five_seconds_after_its_return)
 }
 END_TEST
 
-START_TEST(a_node_that_is_not_synced_doubts_only_for_members_that_it_has_heard)
+START_TEST(a_node_that_is_not_synced_stores_every_death)
 {
 	bench.node->readiness.state = READINESS_INITIALIZED;
 	bench_tell(&bench, 2, &(struct message){.type = MESSAGE_PRUNE});
 	read_death(2);
-	expect_challenged();
-	read_death(3);
-	ck_assert_int_eq(held(3).claim, CLAIM_DEAD);
+	ck_assert_int_eq(held(2).claim, CLAIM_DEAD);
 }
 END_TEST
 
@@ -199,8 +197,7 @@ main(void)
 	tcase_add_test(tcase, a_death_from_anti_entropy_goes_only_to_its_subject);
 	tcase_add_test(tcase, a_doubtful_death_that_is_true_is_stored_in_the_end);
 	tcase_add_test(tcase, a_sender_is_doubted_for_five_seconds_after_its_return);
-	tcase_add_test(tcase,
-		a_node_that_is_not_synced_doubts_only_for_members_that_it_has_heard);
+	tcase_add_test(tcase, a_node_that_is_not_synced_stores_every_death);
 	tcase_add_test(tcase, the_death_of_a_member_that_was_just_heard_is_checked);
 	tcase_add_test(tcase,
 		a_member_that_responds_but_never_refutes_is_not_defended_for_ever);
