@@ -146,11 +146,17 @@ on_notice(
 /* --- who is healthy --- */
 
 static bool
+is_running(const struct host *host)
+{
+	return host->node != NULL && !host->stalled;
+}
+
+static bool
 is_healthy(const struct host *host)
 {
 	const struct world *world = host->world;
 
-	if (!host_is_synced(host) || host->stalled || host->node->self.is_leaving ||
+	if (!is_running(host) || !host_is_synced(host) || host->node->self.is_leaving ||
 		host->loss > 0 || host->bytes_per_s != 0)
 		return false;
 	for (size_t i = 0; i < world->count; i++)
@@ -176,12 +182,6 @@ static bool
 are_connected(const struct host *a, const struct host *b)
 {
 	return is_path_usual(a, b) && is_path_usual(b, a);
-}
-
-static bool
-is_running(const struct host *host)
-{
-	return host->node != NULL && !host->stalled;
 }
 
 static bool
