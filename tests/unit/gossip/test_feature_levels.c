@@ -171,6 +171,8 @@ add_old_member(enum member_claim claim)
 {
 	ck_assert_uint_eq(level(), WIRE_FEATURES);
 	announce(2, 1, bytes_of(NULL, 0));
+	/* The death of a member that has just spoken is doubted. */
+	bench.time_us += SECOND_US;
 	if (claim != CLAIM_ALIVE)
 		hear((struct word){.about = 2, .claim = claim, .level = 1});
 	ck_assert_int_eq(held(2).claim, claim);

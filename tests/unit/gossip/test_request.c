@@ -377,6 +377,8 @@ tell_death_of_2(void)
 	struct member_info info = sample_info(2);
 	struct record_view view;
 
+	/* The death of a member that has just spoken is doubted. */
+	bench.time_us += SECOND_US;
 	info.claim = CLAIM_DEAD;
 	view = sample_member(bench_member(&bench, 2)->stamp + 1, 2, &info, &space);
 	view.life_ms = view.left_ms = 3600 * SECOND_MS;
