@@ -254,6 +254,10 @@ START_TEST(the_check_notices_a_false_death_that_is_refuted_at_once)
 	struct node *node;
 
 	begin(0, false);
+	/* Or the receivers would doubt it. */
+	for (size_t i = 0; i < world->count; i++)
+		members_find(&world->hosts[i]->node->members, views.hosts[1].id)
+			->heard_us = 0;
 	node = world->hosts[0]->node;
 	ck_assert_int_eq(self_write_member(&node->self,
 				 members_find(&node->members, views.hosts[1].id),
