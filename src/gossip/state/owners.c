@@ -36,7 +36,19 @@ note_change(struct owners *owners, struct owner *owner)
 }
 
 static void
-set(struct owners *owners, uint64_t id, uint64_t node, bool is_live)
+follow_claims(struct owners *owners, struct owner *owner)
+{
+	bool is_live = owner->live_claim_count != 0;
+	bool is_over = owner->claim_count == 0 && owner->id != owners->leaver;
+
+	if (owner->is_live != is_live || owner->is_over != is_over)
+		note_change(owners, owner);
+	owner->is_live = is_live;
+	owner->is_over = is_over;
+}
+
+static void
+add_claim(struct owners *owners, uint64_t id, bool is_live)
 {
 	struct owner *owner = owners_find(owners, id);
 
@@ -46,39 +58,35 @@ set(struct owners *owners, uint64_t id, uint64_t node, bool is_live)
 		LIST_INIT(&owner->records);
 		table_put(&owners->by_id, id, owner);
 	}
-	owner->node = node;
-	if (owner->is_live != is_live || owner->is_over)
-		note_change(owners, owner);
-	owner->is_live = is_live;
-	owner->is_over = false;
+	owner->claim_count++;
+	owner->live_claim_count += is_live;
+	follow_claims(owners, owner);
 }
 
-/* After a disk was copied, a start may go on under the id of another node. Then the
- * record of the old id no longer decides about it. */
 static void
-end(struct owners *owners, uint64_t id, uint64_t node)
+remove_claim(struct owners *owners, uint64_t id, bool is_live)
 {
 	struct owner *owner = owners_find(owners, id);
 
-	if (owner == NULL || owner->node != node)
-		return;
-	owner->is_live = false;
-	owner->is_over = id != owners->leaver;
-	note_change(owners, owner);
+	assert(owner != NULL && owner->claim_count > 0);
+	owner->claim_count--;
+	owner->live_claim_count -= is_live;
+	follow_claims(owners, owner);
 }
 
+/* The new record counts first, so that an owner that both name does not end. */
 void
 owners_update(struct owners *owners, struct owner_claim before, struct owner_claim now)
 {
 	assert(before.start == 0 || now.start == 0 || before.node == now.node);
 	if (now.start != 0) {
-		set(owners, now.node, now.node, now.is_live);
-		set(owners, now.start, now.node, now.is_live);
-	} else if (before.start != 0) {
-		end(owners, before.node, before.node);
+		add_claim(owners, now.node, now.is_live);
+		add_claim(owners, now.start, now.is_live);
 	}
-	if (before.start != 0 && before.start != now.start)
-		end(owners, before.start, before.node);
+	if (before.start != 0) {
+		remove_claim(owners, before.node, before.is_live);
+		remove_claim(owners, before.start, before.is_live);
+	}
 }
 
 void

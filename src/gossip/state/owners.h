@@ -30,8 +30,11 @@ struct terms {
 };
 
 struct owner {
-	uint64_t id;   /* short id of a node, or a start */
-	uint64_t node; /* short id of the node that it belongs to */
+	uint64_t id; /* short id of a node, or a start */
+	/* The member records that name it, and those of them that say that it is alive.
+	 * After a disk was copied, an instance may have records under two IDs. */
+	unsigned claim_count;
+	unsigned live_claim_count;
 	bool is_live;
 	bool is_over; /* it will not return: its records end, then it is freed */
 	bool has_changed;

@@ -300,9 +300,9 @@ END_TEST
 
 /* --- owners --- */
 
-/* Member 2 says that of itself, from its `start`th start on. */
+/* Member 2 says that of itself under this ID, from its `start`th start on. */
 static void
-tell_member(uint64_t stamp, enum member_claim claim, uint64_t start)
+tell_member_as(unsigned id, uint64_t stamp, enum member_claim claim, uint64_t start)
 {
 	struct member_space space;
 	struct member_info info = sample_info(2);
@@ -310,12 +310,18 @@ tell_member(uint64_t stamp, enum member_claim claim, uint64_t start)
 	info.claim = claim;
 	info.start += start;
 
-	struct record_view view = sample_member(stamp, 2, &info, &space);
+	struct record_view view = sample_member(stamp, id, &info, &space);
 
 	if (claim != CLAIM_ALIVE)
 		view.life_ms = view.left_ms = 1000 * SECOND;
 	ck_assert_int_eq(apply(&store, &view), STORE_APPLIED);
 	tick_at(store.now_ms - NOW_MS);
+}
+
+static void
+tell_member(uint64_t stamp, enum member_claim claim, uint64_t start)
+{
+	tell_member_as(2, stamp, claim, start);
 }
 
 static enum store_result
@@ -398,6 +404,22 @@ START_TEST(an_ephemeral_key_goes_with_the_start_that_wrote_it)
 	ck_assert(holds("@n2/a", "fact"));
 	ck_assert_int_eq(put_ephemeral(10, "e", 0), STORE_REFUSED);
 	ck_assert_int_eq(put_ephemeral(11, "e", 1), STORE_APPLIED);
+}
+END_TEST
+
+/* After a disk was copied, the records of both IDs may arrive in any order. */
+START_TEST(a_former_id_does_not_end_the_keys_of_its_instance)
+{
+	static const enum member_claim claims[] = {CLAIM_ALIVE, CLAIM_DEAD, CLAIM_LEFT};
+
+	tell_member(1, CLAIM_ALIVE, 0);
+	put_ephemeral(10, "e", 0);
+	tell_member_as(3, 1, claims[_i], 0);
+	ck_assert(holds("e", "here"));
+	tell_member_as(3, 2, CLAIM_ALIVE, 1);
+	ck_assert(holds("e", "here"));
+	tell_member(2, CLAIM_ALIVE, 2);
+	ck_assert_ptr_null(find("e"));
 }
 END_TEST
 
@@ -486,6 +508,8 @@ add_owners(Suite *suite)
 		tcase, what_belongs_to_nobody_who_is_known_ends_what_it_replaced);
 	tcase_add_test(tcase, what_belongs_to_the_dead_is_hidden_until_they_return);
 	tcase_add_test(tcase, an_ephemeral_key_goes_with_the_start_that_wrote_it);
+	tcase_add_loop_test(
+		tcase, a_former_id_does_not_end_the_keys_of_its_instance, 0, 3);
 	tcase_add_test(tcase, an_ephemeral_key_does_not_uncover_what_it_replaced);
 	tcase_add_test(tcase, facts_go_when_their_node_is_forgotten);
 	tcase_add_test(tcase, who_is_gone_is_not_compared);
