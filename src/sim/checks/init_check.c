@@ -85,6 +85,14 @@ is_alone(const struct host *host)
 	return !host->stalled && !has_heard_live_member(host);
 }
 
+/* A host that resumes after a stall reads all its input at one instant. What it sends
+ * first may still say that it is uninitialized. */
+static bool
+was_synced_at(const struct init_host *host, uint64_t at_us)
+{
+	return host->synced_us <= at_us && host->uninitialized_us != at_us;
+}
+
 /* Returns whether a healthy cluster has the host as a seed or, with `both_ways`, has a
  * member that is a seed of the host. */
 static bool
@@ -96,7 +104,7 @@ has_cluster(const struct init_check *check, const struct host *host, bool both_w
 		i++) {
 		const struct host *other = check->world->hosts[i];
 
-		if (other != host && check->hosts[i].synced_us <= start_us &&
+		if (other != host && was_synced_at(&check->hosts[i], start_us) &&
 			(host_has_seed(other, host) ||
 				(both_ways && host_has_seed(host, other))))
 			return true;
@@ -147,6 +155,8 @@ on_seen(struct observer *observer, const struct host *host, const struct host *p
 	(void)bytes;
 	if (sight == SIGHT_BEGUN) {
 		own->is_in_input = true;
+		if (!host_is_initialized(host))
+			own->uninitialized_us = check->world->network.now_us;
 		own->had_peers = !host_is_initialized(host) && remembers_peers(host);
 	} else if (sight == SIGHT_ENDED) {
 		own->is_in_input = false;
@@ -185,6 +195,7 @@ begin_life(struct init_check *check, const struct host *host)
 	check->hosts[host->index] = (struct init_host){
 		.life = host_life(host),
 		.start_us = check->world->network.now_us,
+		.uninitialized_us = DEADLINE_NONE,
 		.initialized_us = DEADLINE_NONE,
 		.synced_us = DEADLINE_NONE,
 		.alone_us = DEADLINE_NONE,

@@ -30,6 +30,7 @@
 struct init_host {
 	uint64_t life; /* see host_life() */
 	uint64_t start_us;
+	uint64_t uninitialized_us; /* its last input in that state */
 	uint64_t initialized_us;
 	uint64_t synced_us; /* since when it is synced */
 	uint64_t alone_us;  /* since when it waits alone */
