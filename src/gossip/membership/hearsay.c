@@ -42,12 +42,14 @@ has_stayed_alive(const struct member *sender, uint64_t now_us)
 		       now_us - sender->returned_us >= RETURNING_US);
 }
 
-/* A member that has crashed is silent for longer before anybody declares it dead. */
+/* A member that has crashed is silent for longer before anybody declares it dead. In a
+ * large cluster few nodes know that, and their doubt would only make a lossy member
+ * flap faster. */
 static bool
 was_just_heard(
 	const struct probes *probes, const struct member *subject, uint64_t now_us)
 {
-	return subject->heard_us != 0 &&
+	return !mass_failure_is_shared(probes) && subject->heard_us != 0 &&
 	       now_us - subject->heard_us < probes->settings->suspicion_min_us;
 }
 

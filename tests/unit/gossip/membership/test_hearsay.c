@@ -85,6 +85,30 @@ START_TEST(the_death_of_a_member_that_was_just_heard_is_checked)
 }
 END_TEST
 
+START_TEST(a_large_cluster_does_not_defend_a_lossy_member)
+{
+	struct settings settings = sample_settings(1);
+
+	settings.direct_count_max = 3;
+	tear_down();
+	set_up_with(&settings);
+	pass_ms(500);
+	bench_tell(&bench, 2, &(struct message){.type = MESSAGE_PRUNE});
+	hear_death(2);
+	ck_assert_int_eq(state_of(2), MEMBER_DEAD);
+}
+END_TEST
+
+START_TEST(an_odd_forget_after_marks_no_death)
+{
+	bench.node->settings.forget_after_ms = 60001;
+	ck_assert_int_eq(self_write_death(roster->self, bench_member(&bench, 2), true,
+				 bench_now(&bench)),
+		ERR_OK);
+	ck_assert(!is_uncertain(2));
+}
+END_TEST
+
 START_TEST(a_member_that_responds_but_never_refutes_is_not_defended_for_ever)
 {
 	for (int i = 0; i < 16; i++) {
@@ -201,6 +225,8 @@ main(void)
 	tcase_add_test(tcase, the_death_of_a_member_that_was_just_heard_is_checked);
 	tcase_add_test(tcase,
 		a_member_that_responds_but_never_refutes_is_not_defended_for_ever);
+	tcase_add_test(tcase, a_large_cluster_does_not_defend_a_lossy_member);
+	tcase_add_test(tcase, an_odd_forget_after_marks_no_death);
 	tcase_add_test(tcase, the_death_of_a_later_instance_is_stored);
 	tcase_add_test(
 		tcase, an_uncertain_death_is_checked_briefly_and_stays_uncertain);
