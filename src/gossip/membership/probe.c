@@ -9,6 +9,7 @@
 #include "gossip/membership/distance.h"
 #include "gossip/membership/indirect.h"
 #include "gossip/membership/mass_failure.h"
+#include "gossip/membership/probe_time.h"
 #include "gossip/membership/schedule.h"
 #include "gossip/outbox.h"
 #include "gossip/types.h"
@@ -17,13 +18,6 @@
 
 /* Probes on the way at the same time; those for others are refused beyond it. */
 #define PROBE_COUNT_MAX 4096
-
-/* A relay says that it heard nothing while its asker still waits: after Lifeguard's 80
- * % of the time that the asker has left, which is half of its timeout or more. */
-#define NACK_TIME_US(timeout_us) ((timeout_us) / 2 / 5 * 4)
-
-/* How often a relay pings until then. */
-#define RELAY_ATTEMPT_COUNT 3
 
 /* Set in the number of every ping but the first, so that a response to the first is a
  * valid sample even if it arrives after a retry. */
@@ -37,10 +31,6 @@
 
 /* So many requests without a response start the search for another path. */
 #define UNANSWERED_COUNT 3
-
-/* A PROBE_CHECK delays a broadcast, so it gets only this part of the timeout. A full
- * mesh, where that happens once, can afford a more thorough one. */
-#define CHECK_SHARE 5
 
 void
 probes_init(struct probes *probes, const struct settings *settings,
@@ -246,77 +236,6 @@ probes_answer(struct probes *probes, const struct route *back,
 
 /* --- starting --- */
 
-/* A node that is not well gives others more time. Probes that make nobody suspect need
- * none; a verification has to fit twice into the shortest suspicion. */
-static uint64_t
-stretch(const struct probes *probes, enum probe_kind kind, uint64_t span_us)
-{
-	bool stretches = kind != PROBE_VERIFY && kind != PROBE_PATH &&
-			 kind != PROBE_SEED && kind != PROBE_FIND &&
-			 kind != PROBE_DIRECT;
-
-	return stretches ? health_stretch(&probes->health, span_us) : span_us;
-}
-
-static uint64_t
-longer(uint64_t a_us, uint64_t b_us)
-{
-	return a_us > b_us ? a_us : b_us;
-}
-
-/* How long to wait for the response to the first ping: RFC 6298's estimate. */
-static uint64_t
-answer_timeout_us(const struct probes *probes, const struct probe *probe)
-{
-	const struct settings *settings = probes->settings;
-	uint64_t timeout = probe->response_us != 0 ? probe->response_us
-						   : settings->probe_timeout_us /
-							     settings->probe_attempts;
-
-	assert(settings->probe_timeout_min_us <= settings->probe_timeout_us);
-	timeout = longer(timeout, settings->probe_timeout_min_us);
-	/* The members that are asked to help need time as well. */
-	if (timeout > settings->probe_timeout_us / 2)
-		timeout = settings->probe_timeout_us / 2;
-	return longer(stretch(probes, probe->kind, timeout), probe->response_us);
-}
-
-/* A probe lasts for the first ping and at least one retry. */
-static uint64_t
-duration_us(const struct probes *probes, enum probe_kind kind, uint64_t response_us)
-{
-	uint64_t check_us = probes->settings->probe_timeout_us / CHECK_SHARE;
-
-	if (kind == PROBE_CHECK)
-		return response_us + (mass_failure_is_shared(probes)
-						     ? check_us
-						     : stretch(probes, kind, check_us));
-	return longer(stretch(probes, kind, probes->settings->probe_timeout_us),
-		2 * response_us);
-}
-
-static uint64_t
-probe_time_us(const struct probes *probes, const struct probe *probe)
-{
-	return duration_us(probes, probe->kind, probe->response_us);
-}
-
-uint64_t
-probes_verify_time_us(
-	const struct probes *probes, const struct member *member, uint64_t now_us)
-{
-	return duration_us(probes, PROBE_VERIFY,
-		members_response_time_us(probes->members, member, now_us));
-}
-
-/* When a relay reports that the target of this probe has not responded. */
-static uint64_t
-nack_time_us(const struct probes *probes, const struct probe *probe)
-{
-	return longer(
-		NACK_TIME_US(probes->settings->probe_timeout_us), probe->response_us);
-}
-
 static struct probe *
 probe_new(struct probes *probes, enum probe_kind kind, uint64_t target,
 	const struct address *address, uint64_t now_us)
@@ -370,12 +289,6 @@ probe_end(struct probes *probes, struct probe *probe)
 	probe_free(probe);
 }
 
-static uint64_t
-relay_interval_us(const struct probes *probes, const struct probe *probe)
-{
-	return nack_time_us(probes, probe) / RELAY_ATTEMPT_COUNT + 1;
-}
-
 void
 probes_relay(struct probes *probes, const struct member *asker,
 	const struct address *from, const struct message *request, uint64_t now_us)
@@ -392,10 +305,10 @@ probes_relay(struct probes *probes, const struct member *asker,
 	probe->asker_id = asker->short_id;
 	probe->asker_number = request->ping_req.probe;
 	send_ping(probes, probe);
-	probe->end_us = now_us + duration_us(probes, PROBE_VERIFY, probe->response_us);
-	probe->nack_at_us = now_us + nack_time_us(probes, probe);
+	probe->end_us = now_us + probes_verify_time_us(probes, member, now_us);
+	probe->nack_at_us = now_us + probe_nack_time_us(probes, probe);
 	heap_set(&probes->timers, &probe->timer,
-		now_us + relay_interval_us(probes, probe));
+		now_us + probe_relay_interval_us(probes, probe));
 }
 
 /* Whether a failed probe of that kind makes its target suspect. */
@@ -414,25 +327,14 @@ is_repeated(enum probe_kind kind)
 	       kind == PROBE_FIND || kind == PROBE_DIRECT || kind == PROBE_CHECK;
 }
 
-static uint64_t
-repeat_interval_us(const struct probes *probes, const struct probe *probe)
-{
-	/* A check has no relays to make up for lost pings. */
-	if (probe->kind == PROBE_CHECK && !mass_failure_is_shared(probes))
-		return probe_time_us(probes, probe) /
-			       (2 * probes->settings->probe_attempts) +
-		       1;
-	return probe_time_us(probes, probe) /
-	       (probe->is_brief ? 2 : probes->settings->probe_attempts);
-}
-
 static void
 begin(struct probes *probes, struct probe *probe)
 {
 	enum probe_kind kind = probe->kind;
 	uint64_t now_us = probe->sent_us;
-	uint64_t retry_us = kind == PROBE_CHECK ? repeat_interval_us(probes, probe)
-						: answer_timeout_us(probes, probe);
+	uint64_t retry_us = kind == PROBE_CHECK
+				    ? probe_repeat_interval_us(probes, probe)
+				    : probe_answer_timeout_us(probes, probe);
 
 	assert(kind != PROBE_RELAY && kind != PROBE_SEED);
 	send_ping(probes, probe);
@@ -452,19 +354,6 @@ probes_start(struct probes *probes, enum probe_kind kind, const struct member *m
 		probe_new(probes, kind, member->short_id, &member->address, now_us));
 }
 
-/* A check delays a broadcast, so only distance extends it beyond the probe timeout. A
- * member that has not been measured may be as far away as the sender, and needs a
- * handshake. */
-static uint64_t
-check_response_us(const struct probes *probes, const struct probe *probe,
-	const struct member *member, const struct member *sender)
-{
-	uint64_t timeout_us = probes->settings->probe_timeout_us;
-
-	return longer(probe->response_us < timeout_us ? probe->response_us : timeout_us,
-		member->rtt_us != 0 ? 2 * member->rtt_low_us : 3 * sender->rtt_low_us);
-}
-
 bool
 probes_challenge(struct probes *probes, enum probe_kind kind, struct member *member,
 	const struct member *sender, uint64_t now_us)
@@ -477,7 +366,8 @@ probes_challenge(struct probes *probes, enum probe_kind kind, struct member *mem
 	probe = probe_new(probes, kind, member->short_id, &member->address, now_us);
 	probe->sender = sender != NULL ? sender->short_id : 0;
 	if (kind == PROBE_CHECK)
-		probe->response_us = check_response_us(probes, probe, member, sender);
+		probe->response_us =
+			probe_check_response_us(probes, probe, member, sender);
 	begin(probes, probe);
 	return true;
 }
@@ -546,7 +436,7 @@ probes_ask(struct probes *probes, const struct address *address, bool is_brief,
 	send_ping(probes, probe);
 	probe->end_us = now_us + probe_time_us(probes, probe);
 	heap_set(&probes->timers, &probe->timer,
-		now_us + repeat_interval_us(probes, probe));
+		now_us + probe_repeat_interval_us(probes, probe));
 }
 
 /* --- answers --- */
@@ -747,7 +637,7 @@ look_at_silent(struct probes *probes, struct probe *probe, uint64_t now_us)
 
 		if (asked->has_counted || member == NULL ||
 			!indirect_may_ask(member, probe->target) ||
-			waited_us < nack_time_us(probes, probe) + member->rtt_us)
+			waited_us < probe_nack_time_us(probes, probe) + member->rtt_us)
 			continue;
 		asked->has_counted = true;
 		set_doubted(probes, asked->member, true);
@@ -758,13 +648,13 @@ look_at_silent(struct probes *probes, struct probe *probe, uint64_t now_us)
 static void
 ping_again(struct probes *probes, struct probe *probe, uint64_t now_us)
 {
-	uint64_t next_us = now_us + repeat_interval_us(probes, probe);
+	uint64_t next_us = now_us + probe_repeat_interval_us(probes, probe);
 
 	assert(is_repeated(probe->kind) && now_us < probe->end_us);
 	if (probe->asked == NULL && (accuses(probe->kind) || probe->kind == PROBE_FIND))
 		indirect_ask(probes, probe, probes->settings->indirect_count, now_us);
 	if (probe->kind == PROBE_VERIFY &&
-		now_us - probe->asked_us > nack_time_us(probes, probe))
+		now_us - probe->asked_us > probe_nack_time_us(probes, probe))
 		mass_failure_on_retry(probes, probe, now_us);
 	probe->indirect = true;
 	send_ping(probes, probe);
@@ -796,7 +686,7 @@ is_target_gone(const struct probes *probes, const struct probe *probe)
 static void
 relay_again(struct probes *probes, struct probe *probe, uint64_t now_us)
 {
-	uint64_t next_us = now_us + relay_interval_us(probes, probe);
+	uint64_t next_us = now_us + probe_relay_interval_us(probes, probe);
 
 	assert(probe->kind == PROBE_RELAY);
 	if (now_us >= probe->nack_at_us) {

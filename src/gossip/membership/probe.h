@@ -162,10 +162,6 @@ struct state_summary probes_summary(const struct probes *probes);
 bool probes_show_other_list(
 	const struct probes *probes, const struct member *sender, uint32_t number);
 
-/* Returns for how long a verification of the member lasts. */
-uint64_t probes_verify_time_us(
-	const struct probes *probes, const struct member *member, uint64_t now_us);
-
 /* Pings a member outside the round. */
 void probes_start(struct probes *probes, enum probe_kind kind,
 	const struct member *member, uint64_t now_us);

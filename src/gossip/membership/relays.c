@@ -5,6 +5,7 @@
 #include "base/backoff.h"
 #include "base/now.h"
 #include "gossip/membership/health.h"
+#include "gossip/membership/probe_time.h"
 #include "gossip/outputs.h"
 #include "gossip/types.h"
 #include "wire/limits.h"

@@ -8,6 +8,7 @@
 #include "gossip/membership/distance.h"
 #include "gossip/membership/mass_failure.h"
 #include "gossip/membership/overlay.h"
+#include "gossip/membership/probe_time.h"
 #include "gossip/membership/remembered.h"
 #include "gossip/membership/routes.h"
 #include "gossip/membership/self.h"

@@ -6,6 +6,7 @@
 #include "base/heap.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/probe.h"
+#include "gossip/membership/probe_time.h"
 #include "gossip/membership/remembered.h"
 #include "gossip/membership/suspicion.h"
 #include "gossip/outputs.h"
