@@ -37,9 +37,6 @@
 /* It lasts at least for so many hops, of a second and a round trip each. */
 #define FARTHEST_HOP_COUNT 5
 
-/* The time in which a newcomer is measured, and the result spreads. */
-#define NEWCOMER_US (12 * SECOND_US)
-
 static void
 learn_shortest(struct member *member, uint64_t rtt_us)
 {

@@ -29,6 +29,9 @@ void member_measured(struct member *member, uint64_t rtt_us);
 uint64_t members_response_time_us(
 	const struct members *members, const struct member *member, uint64_t now_us);
 
+/* The time in which a newcomer is measured, and the result spreads. */
+#define NEWCOMER_US (12 * SECOND_US)
+
 /* Returns until when a member is a newcomer. If it has not been measured, it may be
  * silent for so long merely because it is far away. */
 uint64_t member_is_new_until_us(const struct member *member);

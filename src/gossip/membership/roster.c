@@ -14,6 +14,7 @@
 #include "gossip/membership/self.h"
 #include "gossip/membership/suspicion.h"
 #include "gossip/outputs.h"
+#include "gossip/state/readiness.h"
 #include "gossip/state/store.h"
 #include "gossip/types.h"
 #include "wire/limits.h"
@@ -259,6 +260,18 @@ overloaded_timeout_us(const struct roster *roster)
 	return min_us + min_us * roster->probes->health.score / 4;
 }
 
+/* Returns until when a suspect may be silent only because of its distance or load. To a
+ * joining node all members are new, and its seed may be busy with many others. */
+static uint64_t
+unmeasured_until_us(const struct roster *roster, const struct member *member)
+{
+	if (member->rtt_us != 0)
+		return 0;
+	if (!readiness_is_initialized(roster->probes->readiness) && !member->told_dead)
+		return member->suspicion->start_us + NEWCOMER_US;
+	return member_is_new_until_us(member);
+}
+
 /* On a slow link, two verifications take longer than the suspicion timeout. */
 static uint64_t
 earliest_death_us(
@@ -267,7 +280,7 @@ earliest_death_us(
 	uint64_t verify_us = probes_verify_time_us(roster->probes, member, now_us);
 	uint64_t earliest_us = member->suspicion->start_us +
 			       2 * (verify_us - roster->settings->probe_timeout_us);
-	uint64_t silent_us = member->rtt_us == 0 ? member_is_new_until_us(member) : 0;
+	uint64_t silent_us = unmeasured_until_us(roster, member);
 	uint64_t unconfirmed_us = suspicions_unconfirmed_until_us(
 		roster->suspicions, roster->members, member);
 

@@ -197,6 +197,21 @@ START_TEST(a_death_is_uncertain_if_a_quarter_of_the_relays_is_silent)
 }
 END_TEST
 
+START_TEST(a_joining_node_gives_an_unmeasured_member_more_time)
+{
+	struct message nack = suspect();
+
+	bench.node->readiness.state = READINESS_UNINITIALIZED;
+	bench.node->readiness.knows_cluster = true;
+	for (unsigned relay = 3; relay <= 6; relay++)
+		bench_tell(&bench, relay, &nack);
+	pass_ms(11900);
+	ck_assert_int_eq(state_of(2), MEMBER_SUSPECT);
+	pass_ms(200);
+	ck_assert_int_eq(state_of(2), MEMBER_DEAD);
+}
+END_TEST
+
 START_TEST(a_late_nack_confirms_only_the_suspicion_that_it_belongs_to)
 {
 	struct message nack = suspect();
@@ -237,5 +252,6 @@ main(void)
 		tcase, a_death_is_uncertain_if_a_quarter_of_the_relays_is_silent, 0, 2);
 	tcase_add_test(
 		tcase, a_late_nack_confirms_only_the_suspicion_that_it_belongs_to);
+	tcase_add_test(tcase, a_joining_node_gives_an_unmeasured_member_more_time);
 	return run_suite(suite);
 }
