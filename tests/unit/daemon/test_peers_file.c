@@ -1,8 +1,16 @@
 /* SPDX-License-Identifier: MIT */
 #include "daemon/disk/peers_file.h"
 
+#include <event2/event.h>
+#include <unistd.h>
+
 #include "base/address.h"
+#include "bench.h"
+#include "daemon/disk/file_writer.h"
+#include "gossip/membership/remembered.h"
+#include "loop.h"
 #include "run.h"
+#include "storage_bench.h"
 
 #define ID "00112233445566778899aabbccddeeff"
 
@@ -47,6 +55,46 @@ START_TEST(a_malformed_line_is_refused)
 }
 END_TEST
 
+static struct peers_file file;
+
+static bool
+is_idle(void)
+{
+	return !file_writer_is_busy(file.writer);
+}
+
+static bool
+is_written_at(struct event_base *base, uint64_t ms)
+{
+	peers_file_turn(&file, ms * MS_US);
+	ck_assert(loop_until(base, is_idle));
+	return unlink(file.path) == 0;
+}
+
+START_TEST(a_long_list_is_written_less_often)
+{
+	bool is_long = _i == 1;
+	struct event_base *base = event_base_new();
+	struct storage_bench directory;
+	struct bench bench;
+
+	storage_bench_init(&directory);
+	bench_init(&bench, NULL);
+	peers_file_start(&file, directory.folder, "default", base, bench.node);
+	bench_join_up_to(&bench, is_long ? 17 : 16);
+	for (unsigned number = 2; number <= bench.node->members.count; number++)
+		remembered_note(&bench.node->members, bench_member(&bench, number));
+	ck_assert(is_written_at(base, 10000));
+	remembered_forget(&bench.node->members, bench_member(&bench, 2)->short_id);
+	ck_assert_int_eq(is_written_at(base, 10200), !is_long);
+	ck_assert_int_eq(is_written_at(base, 13000), is_long);
+	peers_file_close(&file, true);
+	bench_fini(&bench);
+	storage_bench_fini(&directory);
+	event_base_free(base);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -56,5 +104,7 @@ main(void)
 	tcase_add_test(tcase, a_line_is_parsed);
 	tcase_add_loop_test(tcase, a_malformed_line_is_refused, 0,
 		sizeof(malformed) / sizeof(malformed[0]));
+	tcase_add_loop_test(
+		add_case(suite, "writing"), a_long_list_is_written_less_often, 0, 2);
 	return run_suite(suite);
 }
