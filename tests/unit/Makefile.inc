@@ -83,7 +83,7 @@ UNIT_TESTS = \
 	%D%/control/test_metrics %D%/control/test_reply %D%/control/test_seats \
 	%D%/control/test_verdict \
 	%D%/daemon/test_accept_rule %D%/daemon/test_clock_row %D%/daemon/test_file_writer \
-	%D%/daemon/test_invitation %D%/daemon/test_key_file \
+	%D%/daemon/test_drops %D%/daemon/test_invitation %D%/daemon/test_key_file \
 	%D%/daemon/test_key_history %D%/daemon/test_keys_check \
 	%D%/daemon/test_peers_file %D%/daemon/test_quorum_log %D%/daemon/test_turns \
 	%D%/client/test_client %D%/client/test_client_calls %D%/client/test_client_keys \

@@ -147,11 +147,7 @@ static void
 judge_keys(struct verdict *verdict, const struct figures *figures, bool is_alone)
 {
 	const struct strain *strain = &figures->strain;
-	/* A refused host of 0.2 or 0.3 also counts as one with another key. */
-	bool is_refused = is_recent(figures, &strain->legacy) &&
-			  address_host(&strain->legacy.from) ==
-				  address_host(&strain->other_key.from);
-	bool has_other_key = is_recent(figures, &strain->other_key) && !is_refused;
+	bool has_other_key = is_recent(figures, &strain->other_key);
 	char from[ADDRESS_TEXT_SIZE];
 
 	address_format_host(

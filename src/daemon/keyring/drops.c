@@ -16,6 +16,9 @@
 
 #define TELL_INTERVAL_US (3600 * SECOND_US)
 
+/* For so long after a host was refused, it is assumed to run the older release. */
+#define REFUSED_US (60 * SECOND_US)
+
 static_assert(DROP_LEGACY - DROP_OPEN == (int)SEAL_DROP_LEGACY,
 	"both have the same reasons in the same order");
 
@@ -82,6 +85,17 @@ note_foreign(struct drops *drops, const struct seal_drops *last,
 		drops->has_removed_key = true;
 }
 
+/* A host that security.legacy refuses closes Noise handshakes, whatever its key. */
+static bool
+is_foreign_refused(const struct drops *drops)
+{
+	const struct stray *foreign = &drops->strays[SEAL_DROP_FOREIGN];
+	const struct stray *legacy = &drops->strays[SEAL_DROP_LEGACY];
+
+	return legacy->at_us != 0 && foreign->at_us < legacy->at_us + REFUSED_US &&
+	       address_host(&foreign->from) == address_host(&legacy->from);
+}
+
 void
 drops_look(struct drops *drops, const struct driver *driver,
 	const struct key_history *history)
@@ -101,6 +115,8 @@ drops_look(struct drops *drops, const struct driver *driver,
 			note_foreign(drops, now, history);
 		stray->at_us = now_us;
 		stray->from = now->from;
+		if (why == SEAL_DROP_FOREIGN && is_foreign_refused(drops))
+			continue;
 		if (stray->told_us == 0 ||
 			now_us - stray->told_us >= TELL_INTERVAL_US) {
 			stray->told_us = now_us;
@@ -115,7 +131,9 @@ drops_fill(const struct drops *drops, struct strain *strain)
 {
 	for (int why = 0; why < SEAL_DROP_COUNT; why++)
 		strain->drops[DROP_OPEN + why] = drops->counts[why];
-	strain->other_key = drops->strays[SEAL_DROP_FOREIGN];
+	strain->other_key = is_foreign_refused(drops)
+				    ? (struct stray){0}
+				    : drops->strays[SEAL_DROP_FOREIGN];
 	strain->other_key_was_removed = drops->has_removed_key;
 	strain->open = drops->strays[SEAL_DROP_OPEN];
 	strain->legacy = drops->strays[SEAL_DROP_LEGACY];
