@@ -247,6 +247,22 @@ START_TEST(a_next_list_that_has_lost_its_votes_is_replaced)
 }
 END_TEST
 
+/* A round trip of 7 ms is neither near nor far, so the newcomers find no zone. */
+START_TEST(a_zone_that_is_not_measured_yet_moves_no_voter)
+{
+	struct path path = {.delay = delay_uniform(3500, 3500)};
+
+	world = world_new(&path, 1);
+	world->settings.zone = "~n0";
+	grow(world, 5);
+	world->settings.zone = "";
+	grow(world, 7);
+	world_run(world, 60 * SECOND_US);
+	for (size_t rank = 0; rank < 5; rank++)
+		ck_assert_uint_lt(find_voter(world, rank)->index, 5);
+}
+END_TEST
+
 START_TEST(voters_spread_over_zones)
 {
 	struct path path = scene_local();
@@ -534,6 +550,7 @@ main(void)
 		core, a_first_list_that_has_lost_its_votes_is_replaced, 0, 4);
 	tcase_add_loop_test(
 		core, a_next_list_that_has_lost_its_votes_is_replaced, 0, 4);
+	tcase_add_test(core, a_zone_that_is_not_measured_yet_moves_no_voter);
 	tcase_add_loop_test(core, voters_spread_over_zones, 0, 3);
 	tcase_add_test(core, hosts_without_storage_never_vote);
 	tcase_add_test(core, blocked_tcp_does_not_keep_the_voters_frozen);

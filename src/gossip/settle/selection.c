@@ -4,6 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "gossip/membership/distance.h"
 #include "gossip/membership/members.h"
 #include "gossip/settle/voters.h"
 #include "gossip/types.h"
@@ -27,10 +28,24 @@ count_in_zone(const struct survey *survey, const struct voter_list *list, uint64
 	return count;
 }
 
+/* While zones are being measured, a member without one may yet join that of a voter. */
+static bool
+is_unplaced(const struct survey *survey, const struct voter_list *list,
+	const struct member *member)
+{
+	if (member->zone[0] != '\0' || member_is_far(member))
+		return false;
+	for (size_t i = 0; i < list->count; i++)
+		if (members_find(members_of(survey), list->voters[i].member)->zone[0] ==
+			ZONE_MEASURED)
+			return true;
+	return false;
+}
+
 /* Returns the best member that is not in the list, or NULL: one from the zone with the
  * fewest voters, and then the nearest. */
 static const struct member *
-find_spare(const struct survey *survey, const struct voter_list *list)
+find_spare(const struct survey *survey, const struct voter_list *list, bool is_for_zone)
 {
 	const struct members *members = members_of(survey);
 	const struct member *best = NULL;
@@ -46,6 +61,7 @@ find_spare(const struct survey *survey, const struct voter_list *list)
 
 		if (member->state != MEMBER_ALIVE || member->by_streams ||
 			member->no_streams ||
+			(is_for_zone && is_unplaced(survey, list, member)) ||
 			voter_list_find(list, member->short_id) != NULL ||
 			survey_look(survey, member).candidacy != CANDIDACY_READY)
 			continue;
@@ -103,7 +119,7 @@ sort_out(const struct survey *survey, struct voter_list *present,
 static void
 spread(const struct survey *survey, struct voter_list *next)
 {
-	const struct member *spare = find_spare(survey, next);
+	const struct member *spare = find_spare(survey, next, true);
 
 	for (size_t i = next->count; spare != NULL && i-- > 0;) {
 		const struct member *member =
@@ -146,7 +162,8 @@ selection_propose(const struct survey *survey, enum selection_level level,
 		    (level == SELECTION_SHRINK ? 0 : absent.count);
 	if (level == SELECTION_FILL && count_min == WIRE_VOTER_COUNT_MAX)
 		count_max = next.count;
-	while (next.count < count_max && (spare = find_spare(survey, &next)) != NULL)
+	while (next.count < count_max &&
+		(spare = find_spare(survey, &next, false)) != NULL)
 		next.voters[next.count++] = entry_of(survey, spare);
 	for (size_t i = 0; i < declining.count && next.count < count_min; i++)
 		next.voters[next.count++] = declining.voters[i];
