@@ -30,7 +30,7 @@ contradicts(const struct probes *probes, const struct hearsay *hearsay,
 	if (!readiness_is_synced(probes->readiness))
 		return false;
 	return hearsay->view->deleted ||
-	       (hearsay->info->claim == CLAIM_DEAD &&
+	       (hearsay->info->claim != CLAIM_ALIVE &&
 		       hearsay->info->start == subject->start);
 }
 
@@ -66,6 +66,17 @@ is_credible(const struct probes *probes, const struct hearsay *hearsay,
 	return mass_failure_is_shared(probes) && now_us < sender->credible_until_us;
 }
 
+/* An instance that has left can run again from a snapshot of its memory. Only a host
+ * that was away meanwhile still has the old record. */
+static bool
+is_credible_leave(const struct hearsay *hearsay, const struct member *subject,
+	const struct member *sender, uint64_t now_us)
+{
+	return !hearsay->view->deleted && hearsay->info->claim == CLAIM_LEFT &&
+	       (hearsay->is_broadcast || sender == subject ||
+		       has_stayed_alive(sender, now_us));
+}
+
 bool
 hearsay_challenge(struct probes *probes, const struct hearsay *hearsay, uint64_t now_us)
 {
@@ -74,7 +85,8 @@ hearsay_challenge(struct probes *probes, const struct hearsay *hearsay, uint64_t
 	const struct member *sender = members_find(probes->members, hearsay->sender);
 	enum probe_kind kind = PROBE_DOUBT;
 
-	if (!contradicts(probes, hearsay, subject))
+	if (!contradicts(probes, hearsay, subject) ||
+		is_credible_leave(hearsay, subject, sender, now_us))
 		return false;
 	if (!hearsay->view->deleted && has_stayed_alive(sender, now_us)) {
 		if (hearsay->is_broadcast && !was_just_heard(probes, subject, now_us) &&

@@ -68,6 +68,23 @@ START_TEST(a_sender_is_doubted_for_five_seconds_after_its_return)
 }
 END_TEST
 
+START_TEST(a_leave_is_doubted_only_in_the_state_of_a_returning_sender)
+{
+	hear((struct word){.about = 4, .claim = CLAIM_LEFT, .is_read = true});
+	ck_assert_int_eq(state_of(4), MEMBER_LEFT);
+	bench_bury(&bench, 6, MEMBER_DEAD);
+	hear_alive(6);
+	hear((struct word){.about = 3, .claim = CLAIM_LEFT});
+	ck_assert_int_eq(state_of(3), MEMBER_LEFT);
+	hear((struct word){.about = 2, .claim = CLAIM_LEFT, .is_read = true});
+	ck_assert_int_eq(state_of(2), MEMBER_ALIVE);
+	ck_assert_int_eq(told(2).claim, CLAIM_LEFT);
+	pass_ms(510);
+	hear((struct word){.about = 2, .claim = CLAIM_LEFT, .is_read = true});
+	ck_assert_int_eq(state_of(2), MEMBER_LEFT);
+}
+END_TEST
+
 START_TEST(a_node_that_is_not_synced_stores_every_death)
 {
 	bench.node->readiness.state = READINESS_INITIALIZED;
@@ -236,6 +253,8 @@ main(void)
 	tcase_add_test(tcase, a_death_from_anti_entropy_goes_only_to_its_subject);
 	tcase_add_test(tcase, a_doubtful_death_that_is_true_is_stored_in_the_end);
 	tcase_add_test(tcase, a_sender_is_doubted_for_five_seconds_after_its_return);
+	tcase_add_test(
+		tcase, a_leave_is_doubted_only_in_the_state_of_a_returning_sender);
 	tcase_add_test(tcase, a_node_that_is_not_synced_stores_every_death);
 	tcase_add_test(tcase, the_death_of_a_member_that_was_just_heard_is_checked);
 	tcase_add_test(tcase,
