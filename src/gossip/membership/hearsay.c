@@ -42,14 +42,12 @@ has_stayed_alive(const struct member *sender, uint64_t now_us)
 		       now_us - sender->returned_us >= RETURNING_US);
 }
 
-/* A member that has crashed is silent for longer before anybody declares it dead. In a
- * large cluster few nodes know that, and their doubt would only make a lossy member
- * flap faster. */
+/* A member that has crashed is silent for longer before anybody declares it dead. */
 static bool
 was_just_heard(
 	const struct probes *probes, const struct member *subject, uint64_t now_us)
 {
-	return !mass_failure_is_shared(probes) && subject->heard_us != 0 &&
+	return subject->heard_us != 0 &&
 	       now_us - subject->heard_us < probes->settings->suspicion_min_us;
 }
 
@@ -58,12 +56,17 @@ was_just_heard(
  * shows that the sender is on this side. */
 static bool
 is_credible(const struct probes *probes, const struct hearsay *hearsay,
-	const struct member *sender, uint64_t now_us)
+	const struct member *subject, const struct member *sender, uint64_t now_us)
 {
+	bool is_silent = !was_just_heard(probes, subject, now_us);
+
+	/* In a large cluster, few nodes have just heard a lossy member. Their doubt
+	 * would only make it flap faster. */
 	if ((hearsay->view->life_ms & DEATH_TTL_UNCERTAIN) == 0 &&
 		!mass_failure_is_likely(probes, now_us))
-		return true;
-	return mass_failure_is_shared(probes) && now_us < sender->credible_until_us;
+		return is_silent || mass_failure_is_shared(probes);
+	return is_silent && mass_failure_is_large(probes) &&
+	       now_us < sender->credible_until_us;
 }
 
 /* An instance that has left can run again from a snapshot of its memory. Only a host
@@ -89,8 +92,8 @@ hearsay_challenge(struct probes *probes, const struct hearsay *hearsay, uint64_t
 		is_credible_leave(hearsay, subject, sender, now_us))
 		return false;
 	if (!hearsay->view->deleted && has_stayed_alive(sender, now_us)) {
-		if (hearsay->is_broadcast && !was_just_heard(probes, subject, now_us) &&
-			is_credible(probes, hearsay, sender, now_us))
+		if (hearsay->is_broadcast &&
+			is_credible(probes, hearsay, subject, sender, now_us))
 			return false;
 		if (hearsay->is_broadcast || mass_failure_is_likely(probes, now_us))
 			kind = PROBE_CHECK;

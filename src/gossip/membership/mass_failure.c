@@ -10,6 +10,9 @@
 #define SILENT_COUNT_MAX 64
 #define SILENT_COUNT_SHARED 3
 
+/* So many members must be gone for a failure to be large. */
+#define LARGE_COUNT 8
+
 static size_t
 suspect_count(const struct probes *probes)
 {
@@ -76,6 +79,13 @@ bool
 mass_failure_is_shared(const struct probes *probes)
 {
 	return probes->live_count_before > probes->settings->direct_count_max;
+}
+
+bool
+mass_failure_is_large(const struct probes *probes)
+{
+	return mass_failure_is_shared(probes) &&
+	       probes->members->live_count + LARGE_COUNT <= probes->live_count_before;
 }
 
 /* A node with poor health has probably missed their responses, so it follows fewer. */

@@ -27,6 +27,10 @@ bool mass_failure_is_searching(const struct probes *probes, uint64_t now_us);
  * work. */
 bool mass_failure_is_shared(const struct probes *probes);
 
+/* Returns whether this node has also lost many of them. One that reaches both sides of
+ * a partition has not. */
+bool mass_failure_is_large(const struct probes *probes);
+
 /* Returns whether another silent relay of this probe may be probed. */
 bool mass_failure_may_follow(const struct probes *probes, const struct probe *probe);
 

@@ -168,21 +168,28 @@ START_TEST(a_refutation_through_others_voids_the_check)
 }
 END_TEST
 
-START_TEST(only_a_large_cluster_believes_a_sender_that_was_right)
+START_TEST(only_a_large_failure_makes_a_sender_credible_that_was_right)
 {
 	struct settings settings = sample_settings(1);
-	bool is_large = _i == 1;
+	bool is_large_cluster = _i % 2 == 1;
+	unsigned death_count = _i < 2 ? 7 : 8;
 
-	settings.direct_count_max = is_large ? 3 : 32;
+	settings.direct_count_max = is_large_cluster ? 3 : 32;
 	tear_down();
 	set_up_with(&settings);
 	/* Departed members do not make a cluster large. */
 	for (unsigned number = 7; number <= 40; number++)
-		hear((struct word){.about = number, .claim = CLAIM_LEFT});
-	hear_uncertain_death(2);
+		hear((struct word){.about = number,
+			.claim = number < 15 ? CLAIM_ALIVE : CLAIM_LEFT});
+	for (unsigned i = 0; i < death_count; i++)
+		hear_uncertain_death(7 + i);
 	pass_ms(100);
 	hear_uncertain_death(3);
-	ck_assert_int_eq(state_of(3), is_large ? MEMBER_DEAD : MEMBER_ALIVE);
+	ck_assert_int_eq(state_of(3),
+		is_large_cluster && death_count == 8 ? MEMBER_DEAD : MEMBER_ALIVE);
+	bench_tell(&bench, 4, &(struct message){.type = MESSAGE_PRUNE});
+	hear_uncertain_death(4);
+	ck_assert_int_eq(state_of(4), MEMBER_ALIVE);
 }
 END_TEST
 
@@ -265,8 +272,8 @@ main(void)
 	tcase_add_test(
 		tcase, an_uncertain_death_is_checked_briefly_and_stays_uncertain);
 	tcase_add_test(tcase, a_refutation_through_others_voids_the_check);
-	tcase_add_loop_test(
-		tcase, only_a_large_cluster_believes_a_sender_that_was_right, 0, 2);
+	tcase_add_loop_test(tcase,
+		only_a_large_failure_makes_a_sender_credible_that_was_right, 0, 4);
 	tcase_add_loop_test(
 		tcase, a_death_is_uncertain_if_a_quarter_of_the_relays_is_silent, 0, 2);
 	tcase_add_test(
