@@ -94,6 +94,8 @@ suspect(struct roster *roster, struct member *member, uint64_t accuser, struct n
 	assert(member->suspicion != NULL);
 	if (member->state == MEMBER_SUSPECT)
 		return;
+	member->suspicion->began_joining =
+		!readiness_is_initialized(roster->probes->readiness);
 	member_set_state(roster->members, member, MEMBER_SUSPECT);
 	overlay_remove(roster->overlay, member);
 	if (!member->by_streams)
@@ -260,16 +262,14 @@ overloaded_timeout_us(const struct roster *roster)
 	return min_us + min_us * roster->probes->health.score / 4;
 }
 
-/* Returns until when a suspect may be silent only because of its distance or load. To a
- * joining node all members are new, and its seed may be busy with many others. */
+/* Returns until when a suspect may be silent only because of its distance or load. A
+ * joining node may be one of many, which keep a few members busy for seconds. */
 static uint64_t
-unmeasured_until_us(const struct roster *roster, const struct member *member)
+excused_until_us(const struct member *member)
 {
-	if (member->rtt_us != 0)
-		return 0;
-	if (!readiness_is_initialized(roster->probes->readiness) && !member->told_dead)
+	if (member->suspicion->began_joining && !member->told_dead)
 		return member->suspicion->start_us + NEWCOMER_US;
-	return member_is_new_until_us(member);
+	return member->rtt_us == 0 ? member_is_new_until_us(member) : 0;
 }
 
 /* On a slow link, two verifications take longer than the suspicion timeout. */
@@ -280,7 +280,7 @@ earliest_death_us(
 	uint64_t verify_us = probes_verify_time_us(roster->probes, member, now_us);
 	uint64_t earliest_us = member->suspicion->start_us +
 			       2 * (verify_us - roster->settings->probe_timeout_us);
-	uint64_t silent_us = unmeasured_until_us(roster, member);
+	uint64_t silent_us = excused_until_us(member);
 	uint64_t unconfirmed_us = suspicions_unconfirmed_until_us(
 		roster->suspicions, roster->members, member);
 

@@ -22,6 +22,7 @@ struct suspicion {
 	struct timer timer;
 	struct member *member;
 	uint64_t start_us;
+	bool began_joining;   /* this node was not initialized then */
 	uint64_t verified_us; /* when others were asked last, 0 = never */
 	uint64_t accusers[CONFIRMATION_COUNT + 1];
 	size_t accuser_count;

@@ -221,12 +221,14 @@ START_TEST(a_death_is_uncertain_if_a_quarter_of_the_relays_is_silent)
 }
 END_TEST
 
-START_TEST(a_joining_node_gives_an_unmeasured_member_more_time)
+START_TEST(a_suspicion_that_began_while_joining_lasts_longer)
 {
-	struct message nack = suspect();
+	struct message nack;
 
+	bench_member(&bench, 2)->rtt_us = MS_US;
 	bench.node->readiness.state = READINESS_UNINITIALIZED;
-	bench.node->readiness.knows_cluster = true;
+	nack = suspect();
+	bench.node->readiness.state = READINESS_SYNCED;
 	for (unsigned relay = 3; relay <= 6; relay++)
 		bench_tell(&bench, relay, &nack);
 	pass_ms(11900);
@@ -278,6 +280,6 @@ main(void)
 		tcase, a_death_is_uncertain_if_a_quarter_of_the_relays_is_silent, 0, 2);
 	tcase_add_test(
 		tcase, a_late_nack_confirms_only_the_suspicion_that_it_belongs_to);
-	tcase_add_test(tcase, a_joining_node_gives_an_unmeasured_member_more_time);
+	tcase_add_test(tcase, a_suspicion_that_began_while_joining_lasts_longer);
 	return run_suite(suite);
 }
