@@ -132,6 +132,22 @@ START_TEST(only_a_partition_excuses_the_bootstrap_of_a_recreated_seed)
 }
 END_TEST
 
+/* In the second case the others were initialized one microsecond earlier. */
+START_TEST(hosts_that_are_initialized_in_the_same_instant_are_no_cluster_yet)
+{
+	for (size_t i = 1; i < HOST_COUNT; i++)
+		check.hosts[i].uninitialized_us = world->network.now_us - (uint64_t)_i;
+	recreate_first();
+	expect_no_fault();
+	first->side = 1;
+	world_run(world, INIT_CHECK_ALONE_US);
+	if (_i == 0)
+		expect_no_fault();
+	else
+		expect_fault("n0 has bootstrapped despite a healthy cluster");
+}
+END_TEST
+
 START_TEST(a_new_state_that_does_not_sync_is_reported)
 {
 	struct host *host = world->hosts[1];
@@ -241,6 +257,9 @@ main(void)
 	tcase_add_test(tcase, a_recreated_seed_joins_a_healthy_cluster);
 	tcase_add_loop_test(tcase,
 		only_a_partition_excuses_the_bootstrap_of_a_recreated_seed, 0, 2);
+	tcase_add_loop_test(tcase,
+		hosts_that_are_initialized_in_the_same_instant_are_no_cluster_yet, 0,
+		2);
 	tcase_add_test(tcase, a_new_state_that_does_not_sync_is_reported);
 	tcase_add_loop_test(
 		tcase, a_survivor_that_does_not_become_synced_is_reported, 0, 2);
