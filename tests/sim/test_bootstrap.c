@@ -118,6 +118,19 @@ START_TEST(its_own_seed_bootstraps_after_five_seconds)
 }
 END_TEST
 
+START_TEST(a_crash_before_the_bootstrap_is_detected_as_quickly_as_later)
+{
+	begin(_i, 3);
+	for (int i = 0; i < 3; i++)
+		world_add(world);
+	world_run(world, 2 * SECOND_US);
+	ck_assert(world_knows_all(world, NULL));
+	ck_assert(!scene_status(world, 0).initialized);
+	host_crash(world->hosts[2]);
+	ck_assert(world_run_until(world, world_knows_all, NULL, 3 * SECOND_US));
+}
+END_TEST
+
 START_TEST(with_a_new_key_it_does_not_wait)
 {
 	begin(_i, 1);
@@ -362,6 +375,7 @@ main(void)
 {
 	const TTest *const tests[] = {
 		its_own_seed_bootstraps_after_five_seconds,
+		a_crash_before_the_bootstrap_is_detected_as_quickly_as_later,
 		with_a_new_key_it_does_not_wait,
 		silent_seeds_may_be_the_cluster,
 		hosts_that_never_bootstrap_follow_the_operator,

@@ -262,12 +262,23 @@ overloaded_timeout_us(const struct roster *roster)
 	return min_us + min_us * roster->probes->health.score / 4;
 }
 
-/* Returns until when a suspect may be silent only because of its distance or load. A
- * joining node may be one of many, which keep a few members busy for seconds. */
-static uint64_t
-excused_until_us(const struct member *member)
+/* A node that joins a large cluster may be one of many, which keep a few members busy
+ * for seconds. In any cluster, all members are new to it. */
+static bool
+is_excused_by_join(const struct roster *roster, const struct member *member)
 {
-	if (member->suspicion->began_joining && !member->told_dead)
+	if (member->suspicion->began_joining &&
+		roster->members->live_count > roster->settings->direct_count_max)
+		return true;
+	return member->rtt_us == 0 &&
+	       !readiness_is_initialized(roster->probes->readiness);
+}
+
+/* Returns until when a suspect may be silent only because of its distance or load. */
+static uint64_t
+excused_until_us(const struct roster *roster, const struct member *member)
+{
+	if (!member->told_dead && is_excused_by_join(roster, member))
 		return member->suspicion->start_us + NEWCOMER_US;
 	return member->rtt_us == 0 ? member_is_new_until_us(member) : 0;
 }
@@ -280,7 +291,7 @@ earliest_death_us(
 	uint64_t verify_us = probes_verify_time_us(roster->probes, member, now_us);
 	uint64_t earliest_us = member->suspicion->start_us +
 			       2 * (verify_us - roster->settings->probe_timeout_us);
-	uint64_t silent_us = excused_until_us(member);
+	uint64_t silent_us = excused_until_us(roster, member);
 	uint64_t unconfirmed_us = suspicions_unconfirmed_until_us(
 		roster->suspicions, roster->members, member);
 

@@ -221,7 +221,28 @@ START_TEST(a_death_is_uncertain_if_a_quarter_of_the_relays_is_silent)
 }
 END_TEST
 
-START_TEST(a_suspicion_that_began_while_joining_lasts_longer)
+static void
+expect_long_suspicion(const struct message *nack)
+{
+	for (unsigned relay = 3; relay <= 6; relay++)
+		bench_tell(&bench, relay, nack);
+	pass_ms(11900);
+	ck_assert_int_eq(state_of(2), MEMBER_SUSPECT);
+	pass_ms(200);
+	ck_assert_int_eq(state_of(2), MEMBER_DEAD);
+}
+
+START_TEST(a_joining_node_gives_an_unmeasured_member_more_time)
+{
+	struct message nack = suspect();
+
+	bench.node->readiness.state = READINESS_UNINITIALIZED;
+	bench.node->readiness.knows_cluster = true;
+	expect_long_suspicion(&nack);
+}
+END_TEST
+
+START_TEST(a_suspicion_that_began_while_joining_a_large_cluster_lasts_longer)
 {
 	struct message nack;
 
@@ -229,12 +250,9 @@ START_TEST(a_suspicion_that_began_while_joining_lasts_longer)
 	bench.node->readiness.state = READINESS_UNINITIALIZED;
 	nack = suspect();
 	bench.node->readiness.state = READINESS_SYNCED;
-	for (unsigned relay = 3; relay <= 6; relay++)
-		bench_tell(&bench, relay, &nack);
-	pass_ms(11900);
-	ck_assert_int_eq(state_of(2), MEMBER_SUSPECT);
-	pass_ms(200);
-	ck_assert_int_eq(state_of(2), MEMBER_DEAD);
+	/* The cluster stays large while the silent members of the bench die. */
+	bench.node->settings.direct_count_max = 1;
+	expect_long_suspicion(&nack);
 }
 END_TEST
 
@@ -280,6 +298,8 @@ main(void)
 		tcase, a_death_is_uncertain_if_a_quarter_of_the_relays_is_silent, 0, 2);
 	tcase_add_test(
 		tcase, a_late_nack_confirms_only_the_suspicion_that_it_belongs_to);
-	tcase_add_test(tcase, a_suspicion_that_began_while_joining_lasts_longer);
+	tcase_add_test(tcase, a_joining_node_gives_an_unmeasured_member_more_time);
+	tcase_add_test(tcase,
+		a_suspicion_that_began_while_joining_a_large_cluster_lasts_longer);
 	return run_suite(suite);
 }
