@@ -53,8 +53,11 @@ view_end(const struct node *node, const struct member *member, struct member_vie
 	struct record_view end;
 
 	assert(!member_is_live(member));
-	if (record == NULL)
+	/* It has expired, and the member is about to be removed. */
+	if (record == NULL) {
+		view->gone_ms = node->settings.forget_after_ms;
 		return;
+	}
 	end = record_view(&node->store, record);
 	view->gone_ms = end.life_ms - end.left_ms;
 	/* Others may have told any lifetime. */

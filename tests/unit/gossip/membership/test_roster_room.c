@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <stdio.h>
 
+#include "gossip/node_parts.h"
 #include "lan.h"
 #include "run.h"
 #include "sample.h"
@@ -206,6 +207,26 @@ START_TEST(it_is_known_since_when_somebody_is_gone)
 }
 END_TEST
 
+/* Its record expires shortly before the member is removed. */
+START_TEST(the_time_since_a_death_never_shrinks)
+{
+	uint64_t gone_ms = 0;
+
+	for (unsigned i = 1; i <= 3; i++) {
+		start(i, 3);
+		lan.nodes[i]->settings.forget_after_ms = 10250;
+	}
+	lan_run_ms(&lan, 1000);
+	lan_kill(&lan, 3);
+	while (lan_state(&lan, 2, 3) != MEMBER_STATE_COUNT) {
+		ck_assert_uint_ge(view_of(2, 3).gone_ms, gone_ms);
+		gone_ms = view_of(2, 3).gone_ms;
+		lan_run_ms(&lan, 10);
+	}
+	ck_assert_uint_eq(gone_ms, 10250);
+}
+END_TEST
+
 /* --- places --- */
 
 START_TEST(the_dead_make_room)
@@ -332,6 +353,7 @@ main(void)
 	tcase_add_test(forgetting, of_one_name_all_who_are_dead_are_forgotten);
 	tcase_add_test(forgetting, an_id_names_one_member);
 	tcase_add_test(forgetting, it_is_known_since_when_somebody_is_gone);
+	tcase_add_test(forgetting, the_time_since_a_death_never_shrinks);
 	tcase_add_checked_fixture(places, set_up, tear_down);
 	tcase_add_test(places, the_dead_make_room);
 	tcase_add_test(places, that_there_is_no_room_is_told_on_both_sides);
