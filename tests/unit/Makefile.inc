@@ -53,6 +53,9 @@ UNIT_TESTS = \
 	%D%/gossip/sync/test_stream_sync_model %D%/gossip/sync/test_synced \
 	%D%/gossip/sync/test_pull %D%/gossip/sync/test_transfer %D%/gossip/sync/test_tunnel \
 	%D%/gossip/settle/test_promises %D%/gossip/settle/test_settling \
+	%D%/gossip/settle/test_acceptor %D%/gossip/settle/test_change \
+	%D%/gossip/settle/test_change_copy %D%/gossip/settle/test_freeze \
+	%D%/gossip/settle/test_leases %D%/gossip/settle/test_locks %D%/gossip/settle/test_proposer \
 	%D%/gossip/test_data_mix %D%/gossip/test_data_model %D%/gossip/test_data_rules \
 	%D%/gossip/test_ephemeral %D%/gossip/test_feature_levels %D%/gossip/test_hostile \
 	%D%/gossip/test_invented %D%/gossip/test_node %D%/gossip/test_outbox \
@@ -126,6 +129,7 @@ check_LIBRARIES = %D%/libsupport.a
 	%D%/control/one_world.c %D%/control/one_world.h %D%/gossip/victim.c %D%/gossip/victim.h \
 	%D%/gossip/membership/view.c %D%/gossip/membership/view.h \
 	%D%/gossip/settle/five.c %D%/gossip/settle/five.h \
+	%D%/gossip/settle/lone.c %D%/gossip/settle/lone.h \
 	%D%/gossip/state/disk_rows_bench.c %D%/gossip/state/disk_rows_bench.h \
 	%D%/net/tcp_side.c %D%/net/tcp_side.h %D%/storage/faulty_disk.c %D%/storage/faulty_disk.h
 

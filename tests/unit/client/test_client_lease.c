@@ -75,6 +75,18 @@ START_TEST(the_deadline_is_polled_after_each_renewal)
 }
 END_TEST
 
+START_TEST(a_late_response_counts_from_its_request)
+{
+	begin_locked(ANSWERS(LEASE(1, "1", 15000), LEASE(2, "1", 15000)));
+	skip(1100);
+	ck_assert_int_eq(rumor->id, 2);
+	skip(1000);
+	process_until_answered(2);
+	ck_assert_uint_le(rumor_lock_remaining_ms(rumor, id), 14000);
+	end();
+}
+END_TEST
+
 START_TEST(a_hung_daemon_loses_the_lock_with_its_grace_period_left)
 {
 	begin_locked(ANSWERS(LEASE(1, "1", 15000), SILENCE));
@@ -307,6 +319,7 @@ main(void)
 	tcase_add_checked_fixture(tcase, set_up_watches, tear_down);
 	tcase_set_timeout(tcase, 20);
 	tcase_add_test(tcase, the_deadline_is_polled_after_each_renewal);
+	tcase_add_test(tcase, a_late_response_counts_from_its_request);
 	tcase_add_test(tcase, a_hung_daemon_loses_the_lock_with_its_grace_period_left);
 	tcase_add_test(
 		tcase, a_lock_that_was_declared_lost_is_released_after_its_deadline);

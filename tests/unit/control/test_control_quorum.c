@@ -190,7 +190,7 @@ END_TEST
 
 /* Forgets the last of three voters, which has no member record. */
 static int
-begin_forget(void)
+begin_forget(bool is_safe)
 {
 	json_t *status;
 	const json_t *voters;
@@ -203,18 +203,19 @@ begin_forget(void)
 	voters = json_object_get(json_object_get(status, "quorum"), "voters");
 	snprintf(line, sizeof(line),
 		"{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"member.forget\",\"params\":"
-		"{\"node\":\"%s\"}}\n",
-		text_at(json_array_get(voters, 2), "id"));
+		"{\"node\":\"%s\"%s}}\n",
+		text_at(json_array_get(voters, 2), "id"),
+		is_safe ? ",\"safe\":true" : "");
 	json_decref(status);
 	fd = world_begin(&world, line);
-	pass_ms(3999);
+	pass_ms(is_safe ? 1 : 3999);
 	ck_assert(!world_has_answer(&world, fd));
 	return fd;
 }
 
 START_TEST(an_override_succeeds_with_its_new_list)
 {
-	int fd = begin_forget();
+	int fd = begin_forget(false);
 	const json_t *result;
 	json_t *answer;
 
@@ -231,7 +232,7 @@ END_TEST
 
 START_TEST(an_override_without_a_new_list_times_out)
 {
-	int fd = begin_forget();
+	int fd = begin_forget(false);
 	json_t *answer;
 
 	pass_ms(1);
@@ -249,12 +250,30 @@ START_TEST(dropping_a_voter_with_a_quorum_is_no_override)
 	int fd;
 
 	sample_join(world.node, 3, world.now);
-	fd = begin_forget();
+	fd = begin_forget(false);
 	pass_ms(1);
 	answer = world_hear(&world, fd);
 	result = json_object_get(answer, "result");
 	ck_assert_ptr_null(json_object_get(result, "overridden"));
 	ck_assert_ptr_nonnull(strstr(text_at(result, "warning"), "still counts"));
+	json_decref(answer);
+	close(fd);
+}
+END_TEST
+
+/* In the second run, failure detection still sees a majority. */
+START_TEST(a_safe_forget_needs_the_response_of_a_quorum)
+{
+	json_t *answer;
+	int fd;
+
+	if (_i == 1)
+		sample_join(world.node, 3, world.now);
+	fd = begin_forget(true);
+	pass_ms(4000);
+	answer = world_hear(&world, fd);
+	check_error(answer, 4, "unsettled");
+	ck_assert(!leader_is_overriding(&world.node->quorum.leader));
 	json_decref(answer);
 	close(fd);
 }
@@ -278,5 +297,7 @@ main(void)
 	tcase_add_test(methods, an_override_succeeds_with_its_new_list);
 	tcase_add_test(methods, an_override_without_a_new_list_times_out);
 	tcase_add_test(methods, dropping_a_voter_with_a_quorum_is_no_override);
+	tcase_add_loop_test(
+		methods, a_safe_forget_needs_the_response_of_a_quorum, 0, 2);
 	return run_suite(suite);
 }

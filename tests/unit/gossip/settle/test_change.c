@@ -1,0 +1,333 @@
+/* SPDX-License-Identifier: MIT */
+/* The coordinator of a voter change, and when a list is replaced. */
+#include <check.h>
+
+#include "format/lease_terms.h"
+#include "gossip/settle/freeze.h"
+#include "lone.h"
+#include "run.h"
+#include "sample.h"
+
+#define OLDER_LINEAGE (LONE_LINEAGE - 1)
+
+static void
+begin(enum change_kind kind, struct voter_list next)
+{
+	change_begin(&lone.node->quorum.leader.change, kind, &next, 1, 0);
+	lone_run_ms(1);
+}
+
+static void
+begin_234_to_567(void)
+{
+	lone_set_voters("234");
+	begin(CHANGE_KIND_NORMAL, lone_list(0, 0, "567"));
+}
+
+static bool
+is_asked(unsigned member, enum change_step step)
+{
+	return lone.changes[member][step].type != 0;
+}
+
+/* Returns the response of a member with the same state, which has done as it was asked.
+ */
+static struct message
+response_of(unsigned from, enum change_step step)
+{
+	ck_assert_msg(
+		is_asked(from, step), "n%u was not asked for step %d", from, step);
+	return (struct message){
+		.type = MESSAGE_CHANGED,
+		.change = {.step = step,
+			.ballot = lone.changes[from][step].change.ballot,
+			.is_vote = true,
+			.fingerprint = freeze_fingerprint(&lone.node->quorum.voters)},
+	};
+}
+
+static void
+complete(const char *members, enum change_step step)
+{
+	for (; *members != '\0'; members++) {
+		unsigned from = (unsigned)(*members - '0');
+
+		lone_tell(from, response_of(from, step));
+	}
+}
+
+static void
+copy(const char *sources, const char *targets)
+{
+	complete(targets, CHANGE_FETCH);
+	complete(sources, CHANGE_READ);
+	complete(targets, CHANGE_WRITE);
+}
+
+static void
+freeze_having_accepted(unsigned from, unsigned ballot, struct voter_list accepted)
+{
+	struct message response = response_of(from, CHANGE_FREEZE);
+
+	response.change.stamp = ballot;
+	response.change.next = accepted;
+	lone_tell(from, response);
+}
+
+/* --- majorities --- */
+
+static void
+expect_majority_of_targets(void)
+{
+	complete("55", CHANGE_FETCH);
+	ck_assert(!is_asked(2, CHANGE_READ));
+	complete("6", CHANGE_FETCH);
+	complete("23", CHANGE_READ);
+	complete("55", CHANGE_WRITE);
+	ck_assert(!is_asked(2, CHANGE_ACCEPT));
+	complete("6", CHANGE_WRITE);
+	ck_assert(is_asked(2, CHANGE_ACCEPT));
+}
+
+START_TEST(the_copy_comes_from_an_old_majority)
+{
+	begin_234_to_567();
+	complete("22", CHANGE_FREEZE);
+	ck_assert(!is_asked(5, CHANGE_FETCH));
+	complete("3", CHANGE_FREEZE);
+	complete("56", CHANGE_FETCH);
+	complete("22", CHANGE_READ);
+	ck_assert(!is_asked(5, CHANGE_WRITE));
+	complete("3", CHANGE_READ);
+	ck_assert(is_asked(5, CHANGE_WRITE));
+}
+END_TEST
+
+START_TEST(the_copy_goes_to_a_new_majority)
+{
+	begin_234_to_567();
+	complete("23", CHANGE_FREEZE);
+	expect_majority_of_targets();
+}
+END_TEST
+
+START_TEST(a_list_is_decided_when_a_majority_has_accepted)
+{
+	begin_234_to_567();
+	complete("23", CHANGE_FREEZE);
+	copy("23", "56");
+	complete("22", CHANGE_ACCEPT);
+	ck_assert_uint_eq(lone_list_id().epoch, 1);
+	complete("3", CHANGE_ACCEPT);
+	ck_assert_uint_eq(lone_list_id().epoch, 2);
+}
+END_TEST
+
+START_TEST(only_an_acceptance_of_this_ballot_counts)
+{
+	struct message response;
+
+	begin_234_to_567();
+	complete("23", CHANGE_FREEZE);
+	copy("23", "56");
+	complete("2", CHANGE_ACCEPT);
+	response = response_of(3, CHANGE_ACCEPT);
+	if (_i == 0)
+		response.change.ballot--;
+	else
+		response.change.result = CHANGE_REJECTED;
+	lone_tell(3, response);
+	ck_assert_uint_eq(lone_list_id().epoch, 1);
+}
+END_TEST
+
+START_TEST(a_voter_that_freezes_too_late_is_not_a_source)
+{
+	begin_234_to_567();
+	complete("234", CHANGE_FREEZE);
+	copy("23", "56");
+	ck_assert(is_asked(3, CHANGE_ACCEPT));
+	ck_assert(!is_asked(4, CHANGE_READ));
+	ck_assert(!is_asked(4, CHANGE_ACCEPT));
+}
+END_TEST
+
+START_TEST(a_void_voter_is_not_a_source)
+{
+	struct message response;
+
+	begin_234_to_567();
+	response = response_of(2, CHANGE_FREEZE);
+	response.change.is_vote = false;
+	lone_tell(2, response);
+	complete("3", CHANGE_FREEZE);
+	ck_assert(!is_asked(5, CHANGE_FETCH));
+	complete("4", CHANGE_FREEZE);
+	ck_assert(is_asked(5, CHANGE_FETCH));
+}
+END_TEST
+
+START_TEST(the_promise_and_the_leases_of_a_source_are_passed_on)
+{
+	const struct message *passed = &lone.changes[5][CHANGE_WRITE];
+	struct message response;
+
+	begin_234_to_567();
+	complete("23", CHANGE_FREEZE);
+	complete("56", CHANGE_FETCH);
+	response = response_of(2, CHANGE_READ);
+	response.change.stamp = lone_ballot(30);
+	response.change.page = (struct lease_page){
+		.count = 2, .leases = {lone_lease(4, 10), lone_lease(5, 20)}};
+	lone_tell(2, response);
+	complete("3", CHANGE_READ);
+	ck_assert_uint_eq(passed->change.stamp, lone_ballot(30));
+	ck_assert_uint_eq(passed->change.page.count, 2);
+}
+END_TEST
+
+/* --- recovery --- */
+
+START_TEST(the_highest_accepted_list_is_proposed_again)
+{
+	begin_234_to_567();
+	freeze_having_accepted(2, 2, lone_list(LONE_LINEAGE, 2, "5"));
+	freeze_having_accepted(3, _i == 0 ? 1 : 3, lone_list(LONE_LINEAGE, 2, "6"));
+	ck_assert_int_eq(is_asked(5, CHANGE_FETCH), _i == 0);
+	ck_assert_int_eq(is_asked(6, CHANGE_FETCH), _i == 1);
+}
+END_TEST
+
+START_TEST(an_accepted_list_gets_a_new_copy)
+{
+	begin_234_to_567();
+	freeze_having_accepted(2, 1, lone_list(LONE_LINEAGE, 2, "567"));
+	complete("3", CHANGE_FREEZE);
+	expect_majority_of_targets();
+}
+END_TEST
+
+/* --- forced changes --- */
+
+START_TEST(a_forced_list_waits_for_the_longest_lease)
+{
+	lone_set_voters("213");
+	begin(_i == 0 ? CHANGE_KIND_OVERRIDE : CHANGE_KIND_REPAIR,
+		lone_list(0, 0, "1"));
+	ck_assert_uint_ne(lone_list_id().lineage, LONE_LINEAGE);
+	lone.ms += LOCK_LIFE_MS - 2;
+	ck_assert_int_eq(lone_ask(4, SETTLE_LOCK, LOCK_LIFE_MS), PROMISE_REFUSED);
+	lone.ms++;
+	ck_assert_int_eq(lone_ask(4, SETTLE_LOCK, LOCK_LIFE_MS), PROMISE_GIVEN);
+}
+END_TEST
+
+START_TEST(a_forced_list_rejects_earlier_ballots)
+{
+	lone_set_voters("213");
+	lone_run_ms(20);
+	begin(CHANGE_KIND_OVERRIDE, lone_list(0, 0, "1"));
+	ck_assert_int_eq(lone_ask(4, SETTLE_ASK, 10), PROMISE_LOW);
+	ck_assert_int_eq(lone_ask(4, SETTLE_ASK, 30), PROMISE_GIVEN);
+}
+END_TEST
+
+START_TEST(a_repair_waits_for_the_host_of_every_voter)
+{
+	struct voter_list list = lone_list(LONE_LINEAGE, 1, "128");
+
+	/* n1 and n2 have lost their votes, and n8 is absent. */
+	list.voters[0].vote++;
+	list.voters[1].vote++;
+	lone_report(2, list);
+	lone_run_ms(10);
+	lone_report(2, list);
+	lone_run_ms(5000);
+	ck_assert(!is_asked(2, CHANGE_FREEZE));
+	sample_join(lone.node, 8, at_ms(lone.ms));
+	lone_run_ms(1000);
+	complete("2", CHANGE_FREEZE);
+	ck_assert(!is_asked(2, CHANGE_FETCH));
+}
+END_TEST
+
+/* --- the first list --- */
+
+START_TEST(a_first_list_needs_all_members)
+{
+	begin(CHANGE_KIND_FIRST, lone_list(0, 0, "567"));
+	complete("234567", CHANGE_FREEZE);
+	complete("56", CHANGE_FETCH);
+	complete("23456", CHANGE_READ);
+	ck_assert(!is_asked(5, CHANGE_WRITE));
+	complete("7", CHANGE_READ);
+	complete("56", CHANGE_WRITE);
+	complete("23456", CHANGE_ACCEPT);
+	ck_assert_uint_eq(lone_list_id().epoch, 0);
+	complete("7", CHANGE_ACCEPT);
+	ck_assert_uint_eq(lone_list_id().epoch, 1);
+}
+END_TEST
+
+START_TEST(a_list_is_dropped_once_its_majority_has_another)
+{
+	lone_set_voters("213");
+	lone_report(2, lone_list(OLDER_LINEAGE, 1, "234"));
+	ck_assert_uint_eq(lone_list_id().lineage, LONE_LINEAGE);
+	lone_report(3, lone_list(OLDER_LINEAGE, 1, "234"));
+	ck_assert_uint_eq(lone_list_id().lineage, OLDER_LINEAGE);
+}
+END_TEST
+
+/* --- merges --- */
+
+START_TEST(the_younger_list_hands_over_to_a_majority_of_the_older)
+{
+	lone_set_voters("1234");
+	lone_report(5, lone_list(OLDER_LINEAGE, 1, "567"));
+	lone_run_ms(10);
+	ck_assert_uint_eq(lone_list_id().lineage, LONE_LINEAGE);
+	complete("23", CHANGE_FREEZE);
+	expect_majority_of_targets();
+	complete("23", CHANGE_ACCEPT);
+	ck_assert_uint_eq(lone_list_id().lineage, OLDER_LINEAGE);
+}
+END_TEST
+
+START_TEST(an_interrupted_merge_goes_to_the_current_list_of_its_lineage)
+{
+	begin_234_to_567();
+	lone_report(6, lone_list(OLDER_LINEAGE, 2, "6"));
+	freeze_having_accepted(2, 1, lone_list(OLDER_LINEAGE, 1, "5"));
+	complete("3", CHANGE_FREEZE);
+	ck_assert(is_asked(6, CHANGE_FETCH));
+	ck_assert(!is_asked(5, CHANGE_FETCH));
+}
+END_TEST
+
+int
+main(void)
+{
+	Suite *suite = suite_create("change");
+	TCase *rules = add_case(suite, "rules");
+
+	tcase_add_checked_fixture(rules, lone_set_up, lone_tear_down);
+	tcase_add_test(rules, the_copy_comes_from_an_old_majority);
+	tcase_add_test(rules, the_copy_goes_to_a_new_majority);
+	tcase_add_test(rules, a_list_is_decided_when_a_majority_has_accepted);
+	tcase_add_loop_test(rules, only_an_acceptance_of_this_ballot_counts, 0, 2);
+	tcase_add_test(rules, a_voter_that_freezes_too_late_is_not_a_source);
+	tcase_add_test(rules, a_void_voter_is_not_a_source);
+	tcase_add_test(rules, the_promise_and_the_leases_of_a_source_are_passed_on);
+	tcase_add_loop_test(rules, the_highest_accepted_list_is_proposed_again, 0, 2);
+	tcase_add_test(rules, an_accepted_list_gets_a_new_copy);
+	tcase_add_loop_test(rules, a_forced_list_waits_for_the_longest_lease, 0, 2);
+	tcase_add_test(rules, a_forced_list_rejects_earlier_ballots);
+	tcase_add_test(rules, a_repair_waits_for_the_host_of_every_voter);
+	tcase_add_test(rules, a_first_list_needs_all_members);
+	tcase_add_test(rules, a_list_is_dropped_once_its_majority_has_another);
+	tcase_add_test(rules, the_younger_list_hands_over_to_a_majority_of_the_older);
+	tcase_add_test(
+		rules, an_interrupted_merge_goes_to_the_current_list_of_its_lineage);
+	return run_suite(suite);
+}

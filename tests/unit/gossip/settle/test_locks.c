@@ -1,0 +1,179 @@
+/* SPDX-License-Identifier: MIT */
+/* How the holder acquires, renews and releases a lock. */
+#include <check.h>
+
+#include "format/lease_terms.h"
+#include "lone.h"
+#include "run.h"
+#include "sample.h"
+
+static void
+set_up(void)
+{
+	lone_set_up();
+	lone_set_voters("234");
+}
+
+static const struct settle lock = {.write.is_ephemeral = true};
+
+static struct lock_view
+look(void)
+{
+	return node_lock(lone.node, LONE_KEY);
+}
+
+static void
+acquire(void)
+{
+	struct settling *settling = lone_begin(lock);
+
+	lone_agree("23", SETTLE_LOCK);
+	lone_agree("23", SETTLE_COMPARE);
+	ck_assert(lone_is_done(settling));
+	lone_agree("23", SETTLE_HOLD);
+}
+
+static void
+release(void)
+{
+	node_release(lone.node, LONE_KEY, look().version, at_ms(lone.ms));
+	lone_run_ms(1);
+}
+
+static bool
+is_released(void)
+{
+	return lone_version().hash == 0 || lone.proposals[2][SETTLE_RELEASE].type != 0;
+}
+
+START_TEST(a_lease_counts_from_its_request)
+{
+	uint64_t sent_ms = lone.ms;
+
+	lone_begin(lock);
+	lone.ms += 2000;
+	lone_agree("23", SETTLE_LOCK);
+	ck_assert_uint_eq(look().until_us, at_ms(sent_ms + LOCK_LIFE_MS).mono_us);
+	/* The first renewal follows at once. */
+	sent_ms = lone.ms;
+	lone.ms += 2000;
+	lone_agree("23", SETTLE_HOLD);
+	ck_assert_uint_eq(look().until_us, at_ms(sent_ms + LOCK_LIFE_MS).mono_us);
+}
+END_TEST
+
+START_TEST(a_renewal_needs_a_majority)
+{
+	uint64_t until_us;
+
+	acquire();
+	until_us = look().until_us;
+	lone_run_ms(1000);
+	lone_agree("2", SETTLE_HOLD);
+	ck_assert_uint_eq(look().until_us, until_us);
+	lone_agree("3", SETTLE_HOLD);
+	ck_assert_uint_gt(look().until_us, until_us);
+}
+END_TEST
+
+START_TEST(a_renewal_after_the_deadline_does_not_count)
+{
+	uint64_t lost_ms =
+		lone.ms + LOCK_LIFE_MS - lease_default_grace_ms(LOCK_LIFE_MS);
+
+	acquire();
+	lone_run_ms(1000);
+	lone.ms = lost_ms;
+	lone_agree("23", SETTLE_HOLD);
+	ck_assert_int_eq(look().state, LOCK_LOST);
+}
+END_TEST
+
+START_TEST(a_grant_after_the_deadline_writes_no_record)
+{
+	lone_begin(lock);
+	lone.ms += LOCK_LIFE_MS;
+	lone_agree("23", SETTLE_LOCK);
+	ck_assert_uint_eq(lone_version().stamp, 0);
+}
+END_TEST
+
+START_TEST(a_failed_resume_releases_nothing)
+{
+	/* With all members, a lock is confirmed after its record is written. */
+	struct settle resume = {.write = lock.write, .asks_all = true};
+	struct settling *settling;
+
+	acquire();
+	resume.token = look().token;
+	resume.write.if_version = look().version;
+	settling = lone_begin(resume);
+	lone_agree("234567", SETTLE_LOCK);
+	ck_assert_uint_gt(lone_version().stamp, resume.token);
+	ck_assert(!lone_is_done(settling));
+	node_end_settle(lone.node, settling, at_ms(lone.ms));
+	lone_run_ms(LOCK_LIFE_MS - 1);
+	ck_assert(!is_released());
+}
+END_TEST
+
+START_TEST(a_release_deletes_with_the_next_timestamp)
+{
+	uint64_t stamp;
+
+	acquire();
+	stamp = lone_version().stamp;
+	lone_run_ms(100);
+	release();
+	lone_agree("23", SETTLE_HAND_OVER);
+	ck_assert_uint_eq(lone_version().stamp, stamp + 1);
+}
+END_TEST
+
+START_TEST(a_release_waits_until_a_majority_has_the_state)
+{
+	acquire();
+	release();
+	lone_agree("2", SETTLE_HAND_OVER);
+	ck_assert(!is_released());
+	lone_agree("3", SETTLE_HAND_OVER);
+	ck_assert(is_released());
+}
+END_TEST
+
+START_TEST(a_new_holder_waits_for_the_state_of_a_majority)
+{
+	struct settling *settling = lone_begin(lock);
+	struct message vote;
+
+	lone_agree("23", SETTLE_LOCK);
+	ck_assert(!lone_is_done(settling));
+	lone_agree("2", SETTLE_COMPARE);
+	/* n4 has another state, which never arrives. */
+	vote = lone_vote(4, SETTLE_COMPARE);
+	vote.promise.answer = PROMISE_OLDER;
+	lone_tell(4, vote);
+	lone_run_ms(100);
+	ck_assert(!lone_is_done(settling));
+	lone_agree("3", SETTLE_COMPARE);
+	ck_assert(lone_is_done(settling));
+}
+END_TEST
+
+int
+main(void)
+{
+	Suite *suite = suite_create("locks");
+	TCase *rules = add_case(suite, "rules");
+
+	tcase_add_checked_fixture(rules, set_up, lone_tear_down);
+	tcase_add_test(rules, a_lease_counts_from_its_request);
+	tcase_add_test(rules, a_renewal_needs_a_majority);
+	tcase_add_test(rules, a_renewal_after_the_deadline_does_not_count);
+	tcase_add_test(rules, a_grant_after_the_deadline_writes_no_record);
+	tcase_add_test(rules, a_failed_resume_releases_nothing);
+	tcase_add_test(rules, a_release_deletes_with_the_next_timestamp);
+	tcase_add_test(rules, a_release_waits_until_a_majority_has_the_state);
+	tcase_add_test(rules, a_new_holder_waits_for_the_state_of_a_majority);
+	return run_suite(suite);
+}

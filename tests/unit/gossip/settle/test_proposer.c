@@ -1,0 +1,181 @@
+/* SPDX-License-Identifier: MIT */
+/* Which votes a quorum write or read waits for. */
+#include <check.h>
+
+#include "lone.h"
+#include "run.h"
+#include "sample.h"
+
+static void
+set_up(void)
+{
+	lone_set_up();
+	lone_set_voters("234");
+}
+
+static const struct settle set = {.kind = SETTLE_KIND_SET};
+static const struct settle get = {.kind = SETTLE_KIND_GET};
+
+static bool
+is_written(void)
+{
+	return lone_version().hash != 0;
+}
+
+START_TEST(nothing_is_written_before_a_majority_has_promised)
+{
+	lone_begin(set);
+	lone_agree("22", SETTLE_ASK);
+	ck_assert(!is_written());
+	lone_agree("3", SETTLE_ASK);
+	ck_assert(is_written());
+}
+END_TEST
+
+START_TEST(a_write_is_done_when_a_majority_has_confirmed)
+{
+	struct settling *settling = lone_begin(set);
+
+	lone_agree("23", SETTLE_ASK);
+	lone_agree("22", SETTLE_CONFIRM);
+	ck_assert(!lone_is_done(settling));
+	lone_agree("4", SETTLE_CONFIRM);
+	ck_assert(lone_is_done(settling));
+}
+END_TEST
+
+START_TEST(an_objection_is_not_a_confirmation)
+{
+	struct settling *settling = lone_begin(set);
+	struct message vote;
+
+	lone_agree("23", SETTLE_ASK);
+	lone_agree("2", SETTLE_CONFIRM);
+	vote = lone_vote(3, SETTLE_CONFIRM);
+	vote.promise.answer = (enum promise_answer)_i;
+	lone_tell(3, vote);
+	ck_assert_int_eq(lone_is_done(settling), _i == PROMISE_GIVEN);
+}
+END_TEST
+
+START_TEST(a_late_promise_is_not_a_confirmation)
+{
+	struct settling *settling = lone_begin(set);
+
+	lone_agree("23", SETTLE_ASK);
+	lone_agree("2", SETTLE_CONFIRM);
+	lone_agree("4", SETTLE_ASK);
+	ck_assert(!lone_is_done(settling));
+}
+END_TEST
+
+START_TEST(a_read_is_done_when_a_majority_has_responded)
+{
+	struct settling *settling = lone_begin(get);
+
+	lone_agree("22", SETTLE_READ);
+	ck_assert(!lone_is_done(settling));
+	lone_agree("3", SETTLE_READ);
+	ck_assert(lone_is_done(settling));
+}
+END_TEST
+
+START_TEST(a_read_waits_for_the_newest_reported_version)
+{
+	struct settling *settling;
+	struct message vote;
+
+	lone_store(10, "old");
+	settling = lone_begin(get);
+	vote = lone_vote(2, SETTLE_READ);
+	vote.promise.answer = PROMISE_NEWER;
+	vote.promise.stamp = lone_ballot(20);
+	lone_tell(2, vote);
+	lone_agree("3", SETTLE_READ);
+	ck_assert(!lone_is_done(settling));
+	lone_store(20, NULL);
+	lone_run_ms(10);
+	ck_assert(lone_is_done(settling));
+}
+END_TEST
+
+START_TEST(votes_of_two_lists_do_not_add_up)
+{
+	struct settling *settling = lone_begin(set);
+
+	lone_agree("23", SETTLE_ASK);
+	lone_agree("2", SETTLE_CONFIRM);
+	lone_set_voters("567");
+	lone_agree("5", SETTLE_CONFIRM);
+	ck_assert(!lone_is_done(settling));
+	lone_agree("6", SETTLE_CONFIRM);
+	ck_assert(lone_is_done(settling));
+}
+END_TEST
+
+START_TEST(a_void_vote_does_not_count)
+{
+	struct settling *settling = lone_begin(get);
+	struct message vote = lone_vote(2, SETTLE_READ);
+
+	vote.promise.is_vote = false;
+	lone_tell(2, vote);
+	lone_agree("3", SETTLE_READ);
+	ck_assert(!lone_is_done(settling));
+	lone_agree("4", SETTLE_READ);
+	ck_assert(lone_is_done(settling));
+}
+END_TEST
+
+START_TEST(voters_that_have_left_do_not_lower_the_quorum)
+{
+	for (unsigned number = 3; number <= 4; number++) {
+		struct member_info info = sample_info(number);
+		struct member_space space;
+		struct record_view view;
+
+		info.claim = CLAIM_LEFT;
+		view = sample_member(lone_ballot(1), number, &info, &space);
+		view.life_ms = view.left_ms = 60 * SECOND_MS;
+		sample_tell_record(lone.node, number, &view, at_ms(lone.ms));
+		ck_assert_int_eq(
+			members_find(&lone.node->members, sample_short_id(number))
+				->state,
+			MEMBER_LEFT);
+	}
+	lone_begin(set);
+	lone_agree("2", SETTLE_ASK);
+	ck_assert(!is_written());
+}
+END_TEST
+
+START_TEST(voters_that_have_expired_do_not_lower_the_quorum)
+{
+	/* n8 and n9 are not members. */
+	lone_set_voters("289");
+	lone_begin(set);
+	lone_agree("2", SETTLE_ASK);
+	ck_assert(!is_written());
+}
+END_TEST
+
+int
+main(void)
+{
+	Suite *suite = suite_create("proposer");
+	TCase *rules = add_case(suite, "rules");
+
+	tcase_add_checked_fixture(rules, set_up, lone_tear_down);
+	tcase_add_test(rules, nothing_is_written_before_a_majority_has_promised);
+	tcase_add_test(rules, a_write_is_done_when_a_majority_has_confirmed);
+	tcase_add_loop_test(
+		rules, an_objection_is_not_a_confirmation, 0, VOTE_ANSWER_COUNT);
+	tcase_add_test(rules, a_late_promise_is_not_a_confirmation);
+	tcase_add_test(rules, a_read_is_done_when_a_majority_has_responded);
+	tcase_add_test(rules, a_read_waits_for_the_newest_reported_version);
+	tcase_add_test(rules, votes_of_two_lists_do_not_add_up);
+	tcase_add_test(rules, a_void_vote_does_not_count);
+	tcase_add_test(rules, voters_that_have_left_do_not_lower_the_quorum);
+	tcase_add_test(rules, voters_that_have_expired_do_not_lower_the_quorum);
+	return run_suite(suite);
+}
