@@ -38,3 +38,4 @@ include tests/compat/Makefile.inc
 include tests/portability/Makefile.inc
 include tests/chaos/Makefile.inc
 include tests/model/Makefile.inc
+include tests/mutants/Makefile.inc
