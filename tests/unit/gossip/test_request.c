@@ -305,6 +305,24 @@ START_TEST(a_write_may_depend_on_absence)
 }
 END_TEST
 
+START_TEST(a_conditional_write_before_the_first_sync_loses)
+{
+	struct settings settings = sample_settings(1);
+	struct record_view older = sample_shared(2, 1000, "k", "the cluster's");
+
+	settings.seed_count = 1;
+	settings.init = INIT_NONE;
+	bench_fini(&bench);
+	bench_init(&bench, &settings);
+	ck_assert_int_eq(
+		write_with((struct write){.if_absent = true}, "k", "default", NULL),
+		ERR_OK);
+	ck_assert_int_eq(
+		store_apply(&bench.node->store, &older, bench_hash(&bench, &older)),
+		STORE_APPLIED);
+}
+END_TEST
+
 START_TEST(a_delete_may_depend_on_the_version)
 {
 	struct version first;
@@ -526,6 +544,7 @@ add_reading_and_writing(Suite *suite)
 	tcase_add_test(tcase, an_ephemeral_key_has_no_time_to_live_and_is_no_fact);
 	tcase_add_test(tcase, a_write_may_depend_on_the_version);
 	tcase_add_test(tcase, a_write_may_depend_on_absence);
+	tcase_add_test(tcase, a_conditional_write_before_the_first_sync_loses);
 	tcase_add_test(tcase, a_delete_may_depend_on_the_version);
 }
 

@@ -301,6 +301,16 @@ START_TEST(a_later_write_here_counts_more_than_what_came)
 }
 END_TEST
 
+START_TEST(a_received_record_advances_the_clock)
+{
+	struct record_view view = bench_write(&bench, 2, "k", "theirs");
+
+	view.stamp = stamp_at_ms(3600000);
+	take(&view);
+	ck_assert_uint_ge(node_stamp(bench.node), view.stamp);
+}
+END_TEST
+
 /* --- what this node alone writes --- */
 
 static struct version
@@ -561,6 +571,7 @@ add_clocks(Suite *suite)
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
 	tcase_add_test(tcase, no_stamp_is_refused);
 	tcase_add_test(tcase, a_later_write_here_counts_more_than_what_came);
+	tcase_add_test(tcase, a_received_record_advances_the_clock);
 }
 
 static void

@@ -34,6 +34,8 @@ START_TEST(a_value_ages_while_nobody_runs_and_a_tombstone_does_not)
 	record = store_find(&again, SPACE_KEYS, bytes_of_string("long"));
 	ck_assert_uint_eq(record_view(&again, record).left_ms, 390 * SECOND);
 	store_tick(&again, LATER_MS + 39 * SECOND);
+	for (size_t i = 0; i < TOMBSTONE_PART_COUNT; i++)
+		tombstones_sweep(&again.tombstones, again.now_ms);
 	ck_assert_int_eq(apply(&again, &late), STORE_OBSOLETE);
 	end_again();
 }
