@@ -64,6 +64,7 @@ UNIT_TESTS = \
 	%D%/gossip/test_changelog %D%/gossip/test_touch \
 	%D%/seal/test_compat_datagrams %D%/seal/test_compat_packet %D%/seal/test_keyring \
 	%D%/seal/test_noise %D%/seal/test_sealed_stream %D%/seal/test_sealer \
+	%D%/seal/test_compat_stream \
 	%D%/seal/test_session \
 	%D%/rotation/test_key_forgotten %D%/rotation/test_key_grace \
 	%D%/net/test_host_addresses %D%/net/test_resolver %D%/net/test_sockaddr \

@@ -183,6 +183,19 @@ START_TEST(a_recording_of_an_older_release_counts_for_no_later_start)
 }
 END_TEST
 
+/* A first datagram names no recipient, so only the challenge prevents its replay. */
+START_TEST(a_response_to_an_earlier_challenge_proves_nothing)
+{
+	old_sends_to(TO_ANYBODY, COMPAT_DATAGRAM, bytes_of_string(ping));
+	deliver_with_old();
+	assert_heard(0, 1, ping);
+	end_restart(0, 10);
+	deliver(0);
+	deliver(2);
+	ck_assert_uint_eq(ends[0].received_count, 0);
+}
+END_TEST
+
 START_TEST(the_setting_refuses_an_older_release)
 {
 	size_t first;
@@ -578,6 +591,7 @@ main(void)
 	tcase_add_test(tests, an_older_release_counts_once_it_has_answered);
 	tcase_add_test(
 		tests, a_recording_of_an_older_release_counts_for_no_later_start);
+	tcase_add_test(tests, a_response_to_an_earlier_challenge_proves_nothing);
 	tcase_add_test(tests, the_setting_refuses_an_older_release);
 	tcase_add_loop_test(tests, a_short_first_datagram_arrives, 0, sizeof(ping));
 	tcase_add_loop_test(tests, the_first_datagram_waits_8_s_for_the_answer, 0, 12);

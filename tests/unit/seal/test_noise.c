@@ -70,6 +70,15 @@ START_TEST(a_replayed_first_message_gets_other_keys)
 }
 END_TEST
 
+/* Reading the first message gives all of the initiator's state but its private key. */
+START_TEST(the_psk_and_a_recording_do_not_give_the_keys)
+{
+	ck_assert(read_first(sizeof(first)));
+	ck_assert(!noise_read_second(
+		&responder, bytes_of(second, sizeof(second)), opened, &keys[0]));
+}
+END_TEST
+
 START_TEST(the_psk_and_the_prologue_must_agree)
 {
 	static const uint8_t other[NOISE_KEY_SIZE] = {2};
@@ -113,6 +122,7 @@ main(void)
 	tcase_add_checked_fixture(tests, set_up, NULL);
 	tcase_add_test(tests, both_sides_get_the_same_keys);
 	tcase_add_test(tests, a_replayed_first_message_gets_other_keys);
+	tcase_add_test(tests, the_psk_and_a_recording_do_not_give_the_keys);
 	tcase_add_loop_test(tests, the_psk_and_the_prologue_must_agree, 0, 2);
 	tcase_add_test(tests, a_damaged_message_fails_and_ends_no_handshake);
 	tcase_add_loop_test(tests, a_public_key_of_low_order_is_refused, 0, 2);

@@ -273,6 +273,22 @@ START_TEST(a_recorded_stream_says_nothing)
 }
 END_TEST
 
+START_TEST(a_repeated_chunk_ends_the_stream)
+{
+	size_t handshake_len;
+
+	add_same_keys();
+	begin();
+	greet(BUFFER_SIZE);
+	handshake_len = sides[0].taken_len;
+	send(0, "once");
+	ck_assert_int_eq(carry(0, BUFFER_SIZE), ERR_OK);
+	sides[0].taken_len = handshake_len;
+	ck_assert_int_eq(carry(0, BUFFER_SIZE), ERR_MALFORMED);
+	assert_heard(1, "once");
+}
+END_TEST
+
 /* Both have a key; the first messages are exchanged, and after the greeting there is
  * something to say. Returns who speaks next. */
 static size_t
@@ -343,6 +359,7 @@ sealed_stream_suite(void)
 	tcase_add_test(tests, all_keys_of_a_full_keyring_are_offered);
 	tcase_add_test(tests, two_hosts_with_noise_refuse_the_old_format);
 	tcase_add_test(tests, a_recorded_stream_says_nothing);
+	tcase_add_test(tests, a_repeated_chunk_ends_the_stream);
 	tcase_add_loop_test(tests, what_was_changed_ends_the_stream, 0, 4);
 	tcase_add_test(tests, a_stream_ends_when_its_key_is_revoked);
 	return suite;

@@ -9,6 +9,7 @@
 #include "base/prng.h"
 #include "seal/responder.h"
 #include "seal/session.h"
+#include "seal/window.h"
 #include "wire/limits.h"
 
 #include "run.h"
@@ -228,6 +229,24 @@ START_TEST(nothing_counts_twice)
 	deliver_all();
 	assert_heard(1, 2, "second");
 	ck_assert_uint_eq(drop_count(1, SEAL_DROP_REPEATED), 2);
+}
+END_TEST
+
+START_TEST(a_replay_from_before_the_window_is_dropped)
+{
+	size_t first;
+
+	meet(0, 1);
+	first = sent_count;
+	say(0, 1, "first");
+	deliver_all();
+	for (int i = 0; i < 64 * WINDOW_WORD_COUNT; i++)
+		say(0, 1, "lost");
+	lose_all();
+	say(0, 1, "last");
+	deliver_all();
+	deliver(first);
+	assert_heard(1, 2, "last");
 }
 END_TEST
 
@@ -699,6 +718,15 @@ START_TEST(a_new_key_comes_in_a_session_and_gets_its_own)
 }
 END_TEST
 
+START_TEST(a_manually_added_key_is_not_sent)
+{
+	uint64_t manual = end_add_key(0, 2, KEY_BY_HAND)->name;
+
+	exchange(4);
+	ck_assert_ptr_null(keyring_find(ends[1].keyring, manual));
+}
+END_TEST
+
 START_TEST(a_key_that_is_not_on_disk_is_not_counted_on)
 {
 	uint64_t old = keyring_best(ends[0].keyring)->name;
@@ -840,6 +868,7 @@ main(void)
 	tcase_add_loop_test(tests, both_sides_may_begin_at_once, 0, 20);
 	tcase_add_test(tests, a_node_can_reach_itself);
 	tcase_add_test(tests, nothing_counts_twice);
+	tcase_add_test(tests, a_replay_from_before_the_window_is_dropped);
 	tcase_add_loop_test(tests, a_recording_counts_for_no_later_start, 0, 2);
 	tcase_add_test(tests, what_was_sent_to_others_does_not_count);
 	tcase_add_test(tests, nobody_gets_more_than_came_from_its_address);
@@ -864,6 +893,7 @@ main(void)
 	tcase_add_test(tests, a_session_is_replaced_within_a_day_without_loss);
 	tcase_add_loop_test(tests, the_keys_of_a_session_are_gone_after_a_day, 0, 2);
 	tcase_add_test(tests, a_new_key_comes_in_a_session_and_gets_its_own);
+	tcase_add_test(tests, a_manually_added_key_is_not_sent);
 	tcase_add_test(tests, a_key_that_is_not_on_disk_is_not_counted_on);
 	tcase_add_test(tests,
 		a_key_that_the_other_one_has_is_used_while_a_better_one_is_written);

@@ -60,6 +60,18 @@ START_TEST(the_golden_packet_is_sent_and_understood)
 }
 END_TEST
 
+START_TEST(a_data_packet_cannot_become_a_control_packet)
+{
+	uint8_t rooms[2][GOLDEN_LEN_MAX];
+	struct bytes sealed = seal(PACKET_DATA, bytes_of_string("text"), rooms[0]);
+	struct session_packet packet;
+
+	rooms[0][0] = PACKET_CONTROL;
+	ck_assert(!session_open(
+		&sessions, session, sealed, rooms[1], GOLDEN_LEN_MAX, &packet));
+}
+END_TEST
+
 /* With one nonce, the ciphertexts would differ exactly where the plaintexts do. */
 START_TEST(a_repeated_number_reveals_only_whether_packets_are_identical)
 {
@@ -83,6 +95,7 @@ main(void)
 
 	tcase_add_checked_fixture(tests, set_up, tear_down);
 	tcase_add_test(tests, the_golden_packet_is_sent_and_understood);
+	tcase_add_test(tests, a_data_packet_cannot_become_a_control_packet);
 	tcase_add_test(
 		tests, a_repeated_number_reveals_only_whether_packets_are_identical);
 	return run_suite(suite);
