@@ -70,6 +70,7 @@ UNIT_TESTS = \
 	%D%/net/test_host_addresses %D%/net/test_resolver %D%/net/test_sockaddr \
 	%D%/net/test_strangers %D%/net/test_tcp %D%/net/test_tcp_stream %D%/net/test_udp \
 	%D%/storage/test_history %D%/storage/test_provenance \
+	%D%/storage/test_journal_reader \
 	%D%/storage/test_import %D%/storage/test_salvage %D%/storage/test_storage \
 	%D%/storage/test_storage_damage %D%/storage/test_storage_faults \
 	%D%/storage/test_storage_kill %D%/storage/test_storage_power \

@@ -95,6 +95,20 @@ START_TEST(a_damaged_file_is_ignored)
 }
 END_TEST
 
+START_TEST(a_file_with_a_wrong_checksum_is_ignored)
+{
+	static const char zeros[] = "0000000000000000\n";
+	FILE *file = fopen(path, "r+");
+
+	ck_assert_ptr_nonnull(file);
+	ck_assert_int_eq(fseek(file, 1 - (long)sizeof(zeros), SEEK_END), 0);
+	fputs(zeros, file);
+	ck_assert_int_eq(fclose(file), 0);
+	key_history_load(&history, path, (struct now){0});
+	ck_assert_uint_eq(history.name_count, 0);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -106,5 +120,6 @@ main(void)
 	tcase_add_test(tcase, a_key_that_left_the_key_file_is_remembered_without_grace);
 	tcase_add_test(tcase, present_keys_outlast_any_number_of_rotations);
 	tcase_add_loop_test(tcase, a_damaged_file_is_ignored, 0, 5);
+	tcase_add_test(tcase, a_file_with_a_wrong_checksum_is_ignored);
 	return run_suite(suite);
 }

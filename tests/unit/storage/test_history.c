@@ -265,6 +265,28 @@ START_TEST(a_query_scans_the_file_once)
 }
 END_TEST
 
+START_TEST(a_scan_returns_no_damaged_value)
+{
+	FILE *stream = fopen(file.path, "r+");
+	struct history_scan scan;
+	struct revision revision;
+	struct bytes data;
+
+	record("k", 2, 1, VALUE_LEN_MAX);
+	ck_assert_ptr_nonnull(stream);
+	ck_assert_int_eq(
+		fseek(stream, (long)file.reader.journal.end - VALUE_LEN_MAX / 2,
+			SEEK_SET),
+		0);
+	fputs("damage", stream);
+	ck_assert_int_eq(fclose(stream), 0);
+	history_scan_init(&scan, &file);
+	ck_assert(!history_scan_next(&scan, &revision, &data));
+	ck_assert(scan.is_damaged);
+	history_scan_fini(&scan);
+}
+END_TEST
+
 /* --- gaps --- */
 
 static bool
@@ -402,6 +424,7 @@ main(void)
 	tcase_add_loop_test(tcase, an_earlier_state_is_right_or_in_a_gap, 0, 2);
 	tcase_add_test(tcase, pages_have_each_key_once_and_in_order);
 	tcase_add_test(tcase, a_query_scans_the_file_once);
+	tcase_add_test(tcase, a_scan_returns_no_damaged_value);
 	tcase_add_test(tcase, a_prefix_keeps_the_gap_of_its_time_in_the_pool);
 	tcase_add_test(tcase, a_full_list_widens_old_gaps_and_loses_none);
 	tcase_add_test(tcase, an_outage_goes_on_across_restarts);
