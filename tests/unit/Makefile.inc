@@ -89,8 +89,10 @@ UNIT_TESTS = \
 	%D%/control/test_verdict \
 	%D%/daemon/test_accept_rule %D%/daemon/test_clock_row %D%/daemon/test_file_writer \
 	%D%/daemon/test_drops %D%/daemon/test_invitation %D%/daemon/test_key_file \
+	%D%/daemon/test_flush_order \
 	%D%/daemon/test_key_history %D%/daemon/test_keys_check \
 	%D%/daemon/test_peers_file %D%/daemon/test_quorum_log %D%/daemon/test_turns \
+	%D%/daemon/test_persistence \
 	%D%/client/test_client %D%/client/test_client_calls %D%/client/test_client_keys \
 	%D%/client/test_client_async %D%/client/test_client_fork \
 	%D%/client/test_view %D%/client/test_view_map \
@@ -98,6 +100,7 @@ UNIT_TESTS = \
 	%D%/client/test_client_lease %D%/client/test_client_lock %D%/client/test_client_watch \
 	%D%/cli/test_child %D%/cli/test_cli %D%/cli/test_cli_cluster %D%/cli/test_cli_compat \
 	%D%/cli/test_cli_dump %D%/cli/test_cli_events %D%/cli/test_cli_keys %D%/cli/test_cli_lock \
+	%D%/cli/test_cli_flush_order \
 	%D%/cli/test_cli_sealed %D%/cli/test_cli_watch %D%/cli/test_escape \
 	%D%/cli/test_event_queue %D%/cli/test_applier %D%/cli/test_listing \
 	%D%/cli/test_load_parser %D%/cli/test_release %D%/cli/test_words \
@@ -137,6 +140,7 @@ check_LIBRARIES = %D%/libsupport.a
 
 # These fixtures define the same names, such as set_up(), so each test names the one it links.
 EXTRA_%C%_libsupport_a_SOURCES = \
+	%D%/support/flush_trace.c %D%/support/flush_trace.h \
 	%D%/support/roster_bench.c %D%/support/roster_bench.h \
 	%D%/support/store_bench.c %D%/support/store_bench.h %D%/cli/program.c %D%/cli/program.h \
 	%D%/client/client_side.c %D%/client/client_side.h \
@@ -238,6 +242,13 @@ UNIT_WEB = %D%/libsupport.a $(rumor_web_LDADD) $(CHECK_LIBS)
 # Tests that intercept calls.
 FAULTY_DISK = -Wl,--wrap=pread,--wrap=pread64,--wrap=pwrite,--wrap=pwrite64 \
 	-Wl,--wrap=fsync,--wrap=fdatasync,--wrap=rename
+FLUSH_TRACE = -Wl,--wrap=fsync,--wrap=fdatasync,--wrap=syncfs,--wrap=rename,--wrap=renameat
+%C%_cli_test_cli_flush_order_LDADD = %D%/support/flush_trace.$(OBJEXT) $(UNIT_CLI)
+%C%_cli_test_cli_flush_order_LDFLAGS = $(AM_LDFLAGS) $(FLUSH_TRACE)
+%C%_daemon_test_flush_order_LDADD = %D%/support/flush_trace.$(OBJEXT) $(LDADD)
+%C%_daemon_test_flush_order_LDFLAGS = $(AM_LDFLAGS) $(FLUSH_TRACE)
+%C%_daemon_test_persistence_LDFLAGS = $(AM_LDFLAGS) \
+	-Wl,--wrap=fdatasync,--wrap=control_node_turned,--wrap=control_wake
 %C%_os_test_cgroup_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=open,--wrap=open64
 %C%_os_test_file_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fsync
 %C%_net_test_resolver_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=thread_start
