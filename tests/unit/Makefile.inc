@@ -104,6 +104,7 @@ UNIT_TESTS = \
 	%D%/cli/test_cli_sealed %D%/cli/test_cli_watch %D%/cli/test_escape \
 	%D%/cli/test_event_queue %D%/cli/test_applier %D%/cli/test_listing \
 	%D%/cli/test_load_parser %D%/cli/test_release %D%/cli/test_words \
+	%D%/consul/test_consul_access \
 	%D%/consul/test_consul_catalog %D%/consul/test_consul_mirror \
 	%D%/consul/test_consul_request \
 	%D%/web/test_web_hosts %D%/web/test_web_pages %D%/web/test_web_releases \
@@ -124,6 +125,7 @@ check_LIBRARIES = %D%/libsupport.a
 	%D%/support/fake_daemon.c %D%/support/fake_daemon.h \
 	%D%/support/golden.c %D%/support/golden.h \
 	%D%/support/golden_messages.c %D%/support/golden_messages.h \
+	%D%/support/http_status.c %D%/support/http_status.h \
 	%D%/support/lan.c %D%/support/lan.h %D%/support/loop.c %D%/support/loop.h \
 	%D%/support/marks.c \
 	%D%/support/rows.c %D%/support/rows.h %D%/support/run.c %D%/support/run.h \
@@ -231,6 +233,7 @@ UNIT_WEB = %D%/libsupport.a $(rumor_web_LDADD) $(CHECK_LIBS)
 %C%_cli_test_load_parser_LDADD = $(UNIT_CLI)
 %C%_cli_test_release_LDADD = $(UNIT_CLI_PROGRAM)
 %C%_cli_test_words_LDADD = $(UNIT_CLI)
+%C%_consul_test_consul_access_LDADD = $(UNIT_CONSUL)
 %C%_consul_test_consul_catalog_LDADD = $(UNIT_CONSUL)
 %C%_consul_test_consul_mirror_LDADD = $(UNIT_CONSUL)
 %C%_consul_test_consul_request_LDADD = $(UNIT_CONSUL)

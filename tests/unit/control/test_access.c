@@ -106,6 +106,9 @@ static const struct {
 	{"user:1001 write app/", "kv.delete", "{\"key\":\"app/a\"}", 0},
 	{"user:1001 write app/", "kv.delete", "{\"key\":\"db/a\"}", 6},
 	{"user:1001 write", "member.leave", "{}", 6},
+	{"user:1001 write", "cluster.invite", "{}", 6},
+	{"user:1001 write", "cluster.accept", "{\"invitation\":\"x\"}", 6},
+	{"user:1001 write", "keys.rotate", "{}", 6},
 	{"user:1001 write", "member.join", "{\"addresses\":[\"a\"]}", 6},
 	{"user:1001 admin", "member.join", "{\"addresses\":[\"a\"]}", 0},
 	{"user:1001 admin", "kv.delete", "{\"key\":\"db/a\"}", 0},
@@ -256,6 +259,20 @@ START_TEST(the_read_only_socket_obeys_too)
 }
 END_TEST
 
+START_TEST(the_read_only_socket_has_no_history)
+{
+	open_world("user:1001 admin");
+
+	json_t *answers = world_ask_at(&world, world.read_only_path,
+		"{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"history.list\","
+		"\"params\":{\"key\":\"app/a\"}}\n");
+
+	check_error(answer_at(answers, 0), 6, "read_only");
+	json_decref(answers);
+	close_world();
+}
+END_TEST
+
 START_TEST(each_request_of_a_batch_is_checked)
 {
 	open_world("user:1001 write app/");
@@ -394,6 +411,7 @@ main(void)
 	tcase_add_test(tcase, root_and_the_user_of_the_daemon_may_do_all);
 	tcase_add_test(tcase, no_method_answers_who_has_no_right);
 	tcase_add_test(tcase, the_read_only_socket_obeys_too);
+	tcase_add_test(tcase, the_read_only_socket_has_no_history);
 	tcase_add_test(tcase, each_request_of_a_batch_is_checked);
 	tcase_add_test(tcase, a_notification_is_checked);
 	tcase_add_loop_test(tcase, who_is_denied_learns_what_to_write, 0,

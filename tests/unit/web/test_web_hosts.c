@@ -1,9 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 #include "http/hosts.h"
 
+#include <event2/event.h>
+
 #include "base/address.h"
 #include "http/server.h"
+#include "http_status.h"
 #include "run.h"
+#include "web/site.h"
 
 static char name[] = "cluster.example.org";
 static const char *const names[] = {name};
@@ -50,6 +54,23 @@ START_TEST(no_name_is_allowed_that_was_not_given)
 }
 END_TEST
 
+START_TEST(the_site_refuses_an_unknown_host)
+{
+	const struct site_settings settings = {.socket_path = "/dev/null/none"};
+	struct event_base *base = event_base_new();
+	struct site *site = site_new(base, &settings);
+
+	ck_assert_int_eq(http_status(base, site_answer, site,
+				 "GET / HTTP/1.1\r\nHost: other.test"),
+		403);
+	ck_assert_int_eq(http_status(base, site_answer, site,
+				 "GET / HTTP/1.1\r\nHost: localhost"),
+		200);
+	site_free(site);
+	event_base_free(base);
+}
+END_TEST
+
 START_TEST(a_place_is_an_address_or_a_socket)
 {
 	struct http_place place;
@@ -77,6 +98,7 @@ main(void)
 	tcase_add_loop_test(tcase, only_names_that_nobody_else_controls_are_allowed, 0,
 		sizeof(hosts) / sizeof(hosts[0]));
 	tcase_add_test(tcase, no_name_is_allowed_that_was_not_given);
+	tcase_add_test(tcase, the_site_refuses_an_unknown_host);
 	tcase_add_test(tcase, a_place_is_an_address_or_a_socket);
 	return run_suite(suite);
 }
