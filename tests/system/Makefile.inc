@@ -44,6 +44,7 @@ SHORT_SYSTEM_TESTS = \
 	tests/system/power-loss.test \
 	tests/system/processes.test \
 	tests/system/release-backup.test \
+	tests/system/release-forgery.test \
 	tests/system/release-pipeline.test \
 	tests/system/release-trees.test \
 	tests/system/release-signers.test \
