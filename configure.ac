@@ -44,7 +44,7 @@ AC_ARG_WITH([sysusersdir],
 # second copy of these two libraries, and may be installed at another patch level.
 PKG_CHECK_MODULES([LIBEVENT], [libevent_core >= 2.1.12])
 PKG_CHECK_MODULES([EVHTTP], [libevent_extra >= 2.1.12])
-PKG_CHECK_MODULES([JANSSON], [jansson >= 2.14])
+PKG_CHECK_MODULES([JANSSON], [jansson >= 2.13])
 PKG_CHECK_MODULES([LMDB], [lmdb >= 0.9.22])
 PKG_CHECK_MODULES([SODIUM], [libsodium >= 1.0.18])
 PKG_CHECK_MODULES([XXHASH], [libxxhash >= 0.8.0])

@@ -8,7 +8,7 @@ Source0:        %{name}-%{version}.tar.xz
 
 BuildRequires:  gcc
 BuildRequires:  make
-BuildRequires:  pkgconfig(jansson) >= 2.14
+BuildRequires:  pkgconfig(jansson) >= 2.13
 BuildRequires:  pkgconfig(libevent_core) >= 2.1.12
 BuildRequires:  pkgconfig(libevent_extra) >= 2.1.12
 BuildRequires:  pkgconfig(libsodium) >= 1.0.18

@@ -170,8 +170,11 @@ environment_init(struct environment *environment, const struct environment_rules
 	*environment = (struct environment){
 		.variables = json_object(), .problems = json_object()};
 	for (char *const *at = rules->inherited; *at != NULL; at++) {
-		json_object_setn_new_nocheck(environment->variables, *at,
-			strcspn(*at, "="), json_string_nocheck(*at));
+		char *name = mem_format("%.*s", (int)strcspn(*at, "="), *at);
+
+		json_object_set_new_nocheck(
+			environment->variables, name, json_string_nocheck(*at));
+		free(name);
 	}
 	json_object_foreach(keys, key, value)
 	{
