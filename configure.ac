@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-AC_PREREQ([2.71])
+AC_PREREQ([2.69])
 AC_INIT([rumord], [0.4.0], [], [rumord])
 AC_CONFIG_SRCDIR([src/gossip/node.h])
 AC_CONFIG_AUX_DIR([build-aux])
@@ -18,6 +18,10 @@ LT_INIT([disable-static])
 PKG_PROG_PKG_CONFIG([0.29])
 AC_REQUIRE_AUX_FILE([tap-driver.sh])
 AC_PROG_AWK
+
+# Autoconf 2.69 has no --runstatedir. The argument runstatedir=DIR works with every version.
+AS_IF([test -z "$runstatedir"], [runstatedir='${localstatedir}/run'])
+AC_SUBST([runstatedir])
 
 # --- options ------------------------------------------------------------
 

@@ -91,7 +91,7 @@ applications with librumor.
 
 %build
 %configure --with-systemdsystemunitdir=%{_unitdir} --with-sysusersdir=%{_sysusersdir} \
-    --runstatedir=/run
+    runstatedir=/run
 %make_build
 
 %install
