@@ -1,4 +1,8 @@
 # SPDX-License-Identifier: MIT
+
+# The unit tests intercept calls with ld --wrap, which link-time optimization bypasses.
+%global _lto_cflags %{nil}
+
 Name:           rumord
 Version:        0.4.0
 Release:        1%{?dist}
@@ -8,6 +12,7 @@ Source0:        %{name}-%{version}.tar.xz
 
 BuildRequires:  gcc
 BuildRequires:  make
+BuildRequires:  pkgconfig(check) >= 0.15.2
 BuildRequires:  pkgconfig(jansson) >= 2.13
 BuildRequires:  pkgconfig(libevent_core) >= 2.1.12
 BuildRequires:  pkgconfig(libevent_extra) >= 2.1.12
