@@ -113,6 +113,8 @@ AX_APPEND_COMPILE_FLAGS([-std=c17 -fno-common -Wall -Wextra -Wpedantic -Wconvers
   [OUR_CFLAGS], [-Werror])
 # With this, sqrt() is an instruction on most processors, and the daemon loads no libm.
 AX_APPEND_COMPILE_FLAGS([-fno-math-errno], [OUR_CFLAGS], [-Werror])
+# Since gcc 15, an initializer clears only one member of a union, such as that of struct message.
+AX_APPEND_COMPILE_FLAGS([-fzero-init-padding-bits=unions], [OUR_CFLAGS], [-Werror])
 AS_IF([test "$enable_werror" = yes], [AS_VAR_APPEND([OUR_CFLAGS], [" -Werror"])])
 
 AS_CASE([$enable_sanitizers], [yes], [enable_sanitizers=address,undefined], [''], [enable_sanitizers=no])
