@@ -162,6 +162,7 @@ fi
 %{_unitdir}/rumord.service
 %{_unitdir}/rumord@.service
 %{_unitdir}/rumord-synced.service
+%{_presetdir}/90-rumord.preset
 %{_sysusersdir}/rumord.conf
 %{_datadir}/bash-completion/completions/rumor
 %{_datadir}/bash-completion/completions/rumord
@@ -183,6 +184,7 @@ fi
 %license LICENSE
 %{_sbindir}/rumor-web
 %{_unitdir}/rumor-web.service
+%{_presetdir}/90-rumor-web.preset
 %{_sysusersdir}/rumor-web.conf
 %{_mandir}/man8/rumor-web.8*
 
@@ -190,6 +192,7 @@ fi
 %license LICENSE
 %{_sbindir}/rumor-consul
 %{_unitdir}/rumor-consul.service
+%{_presetdir}/90-rumor-consul.preset
 %{_sysusersdir}/rumor-consul.conf
 %{_mandir}/man8/rumor-consul.8*
 

@@ -13,6 +13,9 @@ CLEANFILES += $(units) $(sysusers)
 
 if INSTALL_UNITS
 systemdsystemunit_DATA = $(units)
+presetdir = $(systemdsystemunitdir:/=)-preset
+dist_preset_DATA = systemd/90-rumord.preset systemd/90-rumor-consul.preset \
+	systemd/90-rumor-web.preset
 releasesdir = $(sysconfdir)/rumord/releases
 releases_DATA = systemd/nginx.conf.example
 endif
