@@ -70,10 +70,31 @@ print_name()
 	printf '%-48s' "$1"
 }
 
-# print_time SECONDS [RESULT]: ends it
+# print_time SECONDS [CPU_SECONDS [RESULT]]: ends it
 print_time()
 {
-	printf '%5d s%s\n' "$1" "${2:+   $2}"
+	printf '%5d s' "$1"
+	[ $# -lt 2 ] || printf ' %5d s CPU' "$2"
+	echo "${3:+   $3}"
+}
+
+# run_timed FILE COMMAND...: the shell of a stage, which leaves the output of "times" in FILE.
+# That omits processes whose parent did not wait for them.
+run_timed()
+{
+	times_file=$1
+	trap 'times >"$times_file"' EXIT
+	# The command gets these signals too, and may need time to clean up.
+	trap 'exit 1' INT TERM HUP
+	("${@:2}")
+}
+export -f run_timed
+
+# cpu_seconds FILE...: the sum of the times in those files of run_timed that exist
+cpu_seconds()
+{
+	sed 's/,/./g; s/[ms]/ /g' "$@" 2>/dev/null |
+		LC_ALL=C awk '{ sum += 60 * ($1 + $3) + $2 + $4 } END { printf "%.0f\n", sum }'
 }
 
 stop_stages()
@@ -89,9 +110,9 @@ finish_run()
 {
 	stop_stages
 	[ "$1" -eq 0 ] || [ $failed -gt 0 ] || failed=1
-	[ "$1" -ne 0 ] || [ "$keep" = yes ] || rm -rf "$out"
 	print_name total
-	print_time $SECONDS
+	print_time $SECONDS "$(cpu_seconds "$out"/*.times)"
+	[ "$1" -ne 0 ] || [ "$keep" = yes ] || rm -rf "$out"
 	echo "$passed passed, $failed failed, $skipped skipped"
 	exit "$1"
 }
@@ -106,7 +127,8 @@ start_stage()
 	mkdir -p "$directory"
 	# To timeout, 0 means no limit.
 	(cd "$directory" && exec timeout --kill-after=20 $((seconds > 0 ? seconds : 1)) \
-		bash -euo pipefail -c '"$@"' bash "$@") >"${stage_log[$name]}" 2>&1 </dev/null &
+		bash -euo pipefail -c 'run_timed "$@"' bash "${stage_log[$name]}.times" "$@") \
+		>"${stage_log[$name]}" 2>&1 </dev/null &
 	stage_pid[$name]=$!
 }
 
@@ -127,7 +149,7 @@ await_stage()
 		skipped=$((skipped + $(total "$log" SKIP)))
 	fi
 	[ $status -eq 0 ] && [ -z "$objections" ] && [ $failed -eq 0 ] || result=FAILED
-	print_time $((SECONDS - began)) "$result"
+	print_time $((SECONDS - began)) "$(cpu_seconds "$log.times")" "$result"
 	sed -n 's/^SKIP: /    skipped: /p' "$log"
 	[ "$result" = FAILED ] || return 0
 	if [ -n "$objections" ]; then
@@ -173,7 +195,7 @@ start_build()
 	start_stage "$1" "$2" chrt --idle 0 bash -euo pipefail -c '"$@"' bash "${@:3}"
 }
 
-# await_build NAME: the time that it prints is the wait for the rest of the build
+# await_build NAME: prints the wait for the rest of the build, and the CPU time of all of it
 await_build()
 {
 	await_stage "$1" . build
