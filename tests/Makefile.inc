@@ -23,6 +23,13 @@ EXTRA_DIST += tests/allowed-skips tests/dependencies.test tests/stages.sh tests/
 # The part of `make check` that ./run-tests leaves to --full, for its time or its tools.
 FULL_TESTS = $(LARGE_SIM_TESTS) $(LINT_TESTS) $(MODEL_TESTS) $(TOOL_TESTS)
 
+# These use no build, so --full runs them only in the tarball. files.test is not among them,
+# because it finds the files that the tarball lacks.
+SOURCE_TESTS = tests/chaos/unit.test tests/dependencies.test tests/stages.test \
+	tests/tidy/banned.test tests/tidy/docs.test tests/tidy/golden.test tests/tidy/harness.test \
+	tests/tidy/headers.test tests/tidy/includes.test tests/tidy/layers.test \
+	tests/tidy/security.test
+
 # `make check` without the tests in EXCEPT.
 check-except:
 	$(AM_V_at)$(MAKE) $(AM_MAKEFLAGS) check TESTS="$$(printf '%s\n' $(TESTS) | \
