@@ -17,8 +17,11 @@ AM_TESTS_ENVIRONMENT = \
 	CK_DEFAULT_TIMEOUT="$${CK_DEFAULT_TIMEOUT-60}"; export CK_DEFAULT_TIMEOUT;
 
 TESTS += tests/dependencies.test tests/stages.test
+if HAVE_CHECK
+TESTS += tests/selection.test
+endif
 EXTRA_DIST += tests/allowed-skips tests/dependencies.test tests/stages.sh tests/stages.test \
-	tools/fast-libtool
+	tests/selection.test tools/fast-libtool
 
 # The part of `make check` that ./run-tests leaves to --full, for its time or its tools.
 FULL_TESTS = $(LARGE_SIM_TESTS) $(LINT_TESTS) $(MODEL_TESTS) $(TOOL_TESTS)

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include "run.h"
 
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 int
 run_suite(Suite *suite)
@@ -12,9 +14,12 @@ run_suite(Suite *suite)
 	srunner_run_all(runner, CK_SILENT);
 
 	int failed = srunner_ntests_failed(runner);
+	int count = srunner_ntests_run(runner);
 
 	srunner_free(runner);
-	return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+	if (count == 0)
+		fputs("no test has run; check ONLY_TEST and CK_RUN_CASE\n", stderr);
+	return count > 0 && failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }
 
 TCase *
@@ -24,4 +29,14 @@ add_case(Suite *suite, const char *name)
 
 	suite_add_tcase(suite, tcase);
 	return tcase;
+}
+
+void
+add_selected_test(TCase *tcase, const TTest *test, int signal_number, int exit_status,
+	int start, int end)
+{
+	const char *only = getenv("ONLY_TEST");
+
+	if (only == NULL || *only == '\0' || strcmp(only, test->name) == 0)
+		(_tcase_add_test)(tcase, test, signal_number, exit_status, start, end);
 }
