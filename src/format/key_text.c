@@ -89,8 +89,9 @@ key_text_next(struct key_text *text, struct key_entry *ret_entry)
 		between = joint(entry.words, next);
 		if (between == NULL)
 			break;
-		(void)!snprintf(
-			entry.words + len, KEY_ENTRY_SIZE - len, "%s%s", between, next);
+		if (snprintf(entry.words + len, KEY_ENTRY_SIZE - len, "%s%s", between,
+			    next) < 0)
+			break;
 		entry.first_line = len == 0 ? ahead.line_count : entry.first_line;
 		entry.last_line = ahead.line_count;
 		*text = ahead;

@@ -23,7 +23,8 @@
 #define TAG_SIZE crypto_secretstream_xchacha20poly1305_ABYTES
 
 /* The end of the opener's nonce, which the proofs cover, if the opener has Noise. */
-static const uint8_t mark[NONCE_SIZE - RANDOM_SIZE] = "hasNoise";
+static const uint8_t mark[NONCE_SIZE - RANDOM_SIZE] = {
+	'h', 'a', 's', 'N', 'o', 'i', 's', 'e'};
 
 static_assert(2 + TAG_SIZE <= CHUNK_OVERHEAD_MAX, "buffers have room for a chunk");
 

@@ -152,7 +152,7 @@ key_is_better(const struct key *key, const struct key *other)
 static void
 derive(const struct keyring *keyring, struct key *key)
 {
-	static const char context[crypto_kdf_CONTEXTBYTES] = "rumord-1";
+	static const char context[crypto_kdf_CONTEXTBYTES + 1] = "rumord-1";
 	uint8_t base[crypto_kdf_KEYBYTES];
 	uint8_t name[crypto_kdf_BYTES_MIN];
 

@@ -198,7 +198,7 @@ END_TEST
 START_TEST(a_crash_at_any_moment_is_known_within_2800_ms)
 {
 	for (uint64_t seed = 0; seed < 100; seed++) {
-		struct world *world = lossy_new(3 + seed % 3, 0, seed);
+		struct world *world = lossy_new(3 + (size_t)seed % 3, 0, seed);
 
 		world_run(world, 5 * SECOND_US + seed * 10 * MS_US);
 		host_crash(world->hosts[1]);

@@ -75,7 +75,8 @@ struct observer {
 	void (*saving)(struct observer *observer, const struct host *host,
 		const struct keyring *next);
 
-	struct observer *next; /* the world's */
+	/* The world's. Aligned for the structs that begin with an observer. */
+	_Alignas(uint64_t) struct observer *next;
 };
 
 /* The wall clock at the start of a world: 2027-01-01 UTC. */

@@ -158,10 +158,10 @@ START_TEST(tombstones_survive)
 {
 	uint8_t data[3 * TOMBSTONE_LEN_MAX];
 	struct writer writer = writer_of(data, sizeof(data));
-	struct tombstone tombstone = {.key = "sixteen bytes...",
-		.stamp = extremes[_i] | 1,
-		.left_ms = extremes[_i] % WIRE_LIFE_MAX_MS};
+	struct tombstone tombstone = {
+		.stamp = extremes[_i] | 1, .left_ms = extremes[_i] % WIRE_LIFE_MAX_MS};
 
+	memcpy(tombstone.key, "sixteen bytes...", sizeof(tombstone.key));
 	for (size_t i = 0; i <= 3; i++) {
 		assert_survives(&(struct message){.type = MESSAGE_TOMBSTONES,
 			.tombstones = writer_bytes(&writer)});
