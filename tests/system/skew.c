@@ -38,7 +38,12 @@ skewed_clock(void)
 int
 clock_gettime(clockid_t clock, struct timespec *ret_time)
 {
-	int result = (int)syscall(SYS_clock_gettime, clock, ret_time);
+#ifdef SYS_clock_gettime64
+	long call = sizeof(time_t) == 8 ? SYS_clock_gettime64 : SYS_clock_gettime;
+#else
+	long call = SYS_clock_gettime;
+#endif
+	int result = (int)syscall(call, clock, ret_time);
 
 	if (result == 0 && clock == skewed_clock())
 		ret_time->tv_sec += skew_s();

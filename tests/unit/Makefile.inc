@@ -257,7 +257,7 @@ FLUSH_TRACE = -Wl,--wrap=fsync,--wrap=fdatasync,--wrap=syncfs,--wrap=rename,--wr
 %C%_net_test_resolver_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=thread_start
 %C%_storage_test_salvage_LDFLAGS = $(AM_LDFLAGS) $(FAULTY_DISK)
 %C%_storage_test_storage_power_LDFLAGS = $(AM_LDFLAGS) $(FAULTY_DISK)
-%C%_control_test_access_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=getsockopt
+%C%_control_test_access_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=getsockopt,--wrap=__getsockopt64
 %C%_control_test_control_kv_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=node_status,--wrap=node_next_member
 %C%_daemon_test_quorum_log_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=log_message
 endif HAVE_CHECK

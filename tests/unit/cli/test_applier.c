@@ -116,7 +116,7 @@ clock_gettime(clockid_t clock_id, struct timespec *tp)
 
 	(void)clock_id;
 	gettimeofday(&now, NULL);
-	*tp = (struct timespec){now.tv_sec + clock_offset_s, now.tv_usec * 1000};
+	*tp = (struct timespec){now.tv_sec + clock_offset_s, (long)now.tv_usec * 1000};
 	return 0;
 }
 

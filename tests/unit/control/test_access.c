@@ -23,6 +23,12 @@ static struct ucred peer;
 static const gid_t groups[] = {STAFF, OPS};
 static size_t group_count;
 
+/* glibc renames the function where time_t has been widened. */
+#if defined(_TIME_BITS) && defined(__TIMESIZE) && _TIME_BITS > __TIMESIZE
+#define __real_getsockopt __real___getsockopt64
+#define __wrap_getsockopt __wrap___getsockopt64
+#endif
+
 int __real_getsockopt(int fd, int level, int option, void *value, socklen_t *size);
 int __wrap_getsockopt(int fd, int level, int option, void *value, socklen_t *size);
 
