@@ -21,7 +21,9 @@ static const struct {
 	struct identity identity;
 } roles[CAST_COUNT] = {
 	[CAST_SELF] = {"self1", {.family = 4, .ip = {192, 0, 2, 9}, .port = 7117},
-		{.id = "self of the test", .start = 0xf00d}},
+		{.id = {'s', 'e', 'l', 'f', ' ', 'o', 'f', ' ', 't', 'h', 'e', ' ', 't',
+			 'e', 's', 't'},
+			.start = 0xf00d}},
 	[CAST_WEB1] = {"web1", {.family = 4, .ip = {192, 0, 2, 1}, .port = 7117},
 		{.id = {0x00, 0x11, 0x22, 0x33, 0x44, 0x55, 0x66, 0x77, 0x88, 0x99,
 			 0xaa, 0xbb, 0xcc, 0xdd, 0xee, 0xff},
