@@ -56,6 +56,14 @@ __wrap_getsockopt(int fd, int level, int option, void *value, socklen_t *size)
 
 static struct conf *conf;
 
+static enum err
+invite(void *context, char text[INVITATION_SIZE], char reason[KEY_REASON_SIZE])
+{
+	(void)context;
+	text[0] = reason[0] = '\0';
+	return ERR_OK;
+}
+
 static void
 open_world(const char *rules)
 {
@@ -64,6 +72,7 @@ open_world(const char *rules)
 	ck_assert_int_eq(conf_check(conf), ERR_OK);
 	world_init(&world);
 	world.settings.rules = conf->control.rules;
+	world.invitations.invite = invite;
 	world_start(&world);
 	world_put(&world, "app/a", "1");
 	world_put(&world, "db/a", "1");
@@ -113,6 +122,7 @@ static const struct {
 	{"user:1001 write app/", "kv.delete", "{\"key\":\"db/a\"}", 6},
 	{"user:1001 write", "member.leave", "{}", 6},
 	{"user:1001 write", "cluster.invite", "{}", 6},
+	{"user:1001 admin", "cluster.invite", "{}", 0},
 	{"user:1001 write", "cluster.accept", "{\"invitation\":\"x\"}", 6},
 	{"user:1001 write", "keys.rotate", "{}", 6},
 	{"user:1001 write", "member.join", "{\"addresses\":[\"a\"]}", 6},
