@@ -71,6 +71,7 @@ UNIT_TESTS = \
 	%D%/net/test_strangers %D%/net/test_tcp %D%/net/test_tcp_stream %D%/net/test_udp \
 	%D%/storage/test_history %D%/storage/test_provenance \
 	%D%/storage/test_journal_reader \
+	%D%/storage/test_history_limits %D%/storage/test_storage_disks \
 	%D%/storage/test_import %D%/storage/test_salvage %D%/storage/test_storage \
 	%D%/storage/test_storage_damage %D%/storage/test_storage_faults \
 	%D%/storage/test_storage_kill %D%/storage/test_storage_power \
@@ -256,6 +257,8 @@ FLUSH_TRACE = -Wl,--wrap=fsync,--wrap=fdatasync,--wrap=syncfs,--wrap=rename,--wr
 %C%_os_test_file_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fsync
 %C%_net_test_resolver_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=thread_start
 %C%_storage_test_salvage_LDFLAGS = $(AM_LDFLAGS) $(FAULTY_DISK)
+%C%_storage_test_storage_disks_LDFLAGS = $(AM_LDFLAGS) \
+	-Wl,--wrap=fallocate,--wrap=fallocate64,--wrap=journal_uncache
 %C%_storage_test_storage_power_LDFLAGS = $(AM_LDFLAGS) $(FAULTY_DISK)
 %C%_control_test_access_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=getsockopt,--wrap=__getsockopt64
 %C%_control_test_control_kv_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=node_status,--wrap=node_next_member

@@ -461,6 +461,30 @@ START_TEST(an_interrupted_salvage_can_be_repeated)
 }
 END_TEST
 
+static bool
+cut_power_after_the_report(void)
+{
+	if (told.gap_count > 0) {
+		faulty_disk_cut(image.folder);
+		ck_assert_int_eq(
+			access(storage_path(&image, "state.journal.damaged"), F_OK), 0);
+	}
+	return false;
+}
+
+START_TEST(the_kept_file_is_durable_before_the_state_is_replaced)
+{
+	damage_value(160);
+	write_files();
+	storage_bench_init(&image);
+	faulty_disk_start(bench.folder, 1, cut_power_after_the_report);
+	ck_assert_int_eq(salvage_in(&bench), ERR_OK);
+	ck_assert_uint_eq(told.gap_count, 1);
+	faulty_disk_stop();
+	storage_bench_fini(&image);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -483,5 +507,6 @@ main(void)
 	tcase_add_test(tcase, files_without_any_batch_are_left_alone);
 	tcase_add_test(tcase, a_sound_state_and_one_in_use_are_left_alone);
 	tcase_add_test(tcase, an_interrupted_salvage_can_be_repeated);
+	tcase_add_test(tcase, the_kept_file_is_durable_before_the_state_is_replaced);
 	return run_suite(suite);
 }
