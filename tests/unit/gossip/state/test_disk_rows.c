@@ -17,6 +17,20 @@ START_TEST(a_write_is_a_row)
 }
 END_TEST
 
+START_TEST(a_row_without_its_expiry_time_is_malformed)
+{
+	struct row row;
+	uint64_t stamp;
+
+	put_for(10, "k", SECOND);
+	check_disk();
+	row = *find_row("k");
+	while (row.value.len-- > 0)
+		ck_assert_int_eq(
+			disk_rows_restore(&disk_rows, &row, &stamp), ERR_MALFORMED);
+}
+END_TEST
+
 START_TEST(a_key_stands_in_the_journal_once)
 {
 	for (uint64_t i = 1; i <= 100; i++)
@@ -202,6 +216,7 @@ add_telling(Suite *suite)
 
 	tcase_add_checked_fixture(tcase, set_up_keep, tear_down_keep);
 	tcase_add_test(tcase, a_write_is_a_row);
+	tcase_add_test(tcase, a_row_without_its_expiry_time_is_malformed);
 	tcase_add_test(tcase, a_key_stands_in_the_journal_once);
 	tcase_add_test(tcase, what_was_told_up_to_a_change_is_what_was_there);
 	tcase_add_test(tcase, a_delete_is_a_tombstone_in_place_of_the_row);
