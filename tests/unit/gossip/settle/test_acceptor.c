@@ -46,6 +46,14 @@ START_TEST(a_write_on_a_deleted_base_gets_no_promise)
 }
 END_TEST
 
+START_TEST(a_voter_that_lacks_the_base_still_promises)
+{
+	lone_store(10, "old");
+	ck_assert_int_eq(
+		ask_to_replace((struct version){lone_ballot(20), 1}), PROMISE_GIVEN);
+}
+END_TEST
+
 START_TEST(a_ballot_is_promised_to_one_attempt)
 {
 	ck_assert_int_eq(lone_ask(4, SETTLE_ASK, 10), PROMISE_GIVEN);
@@ -234,6 +242,7 @@ main(void)
 	tcase_add_checked_fixture(rules, set_up, lone_tear_down);
 	tcase_add_test(rules, a_write_on_an_old_base_gets_no_promise);
 	tcase_add_test(rules, a_write_on_a_deleted_base_gets_no_promise);
+	tcase_add_test(rules, a_voter_that_lacks_the_base_still_promises);
 	tcase_add_test(rules, a_ballot_is_promised_to_one_attempt);
 	tcase_add_test(rules, a_ballot_must_exceed_the_stored_timestamp);
 	tcase_add_test(rules, a_promise_survives_a_power_cut);

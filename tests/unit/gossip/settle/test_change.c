@@ -186,6 +186,23 @@ START_TEST(the_promise_and_the_leases_of_a_source_are_passed_on)
 }
 END_TEST
 
+START_TEST(a_copy_may_take_long_while_it_makes_progress)
+{
+	struct message working;
+
+	begin_234_to_567();
+	complete("23", CHANGE_FREEZE);
+	working = response_of(5, CHANGE_FETCH);
+	working.change.result = CHANGE_WORKING;
+	for (int i = 0; i < 40; i++) {
+		lone_run_ms(500);
+		lone_tell(5, working);
+	}
+	complete("56", CHANGE_FETCH);
+	ck_assert(is_asked(2, CHANGE_READ));
+}
+END_TEST
+
 /* --- recovery --- */
 
 START_TEST(the_highest_accepted_list_is_proposed_again)
@@ -294,6 +311,16 @@ START_TEST(the_younger_list_hands_over_to_a_majority_of_the_older)
 }
 END_TEST
 
+START_TEST(the_older_list_does_not_hand_over)
+{
+	lone_set_voters("1234");
+	lone_report(5, lone_list(LONE_LINEAGE + 1, 1, "567"));
+	lone_run_ms(10);
+	ck_assert(voters_has_rival(&lone.node->quorum.voters));
+	ck_assert(!is_asked(2, CHANGE_FREEZE));
+}
+END_TEST
+
 START_TEST(an_interrupted_merge_goes_to_the_current_list_of_its_lineage)
 {
 	begin_234_to_567();
@@ -319,6 +346,7 @@ main(void)
 	tcase_add_test(rules, a_voter_that_freezes_too_late_is_not_a_source);
 	tcase_add_test(rules, a_void_voter_is_not_a_source);
 	tcase_add_test(rules, the_promise_and_the_leases_of_a_source_are_passed_on);
+	tcase_add_test(rules, a_copy_may_take_long_while_it_makes_progress);
 	tcase_add_loop_test(rules, the_highest_accepted_list_is_proposed_again, 0, 2);
 	tcase_add_test(rules, an_accepted_list_gets_a_new_copy);
 	tcase_add_loop_test(rules, a_forced_list_waits_for_the_longest_lease, 0, 2);
@@ -327,6 +355,7 @@ main(void)
 	tcase_add_test(rules, a_first_list_needs_all_members);
 	tcase_add_test(rules, a_list_is_dropped_once_its_majority_has_another);
 	tcase_add_test(rules, the_younger_list_hands_over_to_a_majority_of_the_older);
+	tcase_add_test(rules, the_older_list_does_not_hand_over);
 	tcase_add_test(
 		rules, an_interrupted_merge_goes_to_the_current_list_of_its_lineage);
 	return run_suite(suite);

@@ -180,6 +180,18 @@ START_TEST(a_copy_survives_a_power_cut)
 }
 END_TEST
 
+START_TEST(fetched_keys_survive_a_power_cut_before_the_next_step)
+{
+	struct message fetch = lone_change_request(CHANGE_FETCH, BALLOT);
+	struct version fetched = lone_store(10, "value");
+
+	fetch.change.stamp = store_checksum(&lone.node->store);
+	ck_assert_int_eq(lone_send_change(2, fetch), CHANGE_DONE);
+	lone_cut_power();
+	ck_assert_uint_eq(lone_version().hash, fetched.hash);
+}
+END_TEST
+
 START_TEST(a_target_keeps_the_copied_promise)
 {
 	struct message copy = lone_change_request(CHANGE_WRITE, BALLOT);
@@ -248,6 +260,7 @@ main(void)
 	tcase_add_test(rules, an_accepted_list_is_reported_after_a_power_cut);
 	tcase_add_test(rules, a_source_reports_its_promise_and_its_leases);
 	tcase_add_test(rules, a_copy_survives_a_power_cut);
+	tcase_add_test(rules, fetched_keys_survive_a_power_cut_before_the_next_step);
 	tcase_add_test(rules, a_target_keeps_the_copied_promise);
 	tcase_add_test(rules, a_frozen_voter_refuses_the_copy_of_a_merge);
 	tcase_add_test(rules, a_merge_into_a_replaced_list_is_refused);

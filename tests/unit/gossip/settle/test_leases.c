@@ -120,6 +120,23 @@ START_TEST(a_restart_gives_a_lease_its_full_length)
 }
 END_TEST
 
+START_TEST(a_released_lock_is_not_resumed_while_leases_are_unknown)
+{
+	struct settle_request resume = {
+		.step = SETTLE_LOCK,
+		.proposal = lone_ballot(40),
+		.stamp = lone_ballot(10),
+		.hash = 1,
+	};
+
+	lone_store(20, NULL);
+	leases_assume_unknown(&lone.node->quorum.leases);
+	ck_assert_int_eq(lone_propose(4, resume), PROMISE_NEWER);
+	resume.stamp = lone_ballot(30);
+	ck_assert_int_eq(lone_propose(4, resume), PROMISE_GIVEN);
+}
+END_TEST
+
 START_TEST(the_record_of_a_missed_resume_does_not_end_the_lease)
 {
 	const struct settle_request renewal = {
@@ -183,6 +200,7 @@ main(void)
 	tcase_add_test(rules, a_granted_lease_survives_a_power_cut);
 	tcase_add_test(rules, a_lease_from_a_renewal_survives_a_power_cut);
 	tcase_add_test(rules, a_restart_gives_a_lease_its_full_length);
+	tcase_add_test(rules, a_released_lock_is_not_resumed_while_leases_are_unknown);
 	tcase_add_test(rules, the_record_of_a_missed_resume_does_not_end_the_lease);
 	tcase_add_test(rules, a_withdrawn_resume_leaves_the_first_lease);
 	tcase_add_test(rules, a_lease_is_not_renewed_beside_a_rival);

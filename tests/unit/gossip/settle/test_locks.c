@@ -76,6 +76,25 @@ START_TEST(a_renewal_needs_a_majority)
 }
 END_TEST
 
+START_TEST(a_renewal_that_was_refused_is_tried_again)
+{
+	uint64_t asked_ms;
+
+	acquire();
+	lone_run_ms(1000);
+	for (unsigned from = 2; from <= 4; from++) {
+		struct message vote = lone_vote(from, SETTLE_HOLD);
+
+		vote.promise.answer = PROMISE_BUSY;
+		lone_tell(from, vote);
+	}
+	asked_ms = lone.ms;
+	lone_run_ms(1000);
+	lone_agree("23", SETTLE_HOLD);
+	ck_assert_uint_gt(look().until_us, at_ms(asked_ms + LOCK_LIFE_MS).mono_us);
+}
+END_TEST
+
 START_TEST(a_renewal_after_the_deadline_does_not_count)
 {
 	uint64_t lost_ms =
@@ -160,6 +179,18 @@ START_TEST(a_new_holder_waits_for_the_state_of_a_majority)
 }
 END_TEST
 
+START_TEST(a_lock_that_expires_before_the_sync_is_not_acquired)
+{
+	struct settling *settling = lone_begin(lock);
+
+	lone_agree("23", SETTLE_LOCK);
+	lone_agree("2", SETTLE_COMPARE);
+	lone.ms += LOCK_LIFE_MS;
+	lone_agree("3", SETTLE_COMPARE);
+	ck_assert_int_eq(node_settled(lone.node, settling).failure, ERR_TIMEOUT);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -169,11 +200,13 @@ main(void)
 	tcase_add_checked_fixture(rules, set_up, lone_tear_down);
 	tcase_add_test(rules, a_lease_counts_from_its_request);
 	tcase_add_test(rules, a_renewal_needs_a_majority);
+	tcase_add_test(rules, a_renewal_that_was_refused_is_tried_again);
 	tcase_add_test(rules, a_renewal_after_the_deadline_does_not_count);
 	tcase_add_test(rules, a_grant_after_the_deadline_writes_no_record);
 	tcase_add_test(rules, a_failed_resume_releases_nothing);
 	tcase_add_test(rules, a_release_deletes_with_the_next_timestamp);
 	tcase_add_test(rules, a_release_waits_until_a_majority_has_the_state);
 	tcase_add_test(rules, a_new_holder_waits_for_the_state_of_a_majority);
+	tcase_add_test(rules, a_lock_that_expires_before_the_sync_is_not_acquired);
 	return run_suite(suite);
 }

@@ -32,6 +32,33 @@ START_TEST(nothing_is_written_before_a_majority_has_promised)
 }
 END_TEST
 
+START_TEST(a_slow_promise_counts_if_nobody_has_objected)
+{
+	struct message slow;
+
+	lone_begin(set);
+	slow = lone_vote(3, SETTLE_ASK);
+	lone_agree("2", SETTLE_ASK);
+	lone_run_ms(1000);
+	lone_tell(3, slow);
+	ck_assert(is_written());
+}
+END_TEST
+
+START_TEST(a_condition_is_checked_again_when_the_promises_arrive)
+{
+	struct settling *settling;
+	struct version rival;
+
+	lone_run_ms(20);
+	settling = lone_begin((struct settle){.write.if_absent = true});
+	rival = lone_store(10, "rival");
+	lone_agree("23", SETTLE_ASK);
+	ck_assert_uint_eq(lone_version().hash, rival.hash);
+	ck_assert(!lone_is_done(settling));
+}
+END_TEST
+
 START_TEST(a_write_is_done_when_a_majority_has_confirmed)
 {
 	struct settling *settling = lone_begin(set);
@@ -167,6 +194,8 @@ main(void)
 
 	tcase_add_checked_fixture(rules, set_up, lone_tear_down);
 	tcase_add_test(rules, nothing_is_written_before_a_majority_has_promised);
+	tcase_add_test(rules, a_slow_promise_counts_if_nobody_has_objected);
+	tcase_add_test(rules, a_condition_is_checked_again_when_the_promises_arrive);
 	tcase_add_test(rules, a_write_is_done_when_a_majority_has_confirmed);
 	tcase_add_loop_test(
 		rules, an_objection_is_not_a_confirmation, 0, VOTE_ANSWER_COUNT);
