@@ -1,0 +1,123 @@
+/* SPDX-License-Identifier: MIT */
+/* When a voter is replaced, who is told the list, and what the status names. */
+#include <check.h>
+
+#include "lone.h"
+#include "run.h"
+#include "sample.h"
+#include "sent.h"
+
+#define DEPARTED_TTL_MS (60 * SECOND_MS)
+
+static void
+announce(unsigned number, struct member_info info)
+{
+	struct member_space space;
+	struct record_view view =
+		sample_member(stamp_at_ms(lone.ms + 1), number, &info, &space);
+
+	if (info.claim != CLAIM_ALIVE)
+		view.life_ms = view.left_ms = DEPARTED_TTL_MS;
+	sample_tell_record(lone.node, 2, &view, at_ms(lone.ms));
+}
+
+static void
+leave(unsigned number)
+{
+	struct member_info info = sample_info(number);
+
+	info.claim = CLAIM_LEFT;
+	announce(number, info);
+}
+
+static bool
+is_sent_the_list(unsigned member)
+{
+	static struct sent sent;
+
+	sent_take(&sent, lone.node);
+	return sent_count(&sent, MESSAGE_VOTERS, member) > 0;
+}
+
+START_TEST(a_voter_has_2_s_to_restart_before_it_is_replaced)
+{
+	lone_set_voters("12345");
+	lone_run_ms(10);
+	for (unsigned from = 2; from <= LONE_MEMBER_COUNT; from++)
+		lone_report(from, lone.node->quorum.voters.list);
+	leave(5);
+	lone_run_ms(1900);
+	ck_assert_int_eq(lone.changes[2][CHANGE_FREEZE].type, 0);
+	lone_run_ms(200);
+	ck_assert_int_eq(lone.changes[2][CHANGE_FREEZE].type, MESSAGE_CHANGE);
+}
+END_TEST
+
+/* It may have missed the decision that made it the leader. */
+START_TEST(a_silent_leader_is_sent_the_list)
+{
+	lone_set_voters("312");
+	lone_run_ms(10);
+	lone.ms += 5000;
+	node_turn(lone.node, at_ms(lone.ms));
+	quorum_tick(&lone.node->quorum);
+	ck_assert(is_sent_the_list(3));
+}
+END_TEST
+
+START_TEST(the_coordinator_of_a_replaced_list_is_sent_the_current_one)
+{
+	struct message stale;
+
+	lone_set_voters("214");
+	stale = lone_change_request(CHANGE_FREEZE, 1);
+	lone_set_voters("213");
+	sample_tell(lone.node, 4, &stale, at_ms(lone.ms));
+	ck_assert(is_sent_the_list(4));
+}
+END_TEST
+
+START_TEST(a_voter_stays_absent_since_the_same_time_in_the_next_list)
+{
+	struct quorum_view view;
+
+	leave(3);
+	lone_set_voters("213");
+	lone_run_ms(1000);
+	lone_set_voters("2143");
+	node_quorum(lone.node, &view);
+	ck_assert_str_eq(view.voters[3].name, "n3");
+	ck_assert_uint_ge(view.voters[3].absent_ms, 1000);
+}
+END_TEST
+
+START_TEST(the_status_names_the_dead_member_that_blocks_the_first_list)
+{
+	struct member_info info = sample_info(8);
+	struct quorum_view view;
+
+	info.claim = CLAIM_DEAD;
+	announce(8, info);
+	node_quorum(lone.node, &view);
+	ck_assert_int_eq(view.basis, BASIS_ABSENT_MEMBER);
+	ck_assert_str_eq(view.obstacle, "n8");
+}
+END_TEST
+
+int
+main(void)
+{
+	Suite *suite = suite_create("voter_upkeep");
+	TCase *tcase = add_case(suite, "voter_upkeep");
+
+	tcase_add_checked_fixture(tcase, lone_set_up, lone_tear_down);
+	tcase_add_test(tcase, a_voter_has_2_s_to_restart_before_it_is_replaced);
+	tcase_add_test(tcase, a_silent_leader_is_sent_the_list);
+	tcase_add_test(
+		tcase, the_coordinator_of_a_replaced_list_is_sent_the_current_one);
+	tcase_add_test(
+		tcase, a_voter_stays_absent_since_the_same_time_in_the_next_list);
+	tcase_add_test(
+		tcase, the_status_names_the_dead_member_that_blocks_the_first_list);
+	return run_suite(suite);
+}
