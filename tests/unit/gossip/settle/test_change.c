@@ -152,6 +152,25 @@ START_TEST(a_voter_that_freezes_too_late_is_not_a_source)
 }
 END_TEST
 
+START_TEST(a_repeated_response_does_not_count_for_a_later_step)
+{
+	begin_234_to_567();
+	complete("23", CHANGE_FREEZE);
+	copy("23", "56");
+	complete("23", CHANGE_READ);
+	ck_assert_uint_eq(lone_list_id().epoch, 1);
+}
+END_TEST
+
+START_TEST(a_target_that_has_not_fetched_gets_no_leases)
+{
+	begin_234_to_567();
+	complete("23", CHANGE_FREEZE);
+	copy("23", "56");
+	ck_assert(!is_asked(7, CHANGE_WRITE));
+}
+END_TEST
+
 START_TEST(a_void_voter_is_not_a_source)
 {
 	struct message response;
@@ -344,6 +363,8 @@ main(void)
 	tcase_add_test(rules, a_list_is_decided_when_a_majority_has_accepted);
 	tcase_add_loop_test(rules, only_an_acceptance_of_this_ballot_counts, 0, 2);
 	tcase_add_test(rules, a_voter_that_freezes_too_late_is_not_a_source);
+	tcase_add_test(rules, a_repeated_response_does_not_count_for_a_later_step);
+	tcase_add_test(rules, a_target_that_has_not_fetched_gets_no_leases);
 	tcase_add_test(rules, a_void_voter_is_not_a_source);
 	tcase_add_test(rules, the_promise_and_the_leases_of_a_source_are_passed_on);
 	tcase_add_test(rules, a_copy_may_take_long_while_it_makes_progress);

@@ -168,6 +168,35 @@ START_TEST(a_withdrawn_resume_leaves_the_first_lease)
 }
 END_TEST
 
+START_TEST(a_resume_of_another_lock_neither_takes_nor_ends_the_lease)
+{
+	const struct settle_request resume = {
+		.step = SETTLE_LOCK,
+		.proposal = lone_ballot(30),
+		.stamp = lone_ballot(20),
+		.hash = 1,
+		.token = lone_ballot(20),
+	};
+
+	grant(4, 10);
+	ck_assert_int_eq(lone_propose(5, resume), PROMISE_OLDER);
+	ck_assert_int_eq(lone_ask(6, SETTLE_LOCK, 40), PROMISE_LOCKED);
+}
+END_TEST
+
+START_TEST(copied_leases_with_one_ballot_outlast_a_release)
+{
+	struct message copy = lone_change_request(CHANGE_WRITE, 1);
+
+	grant(4, 10);
+	copy.change.page =
+		(struct lease_page){.count = 1, .leases = {lone_lease(5, 10)}};
+	ck_assert_int_eq(lone_send_change(2, copy), CHANGE_DONE);
+	lone_ask(4, SETTLE_RELEASE, 10);
+	ck_assert_int_eq(lone_ask(6, SETTLE_LOCK, 20), PROMISE_LOCKED);
+}
+END_TEST
+
 START_TEST(a_lease_is_not_renewed_beside_a_rival)
 {
 	copy_rival_leases();
@@ -203,6 +232,9 @@ main(void)
 	tcase_add_test(rules, a_released_lock_is_not_resumed_while_leases_are_unknown);
 	tcase_add_test(rules, the_record_of_a_missed_resume_does_not_end_the_lease);
 	tcase_add_test(rules, a_withdrawn_resume_leaves_the_first_lease);
+	tcase_add_test(
+		rules, a_resume_of_another_lock_neither_takes_nor_ends_the_lease);
+	tcase_add_test(rules, copied_leases_with_one_ballot_outlast_a_release);
 	tcase_add_test(rules, a_lease_is_not_renewed_beside_a_rival);
 	tcase_add_loop_test(
 		rules, either_copied_lease_outlasts_the_release_of_the_other, 0, 2);

@@ -149,6 +149,41 @@ START_TEST(a_release_deletes_with_the_next_timestamp)
 }
 END_TEST
 
+START_TEST(a_late_release_does_not_delete_the_next_version)
+{
+	struct version next;
+
+	acquire();
+	release();
+	next = lone_store(20, "next");
+	lone_agree("23", SETTLE_HAND_OVER);
+	ck_assert_uint_eq(lone_version().hash, next.hash);
+}
+END_TEST
+
+START_TEST(only_the_version_of_the_lock_releases_it)
+{
+	struct version other;
+
+	acquire();
+	other = look().version;
+	other.hash++;
+	node_release(lone.node, LONE_KEY, other, at_ms(lone.ms));
+	ck_assert_int_eq(look().state, LOCK_HELD);
+}
+END_TEST
+
+START_TEST(a_lost_lock_is_kept_through_its_grace_period)
+{
+	acquire();
+	lone_run_ms(LOCK_LIFE_MS - 1);
+	ck_assert_int_eq(look().state, LOCK_LOST);
+	ck_assert(!is_released());
+	lone_run_ms(1);
+	ck_assert(is_released());
+}
+END_TEST
+
 START_TEST(a_release_waits_until_a_majority_has_the_state)
 {
 	acquire();
@@ -205,6 +240,9 @@ main(void)
 	tcase_add_test(rules, a_grant_after_the_deadline_writes_no_record);
 	tcase_add_test(rules, a_failed_resume_releases_nothing);
 	tcase_add_test(rules, a_release_deletes_with_the_next_timestamp);
+	tcase_add_test(rules, a_late_release_does_not_delete_the_next_version);
+	tcase_add_test(rules, only_the_version_of_the_lock_releases_it);
+	tcase_add_test(rules, a_lost_lock_is_kept_through_its_grace_period);
 	tcase_add_test(rules, a_release_waits_until_a_majority_has_the_state);
 	tcase_add_test(rules, a_new_holder_waits_for_the_state_of_a_majority);
 	tcase_add_test(rules, a_lock_that_expires_before_the_sync_is_not_acquired);

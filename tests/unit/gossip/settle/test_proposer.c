@@ -96,6 +96,50 @@ START_TEST(a_late_promise_is_not_a_confirmation)
 }
 END_TEST
 
+START_TEST(a_write_that_a_rival_has_replaced_is_not_repeated)
+{
+	struct settling *settling = lone_begin(set);
+	struct message vote;
+
+	lone_agree("23", SETTLE_ASK);
+	lone_store(20, "rival");
+	vote = lone_vote(2, SETTLE_CONFIRM);
+	vote.promise.answer = PROMISE_NEWER;
+	lone_tell(2, vote);
+	lone_tell(3, vote);
+	lone_run_ms(1000);
+	/* The rival may have read it, so the outcome is unknown. */
+	ck_assert_int_eq(node_settled(lone.node, settling).failure, ERR_TIMEOUT);
+}
+END_TEST
+
+START_TEST(a_conflict_is_reported_only_after_a_quorum_read)
+{
+	struct settling *settling;
+
+	lone_store(10, "value");
+	settling = lone_begin((struct settle){.write.if_absent = true});
+	ck_assert_int_eq(node_settled(lone.node, settling).failure, ERR_OK);
+	lone_agree("23", SETTLE_READ);
+	ck_assert_int_eq(node_settled(lone.node, settling).failure, ERR_CONFLICT);
+}
+END_TEST
+
+START_TEST(an_expired_quorum_write_still_replaces_lower_ballots)
+{
+	lone_run_ms(20);
+	lone_begin((struct settle){.write.ttl_ms = 1000});
+	lone_agree("23", SETTLE_ASK);
+	lone_agree("23", SETTLE_CONFIRM);
+	for (unsigned minute = 0; minute < 24 * 60; minute++) {
+		lone.ms += 60 * SECOND_MS;
+		lone_run_ms(1);
+	}
+	lone_store(10, "unconfirmed");
+	ck_assert(!is_written());
+}
+END_TEST
+
 START_TEST(a_read_is_done_when_a_majority_has_responded)
 {
 	struct settling *settling = lone_begin(get);
@@ -200,6 +244,9 @@ main(void)
 	tcase_add_loop_test(
 		rules, an_objection_is_not_a_confirmation, 0, VOTE_ANSWER_COUNT);
 	tcase_add_test(rules, a_late_promise_is_not_a_confirmation);
+	tcase_add_test(rules, a_write_that_a_rival_has_replaced_is_not_repeated);
+	tcase_add_test(rules, a_conflict_is_reported_only_after_a_quorum_read);
+	tcase_add_test(rules, an_expired_quorum_write_still_replaces_lower_ballots);
 	tcase_add_test(rules, a_read_is_done_when_a_majority_has_responded);
 	tcase_add_test(rules, a_read_waits_for_the_newest_reported_version);
 	tcase_add_test(rules, votes_of_two_lists_do_not_add_up);
