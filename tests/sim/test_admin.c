@@ -15,6 +15,7 @@
 #define WAIT_US (600 * SECOND_US)
 
 static struct world *world;
+static struct run_log run_log;
 static struct history history;
 static struct ledger ledger;
 static struct chaos chaos;
@@ -31,8 +32,9 @@ setup(void)
 	while (world->count < HOST_COUNT)
 		world_add(world);
 	ck_assert(world_run_until(world, world_is_synced, NULL, WAIT_US));
-	history_init(&history, world);
-	ledger_init(&ledger, world);
+	run_log = (struct run_log){.world = world};
+	history_init(&history, world, &run_log);
+	ledger_init(&ledger, world, &run_log);
 	chaos_init(&chaos, &history, 1);
 	admin_init(&admin, &chaos, &ledger, 1);
 }
@@ -55,7 +57,7 @@ act_until(enum action action, bool (*is_done)(void))
 	while (!is_done()) {
 		ck_assert_uint_lt(admin.poll_us, end_us);
 		world_run_to(world, admin.poll_us);
-		ck_assert_msg(ledger_check(&ledger), "%s", ledger.fault);
+		ck_assert_msg(ledger_check(&ledger), "%s", run_log.fault);
 		admin_act(&admin);
 		if (action == ACTION_WIPE)
 			ledger_excuse(&ledger);
@@ -194,7 +196,7 @@ START_TEST(a_rollout_replaces_all_hosts_but_the_absent_one)
 	}
 	ck_assert(are_all_running());
 	ck_assert(world_run_until(world, world_agrees, NULL, WAIT_US));
-	ck_assert_msg(ledger_check_end(&ledger), "%s", ledger.fault);
+	ck_assert_msg(ledger_check_end(&ledger), "%s", run_log.fault);
 }
 END_TEST
 

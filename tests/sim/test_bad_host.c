@@ -20,6 +20,7 @@
 #define LOOK_US (250 * MS_US)
 
 static struct world *world;
+static struct run_log run_log;
 static struct view_check views;
 static struct faults faults;
 
@@ -94,7 +95,8 @@ begin(int seed, bool records)
 	ck_assert(world_run_until(world, world_agrees, NULL, 30 * SECOND_US));
 	world_run(world, faults_draw(&faults, SECOND_US));
 	faults_confine(&faults, (enum fault_scope)(seed % 3));
-	view_check_init(&views, world);
+	run_log = (struct run_log){.world = world};
+	view_check_init(&views, world, &run_log);
 }
 
 static void
@@ -114,7 +116,7 @@ run(uint64_t span_us)
 		if (!view_check_look(&views))
 			ck_abort_msg("%zu of %zu hosts are bad, loss %.1f: %s",
 				faults.bad_count, world->count, world->paths.usual.loss,
-				views.fault);
+				run_log.fault);
 		if (span_us == 0)
 			return;
 		world_run(world, step_us);
@@ -244,7 +246,7 @@ START_TEST(the_check_notices_a_death_that_is_detected_late)
 	run(VIEW_CHECK_DEATH_US);
 	world_run(world, SECOND_US);
 	ck_assert(!view_check_look(&views));
-	ck_assert_ptr_nonnull(strstr(views.fault, "had not noticed the death of n1"));
+	ck_assert_ptr_nonnull(strstr(run_log.fault, "had not noticed the death of n1"));
 	end();
 }
 END_TEST
@@ -266,7 +268,7 @@ START_TEST(the_check_notices_a_false_death_that_is_refuted_at_once)
 	world_run(world, 5 * SECOND_US);
 	ck_assert(world_knows_all(world, NULL));
 	ck_assert(!view_check_look(&views));
-	ck_assert_ptr_nonnull(strstr(views.fault, "of the healthy host n1"));
+	ck_assert_ptr_nonnull(strstr(run_log.fault, "of the healthy host n1"));
 	end();
 }
 END_TEST

@@ -15,6 +15,7 @@
 #define HOST_COUNT (HISTORY_OWNER_COUNT + 1)
 
 static struct world *world;
+static struct run_log run_log;
 static struct history history;
 
 static void
@@ -25,7 +26,8 @@ set_up_world(bool keeps)
 	world = world_new(&path, 1);
 	world->settings.keeps = keeps;
 	scene_fill(world, HOST_COUNT);
-	history_init(&history, world);
+	run_log = (struct run_log){.world = world};
+	history_init(&history, world, &run_log);
 }
 
 static void
@@ -72,7 +74,8 @@ static void
 expect_fault(bool well, const char *text)
 {
 	ck_assert(!well);
-	ck_assert_msg(strstr(history.fault, text) != NULL, "%s", history.fault);
+	ck_assert_msg(strstr(run_log.fault, text) != NULL, "%s", run_log.fault);
+	run_log.fault[0] = '\0';
 }
 
 /* The last host is cut off and writes until it has set or deleted that key; what else
@@ -112,7 +115,7 @@ START_TEST(a_delete_must_hold_for_as_long_as_its_tombstone_lives)
 
 	expect_fault(history_check_end(&history), "was resurrected");
 	entry->older_until_us = 0;
-	ck_assert_msg(history_check_end(&history), "%s", history.fault);
+	ck_assert_msg(history_check_end(&history), "%s", run_log.fault);
 }
 END_TEST
 
@@ -164,7 +167,7 @@ START_TEST(what_a_host_loses_before_anybody_has_it_is_excused)
 	world->hosts[1]->side = 0;
 	host_restart(world->hosts[1]);
 	ck_assert(world_run_until(world, world_agrees, NULL, 30 * SECOND_US));
-	ck_assert_msg(history_check_end(&history), "%s", history.fault);
+	ck_assert_msg(history_check_end(&history), "%s", run_log.fault);
 }
 END_TEST
 
@@ -255,11 +258,11 @@ START_TEST(only_a_wrong_clock_excuses_a_value_that_expires_early)
 	reboot_with_clock(host, (int64_t)(entry->life_us / MS_US) - 5000);
 	if (_i != 1)
 		history_age(&history, host);
-	ck_assert_msg(history_check(&history), "%s", history.fault);
+	ck_assert_msg(history_check(&history), "%s", run_log.fault);
 	world_run(world, 6 * SECOND_US);
 	bring_back_older(host, *entry);
 	if (_i == 0)
-		ck_assert_msg(history_check(&history), "%s", history.fault);
+		ck_assert_msg(history_check(&history), "%s", run_log.fault);
 	else
 		expect_fault(history_check(&history), "reverted to an older value");
 }
@@ -288,7 +291,7 @@ START_TEST(an_early_expiry_is_excused_once_no_other_copy_is_left)
 	}
 	add_older(&aged->node->store, *entry);
 	if (_i == 0)
-		ck_assert_msg(history_check_end(&history), "%s", history.fault);
+		ck_assert_msg(history_check_end(&history), "%s", run_log.fault);
 	else
 		expect_fault(history_check_end(&history), "is missing");
 }
@@ -320,7 +323,7 @@ START_TEST(an_early_expiry_is_excused_on_clones_of_an_aged_disk)
 	world_run(world, 6 * SECOND_US);
 	add_older(&aged->node->store, *entry);
 	if (_i == 0)
-		ck_assert_msg(history_check_end(&history), "%s", history.fault);
+		ck_assert_msg(history_check_end(&history), "%s", run_log.fault);
 	else
 		expect_fault(history_check_end(&history), "is missing");
 }

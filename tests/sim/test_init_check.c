@@ -16,6 +16,7 @@
 #define WAIT_US (60 * SECOND_US)
 
 static struct world *world;
+static struct run_log run_log;
 static struct host *first;
 static struct init_check check;
 
@@ -30,14 +31,14 @@ converge(void)
 static void
 expect_no_fault(void)
 {
-	ck_assert_msg(init_check_look(&check), "%s", check.fault);
+	ck_assert_msg(init_check_look(&check), "%s", run_log.fault);
 }
 
 static void
 expect_fault(const char *text)
 {
 	ck_assert(!init_check_look(&check));
-	ck_assert_str_eq(check.fault, text);
+	ck_assert_str_eq(run_log.fault, text);
 }
 
 static void
@@ -51,7 +52,8 @@ setup(void)
 	while (world->count < HOST_COUNT)
 		world_add(world);
 	first = world->hosts[0];
-	init_check_init(&check, world);
+	run_log = (struct run_log){.world = world};
+	init_check_init(&check, world, &run_log);
 	converge();
 	expect_no_fault();
 }

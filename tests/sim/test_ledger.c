@@ -15,6 +15,7 @@
 #define WAIT_US (60 * SECOND_US)
 
 static struct world *world;
+static struct run_log run_log;
 static struct ledger ledger;
 static struct prng prng;
 
@@ -38,7 +39,8 @@ setup(void)
 	world->settings.seed_count = 1;
 	while (world->count < HOST_COUNT)
 		world_add(world);
-	ledger_init(&ledger, world);
+	run_log = (struct run_log){.world = world};
+	ledger_init(&ledger, world, &run_log);
 	prng_init(&prng, 1);
 	converge();
 }
@@ -54,7 +56,7 @@ static void
 expect_fault(bool is_well, const char *text)
 {
 	ck_assert(!is_well);
-	ck_assert_str_eq(ledger.fault, text);
+	ck_assert_str_eq(run_log.fault, text);
 }
 
 /* All hosts get a key, which is then deleted while the last one is off. */
@@ -72,7 +74,7 @@ delete_behind_last(void)
 static void
 wipe(struct host *host)
 {
-	ck_assert_msg(ledger_check(&ledger), "%s", ledger.fault);
+	ck_assert_msg(ledger_check(&ledger), "%s", run_log.fault);
 	host_stop(host);
 	host_replace_disk(host, NULL);
 	ledger_excuse(&ledger);
@@ -101,7 +103,7 @@ START_TEST(a_delete_survives_a_rolling_replacement)
 	}
 	host_restart(world->hosts[2]);
 	converge();
-	ck_assert_msg(ledger_check_end(&ledger), "%s", ledger.fault);
+	ck_assert_msg(ledger_check_end(&ledger), "%s", run_log.fault);
 	ck_assert_uint_eq(ledger.required, 1);
 }
 END_TEST
@@ -114,7 +116,7 @@ START_TEST(a_first_sync_without_a_tombstone_is_reported)
 	world_run(world, 0);
 	drop_tombstone(world->hosts[0]);
 	converge();
-	ck_assert_str_eq(ledger.fault,
+	ck_assert_str_eq(run_log.fault,
 		"the delete of durable/00 is missing after the first sync of n1");
 }
 END_TEST

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "sim/checks/history.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "base/bytes.h"
@@ -32,9 +31,8 @@ static bool
 history_fail(struct history *history, const struct host *host, unsigned key,
 	const char *what)
 {
-	snprintf(history->fault, sizeof(history->fault), "%s on %s %s",
-		history->names[key], host->name, what);
-	return false;
+	return run_log_fail(
+		history->log, "%s on %s %s", history->names[key], host->name, what);
 }
 
 static uint64_t
@@ -54,10 +52,11 @@ history_read(const struct history *history, const struct host *host, unsigned ke
 }
 
 void
-history_init(struct history *history, struct world *world)
+history_init(struct history *history, struct world *world, struct run_log *log)
 {
 	*history = (struct history){
 		.world = world,
+		.log = log,
 		.entries = mem_new(sizeof(*history->entries)),
 		.entry_size = 1,
 		.held = mem_new_array(world->count, sizeof(*history->held)),

@@ -5,6 +5,7 @@
 #include "base/prng.h"
 #include "gossip/request.h"
 #include "gossip/types.h"
+#include "sim/checks/run_log.h"
 #include "sim/checks/workload.h"
 #include "sim/world/world.h"
 
@@ -37,8 +38,6 @@
  * with its clock far ahead, and counts as the loss of that copy. The member's tombstone
  * can reach hosts that also take it for gone, so their copies may go back too.
  */
-
-#define HISTORY_FAULT_SIZE 160
 
 /* A node may act so much earlier or later than it should. */
 #define HISTORY_MARGIN_US (2 * SECOND_US)
@@ -77,6 +76,7 @@ struct sighting {
 
 struct history {
 	struct world *world;
+	struct run_log *log;
 	char names[HISTORY_KEY_COUNT][HISTORY_KEY_SIZE]; /* of the keys */
 	struct entry *entries;                           /* by number, from 1 */
 	size_t entry_count;
@@ -90,12 +90,10 @@ struct history {
 			    age */
 	bool forgets;    /* members may be forgotten during the run */
 	bool has_forgotten_owner[HISTORY_KEY_COUNT]; /* by a clock far ahead */
-	char fault[HISTORY_FAULT_SIZE]; /* the first rule that was broken, "" for none
-					 */
 };
 
 /* Of a world that gets no more hosts. */
-void history_init(struct history *history, struct world *world);
+void history_init(struct history *history, struct world *world, struct run_log *log);
 void history_fini(struct history *history);
 
 /* Sets, deletes or touches a random key on a host, with or without a time to live. What

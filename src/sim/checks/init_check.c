@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "sim/checks/init_check.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "base/bytes.h"
@@ -14,23 +13,6 @@
 #include "sim/setup/cluster.h"
 #include "sim/world/link.h"
 #include "sim/world/network.h"
-
-static void
-fail(struct init_check *check, const struct host *host, const char *what)
-{
-	if (check->fault[0] == '\0')
-		snprintf(check->fault, sizeof(check->fault), "%s %s", host->name, what);
-}
-
-/* Keeps `*since_us` at the time since when a condition holds. */
-static void
-track(const struct init_check *check, uint64_t *since_us, bool holds)
-{
-	if (!holds)
-		*since_us = DEADLINE_NONE;
-	else if (*since_us == DEADLINE_NONE)
-		*since_us = check->world->network.now_us;
-}
 
 static bool
 has_lasted(const struct init_check *check, uint64_t since_us, uint64_t span_us)
@@ -130,18 +112,21 @@ static void
 check_bootstrap(struct init_check *check, const struct host *host, bool had_peers)
 {
 	if (had_peers)
-		fail(check, host, "has bootstrapped although it remembers peers");
+		run_log_fail(check->log,
+			"%s has bootstrapped although it remembers peers", host->name);
 	if (host->settings.seed_count != 0 && has_cluster(check, host, false))
-		fail(check, host, "has bootstrapped despite a healthy cluster");
+		run_log_fail(check->log,
+			"%s has bootstrapped despite a healthy cluster", host->name);
 }
 
 static void
 check_levels(struct init_check *check, const struct host *host)
 {
-	track(check, &check->hosts[host->index].initialized_us,
-		host_is_initialized(host));
-	track(check, &check->hosts[host->index].synced_us,
-		host_is_synced(host) && !host->node->self.is_leaving);
+	time_track(&check->hosts[host->index].initialized_us, host_is_initialized(host),
+		check->world->network.now_us);
+	time_track(&check->hosts[host->index].synced_us,
+		host_is_synced(host) && !host->node->self.is_leaving,
+		check->world->network.now_us);
 }
 
 static void
@@ -214,18 +199,22 @@ check_progress(struct init_check *check, const struct host *host)
 	bool had_time = has_lasted(check, own->start_us, INIT_CHECK_SYNC_US) &&
 			has_lasted(check, check->healthy_us, INIT_CHECK_SYNC_US);
 
-	track(check, &own->alone_us, is_waiting && is_alone(host));
+	time_track(&own->alone_us, is_waiting && is_alone(host),
+		check->world->network.now_us);
 	if (has_lasted(check, own->alone_us, INIT_CHECK_ALONE_US))
-		fail(check, host,
-			"is initialized and alone, but does not become synced");
+		run_log_fail(check->log,
+			"%s is initialized and alone, but does not become synced",
+			host->name);
 	if (is_waiting && had_time &&
 		has_lasted(check, own->initialized_us, INIT_CHECK_SYNC_US))
-		fail(check, host, "is initialized, but does not become synced");
+		run_log_fail(check->log,
+			"%s is initialized, but does not become synced", host->name);
 	if (own->is_new && had_time &&
 		!(check->cloned_us > own->start_us ? host_is_synced(host)
 						   : host_has_joined(host)) &&
 		has_cluster(check, host, true))
-		fail(check, host, "does not sync from a healthy cluster");
+		run_log_fail(check->log, "%s does not sync from a healthy cluster",
+			host->name);
 }
 
 bool
@@ -233,7 +222,8 @@ init_check_look(struct init_check *check)
 {
 	const struct world *world = check->world;
 
-	track(check, &check->healthy_us, is_network_healthy(world));
+	time_track(&check->healthy_us, is_network_healthy(world),
+		check->world->network.now_us);
 	for (size_t i = 0; i < world->count; i++) {
 		if (check->hosts[i].life != host_life(world->hosts[i]))
 			begin_life(check, world->hosts[i]);
@@ -242,15 +232,16 @@ init_check_look(struct init_check *check)
 	for (size_t i = 0; i < world->count; i++)
 		if (world->hosts[i]->node != NULL)
 			check_progress(check, world->hosts[i]);
-	return check->fault[0] == '\0';
+	return run_log_is_clean(check->log);
 }
 
 void
-init_check_init(struct init_check *check, struct world *world)
+init_check_init(struct init_check *check, struct world *world, struct run_log *log)
 {
 	*check = (struct init_check){
 		.observer = {.seen = on_seen, .noticed = on_notice},
 		.world = world,
+		.log = log,
 		.hosts = mem_new_array(world->count, sizeof(*check->hosts)),
 		.healthy_us = DEADLINE_NONE,
 	};

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "base/now.h"
-#include "sim/checks/history.h"
+#include "sim/checks/run_log.h"
 #include "sim/world/world.h"
 
 /*
@@ -42,14 +42,15 @@ struct init_host {
 struct init_check {
 	struct observer observer;
 	struct world *world;
-	struct init_host *hosts;        /* by index */
-	uint64_t healthy_us;            /* since when the network is healthy */
-	uint64_t cloned_us;             /* when a node last gave up a shared ID */
-	char fault[HISTORY_FAULT_SIZE]; /* the first violation, "" for none */
+	struct run_log *log;
+	struct init_host *hosts; /* by index */
+	uint64_t healthy_us;     /* since when the network is healthy */
+	uint64_t cloned_us;      /* when a node last gave up a shared ID */
 };
 
 /* Observes a world that gets no more hosts. */
-void init_check_init(struct init_check *check, struct world *world);
+void init_check_init(
+	struct init_check *check, struct world *world, struct run_log *log);
 void init_check_fini(struct init_check *check);
 
 /* Returns false if a rule is violated. Call it from time to time, and before any time

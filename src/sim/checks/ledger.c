@@ -12,6 +12,7 @@
 #include "gossip/request.h"
 #include "gossip/state/store.h"
 #include "gossip/types.h"
+#include "sim/checks/history.h"
 #include "sim/checks/workload.h"
 #include "sim/setup/cluster.h"
 #include "sim/world/disk.h"
@@ -27,11 +28,9 @@ bit_of(size_t key)
 static bool
 fail(struct ledger *ledger, size_t key, const char *what, const char *where)
 {
-	if (ledger->fault[0] == '\0')
-		snprintf(ledger->fault, sizeof(ledger->fault), "the %s of %s %s %s",
-			ledger->keys[key].is_deleted ? "delete" : "value",
-			ledger->keys[key].name, what, where);
-	return false;
+	return run_log_fail(ledger->log, "the %s of %s %s %s",
+		ledger->keys[key].is_deleted ? "delete" : "value",
+		ledger->keys[key].name, what, where);
 }
 
 /* --- copies --- */
@@ -167,11 +166,12 @@ on_seen(struct observer *observer, const struct host *host, const struct host *p
 }
 
 void
-ledger_init(struct ledger *ledger, struct world *world)
+ledger_init(struct ledger *ledger, struct world *world, struct run_log *log)
 {
 	*ledger = (struct ledger){
 		.observer = {.seen = on_seen},
 		.world = world,
+		.log = log,
 		.hosts = mem_new_array(world->count, sizeof(*ledger->hosts)),
 	};
 	for (size_t i = 0; i < LEDGER_KEY_COUNT; i++)
@@ -248,7 +248,7 @@ ledger_check(struct ledger *ledger)
 		if ((ledger->required & bit_of(i)) != 0 &&
 			!has_copy(ledger, &ledger->keys[i], false))
 			return fail(ledger, i, "is lost on", "all hosts");
-	return ledger->fault[0] == '\0';
+	return run_log_is_clean(ledger->log);
 }
 
 void

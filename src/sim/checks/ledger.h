@@ -2,7 +2,7 @@
 #pragma once
 
 #include "base/prng.h"
-#include "sim/checks/history.h"
+#include "sim/checks/run_log.h"
 #include "sim/checks/workload.h"
 #include "sim/world/world.h"
 
@@ -42,15 +42,15 @@ struct ledger_host {
 struct ledger {
 	struct observer observer;
 	struct world *world;
+	struct run_log *log;
 	struct ledger_key keys[LEDGER_KEY_COUNT];
 	size_t key_count;
-	uint64_t required;              /* the keys whose last write is not excused */
-	struct ledger_host *hosts;      /* by index */
-	char fault[HISTORY_FAULT_SIZE]; /* the first violation, "" for none */
+	uint64_t required;         /* the keys whose last write is not excused */
+	struct ledger_host *hosts; /* by index */
 };
 
 /* Observes a world that gets no more hosts. */
-void ledger_init(struct ledger *ledger, struct world *world);
+void ledger_init(struct ledger *ledger, struct world *world, struct run_log *log);
 void ledger_fini(struct ledger *ledger);
 
 /* Sets the next key on a running host and commits its disk. Does nothing when all keys

@@ -3,14 +3,15 @@
 
 #include <stdbool.h>
 
-#include "sim/checks/history.h"
 #include "sim/world/world.h"
+
+#define RUN_FAULT_SIZE 160
 
 /* The first violation of a run, and the trace of what led to it. */
 struct run_log {
 	const struct world *world;
 	bool is_verbose;
-	char fault[HISTORY_FAULT_SIZE]; /* "" for none */
+	char fault[RUN_FAULT_SIZE]; /* "" for none */
 };
 
 /* Prints a line with the time on standard error, if there is a verbose log. */

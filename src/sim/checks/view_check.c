@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "sim/checks/view_check.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "base/bytes.h"
@@ -19,26 +18,15 @@
 static void
 fail(struct view_check *check, const struct host *host, const char *what, size_t other)
 {
-	if (check->fault[0] == '\0')
-		snprintf(check->fault, sizeof(check->fault), "at %.3f s, %s %s %s",
-			(double)check->world->network.now_us / SECOND_US, host->name,
-			what, check->world->hosts[other]->name);
+	run_log_fail(check->log, "at %.3f s, %s %s %s",
+		(double)check->world->network.now_us / SECOND_US, host->name, what,
+		check->world->hosts[other]->name);
 }
 
 static struct view_pair *
 pair_of(const struct view_check *check, size_t viewer, size_t subject)
 {
 	return &check->pairs[viewer * check->world->count + subject];
-}
-
-/* Sets `*time_us` when a condition begins to hold, and clears it when that ends. */
-static void
-track(uint64_t *time_us, bool holds, uint64_t value_us)
-{
-	if (!holds)
-		*time_us = DEADLINE_NONE;
-	else if (*time_us == DEADLINE_NONE)
-		*time_us = value_us;
 }
 
 /* --- what a host sees --- */
@@ -73,8 +61,8 @@ check_pair(struct view_check *check, const struct host *host, size_t index)
 	pair->was_shown = now_us >= pair->due_us && is_live && is_shown;
 	if (is_shown)
 		pair->shown_us = now_us;
-	track(&pair->hidden_us, is_known && !is_shown, now_us);
-	track(&pair->stale_us,
+	time_track(&pair->hidden_us, is_known && !is_shown, now_us);
+	time_track(&pair->stale_us,
 		subject->life == 0 && (is_live || is_shown) &&
 			check->hosts[host->index].reaches_majority,
 		now_us);
@@ -244,7 +232,7 @@ follow_paths(struct view_check *check, const struct host *host)
 			       are_connected(host, world->hosts[i]);
 		bool applies = reaches && !is_outvoted(check, host, i);
 
-		track(&pair->due_us, applies,
+		time_track(&pair->due_us, applies,
 			world->network.now_us + VIEW_CHECK_RECOVERY_US);
 		pair->was_shown &= applies;
 		count += reaches;
@@ -264,15 +252,16 @@ view_check_look(struct view_check *check)
 		if (world->hosts[i]->node != NULL)
 			check_host(check, world->hosts[i]);
 	}
-	return check->fault[0] == '\0';
+	return run_log_is_clean(check->log);
 }
 
 void
-view_check_init(struct view_check *check, struct world *world)
+view_check_init(struct view_check *check, struct world *world, struct run_log *log)
 {
 	*check = (struct view_check){
 		.observer = {.seen = on_sight, .noticed = on_notice},
 		.world = world,
+		.log = log,
 		.hosts = mem_new_array(world->count, sizeof(*check->hosts)),
 		.pairs = mem_new_array(
 			world->count * world->count, sizeof(*check->pairs)),

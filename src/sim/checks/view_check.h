@@ -2,7 +2,7 @@
 #pragma once
 
 #include "base/now.h"
-#include "sim/checks/history.h"
+#include "sim/checks/run_log.h"
 #include "sim/world/world.h"
 
 /*
@@ -50,13 +50,14 @@ struct view_pair {
 struct view_check {
 	struct observer observer;
 	struct world *world;
-	struct view_host *hosts;        /* by index */
-	struct view_pair *pairs;        /* by the indexes of viewer and subject */
-	char fault[HISTORY_FAULT_SIZE]; /* the first violation, "" for none */
+	struct run_log *log;
+	struct view_host *hosts; /* by index */
+	struct view_pair *pairs; /* by the indexes of viewer and subject */
 };
 
 /* Observes a world that has had no fault yet, and gets no more hosts. */
-void view_check_init(struct view_check *check, struct world *world);
+void view_check_init(
+	struct view_check *check, struct world *world, struct run_log *log);
 void view_check_fini(struct view_check *check);
 
 /* Returns false if a rule was violated. Call it from time to time, and before any time

@@ -2,7 +2,6 @@
 #include "sim/runs/sweep.h"
 
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/mman.h>
@@ -17,6 +16,7 @@
 #include "gossip/settings.h"
 #include "gossip/types.h"
 #include "sim/checks/death_check.h"
+#include "sim/checks/history.h"
 #include "sim/checks/init_check.h"
 #include "sim/checks/ledger.h"
 #include "sim/checks/view_check.h"
@@ -67,6 +67,7 @@ struct run {
 	const struct options *options;
 	uint64_t seed;
 	struct world *world;
+	struct run_log log;
 	struct history history;
 	struct death_check deaths;
 	struct init_check inits;
@@ -77,23 +78,12 @@ struct run {
 	uint64_t look_count;
 };
 
-static bool __attribute__((format(printf, 2, 3)))
-fail(struct run *run, const char *format, ...)
-{
-	va_list arguments;
-
-	va_start(arguments, format);
-	vsnprintf(run->history.fault, sizeof(run->history.fault), format, arguments);
-	va_end(arguments);
-	return false;
-}
-
 static bool
 fail_to_know(struct run *run, const char *when)
 {
 	char text[DOUBT_SIZE];
 
-	return fail(run, "%s: %s", when, world_doubt(run->world, text));
+	return run_log_fail(&run->log, "%s: %s", when, world_doubt(run->world, text));
 }
 
 /* --- stages --- */
@@ -131,7 +121,7 @@ look(struct run *run)
 	if (run->look_count % DISKS_EVERY == 0)
 		world_check_disks(run->world);
 	/* A write may have broken a rule as well. */
-	return run->history.fault[0] == '\0' && history_check(&run->history);
+	return run_log_is_clean(&run->log) && history_check(&run->history);
 }
 
 static void
@@ -154,27 +144,15 @@ heal(struct run *run)
 	chaos_heal(&run->chaos);
 }
 
-static bool
-check_inits(struct run *run)
-{
-	return init_check_look(&run->inits) || fail(run, "%s", run->inits.fault);
-}
-
-static bool
-check_views(struct run *run)
-{
-	return view_check_look(&run->views) || fail(run, "%s", run->views.fault);
-}
-
 /* Causes an event in which hosts may lose their state. */
 static bool
 disturb(struct run *run, void (*event)(struct run *run))
 {
 	if (!ledger_check(&run->ledger))
-		return fail(run, "%s", run->ledger.fault);
+		return false;
 	event(run);
 	ledger_excuse(&run->ledger);
-	return check_inits(run) && check_views(run);
+	return init_check_look(&run->inits) && view_check_look(&run->views);
 }
 
 static bool
@@ -276,21 +254,21 @@ check_quiet(struct run *run)
 	/* A renamed node writes the facts of its former name again 30 s after its
 	 * start. The cluster is not idle until these have spread. */
 	if (!world_run_until(run->world, world_agrees, NULL, SETTLE_TIME_US))
-		return fail(run, "the nodes converged, then diverged");
+		return run_log_fail(&run->log, "the nodes converged, then diverged");
 	zoned = zoned_count(run->world);
 	each = measure_traffic(run->world);
 	/* Nor is it while the nodes announce their first measured zones. */
 	if (zoned_count(run->world) > zoned)
 		each = measure_traffic(run->world);
 	return each <= quiet_budget(run->world) ||
-	       fail(run, "too much idle traffic: %.0f bytes per node and second", each);
+	       run_log_fail(&run->log,
+		       "too much idle traffic: %.0f bytes per node and second", each);
 }
 
 static bool
 check_writes(struct run *run)
 {
-	return history_check_end(&run->history) &&
-	       (ledger_check_end(&run->ledger) || fail(run, "%s", run->ledger.fault));
+	return history_check_end(&run->history) && ledger_check_end(&run->ledger);
 }
 
 /* The operator steps in only where the nodes cannot succeed. */
@@ -316,9 +294,9 @@ check_healed(struct run *run)
 	if (!heal_until(run, world_knows_all))
 		return fail_to_know(run, "after healing");
 	if (!heal_until(run, world_is_synced))
-		return fail(run, "not all nodes are synced");
+		return run_log_fail(&run->log, "not all nodes are synced");
 	if (!heal_until(run, world_agrees))
-		return fail(run, "the nodes did not converge");
+		return run_log_fail(&run->log, "the nodes did not converge");
 	/* Again at the end, when more has expired. */
 	return check_writes(run) && check_quiet(run) && check_writes(run);
 }
@@ -349,7 +327,8 @@ check_quorum(struct run *run)
 		rescue_quorum(run->world);
 		world_run(run->world, RESCUE_INTERVAL_US);
 	}
-	return fail(run, "forgetting the absent voters restores no quorum");
+	return run_log_fail(
+		&run->log, "forgetting the absent voters restores no quorum");
 }
 
 /* Whether all hosts could be reached all the time. */
@@ -366,24 +345,24 @@ check_all(struct run *run)
 		return fail_to_know(run, "a minute after startup");
 	if (!run->options->no_operator) {
 		if (!world_run_until(run->world, world_is_synced, NULL, JOIN_TIME_US))
-			return fail(
-				run, "not all nodes are synced a minute after startup");
+			return run_log_fail(&run->log,
+				"not all nodes are synced a minute after startup");
 		admin_init(&run->admin, &run->chaos, &run->ledger, run->seed);
 	}
-	view_check_init(&run->views, run->world);
+	view_check_init(&run->views, run->world, &run->log);
 	if (!go_through_faults(run))
 		return false;
 	if (is_mild(run) && run->deaths.false_deaths != 0)
-		return fail(run, "a reachable node was declared dead");
-	if (!disturb(run, heal) || !check_healed(run) || !check_inits(run) ||
-		!check_views(run))
+		return run_log_fail(&run->log, "a reachable node was declared dead");
+	if (!disturb(run, heal) || !check_healed(run) ||
+		!init_check_look(&run->inits) || !view_check_look(&run->views))
 		return false;
 	world_check(run->world);
 	world_check_disks(run->world);
 	if (!world_knows_all(run->world, NULL))
 		return fail_to_know(run, "membership changed after recovery");
 	if (!world_agrees(run->world, NULL))
-		return fail(run, "the nodes converged, then diverged");
+		return run_log_fail(&run->log, "the nodes converged, then diverged");
 	return check_quorum(run);
 }
 
@@ -397,18 +376,19 @@ sweep_run(const struct options *options, uint64_t seed, struct sweep_result *ret
 		.world = chaos_world(options, seed),
 	};
 
-	history_init(&run.history, run.world);
+	run.log.world = run.world;
+	history_init(&run.history, run.world, &run.log);
 	run.history.forgets = run.world->settings.forget_after_ms * MS_US <
 			      options->duration_us + HEAL_TIME_US;
 	death_check_init(&run.deaths, run.world);
 	chaos_init(&run.chaos, &run.history, seed);
-	init_check_init(&run.inits, run.world);
-	ledger_init(&run.ledger, run.world);
+	init_check_init(&run.inits, run.world, &run.log);
+	ledger_init(&run.ledger, run.world, &run.log);
 	world_observe(run.world, &run.observer);
 	check_all(&run);
 	world_unobserve(run.world, &run.observer);
 	ret_result->trace = run.world->network.trace;
-	memcpy(ret_result->fault, run.history.fault, sizeof(ret_result->fault));
+	memcpy(ret_result->fault, run.log.fault, sizeof(ret_result->fault));
 	admin_fini(&run.admin);
 	ledger_fini(&run.ledger);
 	view_check_fini(&run.views);

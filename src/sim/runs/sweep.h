@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
-#include "sim/checks/history.h"
+#include "sim/checks/run_log.h"
 #include "sim/setup/options.h"
 
 /* What a quorum run has checked. */
@@ -18,7 +18,7 @@ enum sweep_count {
 struct sweep_result {
 	uint64_t counts[SWEEP_COUNT_COUNT];
 	uint64_t trace;
-	char fault[HISTORY_FAULT_SIZE]; /* "" when all was well */
+	char fault[RUN_FAULT_SIZE]; /* "" when all was well */
 };
 
 /*

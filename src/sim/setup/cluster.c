@@ -11,6 +11,7 @@
 #include "base/bytes.h"
 #include "base/err.h"
 #include "base/hash.h"
+#include "base/heap.h"
 #include "base/mem.h"
 #include "base/now.h"
 #include "base/size.h"
@@ -407,6 +408,15 @@ host_has_seed(const struct host *host, const struct host *seed)
 }
 
 /* --- conditions --- */
+
+void
+time_track(uint64_t *time_us, bool holds, uint64_t value_us)
+{
+	if (!holds)
+		*time_us = DEADLINE_NONE;
+	else if (*time_us == DEADLINE_NONE)
+		*time_us = value_us;
+}
 
 bool
 world_agrees(const struct world *world, const void *context)

@@ -54,6 +54,10 @@ bool host_has_seed(const struct host *host, const struct host *seed);
 
 /* --- conditions --- */
 
+/* Sets `*time_us` to `value_us` when a condition begins to hold, and to DEADLINE_NONE
+ * when that ends. */
+void time_track(uint64_t *time_us, bool holds, uint64_t value_us);
+
 /* Conditions for world_run_until(). `context` is not used. */
 
 /* All nodes have the same fingerprint. */
