@@ -8,7 +8,7 @@ libsim_la_SOURCES = \
 	%D%/checks/key_check.c %D%/checks/key_check.h %D%/checks/lock_check.c %D%/checks/lock_check.h \
 	%D%/checks/register_check.c %D%/checks/register_check.h \
 	%D%/checks/run_log.c %D%/checks/run_log.h %D%/checks/sample.c %D%/checks/sample.h \
-	%D%/checks/view_check.c %D%/checks/view_check.h \
+	%D%/checks/rules.c %D%/checks/rules.h %D%/checks/view_check.c %D%/checks/view_check.h \
 	%D%/checks/voter_check.c %D%/checks/voter_check.h \
 	%D%/checks/workload.c %D%/checks/workload.h \
 	%D%/runs/admin.c %D%/runs/admin.h %D%/runs/chaos.c %D%/runs/chaos.h \

@@ -132,7 +132,7 @@ START_TEST(two_holders_low_tokens_and_missed_writes_are_violations)
 	world.network.now_us = 100;
 	lock_check_hold(&check, 10, 200);
 	expect_violation(true);
-	lock_check_hand_over(&check, 10, 5);
+	lock_check_hand_over(&check, 10, 5, true);
 	expect_violation(true);
 	lock_check_grant(&check, 30, 4);
 	expect_violation(true);

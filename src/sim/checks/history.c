@@ -12,6 +12,7 @@
 #include "gossip/state/owners.h"
 #include "gossip/state/store.h"
 #include "gossip/types.h"
+#include "sim/checks/rules.h"
 #include "sim/checks/workload.h"
 #include "sim/world/disk.h"
 #include "sim/world/recording.h"
@@ -91,14 +92,27 @@ entry_end_us(const struct entry *entry)
 	return entry->written_us + entry->life_us;
 }
 
-/* Whether the write is a delete, or may have expired somewhere. */
+/* Whether the write is a delete, or expires within that time. */
 static bool
-entry_may_be_gone(const struct history *history, const struct entry *entry)
+entry_ends_within(
+	const struct history *history, const struct entry *entry, uint64_t span_us)
 {
 	return entry->deletes ||
 	       (entry->life_us != 0 &&
-		       history_time_us(history) + entry->early_us + HISTORY_MARGIN_US >=
-			       entry_end_us(entry));
+		       history_time_us(history) + span_us >= entry_end_us(entry));
+}
+
+static bool
+entry_is_gone(const struct history *history, const struct entry *entry)
+{
+	return entry_ends_within(history, entry, HISTORY_MARGIN_US);
+}
+
+/* Also if only a wrong clock may have made it expire. */
+static bool
+entry_may_be_gone(const struct history *history, const struct entry *entry)
+{
+	return entry_ends_within(history, entry, HISTORY_MARGIN_US + entry->early_us);
 }
 
 /* The number of the write to a key that has that version; 0 when nobody made it. A
@@ -435,13 +449,18 @@ is_over(const struct history *history, const struct entry *entry)
 	       history_time_us(history) + HISTORY_MARGIN_US >= entry->older_until_us;
 }
 
-/* Whether a value with a time to live should have gone by now on all hosts. */
+/* Whether a value with a time to live should have gone by now on the host. */
 static bool
-is_late(const struct history *history, const struct entry *entry)
+is_late(struct history *history, const struct host *host, const struct entry *entry)
 {
+	uint64_t now_us = history_time_us(history);
+	uint64_t due_us = entry_end_us(entry) + history->way_us + HISTORY_MARGIN_US;
+
 	return entry->life_us != 0 &&
-	       history_time_us(history) > entry_end_us(entry) + entry->late_us +
-						  history->way_us + HISTORY_MARGIN_US;
+	       !run_log_check(history->log, RULE_EXPIRY, now_us <= due_us) &&
+	       !run_log_excuse(history->log, EXEMPT_EXPIRY_WRONG_CLOCK,
+		       now_us <= due_us + entry->late_us) &&
+	       !run_log_excuse(history->log, EXEMPT_EXPIRY_STALLED, host->stalled);
 }
 
 /* The highest version of a key for which that holds. */
@@ -485,12 +504,35 @@ is_former_fact(const struct entry *entry, const struct entry *shown)
 	       entry->writer != shown->writer;
 }
 
+/* Whether the host may show that write after the one that it held. */
+static bool
+may_follow(struct history *history, const struct host *host, const struct entry *shown)
+{
+	unsigned key = shown->key;
+	const struct holding *held = &history->held[host->index][key];
+	const struct entry *entry = &history->entries[held->entry];
+	struct version before = entry_version(history, entry);
+
+	return run_log_check(history->log, RULE_NO_REVERT,
+		       history_compare(shown->version, before) >= 0) ||
+	       run_log_excuse(history->log, EXEMPT_REVERT_TOMBSTONE_EXPIRED,
+		       history_compare(
+			       before, highest_version(history, key, is_over)) <= 0) ||
+	       run_log_excuse(history->log, EXEMPT_REVERT_WRONG_CLOCK,
+		       has_expired_early(history, held)) ||
+	       run_log_excuse(history->log, EXEMPT_REVERT_FORMER_NODE,
+		       is_former_fact(entry, shown)) ||
+	       run_log_excuse(history->log, EXEMPT_REVERT_OWNER_FORGOTTEN,
+		       (history->has_forgotten_owner[key] &&
+			       workload_owner(key) != host->index) ||
+			       !history_is_keeper(history, host->index, held->entry));
+}
+
 static bool
 follow_key(struct history *history, const struct host *host, unsigned key)
 {
 	struct holding *held = &history->held[host->index][key];
 	const struct sighting *shown = &history->shown[host->index][key];
-	struct version before;
 	size_t number;
 
 	/* Facts of dead nodes are not checked, since any version may be held. */
@@ -499,17 +541,9 @@ follow_key(struct history *history, const struct host *host, unsigned key)
 	number = history_find(history, key, shown->item.version);
 	if (number == 0)
 		return true;
-	if (is_late(history, &history->entries[number]) && !host->stalled)
+	if (is_late(history, host, &history->entries[number]))
 		return history_fail(history, host, key, "is visible after expiry");
-	before = entry_version(history, &history->entries[held->entry]);
-	if (held->entry != 0 && history_compare(shown->item.version, before) < 0 &&
-		history_compare(before, highest_version(history, key, is_over)) > 0 &&
-		!has_expired_early(history, held) &&
-		(!history->has_forgotten_owner[key] ||
-			workload_owner(key) == host->index) &&
-		!is_former_fact(
-			&history->entries[held->entry], &history->entries[number]) &&
-		history_is_keeper(history, host->index, held->entry))
+	if (held->entry != 0 && !may_follow(history, host, &history->entries[number]))
 		return history_fail(history, host, key, "reverted to an older value");
 	*held = history_holding(history, host, key, &shown->item);
 	return true;
@@ -546,8 +580,11 @@ compare_hosts(struct history *history, const struct host *a, const struct host *
 		const struct sighting *first = &history->shown[a->index][key];
 		const struct sighting *second = &history->shown[b->index][key];
 
-		if (!is_same(first, second) && !fades(history, a, key, &first->item) &&
-			!fades(history, b, key, &second->item))
+		if (!run_log_check(
+			    history->log, RULE_EQUAL_STATES, is_same(first, second)) &&
+			!run_log_excuse(history->log, EXEMPT_EQUAL_EXPIRING,
+				fades(history, a, key, &first->item) ||
+					fades(history, b, key, &second->item)))
 			return history_fail(
 				history, a, key, "differs despite equal fingerprints");
 	}
@@ -601,21 +638,38 @@ history_check(struct history *history)
 
 /* --- the end --- */
 
-/* Whether a newer write than this version must stand. */
+/* Whether no write is newer than this version; excused ones count only `with_lost`. */
 static bool
-is_outdone(const struct history *history, unsigned key, struct version version)
+is_newest(const struct history *history, unsigned key, struct version version,
+	bool with_lost)
 {
-	struct version floor = highest_version(history, key, is_over);
-
 	for (size_t i = history->last[key]; i != 0; i = history->entries[i].before) {
 		const struct entry *entry = &history->entries[i];
-		struct version above = entry_version(history, entry);
 
-		if (!entry->excused && history_compare(above, version) > 0 &&
-			history_compare(above, floor) > 0)
-			return true;
+		if ((with_lost || !entry->excused) &&
+			history_compare(entry_version(history, entry), version) > 0)
+			return false;
 	}
-	return false;
+	return true;
+}
+
+/* Whether that holds for a write than which only lost ones are newer. */
+static bool
+holds_for_newest(const struct history *history, unsigned key,
+	bool (*holds)(const struct history *, const struct entry *))
+{
+	return is_newest(history, key, highest_version(history, key, holds), false);
+}
+
+static bool
+may_win(struct history *history, unsigned key, struct version version)
+{
+	return run_log_check(history->log, RULE_LAST_WRITE,
+		       is_newest(history, key, version, true)) ||
+	       run_log_excuse(history->log, EXEMPT_LAST_LOST,
+		       is_newest(history, key, version, false)) ||
+	       run_log_excuse(history->log, EXEMPT_LAST_TOMBSTONE_EXPIRED,
+		       holds_for_newest(history, key, is_over));
 }
 
 /* A fact that its host has lost can still win by its timestamp, and then end: because
@@ -635,18 +689,24 @@ check_key(struct history *history, const struct host *host, unsigned key)
 	size_t number;
 
 	if (!history_read(history, host, key, !workload_is_fact(key), &item))
-		return !is_outdone(history, key,
-			       highest_version(history, key, may_have_ended)) ||
+		return may_win(history, key,
+			       highest_version(history, key, entry_is_gone)) ||
+		       run_log_excuse(history->log, EXEMPT_LAST_WRONG_CLOCK,
+			       holds_for_newest(history, key, entry_may_be_gone)) ||
+		       run_log_excuse(history->log, EXEMPT_LAST_LOST_FACT_WON,
+			       holds_for_newest(history, key, may_have_ended)) ||
 		       history_fail(history, host, key, "is missing");
 	number = history_find(history, key, item.version);
 	/* A renamed host takes over the facts of its former name. */
 	if (number == 0 &&
-		(!workload_is_fact(key) || workload_number(item.value) == 0 ||
-			workload_number(item.value) > history->entry_count))
+		!run_log_excuse(history->log, EXEMPT_LAST_REWRITTEN_FACT,
+			workload_is_fact(key) && workload_number(item.value) != 0 &&
+				workload_number(item.value) <= history->entry_count))
 		return history_fail(history, host, key, "has an unknown value");
 	/* Hosts may differ while a value expires. */
-	return entry_may_be_gone(history, &history->entries[number]) ||
-	       !is_outdone(history, key, item.version) ||
+	return may_win(history, key, item.version) ||
+	       run_log_excuse(history->log, EXEMPT_LAST_EXPIRING,
+		       entry_may_be_gone(history, &history->entries[number])) ||
 	       history_fail(history, host, key, "was resurrected or is outdated");
 }
 

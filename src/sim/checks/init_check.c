@@ -10,6 +10,7 @@
 #include "gossip/request.h"
 #include "gossip/settings.h"
 #include "gossip/types.h"
+#include "sim/checks/rules.h"
 #include "sim/setup/cluster.h"
 #include "sim/world/link.h"
 #include "sim/world/network.h"
@@ -55,7 +56,7 @@ has_heard_live_member(const struct host *host)
 }
 
 static bool
-is_alone(const struct host *host)
+is_isolated(const struct host *host)
 {
 	for (size_t i = 0; i < host->world->count; i++) {
 		const struct host *other = host->world->hosts[i];
@@ -64,33 +65,32 @@ is_alone(const struct host *host)
 			(link_is_open(host, other) || link_is_open(other, host)))
 			return false;
 	}
-	return !host->stalled && !has_heard_live_member(host);
+	return !host->stalled;
 }
 
-/* A host that resumes after a stall reads all its input at one instant. What it sends
- * first may still say that it is uninitialized. */
+/* For a host that has not joined: returns whether a healthy cluster has it as a seed
+ * or, with `both_ways`, has a member that is a seed of the host. */
 static bool
-was_synced_at(const struct init_host *host, uint64_t at_us)
-{
-	return host->synced_us <= at_us && host->uninitialized_us != at_us;
-}
-
-/* Returns whether a healthy cluster has the host as a seed or, with `both_ways`, has a
- * member that is a seed of the host. */
-static bool
-has_cluster(const struct init_check *check, const struct host *host, bool both_ways)
+misses_cluster(struct init_check *check, const struct host *host, bool both_ways)
 {
 	uint64_t start_us = check->hosts[host->index].start_us;
+	bool has_new_cluster = false;
 
 	for (size_t i = 0; i < check->world->count && check->healthy_us <= start_us;
 		i++) {
 		const struct host *other = check->world->hosts[i];
+		bool is_linked = host_has_seed(other, host) ||
+				 (both_ways && host_has_seed(host, other));
 
-		if (other != host && was_synced_at(&check->hosts[i], start_us) &&
-			(host_has_seed(other, host) ||
-				(both_ways && host_has_seed(host, other))))
+		if (other == host || !is_linked || check->hosts[i].synced_us > start_us)
+			continue;
+		/* A host that resumes after a stall reads all its input at one instant.
+		 * What it sends first may still say that it is uninitialized. */
+		if (check->hosts[i].uninitialized_us != start_us)
 			return true;
+		has_new_cluster = true;
 	}
+	run_log_excuse(check->log, EXEMPT_JOIN_SAME_INSTANT, has_new_cluster);
 	return false;
 }
 
@@ -114,7 +114,10 @@ check_bootstrap(struct init_check *check, const struct host *host, bool had_peer
 	if (had_peers)
 		run_log_fail(check->log,
 			"%s has bootstrapped although it remembers peers", host->name);
-	if (host->settings.seed_count != 0 && has_cluster(check, host, false))
+	if (!run_log_check(
+		    check->log, RULE_JOIN, !misses_cluster(check, host, false)) &&
+		!run_log_excuse(check->log, EXEMPT_JOIN_NO_SEEDS,
+			host->settings.seed_count == 0))
 		run_log_fail(check->log,
 			"%s has bootstrapped despite a healthy cluster", host->name);
 }
@@ -183,6 +186,7 @@ begin_life(struct init_check *check, const struct host *host)
 		.uninitialized_us = DEADLINE_NONE,
 		.initialized_us = DEADLINE_NONE,
 		.synced_us = DEADLINE_NONE,
+		.isolated_us = DEADLINE_NONE,
 		.alone_us = DEADLINE_NONE,
 		.is_new = has_just_started(host) && stored == INIT_UNRECORDED,
 	};
@@ -195,13 +199,22 @@ static void
 check_progress(struct init_check *check, const struct host *host)
 {
 	struct init_host *own = &check->hosts[host->index];
+	uint64_t now_us = check->world->network.now_us;
 	bool is_waiting = host_is_initialized(host) && !host_is_synced(host);
+	bool waits_isolated = is_waiting && is_isolated(host);
+	bool was_cloned = check->cloned_us > own->start_us;
+	bool has_joined = host_has_joined(host) && (!was_cloned || !is_waiting);
 	bool had_time = has_lasted(check, own->start_us, INIT_CHECK_SYNC_US) &&
 			has_lasted(check, check->healthy_us, INIT_CHECK_SYNC_US);
 
-	time_track(&own->alone_us, is_waiting && is_alone(host),
-		check->world->network.now_us);
-	if (has_lasted(check, own->alone_us, INIT_CHECK_ALONE_US))
+	time_track(&own->isolated_us, waits_isolated, now_us);
+	time_track(
+		&own->alone_us, waits_isolated && !has_heard_live_member(host), now_us);
+	if (waits_isolated &&
+		!run_log_check(check->log, RULE_SYNC_ALONE,
+			!has_lasted(check, own->isolated_us, INIT_CHECK_ALONE_US)) &&
+		!run_log_excuse(check->log, EXEMPT_ALONE_MEMBER_HEARD,
+			!has_lasted(check, own->alone_us, INIT_CHECK_ALONE_US)))
 		run_log_fail(check->log,
 			"%s is initialized and alone, but does not become synced",
 			host->name);
@@ -210,9 +223,10 @@ check_progress(struct init_check *check, const struct host *host)
 		run_log_fail(check->log,
 			"%s is initialized, but does not become synced", host->name);
 	if (own->is_new && had_time &&
-		!(check->cloned_us > own->start_us ? host_is_synced(host)
-						   : host_has_joined(host)) &&
-		has_cluster(check, host, true))
+		!run_log_check(check->log, RULE_JOIN,
+			has_joined || !misses_cluster(check, host, true)) &&
+		!run_log_excuse(check->log, EXEMPT_JOIN_SHARED_ID,
+			was_cloned && host_is_synced(host)))
 		run_log_fail(check->log, "%s does not sync from a healthy cluster",
 			host->name);
 }

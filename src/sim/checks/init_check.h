@@ -32,11 +32,12 @@ struct init_host {
 	uint64_t start_us;
 	uint64_t uninitialized_us; /* its last input in that state */
 	uint64_t initialized_us;
-	uint64_t synced_us; /* since when it is synced */
-	uint64_t alone_us;  /* since when it waits alone */
-	bool is_new;        /* it started on an empty state */
-	bool is_in_input;   /* so a bootstrap is not the operator's */
-	bool had_peers;     /* before this input */
+	uint64_t synced_us;   /* since when it is synced */
+	uint64_t isolated_us; /* since when it waits without a link */
+	uint64_t alone_us;    /* and without a live member that has answered */
+	bool is_new;          /* it started on an empty state */
+	bool is_in_input;     /* so a bootstrap is not the operator's */
+	bool had_peers;       /* before this input */
 };
 
 struct init_check {

@@ -10,6 +10,7 @@
 #include "rotation/key_retirement.h"
 #include "seal/keyring.h"
 #include "base/bytes.h"
+#include "sim/checks/rules.h"
 #include "sim/world/host_keys.h"
 
 /* Not GRACE_MS, so that a wrong value there is noticed. */
@@ -39,11 +40,15 @@ may_lock_out(const struct key_check *check, const struct host *host,
 	const uint64_t *replaced_us = table_find(&check->replaced, key->name);
 	uint64_t heard_us = check->heard_us[host->index * world->count + other->index];
 
-	if (check->is_forgotten[host->index] || check->is_forgotten[other->index])
+	if (run_log_excuse(check->log, EXEMPT_LOCKOUT_FORGOTTEN,
+		    check->is_forgotten[host->index] ||
+			    check->is_forgotten[other->index]))
 		return true;
 	return replaced_us != NULL &&
-	       (world->network.now_us >= *replaced_us + PERIOD_US ||
-		       *replaced_us >= heard_us + PERIOD_US);
+	       (run_log_excuse(check->log, EXEMPT_LOCKOUT_GRACE_EXPIRED,
+			world->network.now_us >= *replaced_us + PERIOD_US) ||
+		       run_log_excuse(check->log, EXEMPT_LOCKOUT_LONG_ABSENT,
+			       *replaced_us >= heard_us + PERIOD_US));
 }
 
 /* Returns whether a chain of hosts with common keys leads from `its` to `next`, the new
@@ -85,12 +90,16 @@ check_removal(struct key_check *check, const struct host *host,
 		const struct host *other = host->world->hosts[i];
 		const struct keyring *its = other->keys->file;
 
-		if (keyring_find(its, key->name) == NULL || keyring_reaches(its, next))
+		if (keyring_find(its, key->name) == NULL ||
+			run_log_check(check->log, RULE_NO_LOCKOUT,
+				keyring_reaches(its, next)))
 			continue;
-		if (key_is_distrusted(next, key) ||
+		if (run_log_excuse(check->log, EXEMPT_LOCKOUT_MANUAL_KEY,
+			    key_is_distrusted(next, key)) ||
 			may_lock_out(check, host, other, key))
 			check->has_lockout = true;
-		else if (!is_connected(host, next, its))
+		else if (!run_log_excuse(check->log, EXEMPT_LOCKOUT_THIRD_HOST,
+				 is_connected(host, next, its)))
 			run_log_fail(check->log,
 				"%s locks out %s by removing key %" PRIu32, host->name,
 				other->name, key->number);

@@ -13,6 +13,7 @@
 #include "gossip/state/store.h"
 #include "gossip/types.h"
 #include "sim/checks/history.h"
+#include "sim/checks/rules.h"
 #include "sim/checks/workload.h"
 #include "sim/setup/cluster.h"
 #include "sim/world/disk.h"
@@ -86,17 +87,28 @@ held_of(const struct ledger *ledger, const struct host *host, uint64_t keys)
 	return keys;
 }
 
-static void
-excuse_expired(struct ledger *ledger)
+static bool
+has_expired(const struct ledger *ledger, const struct ledger_key *key)
 {
 	const struct world *world = ledger->world;
 	uint64_t life_us = world->settings.tombstone_life_ms * MS_US;
 
-	for (size_t i = 0; i < ledger->key_count; i++)
-		if (ledger->keys[i].is_deleted &&
-			world->network.now_us + HISTORY_MARGIN_US >=
-				ledger->keys[i].written_us + life_us)
-			ledger->required &= ~bit_of(i);
+	return key->is_deleted &&
+	       world->network.now_us + HISTORY_MARGIN_US >= key->written_us + life_us;
+}
+
+/* Returns whether the last write of the key is present, or need not be. */
+static bool
+check_write(struct ledger *ledger, size_t key, bool is_present)
+{
+	if (run_log_check(ledger->log, RULE_DURABLE_WRITE, is_present))
+		return true;
+	if (!run_log_excuse(ledger->log, EXEMPT_DURABLE_TOMBSTONE_EXPIRED,
+		    has_expired(ledger, &ledger->keys[key])))
+		return run_log_excuse(ledger->log, EXEMPT_DURABLE_LOST,
+			(ledger->required & bit_of(key)) == 0);
+	ledger->required &= ~bit_of(key);
+	return true;
 }
 
 /* --- the first sync of a state --- */
@@ -137,10 +149,10 @@ check_received(struct ledger *ledger, const struct host *host)
 	struct ledger_host *own = &ledger->hosts[host->index];
 
 	own->is_receiver = false;
-	excuse_expired(ledger);
 	for (size_t i = 0; i < ledger->key_count; i++)
-		if ((own->owed & ledger->required & bit_of(i)) != 0 &&
-			!is_in_memory(host, &ledger->keys[i]))
+		if (!check_write(ledger, i, is_in_memory(host, &ledger->keys[i])) &&
+			!run_log_excuse(ledger->log, EXEMPT_DURABLE_SOURCE_LACKED,
+				(own->owed & bit_of(i)) == 0))
 			fail(ledger, i, "is missing after the first sync of",
 				host->name);
 }
@@ -243,10 +255,10 @@ ledger_delete(struct ledger *ledger, struct host *host, struct prng *prng)
 bool
 ledger_check(struct ledger *ledger)
 {
-	excuse_expired(ledger);
 	for (size_t i = 0; i < ledger->key_count; i++)
 		if ((ledger->required & bit_of(i)) != 0 &&
-			!has_copy(ledger, &ledger->keys[i], false))
+			!check_write(
+				ledger, i, has_copy(ledger, &ledger->keys[i], false)))
 			return fail(ledger, i, "is lost on", "all hosts");
 	return run_log_is_clean(ledger->log);
 }
@@ -256,7 +268,8 @@ ledger_excuse(struct ledger *ledger)
 {
 	for (size_t i = 0; i < ledger->key_count; i++)
 		if ((ledger->required & bit_of(i)) != 0 &&
-			!has_copy(ledger, &ledger->keys[i], true))
+			run_log_excuse(ledger->log, EXEMPT_DURABLE_LOST,
+				!has_copy(ledger, &ledger->keys[i], true)))
 			ledger->required &= ~bit_of(i);
 }
 
@@ -268,7 +281,8 @@ check_shown(struct ledger *ledger, size_t key)
 	for (size_t i = 0; i < ledger->world->count; i++) {
 		const struct host *host = ledger->world->hosts[i];
 
-		if (is_shown(host, &ledger->keys[key]) == is_deleted)
+		if (!check_write(ledger, key,
+			    is_shown(host, &ledger->keys[key]) != is_deleted))
 			return fail(ledger, key,
 				is_deleted ? "is undone on" : "is missing on",
 				host->name);
@@ -279,9 +293,8 @@ check_shown(struct ledger *ledger, size_t key)
 bool
 ledger_check_end(struct ledger *ledger)
 {
-	excuse_expired(ledger);
 	for (size_t i = 0; i < ledger->key_count; i++)
-		if ((ledger->required & bit_of(i)) != 0 && !check_shown(ledger, i))
+		if (!check_shown(ledger, i))
 			return false;
 	return ledger_check(ledger);
 }

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
+#include "sim/checks/rules.h"
 
 struct lock_grant {
 	uint64_t token;
@@ -23,6 +24,16 @@ last_token(const struct lock_check *check)
 	return check->count == 0 ? 0 : check->grants[check->count - 1].token;
 }
 
+/* Counts a case, and returns whether it is a violation. */
+static bool
+violates(struct lock_check *check, bool holds, bool is_weak)
+{
+	return !run_log_check(check->log, RULE_LOCK, holds) &&
+	       !run_log_excuse(
+		       check->log, EXEMPT_LOCK_NO_VOTER_LIST, check->is_exempt) &&
+	       !run_log_excuse(check->log, EXEMPT_LOCK_RELEASE_0_2, is_weak);
+}
+
 static void
 fail_with_two(struct lock_check *check, uint64_t token)
 {
@@ -32,13 +43,16 @@ fail_with_two(struct lock_check *check, uint64_t token)
 }
 
 static void
-check_data(struct lock_check *check, const struct lock_grant *grant, uint64_t data)
+check_data(struct lock_check *check, const struct lock_grant *grant, uint64_t data,
+	uint64_t flushed)
 {
-	if (grant->data < data && !check->is_weak)
+	if (violates(check, grant->data >= data, check->is_weak) &&
+		!run_log_excuse(
+			check->log, EXEMPT_LOCK_UNFLUSHED, grant->data >= flushed))
 		run_log_fail(check->log,
 			"%s: holder %" PRIx64 " misses write %" PRIx64
 			" of an earlier holder",
-			check->key, grant->token, data);
+			check->key, grant->token, flushed);
 }
 
 void
@@ -46,12 +60,13 @@ lock_check_grant(struct lock_check *check, uint64_t token, uint64_t data)
 {
 	const struct lock_grant grant = {token, data};
 
-	if (check->until_us > check->log->world->network.now_us)
+	if (violates(check, check->until_us <= check->log->world->network.now_us,
+		    check->is_suspended))
 		fail_with_two(check, token);
-	if (token <= last_token(check) && !check->is_weak)
+	if (violates(check, token > last_token(check), check->is_weak))
 		run_log_fail(check->log, "%s: token %" PRIx64 " follows %" PRIx64,
 			check->key, token, last_token(check));
-	check_data(check, &grant, check->handed_over);
+	check_data(check, &grant, check->handed_over, check->flushed);
 	check->grants = mem_grow(
 		check->grants, check->count, &check->size, sizeof(*check->grants));
 	check->grants[check->count++] = grant;
@@ -60,18 +75,30 @@ lock_check_grant(struct lock_check *check, uint64_t token, uint64_t data)
 void
 lock_check_hold(struct lock_check *check, uint64_t token, uint64_t until_us)
 {
-	if (token == last_token(check))
+	if (token == last_token(check)) {
 		check->until_us = until_us;
-	else if (until_us > check->log->world->network.now_us)
+		check->is_suspended = false;
+	} else if (violates(check, until_us <= check->log->world->network.now_us,
+			   false)) {
 		fail_with_two(check, token);
+	}
 }
 
 void
-lock_check_hand_over(struct lock_check *check, uint64_t token, uint64_t data)
+lock_check_suspend(struct lock_check *check, uint64_t token)
+{
+	check->is_suspended |= token == last_token(check);
+}
+
+void
+lock_check_hand_over(
+	struct lock_check *check, uint64_t token, uint64_t data, bool is_flushed)
 {
 	/* The next holder may know of the release before the last one does. */
 	for (size_t i = check->count; i-- > 0 && check->grants[i].token > token;)
-		check_data(check, &check->grants[i], data);
+		check_data(check, &check->grants[i], data, is_flushed ? data : 0);
 	if (data > check->handed_over)
 		check->handed_over = data;
+	if (is_flushed && data > check->flushed)
+		check->flushed = data;
 }

@@ -6,11 +6,22 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
+#include "sim/checks/rules.h"
 
 void
 register_check_fini(struct register_check *check)
 {
 	free(check->writes);
+}
+
+/* Counts a case, and returns whether it is a violation. */
+static bool
+violates(struct register_check *check, bool holds, bool is_weak)
+{
+	return !run_log_check(check->log, RULE_REGISTER, holds) &&
+	       !run_log_excuse(
+		       check->log, EXEMPT_REGISTER_NO_VOTER_LIST, check->is_exempt) &&
+	       !run_log_excuse(check->log, EXEMPT_REGISTER_RELEASE_0_2, is_weak);
 }
 
 static struct register_write *
@@ -40,9 +51,11 @@ check_chain(struct register_check *check, uint64_t acknowledged,
 {
 	uint64_t stamp = later->version.stamp;
 
-	if (check->is_weak || !later->is_conditional || stamp <= acknowledged ||
-		(later->base != 0 ? later->base >= acknowledged
-				  : has_delete(check, acknowledged, stamp)))
+	if (!later->is_conditional || stamp <= acknowledged ||
+		!violates(check,
+			later->base != 0 ? later->base >= acknowledged
+					 : has_delete(check, acknowledged, stamp),
+			check->is_weak))
 		return;
 	run_log_fail(check->log,
 		"%s: write %" PRIx64 " on %" PRIx64
@@ -59,7 +72,7 @@ register_check_write(struct register_check *check, const struct register_write *
 	for (size_t i = 0; i < check->count; i++) {
 		uint64_t other = check->writes[i].version.stamp;
 
-		if (other == stamp && !check->is_weak)
+		if (violates(check, other != stamp, check->is_weak))
 			run_log_fail(check->log,
 				"%s: two writes have timestamp %" PRIx64, check->key,
 				stamp);
@@ -67,7 +80,7 @@ register_check_write(struct register_check *check, const struct register_write *
 			other > previous)
 			previous = other;
 	}
-	if (stamp <= write->floor && !check->is_weak)
+	if (violates(check, stamp > write->floor, check->is_weak))
 		run_log_fail(check->log,
 			"%s: write %" PRIx64 " is below %" PRIx64
 			", which was acknowledged before",
@@ -88,7 +101,7 @@ check_rivals(struct register_check *check, const struct register_write *write)
 		const struct register_write *other = &check->writes[i];
 
 		if (other->is_acknowledged && other->is_conditional &&
-			other->base == write->base)
+			violates(check, other->base != write->base, false))
 			run_log_fail(check->log,
 				"%s: two writes on %" PRIx64 " are acknowledged",
 				check->key, write->base);
@@ -113,11 +126,14 @@ void
 register_check_read(
 	struct register_check *check, struct version version, uint64_t floor)
 {
-	if (version.stamp != 0 && find(check, version) == NULL)
+	if (version.stamp != 0 && violates(check, find(check, version) != NULL, false))
 		run_log_fail(check->log, "%s: failed write %" PRIx64 " is visible",
 			check->key, version.stamp);
-	if (version.stamp < floor && !check->is_weak &&
-		(version.stamp != 0 || !has_delete(check, floor, UINT64_MAX)))
+	if (violates(check,
+		    version.stamp >= floor ||
+			    (version.stamp == 0 &&
+				    has_delete(check, floor, UINT64_MAX)),
+		    check->is_weak))
 		run_log_fail(check->log,
 			"%s: a quorum read returns %" PRIx64
 			" after acknowledged write %" PRIx64,

@@ -19,6 +19,7 @@ struct register_check {
 	/* Checks only that at most one write on each version is acknowledged, and that
 	 * no failed write is visible. */
 	bool is_weak;
+	bool is_exempt; /* nothing is guaranteed */
 	struct register_write *writes;
 	size_t count;
 	size_t size;

@@ -11,6 +11,7 @@
 #include "gossip/settings.h"
 #include "gossip/state/owners.h"
 #include "gossip/types.h"
+#include "sim/checks/rules.h"
 #include "sim/setup/cluster.h"
 #include "sim/world/link.h"
 #include "sim/world/network.h"
@@ -53,11 +54,16 @@ check_pair(struct view_check *check, const struct host *host, size_t index)
 
 	/* A host whose clock has gone back can lose to the record of an earlier life.
 	 */
-	pair->was_shown &= member == NULL || is_known;
-	if (pair->was_shown && !is_live)
-		fail(check, host, "saw the death of the healthy host", index);
-	if (pair->was_shown && !is_shown)
-		fail(check, host, "hid the keys of the healthy host", index);
+	if (pair->was_shown &&
+		!run_log_check(check->log, RULE_HEALTHY_SHOWN, is_live && is_shown) &&
+		!run_log_excuse(check->log, EXEMPT_HEALTHY_EARLIER_INSTANCE,
+			member != NULL && !is_known) &&
+		!run_log_excuse(check->log, EXEMPT_HEALTHY_OUTVOTED,
+			pair->shown_us < pair->undisputed_us))
+		fail(check, host,
+			is_live ? "hid the keys of the healthy host"
+				: "saw the death of the healthy host",
+			index);
 	pair->was_shown = now_us >= pair->due_us && is_live && is_shown;
 	if (is_shown)
 		pair->shown_us = now_us;
@@ -113,10 +119,14 @@ check_synced(struct view_check *check, const struct host *host, size_t peer)
 		const struct view_host *subject = &check->hosts[i];
 		uint64_t hidden_us = pair_of(check, peer, i)->hidden_us;
 
-		if (subject->life == 0 && hidden_us > subject->changed_us &&
+		if (subject->life == 0 &&
 			hidden_us < check->hosts[host->index].changed_us &&
-			shows_keys_of(host, subject->start) &&
-			!may_be_misled(check, host, i))
+			!run_log_check(check->log, RULE_DEAD_HIDDEN,
+				!shows_keys_of(host, subject->start)) &&
+			!run_log_excuse(check->log, EXEMPT_DEAD_REFUTED,
+				hidden_us <= subject->changed_us) &&
+			!run_log_excuse(check->log, EXEMPT_DEAD_MISLED,
+				may_be_misled(check, host, i)))
 			fail(check, host, "was synced with the keys of the dead host",
 				i);
 	}
@@ -224,17 +234,18 @@ follow_paths(struct view_check *check, const struct host *host)
 {
 	const struct world *world = check->world;
 	struct view_host *view = &check->hosts[host->index];
+	uint64_t due_us = world->network.now_us + VIEW_CHECK_RECOVERY_US;
 	size_t count = 0;
 
 	for (size_t i = 0; i < world->count; i++) {
 		struct view_pair *pair = pair_of(check, host->index, i);
 		bool reaches = view->is_healthy && check->hosts[i].is_healthy &&
 			       are_connected(host, world->hosts[i]);
-		bool applies = reaches && !is_outvoted(check, host, i);
 
-		time_track(&pair->due_us, applies,
-			world->network.now_us + VIEW_CHECK_RECOVERY_US);
-		pair->was_shown &= applies;
+		time_track(&pair->due_us, reaches, due_us);
+		time_track(&pair->undisputed_us,
+			reaches && !is_outvoted(check, host, i), due_us);
+		pair->was_shown &= reaches;
 		count += reaches;
 	}
 	view->reaches_majority = count > world->count / 2;

@@ -40,7 +40,8 @@ struct view_host {
 
 /* What one host should see of another. */
 struct view_pair {
-	uint64_t due_us;    /* from when the first rule applies */
+	uint64_t due_us;        /* from when the first rule applies */
+	uint64_t undisputed_us; /* and from when the other is not outvoted either */
 	uint64_t hidden_us; /* since when it holds the death of the other's last life */
 	uint64_t stale_us;  /* since when it should notice that the other is down */
 	uint64_t shown_us;  /* when it last showed the keys of the other; 0 = never */

@@ -71,9 +71,9 @@ lock_of(const struct client *client)
 }
 
 static bool
-is_checked(const struct clients *clients, const struct client *client)
+is_checked(const struct client *client)
 {
-	return client->keys->locks[0].log == clients->log;
+	return !client->keys->locks[0].is_exempt;
 }
 
 static void
@@ -97,7 +97,7 @@ version_of(const struct client *client, struct bytes key)
 void
 clients_init(struct clients *clients, struct run_log *log, uint64_t seed)
 {
-	*clients = (struct clients){.log = log, .unchecked = {.world = log->world}};
+	*clients = (struct clients){.log = log};
 	prng_init(&clients->prng, seed);
 	for (unsigned id = 0; id < KEY_SET_COUNT; id++) {
 		struct key_set *keys = &clients->key_sets[id];
@@ -134,9 +134,9 @@ void
 clients_excuse(struct clients *clients, enum key_set_id id)
 {
 	for (size_t i = 0; i < REGISTER_COUNT; i++)
-		clients->key_sets[id].registers[i].log = &clients->unchecked;
+		clients->key_sets[id].registers[i].is_exempt = true;
 	for (size_t i = 0; i < LOCK_COUNT; i++)
-		clients->key_sets[id].locks[i].log = &clients->unchecked;
+		clients->key_sets[id].locks[i].is_exempt = true;
 }
 
 void
@@ -184,19 +184,19 @@ on_granted(struct clients *clients, struct client *client, struct version versio
 		lock_check_grant(lock_of(client), lock.token,
 			version_of(client, data_key_of(client)).stamp);
 		hold(client, &lock);
-		clients->lock_count += is_checked(clients, client);
+		clients->lock_count += is_checked(client);
 		client->data = 0;
 		client->release_us =
 			now_us(client) +
 			prng_below(&clients->prng,
 				is_in(clients, 4) ? 30 * SECOND_US : 300 * MS_US);
 	} else if (lock.token != client->lock.token) {
-		run_log_fail(lock_of(client)->log, "%s: a resume changes the token",
+		run_log_fail(clients->log, "%s: a resume changes the token",
 			name_of(client));
 	} else if (now_us(client) < client->lock.until_us) {
 		note(clients, client, "resumes", version.stamp);
 		hold(client, &lock);
-		clients->resume_count += is_checked(clients, client);
+		clients->resume_count += is_checked(client);
 	} else {
 		client->lock.version = version;
 		client->data = 0;
@@ -221,10 +221,9 @@ poll_lock(struct clients *clients, struct client *client)
 	} else {
 		note(clients, client, "has released", client->lock.token);
 		/* Without voters, plain writes are not flushed for a release. */
-		if (now_us(client) < client->lock.until_us &&
-			host_voters(client->host)->count > 0)
-			lock_check_hand_over(
-				lock_of(client), client->lock.token, client->data);
+		lock_check_hand_over(lock_of(client), client->lock.token, client->data,
+			now_us(client) < client->lock.until_us &&
+				host_voters(client->host)->count > 0);
 		client->state = CLIENT_IDLE;
 	}
 }
@@ -292,11 +291,10 @@ look(struct clients *clients, struct client *client)
 {
 	struct settled settled = node_settled(client->host->node, client->settling);
 
-	/* Under the protocol of 0.2 the record of a resume ends the old lease. */
 	if (client->state == CLIENT_RESUMING && settled.version.stamp != 0 &&
 		lock_of(client)->is_weak &&
 		voters_are_mixed(&client->host->node->quorum.voters))
-		lock_check_hold(lock_of(client), client->lock.token, 0);
+		lock_check_suspend(lock_of(client), client->lock.token);
 	if (!settled.is_done && settled.failure == ERR_OK)
 		return;
 	end_operation(client);
@@ -311,7 +309,7 @@ look(struct clients *clients, struct client *client)
 	} else if (client->state == CLIENT_WRITING) {
 		note(clients, client, "is acknowledged", settled.version.stamp);
 		register_check_acknowledge(register_of(client), settled.version);
-		clients->write_count += is_checked(clients, client);
+		clients->write_count += is_checked(client);
 		client->acknowledged_us = now_us(client);
 		client->state = CLIENT_IDLE;
 	} else {
@@ -319,7 +317,7 @@ look(struct clients *clients, struct client *client)
 
 		note(clients, client, "reads", version.stamp);
 		register_check_read(register_of(client), version, client->write.floor);
-		clients->read_count += is_checked(clients, client);
+		clients->read_count += is_checked(client);
 		client->state = CLIENT_IDLE;
 	}
 }

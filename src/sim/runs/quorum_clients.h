@@ -65,7 +65,6 @@ struct client {
 /* Clients that use quorum operations and locks at random, and check the results. */
 struct clients {
 	struct run_log *log;
-	struct run_log unchecked; /* takes violations where nothing is guaranteed */
 	struct prng prng;
 	struct key_set key_sets[KEY_SET_COUNT];
 	struct client all[VOTER_CHECK_HOST_COUNT_MAX][CLIENTS_PER_HOST];
@@ -79,7 +78,7 @@ struct clients {
 void clients_init(struct clients *clients, struct run_log *log, uint64_t seed);
 void clients_fini(struct clients *clients);
 
-/* Stops checking these keys. */
+/* Excuses every violation on these keys. */
 void clients_excuse(struct clients *clients, enum key_set_id id);
 
 /* Checks only what release 0.2 guarantees for these keys among fixed members. */

@@ -9,6 +9,7 @@
 #include "base/prng.h"
 #include "gossip/node_parts.h"
 #include "gossip/settle/voters.h"
+#include "sim/checks/rules.h"
 #include "sim/checks/run_log.h"
 #include "sim/checks/voter_check.h"
 #include "sim/runs/faults.h"
@@ -283,7 +284,11 @@ check_quorum(struct run *run)
 			struct client *client = &run->clients.all[i][0];
 
 			if (client->acknowledged_us > began_us)
-				return true;
+				return run_log_check(&run->log, RULE_QUORUM_IN_TIME,
+					       now_us(run) - began_us <
+						       QUORUM_TIME_US) ||
+				       run_log_excuse(&run->log,
+					       EXEMPT_QUORUM_CHANGE_PENDING, true);
 			if (client->state == CLIENT_IDLE)
 				client_write(&run->clients, client,
 					choose_keys(run, client->host), 0);
@@ -421,6 +426,7 @@ quorum_run(
 	else
 		voter_check_describe(&run.voters);
 	*ret_result = (struct sweep_result){
+		.cases = run.log.cases,
 		.trace = run.world->network.trace,
 		.counts = {[SWEEP_CHANGES] = run.voters.change_count,
 			[SWEEP_MERGES] = run.has_two_clusters,

@@ -12,6 +12,7 @@
 #include "seal/keyring.h"
 #include "sim/checks/death_check.h"
 #include "sim/checks/key_check.h"
+#include "sim/checks/rules.h"
 #include "sim/checks/run_log.h"
 #include "sim/runs/scenario.h"
 #include "sim/setup/cluster.h"
@@ -317,11 +318,15 @@ converge(struct run *run, uint64_t begin_us)
 
 	for (size_t i = 0; i < run->world->count; i++)
 		may_need_help |= is_full(run->world->hosts[i]);
-	if (isnan(seconds) && may_need_help) {
+	if (!run_log_check(&run->log, RULE_ONE_KEY, !isnan(seconds)) && may_need_help) {
 		invite_locked_out(run);
 		(void)cluster_wait(run->world, world_has_one_key, begin_us);
+		run_log_excuse(&run->log, EXEMPT_KEY_OPERATOR,
+			world_has_one_key(run->world, NULL));
 	}
 	if (has_unlisted_absentees(run->world)) {
+		run_log_excuse(&run->log, EXEMPT_KEY_ABSENTEES_UNLISTED,
+			!world_has_one_key(run->world, NULL));
 		skip(run->world, 30 * DAY_US);
 		(void)cluster_wait(run->world, world_has_one_key, begin_us);
 	}
@@ -380,7 +385,14 @@ run_once(struct trial *trial)
 		trial->has_failed = true;
 	}
 	trial_add(trial, "failed", SUMMARY_SUM, 0, !run_log_is_clean(&run.log));
+	rule_counts_add(&trial->cases, &run.log.cases);
 	key_check_fini(&run.check, run.world);
+}
+
+static void
+conclude(struct trial *row)
+{
+	rule_counts_print(&row->cases);
 }
 
 const struct scenario keys_scenario = {
@@ -388,4 +400,5 @@ const struct scenario keys_scenario = {
 	.help = "check key rotation under random faults, or measure it",
 	.note = "time from the rotation or the last fault until all hosts have one key",
 	.run = run_once,
+	.conclude = conclude,
 };

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
+#include "sim/checks/rules.h"
 #include "sim/checks/sample.h"
 #include "sim/setup/options.h"
 #include "sim/world/world.h"
@@ -41,6 +42,7 @@ struct trial {
 	size_t column_count;
 	uint64_t trace; /* of all runs of the row */
 	double simulated_s;
+	struct rule_counts cases;
 	bool has_failed; /* a check in one of the runs */
 };
 
@@ -66,7 +68,7 @@ struct scenario {
 
 	void (*run)(struct trial *trial);
 
-	/* Says a sentence about each row below the table. May be NULL. */
+	/* Says more about each row below the table. May be NULL. */
 	void (*conclude)(struct trial *row);
 };
 

@@ -19,6 +19,7 @@
 #include "sim/checks/history.h"
 #include "sim/checks/init_check.h"
 #include "sim/checks/ledger.h"
+#include "sim/checks/rules.h"
 #include "sim/checks/view_check.h"
 #include "sim/checks/voter_check.h"
 #include "sim/runs/admin.h"
@@ -208,13 +209,18 @@ lost_seed_count(const struct world *world)
 }
 
 static double
-quiet_budget(const struct world *world)
+search_budget(const struct world *world)
 {
-	const struct settings *settings = &world->settings;
 	double seekers =
 		world->count < SEEKER_COUNT ? 1 : SEEKER_COUNT / (double)world->count;
-	double budget = QUIET_BYTES_PER_S + seekers * QUIET_BYTES_PER_LOST_SEED *
-						    (double)lost_seed_count(world);
+
+	return seekers * QUIET_BYTES_PER_LOST_SEED * (double)lost_seed_count(world);
+}
+
+static double
+quiet_budget(const struct settings *settings)
+{
+	double budget = QUIET_BYTES_PER_S;
 
 	if (settings->strategy == STRATEGY_PULL ||
 		settings->strategy == STRATEGY_PUSH_PULL)
@@ -247,6 +253,8 @@ zoned_count(const struct world *world)
 static bool
 check_quiet(struct run *run)
 {
+	double budget = quiet_budget(&run->world->settings);
+	double limit = budget + search_budget(run->world);
 	size_t zoned;
 	double each;
 
@@ -258,9 +266,12 @@ check_quiet(struct run *run)
 	zoned = zoned_count(run->world);
 	each = measure_traffic(run->world);
 	/* Nor is it while the nodes announce their first measured zones. */
-	if (zoned_count(run->world) > zoned)
+	if (zoned_count(run->world) > zoned) {
+		run_log_excuse(&run->log, EXEMPT_IDLE_FIRST_ZONES, each > limit);
 		each = measure_traffic(run->world);
-	return each <= quiet_budget(run->world) ||
+	}
+	return run_log_check(&run->log, RULE_IDLE_TRAFFIC, each <= budget) ||
+	       run_log_excuse(&run->log, EXEMPT_IDLE_SEED_MOVED, each <= limit) ||
 	       run_log_fail(&run->log,
 		       "too much idle traffic: %.0f bytes per node and second", each);
 }
@@ -280,9 +291,13 @@ heal_until(struct run *run, world_condition condition)
 
 	for (uint64_t us = 0; us < limit_us; us += RESCUE_INTERVAL_US) {
 		if (world_run_until(run->world, condition, NULL, RESCUE_INTERVAL_US))
-			return true;
+			return run_log_check(
+				       &run->log, RULE_RECOVERY, us < HEAL_TIME_US) ||
+			       run_log_excuse(
+				       &run->log, EXEMPT_RECOVERY_SEED_MOVED, true);
 		(void)init_check_look(&run->inits);
-		rescue_world(run->world);
+		run_log_excuse(&run->log, EXEMPT_RECOVERY_OPERATOR,
+			rescue_world(run->world) != RESCUE_NONE);
 		(void)view_check_look(&run->views);
 	}
 	return false;
@@ -387,6 +402,7 @@ sweep_run(const struct options *options, uint64_t seed, struct sweep_result *ret
 	world_observe(run.world, &run.observer);
 	check_all(&run);
 	world_unobserve(run.world, &run.observer);
+	ret_result->cases = run.log.cases;
 	ret_result->trace = run.world->network.trace;
 	memcpy(ret_result->fault, run.log.fault, sizeof(ret_result->fault));
 	admin_fini(&run.admin);
@@ -474,6 +490,7 @@ sweep_all(const struct options *options, sweep_runner run)
 		PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	bool has_counts = options->command == COMMAND_QUORUM;
 	uint64_t totals[SWEEP_COUNT_COUNT] = {0};
+	struct rule_counts cases = {0};
 	uint64_t changed_count = 0;
 	uint64_t failed = 0;
 	uint64_t trace = 0;
@@ -498,10 +515,13 @@ sweep_all(const struct options *options, sweep_runner run)
 		}
 		for (size_t j = 0; j < SWEEP_COUNT_COUNT; j++)
 			totals[j] += result->counts[j];
+		rule_counts_add(&cases, &result->cases);
 		changed_count += result->counts[SWEEP_CHANGES] > 0;
 	}
 	progress_show(1);
 	munmap(result, sizeof(*result));
+	if (!options->json)
+		rule_counts_print(&cases);
 	if (has_counts && !options->json)
 		tell_totals(totals, changed_count);
 	if (!options->json)

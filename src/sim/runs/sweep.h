@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
+#include "sim/checks/rules.h"
 #include "sim/checks/run_log.h"
 #include "sim/setup/options.h"
 
@@ -17,6 +18,7 @@ enum sweep_count {
 
 struct sweep_result {
 	uint64_t counts[SWEEP_COUNT_COUNT];
+	struct rule_counts cases;
 	uint64_t trace;
 	char fault[RUN_FAULT_SIZE]; /* "" when all was well */
 };
@@ -37,5 +39,6 @@ void sweep_run(
 typedef void (*sweep_runner)(
 	const struct options *options, uint64_t seed, struct sweep_result *ret_result);
 
-/* Does a run for each seed and prints those that fail. Returns the exit status. */
+/* Does a run for each seed, and prints those that fail and what was excused. Returns
+ * the exit status. */
 int sweep_all(const struct options *options, sweep_runner run);
