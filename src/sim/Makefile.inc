@@ -4,6 +4,7 @@ noinst_LTLIBRARIES += libsim.la
 libsim_la_LIBADD = libconf.la librotation.la libcore.la libseal.la -lm
 libsim_la_SOURCES = \
 	%D%/checks/death_check.c %D%/checks/death_check.h %D%/checks/history.c %D%/checks/history.h \
+	%D%/checks/fact_check.c %D%/checks/fact_check.h \
 	%D%/checks/init_check.c %D%/checks/init_check.h %D%/checks/ledger.c %D%/checks/ledger.h \
 	%D%/checks/key_check.c %D%/checks/key_check.h %D%/checks/lock_check.c %D%/checks/lock_check.h \
 	%D%/checks/register_check.c %D%/checks/register_check.h \

@@ -52,10 +52,49 @@ history_read(const struct history *history, const struct host *host, unsigned ke
 		       ret_item) == ERR_OK;
 }
 
+/* --- observing --- */
+
+/* A node that changes its id leaves its facts to the copy that keeps the id. They go if
+ * that is forgotten before the node has taken them over. A node without storage also
+ * loses them if it restarts before that, since it receives no facts of dead nodes. */
+static void
+on_noticed(
+	struct observer *observer, const struct host *host, const struct notice *notice)
+{
+	struct history *history = (struct history *)observer;
+
+	if (notice->kind == NOTICE_ID_CHANGED &&
+		(history->forgets || !host->settings.keeps))
+		history_replace(history, host);
+}
+
+/* A forgotten member may be known again after the next input. */
+static void
+on_seen(struct observer *observer, const struct host *host, const struct host *peer,
+	enum sight sight, struct bytes bytes)
+{
+	struct history *history = (struct history *)observer;
+
+	(void)peer;
+	(void)bytes;
+	if (sight != SIGHT_BEGUN)
+		return;
+	for (unsigned key = HISTORY_SHARED_COUNT; key < HISTORY_KEY_COUNT; key++) {
+		struct holding *held = &history->held[host->index][key];
+
+		if (held->entry != 0 &&
+			(history->forgets || history->has_forgotten_owner[key]))
+			held->is_dropped |=
+				owners_find(&host->node->store.owners,
+					history->entries[held->entry].writer) == NULL;
+	}
+}
+
 void
 history_init(struct history *history, struct world *world, struct run_log *log)
 {
 	*history = (struct history){
+		.observer = {.seen = on_seen, .noticed = on_noticed},
 		.world = world,
 		.log = log,
 		.entries = mem_new(sizeof(*history->entries)),
@@ -65,11 +104,13 @@ history_init(struct history *history, struct world *world, struct run_log *log)
 	};
 	for (unsigned key = 0; key < HISTORY_KEY_COUNT; key++)
 		workload_name(key, history->names[key]);
+	world_observe(world, &history->observer);
 }
 
 void
 history_fini(struct history *history)
 {
+	world_unobserve(history->world, &history->observer);
 	free(history->entries);
 	free(history->held);
 	free(history->shown);
@@ -512,6 +553,9 @@ may_follow(struct history *history, const struct host *host, const struct entry 
 	const struct holding *held = &history->held[host->index][key];
 	const struct entry *entry = &history->entries[held->entry];
 	struct version before = entry_version(history, entry);
+	bool may_forget = !history_is_keeper(history, host->index, held->entry) ||
+			  (history->has_forgotten_owner[key] &&
+				  workload_owner(key) != host->index);
 
 	return run_log_check(history->log, RULE_NO_REVERT,
 		       history_compare(shown->version, before) >= 0) ||
@@ -523,9 +567,7 @@ may_follow(struct history *history, const struct host *host, const struct entry 
 	       run_log_excuse(history->log, EXEMPT_REVERT_FORMER_NODE,
 		       is_former_fact(entry, shown)) ||
 	       run_log_excuse(history->log, EXEMPT_REVERT_OWNER_FORGOTTEN,
-		       (history->has_forgotten_owner[key] &&
-			       workload_owner(key) != host->index) ||
-			       !history_is_keeper(history, host->index, held->entry));
+		       held->is_dropped && may_forget);
 }
 
 static bool
@@ -683,6 +725,15 @@ may_have_ended(const struct history *history, const struct entry *entry)
 }
 
 static bool
+is_fact_value(const struct history *history, struct bytes value)
+{
+	size_t number = workload_number(value);
+
+	return number <= history->entry_count &&
+	       workload_is_fact(history->entries[number].key);
+}
+
+static bool
 check_key(struct history *history, const struct host *host, unsigned key)
 {
 	struct item item;
@@ -700,8 +751,7 @@ check_key(struct history *history, const struct host *host, unsigned key)
 	/* A renamed host takes over the facts of its former name. */
 	if (number == 0 &&
 		!run_log_excuse(history->log, EXEMPT_LAST_REWRITTEN_FACT,
-			workload_is_fact(key) && workload_number(item.value) != 0 &&
-				workload_number(item.value) <= history->entry_count))
+			workload_is_fact(key) && is_fact_value(history, item.value)))
 		return history_fail(history, host, key, "has an unknown value");
 	/* Hosts may differ while a value expires. */
 	return may_win(history, key, item.version) ||

@@ -34,9 +34,10 @@
  *
  * A host drops the facts of a member that it forgets. So where members are forgotten,
  * only the owner's copy of a fact counts: the fact is excused when its owner loses it,
- * and any other copy may go back. In other runs that happens only when a host starts
- * with its clock far ahead, and counts as the loss of that copy. The member's tombstone
- * can reach hosts that also take it for gone, so their copies may go back too.
+ * and another copy may go back once its host has forgotten the writer. In other runs
+ * that happens only when a host starts with its clock far ahead, and counts as the loss
+ * of that copy. The member's tombstone can reach hosts that also take it for gone, so
+ * their copies may go back too.
  */
 
 /* A node may act so much earlier or later than it should. */
@@ -65,6 +66,7 @@ struct entry {
 struct holding {
 	size_t entry;     /* its number, 0 = none that is known */
 	bool stands;      /* false when the host only has a tombstone for it */
+	bool is_dropped;  /* the host has since forgotten the writer of this fact */
 	uint64_t ends_us; /* when the host expires it; 0 for never or unknown */
 };
 
@@ -75,6 +77,7 @@ struct sighting {
 };
 
 struct history {
+	struct observer observer;
 	struct world *world;
 	struct run_log *log;
 	char names[HISTORY_KEY_COUNT][HISTORY_KEY_SIZE]; /* of the keys */
@@ -92,7 +95,7 @@ struct history {
 	bool has_forgotten_owner[HISTORY_KEY_COUNT]; /* by a clock far ahead */
 };
 
-/* Of a world that gets no more hosts. */
+/* Observes a world that gets no more hosts. */
 void history_init(struct history *history, struct world *world, struct run_log *log);
 void history_fini(struct history *history);
 

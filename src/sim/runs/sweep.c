@@ -16,6 +16,7 @@
 #include "gossip/settings.h"
 #include "gossip/types.h"
 #include "sim/checks/death_check.h"
+#include "sim/checks/fact_check.h"
 #include "sim/checks/history.h"
 #include "sim/checks/init_check.h"
 #include "sim/checks/ledger.h"
@@ -64,13 +65,13 @@
 #define DISKS_EVERY 32
 
 struct run {
-	struct observer observer; /* first, so that its callback finds the run */
 	const struct options *options;
 	uint64_t seed;
 	struct world *world;
 	struct run_log log;
 	struct history history;
 	struct death_check deaths;
+	struct fact_check facts;
 	struct init_check inits;
 	struct view_check views;
 	struct ledger ledger;
@@ -98,20 +99,6 @@ write_somewhere(struct run *run)
 
 	if (host->node != NULL && !host->stalled)
 		history_write(&run->history, host, &run->chaos.faults.prng);
-}
-
-/* A node that changes its id leaves its facts to the copy that keeps the id. They go if
- * that is forgotten before the node has taken them over. A node without storage also
- * loses them if it restarts before that, since it receives no facts of dead nodes. */
-static void
-on_noticed(
-	struct observer *observer, const struct host *host, const struct notice *notice)
-{
-	struct history *history = &((struct run *)observer)->history;
-
-	if (notice->kind == NOTICE_ID_CHANGED &&
-		(history->forgets || !host->settings.keeps))
-		history_replace(history, host);
 }
 
 static bool
@@ -385,7 +372,6 @@ void
 sweep_run(const struct options *options, uint64_t seed, struct sweep_result *ret_result)
 {
 	struct run run = {
-		.observer = {.noticed = on_noticed},
 		.options = options,
 		.seed = seed,
 		.world = chaos_world(options, seed),
@@ -398,10 +384,9 @@ sweep_run(const struct options *options, uint64_t seed, struct sweep_result *ret
 	death_check_init(&run.deaths, run.world);
 	chaos_init(&run.chaos, &run.history, seed);
 	init_check_init(&run.inits, run.world, &run.log);
+	fact_check_init(&run.facts, run.world, &run.log);
 	ledger_init(&run.ledger, run.world, &run.log);
-	world_observe(run.world, &run.observer);
 	check_all(&run);
-	world_unobserve(run.world, &run.observer);
 	ret_result->cases = run.log.cases;
 	ret_result->trace = run.world->network.trace;
 	memcpy(ret_result->fault, run.log.fault, sizeof(ret_result->fault));

@@ -27,8 +27,8 @@ struct sweep_result {
  * One run, decided by its seed alone: a cluster under random faults (sim/runs/chaos.h)
  * and operator actions (sim/runs/admin.h) with random writes, which is then healed and
  * left alone. The invariants of all nodes are checked, what they show
- * (sim/checks/history.h, sim/checks/ledger.h), how they see each other
- * (sim/checks/view_check.h), and when they become synced
+ * (sim/checks/history.h, sim/checks/fact_check.h, sim/checks/ledger.h), how they see
+ * each other (sim/checks/view_check.h), and when they become synced
  * (sim/checks/init_check.h). In the end all nodes must agree, know exactly who runs,
  * and send little. If all nodes could be reached all the time, none may have been
  * declared dead. All must have a quorum once the absent voters are forgotten.
