@@ -114,8 +114,10 @@ START_TEST(a_delete_must_hold_for_as_long_as_its_tombstone_lives)
 	struct entry *entry = write_apart(set_one(false)->key, true);
 
 	expect_fault(history_check_end(&history), "was resurrected");
+	ck_assert_uint_eq(run_log.cases.counts[EXEMPT_LAST_TOMBSTONE_EXPIRED], 0);
 	entry->older_until_us = 0;
 	ck_assert_msg(history_check_end(&history), "%s", run_log.fault);
+	ck_assert_uint_eq(run_log.cases.counts[EXEMPT_LAST_TOMBSTONE_EXPIRED], 1);
 }
 END_TEST
 
@@ -198,6 +200,46 @@ START_TEST(a_fact_that_is_lost_after_it_got_a_new_stamp_is_excused)
 	host_crash(host);
 	history_lose(&history, host);
 	ck_assert(entry->excused);
+}
+END_TEST
+
+/* Writes on the first host until it has set its first fact for ever. */
+static void
+set_fact(struct prng *prng)
+{
+	size_t count = history.entry_count;
+	const struct entry *entry;
+
+	do {
+		history_write(&history, world->hosts[0], prng);
+		entry = &history.entries[history.entry_count];
+	} while (history.entry_count == count || entry->key != HISTORY_SHARED_COUNT ||
+		 entry->deletes || entry->life_us != 0);
+}
+
+/* The second host is taken to have held a newer fact than it shows. In the second case
+ * it does not know the writer of that. */
+START_TEST(a_fact_may_go_back_only_where_its_writer_is_forgotten)
+{
+	struct prng prng;
+
+	prng_init(&prng, 1);
+	history.forgets = true;
+	set_fact(&prng);
+	world_run(world, SECOND_US);
+	world->hosts[0]->side = 1;
+	set_fact(&prng);
+	history.held[1][HISTORY_SHARED_COUNT].entry = history.entry_count;
+	history.entries[history.entry_count].writer += (uint64_t)_i;
+	/* Gives it an input before it can declare the first host dead. */
+	scene_write(world, 2, "other", "", 0);
+	world_run(world, 10 * MS_US);
+	if (_i == 0)
+		expect_fault(history_check(&history), "on n1 reverted");
+	else
+		ck_assert_msg(history_check(&history), "%s", run_log.fault);
+	ck_assert_uint_eq(
+		run_log.cases.counts[EXEMPT_REVERT_OWNER_FORGOTTEN], (uint64_t)_i);
 }
 END_TEST
 
@@ -343,6 +385,8 @@ main(void)
 	tcase_add_test(tcase, what_nobody_wrote_is_told);
 	tcase_add_test(tcase, what_a_host_loses_before_anybody_has_it_is_excused);
 	tcase_add_test(tcase, a_fact_that_is_lost_after_it_got_a_new_stamp_is_excused);
+	tcase_add_loop_test(
+		tcase, a_fact_may_go_back_only_where_its_writer_is_forgotten, 0, 2);
 	tcase = add_case(suite, "disks");
 	tcase_add_checked_fixture(tcase, setup_with_disks, teardown);
 	tcase_add_loop_test(
