@@ -178,6 +178,27 @@ END_TEST
 
 #define OFFER_COUNT 100
 
+/* Returns how many requests the victim sends in that time. Node 2 answers its pings,
+ * so that it stays a member that can be asked. */
+static size_t
+count_requests(uint64_t from_ms, uint64_t until_ms)
+{
+	size_t count = 0;
+
+	for (uint64_t ms = from_ms; ms < until_ms; ms += 10) {
+		struct message ack = {.type = MESSAGE_ACK};
+
+		node_tick(victim.node, at_ms(ms));
+		sent_take(&victim.sent, victim.node);
+		count += sent_count(&victim.sent, MESSAGE_GRAFT, 0);
+		if (sent_count(&victim.sent, MESSAGE_PING, 2) == 0)
+			continue;
+		ack.ping = sent_message(&victim.sent, MESSAGE_PING, 2).ping;
+		sample_tell(victim.node, 2, &ack, at_ms(ms));
+	}
+	return count;
+}
+
 START_TEST(offers_of_what_nobody_has_are_given_up)
 {
 	uint8_t bytes[OFFER_COUNT * sizeof(uint64_t)];
@@ -185,19 +206,15 @@ START_TEST(offers_of_what_nobody_has_are_given_up)
 		.type = MESSAGE_OFFER,
 		.hashes = hash_list_of(bytes),
 	};
-	size_t asked_count = 0;
 
 	for (uint64_t i = 1; i <= OFFER_COUNT; i++)
 		hash_list_add(&message.hashes, i);
 	sample_tell(victim.node, 2, &message, at_ms(0));
-	for (uint64_t ms = 0; ms < 60000; ms += 10) {
-		node_tick(victim.node, at_ms(ms));
-		sent_take(&victim.sent, victim.node);
-		asked_count = sent_count(&victim.sent, MESSAGE_GRAFT, 0);
-		ck_assert(
-			ms != 0 || asked_count >= OFFER_COUNT / WIRE_HASH_BATCH_COUNT);
-	}
-	ck_assert_uint_eq(asked_count, 0);
+	ck_assert_uint_ge(count_requests(0, 10), OFFER_COUNT / WIRE_HASH_BATCH_COUNT);
+	ck_assert_uint_gt(count_requests(10, 30000), 0);
+	ck_assert_uint_eq(count_requests(30000, 60000), 0);
+	ck_assert_uint_eq(table_count(&victim.node->plumtree.missing.by_hash), 0);
+	ck_assert_uint_eq(victim.node->members.live_count, 2);
 	node_check(victim.node);
 }
 END_TEST
