@@ -2,6 +2,8 @@
 #pragma once
 
 #include <check.h>
+#include <stdio.h>
+#include <stdlib.h>
 
 #include "gossip/request.h"
 #include "sim/checks/death_check.h"
@@ -9,6 +11,32 @@
 #include "sim/world/world.h"
 
 /* What scenarios have in common. */
+
+#define FRESH_SEED_COUNT 4
+
+/* Returns the seed for a run, numbered from 1 to `count`. That is its number, but the
+ * last few seeds start at SWEEP_SEED if the environment has it. */
+static inline uint64_t
+scene_seed(uint64_t number, uint64_t count)
+{
+	const char *text = getenv("SWEEP_SEED");
+	uint64_t first;
+	char *end;
+
+	if (text == NULL || number + FRESH_SEED_COUNT <= count)
+		return number;
+	first = strtoull(text, &end, 10);
+	ck_assert_msg(
+		end != text && *end == '\0', "SWEEP_SEED is not a number: %s", text);
+	return first + count - number;
+}
+
+/* Names the seed in the test's log, since a run that crashes reports nothing. */
+static inline void
+scene_log_seed(uint64_t seed)
+{
+	fprintf(stderr, "# seed %llu\n", (unsigned long long)seed);
+}
 
 /* A local network: 0.3 to 1 ms one way, nothing lost. */
 static inline struct path

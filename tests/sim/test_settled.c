@@ -17,6 +17,7 @@ run(uint64_t seed)
 	struct sweep_result result;
 
 	options_init(&options, COMMAND_QUORUM);
+	scene_log_seed(seed);
 	quorum_run(&options, seed, &result);
 	ck_assert_msg(result.fault[0] == '\0',
 		"%s: repeat it by rumor-sim quorum --insecure --seeds 1 --seed %llu",
@@ -28,8 +29,8 @@ START_TEST(random_runs_violate_nothing)
 {
 	uint64_t totals[SWEEP_COUNT_COUNT] = {0};
 
-	for (uint64_t seed = 1; seed <= SEED_COUNT; seed++) {
-		struct sweep_result result = run(seed);
+	for (uint64_t number = 1; number <= SEED_COUNT; number++) {
+		struct sweep_result result = run(scene_seed(number, SEED_COUNT));
 
 		for (size_t i = 0; i < SWEEP_COUNT_COUNT; i++)
 			totals[i] += result.counts[i];

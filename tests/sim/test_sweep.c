@@ -2,6 +2,7 @@
 #include "sim/runs/sweep.h"
 
 #include "run.h"
+#include "scene.h"
 
 /* Physics: by seed; see sim/runs/chaos.h and sim/runs/admin.h. A short one of what
  * `make sweep` does at length.
@@ -32,6 +33,7 @@ expect_healing(uint64_t seed, bool no_operator)
 
 	options_init(&options, COMMAND_SWEEP);
 	options.no_operator = no_operator;
+	scene_log_seed(seed);
 	sweep_run(&options, seed, &result);
 	ck_assert_msg(result.fault[0] == '\0',
 		"%s: repeat it by rumor-sim sweep%s --insecure --seeds 1 --seed %llu",
@@ -41,13 +43,13 @@ expect_healing(uint64_t seed, bool no_operator)
 
 START_TEST(a_random_run_heals)
 {
-	expect_healing((uint64_t)_i, true);
+	expect_healing(scene_seed((uint64_t)_i, SEED_COUNT), true);
 }
 END_TEST
 
 START_TEST(a_random_run_with_an_operator_heals)
 {
-	expect_healing((uint64_t)_i, false);
+	expect_healing(scene_seed((uint64_t)_i, SEED_COUNT), false);
 }
 END_TEST
 
