@@ -80,6 +80,13 @@ take_over(struct facts *facts, const struct record *record, struct now now)
 }
 
 static bool
+is_about_this_node(const struct facts *facts, uint64_t writer, struct bytes name)
+{
+	return writer == facts->former ||
+	       bytes_equal(name, bytes_of_string(facts->members->self->name));
+}
+
+static bool
 is_left_to_this_node(const struct facts *facts, const struct record *record)
 {
 	const struct members *members = facts->members;
@@ -90,8 +97,7 @@ is_left_to_this_node(const struct facts *facts, const struct record *record)
 		(writer != NULL && member_is_live(writer) &&
 			bytes_equal(name, bytes_of_string(writer->name))))
 		return false;
-	return record->writer == facts->former ||
-	       bytes_equal(name, bytes_of_string(members->self->name));
+	return is_about_this_node(facts, record->writer, name);
 }
 
 /* When the former id is forgotten there is nothing left to take over, and when it is
@@ -126,6 +132,7 @@ begin(struct facts *facts, bool is_early)
 	facts->prefix_len = writer.len;
 	store_scan_init(&facts->scan, facts->store, SPACE_KEYS, writer_bytes(&writer));
 	facts->is_scanning = true;
+	facts->has_arrivals = false;
 	if (!is_early)
 		facts->seen = facts->store->fingerprint;
 }
@@ -146,6 +153,20 @@ look_at_next(struct facts *facts, struct now now)
 }
 
 void
+facts_on_record(struct facts *facts, const struct record_view *view)
+{
+	if (view->kind == RECORD_FACT && !view->deleted &&
+		is_about_this_node(facts, view->writer, key_owner_name(view->key)))
+		facts->has_arrivals = true;
+}
+
+static bool
+has_changed(const struct facts *facts)
+{
+	return facts->has_arrivals || facts->seen != facts->store->fingerprint;
+}
+
+void
 facts_tick(struct facts *facts, struct now now)
 {
 	uint64_t id = facts->members->self->short_id;
@@ -157,7 +178,7 @@ facts_tick(struct facts *facts, struct now now)
 	facts->id_seen = id;
 	if (now.mono_us < facts->look_at_us)
 		return;
-	if (!facts->is_scanning && facts->seen != facts->store->fingerprint)
+	if (!facts->is_scanning && has_changed(facts))
 		begin(facts, is_early);
 	for (int i = 0; i < BATCH_COUNT && facts->is_scanning; i++)
 		facts->is_scanning = look_at_next(facts, now);
@@ -171,7 +192,7 @@ facts_tick(struct facts *facts, struct now now)
 uint64_t
 facts_deadline(const struct facts *facts)
 {
-	bool is_due = facts->is_scanning || facts->seen != facts->store->fingerprint;
+	bool is_due = facts->is_scanning || has_changed(facts);
 
 	return is_due ? facts->look_at_us : DEADLINE_NONE;
 }

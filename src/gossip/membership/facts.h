@@ -4,6 +4,7 @@
 #include "base/now.h"
 #include "gossip/settings.h"
 #include "gossip/state/store.h"
+#include "wire/record.h"
 
 /*
  * Takes over the facts that this node wrote under another id or name: those under its
@@ -25,13 +26,18 @@ struct facts {
 	size_t prefix_len;
 	bool is_scanning;
 	uint64_t look_at_us;
-	uint64_t id_seen; /* the short id of this node then */
-	uint64_t seen;    /* the fingerprint of the state when it was looked at last */
+	uint64_t id_seen;  /* the short id of this node then */
+	uint64_t seen;     /* the fingerprint of the state when it was looked at last */
+	bool has_arrivals; /* since then; see facts_on_record() */
 };
 
 void facts_init(struct facts *facts, const struct identity *identity,
 	struct store *store, struct own_writes *own_writes,
 	const struct members *members, struct outputs *outputs, struct now now);
+
+/* A record of another node was stored. A hidden fact does not change the fingerprint.
+ */
+void facts_on_record(struct facts *facts, const struct record_view *view);
 
 void facts_tick(struct facts *facts, struct now now);
 uint64_t facts_deadline(const struct facts *facts);

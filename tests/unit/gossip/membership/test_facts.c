@@ -132,6 +132,20 @@ start_again(const char *name)
 	drain();
 }
 
+/* The member with that number says goodbye. */
+static void
+part_from(unsigned number)
+{
+	struct member_info info = sample_info(number);
+	struct member_space space;
+	struct record_view view;
+
+	info.claim = CLAIM_LEFT;
+	view = sample_member(node_stamp(bench.node) + 1, number, &info, &space);
+	view.life_ms = view.left_ms = 3600000;
+	sample_tell_record(bench.node, 2, &view, bench_now(&bench));
+}
+
 /* --- another id --- */
 
 START_TEST(facts_follow_their_node_to_another_id)
@@ -199,21 +213,26 @@ START_TEST(facts_that_end_just_then_are_not_brought_back)
 }
 END_TEST
 
-/* --- another name --- */
-
-/* Who had the state before under the name "n1" says goodbye. */
-static void
-part_from_former(void)
+/* The fact of a departed member is hidden, so it leaves the fingerprint as it is. */
+START_TEST(a_fact_that_arrives_late_in_an_idle_cluster_is_adopted)
 {
-	struct member_info info = sample_info(1);
-	struct member_space space;
-	struct record_view view;
+	struct record_view fact = sample_shared(3, stamp_at_ms(0), "@n1/role", "web");
 
-	info.claim = CLAIM_LEFT;
-	view = sample_member(node_stamp(bench.node) + 1, 1, &info, &space);
-	view.life_ms = view.left_ms = 3600000;
-	sample_tell_record(bench.node, 2, &view, bench_now(&bench));
+	fact.kind = RECORD_FACT;
+	part_from(3);
+	part_from(2);
+	for (int i = 0; i < 4; i++)
+		go_on(KNOWN_US);
+	sample_tell_record(bench.node, 2, &fact, bench_now(&bench));
+	expect("@n1/role", NULL);
+	go_on(5 * SECOND_US);
+	expect("@n1/role", "web");
+	go_on(5 * SECOND_US);
+	ck_assert_uint_eq(facts_deadline(&bench.node->facts), DEADLINE_NONE);
 }
+END_TEST
+
+/* --- another name --- */
 
 START_TEST(facts_follow_their_node_to_another_name)
 {
@@ -221,7 +240,7 @@ START_TEST(facts_follow_their_node_to_another_name)
 	set("@self/zone", "a", 0);
 	start_again("renamed");
 	set("@self/zone", "b", 0);
-	part_from_former();
+	part_from(1);
 	go_on(KNOWN_US);
 	expect("@renamed/role", "web");
 	expect("@renamed/zone", "b");
@@ -237,7 +256,7 @@ START_TEST(a_fact_with_a_ttl_is_taken_over_only_once)
 
 	set("@self/role", "web", 3600 * SECOND_MS);
 	start_again("renamed");
-	part_from_former();
+	part_from(1);
 	go_on(KNOWN_US);
 	expect("@renamed/role", "web");
 	hash = store_find(&bench.node->store, SPACE_KEYS, key)->hash;
@@ -286,7 +305,7 @@ START_TEST(facts_of_an_original_that_ends_are_left_alone)
 	set("@self/role", "web", 0);
 	start_again("copy");
 	sample_tell(bench.node, 1, &message, bench_now(&bench));
-	part_from_former();
+	part_from(1);
 	go_on(KNOWN_US);
 	expect("@copy/role", NULL);
 }
@@ -302,6 +321,7 @@ add_another_id(Suite *suite)
 	tcase_add_test(tcase, facts_stay_with_a_rival_that_has_the_name_as_well);
 	tcase_add_test(tcase, a_fact_that_ends_lasts_no_longer_for_that);
 	tcase_add_test(tcase, facts_that_end_just_then_are_not_brought_back);
+	tcase_add_test(tcase, a_fact_that_arrives_late_in_an_idle_cluster_is_adopted);
 }
 
 static void
