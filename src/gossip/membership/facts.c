@@ -132,9 +132,20 @@ begin(struct facts *facts, bool is_early)
 	facts->prefix_len = writer.len;
 	store_scan_init(&facts->scan, facts->store, SPACE_KEYS, writer_bytes(&writer));
 	facts->is_scanning = true;
-	facts->has_arrivals = false;
+	facts->is_pending = false;
 	if (!is_early)
 		facts->seen = facts->store->fingerprint;
+}
+
+/* The record of a death hides a fact, possibly before this node gives its writer up.
+ * That later step leaves the fingerprint as it is. */
+static bool
+awaits_death(const struct facts *facts, const struct record *record)
+{
+	return record->writer != facts->members->self->short_id &&
+	       !record_is_shown(facts->store, record) &&
+	       is_about_this_node(
+		       facts, record->writer, key_owner_name(record_key(record)));
 }
 
 /* False at the end. */
@@ -149,6 +160,8 @@ look_at_next(struct facts *facts, struct now now)
 		return false;
 	if (is_left_to_this_node(facts, record))
 		take_over(facts, record, now);
+	else if (awaits_death(facts, record))
+		facts->is_pending = true;
 	return true;
 }
 
@@ -157,13 +170,13 @@ facts_on_record(struct facts *facts, const struct record_view *view)
 {
 	if (view->kind == RECORD_FACT && !view->deleted &&
 		is_about_this_node(facts, view->writer, key_owner_name(view->key)))
-		facts->has_arrivals = true;
+		facts->is_pending = true;
 }
 
 static bool
-has_changed(const struct facts *facts)
+needs_look(const struct facts *facts)
 {
-	return facts->has_arrivals || facts->seen != facts->store->fingerprint;
+	return facts->is_pending || facts->seen != facts->store->fingerprint;
 }
 
 void
@@ -178,7 +191,7 @@ facts_tick(struct facts *facts, struct now now)
 	facts->id_seen = id;
 	if (now.mono_us < facts->look_at_us)
 		return;
-	if (!facts->is_scanning && has_changed(facts))
+	if (!facts->is_scanning && needs_look(facts))
 		begin(facts, is_early);
 	for (int i = 0; i < BATCH_COUNT && facts->is_scanning; i++)
 		facts->is_scanning = look_at_next(facts, now);
@@ -192,7 +205,7 @@ facts_tick(struct facts *facts, struct now now)
 uint64_t
 facts_deadline(const struct facts *facts)
 {
-	bool is_due = facts->is_scanning || has_changed(facts);
+	bool is_due = facts->is_scanning || needs_look(facts);
 
 	return is_due ? facts->look_at_us : DEADLINE_NONE;
 }

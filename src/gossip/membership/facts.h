@@ -26,9 +26,9 @@ struct facts {
 	size_t prefix_len;
 	bool is_scanning;
 	uint64_t look_at_us;
-	uint64_t id_seen;  /* the short id of this node then */
-	uint64_t seen;     /* the fingerprint of the state when it was looked at last */
-	bool has_arrivals; /* since then; see facts_on_record() */
+	uint64_t id_seen; /* the short id of this node then */
+	uint64_t seen;    /* the fingerprint of the state when it was looked at last */
+	bool is_pending;  /* another look is needed even with that fingerprint */
 };
 
 void facts_init(struct facts *facts, const struct identity *identity,

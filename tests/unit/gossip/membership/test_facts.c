@@ -232,6 +232,28 @@ START_TEST(a_fact_that_arrives_late_in_an_idle_cluster_is_adopted)
 }
 END_TEST
 
+/* A node may hold the record of a death while it still takes the member for live. */
+START_TEST(a_hidden_fact_is_adopted_once_its_writer_is_given_up)
+{
+	struct members *members = &bench.node->members;
+	struct member *former;
+
+	set("@self/role", "web", 0);
+	meet_rival("n1");
+	part_from(1);
+	former = members_find(members, sample_short_id(1));
+	member_set_state(members, former, MEMBER_SUSPECT);
+	bench.time_us += 5 * SECOND_US;
+	facts_tick(&bench.node->facts, bench_now(&bench));
+	expect("@n1/role", NULL);
+	member_set_state(members, former, MEMBER_LEFT);
+	bench.time_us += 5 * SECOND_US;
+	facts_tick(&bench.node->facts, bench_now(&bench));
+	expect("@n1/role", "web");
+	go_on(0);
+}
+END_TEST
+
 /* --- another name --- */
 
 START_TEST(facts_follow_their_node_to_another_name)
@@ -322,6 +344,7 @@ add_another_id(Suite *suite)
 	tcase_add_test(tcase, a_fact_that_ends_lasts_no_longer_for_that);
 	tcase_add_test(tcase, facts_that_end_just_then_are_not_brought_back);
 	tcase_add_test(tcase, a_fact_that_arrives_late_in_an_idle_cluster_is_adopted);
+	tcase_add_test(tcase, a_hidden_fact_is_adopted_once_its_writer_is_given_up);
 }
 
 static void
