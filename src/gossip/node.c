@@ -184,7 +184,6 @@ init_reconciliation(struct node *node)
 		.settings = settings,
 		.members = &node->members,
 		.own_writes = &node->own_writes,
-		.facts = &node->facts,
 		.roster = &node->roster,
 		.plumtree = &node->plumtree,
 		.news = &node->news,

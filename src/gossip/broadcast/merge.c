@@ -6,7 +6,6 @@
 
 #include "base/bytes.h"
 #include "gossip/broadcast/plumtree.h"
-#include "gossip/membership/facts.h"
 #include "gossip/membership/hearsay.h"
 #include "gossip/membership/members.h"
 #include "gossip/state/hlc.h"
@@ -152,7 +151,6 @@ merge_record(struct merge *merge, const struct record_view *view, uint64_t hash,
 	if (result != STORE_APPLIED)
 		return result;
 	merge->applied++;
-	facts_on_record(merge->facts, view);
 	if (source->streamed)
 		plumtree_on_streamed(merge->plumtree, hash);
 	/* A node that was cut off takes all others for dead. So when the state of

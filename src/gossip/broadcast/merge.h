@@ -21,7 +21,6 @@ struct merge {
 	const struct settings *settings;
 	const struct members *members;
 	struct own_writes *own_writes;
-	struct facts *facts;
 	struct roster *roster;
 	struct plumtree *plumtree;
 	struct news_list *news;

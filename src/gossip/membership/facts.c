@@ -80,13 +80,6 @@ take_over(struct facts *facts, const struct record *record, struct now now)
 }
 
 static bool
-is_about_this_node(const struct facts *facts, uint64_t writer, struct bytes name)
-{
-	return writer == facts->former ||
-	       bytes_equal(name, bytes_of_string(facts->members->self->name));
-}
-
-static bool
 is_left_to_this_node(const struct facts *facts, const struct record *record)
 {
 	const struct members *members = facts->members;
@@ -97,7 +90,8 @@ is_left_to_this_node(const struct facts *facts, const struct record *record)
 		(writer != NULL && member_is_live(writer) &&
 			bytes_equal(name, bytes_of_string(writer->name))))
 		return false;
-	return is_about_this_node(facts, record->writer, name);
+	return record->writer == facts->former ||
+	       bytes_equal(name, bytes_of_string(members->self->name));
 }
 
 /* When the former id is forgotten there is nothing left to take over, and when it is
@@ -112,6 +106,14 @@ check_former(struct facts *facts)
 	facts->former = 0;
 	outputs_bytes(facts->outputs, OUTPUT_IDENTITY,
 		bytes_of(facts->members->self->id, NODE_ID_SIZE));
+}
+
+/* The store's fingerprint would miss hidden facts, and the death of a suspect whose
+ * record already says so. */
+static uint64_t
+checksum_of_inputs(const struct facts *facts)
+{
+	return facts->store->key_sum + facts->members->version;
 }
 
 /* Facts under a former name may stand anywhere among the facts. While `is_early`, they
@@ -132,20 +134,8 @@ begin(struct facts *facts, bool is_early)
 	facts->prefix_len = writer.len;
 	store_scan_init(&facts->scan, facts->store, SPACE_KEYS, writer_bytes(&writer));
 	facts->is_scanning = true;
-	facts->is_pending = false;
 	if (!is_early)
-		facts->seen = facts->store->fingerprint;
-}
-
-/* The record of a death hides a fact, possibly before this node gives its writer up.
- * That later step leaves the fingerprint as it is. */
-static bool
-awaits_death(const struct facts *facts, const struct record *record)
-{
-	return record->writer != facts->members->self->short_id &&
-	       !record_is_shown(facts->store, record) &&
-	       is_about_this_node(
-		       facts, record->writer, key_owner_name(record_key(record)));
+		facts->seen = checksum_of_inputs(facts);
 }
 
 /* False at the end. */
@@ -160,23 +150,7 @@ look_at_next(struct facts *facts, struct now now)
 		return false;
 	if (is_left_to_this_node(facts, record))
 		take_over(facts, record, now);
-	else if (awaits_death(facts, record))
-		facts->is_pending = true;
 	return true;
-}
-
-void
-facts_on_record(struct facts *facts, const struct record_view *view)
-{
-	if (view->kind == RECORD_FACT && !view->deleted &&
-		is_about_this_node(facts, view->writer, key_owner_name(view->key)))
-		facts->is_pending = true;
-}
-
-static bool
-needs_look(const struct facts *facts)
-{
-	return facts->is_pending || facts->seen != facts->store->fingerprint;
 }
 
 void
@@ -191,7 +165,7 @@ facts_tick(struct facts *facts, struct now now)
 	facts->id_seen = id;
 	if (now.mono_us < facts->look_at_us)
 		return;
-	if (!facts->is_scanning && needs_look(facts))
+	if (!facts->is_scanning && facts->seen != checksum_of_inputs(facts))
 		begin(facts, is_early);
 	for (int i = 0; i < BATCH_COUNT && facts->is_scanning; i++)
 		facts->is_scanning = look_at_next(facts, now);
@@ -205,7 +179,7 @@ facts_tick(struct facts *facts, struct now now)
 uint64_t
 facts_deadline(const struct facts *facts)
 {
-	bool is_due = facts->is_scanning || needs_look(facts);
+	bool is_due = facts->is_scanning || facts->seen != checksum_of_inputs(facts);
 
 	return is_due ? facts->look_at_us : DEADLINE_NONE;
 }

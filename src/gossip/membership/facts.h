@@ -4,7 +4,6 @@
 #include "base/now.h"
 #include "gossip/settings.h"
 #include "gossip/state/store.h"
-#include "wire/record.h"
 
 /*
  * Takes over the facts that this node wrote under another id or name: those under its
@@ -27,17 +26,12 @@ struct facts {
 	bool is_scanning;
 	uint64_t look_at_us;
 	uint64_t id_seen; /* the short id of this node then */
-	uint64_t seen;    /* the fingerprint of the state when it was looked at last */
-	bool is_pending;  /* another look is needed even with that fingerprint */
+	uint64_t seen;    /* a checksum of the keys and members at the last look */
 };
 
 void facts_init(struct facts *facts, const struct identity *identity,
 	struct store *store, struct own_writes *own_writes,
 	const struct members *members, struct outputs *outputs, struct now now);
-
-/* A record of another node was stored. A hidden fact does not change the fingerprint.
- */
-void facts_on_record(struct facts *facts, const struct record_view *view);
 
 void facts_tick(struct facts *facts, struct now now);
 uint64_t facts_deadline(const struct facts *facts);
