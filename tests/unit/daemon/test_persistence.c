@@ -64,7 +64,8 @@ set_up(void)
 
 	storage_bench_init(&bench);
 	conf = conf_new();
-	conf->node.bind.address = (struct address){.family = 4, .ip = {127, 0, 0, 1}};
+	/* On 127.0.0.1, a client may have the TCP port that UDP has chosen. */
+	conf->node.bind.address = (struct address){.family = 4, .ip = {127, 0, 1, 2}};
 	conf->storage.path = bench.folder;
 	conf->storage.interval_us = 3600 * SECOND_US;
 	conf->history.enabled = false;
