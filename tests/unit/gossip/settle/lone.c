@@ -183,6 +183,19 @@ lone_set_voters(const char *members)
 	lone_flush();
 }
 
+void
+lone_depart(unsigned number, enum member_claim claim)
+{
+	struct member_info info = sample_info(number);
+	struct member_space space;
+	struct record_view view;
+
+	info.claim = claim;
+	view = sample_member(stamp_at_ms(lone.ms + 1), number, &info, &space);
+	view.life_ms = view.left_ms = 60 * SECOND_MS;
+	sample_tell_record(lone.node, 2, &view, now());
+}
+
 uint64_t
 lone_ballot(unsigned number)
 {

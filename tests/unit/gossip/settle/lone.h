@@ -7,6 +7,7 @@
 #include "gossip/node.h"
 #include "gossip/node_parts.h"
 #include "gossip/request.h"
+#include "wire/member_info.h"
 #include "wire/message.h"
 #include "wire/voters.h"
 
@@ -58,6 +59,9 @@ void lone_report(unsigned from, struct voter_list list);
 
 /* Gives the node the next list of LONE_LINEAGE, and flushes that. */
 void lone_set_voters(const char *members);
+
+/* Gossip says that the member has left or died. */
+void lone_depart(unsigned number, enum member_claim claim);
 
 /* Returns a timestamp. They increase with the number. */
 uint64_t lone_ballot(unsigned number);

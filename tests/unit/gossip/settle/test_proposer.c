@@ -201,14 +201,7 @@ END_TEST
 START_TEST(voters_that_have_left_do_not_lower_the_quorum)
 {
 	for (unsigned number = 3; number <= 4; number++) {
-		struct member_info info = sample_info(number);
-		struct member_space space;
-		struct record_view view;
-
-		info.claim = CLAIM_LEFT;
-		view = sample_member(lone_ballot(1), number, &info, &space);
-		view.life_ms = view.left_ms = 60 * SECOND_MS;
-		sample_tell_record(lone.node, number, &view, at_ms(lone.ms));
+		lone_depart(number, CLAIM_LEFT);
 		ck_assert_int_eq(
 			members_find(&lone.node->members, sample_short_id(number))
 				->state,

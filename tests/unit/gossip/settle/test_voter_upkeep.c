@@ -7,29 +7,6 @@
 #include "sample.h"
 #include "sent.h"
 
-#define DEPARTED_TTL_MS (60 * SECOND_MS)
-
-static void
-announce(unsigned number, struct member_info info)
-{
-	struct member_space space;
-	struct record_view view =
-		sample_member(stamp_at_ms(lone.ms + 1), number, &info, &space);
-
-	if (info.claim != CLAIM_ALIVE)
-		view.life_ms = view.left_ms = DEPARTED_TTL_MS;
-	sample_tell_record(lone.node, 2, &view, at_ms(lone.ms));
-}
-
-static void
-leave(unsigned number)
-{
-	struct member_info info = sample_info(number);
-
-	info.claim = CLAIM_LEFT;
-	announce(number, info);
-}
-
 static bool
 is_sent_the_list(unsigned member)
 {
@@ -45,7 +22,7 @@ START_TEST(a_voter_has_2_s_to_restart_before_it_is_replaced)
 	lone_run_ms(10);
 	for (unsigned from = 2; from <= LONE_MEMBER_COUNT; from++)
 		lone_report(from, lone.node->quorum.voters.list);
-	leave(5);
+	lone_depart(5, CLAIM_LEFT);
 	lone_run_ms(1900);
 	ck_assert_int_eq(lone.changes[2][CHANGE_FREEZE].type, 0);
 	lone_run_ms(200);
@@ -81,7 +58,7 @@ START_TEST(a_voter_stays_absent_since_the_same_time_in_the_next_list)
 {
 	struct quorum_view view;
 
-	leave(3);
+	lone_depart(3, CLAIM_LEFT);
 	lone_set_voters("213");
 	lone_run_ms(1000);
 	lone_set_voters("2143");
@@ -93,11 +70,9 @@ END_TEST
 
 START_TEST(the_status_names_the_dead_member_that_blocks_the_first_list)
 {
-	struct member_info info = sample_info(8);
 	struct quorum_view view;
 
-	info.claim = CLAIM_DEAD;
-	announce(8, info);
+	lone_depart(8, CLAIM_DEAD);
 	node_quorum(lone.node, &view);
 	ck_assert_int_eq(view.basis, BASIS_ABSENT_MEMBER);
 	ck_assert_str_eq(view.obstacle, "n8");
