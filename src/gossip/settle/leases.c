@@ -261,9 +261,9 @@ leases_restore(struct leases *leases, const struct row *row)
 
 	if (reader.failed || !bytes_equal(row->key, format_row_key(view.id, space)))
 		return ERR_MALFORMED;
-	/* The rows of release 0.3 end here. */
+	/* The rows of release 0.3 end here, and a failed read returns 0. */
 	view.length_ms = read_varint_max(&reader, LOCK_LIFE_MS);
-	if (reader.failed || view.length_ms < LOCK_LIFE_MS_MIN)
+	if (view.length_ms < LOCK_LIFE_MS_MIN)
 		view.length_ms = 0;
 	view.left_ms = view.length_ms != 0 ? view.length_ms : LOCK_LIFE_MS;
 	put(leases, &view, SIZE_MAX);
