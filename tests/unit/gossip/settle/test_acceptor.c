@@ -111,6 +111,21 @@ START_TEST(only_the_stored_version_is_confirmed)
 }
 END_TEST
 
+/* All deletes have the hash of an absent key, so only the timestamp tells them apart.
+ */
+START_TEST(only_the_stored_delete_is_confirmed)
+{
+	const struct settle_request request = {
+		.step = SETTLE_CONFIRM, .stamp = lone_ballot(20)};
+
+	ck_assert_int_eq(lone_propose(4, request), PROMISE_OLDER);
+	lone_store(10, NULL);
+	ck_assert_int_eq(lone_propose(4, request), PROMISE_OLDER);
+	lone_store(20, NULL);
+	ck_assert_int_eq(lone_propose(4, request), PROMISE_GIVEN);
+}
+END_TEST
+
 START_TEST(another_write_with_the_same_timestamp_is_not_confirmed)
 {
 	struct version stored = lone_store(10, "value");
@@ -249,6 +264,7 @@ main(void)
 	tcase_add_test(rules, a_promise_outlives_its_entry_in_the_table);
 	tcase_add_test(rules, a_write_below_a_promise_is_not_confirmed);
 	tcase_add_test(rules, only_the_stored_version_is_confirmed);
+	tcase_add_test(rules, only_the_stored_delete_is_confirmed);
 	tcase_add_test(rules, another_write_with_the_same_timestamp_is_not_confirmed);
 	tcase_add_test(rules, a_voter_is_silent_while_its_disk_fails);
 	tcase_add_test(rules, a_confirmed_write_survives_a_power_cut);

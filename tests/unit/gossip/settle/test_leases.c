@@ -120,6 +120,22 @@ START_TEST(a_restart_gives_a_lease_its_full_length)
 }
 END_TEST
 
+START_TEST(a_truncated_row_restores_no_lease)
+{
+	struct leases *leases = lone.node->quorum.promises.leases;
+	struct row row = {0};
+
+	grant(4, 10);
+	row.key = bytes_of(leases_first(leases, lease_key_of(LONE_KEY))->row_key,
+		LEASE_ROW_KEY_LEN);
+	leases_fill_row(leases, &row);
+	ck_assert_int_eq(leases_restore(leases, &row), ERR_OK);
+	/* Its ID still matches the key of the row. */
+	row.value.len = sizeof(struct lease_id);
+	ck_assert_int_eq(leases_restore(leases, &row), ERR_MALFORMED);
+}
+END_TEST
+
 START_TEST(a_released_lock_is_not_resumed_while_leases_are_unknown)
 {
 	struct settle_request resume = {
@@ -229,6 +245,7 @@ main(void)
 	tcase_add_test(rules, a_granted_lease_survives_a_power_cut);
 	tcase_add_test(rules, a_lease_from_a_renewal_survives_a_power_cut);
 	tcase_add_test(rules, a_restart_gives_a_lease_its_full_length);
+	tcase_add_test(rules, a_truncated_row_restores_no_lease);
 	tcase_add_test(rules, a_released_lock_is_not_resumed_while_leases_are_unknown);
 	tcase_add_test(rules, the_record_of_a_missed_resume_does_not_end_the_lease);
 	tcase_add_test(rules, a_withdrawn_resume_leaves_the_first_lease);

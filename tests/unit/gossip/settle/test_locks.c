@@ -136,6 +136,28 @@ START_TEST(a_failed_resume_releases_nothing)
 }
 END_TEST
 
+START_TEST(a_resume_waits_for_voters_that_lack_the_record)
+{
+	struct settle resume = lock;
+	struct settling *settling;
+
+	acquire();
+	resume.token = look().token;
+	resume.write.if_version = look().version;
+	settling = lone_begin(resume);
+	for (unsigned from = 2; from <= 3; from++) {
+		struct message vote = lone_vote(from, SETTLE_LOCK);
+
+		vote.promise.answer = PROMISE_OLDER;
+		lone_tell(from, vote);
+	}
+	ck_assert_int_eq(node_settled(lone.node, settling).failure, ERR_OK);
+	lone_run_ms(1000);
+	lone_agree("23", SETTLE_LOCK);
+	ck_assert_uint_gt(lone_version().stamp, resume.token);
+}
+END_TEST
+
 START_TEST(a_release_deletes_with_the_next_timestamp)
 {
 	uint64_t stamp;
@@ -214,6 +236,28 @@ START_TEST(a_new_holder_waits_for_the_state_of_a_majority)
 }
 END_TEST
 
+START_TEST(a_voter_may_be_forgotten_during_the_sync)
+{
+	struct settling *settling = lone_begin(lock);
+	struct message vote;
+	size_t count;
+
+	lone_agree("23", SETTLE_LOCK);
+	lone_agree("2", SETTLE_COMPARE);
+	vote = lone_vote(4, SETTLE_COMPARE);
+	vote.promise.answer = PROMISE_OLDER;
+	lone_tell(4, vote);
+	lone_depart(4, CLAIM_LEFT);
+	ck_assert_int_eq(
+		node_forget(lone.node, bytes_of_string("n4"), at_ms(lone.ms), &count),
+		ERR_OK);
+	lone_run_ms(1000);
+	ck_assert(!lone_is_done(settling));
+	lone_agree("3", SETTLE_COMPARE);
+	ck_assert(lone_is_done(settling));
+}
+END_TEST
+
 START_TEST(a_lock_that_expires_before_the_sync_is_not_acquired)
 {
 	struct settling *settling = lone_begin(lock);
@@ -239,12 +283,14 @@ main(void)
 	tcase_add_test(rules, a_renewal_after_the_deadline_does_not_count);
 	tcase_add_test(rules, a_grant_after_the_deadline_writes_no_record);
 	tcase_add_test(rules, a_failed_resume_releases_nothing);
+	tcase_add_test(rules, a_resume_waits_for_voters_that_lack_the_record);
 	tcase_add_test(rules, a_release_deletes_with_the_next_timestamp);
 	tcase_add_test(rules, a_late_release_does_not_delete_the_next_version);
 	tcase_add_test(rules, only_the_version_of_the_lock_releases_it);
 	tcase_add_test(rules, a_lost_lock_is_kept_through_its_grace_period);
 	tcase_add_test(rules, a_release_waits_until_a_majority_has_the_state);
 	tcase_add_test(rules, a_new_holder_waits_for_the_state_of_a_majority);
+	tcase_add_test(rules, a_voter_may_be_forgotten_during_the_sync);
 	tcase_add_test(rules, a_lock_that_expires_before_the_sync_is_not_acquired);
 	return run_suite(suite);
 }

@@ -71,6 +71,20 @@ START_TEST(a_write_is_done_when_a_majority_has_confirmed)
 }
 END_TEST
 
+START_TEST(an_unfinished_write_reports_its_votes)
+{
+	struct settling *settling = lone_begin(set);
+	struct settled result;
+
+	lone_agree("23", SETTLE_ASK);
+	lone_agree("2", SETTLE_CONFIRM);
+	result = node_settled(lone.node, settling);
+	ck_assert(result.counts_voters);
+	ck_assert_uint_eq(result.count, 1);
+	ck_assert_uint_eq(result.enough, 2);
+}
+END_TEST
+
 START_TEST(an_objection_is_not_a_confirmation)
 {
 	struct settling *settling = lone_begin(set);
@@ -234,6 +248,7 @@ main(void)
 	tcase_add_test(rules, a_slow_promise_counts_if_nobody_has_objected);
 	tcase_add_test(rules, a_condition_is_checked_again_when_the_promises_arrive);
 	tcase_add_test(rules, a_write_is_done_when_a_majority_has_confirmed);
+	tcase_add_test(rules, an_unfinished_write_reports_its_votes);
 	tcase_add_loop_test(
 		rules, an_objection_is_not_a_confirmation, 0, VOTE_ANSWER_COUNT);
 	tcase_add_test(rules, a_late_promise_is_not_a_confirmation);

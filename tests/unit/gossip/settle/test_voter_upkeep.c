@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* When a voter is replaced, who is told the list, and what the status names. */
 #include <check.h>
+#include <stdio.h>
 
 #include "lone.h"
 #include "run.h"
@@ -68,6 +69,52 @@ START_TEST(a_voter_stays_absent_since_the_same_time_in_the_next_list)
 }
 END_TEST
 
+START_TEST(a_node_that_has_lost_its_vote_is_not_present)
+{
+	struct voter_list list = lone_list(LONE_LINEAGE, 1, "213");
+	struct quorum_view view;
+
+	list.voters[1].vote++;
+	lone_report(2, list);
+	node_quorum(lone.node, &view);
+	ck_assert_int_eq(view.voters[1].state, VOTER_VOID);
+	ck_assert_uint_eq(voters_present_count(&lone.node->quorum.voters, &list), 2);
+}
+END_TEST
+
+START_TEST(forgotten_members_do_not_accumulate_in_the_survey)
+{
+	char name[16];
+	size_t count;
+
+	lone_set_voters("123");
+	for (unsigned number = 10; number < 200; number++) {
+		sample_join(lone.node, number, at_ms(lone.ms));
+		lone_run_ms(200);
+		lone_depart(number, CLAIM_LEFT);
+		snprintf(name, sizeof(name), "n%u", number);
+		ck_assert_int_eq(node_forget(lone.node, bytes_of_string(name),
+					 at_ms(lone.ms), &count),
+			ERR_OK);
+	}
+	ck_assert_uint_lt(table_count(&lone.node->quorum.leader.survey.by_member), 100);
+}
+END_TEST
+
+START_TEST(a_founder_that_has_left_does_not_block_the_first_list)
+{
+	lone.node->quorum.leader.founder = sample_start(7);
+	lone_run_ms(1000);
+	lone_depart(7, CLAIM_LEFT);
+	lone_run_ms(1000);
+	for (unsigned from = 2; from < 7; from++)
+		lone_report(from, lone_list(0, 0, ""));
+	ck_assert_int_eq(lone.changes[2][CHANGE_FREEZE].type, 0);
+	lone_run_ms(2000);
+	ck_assert_int_eq(lone.changes[2][CHANGE_FREEZE].type, MESSAGE_CHANGE);
+}
+END_TEST
+
 START_TEST(the_status_names_the_dead_member_that_blocks_the_first_list)
 {
 	struct quorum_view view;
@@ -92,6 +139,9 @@ main(void)
 		tcase, the_coordinator_of_a_replaced_list_is_sent_the_current_one);
 	tcase_add_test(
 		tcase, a_voter_stays_absent_since_the_same_time_in_the_next_list);
+	tcase_add_test(tcase, a_node_that_has_lost_its_vote_is_not_present);
+	tcase_add_test(tcase, forgotten_members_do_not_accumulate_in_the_survey);
+	tcase_add_test(tcase, a_founder_that_has_left_does_not_block_the_first_list);
 	tcase_add_test(
 		tcase, the_status_names_the_dead_member_that_blocks_the_first_list);
 	return run_suite(suite);
