@@ -220,7 +220,7 @@ START_TEST(a_tombstone_is_kept_no_longer_than_is_set)
 	rows_put(&disk, &row);
 	ck_assert_int_eq(restore(&row), ERR_OK);
 	ck_assert(tombstones_find(&store.tombstones, &digest, &tomb));
-	ck_assert_uint_le(tomb.until_s, (NOW_MS + TOMBSTONE_LIFE_MS + SECOND) / SECOND);
+	ck_assert_uint_eq(tomb.until_s, (NOW_MS + TOMBSTONE_LIFE_MS + SECOND) / SECOND);
 	ck_assert_int_eq(put(9, "k", "old"), STORE_OBSOLETE);
 }
 END_TEST
