@@ -222,6 +222,15 @@ START_TEST(an_lmdb_file_of_another_kind_of_host_is_named_and_kept)
 }
 END_TEST
 
+START_TEST(a_damaged_lmdb_file_is_not_blamed_on_another_host)
+{
+	const uint8_t zeros[8192] = {0};
+
+	write_file(storage_path(&bench, "state.mdb"), zeros, sizeof(zeros), 0);
+	ck_assert_int_eq(try_storage(&bench), ERR_MALFORMED);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -243,5 +252,6 @@ main(void)
 		an_unfinished_rewrite_of_the_other_byte_order_is_named_and_kept);
 	tcase_add_loop_test(
 		foreign, an_lmdb_file_of_another_kind_of_host_is_named_and_kept, 1, 4);
+	tcase_add_test(foreign, a_damaged_lmdb_file_is_not_blamed_on_another_host);
 	return run_suite(suite);
 }

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* The order of flushes and renames that makes the daemon's files durable. For the
  * journal, test_storage_power.c shows that this order suffices. */
+#include <stdio.h>
+
 #include "bench.h"
 #include "daemon/disk/dump_file.h"
 #include "daemon/disk/file_writer.h"
@@ -122,12 +124,38 @@ START_TEST(a_failed_flush_is_not_retried)
 }
 END_TEST
 
+START_TEST(no_compaction_begins_after_a_failed_flush)
+{
+	ck_assert_int_eq(commit_row(1, (struct commit){0}), ERR_OK);
+	flushes_fail = true;
+	ck_assert_int_eq(journals_begin_rewrite(&journals, 0, reason), ERR_IO);
+	expect_trace("flush state.journal; ");
+}
+END_TEST
+
 START_TEST(an_import_receipt_is_flushed_with_its_directory)
 {
 	ck_assert_int_eq(import_receipt_prepare(&journals.folder, 1), ERR_OK);
 	import_receipt_commit(&journals.folder);
 	expect_trace("flush state.mdb.imported.*; flush state; "
 		     "rename to state.mdb.imported; flush state; ");
+}
+END_TEST
+
+START_TEST(an_import_receipt_takes_effect_with_the_journal)
+{
+	const struct folder *folder = &journals.folder;
+	FILE *database = fopen("state/" IMPORT_FILE, "w");
+	uint64_t fingerprint;
+
+	ck_assert_ptr_nonnull(database);
+	ck_assert_int_eq(fclose(database), 0);
+	ck_assert_int_eq(import_status(folder, true, &fingerprint), IMPORT_PENDING);
+	ck_assert_int_eq(import_receipt_prepare(folder, fingerprint), ERR_OK);
+	ck_assert_int_eq(import_status(folder, false, &fingerprint), IMPORT_PENDING);
+	ck_assert_int_eq(import_status(folder, true, &fingerprint), IMPORT_DONE);
+	import_receipt_commit(folder);
+	ck_assert_int_eq(import_status(folder, false, &fingerprint), IMPORT_DONE);
 }
 END_TEST
 
@@ -169,7 +197,9 @@ main(void)
 	tcase_add_test(tests, a_compaction_begins_by_flushing_both_journals);
 	tcase_add_test(tests, the_first_commit_after_a_restart_flushes_the_directory);
 	tcase_add_test(tests, a_failed_flush_is_not_retried);
+	tcase_add_test(tests, no_compaction_begins_after_a_failed_flush);
 	tcase_add_test(tests, an_import_receipt_is_flushed_with_its_directory);
+	tcase_add_test(tests, an_import_receipt_takes_effect_with_the_journal);
 	tcase_add_test(tests, a_key_file_is_flushed_with_its_directory);
 	tcase_add_test(tests, a_dump_is_flushed_with_its_directory);
 	return run_suite(suite);

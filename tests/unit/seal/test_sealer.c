@@ -8,6 +8,7 @@
 #include "base/pack.h"
 #include "base/prng.h"
 #include "seal/responder.h"
+#include "seal/sealer_parts.h"
 #include "seal/session.h"
 #include "seal/window.h"
 #include "wire/limits.h"
@@ -718,6 +719,25 @@ START_TEST(a_new_key_comes_in_a_session_and_gets_its_own)
 }
 END_TEST
 
+START_TEST(a_received_key_is_wiped_from_the_packet_buffer)
+{
+	const struct key *key = end_add_key(0, 2, KEY_SHARED);
+	const struct sealer *sealer = ends[1].sealer;
+
+	for (int round = 0; round < 4; round++) {
+		say(0, 1, ping);
+		say(1, 0, ping);
+		while (delivered_count < sent_count) {
+			deliver(delivered_count++);
+			ck_assert_ptr_null(memmem(sealer->plain, sizeof(sealer->plain),
+				key->secret, KEY_SECRET_SIZE));
+		}
+		now_us += SECOND_US;
+	}
+	ck_assert(sealer_has_new_key(ends[1].sealer));
+}
+END_TEST
+
 START_TEST(a_manually_added_key_is_not_sent)
 {
 	uint64_t manual = end_add_key(0, 2, KEY_BY_HAND)->name;
@@ -893,6 +913,7 @@ main(void)
 	tcase_add_test(tests, a_session_is_replaced_within_a_day_without_loss);
 	tcase_add_loop_test(tests, the_keys_of_a_session_are_gone_after_a_day, 0, 2);
 	tcase_add_test(tests, a_new_key_comes_in_a_session_and_gets_its_own);
+	tcase_add_test(tests, a_received_key_is_wiped_from_the_packet_buffer);
 	tcase_add_test(tests, a_manually_added_key_is_not_sent);
 	tcase_add_test(tests, a_key_that_is_not_on_disk_is_not_counted_on);
 	tcase_add_test(tests,

@@ -265,14 +265,12 @@ START_TEST(a_query_scans_the_file_once)
 }
 END_TEST
 
-START_TEST(a_scan_returns_no_damaged_value)
+static void
+record_damaged_value(const char *key, uint64_t time_ms)
 {
 	FILE *stream = fopen(file.path, "r+");
-	struct history_scan scan;
-	struct revision revision;
-	struct bytes data;
 
-	record("k", 2, 1, VALUE_LEN_MAX);
+	record(key, time_ms, 1, VALUE_LEN_MAX);
 	ck_assert_ptr_nonnull(stream);
 	ck_assert_int_eq(
 		fseek(stream, (long)file.reader.journal.end - VALUE_LEN_MAX / 2,
@@ -280,10 +278,35 @@ START_TEST(a_scan_returns_no_damaged_value)
 		0);
 	fputs("damage", stream);
 	ck_assert_int_eq(fclose(stream), 0);
+}
+
+START_TEST(a_scan_returns_no_damaged_value)
+{
+	struct history_scan scan;
+	struct revision revision;
+	struct bytes data;
+
+	record_damaged_value("k", 2);
 	history_scan_init(&scan, &file);
 	ck_assert(!history_scan_next(&scan, &revision, &data));
 	ck_assert(scan.is_damaged);
 	history_scan_fini(&scan);
+}
+END_TEST
+
+START_TEST(a_compaction_salvages_a_damaged_file_and_notes_the_gap)
+{
+	struct history_page page;
+
+	record_damaged_value("lost", 2);
+	record("intact", 3, 1, 1);
+	compact(4, NULL);
+	ck_assert_uint_eq(file.stats.revision_count, 1);
+	page = search((struct history_request){.action = HISTORY_LIST,
+			      .key = bytes_of_string("lost")},
+		4);
+	ck_assert(has_gap(&page.gaps, 2));
+	history_page_fini(&page);
 }
 END_TEST
 
@@ -314,6 +337,25 @@ START_TEST(a_prefix_keeps_the_gap_of_its_time_in_the_pool)
 	ck_assert(is_unknown(&gaps, "c/k", 19) && !is_unknown(&gaps, "bare", 0));
 	gaps_evict_pool(&gaps, 30, spared + 1, 1);
 	ck_assert(is_unknown(&gaps, "a/k", 29));
+	gaps_fini(&gaps);
+}
+END_TEST
+
+START_TEST(the_gap_of_a_bucket_concerns_its_keys_and_wider_prefixes)
+{
+	const struct bytes key = bytes_of_string("app/k");
+	uint64_t until_ms[HISTORY_BUCKET_COUNT] = {0};
+	struct gaps gaps = {0};
+	struct buffer queue;
+
+	until_ms[history_bucket(key)] = 10;
+	gaps_add_buckets(&gaps, until_ms, GAP_OVERFLOW);
+	ck_assert(is_unknown(&gaps, "app/other", 9));
+	ck_assert(!is_unknown(&gaps, "db/k", 9) && !is_unknown(&gaps, "ap", 9));
+	buffer_init(&queue, SIZE_MAX / 2);
+	gaps_select(&gaps, bytes_of_string("ap"), true, &queue);
+	ck_assert(has_gap(&queue, 9));
+	buffer_fini(&queue);
 	gaps_fini(&gaps);
 }
 END_TEST
@@ -425,7 +467,9 @@ main(void)
 	tcase_add_test(tcase, pages_have_each_key_once_and_in_order);
 	tcase_add_test(tcase, a_query_scans_the_file_once);
 	tcase_add_test(tcase, a_scan_returns_no_damaged_value);
+	tcase_add_test(tcase, a_compaction_salvages_a_damaged_file_and_notes_the_gap);
 	tcase_add_test(tcase, a_prefix_keeps_the_gap_of_its_time_in_the_pool);
+	tcase_add_test(tcase, the_gap_of_a_bucket_concerns_its_keys_and_wider_prefixes);
 	tcase_add_test(tcase, a_full_list_widens_old_gaps_and_loses_none);
 	tcase_add_test(tcase, an_outage_goes_on_across_restarts);
 	tcase_add_test(tcase, a_dead_member_extends_an_outage_only_if_it_has_returned);

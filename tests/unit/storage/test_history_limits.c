@@ -115,6 +115,17 @@ START_TEST(a_queued_gap_is_reported)
 }
 END_TEST
 
+START_TEST(queries_do_not_make_the_file_grow)
+{
+	uint64_t size;
+
+	queue_change("key", 1);
+	size = query("key").stats.file_size;
+	query("key");
+	ck_assert_uint_eq(query("key").stats.file_size, size);
+}
+END_TEST
+
 START_TEST(a_busy_prefix_does_not_evict_the_larger_value_of_another)
 {
 	char key[32];
@@ -152,6 +163,7 @@ main(void)
 
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
 	tcase_add_test(tcase, a_queued_gap_is_reported);
+	tcase_add_test(tcase, queries_do_not_make_the_file_grow);
 	tcase_add_test(tcase, a_busy_prefix_does_not_evict_the_larger_value_of_another);
 	tcase_add_test(tcase, a_newly_excluded_prefix_is_removed_from_the_file);
 	return run_suite(suite);
