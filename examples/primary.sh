@@ -11,6 +11,9 @@
 # one of those replicas succeeds it. So a former primary always returns as a replica. If no such
 # server will return, `rumor del --wait majority db/.primary` allows a new first election.
 #
+# A new replica counts once the primary has confirmed it. It cannot decide that itself, because a
+# host that returns may still see the key of a primary that has stopped.
+#
 # Detecting a failed host takes about 2 s. Restarting rumord on the primary also causes a
 # failover. A host without a quorum keeps its role, so a primary that is cut off accepts writes
 # until it is back; if that is unacceptable, run the primary under `rumor lock`.
@@ -90,16 +93,19 @@ while :; do
 			echo "${0##*/}: no server is a replica of the last primary; waiting for one" >&2
 		# Only the successor decides a failover. Its write starts this script on the others.
 		[[ $successor == "$own_address" || $record == '{}' ]] || exit 0
-		write_record "$(jq -nc --arg primary "$successor" '{$primary, replicas: []}')"
+		write_record "$(jq -nc --arg primary "$successor" --arg own "$own_address" '
+			{$primary, replicas: []} | if $primary == $own then .joining = [] else . end')"
 		continue
 	fi
 	if [ "$primary" = "$own_address" ]; then
 		[ "$applied" = "$primary" ] || "$@" primary
 		# A replica that is away misses writes.
-		next=$(query '.replicas |= map(select(listed))')
+		next=$(query '.replicas += .joining | .joining = [] | .replicas |= map(select(listed))')
 	else
 		[ "$applied" = "$primary" ] || "$@" replica "$primary"
-		next=$(query '.replicas |= if any(. == $own) then . else . + [$own | select(listed)] end')
+		# Only the primary creates .joining, because the script of 0.4 confirms no replica.
+		next=$(query '([$own | select(listed)] - (.replicas + .joining)) as $new |
+			if .joining then .joining += $new else .replicas += $new end')
 	fi
 	applied=$primary
 	[ "$next" != "$record" ] || exit 0
