@@ -16,7 +16,9 @@ LARGE_SIM_TESTS = \
 	tests/sim/test_reconcile \
 	tests/sim/test_zones
 
+# The longest starts first, so that it does not finish alone.
 SMALL_SIM_TESTS = \
+	tests/sim/test_sweep \
 	tests/sim/test_apart \
 	tests/sim/test_admin \
 	tests/sim/test_bad_host \
@@ -54,7 +56,6 @@ SMALL_SIM_TESTS = \
 	tests/sim/test_spread \
 	tests/sim/test_stale_facts \
 	tests/sim/test_stall \
-	tests/sim/test_sweep \
 	tests/sim/test_synced \
 	tests/sim/test_voter_lists \
 	tests/sim/test_voter_roles \
