@@ -6,8 +6,9 @@
 SYSTEM_TESTS = $(SHORT_SYSTEM_TESTS) $(LONG_SYSTEM_TESTS)
 
 # For ./run-tests. These need only the TEST_PACKAGES of tools/packages.sh: no root, namespaces or
-# downloads. They skip nothing. The two longest start first.
+# downloads. They skip nothing. The three longest start first.
 SHORT_SYSTEM_TESTS = \
+	tests/system/mirror.test \
 	tests/system/release.test \
 	tests/system/voters.test \
 	tests/system/answer_clocks.test \
@@ -38,7 +39,6 @@ SHORT_SYSTEM_TESTS = \
 	tests/system/library.test \
 	tests/system/lifetimes.test \
 	tests/system/load-validation.test \
-	tests/system/mirror.test \
 	tests/system/old-state.test \
 	tests/system/pasted.test \
 	tests/system/power-loss.test \
