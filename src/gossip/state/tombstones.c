@@ -8,7 +8,6 @@
 #include "base/hash.h"
 #include "base/mem.h"
 #include "base/now.h"
-#include "base/pack.h"
 #include "format/kept.h"
 
 #define PART_SIZE_MIN 8
@@ -17,8 +16,11 @@
 #define LOAD_MAX(size) ((size)*6 / 7)
 #define GROWN(size) ((size) + (size) / 8 + PART_SIZE_MIN)
 
-/* A full part forgets the oldest entry in so many places. */
+/* A full part evicts one of the entries in so many places. */
 #define SAMPLE_COUNT 64
+
+/* So many bytes of a digest decide where its entry belongs. */
+#define PREFIX_SIZE 3
 
 void
 tombstones_init(struct tombstones *tombstones, size_t size_max)
@@ -39,13 +41,14 @@ tombstones_fini(struct tombstones *tombstones)
 
 /* --- places --- */
 
-/* Where an entry belongs, in the order of its digest. */
+/* Where an entry belongs. Each size has an order of its own: entries that are copied
+ * from a larger table in its order would otherwise all collide at the front. */
 static size_t
 home_of(const struct digest *key, size_t size)
 {
-	struct reader reader = reader_of(bytes_of(key->bytes + 4, 4));
+	uint64_t hash = hash_bytes(bytes_of(key->bytes, PREFIX_SIZE), size);
 
-	return (size_t)((uint64_t)read_u32(&reader) * size >> 32);
+	return (size_t)((hash >> 32) * size >> 32);
 }
 
 static bool
@@ -147,35 +150,45 @@ take_out(struct tombstones *tombstones, struct tomb_part *part, size_t place)
 	tombstones->count--;
 }
 
-/* Forgets the oldest of the entries that stand near the place of that key. */
-static void
-forget_old(
-	struct tombstones *tombstones, struct tomb_part *part, const struct digest *key)
+static bool
+expires_before(const struct tomb *tomb, const struct tomb *other)
 {
-	size_t place = home_of(key, part->size);
-	size_t oldest = part->size; /* none yet */
-
-	assert(part->count > 0);
-	for (size_t i = 0; i < SAMPLE_COUNT || oldest == part->size; i++) {
-		const struct tomb *tomb = &part->places[place];
-
-		if (!is_free(tomb) && (oldest == part->size ||
-					      tomb->stamp < part->places[oldest].stamp))
-			oldest = place;
-		place = place + 1 == part->size ? 0 : place + 1;
-	}
-	take_out(tombstones, part, oldest);
-	tombstones->left_out++;
+	return tomb->until_s != other->until_s ? tomb->until_s < other->until_s
+					       : tomb->stamp < other->stamp;
 }
 
+/* Evicts the entry that expires first, of those near the place of that key and the one
+ * that was added last. So a flood of short-lived entries takes a single place. */
+static void
+evict(struct tombstones *tombstones, struct tomb_part *part, const struct digest *key)
+{
+	const struct tomb *places = part->places;
+	size_t place = home_of(key, part->size);
+	size_t first = place_of(part, &part->newest);
+
+	assert(part->count > 0);
+	for (size_t i = 0; i < SAMPLE_COUNT || is_free(&places[first]); i++) {
+		if (!is_free(&places[place]) &&
+			(is_free(&places[first]) ||
+				expires_before(&places[place], &places[first])))
+			first = place;
+		place = place + 1 == part->size ? 0 : place + 1;
+	}
+	tombstones->left_out += places[first].until_s * SECOND_MS > tombstones->now_ms;
+	take_out(tombstones, part, first);
+}
+
+/* Makes sure that the key has a place, or can be given one. */
 static void
 make_room(
 	struct tombstones *tombstones, struct tomb_part *part, const struct digest *key)
 {
-	if (part->count >= tombstones->part_count_max)
-		forget_old(tombstones, part, key);
-	else if (part->count >= LOAD_MAX(part->size))
+	if (part->count >= tombstones->part_count_max) {
+		if (is_free(&part->places[place_of(part, key)]))
+			evict(tombstones, part, key);
+	} else if (part->count >= LOAD_MAX(part->size)) {
 		grow(tombstones, part);
+	}
 }
 
 /* --- entries --- */
@@ -208,6 +221,7 @@ tombstones_put(struct tombstones *tombstones, const struct digest *key, uint64_t
 	make_room(tombstones, part, key);
 	tomb = &part->places[place_of(part, key)];
 	if (is_free(tomb)) {
+		part->newest = *key;
 		part->count++;
 		tombstones->count++;
 	}
@@ -245,6 +259,7 @@ tombstones_sweep(struct tombstones *tombstones, uint64_t now_ms)
 	struct tomb_part *part = &tombstones->parts[tombstones->sweep_next];
 	size_t i = 0;
 
+	tombstones->now_ms = now_ms;
 	tombstones->sweep_next = (tombstones->sweep_next + 1) % TOMBSTONE_PART_COUNT;
 	while (part->count != 0 && i < part->size)
 		if (is_free(&part->places[i]) ||

@@ -11,8 +11,8 @@
  * is taken for another one.
  *
  * A node may forget a tombstone at any time: an older record may then come back, and
- * nothing worse happens. So the tombstones have a limit, and the oldest are forgotten
- * first.
+ * nothing worse happens. So the tombstones have a limit, at which those that expire
+ * first are evicted. A new one is always admitted.
  *
  * The entries are divided into parts by the first byte of the digest. Each part is a
  * hash table (linear probing), small enough to be rebuilt within a turn.
@@ -29,6 +29,7 @@ struct tomb_part {
 	struct tomb *places;
 	size_t size;
 	size_t count;
+	struct digest newest; /* the key that was added last; it may be gone */
 };
 
 struct tombstones {
@@ -37,6 +38,7 @@ struct tombstones {
 	uint64_t checksum;     /* the sum of hashes of their keys and stamps */
 	size_t part_count_max; /* entries that a part may have */
 	size_t sweep_next;     /* the part that tombstones_sweep() looks at next */
+	uint64_t now_ms;       /* of its last call */
 	uint64_t left_out;   /* entries forgotten before their time, for want of room */
 	struct dirty *dirty; /* notes the keys of entries that change; NULL for none */
 	bool is_visited; /* entries that move are noted too, as a visit may miss them */

@@ -194,6 +194,101 @@ START_TEST(there_is_room_among_the_highest_stamps)
 }
 END_TEST
 
+#define LONG_MS (SECOND_MS * 90 * 24 * 3600)
+
+/* Fills a table of that many entries a part with long-lived ones, numbered from 1. */
+static uint64_t
+fill(size_t part_count)
+{
+	size_t count_max = part_count * TOMBSTONE_PART_COUNT;
+	uint64_t last = 0;
+
+	tombstones_fini(&tombstones);
+	tombstones_init(&tombstones, count_max * sizeof(struct tomb));
+	while (tombstones.count < count_max) {
+		last++;
+		put(last, last, LONG_MS);
+	}
+	return last;
+}
+
+/* In the second run, a part is larger than the sample. */
+START_TEST(short_lived_entries_displace_each_other)
+{
+	uint64_t last = fill(_i == 0 ? 14 : 200);
+	size_t kept_count = 0;
+
+	for (uint64_t i = last + 1; i <= last + 20000; i++) {
+		put(i, i, 2 * SECOND_MS);
+		ck_assert(stamp_of(i) == i);
+	}
+	for (uint64_t i = 1; i <= last; i++)
+		kept_count += stamp_of(i) != 0;
+	ck_assert_uint_eq(kept_count, tombstones.count - TOMBSTONE_PART_COUNT);
+}
+END_TEST
+
+START_TEST(an_update_evicts_nothing)
+{
+	uint64_t last = fill(14);
+	size_t count = tombstones.count;
+
+	put(last, last + 1, LONG_MS);
+	ck_assert_uint_eq(stamp_of(last), last + 1);
+	ck_assert_uint_eq(tombstones.count, count);
+}
+END_TEST
+
+START_TEST(an_expired_entry_is_not_reported_as_discarded_early)
+{
+	uint64_t last = fill(14);
+	uint64_t left_out = tombstones.left_out;
+
+	tombstones_sweep(&tombstones, LONG_MS + SECOND_MS);
+	for (uint64_t i = last + 1; i <= last + 100; i++)
+		put(i, i, 2 * LONG_MS);
+	ck_assert_uint_eq(tombstones.left_out, left_out);
+}
+END_TEST
+
+/* The most neighbouring places in use, which a search may have to pass. */
+static size_t
+longest_run(const struct tomb_part *part)
+{
+	size_t longest = 0;
+	size_t run = 0;
+
+	for (size_t i = 0; i < part->size; i++) {
+		run = part->places[i].stamp == 0 ? 0 : run + 1;
+		longest = run > longest ? run : longest;
+	}
+	return longest;
+}
+
+/* A sync and a journal deliver the entries in the order of another table. */
+START_TEST(a_copy_in_progress_does_not_crowd_its_entries)
+{
+	static struct tombstones copy;
+	struct tomb_cursor cursor = {0};
+	struct tomb tomb;
+
+	for (uint64_t i = 1; i <= 8000; i++) {
+		struct digest key = key_of(i);
+
+		key.bytes[0] = 0;
+		tombstones_put(&tombstones, &key, i, SECOND_MS);
+	}
+	tombstones_init(&copy, PLENTY);
+	while (copy.count < 4000 && tombstones_next(&tombstones, &cursor, &tomb)) {
+		struct digest key = tomb.key;
+
+		tombstones_put(&copy, &key, tomb.stamp, SECOND_MS);
+	}
+	ck_assert_uint_lt(longest_run(&copy.parts[0]), 1000);
+	tombstones_fini(&copy);
+}
+END_TEST
+
 /* A million deleted keys: at most 40 MB. */
 START_TEST(an_entry_takes_little_more_than_its_28_bytes)
 {
@@ -256,6 +351,10 @@ main(void)
 	tcase_add_test(tcase, each_change_is_noted);
 	tcase_add_test(limits, without_room_the_oldest_go_first);
 	tcase_add_test(limits, there_is_room_among_the_highest_stamps);
+	tcase_add_loop_test(limits, short_lived_entries_displace_each_other, 0, 2);
+	tcase_add_test(limits, an_update_evicts_nothing);
+	tcase_add_test(limits, an_expired_entry_is_not_reported_as_discarded_early);
+	tcase_add_test(limits, a_copy_in_progress_does_not_crowd_its_entries);
 	tcase_add_test(limits, an_entry_takes_little_more_than_its_28_bytes);
 	tcase_add_loop_test(model, it_does_what_a_plain_array_does, 0, 5);
 	return run_suite(suite);
