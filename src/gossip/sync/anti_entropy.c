@@ -24,11 +24,11 @@
 #define AGAIN_MAX_US (60 * SECOND_US)
 #define REPAIR_ROUND_TRIP_COUNT 2
 
-/* How many sketches are sent before the hashes of all records are exchanged over a
- * stream. Sketches are tried again after that, because a firewall may block streams. */
+/* How many sketches are sent in datagrams before a stream is opened. Datagrams
+ * are tried again after that, because a firewall may block streams. */
 #define SKETCH_TRY_COUNT 4
 
-/* While large records are being transferred, all hashes are only exchanged after this
+/* While large records are being transferred, a stream is only opened after this
  * many rounds of sketches. */
 #define ROUND_ANYWAY 8
 
@@ -44,6 +44,14 @@
 #define MARGIN_MAX 500
 
 #define FEW_COUNT 32
+
+/* A tombstone takes about as many bytes as this many hashes. */
+#define TOMBSTONE_HASH_COUNT 4
+
+/* The size of the first sketch on a stream if there is no estimate, and of a list that
+ * is hardly longer. */
+#define STREAM_SYMBOL_COUNT 256
+#define SHORT_LIST_COUNT 1024
 
 /* How often a member that does not answer is asked for its fingerprint. */
 #define COMPARE_COUNT_MAX 4
@@ -76,18 +84,26 @@ more_of(const struct anti_entropy *anti_entropy, uint64_t their_count)
 	return count > their_count ? count - their_count : their_count - count;
 }
 
-/* Returns whether one side has so many more records that the hashes of all records of
- * the other side are fewer bytes than the symbols for the difference. A few records are
- * always repaired in datagrams. */
+/* Returns the size, in hashes, of the shorter list and the tombstones that answer it.
+ */
+static uint64_t
+list_cost(const struct anti_entropy *anti_entropy, uint64_t their_count)
+{
+	const struct store *store = anti_entropy->store;
+	uint64_t count = store->sketch.item_count;
+
+	return (count < their_count ? count : their_count) +
+	       (uint64_t)TOMBSTONE_HASH_COUNT * store->tombstones.count;
+}
+
+/* Returns whether one side has so many more records that a list costs less than the
+ * symbols for the difference. A few records are always repaired in datagrams. */
 static bool
 all_is_cheaper(const struct anti_entropy *anti_entropy, uint64_t their_count)
 {
-	uint64_t count = anti_entropy->store->sketch.item_count;
-	uint64_t both = count < their_count ? count : their_count;
-
 	uint64_t more = more_of(anti_entropy, their_count);
 
-	return more > FEW_COUNT && more > both / 2;
+	return more > FEW_COUNT && more > list_cost(anti_entropy, their_count) / 2;
 }
 
 /* Large records that are on their way explain a difference that lasts, and more repairs
@@ -99,10 +115,10 @@ is_transferring(const struct anti_entropy *anti_entropy)
 	       !TAILQ_EMPTY(&anti_entropy->uploads->queue);
 }
 
-/* Returns whether this repair should exchange all hashes, which is the case after some
+/* Returns whether this repair should use a stream, which is the case after some
  * sketches, and then after twice as many each time. */
 static bool
-is_turn_for_all(const struct anti_entropy *anti_entropy, const struct member *member)
+is_turn_for_stream(const struct anti_entropy *anti_entropy, const struct member *member)
 {
 	uint64_t turn = sync_member_of(member)->repair_count + 1;
 	uint64_t round = turn / (SKETCH_TRY_COUNT + 1);
@@ -115,8 +131,26 @@ static bool
 sketch_will_do(const struct anti_entropy *anti_entropy, const struct member *member,
 	const struct state_summary *state)
 {
-	return member_is_live(member) && !is_turn_for_all(anti_entropy, member) &&
+	return member_is_live(member) && !is_turn_for_stream(anti_entropy, member) &&
 	       !all_is_cheaper(anti_entropy, state->record_count);
+}
+
+/* Returns how a stream begins; see exchanges_open(). Writes in flight keep the
+ * fingerprints apart too, but only a difference that repairs leave unchanged justifies
+ * a long list. */
+static size_t
+symbols_for_stream(const struct anti_entropy *anti_entropy, const struct member *member,
+	uint64_t their_count)
+{
+	const struct sync_member *sync = sync_member_of(member);
+	bool is_stuck = is_turn_for_stream(anti_entropy, member) &&
+			sync->gap == sync->repaired_gap;
+
+	if (!is_stuck && !all_is_cheaper(anti_entropy, their_count) &&
+		list_cost(anti_entropy, their_count) > SHORT_LIST_COUNT)
+		return STREAM_SYMBOL_COUNT;
+	return anti_entropy->store->sketch.item_count <= their_count ? EXCHANGE_TELL
+								     : EXCHANGE_ASK;
 }
 
 /* Returns how many symbols to send. The same sketch would fail again, so after some
@@ -196,11 +230,10 @@ repair_difference(struct anti_entropy *anti_entropy, struct member *member,
 		datagram_sync_tell(anti_entropy->datagram_sync, &member->address,
 			symbols_to_ask(anti_entropy, member, state), true);
 	else if (!anti_entropy_with(anti_entropy, member,
-			 anti_entropy->store->sketch.item_count <= state->record_count
-				 ? EXCHANGE_TELL
-				 : EXCHANGE_ASK,
+			 symbols_for_stream(anti_entropy, member, state->record_count),
 			 now))
 		return;
+	sync->repaired_gap = sync->gap;
 	sync->repair_at_us = now.mono_us + again_us(member);
 	if (sync->repair_count < SKETCH_TRY_COUNT && !is_transferring(anti_entropy))
 		look_again(anti_entropy, member, sync->repair_at_us);

@@ -17,11 +17,11 @@
  * states are compared with sketches: in datagrams for a few records, over a stream for
  * more.
  *
- * If sketches do not help, or if one side has far more records than the other, the
- * hashes of all records are exchanged. This is only done when the difference between
- * the two fingerprints has not changed. Fingerprints are sums of hashes, so a write
- * that reaches both nodes does not change their difference; while it changes, writes
- * are still arriving.
+ * If datagrams do not help, a stream is tried. It exchanges the hashes of all records,
+ * and all tombstones, only if that is cheap or the difference between the two
+ * fingerprints is the same as at the last repair. Fingerprints are sums of hashes, so a
+ * write that reaches both nodes does not change their difference; while it changes,
+ * writes are still arriving.
  */
 struct anti_entropy {
 	const struct settings *settings;

@@ -19,6 +19,7 @@ struct sync_member {
 	uint64_t told_us;          /* the time of that report */
 	uint64_t gap;              /* this node's fingerprint minus that one */
 	uint64_t gap_since_us;     /* when the gap last changed */
+	uint64_t repaired_gap;     /* the gap at the last repair */
 	uint64_t repair_at_us;     /* the earliest time for the next repair */
 	uint64_t repair_count;     /* since the fingerprints were last equal */
 	uint64_t pull_us;          /* when the last pull from it began; see pull.h */

@@ -302,6 +302,55 @@ START_TEST(with_who_is_dead_still_it_takes_an_exchange)
 }
 END_TEST
 
+/* --- a state with many tombstones, which a list would bring --- */
+
+static void
+add_tombstones(void)
+{
+	struct store *store = &bench.node->store;
+
+	for (unsigned i = 0; i < 1000; i++)
+		store_bury(store, RECORD_SHARED, bytes_of(&i, sizeof(i)), 1,
+			store->now_ms + store->tombstone_life_ms);
+}
+
+static bool
+stream_has_list(void)
+{
+	ck_assert_uint_eq(opened(), 1);
+	return symbols_of_stream() == EXCHANGE_TELL ||
+	       symbols_of_stream() == EXCHANGE_ASK;
+}
+
+START_TEST(only_a_difference_that_stays_the_same_gets_a_long_list)
+{
+	bool is_same = _i != 0;
+
+	add_tombstones();
+	for (uint64_t i = 1; i <= 5; i++)
+		look_twice_at(2, state_with(0, is_same ? 1 : i), i * SECOND_US);
+	ck_assert(stream_has_list() == is_same);
+}
+END_TEST
+
+START_TEST(a_burst_of_new_keys_gets_no_long_list)
+{
+	add_tombstones();
+	look_twice(2, far_state());
+	ck_assert_uint_eq(sketched(2), 1);
+	ck_assert_uint_eq(opened(), 0);
+}
+END_TEST
+
+START_TEST(a_healed_partition_gets_no_long_list)
+{
+	add_tombstones();
+	bench_bury(&bench, 2, MEMBER_DEAD);
+	compare(2, PROBE_CONTACT, other_state());
+	ck_assert(!stream_has_list());
+}
+END_TEST
+
 int
 main(void)
 {
@@ -327,5 +376,9 @@ main(void)
 	tcase_add_test(tcase, after_four_sketches_comes_an_exchange);
 	tcase_add_test(tcase, who_comes_back_from_the_dead_is_reconciled_with_at_once);
 	tcase_add_test(tcase, with_who_is_dead_still_it_takes_an_exchange);
+	tcase_add_loop_test(
+		tcase, only_a_difference_that_stays_the_same_gets_a_long_list, 0, 2);
+	tcase_add_test(tcase, a_burst_of_new_keys_gets_no_long_list);
+	tcase_add_test(tcase, a_healed_partition_gets_no_long_list);
 	return run_suite(suite);
 }
