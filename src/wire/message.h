@@ -85,6 +85,7 @@ enum message_type {
 	MESSAGE_RECEIPT = 42,  /* stream: I have the record up to this offset */
 	MESSAGE_INTEREST = 43, /* announce these again if you could send them now */
 
+	MESSAGE_WHOLE = 44, /* stream: the sketches include all keys and tombstones */
 	MESSAGE_TYPE_COUNT,
 };
 

@@ -442,6 +442,19 @@ save_exact(void)
 	save_said("exact", said, sizeof(said) / sizeof(said[0]));
 }
 
+/* A pull of the whole state by a peer that has nothing. */
+static void
+save_whole(void)
+{
+	const struct message said[] = {
+		{.type = MESSAGE_EXACT},
+		{.type = MESSAGE_WHOLE},
+		{.type = MESSAGE_SKETCH, .sketch = {.row.count = 32, .last = true}},
+	};
+
+	save_said("whole", said, sizeof(said) / sizeof(said[0]));
+}
+
 /* --- what a node hears --- */
 
 /* How many are saved. */
@@ -753,6 +766,7 @@ main(int argc, char **argv)
 	save_voter_change("voter_change", CHANGE_STEP_COUNT);
 	save_voter_change("voter_recovery", CHANGE_DECIDE);
 	save_exact();
+	save_whole();
 	save_conversation();
 	save_lost_writes();
 	save_many_lost_writes();

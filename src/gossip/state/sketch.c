@@ -49,6 +49,21 @@ sketch_is_crowded(const struct sketch *sketch)
 	return sketch->range_count == 1 && sketch->item_count > WHOLE_COUNT_MAX;
 }
 
+size_t
+sketch_next_range_count(const struct sketch *sketch)
+{
+	return sketch->length < SKETCH_LENGTH ? 1 : SKETCH_RANGE_COUNT;
+}
+
+bool
+sketch_enlarge(struct sketch *sketch, size_t length, size_t range_count)
+{
+	if (sketch->length >= length && sketch->range_count >= range_count)
+		return false;
+	sketch_reset(sketch, SKETCH_LENGTH, range_count);
+	return true;
+}
+
 /* --- the symbols an item is in --- */
 
 struct sketch_walk
@@ -102,17 +117,24 @@ void
 sketch_read(const struct sketch *sketch, size_t range, size_t first, size_t count,
 	struct symbol *ret_symbols)
 {
+	memset(ret_symbols, 0, count * sizeof(*ret_symbols));
+	sketch_merge(sketch, range, first, count, ret_symbols);
+}
+
+void
+sketch_merge(const struct sketch *sketch, size_t range, size_t first, size_t count,
+	struct symbol *sums)
+{
 	size_t begin = range == SKETCH_RANGE_ALL ? 0 : range - 1;
 	size_t end = range == SKETCH_RANGE_ALL ? sketch->range_count : range;
 
 	assert(end <= sketch->range_count);
 	assert(first + count <= sketch->length);
-	memset(ret_symbols, 0, count * sizeof(*ret_symbols));
 	for (size_t i = begin; i < end; i++) {
 		const struct symbol *symbols = sketch->symbols + i * sketch->length;
 
 		for (size_t j = 0; j < count; j++)
-			symbol_add(&ret_symbols[j], &symbols[first + j]);
+			symbol_add(&sums[j], &symbols[first + j]);
 	}
 }
 

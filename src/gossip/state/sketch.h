@@ -58,10 +58,20 @@ bool sketch_is_crowded(const struct sketch *sketch);
  * the items again. */
 void sketch_reset(struct sketch *sketch, size_t length, size_t range_count);
 
+/* How many ranges a crowded sketch should get. */
+size_t sketch_next_range_count(const struct sketch *sketch);
+
+/* Resets the sketch if it has fewer symbols or ranges, and returns whether it did. */
+bool sketch_enlarge(struct sketch *sketch, size_t length, size_t range_count);
+
 /* Reads `count` symbols, from the one with the index `first` on, of a range or of
  * SKETCH_RANGE_ALL. `first` + `count` is at most the length. */
 void sketch_read(const struct sketch *sketch, size_t range, size_t first, size_t count,
 	struct symbol *ret_symbols);
+
+/* Adds the same symbols to those of a disjoint set, which gives those of the union. */
+void sketch_merge(const struct sketch *sketch, size_t range, size_t first, size_t count,
+	struct symbol *sums);
 
 /* --- the symbols an item is in --- */
 

@@ -180,9 +180,11 @@ store_init(struct store *store, uint64_t seed, uint64_t size_max,
 	store->found = mem_new(sizeof(*store->found));
 	owners_init(&store->owners);
 	heap_init(&store->ends);
-	tombstones_init(&store->tombstones, size_clamp(size_max / TOMBSTONE_SHARE));
+	tombstones_init(
+		&store->tombstones, size_clamp(size_max / TOMBSTONE_SHARE), seed);
 	TAILQ_INIT(&store->deletes);
 	sketch_init(&store->sketch, seed);
+	sketch_init(&store->uncompared, seed);
 }
 
 static void
@@ -205,6 +207,7 @@ store_fini(struct store *store)
 	free(store->found);
 	owners_fini(&store->owners);
 	sketch_fini(&store->sketch);
+	sketch_fini(&store->uncompared);
 	heap_fini(&store->ends);
 	tombstones_fini(&store->tombstones);
 }
@@ -489,19 +492,52 @@ store_checksum(const struct store *store)
 	return store->key_sum + store->tombstones.checksum;
 }
 
+/* NULL for deletes, and for the records of members that are gone. */
+static struct sketch *
+sketch_with(struct store *store, const struct record *record)
+{
+	if (record->compared)
+		return &store->sketch;
+	return record->deleted || record->kind == RECORD_MEMBER ? NULL
+								: &store->uncompared;
+}
+
+static void
+prepare(struct store *store, struct sketch *sketch, size_t length, size_t range_count)
+{
+	const struct record *record;
+	size_t cursor = 0;
+	size_t count = sketch->item_count;
+
+	if (!sketch_enlarge(sketch, length, range_count))
+		return;
+	while (sketch->item_count < count &&
+		(record = table_next(&store->by_hash, &cursor)) != NULL)
+		if (sketch_with(store, record) == sketch)
+			sketch_add(sketch, record->hash);
+}
+
 void
 store_prepare_sketch(struct store *store, size_t length, size_t range_count)
 {
-	struct sketch *sketch = &store->sketch;
-	const struct record *record;
-	size_t cursor = 0;
+	prepare(store, &store->sketch, length, range_count);
+}
 
-	if (sketch->length >= length && sketch->range_count >= range_count)
+void
+store_read_sketch(
+	struct store *store, size_t range, bool is_whole, struct symbol *ret_symbols)
+{
+	size_t range_count = range == SKETCH_RANGE_ALL ? 1 : SKETCH_RANGE_COUNT;
+
+	store_prepare_sketch(store, SKETCH_LENGTH, range_count);
+	sketch_read(&store->sketch, range, 0, SKETCH_LENGTH, ret_symbols);
+	if (!is_whole)
 		return;
-	sketch_reset(sketch, SKETCH_LENGTH, range_count);
-	while ((record = table_next(&store->by_hash, &cursor)) != NULL)
-		if (record->compared)
-			sketch_add(sketch, record->hash);
+	prepare(store, &store->uncompared, SKETCH_LENGTH, range_count);
+	sketch_merge(&store->uncompared, range, 0, SKETCH_LENGTH, ret_symbols);
+	tombstones_sweep_all(&store->tombstones, store->now_ms);
+	tombstones_prepare_sketch(&store->tombstones, range_count);
+	sketch_merge(&store->tombstones.sketch, range, 0, SKETCH_LENGTH, ret_symbols);
 }
 
 /* When a record that ends is no longer compared. */
@@ -529,22 +565,39 @@ is_to_be_compared(const struct store *store, const struct record *record)
 	       (terms->end_ms == 0 || store->now_ms < fade_ms(terms));
 }
 
+/* Adds a record that is in `by_hash` to the fingerprint and to its sketch. */
+static void
+count_in(struct store *store, struct record *record, bool compared)
+{
+	struct sketch *sketch;
+
+	record->compared = compared;
+	sketch = sketch_with(store, record);
+	if (sketch == NULL)
+		return;
+	store->fingerprint += compared ? record->hash : 0;
+	sketch_add(sketch, record->hash);
+	if (sketch_is_crowded(sketch))
+		prepare(store, sketch, SKETCH_LENGTH, sketch_next_range_count(sketch));
+}
+
+static void
+count_out(struct store *store, const struct record *record)
+{
+	struct sketch *sketch = sketch_with(store, record);
+
+	store->fingerprint -= record->compared ? record->hash : 0;
+	if (sketch != NULL)
+		sketch_remove(sketch, record->hash);
+}
+
 static void
 set_compared(struct store *store, struct record *record, bool compared)
 {
 	if (record->compared == compared)
 		return;
-	record->compared = compared;
-	if (!compared) {
-		store->fingerprint -= record->hash;
-		sketch_remove(&store->sketch, record->hash);
-		return;
-	}
-	store->fingerprint += record->hash;
-	sketch_add(&store->sketch, record->hash);
-	if (sketch_is_crowded(&store->sketch))
-		store_prepare_sketch(store, SKETCH_LENGTH,
-			store->sketch.length < SKETCH_LENGTH ? 1 : SKETCH_RANGE_COUNT);
+	count_out(store, record);
+	count_in(store, record, compared);
 }
 
 /* --- owners --- */
@@ -681,6 +734,14 @@ note_key(struct store *store, struct record *record)
 }
 
 static void
+note_tapped(struct store *store, struct bytes key)
+{
+	for (struct store_tap *tap = LIST_FIRST(&store->taps); tap != NULL;
+		tap = LIST_NEXT(tap, entry))
+		dirty_note(&tap->keys, KEPT_KEY, key);
+}
+
+static void
 note_passed(struct store *store, uint64_t hash)
 {
 	store->passed[0][hash % PASSED_COUNT] = hash;
@@ -692,7 +753,7 @@ leave(struct store *store, struct record *record)
 {
 	assert(!record->deleted);
 	assert(store->size >= record_size(record));
-	set_compared(store, record, false);
+	count_out(store, record);
 	table_remove(&store->by_hash, record->hash);
 	store->size -= record_size(record);
 	store->key_size -= record->key_len;
@@ -747,7 +808,7 @@ put_in_place(struct store *store, struct record *record, struct record *current)
 	store->live_count[space_of((enum record_kind)record->kind)]++;
 	store->added_count += record->kind != RECORD_MEMBER;
 	assert(is_counted(store));
-	set_compared(store, record, is_to_be_compared(store, record));
+	count_in(store, record, is_to_be_compared(store, record));
 	note_key(store, record);
 	if (record->kind == RECORD_MEMBER)
 		owners_update(&store->owners, before, read_member(record));
@@ -806,6 +867,9 @@ store_bury(struct store *store, enum record_kind kind, struct bytes key, uint64_
 static void
 end_record(struct store *store, struct record *record)
 {
+	if (record->kind != RECORD_MEMBER &&
+		record->terms->tomb_until_ms > store->now_ms)
+		note_tapped(store, record_key(record));
 	store_bury(store, (enum record_kind)record->kind, record_key(record),
 		record->stamp, record->terms->tomb_until_ms);
 	drop(store, record);
@@ -821,9 +885,7 @@ take(struct store *store, const struct record_view *view, uint64_t hash,
 
 	assert(place->current == NULL || !place->is_buried);
 	if ((place->current != NULL || place->is_buried) && view->kind != RECORD_MEMBER)
-		for (struct store_tap *tap = LIST_FIRST(&store->taps); tap != NULL;
-			tap = LIST_NEXT(tap, entry))
-			dirty_note(&tap->keys, KEPT_KEY, view->key);
+		note_tapped(store, view->key);
 	if (store->observer != NULL)
 		store->observer(store->observer_context,
 			&(struct replacement){place->current, view, hash});
@@ -1040,6 +1102,8 @@ check_space(const struct store *store, enum store_space space, struct store *sum
 		sums->live_count[space]++;
 		if (record->compared)
 			sums->fingerprint += record->hash;
+		else if (space == SPACE_KEYS)
+			sums->uncompared.item_count++;
 	}
 }
 
@@ -1102,6 +1166,7 @@ store_check(const struct store *store)
 		assert(sums.live_count[i] == store->live_count[i]);
 	}
 	assert(sums.fingerprint == store->fingerprint);
+	assert(sums.uncompared.item_count == store->uncompared.item_count);
 	assert(sums.size == store->size);
 	assert(table_count(&store->by_hash) ==
 		store->live_count[SPACE_KEYS] + store->live_count[SPACE_MEMBERS] +

@@ -71,7 +71,8 @@ struct digest store_digest(enum store_space space, struct bytes key);
  * Each period has so many places. */
 #define PASSED_COUNT 2048
 
-/* Collects the keys whose records or tombstones are replaced; see store_tap(). */
+/* Collects the keys whose records or tombstones are replaced, or whose records end in
+ * a tombstone; see store_tap(). */
 struct store_tap {
 	LIST_ENTRY(store_tap) entry;
 	struct dirty keys;
@@ -105,6 +106,7 @@ struct store {
 	uint64_t fingerprint;
 	uint64_t key_sum;     /* of the hashes of all keys' records, compared or not */
 	struct sketch sketch; /* of the records that are compared */
+	struct sketch uncompared; /* of the records of the other keys */
 	size_t live_count[SPACE_COUNT];
 	uint64_t freed_count; /* records that have gone since the start */
 	uint64_t added_count; /* keys that have got a record since the start */
@@ -215,6 +217,11 @@ bool store_knows(const struct store *store, uint64_t hash);
 /* Makes sure that the sketch of the store has so many symbols in each range, and so
  * many ranges. When it has to grow all records are visited. */
 void store_prepare_sketch(struct store *store, size_t length, size_t range_count);
+
+/* Reads all SKETCH_LENGTH symbols of a range: of the compared records, or of the whole
+ * state, which adds the other keys and the tombstones. */
+void store_read_sketch(
+	struct store *store, size_t range, bool is_whole, struct symbol *ret_symbols);
 
 /* The first record with a key above `after`; NULL at the end. An empty `after` starts
  * at the front. */

@@ -19,17 +19,22 @@
 /* A full part evicts one of the entries in so many places. */
 #define SAMPLE_COUNT 64
 
-/* So many bytes of a digest decide where its entry belongs. */
+/* So many bytes of a digest decide where its entry belongs, and are part of its item.
+ */
 #define PREFIX_SIZE 3
 
+/* tombstones_sweep_all() begins no further part after removing so many entries. */
+#define SWEPT_COUNT_MAX 131072
+
 void
-tombstones_init(struct tombstones *tombstones, size_t size_max)
+tombstones_init(struct tombstones *tombstones, size_t size_max, uint64_t seed)
 {
 	size_t count_max = size_max / sizeof(struct tomb) / TOMBSTONE_PART_COUNT;
 
 	*tombstones = (struct tombstones){
 		.part_count_max = count_max < PART_SIZE_MIN ? PART_SIZE_MIN : count_max,
 	};
+	sketch_init(&tombstones->sketch, seed);
 }
 
 void
@@ -37,6 +42,7 @@ tombstones_fini(struct tombstones *tombstones)
 {
 	for (size_t i = 0; i < TOMBSTONE_PART_COUNT; i++)
 		free(tombstones->parts[i].places);
+	sketch_fini(&tombstones->sketch);
 }
 
 /* --- places --- */
@@ -57,13 +63,40 @@ is_free(const struct tomb *place)
 	return place->stamp == 0;
 }
 
-/* The same on hosts of any byte order. 0 for a free place. */
+/* The same on hosts of any byte order. */
 static uint64_t
 hash_of(const struct tomb *tomb)
 {
-	return is_free(tomb) ? 0
-			     : hash_bytes(bytes_of(tomb->key.bytes, DIGEST_SIZE),
-				       tomb->stamp);
+	return hash_bytes(bytes_of(tomb->key.bytes, DIGEST_SIZE), tomb->stamp);
+}
+
+static uint64_t
+item_of(const struct tomb *tomb)
+{
+	uint64_t item = hash_of(tomb);
+
+	for (size_t i = PREFIX_SIZE; i-- > 0;)
+		item = item >> 8 | (uint64_t)tomb->key.bytes[i] << 56;
+	return item;
+}
+
+/* Adds an entry that is in its place to the checksum and the sketch. */
+static void
+count_in(struct tombstones *tombstones, const struct tomb *tomb)
+{
+	struct sketch *sketch = &tombstones->sketch;
+
+	tombstones->checksum += hash_of(tomb);
+	sketch_add(sketch, item_of(tomb));
+	if (sketch_is_crowded(sketch))
+		tombstones_prepare_sketch(tombstones, sketch_next_range_count(sketch));
+}
+
+static void
+count_out(struct tombstones *tombstones, const struct tomb *tomb)
+{
+	tombstones->checksum -= hash_of(tomb);
+	sketch_remove(&tombstones->sketch, item_of(tomb));
 }
 
 static struct tomb_part *
@@ -126,7 +159,7 @@ take_out(struct tombstones *tombstones, struct tomb_part *part, size_t place)
 
 	assert(!is_free(&part->places[place]));
 	assert(part->count != 0 && part->count <= tombstones->count);
-	tombstones->checksum -= hash_of(&part->places[place]);
+	count_out(tombstones, &part->places[place]);
 	note(tombstones, &gone);
 	for (;;) {
 		struct digest key;
@@ -229,11 +262,13 @@ tombstones_put(struct tombstones *tombstones, const struct digest *key, uint64_t
 	assert(part->count <= tombstones->part_count_max);
 	if (until_s > UINT32_MAX)
 		until_s = UINT32_MAX;
-	tombstones->checksum -= hash_of(tomb);
-	tomb->key = *key;
-	if (stamp > tomb->stamp)
+	if (stamp > tomb->stamp) {
+		if (!is_free(tomb))
+			count_out(tombstones, tomb);
+		tomb->key = *key;
 		tomb->stamp = stamp;
-	tombstones->checksum += hash_of(tomb);
+		count_in(tombstones, tomb);
+	}
 	if (until_s > tomb->until_s)
 		tomb->until_s = (uint32_t)until_s;
 	note(tombstones, key);
@@ -273,6 +308,20 @@ tombstones_sweep(struct tombstones *tombstones, uint64_t now_ms)
 	}
 }
 
+void
+tombstones_sweep_all(struct tombstones *tombstones, uint64_t now_ms)
+{
+	size_t count = tombstones->count;
+
+	if (tombstones->swept_all_s == now_ms / SECOND_MS)
+		return;
+	tombstones->swept_all_s = now_ms / SECOND_MS;
+	for (size_t i = 0;
+		i < TOMBSTONE_PART_COUNT && count - tombstones->count < SWEPT_COUNT_MAX;
+		i++)
+		tombstones_sweep(tombstones, now_ms);
+}
+
 bool
 tombstones_next(const struct tombstones *tombstones, struct tomb_cursor *cursor,
 	struct tomb *ret_tomb)
@@ -294,6 +343,41 @@ tombstones_next(const struct tombstones *tombstones, struct tomb_cursor *cursor,
 	return false;
 }
 
+/* --- the sketch --- */
+
+void
+tombstones_prepare_sketch(struct tombstones *tombstones, size_t range_count)
+{
+	struct tomb_cursor cursor = {0};
+	struct tomb tomb;
+
+	if (!sketch_enlarge(&tombstones->sketch, SKETCH_LENGTH, range_count))
+		return;
+	while (tombstones_next(tombstones, &cursor, &tomb))
+		sketch_add(&tombstones->sketch, item_of(&tomb));
+}
+
+size_t
+tombstones_find_item(const struct tombstones *tombstones, uint64_t item,
+	struct tomb *ret_tombs, size_t count_max)
+{
+	const struct tomb_part *part;
+	struct digest key = {0};
+	size_t count = 0;
+
+	for (size_t i = 0; i < PREFIX_SIZE; i++)
+		key.bytes[i] = (uint8_t)(item >> (56 - 8 * i));
+	part = &tombstones->parts[key.bytes[0]];
+	if (part->count == 0)
+		return 0;
+	for (size_t i = home_of(&key, part->size);
+		!is_free(&part->places[i]) && count < count_max;
+		i = (i + 1) % part->size)
+		if (memcmp(&part->places[i].key, &key, PREFIX_SIZE) == 0)
+			ret_tombs[count++] = part->places[i];
+	return count;
+}
+
 void
 tombstones_check(const struct tombstones *tombstones)
 {
@@ -302,7 +386,9 @@ tombstones_check(const struct tombstones *tombstones)
 	size_t count = 0;
 	size_t part_counts = 0;
 	uint64_t checksum = 0;
+	struct symbol all;
 
+	sketch_read(&tombstones->sketch, SKETCH_RANGE_ALL, 0, 1, &all);
 	for (size_t i = 0; i < TOMBSTONE_PART_COUNT; i++)
 		part_counts += tombstones->parts[i].count;
 	assert(part_counts == tombstones->count);
@@ -314,8 +400,10 @@ tombstones_check(const struct tombstones *tombstones)
 		assert(is_found && found.stamp == tomb.stamp);
 		(void)is_found;
 		checksum += hash_of(&tomb);
+		all.sum ^= item_of(&tomb);
 		count++;
 	}
 	assert(count == tombstones->count);
 	assert(checksum == tombstones->checksum);
+	assert(all.sum == 0);
 }

@@ -3,6 +3,7 @@
 
 #include "gossip/state/digest.h"
 #include "gossip/state/dirty.h"
+#include "gossip/state/sketch.h"
 
 /*
  * Keys that were deleted, or whose record has ended: for each key the stamp of its last
@@ -16,6 +17,11 @@
  *
  * The entries are divided into parts by the first byte of the digest. Each part is a
  * hash table (linear probing), small enough to be rebuilt within a turn.
+ *
+ * A sketch lets two nodes find the tombstones in which they differ. The item of an
+ * entry is the first 24 bits of its digest, then 40 bits of a hash of digest and stamp.
+ * So if the stamp rises during a comparison, the entry stays in its range, and its
+ * former item still finds it.
  */
 #define TOMBSTONE_PART_COUNT 256
 
@@ -35,17 +41,19 @@ struct tomb_part {
 struct tombstones {
 	struct tomb_part parts[TOMBSTONE_PART_COUNT];
 	size_t count;
-	uint64_t checksum;     /* the sum of hashes of their keys and stamps */
+	uint64_t checksum; /* the sum of hashes of their keys and stamps */
+	struct sketch sketch;
 	size_t part_count_max; /* entries that a part may have */
 	size_t sweep_next;     /* the part that tombstones_sweep() looks at next */
 	uint64_t now_ms;       /* of its last call */
+	uint64_t swept_all_s;  /* of the last tombstones_sweep_all() */
 	uint64_t left_out;   /* entries forgotten before their time, for want of room */
 	struct dirty *dirty; /* notes the keys of entries that change; NULL for none */
 	bool is_visited; /* entries that move are noted too, as a visit may miss them */
 };
 
-/* They may take about `size_max` bytes. */
-void tombstones_init(struct tombstones *tombstones, size_t size_max);
+/* They may take about `size_max` bytes. `seed` is that of the sketch. */
+void tombstones_init(struct tombstones *tombstones, size_t size_max, uint64_t seed);
 void tombstones_fini(struct tombstones *tombstones);
 
 /* False when there is none. */
@@ -62,6 +70,17 @@ void tombstones_remove(struct tombstones *tombstones, const struct digest *key);
 /* Forgets the entries of one part whose time has passed; the next call takes the next
  * part. */
 void tombstones_sweep(struct tombstones *tombstones, uint64_t now_ms);
+
+/* Sweeps all parts, unless that would take too long. Expired entries linger differently
+ * on each node, and would look like differences. */
+void tombstones_sweep_all(struct tombstones *tombstones, uint64_t now_ms);
+
+/* Gives the sketch its full length, and at least so many ranges. */
+void tombstones_prepare_sketch(struct tombstones *tombstones, size_t range_count);
+
+/* Finds the entries whose key an item may stand for, and returns their number. */
+size_t tombstones_find_item(const struct tombstones *tombstones, uint64_t item,
+	struct tomb *ret_tombs, size_t count_max);
 
 /* Visits the tombstones in no useful order: start with a cursor of zeros, ends with
  * false. An entry may be missed or come twice when they change meanwhile. */

@@ -283,6 +283,7 @@ begin_comparison(struct exchange *exchange, struct stream_sync *stream_sync)
 	assert(exchange->stream_sync == NULL && exchange->transfer == NULL);
 	exchange->stream_sync = stream_sync;
 	stream_sync->is_exact = exchange->task.is_exact;
+	stream_sync->ranges.is_whole = exchange->task.is_whole || exchange->is_whole;
 	if (exchange->is_exact)
 		stream_sync_tap(stream_sync);
 	say_state(exchange);
@@ -335,6 +336,8 @@ exchange_say_first(struct exchange *exchange)
 	}
 	if (task->is_exact)
 		peer_say(peer, &(struct message){.type = MESSAGE_EXACT}, 0);
+	if (task->is_whole)
+		peer_say(peer, &(struct message){.type = MESSAGE_WHOLE}, 0);
 	if (task->fetch != NULL)
 		exchange->transfer = transfer_new(peer, exchange->stream, task->fetch);
 	else
@@ -486,6 +489,10 @@ take_message(struct exchange *exchange, const struct message *message)
 	}
 	if (message->type == MESSAGE_EXACT) {
 		exchange->is_exact = true;
+		return ERR_OK;
+	}
+	if (message->type == MESSAGE_WHOLE) {
+		exchange->is_whole = exchange->peer.features >= WIRE_FEATURES_WHOLE;
 		return ERR_OK;
 	}
 	if (message->type == MESSAGE_CALL && exchange->stream_sync == NULL &&

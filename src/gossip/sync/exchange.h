@@ -18,6 +18,7 @@ struct task {
 	struct state_diff *diff; /* for `rumor diff`; NULL for none */
 	size_t symbol_count;     /* otherwise for a repair; see stream_sync_new() */
 	bool is_exact;           /* of a repair; see pull.h */
+	bool is_whole;           /* of an exact one: sketches include tombstones */
 	bool is_blind;           /* the address has not responded to a ping */
 };
 
@@ -46,6 +47,7 @@ struct exchange {
 	bool begun;
 	bool header_seen;
 	bool is_exact;    /* the peer has asked for an exact exchange */
+	bool is_whole;    /* and for sketches of the whole state */
 	bool is_gathered; /* records can be sent; see exchanges.h */
 	bool goes_on;     /* it was interrupted, so that others get their turn */
 	struct state_summary state;      /* of the peer at the start */

@@ -117,14 +117,12 @@ const struct symbol *
 sketch_ranges_own(struct sketch_ranges *ranges, size_t number)
 {
 	struct range *range = &ranges->ranges[number];
-	size_t range_count = number == SKETCH_RANGE_ALL ? 1 : SKETCH_RANGE_COUNT;
 
 	assert(number <= SKETCH_RANGE_COUNT);
 	if (range->own != NULL)
 		return range->own;
-	store_prepare_sketch(ranges->store, SKETCH_LENGTH, range_count);
 	range->own = mem_new_array(SKETCH_LENGTH, sizeof(*range->own));
-	sketch_read(&ranges->store->sketch, number, 0, SKETCH_LENGTH, range->own);
+	store_read_sketch(ranges->store, number, ranges->is_whole, range->own);
 	return range->own;
 }
 

@@ -25,6 +25,7 @@ struct range {
 
 struct sketch_ranges {
 	struct store *store;
+	bool is_whole; /* see store_read_sketch() */
 	bool begun;    /* symbols have arrived */
 	bool by_range; /* each range is solved by itself */
 	bool failed; /* the ranges cannot be solved either; all hashes are asked for */

@@ -46,6 +46,7 @@
 #define HASH_BATCH_COUNT 512
 
 #define TOMBSTONE_BATCH_COUNT 512
+#define EXPIRY_SLACK_SHARE 1000
 
 /* For the keys that change during an exact exchange, which fails beyond this. */
 #define TAP_SIZE_MAX ((size_t)32 << 20)
@@ -100,7 +101,6 @@ begin_list(struct stream_sync *stream_sync)
 	assert(stream_sync->is_teller && !stream_sync->lists);
 	stream_sync->lists = true;
 	stream_sync->is_listed = false;
-	stream_sync->added_count = stream_sync->store->added_count;
 	begin_scan(stream_sync);
 }
 
@@ -116,6 +116,7 @@ new_side(struct peer *peer, bool is_teller, bool heads_only)
 	stream_sync->is_teller = is_teller;
 	stream_sync->heads_only = heads_only;
 	stream_sync->ranges.store = stream_sync->store;
+	stream_sync->added_count = stream_sync->store->added_count;
 	buffer_init(&stream_sync->wants, WANT_COUNT_MAX * sizeof(uint64_t));
 	buffer_init(&stream_sync->gives, LIST_COUNT_MAX * sizeof(uint64_t));
 	buffer_init(&stream_sync->sends, WANT_COUNT_MAX * sizeof(uint64_t));
@@ -328,6 +329,42 @@ say_hashes(struct stream_sync *stream_sync, struct buffer *list, enum message_ty
 	return true;
 }
 
+/* Returns false if there are none. */
+static bool
+say_tombstones(struct stream_sync *stream_sync, const struct tomb *tombs, size_t count)
+{
+	uint64_t now_ms = stream_sync->store->now_ms;
+	uint8_t bytes[TOMBSTONE_BATCH_COUNT * TOMBSTONE_LEN_MAX];
+	struct writer writer = writer_of(bytes, sizeof(bytes));
+	struct message message = {.type = MESSAGE_TOMBSTONES};
+
+	if (count == 0)
+		return false;
+	for (size_t i = 0; i < count; i++) {
+		struct tombstone told = {.stamp = tombs[i].stamp};
+		uint64_t until_ms = tombs[i].until_s * SECOND_MS;
+
+		memcpy(told.key, tombs[i].key.bytes, sizeof(told.key));
+		told.left_ms = until_ms > now_ms ? until_ms - now_ms : 0;
+		tombstone_write(&writer, &told);
+	}
+	assert(!writer.failed);
+	message.tombstones = writer_bytes(&writer);
+	peer_say(stream_sync->peer, &message, writer.len);
+	return true;
+}
+
+/* Sends the tombstones that an item of the whole state may stand for, if any. */
+static bool
+say_item(struct stream_sync *stream_sync, uint64_t item)
+{
+	struct tomb tombs[TOMBSTONE_BATCH_COUNT];
+	size_t count = tombstones_find_item(
+		&stream_sync->store->tombstones, item, tombs, TOMBSTONE_BATCH_COUNT);
+
+	return say_tombstones(stream_sync, tombs, count);
+}
+
 static bool
 say_gives(struct stream_sync *stream_sync)
 {
@@ -342,6 +379,9 @@ say_gives(struct stream_sync *stream_sync)
 		buffer_pop(&stream_sync->gives, &hash)) {
 		const struct record *record = store_find_hash(store, hash);
 
+		if (record == NULL && stream_sync->ranges.is_whole &&
+			say_item(stream_sync, hash))
+			break;
 		if (record == NULL)
 			continue;
 		stream_sync->given_count++;
@@ -395,30 +435,16 @@ say_sends(struct stream_sync *stream_sync)
 }
 
 static bool
-say_tombstones(struct stream_sync *stream_sync)
+say_next_tombstones(struct stream_sync *stream_sync)
 {
-	const struct store *store = stream_sync->store;
-	uint8_t bytes[TOMBSTONE_BATCH_COUNT * TOMBSTONE_LEN_MAX];
-	struct writer writer = writer_of(bytes, sizeof(bytes));
-	struct message message = {.type = MESSAGE_TOMBSTONES};
-	struct tomb tomb;
+	struct tomb tombs[TOMBSTONE_BATCH_COUNT];
+	size_t count = 0;
 
-	for (int i = 0; i < TOMBSTONE_BATCH_COUNT &&
-			tombstones_next(&store->tombstones, &stream_sync->tombs, &tomb);
-		i++) {
-		struct tombstone told = {.stamp = tomb.stamp};
-		uint64_t until_ms = tomb.until_s * SECOND_MS;
-
-		memcpy(told.key, tomb.key.bytes, sizeof(told.key));
-		told.left_ms = until_ms > store->now_ms ? until_ms - store->now_ms : 0;
-		tombstone_write(&writer, &told);
-	}
-	assert(!writer.failed);
-	if (writer.len == 0)
-		return false;
-	message.tombstones = writer_bytes(&writer);
-	peer_say(stream_sync->peer, &message, sizeof(bytes));
-	return true;
+	while (count < TOMBSTONE_BATCH_COUNT &&
+		tombstones_next(&stream_sync->store->tombstones, &stream_sync->tombs,
+			&tombs[count]))
+		count++;
+	return say_tombstones(stream_sync, tombs, count);
 }
 
 /* Entries move within their part when it changes. So an exact exchange pauses only
@@ -427,10 +453,10 @@ static bool
 say_more_tombstones(struct stream_sync *stream_sync)
 {
 	size_t part = stream_sync->tombs.part;
-	bool has_more = say_tombstones(stream_sync);
+	bool has_more = say_next_tombstones(stream_sync);
 
 	while (stream_sync->is_tapping && has_more && stream_sync->tombs.part == part)
-		has_more = say_tombstones(stream_sync);
+		has_more = say_next_tombstones(stream_sync);
 	if (stream_sync->is_tapping)
 		stream_sync->tombs.place = 0;
 	return has_more;
@@ -600,6 +626,20 @@ use_solution(struct stream_sync *stream_sync, const uint64_t *items, size_t coun
 	return true;
 }
 
+/* The same for the whole state. An item that is no record here is a record of the peer,
+ * or a tombstone of either node. */
+static bool
+use_whole_solution(struct stream_sync *stream_sync, const uint64_t *items, size_t count)
+{
+	for (size_t i = 0; i < count; i++) {
+		if (store_find_hash(stream_sync->store, items[i]) == NULL)
+			ask_for(stream_sync, items[i]);
+		if (!buffer_push(&stream_sync->gives, items[i]))
+			return false;
+	}
+	return true;
+}
+
 static enum err
 on_sketch(struct stream_sync *stream_sync, const struct message *message)
 {
@@ -619,7 +659,8 @@ on_sketch(struct stream_sync *stream_sync, const struct message *message)
 	}
 	if (err != ERR_OK || count == 0)
 		return err;
-	if (!use_solution(stream_sync, items, count))
+	if (ranges->is_whole ? !use_whole_solution(stream_sync, items, count)
+			     : !use_solution(stream_sync, items, count))
 		return ERR_MALFORMED;
 	sketch_ranges_release(ranges, message->sketch.row.range);
 	return ERR_OK;
@@ -791,6 +832,19 @@ on_head(struct stream_sync *stream_sync, const struct message *message)
 	       (!is_deleted || state_diff_add(stream_sync->diff, &winner, 0, true));
 }
 
+/* Each copy of a tombstone expires slightly later, which is not worth a disk write. */
+static bool
+has_tombstone(const struct store *store, const struct digest *key,
+	const struct tombstone *told)
+{
+	uint64_t left_ms = told->left_ms - told->left_ms / EXPIRY_SLACK_SHARE;
+	struct tomb held;
+
+	return tombstones_find(&store->tombstones, key, &held) &&
+	       held.stamp >= told->stamp &&
+	       held.until_s * SECOND_MS >= store->now_ms + left_ms;
+}
+
 static bool
 on_tombstones(struct stream_sync *stream_sync, const struct message *message)
 {
@@ -800,14 +854,16 @@ on_tombstones(struct stream_sync *stream_sync, const struct message *message)
 
 	if (!stream_sync->is_teller || stream_sync->heads_only)
 		return false;
+	stream_sync->got_tombstones = true;
 	while (tombstone_next(&entries, &told)) {
 		struct digest key;
 
 		memcpy(key.bytes, told.key, sizeof(key.bytes));
 		if (told.left_ms > store->tombstone_life_ms)
 			told.left_ms = store->tombstone_life_ms;
-		tombstones_put(&store->tombstones, &key, told.stamp,
-			store->now_ms + told.left_ms);
+		if (!has_tombstone(store, &key, &told))
+			tombstones_put(&store->tombstones, &key, told.stamp,
+				store->now_ms + told.left_ms);
 	}
 	return true;
 }
@@ -819,9 +875,11 @@ on_ready(struct stream_sync *stream_sync)
 	bool first = !stream_sync->peer_ready;
 
 	stream_sync->peer_ready = true;
-	/* The solver answers the keys in the list with deletes, but not later ones. */
-	if (stream_sync->lists && stream_sync->is_listed &&
-		store->tombstones.count != 0 &&
+	/* The solver answers the keys that it was told of with deletes, but not later
+	 * ones. */
+	if (stream_sync->got_tombstones &&
+		(stream_sync->lists ? stream_sync->is_listed
+				    : stream_sync->ranges.is_whole) &&
 		store->added_count != stream_sync->added_count) {
 		stream_sync->must_check = true;
 		store_scan_init(

@@ -38,7 +38,8 @@
  *
  * An exact exchange does not rely on that. The node that answers it also sends the
  * current record of each key that has changed since the start, so that its peer ends up
- * with nothing older than what this node had then.
+ * with nothing older than what this node had then. If its sketches are those of the
+ * whole state, the teller also gets the tombstones that differ.
  *
  * `rumor diff` uses the same steps but changes nothing. The solver begins with LOOK,
  * and both send HEAD instead of RECORD.
@@ -64,6 +65,7 @@ struct stream_sync {
 	struct store_scan scan;
 	struct tomb_cursor tombs;
 	uint64_t added_count; /* teller: the store's, if no key came from elsewhere */
+	bool got_tombstones;  /* teller: some have arrived */
 	bool must_check;      /* teller: keys are being checked against tombstones */
 
 	bool is_exact;   /* it has opened an exact exchange */

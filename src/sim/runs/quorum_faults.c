@@ -71,7 +71,7 @@ draw_settings(struct quorum_faults *run, size_t index, struct settings *settings
 {
 	settings->feature_level = draw_level(run);
 	settings->voter_role = VOTER_ROLE_AUTO;
-	if (run->has_roles && settings->feature_level == WIRE_FEATURES)
+	if (run->has_roles && settings->feature_level > WIRE_FEATURES_VOTERS)
 		settings->voter_role = (enum voter_role)faults_draw(
 			&run->faults, index >= run->cluster_count ? VOTER_ROLE_NEVER + 1
 								  : VOTER_ROLE_NEVER);

@@ -364,7 +364,7 @@ static const struct option {
 	{"--ways", "", NULL, ON(BROADCAST) | ON(SHOCK), {VALUE(read_flag, ways)}, "print the path of each run's slowest write"},
 	{"--doubling", "", NULL, ON(BROADCAST), {VALUE(read_flag, doubling)}, "print when 2, 4, 8, ... nodes had the slowest write"},
 	{"--no-operator", "", NULL, ON(SWEEP), {VALUE(read_flag, no_operator)}, "faults only: no operator actions or durable writes"},
-	{"--oldest-level", "N", NULL, ON(QUORUM), {POSITIVE(oldest_level)}, "lowest feature level of a host [1 to 3, depending on the seed]"},
+	{"--oldest-level", "N", NULL, ON(QUORUM), {POSITIVE(oldest_level)}, "lowest feature level of a host [1 to 4, depending on the seed]"},
 	{"--verbose", "", NULL, ON(QUORUM), {VALUE(read_flag, verbose)}, "print faults, voter lists and results as they occur"},
 	{"--few-views", "", NULL, ON(BROADCAST) | ON(IDLE), {VALUE(read_few_views, views)}, "deprecated alias for --views few"},
 	{"--svg", "FILE", NULL, ON(BROADCAST) | ON(RECONCILE), {VALUE(read_text, svg)}, "deprecated: plot the result as SVG"},
@@ -513,7 +513,7 @@ find_contradiction(const struct options *options)
 	if (options->command == COMMAND_KEYS && !options->is_encrypted)
 		return "keys requires encryption; remove --insecure";
 	if (options->oldest_level > WIRE_FEATURES)
-		return "--oldest-level must be from 1 to 3";
+		return "--oldest-level must be from 1 to 4";
 	if (options->through != 0 && options->through >= options->nodes)
 		return "--through must be less than --nodes";
 	return NULL;

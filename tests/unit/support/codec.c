@@ -373,6 +373,7 @@ assert_same_message(const struct message *a, const struct message *b)
 		break;
 	case MESSAGE_BUSY:
 	case MESSAGE_EXACT:
+	case MESSAGE_WHOLE:
 	case MESSAGE_PRUNE:
 	case MESSAGE_RELIEVE:
 	case MESSAGE_READY:

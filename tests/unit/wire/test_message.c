@@ -274,6 +274,7 @@ START_TEST(messages_without_a_body_survive)
 	assert_survives(&(struct message){.type = MESSAGE_PULL});
 	assert_survives(&(struct message){.type = MESSAGE_RELIEVE});
 	assert_survives(&(struct message){.type = MESSAGE_EXACT});
+	assert_survives(&(struct message){.type = MESSAGE_WHOLE});
 	assert_survives(&(struct message){.type = MESSAGE_BUSY});
 }
 END_TEST

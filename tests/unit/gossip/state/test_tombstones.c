@@ -12,7 +12,7 @@ static struct tombstones tombstones;
 static void
 set_up(void)
 {
-	tombstones_init(&tombstones, PLENTY);
+	tombstones_init(&tombstones, PLENTY, 1);
 }
 
 static void
@@ -158,6 +158,24 @@ START_TEST(each_change_is_noted)
 }
 END_TEST
 
+/* A peer reads the ranges of the sketch one after another, and then asks for items. */
+START_TEST(a_raised_entry_keeps_its_range_and_is_found_by_its_former_item)
+{
+	struct symbol former;
+	struct symbol raised;
+	struct tomb tomb;
+
+	put(1, 7, SECOND_MS);
+	former = tombstones.sketch.symbols[0];
+	put(1, 8, SECOND_MS);
+	raised = tombstones.sketch.symbols[0];
+	ck_assert_uint_ne(former.sum, raised.sum);
+	ck_assert_uint_eq((former.sum ^ raised.sum) >> (64 - SKETCH_RANGE_BITS), 0);
+	ck_assert_uint_eq(tombstones_find_item(&tombstones, former.sum, &tomb, 1), 1);
+	ck_assert_uint_eq(tomb.stamp, 8);
+}
+END_TEST
+
 /* --- limits --- */
 
 /* Stamps go up, so the numbers tell their age. */
@@ -168,7 +186,7 @@ START_TEST(without_room_the_oldest_go_first)
 	size_t new_count = 0;
 
 	tombstones_fini(&tombstones);
-	tombstones_init(&tombstones, size_max);
+	tombstones_init(&tombstones, size_max, 1);
 	for (uint64_t i = 1; i <= 60000; i++)
 		put(i, i, SECOND_MS);
 	ck_assert_uint_le(tombstones.count * sizeof(struct tomb), size_max);
@@ -186,7 +204,7 @@ END_TEST
 START_TEST(there_is_room_among_the_highest_stamps)
 {
 	tombstones_fini(&tombstones);
-	tombstones_init(&tombstones, 0);
+	tombstones_init(&tombstones, 0, 1);
 	for (uint64_t i = 1; i <= 20000; i++)
 		put(i, UINT64_MAX, SECOND_MS);
 	ck_assert_uint_eq(stamp_of(20000), UINT64_MAX);
@@ -204,7 +222,7 @@ fill(size_t part_count)
 	uint64_t last = 0;
 
 	tombstones_fini(&tombstones);
-	tombstones_init(&tombstones, count_max * sizeof(struct tomb));
+	tombstones_init(&tombstones, count_max * sizeof(struct tomb), 1);
 	while (tombstones.count < count_max) {
 		last++;
 		put(last, last, LONG_MS);
@@ -278,7 +296,7 @@ START_TEST(a_copy_in_progress_does_not_crowd_its_entries)
 		key.bytes[0] = 0;
 		tombstones_put(&tombstones, &key, i, SECOND_MS);
 	}
-	tombstones_init(&copy, PLENTY);
+	tombstones_init(&copy, PLENTY, 1);
 	while (copy.count < 4000 && tombstones_next(&tombstones, &cursor, &tomb)) {
 		struct digest key = tomb.key;
 
@@ -349,6 +367,8 @@ main(void)
 		tcase, each_is_forgotten_when_its_time_has_passed_and_not_before);
 	tcase_add_test(tcase, all_are_visited_once);
 	tcase_add_test(tcase, each_change_is_noted);
+	tcase_add_test(
+		tcase, a_raised_entry_keeps_its_range_and_is_found_by_its_former_item);
 	tcase_add_test(limits, without_room_the_oldest_go_first);
 	tcase_add_test(limits, there_is_room_among_the_highest_stamps);
 	tcase_add_loop_test(limits, short_lived_entries_displace_each_other, 0, 2);

@@ -16,10 +16,12 @@
 #include "gossip/node_parts.h"
 #include "gossip/settings.h"
 #include "gossip/state/store.h"
+#include "gossip/sync/exchanges.h"
 #include "gossip/types.h"
 #include "lan.h"
 #include "run.h"
 #include "sample.h"
+#include "wire/limits.h"
 #include "wire/record.h"
 
 /*
@@ -30,7 +32,7 @@
 #define PEER 2
 
 #define KEY_COUNT 60
-#define SEED_COUNT 12
+#define SEED_COUNT 18
 
 static struct lan lan;
 static uint64_t since_us;
@@ -291,7 +293,10 @@ START_TEST(nothing_is_older_than_at_the_start)
 	struct prng prng;
 
 	prng_init(&prng, (uint64_t)_i);
-	wants_tombstones = _i % 2 != 0;
+	wants_tombstones = _i % 3 != 0;
+	if (_i % 3 == 2)
+		members_find(&lan.nodes[PULLER]->members, sample_short_id(PEER))
+			->features = WIRE_FEATURES_WHOLE - 1;
 	for (size_t key = 0; key < KEY_COUNT; key++) {
 		if (prng_below(&prng, 4) != 0)
 			set_on_both(key);
@@ -314,6 +319,152 @@ START_TEST(nothing_is_older_than_at_the_start)
 			ck_assert_msg(stamp_of(PULLER, key) >= stamps[key],
 				"%s is older", name_of(key));
 	}
+}
+END_TEST
+
+/* --- the whole state --- */
+
+#define OLD_COUNT 5000
+#define LONG_MS (3600 * SECOND_MS)
+
+/* Adds a tombstone as another exchange would, without a delete. */
+static void
+bury(unsigned node, size_t key, uint64_t stamp, uint64_t life_ms)
+{
+	struct store *store = &lan.nodes[node]->store;
+
+	store_bury(store, RECORD_SHARED, bytes_of_string(name_of(key)), stamp,
+		store->now_ms + life_ms);
+}
+
+static uint64_t
+stream_bytes(void)
+{
+	const struct exchanges *exchanges = &lan.nodes[PULLER]->exchanges;
+
+	return exchanges->bytes_in + exchanges->bytes_out;
+}
+
+/* Until the peer has compared the states, but before it has sent anything. */
+static void
+begin_unanswered(void)
+{
+	uint8_t data[4096];
+	size_t len;
+
+	wants_tombstones = true;
+	ck_assert_int_eq(poll_pull(), PULL_WAITING);
+	connect_stream();
+	len = node_stream_fill(lan.nodes[PULLER], streams[PULLER], data, sizeof(data));
+	ck_assert_int_eq(node_stream_receive(lan.nodes[PEER], streams[PEER],
+				 bytes_of(data, len), lan_now(&lan, PEER)),
+		ERR_OK);
+}
+
+/* A list would take 8 bytes for each key, and 29 for each tombstone. */
+START_TEST(shared_and_expired_entries_are_not_copied)
+{
+	uint64_t before = stream_bytes();
+	size_t key = 1;
+
+	wants_tombstones = true;
+	for (size_t i = 0; i < OLD_COUNT; i++) {
+		set_on_both(key++);
+		bury(PEER, key, last_stamp, LONG_MS);
+		bury(PULLER, key++, last_stamp, LONG_MS);
+		bury(i % 2 == 0 ? PEER : PULLER, key++, last_stamp, 1);
+	}
+	pass_ms(2000);
+	delete_key(PEER, 0);
+	begin();
+	finish();
+	ck_assert_uint_eq(stamp_of(PULLER, 0), last_stamp);
+	ck_assert_uint_lt(stream_bytes() - before, 15000);
+}
+END_TEST
+
+/* They need more symbols, a sketch for each range, and a list. */
+START_TEST(any_number_of_tombstones_arrives)
+{
+	static const size_t counts[] = {500, 6000, 60000};
+	size_t arrived_count = 0;
+
+	wants_tombstones = true;
+	for (size_t key = 0; key < counts[_i]; key++)
+		bury(PEER, key, last_stamp, LONG_MS);
+	begin();
+	finish();
+	for (size_t key = 0; key < counts[_i]; key++)
+		arrived_count += stamp_of(PULLER, key) == last_stamp;
+	ck_assert_uint_eq(arrived_count, counts[_i]);
+}
+END_TEST
+
+START_TEST(a_later_tombstone_of_the_same_key_arrives)
+{
+	wants_tombstones = true;
+	delete_key(PULLER, 0);
+	delete_key(PEER, 0);
+	begin();
+	finish();
+	ck_assert_uint_eq(stamp_of(PULLER, 0), last_stamp);
+}
+END_TEST
+
+START_TEST(a_tombstone_that_is_raised_meanwhile_arrives)
+{
+	delete_key(PEER, 0);
+	begin_unanswered();
+	bury(PEER, 0, last_stamp + 1, LONG_MS);
+	carry(4096);
+	finish();
+	ck_assert_uint_ge(stamp_of(PULLER, 0), last_stamp);
+}
+END_TEST
+
+/* It has replaced a permanent value, which must not return. */
+START_TEST(a_key_that_expires_meanwhile_leaves_its_tombstone)
+{
+	struct record_view view = set_key(PEER, 0);
+
+	view.stamp = ++last_stamp;
+	view.life_ms = view.left_ms = 100;
+	apply(PEER, &view);
+	begin_unanswered();
+	pass_ms(200);
+	ck_assert(!has_key(PEER, 0));
+	carry(4096);
+	finish();
+	ck_assert_uint_eq(stamp_of(PULLER, 0), last_stamp);
+}
+END_TEST
+
+START_TEST(a_deleted_value_that_comes_from_elsewhere_meanwhile_is_removed)
+{
+	struct record_view view = set_key(PEER, 0);
+
+	delete_key(PEER, 0);
+	begin_unanswered();
+	apply(PULLER, &view);
+	carry(4096);
+	finish();
+	ck_assert(!has_key(PULLER, 0));
+}
+END_TEST
+
+START_TEST(a_downgraded_peer_has_to_send_all_tombstones)
+{
+	delete_key(PEER, 0);
+	lan.nodes[PEER]->header.features = WIRE_FEATURES_WHOLE - 1;
+	begin_unanswered();
+	for (int i = 0; i < 10; i++)
+		carry(4096);
+	ck_assert_uint_eq(stamp_of(PULLER, 0), 0);
+	members_find(&lan.nodes[PULLER]->members, sample_short_id(PEER))->features =
+		WIRE_FEATURES_WHOLE - 1;
+	begin();
+	finish();
+	ck_assert_uint_eq(stamp_of(PULLER, 0), last_stamp);
 }
 END_TEST
 
@@ -413,6 +564,14 @@ main(void)
 	tcase_add_loop_test(tests, a_deleted_key_that_is_set_meanwhile_arrives, 0, 2);
 	tcase_add_test(tests, a_key_that_is_about_to_expire_arrives);
 	tcase_add_loop_test(tests, nothing_is_older_than_at_the_start, 0, SEED_COUNT);
+	tcase_add_test(tests, shared_and_expired_entries_are_not_copied);
+	tcase_add_loop_test(tests, any_number_of_tombstones_arrives, 0, 3);
+	tcase_add_test(tests, a_later_tombstone_of_the_same_key_arrives);
+	tcase_add_test(tests, a_tombstone_that_is_raised_meanwhile_arrives);
+	tcase_add_test(tests, a_key_that_expires_meanwhile_leaves_its_tombstone);
+	tcase_add_test(
+		tests, a_deleted_value_that_comes_from_elsewhere_meanwhile_is_removed);
+	tcase_add_test(tests, a_downgraded_peer_has_to_send_all_tombstones);
 	tcase_add_test(tests, callers_share_a_pull_that_began_late_enough);
 	tcase_add_test(tests, a_pull_that_began_too_early_does_not_count);
 	tcase_add_test(tests, a_node_has_its_own_state);
