@@ -464,6 +464,17 @@ take_lowest(struct sorted_rows *sorted, struct place *ret_place)
 				 ret_place);
 }
 
+static struct row
+row_of(enum kept table, const struct place *place, const uint8_t *key)
+{
+	return (struct row){
+		.table = table,
+		.removed = place->head.removed,
+		.key = bytes_of(key, place->head.key_len),
+		.value = bytes_of(key + place->head.key_len, place->head.value_len),
+	};
+}
+
 bool
 sorted_rows_next(struct sorted_rows *sorted, struct row *ret_row)
 {
@@ -475,10 +486,28 @@ sorted_rows_next(struct sorted_rows *sorted, struct row *ret_row)
 	while (key != NULL && place.head.removed);
 	if (key == NULL)
 		return false;
-	*ret_row = (struct row){
-		.table = sorted->table,
-		.key = bytes_of(key, place.head.key_len),
-		.value = bytes_of(key + place.head.key_len, place.head.value_len),
-	};
+	*ret_row = row_of(sorted->table, &place, key);
 	return true;
+}
+
+enum err
+rows_replay(enum kept table, struct journal_reader journals[2],
+	enum err (*take)(void *context, const struct row *row), void *context)
+{
+	struct sorted_rows *sorted = mem_new(sizeof(*sorted));
+	enum err err = ERR_OK;
+	struct place place;
+	const uint8_t *key;
+
+	sorted->table = table;
+	sorted->journals = journals;
+	scan_begin(sorted);
+	while (err == ERR_OK && scan_next(sorted, &place) != NULL &&
+		(key = read_row(sorted, &sorted->scan.window, &place)) != NULL) {
+		struct row row = row_of(table, &place, key);
+
+		err = take(context, &row);
+	}
+	sorted_rows_free(sorted);
+	return err;
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
+#include "base/err.h"
 #include "format/kept.h"
 #include "storage/journal_reader.h"
 
@@ -20,3 +21,7 @@ void sorted_rows_free(struct sorted_rows *sorted);
 /* Returns the next row, which is valid until the next call. Returns false at the end,
  * and after a read error, which sets `is_unreadable` of the journal. */
 bool sorted_rows_next(struct sorted_rows *sorted, struct row *ret_row);
+
+/* Skips the sorting; see storage_replay(). */
+MUST_CHECK enum err rows_replay(enum kept table, struct journal_reader journals[2],
+	enum err (*take)(void *context, const struct row *row), void *context);

@@ -178,6 +178,13 @@ storage_next(struct storage *storage, enum kept table, struct row *ret_row)
 	return false;
 }
 
+enum err
+storage_replay(struct storage *storage, enum kept table,
+	enum err (*take)(void *context, const struct row *row), void *context)
+{
+	return rows_replay(table, storage->journals.readers, take, context);
+}
+
 const char *
 storage_lost_writes(const struct storage *storage)
 {

@@ -64,6 +64,12 @@ bool storage_has_damage(const struct storage *storage);
  * are reserved for storage/provenance.h. */
 bool storage_next(struct storage *storage, enum kept table, struct row *ret_row);
 
+/* Passes all rows of a table to `take` in the order of writing, including removals and
+ * rows that were replaced later, and returns its first error. That is faster for keys
+ * without an order. Read errors are as above. Not for KEPT_OWN. */
+MUST_CHECK enum err storage_replay(struct storage *storage, enum kept table,
+	enum err (*take)(void *context, const struct row *row), void *context);
+
 /* Returns why the state may lack commits that were flushed, as the end of a sentence
  * about it, or NULL. All rows of KEPT_OWN must have been read. Each start gets a reason
  * until a rewrite has ended. */

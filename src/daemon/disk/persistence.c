@@ -130,16 +130,35 @@ persistence_name(struct persistence *persistence, const char *name)
 }
 
 static enum err
-restore_rows(struct persistence *persistence)
+restore_row(void *context, const struct row *row)
+{
+	struct persistence *persistence = context;
+
+	return node_restore(persistence->node, row, persistence->now);
+}
+
+static enum err
+restore_table(struct persistence *persistence, enum kept table)
 {
 	enum err err = ERR_OK;
 	struct row row;
 
+	if (table == KEPT_TOMBSTONE)
+		return storage_replay(
+			persistence->storage, table, restore_row, persistence);
+	while (err == ERR_OK && storage_next(persistence->storage, table, &row))
+		err = restore_row(persistence, &row);
+	return err;
+}
+
+static enum err
+restore_rows(struct persistence *persistence)
+{
+	enum err err = ERR_OK;
+
 	node_set_old_writers(persistence->node, own_rows_old_writers(persistence));
-	for (int table = KEPT_OWN; table < KEPT_COUNT; table++)
-		while (err == ERR_OK &&
-			storage_next(persistence->storage, (enum kept)table, &row))
-			err = node_restore(persistence->node, &row, persistence->now);
+	for (int table = KEPT_OWN; table < KEPT_COUNT && err == ERR_OK; table++)
+		err = restore_table(persistence, (enum kept)table);
 	return err;
 }
 

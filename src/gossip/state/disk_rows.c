@@ -223,15 +223,19 @@ restore_tombstone(
 	uint64_t left_ms = left_of(disk_rows, read_varint(&value), false);
 	struct digest key;
 
-	if (value.failed || reader_left(&value) != 0 || stamp == 0 ||
-		row->key.len != DIGEST_SIZE)
+	if (row->key.len != DIGEST_SIZE)
+		return row->removed ? ERR_OK : ERR_MALFORMED;
+	if (!row->removed && (value.failed || reader_left(&value) != 0 || stamp == 0))
 		return ERR_MALFORMED;
 	memcpy(key.bytes, row->key.data, DIGEST_SIZE);
 	if (left_ms > disk_rows->store->tombstone_life_ms)
 		left_ms = disk_rows->store->tombstone_life_ms;
 	disk_rows->store->tombstones.dirty = NULL;
-	tombstones_put(&disk_rows->store->tombstones, &key, stamp,
-		disk_rows->store->now_ms + left_ms);
+	if (row->removed)
+		tombstones_remove(&disk_rows->store->tombstones, &key);
+	else
+		tombstones_put(&disk_rows->store->tombstones, &key, stamp,
+			disk_rows->store->now_ms + left_ms);
 	disk_rows->store->tombstones.dirty = disk_rows->store->dirty;
 	*ret_stamp = stamp;
 	return ERR_OK;

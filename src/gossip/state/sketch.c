@@ -49,12 +49,6 @@ sketch_is_crowded(const struct sketch *sketch)
 	return sketch->range_count == 1 && sketch->item_count > WHOLE_COUNT_MAX;
 }
 
-size_t
-sketch_next_range_count(const struct sketch *sketch)
-{
-	return sketch->length < SKETCH_LENGTH ? 1 : SKETCH_RANGE_COUNT;
-}
-
 bool
 sketch_enlarge(struct sketch *sketch, size_t length, size_t range_count)
 {

@@ -58,9 +58,6 @@ bool sketch_is_crowded(const struct sketch *sketch);
  * the items again. */
 void sketch_reset(struct sketch *sketch, size_t length, size_t range_count);
 
-/* How many ranges a crowded sketch should get. */
-size_t sketch_next_range_count(const struct sketch *sketch);
-
 /* Resets the sketch if it has fewer symbols or ranges, and returns whether it did. */
 bool sketch_enlarge(struct sketch *sketch, size_t length, size_t range_count);
 

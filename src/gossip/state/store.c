@@ -578,7 +578,8 @@ count_in(struct store *store, struct record *record, bool compared)
 	store->fingerprint += compared ? record->hash : 0;
 	sketch_add(sketch, record->hash);
 	if (sketch_is_crowded(sketch))
-		prepare(store, sketch, SKETCH_LENGTH, sketch_next_range_count(sketch));
+		prepare(store, sketch, SKETCH_LENGTH,
+			sketch->length < SKETCH_LENGTH ? 1 : SKETCH_RANGE_COUNT);
 }
 
 static void
@@ -766,6 +767,7 @@ leave(struct store *store, struct record *record)
 	}
 	note_passed(store, record->hash);
 	store->freed_count++;
+	store->freed_member_count += record->kind == RECORD_MEMBER;
 	record_free(record);
 }
 
@@ -1007,6 +1009,7 @@ store_tick(struct store *store, uint64_t now_ms)
 		return;
 	store->sweep_at_ms = now_ms + SWEEP_INTERVAL_MS;
 	tombstones_sweep(&store->tombstones, now_ms);
+	tombstones_advance_sketch(&store->tombstones);
 }
 
 uint64_t

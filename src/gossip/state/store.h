@@ -108,10 +108,11 @@ struct store {
 	struct sketch sketch; /* of the records that are compared */
 	struct sketch uncompared; /* of the records of the other keys */
 	size_t live_count[SPACE_COUNT];
-	uint64_t freed_count; /* records that have gone since the start */
-	uint64_t added_count; /* keys that have got a record since the start */
-	size_t size;          /* bytes of all keys and values */
-	size_t key_size;      /* of the keys alone */
+	uint64_t freed_count;        /* records that have gone since the start */
+	uint64_t freed_member_count; /* those of members among them */
+	uint64_t added_count;        /* keys that have got a record since the start */
+	size_t size;                 /* bytes of all keys and values */
+	size_t key_size;             /* of the keys alone */
 	uint64_t size_max;
 	uint64_t tombstone_life_ms;
 	uint64_t sweep_at_ms;

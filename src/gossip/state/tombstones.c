@@ -26,6 +26,9 @@
 /* tombstones_sweep_all() begins no further part after removing so many entries. */
 #define SWEPT_COUNT_MAX 131072
 
+/* So many entries can be added to the sketch within a turn. */
+#define SKETCH_BATCH_COUNT 16384
+
 void
 tombstones_init(struct tombstones *tombstones, size_t size_max, uint64_t seed)
 {
@@ -80,23 +83,26 @@ item_of(const struct tomb *tomb)
 	return item;
 }
 
-/* Adds an entry that is in its place to the checksum and the sketch. */
+static bool
+is_sketched(const struct tombstones *tombstones, const struct tomb *tomb)
+{
+	return tomb->key.bytes[0] < tombstones->sketched_count;
+}
+
 static void
 count_in(struct tombstones *tombstones, const struct tomb *tomb)
 {
-	struct sketch *sketch = &tombstones->sketch;
-
 	tombstones->checksum += hash_of(tomb);
-	sketch_add(sketch, item_of(tomb));
-	if (sketch_is_crowded(sketch))
-		tombstones_prepare_sketch(tombstones, sketch_next_range_count(sketch));
+	if (is_sketched(tombstones, tomb))
+		sketch_add(&tombstones->sketch, item_of(tomb));
 }
 
 static void
 count_out(struct tombstones *tombstones, const struct tomb *tomb)
 {
 	tombstones->checksum -= hash_of(tomb);
-	sketch_remove(&tombstones->sketch, item_of(tomb));
+	if (is_sketched(tombstones, tomb))
+		sketch_remove(&tombstones->sketch, item_of(tomb));
 }
 
 static struct tomb_part *
@@ -127,13 +133,16 @@ note(struct tombstones *tombstones, const struct digest *key)
 			bytes_of(key->bytes, DIGEST_SIZE));
 }
 
-/* Moves the entries to a larger table. */
+/* Moves the entries to a larger table. A copy fills one part after another, each about
+ * as far as the one before. */
 static void
 grow(struct tombstones *tombstones, struct tomb_part *part)
 {
 	struct tomb_part before = *part;
 
-	part->size = GROWN(before.size);
+	do
+		part->size = GROWN(part->size);
+	while (part != tombstones->parts && LOAD_MAX(part->size) < part[-1].count);
 	part->places = mem_new_array(part->size, sizeof(*part->places));
 	for (size_t i = 0; i < before.size; i++) {
 		struct digest key = before.places[i].key;
@@ -345,16 +354,46 @@ tombstones_next(const struct tombstones *tombstones, struct tomb_cursor *cursor,
 
 /* --- the sketch --- */
 
+/* Empties the sketch if it is too small. */
+static void
+size_sketch(struct tombstones *tombstones, size_t range_count)
+{
+	if (tombstones->count > SKETCH_BATCH_COUNT)
+		range_count = SKETCH_RANGE_COUNT;
+	if (sketch_enlarge(&tombstones->sketch, SKETCH_LENGTH, range_count))
+		tombstones->sketched_count = 0;
+}
+
+/* Adds parts to the sketch until it has all, or so many items. */
+static void
+fill_sketch(struct tombstones *tombstones, size_t item_count)
+{
+	while (tombstones->sketched_count < TOMBSTONE_PART_COUNT &&
+		tombstones->sketch.item_count < item_count) {
+		const struct tomb_part *part =
+			&tombstones->parts[tombstones->sketched_count++];
+
+		for (size_t i = 0; i < part->size; i++)
+			if (!is_free(&part->places[i]))
+				sketch_add(
+					&tombstones->sketch, item_of(&part->places[i]));
+	}
+}
+
+void
+tombstones_advance_sketch(struct tombstones *tombstones)
+{
+	if (tombstones->count <= SKETCH_BATCH_COUNT)
+		return;
+	size_sketch(tombstones, 1);
+	fill_sketch(tombstones, tombstones->sketch.item_count + SKETCH_BATCH_COUNT);
+}
+
 void
 tombstones_prepare_sketch(struct tombstones *tombstones, size_t range_count)
 {
-	struct tomb_cursor cursor = {0};
-	struct tomb tomb;
-
-	if (!sketch_enlarge(&tombstones->sketch, SKETCH_LENGTH, range_count))
-		return;
-	while (tombstones_next(tombstones, &cursor, &tomb))
-		sketch_add(&tombstones->sketch, item_of(&tomb));
+	size_sketch(tombstones, range_count);
+	fill_sketch(tombstones, SIZE_MAX);
 }
 
 size_t
@@ -400,7 +439,7 @@ tombstones_check(const struct tombstones *tombstones)
 		assert(is_found && found.stamp == tomb.stamp);
 		(void)is_found;
 		checksum += hash_of(&tomb);
-		all.sum ^= item_of(&tomb);
+		all.sum ^= is_sketched(tombstones, &tomb) ? item_of(&tomb) : 0;
 		count++;
 	}
 	assert(count == tombstones->count);

@@ -43,6 +43,7 @@ struct tombstones {
 	size_t count;
 	uint64_t checksum; /* the sum of hashes of their keys and stamps */
 	struct sketch sketch;
+	size_t sketched_count; /* how many of the first parts it covers */
 	size_t part_count_max; /* entries that a part may have */
 	size_t sweep_next;     /* the part that tombstones_sweep() looks at next */
 	uint64_t now_ms;       /* of its last call */
@@ -75,7 +76,10 @@ void tombstones_sweep(struct tombstones *tombstones, uint64_t now_ms);
  * on each node, and would look like differences. */
 void tombstones_sweep_all(struct tombstones *tombstones, uint64_t now_ms);
 
-/* Gives the sketch its full length, and at least so many ranges. */
+/* Builds a piece of a large sketch ahead of need. All at once would delay a start. */
+void tombstones_advance_sketch(struct tombstones *tombstones);
+
+/* Completes the sketch, with its full length and at least so many ranges. */
 void tombstones_prepare_sketch(struct tombstones *tombstones, size_t range_count);
 
 /* Finds the entries whose key an item may stand for, and returns their number. */

@@ -301,6 +301,7 @@ START_TEST(until_it_is_complete_both_count)
 		char key[2] = {(char)('0' + i), '\0'};
 
 		storage_close(bench.storage);
+		expect_same_replay(&bench, KEPT_KEY);
 		open_storage(&bench);
 		expect_text(&bench, KEPT_KEY, "old", "1");
 		expect_text(&bench, KEPT_KEY, "both", "2");
@@ -398,6 +399,7 @@ START_TEST(after_many_changes_all_is_as_it_was_given)
 		}
 		close_storage(&bench);
 	}
+	expect_same_replay(&bench, KEPT_KEY);
 	open_storage(&bench);
 	for (size_t i = 0; i < bench.read.count; i++) {
 		const struct row *row = &bench.read.rows[i];

@@ -38,6 +38,37 @@ storage_bench_fini(struct storage_bench *bench)
 	rows_fini(&bench->read);
 }
 
+static enum err
+take_replayed(void *context, const struct row *row)
+{
+	rows_put(context, row);
+	return ERR_OK;
+}
+
+void
+expect_same_replay(struct storage_bench *bench, enum kept table)
+{
+	static struct rows replayed;
+	struct storage *storage;
+	struct row row;
+	size_t count = 0;
+
+	rows_init(&replayed);
+	ck_assert_int_eq(
+		storage_inspect(bench->folder, false, bench->reason, &storage), ERR_OK);
+	ck_assert_int_eq(
+		storage_replay(storage, table, take_replayed, &replayed), ERR_OK);
+	for (; storage_next(storage, table, &row); count++) {
+		const struct row *found = rows_find(&replayed, table, row.key);
+
+		ck_assert(found != NULL && bytes_equal(found->value, row.value));
+	}
+	ck_assert_uint_gt(count, 0);
+	ck_assert_uint_eq(replayed.count, count);
+	storage_close(storage);
+	rows_fini(&replayed);
+}
+
 enum err
 try_storage(struct storage_bench *bench)
 {

@@ -62,3 +62,7 @@ void flush_storage(struct storage_bench *bench);
 
 /* Waits until so many attempts have failed, or the file was lost. */
 struct storage_state wait_for_failures(struct storage_bench *bench, uint64_t count);
+
+/* Fails unless a replay of the closed storage leaves the rows that storage_next()
+ * gives. */
+void expect_same_replay(struct storage_bench *bench, enum kept table);

@@ -61,6 +61,24 @@ START_TEST(what_has_ended_meanwhile_is_removed_and_outdoes_older_records)
 }
 END_TEST
 
+START_TEST(a_later_row_removes_a_tombstone)
+{
+	struct digest key = digest_of(bytes_of_string("m"));
+	struct row row = {.table = KEPT_TOMBSTONE,
+		.removed = true,
+		.key = bytes_of(key.bytes, DIGEST_SIZE)};
+	uint64_t stamp;
+
+	erase(12, "m");
+	start_again(0);
+	ck_assert_uint_eq(again.tombstones.count, 1);
+	ck_assert_int_eq(disk_rows_restore(&keep_again, &row, &stamp), ERR_OK);
+	ck_assert_uint_eq(again.tombstones.count, 0);
+	ck_assert(!disk_rows_next(&keep_again, &row));
+	end_again();
+}
+END_TEST
+
 START_TEST(times_hold_over_several_lives)
 {
 	struct settings settings;
@@ -262,6 +280,7 @@ add_taking_back(Suite *suite)
 	tcase_add_test(
 		tcase, what_has_ended_meanwhile_is_removed_and_outdoes_older_records);
 	tcase_add_test(tcase, times_hold_over_several_lives);
+	tcase_add_test(tcase, a_later_row_removes_a_tombstone);
 	tcase_add_test(tcase, facts_come_back_with_their_node);
 	tcase_add_test(tcase, the_later_of_a_row_and_its_tombstone_counts);
 	tcase_add_test(tcase, what_belongs_to_nobody_who_is_known_is_removed);

@@ -166,6 +166,7 @@ START_TEST(a_raised_entry_keeps_its_range_and_is_found_by_its_former_item)
 	struct tomb tomb;
 
 	put(1, 7, SECOND_MS);
+	tombstones_prepare_sketch(&tombstones, 1);
 	former = tombstones.sketch.symbols[0];
 	put(1, 8, SECOND_MS);
 	raised = tombstones.sketch.symbols[0];
@@ -173,6 +174,26 @@ START_TEST(a_raised_entry_keeps_its_range_and_is_found_by_its_former_item)
 	ck_assert_uint_eq((former.sum ^ raised.sum) >> (64 - SKETCH_RANGE_BITS), 0);
 	ck_assert_uint_eq(tombstones_find_item(&tombstones, former.sum, &tomb, 1), 1);
 	ck_assert_uint_eq(tomb.stamp, 8);
+}
+END_TEST
+
+START_TEST(a_sketch_that_is_built_in_pieces_follows_changes)
+{
+	for (uint64_t i = 1; i <= 40000; i++)
+		put(i, 1, SECOND_MS);
+	ck_assert_uint_eq(tombstones.sketch.item_count, 0);
+	for (uint64_t step = 1; step <= 3; step++) {
+		ck_assert_uint_lt(tombstones.sketch.item_count, tombstones.count);
+		tombstones_advance_sketch(&tombstones);
+		for (uint64_t i = 1; i <= 100; i++) {
+			struct digest key = key_of(1000 * step + i);
+
+			put(i, 1 + step, SECOND_MS);
+			tombstones_remove(&tombstones, &key);
+		}
+		tombstones_check(&tombstones);
+	}
+	ck_assert_uint_eq(tombstones.sketch.item_count, tombstones.count);
 }
 END_TEST
 
@@ -369,6 +390,7 @@ main(void)
 	tcase_add_test(tcase, each_change_is_noted);
 	tcase_add_test(
 		tcase, a_raised_entry_keeps_its_range_and_is_found_by_its_former_item);
+	tcase_add_test(tcase, a_sketch_that_is_built_in_pieces_follows_changes);
 	tcase_add_test(limits, without_room_the_oldest_go_first);
 	tcase_add_test(limits, there_is_room_among_the_highest_stamps);
 	tcase_add_loop_test(limits, short_lived_entries_displace_each_other, 0, 2);
