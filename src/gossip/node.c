@@ -361,6 +361,13 @@ node_restored(struct node *node, struct now now)
 		node->exchanges.away_ms = settings->away_ms;
 }
 
+void
+node_listening(struct node *node, struct now now)
+{
+	node_turn(node, now);
+	node->first_sync.start_us = node->join.alone_us = now.mono_us;
+}
+
 bool
 node_next_row(struct node *node, struct row *ret_row)
 {

@@ -29,7 +29,8 @@ void node_free(struct node *node);
 /* Takes back a row that node_next_row() once gave; tables come in their order. Records
  * that have ended, were deleted or belong to no known member are left out, and
  * node_next_row() tells to remove their rows. Rows of KEPT_OWN that are not the node's
- * are ignored. ERR_MALFORMED for anything else. */
+ * are ignored. Rows of KEPT_TOMBSTONE may update or remove earlier ones. ERR_MALFORMED
+ * for anything else. */
 MUST_CHECK enum err node_restore(
 	struct node *node, const struct row *row, struct now now);
 
@@ -44,6 +45,10 @@ void node_restore_peer(struct node *node, const struct remembered_peer *peer);
 /* All rows and peers were taken back. Members that were alive then count as alive until
  * they do not answer, and some are asked at once what has changed since. */
 void node_restored(struct node *node, struct now now);
+
+/* Inputs can arrive from now on. The time that restoring took does not count as time in
+ * which no peer has responded. */
+void node_listening(struct node *node, struct now now);
 
 /* --- datagrams and time --- */
 

@@ -507,6 +507,7 @@ driver_start(struct driver *driver, const struct settings *settings)
 	err = persistence_start(&driver->persistence, driver->base, driver->node, now);
 	if (err == ERR_OK)
 		recorder_start(driver->recorder, driver->base);
+	node_listening(driver->node, driver_update_time(driver));
 	/* What is done before the loop runs keeps nobody waiting: it does not count. */
 	driver->turns = (struct turns){0};
 	notices_init(&driver->notices);

@@ -291,7 +291,7 @@ elect(struct first_sync *first, const struct survey *survey)
 				      ? claim
 				      : INIT_CLAIM_WILLING];
 	uint64_t limit_us =
-		LEADER_TIME_US + LEADER_TIME_EACH_US * first->members->count;
+		LEADER_TIME_US + LEADER_TIME_EACH_US * first->members->live_count;
 
 	if (claim == INIT_CLAIM_PASSIVE ||
 		(leader != NULL && leader->short_id < first->members->self->short_id &&

@@ -109,6 +109,18 @@ START_TEST(those_who_were_gone_are_asked_when_nobody_else_is_known)
 }
 END_TEST
 
+START_TEST(a_slow_load_does_not_count_as_waiting_for_peers)
+{
+	restore_member(2, CLAIM_ALIVE);
+	node_restored(bench.node, bench_now(&bench));
+	bench.time_us += 20 * SECOND_US;
+	node_listening(bench.node, bench_now(&bench));
+	for (int i = 0; i < 49; i++)
+		bench_pass_us(&bench, SECOND_US / 10);
+	ck_assert(!readiness_is_synced(&bench.node->readiness));
+}
+END_TEST
+
 /* There is nobody whose state it could take, and others may be gone for good. */
 START_TEST(a_node_to_which_nobody_answers_is_synced_after_a_while)
 {
@@ -141,5 +153,6 @@ main(void)
 		restored, a_node_to_which_nobody_answers_is_synced_after_a_while);
 	tcase_add_test(restored,
 		of_a_thousand_members_known_before_few_are_asked_at_the_start);
+	tcase_add_test(restored, a_slow_load_does_not_count_as_waiting_for_peers);
 	return run_suite(suite);
 }
