@@ -51,6 +51,7 @@ static const struct timeval last_requests = {.tv_usec = 10 * 1000};
 
 #define PUT_BACK_PAUSE_US (60 * SECOND_US)
 #define LOOK_INTERVAL_US SECOND_US
+#define FEW_MEMBERS_COUNT 64
 
 /* --- leaving --- */
 
@@ -311,12 +312,22 @@ tell_manager(struct daemon *daemon)
 	service_ready(daemon->status);
 }
 
-/* Tells what has changed since. */
+/* Tells what has changed since. An assessment looks at every member, so with many it is
+ * left to the timer, unless the number of live ones changes. */
 static void
 update_manager(struct daemon *daemon)
 {
 	char status[STATUS_TEXT_SIZE];
+	struct status node;
+	size_t count = 0;
 
+	node_status(daemon->driver.node, &node);
+	for (int state = 0; state < MEMBER_STATE_COUNT; state++)
+		count += node.members[state];
+	if (node.members[MEMBER_ALIVE] == daemon->alive_count &&
+		count > FEW_MEMBERS_COUNT)
+		return;
+	daemon->alive_count = node.members[MEMBER_ALIVE];
 	poll_status(daemon, status);
 	if (strcmp(status, daemon->status) == 0 || daemon->leaving ||
 		daemon->begins_anew)

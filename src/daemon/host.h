@@ -47,6 +47,7 @@ struct daemon {
 	char status[STATUS_TEXT_SIZE]; /* the service manager has it */
 	bool is_polling; /* for that status, so the cgroup need not be read again */
 	uint64_t put_back_from_us; /* when on_put_back() may do something */
+	size_t alive_count;        /* of members, at the last look_around() */
 	uint64_t look_at_us;       /* when look_around() may */
 };
 

@@ -159,6 +159,8 @@ insert(struct members *members, struct member *member)
 {
 	insert_place(&members->sorted, &members->count, &members->size, member,
 		compare_place);
+	if (member->announced_features < WIRE_FEATURES)
+		members->level_count[member->announced_features]++;
 	if (member_is_live(member))
 		insert_live(members, member);
 }
@@ -167,8 +169,16 @@ static void
 take_out(struct members *members, const struct member *member)
 {
 	remove_place(members->sorted, &members->count, member, compare_place);
+	if (member->announced_features < WIRE_FEATURES)
+		members->level_count[member->announced_features]--;
 	if (member_is_live(member))
 		remove_live(members, member);
+}
+
+static int
+compare_name(const struct member *a, const struct member *b)
+{
+	return strcmp(a->name, b->name);
 }
 
 /* Returns another member with the name that is live, or has a record after `stamp`. */
@@ -176,10 +186,8 @@ static struct member *
 find_namesake(
 	const struct members *members, const struct member *member, uint64_t stamp)
 {
-	size_t place = place_of(members->sorted, members->count, member, compare_place);
+	size_t place = place_of(members->sorted, members->count, member, compare_name);
 
-	while (place > 0 && strcmp(members->sorted[place - 1]->name, member->name) == 0)
-		place--;
 	for (; place < members->count; place++) {
 		struct member *other = members->sorted[place];
 
@@ -463,8 +471,10 @@ member_set_state(
 	assert(members->state_count[member->state] > 0);
 	assert(state < MEMBER_STATE_COUNT);
 	members->state_count[member->state]--;
-	if (member->state != state)
+	if (member->state != state) {
 		members_note(members, member);
+		member->state_version = members->version;
+	}
 	member->state = state;
 	members->state_count[member->state]++;
 	if (was_live && !member_is_live(member))

@@ -40,6 +40,7 @@ struct member {
 	uint64_t start;             /* names its present life: the sender in headers */
 	uint64_t stamp;             /* of the member record that this is from */
 	enum member_state state;
+	uint64_t state_version; /* of the members, when the state changed; 0 = never */
 	struct suspicion *suspicion; /* while its state is MEMBER_SUSPECT, else NULL */
 	uint64_t awaited_us; /* since when it is awaited, see roster.h; 0 = not */
 	bool told_dead;  /* its latest record says that it is dead, which this node may
@@ -104,6 +105,8 @@ struct members {
 	size_t live_size;
 	size_t count_max;
 	size_t state_count[MEMBER_STATE_COUNT];
+	size_t level_count[WIRE_FEATURES]; /* of members with each older feature level
+					    */
 	size_t awaited_count;
 	size_t indirect_count; /* of members with a `via` */
 	struct member *self;

@@ -229,7 +229,8 @@ remembered_cluster_size(const struct members *members)
 	const struct remembered *list = &members->remembered;
 	size_t count = members->live_count;
 
-	for (size_t i = 0; i < members->count; i++) {
+	for (size_t i = 0; members->state_count[MEMBER_DEAD] != 0 && i < members->count;
+		i++) {
 		const struct member *member = members->sorted[i];
 
 		count += member->state == MEMBER_DEAD &&

@@ -455,9 +455,9 @@ roster_feature_level(const struct roster *roster)
 	/* Every change of a member leads here, and parsing all records takes long. */
 	if (!roster->leaves_out &&
 		members->count == roster->store->live_count[SPACE_MEMBERS]) {
-		for (size_t i = 0; i < members->count; i++)
-			if (members->sorted[i]->announced_features < level)
-				level = members->sorted[i]->announced_features;
+		for (unsigned older = WIRE_FEATURES; older-- > 0;)
+			if (members->level_count[older] != 0)
+				level = older;
 		return level;
 	}
 	for (const struct record *record = first_record(roster); record != NULL;
@@ -529,9 +529,11 @@ static void
 forget_ended(struct roster *roster)
 {
 	struct members *members = roster->members;
+	uint64_t changes = members->version + roster->store->freed_member_count;
 
-	if (members->live_count == members->count)
+	if (members->live_count == members->count || changes == roster->changes_seen)
 		return;
+	roster->changes_seen = changes;
 	for (size_t i = members->count; i-- > 0;) {
 		struct member *member = members->sorted[i];
 

@@ -45,7 +45,8 @@ struct roster {
 	struct probes *probes;
 	struct self *self;
 	struct outputs *outputs;
-	uint64_t look_at_us; /* when to look next for whom to forget and to take */
+	uint64_t changes_seen; /* of members and their records, at the last look */
+	uint64_t look_at_us;   /* when to look next for whom to forget and to take */
 	bool leaves_out; /* somebody is left out, and NOTICE_MEMBERS_FULL was given */
 	uint64_t full_until_us; /* nobody makes room before */
 	uint64_t speaker;   /* a start that was heard and is no member; 0 for none */

@@ -254,21 +254,18 @@ self_dismiss(struct self *self)
 		end_leaving(self);
 }
 
-/* Tells the next few live members after a random one. */
+/* Tells a few random live members. */
 static void
 say_goodbye(struct self *self, struct now now)
 {
 	const struct members *members = self->members;
-	size_t start = (size_t)prng_below(self->prng, members->count);
+	struct member_walk walk = members_walk(members, self->prng);
+	const struct member *member;
 	size_t told = 0;
 
 	assert(self->confirmer_count < self->needed_count);
-	for (size_t i = 0; i < members->count && told < self->needed_count; i++) {
-		const struct member *member =
-			members->sorted[(start + i) % members->count];
-
-		if (member == members->self || !member_is_live(member))
-			continue;
+	while (told < self->needed_count &&
+		(member = member_walk_next(&walk)) != NULL) {
 		self_send_member(self, members->self, &member->address);
 		probes_start(self->probes, PROBE_LEAVE, member, now.mono_us);
 		told++;

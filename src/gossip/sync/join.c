@@ -18,6 +18,9 @@
  * lost peers and missing seeds. */
 #define SEEKER_COUNT 4
 
+/* Up to this many dead members are all tried equally often. */
+#define FEW_DEAD_COUNT 8
+
 /* A dead member whose name is in use has probably been replaced, so it gets only this
  * part of the attempts. */
 #define REPLACED_SHARE 8
@@ -150,6 +153,31 @@ draw_dead(struct join *join)
 	}
 }
 
+/* The other side of a partition must not be hidden among hosts that died long ago. So
+ * this takes the latest death of 1, 2, 4 or more draws, which is the n-th latest of all
+ * with a probability that falls like 1 / n. */
+static const struct member *
+draw_lately_dead(struct join *join)
+{
+	const struct members *members = join->members;
+	const struct member *latest = draw_dead(join);
+	size_t bit_count = 1;
+
+	if (members->state_count[MEMBER_DEAD] <= FEW_DEAD_COUNT)
+		return latest;
+	while (members->count >> bit_count != 0)
+		bit_count++;
+	for (size_t i = (size_t)1 << prng_below(join->prng, bit_count); i > 1; i--) {
+		const struct member *member =
+			members->sorted[prng_below(join->prng, members->count)];
+
+		if (member->state == MEMBER_DEAD &&
+			member->state_version > latest->state_version)
+			latest = member;
+	}
+	return latest;
+}
+
 static void
 try_dead(struct join *join)
 {
@@ -157,7 +185,7 @@ try_dead(struct join *join)
 	const struct member *member = NULL;
 
 	if (live <= SEEKER_COUNT || prng_below(join->prng, live) < SEEKER_COUNT)
-		member = draw_dead(join);
+		member = draw_lately_dead(join);
 	if (member != NULL && (members_find_namesake(join->members, member) == NULL ||
 				      prng_below(join->prng, REPLACED_SHARE) == 0))
 		probes_start(join->exchanges->host.probes, PROBE_CONTACT, member,

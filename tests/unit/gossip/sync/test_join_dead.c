@@ -62,6 +62,23 @@ START_TEST(the_dead_are_contacted_for_ever)
 }
 END_TEST
 
+/* Equal shares would be 5 pings each. */
+START_TEST(a_recent_death_is_not_hidden_among_old_ones)
+{
+	size_t counts[202] = {0};
+	size_t older_count = 0;
+
+	bench_join_up_to(&bench, 201);
+	for (unsigned i = 2; i <= 201; i++)
+		bench_bury(&bench, i, MEMBER_DEAD);
+	count_pings(1000, 201, counts);
+	ck_assert_uint_gt(counts[201], 80);
+	for (unsigned i = 2; i <= 101; i++)
+		older_count += counts[i];
+	ck_assert_uint_gt(older_count, 50);
+}
+END_TEST
+
 START_TEST(a_replaced_member_is_contacted_rarely)
 {
 	struct member_info info = sample_info(3);
@@ -132,5 +149,6 @@ main(void)
 	tcase_add_test(dead, the_living_and_the_left_are_not);
 	tcase_add_test(dead, the_larger_the_cluster_the_less_each_node_has_to_do);
 	tcase_add_test(dead, a_dead_member_is_not_asked_to_answer_for_its_life);
+	tcase_add_test(dead, a_recent_death_is_not_hidden_among_old_ones);
 	return run_suite(suite);
 }
