@@ -20,6 +20,15 @@ is_wanted(const struct call *call, const struct member_view *view)
 		       bytes_of_string(member_state_name(member_view_state(view))));
 }
 
+static void
+write_brief(const struct member_view *view, struct reply *reply)
+{
+	reply_open(reply, NULL, '{');
+	reply_text(reply, "name", view->name);
+	reply_text(reply, "state", member_state_name(member_view_state(view)));
+	reply_close(reply, '}');
+}
+
 enum err
 member_list(struct call *call)
 {
@@ -30,9 +39,14 @@ member_list(struct call *call)
 
 	quorum_report_take(&quorum, call_node(call));
 	reply_open(reply, "items", '[');
-	while (node_next_member(call_node(call), &cursor, &view))
-		if (is_wanted(call, &view))
+	while (node_next_member(call_node(call), &cursor, &view)) {
+		if (!is_wanted(call, &view))
+			continue;
+		if (call->args.brief)
+			write_brief(&view, reply);
+		else
 			member_write(&view, &quorum.view, call->now, NULL, reply);
+	}
 	reply_close(reply, ']');
 	quorum_report_write(&quorum, reply);
 	call_mark_incomplete(call);

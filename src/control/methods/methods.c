@@ -180,6 +180,7 @@ static const struct param history_purge_params[] = {HISTORY_KEY, HISTORY_PREFIX,
 
 static const struct param members_params[] = {
 	PARAM(state, STATE, OPTIONAL, 0, 0, "only members in this state"),
+	PARAM(brief, BOOLEAN, OPTIONAL, 0, 0, "only the name and state of each"),
 	{0}
 };
 

@@ -31,6 +31,7 @@ struct args {
 	uint64_t limit;
 	bool all;
 	bool keys_only;
+	bool brief;
 	uint64_t value_max;
 	bool changes_only;
 	bool stream;

@@ -45,6 +45,18 @@ START_TEST(members_can_be_chosen_by_state)
 }
 END_TEST
 
+START_TEST(a_brief_list_has_only_names_and_states)
+{
+	json_t *list = world_result(&world, "member.list", "{\"brief\":true}");
+	json_t *item = json_array_get(json_object_get(list, "items"), 0);
+
+	ck_assert_uint_eq(json_object_size(item), 2);
+	ck_assert(json_is_string(json_object_get(item, "name")));
+	ck_assert_str_eq(json_string_value(json_object_get(item, "state")), "alive");
+	json_decref(list);
+}
+END_TEST
+
 START_TEST(joining_tells_what_became_of_each_address)
 {
 	json_t *joined = world_result(&world, "member.join",
@@ -303,6 +315,7 @@ add_node(Suite *suite)
 	tcase_add_checked_fixture(tcase, world_set_up, world_tear_down);
 	tcase_add_test(tcase, the_member_list_has_this_node);
 	tcase_add_test(tcase, members_can_be_chosen_by_state);
+	tcase_add_test(tcase, a_brief_list_has_only_names_and_states);
 	tcase_add_test(tcase, joining_tells_what_became_of_each_address);
 	tcase_add_test(tcase, joining_nothing_well_formed_is_an_error);
 	tcase_add_test(tcase, leaving_is_answered_and_then_writes_are_refused);
