@@ -40,4 +40,5 @@ EXTRA_DIST += docs/architecture.md docs/compatibility.md docs/protocol.md \
 	docs/decisions/0032-service-states.md \
 	docs/decisions/0033-consul-api.md \
 	docs/decisions/0034-noise.md \
-	docs/decisions/0035-doubtful-deaths.md
+	docs/decisions/0035-doubtful-deaths.md \
+	docs/decisions/0036-differences-in-voter-changes.md
