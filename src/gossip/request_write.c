@@ -263,6 +263,11 @@ read_settle(struct node *node, const struct settle *settle,
 	struct write write = settle->write;
 	enum err err;
 
+	if (settle->kind == SETTLE_KIND_REPLICATE) {
+		/* A request must name a key, although this one does not affect it. */
+		ret_view->key = bytes_of_string("quorum");
+		return ERR_OK;
+	}
 	if (settle->kind == SETTLE_KIND_SET) {
 		write.if_absent = false;
 		write.if_version = (struct version){0};
@@ -289,6 +294,7 @@ node_settle(struct node *node, const struct settle *settle, struct now now,
 	uint64_t lease_ms = settle->lease_ms != 0 ? settle->lease_ms : LOCK_LIFE_MS;
 	struct settling_task task = {
 		.is_read = settle->kind == SETTLE_KIND_GET,
+		.is_replication = settle->kind == SETTLE_KIND_REPLICATE,
 		/* Nobody takes a lock from its holder, unless he names it. */
 		.has_condition = write->is_ephemeral || write->if_absent ||
 				 write->if_version.stamp != 0,

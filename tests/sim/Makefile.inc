@@ -47,6 +47,7 @@ SMALL_SIM_TESTS = \
 	tests/sim/test_one_way \
 	tests/sim/test_order \
 	tests/sim/test_partial_mesh \
+	tests/sim/test_replication \
 	tests/sim/test_restart \
 	tests/sim/test_rivals \
 	tests/sim/test_scalecube \
@@ -75,6 +76,7 @@ tests_sim_test_quorum_cost_LDADD = $(SIM_LIBS)
 tests_sim_test_voters_LDADD = $(SIM_LIBS)
 tests_sim_test_voter_lists_LDADD = $(SIM_LIBS)
 tests_sim_test_lost_quorum_LDADD = $(SIM_LIBS)
+tests_sim_test_replication_LDADD = $(SIM_LIBS)
 tests_sim_test_silent_voters_LDADD = $(SIM_LIBS)
 tests_sim_test_voter_roles_LDADD = $(SIM_LIBS)
 tests_sim_test_contention_LDADD = $(SIM_LIBS)

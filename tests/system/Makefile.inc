@@ -20,6 +20,7 @@ SHORT_SYSTEM_TESTS = \
 	tests/system/consul-limits.test \
 	tests/system/control.test \
 	tests/system/copied-state.test \
+	tests/system/decommission.test \
 	tests/system/diff.test \
 	tests/system/dump-load.test \
 	tests/system/durable.test \

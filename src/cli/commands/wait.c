@@ -57,12 +57,39 @@ wait_for_sync(struct invocation *invocation)
 	return result;
 }
 
+/* The other conditions come first, so what they have waited for is replicated too. */
+static enum rumor_result
+wait_for_replication(struct invocation *invocation, json_t **ret_answer)
+{
+	unsigned timeout_ms = wait_timeout_ms(invocation);
+	uint64_t began_ms = loop_now();
+	json_t *params = invocation->params;
+	enum rumor_result result = json_object_size(params) > 0
+					   ? wait_for(invocation, params, NULL)
+					   : daemon_await(invocation, timeout_ms);
+
+	if (result != RUMOR_OK)
+		return result;
+	json_object_clear(params);
+	result = daemon_wait(invocation->rumor, "cluster.replicate", params,
+		began_ms + timeout_ms, ret_answer);
+	if (result == RUMOR_INVALID)
+		return report(result, "this rumord is too old for --replicated; "
+				      "upgrade it and run rumor reload");
+	if (result != RUMOR_OK)
+		return report_failure(invocation, result, NULL);
+	json_object_set_new(*ret_answer, "waited_ms",
+		json_integer((json_int_t)(loop_now() - began_ms)));
+	return RUMOR_OK;
+}
+
 static enum rumor_result
 run(struct invocation *invocation)
 {
 	const char *value = invocation_option(invocation, "value");
+	bool replicates = invocation_has(invocation, "replicated");
 	json_t *params = invocation->params;
-	json_t *answer;
+	json_t *answer = NULL;
 
 	if (value != NULL && !invocation_has(invocation, "key") &&
 		!invocation_has(invocation, "fact"))
@@ -74,12 +101,15 @@ run(struct invocation *invocation)
 		return report_usage(invocation, "--min-version requires --key");
 	if (value != NULL)
 		item_put_value(params, bytes_of_string(value));
-	if (json_object_size(params) == 0) {
-		return report_usage(invocation, "expected --synced, --converged, "
-						"--members, --key, --gone or --fact");
+	if (json_object_size(params) == 0 && !replicates) {
+		return report_usage(invocation,
+			"expected --synced, --converged, "
+			"--replicated, --members, --key, --gone or --fact");
 	}
 
-	enum rumor_result result = wait_for(invocation, params, &answer);
+	enum rumor_result result = replicates
+					   ? wait_for_replication(invocation, &answer)
+					   : wait_for(invocation, params, &answer);
 
 	if (result != RUMOR_OK)
 		return result;
@@ -93,6 +123,8 @@ static const struct option_entry options[] = {
 	{"synced", NULL, "this node has completed its initial sync", .param = "synced"},
 	{"converged", NULL, "all live members have the same state",
 		.param = "converged"},
+	{.name = "replicated",
+		.summary = "a majority of the voters has saved this node's data"},
 	{"members", "N", "at least N members are alive, including this one",
 		.param = "members", .kind = OPTION_COUNT},
 	{"key", "KEY", "the key exists", .param = "key"},

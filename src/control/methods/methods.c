@@ -226,6 +226,12 @@ static const struct param wait_params[] = {
 	{0}
 };
 
+static const struct param replicate_params[] = {
+	PARAM(timeout_ms, INTEGER, OPTIONAL, 1, WAIT_TIMEOUT_MS_MAX,
+		"time to wait for the quorum (default 5000)"),
+	{0}
+};
+
 static const struct param accept_params[] = {
 	PARAM(invitation, TEXT, REQUIRED, 1, INVITATION_SIZE,
 		"an invitation from cluster.invite on another host"),
@@ -301,6 +307,8 @@ const struct method method_table[] = {
 		"stream the differences from another member's state"},
 	{"cluster.wait", ACCESS_STATUS, cluster_wait, wait_params,
 		"wait until all given conditions hold"},
+	{"cluster.replicate", ACCESS_WRITE, cluster_replicate, replicate_params,
+		"wait until a majority of the voters has this node's data on disk"},
 	{"cluster.invite", ACCESS_ADMIN, cluster_invite, none,
 		"create an invitation for another host; it contains the cluster keys"},
 	{"cluster.accept", ACCESS_ADMIN, cluster_accept, accept_params,

@@ -34,6 +34,7 @@ enum err cluster_bootstrap(struct call *call);
 enum err cluster_status(struct call *call);
 enum err cluster_diff(struct call *call);
 enum err cluster_wait(struct call *call);
+enum err cluster_replicate(struct call *call);
 enum err cluster_invite(struct call *call);
 enum err cluster_accept(struct call *call);
 enum err cluster_cancel_accept(struct call *call);

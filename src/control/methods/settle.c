@@ -75,6 +75,19 @@ obstacle_of(const struct call *call, const struct settled *settled)
 	return NULL;
 }
 
+/* The same for a replication, which takes more than a quorum. */
+static const char *
+replication_obstacle_of(const struct quorum_view *quorum)
+{
+	if (quorum->basis == BASIS_OLD_RELEASE)
+		return "a member runs release 0.2; upgrade it, or stop all writes and "
+		       "use rumor wait --converged";
+	if (quorum->voter_count == 0 || (quorum->voter_count == 1 && quorum->is_voter))
+		return "no other host is a voter; see rumor status";
+	return "too few voters have saved this node's data in time; check rumor status "
+	       "on them, and that they reach this host by TCP";
+}
+
 static enum err
 fail_unsettled(struct call *call, const struct settled *settled)
 {
@@ -90,6 +103,11 @@ fail_unsettled(struct call *call, const struct settled *settled)
 
 	node_status(call_node(call), &status);
 	node_quorum(call_node(call), &quorum);
+	if (work->kind == SETTLE_KIND_REPLICATE) {
+		what = "replication is not confirmed";
+		if (obstacle == NULL)
+			obstacle = replication_obstacle_of(&quorum);
+	}
 	reachable = settled->counts_voters && quorum.basis == BASIS_VOTERS
 			    ? quorum.present_count
 			    : status.members[MEMBER_ALIVE];
@@ -168,13 +186,20 @@ static enum err
 answer(struct call *call, struct version version)
 {
 	const struct work *work = call->work;
-	bool is_read = work->kind == SETTLE_KIND_GET;
+	enum settle_kind kind = work->kind;
 
 	end(call);
 	free(call->work);
 	call->work = NULL;
 	call->end = NULL;
-	return is_read ? kv_answer_read(call) : kv_answer_write(call, version);
+	if (kind == SETTLE_KIND_REPLICATE) {
+		reply_uint(call_begin(call), "waited_ms",
+			(call->now.mono_us - call->began_us) / MS_US);
+		call_end(call);
+		return ERR_OK;
+	}
+	return kind == SETTLE_KIND_GET ? kv_answer_read(call)
+				       : kv_answer_write(call, version);
 }
 
 static enum err
@@ -202,7 +227,6 @@ settle_run(struct call *call, enum settle_kind kind)
 	const struct args *args = &call->args;
 	struct settle settle = {
 		.kind = kind,
-		.write = kv_write_of(call),
 		.asks_all = bytes_equal(args->wait, bytes_of_string("all")),
 		.member_count = size_clamp(args->members),
 		.token = args->token,
@@ -214,10 +238,13 @@ settle_run(struct call *call, enum settle_kind kind)
 		.timeout_ms =
 			args->timeout_ms != 0 ? args->timeout_ms : SETTLE_TIMEOUT_MS,
 	};
-	enum err err = kind == SETTLE_KIND_GET ? ERR_OK : kv_check_write(call);
+	bool is_write = kind == SETTLE_KIND_SET || kind == SETTLE_KIND_DELETE;
+	enum err err = is_write ? kv_check_write(call) : ERR_OK;
 
 	if (err != ERR_OK)
 		return err;
+	if (kind != SETTLE_KIND_REPLICATE)
+		settle.write = kv_write_of(call);
 	err = node_settle(call_node(call), &settle, call->now, &work.settling);
 	if (err == ERR_INVALID && args->token != 0 && args->lease_ms != 0)
 		return failure_set(&call->failure, err,
@@ -231,6 +258,12 @@ settle_run(struct call *call, enum settle_kind kind)
 	call->control->is_changed = true;
 	call_follow_node(call);
 	return await_members(call);
+}
+
+enum err
+cluster_replicate(struct call *call)
+{
+	return settle_run(call, SETTLE_KIND_REPLICATE);
 }
 
 enum err

@@ -129,7 +129,8 @@ static bool
 has_same_state(const struct inquiry *inquiry)
 {
 	return inquiry->asker == inquiry->host->members->self ||
-	       inquiry->request->fingerprint == inquiry->host->store->fingerprint;
+	       inquiry->request->fingerprint ==
+		       promises_fingerprint(inquiry->host->store, inquiry->request);
 }
 
 /* The first difference may be a write that is on its way. So only a repeated request,
@@ -142,13 +143,14 @@ on_hand_over(struct inquiry *inquiry)
 	uint64_t now_us = inquiry->host->now->mono_us;
 	uint64_t ticket = inquiry->request->ticket;
 	bool has_ticket = ticket != 0 && ticket <= now_us;
+	bool wants_tombstones = promises_is_replication(inquiry->request);
 
 	if (lease != NULL)
 		lease->is_ending = true;
 	inquiry->response.message.promise.ticket = has_ticket ? ticket : now_us;
 	if (!has_same_state(inquiry) &&
 		(!has_ticket || pull_since(inquiry->host->exchanges, inquiry->asker,
-					ticket, false) != PULL_DONE))
+					ticket, wants_tombstones) != PULL_DONE))
 		return PROMISE_OLDER;
 	inquiry->response.change = post_last_change(inquiry->promises->voters->post);
 	return PROMISE_GIVEN;

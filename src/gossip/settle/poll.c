@@ -17,7 +17,6 @@
 #include "gossip/settle/post.h"
 #include "gossip/settle/promises.h"
 #include "gossip/state/readiness.h"
-#include "gossip/state/store.h"
 #include "gossip/sync/pull.h"
 #include "wire/voters.h"
 
@@ -299,7 +298,8 @@ ask(struct poll *poll, struct respondent *respondent)
 	};
 
 	if (step == SETTLE_COMPARE || step == SETTLE_HAND_OVER)
-		message.settle.fingerprint = host_of(poll)->store->fingerprint;
+		message.settle.fingerprint =
+			promises_fingerprint(host_of(poll)->store, &poll->request);
 	message.settle.ticket = respondent->ticket;
 	if ((step != SETTLE_LOCK && step != SETTLE_HOLD) ||
 		poll->request.lease_ms == LOCK_LIFE_MS)

@@ -10,6 +10,7 @@
 #include "gossip/settings.h"
 #include "gossip/state/hlc.h"
 #include "gossip/state/store.h"
+#include "wire/message.h"
 #include "wire/record.h"
 
 /* A forgotten promise rejects lower ballots for all keys. So it is kept until ballots
@@ -62,6 +63,19 @@ promises_look(const struct store *store, struct bytes key)
 	bool is_shown = record != NULL && record_is_shown(store, record);
 
 	return (struct version){store_stamp(store, &view), is_shown ? record->hash : 0};
+}
+
+bool
+promises_is_replication(const struct settle_request *request)
+{
+	return request->step == SETTLE_HAND_OVER && request->stamp == 0;
+}
+
+uint64_t
+promises_fingerprint(const struct store *store, const struct settle_request *request)
+{
+	return promises_is_replication(request) ? store_checksum(store)
+						: store->fingerprint;
 }
 
 bool

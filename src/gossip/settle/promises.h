@@ -13,6 +13,7 @@
 #include "gossip/settle/voters.h"
 #include "gossip/types.h"
 
+struct settle_request;
 struct store;
 
 /*
@@ -69,6 +70,13 @@ void promises_fini(struct promises *promises);
 /* What a node has under a key: the highest stamp that it knows, also of a delete, and
  * the hash of the record that is shown; 0 when none is. */
 struct version promises_look(const struct store *store, struct bytes key);
+
+/* Whether the request is a handover that names no lock, and so includes tombstones. */
+bool promises_is_replication(const struct settle_request *request);
+
+/* Returns the hash of the state that a comparison or a handover is about. */
+uint64_t promises_fingerprint(
+	const struct store *store, const struct settle_request *request);
 
 /* Whether a node that has `other` under a key lacks `version`. */
 bool version_is_newer(struct version version, struct version other);

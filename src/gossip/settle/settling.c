@@ -11,6 +11,7 @@
 #include "base/now.h"
 #include "base/prng.h"
 #include "format/lease_terms.h"
+#include "gossip/membership/members.h"
 #include "gossip/membership/self.h"
 #include "gossip/settings.h"
 #include "gossip/settle/host.h"
@@ -252,6 +253,33 @@ on_synced(struct settling *settling)
 		catch_up(settling);
 }
 
+/* --- replicating --- */
+
+static void
+begin_replication(struct settling *settling)
+{
+	struct poll *poll = &settling->poll;
+	const struct voter_list *list = &poll->polls->voters->list;
+	uint64_t self = settling_host(settling)->members->self->short_id;
+	bool is_only_voter = list->count == 1 && list->voters[0].member == self;
+
+	if (is_only_voter || !poll_can_hand_over(poll)) {
+		settling_pause(settling);
+		return;
+	}
+	settling->stage = STAGE_REPLICATING;
+	poll_begin(poll, SETTLE_HAND_OVER, (struct version){0}, 0);
+}
+
+static void
+on_replicated(struct settling *settling)
+{
+	if (poll_is_stale(&settling->poll))
+		begin_attempt(settling);
+	else if (poll_has_quorum(&settling->poll, GIVEN))
+		settling_finish(settling, ERR_OK);
+}
+
 /* --- writing --- */
 
 void
@@ -479,6 +507,8 @@ begin_attempt(struct settling *settling)
 		settling_finish(settling, err);
 	} else if (!is_ready) {
 		settling_pause(settling);
+	} else if (settling->task.is_replication) {
+		begin_replication(settling);
 	} else if (is_read || err != ERR_OK) {
 		settling->stage = STAGE_READING;
 		poll_begin(poll, SETTLE_READ, settling_here(settling),
@@ -506,6 +536,8 @@ proceed(struct poll *poll, bool is_timer)
 		on_synced(settling);
 	else if (settling->stage == STAGE_CATCHING_UP)
 		on_caught_up(settling);
+	else if (settling->stage == STAGE_REPLICATING)
+		on_replicated(settling);
 }
 
 /* --- from outside --- */

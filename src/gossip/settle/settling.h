@@ -26,6 +26,9 @@
  *
  * A lock is a write of an ephemeral key whose promises come with a lease (locks.h). It
  * is granted when this node has also got the state of a majority of the voters.
+ *
+ * A replication is a handover without a lock. It is done when a majority of the voters,
+ * and not only this node, has flushed the keys and tombstones that this node had.
  */
 struct settlings {
 	struct polls *polls;
@@ -38,6 +41,7 @@ struct settlings {
 struct settling_task {
 	struct record_view view; /* as own_write() takes it; key and value are copied */
 	bool is_read;            /* nothing is written */
+	bool is_replication;     /* nothing is written or read */
 	bool has_condition;      /* the key must have this version: */
 	struct version version;  /* stamp 0 when there must be none */
 	struct poll_terms terms;

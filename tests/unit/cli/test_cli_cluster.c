@@ -458,6 +458,12 @@ START_TEST(a_daemon_that_lacks_an_option_is_to_be_upgraded)
 	ASSERT_RUN(run, 2, "",
 		"rumor: this rumord is too old for --min-version with this command; "
 		"upgrade it and run rumor reload\n");
+	run = RUN_WITH(ANSWERS(RESULT(1, "{\"waited_ms\":3}"),
+			       ERROR(2, -32601, "invalid", "unknown method")),
+		"wait", "--synced", "--replicated");
+	ASSERT_RUN(run, 2, "",
+		"rumor: this rumord is too old for --replicated; "
+		"upgrade it and run rumor reload\n");
 }
 END_TEST
 
@@ -477,8 +483,8 @@ START_TEST(a_wait_for_nothing_is_a_mistake)
 	struct run run = RUN("wait");
 
 	ASSERT_RUN(run, 2, "",
-		"rumor: wait: expected --synced, --converged, --members, --key, --gone "
-		"or --fact (see rumor help wait)\n");
+		"rumor: wait: expected --synced, --converged, --replicated, --members, "
+		"--key, --gone or --fact (see rumor help wait)\n");
 	run = RUN("wait", "--value", "a");
 	ASSERT_RUN(run, 2, "",
 		"rumor: wait: --value requires --key or --fact (see rumor help "

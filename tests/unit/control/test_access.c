@@ -153,6 +153,8 @@ static const struct {
 	{"user:1001 read app/", "kv.watch", "{}", 6},
 	{"user:1001 read app/", "kv.watch", "{\"prefix\":\"app/new\"}", 0},
 	{"user:1001 read app/", "cluster.diff", "{\"node\":\"web2\"}", 6},
+	{"user:1001 read", "cluster.replicate", "{}", 6},
+	{"user:1001 write app/", "cluster.replicate", "{}", 6},
 	{"user:1001 read", "cluster.diff", "{\"node\":\"web2\"}", 1},
 	{"user:1001 write app/", "member.forget", "{\"node\":\"web2\"}", 6},
 	{"user:1001 write", "member.forget", "{\"node\":\"web2\"}", 1},

@@ -186,6 +186,7 @@ START_TEST(a_handover_waits_while_the_states_differ)
 {
 	const struct settle_request request = {
 		.step = _i == 0 ? SETTLE_HAND_OVER : SETTLE_COMPARE,
+		.stamp = lone_ballot(5), /* of the lock */
 		.fingerprint = lone.node->store.fingerprint,
 		.ticket = 1, /* starts a pull */
 	};
