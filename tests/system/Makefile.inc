@@ -102,6 +102,7 @@ LONG_SYSTEM_TESTS = \
 	tests/system/install.test \
 	tests/system/json-rpc.test \
 	tests/system/key_expiry.test \
+	tests/system/key_absentees.test \
 	tests/system/key_forget.test \
 	tests/system/key_large.test \
 	tests/system/key_secret.test \

@@ -2,6 +2,7 @@
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
+#include "cli/commands/keys.h"
 #include "cli/commands/quorum.h"
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
@@ -14,7 +15,8 @@ show(const struct invocation *invocation, const json_t *result)
 {
 	if (invocation_has(invocation, "json"))
 		output_json(result);
-	if (field_is_true(result, "key_released"))
+	if (field_is_true(result, "key_released") &&
+		json_object_get(result, "kept_keys") == NULL)
 		report(RUMOR_OK,
 			"old cluster keys are no longer kept for %s, but it can rejoin "
 			"while one is kept for another member, or through a host that "
@@ -22,6 +24,14 @@ show(const struct invocation *invocation, const json_t *result)
 			"keys list",
 			field_text(invocation->params, "node"));
 	quorum_warn(result);
+}
+
+static void
+warn_of_keys(const json_t *numbers)
+{
+	for (size_t i = 0; i < json_array_size(numbers); i++)
+		keys_warn_of_kept(
+			(uint64_t)json_integer_value(json_array_get(numbers, i)));
 }
 
 /* `nodes` has the names of the former members, and loses those still in use. */
@@ -75,6 +85,7 @@ run(struct invocation *invocation)
 		if (result == RUMOR_OK)
 			result = one;
 	}
+	warn_of_keys(json_object_get(last, "kept_keys"));
 	quorum_warn_of_loss(json_object_get(last, "quorum"));
 	if (last != NULL)
 		unregister_services(invocation->rumor, nodes);

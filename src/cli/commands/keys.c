@@ -139,6 +139,18 @@ find_action(const char *name)
 	return action;
 }
 
+void
+keys_warn_of_kept(uint64_t number)
+{
+	report(RUMOR_OK,
+		"warning: key %" PRIu64
+		" stays valid for up to 30 days, even for forgotten hosts, because too "
+		"many members were absent; to revoke it, wait until rumor keys list "
+		"shows no remaining host as lacking the new key, then run on every "
+		"host: rumor keys remove %" PRIu64,
+		number, number);
+}
+
 /* Says which old keys still admit hosts after a change. A daemon of 0.2 lists none. */
 static void
 report_old_keys(const struct key_action *action, const json_t *keys)
@@ -151,7 +163,9 @@ report_old_keys(const struct key_action *action, const json_t *keys)
 		uint64_t number = field_count(key, "number");
 		char *absent = absent_names(grace, ", ");
 
-		if (grace != NULL)
+		if (field_is_true(grace, "more"))
+			keys_warn_of_kept(number);
+		else if (grace != NULL)
 			report(RUMOR_OK,
 				"key %" PRIu64
 				" stays valid until %.10s for absent members: %s; to "

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <stdbool.h>
+#include <stdint.h>
 
 /* What `rumor keys` can do. The list ends with one without a name. */
 struct key_action {
@@ -13,3 +14,6 @@ struct key_action {
 };
 
 extern const struct key_action key_actions[];
+
+/* Warns that only time or `rumor keys remove` revokes this old key. */
+void keys_warn_of_kept(uint64_t number);

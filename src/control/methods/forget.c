@@ -56,6 +56,26 @@ was_overridden(const struct quorum_view *before, const struct quorum_view *after
 	return before->is_overriding && !is_same;
 }
 
+/* Lists the old keys with too many absent members, which forgetting cannot revoke. */
+static void
+write_kept_keys(const struct key_host *host, struct reply *reply)
+{
+	struct key_view keys[KEY_VIEW_COUNT_MAX];
+	size_t count = host->forget != NULL ? host->list(host->context, keys) : 0;
+	bool is_open = false;
+
+	for (size_t i = 0; i < count; i++) {
+		if (keys[i].grace_ms == 0 || !keys[i].has_more_absent)
+			continue;
+		if (!is_open)
+			reply_open(reply, "kept_keys", '[');
+		is_open = true;
+		reply_uint(reply, NULL, keys[i].number);
+	}
+	if (is_open)
+		reply_close(reply, ']');
+}
+
 static enum err
 answer(struct call *call, const struct quorum_report *quorum)
 {
@@ -66,6 +86,7 @@ answer(struct call *call, const struct quorum_report *quorum)
 	reply_uint(reply, "count", work->count);
 	if (work->had_key)
 		reply_bool(reply, "key_released", true);
+	write_kept_keys(&call->control->host.keys, reply);
 	if (is_overridden) {
 		reply_bool(reply, "overridden", true);
 		reply_text(reply, "warning",
