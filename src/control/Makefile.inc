@@ -25,6 +25,6 @@ libcontrol_la_SOURCES = \
 	%D%/rpc/arena.c %D%/rpc/arena.h \
 	%D%/rpc/compat.c %D%/rpc/compat.h %D%/rpc/failure.c %D%/rpc/failure.h \
 	%D%/rpc/line.c %D%/rpc/line.h \
-	%D%/rpc/long_strings.c %D%/rpc/long_strings.h \
 	%D%/rpc/params.c %D%/rpc/params.h \
+	%D%/rpc/plain_json.c %D%/rpc/plain_json.h \
 	%D%/rpc/reply.c %D%/rpc/reply.h

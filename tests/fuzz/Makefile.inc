@@ -22,6 +22,7 @@ FUZZ_TARGETS = \
 	tests/fuzz/fuzz_keyring \
 	tests/fuzz/fuzz_load \
 	tests/fuzz/fuzz_message \
+	tests/fuzz/fuzz_plain_json \
 	tests/fuzz/fuzz_release \
 	tests/fuzz/fuzz_release_tree \
 	tests/fuzz/fuzz_sealed_stream \
@@ -105,6 +106,9 @@ tests_fuzz_fuzz_load_LDADD = libcli.la libclient.la libbase.la $(JANSSON_LIBS)
 tests_fuzz_fuzz_message_SOURCES = tests/fuzz/fuzz_message.c $(FUZZ_MAIN)
 tests_fuzz_fuzz_message_LDFLAGS = $(FUZZ_LINK)
 tests_fuzz_fuzz_message_LDADD = libconf.la libcore.la
+tests_fuzz_fuzz_plain_json_SOURCES = tests/fuzz/fuzz_plain_json.c $(FUZZ_MAIN)
+tests_fuzz_fuzz_plain_json_LDFLAGS = $(FUZZ_LINK)
+tests_fuzz_fuzz_plain_json_LDADD = $(tests_fuzz_fuzz_control_LDADD)
 tests_fuzz_fuzz_release_SOURCES = tests/fuzz/fuzz_release.c $(FUZZ_MAIN)
 tests_fuzz_fuzz_release_LDFLAGS = $(FUZZ_LINK)
 tests_fuzz_fuzz_release_LDADD = libcli.la libclient.la libbase.la $(JANSSON_LIBS)

@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <string.h>
 
-#include "control/rpc/long_strings.h"
+#include "control/rpc/plain_json.h"
 
 /* From here on a double no longer holds every integer. */
 #define EXACT_LIMIT 0x1p53
@@ -219,7 +219,13 @@ line_parse(struct bytes line, json_t **ret_json, struct failure *failure)
 
 	if (err != ERR_OK)
 		return err;
-	json = long_strings_load(line, &error);
+	json = plain_json_load(line);
+	if (json != NULL) {
+		*ret_json = json;
+		return ERR_OK;
+	}
+	json = json_loadb((const char *)line.data, line.len,
+		JSON_REJECT_DUPLICATES | JSON_DECODE_ANY, &error);
 	if (json == NULL)
 		return failure_set_rpc(failure, RPC_PARSE_ERROR, "%s (at byte %d)",
 			parse_error_text(json_error_code(&error)), error.position);

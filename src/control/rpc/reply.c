@@ -63,9 +63,8 @@ is_plain_word(const uint8_t *text)
 		       bytes_below(word ^ EACH_BYTE * '\\', 1)) == 0;
 }
 
-/* How many bytes at the front need no escape. */
-static size_t
-plain_len(struct bytes text)
+size_t
+reply_plain_len(struct bytes text)
 {
 	size_t len = 0;
 
@@ -114,7 +113,7 @@ put_string(struct reply *reply, struct bytes text)
 {
 	put(reply, "\"", 1);
 	while (text.len > 0) {
-		size_t len = plain_len(text);
+		size_t len = reply_plain_len(text);
 
 		put(reply, text.data, len);
 		if (len < text.len) {

@@ -38,6 +38,9 @@ void reply_end_array(struct reply *reply);
 void reply_open(struct reply *reply, const char *name, char bracket);
 void reply_close(struct reply *reply, char bracket);
 
+/* How many bytes at the front need no escape in a JSON string. */
+size_t reply_plain_len(struct bytes text);
+
 /* The text must be UTF-8. */
 void reply_string(struct reply *reply, const char *name, struct bytes text);
 void reply_text(struct reply *reply, const char *name, const char *text);

@@ -10,7 +10,7 @@
 #include "control/clients/server.h"
 #include "control/methods/methods.h"
 #include "control/rpc/arena.h"
-#include "control/rpc/long_strings.h"
+#include "control/rpc/plain_json.h"
 #include "one_world.h"
 #include "run.h"
 
@@ -252,52 +252,63 @@ START_TEST(a_small_limit_for_requests_does_not_cut_responses)
 }
 END_TEST
 
-/* --- long strings --- */
+/* --- plain JSON --- */
 
 #define LONG "a string that is long enough: [1.5, {}]"
 
-/* The result, the order of members and any error are those of jansson alone. */
-static void
+/* Returns whether the text is plain. If so, its value and the order of members must be
+ * those of jansson. */
+static bool
 check_like_jansson(const char *text, size_t len)
 {
 	const size_t flags = JSON_REJECT_DUPLICATES | JSON_DECODE_ANY;
 	/* Without a terminator, so that AddressSanitizer sees a read beyond the end. */
 	char *copy = mem_copy(text, len);
-	json_error_t errors[2];
-	json_t *wanted = json_loadb(copy, len, flags, &errors[0]);
-	json_t *json = long_strings_load(bytes_of(copy, len), &errors[1]);
+	json_t *wanted = json_loadb(copy, len, flags, NULL);
+	json_t *json = plain_json_load(bytes_of(copy, len));
 	char *dumps[2] = {
 		json_dumps(wanted, JSON_ENCODE_ANY), json_dumps(json, JSON_ENCODE_ANY)};
-	bool is_same;
+	bool is_plain = json != NULL;
 
-	if (dumps[0] != NULL)
-		is_same = dumps[1] != NULL && strcmp(dumps[0], dumps[1]) == 0;
-	else
-		is_same = json == NULL && errors[0].position == errors[1].position &&
-			  strcmp(errors[0].text, errors[1].text) == 0;
-	if (!is_same)
+	if (is_plain && (!json_equal(json, wanted) || strcmp(dumps[0], dumps[1]) != 0))
 		ck_abort_msg("misread: %.*s", (int)(len < 300 ? len : 300), text);
 	free(dumps[0]);
 	free(dumps[1]);
 	json_decref(wanted);
 	json_decref(json);
 	free(copy);
+	return is_plain;
 }
 
-static const char *const with_long_strings[] = {
-	"\"" LONG "\"",
-	SET("1", "a", LONG),
-	"[\"\",\"1" LONG "\",\"b\",{\"\":\"\",\"c\":[\"2" LONG "\"]},\"\"]",
-	"{\"1" LONG "\" \t:\"2" LONG "\",\"3" LONG "\":\"\"}",
-	"[\"1" LONG "\",\"\\\"\",\"\",\"2" LONG "\",\"\\\\\",\"3" LONG "\"]",
-	"{\"a\":\"1" LONG "\",\"b\":\"\xc3\xa4" LONG "\",\"c\":\"\"}",
-	"{\"a\":\"1" LONG "\",\"b\":\"2" LONG "\",\"a\":\"3" LONG "\"}",
+static const struct {
+	bool is_plain;
+	const char *text;
+} texts[] = {
+	{true, "\"" LONG "\""},
+	{true, SET("1", "a", LONG)},
+	{true, " {\"id\": 10, \"params\" \t: {\"a\": true, \"n\": false}}\r"},
+	{true, "[\"\",null,0,[ ],{ },{\"\":\"\",\"c\":[\"\xc3\xa4" LONG "\"]}]"},
+	{true, "{\"a name that has all of 31 bytes\":999999999999999999}"},
+	{false, "{\"a name that has all of 32 bytes.\":1}"},
+	{false, "[9999999999999999999]"},
+	{false, "[-1]"},
+	{false, "[1.0]"},
+	{false, "[\"\\\"\"]"},
+	{false, "{\"a\":1,\"b\":2,\"a\":3}"},
 };
 
-START_TEST(long_strings_are_read_alike_after_any_cut_or_changed_byte)
+START_TEST(ordinary_requests_are_plain)
 {
-	static const char bytes[] = "\"\\:,[]{} \n\0\x1f\x7f\x80\xffn1";
-	char *text = mem_copy_string(with_long_strings[_i]);
+	const char *text = texts[_i].text;
+
+	ck_assert_int_eq(check_like_jansson(text, strlen(text)), texts[_i].is_plain);
+}
+END_TEST
+
+START_TEST(texts_are_read_alike_after_any_cut_or_changed_byte)
+{
+	static const char bytes[] = "\"\\:,[]{} \n\0\x1f\x7f\x80\xffn10.e-";
+	char *text = mem_copy_string(texts[_i].text);
 	size_t len = strlen(text);
 
 	for (size_t pos = 0; pos < len; pos++) {
@@ -306,13 +317,13 @@ START_TEST(long_strings_are_read_alike_after_any_cut_or_changed_byte)
 			text[pos] = bytes[i];
 			check_like_jansson(text, len);
 		}
-		text[pos] = with_long_strings[_i][pos];
+		text[pos] = texts[_i].text[pos];
 	}
 	free(text);
 }
 END_TEST
 
-START_TEST(so_are_any_number_of_them_with_any_amount_of_other_text)
+START_TEST(so_are_any_number_of_strings_with_any_amount_of_other_text)
 {
 	char text[8192] = "[";
 	size_t len = 1;
@@ -458,10 +469,11 @@ main(void)
 	tcase_add_test(alone, each_real_is_judged_by_its_own_digits);
 	tcase_add_test(alone, this_holds_for_every_integer_parameter);
 	tcase_add_test(alone, a_small_limit_for_requests_does_not_cut_responses);
-	tcase_add_loop_test(alone,
-		long_strings_are_read_alike_after_any_cut_or_changed_byte, 0,
-		COUNT(with_long_strings));
-	tcase_add_test(alone, so_are_any_number_of_them_with_any_amount_of_other_text);
+	tcase_add_loop_test(alone, ordinary_requests_are_plain, 0, COUNT(texts));
+	tcase_add_loop_test(alone, texts_are_read_alike_after_any_cut_or_changed_byte,
+		0, COUNT(texts));
+	tcase_add_test(
+		alone, so_are_any_number_of_strings_with_any_amount_of_other_text);
 	tcase_add_checked_fixture(served, world_set_up, world_tear_down);
 	tcase_add_test(served, and_for_ids_and_in_batches);
 	tcase_add_test(served, a_batch_with_too_many_values_names_the_limit);
