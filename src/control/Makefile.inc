@@ -10,6 +10,7 @@ libcontrol_la_SOURCES = \
 	%D%/clients/caller.c %D%/clients/caller.h %D%/clients/ephemeral.c %D%/clients/ephemeral.h \
 	%D%/clients/feed.c %D%/clients/feed.h %D%/clients/queue.c %D%/clients/queue.h \
 	%D%/clients/seats.c %D%/clients/seats.h %D%/clients/server.h \
+	%D%/clients/topics.c %D%/clients/topics.h \
 	%D%/health/compat.c %D%/health/compat.h \
 	%D%/health/figure_table.c %D%/health/figure_table.h \
 	%D%/health/figures.c %D%/health/figures.h %D%/health/readiness.c %D%/health/readiness.h \

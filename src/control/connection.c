@@ -11,15 +11,16 @@
 
 #include "base/buffer.h"
 #include "base/bytes.h"
+#include "base/heap.h"
 #include "base/mem.h"
 #include "base/now.h"
 #include "control/api/control.h"
 #include "control/call/call.h"
 #include "control/clients/caller.h"
 #include "control/clients/ephemeral.h"
-#include "control/clients/feed.h"
 #include "control/clients/queue.h"
 #include "control/clients/seats.h"
+#include "control/clients/topics.h"
 #include "control/methods/watch.h"
 #include "control/rpc/arena.h"
 #include "control/rpc/reply.h"
@@ -43,6 +44,7 @@ struct connection {
 	struct call call;     /* the current request, if it is open */
 	struct ephemeral_keys ephemeral;
 	struct watches watches;
+	struct subscriber subscriber; /* of the call */
 	struct seat seat;
 	struct place place;
 	struct caller caller;
@@ -92,7 +94,6 @@ connection_free(struct connection *connection)
 {
 	send_output(connection);
 	LIST_REMOVE(connection, entry);
-	place_leave(&connection->place);
 	seat_leave(&connection->seat);
 	connection->control->connection_count--;
 	event_free(connection->readable);
@@ -102,6 +103,8 @@ connection_free(struct connection *connection)
 	ephemeral_fini(&connection->ephemeral);
 	call_drop(&connection->call);
 	watches_fini(&connection->watches);
+	/* Only now, since what was released above may have woken the connection. */
+	place_leave(&connection->place);
 	caller_fini(&connection->caller);
 	buffer_fini(&connection->input);
 	buffer_fini(&connection->output);
@@ -257,21 +260,38 @@ is_gone(const struct connection *connection)
 	return poll(&look, 1, 0) == 1 && (look.revents & (POLLHUP | POLLERR)) != 0;
 }
 
-/* Nothing is read while an answer waits, so a client that has gone has to be looked
- * for. */
+/* Whether the request waits for its topics, and no other has come. Such a connection
+ * is read like an idle one, which shows at once when its client has gone. */
+static bool
+is_asleep(const struct connection *connection)
+{
+	return connection->call.waits && connection->call.has_topics &&
+	       !connection->ended && buffer_len(&connection->input) == 0;
+}
+
+/* Whether there are notifications that can be written now. */
+static bool
+has_news(const struct connection *connection)
+{
+	return connection->call.batch == NULL &&
+	       (connection->watches.is_behind ||
+		       !LIST_EMPTY(&connection->ephemeral.lost));
+}
+
+/* Sets the timers of a request that waits. */
 static void
 plan_look(struct connection *connection)
 {
-	const struct control_host *host = &connection->control->host;
-	uint64_t now_us = host->now(host->context).mono_us;
+	const struct control *control = connection->control;
+	uint64_t now_us = control->host.now(control->host.context).mono_us;
 	uint64_t until_us = connection->call.until_us;
-	uint64_t wait_us = connection->control->look_ms * MS_US;
-	struct timeval wait;
+	struct timeval wait = timeval_of(until_us > now_us ? until_us - now_us : 0);
+	struct timeval look = timeval_of(control->look_ms * MS_US);
 
-	if (until_us < now_us + wait_us)
-		wait_us = until_us > now_us ? until_us - now_us : 0;
-	wait = timeval_of(wait_us);
-	event_add(connection->again, &wait);
+	if (until_us != DEADLINE_NONE)
+		event_add(connection->again, &wait);
+	if (!evtimer_pending(control->looking, NULL))
+		event_add(control->looking, &look);
 }
 
 /* Has the connection served in this turn of the loop, or in a later one. */
@@ -332,15 +352,16 @@ serve(struct connection *connection)
 	}
 
 	bool is_paused = owed > CALL_OUTPUT_SIZE_MAX;
+	bool is_idle = !has_more || is_asleep(connection);
 
 	watch(connection->writable, owed > 0, connection->control->stall_ms);
-	watch(connection->readable, !connection->ended && !has_more && !is_paused, 0);
-	if (connection->call.waits && !is_paused)
+	watch(connection->readable, !connection->ended && is_idle && !is_paused, 0);
+	if (connection->call.waits && !is_paused && !has_news(connection))
 		plan_look(connection);
 	else if (has_more && !is_paused)
 		await_turn(connection, false);
 	/* There may be many idle connections, so they keep no memory. */
-	if (!has_more && buffer_len(&connection->input) == 0)
+	if (is_idle && buffer_len(&connection->input) == 0)
 		give_back(&connection->input, &connection->control->spare_input);
 	if (!has_more && owed == 0)
 		give_back(&connection->output, &connection->control->spare_output);
@@ -388,7 +409,49 @@ on_again(evutil_socket_t fd, short what, void *context)
 	await_turn(context, false);
 }
 
+static void
+on_watched(struct connection *connection)
+{
+	watches_fall_behind(&connection->watches);
+	await_turn(connection, false);
+}
+
+static void
+on_awaited(struct connection *connection)
+{
+	if (connection->call.waits)
+		await_turn(connection, false);
+}
+
 /* --- all connections --- */
+
+/* Finds the waiting requests whose client has gone unnoticed, or whose time has passed
+ * while the host was suspended. The others count as active, and so keep their seats. */
+static void
+on_looking(evutil_socket_t fd, short what, void *context)
+{
+	struct control *control = context;
+	uint64_t now_us = control->host.now(control->host.context).mono_us;
+	struct connection *connection;
+	bool has_any = false;
+
+	(void)fd;
+	(void)what;
+	LIST_FOREACH(connection, &control->connections, entry)
+	{
+		if (!connection->call.waits)
+			continue;
+		has_any = true;
+		update_seat(connection);
+		if (now_us >= connection->call.until_us ||
+			(!is_asleep(connection) && is_gone(connection)))
+			await_turn(connection, false);
+	}
+	if (has_any)
+		control_wake(control);
+	else
+		event_del(control->looking);
+}
 
 /* Gives turns to the connections that wait now. Once the turn of the loop is long only
  * one to each socket gets a turn: the node has to hear its peers, and readers must not
@@ -430,10 +493,23 @@ connections_init(struct control *control)
 {
 	arena_install();
 	control->serving = evtimer_new(control->base, on_serving, control);
+	control->looking =
+		event_new(control->base, -1, EV_PERSIST, on_looking, control);
+	topics_init(&control->topics);
 	queue_init(&control->listeners[0].queue);
 	queue_init(&control->listeners[1].queue);
 	buffer_init(&control->spare_input, SIZE_MAX / 2);
 	buffer_init(&control->spare_output, SIZE_MAX / 2);
+}
+
+static struct subscriber
+subscriber_of(struct connection *connection, void (*notify)(struct connection *))
+{
+	return (struct subscriber){
+		.topics = &connection->control->topics,
+		.notify = notify,
+		.connection = connection,
+	};
 }
 
 void
@@ -461,11 +537,16 @@ connection_new(struct listener *listener, int fd, struct caller caller)
 		.again = connection->again,
 		.count_max = control->settings.ephemeral_count_max,
 	};
-	connection->watches = (struct watches){.control = control};
+	connection->watches = (struct watches){
+		.control = control,
+		.subscriber = subscriber_of(connection, on_watched),
+	};
+	connection->subscriber = subscriber_of(connection, on_awaited);
 	connection->call = (struct call){
 		.control = control,
 		.ephemeral = &connection->ephemeral,
 		.watches = &connection->watches,
+		.subscriber = &connection->subscriber,
 		.seat = &connection->seat,
 		.caller = &connection->caller,
 		.read_only = listener->read_only,
@@ -473,38 +554,6 @@ connection_new(struct listener *listener, int fd, struct caller caller)
 	event_add(connection->readable, NULL);
 	LIST_INSERT_HEAD(&control->connections, connection, entry);
 	control->connection_count++;
-}
-
-void
-connections_tell(struct control *control)
-{
-	uint64_t read = control->feed.last;
-	struct connection *connection;
-
-	LIST_FOREACH(connection, &control->connections, entry)
-	{
-		struct watches *watches = &connection->watches;
-
-		if (watches->count == 0)
-			continue;
-		if (connection->place.queue == NULL && watches_have_news(watches))
-			await_turn(connection, false);
-		if (watches->read < read)
-			read = watches->read;
-	}
-	feed_forget(&control->feed, read);
-}
-
-void
-control_wake(struct control *control)
-{
-	struct connection *connection;
-
-	LIST_FOREACH(connection, &control->connections, entry)
-	{
-		if (connection->call.waits)
-			await_turn(connection, false);
-	}
 }
 
 bool
@@ -531,6 +580,8 @@ connections_close(struct control *control)
 	while (!LIST_EMPTY(&control->connections))
 		connection_free(LIST_FIRST(&control->connections));
 	event_free(control->serving);
+	event_free(control->looking);
+	topics_fini(&control->topics);
 	buffer_fini(&control->spare_input);
 	buffer_fini(&control->spare_output);
 	free(control->spare_arena);

@@ -25,7 +25,3 @@ void connection_free(struct connection *connection);
 
 /* Does so with all connections, when no other can come any more. */
 void connections_close(struct control *control);
-
-/* Has all clients told of the changes that they watch, in a later turn of the loop, and
- * forgets those that everybody was told of. */
-void connections_tell(struct control *control);

@@ -221,10 +221,16 @@ control_free(struct control *control)
 /* --- what the daemon tells --- */
 
 void
+control_wake(struct control *control)
+{
+	topics_publish(&control->topics, TOPIC_ANY, TOPIC_NO_TEXT);
+	waits_publish_status(control);
+}
+
+void
 control_node_turned(struct control *control)
 {
-	if (watches_take_changes(control))
-		connections_tell(control);
+	watches_take_changes(control);
 	if (control->wait_count > 0)
 		control_wake(control);
 }

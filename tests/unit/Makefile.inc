@@ -82,6 +82,7 @@ UNIT_TESTS = \
 	%D%/control/test_control_batch %D%/control/test_control_compat \
 	%D%/control/test_control_compat_facts %D%/control/test_control_diff \
 	%D%/control/test_control_ephemeral %D%/control/test_control_flow \
+	%D%/control/test_control_idle \
 	%D%/control/test_control_invitation %D%/control/test_control_keys \
 	%D%/control/test_control_kv %D%/control/test_control_line %D%/control/test_control_node \
 	%D%/control/test_control_quorum \
@@ -262,6 +263,7 @@ FLUSH_TRACE = -Wl,--wrap=fsync,--wrap=fdatasync,--wrap=syncfs,--wrap=rename,--wr
 	-Wl,--wrap=fallocate,--wrap=fallocate64,--wrap=journal_uncache
 %C%_storage_test_storage_power_LDFLAGS = $(AM_LDFLAGS) $(FAULTY_DISK)
 %C%_control_test_access_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=getsockopt,--wrap=__getsockopt64
+%C%_control_test_control_idle_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=node_ask_around
 %C%_control_test_control_kv_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=node_status,--wrap=node_next_member
 %C%_daemon_test_quorum_log_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=log_message
 endif HAVE_CHECK

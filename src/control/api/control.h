@@ -163,7 +163,8 @@ void control_stop_telling(struct control *control);
  * the loop. */
 void control_node_turned(struct control *control);
 
-/* A commit is done or has failed: all answers that wait look again. */
+/* A commit is done or has failed: answers that wait look again, except those that
+ * wait only for keys or members. */
 void control_wake(struct control *control);
 
 /* The node gives up a lock: the connection that holds it is told, and no longer deletes

@@ -72,8 +72,17 @@ call_follow_node(struct call *call)
 }
 
 void
+call_subscribe(struct call *call, enum topic_kind kind, struct bytes text)
+{
+	subscriber_add(call->subscriber, kind, text);
+	call->has_topics = true;
+}
+
+void
 call_wait(struct call *call, call_step next, uint64_t until_us)
 {
+	if (!call->has_topics)
+		subscriber_add(call->subscriber, TOPIC_ANY, TOPIC_NO_TEXT);
 	call->next = next;
 	call->waits = true;
 	call->until_us = until_us;
@@ -153,6 +162,7 @@ renew(struct call *call)
 		.control = call->control,
 		.ephemeral = call->ephemeral,
 		.watches = call->watches,
+		.subscriber = call->subscriber,
 		.seat = call->seat,
 		.caller = call->caller,
 		.read_only = call->read_only,
@@ -172,6 +182,7 @@ end(struct call *call)
 		call->end(call);
 	call->control->wait_count -= call->follows_node;
 	call->follows_node = false;
+	subscriber_clear(call->subscriber);
 	free(call->work);
 	args_fini(&call->args);
 	call->request = NULL;
@@ -208,6 +219,8 @@ run_step(struct call *call, struct reply *reply)
 	call->reply = call->id != NULL ? reply : &silent;
 	call->next = NULL;
 	call->waits = false;
+	call->has_topics = false;
+	subscriber_clear(call->subscriber);
 	node_set_user(host->node, (struct user){true, call->caller->uid});
 	err = step(call);
 	node_set_user(host->node, (struct user){0});

@@ -6,6 +6,7 @@
 #include "base/now.h"
 #include "control/api/settings.h"
 #include "control/clients/server.h"
+#include "control/clients/topics.h"
 #include "control/rpc/failure.h"
 #include "control/rpc/params.h"
 
@@ -41,6 +42,7 @@ struct call {
 	struct control *control;
 	struct ephemeral_keys *ephemeral;
 	struct watches *watches;
+	struct subscriber *subscriber; /* wakes the request that waits */
 	struct seat *seat;
 	const struct caller *caller;
 	bool read_only; /* methods that change anything are refused */
@@ -68,6 +70,7 @@ struct call {
 	/* For the step that follows. */
 	call_step next;    /* NULL: the answer to this request is complete */
 	bool follows_node; /* it is counted in `control->wait_count` */
+	bool has_topics;   /* see call_subscribe() */
 	bool waits; /* for control_wake(), control_node_turned(), or this time: */
 	uint64_t until_us; /* monotonic; DEADLINE_NONE = no time is set */
 	void *work;        /* what the steps have to remember; freed at the end */
@@ -97,6 +100,10 @@ bool call_is_full(const struct call *call);
  * monotonic clock. Changes of the node wake it only after one call_follow_node(). */
 void call_wait(struct call *call, call_step next, uint64_t until_us);
 void call_follow_node(struct call *call);
+
+/* Narrows this step's call_wait(), which must follow: only its time and the subscribed
+ * topics wake the request. */
+void call_subscribe(struct call *call, enum topic_kind kind, struct bytes text);
 
 /* To be called before the connection gets a watch, or its first ephemeral key.
  * ERR_QUOTA when its user has too many, see control/clients/seats.h. */

@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "control/call/call.h"
 #include "control/call/item.h"
+#include "control/clients/topics.h"
 #include "control/rpc/failure.h"
 #include "control/rpc/reply.h"
 #include "gossip/settings.h"
@@ -119,13 +120,30 @@ owner_len(struct bytes key)
 	return slash == NULL ? 0 : (size_t)(slash + 1 - key.data);
 }
 
-bool
-selection_has(const struct selection *selection, struct bytes key)
+struct bytes
+key_fact_name(struct bytes key)
 {
 	size_t len = owner_len(key);
 
+	return len > 0 ? bytes_after(key, len) : (struct bytes){0};
+}
+
+void
+selection_subscribe(const struct selection *selection, struct subscriber *subscriber)
+{
 	if (selection->fact.data != NULL)
-		return len > 0 && bytes_equal(bytes_after(key, len), selection->fact);
+		subscriber_add(subscriber, TOPIC_FACT, selection->fact);
+	else
+		for (size_t i = 0; i < selection->count; i++)
+			subscriber_add(
+				subscriber, TOPIC_PREFIX, selection->prefixes[i]);
+}
+
+bool
+selection_has(const struct selection *selection, struct bytes key)
+{
+	if (selection->fact.data != NULL)
+		return bytes_equal(key_fact_name(key), selection->fact);
 	for (size_t i = 0; i < selection->count; i++)
 		if (bytes_has_prefix(key, selection->prefixes[i]))
 			return true;

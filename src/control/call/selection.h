@@ -6,6 +6,7 @@
 #include "gossip/request.h"
 
 struct call;
+struct subscriber;
 
 /*
  * Which keys a request is about: those that begin with one of some prefixes, or one
@@ -26,6 +27,13 @@ struct bytes prefix_complete(
 MUST_CHECK enum err selection_read(struct call *call, struct selection **ret_selection);
 
 bool selection_has(const struct selection *selection, struct bytes key);
+
+/* Subscribes to changes of the selected keys. */
+void selection_subscribe(
+	const struct selection *selection, struct subscriber *subscriber);
+
+/* Returns NAME of "@NODE/NAME", or nothing if the key is not a fact. */
+struct bytes key_fact_name(struct bytes key);
 
 /* As node_get(), for a key that is selected. */
 bool selection_get(const struct selection *selection, const struct node *node,

@@ -12,6 +12,7 @@
 #include "control/clients/feed.h"
 #include "control/clients/queue.h"
 #include "control/clients/seats.h"
+#include "control/clients/topics.h"
 #include "os/socket_file.h"
 
 /* One of the two sockets. */
@@ -52,17 +53,20 @@ struct control {
 	bool is_serving;       /* that is going on now */
 	bool is_changed;       /* requests may have changed the node meanwhile */
 	size_t wait_count;     /* requests that wait for the node to change */
+	struct event *looking; /* fires every `look_ms` while any request waits */
+	uint64_t asked_us;     /* when a wait last asked for fingerprints */
 	struct tree ephemeral; /* the ephemeral keys of all connections */
 	struct ephemeral_keys returning; /* from before a reload; their clients may
 					    connect again for them */
 	struct event *return_end;        /* when the time for that is over */
 	struct event *renewal; /* of ephemeral facts, see control/rpc/compat.h */
-	struct feed feed;      /* what has changed, for connections that watch */
-	size_t watching_count; /* of these connections */
-	bool was_asked;        /* since the last control_expects_requests() */
-	bool is_handing_over;  /* ephemeral keys outlast their connections */
-	bool is_ending;        /* nobody is told of changes any more */
-	bool is_initialized;   /* see control_is_initialized() */
+	struct topics topics;
+	struct feed feed;            /* what has changed, for connections that watch */
+	LIST_HEAD(, watches) behind; /* those of them that have yet to read it */
+	bool was_asked;              /* since the last control_expects_requests() */
+	bool is_handing_over;        /* ephemeral keys outlast their connections */
+	bool is_ending;              /* nobody is told of changes any more */
+	bool is_initialized;         /* see control_is_initialized() */
 
 	/* A connection is closed when its client has not read for so long, with output
 	 * waiting. */

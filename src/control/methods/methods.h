@@ -77,3 +77,7 @@ enum err rpc_describe(struct call *call);
 /* How long a durable write may take. It has to be less than the 5 s that clients wait
  * for an answer. */
 #define DURABLE_TIMEOUT_MS 4000
+
+/* Wakes the requests of cluster_wait() that lack a sync or convergence, if the node has
+ * it now. One look at the node serves them all. */
+void waits_publish_status(const struct control *control);

@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "base/now.h"
 #include "control/call/call.h"
+#include "control/clients/topics.h"
 #include "control/methods/methods.h"
 #include "control/health/readiness.h"
 #include "control/rpc/failure.h"
@@ -43,6 +44,36 @@ others_count(const struct status *status)
 	size_t live = status->members[MEMBER_ALIVE] + status->members[MEMBER_SUSPECT];
 
 	return live > 0 ? live - 1 : 0;
+}
+
+static bool
+is_converged(const struct status *status)
+{
+	return (status->synced || !readiness_is_blocked(status)) &&
+	       status->agree_count >= others_count(status);
+}
+
+void
+waits_publish_status(const struct control *control)
+{
+	const struct topics *topics = &control->topics;
+	struct status status;
+
+	if (topics->counts[TOPIC_SYNCED] + topics->counts[TOPIC_CONVERGED] == 0)
+		return;
+	node_status(control->host.node, &status);
+	if (status.synced)
+		topics_publish(topics, TOPIC_SYNCED, TOPIC_NO_TEXT);
+	if (is_converged(&status))
+		topics_publish(topics, TOPIC_CONVERGED, TOPIC_NO_TEXT);
+}
+
+static void
+subscribe_to_key(struct call *call, struct bytes key)
+{
+	uint8_t space[FULL_KEY_SIZE];
+
+	call_subscribe(call, TOPIC_KEY, node_full_key(call_node(call), key, space));
 }
 
 /* Adds one condition that does not hold yet. A text too long is cut. */
@@ -84,7 +115,7 @@ is_newer(struct version version, struct version than)
 }
 
 static void
-look_at_key(const struct call *call, char missing[FAILURE_TEXT_SIZE])
+look_at_key(struct call *call, char missing[FAILURE_TEXT_SIZE])
 {
 	const struct args *args = &call->args;
 	struct item item;
@@ -103,20 +134,23 @@ look_at_key(const struct call *call, char missing[FAILURE_TEXT_SIZE])
 				  call_node(call), item.key, args->min_version),
 			 item.version))
 		wrong = "has an older version";
-	if (wrong != NULL)
-		add(missing, "the key %.*s %s", (int)args->key.len,
-			(const char *)args->key.data, wrong);
+	if (wrong == NULL)
+		return;
+	subscribe_to_key(call, args->key);
+	add(missing, "the key %.*s %s", (int)args->key.len,
+		(const char *)args->key.data, wrong);
 }
 
 static void
-look_at_gone(const struct call *call, char missing[FAILURE_TEXT_SIZE])
+look_at_gone(struct call *call, char missing[FAILURE_TEXT_SIZE])
 {
 	struct bytes key = call->args.gone;
 	struct item item;
 
-	if (key.data != NULL && node_get(call_node(call), key, false, &item) == ERR_OK)
-		add(missing, "the key %.*s still exists", (int)key.len,
-			(const char *)key.data);
+	if (key.data == NULL || node_get(call_node(call), key, false, &item) != ERR_OK)
+		return;
+	subscribe_to_key(call, key);
+	add(missing, "the key %.*s still exists", (int)key.len, (const char *)key.data);
 }
 
 static enum err
@@ -132,7 +166,7 @@ get_fact(const struct call *call, const char *node, struct item *ret_item)
 
 /* Names the live members that do not have the fact. */
 static void
-look_at_fact(const struct call *call, char missing[FAILURE_TEXT_SIZE])
+look_at_fact(struct call *call, char missing[FAILURE_TEXT_SIZE])
 {
 	char names[FAILURE_TEXT_SIZE] = "";
 	struct member_view member;
@@ -157,34 +191,51 @@ look_at_fact(const struct call *call, char missing[FAILURE_TEXT_SIZE])
 		snprintf(names + len, sizeof(names) - len, "%s%s", len > 0 ? ", " : "",
 			member.name);
 	}
-	if (lacking_count > 0)
-		add(missing, "%zu of %zu live members do not have the fact%s: %s",
-			lacking_count, live_count, value_note, names);
+	if (lacking_count == 0)
+		return;
+	call_subscribe(call, TOPIC_FACT, call->args.fact);
+	call_subscribe(call, TOPIC_MEMBERS, TOPIC_NO_TEXT);
+	add(missing, "%zu of %zu live members do not have the fact%s: %s",
+		lacking_count, live_count, value_note, names);
 }
 
-/* Writes the conditions that do not hold yet, "" when all do. Keys and names come last,
- * as they may be cut.
- *
- * Before the node has synced, it does not know which keys and members there are. */
+/* Before the node has synced, it does not know which keys and members there are. */
 static void
-look(const struct call *call, char missing[FAILURE_TEXT_SIZE])
+look_at_status(struct call *call, char missing[FAILURE_TEXT_SIZE])
 {
 	const struct args *args = &call->args;
+	bool needs_sync =
+		args->synced || args->gone.data != NULL || args->fact.data != NULL;
 	struct status status;
 
-	missing[0] = '\0';
+	if (!needs_sync && !args->converged && args->members == 0)
+		return;
 	node_status(call_node(call), &status);
 	if (!status.synced &&
-		(args->synced || args->gone.data != NULL || args->fact.data != NULL ||
-			(args->converged && readiness_is_blocked(&status))))
+		(needs_sync || (args->converged && readiness_is_blocked(&status)))) {
+		call_subscribe(call, TOPIC_SYNCED, TOPIC_NO_TEXT);
 		add(missing, "%s", readiness_explain(&status));
-	if (status.members[MEMBER_ALIVE] < args->members)
+	}
+	if (status.members[MEMBER_ALIVE] < args->members) {
+		call_subscribe(call, TOPIC_MEMBERS, TOPIC_NO_TEXT);
 		add(missing, "%zu of %" PRIu64 " members are alive",
 			status.members[MEMBER_ALIVE], args->members);
+	}
+	if (args->converged && !is_converged(&status))
+		call_subscribe(call, TOPIC_CONVERGED, TOPIC_NO_TEXT);
 	if (args->converged && status.agree_count < others_count(&status))
 		add(missing,
 			"%zu of %zu other live members have reported the same state",
 			status.agree_count, others_count(&status));
+}
+
+/* Writes the conditions that do not hold yet, "" when all do, and subscribes to what
+ * can change them. Keys and names come last, as they may be cut. */
+static void
+look(struct call *call, char missing[FAILURE_TEXT_SIZE])
+{
+	missing[0] = '\0';
+	look_at_status(call, missing);
 	look_at_key(call, missing);
 	look_at_gone(call, missing);
 	look_at_fact(call, missing);
@@ -192,12 +243,21 @@ look(const struct call *call, char missing[FAILURE_TEXT_SIZE])
 
 /* --- waiting --- */
 
+/* Long waits all fall due at the same moment, and only the first of them asks. */
 static void
 ask_around(struct call *call, struct waiting *waiting)
 {
-	node_ask_around(call_node(call), call->now);
-	call->control->is_changed = true;
+	struct control *control = call->control;
+	bool is_shared = waiting->ask_interval_us == ASK_INTERVAL_LAST_US;
+
+	if (!is_shared || control->asked_us < waiting->ask_at_us) {
+		node_ask_around(call_node(call), call->now);
+		control->asked_us = call->now.mono_us;
+		control->is_changed = true;
+	}
 	waiting->ask_at_us = call->now.mono_us + waiting->ask_interval_us;
+	if (is_shared)
+		waiting->ask_at_us -= waiting->ask_at_us % ASK_INTERVAL_LAST_US;
 	waiting->ask_interval_us *= 2;
 	if (waiting->ask_interval_us > ASK_INTERVAL_LAST_US)
 		waiting->ask_interval_us = ASK_INTERVAL_LAST_US;

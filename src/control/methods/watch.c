@@ -23,6 +23,7 @@ struct watch {
 	json_t *id;                  /* of the request, which names the watch */
 	size_t size;                 /* of the request */
 	struct selection *selection; /* NULL for members */
+	struct subscriber subscriber;
 	bool keys_only;
 
 	/* While the client is being told what is there; else NULL. Changes of keys that
@@ -98,42 +99,70 @@ tell(const struct watch *watch, const struct control_host *host,
 	reply_end(reply);
 }
 
-bool
+/* Returns whether a watch may be among the subscribers. */
+static bool
+publish(const struct topics *topics, const struct change *change)
+{
+	bool is_watched;
+
+	if (change->key.data == NULL)
+		return topics_publish(topics, TOPIC_MEMBERS, TOPIC_NO_TEXT);
+	topics_publish(topics, TOPIC_KEY, change->key);
+	is_watched = topics_publish(topics, TOPIC_FACT, key_fact_name(change->key));
+	return topics_publish_prefixes(topics, change->key) || is_watched;
+}
+
+static void
+forget_told(struct control *control)
+{
+	uint64_t read = control->feed.last;
+	const struct watches *watches;
+
+	LIST_FOREACH(watches, &control->behind, entry)
+	{
+		if (watches->read < read)
+			read = watches->read;
+	}
+	feed_forget(&control->feed, read);
+}
+
+void
 watches_take_changes(struct control *control)
 {
 	uint64_t last = control->feed.last;
 	struct change change;
 
 	while (node_next_change(control->host.node, &change)) {
+		bool is_watched = publish(&control->topics, &change);
+
 		if (control->is_ending)
 			continue;
 		if (change.key.data != NULL)
 			ephemeral_compare(
 				&control->ephemeral, change.key, control->host.node);
-		if (control->watching_count > 0)
+		if (is_watched)
 			feed_add(&control->feed, &change);
 	}
-	return control->feed.last != last;
+	if (control->feed.last != last || LIST_EMPTY(&control->behind))
+		forget_told(control);
 }
 
-bool
-watches_have_news(struct watches *watches)
+void
+watches_fall_behind(struct watches *watches)
 {
-	const struct feed *feed = &watches->control->feed;
-	const struct change *change;
-	const struct watch *watch;
-	uint64_t number = watches->read;
+	if (watches->is_behind)
+		return;
+	watches->is_behind = true;
+	watches->read = watches->control->feed.last;
+	LIST_INSERT_HEAD(&watches->control->behind, watches, entry);
+}
 
-	while (watches->count > 0 && (change = feed_next(feed, &number)) != NULL) {
-		LIST_FOREACH(watch, &watches->all, entry)
-		{
-			if (concerns(watch, change))
-				return true;
-		}
-		watches->read = number;
-	}
-	watches->read = feed->last;
-	return false;
+static void
+catch_up(struct watches *watches)
+{
+	if (watches->is_behind)
+		LIST_REMOVE(watches, entry);
+	watches->is_behind = false;
 }
 
 bool
@@ -146,9 +175,11 @@ watches_tell(struct watches *watches, struct reply *reply)
 
 	quorum.is_valid = false;
 	while (reply_len(reply) <= CALL_OUTPUT_SIZE_MAX) {
-		change = watches->count == 0 ? NULL : feed_next(feed, &watches->read);
-		if (change == NULL)
+		change = watches->is_behind ? feed_next(feed, &watches->read) : NULL;
+		if (change == NULL) {
+			catch_up(watches);
 			return true;
+		}
 		LIST_FOREACH(watch, &watches->all, entry)
 		{
 			if (concerns(watch, change))
@@ -181,7 +212,8 @@ watch_free(struct watches *watches, struct watch *watch)
 	watches->count--;
 	watches->size -= watch->size;
 	if (watches->count == 0)
-		watches->control->watching_count--;
+		catch_up(watches);
+	subscriber_clear(&watch->subscriber);
 	json_decref(watch->id);
 	free(watch->selection);
 	free(watch);
@@ -216,10 +248,7 @@ watch_new(struct call *call)
 	struct watches *watches = call->watches;
 	struct watch *watch = mem_new(sizeof(*watch));
 
-	if (watches->count == 0) {
-		watches->control->watching_count++;
-		watches->read = watches->control->feed.last;
-	}
+	watch->subscriber = watches->subscriber;
 	watch->id = json_deep_copy(call->id);
 	LIST_INSERT_HEAD(&watches->all, watch, entry);
 	watches->count++;
@@ -275,6 +304,7 @@ kv_watch(struct call *call)
 	telling->watch->selection = selection;
 	telling->watch->keys_only = call->args.keys_only;
 	telling->watch->walk = &telling->walk;
+	selection_subscribe(selection, &telling->watch->subscriber);
 	call->work = telling;
 	return tell_on(call);
 }
@@ -294,7 +324,7 @@ member_watch(struct call *call)
 		call->next = member_watch;
 		return ERR_OK;
 	}
-	watch_new(call);
+	subscriber_add(&watch_new(call)->subscriber, TOPIC_MEMBERS, TOPIC_NO_TEXT);
 	node_quorum(call_node(call), &quorum);
 	while (node_next_member(call_node(call), &cursor, &view)) {
 		call_notify(call, "member.changed");

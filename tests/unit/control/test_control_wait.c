@@ -63,6 +63,8 @@ pass_ms(uint64_t time_ms)
 {
 	world.now.mono_us += time_ms * MS_US;
 	world.now.wall_ms += time_ms;
+	/* The timers of the loop do not follow this clock. */
+	event_active(world.control->looking, EV_TIMEOUT, 0);
 }
 
 static struct member *

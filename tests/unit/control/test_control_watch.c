@@ -223,7 +223,7 @@ START_TEST(a_watch_ends_when_it_is_told_to)
 	world_put(&world, "a", "2");
 	world_settle(&world);
 	expect_nothing();
-	ck_assert_uint_eq(world.control->watching_count, 0);
+	ck_assert_uint_eq(table_count(&world.control->topics.by_hash), 0);
 }
 END_TEST
 
