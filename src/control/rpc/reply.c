@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "control/rpc/reply.h"
 
+#include <endian.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -46,21 +47,12 @@ is_plain(uint8_t byte)
 
 #define EACH_BYTE UINT64_C(0x0101010101010101)
 
-/* Not 0 if a byte of the word is below `limit`, which is at most 0x80. */
+/* Not 0 if a byte of the word is below `limit`, which is at most 0x80. The lowest
+ * bit that is set is then in the lowest such byte. */
 static uint64_t
 bytes_below(uint64_t word, uint8_t limit)
 {
 	return (word - EACH_BYTE * limit) & ~word & EACH_BYTE * 0x80;
-}
-
-static inline bool
-is_plain_word(const uint8_t *text)
-{
-	uint64_t word;
-
-	memcpy(&word, text, sizeof(word));
-	return (bytes_below(word, 0x20) | bytes_below(word ^ EACH_BYTE * '"', 1) |
-		       bytes_below(word ^ EACH_BYTE * '\\', 1)) == 0;
 }
 
 size_t
@@ -68,12 +60,18 @@ reply_plain_len(struct bytes text)
 {
 	size_t len = 0;
 
-	while (text.len - len >= sizeof(uint64_t) && is_plain_word(text.data + len))
-		len += sizeof(uint64_t);
-	/* The last word overlaps the one before. */
-	if (len > 0 && text.len - len < sizeof(uint64_t) &&
-		is_plain_word(text.data + text.len - sizeof(uint64_t)))
-		return text.len;
+	for (; text.len - len >= sizeof(uint64_t); len += sizeof(uint64_t)) {
+		uint64_t word;
+		uint64_t marks;
+
+		memcpy(&word, text.data + len, sizeof(word));
+		word = le64toh(word);
+		marks = bytes_below(word, 0x20) |
+			bytes_below(word ^ EACH_BYTE * '"', 1) |
+			bytes_below(word ^ EACH_BYTE * '\\', 1);
+		if (marks != 0)
+			return len + (size_t)__builtin_ctzll(marks) / 8;
+	}
 	while (len < text.len && is_plain(text.data[len]))
 		len++;
 	return len;
