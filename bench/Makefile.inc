@@ -8,6 +8,7 @@ BENCHMARKS = \
 	bench/fleet.test \
 	bench/history.test \
 	bench/hub.test \
+	bench/idle-clients.test \
 	bench/keys.test \
 	bench/mirror.test \
 	bench/quorum.test \
@@ -30,7 +31,7 @@ BENCHMARKS = \
 
 TESTS += tests/tidy/bench.test
 EXTRA_DIST += $(BENCHMARKS) bench/previous.test bench/steps.test tests/tidy/bench.test \
-	bench/sim-keys.test bench/README.md bench/fleet \
+	bench/sim-keys.test bench/request-cost.test bench/README.md bench/fleet bench/idle-clients \
 	bench/delay-line bench/lib.sh bench/observe bench/publish bench/report.sh bench/run \
 	bench/simulate.sh bench/reconciliation.gp bench/style.gp bench/variants.gp
 

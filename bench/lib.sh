@@ -31,6 +31,22 @@ memory_kib()
 	awk -v field="${2:-VmRSS}:" '$1 == field { print $2 }' "/proc/${pid[$1]}/status"
 }
 
+# cpu_ns NAME: the CPU time of its threads
+cpu_ns()
+{
+	awk '{ sum += $1 } END { printf "%.0f\n", sum }' "/proc/${pid[$1]}"/task/*/schedstat
+}
+
+# request_ns NAME SERVER get|set DEPTH COUNT: prints NAME's CPU time for each of the requests that
+# one client sends to SERVER
+request_ns()
+{
+	local before
+	before=$(cpu_ns "$1") &&
+		"$build/bench/rate" json "$3" 1 "$4" "$5" "$work/$2.sock" >/dev/null &&
+		echo $((($(cpu_ns "$1") - before) / $5))
+}
+
 # ip_counter NAME FILE COUNTER: of its network namespace, from that file in /proc/net
 ip_counter()
 {
