@@ -81,6 +81,48 @@ START_TEST(a_goodbye_is_known_to_all_in_a_second_and_raises_no_suspicion)
 }
 END_TEST
 
+#define GROUP_COUNT 60
+#define STAYER_COUNT 2
+
+struct exits {
+	struct observer observer;
+	bool is_due[GROUP_COUNT];
+};
+
+static void
+note_exit(
+	struct observer *observer, const struct host *host, const struct notice *notice)
+{
+	if (notice->kind == NOTICE_LEAVE_DONE)
+		((struct exits *)observer)->is_due[host->index] = true;
+}
+
+/* Most of the members that a host tells are about to stop too. */
+START_TEST(hosts_that_leave_together_are_not_taken_for_dead)
+{
+	struct path path = scene_local();
+	struct world *world = scene_new(&path, GROUP_COUNT, (uint64_t)_i);
+	struct exits exits = {.observer = {.noticed = note_exit}};
+	struct status status;
+
+	world_observe(world, &exits.observer);
+	for (size_t i = STAYER_COUNT; i < GROUP_COUNT; i++)
+		host_ask(world->hosts[i], (struct input){.kind = INPUT_LEAVE});
+	for (int step = 0; step < 20000; step++) {
+		world_run(world, 100);
+		for (size_t i = 0; i < GROUP_COUNT; i++) {
+			if (exits.is_due[i])
+				host_crash(world->hosts[i]);
+			exits.is_due[i] = false;
+		}
+	}
+	world_run(world, 10 * SECOND_US);
+	node_status(world->hosts[0]->node, &status);
+	ck_assert_uint_eq(status.members[MEMBER_LEFT], GROUP_COUNT - STAYER_COUNT);
+	world_free(world);
+}
+END_TEST
+
 /* Two hosts with disks. The pause outlasts the record which says that the node left. */
 START_TEST(a_node_that_is_paused_while_it_leaves_keeps_its_facts)
 {
@@ -121,5 +163,7 @@ main(void)
 	tcase_add_test(
 		tcase, a_goodbye_is_known_to_all_in_a_second_and_raises_no_suspicion);
 	tcase_add_test(tcase, a_node_that_is_paused_while_it_leaves_keeps_its_facts);
+	tcase_add_loop_test(
+		tcase, hosts_that_leave_together_are_not_taken_for_dead, 1, 6);
 	return run_suite(suite);
 }

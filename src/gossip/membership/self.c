@@ -254,40 +254,49 @@ self_dismiss(struct self *self)
 		end_leaving(self);
 }
 
-/* Tells a few random live members. */
+/* A member that is leaving too may not pass the news on, so it does not count. */
+static bool
+is_confirmed(struct self *self)
+{
+	for (size_t i = self->confirmer_count; i-- > 0;) {
+		const struct member *member =
+			members_find(self->members, self->confirmers[i]);
+
+		if (member == NULL || !member_is_live(member))
+			self->confirmers[i] = self->confirmers[--self->confirmer_count];
+	}
+	return self->confirmer_count == LEAVE_CONFIRMATION_COUNT_MAX ||
+	       self->confirmer_count == members_other_live_count(self->members);
+}
+
+/* Tells some random live members, twice as many each time. */
 static void
 say_goodbye(struct self *self, struct now now)
 {
-	const struct members *members = self->members;
-	struct member_walk walk = members_walk(members, self->prng);
+	struct member_walk walk = members_walk(self->members, self->prng);
 	const struct member *member;
-	size_t told = 0;
 
-	assert(self->confirmer_count < self->needed_count);
-	while (told < self->needed_count &&
-		(member = member_walk_next(&walk)) != NULL) {
-		self_send_member(self, members->self, &member->address);
+	for (size_t i = 0;
+		i < self->tell_count && (member = member_walk_next(&walk)) != NULL;
+		i++) {
+		self_send_member(self, self->members->self, &member->address);
 		probes_start(self->probes, PROBE_LEAVE, member, now.mono_us);
-		told++;
 	}
+	self->tell_count *= 2;
 	self->tell_at_us = now.mono_us + LEAVE_AGAIN_US;
 }
 
 void
 self_leave(struct self *self, struct now now)
 {
-	size_t others = members_other_live_count(self->members);
-
 	if (self->is_leaving)
 		return;
 	self->is_leaving = true;
 	member_set_state(self->members, self->members->self, MEMBER_LEFT);
 	self_announce(self, now);
 	self->leave_end_us = now.mono_us + LEAVE_TIME_MAX_US;
-	self->needed_count = others < LEAVE_CONFIRMATION_COUNT_MAX
-				     ? others
-				     : LEAVE_CONFIRMATION_COUNT_MAX;
-	if (others == 0)
+	self->tell_count = LEAVE_CONFIRMATION_COUNT_MAX;
+	if (is_confirmed(self))
 		end_leaving(self);
 	else
 		say_goodbye(self, now);
@@ -301,9 +310,9 @@ self_on_confirmed(struct self *self, uint64_t member)
 			return;
 	if (self->tell_at_us == DEADLINE_NONE)
 		return;
-	assert(self->confirmer_count < self->needed_count);
+	assert(self->confirmer_count < LEAVE_CONFIRMATION_COUNT_MAX);
 	self->confirmers[self->confirmer_count++] = member;
-	if (self->confirmer_count == self->needed_count)
+	if (is_confirmed(self))
 		end_leaving(self);
 }
 
@@ -409,7 +418,7 @@ self_tick(struct self *self, struct now now)
 	if (now.mono_us < self->tell_at_us)
 		return;
 	assert(self->is_leaving);
-	if (now.mono_us >= self->leave_end_us)
+	if (now.mono_us >= self->leave_end_us || is_confirmed(self))
 		end_leaving(self);
 	else
 		say_goodbye(self, now);

@@ -48,7 +48,7 @@ struct self {
 	bool is_leaving;
 	uint64_t confirmers[LEAVE_CONFIRMATION_COUNT_MAX]; /* short ids */
 	size_t confirmer_count;
-	size_t needed_count;
+	size_t tell_count;   /* how many members are told next */
 	uint64_t tell_at_us; /* when to tell others again; DEADLINE_NONE for never */
 	uint64_t leave_end_us;
 	bool keeps_vote;  /* so it is remembered for as long as a dead member */
