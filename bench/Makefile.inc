@@ -4,6 +4,7 @@
 # The simulations come last, since they alone do not need an idle machine.
 BENCHMARKS = \
 	bench/accuracy.test \
+	bench/age.test \
 	bench/consul.test \
 	bench/fleet.test \
 	bench/history.test \
@@ -33,7 +34,7 @@ TESTS += tests/tidy/bench.test
 EXTRA_DIST += $(BENCHMARKS) bench/previous.test bench/steps.test tests/tidy/bench.test \
 	bench/sim-keys.test bench/request-cost.test bench/README.md bench/fleet bench/idle-clients \
 	bench/delay-line bench/lib.sh bench/observe bench/publish bench/report.sh bench/run \
-	bench/simulate.sh bench/reconciliation.gp bench/style.gp bench/variants.gp
+	bench/churn bench/simulate.sh bench/reconciliation.gp bench/style.gp bench/variants.gp
 
 BENCH_TOOLS = bench/rate bench/view-rate
 EXTRA_PROGRAMS += $(BENCH_TOOLS)
