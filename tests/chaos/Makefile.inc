@@ -36,6 +36,6 @@ EXTRA_DIST += $(CHAOS_TESTS) \
 # TIME has its default in tests/fuzz/Makefile.inc.
 chaos: all tests/system/skew.so
 	$(AM_V_at)$(top_srcdir)/tests/chaos/run --build . --time '$(TIME)' \
-		$${SEED:+--seed "$$SEED"} $${JOBS:+--jobs "$$JOBS"} \
+		$${SEED:+--seed "$$SEED"} $${JOBS:+--jobs "$$JOBS"} $${OLD:+--old "$$OLD"} \
 		$${RELEASE:+--release "$$RELEASE"} $${SCHEDULE:+--schedule "$$SCHEDULE"}
 .PHONY: chaos

@@ -35,7 +35,7 @@ class Cluster:
         self.hosts = []
         self.daemons = {}
         self.kinds = {}  # for the next start
-        self.old_hosts = set()  # that were last started with the previous release
+        self.old_hosts = set()  # that were last started with the old release
         os.mkdir("/run/chaos")
         with open(os.open("/run/chaos/key", os.O_WRONLY | os.O_CREAT, 0o600), "wb") as key:
             key.write(base64.b64encode(os.urandom(32)) + b"\n")
@@ -122,7 +122,9 @@ class Cluster:
         self.kinds.update(dict.fromkeys(hosts, kind))
 
     def has_new_features(self, host):
-        return bool(self.programs.old_rumord) and host not in self.old_hosts
+        """Whether it has short leases and `forget --safe`, which came with 0.4."""
+        return bool(self.programs.old_rumord) and (
+            host not in self.old_hosts or self.programs.old_release != "0.3")
 
     def forget_dead(self, host):
         if self.has_new_features(host):
