@@ -31,7 +31,7 @@ FULL_TESTS = $(LARGE_SIM_TESTS) $(LINT_TESTS) $(MODEL_TESTS) $(TOOL_TESTS)
 SOURCE_TESTS = tests/chaos/unit.test tests/dependencies.test tests/stages.test \
 	tests/tidy/banned.test tests/tidy/docs.test tests/tidy/golden.test tests/tidy/harness.test \
 	tests/tidy/headers.test tests/tidy/includes.test tests/tidy/layers.test \
-	tests/tidy/security.test tests/mutants/table.test
+	tests/tidy/security.test tests/mutants/table.test tests/soak/unit.test
 
 # `make check` without the tests in EXCEPT.
 check-except:
@@ -47,5 +47,6 @@ include tests/tidy/Makefile.inc
 include tests/compat/Makefile.inc
 include tests/portability/Makefile.inc
 include tests/chaos/Makefile.inc
+include tests/soak/Makefile.inc
 include tests/model/Makefile.inc
 include tests/mutants/Makefile.inc
