@@ -6,12 +6,12 @@ EXTRA_DIST += \
 	tests/soak/README.md \
 	tests/soak/checks.py \
 	tests/soak/connection.py \
-	tests/soak/delay.py \
 	tests/soak/everyday.py \
 	tests/soak/fleet.py \
 	tests/soak/host.py \
 	tests/soak/idle_clients.py \
 	tests/soak/inspection.py \
+	tests/soak/loopback.py \
 	tests/soak/main.py \
 	tests/soak/processes.py \
 	tests/soak/programs.py \

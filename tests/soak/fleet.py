@@ -5,7 +5,7 @@ import itertools
 import threading
 from contextlib import ExitStack, contextmanager
 
-import delay
+import loopback
 import wear
 from checks import Ledger
 from control import HANG_SECONDS
@@ -45,17 +45,10 @@ class Fleet(ExitStack):
 
     def create(self):
         self.report.say(f"{self.size}")
-        self.enter_context(delay.round_trip(ROUND_TRIP_MS))
-        self.first = self.new_host()
-        wear.set_facts(self.first)
-        hosts = [self.first] + [self.invite(self.new_host()) for _ in range(HOST_COUNT - 1)]
-        self.second = hosts[1]
-        # Before the keys, which each of them would fetch.
-        wear.add_departed(hosts, self.size.departed, self.programs)
-        self.report.say("the members are there")
-        wear.add_tombstones(self.first, self.size.tombstones)
-        wear.add_keys(self.first, self.size)
-        self.report.say("the keys are there")
+        self.enter_context(loopback.round_trip(ROUND_TRIP_MS))
+        hosts = [self.new_host() for _ in range(HOST_COUNT)]
+        self.first, self.second = hosts[:2]
+        wear.found_cluster(hosts, self.size, self.programs)
         self.watcher = ServiceWatcher(self.second, self.report)
         for host in hosts:
             self.start_units(host)
@@ -78,11 +71,12 @@ class Fleet(ExitStack):
 
     def new_host(self):
         host = Host(next(self.numbers), self.directory, self.programs, self.rumord)
-        host.start()
-        self.callback(lambda: kill(host.daemon))
+        self.callback(lambda: host.daemon and kill(host.daemon))
         return host
 
-    def invite(self, host):
+    def add_host(self):
+        host = self.new_host()
+        host.start()
         host.rumor("accept", stdin=self.first.rumor("invite"))
         wear.set_facts(host)
         return host

@@ -16,8 +16,8 @@ import time
 import traceback
 from pathlib import Path
 
-import delay
 import everyday
+import loopback
 import recipes
 import wear
 from checks import LEVELLING_SECONDS
@@ -136,7 +136,7 @@ def run(options):
     directory = Path(tempfile.mkdtemp(prefix="", dir=options.output)).resolve()
     programs = Programs(options.build.resolve(), directory / "bin",
                         needs_release="upgrade" in options.only and not options.hold)
-    delay.prepare()
+    loopback.prepare()
     size = wear.scaled(options.scale)
     fresh, worn = Report("fresh"), Report("worn")
     if options.baseline and not options.hold:

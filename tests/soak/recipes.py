@@ -35,7 +35,7 @@ def reload(fleet):
 
 def add(fleet):
     with fleet.report.timing("add a host"):
-        host = fleet.invite(fleet.new_host())
+        host = fleet.add_host()
     fleet.start_units(host)
 
 
@@ -92,7 +92,7 @@ def replace(fleet):
         poll(is_dead, f"{host.name} is dead")
     with fleet.report.timing("replace: forget it, and add a host"):
         fleet.first.rumor("forget", "--safe", host.name)
-        successor = fleet.invite(fleet.new_host())
+        successor = fleet.add_host()
         fleet.await_voters()
     fleet.start_units(successor)
 

@@ -13,6 +13,7 @@ from processes import Failure, poll
 Size = namedtuple("Size", "keys tombstones departed idle_clients busy_keys")
 FULL_SIZE = Size(keys=100_000, tombstones=500_000, departed=1000, idle_clients=200, busy_keys=2000)
 
+NO_BOOTSTRAP = ["--set", "cluster.bootstrap=never"]
 VALUE = "v" * 100
 FIRST_DEPARTED_NUMBER = 10_000
 CONCURRENT_VISITORS = 12
@@ -29,32 +30,24 @@ def set_facts(host):
         host.call("kv.set", key=f"@self/{name}", value=value)
 
 
-def write_everywhere(host, count, method, **params):
+def add_data(host, size):
     with host.connect() as connection:
-        connection.repeat(count, method, **params)
-        connection.call("cluster.wait", converged=True)
-
-
-def add_keys(host, size):
-    write_everywhere(host, size.keys, "kv.set", key="data/#", value=VALUE)
-    write_everywhere(host, size.busy_keys, "kv.set", key="busy/#", value=VALUE)
-
-
-def add_tombstones(host, count):
-    for first in range(0, count, BATCH_SIZE):
-        key, batch_size = f"deleted/{first}/#", min(BATCH_SIZE, count - first)
-        write_everywhere(host, batch_size, "kv.set", key=key, value="x")
-        write_everywhere(host, batch_size, "kv.delete", key=key)
+        for first in range(0, size.tombstones, BATCH_SIZE):
+            key, count = f"deleted/{first}/#", min(BATCH_SIZE, size.tombstones - first)
+            connection.repeat(count, "kv.set", key=key, value="x")
+            connection.repeat(count, "kv.delete", key=key)
+        connection.repeat(size.keys, "kv.set", key="data/#", value=VALUE)
+        connection.repeat(size.busy_keys, "kv.set", key="busy/#", value=VALUE)
 
 
 def visit(visitor, seed):
     """The daemon leaves before its registrar, so the instance stays known as unreachable."""
     visitor.start("--join", f"{seed.ip}:7117", "--set", f"security.key_file={seed.state}/key",
-                  "--set", "cluster.bootstrap=never", "--set", "node.voter=never", has_disk=False)
+                  *NO_BOOTSTRAP, "--set", "node.voter=never", has_disk=False)
     instance = json.dumps({"address": visitor.ip, "port": 80})
     key = f"service/web/{visitor.name}"
     with visitor.connect() as connection:
-        connection.call("cluster.wait", synced=True)
+        connection.call("cluster.wait", members=2)
         set_facts(visitor)
         connection.call("kv.set", key=f"{key}/80", value=instance, ephemeral=True)
         connection.call("kv.set", key=f"{key}:80", value=instance, ttl_ms=STATUS_KEY_TTL_MS)
@@ -75,7 +68,6 @@ def forget_dead(hosts):
 
 
 def add_departed(hosts, count, programs):
-    """Only the present hosts get them: a sync does not copy departed members."""
     directory = hosts[0].directory.parent / "gone"
     numbers = itertools.count(FIRST_DEPARTED_NUMBER)
     while (lacking := count - min(host.status().members["left"] for host in hosts)) > 0:
@@ -85,6 +77,34 @@ def add_departed(hosts, count, programs):
             list(pool.map(visit, visitors, itertools.cycle(hosts)))
         forget_dead(hosts)
         shutil.rmtree(directory)
+
+
+def found_cluster(hosts, size, programs):
+    """Starts the hosts, in the order that gives all of them the wear at the least cost.
+
+    No sync copies departed members, so these visit all hosts, while there is no data to fetch.
+    Only a host's first sync copies the tombstones, so the cluster is bootstrapped last.
+    """
+    first, *others = hosts
+    join = ["--join", f"{first.ip}:7117", *NO_BOOTSTRAP]
+    first.start(*NO_BOOTSTRAP)
+    for host in others:
+        host.state.mkdir(mode=0o700)
+        shutil.copy(first.state / "key", host.state)
+        host.start(*join)
+    for host in hosts:
+        host.rumor("wait", "--members", len(hosts))
+        set_facts(host)
+    add_departed(hosts, size.departed, programs)
+    for host in others:
+        host.stop()
+    first.rumor("bootstrap")
+    add_data(first, size)
+    for host in others:
+        host.start(*join)
+        host.rumor("wait", "--synced")
+        if (count := host.status().members["left"]) < size.departed:
+            raise Failure(f"{host.name} knows only {count} departed members")
 
 
 def verify(host, size):

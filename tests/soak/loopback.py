@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Distance between the loopback addresses of this network namespace."""
+"""The network between the loopback addresses of this network namespace."""
 
 from contextlib import contextmanager
 from pathlib import Path
