@@ -4,10 +4,14 @@
 import itertools
 import statistics
 
-# Shorter runs end before the journal has been compacted and the history has filled up.
+# Shorter runs end before the journal has been compacted.
 LEVELLING_SECONDS = 1500
 GROWTH_FACTOR_MAX = 1.05
 GROWTH_SLACK_BYTES = 2**20
+
+# From rumord(8) and rumord.conf(5).
+COMPACTION_FACTOR = 1.5
+HISTORY_BYTES_MAX = 64 * 2**20
 
 
 class Ledger:
@@ -69,10 +73,10 @@ def bad_status(status, host_count):
     return texts
 
 
-def growth(before, after):
-    if after <= before * GROWTH_FACTOR_MAX + GROWTH_SLACK_BYTES:
+def growth(before, after, factor=1):
+    if after <= before * factor * GROWTH_FACTOR_MAX + GROWTH_SLACK_BYTES:
         return []
-    return [f"grew from {before / 1e6:.1f} to {after / 1e6:.1f} MB in the last third of the run"]
+    return [f"grew from {before / 1e6:.1f} to {after / 1e6:.1f} MB"]
 
 
 def memory_growth(samples):
@@ -81,7 +85,12 @@ def memory_growth(samples):
     return growth(statistics.median(samples[third:-third]), statistics.median(samples[-third:]))
 
 
-def disk_growth(samples):
-    """Compares peaks, since files grow until they are compacted."""
+def state_growth(samples):
+    """The journal grows by half between compactions, of which a run sees only one or two."""
     third = len(samples) // 3
-    return growth(max(samples[:-third]), max(samples[-third:]))
+    return growth(min(samples[:-third]), max(samples[-third:]), COMPACTION_FACTOR)
+
+
+def history_growth(samples):
+    """The history is compacted only at its limit, which takes longer than a run to reach."""
+    return growth(HISTORY_BYTES_MAX, max(samples))

@@ -92,9 +92,10 @@ class Host:
         return int(status.partition("VmRSS:")[2].split()[0]) * 1024
 
     def disk_bytes(self):
-        """Without the copy that a compaction writes, which a sample would meet by chance."""
-        total = 0
+        """Of the state and of the history, without the copies that a compaction is writing."""
+        sizes = {}
         for file in self.state.iterdir():
             with suppress(FileNotFoundError):
-                total += 0 if file.suffix == ".new" else file.stat().st_size
-        return total
+                sizes[file.name] = 0 if file.suffix == ".new" else file.stat().st_size
+        history = sizes.pop("history.journal", 0)
+        return sum(sizes.values()), history

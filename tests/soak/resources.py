@@ -8,6 +8,10 @@ from processes import in_background
 
 SAMPLE_SECONDS = 2
 
+# In the order of a sample.
+CHECKS = {"memory": checks.memory_growth, "state on disk": checks.state_growth,
+          "history on disk": checks.history_growth}
+
 
 class Resources:
     def __init__(self, fleet):
@@ -18,21 +22,23 @@ class Resources:
 
     def run(self):
         with open(self.fleet.directory / "resources.tsv", "w", buffering=1) as file:
-            print("seconds", "step", "host", "memory", "disk", sep="\t", file=file)
+            print("seconds", "step", "host", *CHECKS, sep="\t", file=file)
             while not self.fleet.ending.wait(SAMPLE_SECONDS):
                 for host, samples in self.samples.items():
-                    samples.append((host.memory_bytes(), host.disk_bytes()))
+                    samples.append((host.memory_bytes(), *host.disk_bytes()))
                     print(round(time.monotonic() - self.begin), self.fleet.report.step, host.name,
                           *samples[-1], sep="\t", file=file)
 
-    def measure(self):
+    def series(self):
         for host, samples in self.samples.items():
-            for memory, disk in samples:
-                self.fleet.report.measure(f"memory of {host.name}", "MB", memory / 1e6)
-                self.fleet.report.measure(f"disk of {host.name}", "MB", disk / 1e6)
+            for (what, check), values in zip(CHECKS.items(), zip(*samples)):
+                yield f"{what}, {host.name}", check, values
+
+    def measure(self):
+        for name, _, values in self.series():
+            for value in values:
+                self.fleet.report.measure(name, "MB", value / 1e6)
 
     def check(self):
-        for host, samples in self.samples.items():
-            memory, disk = zip(*samples)
-            self.fleet.report.violations("memory", host.name, checks.memory_growth(memory))
-            self.fleet.report.violations("disk", host.name, checks.disk_growth(disk))
+        for name, check, values in self.series():
+            self.fleet.report.violations("growth", name, check(values))

@@ -64,12 +64,15 @@ class Status(unittest.TestCase):
 
 class Levelling(unittest.TestCase):
     def test_steady_growth_fails(self):
-        samples = [(60 + n / 5) * MB for n in range(90)]
-        self.assertTrue(checks.memory_growth(samples))
-        self.assertTrue(checks.disk_growth(samples))
+        self.assertTrue(checks.memory_growth([(60 + n / 5) * MB for n in range(90)]))
+        self.assertTrue(checks.state_growth([(40 + n / 3) * MB for n in range(90)]))
 
     def test_memory_may_grow_at_first_and_have_peaks(self):
         self.assertFalse(checks.memory_growth([min(n, 40) * MB for n in range(89)] + [99 * MB]))
 
     def test_files_may_grow_between_compactions(self):
-        self.assertFalse(checks.disk_growth([(60 + n % 45) * MB for n in range(90)]))
+        self.assertFalse(checks.state_growth([(40 + n % 80 / 4) * MB for n in range(90)]))
+
+    def test_the_history_stops_at_its_limit(self):
+        self.assertFalse(checks.history_growth([0, 30 * MB, 67 * MB]))
+        self.assertTrue(checks.history_growth([60 * MB, 75 * MB, 50 * MB]))
