@@ -54,6 +54,8 @@ class Fleet(ExitStack):
             self.start_units(host)
         self.await_voters()
         self.hold_lock("15s")
+
+    def connect_idle_clients(self):
         for number in range(self.size.idle_clients):
             in_background(stay_connected, number, self)
 

@@ -70,6 +70,8 @@ def prepare_rounds(fleet, options):
     check_between_steps(fleet)
     if "upgrade" in options.only:
         perform(fleet, ["upgrade"])
+    # With these clients, seven daemons of 0.4 would overload a small machine.
+    fleet.connect_idle_clients()
     # The manual does not promise that so short a lease survives a reload of its own host.
     fleet.hold_lock("5s")
     return [name for name in options.only if name != "upgrade"]
@@ -106,6 +108,7 @@ def hold(fleet, options):
         fleet.is_writing = not fleet.is_writing
 
     fleet.is_writing = not options.no_writes
+    fleet.connect_idle_clients()
     signal.signal(signal.SIGUSR1, toggle_writes)
     fleet.report.step = "hold"
     fleet.report.say(f"ready; to pid {os.getpid()}, SIGUSR1 toggles the writes and SIGTERM ends")

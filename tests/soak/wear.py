@@ -7,6 +7,7 @@ import shutil
 from collections import namedtuple
 from concurrent.futures import ThreadPoolExecutor
 
+from control import HANG_SECONDS
 from host import Host
 from processes import Failure, poll
 
@@ -102,7 +103,8 @@ def found_cluster(hosts, size, programs):
     add_data(first, size)
     for host in others:
         host.start(*join)
-        host.rumor("wait", "--synced")
+    for host in others:
+        host.rumor("wait", "--synced", "--timeout", f"{HANG_SECONDS}s")
         if (count := host.status().members["left"]) < size.departed:
             raise Failure(f"{host.name} knows only {count} departed members")
 
