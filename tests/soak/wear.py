@@ -57,7 +57,7 @@ def visit(visitor, seed):
 
 
 def forget_dead(hosts):
-    """A visitor dies instead of leaving if it told only others that were leaving too."""
+    """A visitor of 0.4 dies instead of leaving if it told only others that were leaving too."""
     def is_quiet(host):
         members = host.status().members
         return members["alive"] == len(hosts) and not members["suspect"]
@@ -65,6 +65,7 @@ def forget_dead(hosts):
     poll(lambda: all(map(is_quiet, hosts)), "all visitors are gone")
     for host in hosts:
         for member in host.call("member.list", state="dead")["items"]:
+            print(f"{host.name} saw {member['name']} die instead of leave, and forgets it")
             host.rumor("forget", member["id"], statuses=(0, 1))
 
 
