@@ -36,6 +36,7 @@
 #include "daemon/state_salvage.h"
 #include "gossip/request.h"
 #include "gossip/settings.h"
+#include "gossip/types.h"
 #include "net/resolver.h"
 #include "net/udp.h"
 #include "os/clock.h"

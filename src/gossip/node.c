@@ -24,6 +24,7 @@
 #include "gossip/settle/host.h"
 #include "gossip/settle/locks.h"
 #include "gossip/settle/post.h"
+#include "gossip/state/tombstones.h"
 #include "gossip/sync/completion.h"
 #include "gossip/sync/peer.h"
 #include "gossip/sync/seeds.h"
@@ -352,6 +353,7 @@ node_restored(struct node *node, struct now now)
 
 	assert(node->members.count == 1);
 	node_turn(node, now);
+	tombstones_end_restoring(&node->store.tombstones);
 	roster_restore(&node->roster, now);
 	join_restore(&node->join);
 	quorum_restored(&node->quorum);

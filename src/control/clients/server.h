@@ -72,7 +72,8 @@ struct control {
 	 * waiting. */
 	uint64_t stall_ms;
 
-	/* How often to look whether a client has gone whose answer waits. */
+	/* How often waiting requests are checked for progress, timeouts and lost
+	 * clients. */
 	uint64_t look_ms;
 };
 

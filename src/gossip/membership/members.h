@@ -9,6 +9,7 @@
 #include "gossip/outbox.h"
 #include "gossip/settings.h"
 #include "gossip/types.h"
+#include "wire/limits.h"
 #include "wire/member_info.h"
 
 /* Measured zones begin with it, configured ones do not; see zones.h. */

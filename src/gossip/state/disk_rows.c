@@ -230,6 +230,7 @@ restore_tombstone(
 	memcpy(key.bytes, row->key.data, DIGEST_SIZE);
 	if (left_ms > disk_rows->store->tombstone_life_ms)
 		left_ms = disk_rows->store->tombstone_life_ms;
+	disk_rows->store->tombstones.is_restoring = true;
 	disk_rows->store->tombstones.dirty = NULL;
 	if (row->removed)
 		tombstones_remove(&disk_rows->store->tombstones, &key);

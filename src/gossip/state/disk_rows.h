@@ -53,7 +53,8 @@ bool disk_rows_next(struct disk_rows *disk_rows, struct row *ret_row);
 void disk_rows_tell_all(struct disk_rows *disk_rows);
 
 /* Puts a saved row back into the store. Returns ERR_MALFORMED if it is not such a row.
- * The caller has to show the stamp to the hybrid logical clock. */
+ * The caller has to show the stamp to the hybrid logical clock, and to call
+ * tombstones_end_restoring() after the last row. */
 MUST_CHECK enum err disk_rows_restore(
 	struct disk_rows *disk_rows, const struct row *row, uint64_t *ret_stamp);
 

@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "base/now.h"
 #include "format/kept.h"
+#include "wire/message.h"
 
 #define PART_SIZE_MIN 8
 
@@ -225,7 +226,7 @@ static void
 make_room(
 	struct tombstones *tombstones, struct tomb_part *part, const struct digest *key)
 {
-	if (part->count >= tombstones->part_count_max) {
+	if (part->count >= tombstones->part_count_max && !tombstones->is_restoring) {
 		if (is_free(&part->places[place_of(part, key)]))
 			evict(tombstones, part, key);
 	} else if (part->count >= LOAD_MAX(part->size)) {
@@ -268,7 +269,6 @@ tombstones_put(struct tombstones *tombstones, const struct digest *key, uint64_t
 		tombstones->count++;
 	}
 	assert(part->count <= tombstones->count);
-	assert(part->count <= tombstones->part_count_max);
 	if (until_s > UINT32_MAX)
 		until_s = UINT32_MAX;
 	if (stamp > tomb->stamp) {
@@ -295,6 +295,22 @@ tombstones_remove(struct tombstones *tombstones, const struct digest *key)
 	if (is_free(&part->places[place]))
 		return;
 	take_out(tombstones, part, place);
+}
+
+void
+tombstones_end_restoring(struct tombstones *tombstones)
+{
+	tombstones->is_restoring = false;
+	for (size_t i = 0; i < TOMBSTONE_PART_COUNT; i++) {
+		struct tomb_part *part = &tombstones->parts[i];
+
+		while (part->count > tombstones->part_count_max) {
+			struct digest anywhere = {
+				{0, (uint8_t)part->count, (uint8_t)(part->count >> 8)}};
+
+			evict(tombstones, part, &anywhere);
+		}
+	}
 }
 
 void

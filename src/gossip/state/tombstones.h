@@ -12,8 +12,8 @@
  * is taken for another one.
  *
  * A node may forget a tombstone at any time: an older record may then come back, and
- * nothing worse happens. So the tombstones have a limit, at which those that expire
- * first are evicted. A new one is always admitted.
+ * nothing worse happens. So the tombstones have a limit, at which the one of a sample
+ * that expires first is evicted. A new one is always admitted.
  *
  * The entries are divided into parts by the first byte of the digest. Each part is a
  * hash table (linear probing), small enough to be rebuilt within a turn.
@@ -50,6 +50,7 @@ struct tombstones {
 	uint64_t swept_all_s;  /* of the last tombstones_sweep_all() */
 	uint64_t left_out;   /* entries forgotten before their time, for want of room */
 	struct dirty *dirty; /* notes the keys of entries that change; NULL for none */
+	bool is_restoring;   /* the limit waits, as later rows may remove entries */
 	bool is_visited; /* entries that move are noted too, as a visit may miss them */
 };
 
@@ -67,6 +68,9 @@ void tombstones_put(struct tombstones *tombstones, const struct digest *key,
 	uint64_t stamp, uint64_t until_ms);
 
 void tombstones_remove(struct tombstones *tombstones, const struct digest *key);
+
+/* Clears `is_restoring`, and evicts what exceeds the limit. */
+void tombstones_end_restoring(struct tombstones *tombstones);
 
 /* Forgets the entries of one part whose time has passed; the next call takes the next
  * part. */

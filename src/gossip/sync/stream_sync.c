@@ -499,6 +499,8 @@ apply_tombstones(struct stream_sync *stream_sync)
 {
 	const struct peer *peer = stream_sync->peer;
 
+	stream_sync->must_check &=
+		stream_sync->store->added_count != stream_sync->added_count;
 	for (int i = 0; i < CHECK_BATCH_COUNT && stream_sync->must_check; i++) {
 		const struct record *record = store_scan_next(&stream_sync->scan);
 		struct record_view view;
@@ -854,7 +856,6 @@ on_tombstones(struct stream_sync *stream_sync, const struct message *message)
 
 	if (!stream_sync->is_teller || stream_sync->heads_only)
 		return false;
-	stream_sync->got_tombstones = true;
 	while (tombstone_next(&entries, &told)) {
 		struct digest key;
 
@@ -877,10 +878,9 @@ on_ready(struct stream_sync *stream_sync)
 	stream_sync->peer_ready = true;
 	/* The solver answers the keys that it was told of with deletes, but not later
 	 * ones. */
-	if (stream_sync->got_tombstones &&
+	if (store->tombstones.count != 0 &&
 		(stream_sync->lists ? stream_sync->is_listed
-				    : stream_sync->ranges.is_whole) &&
-		store->added_count != stream_sync->added_count) {
+				    : stream_sync->ranges.is_whole)) {
 		stream_sync->must_check = true;
 		store_scan_init(
 			&stream_sync->scan, store, SPACE_KEYS, bytes_of(NULL, 0));

@@ -27,11 +27,11 @@
  *
  * Small records are sent at once. Of larger ones the hash is offered first, because the
  * peer may have received them in the meantime. While other takers wait (uploads.h), a
- *WANT for a large record is answered with LARGE, and the peer fetches it. A record that
- *loses is answered with the one that wins. A teller that sends a LIST also gets the
- *tombstones: it may have been away for long, and would otherwise bring back what was
- *deleted. Keys that it has got elsewhere since its list are checked against them before
- *it sends READY.
+ * WANT for a large record is answered with LARGE, and the peer fetches it. A record
+ * that loses is answered with the one that wins. A teller that sends a LIST also gets
+ * the tombstones: it may have been away for long, and would otherwise bring back what
+ * was deleted. Keys that it has got elsewhere since the start are checked against them
+ * before it sends READY.
  *
  * The symbols describe the states at the start. Later writes reach both nodes by the
  * broadcast.
@@ -65,7 +65,6 @@ struct stream_sync {
 	struct store_scan scan;
 	struct tomb_cursor tombs;
 	uint64_t added_count; /* teller: the store's, if no key came from elsewhere */
-	bool got_tombstones;  /* teller: some have arrived */
 	bool must_check;      /* teller: keys are being checked against tombstones */
 
 	bool is_exact;   /* it has opened an exact exchange */

@@ -308,6 +308,15 @@ assert_same_path(const struct message *a, const struct message *b)
 	ck_assert(bytes_equal(a->relay.messages, b->relay.messages));
 }
 
+static void
+assert_same_exchange(const struct message *a, const struct message *b)
+{
+	if (a->type == MESSAGE_STATE)
+		assert_same_state(&a->state, &b->state);
+	else
+		assert_same_bytes(a->tombstones, b->tombstones);
+}
+
 void
 assert_same_message(const struct message *a, const struct message *b)
 {
@@ -339,10 +348,8 @@ assert_same_message(const struct message *a, const struct message *b)
 		assert_same_hashes(a, b);
 		break;
 	case MESSAGE_TOMBSTONES:
-		assert_same_bytes(a->tombstones, b->tombstones);
-		break;
 	case MESSAGE_STATE:
-		assert_same_state(&a->state, &b->state);
+		assert_same_exchange(a, b);
 		break;
 	case MESSAGE_SKETCH:
 	case MESSAGE_MORE:

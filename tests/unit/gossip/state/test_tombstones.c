@@ -267,6 +267,25 @@ START_TEST(short_lived_entries_displace_each_other)
 }
 END_TEST
 
+/* In the first run, the journal removes the excess again. */
+START_TEST(the_limit_applies_to_what_a_journal_leaves)
+{
+	uint64_t last = fill(14);
+	size_t count = tombstones.count;
+
+	tombstones.is_restoring = true;
+	for (uint64_t i = last + 1; i <= last + 5000; i++)
+		put(i, i, LONG_MS);
+	for (uint64_t i = last + 1; _i == 0 && i <= last + 5000; i++) {
+		struct digest key = key_of(i);
+
+		tombstones_remove(&tombstones, &key);
+	}
+	tombstones_end_restoring(&tombstones);
+	ck_assert_uint_eq(tombstones.count, count);
+}
+END_TEST
+
 START_TEST(an_update_evicts_nothing)
 {
 	uint64_t last = fill(14);
@@ -394,6 +413,7 @@ main(void)
 	tcase_add_test(limits, without_room_the_oldest_go_first);
 	tcase_add_test(limits, there_is_room_among_the_highest_stamps);
 	tcase_add_loop_test(limits, short_lived_entries_displace_each_other, 0, 2);
+	tcase_add_loop_test(limits, the_limit_applies_to_what_a_journal_leaves, 0, 2);
 	tcase_add_test(limits, an_update_evicts_nothing);
 	tcase_add_test(limits, an_expired_entry_is_not_reported_as_discarded_early);
 	tcase_add_test(limits, a_copy_in_progress_does_not_crowd_its_entries);

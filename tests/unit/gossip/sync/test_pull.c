@@ -452,6 +452,23 @@ START_TEST(a_deleted_value_that_comes_from_elsewhere_meanwhile_is_removed)
 }
 END_TEST
 
+/* An interrupted exchange has left the tombstone beside an older value. */
+START_TEST(a_tombstone_that_both_have_is_applied_too)
+{
+	struct record_view late;
+
+	set_on_both(0);
+	late = set_key(PEER, 0);
+	delete_key(PEER, 0);
+	bury(PULLER, 0, last_stamp, LONG_MS);
+	begin_unanswered();
+	carry(4096);
+	apply(PULLER, &late);
+	finish();
+	ck_assert(!has_key(PULLER, 0));
+}
+END_TEST
+
 START_TEST(a_downgraded_peer_has_to_send_all_tombstones)
 {
 	delete_key(PEER, 0);
@@ -571,6 +588,7 @@ main(void)
 	tcase_add_test(tests, a_key_that_expires_meanwhile_leaves_its_tombstone);
 	tcase_add_test(
 		tests, a_deleted_value_that_comes_from_elsewhere_meanwhile_is_removed);
+	tcase_add_test(tests, a_tombstone_that_both_have_is_applied_too);
 	tcase_add_test(tests, a_downgraded_peer_has_to_send_all_tombstones);
 	tcase_add_test(tests, callers_share_a_pull_that_began_late_enough);
 	tcase_add_test(tests, a_pull_that_began_too_early_does_not_count);
