@@ -17,9 +17,9 @@
  * of a sweep is given in a second at most, which is recorded, also in the minutes after
  * the faults. */
 #define PROGRAM_SIZE 6e6
-#define NODE_SIZE 133e3
+#define NODE_SIZE 143e3
 #define MANY_RECORDS_SIZE 60e3
-#define FULL_NODE_SIZE 210e3
+#define FULL_NODE_SIZE 220e3
 #define MEMBER_SIZE 1010.0
 #define RECORD_SIZE 190.0
 #define INPUT_SIZE 40e3
