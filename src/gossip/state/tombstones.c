@@ -269,6 +269,7 @@ tombstones_put(struct tombstones *tombstones, const struct digest *key, uint64_t
 		tombstones->count++;
 	}
 	assert(part->count <= tombstones->count);
+	assert(tombstones->is_restoring || part->count <= tombstones->part_count_max);
 	if (until_s > UINT32_MAX)
 		until_s = UINT32_MAX;
 	if (stamp > tomb->stamp) {
