@@ -169,16 +169,39 @@ level(void *context, const struct address *address, uint64_t start)
 	return side->level;
 }
 
-/* By relaying a handshake, as a NAT does, the stranger verifies its address. */
+/* By relaying a handshake, as a NAT does, the stranger verifies its address. That stays
+ * so when the node's own datagrams no longer go to that peer. */
+static bool
+is_stranger_verified(const struct side *side)
+{
+	const struct peer *peer;
+
+	TAILQ_FOREACH(peer, &side->sealer->peers.order, link)
+	{
+		if (peer_is_at(peer, &stranger))
+			return true;
+	}
+	return false;
+}
+
+/* An INIT went there while the address was verified, and a reply may repeat it once. */
+static bool
+awaits_stranger(const struct side *side)
+{
+	const struct attempt *attempt =
+		initiator_find_at(&side->sealer->initiator, &stranger);
+
+	return attempt != NULL && attempt->awaits_reply;
+}
+
 static void
 deliver(struct side *side, const struct address *from, struct bytes packet)
 {
-	bool was_verified = sealer_has_peer_at(side->sealer, &stranger);
+	bool was_verified = is_stranger_verified(side) || awaits_stranger(side);
 
 	stranger_len = 0;
 	sealer_receive(side->sealer, from, packet, now_us);
-	MUST(was_verified || sealer_has_peer_at(side->sealer, &stranger) ||
-		stranger_len <= packet.len);
+	MUST(was_verified || is_stranger_verified(side) || stranger_len <= packet.len);
 	MUST(has_liar || !sealer_was_put_back(side->sealer));
 	if (sealer_has_new_key(side->sealer))
 		keyring_keep(side->keyring);
