@@ -68,5 +68,6 @@ libcore_la_SOURCES += \
 	%D%/sync/pull.c %D%/sync/pull.h %D%/sync/race.c %D%/sync/race.h \
 	%D%/sync/seeds.c %D%/sync/seeds.h %D%/sync/sketch_ranges.c %D%/sync/sketch_ranges.h \
 	%D%/sync/state_diff.c %D%/sync/state_diff.h %D%/sync/stream_sync.c %D%/sync/stream_sync.h \
+	%D%/sync/tombstone_sync.c %D%/sync/tombstone_sync.h \
 	%D%/sync/sync_member.h %D%/sync/transfer.c %D%/sync/transfer.h \
 	%D%/sync/tunnel.c %D%/sync/tunnel.h %D%/sync/uploads.c %D%/sync/uploads.h

@@ -735,11 +735,12 @@ note_key(struct store *store, struct record *record)
 }
 
 static void
-note_tapped(struct store *store, struct bytes key)
+note_tapped(struct store *store, struct bytes key, bool is_new)
 {
 	for (struct store_tap *tap = LIST_FIRST(&store->taps); tap != NULL;
 		tap = LIST_NEXT(tap, entry))
-		dirty_note(&tap->keys, KEPT_KEY, key);
+		if (!is_new || tap->wants_new_keys)
+			dirty_note(&tap->keys, KEPT_KEY, key);
 }
 
 static void
@@ -808,7 +809,6 @@ put_in_place(struct store *store, struct record *record, struct record *current)
 	store->key_size += record->key_len;
 	store->key_sum += record->kind != RECORD_MEMBER ? record->hash : 0;
 	store->live_count[space_of((enum record_kind)record->kind)]++;
-	store->added_count += record->kind != RECORD_MEMBER;
 	assert(is_counted(store));
 	count_in(store, record, is_to_be_compared(store, record));
 	note_key(store, record);
@@ -871,7 +871,7 @@ end_record(struct store *store, struct record *record)
 {
 	if (record->kind != RECORD_MEMBER &&
 		record->terms->tomb_until_ms > store->now_ms)
-		note_tapped(store, record_key(record));
+		note_tapped(store, record_key(record), false);
 	store_bury(store, (enum record_kind)record->kind, record_key(record),
 		record->stamp, record->terms->tomb_until_ms);
 	drop(store, record);
@@ -886,8 +886,9 @@ take(struct store *store, const struct record_view *view, uint64_t hash,
 	struct record *record;
 
 	assert(place->current == NULL || !place->is_buried);
-	if ((place->current != NULL || place->is_buried) && view->kind != RECORD_MEMBER)
-		note_tapped(store, view->key);
+	if (view->kind != RECORD_MEMBER)
+		note_tapped(
+			store, view->key, place->current == NULL && !place->is_buried);
 	if (store->observer != NULL)
 		store->observer(store->observer_context,
 			&(struct replacement){place->current, view, hash});

@@ -76,6 +76,7 @@ struct digest store_digest(enum store_space space, struct bytes key);
 struct store_tap {
 	LIST_ENTRY(store_tap) entry;
 	struct dirty keys;
+	bool wants_new_keys; /* also those that had neither */
 };
 
 /* A write that is about to take effect, see `observer`. */
@@ -110,7 +111,6 @@ struct store {
 	size_t live_count[SPACE_COUNT];
 	uint64_t freed_count;        /* records that have gone since the start */
 	uint64_t freed_member_count; /* those of members among them */
-	uint64_t added_count;        /* keys that have got a record since the start */
 	size_t size;                 /* bytes of all keys and values */
 	size_t key_size;             /* of the keys alone */
 	uint64_t size_max;

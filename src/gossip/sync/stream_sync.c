@@ -6,18 +6,15 @@
 
 #include "base/bytes.h"
 #include "base/mem.h"
-#include "base/now.h"
-#include "base/pack.h"
 #include "format/kept.h"
 #include "gossip/broadcast/merge.h"
-#include "gossip/state/digest.h"
 #include "gossip/state/dirty.h"
 #include "gossip/state/key.h"
 #include "gossip/state/sketch.h"
 #include "gossip/state/store.h"
-#include "gossip/state/tombstones.h"
 #include "gossip/sync/fetches.h"
 #include "gossip/sync/state_diff.h"
+#include "gossip/sync/tombstone_sync.h"
 #include "gossip/sync/uploads.h"
 #include "gossip/types.h"
 #include "wire/limits.h"
@@ -31,9 +28,6 @@
 /* The size of the first sketch for `rumor diff`. */
 #define DIFF_SYMBOL_COUNT 512
 
-/* How many keys are checked against the tombstones before others get their turn. */
-#define CHECK_BATCH_COUNT 1024
-
 /* Up to this size records are sent instead of offered: the first after a sketch, the
  * second after a list. */
 #define GIVE_SIZE_MAX 256
@@ -44,9 +38,6 @@
 
 /* The most hashes in a message other than LIST. */
 #define HASH_BATCH_COUNT 512
-
-#define TOMBSTONE_BATCH_COUNT 512
-#define EXPIRY_SLACK_SHARE 1000
 
 /* For the keys that change during an exact exchange, which fails beyond this. */
 #define TAP_SIZE_MAX ((size_t)32 << 20)
@@ -116,7 +107,8 @@ new_side(struct peer *peer, bool is_teller, bool heads_only)
 	stream_sync->is_teller = is_teller;
 	stream_sync->heads_only = heads_only;
 	stream_sync->ranges.store = stream_sync->store;
-	stream_sync->added_count = stream_sync->store->added_count;
+	tombstone_sync_init(&stream_sync->tombstones, peer);
+	tombstone_sync_collect(&stream_sync->tombstones, is_teller && !heads_only);
 	buffer_init(&stream_sync->wants, WANT_COUNT_MAX * sizeof(uint64_t));
 	buffer_init(&stream_sync->gives, LIST_COUNT_MAX * sizeof(uint64_t));
 	buffer_init(&stream_sync->sends, WANT_COUNT_MAX * sizeof(uint64_t));
@@ -178,6 +170,7 @@ stream_sync_free(struct stream_sync *stream_sync)
 	untap(stream_sync);
 	dirty_fini(&stream_sync->tap.keys);
 	table_fini(&stream_sync->resent);
+	tombstone_sync_fini(&stream_sync->tombstones);
 	sketch_ranges_fini(&stream_sync->ranges);
 	buffer_fini(&stream_sync->wants);
 	buffer_fini(&stream_sync->gives);
@@ -193,6 +186,7 @@ stream_sync_size(const struct stream_sync *stream_sync)
 	       stream_sync->gives.size + stream_sync->sends.size +
 	       table_size(&stream_sync->listed) + table_size(&stream_sync->resent) +
 	       stream_sync->tap.keys.names.size +
+	       stream_sync->tombstones.arrivals.keys.names.size +
 	       sketch_ranges_size(&stream_sync->ranges);
 }
 
@@ -329,42 +323,6 @@ say_hashes(struct stream_sync *stream_sync, struct buffer *list, enum message_ty
 	return true;
 }
 
-/* Returns false if there are none. */
-static bool
-say_tombstones(struct stream_sync *stream_sync, const struct tomb *tombs, size_t count)
-{
-	uint64_t now_ms = stream_sync->store->now_ms;
-	uint8_t bytes[TOMBSTONE_BATCH_COUNT * TOMBSTONE_LEN_MAX];
-	struct writer writer = writer_of(bytes, sizeof(bytes));
-	struct message message = {.type = MESSAGE_TOMBSTONES};
-
-	if (count == 0)
-		return false;
-	for (size_t i = 0; i < count; i++) {
-		struct tombstone told = {.stamp = tombs[i].stamp};
-		uint64_t until_ms = tombs[i].until_s * SECOND_MS;
-
-		memcpy(told.key, tombs[i].key.bytes, sizeof(told.key));
-		told.left_ms = until_ms > now_ms ? until_ms - now_ms : 0;
-		tombstone_write(&writer, &told);
-	}
-	assert(!writer.failed);
-	message.tombstones = writer_bytes(&writer);
-	peer_say(stream_sync->peer, &message, writer.len);
-	return true;
-}
-
-/* Sends the tombstones that an item of the whole state may stand for, if any. */
-static bool
-say_item(struct stream_sync *stream_sync, uint64_t item)
-{
-	struct tomb tombs[TOMBSTONE_BATCH_COUNT];
-	size_t count = tombstones_find_item(
-		&stream_sync->store->tombstones, item, tombs, TOMBSTONE_BATCH_COUNT);
-
-	return say_tombstones(stream_sync, tombs, count);
-}
-
 static bool
 say_gives(struct stream_sync *stream_sync)
 {
@@ -380,7 +338,7 @@ say_gives(struct stream_sync *stream_sync)
 		const struct record *record = store_find_hash(store, hash);
 
 		if (record == NULL && stream_sync->ranges.is_whole &&
-			say_item(stream_sync, hash))
+			tombstone_sync_send_item(&stream_sync->tombstones, hash))
 			break;
 		if (record == NULL)
 			continue;
@@ -434,34 +392,6 @@ say_sends(struct stream_sync *stream_sync)
 	return true;
 }
 
-static bool
-say_next_tombstones(struct stream_sync *stream_sync)
-{
-	struct tomb tombs[TOMBSTONE_BATCH_COUNT];
-	size_t count = 0;
-
-	while (count < TOMBSTONE_BATCH_COUNT &&
-		tombstones_next(&stream_sync->store->tombstones, &stream_sync->tombs,
-			&tombs[count]))
-		count++;
-	return say_tombstones(stream_sync, tombs, count);
-}
-
-/* Entries move within their part when it changes. So an exact exchange pauses only
- * between parts, and sends the first entries of the next one twice. */
-static bool
-say_more_tombstones(struct stream_sync *stream_sync)
-{
-	size_t part = stream_sync->tombs.part;
-	bool has_more = say_next_tombstones(stream_sync);
-
-	while (stream_sync->is_tapping && has_more && stream_sync->tombs.part == part)
-		has_more = say_next_tombstones(stream_sync);
-	if (stream_sync->is_tapping)
-		stream_sync->tombs.place = 0;
-	return has_more;
-}
-
 /* Sends what is not in the peer's list, and then the tombstones. If the peer had a
  * state before, large records are only offered, because they may be on their way to it.
  */
@@ -478,7 +408,9 @@ say_unlisted(struct stream_sync *stream_sync)
 	assert(!stream_sync->is_teller);
 	record = next_unlisted(stream_sync, &end);
 	if (record == NULL) {
-		stream_sync->sent_all = end && !say_more_tombstones(stream_sync);
+		stream_sync->sent_all =
+			end && !tombstone_sync_send_more(&stream_sync->tombstones,
+				       stream_sync->is_tapping);
 	} else if (!has_state ||
 		   (is_small(record, LISTED_GIVE_SIZE_MAX) &&
 			   !has_to_queue(stream_sync, record)) ||
@@ -490,35 +422,6 @@ say_unlisted(struct stream_sync *stream_sync)
 }
 
 /* --- the end --- */
-
-/* Deletes some of the keys that lose to the peer's tombstones. Returns false if none is
- * left to check.
- * A tombstone names its key by a digest, so all keys have to be looked at. */
-static bool
-apply_tombstones(struct stream_sync *stream_sync)
-{
-	const struct peer *peer = stream_sync->peer;
-
-	stream_sync->must_check &=
-		stream_sync->store->added_count != stream_sync->added_count;
-	for (int i = 0; i < CHECK_BATCH_COUNT && stream_sync->must_check; i++) {
-		const struct record *record = store_scan_next(&stream_sync->scan);
-		struct record_view view;
-
-		if (record == NULL) {
-			stream_sync->must_check = false;
-		} else if (store_find_late_delete(stream_sync->store, record, &view)) {
-			/* The delete frees the record, but the scan has a copy of its
-			 * key. */
-			view.key = bytes_of(
-				stream_sync->scan.after, stream_sync->scan.after_len);
-			(void)merge_record(peer->host->merge, &view,
-				store_hash(stream_sync->store, &view), &peer->source,
-				*peer->host->now);
-		}
-	}
-	return stream_sync->must_check;
-}
 
 static bool
 is_solved(const struct stream_sync *stream_sync)
@@ -586,7 +489,8 @@ stream_sync_say(struct stream_sync *stream_sync)
 	return say_row(stream_sync) || say_list(stream_sync) ||
 	       say_hashes(stream_sync, &stream_sync->wants, MESSAGE_WANT) ||
 	       say_gives(stream_sync) || say_sends(stream_sync) ||
-	       say_unlisted(stream_sync) || apply_tombstones(stream_sync) ||
+	       say_unlisted(stream_sync) ||
+	       tombstone_sync_check_more(&stream_sync->tombstones) ||
 	       say_step(stream_sync);
 }
 
@@ -791,20 +695,22 @@ on_record(struct stream_sync *stream_sync, const struct message *message)
 	const struct record_view *view = &message->record.view;
 	const struct peer *peer = stream_sync->peer;
 	uint64_t hash = store_hash(stream_sync->store, view);
-	uint64_t added_before = stream_sync->store->added_count;
+	bool was_collecting;
 	enum store_result result;
 
 	if (stream_sync->heads_only)
 		return false;
+	/* The peer's records do not lose to its tombstones. */
+	was_collecting = tombstone_sync_collect(&stream_sync->tombstones, false);
 	result = merge_record(
 		peer->host->merge, view, hash, &peer->source, *peer->host->now);
+	tombstone_sync_collect(&stream_sync->tombstones, was_collecting);
 	if (result == STORE_OBSOLETE)
 		answer_loser(stream_sync, view);
 	if (result == STORE_APPLIED)
 		stream_sync->gained_len += view->key.len + view->value.len;
 	if (result == STORE_KNOWN)
 		stream_sync->known_len += view->key.len + view->value.len;
-	stream_sync->added_count += stream_sync->store->added_count - added_before;
 	if (stream_sync->by_list && !stream_sync->sent_all)
 		(void)note_held(stream_sync, hash);
 	return true;
@@ -834,57 +740,25 @@ on_head(struct stream_sync *stream_sync, const struct message *message)
 	       (!is_deleted || state_diff_add(stream_sync->diff, &winner, 0, true));
 }
 
-/* Each copy of a tombstone expires slightly later, which is not worth a disk write. */
-static bool
-has_tombstone(const struct store *store, const struct digest *key,
-	const struct tombstone *told)
-{
-	uint64_t left_ms = told->left_ms - told->left_ms / EXPIRY_SLACK_SHARE;
-	struct tomb held;
-
-	return tombstones_find(&store->tombstones, key, &held) &&
-	       held.stamp >= told->stamp &&
-	       held.until_s * SECOND_MS >= store->now_ms + left_ms;
-}
-
 static bool
 on_tombstones(struct stream_sync *stream_sync, const struct message *message)
 {
-	struct store *store = stream_sync->store;
-	struct reader entries = reader_of(message->tombstones);
-	struct tombstone told;
-
 	if (!stream_sync->is_teller || stream_sync->heads_only)
 		return false;
-	while (tombstone_next(&entries, &told)) {
-		struct digest key;
-
-		memcpy(key.bytes, told.key, sizeof(key.bytes));
-		if (told.left_ms > store->tombstone_life_ms)
-			told.left_ms = store->tombstone_life_ms;
-		if (!has_tombstone(store, &key, &told))
-			tombstones_put(&store->tombstones, &key, told.stamp,
-				store->now_ms + told.left_ms);
-	}
+	tombstone_sync_take(&stream_sync->tombstones, message->tombstones);
 	return true;
 }
 
 static bool
 on_ready(struct stream_sync *stream_sync)
 {
-	const struct store *store = stream_sync->store;
 	bool first = !stream_sync->peer_ready;
 
 	stream_sync->peer_ready = true;
-	/* The solver answers the keys that it was told of with deletes, but not later
-	 * ones. */
-	if (store->tombstones.count != 0 &&
-		(stream_sync->lists ? stream_sync->is_listed
-				    : stream_sync->ranges.is_whole)) {
-		stream_sync->must_check = true;
-		store_scan_init(
-			&stream_sync->scan, store, SPACE_KEYS, bytes_of(NULL, 0));
-	}
+	/* A list omits the keys that are not compared, but a pull has to cover them. */
+	if (stream_sync->lists ? stream_sync->is_listed : stream_sync->ranges.is_whole)
+		tombstone_sync_begin_check(&stream_sync->tombstones,
+			stream_sync->lists && stream_sync->is_exact);
 	return first && (stream_sync->is_teller || stream_sync->ready_said);
 }
 

@@ -5,9 +5,9 @@
 #include "base/err.h"
 #include "base/table.h"
 #include "gossip/state/store.h"
-#include "gossip/state/tombstones.h"
 #include "gossip/sync/peer.h"
 #include "gossip/sync/sketch_ranges.h"
+#include "gossip/sync/tombstone_sync.h"
 #include "wire/message.h"
 
 /*
@@ -63,9 +63,7 @@ struct stream_sync {
 	bool sent_all;       /* solver: what was not in the list has been sent */
 	struct table listed; /* solver: those in the list that are here, too */
 	struct store_scan scan;
-	struct tomb_cursor tombs;
-	uint64_t added_count; /* teller: the store's, if no key came from elsewhere */
-	bool must_check;      /* teller: keys are being checked against tombstones */
+	struct tombstone_sync tombstones;
 
 	bool is_exact;   /* it has opened an exact exchange */
 	bool is_tapping; /* it answers one, and `tap` collects changes */

@@ -11,12 +11,15 @@
 #include "base/err.h"
 #include "base/now.h"
 #include "base/prng.h"
+#include "base/table.h"
 #include "gossip/membership/members.h"
 #include "gossip/node.h"
 #include "gossip/node_parts.h"
 #include "gossip/settings.h"
 #include "gossip/state/store.h"
+#include "gossip/sync/exchange.h"
 #include "gossip/sync/exchanges.h"
+#include "gossip/sync/stream_sync.h"
 #include "gossip/types.h"
 #include "lan.h"
 #include "run.h"
@@ -439,14 +442,41 @@ START_TEST(a_key_that_expires_meanwhile_leaves_its_tombstone)
 }
 END_TEST
 
+/* Only a flood of other writes makes the puller check all of its keys. */
 START_TEST(a_deleted_value_that_comes_from_elsewhere_meanwhile_is_removed)
 {
+	bool is_flooded = _i != 0;
+	const struct exchange *exchange;
 	struct record_view view = set_key(PEER, 0);
 
 	delete_key(PEER, 0);
 	begin_unanswered();
 	apply(PULLER, &view);
-	carry(4096);
+	for (size_t i = 0; i < (is_flooded ? 40000 : 100); i++)
+		set_key(PULLER, 1);
+	exchange = table_find(&lan.nodes[PULLER]->exchanges.by_stream, streams[PULLER]);
+	while (!exchange->stream_sync->ready_said)
+		carry(16);
+	ck_assert(exchange->stream_sync->tombstones.checks_all == is_flooded);
+	finish();
+	ck_assert(!has_key(PULLER, 0));
+}
+END_TEST
+
+/* An older peer gets a list, which omits it. */
+START_TEST(a_deleted_value_that_is_about_to_expire_is_removed)
+{
+	struct record_view view = sample_shared(PEER, ++last_stamp, name_of(0), "v");
+
+	wants_tombstones = true;
+	if (_i != 0)
+		members_find(&lan.nodes[PULLER]->members, sample_short_id(PEER))
+			->features = WIRE_FEATURES_WHOLE - 1;
+	view.life_ms = LONG_MS;
+	view.left_ms = 3 * SECOND_MS;
+	apply(PULLER, &view);
+	delete_key(PEER, 0);
+	begin();
 	finish();
 	ck_assert(!has_key(PULLER, 0));
 }
@@ -586,8 +616,10 @@ main(void)
 	tcase_add_test(tests, a_later_tombstone_of_the_same_key_arrives);
 	tcase_add_test(tests, a_tombstone_that_is_raised_meanwhile_arrives);
 	tcase_add_test(tests, a_key_that_expires_meanwhile_leaves_its_tombstone);
-	tcase_add_test(
-		tests, a_deleted_value_that_comes_from_elsewhere_meanwhile_is_removed);
+	tcase_add_loop_test(tests,
+		a_deleted_value_that_comes_from_elsewhere_meanwhile_is_removed, 0, 2);
+	tcase_add_loop_test(
+		tests, a_deleted_value_that_is_about_to_expire_is_removed, 0, 2);
 	tcase_add_test(tests, a_tombstone_that_both_have_is_applied_too);
 	tcase_add_test(tests, a_downgraded_peer_has_to_send_all_tombstones);
 	tcase_add_test(tests, callers_share_a_pull_that_began_late_enough);
