@@ -255,8 +255,8 @@ self_dismiss(struct self *self)
 }
 
 /* A member that is leaving too may not pass the news on, so it does not count. */
-static bool
-is_confirmed(struct self *self)
+static void
+drop_gone_confirmers(struct self *self)
 {
 	for (size_t i = self->confirmer_count; i-- > 0;) {
 		const struct member *member =
@@ -265,6 +265,11 @@ is_confirmed(struct self *self)
 		if (member == NULL || !member_is_live(member))
 			self->confirmers[i] = self->confirmers[--self->confirmer_count];
 	}
+}
+
+static bool
+is_confirmed(const struct self *self)
+{
 	return self->confirmer_count == LEAVE_CONFIRMATION_COUNT_MAX ||
 	       self->confirmer_count == members_other_live_count(self->members);
 }
@@ -312,6 +317,7 @@ self_on_confirmed(struct self *self, uint64_t member)
 		return;
 	assert(self->confirmer_count < LEAVE_CONFIRMATION_COUNT_MAX);
 	self->confirmers[self->confirmer_count++] = member;
+	drop_gone_confirmers(self);
 	if (is_confirmed(self))
 		end_leaving(self);
 }
@@ -418,6 +424,7 @@ self_tick(struct self *self, struct now now)
 	if (now.mono_us < self->tell_at_us)
 		return;
 	assert(self->is_leaving);
+	drop_gone_confirmers(self);
 	if (now.mono_us >= self->leave_end_us || is_confirmed(self))
 		end_leaving(self);
 	else
