@@ -567,8 +567,11 @@ control_expects_requests(struct control *control)
 		return true;
 	LIST_FOREACH(connection, &control->connections, entry)
 	{
-		if (!connection->has_asked ||
-			(buffer_len(&connection->input) > 0 && !connection->call.waits))
+		bool is_pending = connection->call.waits
+					  ? connection->place.queue != NULL
+					  : buffer_len(&connection->input) > 0;
+
+		if (!connection->has_asked || is_pending)
 			return true;
 	}
 	return false;

@@ -151,7 +151,7 @@ void control_hand_over(
 	struct control *control, bool keeps_sockets, int ret_listening[2]);
 
 /* Returns whether a client has asked since the last call, which may ask more, has
- * connected and not asked yet, or is sending a request. */
+ * connected and not asked yet, is sending a request, or is about to be answered. */
 bool control_expects_requests(struct control *control);
 
 /* To be called before the node leaves: clients are told of no more changes and lost

@@ -124,6 +124,21 @@ START_TEST(a_change_wakes_all_who_remain_subscribed)
 }
 END_TEST
 
+/* In a busy daemon, that turn can be many turns of the loop away. */
+START_TEST(a_reload_awaits_the_turn_of_a_request_that_was_woken)
+{
+	int fd = begin(WAIT("\"key\":\"a\""));
+
+	(void)control_expects_requests(world.control);
+	ck_assert(!control_expects_requests(world.control));
+	put("a");
+	ck_assert(control_expects_requests(world.control));
+	expect(fd, 1, "waited_ms");
+	ck_assert(!control_expects_requests(world.control));
+	close(fd);
+}
+END_TEST
+
 START_TEST(a_wait_for_a_fact_ends_when_the_member_without_it_dies)
 {
 	struct members *members = &world.node->members;
@@ -258,6 +273,7 @@ main(void)
 		COUNT(idle_requests));
 	tcase_add_loop_test(tcase, a_change_wakes_all_who_remain_subscribed, 0,
 		COUNT(concerned_requests));
+	tcase_add_test(tcase, a_reload_awaits_the_turn_of_a_request_that_was_woken);
 	tcase_add_test(tcase, a_wait_for_a_fact_ends_when_the_member_without_it_dies);
 	tcase_add_test(
 		tcase, a_watch_that_begins_in_the_turn_of_a_write_does_not_hide_it);
