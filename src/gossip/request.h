@@ -230,6 +230,10 @@ member_view_is_live(const struct member_view *view)
 bool node_next_member(
 	const struct node *node, size_t *cursor, struct member_view *ret_view);
 
+/* The same for the live members, at almost no cost for the others. */
+bool node_next_live_member(
+	const struct node *node, size_t *cursor, struct member_view *ret_view);
+
 /* False when there is no member with that id. */
 bool node_get_member(const struct node *node, const uint8_t id[NODE_ID_SIZE],
 	struct member_view *ret_view);

@@ -134,6 +134,16 @@ node_next_member(const struct node *node, size_t *cursor, struct member_view *re
 }
 
 bool
+node_next_live_member(
+	const struct node *node, size_t *cursor, struct member_view *ret_view)
+{
+	while (*cursor < node->members.count &&
+		!member_is_live(node->members.sorted[*cursor]))
+		(*cursor)++;
+	return node_next_member(node, cursor, ret_view);
+}
+
+bool
 node_get_member(const struct node *node, const uint8_t id[NODE_ID_SIZE],
 	struct member_view *ret_view)
 {

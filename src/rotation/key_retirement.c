@@ -343,10 +343,9 @@ note_returns(struct retirement *retirement)
 	struct member_view view;
 	size_t cursor = 0;
 
-	while (node_next_member(retirement->node, &cursor, &view))
-		if (!view.is_self && member_view_is_live(&view) &&
-			forgotten_hear(&retirement->history->forgotten, view.name,
-				view.heard_us, retirement->now))
+	while (node_next_live_member(retirement->node, &cursor, &view))
+		if (!view.is_self && forgotten_hear(&retirement->history->forgotten,
+					     view.name, view.heard_us, retirement->now))
 			key_outputs_log(retirement->outputs, KEY_OUTPUT_INFO,
 				"forgotten member %s has rejoined", view.name);
 }
@@ -425,7 +424,7 @@ send_notices(struct retirement *retirement, const struct key *oldest)
 
 	write_notice(retirement, &writer);
 	retirement->next_member = 0;
-	for (size_t i = 0; node_next_member(retirement->node, &cursor, &view); i++) {
+	while (node_next_live_member(retirement->node, &cursor, &view)) {
 		struct address to;
 		struct bytes packet;
 		uint64_t token;
@@ -436,7 +435,7 @@ send_notices(struct retirement *retirement, const struct key *oldest)
 		if (sealer_response_of(retirement->sealer, view.start) == token)
 			continue;
 		is_complete = false;
-		if (i < first || sent == NOTICE_COUNT_MAX)
+		if (cursor <= first || sent == NOTICE_COUNT_MAX)
 			continue;
 		packet = sealer_seal_notice(retirement->sealer, view.start, token,
 			writer_bytes(&writer), retirement->now.mono_us, &to);
@@ -444,7 +443,7 @@ send_notices(struct retirement *retirement, const struct key *oldest)
 			key_outputs_add(retirement->outputs, KEY_OUTPUT_PACKET, packet)
 				->to = to;
 		if (++sent == NOTICE_COUNT_MAX)
-			retirement->next_member = i + 1;
+			retirement->next_member = cursor;
 	}
 	return is_complete;
 }
@@ -464,6 +463,18 @@ find_successor(const struct node *node, size_t *ret_count)
 	return successor;
 }
 
+static bool
+is_any_unconfirmed(const struct retirement *retirement)
+{
+	struct member_view view;
+	size_t cursor = 0;
+
+	while (node_next_live_member(retirement->node, &cursor, &view))
+		if (key_of(retirement, &view) != keyring_best(retirement->keyring))
+			return true;
+	return false;
+}
+
 /* An old key stays until every member was heard with a better one. In a large cluster
  * the probes alone could take hours for that. Each node begins with its successor, or
  * all handshakes would queue at the same few members. */
@@ -476,7 +487,8 @@ ping_unconfirmed(struct retirement *retirement)
 	size_t first;
 	size_t count;
 
-	if (keyring_best(keyring) == keyring_at(keyring, keyring_count(keyring) - 1))
+	if (keyring_best(keyring) == keyring_at(keyring, keyring_count(keyring) - 1) ||
+		!is_any_unconfirmed(retirement))
 		return;
 	first = find_successor(retirement->node, &count);
 	for (size_t i = 0;
@@ -505,9 +517,9 @@ is_needed(
 	struct member_view view;
 	size_t cursor = 0;
 
-	while (node_next_member(retirement->node, &cursor, &view))
-		if ((counts_absent || member_view_is_live(&view)) &&
-			may_need(retirement, &view, key))
+	while (counts_absent ? node_next_member(retirement->node, &cursor, &view)
+			     : node_next_live_member(retirement->node, &cursor, &view))
+		if (may_need(retirement, &view, key))
 			return true;
 	return false;
 }

@@ -177,12 +177,10 @@ look_at_fact(struct call *call, char missing[FAILURE_TEXT_SIZE])
 		wanted_value(&call->args).data != NULL ? " with this value" : "";
 
 	while (call->args.fact.data != NULL &&
-		node_next_member(call_node(call), &cursor, &member)) {
+		node_next_live_member(call_node(call), &cursor, &member)) {
 		size_t len = strlen(names);
 		struct item item;
 
-		if (member.state != MEMBER_ALIVE && member.state != MEMBER_SUSPECT)
-			continue;
 		live_count++;
 		if (get_fact(call, member.name, &item) == ERR_OK &&
 			has_wanted_value(call, &item))
