@@ -12,6 +12,9 @@
 /* For so long after its return, a member may still send the deaths that it declared. */
 #define RETURNING_US (5 * SECOND_US)
 
+/* An instance falls silent within this time after it has announced its leave. */
+#define LINGERING_MS (5 * SECOND_MS)
+
 /* A process responds under a former ID too, but refutes nothing for it. So a death is
  * believed after so many challenges. */
 #define UNREFUTED_COUNT_MAX 16
@@ -69,15 +72,31 @@ is_credible(const struct probes *probes, const struct hearsay *hearsay,
 	       now_us < sender->credible_until_us;
 }
 
-/* An instance that has left can run again from a snapshot of its memory. Only a host
- * that was away meanwhile still has the old record. */
+static bool
+is_leave(const struct hearsay *hearsay)
+{
+	return !hearsay->view->deleted && hearsay->info->claim == CLAIM_LEFT;
+}
+
+/* An instance that has left can run again from a snapshot of its memory. */
+static bool
+is_outlived_leave(
+	const struct hearsay *hearsay, const struct member *subject, uint64_t now_us)
+{
+	uint64_t age_ms = hearsay->view->life_ms - hearsay->view->left_ms;
+
+	return is_leave(hearsay) && subject->heard_us != 0 &&
+	       age_ms > (now_us - subject->heard_us) / MS_US + LINGERING_MS;
+}
+
+/* This node need not have heard a restored instance. But only a host that was away
+ * meanwhile still has the old record. */
 static bool
 is_credible_leave(const struct hearsay *hearsay, const struct member *subject,
 	const struct member *sender, uint64_t now_us)
 {
-	return !hearsay->view->deleted && hearsay->info->claim == CLAIM_LEFT &&
-	       (hearsay->is_broadcast || sender == subject ||
-		       has_stayed_alive(sender, now_us));
+	return is_leave(hearsay) && (hearsay->is_broadcast || sender == subject ||
+					    has_stayed_alive(sender, now_us));
 }
 
 bool
@@ -88,10 +107,16 @@ hearsay_challenge(struct probes *probes, const struct hearsay *hearsay, uint64_t
 	const struct member *sender = members_find(probes->members, hearsay->sender);
 	enum probe_kind kind = PROBE_DOUBT;
 
-	if (!contradicts(probes, hearsay, subject) ||
-		is_credible_leave(hearsay, subject, sender, now_us))
+	if (!contradicts(probes, hearsay, subject))
 		return false;
-	if (!hearsay->view->deleted && has_stayed_alive(sender, now_us)) {
+
+	bool is_outlived =
+		sender != subject && is_outlived_leave(hearsay, subject, now_us);
+
+	if (!is_outlived && is_credible_leave(hearsay, subject, sender, now_us))
+		return false;
+	if (!is_outlived && !hearsay->view->deleted &&
+		has_stayed_alive(sender, now_us)) {
 		if (hearsay->is_broadcast &&
 			is_credible(probes, hearsay, subject, sender, now_us))
 			return false;

@@ -80,7 +80,7 @@ hear_at(struct word word, unsigned at)
 		info.zone = bytes_of_string(word.zone);
 	view = sample_member(stamp, word.about, &info, &space);
 	view.life_ms = life_of(word.claim);
-	view.left_ms = view.life_ms;
+	view.left_ms = view.life_ms - word.age_ms;
 	message.record.view = view;
 	if (word.is_read)
 		bench_tell(&bench, 6, &message);

@@ -32,6 +32,7 @@ struct word {
 	bool is_read;     /* in the state of member 6, rather than told as news */
 	const char *zone; /* NULL for that of sample.h */
 	uint8_t level;    /* feature level; 0 for that of sample.h */
+	uint64_t age_ms;  /* of a death or a leave */
 };
 
 /* A member record comes from member 6. */

@@ -68,7 +68,7 @@ START_TEST(a_sender_is_doubted_for_five_seconds_after_its_return)
 }
 END_TEST
 
-START_TEST(a_leave_is_doubted_only_in_the_state_of_a_returning_sender)
+START_TEST(a_recent_leave_is_doubted_only_in_the_state_of_a_returning_sender)
 {
 	hear((struct word){.about = 4, .claim = CLAIM_LEFT, .is_read = true});
 	ck_assert_int_eq(state_of(4), MEMBER_LEFT);
@@ -81,6 +81,21 @@ START_TEST(a_leave_is_doubted_only_in_the_state_of_a_returning_sender)
 	ck_assert_int_eq(told(2).claim, CLAIM_LEFT);
 	pass_ms(510);
 	hear((struct word){.about = 2, .claim = CLAIM_LEFT, .is_read = true});
+	ck_assert_int_eq(state_of(2), MEMBER_LEFT);
+}
+END_TEST
+
+START_TEST(a_leave_is_doubted_if_the_instance_was_heard_long_after_it)
+{
+	struct word leave = {.about = 2, .claim = CLAIM_LEFT, .is_read = _i != 0};
+
+	bench_tell(&bench, 2, &(struct message){.type = MESSAGE_PRUNE});
+	leave.age_ms = 5100;
+	hear(leave);
+	ck_assert_int_eq(state_of(2), MEMBER_ALIVE);
+	ck_assert_int_eq(told(2).claim, CLAIM_LEFT);
+	leave.age_ms = 4900;
+	hear(leave);
 	ck_assert_int_eq(state_of(2), MEMBER_LEFT);
 }
 END_TEST
@@ -280,9 +295,11 @@ main(void)
 	tcase_add_test(tcase, a_death_from_anti_entropy_goes_only_to_its_subject);
 	tcase_add_test(tcase, a_doubtful_death_that_is_true_is_stored_in_the_end);
 	tcase_add_test(tcase, a_sender_is_doubted_for_five_seconds_after_its_return);
-	tcase_add_test(
-		tcase, a_leave_is_doubted_only_in_the_state_of_a_returning_sender);
+	tcase_add_test(tcase,
+		a_recent_leave_is_doubted_only_in_the_state_of_a_returning_sender);
 	tcase_add_test(tcase, a_node_that_is_not_synced_stores_every_death);
+	tcase_add_loop_test(tcase,
+		a_leave_is_doubted_if_the_instance_was_heard_long_after_it, 0, 2);
 	tcase_add_test(tcase, the_death_of_a_member_that_was_just_heard_is_checked);
 	tcase_add_test(tcase,
 		a_member_that_responds_but_never_refutes_is_not_defended_for_ever);
