@@ -19,10 +19,10 @@
  * not tell a lock that is held from a lack of quorum. */
 #define ATTEMPT_MS_MIN 1000
 
-/* The pauses between attempts. While the key exists, the watch reports its release.
- * Without it nothing does: its holder has died, and the lease has yet to expire. */
+/* The pause between attempts while the key is absent: its holder has died, and nothing
+ * reports the end of the lease. While it exists, the watch reports its release. One
+ * attempt for each lease then covers a node that has missed that. */
 #define PAUSE_ABSENT_MS 200
-#define PAUSE_PRESENT_MS 5000
 
 /* Slot n > 1 is the key with this mark and n. */
 #define SLOT_MARK "#"
@@ -176,9 +176,9 @@ try_slots(struct waiting *waiting)
 			waiting->lease->slot = i + 1;
 			break;
 		}
-		slot->due_ms = clock_boot_ms() + (slot->is_present && is_watched
-								 ? PAUSE_PRESENT_MS
-								 : PAUSE_ABSENT_MS);
+		slot->due_ms = clock_boot_ms() +
+			       (slot->is_present && is_watched ? lease_ms(waiting->lock)
+							       : PAUSE_ABSENT_MS);
 	}
 	return result;
 }
@@ -197,9 +197,10 @@ on_change(void *context, const struct rumor_change *change)
 				slot->due_ms = 0;
 		} else if (strcmp(change->key, json_string_value(slot->key)) == 0) {
 			slot->is_present = change->kind == RUMOR_SET;
-			slot->due_ms = slot->is_present
-					       ? clock_boot_ms() + PAUSE_PRESENT_MS
-					       : 0;
+			slot->due_ms =
+				slot->is_present
+					? clock_boot_ms() + lease_ms(waiting->lock)
+					: 0;
 		}
 	}
 }
