@@ -5,7 +5,7 @@ dist_monitoring_DATA = docs/monitoring/alerts.yml docs/monitoring/dashboard.json
 
 EXTRA_DIST += docs/operations.md docs/monitoring/alerts-test.yml docs/pictures/overview.svg \
 	docs/pictures/page-dark.webp docs/pictures/page-light.webp
-EXTRA_DIST += docs/consistency.md docs/gossip.md docs/pipelines.md
+EXTRA_DIST += docs/consistency.md docs/gossip.md docs/pipelines.md docs/worn-cluster.md
 EXTRA_DIST += docs/architecture.md docs/compatibility.md docs/protocol.md \
 	docs/performance.md docs/variants.md docs/variants.svg \
 	docs/reconciliation.md docs/reconciliation.svg \

@@ -145,7 +145,7 @@ fi
 %files
 %license LICENSE
 %doc NEWS README.md SECURITY.md docs/compatibility.md docs/consistency.md
-%doc docs/operations.md docs/performance.md docs/pipelines.md
+%doc docs/operations.md docs/performance.md docs/pipelines.md docs/worn-cluster.md
 %dir %{_sysconfdir}/rumord
 %dir %{_sysconfdir}/rumord/conf.d
 %dir %{_sysconfdir}/rumord/releases
