@@ -120,7 +120,7 @@ check_synced(struct view_check *check, const struct host *host, size_t peer)
 		uint64_t hidden_us = pair_of(check, peer, i)->hidden_us;
 
 		if (subject->life == 0 &&
-			hidden_us < check->hosts[host->index].changed_us &&
+			hidden_us < check->hosts[host->index].life_us &&
 			!run_log_check(check->log, RULE_DEAD_HIDDEN,
 				!shows_keys_of(host, subject->start)) &&
 			!run_log_excuse(check->log, EXEMPT_DEAD_REFUTED,
@@ -221,6 +221,8 @@ follow_host(struct view_check *check, const struct host *host)
 		(self == NULL || self->short_id == view->id))
 		return;
 	view->is_healthy = false;
+	if (view->life != host_life(host))
+		view->life_us = check->world->network.now_us;
 	view->life = host_life(host);
 	view->changed_us = check->world->network.now_us;
 	if (self != NULL) {

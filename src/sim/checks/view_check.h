@@ -31,7 +31,8 @@ struct view_host {
 	uint64_t life; /* see host_life() */
 	uint64_t id;   /* short ID and instance ID of the last life */
 	uint64_t start;
-	uint64_t changed_us; /* when it last started, stopped or changed its ID */
+	uint64_t life_us;    /* when it last started or stopped */
+	uint64_t changed_us; /* the same, or when it changed its ID */
 	uint64_t version;    /* of its members, when they were last checked */
 	bool is_healthy;
 	bool is_in_minority;   /* most running hosts cannot reach it */
