@@ -38,11 +38,16 @@ contradicts(const struct probes *probes, const struct hearsay *hearsay,
 }
 
 static bool
+has_just_returned(const struct member *sender, uint64_t now_us)
+{
+	return sender->returned_us != 0 && now_us - sender->returned_us < RETURNING_US;
+}
+
+static bool
 has_stayed_alive(const struct member *sender, uint64_t now_us)
 {
 	return sender != NULL && sender->state == MEMBER_ALIVE &&
-	       (sender->returned_us == 0 ||
-		       now_us - sender->returned_us >= RETURNING_US);
+	       !has_just_returned(sender, now_us);
 }
 
 /* A member that has crashed is silent for longer before anybody declares it dead. */
@@ -90,13 +95,18 @@ is_outlived_leave(
 }
 
 /* This node need not have heard a restored instance. But only a host that was away
- * meanwhile still has the old record. */
+ * meanwhile still has the old record. One that was paused even forwards it as news. */
 static bool
 is_credible_leave(const struct hearsay *hearsay, const struct member *subject,
 	const struct member *sender, uint64_t now_us)
 {
-	return is_leave(hearsay) && (hearsay->is_broadcast || sender == subject ||
-					    has_stayed_alive(sender, now_us));
+	bool was_away = sender != NULL && (sender->state == MEMBER_DEAD ||
+						  has_just_returned(sender, now_us));
+
+	return is_leave(hearsay) &&
+	       (sender == subject ||
+		       (hearsay->is_broadcast ? !was_away
+					      : has_stayed_alive(sender, now_us)));
 }
 
 bool

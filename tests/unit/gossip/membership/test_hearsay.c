@@ -68,14 +68,14 @@ START_TEST(a_sender_is_doubted_for_five_seconds_after_its_return)
 }
 END_TEST
 
-START_TEST(a_recent_leave_is_doubted_only_in_the_state_of_a_returning_sender)
+START_TEST(a_recent_leave_is_doubted_only_from_a_returning_sender)
 {
 	hear((struct word){.about = 4, .claim = CLAIM_LEFT, .is_read = true});
 	ck_assert_int_eq(state_of(4), MEMBER_LEFT);
 	bench_bury(&bench, 6, MEMBER_DEAD);
 	hear_alive(6);
 	hear((struct word){.about = 3, .claim = CLAIM_LEFT});
-	ck_assert_int_eq(state_of(3), MEMBER_LEFT);
+	ck_assert_int_eq(state_of(3), MEMBER_ALIVE);
 	hear((struct word){.about = 2, .claim = CLAIM_LEFT, .is_read = true});
 	ck_assert_int_eq(state_of(2), MEMBER_ALIVE);
 	ck_assert_int_eq(told(2).claim, CLAIM_LEFT);
@@ -295,8 +295,7 @@ main(void)
 	tcase_add_test(tcase, a_death_from_anti_entropy_goes_only_to_its_subject);
 	tcase_add_test(tcase, a_doubtful_death_that_is_true_is_stored_in_the_end);
 	tcase_add_test(tcase, a_sender_is_doubted_for_five_seconds_after_its_return);
-	tcase_add_test(tcase,
-		a_recent_leave_is_doubted_only_in_the_state_of_a_returning_sender);
+	tcase_add_test(tcase, a_recent_leave_is_doubted_only_from_a_returning_sender);
 	tcase_add_test(tcase, a_node_that_is_not_synced_stores_every_death);
 	tcase_add_loop_test(tcase,
 		a_leave_is_doubted_if_the_instance_was_heard_long_after_it, 0, 2);
