@@ -7,6 +7,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/bytes.h"
+
 struct unit {
 	const char *name;
 	uint64_t factor;
@@ -73,31 +75,65 @@ scan_digits(const char **text, uint64_t *digits, uint64_t *scale)
 	return ERR_OK;
 }
 
+/* Returns 0 for an unknown unit. */
+static uint64_t
+find_factor(enum units units, struct bytes name)
+{
+	const struct unit *unit = kinds[units].units;
+
+	while (unit->name != NULL && !bytes_equal(bytes_of_string(unit->name), name))
+		unit++;
+	return unit->factor;
+}
+
+/* Adds a number with its unit to `*sum`, and moves `*text` to its end. `*last_factor`
+ * is that of the part before, or 0. */
+static enum err
+scan_part(enum units units, const char **text, uint64_t *last_factor, uint64_t *sum)
+{
+	uint64_t number = 0;
+	uint64_t scale = 1;
+	enum err err = scan_digits(text, &number, &scale);
+
+	if (err != ERR_OK)
+		return err;
+
+	bool is_bare = **text == '\0' && *last_factor == 0;
+	const char *name =
+		*text + (**text == ' ' && kinds[units].units == duration_units);
+	size_t len = strcspn(name, " 0123456789");
+	uint64_t factor =
+		is_bare ? kinds[units].bare : find_factor(units, bytes_of(name, len));
+
+	/* "1m30m" is more likely a typing error than 31 minutes. */
+	if (factor == 0 || (*last_factor != 0 && factor >= *last_factor))
+		return ERR_INVALID;
+	if (__builtin_mul_overflow(number, factor, &number) ||
+		__builtin_add_overflow(*sum, number / scale, sum))
+		return ERR_TOO_LARGE;
+	*last_factor = factor;
+	*text = name + len;
+	return number % scale == 0 ? ERR_OK : ERR_INVALID;
+}
+
 /* Returns ERR_INVALID for any other text and for a fraction of the smallest unit, and
  * ERR_TOO_LARGE if the number exceeds 64 bits. */
 static enum err
 scan(enum units units, const char *text, uint64_t *ret_number)
 {
-	const struct unit *unit = kinds[units].units;
-	uint64_t number = 0;
-	uint64_t scale = 1;
-	enum err err = scan_digits(&text, &number, &scale);
+	uint64_t factor = 0;
+	uint64_t sum = 0;
+	enum err err = scan_part(units, &text, &factor, &sum);
 
-	if (err != ERR_OK)
-		return err;
-	while (unit->name != NULL && strcmp(unit->name, text) != 0)
-		unit++;
-
-	uint64_t factor = *text == '\0' ? kinds[units].bare : unit->factor;
-
-	if (factor == 0)
-		return ERR_INVALID;
-	if (__builtin_mul_overflow(number, factor, &number))
-		return ERR_TOO_LARGE;
-	if (number % scale != 0)
-		return ERR_INVALID;
-	*ret_number = number / scale;
-	return ERR_OK;
+	while (err == ERR_OK && *text != '\0') {
+		if (kinds[units].units != duration_units)
+			return ERR_INVALID;
+		text += *text == ' ';
+		err = scan_part(units, &text, &factor, &sum);
+	}
+	if (err == ERR_OK)
+		*ret_number = sum;
+	return err;
 }
 
 /* Reads a limit. It is written in the source, so a mistake in it is a bug. */

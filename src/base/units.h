@@ -15,7 +15,7 @@ enum units {
 	UNITS_COUNT,    /* no units: "12" */
 	UNITS_SIZE,     /* bytes: "1400", "64KiB" or "64K", and so on up to TiB */
 	UNITS_DURATION, /* microseconds: "20us", "500ms", "1s", "5m" or "5min", "1h",
-			   "9d" */
+			   "9d"; or a sum in descending units: "1h29m", "1 h 29 min" */
 	UNITS_SECONDS,  /* a duration, in seconds if it has no unit */
 	UNITS_MS,       /* a duration, in milliseconds if it has no unit */
 };

@@ -16,6 +16,9 @@ static const struct {
 	uint64_t number;
 } right[] = {
 	{UNITS_DURATION, "20us", 20},
+	{UNITS_DURATION, "1.2 ms", 1200},
+	{UNITS_DURATION, "1m0s", 60000 * MS_US},
+	{UNITS_MS, "1 min 2s3ms", 62003 * MS_US},
 	{UNITS_DURATION, "0ms", 0},
 	{UNITS_DURATION, "500ms", 500 * MS_US},
 	{UNITS_DURATION, "0001s", SECOND_US},
@@ -64,7 +67,14 @@ static const struct {
 	{{UNITS_DURATION, NULL, NULL}, "1.s", "`1.s` is not " DURATION},
 	{{UNITS_DURATION, NULL, NULL}, ".5s", "`.5s` is not " DURATION},
 	{{UNITS_DURATION, NULL, NULL}, "1.5.5s", "`1.5.5s` is not " DURATION},
-	{{UNITS_DURATION, NULL, NULL}, "1 s", "`1 s` is not " DURATION},
+	{{UNITS_SECONDS, NULL, NULL}, "1 ", "`1 ` is not " DURATION},
+	{{UNITS_SECONDS, NULL, NULL}, "1s ", "`1s ` is not " DURATION},
+	{{UNITS_SECONDS, NULL, NULL}, "1 1s", "`1 1s` is not " DURATION},
+	{{UNITS_SECONDS, NULL, NULL}, "1h30", "`1h30` is not " DURATION},
+	{{UNITS_SECONDS, NULL, NULL}, "1m30m", "`1m30m` is not " DURATION},
+	{{UNITS_SECONDS, NULL, NULL}, "1s1h", "`1s1h` is not " DURATION},
+	{{UNITS_SECONDS, NULL, NULL}, "1h-1m", "`1h-1m` is not " DURATION},
+	{{UNITS_SIZE, NULL, NULL}, "1M1K", "`1M1K` is not " SIZE},
 	{{UNITS_DURATION, NULL, NULL}, " 1s", "` 1s` is not " DURATION},
 	{{UNITS_DURATION, NULL, NULL}, "1S", "`1S` is not " DURATION},
 	{{UNITS_DURATION, NULL, NULL}, "1sec", "`1sec` is not " DURATION},
@@ -102,6 +112,23 @@ START_TEST(what_is_refused_is_told_why)
 }
 END_TEST
 
+START_TEST(every_printed_duration_is_read)
+{
+	for (uint64_t ms = 0; ms < UINT64_C(1) << 50; ms += ms / 7 + 1) {
+		const struct units_range range = {UNITS_DURATION, NULL, NULL};
+		char text[UNITS_TEXT_SIZE];
+		char again[UNITS_TEXT_SIZE];
+		uint64_t us;
+
+		ck_assert_int_eq(
+			units_parse(&range, units_round_duration(ms, text), &us, NULL),
+			ERR_OK);
+		ck_assert_uint_le(us, ms * MS_US);
+		ck_assert_str_eq(units_round_duration(us / MS_US, again), text);
+	}
+}
+END_TEST
+
 START_TEST(people_are_told_two_units_at_most)
 {
 	char text[UNITS_TEXT_SIZE];
@@ -129,6 +156,7 @@ main(void)
 		sizeof(right) / sizeof(right[0]));
 	tcase_add_loop_test(tcase, what_is_refused_is_told_why, 0,
 		sizeof(wrong) / sizeof(wrong[0]));
+	tcase_add_test(tcase, every_printed_duration_is_read);
 	tcase_add_test(tcase, people_are_told_two_units_at_most);
 	return run_suite(suite);
 }
