@@ -14,6 +14,7 @@
 #include "cli/args/escape.h"
 #include "cli/args/report.h"
 #include "os/file.h"
+#include "base/line_separator.h"
 
 #define STYLE_END "\033[0m"
 
@@ -171,7 +172,8 @@ static int
 write_piece(const char *text, size_t len, void *context)
 {
 	(void)context;
-	output_bytes(bytes_of(text, len));
+	for (struct bytes rest = bytes_of(text, len); rest.len > 0;)
+		output_bytes(line_separator_next(&rest));
 	return 0;
 }
 

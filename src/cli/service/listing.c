@@ -14,6 +14,7 @@
 #include "format/instance.h"
 #include "format/isolation.h"
 #include "format/registry.h"
+#include "base/line_separator.h"
 
 /* --- formats --- */
 
@@ -57,7 +58,8 @@ write_json(const json_t *instances, const char *domain, FILE *stream)
 {
 	(void)domain;
 	for (size_t i = 0; i < json_array_size(instances); i++) {
-		json_dumpf(json_array_get(instances, i), stream, JSON_COMPACT);
+		json_dump_callback(json_array_get(instances, i), line_separator_write,
+			stream, JSON_COMPACT);
 		fprintf(stream, "\n");
 	}
 }

@@ -9,6 +9,7 @@
 #include "base/base64.h"
 #include "base/now.h"
 #include "base/timestamp.h"
+#include "base/line_separator.h"
 
 size_t
 reply_len(const struct reply *reply)
@@ -107,13 +108,23 @@ put_escape(struct reply *reply, uint8_t byte)
 }
 
 static void
+put_on_one_line(struct reply *reply, struct bytes json)
+{
+	while (json.len > 0) {
+		struct bytes piece = line_separator_next(&json);
+
+		put(reply, piece.data, piece.len);
+	}
+}
+
+static void
 put_string(struct reply *reply, struct bytes text)
 {
 	put(reply, "\"", 1);
 	while (text.len > 0) {
 		size_t len = reply_plain_len(text);
 
-		put(reply, text.data, len);
+		put_on_one_line(reply, bytes_of(text.data, len));
 		if (len < text.len) {
 			put_escape(reply, text.data[len]);
 			len++;
@@ -317,7 +328,7 @@ reply_json(struct reply *reply, const char *name, json_t *value)
 	char *text = json_dumps(value, JSON_COMPACT | JSON_ENCODE_ANY);
 
 	put_name(reply, name);
-	put_text(reply, text);
+	put_on_one_line(reply, bytes_of_string(text));
 	free(text);
 	json_decref(value);
 }
