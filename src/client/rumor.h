@@ -276,8 +276,9 @@ struct rumor_watch {
 			unsigned block_ms; /* the wait for a sync; 0 = the timeout */
 			bool synced_only;  /* never list before the node has synced */
 			bool no_hold;      /* never withhold deletions */
+			bool exact;        /* each of `prefixes` is a whole key */
 			char unused[4 * sizeof(void *) - sizeof(unsigned) -
-				    2 * sizeof(bool)];
+				    3 * sizeof(bool)];
 		};
 	};
 };

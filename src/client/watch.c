@@ -19,6 +19,7 @@
 void
 watch_fini(struct watch *watch)
 {
+	json_decref(watch->exact_keys);
 	json_decref(watch->told);
 	json_decref(watch->news);
 	json_decref(watch->withheld);
@@ -123,6 +124,31 @@ version_of(const json_t *params)
 		json_object_get(member, "version"));
 }
 
+/* The daemon reports a key that begins with "@self/" by the name of its node. */
+static bool
+is_wanted(const struct watch *watch, const char *key)
+{
+	static const char self[] = "@self/";
+
+	if (watch->exact_keys == NULL)
+		return true;
+
+	size_t len = strlen(watch->node.name);
+	bool is_own = key[0] == '@' && strncmp(key + 1, watch->node.name, len) == 0 &&
+		      key[len + 1] == '/';
+
+	for (size_t i = 0; i < json_array_size(watch->exact_keys); i++) {
+		const char *wanted =
+			json_string_value(json_array_get(watch->exact_keys, i));
+
+		if (strcmp(wanted, key) == 0 ||
+			(is_own && strncmp(wanted, self, strlen(self)) == 0 &&
+				strcmp(wanted + strlen(self), key + len + 2) == 0))
+			return true;
+	}
+	return false;
+}
+
 bool
 watch_take(struct watch *watch, json_t *params)
 {
@@ -138,6 +164,8 @@ watch_take(struct watch *watch, json_t *params)
 	json_decref(version);
 	if (!is_valid)
 		return false;
+	if (!is_wanted(watch, name))
+		return true;
 	/* This is the id of a request that the program has not seen. */
 	json_object_del(params, "id");
 	json_object_del(watch->withheld, name);
@@ -278,6 +306,10 @@ make_params(struct rumor *rumor, const struct rumor_watch *watch, json_t **ret_p
 	if (watch->handler == NULL)
 		return fail(
 			rumor, RUMOR_INVALID, "invalid", "a watch requires a handler");
+	for (size_t i = 0; watch->exact && i < watch->prefix_count; i++)
+		if (watch->prefixes[i] != NULL && watch->prefixes[i][0] == '\0')
+			return fail(rumor, RUMOR_INVALID, "invalid",
+				"the key to watch is empty");
 	prefixes = watch->prefix_count > 0 ? json_array() : NULL;
 	for (size_t i = 0; i < watch->prefix_count; i++) {
 		json_t *prefix = json_pack_ex(&error, 0, "s", watch->prefixes[i]);
@@ -310,6 +342,9 @@ add_watch(struct rumor *rumor, const struct rumor_watch *watch, json_t *params)
 		.handler = watch->handler,
 		.context = watch->context,
 		.keys_only = watch->keys_only,
+		.exact_keys = watch->exact
+				      ? json_incref(json_object_get(params, "prefix"))
+				      : NULL,
 		.never_withholds = watch->no_hold,
 		.told = json_object(),
 		.news = json_object(),

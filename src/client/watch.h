@@ -20,6 +20,7 @@ struct watch {
 	rumor_change_handler handler;
 	void *context;
 	bool keys_only;
+	json_t *exact_keys; /* an array of the only keys to tell; NULL for all */
 	json_t *told; /* the version of each, or what else shows that it is the same */
 	json_t *news; /* where the daemon differs from `told`: what it said last, in the
 			 order in which the changes began; null if it said nothing */
