@@ -26,7 +26,11 @@ load_file(struct conf *conf, const char *path, bool must_exist)
 	if (err == ERR_OK)
 		compat_read(conf, path, text.data);
 	else if (err != ERR_NOT_FOUND || must_exist)
-		conf_tell(conf, LOG_ERR, "%s", text.error);
+		conf_tell(conf, LOG_ERR, "%s%s", text.error,
+			access(path, R_OK) != 0 && errno == EACCES
+				? "; let this user read it, or choose another file "
+				  "with --config"
+				: "");
 	text_fini(&text);
 }
 

@@ -44,6 +44,7 @@
 #include "os/pid1.h"
 #include "os/service.h"
 #include "seal/sealer.h"
+#include "daemon/process/daemon_user.h"
 
 /* Who has connected before a reload can send a request and is answered, but not for
  * ever. Who connects later waits for the program that comes. */
@@ -514,6 +515,18 @@ loop(struct daemon *daemon)
 		 !event_base_got_exit(base) && !event_base_got_break(base));
 }
 
+static void
+advise_ordinary_user(const struct conf *conf)
+{
+	if (getenv("NOTIFY_SOCKET") == NULL &&
+		(daemon_user_lacks_access(conf->storage.path) ||
+			daemon_user_lacks_access(conf->control.path)))
+		log_message(LOG_ERR,
+			"this user may not write these paths; start the "
+			"service with `sudo systemctl start rumord`, or a "
+			"private daemon with `" OPTIONS_PRIVATE_DAEMON "`");
+}
+
 static enum daemon_exit
 run(struct conf *conf, struct handover *handover, char *argv[])
 {
@@ -535,6 +548,8 @@ run(struct conf *conf, struct handover *handover, char *argv[])
 	if (err == ERR_OK) {
 		handover_end(handover);
 		loop(&daemon);
+	} else {
+		advise_ordinary_user(conf);
 	}
 	complete = stop(&daemon);
 	/* The program that runs next may be a version that cannot do this. */

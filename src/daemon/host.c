@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <string.h>
 #include <syslog.h>
+#include <unistd.h>
 
 #include "base/bytes.h"
 #include "base/endpoint.h"
@@ -127,6 +128,30 @@ host_reload_report(void *context)
 	return &daemon->reload.report;
 }
 
+/* A container runtime creates a directory if the source of a mount is missing. */
+static void
+remove_empty_directory(const char *path)
+{
+	if (path[0] != '\0' && path[strlen(path) - 1] != '/' && rmdir(path) == 0)
+		log_message(LOG_WARNING,
+			"replacing the empty directory %s by the socket; a container "
+			"must mount the directory that contains the socket, not the "
+			"socket",
+			path);
+}
+
+static const char *
+explain_socket_error(int error)
+{
+	if (error == EEXIST)
+		return "a file or directory is in the way; move it, or choose another "
+		       "path for the socket";
+	if (error == ENOENT)
+		return "its directory does not exist; create it, or choose another "
+		       "path for the socket";
+	return strerror(error);
+}
+
 enum err
 host_start(struct daemon *daemon, void (*leave)(void *daemon),
 	void (*reload)(void *daemon))
@@ -161,11 +186,14 @@ host_start(struct daemon *daemon, void (*leave)(void *daemon),
 	enum err err;
 
 	descriptors_provide(daemon->conf);
+	remove_empty_directory(daemon->conf->control.path);
+	remove_empty_directory(daemon->conf->control.read_only_path);
 	err = control_new(daemon->base, &daemon->conf->control, &host,
 		&daemon->driver.control, &path);
 	if (err == ERR_DUPLICATE)
 		log_message(LOG_ERR, "another rumord is listening on %s", path);
 	else if (err != ERR_OK)
-		log_message(LOG_ERR, "cannot listen on %s: %s", path, strerror(errno));
+		log_message(LOG_ERR, "cannot listen on %s: %s", path,
+			explain_socket_error(errno));
 	return err;
 }

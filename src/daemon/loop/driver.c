@@ -458,7 +458,10 @@ driver_open(struct driver *driver, struct event_base *base, const struct conf *c
 	driver->started_ms = driver_update_time(driver).wall_ms;
 	driver->timer = evtimer_new(base, on_timer, driver);
 	if (open_sockets(driver, conf) != ERR_OK) {
-		log_message(LOG_ERR, "cannot listen on %s: %s", text, strerror(errno));
+		log_message(LOG_ERR, "cannot listen on %s: %s%s", text, strerror(errno),
+			errno == EADDRINUSE || errno == EACCES
+				? "; choose another port with --bind or node.bind"
+				: "");
 		return ERR_IO;
 	}
 	if (!udp_is_attached(driver->udp)) {

@@ -8,6 +8,10 @@
 #include <sys/prctl.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include <errno.h>
+#include <string.h>
+
+#include "base/mem.h"
 
 /* No setting names the user of the daemon, but it must be able to write the state
  * directory. Without that evidence the key file's owner is presumed, and the result is
@@ -85,4 +89,20 @@ daemon_user_leave(const struct daemon_user *user)
 {
 	if (user->has_switched)
 		restore_root(&user->root, user->was_dumpable);
+}
+
+bool
+daemon_user_lacks_access(const char *path)
+{
+	char *nearest = mem_copy_string(path);
+	char *slash;
+
+	while (access(nearest, F_OK) != 0 && errno == ENOENT &&
+		(slash = strrchr(nearest, '/')) != NULL)
+		slash[slash == nearest] = '\0';
+
+	bool is_denied = access(nearest, W_OK) != 0 && errno == EACCES;
+
+	free(nearest);
+	return is_denied;
 }

@@ -29,3 +29,6 @@ struct daemon_user {
 void daemon_user_enter(
 	struct daemon_user *user, const char *state_dir, const char *key_path);
 void daemon_user_leave(const struct daemon_user *user);
+
+/* Whether this process lacks the permission to write or to create the path. */
+bool daemon_user_lacks_access(const char *path);

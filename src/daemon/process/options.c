@@ -55,6 +55,8 @@ print_help(void)
 	printf("Usage: rumord [OPTION]...\n"
 	       "A gossip daemon that replicates keys and membership in a cluster.\n\n");
 	option_print_table(table, 28);
+	printf("\nA private daemon, without root:\n  " OPTIONS_PRIVATE_DAEMON
+	       "\n  export RUMOR_SOCKET=~/rumord/sock\n");
 	printf("\nOptions override the configuration files. See rumord(8), "
 	       "rumord.conf(5), "
 	       "rumor(1).\n");
@@ -104,7 +106,10 @@ scan(int argc, char *argv[], struct wish *ret_wish)
 		}
 	}
 	if (parser.error[0] != '\0') {
-		fprintf(stderr, "rumord: %s\nTry 'rumord --help'.\n", parser.error);
+		fprintf(stderr, "rumord: %s%s\nTry 'rumord --help'.\n", parser.error,
+			parser.operand != NULL
+				? "; commands belong to the client, rumor"
+				: "");
 		return OPTIONS_BAD;
 	}
 	if (salvages && result != OPTIONS_RUN) {

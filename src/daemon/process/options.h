@@ -26,3 +26,7 @@ enum options_result {
 /* Reads the command line and the files it names into `conf`, which is checked unless
  * the result is one of the last two. */
 enum options_result options_read(int argc, char *argv[], struct conf *conf);
+
+/* Needs no root, and does not disturb the system's daemon. */
+#define OPTIONS_PRIVATE_DAEMON \
+	"rumord -c /dev/null -b 127.0.0.1:7200 -d ~/rumord -S ~/rumord/sock"
