@@ -3,6 +3,7 @@
 examplesdir = $(docdir)/examples
 dist_examples_SCRIPTS = examples/all-hosts.sh examples/check-rumor.sh \
 	examples/feature-flag.sh examples/follow.py examples/follow.sh \
+	examples/live-config.mjs examples/live_config.py \
 	examples/lock.py examples/nginx-upstream.sh \
 	examples/nightly-backup.sh examples/primary.sh \
 	examples/prometheus-targets.sh examples/rolling-restart.sh

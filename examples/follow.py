@@ -83,7 +83,10 @@ transient = ()  # the first connection must succeed
 while True:
     try:
         with socket.socket(socket.AF_UNIX) as connection:
-            connection.connect(path)
+            try:
+                connection.connect(path)
+            except PermissionError:  # this user is not in the group rumord
+                connection.connect(os.path.join(os.path.dirname(path), "ro.sock"))
             transient = (ConnectionError, FileNotFoundError)
             follow(connection, sys.argv[1])
     except transient:

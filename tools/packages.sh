@@ -12,7 +12,7 @@ FULL_TEST_PACKAGES=(
 	abigail-tools acl bind9-dnsutils build-essential ca-certificates chromium
 	chromium-driver clang clang-format clang-tidy debhelper debootstrap dnsmasq-base
 	e2fsprogs fish flake8 gdb git iproute2 libclang-rt-dev libconfuse-dev lintian
-	mandoc musl-tools nftables openssl rpm rpmlint shellcheck spin strace systemd
+	mandoc musl-tools mypy nftables openssl rpm rpmlint shellcheck spin strace systemd
 	systemd-container vde-switch vde-wirefilter xz-utils zsh
 )
 

@@ -3,7 +3,7 @@
 
 # The linters take minutes, so ./run-tests --full runs them beside the tests that mostly wait.
 LINT_TESTS = tests/tidy/clang-tidy.test tests/tidy/eslint.test tests/tidy/flake8.test \
-	tests/tidy/go.test tests/tidy/scripts.test
+	tests/tidy/go.test tests/tidy/mypy.test tests/tidy/scripts.test
 
 # These need further packages, or namespaces.
 TOOL_TESTS = tests/tidy/bench.test tests/tidy/format.test tests/tidy/history.test \

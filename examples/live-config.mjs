@@ -1,0 +1,143 @@
+#!/usr/bin/env node
+// SPDX-License-Identifier: MIT
+// A live Map of the keys with a prefix. Copy this file into an application:
+//
+//     const config = new LiveConfig('app/');
+//     await config.ready;
+//     const port = Number(config.get('app/port') ?? 8080);
+//
+// A value is a string, or a Buffer if it is binary. The last values stay while the daemon is away
+// or has lost its state. close() lets the process exit.
+//
+// As a program, `live-config.mjs PREFIX` prints the map after each change.
+import {once} from 'node:events';
+import {createConnection} from 'node:net';
+import {basename, dirname, join} from 'node:path';
+import {setTimeout as sleep} from 'node:timers/promises';
+import {isDeepStrictEqual} from 'node:util';
+
+export class LiveConfig extends Map {
+	#path = process.env.RUMOR_SOCKET || '/run/rumord/control.sock';
+	#sources = new Map(); // the ID of the daemon state that last had each key
+	#isClosed = false;
+	#problem = '';
+	#socket;
+	#onChange;
+	#onLoad; // null once the keys have been loaded
+
+	// Calls onChange(config), first when the keys have been loaded; `ready` resolves then too.
+	constructor(prefix, onChange = () => {}) {
+		super();
+		this.#onChange = onChange;
+		this.ready = new Promise(resolve => { this.#onLoad = resolve; });
+		this.#run(prefix);
+	}
+
+	close() {
+		this.#isClosed = true;
+		this.#socket.destroy();
+	}
+
+	async #run(prefix) {
+		while (!this.#isClosed) {
+			try {
+				await this.#connect(this.#path).catch(error => {
+					if (error.code !== 'EACCES' || this.#isClosed) throw error;
+					// This user is not in the group rumord.
+					return this.#connect(join(dirname(this.#path), 'ro.sock'));
+				});
+				await this.#follow(prefix);
+			} catch (error) {
+				if (this.#isClosed) return;
+				if (error.message !== this.#problem)
+					console.warn(`cannot watch ${prefix}: ${error.message}; retrying`);
+				this.#problem = error.message;
+			}
+			await sleep(500);
+		}
+	}
+
+	#connect(path) {
+		this.#socket = createConnection({path}).setEncoding('utf8');
+		return once(this.#socket, 'connect');
+	}
+
+	#send(method, params = {}) {
+		this.#socket.write(JSON.stringify({jsonrpc: '2.0', id: method, method, params}) + '\n');
+	}
+
+	// Returns when it is time to reconnect.
+	async #follow(prefix) {
+		let status;
+		let listed = new Map(); // null after the first listing
+		// Until the node has synced, it may lack keys.
+		this.#send('cluster.wait', {synced: true, timeout_ms: 10000});
+		for await (const {id, method, params, result, error} of receive(this.#socket)) {
+			if (error) throw new Error(error.message);
+			if (id === 'cluster.wait') {
+				this.#send('cluster.status');
+			} else if (id === 'cluster.status') {
+				status = result;
+				this.#send('kv.watch', {prefix});
+			} else if (method === 'kv.changed') {
+				if (listed) listed.set(params.key, params);
+				else this.#apply([params], status);
+			} else if (id === 'kv.watch') {
+				// A key that was not listed is gone, unless the node has lost its state.
+				const unlisted = [...this.keys()].filter(key => !listed.has(key));
+				const gone = unlisted.filter(key =>
+					status.synced_from_peer || this.#sources.get(key) === status.node.state_id);
+				this.#apply([...listed.values(), ...gone.map(key => ({key, gone: true}))], status);
+				this.#problem = '';
+				listed = null;
+				// Ask again, until the node has synced from a peer.
+				if (gone.length < unlisted.length) return;
+			}
+		}
+	}
+
+	#apply(changes, status) {
+		let hasChanged = this.#onLoad !== null;
+		for (const {key, gone, value, value_b64} of changes) {
+			const old = this.get(key);
+			if (gone) {
+				this.delete(key);
+				this.#sources.delete(key);
+			} else {
+				this.set(key, value ?? Buffer.from(value_b64, 'base64'));
+				this.#sources.set(key, status.node.state_id);
+			}
+			hasChanged ||= !isDeepStrictEqual(old, this.get(key));
+		}
+		this.#onLoad?.();
+		this.#onLoad = null;
+		if (hasChanged) Promise.resolve(this).then(this.#onChange).catch(console.error);
+	}
+}
+
+// Drops an unfinished line, which a daemon leaves if it is killed. Closes the socket at the end.
+async function* receive(socket) {
+	let unfinished = '';
+	for await (const chunk of socket) {
+		const lines = chunk.split('\n');
+		lines[0] = unfinished + lines[0];
+		unfinished = lines.pop();
+		for (const line of lines) yield JSON.parse(line);
+	}
+}
+
+function show(config) {
+	const entries = [...config].map(([key, it]) => [key, Buffer.isBuffer(it) ? [...it] : it]);
+	// Text from other hosts may contain terminal escape sequences.
+	console.log(JSON.stringify(Object.fromEntries(entries)).replace(/[^ -~]/g,
+		unit => '\\u' + unit.charCodeAt(0).toString(16).padStart(4, '0')));
+}
+
+if (basename(process.argv[1] ?? '') === 'live-config.mjs') {
+	if (process.argv.length !== 3) {
+		console.error('usage: live-config.mjs PREFIX');
+		process.exit(1);
+	}
+	process.stdout.on('error', () => process.exit());
+	new LiveConfig(process.argv[2], show);
+}
