@@ -15,6 +15,7 @@ libcli_la_SOURCES = \
 	%D%/apply/programs.c %D%/apply/programs.h \
 	%D%/apply/state_directory.c %D%/apply/state_directory.h \
 	%D%/apply/transaction.c %D%/apply/transaction.h \
+	%D%/args/advice.c %D%/args/advice.h \
 	%D%/args/command.c %D%/args/command.h \
 	%D%/args/compat.c %D%/args/compat.h \
 	%D%/args/escape.c %D%/args/escape.h \
@@ -76,6 +77,7 @@ libcli_la_SOURCES = \
 	%D%/io/input.c %D%/io/input.h \
 	%D%/io/output.c %D%/io/output.h \
 	%D%/io/state_file.c %D%/io/state_file.h \
+	%D%/load/document.c %D%/load/document.h \
 	%D%/load/dump.h \
 	%D%/load/env_dialects.c %D%/load/env_dialects.h \
 	%D%/load/load_batch.c %D%/load/load_batch.h \
@@ -122,7 +124,9 @@ libcli_la_SOURCES = \
 	%D%/run/events.c %D%/run/events.h \
 	%D%/run/guard.c %D%/run/guard.h \
 	%D%/run/health.c %D%/run/health.h \
+	%D%/run/hint.c %D%/run/hint.h \
 	%D%/run/loop.c %D%/run/loop.h \
+	%D%/run/prefix.c %D%/run/prefix.h \
 	%D%/run/signals.c %D%/run/signals.h \
 	%D%/run/supervisor.c %D%/run/supervisor.h \
 	%D%/service/listing.c %D%/service/listing.h \

@@ -16,6 +16,7 @@ SHORT_SYSTEM_TESTS = \
 	tests/system/audit.test \
 	tests/system/commands.test \
 	tests/system/concurrent-writes.test \
+	tests/system/config-export.test \
 	tests/system/consul.test \
 	tests/system/consul-limits.test \
 	tests/system/control.test \
@@ -40,6 +41,7 @@ SHORT_SYSTEM_TESTS = \
 	tests/system/library.test \
 	tests/system/lifetimes.test \
 	tests/system/load-validation.test \
+	tests/system/mistakes.test \
 	tests/system/old-state.test \
 	tests/system/pasted.test \
 	tests/system/power-loss.test \
@@ -108,6 +110,7 @@ LONG_SYSTEM_TESTS = \
 	tests/system/key_secret.test \
 	tests/system/keys.test \
 	tests/system/large-values.test \
+	tests/system/live-config.test \
 	tests/system/load-formats.test \
 	tests/system/lock.test \
 	tests/system/loss.test \
@@ -236,7 +239,7 @@ PRELOADED = tests/system/broken.so tests/system/fatal.so tests/system/skew.so
 $(PRELOADED): tests/system/%.so: tests/system/%.c
 	$(AM_V_CC)$(MKDIR_P) tests/system && $(CC) -std=c17 -D_GNU_SOURCE -O2 -fPIC \
 		-shared -o $@ $<
-EXTRA_DIST += tests/system/history.sh tests/system/jobs.sh tests/system/keys.sh \
+EXTRA_DIST += tests/system/history.sh tests/system/jobs.sh tests/system/keys.sh tests/system/messages.sh \
 	tests/system/viewer.c
 EXTRA_DIST += tests/system/broken.c tests/system/skew.c tests/system/state-0.1.tar.gz \
 	tests/system/fatal.c tests/system/state-lmdb.tar.gz

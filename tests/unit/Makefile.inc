@@ -106,7 +106,7 @@ UNIT_TESTS = \
 	%D%/cli/test_cli_flush_order \
 	%D%/cli/test_cli_sealed %D%/cli/test_cli_watch %D%/cli/test_escape \
 	%D%/cli/test_event_queue %D%/cli/test_applier %D%/cli/test_listing \
-	%D%/cli/test_load_parser %D%/cli/test_release %D%/cli/test_words \
+	%D%/cli/test_document %D%/cli/test_load_parser %D%/cli/test_release %D%/cli/test_words \
 	%D%/consul/test_consul_access \
 	%D%/consul/test_consul_catalog %D%/consul/test_consul_mirror \
 	%D%/consul/test_consul_request \
@@ -233,6 +233,7 @@ UNIT_WEB = %D%/libsupport.a $(rumor_web_LDADD) $(CHECK_LIBS)
 %C%_cli_test_applier_LDADD = $(UNIT_CLI)
 %C%_format_test_registry_LDADD = $(UNIT_CLI)
 %C%_cli_test_listing_LDADD = $(UNIT_CLI)
+%C%_cli_test_document_LDADD = $(UNIT_CLI)
 %C%_cli_test_load_parser_LDADD = $(UNIT_CLI)
 %C%_cli_test_release_LDADD = $(UNIT_CLI_PROGRAM)
 %C%_cli_test_words_LDADD = $(UNIT_CLI)

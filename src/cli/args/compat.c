@@ -98,7 +98,8 @@ compat_is_value(const struct invocation *invocation, const struct option_parser 
 	if (entry == NULL || !can_follow_value(invocation, parser, at + 1))
 		return false;
 	return strcmp(entry->name, "members") == 0 ||
-	       strcmp(entry->name, "if-changed") == 0;
+	       strcmp(entry->name, "if-changed") == 0 ||
+	       strcmp(entry->name, "non-empty") == 0;
 }
 
 /* --- numbers --- */
@@ -179,11 +180,11 @@ compat_warn_of_literal(const char *value)
 			"as 0.1 did, omit the value: rumor set KEY; to store the "
 			"literal without this warning: printf %%s %s | rumor set KEY",
 			value, value);
-	else if (strcmp(value, "--if-changed") == 0)
+	else if (strcmp(value, "--if-changed") == 0 ||
+		 strcmp(value, "--non-empty") == 0)
 		report(RUMOR_OK,
 			"warning: storing the literal \"%s\"; to use the option, put "
-			"it "
-			"before the key",
+			"it before the key; rumor revert restores the former value",
 			value);
 	else if (value[0] == '@' && is_file(value + 1))
 		report(RUMOR_OK,

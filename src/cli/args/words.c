@@ -11,6 +11,9 @@
 #include "cli/args/compat.h"
 #include "client/rumor.h"
 #include "os/option.h"
+#include "cli/args/advice.h"
+
+#define PROGRAM_ADVICE "put -- before the program"
 
 enum word {
 	WORD_OPERAND,
@@ -77,10 +80,27 @@ store_option(struct invocation *invocation, const struct option_parser *parser)
 	free(text);
 }
 
+static const char *
+advise_on_option(const struct invocation *invocation, const char *word)
+{
+	const struct command *command = invocation->command;
+
+	if (command == NULL)
+		return "put command options after the command name";
+
+	const struct syntax syntax = words_syntax(command->operands);
+	const char *advice = advice_find(command->name, word);
+
+	if (syntax.takes_program && invocation->operand_count > syntax.known)
+		return PROGRAM_ADVICE;
+	return advice != NULL ? advice : "put -- before a value that begins with -";
+}
+
 /* Stores the options of the next word. */
 static enum rumor_result
 read_word(struct invocation *invocation, struct option_parser *parser)
 {
+	const char *word = parser->words[parser->next];
 	enum err err;
 
 	while ((err = option_read(parser)) == ERR_OK) {
@@ -93,11 +113,8 @@ read_word(struct invocation *invocation, struct option_parser *parser)
 		invocation->unfinished = parser->entry;
 	if (err != ERR_NOT_FOUND)
 		return report_usage(invocation, "%s", parser->error);
-	return report_usage(invocation,
-		invocation->command == NULL
-			? "%s; put command options after the command name"
-			: "%s; put -- before a value that begins with -",
-		parser->error);
+	return report_usage(invocation, "%s; %s", parser->error,
+		advise_on_option(invocation, word));
 }
 
 /* Whether a word that begins with a hyphen consists of known options. */
@@ -216,7 +233,12 @@ words_select_subcommand(struct invocation *invocation, const char *word)
 			return RUMOR_OK;
 		}
 	}
-	return report_usage(invocation, "unknown subcommand %s", word);
+
+	const char *advice = advice_find(invocation->command->name, word);
+
+	return advice != NULL ? report_usage(invocation, "unknown subcommand %s; %s",
+					word, advice)
+			      : report_usage(invocation, "unknown subcommand %s", word);
 }
 
 char *const *
@@ -342,6 +364,23 @@ read_options(struct invocation *invocation)
 }
 
 static enum rumor_result
+refuse_operand(const struct invocation *invocation, struct syntax syntax)
+{
+	const char *operand = invocation->operands[syntax.known];
+	const char *advice = advice_find(invocation->command->name, operand);
+
+	/* Only with --ephemeral does `set` run a program. */
+	if (advice == NULL && invocation_given(invocation, "ephemeral") == NULL)
+		advice = advice_find(invocation->command->name, ADVICE_OPERAND);
+	if (advice == NULL && syntax.takes_program && invocation->command_line == NULL)
+		advice = PROGRAM_ADVICE;
+	return advice != NULL
+		       ? report_usage(invocation, "unexpected argument %s; %s", operand,
+				 advice)
+		       : report_usage(invocation, "unexpected argument %s", operand);
+}
+
+static enum rumor_result
 read_operands(struct invocation *invocation)
 {
 	const struct command *command = invocation->command;
@@ -350,15 +389,13 @@ read_operands(struct invocation *invocation)
 
 	if (invocation->operand_count < syntax.needed ||
 		(program == NULL && syntax.needs_program &&
-			(invocation->operand_count <= syntax.known || syntax.repeats)))
+			invocation->operand_count <= syntax.known))
 		return report_usage(invocation, "expected %s", command->operands);
-	if (invocation->operand_count > syntax.known && !syntax.repeats) {
-		return report_usage(invocation,
-			program == NULL && syntax.needs_program
-				? "unexpected argument %s; put -- before the program"
-				: "unexpected argument %s",
-			invocation->operands[syntax.known]);
-	}
+	if (invocation->operand_count > syntax.known && !syntax.repeats)
+		return refuse_operand(invocation, syntax);
+	if (program == NULL && syntax.needs_program)
+		return report_usage(
+			invocation, "expected %s; " PROGRAM_ADVICE, command->operands);
 	if (program != NULL && program[0] == NULL)
 		return report_usage(invocation, "expected a program after --");
 	return command->operand_param != NULL && invocation->operand_count > 0

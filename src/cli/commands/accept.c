@@ -180,7 +180,7 @@ read_invitation(struct invocation *invocation)
 
 	if (invocation->operand_count > 1 || !is_file_name(path))
 		return put_operands(invocation);
-	result = input_read_text(path, "invitation", &text);
+	result = input_read_text(path, "invitation from rumor invite", &text);
 	if (result == RUMOR_OK)
 		result = put_invitation(invocation, text.data, input_name(path));
 	text_fini(&text);

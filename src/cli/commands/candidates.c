@@ -12,13 +12,13 @@
 #include "cli/commands/table.h"
 #include "cli/io/output.h"
 #include "cli/load/load_parser.h"
-#include "cli/run/daemon.h"
 #include "cli/run/events.h"
 #include "cli/service/listing.h"
 #include "client/rumor.h"
 #include "format/field.h"
 #include "format/layout.h"
 #include "format/registry.h"
+#include "cli/run/prefix.h"
 
 /* Somebody waits at the prompt. */
 #define TIMEOUT_MS 500
@@ -26,11 +26,8 @@
 /* More would not help to choose. */
 #define COUNT_MAX 200
 
-/* Longer than any key that is shown, with the last character behind it. */
+/* Longer than any key that is shown. */
 #define KEY_SIZE 1024
-
-/* Above all other characters in the byte order of UTF-8. */
-#define LAST_CHARACTER "\U0010FFFF"
 
 void
 candidate_offer(const struct typed *typed, const char *word, const char *description)
@@ -49,55 +46,50 @@ candidate_offer(const struct typed *typed, const char *word, const char *descrip
 
 /* --- keys --- */
 
-/* Reads the first key above `after` that begins with `start`. */
+struct offer {
+	const struct typed *typed;
+	const char *root;
+	bool is_path;
+	char start[KEY_SIZE]; /* the root and what was typed */
+	int count;
+};
+
 static bool
-next_key(struct rumor *rumor, const char *start, const char *after, char key[KEY_SIZE])
+offer_child(void *context, const char *child)
 {
-	/* The daemon takes "@web1" for that node alone, without web10. */
-	bool is_node = start[0] == '@' && strchr(start, '/') == NULL;
-	json_t *page = NULL;
-	bool found = false;
+	struct offer *offer = context;
+	char key[KEY_SIZE];
 
-	if (daemon_try(rumor, "kv.list",
-		    json_pack("{ss ss si sb}", "prefix", is_node ? "@" : start, "after",
-			    is_node && after[0] == '\0' ? start : after, "limit", 1,
-			    "keys_only", 1),
-		    &page) == RUMOR_OK) {
-		const json_t *item = json_array_get(json_object_get(page, "items"), 0);
-		int len = snprintf(key, KEY_SIZE, "%s", field_text(item, "key"));
+	if (strncmp(child, offer->start, strlen(offer->start)) != 0)
+		return true;
+	snprintf(key, sizeof(key), "%s", child);
 
-		found = len > 0 && len < KEY_SIZE &&
-			strncmp(key, start, strlen(start)) == 0;
-	}
-	json_decref(page);
-	return found;
+	char *slash = strchr(key + strlen(offer->start), '/');
+
+	if (slash != NULL && !offer->is_path)
+		*slash = '\0';
+	if (strcmp(key, SERVICE_ROOT SERVICE_DISABLED) != 0)
+		candidate_offer(offer->typed, key + strlen(offer->root), NULL);
+	return ++offer->count < COUNT_MAX;
 }
 
-/* Keys are offered like files: up to the next slash. Those behind it are skipped, so
- * that it does not matter how many they are. `root` stands before each key but is not
- * typed. `is_path` tells that candidates keep their slash, as something follows it. */
+/* Keys are offered like files: up to the next slash. `root` stands before each key but
+ * is not typed. `is_path` tells that candidates keep their slash, as something follows
+ * it. */
 static void
 offer_keys(
 	struct rumor *rumor, const struct typed *typed, const char *root, bool is_path)
 {
-	char start[KEY_SIZE];
-	char after[KEY_SIZE + sizeof(LAST_CHARACTER)] = "";
-	char key[KEY_SIZE];
+	struct offer offer = {.typed = typed, .root = root, .is_path = is_path};
 
-	if (snprintf(start, sizeof(start), "%s%s", root, typed->text) >= KEY_SIZE)
+	if (snprintf(offer.start, KEY_SIZE, "%s%s", root, typed->text) >= KEY_SIZE)
 		return;
-	for (int i = 0; i < COUNT_MAX && next_key(rumor, start, after, key); i++) {
-		char *slash = strchr(key + strlen(start), '/');
 
-		snprintf(after, sizeof(after), "%s", key);
-		if (slash != NULL) {
-			snprintf(after + (slash + 1 - key), sizeof(LAST_CHARACTER),
-				LAST_CHARACTER);
-			slash[is_path] = '\0';
-		}
-		if (strcmp(key, SERVICE_ROOT SERVICE_DISABLED) != 0)
-			candidate_offer(typed, key + strlen(root), NULL);
-	}
+	/* The daemon takes "@web1" for that node alone, without web10. */
+	bool is_node = offer.start[0] == '@' && strchr(offer.start, '/') == NULL;
+
+	prefix_list_children(
+		rumor, is_node ? "@" : offer.start, false, offer_child, &offer);
 }
 
 /* Offers names of facts that this node has. */
@@ -254,6 +246,12 @@ candidates_write(const struct typed *typed, const char *placeholder, const char 
 	if (strcmp(placeholder, "FORMAT") == 0) {
 		for (enum load_format format = 0; format < FORMAT_UNKNOWN; format++)
 			candidate_offer(typed, load_format_name(format), NULL);
+		return;
+	}
+	if (strcmp(placeholder, "SYNTAX") == 0) {
+		candidate_offer(typed, load_format_name(FORMAT_DUMP), NULL);
+		candidate_offer(typed, load_format_name(FORMAT_ENV), NULL);
+		candidate_offer(typed, load_format_name(FORMAT_JSON), NULL);
 		return;
 	}
 	if (strcmp(placeholder, "TYPE") == 0) {

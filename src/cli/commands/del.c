@@ -9,10 +9,12 @@
 #include "cli/run/daemon.h"
 #include "format/field.h"
 #include "os/option.h"
+#include "cli/run/hint.h"
 
 /* The progress of a deletion. */
 struct deletion {
 	struct invocation *invocation;
+	struct overreach overreach; /* of the current prefix */
 	size_t count;
 	enum rumor_result result; /* the first failure, which ends the deletion */
 };
@@ -40,12 +42,6 @@ delete_key(struct deletion *deletion, const char *key)
 		deletion->result = report_failure(invocation, result, key);
 	}
 	return deletion->result == RUMOR_OK;
-}
-
-static bool
-delete_item(void *context, const json_t *item)
-{
-	return delete_key(context, field_text(item, "key"));
 }
 
 /* Prints a key that would be deleted. */
@@ -86,15 +82,28 @@ show_key(struct deletion *deletion, const char *key)
 }
 
 static bool
+delete_item(void *context, const json_t *item)
+{
+	struct deletion *deletion = context;
+
+	overreach_note(&deletion->overreach, field_text(item, "key"));
+	return invocation_has(deletion->invocation, "dry-run")
+		       ? show_item(deletion, item)
+		       : delete_key(deletion, field_text(item, "key"));
+}
+
+static bool
 delete_prefix(struct deletion *deletion, const char *prefix)
 {
+	deletion->overreach = (struct overreach){.prefix = prefix};
+
 	struct rumor *rumor = deletion->invocation->rumor;
 	enum rumor_result result = daemon_list(rumor,
-		json_pack("{sssb}", "prefix", prefix, "keys_only", true),
-		invocation_has(deletion->invocation, "dry-run") ? show_item
-								: delete_item,
+		json_pack("{sssb}", "prefix", prefix, "keys_only", true), delete_item,
 		deletion);
 
+	overreach_finish(
+		&deletion->overreach, !invocation_has(deletion->invocation, "dry-run"));
 	if (deletion->result == RUMOR_OK && result != RUMOR_OK)
 		deletion->result = report_failure(deletion->invocation, result, prefix);
 	if (deletion->result != RUMOR_OK && deletion->count > 0 &&
@@ -145,10 +154,9 @@ run(struct invocation *invocation)
 		if (!delete (&deletion, invocation->operands[i]))
 			return deletion.result;
 		if (deletion.count == count) {
-			result = report_nothing(invocation,
-				invocation_has(invocation, "prefix")
-					? "no key begins with %s"
-					: "no such key: %s",
+			result = hint_report_absent(invocation,
+				invocation_has(invocation, "prefix") ? HINT_PREFIX
+								     : HINT_KEY,
 				invocation->operands[i]);
 		}
 	}

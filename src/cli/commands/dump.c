@@ -3,6 +3,8 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <stdlib.h>
+#include <inttypes.h>
 
 #include "base/timestamp.h"
 #include "cli/args/command.h"
@@ -16,14 +18,26 @@
 #include "format/field.h"
 #include "os/clock.h"
 #include "os/option.h"
+#include "cli/load/document.h"
+#include "cli/run/hint.h"
+#include "cli/run/prefix.h"
+#include "base/bytes.h"
+
+#define REFUSAL_COUNT_MAX 20
 
 struct dump {
 	const char *path; /* NULL for standard output */
-	json_t *status;   /* of the node */
+	enum load_format format;
+	json_t *status; /* of the node */
 	bool is_initialized;
 	bool has_shared_key; /* one that is not a fact */
 	uint64_t count;
 	uint64_t total; /* 0 if unknown */
+
+	/* For FORMAT_JSON and FORMAT_ENV. */
+	struct document *document;
+	char *prefix;
+	uint64_t refused_count;
 };
 
 static enum rumor_result
@@ -42,18 +56,21 @@ read_status(struct invocation *invocation, struct dump *dump)
 	return result;
 }
 
-/* A file may be the only backup, so for that the node has to be initialized. */
+/* A file may be the only backup, so for that the node has to be initialized. So it
+ * has for the formats that cannot say that they are incomplete. */
 static enum rumor_result
 await_node(struct invocation *invocation, struct dump *dump)
 {
 	enum rumor_result result = read_status(invocation, dump);
 
-	if (result != RUMOR_OK || dump->is_initialized || dump->path == NULL)
+	if (result != RUMOR_OK || dump->is_initialized ||
+		(dump->path == NULL && dump->format == FORMAT_DUMP))
 		return result;
 	result = wait_for_sync(invocation);
 	if (result != RUMOR_OK) {
 		return report(result,
-			"%s was not written: this node is not initialized", dump->path);
+			"%s was not written: this node is not initialized",
+			dump->path != NULL ? dump->path : "the dump");
 	}
 	return read_status(invocation, dump);
 }
@@ -141,12 +158,8 @@ write_dump(struct invocation *invocation, struct dump *dump)
 {
 	const char *prefix =
 		invocation->operand_count > 0 ? invocation->operands[0] : "";
-	enum rumor_result result = RUMOR_OK;
+	enum rumor_result result = write_header(invocation, prefix, dump);
 
-	if (dump->path != NULL)
-		result = output_to_file(dump->path);
-	if (result == RUMOR_OK)
-		result = write_header(invocation, prefix, dump);
 	if (result != RUMOR_OK)
 		return result;
 	json_object_set_new(invocation->params, "all", json_true());
@@ -161,6 +174,9 @@ write_dump(struct invocation *invocation, struct dump *dump)
 			RUMOR_UNREACHABLE, "rumord lost its state during the dump");
 	output_json_new(
 		json_pack("{ss sI}", "dump", "end", "count", (json_int_t)dump->count));
+	if (dump->count == 0 && strchr(prefix, '/') != NULL &&
+		strchr(prefix, '.') == NULL)
+		return hint_report_absent(invocation, HINT_PREFIX, prefix);
 	if (dump->count == 0 && prefix[0] != '\0') {
 		return report(RUMOR_NEGATIVE,
 			"no key begins with %s (to write a file, use -o)", prefix);
@@ -174,14 +190,105 @@ write_dump(struct invocation *invocation, struct dump *dump)
 	return RUMOR_OK;
 }
 
+/* --- JSON and .env --- */
+
+static void
+refuse_key(struct dump *dump, const char *name, const char *reason)
+{
+	if (dump->refused_count++ < REFUSAL_COUNT_MAX)
+		report(RUMOR_REFUSED, "%s%s: %s", dump->prefix, name, reason);
+}
+
+static bool
+add_item(void *context, const json_t *item)
+{
+	struct dump *dump = context;
+	const char *key = field_text(item, "key");
+	const char *name = prefix_strip(dump->prefix, key);
+	const char *reason = "invalid response: missing or malformed value";
+	void *value = NULL;
+	size_t len;
+
+	if (field_is_true(item, "ephemeral"))
+		return true;
+	if (json_object_get(item, "expires") != NULL)
+		reason = "the key has a TTL, which would be lost";
+	else if (item_value(item, &value, &len))
+		reason = document_add(dump->document, name, bytes_of(value, len));
+	if (reason != NULL)
+		refuse_key(dump, name, reason);
+	free(value);
+	dump->count++;
+	dump->has_shared_key |= key[0] != '@';
+	return true;
+}
+
+static enum rumor_result
+write_document(struct invocation *invocation, struct dump *dump)
+{
+	enum rumor_result result = await_node(invocation, dump);
+	struct bytes text = {0};
+
+	if (result != RUMOR_OK)
+		return result;
+	result = daemon_list(invocation->rumor,
+		json_pack("{ss sb}", "prefix", dump->prefix, "all", true), add_item,
+		dump);
+	if (result != RUMOR_OK)
+		return report_failure(invocation, result, NULL);
+	if (rumor_is_incomplete(invocation->rumor))
+		return report(
+			RUMOR_UNREACHABLE, "rumord lost its state during the dump");
+	/* After state loss a node has only facts, which must not replace a file. */
+	if (dump->count == 0 || (dump->prefix[0] == '\0' && !dump->has_shared_key))
+		return hint_report_absent(invocation, HINT_PREFIX, dump->prefix);
+
+	const char *marker = document_finish(dump->document, &text);
+
+	if (marker != NULL)
+		refuse_key(dump, marker,
+			"at the top level, rumor load takes this name for a field of "
+			"another format");
+	if (dump->refused_count > 0)
+		return report(RUMOR_REFUSED,
+			"nothing was written: --format %s cannot hold %" PRIu64
+			" of the keys; choose another prefix, or omit --format",
+			load_format_name(dump->format), dump->refused_count);
+	output_bytes(text);
+	return RUMOR_OK;
+}
+
+/* --- the command --- */
+
 static enum rumor_result
 run(struct invocation *invocation)
 {
 	const char *path = invocation_option(invocation, "output");
+	const char *format = invocation_option(invocation, "format");
+	bool has_only_strings = invocation_has(invocation, "strings");
 	struct dump dump = {
-		.path = path != NULL && strcmp(path, "-") != 0 ? path : NULL};
-	enum rumor_result result = write_dump(invocation, &dump);
+		.path = path != NULL && strcmp(path, "-") != 0 ? path : NULL,
+		.format = format != NULL ? load_format_find(format) : FORMAT_DUMP,
+	};
 
+	if (dump.format != FORMAT_DUMP && dump.format != FORMAT_JSON &&
+		dump.format != FORMAT_ENV)
+		return report_usage(invocation, "--format must be json, env or dump");
+	if (has_only_strings && dump.format != FORMAT_JSON)
+		return report_usage(invocation, "--strings requires --format json");
+
+	enum rumor_result result =
+		dump.path != NULL ? output_to_file(dump.path) : RUMOR_OK;
+
+	if (result == RUMOR_OK && dump.format == FORMAT_DUMP) {
+		result = write_dump(invocation, &dump);
+	} else if (result == RUMOR_OK) {
+		dump.prefix = prefix_close(field_text(invocation->params, "prefix"));
+		dump.document = document_new(dump.format, has_only_strings);
+		result = write_document(invocation, &dump);
+	}
+	document_free(dump.document);
+	free(dump.prefix);
 	json_decref(dump.status);
 	return result;
 }
@@ -191,6 +298,11 @@ static const struct option_entry options[] = {
 		.letter = 'o',
 		.argument = "FILE",
 		.summary = "write to FILE, replacing it atomically"},
+	{.name = "format",
+		.argument = "SYNTAX",
+		.summary = "dump (default), json or env"},
+	{.name = "strings",
+		.summary = "with --format json, print every value as a string"},
 	{0},
 };
 
@@ -203,7 +315,10 @@ const struct command command_dump = {
 		"PREFIX, and a trailer with the key count. A dump without the trailer "
 		"is incomplete. Facts of nodes that are not alive are included; "
 		"ephemeral keys and locks are not. The exit status is 1 if no key "
-		"begins with PREFIX.",
+		"begins with PREFIX. With --format, it prints the keys below PREFIX, "
+		"without it, as a nested JSON object or as a file that sh can source. "
+		"If the format cannot hold a key, nothing is printed and the exit "
+		"status is 7.",
 	.options = options,
 	.run = run,
 };

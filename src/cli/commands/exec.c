@@ -19,6 +19,8 @@
 #include "cli/run/supervisor.h"
 #include "client/rumor.h"
 #include "os/option.h"
+#include "cli/run/hint.h"
+#include "cli/run/prefix.h"
 
 #define DEBOUNCE_MS 200
 
@@ -49,9 +51,7 @@ static void
 set_prefixes(struct runner *runner, const char *node)
 {
 	for (size_t i = 0; i < runner->rules.prefix_count; i++) {
-		const char *typed = runner->invocation->operands[i];
-		bool is_closed = strchr("/._-:", typed[strlen(typed) - 1]) != NULL;
-		char *prefix = mem_format("%s%s", typed, is_closed ? "" : "/");
+		char *prefix = prefix_close(runner->invocation->operands[i]);
 
 		free(runner->rules.prefixes[i]);
 		runner->rules.prefixes[i] = daemon_full_key(prefix, node);
@@ -240,9 +240,14 @@ await_keys(struct runner *runner)
 	};
 	enum rumor_result result = supervisor_watch(&runner->supervisor, watch);
 
-	return result == RUMOR_OK
-		       ? supervisor_await_listing(&runner->supervisor, until_ms, NULL)
-		       : result;
+	if (result == RUMOR_OK)
+		result = supervisor_await_listing(&runner->supervisor, until_ms, NULL);
+	if (result == RUMOR_OK &&
+		(watch.prefix_count > 1 || json_object_size(runner->keys) == 0))
+		for (size_t i = 0; i < watch.prefix_count; i++)
+			hint_warn_if_misspelled(
+				invocation, HINT_PREFIX, watch.prefixes[i]);
+	return result;
 }
 
 static enum rumor_result

@@ -17,6 +17,7 @@
 #include "format/field.h"
 #include "format/member_states.h"
 #include "os/option.h"
+#include "cli/run/hint.h"
 
 /* The last digits of a sum of fractions are not exact; 0.1 + 0.2 has to be 0.3. */
 #define DIGITS (LDBL_DIG - 1)
@@ -181,12 +182,20 @@ report_others(struct invocation *invocation, const struct facts *facts)
 static enum rumor_result
 finish(struct invocation *invocation, const struct facts *facts)
 {
+	const char *advice = "";
+
+	if (facts->name[0] == '@')
+		advice = "; omit the \"@NODE/\"";
+	else if (hint_has_empty_part(facts->name))
+		advice = "; check for an extra slash";
 	if (facts->result != RUMOR_OK)
 		return facts->result;
 	if (json_object_size(facts->nodes) == 0 && facts->aggregate != COUNT)
 		return report(RUMOR_NEGATIVE, "no live member has the fact %s%s",
-			facts->name,
-			facts->name[0] == '@' ? "; omit the \"@NODE/\"" : "");
+			facts->name, advice);
+	if (json_object_size(facts->nodes) == 0 && advice[0] != '\0')
+		report(RUMOR_OK, "warning: no live member has the fact %s%s",
+			facts->name, advice);
 	if (facts->aggregate != AGGREGATE_COUNT)
 		write_aggregate(facts);
 	if (!invocation_has(invocation, "quiet"))

@@ -12,6 +12,7 @@
 #include "cli/run/daemon.h"
 #include "client/rumor.h"
 #include "os/option.h"
+#include "cli/run/hint.h"
 
 /* Writes the exact bytes. On a terminal it adds a newline, so that the prompt of the
  * shell begins on a new line. */
@@ -60,16 +61,6 @@ show(struct invocation *invocation, const json_t *item)
 }
 
 static enum rumor_result
-report_absent(const char *key)
-{
-	if (key[strlen(key) - 1] != '/')
-		return report(RUMOR_NEGATIVE, "no such key: %s", key);
-	return report(RUMOR_NEGATIVE,
-		"no such key: %s; `rumor list %s` lists the keys with this prefix", key,
-		key);
-}
-
-static enum rumor_result
 get_version(struct invocation *invocation)
 {
 	json_t *item = NULL;
@@ -100,7 +91,9 @@ run(struct invocation *invocation)
 	if (result != RUMOR_NEGATIVE)
 		return result;
 	if (otherwise == NULL)
-		return report_absent(invocation->operands[0]);
+		return hint_report_absent(
+			invocation, HINT_KEY, invocation->operands[0]);
+	hint_warn_if_misspelled(invocation, HINT_KEY, invocation->operands[0]);
 
 	json_t *item = json_pack("{ss}", "key", invocation->operands[0]);
 

@@ -19,6 +19,9 @@
 #include "client/rumor.h"
 #include "format/field.h"
 #include "os/option.h"
+#include "cli/run/hint.h"
+#include "cli/run/prefix.h"
+#include "base/mem.h"
 
 struct listing {
 	bool has_json;
@@ -186,21 +189,12 @@ is_beginning(const json_t *gap)
 }
 
 static bool
-note_key(void *context, const json_t *item)
-{
-	(void)item;
-	*(bool *)context = true;
-	return false;
-}
-
-/* A failure, such as a denied prefix, counts as no. */
-static bool
 has_keys_below(struct rumor *rumor, const char *key)
 {
-	bool has_keys = false;
+	char *prefix = mem_format("%s/", key);
+	bool has_keys = prefix_has_keys(rumor, prefix);
 
-	daemon_list(rumor, json_pack("{ss+sb}", "prefix", key, "/", "keys_only", true),
-		note_key, &has_keys);
+	free(prefix);
 	return has_keys;
 }
 
@@ -221,15 +215,38 @@ enum rumor_result
 history_check_not_prefix(struct invocation *invocation)
 {
 	const char *key = invocation->operands[0];
+	bool is_prefix = invocation_has(invocation, "prefix");
 	bool has_slash = key[0] != '\0' && key[strlen(key) - 1] == '/';
 
-	if (invocation_has(invocation, "prefix") ||
-		!(has_slash || has_keys_below(invocation->rumor, key) ||
-			has_history_below(invocation->rumor, key)))
+	if (is_prefix || !(has_slash || has_keys_below(invocation->rumor, key) ||
+				 has_history_below(invocation->rumor, key))) {
+		hint_warn_if_misspelled(
+			invocation, is_prefix ? HINT_PREFIX : HINT_KEY, key);
 		return RUMOR_OK;
+	}
 	return report(RUMOR_NEGATIVE,
 		"%s was taken as a single key; add --prefix for the keys below it",
 		key);
+}
+
+static bool
+note_child(void *overreach, const char *child)
+{
+	overreach_note(overreach, child);
+	return true;
+}
+
+/* The daemon does not say which keys it has purged, so this goes by those that exist.
+ */
+static void
+warn_of_overreach(const struct invocation *invocation)
+{
+	struct overreach overreach = {.prefix = invocation->operands[0]};
+
+	if (prefix_is_open(overreach.prefix))
+		prefix_list_children(invocation->rumor, overreach.prefix, false,
+			note_child, &overreach);
+	overreach_finish(&overreach, false);
 }
 
 static enum rumor_result
@@ -248,6 +265,8 @@ purge(struct invocation *invocation)
 		fields_write(answer, "changes purged on this host: {count}\n");
 	if (field_count(answer, "count") == 0)
 		result = history_check_not_prefix(invocation);
+	else if (invocation_has(invocation, "prefix"))
+		warn_of_overreach(invocation);
 	json_decref(answer);
 	return result;
 }
@@ -276,6 +295,11 @@ list(struct invocation *invocation)
 	json_decref(listing.names);
 	if (result != RUMOR_OK || listing.count > 0)
 		return result;
+	if (key[0] != '\0' &&
+		(invocation_has(invocation, "prefix") || key[strlen(key) - 1] != '/'))
+		hint_warn_if_misspelled(invocation,
+			invocation_has(invocation, "prefix") ? HINT_PREFIX : HINT_KEY,
+			key);
 	if (invocation_has(invocation, "prefix"))
 		return report_nothing(
 			invocation, "no history for keys that begin with %s", key);

@@ -1,4 +1,8 @@
 /* SPDX-License-Identifier: MIT */
+#include <netdb.h>
+#include <stdlib.h>
+#include <string.h>
+
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
@@ -6,6 +10,19 @@
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
 #include "format/field.h"
+#include "base/address.h"
+#include "base/host_port.h"
+#include "base/err.h"
+#include "format/invitation_text.h"
+#include "cli/run/loop.h"
+#include "client/rumor.h"
+#include "base/mem.h"
+
+#define PORT_DEFAULT 7117
+
+#define INVITATION_ADVICE                                                            \
+	"hosts with a different cluster key do not respond; to add a new HOST, run " \
+	"on a member: rumor invite | ssh HOST sudo rumor accept"
 
 /* Reports the addresses that were refused. */
 static enum rumor_result
@@ -37,9 +54,84 @@ await_answer(struct invocation *invocation)
 
 	json_decref(joined);
 	if (result == RUMOR_TIMEOUT)
-		report(result, "hosts with a different cluster key do not respond; see "
-			       "\"Hosts with another key\" in rumord(8)");
+		report(result, INVITATION_ADVICE);
 	return result;
+}
+
+/* Returns the addresses of the live members as a set, which is empty after a failure.
+ */
+static json_t *
+list_live_addresses(struct rumor *rumor)
+{
+	json_t *addresses = json_object();
+	json_t *list = NULL;
+	json_t *member;
+	size_t i;
+
+	daemon_try(rumor, "member.list", NULL, &list);
+	json_array_foreach(json_object_get(list, "items"), i, member)
+	{
+		if (strcmp(field_text(member, "state"), "alive") == 0)
+			json_object_set_new(
+				addresses, field_text(member, "address"), json_true());
+	}
+	json_decref(list);
+	return addresses;
+}
+
+static bool
+resolves_to(const char *operand, const json_t *addresses)
+{
+	char text[ADDRESS_TEXT_SIZE];
+	struct addrinfo *list = NULL;
+	struct host_port name;
+	struct address address;
+	bool is_found = false;
+
+	if (address_parse(operand, PORT_DEFAULT, &address) == ERR_OK)
+		return json_object_get(addresses, address_format(&address, text)) !=
+		       NULL;
+	if (host_port_parse(operand, PORT_DEFAULT, &name) != ERR_OK ||
+		getaddrinfo(name.host, NULL, NULL, &list) != 0)
+		return false;
+	for (const struct addrinfo *at = list; at != NULL; at = at->ai_next) {
+		if (getnameinfo(at->ai_addr, at->ai_addrlen, text, sizeof(text), NULL,
+			    0, NI_NUMERICHOST) != 0)
+			continue;
+
+		char *full = mem_format(at->ai_family == AF_INET6 ? "[%s]:%u" : "%s:%u",
+			text, name.port);
+
+		is_found |= json_object_get(addresses, full) != NULL;
+		free(full);
+	}
+	freeaddrinfo(list);
+	return is_found;
+}
+
+/* With other members, the command succeeds whether or not anybody responds. */
+static void
+await_new_member(const struct invocation *invocation, const json_t *known)
+{
+	unsigned wait_ms = invocation->timeout_ms < RUMOR_TIMEOUT_MS
+				   ? invocation->timeout_ms
+				   : RUMOR_TIMEOUT_MS;
+	uint64_t until_ms = loop_now() + wait_ms;
+	json_t *answer = NULL;
+
+	for (size_t i = 0; i < invocation->operand_count && loop_now() < until_ms; i++)
+		if (resolves_to(invocation->operands[i], known))
+			return;
+
+	json_t *params =
+		json_pack("{sI}", "members", (json_int_t)json_object_size(known) + 1);
+
+	if (daemon_wait(invocation->rumor, "cluster.wait", params, until_ms, &answer) ==
+		RUMOR_TIMEOUT)
+		report(RUMOR_OK,
+			"warning: no new member has joined; " INVITATION_ADVICE);
+	json_decref(answer);
+	json_decref(params);
 }
 
 static enum rumor_result
@@ -51,14 +143,32 @@ run(struct invocation *invocation)
 	for (size_t i = 0; i < invocation->operand_count; i++) {
 		const char *address = invocation->operands[i];
 
+		/* As addresses, its words would be printed and sent to the resolver.
+		 * The status is that for rejecting some of the addresses, or all. */
+		if (strstr(address, INVITATION_HEAD) != NULL)
+			return report(invocation->operand_count > 1 ? RUMOR_NEGATIVE
+								    : RUMOR_INVALID,
+				"this is an invitation, not an address; pass it to "
+				"rumor accept");
 		if (json_array_append_new(addresses, json_string(address)) != 0)
 			return report_usage(
 				invocation, "%s is not valid UTF-8", address);
 	}
 
-	enum rumor_result result = daemon_call(invocation);
+	enum rumor_result result = daemon_connect(invocation);
 
-	return result == RUMOR_OK ? await_answer(invocation) : result;
+	if (result != RUMOR_OK)
+		return result;
+
+	json_t *known = list_live_addresses(invocation->rumor);
+
+	result = daemon_call(invocation);
+	if (result == RUMOR_OK)
+		result = await_answer(invocation);
+	if (result == RUMOR_OK && json_object_size(known) > 1)
+		await_new_member(invocation, known);
+	json_decref(known);
+	return result;
 }
 
 const struct command command_join = {

@@ -255,7 +255,8 @@ run(struct invocation *invocation)
 
 	if (action->name == NULL)
 		return report_usage(invocation,
-			"unknown action %s; expected list, rotate, add, use or remove",
+			"unknown action %s; expected list, rotate, add, use or remove; "
+			"for stored keys, use rumor list --keys",
 			invocation->operands[0]);
 	if (action->takes_key != (invocation->operand_count == 2))
 		return report_usage(invocation,

@@ -10,6 +10,9 @@
 #include "cli/run/daemon.h"
 #include "client/rumor.h"
 #include "os/option.h"
+#include "cli/run/prefix.h"
+#include "cli/run/hint.h"
+#include "format/field.h"
 
 struct listing {
 	/* The options; looking them up for each row would be slow. */
@@ -17,6 +20,7 @@ struct listing {
 	bool has_keys;
 	bool has_values;
 	bool has_null;
+	char *parent; /* the prefix of --children */
 	size_t count;
 	bool is_broken; /* an item had no key or no value */
 };
@@ -59,18 +63,47 @@ write_item(void *context, const json_t *item)
 	return !listing->is_broken && !output_failed();
 }
 
-static enum rumor_result
-report_no_match(const struct invocation *invocation)
+static bool
+write_child(void *context, const char *child)
 {
-	const char *prefix =
-		invocation->operand_count > 0 ? invocation->operands[0] : "";
+	struct listing *listing = context;
+	const char *name = prefix_strip(listing->parent, child);
 
-	if (prefix[0] == '\0')
-		return report_nothing(invocation, "no keys found");
-	return report_nothing(invocation, "no key begins with %s%s", prefix,
-		strchr(prefix, '*') != NULL
-			? "; prefixes are not patterns, so omit the *"
-			: "");
+	/* The key "app/" is not a child of itself. */
+	if (name[0] == '\0')
+		return true;
+	listing->count++;
+	if (listing->has_json) {
+		output_json_new(json_pack("{ss ss}", "name", name, "key", child));
+	} else {
+		output_text(listing->has_keys ? child : name);
+		output_bytes(bytes_of(listing->has_null ? "" : "\n", 1));
+	}
+	return !output_failed();
+}
+
+static enum rumor_result
+list(struct invocation *invocation, struct listing *listing)
+{
+	const char *prefix = field_text(invocation->params, "prefix");
+	enum rumor_result result;
+
+	if (invocation_has(invocation, "children")) {
+		prefix = listing->parent = prefix_close(prefix);
+		result = prefix_list_children(invocation->rumor, prefix,
+			invocation_has(invocation, "all"), write_child, listing);
+	} else {
+		result = rumor_list_objects(
+			invocation->rumor, invocation->params, write_item, listing);
+	}
+	if (listing->is_broken) {
+		return report(RUMOR_UNREACHABLE,
+			"invalid response: item without a key or value");
+	}
+	if (result != RUMOR_OK)
+		return report_failure(invocation, result, NULL);
+	return listing->count > 0 ? RUMOR_OK
+				  : hint_report_absent(invocation, HINT_PREFIX, prefix);
 }
 
 static enum rumor_result
@@ -84,22 +117,18 @@ run(struct invocation *invocation)
 	};
 	enum rumor_result result = daemon_connect(invocation);
 
-	if (result != RUMOR_OK)
-		return result;
-	result = rumor_list_objects(
-		invocation->rumor, invocation->params, write_item, &listing);
-	if (listing.is_broken) {
-		return report(RUMOR_UNREACHABLE,
-			"invalid response: item without a key or value");
-	}
-	if (result != RUMOR_OK)
-		return report_failure(invocation, result, NULL);
-	return listing.count > 0 ? RUMOR_OK : report_no_match(invocation);
+	if (result == RUMOR_OK)
+		result = list(invocation, &listing);
+	free(listing.parent);
+	return result;
 }
 
 static const struct option_entry options[] = {
 	{"keys", NULL, "print only the keys", .param = "keys_only"},
 	{.name = "values", .summary = "print only the values", .excludes = "keys"},
+	{.name = "children",
+		.summary = "print only the names one level below PREFIX",
+		.excludes = "values"},
 	{.name = "null",
 		.letter = '0',
 		.summary = "terminate rows with NUL instead of newline"},
@@ -118,7 +147,8 @@ const struct command command_list = {
 		"backslashes, control characters and invalid UTF-8 are escaped as "
 		"\\\\, \\t, \\n, \\r and \\xHH. With --keys, --values or --null, "
 		"output is escaped only on a terminal. The exit status is 1 if no key "
-		"matches, unless --allow-empty is given.",
+		"matches, unless --allow-empty is given. With --children, the name of "
+		"a subtree ends with a slash, and --keys puts PREFIX before each name.",
 	.options = options,
 	.run = run,
 };

@@ -19,6 +19,8 @@
 #include "client/rumor.h"
 #include "format/field.h"
 #include "os/option.h"
+#include "cli/run/hint.h"
+#include "cli/run/prefix.h"
 
 /*
  * One run of `load`. It has three phases, and only the last writes:
@@ -249,6 +251,22 @@ protect_releases(struct load *load)
 	return guard.result;
 }
 
+static void
+warn_of_overreach(const struct load *load)
+{
+	struct overreach overreach = {.prefix = load->input.mirror};
+	const struct entry *entry;
+
+	TAILQ_FOREACH(entry, &load->input.entries.list, link)
+	{
+		/* A key beside the subtree is intended if the input has it. */
+		if (entry->is_listed ||
+			prefix_strip(overreach.prefix, entry->key)[0] == '/')
+			overreach_note(&overreach, entry->key);
+	}
+	overreach_finish(&overreach, !load->pass.is_dry_run);
+}
+
 static enum rumor_result
 apply(struct load *load)
 {
@@ -259,8 +277,10 @@ apply(struct load *load)
 		result = list_keys(load, add_other);
 	if (result == RUMOR_OK && load->input.mirror != NULL)
 		result = protect_releases(load);
-	if (result == RUMOR_OK && load->input.mirror != NULL)
+	if (result == RUMOR_OK && load->input.mirror != NULL) {
+		warn_of_overreach(load);
 		result = load_pass_run(&load->pass, &load->input.entries);
+	}
 	TAILQ_FOREACH(entry, &load->input.entries.list, link)
 	{
 		if (entry->fate != FATE_NONE)
@@ -304,6 +324,9 @@ load_file(struct load *load, FILE *file, const json_t *info)
 		if (result != RUMOR_OK)
 			return result;
 	}
+	if (result == RUMOR_OK && load->input.prefix[0] == '/')
+		hint_warn_if_misspelled(
+			load->invocation, HINT_PREFIX, load->input.prefix);
 	if (result == RUMOR_OK && !load->pass.is_dry_run)
 		result = check(load);
 	if (result == RUMOR_OK)
@@ -349,8 +372,9 @@ check_options(const struct invocation *invocation)
 		return report_usage(invocation,
 			"a prefix must be UTF-8 without control characters");
 	if (format_of(invocation) == FORMAT_UNKNOWN)
-		return report_usage(
-			invocation, "--format must be consul, etcd, env, json or dump");
+		return report_usage(invocation,
+			"--format must be consul, etcd, env, json or dump; "
+			"if the file is YAML, " LOAD_CONVERSION_ADVICE);
 	if (invocation_has(invocation, "expand") && format_of(invocation) != FORMAT_ENV)
 		return report_usage(invocation, "--expand requires --format env");
 	if (invocation_has(invocation, "extra") &&

@@ -21,6 +21,7 @@
 #include "client/rumor.h"
 #include "format/field.h"
 #include "os/option.h"
+#include "cli/run/hint.h"
 
 /* Longer than the name of a node and the number of a process. */
 #define HOLDER_SIZE 512
@@ -300,6 +301,7 @@ run(struct invocation *invocation)
 		.lease_ms = lease_ms,
 	};
 
+	hint_warn_of_new_key(invocation, lock.key);
 	loop_init(&contender.loop, invocation);
 	result = health_init(&contender.health, &contender.loop, &settings);
 	if (result == RUMOR_OK)

@@ -5,11 +5,11 @@
 
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
-#include "cli/args/report.h"
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
 #include "client/rumor.h"
 #include "format/field.h"
+#include "cli/run/hint.h"
 
 static void
 print(const json_t *answer)
@@ -43,7 +43,8 @@ run(struct invocation *invocation)
 	daemon_set_timeout(invocation);
 	result = daemon_ask(invocation, "kv.reach", invocation->params, &answer);
 	if (result == RUMOR_NEGATIVE)
-		return report(result, "no such key: %s", invocation->operands[0]);
+		return hint_report_absent(
+			invocation, HINT_KEY, invocation->operands[0]);
 	if (result != RUMOR_OK)
 		return result;
 	if (invocation_has(invocation, "json"))

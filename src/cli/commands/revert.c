@@ -23,6 +23,7 @@
 #include "format/field.h"
 #include "os/clock.h"
 #include "os/option.h"
+#include "cli/run/hint.h"
 
 /* How many writes are sent before their responses are read. */
 #define WINDOW_COUNT 64
@@ -99,6 +100,7 @@ select_steps(struct revert *revert)
 {
 	struct release_guard guard = {revert->invocation, .plans = json_object()};
 	bool is_prefix = invocation_has(revert->invocation, "prefix");
+	struct overreach overreach = {.prefix = revert->invocation->operands[0]};
 	uint64_t protected_count = 0;
 	json_t *step;
 	size_t i;
@@ -112,12 +114,14 @@ select_steps(struct revert *revert)
 	{
 		bool is_set = strcmp(field_text(step, "action"), "set") == 0;
 
+		overreach_note(&overreach, field_text(step, "key"));
 		if (is_prefix &&
 			release_guard_keeps(&guard, field_text(step, "key"), !is_set))
 			protected_count++;
 		else
 			add_step(revert, step);
 	}
+	overreach_finish(&overreach, !invocation_has(revert->invocation, "dry-run"));
 	release_guard_report(protected_count);
 	json_decref(guard.plans);
 	return guard.result;
@@ -328,6 +332,8 @@ run(struct invocation *invocation)
 	if (result == RUMOR_OK)
 		result = history_read_pages(
 			invocation, "history.plan", take_page, &revert);
+	if (result == RUMOR_NEGATIVE)
+		hint_warn_if_misspelled(invocation, HINT_KEY, invocation->operands[0]);
 	if (result == RUMOR_OK)
 		result = select_steps(&revert);
 	if (result == RUMOR_OK)

@@ -17,6 +17,8 @@
 #include "client/rumor.h"
 #include "format/field.h"
 #include "os/option.h"
+#include "cli/run/hint.h"
+#include "cli/load/load_parser.h"
 
 /* The longest value that is read if the daemon does not say what it accepts. */
 #define VALUE_LEN_MAX ((size_t)16 << 20)
@@ -43,12 +45,65 @@ read_input(struct invocation *invocation, struct buffer *value)
 	return input_read("-", "limits.value_size_max", value);
 }
 
+/* A line end alone is what `echo "$UNSET"` prints. */
+static bool
+has_empty_value(const json_t *item)
+{
+	const char *text = json_string_value(json_object_get(item, "value"));
+
+	return text != NULL && text[strspn(text, "\r\n")] == '\0';
+}
+
+/* Returns the item that the write is about to replace, or NULL if it has no content. */
+static json_t *
+read_replaced(const struct invocation *invocation)
+{
+	json_t *item = NULL;
+
+	daemon_try(invocation->rumor, "kv.get",
+		json_pack("{ss}", "key", invocation->operands[0]), &item);
+	if (!has_empty_value(item))
+		return item;
+	json_decref(item);
+	return NULL;
+}
+
+static void
+warn_of_emptied(const json_t *item)
+{
+	const char *key = field_text(item, "key");
+
+	if (item == NULL)
+		return;
+	if (key[0] == '@' || field_is_true(item, "ephemeral") ||
+		json_object_get(item, "expires") != NULL)
+		report(RUMOR_OK,
+			"warning: empty input has replaced the value of %s, which "
+			"rumor revert cannot restore; --non-empty prevents this",
+			key);
+	else
+		report(RUMOR_OK,
+			"warning: empty input has replaced the value of %s; `rumor "
+			"revert %s` restores it, and --non-empty prevents this",
+			key, key);
+}
+
+/* As in `rumor set A=1 B=2`. */
+static bool
+is_assignment(const char *word)
+{
+	size_t len = strspn(word, ENV_VARIABLE_CHARACTERS "./-");
+
+	return len > 0 && word[len] == '=' && word[len + 1] != '=' &&
+	       word[len + 1] != '\0';
+}
+
 /* --- ephemeral keys --- */
 
 /* Writes an ephemeral key and keeps the connection, with which the key goes, until the
  * program has ended. Without a program, until a signal comes or the key is lost. */
 static enum rumor_result
-hold(struct invocation *invocation)
+hold(struct invocation *invocation, const json_t *emptied)
 {
 	bool has_program = invocation->command_line != NULL;
 	struct loop loop;
@@ -68,6 +123,7 @@ hold(struct invocation *invocation)
 		loop_fini(&loop);
 		return result;
 	}
+	warn_of_emptied(emptied);
 	if (has_program) {
 		child_start(
 			&loop.child, &(struct child_setup){
@@ -201,6 +257,11 @@ read_value(struct invocation *invocation)
 	struct buffer value;
 
 	if (invocation->operand_count == 2) {
+		if (is_assignment(key) && is_assignment(invocation->operands[1]))
+			report(RUMOR_OK,
+				"warning: this sets the single key %s; to set several, "
+				"use rumor load --format env",
+				key);
 		if (invocation->command_line == NULL)
 			compat_warn_of_literal(invocation->operands[1]);
 		item_put_value(
@@ -234,10 +295,31 @@ run(struct invocation *invocation)
 		result = read_value(invocation);
 	if (result != RUMOR_OK)
 		return result;
-	if (invocation_has(invocation, "if-changed"))
-		return set_if_changed(invocation);
-	return invocation_has(invocation, "ephemeral") ? hold(invocation)
-						       : daemon_call(invocation);
+
+	bool is_empty = has_empty_value(invocation->params);
+	bool is_input = invocation->operand_count == 1;
+
+	if (is_empty && invocation_has(invocation, "non-empty"))
+		return report(RUMOR_INVALID,
+			"%s was not set: %s is empty (--non-empty); check the command "
+			"that produces it",
+			invocation->operands[0],
+			is_input ? "standard input" : "the value");
+
+	json_t *emptied = is_empty && is_input ? read_replaced(invocation) : NULL;
+
+	hint_warn_of_new_key(invocation, invocation->operands[0]);
+	if (invocation_has(invocation, "ephemeral")) {
+		result = hold(invocation, emptied);
+	} else {
+		result = invocation_has(invocation, "if-changed")
+				 ? set_if_changed(invocation)
+				 : daemon_call(invocation);
+		if (result == RUMOR_OK)
+			warn_of_emptied(emptied);
+	}
+	json_decref(emptied);
+	return result;
 }
 
 static enum rumor_result
@@ -258,6 +340,7 @@ static const struct option_entry options[] = {
 	{.name = "if-changed",
 		.summary = "do not write if the key already has this value",
 		.excludes = "ephemeral"},
+	{.name = "non-empty", .summary = "refuse an empty value; put this before KEY"},
 	{"wait", "QUORUM", "quorum write; QUORUM is majority or all", .param = "wait",
 		.excludes = "ephemeral"},
 	OPTION_MEMBERS,

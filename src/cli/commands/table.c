@@ -2,11 +2,13 @@
 #include "cli/commands/table.h"
 
 #include <string.h>
+#include <strings.h>
 
 #include "base/edit_distance.h"
 #include "cli/args/command.h"
 #include "cli/args/report.h"
 #include "client/rumor.h"
+#include "cli/args/advice.h"
 
 /* Each command is `struct command command_NAME` in the file of its name. */
 #define COMMANDS(ROW)  \
@@ -55,21 +57,6 @@ COMMANDS(DECLARE)
 
 const struct command *const commands[] = {COMMANDS(ADDRESS) NULL};
 
-/* Names that other programs have for these commands. */
-static const char *const synonyms[][2] = {
-	{"cat", "get"},
-	{"info", "status"},
-	{"log", "history"},
-	{"ls", "list"},
-	{"nodes", "members"},
-	{"put", "set"},
-	{"restore", "load"},
-	{"rm", "del"},
-	{"rollback", "revert"},
-	{"save", "dump"},
-	{"undo", "revert"},
-};
-
 /* The number of typing errors between two names. A name that is cut short or has
  * something added counts as one error. */
 static size_t
@@ -78,8 +65,9 @@ distance(const char *typed, const char *name)
 	size_t typed_len = strlen(typed);
 	size_t len = strlen(name) < typed_len ? strlen(name) : typed_len;
 
-	return len >= 3 && strncmp(typed, name, len) == 0 ? 1
-							  : edit_distance(typed, name);
+	return len >= 3 && strncasecmp(typed, name, len) == 0
+		       ? 1
+		       : edit_distance(typed, name);
 }
 
 /* Returns the name of the command that was probably meant; NULL if none is similar. */
@@ -89,9 +77,6 @@ meant_by(const char *name)
 	const char *nearest = NULL;
 	size_t nearest_distance = 3;
 
-	for (size_t i = 0; i < sizeof(synonyms) / sizeof(synonyms[0]); i++)
-		if (strcmp(synonyms[i][0], name) == 0)
-			return synonyms[i][1];
 	for (size_t i = 0; commands[i] != NULL; i++) {
 		size_t found = distance(name, commands[i]->name);
 
@@ -110,9 +95,13 @@ command_find(const char *name)
 		if (strcmp(commands[i]->name, name) == 0)
 			return commands[i];
 
+	const char *advice = advice_find("", name);
 	const char *nearest = meant_by(name);
 
-	if (nearest != NULL) {
+	if (advice != NULL) {
+		report(RUMOR_INVALID, "unknown command %s; %s (see rumor help)", name,
+			advice);
+	} else if (nearest != NULL) {
 		report(RUMOR_INVALID,
 			"unknown command %s; did you mean %s? (see rumor help)", name,
 			nearest);

@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/args/command.h"
-#include "cli/args/report.h"
 #include "cli/run/daemon.h"
 #include "client/rumor.h"
 #include "os/option.h"
+#include "cli/run/hint.h"
 
 static enum rumor_result
 run(struct invocation *invocation)
 {
 	enum rumor_result result = daemon_call(invocation);
 
-	return result != RUMOR_NEGATIVE
-		       ? result
-		       : report(result, "no such key: %s", invocation->operands[0]);
+	return result != RUMOR_NEGATIVE ? result
+					: hint_report_absent(invocation, HINT_KEY,
+						  invocation->operands[0]);
 }
 
 static const struct option_entry options[] = {

@@ -11,6 +11,7 @@
 #include "cli/run/daemon.h"
 #include "cli/run/loop.h"
 #include "os/option.h"
+#include "cli/run/hint.h"
 
 /* The longest timeout that cluster.wait accepts: a day. */
 #define WAIT_MS_MAX (24U * 3600 * 1000)
@@ -83,6 +84,15 @@ wait_for_replication(struct invocation *invocation, json_t **ret_answer)
 	return RUMOR_OK;
 }
 
+static void
+check_key(const struct invocation *invocation, const char *option)
+{
+	const char *key = invocation_option(invocation, option);
+
+	if (key != NULL)
+		hint_warn_if_misspelled(invocation, HINT_KEY, key);
+}
+
 static enum rumor_result
 run(struct invocation *invocation)
 {
@@ -111,8 +121,11 @@ run(struct invocation *invocation)
 					   ? wait_for_replication(invocation, &answer)
 					   : wait_for(invocation, params, &answer);
 
+	if (result == RUMOR_TIMEOUT)
+		check_key(invocation, "key");
 	if (result != RUMOR_OK)
 		return result;
+	check_key(invocation, "gone");
 	if (invocation_has(invocation, "json"))
 		output_json(answer);
 	json_decref(answer);

@@ -2,6 +2,8 @@
 #include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
 
 #include "base/bytes.h"
 #include "base/mem.h"
@@ -16,6 +18,9 @@
 #include "cli/run/supervisor.h"
 #include "client/rumor.h"
 #include "os/option.h"
+#include "base/line_separator.h"
+#include "cli/run/hint.h"
+#include "cli/run/prefix.h"
 
 /* The form of the rows. */
 struct rows {
@@ -31,6 +36,7 @@ struct watcher {
 	char *const *program; /* NULL if the rows are printed */
 	bool is_once;  /* ends after the first change or run; has none at the start */
 	bool is_ready; /* the first listing has ended */
+	bool has_found_key;
 	bool was_withholding; /* deletions, during the last run */
 };
 
@@ -47,7 +53,7 @@ write_object(const struct rumor_change *change, FILE *row)
 		json_object_set_new(object,
 			change->kind == RUMOR_GONE ? "gone" : "ready", json_true());
 	}
-	json_dumpf(object, row, JSON_COMPACT);
+	json_dump_callback(object, line_separator_write, row, JSON_COMPACT);
 	fputc('\n', row);
 	json_decref(object);
 }
@@ -80,6 +86,69 @@ write_row(const struct rows *rows, const struct rumor_change *change, FILE *row)
 	fputc(rows->has_null ? '\0' : '\n', row);
 }
 
+/* --- operands that match nothing --- */
+
+static bool
+is_executable(const char *path)
+{
+	struct stat file;
+
+	return stat(path, &file) == 0 && S_ISREG(file.st_mode) &&
+	       (file.st_mode & 0111) != 0;
+}
+
+/* Whether the first word of the text looks like a program to a shell. */
+static bool
+names_program(const char *text)
+{
+	int len = (int)strcspn(text, " ");
+	const char *directories =
+		memchr(text, '/', (size_t)len) != NULL ? "" : getenv("PATH");
+	bool is_found = strncmp(text, "./", 2) == 0;
+
+	while (directories != NULL && !is_found) {
+		int directory_len = (int)strcspn(directories, ":");
+		char *path = mem_format("%.*s%s%.*s", directory_len, directories,
+			directory_len > 0 ? "/" : "", len, text);
+
+		is_found = is_executable(path);
+		free(path);
+		directories = directories[directory_len] == ':'
+				      ? directories + directory_len + 1
+				      : NULL;
+	}
+	return is_found;
+}
+
+/* A watch on the wrong keys would wait for ever without a word. */
+static void
+check_operands(const struct watcher *watcher)
+{
+	const struct invocation *invocation = watcher->supervisor.invocation;
+	enum hint_kind kind =
+		invocation_has(invocation, "exact") ? HINT_KEY : HINT_PREFIX;
+
+	if (invocation->operand_count == 1 && watcher->has_found_key)
+		return;
+	for (size_t i = 0; i < invocation->operand_count; i++) {
+		const char *operand = invocation->operands[i];
+
+		if (watcher->program == NULL &&
+			(i > 0 || strchr(operand, '/') != NULL) &&
+			names_program(operand) &&
+			!prefix_has_keys(invocation->rumor, operand)) {
+			report(RUMOR_OK,
+				"warning: watching keys named %s; to run that program, "
+				"put -- before it",
+				operand);
+			return;
+		}
+		/* The supervisor reports a pattern. */
+		if (strchr(operand, '*') == NULL)
+			hint_warn_if_misspelled(invocation, kind, operand);
+	}
+}
+
 /* --- changes --- */
 
 static void
@@ -93,6 +162,9 @@ on_change(void *context, const struct rumor_change *change)
 
 	if (is_ready && was_ready)
 		batch_note_reconnection(&watcher->batch);
+	if (is_ready && !was_ready)
+		check_operands(watcher);
+	watcher->has_found_key |= !is_ready;
 	watcher->is_ready |= is_ready;
 	if (watcher->is_once &&
 		(!was_ready || is_ready || watcher->supervisor.is_stopped))
@@ -178,6 +250,7 @@ watch(struct watcher *watcher, const struct invocation *invocation)
 				    .members = invocation_has(invocation, "members"),
 				    .keys_only = watcher->rows.has_keys,
 				    .no_hold = invocation_has(invocation, "no-hold"),
+				    .exact = invocation_has(invocation, "exact"),
 				    .handler = on_change,
 			    });
 	return result == RUMOR_OK ? supervisor_run(supervisor) : result;
@@ -198,7 +271,10 @@ run(struct invocation *invocation)
 	};
 
 	if (invocation_has(invocation, "members") && invocation->operand_count > 0)
-		return report_usage(invocation, "--members takes no PREFIX");
+		return report_usage(invocation,
+			"--members takes no PREFIX; put -- before a program");
+	if (invocation_has(invocation, "exact") && invocation->operand_count == 0)
+		return report_usage(invocation, "--exact requires a key");
 	if (invocation->command_line == NULL &&
 		(invocation_has(invocation, "retry") ||
 			invocation_has(invocation, "debounce")))
@@ -215,6 +291,9 @@ run(struct invocation *invocation)
 
 static const struct option_entry options[] = {
 	{.name = "members", .summary = "watch membership instead of keys"},
+	{.name = "exact",
+		.summary = "take each PREFIX as one whole key",
+		.excludes = "members"},
 	{.name = "once", .summary = "print only the first change, then exit"},
 	{.name = "keys", .summary = "omit the values", .excludes = "members"},
 	{.name = "null",

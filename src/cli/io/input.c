@@ -73,5 +73,6 @@ input_read_text(const char *path, const char *what, struct text *text)
 		return report(err == ERR_TOO_LARGE ? RUMOR_REFUSED : RUMOR_INVALID,
 			"%s", text->error);
 	return text->len > 0 ? RUMOR_OK
-			     : report(RUMOR_INVALID, "%s is empty", input_name(path));
+			     : report(RUMOR_INVALID, "%s is empty; expected the %s",
+				       input_name(path), what);
 }

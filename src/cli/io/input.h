@@ -21,7 +21,7 @@ FILE *input_open(const char *path);
 enum rumor_result input_read(
 	const char *path, const char *limit, struct buffer *buffer);
 
-/* Reads a small text that is not empty; the prompt on a terminal calls it `what`.
+/* Reads a small text that is not empty; messages call it `what`.
  * Reports a failure as input_read() does. In any case call text_fini(). */
 enum rumor_result input_read_text(
 	const char *path, const char *what, struct text *text);

@@ -21,12 +21,6 @@
  * Docker Compose and the dotenv libraries have in common; rumor(1) has the rules.
  */
 
-/* Enough for the largest value with each byte escaped. */
-#define ENTRY_LEN_MAX ((size_t)2100 << 10)
-
-#define VARIABLE_CHARACTERS \
-	"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_"
-
 #define LITERAL_DOLLAR_ADVICE "put a backslash before a literal dollar sign"
 
 struct reader {
@@ -122,7 +116,7 @@ expand_reference(struct reader *reader)
 {
 	bool has_braces = reader->at[1] == '{';
 	const char *name = reader->at + 1 + has_braces;
-	size_t name_len = strspn(name, VARIABLE_CHARACTERS);
+	size_t name_len = strspn(name, ENV_VARIABLE_CHARACTERS);
 	const char *end = name + name_len;
 	char *key = mem_format("%.*s", (int)name_len, name);
 	const json_t *variable = json_object_get(reader->variables, key);
@@ -289,7 +283,7 @@ static struct bytes
 read_name(struct reader *reader)
 {
 	struct bytes name =
-		bytes_of(reader->at, strspn(reader->at, VARIABLE_CHARACTERS ".-/"));
+		bytes_of(reader->at, strspn(reader->at, ENV_VARIABLE_CHARACTERS ".-/"));
 
 	reader->at += name.len;
 	skip_blanks(reader);
@@ -358,7 +352,7 @@ read_entry(struct reader *reader)
 
 	size_t len = (size_t)(reader->at - source->at);
 
-	if (reader->is_too_long || len > ENTRY_LEN_MAX)
+	if (reader->is_too_long || len > ENV_ENTRY_LEN_MAX)
 		return load_parser_fail_too_long(reader->parser, source->line);
 	if (name.len > 0)
 		emit(reader, name);
@@ -372,7 +366,7 @@ load_read_env(struct load_parser *parser)
 	struct reader reader = {
 		.parser = parser, .variables = parser->expands ? json_object() : NULL};
 
-	buffer_init(&reader.value, ENTRY_LEN_MAX);
+	buffer_init(&reader.value, ENV_ENTRY_LEN_MAX);
 	while (parser->source.len > 0 && read_entry(&reader)) {
 	}
 	buffer_fini(&reader.value);

@@ -11,6 +11,7 @@
 #include "cli/args/report.h"
 #include "cli/load/load_source.h"
 #include "os/clock.h"
+#include "cli/run/prefix.h"
 
 #define PROGRESS_INTERVAL 256
 
@@ -21,6 +22,7 @@ struct reading {
 	uint64_t file_size;       /* 0 if unknown */
 	uint64_t unmatched_count; /* of keys that --strip leaves out */
 	uint64_t outside_count;   /* of keys that --mirror leaves out */
+	char *joint_warning; /* about the first key that the prefixes garble; or NULL */
 };
 
 void
@@ -63,6 +65,29 @@ add_entry(struct load_input *input, const struct load_item *item)
 		entry_refuse(entry, reason);
 }
 
+/* Returns what to do if the new prefix and the `rest` of a key do not fit together, or
+ * NULL. A prefix that ends within a name can replace another, as "db" does "web". */
+static const char *
+check_joint(const struct load_input *input, struct bytes rest)
+{
+	size_t len = strlen(input->prefix);
+	bool is_at_slash = len == 0 || input->prefix[len - 1] == '/';
+
+	if (rest.len == 0)
+		return NULL;
+	if (prefix_is_open(input->strip))
+		return rest.data[0] == '/' && is_at_slash ? "end --strip with a slash"
+							  : NULL;
+	if (prefix_is_open(input->prefix) && !prefix_is_separator((char)rest.data[0]))
+		return "end --prefix with a slash";
+	if (strstr(input->prefix, "//") != NULL)
+		return "remove the extra slash from --prefix";
+	if (len > 0 && input->format == FORMAT_DUMP && input->strip[0] == '\0' &&
+		bytes_has_prefix(rest, bytes_of_string(input->prefix)))
+		return "omit --prefix, which the keys already have";
+	return NULL;
+}
+
 static void
 take_item(void *context, const struct load_item *read)
 {
@@ -80,8 +105,13 @@ take_item(void *context, const struct load_item *read)
 	}
 	item.key = bytes_after(item.key, strlen(input->strip));
 
+	const char *advice = check_joint(input, item.key);
 	uint8_t *joined =
 		input->prefix[0] != '\0' ? add_prefix(input, &item.key) : NULL;
+
+	if (advice != NULL && reading->joint_warning == NULL)
+		reading->joint_warning = mem_format("this gives keys such as %.*s; %s",
+			(int)item.key.len, (const char *)item.key.data, advice);
 
 	if (input->mirror != NULL &&
 		!bytes_has_prefix(item.key, bytes_of_string(input->mirror)))
@@ -142,8 +172,8 @@ check_mirror(const struct reading *reading)
 	if (strncmp(input->mirror, input->scope, strlen(input->scope)) != 0) {
 		return report(RUMOR_INVALID,
 			"%s only has keys that begin with %s; --mirror %s would remove "
-			"keys that it does not cover",
-			input->name, input->scope, input->mirror);
+			"keys that it does not cover; use --mirror %s",
+			input->name, input->scope, input->mirror, input->scope);
 	}
 	if (input->format == FORMAT_DUMP && !parser->has_end && !parser->is_closed) {
 		return report(RUMOR_INVALID,
@@ -206,6 +236,8 @@ report_warnings(const struct reading *reading)
 		report(RUMOR_OK, "%s:%" PRIu64 ": warning: %s%s", input->name,
 			warning->line, warning->text, times);
 	}
+	if (reading->joint_warning != NULL)
+		report(RUMOR_OK, "warning: %s", reading->joint_warning);
 	if (input->format != FORMAT_DUMP && parser->item_count == 0)
 		report(RUMOR_OK, "warning: %s has no keys", input->name);
 	if (lacks_values(reading))
@@ -256,6 +288,7 @@ load_input_read(struct load_input *input, FILE *file)
 	result = is_read ? check_whole(&reading) : report_error(&reading);
 	if (result == RUMOR_OK)
 		report_warnings(&reading);
+	free(reading.joint_warning);
 	load_parser_free(parser);
 	return result;
 }

@@ -10,10 +10,6 @@
 #include "base/mem.h"
 #include "base/text.h"
 
-#define DECODE_FLAGS                                                  \
-	(JSON_DECODE_ANY | JSON_DECODE_INT_AS_REAL | JSON_ALLOW_NUL | \
-		JSON_REJECT_DUPLICATES | JSON_DISABLE_EOF_CHECK)
-
 /* An error this close to the end of a value that is too long comes from the cut. */
 #define CUT_MARGIN 16
 
@@ -94,8 +90,9 @@ load_json_parse(struct load_parser *parser, size_t *ret_len)
 		return NULL;
 	}
 
-	json_t *value = json_loadb(source->at,
-		is_cut ? LOAD_TEXT_SIZE_MAX : source->len, DECODE_FLAGS, &error);
+	json_t *value =
+		json_loadb(source->at, is_cut ? LOAD_TEXT_SIZE_MAX : source->len,
+			LOAD_JSON_FLAGS | JSON_DISABLE_EOF_CHECK, &error);
 
 	*ret_len = (size_t)error.position;
 	if (is_cut && *ret_len > LOAD_TEXT_SIZE_MAX - CUT_MARGIN) {

@@ -13,6 +13,10 @@
  * they contain. Errors are left in the source.
  */
 
+#define LOAD_JSON_FLAGS                                               \
+	(JSON_DECODE_ANY | JSON_DECODE_INT_AS_REAL | JSON_ALLOW_NUL | \
+		JSON_REJECT_DUPLICATES)
+
 /* Skips white space and byte order marks. Returns the next byte, or EOF. */
 int load_json_peek(struct load_source *source);
 

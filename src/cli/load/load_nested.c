@@ -42,6 +42,25 @@ compact(struct bytes json, uint8_t *to)
 	return len;
 }
 
+bool
+load_nested_is_literal(struct bytes value)
+{
+	json_t *json =
+		json_loadb((const char *)value.data, value.len, LOAD_JSON_FLAGS, NULL);
+	bool is_literal =
+		json_is_number(json) || json_is_boolean(json) || json_is_array(json);
+
+	json_decref(json);
+	if (!is_literal)
+		return false;
+
+	uint8_t *text = mem_new(value.len);
+
+	is_literal = compact(value, text) == value.len;
+	free(text);
+	return is_literal;
+}
+
 static bool
 read_leaf(struct load_parser *parser, struct load_item item)
 {

@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <ctype.h>
 
 #include "base/mem.h"
 #include "cli/load/load_json.h"
@@ -93,14 +94,21 @@ load_format_of(const json_t *object)
 
 #define NAME_END " \t\r\n=\"{[<,"
 
-/* Whether the first line that is not a comment begins with "NAME=". */
-static bool
-looks_like_env(const char *text)
+static const char *
+skip_comments(const char *text)
 {
 	while (text[0] == '#') {
 		text += strcspn(text, "\r\n");
 		text += strspn(text, " \t\r\n");
 	}
+	return text;
+}
+
+/* Whether the first line that is not a comment begins with "NAME=". */
+static bool
+looks_like_env(const char *text)
+{
+	text = skip_comments(text);
 
 	size_t len = strcspn(text, NAME_END);
 
@@ -163,6 +171,36 @@ can_be(enum load_format found, enum load_format format)
 		       (format == FORMAT_CONSUL || format == FORMAT_ETCD));
 }
 
+enum load_format
+load_format_guess(const char *text, enum load_format expected)
+{
+	char *start = mem_format("%.*s", (int)SOURCE_CHUNK_SIZE, text);
+	enum load_format found = format_of_start(start);
+
+	free(start);
+	return can_be(found, expected) ? expected : found;
+}
+
+/* Returns the name of a format that no parser here accepts, or NULL. */
+static const char *
+find_foreign_format(const char *text)
+{
+	text = skip_comments(text);
+
+	const char *name = text + (text[0] == '[');
+	const char *end = name + strspn(name, ENV_VARIABLE_CHARACTERS "./-");
+
+	if (end == name || end[strspn(end, " \t")] == '=')
+		return NULL;
+	if (text[0] == '[')
+		return *end == ']' && isalpha((unsigned char)*name) ? "INI or TOML"
+								    : NULL;
+	return *end == ':' || strncmp(text, "---", 3) == 0 ||
+			       strncmp(text, "- ", 2) == 0
+		       ? "YAML"
+		       : NULL;
+}
+
 /* --- parsing --- */
 
 struct load_parser *
@@ -196,11 +234,13 @@ load_parser_run(struct load_parser *parser, enum load_format format)
 	if (load_json_peek(source) == EOF)
 		return load_source_fail(source, 0, "is empty");
 
-	char *start = mem_format("%.*s", (int)SOURCE_CHUNK_SIZE, source->at);
-	enum load_format found = format_of_start(start);
+	enum load_format found = load_format_guess(source->at, format);
+	const char *foreign = find_foreign_format(source->at);
 
-	free(start);
-	if (!can_be(found, format))
+	if (foreign != NULL)
+		return load_source_fail(source, source->line,
+			"this looks like %s; " LOAD_CONVERSION_ADVICE, foreign);
+	if (found != format)
 		return load_parser_fail_format(parser, source->line, found);
 	return formats[format].read(parser) && !load_source_failed(source);
 }

@@ -20,6 +20,15 @@ enum load_format {
 	FORMAT_UNKNOWN,
 };
 
+/* Enough for the largest value of a .env file with each byte escaped. */
+#define ENV_ENTRY_LEN_MAX ((size_t)2100 << 10)
+
+#define ENV_VARIABLE_CHARACTERS \
+	"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_"
+
+#define LOAD_CONVERSION_ADVICE \
+	"convert it to JSON, for example with yq, and use --format json"
+
 struct load_item {
 	struct bytes key;
 	struct bytes value;
@@ -53,6 +62,13 @@ enum load_format load_format_find(const char *name);
 
 /* Returns the name for --format of each format below FORMAT_UNKNOWN. */
 const char *load_format_name(enum load_format format);
+
+/* Returns the format that a text is recognizably in, or else `expected`. */
+enum load_format load_format_guess(const char *text, enum load_format expected);
+
+/* Whether FORMAT_JSON reads the bytes as a number, boolean or array, and stores them
+ * unchanged. */
+bool load_nested_is_literal(struct bytes value);
 
 /* The file remains the caller's. */
 struct load_parser *load_parser_new(

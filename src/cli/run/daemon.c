@@ -6,6 +6,7 @@
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "base/bytes.h"
 #include "base/mem.h"
@@ -34,6 +35,7 @@ daemon_connect(struct invocation *invocation)
 	enum rumor_result result =
 		rumor_open(path, invocation->timeout_ms, &invocation->rumor);
 	int error = errno;
+	struct stat file;
 
 	if (result == RUMOR_OK)
 		return RUMOR_OK;
@@ -43,6 +45,12 @@ daemon_connect(struct invocation *invocation)
 		advice = "requires root or the socket's group; try sudo";
 	else if (result == RUMOR_TIMEOUT)
 		advice = "is it overloaded or stopped?";
+	else if (strncmp(path, "unix:", strlen("unix:")) == 0 ||
+		 strstr(path, "://") != NULL)
+		advice = "give the path of a Unix socket, not a URL";
+	else if (stat(path, &file) == 0 && S_ISDIR(file.st_mode))
+		advice = "this is a directory; give the socket's path, and mount only "
+			 "its directory into a container";
 	return report(result, "cannot reach rumord at %s: %s (%s)", path,
 		strerror(error), advice);
 }

@@ -84,7 +84,10 @@ guard_execute(char *const *command_line, char *const *environment)
 
 	int error = errno;
 
-	report(RUMOR_INVALID, "cannot run %s: %s", command_line[0], strerror(error));
+	report(RUMOR_INVALID, "cannot run %s: %s%s", command_line[0], strerror(error),
+		error == ENOENT && strchr(command_line[0], ' ') != NULL
+			? "; give each argument as its own word, or use sh -c"
+			: "");
 	_exit(error == ENOENT ? CHILD_NOT_FOUND : CHILD_NOT_RUNNABLE);
 }
 

@@ -36,7 +36,8 @@ START_TEST(wrong_usage_is_told_in_one_line)
 		{{"help", "lst"},
 			"unknown command lst; did you mean list? (see rumor help)"},
 		{{"get"}, "get: expected KEY (see rumor help get)"},
-		{{"get", "a", "b"}, "get: unexpected argument b (see rumor help get)"},
+		{{"get", "a", "b"}, "get: unexpected argument b; for several keys, use "
+				    "rumor list PREFIX (see rumor help get)"},
 		{{"-v", "set", "a", "b"}, "unknown option -v; put command options "
 					  "after the command name (see rumor help)"},
 		{{"get", "a", "--jsn"}, "get: unknown option --jsn; put -- before a "

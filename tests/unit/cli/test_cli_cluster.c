@@ -192,18 +192,22 @@ START_TEST(who_cannot_be_forgotten_keeps_no_other_from_it)
 }
 END_TEST
 
+#define NO_MEMBERS RESULT(1, "{\"items\":[]}")
+
 START_TEST(join_tells_which_addresses_were_refused)
 {
-	struct run run = RUN_WITH(ANSWERS(RESULT(1, "{\"items\":[{\"address\":\"a\"},"
-						    "{\"address\":\"b!\",\"reason\":"
-						    "\"invalid\"}]}")),
+	struct run run = RUN_WITH(
+		ANSWERS(NO_MEMBERS, RESULT(2, "{\"items\":[{\"address\":\"a\"},"
+					      "{\"address\":\"b!\",\"reason\":"
+					      "\"invalid\"}]}")),
 		"join", "a", "b!");
 
 	ASSERT_RUN(run, 1, "", "rumor: cannot join b!: invalid\n");
 	ck_assert_ptr_nonnull(
-		strstr(fake.requests[0], "{\"addresses\":[\"a\",\"b!\"]}"));
-	run = RUN_WITH(ANSWERS(RESULT(1, "{\"items\":[{\"address\":\"a\"}]}"),
-			       RESULT(2, "{\"waited_ms\":1}")),
+		strstr(fake.requests[1], "{\"addresses\":[\"a\",\"b!\"]}"));
+	run = RUN_WITH(
+		ANSWERS(NO_MEMBERS, RESULT(2, "{\"items\":[{\"address\":\"a\"}]}"),
+			RESULT(3, "{\"waited_ms\":1}")),
 		"join", "--json", "a");
 	ASSERT_RUN(run, 0, "{\"address\":\"a\"}\n", "");
 }
@@ -211,23 +215,25 @@ END_TEST
 
 START_TEST(join_tells_when_nobody_answers)
 {
-	struct run run =
-		RUN_WITH(ANSWERS(RESULT(1, "{\"items\":[{\"address\":\"a\"}]}"),
-				 ERROR(2, 4, "timeout", "1 of 2 members are alive")),
-			"join", "a");
+	struct run run = RUN_WITH(
+		ANSWERS(NO_MEMBERS, RESULT(2, "{\"items\":[{\"address\":\"a\"}]}"),
+			ERROR(3, 4, "timeout", "1 of 2 members are alive")),
+		"join", "a");
 
 	ASSERT_RUN(run, 4, "",
 		"rumor: 1 of 2 members are alive\n"
-		"rumor: hosts with a different cluster key do not respond; see \"Hosts "
-		"with another key\" in rumord(8)\n");
+		"rumor: hosts with a different cluster key do not respond; to add a "
+		"new HOST, run on a member: rumor invite | ssh HOST sudo rumor "
+		"accept\n");
 }
 END_TEST
 
 START_TEST(join_waits_no_longer_than_the_daemon_allows)
 {
-	struct run run = RUN_WITH(ANSWERS(RESULT(1, "{\"items\":[]}"), RESULT(2, "{}")),
+	struct run run = RUN_WITH(
+		ANSWERS(NO_MEMBERS, RESULT(2, "{\"items\":[]}"), RESULT(3, "{}")),
 		"join", "--timeout", "2d", "a");
-	const char *field = strstr(fake.requests[1], "\"timeout_ms\":");
+	const char *field = strstr(fake.requests[2], "\"timeout_ms\":");
 
 	ASSERT_RUN(run, 0, "", "");
 	ck_assert_ptr_nonnull(field);

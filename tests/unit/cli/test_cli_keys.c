@@ -158,10 +158,6 @@ START_TEST(an_absent_key_is_told)
 	struct run run = RUN_WITH(absent, "get", "k");
 
 	ASSERT_RUN(run, 1, "", "rumor: no such key: k\n");
-	run = RUN_WITH(absent, "get", "k/");
-	ASSERT_RUN(run, 1, "",
-		"rumor: no such key: k/; `rumor list k/` lists the keys with this "
-		"prefix\n");
 }
 END_TEST
 
@@ -261,12 +257,14 @@ START_TEST(set_says_what_would_have_been_right)
 				     "before a, or -- before a if it is the value"},
 		{{"set", "a=b"},
 			"separate the key and the value with a space: rumor set a b"},
-		{{"set", "a", "b", "c"}, "unexpected argument c"},
+		{{"set", "a", "b", "c"}, "unexpected argument c; give one key and one "
+					 "value, and quote a value with spaces"},
 		{{"set", "a", "--", "b", "c"}, "unexpected argument c"},
 		{{"set", "a", "b", "--", "c"}, "-- PROGRAM requires --ephemeral"},
 		{{"set", "a", "--ephemeral", "--", "c", "d"},
 			"expected VALUE before --"},
-		{{"set", "--ephemeral", "--", "a", "b", "c"}, "unexpected argument c"},
+		{{"set", "--ephemeral", "--", "a", "b", "c"},
+			"unexpected argument c; put -- before the program"},
 	};
 
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
@@ -302,7 +300,10 @@ START_TEST(del_is_done_when_any_key_was_there)
 	struct run run = RUN_WITH(answers, "del", "a", "b");
 
 	ASSERT_RUN(run, 0, "", "rumor: no such key: a\n");
-	ck_assert_uint_eq(fake.request_count, 2);
+	ASSERT_REQUEST(fake, 1, "\"kv.delete\",\"params\":{\"key\":\"b\"");
+	/* The third looks for another spelling of the absent key. */
+	ASSERT_REQUEST(fake, 2, "kv.get");
+	ck_assert_uint_eq(fake.request_count, 3);
 	run = RUN_WITH(ANSWERS(ERROR(1, 1, "not_found", "no such key")), "del", "a");
 	ASSERT_RUN(run, 1, "", "rumor: no such key: a\n");
 	run = RUN_WITH(ANSWERS(ERROR(1, 1, "not_found", "no such key")), "del", "a",

@@ -76,7 +76,9 @@ START_TEST(without_an_invitation_nothing_is_asked)
 {
 	struct run run = RUN("accept");
 
-	ASSERT_RUN(run, 2, "", "rumor: standard input is empty\n");
+	ASSERT_RUN(run, 2, "",
+		"rumor: standard input is empty; expected the invitation from rumor "
+		"invite\n");
 }
 END_TEST
 

@@ -50,7 +50,10 @@ START_TEST(several_prefixes_are_one_watch)
 		"b/", "--keys", "--", "true");
 
 	ASSERT_RUN(run, 0, "", "");
-	ck_assert_uint_eq(fake.request_count, 2);
+	/* These look for other spellings of the prefixes. */
+	ASSERT_REQUEST(fake, 2, "kv.list");
+	ASSERT_REQUEST(fake, 3, "kv.list");
+	ck_assert_uint_eq(fake.request_count, 4);
 	ck_assert_ptr_nonnull(
 		strstr(fake.requests[1], "\"kv.watch\",\"params\":{\"prefix\":[\"a\","
 					 "\"b/\"],\"keys_only\":true"));
@@ -86,7 +89,8 @@ START_TEST(what_the_daemon_refuses_is_told)
 	ASSERT_RUN(run, 7, "", "rumor: too many watches\n");
 	run = RUN("watch", "--members", "a");
 	ASSERT_RUN(run, 2, "",
-		"rumor: watch: --members takes no PREFIX (see rumor help watch)\n");
+		"rumor: watch: --members takes no PREFIX; put -- before a program (see "
+		"rumor help watch)\n");
 	run = RUN_WITH(ANSWERS(SYNCED, READY A_1), "watch", "--once", "a*");
 	ASSERT_RUN(run, 0, "set\ta\t1\n",
 		"rumor: a* is a prefix, not a pattern; omit the *\n");

@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <stdbool.h>
+
+#include "client/rumor.h"
+
+/* Treats keys as paths. The daemon knows only prefixes, for which a slash is an
+ * ordinary character. */
+
+/* Whether a character is one of those that end a part of a key: / . _ - : */
+bool prefix_is_separator(char character);
+
+/* Whether the prefix ends within a name, as "app" does, which also matches "apple". */
+bool prefix_is_open(const char *prefix);
+
+/* Returns the prefix, with a final slash if it is open; free() it. */
+char *prefix_close(const char *prefix);
+
+/* Returns what follows the prefix in a key that the daemon has listed for it, in which
+ * the node's name stands for "@self". */
+const char *prefix_strip(const char *prefix, const char *key);
+
+/* Gets a key, or the prefix of a subtree. Returns false to stop. */
+typedef bool (*prefix_child_handler)(void *context, const char *child);
+
+/* Lists the keys with a prefix up to their next slash, in order and once each. The time
+ * does not depend on the size of the subtrees. `is_all` is the param `all` of kv.list.
+ * Does not report a failure. */
+enum rumor_result prefix_list_children(struct rumor *rumor, const char *prefix,
+	bool is_all, prefix_child_handler handler, void *context);
+
+/* A failure, such as a denied prefix, counts as no. */
+bool prefix_has_keys(struct rumor *rumor, const char *prefix);
