@@ -4,7 +4,7 @@ noinst_LTLIBRARIES += libconsul.la
 libconsul_la_SOURCES = \
 	%D%/api.c %D%/api.h %D%/catalog.c %D%/catalog.h %D%/catalog_json.c %D%/catalog_json.h \
 	%D%/consul.c %D%/consul.h %D%/duration.c %D%/duration.h %D%/feed.c %D%/feed.h \
-	%D%/index.h %D%/kv_json.c %D%/kv_json.h %D%/mirror.c %D%/mirror.h \
+	%D%/index.c %D%/index.h %D%/kv_json.c %D%/kv_json.h %D%/mirror.c %D%/mirror.h \
 	%D%/operations.c %D%/operations.h %D%/options.c %D%/options.h %D%/query.c %D%/query.h \
 	%D%/reads.c %D%/reads.h %D%/settings.h %D%/subscription.c %D%/subscription.h \
 	%D%/token.c %D%/token.h %D%/writes.c %D%/writes.h

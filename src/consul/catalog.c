@@ -16,10 +16,8 @@
 #define ITEM_SIZE 1024
 
 void
-catalog_init(struct catalog *catalog, uint64_t keep_ms, uint64_t wall_us)
+catalog_init(struct catalog *catalog, uint64_t keep_ms, uint64_t index)
 {
-	uint64_t index = index_next(0, wall_us);
-
 	*catalog = (struct catalog){
 		.items = json_object(),
 		.members = json_object(),
@@ -212,9 +210,9 @@ replace_services(struct catalog *catalog, json_t *services, uint64_t index)
 }
 
 const char *
-catalog_publish(struct catalog *catalog, uint64_t mono_ms, uint64_t wall_us)
+catalog_publish(struct catalog *catalog, uint64_t mono_ms)
 {
-	uint64_t index = index_next(catalog->index, wall_us);
+	uint64_t index = catalog->index + 1;
 	json_t *members = sort_members(catalog->members);
 	json_t *nodes = list_nodes(members);
 	json_t *states = json_object();

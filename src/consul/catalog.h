@@ -32,8 +32,8 @@ struct catalog {
 	uint64_t absent_index; /* of every service without instances */
 };
 
-/* `keep_ms` is the time for format/isolation.h, or 0. */
-void catalog_init(struct catalog *catalog, uint64_t keep_ms, uint64_t wall_us);
+/* `keep_ms` is the time for format/isolation.h, or 0. `index` is the first one. */
+void catalog_init(struct catalog *catalog, uint64_t keep_ms, uint64_t index);
 void catalog_fini(struct catalog *catalog);
 
 /* Returns why the key is an invalid entry, or NULL. */
@@ -47,8 +47,7 @@ void catalog_delete_member(struct catalog *catalog, const json_t *member);
 
 /* Returns a message for the log, or NULL. Call it again at `isolation.due_ms`, unless
  * that is 0. */
-const char *catalog_publish(
-	struct catalog *catalog, uint64_t mono_ms, uint64_t wall_us);
+const char *catalog_publish(struct catalog *catalog, uint64_t mono_ms);
 
 /* Returns the array of a service's instances, or NULL. Names ignore case. */
 const json_t *catalog_instances(const struct catalog *catalog, const char *name);

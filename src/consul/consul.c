@@ -1,14 +1,20 @@
 /* SPDX-License-Identifier: MIT */
 #include "consul/consul.h"
 
+#include <stdint.h>
+#include <stdlib.h>
 #include <sys/resource.h>
+#include <sys/utsname.h>
 
 #include <event2/event.h>
 
+#include "base/mem.h"
 #include "consul/api.h"
+#include "consul/index.h"
 #include "consul/options.h"
 #include "http/program.h"
 #include "http/server.h"
+#include "os/clock.h"
 #include "os/log.h"
 
 #define CONNECTION_COUNT_MAX 2048
@@ -51,6 +57,21 @@ new_batching_base(void)
 	return base;
 }
 
+static uint64_t
+choose_first_index(const struct options *options)
+{
+	struct utsname host = {0};
+
+	(void)uname(&host);
+
+	char *identity = mem_format("%s %s", host.nodename, options->listen);
+	uint64_t index = index_first(
+		identity, clock_us(CLOCK_REALTIME), clock_us(CLOCK_BOOTTIME));
+
+	free(identity);
+	return index;
+}
+
 static int
 run(struct options *options)
 {
@@ -59,6 +80,7 @@ run(struct options *options)
 
 	/* The other connections stay available to requests that do not wait. */
 	options->settings.waiting_count_max = (size_t)descriptor_count * 3 / 4;
+	options->settings.first_index = choose_first_index(options);
 
 	struct api *api = api_new(base, &options->settings);
 	const struct http_settings settings = {

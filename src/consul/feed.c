@@ -44,18 +44,16 @@ on_key(void *context, const struct rumor_change *change)
 	if (change->kind == RUMOR_READY) {
 		feed->has_keys = true;
 	} else {
-		uint64_t wall_us = clock_us(CLOCK_REALTIME);
-
 		key = change->key + strlen(feed->settings->root);
 		/* The root itself has no name in Consul. */
 		if (key[0] == '\0')
 			return;
 		if (change->kind == RUMOR_GONE)
-			mirror_delete(&feed->mirror, key, wall_us);
+			mirror_delete(&feed->mirror, key);
 		else
 			mirror_set(&feed->mirror, key,
 				bytes_of(change->value, change->value_len),
-				change->version, wall_us);
+				change->version);
 	}
 	feed->listener.on_key(feed->listener.context, key);
 }
@@ -74,8 +72,7 @@ on_publish(evutil_socket_t fd, short what, void *context)
 	if (!subscription_is_listed(&feed->services))
 		return;
 
-	const char *message =
-		catalog_publish(&feed->catalog, now_ms, clock_us(CLOCK_REALTIME));
+	const char *message = catalog_publish(&feed->catalog, now_ms);
 	uint64_t due_ms = feed->catalog.isolation.due_ms;
 
 	if (message != NULL)
@@ -216,15 +213,14 @@ void
 feed_init(struct feed *feed, struct event_base *base,
 	const struct consul_settings *settings, struct feed_listener listener)
 {
-	uint64_t wall_us = clock_us(CLOCK_REALTIME);
-
 	*feed = (struct feed){
 		.settings = settings,
 		.listener = listener,
 		.contact_us = clock_us(CLOCK_MONOTONIC),
 	};
-	mirror_init(&feed->mirror, wall_us);
-	catalog_init(&feed->catalog, settings->keep_when_isolated_ms, wall_us);
+	mirror_init(&feed->mirror, settings->first_index);
+	catalog_init(
+		&feed->catalog, settings->keep_when_isolated_ms, settings->first_index);
 	subscription_init(&feed->keys, base, settings->socket_path, on_denial, feed);
 	subscription_init(
 		&feed->services, base, settings->socket_path, on_denial, feed);

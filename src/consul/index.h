@@ -9,21 +9,23 @@
  * process. rumord's versions cannot serve: a delete has none that a watch reports, a
  * late write has an old one, and they are too large for JavaScript.
  *
- * An index follows the clock, so that one from before a restart or from another host
- * equals none of ours. A query therefore blocks only while its index equals the current
- * one.
+ * Each process counts from its own first index, so that one from before a restart or
+ * from another host equals none of ours. A query therefore blocks only while its index
+ * equals the current one.
  */
 
-/* Leaves 2^48 changes below 2^53, even if the clock is centuries ahead. */
-#define INDEX_TIME_MAX ((UINT64_C(1) << 53) - (UINT64_C(1) << 48))
+/* Lua turns a number with more than 14 digits into text such as 1.8e+15. */
+#define INDEX_LIMIT UINT64_C(100000000000000)
 
-static inline uint64_t
-index_next(uint64_t last, uint64_t wall_us)
-{
-	uint64_t time = wall_us < INDEX_TIME_MAX ? wall_us : INDEX_TIME_MAX;
-
-	return time > last ? time : last + 1;
-}
+/*
+ * Returns the first index of a process, which leaves room for 10^13 changes. `identity`
+ * tells this server from all others. The times are those since 1970 and since the boot.
+ *
+ * The result rises with the uptime, faster than changes can arrive, so a restart
+ * continues above all earlier indexes. Another identity, a reboot or a step of the wall
+ * clock moves it to an unrelated one of 10^13 places.
+ */
+uint64_t index_first(const char *identity, uint64_t wall_us, uint64_t uptime_us);
 
 /* What a query selects. */
 struct summary {

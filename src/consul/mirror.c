@@ -40,10 +40,8 @@ is_under(const struct tree_node *node, const char *prefix)
 /* --- changes --- */
 
 void
-mirror_init(struct mirror *mirror, uint64_t wall_us)
+mirror_init(struct mirror *mirror, uint64_t index)
 {
-	uint64_t index = index_next(0, wall_us);
-
 	*mirror = (struct mirror){.index = index, .floor = index};
 	tree_init(&mirror->entries, key_of);
 }
@@ -72,14 +70,13 @@ mirror_fini(struct mirror *mirror)
 }
 
 static struct mirror_entry *
-put(struct mirror *mirror, const char *key, struct bytes value, const char *version,
-	uint64_t wall_us)
+put(struct mirror *mirror, const char *key, struct bytes value, const char *version)
 {
 	struct mirror_entry *old = find_any(mirror, key);
 	size_t key_size = strlen(key) + 1;
 	struct mirror_entry *entry = mem_new(sizeof(*entry) + key_size + value.len);
 
-	mirror->index = index_next(mirror->index, wall_us);
+	mirror->index++;
 	entry->modify_index = mirror->index;
 	entry->create_index =
 		old != NULL && !old->is_deleted ? old->create_index : mirror->index;
@@ -101,20 +98,20 @@ put(struct mirror *mirror, const char *key, struct bytes value, const char *vers
 }
 
 void
-mirror_set(struct mirror *mirror, const char *key, struct bytes value,
-	const char *version, uint64_t wall_us)
+mirror_set(
+	struct mirror *mirror, const char *key, struct bytes value, const char *version)
 {
-	put(mirror, key, value, version, wall_us);
+	put(mirror, key, value, version);
 }
 
 void
-mirror_delete(struct mirror *mirror, const char *key, uint64_t wall_us)
+mirror_delete(struct mirror *mirror, const char *key)
 {
 	const struct mirror_entry *old = mirror_find(mirror, key);
 
 	if (old == NULL)
 		return;
-	put(mirror, key, bytes_of(NULL, 0), old->version, wall_us)->is_deleted = true;
+	put(mirror, key, bytes_of(NULL, 0), old->version)->is_deleted = true;
 	if (++mirror->tombstone_count > MIRROR_TOMBSTONE_COUNT_MAX)
 		drop_entries(mirror, true);
 }

@@ -40,12 +40,13 @@ struct mirror_entry {
 	char key[]; /* a string, followed by the value */
 };
 
-void mirror_init(struct mirror *mirror, uint64_t wall_us);
+/* `index` is the first one. */
+void mirror_init(struct mirror *mirror, uint64_t index);
 void mirror_fini(struct mirror *mirror);
 
 void mirror_set(struct mirror *mirror, const char *key, struct bytes value,
-	const char *version, uint64_t wall_us);
-void mirror_delete(struct mirror *mirror, const char *key, uint64_t wall_us);
+	const char *version);
+void mirror_delete(struct mirror *mirror, const char *key);
 
 /* These return no tombstones, and NULL if there is no such key. `after` is a key with
  * the prefix, or NULL. */

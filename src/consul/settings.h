@@ -22,4 +22,5 @@ struct consul_settings {
 
 	uint64_t keep_when_isolated_ms;
 	size_t waiting_count_max;
+	uint64_t first_index;
 };

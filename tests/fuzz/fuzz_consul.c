@@ -47,7 +47,7 @@ check_response(struct state *state, const struct query *query)
 	} else if (query_is_about_self(query)) {
 		catalog_json_write_self(NULL, true, query, "dc1", stream);
 	} else {
-		catalog_publish(&state->catalog, state->now_ms, 0);
+		catalog_publish(&state->catalog, state->now_ms);
 		catalog_json_write(&state->catalog, query, "dc1", stream);
 		MUST(catalog_summarize(&state->catalog, query).index != 0);
 	}
@@ -133,10 +133,10 @@ change_key(struct state *state, const char *key, const char *value)
 	if (name.len == 0 || !bytes_is_utf8(name) || bytes_has_control(name))
 		return;
 	if (value == NULL) {
-		mirror_delete(&state->mirror, key, 0);
+		mirror_delete(&state->mirror, key);
 		catalog_delete_key(&state->catalog, key, state->now_ms);
 	} else {
-		mirror_set(&state->mirror, key, bytes_of_string(value), "1", 0);
+		mirror_set(&state->mirror, key, bytes_of_string(value), "1");
 		catalog_set_key(&state->catalog, key, bytes_of_string(value));
 	}
 }
@@ -168,8 +168,8 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	struct state state = {0};
 
-	mirror_init(&state.mirror, 0);
-	catalog_init(&state.catalog, 5000, 0);
+	mirror_init(&state.mirror, 1);
+	catalog_init(&state.catalog, 5000, 1);
 	for_each_line(bytes_of(data, size), check_line, &state);
 	catalog_fini(&state.catalog);
 	mirror_fini(&state.mirror);

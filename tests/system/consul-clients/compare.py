@@ -31,7 +31,7 @@ def normalize(value, path=""):
                 if not IGNORED_PATH.search(f"{path}/{key}")}
     if isinstance(value, list):
         return [normalize(item, path) for item in value]
-    if path.endswith(("/CreateIndex", "/ModifyIndex")) and 0 < value < 2**53:
+    if path.endswith(("/CreateIndex", "/ModifyIndex")) and 0 < value < 10**14:
         return "INDEX"
     if isinstance(value, str):
         value = re.sub(r"^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$", "UUID", value)

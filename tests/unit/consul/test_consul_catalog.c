@@ -35,14 +35,14 @@ set_key(const char *key, const char *value)
 static void
 publish(void)
 {
-	catalog_publish(&catalog, now_ms, now_ms * 1000);
+	catalog_publish(&catalog, now_ms);
 }
 
 static void
 set_up(void)
 {
 	now_ms = 1000000;
-	catalog_init(&catalog, KEEP_MS, now_ms * 1000);
+	catalog_init(&catalog, KEEP_MS, 1);
 	set_member("n1", "1", "alive");
 	set_member("n2", "2", "alive");
 	set_key("service/web/n2/80", INSTANCE);

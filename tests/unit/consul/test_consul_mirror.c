@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/hash.h"
+#include "base/now.h"
 #include "run.h"
 
 #define NOW_US UINT64_C(1800000000000000)
@@ -14,7 +15,7 @@ static struct mirror mirror;
 static void
 set_up(void)
 {
-	mirror_init(&mirror, NOW_US);
+	mirror_init(&mirror, 1);
 }
 
 static void
@@ -27,7 +28,7 @@ tear_down(void)
 static void
 set(const char *key, const char *version)
 {
-	mirror_set(&mirror, key, bytes_of_string("value"), version, NOW_US);
+	mirror_set(&mirror, key, bytes_of_string("value"), version);
 }
 
 static uint64_t
@@ -45,7 +46,7 @@ START_TEST(a_delete_changes_the_index_of_its_prefixes_only)
 	uint64_t a = index_of("a/");
 	uint64_t b = index_of("b");
 
-	mirror_delete(&mirror, "a/old", NOW_US);
+	mirror_delete(&mirror, "a/old");
 	ck_assert_uint_gt(index_of("a/"), a);
 	ck_assert_uint_eq(index_of("b"), b);
 	ck_assert_ptr_null(mirror_find(&mirror, "a/old"));
@@ -60,17 +61,40 @@ START_TEST(a_late_write_gets_a_new_index)
 
 	uint64_t before = index_of("a/");
 
-	mirror_set(&mirror, "a/old", bytes_of_string(""), "1", NOW_US - 1000000);
+	mirror_set(&mirror, "a/old", bytes_of_string(""), "1");
 	ck_assert_uint_gt(index_of("a/"), before);
 }
 END_TEST
 
-START_TEST(indexes_stay_below_2_to_the_53_with_any_clock)
+START_TEST(indexes_fit_in_14_digits_with_any_clock)
 {
-	mirror_set(&mirror, "a", bytes_of_string(""), "1", UINT64_MAX);
-	mirror_set(&mirror, "b", bytes_of_string(""), "2", UINT64_MAX);
-	ck_assert_uint_gt(index_of("b"), index_of("a"));
-	ck_assert_uint_lt(index_of(""), UINT64_C(1) << 53);
+	for (uint64_t i = 0; i < 10000; i++)
+		ck_assert_uint_le(
+			index_first("a", hash_pair(i, 0, 0), hash_pair(i, 1, 0)),
+			UINT64_C(90000000000000));
+}
+END_TEST
+
+START_TEST(a_restart_continues_above_a_burst)
+{
+	ck_assert_uint_ge(index_first("a", NOW_US + SECOND_US, 2 * SECOND_US),
+		index_first("a", NOW_US, SECOND_US) + 1000000);
+}
+END_TEST
+
+START_TEST(other_hosts_boots_and_clocks_count_elsewhere)
+{
+	const uint64_t first = index_first("a", NOW_US, SECOND_US);
+	const uint64_t others[] = {
+		index_first("b", NOW_US, SECOND_US),
+		index_first("a", NOW_US + 60 * SECOND_US, SECOND_US),
+		index_first("a", NOW_US, 2 * SECOND_US),
+	};
+
+	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
+		ck_assert_uint_gt(
+			others[i] > first ? others[i] - first : first - others[i],
+			1000000000);
 }
 END_TEST
 
@@ -83,7 +107,7 @@ START_TEST(a_key_keeps_its_create_index_until_it_is_deleted)
 	set("a", "2");
 	ck_assert_uint_eq(mirror_find(&mirror, "a")->create_index, created);
 	ck_assert_uint_gt(mirror_find(&mirror, "a")->modify_index, created);
-	mirror_delete(&mirror, "a", NOW_US);
+	mirror_delete(&mirror, "a");
 	set("a", "3");
 	ck_assert_uint_eq(mirror_find(&mirror, "a")->create_index, index_of("a"));
 	ck_assert_uint_eq(mirror.tombstone_count, 0);
@@ -93,7 +117,7 @@ END_TEST
 START_TEST(a_write_has_been_seen_even_after_its_delete)
 {
 	set("a", "2");
-	mirror_delete(&mirror, "a", NOW_US);
+	mirror_delete(&mirror, "a");
 	ck_assert(mirror_has_seen(&mirror, "a", "1"));
 	ck_assert(mirror_has_seen(&mirror, "a", "2"));
 	ck_assert(!mirror_has_seen(&mirror, "a", "3"));
@@ -109,13 +133,13 @@ START_TEST(dropped_tombstones_hide_no_delete_and_change_no_key)
 	uint64_t before = index_of("watched/");
 	uint64_t absent = mirror_summarize(&mirror, "0", false).index;
 
-	mirror_delete(&mirror, "watched/gone", NOW_US);
+	mirror_delete(&mirror, "watched/gone");
 	for (int i = 0; i < 2 * MIRROR_TOMBSTONE_COUNT_MAX; i++) {
 		char key[16];
 
 		snprintf(key, sizeof(key), "%d", i);
 		set(key, "1");
-		mirror_delete(&mirror, key, NOW_US);
+		mirror_delete(&mirror, key);
 		ck_assert_uint_le(mirror.entries.count, MIRROR_TOMBSTONE_COUNT_MAX + 1);
 	}
 	ck_assert_uint_gt(index_of("watched/"), before);
@@ -125,22 +149,21 @@ START_TEST(dropped_tombstones_hide_no_delete_and_change_no_key)
 }
 END_TEST
 
-/* The clock jumps at random, and the keys are few so that they meet. */
+/* The keys are few so that they meet. */
 START_TEST(the_index_of_a_prefix_rises_exactly_with_its_changes)
 {
 	for (uint64_t step = 0; step < 3000; step++) {
 		uint64_t random = hash_pair(step, 0, 54);
 		const char key[] = {
 			(char)('a' + random % 3), (char)('a' + (random >> 8) % 3), 0};
-		uint64_t now_us = NOW_US + (random >> 32) % 10000;
 		uint64_t before = index_of("b");
 		bool is_set = (random >> 16) % 2 == 0;
 		bool is_change = is_set || mirror_find(&mirror, key) != NULL;
 
 		if (is_set)
-			mirror_set(&mirror, key, bytes_of_string(key), "1", now_us);
+			mirror_set(&mirror, key, bytes_of_string(key), "1");
 		else
-			mirror_delete(&mirror, key, now_us);
+			mirror_delete(&mirror, key);
 		if (is_change && key[0] == 'b')
 			ck_assert_uint_gt(index_of("b"), before);
 		else
@@ -158,7 +181,9 @@ main(void)
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
 	tcase_add_test(tcase, a_delete_changes_the_index_of_its_prefixes_only);
 	tcase_add_test(tcase, a_late_write_gets_a_new_index);
-	tcase_add_test(tcase, indexes_stay_below_2_to_the_53_with_any_clock);
+	tcase_add_test(tcase, indexes_fit_in_14_digits_with_any_clock);
+	tcase_add_test(tcase, a_restart_continues_above_a_burst);
+	tcase_add_test(tcase, other_hosts_boots_and_clocks_count_elsewhere);
 	tcase_add_test(tcase, a_key_keeps_its_create_index_until_it_is_deleted);
 	tcase_add_test(tcase, a_write_has_been_seen_even_after_its_delete);
 	tcase_add_test(tcase, dropped_tombstones_hide_no_delete_and_change_no_key);
