@@ -35,6 +35,17 @@ schedule(struct event *timer, uint64_t delay_us)
 
 /* --- keys --- */
 
+/* After a gap in the watch, the key may have had other values in between. */
+static void
+set_key(struct feed *feed, const char *key, const struct rumor_change *change)
+{
+	struct bytes value = bytes_of(change->value, change->value_len);
+
+	if (!subscription_is_listed(&feed->keys) ||
+		!mirror_renew(&feed->mirror, key, value, change->version))
+		mirror_set(&feed->mirror, key, value, change->version);
+}
+
 static void
 on_key(void *context, const struct rumor_change *change)
 {
@@ -51,9 +62,7 @@ on_key(void *context, const struct rumor_change *change)
 		if (change->kind == RUMOR_GONE)
 			mirror_delete(&feed->mirror, key);
 		else
-			mirror_set(&feed->mirror, key,
-				bytes_of(change->value, change->value_len),
-				change->version);
+			set_key(feed, key, change);
 	}
 	feed->listener.on_key(feed->listener.context, key);
 }

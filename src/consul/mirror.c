@@ -104,6 +104,19 @@ mirror_set(
 	put(mirror, key, value, version);
 }
 
+bool
+mirror_renew(
+	struct mirror *mirror, const char *key, struct bytes value, const char *version)
+{
+	struct mirror_entry *entry = find_any(mirror, key);
+
+	if (entry == NULL || entry->is_deleted ||
+		!bytes_equal(mirror_value(entry), value))
+		return false;
+	snprintf(entry->version, sizeof(entry->version), "%s", version);
+	return true;
+}
+
 void
 mirror_delete(struct mirror *mirror, const char *key)
 {

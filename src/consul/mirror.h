@@ -48,6 +48,11 @@ void mirror_set(struct mirror *mirror, const char *key, struct bytes value,
 	const char *version);
 void mirror_delete(struct mirror *mirror, const char *key);
 
+/* If the key has this value, gives it the version, keeps its indexes, and returns true.
+ */
+bool mirror_renew(struct mirror *mirror, const char *key, struct bytes value,
+	const char *version);
+
 /* These return no tombstones, and NULL if there is no such key. `after` is a key with
  * the prefix, or NULL. */
 const struct mirror_entry *mirror_find(const struct mirror *mirror, const char *key);

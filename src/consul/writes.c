@@ -15,6 +15,9 @@
 /* Of one recursive delete, so that other requests get their turn. */
 #define DELETES_RUNNING_MAX (OPERATIONS_RUNNING_MAX / 2)
 
+/* Of a cas that keeps losing to identical writes. It then gives false. */
+#define CAS_ATTEMPT_COUNT_MAX 16
+
 struct pending_write {
 	LIST_ENTRY(pending_write) entry;
 	struct writes *writes;
@@ -23,6 +26,13 @@ struct pending_write {
 	bool is_conflict;
 	int status;
 	char *error; /* the first one; or NULL */
+
+	/* Of a single key. The value is the body of the request. */
+	enum operation_kind kind;
+	char *key;
+	bool if_absent;
+	uint64_t cas; /* 0 for none */
+	unsigned attempt_count;
 
 	/* Of a recursive delete. */
 	char *prefix;
@@ -52,6 +62,7 @@ write_free(struct pending_write *write)
 {
 	LIST_REMOVE(write, entry);
 	free(write->error);
+	free(write->key);
 	free(write->prefix);
 	free(write->last_key);
 	free(write);
@@ -63,7 +74,8 @@ static void
 start_operation(struct pending_write *write, struct operation_request request)
 {
 	request.is_plain = write->writes->settings->has_plain_writes;
-	request.handler = on_result;
+	if (request.handler == NULL)
+		request.handler = on_result;
 	request.context = write;
 	write->running_count++;
 	operations_start(write->writes->operations, &request);
@@ -129,32 +141,90 @@ delete_tree(struct writes *writes, struct evhttp_request *request, const char *p
 				       .key = OPERATION_PROBE_KEY});
 }
 
+/* Returns NULL unless the key has this index. */
+static const char *
+version_at(const struct writes *writes, const char *key, uint64_t index)
+{
+	const struct mirror_entry *entry = mirror_find(&writes->feed->mirror, key);
+
+	return entry != NULL && entry->modify_index == index ? entry->version : NULL;
+}
+
+static void attempt(struct pending_write *write);
+
+static void
+on_reread(void *context, const struct operation_result *result)
+{
+	struct pending_write *write = context;
+
+	write->running_count--;
+	if (result->error == NULL &&
+		version_at(write->writes, write->key, write->cas) != NULL)
+		attempt(write);
+	else
+		write->is_conflict = true;
+	advance(write);
+}
+
+/* An identical write changes the version, but leaves the client's index valid. A quorum
+ * read brings it into the mirror. */
+static void
+on_attempt(void *context, const struct operation_result *result)
+{
+	struct pending_write *write = context;
+
+	if (!result->is_conflict || write->attempt_count == CAS_ATTEMPT_COUNT_MAX ||
+		version_at(write->writes, write->key, write->cas) == NULL) {
+		on_result(write, result);
+		return;
+	}
+	write->running_count--;
+	start_operation(write, (struct operation_request){.kind = OPERATION_GET,
+				       .key = write->key,
+				       .handler = on_reread});
+}
+
+static void
+attempt(struct pending_write *write)
+{
+	struct evbuffer *body = evhttp_request_get_input_buffer(write->request);
+	size_t len = evbuffer_get_length(body);
+	const struct operation_request operation = {
+		.kind = write->kind,
+		.key = write->key,
+		.value = len > 0 ? bytes_of(evbuffer_pullup(body, -1), len)
+				 : bytes_of_string(""),
+		.if_version = version_at(write->writes, write->key, write->cas),
+		.if_absent = write->if_absent,
+		.handler = on_attempt,
+	};
+
+	write->attempt_count++;
+	start_operation(write, operation);
+	if (write->cas == 0)
+		evbuffer_drain(body, len);
+}
+
 static void
 write_key(struct writes *writes, struct evhttp_request *request,
 	const struct query *query)
 {
-	const struct mirror_entry *entry =
-		mirror_find(&writes->feed->mirror, query->name);
-	struct evbuffer *body = evhttp_request_get_input_buffer(request);
-	size_t len = evbuffer_get_length(body);
-	struct operation_request operation = {
-		.kind = query->method == QUERY_PUT ? OPERATION_SET : OPERATION_DELETE,
-		.key = query->name,
-		.value = len > 0 ? bytes_of(evbuffer_pullup(body, -1), len)
-				 : bytes_of_string(""),
-	};
+	bool if_absent =
+		query->has_cas && query->cas == 0 && query->method == QUERY_PUT;
 
-	if (query->has_cas && query->cas == 0 && query->method == QUERY_PUT) {
-		operation.if_absent = true;
-	} else if (query->has_cas) {
-		if (entry == NULL || entry->modify_index != query->cas) {
-			respond_bool(request, false);
-			return;
-		}
-		operation.if_version = entry->version;
+	if (query->has_cas && !if_absent &&
+		version_at(writes, query->name, query->cas) == NULL) {
+		respond_bool(request, false);
+		return;
 	}
-	start_operation(write_new(writes, request), operation);
-	evbuffer_drain(body, len);
+
+	struct pending_write *write = write_new(writes, request);
+
+	write->kind = query->method == QUERY_PUT ? OPERATION_SET : OPERATION_DELETE;
+	write->key = mem_copy_string(query->name);
+	write->if_absent = if_absent;
+	write->cas = query->cas;
+	attempt(write);
 }
 
 void

@@ -12,6 +12,7 @@ struct evhttp_request;
 /*
  * PUT and DELETE of keys. For cas, the client's index must be the key's in the mirror;
  * the daemon then makes the write on the condition of the version that it stands for.
+ * An identical value is written too: the mirror may be stale, or the key may expire.
  */
 struct writes {
 	const struct consul_settings *settings;
