@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 #include "consul/catalog_json.h"
 
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
 #include "base/address.h"
 #include "base/err.h"
+#include "base/mem.h"
 #include "format/field.h"
 #include "format/instance.h"
 
@@ -85,6 +87,25 @@ tags_of(const json_t *instance)
 	return tags;
 }
 
+static json_t *
+metadata_of(const json_t *instance)
+{
+	const json_t *labels = json_object_get(instance, "labels");
+	json_t *metadata = json_object();
+
+	for (size_t i = 0; i < json_array_size(labels); i++) {
+		char *key =
+			mem_copy_string(json_string_value(json_array_get(labels, i)));
+		char *value = key;
+
+		strsep(&value, "=");
+		if (value != NULL && key[0] != '\0')
+			json_object_set_new(metadata, key, json_string(value));
+		free(key);
+	}
+	return metadata;
+}
+
 /* `meta` is the name of the field for metadata. */
 static json_t *
 describe_node(const struct writer *writer, const json_t *node, const char *meta)
@@ -110,11 +131,12 @@ static json_t *
 service_of(const struct writer *writer, const json_t *instance)
 {
 	return with_indexes(
-		json_pack("{so ss so ss s{} sO s{si si} sb}", "ID", id_of(instance, ""),
+		json_pack("{so ss so ss so sO s{si si} sb}", "ID", id_of(instance, ""),
 			"Service", field_text(instance, "name"), "Tags",
 			tags_of(instance), "Address", field_text(instance, "address"),
-			"Meta", "Port", json_object_get(instance, "port"), "Weights",
-			"Passing", 1, "Warning", 1, "EnableTagOverride", false),
+			"Meta", metadata_of(instance), "Port",
+			json_object_get(instance, "port"), "Weights", "Passing", 1,
+			"Warning", 1, "EnableTagOverride", false),
 		index_of(writer, instance));
 }
 
@@ -124,12 +146,13 @@ catalog_service_of(const struct writer *writer, const json_t *instance)
 {
 	json_t *object =
 		describe_node(writer, json_object_get(instance, "member"), "NodeMeta");
-	json_t *fields = json_pack("{ss so ss so ss s{si si} s{} sO sb}", "ServiceKind",
+	json_t *fields = json_pack("{ss so ss so ss s{si si} so sO sb}", "ServiceKind",
 		"", "ServiceID", id_of(instance, ""), "ServiceName",
 		field_text(instance, "name"), "ServiceTags", tags_of(instance),
 		"ServiceAddress", field_text(instance, "address"), "ServiceWeights",
-		"Passing", 1, "Warning", 1, "ServiceMeta", "ServicePort",
-		json_object_get(instance, "port"), "ServiceEnableTagOverride", false);
+		"Passing", 1, "Warning", 1, "ServiceMeta", metadata_of(instance),
+		"ServicePort", json_object_get(instance, "port"),
+		"ServiceEnableTagOverride", false);
 
 	json_object_update(object, fields);
 	json_decref(fields);

@@ -15,7 +15,7 @@ from urllib.parse import unquote_to_bytes
 # Differences of many responses: the manual's phrase, and the paths of the fields to leave out.
 IGNORED = {
     "Error texts differ": None,
-    "Metadata is empty": r"Meta/consul-network-segment",
+    "Node metadata is empty": r"Meta/consul-network-segment",
     "no service named": r"/Services/consul",
     "the fields for the service mesh": r"/(Service)?(Connect|Proxy)",
     "a service's tagged addresses are absent": r"/Service.*TaggedAddresses",

@@ -212,6 +212,27 @@ START_TEST(an_isolated_node_keeps_instances_for_a_time)
 }
 END_TEST
 
+START_TEST(labels_with_a_key_are_metadata)
+{
+	json_t *wanted = json_pack("{ss ss ss}", "team", "db", "a.b", "c=d", "e", "");
+
+	set_key("service/db/n1/1",
+		"{\"address\": \"::1\", \"port\": 1, \"tags\": [\"t=1\"], "
+		"\"labels\": [\"team=x\", \"team=db\", \"a.b=c=d\", \"e=\", \"=f\", "
+		"\"g\"]}");
+	publish();
+	get("/v1/catalog/service/db");
+	ck_assert(json_equal(
+		json_object_get(json_array_get(response, 0), "ServiceMeta"), wanted));
+	get("/v1/health/service/db");
+
+	const json_t *service = json_object_get(json_array_get(response, 0), "Service");
+
+	ck_assert(json_equal(json_object_get(service, "Meta"), wanted));
+	json_decref(wanted);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -227,5 +248,6 @@ main(void)
 	tcase_add_test(tcase, a_reinstalled_host_is_one_node);
 	tcase_add_test(tcase, a_permanent_entry_passes_without_a_member);
 	tcase_add_test(tcase, an_isolated_node_keeps_instances_for_a_time);
+	tcase_add_test(tcase, labels_with_a_key_are_metadata);
 	return run_suite(suite);
 }
