@@ -22,10 +22,10 @@ catalog_init(struct catalog *catalog, uint64_t keep_ms, uint64_t index)
 		.items = json_object(),
 		.members = json_object(),
 		.nodes = json_object(),
-		.services = json_object(),
+		.services = {json_object(), index},
+		.by_node = {json_object(), index},
 		.index = index,
 		.nodes_index = index,
-		.absent_index = index,
 	};
 	isolation_init(&catalog->isolation, keep_ms);
 }
@@ -36,7 +36,8 @@ catalog_fini(struct catalog *catalog)
 	json_decref(catalog->items);
 	json_decref(catalog->members);
 	json_decref(catalog->nodes);
-	json_decref(catalog->services);
+	json_decref(catalog->services.by_name);
+	json_decref(catalog->by_node.by_name);
 	isolation_fini(&catalog->isolation);
 }
 
@@ -156,57 +157,70 @@ list_instances(const struct catalog *catalog, const json_t *member_states)
 	return instances;
 }
 
-/* The services have no indexes yet. */
-static json_t *
-group_instances(const json_t *instances, const json_t *nodes)
+static void
+attach_nodes(const json_t *instances, const json_t *nodes)
 {
-	json_t *services = json_object();
-
 	for (size_t i = 0; i < json_array_size(instances); i++) {
 		json_t *instance = json_array_get(instances, i);
-		const char *name = field_text(instance, "name");
-		const char *node_name = field_text(instance, "node");
-		json_t *node = json_incref(json_object_get(nodes, node_name));
+		const char *name = field_text(instance, "node");
+		json_t *node = json_incref(json_object_get(nodes, name));
 
 		if (node == NULL)
 			node = node_new(
-				node_name, "", field_text(instance, "address"), false);
+				name, "", field_text(instance, "address"), false);
 		json_object_set_new(instance, "member", node);
-		if (json_object_get(services, name) == NULL)
-			json_object_set_new(
-				services, name, json_pack("{s[]}", "instances"));
-		json_array_append(
-			json_object_get(json_object_get(services, name), "instances"),
-			instance);
 	}
-	return services;
 }
 
-/* Takes over the services. Only those that differ get the index. */
-static void
-replace_services(struct catalog *catalog, json_t *services, uint64_t index)
+/* The groups have no indexes yet. */
+static json_t *
+group_by(const json_t *instances, const char *field)
+{
+	json_t *groups = json_object();
+
+	for (size_t i = 0; i < json_array_size(instances); i++) {
+		json_t *instance = json_array_get(instances, i);
+		const char *name = field_text(instance, field);
+
+		if (json_object_get(groups, name) == NULL)
+			json_object_set_new(
+				groups, name, json_pack("{s[]}", "instances"));
+		json_array_append(
+			json_object_get(json_object_get(groups, name), "instances"),
+			instance);
+	}
+	return groups;
+}
+
+/* Takes over `by_name`. Only groups that differ get the index; returns whether any do.
+ */
+static bool
+replace_groups(struct catalog_groups *groups, json_t *by_name, uint64_t index)
 {
 	size_t remaining_count = 0;
+	bool has_changed = false;
 	const char *name;
-	json_t *service;
+	json_t *group;
 
-	json_object_foreach(services, name, service)
+	json_object_foreach(by_name, name, group)
 	{
-		const json_t *old = json_object_get(catalog->services, name);
+		const json_t *old = json_object_get(groups->by_name, name);
 		bool is_same = json_equal(json_object_get(old, "instances"),
-			json_object_get(service, "instances"));
+			json_object_get(group, "instances"));
 
-		json_object_set_new(service, "index",
+		json_object_set_new(group, "index",
 			json_integer((json_int_t)(is_same ? field_count(old, "index")
 							  : index)));
 		remaining_count += old != NULL;
-		if (!is_same)
-			catalog->index = index;
+		has_changed |= !is_same;
 	}
-	if (remaining_count < json_object_size(catalog->services))
-		catalog->index = catalog->absent_index = index;
-	json_decref(catalog->services);
-	catalog->services = services;
+	if (remaining_count < json_object_size(groups->by_name)) {
+		groups->absent_index = index;
+		has_changed = true;
+	}
+	json_decref(groups->by_name);
+	groups->by_name = by_name;
+	return has_changed;
 }
 
 const char *
@@ -227,7 +241,10 @@ catalog_publish(struct catalog *catalog, uint64_t mono_ms)
 	json_decref(catalog->nodes);
 	catalog->nodes = nodes;
 	catalog->instance_count = json_array_size(instances);
-	replace_services(catalog, group_instances(instances, nodes), index);
+	attach_nodes(instances, nodes);
+	if (replace_groups(&catalog->services, group_by(instances, "name"), index))
+		catalog->index = index;
+	replace_groups(&catalog->by_node, group_by(instances, "node"), index);
 	json_decref(instances);
 	json_decref(states);
 	json_decref(members);
@@ -244,7 +261,7 @@ find_service(const struct catalog *catalog, const char *name)
 	for (char *at = lowercase; *at != '\0'; at++)
 		*at = (char)tolower((unsigned char)*at);
 
-	const json_t *service = json_object_get(catalog->services, lowercase);
+	const json_t *service = json_object_get(catalog->services.by_name, lowercase);
 
 	free(lowercase);
 	return service;
@@ -256,19 +273,42 @@ catalog_instances(const struct catalog *catalog, const char *name)
 	return json_object_get(find_service(catalog, name), "instances");
 }
 
+const json_t *
+catalog_node_instances(const struct catalog *catalog, const char *name)
+{
+	return json_object_get(
+		json_object_get(catalog->by_node.by_name, name), "instances");
+}
+
+static struct summary
+summarize_group(const struct catalog_groups *groups, const json_t *group)
+{
+	return (struct summary){
+		.index = group != NULL ? field_count(group, "index")
+				       : groups->absent_index,
+		.size = json_array_size(json_object_get(group, "instances")) *
+			ITEM_SIZE,
+	};
+}
+
 struct summary
 catalog_summarize(const struct catalog *catalog, const struct query *query)
 {
 	size_t node_count = json_object_size(catalog->nodes);
 	struct summary summary = {.index = catalog->index};
 
-	if (query->endpoint == QUERY_SERVICE || query->endpoint == QUERY_HEALTH) {
-		const json_t *service = find_service(catalog, query->name);
+	if (query->endpoint == QUERY_SERVICE || query->endpoint == QUERY_HEALTH ||
+		query->endpoint == QUERY_SERVICE_CHECKS) {
+		summary = summarize_group(
+			&catalog->services, find_service(catalog, query->name));
+	} else if (query->endpoint == QUERY_NODE_CHECKS) {
+		const json_t *group =
+			json_object_get(catalog->by_node.by_name, query->name);
 
-		summary.index = service != NULL ? field_count(service, "index")
-						: catalog->absent_index;
-		summary.size = json_array_size(json_object_get(service, "instances")) *
-			       ITEM_SIZE;
+		summary = summarize_group(&catalog->by_node, group);
+		/* Otherwise the instances reflect a change of their node. */
+		if (group == NULL && summary.index < catalog->nodes_index)
+			summary.index = catalog->nodes_index;
 	} else if (query->endpoint == QUERY_NODES) {
 		summary.index = catalog->nodes_index;
 		summary.size = node_count * ITEM_SIZE;

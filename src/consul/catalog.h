@@ -11,6 +11,12 @@
 #include "consul/query.h"
 #include "format/isolation.h"
 
+/* All instances, by the name of their service or node. */
+struct catalog_groups {
+	json_t *by_name;       /* {"index", "instances"} */
+	uint64_t absent_index; /* of every name without instances */
+};
+
 /*
  * The nodes and service instances, with their indexes. Changes are collected, and
  * become visible together in catalog_publish().
@@ -24,12 +30,12 @@ struct catalog {
 	json_t *members; /* by ID */
 	struct isolation isolation;
 
-	json_t *nodes;    /* by name, and in that order; without those that have left */
-	json_t *services; /* {"index", "instances"} by name, and in that order */
+	json_t *nodes; /* by name, and in that order; without those that have left */
+	struct catalog_groups services; /* in the order of their names */
+	struct catalog_groups by_node;
 	size_t instance_count;
 	uint64_t index; /* of the last change */
 	uint64_t nodes_index;
-	uint64_t absent_index; /* of every service without instances */
 };
 
 /* `keep_ms` is the time for format/isolation.h, or 0. `index` is the first one. */
@@ -51,6 +57,9 @@ const char *catalog_publish(struct catalog *catalog, uint64_t mono_ms);
 
 /* Returns the array of a service's instances, or NULL. Names ignore case. */
 const json_t *catalog_instances(const struct catalog *catalog, const char *name);
+
+/* The same for a node, whose name is case-sensitive. */
+const json_t *catalog_node_instances(const struct catalog *catalog, const char *name);
 
 struct summary catalog_summarize(
 	const struct catalog *catalog, const struct query *query);

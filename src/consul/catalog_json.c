@@ -52,7 +52,7 @@ with_indexes(json_t *object, uint64_t index)
 static uint64_t
 index_of(const struct writer *writer, const json_t *instance)
 {
-	return field_count(json_object_get(writer->catalog->services,
+	return field_count(json_object_get(writer->catalog->services.by_name,
 				   field_text(instance, "name")),
 		"index");
 }
@@ -277,11 +277,19 @@ write_check(struct writer *writer, json_t *check)
 {
 	const char *state = writer->query->name;
 
-	if (strcmp(state, "any") == 0 ||
+	if (writer->query->endpoint != QUERY_CHECKS || strcmp(state, "any") == 0 ||
 		strcmp(state, field_text(check, "Status")) == 0)
 		write_element(writer, check);
 	else
 		json_decref(check);
+}
+
+static void
+write_service_checks(struct writer *writer, const json_t *instances)
+{
+	for (size_t i = 0; i < json_array_size(instances); i++)
+		write_check(
+			writer, service_check_of(writer, json_array_get(instances, i)));
 }
 
 static void
@@ -294,14 +302,21 @@ write_checks(struct writer *writer)
 	{
 		write_check(writer, node_check_of(writer, item));
 	}
-	json_object_foreach(writer->catalog->services, name, item)
+	json_object_foreach(writer->catalog->services.by_name, name, item)
 	{
-		const json_t *instances = json_object_get(item, "instances");
-
-		for (size_t i = 0; i < json_array_size(instances); i++)
-			write_check(writer,
-				service_check_of(writer, json_array_get(instances, i)));
+		write_service_checks(writer, json_object_get(item, "instances"));
 	}
+}
+
+static void
+write_node_checks(struct writer *writer)
+{
+	const char *name = writer->query->name;
+	const json_t *node = json_object_get(writer->catalog->nodes, name);
+
+	if (node != NULL)
+		write_check(writer, node_check_of(writer, node));
+	write_service_checks(writer, catalog_node_instances(writer->catalog, name));
 }
 
 /* The tags of all instances, each once. */
@@ -334,7 +349,7 @@ list_services(const struct catalog *catalog)
 	const char *name;
 	json_t *service;
 
-	json_object_foreach(catalog->services, name, service)
+	json_object_foreach(catalog->services.by_name, name, service)
 	{
 		json_object_set_new(services, name,
 			collect_tags(json_object_get(service, "instances")));
@@ -352,24 +367,13 @@ list_node_services(const struct writer *writer)
 		return json_null();
 
 	json_t *services = json_object();
-	const char *name;
-	json_t *item;
+	const json_t *instances =
+		catalog_node_instances(writer->catalog, writer->query->name);
 
-	json_object_foreach(writer->catalog->services, name, item)
-	{
-		const json_t *instances = json_object_get(item, "instances");
+	for (size_t i = 0; i < json_array_size(instances); i++) {
+		json_t *service = service_of(writer, json_array_get(instances, i));
 
-		for (size_t i = 0; i < json_array_size(instances); i++) {
-			const json_t *instance = json_array_get(instances, i);
-
-			if (json_object_get(instance, "member") != node)
-				continue;
-
-			json_t *service = service_of(writer, instance);
-
-			json_object_set_new(
-				services, field_text(service, "ID"), service);
-		}
+		json_object_set_new(services, field_text(service, "ID"), service);
 	}
 	return json_pack(
 		"{so so}", "Node", node_of(writer, node), "Services", services);
@@ -394,6 +398,10 @@ catalog_json_write(const struct catalog *catalog, const struct query *query,
 		write_nodes(&writer);
 	else if (query->endpoint == QUERY_CHECKS)
 		write_checks(&writer);
+	else if (query->endpoint == QUERY_SERVICE_CHECKS)
+		write_service_checks(&writer, catalog_instances(catalog, query->name));
+	else if (query->endpoint == QUERY_NODE_CHECKS)
+		write_node_checks(&writer);
 	else
 		write_instances(&writer);
 	fputc(']', stream);

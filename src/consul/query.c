@@ -26,6 +26,8 @@ static const struct {
 	{"/v1/catalog/service/", QUERY_SERVICE, "service"},
 	{"/v1/health/service/", QUERY_HEALTH, "service"},
 	{"/v1/health/state/", QUERY_CHECKS, "state"},
+	{"/v1/health/checks/", QUERY_SERVICE_CHECKS, "service"},
+	{"/v1/health/node/", QUERY_NODE_CHECKS, "node"},
 	{"/v1/catalog/datacenters", QUERY_DATACENTERS, NULL},
 	{"/v1/agent/self", QUERY_SELF, NULL},
 	{"/v1/status/leader", QUERY_LEADER, NULL},

@@ -31,6 +31,8 @@ enum query_endpoint {
 	QUERY_SERVICE,
 	QUERY_HEALTH,
 	QUERY_CHECKS,
+	QUERY_SERVICE_CHECKS,
+	QUERY_NODE_CHECKS,
 
 	/* These describe this node, and never block. */
 	QUERY_DATACENTERS,

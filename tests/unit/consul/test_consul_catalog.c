@@ -233,6 +233,35 @@ START_TEST(labels_with_a_key_are_metadata)
 }
 END_TEST
 
+START_TEST(the_checks_of_a_service_or_node_have_their_own_index)
+{
+	uint64_t web = get("/v1/health/checks/web");
+	uint64_t n1 = get("/v1/health/node/n1");
+	uint64_t n2 = get("/v1/health/node/n2");
+
+	set_key("service/db/n1/80", INSTANCE);
+	set_member("n3", "3", "alive");
+	publish();
+	ck_assert_uint_eq(get("/v1/health/checks/web"), web);
+	ck_assert_uint_eq(json_array_size(response), 1);
+	ck_assert_uint_eq(get("/v1/health/node/n2"), n2);
+	ck_assert_uint_eq(json_array_size(response), 2);
+	ck_assert_uint_gt(get("/v1/health/node/n1"), n1);
+
+	n1 = get("/v1/health/node/n1");
+	catalog_delete_key(&catalog, "service/db/n1/80", now_ms);
+	publish();
+	ck_assert_uint_gt(get("/v1/health/node/n1"), n1);
+
+	n1 = get("/v1/health/node/n1");
+	set_member("n1", "1", "dead");
+	set_member("n2", "2", "dead");
+	publish();
+	ck_assert_uint_gt(get("/v1/health/node/n1"), n1);
+	ck_assert_uint_gt(get("/v1/health/node/n2"), n2);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -249,5 +278,6 @@ main(void)
 	tcase_add_test(tcase, a_permanent_entry_passes_without_a_member);
 	tcase_add_test(tcase, an_isolated_node_keeps_instances_for_a_time);
 	tcase_add_test(tcase, labels_with_a_key_are_metadata);
+	tcase_add_test(tcase, the_checks_of_a_service_or_node_have_their_own_index);
 	return run_suite(suite);
 }
