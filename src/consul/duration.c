@@ -5,7 +5,7 @@
 #include <stddef.h>
 #include <string.h>
 
-/* "ms" must precede "m". Go accepts both the micro sign and the Greek mu. */
+/* "ms" and "min" must precede "m". Go accepts both the micro sign and the Greek mu. */
 static const struct {
 	const char *name;
 	double us;
@@ -16,8 +16,10 @@ static const struct {
 	{"\xce\xbcs", 1},
 	{"ms", 1e3},
 	{"s", 1e6},
+	{"min", 60e6},
 	{"m", 60e6},
 	{"h", 3600e6},
+	{"d", 86400e6},
 };
 
 /* Adds a number with its unit. Returns what follows, or NULL if there is none. */
