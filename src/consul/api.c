@@ -128,6 +128,14 @@ api_handle(struct evhttp_request *request, void *context)
 		parse_and_serve(api, request);
 }
 
+bool
+api_has_credentials(struct bytes line, void *context)
+{
+	const struct api *api = context;
+
+	return token_is_in_line(api->settings->token, line);
+}
+
 /* --- the parts --- */
 
 static void

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
+#include <stdbool.h>
+
+#include "base/bytes.h"
 #include "consul/settings.h"
 
 struct event_base;
@@ -16,5 +19,6 @@ struct api *api_new(struct event_base *base, const struct consul_settings *setti
 /* The HTTP server must be freed first. */
 void api_free(struct api *api);
 
-/* The handler for http_new(). */
+/* The callbacks for http_new(). */
 void api_handle(struct evhttp_request *request, void *context);
+bool api_has_credentials(struct bytes line, void *context);

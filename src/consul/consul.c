@@ -22,9 +22,8 @@
 /* Descriptors for the connections to the daemon, which clients must not use up. */
 #define RESERVED_COUNT 64
 
-/* A read-only server takes a body only to give the reason why it refuses the request.
- * Otherwise the limit is that of Consul. */
-#define READ_ONLY_BODY_SIZE_MAX ((size_t)32 * 1024)
+/* The body of a client that may not write is taken only to tell it the reason. */
+#define REFUSED_BODY_SIZE_MAX ((size_t)32 * 1024)
 
 /* Returns how many descriptors clients may take. Raises the soft limit if need be. */
 static int
@@ -88,9 +87,9 @@ run(struct options *options)
 		.handler = api_handle,
 		.context = api,
 		.descriptor_count_max = descriptor_count,
-		.body_size_max = options->settings.allows_writes
-					 ? HTTP_BODY_SIZE_MAX
-					 : READ_ONLY_BODY_SIZE_MAX,
+		.body_size_max = REFUSED_BODY_SIZE_MAX,
+		.has_credentials =
+			options->settings.allows_writes ? api_has_credentials : NULL,
 	};
 	int status = http_program_serve(base, &settings, options->listen);
 

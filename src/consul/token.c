@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "consul/token.h"
 
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include <sys/stat.h>
@@ -11,6 +12,8 @@
 #include "base/err.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "consul/query.h"
+#include "http/target.h"
 #include "os/log.h"
 #include "os/text_file.h"
 
@@ -81,10 +84,8 @@ matches(const char *token, const char *given)
 }
 
 static const char *
-find_bearer(const struct evkeyvalq *headers)
+bearer_of(const char *value)
 {
-	const char *value = evhttp_find_header(headers, "Authorization");
-
 	if (value == NULL || strncasecmp(value, BEARER, strlen(BEARER)) != 0)
 		return NULL;
 	value += strlen(BEARER);
@@ -96,5 +97,43 @@ token_is_presented(
 	const char *token, const struct evkeyvalq *headers, const char *parameter)
 {
 	return matches(token, evhttp_find_header(headers, "X-Consul-Token")) ||
-	       matches(token, find_bearer(headers)) || matches(token, parameter);
+	       matches(token,
+		       bearer_of(evhttp_find_header(headers, "Authorization"))) ||
+	       matches(token, parameter);
+}
+
+static bool
+is_in_target(const char *token, const char *target)
+{
+	struct query query = {0};
+	bool is_found = target_is_valid(target) &&
+			query_parse(&query, QUERY_PUT, target) &&
+			matches(token, query.token);
+
+	query_fini(&query);
+	return is_found;
+}
+
+bool
+token_is_in_line(const char *token, struct bytes line)
+{
+	while (line.len > 0 && line.data[line.len - 1] <= ' ')
+		line.len--;
+
+	char *name = mem_new(line.len + 1);
+	char *value = memcpy(name, line.data, line.len);
+	bool is_found = false;
+
+	strsep(&value, ": ");
+	if (value != NULL) {
+		value += strspn(value, " \t");
+		if (strcmp(name, "PUT") == 0)
+			is_found = is_in_target(token, strsep(&value, " "));
+		else if (strcasecmp(name, "X-Consul-Token") == 0)
+			is_found = matches(token, value);
+		else if (strcasecmp(name, "Authorization") == 0)
+			is_found = matches(token, bearer_of(value));
+	}
+	free(name);
+	return is_found;
 }

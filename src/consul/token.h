@@ -3,6 +3,8 @@
 
 #include <stdbool.h>
 
+#include "base/bytes.h"
+
 struct evkeyvalq;
 
 /* The one secret that authorizes a client. No message ever contains it. */
@@ -19,3 +21,6 @@ char *token_read(const char *path, char **ret_token);
  */
 bool token_is_presented(
 	const char *token, const struct evkeyvalq *headers, const char *parameter);
+
+/* The same for one unparsed line: a header, or the first line of a PUT. */
+bool token_is_in_line(const char *token, struct bytes line);

@@ -12,7 +12,6 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include <event2/buffer.h>
 #include <event2/bufferevent.h>
 #include <event2/event.h>
 #include <event2/http.h>
@@ -22,13 +21,9 @@
 #include "base/err.h"
 #include "base/mem.h"
 #include "base/now.h"
+#include "http/input.h"
 #include "os/clock.h"
 #include "os/socket_file.h"
-
-#define HEADERS_SIZE_MAX 16384
-
-/* Of what libevent has read from a connection, but not parsed. */
-#define INPUT_SIZE_MAX (HTTP_BODY_SIZE_MAX + (size_t)4 * HEADERS_SIZE_MAX)
 
 #define ROOM_US (100 * MS_US)
 
@@ -102,16 +97,6 @@ on_room(evutil_socket_t fd, short what, void *context)
 	look_for_room(context);
 }
 
-/* evhttp does not limit a line that gives the size of a chunk. With a read watermark,
- * libevent 2.1 would spin. */
-static void
-on_input(struct evbuffer *input, const struct evbuffer_cb_info *change, void *stream)
-{
-	if (change->n_added > 0 && evbuffer_get_length(input) > INPUT_SIZE_MAX)
-		bufferevent_trigger_event(stream, BEV_EVENT_READING | BEV_EVENT_ERROR,
-			BEV_TRIG_DEFER_CALLBACKS);
-}
-
 /* There is a new connection, which needs a stream. */
 static struct bufferevent *
 on_connection(struct event_base *base, void *context)
@@ -119,7 +104,7 @@ on_connection(struct event_base *base, void *context)
 	struct bufferevent *stream = bufferevent_socket_new(base, -1, 0);
 
 	look_for_room(context);
-	evbuffer_add_cb(bufferevent_get_input(stream), on_input, stream);
+	input_limit(stream);
 	return stream;
 }
 
@@ -204,8 +189,9 @@ http_new(struct event_base *base, const struct http_settings *settings)
 	http->descriptor_count_max = settings->descriptor_count_max;
 	http->room = event_new(base, -1, 0, on_room, http);
 	http->server = evhttp_new(base);
+	input_init(settings);
 	limit_bodies(http->server, settings->body_size_max);
-	evhttp_set_max_headers_size(http->server, HEADERS_SIZE_MAX);
+	evhttp_set_max_headers_size(http->server, INPUT_HEADERS_SIZE_MAX);
 	evhttp_set_timeout(http->server, HTTP_TIMEOUT_S);
 	evhttp_set_default_content_type(http->server, NULL);
 	evhttp_set_bevcb(http->server, on_connection, http);
@@ -218,6 +204,7 @@ void
 http_free(struct http *http)
 {
 	evhttp_free(http->server);
+	input_fini();
 	event_free(http->room);
 	socket_file_fini(&http->file);
 	free(http);

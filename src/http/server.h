@@ -6,6 +6,7 @@
 #include <stdint.h>
 
 #include "base/address.h"
+#include "base/bytes.h"
 
 struct event_base;
 struct evhttp_request;
@@ -48,6 +49,10 @@ struct http_settings {
 
 	/* A larger body gets 413. With 0, methods other than GET and HEAD get 501. */
 	size_t body_size_max;
+
+	/* Optional. Gets raw lines, without the line feed. Once it returns true, that
+	 * connection may send bodies of up to HTTP_BODY_SIZE_MAX. */
+	bool (*has_credentials)(struct bytes line, void *context);
 };
 
 /* Returns NULL, with errno, if it cannot listen there. */

@@ -92,6 +92,8 @@ check_header(const char *line)
 	char *name = mem_copy_string(line);
 	char *value = name;
 
+	MUST(!token_is_in_line("secret", bytes_of_string(line)) ||
+		strstr(line, "secret") != NULL || strchr(line, '%') != NULL);
 	strsep(&value, ":");
 	if (value != NULL && evhttp_add_header(&headers, name, value) == 0) {
 		MUST(!token_is_presented("secret", &headers, NULL) ||
