@@ -77,6 +77,9 @@ run(struct options *options)
 	struct event_base *base = new_batching_base();
 	int descriptor_count = claim_descriptors();
 
+	http_program_check_socket(options->settings.socket_path, !options->has_socket);
+	http_program_check_hosts(options->settings.hosts, options->settings.host_count);
+
 	/* The other connections stay available to requests that do not wait. */
 	options->settings.waiting_count_max = (size_t)descriptor_count * 3 / 4;
 	options->settings.first_index = choose_first_index(options);

@@ -63,6 +63,7 @@ take_option(struct options *options, char letter, const char *argument)
 		break;
 	case 's':
 		settings->socket_path = argument;
+		options->has_socket = true;
 		break;
 	case 'H':
 		settings->hosts[settings->host_count++] = argument;

@@ -10,6 +10,7 @@ struct options {
 	const char *listen; /* the place as it was given */
 	const char *token_path;
 	const char *keep_time;
+	bool has_socket; /* --socket was given */
 	struct consul_settings settings;
 };
 

@@ -7,6 +7,7 @@
 #include <event2/event.h>
 
 #include "base/mem.h"
+#include "http/channel.h"
 
 static bool
 has_state(const struct subscription *subscription, enum rumor_watch_state state)
@@ -62,9 +63,7 @@ on_readable(evutil_socket_t fd, short what, void *context)
 		return;
 	free(subscription->error);
 	subscription->error =
-		result != RUMOR_OK
-			? mem_copy_string(rumor_error_text(subscription->rumor))
-			: NULL;
+		result != RUMOR_OK ? channel_describe_error(subscription->rumor) : NULL;
 	subscription->is_denied = result == RUMOR_DENIED &&
 				  describe(subscription).is_connected &&
 				  !subscription_is_listed(subscription);

@@ -35,16 +35,26 @@ struct channel {
 	LIST_HEAD(, call) calls;
 };
 
+char *
+channel_describe_error(const struct rumor *rumor)
+{
+	bool is_unreachable = strcmp(rumor_error_reason(rumor), "unreachable") == 0;
+
+	return mem_format("%s%s", rumor_error_text(rumor),
+		is_unreachable ? "; check that rumord is running, and that --socket "
+				 "names its socket"
+			       : "");
+}
+
 /* `reason` is NULL if the library's own text names the socket. */
 static void
 fail_later(struct channel *channel, const char *reason)
 {
 	if (channel->failure != NULL)
 		return;
-	channel->failure = reason == NULL
-				   ? mem_copy_string(rumor_error_text(channel->rumor))
-				   : mem_format("cannot reach rumord at %s: %s",
-					     channel->path, reason);
+	channel->failure = reason == NULL ? channel_describe_error(channel->rumor)
+					  : mem_format("cannot reach rumord at %s: %s",
+						    channel->path, reason);
 	event_active(channel->ready, EV_READ, 0);
 }
 

@@ -38,3 +38,7 @@ void channel_cancel(struct channel *channel, uint64_t id);
 void channel_close(struct channel *channel);
 
 bool channel_is_open(const struct channel *channel);
+
+/* Returns a new message for the last error of a connection, with the next step if the
+ * daemon cannot be reached. */
+char *channel_describe_error(const struct rumor *rumor);

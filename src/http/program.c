@@ -5,12 +5,14 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <syslog.h>
 
 #include <event2/event.h>
 #include <jansson.h>
 
 #include "base/mem.h"
+#include "http/hosts.h"
 #include "os/log.h"
 #include "os/pid1.h"
 #include "os/service.h"
@@ -29,6 +31,56 @@ http_program_init(void)
 	event_set_mem_functions(mem_allocate, reallocate, free);
 	pid1_init();
 	(void)signal(SIGPIPE, SIG_IGN);
+}
+
+static bool
+is_in_same_directory(const char *a, const char *b)
+{
+	size_t len = (size_t)(basename(a) - a);
+
+	return basename(b) == b + len && strncmp(a, b, len) == 0;
+}
+
+void
+http_program_check_socket(const char *path, bool is_default)
+{
+	const char *variable = getenv("RUMOR_SOCKET");
+	struct stat status;
+
+	if (is_default && variable != NULL && variable[0] != '\0' &&
+		!is_in_same_directory(variable, path))
+		log_message(LOG_WARNING,
+			"ignoring RUMOR_SOCKET and using %s; to use that daemon, add "
+			"--socket %s",
+			path, variable);
+	else if (stat(path, &status) == 0 && !S_ISSOCK(status.st_mode))
+		log_message(LOG_WARNING,
+			"%s is not a socket; give rumord's socket with --socket", path);
+}
+
+void
+http_program_check_hosts(const char *const *names, size_t count)
+{
+	for (size_t i = 0; i < count; i++)
+		if (strpbrk(names[i], "/,* ") != NULL ||
+			!host_is_allowed(names[i], names, count))
+			log_message(LOG_WARNING,
+				"--host '%s' matches no request; give each name its "
+				"own --host, without a scheme, port or wildcard",
+				names[i]);
+}
+
+static const char *
+listen_remedy(int error)
+{
+	if (error == EADDRINUSE)
+		return "stop the program that uses it, or change --listen";
+	if (error == EADDRNOTAVAIL)
+		return "give --listen an address of this host";
+	if (error == EACCES || error == ENOENT)
+		return "give --listen a port above 1023, or a path in a writable "
+		       "directory";
+	return "change --listen";
 }
 
 static void
@@ -53,8 +105,8 @@ http_program_serve(struct event_base *base, const struct http_settings *settings
 	int status = http != NULL ? 0 : 1;
 
 	if (http == NULL) {
-		log_message(
-			LOG_ERR, "cannot listen on %s: %s", listen, strerror(errno));
+		log_message(LOG_ERR, "cannot listen on %s: %s; %s", listen,
+			strerror(errno), listen_remedy(errno));
 	} else {
 		log_message(LOG_INFO, "listening on %s", listen);
 		service_ready("listening");

@@ -57,6 +57,7 @@ options_read(int argc, char *argv[], struct options *options)
 			break;
 		case 's':
 			site->socket_path = parser.argument;
+			options->has_socket = true;
 			break;
 		case 'H':
 			hosts[site->host_count++] = parser.argument;

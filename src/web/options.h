@@ -8,6 +8,7 @@
 struct options {
 	struct http_place place;
 	const char *listen; /* the place as it was given */
+	bool has_socket;    /* --socket was given */
 	struct site_settings site;
 };
 

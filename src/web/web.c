@@ -41,6 +41,8 @@ run(const struct options *options)
 	};
 	int status;
 
+	http_program_check_socket(options->site.socket_path, !options->has_socket);
+	http_program_check_hosts(options->site.hosts, options->site.host_count);
 	warn_of_strangers(options);
 	status = http_program_serve(base, &settings, options->listen);
 	site_free(site);
