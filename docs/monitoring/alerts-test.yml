@@ -296,3 +296,38 @@ tests:
               description: Its pusher is gone, so hosts may run different releases. Run rumor release status nginx, then resume or abort the rollout.
       - alertname: RumordRolloutAbandoned
         eval_time: 31m
+
+  # --- discovered targets have their own labels and job names, and two share a daemon ---
+  - interval: 1m
+    input_series:
+      - series: rumord_info{job="node", instance="web1:9100", service="node", node="web1", cluster="prod"}
+        values: 1x60
+      - series: rumord_members{job="node", instance="web1:9100", service="node", state="alive"}
+        values: 1x60
+      - series: rumord_service_instances{job="node", instance="web1:9100", service="node", exported_service="db", state="passing"}
+        values: 0x60
+      - series: rumord_service_instances{job="node", instance="web1:9100", service="node", exported_service="node", state="passing"}
+        values: 1x60
+      - series: up{job="page", instance="web1:7118"}
+        values: 1x29 0x30
+      - series: up{job="other", instance="web1:80"}
+        values: 0x60
+      - series: rumord_info{job="page", instance="web1:7118", release="chart", node="web1", cluster="prod"}
+        values: 1x29 stale
+      - series: rumord_release_abandoned{job="page", instance="web1:7118", release="chart", exported_release="app"}
+        values: 1x29 stale
+      - series: rumord_release_abandoned{job="page", instance="web1:7118", release="chart", exported_release="nginx"}
+        values: 0x29 stale
+      - series: rumord_release_followers{job="page", instance="web1:7118", release="chart", exported_release="nginx", state="failed"}
+        values: 1x29 stale
+    promql_expr_test:
+      - expr: count by (alertname, service, release) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="RumordServiceDown", service="db"}', value: 1}
+          - {labels: '{alertname="RumordRolloutAbandoned", release="app"}', value: 1}
+          - {labels: '{alertname="RumordReleaseFailed", release="nginx"}', value: 1}
+      - expr: count by (job) (ALERTS{alertname="RumordDown", alertstate="firing"})
+        eval_time: 45m
+        exp_samples:
+          - {labels: '{job="page"}', value: 1}

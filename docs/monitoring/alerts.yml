@@ -4,6 +4,10 @@
 # Each condition raises one alert per cluster, not one per host that reports it. Most expressions
 # look back over 5 minutes, so a flapping condition raises one continuous alert, and a momentary
 # one raises none.
+#
+# If a target has a label that a metric has too, Prometheus renames the metric's to exported_NAME.
+# The rules undo that for service and release, which service discovery often sets. A target's cluster
+# and node replace rumord's. Targets with the label kind, reason or state need honor_labels: true.
 groups:
   - name: rumord
     rules:
@@ -61,10 +65,10 @@ groups:
           summary: "rumord in cluster {{ $labels.cluster }}: no quorum"
           description: Locks and quorum writes fail. Run rumor status to see which voters must return.
 
-      # Prometheus scrapes more daemons than some node sees alive.
+      # Prometheus scrapes more daemons than some node sees alive. Two jobs may scrape the same one.
       - alert: RumordSplit
         expr: >-
-          count by (cluster) (rumord_info)
+          count by (cluster) (count by (cluster, node, exported_node) (rumord_info))
           > min by (cluster) (max_over_time(rumord_members{state="alive"}[5m])
           * on (job, instance) group_left (cluster) rumord_info)
         for: 5m
@@ -76,10 +80,12 @@ groups:
             {{ $value }} daemons are running, but at least one cannot reach all the others. Compare
             rumor members on several hosts, and check firewalls and links between them.
 
-      # The second part is for the textfile collector, whose file is empty if rumord is down.
+      # The second part is for jobs with other names, and lasts for a day after the last metrics.
+      # The third is for the textfile collector, whose file is empty if rumord is down.
       - alert: RumordDown
         expr: >-
           max_over_time(up{job="rumord"}[5m]) == 0
+          or max_over_time(up[5m]) == 0 and on (job, instance) max_over_time(rumord_info[1d])
           or node_textfile_mtime_seconds{file=~".*/rumord.prom"}
           unless on (job, instance) max_over_time(rumord_info[5m])
         for: 5m
@@ -107,7 +113,8 @@ groups:
       # No host sees a passing instance, although some are registered.
       - alert: RumordServiceDown
         expr: >-
-          max by (cluster, service) (rumord_service_instances{state="passing"}
+          max by (cluster, service) (label_replace(rumord_service_instances{state="passing"},
+          "service", "$1", "exported_service", "(.+)")
           * on (job, instance) group_left (cluster) rumord_info) == 0
         for: 2m
         labels:
@@ -121,7 +128,8 @@ groups:
       - alert: RumordReleaseFailed
         expr: >-
           max by (cluster, release, state)
-          (max_over_time(rumord_release_followers{state=~"failed|rejected"}[5m])
+          (label_replace(max_over_time(rumord_release_followers{state=~"failed|rejected"}[5m]),
+          "release", "$1", "exported_release", "(.+)")
           * on (job, instance) group_left (cluster) rumord_info) > 0
         for: 10m
         labels:
@@ -133,7 +141,8 @@ groups:
       # All hosts must agree, because a host that is cut off does not see the pusher.
       - alert: RumordRolloutAbandoned
         expr: >-
-          min by (cluster, release) (rumord_release_abandoned
+          min by (cluster, release) (label_replace(rumord_release_abandoned,
+          "release", "$1", "exported_release", "(.+)")
           * on (job, instance) group_left (cluster) rumord_info) == 1
         for: 5m
         labels:
