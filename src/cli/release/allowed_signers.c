@@ -27,10 +27,13 @@
 /* A line of a .pub file, known_hosts or authorized_keys. ssh-keygen would take a marker
  * or an option for the principal, and trust the key without that restriction. */
 #define NO_PRINCIPAL                                                            \
-	"^ *([^ \"]+ +AAAA|@(revoked|cert-authority) |([^ ]*,)?("               \
+	"^ *([^ \"]+ +AAAA|@cert-authority |([^ ]*,)?("                         \
 	"(cert-authority|restrict|no-(pty|user-rc|[a-z1]+-forwarding))[ ,]|"    \
 	"(command|environment|expiry-time|from|namespaces|permit(open|listen)|" \
 	"principals|tunnel|valid-(after|before))=))"
+
+/* The marker also counts if it is misplaced, or was appended to an unfinished line. */
+#define REVOCATION "^([^#]*[^#a-z0-9*?])?@revoke|@revoked .*AAAA"
 
 /* --- reading --- */
 
@@ -41,6 +44,22 @@ is_comment(const char *line)
 	while (*line != '\0' && (*line <= ' ' || *line > '~'))
 		line++;
 	return *line == '#' || *line == '\0';
+}
+
+static bool
+is_revocation(const char *line)
+{
+	regex_t pattern;
+
+	if (is_comment(line) || strcasestr(line, "@revoke") == NULL)
+		return false;
+	if (regcomp(&pattern, REVOCATION, REG_EXTENDED | REG_ICASE | REG_NOSUB))
+		mem_fail();
+
+	bool is_match = regexec(&pattern, line, 0, NULL, 0) == 0;
+
+	regfree(&pattern);
+	return is_match;
 }
 
 /* Returns the next line with plain spaces; free() it. Where lines end with LF, most
@@ -76,7 +95,7 @@ simplify(const char *text, const char *path, bool warns)
 	for (size_t number = 1; *text != '\0'; number++) {
 		const char *problem = NULL;
 		char *line = take_line(&text, has_lf, &problem);
-		bool counts = !is_comment(line);
+		bool counts = !is_comment(line) && !is_revocation(line);
 
 		if (counts && regexec(&no_principal, line, 0, NULL, 0) == 0) {
 			problem = "ignoring a line without a principal; the format "
@@ -94,19 +113,89 @@ simplify(const char *text, const char *path, bool warns)
 	return lines;
 }
 
-/* Returns NULL or the error. */
-static char *
-read_lines(const char *path, bool warns, char **ret_lines)
+/* Whether the line has the key or the certificate authority of the signature. */
+static bool
+has_key(const char *line, const struct sshsig *sshsig)
 {
-	struct text text;
-	char *error = NULL;
+	uint8_t *key = mem_new(strlen(line) + 1);
+	bool is_found = false;
 
-	if (text_read_file(&text, path, FILE_SIZE_MAX) == ERR_OK)
-		*ret_lines = simplify(text.data, path, warns);
-	else
-		error = mem_format("cannot read %s", text.error);
-	text_fini(&text);
-	return error;
+	while (!is_found && (line = strstr(line, " AAAA")) != NULL) {
+		struct bytes word = bytes_of(line + 1, strcspn(line + 1, " \f\v"));
+		size_t len = 0;
+
+		is_found = base64_decode(word, key, &len) == ERR_OK &&
+			   len >= KEY_SIZE_MIN &&
+			   memmem(sshsig->blob, sshsig->blob_len, key, len) != NULL;
+		line++;
+	}
+	free(key);
+	return is_found;
+}
+
+/* --- revocations --- */
+
+/* Returns what ssh-keygen -l prints for the last key of a line, or NULL if that is not
+ * valid; free() it. */
+static char *
+describe_key(const char *line)
+{
+	const char *type = line;
+
+	for (const char *at = line; (at = strstr(at, " AAAA")) != NULL; at++)
+		type = at;
+	while (type > line && type[-1] == ' ')
+		type--;
+	while (type > line && type[-1] != ' ')
+		type--;
+
+	struct tool_run run =
+		tool_run((const char *const[]){"ssh-keygen", "-l", "-f", "-", NULL},
+			NULL, bytes_of_string(type));
+	char *description = run.status == 0 ? mem_copy_string(run.output) : NULL;
+
+	tool_run_fini(&run);
+	return description;
+}
+
+/* Returns NULL, or why a revocation rules out the signature, which may be NULL. Only
+ * the fingerprint shows that a certificate and a key belong together. */
+static const char *
+judge_revocation(const char *line, const struct sshsig *sshsig)
+{
+	char *key = describe_key(line);
+	char *signer = sshsig != NULL ? sshsig_fingerprint(sshsig) : NULL;
+	const char *reason = NULL;
+
+	if (key == NULL)
+		reason = "no key is trusted until this line has the format @revoked "
+			 "KEY-TYPE KEY";
+	else if (sshsig != NULL && signer == NULL)
+		reason = "the signature cannot be verified";
+	else if (signer != NULL &&
+		 (has_key(line, sshsig) || memmem(key, strlen(key), signer,
+						   strcspn(signer, "\r\n")) != NULL))
+		reason = "the key or its certificate authority is revoked";
+	free(signer);
+	free(key);
+	return reason;
+}
+
+/* Returns NULL or the error; free() it. Here any CR ends a comment. */
+static char *
+check_revocations(const char *text, const char *path, const struct sshsig *sshsig)
+{
+	for (size_t number = 1; *text != '\0'; number++) {
+		const char *reason = NULL;
+		char *line = take_line(&text, false, &reason);
+
+		if (is_revocation(line))
+			reason = judge_revocation(line, sshsig);
+		free(line);
+		if (reason != NULL)
+			return mem_format("%s:%zu: %s", path, number, reason);
+	}
+	return NULL;
 }
 
 /* --- verifying --- */
@@ -138,27 +227,6 @@ run_keygen(const char *allowed, const struct sshsig *sshsig, const char *princip
 	(void)strftime(option, sizeof(option), "-Overify-time=%Y%m%d%H%M%S",
 		localtime_r(&sshsig->time, &fields));
 	return tool_run(arguments, NULL, input);
-}
-
-/* Whether the line has the key or the certificate authority of the signature. This
- * only saves a process for each other line. */
-static bool
-has_key(const char *line, const struct sshsig *sshsig)
-{
-	uint8_t *key = mem_new(strlen(line) + 1);
-	bool is_found = false;
-
-	while (!is_found && (line = strstr(line, " AAAA")) != NULL) {
-		struct bytes word = bytes_of(line + 1, strcspn(line + 1, " \f\v"));
-		size_t len = 0;
-
-		is_found = base64_decode(word, key, &len) == ERR_OK &&
-			   len >= KEY_SIZE_MIN &&
-			   memmem(sshsig->blob, sshsig->blob_len, key, len) != NULL;
-		line++;
-	}
-	free(key);
-	return is_found;
 }
 
 /* Returns the first message, without its place in the file of one line. */
@@ -202,17 +270,14 @@ verify_line(const char *line, const struct sshsig *sshsig)
 	return error;
 }
 
-char *
-allowed_signers_verify(
-	const char *path, const struct sshsig *sshsig, bool *ret_is_listed)
+static char *
+verify_lines(const char *text, const char *path, const struct sshsig *sshsig,
+	bool *ret_is_listed)
 {
-	char *lines = NULL;
-	char *error = read_lines(path, false, &lines);
+	char *lines = simplify(text, path, false);
+	char *error = mem_format("it is not signed by a key in %s", path);
 	char *rest = lines;
 
-	*ret_is_listed = false;
-	if (error == NULL)
-		error = mem_format("it is not signed by a key in %s", path);
 	for (size_t number = 1; error != NULL && rest != NULL; number++) {
 		const char *line = strsep(&rest, "\n");
 
@@ -230,6 +295,22 @@ allowed_signers_verify(
 		free(reason);
 	}
 	free(lines);
+	return error;
+}
+
+char *
+allowed_signers_verify(
+	const char *path, const struct sshsig *sshsig, bool *ret_is_listed)
+{
+	struct text text;
+	bool is_read = text_read_file(&text, path, FILE_SIZE_MAX) == ERR_OK;
+	char *error = is_read ? check_revocations(text.data, path, sshsig)
+			      : mem_format("cannot read %s", text.error);
+
+	*ret_is_listed = is_read && error != NULL;
+	if (error == NULL)
+		error = verify_lines(text.data, path, sshsig, ret_is_listed);
+	text_fini(&text);
 	return error;
 }
 
@@ -263,34 +344,43 @@ warn_of_invalid(const char *lines, const char *path)
 	return count;
 }
 
+static void
+warn_of_lines(const char *text, const char *path)
+{
+	char *lines = simplify(text, path, true);
+	char *error = check_revocations(text, path, NULL);
+	size_t count = 0;
+
+	for (const char *at = lines; *at != '\0'; at += strcspn(at, "\n") + 1)
+		count += *at != '#';
+	if (warn_of_invalid(lines, path) == count)
+		report(RUMOR_OK,
+			"warning: %s has no usable line; add one in the "
+			"format " LINE_FORMAT,
+			path);
+	if (error != NULL)
+		report(RUMOR_OK, "warning: %s", error);
+	free(error);
+	free(lines);
+}
+
 enum rumor_result
 allowed_signers_check(const char *path)
 {
 	/* A command may inspect many releases. */
 	static bool has_warned;
+	enum rumor_result result = RUMOR_OK;
 	struct stat status;
-	char *lines = NULL;
-	size_t count = 0;
+	struct text text;
 
 	/* The file is read for each signature, so a pipe will not do. */
 	if (stat(path, &status) == 0 && !S_ISREG(status.st_mode))
 		return report(RUMOR_INVALID, "%s is not a regular file", path);
-
-	char *error = read_lines(path, !has_warned, &lines);
-
-	if (lines == NULL) {
-		report(RUMOR_INVALID, "%s", error);
-		free(error);
-		return RUMOR_INVALID;
-	}
-	for (const char *at = lines; *at != '\0'; at += strcspn(at, "\n") + 1)
-		count += *at != '#';
-	if (!has_warned && warn_of_invalid(lines, path) == count)
-		report(RUMOR_OK,
-			"warning: %s has no usable line; add one in the "
-			"format " LINE_FORMAT,
-			path);
+	if (text_read_file(&text, path, FILE_SIZE_MAX) != ERR_OK)
+		result = report(RUMOR_INVALID, "cannot read %s", text.error);
+	else if (!has_warned)
+		warn_of_lines(text.data, path);
 	has_warned = true;
-	free(lines);
-	return RUMOR_OK;
+	text_fini(&text);
+	return result;
 }

@@ -8,13 +8,14 @@
 
 /*
  * The allowed_signers file of ssh-keygen(1), which is read anew for each call. A
- * signature is good if any one line accepts it, so no line can hide another.
+ * signature is good if any one line accepts it, and no @revoked line has its key or
+ * certificate authority. A @revoked line without a valid key rejects all signatures.
  */
 
 /* Reports a file that cannot be read, and warns of lines that have no effect. */
 enum rumor_result allowed_signers_check(const char *path);
 
 /* Returns NULL if a line accepts the signature, or else the reason; free() it. Also
- * tells whether any line has its key or certificate authority. */
+ * tells whether any line applies to it. */
 char *allowed_signers_verify(
 	const char *path, const struct sshsig *sshsig, bool *ret_is_listed);
