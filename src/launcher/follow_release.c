@@ -36,6 +36,7 @@
 struct setting {
 	char *name;
 	char *value;
+	char quote; /* that enclosed the value, or NUL */
 };
 
 struct settings {
@@ -102,10 +103,36 @@ has_syntax_error(char *command)
 	       WEXITSTATUS(status) != 0;
 }
 
+/* Returns a warning if a value has the syntax of another kind of file, or NULL. */
+static const char *
+find_foreign_syntax(struct setting setting)
+{
+	const char *value = setting.value;
+
+	if (is_command(setting.name))
+		return value[0] == '#' ? "this command is only a comment; remove the "
+					 "`#` or the line"
+				       : NULL;
+	if (setting.quote != '\'' && strpbrk(value, "$`") != NULL)
+		return "variables and backticks are not expanded; write the value in "
+		       "full, or use single quotes if it is intended";
+	if (setting.quote != '\0')
+		return NULL;
+	if (strchr(value, ';') != NULL)
+		return "the `;` is part of this value; remove the semicolon, or quote "
+		       "the value if it is intended";
+	if (strpbrk(value, "{}()=,*#'\"\\") != NULL || strstr(value, " /") != NULL ||
+		strstr(value, "\t/") != NULL || strstr(value, " -") != NULL)
+		return "the rest of the line is part of this value, with its "
+		       "punctuation; remove what does not belong, or quote the value "
+		       "if it is intended";
+	return NULL;
+}
+
 static void
 check_characters(const struct settings *settings, struct setting setting)
 {
-	const char *suspicion = NULL;
+	const char *suspicion = find_foreign_syntax(setting);
 
 	for (const char *at = setting.value; *at != '\0'; at += text_char_len(at)) {
 		size_t space_len = text_space_len(at);
@@ -178,9 +205,15 @@ read_line(struct settings *settings, struct bytes line)
 		refuse(settings, "%s is set twice", name);
 	if (settings->count == SETTING_COUNT_MAX)
 		refuse(settings, "too many settings");
-	settings->all[settings->count] = (struct setting){
-		name, copy_text(unquote(text_trim(bytes_after(line, name_len + 1))))};
-	check_value(settings, settings->all[settings->count++]);
+
+	struct bytes typed = text_trim(bytes_after(line, name_len + 1));
+	struct bytes value = unquote(typed);
+	struct setting setting = {.name = name, .value = copy_text(value)};
+
+	if (value.len < typed.len)
+		setting.quote = (char)typed.data[0];
+	check_value(settings, setting);
+	settings->all[settings->count++] = setting;
 }
 
 static void
