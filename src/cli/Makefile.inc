@@ -15,6 +15,7 @@ libcli_la_SOURCES = \
 	%D%/apply/programs.c %D%/apply/programs.h \
 	%D%/apply/state_directory.c %D%/apply/state_directory.h \
 	%D%/apply/transaction.c %D%/apply/transaction.h \
+	%D%/apply/warnings.c %D%/apply/warnings.h \
 	%D%/args/advice.c %D%/args/advice.h \
 	%D%/args/command.c %D%/args/command.h \
 	%D%/args/compat.c %D%/args/compat.h \
@@ -98,6 +99,7 @@ libcli_la_SOURCES = \
 	%D%/release/baseline.c %D%/release/baseline.h \
 	%D%/release/bundle.c %D%/release/bundle.h \
 	%D%/release/bundle_scan.c %D%/release/bundle_scan.h \
+	%D%/release/deviations.c %D%/release/deviations.h \
 	%D%/release/displaced.c %D%/release/displaced.h \
 	%D%/release/follower_state.c %D%/release/follower_state.h \
 	%D%/release/followers.c %D%/release/followers.h \

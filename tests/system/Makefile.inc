@@ -50,6 +50,7 @@ SHORT_SYSTEM_TESTS = \
 	tests/system/release-forgery.test \
 	tests/system/release-pipeline.test \
 	tests/system/release-trees.test \
+	tests/system/release-warnings.test \
 	tests/system/release-signers.test \
 	tests/system/reload.test \
 	tests/system/services.test \
@@ -157,6 +158,7 @@ SANITIZED_SYSTEM_TESTS = \
 	tests/system/release.test \
 	tests/system/release-pipeline.test \
 	tests/system/release-trees.test \
+	tests/system/release-warnings.test \
 	tests/system/reload.test \
 	tests/system/replay.test \
 	tests/system/salvage.test \

@@ -21,6 +21,7 @@
 #include "cli/apply/plan.h"
 #include "cli/apply/programs.h"
 #include "cli/apply/transaction.h"
+#include "cli/apply/warnings.h"
 #include "cli/args/report.h"
 #include "cli/io/file_access.h"
 #include "cli/run/loop.h"
@@ -56,7 +57,9 @@ struct applier {
 	struct file_set pending;  /* later ones */
 	json_t *applied_modes;    /* of directories; each may be NULL */
 	json_t *pending_modes;
-	bool is_forced; /* the running transaction */
+	json_t *disowned; /* the names of another user's files, until the first change
+			   */
+	bool is_forced;   /* the running transaction */
 	bool has_applied;
 	bool is_unknown; /* the directory has been opened since its files were compared
 			  */
@@ -101,7 +104,25 @@ fail_to_write(struct applier *applier, const char *name, int error)
 }
 
 static void
-on_refusal(void *context, struct file *file, int error)
+report_collision(struct applier *applier, const char *name, const char *change)
+{
+	bool is_strict = applier->setup.is_strict;
+	struct failure earlier = applier->failure;
+
+	failure_report(&applier->failure, EEXIST,
+		"%s %s/%s, which rumor%s did not create; use --overwrite to "
+		"replace it%s%s",
+		is_strict ? "cannot write" : "skipping", applier->setup.path, name,
+		is_strict ? "" : " mirror",
+		change != NULL ? ", but that changes its " : "",
+		change != NULL ? change : "");
+	/* The option applies to all of them, so the pusher has to see them all. */
+	if (is_strict && applier->skipped_count > 1)
+		failure_add_output(&applier->failure, earlier.text);
+}
+
+static void
+on_refusal(void *context, struct file *file, int error, const char *change)
 {
 	struct applier *applier = context;
 	bool is_strict = applier->setup.is_strict;
@@ -116,15 +137,10 @@ on_refusal(void *context, struct file *file, int error)
 	if (file->refusal == error && !is_strict)
 		return;
 	file->refusal = error;
-	if (error == EEXIST) {
-		failure_report(&applier->failure, error,
-			"%s %s/%s, which rumor%s did not create; use --overwrite to "
-			"replace it",
-			is_strict ? "cannot write" : "skipping", applier->setup.path,
-			file->name, is_strict ? "" : " mirror");
-	} else {
+	if (error == EEXIST)
+		report_collision(applier, file->name, change);
+	else
 		fail_to_write(applier, file->name, error);
-	}
 }
 
 const char *
@@ -382,12 +398,34 @@ finish(struct applier *applier, const struct transaction *transaction,
 	for (const struct file *file = file_set_first(adopted); file != NULL;
 		file = file_set_next(file))
 		ledger_set_inode(transaction->ledger, file->name, file->signature);
-	for (size_t i = 0; setup->on_change != NULL && i < transaction->count; i++) {
+	for (size_t i = 0; i < transaction->count; i++) {
 		const struct step *step = &transaction->steps[i];
 
-		if (step->kind == STEP_CREATE || step->kind == STEP_REPLACE)
+		if (setup->is_strict && step->kind == STEP_REMOVE)
+			report(RUMOR_OK, "removed %s/%s", setup->path, step->name);
+		if (setup->on_change != NULL &&
+			(step->kind == STEP_CREATE || step->kind == STEP_REPLACE))
 			setup->on_change(setup->context, step->name, false);
 	}
+}
+
+static void
+report_warnings(struct applier *applier, json_t *warnings)
+{
+	for (size_t i = 0; i < json_array_size(applier->disowned); i++) {
+		const char *name =
+			json_string_value(json_array_get(applier->disowned, i));
+
+		if (!applier_has(applier, name))
+			warnings_add(warnings, WARNING_CONTENT,
+				"%s: kept this file of another mirror or release; "
+				"remove it unless it is needed",
+				name);
+	}
+	json_array_clear(applier->disowned);
+	warnings_print(warnings, NULL, applier->setup.path);
+	if (applier->setup.warnings != NULL)
+		json_object_update(applier->setup.warnings, warnings);
 }
 
 static enum applier_outcome
@@ -440,6 +478,8 @@ transact(struct applier *applier, struct file_set *changes, bool checks_all,
 		.access = directory->access,
 		.choice = applier->choice,
 		.overwrites = applier->overwrites,
+		.last_run = directory->last_run,
+		.warnings = json_object(),
 		.applied = &applier->applied,
 		.changes = changes,
 		.checks_all = checks_all,
@@ -459,8 +499,11 @@ transact(struct applier *applier, struct file_set *changes, bool checks_all,
 	outcome = carry_out(applier, &request, &transaction, &adopted, is_quiet);
 	transaction_fini(&transaction);
 	file_set_clear(&adopted);
-	if (is_success(outcome))
+	if (is_success(outcome)) {
 		accept_changes(applier, changes);
+		report_warnings(applier, request.warnings);
+	}
+	json_decref(request.warnings);
 	if (outcome == APPLIER_REJECTED && !needed_reload)
 		applier_note_reload(applier);
 	return outcome;
@@ -488,7 +531,7 @@ apply_one(struct applier *applier, struct file *file)
 	is_done = is_success(transact(applier, &one, false, true));
 	if (!is_done && plan_is_refusal(applier->failure.number) &&
 		!applier_was_disturbed(applier)) {
-		on_refusal(applier, file, applier->failure.number);
+		on_refusal(applier, file, applier->failure.number, NULL);
 		file_set_clear(&one);
 		return true;
 	}
@@ -646,6 +689,20 @@ applier_check_options(const struct invocation *invocation, bool finds_owner)
 	return read_options(invocation, finds_owner, &choice);
 }
 
+static void
+disown_files(struct applier *applier)
+{
+	struct ledger *ledger = &applier->directory.ledger;
+
+	applier->disowned = json_array();
+	for (const struct ledger_entry *entry = ledger_first(ledger); entry != NULL;
+		entry = ledger_next(entry))
+		if (entry->inode != 0 && !file_name_is_directory(entry->name))
+			json_array_append_new(
+				applier->disowned, json_string_nocheck(entry->name));
+	ledger_disown_all(ledger);
+}
+
 /* The files of another user become the host's, or they would be removed as leftovers. A
  * mirror may change its prefix. */
 static enum rumor_result
@@ -663,7 +720,7 @@ claim_directory(struct applier *applier)
 			applier->setup.path, user);
 	}
 	if (is_other)
-		ledger_disown_all(ledger);
+		disown_files(applier);
 	if (applier->setup.is_strict || !ledger_has_files(ledger))
 		ledger_set_user(ledger, applier->user);
 	return RUMOR_OK;
@@ -723,6 +780,7 @@ applier_close(struct applier *applier)
 	file_set_clear(&applier->pending);
 	json_decref(applier->applied_modes);
 	json_decref(applier->pending_modes);
+	json_decref(applier->disowned);
 	free(applier->user);
 	free(applier);
 }

@@ -61,6 +61,10 @@ struct applier_setup {
 	/* Optional. Called before the check runs on files that were restored. */
 	void (*on_undo)(void *context);
 	void *context;
+
+	/* Optional. Collects the warnings that are printed about completed changes; see
+	 * cli/apply/warnings.h. */
+	json_t *warnings;
 };
 
 enum applier_outcome {

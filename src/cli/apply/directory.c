@@ -120,6 +120,8 @@ static bool
 reopen(struct directory *directory, struct failure *failure)
 {
 	bool is_separate = directory->state_path != NULL;
+	bool is_first = directory->fd < 0;
+	struct stat status;
 
 	state_file_close(&directory->ledger.file);
 	if (!open_or_create(
@@ -130,6 +132,8 @@ reopen(struct directory *directory, struct failure *failure)
 	if (!lock(directory, failure) ||
 		(is_separate && !open_state(directory, failure)))
 		return false;
+	if (is_first && fstatat(directory->state_fd, LEDGER_NAME, &status, 0) == 0)
+		directory->last_run = status.st_mtim;
 	if (!ledger_open(&directory->ledger, directory->state_fd))
 		return fail(failure, "write to",
 			is_separate ? directory->state_path : directory->path);

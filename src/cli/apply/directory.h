@@ -2,6 +2,7 @@
 #pragma once
 
 #include <stdbool.h>
+#include <time.h>
 
 #include "cli/apply/failure.h"
 #include "cli/apply/ledger.h"
@@ -17,6 +18,8 @@ struct directory {
 	struct file_access
 		*access; /* as last seen, for when it has to be created again */
 	struct ledger ledger;
+	struct timespec
+		last_run; /* when an earlier process last wrote the ledger, or 0 */
 };
 
 void directory_init(

@@ -130,11 +130,13 @@ take_ready(struct mirrored_keys *keys)
 			report(RUMOR_OK,
 				"this node has a new state that lacks the keys for "
 				"files in %s "
-				"(%zu); keeping them until it has synced from a peer. "
+				"(%zu, such as %s); keeping them until it has synced "
+				"from a peer. "
 				"If this is a "
 				"new cluster, run with --no-hold",
 				invocation->operands[1],
-				json_object_size(keys->missing));
+				json_object_size(keys->missing),
+				json_object_iter_key(json_object_iter(keys->missing)));
 		}
 	}
 	free(keys->ready_id);

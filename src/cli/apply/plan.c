@@ -18,6 +18,7 @@
 #include "base/mem.h"
 #include "cli/apply/file_name.h"
 #include "cli/apply/ledger.h"
+#include "cli/apply/warnings.h"
 #include "os/file.h"
 
 /* A later change to a file can get the same timestamp for this long. */
@@ -31,6 +32,7 @@ struct plan {
 	json_t *planned; /* the step of each removal and new directory, by name */
 	dev_t device;
 	time_t now;
+	char *access_change; /* of the file that is being visited, or NULL */
 
 	/* The directory of the last name. */
 	struct parent parent;
@@ -239,6 +241,9 @@ limit_directory(struct plan *plan, const char *name)
 	mode_t old = status.st_mode & 0777;
 	mode_t new = full_mode_of(plan, name, old) & limit;
 
+	if (old != new)
+		warnings_add(plan->request->warnings, WARNING_ACCESS,
+			"%s: changed its mode from %04o to %04o", name, old, new);
 	if ((old & ~new) != 0)
 		add_mode_change(plan, name, &status, old & new);
 	if ((new & ~old) != 0)
@@ -264,6 +269,9 @@ clear_way(struct plan *plan, const char *directory)
 	char *name = mem_format("%.*s", (int)strlen(directory) - 1, directory);
 	struct step *step = find_step(plan, name);
 
+	if (step == NULL && ledger_owns(plan->ledger, directory))
+		warnings_add(plan->request->warnings, WARNING_CONTENT,
+			"%s: replaced the host's own file by a directory", name);
 	if (step == NULL && (ledger_owns(plan->ledger, name) ||
 				    ledger_owns(plan->ledger, directory)))
 		step = add_step(plan, STEP_REMOVE, name);
@@ -414,23 +422,25 @@ prune(struct plan *plan, const char *name)
 	free(directory);
 }
 
-/* --- files --- */
-
-static bool
-plan_removal(struct plan *plan, const char *name)
+/* Call it when all directories have been pruned. */
+static void
+warn_of_kept(struct plan *plan, const char *name)
 {
+	char *directory = mem_copy_string(name);
 	struct stat status;
 
-	if (!ledger_owns(plan->ledger, name))
-		return true;
-	if (!enter(plan, name, false) || !look(plan, name, &status))
-		return errno == ENOENT || plan_is_refusal(errno);
-	if (S_ISREG(status.st_mode))
-		file_access_free(observe(plan, name, &status, -1));
-	if (!S_ISDIR(status.st_mode))
-		add_step(plan, STEP_REMOVE, name);
-	return true;
+	do
+		directory[file_name_parent_len(directory)] = '\0';
+	while (find_step(plan, directory) != NULL);
+	if (ledger_owns(plan->ledger, directory) &&
+		!has_wanted_below(plan, directory) && look(plan, directory, &status))
+		warnings_add(plan->request->warnings, WARNING_CONTENT,
+			"%s: kept the directory, because it has other files",
+			directory);
+	free(directory);
 }
+
+/* --- files --- */
 
 /* Returns 0 for a file that could still change without a new signature. */
 static uint64_t
@@ -470,6 +480,81 @@ has_content(const struct plan *plan, const struct stat *status, struct bytes con
 
 	buffer_fini(&found);
 	return is_same;
+}
+
+static bool
+is_equal(const struct plan *plan, const struct stat *status, const struct file *file)
+{
+	return file->is_link ? has_target(plan, file->content)
+			     : has_content(plan, status, file->content);
+}
+
+/* The content that an earlier process wrote is unknown, but it wrote the ledger after
+ * it. */
+static bool
+is_edited(const struct plan *plan, const char *name, const struct stat *status)
+{
+	const struct file *applied = file_set_find(plan->request->applied, name);
+	struct timespec last_run = plan->request->last_run;
+
+	if (applied != NULL)
+		return !is_equal(plan, status, applied);
+	if (status->st_mtim.tv_sec == last_run.tv_sec)
+		return status->st_mtim.tv_nsec > last_run.tv_nsec;
+	return last_run.tv_sec != 0 && status->st_mtim.tv_sec > last_run.tv_sec;
+}
+
+/* Warns if what look() has found is somebody else's work. */
+static void
+warn_of_loss(const struct plan *plan, const char *name, const struct stat *status,
+	const char *action)
+{
+	json_t *warnings = plan->request->warnings;
+	const char *type = S_ISLNK(status->st_mode) ? "symbolic link" : "file";
+
+	if (!ledger_owns(plan->ledger, name))
+		warnings_add(warnings, WARNING_CONTENT, "%s: %s the host's own %s",
+			name, action, type);
+	else if (is_edited(plan, name, status))
+		warnings_add(warnings, WARNING_CONTENT,
+			"%s: %s a %s that was edited on this host", name, action, type);
+}
+
+/* Version control tracks whether a file is executable, so a change of only that is
+ * intended. */
+static char *
+describe_access_change(
+	const struct plan *plan, const struct file *file, const struct stat *status)
+{
+	struct access_choice choice = choice_for_file(plan, file);
+
+	if (file->is_foreign || !S_ISREG(status->st_mode))
+		return NULL;
+	if (ledger_owns(plan->ledger, file->name) &&
+		(((mode_t)choice.mode ^ status->st_mode) & 07666) == 0)
+		choice.mode = -1;
+	return access_choice_describe(choice, status);
+}
+
+static bool
+plan_removal(struct plan *plan, const char *name)
+{
+	struct stat status;
+
+	if (!ledger_owns(plan->ledger, name))
+		return true;
+	if (!enter(plan, name, false) || !look(plan, name, &status))
+		return errno == ENOENT || plan_is_refusal(errno);
+	if (S_ISREG(status.st_mode))
+		file_access_free(observe(plan, name, &status, -1));
+	if (S_ISDIR(status.st_mode)) {
+		warnings_add(plan->request->warnings, WARNING_CONTENT,
+			"%s: kept a directory that has replaced the file", name);
+		return true;
+	}
+	warn_of_loss(plan, name, &status, "removed");
+	add_step(plan, STEP_REMOVE, name);
+	return true;
 }
 
 static void
@@ -513,14 +598,19 @@ plan_replacement(struct plan *plan, struct file *file, const struct stat *status
 	if (signature != 0 && signature == file->signature)
 		return true;
 
-	bool is_same = file->is_link ? has_target(plan, file->content)
-				     : has_content(plan, status, file->content);
+	bool is_same = is_equal(plan, status, file);
 	bool is_widened =
 		choice.mode >= 0 && ((mode_t)choice.mode & ~status->st_mode) != 0;
 
+	plan->access_change = describe_access_change(plan, file, status);
 	if (!ledger_owns(plan->ledger, file->name) && !plan->request->overwrites &&
 		(!is_same || is_widened))
 		return fail(EEXIST);
+	if (!is_same)
+		warn_of_loss(plan, file->name, status, "replaced");
+	if (plan->access_change != NULL)
+		warnings_add(plan->request->warnings, WARNING_ACCESS,
+			"%s: changed its %s", file->name, plan->access_change);
 	if (S_ISREG(status->st_mode)) {
 		access = observe(plan, file->name, status, file->mode);
 	} else if (S_ISLNK(status->st_mode) && file->mode < 0 && !file->is_link &&
@@ -590,9 +680,12 @@ visit(struct plan *plan, struct file *file)
 	if (error == 0)
 		file->refusal = 0;
 	else if (plan_is_refusal(error))
-		plan->request->on_refusal(plan->request->context, file, error);
+		plan->request->on_refusal(
+			plan->request->context, file, error, plan->access_change);
 	else
 		plan->transaction->failed_name = file->name;
+	free(plan->access_change);
+	plan->access_change = NULL;
 	return error == 0 || plan_is_refusal(error) || fail(error);
 }
 
@@ -642,6 +735,19 @@ plan_applied(struct plan *plan)
 	return is_done;
 }
 
+/* Whether a change ends a run of removals from one directory. */
+static bool
+is_last_removal(const struct file *file)
+{
+	const struct file *next = file_set_next(file);
+	size_t len = file_name_parent_len(file->name);
+	bool has_sibling = next != NULL && next->is_removal &&
+			   strncmp(next->name, file->name, len) == 0 &&
+			   file_name_parent_len(next->name) == len;
+
+	return file->is_removal && !has_sibling;
+}
+
 static bool
 plan_changes(struct plan *plan)
 {
@@ -650,16 +756,12 @@ plan_changes(struct plan *plan)
 	for (struct file *file = first; file != NULL; file = file_set_next(file))
 		if (file->is_removal && !plan_removal(plan, file->name))
 			return false;
-	for (struct file *file = first; file != NULL; file = file_set_next(file)) {
-		const struct file *next = file_set_next(file);
-		size_t len = file_name_parent_len(file->name);
-		bool has_sibling = next != NULL && next->is_removal &&
-				   strncmp(next->name, file->name, len) == 0 &&
-				   file_name_parent_len(next->name) == len;
-
-		if (file->is_removal && !has_sibling)
+	for (struct file *file = first; file != NULL; file = file_set_next(file))
+		if (is_last_removal(file))
 			prune(plan, file->name);
-	}
+	for (struct file *file = first; file != NULL; file = file_set_next(file))
+		if (is_last_removal(file))
+			warn_of_kept(plan, file->name);
 	for (struct file *file = first; file != NULL; file = file_set_next(file))
 		if (!file->is_removal && !visit(plan, file))
 			return false;

@@ -3,6 +3,7 @@
 
 #include <jansson.h>
 #include <stdbool.h>
+#include <time.h>
 
 #include "cli/apply/file_set.h"
 #include "cli/apply/transaction.h"
@@ -21,6 +22,11 @@ struct plan_request {
 	const struct file_access *access; /* of the directory */
 	struct access_choice choice;
 	bool overwrites;
+	struct timespec last_run; /* see struct directory */
+
+	/* Receives what the steps destroy or leave behind, and how they change access;
+	 * see cli/apply/warnings.h. */
+	json_t *warnings;
 
 	const struct file_set *applied;
 	const struct file_set *changes; /* which override `applied` */
@@ -28,8 +34,10 @@ struct plan_request {
 	json_t *directory_modes;        /* see applier_set_directory_modes(); or NULL */
 
 	/* Called for a file that cannot exist, with the reason as an errno: EEXIST if
-	 * somebody else's file has the name. */
-	void (*on_refusal)(void *context, struct file *file, int error);
+	 * somebody else's file has the name. `change` is how replacing that would
+	 * change its access, or NULL. */
+	void (*on_refusal)(
+		void *context, struct file *file, int error, const char *change);
 	void *context;
 };
 

@@ -18,6 +18,7 @@
 #include "format/control_value.h"
 #include "format/field.h"
 #include "format/layout.h"
+#include "format/sha256.h"
 #include "os/option.h"
 
 static enum rumor_result
@@ -88,6 +89,18 @@ write_result(const struct invocation *invocation, const char *name, json_t *othe
 	free(hosts);
 }
 
+static void
+report_kept_files(const struct followers *followers)
+{
+	for (size_t i = 0; i < followers->count; i++) {
+		const struct known_follower *follower = &followers->all[i];
+
+		if (follower->document != NULL && sha256_is_set(&follower->fact.digest))
+			report(RUMOR_OK, "the files stay in %s:%s", follower->node,
+				follower->fact.directory);
+	}
+}
+
 /* The bundles are listed first, for the same reason as in a sweep. Without a control
  * value this removes what an earlier run has left. */
 static enum rumor_result
@@ -113,6 +126,8 @@ delete_release(struct repository *repository, const struct followers *followers)
 		json_t *others = delete_followers(followers);
 
 		write_result(repository->invocation, repository->name, others);
+		if (!invocation_has(repository->invocation, "json"))
+			report_kept_files(followers);
 		json_decref(others);
 	}
 	json_decref(records);

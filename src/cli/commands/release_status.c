@@ -3,7 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/mem.h"
+#include "base/bytes.h"
+#include "base/text.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
@@ -234,9 +235,12 @@ write_outputs(const json_t *followers)
 
 		output_text(quoted);
 		free(quoted);
-		if (field_string(follower, "warning") != NULL)
-			output_line("%s: warning: %s", field_text(follower, "node"),
-				field_text(follower, "warning"));
+		for (const char *at = field_text(follower, "warning"); *at != '\0';) {
+			struct bytes line = text_next_line(&at);
+
+			output_line("%s: warning: %.*s", field_text(follower, "node"),
+				(int)line.len, line.data);
+		}
 	}
 }
 

@@ -200,6 +200,38 @@ access_choice_is_met(struct access_choice choice, const struct stat *status)
 	       (choice.gid == (gid_t)-1 || choice.gid == status->st_gid);
 }
 
+char *
+access_choice_describe(struct access_choice choice, const struct stat *status)
+{
+	mode_t old_mode = status->st_mode & 07777;
+	uid_t uid = choice.uid != (uid_t)-1 ? choice.uid : status->st_uid;
+	gid_t gid = choice.gid != (gid_t)-1 ? choice.gid : status->st_gid;
+	char *mode = NULL;
+
+	if (choice.mode >= 0 && (mode_t)choice.mode != old_mode)
+		mode = mem_format(
+			"mode from %04o to %04o", old_mode, (mode_t)choice.mode);
+	if (uid == status->st_uid && gid == status->st_gid)
+		return mode;
+
+	char *text = mem_format("owner and group from %u:%u to %u:%u%s%s",
+		status->st_uid, status->st_gid, uid, gid,
+		mode != NULL ? ", and its " : "", mode != NULL ? mode : "");
+
+	free(mode);
+	return text;
+}
+
+bool
+file_access_has_acl(const char *directory, const char *name)
+{
+	char *path = mem_format("%s/%s", directory, name);
+	bool has_acl = lgetxattr(path, attribute_names[ACL], NULL, 0) > 0;
+
+	free(path);
+	return has_acl;
+}
+
 /* --- as text: MODE:UID:GID, then a colon and base64 for each attribute --- */
 
 char *

@@ -56,6 +56,13 @@ bool file_access_is_default(const struct file_access *access, bool is_directory,
 
 bool access_choice_is_met(struct access_choice choice, const struct stat *status);
 
+/* Describes what a choice changes, as in "mode from 0600 to 0644"; free() it. Returns
+ * NULL if it is met. */
+char *access_choice_describe(struct access_choice choice, const struct stat *status);
+
+/* Whether a file or directory has a POSIX ACL. */
+bool file_access_has_acl(const char *directory, const char *name);
+
 /* Returns one word without spaces; free() it. */
 char *file_access_format(const struct file_access *access);
 

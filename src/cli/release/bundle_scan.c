@@ -14,6 +14,7 @@
 #include "base/mem.h"
 #include "cli/apply/file_name.h"
 #include "cli/args/report.h"
+#include "cli/io/file_access.h"
 #include "os/file.h"
 
 /* The highest setting of limits.value_size_max. */
@@ -23,6 +24,7 @@ struct scan {
 	struct bundle *bundle;
 	const char *root;
 	int root_fd;
+	struct stat root_status;
 	const json_t *excluded;
 	size_t size_max;
 	size_t size;         /* of the paths and contents so far */
@@ -113,6 +115,35 @@ is_excluded(const struct scan *scan, const char *path, bool is_directory)
 	return false;
 }
 
+/* A bundle has only permission bits. What a file shares with the top directory comes
+ * from the place of the checkout, and was not chosen for it. */
+static void
+warn_of_lost_access(
+	const struct scan *scan, const char *path, const struct stat *status)
+{
+	const struct stat *root = &scan->root_status;
+	bool is_private = (status->st_mode & S_IROTH) == 0;
+	const char *lost = NULL;
+
+	if (file_access_has_acl(scan->root, path) &&
+		(is_private || !file_access_has_acl(scan->root, ".")))
+		lost = "ACL";
+	else if (S_ISDIR(status->st_mode) &&
+		 (status->st_mode & ~root->st_mode & 07000) != 0)
+		lost = "set-ID or sticky bit";
+	else if (is_private && status->st_uid != root->st_uid &&
+		 status->st_uid != geteuid())
+		lost = "owner";
+	else if (is_private && (status->st_mode & S_IRWXG) != 0 &&
+		 status->st_gid != root->st_gid && status->st_gid != getegid())
+		lost = "group";
+	if (lost != NULL)
+		report(RUMOR_OK,
+			"warning: %s/%s: the release has its mode %04o, but not its "
+			"%s; set that on the hosts",
+			scan->root, path, status->st_mode & 0777, lost);
+}
+
 static enum rumor_result
 add_entry(struct scan *scan, const char *path)
 {
@@ -125,6 +156,7 @@ add_entry(struct scan *scan, const char *path)
 		return RUMOR_OK;
 	if (error != NULL)
 		return refuse(scan, path, error);
+	warn_of_lost_access(scan, path, &status);
 	if (S_ISDIR(status.st_mode)) {
 		json_array_append_new(scan->directories, json_sprintf("%s/", path));
 		bundle_add_directory(scan->bundle, path, status.st_mode & 0777);
@@ -202,6 +234,7 @@ bundle_scan(struct bundle *bundle, const char *directory, const json_t *excluded
 	if (scan.root_fd < 0)
 		return report(RUMOR_INVALID, "cannot read the directory %s: %s",
 			directory, strerror(errno));
+	fstat(scan.root_fd, &scan.root_status);
 	scan.directories = json_pack("[s]", "");
 	for (size_t i = 0; i < json_array_size(scan.directories) && result == RUMOR_OK;
 		i++)

@@ -11,9 +11,11 @@
 #include "base/bytes.h"
 #include "base/mem.h"
 #include "cli/apply/failure.h"
+#include "cli/apply/warnings.h"
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
 #include "cli/release/bundle.h"
+#include "cli/release/deviations.h"
 #include "cli/release/unpack.h"
 #include "cli/run/child.h"
 #include "cli/run/loop.h"
@@ -37,6 +39,9 @@
 /* How long a pusher has to abort a candidate that has failed here. */
 #define REVERT_MS 10000
 
+/* Between checks whether a deviation has been corrected. */
+#define REVIEW_MS 2000
+
 static void
 on_undo(void *context)
 {
@@ -55,6 +60,7 @@ installer_init(struct installer *installer, const struct repository *repository,
 		.supervisor = supervisor,
 		.is_strict = true,
 		.on_undo = on_undo,
+		.warnings = json_object(),
 		.context = installer};
 	const char *state_path = invocation_has(invocation, "state-dir")
 					 ? invocation_option(invocation, "state-dir")
@@ -70,6 +76,8 @@ installer_init(struct installer *installer, const struct repository *repository,
 		.health = invocation_option(invocation, "health"),
 		.verifies = invocation_has(invocation, "allowed-signers"),
 		.is_retry_due = true,
+		.effects = setup.warnings,
+		.deviation_cache = json_object(),
 	};
 
 	enum rumor_result result =
@@ -103,6 +111,9 @@ installer_fini(struct installer *installer)
 	follower_state_fini(&installer->state);
 	bundle_fini(&installer->bundle);
 	free(installer->obstacle);
+	json_decref(installer->effects);
+	json_decref(installer->deviations);
+	json_decref(installer->deviation_cache);
 	free(installer->warning);
 }
 
@@ -200,10 +211,6 @@ replace_files(struct installer *installer, const struct bundle *bundle)
 	if (outcome == APPLIER_CHANGED)
 		note_change(installer);
 	installer->is_provisional = unpacker.is_provisional;
-	free(installer->warning);
-	installer->warning = unpack_check_directories(&unpacker, bundle);
-	if (installer->warning != NULL)
-		report(RUMOR_OK, "warning: %s", installer->warning);
 	return true;
 }
 
@@ -214,6 +221,8 @@ apply(struct installer *installer, const struct bundle *bundle)
 	bool was_applying = state->is_applying;
 	bool is_other = !sha256_equal(&state->installed, &bundle->digest);
 
+	if (is_other)
+		json_object_clear(installer->effects);
 	state->is_applying |= is_other;
 	installer->is_unsaved |= is_other;
 	if (!save_or_fail(installer) || !replace_files(installer, bundle)) {
@@ -403,6 +412,32 @@ revert(struct installer *installer, bool may_retry)
 	attempt(installer, false, false);
 }
 
+static void
+review(struct installer *installer)
+{
+	const struct deviation_search search = {
+		.path = installer->repository->invocation->operands[1],
+		.applier = installer->applier,
+		.repository = installer->repository,
+		.control = &installer->state.control,
+		.bundle = &installer->bundle,
+		.cache = installer->deviation_cache,
+	};
+	bool is_in_place = sha256_is_set(&search.bundle->digest) &&
+			   is_installed(installer, &search.bundle->digest);
+	json_t *found = is_in_place ? deviations_find(&search) : json_object();
+	json_t *all = json_copy(installer->effects);
+
+	warnings_print(found, installer->deviations, search.path);
+	json_decref(installer->deviations);
+	installer->deviations = found;
+	installer->review_ms = loop_now() + REVIEW_MS;
+	json_object_update(all, found);
+	free(installer->warning);
+	installer->warning = warnings_join(all);
+	json_decref(all);
+}
+
 void
 installer_advance(struct installer *installer, const char *node)
 {
@@ -427,6 +462,7 @@ installer_advance(struct installer *installer, const char *node)
 	if (has_failed_candidate(installer, node))
 		revert(installer, may_retry);
 	remember_stable(installer);
+	review(installer);
 	/* A serial is confirmed only once a restart would remember it. */
 	if (!save(installer) && !has_failed(installer))
 		save_or_fail(installer);
@@ -447,7 +483,8 @@ installer_repair(struct installer *installer)
 		save(installer);
 	}
 	if (outcome == APPLIER_UNCHANGED)
-		return false;
+		return json_object_size(installer->deviations) > 0 &&
+		       loop_now() >= installer->review_ms;
 	if (outcome == APPLIER_CHANGED) {
 		note_change(installer);
 		installer->is_retry_due = true;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
+#include <jansson.h>
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -43,7 +44,12 @@ struct installer {
 	char *obstacle; /* why the target's bundle cannot be used; NULL if it can */
 	bool is_bundle_invalid; /* rather than missing */
 
-	char *warning; /* about the installed release, or NULL */
+	/* Warnings about the installed release; see cli/apply/warnings.h. */
+	json_t *effects;    /* of installing and repairing it */
+	json_t *deviations; /* from its source */
+	json_t *deviation_cache;
+	uint64_t review_ms; /* when to see whether they have been corrected */
+	char *warning;      /* all of them, or NULL */
 
 	uint64_t revert_ms; /* when to leave a failed candidate; 0 if there is none */
 	bool is_retry_due;

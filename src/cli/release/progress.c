@@ -5,8 +5,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/bytes.h"
 #include "base/mem.h"
 #include "base/printable.h"
+#include "base/text.h"
 #include "base/units.h"
 #include "cli/args/report.h"
 #include "cli/io/output.h"
@@ -117,6 +119,17 @@ report_output(const struct known_follower *follower)
 	free(quoted);
 }
 
+static void
+report_warnings(const struct known_follower *follower)
+{
+	for (const char *at = follower->fact.warning; *at != '\0';) {
+		struct bytes line = text_next_line(&at);
+
+		report(RUMOR_OK, "warning: %s: %.*s", follower->node, (int)line.len,
+			line.data);
+	}
+}
+
 static char *
 describe(const struct known_follower *follower, enum follower_status status)
 {
@@ -168,9 +181,8 @@ progress_follower(const struct progress *progress, struct known_follower *follow
 			report_output(follower);
 	}
 	output_flush();
-	if (status == FOLLOWER_OK && follower->fact.warning[0] != '\0')
-		report(RUMOR_OK, "warning: %s: %s", follower->node,
-			follower->fact.warning);
+	if (status == FOLLOWER_OK)
+		report_warnings(follower);
 }
 
 static void

@@ -2,14 +2,12 @@
 #include "cli/release/unpack.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <jansson.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 
 #include "base/bytes.h"
-#include "base/mem.h"
 #include "cli/io/file_access.h"
 #include "cli/release/displaced.h"
 #include "format/control_value.h"
@@ -148,27 +146,4 @@ unpack_bundle(
 			errno == EBADMSG ? "it is damaged" : strerror(errno));
 	displaced_fini(&displaced);
 	return outcome;
-}
-
-char *
-unpack_check_directories(const struct unpacker *unpacker, const struct bundle *bundle)
-{
-	const char *name;
-	json_t *mode;
-
-	json_object_foreach(bundle->directories, name, mode)
-	{
-		mode_t limit = directory_limit(unpacker, bundle, name);
-		struct stat status;
-
-		if (limit != 0 &&
-			fstatat(applier_directory(unpacker->applier), name, &status,
-				0) == 0 &&
-			(status.st_mode & 0777 & ~limit) != 0)
-			return mem_format(
-				"the directory %s has mode %04o on this host, but %04o "
-				"in the release; narrow it with chmod",
-				name, status.st_mode & 0777, limit);
-	}
-	return NULL;
 }

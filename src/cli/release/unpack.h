@@ -25,8 +25,3 @@ struct unpacker {
  * Reports a failure, and stores it. */
 enum applier_outcome unpack_bundle(struct unpacker *unpacker,
 	const struct bundle *bundle, struct failure *failure);
-
-/* Returns NULL, or a warning that a directory of the host is more open than in the
- * bundle; free() it. */
-char *unpack_check_directories(
-	const struct unpacker *unpacker, const struct bundle *bundle);
