@@ -12,6 +12,7 @@ libcli_la_SOURCES = \
 	%D%/apply/ledger.c %D%/apply/ledger.h \
 	%D%/apply/mirrored_keys.c %D%/apply/mirrored_keys.h \
 	%D%/apply/plan.c %D%/apply/plan.h \
+	%D%/apply/prefix_check.c %D%/apply/prefix_check.h \
 	%D%/apply/programs.c %D%/apply/programs.h \
 	%D%/apply/state_directory.c %D%/apply/state_directory.h \
 	%D%/apply/transaction.c %D%/apply/transaction.h \

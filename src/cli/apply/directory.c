@@ -41,8 +41,11 @@ fail(struct failure *failure, const char *action, const char *path)
 		failure_report(failure, errno,
 			"another rumor mirror or release follower is using %s", path);
 	else
-		failure_report(failure, errno, "cannot %s %s: %s", action, path,
-			strerror(errno));
+		failure_report(failure, errno, "cannot %s %s: %s%s", action, path,
+			strerror(errno),
+			errno == ENOENT || errno == ENOTDIR
+				? "; give a directory whose parent exists"
+				: "");
 	return false;
 }
 

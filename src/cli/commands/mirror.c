@@ -4,6 +4,7 @@
 #include "base/now.h"
 #include "cli/apply/applier.h"
 #include "cli/apply/mirrored_keys.h"
+#include "cli/apply/prefix_check.h"
 #include "cli/apply/programs.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
@@ -27,6 +28,7 @@ struct mirror {
 	bool has_reloaded; /* it has just ended, and rows may have come meanwhile */
 	uint64_t busy_ms;  /* until then, files do not change while it runs */
 	bool has_pending;  /* changes that could not be applied */
+	bool has_checked_prefix;
 };
 
 /* --- runs --- */
@@ -70,6 +72,10 @@ apply(struct mirror *mirror)
 	const char *former = applier_former_prefix(mirror->applier);
 	enum applier_outcome outcome;
 
+	if (!mirror->has_checked_prefix)
+		prefix_check(mirror->invocation->rumor, mirror->keys.prefix,
+			mirror->invocation->operands[1]);
+	mirror->has_checked_prefix = true;
 	if (former != NULL && !mirror->keys.has_seen_key &&
 		!mirror->keys.never_withholds) {
 		return report(RUMOR_CONFLICT,

@@ -115,8 +115,9 @@ delete_release(struct repository *repository, const struct followers *followers)
 	else if (json_object_size(bundles) + json_array_size(records) +
 			 followers->count ==
 		 0)
-		result =
-			report(RUMOR_NEGATIVE, "no release named %s", repository->name);
+		result = report(RUMOR_NEGATIVE,
+			"no release named %s; list them with rumor release status",
+			repository->name);
 	if (result == RUMOR_OK) {
 		repository_sweep(repository, bundles, &(struct control_value){0});
 		for (size_t i = 0; i < json_array_size(records); i++)

@@ -328,7 +328,9 @@ install_stable(struct release_follower *follower)
 	if (result != RUMOR_OK)
 		return report_failure(follower->invocation, result, NULL);
 	if (follower->repository.version == NULL)
-		return report(RUMOR_NEGATIVE, "no release named %s", name);
+		return report(RUMOR_NEGATIVE,
+			"no release named %s; list them with rumor release status",
+			name);
 	if (follower->rejection != NULL)
 		return report(RUMOR_DENIED, "%s: %s", name, follower->rejection);
 	if (!sha256_is_set(&installer->state.control.stable))

@@ -115,6 +115,23 @@ is_excluded(const struct scan *scan, const char *path, bool is_directory)
 	return false;
 }
 
+/* The shell completes a path from the working directory, and not from the top. */
+static void
+warn_if_meant_excluded(const struct scan *scan, const char *path, bool is_directory)
+{
+	const char *root = scan->root + (strncmp(scan->root, "./", 2) == 0 ? 2 : 0);
+	char *typed = mem_format(
+		"%s%s%s", root, file_name_is_directory(scan->root) ? "" : "/", path);
+
+	if (strcmp(root, ".") != 0 &&
+		is_excluded(scan, typed + (typed[0] == '/'), is_directory))
+		report(RUMOR_OK,
+			"warning: %s is included, because patterns are relative to %s; "
+			"use --exclude /%s",
+			typed, scan->root, path);
+	free(typed);
+}
+
 /* A bundle has only permission bits. What a file shares with the top directory comes
  * from the place of the checkout, and was not chosen for it. */
 static void
@@ -156,6 +173,7 @@ add_entry(struct scan *scan, const char *path)
 		return RUMOR_OK;
 	if (error != NULL)
 		return refuse(scan, path, error);
+	warn_if_meant_excluded(scan, path, S_ISDIR(status.st_mode));
 	warn_of_lost_access(scan, path, &status);
 	if (S_ISDIR(status.st_mode)) {
 		json_array_append_new(scan->directories, json_sprintf("%s/", path));
@@ -232,8 +250,12 @@ bundle_scan(struct bundle *bundle, const char *directory, const json_t *excluded
 	enum rumor_result result = RUMOR_OK;
 
 	if (scan.root_fd < 0)
-		return report(RUMOR_INVALID, "cannot read the directory %s: %s",
-			directory, strerror(errno));
+		return report(RUMOR_INVALID, "cannot read the directory %s: %s%s",
+			directory, strerror(errno),
+			errno == ENOENT || errno == ENOTDIR
+				? "; give the name of the release, then the directory "
+				  "with its files"
+				: "");
 	fstat(scan.root_fd, &scan.root_status);
 	scan.directories = json_pack("[s]", "");
 	for (size_t i = 0; i < json_array_size(scan.directories) && result == RUMOR_OK;

@@ -76,7 +76,9 @@ inspection_require(const struct inspection *inspection)
 			"the control value of %s is not trusted: %s", name,
 			inspection->problem);
 	if (inspection->control.serial == 0)
-		return report(RUMOR_NEGATIVE, "no release named %s", name);
+		return report(RUMOR_NEGATIVE,
+			"no release named %s; list them with rumor release status",
+			name);
 	return RUMOR_OK;
 }
 

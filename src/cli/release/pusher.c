@@ -200,8 +200,9 @@ load_control(struct pusher *pusher, bool is_forced)
 	pusher->is_recovered = baseline.is_recovered;
 	pusher->serial_seen = baseline.serial_seen;
 	if (result == RUMOR_OK && !pusher->is_push && pusher->control.serial == 0)
-		return report(
-			RUMOR_NEGATIVE, "no release named %s", pusher->repository.name);
+		return report(RUMOR_NEGATIVE,
+			"no release named %s; list them with rumor release status",
+			pusher->repository.name);
 	return result;
 }
 

@@ -30,6 +30,11 @@ repository_check_name(const struct invocation *invocation, const char *name)
 {
 	if (layout_name_is_valid(name))
 		return RUMOR_OK;
+	if (strchr(name, '/') != NULL)
+		return report_usage(invocation,
+			"invalid release name \"%s\": give the name first, and without "
+			"a slash",
+			name);
 	return report_usage(invocation,
 		"invalid release name \"%s\": expected up to %d letters, digits, dots, "
 		"hyphens and underscores, beginning with a letter or digit",
