@@ -12,7 +12,6 @@ libcli_la_SOURCES = \
 	%D%/apply/ledger.c %D%/apply/ledger.h \
 	%D%/apply/mirrored_keys.c %D%/apply/mirrored_keys.h \
 	%D%/apply/plan.c %D%/apply/plan.h \
-	%D%/apply/prefix_check.c %D%/apply/prefix_check.h \
 	%D%/apply/programs.c %D%/apply/programs.h \
 	%D%/apply/state_directory.c %D%/apply/state_directory.h \
 	%D%/apply/transaction.c %D%/apply/transaction.h \
@@ -23,6 +22,7 @@ libcli_la_SOURCES = \
 	%D%/args/escape.c %D%/args/escape.h \
 	%D%/args/invocation.c %D%/args/invocation.h \
 	%D%/args/moment.c %D%/args/moment.h \
+	%D%/args/program_name.c %D%/args/program_name.h \
 	%D%/args/report.c %D%/args/report.h \
 	%D%/args/words.c %D%/args/words.h \
 	%D%/commands/accept.c \

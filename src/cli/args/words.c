@@ -12,6 +12,8 @@
 #include "client/rumor.h"
 #include "os/option.h"
 #include "cli/args/advice.h"
+#include "cli/args/program_name.h"
+#include "cli/args/report.h"
 
 #define PROGRAM_ADVICE "put -- before the program"
 
@@ -201,6 +203,8 @@ read_words(struct invocation *invocation, char *const *words)
 		}
 		if (kind == WORD_SEPARATOR && !has_separator) {
 			has_separator = true;
+			if (invocation->operand_count > 0)
+				invocation->displaced = at[1];
 		} else if (kind != WORD_OPTION) {
 			if (command == NULL || command->subcommands != NULL)
 				break;
@@ -369,6 +373,9 @@ refuse_operand(const struct invocation *invocation, struct syntax syntax)
 	const char *operand = invocation->operands[syntax.known];
 	const char *advice = advice_find(invocation->command->name, operand);
 
+	if (syntax.takes_program && invocation->displaced != NULL)
+		return report_usage(
+			invocation, "expected %s", invocation->command->operands);
 	/* Only with --ephemeral does `set` run a program. */
 	if (advice == NULL && invocation_given(invocation, "ephemeral") == NULL)
 		advice = advice_find(invocation->command->name, ADVICE_OPERAND);
@@ -398,6 +405,12 @@ read_operands(struct invocation *invocation)
 			invocation, "expected %s; " PROGRAM_ADVICE, command->operands);
 	if (program != NULL && program[0] == NULL)
 		return report_usage(invocation, "expected a program after --");
+	if (syntax.takes_program && program == NULL && invocation->displaced != NULL &&
+		program_name_is_likely(invocation->displaced))
+		report(RUMOR_OK,
+			"warning: %s is taken as an argument, not as a program; "
+			"expected %s",
+			invocation->displaced, command->operands);
 	return command->operand_param != NULL && invocation->operand_count > 0
 		       ? invocation_put_operand(invocation, 0)
 		       : RUMOR_OK;

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: MIT */
+#include <string.h>
+#include <stdlib.h>
+
 #include <jansson.h>
 
 #include "base/now.h"
 #include "cli/apply/applier.h"
 #include "cli/apply/mirrored_keys.h"
-#include "cli/apply/prefix_check.h"
 #include "cli/apply/programs.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
@@ -15,6 +17,8 @@
 #include "cli/run/supervisor.h"
 #include "client/rumor.h"
 #include "os/option.h"
+#include "cli/run/hint.h"
+#include "cli/run/prefix.h"
 
 /* When to try again after somebody else has changed the directory during a run. */
 #define DISTURBED_RETRY_MS 1000
@@ -30,6 +34,35 @@ struct mirror {
 	bool has_pending;  /* changes that could not be applied */
 	bool has_checked_prefix;
 };
+
+/* A prefix that only has no keys yet is no mistake. */
+static void
+check_prefix(const struct mirror *mirror)
+{
+	const struct invocation *invocation = mirror->invocation;
+	const char *prefix = mirror->keys.prefix;
+	const char *directory = invocation->operands[1];
+	const char *slash = strrchr(prefix, '/');
+	const char *leaf = slash != NULL ? slash + 1 : prefix;
+	bool has_keys = mirror->keys.has_seen_key;
+	char *meant = prefix_close(has_keys ? prefix : directory);
+
+	if (has_keys && prefix_is_open(prefix) && leaf[0] != '@' &&
+		prefix_has_keys(invocation->rumor, meant))
+		report(RUMOR_OK,
+			"warning: the prefix %s has no final slash, so its files go to "
+			"%s/%s/; did you mean %s?",
+			prefix, directory, leaf, meant);
+	else if (!has_keys && strchr("./", directory[0]) == NULL &&
+		 prefix_has_keys(invocation->rumor, meant))
+		report(RUMOR_OK,
+			"warning: no key begins with %s, but some do with %s; put the "
+			"prefix before the directory",
+			prefix, directory);
+	else if (!has_keys)
+		hint_warn_if_misspelled(invocation, HINT_PREFIX, prefix);
+	free(meant);
+}
 
 /* --- runs --- */
 
@@ -73,8 +106,7 @@ apply(struct mirror *mirror)
 	enum applier_outcome outcome;
 
 	if (!mirror->has_checked_prefix)
-		prefix_check(mirror->invocation->rumor, mirror->keys.prefix,
-			mirror->invocation->operands[1]);
+		check_prefix(mirror);
 	mirror->has_checked_prefix = true;
 	if (former != NULL && !mirror->keys.has_seen_key &&
 		!mirror->keys.never_withholds) {

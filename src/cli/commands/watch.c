@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "base/bytes.h"
 #include "base/mem.h"
@@ -21,6 +20,7 @@
 #include "base/line_separator.h"
 #include "cli/run/hint.h"
 #include "cli/run/prefix.h"
+#include "cli/args/program_name.h"
 
 /* The form of the rows. */
 struct rows {
@@ -88,38 +88,6 @@ write_row(const struct rows *rows, const struct rumor_change *change, FILE *row)
 
 /* --- operands that match nothing --- */
 
-static bool
-is_executable(const char *path)
-{
-	struct stat file;
-
-	return stat(path, &file) == 0 && S_ISREG(file.st_mode) &&
-	       (file.st_mode & 0111) != 0;
-}
-
-/* Whether the first word of the text looks like a program to a shell. */
-static bool
-names_program(const char *text)
-{
-	int len = (int)strcspn(text, " ");
-	const char *directories =
-		memchr(text, '/', (size_t)len) != NULL ? "" : getenv("PATH");
-	bool is_found = strncmp(text, "./", 2) == 0;
-
-	while (directories != NULL && !is_found) {
-		int directory_len = (int)strcspn(directories, ":");
-		char *path = mem_format("%.*s%s%.*s", directory_len, directories,
-			directory_len > 0 ? "/" : "", len, text);
-
-		is_found = is_executable(path);
-		free(path);
-		directories = directories[directory_len] == ':'
-				      ? directories + directory_len + 1
-				      : NULL;
-	}
-	return is_found;
-}
-
 /* A watch on the wrong keys would wait for ever without a word. */
 static void
 check_operands(const struct watcher *watcher)
@@ -135,7 +103,8 @@ check_operands(const struct watcher *watcher)
 
 		if (watcher->program == NULL &&
 			(i > 0 || strchr(operand, '/') != NULL) &&
-			names_program(operand) &&
+			(program_name_is_likely(operand) ||
+				strncmp(operand, "./", 2) == 0) &&
 			!prefix_has_keys(invocation->rumor, operand)) {
 			report(RUMOR_OK,
 				"warning: watching keys named %s; to run that program, "

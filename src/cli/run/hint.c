@@ -64,6 +64,8 @@ make_absolute(enum hint_kind kind, const char *text)
 	size_t len = 1;
 
 	path[0] = '/';
+	if (strncmp(text, "./", 2) == 0)
+		text++;
 	for (; *text != '\0'; text++)
 		if (*text != '/' || path[len - 1] != '/')
 			path[len++] = *text;
@@ -108,7 +110,7 @@ advise_kind(const struct invocation *invocation, struct rumor *rumor,
 	char *other = mem_format("%.*s%s", (int)len, text, kind == HINT_KEY ? "/" : "");
 
 	if (kind == HINT_PREFIX && matches(rumor, HINT_KEY, other))
-		advice = mem_format("%s is a single key", other);
+		advice = mem_format("did you mean the key %s?", other);
 	if (kind == HINT_KEY && matches(rumor, HINT_PREFIX, other))
 		advice = mem_format("for the keys below it, use rumor %s %s",
 			strcmp(invocation->command->name, "del") == 0 ? "del --prefix"
