@@ -124,6 +124,7 @@ LONG_SYSTEM_TESTS = \
 	tests/system/page.test \
 	tests/system/partition.test \
 	tests/system/pid1.test \
+	tests/system/release-owners.test \
 	tests/system/replay.test \
 	tests/system/revert.test \
 	tests/system/rules.test \
