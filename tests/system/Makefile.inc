@@ -143,6 +143,8 @@ LONG_SYSTEM_TESTS = \
 
 # Those that take a build with sanitizers through most of its code.
 SANITIZED_SYSTEM_TESTS = \
+	tests/system/config-export.test \
+	tests/system/mistakes.test \
 	tests/hosts/discovery.test \
 	tests/hosts/rotation.test \
 	tests/system/consul.test \
