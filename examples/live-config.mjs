@@ -3,7 +3,7 @@
 // A live Map of the keys with a prefix. Copy this file into an application:
 //
 //     const config = new LiveConfig('app/');
-//     await config.ready;
+//     await config.wait(30);
 //     const port = Number(config.get('app/port') ?? 8080);
 //
 // A value is a string, or a Buffer if it is binary. The last values stay while the daemon is away
@@ -23,14 +23,24 @@ export class LiveConfig extends Map {
 	#problem = '';
 	#socket;
 	#onChange;
+	#loaded;
 	#onLoad; // null once the keys have been loaded
 
-	// Calls onChange(config), first when the keys have been loaded; `ready` resolves then too.
+	// Calls onChange(config), first when the keys have been loaded.
 	constructor(prefix, onChange = () => {}) {
 		super();
 		this.#onChange = onChange;
-		this.ready = new Promise(resolve => { this.#onLoad = resolve; });
+		this.#loaded = new Promise(resolve => { this.#onLoad = resolve; });
 		this.#run(prefix);
+	}
+
+	// Resolves once the keys have been loaded.
+	wait(seconds = 30) {
+		return new Promise((resolve, reject) => {
+			const fail = () => reject(new Error(this.#problem || 'rumord has not synced'));
+			const timer = setTimeout(fail, seconds * 1000);
+			this.#loaded.then(() => clearTimeout(timer)).then(resolve);
+		});
 	}
 
 	close() {

@@ -21,13 +21,13 @@ import socket
 import sys
 import threading
 import time
-from typing import Any, Callable, Iterator, Union
+from typing import Any, Callable, Iterator, Mapping, Union
 
 Value = Union[str, bytes]
 log = logging.getLogger(__name__)
 
 
-class LiveConfig:
+class LiveConfig(Mapping[str, Value]):
     def __init__(self, prefix: str, on_change: Callable[[LiveConfig], None] = lambda _: None):
         """Calls `on_change` on its own thread, first when the keys have been loaded."""
         self._prefix, self._on_change = prefix, on_change
@@ -46,13 +46,14 @@ class LiveConfig:
     def __getitem__(self, key: str) -> Value:
         return self._values[key]
 
-    def __contains__(self, key: str) -> bool:
-        return key in self._values
+    def __iter__(self) -> Iterator[str]:
+        return iter(self.snapshot())
 
-    def get(self, key: str, default: Any = None) -> Any:
-        return self._values.get(key, default)
+    def __len__(self) -> int:
+        return len(self._values)
 
     def snapshot(self) -> dict[str, Value]:
+        """Returns a copy. Loop over that, since a key can be deleted at any time."""
         return self._values.copy()
 
     def _run(self) -> None:
