@@ -22,7 +22,6 @@ libcli_la_SOURCES = \
 	%D%/args/escape.c %D%/args/escape.h \
 	%D%/args/invocation.c %D%/args/invocation.h \
 	%D%/args/moment.c %D%/args/moment.h \
-	%D%/args/program_name.c %D%/args/program_name.h \
 	%D%/args/report.c %D%/args/report.h \
 	%D%/args/words.c %D%/args/words.h \
 	%D%/commands/accept.c \

@@ -8,10 +8,12 @@
 
 #include "base/mem.h"
 #include "cli/args/invocation.h"
+#include "cli/args/report.h"
 #include "cli/args/words.h"
 #include "cli/commands/table.h"
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
+#include "cli/run/hint.h"
 #include "cli/run/signals.h"
 #include "client/rumor.h"
 #include "os/pid1.h"
@@ -78,6 +80,18 @@ invocation_init(struct invocation *invocation, int argc, char **argv)
 	return words_interpret(invocation);
 }
 
+/* As in `mirror PREFIX -- PROGRAM`, which lacks its directory. */
+static void
+warn_of_displaced_program(const struct invocation *invocation)
+{
+	if (invocation->command_line == NULL && invocation->displaced != NULL &&
+		hint_names_program(invocation->displaced))
+		report(RUMOR_OK,
+			"warning: %s is taken as an argument, not as a program; "
+			"expected %s",
+			invocation->displaced, invocation->command->operands);
+}
+
 int
 cli_main(int argc, char **argv)
 {
@@ -93,6 +107,7 @@ cli_main(int argc, char **argv)
 	enum rumor_result result = invocation_init(&invocation, argc, argv);
 
 	if (result == RUMOR_OK) {
+		warn_of_displaced_program(&invocation);
 		result = invocation.command->run != NULL
 				 ? invocation.command->run(&invocation)
 				 : daemon_call(&invocation);

@@ -28,6 +28,7 @@
 #include "daemon/keyring/drops.h"
 #include "daemon/keyring/keys.h"
 #include "daemon/loop/driver.h"
+#include "daemon/process/daemon_user.h"
 #include "daemon/process/handover.h"
 #include "daemon/process/memory.h"
 #include "daemon/process/options.h"
@@ -44,7 +45,6 @@
 #include "os/pid1.h"
 #include "os/service.h"
 #include "seal/sealer.h"
-#include "daemon/process/daemon_user.h"
 
 /* Who has connected before a reload can send a request and is answered, but not for
  * ever. Who connects later waits for the program that comes. */

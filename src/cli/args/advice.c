@@ -40,6 +40,8 @@ static const struct {
 	{"watch", RECURSIVE, "each argument is a prefix, unless --exact is given"},
 	{"del", RECURSIVE, "for a subtree, use --prefix"},
 	{"set", "EX PX --lease", "for an expiry, use --ttl TIME"},
+	{"set", "NX", "use --if-absent"},
+	{"dump", "--env --json", "use --format json or --format env"},
 	{"set", ADVICE_OPERAND,
 		"give one key and one value, and quote a value with spaces"},
 	{"touch", ADVICE_OPERAND, "give the time with --ttl"},

@@ -145,8 +145,10 @@ compat_read_separator(struct invocation *invocation)
 	if (rest == NULL || strcmp(invocation->command->name, "set") != 0)
 		return;
 	if (invocation_has(invocation, "ephemeral") && invocation->operand_count == 1 &&
-		rest[0] != NULL && rest[1] == NULL)
+		rest[0] != NULL && rest[1] == NULL) {
+		invocation->displaced = *rest;
 		invocation->operands[invocation->operand_count++] = *rest++;
+	}
 	if (invocation->operand_count == 2 && *rest == NULL)
 		invocation->command_line = NULL;
 }

@@ -11,7 +11,7 @@ struct invocation {
 	size_t operand_count;
 	char *const *command_line; /* the program to run, from the words after --; it
 				      ends with NULL. NULL if there is no -- */
-	const char *displaced; /* the word after a -- that stands between operands */
+	const char *displaced; /* an operand after --, where a program could stand */
 	json_t *options; /* the argument of each by its name, see invocation_option() */
 	const struct option_entry *unfinished; /* the last option, if its argument is
 						  missing */

@@ -7,13 +7,11 @@
 #include "base/err.h"
 #include "base/mem.h"
 #include "base/units.h"
+#include "cli/args/advice.h"
 #include "cli/args/command.h"
 #include "cli/args/compat.h"
 #include "client/rumor.h"
 #include "os/option.h"
-#include "cli/args/advice.h"
-#include "cli/args/program_name.h"
-#include "cli/args/report.h"
 
 #define PROGRAM_ADVICE "put -- before the program"
 
@@ -93,8 +91,10 @@ advise_on_option(const struct invocation *invocation, const char *word)
 	const struct syntax syntax = words_syntax(command->operands);
 	const char *advice = advice_find(command->name, word);
 
-	if (syntax.takes_program && invocation->operand_count > syntax.known)
-		return PROGRAM_ADVICE;
+	if (advice == NULL && syntax.takes_program &&
+		invocation->operand_count > syntax.known)
+		return syntax.repeats ? "if it belongs to a program, " PROGRAM_ADVICE
+				      : PROGRAM_ADVICE;
 	return advice != NULL ? advice : "put -- before a value that begins with -";
 }
 
@@ -203,7 +203,7 @@ read_words(struct invocation *invocation, char *const *words)
 		}
 		if (kind == WORD_SEPARATOR && !has_separator) {
 			has_separator = true;
-			if (invocation->operand_count > 0)
+			if (syntax.takes_program && invocation->operand_count > 0)
 				invocation->displaced = at[1];
 		} else if (kind != WORD_OPTION) {
 			if (command == NULL || command->subcommands != NULL)
@@ -373,7 +373,7 @@ refuse_operand(const struct invocation *invocation, struct syntax syntax)
 	const char *operand = invocation->operands[syntax.known];
 	const char *advice = advice_find(invocation->command->name, operand);
 
-	if (syntax.takes_program && invocation->displaced != NULL)
+	if (invocation->displaced != NULL)
 		return report_usage(
 			invocation, "expected %s", invocation->command->operands);
 	/* Only with --ephemeral does `set` run a program. */
@@ -405,12 +405,6 @@ read_operands(struct invocation *invocation)
 			invocation, "expected %s; " PROGRAM_ADVICE, command->operands);
 	if (program != NULL && program[0] == NULL)
 		return report_usage(invocation, "expected a program after --");
-	if (syntax.takes_program && program == NULL && invocation->displaced != NULL &&
-		program_name_is_likely(invocation->displaced))
-		report(RUMOR_OK,
-			"warning: %s is taken as an argument, not as a program; "
-			"expected %s",
-			invocation->displaced, command->operands);
 	return command->operand_param != NULL && invocation->operand_count > 0
 		       ? invocation_put_operand(invocation, 0)
 		       : RUMOR_OK;

@@ -13,12 +13,12 @@
 #include "cli/io/output.h"
 #include "cli/load/load_parser.h"
 #include "cli/run/events.h"
+#include "cli/run/prefix.h"
 #include "cli/service/listing.h"
 #include "client/rumor.h"
 #include "format/field.h"
 #include "format/layout.h"
 #include "format/registry.h"
-#include "cli/run/prefix.h"
 
 /* Somebody waits at the prompt. */
 #define TIMEOUT_MS 500

@@ -7,9 +7,9 @@
 #include "cli/commands/quorum.h"
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
+#include "cli/run/hint.h"
 #include "format/field.h"
 #include "os/option.h"
-#include "cli/run/hint.h"
 
 /* The progress of a deletion. */
 struct deletion {

@@ -1,27 +1,27 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/load/dump.h"
 
-#include <stdio.h>
-#include <string.h>
-#include <stdlib.h>
 #include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 
+#include "base/bytes.h"
 #include "base/timestamp.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
 #include "cli/commands/wait.h"
 #include "cli/io/output.h"
+#include "cli/load/document.h"
 #include "cli/load/load_parser.h"
 #include "cli/run/daemon.h"
+#include "cli/run/hint.h"
+#include "cli/run/prefix.h"
 #include "client/rumor.h"
 #include "format/field.h"
 #include "os/clock.h"
 #include "os/option.h"
-#include "cli/load/document.h"
-#include "cli/run/hint.h"
-#include "cli/run/prefix.h"
-#include "base/bytes.h"
 
 #define REFUSAL_COUNT_MAX 20
 

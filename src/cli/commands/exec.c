@@ -15,12 +15,12 @@
 #include "cli/run/child.h"
 #include "cli/run/daemon.h"
 #include "cli/run/guard.h"
+#include "cli/run/hint.h"
 #include "cli/run/loop.h"
+#include "cli/run/prefix.h"
 #include "cli/run/supervisor.h"
 #include "client/rumor.h"
 #include "os/option.h"
-#include "cli/run/hint.h"
-#include "cli/run/prefix.h"
 
 #define DEBOUNCE_MS 200
 

@@ -13,11 +13,11 @@
 #include "cli/args/report.h"
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
+#include "cli/run/hint.h"
 #include "client/rumor.h"
 #include "format/field.h"
 #include "format/member_states.h"
 #include "os/option.h"
-#include "cli/run/hint.h"
 
 /* The last digits of a sum of fractions are not exact; 0.1 + 0.2 has to be 0.3. */
 #define DIGITS (LDBL_DIG - 1)

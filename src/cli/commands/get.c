@@ -10,9 +10,9 @@
 #include "cli/commands/quorum.h"
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
+#include "cli/run/hint.h"
 #include "client/rumor.h"
 #include "os/option.h"
-#include "cli/run/hint.h"
 
 /* Writes the exact bytes. On a terminal it adds a newline, so that the prompt of the
  * shell begins on a new line. */

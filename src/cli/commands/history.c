@@ -11,17 +11,17 @@
 
 #include <jansson.h>
 
+#include "base/mem.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
+#include "cli/run/hint.h"
+#include "cli/run/prefix.h"
 #include "client/rumor.h"
 #include "format/field.h"
 #include "os/option.h"
-#include "cli/run/hint.h"
-#include "cli/run/prefix.h"
-#include "base/mem.h"
 
 struct listing {
 	bool has_json;

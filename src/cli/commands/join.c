@@ -3,20 +3,20 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/address.h"
+#include "base/err.h"
+#include "base/host_port.h"
+#include "base/mem.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
 #include "cli/commands/wait.h"
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
-#include "format/field.h"
-#include "base/address.h"
-#include "base/host_port.h"
-#include "base/err.h"
-#include "format/invitation_text.h"
 #include "cli/run/loop.h"
 #include "client/rumor.h"
-#include "base/mem.h"
+#include "format/field.h"
+#include "format/invitation_text.h"
 
 #define PORT_DEFAULT 7117
 
@@ -118,10 +118,13 @@ await_new_member(const struct invocation *invocation, const json_t *known)
 				   : RUMOR_TIMEOUT_MS;
 	uint64_t until_ms = loop_now() + wait_ms;
 	json_t *answer = NULL;
+	size_t known_count = 0;
 
-	for (size_t i = 0; i < invocation->operand_count && loop_now() < until_ms; i++)
-		if (resolves_to(invocation->operands[i], known))
-			return;
+	while (known_count < invocation->operand_count &&
+		resolves_to(invocation->operands[known_count], known))
+		known_count++;
+	if (known_count == invocation->operand_count)
+		return;
 
 	json_t *params =
 		json_pack("{sI}", "members", (json_int_t)json_object_size(known) + 1);

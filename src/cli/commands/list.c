@@ -8,11 +8,11 @@
 #include "cli/args/report.h"
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
-#include "client/rumor.h"
-#include "os/option.h"
-#include "cli/run/prefix.h"
 #include "cli/run/hint.h"
+#include "cli/run/prefix.h"
+#include "client/rumor.h"
 #include "format/field.h"
+#include "os/option.h"
 
 struct listing {
 	/* The options; looking them up for each row would be slow. */

@@ -16,11 +16,11 @@
 #include "cli/load/load_tally.h"
 #include "cli/load/release_guard.h"
 #include "cli/run/daemon.h"
+#include "cli/run/hint.h"
+#include "cli/run/prefix.h"
 #include "client/rumor.h"
 #include "format/field.h"
 #include "os/option.h"
-#include "cli/run/hint.h"
-#include "cli/run/prefix.h"
 
 /*
  * One run of `load`. It has three phases, and only the last writes:

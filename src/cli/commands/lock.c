@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <inttypes.h>
-#include <limits.h>
 #include <jansson.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -17,11 +17,11 @@
 #include "cli/run/child.h"
 #include "cli/run/daemon.h"
 #include "cli/run/health.h"
+#include "cli/run/hint.h"
 #include "cli/run/loop.h"
 #include "client/rumor.h"
 #include "format/field.h"
 #include "os/option.h"
-#include "cli/run/hint.h"
 
 /* Longer than the name of a node and the number of a process. */
 #define HOLDER_SIZE 512

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
-#include <string.h>
 #include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
 
 #include <jansson.h>
 
@@ -13,12 +14,12 @@
 #include "cli/args/report.h"
 #include "cli/run/batch.h"
 #include "cli/run/child.h"
+#include "cli/run/hint.h"
 #include "cli/run/loop.h"
+#include "cli/run/prefix.h"
 #include "cli/run/supervisor.h"
 #include "client/rumor.h"
 #include "os/option.h"
-#include "cli/run/hint.h"
-#include "cli/run/prefix.h"
 
 /* When to try again after somebody else has changed the directory during a run. */
 #define DISTURBED_RETRY_MS 1000
@@ -45,6 +46,8 @@ check_prefix(const struct mirror *mirror)
 	const char *slash = strrchr(prefix, '/');
 	const char *leaf = slash != NULL ? slash + 1 : prefix;
 	bool has_keys = mirror->keys.has_seen_key;
+	bool is_path =
+		prefix[0] == '/' || prefix[0] == '.' || access(prefix, F_OK) == 0;
 	char *meant = prefix_close(has_keys ? prefix : directory);
 
 	if (has_keys && prefix_is_open(prefix) && leaf[0] != '@' &&
@@ -53,13 +56,13 @@ check_prefix(const struct mirror *mirror)
 			"warning: the prefix %s has no final slash, so its files go to "
 			"%s/%s/; did you mean %s?",
 			prefix, directory, leaf, meant);
-	else if (!has_keys && strchr("./", directory[0]) == NULL &&
+	else if (!has_keys && is_path && strchr("./", directory[0]) == NULL &&
 		 prefix_has_keys(invocation->rumor, meant))
 		report(RUMOR_OK,
 			"warning: no key begins with %s, but some do with %s; put the "
 			"prefix before the directory",
 			prefix, directory);
-	else if (!has_keys)
+	else if (!has_keys && strchr(prefix, '*') == NULL)
 		hint_warn_if_misspelled(invocation, HINT_PREFIX, prefix);
 	free(meant);
 }

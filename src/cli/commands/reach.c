@@ -7,9 +7,9 @@
 #include "cli/args/invocation.h"
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
+#include "cli/run/hint.h"
 #include "client/rumor.h"
 #include "format/field.h"
-#include "cli/run/hint.h"
 
 static void
 print(const json_t *answer)

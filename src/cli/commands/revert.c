@@ -18,12 +18,12 @@
 #include "cli/io/output.h"
 #include "cli/load/release_guard.h"
 #include "cli/run/daemon.h"
+#include "cli/run/hint.h"
 #include "cli/run/loop.h"
 #include "client/rumor.h"
 #include "format/field.h"
 #include "os/clock.h"
 #include "os/option.h"
-#include "cli/run/hint.h"
 
 /* How many writes are sent before their responses are read. */
 #define WINDOW_COUNT 64

@@ -11,14 +11,14 @@
 #include "cli/args/report.h"
 #include "cli/commands/quorum.h"
 #include "cli/io/input.h"
+#include "cli/load/load_parser.h"
 #include "cli/run/child.h"
 #include "cli/run/daemon.h"
+#include "cli/run/hint.h"
 #include "cli/run/loop.h"
 #include "client/rumor.h"
 #include "format/field.h"
 #include "os/option.h"
-#include "cli/run/hint.h"
-#include "cli/load/load_parser.h"
 
 /* The longest value that is read if the daemon does not say what it accepts. */
 #define VALUE_LEN_MAX ((size_t)16 << 20)
@@ -54,38 +54,40 @@ has_empty_value(const json_t *item)
 	return text != NULL && text[strspn(text, "\r\n")] == '\0';
 }
 
-/* Returns the item that the write is about to replace, or NULL if it has no content. */
+/* Returns the item whose content the input is about to erase, or NULL. For a misspelled
+ * field of a document, jq prints null. */
 static json_t *
-read_replaced(const struct invocation *invocation)
+read_emptied(const struct invocation *invocation)
 {
+	bool is_null = strcmp(field_text(invocation->params, "value"), "null\n") == 0;
 	json_t *item = NULL;
 
-	daemon_try(invocation->rumor, "kv.get",
-		json_pack("{ss}", "key", invocation->operands[0]), &item);
-	if (!has_empty_value(item))
+	if (is_null || has_empty_value(invocation->params))
+		daemon_try(invocation->rumor, "kv.get",
+			json_pack("{ss}", "key", invocation->operands[0]), &item);
+	if (is_null ? strspn(field_text(item, "value"), "{[") > 0
+		    : !has_empty_value(item))
 		return item;
 	json_decref(item);
 	return NULL;
 }
 
 static void
-warn_of_emptied(const json_t *item)
+warn_of_emptied(const struct invocation *invocation, const json_t *item)
 {
 	const char *key = field_text(item, "key");
+	bool is_empty = has_empty_value(invocation->params);
+	bool has_history = key[0] != '@' && !field_is_true(item, "ephemeral") &&
+			   json_object_get(item, "expires") == NULL;
 
-	if (item == NULL)
-		return;
-	if (key[0] == '@' || field_is_true(item, "ephemeral") ||
-		json_object_get(item, "expires") != NULL)
-		report(RUMOR_OK,
-			"warning: empty input has replaced the value of %s, which "
-			"rumor revert cannot restore; --non-empty prevents this",
+	if (item != NULL)
+		report(RUMOR_OK, "warning: %s has replaced the value of %s%s; %s %s",
+			is_empty ? "empty input" : "null", key,
+			is_empty ? " (`set --non-empty KEY` refuses that)" : "",
+			has_history
+				? "to restore it from the history, run: rumor revert"
+				: "rumor revert cannot restore",
 			key);
-	else
-		report(RUMOR_OK,
-			"warning: empty input has replaced the value of %s; `rumor "
-			"revert %s` restores it, and --non-empty prevents this",
-			key, key);
 }
 
 /* As in `rumor set A=1 B=2`. */
@@ -123,7 +125,7 @@ hold(struct invocation *invocation, const json_t *emptied)
 		loop_fini(&loop);
 		return result;
 	}
-	warn_of_emptied(emptied);
+	warn_of_emptied(invocation, emptied);
 	if (has_program) {
 		child_start(
 			&loop.child, &(struct child_setup){
@@ -306,7 +308,14 @@ run(struct invocation *invocation)
 			invocation->operands[0],
 			is_input ? "standard input" : "the value");
 
-	json_t *emptied = is_empty && is_input ? read_replaced(invocation) : NULL;
+	json_t *emptied = is_input ? read_emptied(invocation) : NULL;
+
+	if (is_empty && is_input && emptied == NULL &&
+		strchr(invocation->operands[0], ' ') != NULL)
+		report(RUMOR_OK,
+			"warning: setting the key \"%s\" to an empty value; give a key "
+			"and a value as two arguments",
+			invocation->operands[0]);
 
 	hint_warn_of_new_key(invocation, invocation->operands[0]);
 	if (invocation_has(invocation, "ephemeral")) {
@@ -316,7 +325,7 @@ run(struct invocation *invocation)
 				 ? set_if_changed(invocation)
 				 : daemon_call(invocation);
 		if (result == RUMOR_OK)
-			warn_of_emptied(emptied);
+			warn_of_emptied(invocation, emptied);
 	}
 	json_decref(emptied);
 	return result;

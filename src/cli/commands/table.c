@@ -5,10 +5,10 @@
 #include <strings.h>
 
 #include "base/edit_distance.h"
+#include "cli/args/advice.h"
 #include "cli/args/command.h"
 #include "cli/args/report.h"
 #include "client/rumor.h"
-#include "cli/args/advice.h"
 
 /* Each command is `struct command command_NAME` in the file of its name. */
 #define COMMANDS(ROW)  \

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/args/command.h"
 #include "cli/run/daemon.h"
+#include "cli/run/hint.h"
 #include "client/rumor.h"
 #include "os/option.h"
-#include "cli/run/hint.h"
 
 static enum rumor_result
 run(struct invocation *invocation)

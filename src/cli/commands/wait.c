@@ -9,9 +9,9 @@
 #include "cli/args/report.h"
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
+#include "cli/run/hint.h"
 #include "cli/run/loop.h"
 #include "os/option.h"
-#include "cli/run/hint.h"
 
 /* The longest timeout that cluster.wait accepts: a day. */
 #define WAIT_MS_MAX (24U * 3600 * 1000)

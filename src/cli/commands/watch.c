@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/bytes.h"
+#include "base/line_separator.h"
 #include "base/mem.h"
 #include "cli/args/command.h"
 #include "cli/args/escape.h"
@@ -13,14 +14,12 @@
 #include "cli/io/output.h"
 #include "cli/run/batch.h"
 #include "cli/run/child.h"
+#include "cli/run/hint.h"
 #include "cli/run/loop.h"
+#include "cli/run/prefix.h"
 #include "cli/run/supervisor.h"
 #include "client/rumor.h"
 #include "os/option.h"
-#include "base/line_separator.h"
-#include "cli/run/hint.h"
-#include "cli/run/prefix.h"
-#include "cli/args/program_name.h"
 
 /* The form of the rows. */
 struct rows {
@@ -101,9 +100,13 @@ check_operands(const struct watcher *watcher)
 	for (size_t i = 0; i < invocation->operand_count; i++) {
 		const char *operand = invocation->operands[i];
 
+		/* A key that is yet to be set may well be named "timeout". */
+		bool is_last_key =
+			kind == HINT_KEY && i + 1 == invocation->operand_count;
+
 		if (watcher->program == NULL &&
-			(i > 0 || strchr(operand, '/') != NULL) &&
-			(program_name_is_likely(operand) ||
+			((i > 0 && !is_last_key) || strchr(operand, '/') != NULL) &&
+			(hint_names_program(operand) ||
 				strncmp(operand, "./", 2) == 0) &&
 			!prefix_has_keys(invocation->rumor, operand)) {
 			report(RUMOR_OK,

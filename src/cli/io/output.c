@@ -9,12 +9,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/line_separator.h"
 #include "base/mem.h"
 #include "base/printable.h"
 #include "cli/args/escape.h"
 #include "cli/args/report.h"
 #include "os/file.h"
-#include "base/line_separator.h"
 
 #define STYLE_END "\033[0m"
 

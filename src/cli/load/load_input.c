@@ -10,8 +10,8 @@
 #include "base/mem.h"
 #include "cli/args/report.h"
 #include "cli/load/load_source.h"
-#include "os/clock.h"
 #include "cli/run/prefix.h"
+#include "os/clock.h"
 
 #define PROGRESS_INTERVAL 256
 
@@ -80,6 +80,10 @@ check_joint(const struct load_input *input, struct bytes rest)
 							  : NULL;
 	if (prefix_is_open(input->prefix) && !prefix_is_separator((char)rest.data[0]))
 		return "end --prefix with a slash";
+	if (len > 0 && is_at_slash && rest.data[0] == '/' &&
+		input->format != FORMAT_ETCD)
+		return "the keys begin with a slash, so remove the last one from "
+		       "--prefix";
 	if (strstr(input->prefix, "//") != NULL)
 		return "remove the extra slash from --prefix";
 	if (len > 0 && input->format == FORMAT_DUMP && input->strip[0] == '\0' &&

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/load/load_parser.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
-#include <ctype.h>
 
 #include "base/mem.h"
 #include "cli/load/load_json.h"

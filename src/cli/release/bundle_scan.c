@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/release/bundle_scan.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <fnmatch.h>
-#include <dirent.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>

@@ -8,9 +8,9 @@
 
 #include "base/mem.h"
 #include "base/timestamp.h"
-#include "os/clock.h"
-#include "cli/run/hint.h"
 #include "cli/args/report.h"
+#include "cli/run/hint.h"
+#include "os/clock.h"
 
 enum rumor_result
 event_check_name(const struct invocation *invocation)

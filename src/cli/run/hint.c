@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "cli/args/command.h"
 #include "cli/args/report.h"
+#include "cli/run/child.h"
 #include "cli/run/daemon.h"
 #include "cli/run/prefix.h"
 
@@ -96,6 +97,14 @@ advise_spelling(struct rumor *rumor, enum hint_kind kind, const char *text)
 	return advice;
 }
 
+static const char *
+subtree_command(const char *name)
+{
+	if (strcmp(name, "del") == 0)
+		return "del --prefix";
+	return strcmp(name, "watch") == 0 ? "watch" : "list";
+}
+
 /* Returns advice if a key was taken for a prefix or the reverse, or NULL. */
 static char *
 advise_kind(const struct invocation *invocation, struct rumor *rumor,
@@ -113,9 +122,7 @@ advise_kind(const struct invocation *invocation, struct rumor *rumor,
 		advice = mem_format("did you mean the key %s?", other);
 	if (kind == HINT_KEY && matches(rumor, HINT_PREFIX, other))
 		advice = mem_format("for the keys below it, use rumor %s %s",
-			strcmp(invocation->command->name, "del") == 0 ? "del --prefix"
-								      : "list",
-			other);
+			subtree_command(invocation->command->name), other);
 	free(other);
 	return advice;
 }
@@ -214,6 +221,16 @@ hint_warn_of_new_key(const struct invocation *invocation, const char *key)
 			"mean %s?",
 			key, key + 1);
 	rumor_close(rumor);
+}
+
+bool
+hint_names_program(const char *operand)
+{
+	char *word = mem_format("%.*s", (int)strcspn(operand, " "), operand);
+	bool is_program = getenv("PATH") != NULL && child_is_runnable(word);
+
+	free(word);
+	return is_program;
 }
 
 /* --- overreach --- */

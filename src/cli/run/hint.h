@@ -37,6 +37,10 @@ void hint_warn_of_new_key(const struct invocation *invocation, const char *key);
 /* Whether a part between slashes is empty, as in "/a", "a//b" and "a/". */
 bool hint_has_empty_part(const char *key);
 
+/* Whether the first word of an operand can be run, which suggests a missing or
+ * misplaced "--". */
+bool hint_names_program(const char *operand);
+
 /* --- a prefix "app" that selects "apple" along with "app/" --- */
 
 struct overreach {

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/address.h"
+#include "base/line_separator.h"
 #include "base/mem.h"
 #include "cli/args/report.h"
 #include "cli/run/daemon.h"
@@ -14,7 +15,6 @@
 #include "format/instance.h"
 #include "format/isolation.h"
 #include "format/registry.h"
-#include "base/line_separator.h"
 
 /* --- formats --- */
 

@@ -7,9 +7,9 @@
 #include <stdlib.h>
 
 #include "base/base64.h"
+#include "base/line_separator.h"
 #include "base/now.h"
 #include "base/timestamp.h"
-#include "base/line_separator.h"
 
 size_t
 reply_len(const struct reply *reply)

@@ -107,9 +107,9 @@ scan(int argc, char *argv[], struct wish *ret_wish)
 	}
 	if (parser.error[0] != '\0') {
 		fprintf(stderr, "rumord: %s%s\nTry 'rumord --help'.\n", parser.error,
-			parser.operand != NULL
-				? "; commands belong to the client, rumor"
-				: "");
+			parser.operand != NULL ? "; name a configuration file with -c, "
+						 "or use the client, rumor"
+					       : "");
 		return OPTIONS_BAD;
 	}
 	if (salvages && result != OPTIONS_RUN) {
