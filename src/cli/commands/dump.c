@@ -31,6 +31,7 @@ struct dump {
 	json_t *status; /* of the node */
 	bool is_initialized;
 	bool has_shared_key; /* one that is not a fact */
+	bool has_ephemeral_key;
 	uint64_t count;
 	uint64_t total; /* 0 if unknown */
 
@@ -110,8 +111,10 @@ write_item(void *context, const json_t *item)
 	json_t *line;
 
 	/* Only the program that holds the key can say that it exists. */
-	if (field_is_true(item, "ephemeral"))
+	if (field_is_true(item, "ephemeral")) {
+		dump->has_ephemeral_key = true;
 		return true;
+	}
 	line = json_object();
 	/* A member that the item does not have is NULL, which json_object_set()
 	 * ignores. */
@@ -154,6 +157,21 @@ has_unknown_keys(const struct dump *dump)
 }
 
 static enum rumor_result
+report_empty(const struct invocation *invocation, const struct dump *dump,
+	const char *prefix)
+{
+	bool may_be_file = strchr(prefix, '/') == NULL || strchr(prefix, '.') != NULL;
+
+	if (dump->has_ephemeral_key)
+		return report(RUMOR_NEGATIVE, "only ephemeral keys match, which are "
+					      "not dumped; use rumor list");
+	if (dump->format == FORMAT_DUMP && may_be_file)
+		return report(RUMOR_NEGATIVE,
+			"no key begins with %s (to write a file, use -o)", prefix);
+	return hint_report_absent(invocation, HINT_PREFIX, prefix);
+}
+
+static enum rumor_result
 write_dump(struct invocation *invocation, struct dump *dump)
 {
 	const char *prefix =
@@ -174,13 +192,8 @@ write_dump(struct invocation *invocation, struct dump *dump)
 			RUMOR_UNREACHABLE, "rumord lost its state during the dump");
 	output_json_new(
 		json_pack("{ss sI}", "dump", "end", "count", (json_int_t)dump->count));
-	if (dump->count == 0 && strchr(prefix, '/') != NULL &&
-		strchr(prefix, '.') == NULL)
-		return hint_report_absent(invocation, HINT_PREFIX, prefix);
-	if (dump->count == 0 && prefix[0] != '\0') {
-		return report(RUMOR_NEGATIVE,
-			"no key begins with %s (to write a file, use -o)", prefix);
-	}
+	if (dump->count == 0 && prefix[0] != '\0')
+		return report_empty(invocation, dump, prefix);
 	if (dump->path != NULL && !dump->has_shared_key && has_unknown_keys(dump)) {
 		return report(RUMOR_CONFLICT,
 			"%s was not replaced: it contains keys, but this node's state "
@@ -209,8 +222,10 @@ add_item(void *context, const json_t *item)
 	void *value = NULL;
 	size_t len;
 
-	if (field_is_true(item, "ephemeral"))
+	if (field_is_true(item, "ephemeral")) {
+		dump->has_ephemeral_key = true;
 		return true;
+	}
 	if (json_object_get(item, "expires") != NULL)
 		reason = "the key has a TTL, which would be lost";
 	else if (item_value(item, &value, &len))
@@ -241,7 +256,7 @@ write_document(struct invocation *invocation, struct dump *dump)
 			RUMOR_UNREACHABLE, "rumord lost its state during the dump");
 	/* After state loss a node has only facts, which must not replace a file. */
 	if (dump->count == 0 || (dump->prefix[0] == '\0' && !dump->has_shared_key))
-		return hint_report_absent(invocation, HINT_PREFIX, dump->prefix);
+		return report_empty(invocation, dump, dump->prefix);
 
 	const char *marker = document_finish(dump->document, &text);
 
