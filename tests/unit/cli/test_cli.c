@@ -16,77 +16,70 @@
 
 /* --- usage --- */
 
+static const struct {
+	const char *arguments[6];
+	const char *error;
+} usage_errors[] = {
+	{{NULL}, "missing command, such as status or list (see rumor help)"},
+	{{"--timeout"}, "option --timeout requires an argument (see rumor help)"},
+	{{"gte", "a"}, "unknown command gte; did you mean get? (see rumor help)"},
+	{{"delete", "a"}, "unknown command delete; did you mean del? (see rumor help)"},
+	{{"mem"}, "unknown command mem; did you mean members? (see rumor help)"},
+	{{"frobnicate"}, "unknown command frobnicate (see rumor help)"},
+	{{"a\nb"}, "unknown command a\\nb (see rumor help)"},
+	{{"help", "lst"}, "unknown command lst; did you mean list? (see rumor help)"},
+	{{"get"}, "get: expected KEY (see rumor help get)"},
+	{{"get", "a", "b"}, "get: unexpected argument b; for several keys, use "
+			    "rumor list PREFIX (see rumor help get)"},
+	{{"-v", "set", "a", "b"}, "unknown option -v; put command options "
+				  "after the command name (see rumor help)"},
+	{{"get", "a", "--jsn"}, "get: unknown option --jsn; put -- before a "
+				"value that begins with - (see rumor help "
+				"get)"},
+	{{"get", "-5"}, "get: unknown option -5; put -- before a value that "
+			"begins with - (see rumor help get)"},
+	{{"touch", "a"}, "touch: expected --ttl TIME, or --ttl none for no "
+			 "expiry (see rumor help touch)"},
+	{{"put", "a", "b"}, "unknown command put; did you mean set? (see rumor help)"},
+	{{"get", "a", "--json=yes"},
+		"get: option --json takes no argument (see rumor help get)"},
+	{{"get", "a", "--default"}, "get: option --default requires an "
+				    "argument (see rumor help get)"},
+	{{"get", "a", "--meta", "--default", "x"},
+		"get: --default and --meta are mutually exclusive (see rumor "
+		"help get)"},
+	{{"get", "\xff"}, "get: \\xff is not valid UTF-8 (see rumor help get)"},
+	{{"get", "a", "--timeout", "5"},
+		"get: --timeout: `5` is not a duration, such as 500ms, 1s, "
+		"5min, 1h or 1d (see rumor help get)"},
+	{{"set", "a", "b", "--ttl", "0s"},
+		"set: --ttl: `0s` is below the minimum of 1ms (see rumor help "
+		"set)"},
+	{{"set", "a", "b", "--if-absent", "--if-version=1"},
+		"set: --if-version and --if-absent are mutually exclusive (see "
+		"rumor help set)"},
+	{{"del", "a", "b", "--if-version", "7-1"},
+		"del: --if-version requires a single KEY (see rumor help del)"},
+	{{"del", "--prefix", ""}, "del: an empty prefix would delete every key "
+				  "(see rumor help del)"},
+	{{"list", "--keys", "--values"},
+		"list: --keys and --values are mutually exclusive (see rumor "
+		"help list)"},
+	{{"members", "--state", "alive,,dead"},
+		"members: invalid state '': expected alive, suspect, dead or "
+		"left (see rumor help members)"},
+	{{"ask", "", "x"}, "ask: NAME is empty (see rumor help ask)"},
+	{{"answer", "", "--", "x"}, "answer: NAME is empty (see rumor help answer)"},
+	{{"call", "x", "[]"}, "PARAMS is not a JSON object"},
+};
+
 START_TEST(wrong_usage_is_told_in_one_line)
 {
-	static const struct {
-		const char *arguments[6];
-		const char *error;
-	} cases[] = {
-		{{NULL}, "missing command, such as status or list (see rumor help)"},
-		{{"--timeout"},
-			"option --timeout requires an argument (see rumor help)"},
-		{{"gte", "a"},
-			"unknown command gte; did you mean get? (see rumor help)"},
-		{{"delete", "a"},
-			"unknown command delete; did you mean del? (see rumor help)"},
-		{{"mem"},
-			"unknown command mem; did you mean members? (see rumor help)"},
-		{{"frobnicate"}, "unknown command frobnicate (see rumor help)"},
-		{{"a\nb"}, "unknown command a\\nb (see rumor help)"},
-		{{"help", "lst"},
-			"unknown command lst; did you mean list? (see rumor help)"},
-		{{"get"}, "get: expected KEY (see rumor help get)"},
-		{{"get", "a", "b"}, "get: unexpected argument b; for several keys, use "
-				    "rumor list PREFIX (see rumor help get)"},
-		{{"-v", "set", "a", "b"}, "unknown option -v; put command options "
-					  "after the command name (see rumor help)"},
-		{{"get", "a", "--jsn"}, "get: unknown option --jsn; put -- before a "
-					"value that begins with - (see rumor help "
-					"get)"},
-		{{"get", "-5"}, "get: unknown option -5; put -- before a value that "
-				"begins with - (see rumor help get)"},
-		{{"touch", "a"}, "touch: expected --ttl TIME, or --ttl none for no "
-				 "expiry (see rumor help touch)"},
-		{{"put", "a", "b"},
-			"unknown command put; did you mean set? (see rumor help)"},
-		{{"get", "a", "--json=yes"},
-			"get: option --json takes no argument (see rumor help get)"},
-		{{"get", "a", "--default"}, "get: option --default requires an "
-					    "argument (see rumor help get)"},
-		{{"get", "a", "--meta", "--default", "x"},
-			"get: --default and --meta are mutually exclusive (see rumor "
-			"help get)"},
-		{{"get", "\xff"}, "get: \\xff is not valid UTF-8 (see rumor help get)"},
-		{{"get", "a", "--timeout", "5"},
-			"get: --timeout: `5` is not a duration, such as 500ms, 1s, "
-			"5min, 1h or 1d (see rumor help get)"},
-		{{"set", "a", "b", "--ttl", "0s"},
-			"set: --ttl: `0s` is below the minimum of 1ms (see rumor help "
-			"set)"},
-		{{"set", "a", "b", "--if-absent", "--if-version=1"},
-			"set: --if-version and --if-absent are mutually exclusive (see "
-			"rumor help set)"},
-		{{"del", "a", "b", "--if-version", "7-1"},
-			"del: --if-version requires a single KEY (see rumor help del)"},
-		{{"del", "--prefix", ""}, "del: an empty prefix would delete every key "
-					  "(see rumor help del)"},
-		{{"list", "--keys", "--values"},
-			"list: --keys and --values are mutually exclusive (see rumor "
-			"help list)"},
-		{{"members", "--state", "alive,,dead"},
-			"members: invalid state '': expected alive, suspect, dead or "
-			"left (see rumor help members)"},
-		{{"ask", "", "x"}, "ask: NAME is empty (see rumor help ask)"},
-		{{"answer", "", "--", "x"},
-			"answer: NAME is empty (see rumor help answer)"},
-		{{"call", "x", "[]"}, "PARAMS is not a JSON object"},
-	};
-
-	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-		struct run run = run_alone(cases[i].arguments);
+	for (size_t i = 0; i < sizeof(usage_errors) / sizeof(usage_errors[0]); i++) {
+		struct run run = run_alone(usage_errors[i].arguments);
 		char err[256];
 
-		snprintf(err, sizeof(err), "rumor: %s\n", cases[i].error);
+		snprintf(err, sizeof(err), "rumor: %s\n", usage_errors[i].error);
 		ASSERT_RUN(run, 2, "", err);
 	}
 }

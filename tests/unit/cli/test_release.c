@@ -376,7 +376,8 @@ START_TEST(subcommands_have_their_own_help_and_options)
 	ck_assert_ptr_nonnull(strstr(run.out, "\n  rollback RELEASE [HASH] "));
 	run = RUN("release", "pull");
 	ASSERT_RUN(run, 2, "",
-		"rumor: release: unknown subcommand pull (see rumor help release)\n");
+		"rumor: release: unknown subcommand pull; did you mean follow? (see "
+		"rumor help release)\n");
 	ck_assert_int_eq(RUN("release").status, 2);
 	ck_assert_int_eq(RUN("release", "log", "app", "--batch", "1").status, 2);
 	ck_assert_int_eq(RUN("release", "push", "a/b", ".").status, 2);
