@@ -276,9 +276,16 @@ struct rumor_watch {
 			unsigned block_ms; /* the wait for a sync; 0 = the timeout */
 			bool synced_only;  /* never list before the node has synced */
 			bool no_hold;      /* never withhold deletions */
-			bool exact;        /* each of `prefixes` is a whole key */
-			char unused[4 * sizeof(void *) - sizeof(unsigned) -
-				    3 * sizeof(bool)];
+			union {
+				char unused[4 * sizeof(void *) - sizeof(unsigned) -
+					    2 * sizeof(bool)];
+				struct {
+					bool exact; /* each prefix is a whole key */
+					char still_unused[4 * sizeof(void *) -
+							  sizeof(unsigned) -
+							  3 * sizeof(bool)];
+				};
+			};
 		};
 	};
 };
