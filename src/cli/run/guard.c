@@ -85,7 +85,8 @@ guard_execute(char *const *command_line, char *const *environment)
 	int error = errno;
 
 	report(RUMOR_INVALID, "cannot run %s: %s%s", command_line[0], strerror(error),
-		error == ENOENT && strchr(command_line[0], ' ') != NULL
+		strchr(command_line[0], ' ') != NULL &&
+				access(command_line[0], F_OK) != 0
 			? "; give each argument as its own word, or use sh -c"
 			: "");
 	_exit(error == ENOENT ? CHILD_NOT_FOUND : CHILD_NOT_RUNNABLE);
