@@ -1,7 +1,12 @@
 # SPDX-License-Identifier: MIT
 dist_man_MANS = \
 	man/rumor.1 \
+	man/rumor-accept.1 \
+	man/rumor-event.1 \
 	man/rumor-exec.1 \
+	man/rumor-load.1 \
+	man/rumor-lock.1 \
+	man/rumor-mirror.1 \
 	man/rumor-release.1 \
 	man/rumor-service.1 \
 	man/rumor-sim.1 \
