@@ -5,7 +5,8 @@
 #include "format/key_change.h"
 #include "seal/keyring.h"
 
-/* A change of the keyring that an administrator asks for; rumor(1) describes them. */
+/* A change of the keyring that an administrator asks for; rumor-accept(1) describes
+ * them. */
 struct key_request {
 	enum key_change change;
 	uint8_t random[KEY_SECRET_SIZE]; /* to rotate; the caller wipes it */

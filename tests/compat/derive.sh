@@ -7,7 +7,7 @@
 # commands RELEASE [COMMAND]: those that the help of rumor, or of that command, lists
 commands()
 {
-	"$(program "$1" rumor)" "${@:2}" --help | sed -n '/^\(Commands\|Subcommands\):/,/^$/p' |
+	"$(program "$1" rumor)" "${@:2}" --help | sed '/^Examples\?:/,/^$/d; /^Options:/,$d' |
 		awk '/^  [a-z]/ { print $1 }'
 }
 

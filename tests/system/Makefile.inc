@@ -15,6 +15,7 @@ SHORT_SYSTEM_TESTS = \
 	tests/system/answer_state.test \
 	tests/system/audit.test \
 	tests/system/commands.test \
+	tests/system/help.test \
 	tests/system/concurrent-writes.test \
 	tests/system/config-export.test \
 	tests/system/consul.test \

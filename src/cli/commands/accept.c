@@ -305,6 +305,7 @@ const struct command command_accept = {
 	.name = "accept",
 	.operands = "[FILE|INVITATION...]",
 	.summary = "join a cluster using an invitation",
+	.examples = "ssh web1 sudo rumor invite | rumor accept",
 	.text = "Reads an invitation (the output of `rumor invite` on another host) "
 		"from standard input, FILE, or the arguments, which other users can "
 		"see. Nothing changes until the cluster has accepted the invitation's "
@@ -312,7 +313,7 @@ const struct command command_accept = {
 		"imports the keys that the cluster lacks; a member of another cluster "
 		"requires --force. The command exits once this host has synced. On "
 		"timeout the exit status is 4, and a host without peers keeps "
-		"retrying.",
+		"retrying. See rumor-accept(1).",
 	.options = options,
 	.timeout_ms = 30000,
 	.run = run,

@@ -556,13 +556,14 @@ const struct command command_answer = {
 	.name = "answer",
 	.operands = "NAME -- PROGRAM...",
 	.summary = "run a program for each event and query",
+	.examples = "rumor answer kernel -- uname -r",
 	.text = "Runs PROGRAM once for each subsequent `rumor event NAME` and `rumor "
 		"ask NAME` on any host, one at a time. PROGRAM receives the payload on "
 		"standard input and in RUMOR_PAYLOAD, and the sender's name in "
 		"RUMOR_ORIGIN. Its standard output, up to 64 KiB, is the response. The "
 		"command survives daemon restarts. With --state it also runs the "
 		"events that were sent while it was not running, unless they have "
-		"expired (see `rumor event --ttl`).",
+		"expired (see `rumor event --ttl`). See rumor-event(1).",
 	.options = options,
 	.run = run,
 };

@@ -378,6 +378,7 @@ const struct command command_ask = {
 	.operands = "NAME [PAYLOAD]",
 	.text_operand = 1,
 	.summary = "query all hosts and print their responses",
+	.examples = "rumor ask kernel",
 	.text = "Every `rumor answer NAME` runs its program and responds with the "
 		"output. Responses are printed as they arrive, each line prefixed with "
 		"the member's name and a tab. The command exits when all have arrived, "
@@ -385,7 +386,7 @@ const struct command command_ask = {
 		"and 1 if a program failed or no member runs `rumor answer NAME`. "
 		"Members that are dead, cut off or stopped are named on standard "
 		"error. With --all they count as missing, and --json prints an object "
-		"for each.",
+		"for each. See rumor-event(1).",
 	.options = options,
 	.run = run,
 };

@@ -20,6 +20,7 @@ const struct command command_bootstrap = {
 	.name = "bootstrap",
 	.operands = "",
 	.summary = "start a new cluster on an uninitialized node",
+	.examples = "rumor bootstrap",
 	.text = "Makes this node's data, usually empty, the cluster's data, so that "
 		"locks are granted and watches start. Run it on one host, and only if "
 		"no other host has the data. It has no effect on an initialized node. "

@@ -107,6 +107,7 @@ const struct command command_call = {
 	.name = "call",
 	.operands = "METHOD [PARAMS|-]",
 	.summary = "call a control protocol method",
+	.examples = "rumor call kv.get '{\"key\":\"app/db\"}'",
 	.text = "PARAMS is a JSON object; - reads it from standard input. The result "
 		"is printed as one line of JSON, or pretty-printed on a terminal. See "
 		"rumor-control(7) for the methods.",

@@ -156,6 +156,7 @@ const struct command command_complete = {
 	.name = "complete",
 	.operands = "-- WORD...",
 	.summary = "print shell completions",
+	.examples = "rumor complete -- get app/",
 	.text = "The WORDs are those after `rumor`, up to and including the one being "
 		"completed. Each line is a candidate, a tab and a description. A tab "
 		"followed by \"files\" or \"commands\" asks the shell to complete file "

@@ -186,6 +186,8 @@ const struct command command_del = {
 	.operands = "KEY...",
 	.operand_param = "key",
 	.summary = "delete keys",
+	.examples = "rumor del app/db\n"
+		    "rumor del --prefix session/",
 	.text = "The exit status is 1 if none of the keys existed, unless "
 		"--allow-empty is given. With --wait, each key is a separate quorum "
 		"write, as for set.",

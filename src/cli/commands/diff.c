@@ -76,6 +76,7 @@ const struct command command_diff = {
 	.operands = "NODE",
 	.operand_param = "node",
 	.summary = "compare this node's state with another node's",
+	.examples = "rumor diff web2",
 	.text = "NODE is a name or an ID. Each row has the type (key or member), the "
 		"name, the local version, the remote version, and the newer side (ours "
 		"or theirs). A missing key has a hyphen as its version. Nothing is "

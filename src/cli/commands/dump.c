@@ -326,6 +326,8 @@ const struct command command_dump = {
 	.operands = "[PREFIX]",
 	.operand_param = "prefix",
 	.summary = "export keys and values for rumor load",
+	.examples = "rumor dump -o rumord.dump\n"
+		    "rumor dump --format json app/",
 	.text = "Prints one JSON object per line: a header, each key that begins with "
 		"PREFIX, and a trailer with the key count. A dump without the trailer "
 		"is incomplete. Facts of nodes that are not alive are included; "
@@ -333,7 +335,7 @@ const struct command command_dump = {
 		"begins with PREFIX. With --format, it prints the keys below PREFIX, "
 		"without it, as a nested JSON object or as a file that sh can source. "
 		"If the format cannot hold a key, nothing is printed and the exit "
-		"status is 7.",
+		"status is 7. See rumor-load(1).",
 	.options = options,
 	.run = run,
 };

@@ -35,10 +35,11 @@ const struct command command_event = {
 	.operands = "NAME [PAYLOAD]",
 	.text_operand = 1,
 	.summary = "broadcast an event to all hosts",
+	.examples = "rumor event deploy 2.1",
 	.text = "Every `rumor answer NAME` runs its program once for the event, and "
 		"`rumor watch event/NAME/` also shows it. An unreachable host receives "
 		"the event if it returns within the TTL; after a reboot, only with "
-		"`rumor answer --state`.",
+		"`rumor answer --state`. See rumor-event(1).",
 	.options = options,
 	.run = run,
 };

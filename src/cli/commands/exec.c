@@ -342,6 +342,7 @@ const struct command command_exec = {
 	.name = "exec",
 	.operands = "PREFIX... -- PROGRAM...",
 	.summary = "run a program with keys as environment variables",
+	.examples = "rumor exec --upcase app/ -- printenv DB",
 	.text = "The key PREFIX/NAME sets the variable NAME; later prefixes override "
 		"earlier ones. PROGRAM starts once the node has synced, and is "
 		"restarted when a variable changes. Keys that cannot be variables are "

@@ -253,6 +253,8 @@ const struct command command_facts = {
 	.operands = "FACT",
 	.operand_param = "fact",
 	.summary = "print a fact for every live member",
+	.examples = "rumor set @self/role replica\n"
+		    "rumor facts role",
 	.text = "FACT is the name without \"@NODE/\". Each row is the member's name, a "
 		"tab and the value, escaped as by `list`. Live members without the "
 		"fact are listed on standard error. The exit status is 1 if no member "

@@ -107,6 +107,7 @@ const struct command command_forget = {
 	.operands = "NODE...",
 	.operand_param = "node",
 	.summary = "remove nodes that will not return",
+	.examples = "rumor forget --safe web3",
 	.text = "Removes each NODE, given by name or ID, and its facts from all nodes. "
 		"It must be dead or have left, and it rejoins if it restarts with a "
 		"valid cluster key. The exit status is 1 if NODE is unknown, 5 if it "

@@ -124,6 +124,8 @@ const struct command command_get = {
 	.operands = "KEY",
 	.operand_param = "key",
 	.summary = "print the value of a key",
+	.examples = "rumor get app/db\n"
+		    "rumor get --default 8080 app/port",
 	.text = "Prints the value byte for byte. On a terminal, control characters are "
 		"escaped and a missing final newline is added. If the key does not "
 		"exist, the exit status is 1 and standard output is empty. With "

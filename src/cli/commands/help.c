@@ -38,10 +38,17 @@ write_options(const struct option_entry *entry)
 static void
 write_commands(const struct command *const *list, bool are_subcommands)
 {
+	const struct command_group *group = command_groups;
+
 	for (; *list != NULL; list++) {
 		const struct command *command = *list;
 		char left[64];
 
+		if (command == group->first) {
+			output_text("\n");
+			output_line("%s:", group->heading);
+			group++;
+		}
 		snprintf(left, sizeof(left), "%s %s",
 			are_subcommands ? subcommand_word(command) : command->name,
 			command->operands);
@@ -54,15 +61,16 @@ write_program_help(void)
 {
 	output_text("Usage: rumor [OPTION...] COMMAND [ARGUMENT...]\n\n"
 		    "Read and write a replicated key-value store, and manage its "
-		    "cluster, through the\nlocal rumord.\n\nCommands:\n");
+		    "cluster, through the\nlocal rumord.\n");
 	write_commands(commands, false);
 	output_text("\nOptions:\n");
 	write_options(program_options);
-	output_text("\nExit status: 0 success; 1 not found or false; 2 invalid usage "
-		    "or input;\n"
-		    "3 daemon unreachable; 4 timeout; 5 conflict; 6 permission denied; "
-		    "7 rejected.\n\n"
-		    "See `rumor help COMMAND` or rumor(1) for details.\n");
+	output_text(
+		"\nExit status: 0 success; 1 not found or false; 2 invalid usage "
+		"or input;\n"
+		"3 daemon unreachable; 4 timeout; 5 conflict; 6 permission denied; "
+		"7 rejected;\n8 out of memory.\n\n"
+		"See `rumor help COMMAND` for examples and options, or rumor(1).\n");
 }
 
 /* Writes a text in lines of at most WIDTH characters. */
@@ -84,12 +92,25 @@ write_wrapped(const char *text)
 }
 
 static void
+write_examples(const char *lines)
+{
+	output_text(strchr(lines, '\n') != NULL ? "\nExamples:\n" : "\nExample:\n");
+	while (*lines != '\0') {
+		size_t len = strcspn(lines, "\n");
+
+		output_line("  %.*s", (int)len, lines);
+		lines += len + (lines[len] == '\n');
+	}
+}
+
+static void
 write_command_help(const struct command *command)
 {
 	output_line("Usage: rumor %s [OPTION...]%s%s", command->name,
 		command->operands[0] != '\0' ? " " : "", command->operands);
 	output_text("\n");
 	output_line("%c%s.", command->summary[0] - 'a' + 'A', command->summary + 1);
+	write_examples(command->examples);
 	if (command->text != NULL) {
 		output_text("\n");
 		write_wrapped(command->text);
@@ -141,5 +162,6 @@ const struct command command_help = {
 	.name = "help",
 	.operands = "[COMMAND] [SUBCOMMAND]",
 	.summary = "print help for a command, or list the commands",
+	.examples = "rumor help release push",
 	.run = run,
 };

@@ -330,6 +330,7 @@ const struct command command_history = {
 	.operands = "KEY",
 	.operand_param = "key",
 	.summary = "list the changes of a key or prefix",
+	.examples = "rumor history --values app/db",
 	.text = "Each row has the time, the operation, the version, the writing host "
 		"if "
 		"known, the user if the write was made on this host, and the key. Rows "

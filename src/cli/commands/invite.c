@@ -15,10 +15,10 @@ const struct command command_invite = {
 	.name = "invite",
 	.operands = "",
 	.summary = "print an invitation for another host to join",
-	.text = "Prints a one-line invitation for `rumor accept`. To add HOST to this "
-		"cluster, run `rumor invite | ssh HOST sudo rumor accept`. The "
-		"invitation contains the cluster key: anyone who obtains it can join, "
-		"and read and write all data.",
+	.examples = "rumor invite | ssh web2 sudo rumor accept",
+	.text = "Prints a one-line invitation for `rumor accept`. The invitation "
+		"contains the cluster key: anyone who obtains it can join, and read "
+		"and write all data. See rumor-accept(1).",
 	.method = "cluster.invite",
 	.show = show,
 };

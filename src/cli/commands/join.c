@@ -177,11 +177,13 @@ run(struct invocation *invocation)
 const struct command command_join = {
 	.name = "join",
 	.operands = "ADDRESS...",
-	.summary = "contact members at the given addresses",
+	.summary = "contact members; to add a host, use invite",
+	.examples = "rumor join web2:7117",
 	.text = "ADDRESS is a host name or IP address with an optional :PORT (default "
 		"7117). The members must have this host's cluster key; a new host "
 		"obtains it through `rumor invite`. The exit status is 1 if some "
-		"addresses were rejected, 2 if all were, and 4 if no member responds.",
+		"addresses were rejected, 2 if all were, and 4 if no member responds. "
+		"See rumor-accept(1).",
 	.options = only_json,
 	.run = run,
 	.method = "member.join",

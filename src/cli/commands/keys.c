@@ -293,16 +293,18 @@ static const struct option_entry options[] = {
 const struct command command_keys = {
 	.name = "keys",
 	.operands = "ACTION [NUMBER]",
-	.summary = "manage the cluster keys",
+	.summary = "manage the cluster's encryption keys",
+	.examples = "rumor keys list\n"
+		    "rumor keys rotate",
 	.text = "Cluster keys encrypt and authenticate traffic between nodes. `list` "
 		"shows the keys, how many members use each, and which members lack the "
 		"primary key. `rotate` generates and distributes a new key; if a "
 		"member is absent, the old one stays valid for up to 30 days. Rotation "
 		"does not lock out anyone who knows the old key, because they can be "
-		"given the new one. To replace a compromised key, run `add` on "
-		"every host with the new key on standard input, then `use --exclusive "
+		"given the new one. To replace a compromised key, run `add` on every "
+		"host with the new key on standard input, then `use --exclusive "
 		"NUMBER` on every host to switch to it and remove all others. `remove "
-		"NUMBER` removes one key from this host.",
+		"NUMBER` removes one key from this host. See rumor-accept(1).",
 	.options = options,
 	.run = run,
 };

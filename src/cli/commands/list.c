@@ -143,6 +143,8 @@ const struct command command_list = {
 	.operands = "[PREFIX]",
 	.operand_param = "prefix",
 	.summary = "print keys and values",
+	.examples = "rumor list app/\n"
+		    "rumor list --children",
 	.text = "Each row is the key, a tab and the value. To keep it on one line, "
 		"backslashes, control characters and invalid UTF-8 are escaped as "
 		"\\\\, \\t, \\n, \\r and \\xHH. With --keys, --values or --null, "

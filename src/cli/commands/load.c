@@ -477,6 +477,8 @@ const struct command command_load = {
 	.name = "load",
 	.operands = "FILE|-",
 	.summary = "import keys from a dump, JSON, Consul, etcd or .env",
+	.examples = "rumor load rumord.dump\n"
+		    "rumor load --format env --prefix env/app/ .env",
 	.text = "FILE is a dump, or JSON objects such as "
 		"{\"key\":\"a\",\"value\":\"b\"}, as printed by `rumor list --json`. "
 		"With --format it is the output of `consul kv export` or `etcdctl get "
@@ -487,7 +489,8 @@ const struct command command_load = {
 		"facts are skipped. --mirror overwrites and deletes only keys under "
 		"PREFIX, and rejects input that may be truncated, such as JSON lines "
 		"without a final {\"dump\":\"end\"}. The exit status is 1 if keys were "
-		"kept, 2 if FILE is invalid or incomplete, and 7 if keys were refused.",
+		"kept, 2 if FILE is invalid or incomplete, and 7 if keys were refused. "
+		"See rumor-load(1).",
 	.options = options,
 	.run = run,
 };

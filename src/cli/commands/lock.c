@@ -335,6 +335,8 @@ const struct command command_lock = {
 	.operands = "KEY -- PROGRAM...",
 	.operand_param = "key",
 	.summary = "run a program under a cluster-wide lock",
+	.examples = "rumor lock lock/backup -- backup\n"
+		    "rumor lock --wait forever lock/scheduler -- scheduler",
 	.text = "Acquires the lock KEY, runs PROGRAM, releases the lock when PROGRAM "
 		"exits, and returns its exit status. If PROGRAM was not run, the exit "
 		"status is 5 if the lock is held, 4 if the wait timed out or there is "
@@ -343,7 +345,7 @@ const struct command command_lock = {
 		"a majority of voters is no longer reachable, PROGRAM receives "
 		"SIGTERM, and SIGKILL before the lease ends; the exit status is then "
 		"not 0. RUMOR_LOCK_TOKEN holds a fencing token, and RUMOR_LOCK_SLOT "
-		"the slot from 1 to N.",
+		"the slot from 1 to N. See rumor-lock(1).",
 	.options = options,
 	/* Longer than the 15 s for which a restarted 0.2 daemon grants no lock. */
 	.timeout_ms = 20000,

@@ -190,6 +190,8 @@ const struct command command_members = {
 	.name = "members",
 	.operands = "",
 	.summary = "list the cluster members",
+	.examples = "rumor members\n"
+		    "rumor members --names --state alive",
 	.text = "On a terminal, the voters and the state of the quorum follow the "
 		"table. The exit status is 1 if no member matches, unless "
 		"--allow-empty is "

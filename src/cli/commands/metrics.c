@@ -55,6 +55,7 @@ const struct command command_metrics = {
 	.name = "metrics",
 	.operands = "",
 	.summary = "print the daemon's metrics for Prometheus",
+	.examples = "rumor metrics | grep rumord_members",
 	.text = "The output is in the Prometheus text format, version 0.0.4, which "
 		"node_exporter also reads. Each metric has a HELP line.",
 	.method = "server.metrics",

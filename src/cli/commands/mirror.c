@@ -269,16 +269,16 @@ const struct command command_mirror = {
 	.name = "mirror",
 	.operands = "PREFIX DIRECTORY [-- PROGRAM...]",
 	.summary = "mirror keys to files in a directory",
+	.examples = "rumor mirror app/ /etc/app -- systemctl reload app",
 	.text = "Writes each key that begins with PREFIX to a file in DIRECTORY, and "
 		"keeps the files up to date. PREFIX is stripped up to its last slash; "
 		"further slashes create subdirectories. Each file is replaced "
 		"atomically, and removed when its key is gone, even if that happened "
 		"while the command was not running. Other files are left alone, and "
 		"outside changes to the mirrored ones are undone. The check runs with "
-		"the "
-		"new files in place. If it passes, PROGRAM runs, at startup and after "
-		"changes, as for `rumor watch`. Files do not change while the two run, "
-		"for up to 60 s.",
+		"the new files in place. If it passes, PROGRAM runs, at startup and "
+		"after changes, as for `rumor watch`. Files do not change while the "
+		"two run, for up to 60 s. See rumor-mirror(1).",
 	.options = options,
 	.run = run,
 };

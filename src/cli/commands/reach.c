@@ -62,6 +62,7 @@ const struct command command_reach = {
 	.operands = "KEY",
 	.operand_param = "key",
 	.summary = "check that a write has reached all members",
+	.examples = "rumor reach app/db",
 	.text = "Waits up to --timeout until all live members have this node's version "
 		"of KEY, then prints how many have it and how long the write took to "
 		"reach them. The exit status is 1 if a member lacks the write or the "

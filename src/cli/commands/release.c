@@ -20,6 +20,8 @@ const struct command command_release = {
 	.name = "release",
 	.operands = "SUBCOMMAND",
 	.summary = "roll out sets of files in checked stages",
+	.examples = "rumor release push site ./site --batch 1\n"
+		    "rumor release status site",
 	.text = "A release is a set of files that changes as a whole. Each host runs "
 		"`follow`, which installs and checks the files and reloads its "
 		"service. "

@@ -177,6 +177,7 @@ const struct command command_release_delete = {
 	.name = "release delete",
 	.operands = "RELEASE",
 	.summary = "remove a release and its log from the cluster",
+	.examples = "rumor release delete site",
 	.text = "No file changes on any host. Stop its followers first.",
 	.options = options,
 	.run = run,

@@ -295,6 +295,7 @@ const struct command command_release_diff = {
 	.name = "release diff",
 	.operands = "RELEASE [FROM] [TO]",
 	.summary = "compare releases, or a release and a directory",
+	.examples = "rumor release diff site ./site",
 	.text = "FROM and TO are hashes, `stable`, `candidate` or directories. A "
 		"single one is "
 		"compared with the stable release. Without any, shows the rollout in "

@@ -433,6 +433,8 @@ const struct command command_release_push = {
 	.name = "release push",
 	.operands = "RELEASE DIRECTORY",
 	.summary = "roll out the files of a directory",
+	.examples =
+		"rumor release push site ./site -m 'new page' --batch 1 --pause 30s",
 	.text = "Exits with 0 once every live follower runs the new release. If an "
 		"admitted "
 		"host fails, or has not confirmed within --timeout, the admitted hosts "
@@ -447,6 +449,7 @@ const struct command command_release_rollback = {
 	.name = "release rollback",
 	.operands = "RELEASE [HASH]",
 	.summary = "return to an earlier release",
+	.examples = "rumor release rollback site",
 	.text = "Without HASH, goes one release further back each time, or aborts a "
 		"rollout "
 		"that is in progress. All hosts change at once unless --batch or "
@@ -461,6 +464,7 @@ const struct command command_release_resume = {
 	.name = "release resume",
 	.operands = "RELEASE",
 	.summary = "continue a paused rollout",
+	.examples = "rumor release resume site",
 	.text = "Works on any host. --batch and --pause default to those of the push. "
 		"Aborts "
 		"the rollout if an admitted host has failed.",
@@ -473,6 +477,7 @@ const struct command command_release_abort = {
 	.name = "release abort",
 	.operands = "RELEASE",
 	.summary = "end a rollout and restore the stable release",
+	.examples = "rumor release abort site",
 	.text = "Works on any host. Exits with 0 once the admitted hosts are back on "
 		"the "
 		"stable release.",

@@ -430,6 +430,7 @@ const struct command command_release_status = {
 	.name = "release status",
 	.operands = "[RELEASE]",
 	.summary = "show which host runs which release",
+	.examples = "rumor release status site",
 	.text = "The exit status is 1 if there is no valid control value, or if a live "
 		"follower has failed or has rejected it.",
 	.options = options,
@@ -440,6 +441,7 @@ const struct command command_release_log = {
 	.name = "release log",
 	.operands = "RELEASE",
 	.summary = "list the current, previous and withdrawn releases",
+	.examples = "rumor release log site",
 	.options = log_options,
 	.run = run_log,
 };

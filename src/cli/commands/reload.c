@@ -173,6 +173,7 @@ const struct command command_reload = {
 	.name = "reload",
 	.operands = "",
 	.summary = "reload the daemon's configuration",
+	.examples = "rumor reload",
 	.text = "Waits for the reload to complete and prints the changed settings. "
 		"After an upgrade, it also starts the new binary. Configuration errors "
 		"are printed with file and line; the daemon then keeps its previous "

@@ -367,6 +367,8 @@ const struct command command_revert = {
 	.operands = "KEY",
 	.operand_param = "key",
 	.summary = "undo changes of a key or prefix",
+	.examples = "rumor revert app/db\n"
+		    "rumor revert --dry-run --prefix app/ --to 10min",
 	.text = "Undoes the last change of KEY or, with --to, all changes since TIME: "
 		"old "
 		"values are written again, and keys created since are deleted. Each "

@@ -44,6 +44,8 @@ const struct command command_service = {
 	.name = "service",
 	.operands = "SUBCOMMAND",
 	.summary = "register and find health-checked services",
+	.examples = "rumor service register web --port 8080 -- web-server\n"
+		    "rumor service list web",
 	.text = "An instance of a service is an address and a port. `register` lists "
 		"one while it is healthy. `list` prints the instances on any host, or "
 		"keeps them in a file for DNS, Prometheus or a load balancer. "

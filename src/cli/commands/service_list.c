@@ -223,6 +223,8 @@ const struct command command_service_list = {
 	.name = "service list",
 	.operands = "[SERVICE] [-- PROGRAM...]",
 	.summary = "print the healthy instances, or keep them in a file",
+	.examples = "rumor service list web\n"
+		    "rumor service list --all",
 	.text = "Each row is the service, ADDRESS:PORT, the node and the tags, "
 		"separated by tabs; --all adds the state and its reason. The exit "
 		"status is 1 if nothing matches, unless --allow-empty is given. With "

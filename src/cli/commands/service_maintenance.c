@@ -367,6 +367,7 @@ const struct command command_service_disable = {
 	.name = "service disable",
 	.operands = "[SERVICE]",
 	.summary = "take a node's instances out of service",
+	.examples = "rumor service disable --all -m 'kernel upgrade'",
 	.text = "Their programs keep running. They stay unlisted until rumor service "
 		"enable, also across restarts. The command waits until their entries "
 		"are gone, and otherwise exits with 4.",
@@ -378,6 +379,7 @@ const struct command command_service_enable = {
 	.name = "service enable",
 	.operands = "[SERVICE]",
 	.summary = "undo rumor service disable",
+	.examples = "rumor service enable --all",
 	.text = "The instances return if they are healthy. A service that was disabled "
 		"by name stays so after --all, and the reverse.",
 	.options = enable_options,

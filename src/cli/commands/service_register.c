@@ -95,6 +95,7 @@ const struct command command_service_register = {
 	.name = "service register",
 	.operands = "SERVICE [-- PROGRAM...]",
 	.summary = "list an instance while it is healthy",
+	.examples = "rumor service register web --port 8080 -- web-server",
 	.text = "The instance is listed while PROGRAM runs and the check passes, and "
 		"PROGRAM's exit status is returned. Without PROGRAM, the command runs "
 		"until it receives a signal. To take the instance out of service while "

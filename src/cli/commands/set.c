@@ -365,6 +365,9 @@ const struct command command_set = {
 	.operand_param = "key",
 	.text_operand = 1,
 	.summary = "set a key",
+	.examples = "rumor set app/db db1\n"
+		    "rumor set --ttl 60s session/7 active\n"
+		    "rumor set app/logo <logo.png",
 	.text = "VALUE is taken literally; without it, the value is read from standard "
 		"input. The exit status is 5 if --if-version or --if-absent is not "
 		"satisfied. Of several concurrent conditional writes with --wait, at "

@@ -190,11 +190,12 @@ const struct command command_status = {
 	.name = "status",
 	.operands = "",
 	.summary = "print the health of this node and its cluster",
+	.examples = "rumor status",
 	.text = "The exit status is 1 if there is a problem: for example, this node is "
 		"leaving, its disk is failing, its state is full, no other node "
 		"responds, the quorum is lost, or a live member's state keeps "
-		"differing from this node's. "
-		"See rumor(1) for all problems and notes.",
+		"differing from this node's. The guide troubleshooting.md explains "
+		"the output.",
 	.options = only_json,
 	.method = "cluster.status",
 	.show = show,

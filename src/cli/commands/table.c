@@ -14,37 +14,37 @@
 #define COMMANDS(ROW)  \
 	ROW(get)       \
 	ROW(set)       \
-	ROW(touch)     \
 	ROW(del)       \
 	ROW(list)      \
-	ROW(history)   \
-	ROW(revert)    \
+	ROW(touch)     \
 	ROW(facts)     \
-	ROW(dump)      \
-	ROW(load)      \
-	ROW(event)     \
-	ROW(ask)       \
-	ROW(answer)    \
-	ROW(watch)     \
-	ROW(mirror)    \
-	ROW(release)   \
-	ROW(exec)      \
-	ROW(service)   \
-	ROW(lock)      \
-	ROW(members)   \
 	ROW(status)    \
+	ROW(members)   \
 	ROW(wait)      \
 	ROW(reach)     \
 	ROW(diff)      \
+	ROW(metrics)   \
+	ROW(watch)     \
+	ROW(mirror)    \
+	ROW(exec)      \
+	ROW(release)   \
+	ROW(service)   \
+	ROW(lock)      \
+	ROW(event)     \
+	ROW(ask)       \
+	ROW(answer)    \
+	ROW(history)   \
+	ROW(revert)    \
+	ROW(dump)      \
+	ROW(load)      \
 	ROW(invite)    \
 	ROW(accept)    \
+	ROW(forget)    \
+	ROW(leave)     \
+	ROW(reload)    \
 	ROW(keys)      \
 	ROW(join)      \
-	ROW(forget)    \
-	ROW(reload)    \
 	ROW(bootstrap) \
-	ROW(leave)     \
-	ROW(metrics)   \
 	ROW(call)      \
 	ROW(complete)  \
 	ROW(help)      \
@@ -56,6 +56,17 @@
 COMMANDS(DECLARE)
 
 const struct command *const commands[] = {COMMANDS(ADDRESS) NULL};
+
+const struct command_group command_groups[] = {
+	{&command_get, "Reading and writing"},
+	{&command_status, "Inspecting the cluster"},
+	{&command_watch, "Configuring applications"},
+	{&command_service, "Services, locks and events"},
+	{&command_history, "Undo and backup"},
+	{&command_invite, "Managing the cluster"},
+	{&command_call, "Other commands"},
+	{0},
+};
 
 /* The number of typing errors between two names. A name that is cut short or has
  * something added counts as one error. */

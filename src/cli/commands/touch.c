@@ -31,6 +31,7 @@ const struct command command_touch = {
 	.operands = "KEY",
 	.operand_param = "key",
 	.summary = "change when a key expires",
+	.examples = "rumor touch --ttl 10min session/7",
 	.text = "The value does not change. The exit status is 1 if the key does not "
 		"exist, and 5 if its version does not match --if-version.",
 	.options = options,

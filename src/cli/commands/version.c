@@ -14,5 +14,6 @@ const struct command command_version = {
 	.name = "version",
 	.operands = "",
 	.summary = "print the version",
+	.examples = "rumor version",
 	.run = run,
 };

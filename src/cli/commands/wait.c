@@ -158,6 +158,8 @@ const struct command command_wait = {
 	.name = "wait",
 	.operands = "",
 	.summary = "wait until conditions hold",
+	.examples = "rumor wait --synced --timeout 5min\n"
+		    "rumor wait --key app/db --value db1",
 	.text = "Exits when all given conditions hold. After --timeout the exit status "
 		"is 4, or 3 if no daemon is running. The command survives daemon "
 		"restarts.",

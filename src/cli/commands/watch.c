@@ -282,14 +282,16 @@ const struct command command_watch = {
 	.name = "watch",
 	.operands = "[PREFIX...] [-- PROGRAM...]",
 	.summary = "watch keys for changes",
+	.examples = "rumor watch app/\n"
+		    "rumor watch app/ -- systemctl reload app",
 	.text = "Prints the existing keys, the row `ready`, and then each change. A "
 		"row is `set`, the key and the value, or `gone` and the key, separated "
 		"by tabs and escaped as by `list`. With PROGRAM, the command prints "
 		"nothing and instead runs PROGRAM at startup and after changes, "
 		"batching those within 100 ms. Runs never overlap, and each receives "
 		"the new rows on standard input, with those of a failed run. The "
-		"command survives daemon restarts, "
-		"after which it reports only the differences.",
+		"command survives daemon restarts, after which it reports only the "
+		"differences. See rumor-mirror(1).",
 	.options = options,
 	.run = run,
 };

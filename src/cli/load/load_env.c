@@ -18,7 +18,7 @@
 
 /*
  * Reads .env files. There is no standard for them, so this follows what sh, systemd,
- * Docker Compose and the dotenv libraries have in common; rumor(1) has the rules.
+ * Docker Compose and the dotenv libraries have in common; rumor-load(1) has the rules.
  */
 
 #define LITERAL_DOLLAR_ADVICE "put a backslash before a literal dollar sign"

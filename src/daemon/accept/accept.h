@@ -9,7 +9,7 @@ struct keys;
 struct reload;
 
 /*
- * Carries out cluster.accept; rumor(1) describes what users see.
+ * Carries out cluster.accept; rumor-accept(1) describes what users see.
  *
  * An attempt reaches the target of the invitation (inquiry.h), decides what to do
  * (accept_rule.h), has the configuration checked as for a reload, and commits

@@ -112,6 +112,23 @@ START_TEST(help_lists_every_command_and_explains_each)
 }
 END_TEST
 
+START_TEST(help_has_a_heading_before_each_group)
+{
+	struct run run = RUN("help");
+	const char *rest = run.out;
+
+	ck_assert_ptr_eq(command_groups[0].first, commands[0]);
+	for (size_t i = 0; command_groups[i].first != NULL; i++) {
+		char start[80];
+
+		snprintf(start, sizeof(start), "\n\n%s:\n  %s ",
+			command_groups[i].heading, command_groups[i].first->name);
+		rest = strstr(rest, start);
+		ck_assert_ptr_nonnull(rest);
+	}
+}
+END_TEST
+
 START_TEST(help_fits_a_terminal)
 {
 	for (size_t i = 0; commands[i] != NULL; i++) {
@@ -265,6 +282,7 @@ add_program_tests(Suite *suite)
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
 	tcase_add_test(tcase, wrong_usage_is_told_in_one_line);
 	tcase_add_test(tcase, help_lists_every_command_and_explains_each);
+	tcase_add_test(tcase, help_has_a_heading_before_each_group);
 	tcase_add_test(tcase, help_fits_a_terminal);
 	tcase_add_test(tcase, options_may_stand_anywhere_until_two_hyphens);
 	tcase_add_test(tcase, options_may_stand_anywhere_for_posix_too);
