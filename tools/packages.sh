@@ -55,6 +55,7 @@ declare -A PACKAGE_PROBES=(
 	[curl]='command -v curl'
 	[dpkg-dev]='command -v dpkg-buildpackage'
 	[gcc]='command -v cc'
+	[git]='command -v git'
 	[jq]='command -v jq'
 	[libc6-dev]='cc -E -include stdio.h -x c /dev/null'
 	[libevent-dev]='pkg-config libevent_core libevent_extra'
