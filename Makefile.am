@@ -9,8 +9,8 @@ AM_CPPFLAGS = -include $(top_builddir)/config.h -I$(top_srcdir)/src $(OUR_CPPFLA
 AM_CFLAGS = $(OUR_CFLAGS)
 AM_LDFLAGS = $(OUR_LDFLAGS)
 
-EXTRA_DIST = bootstrap quickstart run-tests package LICENSE README.md CONTRIBUTING.md \
-	SECURITY.md NEWS .clang-format .editorconfig debian packaging
+EXTRA_DIST = bootstrap quickstart run-tests package LICENSE .clang-format .editorconfig \
+	debian packaging
 BUILT_SOURCES =
 CLEANFILES =
 bin_PROGRAMS =
@@ -50,6 +50,9 @@ include docs/Makefile.inc
 include examples/Makefile.inc
 include tests/Makefile.inc
 include bench/Makefile.inc
+
+install-data-hook: install-call-pages install-documents
+uninstall-hook: uninstall-call-pages uninstall-documents
 
 # Files with install paths in them are made at make time, so that every path
 # variable is fully expanded.

@@ -3,12 +3,34 @@
 monitoringdir = $(docdir)/examples/monitoring
 dist_monitoring_DATA = docs/monitoring/alerts.yml docs/monitoring/dashboard.json
 
-EXTRA_DIST += docs/operations.md docs/monitoring/alerts-test.yml docs/pictures/overview.svg \
-	docs/pictures/page-dark.webp docs/pictures/page-light.webp
-EXTRA_DIST += docs/consistency.md docs/gossip.md docs/pipelines.md docs/worn-cluster.md
-EXTRA_DIST += docs/architecture.md docs/compatibility.md docs/protocol.md \
-	docs/performance.md docs/variants.md docs/variants.svg \
-	docs/reconciliation.md docs/reconciliation.svg \
+dist_doc_DATA = NEWS
+nobase_dist_doc_DATA = docs/pictures/overview.svg docs/pictures/page-dark.webp \
+	docs/pictures/page-light.webp docs/reconciliation.svg docs/variants.svg
+
+DOCUMENTS = README.md CONTRIBUTING.md SECURITY.md examples/README.md \
+	docs/alternatives.md \
+	docs/architecture.md \
+	docs/backup.md \
+	docs/building.md \
+	docs/compatibility.md \
+	docs/consistency.md \
+	docs/containers.md \
+	docs/gossip.md \
+	docs/hosts.md \
+	docs/install.md \
+	docs/monitoring.md \
+	docs/operations.md \
+	docs/performance.md \
+	docs/protocol.md \
+	docs/reconciliation.md \
+	docs/recovery.md \
+	docs/releases.md \
+	docs/scripts.md \
+	docs/secrets.md \
+	docs/services.md \
+	docs/troubleshooting.md \
+	docs/variants.md \
+	docs/worn-cluster.md \
 	docs/decisions/README.md \
 	docs/decisions/0001-failure-detection.md \
 	docs/decisions/0003-plumtree-links.md \
@@ -42,3 +64,13 @@ EXTRA_DIST += docs/architecture.md docs/compatibility.md docs/protocol.md \
 	docs/decisions/0034-noise.md \
 	docs/decisions/0035-doubtful-deaths.md \
 	docs/decisions/0036-differences-in-voter-changes.md
+
+EXTRA_DIST += $(DOCUMENTS) docs/monitoring/alerts-test.yml tools/install-document
+
+install-documents:
+	for name in $(DOCUMENTS); do \
+		$(srcdir)/tools/install-document $(srcdir)/$$name "$(DESTDIR)$(docdir)/$$name" || exit 1; \
+	done
+uninstall-documents:
+	for name in $(DOCUMENTS); do rm -f "$(DESTDIR)$(docdir)/$$name"; done
+.PHONY: install-documents uninstall-documents

@@ -20,12 +20,10 @@ dist_man_MANS = \
 # `man rumor_watch` finds the page of the library. The names of its calls stand at its head.
 LIBRARY_CALLS = $(SED) -n 's/^\.Nm \(rumor_[a-z_]*\).*/\1/p' $(srcdir)/man/librumor.3
 
-install-data-hook: install-call-pages
 install-call-pages:
 	for call in $$($(LIBRARY_CALLS)); do \
 		echo '.so man3/librumor.3' >"$(DESTDIR)$(man3dir)/$$call.3" || exit 1; \
 	done
-uninstall-hook: uninstall-call-pages
 uninstall-call-pages:
 	for call in $$($(LIBRARY_CALLS)); do rm -f "$(DESTDIR)$(man3dir)/$$call.3"; done
 .PHONY: install-call-pages uninstall-call-pages

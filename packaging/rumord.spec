@@ -144,8 +144,6 @@ fi
 
 %files
 %license LICENSE
-%doc NEWS README.md SECURITY.md docs/compatibility.md docs/consistency.md
-%doc docs/operations.md docs/performance.md docs/pipelines.md docs/worn-cluster.md
 %dir %{_sysconfdir}/rumord
 %dir %{_sysconfdir}/rumord/conf.d
 %dir %{_sysconfdir}/rumord/releases
@@ -170,12 +168,8 @@ fi
 %{_datadir}/fish/vendor_completions.d/rumord.fish
 %{_datadir}/zsh/*/_rumor
 %{_datadir}/zsh/*/_rumord
-%{_docdir}/rumord/examples
-%{_mandir}/man1/rumor.1*
-%{_mandir}/man1/rumor-exec.1*
-%{_mandir}/man1/rumor-release.1*
-%{_mandir}/man1/rumor-service.1*
-%{_mandir}/man1/rumor-sim.1*
+%{_docdir}/rumord
+%{_mandir}/man1/rumor*.1*
 %{_mandir}/man5/rumord.conf.5*
 %{_mandir}/man7/rumor-control.7*
 %{_mandir}/man8/rumord.8*

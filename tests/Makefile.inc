@@ -21,7 +21,7 @@ if HAVE_CHECK
 TESTS += tests/selection.test
 endif
 EXTRA_DIST += tests/allowed-skips tests/dependencies.test tests/stages.sh tests/stages.test \
-	tests/selection.test tools/fast-libtool
+	tests/selection.test tests/broken-links tools/fast-libtool
 
 # The part of `make check` that ./run-tests leaves to --full, for its time or its tools.
 FULL_TESTS = $(LARGE_SIM_TESTS) $(LINT_TESTS) $(MODEL_TESTS) $(TOOL_TESTS)

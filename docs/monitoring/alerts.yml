@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-# Prometheus alerting rules for rumord; see "Monitoring" in docs/operations.md.
+# Prometheus alerting rules for rumord; see docs/monitoring.md.
 #
 # Each condition raises one alert per cluster, not one per host that reports it. Most expressions
 # look back over 5 minutes, so a flapping condition raises one continuous alert, and a momentary

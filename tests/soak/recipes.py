@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The recipes of docs/operations.md, timed. Each takes a fleet."""
+"""The recipes of the guides, timed. Each takes a fleet."""
 
 import os
 import time

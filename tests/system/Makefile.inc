@@ -213,6 +213,7 @@ EXTRA_DIST += $(SYSTEM_TESTS) tests/system/packages.test $(BOOTED_TESTS) \
 	tests/systemd/lib.sh tests/systemd/README.md tests/systemd/hosts tests/systemd/tree \
 	tests/systemd/guide.sh tests/systemd/recipes.sh tests/systemd/upgrading.sh \
 	tests/accept.sh tests/figures.sh tests/tap.sh tests/views.sh tests/bare/run \
+	tests/systemd/transcript.sh \
 	tools/copy-sources tools/daemons.sh tools/packages.sh
 
 SYSTEM_TOOLS = tests/system/acks tests/system/load tests/system/noise-vectors tests/system/raise \

@@ -1,14 +1,24 @@
 # shellcheck shell=bash disable=SC2154
 # SPDX-License-Identifier: MIT
-# Runs the recipes of docs/operations.md on the hosts of lib.sh. Sourced after that.
+# Runs the recipes of the guides on the hosts of lib.sh. Sourced after that.
 #
 # A recipe is the indented block that follows a line "<!-- recipe: NAME -->".
 
 # The administrator's working directory, with the files that the recipes read and write.
 admin=$work/admin
 
-# recipe_text NAME [OLD=NEW...]: prints its commands, with host OLD renamed to NEW. $guide names
-# another document.
+guides=("$top/README.md" "$top"/docs/*.md)
+
+# marked_block MARK: prints the indented block after the line "<!-- MARK -->"
+marked_block()
+{
+	awk -v marker="<!-- $1 -->" '
+		$0 == marker { found = 1; next }
+		found && sub(/^    /, "") { print; next }
+		found && NF { exit }' "${guides[@]}" | grep .
+}
+
+# recipe_text NAME [OLD=NEW...]: prints its commands, with host OLD renamed to NEW
 recipe_text()
 {
 	local name=$1 pair script=''
@@ -17,11 +27,7 @@ recipe_text()
 	for pair; do
 		script+="s/\\b${pair%=*}\\b/_${pair#*=}/g;"
 	done
-	awk -v marker="<!-- recipe: $name -->" '
-		$0 == marker { found = 1; next }
-		found && sub(/^    /, "") { print; next }
-		found && NF { exit }' "${guide:-$top/docs/operations.md}" |
-		sed -E "$script s/_(web[0-9])/\\1/g" | grep .
+	marked_block "recipe: $name" | sed -E "$script s/_(web[0-9])/\\1/g" | grep .
 }
 
 # ssh HOST sudo WORD...: as with the real one, a shell on the host parses the words again
@@ -37,7 +43,7 @@ recipe()
 {
 	local text
 	text=$(recipe_text "$@") || {
-		diag "${guide:-docs/operations.md} has no recipe $1"
+		diag "no guide has the recipe $1"
 		return 1
 	}
 	mkdir -p "$admin"

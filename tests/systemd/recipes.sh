@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154
 # SPDX-License-Identifier: MIT
-# One cluster goes through the recipes of docs/operations.md. Each step starts with the hosts
+# One cluster goes through the recipes of the guides. Each step starts with the hosts
 # that the one before has left. Sourced after lib.sh by a test that defines:
 #
 #   $kind               invited or provisioned, as in the names of the recipes
@@ -171,6 +171,8 @@ replace_running_host()
 	check "recipe: add web4" add web4 web1
 	set_seeds "web1, web2" web1 web2 web4
 	on web2 set @self/role seed
+	equal "pasted into a shell, decommissioning stops if its first command fails" 1 \
+		"$(sh -c "ssh() { echo run; false; }; $(recipe_text decommission)" | wc -l)"
 	check "recipe: decommission web2, a seed" recipe decommission web3=web2
 	check "its facts are gone" each 10 "web1 web4" absent @web2/role
 	silent "it has no cluster key" files_with web2 "$key"
