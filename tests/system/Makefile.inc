@@ -16,6 +16,7 @@ SHORT_SYSTEM_TESTS = \
 	tests/system/audit.test \
 	tests/system/commands.test \
 	tests/system/help.test \
+	tests/system/quickstart.test \
 	tests/system/concurrent-writes.test \
 	tests/system/config-export.test \
 	tests/system/consul.test \
