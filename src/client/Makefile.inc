@@ -24,7 +24,7 @@ lib_LTLIBRARIES += librumor.la
 librumor_la_SOURCES =
 librumor_la_LIBADD = libclient.la libbase.la $(JANSSON_LIBS)
 librumor_la_LDFLAGS = $(LIBRUMOR_LINK_FLAGS) -export-symbols-regex '^rumor_' \
-	-version-info 3:0:2
+	-version-info 3:1:2
 
 # librumor.so.0, for programs that were linked with release 0.1. libtool does not install
 # it, because that would replace librumor.so and librumor.la.
