@@ -197,7 +197,8 @@ BOOTED_TESTS = \
 	tests/systemd/recipes-provisioned.test \
 	tests/systemd/recipes-invited.test \
 	tests/systemd/upgrade.test \
-	tests/systemd/round-trip.test \
+	tests/systemd/round-trip-0.3.test \
+	tests/systemd/round-trip-0.4.test \
 	tests/systemd/balancers.test \
 	tests/systemd/releases.test \
 	tests/systemd/ssh-reader.test \
@@ -214,7 +215,7 @@ EXTRA_DIST += $(SYSTEM_TESTS) tests/system/packages.test $(BOOTED_TESTS) \
 	tests/systemd/lib.sh tests/systemd/README.md tests/systemd/hosts tests/systemd/tree \
 	tests/systemd/guide.sh tests/systemd/recipes.sh tests/systemd/upgrading.sh \
 	tests/accept.sh tests/figures.sh tests/tap.sh tests/views.sh tests/bare/run \
-	tests/systemd/transcript.sh \
+	tests/systemd/round-trip.sh tests/systemd/transcript.sh \
 	tools/copy-sources tools/daemons.sh tools/packages.sh
 
 SYSTEM_TOOLS = tests/system/acks tests/system/load tests/system/noise-vectors tests/system/raise \

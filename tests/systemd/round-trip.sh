@@ -1,10 +1,12 @@
-#!/bin/bash
+# shellcheck shell=bash disable=SC2154
 # SPDX-License-Identifier: MIT
-# Three hosts are upgraded from the packages of release 0.3 and downgraded again, one at a time.
+# Three hosts are upgraded from the packages of $release and downgraded again, one at a time.
 # Each of them writes, holds a lock, contends for others, follows a release and runs a service.
+# Sourced by the test of each release.
+# shellcheck source=tests/systemd/upgrading.sh
 . "$(dirname "$0")/upgrading.sh"
 
-old_packages=$("$top/tests/compat/release" --packages 0.3) || exit 99
+old_packages=$("$top/tests/compat/release" --packages "$release") || exit 99
 
 provision()
 {
@@ -46,6 +48,16 @@ replace()
 	check "all list every instance" each 10 "$names" lists_all
 }
 
+# check_instances WATCH: a registrar writes its entry again when it reconnects
+check_instances()
+{
+	local name
+	for name in $names; do
+		silent "$name saw no instance go during the $1" \
+			matches ^gone "$(root_of "$name")/root/$1"
+	done
+}
+
 # restart_clients: with the programs that are installed now
 restart_clients()
 {
@@ -57,8 +69,8 @@ restart_clients()
 hosts "$names"
 mkdir "$work/site"
 head -c 32 /dev/urandom | base64 >"$work/key"
-check "release 0.3 is installed on three hosts" at_once "$names" provision
-check "all run it" each 10 "$names" runs_version 0.3.0
+check "release $release is installed on three hosts" at_once "$names" provision
+check "all run it" each 10 "$names" runs_version "$release.0"
 check "they are healthy voters" each 60 "$names" is_healthy
 for name in $names; do
 	hold "$name"
@@ -79,19 +91,24 @@ for name in $names; do
 	clients+=($!)
 done
 
+at_once "$names" follow upgrade service/web/web{1,2,3}/
 replace web1 "$packages" "$version"
-check "it names the hosts with the old encryption" \
-	status_is web1 '.legacy_members == ["web2", "web3"]'
+legacy=
+[ "$release" != 0.3 ] || legacy='"web2", "web3"'
+check "it names any hosts with the old encryption" status_is web1 ".legacy_members == [$legacy]"
 replace web2 "$packages" "$version"
 replace web3 "$packages" "$version"
 check "none is left" each 10 "$names" status_is '.legacy_members == []'
+check_instances upgrade
 restart_clients
 
+at_once "$names" follow downgrade service/web/web{1,2,3}/
 for name in $names; do
-	replace "$name" "$old_packages" 0.3.0
+	replace "$name" "$old_packages" "$release.0"
 done
+check_instances downgrade
 restart_clients
-check "a follower of 0.3 continues from the state of $version" push web1 last
+check "a follower of $release continues from the state of $version" push web1 last
 touch "$work/stop"
 wait "${clients[@]}"
 
