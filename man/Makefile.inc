@@ -2,8 +2,10 @@
 dist_man_MANS = \
 	man/rumor.1 \
 	man/rumor-accept.1 \
+	man/rumor-dump.1 \
 	man/rumor-event.1 \
 	man/rumor-exec.1 \
+	man/rumor-keys.1 \
 	man/rumor-load.1 \
 	man/rumor-lock.1 \
 	man/rumor-mirror.1 \

@@ -5,7 +5,7 @@
 #include "format/key_change.h"
 #include "seal/keyring.h"
 
-/* A change of the keyring that an administrator asks for; rumor-accept(1) describes
+/* A change of the keyring that an administrator asks for; rumor-keys(1) describes
  * them. */
 struct key_request {
 	enum key_change change;

@@ -335,7 +335,7 @@ const struct command command_dump = {
 		"begins with PREFIX. With --format, it prints the keys below PREFIX, "
 		"without it, as a nested JSON object or as a file that sh can source. "
 		"If the format cannot hold a key, nothing is printed and the exit "
-		"status is 7. See rumor-load(1).",
+		"status is 7. See rumor-dump(1).",
 	.options = options,
 	.run = run,
 };

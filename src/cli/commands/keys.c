@@ -304,7 +304,7 @@ const struct command command_keys = {
 		"given the new one. To replace a compromised key, run `add` on every "
 		"host with the new key on standard input, then `use --exclusive "
 		"NUMBER` on every host to switch to it and remove all others. `remove "
-		"NUMBER` removes one key from this host. See rumor-accept(1).",
+		"NUMBER` removes one key from this host. See rumor-keys(1).",
 	.options = options,
 	.run = run,
 };

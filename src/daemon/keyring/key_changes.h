@@ -5,5 +5,5 @@
 
 struct keys;
 
-/* What programs can ask to be done with the keys; rumor-accept(1) describes it. */
+/* What programs can ask to be done with the keys; rumor-keys(1) describes it. */
 struct key_host key_changes_host(struct keys *keys);
