@@ -214,7 +214,7 @@ EXTRA_DIST += $(SYSTEM_TESTS) tests/system/packages.test $(BOOTED_TESTS) \
 	tests/hosts/dns.sh tests/hosts/http-load tests/hosts/newcomer.sh tests/hosts/releases.sh \
 	tests/systemd/lib.sh tests/systemd/README.md tests/systemd/hosts tests/systemd/tree \
 	tests/systemd/guide.sh tests/systemd/recipes.sh tests/systemd/upgrading.sh \
-	tests/accept.sh tests/figures.sh tests/tap.sh tests/views.sh tests/bare/run \
+	tests/accept.sh tests/blocks.sh tests/figures.sh tests/tap.sh tests/views.sh tests/bare/run \
 	tests/systemd/round-trip.sh tests/systemd/transcript.sh \
 	tools/copy-sources tools/daemons.sh tools/packages.sh
 

@@ -4,19 +4,11 @@
 #
 # A recipe is the indented block that follows a line "<!-- recipe: NAME -->".
 
+# shellcheck source=tests/blocks.sh
+. "$top/tests/blocks.sh"
+
 # The administrator's working directory, with the files that the recipes read and write.
 admin=$work/admin
-
-guides=("$top/README.md" "$top"/docs/*.md)
-
-# marked_block MARK: prints the indented block after the line "<!-- MARK -->"
-marked_block()
-{
-	awk -v marker="<!-- $1 -->" '
-		$0 == marker { found = 1; next }
-		found && sub(/^    /, "") { print; next }
-		found && NF { exit }' "${guides[@]}" | grep .
-}
 
 # recipe_text NAME [OLD=NEW...]: prints its commands, with host OLD renamed to NEW
 recipe_text()
