@@ -38,10 +38,11 @@ include src/control/Makefile.inc
 include src/daemon/Makefile.inc
 include src/client/Makefile.inc
 include src/cli/Makefile.inc
+include src/release/Makefile.inc
+include src/service/Makefile.inc
 include src/http/Makefile.inc
 include src/web/Makefile.inc
 include src/consul/Makefile.inc
-include src/launcher/Makefile.inc
 include etc/Makefile.inc
 include completions/Makefile.inc
 include man/Makefile.inc

@@ -53,18 +53,8 @@ libcli_la_SOURCES = \
 	%D%/commands/mirror.c \
 	%D%/commands/quorum.c %D%/commands/quorum.h \
 	%D%/commands/reach.c \
-	%D%/commands/release.c %D%/commands/release.h \
-	%D%/commands/release_delete.c \
-	%D%/commands/release_diff.c \
-	%D%/commands/release_follow.c \
-	%D%/commands/release_push.c \
-	%D%/commands/release_status.c \
 	%D%/commands/reload.c \
 	%D%/commands/revert.c \
-	%D%/commands/service.c %D%/commands/service.h \
-	%D%/commands/service_list.c \
-	%D%/commands/service_maintenance.c \
-	%D%/commands/service_register.c \
 	%D%/commands/set.c \
 	%D%/commands/status.c \
 	%D%/commands/table.c %D%/commands/table.h \
@@ -94,28 +84,6 @@ libcli_la_SOURCES = \
 	%D%/load/load_rules.c %D%/load/load_rules.h \
 	%D%/load/load_source.c %D%/load/load_source.h \
 	%D%/load/load_tally.c %D%/load/load_tally.h \
-	%D%/load/release_guard.c %D%/load/release_guard.h \
-	%D%/release/allowed_signers.c %D%/release/allowed_signers.h \
-	%D%/release/baseline.c %D%/release/baseline.h \
-	%D%/release/bundle.c %D%/release/bundle.h \
-	%D%/release/bundle_scan.c %D%/release/bundle_scan.h \
-	%D%/release/deviations.c %D%/release/deviations.h \
-	%D%/release/displaced.c %D%/release/displaced.h \
-	%D%/release/follower_state.c %D%/release/follower_state.h \
-	%D%/release/followers.c %D%/release/followers.h \
-	%D%/release/hashing.c %D%/release/hashing.h \
-	%D%/release/inspection.c %D%/release/inspection.h \
-	%D%/release/installer.c %D%/release/installer.h \
-	%D%/release/presence.c %D%/release/presence.h \
-	%D%/release/progress.c %D%/release/progress.h \
-	%D%/release/pusher.c %D%/release/pusher.h \
-	%D%/release/repository.c %D%/release/repository.h \
-	%D%/release/rollout.c %D%/release/rollout.h \
-	%D%/release/signature.c %D%/release/signature.h \
-	%D%/release/sshsig.c %D%/release/sshsig.h \
-	%D%/release/tool.c %D%/release/tool.h \
-	%D%/release/unpack.c %D%/release/unpack.h \
-	%D%/release/withdrawals.c %D%/release/withdrawals.h \
 	%D%/run/batch.c %D%/run/batch.h \
 	%D%/run/capture.c %D%/run/capture.h \
 	%D%/run/child.c %D%/run/child.h \
@@ -130,15 +98,8 @@ libcli_la_SOURCES = \
 	%D%/run/loop.c %D%/run/loop.h \
 	%D%/run/prefix.c %D%/run/prefix.h \
 	%D%/run/signals.c %D%/run/signals.h \
-	%D%/run/supervisor.c %D%/run/supervisor.h \
-	%D%/service/listing.c %D%/service/listing.h \
-	%D%/service/listing_file.c %D%/service/listing_file.h \
-	%D%/service/maintenance.c %D%/service/maintenance.h \
-	%D%/service/registrar.c %D%/service/registrar.h \
-	%D%/service/registration.c %D%/service/registration.h \
-	%D%/service/status_key.c %D%/service/status_key.h \
-	%D%/service/zone.c %D%/service/zone.h
-libcli_la_LIBADD = libformat.la libos.la
+	%D%/run/supervisor.c %D%/run/supervisor.h
+libcli_la_LIBADD = librelease.la libservice.la libformat.la libos.la
 
 bin_PROGRAMS += rumor
 rumor_SOURCES = src/cli/main.c

@@ -9,7 +9,7 @@ libconsul_la_SOURCES = \
 	%D%/reads.c %D%/reads.h %D%/settings.h %D%/subscription.c %D%/subscription.h \
 	%D%/token.c %D%/token.h %D%/writes.c %D%/writes.h
 libconsul_la_CPPFLAGS = $(AM_CPPFLAGS) -DSOCKET_DIRECTORY='"$(runstatedir)/rumord"'
-libconsul_la_LIBADD = libhttp.la libformat.la libos.la
+libconsul_la_LIBADD = libhttp.la libserviceformat.la libformat.la libos.la
 
 sbin_PROGRAMS += rumor-consul
 rumor_consul_SOURCES = src/consul/main.c

@@ -10,7 +10,7 @@
 #include "base/mem.h"
 #include "format/field.h"
 #include "format/member_states.h"
-#include "format/registry.h"
+#include "service/format/registry.h"
 
 /* Of a node or an instance in a response. */
 #define ITEM_SIZE 1024

@@ -9,7 +9,7 @@
 #include "base/bytes.h"
 #include "consul/index.h"
 #include "consul/query.h"
-#include "format/isolation.h"
+#include "service/format/isolation.h"
 
 /* All instances, by the name of their service or node. */
 struct catalog_groups {
@@ -38,7 +38,7 @@ struct catalog {
 	uint64_t nodes_index;
 };
 
-/* `keep_ms` is the time for format/isolation.h, or 0. `index` is the first one. */
+/* `keep_ms` is the time for service/format/isolation.h, or 0. `index` is the first one. */
 void catalog_init(struct catalog *catalog, uint64_t keep_ms, uint64_t index);
 void catalog_fini(struct catalog *catalog);
 

@@ -9,7 +9,7 @@
 #include "base/err.h"
 #include "base/mem.h"
 #include "format/field.h"
-#include "format/instance.h"
+#include "service/format/instance.h"
 
 #define NODE_ID_LEN 32
 

@@ -12,10 +12,10 @@
 #include "base/now.h"
 #include "client/rumor.h"
 #include "format/field.h"
-#include "format/registry.h"
 #include "os/clock.h"
 #include "os/log.h"
 #include "os/service.h"
+#include "service/format/registry.h"
 
 #define TICK_US SECOND_US
 

@@ -11,9 +11,9 @@
 #include "base/now.h"
 #include "base/units.h"
 #include "consul/token.h"
-#include "format/instance.h"
-#include "format/internal_key.h"
+#include "http/internal_key.h"
 #include "os/option.h"
+#include "service/format/instance.h"
 
 #define PORT 8500
 #define LISTEN "127.0.0.1:8500"

@@ -27,7 +27,7 @@ libweb_la_SOURCES = \
 	%D%/web.c %D%/web.h
 nodist_libweb_la_SOURCES = web_files.c
 libweb_la_CPPFLAGS = $(AM_CPPFLAGS) -DSOCKET_PATH='"$(runstatedir)/rumord/ro.sock"'
-libweb_la_LIBADD = libhttp.la libformat.la libos.la
+libweb_la_LIBADD = libhttp.la libreleaseformat.la libserviceformat.la libformat.la libos.la
 
 sbin_PROGRAMS += rumor-web
 rumor_web_SOURCES = src/web/main.c

@@ -8,10 +8,10 @@
 #include "base/mem.h"
 #include "client/rumor.h"
 #include "format/field.h"
-#include "format/follower_report.h"
-#include "format/layout.h"
 #include "format/member_states.h"
 #include "http/channel.h"
+#include "release/format/follower_report.h"
+#include "release/format/layout.h"
 
 #define FOLLOWERS "rumord_release_followers"
 #define ABANDONED "rumord_release_abandoned"

@@ -10,11 +10,11 @@
 #include <jansson.h>
 
 #include "base/bytes.h"
-#include "format/control_value.h"
 #include "format/field.h"
-#include "format/follower_report.h"
-#include "format/layout.h"
-#include "format/sha256.h"
+#include "release/format/control_value.h"
+#include "release/format/follower_report.h"
+#include "release/format/layout.h"
+#include "release/format/sha256.h"
 
 #define ID_LEN 12
 #define INSTANCE_LEN 16

@@ -7,8 +7,8 @@
 
 #include "client/rumor.h"
 #include "format/member_states.h"
-#include "format/registry.h"
 #include "http/channel.h"
+#include "service/format/registry.h"
 
 void
 service_scrape_clear(struct service_scrape *scrape)

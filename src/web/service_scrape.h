@@ -3,7 +3,7 @@
 
 #include <stdbool.h>
 
-#include "format/service_metrics.h"
+#include "service/format/service_metrics.h"
 
 struct channel;
 

@@ -9,7 +9,7 @@
 
 #include "base/bytes.h"
 #include "format/field.h"
-#include "format/registry.h"
+#include "service/format/registry.h"
 
 /* Stands in for a hidden value, so that the key is validated all the same. */
 #define HIDDEN_VALUE "{\"address\":\"::1\",\"port\":1}"

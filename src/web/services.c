@@ -15,9 +15,9 @@
 #include "base/now.h"
 #include "client/rumor.h"
 #include "format/member_states.h"
-#include "format/registry.h"
 #include "http/channel.h"
 #include "os/clock.h"
+#include "service/format/registry.h"
 #include "web/pages.h"
 #include "web/service_table.h"
 

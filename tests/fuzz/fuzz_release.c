@@ -5,13 +5,13 @@
 
 #include "base/bytes.h"
 #include "base/mem.h"
-#include "cli/release/bundle.h"
-#include "cli/release/hashing.h"
-#include "cli/release/progress.h"
-#include "format/control_value.h"
-#include "format/follower_report.h"
-#include "format/layout.h"
-#include "format/sha256.h"
+#include "release/bundle/bundle.h"
+#include "release/bundle/hashing.h"
+#include "release/format/control_value.h"
+#include "release/format/follower_report.h"
+#include "release/format/layout.h"
+#include "release/format/sha256.h"
+#include "release/push/progress.h"
 #include "fuzz.h"
 
 /*

@@ -12,11 +12,11 @@
 #include "cli/apply/applier.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
-#include "cli/release/bundle.h"
-#include "cli/release/hashing.h"
-#include "cli/release/unpack.h"
-#include "fuzz.h"
 #include "os/file.h"
+#include "release/bundle/bundle.h"
+#include "release/bundle/hashing.h"
+#include "fuzz.h"
+#include "release/follow/unpack.h"
 #include "scratch.h"
 
 /*

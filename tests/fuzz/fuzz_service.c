@@ -6,8 +6,8 @@
 
 #include "base/printable.h"
 #include "format/field.h"
-#include "format/instance.h"
-#include "format/registry.h"
+#include "service/format/instance.h"
+#include "service/format/registry.h"
 #include "fuzz.h"
 #include "lines.h"
 #include "web/service_table.h"

@@ -5,9 +5,9 @@
 
 #include "cli/apply/ledger.h"
 #include "cli/io/file_access.h"
-#include "cli/release/follower_state.h"
-#include "cli/release/hashing.h"
 #include "cli/run/event_log.h"
+#include "release/bundle/hashing.h"
+#include "release/follow/follower_state.h"
 #include "fuzz.h"
 #include "scratch.h"
 

@@ -10,7 +10,7 @@ UNIT_TESTS = \
 	%D%/base/test_mem %D%/base/test_pack \
 	%D%/base/test_printable %D%/base/test_prng %D%/base/test_shares %D%/base/test_table \
 	%D%/base/test_text %D%/base/test_timestamp %D%/base/test_tree %D%/base/test_units \
-	%D%/format/test_invitation_text %D%/format/test_registry \
+	%D%/format/test_invitation_text \
 	%D%/os/test_cgroup %D%/os/test_file %D%/os/test_log %D%/os/test_option \
 	%D%/os/test_service %D%/os/test_socket_file %D%/os/test_thread \
 	%D%/wire/test_golden %D%/wire/test_header %D%/wire/test_member_info %D%/wire/test_message \
@@ -105,8 +105,9 @@ UNIT_TESTS = \
 	%D%/cli/test_cli_dump %D%/cli/test_cli_events %D%/cli/test_cli_keys %D%/cli/test_cli_lock \
 	%D%/cli/test_cli_flush_order \
 	%D%/cli/test_cli_sealed %D%/cli/test_cli_watch %D%/cli/test_escape \
-	%D%/cli/test_event_queue %D%/cli/test_applier %D%/cli/test_listing \
-	%D%/cli/test_document %D%/cli/test_load_parser %D%/cli/test_release %D%/cli/test_words \
+	%D%/cli/test_event_queue %D%/cli/test_applier \
+	%D%/cli/test_document %D%/cli/test_load_parser %D%/cli/test_words \
+	%D%/release/test_release %D%/service/test_listing %D%/service/test_registry \
 	%D%/consul/test_consul_access \
 	%D%/consul/test_consul_catalog %D%/consul/test_consul_mirror \
 	%D%/consul/test_consul_request \
@@ -231,12 +232,12 @@ UNIT_WEB = %D%/libsupport.a $(rumor_web_LDADD) $(CHECK_LIBS)
 %C%_cli_test_escape_LDADD = $(UNIT_CLI)
 %C%_cli_test_event_queue_LDADD = $(UNIT_CLI)
 %C%_cli_test_applier_LDADD = $(UNIT_CLI)
-%C%_format_test_registry_LDADD = $(UNIT_CLI)
-%C%_cli_test_listing_LDADD = $(UNIT_CLI)
 %C%_cli_test_document_LDADD = $(UNIT_CLI)
 %C%_cli_test_load_parser_LDADD = $(UNIT_CLI)
-%C%_cli_test_release_LDADD = $(UNIT_CLI_PROGRAM)
 %C%_cli_test_words_LDADD = $(UNIT_CLI)
+%C%_release_test_release_LDADD = $(UNIT_CLI_PROGRAM)
+%C%_service_test_listing_LDADD = $(UNIT_CLI)
+%C%_service_test_registry_LDADD = $(UNIT_CLI)
 %C%_consul_test_consul_access_LDADD = $(UNIT_CONSUL)
 %C%_consul_test_consul_catalog_LDADD = $(UNIT_CONSUL)
 %C%_consul_test_consul_mirror_LDADD = $(UNIT_CONSUL)

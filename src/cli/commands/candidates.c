@@ -14,11 +14,11 @@
 #include "cli/load/load_parser.h"
 #include "cli/run/events.h"
 #include "cli/run/prefix.h"
-#include "cli/service/listing.h"
 #include "client/rumor.h"
 #include "format/field.h"
-#include "format/layout.h"
-#include "format/registry.h"
+#include "release/format/layout.h"
+#include "service/format/registry.h"
+#include "service/listing/listing.h"
 
 /* Somebody waits at the prompt. */
 #define TIMEOUT_MS 500

@@ -6,9 +6,9 @@
 #include "cli/commands/quorum.h"
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
-#include "cli/service/status_key.h"
 #include "format/field.h"
 #include "os/option.h"
+#include "service/register/status_key.h"
 
 static void
 show(const struct invocation *invocation, const json_t *result)

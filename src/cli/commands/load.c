@@ -14,13 +14,13 @@
 #include "cli/load/load_parser.h"
 #include "cli/load/load_rules.h"
 #include "cli/load/load_tally.h"
-#include "cli/load/release_guard.h"
 #include "cli/run/daemon.h"
 #include "cli/run/hint.h"
 #include "cli/run/prefix.h"
 #include "client/rumor.h"
 #include "format/field.h"
 #include "os/option.h"
+#include "release/release_guard.h"
 
 /*
  * One run of `load`. It has three phases, and only the last writes:

@@ -7,8 +7,8 @@
 #include "cli/run/daemon.h"
 #include "client/rumor.h"
 #include "format/field.h"
-#include "format/registry.h"
-#include "format/service_metrics.h"
+#include "service/format/registry.h"
+#include "service/format/service_metrics.h"
 
 static bool
 take_item(void *context, const json_t *item)

@@ -16,7 +16,6 @@
 #include "cli/commands/history.h"
 #include "cli/commands/wait.h"
 #include "cli/io/output.h"
-#include "cli/load/release_guard.h"
 #include "cli/run/daemon.h"
 #include "cli/run/hint.h"
 #include "cli/run/loop.h"
@@ -24,6 +23,7 @@
 #include "format/field.h"
 #include "os/clock.h"
 #include "os/option.h"
+#include "release/release_guard.h"
 
 /* How many writes are sent before their responses are read. */
 #define WINDOW_COUNT 64

@@ -11,7 +11,7 @@
 #include "base/mem.h"
 #include "cli/exec/protected.h"
 #include "cli/run/events.h"
-#include "format/layout.h"
+#include "release/format/layout.h"
 
 /* The limits of Linux for one variable with its NUL, and for all of them. */
 #define VARIABLE_SIZE_MAX ((size_t)128 << 10)

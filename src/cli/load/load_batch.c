@@ -11,10 +11,10 @@
 #include "base/bytes.h"
 #include "base/timestamp.h"
 #include "cli/args/report.h"
-#include "cli/load/release_guard.h"
 #include "cli/run/daemon.h"
 #include "format/field.h"
 #include "os/clock.h"
+#include "release/release_guard.h"
 
 /* A batch has at most this many items, and is full with this many bytes of values. */
 #define BATCH_COUNT 256

@@ -9,7 +9,7 @@
 #include "cli/args/escape.h"
 #include "cli/args/report.h"
 #include "cli/io/output.h"
-#include "cli/load/release_guard.h"
+#include "release/release_guard.h"
 
 /* How many refused keys are reported one by one. A daemon that is full could refuse a
  * million. */

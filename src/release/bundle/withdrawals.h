@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <jansson.h>
+
+#include "release/bundle/repository.h"
+#include "release/format/sha256.h"
+
+/*
+ * The records of releases that have failed, or were aborted, replaced or rolled back.
+ * They only inform people, so they are plain keys beside the control value: that stays
+ * small, and pushers of release 0.3 do not drop them. rumor-release(1) has their
+ * fields.
+ */
+#define WITHDRAWAL_COUNT_MAX 20
+
+struct withdrawal {
+	struct sha256 digest;
+	const char *state;  /* "failed", "aborted", "replaced" or "rolled-back" */
+	const char *reason; /* may be NULL */
+	const char *author; /* of the withdrawal */
+};
+
+/* Writes a record, and removes the oldest. Call it while the bundle exists. Warns of a
+ * failure. */
+void withdrawals_add(
+	const struct repository *repository, const struct withdrawal *withdrawal);
+
+/* Returns an array of the valid records, the latest first. */
+json_t *withdrawals_list(const struct repository *repository);
+
+void withdrawals_remove(const struct repository *repository, const char *hash);
+
+/* Returns the latest record that has this text in a field, or NULL. */
+json_t *withdrawals_find(const json_t *records, const char *field, const char *text);
+
+/* Returns a phrase such as "rolled back by ann@web1 at TIME"; free() it. */
+char *withdrawal_describe(const json_t *record);
