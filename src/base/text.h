@@ -7,6 +7,9 @@
 #include "base/bytes.h"
 #include "base/err.h"
 
+#define ENV_VARIABLE_CHARACTERS \
+	"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_"
+
 /*
  * Decodes small texts that people edit or paste: configuration, keys, invitations.
  *

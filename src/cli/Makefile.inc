@@ -25,6 +25,7 @@ libcli_la_SOURCES = \
 	%D%/args/report.c %D%/args/report.h \
 	%D%/args/words.c %D%/args/words.h \
 	%D%/commands/accept.c \
+	%D%/commands/addons.c %D%/commands/addons.h \
 	%D%/commands/answer.c \
 	%D%/commands/ask.c \
 	%D%/commands/bootstrap.c \

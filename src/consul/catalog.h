@@ -38,7 +38,8 @@ struct catalog {
 	uint64_t nodes_index;
 };
 
-/* `keep_ms` is the time for service/format/isolation.h, or 0. `index` is the first one. */
+/* `keep_ms` is the time for service/format/isolation.h, or 0. `index` is the first one.
+ */
 void catalog_init(struct catalog *catalog, uint64_t keep_ms, uint64_t index);
 void catalog_fini(struct catalog *catalog);
 

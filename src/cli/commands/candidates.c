@@ -8,17 +8,13 @@
 #include <string.h>
 
 #include "cli/args/command.h"
+#include "cli/commands/addons.h"
 #include "cli/commands/keys.h"
 #include "cli/commands/table.h"
 #include "cli/io/output.h"
-#include "cli/load/load_parser.h"
-#include "cli/run/events.h"
 #include "cli/run/prefix.h"
 #include "client/rumor.h"
 #include "format/field.h"
-#include "release/format/layout.h"
-#include "service/format/registry.h"
-#include "service/listing/listing.h"
 
 /* Somebody waits at the prompt. */
 #define TIMEOUT_MS 500
@@ -68,7 +64,7 @@ offer_child(void *context, const char *child)
 
 	if (slash != NULL && !offer->is_path)
 		*slash = '\0';
-	if (strcmp(key, SERVICE_ROOT SERVICE_DISABLED) != 0)
+	if (!addons_is_reserved(key))
 		candidate_offer(offer->typed, key + strlen(offer->root), NULL);
 	return ++offer->count < COUNT_MAX;
 }
@@ -123,25 +119,6 @@ offer_any_key(struct rumor *rumor, const struct typed *typed)
 	offer_keys(rumor, typed, "", true);
 	if (typed->text[0] == '@')
 		candidate_offer(typed, self, NULL);
-}
-
-/* Offers names of events and questions that some host answers. */
-static void
-offer_events(struct rumor *rumor, const struct typed *typed)
-{
-	offer_keys(rumor, typed, ANSWERING_ROOT, false);
-}
-
-static void
-offer_releases(struct rumor *rumor, const struct typed *typed)
-{
-	offer_keys(rumor, typed, RELEASE_ROOT, false);
-}
-
-static void
-offer_services(struct rumor *rumor, const struct typed *typed)
-{
-	offer_keys(rumor, typed, SERVICE_ROOT, false);
 }
 
 /* --- others --- */
@@ -209,17 +186,15 @@ static const struct {
 	{"FACT", offer_facts},
 	{"KEY", offer_any_key},
 	{"METHOD", offer_methods},
-	{"NAME", offer_events},
 	{"NODE", offer_members},
 	{"NUMBER", offer_numbers},
 	{"PREFIX", offer_any_key},
-	{"RELEASE", offer_releases},
-	{"SERVICE", offer_services},
 };
 
 void
 candidates_write(const struct typed *typed, const char *placeholder, const char *socket)
 {
+	const char *prefix = addons_name_prefix(placeholder);
 	struct rumor *rumor;
 
 	if (strcmp(placeholder, "FILE") == 0 || strcmp(placeholder, "DIRECTORY") == 0 ||
@@ -243,22 +218,10 @@ candidates_write(const struct typed *typed, const char *placeholder, const char 
 			candidate_offer(typed, action->name, action->summary);
 		return;
 	}
-	if (strcmp(placeholder, "FORMAT") == 0) {
-		for (enum load_format format = 0; format < FORMAT_UNKNOWN; format++)
-			candidate_offer(typed, load_format_name(format), NULL);
-		return;
-	}
-	if (strcmp(placeholder, "SYNTAX") == 0) {
-		candidate_offer(typed, load_format_name(FORMAT_DUMP), NULL);
-		candidate_offer(typed, load_format_name(FORMAT_ENV), NULL);
-		candidate_offer(typed, load_format_name(FORMAT_JSON), NULL);
-		return;
-	}
-	if (strcmp(placeholder, "TYPE") == 0) {
-		for (const struct listing_format *format = listing_formats;
-			format->name != NULL; format++)
-			candidate_offer(typed, format->name, NULL);
-		return;
+	addons_offer_words(typed, placeholder);
+	if (prefix != NULL && rumor_open(socket, TIMEOUT_MS, &rumor) == RUMOR_OK) {
+		offer_keys(rumor, typed, prefix, false);
+		rumor_close(rumor);
 	}
 	for (size_t i = 0; i < sizeof(sources) / sizeof(sources[0]); i++) {
 		if (strcmp(sources[i].placeholder, placeholder) == 0 &&

@@ -2,13 +2,13 @@
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
+#include "cli/commands/addons.h"
 #include "cli/commands/keys.h"
 #include "cli/commands/quorum.h"
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
 #include "format/field.h"
 #include "os/option.h"
-#include "service/register/status_key.h"
 
 static void
 show(const struct invocation *invocation, const json_t *result)
@@ -32,24 +32,6 @@ warn_of_keys(const json_t *numbers)
 	for (size_t i = 0; i < json_array_size(numbers); i++)
 		keys_warn_of_kept(
 			(uint64_t)json_integer_value(json_array_get(numbers, i)));
-}
-
-/* `nodes` has the names of the former members, and loses those still in use. */
-static void
-unregister_services(struct rumor *rumor, json_t *nodes)
-{
-	json_t *remaining = json_object();
-	const char *name;
-	json_t *state;
-
-	if (daemon_member_states(rumor, remaining) == RUMOR_OK) {
-		json_object_foreach(remaining, name, state)
-		{
-			json_object_del(nodes, name);
-		}
-		status_keys_delete_of(rumor, nodes);
-	}
-	json_decref(remaining);
 }
 
 /* Tries to forget every node, also after a failure, and returns the first failure. */
@@ -88,7 +70,7 @@ run(struct invocation *invocation)
 	warn_of_keys(json_object_get(last, "kept_keys"));
 	quorum_warn_of_loss(json_object_get(last, "quorum"));
 	if (last != NULL)
-		unregister_services(invocation->rumor, nodes);
+		addons_forget(invocation->rumor, nodes);
 	json_decref(nodes);
 	json_decref(last);
 	return result;

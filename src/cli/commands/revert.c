@@ -13,6 +13,7 @@
 #include "cli/args/invocation.h"
 #include "cli/args/moment.h"
 #include "cli/args/report.h"
+#include "cli/commands/addons.h"
 #include "cli/commands/history.h"
 #include "cli/commands/wait.h"
 #include "cli/io/output.h"
@@ -23,7 +24,6 @@
 #include "format/field.h"
 #include "os/clock.h"
 #include "os/option.h"
-#include "release/release_guard.h"
 
 /* How many writes are sent before their responses are read. */
 #define WINDOW_COUNT 64
@@ -98,33 +98,23 @@ add_step(struct revert *revert, json_t *step)
 static enum rumor_result
 select_steps(struct revert *revert)
 {
-	struct release_guard guard = {revert->invocation, .plans = json_object()};
-	bool is_prefix = invocation_has(revert->invocation, "prefix");
 	struct overreach overreach = {.prefix = revert->invocation->operands[0]};
-	uint64_t protected_count = 0;
+	enum rumor_result result = RUMOR_OK;
 	json_t *step;
 	size_t i;
 
 	json_array_foreach(revert->plan, i, step)
 	{
-		release_guard_plan(&guard, field_text(step, "key"),
-			bytes_of_string(field_text(step, "value")));
-	}
-	json_array_foreach(revert->plan, i, step)
-	{
-		bool is_set = strcmp(field_text(step, "action"), "set") == 0;
-
 		overreach_note(&overreach, field_text(step, "key"));
-		if (is_prefix &&
-			release_guard_keeps(&guard, field_text(step, "key"), !is_set))
-			protected_count++;
-		else
-			add_step(revert, step);
 	}
 	overreach_finish(&overreach, !invocation_has(revert->invocation, "dry-run"));
-	release_guard_report(protected_count);
-	json_decref(guard.plans);
-	return guard.result;
+	if (invocation_has(revert->invocation, "prefix"))
+		result = addons_guard_revert(revert->invocation, revert->plan);
+	json_array_foreach(revert->plan, i, step)
+	{
+		add_step(revert, step);
+	}
+	return result;
 }
 
 /* --- output --- */

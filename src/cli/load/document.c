@@ -11,6 +11,7 @@
 
 #include "base/line_separator.h"
 #include "base/mem.h"
+#include "base/text.h"
 
 #define INDENT 2
 #define DIGITS "0123456789"

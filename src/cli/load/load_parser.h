@@ -23,9 +23,6 @@ enum load_format {
 /* Enough for the largest value of a .env file with each byte escaped. */
 #define ENV_ENTRY_LEN_MAX ((size_t)2100 << 10)
 
-#define ENV_VARIABLE_CHARACTERS \
-	"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_"
-
 #define LOAD_CONVERSION_ADVICE \
 	"convert it to JSON, for example with yq, and use --format json"
 

@@ -10,8 +10,9 @@
 #include "service/register/status_key.h"
 
 /*
- * A registrar's watch of the keys that disable its instance; see service/format/registry.h. To
- * save a connection slot, the same watch notices the loss of the status key.
+ * A registrar's watch of the keys that disable its instance; see
+ * service/format/registry.h. To save a connection slot, the same watch notices the loss
+ * of the status key.
  */
 struct maintenance {
 	/* The caller sets these, and leaves the rest zero. */

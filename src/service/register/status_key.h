@@ -9,9 +9,9 @@
 
 /*
  * The status key of a registration: an expiring key that keeps the instance known while
- * it has no entry; see service/format/registry.h. Its ID is the same after a restart, so that
- * an instance replaces what it left behind. Registrars of one instance share the key,
- * and rewrite it only after a change of their own.
+ * it has no entry; see service/format/registry.h. Its ID is the same after a restart,
+ * so that an instance replaces what it left behind. Registrars of one instance share
+ * the key, and rewrite it only after a change of their own.
  *
  * Starts as zero. Times are those of loop_now().
  */
