@@ -16,10 +16,11 @@ AM_TESTS_ENVIRONMENT = \
 	builddir='$(abs_top_builddir)'; export builddir; \
 	CK_DEFAULT_TIMEOUT="$${CK_DEFAULT_TIMEOUT-60}"; export CK_DEFAULT_TIMEOUT;
 
-TESTS += tests/dependencies.test tests/stages.test
+TESTS += tests/dependencies.test tests/stages.test tests/waits.test
 if HAVE_CHECK
 TESTS += tests/selection.test
 endif
+EXTRA_DIST += tests/waits.sh tests/waits.test
 EXTRA_DIST += tests/allowed-skips tests/dependencies.test tests/stages.sh tests/stages.test \
 	tests/selection.test tests/broken-links tools/fast-libtool
 

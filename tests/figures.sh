@@ -34,11 +34,11 @@ timed()
 	lap "$1"
 }
 
-# within MS NAME COMMAND...: as timed, but fails after MS. Only for deadlines that the protocol
-# or a setting promises, such as a lease or a timeout.
+# within MS NAME COMMAND...: as timed, but fails after MS, scaled. Only for deadlines that the
+# protocol or a setting promises, such as a lease or a timeout.
 within()
 {
-	local max_ms=$1 name=$2 status=0
+	local max_ms=$(($1 * TEST_TIME_FACTOR)) name=$2 status=0
 	shift 2
 	"$@" || status=$?
 	lap "$name"

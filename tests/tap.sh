@@ -32,7 +32,13 @@ skip()
 # skip_all REASON: ends the test
 skip_all()
 {
-	echo "1..0 # SKIP $1"
+	local count=$tap_count
+	before_plan
+	if [ "$tap_count" -eq "$count" ]; then
+		echo "1..0 # SKIP $1"
+	else
+		echo "1..$tap_count"
+	fi
 	exit 0
 }
 
@@ -109,9 +115,18 @@ matches()
 	grep "$@" || [ $? -eq 1 ]
 }
 
+# before_plan: reports failures that could not be reported when they happened; see waits.sh
+before_plan()
+{
+	if declare -F report_timeouts >/dev/null; then
+		report_timeouts
+	fi
+}
+
 # finish: to be called at the end of each test; without it the plan is missing. What
 # failed has been told, so the exit status adds nothing.
 finish()
 {
+	before_plan
 	echo "1..$tap_count"
 }

@@ -109,17 +109,3 @@ view()
 		on "$name" members --json | jq -c '[.name, .id, .state, .address]' | sort || exit
 	done
 )
-
-# each SECONDS NAMES COMMAND [ARGUMENT...]: waits until `COMMAND NAME ARGUMENT...`
-# succeeds for every name; the time is for all together
-each()
-{
-	local end_ms ms name seconds=$1 names=$2 command=$3
-	shift 3
-	now_ms
-	end_ms=$((ms + seconds * 1000))
-	for name in $names; do
-		now_ms
-		wait_until $(((end_ms - ms + 999) / 1000)) "$command" "$name" "$@" || return 1
-	done
-}

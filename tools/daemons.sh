@@ -9,10 +9,17 @@ now_ms()
 	ms=${ms%???}
 }
 
-# wait_until SECONDS COMMAND...: until the command succeeds, at most so long. It pauses for
-# 50 ms between attempts. With $POLL_MS_MAX (below 1000), the pause grows to a tenth of the
-# time waited, up to that limit, which saves processor time.
+# wait_until SECONDS COMMAND...: until the command succeeds, at most so long. Tests use the one
+# in tests/waits.sh.
 wait_until()
+{
+	poll_for "$@"
+}
+
+# poll_for SECONDS COMMAND...: the loop of wait_until. It pauses for 50 ms between attempts. With
+# $POLL_MS_MAX (below 1000), the pause grows to a tenth of the time waited, up to that limit,
+# which saves processor time.
+poll_for()
 {
 	local ms began_ms end_ms pause pause_ms pause_ms_max=${POLL_MS_MAX:-50}
 	now_ms

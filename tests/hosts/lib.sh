@@ -27,6 +27,7 @@ scenarios()
 		"${arguments[@]}"
 		[ ${#servers[@]} -eq 0 ] || kill "${servers[@]}"
 		stop_all
+		report_timeouts
 		[ -z "$failed" ] || tell_logs
 		finish
 		exit

@@ -12,8 +12,8 @@ top=${srcdir:-$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)}
 build=${builddir:-$PWD}
 # shellcheck source=tests/tap.sh
 . "$top/tests/tap.sh"
-# shellcheck source=tools/daemons.sh
-. "$top/tools/daemons.sh"
+# shellcheck source=tests/waits.sh
+. "$top/tests/waits.sh"
 # shellcheck source=tests/views.sh
 . "$top/tests/views.sh"
 # shellcheck source=tests/figures.sh
