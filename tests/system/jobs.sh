@@ -42,7 +42,7 @@ cancel()
 	return "$status"
 }
 
-trap 'cancel "${!job[@]}"; clean_up' EXIT
+trap 'may_time_out cancel "${!job[@]}"; clean_up' EXIT
 
 # shows FILE PATTERN
 shows()

@@ -74,7 +74,7 @@ remove_old_groups()
 {
 	local old
 	for old in "$groups".*; do
-		[ -e "/proc/${old##*.}" ] || end_group "$old"
+		[ -e "/proc/${old##*.}" ] || may_time_out end_group "$old"
 	done
 }
 
@@ -84,7 +84,7 @@ clean_up()
 	mapfile -t running < <(jobs -pr)
 	disown -a
 	[ ${#running[@]} -eq 0 ] || kill -9 "${running[@]}" 2>/dev/null
-	end_group "$group"
+	may_time_out end_group "$group"
 }
 trap clean_up EXIT
 trap 'exit 1' INT TERM HUP
