@@ -32,7 +32,7 @@
 #define INPUT_SIZE 65536
 
 /* A daemon that answers nothing for so long is taken for broken. */
-#define PATIENCE_MS 60000
+#define PATIENCE_MS scaled(60000)
 
 struct plan {
 	const char *prefix;

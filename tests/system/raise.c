@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "client/rumor.h"
+#include "measure.h"
 
 /*
  * raise KEY COUNT INDEX: raises a counter so many times by one, each time with a quorum
@@ -14,7 +15,7 @@
  */
 
 /* How long a write may take while members start and end. */
-#define TIMEOUT_MS 20000
+#define TIMEOUT_MS ((unsigned)scaled(20000))
 
 #define WRITER_COUNT 3
 

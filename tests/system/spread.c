@@ -24,7 +24,7 @@
 #define PAUSE_MS 50
 
 /* After this a write counts as lost. */
-#define PATIENCE_MS 10000
+#define PATIENCE_MS scaled(10000)
 
 static void
 ask(int fd, const char *request)

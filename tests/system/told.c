@@ -22,7 +22,7 @@
 #define ROUND_MAX 1000
 
 /* After this somebody was not told. */
-#define PATIENCE_MS 10000
+#define PATIENCE_MS scaled(10000)
 
 /* Sends a request, and reads until its answer; there may be notifications before. */
 static void

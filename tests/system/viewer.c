@@ -21,7 +21,9 @@
 #include <unistd.h>
 
 #include "client/rumor.h"
+#include "measure.h"
 
+#define TIMEOUT_MS ((unsigned)scaled(30000))
 #define READER_COUNT 3
 #define WRITE_COUNT 100
 #define HOT_COUNT 3
@@ -134,7 +136,7 @@ write_keys(unsigned count)
 	char value[VALUE_SIZE];
 	char extra[32];
 
-	require(rumor_open(NULL, 30000, &rumor) == RUMOR_OK, "open");
+	require(rumor_open(NULL, TIMEOUT_MS, &rumor) == RUMOR_OK, "open");
 	is_writing = true;
 	for (unsigned i = 0; i < count; i++) {
 		memset(value, (int)('a' + i % 26), sizeof(value));
@@ -174,7 +176,7 @@ main(int argc, char **argv)
 	is_confined = argc > 1 && strcmp(argv[1], "confined") == 0;
 	write_keys(HOT_COUNT);
 	require(rumor_view_open(NULL, "v/", &view) == RUMOR_OK &&
-			rumor_view_wait(view, 30000) == RUMOR_OK,
+			rumor_view_wait(view, TIMEOUT_MS) == RUMOR_OK,
 		"load");
 	for (size_t i = 0; i < READER_COUNT; i++)
 		require(pthread_create(&readers[i], NULL, read_until_done, NULL) == 0,

@@ -55,7 +55,7 @@ static void
 process_until_answered(json_int_t request)
 {
 	while (rumor->answered_id < request) {
-		ck_assert(is_readable(5000));
+		ck_assert(is_readable(scaled(5000)));
 		rumor_process(rumor);
 	}
 }
@@ -122,7 +122,7 @@ START_TEST(a_program_that_calls_rarely_keeps_its_lock)
 	begin_locked(ANSWERS(
 		LEASE(1, "1", 15000), LEASE(2, "1", 15000), LEASE(3, "1", 15000)));
 	skip(30000);
-	ck_assert(is_readable(5000));
+	ck_assert(is_readable(scaled(5000)));
 	skip(30000);
 	process_until_answered(3);
 	ASSERT_TOLD("");
@@ -190,7 +190,7 @@ START_TEST(a_resume_that_completes_after_the_deadline_does_not_count)
 	ck_assert_int_eq(call("x"), RUMOR_UNREACHABLE);
 	rumor_process(rumor);
 	ck_assert_int_eq(rumor->id, 3);
-	ck_assert(is_readable(5000));
+	ck_assert(is_readable(scaled(5000)));
 	skip(15000);
 	ASSERT_TOLD("kv.lost:k ");
 	process_until_answered(4);

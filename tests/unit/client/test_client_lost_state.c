@@ -53,7 +53,7 @@ START_TEST(a_waiting_watch_can_be_ended)
 
 	rumor_unwatch(rumor, id);
 	ck_assert_int_eq(rumor_watch_status(rumor, id), RUMOR_WATCH_NONE);
-	ck_assert(is_readable(5000));
+	ck_assert(is_readable(scaled(5000)));
 	ck_assert_int_eq(rumor_process(rumor), RUMOR_OK);
 	end();
 	ck_assert_uint_eq(fake.request_count, 3);

@@ -62,7 +62,7 @@ START_TEST(half_an_answer_makes_nothing_gone)
 	ck_assert_int_eq(call("x"), RUMOR_UNREACHABLE);
 	told[0] = '\0';
 	while (!json_is_object(json_object_get(rumor->standing->watch.news, "a"))) {
-		ck_assert(is_readable(5000));
+		ck_assert(is_readable(scaled(5000)));
 		rumor_process(rumor);
 	}
 	ASSERT_TOLD("");
@@ -81,7 +81,7 @@ START_TEST(a_watch_that_is_refused_after_a_restart_is_tried_again)
 	ck_assert_int_eq(call("x"), RUMOR_UNREACHABLE);
 	told[0] = '\0';
 	while (rumor_process(rumor) != RUMOR_REFUSED)
-		ck_assert(is_readable(5000));
+		ck_assert(is_readable(scaled(5000)));
 	ck_assert_str_eq(rumor_error_text(rumor), "too many");
 	process_until("ready ");
 	ck_assert_int_eq(rumor_process(rumor), RUMOR_OK);
@@ -94,7 +94,7 @@ START_TEST(process_connects_again_also_without_watches)
 	begin(ANSWERS(HANG_UP));
 	ck_assert_int_eq(call("x"), RUMOR_UNREACHABLE);
 	ck_assert_int_eq(rumor_process(rumor), RUMOR_UNREACHABLE);
-	ck_assert(is_readable(5000));
+	ck_assert(is_readable(scaled(5000)));
 	ck_assert_int_eq(rumor_process(rumor), RUMOR_OK);
 	ck_assert_int_ge(rumor->fd, 0);
 	end();

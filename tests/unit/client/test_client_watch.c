@@ -193,7 +193,7 @@ START_TEST(an_edge_triggered_event_loop_is_woken_for_all)
 	ck_assert_int_eq(epoll_ctl(loop, EPOLL_CTL_ADD, rumor_fd(rumor), &event), 0);
 	watch_as(NULL);
 	while (strstr(told, "a=4999") == NULL) {
-		ck_assert_int_eq(epoll_wait(loop, &event, 1, 5000), 1);
+		ck_assert_int_eq(epoll_wait(loop, &event, 1, scaled(5000)), 1);
 		rumor_process(rumor);
 	}
 	close(loop);

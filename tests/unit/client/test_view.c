@@ -53,7 +53,7 @@ await_state(enum rumor_view_state state)
 	eventfd_t count;
 
 	while (rumor_view_status(view) != state) {
-		ck_assert_int_eq(poll(&ready, 1, 10000), 1);
+		ck_assert_int_eq(poll(&ready, 1, scaled(10000)), 1);
 		ck_assert_int_eq(eventfd_read(ready.fd, &count), 0);
 	}
 }

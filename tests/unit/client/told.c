@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "run.h"
+
 char told[1000];
 void (*on_told)(const struct rumor_change *change);
 
@@ -67,7 +69,7 @@ void
 process_until(const char *text)
 {
 	while (strstr(told, text) == NULL) {
-		ck_assert(is_readable(5000));
+		ck_assert(is_readable(scaled(5000)));
 		rumor_process(rumor);
 	}
 }

@@ -8,6 +8,8 @@
 #include <check.h>
 #include <event2/event.h>
 
+#include "run.h"
+
 #define PASS_COUNT_MAX 100
 
 static void
@@ -23,7 +25,7 @@ on_late(evutil_socket_t socket, short what, void *context)
 bool
 loop_until(struct event_base *base, bool (*done)(void))
 {
-	static const struct timeval limit = {.tv_sec = 10};
+	const struct timeval limit = {.tv_sec = scaled(10)};
 	bool late = false;
 	struct event *timer = evtimer_new(base, on_late, &late);
 

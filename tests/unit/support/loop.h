@@ -5,7 +5,7 @@
 
 struct event_base;
 
-/* Runs the event loop until `done` says so; false when it has not within ten seconds.
+/* Runs the event loop until `done` says so; false when it has not within scaled(10) s.
  */
 bool loop_until(struct event_base *base, bool (*done)(void));
 

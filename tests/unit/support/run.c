@@ -22,9 +22,34 @@ run_suite(Suite *suite)
 	return count > 0 && failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }
 
+int
+scaled(int limit)
+{
+	const char *text = getenv("TEST_TIME_FACTOR");
+
+	if (text == NULL || *text == '\0')
+		return limit;
+
+	size_t len = strspn(text, "0123456789");
+
+	if (text[len] != '\0' || len > 3 || *text == '0') {
+		printf("Bail out! invalid TEST_TIME_FACTOR '%s': "
+		       "expected an integer from 1 to 999\n",
+			text);
+		exit(99);
+	}
+	return limit * (int)strtol(text, NULL, 10);
+}
+
 TCase *
 add_case(Suite *suite, const char *name)
 {
+	char factor[12];
+
+	/* Check reads it when it creates a case, and in tcase_set_timeout(). */
+	snprintf(factor, sizeof(factor), "%d", scaled(1));
+	setenv("CK_TIMEOUT_MULTIPLIER", factor, 0);
+
 	TCase *tcase = tcase_create(name);
 
 	suite_add_tcase(suite, tcase);

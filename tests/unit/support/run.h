@@ -7,6 +7,11 @@
  * one suite, named after the module it tests. Fails if no test has run. */
 int run_suite(Suite *suite);
 
+/* Multiplies a limit in real time, in any unit, by $TEST_TIME_FACTOR; see
+ * tests/waits.sh. Exits if that is invalid. Check's own timeouts are multiplied without
+ * this. */
+int scaled(int limit);
+
 /* Adds a case of one or more tests to the suite, with an optional fixture. */
 TCase *add_case(Suite *suite, const char *name);
 

@@ -239,7 +239,7 @@ wait_for_failures(struct storage_bench *bench, uint64_t count)
 
 	storage_state(bench->storage, &state);
 	while (!state.is_lost && state.failure_count < count) {
-		ck_assert_int_eq(poll(&poll_fd, 1, 30000), 1);
+		ck_assert_int_eq(poll(&poll_fd, 1, scaled(30000)), 1);
 		storage_state(bench->storage, &state);
 	}
 	return state;
