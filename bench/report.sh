@@ -3,6 +3,9 @@
 # How a benchmark reports its figures: as Markdown tables among its TAP diagnostics. Sourced
 # after tests/tap.sh, or a library that includes it. See bench/README.md.
 
+# Some waits are the limit of a benchmark, which is the same on every machine.
+export TEST_TIME_FACTOR=1
+
 # table NAME HEADING...: starts a table, which the document calls BENCHMARK/NAME
 table()
 {

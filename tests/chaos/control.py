@@ -2,12 +2,23 @@
 """A client of the control protocol. Unlike librumor, it never repeats a request."""
 
 import json
+import os
+import re
 import socket
 
 from history import Event
 
+
+def time_factor():
+    """Multiplies time limits on a slow machine, as in tests/waits.sh."""
+    text = os.environ.get("TEST_TIME_FACTOR") or "1"
+    if not re.fullmatch("[1-9][0-9]{0,2}", text):
+        raise SystemExit(f"invalid TEST_TIME_FACTOR '{text}': expected an integer from 1 to 999")
+    return int(text)
+
+
 # A deadline against hangs, well above the longest pause of a daemon.
-HANG_SECONDS = 90
+HANG_SECONDS = 90 * time_factor()
 
 
 class Hang(Exception):

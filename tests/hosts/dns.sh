@@ -25,7 +25,7 @@ start_dns()
 # query NAME ARGUMENT...: dig on that host
 query()
 {
-	in_host "$1" dig +tries=1 +time=1 @127.0.0.1 -p 7153 "${@:2}"
+	in_host "$1" dig +tries=1 +time="$(scaled 1)" @127.0.0.1 -p 7153 "${@:2}"
 }
 
 # resolves NAME SERVICE ADDRESSES [TYPE]: whether that host's DNS has exactly these

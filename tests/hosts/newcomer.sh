@@ -17,7 +17,7 @@ occupy()
 {
 	each 30 "$2" status_is synced true || abort "the cluster is synced"
 	writes "$1" config real
-	RUMOR_SOCKET=$work/$1.sock "$RUMOR" lock --wait 40s backup -- sleep 300 \
+	RUMOR_SOCKET=$work/$1.sock "$RUMOR" lock --wait "$(scaled 40)s" backup -- sleep 300 \
 		</dev/null >"$work/holder.log" 2>&1 &
 	pid[holder]=$!
 	each 45 "$2" has_key backup || abort "the lock is taken"
@@ -50,7 +50,7 @@ gets_no_lock()
 # an occupied cluster. They follow each other at once, as in a start script.
 finds_cluster()
 {
-	check "the new node becomes synced" on "$1" wait --synced --timeout 30s
+	check "the new node becomes synced" on "$1" wait --synced --timeout "$(scaled 30)s"
 	check "it has the keys by then" reads "$1" config real
 	check "it got them from a peer" status_is "$1" synced_from_peer true
 	check "it does not get the lock that is held" gets_no_lock "$1" backup

@@ -6,13 +6,14 @@ import time
 import checks
 import wear
 from cluster import FATAL_LOG_LINE
+from control import time_factor
 from processes import Failure
 
 # For the result of a step to reach all hosts. The status is then read only once.
 SPREAD_SECONDS = 1
 
 # For a write that has to wait for anti-entropy.
-REPAIR_SECONDS = 30
+REPAIR_SECONDS = 30 * time_factor()
 
 
 def check_ledger(fleet):

@@ -24,8 +24,8 @@ start_gateway()
 # The path is relative to /v1/.
 api()
 {
-	curl -s --noproxy '*' --max-time 30 --path-as-is -H "X-Consul-Token: $token" -X "$2" \
-		"${@:4}" "http://$(address "$1")/v1/$3"
+	curl -s --noproxy '*' --max-time "$(scaled 30)" --path-as-is -H "X-Consul-Token: $token" \
+		-X "$2" "${@:4}" "http://$(address "$1")/v1/$3"
 }
 
 # api_status NAME METHOD PATH [CURL_OPTION...]

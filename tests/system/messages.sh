@@ -9,7 +9,7 @@ says()
 	local wanted=$1 text=$2 said status=0 name
 	shift 2
 	name=$(printf '%.80s' "${*//$work\//}")
-	said=$(timeout 60 "$RUMOR" "$@" 2>&1 >"$work/out") || status=$?
+	said=$(time_limit 60 "$RUMOR" "$@" 2>&1 >"$work/out") || status=$?
 	if [[ $status == "$wanted" && $said == *"$text"* && ($text || ! $said) ]]; then
 		pass "$name: ${text:-no message}"
 	else

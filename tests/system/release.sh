@@ -43,7 +43,7 @@ follow()
 release()
 {
 	code=0
-	on "$1" --timeout 20s release "$2" "$name" "${@:3}" >out 2>&1 || code=$?
+	on "$1" --timeout "$(scaled 20)s" release "$2" "$name" "${@:3}" >out 2>&1 || code=$?
 	diag "$(echo "release ${*:2} on $1: $code" && cat out)"
 }
 
@@ -59,7 +59,7 @@ begin_push()
 {
 	echo "$1" >src/conf
 	: >pushed
-	RUMOR_SOCKET=$work/a.sock "$RUMOR" --timeout 20s release push "$name" src -m "$@" \
+	RUMOR_SOCKET=$work/a.sock "$RUMOR" --timeout "$(scaled 20)s" release push "$name" src -m "$@" \
 		>>pushed 2>&1 &
 	pid[pusher]=$!
 }

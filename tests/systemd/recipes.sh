@@ -40,7 +40,7 @@ check_cluster()
 
 check_lock()
 {
-	check "$1 gets a lock" on "$1" lock --wait 30s job -- true
+	check "$1 gets a lock" on "$1" lock --wait "$(scaled 30)s" job -- true
 }
 
 # refuses_a_key NAME: whether status reports a host that has another cluster key

@@ -28,7 +28,7 @@ provision()
 push()
 {
 	install -D -m 644 /dev/stdin "$(root_of "$1")/root/app/index" <<<"$2"
-	on "$1" release push app /root/app --batch 1 --timeout 60s >"$work/push" 2>&1 &&
+	on "$1" release push app /root/app --batch 1 --timeout "$(scaled 60)s" >"$work/push" 2>&1 &&
 		[ "$(cat "$work"/web{1,2,3}/root/srv/app/index | uniq -c | xargs)" = "3 $2" ]
 }
 

@@ -86,7 +86,7 @@ contend()
 # hold NAME: a lock and an ephemeral key
 hold()
 {
-	in_host "$1" systemd-run --quiet --unit=holder rumor lock --wait 60s "held/$1" -- \
+	in_host "$1" systemd-run --quiet --unit=holder rumor lock --wait "$(scaled 60)s" "held/$1" -- \
 		rumor set --ephemeral "up/$1" yes -- sleep infinity
 }
 

@@ -23,6 +23,7 @@ TIDY_TESTS = \
 	tests/tidy/includes.test \
 	tests/tidy/layers.test \
 	tests/tidy/library.test \
+	tests/tidy/limits.test \
 	tests/tidy/linking.test \
 	tests/tidy/manuals.test \
 	tests/tidy/options.test \

@@ -16,7 +16,8 @@ function equal(name, ...results) {
 }
 
 const watch = reader.watch({method: reader.kv.get, options: {key}});
-const changes = on(watch, 'change', {signal: AbortSignal.timeout(60000)});
+const timeoutMs = 60000 * Number(process.env.TEST_TIME_FACTOR || 1);
+const changes = on(watch, 'change', {signal: AbortSignal.timeout(timeoutMs)});
 
 // A watch may skip values.
 async function watched(name, wanted) {

@@ -1,10 +1,13 @@
 # SPDX-License-Identifier: MIT
 """python3-consul for consul-clients.test. Arguments: a port for writes, one for reads, a token."""
+import os
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 
 import consul
+
+TIME_FACTOR = int(os.environ.get("TEST_TIME_FACTOR") or 1)
 
 writer = consul.Consul(port=int(sys.argv[1]), token=sys.argv[3])
 reader = consul.Consul(port=int(sys.argv[2]))
@@ -19,8 +22,8 @@ def values(entries):
 
 
 def follow(wanted):
-    """The index and the values on the other node, once they are those wanted, or after 20 s."""
-    index, deadline = None, time.monotonic() + 20
+    """The index and the values on the other node, once they are those wanted, or in the end."""
+    index, deadline = None, time.monotonic() + 20 * TIME_FACTOR
     while True:
         index, entries = reader.kv.get("python/", recurse=True, index=index, wait="1s")
         if values(entries) == wanted or time.monotonic() > deadline:
@@ -29,11 +32,12 @@ def follow(wanted):
 
 def wakes(name, index, change, wanted):
     with ThreadPoolExecutor() as pool:
-        query = pool.submit(reader.kv.get, "python/", recurse=True, index=index, wait="20s")
+        query = pool.submit(reader.kv.get, "python/", recurse=True, index=index,
+                            wait=f"{20 * TIME_FACTOR}s")
         reader.kv.get("python/", recurse=True, index=index, wait="200ms")
         waited = not query.done()
         change()
-        index, entries = query.result(timeout=15)
+        index, entries = query.result(timeout=15 * TIME_FACTOR)
     equal(f"a blocking query waits for {name}", (True, wanted), (waited, values(entries)))
     return index
 

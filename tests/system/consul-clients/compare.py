@@ -6,11 +6,14 @@ Arguments: the table, which describes its format; the manual as text; the two po
 import http.client
 import json
 import math
+import os
 import re
 import select
 import sys
 import time
 from urllib.parse import unquote_to_bytes
+
+TIMEOUT_S = 30 * int(os.environ.get("TEST_TIME_FACTOR") or 1)
 
 # Differences of many responses: the manual's phrase, and the paths of the fields to leave out.
 IGNORED = {
@@ -55,7 +58,7 @@ class Server:
     def send(self, request):
         request = re.sub(r"\{(\d+)\}", lambda match: "x" * int(match[1]), request)
         method, path, *body = request.replace("{index}", str(self.index)).split(" ")
-        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=30)
+        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=TIMEOUT_S)
         try:
             connection.request(method, "/v1/" + path, unquote_to_bytes("".join(body)),
                                {"X-Consul-Token": self.token})
