@@ -31,6 +31,16 @@ reads()
 	value=$(on "$1" get "$2" 2>/dev/null) && [ "$value" = "$3" ]
 }
 
+# keeps_until NAME KEY VALUE MS: as reads, for a key with a TTL. It may be absent from that time
+# of now_ms on, because a slow machine cannot read it sooner.
+keeps_until()
+{
+	local ms
+	reads "$1" "$2" "$3" && return
+	now_ms
+	[ "$ms" -ge "$4" ] && absent "$1" "$2" && diag "$2 was read too late on $1"
+}
+
 # lists_none NAME PREFIX: whether that daemon responds, and has no such key
 lists_none()
 {

@@ -60,6 +60,14 @@ time_limit()
 	return $status
 }
 
+# sleep_until MS: a time of now_ms, such as the end of a TTL
+sleep_until()
+{
+	local ms
+	now_ms
+	[ "$ms" -ge "$1" ] || sleep "$(printf '%d.%03d' $((($1 - ms) / 1000)) $((($1 - ms) % 1000)))"
+}
+
 # may_time_out COMMAND...: runs it, and leaves the timeouts of all waits in it to the caller
 may_time_out()
 {
