@@ -19,11 +19,44 @@ bail_out()
 declare -A prefix=()
 declare -A this=([rumor]=$RUMOR [rumord]=$RUMORD [rumor-sim]=$build/rumor-sim
 	[rumor-web]=$RUMOR_WEB [rumor-consul]=$RUMOR_CONSUL)
-releases=$("$compat/release" --list) || bail_out "cannot list the releases"
-for release in $releases; do
-	prefix[$release]=$("$compat/release" "$release") ||
-		bail_out "cannot build release $release"
-done
+all_releases=$("$compat/release" --list) || bail_out "cannot list the releases"
+
+# need VERSION...: builds those that are missing. That takes a while, so a test calls this before
+# it starts a daemon.
+need()
+{
+	local version
+	for version; do
+		[ "$version" = this ] || prefix[$version]=$("$compat/release" "$version") ||
+			bail_out "cannot build release $version"
+	done
+}
+
+# select_releases FIRST: sets $releases to those of $COMPAT_RELEASES from FIRST on, oldest first,
+# and builds them. Fails if there are none.
+select_releases()
+{
+	local version wanted=${COMPAT_RELEASES:-$all_releases}
+	wanted=${wanted//last/${all_releases##*$'\n'}}
+	for version in $wanted; do
+		grep -qxF -e "$version" <<<"$all_releases" ||
+			bail_out "COMPAT_RELEASES has $version: expected last or ${all_releases//$'\n'/ }"
+	done
+	releases=
+	for version in $all_releases; do
+		is_at_least "$version" "$1" || continue
+		grep -qwF "$version" <<<"$wanted" || continue
+		need "$version"
+		releases+=${releases:+ }$version
+	done
+	[ -n "$releases" ]
+}
+
+# select_or_skip FIRST: the same, for a test that has nothing else to check
+select_or_skip()
+{
+	select_releases "$1" || skip_all "COMPAT_RELEASES has no release from $1 on"
+}
 
 # program VERSION NAME: prints its path; fails if that version has no such program
 program()
@@ -41,8 +74,8 @@ program()
 # use VERSION: from now on launch, start and on run the programs of that version
 use()
 {
-	RUMORD=$(program "$1" rumord)
-	RUMOR=$(program "$1" rumor)
+	RUMORD=$(program "$1" rumord) && RUMOR=$(program "$1" rumor) && return
+	bail_out "release $1 is not built: call need first"
 }
 
 # is_current VERSION: whether it has the wire protocol, the encryption and the state format
