@@ -2,22 +2,29 @@
 # Compatibility with every release, which tests/compat/release builds from git history:
 # make check-system SYSTEM_TESTS='$(COMPAT_TESTS)'
 
-COMPAT_TESTS = \
-	tests/compat/abi.test \
-	tests/compat/accept.test \
+# What releases have stored. A short run checks it for every release.
+COMPAT_DATA_TESTS = \
 	tests/compat/bootstrap.test \
 	tests/compat/clients.test \
 	tests/compat/data.test \
-	tests/compat/encryption.test \
-	tests/compat/feature-level.test \
 	tests/compat/import.test \
-	tests/compat/large-values.test \
 	tests/compat/lost-state.test \
-	tests/compat/noise.test \
-	tests/compat/programs.test \
 	tests/compat/reload.test \
-	tests/compat/upgrade.test \
 	tests/compat/voters.test
+
+# Their programs. A short run checks them with COMPAT_RELEASES=last.
+COMPAT_PROGRAM_TESTS = \
+	tests/compat/abi.test \
+	tests/compat/encryption.test \
+	tests/compat/large-values.test \
+	tests/compat/programs.test \
+	tests/compat/upgrade.test
+
+# The others here concern only the programs of 0.2 and 0.3.
+COMPAT_TESTS = $(COMPAT_DATA_TESTS) $(COMPAT_PROGRAM_TESTS) \
+	tests/compat/accept.test \
+	tests/compat/feature-level.test \
+	tests/compat/noise.test
 
 EXTRA_DIST += $(COMPAT_TESTS) tests/compat/README.md tests/compat/derive.sh \
 	tests/compat/facts.jq tests/compat/lib.sh tests/compat/observe \
