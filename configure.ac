@@ -35,6 +35,21 @@ AC_ARG_ENABLE([coverage],
 AC_ARG_ENABLE([fuzzers],
   [AS_HELP_STRING([--enable-fuzzers],
     [build the fuzz targets with libFuzzer (needs CC=clang); without it they only replay their corpus])])
+AC_ARG_ENABLE([web],
+  [AS_HELP_STRING([--disable-web], [omit rumor-web])], [], [enable_web=yes])
+AC_ARG_ENABLE([consul],
+  [AS_HELP_STRING([--disable-consul], [omit rumor-consul])], [], [enable_consul=yes])
+AC_ARG_WITH([lmdb],
+  [AS_HELP_STRING([--without-lmdb], [omit the import of the state of rumord 0.1])],
+  [], [with_lmdb=yes])
+for choice in "--enable-web=$enable_web" "--enable-consul=$enable_consul" "--with-lmdb=$with_lmdb"
+do
+  AS_CASE([$choice], [*=yes | *=no], [], [AC_MSG_ERROR([$choice: expected yes or no])])
+done
+AM_CONDITIONAL([WEB], [test "$enable_web" = yes])
+AM_CONDITIONAL([CONSUL], [test "$enable_consul" = yes])
+AM_CONDITIONAL([HTTP], [test "$enable_web" = yes || test "$enable_consul" = yes])
+AM_CONDITIONAL([LMDB], [test "$with_lmdb" = yes])
 AC_ARG_WITH([systemdsystemunitdir],
   [AS_HELP_STRING([--with-systemdsystemunitdir=DIR], [where systemd units go, or no])],
   [], [with_systemdsystemunitdir=auto])
@@ -47,9 +62,14 @@ AC_ARG_WITH([sysusersdir],
 # Neither libevent nor libevent_pthreads, whose pkg-config file requires it: libevent is a
 # second copy of these two libraries, and may be installed at another patch level.
 PKG_CHECK_MODULES([LIBEVENT], [libevent_core >= 2.1.12])
-PKG_CHECK_MODULES([EVHTTP], [libevent_extra >= 2.1.12])
+AM_COND_IF([HTTP],
+  [PKG_CHECK_MODULES([EVHTTP], [libevent_extra >= 2.1.12], [],
+     [AC_MSG_ERROR([libevent_extra 2.1.12 or later is missing; install it, or use --disable-web --disable-consul])])])
 PKG_CHECK_MODULES([JANSSON], [jansson >= 2.13])
-PKG_CHECK_MODULES([LMDB], [lmdb >= 0.9.22])
+AM_COND_IF([LMDB],
+  [PKG_CHECK_MODULES([LMDB], [lmdb >= 0.9.22],
+     [AC_DEFINE([HAVE_LMDB], [1], [Define to 1 to import the state of rumord 0.1.])],
+     [AC_MSG_ERROR([LMDB 0.9.22 or later is missing; install it, or use --without-lmdb])])])
 PKG_CHECK_MODULES([SODIUM], [libsodium >= 1.0.18])
 PKG_CHECK_MODULES([XXHASH], [libxxhash >= 0.8.0])
 PKG_CHECK_MODULES([CHECK], [check >= 0.15.2], [have_check=yes], [have_check=no])
@@ -146,6 +166,9 @@ AC_MSG_NOTICE([
   rumord $PACKAGE_VERSION
   prefix       $prefix
   compiler     $CC $CFLAGS
+  rumor-web    $enable_web
+  rumor-consul $enable_consul
+  LMDB import  $with_lmdb
   sanitizers   $enable_sanitizers
   units in     $systemdsystemunitdir
   unit tests   $have_check])

@@ -14,10 +14,18 @@ dist_man_MANS = \
 	man/rumor-sim.1 \
 	man/librumor.3 \
 	man/rumor-control.7 \
-	man/rumor-consul.8 \
-	man/rumor-web.8 \
 	man/rumord.8 \
 	man/rumord.conf.5
+if WEB
+dist_man_MANS += \
+	man/rumor-web.8
+endif
+if CONSUL
+dist_man_MANS += \
+	man/rumor-consul.8
+endif
+
+EXTRA_DIST += man/rumor-consul.8 man/rumor-web.8
 
 # `man rumor_watch` finds the page of the library. The names of its calls stand at its head.
 LIBRARY_CALLS = $(SED) -n 's/^\.Nm \(rumor_[a-z_]*\).*/\1/p' $(srcdir)/man/librumor.3

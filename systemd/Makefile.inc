@@ -1,21 +1,30 @@
 # SPDX-License-Identifier: MIT
 units = systemd/rumord.service systemd/rumord@.service systemd/rumord-synced.service \
-	systemd/rumor-release@.service $(http_units) $(dns_units)
-http_units = systemd/rumor-consul.service systemd/rumor-web.service
+	systemd/rumor-release@.service $(dns_units)
 dns_units = systemd/rumor-hosts.service systemd/rumor-dns.service systemd/rumor-zone.service
-sysusers = systemd/sysusers.d/rumord.conf systemd/sysusers.d/rumor-consul.conf \
-	systemd/sysusers.d/rumor-web.conf
-expanded = systemd/rumord-synced.service systemd/rumor-release@.service \
-	$(http_units) $(dns_units) $(sysusers)
+presets = systemd/90-rumord.preset
+sysusers = systemd/sysusers.d/rumord.conf
+if WEB
+units += systemd/rumor-web.service
+presets += systemd/90-rumor-web.preset
+sysusers += systemd/sysusers.d/rumor-web.conf
+endif
+if CONSUL
+units += systemd/rumor-consul.service
+presets += systemd/90-rumor-consul.preset
+sysusers += systemd/sysusers.d/rumor-consul.conf
+endif
+expanded = systemd/rumord-synced.service systemd/rumor-release@.service $(dns_units) \
+	systemd/rumor-consul.service systemd/rumor-web.service systemd/sysusers.d/rumord.conf \
+	systemd/sysusers.d/rumor-consul.conf systemd/sysusers.d/rumor-web.conf
 EXTRA_DIST += systemd/rumord.service.in systemd/sandbox \
 	systemd/nginx.conf.example $(expanded:=.in)
-CLEANFILES += $(units) $(sysusers)
+CLEANFILES += $(units) $(expanded)
 
 if INSTALL_UNITS
 systemdsystemunit_DATA = $(units)
 presetdir = $(systemdsystemunitdir:/=)-preset
-dist_preset_DATA = systemd/90-rumord.preset systemd/90-rumor-consul.preset \
-	systemd/90-rumor-web.preset
+dist_preset_DATA = $(presets)
 releasesdir = $(sysconfdir)/rumord/releases
 releases_DATA = systemd/nginx.conf.example
 endif

@@ -14,6 +14,7 @@ AM_TESTS_ENVIRONMENT = \
 	expr "$${TMPDIR-}" : '.\{33\}' >/dev/null && unset TMPDIR; \
 	srcdir='$(abs_top_srcdir)'; export srcdir; \
 	builddir='$(abs_top_builddir)'; export builddir; \
+	HTTP_PROGRAMS='$(http_programs)'; export HTTP_PROGRAMS; \
 	CK_DEFAULT_TIMEOUT="$${CK_DEFAULT_TIMEOUT-60}"; export CK_DEFAULT_TIMEOUT;
 
 TESTS += tests/dependencies.test tests/stages.test tests/waits.test

@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: MIT
+if HTTP
 noinst_LTLIBRARIES += libhttp.la
+endif
 libhttp_la_SOURCES = \
 	%D%/channel.c %D%/channel.h %D%/hosts.c %D%/hosts.h %D%/input.c %D%/input.h \
 	%D%/internal_key.c %D%/internal_key.h \

@@ -17,8 +17,8 @@
 
 /* Copies the rows of the database in the folder into a journal in memory, and loads
  * that. The `path` of the journal is NULL. Returns ERR_NOT_FOUND if there is no
- * database, ERR_MALFORMED if it is damaged, ERR_DENIED or ERR_IO, each with a reason.
- */
+ * database, ERR_MALFORMED if it is damaged, ERR_VERSION in a build without LMDB
+ * (import_omitted.c), ERR_DENIED or ERR_IO, each with a reason. */
 MUST_CHECK enum err import_load(struct journal_reader *reader,
 	const struct folder *folder, char reason[STORAGE_REASON_SIZE]);
 

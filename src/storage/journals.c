@@ -311,8 +311,10 @@ journals_open(struct journals *journals, char reason[STORAGE_REASON_SIZE])
 	err = journals_check_access(journals, reason);
 	if (err != ERR_OK)
 		return err;
-	restrict_modes(journals);
 	err = journals_load(journals, false, reason);
+	/* A state that only another build can read stays untouched. */
+	if (err != ERR_VERSION)
+		restrict_modes(journals);
 	if (err == ERR_OK || err == ERR_NOT_FOUND)
 		tidy_up(journals);
 	if (err != ERR_OK || journals->is_importing)

@@ -16,7 +16,10 @@ WEB_PAGE = \
 	src/web/page/icon-problem.svg \
 	src/web/page/icon-down.svg
 
+if WEB
 noinst_LTLIBRARIES += libweb.la
+http_programs += rumor-web
+endif
 libweb_la_SOURCES = \
 	%D%/cluster.c %D%/cluster.h %D%/etag.c %D%/etag.h %D%/files.h \
 	%D%/options.c %D%/options.h %D%/pages.c %D%/pages.h %D%/reach.c %D%/reach.h \
@@ -29,7 +32,6 @@ nodist_libweb_la_SOURCES = web_files.c
 libweb_la_CPPFLAGS = $(AM_CPPFLAGS) -DSOCKET_PATH='"$(runstatedir)/rumord/ro.sock"'
 libweb_la_LIBADD = libhttp.la libreleaseformat.la libserviceformat.la libformat.la libos.la
 
-sbin_PROGRAMS += rumor-web
 rumor_web_SOURCES = src/web/main.c
 rumor_web_LDADD = libweb.la libclient.la libbase.la \
 	$(LIBEVENT_LIBS) $(EVHTTP_LIBS) $(JANSSON_LIBS)

@@ -11,7 +11,6 @@
 
 FUZZ_TARGETS = \
 	tests/fuzz/fuzz_conf \
-	tests/fuzz/fuzz_consul \
 	tests/fuzz/fuzz_contact \
 	tests/fuzz/fuzz_control \
 	tests/fuzz/fuzz_conversation \
@@ -27,12 +26,15 @@ FUZZ_TARGETS = \
 	tests/fuzz/fuzz_release_tree \
 	tests/fuzz/fuzz_sealed_stream \
 	tests/fuzz/fuzz_sealer \
-	tests/fuzz/fuzz_service \
 	tests/fuzz/fuzz_state_directory \
 	tests/fuzz/fuzz_state_file \
-	tests/fuzz/fuzz_stream \
-	tests/fuzz/fuzz_web_releases \
-	tests/fuzz/fuzz_web_request
+	tests/fuzz/fuzz_stream
+if CONSUL
+FUZZ_TARGETS += tests/fuzz/fuzz_consul
+endif
+if WEB
+FUZZ_TARGETS += tests/fuzz/fuzz_service tests/fuzz/fuzz_web_releases tests/fuzz/fuzz_web_request
+endif
 
 TIME = 300
 FUZZ_CAST = tests/fuzz/cast.c tests/fuzz/cast.h tests/fuzz/disk.c tests/fuzz/disk.h

@@ -211,6 +211,7 @@ START_TEST(an_unfinished_rewrite_of_the_other_byte_order_is_named_and_kept)
 }
 END_TEST
 
+#ifdef HAVE_LMDB
 /* Bit 0 of the index stands for the other word size, bit 1 for the other byte order. */
 START_TEST(an_lmdb_file_of_another_kind_of_host_is_named_and_kept)
 {
@@ -230,6 +231,7 @@ START_TEST(a_damaged_lmdb_file_is_not_blamed_on_another_host)
 	ck_assert_int_eq(try_storage(&bench), ERR_MALFORMED);
 }
 END_TEST
+#endif
 
 int
 main(void)
@@ -250,8 +252,10 @@ main(void)
 	tcase_add_test(foreign, a_journal_of_the_other_byte_order_is_named_and_kept);
 	tcase_add_test(foreign,
 		an_unfinished_rewrite_of_the_other_byte_order_is_named_and_kept);
+#ifdef HAVE_LMDB
 	tcase_add_loop_test(
 		foreign, an_lmdb_file_of_another_kind_of_host_is_named_and_kept, 1, 4);
 	tcase_add_test(foreign, a_damaged_lmdb_file_is_not_blamed_on_another_host);
+#endif
 	return run_suite(suite);
 }

@@ -11,7 +11,6 @@ SHORT_SYSTEM_TESTS = \
 	tests/system/mirror.test \
 	tests/system/release.test \
 	tests/system/voters.test \
-	tests/system/answer_clocks.test \
 	tests/system/answer_state.test \
 	tests/system/audit.test \
 	tests/system/commands.test \
@@ -19,8 +18,6 @@ SHORT_SYSTEM_TESTS = \
 	tests/system/quickstart.test \
 	tests/system/concurrent-writes.test \
 	tests/system/config-export.test \
-	tests/system/consul.test \
-	tests/system/consul-limits.test \
 	tests/system/control.test \
 	tests/system/copied-state.test \
 	tests/system/decommission.test \
@@ -28,51 +25,50 @@ SHORT_SYSTEM_TESTS = \
 	tests/system/dump-load.test \
 	tests/system/durable.test \
 	tests/system/edited-files.test \
-	tests/system/example-faults.test \
-	tests/system/example-locks.test \
 	tests/system/exec.test \
-	tests/system/failover.test \
 	tests/system/five-nodes.test \
 	tests/system/history.test \
 	tests/system/idempotent.test \
 	tests/system/journal.test \
-	tests/system/key_grace.test \
 	tests/system/key_theft.test \
-	tests/system/kill-restart.test \
 	tests/system/late-seed.test \
 	tests/system/library.test \
-	tests/system/lifetimes.test \
-	tests/system/load-validation.test \
 	tests/system/mistakes.test \
-	tests/system/old-state.test \
 	tests/system/pasted.test \
 	tests/system/power-loss.test \
 	tests/system/processes.test \
 	tests/system/release-backup.test \
 	tests/system/release-forgery.test \
 	tests/system/release-pipeline.test \
-	tests/system/release-trees.test \
-	tests/system/release-warnings.test \
-	tests/system/release-signers.test \
 	tests/system/reload.test \
 	tests/system/services.test \
 	tests/system/settled.test \
-	tests/system/stuck-log.test \
 	tests/system/terminal.test \
 	tests/system/timestamp.test \
-	tests/system/told.test \
-	tests/system/tour.test \
 	tests/system/two-daemons.test \
 	tests/system/watch.test \
-	tests/system/watchers.test \
-	tests/system/zones.test
+	tests/system/zones.test \
+	tests/system/failover.test \
+	tests/system/release-signers.test \
+	tests/system/answer_clocks.test \
+	tests/system/example-faults.test \
+	tests/system/example-locks.test \
+	tests/system/key_grace.test \
+	tests/system/kill-restart.test \
+	tests/system/lifetimes.test \
+	tests/system/load-validation.test \
+	tests/system/release-trees.test \
+	tests/system/release-warnings.test \
+	tests/system/stuck-log.test \
+	tests/system/told.test \
+	tests/system/tour.test \
+	tests/system/watchers.test
 
 LONG_SYSTEM_TESTS = \
 	tests/hosts/accept.test \
 	tests/hosts/addresses.test \
 	tests/hosts/balancer.test \
 	tests/hosts/clocks.test \
-	tests/hosts/consul.test \
 	tests/hosts/crowds.test \
 	tests/hosts/dead-neighbours.test \
 	tests/hosts/discovery.test \
@@ -120,10 +116,8 @@ LONG_SYSTEM_TESTS = \
 	tests/system/lost-writes.test \
 	tests/system/many.test \
 	tests/system/memory.test \
-	tests/system/monitoring.test \
 	tests/system/out-of-memory.test \
 	tests/system/overload.test \
-	tests/system/page.test \
 	tests/system/partition.test \
 	tests/system/pid1.test \
 	tests/system/release-owners.test \
@@ -140,8 +134,23 @@ LONG_SYSTEM_TESTS = \
 	tests/system/udp-blocked.test \
 	tests/system/verdict.test \
 	tests/system/view.test \
-	tests/system/wait.test \
-	tests/system/web.test
+	tests/system/wait.test
+
+# The tests of the parts that configure can omit. The tarball has them in any case.
+SHORT_CONSUL_TESTS = tests/system/consul.test tests/system/consul-limits.test
+LONG_WEB_TESTS = tests/system/monitoring.test tests/system/page.test tests/system/web.test
+EXTRA_DIST += $(SHORT_CONSUL_TESTS) $(LONG_WEB_TESTS) tests/hosts/consul.test \
+	tests/system/minimal.test tests/system/old-state.test
+if CONSUL
+SHORT_SYSTEM_TESTS += $(SHORT_CONSUL_TESTS)
+LONG_SYSTEM_TESTS += tests/hosts/consul.test
+endif
+if WEB
+LONG_SYSTEM_TESTS += $(LONG_WEB_TESTS)
+endif
+if LMDB
+SHORT_SYSTEM_TESTS += tests/system/old-state.test
+endif
 
 # Those that take a build with sanitizers through most of its code.
 SANITIZED_SYSTEM_TESTS = \

@@ -28,6 +28,9 @@ fi
 RUMOR=${RUMOR:-$build/rumor}
 RUMOR_WEB=${RUMOR_WEB:-$build/rumor-web}
 RUMOR_CONSUL=${RUMOR_CONSUL:-$build/rumor-consul}
+# Those that configure has not omitted.
+# shellcheck disable=SC2034 # for the tests
+http_programs=${HTTP_PROGRAMS-rumor-web rumor-consul}
 # By default the sanitizers exit with 1, which from rumor means "not found".
 export ASAN_OPTIONS="${ASAN_OPTIONS-detect_leaks=1}:exitcode=99"
 # Some tests preload a library, which then comes before the sanitizer's.

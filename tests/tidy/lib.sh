@@ -21,6 +21,10 @@ cd "$top" || exit 99
 work=$(mktemp -d) || exit 99
 trap 'rm -rf "$work"' EXIT
 
+# Those that configure has not omitted.
+# shellcheck disable=SC2034 # for the checks
+http_programs=${HTTP_PROGRAMS-rumor-web rumor-consul}
+
 # --- lists of files, one a line ---
 
 # text_files: the files of this tree, without generated files and build directories

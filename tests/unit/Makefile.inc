@@ -73,7 +73,7 @@ UNIT_TESTS = \
 	%D%/storage/test_history %D%/storage/test_provenance \
 	%D%/storage/test_journal_reader \
 	%D%/storage/test_history_limits %D%/storage/test_storage_disks \
-	%D%/storage/test_import %D%/storage/test_salvage %D%/storage/test_storage \
+	%D%/storage/test_salvage %D%/storage/test_storage \
 	%D%/storage/test_storage_damage %D%/storage/test_storage_faults \
 	%D%/storage/test_storage_kill %D%/storage/test_storage_power \
 	%D%/conf/test_conf %D%/conf/test_conf_compat %D%/conf/test_conf_files \
@@ -107,12 +107,18 @@ UNIT_TESTS = \
 	%D%/cli/test_cli_sealed %D%/cli/test_cli_watch %D%/cli/test_escape \
 	%D%/cli/test_event_queue %D%/cli/test_applier \
 	%D%/cli/test_document %D%/cli/test_load_parser %D%/cli/test_words \
-	%D%/release/test_release %D%/service/test_listing %D%/service/test_registry \
-	%D%/consul/test_consul_access \
-	%D%/consul/test_consul_catalog %D%/consul/test_consul_mirror \
-	%D%/consul/test_consul_request \
-	%D%/web/test_web_hosts %D%/web/test_web_pages %D%/web/test_web_releases \
+	%D%/release/test_release %D%/service/test_listing %D%/service/test_registry
+if LMDB
+UNIT_TESTS += %D%/storage/test_import
+endif
+if CONSUL
+UNIT_TESTS += %D%/consul/test_consul_access %D%/consul/test_consul_catalog \
+	%D%/consul/test_consul_mirror %D%/consul/test_consul_request
+endif
+if WEB
+UNIT_TESTS += %D%/web/test_web_hosts %D%/web/test_web_pages %D%/web/test_web_releases \
 	%D%/web/test_web_request
+endif
 
 if HAVE_CHECK
 AM_CPPFLAGS += $(CHECK_CFLAGS) -I$(top_srcdir)/%D%/support
