@@ -22,18 +22,45 @@ if HAVE_CHECK
 TESTS += tests/selection.test
 endif
 EXTRA_DIST += tests/waits.sh tests/waits.test
-EXTRA_DIST += tests/allowed-skips tests/dependencies.test tests/stages.sh tests/stages.test \
-	tests/selection.test tests/broken-links tools/fast-libtool
+EXTRA_DIST += tests/allowed-skips tests/dependencies.test tests/stage tests/stages.mk \
+	tests/stages.test tests/selection.test tests/broken-links tools/fast-libtool
 
-# The part of `make check` that ./run-tests leaves to --full, for its time or its tools.
+PROGRAM_TESTS = $(UNIT_TESTS) $(SMALL_SIM_TESTS) $(FUZZ_TARGETS)
+
+# Those of them that take seconds of processor time, which the default run leaves to CI. The
+# longest starts first, so that it does not finish alone.
+HEAVY_TESTS = \
+	tests/sim/test_sweep \
+	tests/unit/storage/test_storage_power \
+	tests/unit/gossip/test_data_mix \
+	tests/portability/test_journal_file \
+	tests/sim/test_bad_host \
+	tests/sim/test_contention \
+	tests/sim/test_doubling \
+	tests/sim/test_handshake \
+	tests/sim/test_leave \
+	tests/sim/test_partial_mesh \
+	tests/sim/test_restart \
+	tests/sim/test_settled \
+	tests/sim/test_shock \
+	tests/unit/cli/test_applier \
+	tests/unit/cli/test_load_parser \
+	tests/unit/gossip/test_data_model \
+	tests/unit/gossip/test_taken_over \
+	tests/unit/storage/test_salvage \
+	tests/unit/storage/test_storage_damage \
+	tests/unit/storage/test_storage_kill
+
+# The part of `make check` that has stages of its own in tests/stages.mk, for its time or its tools.
 FULL_TESTS = $(LARGE_SIM_TESTS) $(LINT_TESTS) $(MODEL_TESTS) $(TOOL_TESTS)
 
-# These use no build, so --full runs them only in the tarball. files.test is not among them,
+# These use no build, so CI runs them only in the tarball. files.test is not among them,
 # because it finds the files that the tarball lacks.
 SOURCE_TESTS = tests/chaos/unit.test tests/dependencies.test tests/stages.test \
 	tests/tidy/banned.test tests/tidy/docs.test tests/tidy/golden.test tests/tidy/harness.test \
 	tests/tidy/headers.test tests/tidy/includes.test tests/tidy/layers.test \
-	tests/tidy/security.test tests/mutants/table.test tests/soak/unit.test
+	tests/tidy/security.test tests/mutants/table.test tests/soak/unit.test \
+	tests/tidy/limits.test tests/waits.test
 
 # `make check` without the tests in EXCEPT.
 check-except:

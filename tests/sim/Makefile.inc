@@ -4,7 +4,7 @@
 # Each file states its physics. `make sweep SEEDS=10000`: random faults by seed, at
 # length. `make quorum-sweep`: the same for quorum writes and locks.
 
-# These measure large clusters, and take as long as all others. ./run-tests leaves them to --full.
+# These measure large clusters, and take as long as all others.
 LARGE_SIM_TESTS = \
 	tests/sim/test_borders \
 	tests/sim/test_demers \

@@ -3,7 +3,7 @@
 #
 # `make check-system`: minutes long and partly for root, so not in `make check`.
 
-SYSTEM_TESTS = $(SHORT_SYSTEM_TESTS) $(LONG_SYSTEM_TESTS)
+SYSTEM_TESTS = $(SHORT_SYSTEM_TESTS) $(HEAVY_SYSTEM_TESTS) $(LONG_SYSTEM_TESTS)
 
 # For ./run-tests. These need only the TEST_PACKAGES of tools/packages.sh: no root, namespaces or
 # downloads. They skip nothing. The three longest start first.
@@ -47,7 +47,10 @@ SHORT_SYSTEM_TESTS = \
 	tests/system/timestamp.test \
 	tests/system/two-daemons.test \
 	tests/system/watch.test \
-	tests/system/zones.test \
+	tests/system/zones.test
+
+# These need no more than that either, but take longer. CI runs them as an unprivileged user.
+HEAVY_SYSTEM_TESTS = \
 	tests/system/failover.test \
 	tests/system/release-signers.test \
 	tests/system/answer_clocks.test \
@@ -263,9 +266,8 @@ EXTRA_DIST += tests/system/broken.c tests/system/skew.c tests/system/state-0.1.t
 	tests/system/fatal.c tests/system/state-lmdb.tar.gz
 CLEANFILES += $(PRELOADED)
 
-# check-TESTS would build all of check_PROGRAMS, most of which only `make check` runs.
+# check-TESTS would also build what only `make check` runs.
 check-system: all $(SYSTEM_TOOLS) $(C_EXAMPLES) $(PRELOADED)
 	$(AM_V_at)$(MAKE) $(AM_MAKEFLAGS) check-TESTS TESTS='$(SYSTEM_TESTS)' \
-		check_PROGRAMS="$$(printf '%s\n' $(check_PROGRAMS) | \
-			grep -vE '^tests/(unit|sim|fuzz|portability)/' | xargs)"
+		check_PROGRAMS= check_LIBRARIES=
 .PHONY: check-system

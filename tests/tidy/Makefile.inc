@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: MIT
 # Rules that the sources keep.
 
-# The linters take minutes, so ./run-tests --full runs them beside the tests that mostly wait.
+# These need further packages, and only the flags of a build.
 LINT_TESTS = tests/tidy/clang-tidy.test tests/tidy/eslint.test tests/tidy/flake8.test \
-	tests/tidy/go.test tests/tidy/mypy.test tests/tidy/scripts.test
+	tests/tidy/format.test tests/tidy/go.test tests/tidy/manuals.test tests/tidy/mypy.test \
+	tests/tidy/scripts.test
 
-# These need further packages, or namespaces.
-TOOL_TESTS = tests/tidy/bench.test tests/tidy/format.test tests/tidy/history.test \
-	tests/tidy/manuals.test tests/tidy/units.test
+# These need further packages or namespaces, and a build.
+TOOL_TESTS = tests/tidy/bench.test tests/tidy/history.test tests/tidy/units.test
 
 TIDY_TESTS = \
 	$(LINT_TESTS) \
@@ -15,7 +15,6 @@ TIDY_TESTS = \
 	tests/tidy/conf-documented.test \
 	tests/tidy/docs.test \
 	tests/tidy/files.test \
-	tests/tidy/format.test \
 	tests/tidy/golden.test \
 	tests/tidy/harness.test \
 	tests/tidy/headers.test \
@@ -25,7 +24,6 @@ TIDY_TESTS = \
 	tests/tidy/library.test \
 	tests/tidy/limits.test \
 	tests/tidy/linking.test \
-	tests/tidy/manuals.test \
 	tests/tidy/options.test \
 	tests/tidy/security.test \
 	tests/tidy/sim-options.test \

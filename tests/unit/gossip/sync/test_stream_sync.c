@@ -361,10 +361,10 @@ START_TEST(tombstones_delete_what_has_arrived_since_the_list)
 		.kind = RECORD_SHARED, .writer = 1, .value = bytes_of_string("v")};
 	char key[32];
 
-	set_many(&two, "k", (size_t)count);
+	set_many(&two, "k", (unsigned)count);
 	view.stamp =
 		store_find(&two.node->store, SPACE_KEYS, bytes_of_string("k0"))->stamp;
-	erase_many(&two, "k", (size_t)count);
+	erase_many(&two, "k", (unsigned)count);
 	connect_with(EXCHANGE_TELL);
 	carry(&one, &two, 4096);
 	ck_assert(one.exchange->stream_sync->is_listed);
