@@ -10,6 +10,10 @@ exits()
 {
 	local want=$1 got=0
 	shift
+	# With 4, a timeout of rumor is the expected result.
+	if [ "$want" -eq 4 ]; then
+		set -- may_time_out "$@"
+	fi
 	"$@" >/dev/null 2>&1 || got=$?
 	[ "$got" -eq "$want" ]
 }

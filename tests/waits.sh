@@ -60,6 +60,17 @@ time_limit()
 	return $status
 }
 
+# checked_wait COMMAND...: runs that `rumor wait`, whose timeout then counts like that of
+# wait_until. Its default of 30 s is scaled.
+checked_wait()
+{
+	local status=0 default_limit=()
+	[[ $TEST_TIME_FACTOR -eq 1 || $* == *--timeout* ]] || default_limit=(--timeout "$(scaled 30)s")
+	"$@" "${default_limit[@]}" || status=$?
+	[ $status -ne 4 ] || record_timeout "$@"
+	return $status
+}
+
 # sleep_until MS: a time of now_ms, such as the end of a TTL
 sleep_until()
 {

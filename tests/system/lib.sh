@@ -212,6 +212,10 @@ on()
 {
 	local name=$1
 	shift
+	if [ "${1:-}" = wait ]; then
+		RUMOR_SOCKET=$work/$name.sock checked_wait "$RUMOR" "$@"
+		return
+	fi
 	RUMOR_SOCKET=$work/$name.sock "$RUMOR" "$@"
 }
 

@@ -221,6 +221,10 @@ on()
 {
 	local name=$1
 	shift
+	if [ "${1:-}" = wait ]; then
+		checked_wait in_host "$name" rumor "$@"
+		return
+	fi
 	in_host "$name" rumor "$@"
 }
 

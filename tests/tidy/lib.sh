@@ -18,6 +18,8 @@ top=${srcdir:-$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)}
 cd "$top" || exit 99
 # shellcheck source=tests/tap.sh
 . tests/tap.sh
+# shellcheck source=tests/waits.sh
+. tests/waits.sh
 work=$(mktemp -d) || exit 99
 trap 'rm -rf "$work"' EXIT
 
