@@ -11,8 +11,8 @@ DAEMONS = daemons heavy-daemons
 TESTING = unprivileged long large-simulations tools sanitized-unit sanitized-daemons compat-data \
 	compat-last sanitized-heavy threads compat i386 portability minimal booted
 BACKGROUND = build-optimised build-sanitized build-releases lint build-threads build-fuzzers \
-	fuzz build-i386 build-musl release-packages packages distcheck analyzer models
-WAITING = consul-clients hosts-image sanitized-heavy consul chaos
+	fuzz build-i386 build-musl build-hosts packages distcheck analyzer models
+WAITING = sanitized-heavy consul chaos
 
 ci_stages = build-optimised build-sanitized build-releases unprivileged long large-simulations \
 	tools sanitized-unit sanitized-daemons lint compat-data compat-last
@@ -26,9 +26,8 @@ in_turn = $(if $(word 2,$1),$(eval $(word 2,$1): | $(firstword $1)) \
 $(foreach queue,PROGRAMS DAEMONS TESTING BACKGROUND WAITING, \
 	$(call in_turn,$(filter $(selected),$($(queue)))))
 
-BUILDS = bootstrap build build-% consul-clients hosts-image release-packages
 REPEATS = sanitized-% threads i386 distcheck
-kind = $(if $(filter $(BUILDS),$@),build,$(if $(filter $(REPEATS),$@),repeat,tests))
+kind = $(if $(filter bootstrap build%,$@),build,$(if $(filter $(REPEATS),$@),repeat,tests))
 unprivileged: private kind = nested
 
 .ONESHELL:
@@ -41,8 +40,7 @@ export POLL_MS_MAX = 250
 # Recording 30 frames for each allocation slows the simulations down. A test that is run by hand
 # reports them all. With fewer than two, the leak checker would report nothing.
 export ASAN_OPTIONS := malloc_context_size=5$(if $(ASAN_OPTIONS),:$(ASAN_OPTIONS))
-export PACKAGES = $(out)/packages.d
-export CONSUL_CLIENTS = $(out)/consul-clients
+export PACKAGES = $(out)/debs
 
 make = make -j $(jobs)
 # Builds only the test programs that it runs.
@@ -57,10 +55,12 @@ test_flags = CFLAGS='-O0 -g1 -U_FORTIFY_SOURCE'
 
 # --- the stages that need neither root nor further packages ---
 
+# An archive would keep the object of a source that is no longer listed.
 $(top)/configure:
 bootstrap: $(top)/configure \
 		$(wildcard $(addprefix $(top)/,*.ac *.am */Makefile.inc */*/Makefile.inc))
 	$(top)/bootstrap
+	rm -f */lib*.la */tests/unit/libsupport.a
 	touch $@
 
 build: bootstrap # the programs
@@ -80,8 +80,8 @@ heavy-daemons: build # the other tests with real daemons that need no root
 	$(check_system) $(crowded) -C default SYSTEM_TESTS='$$(HEAVY_SYSTEM_TESTS)'
 
 sources: build # checks of the source, the documents and the test harness
-	$(make) -C default check-except check_PROGRAMS=tests/tidy/conf_keys check_LIBRARIES= \
-		EXCEPT='$$(PROGRAM_TESTS) $$(FULL_TESTS)'
+	$(make) -C default check-except EXCEPT='$$(PROGRAM_TESTS) $$(FULL_TESTS)' \
+		$(test_flags) check_PROGRAMS='tests/tidy/conf_keys tests/unit/base/test_tree'
 
 # --- CI ---
 
@@ -135,9 +135,8 @@ lint: bootstrap # formatters and linters, without the analyzer of clang-tidy
 	$(lint_build)
 	TIDY_ANALYZER=no $(check) TESTS='$$(LINT_TESTS)'
 
-each_release = for version in $$($(top)/tests/compat/release --list); do
 build-releases:
-	$(each_release) $(top)/tests/compat/release "$$version"; done
+	$(top)/tests/compat/release --list | xargs -n 1 $(top)/tests/compat/release
 
 compat-data: build-optimised build-releases # the stored data of every release
 	$(check_system) -C optimised SYSTEM_TESTS='$$(COMPAT_DATA_TESTS)'
@@ -169,10 +168,7 @@ build-threads: bootstrap
 threads: build-threads # tests with real daemons and the thread sanitizer
 	setarch -R $(check_system) -C threads SYSTEM_TESTS='$$(THREAD_SYSTEM_TESTS)'
 
-consul-clients:
-	$(top)/tests/system/consul-clients/fetch $(CONSUL_CLIENTS)
-
-consul: build-optimised consul-clients # real Consul clients, and a comparison with Consul
+consul: build-optimised # real Consul clients, and a comparison with Consul
 	$(check_system) -j 2 -C optimised SYSTEM_TESTS='$$(CONSUL_TESTS)'
 
 # Its clients are rate-limited, so it needs little processor time.
@@ -195,12 +191,12 @@ fuzz: build-fuzzers # a short run of each fuzzer, from FUZZ_SEED
 
 # xxHash is several times slower without inlining.
 build-i386: bootstrap
-	mkdir -p i386 && cd i386
+	enter i386
 	$(top)/tests/portability/build i386 CFLAGS='-O2 -fno-semantic-interposition' libbase.la
 	$(top)/tests/portability/build i386 unit-programs
 
 build-musl: bootstrap
-	mkdir -p musl && cd musl
+	enter musl
 	$(top)/tests/portability/build musl
 
 i386: build-i386 # the unit tests with 32 bits
@@ -224,11 +220,10 @@ packages: bootstrap # the packages, made from the tarball
 	configure packaging
 	$(check) TESTS=tests/system/packages.test
 
-release-packages: build-releases
-	$(each_release) [ "$$version" = 0.1 ] || $(top)/tests/compat/release --packages "$$version"; done
-
-hosts-image:
+# The image and the earlier packages would be made on demand, but beside tests with deadlines.
+build-hosts: build-releases
 	$(top)/tests/systemd/tree
+	for version in 0.2 0.3 0.4; do $(top)/tests/compat/release --packages $$version; done
 
-booted: build-optimised packages release-packages hosts-image # the packages on booted hosts
+booted: build-optimised packages build-hosts # the packages on booted hosts
 	$(check_system) -C optimised SYSTEM_TESTS='$$(BOOTED_TESTS)'

@@ -6,7 +6,7 @@ BUILD_PACKAGES=(
 	autoconf autoconf-archive automake gcc libc6-dev libevent-dev
 	libjansson-dev liblmdb-dev libsodium-dev libtool libxxhash-dev make pkg-config
 )
-# For ./run-tests, and in addition for ./run-tests --full.
+# For ./run-tests, and in addition for its --ci and --full.
 TEST_PACKAGES=(binutils check curl jq openssh-client perl procps python3 socat)
 FULL_TEST_PACKAGES=(
 	abigail-tools acl bind9-dnsutils build-essential ca-certificates chromium
