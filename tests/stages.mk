@@ -8,14 +8,14 @@
 # wait. Meanwhile the stages of BACKGROUND use the processors, at a lower priority.
 PROGRAMS = unit heavy-unit sources
 DAEMONS = daemons heavy-daemons
-TESTING = unprivileged long large-simulations tools sanitized-unit sanitized-daemons compat-data \
-	compat-last sanitized-heavy threads compat i386 portability minimal booted
+TESTING = unprivileged long tools sanitized-unit sanitized-daemons compat-last sanitized-heavy \
+	threads compat i386 portability minimal booted
 BACKGROUND = build-optimised build-sanitized build-releases lint build-threads build-fuzzers \
 	fuzz build-i386 build-musl build-hosts packages distcheck analyzer models
-WAITING = sanitized-heavy consul chaos
+WAITING = compat-data sanitized-heavy consul chaos
 
-ci_stages = build-optimised build-sanitized build-releases unprivileged long large-simulations \
-	tools sanitized-unit sanitized-daemons lint compat-data compat-last
+ci_stages = build-optimised build-sanitized build-releases unprivileged long tools \
+	sanitized-unit sanitized-daemons lint compat-data compat-last
 full_stages = $(filter-out compat-data compat-last,$(TESTING) $(BACKGROUND) $(WAITING))
 ci: $(ci_stages)
 full: $(full_stages)
@@ -74,7 +74,7 @@ daemons: build # every command, with real daemons; the other half
 	$(check_system) $(crowded) -C default SYSTEM_TESTS='$$(SHORT_SYSTEM_TESTS)'
 
 heavy-unit: build # the unit tests and simulations that take seconds
-	$(check) -C default CFLAGS='-O1 -g1' TESTS='$$(HEAVY_TESTS)'
+	$(check) -C default $(test_flags) TESTS='$$(HEAVY_TESTS)'
 
 heavy-daemons: build # the other tests with real daemons that need no root
 	$(check_system) $(crowded) -C default SYSTEM_TESTS='$$(HEAVY_SYSTEM_TESTS)'
@@ -109,9 +109,6 @@ build-optimised: bootstrap
 long: build-optimised # long tests with real daemons, partly in network namespaces
 	$(check_system) -j $$((2 * jobs)) -C optimised SYSTEM_TESTS='$$(LONG_SYSTEM_TESTS)'
 
-large-simulations: build-optimised # simulations of large clusters
-	$(check) -C optimised TESTS='$$(LARGE_SIM_TESTS)'
-
 tools: build-optimised # the systemd units, and the scripts of benchmarks and mutants
 	$(check) -C optimised TESTS='$$(TOOL_TESTS)'
 
@@ -120,7 +117,7 @@ build-sanitized: bootstrap
 	configure sanitized --enable-sanitizers CC=gcc CFLAGS='-O1 -g1' $(gold)
 	$(make) CFLAGS='-O2 -g1 -fno-semantic-interposition' libcore.la
 	$(make) $(library_flags)
-	$(make) check TESTS=
+	$(make) $(test_flags) check TESTS=
 
 sanitized-unit: build-sanitized # unit, with the address and undefined behaviour sanitizers
 	$(make) -C sanitized check-except EXCEPT='$$(HEAVY_TESTS) $$(FULL_TESTS) $$(SOURCE_TESTS)'
@@ -130,10 +127,9 @@ sanitized-daemons: build-sanitized # tests with real daemons, with those sanitiz
 
 # The linters need only the flags of a build.
 lint_build = configure linters --enable-sanitizers CC=gcc
-export TIDY_CACHE ?= /var/cache/rumord-tidy
 lint: bootstrap # formatters and linters, without the analyzer of clang-tidy
 	$(lint_build)
-	TIDY_ANALYZER=no $(check) TESTS='$$(LINT_TESTS)'
+	TIDY_ANALYZER=no TIDY_CACHE= $(check) TESTS='$$(LINT_TESTS)'
 
 build-releases:
 	$(top)/tests/compat/release --list | xargs -n 1 $(top)/tests/compat/release
@@ -149,12 +145,12 @@ compat-last: build-optimised # the programs of the last release
 compat: build-optimised build-releases # the data and the programs of every release
 	$(check_system) -C optimised SYSTEM_TESTS='$$(COMPAT_TESTS)'
 
-sanitized-heavy: build-sanitized # heavy-unit and large-simulations, with the sanitizers
+sanitized-heavy: build-sanitized # heavy-unit and the large simulations, with the sanitizers
 	$(check) -C sanitized TESTS='$$(HEAVY_TESTS) $$(LARGE_SIM_TESTS)'
 
 analyzer: bootstrap # clang-tidy with its analyzer
 	$(lint_build)
-	$(check) TESTS=tests/tidy/clang-tidy.test
+	TIDY_CACHE=$${TIDY_CACHE-/var/cache/rumord-tidy} $(check) TESTS=tests/tidy/clang-tidy.test
 
 models: bootstrap # the Promela models of the quorum protocol
 	$(lint_build)
