@@ -6,7 +6,7 @@ import shutil
 import subprocess
 from pathlib import Path
 
-PREVIOUS_RELEASE = "0.4"
+PREVIOUS_RELEASE = "0.5"
 
 
 class Programs:
