@@ -28,6 +28,7 @@ libcore_la_SOURCES += \
 	%D%/membership/overlay.c %D%/membership/overlay.h \
 	%D%/membership/own_address.c %D%/membership/own_address.h \
 	%D%/membership/probe.c %D%/membership/probe.h \
+	%D%/membership/probe_rules.c %D%/membership/probe_rules.h \
 	%D%/membership/probe_time.c %D%/membership/probe_time.h \
 	%D%/membership/relays.c %D%/membership/relays.h \
 	%D%/membership/remembered.c %D%/membership/remembered.h \

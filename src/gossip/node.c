@@ -17,6 +17,7 @@
 #include "gossip/membership/crossings.h"
 #include "gossip/membership/distance.h"
 #include "gossip/membership/mass_failure.h"
+#include "gossip/membership/probe_rules.h"
 #include "gossip/membership/remembered.h"
 #include "gossip/membership/routes.h"
 #include "gossip/node.h"
@@ -566,24 +567,36 @@ static void
 on_failed(struct node *node, const struct probe_failure *failure)
 {
 	struct member *member = members_find(&node->members, failure->target);
+	enum probe_on_failure action = probe_rules(failure->kind)->on_failure;
 
-	/* A member's address is only this node's own when the member is not there. */
-	if (failure->kind == PROBE_SEED) {
-		seeds_on_answer(&node->join.seeds, &failure->address,
-			failure->is_reflected ? node->header.sender : 0);
-	} else if (failure->kind == PROBE_PATH) {
+	switch (action) {
+	case FAIL_IGNORED:
+		break;
+	case FAIL_SUSPECT:
+	case FAIL_STREAM:
+	case FAIL_REVERIFY:
+	case FAIL_DEAD:
+		roster_on_failed(&node->roster, failure, node->now);
+		/* A reported death also warrants a stream. */
+		if (action == FAIL_STREAM || failure->sender != 0)
+			try_stream(node, failure->target);
+		break;
+	case FAIL_MOVE:
 		if (member == NULL || !routes_on_silence(member))
-			return;
+			break;
 		members_note(&node->members, member);
 		outputs_notice(&node->outputs, NOTICE_MEMBER_MOVED, member->name,
 			&member->address);
 		relays_on_direct_ack(&node->relays, member, node->now.mono_us);
-	} else if (failure->kind == PROBE_DIRECT) {
+		break;
+	case FAIL_SEED:
+		/* An address is only this node's own when no other node is there. */
+		seeds_on_answer(&node->join.seeds, &failure->address,
+			failure->is_reflected ? node->header.sender : 0);
+		break;
+	case FAIL_RELAY:
 		relays_on_failed(&node->relays, failure, node->now.mono_us);
-	} else if (failure->kind != PROBE_FIND) {
-		roster_on_failed(&node->roster, failure, node->now);
-		if (failure->kind == PROBE_ROUND || failure->sender != 0)
-			try_stream(node, failure->target);
+		break;
 	}
 }
 

@@ -14,6 +14,7 @@
 #include "gossip/broadcast/source.h"
 #include "gossip/broadcast/stripes.h"
 #include "gossip/membership/distance.h"
+#include "gossip/membership/probe_rules.h"
 #include "gossip/membership/relays.h"
 #include "gossip/membership/routes.h"
 #include "gossip/node.h"
@@ -170,6 +171,8 @@ on_ack(struct node *node, const struct arrival *arrival, const struct message *m
 		message->ping.agrees ? &answer.said : &message->ping.state;
 	const struct address *seen =
 		message->ping.agrees ? &node->own_address.told[0] : &message->ping.seen;
+	enum probe_on_ack action =
+		is_answer ? probe_rules(answer.kind)->on_ack : ACK_PLAIN;
 
 	if (!message->ping.agrees)
 		hlc_observe(&node->hlc, state->stamp);
@@ -177,7 +180,7 @@ on_ack(struct node *node, const struct arrival *arrival, const struct message *m
 		learn_address(node, arrival, seen);
 	if (is_answer)
 		completion_on_state(&node->exchanges, NULL, state);
-	if (is_answer && answer.kind == PROBE_SEED)
+	if (action == ACK_SEED)
 		seeds_on_answer(&node->join.seeds, &answer.address, arrival->start);
 	/* Somebody who was known may have started again. */
 	else if (member == NULL)
@@ -193,9 +196,9 @@ on_ack(struct node *node, const struct arrival *arrival, const struct message *m
 		relays_on_direct_ack(&node->relays, member, node->now.mono_us);
 	if (answer.is_elsewhere && answer.member != NULL)
 		routes_compare(&node->probes, answer.member, node->now.mono_us);
-	if (answer.kind == PROBE_LEAVE)
+	if (action == ACK_LEAVE)
 		self_on_confirmed(&node->self, arrival->sender);
-	if (member == NULL || answer.kind == PROBE_RELAY)
+	if (member == NULL || action == ACK_FORWARD)
 		return;
 	learn_clock(node, member, message->ping.wall_ms, answer.elapsed_us);
 	on_state(node, arrival, state, &answer);
@@ -225,7 +228,7 @@ on_answer(
 		roster_on_heard(&node->roster, answer.member, node->now);
 		relays_on_reached(&node->relays, answer.member, arrival->member,
 			node->now.mono_us);
-	} else if (answer.kind == PROBE_VERIFY &&
+	} else if (probe_rules(answer.kind)->helpers == ASK_VERIFIERS &&
 		   answer.sent_us >= answer.member->heard_us) {
 		roster_on_confirmed(
 			&node->roster, answer.member, arrival->sender, node->now);

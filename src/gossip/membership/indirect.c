@@ -5,6 +5,7 @@
 
 #include "base/mem.h"
 #include "gossip/membership/mass_failure.h"
+#include "gossip/membership/probe_rules.h"
 #include "gossip/outbox.h"
 #include "gossip/types.h"
 #include "wire/message.h"
@@ -75,7 +76,8 @@ ask_until(struct probes *probes, struct probe *probe,
 			(target != NULL && is_suitable(member, target)))
 			ask(probes, probe, member, wanted);
 		/* One walk may stay among similar names, and so within one rack. */
-		if (probe->kind == PROBE_VERIFY && probe->asked_count > count)
+		if (probe->rules->helpers == ASK_VERIFIERS &&
+			probe->asked_count > count)
 			walk = members_walk(probes->members, probes->prng);
 	}
 }
@@ -86,13 +88,13 @@ static void
 ask_likely_relays(struct probes *probes, struct probe *probe, size_t wanted)
 {
 	const struct members *members = probes->members;
-	bool may_guess = probe->kind == PROBE_VERIFY || probe->kind == PROBE_FIND;
+	bool may_guess = probe->rules->helpers != ASK_RANDOM;
 
 	if (members->indirect_count != 0)
 		ask(probes, probe, members_find(members, members->last_relay), wanted);
 	/* In a mass failure, the seed and the handshakes with new members would be
 	 * bottlenecks. */
-	if (probe->kind == PROBE_VERIFY && mass_failure_is_shared(probes) &&
+	if (probe->rules->helpers == ASK_VERIFIERS && mass_failure_is_shared(probes) &&
 		members->state_count[MEMBER_SUSPECT] > 1)
 		ask_until(probes, probe, is_reached_directly, wanted);
 	if (may_guess && probe->asked_us >= probes->guess_at_us) {

@@ -3,6 +3,7 @@
 
 #include "gossip/membership/health.h"
 #include "gossip/membership/members.h"
+#include "gossip/membership/probe_rules.h"
 #include "gossip/types.h"
 
 /* While so many members are suspected, or may be soon, a healthy node probes no more
@@ -66,10 +67,11 @@ mass_failure_on_failed(
 
 	for (size_t i = 0; i < probe->asked_count; i++)
 		silent_count += find_silent(probes, probe, i) != NULL;
-	if (probe->kind == PROBE_VERIFY &&
+	if (probe->rules->helpers == ASK_VERIFIERS &&
 		(suspect_count(probes) > 1 || 4 * silent_count >= probe->asked_count))
 		probes->likely_until_us = now_us + MASS_FAILURE_US;
-	if (probe->kind == PROBE_CHECK || mass_failure_is_likely(probes, now_us))
+	if (probe->rules->on_failure == FAIL_DEAD ||
+		mass_failure_is_likely(probes, now_us))
 		probes->search_until_us = now_us + MASS_FAILURE_US;
 }
 

@@ -9,6 +9,7 @@
 #include "gossip/membership/distance.h"
 #include "gossip/membership/indirect.h"
 #include "gossip/membership/mass_failure.h"
+#include "gossip/membership/probe_rules.h"
 #include "gossip/membership/probe_time.h"
 #include "gossip/membership/schedule.h"
 #include "gossip/outbox.h"
@@ -129,7 +130,7 @@ ping_at(struct probes *probes, const struct probe *probe, const struct member *m
 	};
 
 	outbox_put_via(probes->outbox, &route, &message);
-	if (probe->kind == PROBE_ROUND && !probe->indirect)
+	if (probe->rules->route == TO_ROUND && !probe->indirect)
 		tell_farthest(probes, member, &route, probe->sent_us);
 
 	/* The suspect hears of it first, so that it can refute (Lifeguard §IV.C). */
@@ -158,20 +159,19 @@ static bool
 ping_through_relay(
 	struct probes *probes, const struct probe *probe, const struct member *member)
 {
+	bool is_trial = probe->rules->route == TO_TRIAL;
 	const struct member *relay =
-		probe->kind == PROBE_DIRECT
-			? members_find(probes->members, probe->relay)
-			: members_relay(probes->members, member);
+		is_trial ? members_find(probes->members, probe->relay)
+			 : members_relay(probes->members, member);
 
-	if (relay == NULL || probe->kind == PROBE_PATH ||
+	if (relay == NULL || probe->rules->route == TO_BOTH ||
 		relay->short_id == probe->asker_id)
 		return false;
 	ping_at(probes, probe, member,
 		(struct route){.next = relay->address,
 			.target = member->short_id,
-			.is_trial = probe->kind == PROBE_DIRECT});
-	return probe->kind != PROBE_DIRECT && !probe->indirect &&
-	       member_is_live(member);
+			.is_trial = is_trial});
+	return !is_trial && !probe->indirect && member_is_live(member);
 }
 
 /* A member that does not answer, or was never heard, is also pinged at its other
@@ -180,6 +180,7 @@ static void
 send_ping(struct probes *probes, const struct probe *probe)
 {
 	const struct member *member = members_find(probes->members, probe->target);
+	bool is_to_both = probe->rules->route == TO_BOTH;
 
 	if (member != NULL && ping_through_relay(probes, probe, member))
 		return;
@@ -188,9 +189,9 @@ send_ping(struct probes *probes, const struct probe *probe)
 	if (member == NULL)
 		return;
 	if (!address_is_none(&member->other) &&
-		(probe->indirect || probe->kind == PROBE_PATH || member->heard_us == 0))
+		(probe->indirect || is_to_both || member->heard_us == 0))
 		ping_at(probes, probe, member, route_direct(&member->other));
-	if (probe->indirect && probe->kind != PROBE_PATH && has_untried_address(member))
+	if (probe->indirect && !is_to_both && has_untried_address(member))
 		ping_at(probes, probe, member, route_direct(&member->told[0]));
 }
 
@@ -202,7 +203,7 @@ send_answer(struct probes *probes, enum message_type type, const struct probe *p
 		.answer = {.probe = probe->asker_number},
 	};
 
-	assert(probe->kind == PROBE_RELAY);
+	assert(probe->rules->pings == PINGS_PROXY);
 	outbox_put(probes->outbox, &probe->asker, &message);
 }
 
@@ -250,6 +251,7 @@ probe_new(struct probes *probes, enum probe_kind kind, uint64_t target,
 			probes, (uint32_t)prng_next(probes->prng) & ~NUMBER_FLAGS);
 	while (table_find(&probes->by_number, probe->number) != NULL);
 	probe->kind = kind;
+	probe->rules = probe_rules(kind);
 	probe->target = target;
 	probe->address = *address;
 	probe->said = probes_summary(probes);
@@ -280,11 +282,11 @@ probe_end(struct probes *probes, struct probe *probe)
 	assert(table_find(&probes->by_number, probe->number) == probe);
 	heap_cancel(&probes->timers, &probe->timer);
 	table_remove(&probes->by_number, probe->number);
-	if (probe->kind == PROBE_SILENT)
+	if (probe->rules->mark == MARK_DOUBTED)
 		set_doubted(probes, probe->target, false);
-	if (probe->kind == PROBE_DIRECT && member != NULL)
+	if (probe->rules->mark == MARK_TRIED && member != NULL)
 		member->is_tried = false;
-	if (member != NULL)
+	if (probe->rules->mark == MARK_CHALLENGE && member != NULL)
 		member->challenges &= ~(1U << probe->kind);
 	probe_free(probe);
 }
@@ -311,37 +313,21 @@ probes_relay(struct probes *probes, const struct member *asker,
 		now_us + probe_relay_interval_us(probes, probe));
 }
 
-/* Whether a failed probe of that kind makes its target suspect. */
-static bool
-accuses(enum probe_kind kind)
-{
-	return kind == PROBE_ROUND || kind == PROBE_VERIFY || kind == PROBE_SILENT ||
-	       kind == PROBE_DOUBT;
-}
-
-/* Whether the ping is repeated, and something follows when nobody answers. */
-static bool
-is_repeated(enum probe_kind kind)
-{
-	return accuses(kind) || kind == PROBE_PATH || kind == PROBE_SEED ||
-	       kind == PROBE_FIND || kind == PROBE_DIRECT || kind == PROBE_CHECK;
-}
-
 static void
 begin(struct probes *probes, struct probe *probe)
 {
-	enum probe_kind kind = probe->kind;
+	const struct probe_rules *rules = probe->rules;
 	uint64_t now_us = probe->sent_us;
-	uint64_t retry_us = kind == PROBE_CHECK
+	uint64_t retry_us = rules->timeout == TIME_SHORT
 				    ? probe_repeat_interval_us(probes, probe)
 				    : probe_answer_timeout_us(probes, probe);
 
-	assert(kind != PROBE_RELAY && kind != PROBE_SEED);
+	assert(rules->pings != PINGS_PROXY && rules->route != TO_ADDRESS);
 	send_ping(probes, probe);
 	probe->end_us = now_us + probe_time_us(probes, probe);
 	heap_set(&probes->timers, &probe->timer,
-		is_repeated(kind) ? now_us + retry_us : probe->end_us);
-	if (kind == PROBE_VERIFY)
+		rules->pings == PINGS_RETRY ? now_us + retry_us : probe->end_us);
+	if (rules->helpers == ASK_VERIFIERS)
 		indirect_ask(probes, probe, probes->settings->verifier_count, now_us);
 }
 
@@ -349,7 +335,7 @@ void
 probes_start(struct probes *probes, enum probe_kind kind, const struct member *member,
 	uint64_t now_us)
 {
-	assert(kind != PROBE_DIRECT);
+	assert(probe_rules(kind)->route != TO_TRIAL);
 	begin(probes,
 		probe_new(probes, kind, member->short_id, &member->address, now_us));
 }
@@ -365,7 +351,7 @@ probes_challenge(struct probes *probes, enum probe_kind kind, struct member *mem
 	member->challenges |= 1U << kind;
 	probe = probe_new(probes, kind, member->short_id, &member->address, now_us);
 	probe->sender = sender != NULL ? sender->short_id : 0;
-	if (kind == PROBE_CHECK)
+	if (probe->rules->timeout == TIME_SHORT)
 		probe->response_us =
 			probe_check_response_us(probes, probe, member, sender);
 	begin(probes, probe);
@@ -452,12 +438,12 @@ conclude(struct probes *probes, struct probe *probe, struct probe_answer *ret_an
 		.said = probe->said,
 		.reached = true,
 	};
-	if (probe->kind == PROBE_ROUND)
+	if (probe->rules->on_ack == ACK_HEALTHY)
 		health_improve(&probes->health);
 	/* One that responds at once may only have waited longer for the target. */
-	if (probe->kind == PROBE_SILENT && probe->indirect)
+	if (probe->rules->on_ack == ACK_UNHEALTHY && probe->indirect)
 		health_worsen(&probes->health, 1);
-	if (probe->kind == PROBE_RELAY)
+	if (probe->rules->on_ack == ACK_FORWARD)
 		send_answer(probes, MESSAGE_RELAYED_ACK, probe);
 	probe_end(probes, probe);
 }
@@ -551,14 +537,14 @@ probes_on_ack(struct probes *probes, uint64_t sender, const struct address *from
 
 	if (probe == NULL || (probe->target != 0 && probe->target != sender))
 		return false;
-	if (probe->is_over && probe->kind == PROBE_VERIFY)
+	if (probe->is_over && probe->rules->late == LATE_HELPERS)
 		return false;
-	if (probe->is_over && probe->kind != PROBE_SEED) {
+	if (probe->is_over && probe->rules->late == LATE_MEASURES) {
 		take_late(probes, probe, member, now.mono_us);
 		return false;
 	}
-	if (from == NULL && (probe->kind == PROBE_DIRECT || probe->kind == PROBE_PATH ||
-				    probe->kind == PROBE_SEED)) {
+	if (from == NULL && probe->rules->route != TO_MEMBER &&
+		probe->rules->route != TO_ROUND) {
 		probe->relayed_count++;
 		return false;
 	}
@@ -566,7 +552,7 @@ probes_on_ack(struct probes *probes, uint64_t sender, const struct address *from
 		    note_answer(member, from, &probe->address);
 	probe->is_there |= !elsewhere;
 	/* Both addresses have the whole time of the probe to answer. */
-	if (probe->kind == PROBE_PATH && member != NULL &&
+	if (probe->rules->route == TO_BOTH && member != NULL &&
 		!(probe->is_there && member->other_answers))
 		return false;
 	elapsed_us = now.mono_us - probe->sent_us;
@@ -574,7 +560,7 @@ probes_on_ack(struct probes *probes, uint64_t sender, const struct address *from
 	if (probe->is_over && !spans_stall(probes, probe, now.mono_us))
 		probes->members->seed_rtt_us = elapsed_us / 2;
 	else if (member != NULL && (number & NUMBER_REPEATED) == 0 &&
-		 (probe->kind != PROBE_PATH || !probe->indirect))
+		 (probe->rules->route != TO_BOTH || !probe->indirect))
 		take_sample(probes, probe, member, now.mono_us);
 	conclude(probes, probe, ret_answer);
 	ret_answer->is_repeated = (number & NUMBER_REPEATED) != 0;
@@ -599,7 +585,7 @@ probes_on_answer(struct probes *probes, uint64_t sender, const struct message *m
 {
 	struct probe *probe = table_find(&probes->by_number, message->answer.probe);
 	struct asked *asked =
-		probe == NULL || (probe->is_over && probe->kind != PROBE_VERIFY)
+		probe == NULL || (probe->is_over && probe->rules->late != LATE_HELPERS)
 			? NULL
 			: indirect_find(probe, sender);
 
@@ -620,14 +606,13 @@ probes_on_answer(struct probes *probes, uint64_t sender, const struct message *m
 
 /* --- time --- */
 
-/* Pings the members that were asked and have said nothing by now. A verification asks
- * others each time instead. */
+/* Pings the members that were asked and have said nothing by now. */
 static void
 look_at_silent(struct probes *probes, struct probe *probe, uint64_t now_us)
 {
 	uint64_t waited_us = now_us - probe->asked_us;
 
-	if (probe->kind == PROBE_VERIFY || waited_us < probe_time_us(probes, probe) / 2)
+	if (waited_us < probe_time_us(probes, probe) / 2)
 		return;
 	for (size_t i = 0;
 		i < probe->asked_count && mass_failure_may_follow(probes, probe); i++) {
@@ -650,10 +635,10 @@ ping_again(struct probes *probes, struct probe *probe, uint64_t now_us)
 {
 	uint64_t next_us = now_us + probe_repeat_interval_us(probes, probe);
 
-	assert(is_repeated(probe->kind) && now_us < probe->end_us);
-	if (probe->asked == NULL && (accuses(probe->kind) || probe->kind == PROBE_FIND))
+	assert(probe->rules->pings == PINGS_RETRY && now_us < probe->end_us);
+	if (probe->asked == NULL && probe->rules->helpers != ASK_NOBODY)
 		indirect_ask(probes, probe, probes->settings->indirect_count, now_us);
-	if (probe->kind == PROBE_VERIFY &&
+	if (probe->rules->helpers == ASK_VERIFIERS &&
 		now_us - probe->asked_us > probe_nack_time_us(probes, probe))
 		mass_failure_on_retry(probes, probe, now_us);
 	probe->indirect = true;
@@ -665,7 +650,7 @@ ping_again(struct probes *probes, struct probe *probe, uint64_t now_us)
 static void
 probe_failed(struct probes *probes, const struct probe *probe)
 {
-	assert(is_repeated(probe->kind));
+	assert(probe->rules->pings == PINGS_RETRY);
 	probes->failed = mem_grow(probes->failed, probes->failed_count,
 		&probes->failed_size, sizeof(*probes->failed));
 	probes->failed[probes->failed_count++] = (struct probe_failure){probe->kind,
@@ -688,7 +673,7 @@ relay_again(struct probes *probes, struct probe *probe, uint64_t now_us)
 {
 	uint64_t next_us = now_us + probe_relay_interval_us(probes, probe);
 
-	assert(probe->kind == PROBE_RELAY);
+	assert(probe->rules->pings == PINGS_PROXY);
 	if (now_us >= probe->nack_at_us) {
 		const struct member *asker =
 			members_find(probes->members, probe->asker_id);
@@ -711,46 +696,30 @@ relay_again(struct probes *probes, struct probe *probe, uint64_t now_us)
 		next_us < probe->nack_at_us ? next_us : probe->nack_at_us);
 }
 
-/* The other kinds are numerous when many members fail, and follow one of these. A relay
- * that has not measured a suspect may wait longer than this node. */
-static bool
-awaits_late_response(enum probe_kind kind)
-{
-	return kind == PROBE_ROUND || kind == PROBE_MEASURE || kind == PROBE_CONTACT ||
-	       kind == PROBE_COMPARE || kind == PROBE_SEED || kind == PROBE_VERIFY;
-}
-
-/* Such a probe has no use once the death of its target is known. */
-static bool
-is_challenge(enum probe_kind kind)
-{
-	return kind == PROBE_DOUBT || kind == PROBE_CHECK;
-}
-
 static void
 probe_due(struct probes *probes, struct probe *probe, uint64_t now_us)
 {
 	assert(!timer_is_set(&probe->timer));
-	if (probe->is_over ||
-		(is_challenge(probe->kind) && is_target_gone(probes, probe))) {
+	if (probe->is_over || (probe->rules->mark == MARK_CHALLENGE &&
+				      is_target_gone(probes, probe))) {
 		probe_end(probes, probe);
 		return;
 	}
-	if (accuses(probe->kind))
+	if (probe->rules->helpers == ASK_RANDOM)
 		look_at_silent(probes, probe, now_us);
-	if (is_repeated(probe->kind) && now_us < probe->end_us) {
+	if (probe->rules->pings == PINGS_RETRY && now_us < probe->end_us) {
 		ping_again(probes, probe, now_us);
 		return;
 	}
-	if (probe->kind == PROBE_RELAY && now_us < probe->end_us) {
+	if (probe->rules->pings == PINGS_PROXY && now_us < probe->end_us) {
 		relay_again(probes, probe, now_us);
 		return;
 	}
-	if (is_repeated(probe->kind) && !probe->is_there)
+	if (probe->rules->pings == PINGS_RETRY && !probe->is_there)
 		probe_failed(probes, probe);
 	mass_failure_on_failed(probes, probe, now_us);
 	probe->is_over = true;
-	if (awaits_late_response(probe->kind))
+	if (probe->rules->late != LATE_IGNORED)
 		heap_set(&probes->timers, &probe->timer, now_us + RESPONSE_TIME_MAX_US);
 	else
 		probe_end(probes, probe);

@@ -42,23 +42,22 @@
 /* When a tick comes so long after it was due, this node did not run meanwhile. */
 #define LATE_US (250 * MS_US)
 
+/* The table in probe_rules.c describes each kind. */
 enum probe_kind {
-	PROBE_ROUND,   /* the probe of the period */
-	PROBE_VERIFY,  /* of a suspect, with the help of more members */
-	PROBE_SILENT,  /* of a member that was asked to help and has said nothing */
-	PROBE_DOUBT,   /* of a member that may be dead, as hearsay.h describes */
-	PROBE_CHECK,   /* likewise, but brief and direct: its failure confirms the death
-			*/
-	PROBE_RELAY,   /* for another member, which asked for it */
-	PROBE_COMPARE, /* to learn the fingerprint again */
-	PROBE_CONTACT, /* to a member that may be dead */
-	PROBE_LEAVE,   /* an answer confirms that it got this node's goodbye */
-	PROBE_MEASURE, /* to learn the round trip */
-	PROBE_PATH,    /* to both addresses of a member, see routes.h */
-	PROBE_SEED,    /* to an address, to learn who is there */
-	PROBE_FIND,    /* with the help of others, to find a path; see relays.h */
-	PROBE_DIRECT, /* over the direct path, and over a possible relay if there is one
-		       */
+	PROBE_ROUND,
+	PROBE_VERIFY,
+	PROBE_SILENT,
+	PROBE_DOUBT,
+	PROBE_CHECK,
+	PROBE_RELAY,
+	PROBE_COMPARE,
+	PROBE_CONTACT,
+	PROBE_LEAVE,
+	PROBE_MEASURE,
+	PROBE_PATH,
+	PROBE_SEED,
+	PROBE_FIND,
+	PROBE_DIRECT,
 };
 
 /* A member that was asked to ping the target as well. */
@@ -71,6 +70,7 @@ struct probe {
 	struct timer timer;
 	uint32_t number; /* of the first ping; its lowest bits tell the others apart */
 	enum probe_kind kind;
+	const struct probe_rules *rules; /* of that kind */
 	bool indirect;          /* others were asked, or the ping was repeated */
 	bool is_there;          /* PROBE_PATH: the member's own address has answered */
 	bool is_brief;          /* see probes_ask() */

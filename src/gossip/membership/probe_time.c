@@ -6,6 +6,7 @@
 #include "gossip/membership/distance.h"
 #include "gossip/membership/health.h"
 #include "gossip/membership/mass_failure.h"
+#include "gossip/membership/probe_rules.h"
 #include "gossip/settings.h"
 
 /* A relay says that it heard nothing while its asker still waits: after Lifeguard's 80
@@ -19,16 +20,12 @@
  * mesh, where that happens once, can afford a more thorough one. */
 #define CHECK_SHARE 5
 
-/* A node that is not well gives others more time. Probes that make nobody suspect need
- * none; a verification has to fit twice into the shortest suspicion. */
+/* A node with poor health gives others more time. */
 static uint64_t
-stretch(const struct probes *probes, enum probe_kind kind, uint64_t span_us)
+stretch(const struct probes *probes, enum probe_timeout timeout, uint64_t span_us)
 {
-	bool stretches = kind != PROBE_VERIFY && kind != PROBE_PATH &&
-			 kind != PROBE_SEED && kind != PROBE_FIND &&
-			 kind != PROBE_DIRECT;
-
-	return stretches ? health_stretch(&probes->health, span_us) : span_us;
+	return timeout == TIME_FIXED ? span_us
+				     : health_stretch(&probes->health, span_us);
 }
 
 static uint64_t
@@ -50,34 +47,37 @@ probe_answer_timeout_us(const struct probes *probes, const struct probe *probe)
 	/* The members that are asked to help need time as well. */
 	if (timeout > settings->probe_timeout_us / 2)
 		timeout = settings->probe_timeout_us / 2;
-	return longer(stretch(probes, probe->kind, timeout), probe->response_us);
+	return longer(
+		stretch(probes, probe->rules->timeout, timeout), probe->response_us);
 }
 
 /* A probe lasts for the first ping and at least one retry. */
 static uint64_t
-duration_us(const struct probes *probes, enum probe_kind kind, uint64_t response_us)
+duration_us(
+	const struct probes *probes, enum probe_timeout timeout, uint64_t response_us)
 {
 	uint64_t check_us = probes->settings->probe_timeout_us / CHECK_SHARE;
 
-	if (kind == PROBE_CHECK)
-		return response_us + (mass_failure_is_shared(probes)
-						     ? check_us
-						     : stretch(probes, kind, check_us));
-	return longer(stretch(probes, kind, probes->settings->probe_timeout_us),
+	if (timeout == TIME_SHORT)
+		return response_us +
+		       (mass_failure_is_shared(probes)
+				       ? check_us
+				       : stretch(probes, timeout, check_us));
+	return longer(stretch(probes, timeout, probes->settings->probe_timeout_us),
 		2 * response_us);
 }
 
 uint64_t
 probe_time_us(const struct probes *probes, const struct probe *probe)
 {
-	return duration_us(probes, probe->kind, probe->response_us);
+	return duration_us(probes, probe->rules->timeout, probe->response_us);
 }
 
 uint64_t
 probes_verify_time_us(
 	const struct probes *probes, const struct member *member, uint64_t now_us)
 {
-	return duration_us(probes, PROBE_VERIFY,
+	return duration_us(probes, probe_rules(PROBE_VERIFY)->timeout,
 		members_response_time_us(probes->members, member, now_us));
 }
 
@@ -98,7 +98,7 @@ uint64_t
 probe_repeat_interval_us(const struct probes *probes, const struct probe *probe)
 {
 	/* A check has no relays to make up for lost pings. */
-	if (probe->kind == PROBE_CHECK && !mass_failure_is_shared(probes))
+	if (probe->rules->timeout == TIME_SHORT && !mass_failure_is_shared(probes))
 		return probe_time_us(probes, probe) /
 			       (2 * probes->settings->probe_attempts) +
 		       1;

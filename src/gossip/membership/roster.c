@@ -8,6 +8,7 @@
 #include "gossip/membership/distance.h"
 #include "gossip/membership/mass_failure.h"
 #include "gossip/membership/overlay.h"
+#include "gossip/membership/probe_rules.h"
 #include "gossip/membership/probe_time.h"
 #include "gossip/membership/remembered.h"
 #include "gossip/membership/routes.h"
@@ -207,21 +208,22 @@ roster_on_failed(
 	struct roster *roster, const struct probe_failure *failure, struct now now)
 {
 	struct member *member = members_find(roster->members, failure->target);
+	enum probe_on_failure action = probe_rules(failure->kind)->on_failure;
 	uint64_t verified_us;
 
 	/* Whoever speaks is alive, answer or not. */
 	if (member == NULL || !member_is_live(member) ||
 		member->heard_us > failure->sent_us)
 		return;
-	if (failure->kind == PROBE_CHECK) {
+	if (action == FAIL_DEAD) {
 		confirm_death(roster, member, failure, now);
 		return;
 	}
 	verified_us = member->suspicion == NULL ? 0 : member->suspicion->verified_us;
-	if (failure->kind == PROBE_VERIFY && failure->sent_us != verified_us)
+	if (action == FAIL_REVERIFY && failure->sent_us != verified_us)
 		return;
 	suspect(roster, member, roster->members->self->short_id, now);
-	if (failure->kind == PROBE_VERIFY || verified_us == 0)
+	if (action == FAIL_REVERIFY || verified_us == 0)
 		verify(roster, member, now);
 }
 

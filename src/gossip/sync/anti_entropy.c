@@ -7,6 +7,7 @@
 #include "base/heap.h"
 #include "base/table.h"
 #include "gossip/membership/members.h"
+#include "gossip/membership/probe_rules.h"
 #include "gossip/membership/schedule.h"
 #include "gossip/state/sketch.h"
 #include "gossip/state/sketch_decoder.h"
@@ -381,9 +382,9 @@ anti_entropy_on_state(struct anti_entropy *anti_entropy, struct member *member,
 	 * node starts it. A newcomer fetches the state itself. */
 	if ((answer == NULL && !lasts) || member->awaited_us != 0)
 		return;
-	if (answer != NULL && answer->kind == PROBE_CONTACT)
+	if (answer != NULL && probe_rules(answer->kind)->on_ack == ACK_REPAIR)
 		repair_difference(anti_entropy, member, state, now);
-	else if (answer != NULL && answer->kind == PROBE_COMPARE)
+	else if (answer != NULL && probe_rules(answer->kind)->on_ack == ACK_COMPARE)
 		on_compared(anti_entropy, member, state, now);
 	else if (anti_entropy->compare_at_us == DEADLINE_NONE ||
 		 anti_entropy->follows_up)
