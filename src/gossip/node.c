@@ -381,6 +381,20 @@ node_next_row(struct node *node, struct row *ret_row)
 	return true;
 }
 
+/* Finding the cluster's level may take a look at every member, so a healthy node does
+ * not. */
+static void
+report_faults(struct node *node)
+{
+	bool has_failing_disk = node->quorum.post.is_failing;
+	bool is_lossy = false;
+
+	self_set_faults(&node->self, has_failing_disk, is_lossy,
+		has_failing_disk || is_lossy ? node_feature_level(node)
+					     : WIRE_FEATURES_MIN,
+		node->now);
+}
+
 void
 node_flushed(struct node *node, uint64_t number, bool is_failing, struct now now)
 {
@@ -389,6 +403,7 @@ node_flushed(struct node *node, uint64_t number, bool is_failing, struct now now
 		return;
 	node_turn(node, now);
 	post_on_flushed(&node->quorum.post, number, is_failing);
+	report_faults(node);
 }
 
 unsigned
@@ -612,6 +627,7 @@ node_tick(struct node *node, struct now now)
 	if (late_us != 0)
 		suspicions_delay(&node->suspicions, &node->members, late_us);
 	if (node->probes.round_at_us != round_at_us) {
+		report_faults(node);
 		measure_neighbours(node);
 		measure_inflated(node);
 		watch_newcomer(node);

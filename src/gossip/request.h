@@ -205,6 +205,10 @@ struct member_view {
 	bool no_streams; /* it answers datagrams, while no stream can be opened to it */
 	const char *via; /* the name of its relay; NULL if it is reached directly */
 
+	/* What a live member reports about itself. */
+	bool has_failing_disk;
+	bool is_lossy; /* it loses many of its packets */
+
 	/* Of who is dead or has left. */
 	uint64_t gone_ms;   /* for how long it is */
 	uint64_t forget_ms; /* when it will be forgotten, from now on */

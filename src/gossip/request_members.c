@@ -118,6 +118,8 @@ view_member(const struct node *node, const struct member *member,
 		.by_streams = member->by_streams,
 		.no_streams = member->no_streams,
 		.via = relay != NULL && member_is_live(member) ? relay->name : NULL,
+		.has_failing_disk = member->has_failing_disk,
+		.is_lossy = member->is_lossy,
 	};
 	memcpy(ret_view->id, member->id, NODE_ID_SIZE);
 	if (!member_is_live(member))

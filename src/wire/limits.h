@@ -12,6 +12,7 @@
 #define WIRE_FEATURES_MIN 1    /* the level that every node of this version supports */
 #define WIRE_FEATURES_VOTERS 2 /* the level that voters need */
 #define WIRE_FEATURES_PATHS 2  /* the level of FARTHEST and RELAY */
+#define WIRE_FEATURES_FAULTS 2 /* the level that accepts faults in member records */
 #define WIRE_FEATURES_QUEUES 3 /* the level of BUSY, RECEIPT and INTEREST */
 #define WIRE_FEATURES_LEASES 3 /* the level that reads the length of a lease */
 #define WIRE_FEATURES_NOISE 3  /* the level that encrypts with Noise */

@@ -89,3 +89,9 @@ member_info_read(struct bytes value, struct member_info *ret_info)
 	*ret_info = info;
 	return ERR_OK;
 }
+
+bool
+member_info_has_fault(const struct member_info *info, enum member_fault fault)
+{
+	return info->extension.len > 0 && (info->extension.data[0] & fault) != 0;
+}

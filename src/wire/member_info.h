@@ -14,6 +14,12 @@ enum member_claim {
 	CLAIM_LEFT = 2,
 };
 
+/* What a member reports about itself: bits of the first byte of the extension. */
+enum member_fault {
+	FAULT_DISK = 1,
+	FAULT_LOSS = 2,
+};
+
 /* The value of a member record. The texts are borrowed and do not end with a NUL. */
 struct member_info {
 	uint64_t start; /* a random number that the member draws at each start; not 0 */
@@ -24,7 +30,7 @@ struct member_info {
 	struct bytes name;
 	struct bytes zone;
 	struct bytes software;
-	struct bytes extension; /* fields of later feature levels; not interpreted */
+	struct bytes extension; /* the faults, then fields of later releases */
 };
 
 /* The longest value, extension included. Its record fits in the smallest datagram. */
@@ -35,6 +41,8 @@ void member_info_write(struct writer *writer, const struct member_info *info);
 /* Returns ERR_MALFORMED if the value is cut short or too long, has no name, contains
  * control characters, or exceeds a limit. */
 MUST_CHECK enum err member_info_read(struct bytes value, struct member_info *ret_info);
+
+bool member_info_has_fault(const struct member_info *info, enum member_fault fault);
 
 /* Returns the short form of a node's id, its first eight bytes. It is never 0. */
 uint64_t short_id_of(const uint8_t id[WIRE_ID_SIZE]);

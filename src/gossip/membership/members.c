@@ -408,6 +408,8 @@ members_put(struct members *members, const uint8_t id[NODE_ID_SIZE],
 	member->stamp = stamp;
 	member->unrefuted_count = 0;
 	member->told_dead = info->claim == CLAIM_DEAD;
+	member->has_failing_disk = member_info_has_fault(info, FAULT_DISK);
+	member->is_lossy = member_info_has_fault(info, FAULT_LOSS);
 	insert(members, member);
 	assert(table_count(&members->by_short_id) == members->count);
 	members_note(members, member);
@@ -477,6 +479,8 @@ member_set_state(
 	}
 	member->state = state;
 	members->state_count[member->state]++;
+	if (!member_is_live(member))
+		member->has_failing_disk = member->is_lossy = false;
 	if (was_live && !member_is_live(member))
 		remove_live(members, member);
 	else if (!was_live && member_is_live(member))

@@ -52,6 +52,11 @@ struct member {
 	uint64_t credible_until_us; /* a death that it had sent has just proved true */
 	uint64_t returned_us; /* when it was last dead and became alive; 0 = never */
 
+	/* What it reports about itself, see self_set_faults(); false unless it is live.
+	 */
+	bool has_failing_disk;
+	bool is_lossy;
+
 	bool is_proved;     /* it has spoken to this node, so nobody has invented it */
 	uint64_t heard_us;  /* last packet from it, monotonic; 0 = never */
 	uint64_t back_us;   /* when it was heard again after a silence; 0 = never */

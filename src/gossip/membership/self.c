@@ -16,6 +16,7 @@
 #include "gossip/state/own_writes.h"
 #include "gossip/state/store.h"
 #include "gossip/types.h"
+#include "wire/limits.h"
 #include "wire/message.h"
 
 /* How long the answer to a ping takes at most to end the suspicion that came with it,
@@ -71,8 +72,9 @@ extension_of(const struct self *self, const struct member *member)
 	const struct record *record = find_record(self, member);
 	struct member_info info;
 
-	if (member == self->members->self || record == NULL ||
-		record->stamp != member->stamp ||
+	if (member == self->members->self)
+		return bytes_of(&self->faults, self->faults != 0 ? 1 : 0);
+	if (record == NULL || record->stamp != member->stamp ||
 		member_info_read(record_value(record), &info) != ERR_OK)
 		return bytes_of(NULL, 0);
 	return info.extension;
@@ -216,6 +218,29 @@ self_set_zone(struct self *self, struct bytes zone, struct now now)
 	self_announce(self, now);
 }
 
+void
+self_set_faults(struct self *self, bool has_failing_disk, bool is_lossy,
+	unsigned cluster_level, struct now now)
+{
+	struct member *member = self->members->self;
+	uint8_t faults = 0;
+
+	if (self->is_leaving)
+		return;
+	if (member->has_failing_disk != has_failing_disk ||
+		member->is_lossy != is_lossy)
+		members_note(self->members, member);
+	member->has_failing_disk = has_failing_disk;
+	member->is_lossy = is_lossy;
+	if (cluster_level >= WIRE_FEATURES_FAULTS)
+		faults = (has_failing_disk ? FAULT_DISK : 0) |
+			 (is_lossy ? FAULT_LOSS : 0);
+	if (faults == self->faults)
+		return;
+	self->faults = faults;
+	self_announce(self, now);
+}
+
 /* As a rule the answer to the ping that came along refutes it. A member that goes on
  * suspecting this node did not get that answer, and needs to hear it from others. */
 void
@@ -297,6 +322,7 @@ self_leave(struct self *self, struct now now)
 	if (self->is_leaving)
 		return;
 	self->is_leaving = true;
+	self->faults = 0;
 	member_set_state(self->members, self->members->self, MEMBER_LEFT);
 	self_announce(self, now);
 	self->leave_end_us = now.mono_us + LEAVE_TIME_MAX_US;
@@ -386,7 +412,8 @@ is_own_word(const struct self *self, const struct record_view *view,
 	       view->stamp != UINT64_MAX && info->start == member->start &&
 	       info->claim == own_claim(self) &&
 	       address_equal(&info->address, &member->told[0]) &&
-	       address_equal(&info->other, &member->told[1]);
+	       address_equal(&info->other, &member->told[1]) &&
+	       bytes_equal(info->extension, extension_of(self, member));
 }
 
 bool

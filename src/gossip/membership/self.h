@@ -44,6 +44,7 @@ struct self {
 	struct budget renames; /* how often it may take another id */
 	bool is_outdone; /* a record about this node counts more than any of its own */
 	uint64_t rival_start; /* another start that had this node's id, 0 for none */
+	uint8_t faults;       /* the `enum member_fault` bits in its record */
 
 	bool is_leaving;
 	uint64_t confirmers[LEAVE_CONFIRMATION_COUNT_MAX]; /* short ids */
@@ -67,6 +68,11 @@ void self_move(struct self *self, const struct address addresses[2], struct now 
 
 /* This node is in that zone. */
 void self_set_zone(struct self *self, struct bytes zone, struct now now);
+
+/* Sets this node's faults. They are announced only while `cluster_level` allows it, so
+ * call this again when that may have changed. A node that leaves has none. */
+void self_set_faults(struct self *self, bool has_failing_disk, bool is_lossy,
+	unsigned cluster_level, struct now now);
 
 /* This node leaves. NOTICE_LEAVE_DONE follows. */
 void self_leave(struct self *self, struct now now);

@@ -238,6 +238,130 @@ START_TEST(a_node_that_is_not_synced_assumes_the_lowest_level)
 }
 END_TEST
 
+/* --- faults in member records --- */
+
+static void
+set_disk(bool is_failing)
+{
+	node_flushed(bench.node, 0, is_failing, bench_now(&bench));
+}
+
+static void
+begin_round(void)
+{
+	bench.node->probes.round_at_us = bench_now(&bench).mono_us;
+	bench_pass_us(&bench, MS_US);
+}
+
+static struct member_view
+view_of(unsigned number)
+{
+	struct member_view view;
+
+	ck_assert(node_get_member(bench.node, bench_member(&bench, number)->id, &view));
+	return view;
+}
+
+static const uint8_t disk_fault[] = {0x01};
+
+START_TEST(a_failing_disk_is_announced_and_withdrawn_at_once)
+{
+	uint64_t version = bench.node->members.version;
+	struct change change;
+
+	node_watch(bench.node);
+	set_disk(true);
+	assert_same_bytes(held(1).extension, bytes_of(disk_fault, 1));
+	ck_assert(view_of(1).has_failing_disk);
+	ck_assert_uint_gt(bench.node->members.version, version);
+	ck_assert(node_next_change(bench.node, &change));
+	assert_same_bytes(change.member, bytes_of_string("n1"));
+	set_disk(false);
+	ck_assert_uint_eq(held(1).extension.len, 0);
+	ck_assert(!view_of(1).has_failing_disk);
+}
+END_TEST
+
+START_TEST(an_unchanged_fault_is_not_announced_again)
+{
+	uint64_t stamp;
+
+	set_disk(true);
+	stamp = held_record(1)->stamp;
+	begin_round();
+	ck_assert_uint_eq(held_record(1)->stamp, stamp);
+}
+END_TEST
+
+START_TEST(faults_are_announced_only_while_no_member_is_of_level_1)
+{
+	add_old_member(CLAIM_DEAD);
+	set_disk(true);
+	ck_assert_uint_eq(held(1).extension.len, 0);
+	ck_assert(view_of(1).has_failing_disk);
+	announce(2, 2, bytes_of(NULL, 0));
+	begin_round();
+	assert_same_bytes(held(1).extension, bytes_of(disk_fault, 1));
+	announce(9, 1, bytes_of(NULL, 0));
+	begin_round();
+	ck_assert_uint_eq(held(1).extension.len, 0);
+}
+END_TEST
+
+START_TEST(a_leave_has_no_faults)
+{
+	set_disk(true);
+	node_leave(bench.node, bench_now(&bench));
+	begin_round();
+	ck_assert_int_eq(held(1).claim, CLAIM_LEFT);
+	ck_assert_uint_eq(held(1).extension.len, 0);
+	ck_assert(!view_of(1).has_failing_disk);
+}
+END_TEST
+
+/* A reload keeps the instance ID, and a failing disk may lack the last timestamp. */
+START_TEST(a_fault_from_before_a_reload_is_withdrawn)
+{
+	announce(2, WIRE_FEATURES, bytes_of(NULL, 0));
+
+	struct member_info info = held(1);
+	struct member_space space;
+	struct record_view view;
+
+	info.extension = bytes_of(disk_fault, 1);
+	view = sample_member(held_record(1)->stamp + 1, 1, &info, &space);
+	bench_tell_record(&bench, 2, &view);
+	ck_assert_uint_gt(held_record(1)->stamp, view.stamp);
+	ck_assert_uint_eq(held(1).extension.len, 0);
+}
+END_TEST
+
+/* Later releases may use the other bits, and add fields. */
+START_TEST(the_faults_of_a_member_follow_its_record)
+{
+	const uint8_t extension[] = {(uint8_t)(0xfc | _i), 0xff};
+
+	announce(2, WIRE_FEATURES, bytes_of(extension, sizeof(extension)));
+	ck_assert_int_eq(view_of(2).has_failing_disk, (_i & 1) != 0);
+	ck_assert_int_eq(view_of(2).is_lossy, (_i & 2) != 0);
+	announce(2, WIRE_FEATURES, bytes_of(NULL, 0));
+	ck_assert(!view_of(2).has_failing_disk && !view_of(2).is_lossy);
+}
+END_TEST
+
+START_TEST(a_dead_member_shows_no_faults)
+{
+	announce(2, WIRE_FEATURES, bytes_of(disk_fault, 1));
+	ck_assert_int_eq(self_write_member(&bench.node->self, bench_member(&bench, 2),
+				 CLAIM_DEAD, bench_now(&bench)),
+		ERR_OK);
+	bench_bury(&bench, 2, MEMBER_DEAD);
+	ck_assert_int_eq(state_of(2), MEMBER_DEAD);
+	assert_same_bytes(held(2).extension, bytes_of(disk_fault, 1));
+	ck_assert(!view_of(2).has_failing_disk);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -263,5 +387,13 @@ main(void)
 		cluster, a_dead_old_member_holds_the_level_until_its_record_expires);
 	tcase_add_test(cluster, an_old_member_beyond_the_member_limit_holds_the_level);
 	tcase_add_test(cluster, later_members_do_not_raise_the_level);
+	tcase_add_test(cluster, a_failing_disk_is_announced_and_withdrawn_at_once);
+	tcase_add_test(cluster, an_unchanged_fault_is_not_announced_again);
+	tcase_add_test(
+		cluster, faults_are_announced_only_while_no_member_is_of_level_1);
+	tcase_add_test(cluster, a_leave_has_no_faults);
+	tcase_add_test(cluster, a_fault_from_before_a_reload_is_withdrawn);
+	tcase_add_loop_test(cluster, the_faults_of_a_member_follow_its_record, 0, 4);
+	tcase_add_test(cluster, a_dead_member_shows_no_faults);
 	return run_suite(suite);
 }
