@@ -8,13 +8,17 @@ TESTS += tests/chaos/unit.test
 EXTRA_DIST += $(CHAOS_TESTS) \
 	tests/chaos/README.md \
 	tests/chaos/check.py \
+	tests/chaos/check_half_broken.py \
 	tests/chaos/check_locks.py \
 	tests/chaos/check_registers.py \
 	tests/chaos/check_views.py \
 	tests/chaos/cluster.py \
 	tests/chaos/control.py \
+	tests/chaos/deaf-first-voter.schedule \
 	tests/chaos/experiment.py \
+	tests/chaos/full-disk.schedule \
 	tests/chaos/generator.py \
+	tests/chaos/half_broken.py \
 	tests/chaos/history.py \
 	tests/chaos/lib.sh \
 	tests/chaos/lock_client.py \
@@ -25,6 +29,7 @@ EXTRA_DIST += $(CHAOS_TESTS) \
 	tests/chaos/run \
 	tests/chaos/schedule.py \
 	tests/chaos/stopped-majority.schedule \
+	tests/chaos/test_half_broken.py \
 	tests/chaos/test_locks.py \
 	tests/chaos/test_registers.py \
 	tests/chaos/test_runs.py \
@@ -34,8 +39,9 @@ EXTRA_DIST += $(CHAOS_TESTS) \
 	tests/chaos/watch_client.py
 
 # TIME has its default in tests/fuzz/Makefile.inc.
-chaos: all tests/system/skew.so
+chaos: all tests/system/broken.so tests/system/skew.so
 	$(AM_V_at)$(top_srcdir)/tests/chaos/run --build . --time '$(TIME)' \
 		$${SEED:+--seed "$$SEED"} $${JOBS:+--jobs "$$JOBS"} $${OLD:+--old "$$OLD"} \
-		$${RELEASE:+--release "$$RELEASE"} $${SCHEDULE:+--schedule "$$SCHEDULE"}
+		$${RELEASE:+--release "$$RELEASE"} $${SCHEDULE:+--schedule "$$SCHEDULE"} \
+		$${EPISODE:+--episode "$$EPISODE"}
 .PHONY: chaos

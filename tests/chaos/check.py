@@ -3,6 +3,7 @@
 
 from collections import Counter
 
+from check_half_broken import check_half_broken, summarize_half_broken
 from check_locks import check_lock
 from check_registers import check_counter, check_register
 from check_views import check_views, summarize_views
@@ -68,6 +69,7 @@ def check(events):
     for holds in group_by("key", select(events, "hold")).values():
         violations += check_lock(holds, steps, "token" in features)
     violations += check_views(events)
+    violations += check_half_broken(events)
     return [violation for violation in violations if violation.kind not in ignored]
 
 
@@ -91,6 +93,7 @@ def summarize(events):
     if select(events, "recovered"):
         text += "; recovery: writes %.1f s, lock %.1f s" % recovery_seconds(events)
     text += "\n  " + summarize_views(events)
+    text += "".join("\n  " + line for line in summarize_half_broken(events))
     if missing := [name for name in FEATURES if name not in features_of(events)]:
         text += "\n  not tested: " + ", ".join(missing)
     return text

@@ -5,7 +5,7 @@ import itertools
 import math
 
 from history import Violation, group_by, select
-from timeline import Span, Timeline, after, intersect
+from timeline import Span, Timeline, after, effective_steps, intersect
 
 ITEMS = {"member": "member", "fact": "the fact of", "ephemeral": "the ephemeral key of"}
 
@@ -35,10 +35,7 @@ def covers(spans, begin, end):
 
 class Views:
     def __init__(self, events):
-        # `configure` does nothing to a release that is tested on its own.
-        is_mixed = any("old_rumord" in setup.programs for setup in select(events, "setup"))
-        self.steps = [step for step in select(events, "step")
-                      if is_mixed or step.action != "configure"]
+        self.steps = effective_steps(events)
         ends = [event.end for event in self.steps + select(events, "recovered")]
         self.timeline = Timeline(self.steps, max(ends, default=0))
         self.events = group_by("host", [e for e in events if e.type in ("watch", "view")])

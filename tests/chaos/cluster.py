@@ -27,6 +27,12 @@ def wait_until(condition, what):
     return result
 
 
+def replace_file(path, line):
+    with open(f"{path}.new", "w") as file:
+        print(line, file=file)
+    os.rename(f"{path}.new", path)
+
+
 class Cluster:
     def __init__(self, programs, directory, recorder):
         self.programs = programs
@@ -49,8 +55,9 @@ class Cluster:
             self.no_bootstrap = []
 
     def launch(self, host, options):
-        environment = dict(os.environ, LD_PRELOAD=self.programs.skew,
-                           SKEW_FILE=f"/run/chaos/{host}.skew")
+        environment = dict(os.environ, LD_PRELOAD=f"{self.programs.skew} {self.programs.broken}",
+                           SKEW_FILE=f"/run/chaos/{host}.skew",
+                           BROKEN_FILE=f"/run/chaos/{host}.disk")
         # A release that is tested on its own has neither.
         kind = self.kinds.get(host, "auto") if self.programs.old_rumord else "auto"
         command = self.command
@@ -172,6 +179,8 @@ class Cluster:
 
     def clock(self, hosts, offset_seconds):
         for host in hosts:
-            with open("/run/chaos/skew", "w") as file:
-                print(offset_seconds, file=file)
-            os.rename("/run/chaos/skew", f"/run/chaos/{host}.skew")
+            replace_file(f"/run/chaos/{host}.skew", offset_seconds)
+
+    def disk(self, host, fault):
+        """The fault is a word of tests/system/broken.c, or empty for none."""
+        replace_file(f"/run/chaos/{host}.disk", fault)

@@ -16,6 +16,7 @@ from pathlib import Path
 import schedule
 from cluster import Cluster, wait_until
 from control import Hang, call
+from half_broken import HalfBrokenHost
 from history import FEATURES, Event, Recorder
 from lock_client import LockClient
 from network import Network
@@ -54,6 +55,7 @@ class Experiment:
         self.cluster = Cluster(programs, directory, self.recorder)
         self.stopping = threading.Event()
         self.threads = []
+        self.half_broken = HalfBrokenHost(self)
 
     # --- clients ---
 
@@ -137,6 +139,11 @@ class Experiment:
         self.await_write(self.cluster.hosts[0], "settle")
         wait_until(has_stayed_whole, "the cluster stays whole")
 
+    def perform(self, action, function, *arguments):
+        begin = self.recorder.now()
+        function(*arguments)
+        self.recorder.record("step", begin=begin, action=action, arguments=arguments)
+
     def execute(self, step):
         network, cluster = self.network, self.cluster
         actions = {
@@ -149,9 +156,13 @@ class Experiment:
             "partition": network.partition, "one-way": network.one_way, "loss": network.loss,
             "drop-large": network.drop_large, "heal": network.heal,
         }
-        begin = self.recorder.now()
-        actions[step.action](*step.arguments)
-        self.recorder.record("step", begin=begin, action=step.action, arguments=step.arguments)
+        # These record their steps themselves, with hosts instead of ranks.
+        by_rank = {"impair": self.half_broken.impair, "repair": self.half_broken.repair,
+                   "stop-rank": self.half_broken.stop, "kill-rank": self.half_broken.kill}
+        if step.action in by_rank:
+            by_rank[step.action](*step.arguments)
+        else:
+            self.perform(step.action, actions[step.action], *step.arguments)
 
     # --- recovery ---
 

@@ -3,9 +3,10 @@
 
 import random
 
-from schedule import HOST_KINDS, Schedule
+from schedule import HOST_KINDS, IMPAIRMENTS, Schedule
 
 HOST_COUNT_MAX = 9
+VOTER_COUNT_MAX = 5
 
 # Long enough for a lease to expire, and for a second holder to start.
 LONG_SECONDS = (17, 21)
@@ -14,11 +15,16 @@ SHORT_SECONDS = (1, 4)
 # Long enough for a host that is cut off to declare the others dead.
 ABSENCE_SECONDS = (10, 20)
 
+# Longer than the deadlines of check_half_broken.py: for a replacement, and for packet loss to show.
+REPLACEMENT_SECONDS = (21, 23)
+LOSS_SECONDS = 33
+
 
 class Generator:
-    def __init__(self, seed, seconds):
+    def __init__(self, seed, seconds, episodes):
         self.random = random.Random(seed)
         self.seconds = seconds
+        self.episodes = episodes
         self.schedule = Schedule()
         self.operator = random.Random(-seed - 1000003)
         self.lock = None
@@ -31,7 +37,8 @@ class Generator:
             for host in arguments[0]:
                 self.configure(host)
         self.schedule.add(action, *arguments)
-        if action == "sleep" and arguments[0] > 2 and self.operator.random() < 0.3:
+        if action == "sleep" and arguments[0] > 2 and not self.schedule.struck_ranks \
+                and self.operator.random() < 0.3:
             if hosts := self.schedule.hosts("up"):
                 self.schedule.add("forget", hosts)
 
@@ -46,7 +53,7 @@ class Generator:
         self.sleep(1, 2)
         deck = []
         while self.remaining() > 0:
-            deck = deck or self.shuffled(EPISODES)
+            deck = deck or self.shuffled(self.episodes)
             self.lock = f"scheduled-{len(self.schedule.steps)}"
             deck.pop()(self)
             self.schedule.restore()
@@ -258,6 +265,26 @@ class Generator:
             self.cut()
         self.sleep(*SHORT_SECONDS)
 
+    def half_broken_host(self):
+        """One host works only in part, while up to two voters stop or crash."""
+        missing = self.random.choice([0, 6, 7, 7]) - len(self.schedule.hosts())
+        if joiners := self.new_hosts(missing):
+            self.add("join", joiners)
+        ranks = range(1, len(self.schedule.hosts()) + 1)
+        # The first voter coordinates, so it is drawn more often.
+        bad = 1 if self.chance(0.3) else self.random.choice(ranks)
+        impairment = self.random.choice(IMPAIRMENTS)
+        others = self.shuffled([rank for rank in ranks[:VOTER_COUNT_MAX] if rank != bad])
+        end = self.schedule.duration() + (LOSS_SECONDS if "loss" in impairment else 13)
+        self.add("settle")
+        self.add("impair", bad, impairment)
+        self.sleep(*self.random.choice([(0.1, 1), (3, 6), (11, 13)]))
+        for rank in others[:self.random.choice([0, 1, 1, 2, 2] if len(ranks) > 5 else [0, 1, 1])]:
+            self.add(self.random.choice(["stop-rank", "kill-rank"]), rank)
+            self.sleep(*REPLACEMENT_SECONDS)
+        if (rest := end - self.schedule.duration()) > 0:
+            self.sleep(rest, rest)
+
     def mixture(self):
         for _ in range(self.random.randint(4, 8)):
             self.sleep(0.1, 1.2)
@@ -273,6 +300,16 @@ EPISODES = [
     Generator.hosts_return, Generator.hosts_return, Generator.missed_death,
 ]
 
+# A run that is shorter than this has no room for these.
+LONG_RUN_SECONDS = 60
+LONG_EPISODES = [Generator.half_broken_host] * 3
 
-def generate(seed, seconds):
-    return Generator(seed, seconds).generate()
+EPISODES_BY_NAME = {episode.__name__.replace("_", "-"): episode
+                    for episode in EPISODES + LONG_EPISODES}
+
+
+def generate(seed, seconds, only_episode=None):
+    episodes = EPISODES + LONG_EPISODES * (seconds >= LONG_RUN_SECONDS)
+    if only_episode:
+        episodes = [EPISODES_BY_NAME[only_episode]]
+    return Generator(seed, seconds, episodes).generate()

@@ -7,6 +7,17 @@ from pathlib import Path
 # Votes are smaller than this, and the clients' padded values are larger.
 LARGE_PACKET_BYTES = 600
 
+# The packets that each impairment of the network drops.
+HEAVY_LOSS = "numgen random mod 100 < 80"
+IMPAIRED_PACKETS = {
+    "loss-in": ["ip daddr {} " + HEAVY_LOSS],
+    "loss-out": ["ip saddr {} " + HEAVY_LOSS],
+    "deaf": ["ip daddr {}"],
+    "no-udp": ["ip daddr {} meta l4proto udp", "ip saddr {} meta l4proto udp"],
+    "no-udp-in": ["ip daddr {} meta l4proto udp"],
+    "no-tcp": ["ip daddr {} meta l4proto tcp", "ip saddr {} meta l4proto tcp"],
+}
+
 
 def address(host):
     return f"10.117.{host[1:]}.2"
@@ -54,6 +65,9 @@ class Network:
 
     def drop_large(self, senders):
         self.drop(f"ip saddr {address_set(senders)} meta length > {LARGE_PACKET_BYTES}")
+
+    def impair(self, host, impairment):
+        self.drop(*(match.format(address(host)) for match in IMPAIRED_PACKETS[impairment]))
 
     def heal(self):
         feed(["nft", "-f", "-"], ["flush chain ip chaos faults"])

@@ -22,6 +22,13 @@ TRANSITIONS = {
 # The values of node.voter, and a host that runs the previous release.
 HOST_KINDS = ["auto", "permanent", "never", "old"]
 
+# What can be wrong with a half-broken host.
+IMPAIRMENTS = ["loss-in", "loss-out", "deaf", "no-udp", "no-udp-in", "no-tcp", "stalls",
+               "full-disk", "hung-disk"]
+
+# The only actions between `impair` and `repair`, so that no other fault is active.
+WHILE_IMPAIRED = {"stop-rank", "kill-rank", "sleep", "repair"}
+
 
 def host_list(text):
     if not re.fullmatch(r"n[1-9]\d?(,n[1-9]\d?)*", text):
@@ -44,10 +51,19 @@ def percent(text):
     return int(text)
 
 
-def host_kind(text):
-    if text not in HOST_KINDS:
-        raise ValueError(f"'{text}' is none of {', '.join(HOST_KINDS)}")
-    return text
+def rank(text):
+    if not re.fullmatch(r"[1-9]\d?", text):
+        raise ValueError(f"'{text}' is not a rank, counted from 1")
+    return int(text)
+
+
+def one_of(words):
+    def read(text):
+        if text not in words:
+            raise ValueError(f"'{text}' is none of {', '.join(words)}")
+        return text
+
+    return read
 
 
 ARGUMENT_TYPES = {
@@ -59,8 +75,12 @@ ARGUMENT_TYPES = {
     "heal": [],
     "clock": [host_list, int],
     "hold": [host_list, str, seconds],
-    "configure": [host_list, host_kind],
+    "configure": [host_list, one_of(HOST_KINDS)],
     "forget": [host_list],
+    "impair": [rank, one_of(IMPAIRMENTS)],
+    "stop-rank": [rank],
+    "kill-rank": [rank],
+    "repair": [],
     "settle": [],
     "sleep": [seconds],
 }
@@ -74,6 +94,7 @@ class Schedule:
         self.steps = []
         self.states = {}
         self.has_network_fault = False
+        self.struck_ranks = []  # from `impair` to `repair`
 
     def hosts(self, *states):
         return [host for host, state in self.states.items() if not states or state in states]
@@ -86,6 +107,20 @@ class Schedule:
     def duration(self):
         return sum(step.arguments[0] for step in self.steps if step.action == "sleep")
 
+    def track_ranks(self, action, arguments):
+        if self.struck_ranks and action not in WHILE_IMPAIRED:
+            raise ValueError(f"cannot {action} between impair and repair")
+        if not self.struck_ranks and action in WHILE_IMPAIRED - {"sleep"}:
+            raise ValueError(f"{action} needs an impaired host")
+        if action == "impair" and self.steps[-1].action != "settle":
+            raise ValueError("impair must directly follow settle")
+        if action == "repair":
+            self.struck_ranks = []
+        elif action in ("impair", "stop-rank", "kill-rank"):
+            if arguments[0] > len(self.states) or arguments[0] in self.struck_ranks:
+                raise ValueError(f"no healthy host has rank {arguments[0]}")
+            self.struck_ranks.append(arguments[0])
+
     def add(self, action, *arguments):
         """Raises ValueError if the step is impossible or unsafe."""
         if action != "configure" and (action == "cluster") != (not self.states):
@@ -95,6 +130,7 @@ class Schedule:
         if action == "wipe" and (self.steps[-1].action != "settle" or len(arguments[0]) > 1
                                  or len(self.states) < 3):
             raise ValueError("wipe takes one of three or more hosts, directly after settle")
+        self.track_ranks(action, arguments)
         if action in TRANSITIONS:
             before, after = TRANSITIONS[action]
             for host in arguments[0]:
@@ -108,6 +144,8 @@ class Schedule:
 
     def restore(self):
         """Adds the steps that end all faults, except for wrong clocks."""
+        if self.struck_ranks:
+            self.add("repair")
         if self.has_network_fault:
             self.add("heal")
         for state, action in ("paused", "resume"), ("down", "start"):

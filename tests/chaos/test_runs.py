@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """The verdict on a whole history, and the schedules."""
 
+import itertools
 import unittest
 
 import schedule
@@ -87,6 +88,12 @@ class Schedules(unittest.TestCase):
                         found.add((size, sleep.arguments[0] >= 10))
         self.assertEqual(6, len(found), found)
 
+    def test_every_rank_gets_every_impairment(self):
+        drawn = {step.arguments for seed in range(20)
+                 for step in generate(seed, 1200, "half-broken-host").steps
+                 if step.action == "impair"}
+        self.assertEqual(set(itertools.product(range(1, 8), schedule.IMPAIRMENTS)), drawn)
+
     def test_only_odd_seeds_have_an_old_release(self):
         self.assertIn(" old\n", str(generate(1, 600)))
         self.assertNotIn(" old\n", str(generate(2, 600)))
@@ -102,6 +109,10 @@ class Schedules(unittest.TestCase):
                 ("start n1", "n1, which is up"), ("kill n4", "n4, which is new"),
                 ("cluster n4", "first step"), ("kill a", "not a list of hosts"),
                 ("kill n1,n1", "twice"), ("sleep -1", "not a number"), ("sleep", "takes 1"),
-                ("loss n1 100", "not a percentage"), ("burn n1", "unknown action")]:
+                ("loss n1 100", "not a percentage"), ("burn n1", "unknown action"),
+                ("impair 1 deaf", "follow settle"), ("kill-rank 1", "needs an impaired host"),
+                ("settle\nimpair 4 deaf", "rank 4"), ("settle\nimpair 1 blind", "none of"),
+                ("settle\nimpair 1 deaf\nstop-rank 1", "rank 1"),
+                ("settle\nimpair 1 deaf\nkill n2", "between impair and repair")]:
             with self.assertRaisesRegex(ValueError, message):
                 schedule.parse("cluster n1,n2,n3\n" + text)

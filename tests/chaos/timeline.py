@@ -5,6 +5,7 @@ import copy
 import itertools
 from collections import namedtuple
 
+from history import select
 from schedule import TRANSITIONS
 
 Span = namedtuple("Span", "begin end")
@@ -22,6 +23,12 @@ def after(seconds, spans):
     return [Span(begin + seconds, end) for begin, end in spans if begin + seconds < end]
 
 
+def effective_steps(events):
+    """`configure` does nothing to a release that is tested on its own."""
+    is_mixed = any("old_rumord" in setup.programs for setup in select(events, "setup"))
+    return [step for step in select(events, "step") if is_mixed or step.action != "configure"]
+
+
 class Faults:
     """The hosts and the network at one moment."""
 
@@ -29,7 +36,8 @@ class Faults:
         self.states = {}
         self.kinds = {}  # for the next start
         self.old_hosts = set()
-        self.lossy_hosts = set()
+        self.never_voters = set()
+        self.lossy_hosts = set()  # or impaired otherwise
         self.cuts = set()  # (sender, receiver)
 
     def following(self, action, arguments):
@@ -41,6 +49,8 @@ class Faults:
         if action in STARTS:
             self.old_hosts -= set(hosts)
             self.old_hosts |= {host for host in hosts if self.kinds.get(host) == "old"}
+            self.never_voters -= set(hosts)
+            self.never_voters |= {host for host in hosts if self.kinds.get(host) == "never"}
         if action in TRANSITIONS:
             self.states.update(dict.fromkeys(hosts, TRANSITIONS[action][1]))
         elif action == "configure":
@@ -49,9 +59,9 @@ class Faults:
             self.cuts.update(itertools.product(hosts, argument), itertools.product(argument, hosts))
         elif action == "one-way":
             self.cuts.update(itertools.product(hosts, argument))
-        elif action in ("loss", "drop-large"):
+        elif action in ("loss", "drop-large", "impair"):
             self.lossy_hosts.update(hosts)
-        elif action == "heal":
+        elif action in ("heal", "repair"):
             self.cuts, self.lossy_hosts = set(), set()
 
     def is_up(self, host):
