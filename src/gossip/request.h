@@ -98,7 +98,8 @@ MUST_CHECK enum err node_set(struct node *node, const struct write *write,
 MUST_CHECK enum err node_delete(struct node *node, struct bytes key,
 	struct version if_version, struct now now, struct version *ret_version);
 
-/* Writes the value that is there again, with another time to live. As node_delete(). */
+/* Writes the value that is there again, with another time to live. As node_delete();
+ * ERR_QUOTA for an ephemeral key in a full state. */
 MUST_CHECK enum err node_touch(struct node *node, const struct touch *touch,
 	struct now now, struct version *ret_version);
 

@@ -86,13 +86,14 @@ life_of(uint64_t ttl_ms)
 }
 
 static enum err
-check_value(const struct node *node, const struct write *write, struct bytes key)
+check_value(const struct node *node, const struct write *write,
+	const struct record_view *view)
 {
-	if (write->is_ephemeral && (key_is_owned(key) || write->ttl_ms != 0))
+	if (write->is_ephemeral && (key_is_owned(view->key) || write->ttl_ms != 0))
 		return ERR_INVALID;
 	if (write->value.len > node->settings.value_size_max)
 		return ERR_TOO_LARGE;
-	return store_has_room(&node->store, key, write->value.len) ? ERR_OK : ERR_QUOTA;
+	return store_has_room(&node->store, view) ? ERR_OK : ERR_QUOTA;
 }
 
 /* Reads what is to be written, and checks that it may be. `space` is for its key. */
@@ -107,11 +108,6 @@ read_write(const struct node *node, const struct write *write,
 	};
 	enum err err = check_write(node, view.key);
 
-	if (err == ERR_OK)
-		err = check_value(node, write, view.key);
-	if (err == ERR_OK)
-		err = check_condition(
-			node, view.key, write->if_version, write->if_absent);
 	if (err != ERR_OK)
 		return err;
 	view.kind = key_kind(view.key);
@@ -120,8 +116,13 @@ read_write(const struct node *node, const struct write *write,
 		view.kind = RECORD_EPHEMERAL;
 		view.writer = node->members.self->start;
 	}
-	*ret_view = view;
-	return ERR_OK;
+	err = check_value(node, write, &view);
+	if (err == ERR_OK)
+		err = check_condition(
+			node, view.key, write->if_version, write->if_absent);
+	if (err == ERR_OK)
+		*ret_view = view;
+	return err;
 }
 
 /* --- writing --- */
@@ -235,6 +236,9 @@ node_touch(struct node *node, const struct touch *touch, struct now now,
 	touched = store_find(&node->store, SPACE_KEYS, view.key);
 	assert(touched != NULL);
 	view.value = record_value(touched);
+	/* A touch makes an ephemeral key persistent. */
+	if (!store_has_room(&node->store, &view))
+		return ERR_QUOTA;
 	/* The stamp is only just above, so that a write of another node meanwhile
 	 * counts more. */
 	view.stamp = touched->stamp + (touched->stamp != UINT64_MAX);

@@ -51,7 +51,7 @@ START_TEST(a_store_with_a_large_limit_takes_records)
 	store_apply(&store, &view, store_hash(&store, &view));
 	ck_assert_uint_gt(store.size, 0);
 	view.key = bytes_of_string("second");
-	ck_assert(store_has_room(&store, view.key, view.value.len));
+	ck_assert(store_has_room(&store, &view));
 	ck_assert(store_can_take(&store, &view));
 	store_fini(&store);
 	conf_free(conf);

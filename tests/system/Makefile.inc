@@ -56,6 +56,7 @@ HEAVY_SYSTEM_TESTS = \
 	tests/system/answer_clocks.test \
 	tests/system/example-faults.test \
 	tests/system/example-locks.test \
+	tests/system/full-state.test \
 	tests/system/key_grace.test \
 	tests/system/kill-restart.test \
 	tests/system/lifetimes.test \

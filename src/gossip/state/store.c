@@ -30,6 +30,9 @@
 /* The part of the limit for the state that tombstones may take. */
 #define TOMBSTONE_SHARE 10
 
+/* The part of that limit which ephemeral keys may take even in a full state. */
+#define EPHEMERAL_SHARE 16
+
 #define SWEEP_INTERVAL_MS (1 * SECOND_MS)
 
 /* For how long at least the hash of a record that has gone is remembered, since others
@@ -440,25 +443,45 @@ store_find_late_delete(const struct store *store, const struct record *record,
 	return true;
 }
 
-/* The bytes of what is held under a key. */
 static size_t
-size_under(const struct store *store, enum store_space space, struct bytes key)
+record_size(const struct record *record)
 {
-	const struct record *current = store_find(store, space, key);
+	return record == NULL ? 0 : (size_t)record->key_len + record->value_len;
+}
 
-	return current == NULL ? 0 : (size_t)current->key_len + current->value_len;
+static size_t
+ephemeral_size_of(const struct record *record)
+{
+	return record != NULL && record->kind == RECORD_EPHEMERAL ? record_size(record)
+								  : 0;
+}
+
+/* Whether the record may replace `current`, which may be NULL, in a state that exceeds
+ * `limit`. What does not make the state larger is allowed, or a full state could not be
+ * made smaller. But an ephemeral key must not become persistent: that would free the
+ * reserve for the next one, without end. */
+static bool
+is_exempt(const struct store *store, const struct record_view *view,
+	const struct record *current, uint64_t limit)
+{
+	size_t size = view->key.len + view->value.len;
+
+	if (view->kind != RECORD_EPHEMERAL)
+		return size <= record_size(current) && ephemeral_size_of(current) == 0;
+	return size <= record_size(current) ||
+	       store->ephemeral_size - ephemeral_size_of(current) + size <=
+		       limit / EPHEMERAL_SHARE;
 }
 
 bool
-store_has_room(const struct store *store, struct bytes key, size_t value_len)
+store_has_room(const struct store *store, const struct record_view *view)
 {
-	size_t freed = size_under(store, SPACE_KEYS, key);
-	size_t size = key.len + value_len;
+	const struct record *current = store_find(store, SPACE_KEYS, view->key);
+	size_t size = view->key.len + view->value.len;
 
-	assert(freed <= store->size);
-	/* What does not make the state larger is always allowed, or a full state could
-	 * not be made smaller. */
-	return size <= freed || store->size - freed + size <= store->size_max;
+	assert(record_size(current) <= store->size);
+	return store->size - record_size(current) + size <= store->size_max ||
+	       is_exempt(store, view, current, store->size_max);
 }
 
 bool
@@ -466,12 +489,12 @@ store_can_take(const struct store *store, const struct record_view *view)
 {
 	uint64_t limit =
 		store->size_max > OTHERS_SIZE_MIN ? store->size_max : OTHERS_SIZE_MIN;
-	size_t freed = size_under(store, space_of(view->kind), view->key);
 	uint64_t size =
 		store->size + (uint64_t)RECORD_SIZE * table_count(&store->by_hash);
 
-	return view->deleted || view->key.len + view->value.len <= freed ||
-	       size <= OTHERS_FACTOR * limit;
+	return view->deleted || size <= OTHERS_FACTOR * limit ||
+	       is_exempt(store, view,
+		       store_find(store, space_of(view->kind), view->key), limit);
 }
 
 uint64_t
@@ -630,12 +653,6 @@ is_counted(const struct store *store)
 		       store->delete_count;
 }
 
-static size_t
-record_size(const struct record *record)
-{
-	return (size_t)record->key_len + record->value_len;
-}
-
 static struct record *
 record_new(const struct record_view *view, uint64_t hash)
 {
@@ -758,6 +775,7 @@ leave(struct store *store, struct record *record)
 	count_out(store, record);
 	table_remove(&store->by_hash, record->hash);
 	store->size -= record_size(record);
+	store->ephemeral_size -= ephemeral_size_of(record);
 	store->key_size -= record->key_len;
 	store->key_sum -= record->kind != RECORD_MEMBER ? record->hash : 0;
 	store->live_count[space_of((enum record_kind)record->kind)]--;
@@ -806,6 +824,7 @@ put_in_place(struct store *store, struct record *record, struct record *current)
 	}
 	table_put(&store->by_hash, record->hash, record);
 	store->size += record_size(record);
+	store->ephemeral_size += ephemeral_size_of(record);
 	store->key_size += record->key_len;
 	store->key_sum += record->kind != RECORD_MEMBER ? record->hash : 0;
 	store->live_count[space_of((enum record_kind)record->kind)]++;
@@ -1103,6 +1122,7 @@ check_space(const struct store *store, enum store_space space, struct store *sum
 		assert(record_has_owner(view.kind) ==
 			(record->terms != NULL && record->terms->owner != NULL));
 		sums->size += (size_t)record->key_len + record->value_len;
+		sums->ephemeral_size += ephemeral_size_of(record);
 		sums->live_count[space]++;
 		if (record->compared)
 			sums->fingerprint += record->hash;
@@ -1172,6 +1192,7 @@ store_check(const struct store *store)
 	assert(sums.fingerprint == store->fingerprint);
 	assert(sums.uncompared.item_count == store->uncompared.item_count);
 	assert(sums.size == store->size);
+	assert(sums.ephemeral_size == store->ephemeral_size);
 	assert(table_count(&store->by_hash) ==
 		store->live_count[SPACE_KEYS] + store->live_count[SPACE_MEMBERS] +
 			store->delete_count);

@@ -113,6 +113,7 @@ struct store {
 	uint64_t freed_member_count; /* those of members among them */
 	size_t size;                 /* bytes of all keys and values */
 	size_t key_size;             /* of the keys alone */
+	size_t ephemeral_size;       /* of the ephemeral keys and their values */
 	uint64_t size_max;
 	uint64_t tombstone_life_ms;
 	uint64_t sweep_at_ms;
@@ -176,13 +177,15 @@ bool store_find_winner(const struct store *store, const struct record_view *lose
 bool store_find_late_delete(const struct store *store, const struct record *record,
 	struct record_view *ret_delete);
 
-/* Whether a program may write such a value: the state stays within its limit, or does
- * not grow. */
-bool store_has_room(const struct store *store, struct bytes key, size_t value_len);
+/* Whether a program may write the record: the state stays within its limit, or does
+ * not grow. An ephemeral key is also allowed while all of them stay within a sixteenth
+ * of the limit, so that a full state stops neither locks nor service instances. */
+bool store_has_room(const struct store *store, const struct record_view *view);
 
 /* Whether there is room for a record of another node. Members may write up to four
  * times the limit for programs here, since each may have its own, and partitions that
- * were full come together. Beyond it one that was taken over would take all memory. */
+ * were full come together. Beyond it one that was taken over would take all memory.
+ * Ephemeral keys have their reserve here too. */
 bool store_can_take(const struct store *store, const struct record_view *view);
 
 /* The stamp of what is under the key of a record, another one or a tombstone, which the

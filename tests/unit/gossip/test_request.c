@@ -202,6 +202,56 @@ START_TEST(a_full_state_refuses_growth)
 }
 END_TEST
 
+/* The state is full, and has a reserve of 20 bytes. */
+static void
+fill_state(void)
+{
+	struct settings settings = sample_settings(1);
+	char value[320] = {0};
+
+	settings.state_size_max = sizeof(value);
+	bench_fini(&bench);
+	bench_init(&bench, &settings);
+	memset(value, 'v', sizeof(value) - bench.node->store.size - 1);
+	ck_assert_int_eq(set("f", value), ERR_OK);
+	ck_assert_int_eq(set("g", ""), ERR_QUOTA);
+}
+
+static enum err
+set_ephemeral(const char *key, const char *value)
+{
+	return write_with((struct write){.is_ephemeral = true}, key, value, NULL);
+}
+
+START_TEST(a_full_state_has_a_reserve_for_ephemeral_keys)
+{
+	fill_state();
+	ck_assert_int_eq(set_ephemeral("a", "123456789"), ERR_OK);
+	ck_assert_int_eq(set_ephemeral("b", "1234567890"), ERR_QUOTA);
+	ck_assert_int_eq(set_ephemeral("b", "12345678"), ERR_OK);
+	ck_assert_int_eq(set_ephemeral("b", "123456789"), ERR_OK);
+	ck_assert_int_eq(set_ephemeral("c", ""), ERR_QUOTA);
+	ck_assert_int_eq(erase("a"), ERR_OK);
+	ck_assert_int_eq(set("c", ""), ERR_QUOTA);
+	ck_assert_int_eq(set_ephemeral("c", "123456789"), ERR_OK);
+	node_check(bench.node);
+}
+END_TEST
+
+START_TEST(a_key_in_the_reserve_cannot_become_persistent)
+{
+	struct touch touch = {.key = bytes_of_string("a")};
+
+	fill_state();
+	ck_assert_int_eq(set_ephemeral("a", "123"), ERR_OK);
+	ck_assert_int_eq(set("a", "123"), ERR_QUOTA);
+	ck_assert_int_eq(
+		node_touch(bench.node, &touch, bench_now(&bench), NULL), ERR_QUOTA);
+	ck_assert_int_eq(erase("f"), ERR_OK);
+	ck_assert_int_eq(set("a", "123"), ERR_OK);
+}
+END_TEST
+
 START_TEST(writing_again_replaces_and_makes_a_later_version)
 {
 	struct version before;
@@ -536,6 +586,8 @@ add_reading_and_writing(Suite *suite)
 	tcase_add_test(tcase, a_key_beyond_the_limit_is_too_large_to_write);
 	tcase_add_test(tcase, a_value_beyond_the_limit_is_too_large);
 	tcase_add_test(tcase, a_full_state_refuses_growth);
+	tcase_add_test(tcase, a_full_state_has_a_reserve_for_ephemeral_keys);
+	tcase_add_test(tcase, a_key_in_the_reserve_cannot_become_persistent);
 	tcase_add_test(tcase, writing_again_replaces_and_makes_a_later_version);
 	tcase_add_test(tcase, a_deleted_key_is_gone);
 	tcase_add_test(tcase, a_key_with_a_time_to_live_expires);

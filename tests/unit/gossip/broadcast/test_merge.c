@@ -528,6 +528,26 @@ START_TEST(keys_of_others_have_a_limit_of_their_own)
 }
 END_TEST
 
+START_TEST(ephemeral_keys_of_others_have_a_reserve_beyond_that_limit)
+{
+	const size_t limit = (size_t)64 * 1024 * 1024;
+	struct store *store = &bench.node->store;
+	struct record_view view = sample_shared(2, stamp_at_ms(0), "lock", "value");
+	struct record_view persistent = sample_shared(2, stamp_at_ms(1), "lock", "v");
+
+	view.kind = RECORD_EPHEMERAL;
+	view.writer = bench_member(&bench, 2)->start;
+	store->size += 4 * limit;
+	ck_assert_int_eq(take(&view), STORE_APPLIED);
+	ck_assert_int_eq(take(&persistent), STORE_REFUSED);
+	store->ephemeral_size += limit / 16;
+	view.key = bytes_of_string("other");
+	ck_assert_int_eq(take(&view), STORE_REFUSED);
+	store->ephemeral_size -= limit / 16;
+	store->size -= 4 * limit;
+}
+END_TEST
+
 START_TEST(two_ids_that_begin_alike_are_one_member)
 {
 	struct member_space space;
@@ -598,6 +618,8 @@ add_members(Suite *suite)
 	tcase_add_test(tcase,
 		who_speaks_for_itself_is_heard_among_any_number_of_invented_members);
 	tcase_add_test(tcase, keys_of_others_have_a_limit_of_their_own);
+	tcase_add_test(
+		tcase, ephemeral_keys_of_others_have_a_reserve_beyond_that_limit);
 	tcase_add_test(tcase, two_ids_that_begin_alike_are_one_member);
 }
 

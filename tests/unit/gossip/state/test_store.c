@@ -229,7 +229,11 @@ END_TEST
 static bool
 has_room(const char *key, size_t value_len)
 {
-	return store_has_room(&store, bytes_of_string(key), value_len);
+	struct record_view view = sample_shared(1, 20, key, "123456789");
+
+	ck_assert_uint_le(value_len, view.value.len);
+	view.value.len = value_len;
+	return store_has_room(&store, &view);
 }
 
 static void
