@@ -246,6 +246,23 @@ START_TEST(a_new_host_does_not_bootstrap_for_one_that_seeks_its_cluster)
 }
 END_TEST
 
+/* Every member that they know has responded, but they know only each other. */
+START_TEST(wiped_hosts_that_meet_first_still_wait_for_their_cluster)
+{
+	form_cluster(_i, true);
+	world->hosts[2]->side = 1;
+	replace(0);
+	replace(1);
+	world_run(world, 2 * SECOND_US);
+	ck_assert_uint_eq(scene_status(world, 0).members[MEMBER_ALIVE], 2);
+	ck_assert(!scene_status(world, 0).initialized);
+	ck_assert(!scene_status(world, 1).initialized);
+	world->hosts[2]->side = 0;
+	await_key(0, 5 * SECOND_US);
+	await_key(1, 5 * SECOND_US);
+}
+END_TEST
+
 /* The others have forgotten its old address, and find the new one by a lookup. */
 START_TEST(a_recreated_seed_is_found_before_it_bootstraps)
 {
@@ -384,6 +401,7 @@ main(void)
 		the_first_host_fetches_nothing_from_a_newcomer,
 		the_first_host_finds_its_peers_without_a_journal,
 		a_new_host_does_not_bootstrap_for_one_that_seeks_its_cluster,
+		wiped_hosts_that_meet_first_still_wait_for_their_cluster,
 		a_recreated_seed_is_found_before_it_bootstraps,
 		a_seed_that_is_pinged_for_its_former_start_waits_for_its_cluster,
 		replacing_all_hosts_keeps_the_tombstones,

@@ -94,6 +94,79 @@ START_TEST(after_a_power_cut_all_wait_for_what_any_of_them_had)
 }
 END_TEST
 
+/* Each of the hosts has 100 keys that no other has, and all are down. */
+static void
+diverge_and_stop(size_t count, uint64_t seed)
+{
+	struct path path = scene_local();
+
+	world = world_new(&path, seed);
+	world->settings.keeps = true;
+	world->settings.seed_count = 1;
+	while (world->count < count)
+		world_add(world);
+	ck_assert(world_run_until(world, world_is_synced, NULL, 20 * SECOND_US));
+	world_run(world, 3 * SECOND_US);
+	for (unsigned i = 0; i < count; i++) {
+		fill(i, i * 100, 100);
+		host_stop(world->hosts[i]);
+	}
+}
+
+START_TEST(a_full_restart_waits_only_for_the_last_host)
+{
+	diverge_and_stop(HOST_COUNT, (uint64_t)_i);
+	for (size_t i = 0; i < HOST_COUNT; i++) {
+		host_restart(world->hosts[(i + (size_t)_i) % HOST_COUNT]);
+		if (i + 1 < HOST_COUNT)
+			world_run(world, (uint64_t)_i % 10 * 80 * MS_US);
+	}
+	expect_all_synced((size_t)HOST_COUNT * 100, 1200 * MS_US);
+	world_free(world);
+}
+END_TEST
+
+/* More hosts than each of them tries at its start. */
+START_TEST(a_large_cluster_does_not_wait_after_a_full_restart)
+{
+	struct path path = scene_local();
+
+	world = world_new(&path, (uint64_t)_i);
+	world->settings.keeps = true;
+	scene_fill(world, 60);
+	ck_assert(world_run_until(world, world_is_synced, NULL, 20 * SECOND_US));
+	for (size_t i = 0; i < world->count; i++)
+		host_stop(world->hosts[i]);
+	for (size_t i = 0; i < world->count; i++)
+		host_restart(world->hosts[i]);
+	expect_all_synced(0, 1200 * MS_US);
+	world_free(world);
+}
+END_TEST
+
+/* The records of the other half have expired, but it may still be running. */
+START_TEST(a_full_restart_waits_for_a_peer_that_is_only_remembered)
+{
+	struct path path = scene_local();
+
+	world = world_new(&path, (uint64_t)_i);
+	world->settings.keeps = true;
+	world->settings.forget_after_ms = 20 * SECOND_MS;
+	scene_fill(world, 4);
+	world->hosts[2]->side = world->hosts[3]->side = 1;
+	world_run(world, 60 * SECOND_US);
+	ck_assert_uint_eq(scene_status(world, 0).members[MEMBER_DEAD], 0);
+	for (size_t i = 0; i < 2; i++)
+		host_stop(world->hosts[i]);
+	for (size_t i = 0; i < 2; i++)
+		host_restart(world->hosts[i]);
+	world_run(world, 4 * SECOND_US);
+	ck_assert(!scene_status(world, 0).synced && !scene_status(world, 1).synced);
+	ck_assert(world_run_until(world, world_is_synced, NULL, 2 * SECOND_US));
+	world_free(world);
+}
+END_TEST
+
 /* Its death takes long to establish when few members know it. */
 START_TEST(nobody_waits_for_a_host_that_is_reinstalled_meanwhile)
 {
@@ -145,5 +218,11 @@ main(void)
 		tcase, after_a_power_cut_all_wait_for_what_any_of_them_had, 0, count);
 	tcase_add_loop_test(
 		tcase, nobody_waits_for_a_host_that_is_reinstalled_meanwhile, 0, count);
+	tcase_add_loop_test(
+		tcase, a_full_restart_waits_only_for_the_last_host, 0, count);
+	tcase_add_loop_test(
+		tcase, a_large_cluster_does_not_wait_after_a_full_restart, 0, 2);
+	tcase_add_loop_test(
+		tcase, a_full_restart_waits_for_a_peer_that_is_only_remembered, 0, 2);
 	return run_suite(suite);
 }

@@ -269,6 +269,21 @@ has_waited(const struct first_sync *first)
 			       first->settings->has_new_key));
 }
 
+/* Returns whether every node that this one knows of has responded, so that a synced
+ * member would have been found. A node that has lost its state knows of too few. */
+static bool
+has_met_all(const struct first_sync *first, const struct survey *survey)
+{
+	const struct remembered *list = &first->members->remembered;
+
+	if (!readiness_is_initialized(first->readiness) || survey->count == 0)
+		return false;
+	for (size_t i = 0; i < list->count; i++)
+		if (list->peers[i].state == PEER_MISSING)
+			return false;
+	return survey->count == first->members->count - 1;
+}
+
 /* The probe round may not come to this member for many seconds. */
 static void
 probe_if_silent(struct first_sync *first, const struct member *member)
@@ -292,6 +307,7 @@ elect(struct first_sync *first, const struct survey *survey)
 				      : INIT_CLAIM_WILLING];
 	uint64_t limit_us =
 		LEADER_TIME_US + LEADER_TIME_EACH_US * first->members->live_count;
+	bool may_collect = has_waited(first) || has_met_all(first, survey);
 
 	if (claim == INIT_CLAIM_PASSIVE ||
 		(leader != NULL && leader->short_id < first->members->self->short_id &&
@@ -299,10 +315,10 @@ elect(struct first_sync *first, const struct survey *survey)
 		probes_start(first->exchanges->host.probes, PROBE_MEASURE, leader,
 			now_us(first));
 		probe_if_silent(first, leader);
-	} else if (has_waited(first) && survey->untaken != NULL) {
+	} else if (may_collect && survey->untaken != NULL) {
 		sync_with(first, survey->untaken);
 		probe_if_silent(first, survey->untaken);
-	} else if (has_waited(first)) {
+	} else if (may_collect) {
 		become_first(first);
 	}
 }

@@ -21,7 +21,8 @@
  *
  * An initialized node syncs from a synced member. If there is none, as after a power
  * cut, the node with the smallest id collects the states of all members that answer,
- * and the others sync from it.
+ * and the others sync from it. It begins after some seconds, or as soon as all nodes
+ * that it knows of have responded.
  */
 struct first_sync {
 	const struct settings *settings;
