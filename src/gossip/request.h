@@ -364,6 +364,7 @@ struct status {
 	uint64_t write_rate_max; /* 0 = any number */
 	unsigned feature_level;  /* that all remembered members are known to support */
 	uint64_t last_stamp_ms;  /* wall clock of the newest timestamp seen */
+	uint64_t stamp_lead_ms;  /* how far that is ahead of the members' clocks */
 	int64_t clock_offset_ms; /* median estimate of the others' clocks minus ours */
 	bool clock_is_off;       /* and that is too far to be well */
 };

@@ -53,6 +53,21 @@ node_feature_level(const struct node *node)
 		       : WIRE_FEATURES_MIN;
 }
 
+/* Without any peer's clock, this host's may be the one that is behind. With only one,
+ * either may be, so the later clock counts. */
+static uint64_t
+stamp_lead_ms(const struct node *node)
+{
+	int64_t offset_ms = clock_skew_offset_ms(&node->clock_skew, node->now);
+	int64_t lead_ms = (int64_t)(hlc_stamp_ms(node->hlc.last) - node->now.wall_ms);
+
+	if (node->clock_skew.count == 0)
+		return 0;
+	if (node->clock_skew.count > 1 || offset_ms > 0)
+		lead_ms -= offset_ms;
+	return lead_ms > 0 ? (uint64_t)lead_ms : 0;
+}
+
 void
 node_status(const struct node *node, struct status *ret_status)
 {
@@ -96,6 +111,7 @@ node_status(const struct node *node, struct status *ret_status)
 		.records_applied = node->merge.applied,
 		.records_duplicate = node->merge.duplicates,
 		.last_stamp_ms = hlc_stamp_ms(node->hlc.last),
+		.stamp_lead_ms = stamp_lead_ms(node),
 		.clock_offset_ms = clock_skew_offset_ms(&node->clock_skew, node->now),
 		.clock_is_off = node->clock_skew.is_off,
 		.write_rate_max = node->settings.write_rate_max,

@@ -109,6 +109,43 @@ START_TEST(a_lifetime_is_right_after_a_start_with_a_wrong_clock)
 }
 END_TEST
 
+/* The status is that of the last turn of a node, which may be a second ago. */
+START_TEST(timestamps_lead_until_the_clocks_have_caught_up)
+{
+	host_set_clock(world->hosts[1], 60 * SECOND_MS);
+	set(1, "ahead", 0);
+	host_set_clock(world->hosts[1], 0);
+	world_run(world, 20 * SECOND_US);
+	for (size_t i = 0; i < HOST_COUNT; i++)
+		ck_assert_int_le(
+			llabs((int64_t)scene_status(world, i).stamp_lead_ms - 40000),
+			1000);
+	world_run(world, 41 * SECOND_US);
+	for (size_t i = 0; i < HOST_COUNT; i++)
+		ck_assert_uint_eq(scene_status(world, i).stamp_lead_ms, 0);
+}
+END_TEST
+
+/* A host that has just started knows the clocks of no peer, and then of one. */
+START_TEST(neither_a_slow_clock_nor_restarts_make_timestamps_lead)
+{
+	host_set_clock(world->hosts[1], -3600 * (int64_t)SECOND_MS);
+	world_run(world, 5 * SECOND_US);
+	for (size_t round = 0; round < 12; round++) {
+		set(0, "value", 0);
+		world_run(world, 1500 * MS_US);
+		host_crash(world->hosts[round % HOST_COUNT]);
+		host_restart(world->hosts[round % HOST_COUNT]);
+		for (size_t step = 0; step < 1000; step++) {
+			for (size_t i = 0; i < HOST_COUNT; i++)
+				ck_assert_uint_le(
+					scene_status(world, i).stamp_lead_ms, 2000);
+			world_run(world, 100);
+		}
+	}
+}
+END_TEST
+
 int
 main(void)
 {
@@ -122,5 +159,7 @@ main(void)
 		tcase, a_lifetime_is_right_when_clocks_are_set, 0, YEAR_COUNT);
 	tcase_add_loop_test(tcase, a_lifetime_is_right_after_a_start_with_a_wrong_clock,
 		0, YEAR_COUNT);
+	tcase_add_test(tcase, timestamps_lead_until_the_clocks_have_caught_up);
+	tcase_add_test(tcase, neither_a_slow_clock_nor_restarts_make_timestamps_lead);
 	return run_suite(suite);
 }

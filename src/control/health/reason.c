@@ -39,6 +39,7 @@ const struct reason_kind reasons[REASON_COUNT] = {
 	[REASON_OTHER_CLUSTER] = {"other-cluster", .is_problem = false},
 	[REASON_OTHER_VERSION] = {"other-version", .is_problem = false},
 	[REASON_CLOCK] = {"clock", .is_problem = false},
+	[REASON_TIMESTAMPS] = {"timestamps-ahead", .is_problem = false},
 	[REASON_SLOW] = {"slow", .is_problem = false},
 	[REASON_TOMBSTONES] = {"tombstones", .is_problem = false},
 	[REASON_LOG] = {"log", .is_problem = false},

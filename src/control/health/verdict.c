@@ -8,6 +8,7 @@
 
 #include "base/address.h"
 #include "base/now.h"
+#include "base/timestamp.h"
 #include "base/units.h"
 #include "control/health/figures.h"
 #include "control/health/quorum.h"
@@ -36,6 +37,9 @@
 /* The local health gets as bad as this when probe after probe fails. A lower one comes
  * and goes under load. */
 #define POOR_HEALTH 3
+
+/* Timestamps may lead the clocks by this much. A voter's restart can add a second. */
+#define STAMP_LEAD_MS (5 * SECOND_MS)
 
 /* --- sentences --- */
 
@@ -490,6 +494,22 @@ judge_time(struct verdict *verdict, const struct figures *figures)
 			status->health);
 }
 
+static void
+judge_timestamps(struct verdict *verdict, const struct status *status)
+{
+	char lead[UNITS_TEXT_SIZE];
+	char end[TIMESTAMP_TEXT_SIZE];
+
+	if (status->stamp_lead_ms > STAMP_LEAD_MS)
+		say(verdict, REASON_TIMESTAMPS,
+			"timestamps are %s ahead because a member's clock is or was "
+			"wrong, so until %s the earlier of two concurrent writes to "
+			"a key may win: correct that clock, and use quorum writes "
+			"where the order matters",
+			units_round_duration(status->stamp_lead_ms, lead),
+			timestamp_format(status->last_stamp_ms, end));
+}
+
 static const char *
 find_isolation(const struct verdict *verdict, const struct figures *figures)
 {
@@ -514,6 +534,7 @@ verdict_reach(struct verdict *verdict, const struct figures *figures)
 	judge_state(verdict, &figures->status);
 	judge_resources(verdict, figures);
 	judge_time(verdict, figures);
+	judge_timestamps(verdict, &figures->status);
 	verdict->isolation = find_isolation(verdict, figures);
 	for (size_t i = 0; i < REASON_COUNT; i++)
 		if (reasons[i].is_problem && verdict->texts[i][0] != '\0')

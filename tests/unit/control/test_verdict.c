@@ -473,6 +473,21 @@ START_TEST(a_wrong_clock_is_told_and_nothing_worse)
 }
 END_TEST
 
+START_TEST(timestamps_that_lead_are_a_note_with_its_end)
+{
+	figures.status.stamp_lead_ms = 5000;
+	expect_nothing();
+	figures.status.stamp_lead_ms = 7200000;
+	figures.status.last_stamp_ms = figures.now.wall_ms + 7200000;
+	expect(REASON_TIMESTAMPS,
+		"timestamps are 2h0m ahead because a member's clock is or was wrong, "
+		"so until 2027-01-15T10:00:00.000Z the earlier of two concurrent "
+		"writes to a key may win: correct that clock, and use quorum writes "
+		"where the order matters");
+	ck_assert(verdict.is_ok);
+}
+END_TEST
+
 START_TEST(strangers_are_told_while_they_come)
 {
 	struct stray stray = {
@@ -579,6 +594,7 @@ main(void)
 	tcase_add_test(here, a_disk_that_refuses_is_told_with_its_reason);
 	tcase_add_test(here, what_is_nearly_full_is_told_before_it_is);
 	tcase_add_test(here, a_wrong_clock_is_told_and_nothing_worse);
+	tcase_add_test(here, timestamps_that_lead_are_a_note_with_its_end);
 	tcase_add_test(here, strangers_are_told_while_they_come);
 	tcase_add_test(here, an_old_state_is_told_until_the_others_are_heard);
 	tcase_add_test(here, what_was_lost_is_counted);
