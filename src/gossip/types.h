@@ -226,10 +226,21 @@ enum voter_state {
 	VOTER_VOID,   /* it is live, but has lost the state that it voted with */
 };
 
+/* What is wrong with a voter that is present. With the first two it gives no votes.
+ * With the others it does, but locks and voter changes cannot rely on it. */
+enum voter_impairment {
+	IMPAIRMENT_NONE,
+	IMPAIRMENT_DISK,   /* it cannot write to its disk */
+	IMPAIRMENT_NO_UDP, /* it responds to no datagrams */
+	IMPAIRMENT_LOSS,   /* it loses many packets */
+	IMPAIRMENT_NO_TCP, /* no stream can be opened to it or from it */
+};
+
 struct voter_view {
 	uint8_t id[NODE_ID_SIZE / 2];     /* the first half of the node's id */
 	char name[NODE_NAME_LEN_MAX + 1]; /* "" if this node has never known it */
 	enum voter_state state;
+	enum voter_impairment impairment;
 	uint64_t absent_ms; /* for how long it has not been present */
 	bool is_forgotten;  /* it is absent, and an override does not count it */
 	bool is_replaced;   /* it is absent, and a live member has its name */
@@ -239,10 +250,12 @@ struct voter_view {
 struct quorum_view {
 	enum quorum_basis basis;
 	char obstacle[NODE_NAME_LEN_MAX + 1];
-	bool has_quorum;      /* as far as failure detection can tell */
+	bool has_quorum;      /* `usable_count` is enough */
 	size_t present_count; /* of the voters for BASIS_VOTERS, else of the members */
+	size_t usable_count;  /* of those, how many give votes */
 	size_t needed_count;
-	size_t tolerated_count; /* further failures that leave a quorum */
+	size_t tolerated_count; /* further failures that leave a quorum without any
+				   impaired voter */
 	uint64_t lost_ms;       /* for how long the voters have lacked a majority */
 
 	/* There may be voters for BASIS_OLD_RELEASE too; both majorities are needed. */

@@ -8,8 +8,9 @@
 #include "run.h"
 
 enum operation {
+	OPERATION_READ, /* first, since a write reads unless it has just heard the
+			   voters */
 	OPERATION_WRITE,
-	OPERATION_READ,
 	OPERATION_LOCK,
 	OPERATION_COUNT
 };

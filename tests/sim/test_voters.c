@@ -310,7 +310,9 @@ START_TEST(blocked_tcp_does_not_keep_the_voters_frozen)
 	ck_assert(world_run_until(world, has_reached_stage, &stage, 30 * SECOND_US));
 	for (size_t i = 0; i < world->count; i++)
 		world->hosts[i]->blocks_streams = true;
-	cluster_write(world, find_voter(world, 0)->index, "large", 5000);
+	/* No two voters have the same state, so none can coordinate. */
+	for (size_t rank = 0; rank < 4; rank++)
+		cluster_write(world, find_voter(world, rank)->index, "large", 5000);
 	for (unsigned i = 0; i < 120; i++) {
 		ck_assert_int_eq(quorum_write(holder, "on", QUORUM_US), ERR_OK);
 		world_run(world, 500 * MS_US);

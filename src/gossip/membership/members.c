@@ -354,6 +354,8 @@ begin_life(const struct members *members, struct member *member,
 		member->other_answers = false;
 		member->compared_us = 0;
 	}
+	member->failed_us = 0;
+	member->is_unanswered = false;
 	member->fails_streams = false;
 	member->no_streams = false;
 	member->rtt_us = 0;

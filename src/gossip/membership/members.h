@@ -60,6 +60,8 @@ struct member {
 	bool is_proved;     /* it has spoken to this node, so nobody has invented it */
 	uint64_t heard_us;  /* last packet from it, monotonic; 0 = never */
 	uint64_t back_us;   /* when it was heard again after a silence; 0 = never */
+	uint64_t failed_us; /* when a probe with retries last failed; 0 = never */
+	bool is_unanswered; /* it has responded to none since, but may still send */
 	bool by_streams;    /* it answers over streams, while no packet comes */
 	bool fails_streams; /* neither side could open one when it was tried last */
 	bool no_streams;    /* and packets have come since */

@@ -428,6 +428,15 @@ probes_ask(struct probes *probes, const struct address *address, bool is_brief,
 /* --- answers --- */
 
 static void
+note_answered(struct probes *probes, const struct probe *probe)
+{
+	struct member *member = members_find(probes->members, probe->target);
+
+	if (member != NULL)
+		member->is_unanswered = false;
+}
+
+static void
 conclude(struct probes *probes, struct probe *probe, struct probe_answer *ret_answer)
 {
 	assert(probe->end_us >= probe->sent_us);
@@ -537,6 +546,7 @@ probes_on_ack(struct probes *probes, uint64_t sender, const struct address *from
 
 	if (probe == NULL || (probe->target != 0 && probe->target != sender))
 		return false;
+	note_answered(probes, probe);
 	if (probe->is_over && probe->rules->late == LATE_HELPERS)
 		return false;
 	if (probe->is_over && probe->rules->late == LATE_MEASURES) {
@@ -599,6 +609,7 @@ probes_on_answer(struct probes *probes, uint64_t sender, const struct message *m
 			.sent_us = probe->sent_us,
 		};
 	} else {
+		note_answered(probes, probe);
 		conclude(probes, probe, ret_answer);
 	}
 	return true;
@@ -696,6 +707,19 @@ relay_again(struct probes *probes, struct probe *probe, uint64_t now_us)
 		next_us < probe->nack_at_us ? next_us : probe->nack_at_us);
 }
 
+/* A single ping is easily lost, and a trial of one path says nothing about another. */
+static void
+note_unanswered(struct probes *probes, const struct probe *probe, uint64_t now_us)
+{
+	struct member *member = members_find(probes->members, probe->target);
+
+	if (member == NULL || probe->rules->pings == PINGS_ONCE ||
+		probe->rules->route > TO_ROUND)
+		return;
+	member->failed_us = now_us;
+	member->is_unanswered = true;
+}
+
 static void
 probe_due(struct probes *probes, struct probe *probe, uint64_t now_us)
 {
@@ -717,6 +741,7 @@ probe_due(struct probes *probes, struct probe *probe, uint64_t now_us)
 	}
 	if (probe->rules->pings == PINGS_RETRY && !probe->is_there)
 		probe_failed(probes, probe);
+	note_unanswered(probes, probe, now_us);
 	mass_failure_on_failed(probes, probe, now_us);
 	probe->is_over = true;
 	if (probe->rules->late != LATE_IGNORED)

@@ -4,8 +4,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/now.h"
 #include "format/lease_terms.h"
 #include "gossip/membership/members.h"
+#include "gossip/membership/probe.h"
 #include "gossip/settings.h"
 #include "gossip/settle/leases.h"
 #include "gossip/settle/post.h"
@@ -16,6 +18,14 @@
 #include "gossip/sync/pull.h"
 #include "wire/limits.h"
 #include "wire/voters.h"
+
+/* How often a proposer that is refused for its silence is probed. */
+#define PROBE_INTERVAL_US (250 * MS_US)
+
+/* For so long after a failed probe, a member's link counts as bad. Its reservations
+ * then give way to a rival after the second time. */
+#define BAD_LINK_US (10 * SECOND_US)
+#define BAD_LINK_RESERVATION_US (250 * MS_US)
 
 /* A node that is not synced may lack any write, unless it has voted for them. */
 static bool
@@ -32,6 +42,46 @@ abstains(const struct inquiry *inquiry)
 	return !is_informed(inquiry) || (voters_has_rival(inquiry->promises->voters) &&
 						!inquiry->request->ignores_list &&
 						!inquiry_names_lease(inquiry));
+}
+
+/* A proposer of an earlier release asks even if it cannot receive, and would keep the
+ * key from all others. Any other one responds to the probe, and asks again. */
+static bool
+may_be_deaf(const struct inquiry *inquiry)
+{
+	const struct quorum_host *host = inquiry->host;
+
+	if (!inquiry->asker->is_unanswered || host->members->self->is_lossy ||
+		!quorum_is_current_release(host))
+		return false;
+	(void)probes_find(
+		host->probes, inquiry->asker, PROBE_INTERVAL_US, host->now->mono_us);
+	return true;
+}
+
+static bool
+has_bad_link(const struct member *member, uint64_t now_us)
+{
+	return member != NULL &&
+	       (member->is_lossy || (member->failed_us != 0 &&
+					    now_us - member->failed_us < BAD_LINK_US));
+}
+
+/* A lossy writer takes seconds for an attempt, and its release is mostly lost. Only the
+ * protocol of release 0.2, which promises no ballot, needs a reservation for safety. */
+static bool
+takes_precedence(const struct inquiry *inquiry)
+{
+	const struct promise *promise = inquiry->promise;
+	const struct quorum_host *host = inquiry->host;
+	uint64_t now_us = host->now->mono_us;
+
+	return quorum_is_current_release(host) &&
+	       promise->floor == promise->attempt.name &&
+	       now_us - promise->reserved_us >= BAD_LINK_RESERVATION_US &&
+	       has_bad_link(
+		       members_find(host->members, promise->attempt.asker), now_us) &&
+	       !has_bad_link(inquiry->asker, now_us);
 }
 
 /* Reports the ballot to exceed. */
@@ -67,11 +117,14 @@ on_ask(struct inquiry *inquiry)
 	enum promise_answer answer = inquiry_check_base(inquiry, false);
 
 	if (inquiry->promise != NULL && inquiry->promise->is_reserved &&
-		!inquiry_has_reservation(inquiry))
+		!inquiry_has_reservation(inquiry)) {
 		inquiry->promise->has_rival = true;
+		if (takes_precedence(inquiry))
+			promises_unreserve(promises, inquiry->promise);
+	}
 	if (answer != PROMISE_GIVEN)
 		return answer;
-	if (abstains(inquiry) || ballot >= HLC_STAMP_MAX)
+	if (abstains(inquiry) || ballot >= HLC_STAMP_MAX || may_be_deaf(inquiry))
 		return PROMISE_REFUSED;
 	answer = has_to_yield(inquiry) ? PROMISE_BUSY : inquiry_check_free(inquiry);
 	if (answer != PROMISE_GIVEN)

@@ -4,6 +4,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "base/backoff.h"
+#include "base/heap.h"
 #include "gossip/membership/members.h"
 #include "gossip/settle/leases.h"
 #include "gossip/settle/post.h"
@@ -12,6 +14,9 @@
 #include "gossip/state/store.h"
 #include "gossip/sync/pull.h"
 #include "wire/voters.h"
+
+/* What an attempt may take beside FREEZE_US. */
+#define ATTEMPT_RTT_COUNT 32
 
 uint64_t
 freeze_fingerprint(const struct voters *voters)
@@ -34,6 +39,20 @@ is_frozen_by(const struct voters *voters, const struct member *coordinator,
 	       voters->promised == request->change.ballot;
 }
 
+/* A lossy coordinator makes just enough progress to keep the voters frozen. A large
+ * copy may really need the time, so it doubles whenever it was not enough. */
+static uint64_t
+attempt_end_us(struct voters *voters)
+{
+	uint64_t first_us =
+		FREEZE_US + ATTEMPT_RTT_COUNT * voters_round_trip_us(voters);
+
+	if (!quorum_is_current_release(voters->host))
+		return DEADLINE_NONE;
+	return voters->host->now->mono_us +
+	       backoff_us(first_us, DEADLINE_NONE / 4, voters->overrun_count);
+}
+
 /* A coordinator is not preempted by a higher ballot, so that rivals do not take turns
  * in failing. */
 static bool
@@ -49,6 +68,9 @@ freeze(struct voters *voters, const struct member *coordinator,
 		ballot >= HLC_STAMP_MAX)
 		return false;
 	voters->promised = ballot;
+	voters->overrun_count += voters->frozen_by != 0 &&
+				 voters->frozen_until_us == voters->frozen_max_us;
+	voters->frozen_max_us = attempt_end_us(voters);
 	voters->frozen_by = coordinator->start;
 	voters->is_sealed = false;
 	voters_save(voters);
@@ -68,6 +90,8 @@ answer_as_source(struct promises *promises, const struct member *coordinator,
 		return CHANGE_REJECTED;
 	}
 	voters->frozen_until_us = voters->host->now->mono_us + FREEZE_US;
+	if (voters->frozen_until_us > voters->frozen_max_us)
+		voters->frozen_until_us = voters->frozen_max_us;
 	if (step == CHANGE_FREEZE) {
 		response->change.stamp = voters->accepted_ballot;
 		response->change.next = voters->accepted;

@@ -7,6 +7,7 @@
 #include "gossip/membership/members.h"
 #include "gossip/membership/self.h"
 #include "gossip/settle/change.h"
+#include "gossip/settle/impairment.h"
 #include "gossip/settle/leader_parts.h"
 #include "gossip/settle/selection.h"
 #include "gossip/settle/voters.h"
@@ -16,16 +17,17 @@
 /* Voters that are stopped together see that before they hand over to each other. */
 #define LEAVING_PAUSE_US (100 * MS_US)
 
-/* Whether the voters that stay lack a majority, and have one with those that leave. */
+/* Whether the usable voters that stay lack a majority, and have one with those that
+ * leave. */
 static bool
 is_needed(const struct leader *leader)
 {
 	const struct voters *voters = leader->voters;
 	const struct members *members = leader_host(leader)->members;
-	size_t count = voters_present_count(voters, &voters->list);
+	size_t count = voters_usable_count(voters);
 
 	if (!voters_has_vote(voters, &voters->list) || members->live_count == 0 ||
-		voters_have_majority(voters, &voters->list))
+		count >= voter_list_majority(&voters->list))
 		return false;
 	for (size_t i = 0; i < voters->list.count; i++) {
 		const struct member *member =

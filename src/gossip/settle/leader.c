@@ -13,6 +13,7 @@
 #include "gossip/membership/remembered.h"
 #include "gossip/membership/self.h"
 #include "gossip/settle/change.h"
+#include "gossip/settle/impairment.h"
 #include "gossip/settle/leader_parts.h"
 #include "gossip/settle/post.h"
 #include "gossip/settle/selection.h"
@@ -26,6 +27,11 @@
  */
 #define REPLACE_AFTER_US (2 * SECOND_US)
 #define SPREAD_AFTER_US (10 * SECOND_US)
+
+/* Each rank of the list waits so much longer than the one before: for an absent voter
+ * to be replaced, and after an attempt has failed. */
+#define TURN_US (3 * SECOND_US)
+#define TURN_AFTER_FAILURE_US (300 * MS_US)
 
 /* How long an urgent change waits for the replies to a survey. */
 #define SURVEY_US (300 * MS_US)
@@ -106,6 +112,7 @@ bool
 leader_may_change(struct leader *leader, bool is_urgent)
 {
 	const struct change_run *change = &leader->change;
+	uint64_t ended_us = change->ended_us;
 	uint64_t pause_us = 0;
 
 	if (change->stage != CHANGE_IDLE)
@@ -122,11 +129,13 @@ leader_may_change(struct leader *leader, bool is_urgent)
 	/* With pauses shorter than their attempts, rivals would keep overlapping. */
 	if (pause_us > 0 && change->was_refused && change->failure_count > 1)
 		pause_us += change->frozen_us;
-	/* Writes and renewals need their turn between changes. */
+	/* Writes and renewals need their turn between changes, whoever runs these. */
 	if (!is_urgent && pause_us < change->frozen_us)
 		pause_us = change->frozen_us;
+	if (!is_urgent && ended_us < leader->yielded_us)
+		ended_us = leader->yielded_us;
 	return leader_has_come(leader, leader->voters->frozen_until_us) &&
-	       leader_has_come(leader, change->ended_us + pause_us);
+	       leader_has_come(leader, ended_us + pause_us);
 }
 
 void
@@ -271,6 +280,87 @@ lead(struct leader *leader)
 	}
 }
 
+/* --- leading in turn --- */
+
+/* Returns how many usable voters precede this node, and at least 1. */
+static uint64_t
+own_rank(const struct leader *leader)
+{
+	const struct voters *voters = leader->voters;
+	const struct voter *own = voter_list_find(
+		&voters->list, leader_host(leader)->members->self->short_id);
+	uint64_t rank = 0;
+
+	for (const struct voter *voter = voters->list.voters; voter < own; voter++)
+		rank += voters_is_usable(voters, voter);
+	return rank > 0 ? rank : 1;
+}
+
+/* Returns when this voter follows up a failed attempt. If it has failed too, the fault
+ * is probably not that of the leader, and writes need their time. */
+static uint64_t
+turn_after_failure_us(const struct leader *leader)
+{
+	const struct change_run *change = &leader->change;
+	uint64_t thawed_us = leader->voters->frozen_until_us;
+	uint64_t count = list_id_equal(change->old, leader->voters->list.id)
+				 ? change->failure_count
+				 : 0;
+
+	if (thawed_us < leader->yielded_us)
+		thawed_us = leader->yielded_us;
+	return thawed_us + own_rank(leader) * backoff_us(TURN_AFTER_FAILURE_US,
+						      RETRY_LAST_US, 3 * count);
+}
+
+/* Returns when this voter takes the leader to be half broken, or DEADLINE_NONE. */
+static uint64_t
+turn_us(const struct leader *leader)
+{
+	const struct voters *voters = leader->voters;
+	uint64_t at_us = DEADLINE_NONE;
+	uint64_t rank = own_rank(leader);
+
+	if (voters->frozen_by != 0)
+		return turn_after_failure_us(leader);
+	for (size_t i = 0; i < voters->list.count; i++) {
+		uint64_t absent_us = voters->seats[i].absent_us;
+
+		if (absent_us != 0 && absent_us + rank * TURN_US < at_us)
+			at_us = absent_us + rank * TURN_US;
+	}
+	return at_us;
+}
+
+/* Makes the ordinary change that the leader has failed to make. Returns whether this
+ * node has that role. */
+static bool
+lead_in_turn(struct leader *leader)
+{
+	const struct voters *voters = leader->voters;
+	const struct quorum_host *host = leader_host(leader);
+	/* Zones are the leader's concern, unless it has tried in vain. */
+	enum selection_level level =
+		voters->frozen_by != 0 ? SELECTION_SPREAD : SELECTION_REPLACE;
+	struct voter_list next;
+
+	if (!quorum_is_current_release(host) || host->members->self->is_lossy ||
+		!voters_has_vote(voters, &voters->list) || voters_has_rival(voters) ||
+		voters_usable_count(voters) < voter_list_majority(&voters->list) ||
+		!readiness_is_synced(host->readiness))
+		return false;
+	/* The replies to the survey are kept while another node tries again. */
+	if (!leader_has_come(leader, turn_us(leader)))
+		return leader->survey.began_us != 0 && voters->frozen_by != 0;
+	if (leader_has_surveyed(leader) &&
+		selection_propose(&leader->survey, level, &next) && next.count > 0 &&
+		leader_may_change(leader, false))
+		leader_begin(leader, CHANGE_KIND_NORMAL, &next, 0);
+	return true;
+}
+
+/* --- after accepting a list --- */
+
 /* The accepted list can never have a quorum if its hosts are live and have lost their
  * votes. All live voters then repair the old one. */
 static void
@@ -307,6 +397,8 @@ recover(struct leader *leader)
 		leader_begin(leader, can_vote ? CHANGE_KIND_NORMAL : CHANGE_KIND_REPAIR,
 			&same, voters_reachable_count(voters));
 }
+
+/* --- following the leader --- */
 
 /* The leader tells its list to every member, unless it has missed the decision and
  * takes another voter for the leader. */
@@ -388,8 +480,10 @@ leader_receive(struct leader *leader, const struct member *member,
 void
 leader_yield(struct leader *leader, const struct member *coordinator)
 {
-	if (coordinator != leader_host(leader)->members->self)
-		leader->yielded_us = leader_now_us(leader);
+	if (coordinator == leader_host(leader)->members->self)
+		return;
+	leader->yielded_us = leader_now_us(leader);
+	leader_look_at(leader, leader->yielded_us + TURN_AFTER_FAILURE_US);
 }
 
 bool
@@ -425,13 +519,16 @@ act(struct leader *leader)
 	if (override_act(leader))
 		return true;
 	if (leader->voters->accepted_ballot != 0 &&
-		leader_has_come(leader, leader->voters->frozen_until_us))
+		leader_has_come(leader, leader->voters->frozen_until_us)) {
 		recover(leader);
-	else if (first == host->members->self)
+		return true;
+	}
+	if (first == host->members->self) {
 		lead(leader);
-	else
-		report(leader, first);
-	return first == host->members->self || leader->voters->accepted_ballot != 0;
+		return true;
+	}
+	report(leader, first);
+	return leader->voters->accepted_ballot != 0 || lead_in_turn(leader);
 }
 
 static uint64_t
@@ -455,7 +552,12 @@ look_due_us(const struct leader *leader)
 static void
 note_loss(struct leader *leader)
 {
-	if (!leader_lacks_quorum(leader))
+	const struct voters *voters = leader->voters;
+
+	if (voters->list.count == 0 ||
+		(!leader_lacks_quorum(leader) &&
+			voters_usable_count(voters) >=
+				voter_list_majority(&voters->list)))
 		leader->lost_us = 0;
 	else if (leader->lost_us == 0)
 		leader->lost_us = leader_now_us(leader);

@@ -21,6 +21,9 @@ struct member;
  * with storage and the lowest id founds one, as soon as all that count towards a
  * majority are live. Others act if they have accepted a list and hear no decision, if
  * they leave and would take the quorum along, or if the operator overrides the list.
+ *
+ * The leader may be half broken. So the other voters lead too, in the order of the
+ * list, when a voter stays absent or an attempt has failed.
  */
 struct leader {
 	struct voters *voters;

@@ -14,6 +14,7 @@
 #include "gossip/membership/remembered.h"
 #include "gossip/settings.h"
 #include "gossip/settle/host.h"
+#include "gossip/settle/impairment.h"
 #include "gossip/settle/post.h"
 #include "gossip/settle/promises.h"
 #include "gossip/state/readiness.h"
@@ -414,6 +415,8 @@ is_awaited(const struct poll *poll, const struct respondent *respondent,
 {
 	const struct member *member = member_of(poll, respondent);
 
+	if (respondent->is_voter && impairment_silences(poll->polls->voters, member))
+		return false;
 	return !respondent->has_answered && member != NULL && member_is_live(member) &&
 	       now_us(poll) - since_us < 2 * member->rtt_us + patience_us;
 }
@@ -440,6 +443,23 @@ poll_is_rest_silent(const struct poll *poll, uint64_t since_us)
 			return false;
 	}
 	return true;
+}
+
+bool
+poll_hears_voters(const struct poll *poll, uint64_t since_us)
+{
+	const struct members *members = host_of(poll)->members;
+	const struct voter_list *list = &poll->polls->voters->list;
+	size_t count = 0;
+
+	for (size_t i = 0; i < list->count; i++) {
+		const struct member *member =
+			members_find(members, list->voters[i].member);
+
+		count += member == members->self ||
+			 (member != NULL && member->heard_us > since_us);
+	}
+	return count >= poll->voters.needed;
 }
 
 bool

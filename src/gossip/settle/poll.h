@@ -127,11 +127,15 @@ bool poll_can_succeed_soon(const struct poll *poll, unsigned answers);
 void poll_keep_reservations(struct poll *poll);
 
 /* Whether a live member may still be about to respond, given its round trip and this
- * much time for its disk. */
+ * much time for its disk. A voter that is known to give no votes is not awaited. */
 bool poll_is_awaited(const struct poll *poll, uint64_t patience_us);
 
 /* Whether no member that has yet to respond has sent any packet since that time. */
 bool poll_is_rest_silent(const struct poll *poll, uint64_t since_us);
+
+/* For a poll that is planned: whether a majority of the voters has sent any packet
+ * since that time. */
+bool poll_hears_voters(const struct poll *poll, uint64_t since_us);
 
 /* Whether all live members that were asked have agreed. */
 bool poll_is_unanimous(const struct poll *poll);

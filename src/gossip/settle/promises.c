@@ -194,6 +194,7 @@ promises_reserve(struct promises *promises, uint64_t key, const struct attempt *
 		promise->is_reserved = true;
 		promise->has_rival = false;
 		promise->attempt = *attempt;
+		promise->reserved_us = now_us(promises);
 		shares_add(&promises->by_asker, attempt->asker, 1);
 	}
 	promise->stamp = 0;

@@ -45,6 +45,7 @@ struct promise {
 	uint64_t floor;     /* the highest ballot */
 	bool is_reserved;
 	struct attempt attempt; /* for which it is */
+	uint64_t reserved_us;   /* since when */
 	uint64_t base;          /* timestamp of the version that this node had then */
 	uint64_t stamp;         /* of the write; 0 until this node had it */
 	bool has_rival; /* another attempt has asked since the reservation began */

@@ -21,8 +21,9 @@
  * it would be left. */
 #define LEASE_FRESH_US (2500 * MS_US)
 
-/* How long a voter may need for its disk before it sends anything. */
+/* How long a voter may need for its disk before it sends anything, and in all. */
 #define CONFIRM_PATIENCE_US (1 * SECOND_US)
+#define CONFIRM_PATIENCE_MAX_US (2 * SECOND_US)
 
 static bool
 has_version(struct version here, struct version reported)
@@ -81,10 +82,11 @@ static bool
 is_stalled(const struct settling *settling)
 {
 	const struct poll *poll = &settling->poll;
+	bool is_silent = poll_is_rest_silent(poll, settling->created_us);
 
 	return poll->all.counts[PROMISE_LOW] > 0 &&
-	       poll_is_rest_silent(poll, settling->created_us) &&
-	       !poll_is_awaited(poll, CONFIRM_PATIENCE_US);
+	       !poll_is_awaited(
+		       poll, is_silent ? CONFIRM_PATIENCE_US : CONFIRM_PATIENCE_MAX_US);
 }
 
 static void

@@ -9,6 +9,7 @@
 #include "gossip/settings.h"
 #include "gossip/settle/change.h"
 #include "gossip/settle/freeze.h"
+#include "gossip/settle/impairment.h"
 #include "gossip/settle/inquiry.h"
 #include "gossip/settle/protocol.h"
 #include "wire/limits.h"
@@ -161,6 +162,7 @@ void
 quorum_tick(struct quorum *quorum)
 {
 	leases_expire(&quorum->leases);
+	impairment_tick(&quorum->voters);
 	leader_tick(&quorum->leader);
 	settlings_tick(&quorum->settlings);
 	locks_tick(&quorum->locks);

@@ -12,6 +12,7 @@
 #include "gossip/membership/remembered.h"
 #include "gossip/membership/roster.h"
 #include "gossip/settle/change.h"
+#include "gossip/settle/impairment.h"
 #include "gossip/settle/survey.h"
 #include "gossip/state/readiness.h"
 #include "wire/limits.h"
@@ -55,11 +56,19 @@ view_of(const struct survey *survey, const struct voter *voter)
 	}
 	if (member != NULL)
 		snprintf(view.name, sizeof(view.name), "%s", member->name);
+	if (view.state == VOTER_PRESENT)
+		view.impairment = impairment_of(voters, voter);
 	if (view.state == VOTER_ABSENT) {
 		view.is_forgotten = voters_is_forgotten(voters, voter->member);
 		view.is_replaced = has_live_member(members, view.name);
 	}
 	return view;
+}
+
+static size_t
+margin_of(size_t count, size_t needed_count)
+{
+	return count > needed_count ? count - needed_count : 0;
 }
 
 static void
@@ -68,12 +77,23 @@ describe_voters(const struct survey *survey, struct quorum_view *view)
 	const struct voters *voters = survey->voters;
 	const struct voter_list *list =
 		view->is_stranded ? &voters->accepted : &voters->list;
+	size_t sound_count = 0;
 
-	for (size_t i = 0; i < list->count; i++)
-		view->voters[view->voter_count++] = view_of(survey, &list->voters[i]);
-	view->present_count = survey_count(survey, list, VOTER_PRESENT);
+	for (size_t i = 0; i < list->count; i++) {
+		struct voter_view voter = view_of(survey, &list->voters[i]);
+
+		view->voters[view->voter_count++] = voter;
+		if (voter.state != VOTER_PRESENT)
+			continue;
+		view->present_count++;
+		view->usable_count += !impairment_is_total(voter.impairment);
+		sound_count += voter.impairment == IMPAIRMENT_NONE;
+	}
 	view->needed_count = list->count == 0 ? 0 : voter_list_majority(list);
-	view->has_quorum = view->present_count >= view->needed_count;
+	view->has_quorum = view->usable_count >= view->needed_count;
+	view->tolerated_count = list->count == 0
+					? SIZE_MAX
+					: margin_of(sound_count, view->needed_count);
 }
 
 /* An override counts the current list, also if the next one is what lacks a majority.
@@ -97,12 +117,6 @@ list_whom_to_forget(const struct survey *survey, struct quorum_view *view)
 	}
 	if (view->to_forget_count == 0 && last.state == VOTER_ABSENT)
 		view->to_forget[view->to_forget_count++] = last;
-}
-
-static size_t
-margin_of(const struct quorum_view *view)
-{
-	return view->has_quorum ? view->present_count - view->needed_count : 0;
 }
 
 /* Returns a member that runs an older release, or else one that is dead and counts. */
@@ -168,14 +182,17 @@ quorum_describe(const struct quorum *quorum, struct quorum_view *ret_view)
 
 	describe_voters(&quorum->leader.survey, &view);
 	list_whom_to_forget(&quorum->leader.survey, &view);
-	view.tolerated_count = view.voter_count > 0 ? margin_of(&view) : SIZE_MAX;
 	if (view.basis != BASIS_VOTERS) {
-		view.present_count = members->live_count;
+		size_t margin = margin_of(members->live_count, member_count / 2 + 1);
+
+		view.present_count = view.usable_count = members->live_count;
 		view.needed_count = member_count / 2 + 1;
 		view.has_quorum &= readiness_is_synced(quorum->host.readiness) &&
 				   view.present_count >= view.needed_count;
-		if (margin_of(&view) < view.tolerated_count)
-			view.tolerated_count = margin_of(&view);
+		if (margin < view.tolerated_count)
+			view.tolerated_count = margin;
+		if (!view.has_quorum)
+			view.tolerated_count = 0;
 	}
 	if (view.basis == BASIS_OLD_RELEASE || view.basis == BASIS_ABSENT_MEMBER)
 		snprintf(view.obstacle, sizeof(view.obstacle), "%s",

@@ -3,9 +3,11 @@
 
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 #include "gossip/membership/distance.h"
 #include "gossip/membership/members.h"
+#include "gossip/settle/impairment.h"
 #include "gossip/settle/voters.h"
 #include "gossip/types.h"
 #include "wire/limits.h"
@@ -54,13 +56,15 @@ find_spare(const struct survey *survey, const struct voter_list *list, bool is_f
 
 	for (size_t i = 0; i < members->live_count; i++) {
 		const struct member *member = members->live[i];
-		uint64_t rtt_us = member->rtt_us == 0 && member != members->self
+		uint64_t rtt_us = member->is_lossy || (member->rtt_us == 0 &&
+							      member != members->self)
 					  ? UINT64_MAX
 					  : member->rtt_us;
 		size_t count;
 
 		if (member->state != MEMBER_ALIVE || member->by_streams ||
 			member->no_streams ||
+			impairment_silences(survey->voters, member) ||
 			(is_for_zone && is_unplaced(survey, list, member)) ||
 			voter_list_find(list, member->short_id) != NULL ||
 			survey_look(survey, member).candidacy != CANDIDACY_READY)
@@ -102,6 +106,8 @@ sort_out(const struct survey *survey, struct voter_list *present,
 		if (!member_is_live(member)) {
 			if (members_find_namesake(members, member) == NULL)
 				absent->voters[absent->count++] = *voter;
+		} else if (impairment_silences(survey->voters, member)) {
+			absent->voters[absent->count++] = *voter;
 		} else if (candidate.candidacy == CANDIDACY_READY) {
 			present->voters[present->count++] = entry_of(survey, member);
 		} else if (candidate_declines(candidate)) {
@@ -131,6 +137,23 @@ spread(const struct survey *survey, struct voter_list *next)
 			return;
 		}
 	}
+}
+
+/* A coordinator that completes a change is able to lead the next list. */
+static void
+put_self_first(const struct survey *survey, struct voter_list *next)
+{
+	const struct voter *own =
+		voter_list_find(next, members_of(survey)->self->short_id);
+
+	if (own == NULL || voters_candidacy(survey->voters) != CANDIDACY_READY)
+		return;
+
+	struct voter entry = *own;
+
+	memmove(next->voters + 1, next->voters,
+		(size_t)(own - next->voters) * sizeof(entry));
+	next->voters[0] = entry;
 }
 
 static bool
@@ -171,6 +194,7 @@ selection_propose(const struct survey *survey, enum selection_level level,
 		next.voters[next.count++] = absent.voters[i];
 	if (level == SELECTION_SPREAD)
 		spread(survey, &next);
+	put_self_first(survey, &next);
 	*ret_next = next;
 	return differs(&next, &survey->voters->list);
 }

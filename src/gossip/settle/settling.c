@@ -12,6 +12,7 @@
 #include "base/prng.h"
 #include "format/lease_terms.h"
 #include "gossip/membership/members.h"
+#include "gossip/membership/probe_time.h"
 #include "gossip/membership/self.h"
 #include "gossip/settings.h"
 #include "gossip/settle/host.h"
@@ -50,6 +51,13 @@
 #define SYNC_FIRST_US (1500 * MS_US)
 #define SYNC_RTT_COUNT 8
 #define SYNC_MAX_US (30 * SECOND_US)
+
+/* The voters must have been heard within this time before an operation began. */
+#define CONTACT_US (1 * SECOND_US)
+
+/* A voter with a slow disk is silent for less than so many probes; see
+ * probes_on_request(). */
+#define SILENT_PROBE_COUNT 3
 
 static void begin_attempt(struct settling *settling);
 
@@ -168,6 +176,28 @@ is_hopeless(const struct settling *settling, bool is_timer)
 		       settling_now_us(settling) - poll->began_us >= SILENCE_MAX_US) ||
 	       !poll_is_awaited(
 		       poll, backoff_us(PATIENCE_FIRST_US, PATIENCE_MAX_US, count));
+}
+
+/* Whether this node may be unable to receive, as it has not heard a quorum since then.
+ */
+static bool
+is_out_of_contact(const struct settling *settling, uint64_t since_us)
+{
+	return quorum_is_current_release(settling_host(settling)) &&
+	       !poll_counts_members(&settling->poll) &&
+	       !poll_hears_voters(&settling->poll, since_us);
+}
+
+static bool
+has_lost_contact(const struct settling *settling)
+{
+	uint64_t now_us = settling_now_us(settling);
+	uint64_t silence_us =
+		SILENT_PROBE_COUNT *
+		probes_verify_time_us(settling_host(settling)->probes, NULL, now_us);
+
+	return now_us - settling->poll.began_us > silence_us &&
+	       is_out_of_contact(settling, now_us - silence_us);
 }
 
 /* --- locks --- */
@@ -383,6 +413,9 @@ on_promises(struct settling *settling, bool is_timer)
 		give_way(settling);
 	} else if (has_quorum) {
 		write_key(settling);
+	} else if (is_timer && has_lost_contact(settling)) {
+		settling->contact_us = settling_now_us(settling);
+		give_way(settling);
 	}
 }
 
@@ -513,9 +546,22 @@ begin_attempt(struct settling *settling)
 		settling->stage = STAGE_READING;
 		poll_begin(poll, SETTLE_READ, settling_here(settling),
 			settling_is_lock(settling) ? LOCK_LIFE_MS : 0);
+	} else if (is_out_of_contact(settling, settling->contact_us)) {
+		settling->stage = STAGE_CONTACTING;
+		poll_begin(poll, SETTLE_READ, settling_here(settling), 0);
 	} else {
 		poll->protocol->prepare(settling);
 	}
+}
+
+/* What the voters respond does not matter. A node without TCP may never get the version
+ * that they have, and can still replace it. */
+static void
+on_contact(struct settling *settling)
+{
+	if (!is_out_of_contact(settling, settling->contact_us) ||
+		poll_is_stale(&settling->poll))
+		begin_attempt(settling);
 }
 
 /* Goes on as far as the answers allow. */
@@ -526,7 +572,9 @@ proceed(struct poll *poll, bool is_timer)
 		timer_element(&poll->timer, struct settling, poll.timer);
 
 	note_tally(settling);
-	if (settling->stage == STAGE_READING)
+	if (settling->stage == STAGE_CONTACTING)
+		on_contact(settling);
+	else if (settling->stage == STAGE_READING)
 		on_read(settling, is_timer);
 	else if (settling->stage == STAGE_ASKING)
 		on_promises(settling, is_timer);
@@ -581,6 +629,8 @@ settling_new(struct settlings *settlings, const struct settling_task *task)
 		memcpy(settling->bytes + key.len, value.data, value.len);
 	settling->settlings = settlings;
 	settling->created_us = settling_now_us(settling);
+	if (settling->created_us > CONTACT_US)
+		settling->contact_us = settling->created_us - CONTACT_US;
 	settling->task = *task;
 	settling->task.view.key = bytes_of(settling->bytes, key.len);
 	settling->task.view.value = bytes_of(settling->bytes + key.len, value.len);

@@ -21,6 +21,9 @@
  * retries. If a higher promise blocks the confirmation, the same value is proposed
  * again on top of the unconfirmed write, as long as nobody has replaced that.
  *
+ * A node that cannot receive would reserve the key again and again. So it reads first
+ * unless it has just heard the voters, and gives up an attempt when they fall silent.
+ *
  * A read waits until this node has nothing older than a quorum. So does a write before
  * it reports that its condition does not hold.
  *

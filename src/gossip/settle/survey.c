@@ -27,6 +27,7 @@
 struct standing {
 	uint64_t start;
 	struct candidate candidate;
+	uint64_t replied_us;
 	struct list_id list; /* that it has */
 	bool has_quorum;
 	struct list_id told; /* the list that it was last told, */
@@ -74,7 +75,10 @@ provide(struct survey *survey, const struct member *member)
 		standing = mem_new(sizeof(*standing));
 		table_put(&survey->by_member, member->short_id, standing);
 	}
-	if (standing->start != member->start)
+	/* One that has stopped responding since its reply is asked again. */
+	if (standing->start != member->start ||
+		(standing->candidate.is_known && member->is_unanswered &&
+			member->failed_us > standing->replied_us))
 		*standing = (struct standing){.start = member->start};
 	return standing;
 }
@@ -211,6 +215,7 @@ survey_receive(struct survey *survey, const struct member *member,
 	};
 	if (message->voters.vote == 0)
 		standing->candidate.candidacy = CANDIDACY_NEVER;
+	standing->replied_us = survey->voters->host->now->mono_us;
 	standing->list = message->voters.list.id;
 	standing->has_quorum = message->voters.has_quorum;
 	return !is_same_list || !before.is_known ||

@@ -14,6 +14,7 @@
 #include "gossip/membership/remembered.h"
 #include "gossip/membership/roster.h"
 #include "gossip/membership/self.h"
+#include "gossip/settle/impairment.h"
 #include "gossip/state/readiness.h"
 #include "wire/limits.h"
 #include "wire/member_info.h"
@@ -50,6 +51,8 @@ thaw(struct voters *voters)
 {
 	voters->accepted_ballot = 0;
 	voters->accepted = (struct voter_list){0};
+	voters->frozen_by = 0;
+	voters->overrun_count = 0;
 	voters->frozen_until_us = 0;
 }
 
@@ -79,7 +82,7 @@ update_seats(struct voters *voters)
 			members_find(voters->host->members, voter->member);
 		struct voter_seat *seat = &voters->seats[i];
 
-		if (voters_state_of(voters, voter) == VOTER_PRESENT)
+		if (voters_is_usable(voters, voter))
 			seat->absent_us = 0;
 		else if (seat->absent_us == 0)
 			seat->absent_us = now_us(voters);

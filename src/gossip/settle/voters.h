@@ -24,7 +24,12 @@ struct member;
 /* What this node knows of a voter for as long as it stays in the list. */
 struct voter_seat {
 	char name[NODE_NAME_LEN_MAX + 1];
-	uint64_t absent_us; /* since when it is absent or void; 0 while it is present */
+	uint64_t absent_us; /* since when it is not usable; 0 while it is */
+
+	/* While it has not responded; see impairment.h. */
+	uint64_t check_at_us;
+	unsigned check_count;
+	uint64_t connect_at_us;
 };
 
 /*
@@ -58,8 +63,11 @@ struct voters {
 	uint8_t row_value[VOTERS_ROW_LEN_MAX];
 
 	/* See freeze.h. */
-	uint64_t frozen_by; /* the start of the coordinator */
+	uint64_t frozen_by; /* the start of the last coordinator in this list, or 0 */
 	uint64_t frozen_until_us;
+	uint64_t frozen_max_us; /* it thaws then, whatever the coordinator sends */
+	unsigned overrun_count; /* of attempts in this list that have lasted until then
+				 */
 	bool is_sealed;         /* it has read the leases */
 	uint64_t thawed_ballot; /* of the last attempt that was given up */
 

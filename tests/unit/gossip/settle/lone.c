@@ -155,6 +155,12 @@ lone_list(uint64_t lineage, uint64_t epoch, const char *members)
 	return list;
 }
 
+struct member *
+lone_member(unsigned number)
+{
+	return members_find(&lone.node->members, sample_short_id(number));
+}
+
 struct list_id
 lone_list_id(void)
 {
@@ -299,6 +305,9 @@ lone_begin(struct settle settle)
 {
 	struct settling *settling;
 
+	for (unsigned i = 2; !lone.is_deaf && i <= LONE_MEMBER_COUNT; i++)
+		if (lone_member(i) != NULL)
+			lone_member(i)->heard_us = now().mono_us;
 	settle.write.key = LONE_KEY;
 	ck_assert_int_eq(node_settle(lone.node, &settle, now(), &settling), ERR_OK);
 	end_turn();

@@ -24,6 +24,7 @@ struct lone {
 	struct node *node;
 	struct settings settings; /* of the next start */
 	uint64_t ms;              /* adding to it passes time without running timers */
+	bool is_deaf;             /* lone_begin() does not hear the members first */
 	bool is_disk_stuck;       /* only lone_flush() writes */
 
 	/* The last messages of n1, by recipient and step. Type 0 stands for none. */
@@ -50,6 +51,9 @@ void lone_cut_power(void);
 /* --- state --- */
 
 struct voter_list lone_list(uint64_t lineage, uint64_t epoch, const char *members);
+
+/* Returns NULL if the node has forgotten the member. */
+struct member *lone_member(unsigned number);
 
 /* Returns the node's current list. */
 struct list_id lone_list_id(void);

@@ -229,10 +229,16 @@ END_TEST
 
 START_TEST(voters_that_have_expired_do_not_lower_the_quorum)
 {
+	struct settling *settling;
+
 	/* n8 and n9 are not members. */
 	lone_set_voters("289");
+	settling = lone_begin(get);
+	lone_agree("2", SETTLE_READ);
+	ck_assert(!lone_is_done(settling));
 	lone_begin(set);
-	lone_agree("2", SETTLE_ASK);
+	lone_agree("2", SETTLE_READ);
+	ck_assert_int_eq(lone.proposals[2][SETTLE_ASK].type, 0);
 	ck_assert(!is_written());
 }
 END_TEST

@@ -1,0 +1,135 @@
+/* SPDX-License-Identifier: MIT */
+#include "gossip/settle/impairment.h"
+
+#include <stdint.h>
+
+#include "base/now.h"
+#include "gossip/membership/members.h"
+#include "gossip/membership/probe.h"
+#include "gossip/membership/probe_time.h"
+#include "gossip/settle/host.h"
+#include "gossip/sync/pull.h"
+
+/* A voter is unresponsive when so many further probes have failed. That takes longer
+ * than it takes to declare a crashed one dead. */
+#define CHECK_COUNT 3
+
+/* From then on, the probes are so many times rarer. */
+#define SLOW_FACTOR 5
+
+#define CONNECT_INTERVAL_US (5 * SECOND_US)
+
+static const struct voter_seat *
+find_seat(const struct voters *voters, uint64_t member)
+{
+	const struct voter *listed = voter_list_find(&voters->list, member);
+
+	return listed != NULL ? &voters->seats[listed - voters->list.voters] : NULL;
+}
+
+enum voter_impairment
+impairment_of(const struct voters *voters, const struct voter *voter)
+{
+	const struct member *member =
+		members_find(voters->host->members, voter->member);
+	const struct voter_seat *seat = find_seat(voters, voter->member);
+
+	if (voters_state_of(voters, voter) != VOTER_PRESENT)
+		return IMPAIRMENT_NONE;
+	if (member->has_failing_disk)
+		return IMPAIRMENT_DISK;
+	if (member->is_unanswered && seat != NULL && seat->check_count > CHECK_COUNT)
+		return IMPAIRMENT_NO_UDP;
+	if (member->is_lossy)
+		return IMPAIRMENT_LOSS;
+	return member->no_streams ? IMPAIRMENT_NO_TCP : IMPAIRMENT_NONE;
+}
+
+bool
+impairment_is_total(enum voter_impairment impairment)
+{
+	return impairment == IMPAIRMENT_DISK || impairment == IMPAIRMENT_NO_UDP;
+}
+
+bool
+impairment_silences(const struct voters *voters, const struct member *member)
+{
+	const struct voter *voter =
+		member != NULL ? voter_list_find(&voters->list, member->short_id)
+			       : NULL;
+
+	return voter != NULL ? impairment_is_total(impairment_of(voters, voter))
+			     : member != NULL && member->has_failing_disk;
+}
+
+bool
+voters_is_usable(const struct voters *voters, const struct voter *voter)
+{
+	return voters_state_of(voters, voter) == VOTER_PRESENT &&
+	       !impairment_is_total(impairment_of(voters, voter));
+}
+
+size_t
+voters_usable_count(const struct voters *voters)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < voters->list.count; i++)
+		count += voters_is_usable(voters, &voters->list.voters[i]);
+	return count;
+}
+
+static void
+check(struct voters *voters, struct voter_seat *seat, const struct member *member)
+{
+	const struct quorum_host *host = voters->host;
+	uint64_t now_us = host->now->mono_us;
+	uint64_t interval_us = 2 * probes_verify_time_us(host->probes, member, now_us);
+
+	/* The wait keeps the probes of a crashed voter from spreading. */
+	if (seat->check_at_us == 0)
+		seat->check_at_us = now_us + interval_us;
+	if (now_us < seat->check_at_us)
+		return;
+	(void)probes_find(host->probes, member, interval_us / 2, now_us);
+	if (seat->check_count <= CHECK_COUNT && ++seat->check_count > CHECK_COUNT)
+		voters->version++;
+	if (seat->check_count > CHECK_COUNT)
+		interval_us *= SLOW_FACTOR;
+	seat->check_at_us = now_us + interval_us;
+}
+
+/* In an idle cluster, nothing else would show that TCP works again. */
+static void
+connect_again(struct voters *voters, struct voter_seat *seat, struct member *member)
+{
+	uint64_t now_us = voters->host->now->mono_us;
+
+	if (now_us < seat->connect_at_us)
+		return;
+	seat->connect_at_us = now_us + CONNECT_INTERVAL_US;
+	(void)pull_since(voters->host->exchanges, member, now_us - 1, false);
+}
+
+void
+impairment_tick(struct voters *voters)
+{
+	for (size_t i = 0; i < voters->list.count; i++) {
+		struct member *member = members_find(
+			voters->host->members, voters->list.voters[i].member);
+		struct voter_seat *seat = &voters->seats[i];
+
+		if (member != NULL && member_is_live(member) && member->no_streams)
+			connect_again(voters, seat, member);
+		if (member == NULL || !member->is_unanswered) {
+			voters->version += seat->check_count > CHECK_COUNT;
+			seat->check_count = 0;
+			seat->check_at_us = 0;
+		} else if (member_is_live(member)) {
+			check(voters, seat, member);
+		} else {
+			/* If it returns, it is probed at once. */
+			seat->check_at_us = voters->host->now->mono_us;
+		}
+	}
+}
