@@ -132,6 +132,43 @@ tests:
               summary: "rumord in cluster prod: the state is at 90% of its size limit"
               description: At the limit, writes that grow the state are rejected. Delete unused keys, or raise limits.state_size_max on all hosts.
 
+  # --- a half-broken member raises one alert with its name, however many hosts report it ---
+  - interval: 1m
+    input_series:
+      - series: rumord_info{job="rumord", instance="web1", node="web1", cluster="prod"}
+        values: 1x60
+      - series: rumord_info{job="rumord", instance="web2", node="web2", cluster="prod"}
+        values: 1x60
+      - series: rumord_member_lossy{job="rumord", instance="web1", member="web3", address="192.0.2.3:7117"}
+        values: 1x20 stale
+      - series: rumord_member_lossy{job="rumord", instance="web2", member="web3", address="192.0.2.3:7117"}
+        values: 1x20 stale
+      - series: rumord_member_failing_disk{job="rumord", instance="web1", member="web4", address="192.0.2.4:7117"}
+        values: 1x20 stale
+      - series: rumord_reason{job="rumord", instance="web1", reason="packet-loss", kind="problem"}
+        values: 1x20 0x40
+      - series: rumord_reason{job="rumord", instance="web1", reason="member-disk", kind="problem"}
+        values: 1x20 0x40
+    alert_rule_test:
+      - alertname: RumordMemberLossy
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: prod, member: web3}
+            exp_annotations:
+              summary: "rumord in cluster prod: heavy packet loss on web3"
+              description: Its services are still listed. Check the network and the load of that host.
+      - alertname: RumordMemberDisk
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: prod, member: web4}
+            exp_annotations:
+              summary: "rumord in cluster prod: the disk of web4 is full or failing"
+              description: That host can neither save changes nor vote. Run rumor status there to see the error.
+      - alertname: RumordProblem
+        eval_time: 15m
+      - alertname: RumordMemberLossy
+        eval_time: 30m
+
   # --- metrics through the textfile collector: an empty file means that rumord is down ---
   - interval: 1m
     input_series:

@@ -24,7 +24,9 @@ groups:
           and on (job, instance) rumord:reason{reason=~"alone|key|no-address"})
 
       - alert: RumordProblem
-        expr: count by (cluster, reason) (rumord:cause{kind="problem", reason!="leaving"})
+        expr: >-
+          count by (cluster, reason)
+          (rumord:cause{kind="problem", reason!~"leaving|member-disk|packet-loss"})
         for: 10m
         labels:
           severity: warning
@@ -35,6 +37,29 @@ groups:
             {{ with printf "rumord:reason{cluster='%s',reason='%s'}" $labels.cluster $labels.reason | query -}}
             {{ . | sortByLabel "node" | first | label "node" }}{{ end }}.
             Run rumor status on that host for details.
+
+      # Every host names such a member, so these two also fire if it cannot be scraped.
+      - alert: RumordMemberDisk
+        expr: >-
+          max by (cluster, member) (max_over_time(rumord_member_failing_disk[5m])
+          * on (job, instance) group_left (cluster) rumord_info)
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "rumord in cluster {{ $labels.cluster }}: the disk of {{ $labels.member }} is full or failing"
+          description: That host can neither save changes nor vote. Run rumor status there to see the error.
+
+      - alert: RumordMemberLossy
+        expr: >-
+          max by (cluster, member) (max_over_time(rumord_member_lossy[5m])
+          * on (job, instance) group_left (cluster) rumord_info)
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "rumord in cluster {{ $labels.cluster }}: heavy packet loss on {{ $labels.member }}"
+          description: Its services are still listed. Check the network and the load of that host.
 
       # Conditions that are harmless for now, but should not persist.
       - alert: RumordNote

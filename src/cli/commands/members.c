@@ -88,19 +88,32 @@ format_agreement(const json_t *member, char *text, size_t size)
 		snprintf(text, size, "%s", answer);
 }
 
+/* Scripts count the columns, so a fault is appended to the last one. */
+static void
+append_fault(char *text, size_t size, const char *fault)
+{
+	size_t len = strlen(text);
+
+	snprintf(text + len, size - len, "%s(%s)", len != 0 ? " " : "", fault);
+}
+
 static json_t *
 row_of(const json_t *member, const char *style)
 {
 	const json_t *rtt = json_object_get(member, "rtt_ms");
 	char rtt_text[UNITS_TEXT_SIZE] = "";
 	char heard[UNITS_TEXT_SIZE] = "";
-	char agreement[2 * UNITS_TEXT_SIZE + 96] = "";
+	char agreement[2 * UNITS_TEXT_SIZE + 128] = "";
 
 	if (json_is_number(rtt))
 		snprintf(rtt_text, sizeof(rtt_text), "%.2fms", json_number_value(rtt));
 	if (json_is_number(json_object_get(member, "last_heard_ms")))
 		units_round_duration(field_count(member, "last_heard_ms"), heard);
 	format_agreement(member, agreement, sizeof(agreement));
+	if (field_is_true(member, "failing_disk"))
+		append_fault(agreement, sizeof(agreement), "failing disk");
+	if (field_is_true(member, "lossy"))
+		append_fault(agreement, sizeof(agreement), "packet loss");
 	return json_pack("[sssssssss]", style, field_text(member, "name"),
 		field_text(member, "state"), field_text(member, "address"), rtt_text,
 		heard, field_text(member, "zone"), field_text(member, "version"),

@@ -74,6 +74,8 @@ member_write(const struct member_view *view, const struct quorum_view *quorum,
 	reply_bool(reply, "missed", view->is_missed);
 	reply_bool(reply, "no_udp", view->by_streams);
 	reply_bool(reply, "no_tcp", view->no_streams);
+	reply_bool(reply, "failing_disk", view->has_failing_disk);
+	reply_bool(reply, "lossy", view->is_lossy);
 	if (view->via != NULL)
 		reply_text(reply, "via", view->via);
 	write_measures(view, now, reply);

@@ -8,6 +8,7 @@
 
 #include <event2/buffer.h>
 
+#include "base/address.h"
 #include "base/now.h"
 #include "control/health/compat.h"
 #include "control/health/figures.h"
@@ -34,6 +35,7 @@ enum series {
 	STATES,
 	DROPS,
 	REASONS,
+	GROUP, /* 1 for each member that a struct group names; only for metrics */
 };
 
 /* `part` is the object in the result of cluster.status that has the value, and `name`
@@ -89,6 +91,10 @@ static const struct figure table[] = {
 		"1 if traffic between nodes is neither encrypted nor authenticated."},
 	{NULL, NULL, AT(groups[REASON_LEGACY].count), NUMBER, ONE, "rumord_members_legacy",
 		"Members, live or not, that use the encryption of releases 0.2 and 0.3."},
+	{NULL, NULL, AT(groups[REASON_MEMBER_DISK]), NUMBER, GROUP, "rumord_member_failing_disk",
+		"1 for each other member that reports a full or failing disk; at most three."},
+	{NULL, NULL, AT(groups[REASON_PACKET_LOSS]), NUMBER, GROUP, "rumord_member_lossy",
+		"1 for each member that reports heavy packet loss; at most three."},
 	{".node", "local_health", AT(status.health), NUMBER, ONE, "rumord_local_health",
 		"Local health score: 0 if the node keeps up with its work, higher if it responds slowly."},
 
@@ -233,6 +239,12 @@ static const struct figure table[] = {
 
 /* --- reading the table --- */
 
+static const struct group *
+group_of(const struct figure *figure, const struct figures *figures)
+{
+	return (const void *)((const char *)figures + figure->place);
+}
+
 static size_t
 count_of(const struct figure *figure, const struct figures *figures)
 {
@@ -244,6 +256,8 @@ count_of(const struct figure *figure, const struct figures *figures)
 		[REASONS] = REASON_COUNT,
 	};
 
+	if (figure->series == GROUP)
+		return group_named_count(group_of(figure, figures));
 	return figure->series == DISK ? figures->is_kept : counts[figure->series];
 }
 
@@ -355,6 +369,16 @@ put_labels(const struct figure *figure, const struct figures *figures, size_t in
 		metrics_put_label(text, "cluster", figures->status.cluster);
 		evbuffer_add(text, ",", 1);
 		metrics_put_label(text, "version", figures->control.host.software);
+	} else if (figure->series == GROUP) {
+		const struct member_view *view =
+			&group_of(figure, figures)->named[index];
+		char address[ADDRESS_TEXT_SIZE];
+
+		/* Two members may have one name. */
+		metrics_put_label(text, "member", view->name);
+		evbuffer_add(text, ",", 1);
+		metrics_put_label(
+			text, "address", address_format(&view->address, address));
 	} else {
 		metrics_put_label(text, figure->series == STATES ? "state" : "reason",
 			name_of(figure, index));
@@ -369,7 +393,9 @@ static void
 put_sample(const struct figure *figure, const struct figures *figures, size_t index,
 	struct evbuffer *text)
 {
-	uint64_t value = read_number(figure, find(figure, figures, index));
+	uint64_t value = figure->series == GROUP
+				 ? 1
+				 : read_number(figure, find(figure, figures, index));
 
 	evbuffer_add_printf(text, "%s", figure->metric);
 	put_labels(figure, figures, index, text);

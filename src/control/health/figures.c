@@ -46,6 +46,12 @@ figures_add_member(struct figures *figures, const struct member_view *view)
 		view->state == MEMBER_SUSPECT && !view->by_streams, view);
 	add_if(&groups[REASON_NO_UDP], is_live && view->by_streams, view);
 	add_if(&groups[REASON_NO_TCP], is_live && view->no_streams, view);
+	/* REASON_DISK says more about this host's own disk. */
+	add_if(&groups[REASON_MEMBER_DISK],
+		is_live && view->has_failing_disk &&
+			!(view->is_self && figures->disk.failing),
+		view);
+	add_if(&groups[REASON_PACKET_LOSS], is_live && view->is_lossy, view);
 	add_if(&groups[REASON_INDIRECT], view->via != NULL, view);
 	add_if(&groups[REASON_DISAGREEMENT],
 		is_live && view->differs_us >= VERDICT_DIFFERENT_US, view);

@@ -20,6 +20,12 @@ struct group {
 	struct member_view named[GROUP_NAMED_MAX]; /* the first of them */
 };
 
+static inline size_t
+group_named_count(const struct group *group)
+{
+	return group->count < GROUP_NAMED_MAX ? group->count : GROUP_NAMED_MAX;
+}
+
 /*
  * All that a node tells of itself, at one moment. The table in figure_table.c says how
  * cluster.status and server.metrics write each value; verdict.c judges by them.

@@ -16,6 +16,8 @@ const struct reason_kind reasons[REASON_COUNT] = {
 		.follows_isolation = true},
 	[REASON_NO_UDP] = {"no-udp", .is_problem = true},
 	[REASON_NO_TCP] = {"no-tcp", .is_problem = true},
+	[REASON_MEMBER_DISK] = {"member-disk", .is_problem = true},
+	[REASON_PACKET_LOSS] = {"packet-loss", .is_problem = true},
 	[REASON_DISAGREEMENT] = {"disagreement", .is_problem = true},
 	[REASON_SAME_NAME] = {"same-name", .is_problem = true},
 	[REASON_LOST_QUORUM] = {"no-quorum", .is_problem = true,

@@ -81,7 +81,7 @@ say_group(struct verdict *verdict, const struct figures *figures, enum reason re
 	const char *before, const char *after)
 {
 	const struct group *group = &figures->groups[reason];
-	size_t named = group->count < GROUP_NAMED_MAX ? group->count : GROUP_NAMED_MAX;
+	size_t named = group_named_count(group);
 
 	if (group->count == 0)
 		return;
@@ -342,6 +342,14 @@ judge_members(struct verdict *verdict, const struct figures *figures)
 	say_group(verdict, figures, REASON_NO_TCP, "UDP works but TCP does not reach ",
 		", so large values are not replicated: open the TCP port on both "
 		"sides");
+	say_group(verdict, figures, REASON_MEMBER_DISK,
+		"the disk is full or failing on ",
+		", which can neither save changes nor vote: free up space or repair "
+		"the disk; rumor status there shows the error");
+	say_group(verdict, figures, REASON_PACKET_LOSS, "heavy packet loss on ",
+		", whose keys and services stay visible but may be slow: check the "
+		"network and the load there, or run rumor service disable --all --node "
+		"NODE");
 	say_group(verdict, figures, REASON_DISAGREEMENT,
 		"the state differs from that of ", ", and repair has not fixed it: ");
 	if (different->count != 0)

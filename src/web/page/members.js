@@ -27,6 +27,8 @@ function troubles(member) {
 		member.name_conflict && 'duplicate name',
 		member.no_udp && 'no UDP',
 		member.no_tcp && 'no TCP',
+		member.failing_disk && 'failing disk',
+		member.lossy && 'packet loss',
 	].filter(Boolean);
 }
 

@@ -473,6 +473,45 @@ START_TEST(a_wrong_clock_is_told_and_nothing_worse)
 }
 END_TEST
 
+START_TEST(a_member_with_a_failing_disk_is_named)
+{
+	add("web2", MEMBER_DEAD, (struct member_view){.has_failing_disk = true});
+	ck_assert_uint_eq(figures.groups[REASON_MEMBER_DISK].count, 0);
+	set_up();
+	add("web3", MEMBER_ALIVE, (struct member_view){.has_failing_disk = true});
+	figures.groups[REASON_MEMBER_DISK].named[0].address.ip[3] = 3;
+	expect(REASON_MEMBER_DISK,
+		"the disk is full or failing on web3 at 10.0.0.3:7117, which can "
+		"neither save changes nor vote: free up space or repair the disk; "
+		"rumor status there shows the error");
+	ck_assert(!verdict.is_ok);
+}
+END_TEST
+
+START_TEST(the_own_failing_disk_is_reported_once)
+{
+	figures.disk.failing = true;
+	add("web1", MEMBER_ALIVE,
+		(struct member_view){.is_self = true, .has_failing_disk = true});
+	verdict_reach(&verdict, &figures);
+	ck_assert_str_ne(verdict.texts[REASON_DISK], "");
+	ck_assert_str_eq(verdict.texts[REASON_MEMBER_DISK], "");
+}
+END_TEST
+
+START_TEST(a_lossy_member_is_named_also_by_itself)
+{
+	add("web1", MEMBER_ALIVE,
+		(struct member_view){.is_self = _i == 1, .is_lossy = true});
+	figures.groups[REASON_PACKET_LOSS].named[0].address.ip[3] = 1;
+	expect(REASON_PACKET_LOSS,
+		"heavy packet loss on web1 at 10.0.0.1:7117, whose keys and services "
+		"stay visible but may be slow: check the network and the load there, "
+		"or run rumor service disable --all --node NODE");
+	ck_assert(!verdict.is_ok);
+}
+END_TEST
+
 START_TEST(timestamps_that_lead_are_a_note_with_its_end)
 {
 	figures.status.stamp_lead_ms = 5000;
@@ -595,6 +634,9 @@ main(void)
 	tcase_add_test(here, what_is_nearly_full_is_told_before_it_is);
 	tcase_add_test(here, a_wrong_clock_is_told_and_nothing_worse);
 	tcase_add_test(here, timestamps_that_lead_are_a_note_with_its_end);
+	tcase_add_test(here, a_member_with_a_failing_disk_is_named);
+	tcase_add_test(here, the_own_failing_disk_is_reported_once);
+	tcase_add_loop_test(here, a_lossy_member_is_named_also_by_itself, 0, 2);
 	tcase_add_test(here, strangers_are_told_while_they_come);
 	tcase_add_test(here, an_old_state_is_told_until_the_others_are_heard);
 	tcase_add_test(here, what_was_lost_is_counted);
