@@ -207,7 +207,7 @@ tests:
           - exp_labels: {severity: critical, cluster: prod}
             exp_annotations:
               summary: "rumord in cluster prod: no quorum"
-              description: Locks and quorum writes fail. Run rumor status to see which voters must return.
+              description: Locks and quorum writes fail. Run rumor status to see which voters must return or be repaired.
 
   # --- web3 is cut off, which leaves the others without a margin ---
   - interval: 1m

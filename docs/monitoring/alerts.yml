@@ -88,7 +88,7 @@ groups:
           severity: critical
         annotations:
           summary: "rumord in cluster {{ $labels.cluster }}: no quorum"
-          description: Locks and quorum writes fail. Run rumor status to see which voters must return.
+          description: Locks and quorum writes fail. Run rumor status to see which voters must return or be repaired.
 
       # Prometheus scrapes more daemons than some node sees alive. Two jobs may scrape the same one.
       - alert: RumordSplit

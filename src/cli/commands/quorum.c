@@ -47,6 +47,8 @@ write_voters(const json_t *voters)
 			output_text(" (absent, replaced)");
 		else if (strcmp(field_text(voter, "state"), "present") != 0)
 			fields_write(voter, " ({state})");
+		else if (json_object_get(voter, "impairment") != NULL)
+			fields_write(voter, " ({impairment})");
 	}
 	output_text(json_array_size(voters) == 0 ? "none\n" : "\n");
 }
@@ -64,6 +66,9 @@ quorum_show(const json_t *quorum)
 	fields_write(quorum, strcmp(field_text(quorum, "basis"), "voters") == 0
 				     ? ", voters present {present}, needed {needed}"
 				     : ", members present {present}, needed {needed}");
+	if (json_object_get(quorum, "usable") != NULL &&
+		field_count(quorum, "usable") < field_count(quorum, "present"))
+		fields_write(quorum, "; only {usable} can vote");
 	if (field_is_true(quorum, "weak"))
 		fields_write(quorum, "; weak guarantees ({basis})");
 	if (field_is_true(quorum, "changing"))

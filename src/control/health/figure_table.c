@@ -106,6 +106,8 @@ static const struct figure table[] = {
 		"Voters that are present, or live members if the quorum is one of members."},
 	{NULL, NULL, AT(quorum.view.needed_count), NUMBER, ONE, "rumord_quorum_needed",
 		"How many of them a quorum needs."},
+	{NULL, NULL, AT(quorum.view.usable_count), NUMBER, ONE, "rumord_quorum_usable",
+		"How many of them can vote: their disk works, and they respond over UDP."},
 	{NULL, NULL, AT(quorum.view.tolerated_count), NUMBER, ONE, "rumord_quorum_tolerated_failures",
 		"How many more of them can fail without a loss of the quorum."},
 	{NULL, NULL, AT(quorum.view.voter_count), NUMBER, ONE, "rumord_voters",

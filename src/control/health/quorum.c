@@ -15,12 +15,52 @@
 /* A reboot takes less. */
 #define ABSENCE_MS (60 * SECOND_MS)
 
+static const struct {
+	const char *word;
+	bool gives_votes;
+} impairments[] = {
+	[IMPAIRMENT_NONE] = {NULL, .gives_votes = true},
+	[IMPAIRMENT_DISK] = {"failing-disk", .gives_votes = false},
+	[IMPAIRMENT_NO_UDP] = {"no-udp", .gives_votes = false},
+	[IMPAIRMENT_LOSS] = {"packet-loss", .gives_votes = true},
+	[IMPAIRMENT_NO_TCP] = {"no-tcp", .gives_votes = true},
+};
+
 /* --- the report --- */
 
 static bool
 is_voter(const struct voter_view *voter, const uint8_t id[NODE_ID_SIZE])
 {
 	return memcmp(voter->id, id, sizeof(voter->id)) == 0;
+}
+
+static size_t
+count_voters(const struct quorum_view *view, enum voter_state state)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < view->voter_count; i++)
+		count += view->voters[i].state == state;
+	return count;
+}
+
+/* Unlike `usable_count`, this is about the voters for any basis. */
+static size_t
+count_usable(const struct quorum_view *view)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < view->voter_count; i++)
+		count += view->voters[i].state == VOTER_PRESENT &&
+			 impairments[view->voters[i].impairment].gives_votes;
+	return count;
+}
+
+bool
+quorum_awaits_repair(const struct quorum_view *view)
+{
+	return count_voters(view, VOTER_PRESENT) > view->voter_count / 2 &&
+	       count_usable(view) <= view->voter_count / 2;
 }
 
 void
@@ -67,16 +107,6 @@ append_voter(char text[QUORUM_TEXT_SIZE], const struct voter_view *voter)
 		append(text, "%02x", voter->id[i]);
 }
 
-static size_t
-count_voters(const struct quorum_view *view, enum voter_state state)
-{
-	size_t count = 0;
-
-	for (size_t i = 0; i < view->voter_count; i++)
-		count += view->voters[i].state == state;
-	return count;
-}
-
 static void
 append_voters(char text[QUORUM_TEXT_SIZE], const struct quorum_report *report,
 	enum voter_state state)
@@ -90,6 +120,31 @@ append_voters(char text[QUORUM_TEXT_SIZE], const struct quorum_report *report,
 			report->view.voters[i].is_replaced ? "the former " : "");
 		append_voter(text, &report->view.voters[i]);
 		separator = ", ";
+	}
+}
+
+static bool
+has_impaired(const struct quorum_view *view)
+{
+	for (size_t i = 0; i < view->voter_count; i++)
+		if (view->voters[i].impairment != IMPAIRMENT_NONE)
+			return true;
+	return false;
+}
+
+/* Appends nothing, not even `before`, if there is none. */
+static void
+append_impaired(
+	char text[QUORUM_TEXT_SIZE], const struct quorum_view *view, const char *before)
+{
+	for (size_t i = 0; i < view->voter_count; i++) {
+		const struct voter_view *voter = &view->voters[i];
+
+		if (voter->impairment == IMPAIRMENT_NONE)
+			continue;
+		append(text, "%s%s (%s)", before, voter->name,
+			impairments[voter->impairment].word);
+		before = ", ";
 	}
 }
 
@@ -108,8 +163,7 @@ append_return(char text[QUORUM_TEXT_SIZE], const struct quorum_report *report)
 {
 	const struct quorum_view *view = &report->view;
 	size_t absent_count = count_voters(view, VOTER_ABSENT);
-	size_t missing_count =
-		view->voter_count / 2 + 1 - count_voters(view, VOTER_PRESENT);
+	size_t missing_count = view->voter_count / 2 + 1 - count_usable(view);
 
 	if (missing_count < absent_count)
 		append(text, "%zu of ", missing_count);
@@ -118,7 +172,7 @@ append_return(char text[QUORUM_TEXT_SIZE], const struct quorum_report *report)
 	if (view->voter_count == 1)
 		append(text,
 			" (the last host of a staged shutdown becomes the only voter)");
-	else if (missing_count > absent_count)
+	else if (missing_count > absent_count && count_voters(view, VOTER_VOID) > 0)
 		append(text, ", since void votes are repaired once all voters are up");
 }
 
@@ -149,8 +203,17 @@ explain_voters(char text[QUORUM_TEXT_SIZE], const struct quorum_report *report)
 		append(text, "; void after a loss of state: ");
 		append_voters(text, report, VOTER_VOID);
 	}
+	append_impaired(text, view, "; impaired: ");
 	if (view->is_overriding) {
 		append(text, "; the remaining members are forming a new list");
+	} else if (quorum_awaits_repair(view)) {
+		append(text, "; only %zu can vote: repair the impaired voters",
+			count_usable(view));
+		if (count_usable(view) + count_voters(view, VOTER_ABSENT) >
+			view->voter_count / 2) {
+			append(text, ", or ");
+			append_return(text, report);
+		}
 	} else if (count_voters(view, VOTER_ABSENT) == 0) {
 		append(text, "; all voters are up, so this is repaired automatically");
 		if (view->voter_count == 1)
@@ -171,8 +234,7 @@ quorum_explain_loss(const struct quorum_report *report, char text[QUORUM_TEXT_SI
 	text[0] = '\0';
 	if (report->is_available)
 		return;
-	if (view->voter_count > 0 &&
-		count_voters(view, VOTER_PRESENT) <= view->voter_count / 2)
+	if (view->voter_count > 0 && count_usable(view) <= view->voter_count / 2)
 		explain_voters(text, report);
 	else if (view->is_merging)
 		append(text, "two clusters have met and are merging their voters, "
@@ -214,7 +276,8 @@ void
 quorum_explain_risk(const struct quorum_report *report, char text[QUORUM_TEXT_SIZE])
 {
 	const struct quorum_view *view = &report->view;
-	bool is_complete = count_voters(view, VOTER_PRESENT) == view->voter_count;
+	bool is_complete = count_voters(view, VOTER_PRESENT) == view->voter_count &&
+			   !has_impaired(view);
 
 	text[0] = '\0';
 	if (!report->is_available || view->tolerated_count > 0 ||
@@ -224,10 +287,15 @@ quorum_explain_risk(const struct quorum_report *report, char text[QUORUM_TEXT_SI
 		view->basis == BASIS_VOTERS ? "voter" : "member",
 		view->has_leases ? ", and with it the locks that are held" : "");
 	append_voters(text, report, VOTER_ABSENT);
-	append(text,
-		count_voters(view, VOTER_ABSENT) > 0
-			? " must return before another host is stopped"
-			: "it takes three hosts with a vote to tolerate a failure");
+	if (count_voters(view, VOTER_ABSENT) > 0) {
+		append(text, " must return before another host is stopped");
+		append_impaired(text, view, "; impaired: ");
+	} else if (has_impaired(view)) {
+		append_impaired(text, view, "repair ");
+		append(text, " before another host is stopped");
+	} else {
+		append(text, "it takes three hosts with a vote to tolerate a failure");
+	}
 }
 
 void
@@ -278,6 +346,9 @@ write_voters(const struct quorum_view *view, struct reply *reply)
 		reply_text(reply, "state", states[voter->state]);
 		if (voter->state != VOTER_PRESENT)
 			reply_uint(reply, "absent_ms", voter->absent_ms);
+		if (voter->impairment != IMPAIRMENT_NONE)
+			reply_text(reply, "impairment",
+				impairments[voter->impairment].word);
 		if (voter->is_replaced)
 			reply_bool(reply, "replaced", true);
 		reply_close(reply, '}');
@@ -306,6 +377,7 @@ quorum_report_write(const struct quorum_report *report, struct reply *reply)
 	reply_uint(reply, "present", view->present_count);
 	reply_uint(reply, "needed", view->needed_count);
 	write_voters(view, reply);
+	reply_uint(reply, "usable", view->usable_count);
 	reply_uint(reply, "tolerated_failures", view->tolerated_count);
 	reply_uint(reply, "epoch", view->epoch);
 	reply_bool(reply, "changing", view->is_changing || view->is_overriding);

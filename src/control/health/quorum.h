@@ -28,6 +28,10 @@ void quorum_report_take(struct quorum_report *report, const struct node *node);
 /* Whether the view has the member with this id as a voter. */
 bool quorum_has_voter(const struct quorum_view *view, const uint8_t id[NODE_ID_SIZE]);
 
+/* Whether a majority of the voters is present, but too few of them can vote. No
+ * override helps then. */
+bool quorum_awaits_repair(const struct quorum_view *view);
+
 /* Each of these writes "" if it has nothing to say. */
 
 /* The names of the voters, separated by commas. */
@@ -42,7 +46,8 @@ void quorum_explain_loss(
 void quorum_explain_absence(
 	const struct quorum_report *report, char text[QUORUM_TEXT_SIZE]);
 
-/* That one more failure would end the quorum, if a voter is away or a lock is held. */
+/* That one more failure would end the quorum, if a voter is away or impaired, or a lock
+ * is held. */
 void quorum_explain_risk(
 	const struct quorum_report *report, char text[QUORUM_TEXT_SIZE]);
 

@@ -159,11 +159,17 @@ forget(struct call *call)
 static enum err
 fail_unsafe(struct call *call)
 {
+	char cause[QUORUM_TEXT_SIZE] =
+		"it may be cut off; only if the absent hosts are switched off for "
+		"good, repeat the command without --safe";
+	struct quorum_report quorum;
+
+	quorum_report_take(&quorum, call_node(call));
+	if (quorum_awaits_repair(&quorum.view))
+		quorum_explain_loss(&quorum, cause);
 	failure_set(&call->failure, ERR_TIMEOUT,
-		"%.*s was not forgotten, because this host has no quorum and may be "
-		"cut off; only if the absent hosts are switched off for good, repeat "
-		"the command without --safe",
-		(int)call->args.node.len, (const char *)call->args.node.data);
+		"%.*s was not forgotten, because this host has no quorum: %s",
+		(int)call->args.node.len, (const char *)call->args.node.data, cause);
 	call->failure.reason = "unsettled";
 	return ERR_TIMEOUT;
 }

@@ -11,6 +11,7 @@
 #include "base/now.h"
 #include "base/size.h"
 #include "control/call/call.h"
+#include "control/health/quorum.h"
 #include "control/health/readiness.h"
 #include "control/methods/kv.h"
 #include "control/methods/methods.h"
@@ -97,19 +98,21 @@ fail_unsettled(struct call *call, const struct settled *settled)
 	const char *who = settled->counts_voters ? "voter" : "member";
 	const char *plural = settled->enough == 1 ? "" : "s";
 	const char *obstacle = obstacle_of(call, settled);
-	struct quorum_view quorum;
+	char loss[QUORUM_TEXT_SIZE];
+	struct quorum_report quorum;
 	struct status status;
 	size_t reachable;
 
 	node_status(call_node(call), &status);
-	node_quorum(call_node(call), &quorum);
+	quorum_report_take(&quorum, call_node(call));
+	quorum_explain_loss(&quorum, loss);
 	if (work->kind == SETTLE_KIND_REPLICATE) {
 		what = "replication is not confirmed";
 		if (obstacle == NULL)
-			obstacle = replication_obstacle_of(&quorum);
+			obstacle = replication_obstacle_of(&quorum.view);
 	}
-	reachable = settled->counts_voters && quorum.basis == BASIS_VOTERS
-			    ? quorum.present_count
+	reachable = settled->counts_voters && quorum.view.basis == BASIS_VOTERS
+			    ? quorum.view.present_count
 			    : status.members[MEMBER_ALIVE];
 	if (!status.initialized || (!status.synced && !settled->counts_voters))
 		failure_set(&call->failure, ERR_TIMEOUT, "%s: %s", what,
@@ -127,6 +130,9 @@ fail_unsettled(struct call *call, const struct settled *settled)
 			what, settled->enough, who, plural, reachable,
 			settled->counts_voters ? "absent voters count"
 					       : "dead members count");
+	else if (settled->counts_voters && quorum_awaits_repair(&quorum.view))
+		failure_set(
+			&call->failure, ERR_TIMEOUT, "%s: no quorum: %s", what, loss);
 	else if (obstacle != NULL)
 		failure_set(&call->failure, ERR_TIMEOUT, "%s: %s", what, obstacle);
 	else

@@ -143,8 +143,10 @@ export function showMembers(list) {
 	show();
 }
 
-function voterText({name, id, state, replaced}) {
-	return (name || id) + (state === 'present' ? '' : ` (${state}${replaced ? ', replaced' : ''})`);
+function voterText({name, id, state, replaced, impairment}) {
+	const trouble = state === 'present' ? impairment : state + (replaced ? ', replaced' : '');
+
+	return (name || id) + (trouble ? ` (${trouble})` : '');
 }
 
 function marginText({available, tolerated_failures: failures}) {

@@ -17,8 +17,8 @@
 	"; only if the absent voters are permanently gone, override them, at the " \
 	"risk of lost quorum writes and two holders of a lock: rumor forget "
 
-/* One letter for each of the voters a, b, c...: present, void, absent, forgotten, or
- * replaced by a namesake. */
+/* One letter for each of the voters a, b, c...: present, void, absent, forgotten,
+ * replaced by a namesake, or present with a failing disk or with packet loss. */
 static struct quorum_report
 report_of(const char *states)
 {
@@ -26,9 +26,13 @@ report_of(const char *states)
 
 	for (size_t i = 0; states[i] != '\0'; i++) {
 		report.view.voters[i].name[0] = (char)('a' + i);
-		report.view.voters[i].state = states[i] == 'p'   ? VOTER_PRESENT
+		report.view.voters[i].state = strchr("pdl", states[i]) != NULL
+						      ? VOTER_PRESENT
 					      : states[i] == 'v' ? VOTER_VOID
 								 : VOTER_ABSENT;
+		report.view.voters[i].impairment = states[i] == 'd'   ? IMPAIRMENT_DISK
+						   : states[i] == 'l' ? IMPAIRMENT_LOSS
+								      : IMPAIRMENT_NONE;
 		report.view.voters[i].is_replaced = states[i] == 'r';
 		if (states[i] == 'a' || states[i] == 'r')
 			report.view.to_forget[report.view.to_forget_count++] =
@@ -52,6 +56,17 @@ static const char *const losses[][2] = {
 		"up" OVERRIDE "c"},
 	{"pvv", "1 of 3 voters present, 2 needed; void after a loss of state: b, c; "
 		"all voters are up, so this is repaired automatically"},
+	{"pad", "2 of 3 voters present, 2 needed; impaired: c (failing-disk); only 1 "
+		"can vote: repair the impaired voters, or b must return"},
+	{"pdd", "3 of 3 voters present, 2 needed; impaired: b (failing-disk), c "
+		"(failing-disk); only 1 can vote: repair the impaired voters"},
+	{"pldaa", "3 of 5 voters present, 3 needed; impaired: b (packet-loss), c "
+		  "(failing-disk); only 2 can vote: repair the impaired voters, or 1 "
+		  "of d, e must return"},
+	{"pdaaa", "2 of 5 voters present, 3 needed; impaired: b (failing-disk); 2 of "
+		  "c, d, e must return" OVERRIDE "c d e"},
+	{"da", "1 of 2 voters present, 2 needed; impaired: a (failing-disk); b must "
+	       "return" OVERRIDE "b"},
 };
 
 START_TEST(a_loss_names_what_restores_the_quorum)
@@ -109,6 +124,24 @@ START_TEST(a_mixed_cluster_needs_its_members_too)
 	report.view.basis = BASIS_ABSENT_MEMBER;
 	quorum_explain_weakness(&report, text);
 	ck_assert_ptr_nonnull(strstr(text, "and old is not: start or forget it"));
+}
+END_TEST
+
+START_TEST(a_risk_names_the_impaired_voter)
+{
+	struct quorum_report report = report_of("ppd");
+	char text[QUORUM_TEXT_SIZE];
+
+	report.is_available = true;
+	quorum_explain_risk(&report, text);
+	ck_assert_str_eq(text,
+		"the next crash of a voter would lose the quorum: repair c "
+		"(failing-disk) before another host is stopped");
+	report = report_of("pla");
+	report.is_available = true;
+	quorum_explain_risk(&report, text);
+	ck_assert_ptr_nonnull(strstr(text, "c must return before another host is "
+					   "stopped; impaired: b (packet-loss)"));
 }
 END_TEST
 
@@ -290,6 +323,7 @@ main(void)
 		sizeof(losses) / sizeof(losses[0]));
 	tcase_add_test(advice, a_change_in_progress_is_explained);
 	tcase_add_test(advice, a_mixed_cluster_needs_its_members_too);
+	tcase_add_test(advice, a_risk_names_the_impaired_voter);
 	tcase_add_test(advice, the_longest_names_leave_the_command_complete);
 	tcase_add_checked_fixture(methods, world_set_up, world_tear_down);
 	tcase_add_test(methods, weak_guarantees_are_a_note);
