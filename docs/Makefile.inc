@@ -63,7 +63,8 @@ DOCUMENTS = README.md CONTRIBUTING.md SECURITY.md examples/README.md \
 	docs/decisions/0033-consul-api.md \
 	docs/decisions/0034-noise.md \
 	docs/decisions/0035-doubtful-deaths.md \
-	docs/decisions/0036-differences-in-voter-changes.md
+	docs/decisions/0036-differences-in-voter-changes.md \
+	docs/decisions/0037-lossy-hosts.md
 
 EXTRA_DIST += $(DOCUMENTS) docs/monitoring/alerts-test.yml tools/install-document
 

@@ -38,6 +38,7 @@ HEAVY_TESTS = \
 	tests/sim/test_contention \
 	tests/sim/test_doubling \
 	tests/sim/test_handshake \
+	tests/sim/test_lossy_host \
 	tests/sim/test_leave \
 	tests/sim/test_partial_mesh \
 	tests/sim/test_restart \

@@ -23,6 +23,7 @@ libcore_la_SOURCES += \
 	%D%/membership/facts.c %D%/membership/facts.h %D%/membership/health.h \
 	%D%/membership/hearsay.c %D%/membership/hearsay.h \
 	%D%/membership/indirect.c %D%/membership/indirect.h \
+	%D%/membership/loss.c %D%/membership/loss.h \
 	%D%/membership/mass_failure.c %D%/membership/mass_failure.h \
 	%D%/membership/members.c %D%/membership/members.h \
 	%D%/membership/overlay.c %D%/membership/overlay.h \

@@ -16,6 +16,7 @@
 #include "gossip/broadcast/pacing.h"
 #include "gossip/membership/crossings.h"
 #include "gossip/membership/distance.h"
+#include "gossip/membership/loss.h"
 #include "gossip/membership/mass_failure.h"
 #include "gossip/membership/probe_rules.h"
 #include "gossip/membership/remembered.h"
@@ -387,7 +388,7 @@ static void
 report_faults(struct node *node)
 {
 	bool has_failing_disk = node->quorum.post.is_failing;
-	bool is_lossy = false;
+	bool is_lossy = loss_is_high(&node->loss, node->now.mono_us);
 
 	self_set_faults(&node->self, has_failing_disk, is_lossy,
 		has_failing_disk || is_lossy ? node_feature_level(node)
@@ -641,6 +642,9 @@ node_tick(struct node *node, struct now now)
 	while (probes_next_failed(&node->probes, &failure))
 		on_failed(node, &failure);
 	mass_failure_tick(&node->probes, &node->overlay, now.mono_us);
+	loss_tick(&node->loss, &node->probes, now.mono_us);
+	if (loss_is_high(&node->loss, now.mono_us) != node->members.self->is_lossy)
+		report_faults(node);
 	roster_tick(&node->roster, now);
 	look_unasked(node);
 	wake_streams(node);
@@ -671,6 +675,7 @@ node_deadline(const struct node *node)
 {
 	const uint64_t deadlines[] = {
 		probes_deadline(&node->probes),
+		loss_deadline(&node->loss),
 		heap_deadline(&node->suspicions.timers),
 		node->members.awaited_count != 0 ? node->roster.look_at_us
 						 : DEADLINE_NONE,

@@ -12,6 +12,7 @@
 #include "gossip/membership/clock_skew.h"
 #include "gossip/membership/crossings.h"
 #include "gossip/membership/facts.h"
+#include "gossip/membership/loss.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/overlay.h"
 #include "gossip/membership/own_address.h"
@@ -73,6 +74,7 @@ struct node {
 	struct drop_counters drops;
 	struct probes probes;
 	struct relays relays;
+	struct loss loss;
 	struct own_address own_address;
 	struct mongering mongering;
 	struct plumtree plumtree;

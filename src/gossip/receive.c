@@ -14,6 +14,7 @@
 #include "gossip/broadcast/source.h"
 #include "gossip/broadcast/stripes.h"
 #include "gossip/membership/distance.h"
+#include "gossip/membership/loss.h"
 #include "gossip/membership/probe_rules.h"
 #include "gossip/membership/relays.h"
 #include "gossip/membership/routes.h"
@@ -174,6 +175,10 @@ on_ack(struct node *node, const struct arrival *arrival, const struct message *m
 	enum probe_on_ack action =
 		is_answer ? probe_rules(answer.kind)->on_ack : ACK_PLAIN;
 
+	if (is_answer)
+		loss_on_answer(&node->loss, &answer, true);
+	if (action == ACK_SCORE)
+		return;
 	if (!message->ping.agrees)
 		hlc_observe(&node->hlc, state->stamp);
 	if (is_answer && !is_relayed(arrival))
@@ -225,6 +230,7 @@ on_answer(
 		answer.member == NULL)
 		return;
 	if (answer.reached) {
+		loss_on_answer(&node->loss, &answer, false);
 		roster_on_heard(&node->roster, answer.member, node->now);
 		relays_on_reached(&node->relays, answer.member, arrival->member,
 			node->now.mono_us);

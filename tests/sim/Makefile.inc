@@ -41,6 +41,7 @@ SMALL_SIM_TESTS = \
 	tests/sim/test_ledger \
 	tests/sim/test_leave \
 	tests/sim/test_long_delay \
+	tests/sim/test_lossy_host \
 	tests/sim/test_lost_peers \
 	tests/sim/test_lost_quorum \
 	tests/sim/test_mass_restart \
@@ -83,6 +84,7 @@ tests_sim_test_contention_LDADD = $(SIM_LIBS)
 tests_sim_test_zones_LDADD = $(SIM_LIBS)
 tests_sim_test_apart_LDADD = $(SIM_LIBS)
 tests_sim_test_admin_LDADD = $(SIM_LIBS)
+tests_sim_test_lossy_host_LDADD = $(SIM_LIBS)
 tests_sim_test_bad_host_LDADD = $(SIM_LIBS)
 tests_sim_test_borders_LDADD = $(SIM_LIBS)
 tests_sim_test_changelog_LDADD = $(SIM_LIBS)

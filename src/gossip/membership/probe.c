@@ -335,7 +335,7 @@ void
 probes_start(struct probes *probes, enum probe_kind kind, const struct member *member,
 	uint64_t now_us)
 {
-	assert(probe_rules(kind)->route != TO_TRIAL);
+	assert(probe_rules(kind)->mark != MARK_TRIED);
 	begin(probes,
 		probe_new(probes, kind, member->short_id, &member->address, now_us));
 }
@@ -557,6 +557,11 @@ probes_on_ack(struct probes *probes, uint64_t sender, const struct address *from
 		probe->rules->route != TO_ROUND) {
 		probe->relayed_count++;
 		return false;
+	}
+	/* So many samples would inflate the response time of a member that stalls. */
+	if (probe->rules->on_ack == ACK_SCORE) {
+		conclude(probes, probe, ret_answer);
+		return true;
 	}
 	elsewhere = member != NULL && from != NULL &&
 		    note_answer(member, from, &probe->address);

@@ -58,6 +58,7 @@ enum probe_kind {
 	PROBE_SEED,
 	PROBE_FIND,
 	PROBE_DIRECT,
+	PROBE_LOSS,
 };
 
 /* A member that was asked to ping the target as well. */

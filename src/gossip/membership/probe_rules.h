@@ -63,6 +63,7 @@ enum probe_on_ack {
 	ACK_REPAIR,    /* starts a repair at once if the states differ */
 	ACK_LEAVE,     /* confirms that the member knows of this node's leave */
 	ACK_SEED,      /* shows which node is at the address */
+	ACK_SCORE,     /* counts in the test for packet loss, and for nothing else */
 };
 
 /* What follows when no response comes. */

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include "gossip/membership/probe.h"
+
+/*
+ * Finds out whether this node loses many of its packets (decision 0037).
+ *
+ * When two probes in a row need a retry, the node tests its link: for some seconds
+ * it pings a few members, the witnesses. One that responds well ends the test, as the
+ * loss is then elsewhere. The node is lossy if at least two respond badly. Pings count
+ * as lost only once a later one is answered, so a dead witness proves nothing.
+ */
+#define LOSS_WITNESS_COUNT 4
+
+struct loss_witness {
+	uint64_t member; /* short id */
+	int unanswered;  /* pings since its last response */
+	int score;       /* rises if over a third of the pings are lost */
+};
+
+/* Begins zeroed. */
+struct loss {
+	unsigned retried_count; /* probes in a row, except of lossy members */
+	struct loss_witness witnesses[LOSS_WITNESS_COUNT];
+	size_t witness_count; /* 0 unless a test runs */
+	unsigned ping_count;  /* sent to each of them */
+	uint64_t next_us;     /* of a ping, or the earliest time of the next test */
+	uint64_t lossy_until_us;
+};
+
+/* A probe has reached its target: directly, or else through a helper. */
+void loss_on_answer(
+	struct loss *loss, const struct probe_answer *answer, bool is_direct);
+
+void loss_tick(struct loss *loss, struct probes *probes, uint64_t now_us);
+uint64_t loss_deadline(const struct loss *loss);
+
+bool loss_is_high(const struct loss *loss, uint64_t now_us);
