@@ -2,7 +2,8 @@
 # Fault injection on real daemons; see README.md.
 
 # make check-system SYSTEM_TESTS='$(CHAOS_TESTS)'
-CHAOS_TESTS = tests/chaos/rejects-0.2.test tests/chaos/seeded.test tests/chaos/views.test
+CHAOS_TESTS = tests/chaos/half-broken.test tests/chaos/rejects-0.2.test \
+	tests/chaos/seeded.test tests/chaos/views.test
 
 TESTS += tests/chaos/unit.test
 EXTRA_DIST += $(CHAOS_TESTS) \

@@ -78,6 +78,7 @@ LONG_SYSTEM_TESTS = \
 	tests/hosts/discovery.test \
 	tests/hosts/disks.test \
 	tests/hosts/firewalls.test \
+	tests/hosts/half-broken.test \
 	tests/hosts/impaired.test \
 	tests/hosts/invite.test \
 	tests/hosts/lost-state.test \
