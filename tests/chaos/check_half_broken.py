@@ -16,6 +16,9 @@ REPLACEMENT_SECONDS = 20
 # small values, and one that stalls votes in between.
 USABLE_SECONDS = {"loss-in": 30, "loss-out": 30, "no-tcp": math.inf, "stalls": math.inf}
 
+# A host still reports packet loss for a minute after it has ended.
+LINGER_SECONDS = 61
+
 # The default lease, and the second after it in which a lock becomes free.
 LEASE_SECONDS = 16
 
@@ -125,6 +128,14 @@ class Episode:
 
     # --- truth ---
 
+    def lingering_excuse(self, report, reported):
+        """Whether hosts that lost packets before this episode explain a low margin."""
+        lossy = {host for event in select(self.events, "lossy")[:1] for host in event.hosts}
+        least = max(margin(report.voters, self.healthy(report.end) - lossy), 0)
+        if reported >= least and report.end - self.begin <= LINGER_SECONDS:
+            return "that discount an earlier loss"
+        return None
+
     def check_status(self, report):
         healthy = self.healthy(report.end)
         # Any two margins below zero are reported alike.
@@ -133,8 +144,11 @@ class Episode:
         reported = (report.tolerated or 0) if report.available or report.tolerated else -1
         text = f"{report.host} reported too %s a margin for {', '.join(report.voters)}"
         self.checked["statuses"] += 1
-        if not least <= reported <= most:
-            self.fail("false-status", text % ("low" if reported < least else "high"), report)
+        if reported < least:
+            self.judge("statuses", self.lingering_excuse(report, reported),
+                       "false-status", text % "low", report)
+        elif reported > most:
+            self.fail("false-status", text % "high", report)
         elif reported > least and report.end - self.begin > USABLE_SECONDS.get(self.impairment, 0):
             is_old = self.bad_host in self.faults.old_hosts
             self.judge("statuses", is_old and "that count a bad host of the old release",

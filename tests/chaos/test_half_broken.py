@@ -91,6 +91,12 @@ class Truth(unittest.TestCase):
         for tolerated in -1, 0, 2:
             self.assertEqual(["false-status"], judge(report(12, tolerated)))
 
+    def test_an_earlier_loss_may_lower_the_margin_for_a_minute(self):
+        lossy = Event(type="lossy", end=1, hosts=["n3", "n4"])
+        self.assertEqual(["statuses that discount an earlier loss"], judge(lossy, report(12, 0)))
+        self.assertEqual(["false-status"], judge(lossy, report(12, -1)))
+        self.assertEqual(["false-status"], judge(lossy, report(63, 0)))
+
     def test_a_minority_has_no_quorum(self):
         self.assertEqual([], judge(report(13, -1), killed=["n3", "n4"]))
         self.assertEqual(["false-status"], judge(report(13, 0), killed=["n3", "n4"]))
