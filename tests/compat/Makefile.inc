@@ -16,6 +16,7 @@ COMPAT_DATA_TESTS = \
 COMPAT_PROGRAM_TESTS = \
 	tests/compat/abi.test \
 	tests/compat/encryption.test \
+	tests/compat/faults.test \
 	tests/compat/large-values.test \
 	tests/compat/programs.test \
 	tests/compat/upgrade.test
