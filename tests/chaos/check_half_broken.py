@@ -94,7 +94,9 @@ class Episode:
             departure = self.departures.get(rival.host)
             if departure and rival.begin <= departure.end and departure.begin <= rival.end:
                 return "behind a departed holder"
-            if rival.host == self.bad_host and rival.first is not None:
+            # A holder fetches the voters' state before its program runs, and may fail to.
+            has_held = rival.first is not None or f"held by {rival.host} " in (hold.stderr or "")
+            if rival.host == self.bad_host and has_held:
                 return "behind the bad holder"
             if rival.host == self.bad_host and rival.host in self.faults.old_hosts:
                 return "reserved by a bad host of the old release"

@@ -65,6 +65,10 @@ class Progress(unittest.TestCase):
         self.assertEqual(["stalled-lock"], judge(held, lock(8, key="n2")))
         self.assertEqual(["stalled-lock"], judge(lock(5, "n1", status=0, first=6), lock(11)))
 
+    def test_a_holder_is_also_known_from_the_refusal(self):
+        refused = lock(6, stderr="rumor: trial/lock/shared is held by n1 pid 7")
+        self.assertEqual(["locks behind the bad holder"], judge(lock(5, "n1"), refused))
+
     def test_a_crashed_holder_is_excused(self):
         self.assertEqual(["locks behind a departed holder"],
                          judge(lock(1, "n3"), lock(10), killed=["n3"]))
