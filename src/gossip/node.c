@@ -233,6 +233,7 @@ init_quorum(struct node *node)
 		.roster = &node->roster,
 		.self = &node->self,
 		.probes = &node->probes,
+		.loss = &node->loss,
 		.exchanges = &node->exchanges,
 		.outbox = &node->outbox,
 		.outputs = &node->outputs,

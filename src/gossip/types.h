@@ -230,10 +230,11 @@ enum voter_state {
  * With the others it does, but locks and voter changes cannot rely on it. */
 enum voter_impairment {
 	IMPAIRMENT_NONE,
-	IMPAIRMENT_DISK,   /* it cannot write to its disk */
-	IMPAIRMENT_NO_UDP, /* it responds to no datagrams */
-	IMPAIRMENT_LOSS,   /* it loses many packets */
-	IMPAIRMENT_NO_TCP, /* no stream can be opened to it or from it */
+	IMPAIRMENT_DISK,         /* it cannot write to its disk */
+	IMPAIRMENT_UNRESPONSIVE, /* it responds to no datagrams, and is not declared
+				    dead */
+	IMPAIRMENT_LOSS,         /* it loses many packets */
+	IMPAIRMENT_NO_TCP,       /* no stream can be opened to it or from it */
 };
 
 struct voter_view {

@@ -144,6 +144,30 @@ START_TEST(a_large_cluster_does_not_wait_after_a_full_restart)
 }
 END_TEST
 
+/* As after the restore of old backups, which lack a member that has joined since. */
+START_TEST(a_full_restart_waits_for_a_distant_seed)
+{
+	diverge_and_stop(2, (uint64_t)_i);
+	world->settings.seed_count = 0;
+	world_add(world);
+	fill(2, 200, 100);
+	world_run(world, 10 * SECOND_US);
+	world->settings.seed_count = 3;
+	for (size_t i = 0; i < 2; i++) {
+		paths_own(&world->paths, 2, i)->delay =
+			delay_uniform(400 * MS_US, 400 * MS_US);
+		world->hosts[i]->settings.seed_count = 3;
+		host_restart(world->hosts[i]);
+	}
+	while (!scene_status(world, 0).synced && !scene_status(world, 1).synced)
+		world_run(world, MS_US);
+	ck_assert_uint_eq(scene_status(world, scene_status(world, 0).synced ? 0 : 1)
+				  .members[MEMBER_ALIVE],
+		3);
+	world_free(world);
+}
+END_TEST
+
 /* The records of the other half have expired, but it may still be running. */
 START_TEST(a_full_restart_waits_for_a_peer_that_is_only_remembered)
 {
@@ -222,6 +246,7 @@ main(void)
 		tcase, a_full_restart_waits_only_for_the_last_host, 0, count);
 	tcase_add_loop_test(
 		tcase, a_large_cluster_does_not_wait_after_a_full_restart, 0, 2);
+	tcase_add_loop_test(tcase, a_full_restart_waits_for_a_distant_seed, 0, 2);
 	tcase_add_loop_test(
 		tcase, a_full_restart_waits_for_a_peer_that_is_only_remembered, 0, 2);
 	return run_suite(suite);

@@ -21,7 +21,7 @@ static const struct {
 } impairments[] = {
 	[IMPAIRMENT_NONE] = {NULL, .gives_votes = true},
 	[IMPAIRMENT_DISK] = {"failing-disk", .gives_votes = false},
-	[IMPAIRMENT_NO_UDP] = {"no-udp", .gives_votes = false},
+	[IMPAIRMENT_UNRESPONSIVE] = {"unresponsive", .gives_votes = false},
 	[IMPAIRMENT_LOSS] = {"packet-loss", .gives_votes = true},
 	[IMPAIRMENT_NO_TCP] = {"no-tcp", .gives_votes = true},
 };

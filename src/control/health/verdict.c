@@ -416,7 +416,8 @@ judge_state(struct verdict *verdict, const struct status *status)
 	if (is_nearly(status->state_size, status->state_size_max))
 		say(verdict, REASON_STATE_FULL,
 			"keys and values use %s of the %s limit, above which only "
-			"deletes, locks and ephemeral keys work: delete keys, or raise "
+			"deletes work, and locks and ephemeral keys until they "
+			"use 1/16 of it: delete keys, or raise "
 			"limits.state_size_max on all hosts",
 			units_round_size(status->state_size, size),
 			units_round_size(status->state_size_max, max));

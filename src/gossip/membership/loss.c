@@ -7,7 +7,7 @@
 #include "gossip/membership/probe_rules.h"
 
 /* So many retried probes in a row start a test. */
-#define RETRIED_COUNT 2
+#define RETRIED_COUNT 3
 
 #define PING_COUNT 64
 #define PING_INTERVAL_US (100 * MS_US)
@@ -26,6 +26,12 @@ bool
 loss_is_high(const struct loss *loss, uint64_t now_us)
 {
 	return now_us < loss->lossy_until_us;
+}
+
+bool
+loss_is_possible(const struct loss *loss, uint64_t now_us)
+{
+	return loss->witness_count != 0 || loss_is_high(loss, now_us);
 }
 
 static void

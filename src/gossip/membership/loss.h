@@ -6,7 +6,7 @@
 /*
  * Finds out whether this node loses many of its packets (decision 0037).
  *
- * When two probes in a row need a retry, the node tests its link: for some seconds
+ * When three probes in a row need a retry, the node tests its link: for some seconds
  * it pings a few members, the witnesses. One that responds well ends the test, as the
  * loss is then elsewhere. The node is lossy if at least two respond badly. Pings count
  * as lost only once a later one is answered, so a dead witness proves nothing.
@@ -37,3 +37,6 @@ void loss_tick(struct loss *loss, struct probes *probes, uint64_t now_us);
 uint64_t loss_deadline(const struct loss *loss);
 
 bool loss_is_high(const struct loss *loss, uint64_t now_us);
+
+/* Whether it is high, or a test has yet to show that it is not. */
+bool loss_is_possible(const struct loss *loss, uint64_t now_us);

@@ -7,10 +7,14 @@
 
 #include "base/hash.h"
 #include "base/mem.h"
+#include "base/now.h"
 #include "base/shares.h"
 #include "format/kept.h"
 #include "gossip/state/dirty.h"
 #include "wire/limits.h"
+
+/* For so long after a failed probe, a member's link counts as bad. */
+#define BAD_LINK_US (10 * SECOND_US)
 
 void
 members_init(struct members *members, size_t count_max)
@@ -543,6 +547,13 @@ bool
 member_is_live(const struct member *member)
 {
 	return member->state == MEMBER_ALIVE || member->state == MEMBER_SUSPECT;
+}
+
+bool
+member_has_bad_link(const struct member *member, uint64_t now_us)
+{
+	return member->is_lossy ||
+	       (member->failed_us != 0 && now_us - member->failed_us < BAD_LINK_US);
 }
 
 bool

@@ -214,6 +214,9 @@ struct route members_route(const struct members *members, const struct member *m
 /* Alive or only suspected. */
 bool member_is_live(const struct member *member);
 
+/* Whether it announces packet loss, or a probe of it has failed lately. */
+bool member_has_bad_link(const struct member *member, uint64_t now_us);
+
 /* Whether it is in the zone of this node. */
 bool members_share_zone(const struct members *members, const struct member *member);
 

@@ -6,9 +6,11 @@
 
 #include "base/now.h"
 #include "format/lease_terms.h"
+#include "gossip/membership/loss.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/probe.h"
 #include "gossip/settings.h"
+#include "gossip/settle/host.h"
 #include "gossip/settle/leases.h"
 #include "gossip/settle/post.h"
 #include "gossip/settle/voters.h"
@@ -19,13 +21,11 @@
 #include "wire/limits.h"
 #include "wire/voters.h"
 
-/* How often a proposer that is refused for its silence is probed. */
+/* How often a proposer is probed at most. */
 #define PROBE_INTERVAL_US (250 * MS_US)
 
-/* For so long after a failed probe, a member's link counts as bad. Its reservations
- * then give way to a rival after the second time. */
-#define BAD_LINK_US (10 * SECOND_US)
-#define BAD_LINK_RESERVATION_US (250 * MS_US)
+/* On a healthy local network, an attempt is over by then. */
+#define OLD_RESERVATION_US (250 * MS_US)
 
 /* A node that is not synced may lack any write, unless it has voted for them. */
 static bool
@@ -51,7 +51,8 @@ may_be_deaf(const struct inquiry *inquiry)
 {
 	const struct quorum_host *host = inquiry->host;
 
-	if (!inquiry->asker->is_unanswered || host->members->self->is_lossy ||
+	if (!inquiry->asker->is_unanswered ||
+		loss_is_possible(host->loss, host->now->mono_us) ||
 		!quorum_is_current_release(host))
 		return false;
 	(void)probes_find(
@@ -59,29 +60,28 @@ may_be_deaf(const struct inquiry *inquiry)
 	return true;
 }
 
-static bool
-has_bad_link(const struct member *member, uint64_t now_us)
+/* A lossy writer takes seconds for an attempt, and its release is mostly lost. So the
+ * holder of an old reservation is probed, and loses it to a rival with a better link.
+ * Only the protocol of release 0.2, which promises no ballot, needs it for safety. */
+static void
+contest_reservation(struct inquiry *inquiry)
 {
-	return member != NULL &&
-	       (member->is_lossy || (member->failed_us != 0 &&
-					    now_us - member->failed_us < BAD_LINK_US));
-}
-
-/* A lossy writer takes seconds for an attempt, and its release is mostly lost. Only the
- * protocol of release 0.2, which promises no ballot, needs a reservation for safety. */
-static bool
-takes_precedence(const struct inquiry *inquiry)
-{
-	const struct promise *promise = inquiry->promise;
 	const struct quorum_host *host = inquiry->host;
+	struct promise *promise = inquiry->promise;
+	const struct member *holder =
+		members_find(host->members, promise->attempt.asker);
 	uint64_t now_us = host->now->mono_us;
 
-	return quorum_is_current_release(host) &&
-	       promise->floor == promise->attempt.name &&
-	       now_us - promise->reserved_us >= BAD_LINK_RESERVATION_US &&
-	       has_bad_link(
-		       members_find(host->members, promise->attempt.asker), now_us) &&
-	       !has_bad_link(inquiry->asker, now_us);
+	promise->has_rival = true;
+	if (!quorum_is_current_release(host) || holder == NULL ||
+		promise->floor != promise->attempt.name ||
+		now_us - promise->reserved_us < OLD_RESERVATION_US ||
+		member_has_bad_link(inquiry->asker, now_us))
+		return;
+	if (member_has_bad_link(holder, now_us))
+		promises_unreserve(inquiry->promises, promise);
+	else if (holder != host->members->self)
+		(void)probes_find(host->probes, holder, PROBE_INTERVAL_US, now_us);
 }
 
 /* Reports the ballot to exceed. */
@@ -117,11 +117,8 @@ on_ask(struct inquiry *inquiry)
 	enum promise_answer answer = inquiry_check_base(inquiry, false);
 
 	if (inquiry->promise != NULL && inquiry->promise->is_reserved &&
-		!inquiry_has_reservation(inquiry)) {
-		inquiry->promise->has_rival = true;
-		if (takes_precedence(inquiry))
-			promises_unreserve(promises, inquiry->promise);
-	}
+		!inquiry_has_reservation(inquiry))
+		contest_reservation(inquiry);
 	if (answer != PROMISE_GIVEN)
 		return answer;
 	if (abstains(inquiry) || ballot >= HLC_STAMP_MAX || may_be_deaf(inquiry))

@@ -7,15 +7,18 @@
 #include "base/backoff.h"
 #include "base/heap.h"
 #include "gossip/membership/members.h"
+#include "gossip/settle/host.h"
 #include "gossip/settle/leases.h"
 #include "gossip/settle/post.h"
 #include "gossip/settle/voters.h"
 #include "gossip/state/hlc.h"
 #include "gossip/state/store.h"
 #include "gossip/sync/pull.h"
+#include "gossip/types.h"
 #include "wire/voters.h"
 
-/* What an attempt may take beside FREEZE_US. */
+/* What the first attempt may take. One that was never refreshed does not reach it. */
+#define ATTEMPT_US (FREEZE_US + 100 * MS_US)
 #define ATTEMPT_RTT_COUNT 32
 
 uint64_t
@@ -42,35 +45,71 @@ is_frozen_by(const struct voters *voters, const struct member *coordinator,
 /* A lossy coordinator makes just enough progress to keep the voters frozen. A large
  * copy may really need the time, so it doubles whenever it was not enough. */
 static uint64_t
-attempt_end_us(struct voters *voters)
+attempt_end_us(const struct promises *promises, const struct member *coordinator)
 {
-	uint64_t first_us =
-		FREEZE_US + ATTEMPT_RTT_COUNT * voters_round_trip_us(voters);
+	const struct voters *voters = promises->voters;
+	uint64_t page_count = promises->leases->by_id.count / WIRE_LEASE_COUNT_MAX;
+	uint64_t first_us = ATTEMPT_US + (ATTEMPT_RTT_COUNT + 2 * page_count) *
+						 voters_round_trip_us(voters);
 
-	if (!quorum_is_current_release(voters->host))
+	/* A voter that leaves has no time for a second attempt, and is soon gone. */
+	if (!quorum_is_current_release(voters->host) ||
+		coordinator->state == MEMBER_LEFT)
 		return DEADLINE_NONE;
 	return voters->host->now->mono_us +
 	       backoff_us(first_us, DEADLINE_NONE / 4, voters->overrun_count);
 }
 
-/* A coordinator is not preempted by a higher ballot, so that rivals do not take turns
- * in failing. */
+/* Whether the last attempt was to run to its limit, and has not been given up. */
 static bool
-freeze(struct voters *voters, const struct member *coordinator,
+has_overrun(const struct voters *voters)
+{
+	return voters->frozen_by != 0 &&
+	       voters->frozen_until_us == voters->frozen_max_us;
+}
+
+/* Otherwise a lossy coordinator, whose thaw is mostly lost, would leave no gap for
+ * writes or for another coordinator. */
+static bool
+has_to_pause(const struct voters *voters, const struct member *coordinator)
+{
+	return has_overrun(voters) && voters->frozen_by == coordinator->start &&
+	       voters->host->now->mono_us < voters->frozen_max_us + FREEZE_US;
+}
+
+/* A coordinator is not preempted by a higher ballot, so that rivals do not take turns
+ * in failing. But one with a bad link would always hold one of the voters that a
+ * healthy rival needs. */
+static bool
+is_taken(const struct voters *voters, const struct member *coordinator)
+{
+	const struct member *holder =
+		members_find_start(voters->host->members, voters->frozen_by);
+	uint64_t now_us = voters->host->now->mono_us;
+
+	if (now_us >= voters->frozen_until_us ||
+		voters->frozen_by == coordinator->start)
+		return false;
+	return !quorum_is_current_release(voters->host) || holder == NULL ||
+	       !member_has_bad_link(holder, now_us) ||
+	       member_has_bad_link(coordinator, now_us);
+}
+
+static bool
+freeze(struct promises *promises, const struct member *coordinator,
 	const struct message *request)
 {
+	struct voters *voters = promises->voters;
 	uint64_t ballot = request->change.ballot;
-	bool is_taken = voters->host->now->mono_us < voters->frozen_until_us &&
-			voters->frozen_by != coordinator->start;
 
-	if (!list_id_equal(request->change.list, voters->list.id) || is_taken ||
+	if (!list_id_equal(request->change.list, voters->list.id) ||
+		is_taken(voters, coordinator) || has_to_pause(voters, coordinator) ||
 		ballot <= voters->promised || ballot == voters->thawed_ballot ||
 		ballot >= HLC_STAMP_MAX)
 		return false;
 	voters->promised = ballot;
-	voters->overrun_count += voters->frozen_by != 0 &&
-				 voters->frozen_until_us == voters->frozen_max_us;
-	voters->frozen_max_us = attempt_end_us(voters);
+	voters->overrun_count += has_overrun(voters);
+	voters->frozen_max_us = attempt_end_us(promises, coordinator);
 	voters->frozen_by = coordinator->start;
 	voters->is_sealed = false;
 	voters_save(voters);
@@ -85,7 +124,7 @@ answer_as_source(struct promises *promises, const struct member *coordinator,
 	enum change_step step = request->change.step;
 
 	if (!is_frozen_by(voters, coordinator, request) &&
-		(step != CHANGE_FREEZE || !freeze(voters, coordinator, request))) {
+		(step != CHANGE_FREEZE || !freeze(promises, coordinator, request))) {
 		response->change.stamp = voters->promised;
 		return CHANGE_REJECTED;
 	}

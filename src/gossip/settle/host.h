@@ -20,6 +20,7 @@ struct quorum_host {
 	const struct roster *roster;
 	struct self *self;
 	struct probes *probes;
+	const struct loss *loss;
 	struct exchanges *exchanges;
 	struct outbox *outbox;
 	struct outputs *outputs;

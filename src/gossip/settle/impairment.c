@@ -3,6 +3,7 @@
 
 #include <stdint.h>
 
+#include "base/heap.h"
 #include "base/now.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/probe.h"
@@ -10,11 +11,11 @@
 #include "gossip/settle/host.h"
 #include "gossip/sync/pull.h"
 
-/* A voter is unresponsive when so many further probes have failed. That takes longer
- * than it takes to declare a crashed one dead. */
-#define CHECK_COUNT 3
+/* A voter is unresponsive when so many further probes have failed. */
+#define CHECK_COUNT 2
 
-/* From then on, the probes are so many times rarer. */
+/* After so many, all members know, and the probes are rarer by this factor. */
+#define QUICK_COUNT 12
 #define SLOW_FACTOR 5
 
 #define CONNECT_INTERVAL_US (5 * SECOND_US)
@@ -39,7 +40,7 @@ impairment_of(const struct voters *voters, const struct voter *voter)
 	if (member->has_failing_disk)
 		return IMPAIRMENT_DISK;
 	if (member->is_unanswered && seat != NULL && seat->check_count > CHECK_COUNT)
-		return IMPAIRMENT_NO_UDP;
+		return IMPAIRMENT_UNRESPONSIVE;
 	if (member->is_lossy)
 		return IMPAIRMENT_LOSS;
 	return member->no_streams ? IMPAIRMENT_NO_TCP : IMPAIRMENT_NONE;
@@ -48,7 +49,7 @@ impairment_of(const struct voters *voters, const struct voter *voter)
 bool
 impairment_is_total(enum voter_impairment impairment)
 {
-	return impairment == IMPAIRMENT_DISK || impairment == IMPAIRMENT_NO_UDP;
+	return impairment == IMPAIRMENT_DISK || impairment == IMPAIRMENT_UNRESPONSIVE;
 }
 
 bool
@@ -86,15 +87,18 @@ check(struct voters *voters, struct voter_seat *seat, const struct member *membe
 	uint64_t now_us = host->now->mono_us;
 	uint64_t interval_us = 2 * probes_verify_time_us(host->probes, member, now_us);
 
-	/* The wait keeps the probes of a crashed voter from spreading. */
-	if (seat->check_at_us == 0)
+	/* The wait keeps the probes of a crashed voter from spreading. One that returns
+	 * from the dead is probed at once. */
+	if (seat->check_at_us == 0 && seat->check_count == 0)
 		seat->check_at_us = now_us + interval_us;
 	if (now_us < seat->check_at_us)
 		return;
 	(void)probes_find(host->probes, member, interval_us / 2, now_us);
-	if (seat->check_count <= CHECK_COUNT && ++seat->check_count > CHECK_COUNT)
+	if (seat->check_count == CHECK_COUNT)
 		voters->version++;
-	if (seat->check_count > CHECK_COUNT)
+	if (seat->check_count < QUICK_COUNT)
+		seat->check_count++;
+	else
 		interval_us *= SLOW_FACTOR;
 	seat->check_at_us = now_us + interval_us;
 }
@@ -128,8 +132,19 @@ impairment_tick(struct voters *voters)
 		} else if (member_is_live(member)) {
 			check(voters, seat, member);
 		} else {
-			/* If it returns, it is probed at once. */
-			seat->check_at_us = voters->host->now->mono_us;
+			seat->check_at_us = 0;
 		}
 	}
+}
+
+uint64_t
+impairment_deadline(const struct voters *voters)
+{
+	uint64_t deadline_us = DEADLINE_NONE;
+
+	for (size_t i = 0; i < voters->list.count; i++)
+		if (voters->seats[i].check_at_us != 0 &&
+			voters->seats[i].check_at_us < deadline_us)
+			deadline_us = voters->seats[i].check_at_us;
+	return deadline_us;
 }

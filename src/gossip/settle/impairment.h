@@ -3,6 +3,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 #include "gossip/settle/voters.h"
 #include "gossip/types.h"
@@ -32,6 +33,6 @@ bool impairment_silences(const struct voters *voters, const struct member *membe
 bool voters_is_usable(const struct voters *voters, const struct voter *voter);
 size_t voters_usable_count(const struct voters *voters);
 
-/* Probes the voters that have not responded. To be called at least once in each probe
- * interval. */
+/* Probes the voters that have not responded. */
 void impairment_tick(struct voters *voters);
+uint64_t impairment_deadline(const struct voters *voters);

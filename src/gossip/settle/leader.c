@@ -9,10 +9,12 @@
 #include "base/now.h"
 #include "base/prng.h"
 #include "gossip/membership/distance.h"
+#include "gossip/membership/loss.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/remembered.h"
 #include "gossip/membership/self.h"
 #include "gossip/settle/change.h"
+#include "gossip/settle/host.h"
 #include "gossip/settle/impairment.h"
 #include "gossip/settle/leader_parts.h"
 #include "gossip/settle/post.h"
@@ -32,6 +34,9 @@
  * to be replaced, and after an attempt has failed. */
 #define TURN_US (3 * SECOND_US)
 #define TURN_AFTER_FAILURE_US (300 * MS_US)
+
+/* A coordinator that may be lossy waits until all others have had their turn. */
+#define LOSSY_AFTER_US (WIRE_VOTER_COUNT_MAX * TURN_US)
 
 /* How long an urgent change waits for the replies to a survey. */
 #define SURVEY_US (300 * MS_US)
@@ -112,7 +117,6 @@ bool
 leader_may_change(struct leader *leader, bool is_urgent)
 {
 	const struct change_run *change = &leader->change;
-	uint64_t ended_us = change->ended_us;
 	uint64_t pause_us = 0;
 
 	if (change->stage != CHANGE_IDLE)
@@ -132,10 +136,10 @@ leader_may_change(struct leader *leader, bool is_urgent)
 	/* Writes and renewals need their turn between changes, whoever runs these. */
 	if (!is_urgent && pause_us < change->frozen_us)
 		pause_us = change->frozen_us;
-	if (!is_urgent && ended_us < leader->yielded_us)
-		ended_us = leader->yielded_us;
 	return leader_has_come(leader, leader->voters->frozen_until_us) &&
-	       leader_has_come(leader, ended_us + pause_us);
+	       leader_has_come(leader, change->ended_us + pause_us) &&
+	       (is_urgent ||
+		       leader_has_come(leader, leader->yielded_us + change->frozen_us));
 }
 
 void
@@ -222,6 +226,20 @@ can_repair(const struct leader *leader)
 	return 2 * count >= voters->list.count && voters_reachable_count(voters) > 0;
 }
 
+/* Whether this node leaves a change that is due since then to the others for now. */
+static bool
+defers_as_lossy(struct leader *leader, uint64_t since_us)
+{
+	const struct quorum_host *host = leader_host(leader);
+
+	if (!quorum_is_current_release(host) ||
+		!loss_is_possible(host->loss, leader_now_us(leader)) ||
+		leader_now_us(leader) >= since_us + LOSSY_AFTER_US)
+		return false;
+	leader_look_at(leader, leader_now_us(leader) + TURN_AFTER_FAILURE_US);
+	return true;
+}
+
 static void
 improve(struct leader *leader)
 {
@@ -234,6 +252,8 @@ improve(struct leader *leader)
 	}
 	if (leader->imperfect_us == 0)
 		leader->imperfect_us = leader_now_us(leader);
+	if (defers_as_lossy(leader, leader->imperfect_us))
+		return;
 	if (leader_has_come(leader, leader->imperfect_us + REPLACE_AFTER_US))
 		level = leader_has_come(leader, leader->imperfect_us + SPREAD_AFTER_US)
 				? SELECTION_SPREAD
@@ -296,21 +316,28 @@ own_rank(const struct leader *leader)
 	return rank > 0 ? rank : 1;
 }
 
-/* Returns when this voter follows up a failed attempt. If it has failed too, the fault
- * is probably not that of the leader, and writes need their time. */
+/* Whether an attempt has frozen this voter, and no list has come of it so far. */
+static bool
+has_seen_failure(const struct leader *leader)
+{
+	return leader->voters->frozen_by != 0 &&
+	       leader->voters->promised != leader->followed_ballot;
+}
+
+/* Returns when this voter follows up a failed attempt. If its own copy has stalled too,
+ * the fault is probably not that of the leader, and writes need their time. */
 static uint64_t
 turn_after_failure_us(const struct leader *leader)
 {
 	const struct change_run *change = &leader->change;
 	uint64_t thawed_us = leader->voters->frozen_until_us;
-	uint64_t count = list_id_equal(change->old, leader->voters->list.id)
-				 ? change->failure_count
-				 : 0;
+	bool has_stalled = change->slow_count > 0 &&
+			   list_id_equal(change->old, leader->voters->list.id);
 
 	if (thawed_us < leader->yielded_us)
 		thawed_us = leader->yielded_us;
-	return thawed_us + own_rank(leader) * backoff_us(TURN_AFTER_FAILURE_US,
-						      RETRY_LAST_US, 3 * count);
+	return thawed_us +
+	       own_rank(leader) * (has_stalled ? TURN_US : TURN_AFTER_FAILURE_US);
 }
 
 /* Returns when this voter takes the leader to be half broken, or DEADLINE_NONE. */
@@ -321,7 +348,7 @@ turn_us(const struct leader *leader)
 	uint64_t at_us = DEADLINE_NONE;
 	uint64_t rank = own_rank(leader);
 
-	if (voters->frozen_by != 0)
+	if (has_seen_failure(leader))
 		return turn_after_failure_us(leader);
 	for (size_t i = 0; i < voters->list.count; i++) {
 		uint64_t absent_us = voters->seats[i].absent_us;
@@ -341,20 +368,23 @@ lead_in_turn(struct leader *leader)
 	const struct quorum_host *host = leader_host(leader);
 	/* Zones are the leader's concern, unless it has tried in vain. */
 	enum selection_level level =
-		voters->frozen_by != 0 ? SELECTION_SPREAD : SELECTION_REPLACE;
+		has_seen_failure(leader) ? SELECTION_SPREAD : SELECTION_REPLACE;
 	struct voter_list next;
 
-	if (!quorum_is_current_release(host) || host->members->self->is_lossy ||
+	if (!quorum_is_current_release(host) ||
 		!voters_has_vote(voters, &voters->list) || voters_has_rival(voters) ||
 		voters_usable_count(voters) < voter_list_majority(&voters->list) ||
 		!readiness_is_synced(host->readiness))
 		return false;
 	/* The replies to the survey are kept while another node tries again. */
-	if (!leader_has_come(leader, turn_us(leader)))
-		return leader->survey.began_us != 0 && voters->frozen_by != 0;
-	if (leader_has_surveyed(leader) &&
-		selection_propose(&leader->survey, level, &next) && next.count > 0 &&
-		leader_may_change(leader, false))
+	if (!leader_has_come(leader, turn_us(leader)) ||
+		defers_as_lossy(leader, turn_us(leader)))
+		return leader->survey.began_us != 0 && has_seen_failure(leader);
+	if (!leader_has_surveyed(leader))
+		return true;
+	if (!selection_propose(&leader->survey, level, &next) || next.count == 0)
+		leader->followed_ballot = voters->promised;
+	else if (leader_may_change(leader, false))
 		leader_begin(leader, CHANGE_KIND_NORMAL, &next, 0);
 	return true;
 }

@@ -37,9 +37,10 @@ struct leader {
 	enum candidacy candidacy;
 	bool is_changed; /* something else has changed since */
 
-	uint64_t whole_us;     /* since when a first list could form; 0 if it cannot */
-	uint64_t founder;      /* the start of a member with a lower id that does */
-	uint64_t yielded_us;   /* when another member last coordinated a change */
+	uint64_t whole_us;   /* since when a first list could form; 0 if it cannot */
+	uint64_t founder;    /* the start of a member with a lower id that does */
+	uint64_t yielded_us; /* when another member last coordinated a change */
+	uint64_t followed_ballot; /* of a failed attempt that has left nothing to do */
 	uint64_t imperfect_us; /* since when a better list is possible; 0 if none is */
 	uint64_t retry_jitter; /* random, for the pause after a failed change */
 	uint64_t members_changed_us;

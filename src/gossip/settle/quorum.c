@@ -174,6 +174,7 @@ quorum_deadline(const struct quorum *quorum)
 {
 	const uint64_t deadlines[] = {
 		heap_deadline(&quorum->leases.ends),
+		impairment_deadline(&quorum->voters),
 		leader_deadline(&quorum->leader),
 		settlings_deadline(&quorum->settlings),
 		locks_deadline(&quorum->locks),

@@ -65,7 +65,8 @@ find_spare(const struct survey *survey, const struct voter_list *list, bool is_f
 		if (member->state != MEMBER_ALIVE || member->by_streams ||
 			member->no_streams ||
 			impairment_silences(survey->voters, member) ||
-			(is_for_zone && is_unplaced(survey, list, member)) ||
+			(is_for_zone && (member->is_lossy ||
+						is_unplaced(survey, list, member))) ||
 			voter_list_find(list, member->short_id) != NULL ||
 			survey_look(survey, member).candidacy != CANDIDACY_READY)
 			continue;

@@ -178,8 +178,7 @@ is_hopeless(const struct settling *settling, bool is_timer)
 		       poll, backoff_us(PATIENCE_FIRST_US, PATIENCE_MAX_US, count));
 }
 
-/* Whether this node may be unable to receive, as it has not heard a quorum since then.
- */
+/* Whether this node has not heard a quorum since then, and so may be deaf. */
 static bool
 is_out_of_contact(const struct settling *settling, uint64_t since_us)
 {
@@ -234,7 +233,11 @@ is_sync_overdue(const struct settling *settling)
 {
 	const struct poll *poll = &settling->poll;
 	uint64_t rtt_us = poll->began_us - settling->asked_us;
+	uint64_t measured_us = voters_round_trip_us(poll->polls->voters);
 
+	/* On a lossy link, that round has taken many round trips. */
+	if (measured_us != 0 && rtt_us > 2 * measured_us)
+		rtt_us = 2 * measured_us;
 	return settling->task.version.stamp == 0 &&
 	       settling_now_us(settling) - poll->began_us >=
 		       backoff_us(SYNC_FIRST_US + SYNC_RTT_COUNT * rtt_us, SYNC_MAX_US,
@@ -409,7 +412,8 @@ on_promises(struct settling *settling, bool is_timer)
 		settling_finish(settling, ERR_CONFLICT);
 	} else if (is_over || poll->protocol->has_changed(settling) ||
 		   poll_is_stale(poll) ||
-		   (has_quorum && poll->protocol->is_too_late(settling))) {
+		   ((has_quorum || !is_wary) &&
+			   poll->protocol->is_too_late(settling))) {
 		give_way(settling);
 	} else if (has_quorum) {
 		write_key(settling);
@@ -547,7 +551,7 @@ begin_attempt(struct settling *settling)
 		poll_begin(poll, SETTLE_READ, settling_here(settling),
 			settling_is_lock(settling) ? LOCK_LIFE_MS : 0);
 	} else if (is_out_of_contact(settling, settling->contact_us)) {
-		settling->stage = STAGE_CONTACTING;
+		settling->stage = STAGE_LISTENING;
 		poll_begin(poll, SETTLE_READ, settling_here(settling), 0);
 	} else {
 		poll->protocol->prepare(settling);
@@ -572,7 +576,7 @@ proceed(struct poll *poll, bool is_timer)
 		timer_element(&poll->timer, struct settling, poll.timer);
 
 	note_tally(settling);
-	if (settling->stage == STAGE_CONTACTING)
+	if (settling->stage == STAGE_LISTENING)
 		on_contact(settling);
 	else if (settling->stage == STAGE_READING)
 		on_read(settling, is_timer);

@@ -26,11 +26,11 @@
 		ANSWER_BIT(PROMISE_NEWER) | ANSWER_BIT(PROMISE_LOW))
 
 enum stage {
-	STAGE_PAUSED,     /* until the next attempt */
-	STAGE_CONTACTING, /* a read that only shows whether the voters can be heard */
-	STAGE_READING,    /* whether this node lacks a version */
-	STAGE_ASKING,     /* for promises */
-	STAGE_WRITTEN,    /* in this turn, so nobody else can have it */
+	STAGE_PAUSED,    /* until the next attempt */
+	STAGE_LISTENING, /* a read that only shows whether the voters can be heard */
+	STAGE_READING,   /* whether this node lacks a version */
+	STAGE_ASKING,    /* for promises */
+	STAGE_WRITTEN,   /* in this turn, so nobody else can have it */
 	STAGE_CONFIRMING,
 	STAGE_SYNCING,     /* a lock is held, and the state of the voters is fetched */
 	STAGE_CATCHING_UP, /* the same without the lock, as it has taken too long */
@@ -50,8 +50,7 @@ struct settling {
 	struct version after;  /* what this node had after its last write */
 	struct settled result;
 	uint64_t created_us;
-	uint64_t contact_us; /* it reserves nothing until it has heard the voters since
-			      */
+	uint64_t contact_us; /* it asks only voters that it has heard since */
 	uint64_t began_us;   /* the attempt */
 	uint64_t asked_us;   /* for the promises with which it has written */
 	size_t attempt_count;

@@ -215,7 +215,8 @@ survey_receive(struct survey *survey, const struct member *member,
 	};
 	if (message->voters.vote == 0)
 		standing->candidate.candidacy = CANDIDACY_NEVER;
-	standing->replied_us = survey->voters->host->now->mono_us;
+	if (!message->voters.wants_reply)
+		standing->replied_us = survey->voters->host->now->mono_us;
 	standing->list = message->voters.list.id;
 	standing->has_quorum = message->voters.has_quorum;
 	return !is_same_list || !before.is_known ||

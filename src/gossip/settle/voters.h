@@ -66,8 +66,7 @@ struct voters {
 	uint64_t frozen_by; /* the start of the last coordinator in this list, or 0 */
 	uint64_t frozen_until_us;
 	uint64_t frozen_max_us; /* it thaws then, whatever the coordinator sends */
-	unsigned overrun_count; /* of attempts in this list that have lasted until then
-				 */
+	unsigned overrun_count; /* of attempts in this list that reached that */
 	bool is_sealed;         /* it has read the leases */
 	uint64_t thawed_ballot; /* of the last attempt that was given up */
 

@@ -281,7 +281,8 @@ has_met_all(const struct first_sync *first, const struct survey *survey)
 	for (size_t i = 0; i < list->count; i++)
 		if (list->peers[i].state == PEER_MISSING)
 			return false;
-	return survey->count == first->members->count - 1;
+	return survey->count == first->members->count - 1 &&
+	       !seeds_are_pending(first->seeds, now_us(first));
 }
 
 /* The probe round may not come to this member for many seconds. */

@@ -91,6 +91,8 @@ pull_since(struct exchanges *exchanges, struct member *member, uint64_t since_us
 		(wants_tombstones ? sync->pulled_all_us : sync->pulled_us) > since_us)
 		return PULL_DONE;
 	running = find_running(exchanges, member);
+	if (running != NULL && !is_broken(running, member) && member->no_streams)
+		return PULL_FAILED;
 	if (running != NULL && !is_broken(running, member))
 		return running->header_seen && exchange_is_moving(running) &&
 				       member->state != MEMBER_SUSPECT &&
@@ -102,7 +104,7 @@ pull_since(struct exchanges *exchanges, struct member *member, uint64_t since_us
 	has_failed = sync->pull_us > since_us && sync->pull_us > sync->pulled_us;
 	if (now_us > since_us && (!has_failed || now_us - sync->pull_us >= RETRY_US))
 		start(exchanges, member, wants_tombstones);
-	return has_failed ? PULL_FAILED : PULL_WAITING;
+	return has_failed || member->no_streams ? PULL_FAILED : PULL_WAITING;
 }
 
 void

@@ -17,8 +17,8 @@ enum pull_state {
 	PULL_DONE,
 	PULL_WAITING, /* for a connection, or on one that has fallen silent */
 	PULL_WORKING,
-	PULL_FAILED, /* the last attempt did; another one follows if the caller polls on
-		      */
+	PULL_FAILED, /* the last attempt did, or the member takes no streams; another
+			one follows if the caller polls on */
 };
 
 /* Returns the state of a pull from the member that began after `since_us`, and starts

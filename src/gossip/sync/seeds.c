@@ -20,6 +20,9 @@
 #include "gossip/types.h"
 #include "wire/message.h"
 
+/* A seed that is contacted becomes a member within so many round trips. */
+#define CONTACT_RTT_COUNT 5
+
 /* How long to wait for one seed before the next is asked, and how long seeds have to
  * become known as members before they are contacted, too. */
 #define ANSWER_US (300 * MS_US)
@@ -251,6 +254,18 @@ seeds_are_self(const struct seeds *seeds)
 
 /* While no peer is lost, an address without an answer is usually one that this host
  * cannot reach at all. */
+bool
+seeds_are_pending(const struct seeds *seeds, uint64_t now_us)
+{
+	for (size_t i = 0; i < seeds->count; i++)
+		if (seeds->items[i].state < SEED_SILENT &&
+			members_find_at(members_of(seeds), &seeds->items[i].address) ==
+				NULL)
+			return true;
+	return (seeds->settings->seed_count != 0 && !seeds->is_resolved) ||
+	       now_us - seeds->tried_us < CONTACT_RTT_COUNT * seeds->round_trip_us;
+}
+
 bool
 seeds_are_missing(const struct seeds *seeds)
 {

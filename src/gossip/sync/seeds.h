@@ -103,6 +103,9 @@ void seeds_on_answer(
 /* Returns whether there is no seed other than this node. */
 bool seeds_are_self(const struct seeds *seeds);
 
+/* Returns whether a seed may yet lead to a node that is no member. */
+bool seeds_are_pending(const struct seeds *seeds, uint64_t now_us);
+
 /* Returns whether a seed may come back without finding the cluster by itself. */
 bool seeds_are_missing(const struct seeds *seeds);
 

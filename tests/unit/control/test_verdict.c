@@ -449,7 +449,8 @@ START_TEST(what_is_nearly_full_is_told_before_it_is)
 	figures.status.state_size_max = 1000 * 1024;
 	expect(REASON_STATE_FULL,
 		"keys and values use 995.0 KiB of the 1000.0 KiB limit, above which "
-		"only deletes, locks and ephemeral keys work: delete keys, or raise "
+		"only deletes work, and locks and ephemeral keys until they use "
+		"1/16 of it: delete keys, or raise "
 		"limits.state_size_max on all hosts");
 	figures.status.state_size = 949 * 1024;
 	expect_nothing();

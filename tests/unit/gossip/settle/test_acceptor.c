@@ -249,6 +249,53 @@ START_TEST(a_voter_that_has_lost_writes_has_no_vote)
 }
 END_TEST
 
+/* --- half-broken proposers --- */
+
+START_TEST(a_proposer_that_responds_to_no_probe_reserves_nothing)
+{
+	lone_member(4)->is_unanswered = true;
+	ck_assert_int_eq(lone_ask(4, SETTLE_LOCK, 10), PROMISE_REFUSED);
+	lone_member(4)->is_unanswered = false;
+	ck_assert_int_eq(lone_ask(4, SETTLE_LOCK, 10), PROMISE_GIVEN);
+}
+END_TEST
+
+START_TEST(only_a_lossy_writer_loses_its_reservation_to_a_rival)
+{
+	ck_assert_int_eq(lone_ask(4, SETTLE_ASK, 10), PROMISE_GIVEN);
+	lone.ms += 300;
+	ck_assert_int_eq(lone_ask(5, SETTLE_ASK, 20), PROMISE_BUSY);
+	lone_member(4)->is_lossy = lone_member(5)->is_lossy = true;
+	ck_assert_int_eq(lone_ask(5, SETTLE_ASK, 20), PROMISE_BUSY);
+	ck_assert_int_eq(lone_ask(6, SETTLE_ASK, 30), PROMISE_GIVEN);
+	lone_store(10, "late");
+	ck_assert_int_eq(lone_ask(4, SETTLE_CONFIRM, 10), PROMISE_LOW);
+}
+END_TEST
+
+START_TEST(a_lossy_holder_keeps_its_lease)
+{
+	ck_assert_int_eq(lone_ask(4, SETTLE_LOCK, 10), PROMISE_GIVEN);
+	lone_member(4)->is_lossy = true;
+	lone.ms += 300;
+	ck_assert_int_eq(lone_ask(5, SETTLE_LOCK, 20), PROMISE_BUSY);
+}
+END_TEST
+
+/* That protocol has no ballots, so only the reservation keeps a rival out. */
+START_TEST(a_lossy_writer_of_release_0_2_keeps_its_reservation)
+{
+	lone_tell(4, (struct message){.type = MESSAGE_SETTLE,
+			     .settle = {.ballot = 4,
+				     .step = SETTLE_ASK,
+				     .life_ms = PROMISE_LIFE_MS,
+				     .key = LONE_KEY}});
+	lone_member(4)->is_lossy = true;
+	lone.ms += 300;
+	ck_assert_int_eq(lone_ask(5, SETTLE_ASK, 20), PROMISE_BUSY);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -276,5 +323,9 @@ main(void)
 	tcase_add_test(rules, a_voter_never_returns_to_an_earlier_list);
 	tcase_add_test(rules, a_voter_promises_nothing_while_a_rival_list_has_a_quorum);
 	tcase_add_test(rules, a_voter_that_has_lost_writes_has_no_vote);
+	tcase_add_test(rules, a_proposer_that_responds_to_no_probe_reserves_nothing);
+	tcase_add_test(rules, only_a_lossy_writer_loses_its_reservation_to_a_rival);
+	tcase_add_test(rules, a_lossy_holder_keeps_its_lease);
+	tcase_add_test(rules, a_lossy_writer_of_release_0_2_keeps_its_reservation);
 	return run_suite(suite);
 }

@@ -246,6 +246,59 @@ START_TEST(an_ordinary_copy_of_another_lineage_is_refused)
 }
 END_TEST
 
+/* --- a slow coordinator --- */
+
+#define ATTEMPT_MS 2100
+
+/* Returns for how long the coordinator can keep the node frozen. */
+static uint64_t
+keep_frozen_ms(unsigned ballot)
+{
+	uint64_t began_ms = lone.ms;
+
+	while (lone_change(2, CHANGE_FREEZE, ballot) == CHANGE_DONE) {
+		ck_assert_uint_lt(lone.ms - began_ms, 60 * SECOND_MS);
+		lone.ms += 100;
+	}
+	return lone.ms - began_ms;
+}
+
+START_TEST(a_freeze_ends_although_the_coordinator_repeats_it)
+{
+	ck_assert_uint_eq(keep_frozen_ms(BALLOT), ATTEMPT_MS);
+	ck_assert_int_eq(lone_ask(4, SETTLE_ASK, 10), PROMISE_GIVEN);
+}
+END_TEST
+
+START_TEST(another_coordinator_goes_first_after_that)
+{
+	keep_frozen_ms(BALLOT);
+	ck_assert_int_eq(lone_change(2, CHANGE_FREEZE, BALLOT + 1), CHANGE_REJECTED);
+	ck_assert_int_eq(lone_change(3, CHANGE_FREEZE, BALLOT + 2), CHANGE_DONE);
+}
+END_TEST
+
+START_TEST(a_lossy_coordinator_is_preempted_by_a_healthy_one)
+{
+	complete(CHANGE_FREEZE);
+	lone_member(2)->is_lossy = lone_member(3)->is_lossy = true;
+	ck_assert_int_eq(lone_change(3, CHANGE_FREEZE, BALLOT + 1), CHANGE_REJECTED);
+	ck_assert_int_eq(lone_change(4, CHANGE_FREEZE, BALLOT + 2), CHANGE_DONE);
+	ck_assert_int_eq(lone_change(2, CHANGE_ACCEPT, BALLOT), CHANGE_REJECTED);
+}
+END_TEST
+
+START_TEST(each_attempt_that_ran_out_of_time_doubles_the_next)
+{
+	for (unsigned i = 0; i < 3; i++) {
+		ck_assert_uint_eq(keep_frozen_ms(BALLOT + i), ATTEMPT_MS << i);
+		lone.ms += FREEZE_MS;
+	}
+	lone_set_voters("213");
+	ck_assert_uint_eq(keep_frozen_ms(BALLOT + 3), ATTEMPT_MS);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -275,5 +328,9 @@ main(void)
 	tcase_add_test(rules, a_frozen_voter_refuses_the_copy_of_a_merge);
 	tcase_add_test(rules, a_merge_into_a_replaced_list_is_refused);
 	tcase_add_test(rules, an_ordinary_copy_of_another_lineage_is_refused);
+	tcase_add_test(rules, a_freeze_ends_although_the_coordinator_repeats_it);
+	tcase_add_test(rules, each_attempt_that_ran_out_of_time_doubles_the_next);
+	tcase_add_test(rules, another_coordinator_goes_first_after_that);
+	tcase_add_test(rules, a_lossy_coordinator_is_preempted_by_a_healthy_one);
 	return run_suite(suite);
 }

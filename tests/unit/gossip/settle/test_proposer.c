@@ -243,6 +243,58 @@ START_TEST(voters_that_have_expired_do_not_lower_the_quorum)
 }
 END_TEST
 
+/* --- half-broken hosts --- */
+
+static void
+respond(unsigned from, enum settle_step step, enum promise_answer answer)
+{
+	struct message vote = lone_vote(from, step);
+
+	vote.promise.answer = answer;
+	lone_tell(from, vote);
+}
+
+/* It may never get the newer version, as without TCP. */
+START_TEST(a_node_that_has_not_heard_the_voters_reads_first)
+{
+	lone.is_deaf = true;
+	lone.ms += 2 * SECOND_MS;
+	lone_begin(set);
+	lone_run_ms(3 * SECOND_MS);
+	respond(2, SETTLE_READ, PROMISE_NEWER);
+	ck_assert_int_eq(lone.proposals[2][SETTLE_ASK].type, 0);
+	respond(3, SETTLE_READ, PROMISE_NEWER);
+	ck_assert_int_eq(lone.proposals[2][SETTLE_ASK].type, MESSAGE_PROPOSE);
+}
+END_TEST
+
+START_TEST(an_attempt_ends_when_the_voters_fall_silent)
+{
+	lone_begin(set);
+	lone_run_ms(SECOND_MS);
+	ck_assert_int_eq(lone.proposals[2][SETTLE_RELEASE].type, 0);
+	lone_run_ms(SECOND_MS);
+	ck_assert_int_eq(lone.proposals[2][SETTLE_RELEASE].type, MESSAGE_PROPOSE);
+	lone.proposals[2][SETTLE_ASK].type = 0;
+	lone_run_ms(3 * SECOND_MS);
+	ck_assert_int_eq(lone.proposals[2][SETTLE_ASK].type, 0);
+}
+END_TEST
+
+/* The disk of n4 hangs, which an earlier release does not announce. */
+START_TEST(a_write_is_retried_if_only_a_voter_with_a_bad_disk_could_confirm_it)
+{
+	lone_member(4)->has_failing_disk = _i == 0;
+	lone_begin(set);
+	lone_agree("23", SETTLE_ASK);
+	lone_agree("2", SETTLE_CONFIRM);
+	lone_member(4)->heard_us = lone.node->now.mono_us;
+	respond(3, SETTLE_CONFIRM, PROMISE_LOW);
+	lone_run_ms(_i == 0 ? 0 : 2500);
+	ck_assert_int_eq(lone.proposals[2][SETTLE_RELEASE].type, MESSAGE_PROPOSE);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -267,5 +319,10 @@ main(void)
 	tcase_add_test(rules, a_void_vote_does_not_count);
 	tcase_add_test(rules, voters_that_have_left_do_not_lower_the_quorum);
 	tcase_add_test(rules, voters_that_have_expired_do_not_lower_the_quorum);
+	tcase_add_test(rules, a_node_that_has_not_heard_the_voters_reads_first);
+	tcase_add_test(rules, an_attempt_ends_when_the_voters_fall_silent);
+	tcase_add_loop_test(rules,
+		a_write_is_retried_if_only_a_voter_with_a_bad_disk_could_confirm_it, 0,
+		2);
 	return run_suite(suite);
 }
