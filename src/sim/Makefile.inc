@@ -15,8 +15,10 @@ libsim_la_SOURCES = \
 	%D%/runs/admin.c %D%/runs/admin.h %D%/runs/chaos.c %D%/runs/chaos.h \
 	%D%/runs/compat_plot.c %D%/runs/compat_plot.h \
 	%D%/runs/compat_rivals.c %D%/runs/compat_rivals.h %D%/runs/faults.c %D%/runs/faults.h \
+	%D%/runs/half_broken.c %D%/runs/half_broken.h \
 	%D%/runs/quorum_clients.c %D%/runs/quorum_clients.h \
 	%D%/runs/quorum_faults.c %D%/runs/quorum_faults.h \
+	%D%/runs/quorum_progress.c %D%/runs/quorum_progress.h \
 	%D%/runs/quorum_run.c %D%/runs/quorum_run.h %D%/runs/rescue.c %D%/runs/rescue.h \
 	%D%/runs/run_broadcast.c %D%/runs/run_cluster.c %D%/runs/run_failure.c %D%/runs/run_load.c \
 	%D%/runs/run_keys.c \

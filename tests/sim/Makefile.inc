@@ -44,6 +44,7 @@ SMALL_SIM_TESTS = \
 	tests/sim/test_lossy_host \
 	tests/sim/test_lost_peers \
 	tests/sim/test_lost_quorum \
+	tests/sim/test_half_broken \
 	tests/sim/test_mass_restart \
 	tests/sim/test_one_way \
 	tests/sim/test_order \
@@ -76,6 +77,7 @@ tests_sim_test_leases_LDADD = $(SIM_LIBS)
 tests_sim_test_quorum_cost_LDADD = $(SIM_LIBS)
 tests_sim_test_voters_LDADD = $(SIM_LIBS)
 tests_sim_test_voter_lists_LDADD = $(SIM_LIBS)
+tests_sim_test_half_broken_LDADD = $(SIM_LIBS)
 tests_sim_test_lost_quorum_LDADD = $(SIM_LIBS)
 tests_sim_test_replication_LDADD = $(SIM_LIBS)
 tests_sim_test_silent_voters_LDADD = $(SIM_LIBS)

@@ -161,8 +161,8 @@ hold(struct client *client, const struct lock_view *lock)
 	lock_check_hold(lock_of(client), lock->token, until_us);
 }
 
-static void
-release(struct clients *clients, struct client *client)
+void
+client_release(struct clients *clients, struct client *client)
 {
 	note(clients, client, "releases", client->lock.token);
 	lock_check_hold(lock_of(client), client->lock.token, 0);
@@ -200,7 +200,7 @@ on_granted(struct clients *clients, struct client *client, struct version versio
 	} else {
 		client->lock.version = version;
 		client->data = 0;
-		release(clients, client);
+		client_release(clients, client);
 	}
 }
 
@@ -504,7 +504,7 @@ work(struct clients *clients, struct client *client)
 	if (is_in(clients, 2))
 		write_data(clients, client);
 	if (now_us(client) >= client->release_us) {
-		release(clients, client);
+		client_release(clients, client);
 	} else if (is_in(clients, 40)) {
 		note(clients, client, "is disconnected from", client->lock.token);
 		node_abandon_lock(
@@ -541,7 +541,7 @@ clients_stop(struct clients *clients, struct host *host)
 		if (client->settling != NULL)
 			end_operation(client);
 		else if (client->state == CLIENT_HOLDING)
-			release(clients, client);
+			client_release(clients, client);
 		client->state = CLIENT_IDLE;
 	}
 }

@@ -103,3 +103,6 @@ void client_read(
 	struct clients *clients, struct client *client, enum key_set_id id, size_t key);
 void client_acquire(
 	struct clients *clients, struct client *client, enum key_set_id id, size_t key);
+
+/* Releases the lock that the client holds. */
+void client_release(struct clients *clients, struct client *client);

@@ -29,6 +29,14 @@ is_running(const struct host *host)
 
 /* --- leaving --- */
 
+void
+quorum_faults_leave(struct quorum_faults *run, struct host *host)
+{
+	faults_note(&run->faults, host, "leaves");
+	run->is_leaving[host->index] = true;
+	host_ask(host, (struct input){.kind = INPUT_LEAVE});
+}
+
 static void
 leave(struct quorum_faults *run, struct host *host)
 {
@@ -36,11 +44,8 @@ leave(struct quorum_faults *run, struct host *host)
 	if (run->began_mixed && !run->has_one_list)
 		return;
 	do {
-		if (is_running(host) && !run->is_leaving[host->index]) {
-			faults_note(&run->faults, host, "leaves");
-			run->is_leaving[host->index] = true;
-			host_ask(host, (struct input){.kind = INPUT_LEAVE});
-		}
+		if (is_running(host) && !run->is_leaving[host->index])
+			quorum_faults_leave(run, host);
 		host = faults_draw_host(&run->faults);
 	} while (faults_one_in(&run->faults, 2));
 }

@@ -37,6 +37,9 @@ struct host *quorum_faults_add(struct quorum_faults *run, bool has_storage);
 /* Upgrades the hosts of feature level 1, and allows no further downgrade to it. */
 void quorum_faults_end_level_1(struct quorum_faults *run);
 
+/* Stops a running host cleanly; it is down once it has said goodbye. */
+void quorum_faults_leave(struct quorum_faults *run, struct host *host);
+
 /* Causes one fault, or ends one. */
 void quorum_faults_strike(struct quorum_faults *run);
 

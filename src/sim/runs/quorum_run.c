@@ -15,6 +15,7 @@
 #include "sim/runs/faults.h"
 #include "sim/runs/quorum_clients.h"
 #include "sim/runs/quorum_faults.h"
+#include "sim/runs/quorum_progress.h"
 #include "sim/setup/cluster.h"
 #include "sim/world/network.h"
 #include "sim/world/traffic.h"
@@ -378,6 +379,34 @@ check_healed(struct run *run)
 }
 
 static bool
+is_none_lossy(const struct world *world, const void *context)
+{
+	(void)context;
+	for (size_t i = 0; i < world->count; i++)
+		if (world->hosts[i]->node->members.self->is_lossy)
+			return false;
+	return true;
+}
+
+/* With two hosts, the healthy one is no majority. */
+static bool
+check_half_broken(struct run *run)
+{
+	struct quorum_progress progress;
+
+	if (run->world->count < 3)
+		return true;
+	/* Single voters may still have leases from the earlier faults. */
+	if (!pass(run, LOCK_TIME_US) ||
+		!pass_until(run, is_none_lossy, "a host stays lossy after healing"))
+		return false;
+	quorum_progress_init(&progress, &run->chaos, &run->clients);
+	while (quorum_progress_step(&progress) && pass(run, POLL_US))
+		continue;
+	return run_log_is_clean(&run->log);
+}
+
+static bool
 check_all(struct run *run)
 {
 	add_hosts(run);
@@ -389,7 +418,7 @@ check_all(struct run *run)
 		return false;
 	for (size_t i = 0; i < 2; i++)
 		run->firsts[i] = run->voters.hosts[i].list.id;
-	return go_through_faults(run) && check_healed(run);
+	return go_through_faults(run) && check_healed(run) && check_half_broken(run);
 }
 
 /* A quarter of the runs has hosts of release 0.2, and another quarter of 0.3. */

@@ -113,7 +113,8 @@ link_send(struct host *from, const struct host *to, struct bytes datagram)
 	uint64_t at_us;
 	int copies;
 
-	if (!link_is_open(from, to) || is_lost(path, from, to) ||
+	if (!link_is_open(from, to) || path->blocks_datagrams ||
+		is_lost(path, from, to) ||
 		from->link_free_us > network->now_us + SEND_QUEUE_MAX_US) {
 		network->datagrams_lost++;
 		return;

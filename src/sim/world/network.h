@@ -94,6 +94,7 @@ struct path {
 	double reorder;   /* share of datagrams held back for so long: */
 	uint64_t reorder_us;
 	bool cut;                  /* nothing passes */
+	bool blocks_datagrams;     /* only streams pass */
 	uint64_t clogged_until_us; /* all that is sent before waits until then */
 };
 

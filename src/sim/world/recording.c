@@ -163,7 +163,9 @@ input_give(struct node *node, const struct input *input)
 		take(node, input);
 		break;
 	case INPUT_FLUSHED:
-		node_flushed(node, input->number, false, input->now);
+	case INPUT_DISK_FAILS:
+		node_flushed(node, input->number, input->kind == INPUT_DISK_FAILS,
+			input->now);
 		break;
 	case INPUT_SET:
 	case INPUT_DELETE:

@@ -21,12 +21,13 @@ enum input_kind {
 	INPUT_CONNECTED,
 	INPUT_STREAM_BYTES,
 	INPUT_STREAM_CLOSED,
-	INPUT_SEED,    /* at `address` */
-	INPUT_FILL,    /* up to `number` bytes are taken of `stream` */
-	INPUT_OUTPUT,  /* one is taken, or there is none */
-	INPUT_ROWS,    /* all are taken */
-	INPUT_FLUSHED, /* up to the change with this `number` */
-	INPUT_SET,     /* `key` to `bytes`, for `number` ms */
+	INPUT_SEED,       /* at `address` */
+	INPUT_FILL,       /* up to `number` bytes are taken of `stream` */
+	INPUT_OUTPUT,     /* one is taken, or there is none */
+	INPUT_ROWS,       /* all are taken */
+	INPUT_FLUSHED,    /* up to the change with this `number` */
+	INPUT_DISK_FAILS, /* after that change */
+	INPUT_SET,        /* `key` to `bytes`, for `number` ms */
 	INPUT_DELETE,
 	INPUT_TOUCH,
 	INPUT_LEAVE,

@@ -494,6 +494,8 @@ traffic_settle(struct host *host)
 static void
 flush(struct host *host)
 {
+	if (host->cannot_flush)
+		return;
 	keep_rows(host);
 	disk_commit(&host->disk);
 	host_give(host, (struct input){.kind = INPUT_FLUSHED,

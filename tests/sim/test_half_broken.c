@@ -1,0 +1,382 @@
+/* SPDX-License-Identifier: MIT */
+/* Physics: a local network, on which one host has one of the lasting faults of
+ * sim/runs/half_broken.h. */
+#include <stdio.h>
+
+#include "sim/runs/half_broken.h"
+#include "voting.h"
+
+#include "run.h"
+
+#define STEP_US (50 * MS_US)
+
+static struct world *world;
+static struct faults faults;
+static struct half_broken bad;
+
+static void
+tear_down(void)
+{
+	world_check(world);
+	world_free(world);
+}
+
+static uint64_t
+now_us(void)
+{
+	return world->network.now_us;
+}
+
+static void
+break_host(struct host *host, enum breakage breakage)
+{
+	faults = (struct faults){.world = world};
+	prng_init(&faults.prng, 1);
+	half_broken_begin(&bad, &faults, host, breakage);
+}
+
+static void
+run_for(uint64_t span_us)
+{
+	for (uint64_t end_us = now_us() + span_us; now_us() < end_us;) {
+		half_broken_step(&bad);
+		world_run(world, STEP_US);
+	}
+}
+
+/* Release 0.5 behaves as the simulator's hosts of any earlier feature level do. */
+static void
+downgrade(struct host *host)
+{
+	host_stop(host);
+	host->settings.feature_level = WIRE_FEATURES - 1;
+	host_restart(host);
+	world_run(world, 3 * SECOND_US);
+	await_voters(world);
+}
+
+static bool
+is_listed(const struct host *host, const char *name)
+{
+	struct quorum_view view = view_of(host);
+
+	for (size_t i = 0; i < view.voter_count; i++)
+		if (strcmp(view.voters[i].name, name) == 0)
+			return true;
+	return false;
+}
+
+static enum voter_impairment
+impairment_at(const struct host *host)
+{
+	struct quorum_view view = view_of(host);
+
+	for (size_t i = 0; i < view.voter_count; i++)
+		if (strcmp(view.voters[i].name, bad.host->name) == 0)
+			return view.voters[i].impairment;
+	ck_abort_msg("%s is no voter for %s", bad.host->name, host->name);
+}
+
+/* --- voter changes --- */
+
+/* Returns how long the writes that were slow have taken in all. None may time out. */
+static uint64_t
+write_for(struct host *host, uint64_t span_us)
+{
+	uint64_t stalled_us = 0;
+
+	for (uint64_t end_us = now_us() + span_us; now_us() < end_us;) {
+		struct settling *settling = begin(host, write_of("key", "value"));
+		uint64_t began_us = now_us();
+
+		while (!node_settled(host->node, settling).is_done) {
+			ck_assert_uint_lt(now_us() - began_us, 5 * SECOND_US);
+			run_for(STEP_US);
+		}
+		ck_assert_int_eq(finish(host, settling, 0), ERR_OK);
+		if (now_us() - began_us > SECOND_US)
+			stalled_us += now_us() - began_us;
+		run_for(200 * MS_US);
+	}
+	return stalled_us;
+}
+
+/* The second half of the cases has a first voter of an earlier release. */
+START_TEST(two_crashes_beside_a_bad_first_voter_stall_writes_for_under_5_s)
+{
+	struct host *victims[2];
+	struct host *writer;
+	uint64_t stalled_us = 0;
+
+	world = voting_world(8, 1);
+	if (_i >= BREAKAGE_COUNT)
+		downgrade(find_voter(world, 0));
+	victims[0] = find_voter(world, 2);
+	victims[1] = find_voter(world, 3);
+	writer = find_voter(world, 4);
+	break_host(find_voter(world, 0), (enum breakage)(_i % BREAKAGE_COUNT));
+	/* A change then needs TCP. */
+	cluster_write(world, writer->index, "large", 5000);
+	run_for(4 * SECOND_US);
+	for (size_t i = 0; i < 2; i++) {
+		host_crash(victims[i]);
+		stalled_us += write_for(writer, 20 * SECOND_US);
+		ck_assert(!is_listed(writer, victims[i]->name));
+	}
+	printf("# the first voter %s: writes stall for %.1f s\n", bad.text,
+		(double)stalled_us / SECOND_US);
+	ck_assert_uint_lt(stalled_us, 5 * SECOND_US);
+	ck_assert_int_eq(try_lock(writer, "lock"), ERR_OK);
+}
+END_TEST
+
+/* The leader pauses for as long as its last attempt took. */
+START_TEST(the_next_voter_acts_for_a_leader_that_does_nothing)
+{
+	struct host *second;
+	struct host *victim;
+
+	world = voting_world(6, 1);
+	second = find_voter(world, 1);
+	victim = find_voter(world, 4);
+	find_voter(world, 0)->node->quorum.leader.change.frozen_us = 600 * SECOND_US;
+	host_crash(victim);
+	world_run(world, 10 * SECOND_US);
+	ck_assert(!is_listed(second, victim->name));
+	ck_assert_ptr_eq(find_voter(world, 0), second);
+}
+END_TEST
+
+/* No voter is absent, so only the failed attempt shows that something is wrong. */
+START_TEST(a_list_grows_although_its_leader_has_no_tcp)
+{
+	struct host *second;
+
+	world = voting_world(3, 1);
+	second = find_voter(world, 1);
+	break_host(find_voter(world, 0), BREAKAGE_NO_TCP);
+	cluster_write(world, second->index, "large", 5000);
+	world->settings.seed_count = 3;
+	world_add(world);
+	run_for(15 * SECOND_US);
+	ck_assert_uint_eq(view_of(second).voter_count, 4);
+	ck_assert_ptr_ne(find_voter(world, 0), bad.host);
+}
+END_TEST
+
+START_TEST(a_failed_attempt_does_not_make_a_later_restart_change_the_voters)
+{
+	struct host *restarted;
+	struct host *leader;
+	uint64_t epoch;
+
+	world = voting_world(6, 1);
+	leader = find_voter(world, 0);
+	restarted = find_voter(world, 4);
+	epoch = view_of(leader).epoch;
+	change_begin(&leader->node->quorum.leader.change, CHANGE_KIND_NORMAL,
+		&(struct voter_list){.count = 1, .voters = {{1, 1}}}, 0, 0);
+	traffic_settle(leader);
+	world_run(world, 10 * SECOND_US);
+	ck_assert_uint_ne(find_voter(world, 1)->node->quorum.voters.frozen_by, 0);
+	stop_cleanly(world, restarted->index, 1);
+	world_run(world, SECOND_US);
+	host_restart(restarted);
+	world_run(world, 10 * SECOND_US);
+	ck_assert_uint_eq(view_of(leader).epoch, epoch);
+}
+END_TEST
+
+START_TEST(a_spare_that_does_not_respond_is_not_made_a_voter)
+{
+	struct host *leader;
+	uint64_t epoch;
+
+	world = voting_world(6, 1);
+	leader = find_voter(world, 0);
+	epoch = view_of(leader).epoch;
+	break_host(find_spare(world), BREAKAGE_NO_UDP_IN);
+	run_for(10 * SECOND_US);
+	host_crash(find_voter(world, 4));
+	/* A request of its own does not show that it can receive. */
+	for (unsigned i = 0; i < 10; i++) {
+		voters_tell(&bad.host->node->quorum.voters,
+			leader->node->members.self->short_id, true);
+		traffic_settle(bad.host);
+		run_for(SECOND_US);
+	}
+	run_for(30 * SECOND_US);
+	ck_assert_uint_eq(view_of(leader).epoch, epoch);
+}
+END_TEST
+
+/* --- a host that cannot receive --- */
+
+/* Either the voters or the bad host run an earlier release. */
+START_TEST(a_deaf_host_that_waits_for_a_lock_blocks_nobody)
+{
+	struct settling *waiting;
+	struct host *user;
+
+	world = voting_world(6, 1);
+	for (size_t i = 0; i < world->count; i++)
+		if (view_of(world->hosts[i]).is_voter == (_i == 0))
+			downgrade(world->hosts[i]);
+	user = find_voter(world, 2);
+	break_host(find_spare(world), BREAKAGE_DEAF);
+	run_for(8 * SECOND_US);
+	waiting = begin(bad.host, lock_of("lock"));
+	run_for(100 * MS_US);
+	ck_assert_int_eq(finish(user, begin(user, lock_of("lock")), STEP_US), ERR_OK);
+	ck_assert_int_eq(finish(bad.host, waiting, 0), ERR_TIMEOUT);
+}
+END_TEST
+
+/* The writer is no voter, and they probe it only once in 20 s. */
+START_TEST(voters_with_slow_disks_are_not_taken_for_silent)
+{
+	world = voting_world(20, 1);
+	world->flush_us = 2500 * MS_US;
+	ck_assert_int_eq(
+		quorum_write(find_spare(world), "value", 6 * SECOND_US), ERR_OK);
+}
+END_TEST
+
+/* --- what is reported --- */
+
+static const struct {
+	enum breakage breakage;
+	enum voter_impairment impairment;
+} total_faults[] = {
+	{BREAKAGE_FULL_DISK, IMPAIRMENT_DISK},
+	{BREAKAGE_HUNG_DISK, IMPAIRMENT_DISK},
+	{BREAKAGE_NO_UDP_IN, IMPAIRMENT_UNRESPONSIVE},
+	{BREAKAGE_NO_UDP_OUT, IMPAIRMENT_UNRESPONSIVE},
+	{BREAKAGE_NO_UDP, IMPAIRMENT_UNRESPONSIVE},
+};
+
+#define TOTAL_FAULT_COUNT ((int)(sizeof(total_faults) / sizeof(total_faults[0])))
+
+START_TEST(a_voter_that_gives_no_votes_is_not_counted)
+{
+	struct host *user;
+	struct host *victim;
+	uint64_t epoch;
+
+	world = voting_world(3, 1);
+	user = find_voter(world, 0);
+	victim = find_voter(world, 1);
+	epoch = view_of(user).epoch;
+	break_host(find_voter(world, 2), total_faults[_i].breakage);
+	run_for(10 * SECOND_US);
+	ck_assert_int_eq(impairment_at(user), total_faults[_i].impairment);
+	ck_assert(view_of(user).has_quorum);
+	ck_assert_uint_eq(view_of(user).tolerated_count, 0);
+	host_crash(victim);
+	run_for(10 * SECOND_US);
+	expect_no_quorum(user);
+	ck_assert_uint_gt(view_of(user).lost_ms, 0);
+	ck_assert_uint_eq(view_of(user).epoch, epoch);
+}
+END_TEST
+
+/* Its vote is not lost, and it has promises that an override would ignore. */
+START_TEST(a_full_disk_does_not_let_forget_override_the_voters)
+{
+	struct host *user;
+	struct host *victim;
+
+	world = voting_world(3, 1);
+	user = find_voter(world, 0);
+	victim = find_voter(world, 1);
+	break_host(find_voter(world, 2), BREAKAGE_FULL_DISK);
+	host_crash(victim);
+	run_for(10 * SECOND_US);
+	forget(user, victim->name);
+	ck_assert(!view_of(user).is_overriding);
+}
+END_TEST
+
+START_TEST(a_voter_that_stops_hands_over_if_another_gives_no_votes)
+{
+	struct host *user;
+	size_t leaver;
+
+	world = voting_world(3, 1);
+	user = find_voter(world, 0);
+	leaver = find_voter(world, 1)->index;
+	break_host(find_voter(world, 2), total_faults[_i].breakage);
+	run_for(10 * SECOND_US);
+	stop_cleanly(world, leaver, 1);
+	ck_assert_int_eq(try_lock(user, "lock"), ERR_OK);
+}
+END_TEST
+
+static void
+expect_tolerance(size_t count)
+{
+	for (size_t i = 0; i < world->count; i++)
+		if (world->hosts[i] != bad.host)
+			ck_assert_uint_eq(
+				view_of(world->hosts[i]).tolerated_count, count);
+}
+
+/* A host probes that voter itself only once in 40 s. */
+START_TEST(all_of_many_hosts_soon_know_of_a_voter_without_udp)
+{
+	world = voting_world(3, 1);
+	world->settings.keeps = false;
+	while (world->count < 40)
+		world_add(world);
+	world_run(world, 20 * SECOND_US);
+	break_host(find_voter(world, 2), BREAKAGE_NO_UDP_IN);
+	run_for(10 * SECOND_US);
+	expect_tolerance(0);
+	paths_clear(&world->paths);
+	run_for(10 * SECOND_US);
+	expect_tolerance(1);
+}
+END_TEST
+
+START_TEST(a_voter_without_tcp_counts_again_when_that_works)
+{
+	world = voting_world(3, 1);
+	break_host(find_voter(world, 2), BREAKAGE_NO_TCP);
+	cluster_write(world, find_voter(world, 0)->index, "large", 5000);
+	run_for(20 * SECOND_US);
+	ck_assert_int_eq(impairment_at(find_voter(world, 0)), IMPAIRMENT_NO_TCP);
+	expect_tolerance(0);
+	bad.host->blocks_streams = false;
+	run_for(10 * SECOND_US);
+	expect_tolerance(1);
+}
+END_TEST
+
+int
+main(void)
+{
+	Suite *suite = suite_create("half_broken");
+	TCase *core = add_case(suite, "core");
+
+	tcase_add_checked_fixture(core, NULL, tear_down);
+	tcase_add_loop_test(core,
+		two_crashes_beside_a_bad_first_voter_stall_writes_for_under_5_s, 0,
+		2 * BREAKAGE_COUNT);
+	tcase_add_test(core, the_next_voter_acts_for_a_leader_that_does_nothing);
+	tcase_add_test(core, a_list_grows_although_its_leader_has_no_tcp);
+	tcase_add_test(
+		core, a_failed_attempt_does_not_make_a_later_restart_change_the_voters);
+	tcase_add_test(core, a_spare_that_does_not_respond_is_not_made_a_voter);
+	tcase_add_loop_test(
+		core, a_deaf_host_that_waits_for_a_lock_blocks_nobody, 0, 2);
+	tcase_add_loop_test(
+		core, a_voter_that_gives_no_votes_is_not_counted, 0, TOTAL_FAULT_COUNT);
+	tcase_add_test(core, voters_with_slow_disks_are_not_taken_for_silent);
+	tcase_add_test(core, a_full_disk_does_not_let_forget_override_the_voters);
+	tcase_add_loop_test(core,
+		a_voter_that_stops_hands_over_if_another_gives_no_votes, 0,
+		TOTAL_FAULT_COUNT);
+	tcase_add_test(core, all_of_many_hosts_soon_know_of_a_voter_without_udp);
+	tcase_add_test(core, a_voter_without_tcp_counts_again_when_that_works);
+	return run_suite(suite);
+}
