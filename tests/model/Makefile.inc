@@ -12,5 +12,6 @@ EXTRA_DIST += $(MODEL_TESTS) \
 	tests/model/leases.pml \
 	tests/model/merge.pml \
 	tests/model/paxos.pml \
+	tests/model/progress.pml \
 	tests/model/voters.pml \
 	tests/model/writes.pml

@@ -1,0 +1,132 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * How long one half-broken host can hold up the others. Time passes in ticks of about a
+ * second. A healthy host acts within the tick in which it may; the bad one at any time.
+ *
+ * With CHANGE, one of five voters is absent. The bad one may freeze the others whenever they
+ * are free, except just after its last attempt, and never completes a change. It may run an
+ * earlier release, and so may OLD_VOTERS of the three healthy ones.
+ *
+ * Otherwise the bad host and a healthy one want the same key. The bad one is LOSSY, and then
+ * takes any time for an attempt. Or it stops receiving at some point; with NOTICED it has done
+ * so before it asks, and a probe of it has failed. With OLD_PROPOSER it runs an earlier release.
+ *
+ * These rules only choose who acts when. The other models show that any choice is safe.
+ */
+#define OPTIONS(X) \
+	X(CHANGE) X(OLD_VOTERS) X(LOSSY) X(NOTICED) X(OLD_PROPOSER) \
+	X(WITHOUT_TURNS) X(WITHOUT_TURN_AFTER_FAILURE) X(WITHOUT_FREEZE_LIMIT) \
+	X(WITHOUT_FIRST_PLACE) X(WITHOUT_READ_FIRST) X(WITHOUT_SILENCE_LIMIT) \
+	X(WITHOUT_DEAF_REFUSAL) X(WITHOUT_PRECEDENCE)
+#define PROPERTIES(X) X(replaced_in_time) X(short_stall) X(healthy_leader) X(key_in_time)
+#include "common.pml"
+
+/* --- a voter change --- */
+
+#define VOTERS 31
+#define REPLACE_AFTER 2
+#define TURN 3
+#define FREEZE_LIMIT 2
+
+byte bad, absent, old;
+byte ticks, frozen_ticks, stalled_ticks;
+bool frozen, has_failed, is_pausing;
+
+#define LIVE (VOTERS & ~BIT(absent))
+#define HEALTHY (LIVE & ~BIT(bad))
+#define RANK(v) COUNT(LIVE & (BIT(v) - 1))
+
+#define HAS_TURN(v) \
+	(!HAS(old, v) && ((has_failed && !WITHOUT_TURN_AFTER_FAILURE) || \
+		(ticks >= TURN * RANK(v) && !WITHOUT_TURNS)))
+#define CAN_LEAD(v) \
+	(HAS(HEALTHY, v) && !frozen && (RANK(v) == 0 -> ticks >= REPLACE_AFTER : HAS_TURN(v)))
+#define ANY_CAN_LEAD (CAN_LEAD(0) || CAN_LEAD(1) || CAN_LEAD(2) || CAN_LEAD(3) || CAN_LEAD(4))
+
+/* The attempt fails once the coordinator and the older voters are no majority of sources. */
+#define MUST_THAW \
+	(frozen && frozen_ticks == FREEZE_LIMIT && !WITHOUT_FREEZE_LIMIT && \
+	!MAJORITY(old | BIT(bad), VOTERS))
+
+#define NEXT_LEADER(v) (WITHOUT_FIRST_PLACE -> (absent == 0 -> 1 : 0) : (v))
+#define LEAD(v) \
+	:: CAN_LEAD(v) -> \
+		reached_if(RANK(v) > 0, turn); \
+		require(healthy_leader, NEXT_LEADER(v) != bad); \
+		break
+
+proctype change()
+{
+	select(bad : 0 .. 4);
+	select(absent : 0 .. 4);
+	select(old : 0 .. 31);
+	bad != absent && (old & ~HEALTHY) == 0 && COUNT(old) <= OLD_VOTERS;
+	do
+	LEAD(0)
+	LEAD(1)
+	LEAD(2)
+	LEAD(3)
+	LEAD(4)
+	:: d_step { RANK(bad) == 0 && !frozen && !is_pausing -> frozen = true; frozen_ticks = 0 }
+	:: d_step { frozen -> frozen = false; has_failed = true; is_pausing = true }
+	:: d_step {
+		!ANY_CAN_LEAD && !MUST_THAW ->
+		ticks++;
+		frozen_ticks = frozen_ticks + frozen;
+		stalled_ticks = stalled_ticks + frozen;
+		is_pausing = false;
+		require(short_stall, stalled_ticks <= FREEZE_LIMIT);
+		require(replaced_in_time, ticks <= 3 * TURN + FREEZE_LIMIT)
+	}
+	od
+}
+
+/* --- a key --- */
+
+#define SILENCE_LIMIT 2
+
+bool is_deaf, has_heard = true; /* the voters, in the last tick */
+bool reserved;
+byte reserved_ticks, waited_ticks;
+
+#define CAN_RESERVE \
+	(!reserved && (has_heard || OLD_PROPOSER || WITHOUT_READ_FIRST) && \
+	(!NOTICED || WITHOUT_DEAF_REFUSAL))
+#define MUST_RELEASE \
+	(reserved && !LOSSY && (!is_deaf || \
+		(reserved_ticks == SILENCE_LIMIT && !OLD_PROPOSER && !WITHOUT_SILENCE_LIMIT)))
+#define HEALTHY_WINS (!reserved || (LOSSY && reserved_ticks > 0 && !WITHOUT_PRECEDENCE))
+
+proctype key()
+{
+	is_deaf = NOTICED;
+	do
+	:: d_step { !LOSSY -> is_deaf = true }
+	:: d_step { CAN_RESERVE -> reserved = true; reserved_ticks = 0 }
+	:: d_step { reserved && (LOSSY || MUST_RELEASE) -> reserved = false }
+	:: d_step {
+		/* The healthy host asks several times in a tick, but may miss each gap. */
+		!MUST_RELEASE ->
+		has_heard = !is_deaf;
+		reserved_ticks = reserved_ticks + reserved;
+		if
+		:: HEALTHY_WINS ->
+			reached_if(is_deaf || reserved, key_beside_bad_host);
+			reserved = false;
+			waited_ticks = 0
+		:: else -> waited_ticks++
+		fi;
+		require(key_in_time, waited_ticks <= SILENCE_LIMIT)
+	}
+	od
+}
+
+init {
+	atomic {
+		read_options();
+		if
+		:: CHANGE -> run change()
+		:: else -> run key()
+		fi
+	}
+}
