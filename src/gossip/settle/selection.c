@@ -104,11 +104,12 @@ sort_out(const struct survey *survey, struct voter_list *present,
 		if (member == NULL || survey->voters->is_foreign[i])
 			continue;
 		candidate = survey_look(survey, member);
+		if (impairment_silences(survey->voters, member))
+			candidate =
+				(struct candidate){true, CANDIDACY_LATER, voter->vote};
 		if (!member_is_live(member)) {
 			if (members_find_namesake(members, member) == NULL)
 				absent->voters[absent->count++] = *voter;
-		} else if (impairment_silences(survey->voters, member)) {
-			absent->voters[absent->count++] = *voter;
 		} else if (candidate.candidacy == CANDIDACY_READY) {
 			present->voters[present->count++] = entry_of(survey, member);
 		} else if (candidate_declines(candidate)) {
