@@ -6,8 +6,10 @@
 #include "gossip/membership/members.h"
 #include "gossip/membership/probe_rules.h"
 
-/* So many retried probes in a row start a test. */
+/* So many more retried probes than clean ones start a test. One that took this much
+ * longer than a round trip has lost several pings, and counts twice. */
 #define RETRIED_COUNT 3
+#define SLOW_US (200 * MS_US)
 
 #define PING_COUNT 64
 #define PING_INTERVAL_US (100 * MS_US)
@@ -59,9 +61,10 @@ loss_on_answer(struct loss *loss, const struct probe_answer *answer, bool is_dir
 	if (rules->pings != PINGS_RETRY || rules->helpers == ASK_VERIFIERS)
 		return;
 	if (is_direct && !answer->is_repeated)
-		loss->retried_count = 0;
-	else if (!member->is_lossy)
-		loss->retried_count++;
+		loss->retried_count -= loss->retried_count > 0;
+	else if (!member->is_lossy && loss->retried_count < RETRIED_COUNT)
+		loss->retried_count +=
+			answer->elapsed_us > member->rtt_us + SLOW_US ? 2 : 1;
 }
 
 /* Takes the members before and after this node, which share its zone if any do. So a

@@ -6,7 +6,7 @@
 /*
  * Finds out whether this node loses many of its packets (decision 0037).
  *
- * When three probes in a row need a retry, the node tests its link: for some seconds
+ * When several probes need a retry, the node tests its link: for some seconds
  * it pings a few members, the witnesses. One that responds well ends the test, as the
  * loss is then elsewhere. The node is lossy if at least two respond badly. Pings count
  * as lost only once a later one is answered, so a dead witness proves nothing.
@@ -21,7 +21,7 @@ struct loss_witness {
 
 /* Begins zeroed. */
 struct loss {
-	unsigned retried_count; /* probes in a row, except of lossy members */
+	unsigned retried_count; /* of recent probes, except of lossy members */
 	struct loss_witness witnesses[LOSS_WITNESS_COUNT];
 	size_t witness_count; /* 0 unless a test runs */
 	unsigned ping_count;  /* sent to each of them */
