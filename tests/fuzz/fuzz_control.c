@@ -7,6 +7,7 @@
 #include "control/clients/caller.h"
 #include "control/connection.h"
 
+#include <stdio.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -15,6 +16,7 @@
 #include <jansson.h>
 
 #include "conf/conf.h"
+#include "control/api/reload.h"
 #include "control/clients/ephemeral.h"
 #include "control/clients/feed.h"
 #include "control/methods/methods.h"
@@ -88,6 +90,81 @@ static void
 leave(void *context)
 {
 	node_leave(context, start);
+}
+
+/* The daemon has no cluster key, and refuses whatever would need one. */
+static size_t
+list_keys(void *context, struct key_view views[KEY_VIEW_COUNT_MAX])
+{
+	(void)context;
+	(void)views;
+	return 0;
+}
+
+static uint64_t
+heard_with(void *context, uint64_t instance)
+{
+	(void)context;
+	(void)instance;
+	return 0;
+}
+
+static enum err
+refuse(char reason[KEY_REASON_SIZE])
+{
+	snprintf(reason, KEY_REASON_SIZE, "there is no key");
+	return ERR_INVALID;
+}
+
+static enum err
+change_key(void *context, enum key_change change, const char *text,
+	uint64_t *ret_number, char reason[KEY_REASON_SIZE])
+{
+	(void)context;
+	(void)change;
+	(void)text;
+	(void)ret_number;
+	return refuse(reason);
+}
+
+static enum err
+invite(void *context, char text[INVITATION_SIZE], char reason[KEY_REASON_SIZE])
+{
+	(void)context;
+	(void)text;
+	return refuse(reason);
+}
+
+static enum err
+accept_invitation(void *context, const struct accept_request *request,
+	uint64_t *ret_number, char reason[KEY_REASON_SIZE])
+{
+	(void)context;
+	(void)request;
+	(void)ret_number;
+	return refuse(reason);
+}
+
+static bool
+cancel_invitation(void *context)
+{
+	(void)context;
+	return false;
+}
+
+static void
+reload(void *context)
+{
+	(void)context;
+}
+
+static const struct reload_report *
+reload_report(void *context)
+{
+	static const struct reload_report report = {.result = ERR_INVALID};
+
+	(void)context;
+	return &report;
 }
 
 static struct node *
@@ -217,6 +294,14 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 				.disk = disk,
 				.commit = commit,
 				.turn_us = turn_us,
+				.reload = reload,
+				.reload_report = reload_report,
+				.keys = {.list = list_keys,
+					.heard_with = heard_with,
+					.change = change_key},
+				.invitations = {.invite = invite,
+					.accept = accept_invitation,
+					.cancel = cancel_invitation},
 				.software = "0.0.1",
 			},
 	};
