@@ -21,7 +21,8 @@ find_namesake(const struct node *node)
 	return members_find_namesake(&node->members, node->members.self);
 }
 
-/* A fact that expires leaves its own timestamp, or none. */
+/* A fact that expires leaves its own timestamp or none, or that of a tombstone which
+ * the node has received and not yet compared with it. */
 static bool
 is_defended(struct fact_check *check, const struct node *node, unsigned key,
 	const struct record *record)
@@ -33,7 +34,8 @@ is_defended(struct fact_check *check, const struct node *node, unsigned key,
 
 	return run_log_check(check->log, RULE_FACT_DEFENDED,
 		       record != NULL ? record->writer == held->writer
-				      : stamp <= held->stamp) ||
+				      : stamp <= held->stamp ||
+						node->store.now_ms >= held->end_ms) ||
 	       run_log_excuse(check->log, EXEMPT_DEFENDED_LATER_DELETE,
 		       record == NULL && stamp >= held->defended_below) ||
 	       run_log_excuse(check->log, EXEMPT_DEFENDED_NAMESAKE,
@@ -70,6 +72,11 @@ remember(struct held_fact *held, const struct host *host, const struct record *r
 	held->life = host_life(host);
 	held->writer = record != NULL ? record->writer : 0;
 	if (record != NULL) {
+		struct record_view view = record_view(&host->node->store, record);
+
+		held->end_ms = view.life_ms != 0
+				       ? host->node->store.now_ms + view.left_ms
+				       : DEADLINE_NONE;
 		held->stamp = record->stamp;
 		held->defended_below = record->terms->defended_below;
 	}

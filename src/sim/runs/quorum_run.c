@@ -378,16 +378,6 @@ check_healed(struct run *run)
 			       check_locks(run, KEYS_SECOND, locks_us)));
 }
 
-static bool
-is_none_lossy(const struct world *world, const void *context)
-{
-	(void)context;
-	for (size_t i = 0; i < world->count; i++)
-		if (world->hosts[i]->node->members.self->is_lossy)
-			return false;
-	return true;
-}
-
 /* With two hosts, the healthy one is no majority. */
 static bool
 check_half_broken(struct run *run)
@@ -397,8 +387,8 @@ check_half_broken(struct run *run)
 	if (run->world->count < 3)
 		return true;
 	/* Single voters may still have leases from the earlier faults. */
-	if (!pass(run, LOCK_TIME_US) ||
-		!pass_until(run, is_none_lossy, "a host stays lossy after healing"))
+	if (!pass(run, LOCK_TIME_US) || !pass_until(run, world_has_no_lossy,
+						"a host stays lossy after healing"))
 		return false;
 	quorum_progress_init(&progress, &run->chaos, &run->clients);
 	while (quorum_progress_step(&progress) && pass(run, POLL_US))

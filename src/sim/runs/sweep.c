@@ -246,6 +246,9 @@ check_quiet(struct run *run)
 	double each;
 
 	world_run(run->world, SETTLE_TIME_US);
+	/* A node withdraws its report of packet loss a minute after the loss. */
+	if (!world_run_until(run->world, world_has_no_lossy, NULL, HEAL_TIME_US))
+		return run_log_fail(&run->log, "a host stays lossy after healing");
 	/* A renamed node writes the facts of its former name again 30 s after its
 	 * start. The cluster is not idle until these have spread. */
 	if (!world_run_until(run->world, world_agrees, NULL, SETTLE_TIME_US))

@@ -438,6 +438,17 @@ world_agrees(const struct world *world, const void *context)
 }
 
 bool
+world_has_no_lossy(const struct world *world, const void *context)
+{
+	(void)context;
+	for (size_t i = 0; i < world->count; i++)
+		if (world->hosts[i]->node != NULL &&
+			world->hosts[i]->node->members.self->is_lossy)
+			return false;
+	return true;
+}
+
+bool
 world_is_synced(const struct world *world, const void *context)
 {
 	struct status status = {.synced = true};

@@ -66,6 +66,9 @@ bool world_agrees(const struct world *world, const void *context);
 /* All nodes say that they are synced. */
 bool world_is_synced(const struct world *world, const void *context);
 
+/* No node reports packet loss of its own. */
+bool world_has_no_lossy(const struct world *world, const void *context);
+
 /* All nodes see exactly those alive that run now. */
 bool world_knows_all(const struct world *world, const void *context);
 
