@@ -130,7 +130,10 @@ on_ask(struct inquiry *inquiry)
 		ballot < promises_floor(promises, inquiry->promise) +
 				 !inquiry_is_repeated(inquiry))
 		return reject_as_low(inquiry);
-	answer = inquiry_reserve(inquiry);
+	/* A repetition may be a stray copy, or come from a node that cannot receive. So
+	 * it does not keep a rival waiting any longer. */
+	if (!inquiry_is_repeated(inquiry) || !inquiry->promise->has_rival)
+		answer = inquiry_reserve(inquiry);
 	if (answer != PROMISE_GIVEN)
 		return answer;
 	promises_raise(promises, inquiry->promise, ballot);

@@ -382,9 +382,10 @@ lead_in_turn(struct leader *leader)
 		return leader->survey.began_us != 0 && has_seen_failure(leader);
 	if (!leader_has_surveyed(leader))
 		return true;
+	/* A refused attempt is brief, and the next may find the voters free. */
 	if (!selection_propose(&leader->survey, level, &next) || next.count == 0)
 		leader->followed_ballot = voters->promised;
-	else if (leader_may_change(leader, false))
+	else if (leader_may_change(leader, leader->change.was_refused))
 		leader_begin(leader, CHANGE_KIND_NORMAL, &next, 0);
 	return true;
 }

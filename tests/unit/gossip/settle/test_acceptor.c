@@ -273,6 +273,17 @@ START_TEST(only_a_lossy_writer_loses_its_reservation_to_a_rival)
 }
 END_TEST
 
+START_TEST(a_repeated_request_does_not_keep_a_rival_waiting)
+{
+	ck_assert_int_eq(lone_ask(4, SETTLE_ASK, 10), PROMISE_GIVEN);
+	lone.ms += PROMISE_LIFE_MS / 2;
+	ck_assert_int_eq(lone_ask(5, SETTLE_ASK, 20), PROMISE_BUSY);
+	ck_assert_int_eq(lone_ask(4, SETTLE_ASK, 10), PROMISE_GIVEN);
+	lone.ms += PROMISE_LIFE_MS / 2;
+	ck_assert_int_eq(lone_ask(5, SETTLE_ASK, 20), PROMISE_GIVEN);
+}
+END_TEST
+
 START_TEST(a_lossy_holder_keeps_its_lease)
 {
 	ck_assert_int_eq(lone_ask(4, SETTLE_LOCK, 10), PROMISE_GIVEN);
@@ -327,5 +338,6 @@ main(void)
 	tcase_add_test(rules, only_a_lossy_writer_loses_its_reservation_to_a_rival);
 	tcase_add_test(rules, a_lossy_holder_keeps_its_lease);
 	tcase_add_test(rules, a_lossy_writer_of_release_0_2_keeps_its_reservation);
+	tcase_add_test(rules, a_repeated_request_does_not_keep_a_rival_waiting);
 	return run_suite(suite);
 }
