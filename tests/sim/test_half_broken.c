@@ -235,10 +235,20 @@ END_TEST
 /* The writer is no voter, and they probe it only once in 20 s. */
 START_TEST(voters_with_slow_disks_are_not_taken_for_silent)
 {
+	struct settling *settling;
+	struct host *writer;
+	uint64_t stamp;
+
 	world = voting_world(20, 1);
 	world->flush_us = 2500 * MS_US;
-	ck_assert_int_eq(
-		quorum_write(find_spare(world), "value", 6 * SECOND_US), ERR_OK);
+	writer = find_spare(world);
+	settling = begin(writer, write_of("key", "value"));
+	world_run(world, 100 * MS_US);
+	stamp = node_stamp(writer->node);
+	world_run(world, 6 * SECOND_US);
+	/* It has the ballot of the first attempt. */
+	ck_assert_uint_le(node_settled(writer->node, settling).version.stamp, stamp);
+	ck_assert_int_eq(finish(writer, settling, 0), ERR_OK);
 }
 END_TEST
 
