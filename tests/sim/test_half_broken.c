@@ -187,6 +187,19 @@ START_TEST(a_failed_attempt_does_not_make_a_later_restart_change_the_voters)
 }
 END_TEST
 
+START_TEST(the_other_voters_tell_the_list_for_a_lossy_leader)
+{
+	struct host *second;
+
+	world = voting_world(7, 1);
+	second = find_voter(world, 1);
+	break_host(find_voter(world, 0), BREAKAGE_LOSS_OUT);
+	run_for(30 * SECOND_US);
+	ck_assert_ptr_eq(find_voter(world, 0), bad.host);
+	ck_assert_uint_ne(second->node->quorum.leader.survey.began_us, 0);
+}
+END_TEST
+
 START_TEST(a_spare_that_does_not_respond_is_not_made_a_voter)
 {
 	struct host *leader;
@@ -376,6 +389,7 @@ main(void)
 	tcase_add_test(core, a_list_grows_although_its_leader_has_no_tcp);
 	tcase_add_test(
 		core, a_failed_attempt_does_not_make_a_later_restart_change_the_voters);
+	tcase_add_test(core, the_other_voters_tell_the_list_for_a_lossy_leader);
 	tcase_add_test(core, a_spare_that_does_not_respond_is_not_made_a_voter);
 	tcase_add_loop_test(
 		core, a_deaf_host_that_waits_for_a_lock_blocks_nobody, 0, 2);

@@ -362,10 +362,12 @@ turn_us(const struct leader *leader)
 /* Makes the ordinary change that the leader has failed to make. Returns whether this
  * node has that role. */
 static bool
-lead_in_turn(struct leader *leader)
+lead_in_turn(struct leader *leader, const struct member *first)
 {
 	const struct voters *voters = leader->voters;
 	const struct quorum_host *host = leader_host(leader);
+	bool is_leader_lossy =
+		first != NULL && member_has_bad_link(first, leader_now_us(leader));
 	/* Zones are the leader's concern, unless it has tried in vain. */
 	enum selection_level level =
 		has_seen_failure(leader) ? SELECTION_SPREAD : SELECTION_REPLACE;
@@ -376,10 +378,14 @@ lead_in_turn(struct leader *leader)
 		voters_usable_count(voters) < voter_list_majority(&voters->list) ||
 		!readiness_is_synced(host->readiness))
 		return false;
+	/* A lossy leader may take long to tell all members the list. */
+	if (is_leader_lossy)
+		leader_survey(leader);
 	/* The replies to the survey are kept while another node tries again. */
 	if (!leader_has_come(leader, turn_us(leader)) ||
 		defers_as_lossy(leader, turn_us(leader)))
-		return leader->survey.began_us != 0 && has_seen_failure(leader);
+		return is_leader_lossy ||
+		       (leader->survey.began_us != 0 && has_seen_failure(leader));
 	if (!leader_has_surveyed(leader))
 		return true;
 	/* A refused attempt is brief, and the next may find the voters free. */
@@ -559,7 +565,7 @@ act(struct leader *leader)
 		return true;
 	}
 	report(leader, first);
-	return leader->voters->accepted_ballot != 0 || lead_in_turn(leader);
+	return leader->voters->accepted_ballot != 0 || lead_in_turn(leader, first);
 }
 
 static uint64_t

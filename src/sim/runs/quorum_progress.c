@@ -203,7 +203,8 @@ check_progress(struct quorum_progress *progress)
 		    is_able && census.down_count > 0 && census.spare_count > 0,
 		    REPLACEMENT_US))
 		fault = "no spare replaces an absent voter";
-	else
+	/* Older voters stay frozen for as long as an older coordinator wants. */
+	if (fault == NULL || is_older_release(progress->bad.host))
 		current_count_min = census.needed_count;
 	if (is_late(progress, &progress->locked_us, is_able || progress->promises_locks,
 		    limit_us) &&
