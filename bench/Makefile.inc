@@ -49,10 +49,12 @@ bench_view_rate_CPPFLAGS = $(bench_rate_CPPFLAGS)
 RUN_BENCHMARKS = srcdir='$(abs_top_srcdir)' builddir='$(abs_top_builddir)' CC='$(CC)' \
 	CFLAGS='$(CFLAGS)' $(top_srcdir)/bench/run
 
-bench: all $(BENCH_TOOLS) $(SYSTEM_TOOLS)
+bench: all
+	$(AM_V_at)$(MAKE) $(AM_MAKEFLAGS) $(BENCH_TOOLS) $(SYSTEM_TOOLS)
 	$(AM_V_at)$(RUN_BENCHMARKS) $(BENCHMARKS)
 
 # Apart from the others, because it repeats many system tests and publishes no figure.
-bench-steps: all $(SYSTEM_TOOLS) $(C_EXAMPLES) $(PRELOADED)
+bench-steps: all
+	$(AM_V_at)$(MAKE) $(AM_MAKEFLAGS) $(SYSTEM_TOOLS) $(C_EXAMPLES) $(PRELOADED)
 	$(AM_V_at)$(RUN_BENCHMARKS) bench/steps.test
 .PHONY: bench bench-steps

@@ -40,7 +40,8 @@ EXTRA_DIST += $(CHAOS_TESTS) \
 	tests/chaos/watch_client.py
 
 # TIME has its default in tests/fuzz/Makefile.inc.
-chaos: all tests/system/broken.so tests/system/skew.so
+chaos: all
+	$(AM_V_at)$(MAKE) $(AM_MAKEFLAGS) tests/system/broken.so tests/system/skew.so
 	$(AM_V_at)$(top_srcdir)/tests/chaos/run --build . --time '$(TIME)' \
 		$${SEED:+--seed "$$SEED"} $${JOBS:+--jobs "$$JOBS"} $${OLD:+--old "$$OLD"} \
 		$${RELEASE:+--release "$$RELEASE"} $${SCHEDULE:+--schedule "$$SCHEDULE"} \

@@ -270,7 +270,8 @@ EXTRA_DIST += tests/system/broken.c tests/system/skew.c tests/system/state-0.1.t
 CLEANFILES += $(PRELOADED)
 
 # check-TESTS would also build what only `make check` runs.
-check-system: all $(SYSTEM_TOOLS) $(C_EXAMPLES) $(PRELOADED)
+check-system: all
+	$(AM_V_at)$(MAKE) $(AM_MAKEFLAGS) $(SYSTEM_TOOLS) $(C_EXAMPLES) $(PRELOADED)
 	$(AM_V_at)$(MAKE) $(AM_MAKEFLAGS) check-TESTS TESTS='$(SYSTEM_TESTS)' \
 		check_PROGRAMS= check_LIBRARIES=
 .PHONY: check-system
