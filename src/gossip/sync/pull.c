@@ -102,7 +102,10 @@ pull_since(struct exchanges *exchanges, struct member *member, uint64_t since_us
 	if (running != NULL)
 		exchanges_abort(exchanges, running->stream);
 	has_failed = sync->pull_us > since_us && sync->pull_us > sync->pulled_us;
-	if (now_us > since_us && (!has_failed || now_us - sync->pull_us >= RETRY_US))
+	/* A caller that gives up at once must still find out when streams work again.
+	 */
+	if ((now_us > since_us || member->no_streams) &&
+		(!has_failed || now_us - sync->pull_us >= RETRY_US))
 		start(exchanges, member, wants_tombstones);
 	return has_failed || member->no_streams ? PULL_FAILED : PULL_WAITING;
 }

@@ -599,6 +599,17 @@ START_TEST(a_pull_with_a_rejected_key_fails)
 }
 END_TEST
 
+/* A target of a voter change asks at the time of its ticket, and only once. */
+START_TEST(a_peer_that_took_no_stream_is_tried_although_the_pull_fails_at_once)
+{
+	members_find(&lan.nodes[PULLER]->members, sample_short_id(PEER))->no_streams =
+		true;
+	since_us = lan_now(&lan, PULLER).mono_us;
+	ck_assert_int_eq(poll_pull(), PULL_FAILED);
+	ck_assert_uint_ne(take_opened(), 0);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -629,5 +640,7 @@ main(void)
 	tcase_add_test(tests, a_pull_with_a_rejected_key_fails);
 	tcase_add_test(
 		tests, a_pull_that_was_silent_while_its_peer_was_away_is_replaced);
+	tcase_add_test(tests,
+		a_peer_that_took_no_stream_is_tried_although_the_pull_fails_at_once);
 	return run_suite(suite);
 }
