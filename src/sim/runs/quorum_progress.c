@@ -182,15 +182,30 @@ excuse_promise(struct quorum_progress *progress)
 		       is_lossy && !progress->promises_locks);
 }
 
+/* A failure is excused unless so many healthy voters run this release. */
+static void
+expect(struct quorum_progress *progress, bool is_met, size_t current_count_min,
+	const char *fault)
+{
+	struct run_log *log = progress->clients->log;
+
+	if (run_log_check(log, RULE_PROGRESS, is_met))
+		return;
+	if (progress->was_able ? !run_log_excuse(log, EXEMPT_PROGRESS_OLDER_VOTERS,
+					 take_census(progress).current_count <
+						 current_count_min)
+			       : !excuse_promise(progress))
+		run_log_fail(log, "%s: %s while a host %s",
+			progress->was_able ? "progress" : "truth", fault,
+			progress->bad.text);
+}
+
 static void
 check_progress(struct quorum_progress *progress)
 {
-	struct run_log *log = progress->clients->log;
 	struct census census = take_census(progress);
 	bool is_able = census.healthy_count >= census.needed_count;
 	uint64_t limit_us = is_able ? OPERATION_US : STEADY_US;
-	size_t current_count_min = 1; /* one voter can take a turn */
-	const char *fault = NULL;
 
 	/* The shorter limit applies from now on. The user may have lost its last lock.
 	 */
@@ -199,28 +214,25 @@ check_progress(struct quorum_progress *progress)
 		progress->held_until_us = now_us(progress) + LOCK_LIFE_MS * MS_US;
 	}
 	progress->was_able = is_able;
-	if (is_late(progress, &progress->complete_us,
-		    is_able && census.down_count > 0 && census.spare_count > 0,
-		    REPLACEMENT_US))
-		fault = "no spare replaces an absent voter";
-	/* Older voters stay frozen for as long as an older coordinator wants. */
-	if (fault == NULL || is_older_release(progress->bad.host))
-		current_count_min = census.needed_count;
-	if (is_late(progress, &progress->locked_us, is_able || progress->promises_locks,
-		    limit_us) &&
-		!run_log_excuse(log, EXEMPT_PROGRESS_LOCK_HELD,
-			now_us(progress) < progress->held_until_us + limit_us))
-		fault = "no lock is granted";
-	if (is_late(progress, &progress->written_us,
-		    is_able || progress->promises_writes, limit_us))
-		fault = "no write succeeds";
-	if (run_log_check(log, RULE_PROGRESS, fault == NULL))
-		return;
-	if (is_able ? !run_log_excuse(log, EXEMPT_PROGRESS_OLDER_VOTERS,
-			      census.current_count < current_count_min)
-		    : !excuse_promise(progress))
-		run_log_fail(log, "%s: %s while a host %s",
-			is_able ? "progress" : "truth", fault, progress->bad.text);
+	/* One voter can take a turn. But older voters stay frozen for as long as an
+	 * older coordinator wants. */
+	expect(progress,
+		!is_late(progress, &progress->complete_us,
+			is_able && census.down_count > 0 && census.spare_count > 0,
+			REPLACEMENT_US),
+		is_older_release(progress->bad.host) ? census.needed_count : 1,
+		"no spare replaces an absent voter");
+	expect(progress,
+		!is_late(progress, &progress->locked_us,
+			is_able || progress->promises_locks, limit_us) ||
+			run_log_excuse(progress->clients->log,
+				EXEMPT_PROGRESS_LOCK_HELD,
+				now_us(progress) < progress->held_until_us + limit_us),
+		census.needed_count, "no lock is granted");
+	expect(progress,
+		!is_late(progress, &progress->written_us,
+			is_able || progress->promises_writes, limit_us),
+		census.needed_count, "no write succeeds");
 }
 
 /* --- truth --- */
