@@ -70,7 +70,7 @@ def prepare_rounds(fleet, options):
     check_between_steps(fleet)
     if "upgrade" in options.only:
         perform(fleet, ["upgrade"])
-    # With these clients, seven daemons of 0.4 would overload a small machine.
+    # With these clients, seven daemons of an earlier release can overload a small machine.
     fleet.connect_idle_clients()
     # The manual does not promise that so short a lease survives a reload of its own host.
     fleet.hold_lock("5s")
