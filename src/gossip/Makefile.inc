@@ -53,7 +53,8 @@ libcore_la_SOURCES += \
 	%D%/settle/protocol.c %D%/settle/protocol.h %D%/settle/quorum.c %D%/settle/quorum.h \
 	%D%/settle/quorum_view.c %D%/settle/selection.c %D%/settle/selection.h \
 	%D%/settle/settling.c %D%/settle/settling.h %D%/settle/settling_parts.h \
-	%D%/settle/survey.c %D%/settle/survey.h %D%/settle/voters.c %D%/settle/voters.h \
+	%D%/settle/survey.c %D%/settle/survey.h %D%/settle/turn.c \
+	%D%/settle/voters.c %D%/settle/voters.h \
 	%D%/state/digest.c %D%/state/digest.h %D%/state/dirty.c %D%/state/dirty.h \
 	%D%/state/disk_rows.c %D%/state/disk_rows.h %D%/state/hlc.c %D%/state/hlc.h \
 	%D%/state/key.c %D%/state/key.h %D%/state/news.c %D%/state/news.h \

@@ -237,6 +237,12 @@ enum voter_impairment {
 	IMPAIRMENT_NO_TCP,       /* no stream can be opened to it or from it */
 };
 
+static inline bool
+impairment_is_total(enum voter_impairment impairment)
+{
+	return impairment == IMPAIRMENT_DISK || impairment == IMPAIRMENT_UNRESPONSIVE;
+}
+
 struct voter_view {
 	uint8_t id[NODE_ID_SIZE / 2];     /* the first half of the node's id */
 	char name[NODE_NAME_LEN_MAX + 1]; /* "" if this node has never known it */

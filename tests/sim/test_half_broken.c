@@ -3,6 +3,7 @@
  * sim/runs/half_broken.h. */
 #include <stdio.h>
 
+#include "gossip/sync/pull.h"
 #include "sim/runs/half_broken.h"
 #include "voting.h"
 
@@ -101,20 +102,21 @@ write_for(struct host *host, uint64_t span_us)
 	return stalled_us;
 }
 
-/* The second half of the cases has a first voter of an earlier release. */
-START_TEST(two_crashes_beside_a_bad_first_voter_stall_writes_for_under_5_s)
+/* Returns for how long writes stall. */
+static uint64_t
+crash_two_voters(enum breakage breakage, bool is_older, uint64_t seed)
 {
 	struct host *victims[2];
 	struct host *writer;
 	uint64_t stalled_us = 0;
 
-	world = voting_world(8, 1);
-	if (_i >= BREAKAGE_COUNT)
+	world = voting_world(8, seed);
+	if (is_older)
 		downgrade(find_voter(world, 0));
 	victims[0] = find_voter(world, 2);
 	victims[1] = find_voter(world, 3);
 	writer = find_voter(world, 4);
-	break_host(find_voter(world, 0), (enum breakage)(_i % BREAKAGE_COUNT));
+	break_host(find_voter(world, 0), breakage);
 	/* A change then needs TCP. */
 	cluster_write(world, writer->index, "large", 5000);
 	run_for(4 * SECOND_US);
@@ -123,10 +125,30 @@ START_TEST(two_crashes_beside_a_bad_first_voter_stall_writes_for_under_5_s)
 		stalled_us += write_for(writer, 20 * SECOND_US);
 		ck_assert(!is_listed(writer, victims[i]->name));
 	}
-	printf("# the first voter %s: writes stall for %.1f s\n", bad.text,
-		(double)stalled_us / SECOND_US);
-	ck_assert_uint_lt(stalled_us, 5 * SECOND_US);
 	ck_assert_int_eq(try_lock(writer, "lock"), ERR_OK);
+	return stalled_us;
+}
+
+/* The second half of the cases has a first voter of an earlier release. The outcome of
+ * packet loss depends most on chance. */
+START_TEST(two_crashes_beside_a_bad_first_voter_stall_writes_for_under_5_s)
+{
+	enum breakage breakage = (enum breakage)(_i % BREAKAGE_COUNT);
+	uint64_t seed_count = breakage <= BREAKAGE_LOSS_OUT ? 40 : 2;
+	uint64_t longest_us = 0;
+
+	for (uint64_t seed = 1; seed <= seed_count; seed++) {
+		uint64_t stalled_us;
+
+		if (seed > 1)
+			tear_down();
+		stalled_us = crash_two_voters(breakage, _i >= BREAKAGE_COUNT, seed);
+		if (stalled_us > longest_us)
+			longest_us = stalled_us;
+	}
+	printf("# the first voter %s: writes stall for up to %.1f s\n", bad.text,
+		(double)longest_us / SECOND_US);
+	ck_assert_uint_lt(longest_us, 5 * SECOND_US);
 }
 END_TEST
 
@@ -197,6 +219,55 @@ START_TEST(the_other_voters_tell_the_list_for_a_lossy_leader)
 	run_for(30 * SECOND_US);
 	ck_assert_ptr_eq(find_voter(world, 0), bad.host);
 	ck_assert_uint_ne(second->node->quorum.leader.survey.began_us, 0);
+}
+END_TEST
+
+/* Neither the other voters nor the spares, of release 0.3, would spread it. */
+START_TEST(a_lossy_leader_tells_all_members_its_list)
+{
+	struct host *leader;
+	uint64_t epoch;
+
+	world = voting_world(16, 1);
+	leader = find_voter(world, 0);
+	for (size_t i = 0; i < world->count; i++)
+		if (world->hosts[i] != leader)
+			world->hosts[i]->node->settings.feature_level =
+				WIRE_FEATURES_VOTERS;
+	break_host(leader, BREAKAGE_LOSS_OUT);
+	run_for(30 * SECOND_US);
+	epoch = view_of(leader).epoch;
+	stop_cleanly(world, find_voter(world, 4)->index, 1);
+	for (unsigned i = 0; view_of(leader).epoch == epoch; i++) {
+		ck_assert_uint_lt(i, 300);
+		run_for(SECOND_US);
+	}
+	run_for(8 * SECOND_US);
+	for (size_t i = 0; i < world->count; i++)
+		if (world->hosts[i]->node != NULL)
+			ck_assert_uint_eq(view_of(world->hosts[i]).epoch, epoch + 1);
+}
+END_TEST
+
+/* It has left one change to the others, and comes first again when their leader stops.
+ */
+START_TEST(a_lossy_voter_defers_each_time_that_it_leads)
+{
+	struct host *successor;
+	uint64_t began_us;
+
+	world = voting_world(8, 1);
+	break_host(find_voter(world, 0), BREAKAGE_LOSS_IN);
+	began_us = bad.host->node->quorum.leader.change.began_us;
+	run_for(20 * SECOND_US);
+	host_crash(find_voter(world, 4));
+	run_for(30 * SECOND_US);
+	successor = find_voter(world, 0);
+	ck_assert_ptr_eq(find_voter(world, 1), bad.host);
+	host_crash(successor);
+	run_for(10 * SECOND_US);
+	ck_assert(!is_listed(find_voter(world, 2), successor->name));
+	ck_assert_uint_eq(bad.host->node->quorum.leader.change.began_us, began_us);
 }
 END_TEST
 
@@ -347,13 +418,13 @@ expect_tolerance(size_t count)
 /* A host probes that voter itself only once in 40 s. */
 START_TEST(all_of_many_hosts_soon_know_of_a_voter_without_udp)
 {
-	world = voting_world(3, 1);
+	world = voting_world(3, (uint64_t)_i);
 	world->settings.keeps = false;
 	while (world->count < 40)
 		world_add(world);
 	world_run(world, 20 * SECOND_US);
 	break_host(find_voter(world, 2), BREAKAGE_NO_UDP_IN);
-	run_for(10 * SECOND_US);
+	run_for(9 * SECOND_US);
 	expect_tolerance(0);
 	paths_clear(&world->paths);
 	run_for(10 * SECOND_US);
@@ -375,6 +446,44 @@ START_TEST(a_voter_without_tcp_counts_again_when_that_works)
 }
 END_TEST
 
+static void
+connect_to(const struct host *peer)
+{
+	struct node *node = bad.host->node;
+	struct member *member =
+		members_find(&node->members, peer->node->members.self->short_id);
+
+	if (member != NULL)
+		pull_since(&node->exchanges, member, node->now.mono_us - 1, false);
+	traffic_settle(bad.host);
+}
+
+/* It stalls until it is dead, or has expired, and then has only TCP. */
+START_TEST(a_voter_that_returns_without_udp_is_never_counted)
+{
+	struct path path = scene_local();
+	struct host *user;
+	bool has_returned = false;
+
+	world = world_new(&path, 1);
+	world->settings.forget_after_ms = _i == 0 ? 3600 * SECOND_MS : 10 * SECOND_MS;
+	grow(world, 2);
+	user = find_voter(world, 0);
+	break_host(find_voter(world, 1), BREAKAGE_NO_UDP_OUT);
+	host_stall(bad.host);
+	world_run(world, 30 * SECOND_US);
+	host_resume(bad.host);
+	for (unsigned i = 0; i < 600; i++) {
+		if (i % 20 == 0)
+			connect_to(user);
+		run_for(STEP_US);
+		has_returned |= view_of(user).present_count == 2;
+		ck_assert(!view_of(user).has_quorum);
+	}
+	ck_assert(has_returned);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -390,6 +499,8 @@ main(void)
 	tcase_add_test(
 		core, a_failed_attempt_does_not_make_a_later_restart_change_the_voters);
 	tcase_add_test(core, the_other_voters_tell_the_list_for_a_lossy_leader);
+	tcase_add_test(core, a_lossy_leader_tells_all_members_its_list);
+	tcase_add_test(core, a_lossy_voter_defers_each_time_that_it_leads);
 	tcase_add_test(core, a_spare_that_does_not_respond_is_not_made_a_voter);
 	tcase_add_loop_test(
 		core, a_deaf_host_that_waits_for_a_lock_blocks_nobody, 0, 2);
@@ -400,7 +511,10 @@ main(void)
 	tcase_add_loop_test(core,
 		a_voter_that_stops_hands_over_if_another_gives_no_votes, 0,
 		TOTAL_FAULT_COUNT);
-	tcase_add_test(core, all_of_many_hosts_soon_know_of_a_voter_without_udp);
+	tcase_add_loop_test(
+		core, all_of_many_hosts_soon_know_of_a_voter_without_udp, 1, 9);
 	tcase_add_test(core, a_voter_without_tcp_counts_again_when_that_works);
+	tcase_add_loop_test(
+		core, a_voter_that_returns_without_udp_is_never_counted, 0, 2);
 	return run_suite(suite);
 }

@@ -15,15 +15,12 @@
 /* A reboot takes less. */
 #define ABSENCE_MS (60 * SECOND_MS)
 
-static const struct {
-	const char *word;
-	bool gives_votes;
-} impairments[] = {
-	[IMPAIRMENT_NONE] = {NULL, .gives_votes = true},
-	[IMPAIRMENT_DISK] = {"failing-disk", .gives_votes = false},
-	[IMPAIRMENT_UNRESPONSIVE] = {"unresponsive", .gives_votes = false},
-	[IMPAIRMENT_LOSS] = {"packet-loss", .gives_votes = true},
-	[IMPAIRMENT_NO_TCP] = {"no-tcp", .gives_votes = true},
+static const char *const impairments[] = {
+	[IMPAIRMENT_NONE] = NULL,
+	[IMPAIRMENT_DISK] = "failing-disk",
+	[IMPAIRMENT_UNRESPONSIVE] = "unresponsive",
+	[IMPAIRMENT_LOSS] = "packet-loss",
+	[IMPAIRMENT_NO_TCP] = "no-tcp",
 };
 
 /* --- the report --- */
@@ -52,7 +49,7 @@ count_usable(const struct quorum_view *view)
 
 	for (size_t i = 0; i < view->voter_count; i++)
 		count += view->voters[i].state == VOTER_PRESENT &&
-			 impairments[view->voters[i].impairment].gives_votes;
+			 !impairment_is_total(view->voters[i].impairment);
 	return count;
 }
 
@@ -143,7 +140,7 @@ append_impaired(
 		if (voter->impairment == IMPAIRMENT_NONE)
 			continue;
 		append(text, "%s%s (%s)", before, voter->name,
-			impairments[voter->impairment].word);
+			impairments[voter->impairment]);
 		before = ", ";
 	}
 }
@@ -347,8 +344,7 @@ write_voters(const struct quorum_view *view, struct reply *reply)
 		if (voter->state != VOTER_PRESENT)
 			reply_uint(reply, "absent_ms", voter->absent_ms);
 		if (voter->impairment != IMPAIRMENT_NONE)
-			reply_text(reply, "impairment",
-				impairments[voter->impairment].word);
+			reply_text(reply, "impairment", impairments[voter->impairment]);
 		if (voter->is_replaced)
 			reply_bool(reply, "replaced", true);
 		reply_close(reply, '}');

@@ -59,6 +59,7 @@ enum probe_kind {
 	PROBE_FIND,
 	PROBE_DIRECT,
 	PROBE_LOSS,
+	PROBE_VOTER,
 };
 
 /* A member that was asked to ping the target as well. */

@@ -35,6 +35,8 @@ static const struct probe_rules rules[] = {
 	[PROBE_DIRECT]  = {PINGS_RETRY, TO_TRIAL,   ASK_NOBODY,    TIME_FIXED,  LATE_IGNORED,  MARK_TRIED,     ACK_PLAIN,     FAIL_RELAY},
 	/* To test whether this node loses packets; see loss.h. */
 	[PROBE_LOSS]    = {PINGS_ONCE,  TO_TRIAL,   ASK_NOBODY,    TIME_FIXED,  LATE_COUNTS,   MARK_NONE,      ACK_SCORE,     FAIL_IGNORED},
+	/* Of a live voter that has not responded; see impairment.h. */
+	[PROBE_VOTER]   = {PINGS_RETRY, TO_MEMBER,  ASK_RANDOM,    TIME_FIXED,  LATE_IGNORED,  MARK_NONE,      ACK_PLAIN,     FAIL_IGNORED},
 };
 /* clang-format on */
 

@@ -12,6 +12,7 @@
 #include "gossip/membership/members.h"
 #include "gossip/settle/freeze.h"
 #include "gossip/settle/host.h"
+#include "gossip/settle/impairment.h"
 #include "gossip/settle/leases.h"
 #include "gossip/settle/post.h"
 #include "gossip/settle/voters.h"
@@ -135,6 +136,21 @@ add(struct change_run *change, struct parties *parties, uint64_t id)
 	parties->items[parties->count++] = (struct party){.member = id};
 	if (member->rtt_us > change->rtt_us)
 		change->rtt_us = member->rtt_us;
+}
+
+/* The parties that respond first carry the rest of the attempt. So the first attempt
+ * does without those that have a bad link, if the others are enough. */
+static void
+drop_bad_links(const struct change_run *change, struct parties *parties)
+{
+	const struct members *members = host_of(change)->members;
+
+	if (change->kind != CHANGE_KIND_NORMAL || change->failure_count > 0)
+		return;
+	for (size_t i = parties->count; i-- > 0 && parties->count > parties->needed;)
+		if (impairment_blames_link(voters_of(change),
+			    members_find(members, parties->items[i].member)))
+			parties->items[i] = parties->items[--parties->count];
 }
 
 static struct party *
@@ -316,6 +332,7 @@ choose_proposal(struct change_run *change)
 		change->next.count == 0 ? 0 : voter_list_majority(&change->next);
 	for (size_t i = 0; i < change->next.count; i++)
 		add(change, &change->targets, change->next.voters[i].member);
+	drop_bad_links(change, &change->targets);
 }
 
 /* Sets up the stage that has just begun. */
@@ -394,6 +411,7 @@ list_sources(struct change_run *change, size_t source_count)
 		add(change, sources, list->voters[i].member);
 	sources->needed = change->kind == CHANGE_KIND_NORMAL ? voter_list_majority(list)
 							     : source_count;
+	drop_bad_links(change, sources);
 }
 
 void

@@ -8,6 +8,7 @@
 #include "base/heap.h"
 #include "gossip/membership/members.h"
 #include "gossip/settle/host.h"
+#include "gossip/settle/impairment.h"
 #include "gossip/settle/leases.h"
 #include "gossip/settle/post.h"
 #include "gossip/settle/voters.h"
@@ -20,6 +21,9 @@
 /* What the first attempt may take. One that was never refreshed does not reach it. */
 #define ATTEMPT_US (FREEZE_US + 100 * MS_US)
 #define ATTEMPT_RTT_COUNT 32
+
+/* The same for a coordinator with a bad link, which would probably fail anyway. */
+#define BAD_LINK_ATTEMPT_US (ATTEMPT_US / 4)
 
 uint64_t
 freeze_fingerprint(const struct voters *voters)
@@ -49,13 +53,15 @@ attempt_end_us(const struct promises *promises, const struct member *coordinator
 {
 	const struct voters *voters = promises->voters;
 	uint64_t page_count = promises->leases->by_id.count / WIRE_LEASE_COUNT_MAX;
-	uint64_t first_us = ATTEMPT_US + (ATTEMPT_RTT_COUNT + 2 * page_count) *
-						 voters_round_trip_us(voters);
+	uint64_t first_us = impairment_blames_link(voters, coordinator)
+				    ? BAD_LINK_ATTEMPT_US
+				    : ATTEMPT_US;
 
 	/* A voter that leaves has no time for a second attempt, and is soon gone. */
 	if (!quorum_is_current_release(voters->host) ||
 		coordinator->state == MEMBER_LEFT)
 		return DEADLINE_NONE;
+	first_us += (ATTEMPT_RTT_COUNT + 2 * page_count) * voters_round_trip_us(voters);
 	return voters->host->now->mono_us +
 	       backoff_us(first_us, DEADLINE_NONE / 4, voters->overrun_count);
 }

@@ -5,6 +5,7 @@
 
 #include "base/heap.h"
 #include "base/now.h"
+#include "gossip/membership/loss.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/probe.h"
 #include "gossip/membership/probe_time.h"
@@ -12,11 +13,11 @@
 #include "gossip/sync/pull.h"
 
 /* A voter is unresponsive when so many further probes have failed. */
-#define CHECK_COUNT 2
+#define CHECK_COUNT 4
 
 /* After so many, all members know, and the probes are rarer by this factor. */
 #define QUICK_COUNT 12
-#define SLOW_FACTOR 5
+#define SLOW_FACTOR 10
 
 #define CONNECT_INTERVAL_US (5 * SECOND_US)
 
@@ -47,12 +48,6 @@ impairment_of(const struct voters *voters, const struct voter *voter)
 }
 
 bool
-impairment_is_total(enum voter_impairment impairment)
-{
-	return impairment == IMPAIRMENT_DISK || impairment == IMPAIRMENT_UNRESPONSIVE;
-}
-
-bool
 impairment_silences(const struct voters *voters, const struct member *member)
 {
 	const struct voter *voter =
@@ -61,6 +56,23 @@ impairment_silences(const struct voters *voters, const struct member *member)
 
 	return voter != NULL ? impairment_is_total(impairment_of(voters, voter))
 			     : member != NULL && member->has_failing_disk;
+}
+
+bool
+impairment_may_be_own(const struct voters *voters)
+{
+	const struct quorum_host *host = voters->host;
+
+	return quorum_is_current_release(host) &&
+	       loss_is_possible(host->loss, host->now->mono_us);
+}
+
+bool
+impairment_blames_link(const struct voters *voters, const struct member *member)
+{
+	return quorum_is_current_release(voters->host) &&
+	       !impairment_may_be_own(voters) &&
+	       member_has_bad_link(member, voters->host->now->mono_us);
 }
 
 bool
@@ -85,15 +97,15 @@ check(struct voters *voters, struct voter_seat *seat, const struct member *membe
 {
 	const struct quorum_host *host = voters->host;
 	uint64_t now_us = host->now->mono_us;
-	uint64_t interval_us = 2 * probes_verify_time_us(host->probes, member, now_us);
+	uint64_t interval_us = probes_verify_time_us(host->probes, member, now_us);
 
 	/* The wait keeps the probes of a crashed voter from spreading. One that returns
 	 * from the dead is probed at once. */
 	if (seat->check_at_us == 0 && seat->check_count == 0)
-		seat->check_at_us = now_us + interval_us;
+		seat->check_at_us = now_us + 2 * interval_us;
 	if (now_us < seat->check_at_us)
 		return;
-	(void)probes_find(host->probes, member, interval_us / 2, now_us);
+	probes_start(host->probes, PROBE_VOTER, member, now_us);
 	if (seat->check_count == CHECK_COUNT)
 		voters->version++;
 	if (seat->check_count < QUICK_COUNT)
@@ -115,25 +127,38 @@ connect_again(struct voters *voters, struct voter_seat *seat, struct member *mem
 	(void)pull_since(voters->host->exchanges, member, now_us - 1, false);
 }
 
+/* A voter that has died without responding may return over TCP, even after its member
+ * has expired. It is unresponsive then until it responds. */
+static void
+watch(struct voters *voters, struct voter_seat *seat, struct member *member)
+{
+	if (member != NULL && seat->has_expired)
+		member->is_unanswered = true;
+	seat->has_expired = member == NULL && seat->check_count > CHECK_COUNT;
+	if (member == NULL) {
+		seat->check_at_us = 0;
+	} else if (!member->is_unanswered) {
+		voters->version += seat->check_count > CHECK_COUNT;
+		seat->check_count = 0;
+		seat->check_at_us = 0;
+	} else if (member_is_live(member)) {
+		check(voters, seat, member);
+	} else {
+		seat->check_count = CHECK_COUNT + 1;
+		seat->check_at_us = 0;
+	}
+}
+
 void
 impairment_tick(struct voters *voters)
 {
 	for (size_t i = 0; i < voters->list.count; i++) {
 		struct member *member = members_find(
 			voters->host->members, voters->list.voters[i].member);
-		struct voter_seat *seat = &voters->seats[i];
 
 		if (member != NULL && member_is_live(member) && member->no_streams)
-			connect_again(voters, seat, member);
-		if (member == NULL || !member->is_unanswered) {
-			voters->version += seat->check_count > CHECK_COUNT;
-			seat->check_count = 0;
-			seat->check_at_us = 0;
-		} else if (member_is_live(member)) {
-			check(voters, seat, member);
-		} else {
-			seat->check_at_us = 0;
-		}
+			connect_again(voters, &voters->seats[i], member);
+		watch(voters, &voters->seats[i], member);
 	}
 }
 

@@ -23,11 +23,13 @@
 enum voter_impairment impairment_of(
 	const struct voters *voters, const struct voter *voter);
 
-/* Whether a voter with this impairment gives no votes at all. */
-bool impairment_is_total(enum voter_impairment impairment);
-
-/* The same for a member, which may be NULL, and need not be a voter. */
+/* Whether a member gives no votes at all. It may be NULL, and need not be a voter. */
 bool impairment_silences(const struct voters *voters, const struct member *member);
+
+/* Whether this node may be losing packets; and whether it is not, so that a bad link to
+ * that member is the member's fault. */
+bool impairment_may_be_own(const struct voters *voters);
+bool impairment_blames_link(const struct voters *voters, const struct member *member);
 
 /* Whether the voter is present, and not totally impaired; and how many are so. */
 bool voters_is_usable(const struct voters *voters, const struct voter *voter);

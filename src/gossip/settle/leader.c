@@ -9,7 +9,6 @@
 #include "base/now.h"
 #include "base/prng.h"
 #include "gossip/membership/distance.h"
-#include "gossip/membership/loss.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/remembered.h"
 #include "gossip/membership/self.h"
@@ -29,11 +28,6 @@
  */
 #define REPLACE_AFTER_US (2 * SECOND_US)
 #define SPREAD_AFTER_US (10 * SECOND_US)
-
-/* Each rank of the list waits so much longer than the one before: for an absent voter
- * to be replaced, and after an attempt has failed. */
-#define TURN_US (3 * SECOND_US)
-#define TURN_AFTER_FAILURE_US (300 * MS_US)
 
 /* A coordinator that may be lossy waits until all others have had their turn. */
 #define LOSSY_AFTER_US (WIRE_VOTER_COUNT_MAX * TURN_US)
@@ -91,7 +85,8 @@ have_members_changed(const struct leader *leader)
 
 	return leader->members_version !=
 		       members->version + members->remembered.version ||
-	       leader->candidacy != voters_candidacy(leader->voters);
+	       leader->candidacy != voters_candidacy(leader->voters) ||
+	       leader->is_synced != readiness_is_synced(leader_host(leader)->readiness);
 }
 
 void
@@ -133,6 +128,9 @@ leader_may_change(struct leader *leader, bool is_urgent)
 	/* With pauses shorter than their attempts, rivals would keep overlapping. */
 	if (pause_us > 0 && change->was_refused && change->failure_count > 1)
 		pause_us += change->frozen_us;
+	/* Other voters that have accepted its list can then finish the change. */
+	if (pause_us > 0 && impairment_may_be_own(leader->voters))
+		pause_us += RETRY_URGENT_US;
 	/* Writes and renewals need their turn between changes, whoever runs these. */
 	if (!is_urgent && pause_us < change->frozen_us)
 		pause_us = change->frozen_us;
@@ -226,14 +224,10 @@ can_repair(const struct leader *leader)
 	return 2 * count >= voters->list.count && voters_reachable_count(voters) > 0;
 }
 
-/* Whether this node leaves a change that is due since then to the others for now. */
-static bool
-defers_as_lossy(struct leader *leader, uint64_t since_us)
+bool
+leader_defers(struct leader *leader, uint64_t since_us)
 {
-	const struct quorum_host *host = leader_host(leader);
-
-	if (!quorum_is_current_release(host) ||
-		!loss_is_possible(host->loss, leader_now_us(leader)) ||
+	if (!impairment_may_be_own(leader->voters) ||
 		leader_now_us(leader) >= since_us + LOSSY_AFTER_US)
 		return false;
 	leader_look_at(leader, leader_now_us(leader) + TURN_AFTER_FAILURE_US);
@@ -252,7 +246,7 @@ improve(struct leader *leader)
 	}
 	if (leader->imperfect_us == 0)
 		leader->imperfect_us = leader_now_us(leader);
-	if (defers_as_lossy(leader, leader->imperfect_us))
+	if (leader_defers(leader, leader->imperfect_us))
 		return;
 	if (leader_has_come(leader, leader->imperfect_us + REPLACE_AFTER_US))
 		level = leader_has_come(leader, leader->imperfect_us + SPREAD_AFTER_US)
@@ -298,102 +292,6 @@ lead(struct leader *leader)
 	} else if (readiness_is_synced(leader_host(leader)->readiness)) {
 		improve(leader);
 	}
-}
-
-/* --- leading in turn --- */
-
-/* Returns how many usable voters precede this node, and at least 1. */
-static uint64_t
-own_rank(const struct leader *leader)
-{
-	const struct voters *voters = leader->voters;
-	const struct voter *own = voter_list_find(
-		&voters->list, leader_host(leader)->members->self->short_id);
-	uint64_t rank = 0;
-
-	for (const struct voter *voter = voters->list.voters; voter < own; voter++)
-		rank += voters_is_usable(voters, voter);
-	return rank > 0 ? rank : 1;
-}
-
-/* Whether an attempt has frozen this voter, and no list has come of it so far. */
-static bool
-has_seen_failure(const struct leader *leader)
-{
-	return leader->voters->frozen_by != 0 &&
-	       leader->voters->promised != leader->followed_ballot;
-}
-
-/* Returns when this voter follows up a failed attempt. If its own copy has stalled too,
- * the fault is probably not that of the leader, and writes need their time. */
-static uint64_t
-turn_after_failure_us(const struct leader *leader)
-{
-	const struct change_run *change = &leader->change;
-	uint64_t thawed_us = leader->voters->frozen_until_us;
-	bool has_stalled = change->slow_count > 0 &&
-			   list_id_equal(change->old, leader->voters->list.id);
-
-	if (thawed_us < leader->yielded_us)
-		thawed_us = leader->yielded_us;
-	return thawed_us +
-	       own_rank(leader) * (has_stalled ? TURN_US : TURN_AFTER_FAILURE_US);
-}
-
-/* Returns when this voter takes the leader to be half broken, or DEADLINE_NONE. */
-static uint64_t
-turn_us(const struct leader *leader)
-{
-	const struct voters *voters = leader->voters;
-	uint64_t at_us = DEADLINE_NONE;
-	uint64_t rank = own_rank(leader);
-
-	if (has_seen_failure(leader))
-		return turn_after_failure_us(leader);
-	for (size_t i = 0; i < voters->list.count; i++) {
-		uint64_t absent_us = voters->seats[i].absent_us;
-
-		if (absent_us != 0 && absent_us + rank * TURN_US < at_us)
-			at_us = absent_us + rank * TURN_US;
-	}
-	return at_us;
-}
-
-/* Makes the ordinary change that the leader has failed to make. Returns whether this
- * node has that role. */
-static bool
-lead_in_turn(struct leader *leader, const struct member *first)
-{
-	const struct voters *voters = leader->voters;
-	const struct quorum_host *host = leader_host(leader);
-	bool is_leader_lossy =
-		first != NULL && member_has_bad_link(first, leader_now_us(leader));
-	/* Zones are the leader's concern, unless it has tried in vain. */
-	enum selection_level level =
-		has_seen_failure(leader) ? SELECTION_SPREAD : SELECTION_REPLACE;
-	struct voter_list next;
-
-	if (!quorum_is_current_release(host) ||
-		!voters_has_vote(voters, &voters->list) || voters_has_rival(voters) ||
-		voters_usable_count(voters) < voter_list_majority(&voters->list) ||
-		!readiness_is_synced(host->readiness))
-		return false;
-	/* A lossy leader may take long to tell all members the list. */
-	if (is_leader_lossy)
-		leader_survey(leader);
-	/* The replies to the survey are kept while another node tries again. */
-	if (!leader_has_come(leader, turn_us(leader)) ||
-		defers_as_lossy(leader, turn_us(leader)))
-		return is_leader_lossy ||
-		       (leader->survey.began_us != 0 && has_seen_failure(leader));
-	if (!leader_has_surveyed(leader))
-		return true;
-	/* A refused attempt is brief, and the next may find the voters free. */
-	if (!selection_propose(&leader->survey, level, &next) || next.count == 0)
-		leader->followed_ballot = voters->promised;
-	else if (leader_may_change(leader, leader->change.was_refused))
-		leader_begin(leader, CHANGE_KIND_NORMAL, &next, 0);
-	return true;
 }
 
 /* --- after accepting a list --- */
@@ -564,8 +462,9 @@ act(struct leader *leader)
 		lead(leader);
 		return true;
 	}
+	leader->imperfect_us = 0;
 	report(leader, first);
-	return leader->voters->accepted_ballot != 0 || lead_in_turn(leader, first);
+	return leader->voters->accepted_ballot != 0 || turn_act(leader, first);
 }
 
 static uint64_t
@@ -614,6 +513,7 @@ leader_tick(struct leader *leader)
 	leader->members_version = members->version + members->remembered.version;
 	leader->voters_version = leader->voters->version;
 	leader->candidacy = voters_candidacy(leader->voters);
+	leader->is_synced = readiness_is_synced(leader_host(leader)->readiness);
 	leader->is_changed = false;
 	leader->looked_us = leader_now_us(leader);
 	leader->at_us = DEADLINE_NONE;

@@ -35,6 +35,7 @@ struct leader {
 	uint64_t members_version; /* and what it saw then */
 	uint64_t voters_version;
 	enum candidacy candidacy;
+	bool is_synced;
 	bool is_changed; /* something else has changed since */
 
 	uint64_t whole_us;   /* since when a first list could form; 0 if it cannot */

@@ -18,6 +18,11 @@
 /* A look may take time in proportion to the members. */
 #define LOOK_INTERVAL_US (5 * MS_US)
 
+/* Each rank of the list waits so much longer than the one before: for an absent voter
+ * to be replaced, and after an attempt has failed. */
+#define TURN_US (3 * SECOND_US)
+#define TURN_AFTER_FAILURE_US (300 * MS_US)
+
 static inline const struct quorum_host *
 leader_host(const struct leader *leader)
 {
@@ -51,6 +56,10 @@ bool leader_has_surveyed(struct leader *leader);
  * ago. The pause is short if the quorum depends on it, or the members have changed. */
 bool leader_may_change(struct leader *leader, bool is_urgent);
 
+/* Whether this node may be lossy, and for now leaves a change to the others that has
+ * been due since then. */
+bool leader_defers(struct leader *leader, uint64_t since_us);
+
 /* See change_begin(). */
 void leader_begin(struct leader *leader, enum change_kind kind,
 	const struct voter_list *next, size_t source_count);
@@ -59,6 +68,10 @@ void leader_begin(struct leader *leader, enum change_kind kind,
 
 /* Returns whether this node acts as the founder. */
 bool founder_act(struct leader *leader);
+
+/* Makes the ordinary change that the leader, which may be NULL, has failed to make.
+ * Returns whether this node has that role. */
+bool turn_act(struct leader *leader, const struct member *first);
 
 /* Hands the vote over if the others need that, and then lets the node leave. */
 void handover_act(struct leader *leader);

@@ -25,6 +25,10 @@
 #define INTERVAL_FIRST_US (2 * MS_US)
 #define INTERVAL_LAST_US (250 * MS_US)
 
+/* The reservations and leases of a lossy node block the others until it gets through.
+ */
+#define INTERVAL_LOSSY_US (64 * MS_US)
+
 /* What a response may take beside its round trip, before the request counts as lost. */
 #define FLUSH_US (10 * MS_US)
 
@@ -438,6 +442,7 @@ poll_is_rest_silent(const struct poll *poll, uint64_t since_us)
 		const struct member *member = member_of(poll, &poll->respondents[i]);
 
 		if (!poll->respondents[i].has_answered && member != NULL &&
+			!impairment_blames_link(poll->polls->voters, member) &&
 			(member->heard_us >= since_us ||
 				member == host_of(poll)->members->self))
 			return false;
@@ -531,6 +536,8 @@ void
 polls_tick(struct polls *polls)
 {
 	uint64_t tick_us = polls->voters->host->now->mono_us;
+	uint64_t last_us = impairment_may_be_own(polls->voters) ? INTERVAL_LOSSY_US
+								: INTERVAL_LAST_US;
 	struct poll *poll;
 	size_t cursor = 0;
 
@@ -541,7 +548,7 @@ polls_tick(struct polls *polls)
 	while ((poll = timer_element(heap_pop_due(&polls->timers, tick_us), struct poll,
 			timer)) != NULL) {
 		heap_set(&polls->timers, &poll->timer,
-			tick_us + backoff_us(INTERVAL_FIRST_US, INTERVAL_LAST_US,
+			tick_us + backoff_us(INTERVAL_FIRST_US, last_us,
 					  ++poll->repeat_count));
 		plan_again(poll);
 		if (!poll_is_stale(poll))

@@ -130,7 +130,8 @@ void poll_keep_reservations(struct poll *poll);
  * much time for its disk. A voter that is known to give no votes is not awaited. */
 bool poll_is_awaited(const struct poll *poll, uint64_t patience_us);
 
-/* Whether no member that has yet to respond has sent any packet since that time. */
+/* Whether no member that has yet to respond has sent any packet since that time.
+ * Those with a bad link count as silent. */
 bool poll_is_rest_silent(const struct poll *poll, uint64_t since_us);
 
 /* For a poll that is planned: whether a majority of the voters has sent any packet

@@ -36,9 +36,6 @@
 #define PAUSE_MAX_US (500 * MS_US)
 #define PAUSE_RTT_COUNT 3 /* if that is longer */
 
-/* A request for a lock that has taken longer, beside some round trips, is slow. */
-#define SLOW_ATTEMPT_US (1 * SECOND_US)
-
 /* After a refusal, how long the disks of the others may take to outvote it. This also
  * doubles with each attempt. */
 #define PATIENCE_FIRST_US (20 * MS_US)
@@ -126,16 +123,12 @@ settling_pause(struct settling *settling)
 	uint64_t pause_us =
 		backoff_us(2 * took_us, most_us > PAUSE_MAX_US ? most_us : PAUSE_MAX_US,
 			settling->attempt_count);
-	/* Its leases have blocked the rivals, which then end their pauses first. */
-	bool is_lock_too_slow = settling->poll.request.step == SETTLE_LOCK &&
-				took_us > SLOW_ATTEMPT_US + most_us;
-	uint64_t least_us = is_lock_too_slow ? 2 * PAUSE_MAX_US : 1;
 
 	settling->stage = STAGE_PAUSED;
 	if (settling->attempt_count < ATTEMPT_DOUBLED_MAX)
 		settling->attempt_count++;
 	heap_set(&settling->settlings->timers, &settling->timer,
-		settling_now_us(settling) + least_us +
+		settling_now_us(settling) + 1 +
 			prng_below(settling_host(settling)->prng, pause_us));
 }
 

@@ -8,6 +8,7 @@
 #include "base/prng.h"
 #include "gossip/membership/members.h"
 #include "gossip/settings.h"
+#include "gossip/settle/impairment.h"
 #include "gossip/sync/pull.h"
 #include "wire/limits.h"
 
@@ -16,6 +17,10 @@
 
 /* Keeps the rivalry of two lists known to both; see voters_has_rival(). */
 #define RIVAL_AGAIN_US (1 * SECOND_US)
+
+/* A lossy node needs many attempts until a member has its list. */
+#define LOSSY_AGAIN_US (250 * MS_US)
+#define LOSSY_AGAIN_COUNT 48
 
 #define CONNECT_INTERVAL_US (5 * SECOND_US)
 
@@ -98,6 +103,7 @@ due_us(const struct survey *survey, const struct member *member,
 	struct list_id own = survey->voters->list.id;
 	bool is_rival = standing->has_quorum && standing->list.lineage != own.lineage &&
 			may_merge(survey->voters);
+	uint64_t last_us = is_rival ? RIVAL_AGAIN_US : AGAIN_LAST_US;
 
 	if (standing->candidate.is_known && list_id_equal(standing->list, own) &&
 		standing->candidate.candidacy != CANDIDACY_LATER)
@@ -106,9 +112,11 @@ due_us(const struct survey *survey, const struct member *member,
 		standing->told_count = 0;
 	if (standing->told_count == 0)
 		return 0;
+	if (standing->told_count < LOSSY_AGAIN_COUNT &&
+		impairment_may_be_own(survey->voters))
+		last_us = LOSSY_AGAIN_US;
 	return standing->told_us + 2 * member->rtt_us +
-	       backoff_us(AGAIN_FIRST_US, is_rival ? RIVAL_AGAIN_US : AGAIN_LAST_US,
-		       standing->told_count - 1);
+	       backoff_us(AGAIN_FIRST_US, last_us, standing->told_count - 1);
 }
 
 /* A member that took no stream cannot become a voter, and in an idle cluster nothing

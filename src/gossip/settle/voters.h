@@ -29,6 +29,7 @@ struct voter_seat {
 	/* While it has not responded; see impairment.h. */
 	uint64_t check_at_us;
 	unsigned check_count;
+	bool has_expired;
 	uint64_t connect_at_us;
 };
 

@@ -289,6 +289,31 @@ END_TEST
 
 /* --- the first list --- */
 
+/* Its candidacy does not change when it becomes synced. */
+START_TEST(a_leader_that_declines_to_vote_repairs_once_it_is_synced)
+{
+	struct voter_list list = lone_list(LONE_LINEAGE, 1, "12");
+	struct message report = {
+		.type = MESSAGE_VOTERS,
+		.voters = {.candidacy = CANDIDACY_READY,
+			.vote = list.voters[1].vote + 1,
+			.list = list},
+	};
+
+	lone.node->settings.voter_role = VOTER_ROLE_NEVER;
+	lone.node->readiness.state = READINESS_INITIALIZED;
+	lone_tell(2, report);
+	lone_run_ms(10);
+	for (unsigned from = 2; from <= LONE_MEMBER_COUNT; from++)
+		lone_tell(from, report);
+	lone_run_ms(5000);
+	ck_assert(!is_asked(2, CHANGE_FREEZE));
+	lone.node->readiness.state = READINESS_SYNCED;
+	lone_run_ms(1000);
+	ck_assert(is_asked(2, CHANGE_FREEZE));
+}
+END_TEST
+
 START_TEST(a_first_list_needs_all_members)
 {
 	begin(CHANGE_KIND_FIRST, lone_list(0, 0, "567"));
@@ -351,6 +376,55 @@ START_TEST(an_interrupted_merge_goes_to_the_current_list_of_its_lineage)
 }
 END_TEST
 
+/* --- bad links --- */
+
+START_TEST(only_the_first_attempt_does_without_lossy_parties)
+{
+	lone_member(4)->is_lossy = lone_member(7)->is_lossy = true;
+	begin_234_to_567();
+	complete("23", CHANGE_FREEZE);
+	ck_assert(is_asked(6, CHANGE_FETCH));
+	ck_assert(!is_asked(4, CHANGE_FREEZE));
+	ck_assert(!is_asked(7, CHANGE_FETCH));
+	lone_run_ms(5 * SECOND_MS);
+	begin(CHANGE_KIND_NORMAL, lone_list(0, 0, "567"));
+	complete("24", CHANGE_FREEZE);
+	ck_assert(is_asked(7, CHANGE_FETCH));
+}
+END_TEST
+
+START_TEST(a_lossy_party_is_asked_if_the_majority_needs_it)
+{
+	lone_member(3)->is_lossy = lone_member(4)->is_lossy = true;
+	begin_234_to_567();
+	ck_assert(is_asked(2, CHANGE_FREEZE));
+	ck_assert(is_asked(3, CHANGE_FREEZE) || is_asked(4, CHANGE_FREEZE));
+}
+END_TEST
+
+/* This node has accepted a list, and has to get it decided. */
+START_TEST(a_lossy_coordinator_pauses_after_a_failure)
+{
+	struct message refusal;
+
+	lone_set_voters("213");
+	lone.node->loss.lossy_until_us = _i == 0 ? 0 : UINT64_MAX;
+	ck_assert_int_eq(lone_change(2, CHANGE_FREEZE, 10), CHANGE_DONE);
+	ck_assert_int_eq(lone_change(2, CHANGE_ACCEPT, 10), CHANGE_DONE);
+	lone_run_ms(FREEZE_US / MS_US + 50);
+	for (unsigned from = 2; from <= 3; from++) {
+		refusal = response_of(from, CHANGE_FREEZE);
+		refusal.change.result = CHANGE_REJECTED;
+		lone_tell(from, refusal);
+	}
+	lone.changes[2][CHANGE_FREEZE].type = 0;
+	lone_run_ms(900);
+	ck_assert(is_asked(2, CHANGE_FREEZE) == (_i == 0));
+	lone_run_ms(200);
+	ck_assert(is_asked(2, CHANGE_FREEZE));
+}
+END_TEST
+
 int
 main(void)
 {
@@ -373,11 +447,15 @@ main(void)
 	tcase_add_loop_test(rules, a_forced_list_waits_for_the_longest_lease, 0, 2);
 	tcase_add_test(rules, a_forced_list_rejects_earlier_ballots);
 	tcase_add_test(rules, a_repair_waits_for_the_host_of_every_voter);
+	tcase_add_test(rules, a_leader_that_declines_to_vote_repairs_once_it_is_synced);
 	tcase_add_test(rules, a_first_list_needs_all_members);
 	tcase_add_test(rules, a_list_is_dropped_once_its_majority_has_another);
 	tcase_add_test(rules, the_younger_list_hands_over_to_a_majority_of_the_older);
 	tcase_add_test(rules, the_older_list_does_not_hand_over);
 	tcase_add_test(
 		rules, an_interrupted_merge_goes_to_the_current_list_of_its_lineage);
+	tcase_add_test(rules, only_the_first_attempt_does_without_lossy_parties);
+	tcase_add_test(rules, a_lossy_party_is_asked_if_the_majority_needs_it);
+	tcase_add_loop_test(rules, a_lossy_coordinator_pauses_after_a_failure, 0, 2);
 	return run_suite(suite);
 }

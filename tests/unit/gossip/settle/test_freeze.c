@@ -299,6 +299,15 @@ START_TEST(each_attempt_that_ran_out_of_time_doubles_the_next)
 }
 END_TEST
 
+/* In the second case, this node may be the lossy one. */
+START_TEST(a_coordinator_with_a_bad_link_gets_less_time)
+{
+	lone_member(2)->is_lossy = true;
+	lone.node->loss.lossy_until_us = _i == 0 ? 0 : UINT64_MAX;
+	ck_assert_uint_eq(keep_frozen_ms(BALLOT), _i == 0 ? 600 : ATTEMPT_MS);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -332,5 +341,6 @@ main(void)
 	tcase_add_test(rules, each_attempt_that_ran_out_of_time_doubles_the_next);
 	tcase_add_test(rules, another_coordinator_goes_first_after_that);
 	tcase_add_test(rules, a_lossy_coordinator_is_preempted_by_a_healthy_one);
+	tcase_add_loop_test(rules, a_coordinator_with_a_bad_link_gets_less_time, 0, 2);
 	return run_suite(suite);
 }

@@ -295,6 +295,38 @@ START_TEST(a_write_is_retried_if_only_a_voter_with_a_bad_disk_could_confirm_it)
 }
 END_TEST
 
+START_TEST(a_write_is_retried_if_only_a_lossy_voter_could_confirm_it)
+{
+	lone_member(4)->is_lossy = _i == 0;
+	lone_begin(set);
+	lone_agree("23", SETTLE_ASK);
+	lone_agree("2", SETTLE_CONFIRM);
+	lone_member(4)->heard_us = lone.node->now.mono_us;
+	respond(3, SETTLE_CONFIRM, PROMISE_LOW);
+	lone_run_ms(1500);
+	ck_assert((lone.proposals[2][SETTLE_RELEASE].type != 0) == (_i == 0));
+}
+END_TEST
+
+START_TEST(a_lossy_node_repeats_its_requests_sooner)
+{
+	unsigned count = 0;
+
+	lone.node->loss.lossy_until_us = _i == 0 ? 0 : UINT64_MAX;
+	lone_begin(get);
+	lone_run_ms(SECOND_MS);
+	for (unsigned ms = 0; ms < SECOND_MS; ms++) {
+		lone.proposals[2][SETTLE_READ].type = 0;
+		lone_run_ms(1);
+		count += lone.proposals[2][SETTLE_READ].type != 0;
+	}
+	if (_i == 0)
+		ck_assert_uint_eq(count, 4);
+	else
+		ck_assert_uint_ge(count, 15);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -324,5 +356,8 @@ main(void)
 	tcase_add_loop_test(rules,
 		a_write_is_retried_if_only_a_voter_with_a_bad_disk_could_confirm_it, 0,
 		2);
+	tcase_add_loop_test(
+		rules, a_write_is_retried_if_only_a_lossy_voter_could_confirm_it, 0, 2);
+	tcase_add_loop_test(rules, a_lossy_node_repeats_its_requests_sooner, 0, 2);
 	return run_suite(suite);
 }
