@@ -222,16 +222,19 @@ void
 inquiry_release(struct inquiry *inquiry)
 {
 	uint64_t ballot = inquiry->request->proposal;
+	bool is_ballot = ballot != 0 && ballot < HLC_STAMP_MAX;
 	struct lease *lease = leases_find(
 		inquiry->promises->leases, (struct lease_id){inquiry->key, ballot});
 
 	if (lease != NULL && lease->holder == inquiry->asker->start)
 		leases_remove(inquiry->promises->leases, lease);
-	/* The request may have been overtaken, and must not be granted any more. */
-	if (inquiry->promise == NULL && ballot != 0 && ballot < HLC_STAMP_MAX &&
-		inquiry_reserve(inquiry) == PROMISE_GIVEN &&
-		ballot > inquiry->promise->floor)
-		inquiry->promise->floor = ballot;
+	if (inquiry->promise == NULL && is_ballot)
+		(void)inquiry_reserve(inquiry);
 	if (inquiry_has_reservation(inquiry))
 		promises_unreserve(inquiry->promises, inquiry->promise);
+	/* The request may have been overtaken, and must not be granted any more. The
+	 * ballot of a rival that has the key stays valid. */
+	if (is_ballot && inquiry->promise != NULL && !inquiry->promise->is_reserved &&
+		ballot > inquiry->promise->floor)
+		inquiry->promise->floor = ballot;
 }

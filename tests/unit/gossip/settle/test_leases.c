@@ -77,6 +77,28 @@ START_TEST(a_lock_needs_a_higher_ballot_than_the_last)
 }
 END_TEST
 
+/* Its lease would block the lock for 15 s. The key may have been in use just before. */
+START_TEST(a_request_that_its_release_has_overtaken_gets_no_lease)
+{
+	if (_i == 1) {
+		grant(5, 10);
+		lone_ask(5, SETTLE_RELEASE, 10);
+	}
+	lone_ask(4, SETTLE_RELEASE, 20);
+	ck_assert_int_eq(lone_ask(4, SETTLE_LOCK, 20), PROMISE_LOW);
+	ck_assert_int_eq(lone_ask(5, SETTLE_LOCK, 30), PROMISE_GIVEN);
+}
+END_TEST
+
+START_TEST(a_release_does_not_outbid_the_rival_that_has_the_key)
+{
+	ck_assert_int_eq(lone_ask(4, SETTLE_ASK, 10), PROMISE_GIVEN);
+	lone_ask(5, SETTLE_RELEASE, 20);
+	lone_store(10, "value");
+	ck_assert_int_eq(lone_ask(4, SETTLE_CONFIRM, 10), PROMISE_GIVEN);
+}
+END_TEST
+
 START_TEST(a_rival_with_the_same_ballot_does_not_own_the_lease)
 {
 	grant(4, 10);
@@ -241,6 +263,9 @@ main(void)
 	tcase_add_test(rules, a_renewal_extends_a_lease_and_a_copy_does_not_shorten_it);
 	tcase_add_test(rules, a_lock_that_was_overwritten_is_not_renewed);
 	tcase_add_test(rules, a_lock_needs_a_higher_ballot_than_the_last);
+	tcase_add_loop_test(
+		rules, a_request_that_its_release_has_overtaken_gets_no_lease, 0, 2);
+	tcase_add_test(rules, a_release_does_not_outbid_the_rival_that_has_the_key);
 	tcase_add_test(rules, a_rival_with_the_same_ballot_does_not_own_the_lease);
 	tcase_add_test(rules, a_granted_lease_survives_a_power_cut);
 	tcase_add_test(rules, a_lease_from_a_renewal_survives_a_power_cut);
