@@ -252,8 +252,6 @@ seeds_are_self(const struct seeds *seeds)
 	return seeds->settings->seed_count == 0 || seeds->is_resolved;
 }
 
-/* While no peer is lost, an address without an answer is usually one that this host
- * cannot reach at all. */
 bool
 seeds_are_pending(const struct seeds *seeds, uint64_t now_us)
 {
@@ -266,6 +264,8 @@ seeds_are_pending(const struct seeds *seeds, uint64_t now_us)
 	       now_us - seeds->tried_us < CONTACT_RTT_COUNT * seeds->round_trip_us;
 }
 
+/* While no peer is lost, an address without an answer is usually one that this host
+ * cannot reach at all. */
 bool
 seeds_are_missing(const struct seeds *seeds)
 {
