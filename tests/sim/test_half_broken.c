@@ -228,7 +228,7 @@ START_TEST(a_lossy_leader_tells_all_members_its_list)
 	struct host *leader;
 	uint64_t epoch;
 
-	world = voting_world(16, 1);
+	world = voting_world(16, (uint64_t)_i);
 	leader = find_voter(world, 0);
 	for (size_t i = 0; i < world->count; i++)
 		if (world->hosts[i] != leader)
@@ -254,17 +254,24 @@ END_TEST
 START_TEST(a_lossy_voter_defers_each_time_that_it_leads)
 {
 	struct host *successor;
+	struct member *next;
 	uint64_t began_us;
 
 	world = voting_world(8, 1);
-	break_host(find_voter(world, 0), BREAKAGE_LOSS_IN);
+	break_host(find_voter(world, 0), BREAKAGE_LOSS_OUT);
 	began_us = bad.host->node->quorum.leader.change.began_us;
 	run_for(20 * SECOND_US);
+	/* It then keeps its survey, as when its probes of the next leader fail. */
+	next = members_find(&bad.host->node->members,
+		find_voter(world, 1)->node->members.self->short_id);
 	host_crash(find_voter(world, 4));
-	run_for(30 * SECOND_US);
+	for (unsigned i = 0; i < 30; i++) {
+		next->failed_us = bad.host->node->now.mono_us;
+		run_for(SECOND_US);
+	}
 	successor = find_voter(world, 0);
 	ck_assert_ptr_eq(find_voter(world, 1), bad.host);
-	host_crash(successor);
+	stop_cleanly(world, successor->index, 1);
 	run_for(10 * SECOND_US);
 	ck_assert(!is_listed(find_voter(world, 2), successor->name));
 	ck_assert_uint_eq(bad.host->node->quorum.leader.change.began_us, began_us);
@@ -499,7 +506,7 @@ main(void)
 	tcase_add_test(
 		core, a_failed_attempt_does_not_make_a_later_restart_change_the_voters);
 	tcase_add_test(core, the_other_voters_tell_the_list_for_a_lossy_leader);
-	tcase_add_test(core, a_lossy_leader_tells_all_members_its_list);
+	tcase_add_loop_test(core, a_lossy_leader_tells_all_members_its_list, 1, 5);
 	tcase_add_test(core, a_lossy_voter_defers_each_time_that_it_leads);
 	tcase_add_test(core, a_spare_that_does_not_respond_is_not_made_a_voter);
 	tcase_add_loop_test(
