@@ -43,6 +43,7 @@ HEAVY_TESTS = \
 	tests/sim/test_leave \
 	tests/sim/test_partial_mesh \
 	tests/sim/test_restart \
+	tests/sim/test_rival_writers \
 	tests/sim/test_settled \
 	tests/sim/test_shock \
 	tests/unit/cli/test_applier \

@@ -7,6 +7,9 @@
  * are free, except just after its last attempt, and never completes a change. It may run an
  * earlier release, and so may OLD_VOTERS of the three healthy ones.
  *
+ * With RETRY, a majority of five voters has promised to a writer, whose record is out. The bad
+ * voter may be among them, confirms nothing, and drops its reservation at any time.
+ *
  * Otherwise the bad host and a healthy one want the same key. The bad one is LOSSY, and then
  * takes any time for an attempt. Or it stops receiving at some point; with NOTICED it has done
  * so before it asks, and a probe of it has failed. With OLD_PROPOSER it runs an earlier release.
@@ -14,11 +17,12 @@
  * These rules only choose who acts when. The other models show that any choice is safe.
  */
 #define OPTIONS(X) \
-	X(CHANGE) X(OLD_VOTERS) X(LOSSY) X(NOTICED) X(OLD_PROPOSER) \
+	X(CHANGE) X(RETRY) X(OLD_VOTERS) X(LOSSY) X(NOTICED) X(OLD_PROPOSER) \
 	X(WITHOUT_TURNS) X(WITHOUT_TURN_AFTER_FAILURE) X(WITHOUT_FREEZE_LIMIT) \
 	X(WITHOUT_FIRST_PLACE) X(WITHOUT_READ_FIRST) X(WITHOUT_SILENCE_LIMIT) \
-	X(WITHOUT_DEAF_REFUSAL) X(WITHOUT_PRECEDENCE)
-#define PROPERTIES(X) X(replaced_in_time) X(short_stall) X(healthy_leader) X(key_in_time)
+	X(WITHOUT_DEAF_REFUSAL) X(WITHOUT_PRECEDENCE) X(WITHOUT_KEPT_TURN)
+#define PROPERTIES(X) \
+	X(replaced_in_time) X(short_stall) X(healthy_leader) X(key_in_time) X(outcome_known)
 #include "common.pml"
 
 /* --- a voter change --- */
@@ -121,11 +125,43 @@ proctype key()
 	od
 }
 
+/* --- an unconfirmed write --- */
+
+byte writer, rival; /* the voters that have reserved the key for each */
+bool has_retried;
+
+#define FREE (VOTERS & ~BIT(bad) & ~writer & ~rival)
+
+proctype retry()
+{
+	byte voter;
+
+	select(bad : 0 .. 4);
+	select(writer : 0 .. 31);
+	MAJORITY(writer, VOTERS);
+	do
+	:: MAJORITY(writer & ~BIT(bad), VOTERS) ->
+		reached_if(has_retried, confirmed_by_retry);
+		break
+	:: writer = writer & ~BIT(bad)
+	:: rival = 0
+	:: d_step { has_retried = true; writer = (WITHOUT_KEPT_TURN -> 0 : writer) }
+	:: select(voter : 0 .. 4);
+		if
+		:: HAS(FREE, voter) && has_retried -> writer = writer | BIT(voter)
+		:: HAS(FREE, voter) -> rival = rival | BIT(voter)
+		:: else
+		fi;
+		require(outcome_known, !MAJORITY(rival, VOTERS))
+	od
+}
+
 init {
 	atomic {
 		read_options();
 		if
 		:: CHANGE -> run change()
+		:: RETRY -> run retry()
 		:: else -> run key()
 		fi
 	}

@@ -51,6 +51,7 @@ SMALL_SIM_TESTS = \
 	tests/sim/test_partial_mesh \
 	tests/sim/test_replication \
 	tests/sim/test_restart \
+	tests/sim/test_rival_writers \
 	tests/sim/test_rivals \
 	tests/sim/test_scalecube \
 	tests/sim/test_shock \
@@ -78,6 +79,7 @@ tests_sim_test_quorum_cost_LDADD = $(SIM_LIBS)
 tests_sim_test_voters_LDADD = $(SIM_LIBS)
 tests_sim_test_voter_lists_LDADD = $(SIM_LIBS)
 tests_sim_test_half_broken_LDADD = $(SIM_LIBS)
+tests_sim_test_rival_writers_LDADD = $(SIM_LIBS)
 tests_sim_test_lost_quorum_LDADD = $(SIM_LIBS)
 tests_sim_test_replication_LDADD = $(SIM_LIBS)
 tests_sim_test_silent_voters_LDADD = $(SIM_LIBS)

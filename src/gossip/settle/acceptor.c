@@ -11,6 +11,7 @@
 #include "gossip/membership/probe.h"
 #include "gossip/settings.h"
 #include "gossip/settle/host.h"
+#include "gossip/settle/impairment.h"
 #include "gossip/settle/leases.h"
 #include "gossip/settle/post.h"
 #include "gossip/settle/voters.h"
@@ -78,7 +79,8 @@ contest_reservation(struct inquiry *inquiry)
 		now_us - promise->reserved_us < OLD_RESERVATION_US ||
 		member_has_bad_link(inquiry->asker, now_us))
 		return;
-	if (member_has_bad_link(holder, now_us))
+	if (holder->is_lossy ||
+		impairment_blames_link(inquiry->promises->voters, holder))
 		promises_unreserve(inquiry->promises, promise);
 	else if (holder != host->members->self)
 		(void)probes_find(host->probes, holder, PROBE_INTERVAL_US, now_us);
@@ -96,14 +98,17 @@ reject_as_low(struct inquiry *inquiry)
 }
 
 /* A writer knows its own version first, and asks for the key again in the packet that
- * releases it. So after a write that others have waited for, it has to pause once. */
+ * releases it. So after a write that others have waited for, it has to pause once.
+ * A retry of the same write has the same request ID, and keeps its turn. */
 static bool
 has_to_yield(const struct inquiry *inquiry)
 {
 	struct promise *promise = inquiry->promise;
 
 	if (promise == NULL || promise->is_reserved || !promise->has_rival ||
-		promise->stamp == 0 || promise->attempt.asker != inquiry->attempt.asker)
+		promise->stamp == 0 ||
+		promise->attempt.asker != inquiry->attempt.asker ||
+		promise->attempt.request == inquiry->attempt.request)
 		return false;
 	promise->has_rival = false;
 	return true;

@@ -391,7 +391,7 @@ poll_stop(struct poll *poll)
 }
 
 void
-poll_release(struct poll *poll)
+poll_restart(struct poll *poll)
 {
 	bool has_reserved = poll_is_open(poll) && poll->request.step <= SETTLE_CONFIRM;
 
@@ -401,6 +401,12 @@ poll_release(struct poll *poll)
 	poll->request.stamp = poll->request.hash = 0;
 	for (size_t i = 0; has_reserved && i < poll->all.asked; i++)
 		ask(poll, &poll->respondents[i]);
+}
+
+void
+poll_release(struct poll *poll)
+{
+	poll_restart(poll);
 	poll->request.ballot = 0;
 }
 
@@ -413,6 +419,19 @@ poll_pass(struct poll *poll, struct poll *successor)
 	poll->request.ballot = 0;
 }
 
+/* A voter confirms a large value only when it has fetched it, and none while it is
+ * frozen. */
+static bool
+is_undecided(const struct poll *poll, const struct respondent *respondent,
+	const struct member *member)
+{
+	if (!respondent->has_answered)
+		return true;
+	return poll->request.step == SETTLE_CONFIRM &&
+	       (respondent->answer == PROMISE_REFUSED ||
+		       (respondent->answer == PROMISE_OLDER && !member->no_streams));
+}
+
 static bool
 is_awaited(const struct poll *poll, const struct respondent *respondent,
 	uint64_t since_us, uint64_t patience_us)
@@ -421,7 +440,8 @@ is_awaited(const struct poll *poll, const struct respondent *respondent,
 
 	if (respondent->is_voter && impairment_silences(poll->polls->voters, member))
 		return false;
-	return !respondent->has_answered && member != NULL && member_is_live(member) &&
+	return member != NULL && member_is_live(member) &&
+	       is_undecided(poll, respondent, member) &&
 	       now_us(poll) - since_us < 2 * member->rtt_us + patience_us;
 }
 

@@ -105,6 +105,10 @@ void poll_stop(struct poll *poll);
  * waiting for responses. The next round is another attempt. */
 void poll_release(struct poll *poll);
 
+/* The same, but the next attempt has the same request ID. If that begins in this turn,
+ * the voters pass the reservations on to it. */
+void poll_restart(struct poll *poll);
+
 /* Stops `poll`, so that `successor` continues its attempt. */
 void poll_pass(struct poll *poll, struct poll *successor);
 

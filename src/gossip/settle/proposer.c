@@ -5,6 +5,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "base/backoff.h"
 #include "base/err.h"
 #include "base/now.h"
 #include "gossip/settle/acceptor.h"
@@ -21,8 +22,9 @@
  * it would be left. */
 #define LEASE_FRESH_US (2500 * MS_US)
 
-/* How long a voter may need for its disk before it sends anything, and in all. */
-#define CONFIRM_PATIENCE_US (1 * SECOND_US)
+/* After an objection, how long a write waits for the other voters. The time doubles
+ * with each retry, and is the maximum while one of them may be flushing. */
+#define CONFIRM_PATIENCE_US (250 * MS_US)
 #define CONFIRM_PATIENCE_MAX_US (2 * SECOND_US)
 
 static bool
@@ -82,11 +84,12 @@ static bool
 is_stalled(const struct settling *settling)
 {
 	const struct poll *poll = &settling->poll;
-	bool is_silent = poll_is_rest_silent(poll, settling->created_us);
+	uint64_t patience_us = CONFIRM_PATIENCE_MAX_US;
 
-	return poll->all.counts[PROMISE_LOW] > 0 &&
-	       !poll_is_awaited(
-		       poll, is_silent ? CONFIRM_PATIENCE_US : CONFIRM_PATIENCE_MAX_US);
+	if (poll_is_rest_silent(poll, settling->created_us))
+		patience_us = backoff_us(
+			CONFIRM_PATIENCE_US, patience_us, settling->retry_count);
+	return poll->all.counts[PROMISE_LOW] > 0 && !poll_is_awaited(poll, patience_us);
 }
 
 static void
@@ -106,8 +109,7 @@ on_confirmed(struct settling *settling, bool is_timer)
 			poll_keep_reservations(poll);
 	} else if (poll->all.counts[PROMISE_LOW] > 0 ||
 		   !poll_can_succeed(poll, REFUSALS)) {
-		poll_release(poll);
-		settling_pause(settling);
+		settling_retry(settling);
 	}
 }
 

@@ -16,6 +16,7 @@
 #include "gossip/membership/self.h"
 #include "gossip/settings.h"
 #include "gossip/settle/host.h"
+#include "gossip/settle/impairment.h"
 #include "gossip/settle/leases.h"
 #include "gossip/settle/promises.h"
 #include "gossip/settle/protocol.h"
@@ -132,11 +133,38 @@ settling_pause(struct settling *settling)
 			prng_below(settling_host(settling)->prng, pause_us));
 }
 
+/* A rival that replaced an unconfirmed write would leave its outcome unknown. So the
+ * writer keeps its reservations from one attempt to the next. */
+static bool
+keeps_turn(const struct settling *settling)
+{
+	const struct poll *poll = &settling->poll;
+
+	return settling_has_written(settling) && !settling_is_lock(settling) &&
+	       poll->all.counts[PROMISE_NEWER] == 0 && !poll_counts_members(poll) &&
+	       quorum_is_current_release(settling_host(settling)) &&
+	       !impairment_may_be_own(poll->polls->voters);
+}
+
+void
+settling_retry(struct settling *settling)
+{
+	settling->retry_count++;
+	if (keeps_turn(settling)) {
+		settling->attempt_count = 0;
+		begin_attempt(settling);
+	} else {
+		poll_release(&settling->poll);
+		settling_pause(settling);
+	}
+}
+
 /* Another member is at the key, or has a newer version of it. */
 static void
 give_way(struct settling *settling)
 {
-	settling->poll.protocol->withdraw(settling);
+	if (!keeps_turn(settling))
+		settling->poll.protocol->withdraw(settling);
 	settling->stage = STAGE_PAUSED;
 	if (settling->poll.protocol->has_changed(settling) ||
 		poll_is_stale(&settling->poll))
@@ -532,7 +560,7 @@ begin_attempt(struct settling *settling)
 	enum err err = is_read ? ERR_OK : check_condition(settling);
 	bool is_ready;
 
-	poll_stop(poll);
+	poll_restart(poll);
 	is_ready = poll_plan(poll);
 	settling->stage = STAGE_PAUSED;
 	settling->began_us = settling_now_us(settling);

@@ -54,6 +54,7 @@ struct settling {
 	uint64_t began_us;   /* the attempt */
 	uint64_t asked_us;   /* for the promises with which it has written */
 	size_t attempt_count;
+	size_t retry_count; /* of the confirmations that have failed */
 	size_t catch_up_count;
 	uint8_t bytes[]; /* key, then value */
 };
@@ -105,6 +106,9 @@ void settling_drop_lease(struct settling *settling);
 
 /* Plans the next attempt, after a random time. */
 void settling_pause(struct settling *settling);
+
+/* Begins or plans the next attempt of a write whose confirmation has failed. */
+void settling_retry(struct settling *settling);
 
 /* Ends the operation with this result. */
 void settling_finish(struct settling *settling, enum err err);

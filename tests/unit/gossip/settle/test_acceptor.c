@@ -273,6 +273,38 @@ START_TEST(only_a_lossy_writer_loses_its_reservation_to_a_rival)
 }
 END_TEST
 
+START_TEST(a_lossy_voter_does_not_blame_a_writer_for_a_failed_probe)
+{
+	lone.node->loss.lossy_until_us = _i == 0 ? 0 : UINT64_MAX;
+	ck_assert_int_eq(lone_ask(4, SETTLE_ASK, 10), PROMISE_GIVEN);
+	lone_run_ms(300);
+	lone_member(4)->failed_us = lone.node->now.mono_us;
+	ck_assert_int_eq(
+		lone_ask(5, SETTLE_ASK, 20), _i == 0 ? PROMISE_GIVEN : PROMISE_BUSY);
+}
+END_TEST
+
+/* All requests of a member have the same ID here. */
+START_TEST(a_retry_does_not_yield_to_a_rival)
+{
+	const struct message release = {
+		.type = MESSAGE_PROPOSE,
+		.settle = {.step = SETTLE_RELEASE,
+			.key = LONE_KEY,
+			.ballot = 4,
+			.proposal = lone_ballot(10),
+			.list = lone_list_id()},
+	};
+
+	ck_assert_int_eq(lone_ask(4, SETTLE_ASK, 10), PROMISE_GIVEN);
+	lone_store(10, "value");
+	ck_assert_int_eq(lone_ask(4, SETTLE_CONFIRM, 10), PROMISE_GIVEN);
+	ck_assert_int_eq(lone_ask(5, SETTLE_ASK, 20), PROMISE_BUSY);
+	lone_tell(4, release);
+	ck_assert_int_eq(lone_ask(4, SETTLE_ASK, 30), PROMISE_GIVEN);
+}
+END_TEST
+
 START_TEST(a_repeated_request_does_not_keep_a_rival_waiting)
 {
 	ck_assert_int_eq(lone_ask(4, SETTLE_ASK, 10), PROMISE_GIVEN);
@@ -338,6 +370,9 @@ main(void)
 	tcase_add_test(rules, only_a_lossy_writer_loses_its_reservation_to_a_rival);
 	tcase_add_test(rules, a_lossy_holder_keeps_its_lease);
 	tcase_add_test(rules, a_lossy_writer_of_release_0_2_keeps_its_reservation);
+	tcase_add_loop_test(
+		rules, a_lossy_voter_does_not_blame_a_writer_for_a_failed_probe, 0, 2);
+	tcase_add_test(rules, a_retry_does_not_yield_to_a_rival);
 	tcase_add_test(rules, a_repeated_request_does_not_keep_a_rival_waiting);
 	return run_suite(suite);
 }

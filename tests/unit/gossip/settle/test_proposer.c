@@ -308,6 +308,60 @@ START_TEST(a_write_is_retried_if_only_a_lossy_voter_could_confirm_it)
 }
 END_TEST
 
+/* n4 fetches a large value, or is frozen. In the last case it has no TCP. */
+START_TEST(a_write_waits_for_a_voter_that_will_soon_confirm_it)
+{
+	lone_member(4)->no_streams = _i == 2;
+	lone_begin(set);
+	lone_agree("24", SETTLE_ASK);
+	lone_agree("2", SETTLE_CONFIRM);
+	respond(4, SETTLE_CONFIRM, _i == 0 ? PROMISE_REFUSED : PROMISE_OLDER);
+	respond(3, SETTLE_CONFIRM, PROMISE_LOW);
+	lone_run_ms(200);
+	ck_assert((lone.proposals[2][SETTLE_RELEASE].type != 0) == (_i == 2));
+	lone_run_ms(400);
+	ck_assert_int_eq(lone.proposals[2][SETTLE_RELEASE].type, MESSAGE_PROPOSE);
+}
+END_TEST
+
+static void
+fail_confirmation(void)
+{
+	lone_agree("23", SETTLE_ASK);
+	lone.proposals[2][SETTLE_ASK].type = 0;
+	respond(3, SETTLE_CONFIRM, PROMISE_LOW);
+	respond(4, SETTLE_CONFIRM, PROMISE_LOW);
+}
+
+START_TEST(an_unconfirmed_write_is_retried_at_once_unless_the_node_is_lossy)
+{
+	uint64_t request;
+
+	lone.node->loss.lossy_until_us = _i == 0 ? 0 : UINT64_MAX;
+	lone_begin(set);
+	request = lone.proposals[2][SETTLE_ASK].settle.ballot;
+	fail_confirmation();
+	ck_assert((lone.proposals[2][SETTLE_ASK].type != 0) == (_i == 0));
+	lone_run_ms(100);
+	ck_assert(
+		(lone.proposals[2][SETTLE_ASK].settle.ballot == request) == (_i == 0));
+}
+END_TEST
+
+START_TEST(an_unconfirmed_write_keeps_its_reservations_while_it_pauses)
+{
+	lone_begin(set);
+	fail_confirmation();
+	lone.proposals[2][SETTLE_RELEASE].type = 0;
+	lone_agree("2", SETTLE_ASK);
+	respond(3, SETTLE_ASK, PROMISE_BUSY);
+	respond(4, SETTLE_ASK, PROMISE_BUSY);
+	ck_assert_int_eq(lone.proposals[2][SETTLE_RELEASE].type, 0);
+	lone_run_ms(100);
+	ck_assert_int_eq(lone.proposals[2][SETTLE_RELEASE].type, MESSAGE_PROPOSE);
+}
+END_TEST
+
 START_TEST(a_lossy_node_repeats_its_requests_sooner)
 {
 	unsigned count = 0;
@@ -358,6 +412,12 @@ main(void)
 		2);
 	tcase_add_loop_test(
 		rules, a_write_is_retried_if_only_a_lossy_voter_could_confirm_it, 0, 2);
+	tcase_add_loop_test(
+		rules, a_write_waits_for_a_voter_that_will_soon_confirm_it, 0, 3);
+	tcase_add_loop_test(rules,
+		an_unconfirmed_write_is_retried_at_once_unless_the_node_is_lossy, 0, 2);
+	tcase_add_test(
+		rules, an_unconfirmed_write_keeps_its_reservations_while_it_pauses);
 	tcase_add_loop_test(rules, a_lossy_node_repeats_its_requests_sooner, 0, 2);
 	return run_suite(suite);
 }
