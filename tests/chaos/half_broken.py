@@ -122,10 +122,11 @@ class HalfBrokenHost:
         self.ranking = voters + [host for host in self.cluster.hosts if host not in voters]
         self.bad_host = self.ranking[rank - 1]
         self.repaired = threading.Event()
-        members = call(self.bad_host, "member.list").get("items", [])
+        # An old release does not show who is lossy.
+        lossy = {member["name"] for host in self.cluster.hosts
+                 for member in call(host, "member.list").get("items", []) if member.get("lossy")}
         self.experiment.perform("impair", self.begin_fault, [self.bad_host], impairment)
-        self.experiment.recorder.record(
-            "lossy", hosts=[member["name"] for member in members if member.get("lossy")])
+        self.experiment.recorder.record("lossy", hosts=sorted(lossy))
         self.start_clients()
 
     def stop(self, rank):
