@@ -281,6 +281,8 @@ START_TEST(a_lossy_voter_does_not_blame_a_writer_for_a_failed_probe)
 	lone_member(4)->failed_us = lone.node->now.mono_us;
 	ck_assert_int_eq(
 		lone_ask(5, SETTLE_ASK, 20), _i == 0 ? PROMISE_GIVEN : PROMISE_BUSY);
+	lone_member(4)->is_lossy = true;
+	ck_assert_int_eq(lone_ask(5, SETTLE_ASK, 20), PROMISE_GIVEN);
 }
 END_TEST
 
