@@ -203,6 +203,9 @@ static enum change_result
 answer_as_target(struct promises *promises, struct member *coordinator,
 	const struct message *request, struct message *response)
 {
+	/* The coordinator may know an earlier vote, and would propose it for ever. */
+	if (!voters_has_vote(promises->voters, &request->change.next))
+		voters_tell(promises->voters, coordinator->short_id, false);
 	if (!may_take_copy(promises->voters, request))
 		return CHANGE_REJECTED;
 	if (request->change.step == CHANGE_FETCH &&

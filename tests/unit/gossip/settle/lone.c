@@ -32,6 +32,8 @@ record_datagram(unsigned to, struct bytes datagram)
 			lone.proposals[to][message.settle.step] = message;
 		else if (message.type == MESSAGE_CHANGE)
 			lone.changes[to][message.change.step] = message;
+		else if (message.type == MESSAGE_VOTERS)
+			lone.reports[to] = message;
 		else if (message.type == MESSAGE_VOTE ||
 			 message.type == MESSAGE_CHANGED)
 			lone.response = message;

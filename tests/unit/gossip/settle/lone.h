@@ -30,6 +30,7 @@ struct lone {
 	/* The last messages of n1, by recipient and step. Type 0 stands for none. */
 	struct message proposals[LONE_MEMBER_COUNT + 1][PROPOSE_STEP_COUNT];
 	struct message changes[LONE_MEMBER_COUNT + 1][CHANGE_STEP_COUNT];
+	struct message reports[LONE_MEMBER_COUNT + 1]; /* VOTERS */
 	struct message response; /* a VOTE or CHANGED of the last turn */
 };
 

@@ -192,6 +192,17 @@ START_TEST(fetched_keys_survive_a_power_cut_before_the_next_step)
 }
 END_TEST
 
+START_TEST(a_target_with_another_vote_id_tells_the_coordinator)
+{
+	struct message copy = lone_change_request(CHANGE_FETCH, BALLOT);
+
+	copy.change.next.voters[0].vote++;
+	lone.reports[2] = (struct message){0};
+	lone_send_change(2, copy);
+	ck_assert_uint_eq(lone.reports[2].voters.vote, lone.node->quorum.voters.vote);
+}
+END_TEST
+
 START_TEST(a_target_with_another_vote_id_refuses_the_copy)
 {
 	struct message copy = lone_change_request(CHANGE_WRITE, BALLOT);
@@ -332,6 +343,7 @@ main(void)
 	tcase_add_test(rules, a_source_reports_its_promise_and_its_leases);
 	tcase_add_test(rules, a_copy_survives_a_power_cut);
 	tcase_add_test(rules, fetched_keys_survive_a_power_cut_before_the_next_step);
+	tcase_add_test(rules, a_target_with_another_vote_id_tells_the_coordinator);
 	tcase_add_test(rules, a_target_with_another_vote_id_refuses_the_copy);
 	tcase_add_test(rules, a_target_keeps_the_copied_promise);
 	tcase_add_test(rules, a_frozen_voter_refuses_the_copy_of_a_merge);
