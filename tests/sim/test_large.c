@@ -177,6 +177,8 @@ END_TEST
 #define BULK_SIZE 80000
 #define BULK_COUNT 10
 #define SEED_COUNT 8
+#define SMALL_SIZE 200
+#define SMALL_COUNT 4000
 
 static const uint64_t rates[] = {8000, 32000};
 static const uint64_t round_trips_ms[] = {300, 600, 1000, 2000};
@@ -217,14 +219,20 @@ tear_down_quiet(void)
 }
 
 static void
-write_bulk(size_t host)
+write_keys(size_t host, int count, size_t size)
 {
-	for (int i = 0; i < BULK_COUNT; i++) {
+	for (int i = 0; i < count; i++) {
 		char key[32];
 
 		snprintf(key, sizeof(key), "bulk/%d", i);
-		write_on(host, key, BULK_SIZE);
+		write_on(host, key, size);
 	}
+}
+
+static void
+write_bulk(size_t host)
+{
+	write_keys(host, BULK_COUNT, BULK_SIZE);
 }
 
 static bool
@@ -308,6 +316,31 @@ START_TEST(a_newcomer_does_not_stay_with_a_slow_seed)
 	world->hosts[0]->bytes_per_s = rates[0];
 	world_add(world);
 	await_agreement(20 * SECOND_US);
+}
+END_TEST
+
+/* After the reload the members see a difference too, and one may open a stream before
+ * the newcomer's own has made progress. */
+START_TEST(an_interrupted_first_sync_gets_the_rest_once)
+{
+	const size_t newcomer = 5;
+	/* About half of the keys sort before this one. */
+	const struct goal half = {"bulk/3", SMALL_SIZE, newcomer + 1};
+
+	seed = (uint64_t)_i;
+	begin_world(100);
+	grow(world, newcomer);
+	write_keys(0, SMALL_COUNT, SMALL_SIZE);
+	await_agreement(30 * SECOND_US);
+	for (size_t i = 0; i < world->count; i++)
+		world->hosts[i]->bytes_per_s = 64000;
+	world_add(world);
+	wait_for(&half, 30 * SECOND_US);
+	host_reload(world->hosts[newcomer], 10 * MS_US);
+	world_run(world, 20 * MS_US);
+	await_agreement(60 * SECOND_US);
+	ck_assert_uint_le(scene_status(world, newcomer).stream_bytes_in,
+		SMALL_COUNT * SMALL_SIZE * 3 / 4);
 }
 END_TEST
 
@@ -447,6 +480,7 @@ main(void)
 	tcase_add_loop_test(
 		tcase, a_newcomer_gets_the_state_from_one_of_its_slow_seeds, 0, 2);
 	tcase_add_test(tcase, a_newcomer_does_not_stay_with_a_slow_seed);
+	tcase_add_loop_test(tcase, an_interrupted_first_sync_gets_the_rest_once, 1, 11);
 	tcase_add_loop_test(tcase, distant_hosts_join_and_exchange_large_values, 0, 4);
 	tcase_add_loop_test(tcase, distant_voters_write_and_keep_a_lock, 0, 4);
 	tcase_add_loop_test(tcase, a_lock_survives_a_change_of_distant_voters, 0, 4);

@@ -543,8 +543,24 @@ is_redundant(const struct exchanges *exchanges, const struct exchange *exchange)
 	       exchanges_are_catching_up(exchanges, exchange->state.record_count);
 }
 
-/* Repairs that begin together pass that check. Returns whether this one is behind
- * another with the same records. */
+/* Returns whether a repair is better left to the other one. A node that is not synced
+ * keeps the stream that it has chosen; race.h decides between two of those. */
+static bool
+gives_way(const struct exchanges *exchanges, const struct exchange *exchange,
+	const struct exchange *other)
+{
+	const struct stream_sync *sync = exchange->stream_sync;
+
+	if (!is_catching_up(exchanges, other))
+		return false;
+	if (!readiness_is_synced(exchanges->host.readiness))
+		return !exchange->outgoing && other->outgoing && other->state.synced;
+	return sync->known_len >= KNOWN_SIZE_MAX &&
+	       other->stream_sync->gained_len > sync->gained_len;
+}
+
+/* Repairs that begin together pass is_redundant(). Returns whether this one has to end
+ * because another brings the same records. */
 static bool
 is_overtaken(const struct exchanges *exchanges, const struct exchange *exchange)
 {
@@ -552,13 +568,11 @@ is_overtaken(const struct exchanges *exchanges, const struct exchange *exchange)
 	const struct exchange *other;
 	size_t cursor = 0;
 
-	if (sync == NULL || sync->known_len < KNOWN_SIZE_MAX || sync->peer_done ||
-		sync->is_exact || sync->is_tapping || !exchange->state.synced ||
-		!readiness_is_synced(exchanges->host.readiness))
+	if (sync == NULL || sync->heads_only || sync->peer_done || sync->is_exact ||
+		sync->is_tapping || !exchange->state.synced)
 		return false;
 	while ((other = table_next(&exchanges->by_stream, &cursor)) != NULL)
-		if (is_catching_up(exchanges, other) &&
-			other->stream_sync->gained_len > sync->gained_len)
+		if (gives_way(exchanges, exchange, other))
 			return true;
 	return false;
 }
