@@ -567,11 +567,14 @@ find_unneeded(const struct retirement *retirement)
 	return NULL;
 }
 
-static void
-age(struct retirement *retirement)
+void
+retirement_set_time(struct retirement *retirement, struct now now)
 {
-	uint64_t elapsed_ms = (retirement->now.mono_us - retirement->aged_us) / MS_US;
+	uint64_t elapsed_ms = now.mono_us > retirement->aged_us
+				      ? (now.mono_us - retirement->aged_us) / MS_US
+				      : 0;
 
+	retirement->now = now;
 	graces_age(&retirement->history->graces, elapsed_ms);
 	retirement->aged_us += elapsed_ms * MS_US;
 }
@@ -585,7 +588,6 @@ retirement_look(struct retirement *retirement)
 	struct status status;
 	bool is_complete;
 
-	age(retirement);
 	retirement->candidate = 0;
 	if (keyring_count(retirement->keyring) == 1 &&
 		retirement->history->forgotten.count == 0)

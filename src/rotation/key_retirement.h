@@ -34,8 +34,8 @@ struct retirement {
 	struct key_outputs *outputs;
 	uint64_t started_us;
 	uint64_t first_best; /* the best key at the start */
-	struct now now;      /* of the present input */
 
+	struct now now;         /* of the present input */
 	uint64_t collected_for; /* the best key when absentees were last collected */
 	uint64_t candidate;     /* the key that nobody used at the last look */
 	uint64_t aged_us;       /* up to when the grace periods have been aged */
@@ -43,6 +43,10 @@ struct retirement {
 	size_t next_ping;       /* and that of pings, counted from this node */
 	bool has_compared;      /* its downtime with that of another member */
 };
+
+/* To be called before each input. It ages the grace periods, so that a suspend is not
+ * charged to a period that the input begins or shortens. */
+void retirement_set_time(struct retirement *retirement, struct now now);
 
 /* Updates the grace periods from the members that this node knows. */
 void retirement_collect(struct retirement *retirement);

@@ -117,7 +117,7 @@ void
 rotation_keys_written(
 	struct rotation *rotation, enum err result, const char *reason, struct now now)
 {
-	rotation->retirement.now = now;
+	retirement_set_time(&rotation->retirement, now);
 	if (result == ERR_OK) {
 		take_next(rotation);
 	} else if (!rotation->change_is_open) {
@@ -210,7 +210,7 @@ write_history(struct rotation *rotation, struct now now)
 void
 rotation_turn(struct rotation *rotation, struct now now)
 {
-	rotation->retirement.now = now;
+	retirement_set_time(&rotation->retirement, now);
 	if (sealer_has_new_key(rotation->retirement.sealer)) {
 		drop_outdated_offer(rotation->keyring);
 		rotation->is_changed = true;
@@ -234,7 +234,7 @@ bool
 rotation_take_notice(struct rotation *rotation, const struct key *over,
 	struct bytes body, struct writer *response, struct now now)
 {
-	rotation->retirement.now = now;
+	retirement_set_time(&rotation->retirement, now);
 	return retirement_take_notice(&rotation->retirement, over, body, response);
 }
 
@@ -284,6 +284,6 @@ rotation_change(struct rotation *rotation, const struct key_request *request,
 bool
 rotation_forget(struct rotation *rotation, struct bytes member, struct now now)
 {
-	rotation->retirement.now = now;
+	retirement_set_time(&rotation->retirement, now);
 	return retirement_forget(&rotation->retirement, member);
 }

@@ -4,6 +4,7 @@
 #include "run.h"
 #include "scene.h"
 #include "seal/keyring.h"
+#include "seal/sealer.h"
 #include "sim/runs/scenario.h"
 #include "sim/world/host_keys.h"
 #include "sim/world/traffic.h"
@@ -193,6 +194,50 @@ START_TEST(a_downtime_shortens_only_the_periods_that_began_before_it)
 }
 END_TEST
 
+START_TEST(a_period_that_begins_after_a_suspend_is_not_shortened_by_it)
+{
+	stop(hosts[3]);
+	begin_rotation(hosts[0]);
+	for (size_t i = 0; i < 3; i++)
+		host_stall(hosts[i]);
+	world_run(world, 20 * DAY_US);
+	for (size_t i = 0; i < 3; i++)
+		host_resume(hosts[i]);
+	world_run(world, SETTLE_US);
+	ck_assert_uint_eq(left_days(hosts[1], 1), 29);
+}
+END_TEST
+
+/* The notice is the first input after the suspend. Its sender has counted that time. */
+START_TEST(a_suspend_is_not_counted_again_after_a_notice)
+{
+	uint8_t body[SEALER_NOTICE_SIZE_MAX];
+	uint8_t response[SEALER_NOTICE_SIZE_MAX];
+	struct writer writer = writer_of(body, sizeof(body));
+	struct writer responder = writer_of(response, sizeof(response));
+	struct rotation *rotation = &hosts[0]->keys->rotation;
+	struct graces theirs;
+
+	stop(hosts[3]);
+	rotate(hosts[0]);
+	theirs = rotation->history.graces;
+	for (size_t i = 0; i < 3; i++)
+		host_stall(hosts[i]);
+	world_run(world, 20 * DAY_US);
+	graces_age(&theirs, 20 * DAY_US / MS_US);
+	write_u64(&writer, 0);
+	graces_write(&theirs, &writer);
+	forgotten_write(&rotation->history.forgotten, 1, &writer);
+	ck_assert(rotation_take_notice(rotation, keyring_best(rotation->keyring),
+		writer_bytes(&writer), &responder, host_now(hosts[0])));
+	for (size_t i = 0; i < 3; i++)
+		host_resume(hosts[i]);
+	world_run(world, SETTLE_US);
+	ck_assert_uint_eq(key_count(hosts[1]), 2);
+	ck_assert_uint_eq(left_days(hosts[1], 1), 9);
+}
+END_TEST
+
 /* Returns the trace. */
 static uint64_t
 expect_success(int count, const char *const *arguments, uint64_t seed)
@@ -243,6 +288,9 @@ main(void)
 		tcase, a_restarted_host_keeps_the_key_that_the_others_have_moved_to);
 	tcase_add_test(
 		tcase, a_downtime_shortens_only_the_periods_that_began_before_it);
+	tcase_add_test(
+		tcase, a_period_that_begins_after_a_suspend_is_not_shortened_by_it);
+	tcase_add_test(tcase, a_suspend_is_not_counted_again_after_a_notice);
 	tcase = add_case(suite, "by seed");
 	tcase_add_loop_test(tcase, keys_rotate_under_random_faults, 1, 25);
 	tcase_add_test(
