@@ -47,7 +47,7 @@ libcore_la_SOURCES += \
 	%D%/settle/inquiry.c %D%/settle/inquiry.h %D%/settle/leader.c %D%/settle/leader.h \
 	%D%/settle/leader_parts.h \
 	%D%/settle/leases.c %D%/settle/leases.h %D%/settle/locks.c %D%/settle/locks.h \
-	%D%/settle/override.c \
+	%D%/settle/lock_sync.c %D%/settle/lock_sync.h %D%/settle/override.c \
 	%D%/settle/poll.c %D%/settle/poll.h %D%/settle/post.c %D%/settle/post.h \
 	%D%/settle/promises.c %D%/settle/promises.h %D%/settle/proposer.c \
 	%D%/settle/protocol.c %D%/settle/protocol.h %D%/settle/quorum.c %D%/settle/quorum.h \

@@ -18,6 +18,7 @@
 #include "gossip/settle/host.h"
 #include "gossip/settle/impairment.h"
 #include "gossip/settle/leases.h"
+#include "gossip/settle/lock_sync.h"
 #include "gossip/settle/promises.h"
 #include "gossip/settle/protocol.h"
 #include "gossip/settle/settling_parts.h"
@@ -46,21 +47,12 @@
  * have been measured on a link that was slow. */
 #define SILENCE_MAX_US (250 * MS_US)
 
-/* A lock that waits for the state of the voters blocks everybody else. After this long,
- * plus some round trips, it is released until the state has arrived. The limit doubles
- * each time, for links on which every pull is slow. */
-#define SYNC_FIRST_US (1500 * MS_US)
-#define SYNC_RTT_COUNT 8
-#define SYNC_MAX_US (30 * SECOND_US)
-
 /* The voters must have been heard within this time before an operation began. */
 #define CONTACT_US (1 * SECOND_US)
 
 /* A voter with a slow disk is silent for less than so many probes; see
  * probes_on_request(). */
 #define SILENT_PROBE_COUNT 3
-
-static void begin_attempt(struct settling *settling);
 
 /* --- ends --- */
 
@@ -152,7 +144,7 @@ settling_retry(struct settling *settling)
 	settling->retry_count++;
 	if (keeps_turn(settling)) {
 		settling->attempt_count = 0;
-		begin_attempt(settling);
+		settling_begin_attempt(settling);
 	} else {
 		poll_release(&settling->poll);
 		settling_pause(settling);
@@ -168,7 +160,7 @@ give_way(struct settling *settling)
 	settling->stage = STAGE_PAUSED;
 	if (settling->poll.protocol->has_changed(settling) ||
 		poll_is_stale(&settling->poll))
-		begin_attempt(settling);
+		settling_begin_attempt(settling);
 	else
 		settling_pause(settling);
 }
@@ -227,93 +219,6 @@ has_lost_contact(const struct settling *settling)
 	       is_out_of_contact(settling, now_us - silence_us);
 }
 
-/* --- locks --- */
-
-static void
-begin_sync(struct settling *settling)
-{
-	struct poll *poll = &settling->poll;
-
-	poll_stop(poll);
-	poll->terms = settling->task.terms;
-	(void)poll_plan(poll);
-	if (!poll_can_hand_over(poll) || settling->task.token != 0) {
-		settling_finish(settling, ERR_OK);
-		return;
-	}
-	poll->terms = (struct poll_terms){0};
-	settling->stage = STAGE_SYNCING;
-	settling->result.is_syncing = true;
-	poll_begin(poll, SETTLE_COMPARE, settling->after, 0);
-}
-
-static void
-hold(struct settling *settling)
-{
-	struct lock_task task = lock_task_of(settling);
-
-	locks_hold(settling->settlings->locks, &task, &settling->poll);
-	begin_sync(settling);
-}
-
-static bool
-is_sync_overdue(const struct settling *settling)
-{
-	const struct poll *poll = &settling->poll;
-	uint64_t rtt_us = poll->began_us - settling->asked_us;
-	uint64_t measured_us = voters_round_trip_us(poll->polls->voters);
-
-	/* On a lossy link, that round has taken many round trips. */
-	if (measured_us != 0 && rtt_us > 2 * measured_us)
-		rtt_us = 2 * measured_us;
-	return settling->task.version.stamp == 0 &&
-	       settling_now_us(settling) - poll->began_us >=
-		       backoff_us(SYNC_FIRST_US + SYNC_RTT_COUNT * rtt_us, SYNC_MAX_US,
-			       settling->catch_up_count);
-}
-
-static void
-catch_up(struct settling *settling)
-{
-	settling->poll.protocol->withdraw(settling);
-	settling->result.version = (struct version){0};
-	settling->stage = STAGE_CATCHING_UP;
-	settling->catch_up_count++;
-	poll_begin(&settling->poll, SETTLE_COMPARE, settling_here(settling), 0);
-}
-
-static void
-on_caught_up(struct settling *settling)
-{
-	struct poll *poll = &settling->poll;
-
-	poll_catch_up(poll);
-	if (!poll_has_quorum(poll, GIVEN) && !poll_is_stale(poll))
-		return;
-	poll->terms = settling->task.terms;
-	settling->result.is_syncing = false;
-	begin_attempt(settling);
-}
-
-static void
-on_synced(struct settling *settling)
-{
-	struct poll *poll = &settling->poll;
-	struct lock_view lock =
-		locks_look(settling->settlings->locks, settling->task.view.key);
-
-	poll_catch_up(poll);
-	if (lock.state != LOCK_HELD || lock.version.hash != settling->after.hash)
-		settling_finish(settling, ERR_TIMEOUT);
-	else if (poll_has_quorum(poll, GIVEN))
-		settling_finish(settling, ERR_OK);
-	else if (poll_is_stale(poll))
-		begin_sync(settling);
-	else if (is_sync_overdue(settling) &&
-		 protocol_choose(poll->polls->voters)->hands_over)
-		catch_up(settling);
-}
-
 /* --- replicating --- */
 
 static void
@@ -336,12 +241,21 @@ static void
 on_replicated(struct settling *settling)
 {
 	if (poll_is_stale(&settling->poll))
-		begin_attempt(settling);
+		settling_begin_attempt(settling);
 	else if (poll_has_quorum(&settling->poll, GIVEN))
 		settling_finish(settling, ERR_OK);
 }
 
 /* --- writing --- */
+
+static void
+hold(struct settling *settling)
+{
+	struct lock_task task = lock_task_of(settling);
+
+	locks_hold(settling->settlings->locks, &task, &settling->poll);
+	lock_sync_begin(settling);
+}
 
 void
 settling_confirm(struct settling *settling, uint64_t life_ms)
@@ -528,7 +442,7 @@ on_read(struct settling *settling, bool is_timer)
 		if ((settling->task.is_read || err != ERR_OK) && !has_appeared)
 			settling_finish(settling, err);
 		else
-			begin_attempt(settling);
+			settling_begin_attempt(settling);
 	}
 }
 
@@ -552,8 +466,8 @@ note_tally(struct settling *settling)
 	result->ignores_voters = poll->request.ignores_list;
 }
 
-static void
-begin_attempt(struct settling *settling)
+void
+settling_begin_attempt(struct settling *settling)
 {
 	struct poll *poll = &settling->poll;
 	bool is_read = settling->task.is_read;
@@ -593,7 +507,7 @@ on_contact(struct settling *settling)
 {
 	if (!is_out_of_contact(settling, settling->contact_us) ||
 		poll_is_stale(&settling->poll))
-		begin_attempt(settling);
+		settling_begin_attempt(settling);
 }
 
 /* Goes on as far as the answers allow. */
@@ -613,9 +527,9 @@ proceed(struct poll *poll, bool is_timer)
 	else if (settling->stage == STAGE_CONFIRMING)
 		poll->protocol->on_confirmed(settling, is_timer);
 	else if (settling->stage == STAGE_SYNCING)
-		on_synced(settling);
+		lock_sync_on_held(settling);
 	else if (settling->stage == STAGE_CATCHING_UP)
-		on_caught_up(settling);
+		lock_sync_on_released(settling);
 	else if (settling->stage == STAGE_REPLICATING)
 		on_replicated(settling);
 }
@@ -669,7 +583,7 @@ settling_new(struct settlings *settlings, const struct settling_task *task)
 	LIST_INSERT_HEAD(&settlings->all, settling, entry);
 	poll_init(&settling->poll, settlings->polls, task->terms,
 		settling->task.view.key, proceed);
-	begin_attempt(settling);
+	settling_begin_attempt(settling);
 	return settling;
 }
 
@@ -698,7 +612,7 @@ settlings_tick(struct settlings *settlings)
 		assert(settling->stage == STAGE_PAUSED ||
 			settling->stage == STAGE_WRITTEN);
 		if (settling->stage == STAGE_PAUSED)
-			begin_attempt(settling);
+			settling_begin_attempt(settling);
 		else
 			confirm(settling);
 	}

@@ -16,7 +16,7 @@
 #include "wire/message.h"
 #include "wire/record.h"
 
-/* An operation and its steps, for the two proposers (protocol.h). */
+/* An operation and its steps, for the two proposers (protocol.h) and lock_sync.h. */
 
 #define GIVEN ANSWER_BIT(PROMISE_GIVEN)
 
@@ -89,6 +89,9 @@ settling_has_written(const struct settling *settling)
 {
 	return settling->result.version.stamp != 0;
 }
+
+/* Checks the condition, and begins the first round of an attempt. */
+void settling_begin_attempt(struct settling *settling);
 
 /* Begins the round that asks for promises, which reserve the key for `life_ms`. */
 void settling_ask(struct settling *settling, uint64_t life_ms);
