@@ -35,17 +35,6 @@ schedule(struct event *timer, uint64_t delay_us)
 
 /* --- keys --- */
 
-/* After a gap in the watch, the key may have had other values in between. */
-static void
-set_key(struct feed *feed, const char *key, const struct rumor_change *change)
-{
-	struct bytes value = bytes_of(change->value, change->value_len);
-
-	if (!subscription_is_listed(&feed->keys) ||
-		!mirror_renew(&feed->mirror, key, value, change->version))
-		mirror_set(&feed->mirror, key, value, change->version);
-}
-
 static void
 on_key(void *context, const struct rumor_change *change)
 {
@@ -62,9 +51,19 @@ on_key(void *context, const struct rumor_change *change)
 		if (change->kind == RUMOR_GONE)
 			mirror_delete(&feed->mirror, key);
 		else
-			set_key(feed, key, change);
+			mirror_set(&feed->mirror, key,
+				bytes_of(change->value, change->value_len),
+				change->version);
 	}
 	feed->listener.on_key(feed->listener.context, key);
+}
+
+void
+feed_end_renewal(struct feed *feed, const char *key,
+	const struct mirror_renewal *renewal, const char *written)
+{
+	if (mirror_end_renewal(&feed->mirror, key, renewal, written))
+		feed->listener.on_key(feed->listener.context, key);
 }
 
 /* --- the catalog --- */

@@ -53,3 +53,7 @@ struct feed {
 void feed_init(struct feed *feed, struct event_base *base,
 	const struct consul_settings *settings, struct feed_listener listener);
 void feed_fini(struct feed *feed);
+
+/* Like mirror_end_renewal(), and notifies the listener. */
+void feed_end_renewal(struct feed *feed, const char *key,
+	const struct mirror_renewal *renewal, const char *written);

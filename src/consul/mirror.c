@@ -101,19 +101,46 @@ void
 mirror_set(
 	struct mirror *mirror, const char *key, struct bytes value, const char *version)
 {
-	put(mirror, key, value, version);
+	const struct mirror_entry *old = find_any(mirror, key);
+
+	if (old != NULL && old->renewal != NULL &&
+		old->renewal->held_version[0] == '\0' &&
+		bytes_equal(mirror_value(old), value))
+		snprintf(
+			old->renewal->held_version, MIRROR_VERSION_SIZE, "%s", version);
+	else
+		put(mirror, key, value, version);
 }
 
 bool
-mirror_renew(
-	struct mirror *mirror, const char *key, struct bytes value, const char *version)
+mirror_begin_renewal(struct mirror *mirror, const char *key, struct bytes value,
+	const char *version, struct mirror_renewal *renewal)
 {
 	struct mirror_entry *entry = find_any(mirror, key);
 
-	if (entry == NULL || entry->is_deleted ||
+	if (entry == NULL || entry->is_deleted || entry->renewal != NULL ||
+		strcmp(entry->version, version) != 0 ||
 		!bytes_equal(mirror_value(entry), value))
 		return false;
-	snprintf(entry->version, sizeof(entry->version), "%s", version);
+	renewal->held_version[0] = '\0';
+	entry->renewal = renewal;
+	return true;
+}
+
+bool
+mirror_end_renewal(struct mirror *mirror, const char *key,
+	const struct mirror_renewal *renewal, const char *written)
+{
+	struct mirror_entry *entry = find_any(mirror, key);
+
+	if (entry == NULL || entry->renewal != renewal)
+		return false;
+	entry->renewal = NULL;
+	if (renewal->held_version[0] == '\0')
+		return false;
+	memcpy(entry->version, renewal->held_version, sizeof(entry->version));
+	if (strcmp(entry->version, written) != 0)
+		entry->modify_index = ++mirror->index;
 	return true;
 }
 

@@ -28,11 +28,23 @@ struct mirror {
 /* rumord's versions have a fixed length, and sort as text. */
 #define MIRROR_VERSION_SIZE 34
 
+/*
+ * A write of this process that repeats a key's value, on the condition of its version.
+ * Its success proves that nothing came between the two, so the key keeps its index. An
+ * equal value alone proves nothing, since a watch omits intermediate ones.
+ *
+ * The change can arrive before the response, so it is held back until the renewal ends.
+ */
+struct mirror_renewal {
+	char held_version[MIRROR_VERSION_SIZE]; /* empty until a change has arrived */
+};
+
 /* Valid until the next change of the mirror. */
 struct mirror_entry {
 	struct tree_node node;
 	uint64_t create_index;
 	uint64_t modify_index;
+	struct mirror_renewal *renewal; /* or NULL */
 	uint32_t key_len;
 	uint32_t value_len;
 	char version[MIRROR_VERSION_SIZE]; /* of a tombstone: the last one seen */
@@ -48,10 +60,17 @@ void mirror_set(struct mirror *mirror, const char *key, struct bytes value,
 	const char *version);
 void mirror_delete(struct mirror *mirror, const char *key);
 
-/* If the key has this value, gives it the version, keeps its indexes, and returns true.
+/* Returns false unless the key has this value and version, and no other renewal. The
+ * renewal must stay in place until it has ended. */
+bool mirror_begin_renewal(struct mirror *mirror, const char *key, struct bytes value,
+	const char *version, struct mirror_renewal *renewal);
+
+/* Applies the change that was held back, with a new index unless it is `written`: the
+ * version of the successful write, or "". Returns whether there was such a change. Does
+ * nothing if the renewal has not begun, has ended, or was overtaken by another change.
  */
-bool mirror_renew(struct mirror *mirror, const char *key, struct bytes value,
-	const char *version);
+bool mirror_end_renewal(struct mirror *mirror, const char *key,
+	const struct mirror_renewal *renewal, const char *written);
 
 /* These return no tombstones, and NULL if there is no such key. `after` is a key with
  * the prefix, or NULL. */

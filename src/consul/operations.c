@@ -34,6 +34,8 @@ struct operation {
 	operation_handler handler;
 	void *context;
 	uint64_t deadline_us;
+	struct mirror_renewal renewal;
+	bool has_added_condition; /* for the renewal; the client has set none */
 
 	/* What the mirror must show: this version, or that it has been deleted. */
 	bool is_answered;
@@ -50,7 +52,7 @@ struct slot {
 
 struct operations {
 	const struct consul_settings *settings;
-	const struct feed *feed;
+	struct feed *feed;
 	struct event *advance;
 	STAILQ_HEAD(, operation) queue;
 	struct slot slots[OPERATIONS_RUNNING_MAX];
@@ -73,10 +75,20 @@ operations_note_change(struct operations *operations)
 }
 
 static void
+end_renewal(struct slot *slot)
+{
+	const struct operation *operation = slot->operation;
+
+	feed_end_renewal(slot->operations->feed, operation->key, &operation->renewal,
+		operation->is_answered ? operation->version : "");
+}
+
+static void
 finish(struct slot *slot, struct operation_result result)
 {
 	struct operation *operation = slot->operation;
 
+	end_renewal(slot);
 	slot->operation = NULL;
 	operation->handler(operation->context, &result);
 	operation_free(operation);
@@ -114,17 +126,25 @@ status_of(const struct rumor_response *response)
 	return 500;
 }
 
+static void call_daemon(struct slot *slot);
+
 static void
 on_response(void *context, const struct rumor_response *response)
 {
 	struct slot *slot = context;
 	struct operation *operation = slot->operation;
 	bool is_missing = response->result == RUMOR_NEGATIVE;
+	bool is_conflict = response->result == RUMOR_CONFLICT ||
+			   (is_missing && json_object_get(operation->params,
+						  "if_version") != NULL);
 
 	channel_close(slot->channel);
-	if (response->result == RUMOR_CONFLICT ||
-		(is_missing &&
-			json_object_get(operation->params, "if_version") != NULL)) {
+	if (is_conflict && operation->has_added_condition) {
+		end_renewal(slot);
+		operation->has_added_condition = false;
+		json_object_del(operation->params, "if_version");
+		call_daemon(slot);
+	} else if (is_conflict) {
 		finish(slot, (struct operation_result){200, .is_conflict = true});
 	} else if (strcmp(response->error_reason, "read_only") == 0) {
 		finish(slot, (struct operation_result){403, .error = READ_ONLY_ERROR});
@@ -150,11 +170,49 @@ on_loss(void *context, const char *why)
 }
 
 static void
-send_next(struct slot *slot)
+call_daemon(struct slot *slot)
 {
 	static const char *const methods[] = {[OPERATION_GET] = "kv.get",
 		[OPERATION_SET] = "kv.set",
 		[OPERATION_DELETE] = "kv.delete"};
+
+	channel_call(
+		slot->channel, (struct rumor_request){
+				       .method = methods[slot->operation->kind],
+				       .params = json_incref(slot->operation->params),
+				       .handler = on_response,
+				       .context = slot,
+			       });
+}
+
+/* Makes a write of the value that the mirror has conditional on its version there. */
+static void
+begin_renewal(struct mirror *mirror, struct operation *operation)
+{
+	json_t *params = operation->params;
+	const char *condition = field_text(params, "if_version");
+	bool has_condition = condition[0] != '\0';
+	void *value;
+	size_t len;
+
+	if (operation->kind != OPERATION_SET || field_is_true(params, "if_absent"))
+		return;
+	if (!rumor_value_get(params, &value, &len))
+		mem_fail();
+	if (mirror_begin_renewal(mirror, operation->key, bytes_of(value, len),
+		    has_condition ? condition : operation->version,
+		    &operation->renewal) &&
+		!has_condition) {
+		json_object_set_new(
+			params, "if_version", json_string(operation->version));
+		operation->has_added_condition = true;
+	}
+	free(value);
+}
+
+static void
+send_next(struct slot *slot)
+{
 	struct operations *operations = slot->operations;
 	struct operation *operation = STAILQ_FIRST(&operations->queue);
 	const struct mirror_entry *entry =
@@ -162,15 +220,12 @@ send_next(struct slot *slot)
 
 	STAILQ_REMOVE_HEAD(&operations->queue, entry);
 	slot->operation = operation;
-	/* If the daemon finds no key, this version has been deleted. */
-	if (entry != NULL)
+	if (entry != NULL) {
+		/* If the daemon finds no key, this version has been deleted. */
 		memcpy(operation->version, entry->version, sizeof(operation->version));
-	channel_call(slot->channel, (struct rumor_request){
-					    .method = methods[operation->kind],
-					    .params = json_incref(operation->params),
-					    .handler = on_response,
-					    .context = slot,
-				    });
+		begin_renewal(&operations->feed->mirror, operation);
+	}
+	call_daemon(slot);
 }
 
 /* --- progress --- */
@@ -194,6 +249,8 @@ await_mirror(struct slot *slot, uint64_t now_us)
 	const char *problem = subscription_problem(&feed->keys);
 	bool is_late = now_us >= slot->operation->deadline_us;
 
+	if (slot->operation->renewal.held_version[0] != '\0')
+		end_renewal(slot);
 	if (is_mirrored(&feed->mirror, slot->operation) || (is_late && problem == NULL))
 		finish(slot, (struct operation_result){.status = 200});
 	else if (is_late)
@@ -284,7 +341,7 @@ operations_start(struct operations *operations, const struct operation_request *
 
 struct operations *
 operations_new(struct event_base *base, const struct consul_settings *settings,
-	const struct feed *feed)
+	struct feed *feed)
 {
 	struct operations *operations = mem_new(sizeof(*operations));
 

@@ -49,7 +49,7 @@ struct operation_request {
 
 /* The feed must outlive the result. */
 struct operations *operations_new(struct event_base *base,
-	const struct consul_settings *settings, const struct feed *feed);
+	const struct consul_settings *settings, struct feed *feed);
 
 /* Drops all operations without calling their handlers. */
 void operations_free(struct operations *operations);

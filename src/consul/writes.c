@@ -166,8 +166,8 @@ on_reread(void *context, const struct operation_result *result)
 	advance(write);
 }
 
-/* An identical write changes the version, but leaves the client's index valid. A quorum
- * read brings it into the mirror. */
+/* A renewal changes the version, but leaves the client's index valid. A quorum read
+ * brings it into the mirror. */
 static void
 on_attempt(void *context, const struct operation_result *result)
 {

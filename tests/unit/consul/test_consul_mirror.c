@@ -66,6 +66,77 @@ START_TEST(a_late_write_gets_a_new_index)
 }
 END_TEST
 
+static bool
+begin_renewal(const char *value, const char *version, struct mirror_renewal *renewal)
+{
+	return mirror_begin_renewal(
+		&mirror, "a", bytes_of_string(value), version, renewal);
+}
+
+/* Each digit is a version that arrives with the same value, and "-" a delete. */
+static const struct {
+	const char *before; /* the end of the renewal */
+	const char *written;
+	const char *after;
+	bool keeps_index;
+} races[] = {
+	{"2", "2", "", true},
+	{"2", "", "", false},
+	{"3", "2", "", false},
+	{"23", "2", "", false},
+	{"23", "3", "", false},
+	{"-2", "2", "", false},
+	{"2", "2", "3", false},
+	{"", "", "2", false},
+};
+
+static void
+receive(const char *changes, char last[2])
+{
+	for (; *changes != '\0'; changes++) {
+		last[0] = *changes;
+		if (*changes == '-')
+			mirror_delete(&mirror, "a");
+		else
+			set("a", last);
+	}
+}
+
+START_TEST(only_the_write_of_a_renewal_keeps_the_index)
+{
+	struct mirror_renewal renewal;
+	char last[2] = "1";
+
+	set("a", last);
+
+	uint64_t before = index_of("a");
+
+	ck_assert(begin_renewal("value", "1", &renewal));
+	receive(races[_i].before, last);
+	mirror_end_renewal(&mirror, "a", &renewal, races[_i].written);
+	receive(races[_i].after, last);
+	ck_assert((index_of("a") == before) == races[_i].keeps_index);
+	ck_assert_str_eq(mirror_find(&mirror, "a")->version, last);
+}
+END_TEST
+
+START_TEST(an_index_stands_for_its_version_until_the_renewal_ends)
+{
+	struct mirror_renewal renewal;
+	struct mirror_renewal rival = {0};
+
+	set("a", "1");
+	ck_assert(!begin_renewal("other", "1", &renewal));
+	ck_assert(!begin_renewal("value", "0", &renewal));
+	ck_assert(begin_renewal("value", "1", &renewal));
+	ck_assert(!begin_renewal("value", "1", &rival));
+	set("a", "2");
+	ck_assert(!mirror_end_renewal(&mirror, "a", &rival, "2"));
+	ck_assert_str_eq(mirror_find(&mirror, "a")->version, "1");
+	ck_assert(mirror_end_renewal(&mirror, "a", &renewal, "2"));
+}
+END_TEST
+
 START_TEST(indexes_fit_in_14_digits_with_any_clock)
 {
 	for (uint64_t i = 0; i < 10000; i++)
@@ -181,6 +252,9 @@ main(void)
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
 	tcase_add_test(tcase, a_delete_changes_the_index_of_its_prefixes_only);
 	tcase_add_test(tcase, a_late_write_gets_a_new_index);
+	tcase_add_loop_test(tcase, only_the_write_of_a_renewal_keeps_the_index, 0,
+		sizeof(races) / sizeof(races[0]));
+	tcase_add_test(tcase, an_index_stands_for_its_version_until_the_renewal_ends);
 	tcase_add_test(tcase, indexes_fit_in_14_digits_with_any_clock);
 	tcase_add_test(tcase, a_restart_continues_above_a_burst);
 	tcase_add_test(tcase, other_hosts_boots_and_clocks_count_elsewhere);
