@@ -53,6 +53,7 @@ invocation_init(struct invocation *invocation, int argc, char **argv)
 		.operands =
 			mem_new_array((size_t)argc + 1, sizeof(*invocation->operands)),
 		.options = json_object(),
+		.sequence = json_array(),
 		.params = json_object(),
 	};
 

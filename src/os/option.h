@@ -34,8 +34,11 @@ struct option_entry {
 	/* The parser leaves these to the program. */
 	const char *param; /* the parameter or setting that it sets; NULL for none */
 	enum option_kind kind;
-	bool is_list; /* it can be repeated, and commas separate several arguments */
+	/* A repeated option keeps its last argument, unless it has one of the next
+	 * three flags. Every condition, check, filter and list needs one. */
+	bool is_list;         /* all count, and commas separate several arguments */
 	bool is_repeatable;   /* the same, but commas are part of the argument */
+	bool is_single;       /* a different second argument is an error */
 	const char *excludes; /* an option that cannot be given as well */
 	const char *needed;   /* the error if it is missing; NULL if it is optional */
 };

@@ -23,7 +23,8 @@ struct invocation;
 #define OPTION_DURABLE \
 	{"durable", NULL, "wait until the change is on disk", .param = "durable"}
 #define OPTION_IF_VERSION \
-	{"if-version", "VERSION", "only if the key has this version", .param = "if_version"}
+	{"if-version", "VERSION", "only if the key has this version", .param = "if_version", \
+		.is_single = true}
 #define OPTION_JSON \
 	{.name = "json", .summary = "print JSON, one object per line"}
 #define OPTION_MEMBERS \

@@ -22,7 +22,11 @@ is_listed(const struct option_entry *entries, const char *name)
 const char *
 invocation_given(const struct invocation *invocation, const char *name)
 {
-	return json_string_value(json_object_get(invocation->options, name));
+	const json_t *given = json_object_get(invocation->options, name);
+
+	if (json_is_array(given))
+		given = json_array_get(given, json_array_size(given) - 1);
+	return json_string_value(given);
 }
 
 const char *
@@ -38,6 +42,20 @@ json_t *
 invocation_arguments(const struct invocation *invocation, const char *name)
 {
 	return json_object_get(invocation->options, name);
+}
+
+bool
+invocation_has_blank(const struct invocation *invocation, const char *name)
+{
+	const json_t *arguments = invocation_arguments(invocation, name);
+
+	for (size_t i = 0; i < json_array_size(arguments); i++) {
+		const char *text = json_string_value(json_array_get(arguments, i));
+
+		if (text[strspn(text, " \t\n")] == '\0')
+			return true;
+	}
+	return false;
 }
 
 bool
@@ -71,6 +89,7 @@ invocation_fini(struct invocation *invocation)
 {
 	rumor_close(invocation->rumor);
 	json_decref(invocation->options);
+	json_decref(invocation->sequence);
 	json_decref(invocation->params);
 	free(invocation->operands);
 }

@@ -13,6 +13,7 @@ struct invocation {
 				      ends with NULL. NULL if there is no -- */
 	const char *displaced; /* an operand after --, where a program could stand */
 	json_t *options; /* the argument of each by its name, see invocation_option() */
+	json_t *sequence; /* the repeatable ones in their order, as [name, argument] */
 	const struct option_entry *unfinished; /* the last option, if its argument is
 						  missing */
 	bool has_abbreviation; /* an option was abbreviated, see cli/args/compat.h */
@@ -30,8 +31,12 @@ const char *invocation_option(const struct invocation *invocation, const char *n
 const char *invocation_given(const struct invocation *invocation, const char *name);
 
 /* Returns the arguments of an option that `is_repeatable`, which need not be UTF-8, or
- * NULL. The other functions take such an option as not given. */
+ * NULL. The other functions see only the last one. */
 json_t *invocation_arguments(const struct invocation *invocation, const char *name);
+
+/* Whether one of those arguments is empty or white space. As a shell command it would
+ * always succeed. */
+bool invocation_has_blank(const struct invocation *invocation, const char *name);
 
 /* Whether the option was given. */
 bool invocation_has(const struct invocation *invocation, const char *name);

@@ -58,18 +58,26 @@ words_parser(const struct invocation *invocation)
 	};
 }
 
-static void
+static enum rumor_result
 store_option(struct invocation *invocation, const struct option_parser *parser)
 {
 	const char *name = parser->entry->name;
 	const char *former = invocation_given(invocation, name);
 
+	if (parser->entry->is_single && former != NULL &&
+		strcmp(former, parser->argument) != 0)
+		return report_usage(invocation,
+			"--%s is given twice, with %s and %s; it takes only one %s",
+			name, former, parser->argument, parser->entry->argument);
 	if (parser->entry->is_repeatable) {
+		json_t *argument = json_string_nocheck(parser->argument);
+
 		if (json_object_get(invocation->options, name) == NULL)
 			json_object_set_new(invocation->options, name, json_array());
-		json_array_append_new(json_object_get(invocation->options, name),
-			json_string_nocheck(parser->argument));
-		return;
+		json_array_append(json_object_get(invocation->options, name), argument);
+		json_array_append_new(
+			invocation->sequence, json_pack("[so]", name, argument));
+		return RUMOR_OK;
 	}
 
 	char *text = parser->entry->is_list && former != NULL
@@ -78,6 +86,7 @@ store_option(struct invocation *invocation, const struct option_parser *parser)
 
 	json_object_set_new(invocation->options, name, json_string_nocheck(text));
 	free(text);
+	return RUMOR_OK;
 }
 
 static const char *
@@ -106,10 +115,11 @@ read_word(struct invocation *invocation, struct option_parser *parser)
 	enum err err;
 
 	while ((err = option_read(parser)) == ERR_OK) {
-		store_option(invocation, parser);
+		enum rumor_result result = store_option(invocation, parser);
+
 		invocation->has_abbreviation = parser->has_abbreviation;
-		if (parser->letters == NULL)
-			return RUMOR_OK;
+		if (result != RUMOR_OK || parser->letters == NULL)
+			return result;
 	}
 	if (err == ERR_MALFORMED)
 		invocation->unfinished = parser->entry;
@@ -260,9 +270,8 @@ words_read(struct invocation *invocation, char *const *words)
 
 /* --- what the words mean --- */
 
-/* Reads the argument of an option that takes a number. */
-static enum rumor_result
-read_number(const struct invocation *invocation, const struct option_entry *entry,
+enum rumor_result
+words_read_number(const struct invocation *invocation, const struct option_entry *entry,
 	const char *argument, uint64_t *ret_number)
 {
 	static const struct units_range ranges[] = {
@@ -317,7 +326,7 @@ put_option(struct invocation *invocation, const struct option_entry *entry,
 
 	if (entry->kind != OPTION_TEXT) {
 		enum rumor_result result =
-			read_number(invocation, entry, argument, &number);
+			words_read_number(invocation, entry, argument, &number);
 
 		if (result != RUMOR_OK)
 			return result;
@@ -343,8 +352,8 @@ read_options(struct invocation *invocation)
 	enum rumor_result result = RUMOR_OK;
 
 	if (timeout != NULL) {
-		result = read_number(invocation, option_find(&parser, "--timeout"),
-			timeout, &timeout_ms);
+		result = words_read_number(invocation,
+			option_find(&parser, "--timeout"), timeout, &timeout_ms);
 	}
 	invocation->timeout_ms = (unsigned)timeout_ms;
 	for (const struct option_entry *entry = invocation->command->options;

@@ -3,6 +3,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 #include "cli/args/invocation.h"
 #include "client/rumor.h"
@@ -40,6 +41,10 @@ enum rumor_result words_select_subcommand(
 /* Checks the operands and options that words_read() has stored, and sets `params` and
  * `timeout_ms` from them. Reports an error and returns RUMOR_INVALID. */
 enum rumor_result words_interpret(struct invocation *invocation);
+
+/* Reads the argument of an option that takes a number. Reports an error. */
+enum rumor_result words_read_number(const struct invocation *invocation,
+	const struct option_entry *entry, const char *argument, uint64_t *ret_number);
 
 /* Returns a parser, without words, for the options that are valid at this point. */
 struct option_parser words_parser(const struct invocation *invocation);

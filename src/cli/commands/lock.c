@@ -296,7 +296,7 @@ run(struct invocation *invocation)
 		.limit = (unsigned)field_count(invocation->params, "limit"),
 		.grace_ms = GRACE_MS(lease_ms),
 		.members = size_clamp(field_count(invocation->params, "members")),
-		.is_eligible = settings.command != NULL ? is_eligible : NULL,
+		.is_eligible = settings.commands != NULL ? is_eligible : NULL,
 		.context = &contender,
 		.lease_ms = lease_ms,
 	};
@@ -322,7 +322,8 @@ static const struct option_entry options[] = {
 		.kind = OPTION_COUNT},
 	{.name = "check",
 		.argument = "COMMAND",
-		.summary = "hold the lock only while this command succeeds"},
+		.summary = "hold the lock only while this command succeeds",
+		.is_repeatable = true},
 	OPTIONS_OF_CHECK,
 	{"kill-timeout", "TIME", "send SIGKILL this long after SIGTERM (5s)",
 		.param = "kill_ms", .kind = OPTION_TIME},

@@ -26,18 +26,17 @@ health_read_options(const struct invocation *invocation, const char *service,
 	struct health_settings *ret_settings)
 {
 	static const struct option_entry options[] = {OPTIONS_OF_CHECK};
-	const char *check = invocation_option(invocation, "check");
+	const json_t *commands = invocation_arguments(invocation, "check");
 
-	/* An empty command would always pass. */
-	if (check != NULL && check[strspn(check, " \t\n")] == '\0')
+	if (invocation_has_blank(invocation, "check"))
 		return report_usage(invocation, "--check: the command is empty");
 	for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++)
-		if (check == NULL && invocation_has(invocation, options[i].name))
+		if (commands == NULL && invocation_has(invocation, options[i].name))
 			report(RUMOR_OK, "warning: --%s has no effect without --check",
 				options[i].name);
 	*ret_settings = (struct health_settings){
 		.service = service,
-		.command = check,
+		.commands = commands,
 		.interval_ms = invocation_number(invocation, "interval_ms", 2000),
 		.timeout_ms = invocation_number(invocation, "check_ms", 2000),
 		.rise_count = invocation_number(invocation, "rise", 2),
@@ -51,12 +50,12 @@ health_init(struct health *health, struct loop *loop,
 	const struct health_settings *settings)
 {
 	*health = (struct health){
-		.is_healthy = settings->command == NULL,
-		.due_ms = settings->command != NULL ? loop_now() : 0,
+		.is_healthy = settings->commands == NULL,
+		.due_ms = settings->commands != NULL ? loop_now() : 0,
 		.settings = *settings,
 		.loop = loop,
 	};
-	if (settings->command != NULL &&
+	if (settings->commands != NULL &&
 		!capture_open(&loop->output, OUTPUT_SIZE, false))
 		return report(
 			RUMOR_REFUSED, "cannot prepare the check: %s", strerror(errno));
@@ -92,6 +91,7 @@ static void
 count_failure(struct health *health, const char *what)
 {
 	struct bytes output = buffer_bytes(&health->loop->output.tail);
+	char name[32] = "the check";
 
 	health->pass_count = 0;
 	if (++health->failure_count < health->settings.fall_count ||
@@ -101,7 +101,9 @@ count_failure(struct health *health, const char *what)
 	health->has_reported_failure = true;
 	while (output.len > 0 && isspace(output.data[output.len - 1]))
 		output.len--;
-	snprintf(health->failure, sizeof(health->failure), "the check %s%s%.*s", what,
+	if (json_array_size(health->settings.commands) > 1)
+		snprintf(name, sizeof(name), "check %zu", health->command_index + 1);
+	snprintf(health->failure, sizeof(health->failure), "%s %s%s%.*s", name, what,
 		output.len > 0 ? ": " : "", (int)output.len,
 		output.len > 0 ? (const char *)output.data : "");
 	report(RUMOR_OK, "%s is unhealthy: %s", health->settings.service,
@@ -109,8 +111,10 @@ count_failure(struct health *health, const char *what)
 }
 
 static void
-begin_run(struct health *health)
+start_command(struct health *health, size_t index)
 {
+	const char *command =
+		json_string_value(json_array_get(health->settings.commands, index));
 	struct loop *loop = health->loop;
 	const struct child_setup setup = {
 		.has_input = true,
@@ -121,8 +125,9 @@ begin_run(struct health *health)
 	};
 
 	capture_clear(&loop->output);
+	health->command_index = index;
 	health->is_late = false;
-	if (child_try_shell(&loop->check, health->settings.command, setup)) {
+	if (child_try_shell(&loop->check, command, setup)) {
 		health->due_ms = loop_now() + health->settings.timeout_ms;
 	} else {
 		char *what = mem_format("cannot be started: %s", strerror(errno));
@@ -137,15 +142,18 @@ void
 health_take_result(struct health *health, int status)
 {
 	char what[sizeof("exited with status -2147483648")];
+	size_t next = health->command_index + 1;
 
 	health->due_ms = loop_now() + health->settings.interval_ms;
 	if (health->is_late)
 		return;
 	snprintf(what, sizeof(what), "exited with status %d", status);
-	if (status == 0)
-		count_pass(health);
-	else
+	if (status != 0)
 		count_failure(health, what);
+	else if (next < json_array_size(health->settings.commands))
+		start_command(health, next);
+	else
+		count_pass(health);
 }
 
 /* A run that cannot be killed fails again whenever another would have timed out. */
@@ -168,5 +176,5 @@ health_advance(struct health *health)
 	if (child_runs(&health->loop->check))
 		abort_run(health);
 	else
-		begin_run(health);
+		start_command(health, 0);
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
+#include <jansson.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -26,16 +27,17 @@
 #define HEALTH_FAILURE_SIZE 320
 
 struct health_settings {
-	const char *service;  /* for messages */
-	const char *command;  /* for sh -c; NULL if the service is always healthy */
-	uint64_t interval_ms; /* from the end of one run to the start of the next */
-	uint64_t timeout_ms;
-	uint64_t rise_count; /* consecutive passes that make the service healthy */
-	uint64_t fall_count; /* consecutive failures that make it unhealthy */
+	const char *service;    /* for messages */
+	const json_t *commands; /* for sh -c; NULL if the service is always healthy */
+	uint64_t interval_ms;   /* from the end of one run to the start of the next */
+	uint64_t timeout_ms;    /* of each command */
+	uint64_t rise_count;    /* consecutive passes that make the service healthy */
+	uint64_t fall_count;    /* consecutive failures that make it unhealthy */
 };
 
 /*
- * A periodic health check. Runs never overlap and leave no process behind. A service is
+ * A periodic health check. A run executes the commands in order, until one fails. Runs
+ * never overlap and leave no process behind. A service is
  * unhealthy at first. Changes are reported on standard error, with the end of the
  * check's output. Uses the `check` and `output` of a loop.
  */
@@ -46,7 +48,8 @@ struct health {
 
 	struct health_settings settings;
 	struct loop *loop;
-	bool is_late; /* the current run has been counted as a failure */
+	size_t command_index; /* in the current run */
+	bool is_late;         /* the current run has been counted as a failure */
 	uint64_t pass_count;
 	uint64_t failure_count;
 	bool has_reported_failure;
@@ -67,5 +70,5 @@ void health_stop(struct health *health);
 /* Does what is due, without blocking. */
 void health_advance(struct health *health);
 
-/* Takes the exit status of a run. */
+/* Takes the exit status of a command, and starts the next one of its run. */
 void health_take_result(struct health *health, int status);

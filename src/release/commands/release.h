@@ -17,7 +17,7 @@ extern const struct command command_release_delete;
 /* clang-format off */
 #define OPTION_ALLOWED_SIGNERS \
 	{.name = "allowed-signers", .argument = "FILE", \
-		.summary = "trust signatures by the SSH keys in this file"}
+		.summary = "trust signatures by the SSH keys in this file", .is_single = true}
 #define OPTION_EXCLUDE \
 	{.name = "exclude", .argument = "PATTERN", \
 		.summary = "omit the matching files of a directory", .is_repeatable = true}

@@ -396,15 +396,15 @@ follow_release(struct release_follower *follower)
 static enum rumor_result
 check_options(const struct invocation *invocation)
 {
-	const char *health = invocation_option(invocation, "health");
 	enum rumor_result result =
 		repository_check_name(invocation, invocation->operands[0]);
 
 	if (result != RUMOR_OK)
 		return result;
-	if (health != NULL && health[0] == '\0')
+	if (invocation_has_blank(invocation, "health"))
 		return report_usage(invocation, "--health needs a command");
-	if (health == NULL && invocation_has(invocation, "settle"))
+	if (!invocation_has(invocation, "health") &&
+		invocation_has(invocation, "settle"))
 		return report_usage(invocation, "--settle requires --health");
 	/* At boot, a directory service may not know the owner yet. */
 	return applier_check_options(invocation, false);
@@ -467,7 +467,8 @@ static const struct option_entry options[] = {
 	APPLIER_OPTIONS,
 	{.name = "health",
 		.argument = "COMMAND",
-		.summary = "fail if this shell command fails after the reload"},
+		.summary = "fail if this shell command fails after the reload",
+		.is_repeatable = true},
 	{"settle", "TIME", "wait before the health check (1s)", .param = "settle_ms",
 		.kind = OPTION_PAUSE},
 	{.name = "outside-links", .summary = "accept symbolic links with any target"},

@@ -73,7 +73,7 @@ installer_init(struct installer *installer, const struct repository *repository,
 		.settle_ms = invocation_has(invocation, "settle")
 				     ? field_count(invocation->params, "settle_ms")
 				     : SETTLE_MS,
-		.health = invocation_option(invocation, "health"),
+		.health = invocation_arguments(invocation, "health"),
 		.verifies = invocation_has(invocation, "allowed-signers"),
 		.is_retry_due = true,
 		.effects = setup.warnings,
@@ -320,6 +320,19 @@ settle(struct installer *installer)
 }
 
 static bool
+passes_health_commands(const struct installer *installer)
+{
+	for (size_t i = 0; i < json_array_size(installer->health); i++) {
+		const json_t *command = json_array_get(installer->health, i);
+
+		if (applier_run(installer->applier, NULL, json_string_value(command)) !=
+			0)
+			return false;
+	}
+	return true;
+}
+
+static bool
 check_health(struct installer *installer, bool is_due)
 {
 	struct follower_state *state = &installer->state;
@@ -329,7 +342,7 @@ check_health(struct installer *installer, bool is_due)
 		save(installer);
 		if (state->needs_health)
 			settle(installer);
-		if (applier_run(installer->applier, NULL, installer->health) != 0) {
+		if (!passes_health_commands(installer)) {
 			state->needs_health = true;
 			return fail(
 				installer, "health", applier_error(installer->applier));

@@ -29,9 +29,9 @@ struct installer {
 	const struct repository *repository;
 	struct applier *applier;
 	struct supervisor *supervisor;
-	uint64_t settle_ms; /* before the health check */
-	const char *health; /* a shell command, or NULL */
-	bool verifies;      /* so the state must be durable */
+	uint64_t settle_ms;   /* before the health check */
+	const json_t *health; /* shell commands, or NULL */
+	bool verifies;        /* so the state must be durable */
 
 	struct follower_state state;
 	bool is_unsaved;

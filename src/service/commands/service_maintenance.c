@@ -352,7 +352,8 @@ run(struct invocation *invocation)
 /* clang-format off */
 #define TARGET_OPTIONS \
 	{.name = "all", .summary = "the node as a whole, instead of one SERVICE"}, \
-	{.name = "node", .argument = "NODE", .summary = "on NODE (default: this node)"}
+	{.name = "node", .argument = "NODE", .summary = "on NODE (default: this node)", \
+		.is_single = true}
 /* clang-format on */
 
 static const struct option_entry disable_options[] = {

@@ -182,15 +182,17 @@ read_strategies(const char *text, void *field)
 	struct options *options = field;
 	struct settings settings = options->settings;
 
-	options->strategy_count = 0;
 	do {
+		if (options->strategy_count == STRATEGY_COUNT_MAX)
+			return false;
+
 		char *name = options->strategies[options->strategy_count++];
 
 		text = cut_item(text, ",", name);
 		if (strategy_set(&settings, name) != ERR_OK)
 			return false;
-	} while (*text++ == ',' && options->strategy_count < STRATEGY_COUNT_MAX);
-	return text[-1] == '\0';
+	} while (*text++ == ',');
+	return true;
 }
 
 /* "1,10,100" */
@@ -201,14 +203,14 @@ read_differences(const char *text, void *field)
 	struct options *options = field;
 	char item[ITEM_SIZE];
 
-	options->difference_count = 0;
 	do {
 		text = cut_item(text, ",", item);
-		if (!read_number(&range, item,
-			    &options->differences[options->difference_count++]))
+		if (options->difference_count == DIFFERENCE_COUNT_MAX ||
+			!read_number(&range, item,
+				&options->differences[options->difference_count++]))
 			return false;
-	} while (*text++ == ',' && options->difference_count < DIFFERENCE_COUNT_MAX);
-	return text[-1] == '\0';
+	} while (*text++ == ',');
+	return true;
 }
 
 /* "1,80;80,1": rows of round trips in milliseconds, as many as each has columns. */
@@ -422,6 +424,16 @@ read_option(struct options *options, const struct option *option,
 	       read_part(options, &option->parts[1], second);
 }
 
+/* Empties the list that the option adds to, if there is one. */
+static void
+clear_list(struct options *options, const struct option *option)
+{
+	if (option->parts[0].read == read_strategies)
+		options->strategy_count = 0;
+	if (option->parts[0].read == read_differences)
+		options->difference_count = 0;
+}
+
 void
 options_init(struct options *options, enum command_id command)
 {
@@ -431,9 +443,12 @@ options_init(struct options *options, enum command_id command)
 		.settings = settings_default(),
 		.difference_count = 1,
 	};
-	for (size_t i = 0; i < TABLE_COUNT; i++)
-		if (is_taken(&table[i], command) && table[i].preset != NULL)
-			(void)read_option(options, &table[i], &table[i].preset);
+	for (size_t i = 0; i < TABLE_COUNT; i++) {
+		if (!is_taken(&table[i], command) || table[i].preset == NULL)
+			continue;
+		clear_list(options, &table[i]);
+		(void)read_option(options, &table[i], &table[i].preset);
+	}
 }
 
 /* Reads the arguments of the option that the parser has just read. */
@@ -462,6 +477,7 @@ read_all(struct options *options)
 {
 	struct option_entry entries[TABLE_COUNT + 1] = {0};
 	const struct option *rows[TABLE_COUNT];
+	bool is_seen[TABLE_COUNT] = {false};
 	struct option_parser parser = {
 		.tables = {entries},
 		.words = options->arguments,
@@ -476,9 +492,15 @@ read_all(struct options *options)
 			argument_count(&table[i]) > 0 ? table[i].argument : NULL;
 		rows[count++] = &table[i];
 	}
-	while (option_next(&parser))
-		if (!read_given(options, rows[parser.entry - entries], &parser))
+	while (option_next(&parser)) {
+		ptrdiff_t row = parser.entry - entries;
+
+		if (!is_seen[row])
+			clear_list(options, rows[row]);
+		is_seen[row] = true;
+		if (!read_given(options, rows[row], &parser))
 			return false;
+	}
 	if (parser.error[0] == '\0')
 		return take_settings(options);
 	fprintf(stderr, "rumor-sim: %s\n", parser.error);

@@ -58,6 +58,15 @@ static const struct {
 	{{"set", "a", "b", "--if-absent", "--if-version=1"},
 		"set: --if-version and --if-absent are mutually exclusive (see "
 		"rumor help set)"},
+	{{"set", "a", "b", "--if-version=1", "--if-version=2"},
+		"set: --if-version is given twice, with 1 and 2; it takes only one "
+		"VERSION (see rumor help set)"},
+	{{"service", "disable", "web", "--node=a", "--node=b"},
+		"service disable: --node is given twice, with a and b; it takes only "
+		"one NODE (see rumor help service disable)"},
+	{{"release", "log", "site", "--allowed-signers=a", "--allowed-signers=b"},
+		"release log: --allowed-signers is given twice, with a and b; it takes "
+		"only one FILE (see rumor help release log)"},
 	{{"del", "a", "b", "--if-version", "7-1"},
 		"del: --if-version requires a single KEY (see rumor help del)"},
 	{{"del", "--prefix", ""}, "del: an empty prefix would delete every key "
