@@ -45,6 +45,7 @@ struct control_settings {
 	const char *path;           /* control.socket: all methods */
 	const char *read_only_path; /* methods that only read; "" for none */
 	struct control_rules rules;
+	int history_needs_write;     /* boolean: history.access = write */
 	int audits;                  /* boolean: tells the host of each change */
 	size_t connection_count_max; /* to each socket */
 	size_t ephemeral_count_max;  /* of one connection */

@@ -290,10 +290,19 @@ is_about_history(const struct method *method)
 		bytes_of_string(method->name), bytes_of_string("history."));
 }
 
+enum access
+access_required(const struct control_settings *settings, const struct method *method)
+{
+	if (settings->history_needs_write && is_about_history(method) &&
+		method->access < ACCESS_WRITE)
+		return ACCESS_WRITE;
+	return method->access;
+}
+
 enum err
 access_check(struct call *call)
 {
-	enum access access = call->method->access;
+	enum access access = access_required(&call->control->settings, call->method);
 
 	if (call->read_only &&
 		(access >= ACCESS_WRITE || is_about_history(call->method))) {

@@ -5,6 +5,7 @@
 #include "control/api/settings.h"
 
 struct call;
+struct method;
 struct reply;
 
 /*
@@ -18,6 +19,10 @@ struct reply;
  * A rule that denies wins, except against admin, and against a rule that is narrower:
  * by its prefix, or by its subject (user, group, all), and wider by neither.
  */
+
+/* Returns what the table of methods says, unless history.access requires more. */
+enum access access_required(
+	const struct control_settings *settings, const struct method *method);
 
 /* To be called when the params are read, before the method runs. ERR_DENIED with a text
  * that says which rule is missing. */

@@ -177,7 +177,8 @@ rpc_describe(struct call *call)
 		method++) {
 		reply_open(reply, NULL, '{');
 		reply_text(reply, "name", method->name);
-		reply_text(reply, "access", access_name(method->access));
+		reply_text(reply, "access",
+			access_name(access_required(&call->control->settings, method)));
 		reply_text(reply, "description", method->summary);
 		reply_json(reply, "params", params_schema(method->params));
 		reply_close(reply, '}');

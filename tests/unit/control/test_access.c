@@ -55,6 +55,7 @@ __wrap_getsockopt(int fd, int level, int option, void *value, socklen_t *size)
 }
 
 static struct conf *conf;
+static const char *history_access;
 
 static enum err
 invite(void *context, char text[INVITATION_SIZE], char reason[KEY_REASON_SIZE])
@@ -69,9 +70,12 @@ open_world(const char *rules)
 {
 	conf = conf_new();
 	conf_assign(conf, conf_key_find("control.rules"), rules, false, "test");
+	conf_assign(
+		conf, conf_key_find("history.access"), history_access, false, "test");
 	ck_assert_int_eq(conf_check(conf), ERR_OK);
 	world_init(&world);
 	world.settings.rules = conf->control.rules;
+	world.settings.history_needs_write = conf->control.history_needs_write;
 	world.invitations.invite = invite;
 	world_start(&world);
 	world_put(&world, "app/a", "1");
@@ -90,6 +94,7 @@ set_up(void)
 {
 	peer = (struct ucred){.pid = 42, .uid = ALICE, .gid = STAFF};
 	group_count = 0;
+	history_access = "read";
 }
 
 /* --- what is allowed --- */
@@ -291,6 +296,55 @@ START_TEST(the_read_only_socket_has_no_history)
 }
 END_TEST
 
+static const struct {
+	const char *access;
+	const char *rules;
+	bool is_allowed;
+} history_cases[] = {
+	{"read", "all read", true},
+	{"write", "", true},
+	{"write", "all read", false},
+	{"write", "all read, user:1001 write db/", false},
+	{"write", "all read, user:1001 write app/", true},
+	{"write", "all write, all deny-write app/", false},
+	{"write", "all write, all deny app/, user:1001 read app/", false},
+	{"write", "all deny-write app/, group:2000 admin", true},
+};
+
+START_TEST(the_history_can_require_write_access)
+{
+	/* This world has no history, which only a permitted request finds out. */
+	int code = history_cases[_i].is_allowed ? 7 : 6;
+
+	history_access = history_cases[_i].access;
+	open_world(history_cases[_i].rules);
+	ck_assert_int_eq(
+		world_code(&world, "history.list", "{\"key\":\"app/a\"}"), code);
+	ck_assert_int_eq(
+		world_code(&world, "history.list", "{\"prefix\":\"app/\"}"), code);
+	ck_assert_int_eq(
+		world_code(&world, "history.get",
+			"{\"key\":\"app/"
+			"a\",\"version\":\"0000000000000001-0000000000000001\"}"),
+		code);
+	ck_assert_int_eq(world_code(&world, "kv.get", "{\"key\":\"app/a\"}"), 0);
+	close_world();
+}
+END_TEST
+
+START_TEST(a_writer_gets_no_more_history_than_its_prefix_has)
+{
+	history_access = "write";
+	open_world("all read, user:1001 write app/, user:1001 deny-write app/x/");
+	ck_assert_int_eq(world_code(&world, "history.list", "{\"prefix\":\"\"}"), 6);
+	ck_assert_int_eq(
+		world_code(&world, "history.list", "{\"prefix\":\"app/\"}"), 6);
+	ck_assert_int_eq(
+		world_code(&world, "history.list", "{\"prefix\":\"app/a\"}"), 7);
+	close_world();
+}
+END_TEST
+
 START_TEST(each_request_of_a_batch_is_checked)
 {
 	open_world("user:1001 write app/");
@@ -430,6 +484,9 @@ main(void)
 	tcase_add_test(tcase, no_method_answers_who_has_no_right);
 	tcase_add_test(tcase, the_read_only_socket_obeys_too);
 	tcase_add_test(tcase, the_read_only_socket_has_no_history);
+	tcase_add_loop_test(tcase, the_history_can_require_write_access, 0,
+		sizeof(history_cases) / sizeof(history_cases[0]));
+	tcase_add_test(tcase, a_writer_gets_no_more_history_than_its_prefix_has);
 	tcase_add_test(tcase, each_request_of_a_batch_is_checked);
 	tcase_add_test(tcase, a_notification_is_checked);
 	tcase_add_loop_test(tcase, who_is_denied_learns_what_to_write, 0,
