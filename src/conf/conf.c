@@ -71,6 +71,12 @@ conf_free(struct conf *conf)
 		free(conf->sources[i].text);
 		free(conf->sources[i].origin);
 	}
+	for (size_t i = 0; i < conf->rule_source_count; i++) {
+		free(conf->rule_sources[i].text);
+		free(conf->rule_sources[i].origin);
+		free(conf->rule_sources[i].dropped_by);
+	}
+	free(conf->rule_sources);
 	for (size_t i = 0; i < conf->message_count; i++)
 		free(conf->messages[i].text);
 	free(conf->messages);
@@ -170,11 +176,32 @@ parse_pasted(const struct conf_key *key, char *value, struct conf *conf, char *r
 	return value_parse(key, value, conf, reason);
 }
 
+/* To be called after an assignment to control.rules, which had `old_count` rules. */
+static void
+track_rules(struct conf *conf, size_t old_count, bool adds, const char *origin)
+{
+	const struct control_rules *rules = &conf->control.rules;
+	size_t count = conf->rule_source_count;
+
+	for (size_t i = count - old_count; i < count && !adds; i++)
+		conf->rule_sources[i].dropped_by = mem_copy_string(origin);
+	for (size_t i = adds ? old_count : 0; i < rules->count; i++) {
+		conf->rule_sources = mem_resize(
+			conf->rule_sources, count + 1, sizeof(conf->rule_sources[0]));
+		conf->rule_sources[count++] = (struct conf_rule_source){
+			.text = mem_copy_string(rules->items[i].text),
+			.origin = mem_copy_string(origin),
+		};
+	}
+	conf->rule_source_count = count;
+}
+
 void
 conf_assign(struct conf *conf, const struct conf_key *key, const char *text, bool adds,
 	const char *origin)
 {
 	char reason[CONF_REASON_SIZE] = "cannot append with `+=`: not a list";
+	size_t rule_count = conf->control.rules.count;
 	struct conf_source *source;
 	char *value;
 
@@ -192,6 +219,8 @@ conf_assign(struct conf *conf, const struct conf_key *key, const char *text, boo
 	free(source->text);
 	free(source->origin);
 	*source = (struct conf_source){value, mem_copy_string(origin)};
+	if (key->type == CONF_RULES)
+		track_rules(conf, rule_count, adds, origin);
 }
 
 void
@@ -281,16 +310,32 @@ static void
 find_users_and_groups(struct conf *conf)
 {
 	const struct control_rules *rules = &conf->control.rules;
+	size_t first = conf->rule_source_count - rules->count;
 
 	for (size_t i = 0; i < rules->count; i++)
 		if (rule_resolve(&rules->items[i]) != ERR_OK)
 			conf_tell(conf, LOG_WARNING,
 				"%s: warning: control.rules: `%.80s` has no effect: no "
 				"such %s on this host",
-				conf_origin(conf, conf_key_find("control.rules")),
+				conf->rule_sources[first + i].origin,
 				rules->items[i].text,
 				rules->items[i].whom == RULE_FOR_USER ? "user"
 								      : "group");
+}
+
+static void
+find_dropped_rules(struct conf *conf)
+{
+	for (size_t i = 0; i < conf->rule_source_count; i++) {
+		const struct conf_rule_source *source = &conf->rule_sources[i];
+
+		if (source->dropped_by != NULL &&
+			!rules_contain(&conf->control.rules, source->text))
+			conf_tell(conf, LOG_WARNING,
+				"%s: warning: control.rules: `=` drops the rule "
+				"`%.80s` (%s); use `+=` to keep it, or remove it there",
+				source->dropped_by, source->text, source->origin);
+	}
 }
 
 enum err
@@ -301,6 +346,7 @@ conf_check(struct conf *conf)
 	if (!conf->has_error) {
 		find_contradictions(conf);
 		check_advertise(conf);
+		find_dropped_rules(conf);
 		find_users_and_groups(conf);
 	}
 	return conf->has_error ? ERR_INVALID : ERR_OK;

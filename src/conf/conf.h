@@ -51,6 +51,13 @@ struct conf_source {
 	char *origin; /* who set it */
 };
 
+/* A rule as it was added to control.rules. */
+struct conf_rule_source {
+	char *text;
+	char *origin;
+	char *dropped_by; /* the origin of the `=` that replaced its list, or NULL */
+};
+
 struct conf {
 	/* node.name, .zone and .advertise, most of cluster, and all of gossip, failure
 	 * and limits. */
@@ -92,6 +99,8 @@ struct conf {
 	} log;
 
 	struct conf_source sources[CONF_KEY_COUNT_MAX]; /* in the order of the keys */
+	struct conf_rule_source *rule_sources; /* the last ones are control.rules */
+	size_t rule_source_count;
 	struct conf_message *messages;
 	size_t message_count;
 	bool has_error; /* among the messages */
@@ -128,9 +137,10 @@ const struct conf_key *conf_find(
 void conf_tell(struct conf *conf, int level, const char *format, ...)
 	__attribute__((format(printf, 3, 4)));
 
-/* Adds an error for each two keys that contradict each other. An advertised address
- * without a port gets the port of node.bind. Returns ERR_INVALID if any message is an
- * error, also an earlier one. */
+/* Adds an error for each two keys that contradict each other, and a warning for each
+ * rule that was dropped or has an unknown subject. An advertised address without a port
+ * gets the port of node.bind. Returns ERR_INVALID if any message is an error, also an
+ * earlier one. */
 MUST_CHECK enum err conf_check(struct conf *conf);
 
 /* --- looking at it --- */

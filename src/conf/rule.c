@@ -134,6 +134,24 @@ rule_resolve(struct control_rule *rule)
 	return rule->id != RULE_ID_NONE ? ERR_OK : ERR_NOT_FOUND;
 }
 
+static bool
+has_same_words(const char *text, const char *other)
+{
+	while (*text != '\0' || *other != '\0')
+		if (!bytes_equal(next_word(&text), next_word(&other)))
+			return false;
+	return true;
+}
+
+bool
+rules_contain(const struct control_rules *rules, const char *text)
+{
+	for (size_t i = 0; i < rules->count; i++)
+		if (has_same_words(rules->items[i].text, text))
+			return true;
+	return false;
+}
+
 void
 rules_fini(struct control_rules *rules)
 {

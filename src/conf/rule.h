@@ -14,4 +14,7 @@ MUST_CHECK enum err rule_parse(
  * name. May wait for a directory service. */
 MUST_CHECK enum err rule_resolve(struct control_rule *rule);
 
+/* Whether the list has a rule with the same words as `text`. */
+bool rules_contain(const struct control_rules *rules, const char *text);
+
 void rules_fini(struct control_rules *rules);

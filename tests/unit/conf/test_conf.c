@@ -6,6 +6,7 @@
 #include <syslog.h>
 
 #include "base/now.h"
+#include "conf/load.h"
 #include "conf_fixture.h"
 
 #define DAY_MS (24 * 3600 * SECOND_MS)
@@ -291,6 +292,57 @@ START_TEST(a_rule_for_nobody_is_told)
 }
 END_TEST
 
+START_TEST(a_rule_for_nobody_is_reported_with_its_own_line)
+{
+	conf_read(conf, "a",
+		"control {\nrules += 'user:no-such-user deny'\nrules += 'all read' }");
+	ck_assert_int_eq(conf_check(conf), ERR_OK);
+	assert_messages("a:2: warning: control.rules: `user:no-such-user deny` has no "
+			"effect: no such user on this host");
+}
+END_TEST
+
+#define DROPPED(by, rule, origin)                                             \
+	by ": warning: control.rules: `=` drops the rule `" rule "` (" origin \
+	   "); use `+=` to keep it, or remove it there"
+#define READ_DROPPED(by) DROPPED(by, "all read", "a:1")
+#define DENY_DROPPED(by) DROPPED(by, "all deny x/", "a:2")
+
+/* What follows a file with these two rules. */
+static const struct {
+	const char *file;
+	const char *option;
+	const char *warnings[3];
+} later_rules[] = {
+	{"rules += { 'all deny y/' }", NULL, {NULL}},
+	{"rules += {}", "control.rules+=all deny y/", {NULL}},
+	{"rules = { 'all  deny  x/', 'all read' }", NULL, {NULL}},
+	{"rules = {} rules += 'all read'", "control.rules+=all deny x/", {NULL}},
+	{"rules = { 'all read', 'all deny y/' }", NULL, {DENY_DROPPED("b:1")}},
+	{"rules = 'all read, all deny x/y'", NULL, {DENY_DROPPED("b:1")}},
+	{"rules = 'all read x/, all deny x/'", NULL, {READ_DROPPED("b:1")}},
+	{"rules = {}", NULL, {READ_DROPPED("b:1"), DENY_DROPPED("b:1")}},
+	{"", "control.rules=all read", {DENY_DROPPED("command line")}},
+	{"", "control.rules=",
+		{READ_DROPPED("command line"), DENY_DROPPED("command line")}},
+	{"rules = 'all write'\nrules = 'all read'", NULL,
+		{DENY_DROPPED("b:1"), DROPPED("b:2", "all write", "b:1")}},
+};
+
+START_TEST(a_dropped_rule_is_a_warning)
+{
+	char text[128];
+
+	snprintf(text, sizeof(text), "control { %s }", later_rules[_i].file);
+	conf_read(conf, "a", "control { rules = { 'all read',\n'all deny x/' } }");
+	conf_read(conf, "b", text);
+	if (later_rules[_i].option != NULL)
+		ck_assert(set(later_rules[_i].option));
+	ck_assert_int_eq(conf_check(conf), ERR_OK);
+	assert_message_list(later_rules[_i].warnings);
+}
+END_TEST
+
 START_TEST(an_audit_needs_its_level)
 {
 	ck_assert(set("control.audit=true"));
@@ -329,6 +381,9 @@ main(void)
 	tcase_add_test(tcase, rules_have_someone_a_right_and_perhaps_a_prefix);
 	tcase_add_test(tcase, users_and_groups_are_found_by_name);
 	tcase_add_test(tcase, a_rule_for_nobody_is_told);
+	tcase_add_test(tcase, a_rule_for_nobody_is_reported_with_its_own_line);
+	tcase_add_loop_test(tcase, a_dropped_rule_is_a_warning, 0,
+		sizeof(later_rules) / sizeof(later_rules[0]));
 	tcase_add_test(tcase, an_audit_needs_its_level);
 	tcase_add_test(tcase, nothing_is_freed_safely);
 	return run_suite(suite);
