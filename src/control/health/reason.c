@@ -20,6 +20,7 @@ const struct reason_kind reasons[REASON_COUNT] = {
 	[REASON_PACKET_LOSS] = {"packet-loss", .is_problem = true},
 	[REASON_DISAGREEMENT] = {"disagreement", .is_problem = true},
 	[REASON_SAME_NAME] = {"same-name", .is_problem = true},
+	[REASON_IGNORED_DENIAL] = {"ignored-denial", .is_problem = true},
 	[REASON_LOST_QUORUM] = {"no-quorum", .is_problem = true,
 		.follows_isolation = true},
 	[REASON_NO_QUORUM] = {"no-quorum", .is_problem = false,
@@ -47,4 +48,5 @@ const struct reason_kind reasons[REASON_COUNT] = {
 	[REASON_LOG] = {"log", .is_problem = false},
 	[REASON_INVITATION] = {"invitation", .is_problem = false},
 	[REASON_HISTORY] = {"history", .is_problem = false},
+	[REASON_IGNORED_GRANT] = {"ignored-grant", .is_problem = false},
 };

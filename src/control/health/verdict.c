@@ -10,6 +10,7 @@
 #include "base/now.h"
 #include "base/timestamp.h"
 #include "base/units.h"
+#include "control/api/settings.h"
 #include "control/health/figures.h"
 #include "control/health/quorum.h"
 #include "control/health/readiness.h"
@@ -476,6 +477,31 @@ judge_resources(struct verdict *verdict, const struct figures *figures)
 			figures->invited_by);
 }
 
+/* Restricted users see the status too, so it does not quote the rules: that would show
+ * them which keys are unprotected. */
+static void
+judge_rules(struct verdict *verdict, const struct figures *figures, enum reason reason)
+{
+	const struct control_rules *rules = &figures->control.settings.rules;
+	bool denies = reason == REASON_IGNORED_DENIAL;
+	size_t count = 0;
+
+	for (size_t i = 0; i < rules->count; i++) {
+		const struct control_rule *rule = &rules->items[i];
+
+		count += rule->denies == denies && rule->whom != RULE_FOR_ALL &&
+			 rule->id == RULE_ID_NONE;
+	}
+	if (count == 0)
+		return;
+	say(verdict, reason,
+		"control.rules has %zu %s%s without effect, for a user or group that "
+		"was unknown when the rules were loaded: create it or correct the name "
+		"(see the log), then %s",
+		count, denies ? "denial" : "grant", count > 1 ? "s" : "",
+		figures->disk.path != NULL ? "run rumor reload" : "restart rumord");
+}
+
 /* The local health follows from probes, so it means nothing without other members. */
 static void
 judge_time(struct verdict *verdict, const struct figures *figures)
@@ -542,6 +568,8 @@ verdict_reach(struct verdict *verdict, const struct figures *figures)
 	judge_strays(verdict, figures);
 	judge_state(verdict, &figures->status);
 	judge_resources(verdict, figures);
+	judge_rules(verdict, figures, REASON_IGNORED_DENIAL);
+	judge_rules(verdict, figures, REASON_IGNORED_GRANT);
 	judge_time(verdict, figures);
 	judge_timestamps(verdict, &figures->status);
 	verdict->isolation = find_isolation(verdict, figures);

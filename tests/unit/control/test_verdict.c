@@ -528,6 +528,43 @@ START_TEST(timestamps_that_lead_are_a_note_with_its_end)
 }
 END_TEST
 
+#define UNKNOWN_NAME                                                                 \
+	" without effect, for a user or group that was unknown when the rules were " \
+	"loaded: create it or correct the name (see the log), then "
+
+START_TEST(a_denial_for_an_unknown_name_is_a_problem)
+{
+	struct control_rule rules[] = {
+		{.whom = RULE_FOR_ALL, .id = RULE_ID_NONE, .denies = true},
+		{.whom = RULE_FOR_USER, .id = 1001, .denies = true},
+		{.whom = RULE_FOR_USER, .id = RULE_ID_NONE, .denies = true},
+		{.whom = RULE_FOR_GROUP, .id = RULE_ID_NONE, .denies = true},
+	};
+
+	figures.control.settings.rules =
+		(struct control_rules){.items = rules, .count = 2};
+	expect_nothing();
+	figures.control.settings.rules.count = 4;
+	expect(REASON_IGNORED_DENIAL,
+		"control.rules has 2 denials" UNKNOWN_NAME "run rumor reload");
+	ck_assert(!verdict.is_ok);
+}
+END_TEST
+
+START_TEST(a_grant_for_an_unknown_name_is_a_note)
+{
+	struct control_rule rule = {.whom = RULE_FOR_GROUP, .id = RULE_ID_NONE};
+
+	figures.control.settings.rules =
+		(struct control_rules){.items = &rule, .count = 1};
+	/* A daemon without storage cannot reload. */
+	figures.disk.path = NULL;
+	expect(REASON_IGNORED_GRANT,
+		"control.rules has 1 grant" UNKNOWN_NAME "restart rumord");
+	ck_assert(verdict.is_ok);
+}
+END_TEST
+
 START_TEST(strangers_are_told_while_they_come)
 {
 	struct stray stray = {
@@ -638,6 +675,8 @@ main(void)
 	tcase_add_test(here, a_member_with_a_failing_disk_is_named);
 	tcase_add_test(here, the_own_failing_disk_is_reported_once);
 	tcase_add_loop_test(here, a_lossy_member_is_named_also_by_itself, 0, 2);
+	tcase_add_test(here, a_denial_for_an_unknown_name_is_a_problem);
+	tcase_add_test(here, a_grant_for_an_unknown_name_is_a_note);
 	tcase_add_test(here, strangers_are_told_while_they_come);
 	tcase_add_test(here, an_old_state_is_told_until_the_others_are_heard);
 	tcase_add_test(here, what_was_lost_is_counted);
