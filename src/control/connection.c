@@ -311,7 +311,8 @@ update_seat(struct connection *connection)
 {
 	seat_touch(&connection->seat,
 		buffer_len(&connection->input) + buffer_len(&connection->output) +
-			connection->call.size + connection->watches.size);
+			connection->call.size,
+		connection->watches.size);
 	seat_set_bonds(&connection->seat,
 		connection->watches.count + (connection->ephemeral.count > 0));
 }

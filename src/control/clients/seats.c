@@ -32,16 +32,27 @@ seats_find_idlest(const struct seats *seats)
 struct connection *
 seats_find_holder(const struct seats *seats)
 {
-	const struct seat *seat = TAILQ_FIRST(&seats->all);
+	const struct seat *largest = NULL;
+	const struct seat *seat;
+	size_t small_size;
 	size_t most;
 
 	if (seats->size <= seats->size_max)
 		return NULL;
 	most = shares_max(&seats->sizes);
-	assert(most > 0);
-	while (seat->size == 0 || shares_of(&seats->sizes, seat->uid) < most)
-		seat = TAILQ_NEXT(seat, entry);
-	return seat->connection;
+	/* Buffers up to this size add up to at most half of the user's memory. */
+	small_size = most / 2 / seats->count;
+	TAILQ_FOREACH(seat, &seats->all, entry)
+	{
+		if (shares_of(&seats->sizes, seat->uid) < most)
+			continue;
+		if (seat->buffered_size > small_size)
+			return seat->connection;
+		if (largest == NULL || seat->size > largest->size)
+			largest = seat;
+	}
+	assert(largest != NULL);
+	return largest->connection;
 }
 
 void
@@ -61,7 +72,7 @@ seat_leave(struct seat *seat)
 {
 	struct seats *seats = seat->seats;
 
-	seat_touch(seat, 0);
+	seat_touch(seat, 0, 0);
 	seat_set_bonds(seat, 0);
 	TAILQ_REMOVE(&seats->all, seat, entry);
 	shares_remove(&seats->idle, seat->uid, 1);
@@ -73,10 +84,12 @@ seat_leave(struct seat *seat)
 }
 
 void
-seat_touch(struct seat *seat, size_t size)
+seat_touch(struct seat *seat, size_t buffered_size, size_t watch_size)
 {
 	struct seats *seats = seat->seats;
+	size_t size = buffered_size + watch_size;
 
+	seat->buffered_size = buffered_size;
 	TAILQ_REMOVE(&seats->all, seat, entry);
 	TAILQ_INSERT_TAIL(&seats->all, seat, entry);
 	seats->size += size - seat->size;

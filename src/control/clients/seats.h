@@ -22,9 +22,11 @@ struct connection;
  * user may have as many as are still free for others then, so that the first to come do
  * not take all.
  *
- * The memory for requests that are not complete or not answered, and for answers that
- * are not read, is limited for all together. When it is exceeded, the user with most of
- * it loses the connection with some that has been quiet for the longest time.
+ * The memory for watches and for buffered data (requests that are not complete or not
+ * answered, and responses that are not read) is limited for all together. When it is
+ * exceeded, the user with most of it loses the longest-quiet connection that buffers a
+ * substantial part. Closing the largest instead would let stalled clients keep out one
+ * that reads. Only if the memory is mostly in watches does the largest connection go.
  */
 struct seats {
 	size_t count_max; /* at least 2 */
@@ -46,6 +48,7 @@ struct seat {
 	struct connection *connection;
 	size_t bond_count;
 	size_t size;
+	size_t buffered_size; /* the part of `size` that is not for watches */
 };
 
 /* The connection that has to be closed before another can come, or NULL. */
@@ -62,7 +65,7 @@ void seat_leave(struct seat *seat);
 
 /* The client has asked or read something, and holds so many bytes of memory now: the
  * connection is the last of its user to be closed. */
-void seat_touch(struct seat *seat, size_t size);
+void seat_touch(struct seat *seat, size_t buffered_size, size_t watch_size);
 
 /* Adds a bond, before there is what it stands for. False when the user may have no
  * other. */
