@@ -46,8 +46,8 @@
 
 struct applier {
 	struct applier_setup setup;
-	char *user; /* for the ledger */
-	const char *check;
+	char *user;           /* for the ledger */
+	const json_t *checks; /* an array of shell commands, or NULL */
 	struct access_choice choice;
 	bool overwrites;
 	struct directory directory;
@@ -347,19 +347,37 @@ undo(struct applier *applier, struct transaction *transaction,
 	return APPLIER_FAILED;
 }
 
+/* Runs the checks in order until one fails, and returns its exit status. */
+static int
+run_checks(struct applier *applier, struct program check, struct failure *failure)
+{
+	const char *name = check.name;
+	size_t count = json_array_size(applier->checks);
+	int status = 0;
+
+	check.is_captured = applier->setup.is_strict;
+	for (size_t i = 0; i < count && status == 0; i++) {
+		char *numbered = mem_format("%s (%zu of %zu)", name, i + 1, count);
+
+		check.command = json_string_value(json_array_get(applier->checks, i));
+		check.name = count > 1 ? numbered : name;
+		status = programs_run(applier->setup.supervisor, check, failure);
+		free(numbered);
+	}
+	return status;
+}
+
 /* Returns the exit status. */
 static int
-run_check(struct applier *applier, const struct transaction *transaction)
+check_new_files(struct applier *applier, const struct transaction *transaction)
 {
 	bool can_undo = transaction->count > 0 && !applier->is_forced;
 	const struct program check = {
-		.command = applier->check,
 		.name = "the check",
 		.effect = can_undo ? "; restoring the previous files" : "",
-		.is_captured = applier->setup.is_strict,
 	};
 
-	return programs_run(applier->setup.supervisor, check, &applier->failure);
+	return run_checks(applier, check, &applier->failure);
 }
 
 /* Undoes a transaction that the check has seen. The first failure is the one to keep.
@@ -369,21 +387,18 @@ undo_and_check(struct applier *applier, struct transaction *transaction, int sta
 {
 	const struct applier_setup *setup = &applier->setup;
 	const struct program check = {
-		.command = applier->check,
 		.name = "the check of the restored files",
 		.effect = "",
-		.is_captured = setup->is_strict,
 		.limit_ms = status == PROGRAMS_SIGNALLED ? LAST_CHECK_MS : 0,
 	};
 	enum applier_outcome outcome = undo(applier, transaction, APPLIER_REJECTED);
 	struct failure unused;
 
 	if (outcome == APPLIER_REJECTED && transaction->count > 0 &&
-		check.command != NULL) {
+		applier->checks != NULL) {
 		if (setup->on_undo != NULL)
 			setup->on_undo(setup->context);
-		end_if_signalled(
-			applier, programs_run(setup->supervisor, check, &unused));
+		end_if_signalled(applier, run_checks(applier, check, &unused));
 	}
 	end_if_signalled(applier, status);
 	return outcome;
@@ -446,9 +461,7 @@ carry_out(struct applier *applier, const struct plan_request *request,
 	}
 
 	bool needs_check = transaction->count > 0 || !applier->has_applied;
-	int status = applier->check != NULL && needs_check
-			     ? run_check(applier, transaction)
-			     : 0;
+	int status = needs_check ? check_new_files(applier, transaction) : 0;
 
 	if (status == PROGRAMS_SIGNALLED || (status != 0 && !applier->is_forced))
 		return undo_and_check(applier, transaction, status);
@@ -564,7 +577,7 @@ apply_singly(struct applier *applier)
 enum applier_outcome
 applier_apply(struct applier *applier)
 {
-	bool may_split = applier->check == NULL && !applier->setup.is_strict;
+	bool may_split = applier->checks == NULL && !applier->setup.is_strict;
 	enum applier_outcome outcome;
 
 	if (!applier_prepare(applier))
@@ -667,15 +680,18 @@ static enum rumor_result
 read_options(const struct invocation *invocation, bool finds_owner,
 	struct access_choice *ret_choice)
 {
-	const char *check = invocation_option(invocation, "check");
+	const json_t *checks = invocation_arguments(invocation, "check");
 	const char *state_path = invocation_option(invocation, "state-dir");
 	enum rumor_result result =
 		access_options_read(invocation, finds_owner, ret_choice);
 
 	/* An unset shell variable must not disable the check. */
-	if (result == RUMOR_OK && check != NULL &&
-		check[strspn(check, " \t\n")] == '\0')
-		return report_usage(invocation, "--check needs a command");
+	for (size_t i = 0; result == RUMOR_OK && i < json_array_size(checks); i++) {
+		const char *check = json_string_value(json_array_get(checks, i));
+
+		if (check[strspn(check, " \t\n")] == '\0')
+			return report_usage(invocation, "--check needs a command");
+	}
 	if (result == RUMOR_OK && state_path != NULL && state_path[0] == '\0')
 		return report_usage(invocation, "--state-dir needs a directory");
 	return result;
@@ -751,7 +767,7 @@ applier_open(const struct invocation *invocation, const struct applier_setup *se
 	applier->setup = *setup;
 	applier->user = mem_format(
 		"%s%s", setup->is_strict ? RELEASE_USER : MIRROR_USER, setup->name);
-	applier->check = invocation_option(invocation, "check");
+	applier->checks = invocation_arguments(invocation, "check");
 	applier->choice = choice;
 	applier->overwrites = invocation_has(invocation, "overwrite");
 	directory_init(&applier->directory, setup->path,

@@ -31,7 +31,7 @@ struct ledger;
 /* The options that applier_open() reads. */
 /* clang-format off */
 #define APPLIER_OPTIONS \
-	{.name = "check", .argument = "COMMAND", \
+	{.name = "check", .argument = "COMMAND", .is_repeatable = true, \
 		.summary = "restore the old files if this shell command fails"}, \
 	{.name = "mode", .argument = "MODE", .summary = "give the files this octal mode"}, \
 	{.name = "owner", .argument = "USER[:GROUP]", .summary = "give the files this owner"}, \

@@ -227,7 +227,8 @@ mirrored_keys_start(struct mirrored_keys *keys, struct supervisor *supervisor,
 		.missing = json_object(),
 	};
 	batch_init(&keys->batch, invocation);
-	if (invocation->command_line == NULL && !invocation_has(invocation, "check"))
+	if (invocation->command_line == NULL &&
+		invocation_arguments(invocation, "check") == NULL)
 		keys->batch.window_ms = 0;
 	batch_hurry(&keys->batch);
 	return supervisor_watch(supervisor, (struct rumor_watch){
