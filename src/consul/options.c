@@ -208,8 +208,9 @@ options_read(int argc, char *argv[], struct options *options)
 		take_option(options, parser.entry->letter, parser.argument);
 	}
 
-	char *error = parser.error[0] != '\0' ? mem_copy_string(parser.error)
-					      : complete(options);
+	char *error = parser.error[0] != '\0'
+			      ? mem_format("%s%s", parser.error, parser.advice)
+			      : complete(options);
 
 	if (error == NULL)
 		return OPTIONS_RUN;

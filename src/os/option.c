@@ -3,6 +3,9 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
+
+#include "base/edit_distance.h"
 
 /* Finds an option by `name`, or by `letter` if that is not 0. */
 static const struct option_entry *
@@ -50,6 +53,47 @@ option_find_abbreviated(const struct option_parser *parser, const char *word)
 	return match_count == 1 ? found : NULL;
 }
 
+size_t
+option_distance(const char *typed, const char *name)
+{
+	size_t typed_len = strlen(typed);
+	size_t len = strlen(name) < typed_len ? strlen(name) : typed_len;
+
+	return len >= 3 && strncasecmp(typed, name, len) == 0
+		       ? 1
+		       : edit_distance(typed, name);
+}
+
+const struct option_entry *
+option_find_similar(const struct option_parser *parser, const char *word)
+{
+	const struct option_entry *nearest = NULL;
+	char typed[OPTION_TEXT_SIZE];
+
+	word += strspn(word, "-");
+	snprintf(typed, sizeof(typed), "%.*s", (int)strcspn(word, "="), word);
+	if (strlen(typed) < 3)
+		return NULL;
+
+	/* Two errors turn a short word into an unrelated one. */
+	size_t limit = strlen(typed) < 6 ? 2 : 3;
+
+	for (size_t i = 0; i < 2; i++) {
+		for (const struct option_entry *entry = parser->tables[i];
+			entry != NULL && entry->name != NULL; entry++) {
+			size_t distance = option_distance(typed, entry->name);
+
+			if (strcmp(typed, entry->name) == 0)
+				return entry;
+			if (distance < limit) {
+				nearest = entry;
+				limit = distance;
+			}
+		}
+	}
+	return nearest;
+}
+
 static enum err
 fail(struct option_parser *parser, enum err err, const char *given, const char *problem)
 {
@@ -66,8 +110,15 @@ fail(struct option_parser *parser, enum err err, const char *given, const char *
 static enum err
 read_argument(struct option_parser *parser, const char *given, const char *attached)
 {
-	if (parser->entry == NULL)
+	if (parser->entry == NULL) {
+		const struct option_entry *similar =
+			option_find_similar(parser, parser->words[parser->next - 1]);
+
+		if (similar != NULL)
+			snprintf(parser->advice, sizeof(parser->advice),
+				"; did you mean --%s?", similar->name);
 		return fail(parser, ERR_NOT_FOUND, given, "unknown option");
+	}
 	if (parser->entry->argument == NULL && attached != NULL)
 		return fail(parser, ERR_INVALID, given, "takes no argument");
 	if (parser->entry->argument == NULL)

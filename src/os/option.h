@@ -60,6 +60,8 @@ struct option_parser {
 	const char *argument;             /* "" if it takes none; NULL after an error */
 	bool has_abbreviation;            /* in any option so far */
 	char error[OPTION_TEXT_SIZE];     /* "" if there is none */
+	char advice[OPTION_TEXT_SIZE]; /* "; did you mean --name?" after `error`, or ""
+					*/
 };
 
 /* Looks up "--name", "--name=value", or else the letter that `word` begins with.
@@ -70,6 +72,15 @@ const struct option_entry *option_find(
 /* The same for a "--prefix" that abbreviates exactly one name in `abbreviable`. */
 const struct option_entry *option_find_abbreviated(
 	const struct option_parser *parser, const char *word);
+
+/* Returns the option whose name is nearest to that in "--name", "-name" or either with
+ * "=value", by option_distance(); NULL if none is near. */
+const struct option_entry *option_find_similar(
+	const struct option_parser *parser, const char *word);
+
+/* Returns the number of typing errors between two names of options or commands. A name
+ * that is cut short or has something added counts as one error. */
+size_t option_distance(const char *typed, const char *name);
 
 /* Reads the next option of a group, or else of the next word, which must begin with a
  * hyphen and be neither "-" nor "--". Returns ERR_NOT_FOUND for an unknown option,

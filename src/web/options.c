@@ -76,7 +76,7 @@ options_read(int argc, char *argv[], struct options *options)
 		}
 	}
 	if (parser.error[0] != '\0')
-		fprintf(stderr, "rumor-web: %s\n", parser.error);
+		fprintf(stderr, "rumor-web: %s%s\n", parser.error, parser.advice);
 	else if (!http_place_parse(options->listen, PORT, &options->place))
 		fprintf(stderr,
 			"rumor-web: invalid listen address '%s': expected IP:PORT or "

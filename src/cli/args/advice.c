@@ -5,11 +5,12 @@
 #include <string.h>
 #include <strings.h>
 
-#define RECURSIVE "--prefix -r -rf -recurse --recurse --recursive"
+#define RECURSIVE "-prefix -r -rf -recurse -recursive"
+#define LOCAL_DAEMON "rumor uses only the local daemon; give its path with --socket"
 
 static const struct {
 	const char *command;
-	const char *words; /* separated by spaces */
+	const char *words; /* separated by spaces; options have one hyphen */
 	const char *advice;
 } entries[] = {
 	{"", "cat exists read show", "did you mean get?"},
@@ -18,6 +19,8 @@ static const struct {
 	{"", "ls mget scan tree", "did you mean list?"},
 	{"", "import mset restore", "did you mean load?"},
 	{"", "backup export save snapshot", "did you mean dump?"},
+	{"", "change modify nano vi vim", "did you mean edit?"},
+	{"", "confd consul-template template", "did you mean render?"},
 	{"", "log", "did you mean history?"},
 	{"", "rollback undo", "did you mean revert?"},
 	{"", "endpoint health info ping", "did you mean status?"},
@@ -33,15 +36,44 @@ static const struct {
 	{"", "kv", "omit it, and use get, set, del, list, dump or load"},
 	{"", "agent restart start stop",
 		"the daemon is rumord; control it with systemctl"},
-	{"get", RECURSIVE " -keys --keys-only " ADVICE_OPERAND,
+	{"", "-p -port", LOCAL_DAEMON},
+	{ADVICE_ANY_COMMAND, "-endpoint -endpoints -host -http-addr -rpc-addr -server",
+		LOCAL_DAEMON},
+	{ADVICE_ANY_COMMAND, "-cacert -cert -password -rpc-auth -token -user",
+		"omit it; access depends on the local user"},
+	{ADVICE_ANY_COMMAND, "-command-timeout -dial-timeout", "use --timeout"},
+	{ADVICE_ANY_COMMAND, "-no-pager -stale", "omit it; that is the default"},
+	{ADVICE_JSON_COMMAND, "-format -o -output -pretty -w -write-out",
+		"for structured output, use --json"},
+	{"get", "-print-value-only -raw", "omit it; that is the default"},
+	{"get", "-detailed", "use --meta"},
+	{"get", "-consistency -consistent", "for a quorum read, use --wait majority"},
+	{"get", "-rev -revision", "use --version"},
+	{"get", "-f -follow -watch", "use rumor watch"},
+	{"get", RECURSIVE " -keys -keys-only " ADVICE_OPERAND,
 		"for several keys, use rumor list PREFIX"},
-	{"list", RECURSIVE, "the argument is always a prefix"},
+	{"list", RECURSIVE " -pattern", "the argument is always a prefix"},
 	{"dump", RECURSIVE, "the argument is always a prefix"},
 	{"watch", RECURSIVE, "each argument is a prefix, unless --exact is given"},
 	{"del", RECURSIVE, "for a subtree, use --prefix"},
-	{"set", "EX PX --lease", "for an expiry, use --ttl TIME"},
-	{"set", "NX", "use --if-absent"},
-	{"dump", "--env --json", "use --format json or --format env"},
+	{"set", "EX PX -ex -px -expire -lease", "for an expiry, use --ttl TIME"},
+	{"set", "NX -nx -if-not-exists", "use --if-absent"},
+	{"set", "-cas -modify-index", "use --if-version VERSION"},
+	{"set", "-f -file -x", "omit the value to read standard input"},
+	{"del", "-cas -modify-index", "use --if-version VERSION"},
+	{"history", "-f -follow", "use rumor watch"},
+	{"history", "-lines -n -since -until",
+		"it prints all changes; filter them with tail, or --json and jq"},
+	{"members", "-tag", "members have facts instead; use rumor facts NAME"},
+	{"revert", "-since", "use --to TIME"},
+	{"load", "-f -force", "to replace existing keys, use --overwrite"},
+	{"service list", "-passing", "omit it; that is the default"},
+	{"lock", "-check-interval", "use --interval"},
+	{"lock", "-n", "use --limit"},
+	{"lock", "-ttl", "use --lease"},
+	{"lock", "-try", "use --wait TIME"},
+	{"service register", "-check-interval", "use --interval"},
+	{"dump", "-env -json", "use --format json or --format env"},
 	{"set", ADVICE_OPERAND,
 		"give one key and one value, and quote a value with spaces"},
 	{"touch", ADVICE_OPERAND, "give the time with --ttl"},
@@ -66,10 +98,12 @@ static const struct {
 	{"release", "del remove rm uninstall", "did you mean delete?"},
 };
 
-/* Ignores case, as Redis does. */
+/* Ignores case, as Redis does, and takes -name for --name, as Go programs do. */
 static bool
 has_word(const char *words, const char *word)
 {
+	if (strncmp(word, "--", 2) == 0)
+		word++;
 	while (*words != '\0') {
 		size_t len = strcspn(words, " ");
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/args/words.h"
 
+#include <ctype.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -89,22 +91,67 @@ store_option(struct invocation *invocation, const struct option_parser *parser)
 	return RUMOR_OK;
 }
 
+/* Whether an unknown option is more likely an operand, such as -5 or a lone -key. */
+static bool
+may_be_operand(const struct invocation *invocation, const struct option_parser *parser,
+	const char *name)
+{
+	const struct syntax syntax = words_syntax(invocation->command->operands);
+
+	if (invocation->operand_count >= syntax.known && !syntax.repeats)
+		return false;
+	if (!isalpha((unsigned char)name[name[1] == '-' ? 2 : 1]))
+		return true;
+	return name[1] != '-' && name[2] != '\0' && parser->next == parser->count &&
+	       invocation->operand_count < syntax.needed;
+}
+
+/* Returns NULL if there is no advice, or if that of the parser is the best. */
 static const char *
-advise_on_option(const struct invocation *invocation, const char *word)
+advise_on_option(const struct invocation *invocation,
+	const struct option_parser *parser, const char *name)
 {
 	const struct command *command = invocation->command;
+	const struct syntax syntax =
+		words_syntax(command != NULL ? command->operands : "");
+	const char *advice = advice_find(command != NULL ? command->name : "", name);
 
+	if (advice != NULL)
+		return advice;
+	if (syntax.takes_program && invocation->operand_count > syntax.known) {
+		if (!syntax.repeats)
+			return PROGRAM_ADVICE;
+		if (parser->advice[0] == '\0')
+			return "if it belongs to a program, " PROGRAM_ADVICE;
+	}
+	advice = advice_find(ADVICE_ANY_COMMAND, name);
+	if (advice == NULL && option_find(parser, "--json") != NULL)
+		advice = advice_find(ADVICE_JSON_COMMAND, name);
+	if (advice != NULL || parser->advice[0] != '\0')
+		return advice;
 	if (command == NULL)
 		return "put command options after the command name";
+	if (command->subcommands != NULL)
+		return "put options after the subcommand";
+	return may_be_operand(invocation, parser, name)
+		       ? "put -- before a value that begins with -"
+		       : NULL;
+}
 
-	const struct syntax syntax = words_syntax(command->operands);
-	const char *advice = advice_find(command->name, word);
+/* Names the whole word: other programs spell long options with one hyphen. */
+static enum rumor_result
+refuse_option(const struct invocation *invocation, const struct option_parser *parser,
+	const char *word)
+{
+	char name[OPTION_TEXT_SIZE];
 
-	if (advice == NULL && syntax.takes_program &&
-		invocation->operand_count > syntax.known)
-		return syntax.repeats ? "if it belongs to a program, " PROGRAM_ADVICE
-				      : PROGRAM_ADVICE;
-	return advice != NULL ? advice : "put -- before a value that begins with -";
+	snprintf(name, sizeof(name), "%.*s", (int)strcspn(word, "="), word);
+
+	const char *advice = advise_on_option(invocation, parser, name);
+
+	if (advice != NULL)
+		return report_usage(invocation, "unknown option %s; %s", name, advice);
+	return report_usage(invocation, "unknown option %s%s", name, parser->advice);
 }
 
 /* Stores the options of the next word. */
@@ -125,8 +172,7 @@ read_word(struct invocation *invocation, struct option_parser *parser)
 		invocation->unfinished = parser->entry;
 	if (err != ERR_NOT_FOUND)
 		return report_usage(invocation, "%s", parser->error);
-	return report_usage(invocation, "%s; %s", parser->error,
-		advise_on_option(invocation, word));
+	return refuse_option(invocation, parser, word);
 }
 
 /* Whether a word that begins with a hyphen consists of known options. */

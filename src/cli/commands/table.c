@@ -2,13 +2,12 @@
 #include "cli/commands/table.h"
 
 #include <string.h>
-#include <strings.h>
 
-#include "base/edit_distance.h"
 #include "cli/args/advice.h"
 #include "cli/args/command.h"
 #include "cli/args/report.h"
 #include "client/rumor.h"
+#include "os/option.h"
 
 /* Each command is `struct command command_NAME` in the file of its name. */
 #define COMMANDS(ROW)  \
@@ -68,19 +67,6 @@ const struct command_group command_groups[] = {
 	{0},
 };
 
-/* The number of typing errors between two names. A name that is cut short or has
- * something added counts as one error. */
-static size_t
-distance(const char *typed, const char *name)
-{
-	size_t typed_len = strlen(typed);
-	size_t len = strlen(name) < typed_len ? strlen(name) : typed_len;
-
-	return len >= 3 && strncasecmp(typed, name, len) == 0
-		       ? 1
-		       : edit_distance(typed, name);
-}
-
 /* Returns the name of the command that was probably meant; NULL if none is similar. */
 static const char *
 meant_by(const char *name)
@@ -89,7 +75,7 @@ meant_by(const char *name)
 	size_t nearest_distance = 3;
 
 	for (size_t i = 0; commands[i] != NULL; i++) {
-		size_t found = distance(name, commands[i]->name);
+		size_t found = option_distance(name, commands[i]->name);
 
 		if (found < nearest_distance && found + 1 < strlen(name)) {
 			nearest = commands[i]->name;

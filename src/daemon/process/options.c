@@ -109,7 +109,7 @@ scan(int argc, char *argv[], struct wish *ret_wish)
 		fprintf(stderr, "rumord: %s%s\nTry 'rumord --help'.\n", parser.error,
 			parser.operand != NULL ? "; name a configuration file with -c, "
 						 "or use the client, rumor"
-					       : "");
+					       : parser.advice);
 		return OPTIONS_BAD;
 	}
 	if (salvages && result != OPTIONS_RUN) {

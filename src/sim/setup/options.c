@@ -503,7 +503,7 @@ read_all(struct options *options)
 	}
 	if (parser.error[0] == '\0')
 		return take_settings(options);
-	fprintf(stderr, "rumor-sim: %s\n", parser.error);
+	fprintf(stderr, "rumor-sim: %s%s\n", parser.error, parser.advice);
 	return false;
 }
 

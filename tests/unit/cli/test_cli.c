@@ -33,9 +33,8 @@ static const struct {
 			    "rumor list PREFIX (see rumor help get)"},
 	{{"-v", "set", "a", "b"}, "unknown option -v; put command options "
 				  "after the command name (see rumor help)"},
-	{{"get", "a", "--jsn"}, "get: unknown option --jsn; put -- before a "
-				"value that begins with - (see rumor help "
-				"get)"},
+	{{"get", "a", "--jsn"},
+		"get: unknown option --jsn; did you mean --json? (see rumor help get)"},
 	{{"get", "-5"}, "get: unknown option -5; put -- before a value that "
 			"begins with - (see rumor help get)"},
 	{{"touch", "a"}, "touch: expected --ttl TIME, or --ttl none for no "
@@ -91,6 +90,47 @@ START_TEST(wrong_usage_is_told_in_one_line)
 		snprintf(err, sizeof(err), "rumor: %s\n", usage_errors[i].error);
 		ASSERT_RUN(run, 2, "", err);
 	}
+}
+END_TEST
+
+static const struct {
+	const char *arguments[6];
+	const char *advice; /* NULL if only the help can help */
+} guesses[] = {
+	{{"status", "--short"}, NULL},
+	{{"dump", "--pretty", "app/"}, NULL},
+	{{"get", "--limit", "5"}, NULL},
+	{{"get", "-x", "a"}, NULL},
+	{{"get", "a", "-5"}, NULL},
+	{{"history", "--page", "a"}, NULL},
+	{{"get", "-key"}, "-key; put -- before a value"},
+	{{"status", "-json"}, "-json; did you mean --json?"},
+	{{"members", "-status=alive"}, "-status; did you mean --state?"},
+	{{"del", "--dry", "a"}, "did you mean --dry-run?"},
+	{{"watch", "a", "b", "--jsn"}, "did you mean --json?"},
+	{{"--verison"}, "did you mean --version?"},
+	{{"members", "--tag", "role=web"}, "use rumor facts"},
+	{{"members", "-format=json"}, "use --json"},
+	{{"get", "--rev=3", "a"}, "use --version"},
+	{{"del", "--recursive", "a"}, "use --prefix"},
+	{{"history", "-f", "a"}, "use rumor watch"},
+	{{"--endpoints=a:2379", "get", "a"}, "--socket"},
+	{{"-p", "6379", "get", "a"}, "--socket"},
+	{{"members", "-http-addr=a"}, "--socket"},
+	{{"service", "--json", "list"}, "after the subcommand"},
+	{{"lock", "a", "make", "--check-all"}, "put -- before the program"},
+};
+
+START_TEST(an_unknown_option_gets_only_advice_that_can_help)
+{
+	struct run run = run_alone(guesses[_i].arguments);
+	const char *advice = guesses[_i].advice;
+
+	ck_assert_int_eq(run.status, 2);
+	ck_assert_ptr_nonnull(strstr(run.err, "(see rumor help"));
+	ck_assert_msg(advice != NULL ? strstr(run.err, advice) != NULL
+				     : strchr(run.err, ';') == NULL,
+		"%s", run.err);
 }
 END_TEST
 
@@ -290,6 +330,8 @@ add_program_tests(Suite *suite)
 
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
 	tcase_add_test(tcase, wrong_usage_is_told_in_one_line);
+	tcase_add_loop_test(tcase, an_unknown_option_gets_only_advice_that_can_help, 0,
+		(int)(sizeof(guesses) / sizeof(guesses[0])));
 	tcase_add_test(tcase, help_lists_every_command_and_explains_each);
 	tcase_add_test(tcase, help_has_a_heading_before_each_group);
 	tcase_add_test(tcase, help_fits_a_terminal);
