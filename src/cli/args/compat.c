@@ -2,10 +2,12 @@
 #include "cli/args/compat.h"
 
 #include <stdint.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/edit_distance.h"
 #include "base/err.h"
 #include "base/units.h"
 #include "cli/args/report.h"
@@ -49,6 +51,35 @@ compat_abbreviable(const struct command *command)
 	return "";
 }
 
+/* --- options in place of a value --- */
+
+static bool
+is_input_redirected(void)
+{
+	struct stat input;
+
+	return fstat(STDIN_FILENO, &input) == 0 &&
+	       (S_ISFIFO(input.st_mode) || S_ISSOCK(input.st_mode) ||
+		       S_ISREG(input.st_mode));
+}
+
+/* Whether storing the word would discard input that is meant to be the value: the word
+ * is a long option of `rumor set`, or has a single typing error. */
+static bool
+would_discard_input(const struct invocation *invocation,
+	const struct option_parser *parser, const char *word)
+{
+	const struct option_entry *similar = option_find_similar(parser, word);
+	char name[OPTION_TEXT_SIZE];
+
+	if (strcmp(invocation->command->name, "set") != 0 || word[1] != '-' ||
+		!is_input_redirected())
+		return false;
+	snprintf(name, sizeof(name), "%.*s", (int)strcspn(word + 2, "="), word + 2);
+	return option_find_abbreviated(parser, word) != NULL ||
+	       (similar != NULL && edit_distance(name, similar->name) <= 1);
+}
+
 /* Whether these words can follow the value of `rumor set`: unabbreviated options, and a
  * program if the key is ephemeral. The short options of `set` take no argument. */
 static bool
@@ -83,6 +114,8 @@ bool
 compat_is_option(const struct invocation *invocation,
 	const struct option_parser *parser, char *const *at)
 {
+	if (would_discard_input(invocation, parser, *at))
+		return true;
 	return option_find_abbreviated(parser, *at) != NULL &&
 	       (invocation->has_abbreviation ||
 		       !can_follow_value(invocation, parser, at + 1));
@@ -95,7 +128,8 @@ compat_is_value(const struct invocation *invocation, const struct option_parser 
 	const struct option_entry *entry =
 		(*at)[1] == '-' ? option_find(parser, *at) : NULL;
 
-	if (entry == NULL || !can_follow_value(invocation, parser, at + 1))
+	if (entry == NULL || is_input_redirected() ||
+		!can_follow_value(invocation, parser, at + 1))
 		return false;
 	return strcmp(entry->name, "members") == 0 ||
 	       strcmp(entry->name, "if-changed") == 0 ||
@@ -154,16 +188,6 @@ compat_read_separator(struct invocation *invocation)
 }
 
 static bool
-is_input_redirected(void)
-{
-	struct stat input;
-
-	return fstat(STDIN_FILENO, &input) == 0 &&
-	       (S_ISFIFO(input.st_mode) || S_ISSOCK(input.st_mode) ||
-		       S_ISREG(input.st_mode));
-}
-
-static bool
 is_file(const char *path)
 {
 	struct stat file;
@@ -183,7 +207,8 @@ compat_warn_of_literal(const char *value)
 			"literal without this warning: printf %%s %s | rumor set KEY",
 			value, value);
 	else if (strcmp(value, "--if-changed") == 0 ||
-		 strcmp(value, "--non-empty") == 0)
+		 strcmp(value, "--non-empty") == 0 ||
+		 strncmp(value, "--members=", strlen("--members=")) == 0)
 		report(RUMOR_OK,
 			"warning: storing the literal \"%s\"; to use the option, put "
 			"it before the key; rumor revert restores the former value",

@@ -8,7 +8,8 @@
 
 /*
  * Deprecated command lines of version 0.1, see the section DEPRECATED of rumor(1). A
- * command line that is valid without them never changes its meaning.
+ * command line that is valid without them keeps its meaning, unless it would discard
+ * input.
  */
 
 /* Returns the options that can be abbreviated: those of 0.1. `command` is NULL before
@@ -16,12 +17,13 @@
 const char *compat_abbreviable(const struct command *command);
 
 /* Whether the word at `at`, which stands where a value is expected, is an abbreviated
- * option. It is a value if the command line is valid that way. */
+ * option. It is a value if the command line is valid that way. While the input of
+ * `rumor set` is redirected, it is an option regardless, and so is a misspelled one. */
 bool compat_is_option(const struct invocation *invocation,
 	const struct option_parser *parser, char *const *at);
 
 /* Whether that word is an option which `rumor set` lacked in 0.2, in a command line
- * that stored it as the value. */
+ * that stored it as the value. Never while standard input is redirected. */
 bool compat_is_value(const struct invocation *invocation,
 	const struct option_parser *parser, char *const *at);
 

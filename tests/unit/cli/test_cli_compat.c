@@ -178,6 +178,7 @@ static const struct {
 
 START_TEST(command_lines_have_their_meaning)
 {
+	ck_assert_ptr_nonnull(freopen("/dev/null", "r", stdin));
 	ck_assert_ptr_nonnull(freopen("/dev/null", "w", stderr));
 
 	char *text = parse(lines[_i].arguments);
