@@ -60,8 +60,7 @@ struct option_parser {
 	const char *argument;             /* "" if it takes none; NULL after an error */
 	bool has_abbreviation;            /* in any option so far */
 	char error[OPTION_TEXT_SIZE];     /* "" if there is none */
-	char advice[OPTION_TEXT_SIZE]; /* "; did you mean --name?" after `error`, or ""
-					*/
+	char advice[OPTION_TEXT_SIZE];    /* "; did you mean --name?" or "" */
 };
 
 /* Looks up "--name", "--name=value", or else the letter that `word` begins with.

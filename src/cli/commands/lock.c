@@ -296,7 +296,7 @@ run(struct invocation *invocation)
 		.limit = (unsigned)field_count(invocation->params, "limit"),
 		.grace_ms = GRACE_MS(lease_ms),
 		.members = size_clamp(field_count(invocation->params, "members")),
-		.is_eligible = settings.commands != NULL ? is_eligible : NULL,
+		.is_eligible = settings.checks != NULL ? is_eligible : NULL,
 		.context = &contender,
 		.lease_ms = lease_ms,
 	};

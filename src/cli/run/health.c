@@ -26,17 +26,17 @@ health_read_options(const struct invocation *invocation, const char *service,
 	struct health_settings *ret_settings)
 {
 	static const struct option_entry options[] = {OPTIONS_OF_CHECK};
-	const json_t *commands = invocation_arguments(invocation, "check");
+	const json_t *checks = invocation_arguments(invocation, "check");
 
 	if (invocation_has_blank(invocation, "check"))
 		return report_usage(invocation, "--check: the command is empty");
 	for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++)
-		if (commands == NULL && invocation_has(invocation, options[i].name))
+		if (checks == NULL && invocation_has(invocation, options[i].name))
 			report(RUMOR_OK, "warning: --%s has no effect without --check",
 				options[i].name);
 	*ret_settings = (struct health_settings){
 		.service = service,
-		.commands = commands,
+		.checks = checks,
 		.interval_ms = invocation_number(invocation, "interval_ms", 2000),
 		.timeout_ms = invocation_number(invocation, "check_ms", 2000),
 		.rise_count = invocation_number(invocation, "rise", 2),
@@ -50,12 +50,12 @@ health_init(struct health *health, struct loop *loop,
 	const struct health_settings *settings)
 {
 	*health = (struct health){
-		.is_healthy = settings->commands == NULL,
-		.due_ms = settings->commands != NULL ? loop_now() : 0,
+		.is_healthy = settings->checks == NULL,
+		.due_ms = settings->checks != NULL ? loop_now() : 0,
 		.settings = *settings,
 		.loop = loop,
 	};
-	if (settings->commands != NULL &&
+	if (settings->checks != NULL &&
 		!capture_open(&loop->output, OUTPUT_SIZE, false))
 		return report(
 			RUMOR_REFUSED, "cannot prepare the check: %s", strerror(errno));
@@ -101,7 +101,7 @@ count_failure(struct health *health, const char *what)
 	health->has_reported_failure = true;
 	while (output.len > 0 && isspace(output.data[output.len - 1]))
 		output.len--;
-	if (json_array_size(health->settings.commands) > 1)
+	if (json_array_size(health->settings.checks) > 1)
 		snprintf(name, sizeof(name), "check %zu", health->command_index + 1);
 	snprintf(health->failure, sizeof(health->failure), "%s %s%s%.*s", name, what,
 		output.len > 0 ? ": " : "", (int)output.len,
@@ -114,7 +114,7 @@ static void
 start_command(struct health *health, size_t index)
 {
 	const char *command =
-		json_string_value(json_array_get(health->settings.commands, index));
+		json_string_value(json_array_get(health->settings.checks, index));
 	struct loop *loop = health->loop;
 	const struct child_setup setup = {
 		.has_input = true,
@@ -150,7 +150,7 @@ health_take_result(struct health *health, int status)
 	snprintf(what, sizeof(what), "exited with status %d", status);
 	if (status != 0)
 		count_failure(health, what);
-	else if (next < json_array_size(health->settings.commands))
+	else if (next < json_array_size(health->settings.checks))
 		start_command(health, next);
 	else
 		count_pass(health);

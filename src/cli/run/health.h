@@ -27,19 +27,19 @@
 #define HEALTH_FAILURE_SIZE 320
 
 struct health_settings {
-	const char *service;    /* for messages */
-	const json_t *commands; /* for sh -c; NULL if the service is always healthy */
-	uint64_t interval_ms;   /* from the end of one run to the start of the next */
-	uint64_t timeout_ms;    /* of each command */
-	uint64_t rise_count;    /* consecutive passes that make the service healthy */
-	uint64_t fall_count;    /* consecutive failures that make it unhealthy */
+	const char *service;  /* for messages */
+	const json_t *checks; /* for sh -c; NULL if the service is always healthy */
+	uint64_t interval_ms; /* from the end of one run to the start of the next */
+	uint64_t timeout_ms;  /* of each command */
+	uint64_t rise_count;  /* consecutive passes that make the service healthy */
+	uint64_t fall_count;  /* consecutive failures that make it unhealthy */
 };
 
 /*
  * A periodic health check. A run executes the commands in order, until one fails. Runs
- * never overlap and leave no process behind. A service is
- * unhealthy at first. Changes are reported on standard error, with the end of the
- * check's output. Uses the `check` and `output` of a loop.
+ * never overlap and leave no process behind. A service is unhealthy at first. Changes
+ * are reported on standard error, with the end of the check's output. Uses the `check`
+ * and `output` of a loop.
  */
 struct health {
 	bool is_healthy;
