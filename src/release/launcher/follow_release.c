@@ -74,10 +74,15 @@ find(const struct settings *settings, const char *name)
 /* --- values --- */
 
 static bool
+is_check(const char *name)
+{
+	return strcmp(name, "check") == 0 || strcmp(name, "health") == 0;
+}
+
+static bool
 is_command(const char *name)
 {
-	return strcmp(name, "check") == 0 || strcmp(name, "health") == 0 ||
-	       strcmp(name, "reload") == 0;
+	return is_check(name) || strcmp(name, "reload") == 0;
 }
 
 static bool
@@ -201,7 +206,7 @@ read_line(struct settings *settings, struct bytes line)
 		name[strspn(name, "abcdefghijklmnopqrstuvwxyz-")] != '\0')
 		refuse(settings, "expected SETTING = VALUE, found '%s'",
 			copy_text(line));
-	if (find(settings, name) != NULL)
+	if (!is_check(name) && find(settings, name) != NULL)
 		refuse(settings, "%s is set twice", name);
 	if (settings->count == SETTING_COUNT_MAX)
 		refuse(settings, "too many settings");
