@@ -134,6 +134,54 @@ START_TEST(an_unknown_option_gets_only_advice_that_can_help)
 }
 END_TEST
 
+/* Options that are settings, so that a later argument may replace an earlier one. A
+ * condition, check, filter or list gets a flag in its struct option_entry instead. */
+static const char *const settings[] = {"address IP", "batch N", "default VALUE",
+	"domain DOMAIN", "fall N", "format FORMAT", "format SYNTAX", "format TYPE",
+	"limit N", "members N", "message TEXT", "mirror PREFIX", "mode MODE",
+	"output FILE", "owner USER[:GROUP]", "port N", "prefix PREFIX", "rise N",
+	"sign SSH_KEY", "socket PATH", "state FILE", "state-dir DIRECTORY",
+	"strip PREFIX", "ttl TIME|none", "version VERSION", "wait QUORUM",
+	"with COMMAND"};
+
+static bool
+is_classified(const struct option_entry *entry)
+{
+	char text[OPTION_TEXT_SIZE];
+
+	if (entry->argument == NULL || entry->is_list || entry->is_repeatable ||
+		entry->is_single || strcmp(entry->argument, "TIME") == 0)
+		return true;
+	snprintf(text, sizeof(text), "%s %s", entry->name, entry->argument);
+	for (size_t i = 0; i < sizeof(settings) / sizeof(settings[0]); i++)
+		if (strcmp(settings[i], text) == 0)
+			return true;
+	return false;
+}
+
+static void
+assert_classified(const char *command, const struct option_entry *entry)
+{
+	for (; entry != NULL && entry->name != NULL; entry++)
+		ck_assert_msg(is_classified(entry),
+			"%s: a second --%s drops the first; flag it, or list it in "
+			"settings[]",
+			command, entry->name);
+}
+
+START_TEST(only_a_setting_is_replaced_when_it_is_repeated)
+{
+	assert_classified("rumor", program_options);
+	for (size_t i = 0; commands[i] != NULL; i++) {
+		const struct command *const *at = commands[i]->subcommands;
+
+		assert_classified(commands[i]->name, commands[i]->options);
+		for (; at != NULL && *at != NULL; at++)
+			assert_classified((*at)->name, (*at)->options);
+	}
+}
+END_TEST
+
 START_TEST(help_lists_every_command_and_explains_each)
 {
 	struct run run = RUN("help");
@@ -330,6 +378,7 @@ add_program_tests(Suite *suite)
 
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
 	tcase_add_test(tcase, wrong_usage_is_told_in_one_line);
+	tcase_add_test(tcase, only_a_setting_is_replaced_when_it_is_repeated);
 	tcase_add_loop_test(tcase, an_unknown_option_gets_only_advice_that_can_help, 0,
 		(int)(sizeof(guesses) / sizeof(guesses[0])));
 	tcase_add_test(tcase, help_lists_every_command_and_explains_each);
