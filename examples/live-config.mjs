@@ -9,16 +9,26 @@
 // A value is a string, or a Buffer if it is binary. The last values stay while the daemon is away
 // or has lost its state. close() lets the process exit.
 //
+// Changes appear together once no key has changed for `debounce` seconds, or at the latest after
+// ten times as long. So an import is normally seen whole, but a slow one is not: keys arrive in any
+// order.
+//
 // As a program, `live-config.mjs PREFIX` prints the map after each change.
 import {once} from 'node:events';
 import {createConnection} from 'node:net';
 import {basename, dirname, join} from 'node:path';
-import {setTimeout as sleep} from 'node:timers/promises';
+import {setImmediate as afterInput, setTimeout as sleep} from 'node:timers/promises';
 import {isDeepStrictEqual} from 'node:util';
+
+const DEBOUNCE_COUNT_MAX = 10;
 
 export class LiveConfig extends Map {
 	#path = process.env.RUMOR_SOCKET || '/run/rumord/control.sock';
 	#sources = new Map(); // the ID of the daemon state that last had each key
+	#pending = new Map(); // the latest change of each key, until it is published
+	#deadlineMs; // for publishing those
+	#debounceMs;
+	#timer;
 	#isClosed = false;
 	#problem = '';
 	#socket;
@@ -27,8 +37,9 @@ export class LiveConfig extends Map {
 	#onLoad; // null once the keys have been loaded
 
 	// Calls onChange(config), first when the keys have been loaded.
-	constructor(prefix, onChange = () => {}) {
+	constructor(prefix, onChange = () => {}, {debounce = 0.2} = {}) {
 		super();
+		this.#debounceMs = debounce * 1000;
 		this.#onChange = onChange;
 		this.#loaded = new Promise(resolve => { this.#onLoad = resolve; });
 		this.#run(prefix);
@@ -45,6 +56,7 @@ export class LiveConfig extends Map {
 
 	close() {
 		this.#isClosed = true;
+		clearTimeout(this.#timer);
 		this.#socket.destroy();
 	}
 
@@ -91,13 +103,13 @@ export class LiveConfig extends Map {
 				this.#send('kv.watch', {prefix});
 			} else if (method === 'kv.changed') {
 				if (listed) listed.set(params.key, params);
-				else this.#apply([params], status);
+				else this.#collect([params], status);
 			} else if (id === 'kv.watch') {
 				// A key that was not listed is gone, unless the node has lost its state.
-				const unlisted = [...this.keys()].filter(key => !listed.has(key));
+				const unlisted = [...this.#sources.keys()].filter(key => !listed.has(key));
 				const gone = unlisted.filter(key =>
 					status.synced_from_peer || this.#sources.get(key) === status.node.state_id);
-				this.#apply([...listed.values(), ...gone.map(key => ({key, gone: true}))], status);
+				this.#collect([...listed.values(), ...gone.map(key => ({key, gone: true}))], status);
 				this.#problem = '';
 				listed = null;
 				// Ask again, until the node has synced from a peer.
@@ -106,19 +118,40 @@ export class LiveConfig extends Map {
 		}
 	}
 
-	#apply(changes, status) {
+	#collect(changes, status) {
+		if (this.#pending.size === 0)
+			this.#deadlineMs = performance.now() + DEBOUNCE_COUNT_MAX * this.#debounceMs;
+		for (const change of changes) {
+			this.#pending.set(change.key, change);
+			if (change.gone) this.#sources.delete(change.key);
+			else this.#sources.set(change.key, status.node.state_id);
+		}
+		if (this.#onLoad) this.#publish();
+		else this.#schedule();
+	}
+
+	#schedule() {
+		const remainingMs = Math.max(0, this.#deadlineMs - performance.now());
+		clearTimeout(this.#timer);
+		const timer = setTimeout(async () => {
+			// If the event loop was blocked, more changes may be waiting in the socket.
+			await afterInput();
+			const isDue = this.#timer === timer || remainingMs <= this.#debounceMs;
+			if (isDue && !this.#isClosed) this.#publish();
+		}, Math.min(this.#debounceMs, remainingMs));
+		this.#timer = timer;
+	}
+
+	#publish() {
 		let hasChanged = this.#onLoad !== null;
-		for (const {key, gone, value, value_b64} of changes) {
+		for (const {key, gone, value, value_b64} of this.#pending.values()) {
 			const old = this.get(key);
-			if (gone) {
-				this.delete(key);
-				this.#sources.delete(key);
-			} else {
-				this.set(key, value ?? Buffer.from(value_b64, 'base64'));
-				this.#sources.set(key, status.node.state_id);
-			}
+			if (gone) this.delete(key);
+			else this.set(key, value ?? Buffer.from(value_b64, 'base64'));
 			hasChanged ||= !isDeepStrictEqual(old, this.get(key));
 		}
+		this.#pending.clear();
+		clearTimeout(this.#timer);
 		this.#onLoad?.();
 		this.#onLoad = null;
 		if (hasChanged) Promise.resolve(this).then(this.#onChange).catch(console.error);

@@ -9,11 +9,16 @@
 A value is str, or bytes if it is binary. The last values stay while the daemon is away or has
 lost its state. A server that forks must create the object in each worker, since it has a thread.
 
+Changes appear together once no key has changed for `debounce` seconds, or at the latest after ten
+times as long. So an import is normally seen whole, but a slow one is not: keys arrive in any order.
+Use snapshot() to read several keys from one state.
+
 As a program, `live_config.py PREFIX` prints the dictionary after each change.
 """
 from __future__ import annotations
 
 import base64
+import contextlib
 import json
 import logging
 import os
@@ -24,15 +29,20 @@ import time
 from typing import Any, Callable, Iterator, Mapping, Union
 
 Value = Union[str, bytes]
+DEBOUNCE_COUNT_MAX = 10
+READ_SIZE = 256 * 1024
 log = logging.getLogger(__name__)
 
 
 class LiveConfig(Mapping[str, Value]):
-    def __init__(self, prefix: str, on_change: Callable[[LiveConfig], None] = lambda _: None):
+    def __init__(self, prefix: str, on_change: Callable[[LiveConfig], None] = lambda _: None,
+                 debounce: float = 0.2):
         """Calls `on_change` on its own thread, first when the keys have been loaded."""
-        self._prefix, self._on_change = prefix, on_change
+        self._prefix, self._on_change, self._debounce = prefix, on_change, debounce
         self._path = os.environ.get("RUMOR_SOCKET") or "/run/rumord/control.sock"
-        self._values: dict[str, Value] = {}
+        self._values: dict[str, Value] = {}  # what the application sees; replaced, never modified
+        self._latest: dict[str, Value] = {}  # what the daemon has reported
+        self._deadline: float | None = None  # for publishing, if there are changes
         self._sources: dict[str, str] = {}  # the ID of the daemon state that last had each key
         self._loaded = threading.Event()
         self._problem = ""
@@ -64,13 +74,14 @@ class LiveConfig(Mapping[str, Value]):
                         daemon.connect(self._path)
                     except PermissionError:  # this user is not in the group rumord
                         daemon.connect(os.path.join(os.path.dirname(self._path), "ro.sock"))
-                    daemon.settimeout(None)
                     self._follow(daemon)
             except (OSError, ValueError) as error:
                 problem = f"cannot watch {self._prefix} at {self._path}: {error}"
                 if problem != self._problem:
                     log.warning("%s; retrying", problem)
                 self._problem = problem
+            if self._deadline is not None:
+                self._publish()
             time.sleep(0.5)
 
     def _follow(self, daemon: socket.socket) -> None:
@@ -79,7 +90,7 @@ class LiveConfig(Mapping[str, Value]):
         is_listing = True
         # Until the node has synced, it may lack keys.
         send(daemon, "cluster.wait", synced=True, timeout_ms=10000)
-        for message in receive(daemon):
+        for message in self._receive(daemon):
             if message.get("id") == "cluster.wait":
                 send(daemon, "cluster.status")
             elif message.get("id") == "cluster.status":
@@ -87,27 +98,51 @@ class LiveConfig(Mapping[str, Value]):
                 state_id = status["node"]["state_id"]
                 send(daemon, "kv.watch", prefix=self._prefix)
             elif message.get("method") == "kv.changed":
-                values = listed if is_listing else self._values
-                if self._apply(values, message["params"], state_id) and not is_listing:
-                    self._notify()
+                self._apply(listed if is_listing else self._latest, message["params"], state_id)
+                if not is_listing:
+                    self._note_change()
             elif message.get("id") == "kv.watch":
                 # A key that was not listed is gone, unless the node has lost its state.
-                held = {key: value for key, value in self._values.items()
+                held = {key: value for key, value in self._latest.items()
                         if key not in listed and not status["synced_from_peer"]
                         and self._sources.get(key, state_id) != state_id}
-                old, self._values = self._values, {**held, **listed}
-                self._sources = {key: self._sources[key] for key in self._values}
+                self._latest = {**held, **listed}
+                self._sources = {key: self._sources[key] for key in self._latest}
                 is_listing, self._problem = False, ""
-                if old != self._values or not self._loaded.is_set():
-                    self._loaded.set()
-                    self._notify()
+                if self._loaded.is_set():
+                    self._note_change()
+                else:
+                    self._publish()
                 if held:
                     return  # and ask again, until the node has synced from a peer
 
-    def _apply(self, values: dict[str, Value], change: dict[str, Any], state_id: str) -> bool:
-        """Returns whether the value has changed."""
+    def _receive(self, daemon: socket.socket) -> Iterator[dict[str, Any]]:
+        """Drops an unfinished line, which a daemon leaves if it is killed."""
+        unfinished = b""
+        while True:
+            chunk = self._read(daemon)
+            if not chunk:
+                return
+            *lines, unfinished = (unfinished + chunk).split(b"\n")
+            for message in map(json.loads, lines):
+                if "error" in message:
+                    raise OSError(message["error"]["message"])
+                yield message
+
+    def _read(self, daemon: socket.socket) -> bytes:
+        """Waits for data, and meanwhile publishes the changes when they are due."""
+        if self._deadline is not None:
+            timeout = min(self._debounce, self._deadline - time.monotonic())
+            if timeout > 0:
+                daemon.settimeout(timeout)
+                with contextlib.suppress(socket.timeout):
+                    return daemon.recv(READ_SIZE)
+            self._publish()
+        daemon.settimeout(None)
+        return daemon.recv(READ_SIZE)
+
+    def _apply(self, values: dict[str, Value], change: dict[str, Any], state_id: str) -> None:
         key = change["key"]
-        old = values.get(key)
         if change.get("gone"):
             values.pop(key, None)
             self._sources.pop(key, None)
@@ -115,9 +150,17 @@ class LiveConfig(Mapping[str, Value]):
             is_text = "value" in change
             values[key] = change["value"] if is_text else base64.b64decode(change["value_b64"])
             self._sources[key] = state_id
-        return values.get(key) != old
 
-    def _notify(self) -> None:
+    def _note_change(self) -> None:
+        if self._deadline is None:
+            self._deadline = time.monotonic() + DEBOUNCE_COUNT_MAX * self._debounce
+
+    def _publish(self) -> None:
+        self._deadline = None
+        if self._loaded.is_set() and self._values == self._latest:
+            return
+        self._values = self._latest.copy()
+        self._loaded.set()
         try:
             self._on_change(self)
         except Exception:
@@ -127,17 +170,6 @@ class LiveConfig(Mapping[str, Value]):
 def send(daemon: socket.socket, method: str, **params: Any) -> None:
     request = {"jsonrpc": "2.0", "id": method, "method": method, "params": params}
     daemon.sendall(json.dumps(request).encode() + b"\n")
-
-
-def receive(daemon: socket.socket) -> Iterator[dict[str, Any]]:
-    with daemon.makefile("rb") as lines:
-        for line in lines:
-            if not line.endswith(b"\n"):  # the daemon was killed while it wrote
-                return
-            message = json.loads(line)
-            if "error" in message:
-                raise OSError(message["error"]["message"])
-            yield message
 
 
 def show(config: LiveConfig) -> None:
