@@ -8,6 +8,7 @@
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
 #include "cli/run/hint.h"
+#include "cli/run/loop.h"
 #include "format/field.h"
 #include "os/option.h"
 
@@ -19,18 +20,33 @@ struct deletion {
 	enum rumor_result result; /* the first failure, which ends the deletion */
 };
 
+/* Several keys wait for the write rate limit, as in `load`, so that the deletion does
+ * not stop halfway. */
+static bool
+should_retry(const struct invocation *invocation)
+{
+	const char *reason = rumor_error_reason(invocation->rumor);
+
+	return (invocation_has(invocation, "prefix") ||
+		       invocation->operand_count > 1) &&
+	       (strcmp(reason, "rate") == 0 || strcmp(reason, "busy") == 0);
+}
+
 /* Deletes one key. Returns false after a failure; an absent key is none. */
 static bool
 delete_key(struct deletion *deletion, const char *key)
 {
 	struct invocation *invocation = deletion->invocation;
+	uint64_t until_ms = loop_now() + invocation->timeout_ms;
+	enum rumor_result result;
 	json_t *answer;
 
 	json_object_set_new(invocation->params, "key", json_string(key));
-
-	enum rumor_result result =
-		rumor_call(invocation->rumor, "kv.delete", invocation->params, &answer);
-
+	do {
+		result = rumor_call(
+			invocation->rumor, "kv.delete", invocation->params, &answer);
+	} while (result != RUMOR_OK && should_retry(invocation) &&
+		 daemon_pause(until_ms));
 	if (result == RUMOR_OK) {
 		if (deletion->count == 0)
 			quorum_warn(answer);
@@ -190,7 +206,8 @@ const struct command command_del = {
 		    "rumor del --prefix session/",
 	.text = "The exit status is 1 if none of the keys existed, unless "
 		"--allow-empty is given. With --wait, each key is a separate quorum "
-		"write, as for set.",
+		"write, as for set. At the write rate limit, the deletion of several "
+		"keys slows down.",
 	.options = options,
 	.run = run,
 };
