@@ -163,6 +163,47 @@ file_access_apply(int fd, const struct file_access *access, struct access_choice
 	return choice.mode < 0 || fchmod(fd, (mode_t)choice.mode) == 0;
 }
 
+static bool
+is_public(const struct file_access *access)
+{
+	return (access->mode & 0444) == 0444 && access->attributes[ACL].data == NULL &&
+	       access->attributes[NFS4_ACL].data == NULL;
+}
+
+bool
+file_access_keep(int fd, int directory, const char *name)
+{
+	struct stat status;
+
+	if (fstatat(directory, name, &status, AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW) != 0)
+		return false;
+	if (!S_ISREG(status.st_mode)) {
+		errno = EINVAL;
+		return false;
+	}
+
+	/* Closing a second descriptor would release the caller's fcntl(2) lock. */
+	int former = name[0] == '\0'
+			     ? directory
+			     : openat(directory, name,
+				       O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	struct file_access *access = file_access_read(former, &status);
+
+	if (name[0] != '\0' && former >= 0)
+		close(former);
+	if (is_public(access)) {
+		if (fchown(fd, access->uid, (gid_t)-1) != 0)
+			access->uid = (uid_t)-1;
+		if (fchown(fd, (uid_t)-1, access->gid) != 0)
+			access->gid = (gid_t)-1;
+	}
+
+	bool is_kept = file_access_apply(fd, access, ACCESS_NOT_CHOSEN);
+
+	file_access_free(access);
+	return is_kept;
+}
+
 /* --- comparing --- */
 
 mode_t

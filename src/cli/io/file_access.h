@@ -47,6 +47,16 @@ struct file_access *file_access_of_link(const char *path);
 bool file_access_apply(
 	int fd, const struct file_access *access, struct access_choice choice);
 
+/* Gives an open file the access of the one that it is to replace: `name` in
+ * `directory`, or with the name "" the open file `directory` itself. The owner and
+ * group may stay as they are only if everyone can read that file. Returns false with
+ * errno set if that fails, or if there is no such regular file. */
+bool file_access_keep(int fd, int directory, const char *name);
+
+#define FILE_ACCESS_ADVICE                                                       \
+	"its owner and permissions cannot be kept; run as its owner and in its " \
+	"group, or remove it"
+
 mode_t file_access_umask(void);
 
 /* Whether a new file or directory in `parent` would get this access anyway. A private

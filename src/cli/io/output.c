@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <libgen.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,6 +15,7 @@
 #include "base/printable.h"
 #include "cli/args/escape.h"
 #include "cli/args/report.h"
+#include "cli/io/file_access.h"
 #include "os/file.h"
 
 #define STYLE_END "\033[0m"
@@ -266,6 +268,35 @@ refuse_file(const char *path)
 	return report(RUMOR_INVALID, "cannot write %s: %s", path, strerror(errno));
 }
 
+/* In a directory such as /tmp, anyone can create a file in order to read what replaces
+ * it. The kernel's fs.protected_regular has the same rule. */
+static bool
+may_be_planted(const char *path, uid_t owner)
+{
+	char *copy = mem_copy_string(path);
+	struct stat parent;
+	bool is_shared = stat(dirname(copy), &parent) == 0 &&
+			 (parent.st_mode & S_ISVTX) != 0 &&
+			 (parent.st_mode & S_IWOTH) != 0;
+
+	free(copy);
+	return is_shared && owner != geteuid() && owner != parent.st_uid;
+}
+
+/* Returns the reason for a failure, or NULL. `former` is NULL if there is no file. */
+static const char *
+open_replacement(const struct stat *former)
+{
+	if (!atomic_file_open_unique(&file, file_path))
+		return strerror(errno);
+	if (former != NULL && may_be_planted(file_path, former->st_uid))
+		return "another user owns it, in a directory that everyone can write; "
+		       "remove it, or choose another directory";
+	if (former != NULL && !file_access_keep(file.fd, AT_FDCWD, file_path))
+		return errno == EPERM ? FILE_ACCESS_ADVICE : strerror(errno);
+	return dup2(file.fd, STDOUT_FILENO) < 0 ? strerror(errno) : NULL;
+}
+
 enum rumor_result
 output_to_file(const char *path)
 {
@@ -285,12 +316,14 @@ output_to_file(const char *path)
 	file_path = is_there ? realpath(path, NULL) : mem_copy_string(path);
 	if (file_path == NULL)
 		return refuse_file(path);
-	if (!atomic_file_open_unique(&file, file_path) ||
-		dup2(file.fd, STDOUT_FILENO) < 0) {
+
+	const char *reason = open_replacement(is_there ? &there : NULL);
+
+	if (reason != NULL) {
 		atomic_file_close(&file);
 		free(file_path);
 		file_path = NULL;
-		return refuse_file(path);
+		return report(RUMOR_INVALID, "cannot write %s: %s", path, reason);
 	}
 	destination = OTHER;
 	return RUMOR_OK;

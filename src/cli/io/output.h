@@ -60,7 +60,8 @@ bool output_failed(void);
 
 /* Redirects all further output to a file. It is written under a temporary name and
  * replaces `path` in output_finish(RUMOR_OK), so a failure leaves an existing file
- * unchanged. If the file cannot be created, reports it and returns RUMOR_INVALID. */
+ * unchanged. It keeps that file's access, and is otherwise private. If the file cannot
+ * be created, reports it and returns RUMOR_INVALID. */
 enum rumor_result output_to_file(const char *path);
 
 /* Writes what is buffered and closes the output. Returns the exit status: `result`, or

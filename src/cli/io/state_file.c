@@ -181,20 +181,15 @@ state_file_append(struct state_file *file, struct bytes lines, bool is_durable)
 	return file->is_intact;
 }
 
-/* A run as root must not take the file away from the user of a service. If the owner
- * cannot be kept, the new file stays private. */
-static void
-copy_access(const struct state_file *file, int fd)
+/* A run as root must not take the file away from the user of a service. One that is not
+ * open may be absent, or be replaced because it is unreadable. */
+static bool
+keep_access(const struct state_file *file, int fd)
 {
-	struct stat status;
-
-	if (!file->is_open || fstat(file->fd, &status) != 0)
-		return;
-
-	struct file_access *access = file_access_read(file->fd, &status);
-
-	file_access_apply(fd, access, ACCESS_NOT_CHOSEN);
-	file_access_free(access);
+	if (file->is_open)
+		return file_access_keep(fd, file->fd, "");
+	file_access_keep(fd, file->directory, file->name);
+	return true;
 }
 
 /* Returns the descriptor, or -1. The file is locked before it has its name. */
@@ -207,13 +202,9 @@ write_replacement(const struct state_file *file, struct bytes lines, bool is_dur
 
 	int fd = openat(
 		file->directory, name, O_RDWR | O_CREAT | O_EXCL | OPEN_FLAGS, 0600);
-
-	if (fd >= 0)
-		copy_access(file, fd);
-
 	bool is_renamed =
-		fd >= 0 && lock(fd, file->lock) && file_write_all(fd, lines) &&
-		(!is_durable || fsync(fd) == 0) &&
+		fd >= 0 && keep_access(file, fd) && lock(fd, file->lock) &&
+		file_write_all(fd, lines) && (!is_durable || fsync(fd) == 0) &&
 		renameat(file->directory, name, file->directory, file->name) == 0;
 	int error = errno;
 

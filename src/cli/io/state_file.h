@@ -65,7 +65,7 @@ bool state_file_is_in_place(const struct state_file *file);
 MUST_CHECK bool state_file_append(
 	struct state_file *file, struct bytes lines, bool is_durable);
 
-/* The new file has the lock, and the owner and permissions, of the one that is open. */
+/* The new file has the lock and the access of the old one; see file_access_keep(). */
 MUST_CHECK bool state_file_replace(
 	struct state_file *file, struct bytes lines, bool is_durable);
 

@@ -14,6 +14,7 @@
 #include "base/mem.h"
 #include "base/now.h"
 #include "cli/args/report.h"
+#include "cli/io/file_access.h"
 #include "cli/run/batch.h"
 #include "cli/run/child.h"
 #include "cli/run/daemon.h"
@@ -39,16 +40,6 @@
 #define FILE_LEN_MAX ((size_t)256 * 1024 * 1024)
 
 /* --- the file --- */
-
-/* Only root can keep another user as the owner; others keep at least the group. */
-static bool
-copy_access(int fd, const struct stat *former)
-{
-	return (fchown(fd, former->st_uid, former->st_gid) == 0 ||
-		       fchown(fd, (uid_t)-1, former->st_gid) == 0 || errno == EPERM ||
-		       errno == EINVAL) &&
-	       fchmod(fd, former->st_mode & 0777) == 0;
-}
 
 static bool
 is_open_as(int fd, const struct stat *file)
@@ -95,15 +86,16 @@ replace_file(const char *given, const char *text, bool *is_temporary)
 	const char *name = slash != NULL ? slash + 1 : path;
 	char *temporary = mem_format("%.*s.%s.new", (int)(name - path), path, name);
 	struct atomic_file file;
-	bool is_written =
-		atomic_file_open(&file, AT_FDCWD, temporary, exists ? 0600 : 0644) &&
-		(!exists || copy_access(file.fd, &former)) &&
-		file_write_all(file.fd, bytes_of_string(text)) &&
-		atomic_file_commit(&file, AT_FDCWD, path, true);
+	bool is_open =
+		atomic_file_open(&file, AT_FDCWD, temporary, exists ? 0600 : 0644);
+	const char *reason = NULL;
+
+	if (is_open && exists && !file_access_keep(file.fd, AT_FDCWD, path))
+		reason = errno == EPERM ? FILE_ACCESS_ADVICE : strerror(errno);
+	else if (!is_open || !file_write_all(file.fd, bytes_of_string(text)) ||
+		 !atomic_file_commit(&file, AT_FDCWD, path, true))
+		reason = strerror(errno);
 	*is_temporary = !is_wrong_path(errno);
-
-	const char *reason = is_written ? NULL : strerror(errno);
-
 	atomic_file_close(&file);
 	free(temporary);
 	free(path);
