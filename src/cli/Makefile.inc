@@ -99,7 +99,8 @@ libcli_la_SOURCES = \
 	%D%/run/loop.c %D%/run/loop.h \
 	%D%/run/prefix.c %D%/run/prefix.h \
 	%D%/run/signals.c %D%/run/signals.h \
-	%D%/run/supervisor.c %D%/run/supervisor.h
+	%D%/run/supervisor.c %D%/run/supervisor.h \
+	%D%/run/writer.c %D%/run/writer.h
 libcli_la_LIBADD = librelease.la libservice.la libformat.la libos.la
 
 bin_PROGRAMS += rumor

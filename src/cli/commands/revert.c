@@ -1,13 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 #include <inttypes.h>
-#include <signal.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 
 #include <jansson.h>
 
-#include "base/bytes.h"
 #include "base/timestamp.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
@@ -19,14 +17,11 @@
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
 #include "cli/run/hint.h"
-#include "cli/run/loop.h"
+#include "cli/run/writer.h"
 #include "client/rumor.h"
 #include "format/field.h"
 #include "os/clock.h"
 #include "os/option.h"
-
-/* How many writes are sent before their responses are read. */
-#define WINDOW_COUNT 64
 
 struct revert {
 	struct invocation *invocation;
@@ -36,9 +31,7 @@ struct revert {
 	json_t *shrinking;
 	json_t *growing;
 	json_t *conflicts;
-	json_t *gap;     /* that --force crosses */
-	json_t *window;  /* the steps that are being written */
-	json_t *retries; /* those of them that came too fast */
+	json_t *gap; /* that --force crosses */
 	int64_t growth;
 	uint64_t free_size;
 	size_t done_count;
@@ -149,32 +142,10 @@ show_conflict(struct revert *revert, const json_t *step, const char *message)
 	report(RUMOR_CONFLICT, "%s: not reverted: %s", key, message);
 }
 
-/* --- writing --- */
-
-static json_t *
-make_request(json_t *step)
-{
-	bool is_set = strcmp(field_text(step, "action"), "set") == 0;
-	json_t *text = json_object_get(step, "value");
-	json_t *params = json_copy(step);
-
-	/* Escapes can make a text six times as long, and too long for a request. */
-	if (text != NULL) {
-		json_object_del(params, "value");
-		item_put_value(params,
-			bytes_of(json_string_value(text), json_string_length(text)));
-	}
-	json_object_del(params, "action");
-	json_object_del(params, "restores");
-	json_object_del(params, "growth_bytes");
-	return json_pack("[s o]", is_set ? "kv.set" : "kv.delete", params);
-}
-
 static enum rumor_result
-take_response(void *context, size_t index, const struct rumor_response *response)
+take_response(void *context, const json_t *step, const struct rumor_response *response)
 {
 	struct revert *revert = context;
-	json_t *step = json_array_get(revert->window, index);
 	enum rumor_result result = response->result;
 
 	if (result == RUMOR_OK) {
@@ -182,67 +153,11 @@ take_response(void *context, size_t index, const struct rumor_response *response
 		show_step(revert, step, field_text(response->object, "version"));
 	} else if (result == RUMOR_CONFLICT || result == RUMOR_NEGATIVE) {
 		show_conflict(revert, step, "it was changed during the revert");
-	} else if (strcmp(response->error_reason, "rate") == 0) {
-		json_array_append(revert->retries, step);
 	} else {
 		return report_failure(
 			revert->invocation, result, field_text(step, "key"));
 	}
 	return RUMOR_OK;
-}
-
-/* Signals wait until the writes are listed, so that the output tells which were made.
- */
-static enum rumor_result
-exchange(struct revert *revert)
-{
-	json_t *requests = json_array();
-	sigset_t signals;
-	sigset_t before;
-
-	sigemptyset(&signals);
-	sigaddset(&signals, SIGHUP);
-	sigaddset(&signals, SIGINT);
-	sigaddset(&signals, SIGTERM);
-	sigprocmask(SIG_BLOCK, &signals, &before);
-	for (size_t i = 0; i < json_array_size(revert->window); i++)
-		json_array_append_new(
-			requests, make_request(json_array_get(revert->window, i)));
-
-	enum rumor_result result =
-		daemon_pipeline(revert->invocation, requests, take_response, revert);
-
-	json_decref(requests);
-	output_flush();
-	sigprocmask(SIG_SETMASK, &before, NULL);
-	return result;
-}
-
-/* A window of steps is sent until none is refused for its rate. */
-static enum rumor_result
-write_steps(struct revert *revert, const json_t *steps)
-{
-	enum rumor_result result = RUMOR_OK;
-	size_t next = 0;
-
-	revert->retries = json_array();
-	while (result == RUMOR_OK && (next < json_array_size(steps) ||
-					     json_array_size(revert->retries) > 0)) {
-		revert->window = revert->retries;
-		revert->retries = json_array();
-		if (json_array_size(revert->window) > 0) {
-			daemon_pause(loop_now() + revert->invocation->timeout_ms);
-		} else {
-			while (next < json_array_size(steps) &&
-				json_array_size(revert->window) < WINDOW_COUNT)
-				json_array_append(
-					revert->window, json_array_get(steps, next++));
-		}
-		result = exchange(revert);
-		json_decref(revert->window);
-	}
-	json_decref(revert->retries);
-	return result;
 }
 
 /* --- the command --- */
@@ -282,7 +197,7 @@ carry_out(struct revert *revert)
 		for (size_t i = 0; i < count; i++)
 			show_step(revert, json_array_get(steps, i), NULL);
 	else
-		result = write_steps(revert, steps);
+		result = writer_run(revert->invocation, steps, take_response, revert);
 	output_flush();
 	if (result != RUMOR_OK && to != NULL)
 		return report(result,
