@@ -246,8 +246,8 @@ document_finish(struct document *document, struct bytes *ret_text)
 	}
 	(void)fclose(document->stream);
 	document->stream = NULL;
+	*ret_text = bytes_of(document->text, document->len);
 	if (load_format_guess(document->text, document->format) != document->format)
 		return find_marker(document);
-	*ret_text = bytes_of(document->text, document->len);
 	return NULL;
 }

@@ -25,5 +25,5 @@ const char *document_add(
 	struct document *document, const char *name, struct bytes value);
 
 /* Ends the text, which lives as long as the document. Returns NULL, or a name because
- * of which `load` would take the text for another format. */
+ * of which `load` would take that text for another format; it is set in both cases. */
 const char *document_finish(struct document *document, struct bytes *ret_text);

@@ -240,6 +240,13 @@ report_warnings(const struct reading *reading)
 		report(RUMOR_OK, "%s:%" PRIu64 ": warning: %s%s", input->name,
 			warning->line, warning->text, times);
 	}
+	if (parser->altered_count > 0)
+		report(RUMOR_OK,
+			"warning: dump --format json would not give back %" PRIu64
+			" of the values; to keep the file as it is, store it as one "
+			"value: "
+			"rumor set KEY <FILE",
+			parser->altered_count);
 	if (reading->joint_warning != NULL)
 		report(RUMOR_OK, "warning: %s", reading->joint_warning);
 	if (input->format != FORMAT_DUMP && parser->item_count == 0)
@@ -283,6 +290,7 @@ load_input_read(struct load_input *input, FILE *file)
 	reading.is_file = fstat(fileno(file), &status) == 0 && S_ISREG(status.st_mode);
 	reading.file_size = reading.is_file ? (uint64_t)status.st_size : 0;
 	parser->expands = input->expands;
+	parser->checks_round_trip = true;
 
 	bool is_read = load_parser_run(parser, input->format);
 

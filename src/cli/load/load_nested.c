@@ -4,6 +4,7 @@
 
 #include "base/bytes.h"
 #include "base/mem.h"
+#include "cli/load/document.h"
 #include "cli/load/load_json.h"
 #include "cli/load/load_parser.h"
 #include "cli/load/load_source.h"
@@ -13,6 +14,9 @@
 
 /* Longer than any key, so that the daemon's limit is the one that users see. */
 #define PATH_LEN_MAX 1024
+
+/* How many values that fail the round trip are named. */
+#define ALTERED_COUNT_MAX 10
 
 struct path {
 	uint8_t text[PATH_LEN_MAX + 1];
@@ -61,8 +65,77 @@ load_nested_is_literal(struct bytes value)
 	return is_literal;
 }
 
+/* --- the round trip --- */
+
+/* Returns what `dump --format json` prints for this item alone. */
+static json_t *
+dump_item(const struct load_item *item)
+{
+	struct document *document = document_new(FORMAT_JSON, false);
+	char *name =
+		mem_format("%.*s", (int)item->key.len, (const char *)item->key.data);
+	struct bytes text;
+
+	document_add(document, name, item->value);
+	document_finish(document, &text);
+
+	json_t *root =
+		json_loadb((const char *)text.data, text.len, LOAD_JSON_FLAGS, NULL);
+
+	free(name);
+	document_free(document);
+	return root;
+}
+
+/* Returns the member that has the names by which the input led to `key`, or NULL. */
+static const json_t *
+find_member(const json_t *json, const struct path *path, struct bytes key)
+{
+	for (size_t depth = 0; depth <= path->depth; depth++) {
+		size_t start = path->lens[depth];
+		size_t end = depth < path->depth ? path->lens[depth + 1] - 1 : key.len;
+		char *name = mem_format(
+			"%.*s", (int)(end - start), (const char *)key.data + start);
+
+		json = json_object_get(json, name);
+		free(name);
+	}
+	return json;
+}
+
+static void
+warn_of_altered(
+	struct load_parser *parser, const struct load_item *item, const char *how)
+{
+	if (!parser->checks_round_trip || parser->altered_count++ >= ALTERED_COUNT_MAX)
+		return;
+
+	char *text = mem_format("dump would %s: %.*s", how, (int)item->key.len,
+		(const char *)item->key.data);
+
+	load_source_warn(&parser->source, item->line, text);
+	free(text);
+}
+
+/* The warning leaves out the value, which may be a secret. */
+static void
+check_round_trip(struct load_parser *parser, const struct path *path,
+	const struct load_item *item, const json_t *value)
+{
+	json_t *root = dump_item(item);
+	const json_t *dumped = find_member(root, path, item->key);
+
+	if (dumped == NULL)
+		warn_of_altered(parser, item, "nest this value under other names");
+	else if (!json_equal(dumped, value))
+		warn_of_altered(parser, item, "give this value another type");
+	json_decref(root);
+}
+
+/* --- reading --- */
+
 static bool
-read_leaf(struct load_parser *parser, struct load_item item)
+read_leaf(struct load_parser *parser, const struct path *path, struct load_item item)
 {
 	size_t len;
 	json_t *value = load_json_parse(parser, &len);
@@ -71,15 +144,18 @@ read_leaf(struct load_parser *parser, struct load_item item)
 		return false;
 	if (json_is_null(value)) {
 		load_source_warn(&parser->source, item.line, "skipping a null value");
-	} else if (json_is_string(value)) {
-		item.value = load_json_bytes(value);
-		load_parser_emit(parser, &item);
+		parser->altered_count++;
 	} else {
 		uint8_t *text = mem_new(len);
 
-		item.value =
-			bytes_of(text, compact(bytes_of(parser->source.at, len), text));
+		item.value = json_is_string(value)
+				     ? load_json_bytes(value)
+				     : bytes_of(text,
+					       compact(bytes_of(parser->source.at, len),
+						       text));
 		load_parser_emit(parser, &item);
+		if (parser->checks_round_trip)
+			check_round_trip(parser, path, &item, value);
 		free(text);
 	}
 	json_decref(value);
@@ -107,9 +183,9 @@ read_member(struct load_parser *parser, struct path *path, bool *is_first)
 			"the key exceeds 512 bytes (limits.key_size_max)");
 	}
 	if (load_json_peek(&parser->source) != '{') {
-		return read_leaf(
-			parser, (struct load_item){.key = bytes_of(path->text, len),
-					.line = line});
+		return read_leaf(parser, path,
+			(struct load_item){
+				.key = bytes_of(path->text, len), .line = line});
 	}
 	path->text[len] = '/';
 	path->lens[++path->depth] = len + 1;
@@ -126,6 +202,8 @@ read_object(struct load_parser *parser)
 	path.depth = 0;
 	path.lens[0] = 0;
 	for (;;) {
+		bool is_empty = is_first;
+
 		if (load_json_next(&parser->source, '}', &is_first)) {
 			if (!read_member(parser, &path, &is_first))
 				return false;
@@ -133,6 +211,14 @@ read_object(struct load_parser *parser)
 			return false;
 		} else if (path.depth-- == 0) {
 			return true;
+		} else if (is_empty) {
+			const struct load_item item = {
+				.key = bytes_of(
+					path.text, path.lens[path.depth + 1] - 1),
+				.line = parser->source.line,
+			};
+
+			warn_of_altered(parser, &item, "omit this empty object");
 		}
 	}
 }

@@ -39,19 +39,21 @@ struct load_parser {
 	/* The item is only valid during the call. */
 	void (*emit)(void *context, const struct load_item *item);
 	void *context;
-	bool expands; /* references in a .env file; may be set */
+	bool expands;           /* references in a .env file; may be set */
+	bool checks_round_trip; /* of a nested object; may be set */
 	struct load_source source;
 
 	/* What the input says about itself. */
 	uint64_t item_count;
-	bool has_header;    /* it begins like a dump */
-	char *dump_prefix;  /* from that header; NULL if the dump has all keys */
-	char *state_id;     /* from that header, or "" */
-	bool is_incomplete; /* the header says that keys may be missing */
-	bool has_end;       /* it ends like a dump */
-	bool is_closed;     /* it ends with the bracket of a whole document */
-	bool has_value;     /* an etcd export has at least one value */
-	bool is_too_long;   /* the error is that the text of an item is too long */
+	uint64_t altered_count; /* of the values that fail the round trip */
+	bool has_header;        /* it begins like a dump */
+	char *dump_prefix;      /* from that header; NULL if the dump has all keys */
+	char *state_id;         /* from that header, or "" */
+	bool is_incomplete;     /* the header says that keys may be missing */
+	bool has_end;           /* it ends like a dump */
+	bool is_closed;         /* it ends with the bracket of a whole document */
+	bool has_value;         /* an etcd export has at least one value */
+	bool is_too_long;       /* the error is that the text of an item is too long */
 };
 
 /* Returns the format with this name for --format, or FORMAT_UNKNOWN. */
