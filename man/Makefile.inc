@@ -3,6 +3,7 @@ dist_man_MANS = \
 	man/rumor.1 \
 	man/rumor-accept.1 \
 	man/rumor-dump.1 \
+	man/rumor-edit.1 \
 	man/rumor-event.1 \
 	man/rumor-exec.1 \
 	man/rumor-keys.1 \

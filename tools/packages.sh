@@ -13,7 +13,7 @@ FULL_TEST_PACKAGES=(
 	chromium-driver clang clang-format clang-tidy debhelper debootstrap dnsmasq-base
 	e2fsprogs fish flake8 gdb git iproute2 libclang-rt-dev libconfuse-dev lintian
 	mandoc musl-tools mypy nftables openssl rpm rpmlint shellcheck spin strace systemd
-	systemd-container vde-switch vde-wirefilter xz-utils zsh
+	systemd-container vde-switch vde-wirefilter vim xz-utils zsh
 )
 
 # For tests/compat/noise.test. Go often comes from another source.

@@ -35,6 +35,7 @@ libcli_la_SOURCES = \
 	%D%/commands/del.c \
 	%D%/commands/diff.c \
 	%D%/commands/dump.c \
+	%D%/commands/edit.c \
 	%D%/commands/event.c \
 	%D%/commands/exec.c \
 	%D%/commands/facts.c \
@@ -71,6 +72,7 @@ libcli_la_SOURCES = \
 	%D%/io/state_file.c %D%/io/state_file.h \
 	%D%/load/document.c %D%/load/document.h \
 	%D%/load/dump.h \
+	%D%/load/draft.c %D%/load/draft.h \
 	%D%/load/env_dialects.c %D%/load/env_dialects.h \
 	%D%/load/load_batch.c %D%/load/load_batch.h \
 	%D%/load/load_consul.c \
@@ -90,6 +92,7 @@ libcli_la_SOURCES = \
 	%D%/run/child.c %D%/run/child.h \
 	%D%/run/daemon.c %D%/run/daemon.h \
 	%D%/run/descendants.c %D%/run/descendants.h \
+	%D%/run/editor.c %D%/run/editor.h \
 	%D%/run/event_log.c %D%/run/event_log.h \
 	%D%/run/event_queue.c %D%/run/event_queue.h \
 	%D%/run/events.c %D%/run/events.h \

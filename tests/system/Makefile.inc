@@ -24,6 +24,7 @@ SHORT_SYSTEM_TESTS = \
 	tests/system/diff.test \
 	tests/system/dump-load.test \
 	tests/system/durable.test \
+	tests/system/edit.test \
 	tests/system/edited-files.test \
 	tests/system/exec.test \
 	tests/system/five-nodes.test \
@@ -102,6 +103,7 @@ LONG_SYSTEM_TESTS = \
 	tests/system/completions.test \
 	tests/system/crowded.test \
 	tests/system/disk-full.test \
+	tests/system/edit-vim.test \
 	tests/system/events.test \
 	tests/system/examples.test \
 	tests/system/garbage.test \
@@ -167,6 +169,7 @@ SANITIZED_SYSTEM_TESTS = \
 	tests/system/consul.test \
 	tests/system/consul-limits.test \
 	tests/system/control.test \
+	tests/system/edit.test \
 	tests/system/exec.test \
 	tests/system/five-nodes.test \
 	tests/system/garbage.test \

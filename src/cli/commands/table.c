@@ -13,6 +13,7 @@
 #define COMMANDS(ROW)  \
 	ROW(get)       \
 	ROW(set)       \
+	ROW(edit)      \
 	ROW(del)       \
 	ROW(list)      \
 	ROW(touch)     \
