@@ -65,6 +65,7 @@ libcli_la_SOURCES = \
 	%D%/commands/wait.c %D%/commands/wait.h \
 	%D%/commands/watch.c \
 	%D%/exec/environment.c %D%/exec/environment.h \
+	%D%/exec/layers.c %D%/exec/layers.h \
 	%D%/exec/protected.c %D%/exec/protected.h \
 	%D%/io/file_access.c %D%/io/file_access.h \
 	%D%/io/input.c %D%/io/input.h \

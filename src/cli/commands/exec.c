@@ -11,13 +11,11 @@
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
 #include "cli/exec/environment.h"
+#include "cli/exec/layers.h"
 #include "cli/run/batch.h"
 #include "cli/run/child.h"
-#include "cli/run/daemon.h"
 #include "cli/run/guard.h"
-#include "cli/run/hint.h"
 #include "cli/run/loop.h"
-#include "cli/run/prefix.h"
 #include "cli/run/supervisor.h"
 #include "client/rumor.h"
 #include "os/option.h"
@@ -36,44 +34,13 @@ struct runner {
 	struct supervisor supervisor;
 	struct batch batch;
 	struct environment_rules rules;
-	json_t *keys;
+	struct layers layers;
 	json_t *reported;          /* the problems of the last evaluation */
 	struct environment wanted; /* the latest usable one */
 	json_t *running;           /* the variables of the program */
 	enum phase phase;
 	uint64_t restart_ms;
 };
-
-/* --- keys --- */
-
-/* "app" must not select "apple/", and keys arrive with the node's name for "@self". */
-static void
-set_prefixes(struct runner *runner, const char *node)
-{
-	for (size_t i = 0; i < runner->rules.prefix_count; i++) {
-		char *prefix = prefix_close(runner->invocation->operands[i]);
-
-		free(runner->rules.prefixes[i]);
-		runner->rules.prefixes[i] = daemon_full_key(prefix, node);
-		free(prefix);
-	}
-}
-
-static void
-on_change(void *context, const struct rumor_change *change)
-{
-	struct runner *runner = context;
-
-	if (change->kind == RUMOR_SET) {
-		json_object_set_new(runner->keys, change->key,
-			json_stringn_nocheck(change->value, change->value_len));
-	} else if (change->kind == RUMOR_GONE) {
-		json_object_del(runner->keys, change->key);
-	} else {
-		set_prefixes(runner, supervisor_info(&runner->supervisor).node);
-	}
-	batch_note_change(&runner->batch, loop_now());
-}
 
 /* --- the environment --- */
 
@@ -93,27 +60,25 @@ report_problems(struct runner *runner, json_t *problems)
 	runner->reported = json_incref(problems);
 }
 
+/* `effect` ends the message. */
 static enum rumor_result
-check_usable(const struct runner *runner, const struct environment *environment)
+check_usable(const struct runner *runner, const struct environment *environment,
+	const char *effect)
 {
-	char *const *command_line = runner->invocation->command_line;
-	const char *effect = runner->running != NULL ? "keeps its previous environment"
-						     : "was not started";
-
-	if (!environment_fits(environment, command_line)) {
+	if (layers_require(&runner->layers, environment->provided, effect) != RUMOR_OK)
+		return RUMOR_NEGATIVE;
+	if (!environment_fits(environment, runner->invocation->command_line)) {
 		return report(RUMOR_REFUSED,
 			"the variables exceed the system's size limit (getconf "
-			"ARG_MAX); %s %s",
-			command_line[0], effect);
+			"ARG_MAX); %s",
+			effect);
 	}
 	if (!invocation_has(runner->invocation, "strict"))
 		return RUMOR_OK;
 	if (json_object_size(environment->problems) > 0)
-		return report(RUMOR_INVALID, "--strict: a key was skipped; %s %s",
-			command_line[0], effect);
+		return report(RUMOR_INVALID, "--strict: a key was skipped; %s", effect);
 	if (environment->key_count == 0)
-		return report(RUMOR_NEGATIVE, "--strict: no key matches; %s %s",
-			command_line[0], effect);
+		return report(RUMOR_NEGATIVE, "--strict: no key matches; %s", effect);
 	return RUMOR_OK;
 }
 
@@ -121,14 +86,20 @@ check_usable(const struct runner *runner, const struct environment *environment)
 static enum rumor_result
 evaluate(struct runner *runner)
 {
+	struct layer_key *keys = layers_list(&runner->layers);
 	struct environment environment;
 
 	batch_begin(&runner->batch);
-	environment_init(&environment, &runner->rules, runner->keys);
+	environment_init(&environment, &runner->rules, keys);
+	free(keys);
 	report_problems(runner, environment.problems);
 
-	enum rumor_result result = check_usable(runner, &environment);
+	char *effect = mem_format("%s %s", runner->invocation->command_line[0],
+		runner->running != NULL ? "keeps its previous environment"
+					: "was not started");
+	enum rumor_result result = check_usable(runner, &environment, effect);
 
+	free(effect);
 	environment_fini(result == RUMOR_OK ? &runner->wanted : &environment);
 	if (result == RUMOR_OK)
 		runner->wanted = environment;
@@ -226,45 +197,10 @@ on_signal(void *context)
 /* --- the command --- */
 
 static enum rumor_result
-await_keys(struct runner *runner)
-{
-	struct invocation *invocation = runner->invocation;
-	uint64_t until_ms = invocation_has(invocation, "timeout")
-				    ? loop_now() + invocation->timeout_ms
-				    : 0;
-	const struct rumor_watch watch = {
-		.prefixes = (const char *const *)runner->rules.prefixes,
-		.prefix_count = runner->rules.prefix_count,
-		.handler = on_change,
-		.synced_only = true,
-	};
-	enum rumor_result result = supervisor_watch(&runner->supervisor, watch);
-
-	if (result == RUMOR_OK)
-		result = supervisor_await_listing(&runner->supervisor, until_ms, NULL);
-	if (result == RUMOR_OK &&
-		(watch.prefix_count > 1 || json_object_size(runner->keys) == 0))
-		for (size_t i = 0; i < watch.prefix_count; i++)
-			hint_warn_if_misspelled(
-				invocation, HINT_PREFIX, watch.prefixes[i]);
-	return result;
-}
-
-static enum rumor_result
 check_arguments(const struct invocation *invocation)
 {
 	const json_t *allowed = json_object_get(invocation->params, "allow");
 
-	for (size_t i = 0; i < invocation->operand_count; i++) {
-		const char *prefix = invocation->operands[i];
-
-		/* An unset shell variable must not expose all keys. */
-		if (prefix[0] == '\0')
-			return report_usage(invocation, "PREFIX is empty");
-		if (prefix[strlen(prefix) - 1] == '*')
-			return report_usage(invocation,
-				"%s is a prefix, not a pattern; omit the *", prefix);
-	}
 	for (size_t i = 0; i < json_array_size(allowed); i++) {
 		const char *name = json_string_value(json_array_get(allowed, i));
 
@@ -272,7 +208,7 @@ check_arguments(const struct invocation *invocation)
 			return report_usage(invocation,
 				"--allow: \"%s\" is not a variable name", name);
 	}
-	return RUMOR_OK;
+	return layers_check_arguments(invocation, 0);
 }
 
 static enum rumor_result
@@ -284,6 +220,7 @@ run(struct invocation *invocation)
 	struct runner runner = {
 		.invocation = invocation,
 		.supervisor = {invocation, &hooks, .context = &runner},
+		.layers = {&runner.supervisor, &runner.batch},
 	};
 	enum rumor_result result = check_arguments(invocation);
 
@@ -294,27 +231,24 @@ run(struct invocation *invocation)
 	batch_init(&runner.batch, invocation);
 	runner.batch.debounce_ms =
 		invocation_number(invocation, "debounce_ms", DEBOUNCE_MS);
-	runner.keys = json_object();
 	runner.rules = (struct environment_rules){
-		.prefixes = mem_new_array(invocation->operand_count, sizeof(char *)),
-		.prefix_count = invocation->operand_count,
 		.allowed = json_object_get(invocation->params, "allow"),
 		.inherited = invocation_has(invocation, "pristine") ? nothing : environ,
 		.upcases = invocation_has(invocation, "upcase"),
 		.sanitizes = invocation_has(invocation, "sanitize"),
 	};
-	set_prefixes(&runner, "self");
-	result = await_keys(&runner);
+	result = layers_start(&runner.layers,
+		invocation_has(invocation, "timeout")
+			? loop_now() + invocation->timeout_ms
+			: 0,
+		NULL);
 	if (result == RUMOR_OK)
 		result = evaluate(&runner);
 	if (result == RUMOR_OK) {
 		start_program(&runner);
 		result = supervisor_run(&runner.supervisor);
 	}
-	for (size_t i = 0; i < runner.rules.prefix_count; i++)
-		free(runner.rules.prefixes[i]);
-	free(runner.rules.prefixes);
-	json_decref(runner.keys);
+	layers_fini(&runner.layers);
 	json_decref(runner.reported);
 	json_decref(runner.running);
 	environment_fini(&runner.wanted);
@@ -334,6 +268,7 @@ static const struct option_entry options[] = {
 	{.name = "upcase", .summary = "convert names to uppercase"},
 	{.name = "sanitize", .summary = "replace invalid characters in names by _"},
 	{.name = "pristine", .summary = "do not inherit any variables"},
+	OPTION_REQUIRE,
 	{.name = "strict", .summary = "refuse if a key is skipped or none matches"},
 	{0},
 };

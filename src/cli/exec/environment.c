@@ -7,11 +7,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/bytes.h"
 #include "base/mem.h"
 #include "cli/exec/protected.h"
-#include "cli/run/events.h"
-#include "release/format/layout.h"
 
 /* The limits of Linux for one variable with its NUL, and for all of them. */
 #define VARIABLE_SIZE_MAX ((size_t)128 << 10)
@@ -25,42 +22,6 @@ environment_is_name(const char *name)
 	while (isalnum((unsigned char)*at) || *at == '_')
 		at++;
 	return at > name && *at == '\0' && !isdigit((unsigned char)name[0]);
-}
-
-/* All facts of a node include those that rumor itself writes. As variables, each query
- * and each release would restart the program. */
-static bool
-selects(const char *prefix, const char *key)
-{
-	size_t len = strlen(prefix);
-
-	if (strncmp(key, prefix, len) != 0)
-		return false;
-	if (key[0] != '@' || strchr(key, '/') != key + len - 1)
-		return true;
-
-	struct bytes fact = bytes_of_string(key + len);
-
-	return !bytes_has_prefix(fact, bytes_of_string(ANSWER_FACT)) &&
-	       !bytes_has_prefix(fact, bytes_of_string(RELEASE_ROOT));
-}
-
-/* Returns `prefix_count` if none fits. */
-static size_t
-find_prefix(const struct environment_rules *rules, const char *key)
-{
-	size_t best = rules->prefix_count;
-	size_t best_len = 0;
-
-	for (size_t i = 0; i < rules->prefix_count; i++) {
-		size_t len = strlen(rules->prefixes[i]);
-
-		if (len >= best_len && selects(rules->prefixes[i], key)) {
-			best = i;
-			best_len = len;
-		}
-	}
-	return best;
 }
 
 static char *
@@ -106,41 +67,24 @@ find_problem(
 	return NULL;
 }
 
-/* A key, and the index of its prefix. */
-struct source {
-	size_t prefix;
-	const char *key;
-	const json_t *value;
-};
-
-/* Those that take precedence come first. */
-static int
-compare_sources(const void *first, const void *second)
-{
-	const struct source *a = first;
-	const struct source *b = second;
-
-	if (a->prefix != b->prefix)
-		return a->prefix > b->prefix ? -1 : 1;
-	return strcmp(a->key, b->key);
-}
-
-/* `owners` maps the names that are taken to their keys. A key that is skipped takes its
- * name too: the value that it was meant to override would be wrong. */
+/* `owners` maps each name that is taken to the index of its key. A key that is skipped
+ * takes its name too: the value that it was meant to override would be wrong. */
 static void
-add_source(struct environment *environment, const struct environment_rules *rules,
-	const struct source *source, json_t *owners)
+add_key(struct environment *environment, const struct environment_rules *rules,
+	const struct layer_key *keys, size_t index, json_t *owners)
 {
-	char *name =
-		make_name(rules, source->key + strlen(rules->prefixes[source->prefix]));
-	const char *owner = json_string_value(json_object_get(owners, name));
+	const struct layer_key *source = &keys[index];
+	char *name = make_name(rules, source->name);
+	const json_t *taken = json_object_get(owners, name);
+	const struct layer_key *owner =
+		taken != NULL ? &keys[json_integer_value(taken)] : NULL;
 	json_t *problem = NULL;
 
 	if (owner == NULL) {
-		json_object_set_new(owners, name, json_string(source->key));
+		json_object_set_new(owners, name, json_integer((json_int_t)index));
 		problem = find_problem(rules, name, source->value);
-	} else if (find_prefix(rules, owner) == source->prefix) {
-		problem = json_sprintf("%s is also the variable %s", owner, name);
+	} else if (owner->prefix == source->prefix) {
+		problem = json_sprintf("%s is also the variable %s", owner->key, name);
 	}
 	if (problem != NULL) {
 		json_object_set_new(environment->problems, source->key, problem);
@@ -150,25 +94,29 @@ add_source(struct environment *environment, const struct environment_rules *rule
 
 		json_object_set_new(
 			environment->variables, name, json_string_nocheck(text));
+		json_object_set_new(environment->provided, name, json_true());
 		environment->key_count++;
 		free(text);
+	}
+	/* A key that another overrides counts, as long as the variable is set. */
+	if (problem == NULL && json_object_get(environment->provided, name) != NULL) {
+		json_object_set_new(environment->provided, source->key, json_true());
+		json_object_set_new(environment->provided, source->name, json_true());
 	}
 	free(name);
 }
 
 void
 environment_init(struct environment *environment, const struct environment_rules *rules,
-	json_t *keys)
+	const struct layer_key *keys)
 {
-	struct source *sources =
-		mem_new_array(json_object_size(keys) + 1, sizeof(*sources));
 	json_t *owners = json_object();
-	size_t count = 0;
-	const char *key;
-	json_t *value;
 
 	*environment = (struct environment){
-		.variables = json_object(), .problems = json_object()};
+		.variables = json_object(),
+		.problems = json_object(),
+		.provided = json_object(),
+	};
 	for (char *const *at = rules->inherited; *at != NULL; at++) {
 		char *name = mem_format("%.*s", (int)strcspn(*at, "="), *at);
 
@@ -176,16 +124,9 @@ environment_init(struct environment *environment, const struct environment_rules
 			environment->variables, name, json_string_nocheck(*at));
 		free(name);
 	}
-	json_object_foreach(keys, key, value)
-	{
-		sources[count] = (struct source){find_prefix(rules, key), key, value};
-		count += sources[count].prefix < rules->prefix_count;
-	}
-	qsort(sources, count, sizeof(*sources), compare_sources);
-	for (size_t i = 0; i < count; i++)
-		add_source(environment, rules, &sources[i], owners);
+	for (size_t i = 0; keys[i].key != NULL; i++)
+		add_key(environment, rules, keys, i, owners);
 	json_decref(owners);
-	free(sources);
 }
 
 void
@@ -193,6 +134,7 @@ environment_fini(struct environment *environment)
 {
 	json_decref(environment->variables);
 	json_decref(environment->problems);
+	json_decref(environment->provided);
 }
 
 static size_t

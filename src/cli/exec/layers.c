@@ -1,0 +1,219 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/exec/layers.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/bytes.h"
+#include "base/mem.h"
+#include "cli/args/report.h"
+#include "cli/run/daemon.h"
+#include "cli/run/events.h"
+#include "cli/run/hint.h"
+#include "cli/run/loop.h"
+#include "cli/run/prefix.h"
+#include "release/format/layout.h"
+
+enum rumor_result
+layers_check_arguments(const struct invocation *invocation, size_t first_operand)
+{
+	const json_t *required = invocation_arguments(invocation, "require");
+
+	for (size_t i = first_operand; i < invocation->operand_count; i++) {
+		const char *prefix = invocation->operands[i];
+
+		/* An unset shell variable must not expose all keys. */
+		if (prefix[0] == '\0')
+			return report_usage(invocation, "PREFIX is empty");
+		if (prefix[strlen(prefix) - 1] == '*')
+			return report_usage(invocation,
+				"%s is a prefix, not a pattern; omit the *", prefix);
+	}
+	for (size_t i = 0; i < json_array_size(required); i++)
+		if (json_string_length(json_array_get(required, i)) == 0)
+			return report_usage(invocation, "--require needs a name");
+	return RUMOR_OK;
+}
+
+/* --- the watch --- */
+
+/* "app" must not select "apple/", and keys arrive with the node's name for "@self". */
+static void
+set_prefixes(struct layers *layers, const char *node)
+{
+	const char **operands =
+		layers->supervisor->invocation->operands + layers->first_operand;
+
+	for (size_t i = 0; i < layers->prefix_count; i++) {
+		char *prefix = prefix_close(operands[i]);
+
+		free(layers->prefixes[i]);
+		layers->prefixes[i] = daemon_full_key(prefix, node);
+		free(prefix);
+	}
+}
+
+static void
+on_change(void *context, const struct rumor_change *change)
+{
+	struct layers *layers = context;
+
+	if (change->kind == RUMOR_SET) {
+		json_object_set_new(layers->keys, change->key,
+			json_stringn_nocheck(change->value, change->value_len));
+	} else if (change->kind == RUMOR_GONE) {
+		json_object_del(layers->keys, change->key);
+	} else {
+		set_prefixes(layers, supervisor_info(layers->supervisor).node);
+	}
+	batch_note_change(layers->batch, loop_now());
+}
+
+enum rumor_result
+layers_start(struct layers *layers, uint64_t until_ms, const char *untouched)
+{
+	const struct invocation *invocation = layers->supervisor->invocation;
+
+	layers->keys = json_object();
+	layers->prefix_count = invocation->operand_count - layers->first_operand;
+	layers->prefixes = mem_new_array(layers->prefix_count, sizeof(char *));
+	set_prefixes(layers, "self");
+
+	const struct rumor_watch watch = {
+		.prefixes = (const char *const *)layers->prefixes,
+		.prefix_count = layers->prefix_count,
+		.handler = on_change,
+		.context = layers,
+		.synced_only = true,
+		.no_hold = layers->never_withholds,
+	};
+	enum rumor_result result = supervisor_watch(layers->supervisor, watch);
+
+	if (result == RUMOR_OK)
+		result = supervisor_await_listing(
+			layers->supervisor, until_ms, untouched);
+	if (result == RUMOR_OK &&
+		(watch.prefix_count > 1 || json_object_size(layers->keys) == 0))
+		for (size_t i = 0; i < watch.prefix_count; i++)
+			hint_warn_if_misspelled(
+				invocation, HINT_PREFIX, watch.prefixes[i]);
+	return result;
+}
+
+void
+layers_fini(struct layers *layers)
+{
+	for (size_t i = 0; i < layers->prefix_count; i++)
+		free(layers->prefixes[i]);
+	free(layers->prefixes);
+	json_decref(layers->keys);
+}
+
+/* --- names --- */
+
+/* All facts of a node include those that rumor itself writes. As variables, each query
+ * and each release would restart the program. */
+static bool
+selects(const char *prefix, const char *key)
+{
+	size_t len = strlen(prefix);
+
+	if (strncmp(key, prefix, len) != 0)
+		return false;
+	if (key[0] != '@' || strchr(key, '/') != key + len - 1)
+		return true;
+
+	struct bytes fact = bytes_of_string(key + len);
+
+	return !bytes_has_prefix(fact, bytes_of_string(ANSWER_FACT)) &&
+	       !bytes_has_prefix(fact, bytes_of_string(RELEASE_ROOT));
+}
+
+/* Returns `prefix_count` if none fits. */
+static size_t
+find_prefix(const struct layers *layers, const char *key)
+{
+	size_t best = layers->prefix_count;
+	size_t best_len = 0;
+
+	for (size_t i = 0; i < layers->prefix_count; i++) {
+		size_t len = strlen(layers->prefixes[i]);
+
+		if (len >= best_len && selects(layers->prefixes[i], key)) {
+			best = i;
+			best_len = len;
+		}
+	}
+	return best;
+}
+
+static int
+compare_keys(const void *first, const void *second)
+{
+	const struct layer_key *a = first;
+	const struct layer_key *b = second;
+
+	if (a->prefix != b->prefix)
+		return a->prefix > b->prefix ? -1 : 1;
+	return strcmp(a->key, b->key);
+}
+
+struct layer_key *
+layers_list(const struct layers *layers)
+{
+	struct layer_key *list =
+		mem_new_array(json_object_size(layers->keys) + 1, sizeof(*list));
+	size_t count = 0;
+	const char *key;
+	json_t *value;
+
+	json_object_foreach(layers->keys, key, value)
+	{
+		size_t prefix = find_prefix(layers, key);
+
+		if (prefix < layers->prefix_count)
+			list[count++] = (struct layer_key){prefix, key,
+				key + strlen(layers->prefixes[prefix]), value};
+	}
+	qsort(list, count, sizeof(*list), compare_keys);
+	return list;
+}
+
+/* --- requirements --- */
+
+static bool
+is_present(json_t *present, const char *wanted)
+{
+	size_t len = strlen(wanted);
+	const char *name;
+	json_t *value;
+
+	if (wanted[len - 1] != '/')
+		return json_object_get(present, wanted) != NULL;
+	json_object_foreach(present, name, value)
+	{
+		if (strncmp(name, wanted, len) == 0)
+			return true;
+	}
+	return false;
+}
+
+enum rumor_result
+layers_require(const struct layers *layers, json_t *present, const char *effect)
+{
+	const json_t *required =
+		invocation_arguments(layers->supervisor->invocation, "require");
+	enum rumor_result result = RUMOR_OK;
+
+	for (size_t i = 0; i < json_array_size(required); i++) {
+		const char *typed = json_string_value(json_array_get(required, i));
+		char *wanted = daemon_full_key(
+			typed, supervisor_info(layers->supervisor).node);
+
+		if (!is_present(present, wanted))
+			result = report(RUMOR_NEGATIVE,
+				"--require: no key provides %s; %s", typed, effect);
+		free(wanted);
+	}
+	return result;
+}
