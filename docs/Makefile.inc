@@ -13,6 +13,7 @@ DOCUMENTS = README.md CONTRIBUTING.md SECURITY.md examples/README.md \
 	docs/backup.md \
 	docs/building.md \
 	docs/compatibility.md \
+	docs/configuration.md \
 	docs/consistency.md \
 	docs/containers.md \
 	docs/gossip.md \

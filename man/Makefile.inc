@@ -11,6 +11,7 @@ dist_man_MANS = \
 	man/rumor-lock.1 \
 	man/rumor-mirror.1 \
 	man/rumor-release.1 \
+	man/rumor-render.1 \
 	man/rumor-service.1 \
 	man/rumor-sim.1 \
 	man/librumor.3 \

@@ -9,12 +9,14 @@ libcli_la_SOURCES = \
 	%D%/apply/failure.c %D%/apply/failure.h \
 	%D%/apply/file_name.c %D%/apply/file_name.h \
 	%D%/apply/file_set.c %D%/apply/file_set.h \
+	%D%/apply/key_sources.c %D%/apply/key_sources.h \
 	%D%/apply/ledger.c %D%/apply/ledger.h \
 	%D%/apply/mirrored_keys.c %D%/apply/mirrored_keys.h \
 	%D%/apply/plan.c %D%/apply/plan.h \
 	%D%/apply/programs.c %D%/apply/programs.h \
 	%D%/apply/state_directory.c %D%/apply/state_directory.h \
 	%D%/apply/transaction.c %D%/apply/transaction.h \
+	%D%/apply/updater.c %D%/apply/updater.h \
 	%D%/apply/warnings.c %D%/apply/warnings.h \
 	%D%/args/advice.c %D%/args/advice.h \
 	%D%/args/command.c %D%/args/command.h \
@@ -56,6 +58,7 @@ libcli_la_SOURCES = \
 	%D%/commands/quorum.c %D%/commands/quorum.h \
 	%D%/commands/reach.c \
 	%D%/commands/reload.c \
+	%D%/commands/render.c \
 	%D%/commands/revert.c \
 	%D%/commands/set.c \
 	%D%/commands/status.c \

@@ -42,6 +42,7 @@ SHORT_SYSTEM_TESTS = \
 	tests/system/release-forgery.test \
 	tests/system/release-pipeline.test \
 	tests/system/reload.test \
+	tests/system/render.test \
 	tests/system/services.test \
 	tests/system/settled.test \
 	tests/system/terminal.test \
@@ -183,6 +184,7 @@ SANITIZED_SYSTEM_TESTS = \
 	tests/system/release-trees.test \
 	tests/system/release-warnings.test \
 	tests/system/reload.test \
+	tests/system/render.test \
 	tests/system/replay.test \
 	tests/system/salvage.test \
 	tests/system/services.test \
@@ -219,6 +221,7 @@ BOOTED_TESTS = \
 	tests/systemd/round-trip-0.4.test \
 	tests/systemd/balancers.test \
 	tests/systemd/releases.test \
+	tests/systemd/render.test \
 	tests/systemd/ssh-reader.test \
 	tests/systemd/readme.test \
 	tests/systemd/boot.test \

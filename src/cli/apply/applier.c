@@ -42,6 +42,7 @@
 #define LAST_CHECK_MS 5000
 
 #define MIRROR_USER "mirror "
+#define RENDER_USER "render "
 #define RELEASE_USER "release "
 
 struct applier {
@@ -103,18 +104,25 @@ fail_to_write(struct applier *applier, const char *name, int error)
 	return APPLIER_FAILED;
 }
 
+/* Whether the other changes are applied if one file cannot be written. */
+static bool
+skips_files(const struct applier *applier)
+{
+	return !applier->setup.is_strict && applier->setup.file == NULL;
+}
+
 static void
 report_collision(struct applier *applier, const char *name, const char *change)
 {
 	bool is_strict = applier->setup.is_strict;
+	bool skips = skips_files(applier);
 	struct failure earlier = applier->failure;
 
 	failure_report(&applier->failure, EEXIST,
 		"%s %s/%s, which rumor%s did not create; use --overwrite to "
 		"replace it%s%s",
-		is_strict ? "cannot write" : "skipping", applier->setup.path, name,
-		is_strict ? "" : " mirror",
-		change != NULL ? ", but that changes its " : "",
+		skips ? "skipping" : "cannot write", applier->setup.path, name,
+		skips ? " mirror" : "", change != NULL ? ", but that changes its " : "",
 		change != NULL ? change : "");
 	/* The option applies to all of them, so the pusher has to see them all. */
 	if (is_strict && applier->skipped_count > 1)
@@ -449,7 +457,7 @@ carry_out(struct applier *applier, const struct plan_request *request,
 {
 	bool is_planned = plan_make(request, transaction, adopted);
 
-	if (is_planned && applier->setup.is_strict && applier->skipped_count > 0)
+	if (is_planned && !skips_files(applier) && applier->skipped_count > 0)
 		return APPLIER_FAILED;
 	if (transaction->count > 0 && !applier->setup.is_strict)
 		ledger_set_needs_reload(transaction->ledger, true);
@@ -577,7 +585,7 @@ apply_singly(struct applier *applier)
 enum applier_outcome
 applier_apply(struct applier *applier)
 {
-	bool may_split = applier->checks == NULL && !applier->setup.is_strict;
+	bool may_split = applier->checks == NULL && skips_files(applier);
 	enum applier_outcome outcome;
 
 	if (!applier_prepare(applier))
@@ -680,18 +688,13 @@ static enum rumor_result
 read_options(const struct invocation *invocation, bool finds_owner,
 	struct access_choice *ret_choice)
 {
-	const json_t *checks = invocation_arguments(invocation, "check");
 	const char *state_path = invocation_option(invocation, "state-dir");
 	enum rumor_result result =
 		access_options_read(invocation, finds_owner, ret_choice);
 
 	/* An unset shell variable must not disable the check. */
-	for (size_t i = 0; result == RUMOR_OK && i < json_array_size(checks); i++) {
-		const char *check = json_string_value(json_array_get(checks, i));
-
-		if (check[strspn(check, " \t\n")] == '\0')
-			return report_usage(invocation, "--check needs a command");
-	}
+	if (result == RUMOR_OK && invocation_has_blank(invocation, "check"))
+		return report_usage(invocation, "--check needs a command");
 	if (result == RUMOR_OK && state_path != NULL && state_path[0] == '\0')
 		return report_usage(invocation, "--state-dir needs a directory");
 	return result;
@@ -753,6 +756,14 @@ applier_former_prefix(const struct applier *applier)
 		       : NULL;
 }
 
+static const char *
+user_kind(const struct applier_setup *setup)
+{
+	if (setup->is_strict)
+		return RELEASE_USER;
+	return setup->file != NULL ? RENDER_USER : MIRROR_USER;
+}
+
 enum rumor_result
 applier_open(const struct invocation *invocation, const struct applier_setup *setup,
 	struct applier **ret_applier)
@@ -765,13 +776,12 @@ applier_open(const struct invocation *invocation, const struct applier_setup *se
 		return result;
 	applier = mem_new(sizeof(*applier));
 	applier->setup = *setup;
-	applier->user = mem_format(
-		"%s%s", setup->is_strict ? RELEASE_USER : MIRROR_USER, setup->name);
+	applier->user = mem_format("%s%s", user_kind(setup), setup->name);
 	applier->checks = invocation_arguments(invocation, "check");
 	applier->choice = choice;
 	applier->overwrites = invocation_has(invocation, "overwrite");
 	directory_init(&applier->directory, setup->path,
-		invocation_option(invocation, "state-dir"));
+		invocation_option(invocation, "state-dir"), setup->file);
 	file_set_init(&applier->applied);
 	file_set_init(&applier->applying);
 	file_set_init(&applier->pending);
@@ -801,23 +811,14 @@ applier_close(struct applier *applier)
 	free(applier);
 }
 
-static bool
-has_undo_log(const char *path)
-{
-	int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	bool is_pending = fd >= 0 && transaction_is_pending(fd);
-
-	if (fd >= 0)
-		close(fd);
-	return is_pending;
-}
-
 bool
-applier_was_interrupted(const struct invocation *invocation, const char *path)
+applier_was_interrupted(
+	const struct invocation *invocation, const struct applier_setup *setup)
 {
 	const char *state_path = invocation_option(invocation, "state-dir");
 
-	return has_undo_log(path) || (state_path != NULL && has_undo_log(state_path));
+	return directory_has_undo_log(setup->path, setup->file) ||
+	       (state_path != NULL && directory_has_undo_log(state_path, setup->file));
 }
 
 int

@@ -11,7 +11,7 @@
 #include "client/rumor.h"
 
 /*
- * Keeps a set of files in a directory, for `mirror` and `release follow`.
+ * Keeps a set of files in a directory, for `mirror`, `render` and `release follow`.
  *
  * The caller describes changes to the set. applier_apply() saves an undo log, renames
  * the changed files into place and runs the check; if that fails, or the process is
@@ -45,7 +45,11 @@ struct ledger;
 
 struct applier_setup {
 	const char *path; /* of the directory; created if its parent exists */
-	const char *name; /* of the release if strict, otherwise the mirrored prefix */
+	const char *name; /* of the release if strict; the mirrored prefix; or `file` */
+
+	/* Optional. The only name that is ever set. State and lock then belong to this
+	 * file, so that others can use the directory, and it is never skipped. */
+	const char *file;
 	struct supervisor *supervisor; /* need not be connected before the first check;
 				its loop's `check` and `output` belong to the applier */
 
@@ -88,7 +92,8 @@ void applier_close(struct applier *applier);
 
 /* Whether a change to this directory was interrupted, which applier_open() would undo.
  */
-bool applier_was_interrupted(const struct invocation *invocation, const char *path);
+bool applier_was_interrupted(
+	const struct invocation *invocation, const struct applier_setup *setup);
 
 /* Opens the directory again if it has been replaced, as applier_apply() does. Reports a
  * failure. */
@@ -140,7 +145,7 @@ uint64_t applier_scan_ms(const struct applier *applier);
 /* Whether the last failure came from a concurrent change to the directory. */
 bool applier_was_disturbed(const struct applier *applier);
 
-/* Returns how many files the last applier_apply() has skipped, unless strict. */
+/* Returns how many files the last applier_apply() could not write under their names. */
 size_t applier_skipped_count(const struct applier *applier);
 
 /* --- programs --- */

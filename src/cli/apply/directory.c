@@ -3,10 +3,17 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/bytes.h"
+#include "base/hash.h"
+#include "base/mem.h"
+#include "cli/apply/file_name.h"
 #include "cli/apply/state_directory.h"
 #include "cli/apply/transaction.h"
 #include "cli/args/report.h"
@@ -15,10 +22,16 @@
 #include "os/file.h"
 
 void
-directory_init(struct directory *directory, const char *path, const char *state_path)
+directory_init(struct directory *directory, const char *path, const char *state_path,
+	const char *file)
 {
 	*directory = (struct directory){
-		.path = path, .state_path = state_path, .fd = -1, .state_fd = -1};
+		.path = path,
+		.state_path = state_path,
+		.file = file,
+		.fd = -1,
+		.state_fd = -1,
+	};
 	ledger_init(&directory->ledger);
 }
 
@@ -27,10 +40,32 @@ directory_fini(struct directory *directory)
 {
 	ledger_fini(&directory->ledger);
 	file_access_free(directory->access);
-	if (directory->state_fd >= 0 && directory->state_path != NULL)
+	if (directory->state_fd >= 0 &&
+		(directory->state_path != NULL || directory->file != NULL))
 		close(directory->state_fd);
 	if (directory->fd >= 0)
 		close(directory->fd);
+}
+
+/* Returns the path of the state of a single file; free() it. */
+static char *
+file_state_path(const char *path, const char *file)
+{
+	return mem_format("%s/" FILE_NAME_RESERVED ".%s.state", path, file);
+}
+
+bool
+directory_has_undo_log(const char *path, const char *file)
+{
+	char *state_path =
+		file != NULL ? file_state_path(path, file) : mem_copy_string(path);
+	int fd = open(state_path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	bool is_pending = fd >= 0 && transaction_is_pending(fd);
+
+	if (fd >= 0)
+		close(fd);
+	free(state_path);
+	return is_pending;
 }
 
 /* Reports errno, and returns false. */
@@ -63,18 +98,31 @@ is_in_place(const struct directory *directory)
 
 /* Excludes a process whose ledger is elsewhere. A directory can only have read locks,
  * so each process takes one and looks for others. Unlike flock(2), this lock is not
- * inherited by the guards of programs, which outlive a killed process. */
+ * inherited by the guards of programs, which outlive a killed process.
+ *
+ * Byte 0 stands for the whole directory, and a later byte for each single file. */
 static bool
 lock(const struct directory *directory, struct failure *failure)
 {
-	struct flock own = {.l_type = F_RDLCK, .l_whence = SEEK_SET};
-	struct flock other = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
+	struct flock own = {.l_type = F_RDLCK, .l_whence = SEEK_SET, .l_len = 1};
 
+	if (directory->file != NULL)
+		own.l_start =
+			1 + (off_t)(hash_bytes(bytes_of_string(directory->file), 0) %
+				    INT32_MAX);
+
+	struct flock other = own;
+
+	other.l_type = F_WRLCK;
 	if (fcntl(directory->fd, F_SETLK, &own) != 0 ||
 		fcntl(directory->fd, F_GETLK, &other) != 0 || other.l_type == F_UNLCK)
 		return true;
 	errno = EAGAIN;
-	return fail(failure, "lock", directory->path);
+	if (directory->file == NULL)
+		return fail(failure, "lock", directory->path);
+	failure_report(failure, errno, "another rumor render is using %s/%s",
+		directory->path, directory->file);
+	return false;
 }
 
 /* Replaces `*fd`. A directory that it creates gets `access`, or else `mode`. */
@@ -114,9 +162,29 @@ open_state(struct directory *directory, struct failure *failure)
 			rmdir(directory->state_path);
 		return false;
 	}
-	/* The move closes a descriptor of the directory, which releases its lock. */
-	return !is_first ||
-	       (state_directory_move(directory, failure) && lock(directory, failure));
+	return !is_first || directory->file != NULL ||
+	       state_directory_move(directory, failure);
+}
+
+/* With a `state_path`, existing state is moved there. */
+static bool
+open_file_state(struct directory *directory, struct failure *failure)
+{
+	char *beside = file_state_path(directory->path, directory->file);
+	char *path = file_state_path(
+		directory->state_path != NULL ? directory->state_path : directory->path,
+		directory->file);
+	bool is_open;
+
+	if (directory->state_path != NULL && rename(beside, path) != 0 &&
+		errno != ENOENT)
+		is_open = fail(failure, "move", beside);
+	else
+		is_open =
+			open_or_create(path, 0700, NULL, &directory->state_fd, failure);
+	free(beside);
+	free(path);
+	return is_open;
 }
 
 static bool
@@ -130,10 +198,15 @@ reopen(struct directory *directory, struct failure *failure)
 	if (!open_or_create(
 		    directory->path, 0777, directory->access, &directory->fd, failure))
 		return false;
-	if (!is_separate)
+	if (!is_separate && directory->file == NULL)
 		directory->state_fd = directory->fd;
 	if (!lock(directory, failure) ||
-		(is_separate && !open_state(directory, failure)))
+		(is_separate && !open_state(directory, failure)) ||
+		(directory->file != NULL && !open_file_state(directory, failure)))
+		return false;
+	/* Those steps may close a descriptor of the directory, which releases its lock.
+	 */
+	if (!lock(directory, failure))
 		return false;
 	if (is_first && fstatat(directory->state_fd, LEDGER_NAME, &status, 0) == 0)
 		directory->last_run = status.st_mtim;

@@ -13,8 +13,11 @@
 struct directory {
 	const char *path;
 	const char *state_path; /* NULL if the state is in `path` */
-	int fd;                 /* -1 until it has been opened */
-	int state_fd;           /* likewise; `fd` if there is no `state_path` */
+	/* If not NULL, only this name is used and locked. Its state is in a
+	 * subdirectory of the place that would otherwise hold the state. */
+	const char *file;
+	int fd;       /* -1 until it has been opened */
+	int state_fd; /* likewise; `fd` without `state_path` and `file` */
 	struct file_access
 		*access; /* as last seen, for when it has to be created again */
 	struct ledger ledger;
@@ -22,9 +25,13 @@ struct directory {
 		last_run; /* when an earlier process last wrote the ledger, or 0 */
 };
 
-void directory_init(
-	struct directory *directory, const char *path, const char *state_path);
+void directory_init(struct directory *directory, const char *path,
+	const char *state_path, const char *file);
 void directory_fini(struct directory *directory);
+
+/* Whether the state in `path`, or that of `file` there, has an interrupted transaction.
+ */
+bool directory_has_undo_log(const char *path, const char *file);
 
 /* Makes sure that both directories exist, are open and locked, and have no interrupted
  * transaction. Sets `*is_new` if any of that took work, after which the files are

@@ -48,7 +48,7 @@ static void
 note_change(struct mirrored_keys *keys)
 {
 	if (keys->is_ready)
-		batch_note_change(&keys->batch, loop_now());
+		batch_note_change(keys->batch, loop_now());
 }
 
 /* --- keys that the node lacks --- */
@@ -77,10 +77,8 @@ take_absence(struct mirrored_keys *keys, const char *name)
 }
 
 bool
-mirrored_keys_keeps(void *context, const char *name)
+mirrored_keys_keeps(const struct mirrored_keys *keys, const char *name)
 {
-	const struct mirrored_keys *keys = context;
-
 	return json_object_get(keys->missing, name) != NULL || !is_deleted(keys, name);
 }
 
@@ -144,7 +142,7 @@ take_ready(struct mirrored_keys *keys)
 	if (keys->is_ready) {
 		/* The sources must be on disk before this state can be lost in turn. */
 		ledger_flush(applier_ledger(keys->applier));
-		batch_note_reconnection(&keys->batch);
+		batch_note_reconnection(keys->batch);
 	}
 	keys->is_ready = true;
 }
@@ -189,9 +187,8 @@ on_change(void *context, const struct rumor_change *change)
 }
 
 void
-mirrored_keys_on_change(void *context, const char *name, bool is_removed)
+mirrored_keys_add_row(struct mirrored_keys *keys, const char *name, bool is_removed)
 {
-	struct mirrored_keys *keys = context;
 	const struct invocation *invocation = keys->supervisor->invocation;
 	char *key;
 	char *row;
@@ -199,38 +196,36 @@ mirrored_keys_on_change(void *context, const char *name, bool is_removed)
 	if (invocation->command_line == NULL)
 		return;
 	/* Programs written for 0.2 expect no such rows in their first run. */
-	if (is_removed && keys->batch.run_count == 0 &&
+	if (is_removed && keys->batch->run_count == 0 &&
 		!invocation_has(invocation, "once") &&
 		!invocation_has(invocation, "if-changed"))
 		return;
 	key = key_of(keys, name);
 	row = mem_format("%s\t%s\n", is_removed ? "gone" : "set", key);
-	batch_put(&keys->batch, name, bytes_of_string(row));
+	batch_put(keys->batch, name, bytes_of_string(row));
 	free(row);
 	free(key);
 }
 
 enum rumor_result
-mirrored_keys_start(struct mirrored_keys *keys, struct supervisor *supervisor,
-	struct applier *applier)
+mirrored_keys_start(struct mirrored_keys *keys, struct updater *updater)
 {
+	struct supervisor *supervisor = &updater->supervisor;
 	const struct invocation *invocation = supervisor->invocation;
 	const char *prefix = invocation->operands[0];
 	const char *slash = strrchr(prefix, '/');
 
 	*keys = (struct mirrored_keys){
-		.applier = applier,
+		.applier = updater->applier,
 		.supervisor = supervisor,
+		.batch = &updater->batch,
 		.prefix = prefix,
 		.skipped_len = slash != NULL ? (size_t)(slash + 1 - prefix) : 0,
 		.never_withholds = invocation_has(invocation, "no-hold"),
 		.missing = json_object(),
 	};
-	batch_init(&keys->batch, invocation);
-	if (invocation->command_line == NULL &&
-		invocation_arguments(invocation, "check") == NULL)
-		keys->batch.window_ms = 0;
-	batch_hurry(&keys->batch);
+	if (invocation->command_line == NULL && !invocation_has(invocation, "check"))
+		keys->batch->window_ms = 0;
 	return supervisor_watch(supervisor, (struct rumor_watch){
 						    .prefixes = &keys->prefix,
 						    .prefix_count = 1,
@@ -243,7 +238,6 @@ mirrored_keys_start(struct mirrored_keys *keys, struct supervisor *supervisor,
 void
 mirrored_keys_fini(struct mirrored_keys *keys)
 {
-	batch_fini(&keys->batch);
 	json_decref(keys->missing);
 	free(keys->ready_id);
 }

@@ -6,6 +6,7 @@
 #include <stddef.h>
 
 #include "cli/apply/applier.h"
+#include "cli/apply/updater.h"
 #include "cli/run/batch.h"
 #include "cli/run/supervisor.h"
 #include "client/rumor.h"
@@ -21,7 +22,7 @@
 struct mirrored_keys {
 	struct applier *applier;
 	struct supervisor *supervisor;
-	struct batch batch;
+	struct batch *batch;
 	bool is_ready; /* the first listing is complete */
 
 	const char *prefix;
@@ -35,10 +36,11 @@ struct mirrored_keys {
 };
 
 /* Begins the watch. Reports a failure. Call mirrored_keys_fini() in any case. */
-enum rumor_result mirrored_keys_start(struct mirrored_keys *keys,
-	struct supervisor *supervisor, struct applier *applier);
+enum rumor_result mirrored_keys_start(
+	struct mirrored_keys *keys, struct updater *updater);
 void mirrored_keys_fini(struct mirrored_keys *keys);
 
-/* The callbacks of struct applier_setup, with `keys` as their context. */
-bool mirrored_keys_keeps(void *context, const char *name);
-void mirrored_keys_on_change(void *context, const char *name, bool is_removed);
+/* For the callbacks `keeps` and `on_change` of struct applier_setup. */
+bool mirrored_keys_keeps(const struct mirrored_keys *keys, const char *name);
+void mirrored_keys_add_row(
+	struct mirrored_keys *keys, const char *name, bool is_removed);

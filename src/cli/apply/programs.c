@@ -46,9 +46,15 @@ start(struct loop *loop, struct program program)
 	bool is_captured = program.is_captured &&
 			   (loop->output.writer != 0 ||
 				   capture_open(&loop->output, OUTPUT_SIZE, true));
+
+	if (program.output_size > 0 &&
+		!capture_open(&loop->output, program.output_size, false))
+		guard_fail();
+
 	const struct child_setup setup = {
 		.command_line = program.command_line,
 		.has_input = true,
+		.input = program.input,
 		.output = loop->output.writer,
 		.merges_errors = is_captured,
 	};
@@ -69,6 +75,7 @@ programs_run(
 		program.limit_ms != 0 ? program.limit_ms : PROGRAMS_LIMIT_MS;
 	uint64_t until_ms = loop_now() + limit_ms;
 	enum event cause = EVENT_CHECK;
+	bool is_too_long = false;
 
 	start(loop, program);
 	while (child_runs(&loop->check)) {
@@ -78,11 +85,18 @@ programs_run(
 			cause = event;
 			until_ms = 0;
 			child_stop(&loop->check);
+		} else if (program.output_size > 0 && loop->output.is_truncated &&
+			   !is_too_long) {
+			is_too_long = true;
+			child_stop(&loop->check);
 		}
 	}
 	if (cause == EVENT_SIGNAL)
 		return PROGRAMS_SIGNALLED;
-	if (cause == EVENT_TIME)
+	if (is_too_long)
+		failure_report(failure, 0, "%s printed more than %zu MiB%s",
+			program.name, program.output_size >> 20, program.effect);
+	else if (cause == EVENT_TIME)
 		failure_report(failure, 0, "%s did not finish within %u s%s",
 			program.name, limit_ms / 1000, program.effect);
 	else if (loop->check.status != 0)
@@ -90,11 +104,12 @@ programs_run(
 			program.name, loop->check.status, program.effect);
 	else
 		return 0;
-	if (buffer_len(&loop->output.tail) > 0) {
+	if (program.is_captured && buffer_len(&loop->output.tail) > 0) {
 		char *output = printable_output(buffer_bytes(&loop->output.tail));
 
 		failure_add_output(failure, output);
 		free(output);
 	}
-	return cause == EVENT_TIME ? PROGRAMS_TIMED_OUT : loop->check.status;
+	return cause == EVENT_TIME || is_too_long ? PROGRAMS_TIMED_OUT
+						  : loop->check.status;
 }

@@ -2,7 +2,9 @@
 #pragma once
 
 #include <stdbool.h>
+#include <stddef.h>
 
+#include "base/bytes.h"
 #include "cli/apply/failure.h"
 #include "cli/run/supervisor.h"
 
@@ -11,7 +13,8 @@
 /* How long a program may keep the files from changing. */
 #define PROGRAMS_LIMIT_MS 60000
 
-/* The exit status of one that has exceeded this, as with timeout(1). */
+/* The exit status of one that has exceeded this or its `output_size`, as with
+ * timeout(1). */
 #define PROGRAMS_TIMED_OUT 124
 
 /* Stands for the exit status of one that was stopped because this process got a signal.
@@ -25,6 +28,11 @@ struct program {
 	const char *effect;        /* and this ends it */
 	bool is_captured;  /* the end of its output becomes part of the failure */
 	unsigned limit_ms; /* 0 for PROGRAMS_LIMIT_MS */
+	struct bytes input;
+
+	/* Unless this is 0, its whole standard output is kept in the loop's `output`,
+	 * which the caller then closes. Printing more than this is a failure. */
+	size_t output_size;
 };
 
 /* Returns the exit status, and reports a failure. */

@@ -26,6 +26,7 @@
 	ROW(metrics)   \
 	ROW(watch)     \
 	ROW(mirror)    \
+	ROW(render)    \
 	ROW(exec)      \
 	ROW(release)   \
 	ROW(service)   \

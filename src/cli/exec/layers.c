@@ -17,8 +17,6 @@
 enum rumor_result
 layers_check_arguments(const struct invocation *invocation, size_t first_operand)
 {
-	const json_t *required = invocation_arguments(invocation, "require");
-
 	for (size_t i = first_operand; i < invocation->operand_count; i++) {
 		const char *prefix = invocation->operands[i];
 
@@ -29,9 +27,8 @@ layers_check_arguments(const struct invocation *invocation, size_t first_operand
 			return report_usage(invocation,
 				"%s is a prefix, not a pattern; omit the *", prefix);
 	}
-	for (size_t i = 0; i < json_array_size(required); i++)
-		if (json_string_length(json_array_get(required, i)) == 0)
-			return report_usage(invocation, "--require needs a name");
+	if (invocation_has_blank(invocation, "require"))
+		return report_usage(invocation, "--require needs a name");
 	return RUMOR_OK;
 }
 

@@ -1,0 +1,178 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/apply/updater.h"
+
+#include <jansson.h>
+
+#include "base/now.h"
+#include "cli/apply/programs.h"
+#include "cli/args/report.h"
+#include "cli/run/child.h"
+#include "cli/run/loop.h"
+
+/* When to try again after somebody else has changed the directory during a run. */
+#define DISTURBED_RETRY_MS 1000
+
+/* --- the reload program --- */
+
+static void
+on_program_exit(void *context, int status)
+{
+	struct updater *updater = context;
+
+	if (status != 0)
+		report(RUMOR_OK, "%s failed with exit status %d",
+			updater->supervisor.invocation->command_line[0], status);
+	updater->needs_reload |= status != 0;
+	updater->has_reloaded = status == 0;
+	if (!updater->needs_reload)
+		applier_note_reload(updater->applier);
+	batch_end(&updater->batch, status != 0, loop_now());
+}
+
+/* Starts the program, unless it is not needed or still running. */
+static void
+reload(struct updater *updater)
+{
+	char *const *command_line = updater->supervisor.invocation->command_line;
+	struct loop *loop = &updater->supervisor.loop;
+
+	if (command_line == NULL || child_runs(&loop->child) ||
+		(!updater->needs_reload && json_object_size(updater->batch.rows) == 0))
+		return;
+	updater->needs_reload = false;
+	updater->busy_ms = loop_now() + PROGRAMS_LIMIT_MS;
+	batch_start(&updater->batch, loop, command_line, 0);
+}
+
+/* --- the files --- */
+
+/* Stops the supervisor after an error that trying again will not fix. */
+static enum rumor_result
+write_files(struct updater *updater)
+{
+	enum applier_outcome outcome = applier_apply(updater->applier);
+
+	updater->needs_reload |= outcome == APPLIER_CHANGED;
+	if (outcome != APPLIER_FAILED)
+		return outcome == APPLIER_REJECTED ? RUMOR_REFUSED : RUMOR_OK;
+	if (updater->setup.file != NULL && applier_skipped_count(updater->applier) > 0)
+		supervisor_stop(&updater->supervisor, RUMOR_CONFLICT);
+	else if (!applier_was_disturbed(updater->applier))
+		supervisor_stop(&updater->supervisor, RUMOR_INVALID);
+	updater->batch.due_ms = loop_now() + DISTURBED_RETRY_MS;
+	return RUMOR_REFUSED;
+}
+
+/* Applies the pending changes, and starts the program if that succeeds. */
+static enum rumor_result
+update(struct updater *updater)
+{
+	batch_begin(&updater->batch);
+
+	enum rumor_result result = updater->hooks->prepare(updater->setup.context);
+
+	if (result == RUMOR_OK)
+		result = write_files(updater);
+	updater->has_pending = result != RUMOR_OK;
+	if (updater->has_pending)
+		batch_fail(&updater->batch, loop_now());
+	else
+		reload(updater);
+	return updater->supervisor.is_stopped ? updater->supervisor.result : result;
+}
+
+static uint64_t
+advance(void *context)
+{
+	struct updater *updater = context;
+	struct batch *batch = &updater->batch;
+
+	if (updater->has_reloaded)
+		reload(updater);
+	updater->has_reloaded = false;
+	if (child_runs(&updater->supervisor.loop.child) &&
+		loop_now() < updater->busy_ms)
+		return updater->busy_ms;
+	if (supervisor_awaits_sync(&updater->supervisor))
+		return 0;
+	if (batch_is_due(batch, loop_now())) {
+		update(updater);
+	} else if (applier_repair(updater->applier) == APPLIER_CHANGED) {
+		updater->needs_reload = true;
+		reload(updater);
+		/* The damage may be what the check has objected to. */
+		if (updater->has_pending)
+			batch_note_change(batch, loop_now());
+	}
+	return earlier_ms(batch->due_ms, applier_scan_ms(updater->applier));
+}
+
+/* --- the command --- */
+
+static enum rumor_result
+run_once(struct updater *updater)
+{
+	struct supervisor *supervisor = &updater->supervisor;
+	enum rumor_result result = update(updater);
+
+	if (result != RUMOR_OK)
+		return result;
+	while (child_runs(&supervisor->loop.child))
+		supervisor_wait(supervisor, 0);
+	if (supervisor->loop.status != 0)
+		return (enum rumor_result)supervisor->loop.status;
+	return applier_skipped_count(updater->applier) > 0 ? RUMOR_CONFLICT : RUMOR_OK;
+}
+
+static enum rumor_result
+run_connected(struct updater *updater)
+{
+	const struct invocation *invocation = updater->supervisor.invocation;
+	bool is_once = invocation_has(invocation, "once");
+
+	updater->needs_reload = !invocation_has(invocation, "if-changed") ||
+				applier_needs_reload(updater->applier);
+	batch_init(&updater->batch, invocation);
+	loop_catch_signals(&updater->supervisor.loop);
+
+	enum rumor_result result = updater->hooks->start(updater->setup.context,
+		is_once ? loop_now() + invocation->timeout_ms : 0);
+
+	batch_hurry(&updater->batch);
+	if (result == RUMOR_OK)
+		result = is_once ? run_once(updater)
+				 : supervisor_run(&updater->supervisor);
+	supervisor_fini(&updater->supervisor);
+	batch_fini(&updater->batch);
+	return result;
+}
+
+enum rumor_result
+updater_run(struct updater *updater, struct invocation *invocation)
+{
+	static const struct supervisor_hooks hooks = {
+		.advance = advance, .on_exit = on_program_exit};
+	enum rumor_result result = applier_check_options(invocation, true);
+
+	if (result == RUMOR_OK && invocation_has(invocation, "once") &&
+		(invocation_has(invocation, "retry") ||
+			invocation_has(invocation, "debounce")))
+		return report_usage(
+			invocation, "--once excludes --retry and --debounce");
+	updater->supervisor =
+		(struct supervisor){invocation, &hooks, .context = updater};
+	updater->setup.supervisor = &updater->supervisor;
+	/* At boot, services may need their files before the daemon is there. */
+	if (result == RUMOR_OK && applier_was_interrupted(invocation, &updater->setup))
+		result = applier_open(invocation, &updater->setup, &updater->applier);
+	if (result == RUMOR_OK)
+		result = supervisor_connect(
+			&updater->supervisor, invocation->timeout_ms);
+	if (result == RUMOR_OK && updater->applier == NULL)
+		result = applier_open(invocation, &updater->setup, &updater->applier);
+	if (result == RUMOR_OK)
+		result = run_connected(updater);
+	if (updater->applier != NULL)
+		applier_close(updater->applier);
+	return result;
+}

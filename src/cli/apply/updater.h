@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "cli/apply/applier.h"
+#include "cli/args/invocation.h"
+#include "cli/run/batch.h"
+#include "cli/run/supervisor.h"
+#include "client/rumor.h"
+
+/*
+ * The main loop of `mirror` and `render`. It applies the files when a batch of changes
+ * is due, repairs them, and runs the reload program. The command supplies the files.
+ */
+
+/* The options that updater_run() reads. */
+/* clang-format off */
+#define UPDATER_OPTIONS \
+	APPLIER_OPTIONS, \
+	BATCH_OPTIONS, \
+	{.name = "once", .summary = "update once, run PROGRAM and exit"}, \
+	{.name = "if-changed", \
+		.summary = "run PROGRAM at startup only if a file has changed"}
+/* clang-format on */
+
+/* Each gets the context of the applier's setup, and reports its failure. */
+struct updater_hooks {
+	/* Begins the watch, which notes its changes in `batch`. With --once, it waits
+	 * for the first listing until `until_ms`; otherwise that is 0. */
+	enum rumor_result (*start)(void *context, uint64_t until_ms);
+
+	/* Completes the applier's files before they are applied. After a failure they
+	 * stay as they are until the next change, and --once exits with that result.
+	 * To exit in any case, call supervisor_stop(). */
+	enum rumor_result (*prepare)(void *context);
+};
+
+struct updater {
+	/* The command sets these, and leaves the rest zero. */
+	const struct updater_hooks *hooks;
+	struct applier_setup setup; /* without its supervisor */
+
+	/* For the hooks. */
+	struct supervisor supervisor;
+	struct applier *applier;
+	struct batch batch;
+	bool has_pending; /* changes that could not be applied */
+
+	bool needs_reload; /* the program has not run successfully on these files */
+	bool has_reloaded; /* it has just ended, and rows may have come meanwhile */
+	uint64_t busy_ms;  /* until then, files do not change while it runs */
+};
+
+/* Runs the command, and returns its exit status. */
+enum rumor_result updater_run(struct updater *updater, struct invocation *invocation);
