@@ -138,11 +138,10 @@ END_TEST
  * condition, check, filter or list gets a flag in its struct option_entry instead. */
 static const char *const settings[] = {"address IP", "batch N", "default VALUE",
 	"domain DOMAIN", "fall N", "format FORMAT", "format SYNTAX", "format TYPE",
-	"limit N", "members N", "message TEXT", "mirror PREFIX", "mode MODE",
-	"output FILE", "owner USER[:GROUP]", "port N", "prefix PREFIX", "rise N",
-	"sign SSH_KEY", "socket PATH", "state FILE", "state-dir DIRECTORY",
-	"strip PREFIX", "ttl TIME|none", "version VERSION", "wait QUORUM",
-	"with COMMAND"};
+	"limit N", "members N", "message TEXT", "mode MODE", "output FILE",
+	"owner USER[:GROUP]", "port N", "prefix PREFIX", "rise N", "sign SSH_KEY",
+	"socket PATH", "state FILE", "state-dir DIRECTORY", "strip PREFIX",
+	"ttl TIME|none", "version VERSION", "wait QUORUM", "with COMMAND"};
 
 static bool
 is_classified(const struct option_entry *entry)
