@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/bytes.h"
+#include "base/mem.h"
 #include "base/timestamp.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
@@ -14,6 +15,7 @@
 #include "cli/commands/wait.h"
 #include "cli/io/output.h"
 #include "cli/load/document.h"
+#include "cli/load/env_dialects.h"
 #include "cli/load/load_parser.h"
 #include "cli/run/daemon.h"
 #include "cli/run/hint.h"
@@ -212,6 +214,20 @@ refuse_key(struct dump *dump, const char *name, const char *reason)
 		report(RUMOR_REFUSED, "%s%s: %s", dump->prefix, name, reason);
 }
 
+static void
+warn_unless_portable(const char *key, struct bytes value)
+{
+	char *text = mem_format("%.*s", (int)value.len, (const char *)value.data);
+
+	if (env_portable_quote(text) == NULL)
+		report(RUMOR_OK,
+			"warning: %s: this value is quoted for sh and systemd; "
+			"python-dotenv or Node can misread it and later ones, so use "
+			"rumor exec or --format json for them",
+			key);
+	free(text);
+}
+
 static bool
 add_item(void *context, const json_t *item)
 {
@@ -220,7 +236,7 @@ add_item(void *context, const json_t *item)
 	const char *name = prefix_strip(dump->prefix, key);
 	const char *reason = "invalid response: missing or malformed value";
 	void *value = NULL;
-	size_t len;
+	size_t len = 0;
 
 	if (field_is_true(item, "ephemeral")) {
 		dump->has_ephemeral_key = true;
@@ -232,6 +248,8 @@ add_item(void *context, const json_t *item)
 		reason = document_add(dump->document, name, bytes_of(value, len));
 	if (reason != NULL)
 		refuse_key(dump, name, reason);
+	else if (dump->format == FORMAT_ENV)
+		warn_unless_portable(key, bytes_of(value, len));
 	free(value);
 	dump->count++;
 	dump->has_shared_key |= key[0] != '@';

@@ -12,6 +12,7 @@
 #include "base/line_separator.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "cli/load/env_dialects.h"
 
 #define INDENT 2
 #define DIGITS "0123456789"
@@ -195,6 +196,7 @@ write_quoted(const char *text, FILE *stream)
 static const char *
 add_variable(struct document *document, const char *name, const char *text)
 {
+	const char *quote = env_portable_quote(text);
 	size_t quoted_len = 0;
 
 	if (name[0] == '\0' || isdigit((unsigned char)name[0]) ||
@@ -206,9 +208,8 @@ add_variable(struct document *document, const char *name, const char *text)
 	if (strchr(text, '\r') != NULL)
 		return "the value contains a carriage return";
 	fprintf(document->stream, "%s=", name);
-	/* Docker's --env-file keeps quotes, so they are used only where needed. */
-	if (consists_of(text, ENV_VARIABLE_CHARACTERS "%+,-./:=@"))
-		fprintf(document->stream, "%s", text);
+	if (quote != NULL)
+		fprintf(document->stream, "%s%s%s", quote, text, quote);
 	else
 		quoted_len = write_quoted(text, document->stream);
 	fprintf(document->stream, "\n");

@@ -149,3 +149,66 @@ env_check_escape(const char *value, const char *backslash)
 	return "only Python and Compose read a backslash before ', a, b, f or v as an "
 	       "escape; double the backslash if it is meant literally";
 }
+
+/* --- writing --- */
+
+/* zsh expands a "=" at the start or after a colon to the path of a command. */
+static bool
+fits_unquoted(const char *value)
+{
+	return value[strspn(value, ANY_NAME "%+,-./:=@")] == '\0' && value[0] != '=' &&
+	       strstr(value, ":=") == NULL;
+}
+
+/* python-dotenv expands ${NAME} and ${NAME:-TEXT} in any quotes. */
+static bool
+has_braced_reference(const char *value)
+{
+	for (const char *at = value; (at = strstr(at, "${")) != NULL;) {
+		at += strcspn(at, ":}");
+		if (at[0] == '}' || strncmp(at, ":-", 2) == 0)
+			return strchr(at, '}') != NULL;
+	}
+	return false;
+}
+
+/* For python-dotenv, a backslash escapes another one, or the closing quote. */
+static bool
+fits_single_quotes(const char *value)
+{
+	for (const char *at = value; *at != '\0'; at++)
+		if (*at == '\'' || (*at == '\\' && (at[1] == '\\' || at[1] == '\0')))
+			return false;
+	return !has_braced_reference(value);
+}
+
+/* The value must need no escape, and contain none for any reader. bash can drop the
+ * bytes 1 and 127 after a backslash. */
+static bool
+fits_double_quotes(const char *value)
+{
+	for (const char *at = value; *at != '\0'; at++) {
+		bool is_last = at[1] == '\0';
+
+		if (is_one_of(*at, "\"`"))
+			return false;
+		if (*at == '\\' &&
+			(is_last || is_one_of(at[1], "\n$'\\abfnrtv\001\177")))
+			return false;
+		if (*at == '$' && !is_last &&
+			!is_one_of(at[1], BLANKS "\n%&'),./:;<>\\]|}"))
+			return false;
+	}
+	return true;
+}
+
+/* Docker's --env-file keeps quotes, so they are used only where needed. */
+const char *
+env_portable_quote(const char *value)
+{
+	if (fits_unquoted(value))
+		return "";
+	if (fits_single_quotes(value))
+		return "'";
+	return fits_double_quotes(value) ? "\"" : NULL;
+}

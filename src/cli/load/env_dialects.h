@@ -11,7 +11,7 @@
  * reading would be wrong for some. Values that are common and evidently literal pass:
  * JSON, Windows paths, regular expressions, options and apostrophes.
  *
- * The functions return NULL, or an error message. Values are parts of a string.
+ * The checks return NULL, or an error message. Values are parts of a string.
  */
 
 struct env_line {
@@ -26,3 +26,8 @@ const char *env_check_unquoted(struct bytes value, struct env_line line);
 
 /* `backslash` is a backslash in the double quotes whose content begins at `value`. */
 const char *env_check_escape(const char *value, const char *backslash);
+
+/* Returns the quote with which sh, systemd, python-dotenv, Node and `load` all read
+ * this value: "", "'" or "\"". NULL if there is none. Node neither joins quoted strings
+ * nor removes the escapes of sh, so no other spelling can serve. */
+const char *env_portable_quote(const char *value);

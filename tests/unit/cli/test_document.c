@@ -165,7 +165,7 @@ START_TEST(the_largest_value_is_loaded_or_refused)
 	json_decref(keys);
 
 	for (size_t i = 0; i < len; i += 2)
-		text[i] = 'a';
+		text[i] = '"';
 	document = document_new(format, false);
 	ck_assert((document_add(document, "A", bytes_of(text, len)) != NULL) ==
 		  (format == FORMAT_ENV));
