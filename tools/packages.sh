@@ -16,6 +16,9 @@ FULL_TEST_PACKAGES=(
 	systemd-container vde-switch vde-wirefilter vim xz-utils zsh
 )
 
+# For tests/system/env-readers.test.
+FULL_TEST_PACKAGES+=(busybox python3-dotenv)
+
 # For tests/compat/noise.test. Go often comes from another source.
 FULL_TEST_PACKAGES+=(golang-github-flynn-noise-dev golang-siphash-dev)
 command -v go >/dev/null || FULL_TEST_PACKAGES+=(golang-go)

@@ -105,8 +105,10 @@ LONG_SYSTEM_TESTS = \
 	tests/system/crowded.test \
 	tests/system/disk-full.test \
 	tests/system/edit-vim.test \
+	tests/system/env-readers.test \
 	tests/system/events.test \
 	tests/system/examples.test \
+	tests/system/file-access.test \
 	tests/system/garbage.test \
 	tests/system/host-name.test \
 	tests/system/install.test \
@@ -232,6 +234,7 @@ BOOTED_TESTS = \
 EXTRA_DIST += $(SYSTEM_TESTS) tests/system/packages.test $(BOOTED_TESTS) \
 	tests/hosts/README.md tests/hosts/lib.sh tests/hosts/name-server tests/system/lib.sh \
 	tests/system/release.sh tests/system/consul.sh tests/system/consul-load \
+	tests/system/env-readers.py \
 	tests/hosts/dns.sh tests/hosts/http-load tests/hosts/newcomer.sh tests/hosts/releases.sh \
 	tests/systemd/lib.sh tests/systemd/README.md tests/systemd/hosts tests/systemd/tree \
 	tests/systemd/guide.sh tests/systemd/recipes.sh tests/systemd/upgrading.sh \
