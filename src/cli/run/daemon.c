@@ -111,6 +111,19 @@ daemon_list(struct rumor *rumor, json_t *params, rumor_object_handler handler,
 /* The socket stays open during a restart in place, so the first retry needs no pause.
  */
 enum rumor_result
+daemon_delete(struct rumor *rumor, const char *key, const char *version)
+{
+	uint64_t until_ms = loop_now() + RUMOR_TIMEOUT_MS;
+	enum rumor_result result;
+
+	do
+		result = rumor_delete(rumor, key, version);
+	while (result != RUMOR_OK && strcmp(rumor_error_reason(rumor), "rate") == 0 &&
+		daemon_pause(until_ms));
+	return result;
+}
+
+enum rumor_result
 daemon_wait(struct rumor *rumor, const char *method, json_t *params, uint64_t until_ms,
 	json_t **ret_result)
 {

@@ -32,6 +32,11 @@ enum rumor_result daemon_try(
 enum rumor_result daemon_list(struct rumor *rumor, json_t *params,
 	rumor_object_handler handler, void *context);
 
+/* Like rumor_delete(), for one of many keys: it waits for the write rate limit, up to
+ * librumor's default timeout. */
+enum rumor_result daemon_delete(
+	struct rumor *rumor, const char *key, const char *version);
+
 /* Like rumor_call(), for a method that waits. It gets the time that is left as
  * `timeout_ms`, and is repeated if the daemon restarts. */
 enum rumor_result daemon_wait(struct rumor *rumor, const char *method, json_t *params,

@@ -315,7 +315,7 @@ delete_bundle(const struct repository *repository, const struct sha256 *digest,
 {
 	char *key = layout_key(repository->name, digest->hex);
 
-	rumor_delete(repository->invocation->rumor, key, version);
+	daemon_delete(repository->invocation->rumor, key, version);
 	free(key);
 }
 

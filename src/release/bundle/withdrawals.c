@@ -102,7 +102,7 @@ withdrawals_remove(const struct repository *repository, const char *hash)
 {
 	char *key = key_of(repository, hash);
 
-	rumor_delete(repository->invocation->rumor, key, NULL);
+	daemon_delete(repository->invocation->rumor, key, NULL);
 	free(key);
 }
 

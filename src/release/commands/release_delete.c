@@ -62,7 +62,7 @@ delete_followers(const struct followers *followers)
 					      follower->node, followers->name,
 					      follower->id);
 
-		if (rumor_delete(rumor, key, NULL) != RUMOR_OK &&
+		if (daemon_delete(rumor, key, NULL) != RUMOR_OK &&
 			follower->document != NULL &&
 			strcmp(follower->node, last) != 0) {
 			last = follower->node;

@@ -7,6 +7,7 @@
 
 #include "base/bytes.h"
 #include "base/mem.h"
+#include "cli/run/daemon.h"
 #include "cli/run/loop.h"
 #include "format/field.h"
 #include "service/format/registry.h"
@@ -130,7 +131,7 @@ sweep_key(void *context, const char *key, const void *value, size_t value_len,
 
 	if (item != NULL && registry_kind_of(item) != REGISTRY_ENTRY &&
 		json_object_get(sweep->nodes, field_text(item, "node")) != NULL)
-		rumor_delete(sweep->rumor, key, version);
+		daemon_delete(sweep->rumor, key, version);
 	json_decref(item);
 	return true;
 }
