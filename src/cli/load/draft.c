@@ -324,7 +324,11 @@ compare_member(struct draft *draft, const char *key, const struct load_item *mem
 	if (field_is_true(draft->edited, key))
 		return report(RUMOR_INVALID, "%s occurs again in line %" PRIu64, key,
 			member->line);
-	json_object_set_new(draft->edited, key, json_true());
+	if (!load_nested_claim(draft->edited, key))
+		return report(RUMOR_INVALID,
+			"%s in line %" PRIu64
+			": a name cannot be both a value and an object",
+			key, member->line);
 	return compare_key(draft, key, member->value);
 }
 
@@ -338,6 +342,29 @@ take_member(void *context, const struct load_item *member)
 	if (draft->result == RUMOR_OK)
 		draft->result = compare_member(draft, key, member);
 	free(key);
+}
+
+/* It is fine if the user has emptied it. Otherwise it would be lost without a word. */
+static void
+take_empty_object(void *context, const struct load_item *object)
+{
+	struct draft *draft = context;
+	char *prefix = mem_format("%s%.*s/", draft->name, (int)object->key.len,
+		(const char *)object->key.data);
+	bool had_keys = false;
+	const char *key;
+	json_t *item;
+
+	json_object_foreach(draft->items, key, item)
+	{
+		had_keys |= strncmp(key, prefix, strlen(prefix)) == 0;
+	}
+	if (!had_keys && draft->result == RUMOR_OK)
+		draft->result = report(RUMOR_INVALID,
+			"%s in line %" PRIu64 ": an empty object cannot be stored; "
+			"remove it, or write the string \"{}\"",
+			prefix, object->line);
+	free(prefix);
 }
 
 /* Unlike load_parser_run(), this takes no member's name as a sign of another format. */
@@ -371,6 +398,9 @@ compare_document(struct draft *draft, const char *path)
 		return RUMOR_INVALID;
 
 	struct load_parser *parser = load_parser_new(file, take_member, draft);
+
+	parser->emit_empty = take_empty_object;
+
 	enum rumor_result result = compare_members(draft, parser, path);
 
 	load_parser_free(parser);

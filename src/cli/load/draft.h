@@ -26,7 +26,7 @@ struct draft {
 	void *value;
 	json_t *items;   /* those in the text */
 	json_t *omitted; /* why each of the others is not */
-	json_t *edited;  /* true for each key in the edited text */
+	json_t *edited;  /* the keys of the edited text; see load_nested_claim() */
 	enum rumor_result result;
 };
 

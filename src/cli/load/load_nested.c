@@ -65,24 +65,38 @@ load_nested_is_literal(struct bytes value)
 	return is_literal;
 }
 
+bool
+load_nested_claim(json_t *names, const char *key)
+{
+	char *parent = mem_copy_string(key);
+	bool is_free = json_object_get(names, key) == NULL;
+
+	json_object_set_new_nocheck(names, key, json_true());
+	for (char *slash; is_free && (slash = strrchr(parent, '/')) != NULL;) {
+		*slash = '\0';
+		is_free = !json_is_true(json_object_get(names, parent));
+		if (is_free)
+			json_object_set_new_nocheck(names, parent, json_false());
+	}
+	free(parent);
+	return is_free;
+}
+
 /* --- the round trip --- */
 
 /* Returns what `dump --format json` prints for this item alone. */
 static json_t *
-dump_item(const struct load_item *item)
+dump_item(const char *name, struct bytes value)
 {
 	struct document *document = document_new(FORMAT_JSON, false);
-	char *name =
-		mem_format("%.*s", (int)item->key.len, (const char *)item->key.data);
 	struct bytes text;
 
-	document_add(document, name, item->value);
+	document_add(document, name, value);
 	document_finish(document, &text);
 
 	json_t *root =
 		json_loadb((const char *)text.data, text.len, LOAD_JSON_FLAGS, NULL);
 
-	free(name);
 	document_free(document);
 	return root;
 }
@@ -122,14 +136,19 @@ static void
 check_round_trip(struct load_parser *parser, const struct path *path,
 	const struct load_item *item, const json_t *value)
 {
-	json_t *root = dump_item(item);
+	char *name =
+		mem_format("%.*s", (int)item->key.len, (const char *)item->key.data);
+	json_t *root = dump_item(name, item->value);
 	const json_t *dumped = find_member(root, path, item->key);
 
-	if (dumped == NULL)
+	if (!load_nested_claim(parser->names, name))
+		warn_of_altered(parser, item, "not give back both uses of this name");
+	else if (dumped == NULL)
 		warn_of_altered(parser, item, "nest this value under other names");
 	else if (!json_equal(dumped, value))
 		warn_of_altered(parser, item, "give this value another type");
 	json_decref(root);
+	free(name);
 }
 
 /* --- reading --- */
@@ -219,6 +238,8 @@ read_object(struct load_parser *parser)
 			};
 
 			warn_of_altered(parser, &item, "omit this empty object");
+			if (parser->emit_empty != NULL)
+				parser->emit_empty(parser->context, &item);
 		}
 	}
 }

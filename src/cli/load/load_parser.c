@@ -212,6 +212,7 @@ load_parser_new(
 
 	parser->emit = emit;
 	parser->context = context;
+	parser->names = json_object();
 	load_source_init(&parser->source, file);
 	return parser;
 }
@@ -222,6 +223,7 @@ load_parser_free(struct load_parser *parser)
 	if (parser == NULL)
 		return;
 	load_source_fini(&parser->source);
+	json_decref(parser->names);
 	free(parser->dump_prefix);
 	free(parser->state_id);
 	free(parser);

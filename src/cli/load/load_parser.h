@@ -38,10 +38,13 @@ struct load_item {
 struct load_parser {
 	/* The item is only valid during the call. */
 	void (*emit)(void *context, const struct load_item *item);
+	/* Optional. Gets each empty object within a nested one, without a value. */
+	void (*emit_empty)(void *context, const struct load_item *item);
 	void *context;
 	bool expands;           /* references in a .env file; may be set */
 	bool checks_round_trip; /* of a nested object; may be set */
 	struct load_source source;
+	json_t *names; /* for that check; see load_nested_claim() */
 
 	/* What the input says about itself. */
 	uint64_t item_count;
@@ -68,6 +71,10 @@ enum load_format load_format_guess(const char *text, enum load_format expected);
 /* Whether FORMAT_JSON reads the bytes as a number, boolean or array, and stores them
  * unchanged. */
 bool load_nested_is_literal(struct bytes value);
+
+/* Adds a key to `names` as true, and its parents as false. Returns false if one object
+ * cannot hold it beside the earlier keys. */
+bool load_nested_claim(json_t *names, const char *key);
 
 /* The file remains the caller's. */
 struct load_parser *load_parser_new(
