@@ -163,11 +163,20 @@ file_access_apply(int fd, const struct file_access *access, struct access_choice
 	return choice.mode < 0 || fchmod(fd, (mode_t)choice.mode) == 0;
 }
 
-static bool
-is_public(const struct file_access *access)
+/* Drops an owner or group that the file cannot get, if that changes no reader. */
+static void
+relax_owner(int fd, struct file_access *access)
 {
-	return (access->mode & 0444) == 0444 && access->attributes[ACL].data == NULL &&
-	       access->attributes[NFS4_ACL].data == NULL;
+	mode_t readers = access->mode & 0444;
+
+	if (access->attributes[ACL].data != NULL ||
+		access->attributes[NFS4_ACL].data != NULL)
+		return;
+	if (readers == 0444 && fchown(fd, access->uid, (gid_t)-1) != 0)
+		access->uid = (uid_t)-1;
+	if ((readers == 0444 || (access->mode & 0077) == 0) &&
+		fchown(fd, (uid_t)-1, access->gid) != 0)
+		access->gid = (gid_t)-1;
 }
 
 bool
@@ -191,12 +200,7 @@ file_access_keep(int fd, int directory, const char *name)
 
 	if (name[0] != '\0' && former >= 0)
 		close(former);
-	if (is_public(access)) {
-		if (fchown(fd, access->uid, (gid_t)-1) != 0)
-			access->uid = (uid_t)-1;
-		if (fchown(fd, (uid_t)-1, access->gid) != 0)
-			access->gid = (gid_t)-1;
-	}
+	relax_owner(fd, access);
 
 	bool is_kept = file_access_apply(fd, access, ACCESS_NOT_CHOSEN);
 

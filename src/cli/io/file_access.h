@@ -49,7 +49,7 @@ bool file_access_apply(
 
 /* Gives an open file the access of the one that it is to replace: `name` in
  * `directory`, or with the name "" the open file `directory` itself. The owner and
- * group may stay as they are only if everyone can read that file. Returns false with
+ * group may stay as they are only if that changes no reader. Returns false with
  * errno set if that fails, or if there is no such regular file. */
 bool file_access_keep(int fd, int directory, const char *name);
 
