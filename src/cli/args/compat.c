@@ -2,7 +2,6 @@
 #include "cli/args/compat.h"
 
 #include <stdint.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -63,21 +62,18 @@ is_input_redirected(void)
 		       S_ISREG(input.st_mode));
 }
 
-/* Whether storing the word would discard input that is meant to be the value: the word
- * is a long option of `rumor set`, or has a single typing error. */
+/* Whether the word is a misspelled condition of `rumor set`, such as --nonempty, so
+ * that storing it would discard the input. Shorter names resemble too many values that
+ * scripts store in a loop that reads a file. */
 static bool
 would_discard_input(const struct invocation *invocation,
 	const struct option_parser *parser, const char *word)
 {
 	const struct option_entry *similar = option_find_similar(parser, word);
-	char name[OPTION_TEXT_SIZE];
 
-	if (strcmp(invocation->command->name, "set") != 0 || word[1] != '-' ||
-		!is_input_redirected())
-		return false;
-	snprintf(name, sizeof(name), "%.*s", (int)strcspn(word + 2, "="), word + 2);
-	return option_find_abbreviated(parser, word) != NULL ||
-	       (similar != NULL && edit_distance(name, similar->name) <= 1);
+	return strcmp(invocation->command->name, "set") == 0 && word[1] == '-' &&
+	       similar != NULL && strchr(similar->name, '-') != NULL &&
+	       edit_distance(word + 2, similar->name) <= 1 && is_input_redirected();
 }
 
 /* Whether these words can follow the value of `rumor set`: unabbreviated options, and a

@@ -18,7 +18,7 @@ const char *compat_abbreviable(const struct command *command);
 
 /* Whether the word at `at`, which stands where a value is expected, is an abbreviated
  * option. It is a value if the command line is valid that way. While the input of
- * `rumor set` is redirected, it is an option regardless, and so is a misspelled one. */
+ * `rumor set` is redirected, so is a misspelled condition. */
 bool compat_is_option(const struct invocation *invocation,
 	const struct option_parser *parser, char *const *at);
 
