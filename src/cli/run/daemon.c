@@ -108,8 +108,6 @@ daemon_list(struct rumor *rumor, json_t *params, rumor_object_handler handler,
 	return result;
 }
 
-/* The socket stays open during a restart in place, so the first retry needs no pause.
- */
 enum rumor_result
 daemon_delete(struct rumor *rumor, const char *key, const char *version)
 {
@@ -123,6 +121,8 @@ daemon_delete(struct rumor *rumor, const char *key, const char *version)
 	return result;
 }
 
+/* The socket stays open during a restart in place, so the first retry needs no pause.
+ */
 enum rumor_result
 daemon_wait(struct rumor *rumor, const char *method, json_t *params, uint64_t until_ms,
 	json_t **ret_result)
