@@ -34,6 +34,7 @@ void
 key_sources_fini(struct key_sources *sources)
 {
 	json_decref(sources->stored);
+	json_decref(sources->noted);
 	state_file_close(&sources->file);
 }
 
@@ -66,26 +67,33 @@ write_file(struct state_file *file, const json_t *object)
 	return is_written;
 }
 
-bool
-key_sources_store(struct key_sources *sources, int directory,
-	const struct supervisor *supervisor, json_t *keys)
+void
+key_sources_note(
+	struct key_sources *sources, const struct supervisor *supervisor, json_t *keys)
 {
-	json_t *current = json_object();
 	const char *key;
 	json_t *value;
 
+	json_decref(sources->noted);
+	sources->noted = json_object();
 	json_object_foreach(keys, key, value)
 	{
-		json_object_set_new(current, key,
+		json_object_set_new(sources->noted, key,
 			json_string(rumor_watch_source(
 				supervisor->loop.rumor, supervisor->watch_id, key)));
 	}
+}
+
+bool
+key_sources_store(struct key_sources *sources, int directory)
+{
 	sources->file.directory = directory;
 
-	bool is_current = json_equal(current, sources->stored) &&
+	bool is_current = json_equal(sources->noted, sources->stored) &&
+			  sources->file.is_intact &&
 			  state_file_is_in_place(&sources->file);
 
 	json_decref(sources->stored);
-	sources->stored = current;
-	return is_current || write_file(&sources->file, current);
+	sources->stored = json_incref(sources->noted);
+	return is_current || write_file(&sources->file, sources->stored);
 }

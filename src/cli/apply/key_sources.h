@@ -18,6 +18,7 @@
  */
 struct key_sources {
 	json_t *stored;
+	json_t *noted; /* for the file that is being rendered */
 	struct state_file file;
 };
 
@@ -31,6 +32,9 @@ void key_sources_fini(struct key_sources *sources);
 const char *key_sources_find_lost(const struct key_sources *sources,
 	const struct supervisor *supervisor, const json_t *keys);
 
-/* Replaces the stored keys by the watched ones, durably. */
-bool key_sources_store(struct key_sources *sources, int directory,
-	const struct supervisor *supervisor, json_t *keys);
+/* Notes the watched keys, which may change before the file is in place. */
+void key_sources_note(
+	struct key_sources *sources, const struct supervisor *supervisor, json_t *keys);
+
+/* Replaces the stored keys by the noted ones, durably. */
+bool key_sources_store(struct key_sources *sources, int directory);

@@ -73,6 +73,8 @@ update(struct updater *updater)
 
 	if (result == RUMOR_OK)
 		result = write_files(updater);
+	if (result == RUMOR_OK && updater->hooks->on_applied != NULL)
+		updater->hooks->on_applied(updater->setup.context);
 	updater->has_pending = result != RUMOR_OK;
 	if (updater->has_pending)
 		batch_fail(&updater->batch, loop_now());

@@ -35,6 +35,9 @@ struct updater_hooks {
 	 * stay as they are until the next change, and --once exits with that result.
 	 * To exit in any case, call supervisor_stop(). */
 	enum rumor_result (*prepare)(void *context);
+
+	/* Optional. The files are in place, and have passed the check. */
+	void (*on_applied)(void *context);
 };
 
 struct updater {

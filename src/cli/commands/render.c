@@ -47,7 +47,6 @@ static enum rumor_result
 check_state(struct render *render)
 {
 	const struct supervisor *supervisor = &render->updater.supervisor;
-	struct applier *applier = render->updater.applier;
 	const char *lost = render->layers.never_withholds
 				   ? NULL
 				   : key_sources_find_lost(&render->sources, supervisor,
@@ -64,13 +63,22 @@ check_state(struct render *render)
 		rumor_watch_await_peer(supervisor->loop.rumor, supervisor->watch_id);
 		return RUMOR_CONFLICT;
 	}
-	if (!applier_prepare(applier))
-		return RUMOR_INVALID;
-	if (!key_sources_store(&render->sources, applier_state_directory(applier),
-		    supervisor, render->layers.keys))
-		return report(RUMOR_INVALID, "cannot write the state: %s; %s",
-			strerror(errno), render->unchanged);
+	key_sources_note(&render->sources, supervisor, render->layers.keys);
 	return RUMOR_OK;
+}
+
+static void
+on_applied(void *context)
+{
+	struct render *render = context;
+
+	if (!key_sources_store(
+		    &render->sources, applier_state_directory(render->updater.applier)))
+		report(RUMOR_OK,
+			"warning: cannot record the keys of %s: %s; after a state "
+			"loss, "
+			"it may be rendered without some of them",
+			render->invocation->operands[0], strerror(errno));
 }
 
 /* --- the input --- */
@@ -218,8 +226,6 @@ prepare(void *context)
 	if (result != RUMOR_OK && !render->is_running)
 		supervisor_stop(&render->updater.supervisor, result);
 	render->is_running = true;
-	if (state == RUMOR_INVALID)
-		supervisor_stop(&render->updater.supervisor, state);
 	if (result == RUMOR_OK)
 		result = state == RUMOR_OK ? render_keys(render, keys) : state;
 	free(keys);
@@ -280,7 +286,8 @@ directory_of(const char *path, const char *name)
 static enum rumor_result
 run(struct invocation *invocation)
 {
-	static const struct updater_hooks hooks = {.start = start, .prepare = prepare};
+	static const struct updater_hooks hooks = {
+		.start = start, .prepare = prepare, .on_applied = on_applied};
 	const char *path = invocation->operands[0];
 	const char *slash = strrchr(path, '/');
 	const char *name = slash != NULL ? slash + 1 : path;
