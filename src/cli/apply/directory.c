@@ -120,8 +120,15 @@ lock(const struct directory *directory, struct failure *failure)
 	errno = EAGAIN;
 	if (directory->file == NULL)
 		return fail(failure, "lock", directory->path);
-	failure_report(failure, errno, "another rumor render is using %s/%s",
-		directory->path, directory->file);
+	if (other.l_len == 0)
+		failure_report(failure, errno,
+			"a mirror or follower from before release 0.6 has locked all "
+			"of "
+			"%s; restart it",
+			directory->path);
+	else
+		failure_report(failure, errno, "another rumor render is using %s/%s",
+			directory->path, directory->file);
 	return false;
 }
 
@@ -174,14 +181,17 @@ open_file_state(struct directory *directory, struct failure *failure)
 	char *path = file_state_path(
 		directory->state_path != NULL ? directory->state_path : directory->path,
 		directory->file);
-	bool is_open;
+	bool is_open = false;
 
-	if (directory->state_path != NULL && rename(beside, path) != 0 &&
-		errno != ENOENT)
-		is_open = fail(failure, "move", beside);
-	else
+	if (directory->state_path == NULL || rename(beside, path) == 0 ||
+		errno == ENOENT)
 		is_open =
 			open_or_create(path, 0700, NULL, &directory->state_fd, failure);
+	else if (errno == ENOTEMPTY || errno == EEXIST)
+		failure_report(failure, errno,
+			"both %s and %s exist; remove the obsolete one", beside, path);
+	else
+		fail(failure, "move", beside);
 	free(beside);
 	free(path);
 	return is_open;

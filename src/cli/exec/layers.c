@@ -179,17 +179,30 @@ layers_list(const struct layers *layers)
 /* --- requirements --- */
 
 static bool
-is_present(json_t *present, const char *wanted)
+is_layer(const struct layers *layers, const char *text)
 {
+	for (size_t i = 0; i < layers->prefix_count; i++)
+		if (strcmp(layers->prefixes[i], text) == 0)
+			return true;
+	return false;
+}
+
+/* A prefix of the command needs a key of its own: app/prod/x has the name prod/x, but
+ * does not show that prod/ exists. */
+static bool
+is_present(const struct layers *layers, json_t *present, const char *wanted)
+{
+	bool needs_key = is_layer(layers, wanted);
 	size_t len = strlen(wanted);
 	const char *name;
 	json_t *value;
 
-	if (wanted[len - 1] != '/')
+	if (!needs_key && wanted[len - 1] != '/')
 		return json_object_get(present, wanted) != NULL;
 	json_object_foreach(present, name, value)
 	{
-		if (strncmp(name, wanted, len) == 0)
+		if (strncmp(name, wanted, len) == 0 &&
+			(!needs_key || json_object_get(layers->keys, name) != NULL))
 			return true;
 	}
 	return false;
@@ -207,7 +220,7 @@ layers_require(const struct layers *layers, json_t *present, const char *effect)
 		char *wanted = daemon_full_key(
 			typed, supervisor_info(layers->supervisor).node);
 
-		if (!is_present(present, wanted))
+		if (!is_present(layers, present, wanted))
 			result = report(RUMOR_NEGATIVE,
 				"--require: no key provides %s; %s", typed, effect);
 		free(wanted);
