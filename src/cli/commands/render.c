@@ -8,6 +8,7 @@
 
 #include "base/buffer.h"
 #include "base/bytes.h"
+#include "base/hash.h"
 #include "base/mem.h"
 #include "cli/apply/applier.h"
 #include "cli/apply/failure.h"
@@ -29,13 +30,20 @@
 
 #define OUTPUT_SIZE_MAX ((size_t)64 << 20)
 
+/* The default of --debounce. Without one, the file would follow an import or a deletion
+ * of many keys step by step, and the last step might stay. */
+#define DEBOUNCE_MS 200
+
 struct render {
 	struct invocation *invocation;
 	struct updater updater;
 	struct layers layers;
 	struct key_sources sources;
-	char *unchanged; /* ends the message for each failure */
-	char *input;     /* of the last run of the command that succeeded */
+	char *unchanged;       /* ends the message for each failure */
+	char *input;           /* of the last run of the command */
+	uint64_t offered_hash; /* of the output that the applier has not accepted, or 0
+				*/
+	uint64_t offered_ms;
 	bool is_running; /* the first attempt is over */
 	bool is_holding; /* the last attempt found that keys are lost */
 };
@@ -72,6 +80,7 @@ on_applied(void *context)
 {
 	struct render *render = context;
 
+	render->offered_hash = 0;
 	if (!key_sources_store(
 		    &render->sources, applier_state_directory(render->updater.applier)))
 		report(RUMOR_OK,
@@ -158,9 +167,28 @@ is_blank(struct bytes text)
 	return true;
 }
 
+/* Readers can see a file during its check, so a change that does not affect a rejected
+ * file must not put it in place again. */
+static enum rumor_result
+offer(struct render *render, struct bytes output, bool is_new_input)
+{
+	uint64_t hash = hash_bytes(output, 0);
+	uint64_t retry_ms = render->updater.batch.retry_ms;
+	bool is_retry_due =
+		retry_ms != 0 && loop_now() >= render->offered_ms + retry_ms;
+
+	if (hash == render->offered_hash && is_new_input && !is_retry_due)
+		return RUMOR_REFUSED;
+	render->offered_hash = hash;
+	render->offered_ms = loop_now();
+	applier_set(render->updater.applier, render->updater.setup.file, output,
+		APPLIER_ANY_MODE);
+	return RUMOR_OK;
+}
+
 /* Runs the command, and gives its output to the applier. */
 static enum rumor_result
-run_command(struct render *render, struct bytes input)
+run_command(struct render *render, struct bytes input, bool is_new_input)
 {
 	struct supervisor *supervisor = &render->updater.supervisor;
 	struct capture *output = &supervisor->loop.output;
@@ -184,8 +212,7 @@ run_command(struct render *render, struct bytes input)
 			"%s printed nothing (see --allow-empty)%s", program.name,
 			effect);
 	if (result == RUMOR_OK)
-		applier_set(render->updater.applier, render->updater.setup.file,
-			buffer_bytes(&output->tail), APPLIER_ANY_MODE);
+		result = offer(render, buffer_bytes(&output->tail), is_new_input);
 	capture_close(output);
 	free(effect);
 	return result;
@@ -200,14 +227,14 @@ render_keys(struct render *render, struct layer_key *keys)
 
 	document_finish(document, &input);
 
-	/* Output with a timestamp would cause a reload whenever the daemon restarts. */
-	bool is_current = render->input != NULL && !render->updater.has_pending &&
-			  bytes_equal(input, bytes_of_string(render->input));
+	bool is_new = render->input == NULL ||
+		      !bytes_equal(input, bytes_of_string(render->input));
 
-	if (result == RUMOR_OK && !is_current) {
+	/* Output with a timestamp would cause a reload whenever the daemon restarts. */
+	if (result == RUMOR_OK && (is_new || render->updater.has_pending)) {
 		free(render->input);
 		render->input = mem_format("%.*s", (int)input.len, input.data);
-		result = run_command(render, input);
+		result = run_command(render, input, is_new);
 	}
 	document_free(document);
 	return result;
@@ -242,6 +269,8 @@ start(void *context, uint64_t until_ms)
 		    &render->sources, applier_state_directory(render->updater.applier)))
 		return report(RUMOR_INVALID, "cannot read the state of %s: %s", path,
 			strerror(errno));
+	render->updater.batch.debounce_ms =
+		invocation_number(render->invocation, "debounce_ms", DEBOUNCE_MS);
 	render->layers = (struct layers){
 		.supervisor = &render->updater.supervisor,
 		.batch = &render->updater.batch,
