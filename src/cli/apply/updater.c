@@ -41,7 +41,8 @@ reload(struct updater *updater)
 		return;
 	updater->needs_reload = false;
 	updater->busy_ms = loop_now() + PROGRAMS_LIMIT_MS;
-	batch_start(&updater->batch, loop, command_line, 0);
+	batch_start(&updater->batch, loop, command_line,
+		supervisor_info(&updater->supervisor).withheld_count);
 }
 
 /* --- the files --- */

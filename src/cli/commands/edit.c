@@ -2,6 +2,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
+#include <unistd.h>
 
 #include <jansson.h>
 
@@ -156,6 +157,9 @@ report_kept_text(const struct edit *edit)
 			edit->written_count, json_array_size(edit->draft.steps));
 	else
 		report(RUMOR_OK, "nothing was written");
+	/* The editor may have removed the file, and left a backup beside it. */
+	if (access(path, F_OK) != 0)
+		return;
 	report(RUMOR_OK, "your text is kept in %s", path);
 	report(RUMOR_OK,
 		"to see your changes, run: diff -u %s" EDITOR_COPY_SUFFIX " %s", path,

@@ -23,7 +23,9 @@
 #include "cli/load/document.h"
 #include "cli/load/load_parser.h"
 #include "cli/run/capture.h"
+#include "cli/run/hint.h"
 #include "cli/run/loop.h"
+#include "cli/run/prefix.h"
 #include "cli/run/supervisor.h"
 #include "client/rumor.h"
 #include "os/option.h"
@@ -33,6 +35,8 @@
 /* The default of --debounce. Without one, the file would follow an import or a deletion
  * of many keys step by step, and the last step might stay. */
 #define DEBOUNCE_MS 200
+
+#define HOLD_ADVICE "stop this command, and run it once with --no-hold"
 
 struct render {
 	struct invocation *invocation;
@@ -64,7 +68,7 @@ check_state(struct render *render)
 		report(RUMOR_OK,
 			"this node has a new state that lacks keys such as %s; %s "
 			"until the node has synced from a peer. If this is a new "
-			"cluster, run with --no-hold",
+			"cluster, " HOLD_ADVICE,
 			lost, render->unchanged);
 	render->is_holding = lost != NULL;
 	if (render->is_holding) {
@@ -259,6 +263,24 @@ prepare(void *context)
 	return result;
 }
 
+/* Without --, the words of the program are prefixes, and nothing is ever reloaded. */
+static void
+warn_of_program(const struct invocation *invocation)
+{
+	for (size_t i = 2;
+		invocation->command_line == NULL && i < invocation->operand_count;
+		i++) {
+		const char *operand = invocation->operands[i];
+
+		if (hint_names_program(operand) &&
+			!prefix_has_keys(invocation->rumor, operand))
+			report(RUMOR_OK,
+				"warning: reading keys under %s; to run that program, "
+				"put -- before it",
+				operand);
+	}
+}
+
 static enum rumor_result
 start(void *context, uint64_t until_ms)
 {
@@ -269,6 +291,7 @@ start(void *context, uint64_t until_ms)
 		    &render->sources, applier_state_directory(render->updater.applier)))
 		return report(RUMOR_INVALID, "cannot read the state of %s: %s", path,
 			strerror(errno));
+	render->updater.supervisor.hold_advice = HOLD_ADVICE;
 	render->updater.batch.debounce_ms =
 		invocation_number(render->invocation, "debounce_ms", DEBOUNCE_MS);
 	render->layers = (struct layers){
@@ -277,6 +300,7 @@ start(void *context, uint64_t until_ms)
 		.first_operand = 1,
 		.never_withholds = invocation_has(render->invocation, "no-hold"),
 	};
+	warn_of_program(render->invocation);
 	return layers_start(&render->layers, until_ms, path);
 }
 

@@ -219,10 +219,15 @@ layers_require(const struct layers *layers, json_t *present, const char *effect)
 		const char *typed = json_string_value(json_array_get(required, i));
 		char *wanted = daemon_full_key(
 			typed, supervisor_info(layers->supervisor).node);
+		char *closed = prefix_close(wanted);
+		bool lacks_slash = prefix_is_open(wanted) && is_layer(layers, closed);
 
 		if (!is_present(layers, present, wanted))
 			result = report(RUMOR_NEGATIVE,
-				"--require: no key provides %s; %s", typed, effect);
+				"--require: no key provides %s%s; %s", typed,
+				lacks_slash ? " (a prefix needs its final slash)" : "",
+				effect);
+		free(closed);
 		free(wanted);
 	}
 	return result;

@@ -106,8 +106,10 @@ note_listing(struct supervisor *supervisor)
 		report(RUMOR_OK,
 			"this node has a new state that lacks earlier entries (%zu); "
 			"they are not reported as gone until it has synced from a "
-			"peer. If this is a new cluster, restart this command",
-			withheld_count);
+			"peer. If this is a new cluster, %s",
+			withheld_count,
+			supervisor->hold_advice != NULL ? supervisor->hold_advice
+							: "restart this command");
 	}
 	supervisor->is_refused = false;
 	supervisor->is_withholding = withheld_count > 0;

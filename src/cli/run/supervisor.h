@@ -33,6 +33,7 @@ struct supervisor {
 	struct invocation *invocation;
 	const struct supervisor_hooks *hooks;
 	void *context;
+	const char *hold_advice; /* how to accept a new cluster; NULL for a restart */
 
 	struct loop loop;
 	unsigned watch_id; /* set before the watch handler is called */
