@@ -37,7 +37,7 @@ run_transaction(int file_count, const char *perform_trace, const char *commit_tr
 	bool is_new = false;
 	char name[32];
 
-	directory_init(&directory, "out", NULL);
+	directory_init(&directory, "out", NULL, NULL);
 	ck_assert(directory_prepare(&directory, &is_new, &failure));
 	expect_trace("flush .; *");
 	transaction_init(&transaction, directory.fd, &directory.ledger);
