@@ -122,9 +122,8 @@ lock(const struct directory *directory, struct failure *failure)
 		return fail(failure, "lock", directory->path);
 	if (other.l_len == 0)
 		failure_report(failure, errno,
-			"a mirror or follower from before release 0.6 has locked all "
-			"of "
-			"%s; restart it",
+			"a mirror or follower from before release 0.6 has locked "
+			"all of %s; restart it",
 			directory->path);
 	else
 		failure_report(failure, errno, "another rumor render is using %s/%s",
@@ -214,8 +213,7 @@ reopen(struct directory *directory, struct failure *failure)
 		(is_separate && !open_state(directory, failure)) ||
 		(directory->file != NULL && !open_file_state(directory, failure)))
 		return false;
-	/* Those steps may close a descriptor of the directory, which releases its lock.
-	 */
+	/* Those steps may close a descriptor of the directory, and so unlock it. */
 	if (!lock(directory, failure))
 		return false;
 	if (is_first && fstatat(directory->state_fd, LEDGER_NAME, &status, 0) == 0)

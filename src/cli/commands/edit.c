@@ -237,14 +237,11 @@ const struct command command_edit = {
 	.summary = "change a key or prefix in an editor",
 	.examples = "rumor edit app/db\n"
 		    "rumor edit --prefix app/",
-	.text = "Opens $VISUAL, $EDITOR, editor or vi, and then writes the keys that "
-		"you "
-		"have changed. Each row is set or delete, a tab and the key. If "
-		"somebody "
-		"else has changed one of them meanwhile, nothing is written and the "
-		"exit "
-		"status is 5. After any failure, your text is kept in a file. See "
-		"rumor-edit(1).",
+	.text = "Opens $VISUAL, $EDITOR, editor or vi, and then writes the keys "
+		"that you have changed. Each row is set or delete, a tab and the "
+		"key. If somebody else has changed one of them meanwhile, nothing "
+		"is written and the exit status is 5. After any failure, your text "
+		"is kept in a file. See rumor-edit(1).",
 	.options = options,
 	.timeout_ms = EDIT_TIMEOUT_MS,
 	.run = run,

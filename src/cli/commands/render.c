@@ -45,8 +45,7 @@ struct render {
 	struct key_sources sources;
 	char *unchanged;       /* ends the message for each failure */
 	char *input;           /* of the last run of the command */
-	uint64_t offered_hash; /* of the output that the applier has not accepted, or 0
-				*/
+	uint64_t offered_hash; /* of output that is not yet applied, or 0 */
 	uint64_t offered_ms;
 	bool is_running; /* the first attempt is over */
 	bool is_holding; /* the last attempt found that keys are lost */
@@ -89,8 +88,7 @@ on_applied(void *context)
 		    &render->sources, applier_state_directory(render->updater.applier)))
 		report(RUMOR_OK,
 			"warning: cannot record the keys of %s: %s; after a state "
-			"loss, "
-			"it may be rendered without some of them",
+			"loss, it may be rendered without some of them",
 			render->invocation->operands[0], strerror(errno));
 }
 
@@ -320,9 +318,8 @@ check_arguments(const struct invocation *invocation, const char *name)
 	if (!file_name_is_valid(name) ||
 		(stat(path, &status) == 0 && !S_ISREG(status.st_mode)))
 		return report_usage(invocation,
-			"\"%s\" is not the name of a regular file; give FILE before "
-			"the "
-			"prefixes",
+			"\"%s\" is not the name of a regular file; give FILE "
+			"before the prefixes",
 			path);
 	return layers_check_arguments(invocation, 1);
 }

@@ -244,8 +244,7 @@ report_warnings(const struct reading *reading)
 		report(RUMOR_OK,
 			"warning: dump --format json would not give back %" PRIu64
 			" of the values; to keep the file as it is, store it as one "
-			"value: "
-			"rumor set KEY <FILE",
+			"value: rumor set KEY <FILE",
 			parser->altered_count);
 	if (reading->joint_warning != NULL)
 		report(RUMOR_OK, "warning: %s", reading->joint_warning);
