@@ -37,7 +37,7 @@ struct layer_key {
 /* clang-format off */
 #define OPTION_REQUIRE \
 	{.name = "require", .argument = "NAME", .is_repeatable = true, \
-		.summary = "refuse unless a key sets NAME; or a whole key or prefix"}
+		.summary = "refuse without this name, key or prefix"}
 /* clang-format on */
 
 /* Validates the prefixes and --require. Reports a usage error. */

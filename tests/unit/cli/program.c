@@ -72,7 +72,8 @@ open_files(struct files *files)
 	ssize_t input_len = (ssize_t)strlen(input);
 
 	files->terminal = -1;
-	files->in = open_file();
+	files->in =
+		surroundings.input != NULL ? open_file() : open("/dev/null", O_RDWR);
 	ck_assert_int_eq(write(files->in, input, (size_t)input_len), input_len);
 	ck_assert_int_eq(lseek(files->in, 0, SEEK_SET), 0);
 	files->err = open_file();

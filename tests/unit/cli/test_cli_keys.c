@@ -121,7 +121,10 @@ START_TEST(an_option_newer_than_0_2_can_be_a_value)
 	struct run run = RUN_WITH(
 		ANSWERS(RESULT(1, "{}")), "set", "k", "--members=3", "--wait", "all");
 
-	ASSERT_RUN(run, 0, "", "");
+	ASSERT_RUN(run, 0, "",
+		"rumor: warning: storing the literal \"--members=3\"; to use the "
+		"option, "
+		"put it before the key; rumor revert restores the former value\n");
 	ASSERT_REQUEST(fake, 0, "\"value\":\"--members=3\"");
 	run = RUN_WITH(ANSWERS(RESULT(1, "{}")), "set", "k", "--members", "3", "v",
 		"--wait", "all");
