@@ -24,7 +24,8 @@ read_line(void *context, const struct state_line *line)
 bool
 key_sources_load(struct key_sources *sources, int directory)
 {
-	*sources = (struct key_sources){.file = {directory, SOURCES_NAME, ".new"}};
+	*sources = (struct key_sources){
+		.file = {directory, SOURCES_NAME, ".new", .lock = STATE_UNLOCKED}};
 	if (!state_file_open(&sources->file))
 		return errno == ENOENT;
 	return state_file_read(&sources->file, read_line, sources) || errno == EILSEQ;

@@ -220,7 +220,7 @@ run(struct invocation *invocation)
 	struct runner runner = {
 		.invocation = invocation,
 		.supervisor = {invocation, &hooks, .context = &runner},
-		.layers = {&runner.supervisor, &runner.batch},
+		.layers = {.supervisor = &runner.supervisor, .batch = &runner.batch},
 	};
 	enum rumor_result result = check_arguments(invocation);
 

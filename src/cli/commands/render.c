@@ -349,8 +349,9 @@ run(struct invocation *invocation)
 	char *directory = directory_of(path, name);
 	struct render render = {
 		.invocation = invocation,
-		.updater = {&hooks,
-			{directory, .name = name, .file = name, .context = &render}},
+		.updater.hooks = &hooks,
+		.updater.setup = {directory, .name = name, .file = name,
+			.context = &render},
 		.unchanged = mem_format("%s stays as it is", path),
 	};
 
