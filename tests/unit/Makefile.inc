@@ -46,7 +46,7 @@ UNIT_TESTS = \
 	%D%/gossip/sync/test_uploads \
 	%D%/gossip/sync/test_join %D%/gossip/sync/test_join_dead \
 	%D%/gossip/sync/test_join_restored %D%/gossip/sync/test_join_strangers \
-	%D%/gossip/sync/test_newcomers %D%/gossip/sync/test_patience \
+	%D%/gossip/sync/test_newcomers %D%/gossip/sync/test_patience %D%/gossip/sync/test_race \
 	%D%/gossip/sync/test_state_diff \
 	%D%/gossip/sync/test_stream_limit %D%/gossip/sync/test_stream_sync \
 	%D%/gossip/sync/test_stream_sync_hostile %D%/gossip/sync/test_stream_sync_lists \
@@ -205,6 +205,7 @@ UNIT_WEB = %D%/libsupport.a $(rumor_web_LDADD) $(CHECK_LIBS)
 %C%_gossip_sync_test_exchange_LDADD = $(EXCHANGE_BENCH)
 %C%_gossip_sync_test_exchanges_LDADD = $(STREAM_BENCH)
 %C%_gossip_sync_test_newcomers_LDADD = $(STREAM_BENCH)
+%C%_gossip_sync_test_race_LDADD = $(STREAM_BENCH)
 %C%_gossip_sync_test_state_diff_LDADD = $(STORE_BENCH)
 %C%_gossip_sync_test_stream_sync_LDADD = $(EXCHANGE_BENCH)
 %C%_gossip_sync_test_stream_sync_hostile_LDADD = $(EXCHANGE_BENCH)

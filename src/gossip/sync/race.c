@@ -50,6 +50,21 @@ find_first_syncs(const struct exchanges *exchanges, const struct exchange *ret_s
 	}
 }
 
+/* Members are judged by their longest response time, because a slow link is idle now
+ * and then, and one ping at such a moment resets the estimate. */
+static void
+note_response_times(const struct members *members, uint64_t now_us)
+{
+	for (size_t i = 0; i < members->live_count; i++) {
+		struct member *member = members->live[i];
+		struct sync_member *sync = sync_member_edit(member);
+		uint64_t time_us = members_response_time_us(members, member, now_us);
+
+		if (member->rtt_us != 0 && time_us > sync->response_peak_us)
+			sync->response_peak_us = time_us;
+	}
+}
+
 /* If the source has a slow link, its queue shows in its round trip and not in those of
  * other members. If this node has, it shows in all. */
 static void
@@ -59,6 +74,7 @@ find_rival(struct race *race, struct exchanges *exchanges, size_t symbol_count,
 	const struct members *members = exchanges->host.members;
 	const struct member *source = exchange_peer(sync);
 	const struct member *best = NULL;
+	uint64_t best_us = UINT64_MAX;
 	uint64_t now_us = exchanges->host.now->mono_us;
 	uint64_t age_us = now_us - sync->opened_us;
 	uint64_t pause_us = backoff_us(RIVAL_AFTER_US, RIVAL_MAX_US, race->count);
@@ -67,18 +83,18 @@ find_rival(struct race *race, struct exchanges *exchanges, size_t symbol_count,
 		return;
 	for (size_t i = 0; i < members->live_count; i++) {
 		const struct member *member = members->live[i];
+		uint64_t peak_us = sync_member_of(member)->response_peak_us;
 
 		if (member != source && sync_member_answers(members, member) &&
-			member->rtt_us != 0 && sync_member_of(member)->is_synced &&
-			!member->fails_streams &&
-			(best == NULL || member->rtt_us < best->rtt_us))
+			peak_us != 0 && sync_member_of(member)->is_synced &&
+			!member->fails_streams && peak_us < best_us) {
 			best = member;
+			best_us = peak_us;
+		}
 	}
 	if (best == NULL)
 		return;
-	if (exchange_round_trip_us(sync) <
-		RIVAL_FACTOR * members_response_time_us(members, best, now_us) +
-			RIVAL_MARGIN_US) {
+	if (exchange_round_trip_us(sync) < RIVAL_FACTOR * best_us + RIVAL_MARGIN_US) {
 		pause_us = backoff_us(RIVAL_ANYWAY_US, RIVAL_MAX_US, race->count);
 		if (age_us < pause_us)
 			return;
@@ -95,6 +111,8 @@ race_advance(struct race *race, struct exchanges *exchanges, size_t symbol_count
 	const struct exchange *syncs[2];
 
 	find_first_syncs(exchanges, syncs);
+	if (syncs[0] != NULL)
+		note_response_times(exchanges->host.members, now_us);
 	if (syncs[1] == NULL) {
 		race->end_us = 0;
 		if (syncs[0] != NULL)

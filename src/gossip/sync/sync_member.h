@@ -28,6 +28,7 @@ struct sync_member {
 	uint64_t absent_ms;        /* since when it is not alive, or 0; see outage.h */
 	uint64_t answered_us;      /* when the last ping that it answered was sent */
 	uint64_t streamed_us;      /* when a stream with it last made progress */
+	uint64_t response_peak_us; /* its longest response time during a first sync */
 	uint64_t stream_relay;     /* short id of a relay for streams only; tunnel.h */
 	uint64_t stream_relay_until_us;
 	enum link_speed speed;        /* of the last fetch from it */
