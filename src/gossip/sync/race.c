@@ -111,12 +111,14 @@ race_advance(struct race *race, struct exchanges *exchanges, size_t symbol_count
 	const struct exchange *syncs[2];
 
 	find_first_syncs(exchanges, syncs);
-	if (syncs[0] != NULL)
-		note_response_times(exchanges->host.members, now_us);
+	if (syncs[0] == NULL) {
+		race->end_us = 0;
+		return;
+	}
+	note_response_times(exchanges->host.members, now_us);
 	if (syncs[1] == NULL) {
 		race->end_us = 0;
-		if (syncs[0] != NULL)
-			find_rival(race, exchanges, symbol_count, syncs[0]);
+		find_rival(race, exchanges, symbol_count, syncs[0]);
 	} else if (race->end_us == 0 || race->streams[0] != syncs[0]->stream ||
 		   race->streams[1] != syncs[1]->stream) {
 		for (size_t i = 0; i < 2; i++) {
