@@ -19,6 +19,9 @@ FULL_TEST_PACKAGES=(
 # For tests/system/env-readers.test.
 FULL_TEST_PACKAGES+=(busybox python3-dotenv)
 
+# For the tests of the image, the Compose file and the playbook.
+FULL_TEST_PACKAGES+=(ansible-core buildah docker-compose)
+
 # For tests/compat/noise.test. Go often comes from another source.
 FULL_TEST_PACKAGES+=(golang-github-flynn-noise-dev golang-siphash-dev)
 command -v go >/dev/null || FULL_TEST_PACKAGES+=(golang-go)
