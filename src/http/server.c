@@ -101,7 +101,9 @@ on_room(evutil_socket_t fd, short what, void *context)
 static struct bufferevent *
 on_connection(struct event_base *base, void *context)
 {
-	struct bufferevent *stream = bufferevent_socket_new(base, -1, 0);
+	/* Since libevent 2.2, evhttp leaves it to the stream to close the socket. */
+	struct bufferevent *stream =
+		bufferevent_socket_new(base, -1, BEV_OPT_CLOSE_ON_FREE);
 
 	look_for_room(context);
 	input_limit(stream);
