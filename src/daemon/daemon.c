@@ -522,9 +522,11 @@ advise_ordinary_user(const struct conf *conf)
 		(daemon_user_lacks_access(conf->storage.path) ||
 			daemon_user_lacks_access(conf->control.path)))
 		log_message(LOG_ERR,
-			"this user may not write these paths; start the "
-			"service with `sudo systemctl start rumord`, or a "
-			"private daemon with `" OPTIONS_PRIVATE_DAEMON "`");
+			"this user may not write these paths; %s "
+			"a private daemon with `" OPTIONS_PRIVATE_DAEMON "`",
+			service_has_systemd() ? "start the service with `sudo "
+						"systemctl start rumord`, or"
+					      : "give it the directories, or start");
 }
 
 static enum daemon_exit

@@ -118,3 +118,9 @@ service_stopping(void)
 {
 	notify("STOPPING=1\nSTATUS=leaving");
 }
+
+bool
+service_has_systemd(void)
+{
+	return access("/run/systemd/system", F_OK) == 0;
+}

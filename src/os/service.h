@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
+#include <stdbool.h>
 #include <stdint.h>
 
 /* Tells the service manager how the daemon is (sd_notify(3)). Does nothing without
@@ -22,3 +23,6 @@ void service_status(const char *status);
 void service_reloading(void);
 
 void service_stopping(void);
+
+/* Whether systemd manages this host or container, as in sd_booted(3). */
+bool service_has_systemd(void);

@@ -16,6 +16,7 @@
 #include "cli/run/loop.h"
 #include "format/field.h"
 #include "format/member_states.h"
+#include "os/service.h"
 
 /* The time between two attempts to reach a daemon that does not run. */
 #define PAUSE_MS 50
@@ -27,7 +28,9 @@ enum rumor_result
 daemon_connect(struct invocation *invocation)
 {
 	const char *path = rumor_socket_path(invocation_option(invocation, "socket"));
-	const char *advice = "is it running? see systemctl status rumord";
+	const char *advice = service_has_systemd()
+				     ? "is it running? see systemctl status rumord"
+				     : "is it running?";
 
 	if (invocation->rumor != NULL)
 		return RUMOR_OK;

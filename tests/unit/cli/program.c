@@ -12,6 +12,7 @@
 
 #include "base/mem.h"
 #include "cli/cli.h"
+#include "os/service.h"
 
 #define ARGUMENT_COUNT_MAX 16
 
@@ -203,4 +204,16 @@ void
 tear_down(void)
 {
 	fake_daemon_fini(&fake);
+}
+
+const char *
+missing_socket_error(const char *path)
+{
+	static char text[256];
+
+	snprintf(text, sizeof(text),
+		"rumor: cannot reach rumord at %s: No such file or directory "
+		"(is it running?%s)\n",
+		path, service_has_systemd() ? " see systemctl status rumord" : "");
+	return text;
 }

@@ -46,3 +46,7 @@ struct run run_with(const char *const *answers, const char *const *arguments);
 		ck_assert_str_eq((run).out, wanted_out);       \
 		ck_assert_int_eq((run).status, wanted_status); \
 	} while (0)
+
+/* Returns the error for a missing socket, until the next call. It depends on the host.
+ */
+const char *missing_socket_error(const char *path);

@@ -269,15 +269,9 @@ START_TEST(no_daemon_is_told_with_the_path)
 {
 	struct run run = RUN("get", "a");
 
-	ASSERT_RUN(run, 3, "",
-		"rumor: cannot reach rumord at /nowhere/socket: No such file or "
-		"directory "
-		"(is it running? see systemctl status rumord)\n");
+	ASSERT_RUN(run, 3, "", missing_socket_error("/nowhere/socket"));
 	run = RUN("get", "a", "--socket", "/nowhere/other");
-	ASSERT_RUN(run, 3, "",
-		"rumor: cannot reach rumord at /nowhere/other: No such file or "
-		"directory "
-		"(is it running? see systemctl status rumord)\n");
+	ASSERT_RUN(run, 3, "", missing_socket_error("/nowhere/other"));
 }
 END_TEST
 

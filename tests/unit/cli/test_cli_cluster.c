@@ -478,9 +478,7 @@ START_TEST(a_wait_for_a_daemon_that_never_runs_ends_in_time)
 	struct run run = RUN("--socket", "/nonexistent/socket", "wait", "--synced",
 		"--timeout", "120ms");
 
-	ASSERT_RUN(run, 3, "",
-		"rumor: cannot reach rumord at /nonexistent/socket: No such file or "
-		"directory (is it running? see systemctl status rumord)\n");
+	ASSERT_RUN(run, 3, "", missing_socket_error("/nonexistent/socket"));
 }
 END_TEST
 
