@@ -2,15 +2,20 @@
 #include "daemon/host.h"
 
 #include <errno.h>
+#include <libgen.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <syslog.h>
 #include <unistd.h>
 
 #include "base/bytes.h"
 #include "base/endpoint.h"
 #include "base/err.h"
+#include "base/mem.h"
 #include "base/now.h"
 #include "conf/conf.h"
+#include "conf/keys.h"
 #include "control/api/control.h"
 #include "daemon/accept/accept.h"
 #include "daemon/disk/persistence.h"
@@ -27,6 +32,8 @@
 #include "os/cgroup.h"
 #include "os/log.h"
 #include "wire/limits.h"
+
+#define SOCKET_DIRECTORY_MODE 0755
 
 static struct now
 host_now(void *context)
@@ -140,6 +147,23 @@ remove_empty_directory(const char *path)
 			path);
 }
 
+/* Without systemd, nothing else creates it after a boot. Another path may have a typo,
+ * or need another owner or mode. Listening reports a failure. */
+static void
+create_default_directory(const char *setting, const char *path)
+{
+	if (strcmp(path, conf_key_find(setting)->value) != 0)
+		return;
+
+	char *copy = mem_copy_string(path);
+	const char *directory = dirname(copy);
+
+	/* Every user may use the read-only socket, whatever the umask. */
+	if (mkdir(directory, SOCKET_DIRECTORY_MODE) == 0)
+		(void)chmod(directory, SOCKET_DIRECTORY_MODE);
+	free(copy);
+}
+
 static const char *
 explain_socket_error(int error)
 {
@@ -186,6 +210,9 @@ host_start(struct daemon *daemon, void (*leave)(void *daemon),
 	enum err err;
 
 	descriptors_provide(daemon->conf);
+	create_default_directory("control.socket", daemon->conf->control.path);
+	create_default_directory(
+		"control.read_only_socket", daemon->conf->control.read_only_path);
 	remove_empty_directory(daemon->conf->control.path);
 	remove_empty_directory(daemon->conf->control.read_only_path);
 	err = control_new(daemon->base, &daemon->conf->control, &host,
