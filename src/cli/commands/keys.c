@@ -169,9 +169,9 @@ report_old_keys(const struct key_action *action, const json_t *keys)
 			report(RUMOR_OK,
 				"key %" PRIu64
 				" stays valid until %.10s for absent members: %s; to "
-				"revoke it sooner, run rumor forget --safe NODE, or on "
-				"every "
-				"host: rumor keys remove %" PRIu64,
+				"revoke it sooner, forget them (see rumor help "
+				"forget), "
+				"or run on every host: rumor keys remove %" PRIu64,
 				number, field_text(grace, "until"), absent, number);
 		else if (is_old && action->takes_key)
 			report(RUMOR_OK,

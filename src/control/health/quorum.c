@@ -307,19 +307,20 @@ quorum_explain_weakness(const struct quorum_report *report, char text[QUORUM_TEX
 	append(text, "locks and quorum writes have only the guarantees of version 0.2, "
 		     "and may not survive a partition or a crash, because ");
 	if (view->basis == BASIS_OLD_RELEASE)
-		append(text,
-			"%s runs that version: upgrade or forget it (rumor forget "
-			"--safe)",
+		append(text, "%s runs that version: upgrade it, or stop and forget it",
 			obstacle);
 	else if (view->basis == BASIS_ABSENT_MEMBER)
 		append(text,
 			"all members must be up to choose the first voters, and %s is "
-			"not: start or forget it (rumor forget --safe)",
+			"not: start or forget it",
 			obstacle);
 	else
 		append(text, "no voters could be chosen: that needs two members with a "
 			     "working storage.path and TCP between them, and one "
 			     "without node.voter = never");
+	if (view->obstacle[0] != '\0')
+		append(text, "; only if it is gone permanently, run: rumor forget %s%s",
+			report->is_available ? "--safe " : "", view->obstacle);
 }
 
 /* --- JSON --- */

@@ -128,7 +128,8 @@ is_new_host(const struct figures *figures)
 }
 
 /* Only a host that has never been a member is pointed to an invitation. Any other one
- * may have been locked out on purpose, or may be the healthy side. */
+ * may have been locked out on purpose, or may be the healthy side. Accepting one needs
+ * a state directory. */
 static void
 judge_other_key(struct verdict *verdict, const struct figures *figures,
 	const char *from, bool is_alone)
@@ -137,7 +138,7 @@ judge_other_key(struct verdict *verdict, const struct figures *figures,
 
 	if (figures->strain.other_key_was_removed)
 		snprintf(text, REASON_TEXT_SIZE, "%s " KEY_ADVICE_REMOVED, from);
-	else if (!is_alone || !is_new_host(figures))
+	else if (!is_alone || !is_new_host(figures) || figures->disk.path == NULL)
 		snprintf(text, REASON_TEXT_SIZE, "%s " KEY_ADVICE_FOREIGN, from);
 	else
 		snprintf(text, REASON_TEXT_SIZE,
@@ -300,6 +301,31 @@ judge_presence(struct verdict *verdict, const struct figures *figures)
 
 /* --- the others --- */
 
+/* --safe refuses without a quorum. The plain command is risky, so it is advised only if
+ * hosts are what the quorum lacks. Returns whether there is a command. */
+static bool
+advise_forget(struct verdict *verdict, const struct figures *figures)
+{
+	const enum reason reason = REASON_DEAD_MEMBERS;
+	const struct quorum_view *view = &figures->quorum.view;
+
+	if (figures->quorum.is_available) {
+		say(verdict, reason,
+			"if it is gone permanently, run: rumor forget --safe");
+		return true;
+	}
+	if (!figures->status.synced || view->present_count >= view->needed_count) {
+		say(verdict, reason,
+			"if it is gone permanently, first restore the quorum");
+		return false;
+	}
+	say(verdict, reason,
+		"there is no quorum, so a lock can get two holders unless it is off "
+		"for "
+		"good; only then run: rumor forget");
+	return true;
+}
+
 /* Members that security.legacy refuses may be running, and must not be forgotten. */
 static void
 judge_dead(struct verdict *verdict, const struct figures *figures)
@@ -319,10 +345,10 @@ judge_dead(struct verdict *verdict, const struct figures *figures)
 			"upgrade them, or remove that setting");
 	if (refused_count == dead->count)
 		return;
-	say(verdict, reason,
-		"%scheck that the host is up and rumord is running; if it is gone "
-		"permanently, run: rumor forget --safe",
+	say(verdict, reason, "%scheck that the host is up and rumord is running; ",
 		refused_count > 0 ? "; for any other member, " : "");
+	if (!advise_forget(verdict, figures))
+		return;
 	if (dead->count > GROUP_NAMED_MAX) {
 		say(verdict, reason, " NODE...; rumor members --state dead lists them");
 		return;
@@ -353,7 +379,10 @@ judge_members(struct verdict *verdict, const struct figures *figures)
 		"NODE");
 	say_group(verdict, figures, REASON_DISAGREEMENT,
 		"the state differs from that of ", ", and repair has not fixed it: ");
-	if (different->count != 0)
+	/* A comparison needs a stream. */
+	if (different->count != 0 && figures->groups[REASON_NO_TCP].count != 0)
+		say(verdict, REASON_DISAGREEMENT, "first make TCP work");
+	else if (different->count != 0)
 		say(verdict, REASON_DISAGREEMENT, "rumor diff %s lists the differences",
 			different->named[0].name);
 	say_group(verdict, figures, REASON_SAME_NAME,

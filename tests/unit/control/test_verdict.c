@@ -111,6 +111,9 @@ START_TEST(another_key_is_told_with_what_helps)
 		"invite | ssh web2 sudo rumor accept"));
 	ck_assert_str_eq(verdict.texts[REASON_ALONE], "");
 	ck_assert(!verdict.is_ok);
+	figures.disk.path = NULL;
+	verdict_reach(&verdict, &figures);
+	ck_assert_str_eq(verdict.texts[REASON_KEY], "10.0.0.1 " KEY_ADVICE_FOREIGN);
 	strain->open = strain->other_key;
 	strain->other_key.at_us = 0;
 	verdict_reach(&verdict, &figures);
@@ -318,6 +321,28 @@ START_TEST(the_dead_are_named_with_what_to_do)
 }
 END_TEST
 
+START_TEST(a_safe_forget_is_not_advised_without_a_quorum)
+{
+	const char *text = verdict.texts[REASON_DEAD_MEMBERS];
+
+	figures.quorum = (struct quorum_report){.is_weak = true};
+	figures.quorum.view.basis = _i == 0 ? BASIS_ABSENT_MEMBER : BASIS_OLD_RELEASE;
+	figures.quorum.view.needed_count = 2;
+	memcpy(figures.quorum.view.obstacle, "web3", sizeof("web3"));
+	add("web3", MEMBER_DEAD, (struct member_view){0});
+	verdict_reach(&verdict, &figures);
+	ck_assert_ptr_nonnull(strstr(text, "only then run: rumor forget web3"));
+	for (int i = 0; i < REASON_COUNT; i++)
+		ck_assert_ptr_null(strstr(verdict.texts[i], "--safe"));
+	figures.quorum.view.present_count = 2;
+	verdict_reach(&verdict, &figures);
+	ck_assert_ptr_nonnull(strstr(text, "first restore the quorum"));
+	figures.quorum.is_available = true;
+	verdict_reach(&verdict, &figures);
+	ck_assert_ptr_nonnull(strstr(verdict.texts[REASON_WEAK_QUORUM], "--safe web3"));
+}
+END_TEST
+
 START_TEST(only_dead_members_that_are_not_refused_should_be_forgotten)
 {
 	const char *text = verdict.texts[REASON_DEAD_MEMBERS];
@@ -389,6 +414,9 @@ START_TEST(a_difference_counts_when_it_lasts)
 	expect(REASON_DISAGREEMENT,
 		"the state differs from that of web3 (for 12s), and repair has not "
 		"fixed it: rumor diff web3 lists the differences");
+	add("web4", MEMBER_ALIVE, (struct member_view){.no_streams = true});
+	verdict_reach(&verdict, &figures);
+	ck_assert_ptr_null(strstr(verdict.texts[REASON_DISAGREEMENT], "rumor diff"));
 }
 END_TEST
 
@@ -657,6 +685,8 @@ main(void)
 	tcase_add_test(others, a_lost_quorum_is_a_problem_after_10_s);
 	tcase_add_test(others, a_quorum_without_a_margin_is_noted_if_it_matters);
 	tcase_add_test(others, the_dead_are_named_with_what_to_do);
+	tcase_add_loop_test(
+		others, a_safe_forget_is_not_advised_without_a_quorum, 0, 2);
 	tcase_add_test(
 		others, only_dead_members_that_are_not_refused_should_be_forgotten);
 	tcase_add_test(others, a_refused_member_that_has_left_does_not_explain_a_death);
