@@ -273,6 +273,7 @@ start_node(struct daemon *daemon)
 	persistence_name(persistence, settings.name);
 	settings.identity = persistence->identity;
 	settings.init = persistence->init;
+	settings.is_provisional = persistence->was_provisional;
 	settings.has_new_key = daemon->keys.is_new;
 	settings.stamp_last = persistence->clock.stamp;
 	settings.up_ms = persistence->clock.up_ms;

@@ -477,6 +477,12 @@ node_init_state(const struct node *node)
 	return readiness_origin(&node->readiness);
 }
 
+bool
+node_is_provisional(const struct node *node)
+{
+	return node->readiness.is_provisional;
+}
+
 uint64_t
 node_peers_version(const struct node *node)
 {

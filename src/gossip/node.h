@@ -138,6 +138,7 @@ uint64_t node_up_ms(const struct node *node);
 
 /* To be kept as well, but never before all rows that have changed until now. */
 enum init_state node_init_state(const struct node *node);
+bool node_is_provisional(const struct node *node);
 
 /* Changes when the peers that node_next_peer() gives have to be kept again. */
 uint64_t node_peers_version(const struct node *node);

@@ -70,6 +70,7 @@ struct settings {
 	bool has_new_key; /* the key of the cluster was generated at this start */
 
 	enum init_state init; /* as it was kept */
+	bool is_provisional;  /* likewise; see state/readiness.h */
 	bool keeps;           /* whether node_next_row() is to tell */
 	uint64_t stamp_last;  /* the largest stamp known when the state was kept */
 	uint64_t up_ms;   /* for how long nodes ran on the state before this start, */

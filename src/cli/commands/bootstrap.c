@@ -23,8 +23,9 @@ const struct command command_bootstrap = {
 	.examples = "rumor bootstrap",
 	.text = "Makes this node's data, usually empty, the cluster's data, so that "
 		"locks are granted and watches start. Run it on one host, and only if "
-		"no other host has the data. It has no effect on an initialized node. "
-		"The exit status is 5 if a member of an existing cluster responds.",
+		"no other host has the data. On an initialized node, it only makes a "
+		"provisional bootstrap permanent; see rumord(8). The exit status is 5 "
+		"if a member of an existing cluster responds.",
 	.options = only_json,
 	.timeout_ms = 15000,
 	.method = "cluster.bootstrap",

@@ -23,6 +23,7 @@
 #define CLOCK_KEY "clock"
 #define STATE_ID_KEY "state-id"
 #define INIT_KEY "initialized"
+#define PROVISIONAL_KEY "provisional"
 #define ROLLED_BACK_KEY "rolled-back"
 
 static void
@@ -35,6 +36,30 @@ put_own(struct persistence *persistence, const char *key, struct bytes value)
 	};
 
 	storage_put(persistence->storage, &row);
+}
+
+/* Releases before 0.6 keep this row while they gain peers. So it repeats the time of
+ * its commit, and is void after a commit without it. */
+static void
+put_provisional(struct persistence *persistence)
+{
+	bool is_provisional = node_is_provisional(persistence->node);
+	uint8_t data[sizeof(uint64_t)];
+	struct writer writer = writer_of(data, sizeof(data));
+
+	if (is_provisional)
+		write_u64(&writer, persistence->now.wall_ms);
+
+	const struct row row = {
+		.table = KEPT_OWN,
+		.removed = !is_provisional,
+		.key = bytes_of_string(PROVISIONAL_KEY),
+		.value = writer_bytes(&writer),
+	};
+
+	if (is_provisional || persistence->has_provisional_row)
+		storage_put(persistence->storage, &row);
+	persistence->has_provisional_row = is_provisional;
 }
 
 void
@@ -60,6 +85,7 @@ own_rows_put(struct persistence *persistence)
 	put_own(persistence, STATE_ID_KEY,
 		bytes_of(persistence->state_id, NODE_ID_SIZE));
 	put_own(persistence, INIT_KEY, bytes_of(&init, sizeof(init)));
+	put_provisional(persistence);
 	if (persistence->is_rolled_back)
 		put_own(persistence, ROLLED_BACK_KEY, bytes_of(NULL, 0));
 	persistence->init_given = init;
@@ -135,6 +161,16 @@ read_clock(struct persistence *persistence, struct bytes row)
 	return ERR_OK;
 }
 
+/* Returns the time of the commit that wrote the row. */
+static uint64_t
+read_provisional(struct persistence *persistence, struct bytes row)
+{
+	struct reader reader = reader_of(row);
+
+	persistence->has_provisional_row = true;
+	return read_u64(&reader);
+}
+
 static void
 read_old_writers(struct persistence *persistence, struct bytes row)
 {
@@ -198,6 +234,7 @@ own_rows_read(struct persistence *persistence, char reason[STORAGE_REASON_SIZE])
 	uint8_t name[NODE_NAME_LEN_MAX];
 	struct writer cluster = writer_of(name, sizeof(name));
 	struct writer state_id = writer_of(persistence->state_id, NODE_ID_SIZE);
+	uint64_t provisional_ms = 0;
 	enum err err = ERR_OK;
 	struct row row;
 
@@ -208,6 +245,8 @@ own_rows_read(struct persistence *persistence, char reason[STORAGE_REASON_SIZE])
 			err = read_clock(persistence, row.value);
 		else if (bytes_equal(row.key, bytes_of_string(INIT_KEY)))
 			err = read_init(persistence, row.value);
+		else if (bytes_equal(row.key, bytes_of_string(PROVISIONAL_KEY)))
+			provisional_ms = read_provisional(persistence, row.value);
 		else if (bytes_equal(row.key, bytes_of_string(STATE_ID_KEY)))
 			write_raw(&state_id, row.value);
 		else if (bytes_equal(row.key, bytes_of_string(CLUSTER_KEY)))
@@ -218,6 +257,8 @@ own_rows_read(struct persistence *persistence, char reason[STORAGE_REASON_SIZE])
 			persistence->lost_writes = PERSISTENCE_ROLLED_BACK_REASON;
 	if (err != ERR_OK || cluster.failed)
 		return own_rows_refuse(persistence, reason);
+	persistence->was_provisional = persistence->has_provisional_row &&
+				       provisional_ms == persistence->stale_since_ms;
 	/* Releases 0.1 and 0.2 saved none, and clients use their node id instead. */
 	if (state_id.len != NODE_ID_SIZE)
 		memcpy(persistence->state_id, persistence->identity.id, NODE_ID_SIZE);

@@ -172,7 +172,8 @@ take_state(struct persistence *persistence)
 
 	storage_state(persistence->storage, &persistence->state);
 	if (!state->busy && !state->failing && !state->is_lost && !state->is_rebuilding)
-		persistence->init_saved = persistence->init_given;
+		persistence->is_init_saved = persistence->init_given > INIT_NONE &&
+					     !persistence->has_provisional_row;
 	persistence->is_compacting &= state->busy || persistence->is_rewriting;
 	persistence->peers.is_due |=
 		state->is_lost && !before.is_lost && !state->failing;
@@ -189,7 +190,9 @@ take_state(struct persistence *persistence)
 static bool
 has_new_init(const struct persistence *persistence)
 {
-	return persistence->init_given != node_init_state(persistence->node);
+	return persistence->init_given != node_init_state(persistence->node) ||
+	       persistence->has_provisional_row !=
+		       node_is_provisional(persistence->node);
 }
 
 static bool
@@ -414,6 +417,11 @@ persistence_start(struct persistence *persistence, struct event_base *base,
 		persistence->conf->settings.cluster, base, node);
 	node_restored(node, now);
 	storage_state(storage, &persistence->state);
+	if (persistence->was_provisional && node_init_state(node) == INIT_NONE)
+		log_message(LOG_NOTICE,
+			"the state in %s has never had a peer and has no shared keys; "
+			"it is uninitialized until it finds the cluster",
+			persistence->path);
 	if (persistence->lost_writes != NULL)
 		log_message(LOG_WARNING,
 			"the state in %s %s and may lack flushed writes; giving up "
@@ -575,7 +583,7 @@ persistence_disk(const struct persistence *persistence, struct disk *ret_disk)
 		.failing = state->failing,
 		.reason = state->reason,
 		.committed = state->flushed,
-		.is_initialized = persistence->init_saved > INIT_NONE,
+		.is_initialized = persistence->is_init_saved,
 		.commit_count = state->commit_count,
 		.failure_count = state->failure_count,
 		.commit_last_us = state->commit_last_us,

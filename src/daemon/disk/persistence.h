@@ -43,6 +43,7 @@ struct persistence {
 	char name[NODE_NAME_LEN_MAX + 1]; /* "" if there was no state */
 	struct clock_row clock;
 	enum init_state init;
+	bool was_provisional;
 	uint64_t stale_since_ms; /* wall clock time of the last commit, 0 for none */
 	uint64_t away_ms;        /* how long ago that was */
 	bool is_new;             /* there was none */
@@ -53,8 +54,9 @@ struct persistence {
 
 	struct node *node;
 	struct peers_file peers;
-	enum init_state init_given; /* to the storage, */
-	enum init_state init_saved; /* and known to be on disk */
+	enum init_state init_given; /* to the storage */
+	bool has_provisional_row;   /* likewise */
+	bool is_init_saved;         /* it is initialized on disk, and not provisional */
 	struct event *wake;         /* the storage or a timer; NULL before the start */
 	uint64_t wake_us;           /* when the timer ends */
 	struct now now;             /* of the current turn */

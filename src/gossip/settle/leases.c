@@ -220,6 +220,15 @@ leases_unknown_ms(const struct leases *leases)
 	return lease == NULL ? 0 : view_of(leases, lease).left_ms;
 }
 
+void
+leases_end_unknown(struct leases *leases)
+{
+	struct lease *lease = leases_find(leases, unknown_id);
+
+	if (lease != NULL)
+		leases_remove(leases, lease);
+}
+
 bool
 leases_has_lock(const struct leases *leases)
 {

@@ -79,9 +79,10 @@ void leases_remove(struct leases *leases, struct lease *lease);
 void leases_expire(struct leases *leases);
 
 /* Stands in for leases that this node cannot know: for LOCK_LIFE_MS no key is free.
- * The second function returns how much of that time is left. */
+ * The second function returns how much of that time is left, and the third ends it. */
 void leases_assume_unknown(struct leases *leases);
 uint64_t leases_unknown_ms(const struct leases *leases);
+void leases_end_unknown(struct leases *leases);
 
 /* Whether there is a lease besides that one. */
 bool leases_has_lock(const struct leases *leases);

@@ -12,6 +12,7 @@
 #include "gossip/settle/impairment.h"
 #include "gossip/settle/inquiry.h"
 #include "gossip/settle/protocol.h"
+#include "gossip/state/readiness.h"
 #include "wire/limits.h"
 
 void
@@ -72,6 +73,14 @@ quorum_restored(struct quorum *quorum)
 	const struct settings *settings = quorum->host.settings;
 
 	promises_inherit(&quorum->promises, voters->ceiling);
+	/* A state whose bootstrap is revoked is as new to its cluster. As a voter, it
+	 * would pause everybody's locks for the sake of leases that it has granted only
+	 * itself. */
+	if (settings->is_provisional &&
+		!readiness_is_initialized(quorum->host.readiness)) {
+		leases_end_unknown(&quorum->leases);
+		return;
+	}
 	/* Release 0.2 stored no leases. A voter that has lost some has lost its vote.
 	 */
 	if (quorum->was_downgraded ||

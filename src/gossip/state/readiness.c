@@ -7,9 +7,11 @@ void
 readiness_begin(struct readiness *readiness, enum init_state stored, bool is_single)
 {
 	readiness->state = READINESS_UNINITIALIZED;
+	readiness->is_provisional = stored == INIT_NONE && is_single &&
+				    readiness_claim(readiness) == INIT_CLAIM_WILLING;
 	if (stored != INIT_NONE)
 		readiness_initialize(readiness, stored);
-	else if (is_single && readiness_claim(readiness) == INIT_CLAIM_WILLING)
+	else if (readiness->is_provisional)
 		readiness_initialize(readiness, INIT_LOCAL);
 	if (is_single && readiness_is_initialized(readiness))
 		readiness_become_synced(readiness);

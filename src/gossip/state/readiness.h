@@ -15,6 +15,10 @@
  * peer, and that is stored with it. A node is synced once in each start, when it has
  * received everything that a synced member has, or has found that there is none.
  *
+ * A state that has bootstrapped by itself, for want of seeds, is provisional until its
+ * first peer or `rumor bootstrap`. It may stem from an image, or from a package that
+ * started before it was configured, so a later start can revoke that bootstrap.
+ *
  * sync/completion.h decides when a sync is complete, and sync/first_sync.h with whom to
  * sync and when to bootstrap.
  */
@@ -27,7 +31,8 @@ enum readiness_state {
 struct readiness {
 	enum readiness_state state;
 	enum init_state origin; /* see readiness_origin() */
-	bool may_bootstrap;     /* cluster.bootstrap allows it */
+	bool is_provisional;
+	bool may_bootstrap; /* cluster.bootstrap allows it */
 	bool knows_cluster; /* it remembers peers, or has heard an initialized node */
 	bool is_held;       /* local programs are told that it is uninitialized */
 };

@@ -1063,6 +1063,16 @@ store_following(const struct record *record)
 	return record_of(tree_next(&record->node));
 }
 
+bool
+store_has_shared_keys(const struct store *store)
+{
+	const struct record *record = store_next(store, SPACE_KEYS, bytes_of(NULL, 0));
+
+	while (record != NULL && record->kind != RECORD_SHARED)
+		record = store_following(record);
+	return record != NULL;
+}
+
 void
 store_scan_init(struct store_scan *scan, const struct store *store,
 	enum store_space space, struct bytes after)

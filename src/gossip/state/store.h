@@ -239,6 +239,9 @@ struct record *store_next_from(
 /* The next record in the order of keys, NULL at the end. */
 struct record *store_following(const struct record *record);
 
+/* Whether there is a key that is neither a fact nor ephemeral. */
+bool store_has_shared_keys(const struct store *store);
+
 /*
  * A walk through a space in the order of keys, which may go on over many turns while
  * records come and go: a record that is there all the time is visited once. After the

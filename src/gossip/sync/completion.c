@@ -4,7 +4,6 @@
 #include <assert.h>
 
 #include "base/backoff.h"
-#include "base/bytes.h"
 #include "base/now.h"
 #include "gossip/broadcast/merge.h"
 #include "gossip/membership/members.h"
@@ -18,7 +17,6 @@
 #include "gossip/sync/stream_sync.h"
 #include "gossip/sync/sync_member.h"
 #include "gossip/types.h"
-#include "wire/record.h"
 
 #define RETRY_MIN_US (1 * SECOND_US)
 #define RETRY_MAX_US (60 * SECOND_US)
@@ -73,11 +71,7 @@ completion_back_off(struct exchanges *exchanges)
 static bool
 has_history(const struct store *store)
 {
-	const struct record *record = store_next(store, SPACE_KEYS, bytes_of(NULL, 0));
-
-	while (record != NULL && record->kind != RECORD_SHARED)
-		record = store_following(record);
-	return record != NULL || store->tombstones.count != 0;
+	return store_has_shared_keys(store) || store->tombstones.count != 0;
 }
 
 /* Notes that this node has everything that the member had when it sent that summary. */
@@ -93,6 +87,7 @@ note_complete(struct exchanges *exchanges, struct member *member, enum init_clai
 	assert(member != exchanges->host.members->self);
 	sync->is_taken = true;
 	completion->is_rejecting = false;
+	readiness->is_provisional = false;
 	if (claim != INIT_CLAIM_DONE)
 		return;
 	if (init == INIT_NONE && completion->has_tombstones)

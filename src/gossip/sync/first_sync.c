@@ -71,11 +71,25 @@ stored_init(const struct first_sync *first)
 									    : INIT_NONE;
 }
 
+/* Whether the settings now say that the cluster is elsewhere. Shared keys make a state
+ * a cluster of its own, which may be about to get its second host. */
+static bool
+revokes_bootstrap(const struct first_sync *first)
+{
+	return first->settings->is_provisional &&
+	       (first->settings->seed_count != 0 || !first->readiness->may_bootstrap) &&
+	       !store_has_shared_keys(first->exchanges->host.store);
+}
+
 void
 first_sync_begin(struct first_sync *first)
 {
-	readiness_begin(first->readiness, stored_init(first),
+	bool revokes = revokes_bootstrap(first);
+
+	readiness_begin(first->readiness, revokes ? INIT_NONE : stored_init(first),
 		first->settings->seed_count == 0 && !had_peers(first));
+	if (first->settings->is_provisional && !revokes)
+		first->readiness->is_provisional = true;
 	if (readiness_is_initialized(first->readiness))
 		remembered_activate(first->members);
 }
@@ -93,9 +107,8 @@ first_sync_init(struct first_sync *first, const struct settings *settings,
 		.start_us = exchanges->host.now->mono_us,
 		.sync_at_us = exchanges->host.now->mono_us + SYNC_INTERVAL_US,
 	};
-	/* A stored state that is uninitialized may have members, which are restored
-	 * next. */
-	if (settings->init != INIT_NONE)
+	/* These depend on the members and keys that are restored next. */
+	if (settings->init != INIT_NONE && !settings->is_provisional)
 		first_sync_begin(first);
 }
 
@@ -233,6 +246,7 @@ first_sync_bootstrap(struct first_sync *first)
 {
 	struct survey survey = take_survey(first);
 
+	first->readiness->is_provisional = false;
 	if (readiness_is_initialized(first->readiness))
 		return ERR_OK;
 	if (survey.synced != NULL || survey.first[INIT_CLAIM_DONE] != NULL)

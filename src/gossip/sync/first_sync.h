@@ -17,7 +17,8 @@
  *
  * An uninitialized node syncs from any initialized member. It bootstraps a cluster only
  * if nothing suggests that one exists: at once without seeds, and after some seconds if
- * it reaches only itself or other uninitialized nodes.
+ * it reaches only itself or other uninitialized nodes. A provisional state without
+ * shared keys is uninitialized again if it starts with seeds, or may not bootstrap.
  *
  * An initialized node syncs from a synced member. If there is none, as after a power
  * cut, the node with the smallest id collects the states of all members that answer,
@@ -44,8 +45,9 @@ void first_sync_init(struct first_sync *first, const struct settings *settings,
 /* Enters the first state of readiness again, after the state was restored from disk. */
 void first_sync_begin(struct first_sync *first);
 
-/* Initializes the state as it is, on the operator's request. Does nothing if it is
- * initialized. Returns ERR_CONFLICT if an initialized member answers. */
+/* Initializes the state as it is, on the operator's request. One that is initialized
+ * only stops being provisional. Returns ERR_CONFLICT if an initialized member answers.
+ */
 MUST_CHECK enum err first_sync_bootstrap(struct first_sync *first);
 
 /* Handles the state summary of a member. */
