@@ -34,6 +34,7 @@ libcli_la_SOURCES = \
 	%D%/commands/call.c \
 	%D%/commands/candidates.c %D%/commands/candidates.h \
 	%D%/commands/complete.c \
+	%D%/commands/credential.c %D%/commands/credential.h \
 	%D%/commands/del.c \
 	%D%/commands/diff.c \
 	%D%/commands/dump.c \

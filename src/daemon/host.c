@@ -204,6 +204,7 @@ host_start(struct daemon *daemon, void (*leave)(void *daemon),
 		.is_always_durable = daemon->driver.persistence.storage != NULL &&
 				     daemon->conf->storage.sync == STORAGE_SYNC_ALWAYS,
 		.software = PACKAGE_VERSION,
+		.credentials = getenv("CREDENTIALS_DIRECTORY"),
 		.started_ms = daemon->driver.started_ms,
 	};
 	const char *path;

@@ -229,6 +229,7 @@ BOOTED_TESTS = \
 	tests/systemd/ssh-reader.test \
 	tests/systemd/readme.test \
 	tests/systemd/boot.test \
+	tests/systemd/images.test \
 	tests/systemd/one-host.test \
 	tests/systemd/sandbox.test \
 	tests/systemd/service.test

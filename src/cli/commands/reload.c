@@ -9,6 +9,7 @@
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
+#include "cli/commands/credential.h"
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
 #include "cli/run/loop.h"
@@ -156,6 +157,8 @@ run(struct invocation *invocation)
 	json_t *answer = NULL;
 	enum rumor_result result = daemon_ask(invocation, "server.info", NULL, &before);
 
+	if (result == RUMOR_OK)
+		result = credential_check(before);
 	if (result == RUMOR_OK)
 		result = daemon_ask(invocation, "server.reload", NULL, &answer);
 	if (result == RUMOR_OK) {

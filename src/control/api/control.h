@@ -127,9 +127,10 @@ struct control_host {
 	struct invitation_host invitations;
 	struct history_host history;
 
-	bool is_always_durable; /* no write is answered before it is on disk */
-	const char *software;   /* version */
-	uint64_t started_ms;    /* wall clock */
+	bool is_always_durable;  /* no write is answered before it is on disk */
+	const char *software;    /* version */
+	const char *credentials; /* the directory that systemd has filled, or NULL */
+	uint64_t started_ms;     /* wall clock */
 };
 
 /* Listens. A socket file that nobody answers on is replaced; a live one is

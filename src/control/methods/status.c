@@ -157,6 +157,8 @@ server_info(struct call *call)
 	reply_bool(reply, "initialized", figures.status.initialized);
 	reply_time(reply, "started", host->started_ms);
 	reply_bool(reply, "reload_failed", host->reload_has_failed);
+	if (host->credentials != NULL)
+		reply_text(reply, "credentials", host->credentials);
 	reply_open(reply, "methods", '[');
 	for (const struct method *method = method_table; method->name != NULL; method++)
 		reply_text(reply, NULL, method->name);
