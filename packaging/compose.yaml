@@ -1,0 +1,43 @@
+# SPDX-License-Identifier: MIT
+# Three nodes on one machine. docs/containers.md says how to build the image and create the key.
+
+x-node: &node
+  image: rumord
+  pull_policy: never
+  command:
+    - --set=cluster.join=node1,node2,node3
+    - --set=node.voter=permanent
+    - --set=security.key_file=/run/secrets/key
+    - --set=security.key_file_permissions=relaxed
+  secrets: [key]
+  read_only: true
+  cap_drop: [ALL]
+  restart: unless-stopped
+  healthcheck:
+    test: [CMD, rumor, wait, --synced, --timeout, 500ms]
+    interval: 5s
+    start_period: 1m
+
+# Each volume needs a fixed host name: under another name, a node loses its vote.
+services:
+  node1:
+    <<: *node
+    hostname: node1
+    volumes: ["node1:/var/lib/rumord"]
+  node2:
+    <<: *node
+    hostname: node2
+    volumes: ["node2:/var/lib/rumord"]
+  node3:
+    <<: *node
+    hostname: node3
+    volumes: ["node3:/var/lib/rumord"]
+
+volumes:
+  node1:
+  node2:
+  node3:
+
+secrets:
+  key:
+    file: secrets/rumord.key
