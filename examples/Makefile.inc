@@ -7,7 +7,8 @@ dist_examples_SCRIPTS = examples/all-hosts.sh examples/check-rumor.sh \
 	examples/lock.py examples/nginx-upstream.sh \
 	examples/nightly-backup.sh examples/primary.sh \
 	examples/prometheus-targets.sh examples/rolling-restart.sh
-dist_examples_DATA = examples/knot.conf
+dist_examples_DATA = examples/ansible.yml examples/cloud-config.yaml \
+	examples/knot.conf
 
 examplescdir = $(examplesdir)/c
 dist_examplesc_DATA = examples/c/counter.c examples/c/follow.c \
