@@ -35,6 +35,9 @@ AC_ARG_ENABLE([coverage],
 AC_ARG_ENABLE([fuzzers],
   [AS_HELP_STRING([--enable-fuzzers],
     [build the fuzz targets with libFuzzer (needs CC=clang); without it they only replay their corpus])])
+AC_ARG_ENABLE([static-programs],
+  [AS_HELP_STRING([--enable-static-programs],
+    [link the programs statically (needs --disable-shared)])], [], [enable_static_programs=no])
 AC_ARG_ENABLE([web],
   [AS_HELP_STRING([--disable-web], [omit rumor-web])], [], [enable_web=yes])
 AC_ARG_ENABLE([consul],
@@ -42,7 +45,8 @@ AC_ARG_ENABLE([consul],
 AC_ARG_WITH([lmdb],
   [AS_HELP_STRING([--without-lmdb], [omit the import of the state of rumord 0.1])],
   [], [with_lmdb=yes])
-for choice in "--enable-web=$enable_web" "--enable-consul=$enable_consul" "--with-lmdb=$with_lmdb"
+for choice in "--enable-web=$enable_web" "--enable-consul=$enable_consul" "--with-lmdb=$with_lmdb" \
+  "--enable-static-programs=$enable_static_programs"
 do
   AS_CASE([$choice], [*=yes | *=no], [], [AC_MSG_ERROR([$choice: expected yes or no])])
 done
@@ -50,6 +54,7 @@ AM_CONDITIONAL([WEB], [test "$enable_web" = yes])
 AM_CONDITIONAL([CONSUL], [test "$enable_consul" = yes])
 AM_CONDITIONAL([HTTP], [test "$enable_web" = yes || test "$enable_consul" = yes])
 AM_CONDITIONAL([LMDB], [test "$with_lmdb" = yes])
+AM_CONDITIONAL([STATIC_PROGRAMS], [test "$enable_static_programs" = yes])
 AC_ARG_WITH([systemdsystemunitdir],
   [AS_HELP_STRING([--with-systemdsystemunitdir=DIR], [where systemd units go, or no])],
   [], [with_systemdsystemunitdir=auto])
@@ -155,6 +160,19 @@ AS_IF([test "$enable_coverage" = yes],
 AS_IF([test "$enable_fuzzers" = yes],
   [AS_VAR_APPEND([OUR_CFLAGS], [" -fsanitize=fuzzer-no-link"])])
 AM_CONDITIONAL([FUZZERS], [test "$enable_fuzzers" = yes])
+AM_COND_IF([STATIC_PROGRAMS],
+  [AS_IF([test "$enable_shared" != no],
+     [AC_MSG_ERROR([--enable-static-programs needs --disable-shared])])
+   AC_COMPILE_IFELSE([AC_LANG_SOURCE([[
+       #include <limits.h>
+       #if __GLIBC__ == 2 && __GLIBC_MINOR__ < 34
+       #error This glibc loads modules even for /etc/passwd and DNS.
+       #endif
+     ]])], [], [AC_MSG_ERROR([--enable-static-programs needs glibc 2.34 or later])])
+   AC_DEFINE([STATIC_PROGRAMS], [1], [Define to 1 if the programs are linked statically.])
+   # Unlike libtool's -all-static, this keeps address space layout randomization.
+   AS_VAR_APPEND([OUR_CFLAGS], [" -fPIE"])
+   AS_VAR_APPEND([OUR_LDFLAGS], [" -Wc,-static-pie"])])
 AC_SUBST([OUR_CPPFLAGS])
 AC_SUBST([OUR_CFLAGS])
 AC_SUBST([OUR_LDFLAGS])
@@ -169,6 +187,7 @@ AC_MSG_NOTICE([
   rumor-web    $enable_web
   rumor-consul $enable_consul
   LMDB import  $with_lmdb
+  static       $enable_static_programs
   sanitizers   $enable_sanitizers
   units in     $systemdsystemunitdir
   unit tests   $have_check])

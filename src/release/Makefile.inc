@@ -36,6 +36,9 @@ librelease_la_SOURCES = \
 	%D%/push/rollout.c %D%/push/rollout.h \
 	%D%/release_guard.c %D%/release_guard.h
 librelease_la_LIBADD = libreleaseformat.la
+if STATIC_PROGRAMS
+librelease_la_LIBADD += $(SODIUM_LIBS)
+endif
 
 pkglibexec_PROGRAMS = follow-release
 follow_release_SOURCES = %D%/launcher/follow_release.c

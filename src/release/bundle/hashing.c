@@ -22,6 +22,9 @@ static int (*compute)(unsigned char *, const unsigned char *, unsigned long long
 enum rumor_result
 sha256_load_library(void)
 {
+#ifdef STATIC_PROGRAMS
+	compute = crypto_hash_sha256;
+#else
 	char soname[32];
 
 	if (compute != NULL)
@@ -35,6 +38,7 @@ sha256_load_library(void)
 		return report(RUMOR_INVALID, "cannot load libsodium: %s", dlerror());
 	/* ISO C has no cast from an object pointer to a function pointer. */
 	memcpy(&compute, &symbol, sizeof(compute));
+#endif
 	return RUMOR_OK;
 }
 
