@@ -211,7 +211,7 @@ distcheck: bootstrap # make distcheck
 	$(make) distcheck XZ_OPT=-0 DISTCHECK_CONFIGURE_FLAGS='CFLAGS=-O0 CONFIG_SHELL=/bin/sh' \
 		TESTS='tests/unit/wire/test_golden $$(FUZZ_TARGETS)' check_PROGRAMS='$$(TESTS)'
 
-packages: bootstrap # the packages, made from the tarball
+packages: bootstrap # the packages and the static archive, made from the tarball
 	rm -rf $(PACKAGES)
 	configure packaging
 	$(check) TESTS=tests/system/packages.test
@@ -219,6 +219,7 @@ packages: bootstrap # the packages, made from the tarball
 # The image and the earlier packages would be made on demand, but beside tests with deadlines.
 build-hosts: build-releases
 	$(top)/tests/systemd/tree
+	for suite in bookworm trixie; do $(top)/tests/systemd/tree --small $$suite; done
 	for version in 0.2 0.3 0.4; do $(top)/tests/compat/release --packages $$version; done
 
 booted: build-optimised packages build-hosts # the packages on booted hosts

@@ -32,6 +32,8 @@ command -v npm >/dev/null || FULL_TEST_PACKAGES+=(npm)
 
 # Tests need programs of these, but not the services that installing them would start.
 UNPACKED_PACKAGES=(etcd-client etcd-server nginx prometheus)
+# For roots without libraries. It conflicts with busybox.
+UNPACKED_PACKAGES+=(busybox-static)
 
 # The Consul clients that tests/system/consul-clients/fetch obtains. Installing Ansible would
 # compile 250 MB of modules, so only the libraries that it and python3-consul import are installed.

@@ -228,6 +228,8 @@ BOOTED_TESTS = \
 	tests/systemd/render.test \
 	tests/systemd/ssh-reader.test \
 	tests/systemd/readme.test \
+	tests/systemd/archive.test \
+	tests/systemd/archive-alone.test \
 	tests/systemd/boot.test \
 	tests/systemd/images.test \
 	tests/systemd/one-host.test \

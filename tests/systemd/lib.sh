@@ -27,6 +27,8 @@ work=/run/hosts
 groups=/sys/fs/cgroup/rumord-hosts-$(stat -Lc %i /proc/self/ns/pid)
 group=$groups.$$
 declare -A ip=()
+# For hosts that boot another tree than $tree; see tests/systemd/tree.
+declare -A tree_of=()
 # The test itself, as the hosts see it.
 gateway=10.117.0.254
 
@@ -119,7 +121,7 @@ new_host()
 	mount -t tmpfs tmpfs "$work/$name"
 	mkdir "$work/$name"/{upper,work,root}
 	mount -t overlay overlay "$root" -o \
-		"lowerdir=$tree,upperdir=$work/$name/upper,workdir=$work/$name/work" ||
+		"lowerdir=${tree_of[$name]:-$tree},upperdir=$work/$name/upper,workdir=$work/$name/work" ||
 		skip_all "no overlays here"
 	echo "$name" >"$root/etc/hostname"
 	tr -d - </proc/sys/kernel/random/uuid >"$root/etc/machine-id"
@@ -309,6 +311,13 @@ apt()
 			diag "$(cat "$work/$name/apt")"
 			return 1
 		}
+}
+
+# find_archive: sets $archive to the one that ./package --static has left
+find_archive()
+{
+	archive=$(echo "$packages"/rumord-*-linux-"$(uname -m)".tar.gz)
+	[ -e "$archive" ] || skip_all "no archive in $packages, where ./package --static leaves it"
 }
 
 # bring NAMES PACKAGE...: copies these packages there
