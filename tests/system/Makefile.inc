@@ -215,9 +215,11 @@ EXTRA_DIST += $(CONSUL_TESTS) \
 	tests/system/consul-clients/playbook.yml \
 	tests/system/consul-clients/requests
 
-# The packages on hosts that boot systemd: make check-system SYSTEM_TESTS='$(BOOTED_TESTS)'.
+# The packages on hosts that boot systemd, the static archive and its image:
+# make check-system SYSTEM_TESTS='$(BOOTED_TESTS)'.
 # tests/system/packages.test makes them, in the directory $PACKAGES.
 BOOTED_TESTS = \
+	tests/systemd/ansible.test \
 	tests/systemd/recipes-provisioned.test \
 	tests/systemd/recipes-invited.test \
 	tests/systemd/upgrade.test \
@@ -228,10 +230,12 @@ BOOTED_TESTS = \
 	tests/systemd/render.test \
 	tests/systemd/ssh-reader.test \
 	tests/systemd/readme.test \
+	tests/hosts/image.test \
+	tests/systemd/cloud-init.test \
 	tests/systemd/archive.test \
 	tests/systemd/archive-alone.test \
 	tests/systemd/boot.test \
-	tests/systemd/images.test \
+	tests/systemd/preinstalled.test \
 	tests/systemd/one-host.test \
 	tests/systemd/sandbox.test \
 	tests/systemd/service.test
@@ -244,7 +248,8 @@ EXTRA_DIST += $(SYSTEM_TESTS) tests/system/packages.test $(BOOTED_TESTS) \
 	tests/systemd/lib.sh tests/systemd/README.md tests/systemd/hosts tests/systemd/tree \
 	tests/systemd/guide.sh tests/systemd/recipes.sh tests/systemd/upgrading.sh \
 	tests/accept.sh tests/blocks.sh tests/figures.sh tests/tap.sh tests/views.sh tests/bare/run \
-	tests/systemd/round-trip.sh tests/systemd/transcript.sh \
+	tests/systemd/round-trip.sh tests/systemd/transcript.sh tests/systemd/admin.sh \
+	tests/hosts/containers.sh \
 	tools/copy-sources tools/daemons.sh tools/packages.sh
 
 SYSTEM_TOOLS = tests/system/acks tests/system/load tests/system/noise-vectors tests/system/raise \
