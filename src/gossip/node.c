@@ -344,6 +344,9 @@ node_restore_peer(struct node *node, const struct remembered_peer *peer)
 {
 	if (peer != NULL)
 		remembered_restore(&node->members, peer);
+	/* A snapshot of a running daemon has its former id as a peer. */
+	if (node->settings.is_provisional)
+		remembered_forget(&node->members, node->settings.identity.former);
 	if (peer == NULL || remembered_sought_count(&node->members) != 0)
 		completion_note_cluster(&node->exchanges);
 }
