@@ -128,9 +128,10 @@ add_mounts()
 # docker_exec NAME COMMAND...
 docker_exec()
 {
-	local words
+	local words input=/dev/null
+	[ "$1" != -i ] || { input=/dev/stdin && shift; }
 	mapfile -d '' words <"$store/$1.command"
-	time_limit 60 "${words[@]}" "${@:2}" </dev/null
+	time_limit 60 "${words[@]}" "${@:2}" <"$input"
 }
 
 # daemon_of NAME: its process ID, outside the container
