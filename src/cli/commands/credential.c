@@ -25,6 +25,7 @@
 /* systemd's limit for a credential. */
 #define KEY_FILE_SIZE_MAX ((size_t)1 << 20)
 
+/* Unlike file_read_at(), this follows a symbolic link, as systemd does. */
 static bool
 read_key(const char *path, struct buffer *content)
 {
@@ -99,14 +100,12 @@ credential_check(const json_t *info)
 		if (!is_loaded(source, directory))
 			result = report(RUMOR_INVALID,
 				"not reloaded: %s is new or has changed, and systemd "
-				"reads it "
-				"only at a start; run: systemctl restart %s",
+				"reads it only at a start; run: systemctl restart %s",
 				source, slash + 1);
 	} else if (is_newer(source, field_text(info, "started"))) {
 		result = report(RUMOR_DENIED,
 			"not reloaded: %s may have changed, which needs a restart; "
-			"only "
-			"root can compare it, so repeat this with sudo",
+			"only root can compare it, so repeat this with sudo",
 			source);
 	}
 	free(source);

@@ -170,8 +170,8 @@ report_old_keys(const struct key_action *action, const json_t *keys)
 				"key %" PRIu64
 				" stays valid until %.10s for absent members: %s; to "
 				"revoke it sooner, forget them (see rumor help "
-				"forget), "
-				"or run on every host: rumor keys remove %" PRIu64,
+				"forget), or run on every host: "
+				"rumor keys remove %" PRIu64,
 				number, field_text(grace, "until"), absent, number);
 		else if (is_old && action->takes_key)
 			report(RUMOR_OK,

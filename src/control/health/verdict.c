@@ -320,9 +320,8 @@ advise_forget(struct verdict *verdict, const struct figures *figures)
 		return false;
 	}
 	say(verdict, reason,
-		"there is no quorum, so a lock can get two holders unless it is off "
-		"for "
-		"good; only then run: rumor forget");
+		"there is no quorum, so a lock can get two holders unless the host "
+		"is off for good; only then run: rumor forget");
 	return true;
 }
 
