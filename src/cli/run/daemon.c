@@ -28,9 +28,7 @@ enum rumor_result
 daemon_connect(struct invocation *invocation)
 {
 	const char *path = rumor_socket_path(invocation_option(invocation, "socket"));
-	const char *advice = service_has_systemd()
-				     ? "is it running? see systemctl status rumord"
-				     : "is it running?";
+	const char *advice = "is it running?";
 
 	if (invocation->rumor != NULL)
 		return RUMOR_OK;
@@ -54,6 +52,8 @@ daemon_connect(struct invocation *invocation)
 	else if (stat(path, &file) == 0 && S_ISDIR(file.st_mode))
 		advice = "this is a directory; give the socket's path, and mount only "
 			 "its directory into a container";
+	else if (service_has_systemd())
+		advice = "is it running? see systemctl status rumord";
 	return report(result, "cannot reach rumord at %s: %s (%s)", path,
 		strerror(error), advice);
 }
