@@ -20,6 +20,7 @@ DOCUMENTS = README.md CONTRIBUTING.md SECURITY.md examples/README.md \
 	docs/hosts.md \
 	docs/install.md \
 	docs/monitoring.md \
+	docs/older-releases.md \
 	docs/operations.md \
 	docs/performance.md \
 	docs/protocol.md \

@@ -9,7 +9,7 @@
 /*
  * Deprecated command lines of version 0.1, see the section DEPRECATED of rumor(1). A
  * command line that is valid without them keeps its meaning, unless it would discard
- * input.
+ * input; see `set` there.
  */
 
 /* Returns the options that can be abbreviated: those of 0.1. `command` is NULL before

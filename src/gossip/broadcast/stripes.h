@@ -6,7 +6,7 @@
 
 /*
  * Three trees that share the work when there are many writes (SplitStream, Castro et
- * al. 2003, §3.1). In a single tree only the inner nodes send: half of all nodes send
+ * al. 2003, §3.1). In a single tree only the inner nodes send: most nodes send
  * nothing, and some send five times what they get. So the writes are divided into
  * STRIPE_COUNT stripes, each with a tree of its own in which every node has up to
  * STRIPE_COUNT children. Each node is an inner node in one tree and a leaf in the
