@@ -46,6 +46,7 @@ HEAVY_TESTS = \
 	tests/sim/test_rival_writers \
 	tests/sim/test_settled \
 	tests/sim/test_shock \
+	tests/sim/traffic.test \
 	tests/unit/cli/test_applier \
 	tests/unit/cli/test_load_parser \
 	tests/unit/gossip/test_data_model \

@@ -131,9 +131,9 @@ tests_sim_test_synced_LDADD = $(SIM_LIBS)
 tests_sim_test_world_LDADD = $(SIM_LIBS)
 endif HAVE_CHECK
 
-TESTS += tests/sim/deprecated.test tests/sim/summary.test
-EXTRA_DIST += tests/sim/deprecated.test tests/sim/summary.test tests/sim/scene.h \
-	tests/sim/voting.h
+SHELL_SIM_TESTS = tests/sim/deprecated.test tests/sim/summary.test tests/sim/traffic.test
+TESTS += $(SHELL_SIM_TESTS)
+EXTRA_DIST += $(SHELL_SIM_TESTS) tests/sim/scene.h tests/sim/voting.h
 
 SEEDS = 10000
 sweep: rumor-sim$(EXEEXT)

@@ -106,6 +106,7 @@ run(struct trial *trial)
 	uint64_t begin_us;
 	double bytes;
 	double span_s;
+	double node_s;
 
 	prng_init(&prng, ~trial->seed);
 	spread_init(&spread, world, 0);
@@ -115,9 +116,13 @@ run(struct trial *trial)
 	bytes = world->network.bytes_sent;
 	begin_us = world->network.now_us;
 	write_all(world, &spread, options, &prng, options->updates);
-	bytes = world->network.bytes_sent - bytes - (double)spread.bytes;
+	bytes = world->network.bytes_sent - bytes;
 	span_s = (double)(world->network.now_us - begin_us) / 1e6;
-	collect(trial, &spread, bytes / (double)options->nodes / span_s);
+	node_s = (double)options->nodes * span_s;
+	collect(trial, &spread, (bytes - (double)spread.bytes) / node_s);
+	trial_add(trial, "written_per_s", SUMMARY_MEDIAN, 2,
+		(double)options->updates / span_s);
+	trial_add(trial, "bytes_per_node_s", SUMMARY_MEDIAN, 0, bytes / node_s);
 	if (options->ways)
 		spread_print_way(&spread, trial->seed);
 	if (options->doubling)
@@ -125,34 +130,37 @@ run(struct trial *trial)
 	spread_fini(&spread);
 }
 
+/* Traffic is stated as a total. It has no fixed part and part per write that one run
+ * could tell apart: polls carry writes, and slow writes cause repairs. */
 static void
 conclude(struct trial *row)
 {
-	if (isnan(trial_summary(row, "t100_ms"))) {
-		printf("%s: no write reached all %llu nodes\n", row->strategy,
-			(unsigned long long)row->options->nodes);
-		return;
-	}
-	printf("%s: a write reaches all %llu nodes in %.0f ms, %.0f ms at worst; each "
-	       "node sends %.0f bytes per second, plus %.0f per write\n",
-		row->strategy, (unsigned long long)row->options->nodes,
-		ceil(trial_summary(row, "t100_ms")),
-		ceil(trial_summary(row, "t100_worst_ms")),
-		trial_summary(row, "rest_bytes_per_node_s"),
-		trial_summary(row, "bytes_per_node"));
+	double rate = trial_summary(row, "written_per_s");
+
+	printf("%s: ", row->strategy);
+	if (trial_summary(row, "missed") > 0)
+		printf("some nodes missed writes");
+	else
+		printf("a write reaches all %llu nodes in %.0f ms, %.0f ms at worst",
+			(unsigned long long)row->options->nodes,
+			ceil(trial_summary(row, "t100_ms")),
+			ceil(trial_summary(row, "t100_worst_ms")));
+	printf("; at %.4g writes per second, each node sends %.0f bytes per second\n",
+		rate, trial_summary(row, "bytes_per_node_s"));
 	if (options_have_borders(row->options))
-		printf("%s: cross-zone traffic per write: %.1f copies, %.1f "
-		       "announcement or request packets, %.0f bytes\n",
-			row->strategy, trial_summary(row, "border_copies"),
-			trial_summary(row, "border_names"),
-			trial_summary(row, "border_bytes"));
+		printf("%s: broadcast datagrams between zones carry %.0f bytes per "
+		       "second; per write, %.1f copies and %.1f announcement or "
+		       "request packets\n",
+			row->strategy, trial_summary(row, "border_bytes") * rate,
+			trial_summary(row, "border_copies"),
+			trial_summary(row, "border_names"));
 }
 
 const struct scenario broadcast_scenario = {
 	.name = "broadcast",
 	.help = "measure write propagation latency and traffic",
-	.note = "copies, digests, bytes and duplicates are per node and write, "
-		"messages per write",
+	.note = "copies, digests, duplicates and bytes_per_node are per node and "
+		"write, messages per write; the last two include polls",
 	.run = run,
 	.conclude = conclude,
 };
