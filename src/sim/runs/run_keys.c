@@ -392,6 +392,8 @@ run_once(struct trial *trial)
 static void
 conclude(struct trial *row)
 {
+	if (row->options->strategy_count > 1)
+		printf("%s:\n", row->strategy);
 	rule_counts_print(&row->cases);
 }
 

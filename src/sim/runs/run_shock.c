@@ -212,17 +212,19 @@ static void
 conclude(struct trial *row)
 {
 	static const char *const shocks[] = {
-		[SHOCK_LOSS] = "packet loss began",
+		[SHOCK_LOSS] = "packet loss changed",
 		[SHOCK_BORDER] = "a node on a cross-zone link died",
 		[SHOCK_RELAY] = "a node died while relaying the first write",
 	};
 
-	printf("%s: after %s, ", row->strategy, shocks[row->options->shock]);
+	printf("%s: after %s", row->strategy, shocks[row->options->shock]);
+	if (row->options->shock == SHOCK_LOSS)
+		printf(" to %g %%", row->options->sudden_loss * 100);
 	if (trial_summary(row, "missed") > 0)
-		printf("some nodes missed writes\n");
+		printf(", some nodes missed writes\n");
 	else
-		printf("the next %d writes reached all nodes in %.0f ms, %.0f ms at "
-		       "worst\n",
+		printf(", each of the next %d writes reached all running nodes in "
+		       "about %.0f ms, %.0f ms at worst\n",
 			WRITE_COUNT, trial_summary(row, "median_ms"),
 			trial_summary(row, "worst_ms"));
 }
