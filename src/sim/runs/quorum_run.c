@@ -434,7 +434,8 @@ quorum_run(
 	run.world = world_new(&path, seed);
 	run.world->settings = options->settings;
 	run.world->is_encrypted = options->is_encrypted;
-	if (strategy_set(&run.world->settings, options->strategies[0]) != ERR_OK)
+	if (strategy_set(&run.world->settings,
+		    options->strategies[seed % options->strategy_count]) != ERR_OK)
 		abort();
 	run.log = (struct run_log){.world = run.world, .is_verbose = options->verbose};
 	clients_init(&run.clients, &run.log, prng_next(&run.prng));
