@@ -123,49 +123,75 @@ print_json(struct trial *row)
 	fflush(stdout);
 }
 
+/* The text of a row in that column of the table; NULL if there is no such column. */
+static const char *
+cell_of(struct trial *row, const char *name, char text[CELL_SIZE])
+{
+	struct column *column = find_column(row, name);
+
+	if (strcmp(name, "strategy") == 0)
+		return row->strategy;
+	if (column != NULL && column->summary != SUMMARY_CURVE)
+		return write_cell(text, summarize(column), column->digits, "-");
+	snprintf(text, CELL_SIZE, "%016" PRIx64, row->trace);
+	return strcmp(name, "trace_hash") == 0 ? text : NULL;
+}
+
 /* Prints a cell, or the name of its column when `row` is NULL, as wide as the widest
  * cell of the column. */
 static void
-print_cell(struct trial *rows, size_t row_count, size_t index, struct trial *row)
+print_cell(struct trial *rows, size_t row_count, const char *name, struct trial *row)
 {
-	const char *name = rows->columns[index].name;
-	int digits = rows->columns[index].digits;
 	size_t width = strlen(name);
 	char text[CELL_SIZE];
 
-	for (size_t i = 0; i < row_count; i++) {
-		size_t len = strlen(write_cell(
-			text, summarize(&rows[i].columns[index]), digits, "-"));
-
-		if (len > width)
-			width = len;
-	}
-	if (row != NULL)
-		name = write_cell(text, summarize(&row->columns[index]), digits, "-");
-	printf("  %*s", (int)width, name);
+	for (size_t i = 0; i < row_count; i++)
+		if (strlen(cell_of(&rows[i], name, text)) > width)
+			width = strlen(cell_of(&rows[i], name, text));
+	printf(strcmp(name, "strategy") == 0 ? "%-*s" : "%*s", (int)width,
+		row == NULL ? name : cell_of(row, name, text));
 }
 
-static void
+/* Returns how many columns the table has, or 0 after reporting an unknown one. */
+static size_t
+choose_columns(struct trial *row, const char *names[COLUMN_COUNT_MAX + 2])
+{
+	const struct options *options = row->options;
+	char text[CELL_SIZE];
+	size_t count = 0;
+
+	names[count++] = "strategy";
+	for (size_t i = 0; i < row->column_count; i++)
+		if (row->columns[i].summary != SUMMARY_CURVE)
+			names[count++] = row->columns[i].name;
+	names[count++] = "trace_hash";
+	for (size_t i = 0; i < options->column_count; i++) {
+		names[i] = options->columns[i];
+		if (cell_of(row, names[i], text) != NULL)
+			continue;
+		fprintf(stderr,
+			"rumor-sim: unknown column '%s'; omit --columns to see all\n",
+			names[i]);
+		return 0;
+	}
+	return options->column_count > 0 ? options->column_count : count;
+}
+
+static bool
 print_table(struct trial *rows, size_t row_count)
 {
-	size_t width = strlen("strategy");
+	const char *names[COLUMN_COUNT_MAX + 2];
+	size_t count = choose_columns(rows, names);
 
-	for (size_t i = 0; i < row_count; i++)
-		if (strlen(rows[i].strategy) > width)
-			width = strlen(rows[i].strategy);
 	/* The first line has the names. */
 	for (size_t i = 0; i <= row_count; i++) {
-		struct trial *row = i == 0 ? NULL : &rows[i - 1];
-
-		printf("%-*s", (int)width, row == NULL ? "strategy" : row->strategy);
-		for (size_t j = 0; j < rows->column_count; j++)
-			if (rows->columns[j].summary != SUMMARY_CURVE)
-				print_cell(rows, row_count, j, row);
-		if (row == NULL)
-			printf("  %16s\n", "trace_hash");
-		else
-			printf("  %016" PRIx64 "\n", row->trace);
+		for (size_t j = 0; j < count; j++) {
+			print_cell(rows, row_count, names[j],
+				i == 0 ? NULL : &rows[i - 1]);
+			fputs(j + 1 < count ? "  " : "\n", stdout);
+		}
 	}
+	return count > 0;
 }
 
 static void
@@ -225,9 +251,10 @@ scenario_run(const struct scenario *scenario, const struct options *options)
 	size_t count = options->strategy_count * options->difference_count;
 	struct trial *rows = mem_new_array(count, sizeof(*rows));
 	double simulated_s = 0;
+	bool has_prose = !options->json && options->column_count == 0;
 	int status = 0;
 
-	if (!options->json) {
+	if (has_prose) {
 		printf("rumor-sim %s", scenario->name);
 		options_print(options, true, options->seeds, options->seed);
 		printf("%s\n", scenario->note);
@@ -248,14 +275,14 @@ scenario_run(const struct scenario *scenario, const struct options *options)
 			print_json(&rows[i]);
 	}
 	progress_show(1);
-	if (!options->json) {
-		print_table(rows, count);
+	if (!options->json && !print_table(rows, count))
+		status = 2;
+	if (has_prose)
 		print_cost(simulated_s);
-	}
 	if (options->svg != NULL && !compat_plot(rows, count))
 		status = 1;
 	for (size_t i = 0; i < count; i++) {
-		if (scenario->conclude != NULL && !options->json)
+		if (scenario->conclude != NULL && has_prose)
 			scenario->conclude(&rows[i]);
 		if (rows[i].has_failed)
 			status = 1;

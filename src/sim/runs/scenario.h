@@ -11,8 +11,6 @@
  * a run, and adds what it measures to the columns of the row, which are printed as a
  * table or as JSON. */
 
-#define COLUMN_COUNT_MAX 24
-
 /* Which figure a column shows of the values that were added to it. */
 enum summary {
 	SUMMARY_MEDIAN,

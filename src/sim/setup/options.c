@@ -195,6 +195,19 @@ read_strategies(const char *text, void *field)
 	return true;
 }
 
+static bool
+read_columns(const char *text, void *field)
+{
+	struct options *options = field;
+
+	do {
+		if (options->column_count == COLUMN_COUNT_MAX)
+			return false;
+		text = cut_item(text, ",", options->columns[options->column_count++]);
+	} while (*text++ == ',');
+	return true;
+}
+
 /* "1,10,100" */
 static bool
 read_differences(const char *text, void *field)
@@ -371,6 +384,7 @@ static const struct option {
 	{"--few-views", "", NULL, ON(BROADCAST) | ON(IDLE), {VALUE(read_few_views, views)}, "deprecated alias for --views few"},
 	{"--svg", "FILE", NULL, ON(BROADCAST) | ON(RECONCILE), {VALUE(read_text, svg)}, "deprecated: plot the result as SVG"},
 	{"--json", "", NULL, ON_ALL, {VALUE(read_flag, json)}, "print one JSON object per row"},
+	{"--columns", "LIST", NULL, ON_NETWORK, {ALL(read_columns)}, "print only these columns of the table"},
 	{"--force", "", NULL, ON_ALL, {VALUE(read_flag, force)}, "run even if memory may be insufficient"},
 	{"--seeds", "N", "5", ON_NETWORK & ~ON(IDLE), {POSITIVE(seeds)}, "number of runs"},
 	{"--seeds", "N", "1", ON(IDLE), {POSITIVE(seeds)}, "number of runs"},
@@ -517,6 +531,8 @@ find_contradiction(const struct options *options)
 
 	if (options->nodes > NODE_COUNT_MAX)
 		return "too many nodes";
+	if (options->json && options->column_count > 0)
+		return "--columns does not apply to --json";
 	if (options->reload_count > options->nodes)
 		return "--reload exceeds --nodes";
 	if (options->value_size > WIRE_VALUE_LEN_MAX)

@@ -11,6 +11,8 @@
 
 #define STRATEGY_COUNT_MAX 8
 #define STRATEGY_NAME_SIZE 32
+#define COLUMN_COUNT_MAX 24
+#define COLUMN_NAME_SIZE STRATEGY_NAME_SIZE
 #define REGION_COUNT_MAX 16
 #define DIFFERENCE_COUNT_MAX 32
 #define NODE_COUNT_MAX 100000
@@ -68,8 +70,10 @@ struct options {
 	uint64_t seeds;
 	uint64_t seed; /* the first */
 	bool json;
-	const char *svg; /* the file to draw into, NULL for none */
-	bool force;      /* begin even if there is too little memory */
+	char columns[COLUMN_COUNT_MAX][COLUMN_NAME_SIZE];
+	size_t column_count; /* 0 for all */
+	const char *svg;     /* the file to draw into, NULL for none */
+	bool force;          /* begin even if there is too little memory */
 
 	/* of single commands */
 	uint64_t updates;
