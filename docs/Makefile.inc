@@ -5,7 +5,17 @@ dist_monitoring_DATA = docs/monitoring/alerts.yml docs/monitoring/dashboard.json
 
 dist_doc_DATA = NEWS
 nobase_dist_doc_DATA = docs/pictures/overview.svg docs/pictures/page-dark.webp \
-	docs/pictures/page-light.webp docs/reconciliation.svg docs/variants.svg
+	docs/pictures/page-light.webp docs/reconciliation.svg docs/variants.svg \
+	docs/pictures/member-states.svg docs/pictures/quorum-write.svg \
+	docs/pictures/trade-off.svg docs/pictures/tree-repair.svg
+
+# These pictures are committed, so that only a change to them needs Graphviz and gnuplot.
+EXTRA_DIST += docs/pictures/sources/draw docs/pictures/sources/member-states.dot \
+	docs/pictures/sources/quorum-write.gp docs/pictures/sources/trade-off.gp \
+	docs/pictures/sources/tree-repair.dot
+pictures: rumor-sim$(EXEEXT)
+	$(AM_V_GEN)$(srcdir)/docs/pictures/sources/draw rumor-sim$(EXEEXT)
+.PHONY: pictures
 
 DOCUMENTS = README.md CONTRIBUTING.md SECURITY.md examples/README.md \
 	docs/alternatives.md \
