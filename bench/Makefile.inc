@@ -15,6 +15,7 @@ BENCHMARKS = \
 	bench/quorum.test \
 	bench/redis.test \
 	bench/release.test \
+	bench/replicas.test \
 	bench/seal-cost.test \
 	bench/serf.test \
 	bench/services.test \
