@@ -220,7 +220,7 @@ packages: bootstrap # the packages and the static archive, made from the tarball
 build-hosts: build-releases
 	$(top)/tests/systemd/tree
 	for suite in bookworm trixie; do $(top)/tests/systemd/tree --small $$suite; done
-	for version in 0.2 0.3 0.4; do $(top)/tests/compat/release --packages $$version; done
+	for version in 0.2 0.3 0.4 0.5; do $(top)/tests/compat/release --packages $$version; done
 
 booted: build-optimised packages build-hosts # the packages on booted hosts
 	$(check_system) -C optimised SYSTEM_TESTS='$$(BOOTED_TESTS)'
