@@ -297,6 +297,8 @@ table_remove(struct table *table, uint64_t key)
 void *
 table_next(const struct table *table, size_t *cursor)
 {
+	if (table_count(table) == 0)
+		return NULL;
 	while (*cursor < table->now.slot_count + table->old.slot_count) {
 		bool is_old = *cursor >= table->now.slot_count;
 		const struct table_part *part = is_old ? &table->old : &table->now;

@@ -259,8 +259,8 @@ hash_sender_add(struct hash_sender *sender, uint64_t hash)
 		hash_sender_flush(sender);
 }
 
-void
-hash_sender_flush(struct hash_sender *sender)
+static void
+send_hashes(const struct hash_sender *sender)
 {
 	uint8_t bytes[sizeof(sender->hashes)];
 	struct message message = {.type = sender->type, .hashes = hash_list_of(bytes)};
@@ -268,8 +268,14 @@ hash_sender_flush(struct hash_sender *sender)
 	assert(sender->count <= WIRE_HASH_BATCH_COUNT);
 	for (size_t i = 0; i < sender->count; i++)
 		hash_list_add(&message.hashes, sender->hashes[i]);
+	outbox_put(sender->outbox, &sender->to, &message);
+}
+
+void
+hash_sender_flush(struct hash_sender *sender)
+{
 	if (sender->count != 0)
-		outbox_put(sender->outbox, &sender->to, &message);
+		send_hashes(sender);
 	sender->count = 0;
 }
 

@@ -164,7 +164,7 @@ EXTRA_%C%_libsupport_a_SOURCES = \
 	%D%/gossip/sync/stream_bench.c %D%/gossip/sync/stream_bench.h
 
 # The default for every program that has no _LDADD.
-LDADD = %D%/libsupport.a $(rumord_LDADD) $(CHECK_LIBS)
+LDADD = %D%/libsupport.a $(DAEMON_LIBS) $(CHECK_LIBS)
 
 ANTI_ENTROPY_BENCH = %D%/gossip/sync/anti_entropy_bench.$(OBJEXT) $(LDADD)
 EXCHANGE_BENCH = %D%/gossip/sync/exchange_bench.$(OBJEXT) $(LDADD)

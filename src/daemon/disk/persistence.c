@@ -23,6 +23,9 @@
 /* If nothing changes for so long the clocks are saved alone. */
 #define CLOCK_INTERVAL_US (600 * SECOND_US)
 
+/* Longer than a broadcast takes in a LAN. */
+#define DEFERRAL_US (20 * MS_US)
+
 /* How much one turn of the event loop takes from the node, so that it stays short. */
 #define TURN_ROWS_MAX 1000
 #define TURN_SIZE_MAX ((size_t)512 << 10)
@@ -237,6 +240,7 @@ static uint64_t
 due_us(const struct persistence *persistence)
 {
 	const struct conf *conf = persistence->conf;
+	uint64_t next_us = persistence->given_us + conf->storage.interval_us;
 
 	if (persistence->is_filling || is_hurried(persistence) ||
 		has_new_init(persistence) || persistence->is_scrub_due ||
@@ -246,9 +250,9 @@ due_us(const struct persistence *persistence)
 		return can_compact(persistence)
 			       ? persistence->shrink_from_us
 			       : persistence->given_us + CLOCK_INTERVAL_US;
-	return conf->storage.sync == STORAGE_SYNC_ALWAYS
-		       ? 0
-		       : persistence->given_us + conf->storage.interval_us;
+	if (conf->storage.sync == STORAGE_SYNC_ALWAYS)
+		return 0;
+	return next_us > persistence->deferred_us ? next_us : persistence->deferred_us;
 }
 
 /* Gives the batch to the storage. `is_all` means that the node has no more rows. */
@@ -556,6 +560,17 @@ void
 persistence_hurry(struct persistence *persistence)
 {
 	persistence->hurry = node_changes(persistence->node).noted;
+}
+
+void
+persistence_defer(struct persistence *persistence, struct now now)
+{
+	uint64_t interval_us = persistence->conf->storage.interval_us;
+
+	if (!has_rows(persistence))
+		persistence->deferred_us =
+			now.mono_us +
+			(interval_us < DEFERRAL_US ? interval_us : DEFERRAL_US);
 }
 
 /* --- for the control protocol --- */

@@ -63,6 +63,7 @@ struct persistence {
 	struct storage_state state; /* as of the last wake */
 	uint64_t filled_size;       /* of the keys and values in the next commit */
 	uint64_t given_us;          /* when the storage got the last batch */
+	uint64_t deferred_us;       /* see persistence_defer() */
 	uint64_t
 		hurry; /* commit at once until the change with this number is flushed */
 	bool is_filling;   /* there are more rows for this commit */
@@ -109,6 +110,11 @@ void persistence_turn(struct persistence *persistence, struct now now);
 
 /* Has the next turn commit and flush all changes. */
 void persistence_hurry(struct persistence *persistence);
+
+/* To be called before input from peers. If no change is waiting yet, the next commit
+ * waits a moment, within storage.interval, so that it does not compete with the
+ * broadcast. A commit that somebody waits for is not deferred. */
+void persistence_defer(struct persistence *persistence, struct now now);
 
 /* Flushes all changes, verifies the journal, and rewrites it from memory if it is
  * damaged. The second function is true until that is done or the disk fails. */

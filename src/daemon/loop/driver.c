@@ -141,25 +141,35 @@ perform(struct driver *driver, const struct output *output)
 	}
 }
 
-void
-driver_flush(struct driver *driver)
+static void
+perform_all(struct driver *driver)
 {
 	const struct output *output;
 
+	while ((output = node_take_output(driver->node)) != NULL)
+		perform(driver, output);
+}
+
+void
+driver_flush(struct driver *driver)
+{
 	driver->has_outputs = false;
 	node_flushed(driver->node, driver->persistence.state.flushed,
 		driver->persistence.state.failing, driver->now);
+	/* A new record is due until it is forwarded, and needs no tick for that. */
+	perform_all(driver);
 	/* What is due by now needs no turn of its own. */
-	if (node_deadline(driver->node) <= driver->now.mono_us)
+	if (node_deadline(driver->node) <= driver->now.mono_us) {
 		node_tick(driver->node, driver->now);
-	while ((output = node_take_output(driver->node)) != NULL)
-		perform(driver, output);
+		perform_all(driver);
+	}
+	/* Before the disk threads wake up, and compete for the processor. */
+	udp_flush(driver->udp);
 	if (driver->wants_flush)
 		persistence_hurry(&driver->persistence);
 	driver->wants_flush = false;
 	recorder_turn(driver->recorder, driver->now);
 	persistence_turn(&driver->persistence, driver->now);
-	udp_flush(driver->udp);
 	plan_tick(driver);
 	control_node_turned(driver->control);
 }
@@ -247,6 +257,7 @@ on_datagrams(void *context, const struct udp_datagram *datagrams, size_t count)
 	struct driver *driver = context;
 	struct now now = driver_update_time(driver);
 
+	persistence_defer(&driver->persistence, now);
 	for (size_t i = 0; i < count; i++) {
 		const struct udp_datagram *datagram = &datagrams[i];
 

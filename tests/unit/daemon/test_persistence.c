@@ -169,6 +169,56 @@ START_TEST(a_clean_stop_saves_all_writes)
 }
 END_TEST
 
+/* Returns a time at which the last commit was more than an interval ago. */
+static struct now
+defer_after_a_pause(void)
+{
+	struct now now = driver_update_time(&driver);
+
+	now.mono_us += 2 * conf->storage.interval_us;
+	persistence_defer(&driver.persistence, now);
+	write_key();
+	persistence_turn(&driver.persistence, now);
+	ck_assert(is_idle());
+	return now;
+}
+
+START_TEST(further_input_does_not_prolong_a_deferral)
+{
+	struct now now = defer_after_a_pause();
+
+	now.mono_us += 20 * MS_US;
+	persistence_defer(&driver.persistence, now);
+	persistence_turn(&driver.persistence, now);
+	ck_assert(!is_idle());
+}
+END_TEST
+
+START_TEST(a_deferral_ends_within_the_interval)
+{
+	struct now now;
+
+	conf->storage.interval_us = 10 * MS_US;
+	now = defer_after_a_pause();
+	now.mono_us += conf->storage.interval_us;
+	persistence_turn(&driver.persistence, now);
+	ck_assert(!is_idle());
+}
+END_TEST
+
+START_TEST(an_awaited_commit_is_not_deferred)
+{
+	struct now now = defer_after_a_pause();
+
+	if (_i == 0)
+		persistence_hurry(&driver.persistence);
+	else
+		conf->storage.sync = STORAGE_SYNC_ALWAYS;
+	persistence_turn(&driver.persistence, now);
+	ck_assert(!is_idle());
+}
+END_TEST
+
 int
 main(void)
 {
@@ -181,5 +231,8 @@ main(void)
 	tcase_add_loop_test(
 		tests, a_vote_waits_for_the_flush, 0, STORAGE_SYNC_NEVER + 1);
 	tcase_add_test(tests, a_clean_stop_saves_all_writes);
+	tcase_add_test(tests, further_input_does_not_prolong_a_deferral);
+	tcase_add_test(tests, a_deferral_ends_within_the_interval);
+	tcase_add_loop_test(tests, an_awaited_commit_is_not_deferred, 0, 2);
 	return run_suite(suite);
 }
