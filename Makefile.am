@@ -18,6 +18,7 @@ sbin_PROGRAMS = $(http_programs)
 http_programs =
 lib_LTLIBRARIES =
 noinst_LTLIBRARIES =
+check_LTLIBRARIES =
 include_HEADERS =
 check_PROGRAMS =
 EXTRA_PROGRAMS =

@@ -38,6 +38,9 @@ AC_ARG_ENABLE([fuzzers],
 AC_ARG_ENABLE([static-programs],
   [AS_HELP_STRING([--enable-static-programs],
     [link the programs statically (needs --disable-shared)])], [], [enable_static_programs=no])
+AC_ARG_ENABLE([lto],
+  [AS_HELP_STRING([--disable-lto],
+    [build rumord without link-time optimization, also if CFLAGS has -O2 or -O3])])
 AC_ARG_ENABLE([web],
   [AS_HELP_STRING([--disable-web], [omit rumor-web])], [], [enable_web=yes])
 AC_ARG_ENABLE([consul],
@@ -173,6 +176,17 @@ AM_COND_IF([STATIC_PROGRAMS],
    # Unlike libtool's -all-static, this keeps address space layout randomization.
    AS_VAR_APPEND([OUR_CFLAGS], [" -fPIE"])
    AS_VAR_APPEND([OUR_LDFLAGS], [" -Wc,-static-pie"])])
+AS_CASE([$enable_lto],
+  [yes],
+    [AX_CHECK_LINK_FLAG([-flto=auto], [],
+       [AC_MSG_ERROR([--enable-lto needs a compiler and linker that support -flto=auto])])],
+  [no], [],
+  [''],
+    [enable_lto=no
+     AS_CASE(["$enable_sanitizers $enable_coverage$enable_fuzzers: $CFLAGS "], [*yes*:*], [],
+       ["no "*" -O"[[23]]" "*], [AX_CHECK_LINK_FLAG([-flto=auto], [enable_lto=yes])])],
+  [AC_MSG_ERROR([--enable-lto=$enable_lto: expected yes or no])])
+AM_CONDITIONAL([LTO], [test "$enable_lto" = yes])
 AC_SUBST([OUR_CPPFLAGS])
 AC_SUBST([OUR_CFLAGS])
 AC_SUBST([OUR_LDFLAGS])
@@ -188,6 +202,7 @@ AC_MSG_NOTICE([
   rumor-consul $enable_consul
   LMDB import  $with_lmdb
   static       $enable_static_programs
+  LTO          $enable_lto
   sanitizers   $enable_sanitizers
   units in     $systemdsystemunitdir
   unit tests   $have_check])

@@ -101,10 +101,12 @@ unprivileged: bootstrap # all the above, in the tarball and as the user nobody
 		"$$directory/run-tests" --werror unit daemons heavy-unit heavy-daemons sources
 	rm -rf "$$directory"
 
-# abidiff needs the types that only full debug information has.
+# abidiff needs the types that only full debug information has. The daemon has link-time
+# optimization, so only its libraries get the optimizer's warnings.
 build-optimised: bootstrap
 	configure optimised CC=gcc CFLAGS='-O2 -g'
 	$(check_system) SYSTEM_TESTS=
+	$(make) check TESTS= check_PROGRAMS= check_LIBRARIES=
 
 long: build-optimised # long tests with real daemons, partly in network namespaces
 	$(check_system) -j $$((2 * jobs)) -C optimised SYSTEM_TESTS='$$(LONG_SYSTEM_TESTS)'

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-noinst_LTLIBRARIES += libconf.la
+check_LTLIBRARIES += libconf.la
 libconf_la_SOURCES = \
 	%D%/compat.c %D%/compat.h %D%/conf.c %D%/conf.h %D%/keys.c %D%/keys.h \
 	%D%/load.c %D%/load.h %D%/read.c %D%/rule.c %D%/rule.h %D%/value.c %D%/value.h

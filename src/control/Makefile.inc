@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-noinst_LTLIBRARIES += libcontrol.la
+check_LTLIBRARIES += libcontrol.la
 libcontrol_la_SOURCES = \
 	%D%/connection.c %D%/connection.h %D%/server.c \
 	%D%/api/control.h %D%/api/invitation.h %D%/api/keys.h %D%/api/reload.h %D%/api/settings.h \

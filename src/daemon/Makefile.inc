@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # All but main(), so that tests can link it.
-noinst_LTLIBRARIES += libdaemon.la
+check_LTLIBRARIES += libdaemon.la
 libdaemon_la_SOURCES = \
 	%D%/daemon.c %D%/daemon.h %D%/host.c %D%/host.h %D%/state_check.c %D%/state_check.h \
 	%D%/state_salvage.c %D%/state_salvage.h \
@@ -27,7 +27,25 @@ libdaemon_la_SOURCES = \
 	%D%/process/handover.c %D%/process/handover.h %D%/process/memory.c %D%/process/memory.h \
 	%D%/process/options.c %D%/process/options.h %D%/process/reload.c %D%/process/reload.h
 
+DAEMON_LIBS = libdaemon.la libcontrol.la libconf.la libnet.la librotation.la libseal.la \
+	libstorage.la libcore.la libbase.la $(LIBEVENT_LIBS) $(JANSSON_LIBS) $(LMDB_LIBS)
+
 sbin_PROGRAMS += rumord
 rumord_SOURCES = src/daemon/main.c
-rumord_LDADD = libdaemon.la libcontrol.la libconf.la libnet.la librotation.la libseal.la \
-	libstorage.la libcore.la libbase.la $(LIBEVENT_LIBS) $(JANSSON_LIBS) $(LMDB_LIBS)
+rumord_CPPFLAGS = $(libconf_la_CPPFLAGS)
+rumord_CFLAGS = $(AM_CFLAGS)
+rumord_LDFLAGS = $(AM_LDFLAGS)
+if LTO
+# A daemon wakes up with cold caches, so a write costs less if it runs through less code. The
+# sources are compiled apart from the libraries above, because the tests need those for ld --wrap.
+rumord_SOURCES += $(libdaemon_la_SOURCES) $(libcontrol_la_SOURCES) $(libconf_la_SOURCES) \
+	$(libnet_la_SOURCES) $(librotation_la_SOURCES) $(libseal_la_SOURCES) \
+	$(libstorage_la_SOURCES) $(libcore_la_SOURCES) $(libos_la_SOURCES) \
+	$(libformat_la_SOURCES) $(libbase_la_SOURCES)
+rumord_CFLAGS += -flto=auto -fno-strict-aliasing
+# Across files, gcc warns of paths that cannot be taken. The libraries get all warnings.
+rumord_LDFLAGS += -w
+rumord_LDADD = $(LIBEVENT_LIBS) $(JANSSON_LIBS) $(LMDB_LIBS) $(SODIUM_LIBS) -lm
+else
+rumord_LDADD = $(DAEMON_LIBS)
+endif

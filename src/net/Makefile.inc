@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-noinst_LTLIBRARIES += libnet.la
+check_LTLIBRARIES += libnet.la
 libnet_la_SOURCES = \
 	%D%/greeting.c %D%/greeting.h %D%/host_addresses.c %D%/host_addresses.h \
 	%D%/interface.c %D%/interface.h %D%/packet_info.c %D%/packet_info.h \

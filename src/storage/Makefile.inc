@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-noinst_LTLIBRARIES += libstorage.la
+check_LTLIBRARIES += libstorage.la
 libstorage_la_SOURCES = \
 	%D%/file_window.c %D%/file_window.h %D%/folder.c %D%/folder.h %D%/history.c %D%/history.h \
 	%D%/history_compaction.c %D%/history_compaction.h %D%/history_file.c %D%/history_file.h \

@@ -78,7 +78,7 @@ tests_fuzz_fuzz_conf_LDADD = libconf.la libcore.la
 tests_fuzz_fuzz_contact_SOURCES = tests/fuzz/fuzz_contact.c \
 	$(FUZZ_SEAL) $(FUZZ_MAIN)
 tests_fuzz_fuzz_contact_LDFLAGS = $(FUZZ_LINK) -Wl,--wrap=socket_connect
-tests_fuzz_fuzz_contact_LDADD = $(rumord_LDADD)
+tests_fuzz_fuzz_contact_LDADD = $(DAEMON_LIBS)
 tests_fuzz_fuzz_control_SOURCES = tests/fuzz/fuzz_control.c $(FUZZ_MAIN)
 tests_fuzz_fuzz_control_LDFLAGS = $(FUZZ_LINK)
 tests_fuzz_fuzz_control_LDADD = libcontrol.la libconf.la libcore.la $(LIBEVENT_LIBS) $(JANSSON_LIBS)
@@ -98,7 +98,7 @@ tests_fuzz_fuzz_key_file_LDADD = libdaemon.la libstorage.la $(FUZZ_SEAL_LIBS)
 tests_fuzz_fuzz_key_notice_SOURCES = tests/fuzz/fuzz_key_notice.c \
 	$(FUZZ_NODE) $(FUZZ_SEAL) $(FUZZ_MAIN)
 tests_fuzz_fuzz_key_notice_LDFLAGS = $(FUZZ_LINK)
-tests_fuzz_fuzz_key_notice_LDADD = $(rumord_LDADD)
+tests_fuzz_fuzz_key_notice_LDADD = $(DAEMON_LIBS)
 tests_fuzz_fuzz_keyring_SOURCES = tests/fuzz/fuzz_keyring.c $(FUZZ_MAIN)
 tests_fuzz_fuzz_keyring_LDFLAGS = $(FUZZ_LINK)
 tests_fuzz_fuzz_keyring_LDADD = $(FUZZ_SEAL_LIBS)
@@ -132,7 +132,7 @@ tests_fuzz_fuzz_service_LDADD = $(rumor_web_LDADD)
 tests_fuzz_fuzz_state_directory_SOURCES = tests/fuzz/fuzz_state_directory.c \
 	$(FUZZ_SCRATCH) $(FUZZ_MAIN)
 tests_fuzz_fuzz_state_directory_LDFLAGS = $(FUZZ_LINK)
-tests_fuzz_fuzz_state_directory_LDADD = $(rumord_LDADD)
+tests_fuzz_fuzz_state_directory_LDADD = $(DAEMON_LIBS)
 tests_fuzz_fuzz_state_file_SOURCES = tests/fuzz/fuzz_state_file.c \
 	$(FUZZ_SCRATCH) $(FUZZ_MAIN)
 tests_fuzz_fuzz_state_file_LDFLAGS = $(FUZZ_LINK)
