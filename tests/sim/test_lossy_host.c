@@ -166,6 +166,34 @@ START_TEST(moderate_loss_is_not_reported_in_an_hour)
 }
 END_TEST
 
+/* Each change of the flag is a broadcast, and changes the status of every host. */
+START_TEST(loss_near_the_threshold_does_not_flap)
+{
+	struct path path = scene_local();
+
+	for (uint64_t seed = 1; seed <= seed_count; seed++) {
+		struct world *world = start(&path, 7, seed);
+		size_t recovery_count = 0;
+		bool was_lossy = false;
+
+		set_loss(world, 0, true, 0.45);
+		for (size_t i = 0; i < 3600; i++) {
+			bool is_lossy = world->hosts[0]->node->members.self->is_lossy;
+
+			recovery_count += was_lossy && !is_lossy;
+			was_lossy = is_lossy;
+			run_for(world, SECOND_US, 1);
+		}
+		ck_assert_uint_le(recovery_count, 1);
+		ck_assert(was_lossy);
+		paths_clear(&world->paths);
+		run_for(world, 75 * SECOND_US, 1);
+		ck_assert_uint_eq(naming_count(world, 0, 0), 0);
+		world_free(world);
+	}
+}
+END_TEST
+
 /* --- faults for which no other host is to blame --- */
 
 static void
@@ -293,6 +321,7 @@ main(void)
 	tcase_add_test(tcase, a_lossy_host_stays_named_except_while_it_is_dead);
 	tcase_add_loop_test(tcase, two_lossy_hosts_are_named_and_no_other, 4, 7);
 	tcase_add_loop_test(tcase, moderate_loss_is_not_reported_in_an_hour, 3, 6);
+	tcase_add_test(tcase, loss_near_the_threshold_does_not_flap);
 	tcase_add_loop_test(tcase, healthy_hosts_are_not_blamed, 0, COUNT_OF(others));
 	return run_suite(suite);
 }

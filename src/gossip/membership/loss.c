@@ -20,6 +20,10 @@
 #define SCORE_GOOD (-4)
 #define SCORE_BAD 16
 
+/* The scores of a lossy node begin here, so that loss near the threshold does not make
+ * its flag flap. Silent witnesses still confirm nothing. */
+#define SCORE_LOSSY (SCORE_BAD - 1)
+
 /* A lossy node repeats the test after a pause, and recovers when none confirms it. */
 #define PAUSE_US (10 * SECOND_US)
 #define LINGER_US (60 * SECOND_US)
@@ -70,9 +74,10 @@ loss_on_answer(struct loss *loss, const struct probe_answer *answer, bool is_dir
 /* Takes the members before and after this node, which share its zone if any do. So a
  * bad link between zones is not blamed on their hosts. */
 static void
-begin_test(struct loss *loss, const struct members *members)
+begin_test(struct loss *loss, const struct members *members, uint64_t now_us)
 {
 	size_t others = members_other_live_count(members);
+	int first_score = loss_is_high(loss, now_us) ? SCORE_LOSSY : 0;
 
 	loss->ping_count = 0;
 	for (size_t i = 0; i < others && loss->witness_count < LOSS_WITNESS_COUNT;
@@ -81,8 +86,8 @@ begin_test(struct loss *loss, const struct members *members)
 			members, i % 2 == 0 ? 1 + i / 2 : others - i / 2);
 
 		if (member->direct_us != 0)
-			loss->witnesses[loss->witness_count++] =
-				(struct loss_witness){.member = member->short_id};
+			loss->witnesses[loss->witness_count++] = (struct loss_witness){
+				.member = member->short_id, .score = first_score};
 	}
 }
 
@@ -116,7 +121,7 @@ loss_tick(struct loss *loss, struct probes *probes, uint64_t now_us)
 	if (loss->witness_count == 0) {
 		if (loss->retried_count < RETRIED_COUNT && !loss_is_high(loss, now_us))
 			return;
-		begin_test(loss, probes->members);
+		begin_test(loss, probes->members, now_us);
 	}
 	loss->next_us = now_us + PING_INTERVAL_US;
 	if (loss->witness_count < 2 || loss->ping_count++ == PING_COUNT ||
