@@ -30,6 +30,7 @@ SMALL_SIM_TESTS = \
 	tests/sim/test_contention \
 	tests/sim/test_copies \
 	tests/sim/test_crashes \
+	tests/sim/test_deaf_host \
 	tests/sim/test_doubling \
 	tests/sim/test_handshake \
 	tests/sim/test_heavy_loss \
@@ -96,6 +97,7 @@ tests_sim_test_clocks_LDADD = $(SIM_LIBS)
 tests_sim_test_cluster_LDADD = $(SIM_LIBS)
 tests_sim_test_copies_LDADD = $(SIM_LIBS)
 tests_sim_test_crashes_LDADD = $(SIM_LIBS)
+tests_sim_test_deaf_host_LDADD = $(SIM_LIBS)
 tests_sim_test_demers_LDADD = $(SIM_LIBS)
 tests_sim_test_handshake_LDADD = $(SIM_LIBS)
 tests_sim_test_idle_LDADD = $(SIM_LIBS)

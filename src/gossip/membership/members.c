@@ -16,6 +16,9 @@
 /* For so long after a failed probe, a member's link counts as bad. */
 #define BAD_LINK_US (10 * SECOND_US)
 
+/* With less, a member that loses most packets would often be taken for deaf. */
+#define DEAF_US (5 * SECOND_US)
+
 void
 members_init(struct members *members, size_t count_max)
 {
@@ -360,6 +363,7 @@ begin_life(const struct members *members, struct member *member,
 	}
 	member->failed_us = 0;
 	member->is_unanswered = false;
+	member->deaf_us = 0;
 	member->fails_streams = false;
 	member->no_streams = false;
 	member->rtt_us = 0;
@@ -547,6 +551,18 @@ bool
 member_is_live(const struct member *member)
 {
 	return member->state == MEMBER_ALIVE || member->state == MEMBER_SUSPECT;
+}
+
+bool
+member_is_deaf(const struct member *member)
+{
+	return member->deaf_us != 0 && member->failed_us - member->deaf_us >= DEAF_US;
+}
+
+bool
+members_have_loss(const struct members *members, const struct member *member)
+{
+	return members->has_own_loss || member->is_lossy;
 }
 
 bool

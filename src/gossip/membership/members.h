@@ -62,7 +62,8 @@ struct member {
 	uint64_t back_us;   /* when it was heard again after a silence; 0 = never */
 	uint64_t failed_us; /* when a probe with retries last failed; 0 = never */
 	bool is_unanswered; /* it has responded to none since, but may still send */
-	bool by_streams;    /* it answers over streams, while no packet comes */
+	uint64_t deaf_us; /* the first failure since it last showed that it receives */
+	bool by_streams;  /* it answers over streams, while no packet comes */
 	bool fails_streams; /* neither side could open one when it was tried last */
 	bool no_streams;    /* and packets have come since */
 
@@ -213,6 +214,12 @@ struct route members_route(const struct members *members, const struct member *m
 
 /* Alive or only suspected. */
 bool member_is_live(const struct member *member);
+
+/* Whether its probes have failed for so long that its packets do not count as life. */
+bool member_is_deaf(const struct member *member);
+
+/* Whether this node or that member loses packets, which can look like a closed port. */
+bool members_have_loss(const struct members *members, const struct member *member);
 
 /* Whether it announces packet loss, or a probe of it has failed lately. */
 bool member_has_bad_link(const struct member *member, uint64_t now_us);

@@ -432,8 +432,10 @@ note_answered(struct probes *probes, const struct probe *probe)
 {
 	struct member *member = members_find(probes->members, probe->target);
 
-	if (member != NULL)
-		member->is_unanswered = false;
+	if (member == NULL)
+		return;
+	member->is_unanswered = false;
+	member->deaf_us = 0;
 }
 
 static void
@@ -723,6 +725,8 @@ note_unanswered(struct probes *probes, const struct probe *probe, uint64_t now_u
 		return;
 	member->failed_us = now_us;
 	member->is_unanswered = true;
+	if (member->deaf_us == 0)
+		member->deaf_us = now_us;
 }
 
 static void

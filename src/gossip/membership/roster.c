@@ -62,6 +62,7 @@ set_live(struct roster *roster, struct member *member)
 			tell(roster, NOTICE_MEMBER_REFUTED, member);
 		return;
 	}
+	member->deaf_us = 0;
 	remembered_note(roster->members, member);
 	tell(roster, NOTICE_MEMBER_JOINED, member);
 	if (members_find_namesake(roster->members, member) != NULL)
@@ -131,6 +132,8 @@ void
 roster_on_heard(struct roster *roster, struct member *member, struct now now)
 {
 	assert(now.mono_us >= member->heard_us);
+	if (member_is_deaf(member))
+		return;
 	member->heard_us = roster->members->heard_us = now.mono_us;
 	member->is_proved = true;
 	member->by_streams = false;
@@ -211,9 +214,9 @@ roster_on_failed(
 	enum probe_on_failure action = probe_rules(failure->kind)->on_failure;
 	uint64_t verified_us;
 
-	/* Whoever speaks is alive, answer or not. */
+	/* Whoever speaks is alive, unless it has responded to nothing for long. */
 	if (member == NULL || !member_is_live(member) ||
-		member->heard_us > failure->sent_us)
+		(member->heard_us > failure->sent_us && !member_is_deaf(member)))
 		return;
 	if (action == FAIL_DEAD) {
 		confirm_death(roster, member, failure, now);

@@ -22,6 +22,9 @@
  * that the member is dead, which holds until the member writes a newer one. Other nodes
  * believe it or check it first, as hearsay.h describes.
  *
+ * A packet is a sign of life only until probes of its sender have failed for 5 s. After
+ * that it takes a response or a stream, so a host that sends but receives nothing dies.
+ *
  * Who has just started is live at once, but awaited: it gets the whole state over a
  * stream, so nothing is pushed to it before it has pinged this node, which it does with
  * its neighbours as soon as it knows them, or a while has passed.

@@ -638,8 +638,11 @@ exchanges_receive(struct exchanges *exchanges, uint32_t stream, struct bytes byt
 	if (exchange == NULL)
 		return ERR_NOT_FOUND;
 	peer = members_find(exchanges->host.members, exchange->peer.source.member);
-	if (peer != NULL)
+	if (peer != NULL) {
 		sync_member_edit(peer)->streamed_us = now_us;
+		/* TCP cannot keep sending without receiving. */
+		peer->deaf_us = 0;
+	}
 	if (exchange->outgoing && !exchange->begun)
 		exchange->round_trip_us = now_us - exchange->opened_us;
 	if (exchange->begun && now_us - exchange->opened_us >= LONG_STREAM_US)

@@ -1,0 +1,157 @@
+/* SPDX-License-Identifier: MIT */
+/* Physics: a local network. One host receives nothing, or no UDP. It keeps sending,
+ * since a client there waits for a lock, and another host keeps writing. */
+#include "voting.h"
+
+#include "run.h"
+
+#define STEP_US (100 * MS_US)
+#define COUNT_OF(array) ((int)(sizeof(array) / sizeof((array)[0])))
+
+/* Counts the deaths that the other hosts see. */
+struct deaths {
+	struct observer observer;
+	size_t bad_count;
+	size_t healthy_count;
+};
+
+static struct world *world;
+static struct host *bad;
+static struct host *writer;
+static struct deaths deaths;
+
+static void
+on_notice(
+	struct observer *observer, const struct host *host, const struct notice *notice)
+{
+	(void)observer;
+	if (host == bad || notice->kind != NOTICE_MEMBER_DEAD)
+		return;
+	if (strcmp(notice->member, bad->name) == 0)
+		deaths.bad_count++;
+	else
+		deaths.healthy_count++;
+}
+
+static void
+start(size_t count, uint64_t seed, struct path inbound)
+{
+	world = voting_world(count, seed);
+	bad = count > VOTER_COUNT_MAX && seed % 2 == 0 ? find_spare(world)
+						       : find_voter(world, seed % 2);
+	writer = world->hosts[(bad->index + 1) % count];
+	deaths = (struct deaths){.observer.noticed = on_notice};
+	world_observe(world, &deaths.observer);
+	for (size_t i = 0; i < count; i++)
+		if (i != bad->index)
+			*paths_own(&world->paths, i, bad->index) = inbound;
+	(void)begin(bad, lock_of("lock"));
+}
+
+static void
+tear_down(void)
+{
+	world_check(world);
+	world_free(world);
+}
+
+static void
+run_for(uint64_t span_us)
+{
+	for (uint64_t us = 0; us < span_us; us += STEP_US) {
+		scene_write(world, writer->index, "heartbeat", "value", 0);
+		world_run(world, STEP_US);
+	}
+}
+
+/* On how many other hosts it is live. */
+static size_t
+live_count(void)
+{
+	struct member_view view;
+	size_t count = 0;
+
+	for (size_t i = 0; i < world->count; i++)
+		count += i != bad->index &&
+			 node_get_member(world->hosts[i]->node,
+				 bad->node->members.self->id, &view) &&
+			 member_view_is_live(&view);
+	return count;
+}
+
+static void
+expect_healthy_hosts_agree(void)
+{
+	world_run(world, 100 * MS_US);
+	for (size_t i = 0; i < world->count; i++)
+		if (i != bad->index)
+			ck_assert_uint_eq(scene_status(world, i).fingerprint,
+				scene_status(world, writer->index).fingerprint);
+}
+
+static const size_t counts[] = {2, 3, 5, 8, 16, 60};
+
+START_TEST(a_deaf_host_dies_once_within_15_s_and_returns_at_once)
+{
+	size_t count = counts[_i % COUNT_OF(counts)];
+
+	start(count, (uint64_t)_i, (struct path){.cut = true});
+	run_for(15 * SECOND_US);
+	ck_assert_uint_eq(live_count(), 0);
+	for (unsigned i = 0; i < 6; i++) {
+		expect_healthy_hosts_agree();
+		run_for(10 * SECOND_US);
+	}
+	ck_assert_uint_eq(deaths.bad_count, count - 1);
+	paths_clear(&world->paths);
+	run_for(2 * SECOND_US);
+	ck_assert_uint_eq(live_count(), count - 1);
+	run_for(20 * SECOND_US);
+	ck_assert_uint_eq(deaths.bad_count, count - 1);
+	ck_assert_uint_eq(deaths.healthy_count, 0);
+}
+END_TEST
+
+/* Earlier failures must not add up, so this happens again and again. */
+START_TEST(a_host_that_sends_may_be_deaf_for_4_s)
+{
+	start(3, (uint64_t)_i, (struct path){.cut = true});
+	for (unsigned i = 0; i < 10; i++) {
+		struct settling *waiting = begin(bad, write_of("key", "value"));
+
+		for (size_t j = 0; j < world->count; j++)
+			paths_own(&world->paths, j, bad->index)->cut = true;
+		run_for(4 * SECOND_US);
+		paths_clear(&world->paths);
+		run_for(3 * SECOND_US);
+		(void)finish(bad, waiting, 0);
+	}
+	ck_assert_uint_eq(deaths.bad_count, 0);
+}
+END_TEST
+
+START_TEST(a_host_that_receives_only_tcp_stays_alive)
+{
+	struct path path = scene_local();
+
+	path.blocks_datagrams = true;
+	start(counts[_i % 3], (uint64_t)_i, path);
+	run_for(120 * SECOND_US);
+	ck_assert_uint_eq(deaths.bad_count, 0);
+	ck_assert_uint_eq(deaths.healthy_count, 0);
+}
+END_TEST
+
+int
+main(void)
+{
+	Suite *suite = suite_create("deaf host");
+	TCase *core = add_case(suite, "core");
+
+	tcase_add_checked_fixture(core, NULL, tear_down);
+	tcase_add_loop_test(core, a_deaf_host_dies_once_within_15_s_and_returns_at_once,
+		0, 2 * COUNT_OF(counts));
+	tcase_add_loop_test(core, a_host_that_sends_may_be_deaf_for_4_s, 1, 3);
+	tcase_add_loop_test(core, a_host_that_receives_only_tcp_stays_alive, 0, 6);
+	return run_suite(suite);
+}
