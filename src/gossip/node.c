@@ -654,6 +654,7 @@ node_tick(struct node *node, struct now now)
 		on_failed(node, &failure);
 	mass_failure_tick(&node->probes, &node->overlay, now.mono_us);
 	loss_tick(&node->loss, &node->probes, now.mono_us);
+	node->members.has_own_loss = loss_is_likely(&node->loss, now.mono_us);
 	if (loss_is_high(&node->loss, now.mono_us) != node->members.self->is_lossy)
 		report_faults(node);
 	roster_tick(&node->roster, now);

@@ -94,6 +94,7 @@ view_member(const struct node *node, const struct member *member,
 		member->no_streams
 			? members_relay(&node->members, member)
 			: tunnel_relay(&node->members, member, node->now.mono_us);
+	bool has_loss = members_have_loss(&node->members, member);
 
 	assert(member->state < MEMBER_STATE_COUNT);
 	*ret_view = (struct member_view){
@@ -115,8 +116,8 @@ view_member(const struct node *node, const struct member *member,
 		.name_conflict = member_is_live(member) &&
 				 members_find_namesake(&node->members, member) != NULL,
 		.differs_us = differs_us(node, member),
-		.by_streams = member->by_streams,
-		.no_streams = member->no_streams,
+		.by_streams = member->by_streams && !has_loss,
+		.no_streams = member->no_streams && !has_loss,
 		.via = relay != NULL && member_is_live(member) ? relay->name : NULL,
 		.has_failing_disk = member->has_failing_disk,
 		.is_lossy = member->is_lossy,

@@ -100,7 +100,7 @@ node_status(const struct node *node, struct status *ret_status)
 		.fingerprint = node->store.fingerprint,
 		.health = node->probes.health.score,
 		.up_us = node->now.mono_us - node->first_sync.start_us,
-		.is_unasked = node->is_unasked,
+		.is_unasked = node->is_unasked && !self->is_lossy,
 		.foreign = node->drops.foreign,
 		.outdated = node->drops.outdated,
 		.stream_bytes_in = node->exchanges.bytes_in,

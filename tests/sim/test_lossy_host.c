@@ -113,6 +113,69 @@ START_TEST(a_lossy_host_is_named_until_it_recovers)
 }
 END_TEST
 
+static void
+expect_no_closed_port(const struct world *world)
+{
+	for (size_t i = 0; i < world->count; i++) {
+		struct member_view view;
+		size_t cursor = 0;
+
+		while (node_next_member(world->hosts[i]->node, &cursor, &view))
+			ck_assert_msg(!view.no_streams && !view.by_streams,
+				"n%zu blames a port of %s", i, view.name);
+	}
+}
+
+/* Large values keep TCP busy. */
+static void
+write_for(struct world *world, uint64_t span_us)
+{
+	for (uint64_t us = 0; us < span_us; us += SECOND_US) {
+		cluster_write(world, 1, "large", 5000);
+		world_run(world, SECOND_US);
+		expect_no_closed_port(world);
+	}
+}
+
+START_TEST(loss_is_not_taken_for_a_closed_port)
+{
+	struct path path = scene_local();
+
+	for (uint64_t seed = 1; seed <= seed_count; seed++) {
+		struct world *world = start(&path, _i < 2 ? 2 : 8, seed);
+
+		set_loss(world, 0, _i % 2 == 0, 0.8);
+		world_run(world, 30 * SECOND_US);
+		write_for(world, 60 * SECOND_US);
+		ck_assert(world->hosts[0]->node->members.self->is_lossy);
+		ck_assert_uint_eq(naming_count(world, 0, 1), world->count - 1);
+		paths_clear(&world->paths);
+		world_run(world, 75 * SECOND_US);
+		ck_assert_uint_eq(naming_count(world, 0, 0), 0);
+		expect_no_closed_port(world);
+		world_free(world);
+	}
+}
+END_TEST
+
+START_TEST(a_third_host_clears_the_healthy_one_of_a_lossy_pair)
+{
+	struct path path = scene_local();
+	struct world *world = start(&path, 3, 1);
+
+	world->hosts[2]->side = 1;
+	run_for(world, 10 * SECOND_US, 0);
+	set_loss(world, 0, true, 0.8);
+	run_for(world, 30 * SECOND_US, 2);
+	ck_assert(world->hosts[1]->node->members.self->is_lossy);
+	world->hosts[2]->side = 0;
+	world_run(world, 20 * SECOND_US);
+	run_for(world, 20 * SECOND_US, 1);
+	ck_assert(world->hosts[0]->node->members.self->is_lossy);
+	world_free(world);
+}
+END_TEST
+
 START_TEST(a_lossy_host_stays_named_except_while_it_is_dead)
 {
 	struct path path = scene_local();
@@ -205,13 +268,6 @@ lose_beside_moderate_loss(struct world *world)
 }
 
 static void
-lose_between_two(struct world *world)
-{
-	world->hosts[0]->loss = 0.6;
-	run_for(world, 300 * SECOND_US, 0);
-}
-
-static void
 partition(struct world *world)
 {
 	for (uint64_t span_s = 1; span_s <= 64; span_s *= 2) {
@@ -283,11 +339,13 @@ static const struct {
 	void (*run)(struct world *world);
 } others[] = {
 	{3, lose_beside_moderate_loss},
-	{2, lose_between_two},
+	{2, partition},
 	{3, partition},
 	{12, partition},
 	{7, restart_most},
+	{2, pause_one},
 	{3, pause_one},
+	{2, slow_down},
 	{5, slow_down},
 	{6, relay_through_a_lossy_hub},
 	{10, lose_between_halves},
@@ -318,9 +376,11 @@ main(void)
 	tcase_set_timeout(tcase, 60 * (double)seed_count);
 	tcase_add_loop_test(
 		tcase, a_lossy_host_is_named_until_it_recovers, 0, COUNT_OF(faults));
+	tcase_add_loop_test(tcase, loss_is_not_taken_for_a_closed_port, 0, 4);
+	tcase_add_test(tcase, a_third_host_clears_the_healthy_one_of_a_lossy_pair);
 	tcase_add_test(tcase, a_lossy_host_stays_named_except_while_it_is_dead);
 	tcase_add_loop_test(tcase, two_lossy_hosts_are_named_and_no_other, 4, 7);
-	tcase_add_loop_test(tcase, moderate_loss_is_not_reported_in_an_hour, 3, 6);
+	tcase_add_loop_test(tcase, moderate_loss_is_not_reported_in_an_hour, 2, 6);
 	tcase_add_test(tcase, loss_near_the_threshold_does_not_flap);
 	tcase_add_loop_test(tcase, healthy_hosts_are_not_blamed, 0, COUNT_OF(others));
 	return run_suite(suite);

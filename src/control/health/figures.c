@@ -57,6 +57,8 @@ figures_add_member(struct figures *figures, const struct member_view *view)
 		is_live && view->differs_us >= VERDICT_DIFFERENT_US, view);
 	add_if(&groups[REASON_SAME_NAME], view->name_conflict, view);
 	add_if(&groups[REASON_LEGACY], is_legacy, view);
+	if (is_live && !view->is_self)
+		figures->live_peer = view->name;
 	figures->dead_legacy_count += is_dead && is_legacy;
 	forget_stray(&figures->strain.other_key, view);
 	forget_stray(&figures->strain.open, view);

@@ -43,6 +43,7 @@ struct figures {
 	const char *invited_by; /* the seeds of a pending invitation, or NULL */
 	bool is_kept;           /* whether the state is on disk */
 	struct group groups[REASON_COUNT];
+	const char *live_peer;    /* the name of any, or NULL */
 	size_t dead_legacy_count; /* dead members that use the old encryption */
 	struct remembered_peer lost[PEER_COUNT_MAX];
 	size_t lost_count;

@@ -357,6 +357,27 @@ judge_dead(struct verdict *verdict, const struct figures *figures)
 			say(verdict, reason, " %s", dead->named[i].name);
 }
 
+/* Two hosts cannot tell which of them loses the packets. */
+static void
+judge_loss(struct verdict *verdict, const struct figures *figures)
+{
+	const size_t *members = figures->status.members;
+
+	if (members[MEMBER_ALIVE] + members[MEMBER_SUSPECT] == 2 &&
+		figures->live_peer != NULL &&
+		figures->groups[REASON_PACKET_LOSS].count > 0)
+		say(verdict, REASON_PACKET_LOSS,
+			"heavy packet loss between this host and %s, which slows "
+			"locks and writes; either end may be at fault: check the "
+			"network and the load of both",
+			figures->live_peer);
+	else
+		say_group(verdict, figures, REASON_PACKET_LOSS, "heavy packet loss on ",
+			", whose keys and services stay visible but may be slow: check "
+			"the network and the load there, or run rumor service disable "
+			"--all --node NODE");
+}
+
 static void
 judge_members(struct verdict *verdict, const struct figures *figures)
 {
@@ -372,10 +393,7 @@ judge_members(struct verdict *verdict, const struct figures *figures)
 		"the disk is full or failing on ",
 		", which can neither save changes nor vote: free up space or repair "
 		"the disk; rumor status there shows the error");
-	say_group(verdict, figures, REASON_PACKET_LOSS, "heavy packet loss on ",
-		", whose keys and services stay visible but may be slow: check the "
-		"network and the load there, or run rumor service disable --all --node "
-		"NODE");
+	judge_loss(verdict, figures);
 	say_group(verdict, figures, REASON_DISAGREEMENT,
 		"the state differs from that of ", ", and repair has not fixed it: ");
 	/* A comparison needs a stream. */

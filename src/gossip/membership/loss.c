@@ -102,13 +102,24 @@ count_from(const struct loss *loss, int score)
 	return count;
 }
 
-static void
-end_test(struct loss *loss, uint64_t now_us)
+bool
+loss_is_likely(const struct loss *loss, uint64_t now_us)
 {
-	if (count_from(loss, 0) < loss->witness_count)
+	return loss_is_high(loss, now_us) ||
+	       (loss->witness_count != 0 && count_from(loss, 1) == loss->witness_count);
+}
+
+static void
+end_test(struct loss *loss, size_t needed_count, uint64_t now_us)
+{
+	if (count_from(loss, 0) < loss->witness_count) {
 		loss->retried_count = 0;
-	else if (count_from(loss, SCORE_BAD) >= 2)
+		if (loss->is_ambiguous && loss->witness_count > 1)
+			loss->lossy_until_us = 0;
+	} else if (count_from(loss, SCORE_BAD) >= needed_count) {
 		loss->lossy_until_us = now_us + LINGER_US;
+		loss->is_ambiguous = needed_count == 1;
+	}
 	loss->witness_count = 0;
 	loss->next_us = now_us + (loss_is_high(loss, now_us) ? PAUSE_US : 0);
 }
@@ -116,6 +127,8 @@ end_test(struct loss *loss, uint64_t now_us)
 void
 loss_tick(struct loss *loss, struct probes *probes, uint64_t now_us)
 {
+	size_t needed_count = members_other_live_count(probes->members) == 1 ? 1 : 2;
+
 	if (now_us < loss->next_us)
 		return;
 	if (loss->witness_count == 0) {
@@ -124,9 +137,9 @@ loss_tick(struct loss *loss, struct probes *probes, uint64_t now_us)
 		begin_test(loss, probes->members, now_us);
 	}
 	loss->next_us = now_us + PING_INTERVAL_US;
-	if (loss->witness_count < 2 || loss->ping_count++ == PING_COUNT ||
+	if (loss->witness_count < needed_count || loss->ping_count++ == PING_COUNT ||
 		count_from(loss, SCORE_GOOD + 1) < loss->witness_count)
-		end_test(loss, now_us);
+		end_test(loss, needed_count, now_us);
 	for (size_t i = 0; i < loss->witness_count; i++) {
 		const struct member *member =
 			members_find(probes->members, loss->witnesses[i].member);

@@ -124,6 +124,7 @@ struct members {
 		farthest_us; /* the longest round trip in the cluster, see distance.h */
 	uint64_t farthest_until_us; /* when that expires */
 	uint64_t seed_rtt_us; /* guessed from a late response, until one is measured */
+	bool has_own_loss;    /* probably; see loss_is_likely() */
 	bool has_measured_zones; /* some live member had one, see zones.h */
 	uint64_t version; /* changes when a member is added, removed or changed */
 	/* Short ids of members that may reach what this node cannot, or 0. */

@@ -139,7 +139,8 @@ roster_on_heard(struct roster *roster, struct member *member, struct now now)
 	member->by_streams = false;
 	if (member->fails_streams && !member->no_streams) {
 		member->no_streams = true;
-		tell(roster, NOTICE_NO_STREAMS, member);
+		if (!members_have_loss(roster->members, member))
+			tell(roster, NOTICE_NO_STREAMS, member);
 	}
 	if (member->state == MEMBER_SUSPECT)
 		set_live(roster, member);
@@ -157,7 +158,8 @@ roster_on_reached(struct roster *roster, struct member *member, struct now now)
 	if (member->by_streams || now.mono_us - member->heard_us < SILENCE_US)
 		return;
 	member->by_streams = true;
-	tell(roster, NOTICE_NO_PACKETS, member);
+	if (!members_have_loss(roster->members, member))
+		tell(roster, NOTICE_NO_PACKETS, member);
 }
 
 void

@@ -42,7 +42,9 @@ impairment_of(const struct voters *voters, const struct voter *voter)
 		return IMPAIRMENT_DISK;
 	if (member->is_unanswered && seat != NULL && seat->check_count > CHECK_COUNT)
 		return IMPAIRMENT_UNRESPONSIVE;
-	if (member->is_lossy)
+	if (member->is_lossy ||
+		(member->no_streams &&
+			members_have_loss(voters->host->members, member)))
 		return IMPAIRMENT_LOSS;
 	return member->no_streams ? IMPAIRMENT_NO_TCP : IMPAIRMENT_NONE;
 }
