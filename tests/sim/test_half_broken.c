@@ -413,6 +413,52 @@ START_TEST(a_voter_that_stops_hands_over_if_another_gives_no_votes)
 }
 END_TEST
 
+/* In the second case there is a further member, which cannot vote. */
+START_TEST(a_voter_that_stops_hands_over_if_another_has_no_tcp)
+{
+	struct host *user;
+	struct host *leaver;
+
+	world = voting_world(3, 1);
+	world->settings.voter_role = VOTER_ROLE_NEVER;
+	while (world->count < 3 + (size_t)_i)
+		world_add(world);
+	user = find_voter(world, 0);
+	leaver = find_voter(world, 1);
+	break_host(find_voter(world, 2), BREAKAGE_NO_TCP);
+	cluster_write(world, user->index, "large", 5000);
+	run_for(20 * SECOND_US);
+	stop_cleanly(world, leaver->index, 1);
+	for (unsigned i = 0; i < 3; i++) {
+		ck_assert_int_eq(try_lock(user, "lock"), ERR_OK);
+		unlock(user, "lock");
+		run_for(10 * SECOND_US);
+	}
+	bad.host->blocks_streams = false;
+	host_restart(leaver);
+	run_for(20 * SECOND_US);
+	ck_assert_uint_eq(view_of(user).tolerated_count, 1);
+}
+END_TEST
+
+/* From there, both others seem to have no TCP. */
+START_TEST(a_voter_without_tcp_stops_without_a_handover)
+{
+	struct host *user;
+	uint64_t began_us;
+
+	world = voting_world(3, 1);
+	user = find_voter(world, 0);
+	break_host(find_voter(world, 2), BREAKAGE_NO_TCP);
+	cluster_write(world, user->index, "large", 5000);
+	run_for(20 * SECOND_US);
+	began_us = now_us();
+	stop_cleanly(world, bad.host->index, 1);
+	ck_assert_uint_lt(now_us() - began_us, 100 * MS_US);
+	ck_assert_int_eq(try_lock(user, "lock"), ERR_OK);
+}
+END_TEST
+
 static void
 expect_tolerance(size_t count)
 {
@@ -520,6 +566,9 @@ main(void)
 		TOTAL_FAULT_COUNT);
 	tcase_add_loop_test(
 		core, all_of_many_hosts_soon_know_of_a_voter_without_udp, 1, 9);
+	tcase_add_loop_test(
+		core, a_voter_that_stops_hands_over_if_another_has_no_tcp, 0, 2);
+	tcase_add_test(core, a_voter_without_tcp_stops_without_a_handover);
 	tcase_add_test(core, a_voter_without_tcp_counts_again_when_that_works);
 	tcase_add_loop_test(
 		core, a_voter_that_returns_without_udp_is_never_counted, 0, 2);

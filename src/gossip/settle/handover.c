@@ -17,17 +17,29 @@
 /* Voters that are stopped together see that before they hand over to each other. */
 #define LEAVING_PAUSE_US (100 * MS_US)
 
-/* Whether the usable voters that stay lack a majority, and have one with those that
- * leave. */
+static size_t
+count_sound(const struct voters *voters, const struct voter_list *list)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < list->count; i++)
+		count += voters_is_sound(voters, &list->voters[i]);
+	return count;
+}
+
+/* Whether the voters that stay lack a majority, and the usable ones have one with those
+ * that leave. Locks need sound voters. If none seems to be, the fault may be here. */
 static bool
 is_needed(const struct leader *leader)
 {
 	const struct voters *voters = leader->voters;
 	const struct members *members = leader_host(leader)->members;
+	size_t sound_count = count_sound(voters, &voters->list);
 	size_t count = voters_usable_count(voters);
 
 	if (!voters_has_vote(voters, &voters->list) || members->live_count == 0 ||
-		count >= voter_list_majority(&voters->list))
+		(sound_count > 0 ? sound_count : count) >=
+			voter_list_majority(&voters->list))
 		return false;
 	for (size_t i = 0; i < voters->list.count; i++) {
 		const struct member *member =
@@ -36,6 +48,18 @@ is_needed(const struct leader *leader)
 		count += member != NULL && change_is_leaving(&leader->change, member);
 	}
 	return count >= voter_list_majority(&voters->list);
+}
+
+/* Drops impaired voters until the sound ones are a majority, if there are any. */
+static void
+drop_impaired(const struct voters *voters, struct voter_list *next)
+{
+	size_t sound_count = count_sound(voters, next);
+
+	for (size_t i = next->count; sound_count > 0 && i-- > 0;)
+		if (sound_count < voter_list_majority(next) &&
+			!voters_is_sound(voters, &next->voters[i]))
+			next->voters[i] = next->voters[--next->count];
 }
 
 /* A goodbye goes to live members only, but a voter that is leaving too must not hand
@@ -74,9 +98,11 @@ handover_act(struct leader *leader)
 	if (!is_needed(leader) || !leader_has_surveyed(leader) ||
 		!leader_has_come(leader, leader->leaving_us + LEAVING_PAUSE_US))
 		return;
-	if (selection_propose(&leader->survey, SELECTION_SHRINK, &next) &&
-		next.count > 0 && leader_may_change(leader, true))
-		leader_begin(leader, CHANGE_KIND_NORMAL, &next, 0);
+	if (!selection_propose(&leader->survey, SELECTION_SHRINK, &next) ||
+		next.count == 0 || !leader_may_change(leader, true))
+		return;
+	drop_impaired(leader->voters, &next);
+	leader_begin(leader, CHANGE_KIND_NORMAL, &next, 0);
 }
 
 void

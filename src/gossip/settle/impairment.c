@@ -84,6 +84,13 @@ voters_is_usable(const struct voters *voters, const struct voter *voter)
 	       !impairment_is_total(impairment_of(voters, voter));
 }
 
+bool
+voters_is_sound(const struct voters *voters, const struct voter *voter)
+{
+	return voters_state_of(voters, voter) == VOTER_PRESENT &&
+	       impairment_of(voters, voter) == IMPAIRMENT_NONE;
+}
+
 size_t
 voters_usable_count(const struct voters *voters)
 {

@@ -35,6 +35,9 @@ bool impairment_blames_link(const struct voters *voters, const struct member *me
 bool voters_is_usable(const struct voters *voters, const struct voter *voter);
 size_t voters_usable_count(const struct voters *voters);
 
+/* Whether the voter is present, and not impaired at all. It may be of any list. */
+bool voters_is_sound(const struct voters *voters, const struct voter *voter);
+
 /* Probes the voters that have not responded. */
 void impairment_tick(struct voters *voters);
 uint64_t impairment_deadline(const struct voters *voters);
