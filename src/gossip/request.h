@@ -254,7 +254,8 @@ MUST_CHECK enum err node_bootstrap(struct node *node, struct now now);
 /* Has all nodes forget the members of that name, or the one with that id in hexadecimal
  * digits, with their facts; live ones of that name stay. ERR_NOT_FOUND when there is
  * none, ERR_CONFLICT when all that there are may be alive. Forgetting voters without a
- * quorum overrides the voter list if the others are enough; see node_quorum(). */
+ * quorum overrides the voter list if the others are enough; see node_quorum().
+ * Otherwise a voter that this node has never known gets ERR_UNREACHABLE. */
 MUST_CHECK enum err node_forget(
 	struct node *node, struct bytes member, struct now now, size_t *ret_count);
 

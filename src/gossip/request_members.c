@@ -211,6 +211,7 @@ node_forget(struct node *node, struct bytes member, struct now now, size_t *ret_
 	struct members *members = &node->members;
 	bool is_any_live = false;
 	size_t count;
+	enum err err;
 
 	node_turn(node, now);
 	count = forget_peers(node, member);
@@ -224,10 +225,11 @@ node_forget(struct node *node, struct bytes member, struct now now, size_t *ret_
 		else if (roster_forget(&node->roster, one, now) == ERR_OK)
 			count++;
 	}
-	if (leader_forget(&node->quorum.leader, member) && count == 0)
+	err = leader_forget(&node->quorum.leader, member);
+	if (err == ERR_OK && count == 0)
 		count = 1;
 	if (count == 0)
-		return is_any_live ? ERR_CONFLICT : ERR_NOT_FOUND;
+		return is_any_live ? ERR_CONFLICT : err;
 	*ret_count = count;
 	return ERR_OK;
 }

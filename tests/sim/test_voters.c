@@ -198,6 +198,28 @@ START_TEST(the_advice_names_one_voter_when_all_absent_ones_are_forgotten)
 }
 END_TEST
 
+START_TEST(a_newcomer_cannot_forget_a_voter_that_it_never_knew)
+{
+	struct host *newcomer;
+	char id[2 * sizeof(view_of(newcomer).voters[0].id) + 1];
+	struct input input = {.kind = INPUT_FORGET};
+
+	world = voting_world(3, 1);
+	for (size_t i = 0; 2 * i + 1 < sizeof(id); i++)
+		snprintf(id + 2 * i, 3, "%02x", world->hosts[2]->disk.identity.id[i]);
+	input.key = bytes_of_string(id);
+	host_crash(world->hosts[2]);
+	world_run(world, 10 * SECOND_US);
+	world->settings.voter_role = VOTER_ROLE_NEVER;
+	newcomer = world_add(world);
+	world_run(world, 10 * SECOND_US);
+	ck_assert_int_eq(host_ask(newcomer, input), ERR_UNREACHABLE);
+	ck_assert_int_eq(host_ask(world->hosts[1], input), ERR_OK);
+	world_run(world, 10 * SECOND_US);
+	ck_assert_uint_eq(view_of(newcomer).voter_count, 2);
+}
+END_TEST
+
 /* Interrupts a change, and voids the votes of a majority of the next list. Of the old
  * voters, one stays intact. */
 static void
@@ -548,6 +570,7 @@ main(void)
 		core, the_advice_covers_voters_that_only_the_old_list_has, 0, 3);
 	tcase_add_test(
 		core, the_advice_names_one_voter_when_all_absent_ones_are_forgotten);
+	tcase_add_test(core, a_newcomer_cannot_forget_a_voter_that_it_never_knew);
 	tcase_add_loop_test(
 		core, a_first_list_that_has_lost_its_votes_is_replaced, 0, 4);
 	tcase_add_loop_test(

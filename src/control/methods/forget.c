@@ -137,7 +137,16 @@ forget(struct call *call)
 	if (err == ERR_NOT_FOUND && count > 0)
 		err = ERR_OK;
 	if (err == ERR_NOT_FOUND)
-		return failure_set(&call->failure, err, "no member is named %.*s",
+		return failure_set(&call->failure, err,
+			"no member is named %.*s; if it died before this host joined, "
+			"run this on a host that lists it as dead",
+			(int)member.len, (const char *)member.data);
+	if (err == ERR_UNREACHABLE)
+		return failure_set(&call->failure, ERR_NOT_FOUND,
+			"the voter %.*s was not forgotten, because this host has never "
+			"known it: run this on a host that lists it as dead "
+			"or left; if none does, the voters drop it once they have a "
+			"quorum",
 			(int)member.len, (const char *)member.data);
 	if (err != ERR_OK)
 		return failure_set(&call->failure, err,

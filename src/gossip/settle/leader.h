@@ -5,6 +5,7 @@
 #include <stdint.h>
 
 #include "base/bytes.h"
+#include "base/err.h"
 #include "gossip/settle/change.h"
 #include "gossip/settle/survey.h"
 #include "wire/message.h"
@@ -73,9 +74,10 @@ void leader_yield(struct leader *leader, const struct member *coordinator);
 void leader_leave(struct leader *leader);
 
 /* To be called after the operator has forgotten the members with this name or id.
- * Returns whether it is that of an absent voter. If there is no quorum and a majority
- * of the remaining voters is live, they form a new list. */
-bool leader_forget(struct leader *leader, struct bytes text);
+ * If there is no quorum and a majority of the remaining voters is live, they form a new
+ * list. Returns ERR_NOT_FOUND unless it is an absent voter, and ERR_UNREACHABLE if this
+ * node has never known that one and no override begins. */
+MUST_CHECK enum err leader_forget(struct leader *leader, struct bytes text);
 
 bool leader_is_overriding(const struct leader *leader);
 

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "base/bytes.h"
+#include "base/err.h"
 #include "gossip/settle/change.h"
 #include "gossip/settle/leader_parts.h"
 #include "gossip/settle/selection.h"
@@ -30,47 +31,56 @@ can_override(const struct leader *leader, size_t *ret_count)
 	return voters_reachable_count(voters) >= *ret_count;
 }
 
+/* Returns "" for a voter that this node has never known. */
+static const char *
+name_of(const struct voters *voters, const struct voter *voter)
+{
+	const struct voter *listed = voter_list_find(&voters->list, voter->member);
+
+	return listed != NULL ? voters->seats[listed - voters->list.voters].name : "";
+}
+
 static bool
 is_called(const struct voters *voters, const struct voter *voter, struct bytes text)
 {
-	const struct voter *listed = voter_list_find(&voters->list, voter->member);
 	char id[2 * WIRE_SHORT_ID_SIZE + 1];
 
 	for (size_t i = 0; i < WIRE_SHORT_ID_SIZE; i++)
 		snprintf(id + 2 * i, 3, "%02x",
 			(unsigned)(voter->member >> 8 * i & 0xff));
 	return bytes_has_prefix(text, bytes_of_string(id)) ||
-	       (listed != NULL &&
-		       bytes_equal(
-			       text, bytes_of_string(
-					     voters->seats[listed - voters->list.voters]
-						     .name)));
+	       (text.len != 0 &&
+		       bytes_equal(text, bytes_of_string(name_of(voters, voter))));
 }
 
-static bool
-names_absent(
+static const struct voter *
+find_absent(
 	const struct voters *voters, const struct voter_list *list, struct bytes text)
 {
 	for (size_t i = 0; i < list->count; i++)
 		if (is_called(voters, &list->voters[i], text) &&
 			voters_state_of(voters, &list->voters[i]) == VOTER_ABSENT)
-			return true;
-	return false;
+			return &list->voters[i];
+	return NULL;
 }
 
-bool
+enum err
 leader_forget(struct leader *leader, struct bytes text)
 {
 	const struct voters *voters = leader->voters;
-	bool is_voter = names_absent(voters, &voters->list, text) ||
-			names_absent(voters, &voters->accepted, text);
+	const struct voter *voter = find_absent(voters, &voters->list, text);
 	size_t count;
 
-	if (is_voter && can_override(leader, &count)) {
-		leader->overridden = voters->list.id;
-		leader->is_changed = true;
-	}
-	return is_voter;
+	if (voter == NULL)
+		voter = find_absent(voters, &voters->accepted, text);
+	if (voter == NULL)
+		return ERR_NOT_FOUND;
+	/* A newcomer is not sent the dead, so it has had no record to delete. */
+	if (!can_override(leader, &count))
+		return name_of(voters, voter)[0] != '\0' ? ERR_OK : ERR_UNREACHABLE;
+	leader->overridden = voters->list.id;
+	leader->is_changed = true;
+	return ERR_OK;
 }
 
 bool

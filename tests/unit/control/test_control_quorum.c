@@ -221,14 +221,13 @@ START_TEST(voters_are_in_the_status_the_members_and_the_metrics)
 }
 END_TEST
 
-/* Forgets the last of three voters, which has no member record. */
+/* Forgets the last of three voters. */
 static int
-begin_forget(bool is_safe)
+send_forget(bool is_safe)
 {
 	json_t *status;
 	const json_t *voters;
 	char line[128];
-	int fd;
 
 	sample_join(world.node, 2, world.now);
 	set_voters(1, 3);
@@ -240,7 +239,14 @@ begin_forget(bool is_safe)
 		text_at(json_array_get(voters, 2), "id"),
 		is_safe ? ",\"safe\":true" : "");
 	json_decref(status);
-	fd = world_begin(&world, line);
+	return world_begin(&world, line);
+}
+
+static int
+begin_forget(bool is_safe)
+{
+	int fd = send_forget(is_safe);
+
 	pass_ms(is_safe ? 1 : 3999);
 	ck_assert(!world_has_answer(&world, fd));
 	return fd;
@@ -276,13 +282,38 @@ START_TEST(an_override_without_a_new_list_times_out)
 }
 END_TEST
 
+START_TEST(forgetting_an_unknown_voter_with_a_quorum_fails_with_advice)
+{
+	json_t *answer;
+	int fd;
+
+	sample_join(world.node, 3, world.now);
+	fd = send_forget(false);
+	answer = world_hear(&world, fd);
+	check_error(answer, 1, "not_found");
+	ck_assert_ptr_nonnull(
+		strstr(text_at(json_object_get(answer, "error"), "message"),
+			"run this on a host that lists it as dead"));
+	json_decref(answer);
+	close(fd);
+}
+END_TEST
+
 START_TEST(dropping_a_voter_with_a_quorum_is_no_override)
 {
+	struct member_info info = sample_info(4);
+	struct member_space space;
+	struct record_view leave;
 	const json_t *result;
 	json_t *answer;
 	int fd;
 
 	sample_join(world.node, 3, world.now);
+	sample_join(world.node, 4, world.now);
+	info.claim = CLAIM_LEFT;
+	leave = sample_member((world.now.wall_ms + 1) << 16, 4, &info, &space);
+	leave.life_ms = leave.left_ms = 60 * SECOND_MS;
+	sample_tell_record(world.node, 4, &leave, world.now);
 	fd = begin_forget(false);
 	pass_ms(1);
 	answer = world_hear(&world, fd);
@@ -331,6 +362,8 @@ main(void)
 	tcase_add_test(methods, an_override_succeeds_with_its_new_list);
 	tcase_add_test(methods, an_override_without_a_new_list_times_out);
 	tcase_add_test(methods, dropping_a_voter_with_a_quorum_is_no_override);
+	tcase_add_test(
+		methods, forgetting_an_unknown_voter_with_a_quorum_fails_with_advice);
 	tcase_add_loop_test(
 		methods, a_safe_forget_needs_the_response_of_a_quorum, 0, 2);
 	return run_suite(suite);
