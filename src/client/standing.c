@@ -13,6 +13,10 @@
 
 /* --- the list --- */
 
+/* A daemon is usually synced a second after its start, so the pause between two looks
+ * at its status doubles only after so many. */
+#define POLLS_PER_STEP 4
+
 struct standing *
 standing_add(struct rumor *rumor, const char *method, json_t *params)
 {
@@ -168,8 +172,12 @@ take_status(struct rumor *rumor, json_t *answer)
 	node_state_read(&rumor->node, json_object_get(answer, "result"));
 	for (struct standing *it = rumor->standing; it != NULL; it = it->next)
 		watch_note_status(&it->watch, &rumor->node);
-	if (!advance(rumor))
-		session_retry_later(rumor, &rumor->refusal_count);
+	if (advance(rumor))
+		return;
+
+	unsigned step = rumor->refusal_count++ / POLLS_PER_STEP;
+
+	session_retry_later(rumor, &step);
 }
 
 void

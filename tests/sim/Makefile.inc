@@ -52,6 +52,7 @@ SMALL_SIM_TESTS = \
 	tests/sim/test_partial_mesh \
 	tests/sim/test_replication \
 	tests/sim/test_restart \
+	tests/sim/test_restart_with_absent \
 	tests/sim/test_rival_writers \
 	tests/sim/test_rivals \
 	tests/sim/test_scalecube \
@@ -120,6 +121,7 @@ tests_sim_test_order_LDADD = $(SIM_LIBS)
 tests_sim_test_reconcile_LDADD = $(SIM_LIBS)
 tests_sim_test_partial_mesh_LDADD = $(SIM_LIBS)
 tests_sim_test_restart_LDADD = $(SIM_LIBS)
+tests_sim_test_restart_with_absent_LDADD = $(SIM_LIBS)
 tests_sim_test_rivals_LDADD = $(SIM_LIBS)
 tests_sim_test_scalecube_LDADD = $(SIM_LIBS)
 tests_sim_test_shock_LDADD = $(SIM_LIBS)

@@ -15,6 +15,7 @@
 #include "gossip/sync/completion.h"
 #include "gossip/sync/stream_sync.h"
 #include "gossip/sync/sync_member.h"
+#include "wire/member_info.h"
 #include "wire/message.h"
 
 /* How often to look for a synced member, and how long after the start this node can
@@ -25,6 +26,9 @@
 /* The same for an uninitialized node that a cluster seems to seek. It is limited,
  * because the datagrams may be forged. */
 #define SOUGHT_US (20 * SECOND_US)
+
+/* How long a majority waits for members that were gone before the start. */
+#define GONE_US (1 * SECOND_US)
 
 /* On a long link it takes so many round trips until all who start together have met. */
 #define SYNC_FIRST_ROUND_TRIP_COUNT 10
@@ -86,6 +90,7 @@ first_sync_begin(struct first_sync *first)
 {
 	bool revokes = revokes_bootstrap(first);
 
+	first->members_version = first->members->version;
 	readiness_begin(first->readiness, revokes ? INIT_NONE : stored_init(first),
 		first->settings->seed_count == 0 && !had_peers(first));
 	if (first->settings->is_provisional && !revokes)
@@ -283,19 +288,63 @@ has_waited(const struct first_sync *first)
 			       first->settings->has_new_key));
 }
 
-/* Returns whether every node that this one knows of has responded, so that a synced
+/* Whether the peer still counts, although its member record has expired. */
+static bool
+is_unlisted(const struct members *members, const struct remembered_peer *peer)
+{
+	return peer->state == PEER_MISSING &&
+	       members_find(members, short_id_of(peer->id)) == NULL;
+}
+
+/* Returns how many nodes have been gone since before the start, and may contact them.
+ */
+static size_t
+visit_gone(struct first_sync *first, bool contacts)
+{
+	const struct members *members = first->members;
+	const struct remembered *list = &members->remembered;
+	size_t count = 0;
+
+	for (size_t i = 0; i < members->count; i++) {
+		const struct member *member = members->sorted[i];
+
+		if (member_is_live(member) ||
+			member->state_version > first->members_version)
+			continue;
+		if (contacts)
+			seeds_try(first->seeds, &member->address, SEED_PEER);
+		count++;
+	}
+	for (size_t i = 0; i < list->count; i++) {
+		if (!is_unlisted(members, &list->peers[i]))
+			continue;
+		if (contacts)
+			seeds_try(first->seeds, &list->peers[i].address, SEED_PEER);
+		count++;
+	}
+	return count;
+}
+
+/* Returns whether every node that is to be expected has responded, so that a synced
  * member would have been found. A node that has lost its state knows of too few. */
 static bool
-has_met_all(const struct first_sync *first, const struct survey *survey)
+has_met_all(struct first_sync *first, const struct survey *survey)
 {
-	const struct remembered *list = &first->members->remembered;
+	const struct members *members = first->members;
+	size_t known_count = members->count;
+	size_t gone_count;
+	bool has_majority;
 
 	if (!readiness_is_initialized(first->readiness) || survey->count == 0)
 		return false;
-	for (size_t i = 0; i < list->count; i++)
-		if (list->peers[i].state == PEER_MISSING)
-			return false;
-	return survey->count == first->members->count - 1 &&
+	for (size_t i = 0; i < members->remembered.count; i++)
+		known_count += is_unlisted(members, &members->remembered.peers[i]);
+	has_majority = survey->count + 1 > known_count / 2;
+	gone_count = visit_gone(first, has_majority && !first->has_tried_gone);
+	first->has_tried_gone |= has_majority;
+	if (has_majority && now_us(first) - first->start_us >= GONE_US)
+		known_count -= gone_count;
+	return survey->count + 1 == known_count &&
 	       !seeds_are_pending(first->seeds, now_us(first));
 }
 
@@ -322,7 +371,6 @@ elect(struct first_sync *first, const struct survey *survey)
 				      : INIT_CLAIM_WILLING];
 	uint64_t limit_us =
 		LEADER_TIME_US + LEADER_TIME_EACH_US * first->members->live_count;
-	bool may_collect = has_waited(first) || has_met_all(first, survey);
 
 	if (claim == INIT_CLAIM_PASSIVE ||
 		(leader != NULL && leader->short_id < first->members->self->short_id &&
@@ -330,10 +378,14 @@ elect(struct first_sync *first, const struct survey *survey)
 		probes_start(first->exchanges->host.probes, PROBE_MEASURE, leader,
 			now_us(first));
 		probe_if_silent(first, leader);
-	} else if (may_collect && survey->untaken != NULL) {
+		return;
+	}
+	if (!has_waited(first) && !has_met_all(first, survey))
+		return;
+	if (survey->untaken != NULL) {
 		sync_with(first, survey->untaken);
 		probe_if_silent(first, survey->untaken);
-	} else if (may_collect) {
+	} else {
 		become_first(first);
 	}
 }

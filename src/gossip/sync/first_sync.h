@@ -23,7 +23,9 @@
  * An initialized node syncs from a synced member. If there is none, as after a power
  * cut, the node with the smallest id collects the states of all members that answer,
  * and the others sync from it. It begins after some seconds, or as soon as all nodes
- * that it knows of have responded.
+ * that it knows of have responded. Members that were gone before its start may have
+ * returned, so it contacts them too. If a majority has responded, it does not wait for
+ * these beyond a second.
  */
 struct first_sync {
 	const struct settings *settings;
@@ -33,10 +35,12 @@ struct first_sync {
 	struct seeds *seeds;
 	struct race race;
 	uint64_t start_us;
-	uint64_t sync_at_us;   /* when to look for a synced member again */
-	uint64_t redial_at_us; /* seeds_redial() is not called before */
-	uint64_t probe_at_us;  /* a silent member is not probed before */
-	bool is_sought;        /* see node_note_sought() */
+	uint64_t sync_at_us;      /* when to look for a synced member again */
+	uint64_t redial_at_us;    /* seeds_redial() is not called before */
+	uint64_t probe_at_us;     /* a silent member is not probed before */
+	uint64_t members_version; /* as they were restored from disk */
+	bool has_tried_gone;
+	bool is_sought; /* see node_note_sought() */
 };
 
 void first_sync_init(struct first_sync *first, const struct settings *settings,

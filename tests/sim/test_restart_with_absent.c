@@ -1,0 +1,156 @@
+/* SPDX-License-Identifier: MIT */
+/* Physics: a local network. All daemons restart together, while the last hosts have
+ * long been gone. */
+#include "voting.h"
+
+#include "run.h"
+
+#define COUNT_OF(array) ((int)(sizeof(array) / sizeof((array)[0])))
+
+static struct world *world;
+
+static void
+tear_down(void)
+{
+	world_check(world);
+	world_free(world);
+}
+
+static void
+crash(size_t first, size_t end)
+{
+	for (size_t i = first; i < end; i++) {
+		disk_commit(&world->hosts[i]->disk);
+		host_crash(world->hosts[i]);
+	}
+}
+
+/* No host is a seed, so they find only the members that they look for. */
+static void
+restart(size_t first, size_t end)
+{
+	world->settings.seed_count = 0;
+	for (size_t i = first; i < end; i++) {
+		world->hosts[i]->settings.seed_count = 0;
+		host_restart(world->hosts[i]);
+	}
+}
+
+static void
+start(size_t count, size_t dead_count, uint64_t forget_after_ms)
+{
+	struct path path = scene_local();
+
+	world = world_new(&path, 1);
+	if (forget_after_ms != 0)
+		world->settings.forget_after_ms = forget_after_ms;
+	grow(world, count);
+	crash(count - dead_count, count);
+	world_run(world, 30 * SECOND_US);
+}
+
+static size_t
+synced_count(void)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < world->count; i++)
+		count += host_is_synced(world->hosts[i]);
+	return count;
+}
+
+static const struct {
+	size_t count;
+	size_t dead_count;
+	bool is_clean;
+} clusters[] = {
+	{3, 1, false}, {5, 1, true}, {5, 2, false}, {12, 1, true}, {50, 20, false}};
+
+START_TEST(a_majority_is_synced_after_a_second)
+{
+	size_t live_count = clusters[_i].count - clusters[_i].dead_count;
+
+	start(clusters[_i].count, clusters[_i].dead_count, 0);
+	for (size_t i = 0; clusters[_i].is_clean && i < live_count; i++)
+		stop_cleanly(world, i, 1);
+	if (!clusters[_i].is_clean)
+		crash(0, live_count);
+	restart(0, live_count);
+	world_run(world, 900 * MS_US);
+	ck_assert_uint_eq(synced_count(), 0);
+	world_run(world, 600 * MS_US);
+	ck_assert_uint_eq(synced_count(), live_count);
+}
+END_TEST
+
+/* The others may be running on the other side of a partition. In the second case,
+ * their records have expired. */
+START_TEST(a_minority_waits_as_long_as_ever)
+{
+	start(5, 3, _i == 0 ? 0 : 10 * SECOND_MS);
+	crash(0, 2);
+	restart(0, 2);
+	world_run(world, 4900 * MS_US);
+	ck_assert_uint_eq(synced_count(), 0);
+	world_run(world, SECOND_US);
+	ck_assert_uint_eq(synced_count(), 2);
+}
+END_TEST
+
+/* It is declared dead before it starts. */
+START_TEST(a_majority_waits_for_a_host_that_was_alive)
+{
+	start(5, 1, 0);
+	world->hosts[3]->side = 1;
+	scene_write(world, 3, "key", "last", 0);
+	world_run(world, 100 * MS_US);
+	crash(0, 4);
+	world->hosts[3]->side = 0;
+	restart(0, 3);
+	world_run(world, 4500 * MS_US);
+	ck_assert_uint_eq(synced_count(), 0);
+	restart(3, 4);
+	ck_assert(world_run_until(world, world_is_synced, NULL, 2 * SECOND_US));
+	expect_value(world->hosts[0], "key", "last");
+}
+END_TEST
+
+/* It looks for the others too, so its probes are held back. */
+START_TEST(nobody_is_synced_without_the_writes_of_a_dead_host_that_has_returned)
+{
+	size_t last = clusters[_i].count - 1;
+	size_t live_count = clusters[_i].count - clusters[_i].dead_count;
+
+	start(clusters[_i].count, clusters[_i].dead_count, 0);
+	crash(0, live_count);
+	restart(last, last + 1);
+	world_run(world, 120 * SECOND_US);
+	scene_write(world, last, "key", "new", 0);
+	world->hosts[last]->node->probes.round_at_us += 10 * SECOND_US;
+	restart(0, live_count);
+	for (unsigned ms = 0; ms < 2000; ms++) {
+		world_run(world, MS_US);
+		for (size_t i = 0; i < live_count; i++)
+			if (host_is_synced(world->hosts[i]))
+				expect_value(world->hosts[i], "key", "new");
+	}
+	ck_assert_uint_eq(synced_count(), live_count + 1);
+}
+END_TEST
+
+int
+main(void)
+{
+	Suite *suite = suite_create("restart with absent members");
+	TCase *core = add_case(suite, "core");
+
+	tcase_add_checked_fixture(core, NULL, tear_down);
+	tcase_add_loop_test(
+		core, a_majority_is_synced_after_a_second, 0, COUNT_OF(clusters));
+	tcase_add_loop_test(core, a_minority_waits_as_long_as_ever, 0, 2);
+	tcase_add_test(core, a_majority_waits_for_a_host_that_was_alive);
+	tcase_add_loop_test(core,
+		nobody_is_synced_without_the_writes_of_a_dead_host_that_has_returned, 0,
+		COUNT_OF(clusters));
+	return run_suite(suite);
+}
