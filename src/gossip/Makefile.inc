@@ -53,6 +53,7 @@ libcore_la_SOURCES += \
 	%D%/settle/protocol.c %D%/settle/protocol.h %D%/settle/quorum.c %D%/settle/quorum.h \
 	%D%/settle/quorum_view.c %D%/settle/selection.c %D%/settle/selection.h \
 	%D%/settle/settling.c %D%/settle/settling.h %D%/settle/settling_parts.h \
+	%D%/settle/stalls.c %D%/settle/stalls.h \
 	%D%/settle/survey.c %D%/settle/survey.h %D%/settle/turn.c \
 	%D%/settle/voters.c %D%/settle/voters.h \
 	%D%/state/digest.c %D%/state/digest.h %D%/state/dirty.c %D%/state/dirty.h \

@@ -243,11 +243,26 @@ impairment_is_total(enum voter_impairment impairment)
 	return impairment == IMPAIRMENT_DISK || impairment == IMPAIRMENT_UNRESPONSIVE;
 }
 
+/* What quorum operations that stall have waited for. */
+enum voter_delay {
+	VOTER_NOT_LATE,
+	VOTER_LATE_RESPONSE,
+	VOTER_LATE_TRANSFER, /* of data, to the voter or from it */
+};
+
+enum operation_kind {
+	OPERATION_READ,
+	OPERATION_WRITE,
+	OPERATION_LOCK,
+	OPERATION_KIND_COUNT, /* not a kind */
+};
+
 struct voter_view {
 	uint8_t id[NODE_ID_SIZE / 2];     /* the first half of the node's id */
 	char name[NODE_NAME_LEN_MAX + 1]; /* "" if this node has never known it */
 	enum voter_state state;
 	enum voter_impairment impairment;
+	enum voter_delay delay;
 	uint64_t absent_ms; /* for how long it has not been present */
 	bool is_forgotten;  /* it is absent, and an override does not count it */
 	bool is_replaced;   /* it is absent, and a live member has its name */
@@ -264,6 +279,9 @@ struct quorum_view {
 	size_t tolerated_count; /* further failures that leave a quorum without any
 				   impaired voter */
 	uint64_t lost_ms;       /* for how long the voters have lacked a majority */
+
+	/* Which operations of this node do not get through; see settle/stalls.h. */
+	bool is_stalled[OPERATION_KIND_COUNT];
 
 	/* There may be voters for BASIS_OLD_RELEASE too; both majorities are needed. */
 	struct voter_view voters[VOTER_COUNT_MAX];

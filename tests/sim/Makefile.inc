@@ -62,6 +62,7 @@ SMALL_SIM_TESTS = \
 	tests/sim/test_spread \
 	tests/sim/test_stale_facts \
 	tests/sim/test_stall \
+	tests/sim/test_stalled_quorum \
 	tests/sim/test_synced \
 	tests/sim/test_voter_lists \
 	tests/sim/test_voter_roles \
@@ -129,6 +130,7 @@ tests_sim_test_sim_options_LDADD = $(SIM_LIBS)
 tests_sim_test_spread_LDADD = $(SIM_LIBS)
 tests_sim_test_stale_facts_LDADD = $(SIM_LIBS)
 tests_sim_test_stall_LDADD = $(SIM_LIBS)
+tests_sim_test_stalled_quorum_LDADD = $(SIM_LIBS)
 tests_sim_test_sweep_LDADD = $(SIM_LIBS)
 tests_sim_test_bootstrap_LDADD = $(SIM_LIBS)
 tests_sim_test_synced_LDADD = $(SIM_LIBS)

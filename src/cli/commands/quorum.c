@@ -49,6 +49,8 @@ write_voters(const json_t *voters)
 			fields_write(voter, " ({state})");
 		else if (json_object_get(voter, "impairment") != NULL)
 			fields_write(voter, " ({impairment})");
+		else if (field_is_true(voter, "late"))
+			output_text(" (late)");
 	}
 	output_text(json_array_size(voters) == 0 ? "none\n" : "\n");
 }
@@ -59,10 +61,12 @@ quorum_show(const json_t *quorum)
 	if (quorum == NULL)
 		return;
 	output_text("quorum      ");
-	if (field_is_true(quorum, "available"))
-		output_text("yes");
-	else
+	if (!field_is_true(quorum, "available"))
 		output_styled(STYLE_RED, "no");
+	else if (field_is_true(quorum, "stalled"))
+		output_styled(STYLE_RED, "stalled");
+	else
+		output_text("yes");
 	fields_write(quorum, strcmp(field_text(quorum, "basis"), "voters") == 0
 				     ? ", voters present {present}, needed {needed}"
 				     : ", members present {present}, needed {needed}");
@@ -77,7 +81,7 @@ quorum_show(const json_t *quorum)
 		fields_write(quorum, "; no new locks for {lock_wait_ms}");
 	output_text("\n");
 	write_voters(json_object_get(quorum, "voters"));
-	if (field_is_true(quorum, "available") &&
+	if (field_is_true(quorum, "available") && !field_is_true(quorum, "stalled") &&
 		json_object_get(quorum, "tolerated_failures") != NULL)
 		fields_write(quorum,
 			field_count(quorum, "tolerated_failures") == 1

@@ -23,6 +23,12 @@ static const char *const impairments[] = {
 	[IMPAIRMENT_NO_TCP] = "no-tcp",
 };
 
+static const char *const operations[OPERATION_KIND_COUNT] = {
+	[OPERATION_READ] = "quorum reads",
+	[OPERATION_WRITE] = "quorum writes",
+	[OPERATION_LOCK] = "locks",
+};
+
 /* --- the report --- */
 
 static bool
@@ -68,6 +74,8 @@ quorum_report_take(struct quorum_report *report, const struct node *node)
 	*report = (struct quorum_report){0};
 	node_quorum(node, &report->view);
 	report->is_available = view->has_quorum && !view->is_merging;
+	for (size_t i = 0; i < OPERATION_KIND_COUNT; i++)
+		report->is_stalled |= view->is_stalled[i];
 	report->is_weak = view->basis == BASIS_OLD_RELEASE ||
 			  view->basis == BASIS_ABSENT_MEMBER ||
 			  view->basis == BASIS_NO_STORAGE;
@@ -247,6 +255,52 @@ quorum_explain_loss(const struct quorum_report *report, char text[QUORUM_TEXT_SI
 		append(text, "this node has not finished its initial sync");
 }
 
+/* Returns whether there is a voter with that delay. If not, it appends nothing. */
+static bool
+append_late(char text[QUORUM_TEXT_SIZE], const struct quorum_view *view,
+	enum voter_delay delay, const char *before)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < view->voter_count; i++) {
+		if (view->voters[i].delay != delay)
+			continue;
+		append(text, "%s", count++ == 0 ? before : ", ");
+		append_voter(text, &view->voters[i]);
+	}
+	return count > 0;
+}
+
+void
+quorum_explain_stall(const struct quorum_report *report, char text[QUORUM_TEXT_SIZE])
+{
+	const struct quorum_view *view = &report->view;
+	bool lacks_response;
+
+	text[0] = '\0';
+	if (!report->is_stalled)
+		return;
+	for (size_t i = 0; i < OPERATION_KIND_COUNT; i++)
+		if (view->is_stalled[i])
+			append(text, "%s%s", text[0] == '\0' ? "" : " and ",
+				operations[i]);
+	append(text, " on this host have timed out or been slow");
+	lacks_response = append_late(
+		text, view, VOTER_LATE_RESPONSE, "; no response in time from ");
+	if (append_late(text, view, VOTER_LATE_TRANSFER,
+		    "; waiting for a transfer to or from "))
+		append(text, ": check TCP and the speed of the link");
+	else if (lacks_response)
+		append(text,
+			": check the network, and the load and disks of the voters");
+	else if (view->lock_wait_ms != 0)
+		append(text, ": no locks are granted for 15 s after an upgrade or an "
+			     "override");
+	else
+		append(text,
+			": see their error message, and rumor status on the voters");
+}
+
 void
 quorum_explain_absence(const struct quorum_report *report, char text[QUORUM_TEXT_SIZE])
 {
@@ -346,6 +400,8 @@ write_voters(const struct quorum_view *view, struct reply *reply)
 			reply_uint(reply, "absent_ms", voter->absent_ms);
 		if (voter->impairment != IMPAIRMENT_NONE)
 			reply_text(reply, "impairment", impairments[voter->impairment]);
+		if (voter->delay != VOTER_NOT_LATE)
+			reply_bool(reply, "late", true);
 		if (voter->is_replaced)
 			reply_bool(reply, "replaced", true);
 		reply_close(reply, '}');
@@ -379,6 +435,7 @@ quorum_report_write(const struct quorum_report *report, struct reply *reply)
 	reply_uint(reply, "epoch", view->epoch);
 	reply_bool(reply, "changing", view->is_changing || view->is_overriding);
 	reply_uint(reply, "lock_wait_ms", view->lock_wait_ms);
+	reply_bool(reply, "stalled", report->is_stalled);
 	quorum_explain_loss(report, text);
 	if (text[0] != '\0')
 		reply_text(reply, "message", text);

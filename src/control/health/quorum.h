@@ -19,6 +19,7 @@ struct reply;
 struct quorum_report {
 	struct quorum_view view;
 	bool is_available; /* quorum writes and locks can succeed */
+	bool is_stalled;   /* some of this node's time out, with or without a quorum */
 	bool is_weak;      /* several members have only the guarantees of release 0.2 */
 };
 
@@ -40,6 +41,10 @@ void quorum_format_voters(
 
 /* Why there is no quorum, and what restores it. */
 void quorum_explain_loss(
+	const struct quorum_report *report, char text[QUORUM_TEXT_SIZE]);
+
+/* Which operations stall, and for which voters they wait. */
+void quorum_explain_stall(
 	const struct quorum_report *report, char text[QUORUM_TEXT_SIZE]);
 
 /* Which voters have been away for long, while there is a quorum. */

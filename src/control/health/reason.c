@@ -25,6 +25,7 @@ const struct reason_kind reasons[REASON_COUNT] = {
 		.follows_isolation = true},
 	[REASON_NO_QUORUM] = {"no-quorum", .is_problem = false,
 		.follows_isolation = true},
+	[REASON_QUORUM_STALLED] = {"quorum-stalled", .is_problem = true},
 	[REASON_ABSENT_VOTER] = {"absent-voter", .is_problem = false,
 		.follows_isolation = true},
 	[REASON_QUORUM_AT_RISK] = {"quorum-at-risk", .is_problem = false,

@@ -422,9 +422,13 @@ judge_quorum(struct verdict *verdict, const struct figures *figures)
 {
 	const struct status *status = &figures->status;
 	const struct quorum_report *quorum = &figures->quorum;
-	enum reason loss = quorum->view.lost_ms >= QUORUM_LOST_MS ? REASON_LOST_QUORUM
-								  : REASON_NO_QUORUM;
+	enum reason loss = quorum->view.lost_ms >= QUORUM_LOST_MS || quorum->is_stalled
+				   ? REASON_LOST_QUORUM
+				   : REASON_NO_QUORUM;
 
+	/* A lost quorum is the better explanation. */
+	if (quorum->is_available || !status->synced)
+		quorum_explain_stall(quorum, verdict->texts[REASON_QUORUM_STALLED]);
 	if (!status->synced || status->leaving || status->up_us < YOUNG_US)
 		return;
 	quorum_explain_loss(quorum, verdict->texts[loss]);

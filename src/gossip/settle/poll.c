@@ -487,6 +487,21 @@ poll_hears_voters(const struct poll *poll, uint64_t since_us)
 	return count >= poll->voters.needed;
 }
 
+enum voter_delay
+poll_delay_of(const struct poll *poll, uint64_t member)
+{
+	for (size_t i = 0; i < poll->all.asked; i++) {
+		const struct respondent *respondent = &poll->respondents[i];
+
+		if (respondent->member == member && respondent->has_answered)
+			return respondent->answer == PROMISE_OLDER ||
+					       respondent->answer == PROMISE_NEWER
+				       ? VOTER_LATE_TRANSFER
+				       : VOTER_NOT_LATE;
+	}
+	return VOTER_LATE_RESPONSE;
+}
+
 bool
 poll_is_unanimous(const struct poll *poll)
 {

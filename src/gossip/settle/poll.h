@@ -142,6 +142,9 @@ bool poll_is_rest_silent(const struct poll *poll, uint64_t since_us);
  * since that time. */
 bool poll_hears_voters(const struct poll *poll, uint64_t since_us);
 
+/* Returns what the round still needs of a voter. */
+enum voter_delay poll_delay_of(const struct poll *poll, uint64_t member);
+
 /* Whether all live members that were asked have agreed. */
 bool poll_is_unanimous(const struct poll *poll);
 

@@ -13,6 +13,7 @@
 #include "gossip/membership/roster.h"
 #include "gossip/settle/change.h"
 #include "gossip/settle/impairment.h"
+#include "gossip/settle/stalls.h"
 #include "gossip/settle/survey.h"
 #include "gossip/state/readiness.h"
 #include "wire/limits.h"
@@ -181,6 +182,7 @@ quorum_describe(const struct quorum *quorum, struct quorum_view *ret_view)
 	};
 
 	describe_voters(&quorum->leader.survey, &view);
+	stalls_describe(&quorum->settlings.stalls, voters, &view);
 	list_whom_to_forget(&quorum->leader.survey, &view);
 	if (view.basis != BASIS_VOTERS) {
 		size_t margin = margin_of(members->live_count, member_count / 2 + 1);

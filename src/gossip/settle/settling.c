@@ -22,6 +22,7 @@
 #include "gossip/settle/promises.h"
 #include "gossip/settle/protocol.h"
 #include "gossip/settle/settling_parts.h"
+#include "gossip/settle/stalls.h"
 #include "gossip/settle/voters.h"
 #include "gossip/state/hlc.h"
 #include "gossip/state/own_writes.h"
@@ -94,6 +95,7 @@ settling_drop_lease(struct settling *settling)
 void
 settling_finish(struct settling *settling, enum err err)
 {
+	stalls_on_result(settling, err);
 	if (err == ERR_OK)
 		poll_release(&settling->poll);
 	else
@@ -117,6 +119,7 @@ settling_pause(struct settling *settling)
 		backoff_us(2 * took_us, most_us > PAUSE_MAX_US ? most_us : PAUSE_MAX_US,
 			settling->attempt_count);
 
+	stalls_on_waiting(settling);
 	settling->stage = STAGE_PAUSED;
 	if (settling->attempt_count < ATTEMPT_DOUBLED_MAX)
 		settling->attempt_count++;
@@ -518,6 +521,8 @@ proceed(struct poll *poll, bool is_timer)
 		timer_element(&poll->timer, struct settling, poll.timer);
 
 	note_tally(settling);
+	if (is_timer)
+		stalls_on_waiting(settling);
 	if (settling->stage == STAGE_LISTENING)
 		on_contact(settling);
 	else if (settling->stage == STAGE_READING)

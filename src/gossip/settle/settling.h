@@ -8,6 +8,7 @@
 #include "base/heap.h"
 #include "gossip/settle/locks.h"
 #include "gossip/settle/poll.h"
+#include "gossip/settle/stalls.h"
 #include "gossip/types.h"
 #include "wire/record.h"
 
@@ -38,6 +39,7 @@ struct settlings {
 	struct locks *locks;
 	LIST_HEAD(, settling) all;
 	struct heap timers;
+	struct stalls stalls;
 };
 
 /* What to write, and when. */

@@ -50,9 +50,10 @@ struct settling {
 	struct version after;  /* what this node had after its last write */
 	struct settled result;
 	uint64_t created_us;
-	uint64_t contact_us; /* it asks only voters that it has heard since */
-	uint64_t began_us;   /* the attempt */
-	uint64_t asked_us;   /* for the promises with which it has written */
+	uint64_t explained_us; /* when the status last had a reason for its waiting */
+	uint64_t contact_us;   /* it asks only voters that it has heard since */
+	uint64_t began_us;     /* the attempt */
+	uint64_t asked_us;     /* for the promises with which it has written */
 	size_t attempt_count;
 	size_t retry_count; /* of the confirmations that have failed */
 	size_t catch_up_count;

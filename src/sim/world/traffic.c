@@ -453,7 +453,8 @@ perform(struct host *host, const struct output *output)
 		break;
 	case OUTPUT_FLUSH:
 		link_post(event_new(EVENT_FLUSHED, 0, nothing), host, host,
-			host->world->network.now_us + host->world->flush_us);
+			host->world->network.now_us + host->world->flush_us +
+				host->flush_us);
 		break;
 	}
 }

@@ -130,6 +130,7 @@ struct host {
 	unsigned side;        /* a packet passes only between hosts of the same side */
 	bool blocks_streams;  /* no TCP connection can be opened to it or from it */
 	bool cannot_flush;    /* its disk is full or hangs */
+	uint64_t flush_us;    /* that its disk takes beyond the world's */
 	size_t region;        /* see struct paths */
 	double loss;          /* share of its datagrams, both ways, beside the path's */
 	uint64_t bytes_per_s; /* that it can send, 0 for any number; what would wait for

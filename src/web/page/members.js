@@ -149,9 +149,11 @@ function voterText({name, id, state, replaced, impairment}) {
 	return (name || id) + (trouble ? ` (${trouble})` : '');
 }
 
-function marginText({available, tolerated_failures: failures}) {
+function marginText({available, stalled, tolerated_failures: failures}) {
 	if (!available)
 		return 'There is no quorum.';
+	if (stalled)
+		return 'Locks or quorum writes time out on this host.';
 	return failures === undefined ? '' : `The quorum tolerates ${count(failures, 'failure')}.`;
 }
 

@@ -541,6 +541,50 @@ START_TEST(a_lossy_member_is_named_also_by_itself)
 }
 END_TEST
 
+START_TEST(loss_between_two_hosts_is_blamed_on_neither)
+{
+	figures.status.members[MEMBER_ALIVE] = 2;
+	add("web1", MEMBER_ALIVE,
+		(struct member_view){.is_self = true, .is_lossy = true});
+	add("web2", MEMBER_ALIVE, (struct member_view){0});
+	expect(REASON_PACKET_LOSS,
+		"heavy packet loss between this host and web2, which slows locks and "
+		"writes; either end may be at fault: check the network and the load "
+		"of both");
+}
+END_TEST
+
+START_TEST(operations_that_stall_are_a_problem_that_names_the_late_voters)
+{
+	figures.quorum.is_stalled = true;
+	figures.quorum.view = (struct quorum_view){
+		.is_stalled = {[OPERATION_WRITE] = true, [OPERATION_LOCK] = true},
+		.voter_count = 3,
+		.tolerated_count = 1,
+		.voters = {{.name = "a"}, {.name = "b", .delay = VOTER_LATE_RESPONSE},
+			{.name = "c", .delay = VOTER_LATE_TRANSFER}},
+	};
+	expect(REASON_QUORUM_STALLED,
+		"quorum writes and locks on this host have timed out or been slow; no "
+		"response in time from b; waiting for a transfer to or from c: check "
+		"TCP and the speed of the link");
+	ck_assert(!verdict.is_ok);
+}
+END_TEST
+
+/* The sweeps rely on this. */
+START_TEST(a_stall_is_a_problem_in_every_state)
+{
+	figures.quorum.is_stalled = figures.quorum.view.is_stalled[OPERATION_LOCK] =
+		true;
+	figures.quorum.is_available = _i % 2 == 0;
+	if (_i >= 2)
+		unsync(SYNC_COLLECTING);
+	verdict_reach(&verdict, &figures);
+	ck_assert(!verdict.is_ok);
+}
+END_TEST
+
 START_TEST(timestamps_that_lead_are_a_note_with_its_end)
 {
 	figures.status.stamp_lead_ms = 5000;
@@ -701,6 +745,10 @@ main(void)
 	tcase_add_test(here, a_disk_that_refuses_is_told_with_its_reason);
 	tcase_add_test(here, what_is_nearly_full_is_told_before_it_is);
 	tcase_add_test(here, a_wrong_clock_is_told_and_nothing_worse);
+	tcase_add_test(here, loss_between_two_hosts_is_blamed_on_neither);
+	tcase_add_test(
+		here, operations_that_stall_are_a_problem_that_names_the_late_voters);
+	tcase_add_loop_test(here, a_stall_is_a_problem_in_every_state, 0, 4);
 	tcase_add_test(here, timestamps_that_lead_are_a_note_with_its_end);
 	tcase_add_test(here, a_member_with_a_failing_disk_is_named);
 	tcase_add_test(here, the_own_failing_disk_is_reported_once);
