@@ -7,12 +7,14 @@ libsim_la_SOURCES = \
 	%D%/checks/fact_check.c %D%/checks/fact_check.h \
 	%D%/checks/init_check.c %D%/checks/init_check.h %D%/checks/ledger.c %D%/checks/ledger.h \
 	%D%/checks/key_check.c %D%/checks/key_check.h %D%/checks/lock_check.c %D%/checks/lock_check.h \
+	%D%/checks/outcome_check.c %D%/checks/outcome_check.h \
 	%D%/checks/register_check.c %D%/checks/register_check.h \
 	%D%/checks/run_log.c %D%/checks/run_log.h %D%/checks/sample.c %D%/checks/sample.h \
 	%D%/checks/rules.c %D%/checks/rules.h %D%/checks/view_check.c %D%/checks/view_check.h \
 	%D%/checks/voter_check.c %D%/checks/voter_check.h \
 	%D%/checks/workload.c %D%/checks/workload.h \
 	%D%/runs/admin.c %D%/runs/admin.h %D%/runs/chaos.c %D%/runs/chaos.h \
+	%D%/runs/bad_host.c %D%/runs/bad_host.h \
 	%D%/runs/compat_plot.c %D%/runs/compat_plot.h \
 	%D%/runs/compat_rivals.c %D%/runs/compat_rivals.h %D%/runs/faults.c %D%/runs/faults.h \
 	%D%/runs/half_broken.c %D%/runs/half_broken.h \

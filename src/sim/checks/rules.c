@@ -71,6 +71,8 @@ static const struct label {
 	[EXEMPT_TRUTH_OLDER_RELEASE] = {.name = "older_release"},
 	[EXEMPT_TRUTH_RECENT_LOSS] = {.name = "recent_loss"},
 	[EXEMPT_TRUTH_LOSSY_VOTER] = {.name = "lossy_voter"},
+	[RULE_STALL_REPORTED] = {.name = "stall_reported", .is_rule = true},
+	[RULE_DEAF_HIDDEN] = {.name = "deaf_hidden", .is_rule = true},
 	[RULE_NO_LOCKOUT] = {.name = "no_lockout", .is_rule = true},
 	[EXEMPT_LOCKOUT_MANUAL_KEY] = {.name = "manual_key"},
 	[EXEMPT_LOCKOUT_FORGOTTEN] = {.name = "forgotten"},

@@ -3,7 +3,8 @@
 
 #include <stdint.h>
 
-/* The rules that have exemptions, each followed by these; see rumor-sim(1). */
+/* The rules that count their cases, each followed by its exemptions; see rumor-sim(1).
+ */
 enum rule_id {
 	RULE_NO_REVERT,
 	EXEMPT_REVERT_TOMBSTONE_EXPIRED,
@@ -67,6 +68,8 @@ enum rule_id {
 	EXEMPT_TRUTH_OLDER_RELEASE,
 	EXEMPT_TRUTH_RECENT_LOSS,
 	EXEMPT_TRUTH_LOSSY_VOTER,
+	RULE_STALL_REPORTED,
+	RULE_DEAF_HIDDEN,
 	RULE_NO_LOCKOUT,
 	EXEMPT_LOCKOUT_MANUAL_KEY,
 	EXEMPT_LOCKOUT_FORGOTTEN,

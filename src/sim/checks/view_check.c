@@ -155,7 +155,7 @@ is_healthy(const struct host *host)
 	const struct world *world = host->world;
 
 	if (!is_running(host) || !host_is_synced(host) || host->node->self.is_leaving ||
-		host->loss > 0 || host->bytes_per_s != 0)
+		host->loss > 0 || host->bytes_per_s != 0 || host->degraded)
 		return false;
 	for (size_t i = 0; i < world->count; i++)
 		if (i != host->index &&

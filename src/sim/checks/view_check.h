@@ -17,7 +17,7 @@
  *   knew of that death before this host started, and no other has shown them since.
  *
  * A host is healthy while it runs, is synced, is not leaving, has an ID of its own, and
- * neither loses packets nor is throttled. Two hosts reach each other while both paths
+ * is neither lossy, throttled nor degraded. Two hosts reach each other while both paths
  * between them are as usual, which may include loss. A host that most others cannot
  * reach is healthy only for those that hear none of them, as on one side of a
  * partition.

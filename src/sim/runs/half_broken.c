@@ -7,10 +7,12 @@
 #include "base/heap.h"
 #include "base/now.h"
 #include "gossip/node_parts.h"
+#include "sim/checks/run_log.h"
 #include "sim/world/network.h"
 #include "sim/world/recording.h"
 
 #define STALL_MAX_US (2 * SECOND_US)
+#define STALL_TOTAL_US (20 * SECOND_US)
 #define RUN_MAX_US (500 * MS_US)
 
 /* What a breakage does to the paths in one direction. */
@@ -49,12 +51,22 @@ damage_path(struct world *world, size_t from, size_t to, const struct damage *da
 	path->blocks_datagrams = damage->blocks_datagrams;
 }
 
+static void
+damage_paths(const struct host *host, const struct damage *in, const struct damage *out)
+{
+	for (size_t i = 0; i < host->world->count; i++) {
+		if (i == host->index)
+			continue;
+		damage_path(host->world, i, host->index, in);
+		damage_path(host->world, host->index, i, out);
+	}
+}
+
 void
 half_broken_begin(struct half_broken *bad, struct faults *faults, struct host *host,
 	enum breakage breakage)
 {
-	struct world *world = host->world;
-	uint64_t now_us = world->network.now_us;
+	uint64_t now_us = host->world->network.now_us;
 
 	*bad = (struct half_broken){
 		.faults = faults,
@@ -62,16 +74,34 @@ half_broken_begin(struct half_broken *bad, struct faults *faults, struct host *h
 		.breakage = breakage,
 		.text = breakages[breakage].text,
 		.began_us = now_us,
+		.stall_max_us = STALL_MAX_US,
 		.next_us = now_us + breakages[breakage].disk_us,
 	};
 	faults_note(faults, host, bad->text);
 	host->blocks_streams = breakage == BREAKAGE_NO_TCP;
 	host->cannot_flush = breakages[breakage].disk_us != 0 && host->settings.keeps;
-	for (size_t i = 0; i < world->count; i++) {
-		if (i == host->index)
-			continue;
-		damage_path(world, i, host->index, &breakages[breakage].in);
-		damage_path(world, host->index, i, &breakages[breakage].out);
+	host->degraded = true;
+	damage_paths(host, &breakages[breakage].in, &breakages[breakage].out);
+}
+
+void
+half_broken_vary(struct half_broken *bad, double severity)
+{
+	struct damage lossy = {.loss = severity, .cut = severity >= 1};
+	struct damage none = {0};
+
+	run_log_note(bad->faults->log, "its severity is %.2f", severity);
+	bad->stall_max_us = 1 + (uint64_t)(severity * STALL_TOTAL_US);
+	if (bad->breakage == BREAKAGE_LOSS_IN)
+		damage_paths(bad->host, &lossy, &none);
+	if (bad->breakage == BREAKAGE_LOSS_OUT)
+		damage_paths(bad->host, &none, &lossy);
+	if (bad->breakage == BREAKAGE_DEAF && severity < 1)
+		damage_paths(bad->host, &lossy, &lossy);
+	if (bad->breakage == BREAKAGE_HUNG_DISK && severity < 1) {
+		bad->host->cannot_flush = false;
+		bad->host->flush_us =
+			(uint64_t)(severity * (double)breakages[bad->breakage].disk_us);
 	}
 }
 
@@ -92,6 +122,6 @@ half_broken_step(struct half_broken *bad)
 		bad->next_us = now_us + faults_draw(bad->faults, RUN_MAX_US);
 	} else if (bad->breakage == BREAKAGE_STALLS) {
 		host_stall(host);
-		bad->next_us = now_us + faults_draw(bad->faults, STALL_MAX_US);
+		bad->next_us = now_us + faults_draw(bad->faults, bad->stall_max_us);
 	}
 }

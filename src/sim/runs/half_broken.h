@@ -27,13 +27,19 @@ struct half_broken {
 	enum breakage breakage;
 	const char *text; /* describes it, after the name of the host */
 	uint64_t began_us;
+	uint64_t stall_max_us;
 	uint64_t
 		next_us; /* when a stall begins or ends, or the disk reports an error */
 };
 
-/* Breaks a running host, for the rest of the run. */
+/* Breaks a running host. */
 void half_broken_begin(struct half_broken *bad, struct faults *faults,
 	struct host *host, enum breakage breakage);
+
+/* Changes the new fault to a severity from 0, harmless, to 1, total. It is the share of
+ * lost packets, of 20 s that a stall may take, or of 6 s that a flush takes. A deaf
+ * host below 1 has that loss in both directions. Other faults have no degrees. */
+void half_broken_vary(struct half_broken *bad, double severity);
 
 /* To be called several times a second. */
 void half_broken_step(struct half_broken *bad);

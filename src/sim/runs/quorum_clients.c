@@ -95,9 +95,11 @@ version_of(const struct client *client, struct bytes key)
 }
 
 void
-clients_init(struct clients *clients, struct run_log *log, uint64_t seed)
+clients_init(struct clients *clients, struct outcome_check *outcomes, uint64_t seed)
 {
-	*clients = (struct clients){.log = log};
+	struct run_log *log = outcomes->log;
+
+	*clients = (struct clients){.log = log, .outcomes = outcomes};
 	prng_init(&clients->prng, seed);
 	for (unsigned id = 0; id < KEY_SET_COUNT; id++) {
 		struct key_set *keys = &clients->key_sets[id];
@@ -261,6 +263,17 @@ end_operation(struct client *client)
 }
 
 static void
+note_outcome(struct clients *clients, const struct client *client, bool is_timeout)
+{
+	if (!is_timeout)
+		outcome_check_result(clients->outcomes, client->host,
+			client->state == CLIENT_ACQUIRING);
+	else if (client->began_us != 0)
+		outcome_check_timeout(clients->outcomes, client->host,
+			client->state == CLIENT_ACQUIRING, client->began_us);
+}
+
+static void
 give_up(struct client *client)
 {
 	client->state =
@@ -298,6 +311,7 @@ look(struct clients *clients, struct client *client)
 	if (!settled.is_done && settled.failure == ERR_OK)
 		return;
 	end_operation(client);
+	note_outcome(clients, client, settled.failure == ERR_TIMEOUT);
 	if (!settled.is_done) {
 		note(clients, client, "fails with error", settled.failure);
 		if (settled.failure != ERR_TIMEOUT && settled.version.stamp != 0)
@@ -364,6 +378,7 @@ clients_poll(struct clients *clients, struct host *host)
 		if (client->settling != NULL && now_us(client) >= client->timeout_us) {
 			note(clients, client, "times out in state", client->state);
 			end_operation(client);
+			note_outcome(clients, client, true);
 			give_up(client);
 		} else if (client->state == CLIENT_HOLDING ||
 			   client->state == CLIENT_RELEASING) {
@@ -385,6 +400,10 @@ begin(struct clients *clients, struct client *client, struct settle settle)
 	settle.write.value = bytes_of_string(value);
 	settle.write.is_ephemeral = is_lock(client);
 	client->timeout_us = now_us(client) + TIMEOUT_US;
+	client->began_us =
+		settle.asks_all || settle.token != 0 || settle.kind == SETTLE_KIND_GET
+			? 0
+			: now_us(client);
 	if (node_settle(host->node, &settle, host_now(host), &client->settling) !=
 		ERR_OK)
 		give_up(client);
@@ -479,6 +498,8 @@ start(struct clients *clients, struct client *client, enum key_set_id id)
 	if (is_in(clients, 2))
 		client->timeout_us =
 			now_us(client) + (TIMEOUT_US >> prng_below(&clients->prng, 12));
+	if (client->timeout_us < now_us(client) + SECOND_US)
+		client->began_us = 0;
 }
 
 static void

@@ -9,6 +9,7 @@
 #include "gossip/request.h"
 #include "gossip/types.h"
 #include "sim/checks/lock_check.h"
+#include "sim/checks/outcome_check.h"
 #include "sim/checks/register_check.h"
 #include "sim/checks/run_log.h"
 #include "sim/checks/voter_check.h"
@@ -53,6 +54,7 @@ struct client {
 	struct key_set *keys;
 	size_t key;
 	struct settling *settling;
+	uint64_t began_us; /* 0 if its timeout says nothing about the quorum */
 	uint64_t timeout_us;
 	struct register_write write; /* the last version of its operation */
 	struct lock_view lock;       /* `until_us` is time of the world */
@@ -65,6 +67,7 @@ struct client {
 /* Clients that use quorum operations and locks at random, and check the results. */
 struct clients {
 	struct run_log *log;
+	struct outcome_check *outcomes;
 	struct prng prng;
 	struct key_set key_sets[KEY_SET_COUNT];
 	struct client all[VOTER_CHECK_HOST_COUNT_MAX][CLIENTS_PER_HOST];
@@ -75,7 +78,8 @@ struct clients {
 	uint64_t resume_count;
 };
 
-void clients_init(struct clients *clients, struct run_log *log, uint64_t seed);
+void clients_init(
+	struct clients *clients, struct outcome_check *outcomes, uint64_t seed);
 void clients_fini(struct clients *clients);
 
 /* Excuses every violation on these keys. */

@@ -9,9 +9,11 @@
 #include "base/prng.h"
 #include "gossip/node_parts.h"
 #include "gossip/settle/voters.h"
+#include "sim/checks/outcome_check.h"
 #include "sim/checks/rules.h"
 #include "sim/checks/run_log.h"
 #include "sim/checks/voter_check.h"
+#include "sim/runs/bad_host.h"
 #include "sim/runs/faults.h"
 #include "sim/runs/quorum_clients.h"
 #include "sim/runs/quorum_faults.h"
@@ -41,6 +43,7 @@ struct run {
 	struct prng prng;
 	struct run_log log;
 	struct voter_check voters;
+	struct outcome_check outcomes;
 	struct clients clients;
 	struct quorum_faults chaos;
 	bool has_two_clusters;
@@ -82,7 +85,7 @@ pass(struct run *run, uint64_t span_us)
 	}
 	for (size_t i = 0; i < run->world->count; i++)
 		clients_poll(&run->clients, run->world->hosts[i]);
-	return run_log_is_clean(&run->log);
+	return outcome_check_look(&run->outcomes);
 }
 
 static bool
@@ -393,6 +396,26 @@ check_half_broken(struct run *run)
 	quorum_progress_init(&progress, &run->chaos, &run->clients);
 	while (quorum_progress_step(&progress) && pass(run, POLL_US))
 		continue;
+	/* Its next start finds the disk working. */
+	faults_stop(&run->chaos.faults, progress.bad.host, false);
+	progress.bad.host->cannot_flush = progress.bad.host->degraded = false;
+	return run_log_is_clean(&run->log);
+}
+
+static bool
+check_bad_host(struct run *run)
+{
+	struct bad_host_run bad;
+
+	if (run->world->count < 2)
+		return true;
+	quorum_faults_heal(&run->chaos);
+	stop_clients(run);
+	if (!pass_until(run, world_knows_all, "the members do not find each other"))
+		return false;
+	bad_host_init(&bad, &run->chaos.faults, &run->outcomes);
+	while (bad_host_step(&bad) && pass(run, POLL_US))
+		continue;
 	return run_log_is_clean(&run->log);
 }
 
@@ -408,7 +431,8 @@ check_all(struct run *run)
 		return false;
 	for (size_t i = 0; i < 2; i++)
 		run->firsts[i] = run->voters.hosts[i].list.id;
-	return go_through_faults(run) && check_healed(run) && check_half_broken(run);
+	return go_through_faults(run) && check_healed(run) && check_half_broken(run) &&
+	       check_bad_host(run);
 }
 
 /* A quarter of the runs has hosts of release 0.2, and another quarter of 0.3. */
@@ -438,7 +462,9 @@ quorum_run(
 		    options->strategies[seed % options->strategy_count]) != ERR_OK)
 		abort();
 	run.log = (struct run_log){.world = run.world, .is_verbose = options->verbose};
-	clients_init(&run.clients, &run.log, prng_next(&run.prng));
+	outcome_check_init(
+		&run.outcomes, run.world, VOTER_CHECK_HOST_COUNT_MAX, &run.log);
+	clients_init(&run.clients, &run.outcomes, prng_next(&run.prng));
 	quorum_faults_init(&run.chaos, &run.voters, run.world,
 		oldest_level(options, seed), prng_next(&run.prng));
 	if (check_all(&run))
@@ -460,4 +486,5 @@ quorum_run(
 	clients_fini(&run.clients);
 	voter_check_fini(&run.voters);
 	world_free(run.world);
+	outcome_check_fini(&run.outcomes);
 }

@@ -20,10 +20,12 @@
 #include "sim/checks/history.h"
 #include "sim/checks/init_check.h"
 #include "sim/checks/ledger.h"
+#include "sim/checks/outcome_check.h"
 #include "sim/checks/rules.h"
 #include "sim/checks/view_check.h"
 #include "sim/checks/voter_check.h"
 #include "sim/runs/admin.h"
+#include "sim/runs/bad_host.h"
 #include "sim/runs/chaos.h"
 #include "sim/runs/rescue.h"
 #include "sim/runs/scenario.h"
@@ -33,6 +35,9 @@
 /* Time between two writes, or between two faults, is drawn below these. */
 #define WRITE_INTERVAL_US (200 * MS_US)
 #define FAULT_INTERVAL_US (1 * SECOND_US)
+
+/* Time between two steps of the clients beside a bad host. */
+#define STEP_US (100 * MS_US)
 
 /* Time limits for joining and for healing, and how long the cluster then rests before
  * its traffic is measured, and is measured. */
@@ -74,6 +79,7 @@ struct run {
 	struct fact_check facts;
 	struct init_check inits;
 	struct view_check views;
+	struct outcome_check outcomes;
 	struct ledger ledger;
 	struct chaos chaos;
 	struct admin admin; /* all zeros with --no-operator */
@@ -109,7 +115,7 @@ look(struct run *run)
 	if (run->look_count % DISKS_EVERY == 0)
 		world_check_disks(run->world);
 	/* A write may have broken a rule as well. */
-	return run_log_is_clean(&run->log) && history_check(&run->history);
+	return outcome_check_look(&run->outcomes) && history_check(&run->history);
 }
 
 static void
@@ -336,6 +342,20 @@ check_quorum(struct run *run)
 		&run->log, "forgetting the absent voters restores no quorum");
 }
 
+static bool
+check_bad_host(struct run *run)
+{
+	struct bad_host_run bad;
+
+	if (run->world->count < 2)
+		return true;
+	bad_host_init(&bad, &run->chaos.faults, &run->outcomes);
+	while (bad_host_step(&bad) && view_check_look(&run->views) &&
+		outcome_check_look(&run->outcomes))
+		world_run(run->world, STEP_US);
+	return run_log_is_clean(&run->log);
+}
+
 /* Whether all hosts could be reached all the time. */
 static bool
 is_mild(const struct run *run)
@@ -368,7 +388,7 @@ check_all(struct run *run)
 		return fail_to_know(run, "membership changed after recovery");
 	if (!world_agrees(run->world, NULL))
 		return run_log_fail(&run->log, "the nodes converged, then diverged");
-	return check_quorum(run);
+	return check_quorum(run) && check_bad_host(run);
 }
 
 void
@@ -389,6 +409,7 @@ sweep_run(const struct options *options, uint64_t seed, struct sweep_result *ret
 	init_check_init(&run.inits, run.world, &run.log);
 	fact_check_init(&run.facts, run.world, &run.log);
 	ledger_init(&run.ledger, run.world, &run.log);
+	outcome_check_init(&run.outcomes, run.world, run.world->count, &run.log);
 	check_all(&run);
 	ret_result->cases = run.log.cases;
 	ret_result->trace = run.world->network.trace;
@@ -400,6 +421,7 @@ sweep_run(const struct options *options, uint64_t seed, struct sweep_result *ret
 	death_check_fini(&run.deaths);
 	history_fini(&run.history);
 	world_free(run.world);
+	outcome_check_fini(&run.outcomes);
 }
 
 /* --- all seeds --- */
