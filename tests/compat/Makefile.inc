@@ -31,4 +31,4 @@ EXTRA_DIST += $(COMPAT_TESTS) tests/compat/README.md tests/compat/derive.sh \
 	tests/compat/facts.jq tests/compat/lib.sh tests/compat/observe \
 	tests/compat/noise-peer/eavesdrop.go tests/compat/noise-peer/main.go \
 	tests/compat/plan.awk tests/compat/probes tests/compat/release tests/compat/schema.jq
-EXTRA_DIST += tests/abi/calls-0.4.c tests/abi/calls-0.5.c
+EXTRA_DIST += tests/abi/calls-0.4.c tests/abi/calls-0.5.c tests/abi/calls-0.6.c
