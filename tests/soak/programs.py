@@ -6,7 +6,7 @@ import shutil
 import subprocess
 from pathlib import Path
 
-PREVIOUS_RELEASE = "0.5"
+PREVIOUS_RELEASE = "0.6"
 
 
 class Programs:
