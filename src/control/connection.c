@@ -2,7 +2,6 @@
 #include "control/connection.h"
 
 #include <errno.h>
-#include <poll.h>
 #include <stdlib.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -250,16 +249,6 @@ watch(struct event *event, bool on, uint64_t timeout_ms)
 		event_del(event);
 }
 
-/* Whether the client has closed its socket. A client that has only ended its side still
- * wants its answers. */
-static bool
-is_gone(const struct connection *connection)
-{
-	struct pollfd look = {.fd = connection->fd};
-
-	return poll(&look, 1, 0) == 1 && (look.revents & (POLLHUP | POLLERR)) != 0;
-}
-
 /* Whether the request waits for its topics, and no other has come. Such a connection
  * is read like an idle one, which shows at once when its client has gone. */
 static bool
@@ -347,7 +336,7 @@ serve(struct connection *connection)
 	is_alive = is_alive && send_output(connection);
 	owed = buffer_len(&connection->output);
 	if (!is_alive || (connection->ended && !has_more && owed == 0) ||
-		(connection->call.waits && is_gone(connection))) {
+		(connection->call.waits && call_has_lost_client(&connection->call))) {
 		connection_free(connection);
 		return;
 	}
@@ -445,7 +434,8 @@ on_looking(evutil_socket_t fd, short what, void *context)
 		has_any = true;
 		update_seat(connection);
 		if (now_us >= connection->call.until_us ||
-			(!is_asleep(connection) && is_gone(connection)))
+			(!is_asleep(connection) &&
+				call_has_lost_client(&connection->call)))
 			await_turn(connection, false);
 	}
 	if (has_any)
@@ -545,6 +535,7 @@ connection_new(struct listener *listener, int fd, struct caller caller)
 	connection->subscriber = subscriber_of(connection, on_awaited);
 	connection->call = (struct call){
 		.control = control,
+		.fd = fd,
 		.ephemeral = &connection->ephemeral,
 		.watches = &connection->watches,
 		.subscriber = &connection->subscriber,

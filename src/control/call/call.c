@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "control/call/call.h"
 
+#include <poll.h>
 #include <stdlib.h>
 
 #include "control/api/settings.h"
@@ -160,6 +161,7 @@ renew(struct call *call)
 {
 	*call = (struct call){
 		.control = call->control,
+		.fd = call->fd,
 		.ephemeral = call->ephemeral,
 		.watches = call->watches,
 		.subscriber = call->subscriber,
@@ -232,6 +234,24 @@ run_step(struct call *call, struct reply *reply)
 		end(call);
 }
 
+bool
+call_has_lost_client(const struct call *call)
+{
+	struct pollfd look = {.fd = call->fd};
+
+	return poll(&look, 1, 0) == 1 && (look.revents & (POLLHUP | POLLERR)) != 0;
+}
+
+/* A write that its client has given up may be old, and would replace later ones. Other
+ * clients send and close on purpose. */
+static bool
+is_abandoned(const struct call *call)
+{
+	return call->method->access >= ACCESS_WRITE &&
+	       json_is_true(json_object_get(call->request, "awaited")) &&
+	       call_has_lost_client(call);
+}
+
 /* Checks `call->request` and runs the first step of its method. */
 static void
 begin(struct call *call, struct reply *reply)
@@ -257,8 +277,9 @@ begin(struct call *call, struct reply *reply)
 		err = access_check(call);
 	if (err != ERR_OK && call->id != NULL)
 		refuse(call, reply);
+	call->is_dropped = err == ERR_OK && is_abandoned(call);
 	/* A notification is not answered, so one that only reads has no effect. */
-	if (err != ERR_OK ||
+	if (err != ERR_OK || call->is_dropped ||
 		(call->id == NULL && call->method->access < ACCESS_WRITE)) {
 		end(call);
 		return;

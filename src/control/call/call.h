@@ -40,6 +40,7 @@ struct method {
 struct call {
 	/* Of the connection. */
 	struct control *control;
+	int fd;
 	struct ephemeral_keys *ephemeral;
 	struct watches *watches;
 	struct subscriber *subscriber; /* wakes the request that waits */
@@ -123,6 +124,10 @@ bool call_is_open(const struct call *call);
 
 /* Runs the next step of an answer that is not complete. */
 void call_continue(struct call *call, struct reply *reply);
+
+/* Whether the client has closed its socket. A client that has only ended its side still
+ * wants its answers. */
+bool call_has_lost_client(const struct call *call);
 
 /* Gives up an answer that is not complete: the client has gone. */
 void call_drop(struct call *call);
