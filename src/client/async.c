@@ -43,6 +43,7 @@ struct async_call {
 	json_int_t request_id;
 	json_int_t final_id; /* nothing follows its response; 0 for a running watch */
 	unsigned timeout_ms;
+	bool is_write;
 	bool is_idle_timeout; /* progress restarts it */
 	uint64_t deadline_ms; /* 0 once a watch is ready */
 	rumor_response_handler handler;
@@ -253,7 +254,7 @@ read_outcome(struct rumor *rumor, const struct async_call *call, json_t **ret_re
 	if (call->outcome == OUTCOME_DISCONNECTED)
 		return connection_fail_with(rumor, call->error);
 	if (call->outcome == OUTCOME_TIMEOUT)
-		return fail_timeout(rumor, call->timeout_ms);
+		return fail_timeout(rumor, call->timeout_ms, call->is_write);
 	return fail(rumor, RUMOR_REFUSED, "overflow",
 		"too many notifications are waiting for rumor_process()");
 }
@@ -371,7 +372,8 @@ submit(struct rumor *rumor, const struct rumor_request *request)
 		return fail_memory(rumor);
 
 	enum rumor_result result =
-		is_connected ? call_queue(rumor, request->method, request->params)
+		is_connected ? call_queue_request(rumor, request->method,
+				       request->params, request->is_awaited)
 			     : RUMOR_OK;
 
 	if (result != RUMOR_OK) {
@@ -386,6 +388,7 @@ submit(struct rumor *rumor, const struct rumor_request *request)
 		.timeout_ms = request->timeout_ms > 0
 				      ? request->timeout_ms
 				      : call_timeout_ms(rumor, request->params),
+		.is_write = call_is_write(request->method),
 		.is_idle_timeout = request->timeout_ms == 0,
 		.handler = request->handler,
 		.notification_handler = request->notification_handler,

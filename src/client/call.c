@@ -66,11 +66,12 @@ fail_forked(struct rumor *rumor)
 }
 
 enum rumor_result
-fail_timeout(struct rumor *rumor, unsigned timeout_ms)
+fail_timeout(struct rumor *rumor, unsigned timeout_ms, bool is_write)
 {
-	char text[64];
+	char text[96];
 
-	snprintf(text, sizeof(text), "no answer within %u ms", timeout_ms);
+	snprintf(text, sizeof(text), "no answer within %u ms%s", timeout_ms,
+		is_write ? "; the request may still take effect" : "");
 	return fail(rumor, RUMOR_TIMEOUT, "timeout", text);
 }
 
@@ -105,14 +106,38 @@ append(const char *text, size_t len, void *context)
 	return 0;
 }
 
+bool
+call_is_write(const char *method)
+{
+	static const char *const writes[] = {"kv.set", "kv.touch", "kv.delete",
+		"history.purge", "lock.acquire", "lock.release", "member.join",
+		"member.forget", "member.leave", "cluster.bootstrap", "cluster.accept",
+		"cluster.cancel_accept", "keys.rotate", "keys.add", "keys.use",
+		"keys.remove", "server.reload"};
+
+	for (size_t i = 0; method != NULL && i < sizeof(writes) / sizeof(writes[0]);
+		i++)
+		if (strcmp(method, writes[i]) == 0)
+			return true;
+	return false;
+}
+
 enum rumor_result
 call_queue(struct rumor *rumor, const char *method, json_t *params)
+{
+	return call_queue_request(rumor, method, params, false);
+}
+
+enum rumor_result
+call_queue_request(
+	struct rumor *rumor, const char *method, json_t *params, bool is_awaited)
 {
 	struct queue *output = &rumor->output;
 	size_t queued = output->end - output->start;
 	json_error_t error;
-	json_t *request = json_pack_ex(&error, 0, "{ss sI ss sO*}", "jsonrpc", "2.0",
-		"id", rumor->id + 1, "method", method, "params", params);
+	json_t *request = json_pack_ex(&error, 0, "{ss sI ss sO* so*}", "jsonrpc",
+		"2.0", "id", rumor->id + 1, "method", method, "params", params,
+		"awaited", is_awaited ? json_true() : NULL);
 
 	if (request == NULL)
 		return fail_pack(rumor, &error);
@@ -309,7 +334,8 @@ call_take_line(struct rumor *rumor, struct bytes line)
 }
 
 enum rumor_result
-call_wait(struct rumor *rumor, json_int_t id, unsigned timeout_ms, json_t **ret_result)
+call_wait(struct rumor *rumor, json_int_t id, unsigned timeout_ms, bool is_write,
+	json_t **ret_result)
 {
 	struct waiter waiter = {.next = rumor->waiters, .id = id};
 	uint64_t deadline_ms = clock_boot_ms() + timeout_ms;
@@ -328,8 +354,9 @@ call_wait(struct rumor *rumor, json_int_t id, unsigned timeout_ms, json_t **ret_
 			continue;
 		}
 		result = connection_exchange(rumor, &is_idle);
-		if (result == RUMOR_OK && is_idle)
-			result = connection_wait(rumor, deadline_ms, timeout_ms);
+		if (result == RUMOR_OK && is_idle &&
+			!connection_wait(rumor, deadline_ms))
+			result = fail_timeout(rumor, timeout_ms, is_write);
 	}
 	rumor->waiters = waiter.next;
 	if (waiter.answer != NULL)

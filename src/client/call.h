@@ -27,8 +27,16 @@ enum rumor_result call_take_line(struct rumor *rumor, struct bytes line);
  * request on the connection that is there; waits for the answer to a request. */
 enum rumor_result call_begin(struct rumor *rumor);
 enum rumor_result call_queue(struct rumor *rumor, const char *method, json_t *params);
-enum rumor_result call_wait(
-	struct rumor *rumor, json_int_t id, unsigned timeout_ms, json_t **ret_result);
+enum rumor_result call_wait(struct rumor *rumor, json_int_t id, unsigned timeout_ms,
+	bool is_write, json_t **ret_result);
+
+/* Whether the method changes something. */
+bool call_is_write(const char *method);
+
+/* Like call_queue(). The daemon skips a write that `is_awaited` if the connection is
+ * closed before its turn. */
+enum rumor_result call_queue_request(
+	struct rumor *rumor, const char *method, json_t *params, bool is_awaited);
 
 /* Like call_begin(), but waits for a connection only until the deadline. */
 enum rumor_result call_begin_until(struct rumor *rumor, uint64_t deadline_ms);
@@ -55,7 +63,7 @@ enum rumor_result fail(struct rumor *rumor, enum rumor_result result,
 
 enum rumor_result fail_memory(struct rumor *rumor);
 enum rumor_result fail_forked(struct rumor *rumor);
-enum rumor_result fail_timeout(struct rumor *rumor, unsigned timeout_ms);
+enum rumor_result fail_timeout(struct rumor *rumor, unsigned timeout_ms, bool is_write);
 
 /* Sets the error of json_pack_ex(): text that is not UTF-8, or no memory. */
 enum rumor_result fail_pack(struct rumor *rumor, const json_error_t *error);

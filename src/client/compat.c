@@ -98,10 +98,12 @@ rumor_call(struct rumor *rumor, const char *method, json_t *params, json_t **ret
 	if (!ownership_claim(&rumor->ownership))
 		return fail_forked(rumor);
 
-	enum rumor_result result = call_queue(rumor, method, params);
+	bool is_write = call_is_write(method);
+	enum rumor_result result = call_queue_request(rumor, method, params, is_write);
 
 	if (result == RUMOR_OK)
-		result = call_wait(rumor, rumor->id, rumor->timeout_ms, ret_result);
+		result = call_wait(
+			rumor, rumor->id, rumor->timeout_ms, is_write, ret_result);
 	if (rumor->answered_id == rumor->id)
 		ownership_yield(&rumor->ownership);
 	return result;

@@ -259,8 +259,8 @@ connection_fail_with(struct rumor *rumor, int error)
 
 /* --- sending and receiving --- */
 
-enum rumor_result
-connection_wait(struct rumor *rumor, uint64_t deadline_ms, unsigned timeout_ms)
+bool
+connection_wait(struct rumor *rumor, uint64_t deadline_ms)
 {
 	bool is_sending = rumor->output.end > rumor->output.start;
 	struct pollfd ready = {
@@ -271,13 +271,13 @@ connection_wait(struct rumor *rumor, uint64_t deadline_ms, unsigned timeout_ms)
 
 	if (wait_ms > 0) {
 		poll(&ready, 1, wait_ms);
-		return RUMOR_OK;
+		return true;
 	}
 	/* If the daemon never reads, the queue would grow with each request that times
 	 * out. */
 	if (is_sending)
 		connection_close(rumor, ETIMEDOUT);
-	return fail_timeout(rumor, timeout_ms);
+	return false;
 }
 
 void

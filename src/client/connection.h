@@ -60,10 +60,9 @@ void connection_send(struct rumor *rumor);
  * nothing was received. A failure closes the connection. */
 enum rumor_result connection_exchange(struct rumor *rumor, bool *ret_is_idle);
 
-/* Waits until something can be received or, if there is output, sent. `timeout_ms` is
- * for the error message. */
-enum rumor_result connection_wait(
-	struct rumor *rumor, uint64_t deadline_ms, unsigned timeout_ms);
+/* Waits until something can be received or, if there is output, sent. Returns false if
+ * the deadline has passed. */
+bool connection_wait(struct rumor *rumor, uint64_t deadline_ms);
 
 /* Returns whether a whole line was received. The line is without its newline, and valid
  * until the next connection_exchange(). */

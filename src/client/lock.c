@@ -396,7 +396,8 @@ release(struct rumor *rumor, struct lease *lease)
 
 	if (result != RUMOR_OK)
 		return result;
-	result = call_wait(rumor, rumor->id, timeout_ms + CALL_MARGIN_MS, &answer);
+	result =
+		call_wait(rumor, rumor->id, timeout_ms + CALL_MARGIN_MS, true, &answer);
 	json_decref(answer);
 	lease_forget(lease);
 	return result == RUMOR_NEGATIVE || result == RUMOR_CONFLICT || lease->is_revoked

@@ -12,6 +12,10 @@
  * only one thread at a time may use a connection. No call prints anything, exits, or
  * changes how signals are handled.
  *
+ * A blocking write that gets no answer in time may still take effect. The library then
+ * reconnects, so that the daemon skips the write unless it has begun; but not while the
+ * connection has locks, ephemeral keys, asynchronous calls or a notification handler.
+ *
  * After fork(2), a connection belongs to the first process that uses it. Calls in the
  * others return RUMOR_INVALID with the reason "forked". A child that does not use it
  * should call rumor_close(), which then frees only its own copy.
@@ -431,7 +435,16 @@ struct rumor_request {
 	rumor_response_handler handler;
 	rumor_notification_handler notification_handler; /* for streaming methods */
 	void *context;
-	void *reserved[4];
+	/* This takes the place of what earlier releases reserved. */
+	__extension__ union {
+		void *reserved[4];
+		struct {
+			/* The daemon skips this write if the connection is closed
+			 * before its turn, as it does for blocking calls. */
+			bool is_awaited;
+			char unused[4 * sizeof(void *) - sizeof(bool)];
+		};
+	};
 };
 
 /* Starts a call. After RUMOR_OK, rumor_process() calls `handler` exactly once, also if

@@ -404,7 +404,7 @@ start(struct rumor *rumor, struct standing *standing)
 		return result;
 	watch->tells_at_once = true;
 	standing->request = rumor->id;
-	result = call_wait(rumor, rumor->id, rumor->timeout_ms, &answer);
+	result = call_wait(rumor, rumor->id, rumor->timeout_ms, false, &answer);
 	if (result != RUMOR_OK)
 		return result;
 	json_decref(answer);

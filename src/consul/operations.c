@@ -182,6 +182,7 @@ call_daemon(struct slot *slot)
 				       .params = json_incref(slot->operation->params),
 				       .handler = on_response,
 				       .context = slot,
+				       .is_awaited = true,
 			       });
 }
 

@@ -11,6 +11,7 @@ SHORT_SYSTEM_TESTS = \
 	tests/system/mirror.test \
 	tests/system/release.test \
 	tests/system/voters.test \
+	tests/system/abandoned-writes.test \
 	tests/system/answer_state.test \
 	tests/system/audit.test \
 	tests/system/commands.test \

@@ -289,6 +289,10 @@ apply(struct load *load)
 	if (load->pass.is_dry_run && !load->skips_refused &&
 		load->tally.counts[FATE_REFUSED] > 0)
 		report(RUMOR_REFUSED, "nothing would be loaded without --skip-refused");
+	/* The request that timed out may be a read with writes behind it. */
+	if (result == RUMOR_TIMEOUT && !load->pass.is_dry_run)
+		report(result, "the load is incomplete, and uncounted writes may still "
+			       "take effect; run it again");
 	return result;
 }
 

@@ -179,6 +179,7 @@ daemon_pipeline(struct invocation *invocation, const json_t *requests,
 			.params = json_array_get(pair, 1),
 			.handler = on_response,
 			.context = &pipeline,
+			.is_awaited = true,
 		};
 		enum rumor_result result =
 			rumor_call_async(invocation->rumor, &request, &ids[sent_count]);

@@ -248,6 +248,79 @@ START_TEST(ephemeral_keys_and_locks_are_rejected)
 }
 END_TEST
 
+static void
+note_error_text(void *context, const struct rumor_response *response)
+{
+	(void)context;
+	tell(response->error_text, "", "", "");
+}
+
+START_TEST(an_asynchronous_write_is_awaited_only_on_request)
+{
+	const struct rumor_request awaited = {
+		.method = "kv.set", .handler = note_response, .is_awaited = true};
+
+	begin(ANSWERS(SILENCE));
+	start_with("kv.set", 20, note_error_text);
+	ck_assert_int_eq(rumor_call_async(rumor, &awaited, NULL), RUMOR_OK);
+	process_until("may still take effect");
+	end();
+	ASSERT_REQUEST(fake, 0, "\"kv.set\"}");
+	ASSERT_REQUEST(fake, 1, "\"kv.set\",\"awaited\":true}");
+}
+END_TEST
+
+static void
+time_out_a_write(void)
+{
+	rumor_set_timeout(rumor, 50);
+	ck_assert_int_eq(set_key("v", 1), RUMOR_TIMEOUT);
+	ck_assert_str_eq(rumor_error_text(rumor),
+		"no answer within 50 ms; the request may still take effect");
+	rumor_set_timeout(rumor, 0);
+}
+
+START_TEST(a_write_that_times_out_ends_the_connection)
+{
+	begin(ANSWERS(SILENCE, DONE(2)));
+	time_out_a_write();
+	assert_lost("timeout");
+	ck_assert_int_eq(set_key("v", 1), RUMOR_OK);
+	end();
+}
+END_TEST
+
+START_TEST(a_timeout_that_the_daemon_reports_keeps_the_connection)
+{
+	begin(ANSWERS(ERROR(1, 4, "unsettled", "no quorum")));
+	ck_assert_int_eq(set_key("v", 1), RUMOR_TIMEOUT);
+	ck_assert_int_ge(rumor->fd, 0);
+	end();
+}
+END_TEST
+
+START_TEST(a_timeout_costs_no_lock_key_or_other_call)
+{
+	const struct rumor_write key = {.key = "e", .ephemeral = true};
+	unsigned id;
+
+	begin(ANSWERS(_i == 0 ? LEASE(1, "1", 60000) : _i == 1 ? DONE(1) : SILENCE));
+	if (_i == 0)
+		ck_assert_int_eq(
+			rumor_lock(rumor, &(struct rumor_lock){.key = "l"}, &id),
+			RUMOR_OK);
+	else if (_i == 1)
+		ck_assert_int_eq(rumor_set(rumor, &key, NULL), RUMOR_OK);
+	else if (_i == 2)
+		start("kv.get");
+	else
+		rumor_set_notification_handler(rumor, note_notification, NULL);
+	time_out_a_write();
+	ck_assert_int_ge(rumor->fd, 0);
+	end();
+}
+END_TEST
+
 int
 main(void)
 {
@@ -265,5 +338,9 @@ main(void)
 	tcase_add_loop_test(tcase, the_queue_is_bounded_by_count_and_size, 0, 2);
 	tcase_add_test(tcase, undelivered_notifications_are_bounded);
 	tcase_add_test(tcase, ephemeral_keys_and_locks_are_rejected);
+	tcase_add_test(tcase, an_asynchronous_write_is_awaited_only_on_request);
+	tcase_add_test(tcase, a_write_that_times_out_ends_the_connection);
+	tcase_add_test(tcase, a_timeout_that_the_daemon_reports_keeps_the_connection);
+	tcase_add_loop_test(tcase, a_timeout_costs_no_lock_key_or_other_call, 0, 4);
 	return run_suite(suite);
 }

@@ -22,8 +22,8 @@ call_send(struct rumor *session, const char *method, json_t *params)
 static enum rumor_result
 call_receive(struct rumor *session, json_t **ret_result)
 {
-	return call_wait(
-		session, session->answered_id + 1, session->timeout_ms, ret_result);
+	return call_wait(session, session->answered_id + 1, session->timeout_ms, false,
+		ret_result);
 }
 
 static void
