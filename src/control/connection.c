@@ -175,7 +175,7 @@ answer_line(struct connection *connection, struct reply *reply)
 		line.len = (size_t)(end - line.data);
 	connection->skipping = end == NULL && (was_skipping || line.len > size_max);
 	if (line.len > size_max && !was_skipping)
-		call_refuse_long(&connection->call, reply);
+		call_refuse_long(&connection->call, line, reply);
 	else if (end != NULL && !was_skipping &&
 		 strspn((const char *)line.data, " \t\r") < line.len)
 		call_start(&connection->call, line, reply);
@@ -229,6 +229,10 @@ answer(struct connection *connection)
 			call_continue(call, &reply);
 		count++;
 	}
+	/* What has already arrived is still answered. Within a long line, the client
+	 * would get EPIPE before it reads the error. */
+	if (call->must_hang_up && !connection->skipping)
+		shutdown(connection->fd, SHUT_RD);
 	has_more &= call_is_open(call) || buffer_len(&connection->input) > 0;
 	return has_more || !is_told;
 }

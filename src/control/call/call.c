@@ -127,6 +127,7 @@ check_frame(struct call *call, const json_t *method)
 			"bytes";
 	else
 		call->id = id;
+	call->must_hang_up |= id != NULL && call->id == NULL;
 	if (wrong == NULL && (protocol == NULL || strcmp(protocol, "2.0") != 0))
 		wrong = "\"jsonrpc\" must be \"2.0\"";
 	if (wrong == NULL && !json_is_string(method))
@@ -168,6 +169,7 @@ renew(struct call *call)
 		.seat = call->seat,
 		.caller = call->caller,
 		.read_only = call->read_only,
+		.must_hang_up = call->must_hang_up,
 		.size = call->size,
 		.arena = call->arena,
 		.batch = call->batch,
@@ -322,6 +324,19 @@ continue_batch(struct call *call, struct reply *reply)
 	}
 }
 
+/* Client libraries ignore an error without their ID, and would wait for ever. */
+static void
+refuse_line(struct call *call, struct bytes line, bool is_cut, struct reply *reply)
+{
+	json_t *id = line_find_id(line);
+
+	call->id = id_is_valid(id) ? id : NULL;
+	call->must_hang_up |= call->id == NULL && line_may_have_id(line, is_cut);
+	refuse(call, reply);
+	call->id = NULL;
+	json_decref(id);
+}
+
 void
 call_start(struct call *call, struct bytes line, struct reply *reply)
 {
@@ -334,7 +349,7 @@ call_start(struct call *call, struct bytes line, struct reply *reply)
 	arena_end(call->arena, call->request);
 	if (err != ERR_OK) {
 		call->control->counters.lines_malformed++;
-		refuse(call, reply);
+		refuse_line(call, line, false, reply);
 		end_line(call);
 	} else if (json_array_size(call->request) > 0) {
 		call->batch = call->request;
@@ -381,7 +396,7 @@ call_drop(struct call *call)
 }
 
 void
-call_refuse_long(struct call *call, struct reply *reply)
+call_refuse_long(struct call *call, struct bytes line, struct reply *reply)
 {
 	size_t size_max = call->control->settings.line_size_max;
 
@@ -392,7 +407,7 @@ call_refuse_long(struct call *call, struct reply *reply)
 		"request or batch too large: the limit is %zu bytes per line "
 		"(control.line_size_max); nothing was executed",
 		size_max);
-	refuse(call, reply);
+	refuse_line(call, bytes_of(line.data, size_max), true, reply);
 }
 
 void

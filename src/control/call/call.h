@@ -46,7 +46,8 @@ struct call {
 	struct subscriber *subscriber; /* wakes the request that waits */
 	struct seat *seat;
 	const struct caller *caller;
-	bool read_only; /* methods that change anything are refused */
+	bool read_only;    /* methods that change anything are refused */
+	bool must_hang_up; /* an error could not carry the ID that the client awaits */
 
 	/* Of the line. */
 	size_t size;         /* in bytes; 0 once it is answered */
@@ -132,8 +133,8 @@ bool call_has_lost_client(const struct call *call);
 /* Gives up an answer that is not complete: the client has gone. */
 void call_drop(struct call *call);
 
-/* Answers a line that was too long to be read. */
-void call_refuse_long(struct call *call, struct reply *reply);
+/* Answers a line that exceeds `line_size_max`, and may be incomplete. */
+void call_refuse_long(struct call *call, struct bytes line, struct reply *reply);
 
 /* Answers an unread request whose connection is about to be closed to free memory. */
 void call_refuse_displaced(struct call *call, struct reply *reply);

@@ -11,6 +11,8 @@
 /* From here on a double no longer holds every integer. */
 #define EXACT_LIMIT 0x1p53
 
+#define ID_NAME "\"id\""
+
 /* The position of the quote that ends the string whose first character is at `pos`. */
 static size_t
 find_string_end(struct bytes text, size_t pos)
@@ -189,9 +191,13 @@ convert_reals(json_t *json, struct bytes *rest)
 /* --- parsing --- */
 
 static const char *
-parse_error_text(enum json_error_code code)
+parse_error_text(const json_error_t *error)
 {
-	switch ((int)code) {
+	/* Jansson has no code for this. */
+	if (strstr(error->text, "invalid Unicode") == error->text)
+		return "half a surrogate pair in a string; send such values as "
+		       "\"value_b64\"";
+	switch ((int)json_error_code(error)) {
 	case json_error_invalid_utf8:
 		return "invalid UTF-8; send binary values as \"value_b64\"";
 	case json_error_null_character:
@@ -228,7 +234,7 @@ line_parse(struct bytes line, json_t **ret_json, struct failure *failure)
 		JSON_REJECT_DUPLICATES | JSON_DECODE_ANY, &error);
 	if (json == NULL)
 		return failure_set_rpc(failure, RPC_PARSE_ERROR, "%s (at byte %d)",
-			parse_error_text(json_error_code(&error)), error.position);
+			parse_error_text(&error), error.position);
 
 	json_t *integer = convert_reals(json, &line);
 
@@ -236,4 +242,50 @@ line_parse(struct bytes line, json_t **ret_json, struct failure *failure)
 		json_decref(json);
 	*ret_json = integer != NULL ? integer : json;
 	return ERR_OK;
+}
+
+/* --- lines that are refused --- */
+
+json_t *
+line_find_id(struct bytes line)
+{
+	size_t depth = 0;
+	size_t start = 0; /* of the value of "id" */
+	bool is_id = false;
+	json_t *id = NULL;
+
+	for (size_t pos = 0; pos < line.len; pos++) {
+		uint8_t byte = line.data[pos];
+
+		if (byte == '"') {
+			is_id = bytes_has_prefix(
+				bytes_after(line, pos), bytes_of_string(ID_NAME));
+			pos = find_string_end(line, pos + 1);
+		} else if (depth == 1 && is_id && byte == ':') {
+			start = pos + 1;
+		} else if (depth == 1 && start != 0 && (byte == ',' || byte == '}')) {
+			struct bytes value = bytes_of(line.data + start, pos - start);
+
+			return line_parse(value, &id, &(struct failure){0}) == ERR_OK
+				       ? id
+				       : NULL;
+		} else if (is_opening(byte)) {
+			depth++;
+		} else if (byte == '}' || byte == ']') {
+			depth -= depth > 0;
+		}
+	}
+	return NULL;
+}
+
+bool
+line_may_have_id(struct bytes line, bool is_cut)
+{
+	size_t pos = 0;
+
+	while (pos < line.len && isspace(line.data[pos]))
+		pos++;
+	return pos < line.len && is_opening(line.data[pos]) &&
+	       (is_cut ||
+		       memmem(line.data, line.len, ID_NAME, strlen(ID_NAME)) != NULL);
 }

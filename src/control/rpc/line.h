@@ -20,3 +20,9 @@
  * never valid where an integer is expected, even if it was rounded to one. */
 MUST_CHECK enum err line_parse(
 	struct bytes line, json_t **ret_json, struct failure *failure);
+
+/* For a line that cannot be parsed, or only its beginning. The first returns a new
+ * reference to the "id" of the outermost object, or NULL if that cannot be read. The
+ * second tells whether a client may wait for some ID in it, also within a batch. */
+json_t *line_find_id(struct bytes line);
+bool line_may_have_id(struct bytes line, bool is_cut);

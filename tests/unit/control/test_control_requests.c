@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "base/mem.h"
 #include "one_world.h"
@@ -34,21 +35,6 @@ static const struct {
 } bad_lines[] = {
 	{"{", -32700},
 	{"nonsense", -32700},
-	{"{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"server.info\"} x", -32700},
-	{"{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"server.info\"}{}", -32700},
-	{"{\"jsonrpc\":\"2.0\",\"id\":1,\"id\":1,\"method\":\"server.info\"}", -32700},
-	{"{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"kv.get\","
-	 "\"params\":{\"key\":\"a\",\"key\":\"a\"}}",
-		-32700},
-	{"{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"kv.get\","
-	 "\"params\":{\"key\":\"\xff\"}}",
-		-32700},
-	{"{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"kv.get\","
-	 "\"params\":{\"key\":\"\xed\xa0\x80\"}}",
-		-32700},
-	{"{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"kv.get\","
-	 "\"params\":{\"key\":\"\\u0000\"}}",
-		-32700},
 	{"{\"jsonrpc\":\"2.0\",\"id\":99999999999999999999,"
 	 "\"method\":\"server.info\"}",
 		-32700},
@@ -83,6 +69,112 @@ START_TEST(a_bad_line_is_refused_with_a_null_id)
 	ck_assert_uint_eq(world.control->counters.requests_failed, 1);
 	ck_assert_uint_eq(world.control->counters.requests, 0);
 	json_decref(answer);
+}
+END_TEST
+
+/* Each has the ID 7. */
+static const struct {
+	const char *line;
+	const char *message;
+} unparsed_lines[] = {
+	{GET("7", "a") " x", "more than one"},
+	{GET("7", "a") "{}", "more than one"},
+	{GET("7", "\xff"), "UTF-8"},
+	{GET("7", "\xed\xa0\x80"), "UTF-8"},
+	{GET("7", "\\u0000"), "NUL"},
+	{GET("7.0", "\\ud83d"), "surrogate"},
+	{GET("7", "\\ude00x"), "surrogate"},
+	{"{\"id\":7,\"id\":7}", "duplicate"},
+	{"{\"id\":7,\"params\":{\"key\":\"a\",\"key\":\"a\"}}", "duplicate"},
+	{"{\"\\u0000\":1,\"id\":7}", "NUL"},
+	{"{\"params\":{\"id\":1,\"ttl_ms\":1e999},\"id\":7}", "too large"},
+	{"{\"a\":\"id\",\"b\":\"\\\"id\\\":1,\",\"c\":99999999999999999999 , \"id\" : "
+	 "7 }",
+		"too large"},
+	{"{\"params\":[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]],"
+	 "\"id\":7}",
+		"deeply"},
+	{"{\"params\":{\"ttl_ms\":NaN},\"id\":7}", "invalid JSON"},
+};
+
+/* Sends a line and returns the response, without ending the client's side. */
+static json_t *
+send_line(int fd, const char *line)
+{
+	world_send(&world, fd, line, strlen(line));
+	world_send(&world, fd, "\n", 1);
+	return world_hear(&world, fd);
+}
+
+static bool
+is_closed(int fd)
+{
+	char byte;
+
+	world_turn(&world);
+	return read(fd, &byte, 1) == 0;
+}
+
+START_TEST(a_request_that_cannot_be_parsed_gets_its_id)
+{
+	int fd = world_connect(&world);
+	json_t *answer = send_line(fd, unparsed_lines[_i].line);
+
+	check_error(answer, -32700, "parse_error");
+	ck_assert_int_eq(number_at(answer, "id"), 7);
+	ck_assert_ptr_nonnull(
+		strstr(text_at(json_object_get(answer, "error"), "message"),
+			unparsed_lines[_i].message));
+	ck_assert_uint_eq(world.control->counters.lines_malformed, 1);
+	ck_assert(!is_closed(fd));
+	json_decref(answer);
+	close(fd);
+}
+END_TEST
+
+static const struct {
+	const char *line;
+	bool closes;
+} nameless_lines[] = {
+	{"[" GET("1", "a") "," GET("2", "\\u0000") "]", true},
+	{"[" GET("1.5", "a") "," GET("2", "a") "]", true},
+	{GET("\"\\ud83d\"", "a"), true},
+	{GET("99999999999999999999", "a"), true},
+	{GET("0.5", "a"), true},
+	{GET("[1,2]", "\\u0000"), true},
+	{GET("null", "\\u0000"), false},
+	{"{\"method\":\"\\u0000\"}", false},
+	{"\"id\": 1,", false},
+	{"{", false},
+};
+
+START_TEST(the_connection_ends_if_an_error_cannot_carry_the_id)
+{
+	int fd = world_connect(&world);
+
+	json_decref(send_line(fd, nameless_lines[_i].line));
+	ck_assert(is_closed(fd) == nameless_lines[_i].closes);
+	close(fd);
+}
+END_TEST
+
+START_TEST(a_long_request_gets_its_id_or_the_end_of_the_connection)
+{
+	bool is_id_first = _i == 0;
+	char *line = mem_format("{%s\"value\":\"%*s\"%s}",
+		is_id_first ? "\"id\":\"a,}\"," : "",
+		2 * (int)world.settings.line_size_max, "",
+		is_id_first ? "" : ",\"id\":7");
+	int fd = world_connect(&world);
+	json_t *answer = send_line(fd, line);
+
+	check_error(answer, 7, "too_large");
+	ck_assert_pstr_eq(json_string_value(json_object_get(answer, "id")),
+		is_id_first ? "a,}" : NULL);
+	ck_assert(is_closed(fd) == !is_id_first);
+	json_decref(answer);
+	free(line);
+	close(fd);
 }
 END_TEST
 
@@ -316,6 +408,12 @@ add_requests(Suite *suite)
 	tcase_add_checked_fixture(tcase, world_set_up, world_tear_down);
 	tcase_add_loop_test(
 		tcase, a_bad_line_is_refused_with_a_null_id, 0, LEN(bad_lines));
+	tcase_add_loop_test(tcase, a_request_that_cannot_be_parsed_gets_its_id, 0,
+		LEN(unparsed_lines));
+	tcase_add_loop_test(tcase, the_connection_ends_if_an_error_cannot_carry_the_id,
+		0, LEN(nameless_lines));
+	tcase_add_loop_test(
+		tcase, a_long_request_gets_its_id_or_the_end_of_the_connection, 0, 2);
 	tcase_add_test(tcase, a_line_after_a_bad_one_is_answered);
 	tcase_add_test(tcase, a_line_of_very_many_values_is_refused);
 	tcase_add_test(tcase, brackets_and_commas_in_strings_do_not_count);
