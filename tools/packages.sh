@@ -16,6 +16,9 @@ FULL_TEST_PACKAGES=(
 	systemd-container vde-switch vde-wirefilter vim xz-utils zsh
 )
 
+# For tests/system/sudo.test.
+FULL_TEST_PACKAGES+=(sudo)
+
 # For tests/system/env-readers.test.
 FULL_TEST_PACKAGES+=(busybox python3-dotenv)
 

@@ -145,6 +145,7 @@ LONG_SYSTEM_TESTS = \
 	tests/system/state-folder.test \
 	tests/system/stop.test \
 	tests/system/stranger.test \
+	tests/system/sudo.test \
 	tests/system/udp-blocked.test \
 	tests/system/verdict.test \
 	tests/system/view.test \

@@ -30,12 +30,20 @@ has_children(void)
 static void
 kill_descendants(void)
 {
+	bool has_reported = false;
+
 	for (;;) {
 		while (waitpid(-1, NULL, WNOHANG) > 0) {
 		}
 		if (!has_children())
 			return;
-		descendants_signal(SIGKILL, 0, false);
+
+		pid_t survivor = descendants_signal(SIGKILL, 0, false);
+
+		if (survivor != 0 && !has_reported)
+			descendant_report_survivor(survivor,
+				"it may run beside the next holder of the lock");
+		has_reported |= survivor != 0;
 		poll(NULL, 0, KILL_INTERVAL_MS);
 	}
 }

@@ -19,7 +19,7 @@ struct rumor;
  * The program is in the command's process group, and has the signal dispositions and
  * the mask that signals_save() found. If it exits by itself, its descendants keep
  * running. They are stopped if it was killed, or was sent a signal that asks it to
- * exit.
+ * exit. A process that may not be signalled, as under sudo, is reported and waited for.
  *
  * If the program runs under a lock, the guard takes the connection over, so the lease
  * is enforced even if the command is killed or suspended. It stops the program when the

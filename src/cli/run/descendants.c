@@ -2,13 +2,18 @@
 #include "cli/run/descendants.h"
 
 #include <dirent.h>
+#include <errno.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "cli/args/report.h"
+#include "client/rumor.h"
+
 struct process {
+	char name[16];
 	pid_t parent; /* 0 if the process has gone */
 	pid_t session;
 	bool is_zombie;
@@ -37,6 +42,10 @@ read_process(pid_t pid)
 
 	if (field == NULL || strlen(field) <= 4)
 		return process;
+
+	const char *name = line + strcspn(line, "(") + 1;
+
+	snprintf(process.name, sizeof(process.name), "%.*s", (int)(field - name), name);
 	process.is_zombie = field[2] == 'Z';
 	process.is_guard = strstr(line, " (" GUARD_NAME ") ") != NULL;
 	process.parent = (pid_t)strtol(field + 4, &field, 10);
@@ -84,17 +93,39 @@ is_guarded(pid_t pid)
 	return false;
 }
 
-void
+bool
+descendant_signal(pid_t pid, int number)
+{
+	return kill(pid, number) == 0 || errno != EPERM || read_process(pid).is_zombie;
+}
+
+pid_t
 descendants_signal(int number, pid_t except, bool spares_guarded)
 {
 	DIR *processes = opendir("/proc");
+	pid_t survivor = 0;
 	pid_t pid;
 
-	while ((pid = next_descendant(processes)) != 0)
-		if (pid != except && !(spares_guarded && is_guarded(pid)))
-			kill(pid, number);
+	while ((pid = next_descendant(processes)) != 0) {
+		if (pid == except || (spares_guarded && is_guarded(pid)))
+			continue;
+		if (!descendant_signal(pid, number) && survivor == 0)
+			survivor = pid;
+	}
 	if (processes != NULL)
 		closedir(processes);
+	return survivor;
+}
+
+void
+descendant_report_survivor(pid_t pid, const char *consequence)
+{
+	struct process process = read_process(pid);
+
+	report(RUMOR_DENIED,
+		"cannot stop process %ld (%s), which belongs to another user; %s (run "
+		"rumor itself with sudo, not its program)",
+		(long)pid, process.name, consequence);
 }
 
 static bool

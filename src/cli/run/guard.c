@@ -47,6 +47,7 @@ struct guard {
 	bool is_interrupted; /* the program was sent a signal that asks it to exit */
 	bool stops_descendants;
 	bool is_server;
+	bool has_reported_survivor;
 	unsigned stop_ms;
 	uint64_t kill_ms;    /* when SIGKILL is due; 0 until SIGTERM is sent */
 	struct rumor *rumor; /* NULL without a lock */
@@ -118,15 +119,38 @@ become_program(const struct child_setup *setup, pid_t guard)
 
 /* --- stopping --- */
 
-/* The program gets the signal even if /proc is not mounted. */
-static void
+/* The program gets the signal even if /proc is not mounted. Returns a process that may
+ * not be signalled, or 0. */
+static pid_t
 signal_all(const struct guard *guard, int number)
 {
-	if (guard->program != 0)
-		kill(guard->program, number);
+	bool is_denied =
+		guard->program != 0 && !descendant_signal(guard->program, number);
+	pid_t survivor = 0;
+
 	if (guard->has_children)
-		descendants_signal(
+		survivor = descendants_signal(
 			number, guard->program, guard->is_server && number == SIGTERM);
+	return is_denied ? guard->program : survivor;
+}
+
+/* The guard reports a survivor itself, since the command may have been killed. While
+ * standard error is blocked, that is left to a later attempt. */
+static void
+kill_all(struct guard *guard)
+{
+	struct pollfd log = {.fd = STDERR_FILENO, .events = POLLOUT};
+	pid_t survivor = signal_all(guard, SIGKILL);
+	const char *consequence = "waiting until it exits";
+
+	if (survivor == 0 || guard->has_reported_survivor || poll(&log, 1, 0) != 1)
+		return;
+	if (guard->notice.is_lock_lost)
+		consequence = "it may run beside the next holder of the lock";
+	else if (guard->rumor != NULL)
+		consequence = "the lock is not released until it exits";
+	descendant_report_survivor(survivor, consequence);
+	guard->has_reported_survivor = true;
 }
 
 static void
@@ -278,7 +302,7 @@ step(struct guard *guard)
 
 		timeout_ms = TICK_MS;
 		if (now_ms >= guard->kill_ms)
-			signal_all(guard, SIGKILL);
+			kill_all(guard);
 		else if (guard->kill_ms - now_ms < TICK_MS)
 			timeout_ms = (int)(guard->kill_ms - now_ms);
 	}
