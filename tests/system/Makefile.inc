@@ -44,6 +44,7 @@ SHORT_SYSTEM_TESTS = \
 	tests/system/release-pipeline.test \
 	tests/system/reload.test \
 	tests/system/render.test \
+	tests/system/restored-events.test \
 	tests/system/services.test \
 	tests/system/settled.test \
 	tests/system/terminal.test \

@@ -23,6 +23,7 @@
 #include "cli/run/loop.h"
 #include "cli/run/supervisor.h"
 #include "client/rumor.h"
+#include "format/event_key.h"
 #include "format/field.h"
 #include "os/clock.h"
 #include "os/option.h"

@@ -14,6 +14,7 @@
 #include "cli/run/events.h"
 #include "cli/run/loop.h"
 #include "client/rumor.h"
+#include "format/event_key.h"
 #include "format/field.h"
 #include "os/option.h"
 

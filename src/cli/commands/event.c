@@ -6,6 +6,7 @@
 #include "cli/run/daemon.h"
 #include "cli/run/events.h"
 #include "client/rumor.h"
+#include "format/event_key.h"
 #include "os/option.h"
 
 static enum rumor_result

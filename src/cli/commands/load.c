@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "base/bytes.h"
 #include "cli/args/command.h"
@@ -18,6 +19,7 @@
 #include "cli/run/hint.h"
 #include "cli/run/prefix.h"
 #include "client/rumor.h"
+#include "format/event_key.h"
 #include "format/field.h"
 #include "os/option.h"
 #include "release/release_guard.h"
@@ -46,9 +48,18 @@ struct load {
 static bool
 is_other(const struct load *load, const json_t *item)
 {
+	const char *key = field_text(item, "key");
+
 	return !field_is_true(item, "ephemeral") &&
-	       !load_entries_has(
-		       &load->input.entries, bytes_of_string(field_text(item, "key")));
+	       !event_key_is_generated(key, field_string(item, "expires") != NULL) &&
+	       !load_entries_has(&load->input.entries, bytes_of_string(key));
+}
+
+/* Whether some key can have both prefixes. */
+static bool
+overlaps(const char *prefix, const char *root)
+{
+	return strncmp(prefix, root, strnlen(prefix, strlen(root))) == 0;
 }
 
 static bool
@@ -78,8 +89,13 @@ list_keys(struct load *load, rumor_object_handler handler)
 	if (prefix == NULL)
 		return RUMOR_OK;
 
+	/* Only a listing with values tells which keys expire. */
+	bool may_remove_events =
+		!load->tally.has_extra &&
+		(overlaps(prefix, EVENT_ROOT) || overlaps(prefix, QUESTION_ROOT));
 	enum rumor_result result = daemon_list(load->invocation->rumor,
-		json_pack("{ss sb so*}", "prefix", prefix, "keys_only", true, "all",
+		json_pack("{ss sb so*}", "prefix", prefix, "keys_only",
+			!may_remove_events, "all",
 			load->tally.has_extra ? json_true() : NULL),
 		handler, load);
 
@@ -490,7 +506,8 @@ const struct command command_load = {
 		"-w json`, a .env file, or a nested JSON object. All input is "
 		"validated before the first write. The last occurrence of a duplicate "
 		"key wins. Existing keys with a different value are kept unless "
-		"--overwrite is given. Expired keys, ephemeral keys and other nodes' "
+		"--overwrite is given. Expired keys, ephemeral keys, events and other "
+		"nodes' "
 		"facts are skipped. --mirror overwrites and deletes only keys under "
 		"PREFIX, and rejects input that may be truncated, such as JSON lines "
 		"without a final {\"dump\":\"end\"}. The exit status is 1 if keys were "

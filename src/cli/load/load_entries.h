@@ -25,6 +25,7 @@ enum fate {
 	FATE_REMOVE,    /* the key is not in the dump, see --mirror */
 	FATE_EXTRA,     /* the key is not in the dump, see --extra */
 	FATE_PROTECTED, /* a release needs the key as it is */
+	FATE_EVENT,     /* an event or a query, which would be handled again */
 	FATE_NONE,      /* unknown so far, or a key to remove that was already gone */
 };
 

@@ -11,6 +11,7 @@
 #include "cli/args/report.h"
 #include "cli/load/load_source.h"
 #include "cli/run/prefix.h"
+#include "format/event_key.h"
 #include "os/clock.h"
 
 #define PROGRESS_INTERVAL 256
@@ -61,6 +62,9 @@ add_entry(struct load_input *input, const struct load_item *item)
 
 	if (entry_has_expired(entry, clock_wall_ms()))
 		entry->fate = FATE_EXPIRED;
+	else if (event_key_is_generated(
+			 entry->key, item->expires_ms != 0 || item->ttl_ms != 0))
+		entry->fate = FATE_EVENT;
 	else if (load_rules_refuse(input->rules, item, reason))
 		entry_refuse(entry, reason);
 }

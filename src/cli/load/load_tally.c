@@ -27,6 +27,7 @@ static const char *const fates[FATE_NONE][2] = {
 	[FATE_REMOVE] = {"remove", "removed"},
 	[FATE_EXTRA] = {"extra", "only in the cluster"},
 	[FATE_PROTECTED] = {"protect", "protected"},
+	[FATE_EVENT] = {"event", "skipped events"},
 };
 
 /* A key that is refused may not be UTF-8, which JSON cannot hold. */
@@ -85,7 +86,8 @@ is_shown(const struct load_tally *tally, size_t fate)
 {
 	return (fate != FATE_REMOVE || tally->has_removed) &&
 	       (fate != FATE_EXTRA || tally->has_extra) &&
-	       (fate != FATE_PROTECTED || tally->counts[fate] > 0);
+	       ((fate != FATE_PROTECTED && fate != FATE_EVENT) ||
+		       tally->counts[fate] > 0);
 }
 
 static void

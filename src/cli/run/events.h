@@ -15,8 +15,6 @@
  *   answering/NAME/NODE on this node a program answers such questions; ephemeral
  *   @NODE/answer/ID     an answer: the exit status, a blank, and the text
  */
-#define EVENT_ROOT "event/"
-#define QUESTION_ROOT "ask/"
 #define ANSWERING_ROOT "answering/"
 #define ANSWER_FACT "answer/"
 
@@ -29,7 +27,7 @@
 /* Refuses an empty name, as of a variable that is not set: nobody answers to it. */
 enum rumor_result event_check_name(const struct invocation *invocation);
 
-/* Makes an id that nobody else has. */
+/* Makes an id that nobody else has, in the form that format/event_key.h recognizes. */
 void event_make_id(char id[EVENT_ID_SIZE]);
 
 /* Returns what follows NAME "/" in a key; NULL if that is a key of another name, which

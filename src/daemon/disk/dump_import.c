@@ -11,6 +11,7 @@
 #include "base/err.h"
 #include "base/mem.h"
 #include "base/timestamp.h"
+#include "format/event_key.h"
 #include "format/field.h"
 #include "gossip/request.h"
 #include "os/log.h"
@@ -131,7 +132,8 @@ import_item(const struct dump_import *import, const char *key, struct now now)
 	if ((value == NULL && encoded == NULL) ||
 		(expires != NULL && !timestamp_parse(expires, &expires_ms)))
 		return ERR_INVALID;
-	if (expires != NULL && expires_ms <= now.wall_ms)
+	if ((expires != NULL && expires_ms <= now.wall_ms) ||
+		event_key_is_generated(key, expires != NULL))
 		return ERR_OK;
 	write.ttl_ms = expires != NULL ? expires_ms - now.wall_ms : 0;
 	if (value != NULL) {

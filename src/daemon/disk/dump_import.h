@@ -10,8 +10,9 @@
 struct node;
 
 /*
- * Adds the keys of a dump to a node, except those that the node has or knows to be
- * deleted. Importing a dump again is harmless, so an interrupted import starts over.
+ * Adds the keys of a dump to a node, except events and those that the node has or knows
+ * to be deleted. Importing a dump again is harmless, so an interrupted import starts
+ * over.
  */
 struct dump_import;
 

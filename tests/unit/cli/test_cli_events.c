@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "format/event_key.h"
 #include "program.h"
 #include "run.h"
 
