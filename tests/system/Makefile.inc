@@ -31,6 +31,7 @@ SHORT_SYSTEM_TESTS = \
 	tests/system/five-nodes.test \
 	tests/system/history.test \
 	tests/system/idempotent.test \
+	tests/system/imported-keys.test \
 	tests/system/journal.test \
 	tests/system/key_theft.test \
 	tests/system/late-seed.test \

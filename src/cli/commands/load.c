@@ -433,6 +433,7 @@ load_init(struct load *load, struct invocation *invocation, const json_t *info)
 		.pass.is_dry_run = is_dry_run,
 		.tally.name = name,
 		.tally.has_json = invocation_has(invocation, "json"),
+		.tally.is_import = format_of(invocation) != FORMAT_DUMP,
 		.tally.is_dry_run = is_dry_run,
 		.tally.has_removed = mirror != NULL,
 		.tally.has_extra = invocation_has(invocation, "extra"),

@@ -10,9 +10,12 @@
 #include "base/mem.h"
 #include "cli/args/report.h"
 #include "cli/load/load_source.h"
+#include "cli/run/events.h"
 #include "cli/run/prefix.h"
 #include "format/event_key.h"
 #include "os/clock.h"
+#include "release/format/layout.h"
+#include "service/format/registry.h"
 
 #define PROGRESS_INTERVAL 256
 
@@ -272,6 +275,31 @@ report_warnings(const struct reading *reading)
 	}
 }
 
+/* Another system's keys get a meaning there, such as that of a healthy instance. */
+static void
+warn_of_own_prefixes(const struct load_input *input)
+{
+	static const char *const roots[] = {ANSWERING_ROOT, QUESTION_ROOT, EVENT_ROOT,
+		FOLLOWING_ROOT, RELEASE_ROOT, SERVICE_ROOT};
+
+	for (size_t i = 0; i < sizeof(roots) / sizeof(roots[0]); i++) {
+		const struct entry *entry;
+
+		TAILQ_FOREACH(entry, &input->entries.list, link)
+		{
+			if (bytes_has_prefix(
+				    entry->item.key, bytes_of_string(roots[i])))
+				break;
+		}
+		if (entry != NULL)
+			report(RUMOR_OK,
+				"warning: rumor itself acts on keys under %s, such as "
+				"%.512s; "
+				"use --prefix to import them elsewhere",
+				roots[i], entry->key);
+	}
+}
+
 /* Returns what --strip leaves of the prefix of a dump. */
 static const char *
 strip_scope(const char *scope, const char *strip)
@@ -303,6 +331,8 @@ load_input_read(struct load_input *input, FILE *file)
 	result = is_read ? check_whole(&reading) : report_error(&reading);
 	if (result == RUMOR_OK)
 		report_warnings(&reading);
+	if (result == RUMOR_OK && input->format != FORMAT_DUMP)
+		warn_of_own_prefixes(input);
 	free(reading.joint_warning);
 	load_parser_free(parser);
 	return result;

@@ -77,6 +77,13 @@ load_tally_add(struct load_tally *tally, const struct entry *entry)
 			entry->item.line, entry->key, is_cut ? "..." : "",
 			entry->reason);
 	}
+	if (entry->fate == FATE_FOREIGN && tally->is_import &&
+		tally->counts[FATE_FOREIGN] <= REFUSED_TOLD_MAX)
+		report(RUMOR_REFUSED,
+			"%s:%" PRIu64
+			": %s: not imported, because a key that begins with "
+			"\"@\" is a fact of the node that it names; use --prefix",
+			tally->name, entry->item.line, entry->key);
 	if (tally->is_dry_run)
 		write_row(tally, entry);
 }
@@ -142,7 +149,7 @@ load_tally_conclude(const struct load_tally *tally)
 			" (--overwrite replaces them)",
 			kept);
 	}
-	if (foreign > 0) {
+	if (foreign > 0 && !tally->is_import) {
 		report(RUMOR_OK,
 			"skipped facts of other nodes: %" PRIu64
 			" (load the dump on those nodes to restore them)",
@@ -154,7 +161,7 @@ load_tally_conclude(const struct load_tally *tally)
 			"refused keys: %" PRIu64 " (the first %d are listed above)",
 			refused, REFUSED_TOLD_MAX);
 	}
-	if (refused > 0)
+	if (refused > 0 || (foreign > 0 && tally->is_import))
 		return RUMOR_REFUSED;
 	return kept > 0 ? RUMOR_NEGATIVE : RUMOR_OK;
 }
