@@ -22,6 +22,9 @@ LINGER_SECONDS = 61
 # The default lease, and the second after it in which a lock becomes free.
 LEASE_SECONDS = 16
 
+# Their hosts neither announce their own faults, nor take over from a bad first voter.
+NAIVE_RELEASES = {"0.3", "0.4", "0.5"}
+
 
 def margin(voters, usable_hosts):
     """How many more voters may fail; negative without a majority."""
@@ -34,6 +37,8 @@ class Episode:
     def __init__(self, steps, faults, events):
         self.steps = steps[:-1]
         self.faults = faults  # before it
+        is_naive = select(events, "setup")[0].programs.get("old_release") in NAIVE_RELEASES
+        self.naive_hosts = faults.old_hosts if is_naive else set()
         (self.bad_host,), self.impairment = steps[0].arguments
         self.begin, self.end = steps[0].end, steps[-1].begin
         self.departures = {step.arguments[0][0]: step for step in steps[1:-1]}
@@ -98,7 +103,7 @@ class Episode:
             has_held = rival.first is not None or f"held by {rival.host} " in (hold.stderr or "")
             if rival.host == self.bad_host and has_held:
                 return "behind the bad holder"
-            if rival.host == self.bad_host and rival.host in self.faults.old_hosts:
+            if rival.host == self.bad_host and rival.host in self.naive_hosts:
                 return "reserved by a bad host of the old release"
         return None
 
@@ -123,7 +128,7 @@ class Episode:
         self.checked["voter lists"] += 1
         if absent and healthy - set(report.voters) - self.faults.never_voters:
             excuse = self.majority_excuse(report.end, report.end)
-            if not healthy & set(report.voters) - self.faults.old_hosts:
+            if not healthy & set(report.voters) - self.naive_hosts:
                 excuse = excuse or "with only old healthy voters"
             self.judge("voter lists", excuse, "absent-voter",
                        f"no spare replaced {', '.join(sorted(absent))}", report)
@@ -152,7 +157,7 @@ class Episode:
         elif reported > most:
             self.fail("false-status", text % "high", report)
         elif reported > least and report.end - self.begin > USABLE_SECONDS.get(self.impairment, 0):
-            is_old = self.bad_host in self.faults.old_hosts
+            is_old = self.bad_host in self.naive_hosts
             self.judge("statuses", is_old and "that count a bad host of the old release",
                        "false-status", text % "high", report)
 

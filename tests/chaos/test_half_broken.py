@@ -29,13 +29,13 @@ def lock(time, host="n2", key="shared", status=4, **fields):
                  status=status, **fields)
 
 
-def judge(*events, fault="deaf", killed=(), **kinds):
+def judge(*events, fault="deaf", killed=(), release="0.5", **kinds):
     """n1 is impaired from 1 to 100 s, n6 is a spare, and the killed hosts die at 2 s.
 
     Returns the kinds of the violations, and the excuses.
     """
     episode, = episodes([
-        Event(type="setup", programs={"old_rumord": "rumord"}, end=0),
+        Event(type="setup", programs={"old_rumord": "rumord", "old_release": release}, end=0),
         *(step(0, "configure", hosts, kind) for kind, hosts in kinds.items()),
         step(0, "cluster", [*VOTERS, "n6"]), step(1, "impair", ["n1"], fault), report(1),
         *(step(2, "kill", [host]) for host in killed), *events, step(100, "repair", ["n1"])])
@@ -116,3 +116,9 @@ class Truth(unittest.TestCase):
         self.assertEqual(["false-status"], judge(report(50, 3), fault="no-tcp"))
         self.assertEqual(["statuses that count a bad host of the old release"],
                          judge(report(12, 2), old=["n1"]))
+
+    def test_a_host_of_0_6_has_no_excuse(self):
+        self.assertEqual(["false-status"], judge(report(12, 2), old=["n1"], release="0.6"))
+        self.assertEqual(["stalled-lock"], judge(lock(5, "n1"), lock(6), old=["n1"], release="0.6"))
+        self.assertEqual(["absent-voter"],
+                         judge(report(23), killed=["n3"], old=["n2", "n4", "n5"], release="0.6"))
