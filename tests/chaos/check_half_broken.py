@@ -6,15 +6,19 @@ from collections import Counter
 
 from half_broken import SHARED, TRIAL_KEY, TRIAL_LOCK
 from history import Violation, select
+from schedule import LEVELS, level_of
 from timeline import Faults, effective_steps
 
 # From the last step until the status must be true, and absent voters replaced.
 STEADY_SECONDS = 10
 REPLACEMENT_SECONDS = 20
 
-# For how long a voter with each impairment may still count as usable. One without TCP votes on
-# small values, and one that stalls votes in between.
-USABLE_SECONDS = {"loss-in": 30, "loss-out": 30, "no-tcp": math.inf, "stalls": math.inf}
+# From this loss on, a voter must cease to count as usable within that time.
+HEAVY_LOSS_PERCENT = 80
+HEAVY_LOSS_SECONDS = 30
+
+# A voter without TCP or large packets votes on small values, and a slow one votes late.
+STILL_VOTING = {"no-tcp", "size-limit", "stalls", "slow-disk"}
 
 # A host still reports packet loss for a minute after it has ended.
 LINGER_SECONDS = 61
@@ -31,6 +35,16 @@ def margin(voters, usable_hosts):
     return len(set(voters) & usable_hosts) - (len(voters) // 2 + 1)
 
 
+def usable_seconds(impairment, level):
+    """For how long a voter with this fault may still count as usable."""
+    if impairment in STILL_VOTING:
+        return math.inf
+    if impairment not in LEVELS or level == LEVELS[impairment].worst:
+        return 0
+    is_heavy = impairment.startswith("loss") and level >= HEAVY_LOSS_PERCENT
+    return HEAVY_LOSS_SECONDS if is_heavy else math.inf
+
+
 class Episode:
     """From an `impair` step to its `repair`."""
 
@@ -39,7 +53,10 @@ class Episode:
         self.faults = faults  # before it
         is_naive = select(events, "setup")[0].programs.get("old_release") in NAIVE_RELEASES
         self.naive_hosts = faults.old_hosts if is_naive else set()
-        (self.bad_host,), self.impairment = steps[0].arguments
+        (self.bad_host,), impairment, *level = steps[0].arguments
+        level = level_of(impairment, *level)
+        self.fault = f"{impairment} {level}" if level else impairment
+        self.usable_seconds = usable_seconds(impairment, level)
         self.begin, self.end = steps[0].end, steps[-1].begin
         self.departures = {step.arguments[0][0]: step for step in steps[1:-1]}
         self.events = [event for event in events if self.begin <= (event.begin or event.end)]
@@ -70,7 +87,7 @@ class Episode:
     # --- verdicts ---
 
     def fail(self, kind, text, event):
-        text = f"while {self.bad_host} had the fault {self.impairment}, {text}"
+        text = f"while {self.bad_host} had the fault {self.fault}, {text}"
         self.violations.append(Violation(kind, text, [*self.steps, event]))
 
     def judge(self, subject, excuse, kind, text, event):
@@ -156,7 +173,7 @@ class Episode:
                        "false-status", text % "low", report)
         elif reported > most:
             self.fail("false-status", text % "high", report)
-        elif reported > least and report.end - self.begin > USABLE_SECONDS.get(self.impairment, 0):
+        elif reported > least and report.end - self.begin > self.usable_seconds:
             is_old = self.bad_host in self.naive_hosts
             self.judge("statuses", is_old and "that count a bad host of the old release",
                        "false-status", text % "high", report)
@@ -181,7 +198,7 @@ class Episode:
         role = f"voter {voters.index(self.bad_host) + 1}" if self.bad_host in voters else "spare"
         release = ", old" if self.bad_host in self.faults.old_hosts else ""
         return (f"half broken at {self.begin:.0f} s: {self.bad_host} ({role}{release}) with "
-                f"{self.impairment}, {len(self.departures)} down; checked {listed(self.checked)}; "
+                f"{self.fault}, {len(self.departures)} down; checked {listed(self.checked)}; "
                 f"excused {listed(self.excused)}")
 
 

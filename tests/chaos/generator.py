@@ -3,7 +3,7 @@
 
 import random
 
-from schedule import HOST_KINDS, IMPAIRMENTS, Schedule
+from schedule import HOST_KINDS, IMPAIRMENTS, LEVELS, Schedule
 
 HOST_COUNT_MAX = 9
 VOTER_COUNT_MAX = 5
@@ -18,6 +18,9 @@ ABSENCE_SECONDS = (10, 20)
 # Longer than the deadlines of check_half_broken.py: for a replacement, and for packet loss to show.
 REPLACEMENT_SECONDS = (21, 23)
 LOSS_SECONDS = 33
+
+# Of the long runs, these begin with two hosts.
+PAIR_SHARE = 0.3
 
 
 class Generator:
@@ -49,8 +52,15 @@ class Generator:
             self.schedule.add("configure", [host], self.operator.choice(kinds))
 
     def generate(self):
-        self.add("cluster", self.new_hosts(self.random.choice([3, 3, 4, 5, 5, 7])))
+        is_pair = Generator.degraded_host in self.episodes and self.chance(PAIR_SHARE)
+        host_count = self.random.choice([3, 3, 4, 5, 5, 7])
+        self.add("cluster", self.new_hosts(2 if is_pair else host_count))
         self.sleep(1, 2)
+        if is_pair and self.episodes != [Generator.degraded_host]:
+            # The other episodes need three hosts.
+            self.degraded_host()
+            self.schedule.restore()
+            self.add("join", self.new_hosts(host_count - 2))
         deck = []
         while self.remaining() > 0:
             deck = deck or self.shuffled(self.episodes)
@@ -92,6 +102,15 @@ class Generator:
     def fault_seconds(self, long_chance=0.3):
         is_long = self.remaining() > LONG_SECONDS[1] and self.chance(long_chance)
         return round(self.random.uniform(*(LONG_SECONDS if is_long else SHORT_SECONDS)), 1)
+
+    def level(self, impairment):
+        """The worst one, or any. Times and sizes are spread over their orders of magnitude."""
+        mildest, worst, _ = LEVELS[impairment]
+        if self.chance(0.25):
+            return worst
+        if worst == 100:
+            return self.random.randint(self.random.choice([mildest, mildest, 80]), worst)
+        return round(mildest * (worst / mildest) ** self.random.random())
 
     # --- building blocks ---
 
@@ -285,6 +304,18 @@ class Generator:
         if (rest := end - self.schedule.duration()) > 0:
             self.sleep(rest, rest)
 
+    def degraded_host(self):
+        """One host has a fault of any severity, and another may stop or crash meanwhile."""
+        ranks = self.shuffled(range(1, len(self.schedule.hosts()) + 1))
+        impairment = self.random.choice(sorted({*IMPAIRMENTS, *LEVELS}))
+        level = [self.level(impairment)] if impairment in LEVELS else []
+        self.add("settle")
+        self.add("impair", ranks[0], impairment, *level)
+        self.sleep(11, 16)
+        if len(ranks) > 2 and self.chance(0.5):
+            self.add(self.random.choice(["stop-rank", "kill-rank"]), ranks[1])
+        self.sleep(*REPLACEMENT_SECONDS)
+
     def mixture(self):
         for _ in range(self.random.randint(4, 8)):
             self.sleep(0.1, 1.2)
@@ -302,7 +333,7 @@ EPISODES = [
 
 # A run that is shorter than this has no room for these.
 LONG_RUN_SECONDS = 60
-LONG_EPISODES = [Generator.half_broken_host] * 3
+LONG_EPISODES = [Generator.half_broken_host, Generator.degraded_host] * 3
 
 EPISODES_BY_NAME = {episode.__name__.replace("_", "-"): episode
                     for episode in EPISODES + LONG_EPISODES}

@@ -12,6 +12,7 @@ from cluster import wait_until
 from control import call
 from history import Event
 from lock_client import LockClient
+from schedule import level_of
 
 # Each host has a key and a lock of its own, and all share one more of each.
 TRIAL_KEY = "trial/key/"
@@ -23,10 +24,11 @@ TIMEOUT_SECONDS = 5
 ONSET_SECONDS = 2
 
 # Words of tests/system/broken.c.
-DISK_FAULTS = {"full-disk": "write", "hung-disk": "hang"}
+DISK_FAULTS = {"full-disk": "write", "hung-disk": "hang", "slow-disk": "slow {level}"}
 
-# Some stalls end before the host is declared dead, and others after.
-STALL_SECONDS = (0.5, 4)
+# As a share of the longest. At the default level, some stalls end before the host is declared
+# dead, and others after.
+STALL_SHARES = (1 / 8, 1)
 AWAKE_SECONDS = (0.2, 1.5)
 
 
@@ -83,21 +85,21 @@ class HalfBrokenHost:
 
     # --- faults ---
 
-    def stall(self, hosts):
+    def stall(self, hosts, longest_ms):
         while not self.repaired.is_set():
             self.cluster.pause(hosts)
-            self.repaired.wait(random.uniform(*STALL_SECONDS))
+            self.repaired.wait(random.uniform(*STALL_SHARES) * longest_ms / 1000)
             self.cluster.resume(hosts)
             self.repaired.wait(random.uniform(*AWAKE_SECONDS))
 
-    def begin_fault(self, hosts, impairment):
+    def begin_fault(self, hosts, impairment, level):
         if impairment == "stalls":
-            self.staller = threading.Thread(target=self.stall, args=(hosts,), daemon=True)
+            self.staller = threading.Thread(target=self.stall, args=(hosts, level), daemon=True)
             self.staller.start()
         elif impairment in DISK_FAULTS:
-            self.cluster.disk(hosts[0], DISK_FAULTS[impairment])
+            self.cluster.disk(hosts[0], DISK_FAULTS[impairment].format(level=level))
         else:
-            self.experiment.network.impair(hosts[0], impairment)
+            self.experiment.network.impair(hosts[0], impairment, level)
 
     def end_fault(self, hosts):
         self.repaired.set()
@@ -116,7 +118,7 @@ class HalfBrokenHost:
 
     # --- actions of a schedule ---
 
-    def impair(self, rank, impairment):
+    def impair(self, rank, impairment, level=None):
         wait_until(self.is_at_rest, "all hosts have the same voters, and these are present")
         voters = voter_names(quorum_of(self.cluster.hosts[0]))
         self.ranking = voters + [host for host in self.cluster.hosts if host not in voters]
@@ -125,7 +127,8 @@ class HalfBrokenHost:
         # An old release does not show who is lossy.
         lossy = {member["name"] for host in self.cluster.hosts
                  for member in call(host, "member.list").get("items", []) if member.get("lossy")}
-        self.experiment.perform("impair", self.begin_fault, [self.bad_host], impairment)
+        self.experiment.perform("impair", self.begin_fault, [self.bad_host], impairment,
+                                level_of(impairment, level))
         self.experiment.recorder.record("lossy", hosts=sorted(lossy))
         self.start_clients()
 

@@ -7,15 +7,18 @@ from pathlib import Path
 # Votes are smaller than this, and the clients' padded values are larger.
 LARGE_PACKET_BYTES = 600
 
-# The packets that each impairment of the network drops.
-HEAVY_LOSS = "numgen random mod 100 < 80"
+# The direction and the kind of the packets that each impairment of the network drops.
+IN, OUT, BOTH = ["daddr"], ["saddr"], ["daddr", "saddr"]
+AT_RANDOM = "numgen random mod 100 offset 1 <= {level}"
 IMPAIRED_PACKETS = {
-    "loss-in": ["ip daddr {} " + HEAVY_LOSS],
-    "loss-out": ["ip saddr {} " + HEAVY_LOSS],
-    "deaf": ["ip daddr {}"],
-    "no-udp": ["ip daddr {} meta l4proto udp", "ip saddr {} meta l4proto udp"],
-    "no-udp-in": ["ip daddr {} meta l4proto udp"],
-    "no-tcp": ["ip daddr {} meta l4proto tcp", "ip saddr {} meta l4proto tcp"],
+    "loss-in": (IN, AT_RANDOM),
+    "loss-out": (OUT, AT_RANDOM),
+    "loss-both": (BOTH, AT_RANDOM),
+    "deaf": (IN, ""),
+    "no-udp": (BOTH, "meta l4proto udp " + AT_RANDOM),
+    "no-udp-in": (IN, "meta l4proto udp " + AT_RANDOM),
+    "no-tcp": (BOTH, "meta l4proto tcp " + AT_RANDOM),
+    "size-limit": (BOTH, "meta length > {level}"),
 }
 
 
@@ -66,8 +69,9 @@ class Network:
     def drop_large(self, senders):
         self.drop(f"ip saddr {address_set(senders)} meta length > {LARGE_PACKET_BYTES}")
 
-    def impair(self, host, impairment):
-        self.drop(*(match.format(address(host)) for match in IMPAIRED_PACKETS[impairment]))
+    def impair(self, host, impairment, level):
+        fields, match = IMPAIRED_PACKETS[impairment]
+        self.drop(*(f"ip {field} {address(host)} {match.format(level=level)}" for field in fields))
 
     def heal(self):
         feed(["nft", "-f", "-"], ["flush chain ip chaos faults"])

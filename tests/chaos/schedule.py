@@ -22,9 +22,26 @@ TRANSITIONS = {
 # The values of node.voter, and a host that runs the previous release.
 HOST_KINDS = ["auto", "permanent", "never", "old"]
 
-# What can be wrong with a half-broken host.
+# What can be wrong with a half-broken host, if the step gives no level.
 IMPAIRMENTS = ["loss-in", "loss-out", "deaf", "no-udp", "no-udp-in", "no-tcp", "stalls",
                "full-disk", "hung-disk"]
+
+# The impairments that have a level. The default is None for those that need one.
+Levels = namedtuple("Levels", "mildest worst default")
+LEVELS = {
+    # Percent of the packets.
+    "loss-in": Levels(1, 100, 80),
+    "loss-out": Levels(1, 100, 80),
+    "loss-both": Levels(1, 100, None),
+    "no-udp": Levels(1, 100, 100),
+    "no-udp-in": Levels(1, 100, 100),
+    "no-tcp": Levels(1, 100, 100),
+    # Bytes of the largest packet that passes.
+    "size-limit": Levels(1400, 28, None),
+    # Milliseconds of the longest stall, and of each write or flush.
+    "stalls": Levels(100, 60000, 4000),
+    "slow-disk": Levels(5, 10000, None),
+}
 
 # The only actions between `impair` and `repair`, so that no other fault is active.
 WHILE_IMPAIRED = {"stop-rank", "kill-rank", "sleep", "repair"}
@@ -57,6 +74,19 @@ def rank(text):
     return int(text)
 
 
+def level_of(impairment, level=None):
+    """The level in effect, which is None for an impairment that has none."""
+    if impairment not in LEVELS:
+        if level is not None:
+            raise ValueError(f"{impairment} has no level")
+        return None
+    *bounds, default = LEVELS[impairment]
+    level = default if level is None else level
+    if level is None or not min(bounds) <= level <= max(bounds):
+        raise ValueError(f"{impairment} needs a level from {min(bounds)} to {max(bounds)}")
+    return level
+
+
 def one_of(words):
     def read(text):
         if text not in words:
@@ -77,13 +107,14 @@ ARGUMENT_TYPES = {
     "hold": [host_list, str, seconds],
     "configure": [host_list, one_of(HOST_KINDS)],
     "forget": [host_list],
-    "impair": [rank, one_of(IMPAIRMENTS)],
+    "impair": [rank, one_of(sorted({*IMPAIRMENTS, *LEVELS})), int],
     "stop-rank": [rank],
     "kill-rank": [rank],
     "repair": [],
     "settle": [],
     "sleep": [seconds],
 }
+LAST_ARGUMENT_OPTIONAL = {"impair"}
 NETWORK_FAULTS = {"partition", "one-way", "loss", "drop-large"}
 
 
@@ -130,6 +161,8 @@ class Schedule:
         if action == "wipe" and (self.steps[-1].action != "settle" or len(arguments[0]) > 1
                                  or len(self.states) < 3):
             raise ValueError("wipe takes one of three or more hosts, directly after settle")
+        if action == "impair":
+            level_of(*arguments[1:])
         self.track_ranks(action, arguments)
         if action in TRANSITIONS:
             before, after = TRANSITIONS[action]
@@ -172,7 +205,8 @@ def parse(text):
             types = ARGUMENT_TYPES.get(words[0])
             if types is None:
                 raise ValueError(f"unknown action '{words[0]}'")
-            if len(types) != len(words) - 1:
+            omitted_count = len(types) - len(words[1:])
+            if not 0 <= omitted_count <= (words[0] in LAST_ARGUMENT_OPTIONAL):
                 raise ValueError(f"{words[0]} takes {len(types)} argument(s)")
             schedule.add(words[0], *(read(word) for read, word in zip(types, words[1:])))
         except ValueError as error:

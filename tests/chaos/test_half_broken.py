@@ -29,7 +29,7 @@ def lock(time, host="n2", key="shared", status=4, **fields):
                  status=status, **fields)
 
 
-def judge(*events, fault="deaf", killed=(), release="0.5", **kinds):
+def judge(*events, fault="deaf", level=None, killed=(), release="0.5", **kinds):
     """n1 is impaired from 1 to 100 s, n6 is a spare, and the killed hosts die at 2 s.
 
     Returns the kinds of the violations, and the excuses.
@@ -37,7 +37,7 @@ def judge(*events, fault="deaf", killed=(), release="0.5", **kinds):
     episode, = episodes([
         Event(type="setup", programs={"old_rumord": "rumord", "old_release": release}, end=0),
         *(step(0, "configure", hosts, kind) for kind, hosts in kinds.items()),
-        step(0, "cluster", [*VOTERS, "n6"]), step(1, "impair", ["n1"], fault), report(1),
+        step(0, "cluster", [*VOTERS, "n6"]), step(1, "impair", ["n1"], fault, level), report(1),
         *(step(2, "kill", [host]) for host in killed), *events, step(100, "repair", ["n1"])])
     return [violation.kind for violation in episode.violations] + list(episode.excused)
 
@@ -116,6 +116,17 @@ class Truth(unittest.TestCase):
         self.assertEqual(["false-status"], judge(report(50, 3), fault="no-tcp"))
         self.assertEqual(["statuses that count a bad host of the old release"],
                          judge(report(12, 2), old=["n1"]))
+
+    def test_a_worse_fault_is_judged_at_least_as_strictly(self):
+        self.assertEqual(["false-status"], judge(report(32, 2), fault="loss-both", level=90))
+        self.assertEqual(["false-status"], judge(report(12, 2), fault="loss-out", level=100))
+        self.assertEqual(["false-status"], judge(report(12, 2), fault="no-udp"))
+
+    def test_a_milder_fault_may_count_but_must_not_hinder_the_others(self):
+        for fault in {"fault": "loss-in", "level": 79}, {"fault": "no-udp", "level": 99}:
+            self.assertEqual([], judge(report(50, 2), report(51, 1), **fault))
+            self.assertEqual(["false-status"], judge(report(50, 0), **fault))
+            self.assertEqual(["stalled-write"], judge(failed_write(5), **fault))
 
     def test_a_host_of_0_6_has_no_excuse(self):
         self.assertEqual(["false-status"], judge(report(12, 2), old=["n1"], release="0.6"))

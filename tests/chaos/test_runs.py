@@ -94,6 +94,21 @@ class Schedules(unittest.TestCase):
                  if step.action == "impair"}
         self.assertEqual(set(itertools.product(range(1, 8), schedule.IMPAIRMENTS)), drawn)
 
+    def test_every_level_is_drawn_from_mild_to_total(self):
+        drawn = [step.arguments[1:] for seed in range(40)
+                 for step in generate(seed, 1200, "degraded-host").steps if step.action == "impair"]
+        for impairment, (mildest, worst, _) in schedule.LEVELS.items():
+            shares = {(fault[1] - mildest) / (worst - mildest)
+                      for fault in drawn if fault[0] == impairment}
+            self.assertEqual({0, 1, 2, 3, 4}, {int(4 * share) for share in shares}, impairment)
+        self.assertLessEqual({("deaf",), ("full-disk",), ("hung-disk",)}, set(drawn))
+
+    def test_clusters_of_two_hosts_upward_are_degraded(self):
+        for episode in None, "degraded-host":
+            sizes = {len(step.arguments[0]) for seed in range(40)
+                     for step in generate(seed, 120, episode).steps if step.action == "cluster"}
+            self.assertEqual({2, 3, 4, 5, 7}, sizes)
+
     def test_only_odd_seeds_have_an_old_release(self):
         self.assertIn(" old\n", str(generate(1, 600)))
         self.assertNotIn(" old\n", str(generate(2, 600)))
@@ -112,6 +127,9 @@ class Schedules(unittest.TestCase):
                 ("loss n1 100", "not a percentage"), ("burn n1", "unknown action"),
                 ("impair 1 deaf", "follow settle"), ("kill-rank 1", "needs an impaired host"),
                 ("settle\nimpair 4 deaf", "rank 4"), ("settle\nimpair 1 blind", "none of"),
+                ("settle\nimpair 1 deaf 5", "no level"), ("settle\nimpair 1", "takes 3"),
+                ("settle\nimpair 1 slow-disk", "needs a level"),
+                ("settle\nimpair 1 loss-in 101", "from 1 to 100"),
                 ("settle\nimpair 1 deaf\nstop-rank 1", "rank 1"),
                 ("settle\nimpair 1 deaf\nkill n2", "between impair and repair")]:
             with self.assertRaisesRegex(ValueError, message):

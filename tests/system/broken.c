@@ -16,8 +16,9 @@
  * To be preloaded into a daemon: its disk is broken as long as the file is there that
  * $BROKEN_FILE names. What fails stands in it: "write", or "flush"; or it says "hang",
  * and what is written comes to no end as long as it does; or "slow", and that takes
- * long. Or the power goes while a file is replaced: before what is new is on the disk
- * ("unflushed"), before it has its name ("unnamed"), or just after that ("named").
+ * 100 ms, or as many as follow the word. Or the power goes while a file is replaced:
+ * before what is new is on the disk ("unflushed"), before it has its name ("unnamed"),
+ * or just after that ("named").
  */
 ssize_t pwrite(int fd, const void *data, size_t size, off_t offset);
 ssize_t writev(int fd, const struct iovec *parts, int count);
@@ -25,19 +26,28 @@ int fdatasync(int fd);
 int fsync(int fd);
 int rename(const char *from, const char *to);
 
-static bool
-says(const char *what)
+/* The number after the word, 0 if there is none, or -1 if the file lacks the word. */
+static long
+level_of(const char *what)
 {
 	const char *path = getenv("BROKEN_FILE");
 	int fd = path == NULL ? -1 : open(path, O_RDONLY | O_CLOEXEC);
 	char text[16] = "";
 
 	if (fd < 0)
-		return false;
+		return -1;
 	if (read(fd, text, sizeof(text) - 1) < 0)
 		text[0] = '\0';
 	close(fd);
-	return strncmp(text, what, strlen(what)) == 0;
+	if (strncmp(text, what, strlen(what)) != 0)
+		return -1;
+	return strtol(text + strlen(what), NULL, 10);
+}
+
+static bool
+says(const char *what)
+{
+	return level_of(what) >= 0;
 }
 
 static bool
@@ -45,8 +55,11 @@ fails(const char *what)
 {
 	while (says("hang"))
 		poll(NULL, 0, 10);
-	if (says("slow"))
-		poll(NULL, 0, 100);
+
+	long delay_ms = level_of("slow");
+
+	if (delay_ms >= 0)
+		poll(NULL, 0, delay_ms > 0 ? (int)delay_ms : 100);
 	errno = EIO;
 	return says(what);
 }
