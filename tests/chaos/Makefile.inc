@@ -8,10 +8,13 @@ CHAOS_TESTS = tests/chaos/half-broken.test tests/chaos/rejects-0.2.test \
 TESTS += tests/chaos/unit.test
 EXTRA_DIST += $(CHAOS_TESTS) \
 	tests/chaos/README.md \
+	tests/chaos/canary_client.py \
 	tests/chaos/check.py \
 	tests/chaos/check_half_broken.py \
+	tests/chaos/check_listings.py \
 	tests/chaos/check_locks.py \
 	tests/chaos/check_registers.py \
+	tests/chaos/check_verdicts.py \
 	tests/chaos/check_views.py \
 	tests/chaos/cluster.py \
 	tests/chaos/control.py \
@@ -29,11 +32,14 @@ EXTRA_DIST += $(CHAOS_TESTS) \
 	tests/chaos/returning-hosts.schedule \
 	tests/chaos/run \
 	tests/chaos/schedule.py \
+	tests/chaos/service_client.py \
 	tests/chaos/stopped-majority.schedule \
 	tests/chaos/test_half_broken.py \
+	tests/chaos/test_listings.py \
 	tests/chaos/test_locks.py \
 	tests/chaos/test_registers.py \
 	tests/chaos/test_runs.py \
+	tests/chaos/test_verdicts.py \
 	tests/chaos/test_views.py \
 	tests/chaos/timeline.py \
 	tests/chaos/unit.test \

@@ -3,9 +3,12 @@
 
 from collections import Counter
 
+from canary_client import CANARY
 from check_half_broken import check_half_broken, summarize_half_broken
+from check_listings import check_listings, summarize_listings
 from check_locks import check_lock
 from check_registers import check_counter, check_register
+from check_verdicts import check_verdicts, summarize_verdicts
 from check_views import check_views, summarize_views
 from history import FEATURES, Event, Violation, group_by, select
 from register_client import COUNTER, count_of
@@ -21,8 +24,13 @@ def under_faults(events):
     return [event for event in events if steps and steps[0].end <= event.end <= steps[-1].end]
 
 
+def without_canaries(events):
+    """They have no rivals, so their successes say little about the other clients."""
+    return [event for event in events if not (event.key or "").startswith(CANARY)]
+
+
 def check_activity(events):
-    events = under_faults(events)
+    events = without_canaries(under_faults(events))
     seconds = sum(step.arguments[0] for step in events if step.action == "sleep")
     ops = select(events, "op")
     writes = sum(op.op == "set" and op.outcome == "ok" for op in ops)
@@ -70,6 +78,8 @@ def check(events):
         violations += check_lock(holds, steps, "token" in features)
     violations += check_views(events)
     violations += check_half_broken(events)
+    violations += check_verdicts(events)
+    violations += check_listings(events)
     return [violation for violation in violations if violation.kind not in ignored]
 
 
@@ -83,16 +93,18 @@ def recovery_seconds(events):
 
 
 def summarize(events):
-    ops = select(events, "op")
+    contended = without_canaries(events)
+    ops = select(contended, "op")
     writes = Counter(op.outcome for op in ops if op.op in ("set", "delete"))
     reads = sum(op.op == "read" and op.outcome != "failed" for op in ops)
-    holds = [hold for hold in select(events, "hold") if hold.first is not None]
+    holds = [hold for hold in select(contended, "hold") if hold.first is not None]
     text = (f"writes: {writes['ok']} ok, {writes['conflict'] + writes['absent']} rejected, "
             f"{writes['failed']} failed, {writes['unknown']} unknown; reads: {reads}; "
             f"locks: {len(holds)} held, {sum(bool(hold.lost) for hold in holds)} lost")
     if select(events, "recovered"):
         text += "; recovery: writes %.1f s, lock %.1f s" % recovery_seconds(events)
-    text += "\n  " + summarize_views(events)
+    for part in summarize_views, summarize_verdicts, summarize_listings:
+        text += "\n  " + part(events)
     text += "".join("\n  " + line for line in summarize_half_broken(events))
     if missing := [name for name in FEATURES if name not in features_of(events)]:
         text += "\n  not tested: " + ", ".join(missing)

@@ -5,7 +5,7 @@ import itertools
 import math
 
 from history import Violation, group_by, select
-from timeline import Span, Timeline, after, effective_steps, intersect
+from timeline import Span, after, covers, effective_steps, intersect, timeline_of
 
 ITEMS = {"member": "member", "fact": "the fact of", "ephemeral": "the ephemeral key of"}
 
@@ -29,15 +29,10 @@ def spans_of(changes):
     return spans
 
 
-def covers(spans, begin, end):
-    return any(span.begin <= begin and end <= span.end for span in spans)
-
-
 class Views:
     def __init__(self, events):
         self.steps = effective_steps(events)
-        ends = [event.end for event in self.steps + select(events, "recovered")]
-        self.timeline = Timeline(self.steps, max(ends, default=0))
+        self.timeline = timeline_of(events)
         self.events = group_by("host", [e for e in events if e.type in ("watch", "view")])
         self.pairs = list(itertools.permutations(sorted(self.events), 2))
 

@@ -14,6 +14,7 @@ import traceback
 from pathlib import Path
 
 import schedule
+from canary_client import CanaryClient
 from cluster import Cluster, wait_until
 from control import Hang, call
 from half_broken import HalfBrokenHost
@@ -21,6 +22,7 @@ from history import FEATURES, Event, Recorder
 from lock_client import LockClient
 from network import Network
 from register_client import COUNTER, REGISTER, RegisterClient
+from service_client import ServiceClient
 from watch_client import watch_forever
 
 # Clients act at multiples of this, so that they collide although their rate is low.
@@ -31,6 +33,8 @@ SETTLE_SECONDS = 4
 
 SCHEDULED_LOCK_WAIT_SECONDS = 22
 
+PACKET_SAMPLE_SECONDS = 0.5
+
 
 def detect_features(rumor, host):
     """Returns those of history.FEATURES that the programs have."""
@@ -40,7 +44,9 @@ def detect_features(rumor, host):
     present = {"get --wait": "wait" in params["kv.get"],
                "del --wait": "wait" in params["kv.delete"],
                "lock --limit": "--limit" in lock_help,
-               "token": "RUMOR_LOCK_TOKEN" in lock_help}
+               "token": "RUMOR_LOCK_TOKEN" in lock_help,
+               "service": subprocess.run([rumor, "service", "--help"],
+                                         capture_output=True).returncode == 0}
     return [feature for feature in FEATURES if present[feature]]
 
 
@@ -101,6 +107,14 @@ class Experiment:
             self.spawn(self.repeat, 0.6, self.register_client(host).increment)
             for lock in self.locks.items():
                 self.spawn(self.repeat, 0.15, lambda h=host, k=lock: self.use_lock(h, *k))
+            CanaryClient(self, host).start()
+            if "service" in self.features:
+                ServiceClient(self, host).start()
+
+    def count_packets(self):
+        while not self.stopping.wait(PACKET_SAMPLE_SECONDS):
+            self.recorder.record("received", begin=self.recorder.now(),
+                                 packets=self.network.received_packets())
 
     # --- actions of a schedule ---
 
@@ -111,6 +125,7 @@ class Experiment:
         if "lock --limit" in self.features:
             self.locks["semaphore"] = 2
         self.settle()
+        self.spawn(self.count_packets)
         self.start_clients(hosts)
 
     def join(self, hosts):

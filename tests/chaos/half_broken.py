@@ -86,9 +86,12 @@ class HalfBrokenHost:
     # --- faults ---
 
     def stall(self, hosts, longest_ms):
+        recorder = self.experiment.recorder
         while not self.repaired.is_set():
             self.cluster.pause(hosts)
+            begin = recorder.now()
             self.repaired.wait(random.uniform(*STALL_SHARES) * longest_ms / 1000)
+            recorder.record("stall", begin=begin, host=hosts[0])
             self.cluster.resume(hosts)
             self.repaired.wait(random.uniform(*AWAKE_SECONDS))
 

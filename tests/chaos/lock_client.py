@@ -35,7 +35,7 @@ class LockClient:
         self.stopping = stopping
         self.leases = LEASE_OPTIONS if has_leases else [[]]
 
-    def hold(self, key, limit, wait_seconds, hold_seconds):
+    def hold(self, key, limit, wait_seconds, hold_seconds, uses_data=True):
         """Returns the recorded event, which has `first` if the program ran."""
         command = [self.rumor, "--socket", socket_path(self.host), "--timeout", "5s", "lock",
                    "--wait", f"{wait_seconds}s", *(["--limit", str(limit)] * (limit > 1)),
@@ -52,7 +52,7 @@ class LockClient:
                         slot, token = greeting.strip().split(":")
                         event.update(first=self.recorder.now(), slot=int(slot),
                                      token=token or None)
-                        self.accompany(process, event, hold_seconds)
+                        self.accompany(process, event, hold_seconds, uses_data)
                 try:
                     status = process.wait(HANG_SECONDS)
                 except subprocess.TimeoutExpired:
@@ -80,11 +80,12 @@ class LockClient:
         event.update({"last": sent} if line == f"{sent}\n" else {"lost": True})
         return line != ""
 
-    def accompany(self, process, event, hold_seconds):
+    def accompany(self, process, event, hold_seconds, uses_data):
         """Follows the program until its time is over, or until it is stopped."""
         if not self.echoes(process, event):
             return
-        self.use_data(event)
+        if uses_data:
+            self.use_data(event)
         while self.echoes(process, event) and not self.stopping.is_set() \
                 and self.recorder.now() < event["first"] + hold_seconds:
             time.sleep(ECHO_INTERVAL_SECONDS)

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """A network namespace for each host. The caller's namespace routes and filters between them."""
 
+import json
 import subprocess
 from pathlib import Path
 
@@ -20,6 +21,9 @@ IMPAIRED_PACKETS = {
     "no-tcp": (BOTH, "meta l4proto tcp " + AT_RANDOM),
     "size-limit": (BOTH, "meta length > {level}"),
 }
+
+# The packets that carry data, unlike TCP's handshakes and acknowledgements.
+DATA_PACKETS = ["meta l4proto udp", "tcp flags & psh == psh", "meta l4proto tcp meta length > 100"]
 
 
 def address(host):
@@ -51,7 +55,17 @@ class Network:
                 f"route add default via {router}"])
         feed(["nft", "-f", "-"], [
             "add table ip chaos",
-            "add chain ip chaos faults { type filter hook forward priority 0; }"])
+            "add chain ip chaos faults { type filter hook forward priority 0; }",
+            "add chain ip chaos passed { type filter hook forward priority 1; }",
+            *(f"add counter ip chaos {host}" for host in hosts),
+            *(f"add rule ip chaos passed ip daddr {address(host)} {match} counter name {host}"
+              " accept" for host in hosts for match in DATA_PACKETS)])
+
+    def received_packets(self):
+        """For each host, how many packets with data have passed the faults."""
+        items = json.loads(subprocess.check_output(["nft", "--json", "list", "counters"]))
+        return {item["counter"]["name"]: item["counter"]["packets"]
+                for item in items["nftables"] if "counter" in item}
 
     def drop(self, *matches):
         feed(["nft", "-f", "-"], [f"add rule ip chaos faults {m} drop" for m in matches])

@@ -41,6 +41,11 @@ class Verdict(unittest.TestCase):
         self.assertEqual({"progress"}, kinds(history(hold_count=0)))
         self.assertEqual({"progress"}, kinds(history() + [failed_read]))
 
+    def test_the_canaries_do_not_count_as_successes(self):
+        canary = Event(type="hold", key="canary/lock/n1/1", limit=1, slot=1, first=1, last=1, end=1,
+                       status=0)
+        self.assertEqual({"progress"}, kinds(history(hold_count=0) + [canary]))
+
     def test_a_recorded_problem_fails(self):
         self.assertEqual({"crash"}, kinds(history() + [Event(type="problem", kind="crash", end=1)]))
 

@@ -23,6 +23,21 @@ def after(seconds, spans):
     return [Span(begin + seconds, end) for begin, end in spans if begin + seconds < end]
 
 
+def unite(spans):
+    """Merges those that overlap or touch."""
+    united = []
+    for span in sorted(spans):
+        if united and span.begin <= united[-1].end:
+            united[-1] = Span(united[-1].begin, max(united[-1].end, span.end))
+        else:
+            united.append(span)
+    return united
+
+
+def covers(spans, begin, end):
+    return any(span.begin <= begin and end <= span.end for span in spans)
+
+
 def effective_steps(events):
     """`configure` does nothing to a release that is tested on its own."""
     is_mixed = any("old_rumord" in setup.programs for setup in select(events, "setup"))
@@ -105,3 +120,9 @@ class Timeline:
         groups = itertools.groupby(self.phases, lambda phase: all(map(condition, phase[1])))
         runs = ([span for span, _ in phases] for holds, phases in groups if holds)
         return [Span(run[0].begin, run[-1].end) for run in runs]
+
+
+def timeline_of(events):
+    steps = effective_steps(events)
+    ends = [event.end for event in steps + select(events, "recovered")]
+    return Timeline(steps, max(ends, default=0))
