@@ -3,7 +3,7 @@
 
 # make check-system SYSTEM_TESTS='$(CHAOS_TESTS)'
 CHAOS_TESTS = tests/chaos/half-broken.test tests/chaos/rejects-0.2.test \
-	tests/chaos/seeded.test tests/chaos/views.test
+	tests/chaos/seeded.test tests/chaos/truth.test tests/chaos/views.test
 
 TESTS += tests/chaos/unit.test
 EXTRA_DIST += $(CHAOS_TESTS) \
@@ -18,6 +18,7 @@ EXTRA_DIST += $(CHAOS_TESTS) \
 	tests/chaos/check_views.py \
 	tests/chaos/cluster.py \
 	tests/chaos/control.py \
+	tests/chaos/deaf-backend.schedule \
 	tests/chaos/deaf-first-voter.schedule \
 	tests/chaos/experiment.py \
 	tests/chaos/full-disk.schedule \
@@ -26,6 +27,7 @@ EXTRA_DIST += $(CHAOS_TESTS) \
 	tests/chaos/history.py \
 	tests/chaos/lib.sh \
 	tests/chaos/lock_client.py \
+	tests/chaos/lossy-pair.schedule \
 	tests/chaos/missed-death.schedule \
 	tests/chaos/network.py \
 	tests/chaos/register_client.py \
@@ -33,6 +35,7 @@ EXTRA_DIST += $(CHAOS_TESTS) \
 	tests/chaos/run \
 	tests/chaos/schedule.py \
 	tests/chaos/service_client.py \
+	tests/chaos/slow-pair.schedule \
 	tests/chaos/stopped-majority.schedule \
 	tests/chaos/test_half_broken.py \
 	tests/chaos/test_listings.py \
@@ -43,6 +46,7 @@ EXTRA_DIST += $(CHAOS_TESTS) \
 	tests/chaos/test_views.py \
 	tests/chaos/timeline.py \
 	tests/chaos/unit.test \
+	tests/chaos/voter-without-tcp.schedule \
 	tests/chaos/watch_client.py
 
 # TIME has its default in tests/fuzz/Makefile.inc.
