@@ -605,7 +605,7 @@ on_failed(struct node *node, const struct probe_failure *failure)
 		roster_on_failed(&node->roster, failure, node->now);
 		/* A reported death also warrants a stream, and so does deafness. */
 		if (action == FAIL_STREAM || failure->sender != 0 ||
-			(member != NULL && member_is_deaf(member)))
+			(member != NULL && member_is_deaf(&node->members, member)))
 			try_stream(node, failure->target);
 		break;
 	case FAIL_MOVE:

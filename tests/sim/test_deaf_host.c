@@ -112,6 +112,22 @@ START_TEST(a_deaf_host_dies_once_within_15_s_and_returns_at_once)
 }
 END_TEST
 
+START_TEST(a_lossy_host_that_goes_deaf_dies_within_15_s)
+{
+	struct path path = scene_local();
+
+	path.loss = 0.8;
+	start(counts[_i % 3], (uint64_t)_i, path);
+	run_for(40 * SECOND_US);
+	ck_assert(bad->node->members.self->is_lossy);
+	(void)begin(bad, lock_of("other"));
+	for (size_t i = 0; i < world->count; i++)
+		paths_own(&world->paths, i, bad->index)->cut = true;
+	run_for(15 * SECOND_US);
+	ck_assert_uint_eq(live_count(), 0);
+}
+END_TEST
+
 /* Earlier failures must not add up, so this happens again and again. */
 START_TEST(a_host_that_sends_may_be_deaf_for_4_s)
 {
@@ -151,6 +167,7 @@ main(void)
 	tcase_add_checked_fixture(core, NULL, tear_down);
 	tcase_add_loop_test(core, a_deaf_host_dies_once_within_15_s_and_returns_at_once,
 		0, 2 * COUNT_OF(counts));
+	tcase_add_loop_test(core, a_lossy_host_that_goes_deaf_dies_within_15_s, 0, 6);
 	tcase_add_loop_test(core, a_host_that_sends_may_be_deaf_for_4_s, 1, 3);
 	tcase_add_loop_test(core, a_host_that_receives_only_tcp_stays_alive, 0, 6);
 	return run_suite(suite);

@@ -85,9 +85,11 @@ START_TEST(a_clogged_way_holds_all_and_then_lets_it_go)
 	world_run(world, 5 * SECOND_US - 1);
 	ck_assert_uint_gt(counter.sent[0], 0);
 	ck_assert_uint_eq(counter.received[1], 0);
+
+	size_t held_count = counter.sent[0];
+
 	world_run(world, 2 * MS_US);
-	/* Some have just been sent. */
-	ck_assert_uint_ge(counter.received[1] + 8, counter.sent[0]);
+	ck_assert_uint_ge(counter.received[1], held_count);
 	world_free(world);
 }
 END_TEST

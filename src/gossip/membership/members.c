@@ -18,6 +18,7 @@
 
 /* With less, a member that loses most packets would often be taken for deaf. */
 #define DEAF_US (5 * SECOND_US)
+#define LOSSY_DEAF_US (10 * SECOND_US)
 
 void
 members_init(struct members *members, size_t count_max)
@@ -554,9 +555,11 @@ member_is_live(const struct member *member)
 }
 
 bool
-member_is_deaf(const struct member *member)
+member_is_deaf(const struct members *members, const struct member *member)
 {
-	return member->deaf_us != 0 && member->failed_us - member->deaf_us >= DEAF_US;
+	return member->deaf_us != 0 &&
+	       member->failed_us - member->deaf_us >=
+		       (members_have_loss(members, member) ? LOSSY_DEAF_US : DEAF_US);
 }
 
 bool

@@ -217,7 +217,7 @@ struct route members_route(const struct members *members, const struct member *m
 bool member_is_live(const struct member *member);
 
 /* Whether its probes have failed for so long that its packets do not count as life. */
-bool member_is_deaf(const struct member *member);
+bool member_is_deaf(const struct members *members, const struct member *member);
 
 /* Whether this node or that member loses packets, which can look like a closed port. */
 bool members_have_loss(const struct members *members, const struct member *member);

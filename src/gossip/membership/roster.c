@@ -132,7 +132,7 @@ void
 roster_on_heard(struct roster *roster, struct member *member, struct now now)
 {
 	assert(now.mono_us >= member->heard_us);
-	if (member_is_deaf(member))
+	if (member_is_deaf(roster->members, member))
 		return;
 	member->heard_us = roster->members->heard_us = now.mono_us;
 	member->is_proved = true;
@@ -216,10 +216,16 @@ roster_on_failed(
 	enum probe_on_failure action = probe_rules(failure->kind)->on_failure;
 	uint64_t verified_us;
 
-	/* Whoever speaks is alive, unless it has responded to nothing for long. */
-	if (member == NULL || !member_is_live(member) ||
-		(member->heard_us > failure->sent_us && !member_is_deaf(member)))
+	if (member == NULL || !member_is_live(member))
 		return;
+	/* A member that sends is probed until it responds or turns out to be deaf. */
+	if (member->heard_us > failure->sent_us &&
+		!member_is_deaf(roster->members, member)) {
+		if (member->deaf_us != 0 && action != FAIL_REVERIFY)
+			(void)probes_challenge(
+				roster->probes, PROBE_DOUBT, member, NULL, now.mono_us);
+		return;
+	}
 	if (action == FAIL_DEAD) {
 		confirm_death(roster, member, failure, now);
 		return;

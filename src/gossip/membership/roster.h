@@ -22,7 +22,8 @@
  * that the member is dead, which holds until the member writes a newer one. Other nodes
  * believe it or check it first, as hearsay.h describes.
  *
- * A packet is a sign of life only until probes of its sender have failed for 5 s. After
+ * A packet is a sign of life only until probes of its sender have failed for 5 s, or
+ * 10 s on a link that is known to lose packets. After
  * that it takes a response or a stream, so a host that sends but receives nothing dies.
  *
  * Who has just started is live at once, but awaited: it gets the whole state over a
