@@ -73,8 +73,10 @@ outcome_check_timeout(struct outcome_check *check, const struct host *host,
 	uint64_t result_us = state->result_us[is_lock];
 	struct quorum_view view;
 
-	if (*failing_us == 0)
+	/* A host that has not tried for as long begins anew. */
+	if (*failing_us == 0 || began_us > state->timeout_us[is_lock] + FAILING_US)
 		*failing_us = began_us > result_us ? began_us : result_us;
+	state->timeout_us[is_lock] = host->world->network.now_us;
 	if (host->world->network.now_us - *failing_us < FAILING_US)
 		return;
 	node_quorum(host->node, &view);

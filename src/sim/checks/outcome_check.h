@@ -27,6 +27,7 @@ struct outcome_host {
 	/* For its quorum writes and its locks. */
 	uint64_t result_us[2];  /* of the last one that did not time out */
 	uint64_t failing_us[2]; /* since when all have timed out, or 0 */
+	uint64_t timeout_us[2]; /* when the last one did */
 };
 
 struct outcome_check {
