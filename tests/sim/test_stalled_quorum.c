@@ -100,6 +100,27 @@ START_TEST(locks_stall_without_tcp_although_writes_work)
 }
 END_TEST
 
+START_TEST(one_key_stalls_although_another_works)
+{
+	static char value[5000];
+	struct settling *waiting;
+
+	memset(value, 'x', sizeof(value) - 1);
+	user->blocks_streams = true;
+	waiting = begin(user, write_of("large", value));
+	for (unsigned i = 0; i < 100; i++) {
+		world_run(world, 200 * MS_US);
+		ck_assert_int_eq(quorum_write(user, "value", TIMEOUT_US), ERR_OK);
+		if (i >= 50)
+			expect_stalled("w");
+	}
+	ck_assert_int_eq(finish(user, waiting, 0), ERR_TIMEOUT);
+	world_run(world, 7 * SECOND_US);
+	ck_assert_int_eq(quorum_write(user, "value", TIMEOUT_US), ERR_OK);
+	expect_stalled("");
+}
+END_TEST
+
 START_TEST(a_request_stalls_while_it_still_runs)
 {
 	struct settling *waiting;
@@ -220,6 +241,7 @@ main(void)
 	tcase_add_checked_fixture(core, set_up, tear_down);
 	tcase_add_test(core, writes_stall_on_slow_disks_although_reads_work);
 	tcase_add_test(core, locks_stall_without_tcp_although_writes_work);
+	tcase_add_test(core, one_key_stalls_although_another_works);
 	tcase_add_test(core, a_request_stalls_while_it_still_runs);
 	tcase_add_test(core, timeouts_of_a_second_add_up);
 	tcase_add_test(core, a_write_ends_the_stall_of_locks_whose_voters_were_silent);

@@ -298,7 +298,8 @@ quorum_explain_stall(const struct quorum_report *report, char text[QUORUM_TEXT_S
 			     "override");
 	else
 		append(text,
-			": see their error message, and rumor status on the voters");
+			": many clients may compete for one key; also see their error "
+			"messages, and rumor status on the voters");
 }
 
 void

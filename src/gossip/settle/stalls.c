@@ -56,6 +56,15 @@ awaits_voters(const struct poll *poll)
 	       poll->voters.counts[PROMISE_GIVEN] < poll->voters.needed;
 }
 
+static bool
+has_objection(const struct poll *poll)
+{
+	for (unsigned answer = 0; answer < VOTE_ANSWER_COUNT; answer++)
+		if (answer != PROMISE_GIVEN && poll->voters.counts[answer] > 0)
+			return true;
+	return false;
+}
+
 static uint64_t
 waiting_since_us(const struct settling *settling)
 {
@@ -108,9 +117,12 @@ note_late(const struct settling *settling)
 	stall->until_us = now_us + (now_us - settling->explained_us < TIMEOUT_MIN_US
 						   ? BRIEF_REPORT_US
 						   : REPORT_US);
+	stall->key = lease_key_of(settling->task.view.key);
+	stall->is_silence &= !has_objection(poll);
 	if (!awaits_voters(poll) || poll_is_stale(poll) ||
 		now_us - poll->began_us < ROUND_MIN_US)
 		return;
+	stall->is_silence = !has_objection(poll);
 	stall->list = list->id;
 	for (size_t i = 0; i < list->count; i++)
 		stall->delays[i] = poll_delay_of(poll, list->voters[i].member);
@@ -127,29 +139,21 @@ stalls_on_waiting(struct settling *settling)
 		note_late(settling);
 }
 
-static bool
-is_due_to_silence(const struct stall *stall)
-{
-	enum voter_delay worst = VOTER_NOT_LATE;
-
-	for (size_t i = 0; i < VOTER_COUNT_MAX; i++)
-		if (stall->delays[i] > worst)
-			worst = stall->delays[i];
-	return worst == VOTER_LATE_RESPONSE;
-}
-
-/* Reads need no disks and writes no TCP, so one kind can stall while another works. But
- * after a write, silence is no reason to keep reporting any kind. */
+/* Reads need no disks, writes no TCP, and one key may be contended or large. So a
+ * success says little about other operations, unless those only lacked responses. */
 static void
 note_timely(const struct settling *settling)
 {
 	struct stall *stalls = settling->settlings->stalls.by_kind;
 	enum operation_kind kind =
 		settling_has_written(settling) ? kind_of(settling) : OPERATION_READ;
+	struct stall *own = &stalls[kind];
 
-	stalls[kind] = (struct stall){.timely_us = settling_now_us(settling)};
-	for (size_t i = 0; kind != OPERATION_READ && i < OPERATION_KIND_COUNT; i++)
-		if (is_due_to_silence(&stalls[i]))
+	if (own->since_us == 0 || own->is_silence ||
+		own->key == lease_key_of(settling->task.view.key))
+		*own = (struct stall){.timely_us = settling_now_us(settling)};
+	for (size_t i = 0; i < OPERATION_KIND_COUNT; i++)
+		if (i == kind || (kind != OPERATION_READ && stalls[i].is_silence))
 			stalls[i].until_us = stalls[i].late_us + BRIEF_REPORT_US;
 }
 

@@ -25,6 +25,10 @@ struct stall {
 	uint64_t late_us;  /* when one was last late */
 	uint64_t until_us; /* the end of the report */
 	uint64_t timely_us; /* the last timely success */
+
+	/* About the last late operation. */
+	uint64_t key;    /* from lease_key_of() */
+	bool is_silence; /* it only lacked responses */
 	struct list_id list;
 	enum voter_delay delays[VOTER_COUNT_MAX]; /* by position in that list */
 };
