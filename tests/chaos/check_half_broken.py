@@ -166,6 +166,8 @@ class Episode:
         least = max(margin(report.voters, healthy), -1)
         most = max(margin(report.voters, healthy | {self.bad_host}), -1)
         reported = (report.tolerated or 0) if report.available or report.tolerated else -1
+        # A voter that is marked as lossy counts towards the quorum, but not towards the margin.
+        justified = max(least, 0) if self.bad_host in (report.lossy or []) else least
         text = f"{report.host} reported too %s a margin for {', '.join(report.voters)}"
         self.checked["statuses"] += 1
         if reported < least:
@@ -173,7 +175,7 @@ class Episode:
                        "false-status", text % "low", report)
         elif reported > most:
             self.fail("false-status", text % "high", report)
-        elif reported > least and report.end - self.begin > self.usable_seconds:
+        elif reported > justified and report.end - self.begin > self.usable_seconds:
             is_old = self.bad_host in self.naive_hosts
             self.judge("statuses", is_old and "that count a bad host of the old release",
                        "false-status", text % "high", report)

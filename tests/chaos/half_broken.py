@@ -69,7 +69,9 @@ class HalfBrokenHost:
         if quorum := quorum_of(host):
             self.experiment.recorder.record(
                 "quorum", host=host, epoch=quorum.epoch, voters=voter_names(quorum),
-                available=quorum.available, tolerated=quorum.tolerated_failures)
+                available=quorum.available, tolerated=quorum.tolerated_failures,
+                lossy=[voter["name"] for voter in quorum.voters or []
+                       if voter.get("impairment") == "packet-loss"])
 
     def repeat(self, repaired, delay_seconds, pause_seconds, action, host):
         repaired.wait(delay_seconds)

@@ -13,10 +13,10 @@ def step(time, action, *arguments):
     return Event(type="step", begin=time, end=time, action=action, arguments=list(arguments))
 
 
-def report(time, tolerated=1, voters=VOTERS, host="n2", epoch=1):
+def report(time, tolerated=1, voters=VOTERS, host="n2", epoch=1, lossy=()):
     """A negative `tolerated` stands for no quorum."""
     return Event(type="quorum", end=time, host=host, epoch=epoch, voters=voters,
-                 available=tolerated >= 0, tolerated=max(tolerated, 0))
+                 available=tolerated >= 0, tolerated=max(tolerated, 0), lossy=lossy)
 
 
 def failed_write(time, host="n2"):
@@ -116,6 +116,12 @@ class Truth(unittest.TestCase):
         self.assertEqual(["false-status"], judge(report(50, 3), fault="no-tcp"))
         self.assertEqual(["statuses that count a bad host of the old release"],
                          judge(report(12, 2), old=["n1"]))
+
+    def test_a_lossy_voter_makes_a_quorum_only_if_it_is_marked(self):
+        needed = {"fault": "loss-in", "killed": ["n3", "n4"], "never": ["n6"]}
+        self.assertEqual([], judge(report(32, 0, lossy=["n1"]), **needed))
+        self.assertEqual(["false-status"], judge(report(32, 0), **needed))
+        self.assertEqual(["false-status"], judge(report(32, 2, lossy=["n1"]), fault="loss-in"))
 
     def test_a_worse_fault_is_judged_at_least_as_strictly(self):
         self.assertEqual(["false-status"], judge(report(32, 2), fault="loss-both", level=90))
