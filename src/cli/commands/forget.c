@@ -8,6 +8,7 @@
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
 #include "format/field.h"
+#include "format/member_states.h"
 #include "os/option.h"
 
 static void
@@ -32,6 +33,29 @@ warn_of_keys(const json_t *numbers)
 	for (size_t i = 0; i < json_array_size(numbers); i++)
 		keys_warn_of_kept(
 			(uint64_t)json_integer_value(json_array_get(numbers, i)));
+}
+
+/* Records of the dead are not synced, so a host that misses their delete keeps them. */
+static void
+warn_of_absent(struct rumor *rumor)
+{
+	json_t *states = json_object();
+	const char *name;
+	json_t *state;
+
+	daemon_member_states(rumor, states);
+	json_object_foreach(states, name, state)
+	{
+		if (member_state_is_live(field_text(states, name)))
+			continue;
+		report(RUMOR_OK,
+			"warning: hosts that are down, such as %s, may still list the "
+			"forgotten nodes when they return; then repeat this command "
+			"there",
+			name);
+		break;
+	}
+	json_decref(states);
 }
 
 /* Tries to forget every node, also after a failure, and returns the first failure. */
@@ -69,8 +93,10 @@ run(struct invocation *invocation)
 	}
 	warn_of_keys(json_object_get(last, "kept_keys"));
 	quorum_warn_of_loss(json_object_get(last, "quorum"));
-	if (last != NULL)
+	if (last != NULL) {
+		warn_of_absent(invocation->rumor);
 		addons_forget(invocation->rumor, nodes);
+	}
 	json_decref(nodes);
 	json_decref(last);
 	return result;
