@@ -80,6 +80,13 @@ START_TEST(a_majority_is_synced_after_a_second)
 	ck_assert_uint_eq(synced_count(), 0);
 	world_run(world, 600 * MS_US);
 	ck_assert_uint_eq(synced_count(), live_count);
+	for (size_t i = 0; i < live_count; i++) {
+		struct member_view view;
+
+		ck_assert(node_get_member(world->hosts[i]->node,
+			world->hosts[live_count]->disk.identity.id, &view));
+		ck_assert_msg(view.is_missed, "n%zu does not say what it may lack", i);
+	}
 }
 END_TEST
 
@@ -115,6 +122,19 @@ START_TEST(a_majority_waits_for_a_host_that_was_alive)
 }
 END_TEST
 
+/* The first hosts become synced within that time, and none without the new value. */
+static void
+expect_synced_with_key(size_t count, unsigned limit_ms)
+{
+	for (unsigned ms = 0; ms < limit_ms; ms++) {
+		world_run(world, MS_US);
+		for (size_t i = 0; i < count; i++)
+			if (host_is_synced(world->hosts[i]))
+				expect_value(world->hosts[i], "key", "new");
+	}
+	ck_assert_uint_eq(synced_count(), count + 1);
+}
+
 /* It looks for the others too, so its probes are held back. */
 START_TEST(nobody_is_synced_without_the_writes_of_a_dead_host_that_has_returned)
 {
@@ -128,13 +148,30 @@ START_TEST(nobody_is_synced_without_the_writes_of_a_dead_host_that_has_returned)
 	scene_write(world, last, "key", "new", 0);
 	world->hosts[last]->node->probes.round_at_us += 10 * SECOND_US;
 	restart(0, live_count);
-	for (unsigned ms = 0; ms < 2000; ms++) {
-		world_run(world, MS_US);
-		for (size_t i = 0; i < live_count; i++)
-			if (host_is_synced(world->hosts[i]))
-				expect_value(world->hosts[i], "key", "new");
-	}
-	ck_assert_uint_eq(synced_count(), live_count + 1);
+	expect_synced_with_key(live_count, 2000);
+}
+END_TEST
+
+START_TEST(a_majority_waits_for_a_dead_host_that_is_far_away)
+{
+	struct path path = scene_local();
+
+	world = world_new(&path, (uint64_t)_i);
+	world->is_encrypted = true;
+	for (size_t i = 0; i < 2; i++)
+		paths_own(&world->paths, i, 2)->delay =
+			paths_own(&world->paths, 2, i)->delay =
+				delay_uniform(200 * MS_US, 200 * MS_US);
+	grow(world, 3);
+	world_run(world, 60 * SECOND_US);
+	crash(2, 3);
+	world_run(world, 60 * SECOND_US);
+	crash(0, 2);
+	restart(2, 3);
+	world_run(world, 60 * SECOND_US);
+	scene_write(world, 2, "key", "new", 0);
+	restart(0, 2);
+	expect_synced_with_key(2, 5000);
 }
 END_TEST
 
@@ -152,5 +189,7 @@ main(void)
 	tcase_add_loop_test(core,
 		nobody_is_synced_without_the_writes_of_a_dead_host_that_has_returned, 0,
 		COUNT_OF(clusters));
+	tcase_add_loop_test(
+		core, a_majority_waits_for_a_dead_host_that_is_far_away, 1, 9);
 	return run_suite(suite);
 }

@@ -218,23 +218,33 @@ first_sync_is_stale(const struct first_sync *first)
 			       !seeds_are_self(first->seeds)));
 }
 
+/* A member that has left gave all its records to others before. A node that does not
+ * collect the states may not have heard the live ones. */
+static void
+note_missed(struct first_sync *first, bool collects)
+{
+	const struct members *members = first->members;
+
+	for (size_t i = 0; i < members->count; i++) {
+		struct member *member = members->sorted[i];
+
+		sync_member_edit(member)->is_missed =
+			member->state == MEMBER_DEAD ||
+			(collects && member != members->self &&
+				member_is_live(member) &&
+				!sync_member_answers(members, member));
+	}
+}
+
 /* Becomes synced without a synced member: this node has collected all that the members
  * that answer have. */
 static void
 become_first(struct first_sync *first)
 {
-	const struct members *members = first->members;
 	bool bootstraps = !readiness_is_initialized(first->readiness);
 
 	assert(!readiness_is_synced(first->readiness));
-	for (size_t i = 0; i < members->count; i++) {
-		struct member *member = members->sorted[i];
-
-		/* A member that has left gave all its records to others before. */
-		sync_member_edit(member)->is_missed =
-			member != members->self && member->state != MEMBER_LEFT &&
-			!sync_member_answers(first->members, member);
-	}
+	note_missed(first, true);
 	if (bootstraps)
 		readiness_initialize(first->readiness, INIT_LOCAL);
 	readiness_become_synced(first->readiness);
@@ -332,18 +342,19 @@ has_met_all(struct first_sync *first, const struct survey *survey)
 {
 	const struct members *members = first->members;
 	size_t known_count = members->count;
-	size_t gone_count;
-	bool has_majority;
 
 	if (!readiness_is_initialized(first->readiness) || survey->count == 0)
 		return false;
 	for (size_t i = 0; i < members->remembered.count; i++)
 		known_count += is_unlisted(members, &members->remembered.peers[i]);
-	has_majority = survey->count + 1 > known_count / 2;
-	gone_count = visit_gone(first, has_majority && !first->has_tried_gone);
-	first->has_tried_gone |= has_majority;
-	if (has_majority && now_us(first) - first->start_us >= GONE_US)
-		known_count -= gone_count;
+	if (survey->count + 1 <= known_count / 2)
+		return false;
+	if (first->tried_gone_us == 0) {
+		first->tried_gone_us = now_us(first);
+		(void)visit_gone(first, true);
+	}
+	if (now_us(first) - first->tried_gone_us >= GONE_US)
+		known_count -= visit_gone(first, false);
 	return survey->count + 1 == known_count &&
 	       !seeds_are_pending(first->seeds, now_us(first));
 }
@@ -378,6 +389,7 @@ elect(struct first_sync *first, const struct survey *survey)
 		probes_start(first->exchanges->host.probes, PROBE_MEASURE, leader,
 			now_us(first));
 		probe_if_silent(first, leader);
+		note_missed(first, false);
 		return;
 	}
 	if (!has_waited(first) && !has_met_all(first, survey))

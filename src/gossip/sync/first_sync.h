@@ -24,8 +24,8 @@
  * cut, the node with the smallest id collects the states of all members that answer,
  * and the others sync from it. It begins after some seconds, or as soon as all nodes
  * that it knows of have responded. Members that were gone before its start may have
- * returned, so it contacts them too. If a majority has responded, it does not wait for
- * these beyond a second.
+ * returned, so once a majority has responded, it contacts them too, and waits a second
+ * for them.
  */
 struct first_sync {
 	const struct settings *settings;
@@ -39,8 +39,8 @@ struct first_sync {
 	uint64_t redial_at_us;    /* seeds_redial() is not called before */
 	uint64_t probe_at_us;     /* a silent member is not probed before */
 	uint64_t members_version; /* as they were restored from disk */
-	bool has_tried_gone;
-	bool is_sought; /* see node_note_sought() */
+	uint64_t tried_gone_us; /* when those that were gone were contacted; 0 if not */
+	bool is_sought;         /* see node_note_sought() */
 };
 
 void first_sync_init(struct first_sync *first, const struct settings *settings,

@@ -260,6 +260,9 @@ seeds_are_pending(const struct seeds *seeds, uint64_t now_us)
 			members_find_at(members_of(seeds), &seeds->items[i].address) ==
 				NULL)
 			return true;
+	if (seeds->late_start != 0 &&
+		members_find_start(members_of(seeds), seeds->late_start) == NULL)
+		return true;
 	return (seeds->settings->seed_count != 0 && !seeds->is_resolved) ||
 	       now_us - seeds->tried_us < CONTACT_RTT_COUNT * seeds->round_trip_us;
 }
@@ -362,6 +365,8 @@ seeds_on_answer(struct seeds *seeds, const struct address *address, uint64_t sta
 {
 	struct seed *seed = find(seeds, address);
 
+	if (seed == NULL && start != 0)
+		seeds->late_start = start;
 	if (seed == NULL)
 		return;
 	seed->start = start;

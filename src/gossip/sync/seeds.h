@@ -65,6 +65,7 @@ struct seeds {
 	bool is_restored;       /* members were known from before the start */
 	uint64_t tried_us;      /* when the last one was contacted, */
 	uint64_t round_trip_us; /* and how long its ping had taken */
+	uint64_t late_start; /* of a node that answered after it was given up, or 0 */
 	struct {
 		uint64_t number;
 		size_t done_count; /* how many values of cluster.join are resolved */

@@ -41,7 +41,7 @@ struct sync_member {
 	bool has_sent_tombstones;     /* to this node, while it was initialized */
 	bool has_direct_streams;      /* the last direct one was established */
 	bool is_taken;                /* this node has received its complete state */
-	bool is_missed; /* it did not respond when this node collected all states */
+	bool is_missed; /* it did not respond when all states were collected */
 };
 
 static inline const struct sync_member *
