@@ -37,7 +37,8 @@ is_defended(struct fact_check *check, const struct node *node, unsigned key,
 				      : stamp <= held->stamp ||
 						node->store.now_ms >= held->end_ms) ||
 	       run_log_excuse(check->log, EXEMPT_DEFENDED_LATER_DELETE,
-		       record == NULL && stamp >= held->defended_below) ||
+		       held->was_deleted ||
+			       (record == NULL && stamp >= held->defended_below)) ||
 	       run_log_excuse(check->log, EXEMPT_DEFENDED_NAMESAKE,
 		       find_namesake(node) != NULL &&
 			       find_namesake(node)->heard_us != 0);
@@ -70,6 +71,7 @@ remember(struct held_fact *held, const struct host *host, const struct record *r
 	if (held->life != host_life(host))
 		held->foreign_us = held->orphaned_us = DEADLINE_NONE;
 	held->life = host_life(host);
+	held->was_deleted = false;
 	held->writer = record != NULL ? record->writer : 0;
 	if (record != NULL) {
 		struct record_view view = record_view(&host->node->store, record);
@@ -101,6 +103,21 @@ follow(struct fact_check *check, const struct host *host, unsigned key,
 		run_log_fail(check->log, "%s did not adopt %s", host->name, name);
 }
 
+/* One input can bring a delete and then a value, which no longer meets a fact. */
+static void
+on_write(void *context, const struct replacement *replacement)
+{
+	struct fact_check *check = context;
+	const struct record *old = replacement->old;
+
+	if (old == NULL || old->kind != RECORD_FACT || !replacement->view->deleted ||
+		replacement->view->stamp < old->terms->defended_below)
+		return;
+	for (unsigned key = HISTORY_SHARED_COUNT; key < HISTORY_KEY_COUNT; key++)
+		if (bytes_equal(record_key(old), bytes_of_string(check->names[key])))
+			check->held[key].was_deleted = true;
+}
+
 static void
 on_seen(struct observer *observer, const struct host *host, const struct host *peer,
 	enum sight sight, struct bytes bytes)
@@ -109,6 +126,8 @@ on_seen(struct observer *observer, const struct host *host, const struct host *p
 	(void)bytes;
 	if (sight != SIGHT_BEGUN && sight != SIGHT_ENDED)
 		return;
+	host->node->store.observer = on_write;
+	host->node->store.observer_context = observer;
 	for (unsigned key = HISTORY_SHARED_COUNT; key < HISTORY_KEY_COUNT; key++)
 		if (workload_owner(key) == host->index)
 			follow((struct fact_check *)observer, host, key, sight);

@@ -19,7 +19,8 @@ struct held_fact {
 	uint64_t writer; /* 0 for no record */
 	uint64_t stamp;
 	uint64_t defended_below;
-	uint64_t end_ms; /* of its TTL, on the clock of the store; or DEADLINE_NONE */
+	bool was_deleted; /* during the input, by a delete that may be a later write */
+	uint64_t end_ms;  /* of its TTL, on the clock of the store; or DEADLINE_NONE */
 	uint64_t foreign_us;  /* since when it is of another ID, or DEADLINE_NONE */
 	uint64_t orphaned_us; /* likewise, and no live member has the node's name */
 };
