@@ -158,6 +158,25 @@ START_TEST(a_host_that_receives_only_tcp_stays_alive)
 }
 END_TEST
 
+/* The transfer fills its link, so another stream would be slow to show that. */
+START_TEST(a_host_whose_transfer_makes_progress_is_not_deaf)
+{
+	struct path path = scene_local();
+
+	path.blocks_datagrams = true;
+	start(2, 1, path);
+	bad->bytes_per_s = 20000;
+	cluster_write(world, bad->index, "large", 1000000);
+	for (unsigned i = 0; i < 300; i++) {
+		(void)finish(bad, begin(bad, write_of("key", "value")), STEP_US);
+		ck_assert(!member_is_deaf(&writer->node->members,
+			members_find(&writer->node->members,
+				bad->node->members.self->short_id)));
+	}
+	ck_assert_uint_eq(deaths.bad_count, 0);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -170,5 +189,6 @@ main(void)
 	tcase_add_loop_test(core, a_lossy_host_that_goes_deaf_dies_within_15_s, 0, 6);
 	tcase_add_loop_test(core, a_host_that_sends_may_be_deaf_for_4_s, 1, 3);
 	tcase_add_loop_test(core, a_host_that_receives_only_tcp_stays_alive, 0, 6);
+	tcase_add_test(core, a_host_whose_transfer_makes_progress_is_not_deaf);
 	return run_suite(suite);
 }
