@@ -89,7 +89,7 @@ expect_healthy_hosts_agree(void)
 				scene_status(world, writer->index).fingerprint);
 }
 
-static const size_t counts[] = {2, 3, 5, 8, 16, 60};
+static const size_t counts[] = {2, 3, 5, 7, 10, 16, 60};
 
 START_TEST(a_deaf_host_dies_once_within_15_s_and_returns_at_once)
 {

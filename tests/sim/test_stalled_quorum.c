@@ -121,6 +121,21 @@ START_TEST(one_key_stalls_although_another_works)
 }
 END_TEST
 
+START_TEST(a_patient_client_does_not_hide_the_timeouts_of_another)
+{
+	world->paths.usual.delay = delay_uniform(400 * MS_US, 400 * MS_US);
+	world_run(world, 60 * SECOND_US);
+	for (unsigned i = 0; i < 10; i++) {
+		ck_assert_int_eq(quorum_write(user, "value", 700 * MS_US), ERR_TIMEOUT);
+		ck_assert_int_eq(finish(user, begin(user, write_of("other", "value")),
+					 TIMEOUT_US),
+			ERR_OK);
+		if (i >= 3)
+			expect_stalled("w");
+	}
+}
+END_TEST
+
 START_TEST(a_request_stalls_while_it_still_runs)
 {
 	struct settling *waiting;
@@ -242,6 +257,7 @@ main(void)
 	tcase_add_test(core, writes_stall_on_slow_disks_although_reads_work);
 	tcase_add_test(core, locks_stall_without_tcp_although_writes_work);
 	tcase_add_test(core, one_key_stalls_although_another_works);
+	tcase_add_test(core, a_patient_client_does_not_hide_the_timeouts_of_another);
 	tcase_add_test(core, a_request_stalls_while_it_still_runs);
 	tcase_add_test(core, timeouts_of_a_second_add_up);
 	tcase_add_test(core, a_write_ends_the_stall_of_locks_whose_voters_were_silent);

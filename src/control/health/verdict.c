@@ -363,14 +363,14 @@ judge_loss(struct verdict *verdict, const struct figures *figures)
 {
 	const size_t *members = figures->status.members;
 
-	if (members[MEMBER_ALIVE] + members[MEMBER_SUSPECT] == 2 &&
-		figures->live_peer != NULL &&
+	if (members[MEMBER_ALIVE] + members[MEMBER_SUSPECT] <= 2 &&
 		figures->groups[REASON_PACKET_LOSS].count > 0)
 		say(verdict, REASON_PACKET_LOSS,
 			"heavy packet loss between this host and %s, which slows "
 			"locks and writes; either end may be at fault: check the "
 			"network and the load of both",
-			figures->live_peer);
+			figures->live_peer != NULL ? figures->live_peer
+						   : "its last peer");
 	else
 		say_group(verdict, figures, REASON_PACKET_LOSS, "heavy packet loss on ",
 			", whose keys and services stay visible but may be slow: check "
@@ -388,7 +388,7 @@ judge_members(struct verdict *verdict, const struct figures *figures)
 		", so writes are delayed: open the UDP port on both sides");
 	say_group(verdict, figures, REASON_NO_TCP, "UDP works but TCP does not reach ",
 		", so large values are not replicated: open the TCP port on both "
-		"sides");
+		"sides; if it is open, look for packet loss");
 	say_group(verdict, figures, REASON_MEMBER_DISK,
 		"the disk is full or failing on ",
 		", which can neither save changes nor vote: free up space or repair "

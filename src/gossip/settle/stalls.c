@@ -140,7 +140,8 @@ stalls_on_waiting(struct settling *settling)
 }
 
 /* Reads need no disks, writes no TCP, and one key may be contended or large. So a
- * success says little about other operations, unless those only lacked responses. */
+ * success ends the stall of other operations only once these are no longer late, and
+ * that of another kind only if they lacked nothing but responses. */
 static void
 note_timely(const struct settling *settling)
 {
@@ -148,10 +149,11 @@ note_timely(const struct settling *settling)
 	enum operation_kind kind =
 		settling_has_written(settling) ? kind_of(settling) : OPERATION_READ;
 	struct stall *own = &stalls[kind];
+	uint64_t now_us = settling_now_us(settling);
 
-	if (own->since_us == 0 || own->is_silence ||
-		own->key == lease_key_of(settling->task.view.key))
-		*own = (struct stall){.timely_us = settling_now_us(settling)};
+	if (own->since_us == 0 || own->key == lease_key_of(settling->task.view.key) ||
+		(own->is_silence && now_us - own->late_us >= BRIEF_REPORT_US))
+		*own = (struct stall){.timely_us = now_us};
 	for (size_t i = 0; i < OPERATION_KIND_COUNT; i++)
 		if (i == kind || (kind != OPERATION_READ && stalls[i].is_silence))
 			stalls[i].until_us = stalls[i].late_us + BRIEF_REPORT_US;

@@ -400,7 +400,8 @@ START_TEST(what_is_closed_between_two_is_told_with_the_port)
 	address_format(&figures.groups[REASON_NO_TCP].named[0].address, address);
 	snprintf(text, sizeof(text),
 		"UDP works but TCP does not reach web2 at %s, so large values are not "
-		"replicated: open the TCP port on both sides",
+		"replicated: open the TCP port on both sides; if it is open, look for "
+		"packet loss",
 		address);
 	expect(REASON_NO_TCP, text);
 }
@@ -551,6 +552,17 @@ START_TEST(loss_between_two_hosts_is_blamed_on_neither)
 		"heavy packet loss between this host and web2, which slows locks and "
 		"writes; either end may be at fault: check the network and the load "
 		"of both");
+}
+END_TEST
+
+START_TEST(a_survivor_is_not_blamed_for_the_loss_either)
+{
+	figures.status.members[MEMBER_ALIVE] = 1;
+	add("web1", MEMBER_ALIVE,
+		(struct member_view){.is_self = true, .is_lossy = true});
+	verdict_reach(&verdict, &figures);
+	ck_assert_ptr_nonnull(strstr(verdict.texts[REASON_PACKET_LOSS],
+		"between this host and its last peer"));
 }
 END_TEST
 
@@ -746,6 +758,7 @@ main(void)
 	tcase_add_test(here, what_is_nearly_full_is_told_before_it_is);
 	tcase_add_test(here, a_wrong_clock_is_told_and_nothing_worse);
 	tcase_add_test(here, loss_between_two_hosts_is_blamed_on_neither);
+	tcase_add_test(here, a_survivor_is_not_blamed_for_the_loss_either);
 	tcase_add_test(
 		here, operations_that_stall_are_a_problem_that_names_the_late_voters);
 	tcase_add_loop_test(here, a_stall_is_a_problem_in_every_state, 0, 4);
