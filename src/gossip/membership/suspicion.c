@@ -82,12 +82,15 @@ suspicions_unconfirmed_until_us(const struct suspicions *suspicions,
 {
 	const struct suspicion *suspicion = member->suspicion;
 	uint64_t span_us = timeout_us(suspicions, 1, members->live_count);
-	uint64_t last_us =
-		suspicion->start_us + span_us * suspicions->settings->health_max;
+	uint64_t factor = suspicions->settings->health_max;
+	uint64_t last_us;
 
 	if (suspicion->accuser_count > 1 || member->told_dead ||
 		members->live_count <= 2 || suspicions->settings->verifier_count == 0)
 		return 0;
+	if (!members->has_own_loss && factor > 1)
+		factor = 1;
+	last_us = suspicion->start_us + span_us * factor;
 	return (members->heard_us < last_us ? members->heard_us : last_us) + span_us;
 }
 

@@ -43,7 +43,9 @@ void suspicions_accuse(struct suspicions *suspicions, struct member *member,
 
 /* A node that receives packets, but no confirmation, probably has a bad link itself.
  * Its timeout restarts with each packet from any member, up to the longest that local
- * health could make it. Returns when it ends, or 0 if no confirmation is missing. */
+ * health could make it. Unless it finds that it loses packets, the timeout only
+ * doubles, since the members that could confirm may be the bad ones. Returns when it
+ * ends, or 0 if no confirmation is missing. */
 uint64_t suspicions_unconfirmed_until_us(const struct suspicions *suspicions,
 	const struct members *members, const struct member *member);
 

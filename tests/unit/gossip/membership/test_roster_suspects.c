@@ -144,12 +144,15 @@ static const struct {
 	size_t verifier_count;
 	unsigned last_packet_s;
 	unsigned death_s;
+	bool has_own_loss;
 } unconfirmed[] = {
-	{8, 8, 0, 6},
-	{8, 8, 10, 16},
-	{8, 8, 100, 54},
-	{0, 8, 100, 6},
-	{8, 0, 100, 6},
+	{8, 8, 0, 6, true},
+	{8, 8, 10, 16, true},
+	{8, 8, 100, 54, true},
+	{0, 8, 100, 6, true},
+	{8, 0, 100, 6, true},
+	{8, 8, 100, 12, false},
+	{0, 8, 100, 6, false},
 };
 
 START_TEST(packets_extend_an_unconfirmed_suspicion_up_to_a_limit)
@@ -157,6 +160,7 @@ START_TEST(packets_extend_an_unconfirmed_suspicion_up_to_a_limit)
 	bench.node->settings.health_max = unconfirmed[_i].health_max;
 	bench.node->settings.verifier_count = unconfirmed[_i].verifier_count;
 	fail_round(2);
+	bench.node->members.has_own_loss = unconfirmed[_i].has_own_loss;
 	for (unsigned s = 1; s <= unconfirmed[_i].death_s; s++) {
 		ck_assert_int_eq(state_of(2), MEMBER_SUSPECT);
 		bench.time_us += SECOND_US;
