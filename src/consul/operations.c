@@ -16,6 +16,7 @@
 #include "consul/subscription.h"
 #include "format/field.h"
 #include "http/channel.h"
+#include "http/requester.h"
 #include "os/clock.h"
 
 /* For each of the three steps: the queue, the quorum and the mirror. */
@@ -31,6 +32,8 @@ struct operation {
 	enum operation_kind kind;
 	char *key;
 	json_t *params;
+	struct requester *client;
+	struct event *input; /* fires when the client may have gone; or NULL */
 	operation_handler handler;
 	void *context;
 	uint64_t deadline_us;
@@ -63,9 +66,18 @@ operation_free(struct operation *operation)
 {
 	if (operation == NULL)
 		return;
+	if (operation->input != NULL)
+		event_free(operation->input);
 	json_decref(operation->params);
 	free(operation->key);
 	free(operation);
+}
+
+static enum requester_state
+check_client(const struct operation *operation)
+{
+	return operation->client != NULL ? requester_check(operation->client)
+					 : REQUESTER_WAITS;
 }
 
 void
@@ -126,6 +138,14 @@ status_of(const struct rumor_response *response)
 	return 500;
 }
 
+/* The daemon skips a write that it has not begun when its connection closes. */
+static void
+withdraw(struct slot *slot)
+{
+	channel_close(slot->channel);
+	finish_unknown(slot, "the client has not waited for the response");
+}
+
 static void call_daemon(struct slot *slot);
 
 static void
@@ -139,7 +159,10 @@ on_response(void *context, const struct rumor_response *response)
 						  "if_version") != NULL);
 
 	channel_close(slot->channel);
-	if (is_conflict && operation->has_added_condition) {
+	if (is_conflict && operation->has_added_condition &&
+		check_client(operation) != REQUESTER_WAITS) {
+		withdraw(slot);
+	} else if (is_conflict && operation->has_added_condition) {
 		end_renewal(slot);
 		operation->has_added_condition = false;
 		json_object_del(operation->params, "if_version");
@@ -216,10 +239,16 @@ send_next(struct slot *slot)
 {
 	struct operations *operations = slot->operations;
 	struct operation *operation = STAILQ_FIRST(&operations->queue);
+
+	while (operation != NULL && check_client(operation) != REQUESTER_WAITS)
+		operation = STAILQ_NEXT(operation, entry);
+	if (operation == NULL)
+		return;
+
 	const struct mirror_entry *entry =
 		mirror_find(&operations->feed->mirror, operation->key);
 
-	STAILQ_REMOVE_HEAD(&operations->queue, entry);
+	STAILQ_REMOVE(&operations->queue, operation, operation, entry);
 	slot->operation = operation;
 	if (entry != NULL) {
 		/* If the daemon finds no key, this version has been deleted. */
@@ -288,13 +317,18 @@ on_advance(evutil_socket_t fd, short what, void *context)
 
 		if (slot->operation != NULL && slot->operation->is_answered)
 			await_mirror(slot, now_us);
+		else if (slot->operation != NULL &&
+			 check_client(slot->operation) == REQUESTER_GONE)
+			withdraw(slot);
 		if (slot->operation == NULL && !STAILQ_EMPTY(&operations->queue) &&
 			subscription_problem(&operations->feed->keys) == NULL)
 			send_next(slot);
 		is_busy |= slot->operation != NULL;
 	}
 	while (!STAILQ_EMPTY(&operations->queue) &&
-		STAILQ_FIRST(&operations->queue)->deadline_us <= now_us)
+		(STAILQ_FIRST(&operations->queue)->deadline_us <= now_us ||
+			check_client(STAILQ_FIRST(&operations->queue)) ==
+				REQUESTER_GONE))
 		expire_next(operations);
 	/* Adding a timeout would cancel an activation by one of the handlers. */
 	if ((is_busy || !STAILQ_EMPTY(&operations->queue)) &&
@@ -332,10 +366,16 @@ operations_start(struct operations *operations, const struct operation_request *
 		.kind = request->kind,
 		.key = mem_copy_string(request->key),
 		.params = params_of(operations->settings, request),
+		.client = request->client,
 		.handler = request->handler,
 		.context = request->context,
 		.deadline_us = clock_us(CLOCK_MONOTONIC) + TIMEOUT_US,
 	};
+	if (request->client != NULL) {
+		operation->input = event_new(event_get_base(operations->advance),
+			requester_fd(request->client), EV_READ, on_advance, operations);
+		event_add(operation->input, NULL);
+	}
 	STAILQ_INSERT_TAIL(&operations->queue, operation, entry);
 	operations_note_change(operations);
 }

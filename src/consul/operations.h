@@ -7,12 +7,16 @@
 #include "consul/feed.h"
 
 struct event_base;
+struct requester;
 
 /*
  * Runs quorum reads and writes of single keys on the daemon, several at a time. An
  * operation ends only when the mirror reflects it, so that a client reads its own
  * writes. Operations wait while the mirror is not current: a daemon that has lost its
  * state may take itself for a cluster of one, and so for a quorum.
+ *
+ * An operation whose client has gone is withdrawn, and fails: it could replace a later
+ * write.
  */
 struct operations;
 
@@ -42,7 +46,8 @@ struct operation_request {
 	struct bytes value;
 	const char *if_version; /* or NULL */
 	bool if_absent;
-	bool is_plain; /* without a quorum */
+	bool is_plain;            /* without a quorum */
+	struct requester *client; /* or NULL; must last until the handler is called */
 	operation_handler handler;
 	void *context;
 };

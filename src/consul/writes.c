@@ -10,6 +10,7 @@
 #include "base/mem.h"
 #include "consul/mirror.h"
 #include "consul/subscription.h"
+#include "http/requester.h"
 #include "http/response.h"
 
 /* Of one recursive delete, so that other requests get their turn. */
@@ -21,7 +22,7 @@
 struct pending_write {
 	LIST_ENTRY(pending_write) entry;
 	struct writes *writes;
-	struct evhttp_request *request;
+	struct requester client;
 	size_t running_count;
 	bool is_conflict;
 	int status;
@@ -40,10 +41,10 @@ struct pending_write {
 };
 
 static void
-respond_bool(struct evhttp_request *request, bool value)
+respond_bool(struct requester *client, bool value)
 {
-	http_respond(
-		request, 200, HTTP_JSON, bytes_of_string(value ? "true" : "false"));
+	requester_respond(
+		client, 200, HTTP_JSON, bytes_of_string(value ? "true" : "false"));
 }
 
 static struct pending_write *
@@ -52,7 +53,7 @@ write_new(struct writes *writes, struct evhttp_request *request)
 	struct pending_write *write = mem_new(sizeof(*write));
 
 	write->writes = writes;
-	write->request = request;
+	write->client.request = request;
 	LIST_INSERT_HEAD(&writes->pending, write, entry);
 	return write;
 }
@@ -77,6 +78,7 @@ start_operation(struct pending_write *write, struct operation_request request)
 	if (request.handler == NULL)
 		request.handler = on_result;
 	request.context = write;
+	request.client = &write->client;
 	write->running_count++;
 	operations_start(write->writes->operations, &request);
 }
@@ -106,9 +108,10 @@ advance(struct pending_write *write)
 	if (write->running_count > 0)
 		return;
 	if (write->error != NULL)
-		http_respond_text(write->request, write->status, write->error);
+		requester_respond(&write->client, write->status, HTTP_TEXT,
+			bytes_of_string(write->error));
 	else
-		respond_bool(write->request, !write->is_conflict);
+		respond_bool(&write->client, !write->is_conflict);
 	write_free(write);
 }
 
@@ -187,7 +190,7 @@ on_attempt(void *context, const struct operation_result *result)
 static void
 attempt(struct pending_write *write)
 {
-	struct evbuffer *body = evhttp_request_get_input_buffer(write->request);
+	struct evbuffer *body = evhttp_request_get_input_buffer(write->client.request);
 	size_t len = evbuffer_get_length(body);
 	const struct operation_request operation = {
 		.kind = write->kind,
@@ -214,7 +217,7 @@ write_key(struct writes *writes, struct evhttp_request *request,
 
 	if (query->has_cas && !if_absent &&
 		version_at(writes, query->name, query->cas) == NULL) {
-		respond_bool(request, false);
+		respond_bool(&(struct requester){.request = request}, false);
 		return;
 	}
 
