@@ -115,16 +115,19 @@ hold(struct invocation *invocation, const json_t *emptied)
 	if (result != RUMOR_OK)
 		return result;
 	loop_init(&loop, invocation);
-	/* Whoever sees the key can already send one. */
-	if (has_program)
-		loop_catch_signals_to_pass(&loop);
-	else
-		loop_catch_signals(&loop);
+	/* Only exiting withdraws the write from a stalled daemon. Whoever sees the key
+	 * can send a signal before the response is here, and expects status 0. */
+	if (!has_program)
+		loop_exit_at_signals();
 	result = daemon_call(invocation);
 	if (result != RUMOR_OK) {
 		loop_fini(&loop);
 		return result;
 	}
+	if (has_program)
+		loop_catch_signals_to_pass(&loop);
+	else
+		loop_catch_signals(&loop);
 	warn_of_emptied(invocation, emptied);
 	if (has_program) {
 		child_start(

@@ -59,6 +59,21 @@ loop_now(void)
 }
 
 static void
+on_early_signal(int number)
+{
+	(void)number;
+	_exit(RUMOR_OK);
+}
+
+void
+loop_exit_at_signals(void)
+{
+	for (size_t i = 0; i < sizeof(caught) / sizeof(caught[0]); i++)
+		if (!signals_is_disabled(caught[i]))
+			signal(caught[i], on_early_signal);
+}
+
+static void
 catch_signals(struct loop *loop, bool includes_disabled)
 {
 	sigset_t signals;

@@ -57,6 +57,9 @@ void loop_fini(struct loop *loop);
 /* Returns the time in milliseconds on a clock that nobody sets. */
 uint64_t loop_now(void);
 
+/* Until loop_catch_signals(), has its signals end the process at once with status 0. */
+void loop_exit_at_signals(void);
+
 /* Leaves out the signals that were ignored or blocked when the command started. */
 void loop_catch_signals(struct loop *loop);
 
