@@ -14,12 +14,16 @@
 #include "cli/args/report.h"
 #include "cli/io/output.h"
 #include "cli/run/loop.h"
+#include "cli/run/signals.h"
 #include "format/field.h"
 #include "format/member_states.h"
 #include "os/service.h"
 
 /* The time between two attempts to reach a daemon that does not run. */
 #define PAUSE_MS 50
+
+/* How long an interrupted pipeline waits for the next response. */
+#define INTERRUPTED_WAIT_MS 250
 
 /* Longer than the name of every member that is written. */
 #define NAME_SIZE 64
@@ -189,10 +193,14 @@ daemon_pipeline(struct invocation *invocation, const json_t *requests,
 		else
 			pipeline.result = report_failure(invocation, result, NULL);
 	}
-	while (pipeline.response_count < sent_count && pipeline.result == RUMOR_OK) {
-		poll(&ready, 1, -1);
-		rumor_process(invocation->rumor);
-	}
+	while (pipeline.response_count < sent_count && pipeline.result == RUMOR_OK)
+		if (poll(&ready, 1, INTERRUPTED_WAIT_MS) == 0 &&
+			signals_is_exit_pending())
+			pipeline.result = report(RUMOR_TIMEOUT,
+				"interrupted before rumord responded; unconfirmed "
+				"writes may have taken effect");
+		else
+			rumor_process(invocation->rumor);
 	for (size_t i = pipeline.response_count; i < sent_count; i++)
 		rumor_cancel(invocation->rumor, ids[i]);
 	free(ids);

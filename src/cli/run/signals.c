@@ -37,3 +37,17 @@ signals_is_disabled(int number)
 {
 	return sigismember(&ignored, number) == 1 || sigismember(&blocked, number) == 1;
 }
+
+bool
+signals_is_exit_pending(void)
+{
+	static const int numbers[] = {SIGHUP, SIGINT, SIGTERM};
+	sigset_t pending;
+
+	sigpending(&pending);
+	for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++)
+		if (sigismember(&pending, numbers[i]) == 1 &&
+			!signals_is_disabled(numbers[i]))
+			return true;
+	return false;
+}

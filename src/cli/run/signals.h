@@ -14,3 +14,6 @@ void signals_restore(void);
 /* Whether a signal was ignored or blocked, as SIGHUP is under nohup(1). The command
  * must not exit because of such a signal. */
 bool signals_is_disabled(int number);
+
+/* Whether SIGHUP, SIGINT or SIGTERM has come while the command blocks it. */
+bool signals_is_exit_pending(void);

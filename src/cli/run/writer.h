@@ -18,6 +18,6 @@ typedef enum rumor_result (*writer_handler)(
 	void *context, const json_t *step, const struct rumor_response *response);
 
 /* Reports its own failures. SIGHUP, SIGINT and SIGTERM wait until the handler has seen
- * the steps that were sent, and its output is flushed. */
+ * the steps that were sent, and its output is flushed; but not for a silent daemon. */
 enum rumor_result writer_run(struct invocation *invocation, const json_t *steps,
 	writer_handler handler, void *context);
