@@ -58,8 +58,16 @@ is_temporary(int error)
 	return error == EAGAIN || error == EWOULDBLOCK || error == EINTR;
 }
 
-/* False when the client is gone. */
-static bool
+/* The client has gone. The writes that it has sent still run, but it can add none. */
+static void
+stop_answering(struct connection *connection)
+{
+	connection->call.is_unheard = true;
+	shutdown(connection->fd, SHUT_RDWR);
+	buffer_consume(&connection->output, buffer_len(&connection->output));
+}
+
+static void
 send_output(struct connection *connection)
 {
 	struct buffer *output = &connection->output;
@@ -68,11 +76,13 @@ send_output(struct connection *connection)
 		struct bytes bytes = buffer_bytes(output);
 		ssize_t len = send(connection->fd, bytes.data, bytes.len, MSG_NOSIGNAL);
 
-		if (len < 0)
-			return is_temporary(errno);
-		buffer_consume(output, (size_t)len);
+		if (len >= 0)
+			buffer_consume(output, (size_t)len);
+		else if (is_temporary(errno))
+			return;
+		else
+			stop_answering(connection);
 	}
-	return true;
 }
 
 /* Deletes the ephemeral keys, unless the client can connect again for them. */
@@ -136,8 +146,7 @@ give_back(struct buffer *buffer, struct buffer *spare)
 
 /* --- reading --- */
 
-/* False when the client is gone. */
-static bool
+static void
 receive(struct connection *connection)
 {
 	uint8_t *room;
@@ -146,16 +155,16 @@ receive(struct connection *connection)
 	borrow(&connection->input, &connection->control->spare_input);
 	room = buffer_reserve(&connection->input, READ_SIZE);
 	len = read(connection->fd, room, READ_SIZE);
-	if (len < 0)
-		return is_temporary(errno);
+	if (len < 0 && is_temporary(errno))
+		return;
 	connection->has_asked = connection->control->was_asked = true;
 	/* What the client sent last counts as a line even without a newline. */
-	if (len == 0) {
+	if (len <= 0) {
 		connection->ended = true;
-		room[len++] = '\n';
+		room[0] = '\n';
+		len = 1;
 	}
 	buffer_commit(&connection->input, (size_t)len);
-	return true;
 }
 
 /* --- answering --- */
@@ -210,13 +219,13 @@ answer(struct connection *connection)
 	struct call *call = &connection->call;
 	struct reply reply = {.output = &connection->output};
 	size_t count = 0;
-	bool is_told = false;
+	bool is_told = call->is_unheard;
 	/* A connection may only have changes to tell, which need no turn. */
 	bool has_more = call_is_open(call) || buffer_len(&connection->input) > 0;
 
 	borrow(&connection->output, &control->spare_output);
 	/* The answer to a batch is one line, which nothing may interrupt. */
-	if (call->batch == NULL) {
+	if (call->batch == NULL && !call->is_unheard) {
 		ephemeral_tell(&connection->ephemeral, &reply);
 		is_told = watches_tell(&connection->watches, &reply);
 	}
@@ -333,14 +342,19 @@ limit_memory(struct control *control, const struct seats *seats)
 static void
 serve(struct connection *connection)
 {
-	bool is_alive = !connection->place.is_fresh || receive(connection);
-	bool has_more = is_alive && answer(connection);
+	bool has_more;
 	size_t owed;
 
-	is_alive = is_alive && send_output(connection);
+	if (connection->place.is_fresh)
+		receive(connection);
+	has_more = answer(connection);
+	send_output(connection);
+	if (connection->call.waits && call_has_lost_client(&connection->call))
+		stop_answering(connection);
+	if (connection->call.is_unheard)
+		call_cancel(&connection->call);
 	owed = buffer_len(&connection->output);
-	if (!is_alive || (connection->ended && !has_more && owed == 0) ||
-		(connection->call.waits && call_has_lost_client(&connection->call))) {
+	if (connection->ended && !has_more && owed == 0) {
 		connection_free(connection);
 		return;
 	}
@@ -383,12 +397,12 @@ on_writable(evutil_socket_t fd, short what, void *context)
 	struct connection *connection = context;
 
 	(void)fd;
-	if ((what & EV_TIMEOUT) != 0 || !send_output(connection)) {
-		connection->control->counters.connections_stalled +=
-			(what & EV_TIMEOUT) != 0;
+	if ((what & EV_TIMEOUT) != 0) {
+		connection->control->counters.connections_stalled++;
 		connection_free(connection);
 		return;
 	}
+	send_output(connection);
 	if (buffer_len(&connection->output) <= CALL_OUTPUT_SIZE_MAX / 2)
 		await_turn(connection, false);
 	else

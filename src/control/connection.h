@@ -9,7 +9,8 @@
 /*
  * The conversation with one client. It answers requests in their order, and reads more
  * only when all so far are answered and little output waits. When the client has ended
- * its side, it closes once all answers are sent.
+ * its side, it closes once all answers are sent. When the client has gone, the writes
+ * that it has sent still run, but nothing reads or waits for it.
  */
 struct connection;
 

@@ -170,6 +170,7 @@ renew(struct call *call)
 		.caller = call->caller,
 		.read_only = call->read_only,
 		.must_hang_up = call->must_hang_up,
+		.is_unheard = call->is_unheard,
 		.size = call->size,
 		.arena = call->arena,
 		.batch = call->batch,
@@ -267,6 +268,8 @@ begin(struct call *call, struct reply *reply)
 		end(call);
 		return;
 	}
+	if (call->is_unheard)
+		call->id = NULL;
 	call->control->counters.requests++;
 	err = find_method(call, name);
 	/* The keys of the cluster may be in it. */
@@ -382,7 +385,7 @@ call_continue(struct call *call, struct reply *reply)
 }
 
 void
-call_drop(struct call *call)
+call_cancel(struct call *call)
 {
 	struct control_host *host = &call->control->host;
 
@@ -392,6 +395,15 @@ call_drop(struct call *call)
 		end(call);
 		host->flush(host->context);
 	}
+	call->waits = false;
+	if (call->batch_pos >= json_array_size(call->batch))
+		end_line(call);
+}
+
+void
+call_drop(struct call *call)
+{
+	call_cancel(call);
 	end_line(call);
 }
 

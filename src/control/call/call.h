@@ -48,6 +48,7 @@ struct call {
 	const struct caller *caller;
 	bool read_only;    /* methods that change anything are refused */
 	bool must_hang_up; /* an error could not carry the ID that the client awaits */
+	bool is_unheard;   /* the client has gone: further requests are notifications */
 
 	/* Of the line. */
 	size_t size;         /* in bytes; 0 once it is answered */
@@ -130,7 +131,11 @@ void call_continue(struct call *call, struct reply *reply);
  * wants its answers. */
 bool call_has_lost_client(const struct call *call);
 
-/* Gives up an answer that is not complete: the client has gone. */
+/* Gives up an answer that is not complete: the client has gone. The rest of a batch
+ * stays open. */
+void call_cancel(struct call *call);
+
+/* Gives up the rest of a batch too. */
 void call_drop(struct call *call);
 
 /* Answers a line that exceeds `line_size_max`, and may be incomplete. */

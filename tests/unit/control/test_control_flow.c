@@ -370,6 +370,40 @@ START_TEST(a_client_that_vanishes_is_forgotten)
 }
 END_TEST
 
+/* A read of an absent key would count as failed. */
+START_TEST(nothing_is_read_for_a_client_that_has_gone)
+{
+	struct control *control = world.control;
+	char *requests = many_gets("absent", 500);
+	int fd = world_connect(&world);
+
+	ck_assert_int_eq(
+		send(fd, requests, strlen(requests), 0), (ssize_t)strlen(requests));
+	close(fd);
+	for (int i = 0; i < 20; i++)
+		world_turn(&world);
+	ck_assert_uint_eq(control->connection_count, 0);
+	ck_assert_uint_eq(control->counters.requests, 500);
+	ck_assert_uint_le(
+		control->counters.requests_failed, control->settings.pending_count_max);
+	free(requests);
+}
+END_TEST
+
+START_TEST(a_client_that_refuses_responses_can_send_no_more)
+{
+	const char *request = GET("1", "a") "\n";
+	int fd = world_connect(&world);
+
+	ck_assert_int_eq(shutdown(fd, SHUT_RD), 0);
+	ck_assert_int_gt(send(fd, request, strlen(request), 0), 0);
+	for (int i = 0; i < 10; i++)
+		world_turn(&world);
+	ck_assert_uint_eq(world.control->connection_count, 0);
+	close(fd);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -389,5 +423,7 @@ main(void)
 	tcase_add_test(tcase, a_client_that_reads_nothing_for_long_is_closed);
 	tcase_add_test(tcase, an_idle_client_that_owes_nothing_stays);
 	tcase_add_test(tcase, a_client_that_vanishes_is_forgotten);
+	tcase_add_test(tcase, nothing_is_read_for_a_client_that_has_gone);
+	tcase_add_test(tcase, a_client_that_refuses_responses_can_send_no_more);
 	return run_suite(suite);
 }
