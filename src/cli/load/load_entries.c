@@ -85,6 +85,7 @@ load_entries_add(struct load_entries *entries, const struct load_item *item,
 	TAILQ_REMOVE(&entries->list, old, link);
 	entry_free(old);
 	entries->replaced_count++;
+	entries->last_duplicate = entry;
 	return entry;
 }
 

@@ -47,6 +47,7 @@ struct load_entries {
 	TAILQ_HEAD(, entry) list;
 	struct tree tree;
 	uint64_t replaced_count;
+	const struct entry *last_duplicate; /* NULL if none was replaced */
 };
 
 void load_entries_init(struct load_entries *entries);

@@ -262,8 +262,11 @@ report_warnings(const struct reading *reading)
 			"warning: %s has no values; was it exported with --keys-only?",
 			input->name);
 	if (input->entries.replaced_count > 0) {
-		report(RUMOR_OK, "duplicate keys (the last occurrence wins): %" PRIu64,
-			input->entries.replaced_count);
+		report(RUMOR_OK,
+			"duplicate keys (the last occurrence wins): %" PRIu64
+			", such as %.512s",
+			input->entries.replaced_count,
+			input->entries.last_duplicate->key);
 	}
 	if (reading->unmatched_count > 0) {
 		report(RUMOR_OK, "skipped keys that do not begin with %s: %" PRIu64,
