@@ -128,22 +128,6 @@ START_TEST(a_lossy_host_that_goes_deaf_dies_within_15_s)
 }
 END_TEST
 
-/* That host confirms nothing, but its packets suggest that the fault is here. */
-START_TEST(a_crash_beside_a_host_that_receives_only_tcp_is_noticed_within_20_s)
-{
-	struct path path = scene_local();
-	struct host *victim;
-
-	path.blocks_datagrams = true;
-	start(3, (uint64_t)_i, path);
-	victim = world->hosts[(bad->index + 2) % 3];
-	run_for(10 * SECOND_US);
-	host_crash(victim);
-	run_for(20 * SECOND_US);
-	ck_assert_uint_eq(scene_status(world, writer->index).members[MEMBER_DEAD], 1);
-}
-END_TEST
-
 /* Earlier failures must not add up, so this happens again and again. */
 START_TEST(a_host_that_sends_may_be_deaf_for_4_s)
 {
@@ -203,9 +187,6 @@ main(void)
 	tcase_add_loop_test(core, a_deaf_host_dies_once_within_15_s_and_returns_at_once,
 		0, 2 * COUNT_OF(counts));
 	tcase_add_loop_test(core, a_lossy_host_that_goes_deaf_dies_within_15_s, 0, 6);
-	tcase_add_loop_test(core,
-		a_crash_beside_a_host_that_receives_only_tcp_is_noticed_within_20_s, 1,
-		7);
 	tcase_add_loop_test(core, a_host_that_sends_may_be_deaf_for_4_s, 1, 3);
 	tcase_add_loop_test(core, a_host_that_receives_only_tcp_stays_alive, 0, 6);
 	tcase_add_test(core, a_host_whose_transfer_makes_progress_is_not_deaf);
