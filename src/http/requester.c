@@ -2,6 +2,8 @@
 #include "http/requester.h"
 
 #include <linux/sockios.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
@@ -11,6 +13,9 @@
 #include <event2/http.h>
 
 #include "http/response.h"
+
+/* A script may send its request and close at once. */
+#define FRESH_MS 100
 
 static struct bufferevent *
 stream_of(const struct requester *requester)
@@ -30,6 +35,17 @@ requester_fd(const struct requester *requester)
 	return stream != NULL ? bufferevent_getfd(stream) : -1;
 }
 
+/* The kernel also counts the time in which this process did not run. */
+static bool
+is_fresh(int fd)
+{
+	struct tcp_info info;
+	socklen_t len = sizeof(info);
+
+	return getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &len) == 0 &&
+	       info.tcpi_last_data_recv < FRESH_MS;
+}
+
 enum requester_state
 requester_check(struct requester *requester)
 {
@@ -38,7 +54,7 @@ requester_check(struct requester *requester)
 
 	if (look.fd < 0)
 		return REQUESTER_GONE;
-	if (poll(&look, 1, 0) == 0)
+	if (poll(&look, 1, 0) == 0 || is_fresh(look.fd))
 		return REQUESTER_WAITS;
 	/* The output may still have a "100 Continue". */
 	if (!requester->is_probed &&

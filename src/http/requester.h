@@ -11,7 +11,8 @@ struct evhttp_request;
  * Tells whether the client of a request still waits for the response. TCP shows the
  * same for a closed socket as for one that has only ended its sending side. So at the
  * end of the input, the first byte of the response is sent early: a closed socket
- * resets the connection, and an open one acknowledges it.
+ * resets the connection, and an open one acknowledges it. A request that has only just
+ * arrived counts as awaited in any case.
  */
 struct requester {
 	struct evhttp_request *request;
