@@ -95,15 +95,16 @@ settling_drop_lease(struct settling *settling)
 void
 settling_finish(struct settling *settling, enum err err)
 {
+	/* Any other error would say that nothing was written. */
+	if (err != ERR_OK && settling_has_written(settling))
+		err = ERR_TIMEOUT;
 	stalls_on_result(settling, err);
 	if (err == ERR_OK)
 		poll_release(&settling->poll);
 	else
 		settling->poll.protocol->withdraw(settling);
 	settling->result.is_done = err == ERR_OK;
-	/* Any other error would say that nothing was written. */
-	settling->result.failure =
-		err != ERR_OK && settling_has_written(settling) ? ERR_TIMEOUT : err;
+	settling->result.failure = err;
 	settling->stage = STAGE_OVER;
 	heap_cancel(&settling->settlings->timers, &settling->timer);
 }
