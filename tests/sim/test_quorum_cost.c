@@ -7,17 +7,10 @@
 
 #include "run.h"
 
-enum operation {
-	OPERATION_READ, /* first, since a write reads unless it has just heard the
-			   voters */
-	OPERATION_WRITE,
-	OPERATION_LOCK,
-	OPERATION_COUNT
-};
-
-/* The broadcast of a record is not counted. */
+/* The broadcast of a record is not counted. The read comes first, since a write reads
+ * unless it has just heard the voters. */
 static void
-count_operations(size_t host_count, size_t counts[OPERATION_COUNT])
+count_operations(size_t host_count, size_t counts[OPERATION_KIND_COUNT])
 {
 	struct message_counter counter = {.observer = {.seen = count_messages}};
 	struct path path = {.delay = delay_uniform(1000, 1000)};
@@ -31,7 +24,7 @@ count_operations(size_t host_count, size_t counts[OPERATION_COUNT])
 	scene_fill(world, host_count);
 	ck_assert_uint_eq(host->node->members.live_count, host_count);
 	world_observe(world, &counter.observer);
-	for (size_t i = 0; i < OPERATION_COUNT; i++) {
+	for (size_t i = 0; i < OPERATION_KIND_COUNT; i++) {
 		counter.count = 0;
 		if (i == OPERATION_WRITE)
 			ck_assert_int_eq(
@@ -53,12 +46,12 @@ count_operations(size_t host_count, size_t counts[OPERATION_COUNT])
 
 START_TEST(a_decision_takes_as_many_messages_at_1000_nodes_as_at_5)
 {
-	size_t small[OPERATION_COUNT];
-	size_t large[OPERATION_COUNT];
+	size_t small[OPERATION_KIND_COUNT];
+	size_t large[OPERATION_KIND_COUNT];
 
 	count_operations(5, small);
 	count_operations(1000, large);
-	for (size_t i = 0; i < OPERATION_COUNT; i++) {
+	for (size_t i = 0; i < OPERATION_KIND_COUNT; i++) {
 		ck_assert_uint_gt(small[i], 0);
 		ck_assert_uint_eq(large[i], small[i]);
 	}
