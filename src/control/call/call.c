@@ -116,6 +116,7 @@ check_frame(struct call *call, const json_t *method)
 	const json_t *request = call->request;
 	const json_t *id = json_object_get(request, "id");
 	const char *protocol = json_string_value(json_object_get(request, "jsonrpc"));
+	const json_t *awaited = json_object_get(request, "awaited");
 	const char *wrong = NULL;
 
 	if (json_is_array(request) && call->batch == NULL)
@@ -132,6 +133,8 @@ check_frame(struct call *call, const json_t *method)
 		wrong = "\"jsonrpc\" must be \"2.0\"";
 	if (wrong == NULL && !json_is_string(method))
 		wrong = "\"method\" must be a string";
+	if (wrong == NULL && awaited != NULL && !json_is_boolean(awaited))
+		wrong = "\"awaited\" must be true or false";
 	if (wrong != NULL)
 		return failure_set_rpc(
 			&call->failure, RPC_INVALID_REQUEST, "%s", wrong);

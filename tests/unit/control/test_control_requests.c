@@ -56,6 +56,7 @@ static const struct {
 	{"{\"jsonrpc\":2.0,\"method\":\"server.info\"}", -32600},
 	{"{\"jsonrpc\":\"2.0\"}", -32600},
 	{"{\"jsonrpc\":\"2.0\",\"method\":1}", -32600},
+	{"{\"jsonrpc\":\"2.0\",\"method\":\"server.info\",\"awaited\":1}", -32600},
 };
 
 START_TEST(a_bad_line_is_refused_with_a_null_id)
