@@ -108,9 +108,10 @@ START_TEST(set_sends_what_is_asked_and_gives_the_version)
 	free(version);
 	end();
 	ck_assert_str_eq(fake.requests[0],
-		"{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"kv.set\",\"params\":"
+		"{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"kv.set\",\"awaited\":true,"
+		"\"params\":"
 		"{\"key\":\"a\",\"if_version\":\"7-1\",\"ttl_ms\":60000,"
-		"\"if_absent\":true,\"value\":\"x\"},\"awaited\":true}\n");
+		"\"if_absent\":true,\"value\":\"x\"}}\n");
 }
 END_TEST
 
@@ -162,8 +163,7 @@ START_TEST(delete_can_meet_a_conflict)
 	ck_assert_int_eq(rumor_delete(rumor, "a", NULL), RUMOR_OK);
 	ck_assert_int_eq(rumor_delete(rumor, "a", "7-1"), RUMOR_CONFLICT);
 	end();
-	ck_assert_ptr_nonnull(strstr(
-		fake.requests[0], "\"params\":{\"key\":\"a\"},\"awaited\":true}"));
+	ck_assert_ptr_nonnull(strstr(fake.requests[0], "\"params\":{\"key\":\"a\"}}"));
 	ck_assert_ptr_nonnull(
 		strstr(fake.requests[1], "{\"key\":\"a\",\"if_version\":\"7-1\"}"));
 }
