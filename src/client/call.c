@@ -135,9 +135,9 @@ call_queue_request(
 	struct queue *output = &rumor->output;
 	size_t queued = output->end - output->start;
 	json_error_t error;
-	json_t *request = json_pack_ex(&error, 0, "{ss sI ss so* sO*}", "jsonrpc",
-		"2.0", "id", rumor->id + 1, "method", method, "awaited",
-		is_awaited ? json_true() : NULL, "params", params);
+	json_t *request = json_pack_ex(&error, 0, "{ss sI so* ss sO*}", "jsonrpc",
+		"2.0", "id", rumor->id + 1, "awaited", is_awaited ? json_true() : NULL,
+		"method", method, "params", params);
 
 	if (request == NULL)
 		return fail_pack(rumor, &error);

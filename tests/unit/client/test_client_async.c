@@ -266,7 +266,7 @@ START_TEST(an_asynchronous_write_is_awaited_only_on_request)
 	process_until("may still take effect");
 	end();
 	ASSERT_REQUEST(fake, 0, "\"kv.set\"}");
-	ASSERT_REQUEST(fake, 1, "\"kv.set\",\"awaited\":true}");
+	ASSERT_REQUEST(fake, 1, "\"awaited\":true,\"method\":\"kv.set\"}");
 }
 END_TEST
 

@@ -108,7 +108,7 @@ START_TEST(set_sends_what_is_asked_and_gives_the_version)
 	free(version);
 	end();
 	ck_assert_str_eq(fake.requests[0],
-		"{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"kv.set\",\"awaited\":true,"
+		"{\"jsonrpc\":\"2.0\",\"id\":1,\"awaited\":true,\"method\":\"kv.set\","
 		"\"params\":"
 		"{\"key\":\"a\",\"if_version\":\"7-1\",\"ttl_ms\":60000,"
 		"\"if_absent\":true,\"value\":\"x\"}}\n");
