@@ -603,7 +603,7 @@ on_failed(struct node *node, const struct probe_failure *failure)
 	case FAIL_REVERIFY:
 	case FAIL_DEAD:
 		roster_on_failed(&node->roster, failure, node->now);
-		/* A reported death also warrants a stream, and so does deafness. */
+		/* An accusation also warrants a stream, and so does deafness. */
 		if (action == FAIL_STREAM || failure->sender != 0 ||
 			(member != NULL && member_is_deaf(&node->members, member)))
 			try_stream(node, failure->target);

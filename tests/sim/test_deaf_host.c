@@ -158,6 +158,21 @@ START_TEST(a_host_that_receives_only_tcp_stays_alive)
 }
 END_TEST
 
+START_TEST(a_host_that_loses_udp_in_one_direction_and_then_both_stays_alive)
+{
+	struct path path = scene_local();
+
+	path.blocks_datagrams = true;
+	start(counts[_i % 3], (uint64_t)_i, path);
+	run_for(15 * SECOND_US + (uint64_t)_i * STEP_US);
+	for (size_t i = 0; i < world->count; i++)
+		if (i != bad->index)
+			*paths_own(&world->paths, bad->index, i) = path;
+	run_for(15 * SECOND_US);
+	ck_assert_uint_eq(deaths.bad_count, 0);
+}
+END_TEST
+
 /* The transfer fills its link, so another stream would be slow to show that. */
 START_TEST(a_host_whose_transfer_makes_progress_is_not_deaf)
 {
@@ -189,6 +204,8 @@ main(void)
 	tcase_add_loop_test(core, a_lossy_host_that_goes_deaf_dies_within_15_s, 0, 6);
 	tcase_add_loop_test(core, a_host_that_sends_may_be_deaf_for_4_s, 1, 3);
 	tcase_add_loop_test(core, a_host_that_receives_only_tcp_stays_alive, 0, 6);
+	tcase_add_loop_test(core,
+		a_host_that_loses_udp_in_one_direction_and_then_both_stays_alive, 0, 9);
 	tcase_add_test(core, a_host_whose_transfer_makes_progress_is_not_deaf);
 	return run_suite(suite);
 }

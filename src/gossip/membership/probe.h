@@ -169,8 +169,8 @@ void probes_start(struct probes *probes, enum probe_kind kind,
 	const struct member *member, uint64_t now_us);
 
 /* Starts a PROBE_DOUBT or a PROBE_CHECK, unless the member has that or a PROBE_CHECK.
- * Returns whether it did. `sender` has reported the death, and may be NULL for a
- * PROBE_DOUBT. */
+ * Returns whether it did. `sender` has accused the member, and may be this node. It may
+ * be NULL for a PROBE_DOUBT, whose failure then leads to no stream. */
 bool probes_challenge(struct probes *probes, enum probe_kind kind,
 	struct member *member, const struct member *sender, uint64_t now_us);
 

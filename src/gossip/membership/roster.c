@@ -218,12 +218,13 @@ roster_on_failed(
 
 	if (member == NULL || !member_is_live(member))
 		return;
-	/* A member that sends is probed until it responds or turns out to be deaf. */
+	/* A member that sends is probed until it responds or turns out to be deaf. With
+	 * this node as the accuser, a failure of that probe leads to a stream. */
 	if (member->heard_us > failure->sent_us &&
 		!member_is_deaf(roster->members, member)) {
 		if (member->deaf_us != 0 && action != FAIL_REVERIFY)
-			(void)probes_challenge(
-				roster->probes, PROBE_DOUBT, member, NULL, now.mono_us);
+			(void)probes_challenge(roster->probes, PROBE_DOUBT, member,
+				roster->members->self, now.mono_us);
 		return;
 	}
 	if (action == FAIL_DEAD) {
