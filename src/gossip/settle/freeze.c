@@ -173,8 +173,10 @@ may_take_copy(const struct voters *voters, const struct message *request)
 	if (!voters_has_vote(voters, next) || voters_is_retired(voters, next->id) ||
 		(voters_is_retired(voters, old) && !replaces_own))
 		return false;
+	/* So would one for the first list, which retires none. */
 	if (own.lineage == next->id.lineage && own.lineage != old.lineage)
-		return own.epoch == next->id.epoch && !voters_is_frozen(voters);
+		return old.epoch != 0 && own.epoch == next->id.epoch &&
+		       !voters_is_frozen(voters);
 	return own.epoch == 0 || (own.lineage == old.lineage && own.epoch <= old.epoch);
 }
 

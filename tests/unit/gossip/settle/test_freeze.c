@@ -222,6 +222,16 @@ START_TEST(a_target_keeps_the_copied_promise)
 }
 END_TEST
 
+START_TEST(a_late_copy_for_the_first_list_is_refused)
+{
+	struct message copy = lone_change_request(CHANGE_WRITE, BALLOT);
+
+	copy.change.next.id = copy.change.list;
+	copy.change.list = (struct list_id){0};
+	ck_assert_int_eq(lone_send_change(2, copy), CHANGE_REJECTED);
+}
+END_TEST
+
 /* --- other lineages --- */
 
 /* The first list of a younger lineage sends its copy to the list with this id. */
@@ -347,6 +357,7 @@ main(void)
 	tcase_add_test(rules, a_target_with_another_vote_id_refuses_the_copy);
 	tcase_add_test(rules, a_target_keeps_the_copied_promise);
 	tcase_add_test(rules, a_frozen_voter_refuses_the_copy_of_a_merge);
+	tcase_add_test(rules, a_late_copy_for_the_first_list_is_refused);
 	tcase_add_test(rules, a_merge_into_a_replaced_list_is_refused);
 	tcase_add_test(rules, an_ordinary_copy_of_another_lineage_is_refused);
 	tcase_add_test(rules, a_freeze_ends_although_the_coordinator_repeats_it);
