@@ -47,6 +47,7 @@ SMALL_SIM_TESTS = \
 	tests/sim/test_lost_quorum \
 	tests/sim/test_half_broken \
 	tests/sim/test_mass_restart \
+	tests/sim/test_old_returns \
 	tests/sim/test_one_way \
 	tests/sim/test_order \
 	tests/sim/test_partial_mesh \
@@ -117,6 +118,7 @@ tests_sim_test_lost_peers_LDADD = $(SIM_LIBS)
 tests_sim_test_mass_death_LDADD = $(SIM_LIBS)
 tests_sim_test_mass_restart_LDADD = $(SIM_LIBS)
 tests_sim_test_memory_LDADD = $(SIM_LIBS)
+tests_sim_test_old_returns_LDADD = $(SIM_LIBS)
 tests_sim_test_one_way_LDADD = $(SIM_LIBS)
 tests_sim_test_order_LDADD = $(SIM_LIBS)
 tests_sim_test_reconcile_LDADD = $(SIM_LIBS)

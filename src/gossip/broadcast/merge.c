@@ -5,9 +5,11 @@
 #include <string.h>
 
 #include "base/bytes.h"
+#include "base/pack.h"
 #include "gossip/broadcast/plumtree.h"
 #include "gossip/membership/hearsay.h"
 #include "gossip/membership/members.h"
+#include "gossip/outbox.h"
 #include "gossip/state/hlc.h"
 #include "gossip/state/key.h"
 #include "gossip/state/news.h"
@@ -109,6 +111,30 @@ can_take(const struct merge *merge, const struct record_view *view,
 	       store_find(merge->store, SPACE_MEMBERS, view->key) != NULL;
 }
 
+/* Stores the death of the member instead of this record, as if the record had arrived
+ * before the member was missed. Only the member is told, so that it can refute it. */
+static void
+store_as_death(const struct merge *merge, const struct record_view *view,
+	struct member_info info, struct now now)
+{
+	uint8_t value[MEMBER_INFO_LEN_MAX];
+	struct writer writer = writer_of(value, sizeof(value));
+	struct record_view death = *view;
+
+	info.claim = CLAIM_DEAD;
+	member_info_write(&writer, &info);
+	assert(!writer.failed);
+	death.value = writer_bytes(&writer);
+	death.stamp++;
+	death.life_ms = death.left_ms = hearsay_death_ttl_ms(merge->settings, false);
+	if (store_apply(merge->store, &death, store_hash(merge->store, &death)) !=
+		STORE_APPLIED)
+		return;
+	roster_take(merge->roster, &death, false, now);
+	outbox_put_record(
+		merge->roster->probes->outbox, &info.address, &death, 0, COURSE_WIDE);
+}
+
 static bool
 is_doubtful(const struct merge *merge, const struct record_view *view,
 	const struct member_info *info, const struct source *source, struct now now)
@@ -116,10 +142,15 @@ is_doubtful(const struct merge *merge, const struct record_view *view,
 	const struct hearsay hearsay = {.view = view,
 		.info = info,
 		.sender = source->member,
+		.sender_start = source->start,
 		.is_broadcast = !source->streamed};
 
-	return view->kind == RECORD_MEMBER &&
-	       hearsay_challenge(merge->roster->probes, &hearsay, now.mono_us);
+	if (view->kind != RECORD_MEMBER)
+		return false;
+	if (!hearsay_doubt_return(merge->roster->probes, &hearsay, now))
+		return hearsay_challenge(merge->roster->probes, &hearsay, now.mono_us);
+	store_as_death(merge, view, *info, now);
+	return true;
 }
 
 enum store_result

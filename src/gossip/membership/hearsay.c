@@ -5,7 +5,9 @@
 #include "gossip/membership/mass_failure.h"
 #include "gossip/membership/members.h"
 #include "gossip/outbox.h"
+#include "gossip/state/hlc.h"
 #include "gossip/state/readiness.h"
+#include "gossip/state/store.h"
 #include "gossip/types.h"
 #include "wire/message.h"
 
@@ -18,6 +20,21 @@
 /* A process responds under a former ID too, but refutes nothing for it. So a death is
  * believed after so many challenges. */
 #define UNREFUTED_COUNT_MAX 16
+
+/* An older record does not show that its member is still alive. */
+#define RECENT_MS (10 * SECOND_MS)
+
+/* If clocks differ, a refutation looks old too. So for this long after a doubted
+ * return, any newer record is believed. */
+#define REFUTATION_US (2 * SECOND_US)
+
+uint64_t
+hearsay_death_ttl_ms(const struct settings *settings, bool is_certain)
+{
+	uint64_t ttl_ms = settings->forget_after_ms & ~(uint64_t)DEATH_TTL_UNCERTAIN;
+
+	return is_certain ? ttl_ms : ttl_ms - DEATH_TTL_UNCERTAIN;
+}
 
 /* Whether the record would end a member that this node has reason to consider alive. A
  * node that is not synced may only have its own outdated state for that. */
@@ -138,5 +155,27 @@ hearsay_challenge(struct probes *probes, const struct hearsay *hearsay, uint64_t
 		outbox_put_record(probes->outbox, &subject->address, hearsay->view, 0,
 			COURSE_WIDE);
 	}
+	return true;
+}
+
+bool
+hearsay_doubt_return(
+	struct probes *probes, const struct hearsay *hearsay, struct now now)
+{
+	const struct record_view *view = hearsay->view;
+	struct member *subject =
+		members_find(probes->members, short_id_of(view->key.data));
+
+	if (subject == NULL || subject == probes->members->self ||
+		member_is_live(subject) || view->deleted ||
+		hearsay->info->claim != CLAIM_ALIVE ||
+		view->stamp <= store_stamp(probes->store, view))
+		return false;
+	if (!readiness_is_synced(probes->readiness) ||
+		hearsay->info->start == hearsay->sender_start ||
+		hlc_stamp_ms(view->stamp) + RECENT_MS > now.wall_ms ||
+		now.mono_us < subject->refutes_until_us)
+		return false;
+	subject->refutes_until_us = now.mono_us + REFUTATION_US;
 	return true;
 }

@@ -121,10 +121,8 @@ enum err
 self_write_death(
 	const struct self *self, struct member *member, bool is_certain, struct now now)
 {
-	uint64_t life_ms = life_of(self, CLAIM_DEAD) & ~(uint64_t)DEATH_TTL_UNCERTAIN;
-
 	return write_member(self, member, CLAIM_DEAD,
-		is_certain ? life_ms : life_ms - DEATH_TTL_UNCERTAIN, now);
+		hearsay_death_ttl_ms(self->settings, is_certain), now);
 }
 
 enum err

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "gossip/membership/hearsay.h"
 
+#include "gossip/state/hlc.h"
 #include "roster_bench.h"
 
 /* Member 6 reports the death of member 2. */
@@ -97,6 +98,53 @@ START_TEST(a_leave_is_doubted_if_the_instance_was_heard_long_after_it)
 	leave.age_ms = 4900;
 	hear(leave);
 	ck_assert_int_eq(state_of(2), MEMBER_LEFT);
+}
+END_TEST
+
+/* Returns a refutation that the dead member 2 wrote this long ago. */
+static struct word
+return_of_age_ms(unsigned ms)
+{
+	uint64_t stamp = (bench_now(&bench).wall_ms + 10) << HLC_COUNTER_BITS;
+
+	bench_bury(&bench, 2, MEMBER_DEAD);
+	pass_ms(ms);
+	return (struct word){.about = 2, .claim = CLAIM_ALIVE, .stamp = stamp};
+}
+
+START_TEST(a_recent_return_is_believed)
+{
+	hear(return_of_age_ms(9900));
+	ck_assert_int_eq(state_of(2), MEMBER_ALIVE);
+}
+END_TEST
+
+START_TEST(an_old_return_is_a_death_that_goes_only_to_its_subject)
+{
+	hear(return_of_age_ms(10100));
+	ck_assert_int_eq(state_of(2), MEMBER_DEAD);
+	ck_assert_int_eq(told(2).claim, CLAIM_DEAD);
+	ck_assert_uint_eq(sent_count(sent, MESSAGE_RECORD, 0), 1);
+	ck_assert(is_uncertain(2));
+}
+END_TEST
+
+START_TEST(a_refutation_that_looks_old_is_believed)
+{
+	hear(return_of_age_ms(20000));
+	ck_assert_int_eq(state_of(2), MEMBER_DEAD);
+	hear_alive(2);
+	ck_assert_int_eq(state_of(2), MEMBER_ALIVE);
+}
+END_TEST
+
+START_TEST(a_node_that_is_not_synced_believes_an_old_return)
+{
+	struct word word = return_of_age_ms(20000);
+
+	bench.node->readiness.state = READINESS_INITIALIZED;
+	hear(word);
+	ck_assert_int_eq(state_of(2), MEMBER_ALIVE);
 }
 END_TEST
 
@@ -296,6 +344,10 @@ main(void)
 	tcase_add_test(tcase, a_doubtful_death_that_is_true_is_stored_in_the_end);
 	tcase_add_test(tcase, a_sender_is_doubted_for_five_seconds_after_its_return);
 	tcase_add_test(tcase, a_recent_leave_is_doubted_only_from_a_returning_sender);
+	tcase_add_test(tcase, a_recent_return_is_believed);
+	tcase_add_test(tcase, an_old_return_is_a_death_that_goes_only_to_its_subject);
+	tcase_add_test(tcase, a_refutation_that_looks_old_is_believed);
+	tcase_add_test(tcase, a_node_that_is_not_synced_believes_an_old_return);
 	tcase_add_test(tcase, a_node_that_is_not_synced_stores_every_death);
 	tcase_add_loop_test(tcase,
 		a_leave_is_doubted_if_the_instance_was_heard_long_after_it, 0, 2);
