@@ -429,6 +429,10 @@ check_all(struct run *run)
 			(run->has_two_clusters || !is_in(run, 4)) &&
 			!pass_until(run, have_lists, "no first voter list forms")))
 		return false;
+	/* With release 0.2, a quorum is a majority of the members that a node knows. */
+	if (run->chaos.began_mixed &&
+		!pass_until(run, world_knows_all, "the members do not find each other"))
+		return false;
 	for (size_t i = 0; i < 2; i++)
 		run->firsts[i] = run->voters.hosts[i].list.id;
 	return go_through_faults(run) && check_healed(run) && check_half_broken(run) &&
