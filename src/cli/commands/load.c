@@ -508,12 +508,11 @@ const struct command command_load = {
 		"validated before the first write. The last occurrence of a duplicate "
 		"key wins. Existing keys with a different value are kept unless "
 		"--overwrite is given. Expired keys, ephemeral keys, events and other "
-		"nodes' "
-		"facts are skipped. --mirror overwrites and deletes only keys under "
-		"PREFIX, and rejects input that may be truncated, such as JSON lines "
-		"without a final {\"dump\":\"end\"}. The exit status is 1 if keys were "
-		"kept, 2 if FILE is invalid or incomplete, and 7 if keys were refused. "
-		"See rumor-load(1).",
+		"nodes' facts are skipped. --mirror overwrites and deletes only keys "
+		"under PREFIX, and rejects input that may be truncated, such as JSON "
+		"lines without a final {\"dump\":\"end\"}. The exit status is 1 if "
+		"keys were kept, 2 if FILE is invalid or incomplete, and 7 if keys "
+		"were refused. See rumor-load(1).",
 	.options = options,
 	.run = run,
 };

@@ -297,8 +297,7 @@ warn_of_own_prefixes(const struct load_input *input)
 		if (entry != NULL)
 			report(RUMOR_OK,
 				"warning: rumor itself acts on keys under %s, such as "
-				"%.512s; "
-				"use --prefix to import them elsewhere",
+				"%.512s; use --prefix to import them elsewhere",
 				roots[i], entry->key);
 	}
 }

@@ -9,9 +9,8 @@ struct load_tally {
 	/* These members are set by the caller. */
 	const char *name; /* of the input, for messages */
 	bool has_json;
-	bool is_import;  /* the input is not a dump, so no other node will restore facts
-			  */
-	bool is_dry_run; /* prints a row for each key */
+	bool is_import;   /* not a dump, so no other node will restore its facts */
+	bool is_dry_run;  /* prints a row for each key */
 	bool has_removed; /* FATE_REMOVE is among the counts that are printed */
 	bool has_extra;   /* and FATE_EXTRA */
 

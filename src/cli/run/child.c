@@ -41,8 +41,7 @@ kill_descendants(void)
 		pid_t survivor = descendants_signal(SIGKILL, 0, false);
 
 		if (survivor != 0 && !has_reported)
-			descendant_report_survivor(survivor,
-				"it may run beside the next holder of the lock");
+			descendant_report_survivor(survivor, SURVIVOR_OUTLIVES_LOCK);
 		has_reported |= survivor != 0;
 		poll(NULL, 0, KILL_INTERVAL_MS);
 	}

@@ -22,6 +22,7 @@ bool descendant_signal(pid_t pid, int number);
 
 /* Reports that such a process cannot be stopped, and what follows from that. */
 void descendant_report_survivor(pid_t pid, const char *consequence);
+#define SURVIVOR_OUTLIVES_LOCK "it may run beside the next holder of the lock"
 
 /* Returns one that is running and belongs to this session, or 0. If `hint` is such a
  * process, no search is needed. */

@@ -146,7 +146,7 @@ kill_all(struct guard *guard)
 	if (survivor == 0 || guard->has_reported_survivor || poll(&log, 1, 0) != 1)
 		return;
 	if (guard->notice.is_lock_lost)
-		consequence = "it may run beside the next holder of the lock";
+		consequence = SURVIVOR_OUTLIVES_LOCK;
 	else if (guard->rumor != NULL)
 		consequence = "the lock is not released until it exits";
 	descendant_report_survivor(survivor, consequence);

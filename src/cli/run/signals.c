@@ -7,6 +7,9 @@
 /* The real-time signals follow; the command leaves their dispositions alone. */
 #define STANDARD_SIGNAL_MAX 31
 
+static const int exit_signals[] = {SIGHUP, SIGINT, SIGTERM};
+#define EXIT_SIGNAL_COUNT (sizeof(exit_signals) / sizeof(exit_signals[0]))
+
 static sigset_t ignored;
 static sigset_t blocked;
 
@@ -38,16 +41,26 @@ signals_is_disabled(int number)
 	return sigismember(&ignored, number) == 1 || sigismember(&blocked, number) == 1;
 }
 
+void
+signals_block_exit(sigset_t *ret_before)
+{
+	sigset_t set;
+
+	sigemptyset(&set);
+	for (size_t i = 0; i < EXIT_SIGNAL_COUNT; i++)
+		sigaddset(&set, exit_signals[i]);
+	sigprocmask(SIG_BLOCK, &set, ret_before);
+}
+
 bool
 signals_is_exit_pending(void)
 {
-	static const int numbers[] = {SIGHUP, SIGINT, SIGTERM};
 	sigset_t pending;
 
 	sigpending(&pending);
-	for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++)
-		if (sigismember(&pending, numbers[i]) == 1 &&
-			!signals_is_disabled(numbers[i]))
+	for (size_t i = 0; i < EXIT_SIGNAL_COUNT; i++)
+		if (sigismember(&pending, exit_signals[i]) == 1 &&
+			!signals_is_disabled(exit_signals[i]))
 			return true;
 	return false;
 }

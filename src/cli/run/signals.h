@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
+#include <signal.h>
 #include <stdbool.h>
 
 /* The signal dispositions and the signal mask with which the command was started. */
@@ -15,5 +16,8 @@ void signals_restore(void);
  * must not exit because of such a signal. */
 bool signals_is_disabled(int number);
 
-/* Whether SIGHUP, SIGINT or SIGTERM has come while the command blocks it. */
+/* Blocks SIGHUP, SIGINT and SIGTERM, and returns the previous mask. */
+void signals_block_exit(sigset_t *ret_before);
+
+/* Whether one of those has come while the command blocks it. */
 bool signals_is_exit_pending(void);

@@ -8,6 +8,7 @@
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
 #include "cli/run/loop.h"
+#include "cli/run/signals.h"
 #include "format/field.h"
 
 /* How many writes are sent before their responses are read. */
@@ -56,14 +57,9 @@ static enum rumor_result
 exchange(struct writer *writer)
 {
 	json_t *requests = json_array();
-	sigset_t signals;
 	sigset_t before;
 
-	sigemptyset(&signals);
-	sigaddset(&signals, SIGHUP);
-	sigaddset(&signals, SIGINT);
-	sigaddset(&signals, SIGTERM);
-	sigprocmask(SIG_BLOCK, &signals, &before);
+	signals_block_exit(&before);
 	for (size_t i = 0; i < json_array_size(writer->window); i++)
 		json_array_append_new(
 			requests, make_request(json_array_get(writer->window, i)));

@@ -23,8 +23,8 @@
  * believe it or check it first, as hearsay.h describes.
  *
  * A packet is a sign of life only until probes of its sender have failed for 5 s, or
- * 10 s on a link that is known to lose packets. After
- * that it takes a response or a stream, so a host that sends but receives nothing dies.
+ * 10 s on a link that is known to lose packets. After that it takes a response or a
+ * stream, so a host that sends but receives nothing dies.
  *
  * Who has just started is live at once, but awaited: it gets the whole state over a
  * stream, so nothing is pushed to it before it has pinged this node, which it does with
