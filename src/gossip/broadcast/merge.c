@@ -111,8 +111,8 @@ can_take(const struct merge *merge, const struct record_view *view,
 	       store_find(merge->store, SPACE_MEMBERS, view->key) != NULL;
 }
 
-/* Stores the death of the member instead of this record, as if the record had arrived
- * before the member was missed. Only the member is told, so that it can refute it. */
+/* Stores the death that would have followed this record, had it come in time. The
+ * member gets it to refute, and the sender because its record now loses. */
 static void
 store_as_death(const struct merge *merge, const struct record_view *view,
 	struct member_info info, struct now now)
@@ -147,10 +147,9 @@ is_doubtful(const struct merge *merge, const struct record_view *view,
 
 	if (view->kind != RECORD_MEMBER)
 		return false;
-	if (!hearsay_doubt_return(merge->roster->probes, &hearsay, now))
-		return hearsay_challenge(merge->roster->probes, &hearsay, now.mono_us);
-	store_as_death(merge, view, *info, now);
-	return true;
+	if (hearsay_doubt_return(merge->roster->probes, &hearsay, now))
+		store_as_death(merge, view, *info, now);
+	return hearsay_challenge(merge->roster->probes, &hearsay, now.mono_us);
 }
 
 enum store_result

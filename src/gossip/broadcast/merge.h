@@ -32,7 +32,7 @@ struct merge {
 };
 
 /* Takes in a record. `hash` is its store_hash(). STORE_REFUSED also when it breaks a
- * rule, contradicts what this node says of itself, or is a doubtful death or return
- * (hearsay.h). */
+ * rule, contradicts what this node says of itself, or is a doubtful death (hearsay.h).
+ */
 enum store_result merge_record(struct merge *merge, const struct record_view *view,
 	uint64_t hash, const struct source *source, struct now now);

@@ -119,12 +119,13 @@ START_TEST(a_recent_return_is_believed)
 }
 END_TEST
 
-START_TEST(an_old_return_is_a_death_that_goes_only_to_its_subject)
+START_TEST(an_old_return_is_a_death_for_its_subject_and_sender)
 {
 	hear(return_of_age_ms(10100));
 	ck_assert_int_eq(state_of(2), MEMBER_DEAD);
 	ck_assert_int_eq(told(2).claim, CLAIM_DEAD);
 	ck_assert_uint_eq(sent_count(sent, MESSAGE_RECORD, 0), 1);
+	ck_assert_uint_eq(sent_count(sent, MESSAGE_GIVE, 6), 1);
 	ck_assert(is_uncertain(2));
 }
 END_TEST
@@ -345,7 +346,7 @@ main(void)
 	tcase_add_test(tcase, a_sender_is_doubted_for_five_seconds_after_its_return);
 	tcase_add_test(tcase, a_recent_leave_is_doubted_only_from_a_returning_sender);
 	tcase_add_test(tcase, a_recent_return_is_believed);
-	tcase_add_test(tcase, an_old_return_is_a_death_that_goes_only_to_its_subject);
+	tcase_add_test(tcase, an_old_return_is_a_death_for_its_subject_and_sender);
 	tcase_add_test(tcase, a_refutation_that_looks_old_is_believed);
 	tcase_add_test(tcase, a_node_that_is_not_synced_believes_an_old_return);
 	tcase_add_test(tcase, a_node_that_is_not_synced_stores_every_death);
