@@ -557,6 +557,25 @@ try_stream(struct node *node, uint64_t short_id)
 			&node->anti_entropy, member, SUSPECT_SYMBOL_COUNT, node->now);
 }
 
+/* For so long after a stream, a member may be one that only streams reach. */
+#define STREAMED_US (2 * SECOND_US)
+
+/* Streams are rate-limited, so one that has just cleared a suspicion can delay the
+ * next. The verification of such a member then tries again, unless other suspects need
+ * their turn. */
+static bool
+warrants_stream(const struct node *node, const struct probe_failure *failure,
+	const struct member *member)
+{
+	uint64_t streamed_us = sync_member_of(member)->streamed_us;
+
+	if (probe_rules(failure->kind)->on_failure == FAIL_STREAM ||
+		failure->sender != 0 || member_is_deaf(&node->members, member))
+		return true;
+	return node->members.state_count[MEMBER_SUSPECT] == 1 && streamed_us != 0 &&
+	       node->now.mono_us - streamed_us < STREAMED_US;
+}
+
 /* Other members ping each member about once in a round. */
 #define UNASKED_ROUNDS 30
 
@@ -603,9 +622,7 @@ on_failed(struct node *node, const struct probe_failure *failure)
 	case FAIL_REVERIFY:
 	case FAIL_DEAD:
 		roster_on_failed(&node->roster, failure, node->now);
-		/* An accusation also warrants a stream, and so does deafness. */
-		if (action == FAIL_STREAM || failure->sender != 0 ||
-			(member != NULL && member_is_deaf(&node->members, member)))
+		if (member != NULL && warrants_stream(node, failure, member))
 			try_stream(node, failure->target);
 		break;
 	case FAIL_MOVE:

@@ -173,6 +173,25 @@ START_TEST(a_host_that_loses_udp_in_one_direction_and_then_both_stays_alive)
 }
 END_TEST
 
+/* Here a probe can fail just after a stream has cleared the previous suspicion. */
+START_TEST(a_distant_host_stays_alive_while_its_udp_changes_direction)
+{
+	struct path path = {.delay = delay_uniform(40 * MS_US, 60 * MS_US)};
+
+	start(3, (uint64_t)_i, path);
+	for (uint64_t turn = 0; turn < 100; turn++) {
+		for (size_t i = 0; i < world->count; i++) {
+			path.blocks_datagrams = turn % 2 == 1;
+			*paths_own(&world->paths, bad->index, i) = path;
+			path.blocks_datagrams = turn % 2 == 0;
+			*paths_own(&world->paths, i, bad->index) = path;
+		}
+		world_run(world, 4 * SECOND_US + turn * 13 * MS_US);
+	}
+	ck_assert_uint_eq(deaths.bad_count, 0);
+}
+END_TEST
+
 /* The transfer fills its link, so another stream would be slow to show that. */
 START_TEST(a_host_whose_transfer_makes_progress_is_not_deaf)
 {
@@ -206,6 +225,8 @@ main(void)
 	tcase_add_loop_test(core, a_host_that_receives_only_tcp_stays_alive, 0, 6);
 	tcase_add_loop_test(core,
 		a_host_that_loses_udp_in_one_direction_and_then_both_stays_alive, 0, 9);
+	tcase_add_loop_test(
+		core, a_distant_host_stays_alive_while_its_udp_changes_direction, 0, 4);
 	tcase_add_test(core, a_host_whose_transfer_makes_progress_is_not_deaf);
 	return run_suite(suite);
 }
