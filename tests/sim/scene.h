@@ -55,6 +55,17 @@ scene_fill(struct world *world, size_t count)
 	world_run(world, 3 * SECOND_US);
 }
 
+/* An empty world gets so many hosts, which join through the first. */
+static inline void
+scene_join(struct world *world, size_t count)
+{
+	world_add(world);
+	world->settings.seed_count = 1;
+	while (world->count < count)
+		world_add(world);
+	ck_assert(world_run_until(world, world_knows_all, NULL, 10 * SECOND_US));
+}
+
 static inline struct world *
 scene_new(const struct path *path, size_t count, uint64_t seed)
 {
@@ -82,6 +93,22 @@ scene_status(const struct world *world, size_t host)
 
 	node_status(world->hosts[host]->node, &status);
 	return status;
+}
+
+/* Returns on how many other hosts this one is live. They must be running. */
+static inline size_t
+scene_live_count(const struct host *host)
+{
+	const struct world *world = host->world;
+	struct member_view view;
+	size_t count = 0;
+
+	for (size_t i = 0; i < world->count; i++)
+		count += i != host->index &&
+			 node_get_member(world->hosts[i]->node,
+				 host->settings.identity.id, &view) &&
+			 member_view_is_live(&view);
+	return count;
 }
 
 /* A program on the host sets a key, or deletes it when the value is NULL. */

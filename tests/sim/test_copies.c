@@ -23,11 +23,7 @@ set_up(uint64_t seed)
 	world = world_new(&path, seed);
 	world->records = true;
 	world->settings.keeps = true;
-	world_add(world);
-	world->settings.seed_count = 1;
-	while (world->count < HOST_COUNT)
-		world_add(world);
-	ck_assert(world_run_until(world, world_knows_all, NULL, 10 * SECOND_US));
+	scene_join(world, HOST_COUNT);
 }
 
 static void

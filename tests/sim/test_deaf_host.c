@@ -64,21 +64,6 @@ run_for(uint64_t span_us)
 	}
 }
 
-/* On how many other hosts it is live. */
-static size_t
-live_count(void)
-{
-	struct member_view view;
-	size_t count = 0;
-
-	for (size_t i = 0; i < world->count; i++)
-		count += i != bad->index &&
-			 node_get_member(world->hosts[i]->node,
-				 bad->node->members.self->id, &view) &&
-			 member_view_is_live(&view);
-	return count;
-}
-
 static void
 expect_healthy_hosts_agree(void)
 {
@@ -97,7 +82,7 @@ START_TEST(a_deaf_host_dies_once_within_15_s_and_returns_at_once)
 
 	start(count, (uint64_t)_i, (struct path){.cut = true});
 	run_for(15 * SECOND_US);
-	ck_assert_uint_eq(live_count(), 0);
+	ck_assert_uint_eq(scene_live_count(bad), 0);
 	for (unsigned i = 0; i < 6; i++) {
 		expect_healthy_hosts_agree();
 		run_for(10 * SECOND_US);
@@ -105,7 +90,7 @@ START_TEST(a_deaf_host_dies_once_within_15_s_and_returns_at_once)
 	ck_assert_uint_eq(deaths.bad_count, count - 1);
 	paths_clear(&world->paths);
 	run_for(2 * SECOND_US);
-	ck_assert_uint_eq(live_count(), count - 1);
+	ck_assert_uint_eq(scene_live_count(bad), count - 1);
 	run_for(20 * SECOND_US);
 	ck_assert_uint_eq(deaths.bad_count, count - 1);
 	ck_assert_uint_eq(deaths.healthy_count, 0);
@@ -124,7 +109,7 @@ START_TEST(a_lossy_host_that_goes_deaf_dies_within_15_s)
 	for (size_t i = 0; i < world->count; i++)
 		paths_own(&world->paths, i, bad->index)->cut = true;
 	run_for(15 * SECOND_US);
-	ck_assert_uint_eq(live_count(), 0);
+	ck_assert_uint_eq(scene_live_count(bad), 0);
 }
 END_TEST
 

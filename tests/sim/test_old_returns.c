@@ -34,11 +34,7 @@ restart_apart(int seed)
 
 	world = world_new(&path, (uint64_t)seed);
 	world->settings.keeps = true;
-	world_add(world);
-	world->settings.seed_count = 1;
-	while (world->count < HOST_COUNT)
-		world_add(world);
-	ck_assert(world_run_until(world, world_knows_all, NULL, 10 * SECOND_US));
+	scene_join(world, HOST_COUNT);
 	world_run(world, 3 * SECOND_US);
 	subject = world->hosts[4];
 	witness = world->hosts[3];
@@ -58,23 +54,10 @@ tear_down(void)
 	world_free(world);
 }
 
-static size_t
-live_count(void)
-{
-	struct member_view view;
-	size_t count = 0;
-
-	for (size_t i = 0; i < subject->index; i++)
-		count += node_get_member(world->hosts[i]->node,
-				 subject->settings.identity.id, &view) &&
-			 member_view_is_live(&view);
-	return count;
-}
-
 START_TEST(a_paused_host_does_not_bring_back_a_dead_member)
 {
 	restart_apart(_i);
-	ck_assert_uint_eq(live_count(), 1);
+	ck_assert_uint_eq(scene_live_count(subject), 1);
 	host_stall(witness);
 	host_crash(subject);
 	world_run(world, 20 * SECOND_US);
@@ -82,7 +65,7 @@ START_TEST(a_paused_host_does_not_bring_back_a_dead_member)
 	host_resume(witness);
 	world_run(world, 10 * SECOND_US);
 	ck_assert_uint_eq(return_count, 0);
-	ck_assert_uint_eq(live_count(), 0);
+	ck_assert_uint_eq(scene_live_count(subject), 0);
 }
 END_TEST
 
@@ -97,9 +80,9 @@ START_TEST(a_live_member_returns_although_only_the_witness_reaches_it)
 		paths_own(&world->paths, subject->index, i)->cut = true;
 		host_set_clock(world->hosts[i], _i % 2 == 0 ? 0 : HOUR_MS);
 	}
-	for (unsigned i = 0; i < 100 && live_count() < HOST_COUNT - 1; i++)
+	for (unsigned i = 0; i < 100 && scene_live_count(subject) < HOST_COUNT - 1; i++)
 		world_run(world, 100 * MS_US);
-	ck_assert_uint_eq(live_count(), HOST_COUNT - 1);
+	ck_assert_uint_eq(scene_live_count(subject), HOST_COUNT - 1);
 }
 END_TEST
 

@@ -31,12 +31,8 @@ set_up(int seed)
 	world = world_new(&path, (uint64_t)seed);
 	world->records = true;
 	world->settings.keeps = true;
-	world_add(world);
-	world->settings.seed_count = 1;
-	while (world->count < HOST_COUNT)
-		world_add(world);
+	scene_join(world, HOST_COUNT);
 	host = world->hosts[1];
-	ck_assert(world_run_until(world, world_knows_all, NULL, 10 * SECOND_US));
 	write_and_wait("old");
 }
 
