@@ -190,13 +190,19 @@ on_program_exit(void *context, int status)
 {
 	struct watcher *watcher = context;
 
-	batch_end(&watcher->batch, status != 0, loop_now());
+	uint64_t now_ms = loop_now();
+
+	batch_end(&watcher->batch, status != 0, now_ms);
+
+	char *retry = batch_describe_retry(&watcher->batch, now_ms);
+
 	if (watcher->is_once && (status == 0 || watcher->batch.retry_ms == 0))
 		supervisor_stop(&watcher->supervisor, (enum rumor_result)status);
 	else if (status != 0 && status != CHILD_NOT_FOUND &&
 		 status != CHILD_NOT_RUNNABLE)
-		report(RUMOR_OK, "%s failed with exit status %d", watcher->program[0],
-			status);
+		report(RUMOR_OK, "%s failed with exit status %d; %s",
+			watcher->program[0], status, retry);
+	free(retry);
 }
 
 /* --- the command --- */
@@ -212,6 +218,7 @@ watch(struct watcher *watcher, const struct invocation *invocation)
 		return result;
 	if (!watcher->is_once)
 		batch_hurry(&watcher->batch);
+	supervisor->has_handler = !watcher->is_once;
 	supervisor->loop.has_output = watcher->program == NULL;
 	if (watcher->program != NULL)
 		loop_catch_signals(&supervisor->loop);

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
+#include "base/units.h"
 #include "cli/run/child.h"
 #include "format/field.h"
 
@@ -46,6 +47,8 @@ batch_note_change(struct batch *batch, uint64_t now_ms)
 		batch->due_ms = batch->first_ms + batch->window_ms;
 	else
 		batch->due_ms = quiet_ms < latest_ms ? quiet_ms : latest_ms;
+	if (batch->due_ms < batch->hold_ms)
+		batch->due_ms = batch->hold_ms;
 }
 
 void
@@ -119,6 +122,19 @@ batch_fail(struct batch *batch, uint64_t now_ms)
 		batch_hurry(batch);
 	else if (batch->retry_ms != 0 && batch->due_ms == 0)
 		batch->due_ms = now_ms + batch->retry_ms;
+}
+
+char *
+batch_describe_retry(const struct batch *batch, uint64_t now_ms)
+{
+	char text[UNITS_TEXT_SIZE];
+
+	if (batch->due_ms == 0)
+		return mem_copy_string("no retry until the next change (see --retry)");
+	if (batch->due_ms <= now_ms)
+		return mem_copy_string("retrying");
+	return mem_format(
+		"retrying in %s", units_round_duration(batch->due_ms - now_ms, text));
 }
 
 void

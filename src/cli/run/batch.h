@@ -38,6 +38,7 @@ struct batch {
 	uint64_t window_ms; /* may be set */
 	uint64_t debounce_ms;
 	uint64_t retry_ms;
+	uint64_t hold_ms; /* may be set: no change makes a run due before this time */
 
 	uint64_t due_ms;   /* 0 if no run is needed */
 	uint64_t first_ms; /* of the first change since the last run; 0 if there is none
@@ -77,6 +78,10 @@ void batch_start(struct batch *batch, struct loop *loop, char *const *command_li
 
 /* Notes that a run has failed before the program got any rows. */
 void batch_fail(struct batch *batch, uint64_t now_ms);
+
+/* Returns the end of the message for a failure, which says whether a retry follows;
+ * free() it. */
+char *batch_describe_retry(const struct batch *batch, uint64_t now_ms);
 
 /* Ends the program's run. */
 void batch_end(struct batch *batch, bool has_failed, uint64_t now_ms);

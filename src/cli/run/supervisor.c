@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "base/now.h"
 #include "cli/args/report.h"
 #include "cli/run/child.h"
 #include "cli/run/daemon.h"
@@ -14,6 +15,9 @@
  * reaches nobody takes 5 s. */
 #define UNINITIALIZED_SILENCE_MS 2000
 #define UNSYNCED_SILENCE_MS 10000
+
+/* A handler that runs for longer may be a server. */
+#define HANDLER_SILENCE_S 10
 
 enum rumor_result
 supervisor_connect(struct supervisor *supervisor, unsigned timeout_ms)
@@ -178,6 +182,10 @@ supervisor_next(struct supervisor *supervisor, uint64_t until_ms)
 	struct loop *loop = &supervisor->loop;
 	enum event event = loop_next(loop, until_ms);
 
+	if (event == EVENT_END) {
+		supervisor->overdue_ms = 0;
+		supervisor->has_reported_handler = false;
+	}
 	if (event == EVENT_DAEMON)
 		inspect_watch(supervisor, loop->result);
 	else if (event == EVENT_UNREAD)
@@ -224,6 +232,26 @@ supervisor_await_listing(
 	return supervisor->result;
 }
 
+/* Returns when to look again, or 0. */
+static uint64_t
+inspect_handler(struct supervisor *supervisor)
+{
+	if (!supervisor->has_handler || supervisor->has_reported_handler ||
+		!child_runs(&supervisor->loop.child))
+		return 0;
+	if (supervisor->overdue_ms == 0)
+		supervisor->overdue_ms = loop_now() + HANDLER_SILENCE_S * SECOND_MS;
+	if (loop_now() < supervisor->overdue_ms)
+		return supervisor->overdue_ms;
+	report(RUMOR_OK,
+		"warning: %s has not exited after %d s, and no change reaches it until "
+		"it does. If it is a server, start it separately, and put the command "
+		"that reloads it after --",
+		supervisor->invocation->command_line[0], HANDLER_SILENCE_S);
+	supervisor->has_reported_handler = true;
+	return 0;
+}
+
 enum rumor_result
 supervisor_run(struct supervisor *supervisor)
 {
@@ -231,7 +259,8 @@ supervisor_run(struct supervisor *supervisor)
 		uint64_t due_ms = supervisor->hooks->advance(supervisor->context);
 
 		if (!supervisor->is_stopped)
-			supervisor_wait(supervisor, due_ms);
+			supervisor_wait(supervisor,
+				earlier_ms(due_ms, inspect_handler(supervisor)));
 	}
 	return supervisor->result;
 }

@@ -34,6 +34,7 @@ struct supervisor {
 	const struct supervisor_hooks *hooks;
 	void *context;
 	const char *hold_advice; /* how to accept a new cluster; NULL for a restart */
+	bool has_handler; /* the program runs for each change, so it is meant to exit */
 
 	struct loop loop;
 	unsigned watch_id; /* set before the watch handler is called */
@@ -46,6 +47,9 @@ struct supervisor {
 	bool has_explained;        /* this wait */
 	bool is_refused;           /* since the watch was last ready */
 	bool is_withholding;
+
+	uint64_t overdue_ms;       /* when to report the handler; 0 unless it runs */
+	bool has_reported_handler; /* in this run */
 };
 
 /* Waits up to `timeout_ms` for the daemon to start. Reports a failure. */
