@@ -13,6 +13,7 @@ libservice_la_SOURCES = \
 	%D%/commands/service_register.c \
 	%D%/listing/listing.c %D%/listing/listing.h \
 	%D%/listing/listing_file.c %D%/listing/listing_file.h \
+	%D%/listing/listing_watch.c %D%/listing/listing_watch.h \
 	%D%/listing/zone.c %D%/listing/zone.h \
 	%D%/register/maintenance.c %D%/register/maintenance.h \
 	%D%/register/registrar.c %D%/register/registrar.h \

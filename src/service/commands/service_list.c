@@ -18,6 +18,7 @@
 #include "service/format/registry.h"
 #include "service/listing/listing.h"
 #include "service/listing/listing_file.h"
+#include "service/listing/listing_watch.h"
 
 #define FORMATS "text, json, hosts, zone or prometheus"
 #define DOMAIN_DEFAULT "service.internal"
@@ -211,8 +212,7 @@ static const struct option_entry options[] = {
 	{"output", "FILE", "replace FILE instead of printing", .letter = 'o'},
 	{.name = "watch", .summary = "keep FILE current"},
 	{.name = "no-hold", .summary = "remove instances even if the state was lost"},
-	{"keep-when-isolated", "TIME", "keep instances while no member is reachable",
-		.param = "keep_ms", .kind = OPTION_TIME, .excludes = "all"},
+	OPTION_KEEP_WHEN_ISOLATED("all"),
 	BATCH_OPTIONS,
 	OPTION_ALLOW_EMPTY,
 	OPTION_JSON,

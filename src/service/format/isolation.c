@@ -40,7 +40,19 @@ isolation_note_removal(
 	if (isolation->keep_ms != 0 && item != NULL &&
 		registry_kind_of(item) == REGISTRY_ENTRY)
 		json_object_set_new(isolation->removed, key,
-			json_pack("[O I]", item, (json_int_t)now_ms));
+			json_pack("[O I b]", item, (json_int_t)now_ms, false));
+}
+
+void
+isolation_note_state_loss(struct isolation *isolation)
+{
+	const char *key;
+	json_t *removal;
+
+	json_object_foreach(isolation->removed, key, removal)
+	{
+		json_array_set_new(removal, 2, json_true());
+	}
 }
 
 /* The registrars of kept entries cannot learn of maintenance. */
@@ -91,9 +103,11 @@ select_entries(
 			(uint64_t)json_integer_value(json_array_get(removal, 1));
 		const char *state =
 			field_text(member_states, field_text(instance, "node"));
+		bool is_dead = state[0] == '\0'
+				       ? json_is_true(json_array_get(removal, 2))
+				       : strcmp(state, "dead") == 0;
 
-		if (is_over || strcmp(state, "dead") != 0 ||
-			at_ms + LOOKBACK_MS < start_ms)
+		if (is_over || !is_dead || at_ms + LOOKBACK_MS < start_ms)
 			json_object_del(isolation->removed, key);
 		else if (isolation->start_ms != 0)
 			json_object_set(isolation->kept, key, instance);

@@ -18,7 +18,7 @@ struct isolation {
 	json_t *kept;    /* the result of the last update: instances by key */
 	uint64_t due_ms; /* of the next update; 0 if only a change needs one */
 
-	json_t *removed;    /* [instance, time] by key */
+	json_t *removed;    /* [instance, time, is from a lost state] by key */
 	uint64_t start_ms;  /* of the isolation; 0 if there is none */
 	uint64_t end_ms;    /* of keeping; 0 until an entry is kept */
 	uint64_t return_ms; /* when a member was reached again; 0 before that */
@@ -32,6 +32,10 @@ void isolation_fini(struct isolation *isolation);
  * while `keep_ms` is 0. */
 void isolation_note_removal(
 	struct isolation *isolation, const char *key, json_t *item, uint64_t now_ms);
+
+/* The node may have lost its state, and the members with it. For the removals so far, a
+ * node that is unknown then counts as dead, and not as forgotten. */
+void isolation_note_state_loss(struct isolation *isolation);
 
 /* Adds those of `kept`, which may be NULL, that the registry's items do not disable. */
 void isolation_add_kept(json_t *entries, json_t *kept, const json_t *items);

@@ -192,12 +192,9 @@ listing_remove(struct listing *listing, const char *key)
 	json_object_del(listing->items, key);
 }
 
-static json_t *
-select_instances(const struct listing *listing)
+json_t *
+listing_entries(const struct listing *listing)
 {
-	if (listing->has_all)
-		return registry_instances(listing->items, listing->member_states);
-
 	json_t *entries = json_object();
 	const char *key;
 	json_t *item;
@@ -208,7 +205,16 @@ select_instances(const struct listing *listing)
 		if (registry_kind_of(item) == REGISTRY_ENTRY)
 			json_object_set_nocheck(entries, key, item);
 	}
+	return entries;
+}
 
+static json_t *
+select_instances(const struct listing *listing)
+{
+	if (listing->has_all)
+		return registry_instances(listing->items, listing->member_states);
+
+	json_t *entries = listing_entries(listing);
 	json_t *instances = instances_sort(entries);
 
 	json_decref(entries);

@@ -44,6 +44,9 @@ void listing_add_prefixes(struct listing *listing, struct rumor *rumor);
 void listing_put(struct listing *listing, const char *key, struct bytes value);
 void listing_remove(struct listing *listing, const char *key);
 
+/* Returns a new object that maps keys to the entries, including the kept ones. */
+json_t *listing_entries(const struct listing *listing);
+
 /* Returns the output, which is the same on all hosts for the same keys, except for the
  * serial of a zone; free() it. `former` is the output that it replaces, or NULL. */
 char *listing_render(struct listing *listing, const char *former);

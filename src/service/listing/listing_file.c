@@ -17,18 +17,14 @@
 #include "cli/io/file_access.h"
 #include "cli/run/batch.h"
 #include "cli/run/child.h"
-#include "cli/run/daemon.h"
 #include "cli/run/loop.h"
 #include "cli/run/supervisor.h"
 #include "client/rumor.h"
 #include "os/file.h"
-#include "service/format/isolation.h"
+#include "service/listing/listing_watch.h"
 
 /* Long enough to collect the entries of one host that has died. */
 #define WINDOW_MS 20
-
-/* After a daemon restart, the time for local instances to register again. */
-#define RETURN_MS 250
 
 /* How often to look whether the file was deleted. */
 #define INSPECT_MS 2000
@@ -130,92 +126,9 @@ struct keeper {
 	struct batch writes;
 	struct batch runs; /* apart, so that a slow program does not delay the file */
 	char *text;        /* as last written; NULL before that */
-	uint64_t hold_ms;  /* no write is due before this time */
 	bool is_failing;   /* the last write */
-	bool needs_members;
-	struct isolation isolation;
+	struct listing_watch watch;
 };
-
-static void
-schedule_write(struct keeper *keeper)
-{
-	batch_note_change(&keeper->writes, loop_now());
-	if (keeper->writes.due_ms < keeper->hold_ms)
-		keeper->writes.due_ms = keeper->hold_ms;
-}
-
-static void
-remove_item(struct keeper *keeper, const char *key)
-{
-	isolation_note_removal(&keeper->isolation, key,
-		json_object_get(keeper->listing->items, key), loop_now());
-	listing_remove(keeper->listing, key);
-}
-
-static void
-on_change(void *context, const struct rumor_change *change)
-{
-	struct keeper *keeper = context;
-
-	if (change->kind == RUMOR_SET)
-		listing_put(keeper->listing, change->key,
-			bytes_of(change->value, change->value_len));
-	else if (change->kind == RUMOR_GONE)
-		remove_item(keeper, change->key);
-	else if (keeper->text != NULL)
-		keeper->hold_ms = loop_now() + RETURN_MS;
-	schedule_write(keeper);
-}
-
-static void
-on_member(void *context, const struct rumor_change *change)
-{
-	(void)change;
-	schedule_write(context);
-}
-
-static enum rumor_result
-watch_members(struct keeper *keeper)
-{
-	const struct rumor_watch watch = {.members = true,
-		.handler = on_member,
-		.context = keeper,
-		.no_hold = true};
-	enum rumor_result result =
-		rumor_watch_async(keeper->invocation->rumor, &watch, NULL);
-
-	return result == RUMOR_OK ? RUMOR_OK
-				  : report_failure(keeper->invocation, result, NULL);
-}
-
-/* Asks the daemon, since the watch of the members may lag behind that of the keys.
- * While the daemon is away or has yet to sync, the former states stay. */
-static enum rumor_result
-read_members(struct keeper *keeper)
-{
-	struct rumor *rumor = keeper->invocation->rumor;
-	struct listing *listing = keeper->listing;
-
-	if (rumor_watch_status(rumor, keeper->supervisor.watch_id) !=
-		RUMOR_WATCH_WAITING) {
-		json_t *states = json_object();
-		enum rumor_result result = daemon_member_states(rumor, states);
-
-		json_decref(result == RUMOR_OK ? listing->member_states : states);
-		if (result != RUMOR_OK)
-			return result;
-		listing->member_states = states;
-	}
-	if (keeper->isolation.keep_ms == 0)
-		return RUMOR_OK;
-
-	const char *message = isolation_update(
-		&keeper->isolation, listing->member_states, loop_now());
-
-	if (message != NULL)
-		report(RUMOR_OK, "%s", message);
-	return RUMOR_OK;
-}
 
 static bool
 is_missing(const struct keeper *keeper)
@@ -264,10 +177,8 @@ update_file(struct keeper *keeper)
 	bool is_watching = invocation_has(invocation, "watch");
 
 	batch_begin(&keeper->writes);
-	keeper->isolation.due_ms = 0;
 
-	enum rumor_result result =
-		keeper->needs_members ? read_members(keeper) : RUMOR_OK;
+	enum rumor_result result = listing_watch_update(&keeper->watch);
 
 	if (result != RUMOR_OK) {
 		batch_fail(&keeper->writes, loop_now());
@@ -297,10 +208,10 @@ advance(void *context)
 {
 	struct keeper *keeper = context;
 	struct loop *loop = &keeper->supervisor.loop;
+	const struct isolation *isolation = &keeper->watch.isolation;
 
 	if (batch_is_due(&keeper->writes, loop_now()) ||
-		(keeper->isolation.due_ms != 0 &&
-			keeper->isolation.due_ms <= loop_now()) ||
+		(isolation->due_ms != 0 && isolation->due_ms <= loop_now()) ||
 		(keeper->writes.due_ms == 0 && is_missing(keeper)))
 		update_file(keeper);
 	if (!child_runs(&loop->child) && batch_is_due(&keeper->runs, loop_now())) {
@@ -313,7 +224,7 @@ advance(void *context)
 			});
 	}
 
-	uint64_t write_ms = earlier_ms(keeper->writes.due_ms, keeper->isolation.due_ms);
+	uint64_t write_ms = earlier_ms(keeper->writes.due_ms, isolation->due_ms);
 
 	return earlier_ms(earlier_ms(write_ms, loop_now() + INSPECT_MS),
 		child_runs(&loop->child) ? 0 : keeper->runs.due_ms);
@@ -337,16 +248,16 @@ listing_file_run(struct listing *listing, struct invocation *invocation)
 	static const struct supervisor_hooks hooks = {
 		.advance = advance, .on_exit = on_program_exit};
 	bool is_watching = invocation_has(invocation, "watch");
-	uint64_t keep_ms = invocation_number(invocation, "keep_ms", 0);
 	struct keeper keeper = {
 		.listing = listing,
 		.invocation = invocation,
-		.supervisor = {invocation, &hooks, .context = &keeper},
-		.needs_members = listing->has_all || keep_ms != 0,
+		.supervisor = {invocation, &hooks, .context = &keeper,
+			.has_handler = true},
 	};
 	struct rumor_watch watch = {
 		.prefixes = listing->prefixes,
-		.handler = on_change,
+		.handler = listing_watch_take,
+		.context = &keeper.watch,
 		.synced_only = true,
 		.no_hold = invocation_has(invocation, "no-hold"),
 	};
@@ -362,15 +273,14 @@ listing_file_run(struct listing *listing, struct invocation *invocation)
 	keeper.writes.retry_ms = WRITE_RETRY_MS;
 	keeper.runs.retry_ms =
 		invocation_number(invocation, "retry_ms", PROGRAM_RETRY_MS);
-	isolation_init(&keeper.isolation, keep_ms);
-	listing->kept = keeper.isolation.kept;
+	listing_watch_init(&keeper.watch, listing, &keeper.supervisor, &keeper.writes);
 	listing_add_prefixes(listing, invocation->rumor);
 	watch.prefix_count = listing->prefix_count;
 	result = supervisor_watch(&keeper.supervisor, watch);
 	if (result == RUMOR_OK)
 		result = supervisor_await_listing(&keeper.supervisor, until_ms, NULL);
-	if (result == RUMOR_OK && is_watching && keeper.needs_members)
-		result = watch_members(&keeper);
+	if (result == RUMOR_OK && is_watching)
+		result = listing_watch_follow_members(&keeper.watch);
 	if (result == RUMOR_OK)
 		result = update_file(&keeper);
 	if (result == RUMOR_OK && is_watching) {
@@ -379,7 +289,7 @@ listing_file_run(struct listing *listing, struct invocation *invocation)
 		result = supervisor_run(&keeper.supervisor);
 	}
 	free(keeper.text);
-	isolation_fini(&keeper.isolation);
+	listing_watch_fini(&keeper.watch);
 	batch_fini(&keeper.writes);
 	batch_fini(&keeper.runs);
 	supervisor_fini(&keeper.supervisor);

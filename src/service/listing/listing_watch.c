@@ -1,0 +1,143 @@
+/* SPDX-License-Identifier: MIT */
+#include "service/listing/listing_watch.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include <jansson.h>
+
+#include "base/bytes.h"
+#include "base/mem.h"
+#include "cli/args/invocation.h"
+#include "cli/args/report.h"
+#include "cli/run/daemon.h"
+#include "cli/run/loop.h"
+
+/* After a daemon restart, the time for local instances to register again. */
+#define RETURN_MS 250
+
+void
+listing_watch_init(struct listing_watch *watch, struct listing *listing,
+	struct supervisor *supervisor, struct batch *batch)
+{
+	*watch = (struct listing_watch){listing, supervisor, .batch = batch};
+	isolation_init(&watch->isolation,
+		invocation_number(supervisor->invocation, "keep_ms", 0));
+	listing->kept = watch->isolation.kept;
+}
+
+void
+listing_watch_fini(struct listing_watch *watch)
+{
+	isolation_fini(&watch->isolation);
+	free(watch->state_id);
+}
+
+/* --- the keys --- */
+
+static void
+remove_item(struct listing_watch *watch, const char *key)
+{
+	isolation_note_removal(&watch->isolation, key,
+		json_object_get(watch->listing->items, key), loop_now());
+	listing_remove(watch->listing, key);
+}
+
+static void
+note_listing(struct listing_watch *watch)
+{
+	const char *state_id = supervisor_info(watch->supervisor).state_id;
+
+	if (watch->state_id != NULL) {
+		watch->batch->hold_ms = loop_now() + RETURN_MS;
+		if (strcmp(watch->state_id, state_id) != 0)
+			isolation_note_state_loss(&watch->isolation);
+	}
+	free(watch->state_id);
+	watch->state_id = mem_copy_string(state_id);
+}
+
+void
+listing_watch_take(void *context, const struct rumor_change *change)
+{
+	struct listing_watch *watch = context;
+
+	if (change->kind == RUMOR_SET)
+		listing_put(watch->listing, change->key,
+			bytes_of(change->value, change->value_len));
+	else if (change->kind == RUMOR_GONE)
+		remove_item(watch, change->key);
+	else
+		note_listing(watch);
+	batch_note_change(watch->batch, loop_now());
+}
+
+/* --- the members --- */
+
+static bool
+needs_members(const struct listing_watch *watch)
+{
+	return watch->listing->has_all || watch->isolation.keep_ms != 0;
+}
+
+static void
+on_member(void *context, const struct rumor_change *change)
+{
+	(void)change;
+	batch_note_change(context, loop_now());
+}
+
+enum rumor_result
+listing_watch_follow_members(struct listing_watch *watch)
+{
+	const struct invocation *invocation = watch->supervisor->invocation;
+	const struct rumor_watch members = {.members = true,
+		.handler = on_member,
+		.context = watch->batch,
+		.no_hold = true};
+	enum rumor_result result =
+		needs_members(watch)
+			? rumor_watch_async(invocation->rumor, &members, NULL)
+			: RUMOR_OK;
+
+	return result == RUMOR_OK ? RUMOR_OK : report_failure(invocation, result, NULL);
+}
+
+/* Asks the daemon, since the watch of the members may lag behind that of the keys.
+ * While the daemon is away or has yet to sync, the former states stay. */
+static enum rumor_result
+read_members(struct listing_watch *watch)
+{
+	struct rumor *rumor = watch->supervisor->invocation->rumor;
+	struct listing *listing = watch->listing;
+
+	if (rumor_watch_status(rumor, watch->supervisor->watch_id) ==
+		RUMOR_WATCH_WAITING)
+		return RUMOR_OK;
+
+	json_t *states = json_object();
+	enum rumor_result result = daemon_member_states(rumor, states);
+
+	json_decref(result == RUMOR_OK ? listing->member_states : states);
+	if (result == RUMOR_OK)
+		listing->member_states = states;
+	return result;
+}
+
+enum rumor_result
+listing_watch_update(struct listing_watch *watch)
+{
+	enum rumor_result result =
+		needs_members(watch) ? read_members(watch) : RUMOR_OK;
+
+	watch->isolation.due_ms = 0;
+	if (result != RUMOR_OK || watch->isolation.keep_ms == 0)
+		return result;
+
+	const char *message = isolation_update(
+		&watch->isolation, watch->listing->member_states, loop_now());
+
+	if (message != NULL)
+		report(RUMOR_OK, "%s", message);
+	return RUMOR_OK;
+}
