@@ -14,6 +14,7 @@ libcli_la_SOURCES = \
 	%D%/apply/mirrored_keys.c %D%/apply/mirrored_keys.h \
 	%D%/apply/plan.c %D%/apply/plan.h \
 	%D%/apply/programs.c %D%/apply/programs.h \
+	%D%/apply/saved_object.c %D%/apply/saved_object.h \
 	%D%/apply/state_directory.c %D%/apply/state_directory.h \
 	%D%/apply/transaction.c %D%/apply/transaction.h \
 	%D%/apply/updater.c %D%/apply/updater.h \
@@ -71,6 +72,8 @@ libcli_la_SOURCES = \
 	%D%/exec/environment.c %D%/exec/environment.h \
 	%D%/exec/layers.c %D%/exec/layers.h \
 	%D%/exec/protected.c %D%/exec/protected.h \
+	%D%/exec/services.c %D%/exec/services.h \
+	%D%/exec/template_input.c %D%/exec/template_input.h \
 	%D%/io/file_access.c %D%/io/file_access.h \
 	%D%/io/input.c %D%/io/input.h \
 	%D%/io/output.c %D%/io/output.h \

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/apply/updater.h"
 
+#include <stdlib.h>
+#include <sys/random.h>
+
 #include <jansson.h>
 
 #include "base/now.h"
@@ -12,21 +15,47 @@
 /* When to try again after somebody else has changed the directory during a run. */
 #define DISTURBED_RETRY_MS 1000
 
+/* A retry is delayed by up to this fraction of --retry. */
+#define RETRY_JITTER_DIVISOR 10
+
+static bool
+keeps_running(const struct updater *updater)
+{
+	return !invocation_has(updater->supervisor.invocation, "once") &&
+	       !updater->supervisor.is_stopped;
+}
+
 /* --- the reload program --- */
+
+static void
+report_reload(const struct updater *updater, int status, uint64_t now_ms)
+{
+	const char *program = updater->supervisor.invocation->command_line[0];
+	char *retry = batch_describe_retry(&updater->batch, now_ms);
+
+	if (status != 0 && keeps_running(updater))
+		report(RUMOR_OK, "%s failed with exit status %d; %s", program, status,
+			retry);
+	else if (status != 0)
+		report(RUMOR_OK, "%s failed with exit status %d", program, status);
+	else if (updater->has_reload_failed)
+		report(RUMOR_OK, "%s has now succeeded", program);
+	free(retry);
+}
 
 static void
 on_program_exit(void *context, int status)
 {
 	struct updater *updater = context;
+	uint64_t now_ms = loop_now();
 
-	if (status != 0)
-		report(RUMOR_OK, "%s failed with exit status %d",
-			updater->supervisor.invocation->command_line[0], status);
 	updater->needs_reload |= status != 0;
 	updater->has_reloaded = status == 0;
 	if (!updater->needs_reload)
 		applier_note_reload(updater->applier);
-	batch_end(&updater->batch, status != 0, loop_now());
+	batch_end(&updater->batch, status != 0, now_ms);
+	report_reload(updater, status, now_ms);
+	updater->has_reload_failed = status != 0;
 }
 
 /* Starts the program, unless it is not needed or still running. */
@@ -54,6 +83,8 @@ write_files(struct updater *updater)
 	enum applier_outcome outcome = applier_apply(updater->applier);
 
 	updater->needs_reload |= outcome == APPLIER_CHANGED;
+	if (outcome == APPLIER_CHANGED && keeps_running(updater))
+		report(RUMOR_OK, "updated %s", updater->subject);
 	if (outcome != APPLIER_FAILED)
 		return outcome == APPLIER_REJECTED ? RUMOR_REFUSED : RUMOR_OK;
 	if (updater->setup.file != NULL && applier_skipped_count(updater->applier) > 0)
@@ -62,6 +93,33 @@ write_files(struct updater *updater)
 		supervisor_stop(&updater->supervisor, RUMOR_INVALID);
 	updater->batch.due_ms = loop_now() + DISTURBED_RETRY_MS;
 	return RUMOR_REFUSED;
+}
+
+/* A command whose check has seen another's bad file would otherwise retry at the same
+ * moment as that one, and see the file again. */
+static uint64_t
+choose_jitter_ms(const struct batch *batch)
+{
+	uint64_t number;
+
+	if (getrandom(&number, sizeof(number), GRND_NONBLOCK) != sizeof(number))
+		return 0;
+	return number % (batch->retry_ms / RETRY_JITTER_DIVISOR + 1);
+}
+
+/* A conflict is a hold, which has its own message and ends without a retry. */
+static void
+note_failure(struct updater *updater, enum rumor_result result)
+{
+	uint64_t now_ms = loop_now();
+
+	batch_fail(&updater->batch, now_ms + choose_jitter_ms(&updater->batch));
+
+	char *retry = batch_describe_retry(&updater->batch, now_ms);
+
+	if (keeps_running(updater) && result != RUMOR_CONFLICT)
+		report(RUMOR_OK, "%s is not current; %s", updater->subject, retry);
+	free(retry);
 }
 
 /* Applies the pending changes, and starts the program if that succeeds. */
@@ -76,9 +134,11 @@ update(struct updater *updater)
 		result = write_files(updater);
 	if (result == RUMOR_OK && updater->hooks->on_applied != NULL)
 		updater->hooks->on_applied(updater->setup.context);
+	if (result == RUMOR_OK && updater->has_pending)
+		report(RUMOR_OK, "%s is current again", updater->subject);
 	updater->has_pending = result != RUMOR_OK;
 	if (updater->has_pending)
-		batch_fail(&updater->batch, loop_now());
+		note_failure(updater, result);
 	else
 		reload(updater);
 	return updater->supervisor.is_stopped ? updater->supervisor.result : result;
@@ -98,6 +158,10 @@ advance(void *context)
 		return updater->busy_ms;
 	if (supervisor_awaits_sync(&updater->supervisor))
 		return 0;
+	if (updater->wake_ms != 0 && updater->wake_ms <= loop_now()) {
+		updater->wake_ms = 0;
+		batch_note_change(batch, loop_now());
+	}
 	if (batch_is_due(batch, loop_now())) {
 		update(updater);
 	} else if (applier_repair(updater->applier) == APPLIER_CHANGED) {
@@ -107,7 +171,8 @@ advance(void *context)
 		if (updater->has_pending)
 			batch_note_change(batch, loop_now());
 	}
-	return earlier_ms(batch->due_ms, applier_scan_ms(updater->applier));
+	return earlier_ms(earlier_ms(batch->due_ms, updater->wake_ms),
+		applier_scan_ms(updater->applier));
 }
 
 /* --- the command --- */
@@ -142,6 +207,9 @@ run_connected(struct updater *updater)
 		is_once ? loop_now() + invocation->timeout_ms : 0);
 
 	batch_hurry(&updater->batch);
+	/* A log that nobody reads must not stop the updates. */
+	if (result == RUMOR_OK && !is_once)
+		report_without_blocking();
 	if (result == RUMOR_OK)
 		result = is_once ? run_once(updater)
 				 : supervisor_run(&updater->supervisor);
@@ -162,8 +230,8 @@ updater_run(struct updater *updater, struct invocation *invocation)
 			invocation_has(invocation, "debounce")))
 		return report_usage(
 			invocation, "--once excludes --retry and --debounce");
-	updater->supervisor =
-		(struct supervisor){invocation, &hooks, .context = updater};
+	updater->supervisor = (struct supervisor){
+		invocation, &hooks, .context = updater, .has_handler = true};
 	updater->setup.supervisor = &updater->supervisor;
 	/* At boot, services may need their files before the daemon is there. */
 	if (result == RUMOR_OK && applier_was_interrupted(invocation, &updater->setup))

@@ -44,13 +44,16 @@ struct updater {
 	/* The command sets these, and leaves the rest zero. */
 	const struct updater_hooks *hooks;
 	struct applier_setup setup; /* without its supervisor */
+	const char *subject;        /* the file or directory, for messages */
 
 	/* For the hooks. */
 	struct supervisor supervisor;
 	struct applier *applier;
 	struct batch batch;
 	bool has_pending; /* changes that could not be applied */
+	uint64_t wake_ms; /* may be set: counts as a change at this time */
 
+	bool has_reload_failed; /* the last time */
 	bool needs_reload; /* the program has not run successfully on these files */
 	bool has_reloaded; /* it has just ended, and rows may have come meanwhile */
 	uint64_t busy_ms;  /* until then, files do not change while it runs */

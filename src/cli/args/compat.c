@@ -165,6 +165,23 @@ compat_number(const struct option_entry *entry, const char *argument)
 	return argument;
 }
 
+/* --- rumor render --- */
+
+/* Without a service, a prefix has to come before the program. */
+static void
+read_prefixes(struct invocation *invocation)
+{
+	char *const *rest = invocation->command_line;
+
+	if (invocation->operand_count > 1 || invocation_has(invocation, "service") ||
+		invocation_has(invocation, "all-services"))
+		return;
+	invocation->displaced = *rest;
+	while (*rest != NULL && strcmp(*rest, "--") != 0)
+		invocation->operands[invocation->operand_count++] = *rest++;
+	invocation->command_line = *rest != NULL ? rest + 1 : NULL;
+}
+
 /* --- rumor set --- */
 
 void
@@ -172,6 +189,8 @@ compat_read_separator(struct invocation *invocation)
 {
 	char *const *rest = invocation->command_line;
 
+	if (rest != NULL && strcmp(invocation->command->name, "render") == 0)
+		read_prefixes(invocation);
 	if (rest == NULL || strcmp(invocation->command->name, "set") != 0)
 		return;
 	if (invocation_has(invocation, "ephemeral") && invocation->operand_count == 1 &&

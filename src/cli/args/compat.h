@@ -31,7 +31,8 @@ bool compat_is_value(const struct invocation *invocation,
  * it. */
 const char *compat_number(const struct option_entry *entry, const char *argument);
 
-/* Handles a -- in `rumor set` that only ends the options and starts no program. */
+/* Handles a -- in `rumor set` or `rumor render` that only ends the options and starts
+ * no program. */
 void compat_read_separator(struct invocation *invocation);
 
 /* Warns if 0.1 would have read standard input or a file instead of storing `value`, or

@@ -108,6 +108,7 @@ run(struct invocation *invocation)
 	struct mirror mirror = {
 		.invocation = invocation,
 		.updater.hooks = &hooks,
+		.updater.subject = invocation->operands[1],
 		.updater.setup =
 			{
 				.path = invocation->operands[1],

@@ -4,8 +4,6 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include <jansson.h>
-
 #include "base/buffer.h"
 #include "base/bytes.h"
 #include "base/hash.h"
@@ -15,13 +13,14 @@
 #include "cli/apply/file_name.h"
 #include "cli/apply/key_sources.h"
 #include "cli/apply/programs.h"
+#include "cli/apply/saved_object.h"
 #include "cli/apply/updater.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
 #include "cli/exec/layers.h"
-#include "cli/load/document.h"
-#include "cli/load/load_parser.h"
+#include "cli/exec/services.h"
+#include "cli/exec/template_input.h"
 #include "cli/run/capture.h"
 #include "cli/run/hint.h"
 #include "cli/run/loop.h"
@@ -29,6 +28,7 @@
 #include "cli/run/supervisor.h"
 #include "client/rumor.h"
 #include "os/option.h"
+#include "service/listing/listing_watch.h"
 
 #define OUTPUT_SIZE_MAX ((size_t)64 << 20)
 
@@ -36,13 +36,18 @@
  * of many keys step by step, and the last step might stay. */
 #define DEBOUNCE_MS 200
 
+/* When to ask again if the daemon has not given the states of the members. */
+#define MEMBERS_RETRY_MS 1000
+
 #define HOLD_ADVICE "stop this command, and run it once with --no-hold"
 
 struct render {
 	struct invocation *invocation;
 	struct updater updater;
 	struct layers layers;
-	struct key_sources sources;
+	struct services services;
+	struct template_input builder;
+	struct saved_object sources;
 	char *unchanged;       /* ends the message for each failure */
 	char *input;           /* of the last run of the command */
 	uint64_t offered_hash; /* of output that is not yet applied, or 0 */
@@ -60,8 +65,8 @@ check_state(struct render *render)
 	const struct supervisor *supervisor = &render->updater.supervisor;
 	const char *lost = render->layers.never_withholds
 				   ? NULL
-				   : key_sources_find_lost(&render->sources, supervisor,
-					     render->layers.keys);
+				   : key_sources_find_lost(render->sources.stored,
+					     supervisor, render->layers.keys);
 
 	if (lost != NULL && !render->is_holding)
 		report(RUMOR_OK,
@@ -74,7 +79,8 @@ check_state(struct render *render)
 		rumor_watch_await_peer(supervisor->loop.rumor, supervisor->watch_id);
 		return RUMOR_CONFLICT;
 	}
-	key_sources_note(&render->sources, supervisor, render->layers.keys);
+	saved_object_note(
+		&render->sources, key_sources_of(supervisor, render->layers.keys));
 	return RUMOR_OK;
 }
 
@@ -82,80 +88,15 @@ static void
 on_applied(void *context)
 {
 	struct render *render = context;
+	int directory = applier_state_directory(render->updater.applier);
 
 	render->offered_hash = 0;
-	if (!key_sources_store(
-		    &render->sources, applier_state_directory(render->updater.applier)))
+	if (!saved_object_store(&render->sources, directory) ||
+		!services_store(&render->services, directory))
 		report(RUMOR_OK,
 			"warning: cannot record the keys of %s: %s; after a state "
 			"loss, it may be rendered without some of them",
 			render->invocation->operands[0], strerror(errno));
-}
-
-/* --- the input --- */
-
-static enum rumor_result
-check_required(const struct render *render, const struct layer_key *keys)
-{
-	json_t *present = json_object();
-
-	for (const struct layer_key *at = keys; at->key != NULL; at++) {
-		char *name = mem_copy_string(at->name);
-
-		json_object_set_new(present, at->key, json_true());
-		json_object_set_new(present, name, json_true());
-		/* The objects of the input count too. */
-		for (char *slash; (slash = strrchr(name, '/')) != NULL;) {
-			*slash = '\0';
-			json_object_set_new(present, name, json_true());
-		}
-		free(name);
-	}
-
-	enum rumor_result result =
-		layers_require(&render->layers, present, render->unchanged);
-
-	json_decref(present);
-	return result;
-}
-
-/* Of keys with one name, the one that overrides the others comes first. */
-static int
-compare_names(const void *first, const void *second)
-{
-	const struct layer_key *a = first;
-	const struct layer_key *b = second;
-	int order = strcmp(a->name, b->name);
-
-	return order != 0 ? order : (a->prefix < b->prefix) - (a->prefix > b->prefix);
-}
-
-static enum rumor_result
-add_keys(const struct render *render, struct layer_key *keys, struct document *document)
-{
-	size_t count = 0;
-
-	while (keys[count].key != NULL)
-		count++;
-	if (count == 0 && !invocation_has(render->invocation, "allow-empty"))
-		return report(RUMOR_NEGATIVE, "no key matches (see --allow-empty); %s",
-			render->unchanged);
-	qsort(keys, count, sizeof(*keys), compare_names);
-	for (size_t i = 0; i < count; i++) {
-		if (i > 0 && strcmp(keys[i].name, keys[i - 1].name) == 0)
-			continue;
-
-		const char *text = json_string_value(keys[i].value);
-		const char *reason = strlen(text) < json_string_length(keys[i].value)
-					     ? "the value contains a NUL byte"
-					     : document_add(document, keys[i].name,
-						       bytes_of_string(text));
-
-		if (reason != NULL)
-			return report(RUMOR_REFUSED, "%s: %s; %s", keys[i].key, reason,
-				render->unchanged);
-	}
-	return RUMOR_OK;
 }
 
 /* --- the output --- */
@@ -221,43 +162,55 @@ run_command(struct render *render, struct bytes input, bool is_new_input)
 }
 
 static enum rumor_result
-render_keys(struct render *render, struct layer_key *keys)
+render_input(struct render *render)
 {
-	struct document *document = document_new(FORMAT_JSON, true);
-	enum rumor_result result = add_keys(render, keys, document);
-	struct bytes input = {0};
+	char *input;
+	enum rumor_result result = template_input_build(&render->builder, &input);
 
-	document_finish(document, &input);
+	if (result != RUMOR_OK)
+		return result;
 
-	bool is_new = render->input == NULL ||
-		      !bytes_equal(input, bytes_of_string(render->input));
+	bool is_new = render->input == NULL || strcmp(input, render->input) != 0;
 
+	free(render->input);
+	render->input = input;
 	/* Output with a timestamp would cause a reload whenever the daemon restarts. */
-	if (result == RUMOR_OK && (is_new || render->updater.has_pending)) {
-		free(render->input);
-		render->input = mem_format("%.*s", (int)input.len, input.data);
-		result = run_command(render, input, is_new);
-	}
-	document_free(document);
-	return result;
+	if (!is_new && !render->updater.has_pending)
+		return RUMOR_OK;
+	return run_command(render, bytes_of_string(input), is_new);
 }
 
 /* --- the command --- */
 
 static enum rumor_result
+update_services(struct render *render)
+{
+	struct updater *updater = &render->updater;
+	enum rumor_result result = listing_watch_update(&render->services.watch);
+
+	updater->wake_ms = render->services.watch.isolation.due_ms;
+	if (result == RUMOR_OK)
+		return RUMOR_OK;
+	if (result == RUMOR_DENIED && !render->is_running)
+		supervisor_stop(&updater->supervisor, result);
+	updater->batch.due_ms = loop_now() + MEMBERS_RETRY_MS;
+	return report_failure(render->invocation, result, "cannot list the members");
+}
+
+static enum rumor_result
 prepare(void *context)
 {
 	struct render *render = context;
-	struct layer_key *keys = layers_list(&render->layers);
-	enum rumor_result state = check_state(render);
-	enum rumor_result result = check_required(render, keys);
+	enum rumor_result members =
+		render->builder.services != NULL ? update_services(render) : RUMOR_OK;
+	enum rumor_result state = members == RUMOR_OK ? check_state(render) : members;
+	enum rumor_result result = template_input_check_required(&render->builder);
 
 	if (result != RUMOR_OK && !render->is_running)
 		supervisor_stop(&render->updater.supervisor, result);
 	render->is_running = true;
 	if (result == RUMOR_OK)
-		result = state == RUMOR_OK ? render_keys(render, keys) : state;
-	free(keys);
+		result = state == RUMOR_OK ? render_input(render) : state;
 	return result;
 }
 
@@ -265,7 +218,7 @@ prepare(void *context)
 static void
 warn_of_program(const struct invocation *invocation)
 {
-	for (size_t i = 2;
+	for (size_t i = services_are_wanted(invocation) ? 1 : 2;
 		invocation->command_line == NULL && i < invocation->operand_count;
 		i++) {
 		const char *operand = invocation->operands[i];
@@ -283,10 +236,14 @@ static enum rumor_result
 start(void *context, uint64_t until_ms)
 {
 	struct render *render = context;
-	const char *path = render->invocation->operands[0];
+	struct updater *updater = &render->updater;
+	struct services *services = render->builder.services;
+	const char *path = updater->subject;
+	int directory = applier_state_directory(updater->applier);
 
-	if (!key_sources_load(
-		    &render->sources, applier_state_directory(render->updater.applier)))
+	if (!saved_object_load(&render->sources, directory, KEY_SOURCES_FILE) ||
+		(services != NULL && !services_init(services, &updater->supervisor,
+					     &updater->batch, directory)))
 		return report(RUMOR_INVALID, "cannot read the state of %s: %s", path,
 			strerror(errno));
 	render->updater.supervisor.hold_advice = HOLD_ADVICE;
@@ -298,8 +255,15 @@ start(void *context, uint64_t until_ms)
 		.first_operand = 1,
 		.never_withholds = invocation_has(render->invocation, "no-hold"),
 	};
+	if (services != NULL)
+		render->layers.other = services_watch(services);
 	warn_of_program(render->invocation);
-	return layers_start(&render->layers, until_ms, path);
+
+	enum rumor_result result = layers_start(&render->layers, until_ms, path);
+
+	if (result == RUMOR_OK && services != NULL)
+		result = services_start(services);
+	return result;
 }
 
 static enum rumor_result
@@ -321,7 +285,13 @@ check_arguments(const struct invocation *invocation, const char *name)
 			"\"%s\" is not the name of a regular file; give FILE "
 			"before the prefixes",
 			path);
-	return layers_check_arguments(invocation, 1);
+	if (invocation->operand_count == 1 && !services_are_wanted(invocation))
+		return report_usage(
+			invocation, "expected a PREFIX, --service or --all-services");
+
+	enum rumor_result result = services_check_arguments(invocation);
+
+	return result == RUMOR_OK ? layers_check_arguments(invocation, 1) : result;
 }
 
 /* Returns the directory of a path whose last component begins at `name`; free() it. */
@@ -352,12 +322,19 @@ run(struct invocation *invocation)
 		.updater.hooks = &hooks,
 		.updater.setup = {directory, .name = name, .file = name,
 			.context = &render},
+		.updater.subject = path,
 		.unchanged = mem_format("%s stays as it is", path),
 	};
 
+	render.builder = (struct template_input){
+		.layers = &render.layers,
+		.services = services_are_wanted(invocation) ? &render.services : NULL,
+		.effect = render.unchanged,
+	};
 	result = updater_run(&render.updater, invocation);
 	layers_fini(&render.layers);
-	key_sources_fini(&render.sources);
+	services_fini(&render.services);
+	saved_object_fini(&render.sources);
 	free(render.input);
 	free(render.unchanged);
 	free(directory);
@@ -370,6 +347,8 @@ static const struct option_entry options[] = {
 		.summary = "the shell command that turns JSON into the file",
 		.needed =
 			"expected --with COMMAND, such as --with 'j2 -f json site.j2'"},
+	SERVICES_OPTIONS,
+	{.name = "typed", .summary = "convert booleans, integers and arrays"},
 	OPTION_REQUIRE,
 	{.name = "allow-empty", .summary = "accept no keys, and empty output"},
 	UPDATER_OPTIONS,
@@ -379,14 +358,15 @@ static const struct option_entry options[] = {
 
 const struct command command_render = {
 	.name = "render",
-	.operands = "FILE PREFIX... [-- PROGRAM...]",
-	.summary = "render keys into one file, with a template command",
+	.operands = "FILE [PREFIX...] [-- PROGRAM...]",
+	.summary = "render keys and services into one file",
 	.examples = "rumor render db.conf app/ --require db --with 'jq -r .db'",
 	.text = "Passes the keys to COMMAND as a nested JSON object of strings, and "
 		"keeps FILE equal to its output. Later prefixes override earlier ones. "
+		"Services are in its member \"instances\". "
 		"FILE stays as it is if COMMAND fails or prints nothing, and is "
 		"restored if the check fails. Otherwise PROGRAM runs, at startup and "
-		"after changes. See rumor-render(1).",
+		"after changes; it must exit. See rumor-render(1).",
 	.options = options,
 	.run = run,
 };

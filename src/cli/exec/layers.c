@@ -50,11 +50,30 @@ set_prefixes(struct layers *layers, const char *node)
 	}
 }
 
+static bool
+has_any_prefix(const char *key, const char *const *prefixes, size_t count)
+{
+	for (size_t i = 0; i < count; i++)
+		if (strncmp(key, prefixes[i], strlen(prefixes[i])) == 0)
+			return true;
+	return false;
+}
+
 static void
 on_change(void *context, const struct rumor_change *change)
 {
 	struct layers *layers = context;
+	const struct rumor_watch *other = &layers->other;
+	bool is_other =
+		change->key != NULL &&
+		has_any_prefix(change->key, other->prefixes, other->prefix_count);
 
+	if (is_other || (change->kind == RUMOR_READY && other->handler != NULL))
+		other->handler(other->context, change);
+	if (is_other &&
+		!has_any_prefix(change->key, (const char *const *)layers->prefixes,
+			layers->prefix_count))
+		return;
 	if (change->kind == RUMOR_SET) {
 		json_object_set_new(layers->keys, change->key,
 			json_stringn_nocheck(change->value, change->value_len));
@@ -73,12 +92,18 @@ layers_start(struct layers *layers, uint64_t until_ms, const char *untouched)
 
 	layers->keys = json_object();
 	layers->prefix_count = invocation->operand_count - layers->first_operand;
-	layers->prefixes = mem_new_array(layers->prefix_count, sizeof(char *));
+
+	size_t count = layers->prefix_count + layers->other.prefix_count;
+
+	layers->prefixes = mem_new_array(count, sizeof(char *));
 	set_prefixes(layers, "self");
+	for (size_t i = 0; i < layers->other.prefix_count; i++)
+		layers->prefixes[layers->prefix_count + i] =
+			mem_copy_string(layers->other.prefixes[i]);
 
 	const struct rumor_watch watch = {
 		.prefixes = (const char *const *)layers->prefixes,
-		.prefix_count = layers->prefix_count,
+		.prefix_count = count,
 		.handler = on_change,
 		.context = layers,
 		.synced_only = true,
@@ -90,8 +115,8 @@ layers_start(struct layers *layers, uint64_t until_ms, const char *untouched)
 		result = supervisor_await_listing(
 			layers->supervisor, until_ms, untouched);
 	if (result == RUMOR_OK &&
-		(watch.prefix_count > 1 || json_object_size(layers->keys) == 0))
-		for (size_t i = 0; i < watch.prefix_count; i++)
+		(layers->prefix_count > 1 || json_object_size(layers->keys) == 0))
+		for (size_t i = 0; i < layers->prefix_count; i++)
 			hint_warn_if_misspelled(
 				invocation, HINT_PREFIX, watch.prefixes[i]);
 	return result;
@@ -100,7 +125,7 @@ layers_start(struct layers *layers, uint64_t until_ms, const char *untouched)
 void
 layers_fini(struct layers *layers)
 {
-	for (size_t i = 0; i < layers->prefix_count; i++)
+	for (size_t i = 0; i < layers->prefix_count + layers->other.prefix_count; i++)
 		free(layers->prefixes[i]);
 	free(layers->prefixes);
 	json_decref(layers->keys);

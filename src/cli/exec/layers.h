@@ -22,7 +22,11 @@ struct layers {
 	size_t first_operand; /* it and all later ones are the prefixes */
 	bool never_withholds; /* deletions, after the node has lost its state */
 
-	char **prefixes;
+	/* Optional: further prefixes with their handler and context. They share the
+	 * watch, so both handlers see one state of the node. */
+	struct rumor_watch other;
+
+	char **prefixes; /* followed by those of `other` */
 	size_t prefix_count;
 	json_t *keys; /* maps each key to its value, a string of any bytes */
 };

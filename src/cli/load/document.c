@@ -123,21 +123,39 @@ write_path(struct document *document, const char *name)
 	}
 }
 
+/* A newline cannot be part of a string. */
+static void
+write_json(struct document *document, struct bytes json)
+{
+	for (size_t i = 0; i < json.len; i++) {
+		putc(json.data[i], document->stream);
+		if (json.data[i] == '\n')
+			fprintf(document->stream, "%*s", INDENT * document->depth, "");
+	}
+}
+
 static const char *
-add_member(struct document *document, const char *name, struct bytes value)
+add_member(
+	struct document *document, const char *name, struct bytes value, bool is_json)
 {
 	if (is_below_value(document, name))
 		return "a parent of this key has a value, so it cannot also be an "
 		       "object";
 	write_path(document, name);
-	if (!document->has_only_strings && load_nested_is_literal(value))
-		(void)fwrite(value.data, 1, value.len, document->stream);
+	if (is_json)
+		write_json(document, value);
 	else
 		write_string(value, document->stream);
 	json_object_set_new(document->names, name, json_true());
 	free(document->last);
 	document->last = mem_copy_string(name);
 	return NULL;
+}
+
+const char *
+document_add_json(struct document *document, const char *name, struct bytes json)
+{
+	return add_member(document, name, json, true);
 }
 
 /* The members by which load_format_of() recognizes the other formats. */
@@ -226,7 +244,8 @@ document_add(struct document *document, const char *name, struct bytes value)
 	if (!bytes_is_utf8(value))
 		return "the value is not UTF-8";
 	if (document->format == FORMAT_JSON)
-		return add_member(document, name, value);
+		return add_member(document, name, value,
+			!document->has_only_strings && load_nested_is_literal(value));
 
 	char *text = mem_format("%.*s", (int)value.len, (const char *)value.data);
 	const char *reason = strlen(text) < value.len

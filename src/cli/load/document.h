@@ -24,6 +24,11 @@ void document_free(struct document *document);
 const char *document_add(
 	struct document *document, const char *name, struct bytes value);
 
+/* The same for valid JSON, which is written as it is, in a document of FORMAT_JSON. A
+ * name without a slash may also come out of order. */
+const char *document_add_json(
+	struct document *document, const char *name, struct bytes json);
+
 /* Ends the text, which lives as long as the document. Returns NULL, or a name because
  * of which `load` would take that text for another format; it is set in both cases. */
 const char *document_finish(struct document *document, struct bytes *ret_text);

@@ -1,0 +1,183 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/exec/template_input.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include <jansson.h>
+
+#include "base/bytes.h"
+#include "base/mem.h"
+#include "cli/args/invocation.h"
+#include "cli/args/report.h"
+#include "cli/load/document.h"
+#include "cli/load/load_json.h"
+#include "cli/load/load_parser.h"
+
+#define INSTANCES "instances"
+
+/* Every JSON parser keeps this many exactly. */
+#define DIGIT_COUNT_MAX 15
+
+static bool
+has_option(const struct template_input *input, const char *name)
+{
+	return invocation_has(input->layers->supervisor->invocation, name);
+}
+
+static bool
+is_hidden(const struct template_input *input, const char *name)
+{
+	return input->services != NULL &&
+	       (strcmp(name, INSTANCES) == 0 ||
+		       strncmp(name, INSTANCES "/", strlen(INSTANCES "/")) == 0);
+}
+
+enum rumor_result
+template_input_check_required(const struct template_input *input)
+{
+	struct layer_key *keys = layers_list(input->layers);
+	json_t *present = json_object();
+
+	for (const struct layer_key *at = keys; at->key != NULL; at++) {
+		if (is_hidden(input, at->name))
+			continue;
+
+		char *name = mem_copy_string(at->name);
+
+		json_object_set_new(present, at->key, json_true());
+		json_object_set_new(present, name, json_true());
+		/* The objects of the input count too. */
+		for (char *slash; (slash = strrchr(name, '/')) != NULL;) {
+			*slash = '\0';
+			json_object_set_new(present, name, json_true());
+		}
+		free(name);
+	}
+
+	enum rumor_result result =
+		layers_require(input->layers, present, input->effect);
+
+	json_decref(present);
+	free(keys);
+	return result;
+}
+
+/* --- types --- */
+
+static bool
+is_integer(const char *text)
+{
+	const char *digits = text + (text[0] == '-');
+	size_t count = strspn(digits, "0123456789");
+
+	return count > 0 && count <= DIGIT_COUNT_MAX && digits[count] == '\0' &&
+	       (digits[0] != '0' || strcmp(text, "0") == 0);
+}
+
+static bool
+is_array(const char *text)
+{
+	json_t *array = text[0] == '[' ? json_loads(text, LOAD_JSON_FLAGS, NULL) : NULL;
+	bool is_valid = array != NULL;
+
+	json_decref(array);
+	return is_valid;
+}
+
+/* Other numbers stay strings, or a template would print the version 1.10 as 1.1. */
+static bool
+has_type(const char *text)
+{
+	return strcmp(text, "true") == 0 || strcmp(text, "false") == 0 ||
+	       is_integer(text) || is_array(text);
+}
+
+/* --- the document --- */
+
+/* Of keys with one name, the one that overrides the others comes first. */
+static int
+compare_names(const void *first, const void *second)
+{
+	const struct layer_key *a = first;
+	const struct layer_key *b = second;
+	int order = strcmp(a->name, b->name);
+
+	return order != 0 ? order : (a->prefix < b->prefix) - (a->prefix > b->prefix);
+}
+
+/* Returns NULL, or why the key cannot be added. */
+static const char *
+add_key(const struct template_input *input, const struct layer_key *key,
+	struct document *document)
+{
+	const char *text = json_string_value(key->value);
+
+	if (strlen(text) < json_string_length(key->value))
+		return "the value contains a NUL byte";
+	if (has_option(input, "typed") && has_type(text))
+		return document_add_json(document, key->name, bytes_of_string(text));
+	return document_add(document, key->name, bytes_of_string(text));
+}
+
+static void
+note_hidden(struct template_input *input, const char *key)
+{
+	if (key != NULL && !input->is_hiding)
+		report(RUMOR_OK,
+			"warning: ignoring %s, since \"" INSTANCES
+			"\" has the services; rename the key",
+			key);
+	input->is_hiding = key != NULL;
+}
+
+static enum rumor_result
+add_keys(
+	struct template_input *input, struct layer_key *keys, struct document *document)
+{
+	const char *hidden = NULL;
+	size_t count = 0;
+
+	while (keys[count].key != NULL)
+		count++;
+	if (count == 0 && input->layers->prefix_count > 0 &&
+		!has_option(input, "allow-empty"))
+		return report(RUMOR_NEGATIVE, "no key matches (see --allow-empty); %s",
+			input->effect);
+	qsort(keys, count, sizeof(*keys), compare_names);
+	for (size_t i = 0; i < count; i++) {
+		const char *reason = NULL;
+
+		if (is_hidden(input, keys[i].name))
+			hidden = keys[i].key;
+		else if (i == 0 || strcmp(keys[i].name, keys[i - 1].name) != 0)
+			reason = add_key(input, &keys[i], document);
+		if (reason != NULL)
+			return report(RUMOR_REFUSED, "%s: %s; %s", keys[i].key, reason,
+				input->effect);
+	}
+	note_hidden(input, hidden);
+	return RUMOR_OK;
+}
+
+enum rumor_result
+template_input_build(struct template_input *input, char **ret_text)
+{
+	struct layer_key *keys = layers_list(input->layers);
+	struct document *document = document_new(FORMAT_JSON, true);
+	enum rumor_result result = add_keys(input, keys, document);
+	struct bytes text;
+
+	if (result == RUMOR_OK && input->services != NULL) {
+		char *instances = services_format(input->services);
+
+		document_add_json(document, INSTANCES, bytes_of_string(instances));
+		free(instances);
+	}
+	document_finish(document, &text);
+	if (result == RUMOR_OK)
+		*ret_text = mem_format("%.*s", (int)text.len, (const char *)text.data);
+	document_free(document);
+	free(keys);
+	return result;
+}

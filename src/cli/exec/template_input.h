@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <stdbool.h>
+
+#include "cli/exec/layers.h"
+#include "cli/exec/services.h"
+#include "client/rumor.h"
+
+/* Builds the JSON that `render` passes to its command, as --typed, --require and
+ * --allow-empty ask. The functions report their failures. */
+struct template_input {
+	/* The caller sets these, and leaves the rest zero. */
+	const struct layers *layers;
+	struct services *services; /* or NULL */
+	const char *effect;        /* ends the message for a failure */
+
+	bool is_hiding; /* keys, behind the instances; that has been reported */
+};
+
+/* Returns RUMOR_NEGATIVE if a required name is missing. */
+enum rumor_result template_input_check_required(const struct template_input *input);
+
+/* Returns RUMOR_NEGATIVE if the prefixes have no key, and RUMOR_REFUSED if the keys
+ * cannot be JSON. Otherwise free() the text. */
+enum rumor_result template_input_build(struct template_input *input, char **ret_text);
