@@ -4,7 +4,7 @@
 # each host, register the server in an ephemeral key, and derive its role from these keys:
 #
 #     rumor set --ephemeral "db/$HOSTNAME" 10.0.0.7:5432 -- database &
-#     rumor watch db/ -- primary.sh 10.0.0.7:5432 set-database-role
+#     rumor watch db/ --retry 10s -- primary.sh 10.0.0.7:5432 set-database-role
 #
 # The first primary is the longest-running server. It is recorded in the key db/.primary, with the
 # replicas that follow it, by quorum writes. It stays the primary until its key is gone, and only
