@@ -8,6 +8,7 @@
 
 #include "base/buffer.h"
 #include "base/mem.h"
+#include "base/text.h"
 #include "cli/args/report.h"
 #include "cli/io/input.h"
 #include "cli/load/document.h"
@@ -273,11 +274,37 @@ ends_with(struct bytes text, uint8_t byte)
 	return text.len > 0 && text.data[text.len - 1] == byte;
 }
 
-/* Most editors end the last line, with LF or CRLF. */
 static struct bytes
-strip_added_newline(struct bytes text, struct bytes before)
+trim_line_ends(struct bytes text)
 {
-	if (ends_with(before, '\n') || !ends_with(text, '\n'))
+	while (ends_with(text, '\n') || ends_with(text, '\r'))
+		text.len--;
+	return text;
+}
+
+static bool
+has_several_lines(struct bytes text)
+{
+	text = trim_line_ends(text);
+	return text.len > 0 && memchr(text.data, '\n', text.len) != NULL;
+}
+
+/* Editors end the last line, with LF or CRLF, and some add a byte order mark. A value
+ * that gains a second line has become a file, which needs that line end. */
+static struct bytes
+strip_additions(struct bytes text, struct bytes before)
+{
+	struct bytes body = text;
+	struct bytes old_body = before;
+
+	/* In UTF-16, one byte is only half of a newline. */
+	if (text_detect(&body) != TEXT_UTF8 && body.len < text.len)
+		return text;
+	text_detect(&old_body);
+	if (old_body.len == before.len)
+		text = body;
+	if (ends_with(before, '\n') || !ends_with(text, '\n') ||
+		(has_several_lines(text) && !has_several_lines(before)))
 		return text;
 	text.len--;
 	if (ends_with(text, '\r') && !ends_with(before, '\r'))
@@ -301,12 +328,18 @@ compare_value(struct draft *draft, const char *path)
 
 	enum rumor_result result =
 		input_read(path, "far above limits.value_size_max", &buffer);
-	struct bytes value = strip_added_newline(buffer_bytes(&buffer), draft->text);
-	bool is_empty = strip_added_newline(value, bytes_of_string("")).len == 0;
+	struct bytes value = strip_additions(buffer_bytes(&buffer), draft->text);
 
 	if (result == RUMOR_OK && !bytes_equal(value, draft->text))
-		result = is_empty ? report_empty(path)
-				  : compare_key(draft, draft->name, value);
+		result = trim_line_ends(value).len == 0
+				 ? report_empty(path)
+				 : compare_key(draft, draft->name, value);
+	if (json_array_size(draft->steps) > 0 && has_several_lines(value) &&
+		ends_with(buffer_bytes(&buffer), '\n') && !ends_with(value, '\n'))
+		report(RUMOR_OK,
+			"warning: %s had no final newline, and gets none; to add one, "
+			"end the text with an empty line",
+			draft->name);
 	buffer_fini(&buffer);
 	return result;
 }
