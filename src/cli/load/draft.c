@@ -12,6 +12,7 @@
 #include "cli/args/report.h"
 #include "cli/io/input.h"
 #include "cli/load/document.h"
+#include "cli/load/load_entries.h"
 #include "cli/load/load_parser.h"
 #include "cli/load/load_source.h"
 #include "cli/run/daemon.h"
@@ -40,7 +41,10 @@ draft_init(struct draft *draft, struct invocation *invocation, const json_t *inf
 		.items = json_object(),
 		.omitted = json_object(),
 		.edited = json_object(),
+		.written = {.format = FORMAT_JSON, .strip = "", .rules = &draft->rules},
 	};
+	draft->written.prefix = draft->name;
+	load_entries_init(&draft->written.entries);
 	free(name);
 }
 
@@ -54,6 +58,7 @@ draft_fini(struct draft *draft)
 	json_decref(draft->items);
 	json_decref(draft->omitted);
 	json_decref(draft->edited);
+	load_input_fini(&draft->written);
 }
 
 enum rumor_result
@@ -370,12 +375,17 @@ static void
 take_member(void *context, const struct load_item *member)
 {
 	struct draft *draft = context;
-	char *key = mem_format("%s%.*s", draft->name, (int)member->key.len,
+	size_t step_count = json_array_size(draft->steps);
+	char *name = mem_format("%s%.*s", draft->name, (int)member->key.len,
 		(const char *)member->key.data);
+	char *key = daemon_full_key(name, draft->rules.node);
 
 	if (draft->result == RUMOR_OK)
 		draft->result = compare_member(draft, key, member);
+	if (json_array_size(draft->steps) > step_count)
+		load_input_add(&draft->written, *member);
 	free(key);
+	free(name);
 }
 
 /* It is fine if the user has emptied it. Otherwise it would be lost without a word. */
@@ -411,11 +421,11 @@ compare_members(struct draft *draft, struct load_parser *parser, const char *pat
 		return report(RUMOR_INVALID, "%s:%" PRIu64 ": %s", path,
 			source->error_line, source->error);
 	/* The parser skips a null, which would delete its key. */
-	if (source->warning_count > 0)
+	if (parser->null_line != 0)
 		return report(RUMOR_INVALID,
 			"%s:%" PRIu64
 			": a key cannot be null; to delete it, remove its line",
-			path, source->warnings[0].line);
+			path, parser->null_line);
 	if (parser->item_count == 0 && json_object_size(draft->items) > 0)
 		return report_empty(path);
 	return draft->result;
@@ -434,9 +444,13 @@ compare_document(struct draft *draft, const char *path)
 	struct load_parser *parser = load_parser_new(file, take_member, draft);
 
 	parser->emit_empty = take_empty_object;
+	parser->checks_round_trip = true;
 
 	enum rumor_result result = compare_members(draft, parser, path);
 
+	draft->written.name = path;
+	if (result == RUMOR_OK)
+		load_input_warn(&draft->written, parser);
 	load_parser_free(parser);
 	(void)fclose(file);
 	json_object_foreach(draft->items, key, item)

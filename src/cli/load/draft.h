@@ -5,6 +5,7 @@
 
 #include "base/bytes.h"
 #include "cli/args/invocation.h"
+#include "cli/load/load_input.h"
 #include "cli/load/load_rules.h"
 #include "client/rumor.h"
 
@@ -27,6 +28,7 @@ struct draft {
 	json_t *items;   /* those in the text */
 	json_t *omitted; /* why each of the others is not */
 	json_t *edited;  /* the keys of the edited text; see load_nested_claim() */
+	struct load_input written; /* the members that have a step, for the warnings */
 	enum rumor_result result;
 };
 
@@ -38,7 +40,7 @@ void draft_fini(struct draft *draft);
 enum rumor_result draft_read(struct draft *draft);
 
 /* Sets `steps` from the edited file. Each has the condition that its key is as it was
- * read, and `expires` instead of a TTL. */
+ * read, and `expires` instead of a TTL. For a prefix, gives the warnings of `load`. */
 enum rumor_result draft_compare(struct draft *draft, const char *path);
 
 /* Reads a key, with the quorum of --wait. `*ret_item` is NULL if it is absent. */

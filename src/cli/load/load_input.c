@@ -26,7 +26,6 @@ struct reading {
 	uint64_t file_size;       /* 0 if unknown */
 	uint64_t unmatched_count; /* of keys that --strip leaves out */
 	uint64_t outside_count;   /* of keys that --mirror leaves out */
-	char *joint_warning; /* about the first key that the prefixes garble; or NULL */
 };
 
 void
@@ -34,6 +33,7 @@ load_input_fini(struct load_input *input)
 {
 	load_entries_fini(&input->entries);
 	free(input->scope);
+	free(input->joint_warning);
 }
 
 /* --- items --- */
@@ -89,7 +89,8 @@ check_joint(const struct load_input *input, struct bytes rest)
 		return "end --prefix with a slash";
 	if (len > 0 && is_at_slash && rest.data[0] == '/' &&
 		input->format != FORMAT_ETCD)
-		return "the keys begin with a slash, so remove the last one from "
+		return "the keys begin with a slash, so remove that, or the last one "
+		       "from "
 		       "--prefix";
 	if (strstr(input->prefix, "//") != NULL)
 		return "remove the extra slash from --prefix";
@@ -97,6 +98,24 @@ check_joint(const struct load_input *input, struct bytes rest)
 		bytes_has_prefix(rest, bytes_of_string(input->prefix)))
 		return "omit --prefix, which the keys already have";
 	return NULL;
+}
+
+bool
+load_input_add(struct load_input *input, struct load_item item)
+{
+	const char *advice = check_joint(input, item.key);
+	uint8_t *joined =
+		input->prefix[0] != '\0' ? add_prefix(input, &item.key) : NULL;
+	bool is_inside = input->mirror == NULL ||
+			 bytes_has_prefix(item.key, bytes_of_string(input->mirror));
+
+	if (advice != NULL && input->joint_warning == NULL)
+		input->joint_warning = mem_format("this gives keys such as %.*s; %s",
+			(int)item.key.len, (const char *)item.key.data, advice);
+	if (is_inside)
+		add_entry(input, &item);
+	free(joined);
+	return is_inside;
 }
 
 static void
@@ -115,21 +134,8 @@ take_item(void *context, const struct load_item *read)
 		return;
 	}
 	item.key = bytes_after(item.key, strlen(input->strip));
-
-	const char *advice = check_joint(input, item.key);
-	uint8_t *joined =
-		input->prefix[0] != '\0' ? add_prefix(input, &item.key) : NULL;
-
-	if (advice != NULL && reading->joint_warning == NULL)
-		reading->joint_warning = mem_format("this gives keys such as %.*s; %s",
-			(int)item.key.len, (const char *)item.key.data, advice);
-
-	if (input->mirror != NULL &&
-		!bytes_has_prefix(item.key, bytes_of_string(input->mirror)))
+	if (!load_input_add(input, item))
 		reading->outside_count++;
-	else
-		add_entry(input, &item);
-	free(joined);
 }
 
 /* --- the input as a whole --- */
@@ -231,12 +237,33 @@ check_whole(const struct reading *reading)
 	return input->mirror != NULL ? check_mirror(reading) : RUMOR_OK;
 }
 
+/* Another system's keys get a meaning there, such as that of a healthy instance. */
 static void
-report_warnings(const struct reading *reading)
+warn_of_own_prefixes(const struct load_input *input)
 {
-	const struct load_input *input = reading->input;
-	const struct load_parser *parser = reading->parser;
+	static const char *const roots[] = {ANSWERING_ROOT, QUESTION_ROOT, EVENT_ROOT,
+		FOLLOWING_ROOT, RELEASE_ROOT, SERVICE_ROOT};
 
+	for (size_t i = 0; i < sizeof(roots) / sizeof(roots[0]); i++) {
+		const struct entry *entry;
+
+		TAILQ_FOREACH(entry, &input->entries.list, link)
+		{
+			if (bytes_has_prefix(
+				    entry->item.key, bytes_of_string(roots[i])))
+				break;
+		}
+		if (entry != NULL)
+			report(RUMOR_OK,
+				"warning: rumor itself acts on keys under %s, such as "
+				"%.512s; to store them elsewhere, change --prefix",
+				roots[i], entry->key);
+	}
+}
+
+void
+load_input_warn(const struct load_input *input, const struct load_parser *parser)
+{
 	for (size_t i = 0; i < parser->source.warning_count; i++) {
 		const struct source_warning *warning = &parser->source.warnings[i];
 		char times[48] = "";
@@ -253,8 +280,19 @@ report_warnings(const struct reading *reading)
 			" of the values; to keep the file as it is, store it as one "
 			"value: rumor set KEY <FILE",
 			parser->altered_count);
-	if (reading->joint_warning != NULL)
-		report(RUMOR_OK, "warning: %s", reading->joint_warning);
+	if (input->joint_warning != NULL)
+		report(RUMOR_OK, "warning: %s", input->joint_warning);
+	if (input->format != FORMAT_DUMP)
+		warn_of_own_prefixes(input);
+}
+
+static void
+report_warnings(const struct reading *reading)
+{
+	const struct load_input *input = reading->input;
+	const struct load_parser *parser = reading->parser;
+
+	load_input_warn(input, parser);
 	if (input->format != FORMAT_DUMP && parser->item_count == 0)
 		report(RUMOR_OK, "warning: %s has no keys", input->name);
 	if (lacks_values(reading))
@@ -275,30 +313,6 @@ report_warnings(const struct reading *reading)
 	if (reading->outside_count > 0) {
 		report(RUMOR_OK, "skipped keys outside %s: %" PRIu64, input->mirror,
 			reading->outside_count);
-	}
-}
-
-/* Another system's keys get a meaning there, such as that of a healthy instance. */
-static void
-warn_of_own_prefixes(const struct load_input *input)
-{
-	static const char *const roots[] = {ANSWERING_ROOT, QUESTION_ROOT, EVENT_ROOT,
-		FOLLOWING_ROOT, RELEASE_ROOT, SERVICE_ROOT};
-
-	for (size_t i = 0; i < sizeof(roots) / sizeof(roots[0]); i++) {
-		const struct entry *entry;
-
-		TAILQ_FOREACH(entry, &input->entries.list, link)
-		{
-			if (bytes_has_prefix(
-				    entry->item.key, bytes_of_string(roots[i])))
-				break;
-		}
-		if (entry != NULL)
-			report(RUMOR_OK,
-				"warning: rumor itself acts on keys under %s, such as "
-				"%.512s; use --prefix to import them elsewhere",
-				roots[i], entry->key);
 	}
 }
 
@@ -333,9 +347,6 @@ load_input_read(struct load_input *input, FILE *file)
 	result = is_read ? check_whole(&reading) : report_error(&reading);
 	if (result == RUMOR_OK)
 		report_warnings(&reading);
-	if (result == RUMOR_OK && input->format != FORMAT_DUMP)
-		warn_of_own_prefixes(input);
-	free(reading.joint_warning);
 	load_parser_free(parser);
 	return result;
 }

@@ -23,6 +23,7 @@ struct load_input {
 	struct load_entries entries; /* empty */
 
 	char *scope; /* the input has only keys with this prefix, by its own account */
+	char *joint_warning; /* about the first key that the prefixes garble; or NULL */
 };
 
 void load_input_fini(struct load_input *input);
@@ -30,3 +31,9 @@ void load_input_fini(struct load_input *input);
 /* Reports errors, and else warnings. Returns RUMOR_REFUSED for an entry that is too
  * long, and RUMOR_INVALID for other errors. */
 enum rumor_result load_input_read(struct load_input *input, FILE *file);
+
+/* For a caller with its own parser. Returns false if --mirror leaves the item out. */
+bool load_input_add(struct load_input *input, struct load_item item);
+
+/* Reports the warnings about the parsed text and the added keys. */
+void load_input_warn(const struct load_input *input, const struct load_parser *parser);

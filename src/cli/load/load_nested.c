@@ -164,6 +164,8 @@ read_leaf(struct load_parser *parser, const struct path *path, struct load_item 
 	if (json_is_null(value)) {
 		load_source_warn(&parser->source, item.line, "skipping a null value");
 		parser->altered_count++;
+		if (parser->null_line == 0)
+			parser->null_line = item.line;
 	} else {
 		uint8_t *text = mem_new(len);
 

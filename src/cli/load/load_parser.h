@@ -49,6 +49,7 @@ struct load_parser {
 	/* What the input says about itself. */
 	uint64_t item_count;
 	uint64_t altered_count; /* of the values that fail the round trip */
+	uint64_t null_line;     /* of the first null in a nested object, or 0 */
 	bool has_header;        /* it begins like a dump */
 	char *dump_prefix;      /* from that header; NULL if the dump has all keys */
 	char *state_id;         /* from that header, or "" */
