@@ -26,6 +26,9 @@
 /* Enough for a daemon that restarts as the editor exits. */
 #define EDIT_TIMEOUT_MS 10000
 
+/* To read a warning before the editor takes the screen. */
+#define PAUSE_S 5U
+
 struct edit {
 	struct invocation *invocation;
 	struct draft draft;
@@ -68,11 +71,38 @@ check_conflicts(struct edit *edit)
 		result = draft_get(&edit->draft, field_text(step, "key"), &item);
 		if (result == RUMOR_OK) {
 			has_conflict |= is_in_conflict(step, item);
-			result = editor_check_signals(&edit->editor);
+			result = editor_check_signals(&edit->editor, 0);
 		}
 		json_decref(item);
 	}
 	return result == RUMOR_OK && has_conflict ? RUMOR_CONFLICT : result;
+}
+
+/* Returns whether it has warned. A node forgets absent members, but not voters. A
+ * quorum finds every conflict, unless --members overrides the voters. */
+static bool
+warn_if_cut_off(const struct invocation *invocation)
+{
+	json_t *status = NULL;
+
+	if (!invocation_has(invocation, "wait") ||
+		invocation_has(invocation, "members"))
+		daemon_try(invocation->rumor, "cluster.status", NULL, &status);
+
+	const json_t *counts = json_object_get(status, "members");
+	const json_t *quorum = json_object_get(status, "quorum");
+	uint64_t absent = field_count(counts, "suspect") + field_count(counts, "dead");
+	bool is_cut_off =
+		field_is_true(status, "stale") ||
+		(absent > 0 && absent >= field_count(counts, "alive")) ||
+		field_count(quorum, "present") < field_count(quorum, "needed");
+
+	json_decref(status);
+	if (is_cut_off)
+		report(RUMOR_OK,
+			"warning: this node may be cut off (see rumor status), so this "
+			"edit may overwrite a change on another host, or be lost");
+	return is_cut_off;
 }
 
 /* --- writing --- */
@@ -120,7 +150,7 @@ write_steps(struct edit *edit)
 		json_t *single = json_pack("[O]", step);
 
 		convert_expiry(step);
-		result = editor_check_signals(&edit->editor);
+		result = editor_check_signals(&edit->editor, 0);
 		if (result == RUMOR_OK)
 			result = writer_run(
 				edit->invocation, single, take_response, edit);
@@ -144,6 +174,8 @@ save(struct edit *edit)
 	result = wait_for_sync(edit->invocation);
 	if (result == RUMOR_OK)
 		result = check_conflicts(edit);
+	if (result == RUMOR_OK)
+		warn_if_cut_off(edit->invocation);
 	return result == RUMOR_OK ? write_steps(edit) : result;
 }
 
@@ -170,12 +202,17 @@ static enum rumor_result
 edit_and_save(struct edit *edit)
 {
 	const struct draft *draft = &edit->draft;
+	enum rumor_result result = RUMOR_OK;
 
 	editor_init(&edit->editor, edit->invocation);
-
-	enum rumor_result result = editor_run(&edit->editor,
-		draft->is_prefix ? "keys.json" : draft->name, draft->text);
-
+	if (warn_if_cut_off(edit->invocation) && isatty(STDERR_FILENO) == 1) {
+		report(RUMOR_OK, "the editor opens in %u s; press Ctrl-C to cancel",
+			PAUSE_S);
+		result = editor_check_signals(&edit->editor, PAUSE_S * 1000);
+	}
+	if (result == RUMOR_OK)
+		result = editor_run(&edit->editor,
+			draft->is_prefix ? "keys.json" : draft->name, draft->text);
 	if (result == RUMOR_OK)
 		result = save(edit);
 
