@@ -90,8 +90,7 @@ check_joint(const struct load_input *input, struct bytes rest)
 	if (len > 0 && is_at_slash && rest.data[0] == '/' &&
 		input->format != FORMAT_ETCD)
 		return "the keys begin with a slash, so remove that, or the last one "
-		       "from "
-		       "--prefix";
+		       "from --prefix";
 	if (strstr(input->prefix, "//") != NULL)
 		return "remove the extra slash from --prefix";
 	if (len > 0 && input->format == FORMAT_DUMP && input->strip[0] == '\0' &&
