@@ -234,6 +234,7 @@ BOOTED_TESTS = \
 	tests/systemd/balancers.test \
 	tests/systemd/releases.test \
 	tests/systemd/render.test \
+	tests/systemd/render-services.test \
 	tests/systemd/ssh-reader.test \
 	tests/systemd/readme.test \
 	tests/hosts/image.test \
@@ -252,6 +253,7 @@ EXTRA_DIST += $(SYSTEM_TESTS) tests/system/packages.test $(BOOTED_TESTS) \
 	tests/system/env-readers.py \
 	tests/hosts/dns.sh tests/hosts/http-load tests/hosts/newcomer.sh tests/hosts/releases.sh \
 	tests/systemd/lib.sh tests/systemd/README.md tests/systemd/hosts tests/systemd/tree \
+	tests/systemd/backends.sh \
 	tests/systemd/guide.sh tests/systemd/recipes.sh tests/systemd/upgrading.sh \
 	tests/accept.sh tests/blocks.sh tests/figures.sh tests/tap.sh tests/views.sh tests/bare/run \
 	tests/systemd/round-trip.sh tests/systemd/transcript.sh tests/systemd/admin.sh \

@@ -167,6 +167,16 @@ START_TEST(a_deliberate_removal_is_not_undone)
 }
 END_TEST
 
+START_TEST(an_unknown_node_counts_as_dead_only_after_a_state_loss)
+{
+	remove_at("lost", 1000);
+	isolation_note_state_loss(&isolation);
+	remove_at("forgotten", 1000);
+	ck_assert_uint_eq(update_at("dead", "dead", 1000), 1);
+	ck_assert_ptr_nonnull(json_object_get(isolation.kept, "lost"));
+}
+END_TEST
+
 START_TEST(members_have_time_to_return_and_the_next_isolation_starts_anew)
 {
 	remove_at("a", 1000);
@@ -195,6 +205,7 @@ main(void)
 	tcase_add_test(kept, entries_of_the_last_30_s_are_kept_for_a_limited_time);
 	tcase_add_test(kept, an_earlier_death_is_not_undone);
 	tcase_add_test(kept, a_deliberate_removal_is_not_undone);
+	tcase_add_test(kept, an_unknown_node_counts_as_dead_only_after_a_state_loss);
 	tcase_add_test(
 		kept, members_have_time_to_return_and_the_next_isolation_starts_anew);
 	return run_suite(suite);
