@@ -24,6 +24,7 @@ catalog_init(struct catalog *catalog, uint64_t keep_ms, uint64_t index)
 		.nodes = json_object(),
 		.services = {json_object(), index},
 		.by_node = {json_object(), index},
+		.instances = json_object(),
 		.index = index,
 		.nodes_index = index,
 	};
@@ -38,6 +39,7 @@ catalog_fini(struct catalog *catalog)
 	json_decref(catalog->nodes);
 	json_decref(catalog->services.by_name);
 	json_decref(catalog->by_node.by_name);
+	json_decref(catalog->instances);
 	isolation_fini(&catalog->isolation);
 }
 
@@ -157,19 +159,91 @@ list_instances(const struct catalog *catalog, const json_t *member_states)
 	return instances;
 }
 
-static void
-attach_nodes(const json_t *instances, const json_t *nodes)
+static bool
+is_kept(const json_t *object, const json_t *old, const char *field)
 {
+	const json_t *value = json_object_get(object, field);
+	const json_t *old_value = json_object_get(old, field);
+
+	return old != NULL && (value == old_value || json_equal(value, old_value));
+}
+
+static void
+set_index(json_t *object, const char *field, const json_t *unchanged, uint64_t index)
+{
+	json_object_set_new(object, field,
+		unchanged != NULL ? json_incref(json_object_get(unchanged, field))
+				  : json_integer((json_int_t)index));
+}
+
+static void
+index_node(json_t *node, const json_t *old, uint64_t index)
+{
+	const json_t *same = is_kept(node, old, "id") ? old : NULL;
+
+	set_index(node, "index", is_kept(node, same, "address") ? same : NULL, index);
+	set_index(node, "check_index", is_kept(node, same, "is_live") ? same : NULL,
+		index);
+}
+
+static void
+index_instance(json_t *instance, const json_t *old, uint64_t index)
+{
+	bool is_same =
+		is_kept(instance, old, "tags") && is_kept(instance, old, "labels");
+	bool has_same_check = is_same && is_kept(instance, old, "state") &&
+			      is_kept(instance, old, "reason");
+
+	set_index(instance, "index", is_same ? old : NULL, index);
+	set_index(instance, "check_index", has_same_check ? old : NULL, index);
+}
+
+/* Takes over `nodes`. */
+static void
+replace_nodes(struct catalog *catalog, json_t *nodes, uint64_t index)
+{
+	const char *name;
+	json_t *node;
+
+	json_object_foreach(nodes, name, node)
+	{
+		index_node(node, json_object_get(catalog->nodes, name), index);
+	}
+	if (!json_equal(nodes, catalog->nodes))
+		catalog->index = catalog->nodes_index = index;
+	json_decref(catalog->nodes);
+	catalog->nodes = nodes;
+}
+
+/* Gives each instance its node and its indexes. */
+static void
+replace_instances(struct catalog *catalog, json_t *instances, uint64_t index)
+{
+	json_t *by_identity = json_object();
+
 	for (size_t i = 0; i < json_array_size(instances); i++) {
 		json_t *instance = json_array_get(instances, i);
 		const char *name = field_text(instance, "node");
-		json_t *node = json_incref(json_object_get(nodes, name));
+		const char *address = field_text(instance, "address");
+		char *identity = mem_format("%s %s %s %d", field_text(instance, "name"),
+			name, address, (int)field_count(instance, "port"));
+		json_t *old = json_object_get(catalog->instances, identity);
+		json_t *node = json_incref(json_object_get(catalog->nodes, name));
 
-		if (node == NULL)
-			node = node_new(
-				name, "", field_text(instance, "address"), false);
+		if (node == NULL) {
+			node = node_new(name, "", address, false);
+			index_node(node, json_object_get(old, "member"), index);
+		}
 		json_object_set_new(instance, "member", node);
+		index_instance(instance, old, index);
+		/* Reusing the old object makes a large catalog faster to rebuild. */
+		if (json_equal(instance, old))
+			json_array_set(instances, i, old);
+		json_object_set(by_identity, identity, json_array_get(instances, i));
+		free(identity);
 	}
+	json_decref(catalog->instances);
+	catalog->instances = by_identity;
 }
 
 /* The groups have no indexes yet. */
@@ -228,7 +302,6 @@ catalog_publish(struct catalog *catalog, uint64_t mono_ms)
 {
 	uint64_t index = catalog->index + 1;
 	json_t *members = sort_members(catalog->members);
-	json_t *nodes = list_nodes(members);
 	json_t *states = json_object();
 
 	member_states_add(states, members);
@@ -236,12 +309,8 @@ catalog_publish(struct catalog *catalog, uint64_t mono_ms)
 	const char *message = isolation_update(&catalog->isolation, states, mono_ms);
 	json_t *instances = list_instances(catalog, states);
 
-	if (!json_equal(nodes, catalog->nodes))
-		catalog->index = catalog->nodes_index = index;
-	json_decref(catalog->nodes);
-	catalog->nodes = nodes;
-	catalog->instance_count = json_array_size(instances);
-	attach_nodes(instances, nodes);
+	replace_nodes(catalog, list_nodes(members), index);
+	replace_instances(catalog, instances, index);
 	if (replace_groups(&catalog->services, group_by(instances, "name"), index))
 		catalog->index = index;
 	replace_groups(&catalog->by_node, group_by(instances, "node"), index);
@@ -313,7 +382,8 @@ catalog_summarize(const struct catalog *catalog, const struct query *query)
 		summary.index = catalog->nodes_index;
 		summary.size = node_count * ITEM_SIZE;
 	} else {
-		summary.size = (node_count + catalog->instance_count) * ITEM_SIZE;
+		summary.size =
+			(node_count + json_object_size(catalog->instances)) * ITEM_SIZE;
 	}
 	return summary;
 }

@@ -24,6 +24,10 @@ struct catalog_groups {
  * A node is {"name", "id", "address", "is_live"}. An instance is as from
  * registry_instances(), with its node in "member". If that has left or is unknown, it
  * has no ID, and the address of the instance.
+ *
+ * Each node and instance has the "index" of its own last change, and the "check_index"
+ * of its check's. So a response stays the same while the objects in it do, which
+ * `consul watch` relies on.
  */
 struct catalog {
 	json_t *items;   /* of the registry, by key */
@@ -33,8 +37,8 @@ struct catalog {
 	json_t *nodes; /* by name, and in that order; without those that have left */
 	struct catalog_groups services; /* in the order of their names */
 	struct catalog_groups by_node;
-	size_t instance_count;
-	uint64_t index; /* of the last change */
+	json_t *instances; /* by service, node, address and port */
+	uint64_t index;    /* of the last change */
 	uint64_t nodes_index;
 };
 

@@ -40,21 +40,13 @@ write_element(struct writer *writer, json_t *element)
 
 /* --- objects; each function returns a new one --- */
 
-/* Takes over the object. Only the index of the whole is known. */
+/* Takes over the object. */
 static json_t *
 with_indexes(json_t *object, uint64_t index)
 {
 	json_object_set_new(object, "CreateIndex", json_integer((json_int_t)index));
 	json_object_set_new(object, "ModifyIndex", json_integer((json_int_t)index));
 	return object;
-}
-
-static uint64_t
-index_of(const struct writer *writer, const json_t *instance)
-{
-	return field_count(json_object_get(writer->catalog->services.by_name,
-				   field_text(instance, "name")),
-		"index");
 }
 
 static json_t *
@@ -124,11 +116,11 @@ static json_t *
 node_of(const struct writer *writer, const json_t *node)
 {
 	return with_indexes(
-		describe_node(writer, node, "Meta"), writer->catalog->nodes_index);
+		describe_node(writer, node, "Meta"), field_count(node, "index"));
 }
 
 static json_t *
-service_of(const struct writer *writer, const json_t *instance)
+service_of(const json_t *instance)
 {
 	return with_indexes(
 		json_pack("{so ss so ss so sO s{si si} sb}", "ID", id_of(instance, ""),
@@ -137,7 +129,7 @@ service_of(const struct writer *writer, const json_t *instance)
 			"Meta", metadata_of(instance), "Port",
 			json_object_get(instance, "port"), "Weights", "Passing", 1,
 			"Warning", 1, "EnableTagOverride", false),
-		index_of(writer, instance));
+		field_count(instance, "index"));
 }
 
 /* The node and the service in one flat object. */
@@ -156,7 +148,7 @@ catalog_service_of(const struct writer *writer, const json_t *instance)
 
 	json_object_update(object, fields);
 	json_decref(fields);
-	return with_indexes(object, index_of(writer, instance));
+	return with_indexes(object, field_count(instance, "index"));
 }
 
 static bool
@@ -167,7 +159,7 @@ has_state(const json_t *instance, const char *state)
 
 /* Clients recognize this check, and the one for maintenance, by the ID. */
 static json_t *
-node_check_of(const struct writer *writer, const json_t *node)
+node_check_of(const json_t *node)
 {
 	bool is_live = field_is_true(node, "is_live");
 
@@ -179,11 +171,11 @@ node_check_of(const struct writer *writer, const json_t *node)
 			is_live ? "the node is alive" : "the node is unreachable",
 			"ServiceID", "", "ServiceName", "", "ServiceTags", "Type", "",
 			"Definition"),
-		writer->catalog->nodes_index);
+		field_count(node, "check_index"));
 }
 
 static json_t *
-service_check_of(const struct writer *writer, const json_t *instance)
+service_check_of(const json_t *instance)
 {
 	const char *name = field_text(instance, "name");
 	const char *reason = field_text(instance, "reason");
@@ -203,7 +195,7 @@ service_check_of(const struct writer *writer, const json_t *instance)
 			is_disabled ? "" : reason, "ServiceID", id_of(instance, ""),
 			"ServiceName", name, "ServiceTags", tags_of(instance), "Type",
 			is_disabled ? "maintenance" : "", "Definition"),
-		index_of(writer, instance));
+		field_count(instance, "check_index"));
 }
 
 /* A permanent entry passes even without a live node, as in rumor service list. */
@@ -215,9 +207,9 @@ health_of(const struct writer *writer, const json_t *instance)
 		field_is_true(node, "is_live") || !has_state(instance, "passing");
 
 	return json_pack("{so so s[o* o]}", "Node", node_of(writer, node), "Service",
-		service_of(writer, instance), "Checks",
-		has_node_check ? node_check_of(writer, node) : NULL,
-		service_check_of(writer, instance));
+		service_of(instance), "Checks",
+		has_node_check ? node_check_of(node) : NULL,
+		service_check_of(instance));
 }
 
 /* --- endpoints --- */
@@ -288,8 +280,7 @@ static void
 write_service_checks(struct writer *writer, const json_t *instances)
 {
 	for (size_t i = 0; i < json_array_size(instances); i++)
-		write_check(
-			writer, service_check_of(writer, json_array_get(instances, i)));
+		write_check(writer, service_check_of(json_array_get(instances, i)));
 }
 
 static void
@@ -300,7 +291,7 @@ write_checks(struct writer *writer)
 
 	json_object_foreach(writer->catalog->nodes, name, item)
 	{
-		write_check(writer, node_check_of(writer, item));
+		write_check(writer, node_check_of(item));
 	}
 	json_object_foreach(writer->catalog->services.by_name, name, item)
 	{
@@ -315,7 +306,7 @@ write_node_checks(struct writer *writer)
 	const json_t *node = json_object_get(writer->catalog->nodes, name);
 
 	if (node != NULL)
-		write_check(writer, node_check_of(writer, node));
+		write_check(writer, node_check_of(node));
 	write_service_checks(writer, catalog_node_instances(writer->catalog, name));
 }
 
@@ -371,7 +362,7 @@ list_node_services(const struct writer *writer)
 		catalog_node_instances(writer->catalog, writer->query->name);
 
 	for (size_t i = 0; i < json_array_size(instances); i++) {
-		json_t *service = service_of(writer, json_array_get(instances, i));
+		json_t *service = service_of(json_array_get(instances, i));
 
 		json_object_set_new(services, field_text(service, "ID"), service);
 	}

@@ -11,6 +11,7 @@
 
 #define INSTANCE "{\"address\": \"10.0.0.2\", \"port\": 80}"
 #define KEEP_MS 60000
+#define COUNT(table) ((int)(sizeof(table) / sizeof((table)[0])))
 
 static struct catalog catalog;
 static uint64_t now_ms;
@@ -262,6 +263,123 @@ START_TEST(the_checks_of_a_service_or_node_have_their_own_index)
 }
 END_TEST
 
+/* What `consul watch` compares. None selects a failing instance with the tag "other",
+ * the service db or the node n3. */
+static const char *const selections[] = {
+	"/v1/health/service/web?tag=v1",
+	"/v1/health/service/web?passing",
+	"/v1/catalog/service/web?tag=v1",
+	"/v1/catalog/node/n2",
+	"/v1/health/node/n2",
+	"/v1/health/node/appliance",
+	"/v1/health/checks/mail",
+};
+
+#define TAGGED(tag) "{\"address\": \"10.0.0.2\", \"port\": 81, \"tags\": [\"" tag "\"]}"
+
+/* Publishes, and returns whether the response differs from the one before. */
+static bool
+changes(const char *target)
+{
+	get(target);
+
+	json_t *before = json_incref(response);
+
+	publish();
+	get(target);
+
+	bool has_changed = !json_equal(before, response);
+
+	json_decref(before);
+	return has_changed;
+}
+
+START_TEST(a_response_ignores_changes_outside_its_selection)
+{
+	set_key("service/web/n2/81", TAGGED("v1"));
+	set_key("service/web/appliance/81", TAGGED("v1"));
+	set_key("service/mail/n2/80", INSTANCE);
+	publish();
+	set_member("n3", "3", "alive");
+	ck_assert(!changes(selections[_i]));
+	set_key("service/web/n3:81", TAGGED("other"));
+	set_key("service/db/n1/80", INSTANCE);
+	ck_assert(!changes(selections[_i]));
+	set_member("n3", "3", "dead");
+	ck_assert(!changes(selections[_i]));
+	set_member("n3", "3", "left");
+	catalog_delete_key(&catalog, "service/web/n3:81", now_ms);
+	ck_assert(!changes(selections[_i]));
+}
+END_TEST
+
+START_TEST(the_checks_in_one_state_ignore_the_others)
+{
+	set_key("service/web/n1:80", INSTANCE);
+	set_member("n3", "3", "dead");
+	ck_assert(!changes("/v1/health/state/passing"));
+	set_key("service/web/n2/81", TAGGED("v1"));
+	set_member("n4", "4", "alive");
+	ck_assert(!changes("/v1/health/state/critical"));
+}
+END_TEST
+
+static const char *const catalog_targets[] = {
+	"/v1/catalog/service/web",
+	"/v1/catalog/node/n2",
+	"/v1/catalog/nodes",
+};
+
+START_TEST(the_catalog_ignores_health)
+{
+	catalog_delete_key(&catalog, "service/web/n2/80", now_ms);
+	ck_assert(!changes(catalog_targets[_i]));
+	set_key("service/+disabled/n2", "new kernel");
+	ck_assert(!changes(catalog_targets[_i]));
+	set_member("n2", "2", "dead");
+	ck_assert(!changes(catalog_targets[_i]));
+}
+END_TEST
+
+/* Publishes, and returns which parts of web's first instance have the new index: the
+ * Node, the Service, and the checks of both in lowercase. */
+static const char *
+modified_parts(void)
+{
+	static char letters[5];
+	size_t len = 0;
+
+	publish();
+
+	uint64_t index = get("/v1/health/service/web");
+	const json_t *entry = json_array_get(response, 0);
+	const json_t *checks = json_object_get(entry, "Checks");
+	const json_t *parts[] = {json_object_get(entry, "Node"),
+		json_object_get(entry, "Service"), json_array_get(checks, 0),
+		json_array_get(checks, 1)};
+
+	for (size_t i = 0; i < 4; i++)
+		if (field_count(parts[i], "ModifyIndex") == index)
+			letters[len++] = "NSns"[i];
+	letters[len] = '\0';
+	return letters;
+}
+
+START_TEST(each_object_has_the_index_of_its_last_change)
+{
+	ck_assert_str_eq(modified_parts(), "NSns");
+	catalog_delete_key(&catalog, "service/web/n2/80", now_ms);
+	ck_assert_str_eq(modified_parts(), "s");
+	set_key("service/web/n2:80",
+		"{\"address\": \"10.0.0.2\", \"port\": 80, \"labels\": [\"a\"]}");
+	ck_assert_str_eq(modified_parts(), "Ss");
+	set_member("n2", "2", "dead");
+	ck_assert_str_eq(modified_parts(), "ns");
+	set_member("n2", "3", "alive");
+	ck_assert_str_eq(modified_parts(), "Nns");
+}
+END_TEST
+
 int
 main(void)
 {
@@ -279,5 +397,11 @@ main(void)
 	tcase_add_test(tcase, an_isolated_node_keeps_instances_for_a_time);
 	tcase_add_test(tcase, labels_with_a_key_are_metadata);
 	tcase_add_test(tcase, the_checks_of_a_service_or_node_have_their_own_index);
+	tcase_add_loop_test(tcase, a_response_ignores_changes_outside_its_selection, 0,
+		COUNT(selections));
+	tcase_add_test(tcase, the_checks_in_one_state_ignore_the_others);
+	tcase_add_loop_test(
+		tcase, the_catalog_ignores_health, 0, COUNT(catalog_targets));
+	tcase_add_test(tcase, each_object_has_the_index_of_its_last_change);
 	return run_suite(suite);
 }
