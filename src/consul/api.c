@@ -98,6 +98,8 @@ parse_and_serve(struct api *api, struct evhttp_request *request)
 	if (query_parse(&query, method_of(request), evhttp_request_get_uri(request))) {
 		serve(api, request, &query);
 	} else {
+		if (query.error_status == 301)
+			http_set_header(request, "Location", query.error);
 		if (query.error_status == 405)
 			http_set_header(request, "Allow",
 				query.endpoint == QUERY_KV ? "GET, PUT, DELETE"

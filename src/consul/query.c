@@ -200,6 +200,20 @@ read_path(struct query *query, const char *path, const char **ret_name)
 			"the endpoint %s is not supported; see rumor-consul(8)", path));
 }
 
+/* As Consul does for any method. The parameters are still encoded. */
+static bool
+check_final_slash(struct query *query, const char *path, const char *parameters)
+{
+	for (size_t i = 0; i < sizeof(routes) / sizeof(routes[0]); i++)
+		if (starts_with(routes[i].path, path) &&
+			strcmp(routes[i].path + strlen(path), "/") == 0)
+			return fail_owned(query, 301,
+				is_empty(parameters)
+					? mem_format("%s/", path)
+					: mem_format("%s/?%s", path, parameters));
+	return true;
+}
+
 static bool
 check_method(struct query *query)
 {
@@ -333,7 +347,8 @@ query_parse(struct query *query, enum query_method method, const char *target)
 	const char *name = NULL;
 
 	merge_slashes(path);
-	if (!read_path(query, path, &name) || !check_method(query) ||
+	if (!check_final_slash(query, path, parameters) ||
+		!read_path(query, path, &name) || !check_method(query) ||
 		!read_parameters(query, parameters))
 		return false;
 	/* In a script, app/$EMPTY/ would otherwise select all of app/. */

@@ -67,8 +67,8 @@ struct query {
 	bool is_consistent;
 
 	int error_status; /* after a failure */
-	char *error;
-	char *text; /* holds the strings */
+	char *error;      /* for 301, the location */
+	char *text;       /* holds the strings */
 };
 
 /* Parses "/PATH?NAME=VALUE&FLAG", or an absolute URL, which target_is_valid() must have

@@ -80,7 +80,10 @@ check_request(struct state *state, enum query_method method, const char *target)
 			MUST(query.endpoint == QUERY_KV &&
 				(query.name[0] != '\0' || query.is_recursive));
 	} else {
-		MUST(query.error_status >= 400 && query.error != NULL);
+		MUST(query.error != NULL);
+		MUST(query.error_status >= 400 ||
+			(query.error_status == 301 &&
+				strncmp(query.error, "/v1/", 4) == 0));
 	}
 	query_fini(&query);
 }

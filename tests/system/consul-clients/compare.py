@@ -45,7 +45,7 @@ def normalize(value, path=""):
 def content(response):
     body = response.read()
     if response.status >= 300:
-        return ""
+        return response.getheader("Location", "")
     if response.headers.get_content_type() != "application/json":
         return repr(body) if body else ""
     return json.dumps(normalize(json.loads(body)), sort_keys=True)

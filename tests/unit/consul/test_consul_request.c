@@ -36,6 +36,11 @@ static const struct {
 	{QUERY_PUT, 0, "/v1/kv/a?flags=0&cas=0", "a"},
 	{QUERY_DELETE, 0, "/v1/kv/?recurse=true", ""},
 
+	{QUERY_GET, 301, "/v1/kv?keys&separator=%2F", "/v1/kv/?keys&separator=%2F"},
+	{QUERY_GET, 301, "http://localhost//v1/%6bv?unknown", "/v1/kv/?unknown"},
+	{QUERY_DELETE, 301, "/v1/kv?recurse", "/v1/kv/?recurse"},
+	{QUERY_OTHER, 301, "/v1/health/service", "/v1/health/service/"},
+
 	{QUERY_GET, 400, "/v1/kv/", "Missing key name"},
 	{QUERY_PUT, 400, "/v1/kv/?recurse", "Missing key name"},
 	{QUERY_DELETE, 400, "/v1/kv/?keys", "Missing key name"},
@@ -67,6 +72,9 @@ static const struct {
 	{QUERY_GET, 501, "/v1/health/service/a?filter=x", "filters"},
 	{QUERY_GET, 501, "/v1/catalog/nodes?node-meta=a:b", "'node-meta'"},
 	{QUERY_GET, 501, "/v1/catalog/nodes/x", "/v1/catalog/nodes/x"},
+	{QUERY_GET, 501, "/v1/catalog/nodes/", "endpoint"},
+	{QUERY_GET, 501, "/v1/agent/sel", "endpoint"},
+	{QUERY_GET, 501, "/v1/kvs", "endpoint"},
 	{QUERY_GET, 501, "", "endpoint"},
 };
 
