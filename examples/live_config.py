@@ -7,11 +7,14 @@
     port = int(config.get("app/port", "8080"))
 
 A value is str, or bytes if it is binary. The last values stay while the daemon is away or has
-lost its state. A server that forks must create the object in each worker, since it has a thread.
+lost its state. The object and its thread last until the process exits.
 
 Changes appear together once no key has changed for `debounce` seconds, or at the latest after ten
 times as long. So an import is normally seen whole, but a slow one is not: keys arrive in any order.
 Use snapshot() to read several keys from one state.
+
+A forked child, such as a worker of `gunicorn --preload`, starts with its parent's values, and after
+half a second follows changes on its own connection. uWSGI needs `--enable-threads --lazy-apps`.
 
 As a program, `live_config.py PREFIX` prints the dictionary after each change.
 """
@@ -31,22 +34,29 @@ from typing import Any, Callable, Iterator, Mapping, Union
 Value = Union[str, bytes]
 DEBOUNCE_COUNT_MAX = 10
 READ_SIZE = 256 * 1024
+RECONNECT_SECONDS = 0.5
 log = logging.getLogger(__name__)
 
 
 class LiveConfig(Mapping[str, Value]):
     def __init__(self, prefix: str, on_change: Callable[[LiveConfig], None] = lambda _: None,
                  debounce: float = 0.2):
-        """Calls `on_change` on its own thread, first when the keys have been loaded."""
+        """Calls `on_change` on its own thread, first when the keys have been loaded.
+
+        Forked children call it too, except for those that `on_change` itself has forked.
+        """
         self._prefix, self._on_change, self._debounce = prefix, on_change, debounce
         self._path = os.environ.get("RUMOR_SOCKET") or "/run/rumord/control.sock"
         self._values: dict[str, Value] = {}  # what the application sees; replaced, never modified
         self._latest: dict[str, Value] = {}  # what the daemon has reported
+        self._handled: dict[str, Value] | None = None  # what on_change has last finished with
         self._deadline: float | None = None  # for publishing, if there are changes
         self._sources: dict[str, str] = {}  # the ID of the daemon state that last had each key
         self._loaded = threading.Event()
         self._problem = ""
-        threading.Thread(target=self._run, daemon=True).start()
+        self._socket: socket.socket | None = None
+        self._start(0)
+        os.register_at_fork(after_in_child=self._resume_in_child)
 
     def wait(self, seconds: float | None = None) -> None:
         """Blocks until the keys have been loaded."""
@@ -66,23 +76,50 @@ class LiveConfig(Mapping[str, Value]):
         """Returns a copy. Loop over that, since a key can be deleted at any time."""
         return self._values.copy()
 
-    def _run(self) -> None:
-        while True:
+    def _start(self, delay: float) -> None:
+        self._thread = threading.Thread(target=self._run, args=(os.getpid(), delay), daemon=True)
+        self._thread.start()
+
+    def _resume_in_child(self) -> None:
+        caller = sys._getframe().f_back
+        if caller and caller.f_globals.get("__name__") == "subprocess":
+            return  # only a preexec_fn runs here, and a thread would make unshare() fail
+        if self._socket:
+            self._socket.close()  # only this process's descriptor; the parent stays connected
+        if threading.current_thread() is self._thread:
+            self._on_change = lambda _: None  # or each change would double the processes
+        # The parent's thread may have held the event's lock, or a part of a change.
+        was_loaded, self._loaded = self._loaded.is_set(), threading.Event()
+        if was_loaded:
+            self._loaded.set()
+        self._deadline = None
+        # Meanwhile the child can execute a program, close all files or change its user.
+        self._start(RECONNECT_SECONDS)
+
+    def _run(self, pid: int, delay: float) -> None:
+        time.sleep(delay)
+        while os.getpid() == pid:
             try:
                 with socket.socket(socket.AF_UNIX) as daemon:
+                    self._socket = daemon
                     try:
                         daemon.connect(self._path)
                     except PermissionError:  # this user is not in the group rumord
                         daemon.connect(os.path.join(os.path.dirname(self._path), "ro.sock"))
                     self._follow(daemon)
             except (OSError, ValueError) as error:
+                if os.getpid() != pid:
+                    break
                 problem = f"cannot watch {self._prefix} at {self._path}: {error}"
                 if problem != self._problem:
                     log.warning("%s; retrying", problem)
                 self._problem = problem
             if self._deadline is not None:
                 self._publish()
-            time.sleep(0.5)
+            time.sleep(RECONNECT_SECONDS)
+        # This thread has survived a fork, in on_change or as a greenlet, and has been replaced.
+        # Under gevent, its exit would raise KeyError.
+        threading.Event().wait()
 
     def _follow(self, daemon: socket.socket) -> None:
         """Returns when it is time to reconnect."""
@@ -157,7 +194,7 @@ class LiveConfig(Mapping[str, Value]):
 
     def _publish(self) -> None:
         self._deadline = None
-        if self._loaded.is_set() and self._values == self._latest:
+        if self._loaded.is_set() and self._handled == self._values == self._latest:
             return
         self._values = self._latest.copy()
         self._loaded.set()
@@ -165,6 +202,7 @@ class LiveConfig(Mapping[str, Value]):
             self._on_change(self)
         except Exception:
             log.exception("on_change failed")
+        self._handled = self._values
 
 
 def send(daemon: socket.socket, method: str, **params: Any) -> None:

@@ -250,7 +250,7 @@ BOOTED_TESTS = \
 EXTRA_DIST += $(SYSTEM_TESTS) tests/system/packages.test $(BOOTED_TESTS) \
 	tests/hosts/README.md tests/hosts/lib.sh tests/hosts/name-server tests/system/lib.sh \
 	tests/system/release.sh tests/system/consul.sh tests/system/consul-load \
-	tests/system/env-readers.py \
+	tests/system/env-readers.py tests/system/live-config-forks \
 	tests/hosts/dns.sh tests/hosts/http-load tests/hosts/newcomer.sh tests/hosts/releases.sh \
 	tests/systemd/lib.sh tests/systemd/README.md tests/systemd/hosts tests/systemd/tree \
 	tests/systemd/backends.sh \
