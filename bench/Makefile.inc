@@ -18,6 +18,7 @@ BENCHMARKS = \
 	bench/replicas.test \
 	bench/seal-cost.test \
 	bench/serf.test \
+	bench/render.test \
 	bench/services.test \
 	bench/dns.test \
 	bench/slow-link.test \

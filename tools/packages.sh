@@ -50,7 +50,7 @@ CONSUL_CONDA_PACKAGES=(consul=1.7.3 prometheus traefik)
 
 # For `make bench`. The servers are unpacked too, so that no service starts.
 BENCH_PACKAGES=(
-	bind9-dnsutils dnsmasq-base e2fsprogs gnuplot-nox hyperfine iproute2 jq libcap-ng0 libdnssec9
+	bind9-dnsutils dnsmasq-base e2fsprogs gnuplot-nox hyperfine iproute2 j2cli jq libcap-ng0 libdnssec9
 	libedit2 libknot13 liburcu8 libzscanner4 nftables nghttp2-client procps python3
 	python3-msgpack redis-tools socat time vde-switch vde-wirefilter
 )
