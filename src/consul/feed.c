@@ -191,6 +191,7 @@ on_status(void *context, const struct rumor_response *response)
 		feed->contact_us = clock_us(CLOCK_MONOTONIC);
 	if (response->result != RUMOR_OK)
 		return;
+	isolation_note_status(&feed->catalog.isolation, response->object);
 	json_decref(feed->node);
 	feed->node = json_incref(json_object_get(response->object, "node"));
 	if (is_first)

@@ -16,6 +16,9 @@
 /* They also return one after another. */
 #define RETURN_MS 3000
 
+/* No watch reports the end of a sync. */
+#define SYNC_POLL_MS 1000
+
 void
 isolation_init(struct isolation *isolation, uint64_t keep_ms)
 {
@@ -23,6 +26,7 @@ isolation_init(struct isolation *isolation, uint64_t keep_ms)
 		.keep_ms = keep_ms,
 		.kept = json_object(),
 		.removed = json_object(),
+		.missed = json_object(),
 	};
 }
 
@@ -31,6 +35,7 @@ isolation_fini(struct isolation *isolation)
 {
 	json_decref(isolation->kept);
 	json_decref(isolation->removed);
+	json_decref(isolation->missed);
 }
 
 void
@@ -40,7 +45,8 @@ isolation_note_removal(
 	if (isolation->keep_ms != 0 && item != NULL &&
 		registry_kind_of(item) == REGISTRY_ENTRY)
 		json_object_set_new(isolation->removed, key,
-			json_pack("[O I b]", item, (json_int_t)now_ms, false));
+			json_pack("{sO sI}", "instance", item, "at_ms",
+				(json_int_t)now_ms));
 }
 
 void
@@ -51,7 +57,21 @@ isolation_note_state_loss(struct isolation *isolation)
 
 	json_object_foreach(isolation->removed, key, removal)
 	{
-		json_array_set_new(removal, 2, json_true());
+		json_object_set_new(removal, "is_lost", json_true());
+	}
+}
+
+void
+isolation_note_status(struct isolation *isolation, const json_t *status)
+{
+	size_t i;
+	json_t *name;
+
+	json_object_clear(isolation->missed);
+	json_array_foreach(json_object_get(status, "missed"), i, name)
+	{
+		json_object_set_new(
+			isolation->missed, json_string_value(name), json_true());
 	}
 }
 
@@ -83,6 +103,37 @@ track_period(struct isolation *isolation, bool is_isolated, uint64_t now_ms)
 	}
 }
 
+static size_t
+count_unsynced(const struct isolation *isolation, const json_t *member_states)
+{
+	size_t count = 0;
+	const char *name;
+	json_t *value;
+
+	json_object_foreach(isolation->missed, name, value)
+	{
+		count += strcmp(field_text(member_states, name), "alive") == 0;
+	}
+	return count;
+}
+
+/* Whether only the isolation may explain that the entry is absent. */
+static bool
+is_in_doubt(const struct isolation *isolation, const json_t *removal,
+	const json_t *member_states)
+{
+	const char *node = field_text(json_object_get(removal, "instance"), "node");
+	const char *state = field_text(member_states, node);
+
+	if (state[0] == '\0')
+		return field_is_true(removal, "is_lost");
+	if (!member_state_is_live(state))
+		return strcmp(state, "dead") == 0;
+	return isolation->start_ms != 0 &&
+	       (field_is_true(removal, "is_kept") ||
+		       json_object_get(isolation->missed, node) != NULL);
+}
+
 /* Forgets the removals that cannot matter any more, and keeps the others if asked to.
  */
 static void
@@ -98,19 +149,14 @@ select_entries(
 	json_object_clear(isolation->kept);
 	json_object_foreach_safe(isolation->removed, next, key, removal)
 	{
-		json_t *instance = json_array_get(removal, 0);
-		uint64_t at_ms =
-			(uint64_t)json_integer_value(json_array_get(removal, 1));
-		const char *state =
-			field_text(member_states, field_text(instance, "node"));
-		bool is_dead = state[0] == '\0'
-				       ? json_is_true(json_array_get(removal, 2))
-				       : strcmp(state, "dead") == 0;
-
-		if (is_over || !is_dead || at_ms + LOOKBACK_MS < start_ms)
+		if (is_over || !is_in_doubt(isolation, removal, member_states) ||
+			field_count(removal, "at_ms") + LOOKBACK_MS < start_ms) {
 			json_object_del(isolation->removed, key);
-		else if (isolation->start_ms != 0)
-			json_object_set(isolation->kept, key, instance);
+		} else if (isolation->start_ms != 0) {
+			json_object_set_new(removal, "is_kept", json_true());
+			json_object_set(isolation->kept, key,
+				json_object_get(removal, "instance"));
+		}
 	}
 }
 
@@ -118,10 +164,12 @@ const char *
 isolation_update(struct isolation *isolation, json_t *member_states, uint64_t now_ms)
 {
 	bool was_keeping = json_object_size(isolation->kept) > 0;
+	size_t unsynced_count = count_unsynced(isolation, member_states);
 	char text[UNITS_TEXT_SIZE];
 
-	track_period(
-		isolation, member_states_count(member_states, "alive") <= 1, now_ms);
+	track_period(isolation,
+		member_states_count(member_states, "alive") - unsynced_count <= 1,
+		now_ms);
 	select_entries(isolation, member_states, now_ms);
 
 	bool is_keeping = json_object_size(isolation->kept) > 0;
@@ -131,6 +179,9 @@ isolation_update(struct isolation *isolation, json_t *member_states, uint64_t no
 	if (is_keeping && isolation->end_ms == 0)
 		isolation->end_ms = now_ms + isolation->keep_ms;
 	isolation->due_ms = is_keeping ? earlier_ms(isolation->end_ms, returned_ms) : 0;
+	if (is_keeping && unsynced_count > 0)
+		isolation->due_ms =
+			earlier_ms(isolation->due_ms, now_ms + SYNC_POLL_MS);
 	if (is_keeping == was_keeping)
 		return NULL;
 	if (!is_keeping)

@@ -9,7 +9,9 @@
 /*
  * --keep-when-isolated: decides which entries a listing keeps while this node reaches
  * no other member. These are the entries that went with their dead nodes, from 30 s
- * before the isolation on. An entry that was removed by a live node is never kept.
+ * before the isolation on. An entry that was removed by a live node is never kept. One
+ * that is kept stays until 3 s after the isolation, since a node returns before its
+ * keys.
  *
  * Times are from one monotonic clock.
  */
@@ -18,7 +20,8 @@ struct isolation {
 	json_t *kept;    /* the result of the last update: instances by key */
 	uint64_t due_ms; /* of the next update; 0 if only a change needs one */
 
-	json_t *removed;    /* [instance, time, is from a lost state] by key */
+	json_t *removed;    /* {"instance", "at_ms", "is_kept", "is_lost"} by key */
+	json_t *missed;     /* the set of members that this node has yet to sync with */
 	uint64_t start_ms;  /* of the isolation; 0 if there is none */
 	uint64_t end_ms;    /* of keeping; 0 until an entry is kept */
 	uint64_t return_ms; /* when a member was reached again; 0 before that */
@@ -36,6 +39,10 @@ void isolation_note_removal(
 /* The node may have lost its state, and the members with it. For the removals so far, a
  * node that is unknown then counts as dead, and not as forgotten. */
 void isolation_note_state_loss(struct isolation *isolation);
+
+/* Takes the result of cluster.status. A daemon that has restarted alone has no entries
+ * of other nodes until it has synced, so these count as dead until then. */
+void isolation_note_status(struct isolation *isolation, const json_t *status);
 
 /* Adds those of `kept`, which may be NULL, that the registry's items do not disable. */
 void isolation_add_kept(json_t *entries, json_t *kept, const json_t *items);

@@ -103,6 +103,19 @@ listing_watch_follow_members(struct listing_watch *watch)
 	return result == RUMOR_OK ? RUMOR_OK : report_failure(invocation, result, NULL);
 }
 
+static enum rumor_result
+read_status(struct listing_watch *watch)
+{
+	json_t *status = NULL;
+	enum rumor_result result = rumor_call(
+		watch->supervisor->invocation->rumor, "cluster.status", NULL, &status);
+
+	if (result == RUMOR_OK)
+		isolation_note_status(&watch->isolation, status);
+	json_decref(status);
+	return result;
+}
+
 /* Asks the daemon, since the watch of the members may lag behind that of the keys.
  * While the daemon is away or has yet to sync, the former states stay. */
 static enum rumor_result
@@ -121,7 +134,8 @@ read_members(struct listing_watch *watch)
 	json_decref(result == RUMOR_OK ? listing->member_states : states);
 	if (result == RUMOR_OK)
 		listing->member_states = states;
-	return result;
+	return result == RUMOR_OK && watch->isolation.keep_ms != 0 ? read_status(watch)
+								   : result;
 }
 
 enum rumor_result

@@ -177,12 +177,37 @@ START_TEST(an_unknown_node_counts_as_dead_only_after_a_state_loss)
 }
 END_TEST
 
+START_TEST(a_member_has_not_returned_until_this_node_has_synced_with_it)
+{
+	json_t *status = json_pack("{s[ss]}", "missed", "a", "b");
+
+	isolation_note_status(&isolation, status);
+	json_decref(status);
+	remove_at("a", 1000);
+	ck_assert_uint_eq(update_at("alive", "alive", 1000), 1);
+	ck_assert_uint_eq(update_at("alive", "alive", 20000), 1);
+	ck_assert_uint_eq(isolation.due_ms, 21000);
+	isolation_note_status(&isolation, NULL);
+	ck_assert_uint_eq(update_at("alive", "alive", 21000), 1);
+	ck_assert_uint_eq(update_at("alive", "alive", 24000), 0);
+}
+END_TEST
+
+START_TEST(a_removal_after_the_return_counts_at_once)
+{
+	remove_at("a", 1000);
+	ck_assert_uint_eq(update_at("dead", "dead", 1000), 1);
+	remove_at("a", 2000);
+	ck_assert_uint_eq(update_at("alive", "dead", 2000), 0);
+}
+END_TEST
+
 START_TEST(members_have_time_to_return_and_the_next_isolation_starts_anew)
 {
 	remove_at("a", 1000);
 	remove_at("b", 1000);
 	ck_assert_uint_eq(update_at("dead", "dead", 1000), 2);
-	ck_assert_uint_eq(update_at("alive", "dead", 50000), 1);
+	ck_assert_uint_eq(update_at("alive", "dead", 50000), 2);
 	ck_assert_uint_eq(isolation.due_ms, 53000);
 	ck_assert_uint_eq(update_at("alive", "dead", 53000), 0);
 	remove_at("a", 100000);
@@ -205,6 +230,9 @@ main(void)
 	tcase_add_test(kept, entries_of_the_last_30_s_are_kept_for_a_limited_time);
 	tcase_add_test(kept, an_earlier_death_is_not_undone);
 	tcase_add_test(kept, a_deliberate_removal_is_not_undone);
+	tcase_add_test(kept, a_removal_after_the_return_counts_at_once);
+	tcase_add_test(
+		kept, a_member_has_not_returned_until_this_node_has_synced_with_it);
 	tcase_add_test(kept, an_unknown_node_counts_as_dead_only_after_a_state_loss);
 	tcase_add_test(
 		kept, members_have_time_to_return_and_the_next_isolation_starts_anew);
