@@ -324,6 +324,25 @@ report_empty(const char *path)
 		RUMOR_INVALID, "%s is empty; to delete keys, use rumor del", path);
 }
 
+/* The editor does not show whether the value ends with a newline. */
+static void
+warn_of_line_end(const struct draft *draft, struct bytes saved, struct bytes value)
+{
+	bool was_line = ends_with(draft->text, '\n') && !has_several_lines(draft->text);
+
+	if (has_several_lines(value) && ends_with(saved, '\n') &&
+		!ends_with(value, '\n'))
+		report(RUMOR_OK,
+			"warning: %s had no final newline, and gets none; to add one, "
+			"end the text with an empty line",
+			draft->name);
+	else if (!has_several_lines(value) && ends_with(value, '\n') && !was_line)
+		report(RUMOR_OK,
+			"warning: %s is one line and a newline; to store it without "
+			"that, use rumor set",
+			draft->name);
+}
+
 static enum rumor_result
 compare_value(struct draft *draft, const char *path)
 {
@@ -339,12 +358,8 @@ compare_value(struct draft *draft, const char *path)
 		result = trim_line_ends(value).len == 0
 				 ? report_empty(path)
 				 : compare_key(draft, draft->name, value);
-	if (json_array_size(draft->steps) > 0 && has_several_lines(value) &&
-		ends_with(buffer_bytes(&buffer), '\n') && !ends_with(value, '\n'))
-		report(RUMOR_OK,
-			"warning: %s had no final newline, and gets none; to add one, "
-			"end the text with an empty line",
-			draft->name);
+	if (json_array_size(draft->steps) > 0)
+		warn_of_line_end(draft, buffer_bytes(&buffer), value);
 	buffer_fini(&buffer);
 	return result;
 }
