@@ -139,7 +139,9 @@ update(struct updater *updater)
 	updater->has_pending = result != RUMOR_OK;
 	if (updater->has_pending)
 		note_failure(updater, result);
-	else
+	/* After a rejected change, the last good files may still await their reload. */
+	if (!updater->has_pending ||
+		(updater->has_reload_failed && keeps_running(updater)))
 		reload(updater);
 	return updater->supervisor.is_stopped ? updater->supervisor.result : result;
 }

@@ -19,6 +19,8 @@
 /* Every JSON parser keeps this many exactly. */
 #define DIGIT_COUNT_MAX 15
 
+#define WHITE_SPACE " \t\r\n"
+
 static bool
 has_option(const struct template_input *input, const char *name)
 {
@@ -93,6 +95,18 @@ has_type(const char *text)
 	       is_integer(text) || is_array(text);
 }
 
+/* `echo false | rumor set` stores a newline too. Returns a copy; free() it. */
+static char *
+trim(const char *text)
+{
+	const char *start = text + strspn(text, WHITE_SPACE);
+	size_t len = strlen(start);
+
+	while (len > 0 && strchr(WHITE_SPACE, start[len - 1]) != NULL)
+		len--;
+	return mem_format("%.*s", (int)len, start);
+}
+
 /* --- the document --- */
 
 /* Of keys with one name, the one that overrides the others comes first. */
@@ -115,9 +129,15 @@ add_key(const struct template_input *input, const struct layer_key *key,
 
 	if (strlen(text) < json_string_length(key->value))
 		return "the value contains a NUL byte";
-	if (has_option(input, "typed") && has_type(text))
-		return document_add_json(document, key->name, bytes_of_string(text));
-	return document_add(document, key->name, bytes_of_string(text));
+
+	char *json = has_option(input, "typed") ? trim(text) : NULL;
+	const char *reason =
+		json != NULL && has_type(json)
+			? document_add_json(document, key->name, bytes_of_string(json))
+			: document_add(document, key->name, bytes_of_string(text));
+
+	free(json);
+	return reason;
 }
 
 static void
