@@ -6,7 +6,8 @@ dist_examples_SCRIPTS = examples/all-hosts.sh examples/check-rumor.sh \
 	examples/live-config.mjs examples/live_config.py \
 	examples/lock.py examples/nginx-upstream.sh \
 	examples/nightly-backup.sh examples/primary.sh \
-	examples/prometheus-targets.sh examples/rolling-restart.sh
+	examples/prometheus-targets.sh examples/reload-workers.sh \
+	examples/rolling-restart.sh
 dist_examples_DATA = examples/ansible.yml examples/cloud-config.yaml \
 	examples/knot.conf
 

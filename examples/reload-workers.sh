@@ -1,0 +1,42 @@
+#!/bin/sh
+# SPDX-License-Identifier: MIT
+# Reloads nginx or HAProxy, and fails unless it has loaded its files:
+#
+#     reload-workers.sh UNIT [SECONDS]
+#
+# `systemctl reload` only signals these servers, and succeeds even if they then keep their old
+# configuration, as when a port is in use. They start new workers only after a successful load, so
+# this script waits for one, by default for 8 s. A unit that is stopped stays so.
+set -eu
+unit=${1:?usage: reload-workers.sh UNIT [SECONDS]} seconds=${2:-8}
+
+property()
+{
+	systemctl show --property "$1" --value "$unit"
+}
+
+# Prints a line for each. Processes that exit meanwhile make grep fail.
+workers()
+{
+	grep -ls "^PPid:[[:space:]]*$main\$" /proc/[0-9]*/status || true
+}
+
+state=$(property ActiveState)
+main=$(property MainPID)
+former=$(workers)
+systemctl try-reload-or-restart "$unit"
+case $state in
+inactive | failed) exit 0 ;;
+activating | deactivating)
+	echo "$unit is $state, and may have read the former files" >&2
+	exit 1
+	;;
+esac
+
+for _ in $(seq $((seconds * 10))); do
+	workers | grep -qvxF "$former" && exit 0
+	sleep 0.1
+done
+echo "$unit has started no new worker within $seconds s, so it still has its former" \
+	"configuration; see its log for the reason" >&2
+exit 1
