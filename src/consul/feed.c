@@ -15,6 +15,7 @@
 #include "os/clock.h"
 #include "os/log.h"
 #include "os/service.h"
+#include "service/format/isolation.h"
 #include "service/format/registry.h"
 
 #define TICK_US SECOND_US
