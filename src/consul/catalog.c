@@ -59,10 +59,10 @@ catalog_set_key(struct catalog *catalog, const char *key, struct bytes value)
 }
 
 void
-catalog_delete_key(struct catalog *catalog, const char *key, uint64_t mono_ms)
+catalog_delete_key(struct catalog *catalog, const char *key)
 {
-	isolation_note_removal(&catalog->isolation, key,
-		json_object_get(catalog->items, key), mono_ms);
+	isolation_note_removal(
+		&catalog->isolation, key, json_object_get(catalog->items, key));
 	json_object_del(catalog->items, key);
 }
 

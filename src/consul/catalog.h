@@ -50,7 +50,7 @@ void catalog_fini(struct catalog *catalog);
 /* Returns why the key is an invalid entry, or NULL. */
 const char *catalog_set_key(
 	struct catalog *catalog, const char *key, struct bytes value);
-void catalog_delete_key(struct catalog *catalog, const char *key, uint64_t mono_ms);
+void catalog_delete_key(struct catalog *catalog, const char *key);
 
 /* `member` is an item of member.list. */
 void catalog_set_member(struct catalog *catalog, const json_t *member);

@@ -113,7 +113,7 @@ on_service(void *context, const struct rumor_change *change)
 		problem = catalog_set_key(&feed->catalog, change->key,
 			bytes_of(change->value, change->value_len));
 	else if (change->kind == RUMOR_GONE)
-		catalog_delete_key(&feed->catalog, change->key, clock_boot_ms());
+		catalog_delete_key(&feed->catalog, change->key);
 	if (problem != NULL)
 		log_message(LOG_WARNING, "skipping %s: %s", change->key, problem);
 	note_catalog_change(feed, change);

@@ -139,7 +139,7 @@ change_key(struct state *state, const char *key, const char *value)
 		return;
 	if (value == NULL) {
 		mirror_delete(&state->mirror, key);
-		catalog_delete_key(&state->catalog, key, state->now_ms);
+		catalog_delete_key(&state->catalog, key);
 	} else {
 		mirror_set(&state->mirror, key, bytes_of_string(value), "1");
 		catalog_set_key(&state->catalog, key, bytes_of_string(value));

@@ -262,7 +262,7 @@ start(void *context, uint64_t until_ms)
 	enum rumor_result result = layers_start(&render->layers, until_ms, path);
 
 	if (result == RUMOR_OK && services != NULL)
-		result = services_start(services);
+		result = listing_watch_follow_members(&services->watch);
 	return result;
 }
 

@@ -7,7 +7,6 @@
 #include "base/mem.h"
 #include "cli/apply/file_name.h"
 #include "cli/args/report.h"
-#include "cli/run/loop.h"
 #include "format/field.h"
 #include "service/format/instance.h"
 #include "service/format/isolation.h"
@@ -67,7 +66,7 @@ set_prefixes(struct services *services, const struct invocation *invocation)
 
 /* --- the saved entries --- */
 
-/* They count as removed now, so they are kept only if the node proves isolated. */
+/* They count as just removed, so they are kept only if the node proves isolated. */
 static void
 recall_entries(struct services *services)
 {
@@ -81,17 +80,10 @@ recall_entries(struct services *services)
 		json_t *instance = instance_from_value(field_text(value, "name"),
 			field_text(value, "node"), value, &problem);
 
-		isolation_note_removal(isolation, key, instance, loop_now());
+		isolation_note_removal(isolation, key, instance);
 		json_decref(instance);
 	}
 	isolation_note_state_loss(isolation);
-}
-
-enum rumor_result
-services_start(struct services *services)
-{
-	recall_entries(services);
-	return listing_watch_follow_members(&services->watch);
 }
 
 bool
@@ -111,7 +103,10 @@ services_init(struct services *services, struct supervisor *supervisor,
 	};
 	set_prefixes(services, supervisor->invocation);
 	listing_watch_init(&services->watch, &services->listing, supervisor, batch);
-	return saved_object_load(&services->entries, state_directory, ENTRIES_FILE);
+	if (!saved_object_load(&services->entries, state_directory, ENTRIES_FILE))
+		return false;
+	recall_entries(services);
+	return true;
 }
 
 void

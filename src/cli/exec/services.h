@@ -50,9 +50,6 @@ void services_fini(struct services *services);
 /* Returns what to watch: the prefixes, the handler and its context. */
 struct rumor_watch services_watch(struct services *services);
 
-/* To be called after the first listing of that watch. Reports a failure. */
-enum rumor_result services_start(struct services *services);
-
 /* Returns the object that maps names to arrays of instances, as text; free() it. Warns
  * when a named service has lost its last instance, or starts without one. */
 char *services_format(struct services *services);

@@ -39,14 +39,12 @@ isolation_fini(struct isolation *isolation)
 }
 
 void
-isolation_note_removal(
-	struct isolation *isolation, const char *key, json_t *item, uint64_t now_ms)
+isolation_note_removal(struct isolation *isolation, const char *key, json_t *item)
 {
 	if (isolation->keep_ms != 0 && item != NULL &&
 		registry_kind_of(item) == REGISTRY_ENTRY)
-		json_object_set_new(isolation->removed, key,
-			json_pack("{sO sI}", "instance", item, "at_ms",
-				(json_int_t)now_ms));
+		json_object_set_new(
+			isolation->removed, key, json_pack("{sO}", "instance", item));
 }
 
 void
@@ -149,6 +147,9 @@ select_entries(
 	json_object_clear(isolation->kept);
 	json_object_foreach_safe(isolation->removed, next, key, removal)
 	{
+		if (json_object_get(removal, "at_ms") == NULL)
+			json_object_set_new(
+				removal, "at_ms", json_integer((json_int_t)now_ms));
 		if (is_over || !is_in_doubt(isolation, removal, member_states) ||
 			field_count(removal, "at_ms") + LOOKBACK_MS < start_ms) {
 			json_object_del(isolation->removed, key);

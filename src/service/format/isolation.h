@@ -32,9 +32,9 @@ void isolation_init(struct isolation *isolation, uint64_t keep_ms);
 void isolation_fini(struct isolation *isolation);
 
 /* `item` is what the key had in the registry, or NULL. Only entries count, and none
- * while `keep_ms` is 0. */
-void isolation_note_removal(
-	struct isolation *isolation, const char *key, json_t *item, uint64_t now_ms);
+ * while `keep_ms` is 0. The removal is dated by the next update, which a debounce or a
+ * slow program can delay. */
+void isolation_note_removal(struct isolation *isolation, const char *key, json_t *item);
 
 /* The node may have lost its state, and the members with it. For the removals so far, a
  * node that is unknown then counts as dead, and not as forgotten. */

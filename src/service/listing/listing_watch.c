@@ -38,8 +38,8 @@ listing_watch_fini(struct listing_watch *watch)
 static void
 remove_item(struct listing_watch *watch, const char *key)
 {
-	isolation_note_removal(&watch->isolation, key,
-		json_object_get(watch->listing->items, key), loop_now());
+	isolation_note_removal(
+		&watch->isolation, key, json_object_get(watch->listing->items, key));
 	listing_remove(watch->listing, key);
 }
 

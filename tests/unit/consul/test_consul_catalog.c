@@ -105,7 +105,7 @@ START_TEST(a_failing_instance_stays_with_a_critical_check)
 	uint64_t before = get("/v1/health/service/web");
 
 	ck_assert_str_eq(check_field(1, "Status"), "passing");
-	catalog_delete_key(&catalog, "service/web/n2/80", now_ms);
+	catalog_delete_key(&catalog, "service/web/n2/80");
 	set_key("service/web/n2:80",
 		"{\"address\": \"10.0.0.2\", \"port\": 80, \"reason\": \"no disk\"}");
 	ck_assert_uint_eq(get("/v1/health/service/web"), before);
@@ -122,7 +122,7 @@ END_TEST
 
 START_TEST(a_disabled_instance_is_in_maintenance)
 {
-	catalog_delete_key(&catalog, "service/web/n2/80", now_ms);
+	catalog_delete_key(&catalog, "service/web/n2/80");
 	set_key("service/+disabled/n2", "new kernel");
 	publish();
 	ck_assert_str_eq(
@@ -156,8 +156,8 @@ START_TEST(the_last_instance_leaves_a_new_index)
 	uint64_t before = get("/v1/health/service/web");
 	uint64_t all = get("/v1/catalog/services");
 
-	catalog_delete_key(&catalog, "service/web/n2/80", now_ms);
-	catalog_delete_key(&catalog, "service/web/n2:80", now_ms);
+	catalog_delete_key(&catalog, "service/web/n2/80");
+	catalog_delete_key(&catalog, "service/web/n2:80");
 	publish();
 	ck_assert_uint_gt(get("/v1/health/service/web"), before);
 	ck_assert_uint_gt(get("/v1/catalog/services"), all);
@@ -200,7 +200,7 @@ END_TEST
 
 START_TEST(an_isolated_node_keeps_instances_for_a_time)
 {
-	catalog_delete_key(&catalog, "service/web/n2/80", now_ms);
+	catalog_delete_key(&catalog, "service/web/n2/80");
 	set_member("n2", "2", "dead");
 	publish();
 	ck_assert_uint_eq(count("/v1/health/service/web?passing"), 1);
@@ -250,7 +250,7 @@ START_TEST(the_checks_of_a_service_or_node_have_their_own_index)
 	ck_assert_uint_gt(get("/v1/health/node/n1"), n1);
 
 	n1 = get("/v1/health/node/n1");
-	catalog_delete_key(&catalog, "service/db/n1/80", now_ms);
+	catalog_delete_key(&catalog, "service/db/n1/80");
 	publish();
 	ck_assert_uint_gt(get("/v1/health/node/n1"), n1);
 
@@ -308,7 +308,7 @@ START_TEST(a_response_ignores_changes_outside_its_selection)
 	set_member("n3", "3", "dead");
 	ck_assert(!changes(selections[_i]));
 	set_member("n3", "3", "left");
-	catalog_delete_key(&catalog, "service/web/n3:81", now_ms);
+	catalog_delete_key(&catalog, "service/web/n3:81");
 	ck_assert(!changes(selections[_i]));
 }
 END_TEST
@@ -332,7 +332,7 @@ static const char *const catalog_targets[] = {
 
 START_TEST(the_catalog_ignores_health)
 {
-	catalog_delete_key(&catalog, "service/web/n2/80", now_ms);
+	catalog_delete_key(&catalog, "service/web/n2/80");
 	ck_assert(!changes(catalog_targets[_i]));
 	set_key("service/+disabled/n2", "new kernel");
 	ck_assert(!changes(catalog_targets[_i]));
@@ -368,7 +368,7 @@ modified_parts(void)
 START_TEST(each_object_has_the_index_of_its_last_change)
 {
 	ck_assert_str_eq(modified_parts(), "NSns");
-	catalog_delete_key(&catalog, "service/web/n2/80", now_ms);
+	catalog_delete_key(&catalog, "service/web/n2/80");
 	ck_assert_str_eq(modified_parts(), "s");
 	set_key("service/web/n2:80",
 		"{\"address\": \"10.0.0.2\", \"port\": 80, \"labels\": [\"a\"]}");

@@ -115,11 +115,11 @@ tear_down(void)
 
 /* The instance's key is its node. */
 static void
-remove_at(const char *node, uint64_t now_ms)
+remove_from(const char *node)
 {
 	json_t *removed = json_pack("{ss ss}", "node", node, "address", "192.0.2.1");
 
-	isolation_note_removal(&isolation, node, removed, now_ms);
+	isolation_note_removal(&isolation, node, removed);
 	json_decref(removed);
 }
 
@@ -136,10 +136,10 @@ update_at(const char *a, const char *b, uint64_t now_ms)
 
 START_TEST(entries_of_the_last_30_s_are_kept_for_a_limited_time)
 {
-	remove_at("a", 1000);
+	remove_from("a");
 	ck_assert_uint_eq(update_at("dead", "alive", 1000), 0);
 	ck_assert_uint_eq(update_at("dead", "suspect", 31000), 1);
-	remove_at("b", 33000);
+	remove_from("b");
 	ck_assert_uint_eq(update_at("dead", "dead", 33000), 2);
 	ck_assert_uint_eq(isolation.due_ms, 91000);
 	ck_assert_uint_eq(update_at("dead", "dead", 90999), 2);
@@ -148,11 +148,19 @@ START_TEST(entries_of_the_last_30_s_are_kept_for_a_limited_time)
 }
 END_TEST
 
+START_TEST(a_late_update_keeps_the_entries_too)
+{
+	ck_assert_uint_eq(update_at("alive", "alive", 1000), 0);
+	remove_from("a");
+	ck_assert_uint_eq(update_at("dead", "dead", 100000), 1);
+}
+END_TEST
+
 START_TEST(an_earlier_death_is_not_undone)
 {
-	remove_at("a", 1000);
+	remove_from("a");
 	ck_assert_uint_eq(update_at("dead", "alive", 1000), 0);
-	remove_at("b", 31001);
+	remove_from("b");
 	ck_assert_uint_eq(update_at("dead", "dead", 31001), 1);
 	ck_assert_ptr_nonnull(json_object_get(isolation.kept, "b"));
 }
@@ -160,8 +168,8 @@ END_TEST
 
 START_TEST(a_deliberate_removal_is_not_undone)
 {
-	remove_at("a", 1000);
-	remove_at("b", 1000);
+	remove_from("a");
+	remove_from("b");
 	ck_assert_uint_eq(update_at("alive", "left", 1000), 0);
 	ck_assert_uint_eq(update_at("dead", "left", 2000), 0);
 }
@@ -169,9 +177,9 @@ END_TEST
 
 START_TEST(an_unknown_node_counts_as_dead_only_after_a_state_loss)
 {
-	remove_at("lost", 1000);
+	remove_from("lost");
 	isolation_note_state_loss(&isolation);
-	remove_at("forgotten", 1000);
+	remove_from("forgotten");
 	ck_assert_uint_eq(update_at("dead", "dead", 1000), 1);
 	ck_assert_ptr_nonnull(json_object_get(isolation.kept, "lost"));
 }
@@ -183,7 +191,7 @@ START_TEST(a_member_has_not_returned_until_this_node_has_synced_with_it)
 
 	isolation_note_status(&isolation, status);
 	json_decref(status);
-	remove_at("a", 1000);
+	remove_from("a");
 	ck_assert_uint_eq(update_at("alive", "alive", 1000), 1);
 	ck_assert_uint_eq(update_at("alive", "alive", 20000), 1);
 	ck_assert_uint_eq(isolation.due_ms, 21000);
@@ -195,22 +203,22 @@ END_TEST
 
 START_TEST(a_removal_after_the_return_counts_at_once)
 {
-	remove_at("a", 1000);
+	remove_from("a");
 	ck_assert_uint_eq(update_at("dead", "dead", 1000), 1);
-	remove_at("a", 2000);
+	remove_from("a");
 	ck_assert_uint_eq(update_at("alive", "dead", 2000), 0);
 }
 END_TEST
 
 START_TEST(members_have_time_to_return_and_the_next_isolation_starts_anew)
 {
-	remove_at("a", 1000);
-	remove_at("b", 1000);
+	remove_from("a");
+	remove_from("b");
 	ck_assert_uint_eq(update_at("dead", "dead", 1000), 2);
 	ck_assert_uint_eq(update_at("alive", "dead", 50000), 2);
 	ck_assert_uint_eq(isolation.due_ms, 53000);
 	ck_assert_uint_eq(update_at("alive", "dead", 53000), 0);
-	remove_at("a", 100000);
+	remove_from("a");
 	ck_assert_uint_eq(update_at("dead", "dead", 100000), 1);
 	ck_assert_uint_eq(isolation.due_ms, 160000);
 }
@@ -228,6 +236,7 @@ main(void)
 	tcase_add_test(zones, the_serial_grows_with_each_change_within_a_second);
 	tcase_add_checked_fixture(kept, set_up, tear_down);
 	tcase_add_test(kept, entries_of_the_last_30_s_are_kept_for_a_limited_time);
+	tcase_add_test(kept, a_late_update_keeps_the_entries_too);
 	tcase_add_test(kept, an_earlier_death_is_not_undone);
 	tcase_add_test(kept, a_deliberate_removal_is_not_undone);
 	tcase_add_test(kept, a_removal_after_the_return_counts_at_once);
