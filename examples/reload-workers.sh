@@ -33,7 +33,8 @@ activating | deactivating)
 	;;
 esac
 
-for _ in $(seq $((seconds * 10))); do
+deadline=$(($(date +%s) + seconds))
+while [ "$(date +%s)" -le "$deadline" ]; do
 	workers | grep -qvxF "$former" && exit 0
 	sleep 0.1
 done

@@ -114,6 +114,8 @@ note_listing(struct supervisor *supervisor)
 			withheld_count,
 			supervisor->hold_advice != NULL ? supervisor->hold_advice
 							: "restart this command");
+	} else if (withheld_count == 0 && supervisor->is_withholding) {
+		report(RUMOR_OK, "no entries are withheld any more");
 	}
 	supervisor->is_refused = false;
 	supervisor->is_withholding = withheld_count > 0;
