@@ -55,12 +55,16 @@ struct changelog {
 
 /* --- what the node may have missed --- */
 
+/* The end of a gap is exclusive. A key from a fast clock is dated by its arrival, which
+ * can be in the millisecond in which the join ends. */
 static void
 put_gap(struct changelog *changelog, enum gap_reason reason, uint64_t from_ms)
 {
-	gap_put(&changelog->queue, &(struct gap){.reason = reason,
-					   .from_ms = from_ms,
-					   .until_ms = changelog->node->now.wall_ms});
+	uint64_t until_ms = changelog->node->now.wall_ms + (reason == GAP_JOINED);
+
+	gap_put(&changelog->queue,
+		&(struct gap){
+			.reason = reason, .from_ms = from_ms, .until_ms = until_ms});
 }
 
 static bool

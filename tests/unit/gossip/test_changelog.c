@@ -9,6 +9,7 @@
 #include "gossip/node_parts.h"
 #include "gossip/request.h"
 #include "gossip/state/hlc.h"
+#include "gossip/state/readiness.h"
 #include "gossip/state/store.h"
 #include "run.h"
 
@@ -118,6 +119,20 @@ START_TEST(a_flood_overflows_only_its_own_bucket)
 }
 END_TEST
 
+START_TEST(the_gap_of_a_join_covers_the_keys_of_its_last_millisecond)
+{
+	struct gap gap;
+
+	pass(1);
+	receive("ahead/k", node->now.wall_ms + SECOND_MS, false);
+	readiness_initialize(&node->readiness, INIT_JOINED);
+	changelog_turn(changelog);
+	ck_assert(gap_read(last_of(HISTORY_GAP), &gap));
+	ck_assert_int_eq(gap.reason, GAP_JOINED);
+	ck_assert_uint_gt(gap.until_ms, last_revision().time_ms);
+}
+END_TEST
+
 START_TEST(a_write_is_dated_by_its_timestamp_if_that_can_be_true)
 {
 	pass(100);
@@ -140,6 +155,8 @@ main(void)
 
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
 	tcase_add_test(tcase, a_flood_overflows_only_its_own_bucket);
+	tcase_add_test(
+		tcase, the_gap_of_a_join_covers_the_keys_of_its_last_millisecond);
 	tcase_add_test(tcase, a_write_is_dated_by_its_timestamp_if_that_can_be_true);
 	return run_suite(suite);
 }
