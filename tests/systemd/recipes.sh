@@ -38,9 +38,12 @@ check_cluster()
 	check "their data is intact" each 10 "$1" has_data
 }
 
+# The first may wait for the pause after an override. A host that does not know of that pause then
+# reports a stall until its next timely lock.
 check_lock()
 {
 	check "$1 gets a lock" on "$1" lock --wait "$(scaled 30)s" job -- true
+	check "and again at once" on "$1" lock --wait "$(scaled 2)s" job -- true
 }
 
 # refuses_a_key NAME: whether status reports a host that has another cluster key
