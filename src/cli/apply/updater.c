@@ -2,7 +2,6 @@
 #include "cli/apply/updater.h"
 
 #include <stdlib.h>
-#include <sys/random.h>
 
 #include <jansson.h>
 
@@ -15,7 +14,8 @@
 /* When to try again after somebody else has changed the directory during a run. */
 #define DISTURBED_RETRY_MS 1000
 
-/* A retry is delayed by up to this fraction of --retry. */
+/* A retry is delayed by up to this fraction of --retry. A command whose check has seen
+ * another's bad file would otherwise retry at the same moment, and see it again. */
 #define RETRY_JITTER_DIVISOR 10
 
 static bool
@@ -95,25 +95,15 @@ write_files(struct updater *updater)
 	return RUMOR_REFUSED;
 }
 
-/* A command whose check has seen another's bad file would otherwise retry at the same
- * moment as that one, and see the file again. */
-static uint64_t
-choose_jitter_ms(const struct batch *batch)
-{
-	uint64_t number;
-
-	if (getrandom(&number, sizeof(number), GRND_NONBLOCK) != sizeof(number))
-		return 0;
-	return number % (batch->retry_ms / RETRY_JITTER_DIVISOR + 1);
-}
-
 /* A conflict is a hold, which has its own message and ends without a retry. */
 static void
 note_failure(struct updater *updater, enum rumor_result result)
 {
 	uint64_t now_ms = loop_now();
+	uint64_t jitter_ms =
+		loop_random_ms(updater->batch.retry_ms / RETRY_JITTER_DIVISOR);
 
-	batch_fail(&updater->batch, now_ms + choose_jitter_ms(&updater->batch));
+	batch_fail(&updater->batch, now_ms + jitter_ms);
 
 	char *retry = batch_describe_retry(&updater->batch, now_ms);
 

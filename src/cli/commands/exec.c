@@ -2,7 +2,6 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/random.h>
 #include <unistd.h>
 
 #include "base/mem.h"
@@ -129,16 +128,6 @@ start_program(struct runner *runner)
 	runner->phase = PHASE_RUNNING;
 }
 
-static uint64_t
-choose_splay_ms(const struct invocation *invocation)
-{
-	uint64_t number;
-
-	if (getrandom(&number, sizeof(number), GRND_NONBLOCK) != sizeof(number))
-		number = loop_now();
-	return number % (invocation_number(invocation, "splay_ms", 0) + 1);
-}
-
 /* Moves towards a restart if the environment has changed. */
 static uint64_t
 advance(void *context)
@@ -156,7 +145,9 @@ advance(void *context)
 	}
 	if (runner->phase == PHASE_RUNNING) {
 		runner->phase = PHASE_SPLAY;
-		runner->restart_ms = now_ms + choose_splay_ms(runner->invocation);
+		runner->restart_ms =
+			now_ms + loop_random_ms(invocation_number(
+					 runner->invocation, "splay_ms", 0));
 	}
 	if (now_ms < runner->restart_ms)
 		return earlier_ms(runner->batch.due_ms, runner->restart_ms);

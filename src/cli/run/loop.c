@@ -5,6 +5,7 @@
 #include <poll.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/random.h>
 #include <sys/signalfd.h>
 #include <time.h>
 #include <unistd.h>
@@ -56,6 +57,16 @@ uint64_t
 loop_now(void)
 {
 	return clock_us(CLOCK_MONOTONIC) / MS_US;
+}
+
+uint64_t
+loop_random_ms(uint64_t max_ms)
+{
+	uint64_t number;
+
+	if (getrandom(&number, sizeof(number), GRND_NONBLOCK) != sizeof(number))
+		number = loop_now();
+	return number % (max_ms + 1);
 }
 
 static void

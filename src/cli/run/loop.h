@@ -57,6 +57,10 @@ void loop_fini(struct loop *loop);
 /* Returns the time in milliseconds on a clock that nobody sets. */
 uint64_t loop_now(void);
 
+/* Returns a random time from 0 to `max_ms`, which keeps processes from acting together.
+ */
+uint64_t loop_random_ms(uint64_t max_ms);
+
 /* Until loop_catch_signals(), has its signals end the process at once with status 0. */
 void loop_exit_at_signals(void);
 
