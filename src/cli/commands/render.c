@@ -162,10 +162,10 @@ run_command(struct render *render, struct bytes input, bool is_new_input)
 }
 
 static enum rumor_result
-render_input(struct render *render)
+render_input(struct render *render, struct layer_key *keys)
 {
 	char *input;
-	enum rumor_result result = template_input_build(&render->builder, &input);
+	enum rumor_result result = template_input_build(&render->builder, keys, &input);
 
 	if (result != RUMOR_OK)
 		return result;
@@ -204,13 +204,16 @@ prepare(void *context)
 	enum rumor_result members =
 		render->builder.services != NULL ? update_services(render) : RUMOR_OK;
 	enum rumor_result state = members == RUMOR_OK ? check_state(render) : members;
-	enum rumor_result result = template_input_check_required(&render->builder);
+	struct layer_key *keys = layers_list(&render->layers);
+	enum rumor_result result =
+		template_input_check_required(&render->builder, keys);
 
 	if (result != RUMOR_OK && !render->is_running)
 		supervisor_stop(&render->updater.supervisor, result);
 	render->is_running = true;
 	if (result == RUMOR_OK)
-		result = state == RUMOR_OK ? render_input(render) : state;
+		result = state == RUMOR_OK ? render_input(render, keys) : state;
+	free(keys);
 	return result;
 }
 

@@ -36,9 +36,9 @@ is_hidden(const struct template_input *input, const char *name)
 }
 
 enum rumor_result
-template_input_check_required(const struct template_input *input)
+template_input_check_required(
+	const struct template_input *input, const struct layer_key *keys)
 {
-	struct layer_key *keys = layers_list(input->layers);
 	json_t *present = json_object();
 
 	for (const struct layer_key *at = keys; at->key != NULL; at++) {
@@ -61,7 +61,6 @@ template_input_check_required(const struct template_input *input)
 		layers_require(input->layers, present, input->effect);
 
 	json_decref(present);
-	free(keys);
 	return result;
 }
 
@@ -181,9 +180,9 @@ add_keys(
 }
 
 enum rumor_result
-template_input_build(struct template_input *input, char **ret_text)
+template_input_build(
+	struct template_input *input, struct layer_key *keys, char **ret_text)
 {
-	struct layer_key *keys = layers_list(input->layers);
 	struct document *document = document_new(FORMAT_JSON, true);
 	enum rumor_result result = add_keys(input, keys, document);
 	struct bytes text;
@@ -198,6 +197,5 @@ template_input_build(struct template_input *input, char **ret_text)
 	if (result == RUMOR_OK)
 		*ret_text = mem_format("%.*s", (int)text.len, (const char *)text.data);
 	document_free(document);
-	free(keys);
 	return result;
 }

@@ -8,7 +8,8 @@
 #include "client/rumor.h"
 
 /* Builds the JSON that `render` passes to its command, as --typed, --require and
- * --allow-empty ask. The functions report their failures. */
+ * --allow-empty ask. The functions take the result of layers_list(), and report their
+ * failures. */
 struct template_input {
 	/* The caller sets these, and leaves the rest zero. */
 	const struct layers *layers;
@@ -19,8 +20,10 @@ struct template_input {
 };
 
 /* Returns RUMOR_NEGATIVE if a required name is missing. */
-enum rumor_result template_input_check_required(const struct template_input *input);
+enum rumor_result template_input_check_required(
+	const struct template_input *input, const struct layer_key *keys);
 
 /* Returns RUMOR_NEGATIVE if the prefixes have no key, and RUMOR_REFUSED if the keys
- * cannot be JSON. Otherwise free() the text. */
-enum rumor_result template_input_build(struct template_input *input, char **ret_text);
+ * cannot be JSON. Otherwise free() the text. Reorders the keys. */
+enum rumor_result template_input_build(
+	struct template_input *input, struct layer_key *keys, char **ret_text);
