@@ -221,8 +221,9 @@ packages: bootstrap # the packages and the static archive, made from the tarball
 # The image and the earlier packages would be made on demand, but beside tests with deadlines.
 build-hosts: build-releases
 	$(top)/tests/systemd/tree
-	for suite in bookworm trixie; do $(top)/tests/systemd/tree --small $$suite; done
-	for version in 0.2 0.3 0.4 0.5; do $(top)/tests/compat/release --packages $$version; done
+	for suite in bullseye bookworm trixie; do $(top)/tests/systemd/tree --small $$suite; done
+	for version in 0.2 0.3 0.4 0.5 0.6; do $(top)/tests/compat/release --packages $$version; done
+	$(top)/tests/compat/release --archive 0.6
 
 booted: build-optimised packages build-hosts # the packages on booted hosts
 	$(check_system) -C optimised SYSTEM_TESTS='$$(BOOTED_TESTS)'

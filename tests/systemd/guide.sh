@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: MIT
 # Runs the recipes of the guides on the hosts of lib.sh. Sourced after that.
 #
-# A recipe is the indented block that follows a line "<!-- recipe: NAME -->".
+# A recipe is the indented block that follows a line "<!-- recipe: NAME -->". Its ssh logs in as the
+# administrator of admin.sh.
 
 # shellcheck source=tests/blocks.sh
 . "$top/tests/blocks.sh"
@@ -22,13 +23,6 @@ recipe_text()
 	marked_block "recipe: $name" | sed -E "$script s/_(web[0-9])/\\1/g" | grep .
 }
 
-# ssh HOST sudo WORD...: as with the real one, a shell on the host parses the words again
-ssh()
-{
-	[ "$2" = sudo ] || return 255
-	in_host "$1" sh -c "cd && ${*:3}"
-}
-
 # recipe NAME [OLD=NEW...]: runs it up to the first command that fails, and then shows its output.
 # Leaves that in $recipe_output.
 recipe()
@@ -40,8 +34,9 @@ recipe()
 	}
 	mkdir -p "$admin"
 	# A new shell, because bash ignores -e in anything that is called as a condition.
-	recipe_output=$(cd "$admin" && group=$group bash -e -u -o pipefail -c \
-		"$(declare -f ssh in_host init_of); trap 'echo \"failed: \$BASH_COMMAND\"' ERR
+	recipe_output=$(cd "$admin" && bash -e -u -o pipefail -c \
+		"$(declare -p ip work; declare -f ssh_admin); ssh() { ssh_admin \"\$@\"; }
+		trap 'echo \"failed: \$BASH_COMMAND\"' ERR
 		$text" 2>&1 </dev/null) || {
 		diag "$text"$'\n'"$recipe_output"
 		return 1

@@ -17,6 +17,8 @@ top=${srcdir:-$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)}
 . "$top/tests/views.sh"
 # shellcheck source=tests/figures.sh
 . "$top/tests/figures.sh"
+# shellcheck source=tests/systemd/admin.sh
+. "$top/tests/systemd/admin.sh"
 
 # Where ./package left the packages.
 packages=${PACKAGES:-$top/packages}
@@ -27,7 +29,7 @@ work=/run/hosts
 groups=/sys/fs/cgroup/rumord-hosts-$(stat -Lc %i /proc/self/ns/pid)
 group=$groups.$$
 declare -A ip=()
-# For hosts that boot another tree than $tree; see tests/systemd/tree.
+# For hosts that boot another tree than $tree; see small_trees.
 declare -A tree_of=()
 # The test itself, as the hosts see it.
 gateway=10.117.0.254
@@ -60,6 +62,18 @@ own_machine()
 	ip link add switch type bridge || skip_all "no bridges here"
 	ip address add "$gateway/24" dev switch
 	ip link set switch up
+}
+
+# small_trees SUITE NAMES: these hosts will have none of our libraries. An empty SUITE is this
+# machine's release. To be called before own_machine, since it may need the network.
+small_trees()
+{
+	local small name
+	[ "$(id -u)" -eq 0 ] || skip_all "needs root"
+	small=$("$top/tests/systemd/tree" --small "$1" 2>&1) || skip_all "no small Debian $1: $small"
+	for name in $2; do
+		tree_of[$name]=$small
+	done
 }
 
 # end_group FOLDER: all processes in it, and itself
@@ -139,6 +153,8 @@ new_host()
 		Gateway=$gateway
 	END
 	systemctl --root="$root" --quiet enable systemd-networkd 2>/dev/null
+	harden "$name"
+	add_admin "$name"
 }
 
 # power_on NAME: it boots, and also does when it reboots itself. The cable of the last time
@@ -289,10 +305,11 @@ is_running()
 	[ "$(in_host "$1" systemctl is-system-running)" = running ]
 }
 
+# is_up NAME: it has booted, and has its address
 is_up()
 {
 	case $(in_host "$1" systemctl is-system-running 2>/dev/null) in
-	running | degraded) ;;
+	running | degraded) in_host "$1" grep -qwF "${ip[$1]}" /proc/net/fib_trie ;;
 	*) return 1 ;;
 	esac
 }
@@ -306,7 +323,7 @@ apt()
 	local name=$1
 	shift
 	in_host "$name" env DEBIAN_FRONTEND=noninteractive \
-		sh -c "cd && apt-get -qq -o Dpkg::Use-Pty=0 $*" >"$work/$name/apt" 2>&1 </dev/null ||
+		sh -c "cd ~admin && apt-get -qq -o Dpkg::Use-Pty=0 $*" >"$work/$name/apt" 2>&1 </dev/null ||
 		{
 			diag "$(cat "$work/$name/apt")"
 			return 1
@@ -320,13 +337,13 @@ find_archive()
 	[ -e "$archive" ] || skip_all "no archive in $packages, where ./package --static leaves it"
 }
 
-# bring NAMES PACKAGE...: copies these packages there
+# bring NAMES PACKAGE...: copies these packages to the administrator's home directory
 bring()
 {
 	local name names=$1
 	shift
 	for name in $names; do
-		cp "$@" "$(root_of "$name")/root/"
+		cp "$@" "$(home_of "$name")"
 	done
 }
 

@@ -16,7 +16,7 @@ declare -A next=([web1]=web2 [web2]=web3 [web3]=web1)
 # install_from NAME DIRECTORY: a prompt of dpkg fails, because it has no input
 install_from()
 {
-	rm -f "$(root_of "$1")"/root/*.deb
+	rm -f "$(home_of "$1")"/*.deb
 	bring "$1" "$2"/{rumord,rumor-web,librumor1}_*.deb
 	apt "$1" --allow-downgrades install './*.deb'
 }
