@@ -30,17 +30,40 @@
     - when: members.stdout_lines | length < 2
       block: &deploy
         - name: Create the directories
-          ansible.builtin.file: {path: "{{ item }}", state: directory}
-          # If /run/rumord exists, the package does not start the daemon as a cluster of one.
-          loop: [/etc/credstore, /run/rumord]
+          ansible.builtin.file: {path: "{{ item.path }}", mode: "{{ item.mode }}", state: directory}
+          loop:
+            - {path: /etc/credstore, mode: "700"}
+            # If this exists, the package does not start the daemon as a cluster of one.
+            - {path: /run/rumord, mode: "755"}
 
         - name: Copy the package
           ansible.builtin.copy: {src: rumord.deb, dest: /var/cache/rumord.deb, mode: "644"}
 
+        # The apt module needs python3-apt, and ignores a rebuilt package of the same version.
         - name: Install the package
-          ansible.builtin.command: apt-get -y install /var/cache/rumord.deb
+          ansible.builtin.command:
+            cmd: sh
+            stdin: |
+              deb=/var/cache/rumord.deb
+              is_installed() {
+                [ "$(dpkg-query -Wf '${db:Status-Status} ${Version}' rumord)" = \
+                  "installed $(dpkg-deb --field $deb Version)" ] || return
+                for part in md5sums postinst prerm postrm; do
+                  [ "$(dpkg-query --control-show rumord $part)" = "$(dpkg-deb --info $deb $part)" ] || return
+                done
+              } 2>/dev/null
+              install() {
+                apt-get -y install --reinstall --allow-downgrades --no-remove \
+                  -o DPkg::Lock::Timeout=300 $deb </dev/null
+              }
+              # Only missing libraries need current lists, and not those of every source.
+              is_installed || install || { apt-get update; install; }
           environment: {DEBIAN_FRONTEND: noninteractive, LC_ALL: C}
           register: apt
+          # apt waits for the lock of dpkg, but not for those of its lists and downloads.
+          until: apt is success or apt.stderr is not search('Could not get lock \S*/apt/')
+          retries: 60
+          delay: 5
           changed_when: "'Setting up' in apt.stdout"
 
         - name: Validate and install rumord.conf
