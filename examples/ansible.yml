@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-# Installs, upgrades and configures rumord on the Debian hosts of the inventory group "rumord".
+# Installs, upgrades, downgrades and configures rumord on the Debian hosts of the group "rumord".
 # Copy this file to a directory with the package, as rumord.deb, and with the rumord.key and
 # rumord.conf of "Provision many hosts" in docs/install.md. Then run:
 #
@@ -10,9 +10,13 @@
 # Once the cluster runs, set cluster.bootstrap to never. If a host needs over two minutes to sync,
 # add `-e rumord_retries=100`.
 #
-# Every host of the group must be up, even with --limit. If one is lost, remove it from the
-# inventory and run `rumor forget --safe`. To change the key, run the playbook after each step of
-# "Changing the key" in rumord(8); a host that gets an unrelated key is cut off, and stops the run.
+# A run succeeds only if every host of the group is a live member of one cluster, even with --limit.
+# If a host is lost, remove it from the inventory and run `rumor forget --safe`. To change the key,
+# run the playbook after each step of "Changing the key" in rumord(8). Before a change of version,
+# read docs/compatibility.md. For a cluster that is already running, see "Move an invited cluster to
+# Ansible" in docs/install.md.
+#
+# Scripts are passed as stdin, so that a failure shows only their message, under "stderr".
 
 - name: Start the hosts that are not in a cluster
   hosts: rumord
@@ -20,14 +24,70 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: List the members that the host sees
-      ansible.builtin.shell: >-
-        if systemctl --quiet is-active rumord; then rumor members --state alive,suspect --names; fi
-      register: members
+    - name: Check each host before anything changes
+      ansible.builtin.command:
+        cmd: sh
+        stdin: |
+          stop() { echo "$*" >&2; exit 1; }
+          setting() { rumord --print-config $2 2>/dev/null | cut -f 1 | sed -n "s/^$1=//p"; }
+
+          [ ! -e /usr/local/sbin/rumord ] || stop "/usr/local/sbin/rumord would hide the package;" \
+            "install the package, then run: sudo /usr/local/sbin/rumord-install --uninstall"
+
+          # The names under the new configuration. If no installed rumord can read it, the cluster's
+          # is unknown, and so is the node's if conf.d may set it.
+          new=$(mktemp -d) && trap 'rm -r "$new"' EXIT || exit
+          printf '%s\n' {{ lookup('file', 'rumord.conf') | quote }} >"$new/rumord.conf"
+          ln -s /etc/rumord/conf.d "$new"
+          cluster=$(setting cluster.name "--config $new/rumord.conf")
+          name=$(setting node.name "--config $new/rumord.conf")
+          [ -z "$cluster" ] && [ -n "$(ls "$new/conf.d/")" ] || name=${name:-$(uname -n)}
+
+          member=false status=null
+          if systemctl --quiet is-active rumord; then
+            status=$(rumor call cluster.status) || exit
+            [ "$(rumor members --state alive,suspect --names | wc -l)" -lt 2 ] || member=true
+          fi
+          # A member must keep its cluster name and one of its keys.
+          if $member; then
+            current=$(echo "$status" | grep -oP '"cluster":"\K[^"]+')
+            [ "${cluster:-$current}" = "$current" ] ||
+              stop "this host is in the cluster $current, not $cluster; correct rumord.conf"
+            key=$(setting security.key_file)
+            [ -e "${key:=/run/credentials/rumord.service/rumord.key}" ] ||
+              key=$(setting storage.path)/key
+            grep -oE '{{ key_pattern }}' "$key" | while read -r one; do printf %s "$one" | sha256sum; done |
+              grep -qE '{{ key_hashes | join("|") or "none" }}' ||
+              stop "rumord.key would cut this host off its cluster; keep the keys of $key in it"
+          fi
+          printf '{"name": "%s", "member": %s, "status": %s}' "$name" $member "$status"
+      vars:
+        key_pattern: "[A-Za-z0-9+/]{43}="
+        key_hashes: "{{ lookup('file', 'rumord.key') | regex_findall(key_pattern) | map('hash', 'sha256') }}"
+      # This also reaches the hosts that --limit excludes.
+      run_once: true
+      loop: "{{ groups.rumord }}"
+      delegate_to: "{{ item }}"
+      register: checks
       check_mode: false
       changed_when: false
 
-    - when: members.stdout_lines | length < 2
+    - name: Collect the results
+      ansible.builtin.set_fact:
+        found: "{{ dict(groups.rumord | zip(checks.results | map(attribute='stdout') | map('from_json'))) }}"
+      run_once: true
+
+    - name: Check that the names are unique
+      ansible.builtin.fail:
+        msg: >-
+          {{ namesakes | join(' and ') }} have the same node name, {{ node_name }}; change the host
+          name, or set node.name in /etc/rumord/conf.d/name.conf, and restart any daemon that you rename
+      vars:
+        node_name: "{{ found[inventory_hostname].name }}"
+        namesakes: "{{ found | dict2items | selectattr('value.name', '==', node_name) | map(attribute='key') }}"
+      when: node_name != '' and namesakes | length > 1
+
+    - when: not found[inventory_hostname].member
       block: &deploy
         - name: Create the directories
           ansible.builtin.file: {path: "{{ item.path }}", mode: "{{ item.mode }}", state: directory}
@@ -82,7 +142,6 @@
             mode: "600"
             validate: rumord --check --config /dev/null --state-dir none --set security.key_file=%s
           register: key
-          no_log: true
           diff: false
 
         # A handler would miss the files that an interrupted run has installed.
@@ -90,7 +149,7 @@
           ansible.builtin.shell: >-
             started=$(systemctl show --timestamp=us+utc -P ExecMainStartTimestamp rumord) &&
             find /usr/sbin/rumord /etc/rumord/rumord.conf /etc/credstore/rumord.key
-            -newerct "${started:-@0}"
+            $(ls -d /etc/rumord/conf.d 2>/dev/null) -newerct "${started:-@0}"
           register: newer
           changed_when: false
 
@@ -101,6 +160,50 @@
             state: "{{ 'restarted' if newer.stdout or conf.changed or key.changed else 'started' }}"
           when: not ansible_check_mode
 
+        - name: Read the node ID
+          ansible.builtin.command: rumor call cluster.status
+          register: started
+          changed_when: false
+
+        - &wait
+          name: Wait until the host is synced, and all hosts and voters are present
+          ansible.builtin.command:
+            cmd: python3
+            stdin: |
+              import json, os, sys
+              def rumor(command):
+                  return [json.loads(line) for line in os.popen("rumor " + command)] or sys.exit(1)
+
+              node_ids = {
+              {% for host in found | default([]) %}
+              {% set status = hostvars[host].started.stdout | default('null') | from_json or found[host].status %}
+                  "{{ host }}": "{{ status.node.id | default('') }}",
+              {% endfor %}
+              }
+              failed = os.system("rumor wait --synced --members {{ groups.rumord | length }} --timeout 5s")
+              alive = {member["id"]: member["name"] for member in rumor("members --state alive --json")}
+              quorum = rumor("call cluster.status")[0]["quorum"]
+              problems = []
+              for host, node_id in node_ids.items():
+                  if node_id not in alive:
+                      problems.append(f"{host} is not a live member of this host's cluster")
+                  elif list(alive.values()).count(alive[node_id]) > 1:
+                      problems.append(f"{host} shares the node name {alive[node_id]} with another member")
+              if not quorum["available"]:
+                  problems.append("no quorum: " + quorum.get("message", "see rumor status"))
+              problems += [f"the voter {voter['name']} is {voter['state']}"
+                           for voter in quorum["voters"] if voter["state"] != "present"]
+              # Release 0.5 does not report this.
+              if quorum.get("usable", quorum["present"]) < quorum["present"]:
+                  problems.append("a voter is impaired; see rumor status")
+              sys.exit("\n".join(problems) or bool(failed))
+          register: present
+          until: present is success
+          retries: "{{ rumord_retries | default(20) }}"
+          delay: 1
+          changed_when: false
+          when: not ansible_check_mode
+
 - name: Update one host at a time
   hosts: rumord
   become: true
@@ -108,20 +211,5 @@
   any_errors_fatal: true
   serial: 1
   tasks:
-    - &wait
-      name: Wait until the host is synced, and all hosts and voters are present
-      ansible.builtin.shell: >-
-        rumor wait --synced --members {{ groups.rumord | length }} --timeout 5s &&
-        rumor call cluster.status
-      register: status
-      vars:
-        quorum: "{{ (status.stdout | from_json).quorum }}"
-      until: status.rc == 0 and quorum.available and quorum.usable >= quorum.voters | length
-      retries: "{{ rumord_retries | default(20) }}"
-      delay: 1
-      changed_when: false
-      when: not ansible_check_mode
-
-    - block: *deploy
-
     - *wait
+    - block: *deploy
