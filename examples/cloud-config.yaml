@@ -1,7 +1,7 @@
 #cloud-config
 # SPDX-License-Identifier: MIT
 # Joins a new Debian VM to a running cluster; see "Provision many hosts" in docs/install.md.
-# Fill in the key, the cluster's name and seeds, and, unless the image has the package, its URL.
+# Fill in the key, the cluster's name and seeds, and, unless the image has rumord, the package's URL.
 # Pass the file as user data. On the VM, this fails unless it has joined:
 #
 #     cloud-init status --wait
@@ -19,6 +19,7 @@ write_files:
     content: |
       CLUSTER-KEY
   - path: /etc/rumord/rumord.conf
+    permissions: "0644"
     content: |
       cluster { name = prod join = { web1, web2, web3 } bootstrap = never }
       # For VMs that come and go; see "Voters" in docs/hosts.md.
@@ -28,10 +29,24 @@ write_files:
 runcmd:
   - |
     set -e
+    # write_files creates directories with the image's umask.
+    umask 022
+    chmod 700 /etc/credstore
+    chmod 755 /etc/rumord
+
+    # At the first boot, apt's lists are missing or stale, and apt-daily may hold its locks.
+    apt_install() {
+      for _ in $(seq 60); do
+        apt-get update || true
+        DEBIAN_FRONTEND=noninteractive apt-get -y install "$@" && return
+        sleep 5
+      done
+      return 1
+    }
     if ! command -v rumord >/dev/null; then
-      curl -fsS --retry 5 -o /var/cache/rumord.deb https://packages.example.com/rumord.deb
-      apt-get update
-      DEBIAN_FRONTEND=noninteractive apt-get -y install /var/cache/rumord.deb
+      command -v curl >/dev/null || apt_install ca-certificates curl
+      curl -fsSL --retry 5 -o /var/cache/rumord.deb https://packages.example.com/rumord.deb
+      apt_install /var/cache/rumord.deb
     fi
     systemctl enable rumord
     # A daemon that is already running reads a new key only when it restarts.
