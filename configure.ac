@@ -173,9 +173,30 @@ AM_COND_IF([STATIC_PROGRAMS],
        #endif
      ]])], [], [AC_MSG_ERROR([--enable-static-programs needs glibc 2.34 or later])])
    AC_DEFINE([STATIC_PROGRAMS], [1], [Define to 1 if the programs are linked statically.])
-   # Unlike libtool's -all-static, this keeps address space layout randomization.
-   AS_VAR_APPEND([OUR_CFLAGS], [" -fPIE"])
-   AS_VAR_APPEND([OUR_LDFLAGS], [" -Wc,-static-pie"])])
+   # -static-pie keeps address space layout randomization. libtool would drop -static, but it passes
+   # the compiler's other spelling on.
+   AC_CACHE_CHECK([how to link static programs], [rumord_cv_static_flag],
+     [saved_CFLAGS=$CFLAGS saved_LDFLAGS=$LDFLAGS saved_LIBS=$LIBS
+      CFLAGS="$CFLAGS -fPIE $LIBEVENT_CFLAGS $JANSSON_CFLAGS $SODIUM_CFLAGS"
+      LIBS="$EVHTTP_LIBS $LIBEVENT_LIBS $JANSSON_LIBS $LMDB_LIBS $SODIUM_LIBS -lm $LIBS"
+      rumord_cv_static_flag=none
+      for flag in -static-pie --static; do
+        LDFLAGS="$OUR_LDFLAGS $flag $saved_LDFLAGS"
+        AC_LINK_IFELSE([AC_LANG_PROGRAM([[
+            #include <event2/event.h>
+            #include <jansson.h>
+            #include <sodium.h>
+          ]], [[return !event_base_new() || !json_object() || sodium_init();]])],
+          [rumord_cv_static_flag=$flag])
+        test "$rumord_cv_static_flag" = none || break
+      done
+      CFLAGS=$saved_CFLAGS LDFLAGS=$saved_LDFLAGS LIBS=$saved_LIBS])
+   AS_CASE([$rumord_cv_static_flag],
+     [-static-pie], [static_summary="yes, with PIE"; AS_VAR_APPEND([OUR_CFLAGS], [" -fPIE"])],
+     [--static], [static_summary="yes, without PIE"],
+     [AC_MSG_ERROR([$CC cannot link a static program; install the static versions (.a) of the C library and the other libraries. config.log has the linker's errors.])])
+   AS_VAR_APPEND([OUR_LDFLAGS], [" $rumord_cv_static_flag"])],
+  [static_summary=no])
 AS_CASE([$enable_lto],
   [yes],
     [AX_CHECK_LINK_FLAG([-flto=auto], [],
@@ -201,7 +222,7 @@ AC_MSG_NOTICE([
   rumor-web    $enable_web
   rumor-consul $enable_consul
   LMDB import  $with_lmdb
-  static       $enable_static_programs
+  static       $static_summary
   LTO          $enable_lto
   sanitizers   $enable_sanitizers
   units in     $systemdsystemunitdir

@@ -3,7 +3,7 @@
 
 EXTRA_DIST += tests/portability/README.md tests/portability/build \
 	tests/portability/cluster.test tests/portability/glibc_symbols.c \
-	tests/portability/sysroot
+	tests/portability/static.test tests/portability/sysroot
 
 UNIT_TESTS += tests/portability/test_journal_file tests/portability/test_word_size
 
