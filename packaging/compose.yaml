@@ -23,20 +23,24 @@ services:
   node1:
     <<: *node
     hostname: node1
-    volumes: ["node1:/var/lib/rumord"]
+    volumes: ["node1:/var/lib/rumord", "node1-sockets:/run/rumord"]
   node2:
     <<: *node
     hostname: node2
-    volumes: ["node2:/var/lib/rumord"]
+    volumes: ["node2:/var/lib/rumord", "node2-sockets:/run/rumord"]
   node3:
     <<: *node
     hostname: node3
-    volumes: ["node3:/var/lib/rumord"]
+    volumes: ["node3:/var/lib/rumord", "node3-sockets:/run/rumord"]
 
 volumes:
   node1:
   node2:
   node3:
+  # An application's container reaches a node by mounting one of these at /run/rumord.
+  node1-sockets:
+  node2-sockets:
+  node3-sockets:
 
 secrets:
   key:

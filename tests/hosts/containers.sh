@@ -134,10 +134,10 @@ docker_exec()
 	time_limit 60 "${words[@]}" "${@:2}" <"$input"
 }
 
-# daemon_of NAME: its process ID, outside the container
+# daemon_of NAME: the process ID of its rumord, or of the rumor that it runs, outside the container
 daemon_of()
 {
-	ip netns pids "$1" | xargs ps -o pid=,comm= | awk '$2 == "rumord" { print $1 }'
+	ip netns pids "$1" | xargs ps -o pid=,comm= | awk '$2 ~ /^rumord?$/ { print $1 }'
 }
 
 # remove_containers SIGNAL NAMES: signals all their daemons; fails unless all exit with 0
@@ -159,7 +159,7 @@ remove_containers()
 	return $status
 }
 
-# compose_config FILTER [JQ_OPTION...]: of ./compose.yaml, as docker-compose understands it
+# compose_config FILTER [JQ_OPTION...]: of the Compose files here, as docker-compose merges them
 compose_config()
 {
 	docker-compose config | /usr/bin/python3 -c \
@@ -178,7 +178,7 @@ docker_compose()
 		# shellcheck disable=SC2016 # for jq
 		mapfile -t words < <(compose_config '.secrets as $secrets | .services[$name] |
 			"--hostname", .hostname // $random, (select(.read_only) | "--read-only"),
-			(.user // empty | "--user", .),
+			(.user // empty | "--user", .), (.entrypoint // empty | "--entrypoint", .[]),
 			(.environment // {} | to_entries[] | "--env", "\(.key)=\(.value)"),
 			(.volumes[]? | "-v", .),
 			(.secrets[]?.source | "-v", "\($secrets[.].file):/run/secrets/\(.):ro"),
