@@ -17,5 +17,5 @@ check-unit: unit-programs
 # OTHER_BUILDS names directories that tests/portability/build has made.
 check-portability: all
 	$(AM_V_at)OTHER_BUILDS='$(OTHER_BUILDS)' $(MAKE) $(AM_MAKEFLAGS) check-TESTS \
-		TESTS=tests/portability/cluster.test
+		TESTS='tests/portability/cluster.test tests/portability/static.test'
 .PHONY: check-unit check-portability unit-programs

@@ -225,6 +225,9 @@ EXTRA_DIST += $(CONSUL_TESTS) \
 # tests/system/packages.test makes them, in the directory $PACKAGES.
 BOOTED_TESTS = \
 	tests/systemd/ansible.test \
+	tests/systemd/ansible-invited.test \
+	tests/systemd/ansible-unprepared.test \
+	tests/systemd/ansible-upgrade.test \
 	tests/systemd/recipes-provisioned.test \
 	tests/systemd/recipes-invited.test \
 	tests/systemd/upgrade.test \
@@ -239,6 +242,7 @@ BOOTED_TESTS = \
 	tests/systemd/readme.test \
 	tests/hosts/image.test \
 	tests/systemd/cloud-init.test \
+	tests/systemd/firewalls.test \
 	tests/systemd/package.test \
 	tests/systemd/archive.test \
 	tests/systemd/archive-faults.test \
@@ -256,7 +260,7 @@ EXTRA_DIST += $(SYSTEM_TESTS) tests/system/packages.test $(BOOTED_TESTS) \
 	tests/system/env-readers.py tests/system/live-config-forks \
 	tests/hosts/dns.sh tests/hosts/http-load tests/hosts/newcomer.sh tests/hosts/releases.sh \
 	tests/systemd/lib.sh tests/systemd/README.md tests/systemd/hosts tests/systemd/tree \
-	tests/systemd/backends.sh tests/systemd/installing.sh \
+	tests/systemd/ansible.sh tests/systemd/backends.sh tests/systemd/installing.sh \
 	tests/systemd/guide.sh tests/systemd/recipes.sh tests/systemd/upgrading.sh \
 	tests/accept.sh tests/blocks.sh tests/figures.sh tests/tap.sh tests/views.sh tests/bare/run \
 	tests/systemd/round-trip.sh tests/systemd/transcript.sh tests/systemd/admin.sh \

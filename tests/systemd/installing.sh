@@ -1,4 +1,4 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2034
 # SPDX-License-Identifier: MIT
 # For the tests that install the archive and the package by the recipes of the guides. Sourced.
 # shellcheck source=tests/systemd/lib.sh
