@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 # Installs, upgrades, downgrades and configures rumord on the Debian hosts of the group "rumord".
 # Copy this file to a directory with the package, as rumord.deb, and with the rumord.key and
-# rumord.conf of "Provision many hosts" in docs/install.md. Then run:
+# rumord.conf of "Provision many hosts" in docs/install.md. Open port 7117 between the hosts, and run:
 #
 #     ansible-playbook -i inventory ansible.yml
 #
@@ -10,7 +10,8 @@
 # Once the cluster runs, set cluster.bootstrap to never. If a host needs over two minutes to sync,
 # add `-e rumord_retries=100`.
 #
-# A run succeeds only if every host of the group is a live member of one cluster, even with --limit.
+# A run succeeds only if all hosts of the group are live members of one cluster, and reach each other.
+# That holds with --limit too.
 # If a host is lost, remove it from the inventory and run `rumor forget --safe`. To change the key,
 # run the playbook after each step of "Changing the key" in rumord(8). Before a change of version,
 # read docs/compatibility.md. For a cluster that is already running, see "Move an invited cluster to
@@ -19,7 +20,7 @@
 # Scripts are passed as stdin, so that a failure shows only their message, under "stderr".
 
 - name: Start the hosts that are not in a cluster
-  hosts: rumord
+  hosts: "{{ groups.rumord | mandatory('the inventory has no group rumord') }}"
   become: true
   gather_facts: false
   any_errors_fatal: true
@@ -153,6 +154,11 @@
           register: newer
           changed_when: false
 
+        # This also covers conf.d, the permissions, and settings that an older version lacks.
+        - name: Check that the daemon can start
+          ansible.builtin.command: rumord --check
+          changed_when: false
+
         - name: Start or restart the daemon
           ansible.builtin.systemd:
             name: rumord
@@ -170,7 +176,7 @@
           ansible.builtin.command:
             cmd: python3
             stdin: |
-              import json, os, sys
+              import json, os, subprocess, sys
               def rumor(command):
                   return [json.loads(line) for line in os.popen("rumor " + command)] or sys.exit(1)
 
@@ -182,21 +188,27 @@
               }
               failed = os.system("rumor wait --synced --members {{ groups.rumord | length }} --timeout 5s")
               alive = {member["id"]: member["name"] for member in rumor("members --state alive --json")}
-              quorum = rumor("call cluster.status")[0]["quorum"]
+              status = rumor("call cluster.status")[0]
+              quorum = status["quorum"]
               problems = []
               for host, node_id in node_ids.items():
                   if node_id not in alive:
                       problems.append(f"{host} is not a live member of this host's cluster")
                   elif list(alive.values()).count(alive[node_id]) > 1:
                       problems.append(f"{host} shares the node name {alive[node_id]} with another member")
+                  # A comparison needs TCP, which the daemon may not have missed yet.
+                  elif not problems and subprocess.run(["rumor", "diff", node_id], capture_output=True).returncode == 3:
+                      problems.append(f"{host} cannot be reached by TCP")
               if not quorum["available"]:
                   problems.append("no quorum: " + quorum.get("message", "see rumor status"))
-              problems += [f"the voter {voter['name']} is {voter['state']}"
-                           for voter in quorum["voters"] if voter["state"] != "present"]
-              # Release 0.5 does not report this.
-              if quorum.get("usable", quorum["present"]) < quorum["present"]:
-                  problems.append("a voter is impaired; see rumor status")
-              sys.exit("\n".join(problems) or bool(failed))
+              for voter in quorum["voters"]:
+                  if voter["state"] != "present":
+                      problems.append(f"the voter {voter['name']} is {voter['state']}")
+                  elif "impairment" in voter:
+                      problems.append(f"the voter {voter['name']} is impaired: {voter['impairment']}")
+              if failed or problems:
+                  causes = [reason["message"] for reason in status["verdict"]["reasons"] if reason["problem"]]
+                  sys.exit("\n".join(problems + causes))
           register: present
           until: present is success
           retries: "{{ rumord_retries | default(20) }}"

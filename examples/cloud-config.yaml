@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 # Joins a new Debian VM to a running cluster; see "Provision many hosts" in docs/install.md.
 # Fill in the key, the cluster's name and seeds, and, unless the image has rumord, the package's URL.
-# Pass the file as user data. On the VM, this fails unless it has joined:
+# Pass the file as user data. On the VM, this fails unless it has joined under a name of its own:
 #
 #     cloud-init status --wait
 #
@@ -52,3 +52,10 @@ runcmd:
     # A daemon that is already running reads a new key only when it restarts.
     systemctl restart rumord
     rumor wait --synced --members 2 --timeout 5m
+
+    # A VM that this one replaces may count as alive for some seconds.
+    has_namesake() { rumor members --json | grep '"self":true' | grep -q '"name_conflict":true'; }
+    if has_namesake && sleep 20 && has_namesake; then
+      echo "another member has this host's name; change it, and restart rumord" >&2
+      exit 1
+    fi
