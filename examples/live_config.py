@@ -55,8 +55,10 @@ class LiveConfig(Mapping[str, Value]):
         self._loaded = threading.Event()
         self._problem = ""
         self._socket: socket.socket | None = None
-        self._start(0)
+        self._thread: threading.Thread | None = None
+        # First, since on_change may fork before this method returns.
         os.register_at_fork(after_in_child=self._resume_in_child)
+        self._start(0)
 
     def wait(self, seconds: float | None = None) -> None:
         """Blocks until the keys have been loaded."""
