@@ -13,14 +13,15 @@
 # A run succeeds only if all hosts of the group are live members of one cluster, and reach each other.
 # That holds with --limit too.
 # If a host is lost, remove it from the inventory and run `rumor forget --safe`. To change the key,
-# run the playbook after each step of "Changing the key" in rumord(8). Before a change of version,
-# read docs/compatibility.md. For a cluster that is already running, see "Move an invited cluster to
-# Ansible" in docs/install.md.
+# run the playbook after each step of "Changing the key" in rumord(8). Members outside the inventory,
+# such as VMs of cloud-config.yaml, need those steps too. Before a change of version, read
+# docs/compatibility.md; rumor-web and rumor-consul are not upgraded here. For a cluster that is already
+# running, see "Move an invited cluster to Ansible" in docs/install.md.
 #
 # Scripts are passed as stdin, so that a failure shows only their message, under "stderr".
 
 - name: Start the hosts that are not in a cluster
-  hosts: "{{ groups.rumord | mandatory('the inventory has no group rumord') }}"
+  hosts: "{{ groups.rumord | default(undef('the inventory has no hosts in the group rumord'), true) }}"
   become: true
   gather_facts: false
   any_errors_fatal: true
@@ -57,14 +58,24 @@
             key=$(setting security.key_file)
             [ -e "${key:=/run/credentials/rumord.service/rumord.key}" ] ||
               key=$(setting storage.path)/key
-            grep -oE '{{ key_pattern }}' "$key" | while read -r one; do printf %s "$one" | sha256sum; done |
-              grep -qE '{{ key_hashes | join("|") or "none" }}' ||
-              stop "rumord.key would cut this host off its cluster; keep the keys of $key in it"
+            # For each of its keys, from the oldest to the newest.
+            fates=$(sed 's/#.*//' "$key" | sort -n | grep -oE '{{ key_pattern }}' | while read -r one; do
+              printf %s "$one" | sha256sum | grep -qE '{{ key_hashes | join("|") or "none" }}' &&
+                echo kept || echo dropped
+            done)
+            case $fates in
+            *dropped*kept)
+              ! lacking=$(rumor keys list --json | grep -oP '"lacking":\[\K[^]]+' | tr -d '"' | grep .) ||
+                stop "rumord.key would cut off $lacking; keep the old key until all have the new one" ;;
+            *kept*) ;;
+            *) stop "rumord.key would cut this host off its cluster; keep the keys of $key in it" ;;
+            esac
           fi
           printf '{"name": "%s", "member": %s, "status": %s}' "$name" $member "$status"
       vars:
         key_pattern: "[A-Za-z0-9+/]{43}="
-        key_hashes: "{{ lookup('file', 'rumord.key') | regex_findall(key_pattern) | map('hash', 'sha256') }}"
+        key_lines: "{{ lookup('file', 'rumord.key') | regex_replace('#.*', '') }}"
+        key_hashes: "{{ key_lines | regex_findall(key_pattern) | map('hash', 'sha256') }}"
       # This also reaches the hosts that --limit excludes.
       run_once: true
       loop: "{{ groups.rumord }}"
@@ -149,14 +160,22 @@
         - name: Find the files that are newer than the daemon
           ansible.builtin.shell: >-
             started=$(systemctl show --timestamp=us+utc -P ExecMainStartTimestamp rumord) &&
-            find /usr/sbin/rumord /etc/rumord/rumord.conf /etc/credstore/rumord.key
-            $(ls -d /etc/rumord/conf.d 2>/dev/null) -newerct "${started:-@0}"
+            find -L /usr/sbin/rumord /etc/credstore/rumord.key /etc/rumord /etc/rumord/rumord.conf
+            $(ls -d /etc/rumord/conf.d /etc/rumord/conf.d/*.conf 2>/dev/null)
+            -maxdepth 0 -newerct "${started:-@0}"
           register: newer
           changed_when: false
 
         # This also covers conf.d, the permissions, and settings that an older version lacks.
-        - name: Check that the daemon can start
-          ansible.builtin.command: rumord --check
+        - name: Check that the daemon can start, and will use rumord.key
+          ansible.builtin.command:
+            cmd: sh
+            stdin: |
+              rumord --check || exit
+              if rumord --print-config | grep -P '^security.key_file=\S' >&2; then
+                echo "with this setting, rumord.key would be ignored; remove it" >&2
+                exit 1
+              fi
           changed_when: false
 
         - name: Start or restart the daemon

@@ -6,11 +6,11 @@
 #
 #     cloud-init status --wait
 #
-# The errors are in /var/log/cloud-init-output.log and `journalctl -u rumord`.
+# The errors are in /var/log/cloud-init-output.log and `journalctl -u rumord`. Each boot tries again.
 #
 # User data exposes the cluster key: every process on the VM that can reach the metadata service
 # can read it, and so can your cloud account's users. If that is too many, fetch the key from a
-# secret store at the start of runcmd instead.
+# secret store in the script instead.
 
 # These are written before systemd starts ordinary services, such as an image's rumord.
 write_files:
@@ -25,37 +25,46 @@ write_files:
       # For VMs that come and go; see "Voters" in docs/hosts.md.
       node { voter = never }
 
-# Not bootcmd: it runs before services can start, so systemctl would wait there forever.
-runcmd:
-  - |
-    set -e
-    # write_files creates directories with the image's umask.
-    umask 022
-    chmod 700 /etc/credstore
-    chmod 755 /etc/rumord
+  # runcmd runs only once, so after a reboot a VM that has not joined would report success.
+  - path: /var/lib/cloud/scripts/per-boot/rumord
+    permissions: "0755"
+    content: |
+      #!/bin/sh
+      set -e
+      joined=/var/lib/cloud/instance/rumord-joined
+      [ ! -e $joined ] || exit 0
 
-    # At the first boot, apt's lists are missing or stale, and apt-daily may hold its locks.
-    apt_install() {
-      for _ in $(seq 60); do
-        apt-get update || true
-        DEBIAN_FRONTEND=noninteractive apt-get -y install "$@" && return
-        sleep 5
-      done
-      return 1
-    }
-    if ! command -v rumord >/dev/null; then
-      command -v curl >/dev/null || apt_install ca-certificates curl
-      curl -fsSL --retry 5 -o /var/cache/rumord.deb https://packages.example.com/rumord.deb
-      apt_install /var/cache/rumord.deb
-    fi
-    systemctl enable rumord
-    # A daemon that is already running reads a new key only when it restarts.
-    systemctl restart rumord
-    rumor wait --synced --members 2 --timeout 5m
+      # write_files creates directories with the image's umask.
+      umask 022
+      chmod 700 /etc/credstore
+      chmod 755 /etc/rumord
 
-    # A VM that this one replaces may count as alive for some seconds.
-    has_namesake() { rumor members --json | grep '"self":true' | grep -q '"name_conflict":true'; }
-    if has_namesake && sleep 20 && has_namesake; then
-      echo "another member has this host's name; change it, and restart rumord" >&2
-      exit 1
-    fi
+      # At the first boot, apt's lists are missing or stale, and apt-daily may hold its locks.
+      export DEBIAN_FRONTEND=noninteractive
+      apt_install() {
+        for _ in $(seq 60); do
+          apt-get update || true
+          # A reboot may have interrupted dpkg.
+          dpkg --configure -a || true
+          apt-get -y install "$@" && return
+          sleep 5
+        done
+        return 1
+      }
+      if ! command -v rumord >/dev/null || ! id rumord >/dev/null 2>&1; then
+        apt_install ca-certificates curl
+        curl -fsSL --retry 5 -o /var/cache/rumord.deb https://packages.example.com/rumord.deb
+        apt_install /var/cache/rumord.deb
+      fi
+      systemctl enable rumord
+      # A daemon that is already running reads a new key only when it restarts.
+      systemctl restart rumord
+      rumor wait --synced --members 2 --timeout 5m
+
+      # A VM that this one replaces may count as alive for some seconds.
+      has_namesake() { rumor members --json | grep '"self":true' | grep -q '"name_conflict":true'; }
+      if has_namesake && sleep 20 && has_namesake; then
+        echo "another member has this host's name; change it, and restart rumord" >&2
+        exit 1
+      fi
+      touch $joined
