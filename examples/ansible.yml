@@ -12,11 +12,12 @@
 #
 # A run succeeds only if all hosts of the group are live members of one cluster, and reach each other.
 # That holds with --limit too.
-# If a host is lost, remove it from the inventory and run `rumor forget --safe`. To change the key,
-# run the playbook after each step of "Changing the key" in rumord(8). Members outside the inventory,
-# such as VMs of cloud-config.yaml, need those steps too. Before a change of version, read
-# docs/compatibility.md; rumor-web and rumor-consul are not upgraded here. For a cluster that is already
-# running, see "Move an invited cluster to Ansible" in docs/install.md.
+# If a host is lost, run `rumor forget --safe`, and rebuild it or remove it from the inventory.
+#
+# To change the key, run the playbook after each step of "Changing the key" in rumord(8). Members
+# outside the inventory, such as VMs of cloud-config.yaml, need those steps too. Before a change of
+# version, read docs/compatibility.md; rumor-web and rumor-consul are not upgraded here. For a cluster
+# that is already running, see "Move an invited cluster to Ansible" in docs/install.md.
 #
 # Scripts are passed as stdin, so that a failure shows only their message, under "stderr".
 
@@ -58,15 +59,17 @@
             key=$(setting security.key_file)
             [ -e "${key:=/run/credentials/rumord.service/rumord.key}" ] ||
               key=$(setting storage.path)/key
-            # For each of its keys, from the oldest to the newest.
-            fates=$(sed 's/#.*//' "$key" | sort -n | grep -oE '{{ key_pattern }}' | while read -r one; do
+            # For each of its keys, from the oldest to the newest. One without a number has 1.
+            keys=$(sed -E 's,(#|// ).*,,; s,^\s*{{ key_pattern }},1 &,' "$key" | sort -n)
+            fates=$(echo "$keys" | grep -oE '{{ key_pattern }}' | while read -r one; do
               printf %s "$one" | sha256sum | grep -qE '{{ key_hashes | join("|") or "none" }}' &&
                 echo kept || echo dropped
             done)
             case $fates in
             *dropped*kept)
               ! lacking=$(rumor keys list --json | grep -oP '"lacking":\[\K[^]]+' | tr -d '"' | grep .) ||
-                stop "rumord.key would cut off $lacking; keep the old key until all have the new one" ;;
+                stop "rumord.key would cut off $lacking; keep the old key until all have the new one." \
+                  "If a member is gone or was rebuilt, run here: sudo rumor forget --safe NAME" ;;
             *kept*) ;;
             *) stop "rumord.key would cut this host off its cluster; keep the keys of $key in it" ;;
             esac
@@ -74,7 +77,7 @@
           printf '{"name": "%s", "member": %s, "status": %s}' "$name" $member "$status"
       vars:
         key_pattern: "[A-Za-z0-9+/]{43}="
-        key_lines: "{{ lookup('file', 'rumord.key') | regex_replace('#.*', '') }}"
+        key_lines: "{{ lookup('file', 'rumord.key') | regex_replace('(#|// ).*', '') }}"
         key_hashes: "{{ key_lines | regex_findall(key_pattern) | map('hash', 'sha256') }}"
       # This also reaches the hosts that --limit excludes.
       run_once: true
@@ -183,6 +186,13 @@
             name: rumord
             enabled: true
             state: "{{ 'restarted' if newer.stdout or conf.changed or key.changed else 'started' }}"
+          when: not ansible_check_mode
+
+        - name: Check that the daemon has got rumord.key
+          ansible.builtin.shell: >-
+            cmp -s /etc/credstore/rumord.key /run/credentials/rumord.service/rumord.key ||
+            ! echo "the unit does not load /etc/credstore/rumord.key; see systemctl cat rumord" >&2
+          changed_when: false
           when: not ansible_check_mode
 
         - name: Read the node ID

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: MIT
 # Joins a new Debian VM to a running cluster; see "Provision many hosts" in docs/install.md.
 # Fill in the key, the cluster's name and seeds, and, unless the image has rumord, the package's URL.
-# Pass the file as user data. On the VM, this fails unless it has joined under a name of its own:
+# Open port 7117 for UDP and TCP, and pass the file as user data. On the VM, this fails unless it has
+# joined under a name of its own:
 #
 #     cloud-init status --wait
 #
@@ -61,10 +62,18 @@ write_files:
       systemctl restart rumord
       rumor wait --synced --members 2 --timeout 5m
 
-      # A VM that this one replaces may count as alive for some seconds.
-      has_namesake() { rumor members --json | grep '"self":true' | grep -q '"name_conflict":true'; }
-      if has_namesake && sleep 20 && has_namesake; then
-        echo "another member has this host's name; change it, and restart rumord" >&2
+      # expect CONDITION MESSAGE: for up to 20 s, in which a VM that this one replaces is declared dead
+      expect() {
+        for _ in $(seq 20); do
+          $1 && return
+          sleep 1
+        done
+        echo "$2" >&2
         exit 1
-      fi
+      }
+      # The sync needs only TCP. Round trips are measured by UDP.
+      has_udp() { rumor members --json | grep '"self":false' | grep -q '"rtt_ms":[0-9]'; }
+      has_own_name() { rumor members --json | grep '"self":true' | grep -q '"name_conflict":false'; }
+      expect has_udp "no member responds by UDP; open the port"
+      expect has_own_name "another member has this host's name; change it, and restart rumord"
       touch $joined
