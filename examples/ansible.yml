@@ -226,7 +226,7 @@
                   elif list(alive.values()).count(alive[node_id]) > 1:
                       problems.append(f"{host} shares the node name {alive[node_id]} with another member")
                   # A comparison needs TCP, which the daemon may not have missed yet.
-                  elif not problems and subprocess.run(["rumor", "diff", node_id], capture_output=True).returncode == 3:
+                  elif not problems and subprocess.call(["rumor", "diff", node_id], stdout=subprocess.DEVNULL) == 3:
                       problems.append(f"{host} cannot be reached by TCP")
               if not quorum["available"]:
                   problems.append("no quorum: " + quorum.get("message", "see rumor status"))
