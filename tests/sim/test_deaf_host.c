@@ -205,7 +205,7 @@ main(void)
 	tcase_add_checked_fixture(core, NULL, tear_down);
 	tcase_add_loop_test(core, a_deaf_host_dies_once_within_15_s_and_returns_at_once,
 		0, 2 * COUNT_OF(counts));
-	tcase_add_loop_test(core, a_lossy_host_that_goes_deaf_dies_within_15_s, 0, 6);
+	tcase_add_loop_test(core, a_lossy_host_that_goes_deaf_dies_within_15_s, 0, 36);
 	tcase_add_loop_test(core, a_host_that_sends_may_be_deaf_for_4_s, 1, 3);
 	tcase_add_loop_test(core, a_host_that_receives_only_tcp_stays_alive, 0, 6);
 	tcase_add_loop_test(core,

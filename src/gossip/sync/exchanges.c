@@ -640,8 +640,10 @@ exchanges_receive(struct exchanges *exchanges, uint32_t stream, struct bytes byt
 	peer = members_find(exchanges->host.members, exchange->peer.source.member);
 	if (peer != NULL) {
 		sync_member_edit(peer)->streamed_us = now_us;
-		/* TCP cannot keep sending without receiving. */
-		peer->deaf_us = 0;
+		/* TCP cannot keep sending without receiving. The first bytes of a
+		 * tunnel are the relay's. */
+		if (exchange->tunnel.hop == 0 || exchange->header_seen)
+			peer->deaf_us = 0;
 	}
 	if (exchange->outgoing && !exchange->begun)
 		exchange->round_trip_us = now_us - exchange->opened_us;
