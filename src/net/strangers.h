@@ -18,7 +18,7 @@ struct stranger;
  * There are few places for them, and when all are taken, the oldest one who has not
  * even shown a key gives way. So who connects again and again keeps out no member.
  */
-#define STRANGER_COUNT_MAX 16
+#define STRANGER_COUNT_MAX 64
 
 struct strangers {
 	struct event_base *base;

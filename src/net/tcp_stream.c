@@ -406,6 +406,15 @@ choose_role(struct tcp_stream *stream)
 						    : STREAM_OPENS_NOISE;
 }
 
+/* A peer that has closed before it was offered a key has not refused that key. */
+static bool
+is_closed_early(const struct tcp_stream *stream)
+{
+	uint8_t byte;
+
+	return recv(stream->socket, &byte, sizeof(byte), MSG_PEEK) == 0;
+}
+
 /* Greeting has to be done within what is left of the time for connecting. */
 static void
 find_outcome(struct tcp_stream *stream)
@@ -415,7 +424,7 @@ find_outcome(struct tcp_stream *stream)
 	socklen_t len = sizeof(error);
 
 	if (getsockopt(stream->socket, SOL_SOCKET, SO_ERROR, &error, &len) != 0 ||
-		error != 0) {
+		error != 0 || is_closed_early(stream)) {
 		end(stream);
 	} else if (tcp->settings.keyring == NULL) {
 		establish(stream, NULL);

@@ -29,6 +29,10 @@
 /* A full batch of the largest datagrams that UDP can carry. */
 #define QUEUE_SIZE_MAX ((size_t)UDP_BATCH_COUNT * 64 * 1024)
 
+/* After so many batches, other sockets get their turn. With one, pings would queue for
+ * seconds on a seed that serves dozens of streams in each turn. */
+#define TURN_BATCH_COUNT 8
+
 /* How many addresses of a named interface are kept track of. */
 #define OWN_COUNT_MAX 16
 
@@ -137,20 +141,27 @@ sort_batch(struct udp *udp, size_t count)
 	return good_count;
 }
 
-/* Reads one batch only, so that other sockets get their turn. An error is about a
- * datagram that was sent before, and is gone once it is read. */
-static void
-on_readable(evutil_socket_t socket, short what, void *context)
+/* Returns whether the batch was full. An error is about a datagram that was sent
+ * before, and is gone once it is read. */
+static bool
+read_batch(struct udp *udp, int socket)
 {
-	struct udp *udp = context;
 	int count = recvmmsg(
 		socket, udp->inbox.headers, UDP_BATCH_COUNT, MSG_DONTWAIT, NULL);
 
-	(void)what;
 	udp->inbox.count = count < 0 ? 0 : sort_batch(udp, (size_t)count);
 	if (udp->inbox.count > 0)
 		udp->handler(udp->context, udp->inbox.datagrams, udp->inbox.count);
 	udp->inbox.count = 0;
+	return count == UDP_BATCH_COUNT;
+}
+
+static void
+on_readable(evutil_socket_t socket, short what, void *context)
+{
+	(void)what;
+	for (int i = 0; i < TURN_BATCH_COUNT && read_batch(context, socket); i++)
+		;
 }
 
 /* --- sockets --- */

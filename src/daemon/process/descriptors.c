@@ -7,11 +7,12 @@
 
 #include "base/size.h"
 #include "conf/conf.h"
+#include "net/strangers.h"
 #include "net/udp.h"
 #include "os/log.h"
 
 /* The state, the log, sockets that listen, and what libraries open. */
-#define OWN_COUNT (64 + UDP_SOCKET_COUNT)
+#define OWN_COUNT (48 + UDP_SOCKET_COUNT + STRANGER_COUNT_MAX)
 
 /* Programs get at least so many connections to each socket. */
 #define CONNECTION_COUNT_MIN 8
