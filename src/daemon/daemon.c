@@ -316,7 +316,7 @@ tell_manager(struct daemon *daemon)
 }
 
 /* Tells what has changed since. An assessment looks at every member, so with many it is
- * left to the timer, unless the number of live ones changes. */
+ * left to the timer, unless the number of live ones changes outside a mass join. */
 static void
 update_manager(struct daemon *daemon)
 {
@@ -327,7 +327,7 @@ update_manager(struct daemon *daemon)
 	node_status(daemon->driver.node, &node);
 	for (int state = 0; state < MEMBER_STATE_COUNT; state++)
 		count += node.members[state];
-	if (node.members[MEMBER_ALIVE] == daemon->alive_count &&
+	if ((node.members[MEMBER_ALIVE] == daemon->alive_count || node.is_mass_join) &&
 		count > FEW_MEMBERS_COUNT)
 		return;
 	daemon->alive_count = node.members[MEMBER_ALIVE];

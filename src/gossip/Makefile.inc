@@ -6,6 +6,7 @@ libcore_la_SOURCES += \
 	%D%/outage.c %D%/outage.h %D%/outbox.c %D%/outbox.h %D%/outputs.c %D%/outputs.h \
 	%D%/receive.c %D%/request.h %D%/request_members.c %D%/request_read.c %D%/request_status.c \
 	%D%/request_write.c %D%/settings.h %D%/types.h \
+	%D%/broadcast/arrivals.c %D%/broadcast/arrivals.h \
 	%D%/broadcast/broadcast_member.h %D%/broadcast/congestion.c %D%/broadcast/congestion.h \
 	%D%/broadcast/demand.c %D%/broadcast/demand.h \
 	%D%/broadcast/lazy_push.c %D%/broadcast/lazy_push.h \
@@ -25,6 +26,7 @@ libcore_la_SOURCES += \
 	%D%/membership/indirect.c %D%/membership/indirect.h \
 	%D%/membership/loss.c %D%/membership/loss.h \
 	%D%/membership/mass_failure.c %D%/membership/mass_failure.h \
+	%D%/membership/mass_join.c %D%/membership/mass_join.h \
 	%D%/membership/members.c %D%/membership/members.h \
 	%D%/membership/overlay.c %D%/membership/overlay.h \
 	%D%/membership/own_address.c %D%/membership/own_address.h \

@@ -18,6 +18,7 @@
 #include "gossip/membership/distance.h"
 #include "gossip/membership/loss.h"
 #include "gossip/membership/mass_failure.h"
+#include "gossip/membership/mass_join.h"
 #include "gossip/membership/probe_rules.h"
 #include "gossip/membership/remembered.h"
 #include "gossip/membership/routes.h"
@@ -85,6 +86,7 @@ init_state(struct node *node)
 		.init = demand_init_member,
 		.reset = sync_member_reset,
 	};
+	node->members.mass_join.readiness = &node->readiness;
 	node->members.remembered.life_ms = settings->tombstone_life_ms;
 	table_set_seed(&node->members.by_short_id, prng_next(&node->prng));
 	table_set_seed(&node->members.by_start, prng_next(&node->prng));
@@ -588,7 +590,8 @@ look_unasked(struct node *node)
 	uint64_t now_us = node->now.mono_us;
 	bool was_unasked = node->is_unasked;
 
-	if (members_other_live_count(&node->members) == 0)
+	if (members_other_live_count(&node->members) == 0 ||
+		mass_join_is_on(&node->members, now_us))
 		node->asked_us = now_us;
 	node->is_unasked = now_us - node->asked_us >= span_us &&
 			   members_are_heard(&node->members, now_us - span_us);
@@ -656,16 +659,21 @@ node_tick(struct node *node, struct now now)
 	if (late_us != 0)
 		suspicions_delay(&node->suspicions, &node->members, late_us);
 	if (node->probes.round_at_us != round_at_us) {
+		bool is_mass_join = mass_join_is_on(&node->members, now.mono_us);
+
 		report_faults(node);
-		measure_neighbours(node);
-		measure_inflated(node);
-		watch_newcomer(node);
+		if (!is_mass_join) {
+			measure_neighbours(node);
+			measure_inflated(node);
+			watch_newcomer(node);
+		}
 		compare_with_successor(node);
 		relays_on_round(&node->relays, now.mono_us);
 		anti_entropy_on_round(&node->anti_entropy, now);
 		join_on_round(&node->join, now.mono_us - node->round_us);
 		node->round_us = now.mono_us;
-		zones_on_round(&node->zones, now.mono_us - round_at_us, now);
+		if (!is_mass_join)
+			zones_on_round(&node->zones, now.mono_us - round_at_us, now);
 	}
 	while (probes_next_failed(&node->probes, &failure))
 		on_failed(node, &failure);
@@ -706,8 +714,7 @@ node_deadline(const struct node *node)
 		probes_deadline(&node->probes),
 		loss_deadline(&node->loss),
 		heap_deadline(&node->suspicions.timers),
-		node->members.awaited_count != 0 ? node->roster.look_at_us
-						 : DEADLINE_NONE,
+		roster_deadline(&node->roster, node->now.mono_us),
 		plumtree_deadline(&node->plumtree),
 		mongering_deadline(&node->mongering),
 		anti_entropy_deadline(&node->anti_entropy),
@@ -757,7 +764,8 @@ node_stream_receive(
 	enum err err = exchanges_receive(&node->exchanges, stream, bytes);
 
 	/* Others take this node as a neighbour when it has pinged them. */
-	if (node->exchanges.fetched != fetched)
+	if (node->exchanges.fetched != fetched &&
+		!mass_join_is_on(&node->members, now.mono_us))
 		measure_neighbours(node);
 	return err;
 }

@@ -15,6 +15,7 @@
 #include "gossip/broadcast/stripes.h"
 #include "gossip/membership/distance.h"
 #include "gossip/membership/loss.h"
+#include "gossip/membership/mass_join.h"
 #include "gossip/membership/probe_rules.h"
 #include "gossip/membership/relays.h"
 #include "gossip/membership/routes.h"
@@ -24,6 +25,7 @@
 #include "gossip/sync/calls.h"
 #include "gossip/sync/completion.h"
 #include "gossip/sync/seeds.h"
+#include "gossip/sync/sync_member.h"
 #include "wire/limits.h"
 #include "wire/member_info.h"
 #include "wire/message.h"
@@ -69,6 +71,17 @@ on_state(struct node *node, const struct arrival *arrival,
 	first_sync_on_state(&node->first_sync, arrival->member);
 }
 
+/* When many restart, the sender may still have this node's former instance, and would
+ * not count the ACK. */
+static bool
+may_be_mistaken(const struct node *node, const struct arrival *arrival)
+{
+	return node->join.seeds.is_restored &&
+	       mass_join_is_on(&node->members, node->now.mono_us) &&
+	       (arrival->member == NULL ||
+		       !sync_member_of(arrival->member)->agreement_known);
+}
+
 static void
 on_ping(struct node *node, const struct arrival *arrival, const struct message *message)
 {
@@ -76,6 +89,8 @@ on_ping(struct node *node, const struct arrival *arrival, const struct message *
 	/* Of two that leave together, neither may rely on the other's confirmation. */
 	if (node->self.is_leaving && arrival->member != NULL &&
 		arrival->member->state == MEMBER_LEFT)
+		self_send_member(&node->self, node->members.self, arrival->from);
+	else if (may_be_mistaken(node, arrival))
 		self_send_member(&node->self, node->members.self, arrival->from);
 	probes_answer(
 		&node->probes, &arrival->back, arrival->member, message, node->now);

@@ -333,6 +333,7 @@ struct status {
 	bool stale;          /* synced, but none of the others that it knows answers */
 	bool is_synced_held; /* it would be synced, but for node_hold_synced() */
 	enum sync_state sync_state;
+	bool has_busy_seed; /* it accepts connections, but does not respond */
 	size_t members[MEMBER_STATE_COUNT]; /* this node among them */
 	size_t agree_count; /* other live members known to have the same fingerprint */
 	size_t key_count;   /* live shared and owned keys */
@@ -346,7 +347,8 @@ struct status {
 	size_t key_size_max;
 	size_t value_size_max;
 	size_t member_count_max;
-	bool is_unasked; /* others answer, but none has pinged this node for long */
+	bool is_mass_join; /* many members are starting */
+	bool is_unasked;   /* others answer, but none has pinged this node for long */
 	size_t left_out_count; /* live members that are not taken: there are too many */
 	char left_out[NODE_NAME_LEN_MAX + 1]; /* one of them */
 	uint64_t fingerprint;

@@ -5,6 +5,7 @@
 #include <assert.h>
 
 #include "gossip/membership/clock_skew.h"
+#include "gossip/membership/mass_join.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/probe.h"
 #include "gossip/membership/roster.h"
@@ -14,6 +15,7 @@
 #include "gossip/state/store.h"
 #include "gossip/sync/anti_entropy.h"
 #include "gossip/sync/first_sync.h"
+#include "gossip/sync/seeds.h"
 #include "wire/limits.h"
 #include "wire/member_info.h"
 
@@ -84,6 +86,7 @@ node_status(const struct node *node, struct status *ret_status)
 		.has_joined = readiness_origin(&node->readiness) >= INIT_JOINED,
 		.synced_from_peer = readiness_origin(&node->readiness) == INIT_JOINED,
 		.stale = first_sync_is_stale(&node->first_sync),
+		.has_busy_seed = seeds_are_busy(&node->join.seeds),
 		.sync_state = first_sync_state(&node->first_sync),
 		.agree_count = anti_entropy_agree_count(&node->anti_entropy),
 		.key_count = node->store.live_count[SPACE_KEYS],
@@ -100,6 +103,7 @@ node_status(const struct node *node, struct status *ret_status)
 		.fingerprint = node->store.fingerprint,
 		.health = node->probes.health.score,
 		.up_us = node->now.mono_us - node->first_sync.start_us,
+		.is_mass_join = mass_join_is_on(&node->members, node->now.mono_us),
 		.is_unasked = node->is_unasked && !self->is_lossy,
 		.foreign = node->drops.foreign,
 		.outdated = node->drops.outdated,

@@ -171,7 +171,7 @@ START_TEST(a_survivor_that_does_not_become_synced_is_reported)
 	stop_all();
 	host_restart(first);
 	if (_i == 1)
-		first->node->first_sync.sync_at_us = DEADLINE_NONE;
+		first->node->first_sync.looked_us = DEADLINE_NONE / 2;
 	expect_no_fault();
 	world_run(world, INIT_CHECK_ALONE_US);
 	if (_i == 0)

@@ -27,6 +27,12 @@ readiness_explain(const struct status *status)
 		return UNINITIALIZED " and looks for an existing cluster for 5 s "
 				     "before it bootstraps a new one";
 	case SYNC_NO_SEED:
+		if (status->has_busy_seed)
+			return UNINITIALIZED
+				", and waits for a seed that accepts connections but "
+				"does not respond: its daemon is probably overloaded "
+				"or "
+				"stopped, and may have the cluster's data";
 		return UNINITIALIZED
 			", and no seed responds: start or reconnect a member; only if "
 			"there is no cluster yet, run rumor bootstrap on one host";

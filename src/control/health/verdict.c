@@ -208,6 +208,12 @@ judge_alone(struct verdict *verdict, const struct figures *figures)
 	if (!is_alone(figures) || verdict->texts[REASON_KEY][0] != '\0')
 		return;
 	say(verdict, REASON_ALONE, "no other node responds");
+	if (status->has_busy_seed) {
+		say(verdict, REASON_ALONE,
+			", but one accepts connections: its daemon is probably "
+			"overloaded or stopped");
+		return;
+	}
 	/* The configuration has worked before. */
 	if (status->synced && figures->groups[REASON_DEAD_MEMBERS].count > 0) {
 		say(verdict, REASON_ALONE,

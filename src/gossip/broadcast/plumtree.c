@@ -10,6 +10,7 @@
 #include "gossip/broadcast/source.h"
 #include "gossip/broadcast/stripes.h"
 #include "gossip/membership/borders.h"
+#include "gossip/membership/mass_join.h"
 #include "gossip/membership/members.h"
 #include "gossip/settings.h"
 #include "gossip/state/news.h"
@@ -52,6 +53,7 @@ plumtree_init(struct plumtree *plumtree, const struct settings *settings,
 		.overlay = overlay,
 		.outbox = outbox,
 		.news = news,
+		.arrivals.members = members,
 	};
 	lazy_push_init(&plumtree->lazy_push, settings, store, overlay, outbox,
 		&plumtree->recent);
@@ -64,6 +66,7 @@ plumtree_init(struct plumtree *plumtree, const struct settings *settings,
 void
 plumtree_fini(struct plumtree *plumtree)
 {
+	arrivals_fini(&plumtree->arrivals);
 	missing_fini(&plumtree->missing);
 	lazy_push_fini(&plumtree->lazy_push);
 	pacing_fini(&plumtree->pacing);
@@ -284,6 +287,8 @@ pass_on(struct plumtree *plumtree, const struct record *record, const struct new
 		push_eagerly(plumtree, record, news, is_left);
 	else if (news->course == COURSE_STRIPE || news->from == 0)
 		pass_by_stripe(plumtree, record, news, now_us);
+	if (news->is_batched)
+		return;
 	if (is_striped)
 		sent_us += pacing_delay_us(&plumtree->pacing);
 	lazy_push_add(&plumtree->lazy_push, news,
@@ -302,7 +307,8 @@ pass_on_all(struct plumtree *plumtree, bool members, uint64_t now_us)
 		const struct record *record =
 			store_find_hash(plumtree->store, news->hash);
 
-		if (record != NULL && (record->kind == RECORD_MEMBER) == members)
+		if (record != NULL && (record->kind == RECORD_MEMBER) == members &&
+			!arrivals_hold(&plumtree->arrivals, record, news, now_us))
 			pass_on(plumtree, record, news, now_us);
 	}
 }
@@ -311,6 +317,7 @@ void
 plumtree_flush(struct plumtree *plumtree, uint64_t now_us)
 {
 	see_changes(plumtree);
+	arrivals_release(&plumtree->arrivals, plumtree->news, now_us);
 	if (plumtree->news->count != 0 && may_forward(plumtree, now_us)) {
 		expire_grafts(plumtree->overlay, now_us);
 		pass_on_all(plumtree, true, now_us);
@@ -481,6 +488,9 @@ on_duplicate(struct plumtree *plumtree, struct neighbour *neighbour,
 {
 	struct message prune = {.type = MESSAGE_PRUNE};
 
+	/* The sender then has another tree, whose branches it does not prune. */
+	if (mass_join_is_on(plumtree->members, now_us))
+		return;
 	if (neighbour != NULL) {
 		if (neighbour->is_branch || asked_lately(neighbour, now_us))
 			return;
@@ -606,6 +616,7 @@ uint64_t
 plumtree_deadline(const struct plumtree *plumtree)
 {
 	const uint64_t deadlines[] = {
+		arrivals_deadline(&plumtree->arrivals),
 		lazy_push_deadline(&plumtree->lazy_push),
 		heap_deadline(&plumtree->missing.timers),
 		pacing_deadline(&plumtree->pacing),

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
+#include "gossip/broadcast/arrivals.h"
 #include "gossip/broadcast/demand.h"
 #include "gossip/broadcast/lazy_push.h"
 #include "gossip/broadcast/missing.h"
@@ -59,6 +60,7 @@ struct plumtree {
 
 	uint64_t forward_at_us;    /* when the next turn of pushing may begin */
 	uint64_t crowded_until_us; /* records had to wait lately */
+	struct arrivals arrivals;
 	struct lazy_push lazy_push;
 	struct pacing pacing;
 	struct demand demand;

@@ -2,6 +2,7 @@
 #include "gossip/membership/distance.h"
 
 #include "base/now.h"
+#include "gossip/membership/mass_join.h"
 
 /* The wide margin between the two keeps a member from being now near and now far. */
 #define NEAR_US (5 * MS_US)
@@ -92,6 +93,8 @@ members_response_time_us(
 		time_us = 2 * guess_us + guess_us / 2;
 	if (member != NULL && time_us < member->late_us + member->late_us / 2)
 		time_us = member->late_us + member->late_us / 2;
+	if (time_us < mass_join_delay_us(members, now_us))
+		time_us = mass_join_delay_us(members, now_us);
 	return time_us < RESPONSE_TIME_MAX_US ? time_us : RESPONSE_TIME_MAX_US;
 }
 

@@ -2,6 +2,7 @@
 #include "gossip/membership/mass_failure.h"
 
 #include "gossip/membership/health.h"
+#include "gossip/membership/mass_join.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/probe_rules.h"
 #include "gossip/types.h"
@@ -65,6 +66,8 @@ mass_failure_on_failed(
 {
 	size_t silent_count = 0;
 
+	if (mass_join_is_on(probes->members, now_us))
+		return;
 	for (size_t i = 0; i < probe->asked_count; i++)
 		silent_count += find_silent(probes, probe, i) != NULL;
 	if (probe->rules->helpers == ASK_VERIFIERS &&

@@ -124,7 +124,7 @@ place_of(struct member *const *list, size_t count, const struct member *member,
 	return low;
 }
 
-static void
+static size_t
 insert_place(struct member ***list, size_t *count, size_t *size, struct member *member,
 	order compare)
 {
@@ -135,6 +135,7 @@ insert_place(struct member ***list, size_t *count, size_t *size, struct member *
 	memmove(*list + place + 1, *list + place, (*count - place) * sizeof(**list));
 	(*list)[place] = member;
 	++*count;
+	return place;
 }
 
 static void
@@ -163,10 +164,22 @@ remove_live(struct members *members, const struct member *member)
 }
 
 static void
+note_names(struct member *a, struct member *b)
+{
+	if (strcmp(a->name, b->name) == 0)
+		a->may_share_name = b->may_share_name = true;
+}
+
+static void
 insert(struct members *members, struct member *member)
 {
-	insert_place(&members->sorted, &members->count, &members->size, member,
-		compare_place);
+	size_t place = insert_place(&members->sorted, &members->count, &members->size,
+		member, compare_place);
+
+	if (place > 0)
+		note_names(member, members->sorted[place - 1]);
+	if (place + 1 < members->count)
+		note_names(member, members->sorted[place + 1]);
 	if (member->announced_features < WIRE_FEATURES)
 		members->level_count[member->announced_features]++;
 	if (member_is_live(member))
@@ -194,9 +207,11 @@ static struct member *
 find_namesake(
 	const struct members *members, const struct member *member, uint64_t stamp)
 {
-	size_t place = place_of(members->sorted, members->count, member, compare_name);
-
-	for (; place < members->count; place++) {
+	if (!member->may_share_name)
+		return NULL;
+	for (size_t place =
+			place_of(members->sorted, members->count, member, compare_name);
+		place < members->count; place++) {
 		struct member *other = members->sorted[place];
 
 		if (strcmp(other->name, member->name) != 0)

@@ -5,6 +5,7 @@
 #include "base/bytes.h"
 #include "base/prng.h"
 #include "base/table.h"
+#include "gossip/membership/mass_join.h"
 #include "gossip/membership/remembered.h"
 #include "gossip/outbox.h"
 #include "gossip/settings.h"
@@ -27,6 +28,7 @@ struct member {
 	uint8_t id[NODE_ID_SIZE];
 	uint64_t short_id;
 	char *name;
+	bool may_share_name; /* false if no other member has had it */
 	char *zone;
 	uint64_t zone_id; /* a hash of it */
 	char *software;
@@ -132,6 +134,7 @@ struct members {
 	uint64_t last_relay;   /* the last one that became a relay */
 	uint64_t first_synced; /* of the first exchange, so usually a seed */
 	uint64_t last_heard;   /* the sender of the last datagram */
+	struct mass_join mass_join;
 	struct remembered remembered;
 	struct dirty *shown; /* told of members that programs may see otherwise; NULL
 				for nobody */

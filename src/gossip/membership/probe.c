@@ -9,6 +9,7 @@
 #include "gossip/membership/distance.h"
 #include "gossip/membership/indirect.h"
 #include "gossip/membership/mass_failure.h"
+#include "gossip/membership/mass_join.h"
 #include "gossip/membership/probe_rules.h"
 #include "gossip/membership/probe_time.h"
 #include "gossip/membership/schedule.h"
@@ -414,6 +415,9 @@ probes_ask(struct probes *probes, const struct address *address, bool is_brief,
 	struct probe *probe = probe_new(probes, PROBE_SEED, 0, address, now_us);
 
 	probe->is_brief = is_brief;
+	/* A stream should not wait for a mass join that is only assumed. */
+	if (mass_join_is_assumed(probes->members))
+		probe->response_us = 0;
 	/* A seed that has lost its state waits only seconds before it bootstraps,
 	 * whatever the round trips in the cluster were. A later response still counts.
 	 */
@@ -784,10 +788,16 @@ start_round(struct probes *probes, struct now now)
 		schedule_target(probes->members, interval_us, now.wall_ms);
 
 	probes->round_at_us =
-		now.mono_us + health_stretch(&probes->health, interval_us) -
+		now.mono_us + health_stretch(&probes->health, interval_us) +
+		mass_join_delay_us(probes->members, now.mono_us) -
 		schedule_advance_us(probes->members, interval_us, now.wall_ms);
+	/* Hosts that are still booting would each set off a search for more failures.
+	 */
 	if (member != NULL)
-		probes_start(probes, PROBE_ROUND, member, now.mono_us);
+		probes_start(probes,
+			mass_join_is_assumed(probes->members) ? PROBE_MEASURE
+							      : PROBE_ROUND,
+			member, now.mono_us);
 }
 
 uint64_t

@@ -7,6 +7,7 @@
 #include "base/heap.h"
 #include "gossip/membership/distance.h"
 #include "gossip/membership/mass_failure.h"
+#include "gossip/membership/mass_join.h"
 #include "gossip/membership/overlay.h"
 #include "gossip/membership/probe_rules.h"
 #include "gossip/membership/probe_time.h"
@@ -15,6 +16,7 @@
 #include "gossip/membership/self.h"
 #include "gossip/membership/suspicion.h"
 #include "gossip/outputs.h"
+#include "gossip/state/hlc.h"
 #include "gossip/state/readiness.h"
 #include "gossip/state/store.h"
 #include "gossip/types.h"
@@ -29,6 +31,12 @@
 
 /* For how long a newcomer is awaited. */
 #define AWAITED_US (1 * SECOND_US)
+
+/* In a mass join, a suspect gets so many more response times. It may be a seed. */
+#define MASS_JOIN_DELAY_COUNT 6
+
+/* A member with an older record is only new to this node. */
+#define STARTED_MS (120 * SECOND_MS)
 
 /* How many members that were never heard to look at for each that turns out to be dead,
  * and the most at a time. */
@@ -155,7 +163,9 @@ roster_on_reached(struct roster *roster, struct member *member, struct now now)
 	if (member->state != MEMBER_SUSPECT)
 		return;
 	set_live(roster, member);
-	if (member->by_streams || now.mono_us - member->heard_us < SILENCE_US)
+	/* In a mass join, datagrams may wait that long for a seed. */
+	if (member->by_streams || now.mono_us - member->heard_us < SILENCE_US ||
+		mass_join_is_on(roster->members, now.mono_us))
 		return;
 	member->by_streams = true;
 	if (!members_have_loss(roster->members, member))
@@ -313,6 +323,8 @@ earliest_death_us(
 		earliest_us += roster->settings->suspicion_min_us;
 	else if (mass_failure_is_searching(roster->probes, now_us))
 		earliest_us += overloaded_timeout_us(roster);
+	earliest_us +=
+		MASS_JOIN_DELAY_COUNT * mass_join_delay_us(roster->members, now_us);
 	if (earliest_us < unconfirmed_us)
 		earliest_us = unconfirmed_us;
 	return earliest_us > silent_us ? earliest_us : silent_us;
@@ -575,6 +587,16 @@ roster_tick(struct roster *roster, struct now now)
 		decide(roster, suspect, now);
 }
 
+/* A mass join has turns enough. */
+uint64_t
+roster_deadline(const struct roster *roster, uint64_t now_us)
+{
+	return roster->members->awaited_count != 0 &&
+			       !mass_join_is_on(roster->members, now_us)
+		       ? roster->look_at_us
+		       : DEADLINE_NONE;
+}
+
 /* --- records --- */
 
 static void
@@ -606,11 +628,15 @@ take_other(struct roster *roster, const struct record_view *view,
 	bool is_live = known != NULL && member_is_live(known);
 	bool starts = known == NULL || (!is_live && known->start != info->start);
 	bool contradicts = is_live && known->start != info->start;
+	bool has_started = (starts || contradicts) && info->claim == CLAIM_ALIVE &&
+			   hlc_stamp_ms(view->stamp) + STARTED_MS > now.wall_ms;
 	struct address before = known == NULL ? (struct address){0} : known->told[0];
 	struct member *member =
 		members_put(roster->members, view->key.data, info, view->stamp);
 
 	assert(member != roster->members->self);
+	if (has_started)
+		mass_join_note(roster->members, now.mono_us);
 	if (known != NULL && !is_live && info->claim == CLAIM_ALIVE)
 		member->returned_us = now.mono_us;
 	/* Two processes with one id have to hear of each other, and others reach only

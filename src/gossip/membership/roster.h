@@ -97,6 +97,7 @@ void roster_on_suspect(struct roster *roster, const struct message *message,
 /* Declares dead whose time to refute has run out, forgets members whose records have
  * ended, and takes some that were left out. */
 void roster_tick(struct roster *roster, struct now now);
+uint64_t roster_deadline(const struct roster *roster, uint64_t now_us);
 
 /* How many live members are left out, and the name of one of them, "" without any. */
 size_t roster_left_out(

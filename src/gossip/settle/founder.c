@@ -20,6 +20,12 @@
 #define FOUNDING_WAIT_US (2 * SECOND_US)
 #define FOUNDING_RESPONSE_COUNT 4
 
+/* In a large cluster the first turns are longer, since a survey needs a handshake with
+ * each member. Not all are: the first hundred members may decline to vote. */
+#define LARGE_COUNT 64
+#define LONG_TURN_COUNT 4
+#define LONG_TURN_EACH_US (2 * MS_US)
+
 static bool
 is_whole(const struct leader *leader)
 {
@@ -40,10 +46,15 @@ turn_us(const struct leader *leader)
 	const struct members *members = leader_host(leader)->members;
 	uint64_t at_us = leader->whole_us > leader->yielded_us ? leader->whole_us
 							       : leader->yielded_us;
+	size_t rank = 0;
 
-	for (size_t i = 0; i < members->live_count; i++)
-		if (members->live[i]->short_id < members->self->short_id)
-			at_us += FOUNDING_TURN_US + members->live[i]->rtt_us;
+	for (size_t i = 0; i < members->live_count; i++) {
+		if (members->live[i]->short_id >= members->self->short_id)
+			continue;
+		at_us += FOUNDING_TURN_US + members->live[i]->rtt_us;
+		if (rank++ < LONG_TURN_COUNT && members->live_count > LARGE_COUNT)
+			at_us += LONG_TURN_EACH_US * members->live_count;
+	}
 	return at_us;
 }
 

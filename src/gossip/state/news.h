@@ -18,6 +18,7 @@ struct news {
 	uint64_t from;      /* short id of the member that sent it, 0 for this node */
 	uint8_t hops;       /* how many members passed it on before */
 	enum course course; /* how far it is to go from here */
+	bool is_batched;    /* see broadcast/arrivals.h */
 };
 
 struct news_list {

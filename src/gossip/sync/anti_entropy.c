@@ -6,6 +6,7 @@
 #include "base/backoff.h"
 #include "base/heap.h"
 #include "base/table.h"
+#include "gossip/membership/mass_join.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/probe_rules.h"
 #include "gossip/membership/schedule.h"
@@ -347,6 +348,21 @@ on_compared(struct anti_entropy *anti_entropy, struct member *member,
 	}
 }
 
+/* During a mass join all states differ, and comparing them again shows nothing. */
+static void
+repair_rarely(struct anti_entropy *anti_entropy, struct member *member,
+	const struct state_summary *state, struct now now)
+{
+	if (now.mono_us >= anti_entropy->rare_at_us &&
+		!mass_join_is_assumed(anti_entropy->members)) {
+		anti_entropy->rare_at_us =
+			now.mono_us +
+			2 * mass_join_delay_us(anti_entropy->members, now.mono_us);
+		repair_difference(anti_entropy, member, state, now);
+	}
+	end_comparison(anti_entropy);
+}
+
 void
 anti_entropy_on_state(struct anti_entropy *anti_entropy, struct member *member,
 	const struct state_summary *state, const struct probe_answer *answer,
@@ -382,7 +398,9 @@ anti_entropy_on_state(struct anti_entropy *anti_entropy, struct member *member,
 	 * node starts it. A newcomer fetches the state itself. */
 	if ((answer == NULL && !lasts) || member->awaited_us != 0)
 		return;
-	if (answer != NULL && probe_rules(answer->kind)->on_ack == ACK_REPAIR)
+	if (mass_join_is_on(anti_entropy->members, now.mono_us))
+		repair_rarely(anti_entropy, member, state, now);
+	else if (answer != NULL && probe_rules(answer->kind)->on_ack == ACK_REPAIR)
 		repair_difference(anti_entropy, member, state, now);
 	else if (answer != NULL && probe_rules(answer->kind)->on_ack == ACK_COMPARE)
 		on_compared(anti_entropy, member, state, now);

@@ -6,6 +6,7 @@
 #include "base/heap.h"
 #include "base/now.h"
 #include "base/table.h"
+#include "gossip/membership/mass_join.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/probe.h"
 #include "gossip/outbox.h"
@@ -23,6 +24,10 @@
 #define ANSWER_TIME_US (1 * SECOND_US)
 #define REFUSED_TIME_US (700 * MS_US)
 #define ANSWER_ROUND_TRIP_COUNT 4
+
+/* An overloaded seed takes its connections in order. A new one would begin at the end
+ * of the queue, and leave it a useless handshake. */
+#define QUEUED_TIME_US (15 * SECOND_US)
 
 /* More time for an address that is no member's, since its round trip is unknown. */
 #define UNKNOWN_TIME_US (4 * SECOND_US)
@@ -46,6 +51,8 @@ calls_due_us(const struct exchange *exchange)
 	from_us = exchange->called_us != 0 ? exchange->called_us : exchange->opened_us;
 	if (from_us < exchange->heard_us)
 		from_us = exchange->heard_us;
+	if (exchange->called_us == 0 && exchange_is_queued(exchange))
+		return from_us + QUEUED_TIME_US;
 	if (exchange->called_us == 0)
 		return from_us + CALL_AFTER_US + CALL_ROUND_TRIP_COUNT * round_trip_us;
 	from_us += ANSWER_ROUND_TRIP_COUNT * round_trip_us;
@@ -141,8 +148,11 @@ calls_take(struct exchanges *exchanges, struct exchange *exchange)
 static bool
 is_blocked(const struct exchange *exchange, const struct member *peer)
 {
+	const struct exchange_host *host = exchange->peer.host;
 	const struct sync_member *sync = sync_member_of(peer);
 
+	if (mass_join_is_on(host->members, host->now->mono_us))
+		return false;
 	return peer->state == MEMBER_ALIVE && peer->back_us < exchange->opened_us &&
 	       peer->start == exchange->opened_to &&
 	       sync->answered_us >= exchange->called_us &&

@@ -118,7 +118,6 @@ completion_on_exchange(struct exchanges *exchanges, struct member *member,
 	if (!sync->agreement_known || state->init == INIT_CLAIM_DONE)
 		sync->init = state->init;
 	sync->was_uninitialized |= state->init != INIT_CLAIM_DONE;
-	completion_on_state(exchanges, NULL, state);
 	if (exchange->stream_sync->lists && state->init == INIT_CLAIM_DONE)
 		sync->has_sent_tombstones = completion->has_tombstones = true;
 	if (exchanges->host.merge->rejected_keys != exchange->rejected_before) {

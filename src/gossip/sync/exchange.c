@@ -106,6 +106,13 @@ exchange_next_hop(const struct exchange *exchange)
 }
 
 bool
+exchange_is_queued(const struct exchange *exchange)
+{
+	return exchange->task.is_to_seed && exchange->heard_us != 0 &&
+	       !exchange->begun && !exchange->is_refused;
+}
+
+bool
 exchange_peer_is_done(const struct exchange *exchange)
 {
 	return exchange->stream_sync != NULL && exchange->stream_sync->peer_done;
@@ -480,6 +487,7 @@ take_message(struct exchange *exchange, const struct message *message)
 	if (message->type == MESSAGE_STATE) {
 		hlc_observe(exchange->peer.host->hlc, message->state.stamp);
 		exchange->state = message->state;
+		exchange->has_state = true;
 		return ERR_OK;
 	}
 	if (message->type == MESSAGE_VOTERS) {

@@ -19,6 +19,7 @@ struct task {
 	size_t symbol_count;     /* otherwise for a repair; see stream_sync_new() */
 	bool is_exact;           /* of a repair; see pull.h */
 	bool is_whole;           /* of an exact one: sketches include tombstones */
+	bool is_to_seed;         /* see exchanges_open_to_seed() */
 	bool is_blind;           /* the address has not responded to a ping */
 };
 
@@ -46,6 +47,7 @@ struct exchange {
 	struct buffer in;
 	bool begun;
 	bool header_seen;
+	bool has_state;   /* the peer has sent `state` */
 	bool is_exact;    /* the peer has asked for an exact exchange */
 	bool is_whole;    /* and for sketches of the whole state */
 	bool is_gathered; /* records can be sent; see exchanges.h */
@@ -94,6 +96,10 @@ struct member *exchange_peer(const struct exchange *exchange);
 /* Returns the member that the TCP connection goes to, which may be a relay; NULL if
  * that is unknown. */
 struct member *exchange_next_hop(const struct exchange *exchange);
+
+/* Returns whether a seed's host has accepted the connection, but its daemon has not
+ * responded yet. */
+bool exchange_is_queued(const struct exchange *exchange);
 
 /* Returns whether the peer has sent everything. */
 bool exchange_peer_is_done(const struct exchange *exchange);

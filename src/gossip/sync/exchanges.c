@@ -111,12 +111,23 @@ wake(struct exchanges *exchanges, const struct exchange *exchange)
 }
 
 static void
+note_unanswered(struct exchanges *exchanges, const struct exchange *exchange)
+{
+	uint64_t now_us = exchanges->host.now->mono_us;
+
+	if (exchange_is_queued(exchange) &&
+		now_us - exchange->heard_us >= QUEUED_BUSY_US)
+		exchanges->unanswered_us = now_us;
+}
+
+static void
 end(struct exchanges *exchanges, struct exchange *exchange)
 {
 	const struct exchange *removed =
 		table_remove(&exchanges->by_stream, exchange->stream);
 
 	assert(removed == exchange);
+	note_unanswered(exchanges, exchange);
 	if (exchange->tunnel.partner != NULL)
 		wake(exchanges, exchange->tunnel.partner);
 	exchanges->size -= exchange->size;
@@ -391,11 +402,33 @@ exchanges_open_to_seed(struct exchanges *exchanges, const struct address *addres
 	struct exchange *open = find_open_to(exchanges, address);
 
 	if (has_responded && open != NULL && open->task.is_blind && !open->begun &&
-		open->opened_us < pinged_us)
+		!exchange_is_queued(open) && open->opened_us < pinged_us)
 		close_stream(exchanges, open);
 	(void)open_once(exchanges, address,
-		(struct task){
-			.symbol_count = symbol_count, .is_blind = !has_responded});
+		(struct task){.symbol_count = symbol_count,
+			.is_to_seed = true,
+			.is_blind = !has_responded});
+}
+
+uint64_t
+exchanges_queued_us(const struct exchanges *exchanges)
+{
+	size_t cursor = 0;
+	uint64_t latest_us = 0;
+	const struct exchange *exchange;
+
+	while ((exchange = table_next(&exchanges->by_stream, &cursor)) != NULL)
+		if (exchange_is_queued(exchange) && exchange->heard_us > latest_us)
+			latest_us = exchange->heard_us;
+	return latest_us;
+}
+
+bool
+exchanges_are_queued(const struct exchanges *exchanges, const struct address *address)
+{
+	const struct exchange *open = find_open_to(exchanges, address);
+
+	return open != NULL && exchange_is_queued(open);
 }
 
 enum err
@@ -588,6 +621,9 @@ take(struct exchanges *exchanges, struct exchange *exchange, struct bytes bytes)
 			buffer_len(&exchange->in) > 0;
 	uint32_t stream = exchange->stream;
 
+	/* The sync may be cut short, but its members stay known. */
+	if (exchange->has_state)
+		completion_on_state(exchanges, NULL, &exchange->state);
 	if (!was_done && exchange_peer_is_done(exchange) && exchange_repairs(exchange))
 		finish(exchanges, exchange);
 	if (err != ERR_OK) {
@@ -705,7 +741,10 @@ exchanges_closed(struct exchanges *exchanges, uint32_t stream)
 {
 	struct exchange *exchange = table_find(&exchanges->by_stream, stream);
 
-	if (exchange == NULL || !calls_on_refused(exchanges, exchange))
+	if (exchange == NULL)
+		return;
+	note_unanswered(exchanges, exchange);
+	if (!calls_on_refused(exchanges, exchange))
 		return;
 	tunnel_on_failed(exchange);
 	exchanges->host.drops->counts[DROP_STREAM_CUT] += exchange_is_cut(exchange);

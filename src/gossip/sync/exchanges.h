@@ -14,6 +14,9 @@
 struct exchange;
 struct task;
 
+/* A seed is busy if a connection has waited for it so long. */
+#define QUEUED_BUSY_US (500 * MS_US)
+
 /*
  * All exchanges in progress, by the number of their stream. There is a limit for how
  * many there are, and for their memory. At either limit, the host that uses the most
@@ -41,6 +44,7 @@ struct exchanges {
 	uint64_t away_ms; /* how long this node was away, if longer than tombstones are
 			     kept; 0 otherwise, and once reported */
 	uint64_t busy_us; /* when a stream that takes long last made progress */
+	uint64_t unanswered_us; /* when one to a busy seed last ended; 0 for never */
 	uint64_t opened;
 	uint64_t done;
 	uint64_t fetched; /* the part of `done` that this node had opened */
@@ -63,6 +67,13 @@ bool exchanges_open(struct exchanges *exchanges, const struct address *address,
  * replaced when a later ping gets a response: TCP would take seconds to try again. */
 void exchanges_open_to_seed(struct exchanges *exchanges, const struct address *address,
 	size_t symbol_count, uint64_t pinged_us, bool has_responded);
+
+/* Returns whether such a connection waits for the seed; see exchange_is_queued(). */
+bool exchanges_are_queued(
+	const struct exchanges *exchanges, const struct address *address);
+
+/* Returns when the latest of them was accepted; 0 if there is none. */
+uint64_t exchanges_queued_us(const struct exchanges *exchanges);
 
 /* Opens a stream for this task; returns NULL if there are too many. To addresses that
  * members have told, and that have not answered yet, there are only a few in a second:

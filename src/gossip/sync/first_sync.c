@@ -4,6 +4,7 @@
 #include <assert.h>
 
 #include "base/heap.h"
+#include "gossip/membership/mass_join.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/probe.h"
 #include "gossip/membership/probe_time.h"
@@ -23,15 +24,22 @@
 #define SYNC_INTERVAL_US (100 * MS_US)
 #define SYNC_FIRST_US (5 * SECOND_US)
 
-/* The same for an uninitialized node that a cluster seems to seek. It is limited,
- * because the datagrams may be forged. */
+/* The same for an uninitialized node that a cluster seems to seek, or that has yet to
+ * try a seed. It is limited, because datagrams may be forged, and seeds may be many. */
 #define SOUGHT_US (20 * SECOND_US)
+
+/* The members of a large cluster all ping the same leader, so they look less often. */
+#define SYNC_INTERVAL_EACH_US (2 * MS_US)
+#define SYNC_INTERVAL_MAX_US (2 * SECOND_US)
 
 /* How long a majority waits for members that were gone before the start. */
 #define GONE_US (1 * SECOND_US)
 
 /* On a long link it takes so many round trips until all who start together have met. */
 #define SYNC_FIRST_ROUND_TRIP_COUNT 10
+
+/* The same for the response time in a mass join. */
+#define MASS_JOIN_WAIT_COUNT 5
 
 /* How long to wait for another node to collect the states: so long, and some more for
  * each member. That node may be unable to finish. */
@@ -110,7 +118,7 @@ first_sync_init(struct first_sync *first, const struct settings *settings,
 		.exchanges = exchanges,
 		.seeds = seeds,
 		.start_us = exchanges->host.now->mono_us,
-		.sync_at_us = exchanges->host.now->mono_us + SYNC_INTERVAL_US,
+		.looked_us = exchanges->host.now->mono_us,
 	};
 	/* These depend on the members and keys that are restored next. */
 	if (settings->init != INIT_NONE && !settings->is_provisional)
@@ -122,10 +130,13 @@ first_sync_init(struct first_sync *first, const struct settings *settings,
 /* The members that answer. */
 struct survey {
 	size_t count;
+	size_t claimless_count; /* only while this node is uninitialized */
 	/* Any that is, if possible one to which streams work; NULL for none, as below.
 	 */
 	const struct member *synced;
 	const struct member *untaken; /* any whose state this node may lack */
+	const struct member
+		*unheard; /* of the others that are alive, the smallest id */
 	/* For each claim, the one with the smallest id. */
 	const struct member *first[INIT_CLAIM_COUNT];
 };
@@ -142,6 +153,14 @@ has_gone_silent(const struct first_sync *first, const struct member *member)
 	       now_us(first) - member->suspicion->start_us > SILENCE_US + probe_us;
 }
 
+/* One that has only forwarded records has not said whether it is initialized. */
+static bool
+has_claim(const struct member *member)
+{
+	return sync_member_of(member)->agreement_known ||
+	       sync_member_of(member)->is_taken;
+}
+
 static struct survey
 take_survey(const struct first_sync *first)
 {
@@ -155,6 +174,11 @@ take_survey(const struct first_sync *first)
 		const struct sync_member *sync = sync_member_of(member);
 		const struct member **least = &survey.first[sync->init];
 
+		if (member != members->self && member->state == MEMBER_ALIVE &&
+			member->heard_us == 0 &&
+			(survey.unheard == NULL ||
+				member->short_id < survey.unheard->short_id))
+			survey.unheard = member;
 		if (!sync_member_answers(members, member) ||
 			has_gone_silent(first, member))
 			continue;
@@ -164,10 +188,21 @@ take_survey(const struct first_sync *first)
 			survey.synced = member;
 		if (!sync->is_taken && survey.untaken == NULL)
 			survey.untaken = member;
-		if (*least == NULL || member->short_id < (*least)->short_id)
+		if (!has_claim(member) && !readiness_is_initialized(first->readiness))
+			survey.claimless_count++;
+		else if (*least == NULL || member->short_id < (*least)->short_id)
 			*least = member;
 	}
 	return survey;
+}
+
+/* In a large cluster, some claim is always outstanding. */
+static bool
+lacks_claims(const struct first_sync *first, const struct survey *survey)
+{
+	return survey->claimless_count >
+	       (first->members->live_count > MASS_JOIN_SMALL_COUNT ? survey->count / 4
+								   : 0);
 }
 
 static enum sync_state
@@ -181,13 +216,15 @@ judge(const struct first_sync *first, const struct survey *survey)
 		return SYNC_FETCHING;
 	if (readiness_is_initialized(first->readiness))
 		return SYNC_COLLECTING;
-	if (survey->first[INIT_CLAIM_DONE] != NULL)
+	if (survey->first[INIT_CLAIM_DONE] != NULL || lacks_claims(first, survey))
 		return SYNC_FETCHING;
 	if (readiness->knows_cluster || survey->first[INIT_CLAIM_SEEKING] != NULL)
 		return SYNC_SEEKING;
 	if (!readiness->may_bootstrap)
 		return survey->first[INIT_CLAIM_WILLING] != NULL ? SYNC_BOOTSTRAPPING
 								 : SYNC_PASSIVE;
+	if (seeds_are_busy(first->seeds))
+		return SYNC_NO_SEED;
 	return survey->count != 0 || seeds_are_self(first->seeds) ? SYNC_BOOTSTRAPPING
 								  : SYNC_NO_SEED;
 }
@@ -264,7 +301,8 @@ first_sync_bootstrap(struct first_sync *first)
 	first->readiness->is_provisional = false;
 	if (readiness_is_initialized(first->readiness))
 		return ERR_OK;
-	if (survey.synced != NULL || survey.first[INIT_CLAIM_DONE] != NULL)
+	if (survey.synced != NULL || survey.first[INIT_CLAIM_DONE] != NULL ||
+		lacks_claims(first, &survey))
 		return ERR_CONFLICT;
 	remembered_release(first->members);
 	become_first(first);
@@ -288,9 +326,12 @@ has_waited(const struct first_sync *first)
 {
 	uint64_t wait_us = SYNC_FIRST_ROUND_TRIP_COUNT * first->seeds->round_trip_us;
 
-	if (first->is_sought && !readiness_is_initialized(first->readiness) &&
-		wait_us < SOUGHT_US)
+	if ((first->is_sought || seeds_are_untried(first->seeds)) &&
+		!readiness_is_initialized(first->readiness) && wait_us < SOUGHT_US)
 		wait_us = SOUGHT_US;
+	if (readiness_is_initialized(first->readiness))
+		wait_us += MASS_JOIN_WAIT_COUNT *
+			   mass_join_delay_us(first->members, now_us(first));
 	return now_us(first) - first->start_us >=
 		       (wait_us > SYNC_FIRST_US ? wait_us : SYNC_FIRST_US) ||
 	       (!had_peers(first) && seeds_are_self(first->seeds) &&
@@ -364,11 +405,41 @@ static void
 probe_if_silent(struct first_sync *first, const struct member *member)
 {
 	if (member->state != MEMBER_ALIVE ||
-		now_us(first) - member->heard_us < SILENCE_US ||
+		now_us(first) - member->heard_us <
+			SILENCE_US +
+				2 * mass_join_delay_us(first->members, now_us(first)) ||
 		now_us(first) < first->probe_at_us)
 		return;
 	first->probe_at_us = now_us(first) + SILENCE_US;
 	probes_start(first->exchanges->host.probes, PROBE_ROUND, member, now_us(first));
+}
+
+/* In a large cluster a node hears few members, so many have the smallest id among
+ * those. Probes one with a smaller id, and returns whether to wait for the outcome.
+ * Stored members may all be down, so only a bootstrap waits. */
+static bool
+awaits_unheard(struct first_sync *first, const struct member *unheard)
+{
+	if (unheard == NULL || unheard->short_id > first->members->self->short_id ||
+		first->members->live_count <= first->settings->direct_count_max)
+		return false;
+	if (readiness_is_initialized(first->readiness)) {
+		probes_start(first->exchanges->host.probes, PROBE_MEASURE, unheard,
+			now_us(first));
+		return false;
+	}
+	probe_if_silent(first, unheard);
+	return true;
+}
+
+/* Whether this node still lacks a state that it has to collect. Many uninitialized
+ * nodes would take too long; each brings its few keys when it syncs. */
+static bool
+has_to_collect(const struct first_sync *first, const struct survey *survey)
+{
+	return survey->untaken != NULL &&
+	       (readiness_is_initialized(first->readiness) ||
+		       first->members->live_count <= MASS_JOIN_SMALL_COUNT);
 }
 
 /* Leaves it to the node with the smallest id to collect the states, or does so. */
@@ -389,16 +460,34 @@ elect(struct first_sync *first, const struct survey *survey)
 		probes_start(first->exchanges->host.probes, PROBE_MEASURE, leader,
 			now_us(first));
 		probe_if_silent(first, leader);
+		/* The leader would take minutes to fetch so many states in turn. */
+		if (mass_join_is_assumed(first->members) &&
+			!sync_member_of(leader)->is_taken)
+			sync_with(first, leader);
 		note_missed(first, false);
 		return;
 	}
-	if (!has_waited(first) && !has_met_all(first, survey))
+	if (awaits_unheard(first, survey->unheard) ||
+		(!has_waited(first) && !has_met_all(first, survey)))
 		return;
-	if (survey->untaken != NULL) {
+	first->is_collecting = has_to_collect(first, survey);
+	if (first->is_collecting) {
 		sync_with(first, survey->untaken);
 		probe_if_silent(first, survey->untaken);
 	} else {
 		become_first(first);
+	}
+}
+
+static void
+ask_for_claims(struct first_sync *first)
+{
+	for (size_t i = 0; i < first->members->live_count; i++) {
+		const struct member *member = first->members->live[i];
+
+		if (sync_member_answers(first->members, member) && !has_claim(member))
+			probes_start(first->exchanges->host.probes, PROBE_MEASURE,
+				member, now_us(first));
 	}
 }
 
@@ -410,10 +499,8 @@ seek_sync(struct first_sync *first)
 	bool is_early = now_us(first) - first->start_us < SYNC_FIRST_US;
 	const struct member *source = survey.synced;
 
-	/* A node that has been alone for long looks less often. */
-	first->sync_at_us = now_us(first) + (is_early || first->members->live_count > 1
-							    ? SYNC_INTERVAL_US
-							    : SECOND_US);
+	first->looked_us = now_us(first);
+	first->is_collecting = false;
 	race_advance(&first->race, first->exchanges, seeds_symbol_count(first->seeds));
 	if (source == NULL && !readiness_is_initialized(first->readiness))
 		source = survey.first[INIT_CLAIM_DONE];
@@ -421,6 +508,8 @@ seek_sync(struct first_sync *first)
 		sync_with(first, source);
 		return;
 	}
+	if (state == SYNC_FETCHING)
+		ask_for_claims(first);
 	if (now_us(first) >= first->redial_at_us) {
 		first->redial_at_us =
 			now_us(first) + (is_early ? REDIAL_INTERVAL_US
@@ -447,11 +536,29 @@ first_sync_on_state(struct first_sync *first, const struct member *member)
 		completion_back_off(first->exchanges);
 }
 
+/* A node that is alone has nothing to decide, unless it may become synced by itself. */
+static uint64_t
+look_interval_us(const struct first_sync *first)
+{
+	size_t count = first->members->live_count;
+	uint64_t interval_us = first->is_collecting ? 0 : SYNC_INTERVAL_EACH_US * count;
+	bool may_decide = first->looked_us < first->start_us + SYNC_FIRST_US &&
+			  (readiness_is_initialized(first->readiness) ||
+				  seeds_are_self(first->seeds));
+
+	if (count <= 1 && !may_decide)
+		return SECOND_US;
+	if (interval_us > SYNC_INTERVAL_MAX_US)
+		return SYNC_INTERVAL_MAX_US;
+	return interval_us > SYNC_INTERVAL_US ? interval_us : SYNC_INTERVAL_US;
+}
+
 uint64_t
 first_sync_deadline(const struct first_sync *first)
 {
-	return readiness_is_synced(first->readiness) ? DEADLINE_NONE
-						     : first->sync_at_us;
+	return readiness_is_synced(first->readiness)
+		       ? DEADLINE_NONE
+		       : first->looked_us + look_interval_us(first);
 }
 
 void

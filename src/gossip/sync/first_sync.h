@@ -35,11 +35,12 @@ struct first_sync {
 	struct seeds *seeds;
 	struct race race;
 	uint64_t start_us;
-	uint64_t sync_at_us;      /* when to look for a synced member again */
+	uint64_t looked_us;       /* when a synced member was last sought */
 	uint64_t redial_at_us;    /* seeds_redial() is not called before */
 	uint64_t probe_at_us;     /* a silent member is not probed before */
 	uint64_t members_version; /* as they were restored from disk */
 	uint64_t tried_gone_us; /* when those that were gone were contacted; 0 if not */
+	bool is_collecting;     /* at the last look */
 	bool is_sought;         /* see node_note_sought() */
 };
 

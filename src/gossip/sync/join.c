@@ -5,6 +5,7 @@
 
 #include "base/backoff.h"
 #include "base/heap.h"
+#include "gossip/membership/mass_join.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/probe.h"
 #include "gossip/membership/remembered.h"
@@ -35,8 +36,10 @@
 /* If no seed has answered for this time, it is reported. */
 #define ALONE_US (10 * SECOND_US)
 
-/* How many members from before the start are tried. */
+/* How many members from before the start are tried. In a large cluster fewer, because
+ * all may be starting, and the overlay's neighbours get this node's record anyway. */
 #define KNOWN_COUNT_MAX 16
+#define KNOWN_COUNT_LARGE 3
 
 /* The time until the seeds are looked up again. It doubles each time. */
 #define JOIN_AGAIN_US (200 * MS_US)
@@ -113,6 +116,8 @@ join_restore(struct join *join)
 	size_t count = live_count == 0 ? members->count - 1 : live_count;
 	size_t wanted = count < KNOWN_COUNT_MAX ? count : KNOWN_COUNT_MAX;
 
+	if (live_count >= MASS_JOIN_SMALL_COUNT)
+		wanted = KNOWN_COUNT_LARGE;
 	join->seeds.is_restored = count != 0;
 	join->seeds.tried_us = now_us(join);
 	first_sync_begin(join->first_sync);
@@ -255,7 +260,10 @@ tell_alone(struct join *join, bool alone)
 		join->told_alone = false;
 	} else if (!join->told_alone && now_us(join) - join->alone_us >= ALONE_US) {
 		join->told_alone = true;
-		outputs_notice(join->exchanges->outputs, NOTICE_UNANSWERED, "", NULL);
+		outputs_notice(join->exchanges->outputs,
+			seeds_are_busy(&join->seeds) ? NOTICE_SEED_BUSY
+						     : NOTICE_UNANSWERED,
+			"", NULL);
 	}
 }
 
@@ -276,7 +284,10 @@ look_up_seeds(struct join *join)
 			: settings->rejoin_interval_us;
 
 	tell_alone(join,
-		alone && !join->exchanges->completion.is_rejecting &&
+		alone &&
+			(join->members->live_count <= 1 ||
+				join->members->heard_us == 0) &&
+			!join->exchanges->completion.is_rejecting &&
 			now_us(join) >= exchanges_moving_until_us(join->exchanges));
 	seeds_look_up(&join->seeds, false);
 	join->fail_count = hurries ? join->fail_count + 1 : 0;
@@ -290,6 +301,11 @@ look_up_seeds(struct join *join)
 void
 join_tick(struct join *join, struct now now)
 {
+	uint64_t pause_until_us = seeds_pause_until_us(&join->seeds);
+
+	if (join->members->live_count == 1 && join->seeds_at_us < pause_until_us &&
+		now.mono_us >= join->seeds_at_us)
+		join->seeds_at_us = pause_until_us;
 	if (now.mono_us >= join->seeds_at_us)
 		look_up_seeds(join);
 	seeds_tick(&join->seeds);

@@ -10,6 +10,7 @@
 #include "base/mem.h"
 #include "base/now.h"
 #include "base/shares.h"
+#include "gossip/membership/mass_join.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/probe.h"
 #include "gossip/membership/remembered.h"
@@ -28,6 +29,9 @@
 #define ANSWER_US (300 * MS_US)
 #define ANSWER_ROUND_TRIP_COUNT 3
 #define SETTLE_US (1 * SECOND_US)
+
+/* Retries would only add to the load of a seed that has a connection queued. */
+#define BUSY_PAUSE_US (5 * SECOND_US)
 
 /* The size of the first sketch for comparing a restored state, and for a node that
  * probably has the same state. */
@@ -137,13 +141,25 @@ finish(struct seeds *seeds, struct seed *seed)
 		append(seeds, copy);
 }
 
-/* Returns the live member that answered last at this address, or NULL. */
+/* Whether this node has joined in a mass join. It then leaves alone the seeds that are
+ * members: they have enough to do, and any member can serve its sync. */
+static bool
+is_one_of_many(const struct seeds *seeds)
+{
+	return seeds->exchanges->fetched != 0 &&
+	       mass_join_is_on(members_of(seeds), now_us(seeds));
+}
+
+/* Returns the live member that answered last at this address, or NULL. In a mass join a
+ * seed may be too busy for pings, so it suffices that a member has the address. */
 static const struct member *
 member_at(const struct seeds *seeds, const struct seed *seed)
 {
 	const struct member *member =
 		members_find_start(members_of(seeds), seed->start);
 
+	if (member == NULL && is_one_of_many(seeds))
+		return members_find_at(members_of(seeds), &seed->address);
 	return member != NULL && member_is_live(member) ? member : NULL;
 }
 
@@ -182,15 +198,21 @@ takes_quickly(struct seeds *seeds, const struct seed *seed)
 	return true;
 }
 
+static bool
+spares_members(const struct seeds *seeds)
+{
+	return readiness_is_synced(seeds->exchanges->host.readiness) ||
+	       is_one_of_many(seeds);
+}
+
 /* Whether failure detection would notice that another node has taken the address. */
 static bool
 is_probed(const struct seeds *seeds, const struct seed *seed)
 {
 	const struct member *member = member_at(seeds, seed);
 
-	return readiness_is_synced(seeds->exchanges->host.readiness) &&
-	       member != NULL && members_of(seeds)->live_count > 1 &&
-	       member->state == MEMBER_ALIVE &&
+	return spares_members(seeds) && member != NULL &&
+	       members_of(seeds)->live_count > 1 && member->state == MEMBER_ALIVE &&
 	       address_equal(&seed->address, &member->told[0]);
 }
 
@@ -206,7 +228,8 @@ take_listed(struct seeds *seeds, const struct address *address, bool is_configur
 		return;
 	seed->kind = SEED_LISTED;
 	seed->lookup = seeds->lookup.number;
-	if (is_configured && is_probed(seeds, seed))
+	if ((is_configured && is_probed(seeds, seed)) ||
+		exchanges_are_queued(seeds->exchanges, address))
 		return;
 	/* One that waits for its stream may have started since, but those that were
 	 * never pinged come first. */
@@ -287,6 +310,41 @@ seeds_are_missing(const struct seeds *seeds)
 	}
 	return !is_any_live ||
 	       (is_any_missing && remembered_sought_count(members_of(seeds)) != 0);
+}
+
+bool
+seeds_are_busy(const struct seeds *seeds)
+{
+	uint64_t queued_us = exchanges_queued_us(seeds->exchanges);
+	uint64_t ended_us = seeds->exchanges->unanswered_us;
+
+	/* After a connection has ended unanswered, the next one has to show it. */
+	return (queued_us != 0 && now_us(seeds) - queued_us >= QUEUED_BUSY_US) ||
+	       (ended_us != 0 &&
+		       now_us(seeds) - ended_us <
+			       BUSY_PAUSE_US + seeds->settings->join_interval_us);
+}
+
+bool
+seeds_are_untried(const struct seeds *seeds)
+{
+	for (size_t i = 0; i < seeds->count; i++) {
+		const struct seed *seed = &seeds->items[i];
+
+		if (is_current(seeds, seed) && seed->start == 0 &&
+			(seed->contacted_us == 0 || now_us(seeds) - seed->contacted_us <
+							    2 * QUEUED_BUSY_US))
+			return true;
+	}
+	return false;
+}
+
+uint64_t
+seeds_pause_until_us(const struct seeds *seeds)
+{
+	uint64_t queued_us = exchanges_queued_us(seeds->exchanges);
+
+	return queued_us != 0 ? queued_us + BUSY_PAUSE_US : 0;
 }
 
 /* --- other addresses --- */
@@ -437,7 +495,7 @@ ask(struct seeds *seeds)
 		set_state(seeds, seed, SEED_ASKED);
 		seed->asked_us = now_us(seeds);
 		probes_ask(seeds->exchanges->host.probes, &seed->address,
-			seed->is_quick, now_us(seeds));
+			seed->is_quick || seeds_are_busy(seeds), now_us(seeds));
 	}
 }
 
@@ -447,8 +505,7 @@ static bool
 is_known(const struct seeds *seeds, const struct seed *seed)
 {
 	const struct exchanges *exchanges = seeds->exchanges;
-	bool from_before = seeds->is_restored &&
-			   !readiness_is_synced(exchanges->host.readiness) &&
+	bool from_before = seeds->is_restored && !spares_members(seeds) &&
 			   !exchanges->completion.is_rejecting;
 
 	return !from_before && member_at(seeds, seed) != NULL;
@@ -465,6 +522,9 @@ next_contact_us(const struct seeds *seeds)
 
 	if (!exchanges_are_opening(seeds->exchanges))
 		return 0;
+	if (seeds->state_count[SEED_ANSWERED] == 0 &&
+		answer_us < seeds_pause_until_us(seeds))
+		answer_us = seeds_pause_until_us(seeds);
 	return moving_us > answer_us ? moving_us : answer_us;
 }
 
@@ -485,6 +545,8 @@ contact(struct seeds *seeds)
 				now_us(seeds) < next_contact_us(seeds)))
 			return;
 		silent_left -= seed->state == SEED_SILENT;
+		if (seed->contacted_us == 0)
+			seed->contacted_us = now_us(seeds);
 		if (!is_known(seeds, seed)) {
 			seeds->tried_us = now_us(seeds);
 			seeds->round_trip_us = seed->round_trip_us;

@@ -51,6 +51,7 @@ struct seed {
 	uint64_t lookup; /* the number of the last one that returned it */
 	uint64_t asked_us;      /* when it was pinged, */
 	uint64_t round_trip_us; /* and how long the answer took; 0 for none */
+	uint64_t contacted_us;  /* when it was first its turn for a stream, or 0 */
 	bool is_quick;          /* this time it gets fewer pings, and no stream */
 };
 
@@ -109,6 +110,16 @@ bool seeds_are_pending(const struct seeds *seeds, uint64_t now_us);
 
 /* Returns whether a seed may come back without finding the cluster by itself. */
 bool seeds_are_missing(const struct seeds *seeds);
+
+/* Returns whether a seed has lately accepted a connection without responding. So its
+ * daemon runs, but is overloaded or stopped. */
+bool seeds_are_busy(const struct seeds *seeds);
+
+/* Returns whether a silent seed may yet turn out to be busy. */
+bool seeds_are_untried(const struct seeds *seeds);
+
+/* Returns until when silent addresses are not tried again, while a connection waits. */
+uint64_t seeds_pause_until_us(const struct seeds *seeds);
 
 /* Opens a stream to one of the addresses that may belong to a load balancer. */
 void seeds_redial(struct seeds *seeds);
