@@ -3,6 +3,7 @@
 
 #include "base/heap.h"
 #include "base/now.h"
+#include "gossip/membership/mass_join.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/probe_rules.h"
 
@@ -21,11 +22,15 @@
 #define SCORE_BAD 16
 
 /* The scores of a lossy node begin here, so that loss near the threshold does not make
- * its flag flap. Silent witnesses still confirm nothing. */
-#define SCORE_LOSSY (SCORE_BAD - 1)
+ * its flag flap. Its test ends once it confirms the loss, but not before a healthy
+ * witness could have ended it. */
+#define SCORE_LOSSY 12
+#define PING_COUNT_MIN (SCORE_LOSSY - SCORE_GOOD + 2)
 
-/* A lossy node repeats the test after a pause, and recovers when none confirms it. */
-#define PAUSE_US (10 * SECOND_US)
+/* A lossy node repeats the test after a pause for each witness, and soon if that does
+ * not confirm the loss. It recovers when none has for a while. */
+#define PAUSE_EACH_US (10 * SECOND_US)
+#define AGAIN_US (1 * SECOND_US)
 #define LINGER_US (60 * SECOND_US)
 
 bool
@@ -112,6 +117,7 @@ loss_is_likely(const struct loss *loss, uint64_t now_us)
 static void
 end_test(struct loss *loss, size_t needed_count, uint64_t now_us)
 {
+	loss->next_us = now_us + (loss_is_high(loss, now_us) ? AGAIN_US : 0);
 	if (count_from(loss, 0) < loss->witness_count) {
 		loss->retried_count = 0;
 		if (loss->is_ambiguous && loss->witness_count > 1)
@@ -119,9 +125,17 @@ end_test(struct loss *loss, size_t needed_count, uint64_t now_us)
 	} else if (count_from(loss, SCORE_BAD) >= needed_count) {
 		loss->lossy_until_us = now_us + LINGER_US;
 		loss->is_ambiguous = needed_count == 1;
+		loss->next_us = now_us + loss->witness_count * PAUSE_EACH_US;
 	}
 	loss->witness_count = 0;
-	loss->next_us = now_us + (loss_is_high(loss, now_us) ? PAUSE_US : 0);
+}
+
+static bool
+is_decided(const struct loss *loss, size_t needed_count, uint64_t now_us)
+{
+	return count_from(loss, SCORE_GOOD + 1) < loss->witness_count ||
+	       (loss_is_high(loss, now_us) && loss->ping_count > PING_COUNT_MIN &&
+		       count_from(loss, SCORE_BAD) >= needed_count);
 }
 
 void
@@ -132,13 +146,16 @@ loss_tick(struct loss *loss, struct probes *probes, uint64_t now_us)
 	if (now_us < loss->next_us)
 		return;
 	if (loss->witness_count == 0) {
+		/* Busy members respond late, which counts like loss. */
+		if (mass_join_is_on(probes->members, now_us))
+			loss->retried_count = 0;
 		if (loss->retried_count < RETRIED_COUNT && !loss_is_high(loss, now_us))
 			return;
 		begin_test(loss, probes->members, now_us);
 	}
 	loss->next_us = now_us + PING_INTERVAL_US;
 	if (loss->witness_count < needed_count || loss->ping_count++ == PING_COUNT ||
-		count_from(loss, SCORE_GOOD + 1) < loss->witness_count)
+		is_decided(loss, needed_count, now_us))
 		end_test(loss, needed_count, now_us);
 	for (size_t i = 0; i < loss->witness_count; i++) {
 		const struct member *member =
