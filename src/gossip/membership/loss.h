@@ -11,6 +11,8 @@
  * loss is then elsewhere. The node is lossy if at least two respond badly. Pings count
  * as lost only once a later one is answered, so a dead witness proves nothing.
  *
+ * A lossy node repeats the test just often enough to keep its flag.
+ *
  * With a single live peer, that witness suffices, although either end may be at fault.
  * Such a result stands only until one of several witnesses responds well.
  */

@@ -3,6 +3,7 @@
 #include <stddef.h>
 
 #include "base/now.h"
+#include "gossip/membership/mass_join.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/remembered.h"
 #include "gossip/settings.h"
@@ -20,11 +21,9 @@
 #define FOUNDING_WAIT_US (2 * SECOND_US)
 #define FOUNDING_RESPONSE_COUNT 4
 
-/* In a large cluster the first turns are longer, since a survey needs a handshake with
+/* In a mass join the first turns are longer, since a survey needs a handshake with
  * each member. Not all are: the first hundred members may decline to vote. */
-#define LARGE_COUNT 64
 #define LONG_TURN_COUNT 4
-#define LONG_TURN_EACH_US (2 * MS_US)
 
 static bool
 is_whole(const struct leader *leader)
@@ -52,8 +51,8 @@ turn_us(const struct leader *leader)
 		if (members->live[i]->short_id >= members->self->short_id)
 			continue;
 		at_us += FOUNDING_TURN_US + members->live[i]->rtt_us;
-		if (rank++ < LONG_TURN_COUNT && members->live_count > LARGE_COUNT)
-			at_us += LONG_TURN_EACH_US * members->live_count;
+		if (rank++ < LONG_TURN_COUNT)
+			at_us += mass_join_delay_us(members, leader_now_us(leader));
 	}
 	return at_us;
 }

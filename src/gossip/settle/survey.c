@@ -6,7 +6,6 @@
 #include "base/mem.h"
 #include "base/now.h"
 #include "base/prng.h"
-#include "gossip/membership/distance.h"
 #include "gossip/membership/mass_join.h"
 #include "gossip/membership/members.h"
 #include "gossip/settings.h"
@@ -99,19 +98,10 @@ may_merge(const struct voters *voters)
 }
 
 static uint64_t
-reply_time_us(const struct quorum_host *host, const struct member *member)
-{
-	return member->rtt_us != 0 &&
-			       !mass_join_is_on(host->members, host->now->mono_us)
-		       ? 2 * member->rtt_us
-		       : members_response_time_us(
-				 host->members, member, host->now->mono_us);
-}
-
-static uint64_t
 due_us(const struct survey *survey, const struct member *member,
 	struct standing *standing)
 {
+	const struct quorum_host *host = survey->voters->host;
 	struct list_id own = survey->voters->list.id;
 	bool is_rival = standing->has_quorum && standing->list.lineage != own.lineage &&
 			may_merge(survey->voters);
@@ -127,7 +117,8 @@ due_us(const struct survey *survey, const struct member *member,
 	if (standing->told_count < LOSSY_AGAIN_COUNT &&
 		impairment_may_be_own(survey->voters))
 		last_us = LOSSY_AGAIN_US;
-	return standing->told_us + reply_time_us(survey->voters->host, member) +
+	return standing->told_us + 2 * member->rtt_us +
+	       mass_join_delay_us(host->members, host->now->mono_us) +
 	       backoff_us(AGAIN_FIRST_US, last_us, standing->told_count - 1);
 }
 

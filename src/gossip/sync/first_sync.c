@@ -135,8 +135,8 @@ struct survey {
 	 */
 	const struct member *synced;
 	const struct member *untaken; /* any whose state this node may lack */
-	const struct member
-		*unheard; /* of the others that are alive, the smallest id */
+	/* Of those that are alive but were never heard, the smallest id. */
+	const struct member *unheard;
 	/* For each claim, the one with the smallest id. */
 	const struct member *first[INIT_CLAIM_COUNT];
 };

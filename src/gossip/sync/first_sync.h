@@ -17,8 +17,9 @@
  *
  * An uninitialized node syncs from any initialized member. It bootstraps a cluster only
  * if nothing suggests that one exists: at once without seeds, and after some seconds if
- * it reaches only itself or other uninitialized nodes. A provisional state without
- * shared keys is uninitialized again if it starts with seeds, or may not bootstrap.
+ * it reaches only itself or other uninitialized nodes, and no seed is busy. A
+ * provisional state without shared keys is uninitialized again if it starts with seeds,
+ * or may not bootstrap.
  *
  * An initialized node syncs from a synced member. If there is none, as after a power
  * cut, the node with the smallest id collects the states of all members that answer,

@@ -15,6 +15,9 @@
  * cluster. An address that does not answer pings is tried over a stream, unless it is
  * only a hint: so nobody can make this node connect to others.
  *
+ * The kernel accepts connections for a daemon that is overloaded or stopped. Such a
+ * seed is busy: this node waits for it, and does not take it for absent.
+ *
  * A load balancer sends all datagrams of this node to one backend, perhaps to the node
  * itself. Each stream has a new source port, and can reach any backend. So an address
  * that leads to a node without being its own is dialled again now and then.
