@@ -39,6 +39,7 @@ HEAVY_TESTS = \
 	tests/sim/test_doubling \
 	tests/sim/test_handshake \
 	tests/sim/test_lossy_host \
+	tests/sim/test_mass_join \
 	tests/sim/test_half_broken \
 	tests/sim/test_leave \
 	tests/sim/test_partial_mesh \

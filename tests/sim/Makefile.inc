@@ -46,6 +46,7 @@ SMALL_SIM_TESTS = \
 	tests/sim/test_lost_peers \
 	tests/sim/test_lost_quorum \
 	tests/sim/test_half_broken \
+	tests/sim/test_mass_join \
 	tests/sim/test_mass_restart \
 	tests/sim/test_old_returns \
 	tests/sim/test_one_way \
@@ -116,6 +117,7 @@ tests_sim_test_load_LDADD = $(SIM_LIBS)
 tests_sim_test_long_delay_LDADD = $(SIM_LIBS)
 tests_sim_test_lost_peers_LDADD = $(SIM_LIBS)
 tests_sim_test_mass_death_LDADD = $(SIM_LIBS)
+tests_sim_test_mass_join_LDADD = $(SIM_LIBS)
 tests_sim_test_mass_restart_LDADD = $(SIM_LIBS)
 tests_sim_test_memory_LDADD = $(SIM_LIBS)
 tests_sim_test_old_returns_LDADD = $(SIM_LIBS)

@@ -257,6 +257,29 @@ START_TEST(loss_near_the_threshold_does_not_flap)
 }
 END_TEST
 
+START_TEST(no_flag_flaps_when_all_lose_a_quarter)
+{
+	struct path path = scene_local();
+	struct world *world = start(&path, 16, 1);
+	bool was_lossy[16] = {false};
+	size_t lossy_count = 0;
+
+	world->paths.usual.loss = 0.25;
+	for (size_t s = 0; s < 900; s++) {
+		world_run(world, SECOND_US);
+		for (size_t i = 0; i < world->count; i++) {
+			bool is_lossy = world->hosts[i]->node->members.self->is_lossy;
+
+			ck_assert(is_lossy || !was_lossy[i]);
+			lossy_count += is_lossy && !was_lossy[i];
+			was_lossy[i] = is_lossy;
+		}
+	}
+	ck_assert_uint_ge(lossy_count, world->count / 2);
+	world_free(world);
+}
+END_TEST
+
 /* --- faults for which no other host is to blame --- */
 
 static void
@@ -382,6 +405,7 @@ main(void)
 	tcase_add_loop_test(tcase, two_lossy_hosts_are_named_and_no_other, 4, 7);
 	tcase_add_loop_test(tcase, moderate_loss_is_not_reported_in_an_hour, 2, 6);
 	tcase_add_test(tcase, loss_near_the_threshold_does_not_flap);
+	tcase_add_test(tcase, no_flag_flaps_when_all_lose_a_quarter);
 	tcase_add_loop_test(tcase, healthy_hosts_are_not_blamed, 0, COUNT_OF(others));
 	return run_suite(suite);
 }

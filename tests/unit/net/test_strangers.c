@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 #include "net/strangers.h"
 
+#include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include <event2/event.h>
+#include <event2/listener.h>
 
 #include "base/now.h"
 #include "loop.h"
@@ -167,6 +169,24 @@ START_TEST(only_refusals_in_a_row_from_one_address_count)
 }
 END_TEST
 
+/* A busy host evicts a connection whose opener is too busy to send its handshake. */
+START_TEST(a_connection_that_is_closed_before_the_handshake_refuses_no_key)
+{
+	int listener = evconnlistener_get_fd(left.tcp->listener);
+
+	for (int i = 0; i < 2 * REFUSAL_COUNT_MIN; i++) {
+		struct pollfd waiting = {.fd = listener, .events = POLLIN};
+
+		right.closed_count = 0;
+		side_connect(&right, RIGHT, &left);
+		ck_assert_int_eq(poll(&waiting, 1, 10000), 1);
+		ck_assert_int_eq(close(accept(listener, NULL, NULL)), 0);
+		ck_assert(loop_until(base, right_closed));
+	}
+	ck_assert_uint_eq(drop_count(&right, SEAL_DROP_FOREIGN), 0);
+}
+END_TEST
+
 START_TEST(what_is_not_sealed_is_not_accepted)
 {
 	static const uint8_t header[] = {WIRE_VERSION, 1, 2, 3};
@@ -300,6 +320,8 @@ main(void)
 	tcase_add_test(tcase, another_key_is_told_to_both);
 	tcase_add_test(tcase, a_host_that_seals_nothing_is_told_to_who_greets_it);
 	tcase_add_test(tcase, only_refusals_in_a_row_from_one_address_count);
+	tcase_add_test(
+		tcase, a_connection_that_is_closed_before_the_handshake_refuses_no_key);
 	tcase_add_test(tcase, what_is_not_sealed_is_not_accepted);
 	tcase_add_test(tcase, silent_strangers_keep_out_no_member);
 	tcase_add_test(tcase, a_greeting_that_takes_too_long_is_ended);

@@ -534,7 +534,7 @@ START_TEST(the_loop_gets_its_turn_while_datagrams_keep_coming)
 	udp_flush(left.udp);
 	ck_assert(right_takes(1));
 	host.input_is_endless = false;
-	ck_assert_uint_ge(host.input_count, UDP_BATCH_COUNT);
+	ck_assert_uint_ge(host.input_count, 8 * UDP_BATCH_COUNT);
 	ck_assert_uint_le(host.input_count, 64 * UDP_BATCH_COUNT);
 }
 END_TEST

@@ -184,6 +184,23 @@ START_TEST(who_has_joined_needs_no_introduction)
 }
 END_TEST
 
+/* It may have learned of other wiped hosts by then, and must not bootstrap with them.
+ */
+START_TEST(a_sync_that_is_cut_short_shows_that_a_cluster_exists)
+{
+	uint32_t stream;
+
+	bench_fini(&bench);
+	init_with(true);
+	stream = meet(2);
+	ck_assert_int_eq(first_sync_state(&bench.node->first_sync), SYNC_NO_SEED);
+	say(MESSAGE_STATE);
+	ck_assert_int_eq(hear(stream), ERR_OK);
+	node_stream_closed(bench.node, stream, bench_now(&bench));
+	ck_assert_int_eq(first_sync_state(&bench.node->first_sync), SYNC_SEEKING);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -200,5 +217,6 @@ main(void)
 	tcase_add_test(tcase, a_member_is_told_at_once);
 	tcase_add_test(tcase, who_joins_introduces_itself);
 	tcase_add_test(tcase, who_has_joined_needs_no_introduction);
+	tcase_add_test(tcase, a_sync_that_is_cut_short_shows_that_a_cluster_exists);
 	return run_suite(suite);
 }
