@@ -155,7 +155,8 @@ roster_on_heard(struct roster *roster, struct member *member, struct now now)
 }
 
 void
-roster_on_reached(struct roster *roster, struct member *member, struct now now)
+roster_on_reached(
+	struct roster *roster, struct member *member, bool is_prompt, struct now now)
 {
 	assert(member != roster->members->self);
 	if (roster->members->first_synced == 0)
@@ -163,8 +164,9 @@ roster_on_reached(struct roster *roster, struct member *member, struct now now)
 	if (member->state != MEMBER_SUSPECT)
 		return;
 	set_live(roster, member);
-	/* In a mass join, datagrams may wait that long for a seed. */
-	if (member->by_streams || now.mono_us - member->heard_us < SILENCE_US ||
+	/* Datagrams may wait that long for an overloaded host, such as a seed. */
+	if (member->by_streams || !is_prompt ||
+		now.mono_us - member->heard_us < SILENCE_US ||
 		mass_join_is_on(roster->members, now.mono_us))
 		return;
 	member->by_streams = true;

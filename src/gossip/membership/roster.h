@@ -74,8 +74,10 @@ void roster_on_heard(struct roster *roster, struct member *member, struct now no
 void roster_on_stranger(struct roster *roster, uint64_t start);
 
 /* A member has answered over a stream, which ends a suspicion as well. When no packet
- * has come from it for long, the operator is told that something keeps packets away. */
-void roster_on_reached(struct roster *roster, struct member *member, struct now now);
+ * has come from it for long, although the stream `is_prompt`, the operator is told that
+ * something keeps packets away. */
+void roster_on_reached(
+	struct roster *roster, struct member *member, bool is_prompt, struct now now);
 
 /* A member has pinged this node, or was reached by it, so it need not be awaited. */
 void roster_admit(struct roster *roster, struct member *member);

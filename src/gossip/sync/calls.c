@@ -51,7 +51,7 @@ calls_due_us(const struct exchange *exchange)
 	from_us = exchange->called_us != 0 ? exchange->called_us : exchange->opened_us;
 	if (from_us < exchange->heard_us)
 		from_us = exchange->heard_us;
-	if (exchange->called_us == 0 && exchange_is_queued(exchange))
+	if (exchange->called_us == 0 && exchange_queued_us(exchange) != 0)
 		return from_us + QUEUED_TIME_US;
 	if (exchange->called_us == 0)
 		return from_us + CALL_AFTER_US + CALL_ROUND_TRIP_COUNT * round_trip_us;

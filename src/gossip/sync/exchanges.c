@@ -52,6 +52,10 @@
 #define LONG_STREAM_US (250 * MS_US)
 #define GAINED_BYTE_US (1 * MS_US)
 
+/* A small repair with a host that is not overloaded ends within this time. */
+#define PROMPT_US (1 * SECOND_US)
+#define PROMPT_ROUND_TRIP_COUNT 8
+
 /* A repair that has brought so much that was known already probably duplicates one. */
 #define KNOWN_SIZE_MAX 1024
 
@@ -114,9 +118,9 @@ static void
 note_unanswered(struct exchanges *exchanges, const struct exchange *exchange)
 {
 	uint64_t now_us = exchanges->host.now->mono_us;
+	uint64_t queued_us = exchange_queued_us(exchange);
 
-	if (exchange_is_queued(exchange) &&
-		now_us - exchange->heard_us >= QUEUED_BUSY_US)
+	if (queued_us != 0 && now_us >= queued_us + QUEUED_BUSY_US)
 		exchanges->unanswered_us = now_us;
 }
 
@@ -402,7 +406,7 @@ exchanges_open_to_seed(struct exchanges *exchanges, const struct address *addres
 	struct exchange *open = find_open_to(exchanges, address);
 
 	if (has_responded && open != NULL && open->task.is_blind && !open->begun &&
-		!exchange_is_queued(open) && open->opened_us < pinged_us)
+		exchange_queued_us(open) == 0 && open->opened_us < pinged_us)
 		close_stream(exchanges, open);
 	(void)open_once(exchanges, address,
 		(struct task){.symbol_count = symbol_count,
@@ -418,8 +422,8 @@ exchanges_queued_us(const struct exchanges *exchanges)
 	const struct exchange *exchange;
 
 	while ((exchange = table_next(&exchanges->by_stream, &cursor)) != NULL)
-		if (exchange_is_queued(exchange) && exchange->heard_us > latest_us)
-			latest_us = exchange->heard_us;
+		if (exchange_queued_us(exchange) > latest_us)
+			latest_us = exchange_queued_us(exchange);
 	return latest_us;
 }
 
@@ -428,7 +432,7 @@ exchanges_are_queued(const struct exchanges *exchanges, const struct address *ad
 {
 	const struct exchange *open = find_open_to(exchanges, address);
 
-	return open != NULL && exchange_is_queued(open);
+	return open != NULL && exchange_queued_us(open) != 0;
 }
 
 enum err
@@ -494,7 +498,10 @@ finish(struct exchanges *exchanges, const struct exchange *exchange)
 		roster_admit(exchanges->roster, peer);
 	else if (peer->rtt_us == 0 && now_us < member_is_new_until_us(peer))
 		probes_start(exchanges->host.probes, PROBE_MEASURE, peer, now_us);
-	roster_on_reached(exchanges->roster, peer, *exchanges->host.now);
+	roster_on_reached(exchanges->roster, peer,
+		now_us - exchange->opened_us <
+			PROMPT_US + PROMPT_ROUND_TRIP_COUNT * exchange->round_trip_us,
+		*exchanges->host.now);
 	completion_on_exchange(exchanges, peer, exchange);
 	pull_on_exchange(peer, exchange);
 	tell_brought_back(exchanges, exchange, peer->name);

@@ -68,11 +68,11 @@ bool exchanges_open(struct exchanges *exchanges, const struct address *address,
 void exchanges_open_to_seed(struct exchanges *exchanges, const struct address *address,
 	size_t symbol_count, uint64_t pinged_us, bool has_responded);
 
-/* Returns whether such a connection waits for the seed; see exchange_is_queued(). */
+/* Returns whether such a connection waits for the seed; see exchange_queued_us(). */
 bool exchanges_are_queued(
 	const struct exchanges *exchanges, const struct address *address);
 
-/* Returns when the latest of them was accepted; 0 if there is none. */
+/* Returns the latest of those times; 0 if there is none. */
 uint64_t exchanges_queued_us(const struct exchanges *exchanges);
 
 /* Opens a stream for this task; returns NULL if there are too many. To addresses that

@@ -319,7 +319,7 @@ seeds_are_busy(const struct seeds *seeds)
 	uint64_t ended_us = seeds->exchanges->unanswered_us;
 
 	/* After a connection has ended unanswered, the next one has to show it. */
-	return (queued_us != 0 && now_us(seeds) - queued_us >= QUEUED_BUSY_US) ||
+	return (queued_us != 0 && now_us(seeds) >= queued_us + QUEUED_BUSY_US) ||
 	       (ended_us != 0 &&
 		       now_us(seeds) - ended_us <
 			       BUSY_PAUSE_US + seeds->settings->join_interval_us);

@@ -598,6 +598,20 @@ START_TEST(a_deaf_node_kills_nobody)
 }
 END_TEST
 
+START_TEST(a_slow_stream_does_not_show_a_closed_port)
+{
+	bench.time_us += 20 * SECOND_US;
+	for (int is_prompt = 0; is_prompt <= 1; is_prompt++) {
+		suspect(2);
+		roster_on_reached(
+			roster, bench_member(&bench, 2), is_prompt, bench_now(&bench));
+		bench_take(&bench);
+		ck_assert_int_eq(state_of(2), MEMBER_ALIVE);
+		ck_assert_int_eq(bench_member(&bench, 2)->by_streams, is_prompt);
+	}
+}
+END_TEST
+
 static void
 add_suspicions(Suite *suite)
 {
@@ -621,6 +635,7 @@ add_suspicions(Suite *suite)
 	tcase_add_test(tcase, however_often_it_is_suspected_one_look_at_it_goes_on);
 	tcase_add_test(tcase, a_later_word_refutes_suspicion);
 	tcase_add_test(tcase, after_a_refutation_it_takes_a_new_failure);
+	tcase_add_test(tcase, a_slow_stream_does_not_show_a_closed_port);
 }
 
 /* Of two records with that stamp either may count, as their hashes decide. */
