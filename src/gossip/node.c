@@ -656,8 +656,10 @@ node_tick(struct node *node, struct now now)
 
 	node_turn(node, now);
 	late_us = probes_tick(&node->probes, now);
-	if (late_us != 0)
+	if (late_us != 0) {
 		suspicions_delay(&node->suspicions, &node->members, late_us);
+		node->asked_us = now.mono_us;
+	}
 	if (node->probes.round_at_us != round_at_us) {
 		bool is_mass_join = mass_join_is_on(&node->members, now.mono_us);
 

@@ -114,7 +114,7 @@ view_member(const struct node *node, const struct member *member,
 		.agrees = anti_entropy_agrees(&node->anti_entropy, member),
 		.is_missed = sync->is_missed,
 		.name_conflict = member_is_live(member) &&
-				 members_find_namesake(&node->members, member) != NULL,
+				 members_has_name_conflict(&node->members, member),
 		.differs_us = differs_us(node, member),
 		.by_streams = member->by_streams && !has_loss,
 		.no_streams = member->no_streams && !has_loss,

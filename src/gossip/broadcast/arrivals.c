@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 #include "gossip/broadcast/arrivals.h"
 
+#include "base/err.h"
 #include "base/heap.h"
 #include "gossip/membership/mass_join.h"
 #include "wire/member_info.h"
+#include "wire/record.h"
 
 void
 arrivals_fini(struct arrivals *arrivals)

@@ -229,6 +229,14 @@ members_find_namesake(const struct members *members, const struct member *member
 }
 
 bool
+members_has_name_conflict(const struct members *members, const struct member *member)
+{
+	const struct member *other = members_find_namesake(members, member);
+
+	return other != NULL && !address_equal(&other->address, &member->address);
+}
+
+bool
 members_has_successor(const struct members *members, const struct member *member)
 {
 	return find_namesake(members, member, member->stamp) != NULL;

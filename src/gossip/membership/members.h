@@ -163,6 +163,11 @@ struct member *members_find_any_at(
 struct member *members_find_namesake(
 	const struct members *members, const struct member *member);
 
+/* Whether that one is at another address. At the same one, a wiped host has replaced
+ * its former self, whose death is not known yet. */
+bool members_has_name_conflict(
+	const struct members *members, const struct member *member);
+
 /* Whether another member with its name is live, or has started or left since. */
 bool members_has_successor(const struct members *members, const struct member *member);
 

@@ -73,7 +73,7 @@ set_live(struct roster *roster, struct member *member)
 	member->deaf_us = 0;
 	remembered_note(roster->members, member);
 	tell(roster, NOTICE_MEMBER_JOINED, member);
-	if (members_find_namesake(roster->members, member) != NULL)
+	if (members_has_name_conflict(roster->members, member))
 		tell(roster, NOTICE_NAME_CONFLICT, member);
 }
 

@@ -45,7 +45,7 @@ readiness_claim(const struct readiness *readiness)
 {
 	if (readiness_is_initialized(readiness))
 		return INIT_CLAIM_DONE;
-	if (readiness->knows_cluster)
+	if (readiness->knows_cluster || readiness->has_busy_seed)
 		return INIT_CLAIM_SEEKING;
 	return readiness->may_bootstrap ? INIT_CLAIM_WILLING : INIT_CLAIM_PASSIVE;
 }

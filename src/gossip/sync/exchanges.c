@@ -114,14 +114,23 @@ wake(struct exchanges *exchanges, const struct exchange *exchange)
 	outputs_stream(exchanges->outputs, OUTPUT_STREAM_WAKE, exchange->stream, NULL);
 }
 
+/* A connection that was never established says nothing, as its packets may be lost. One
+ * that was answered or refused `is_conclusive`. */
 static void
-note_unanswered(struct exchanges *exchanges, const struct exchange *exchange)
+note_unanswered(struct exchanges *exchanges, const struct exchange *exchange,
+	bool is_conclusive)
 {
 	uint64_t now_us = exchanges->host.now->mono_us;
 	uint64_t queued_us = exchange_queued_us(exchange);
+	const struct address *address = &exchange->peer.source.address;
 
-	if (queued_us != 0 && now_us >= queued_us + QUEUED_BUSY_US)
+	if (queued_us != 0 && now_us >= queued_us + QUEUED_BUSY_US) {
+		exchanges->busy_seed = *address;
 		exchanges->unanswered_us = now_us;
+	} else if (is_conclusive && exchange->task.is_to_seed &&
+		   address_equal(address, &exchanges->busy_seed)) {
+		exchanges->unanswered_us = 0;
+	}
 }
 
 static void
@@ -131,7 +140,7 @@ end(struct exchanges *exchanges, struct exchange *exchange)
 		table_remove(&exchanges->by_stream, exchange->stream);
 
 	assert(removed == exchange);
-	note_unanswered(exchanges, exchange);
+	note_unanswered(exchanges, exchange, exchange->header_seen);
 	if (exchange->tunnel.partner != NULL)
 		wake(exchanges, exchange->tunnel.partner);
 	exchanges->size -= exchange->size;
@@ -750,7 +759,7 @@ exchanges_closed(struct exchanges *exchanges, uint32_t stream)
 
 	if (exchange == NULL)
 		return;
-	note_unanswered(exchanges, exchange);
+	note_unanswered(exchanges, exchange, true);
 	if (!calls_on_refused(exchanges, exchange))
 		return;
 	tunnel_on_failed(exchange);

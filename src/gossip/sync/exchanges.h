@@ -44,7 +44,8 @@ struct exchanges {
 	uint64_t away_ms; /* how long this node was away, if longer than tombstones are
 			     kept; 0 otherwise, and once reported */
 	uint64_t busy_us; /* when a stream that takes long last made progress */
-	uint64_t unanswered_us; /* when one to a busy seed last ended; 0 for never */
+	struct address busy_seed; /* the last one that left a connection unanswered, */
+	uint64_t unanswered_us;   /* and when; 0 once it has answered or refused one */
 	uint64_t opened;
 	uint64_t done;
 	uint64_t fetched; /* the part of `done` that this node had opened */

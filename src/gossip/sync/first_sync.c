@@ -218,13 +218,13 @@ judge(const struct first_sync *first, const struct survey *survey)
 		return SYNC_COLLECTING;
 	if (survey->first[INIT_CLAIM_DONE] != NULL || lacks_claims(first, survey))
 		return SYNC_FETCHING;
+	if (seeds_are_busy(first->seeds))
+		return SYNC_NO_SEED;
 	if (readiness->knows_cluster || survey->first[INIT_CLAIM_SEEKING] != NULL)
 		return SYNC_SEEKING;
 	if (!readiness->may_bootstrap)
 		return survey->first[INIT_CLAIM_WILLING] != NULL ? SYNC_BOOTSTRAPPING
 								 : SYNC_PASSIVE;
-	if (seeds_are_busy(first->seeds))
-		return SYNC_NO_SEED;
 	return survey->count != 0 || seeds_are_self(first->seeds) ? SYNC_BOOTSTRAPPING
 								  : SYNC_NO_SEED;
 }
@@ -451,12 +451,14 @@ elect(struct first_sync *first, const struct survey *survey)
 		survey->first[readiness_is_initialized(first->readiness)
 				      ? claim
 				      : INIT_CLAIM_WILLING];
+	uint64_t since_us = first->blocked_us > first->start_us ? first->blocked_us
+								: first->start_us;
 	uint64_t limit_us =
 		LEADER_TIME_US + LEADER_TIME_EACH_US * first->members->live_count;
 
 	if (claim == INIT_CLAIM_PASSIVE ||
 		(leader != NULL && leader->short_id < first->members->self->short_id &&
-			now_us(first) - first->start_us < limit_us)) {
+			now_us(first) - since_us < limit_us)) {
 		probes_start(first->exchanges->host.probes, PROBE_MEASURE, leader,
 			now_us(first));
 		probe_if_silent(first, leader);
@@ -479,13 +481,22 @@ elect(struct first_sync *first, const struct survey *survey)
 	}
 }
 
+/* A member that seeks because of a busy seed may have stopped since. */
 static void
 ask_for_claims(struct first_sync *first)
 {
+	bool doubts_seekers = readiness_claim(first->readiness) == INIT_CLAIM_WILLING &&
+			      now_us(first) >= first->probe_at_us;
+
+	if (doubts_seekers)
+		first->probe_at_us = now_us(first) + SILENCE_US;
 	for (size_t i = 0; i < first->members->live_count; i++) {
 		const struct member *member = first->members->live[i];
 
-		if (sync_member_answers(first->members, member) && !has_claim(member))
+		if (sync_member_answers(first->members, member) &&
+			(!has_claim(member) ||
+				(doubts_seekers && sync_member_of(member)->init ==
+							   INIT_CLAIM_SEEKING)))
 			probes_start(first->exchanges->host.probes, PROBE_MEASURE,
 				member, now_us(first));
 	}
@@ -508,8 +519,10 @@ seek_sync(struct first_sync *first)
 		sync_with(first, source);
 		return;
 	}
-	if (state == SYNC_FETCHING)
+	if (state == SYNC_FETCHING || state == SYNC_SEEKING)
 		ask_for_claims(first);
+	if (state == SYNC_NO_SEED || state == SYNC_SEEKING)
+		first->blocked_us = now_us(first);
 	if (now_us(first) >= first->redial_at_us) {
 		first->redial_at_us =
 			now_us(first) + (is_early ? REDIAL_INTERVAL_US

@@ -37,6 +37,7 @@ struct first_sync {
 	struct race race;
 	uint64_t start_us;
 	uint64_t looked_us;       /* when a synced member was last sought */
+	uint64_t blocked_us;      /* when no node could bootstrap for the last time */
 	uint64_t redial_at_us;    /* seeds_redial() is not called before */
 	uint64_t probe_at_us;     /* a silent member is not probed before */
 	uint64_t members_version; /* as they were restored from disk */

@@ -33,6 +33,9 @@
 /* Retries would only add to the load of a seed that has a connection queued. */
 #define BUSY_PAUSE_US (5 * SECOND_US)
 
+/* A busy seed that accepts no connection for so long has gone. */
+#define BUSY_MAX_US (120 * SECOND_US)
+
 /* The size of the first sketch for comparing a restored state, and for a node that
  * probably has the same state. */
 #define RESTORED_SYMBOL_COUNT 256
@@ -318,11 +321,10 @@ seeds_are_busy(const struct seeds *seeds)
 	uint64_t queued_us = exchanges_queued_us(seeds->exchanges);
 	uint64_t ended_us = seeds->exchanges->unanswered_us;
 
-	/* After a connection has ended unanswered, the next one has to show it. */
 	return (queued_us != 0 && now_us(seeds) >= queued_us + QUEUED_BUSY_US) ||
-	       (ended_us != 0 &&
-		       now_us(seeds) - ended_us <
-			       BUSY_PAUSE_US + seeds->settings->join_interval_us);
+	       (ended_us != 0 && now_us(seeds) - ended_us < BUSY_MAX_US &&
+		       members_find_at(members_of(seeds),
+			       &seeds->exchanges->busy_seed) == NULL);
 }
 
 bool
@@ -576,6 +578,7 @@ seeds_deadline(const struct seeds *seeds)
 void
 seeds_tick(struct seeds *seeds)
 {
+	seeds->exchanges->host.readiness->has_busy_seed = seeds_are_busy(seeds);
 	if (now_us(seeds) < seeds_deadline(seeds))
 		return;
 	ask(seeds);

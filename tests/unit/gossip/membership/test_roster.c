@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include "gossip/request.h"
 #include "roster_bench.h"
 
 /* How long an accused node leaves it to its answer, and when it has forgotten. */
@@ -185,6 +186,23 @@ START_TEST(a_name_that_is_taken_is_told)
 	ck_assert_uint_eq(notices(NOTICE_NAME_CONFLICT, "n2"), 1);
 	ck_assert_int_eq(state_of(2), MEMBER_ALIVE);
 	ck_assert_int_eq(state_of(7), MEMBER_ALIVE);
+}
+END_TEST
+
+START_TEST(a_wiped_host_has_no_conflict_with_its_former_self)
+{
+	struct member_space space;
+	struct member_info info = sample_info(7);
+	struct record_view view;
+	struct member_view shown;
+
+	info.name = bytes_of_string("n2");
+	info.address = sample_address(2);
+	view = sample_member(stamp_at_ms(0), 7, &info, &space);
+	bench_tell_record(&bench, 6, &view);
+	ck_assert_uint_eq(notices(NOTICE_NAME_CONFLICT, "n2"), 0);
+	ck_assert(node_get_member(bench.node, bench_member(&bench, 7)->id, &shown));
+	ck_assert(!shown.name_conflict);
 }
 END_TEST
 
@@ -485,6 +503,7 @@ add_coming_and_going(Suite *suite)
 	tcase_add_test(tcase, what_was_said_before_its_last_word_does_not_count);
 	tcase_add_test(tcase, who_tells_an_outdated_word_is_told_the_last_one);
 	tcase_add_test(tcase, a_name_that_is_taken_is_told);
+	tcase_add_test(tcase, a_wiped_host_has_no_conflict_with_its_former_self);
 	tcase_add_test(tcase, a_death_that_is_news_is_believed);
 	tcase_add_test(tcase, a_dead_member_that_speaks_is_told_of_its_death);
 	tcase_add_test(tcase, whoever_is_gone_is_forgotten_in_time);

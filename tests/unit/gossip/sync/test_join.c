@@ -175,6 +175,49 @@ START_TEST(seeds_that_do_not_answer_are_told_of_once)
 }
 END_TEST
 
+/* Seed 2 ignores pings. Returns the next stream to it. */
+static uint32_t
+await_stream(void)
+{
+	for (int i = 0; i < 300; i++) {
+		bench_pass_us(&bench, 100 * MS_US);
+		if (opened() != 0)
+			return sent_output(sent, OUTPUT_STREAM_OPEN)->stream;
+		if (resolved() != 0)
+			seed(2);
+	}
+	ck_abort_msg("no stream is opened");
+}
+
+static enum init_claim
+claim(void)
+{
+	return readiness_claim(&bench.node->readiness);
+}
+
+/* Its claim keeps other hosts from a bootstrap too, also those of earlier releases. */
+START_TEST(a_seed_that_has_accepted_a_connection_is_busy_until_it_refuses_one)
+{
+	uint32_t stream = await_stream();
+	uint64_t accepted_us = bench.time_us;
+
+	ck_assert_int_eq(claim(), INIT_CLAIM_WILLING);
+	ck_assert_int_eq(node_stream_receive(bench.node, stream, bytes_of(NULL, 0),
+				 bench_now(&bench)),
+		ERR_OK);
+	(void)await_stream();
+	ck_assert_uint_ge(bench.time_us - accepted_us, 15 * SECOND_US);
+	/* The packets of these connections are lost. */
+	for (int i = 0; i < 8; i++) {
+		ck_assert_int_eq(claim(), INIT_CLAIM_SEEKING);
+		stream = await_stream();
+	}
+	node_stream_closed(bench.node, stream, bench_now(&bench));
+	bench_pass_us(&bench, SECOND_US);
+	ck_assert_int_eq(claim(), INIT_CLAIM_WILLING);
+}
+END_TEST
+
 START_TEST(whoever_is_the_only_seed_is_alone_by_choice)
 {
 	for (int i = 0; i < 300; i++) {
@@ -527,6 +570,8 @@ main(void)
 	tcase_add_test(seeds, seeds_are_looked_up_at_the_start);
 	tcase_add_test(seeds, without_seeds_nobody_is_looked_up);
 	tcase_add_test(seeds, seeds_that_do_not_answer_are_told_of_once);
+	tcase_add_test(seeds,
+		a_seed_that_has_accepted_a_connection_is_busy_until_it_refuses_one);
 	tcase_add_test(seeds, whoever_is_the_only_seed_is_alone_by_choice);
 	tcase_add_test(seeds, whoever_cannot_look_up_the_others_is_not);
 	tcase_add_test(seeds, whoever_waits_for_the_name_of_another_seed_is_not);
