@@ -353,11 +353,15 @@ static void
 repair_rarely(struct anti_entropy *anti_entropy, struct member *member,
 	const struct state_summary *state, struct now now)
 {
-	if (now.mono_us >= anti_entropy->rare_at_us &&
+	uint64_t interval_us =
+		anti_entropy->settings->repair_interval_us +
+		2 * mass_join_delay_us(anti_entropy->members, now.mono_us);
+
+	if (anti_entropy->rare_us == 0)
+		anti_entropy->rare_us = now.mono_us;
+	if (now.mono_us - anti_entropy->rare_us >= interval_us &&
 		!mass_join_is_assumed(anti_entropy->members)) {
-		anti_entropy->rare_at_us =
-			now.mono_us +
-			2 * mass_join_delay_us(anti_entropy->members, now.mono_us);
+		anti_entropy->rare_us = now.mono_us;
 		repair_difference(anti_entropy, member, state, now);
 	}
 	end_comparison(anti_entropy);

@@ -38,8 +38,8 @@ struct anti_entropy {
 	uint64_t gap; /* the difference of the fingerprints when it was last asked */
 	size_t asked_count;
 	size_t unanswered_count;
-	bool follows_up;         /* only checks a repair, so others take precedence */
-	uint64_t rare_at_us;     /* in a mass join, no repair begins before */
+	bool follows_up;  /* only checks a repair, so others take precedence */
+	uint64_t rare_us; /* the last repair in a mass join, or the first chance */
 	uint64_t compare_at_us;  /* when to ask it; DEADLINE_NONE for never */
 	uint64_t gap_seen;       /* the difference to the last member that differed */
 	uint64_t exchange_at_us; /* no stream is opened before */
