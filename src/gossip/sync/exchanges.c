@@ -114,11 +114,10 @@ wake(struct exchanges *exchanges, const struct exchange *exchange)
 	outputs_stream(exchanges->outputs, OUTPUT_STREAM_WAKE, exchange->stream, NULL);
 }
 
-/* A connection that was never established says nothing, as its packets may be lost. One
- * that was answered or refused `is_conclusive`. */
+/* Only a response clears a busy seed. Connections may be lost, and one that is refused
+ * may have met the seed's restart. */
 static void
-note_unanswered(struct exchanges *exchanges, const struct exchange *exchange,
-	bool is_conclusive)
+note_unanswered(struct exchanges *exchanges, const struct exchange *exchange)
 {
 	uint64_t now_us = exchanges->host.now->mono_us;
 	uint64_t queued_us = exchange_queued_us(exchange);
@@ -127,7 +126,7 @@ note_unanswered(struct exchanges *exchanges, const struct exchange *exchange,
 	if (queued_us != 0 && now_us >= queued_us + QUEUED_BUSY_US) {
 		exchanges->busy_seed = *address;
 		exchanges->unanswered_us = now_us;
-	} else if (is_conclusive && exchange->task.is_to_seed &&
+	} else if (exchange->header_seen &&
 		   address_equal(address, &exchanges->busy_seed)) {
 		exchanges->unanswered_us = 0;
 	}
@@ -140,7 +139,7 @@ end(struct exchanges *exchanges, struct exchange *exchange)
 		table_remove(&exchanges->by_stream, exchange->stream);
 
 	assert(removed == exchange);
-	note_unanswered(exchanges, exchange, exchange->header_seen);
+	note_unanswered(exchanges, exchange);
 	if (exchange->tunnel.partner != NULL)
 		wake(exchanges, exchange->tunnel.partner);
 	exchanges->size -= exchange->size;
@@ -759,7 +758,7 @@ exchanges_closed(struct exchanges *exchanges, uint32_t stream)
 
 	if (exchange == NULL)
 		return;
-	note_unanswered(exchanges, exchange, true);
+	note_unanswered(exchanges, exchange);
 	if (!calls_on_refused(exchanges, exchange))
 		return;
 	tunnel_on_failed(exchange);

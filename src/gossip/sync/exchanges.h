@@ -45,7 +45,7 @@ struct exchanges {
 			     kept; 0 otherwise, and once reported */
 	uint64_t busy_us; /* when a stream that takes long last made progress */
 	struct address busy_seed; /* the last one that left a connection unanswered, */
-	uint64_t unanswered_us;   /* and when; 0 once it has answered or refused one */
+	uint64_t unanswered_us;   /* and when; 0 once it has responded */
 	uint64_t opened;
 	uint64_t done;
 	uint64_t fetched; /* the part of `done` that this node had opened */

@@ -329,11 +329,12 @@ has_waited(const struct first_sync *first)
 	if ((first->is_sought || seeds_are_untried(first->seeds)) &&
 		!readiness_is_initialized(first->readiness) && wait_us < SOUGHT_US)
 		wait_us = SOUGHT_US;
+	if (wait_us < SYNC_FIRST_US)
+		wait_us = SYNC_FIRST_US;
 	if (readiness_is_initialized(first->readiness))
 		wait_us += MASS_JOIN_WAIT_COUNT *
 			   mass_join_delay_us(first->members, now_us(first));
-	return now_us(first) - first->start_us >=
-		       (wait_us > SYNC_FIRST_US ? wait_us : SYNC_FIRST_US) ||
+	return now_us(first) - first->start_us >= wait_us ||
 	       (!had_peers(first) && seeds_are_self(first->seeds) &&
 		       (readiness_is_initialized(first->readiness) ||
 			       first->settings->has_new_key));

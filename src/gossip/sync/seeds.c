@@ -338,7 +338,8 @@ seeds_are_untried(const struct seeds *seeds)
 							    2 * QUEUED_BUSY_US))
 			return true;
 	}
-	return false;
+	return !seeds->is_resolved &&
+	       seeds->lookup.done_count < seeds->settings->seed_count;
 }
 
 uint64_t

@@ -118,7 +118,7 @@ bool seeds_are_missing(const struct seeds *seeds);
  * daemon runs, but is overloaded or stopped. */
 bool seeds_are_busy(const struct seeds *seeds);
 
-/* Returns whether a silent seed may yet turn out to be busy. */
+/* Returns whether a silent or unresolved seed may yet turn out to be busy. */
 bool seeds_are_untried(const struct seeds *seeds);
 
 /* Returns until when silent addresses are not tried again, while a connection waits. */

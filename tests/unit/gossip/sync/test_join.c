@@ -196,7 +196,7 @@ claim(void)
 }
 
 /* Its claim keeps other hosts from a bootstrap too, also those of earlier releases. */
-START_TEST(a_seed_that_has_accepted_a_connection_is_busy_until_it_refuses_one)
+START_TEST(a_seed_that_has_accepted_a_connection_stays_busy_for_two_minutes)
 {
 	uint32_t stream = await_stream();
 	uint64_t accepted_us = bench.time_us;
@@ -207,14 +207,24 @@ START_TEST(a_seed_that_has_accepted_a_connection_is_busy_until_it_refuses_one)
 		ERR_OK);
 	(void)await_stream();
 	ck_assert_uint_ge(bench.time_us - accepted_us, 15 * SECOND_US);
-	/* The packets of these connections are lost. */
-	for (int i = 0; i < 8; i++) {
+	/* The packets of these connections are lost, or the seed is being restarted. */
+	for (int i = 0; bench.time_us - accepted_us < 130 * SECOND_US; i++) {
 		ck_assert_int_eq(claim(), INIT_CLAIM_SEEKING);
 		stream = await_stream();
+		if (i % 2 == 0)
+			node_stream_closed(bench.node, stream, bench_now(&bench));
 	}
-	node_stream_closed(bench.node, stream, bench_now(&bench));
-	bench_pass_us(&bench, SECOND_US);
+	bench_pass_us(&bench, 15 * SECOND_US);
 	ck_assert_int_eq(claim(), INIT_CLAIM_WILLING);
+}
+END_TEST
+
+START_TEST(a_seed_is_untried_until_its_lookup_has_ended)
+{
+	pass_us(0);
+	ck_assert(seeds_are_untried(&join->seeds));
+	node_seed(bench.node, NULL, 0, bench_now(&bench));
+	ck_assert(!seeds_are_untried(&join->seeds));
 }
 END_TEST
 
@@ -570,8 +580,9 @@ main(void)
 	tcase_add_test(seeds, seeds_are_looked_up_at_the_start);
 	tcase_add_test(seeds, without_seeds_nobody_is_looked_up);
 	tcase_add_test(seeds, seeds_that_do_not_answer_are_told_of_once);
+	tcase_add_test(seeds, a_seed_is_untried_until_its_lookup_has_ended);
 	tcase_add_test(seeds,
-		a_seed_that_has_accepted_a_connection_is_busy_until_it_refuses_one);
+		a_seed_that_has_accepted_a_connection_stays_busy_for_two_minutes);
 	tcase_add_test(seeds, whoever_is_the_only_seed_is_alone_by_choice);
 	tcase_add_test(seeds, whoever_cannot_look_up_the_others_is_not);
 	tcase_add_test(seeds, whoever_waits_for_the_name_of_another_seed_is_not);
