@@ -65,7 +65,8 @@ libcore_la_SOURCES += \
 	%D%/state/readiness.c %D%/state/readiness.h %D%/state/sketch.c %D%/state/sketch.h \
 	%D%/state/sketch_decoder.c %D%/state/sketch_decoder.h %D%/state/store.c %D%/state/store.h \
 	%D%/state/tombstones.c %D%/state/tombstones.h \
-	%D%/sync/anti_entropy.c %D%/sync/anti_entropy.h %D%/sync/calls.c %D%/sync/calls.h \
+	%D%/sync/anti_entropy.c %D%/sync/anti_entropy.h \
+	%D%/sync/busy_seed.c %D%/sync/busy_seed.h %D%/sync/calls.c %D%/sync/calls.h \
 	%D%/sync/completion.c %D%/sync/completion.h \
 	%D%/sync/datagram_sync.c %D%/sync/datagram_sync.h %D%/sync/exchange.c %D%/sync/exchange.h \
 	%D%/sync/exchanges.c %D%/sync/exchanges.h %D%/sync/fetch.h \

@@ -87,10 +87,9 @@ on_ping(struct node *node, const struct arrival *arrival, const struct message *
 {
 	hlc_observe(&node->hlc, message->ping.state.stamp);
 	/* Of two that leave together, neither may rely on the other's confirmation. */
-	if (node->self.is_leaving && arrival->member != NULL &&
-		arrival->member->state == MEMBER_LEFT)
-		self_send_member(&node->self, node->members.self, arrival->from);
-	else if (may_be_mistaken(node, arrival))
+	if ((node->self.is_leaving && arrival->member != NULL &&
+		    arrival->member->state == MEMBER_LEFT) ||
+		may_be_mistaken(node, arrival))
 		self_send_member(&node->self, node->members.self, arrival->from);
 	probes_answer(
 		&node->probes, &arrival->back, arrival->member, message, node->now);

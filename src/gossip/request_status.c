@@ -14,8 +14,8 @@
 #include "gossip/state/readiness.h"
 #include "gossip/state/store.h"
 #include "gossip/sync/anti_entropy.h"
+#include "gossip/sync/busy_seed.h"
 #include "gossip/sync/first_sync.h"
-#include "gossip/sync/seeds.h"
 #include "wire/limits.h"
 #include "wire/member_info.h"
 
@@ -86,7 +86,7 @@ node_status(const struct node *node, struct status *ret_status)
 		.has_joined = readiness_origin(&node->readiness) >= INIT_JOINED,
 		.synced_from_peer = readiness_origin(&node->readiness) == INIT_JOINED,
 		.stale = first_sync_is_stale(&node->first_sync),
-		.has_busy_seed = seeds_are_busy(&node->join.seeds),
+		.has_busy_seed = busy_seed_exists(&node->exchanges),
 		.sync_state = first_sync_state(&node->first_sync),
 		.agree_count = anti_entropy_agree_count(&node->anti_entropy),
 		.key_count = node->store.live_count[SPACE_KEYS],

@@ -30,9 +30,9 @@ readiness_explain(const struct status *status)
 		if (status->has_busy_seed)
 			return UNINITIALIZED
 				", and waits for a seed that accepts connections but "
-				"does not respond: its daemon is probably overloaded "
-				"or "
-				"stopped, and may have the cluster's data";
+				"does not respond: its daemon is probably "
+				"overloaded or stopped, and may have the "
+				"cluster's data";
 		return UNINITIALIZED
 			", and no seed responds: start or reconnect a member; only if "
 			"there is no cluster yet, run rumor bootstrap on one host";

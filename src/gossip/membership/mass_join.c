@@ -18,8 +18,8 @@
 #define LINGER_US (5 * SECOND_US)
 #define SPREAD_COUNT 8
 
-static uint64_t
-delay_us(const struct members *members)
+uint64_t
+mass_join_response_us(const struct members *members)
 {
 	uint64_t us = DELAY_EACH_US * members->live_count;
 
@@ -37,7 +37,7 @@ mass_join_note(struct members *members, uint64_t now_us)
 	if (join->empty_at_us < now_us + BURST_US)
 		return;
 	join->empty_at_us = now_us + BURST_US;
-	join->until_us = now_us + LINGER_US + place * delay_us(members);
+	join->until_us = now_us + LINGER_US + place * mass_join_response_us(members);
 }
 
 bool
@@ -59,5 +59,5 @@ mass_join_is_on(const struct members *members, uint64_t now_us)
 uint64_t
 mass_join_delay_us(const struct members *members, uint64_t now_us)
 {
-	return mass_join_is_on(members, now_us) ? delay_us(members) : 0;
+	return mass_join_is_on(members, now_us) ? mass_join_response_us(members) : 0;
 }

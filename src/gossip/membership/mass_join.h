@@ -34,5 +34,8 @@ bool mass_join_is_assumed(const struct members *members);
 
 bool mass_join_is_on(const struct members *members, uint64_t now_us);
 
-/* Returns how long any member may take to respond; 0 unless there is a mass join. */
+/* Returns how long any member may take to respond if all are starting. */
+uint64_t mass_join_response_us(const struct members *members);
+
+/* Returns the same during a mass join, and otherwise 0. */
 uint64_t mass_join_delay_us(const struct members *members, uint64_t now_us);

@@ -34,7 +34,7 @@ struct readiness {
 	bool is_provisional;
 	bool may_bootstrap; /* cluster.bootstrap allows it */
 	bool knows_cluster; /* it remembers peers, or has heard an initialized node */
-	bool has_busy_seed; /* which may have a cluster; see sync/seeds.h */
+	bool has_busy_seed; /* which may have a cluster; see sync/busy_seed.h */
 	bool is_held;       /* local programs are told that it is uninitialized */
 };
 

@@ -10,6 +10,7 @@
 #include "gossip/membership/members.h"
 #include "gossip/membership/probe.h"
 #include "gossip/outbox.h"
+#include "gossip/sync/busy_seed.h"
 #include "gossip/sync/exchange.h"
 #include "gossip/sync/sync_member.h"
 #include "gossip/sync/tunnel.h"
@@ -51,7 +52,7 @@ calls_due_us(const struct exchange *exchange)
 	from_us = exchange->called_us != 0 ? exchange->called_us : exchange->opened_us;
 	if (from_us < exchange->heard_us)
 		from_us = exchange->heard_us;
-	if (exchange->called_us == 0 && exchange_queued_us(exchange) != 0)
+	if (exchange->called_us == 0 && busy_seed_has_queued(exchange))
 		return from_us + QUEUED_TIME_US;
 	if (exchange->called_us == 0)
 		return from_us + CALL_AFTER_US + CALL_ROUND_TRIP_COUNT * round_trip_us;

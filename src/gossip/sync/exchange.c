@@ -105,16 +105,6 @@ exchange_next_hop(const struct exchange *exchange)
 		hop != 0 ? hop : exchange->peer.source.member);
 }
 
-uint64_t
-exchange_queued_us(const struct exchange *exchange)
-{
-	if (!exchange->task.is_to_seed || exchange->header_seen ||
-		exchange->is_refused || (exchange->heard_us == 0 && !exchange->begun))
-		return 0;
-	/* To connect, to agree on keys, and to exchange headers. */
-	return exchange->opened_us + 3 * exchange->round_trip_us;
-}
-
 bool
 exchange_peer_is_done(const struct exchange *exchange)
 {

@@ -97,10 +97,6 @@ struct member *exchange_peer(const struct exchange *exchange);
  * that is unknown. */
 struct member *exchange_next_hop(const struct exchange *exchange);
 
-/* If a seed's host has accepted the connection, but its daemon has not responded yet,
- * returns when an idle daemon would have. Otherwise returns 0. */
-uint64_t exchange_queued_us(const struct exchange *exchange);
-
 /* Returns whether the peer has sent everything. */
 bool exchange_peer_is_done(const struct exchange *exchange);
 

@@ -114,24 +114,6 @@ wake(struct exchanges *exchanges, const struct exchange *exchange)
 	outputs_stream(exchanges->outputs, OUTPUT_STREAM_WAKE, exchange->stream, NULL);
 }
 
-/* Only a response clears a busy seed. Connections may be lost, and one that is refused
- * may have met the seed's restart. */
-static void
-note_unanswered(struct exchanges *exchanges, const struct exchange *exchange)
-{
-	uint64_t now_us = exchanges->host.now->mono_us;
-	uint64_t queued_us = exchange_queued_us(exchange);
-	const struct address *address = &exchange->peer.source.address;
-
-	if (queued_us != 0 && now_us >= queued_us + QUEUED_BUSY_US) {
-		exchanges->busy_seed = *address;
-		exchanges->unanswered_us = now_us;
-	} else if (exchange->header_seen &&
-		   address_equal(address, &exchanges->busy_seed)) {
-		exchanges->unanswered_us = 0;
-	}
-}
-
 static void
 end(struct exchanges *exchanges, struct exchange *exchange)
 {
@@ -139,7 +121,7 @@ end(struct exchanges *exchanges, struct exchange *exchange)
 		table_remove(&exchanges->by_stream, exchange->stream);
 
 	assert(removed == exchange);
-	note_unanswered(exchanges, exchange);
+	busy_seed_on_end(exchanges, exchange);
 	if (exchange->tunnel.partner != NULL)
 		wake(exchanges, exchange->tunnel.partner);
 	exchanges->size -= exchange->size;
@@ -414,7 +396,7 @@ exchanges_open_to_seed(struct exchanges *exchanges, const struct address *addres
 	struct exchange *open = find_open_to(exchanges, address);
 
 	if (has_responded && open != NULL && open->task.is_blind && !open->begun &&
-		exchange_queued_us(open) == 0 && open->opened_us < pinged_us)
+		!busy_seed_has_queued(open) && open->opened_us < pinged_us)
 		close_stream(exchanges, open);
 	(void)open_once(exchanges, address,
 		(struct task){.symbol_count = symbol_count,
@@ -422,25 +404,12 @@ exchanges_open_to_seed(struct exchanges *exchanges, const struct address *addres
 			.is_blind = !has_responded});
 }
 
-uint64_t
-exchanges_queued_us(const struct exchanges *exchanges)
-{
-	size_t cursor = 0;
-	uint64_t latest_us = 0;
-	const struct exchange *exchange;
-
-	while ((exchange = table_next(&exchanges->by_stream, &cursor)) != NULL)
-		if (exchange_queued_us(exchange) > latest_us)
-			latest_us = exchange_queued_us(exchange);
-	return latest_us;
-}
-
 bool
 exchanges_are_queued(const struct exchanges *exchanges, const struct address *address)
 {
 	const struct exchange *open = find_open_to(exchanges, address);
 
-	return open != NULL && exchange_queued_us(open) != 0;
+	return open != NULL && busy_seed_has_queued(open);
 }
 
 enum err
@@ -758,7 +727,7 @@ exchanges_closed(struct exchanges *exchanges, uint32_t stream)
 
 	if (exchange == NULL)
 		return;
-	note_unanswered(exchanges, exchange);
+	busy_seed_on_end(exchanges, exchange);
 	if (!calls_on_refused(exchanges, exchange))
 		return;
 	tunnel_on_failed(exchange);

@@ -8,14 +8,12 @@
 #include "base/now.h"
 #include "base/table.h"
 #include "gossip/membership/members.h"
+#include "gossip/sync/busy_seed.h"
 #include "gossip/sync/completion.h"
 #include "gossip/sync/peer.h"
 
 struct exchange;
 struct task;
-
-/* A seed is busy if a connection has waited for it so long. */
-#define QUEUED_BUSY_US (500 * MS_US)
 
 /*
  * All exchanges in progress, by the number of their stream. There is a limit for how
@@ -44,8 +42,7 @@ struct exchanges {
 	uint64_t away_ms; /* how long this node was away, if longer than tombstones are
 			     kept; 0 otherwise, and once reported */
 	uint64_t busy_us; /* when a stream that takes long last made progress */
-	struct address busy_seed; /* the last one that left a connection unanswered, */
-	uint64_t unanswered_us;   /* and when; 0 once it has responded */
+	struct busy_seed busy_seed;
 	uint64_t opened;
 	uint64_t done;
 	uint64_t fetched; /* the part of `done` that this node had opened */
@@ -69,12 +66,9 @@ bool exchanges_open(struct exchanges *exchanges, const struct address *address,
 void exchanges_open_to_seed(struct exchanges *exchanges, const struct address *address,
 	size_t symbol_count, uint64_t pinged_us, bool has_responded);
 
-/* Returns whether such a connection waits for the seed; see exchange_queued_us(). */
+/* Returns whether such a connection is queued at the seed; see busy_seed.h. */
 bool exchanges_are_queued(
 	const struct exchanges *exchanges, const struct address *address);
-
-/* Returns the latest of those times; 0 if there is none. */
-uint64_t exchanges_queued_us(const struct exchanges *exchanges);
 
 /* Opens a stream for this task; returns NULL if there are too many. To addresses that
  * members have told, and that have not answered yet, there are only a few in a second:

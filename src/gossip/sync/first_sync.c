@@ -13,6 +13,7 @@
 #include "gossip/outputs.h"
 #include "gossip/settings.h"
 #include "gossip/state/store.h"
+#include "gossip/sync/busy_seed.h"
 #include "gossip/sync/completion.h"
 #include "gossip/sync/stream_sync.h"
 #include "gossip/sync/sync_member.h"
@@ -27,10 +28,6 @@
 /* The same for an uninitialized node that a cluster seems to seek, or that has yet to
  * try a seed. It is limited, because datagrams may be forged, and seeds may be many. */
 #define SOUGHT_US (20 * SECOND_US)
-
-/* The members of a large cluster all ping the same leader, so they look less often. */
-#define SYNC_INTERVAL_EACH_US (2 * MS_US)
-#define SYNC_INTERVAL_MAX_US (2 * SECOND_US)
 
 /* How long a majority waits for members that were gone before the start. */
 #define GONE_US (1 * SECOND_US)
@@ -218,7 +215,7 @@ judge(const struct first_sync *first, const struct survey *survey)
 		return SYNC_COLLECTING;
 	if (survey->first[INIT_CLAIM_DONE] != NULL || lacks_claims(first, survey))
 		return SYNC_FETCHING;
-	if (seeds_are_busy(first->seeds))
+	if (busy_seed_exists(first->exchanges))
 		return SYNC_NO_SEED;
 	if (readiness->knows_cluster || survey->first[INIT_CLAIM_SEEKING] != NULL)
 		return SYNC_SEEKING;
@@ -550,20 +547,19 @@ first_sync_on_state(struct first_sync *first, const struct member *member)
 		completion_back_off(first->exchanges);
 }
 
-/* A node that is alone has nothing to decide, unless it may become synced by itself. */
+/* A node that is alone has nothing to decide, unless it may become synced by itself.
+ * The members of a large cluster all ping the same leader, so they look less often. */
 static uint64_t
 look_interval_us(const struct first_sync *first)
 {
-	size_t count = first->members->live_count;
-	uint64_t interval_us = first->is_collecting ? 0 : SYNC_INTERVAL_EACH_US * count;
+	uint64_t interval_us =
+		first->is_collecting ? 0 : mass_join_response_us(first->members);
 	bool may_decide = first->looked_us < first->start_us + SYNC_FIRST_US &&
 			  (readiness_is_initialized(first->readiness) ||
 				  seeds_are_self(first->seeds));
 
-	if (count <= 1 && !may_decide)
+	if (first->members->live_count <= 1 && !may_decide)
 		return SECOND_US;
-	if (interval_us > SYNC_INTERVAL_MAX_US)
-		return SYNC_INTERVAL_MAX_US;
 	return interval_us > SYNC_INTERVAL_US ? interval_us : SYNC_INTERVAL_US;
 }
 

@@ -12,6 +12,7 @@
 #include "gossip/outputs.h"
 #include "gossip/settings.h"
 #include "gossip/state/readiness.h"
+#include "gossip/sync/busy_seed.h"
 #include "gossip/types.h"
 #include "wire/member_info.h"
 
@@ -261,8 +262,8 @@ tell_alone(struct join *join, bool alone)
 	} else if (!join->told_alone && now_us(join) - join->alone_us >= ALONE_US) {
 		join->told_alone = true;
 		outputs_notice(join->exchanges->outputs,
-			seeds_are_busy(&join->seeds) ? NOTICE_SEED_BUSY
-						     : NOTICE_UNANSWERED,
+			busy_seed_exists(join->exchanges) ? NOTICE_SEED_BUSY
+							  : NOTICE_UNANSWERED,
 			"", NULL);
 	}
 }
@@ -301,11 +302,12 @@ look_up_seeds(struct join *join)
 void
 join_tick(struct join *join, struct now now)
 {
-	uint64_t pause_until_us = seeds_pause_until_us(&join->seeds);
+	if (now.mono_us >= join->seeds_at_us && join->members->live_count == 1) {
+		uint64_t pause_until_us = busy_seed_pause_until_us(join->exchanges);
 
-	if (join->members->live_count == 1 && join->seeds_at_us < pause_until_us &&
-		now.mono_us >= join->seeds_at_us)
-		join->seeds_at_us = pause_until_us;
+		if (join->seeds_at_us < pause_until_us)
+			join->seeds_at_us = pause_until_us;
+	}
 	if (now.mono_us >= join->seeds_at_us)
 		look_up_seeds(join);
 	seeds_tick(&join->seeds);

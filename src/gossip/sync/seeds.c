@@ -17,6 +17,7 @@
 #include "gossip/outputs.h"
 #include "gossip/settings.h"
 #include "gossip/state/readiness.h"
+#include "gossip/sync/busy_seed.h"
 #include "gossip/sync/stream_sync.h"
 #include "gossip/types.h"
 #include "wire/message.h"
@@ -29,12 +30,6 @@
 #define ANSWER_US (300 * MS_US)
 #define ANSWER_ROUND_TRIP_COUNT 3
 #define SETTLE_US (1 * SECOND_US)
-
-/* Retries would only add to the load of a seed that has a connection queued. */
-#define BUSY_PAUSE_US (5 * SECOND_US)
-
-/* A busy seed that accepts no connection for so long has gone. */
-#define BUSY_MAX_US (120 * SECOND_US)
 
 /* The size of the first sketch for comparing a restored state, and for a node that
  * probably has the same state. */
@@ -316,18 +311,6 @@ seeds_are_missing(const struct seeds *seeds)
 }
 
 bool
-seeds_are_busy(const struct seeds *seeds)
-{
-	uint64_t queued_us = exchanges_queued_us(seeds->exchanges);
-	uint64_t ended_us = seeds->exchanges->unanswered_us;
-
-	return (queued_us != 0 && now_us(seeds) >= queued_us + QUEUED_BUSY_US) ||
-	       (ended_us != 0 && now_us(seeds) - ended_us < BUSY_MAX_US &&
-		       members_find_at(members_of(seeds),
-			       &seeds->exchanges->busy_seed) == NULL);
-}
-
-bool
 seeds_are_untried(const struct seeds *seeds)
 {
 	for (size_t i = 0; i < seeds->count; i++) {
@@ -335,19 +318,11 @@ seeds_are_untried(const struct seeds *seeds)
 
 		if (is_current(seeds, seed) && seed->start == 0 &&
 			(seed->contacted_us == 0 || now_us(seeds) - seed->contacted_us <
-							    2 * QUEUED_BUSY_US))
+							    2 * BUSY_SEED_QUEUED_US))
 			return true;
 	}
 	return !seeds->is_resolved &&
 	       seeds->lookup.done_count < seeds->settings->seed_count;
-}
-
-uint64_t
-seeds_pause_until_us(const struct seeds *seeds)
-{
-	uint64_t queued_us = exchanges_queued_us(seeds->exchanges);
-
-	return queued_us != 0 ? queued_us + BUSY_PAUSE_US : 0;
 }
 
 /* --- other addresses --- */
@@ -498,7 +473,8 @@ ask(struct seeds *seeds)
 		set_state(seeds, seed, SEED_ASKED);
 		seed->asked_us = now_us(seeds);
 		probes_ask(seeds->exchanges->host.probes, &seed->address,
-			seed->is_quick || seeds_are_busy(seeds), now_us(seeds));
+			seed->is_quick || busy_seed_exists(seeds->exchanges),
+			now_us(seeds));
 	}
 }
 
@@ -526,8 +502,8 @@ next_contact_us(const struct seeds *seeds)
 	if (!exchanges_are_opening(seeds->exchanges))
 		return 0;
 	if (seeds->state_count[SEED_ANSWERED] == 0 &&
-		answer_us < seeds_pause_until_us(seeds))
-		answer_us = seeds_pause_until_us(seeds);
+		answer_us < busy_seed_pause_until_us(seeds->exchanges))
+		answer_us = busy_seed_pause_until_us(seeds->exchanges);
 	return moving_us > answer_us ? moving_us : answer_us;
 }
 
@@ -579,7 +555,10 @@ seeds_deadline(const struct seeds *seeds)
 void
 seeds_tick(struct seeds *seeds)
 {
-	seeds->exchanges->host.readiness->has_busy_seed = seeds_are_busy(seeds);
+	struct readiness *readiness = seeds->exchanges->host.readiness;
+
+	readiness->has_busy_seed = !readiness_is_initialized(readiness) &&
+				   busy_seed_exists(seeds->exchanges);
 	if (now_us(seeds) < seeds_deadline(seeds))
 		return;
 	ask(seeds);

@@ -15,9 +15,6 @@
  * cluster. An address that does not answer pings is tried over a stream, unless it is
  * only a hint: so nobody can make this node connect to others.
  *
- * The kernel accepts connections for a daemon that is overloaded or stopped. Such a
- * seed is busy: this node waits for it, and does not take it for absent.
- *
  * A load balancer sends all datagrams of this node to one backend, perhaps to the node
  * itself. Each stream has a new source port, and can reach any backend. So an address
  * that leads to a node without being its own is dialled again now and then.
@@ -114,15 +111,9 @@ bool seeds_are_pending(const struct seeds *seeds, uint64_t now_us);
 /* Returns whether a seed may come back without finding the cluster by itself. */
 bool seeds_are_missing(const struct seeds *seeds);
 
-/* Returns whether a seed has lately accepted a connection without responding. So its
- * daemon runs, but is overloaded or stopped. */
-bool seeds_are_busy(const struct seeds *seeds);
-
-/* Returns whether a silent or unresolved seed may yet turn out to be busy. */
+/* Returns whether a silent or unresolved seed may yet turn out to be busy; see
+ * busy_seed.h. */
 bool seeds_are_untried(const struct seeds *seeds);
-
-/* Returns until when silent addresses are not tried again, while a connection waits. */
-uint64_t seeds_pause_until_us(const struct seeds *seeds);
 
 /* Opens a stream to one of the addresses that may belong to a load balancer. */
 void seeds_redial(struct seeds *seeds);
