@@ -18,6 +18,7 @@
 #include "gossip/broadcast/merge.h"
 #include "gossip/broadcast/source.h"
 #include "gossip/membership/borders.h"
+#include "gossip/membership/mass_join.h"
 #include "gossip/membership/overlay.h"
 #include "gossip/node.h"
 #include "gossip/node_parts.h"
@@ -323,6 +324,19 @@ settle_zones(struct world *world)
 	}
 }
 
+/* Runs until no node backs off for the start of the others. */
+static void
+outlast_mass_join(struct world *world)
+{
+	for (size_t i = 0; i < world->count; i++) {
+		const struct host *host = world->hosts[i];
+
+		while (mass_join_is_on(&host->node->members, host_now(host).mono_us) &&
+			world->network.now_us < WAIT_MAX_US)
+			world_run(world, SECOND_US);
+	}
+}
+
 struct world *
 cluster_new(const struct options *options, const char *strategy, uint64_t seed)
 {
@@ -344,6 +358,7 @@ cluster_new(const struct options *options, const char *strategy, uint64_t seed)
 		cluster_add(world, options);
 	}
 	cluster_introduce(world, options->views);
+	outlast_mass_join(world);
 	world_run(world, SETTLE_US);
 	if (options->views != VIEWS_FEW && options->zones == 0)
 		settle_zones(world);
