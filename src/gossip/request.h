@@ -333,7 +333,7 @@ struct status {
 	bool stale;          /* synced, but none of the others that it knows answers */
 	bool is_synced_held; /* it would be synced, but for node_hold_synced() */
 	enum sync_state sync_state;
-	bool has_busy_seed; /* it accepts connections, but does not respond */
+	struct address busy_seed; /* see sync/busy_seed.h; none if there is none */
 	size_t members[MEMBER_STATE_COUNT]; /* this node among them */
 	size_t agree_count; /* other live members known to have the same fingerprint */
 	size_t key_count;   /* live shared and owned keys */

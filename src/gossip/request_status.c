@@ -73,6 +73,7 @@ stamp_lead_ms(const struct node *node)
 void
 node_status(const struct node *node, struct status *ret_status)
 {
+	const struct address *busy_seed = busy_seed_find(&node->exchanges);
 	const struct member *self = node->members.self;
 
 	*ret_status = (struct status){
@@ -86,7 +87,6 @@ node_status(const struct node *node, struct status *ret_status)
 		.has_joined = readiness_origin(&node->readiness) >= INIT_JOINED,
 		.synced_from_peer = readiness_origin(&node->readiness) == INIT_JOINED,
 		.stale = first_sync_is_stale(&node->first_sync),
-		.has_busy_seed = busy_seed_exists(&node->exchanges),
 		.sync_state = first_sync_state(&node->first_sync),
 		.agree_count = anti_entropy_agree_count(&node->anti_entropy),
 		.key_count = node->store.live_count[SPACE_KEYS],
@@ -121,6 +121,8 @@ node_status(const struct node *node, struct status *ret_status)
 		.write_rate_max = node->settings.write_rate_max,
 		.feature_level = node_feature_level(node),
 	};
+	if (busy_seed != NULL)
+		ret_status->busy_seed = *busy_seed;
 	ret_status->left_out_count =
 		roster_left_out(&node->roster, ret_status->left_out);
 	memcpy(ret_status->id, self->id, NODE_ID_SIZE);

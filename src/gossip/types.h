@@ -45,7 +45,7 @@ enum notice_kind {
 	NOTICE_ID_CHANGED,      /* a process at `address` had this node's id as well, as
 				   after a copy: this node has drawn a new one */
 	NOTICE_UNANSWERED,      /* no seed has answered for a while: alone, trying on */
-	NOTICE_SEED_BUSY,       /* the same, but one accepts connections */
+	NOTICE_SEED_BUSY,       /* the same, but `address` has accepted a connection */
 	NOTICE_UNASKED,         /* others answer, but none has pinged for long */
 	NOTICE_FOREIGN_CLUSTER, /* packets of another cluster arrive from `address` */
 	NOTICE_OTHER_VERSION, /* packets of another version of the protocol arrive from

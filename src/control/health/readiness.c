@@ -2,15 +2,32 @@
 #include "control/health/readiness.h"
 
 #include <assert.h>
+#include <stdio.h>
 
+#include "base/address.h"
 #include "control/clients/server.h"
 #include "gossip/request.h"
 #include "gossip/types.h"
 
 #define UNINITIALIZED "this node is uninitialized"
 
+static const char *
+explain_busy_seed(const struct address *seed, char text[READINESS_TEXT_SIZE])
+{
+	char address[ADDRESS_TEXT_SIZE];
+
+	snprintf(text, READINESS_TEXT_SIZE,
+		UNINITIALIZED
+		", and waits for the seed %s, which accepted a "
+		"connection but has not responded: it may have the "
+		"cluster's data, and be overloaded, stopped or down; only "
+		"if there is no cluster yet, run rumor bootstrap on one host",
+		address_format(seed, address));
+	return text;
+}
+
 const char *
-readiness_explain(const struct status *status)
+readiness_explain(const struct status *status, char text[READINESS_TEXT_SIZE])
 {
 	switch (status->sync_state) {
 	case SYNC_FETCHING:
@@ -27,12 +44,8 @@ readiness_explain(const struct status *status)
 		return UNINITIALIZED " and looks for an existing cluster for 5 s "
 				     "before it bootstraps a new one";
 	case SYNC_NO_SEED:
-		if (status->has_busy_seed)
-			return UNINITIALIZED
-				", and waits for a seed that accepts connections but "
-				"does not respond: its daemon is probably "
-				"overloaded or stopped, and may have the "
-				"cluster's data";
+		if (!address_is_none(&status->busy_seed))
+			return explain_busy_seed(&status->busy_seed, text);
 		return UNINITIALIZED
 			", and no seed responds: start or reconnect a member; only if "
 			"there is no cluster yet, run rumor bootstrap on one host";

@@ -208,10 +208,13 @@ judge_alone(struct verdict *verdict, const struct figures *figures)
 	if (!is_alone(figures) || verdict->texts[REASON_KEY][0] != '\0')
 		return;
 	say(verdict, REASON_ALONE, "no other node responds");
-	if (status->has_busy_seed) {
+	if (!address_is_none(&status->busy_seed)) {
+		char address[ADDRESS_TEXT_SIZE];
+
 		say(verdict, REASON_ALONE,
-			", but one accepts connections: its daemon is probably "
-			"overloaded or stopped");
+			", but %s accepted a connection: its daemon was probably "
+			"overloaded or stopped",
+			address_format(&status->busy_seed, address));
 		return;
 	}
 	/* The configuration has worked before. */
@@ -257,17 +260,19 @@ judge_not_synced(struct verdict *verdict, const struct figures *figures)
 	const struct status *status = &figures->status;
 	uint64_t since_ms = figures->disk.stale_since_ms;
 	char time[UNITS_TEXT_SIZE];
+	char why[READINESS_TEXT_SIZE];
 
 	if (status->synced)
 		return;
 	if (readiness_is_blocked(status) && status->up_us >= YOUNG_US) {
-		say(verdict, REASON_UNINITIALIZED, "%s", readiness_explain(status));
+		say(verdict, REASON_UNINITIALIZED, "%s",
+			readiness_explain(status, why));
 		say_lost_peers(verdict, figures, REASON_UNINITIALIZED);
 		say(verdict, REASON_NOT_SYNCED,
 			"watches, locks and quorum writes wait for the first sync");
 		return;
 	}
-	say(verdict, REASON_NOT_SYNCED, "%s", readiness_explain(status));
+	say(verdict, REASON_NOT_SYNCED, "%s", readiness_explain(status, why));
 	if (status->initialized && since_ms != 0 && since_ms < figures->now.wall_ms)
 		say(verdict, REASON_NOT_SYNCED, "; its stored data is %s old",
 			units_round_duration(figures->now.wall_ms - since_ms, time));

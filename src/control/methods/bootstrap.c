@@ -40,13 +40,14 @@ cluster_bootstrap(struct call *call)
 {
 	struct status status;
 	bool has_bootstrapped;
+	char why[READINESS_TEXT_SIZE];
 
 	node_status(call_node(call), &status);
 	has_bootstrapped = !status.initialized;
 	if (node_bootstrap(call_node(call), call->now) != ERR_OK)
 		return failure_set(&call->failure, ERR_CONFLICT,
 			"a member of an existing cluster is reachable; %s",
-			readiness_explain(&status));
+			readiness_explain(&status, why));
 	call->control->is_changed = true;
 	call->work = mem_copy(&has_bootstrapped, sizeof(has_bootstrapped));
 	call_follow_node(call);

@@ -102,6 +102,7 @@ fail_unsettled(struct call *call, const struct settled *settled)
 	struct quorum_report quorum;
 	struct status status;
 	size_t reachable;
+	char why[READINESS_TEXT_SIZE];
 
 	node_status(call_node(call), &status);
 	quorum_report_take(&quorum, call_node(call));
@@ -116,7 +117,7 @@ fail_unsettled(struct call *call, const struct settled *settled)
 			    : status.members[MEMBER_ALIVE];
 	if (!status.initialized || (!status.synced && !settled->counts_voters))
 		failure_set(&call->failure, ERR_TIMEOUT, "%s: %s", what,
-			readiness_explain(&status));
+			readiness_explain(&status, why));
 	else if (reachable < settled->enough && !settled->counts_voters &&
 		 call->args.members != 0)
 		failure_set(&call->failure, ERR_TIMEOUT,

@@ -205,6 +205,7 @@ look_at_status(struct call *call, char missing[FAILURE_TEXT_SIZE])
 	bool needs_sync =
 		args->synced || args->gone.data != NULL || args->fact.data != NULL;
 	struct status status;
+	char why[READINESS_TEXT_SIZE];
 
 	if (!needs_sync && !args->converged && args->members == 0)
 		return;
@@ -212,7 +213,7 @@ look_at_status(struct call *call, char missing[FAILURE_TEXT_SIZE])
 	if (!status.synced &&
 		(needs_sync || (args->converged && readiness_is_blocked(&status)))) {
 		call_subscribe(call, TOPIC_SYNCED, TOPIC_NO_TEXT);
-		add(missing, "%s", readiness_explain(&status));
+		add(missing, "%s", readiness_explain(&status, why));
 	}
 	if (status.members[MEMBER_ALIVE] < args->members) {
 		call_subscribe(call, TOPIC_MEMBERS, TOPIC_NO_TEXT);

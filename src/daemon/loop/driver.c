@@ -544,6 +544,9 @@ driver_packet_number(const struct driver *driver)
 void
 driver_close(struct driver *driver)
 {
+	/* This takes long with many keys. With its port closed, a seed that reloads
+	 * would look absent, and new hosts would bootstrap. */
+	node_free(driver->node);
 	resolver_free(driver->resolver);
 	free(driver->seeds_unknown);
 	tcp_free(driver->tcp);
@@ -551,5 +554,4 @@ driver_close(struct driver *driver)
 	sealer_free(driver->sealer);
 	if (driver->timer != NULL)
 		event_free(driver->timer);
-	node_free(driver->node);
 }

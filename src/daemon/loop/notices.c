@@ -66,8 +66,8 @@ static const struct {
 		"there with the same cluster.name and that its UDP and TCP ports are "
 		"open"},
 	[NOTICE_SEED_BUSY] = {LOG_WARNING,
-		"a seed in cluster.join accepts connections but does not respond; "
-		"waiting; its daemon is probably overloaded or stopped"},
+		"the seed %a accepts connections but does not respond; waiting; its "
+		"daemon is probably overloaded or stopped"},
 	[NOTICE_UNASKED] = {LOG_WARNING,
 		"other nodes respond, but none probes this one: either their member "
 		"lists are full (limits.member_count_max), or a firewall admits only "

@@ -1,18 +1,27 @@
 /* SPDX-License-Identifier: MIT */
 #include "gossip/sync/busy_seed.h"
 
-#include <stddef.h>
+#include <stdlib.h>
 
+#include "base/mem.h"
 #include "base/table.h"
 #include "gossip/membership/members.h"
+#include "gossip/state/readiness.h"
 #include "gossip/sync/exchange.h"
 #include "gossip/sync/exchanges.h"
 
 /* Retries would only add to the load of a seed that has a connection queued. */
 #define PAUSE_US (5 * SECOND_US)
 
-/* A busy seed that accepts no connection for so long has gone. */
-#define GONE_US (120 * SECOND_US)
+/* A busy seed is forgotten after this time. An uninitialized node counts from its last
+ * attempt, and so waits for as long as the address is a seed. */
+#define REMEMBERED_US (120 * SECOND_US)
+
+void
+busy_seeds_fini(struct busy_seeds *seeds)
+{
+	free(seeds->items);
+}
 
 bool
 busy_seed_has_queued(const struct exchange *exchange)
@@ -27,60 +36,90 @@ static uint64_t
 due_us(const struct exchange *exchange)
 {
 	return busy_seed_has_queued(exchange)
-		       ? exchange->opened_us + 3 * exchange->round_trip_us
+		       ? exchange->opened_us + 3 * exchange->connect_us
 		       : 0;
 }
 
-static uint64_t
-latest_due_us(const struct exchanges *exchanges)
-{
-	size_t cursor = 0;
-	uint64_t latest_us = 0;
-	const struct exchange *exchange;
-
-	while ((exchange = table_next(&exchanges->by_stream, &cursor)) != NULL)
-		if (due_us(exchange) > latest_us)
-			latest_us = due_us(exchange);
-	return latest_us;
-}
-
 static bool
-is_overdue(uint64_t at_us, uint64_t now_us)
+is_overdue(const struct exchange *exchange, uint64_t now_us)
 {
-	return at_us != 0 && now_us >= at_us + BUSY_SEED_QUEUED_US;
+	return due_us(exchange) != 0 &&
+	       now_us >= due_us(exchange) + BUSY_SEED_QUEUED_US;
 }
 
-/* Only a response clears a busy seed. Connections may be lost, and one that is refused
- * may have met the seed's restart. */
+/* A member has responded, perhaps on a stream of its own. */
+static bool
+is_awaited(const struct exchanges *exchanges, const struct busy_seed *seed)
+{
+	return exchanges->host.now->mono_us < seed->until_us &&
+	       members_find_at(exchanges->host.members, &seed->address) == NULL;
+}
+
+/* Removes this seed, and all that are no longer awaited. Returns whether it was. */
+static bool
+take_out(struct exchanges *exchanges, const struct address *address)
+{
+	struct busy_seeds *seeds = &exchanges->busy_seeds;
+	size_t kept_count = 0;
+	bool was_awaited = false;
+
+	for (size_t i = 0; i < seeds->count; i++) {
+		if (!is_awaited(exchanges, &seeds->items[i]))
+			continue;
+		if (address_equal(address, &seeds->items[i].address))
+			was_awaited = true;
+		else
+			seeds->items[kept_count++] = seeds->items[i];
+	}
+	seeds->count = kept_count;
+	return was_awaited;
+}
+
 void
 busy_seed_on_end(struct exchanges *exchanges, const struct exchange *exchange)
 {
-	struct busy_seed *seed = &exchanges->busy_seed;
+	struct busy_seeds *seeds = &exchanges->busy_seeds;
 	const struct address *address = &exchange->peer.source.address;
 	uint64_t now_us = exchanges->host.now->mono_us;
+	bool is_busy = is_overdue(exchange, now_us);
 
-	if (is_overdue(due_us(exchange), now_us))
-		*seed = (struct busy_seed){*address, now_us};
-	else if (exchange->header_seen && address_equal(address, &seed->address))
-		seed->unanswered_us = 0;
+	if (is_busy || exchange->header_seen)
+		(void)take_out(exchanges, address);
+	else if (!readiness_is_initialized(exchanges->host.readiness))
+		is_busy = take_out(exchanges, address);
+	if (!is_busy)
+		return;
+	seeds->items = mem_grow(
+		seeds->items, seeds->count, &seeds->size, sizeof(*seeds->items));
+	seeds->items[seeds->count++] =
+		(struct busy_seed){*address, now_us + REMEMBERED_US};
 }
 
-bool
-busy_seed_exists(const struct exchanges *exchanges)
+const struct address *
+busy_seed_find(const struct exchanges *exchanges)
 {
-	const struct busy_seed *seed = &exchanges->busy_seed;
-	uint64_t now_us = exchanges->host.now->mono_us;
+	const struct busy_seeds *seeds = &exchanges->busy_seeds;
+	const struct exchange *exchange;
+	size_t cursor = 0;
 
-	return is_overdue(latest_due_us(exchanges), now_us) ||
-	       (seed->unanswered_us != 0 && now_us - seed->unanswered_us < GONE_US &&
-		       members_find_at(exchanges->host.members, &seed->address) ==
-			       NULL);
+	for (size_t i = 0; i < seeds->count; i++)
+		if (is_awaited(exchanges, &seeds->items[i]))
+			return &seeds->items[i].address;
+	while ((exchange = table_next(&exchanges->by_stream, &cursor)) != NULL)
+		if (is_overdue(exchange, exchanges->host.now->mono_us))
+			return &exchange->peer.source.address;
+	return NULL;
 }
 
 uint64_t
 busy_seed_pause_until_us(const struct exchanges *exchanges)
 {
-	uint64_t latest_us = latest_due_us(exchanges);
+	const struct exchange *exchange;
+	size_t cursor = 0;
+	uint64_t latest_us = 0;
 
+	while ((exchange = table_next(&exchanges->by_stream, &cursor)) != NULL)
+		if (due_us(exchange) > latest_us)
+			latest_us = due_us(exchange);
 	return latest_us != 0 ? latest_us + PAUSE_US : 0;
 }

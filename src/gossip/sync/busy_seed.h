@@ -2,6 +2,7 @@
 #pragma once
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 #include "base/address.h"
@@ -16,16 +17,28 @@ struct exchanges;
  * The kernel accepts and queues connections for a daemon that is overloaded or stopped.
  * Such a seed may have the cluster's data, so a node waits for it, and neither
  * bootstraps nor reports closed ports.
+ *
+ * Only a response clears it. Later connections may be lost, find its queue full, or
+ * meet its restart.
  */
 
 /* A seed is busy if a connection has been queued for so long. */
 #define BUSY_SEED_QUEUED_US (500 * MS_US)
 
-/* The last seed that left a connection unanswered. Part of struct exchanges. */
 struct busy_seed {
 	struct address address;
-	uint64_t unanswered_us; /* 0 once it has responded */
+	uint64_t until_us;
 };
+
+/* Those that have left a connection unanswered. Part of struct exchanges; begins
+ * zeroed. */
+struct busy_seeds {
+	struct busy_seed *items;
+	size_t count;
+	size_t size;
+};
+
+void busy_seeds_fini(struct busy_seeds *seeds);
 
 /* Whether a seed's host has accepted this connection, but its daemon has not
  * responded. */
@@ -34,8 +47,8 @@ bool busy_seed_has_queued(const struct exchange *exchange);
 /* Handles the end of any exchange. */
 void busy_seed_on_end(struct exchanges *exchanges, const struct exchange *exchange);
 
-/* Whether a seed is busy now, or was lately and has not responded since. */
-bool busy_seed_exists(const struct exchanges *exchanges);
+/* Returns the address of any busy seed, or NULL. */
+const struct address *busy_seed_find(const struct exchanges *exchanges);
 
 /* Returns until when silent addresses are not tried again; 0 unless a connection is
  * queued. */

@@ -33,6 +33,7 @@ struct exchange {
 	uint64_t opened_us;
 	uint64_t heard_us;      /* when bytes last arrived; 0 for never */
 	uint64_t round_trip_us; /* as seen while connecting; 0 if it was not */
+	uint64_t connect_us;    /* how long the first TCP connection took, or 0 */
 	uint64_t received_len;
 	struct patience patience; /* with what is sent and received */
 	size_t size;              /* the last exchange_size() */

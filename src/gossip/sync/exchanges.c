@@ -86,6 +86,7 @@ exchanges_fini(struct exchanges *exchanges)
 	while ((exchange = table_next(&exchanges->by_stream, &cursor)) != NULL)
 		exchange_free(exchange);
 	table_fini(&exchanges->by_stream);
+	busy_seeds_fini(&exchanges->busy_seeds);
 }
 
 /* Adds an exchange under the next free number. */
@@ -665,8 +666,11 @@ exchanges_receive(struct exchanges *exchanges, uint32_t stream, struct bytes byt
 		if (exchange->tunnel.hop == 0 || exchange->header_seen)
 			peer->deaf_us = 0;
 	}
-	if (exchange->outgoing && !exchange->begun)
+	if (exchange->outgoing && !exchange->begun) {
 		exchange->round_trip_us = now_us - exchange->opened_us;
+		if (exchange->heard_us == 0)
+			exchange->connect_us = exchange->round_trip_us;
+	}
 	if (exchange->begun && now_us - exchange->opened_us >= LONG_STREAM_US)
 		exchanges->busy_us = now_us;
 	exchanges->bytes_in += bytes.len;

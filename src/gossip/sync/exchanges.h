@@ -42,7 +42,7 @@ struct exchanges {
 	uint64_t away_ms; /* how long this node was away, if longer than tombstones are
 			     kept; 0 otherwise, and once reported */
 	uint64_t busy_us; /* when a stream that takes long last made progress */
-	struct busy_seed busy_seed;
+	struct busy_seeds busy_seeds;
 	uint64_t opened;
 	uint64_t done;
 	uint64_t fetched; /* the part of `done` that this node had opened */

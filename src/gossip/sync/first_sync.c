@@ -215,7 +215,7 @@ judge(const struct first_sync *first, const struct survey *survey)
 		return SYNC_COLLECTING;
 	if (survey->first[INIT_CLAIM_DONE] != NULL || lacks_claims(first, survey))
 		return SYNC_FETCHING;
-	if (busy_seed_exists(first->exchanges))
+	if (busy_seed_find(first->exchanges) != NULL)
 		return SYNC_NO_SEED;
 	if (readiness->knows_cluster || survey->first[INIT_CLAIM_SEEKING] != NULL)
 		return SYNC_SEEKING;

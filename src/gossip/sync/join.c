@@ -260,11 +260,11 @@ tell_alone(struct join *join, bool alone)
 		join->alone_us = now_us(join);
 		join->told_alone = false;
 	} else if (!join->told_alone && now_us(join) - join->alone_us >= ALONE_US) {
+		const struct address *busy = busy_seed_find(join->exchanges);
+
 		join->told_alone = true;
 		outputs_notice(join->exchanges->outputs,
-			busy_seed_exists(join->exchanges) ? NOTICE_SEED_BUSY
-							  : NOTICE_UNANSWERED,
-			"", NULL);
+			busy != NULL ? NOTICE_SEED_BUSY : NOTICE_UNANSWERED, "", busy);
 	}
 }
 

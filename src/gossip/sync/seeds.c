@@ -316,9 +316,11 @@ seeds_are_untried(const struct seeds *seeds)
 	for (size_t i = 0; i < seeds->count; i++) {
 		const struct seed *seed = &seeds->items[i];
 
-		if (is_current(seeds, seed) && seed->start == 0 &&
-			(seed->contacted_us == 0 || now_us(seeds) - seed->contacted_us <
-							    2 * BUSY_SEED_QUEUED_US))
+		if (!is_current(seeds, seed) || seed->start != 0)
+			continue;
+		if (seed->contacted_us == 0 ||
+			now_us(seeds) - seed->contacted_us < 2 * BUSY_SEED_QUEUED_US ||
+			exchanges_are_queued(seeds->exchanges, &seed->address))
 			return true;
 	}
 	return !seeds->is_resolved &&
@@ -473,7 +475,7 @@ ask(struct seeds *seeds)
 		set_state(seeds, seed, SEED_ASKED);
 		seed->asked_us = now_us(seeds);
 		probes_ask(seeds->exchanges->host.probes, &seed->address,
-			seed->is_quick || busy_seed_exists(seeds->exchanges),
+			seed->is_quick || busy_seed_find(seeds->exchanges) != NULL,
 			now_us(seeds));
 	}
 }
@@ -558,7 +560,7 @@ seeds_tick(struct seeds *seeds)
 	struct readiness *readiness = seeds->exchanges->host.readiness;
 
 	readiness->has_busy_seed = !readiness_is_initialized(readiness) &&
-				   busy_seed_exists(seeds->exchanges);
+				   busy_seed_find(seeds->exchanges) != NULL;
 	if (now_us(seeds) < seeds_deadline(seeds))
 		return;
 	ask(seeds);
