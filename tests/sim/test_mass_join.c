@@ -6,6 +6,7 @@
  */
 #include "scene.h"
 
+#include "gossip/node_parts.h"
 #include "run.h"
 
 #define HOST_COUNT 300
@@ -119,6 +120,33 @@ START_TEST(one_host_bootstraps)
 }
 END_TEST
 
+/* Every third host claims to seek a cluster, as it does while its seed is busy. */
+static void
+set_seeking(bool is_seeking)
+{
+	for (size_t i = 0; i < HOST_COUNT; i += 3)
+		world->hosts[i]->node->readiness.knows_cluster = is_seeking;
+}
+
+START_TEST(hosts_that_may_not_bootstrap_yet_wait_quietly)
+{
+	begin(1);
+	grow(0);
+	set_seeking(true);
+	world_run(world, 15 * SECOND_US);
+	count_anew();
+	world_run(world, 10 * SECOND_US);
+	ck_assert_uint_lt(counts.datagrams / HOST_COUNT, 80);
+	for (size_t i = 0; i < HOST_COUNT; i++) {
+		ck_assert(!scene_status(world, i).initialized);
+		ck_assert(scene_status(world, i).is_mass_join);
+	}
+	set_seeking(false);
+	expect_formed();
+	ck_assert_uint_eq(counts.notices[NOTICE_BOOTSTRAPPED], 1);
+}
+END_TEST
+
 static bool
 has_key(size_t host, const char *key)
 {
@@ -207,6 +235,7 @@ main(void)
 	tcase_add_checked_fixture(tcase, NULL, tear_down);
 	tcase_add_test(tcase, newcomers_cost_a_member_less_than_a_datagram_each);
 	tcase_add_loop_test(tcase, one_host_bootstraps, 1, 3);
+	tcase_add_test(tcase, hosts_that_may_not_bootstrap_yet_wait_quietly);
 	tcase_add_test(
 		tcase, after_a_power_failure_hosts_that_boot_later_are_not_sought);
 	tcase_add_test(tcase, endless_starts_delay_no_write_and_hide_no_crash);

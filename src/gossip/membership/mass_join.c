@@ -51,9 +51,12 @@ mass_join_is_assumed(const struct members *members)
 bool
 mass_join_is_on(const struct members *members, uint64_t now_us)
 {
-	return mass_join_is_assumed(members) ||
-	       (members->live_count > MASS_JOIN_SMALL_COUNT &&
-		       now_us < members->mass_join.until_us);
+	const struct mass_join *join = &members->mass_join;
+
+	return members->live_count > MASS_JOIN_SMALL_COUNT &&
+	       (now_us < join->until_us ||
+		       (join->readiness != NULL &&
+			       !readiness_is_synced(join->readiness)));
 }
 
 uint64_t

@@ -47,12 +47,19 @@ is_overdue(const struct exchange *exchange, uint64_t now_us)
 	       now_us >= due_us(exchange) + BUSY_SEED_QUEUED_US;
 }
 
-/* A member has responded, perhaps on a stream of its own. */
+/* Such a seed has responded, if only to another node, which then knows whether it has a
+ * cluster. */
+static bool
+is_member(const struct exchanges *exchanges, const struct address *address)
+{
+	return members_find_at(exchanges->host.members, address) != NULL;
+}
+
 static bool
 is_awaited(const struct exchanges *exchanges, const struct busy_seed *seed)
 {
 	return exchanges->host.now->mono_us < seed->until_us &&
-	       members_find_at(exchanges->host.members, &seed->address) == NULL;
+	       !is_member(exchanges, &seed->address);
 }
 
 /* Removes this seed, and all that are no longer awaited. Returns whether it was. */
@@ -106,7 +113,8 @@ busy_seed_find(const struct exchanges *exchanges)
 		if (is_awaited(exchanges, &seeds->items[i]))
 			return &seeds->items[i].address;
 	while ((exchange = table_next(&exchanges->by_stream, &cursor)) != NULL)
-		if (is_overdue(exchange, exchanges->host.now->mono_us))
+		if (is_overdue(exchange, exchanges->host.now->mono_us) &&
+			!is_member(exchanges, &exchange->peer.source.address))
 			return &exchange->peer.source.address;
 	return NULL;
 }

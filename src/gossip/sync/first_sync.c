@@ -412,6 +412,14 @@ probe_if_silent(struct first_sync *first, const struct member *member)
 	probes_start(first->exchanges->host.probes, PROBE_ROUND, member, now_us(first));
 }
 
+static void
+watch_leader(struct first_sync *first, const struct member *leader)
+{
+	probes_start(
+		first->exchanges->host.probes, PROBE_MEASURE, leader, now_us(first));
+	probe_if_silent(first, leader);
+}
+
 /* In a large cluster a node hears few members, so many have the smallest id among
  * those. Probes one with a smaller id, and returns whether to wait for the outcome.
  * Stored members may all be down, so only a bootstrap waits. */
@@ -457,9 +465,7 @@ elect(struct first_sync *first, const struct survey *survey)
 	if (claim == INIT_CLAIM_PASSIVE ||
 		(leader != NULL && leader->short_id < first->members->self->short_id &&
 			now_us(first) - since_us < limit_us)) {
-		probes_start(first->exchanges->host.probes, PROBE_MEASURE, leader,
-			now_us(first));
-		probe_if_silent(first, leader);
+		watch_leader(first, leader);
 		/* The leader would take minutes to fetch so many states in turn. */
 		if (mass_join_is_assumed(first->members) &&
 			!sync_member_of(leader)->is_taken)
@@ -477,6 +483,22 @@ elect(struct first_sync *first, const struct survey *survey)
 	} else {
 		become_first(first);
 	}
+}
+
+/* In a large cluster, only the node that would bootstrap asks all for their claims. The
+ * others watch that node. Returns whether this is one of them. */
+static bool
+leaves_claims_to_leader(struct first_sync *first, const struct survey *survey)
+{
+	const struct member *leader = survey->first[INIT_CLAIM_WILLING];
+
+	if (first->members->live_count <= MASS_JOIN_SMALL_COUNT ||
+		readiness_claim(first->readiness) != INIT_CLAIM_WILLING)
+		return false;
+	if (leader == NULL || leader->short_id > first->members->self->short_id)
+		return awaits_unheard(first, survey->unheard);
+	watch_leader(first, leader);
+	return true;
 }
 
 /* A member that seeks because of a busy seed may have stopped since. */
@@ -517,7 +539,8 @@ seek_sync(struct first_sync *first)
 		sync_with(first, source);
 		return;
 	}
-	if (state == SYNC_FETCHING || state == SYNC_SEEKING)
+	if ((state == SYNC_FETCHING || state == SYNC_SEEKING) &&
+		!leaves_claims_to_leader(first, &survey))
 		ask_for_claims(first);
 	if (state == SYNC_NO_SEED || state == SYNC_SEEKING)
 		first->blocked_us = now_us(first);
