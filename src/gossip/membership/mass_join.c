@@ -18,6 +18,10 @@
 #define LINGER_US (5 * SECOND_US)
 #define SPREAD_COUNT 8
 
+/* After a bootstrap, one node asks every member before it chooses the voters. That
+ * keeps it busy for so many response times. */
+#define FOUNDING_COUNT 8
+
 uint64_t
 mass_join_response_us(const struct members *members)
 {
@@ -26,18 +30,36 @@ mass_join_response_us(const struct members *members)
 	return us < DELAY_MAX_US ? us : DELAY_MAX_US;
 }
 
+static void
+linger(struct members *members, uint64_t from_us)
+{
+	uint64_t place = members->self->short_id % (SPREAD_COUNT + 1);
+	uint64_t until_us =
+		from_us + LINGER_US + place * mass_join_response_us(members);
+
+	if (members->mass_join.until_us < until_us)
+		members->mass_join.until_us = until_us;
+}
+
 void
 mass_join_note(struct members *members, uint64_t now_us)
 {
 	struct mass_join *join = &members->mass_join;
-	uint64_t place = members->self->short_id % (SPREAD_COUNT + 1);
 
 	join->empty_at_us =
 		(join->empty_at_us > now_us ? join->empty_at_us : now_us) + START_US;
 	if (join->empty_at_us < now_us + BURST_US)
 		return;
 	join->empty_at_us = now_us + BURST_US;
-	join->until_us = now_us + LINGER_US + place * mass_join_response_us(members);
+	linger(members, now_us);
+}
+
+void
+mass_join_note_waiting(struct members *members, uint64_t now_us)
+{
+	if (members->live_count > MASS_JOIN_SMALL_COUNT)
+		linger(members,
+			now_us + FOUNDING_COUNT * mass_join_response_us(members));
 }
 
 bool
@@ -51,12 +73,9 @@ mass_join_is_assumed(const struct members *members)
 bool
 mass_join_is_on(const struct members *members, uint64_t now_us)
 {
-	const struct mass_join *join = &members->mass_join;
-
-	return members->live_count > MASS_JOIN_SMALL_COUNT &&
-	       (now_us < join->until_us ||
-		       (join->readiness != NULL &&
-			       !readiness_is_synced(join->readiness)));
+	return mass_join_is_assumed(members) ||
+	       (members->live_count > MASS_JOIN_SMALL_COUNT &&
+		       now_us < members->mass_join.until_us);
 }
 
 uint64_t

@@ -28,12 +28,14 @@ struct mass_join {
 /* Counts an instance that has just started. */
 void mass_join_note(struct members *members, uint64_t now_us);
 
-/* Whether this node has restarted in a large cluster, and is not synced yet. After a
+/* Notes that this node and others wait for a bootstrap. That prolongs the mass join,
+ * which would otherwise end when overloaded seeds pause the joins. */
+void mass_join_note_waiting(struct members *members, uint64_t now_us);
+
+/* A node that has restarted in a large cluster assumes one until it is synced. After a
  * power failure, it would learn of the others too late. */
 bool mass_join_is_assumed(const struct members *members);
 
-/* It lasts at least until this node is synced. Otherwise a pause in the joins would end
- * it just when the seeds are most overloaded. */
 bool mass_join_is_on(const struct members *members, uint64_t now_us);
 
 /* Returns how long any member may take to respond if all are starting. */

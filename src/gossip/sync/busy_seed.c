@@ -10,6 +10,9 @@
 #include "gossip/sync/exchange.h"
 #include "gossip/sync/exchanges.h"
 
+/* A connection that took longer has met packet loss, or this host is overloaded. */
+#define ROUND_TRIP_MAX_US (500 * MS_US)
+
 /* Retries would only add to the load of a seed that has a connection queued. */
 #define PAUSE_US (5 * SECOND_US)
 
@@ -35,9 +38,13 @@ busy_seed_has_queued(const struct exchange *exchange)
 static uint64_t
 due_us(const struct exchange *exchange)
 {
-	return busy_seed_has_queued(exchange)
-		       ? exchange->opened_us + 3 * exchange->connect_us
-		       : 0;
+	uint64_t round_trip_us = exchange->connect_us < ROUND_TRIP_MAX_US
+					 ? exchange->connect_us
+					 : ROUND_TRIP_MAX_US;
+
+	if (!busy_seed_has_queued(exchange))
+		return 0;
+	return exchange->opened_us + exchange->connect_us + 2 * round_trip_us;
 }
 
 static bool

@@ -539,6 +539,10 @@ seek_sync(struct first_sync *first)
 		sync_with(first, source);
 		return;
 	}
+	if (!readiness_is_initialized(first->readiness) &&
+		(survey.first[INIT_CLAIM_WILLING] != NULL ||
+			survey.first[INIT_CLAIM_SEEKING] != NULL))
+		mass_join_note_waiting(first->members, now_us(first));
 	if ((state == SYNC_FETCHING || state == SYNC_SEEKING) &&
 		!leaves_claims_to_leader(first, &survey))
 		ask_for_claims(first);
