@@ -4,7 +4,7 @@
 %global _lto_cflags %{nil}
 
 Name:           rumord
-Version:        0.6.0
+Version:        0.7.0
 Release:        1%{?dist}
 Summary:        Gossip daemon with an eventually consistent key-value store
 License:        MIT
@@ -206,6 +206,9 @@ fi
 %{_mandir}/man3/*
 
 %changelog
+* Tue Jan 05 2027 The rumord authors <maintainers@rumord.example> - 0.7.0-1
+- New upstream release; see NEWS, and docs/compatibility.md for the upgrade steps.
+
 * Mon Jan 04 2027 The rumord authors <maintainers@rumord.example> - 0.6.0-1
 - New upstream release; see NEWS, and docs/compatibility.md for the upgrade steps.
 

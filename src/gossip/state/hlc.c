@@ -7,9 +7,9 @@
 #define COUNTER_MASK ((UINT64_C(1) << HLC_COUNTER_BITS) - 1)
 
 /* A wall clock that shows a time before this version was made, or more than 15 years
- * after it, was never set and is ignored. 2026-12-12 UTC, to be raised with each
+ * after it, was never set and is ignored. 2026-12-14 UTC, to be raised with each
  * version. */
-#define MADE_MS UINT64_C(1797033600000)
+#define MADE_MS UINT64_C(1797206400000)
 #define SPAN_MS (UINT64_C(15) * 365 * 24 * 3600 * 1000)
 
 static bool
