@@ -235,6 +235,7 @@ BOOTED_TESTS = \
 	tests/systemd/round-trip-0.3.test \
 	tests/systemd/round-trip-0.4.test \
 	tests/systemd/round-trip-0.5.test \
+	tests/systemd/round-trip-0.6.test \
 	tests/systemd/balancers.test \
 	tests/systemd/releases.test \
 	tests/systemd/render.test \
