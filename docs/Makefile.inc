@@ -42,6 +42,7 @@ DOCUMENTS = README.md CONTRIBUTING.md SECURITY.md examples/README.md \
 	docs/services.md \
 	docs/troubleshooting.md \
 	docs/variants.md \
+	docs/walks.md \
 	docs/worn-cluster.md \
 	docs/decisions/README.md \
 	docs/decisions/0001-failure-detection.md \

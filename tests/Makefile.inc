@@ -21,7 +21,7 @@ TESTS += tests/dependencies.test tests/stages.test tests/waits.test
 if HAVE_CHECK
 TESTS += tests/selection.test
 endif
-EXTRA_DIST += tests/waits.sh tests/waits.test
+EXTRA_DIST += tests/README.md tests/waits.sh tests/waits.test
 EXTRA_DIST += tests/allowed-skips tests/dependencies.test tests/stage tests/stages.mk \
 	tests/stages.test tests/selection.test tests/broken-links tools/fast-libtool
 

@@ -143,7 +143,7 @@ endif HAVE_CHECK
 
 SHELL_SIM_TESTS = tests/sim/deprecated.test tests/sim/summary.test tests/sim/traffic.test
 TESTS += $(SHELL_SIM_TESTS)
-EXTRA_DIST += $(SHELL_SIM_TESTS) tests/sim/scene.h tests/sim/voting.h
+EXTRA_DIST += $(SHELL_SIM_TESTS) tests/sim/README.md tests/sim/scene.h tests/sim/voting.h
 
 SEEDS = 10000
 sweep: rumor-sim$(EXEEXT)

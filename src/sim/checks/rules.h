@@ -3,8 +3,8 @@
 
 #include <stdint.h>
 
-/* The rules that count their cases, each followed by its exemptions; see rumor-sim(1).
- */
+/* The rules that count their cases, each followed by its exemptions; see
+ * tests/sim/README.md. */
 enum rule_id {
 	RULE_NO_REVERT,
 	EXEMPT_REVERT_TOMBSTONE_EXPIRED,
