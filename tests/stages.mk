@@ -81,7 +81,7 @@ heavy-daemons: build # the other tests with real daemons that need no root
 
 sources: build # checks of the source, the documents and the test harness
 	$(make) -C default check-except EXCEPT='$$(PROGRAM_TESTS) $$(FULL_TESTS)' \
-		$(test_flags) check_PROGRAMS='tests/tidy/conf_keys tests/unit/base/test_tree'
+		$(test_flags) check_PROGRAMS='$$(TIDY_HELPERS) tests/unit/base/test_tree'
 
 # --- CI ---
 

@@ -24,15 +24,21 @@ TIDY_TESTS = \
 	tests/tidy/library.test \
 	tests/tidy/limits.test \
 	tests/tidy/linking.test \
+	tests/tidy/lists.test \
 	tests/tidy/options.test \
 	tests/tidy/security.test \
 	tests/tidy/sim-options.test \
 	tests/tidy/state.test \
 	tests/tidy/units.test
 TESTS += $(TIDY_TESTS)
-check_PROGRAMS += tests/tidy/conf_keys
+TIDY_HELPERS = tests/tidy/command_table tests/tidy/conf_keys tests/tidy/method_table
+check_PROGRAMS += $(TIDY_HELPERS)
+tests_tidy_command_table_SOURCES = tests/tidy/command_table.c
+tests_tidy_command_table_LDADD = $(rumor_LDADD)
 tests_tidy_conf_keys_SOURCES = tests/tidy/conf_keys.c
 tests_tidy_conf_keys_LDADD = libconf.la libcore.la
+tests_tidy_method_table_SOURCES = tests/tidy/method_table.c
+tests_tidy_method_table_LDADD = $(DAEMON_LIBS)
 EXTRA_DIST += $(TIDY_TESTS) .clang-tidy .flake8 \
 	tests/tidy/code.awk \
 	tests/tidy/eslint/.npmrc \
@@ -43,4 +49,5 @@ EXTRA_DIST += $(TIDY_TESTS) .clang-tidy .flake8 \
 	tests/tidy/history.awk \
 	tests/tidy/history.sh \
 	tests/tidy/includes.awk \
-	tests/tidy/lib.sh
+	tests/tidy/lib.sh \
+	tests/tidy/lists
