@@ -41,11 +41,10 @@ file_read_all(int fd, struct buffer *content)
 	return len == 0;
 }
 
-bool
-file_read_at(int directory, const char *name, struct buffer *content)
+static bool
+open_and_read(int directory, const char *name, int flags, struct buffer *content)
 {
-	int fd =
-		openat(directory, name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	int fd = openat(directory, name, O_RDONLY | O_NONBLOCK | O_CLOEXEC | flags);
 	bool is_read = fd >= 0 && file_read_all(fd, content);
 	int error = errno;
 
@@ -53,6 +52,18 @@ file_read_at(int directory, const char *name, struct buffer *content)
 		close(fd);
 	errno = error;
 	return is_read;
+}
+
+bool
+file_read(const char *path, struct buffer *content)
+{
+	return open_and_read(AT_FDCWD, path, 0, content);
+}
+
+bool
+file_read_at(int directory, const char *name, struct buffer *content)
+{
+	return open_and_read(directory, name, O_NOFOLLOW, content);
 }
 
 char *

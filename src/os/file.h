@@ -16,8 +16,10 @@ MUST_CHECK bool file_write_all(int fd, struct bytes content);
 /* Appends a whole regular file to `content`; EFBIG if it does not fit. */
 MUST_CHECK bool file_read_all(int fd, struct buffer *content);
 
-/* The same for a name in a directory. Follows no symbolic link, and waits for no FIFO.
- */
+/* The same for a path. Follows a symbolic link, and waits for no FIFO. */
+MUST_CHECK bool file_read(const char *path, struct buffer *content);
+
+/* The same for a name in a directory, but follows no symbolic link. */
 MUST_CHECK bool file_read_at(int directory, const char *name, struct buffer *content);
 
 /* Returns the target of a symbolic link, or NULL; free() it. */

@@ -2,7 +2,6 @@
 #include "cli/commands/credential.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -25,18 +24,6 @@
 /* systemd's limit for a credential. */
 #define KEY_FILE_SIZE_MAX ((size_t)1 << 20)
 
-/* Unlike file_read_at(), this follows a symbolic link, as systemd does. */
-static bool
-read_key(const char *path, struct buffer *content)
-{
-	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-	bool is_read = fd >= 0 && file_read_all(fd, content);
-
-	if (fd >= 0)
-		close(fd);
-	return is_read;
-}
-
 static bool
 is_loaded(const char *source, const char *directory)
 {
@@ -48,7 +35,8 @@ is_loaded(const char *source, const char *directory)
 	buffer_init(&wanted, KEY_FILE_SIZE_MAX);
 	buffer_init(&loaded, KEY_FILE_SIZE_MAX);
 	wanted.is_secret = loaded.is_secret = true;
-	is_same = read_key(source, &wanted) && read_key(copy, &loaded) &&
+	/* systemd follows a symbolic link too. */
+	is_same = file_read(source, &wanted) && file_read(copy, &loaded) &&
 		  bytes_equal(buffer_bytes(&wanted), buffer_bytes(&loaded));
 	buffer_fini(&wanted);
 	buffer_fini(&loaded);

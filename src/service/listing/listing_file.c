@@ -102,18 +102,14 @@ replace_file(const char *given, const char *text, bool *is_temporary)
 static char *
 read_file(const char *path)
 {
-	int fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
 	struct buffer content;
 	char *text = NULL;
 
-	if (fd < 0)
-		return NULL;
 	buffer_init(&content, FILE_LEN_MAX);
-	if (file_read_all(fd, &content) &&
+	if (file_read(path, &content) &&
 		buffer_append(&content, bytes_of("", 1)) == ERR_OK)
 		text = mem_copy(buffer_bytes(&content).data, buffer_len(&content));
 	buffer_fini(&content);
-	close(fd);
 	return text;
 }
 
