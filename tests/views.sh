@@ -3,7 +3,17 @@
 # What users see of daemons on several hosts. Sourced.
 #
 # A daemon is known by its node's name; NAMES are several in one argument, apart by
-# spaces. `on NAME COMMAND...`, which runs rumor there, comes from whoever sources this.
+# spaces. `rumor_on NAME COMMAND...`, which runs rumor there, comes from whoever sources this.
+
+# on NAME COMMAND...: as rumor_on, and a timeout of `wait` fails the test
+on()
+{
+	if [ "${2:-}" = wait ]; then
+		checked_wait rumor_on "$@"
+	else
+		rumor_on "$@"
+	fi
+}
 
 # exits STATUS COMMAND...: whether it ends with exactly that
 exits()

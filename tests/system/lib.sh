@@ -207,16 +207,10 @@ stop_all()
 
 # --- what a user would do ---
 
-# on NAME COMMAND...: rumor, talking to that daemon
-on()
+# rumor_on NAME COMMAND...: rumor, talking to that daemon
+rumor_on()
 {
-	local name=$1
-	shift
-	if [ "${1:-}" = wait ]; then
-		RUMOR_SOCKET=$work/$name.sock checked_wait "$RUMOR" "$@"
-		return
-	fi
-	RUMOR_SOCKET=$work/$name.sock "$RUMOR" "$@"
+	RUMOR_SOCKET=$work/$1.sock "$RUMOR" "${@:2}"
 }
 
 # traffic NAMES: the datagrams that they have received together, and the bytes that they have

@@ -234,16 +234,10 @@ in_host()
 		TERM="${TERM:-dumb}" "$@"
 }
 
-# on NAME COMMAND...: rumor, on that host
-on()
+# rumor_on NAME COMMAND...: rumor, on that host
+rumor_on()
 {
-	local name=$1
-	shift
-	if [ "${1:-}" = wait ]; then
-		checked_wait in_host "$name" rumor "$@"
-		return
-	fi
-	in_host "$name" rumor "$@"
+	in_host "$1" rumor "${@:2}"
 }
 
 # follow NAME FILE ARGUMENT...: `rumor watch ARGUMENT...` as a service of that host, which
