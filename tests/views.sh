@@ -101,6 +101,12 @@ status_of()
 	on "$1" status --json | jq -r "$2"
 }
 
+# is NAME FILTER: whether that holds for its status
+is()
+{
+	[ "$(status_of "$1" "$2")" = true ]
+}
+
 # deaths NAMES: who considers whom dead, and who does not respond
 deaths()
 {
