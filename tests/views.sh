@@ -28,6 +28,20 @@ exits()
 	[ "$got" -eq "$want" ]
 }
 
+# fails_with STATUS REGEX COMMAND...: as exits, and a line of its output or errors matches
+fails_with()
+{
+	local want=$1 pattern=$2 got=0 said
+	shift 2
+	if [ "$want" -eq 4 ]; then
+		set -- may_time_out "$@"
+	fi
+	said=$("$@" 2>&1) || got=$?
+	[ "$got" -eq "$want" ] && grep -qE -- "$pattern" <<<"$said" && return
+	diag "exit status $got: $said"
+	return 1
+}
+
 # equal_outputs NAME WANTED GOT: as equal, for the output of two commands. Commands that
 # fail print the same, so WANTED must not be empty, nor the null that jq makes of nothing.
 equal_outputs()

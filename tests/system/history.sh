@@ -24,16 +24,6 @@ version()
 	on "$1" history "$2" 2>/dev/null | awk -v row="$3" 'NR == row { print $3 }'
 }
 
-# refused STATUS TEXT COMMAND...: whether it exits with that status, and says that
-refused()
-{
-	local status=0 said
-	said=$("${@:3}" 2>&1) || status=$?
-	[[ $status == "$1" && $said == *"$2"* ]] && return
-	diag "exit status $status: $said"
-	return 1
-}
-
 # writes NAME PREFIX WRITES KEYS VALUE_SIZE: pipelined
 writes()
 {
