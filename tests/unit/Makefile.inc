@@ -43,7 +43,7 @@ UNIT_TESTS = \
 	%D%/gossip/sync/test_anti_entropy_steps %D%/gossip/sync/test_calls \
 	%D%/gossip/sync/test_datagram_sync %D%/gossip/sync/test_datagram_sync_limits \
 	%D%/gossip/sync/test_exchange %D%/gossip/sync/test_exchanges %D%/gossip/sync/test_fetches \
-	%D%/gossip/sync/test_uploads \
+	%D%/gossip/sync/test_uploads %D%/gossip/sync/test_busy_seed \
 	%D%/gossip/sync/test_join %D%/gossip/sync/test_join_dead \
 	%D%/gossip/sync/test_join_restored %D%/gossip/sync/test_join_strangers \
 	%D%/gossip/sync/test_newcomers %D%/gossip/sync/test_patience %D%/gossip/sync/test_race \

@@ -2,8 +2,6 @@
 #include "gossip/sync/join.h"
 
 #include "bench.h"
-#include "gossip/sync/busy_seed.h"
-#include "gossip/sync/exchange.h"
 #include "run.h"
 
 #define JOIN_INTERVAL_US (2 * SECOND_US)
@@ -174,124 +172,6 @@ START_TEST(seeds_that_do_not_answer_are_told_of_once)
 	}
 	ck_assert_uint_eq(notices, 1);
 	ck_assert(!readiness_is_synced(&bench.node->readiness));
-}
-END_TEST
-
-/* Seed 2 ignores pings. Returns the next stream to it. */
-static uint32_t
-await_stream(void)
-{
-	for (int i = 0; i < 300; i++) {
-		bench_pass_us(&bench, 100 * MS_US);
-		if (opened() != 0)
-			return sent_output(sent, OUTPUT_STREAM_OPEN)->stream;
-		if (resolved() != 0)
-			seed(2);
-	}
-	ck_abort_msg("no stream is opened");
-}
-
-static enum init_claim
-claim(void)
-{
-	return readiness_claim(&bench.node->readiness);
-}
-
-/* The host at the other end accepts the connection. */
-static void
-accept_stream(uint32_t stream)
-{
-	ck_assert_int_eq(node_stream_receive(bench.node, stream, bytes_of(NULL, 0),
-				 bench_now(&bench)),
-		ERR_OK);
-}
-
-/* Its claim keeps other hosts from a bootstrap too, also those of earlier releases. */
-START_TEST(a_seed_that_has_accepted_a_connection_stays_busy_while_it_is_listed)
-{
-	uint32_t stream = await_stream();
-	uint64_t accepted_us = bench.time_us;
-
-	ck_assert_int_eq(claim(), INIT_CLAIM_WILLING);
-	accept_stream(stream);
-	(void)await_stream();
-	ck_assert_uint_ge(bench.time_us - accepted_us, 15 * SECOND_US);
-	/* Its queue of connections is full, or it is being restarted. */
-	for (int i = 0; bench.time_us - accepted_us < 400 * SECOND_US; i++) {
-		ck_assert_int_eq(claim(), INIT_CLAIM_SEEKING);
-		stream = await_stream();
-		if (i % 2 == 0)
-			node_stream_closed(bench.node, stream, bench_now(&bench));
-	}
-	/* Its name no longer resolves. */
-	for (int i = 0; i < 150; i++) {
-		ck_assert(i > 100 || claim() == INIT_CLAIM_SEEKING);
-		bench_pass_us(&bench, SECOND_US);
-		if (resolved() != 0)
-			node_seed(bench.node, NULL, 0, bench_now(&bench));
-	}
-	ck_assert_int_eq(claim(), INIT_CLAIM_WILLING);
-}
-END_TEST
-
-/* The transport then connects again, to offer the handshake of an earlier release. */
-START_TEST(a_seed_is_busy_behind_a_proxy_that_closes_idle_connections)
-{
-	uint32_t stream = await_stream();
-
-	for (int i = 0; i < 2; i++) {
-		accept_stream(stream);
-		bench_pass_us(&bench, 3 * SECOND_US);
-		ck_assert_int_eq(claim(), INIT_CLAIM_SEEKING);
-	}
-	node_stream_closed(bench.node, stream, bench_now(&bench));
-	bench_pass_us(&bench, SECOND_US);
-	ck_assert_int_eq(claim(), INIT_CLAIM_SEEKING);
-}
-END_TEST
-
-START_TEST(a_seed_that_accepts_late_is_untried_until_it_is_busy)
-{
-	uint32_t stream = await_stream();
-
-	seed(2);
-	bench_pass_us(&bench, 2 * SECOND_US);
-	seed(2);
-	ck_assert(!seeds_are_untried(&join->seeds));
-	accept_stream(stream);
-	ck_assert(seeds_are_untried(&join->seeds));
-	bench_pass_us(&bench, 5 * SECOND_US);
-	ck_assert_int_eq(claim(), INIT_CLAIM_SEEKING);
-}
-END_TEST
-
-/* Ends a connection that this seed accepted a second ago. */
-static void
-end_connection(unsigned number, bool has_responded)
-{
-	struct exchange exchange = {
-		.task.is_to_seed = true,
-		.peer.source.address = sample_address(number),
-		.opened_us = bench_now(&bench).mono_us - SECOND_US,
-		.begun = true,
-		.header_seen = has_responded,
-	};
-
-	busy_seed_on_end(join->exchanges, &exchange);
-}
-
-START_TEST(each_busy_seed_has_to_respond)
-{
-	struct address other = sample_address(3 - (unsigned)_i);
-
-	bench_pass_us(&bench, 2 * SECOND_US);
-	end_connection(2, false);
-	end_connection(3, false);
-	end_connection(2 + (unsigned)_i, true);
-	ck_assert_ptr_nonnull(busy_seed_find(join->exchanges));
-	ck_assert(address_equal(busy_seed_find(join->exchanges), &other));
-	end_connection(3 - (unsigned)_i, true);
-	ck_assert_ptr_null(busy_seed_find(join->exchanges));
 }
 END_TEST
 
@@ -657,12 +537,6 @@ main(void)
 	tcase_add_test(seeds, without_seeds_nobody_is_looked_up);
 	tcase_add_test(seeds, seeds_that_do_not_answer_are_told_of_once);
 	tcase_add_test(seeds, a_seed_is_untried_until_its_lookup_has_ended);
-	tcase_add_test(seeds,
-		a_seed_that_has_accepted_a_connection_stays_busy_while_it_is_listed);
-	tcase_add_test(
-		seeds, a_seed_is_busy_behind_a_proxy_that_closes_idle_connections);
-	tcase_add_test(seeds, a_seed_that_accepts_late_is_untried_until_it_is_busy);
-	tcase_add_loop_test(seeds, each_busy_seed_has_to_respond, 0, 2);
 	tcase_add_test(seeds, whoever_is_the_only_seed_is_alone_by_choice);
 	tcase_add_test(seeds, whoever_cannot_look_up_the_others_is_not);
 	tcase_add_test(seeds, whoever_waits_for_the_name_of_another_seed_is_not);
