@@ -8,6 +8,7 @@
 #   $loses_only_journal the host that keeps its other files when all lose their state
 #   form NAMES          makes a cluster of these new hosts
 #   add NAME MEMBER     adds a new host
+#   rejoin NAME MEMBER  brings back a host that has lost its state directory
 #   set_seeds SEEDS NAME NAME NAME
 #                       changes the seeds of these three hosts
 
@@ -116,6 +117,19 @@ set_up()
 	on web1 set app/site/a.conf a
 	on web1 set app/site/b.conf b
 	data=$'app/password\t'$secret$'\napp/site/a.conf\ta\napp/site/b.conf\tb'
+	check_cluster "web1 web2 web3"
+}
+
+# wiped_host NAME MEMBER
+wiped_host()
+{
+	power_off "$1"
+	find "$(root_of "$1")$state/" -mindepth 1 -delete
+	power_on "$1"
+	check "$1 boots with an empty state directory" wait_until 60 exits 0 on "$1" members
+	rejoin "$1" "$2"
+	check "it has the data again" wait_until 30 has_data "$1"
+	check "recipe: forget its old identity" wait_until 30 recipe forget "web3=$1" "web1=$2"
 	check_cluster "web1 web2 web3"
 }
 
@@ -307,6 +321,8 @@ last_survivor()
 run_recipes()
 {
 	set_up
+	wiped_host web1 web2
+	wiped_host web3 web2
 	damaged_journal
 	replace_failed_host
 	replace_running_host
