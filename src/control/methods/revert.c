@@ -62,8 +62,7 @@ find_gap(const struct history_page *page, uint64_t time_ms, struct gap *ret_gap)
 	return is_found;
 }
 
-/* A key that was written while this node was absent may have existed before, although
- * it arrived as a creation. */
+/* A write from this node's absence may have replaced values that it never saw. */
 static bool
 find_absence(
 	const struct plan *plan, const struct revision *revision, struct gap *ret_gap)
@@ -71,7 +70,7 @@ find_absence(
 	struct bytes gaps = buffer_bytes(&plan->page->gaps);
 	struct gap gap;
 
-	if (revision->op != REVISION_CREATE || revision->user != REVISION_NO_USER)
+	if (revision->user != REVISION_NO_USER)
 		return false;
 	while (history_next_gap(&gaps, &gap)) {
 		if ((gap.reason == GAP_JOINED || gap.reason == GAP_OFFLINE) &&
@@ -101,10 +100,9 @@ find_key_gap(const struct plan *plan, const struct step *step, struct gap *ret_g
 	};
 	if (step->is_cut || find_absence(plan, revision, ret_gap))
 		return true;
-	/* A key that arrived in a repair may be older than it looks. */
+	/* A repair brings only the last of several writes. */
 	if (revision->behind_ms != 0 &&
-		(is_undo ? revision->op == REVISION_CREATE
-			 : revision->behind_ms < request->time_ms)) {
+		(is_undo || revision->behind_ms < request->time_ms)) {
 		ret_gap->reason = GAP_APART;
 		ret_gap->from_ms = revision->behind_ms > 1 ? revision->behind_ms : 0;
 		return true;
