@@ -110,10 +110,11 @@ export class LiveConfig extends Map {
 				const gone = unlisted.filter(key =>
 					status.synced_from_peer || this.#sources.get(key) === status.node.state_id);
 				this.#collect([...listed.values(), ...gone.map(key => ({key, gone: true}))], status);
-				this.#problem = '';
 				listed = null;
 				// Ask again, until the node has synced from a peer.
-				if (gone.length < unlisted.length) return;
+				if (gone.length < unlisted.length)
+					throw new Error('rumord has lost its state; keeping the keys that it lacks');
+				this.#problem = '';
 			}
 		}
 	}

@@ -147,13 +147,14 @@ class LiveConfig(Mapping[str, Value]):
                         and self._sources.get(key, state_id) != state_id}
                 self._latest = {**held, **listed}
                 self._sources = {key: self._sources[key] for key in self._latest}
-                is_listing, self._problem = False, ""
+                is_listing = False
                 if self._loaded.is_set():
                     self._note_change()
                 else:
                     self._publish()
-                if held:
-                    return  # and ask again, until the node has synced from a peer
+                if held:  # ask again, until the node has synced from a peer
+                    raise OSError("rumord has lost its state; keeping the keys that it lacks")
+                self._problem = ""
 
     def _receive(self, daemon: socket.socket) -> Iterator[dict[str, Any]]:
         """Drops an unfinished line, which a daemon leaves if it is killed."""
