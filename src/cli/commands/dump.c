@@ -320,6 +320,11 @@ run(struct invocation *invocation)
 		dump.document = document_new(dump.format, has_only_strings);
 		result = write_document(invocation, &dump);
 	}
+	if (result == RUMOR_OK && dump.is_initialized &&
+		(daemon_may_be_cut_off(dump.status) ||
+			!field_is_true(dump.status, "synced")))
+		report(RUMOR_OK, "warning: this node is not synced or may be cut off "
+				 "(see rumor status), so the dump may be outdated");
 	document_free(dump.document);
 	free(dump.prefix);
 	json_decref(dump.status);

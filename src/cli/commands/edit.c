@@ -78,8 +78,8 @@ check_conflicts(struct edit *edit)
 	return result == RUMOR_OK && has_conflict ? RUMOR_CONFLICT : result;
 }
 
-/* Returns whether it has warned. A node forgets absent members, but not voters. A
- * quorum finds every conflict, unless --members overrides the voters. */
+/* Returns whether it has warned. A quorum finds every conflict, unless --members
+ * overrides the voters. */
 static bool
 warn_if_cut_off(const struct invocation *invocation)
 {
@@ -89,13 +89,7 @@ warn_if_cut_off(const struct invocation *invocation)
 		invocation_has(invocation, "members"))
 		daemon_try(invocation->rumor, "cluster.status", NULL, &status);
 
-	const json_t *counts = json_object_get(status, "members");
-	const json_t *quorum = json_object_get(status, "quorum");
-	uint64_t absent = field_count(counts, "suspect") + field_count(counts, "dead");
-	bool is_cut_off =
-		field_is_true(status, "stale") ||
-		(absent > 0 && absent >= field_count(counts, "alive")) ||
-		field_count(quorum, "present") < field_count(quorum, "needed");
+	bool is_cut_off = daemon_may_be_cut_off(status);
 
 	json_decref(status);
 	if (is_cut_off)

@@ -56,6 +56,9 @@ enum rumor_result daemon_pipeline(struct invocation *invocation, const json_t *r
  * described at `struct command`. Errors are those of daemon_ask(). */
 enum rumor_result daemon_call(struct invocation *invocation);
 
+/* Whether this result of cluster.status shows a node that reaches no majority. */
+bool daemon_may_be_cut_off(const json_t *status);
+
 /* Warns if a result that the command has received may lack keys or members, because the
  * node is not initialized. */
 void daemon_warn_if_incomplete(const struct invocation *invocation);
