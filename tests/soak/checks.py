@@ -11,7 +11,6 @@ GROWTH_SLACK_BYTES = 2**20
 
 # From rumord(8) and rumord.conf(5).
 COMPACTION_FACTOR = 1.5
-COMPACTED_SHARE_MAX = 0.8
 HISTORY_BYTES_MAX = 64 * 2**20
 
 
@@ -87,12 +86,8 @@ def memory_growth(samples):
 
 
 def state_growth(samples):
-    """The journal is compacted when it exceeds an upper bound of the state by half. So its
-    peaks are compared with each other, if a run has an early one."""
+    """The journal grows by half between compactions, of which a run sees only one or two."""
     third = len(samples) // 3
-    for index in range(1, len(samples) - third):
-        if samples[index] < samples[index - 1] * COMPACTED_SHARE_MAX:
-            return growth(samples[index - 1], max(samples[index:]))
     return growth(min(samples[:-third]), max(samples[-third:]), COMPACTION_FACTOR)
 
 

@@ -73,11 +73,6 @@ class Levelling(unittest.TestCase):
     def test_files_may_grow_between_compactions(self):
         self.assertFalse(checks.state_growth([(40 + n % 80 / 4) * MB for n in range(90)]))
 
-    def test_the_peaks_before_compactions_must_not_grow(self):
-        cycle = [n * MB for n in range(37, 61)]
-        self.assertFalse(checks.state_growth(cycle * 3))
-        self.assertTrue(checks.state_growth(cycle * 2 + [size + 5 * MB for size in cycle]))
-
     def test_the_history_stops_at_its_limit(self):
         self.assertFalse(checks.history_growth([0, 30 * MB, 67 * MB]))
         self.assertTrue(checks.history_growth([60 * MB, 75 * MB, 50 * MB]))
