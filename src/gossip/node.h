@@ -128,7 +128,7 @@ void node_abstain(struct node *node, struct now now);
 /* Has node_next_row() give all rows again, after those that have changed. */
 void node_tell_all(struct node *node);
 
-/* Estimates how many bytes all rows take on disk, and errs on the high side. */
+/* Estimates how many bytes all rows take on disk, to within about a tenth. */
 uint64_t node_rows_size(const struct node *node);
 
 /* What the driver keeps with the rows for the settings of the next start: the largest

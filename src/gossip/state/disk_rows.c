@@ -10,10 +10,11 @@
 
 #define TOMBSTONE_VALUE_SIZE (8 + 10)
 
-/* The most that a row takes on disk besides its key and the key and value of its
- * record. */
-#define RECORD_ROW_OVERHEAD 48
-#define TOMBSTONE_ROW_SIZE (8 + DIGEST_SIZE + TOMBSTONE_VALUE_SIZE)
+/* Typical sizes on disk: of a time of up to a year, and of a row besides its key and
+ * the key, value and times of its record. A record that expires has three times. */
+#define TIME_SIZE 5
+#define RECORD_ROW_OVERHEAD 30
+#define TOMBSTONE_ROW_SIZE (8 + DIGEST_SIZE + 8 + TIME_SIZE)
 
 /* Memory for larger values is freed when there are no more rows. */
 #define VALUE_SIZE_KEPT ((size_t)64 * 1024)
@@ -209,6 +210,7 @@ disk_rows_size(const struct disk_rows *disk_rows)
 		store->live_count[SPACE_KEYS] + store->live_count[SPACE_MEMBERS];
 
 	return (uint64_t)store->size + store->key_size + records * RECORD_ROW_OVERHEAD +
+	       (uint64_t)store->ends.count * 3 * TIME_SIZE +
 	       (uint64_t)store->tombstones.count * TOMBSTONE_ROW_SIZE;
 }
 

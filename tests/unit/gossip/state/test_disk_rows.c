@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "base/prng.h"
+#include "storage/journal_format.h"
 
 /* --- telling --- */
 
@@ -28,6 +29,39 @@ START_TEST(a_row_without_its_expiry_time_is_malformed)
 	while (row.value.len-- > 0)
 		ck_assert_int_eq(
 			disk_rows_restore(&disk_rows, &row, &stamp), ERR_MALFORMED);
+}
+END_TEST
+
+/* The journal is compacted at a multiple of this estimate. */
+START_TEST(the_estimated_size_is_near_that_on_disk)
+{
+	enum {
+		PLAIN,
+		EXPIRING,
+		DELETED
+	};
+	uint64_t size = 0;
+	char key[32];
+
+	for (unsigned i = 1; i <= 100; i++) {
+		struct record_view view;
+
+		snprintf(key, sizeof(key), "config/key-%u", i);
+		view = sample_shared(1, i, key, "v");
+		if (_i == EXPIRING)
+			view.life_ms = view.left_ms = view.tomb_ms = TOMBSTONE_LIFE_MS;
+		if (_i == DELETED)
+			erase(i, key);
+		else
+			apply(&store, &view);
+	}
+	rows_take(&disk, &disk_rows);
+	ck_assert_uint_eq(disk.count, 100);
+	for (size_t i = 0; i < disk.count; i++)
+		size += sizeof(struct row_head) + disk.rows[i].key.len +
+			disk.rows[i].value.len;
+	ck_assert_uint_ge(disk_rows_size(&disk_rows), size);
+	ck_assert_uint_le(disk_rows_size(&disk_rows), size + size / 10);
 }
 END_TEST
 
@@ -217,6 +251,7 @@ add_telling(Suite *suite)
 	tcase_add_checked_fixture(tcase, set_up_keep, tear_down_keep);
 	tcase_add_test(tcase, a_write_is_a_row);
 	tcase_add_test(tcase, a_row_without_its_expiry_time_is_malformed);
+	tcase_add_loop_test(tcase, the_estimated_size_is_near_that_on_disk, 0, 3);
 	tcase_add_test(tcase, a_key_stands_in_the_journal_once);
 	tcase_add_test(tcase, what_was_told_up_to_a_change_is_what_was_there);
 	tcase_add_test(tcase, a_delete_is_a_tombstone_in_place_of_the_row);
