@@ -29,9 +29,8 @@ FULL_TEST_PACKAGES+=(ansible-core buildah docker-compose)
 FULL_TEST_PACKAGES+=(golang-github-flynn-noise-dev golang-siphash-dev)
 command -v go >/dev/null || FULL_TEST_PACKAGES+=(golang-go)
 
-# Node.js often comes from another source, whose package includes npm and conflicts with
-# Debian's.
-command -v npm >/dev/null || FULL_TEST_PACKAGES+=(npm)
+# For ESLint and the JavaScript clients. Debian's Node.js is too old.
+NODE_MAJOR=26
 
 # Tests need programs of these, but not the services that installing them would start.
 UNPACKED_PACKAGES=(etcd-client etcd-server nginx prometheus)
@@ -237,6 +236,20 @@ install_conda_packages()
 		-c conda-forge "${missing[@]}" 2>&1 </dev/null) && return 0
 	tail -n 20 <<<"$output" >&2
 	return 1
+}
+
+# require_node DIRECTORY: unless Node.js is recent enough, installs it there and adds it to PATH
+require_node()
+{
+	[[ $(node --version 2>/dev/null) =~ ^v([0-9]+) ]] && ((BASH_REMATCH[1] >= NODE_MAJOR)) &&
+		return 0
+	if ! command -v micromamba >/dev/null; then
+		echo "missing: Node.js $NODE_MAJOR or later" >&2
+		echo "Install it with its npm, from https://nodejs.org." >&2
+		return 1
+	fi
+	[ -x "$1/bin/node" ] || install_conda_packages "$1" "nodejs=$NODE_MAJOR" || return 1
+	PATH=$1/bin:$PATH
 }
 
 # package_version FOLDER PACKAGE: its upstream version, unpacked in FOLDER or installed
