@@ -134,13 +134,20 @@ AM_CONDITIONAL([INSTALL_SYSUSERS], [test "$sysusersdir" != no])
 
 # --- compiler flags: ours apart from the user's CFLAGS -------------------
 
-AX_APPEND_COMPILE_FLAGS([-std=c17 -fno-common -Wall -Wextra -Wpedantic -Wconversion dnl
+# The compilers of Debian 12 have a part of C23, under the name of its draft.
+AX_CHECK_COMPILE_FLAG([-std=c23], [C_STANDARD=-std=c23],
+  [AX_CHECK_COMPILE_FLAG([-std=c2x], [C_STANDARD=-std=c2x],
+     [AC_MSG_ERROR([$CC does not support C23; use GCC 16])])])
+AC_SUBST([C_STANDARD])
+AX_APPEND_FLAG([$C_STANDARD], [OUR_CFLAGS])
+AX_APPEND_COMPILE_FLAGS([-fno-common -Wall -Wextra -Wpedantic -Wconversion dnl
   -Wsign-conversion -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wcast-qual dnl
   -Wcast-align -Wpointer-arith -Wwrite-strings -Wundef -Wformat=2 -Wvla -Wswitch-enum dnl
   -Wnull-dereference -Wimplicit-fallthrough -Wdouble-promotion],
   [OUR_CFLAGS], [-Werror])
 # With this, sqrt() is an instruction on most processors, and the daemon loads no libm.
 AX_APPEND_COMPILE_FLAGS([-fno-math-errno], [OUR_CFLAGS], [-Werror])
+AX_APPEND_LINK_FLAGS([-Wl,--as-needed], [OUR_LDFLAGS])
 # Since gcc 15, an initializer clears only one member of a union, such as that of struct message.
 AX_APPEND_COMPILE_FLAGS([-fzero-init-padding-bits=unions], [OUR_CFLAGS], [-Werror])
 AS_IF([test "$enable_werror" = yes], [AS_VAR_APPEND([OUR_CFLAGS], [" -Werror"])])
