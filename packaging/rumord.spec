@@ -206,7 +206,7 @@ fi
 %{_mandir}/man3/*
 
 %changelog
-* Wed Jan 06 2027 The rumord authors <maintainers@rumord.example> - 0.7.0-1
+* Fri Jan 08 2027 The rumord authors <maintainers@rumord.example> - 0.7.0-1
 - New upstream release; see NEWS, and docs/compatibility.md for the upgrade steps.
 
 * Mon Jan 04 2027 The rumord authors <maintainers@rumord.example> - 0.6.0-1
