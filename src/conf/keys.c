@@ -16,7 +16,7 @@
 /* The offset of a field. It only compiles if the field has the C type of the key. */
 #define FIELD(member, ctype)            \
 	offsetof(struct conf, member) + \
-		0 * sizeof(_Generic(((struct conf *)NULL)->member, ctype : 1))
+		0 * sizeof(_Generic(((struct conf *)NULL)->member, ctype: 1))
 #define TEXT(member) CONF_TEXT, FIELD(member, const char *)
 #define NAME(member) CONF_NAME, FIELD(settings.member, const char *)
 #define ADDRESS(member) CONF_ADDRESS, FIELD(member, struct address)

@@ -17,7 +17,7 @@
 #define LOCK_GRACE_MS_MIN 2000
 
 /* The rest of the lease leaves time for the renewal of each second to be repeated. */
-#define LOCK_GRACE_MS_MAX(lease_ms) ((lease_ms)-3000)
+#define LOCK_GRACE_MS_MAX(lease_ms) ((lease_ms) - 3000)
 
 static inline uint64_t
 lease_default_grace_ms(uint64_t lease_ms)

@@ -203,7 +203,7 @@ serve(struct conversation *conversation, int from)
 {
 	const struct output *output;
 
-	while ((output = node_take_output(conversation->sides[from].node)) != NULL) {
+	while ((output = node_take_output(conversation->sides[from].node)) != NULL)
 		if (output->kind == OUTPUT_DATAGRAM)
 			carry_datagram(conversation, from, output->bytes);
 		else if (output->kind == OUTPUT_STREAM_OPEN)
@@ -217,7 +217,6 @@ serve(struct conversation *conversation, int from)
 			node_seed(conversation->sides[from].node,
 				&conversation->sides[!from].address, 1,
 				conversation->now);
-	}
 }
 
 /* What is due gets done: the quorum protocol must not make a driver spin. */

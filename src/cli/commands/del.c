@@ -167,7 +167,7 @@ run(struct invocation *invocation)
 	for (size_t i = 0; i < invocation->operand_count; i++) {
 		size_t count = deletion.count;
 
-		if (!delete (&deletion, invocation->operands[i]))
+		if (!delete(&deletion, invocation->operands[i]))
 			return deletion.result;
 		if (deletion.count == count) {
 			result = hint_report_absent(invocation,

@@ -27,7 +27,7 @@
 #define HOLDER_SIZE 512
 
 /* The share of the lease that a program has to stop: 6 s of 15, and 2 s of 5. */
-#define GRACE_MS(lease_ms) ((lease_ms)*2 / 5)
+#define GRACE_MS(lease_ms) ((lease_ms) * 2 / 5)
 
 /* A check that is so much overdue has waited for an attempt to get the lock. */
 #define CHECK_STALE_MS 1000

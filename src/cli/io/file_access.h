@@ -28,7 +28,7 @@ struct access_choice {
 	gid_t gid;
 };
 
-#define ACCESS_NOT_CHOSEN ((struct access_choice){-1, (uid_t)-1, (gid_t)-1})
+#define ACCESS_NOT_CHOSEN ((struct access_choice){-1, (uid_t) - 1, (gid_t) - 1})
 
 /* Does nothing for NULL. */
 void file_access_free(struct file_access *access);

@@ -102,11 +102,10 @@ write_counts_json(const struct load_tally *tally)
 {
 	json_t *counts = json_object();
 
-	for (size_t i = 0; i < FATE_NONE; i++) {
+	for (size_t i = 0; i < FATE_NONE; i++)
 		if (is_shown(tally, i))
 			json_object_set_new(counts, fates[i][0],
 				json_integer((json_int_t)tally->counts[i]));
-	}
 	json_object_set_new(counts, "newer_here",
 		json_integer((json_int_t)tally->newer_here_count));
 	output_json_new(counts);

@@ -86,14 +86,13 @@ writer_run(struct invocation *invocation, const json_t *steps, writer_handler ha
 					     json_array_size(writer.retries) > 0)) {
 		writer.window = writer.retries;
 		writer.retries = json_array();
-		if (json_array_size(writer.window) > 0) {
+		if (json_array_size(writer.window) > 0)
 			daemon_pause(loop_now() + invocation->timeout_ms);
-		} else {
+		else
 			while (next < json_array_size(steps) &&
 				json_array_size(writer.window) < WINDOW_COUNT)
 				json_array_append(
 					writer.window, json_array_get(steps, next++));
-		}
 		result = exchange(&writer);
 		json_decref(writer.window);
 	}

@@ -59,7 +59,7 @@ keys_read_file(struct keys *keys, uid_t uid, char reason[STORAGE_REASON_SIZE])
 	const struct key_file file = {
 		.path = keys->path,
 		.permissions = (enum key_file_permissions)
-				       keys->conf->security.key_file_permissions,
+			keys->conf->security.key_file_permissions,
 		.uid = uid,
 		.ret_comments = &keys->comments,
 	};

@@ -171,13 +171,12 @@ check_readable(struct conf *conf, const char *path)
 	if (user.has_switched && user.is_current)
 		conf_load(as_daemon, path);
 	daemon_user_leave(&user);
-	for (size_t i = 0; i < as_daemon->message_count; i++) {
+	for (size_t i = 0; i < as_daemon->message_count; i++)
 		if (as_daemon->messages[i].level == LOG_ERR)
 			conf_tell(conf, path == NULL ? LOG_ERR : LOG_WARNING,
 				"%s%s; the daemon's user (%lu) needs read access",
 				path == NULL ? "" : "warning: ",
 				as_daemon->messages[i].text, (unsigned long)user.uid);
-	}
 	conf_free(as_daemon);
 }
 

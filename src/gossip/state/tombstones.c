@@ -14,7 +14,7 @@
 #define PART_SIZE_MIN 8
 
 /* A table is filled to six sevenths and then grows by an eighth. */
-#define LOAD_MAX(size) ((size)*6 / 7)
+#define LOAD_MAX(size) ((size) * 6 / 7)
 #define GROWN(size) ((size) + (size) / 8 + PART_SIZE_MIN)
 
 /* A full part evicts one of the entries in so many places. */

@@ -191,11 +191,10 @@ panel_draw_curve(const struct panel *panel, const double *x, const double *y,
 	fprintf(panel->file,
 		"<polyline fill=\"none\" stroke=\"%s\" stroke-width=\"2.5\" points=\"",
 		colour_of(series));
-	for (size_t i = 0; i < count; i++) {
+	for (size_t i = 0; i < count; i++)
 		if (is_drawable(x[i]) && is_drawable(y[i]))
 			fprintf(panel->file, "%.1f,%.1f ", place(&panel->x, x[i]),
 				place(&panel->y, y[i]));
-	}
 	fprintf(panel->file, "\"/>\n");
 }
 

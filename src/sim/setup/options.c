@@ -297,24 +297,16 @@ take_settings(struct options *options)
 /* --- the options --- */
 
 /* How a part of an argument is read, and into which field. */
-#define NUMBER(units, min, member)                                         \
-	{                                                                  \
-		NULL, {units, min, NULL}, offsetof(struct options, member) \
-	}
+#define NUMBER(units, min, member) \
+	{NULL, {units, min, NULL}, offsetof(struct options, member)}
 #define COUNT(member) NUMBER(UNITS_COUNT, NULL, member)
 #define POSITIVE(member) NUMBER(UNITS_COUNT, "1", member)
 #define SIZE(member) NUMBER(UNITS_SIZE, NULL, member)
 #define SECONDS(member) NUMBER(UNITS_SECONDS, NULL, member)
 #define MS(member) NUMBER(UNITS_MS, NULL, member)
-#define VALUE(read, member)                                 \
-	{                                                   \
-		read, {0}, offsetof(struct options, member) \
-	}
+#define VALUE(read, member) {read, {0}, offsetof(struct options, member)}
 #define SHARE(member) VALUE(read_share, member)
-#define ALL(read)            \
-	{                    \
-		read, {0}, 0 \
-	}
+#define ALL(read) {read, {0}, 0}
 
 /* The rows are lines of a table, which no formatter may break as it likes. */
 /* clang-format off */

@@ -4,10 +4,7 @@
 #include "run.h"
 
 /* The bytes of a literal, which may hold NULs: as an initializer and as a value. */
-#define BYTES(text)                                       \
-	{                                                 \
-		(const uint8_t *)(text), sizeof(text) - 1 \
-	}
+#define BYTES(text) {(const uint8_t *)(text), sizeof(text) - 1}
 #define LITERAL(text) ((struct bytes)BYTES(text))
 
 static const struct bytes nothing;

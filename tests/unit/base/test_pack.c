@@ -4,6 +4,7 @@
 #include "base/prng.h"
 #include "run.h"
 
+/* clang-format off */
 static const uint8_t golden[] = {
 	0x01,                                           /* u8 */
 	0x03, 0x02,                                     /* u16 */
@@ -14,6 +15,7 @@ static const uint8_t golden[] = {
 	0x04, 'b', 'l', 'o', 'b',                       /* blob */
 	0x00,                                           /* empty blob */
 };
+/* clang-format on */
 
 /* Where the fields end. */
 static const size_t golden_ends[] = {1, 3, 7, 15, 17, 20, 25, 26};

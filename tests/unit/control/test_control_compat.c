@@ -155,11 +155,9 @@ metrics_have(const char *wanted)
 	return is_found;
 }
 
-#define METRIC(name, type, value)                                        \
-	{                                                                \
-		"# HELP " name " Deprecated: ",                          \
-			"# TYPE " name " " type "\n" name " " value "\n" \
-	}
+#define METRIC(name, type, value)        \
+	{"# HELP " name " Deprecated: ", \
+		"# TYPE " name " " type "\n" name " " value "\n"}
 
 static const char *const metrics[][2] = {
 	METRIC("rumord_generation", "gauge", "4660"),

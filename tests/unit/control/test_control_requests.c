@@ -287,9 +287,9 @@ END_TEST
 
 /* --- params --- */
 
-#define KEY_OF_513                                                                   \
-	NAME_OF_64 NAME_OF_64 NAME_OF_64 NAME_OF_64 NAME_OF_64 NAME_OF_64 NAME_OF_64 \
-		NAME_OF_64 "x"
+#define KEY_OF_513                                                        \
+	NAME_OF_64 NAME_OF_64 NAME_OF_64 NAME_OF_64 NAME_OF_64 NAME_OF_64 \
+		NAME_OF_64 NAME_OF_64 "x"
 
 static const struct {
 	const char *method;

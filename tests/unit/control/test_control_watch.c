@@ -29,7 +29,8 @@ tear_down(void)
 
 /* --- writing and reading --- */
 
-static void delete (const char *key)
+static void
+delete(const char *key)
 {
 	ck_assert_int_eq(node_delete(world.node, bytes_of_string(key),
 				 (struct version){0}, world.now, NULL),
@@ -112,7 +113,7 @@ START_TEST(first_comes_what_is_there_and_then_each_change)
 	world_put(&world, "b", "3");
 	world_put(&world, "c", "4");
 	expect(2, " 1:b=3 1:c=4");
-	delete ("a");
+	delete("a");
 	expect(1, " 1:-a");
 	expect_nothing();
 }
@@ -171,7 +172,7 @@ START_TEST(a_watch_may_begin_with_the_next_change)
 	ask("2", "kv.watch", "{\"changes_only\":true}");
 	expect(2, " 1:a=2 2!");
 	world_put(&world, "b", "3");
-	delete ("a");
+	delete("a");
 	expect(3, " 2:b=3 2:-a 1:-a");
 	expect_nothing();
 }
@@ -236,7 +237,7 @@ START_TEST(a_daemon_that_ends_tells_nothing_more)
 	world_put(&world, "a", "1");
 	control_stop_telling(world.control);
 	world_put(&world, "b", "2");
-	delete ("own");
+	delete("own");
 	world_settle(&world);
 	world_turn(&world);
 	expect_nothing();

@@ -105,15 +105,14 @@ static void
 make_block(const struct file *file, size_t block, enum fate fate, uint8_t data[BLOCK])
 {
 	memset(data, 0, BLOCK);
-	if (fate == NEW && !file->is_stuck[block]) {
+	if (fate == NEW && !file->is_stuck[block])
 		require(pread(file->fd, data, BLOCK, (off_t)(block * BLOCK)) >= 0);
-	} else if (fate == GARBAGE) {
+	else if (fate == GARBAGE)
 		for (size_t i = 0; i < BLOCK; i += sizeof(uint64_t))
 			memcpy(data + i, &(uint64_t){prng_next(&disk.prng)},
 				sizeof(uint64_t));
-	} else if (file->durable[block] != NULL) {
+	else if (file->durable[block] != NULL)
 		memcpy(data, file->durable[block], BLOCK);
-	}
 }
 
 static void

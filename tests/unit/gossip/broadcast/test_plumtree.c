@@ -145,11 +145,10 @@ START_TEST(among_few_the_next_on_the_first_ring_are_told_of_what_came)
 	for (size_t place = 0; place < 2; place++) {
 		uint64_t next = bench.node->overlay.places[place]->short_id;
 
-		for (unsigned i = 2; i <= 4; i++) {
+		for (unsigned i = 2; i <= 4; i++)
 			if (sample_short_id(i) == next)
 				ck_assert_uint_eq(sent_count(sent, MESSAGE_IHAVE, i),
 					i == 2 ? 0 : 1);
-		}
 	}
 }
 END_TEST

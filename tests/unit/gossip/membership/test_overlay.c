@@ -328,11 +328,10 @@ START_TEST(neighbours_are_mutual)
 	const unsigned count = 60;
 
 	all_know_all(count);
-	for (unsigned i = 1; i <= count; i++) {
+	for (unsigned i = 1; i <= count; i++)
 		for (unsigned j = 1; j <= count; j++)
 			ck_assert_int_eq(view_neighbour(&views[i], j) != NULL,
 				view_neighbour(&views[j], i) != NULL);
-	}
 	forget_all(count);
 }
 END_TEST

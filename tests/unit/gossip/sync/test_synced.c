@@ -106,7 +106,9 @@ run_until_synced(unsigned last, uint64_t *ret_first_ms, uint64_t *ret_all_ms)
 
 /* Whom each of the nodes 1 to 3 knows; node 1 is the one that has all. */
 static const unsigned seeds[][4] = {
-	{0, 0, 1, 1}, {0, 0, 1, 2}, {0, 0, 3, 1},
+	{0, 0, 1, 1},
+	{0, 0, 1, 2},
+	{0, 0, 3, 1},
 	{0, 2, 3, 2}, /* nobody who is new knows node 1, which looks for them */
 };
 
