@@ -87,9 +87,8 @@ warn_of_displaced_program(const struct invocation *invocation)
 {
 	if (invocation->command_line == NULL && invocation->displaced != NULL &&
 		hint_names_program(invocation->displaced))
-		report(RUMOR_OK,
-			"warning: %s is taken as an argument, not as a program; "
-			"expected %s",
+		report_note("warning: %s is taken as an argument, not as a program; "
+			    "expected %s",
 			invocation->displaced, invocation->command->operands);
 }
 

@@ -132,8 +132,7 @@ void
 release_guard_report(uint64_t count)
 {
 	if (count > 0)
-		report(RUMOR_OK,
-			"protected keys of releases: %" PRIu64
-			" (`rumor release rollback` returns to an earlier release)",
+		report_note("protected keys of releases: %" PRIu64
+			    " (`rumor release rollback` returns to an earlier release)",
 			count);
 }

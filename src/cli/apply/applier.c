@@ -137,8 +137,8 @@ on_refusal(void *context, struct file *file, int error, const char *change)
 
 	/* Something newer of the host is in the way, which must not block an undo. */
 	if (file->is_foreign) {
-		report(RUMOR_OK, "warning: cannot restore %s/%s: %s",
-			applier->setup.path, file->name, strerror(error));
+		report_note("warning: cannot restore %s/%s: %s", applier->setup.path,
+			file->name, strerror(error));
 		return;
 	}
 	applier->skipped_count++;
@@ -425,7 +425,7 @@ finish(struct applier *applier, const struct transaction *transaction,
 		const struct step *step = &transaction->steps[i];
 
 		if (setup->is_strict && step->kind == STEP_REMOVE)
-			report(RUMOR_OK, "removed %s/%s", setup->path, step->name);
+			report_note("removed %s/%s", setup->path, step->name);
 		if (setup->on_change != NULL &&
 			(step->kind == STEP_CREATE || step->kind == STEP_REPLACE))
 			setup->on_change(setup->context, step->name, false);
@@ -641,7 +641,7 @@ repair(struct applier *applier)
 	applier->is_unknown &= !is_success(outcome);
 	ledger_flush(&applier->directory.ledger);
 	if (outcome == APPLIER_CHANGED)
-		report(RUMOR_OK, "undid an outside change in %s", applier->setup.path);
+		report_note("undid an outside change in %s", applier->setup.path);
 	return outcome;
 }
 

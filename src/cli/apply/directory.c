@@ -245,7 +245,7 @@ directory_prepare(struct directory *directory, bool *is_new, struct failure *fai
 	if (!transaction_recover(directory->fd, &directory->ledger, &was_undone))
 		return fail(failure, "undo the interrupted change in", directory->path);
 	if (was_undone) {
-		report(RUMOR_OK, "restored the files in %s after an interrupted change",
+		report_note("restored the files in %s after an interrupted change",
 			directory->path);
 	}
 	return true;

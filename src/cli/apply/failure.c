@@ -21,7 +21,7 @@ failure_report(struct failure *failure, int number, const char *format, ...)
 	va_start(args, format);
 	vsnprintf(message, sizeof(message), format, args);
 	va_end(args);
-	report(RUMOR_OK, "%s", message);
+	report_note("%s", message);
 	failure->text[printable_copy(
 		failure->text, MESSAGE_SIZE, bytes_of_string(message))] = '\0';
 	failure->number = number;

@@ -125,7 +125,7 @@ take_ready(struct mirrored_keys *keys)
 	if (json_object_size(keys->missing) > 0) {
 		rumor_watch_await_peer(invocation->rumor, keys->supervisor->watch_id);
 		if (keys->ready_id == NULL || strcmp(keys->ready_id, id) != 0) {
-			report(RUMOR_OK,
+			report_note(
 				"this node has a new state that lacks the keys for "
 				"files in %s "
 				"(%zu, such as %s); keeping them until it has synced "
@@ -181,8 +181,8 @@ on_change(void *context, const struct rumor_change *change)
 		take_absence(keys, name);
 	} else if (change->kind == RUMOR_SET) {
 		keys->has_invalid_name = true;
-		report(RUMOR_OK, "the key %s is not a valid file name in %s",
-			change->key, keys->supervisor->invocation->operands[1]);
+		report_note("the key %s is not a valid file name in %s", change->key,
+			keys->supervisor->invocation->operands[1]);
 	}
 }
 

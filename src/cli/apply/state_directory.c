@@ -111,7 +111,7 @@ state_directory_move(const struct directory *directory, struct failure *failure)
 		count == 0 || (count > 0 && move_all(directory, entries, count));
 
 	if (is_moved && count > 0)
-		report(RUMOR_OK, "moved the state from %s to %s", from, to);
+		report_note("moved the state from %s to %s", from, to);
 	else if (!is_moved && errno == EEXIST)
 		failure_report(failure, errno,
 			"both %s and %s have state; remove " FILE_NAME_RESERVED

@@ -34,12 +34,12 @@ report_reload(const struct updater *updater, int status, uint64_t now_ms)
 	char *retry = batch_describe_retry(&updater->batch, now_ms);
 
 	if (status != 0 && keeps_running(updater))
-		report(RUMOR_OK, "%s failed with exit status %d; %s", program, status,
-			retry);
+		report_note(
+			"%s failed with exit status %d; %s", program, status, retry);
 	else if (status != 0)
-		report(RUMOR_OK, "%s failed with exit status %d", program, status);
+		report_note("%s failed with exit status %d", program, status);
 	else if (updater->has_reload_failed)
-		report(RUMOR_OK, "%s has now succeeded", program);
+		report_note("%s has now succeeded", program);
 	free(retry);
 }
 
@@ -84,7 +84,7 @@ write_files(struct updater *updater)
 
 	updater->needs_reload |= outcome == APPLIER_CHANGED;
 	if (outcome == APPLIER_CHANGED && keeps_running(updater))
-		report(RUMOR_OK, "updated %s", updater->subject);
+		report_note("updated %s", updater->subject);
 	if (outcome != APPLIER_FAILED)
 		return outcome == APPLIER_REJECTED ? RUMOR_REFUSED : RUMOR_OK;
 	if (updater->setup.file != NULL && applier_skipped_count(updater->applier) > 0)
@@ -108,7 +108,7 @@ note_failure(struct updater *updater, enum rumor_result result)
 	char *retry = batch_describe_retry(&updater->batch, now_ms);
 
 	if (keeps_running(updater) && result != RUMOR_CONFLICT)
-		report(RUMOR_OK, "%s is not current; %s", updater->subject, retry);
+		report_note("%s is not current; %s", updater->subject, retry);
 	free(retry);
 }
 
@@ -125,7 +125,7 @@ update(struct updater *updater)
 	if (result == RUMOR_OK && updater->hooks->on_applied != NULL)
 		updater->hooks->on_applied(updater->setup.context);
 	if (result == RUMOR_OK && updater->has_pending)
-		report(RUMOR_OK, "%s is current again", updater->subject);
+		report_note("%s is current again", updater->subject);
 	updater->has_pending = result != RUMOR_OK;
 	if (updater->has_pending)
 		note_failure(updater, result);

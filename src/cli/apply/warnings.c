@@ -39,7 +39,7 @@ warnings_print(json_t *warnings, const json_t *known, const char *directory)
 	json_object_foreach(warnings, line, kind)
 	{
 		if (json_object_get(known, line) == NULL)
-			report(RUMOR_OK, "warning: %s: %s", directory, line);
+			report_note("warning: %s: %s", directory, line);
 	}
 }
 

@@ -216,7 +216,7 @@ compat_warn_of_literal(const char *value)
 	bool names_input = strcmp(value, "-") == 0 || strcmp(value, "@-") == 0;
 
 	if (names_input && is_input_redirected())
-		report(RUMOR_OK,
+		report_note(
 			"warning: storing the literal \"%s\"; to store standard input "
 			"as 0.1 did, omit the value: rumor set KEY; to store the "
 			"literal without this warning: printf %%s %s | rumor set KEY",
@@ -224,12 +224,12 @@ compat_warn_of_literal(const char *value)
 	else if (strcmp(value, "--if-changed") == 0 ||
 		 strcmp(value, "--non-empty") == 0 ||
 		 strncmp(value, "--members=", strlen("--members=")) == 0)
-		report(RUMOR_OK,
+		report_note(
 			"warning: storing the literal \"%s\"; to use the option, put "
 			"it before the key; rumor revert restores the former value",
 			value);
 	else if (value[0] == '@' && is_file(value + 1))
-		report(RUMOR_OK,
+		report_note(
 			"warning: storing the literal \"%s\"; to store the file as 0.1 "
 			"did: rumor set KEY <FILE; to store the literal without this "
 			"warning: printf %%s @FILE | rumor set KEY",

@@ -26,26 +26,43 @@ report_without_blocking(void)
 	must_not_block = true;
 }
 
-enum rumor_result
-report(enum rumor_result result, const char *format, ...)
+__attribute__((format(printf, 1, 0))) static void
+print_message(const char *format, va_list args)
 {
 	char text[REPORT_TEXT_SIZE];
-	va_list args;
 
 	if (must_not_block &&
 		poll(&(struct pollfd){.fd = STDERR_FILENO, .events = POLLOUT}, 1, 0) ==
 			0)
-		return result;
-	va_start(args, format);
+		return;
 	vsnprintf(text, sizeof(text), format, args);
-	va_end(args);
 
 	char *escaped = escape_for_terminal(bytes_of_string(text));
 
 	report_progress_end();
 	fprintf(stderr, "rumor: %s\n", escaped);
 	free(escaped);
+}
+
+enum rumor_result
+report(enum rumor_result result, const char *format, ...)
+{
+	va_list args;
+
+	va_start(args, format);
+	print_message(format, args);
+	va_end(args);
 	return result;
+}
+
+void
+report_note(const char *format, ...)
+{
+	va_list args;
+
+	va_start(args, format);
+	print_message(format, args);
+	va_end(args);
 }
 
 void

@@ -3,13 +3,16 @@
 
 #include "client/rumor.h"
 
-/* Messages on standard error, one line each: "rumor: reason". The functions return the
- * exit status, so that a command can end with `return report(...)`. */
+/* Messages on standard error, one line each: "rumor: reason". */
 
 #define REPORT_TEXT_SIZE 2048
 
+/* Returns `result`, so that a command can end with `return report(...)`. */
 enum rumor_result report(enum rumor_result result, const char *format, ...)
 	__attribute__((format(printf, 2, 3)));
+
+/* For a message that does not decide the exit status. */
+void report_note(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 /* From now on, drops messages while standard error is blocked. For commands that must
  * keep working when a program has filled their log pipe. */

@@ -67,10 +67,10 @@ report_keys(const json_t *import, const char *outcome, const char *label)
 	uint64_t count = field_count(group, "count");
 
 	for (size_t i = 0; i < json_array_size(keys); i++)
-		report(RUMOR_OK, "%s: %s", label,
-			json_string_value(json_array_get(keys, i)));
+		report_note(
+			"%s: %s", label, json_string_value(json_array_get(keys, i)));
 	if (count > json_array_size(keys))
-		report(RUMOR_OK, "%s: %" PRIu64 " more keys", label,
+		report_note("%s: %" PRIu64 " more keys", label,
 			count - json_array_size(keys));
 }
 
@@ -88,9 +88,9 @@ report_saved(const json_t *answer)
 {
 	if (json_object_get(answer, "dump") == NULL)
 		return;
-	report(RUMOR_OK, "saved this host's keys in %s", field_text(answer, "dump"));
+	report_note("saved this host's keys in %s", field_text(answer, "dump"));
 	if (json_object_get(answer, "key_backup") != NULL)
-		report(RUMOR_OK, "saved the previous cluster key in %s",
+		report_note("saved the previous cluster key in %s",
 			field_text(answer, "key_backup"));
 }
 

@@ -107,8 +107,8 @@ is_due(const struct answerer *answerer, const json_t *event)
 		       is_after_start(answerer, event, false);
 	if (!answerer->was_isolated || is_after_start(answerer, event, true))
 		return true;
-	report(RUMOR_OK, "skipping %s, which predates this command",
-		field_text(event, "key"));
+	report_note(
+		"skipping %s, which predates this command", field_text(event, "key"));
 	return false;
 }
 
@@ -224,8 +224,8 @@ open_state(struct answerer *answerer)
 		field_text(info, "node"), invocation->timeout_ms);
 	json_decref(info);
 	if (result == RUMOR_OK && !answerer->log.is_resumed)
-		report(RUMOR_OK, "the state file %s is new; earlier events do not run",
-			path);
+		report_note(
+			"the state file %s is new; earlier events do not run", path);
 	answerer->touch_ms = loop_now() + TOUCH_INTERVAL_MS;
 	return result;
 }
@@ -421,7 +421,7 @@ on_program_exit(void *context, int status)
 	enum rumor_result result = RUMOR_OK;
 
 	if (status != 0) {
-		report(RUMOR_OK, "%s failed with exit status %d",
+		report_note("%s failed with exit status %d",
 			invocation->command_line[0], status);
 	}
 	if (answerer->running != NULL) {

@@ -238,14 +238,14 @@ report_missing(json_t *missing, const char *reason, const char *title)
 		if (strcmp(json_string_value(value), reason) != 0)
 			continue;
 		if (len + strlen(", ") + strlen(node) >= sizeof(names)) {
-			report(RUMOR_OK, "%s: %s", title, names);
+			report_note("%s: %s", title, names);
 			len = 0;
 		}
 		snprintf(names + len, sizeof(names) - len, "%s%s", len > 0 ? ", " : "",
 			node);
 	}
 	if (names[0] != '\0')
-		report(RUMOR_OK, "%s: %s", title, names);
+		report_note("%s: %s", title, names);
 }
 
 static void

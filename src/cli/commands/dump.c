@@ -220,7 +220,7 @@ warn_unless_portable(const char *key, struct bytes value)
 	char *text = mem_format("%.*s", (int)value.len, (const char *)value.data);
 
 	if (env_portable_quote(text) == NULL)
-		report(RUMOR_OK,
+		report_note(
 			"warning: %s: this value is quoted for sh and systemd; "
 			"python-dotenv or Node can misread it and later ones, so use "
 			"rumor exec or --format json for them",
@@ -323,8 +323,8 @@ run(struct invocation *invocation)
 	if (result == RUMOR_OK && dump.is_initialized &&
 		(daemon_may_be_cut_off(dump.status) ||
 			!field_is_true(dump.status, "synced")))
-		report(RUMOR_OK, "warning: this node is not synced or may be cut off "
-				 "(see rumor status), so the dump may be outdated");
+		report_note("warning: this node is not synced or may be cut off "
+			    "(see rumor status), so the dump may be outdated");
 	document_free(dump.document);
 	free(dump.prefix);
 	json_decref(dump.status);

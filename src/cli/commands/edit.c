@@ -93,7 +93,7 @@ warn_if_cut_off(const struct invocation *invocation)
 
 	json_decref(status);
 	if (is_cut_off)
-		report(RUMOR_OK,
+		report_note(
 			"warning: this node may be cut off (see rumor status), so this "
 			"edit may overwrite a change on another host, or be lost");
 	return is_cut_off;
@@ -179,17 +179,16 @@ report_kept_text(const struct edit *edit)
 	const char *path = edit->editor.path;
 
 	if (edit->is_writing)
-		report(RUMOR_OK, "stopped after %zu of %zu writes were confirmed",
+		report_note("stopped after %zu of %zu writes were confirmed",
 			edit->written_count, json_array_size(edit->draft.steps));
 	else
-		report(RUMOR_OK, "nothing was written");
+		report_note("nothing was written");
 	/* The editor may have removed the file, and left a backup beside it. */
 	if (access(path, F_OK) != 0)
 		return;
-	report(RUMOR_OK, "your text is kept in %s", path);
-	report(RUMOR_OK,
-		"to see your changes, run: diff -u %s" EDITOR_COPY_SUFFIX " %s", path,
-		path);
+	report_note("your text is kept in %s", path);
+	report_note("to see your changes, run: diff -u %s" EDITOR_COPY_SUFFIX " %s",
+		path, path);
 }
 
 static enum rumor_result
@@ -200,8 +199,8 @@ edit_and_save(struct edit *edit)
 
 	editor_init(&edit->editor, edit->invocation);
 	if (warn_if_cut_off(edit->invocation) && isatty(STDERR_FILENO) == 1) {
-		report(RUMOR_OK, "the editor opens in %u s; press Ctrl-C to cancel",
-			PAUSE_S);
+		report_note(
+			"the editor opens in %u s; press Ctrl-C to cancel", PAUSE_S);
 		result = editor_check_signals(&edit->editor, PAUSE_S * 1000);
 	}
 	if (result == RUMOR_OK)

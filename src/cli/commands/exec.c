@@ -52,8 +52,7 @@ report_problems(struct runner *runner, json_t *problems)
 	json_object_foreach(problems, key, problem)
 	{
 		if (!json_equal(json_object_get(runner->reported, key), problem))
-			report(RUMOR_OK, "skipping %s: %s", key,
-				json_string_value(problem));
+			report_note("skipping %s: %s", key, json_string_value(problem));
 	}
 	json_decref(runner->reported);
 	runner->reported = json_incref(problems);
@@ -114,9 +113,8 @@ start_program(struct runner *runner)
 	char **vector = environment_vector(&runner->wanted);
 
 	if (runner->wanted.key_count == 0) {
-		report(RUMOR_OK,
-			"warning: no key sets a variable; starting %s anyway (see "
-			"--strict)",
+		report_note("warning: no key sets a variable; starting %s anyway (see "
+			    "--strict)",
 			invocation->command_line[0]);
 	}
 	if (invocation_has(invocation, "once"))
@@ -151,7 +149,7 @@ advance(void *context)
 	}
 	if (now_ms < runner->restart_ms)
 		return earlier_ms(runner->batch.due_ms, runner->restart_ms);
-	report(RUMOR_OK, "the environment has changed; restarting %s",
+	report_note("the environment has changed; restarting %s",
 		runner->invocation->command_line[0]);
 	runner->phase = PHASE_STOPPING;
 	child_stop(&runner->supervisor.loop.child);

@@ -172,8 +172,7 @@ report_others(struct invocation *invocation, const struct facts *facts)
 	if (result != RUMOR_OK)
 		report_failure(invocation, result, NULL);
 	else if (names[0] != '\0')
-		report(RUMOR_OK, "live members without the fact %s: %s", facts->name,
-			names);
+		report_note("live members without the fact %s: %s", facts->name, names);
 	free(names);
 	json_decref(others);
 	json_decref(states);
@@ -194,8 +193,8 @@ finish(struct invocation *invocation, const struct facts *facts)
 		return report(RUMOR_NEGATIVE, "no live member has the fact %s%s",
 			facts->name, advice);
 	if (json_object_size(facts->nodes) == 0 && advice[0] != '\0')
-		report(RUMOR_OK, "warning: no live member has the fact %s%s",
-			facts->name, advice);
+		report_note("warning: no live member has the fact %s%s", facts->name,
+			advice);
 	if (facts->aggregate != AGGREGATE_COUNT)
 		write_aggregate(facts);
 	if (!invocation_has(invocation, "quiet"))

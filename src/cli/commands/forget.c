@@ -18,7 +18,7 @@ show(const struct invocation *invocation, const json_t *result)
 		output_json(result);
 	if (field_is_true(result, "key_released") &&
 		json_object_get(result, "kept_keys") == NULL)
-		report(RUMOR_OK,
+		report_note(
 			"old cluster keys are no longer kept for %s, but it can rejoin "
 			"while one is kept for another member, or through a host that "
 			"is currently down or partitioned; check on every host: rumor "
@@ -48,7 +48,7 @@ warn_of_absent(struct rumor *rumor)
 	{
 		if (member_state_is_live(field_text(states, name)))
 			continue;
-		report(RUMOR_OK,
+		report_note(
 			"warning: hosts that are down, such as %s, may still list the "
 			"forgotten nodes when they return; then repeat this command "
 			"there",

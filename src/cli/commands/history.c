@@ -97,7 +97,7 @@ history_warn_of_gap(const json_t *gap)
 	const char *until = field_text(gap, "until");
 
 	output_flush();
-	report(RUMOR_OK, "warning: the history%s%s is incomplete until %s: %s",
+	report_note("warning: the history%s%s is incomplete until %s: %s",
 		name[0] != '\0' ? " of " : "", name, until[0] != '\0' ? until : "now",
 		field_text(gap, "message"));
 }

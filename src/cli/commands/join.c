@@ -131,8 +131,7 @@ await_new_member(const struct invocation *invocation, const json_t *known)
 
 	if (daemon_wait(invocation->rumor, "cluster.wait", params, until_ms, &answer) ==
 		RUMOR_TIMEOUT)
-		report(RUMOR_OK,
-			"warning: no new member has joined; " INVITATION_ADVICE);
+		report_note("warning: no new member has joined; " INVITATION_ADVICE);
 	json_decref(answer);
 	json_decref(params);
 }

@@ -142,7 +142,7 @@ find_action(const char *name)
 void
 keys_warn_of_kept(uint64_t number)
 {
-	report(RUMOR_OK,
+	report_note(
 		"warning: key %" PRIu64
 		" stays valid for up to 30 days, even for forgotten hosts, because too "
 		"many members were absent; to revoke it, wait until rumor keys list "
@@ -166,7 +166,7 @@ report_old_keys(const struct key_action *action, const json_t *keys)
 		if (field_is_true(grace, "more"))
 			keys_warn_of_kept(number);
 		else if (grace != NULL)
-			report(RUMOR_OK,
+			report_note(
 				"key %" PRIu64
 				" stays valid until %.10s for absent members: %s; to "
 				"revoke it sooner, forget them (see rumor help "
@@ -174,16 +174,16 @@ report_old_keys(const struct key_action *action, const json_t *keys)
 				"rumor keys remove %" PRIu64,
 				number, field_text(grace, "until"), absent, number);
 		else if (is_old && action->takes_key)
-			report(RUMOR_OK,
-				"key %" PRIu64 " stays valid until all members use a "
-				"newer one; to revoke it now, run on "
-				"every host: rumor keys remove %" PRIu64,
+			report_note("key %" PRIu64
+				    " stays valid until all members use a "
+				    "newer one; to revoke it now, run on "
+				    "every host: rumor keys remove %" PRIu64,
 				number, number);
 		else if (is_old && !action->reads_key && output_is_terminal())
-			report(RUMOR_OK,
-				"key %" PRIu64 " will be removed once all members use "
-				"the new one, unless one of them knows "
-				"of an absent host; see rumor keys list",
+			report_note("key %" PRIu64
+				    " will be removed once all members use "
+				    "the new one, unless one of them knows "
+				    "of an absent host; see rumor keys list",
 				number);
 		free(absent);
 		is_old |= field_is_true(key, "best");

@@ -219,8 +219,7 @@ hold(struct contender *contender, unsigned id)
 		report(RUMOR_CONFLICT, "lost the lock %s before %s exited", key,
 			program);
 	if (loop->child.is_lock_kept) {
-		report(RUMOR_OK,
-			"%s stays locked until the background processes of %s exit",
+		report_note("%s stays locked until the background processes of %s exit",
 			key, program);
 	}
 	loop_pass_interrupt(loop);

@@ -30,7 +30,7 @@ quorum_warn(const json_t *result)
 	const char *warning = field_text(result, "warning");
 
 	if (warning[0] != '\0')
-		report(RUMOR_OK, "warning: %s", warning);
+		report_note("warning: %s", warning);
 }
 
 static void
@@ -97,5 +97,5 @@ quorum_warn_of_loss(const json_t *quorum)
 		return;
 	/* Keeps the order if standard error is the same terminal. */
 	output_flush();
-	report(RUMOR_OK, "warning: no quorum: %s", field_text(quorum, "message"));
+	report_note("warning: no quorum: %s", field_text(quorum, "message"));
 }

@@ -49,7 +49,7 @@ write_changes(const json_t *changes, const char *version_before, const char *ver
 	if (strcmp(version_before, version) != 0)
 		write_change("rumord", version_before, version);
 	else if (json_array_size(changes) == 0)
-		report(RUMOR_OK, "the configuration has not changed");
+		report_note("the configuration has not changed");
 	json_array_foreach(changes, i, change)
 	{
 		write_change(field_text(change, "key"), field_text(change, "before"),

@@ -69,10 +69,9 @@ check_state(struct render *render)
 					     supervisor, render->layers.keys);
 
 	if (lost != NULL && !render->is_holding)
-		report(RUMOR_OK,
-			"this node has a new state that lacks keys such as %s; %s "
-			"until the node has synced from a peer. If this is a new "
-			"cluster, " HOLD_ADVICE,
+		report_note("this node has a new state that lacks keys such as %s; %s "
+			    "until the node has synced from a peer. If this is a new "
+			    "cluster, " HOLD_ADVICE,
 			lost, render->unchanged);
 	render->is_holding = lost != NULL;
 	if (render->is_holding) {
@@ -93,9 +92,8 @@ on_applied(void *context)
 	render->offered_hash = 0;
 	if (!saved_object_store(&render->sources, directory) ||
 		!services_store(&render->services, directory))
-		report(RUMOR_OK,
-			"warning: cannot record the keys of %s: %s; after a state "
-			"loss, it may be rendered without some of them",
+		report_note("warning: cannot record the keys of %s: %s; after a state "
+			    "loss, it may be rendered without some of them",
 			render->invocation->operands[0], strerror(errno));
 }
 
@@ -228,7 +226,7 @@ warn_of_program(const struct invocation *invocation)
 
 		if (hint_names_program(operand) &&
 			!prefix_has_keys(invocation->rumor, operand))
-			report(RUMOR_OK,
+			report_note(
 				"warning: reading keys under %s; to run that program, "
 				"put -- before it",
 				operand);

@@ -213,7 +213,7 @@ carry_out(struct revert *revert)
 			"%s: the last change kept the value; to go back further, give "
 			"--to a time from rumor history",
 			revert->invocation->operands[0]);
-	report(RUMOR_OK, "nothing to revert");
+	report_note("nothing to revert");
 	return history_check_not_prefix(revert->invocation);
 }
 

@@ -40,7 +40,7 @@ read_input(struct invocation *invocation, struct buffer *value)
 	json_decref(info);
 	value->len_max = limit > 0 ? (size_t)limit : VALUE_LEN_MAX;
 	if (isatty(STDIN_FILENO) == 1)
-		report(RUMOR_OK,
+		report_note(
 			"reading the value from the terminal; press Ctrl-D to finish");
 	return input_read("-", "limits.value_size_max", value);
 }
@@ -81,7 +81,7 @@ warn_of_emptied(const struct invocation *invocation, const json_t *item)
 			   json_object_get(item, "expires") == NULL;
 
 	if (item != NULL)
-		report(RUMOR_OK, "warning: %s has replaced the value of %s%s; %s %s",
+		report_note("warning: %s has replaced the value of %s%s; %s %s",
 			is_empty ? "empty input" : "null", key,
 			is_empty ? " (`set --non-empty KEY` refuses that)" : "",
 			has_history
@@ -263,7 +263,7 @@ read_value(struct invocation *invocation)
 
 	if (invocation->operand_count == 2) {
 		if (is_assignment(key) && is_assignment(invocation->operands[1]))
-			report(RUMOR_OK,
+			report_note(
 				"warning: this sets the single key %s; to set several, "
 				"use rumor load --format env",
 				key);
@@ -315,7 +315,7 @@ run(struct invocation *invocation)
 
 	if (is_empty && is_input && emptied == NULL &&
 		strchr(invocation->operands[0], ' ') != NULL)
-		report(RUMOR_OK,
+		report_note(
 			"warning: setting the key \"%s\" to an empty value; give a key "
 			"and a value as two arguments",
 			invocation->operands[0]);

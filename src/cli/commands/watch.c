@@ -109,7 +109,7 @@ check_operands(const struct watcher *watcher)
 			(hint_names_program(operand) ||
 				strncmp(operand, "./", 2) == 0) &&
 			!prefix_has_keys(invocation->rumor, operand)) {
-			report(RUMOR_OK,
+			report_note(
 				"warning: watching keys named %s; to run that program, "
 				"put -- before it",
 				operand);
@@ -200,8 +200,8 @@ on_program_exit(void *context, int status)
 		supervisor_stop(&watcher->supervisor, (enum rumor_result)status);
 	else if (status != 0 && status != CHILD_NOT_FOUND &&
 		 status != CHILD_NOT_RUNNABLE)
-		report(RUMOR_OK, "%s failed with exit status %d; %s",
-			watcher->program[0], status, retry);
+		report_note("%s failed with exit status %d; %s", watcher->program[0],
+			status, retry);
 	free(retry);
 }
 

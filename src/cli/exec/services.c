@@ -184,8 +184,7 @@ warn_of_absent(struct services *services, json_t *groups)
 		if (json_array_size(group) > 0) {
 			json_object_del(services->absent, name);
 		} else if (json_object_get(services->absent, name) == NULL) {
-			report(RUMOR_OK,
-				"warning: the service %s has no passing instance",
+			report_note("warning: the service %s has no passing instance",
 				name);
 			json_object_set_new(services->absent, name, json_true());
 		}

@@ -143,9 +143,8 @@ static void
 note_hidden(struct template_input *input, const char *key)
 {
 	if (key != NULL && !input->is_hiding)
-		report(RUMOR_OK,
-			"warning: ignoring %s, since \"" INSTANCES
-			"\" has the services; rename the key",
+		report_note("warning: ignoring %s, since \"" INSTANCES
+			    "\" has the services; rename the key",
 			key);
 	input->is_hiding = key != NULL;
 }

@@ -63,9 +63,8 @@ input_read_text(const char *path, const char *what, struct text *text)
 		err = text_read_file(text, path, TEXT_SIZE_MAX);
 	} else {
 		if (isatty(STDIN_FILENO) == 1)
-			report(RUMOR_OK,
-				"reading the %s from the terminal; press Ctrl-D to "
-				"finish",
+			report_note("reading the %s from the terminal; press Ctrl-D to "
+				    "finish",
 				what);
 		err = text_read(text, STDIN_FILENO, input_name(path), TEXT_SIZE_MAX);
 	}

@@ -184,7 +184,7 @@ take_item(void *context, const json_t *item)
 	} else {
 		json_object_set_new(draft->omitted, key, json_string(reason));
 		if (json_object_size(draft->omitted) <= OMITTED_COUNT_MAX)
-			report(RUMOR_OK, "leaving out %s: %s", key, reason);
+			report_note("leaving out %s: %s", key, reason);
 	}
 	return draft->result == RUMOR_OK;
 }
@@ -219,7 +219,7 @@ read_prefix(struct draft *draft)
 	if (result != RUMOR_OK)
 		return report_failure(draft->invocation, result, draft->name);
 	if (omitted_count > OMITTED_COUNT_MAX)
-		report(RUMOR_OK, "leaving out %zu keys in all", omitted_count);
+		report_note("leaving out %zu keys in all", omitted_count);
 	document_finish(draft->document, &draft->text);
 	return draft->result != RUMOR_OK ? draft->result : check_prefix(draft);
 }
@@ -332,12 +332,12 @@ warn_of_line_end(const struct draft *draft, struct bytes saved, struct bytes val
 
 	if (has_several_lines(value) && ends_with(saved, '\n') &&
 		!ends_with(value, '\n'))
-		report(RUMOR_OK,
+		report_note(
 			"warning: %s had no final newline, and gets none; to add one, "
 			"end the text with an empty line",
 			draft->name);
 	else if (!has_several_lines(value) && ends_with(value, '\n') && !was_line)
-		report(RUMOR_OK,
+		report_note(
 			"warning: %s is one line and a newline; to store it without "
 			"that, use rumor set",
 			draft->name);

@@ -253,7 +253,7 @@ warn_of_own_prefixes(const struct load_input *input)
 				break;
 		}
 		if (entry != NULL)
-			report(RUMOR_OK,
+			report_note(
 				"warning: rumor itself acts on keys under %s, such as "
 				"%.512s; to store them elsewhere, change --prefix",
 				roots[i], entry->key);
@@ -270,17 +270,17 @@ load_input_warn(const struct load_input *input, const struct load_parser *parser
 		if (warning->count > 1)
 			snprintf(times, sizeof(times), " (%" PRIu64 " times)",
 				warning->count);
-		report(RUMOR_OK, "%s:%" PRIu64 ": warning: %s%s", input->name,
-			warning->line, warning->text, times);
+		report_note("%s:%" PRIu64 ": warning: %s%s", input->name, warning->line,
+			warning->text, times);
 	}
 	if (parser->altered_count > 0)
-		report(RUMOR_OK,
+		report_note(
 			"warning: dump --format json would not give back %" PRIu64
 			" of the values; to keep the file as it is, store it as one "
 			"value: rumor set KEY <FILE",
 			parser->altered_count);
 	if (input->joint_warning != NULL)
-		report(RUMOR_OK, "warning: %s", input->joint_warning);
+		report_note("warning: %s", input->joint_warning);
 	if (input->format != FORMAT_DUMP)
 		warn_of_own_prefixes(input);
 }
@@ -293,24 +293,23 @@ report_warnings(const struct reading *reading)
 
 	load_input_warn(input, parser);
 	if (input->format != FORMAT_DUMP && parser->item_count == 0)
-		report(RUMOR_OK, "warning: %s has no keys", input->name);
+		report_note("warning: %s has no keys", input->name);
 	if (lacks_values(reading))
-		report(RUMOR_OK,
+		report_note(
 			"warning: %s has no values; was it exported with --keys-only?",
 			input->name);
 	if (input->entries.replaced_count > 0) {
-		report(RUMOR_OK,
-			"duplicate keys (the last occurrence wins): %" PRIu64
-			", such as %.512s",
+		report_note("duplicate keys (the last occurrence wins): %" PRIu64
+			    ", such as %.512s",
 			input->entries.replaced_count,
 			input->entries.last_duplicate->key);
 	}
 	if (reading->unmatched_count > 0) {
-		report(RUMOR_OK, "skipped keys that do not begin with %s: %" PRIu64,
+		report_note("skipped keys that do not begin with %s: %" PRIu64,
 			input->strip, reading->unmatched_count);
 	}
 	if (reading->outside_count > 0) {
-		report(RUMOR_OK, "skipped keys outside %s: %" PRIu64, input->mirror,
+		report_note("skipped keys outside %s: %" PRIu64, input->mirror,
 			reading->outside_count);
 	}
 }

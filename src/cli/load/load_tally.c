@@ -149,9 +149,8 @@ load_tally_conclude(const struct load_tally *tally)
 			kept);
 	}
 	if (foreign > 0 && !tally->is_import) {
-		report(RUMOR_OK,
-			"skipped facts of other nodes: %" PRIu64
-			" (load the dump on those nodes to restore them)",
+		report_note("skipped facts of other nodes: %" PRIu64
+			    " (load the dump on those nodes to restore them)",
 			foreign);
 	}
 	release_guard_report(tally->counts[FATE_PROTECTED]);

@@ -245,8 +245,8 @@ daemon_warn_if_incomplete(const struct invocation *invocation)
 		return;
 	/* Keeps the order if standard error is the same terminal. */
 	output_flush();
-	report(RUMOR_OK, "warning: this node is not initialized, so it may lack keys "
-			 "and members of its cluster (see rumor status)");
+	report_note("warning: this node is not initialized, so it may lack keys "
+		    "and members of its cluster (see rumor status)");
 }
 
 enum rumor_result

@@ -204,7 +204,7 @@ editor_fini(struct editor *editor, bool keeps_text)
 	if (editor->directory != NULL && !keeps_text &&
 		nftw(editor->directory, remove_entry, OPEN_DIRECTORY_COUNT_MAX,
 			FTW_DEPTH | FTW_PHYS) != 0)
-		report(RUMOR_OK, "warning: cannot remove %s: %s", editor->directory,
+		report_note("warning: cannot remove %s: %s", editor->directory,
 			strerror(errno));
 	loop_fini(&editor->loop);
 	free(editor->directory);

@@ -136,7 +136,7 @@ take_line(void *context, const struct state_line *line)
 	} else if (key[0] != '\0' && progress_of(object) != PROGRESS_NONE) {
 		json_object_set(log->records, key, object);
 	} else if (!line->is_complete) {
-		report(RUMOR_OK, "%s:%zu: ignoring an incomplete last line", log->path,
+		report_note("%s:%zu: ignoring an incomplete last line", log->path,
 			line->number);
 	} else {
 		reading->result = report(RUMOR_INVALID,
@@ -171,9 +171,8 @@ warn_of_downtime(const struct event_log *log)
 	uint64_t used_ms = (uint64_t)status.st_mtime * 1000;
 
 	if (now_ms > used_ms + EVENT_TTL_MS) {
-		report(RUMOR_OK,
-			"warning: this responder last ran %s ago, so events with a "
-			"shorter TTL may have expired (see rumor event --ttl)",
+		report_note("warning: this responder last ran %s ago, so events with a "
+			    "shorter TTL may have expired (see rumor event --ttl)",
 			units_round_duration(now_ms - used_ms, text));
 	}
 }
@@ -190,7 +189,7 @@ resume(struct event_log *log)
 		json_object_set(log->earlier, key, record);
 		if (progress_of(record) != PROGRESS_STARTED)
 			continue;
-		report(RUMOR_OK, "warning: the program for %s was interrupted", key);
+		report_note("warning: the program for %s was interrupted", key);
 		json_object_set_new(record, "state",
 			json_string(progress_names[PROGRESS_INTERRUPTED]));
 	}
@@ -272,7 +271,7 @@ event_log_recall(struct event_log *log, const json_t *item)
 	json_object_del(log->earlier, key);
 	if (progress != PROGRESS_NONE || !predates_start(log, item))
 		return progress;
-	report(RUMOR_OK, "skipping %s, which predates the state file", key);
+	report_note("skipping %s, which predates the state file", key);
 	event_log_put(log, item, PROGRESS_SKIPPED);
 	return PROGRESS_SKIPPED;
 }

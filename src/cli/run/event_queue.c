@@ -62,7 +62,7 @@ drop(struct event_queue *queue, const char *key)
 {
 	if (json_object_get(queue->waiting, key) == NULL)
 		return false;
-	report(RUMOR_OK, "skipping %s, which expired or was deleted while queued", key);
+	report_note("skipping %s, which expired or was deleted while queued", key);
 	json_object_del(queue->waiting, key);
 	return true;
 }

@@ -16,7 +16,7 @@ enum rumor_result
 event_check_name(const struct invocation *invocation)
 {
 	if (hint_has_empty_part(invocation->operands[0]))
-		report(RUMOR_OK,
+		report_note(
 			"warning: the name %s has an empty part, and names must match "
 			"exactly; check for an extra slash or an unset variable",
 			invocation->operands[0]);

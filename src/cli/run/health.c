@@ -32,7 +32,7 @@ health_read_options(const struct invocation *invocation, const char *service,
 		return report_usage(invocation, "--check: the command is empty");
 	for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++)
 		if (checks == NULL && invocation_has(invocation, options[i].name))
-			report(RUMOR_OK, "warning: --%s has no effect without --check",
+			report_note("warning: --%s has no effect without --check",
 				options[i].name);
 	*ret_settings = (struct health_settings){
 		.service = service,
@@ -84,7 +84,7 @@ count_pass(struct health *health)
 		return;
 	health->is_healthy = true;
 	health->has_reported_failure = false;
-	report(RUMOR_OK, "%s is healthy", health->settings.service);
+	report_note("%s is healthy", health->settings.service);
 }
 
 static void
@@ -106,8 +106,7 @@ count_failure(struct health *health, const char *what)
 	snprintf(health->failure, sizeof(health->failure), "%s %s%s%.*s", name, what,
 		output.len > 0 ? ": " : "", (int)output.len,
 		output.len > 0 ? (const char *)output.data : "");
-	report(RUMOR_OK, "%s is unhealthy: %s", health->settings.service,
-		health->failure);
+	report_note("%s is unhealthy: %s", health->settings.service, health->failure);
 }
 
 static void

@@ -181,8 +181,7 @@ hint_warn_if_misspelled(
 	if (advice == NULL && can_mean_other_kind(invocation, kind, text))
 		advice = advise_kind(invocation, rumor, kind, text);
 	if (advice != NULL && !matches(rumor, kind, text))
-		report(RUMOR_OK, "warning: %s %s; %s", absence_texts[kind], text,
-			advice);
+		report_note("warning: %s %s; %s", absence_texts[kind], text, advice);
 	free(advice);
 	rumor_close(rumor);
 }
@@ -210,15 +209,13 @@ hint_warn_of_new_key(const struct invocation *invocation, const char *key)
 	bool is_new = rumor != NULL && !matches(rumor, HINT_KEY, key);
 
 	if (is_new && hint_has_empty_part(key + (key[0] == '/')))
-		report(RUMOR_OK,
-			"warning: the key %s has an empty part; check for an extra "
-			"slash "
-			"or an unset variable",
+		report_note("warning: the key %s has an empty part; check for an extra "
+			    "slash "
+			    "or an unset variable",
 			key);
 	else if (is_new && has_stray_root(rumor, key))
-		report(RUMOR_OK,
-			"warning: the leading slash is part of the key %s; did you "
-			"mean %s?",
+		report_note("warning: the leading slash is part of the key %s; did you "
+			    "mean %s?",
 			key, key + 1);
 	rumor_close(rumor);
 }
@@ -251,7 +248,7 @@ overreach_finish(struct overreach *overreach, bool advises_revert)
 {
 	if (overreach->has_subtree && overreach->sibling != NULL &&
 		prefix_is_open(overreach->prefix))
-		report(RUMOR_OK,
+		report_note(
 			"warning: the prefix %s also matches keys such as %s; use %s/ "
 			"for "
 			"the subtree alone%s",

@@ -146,7 +146,7 @@ take_news(struct loop *loop)
 		loop->away_since_ms = loop_now();
 	} else if (!loop->has_complained &&
 		   loop_now() - loop->away_since_ms > SILENCE_MS) {
-		report(RUMOR_OK, "lost contact with rumord; waiting to reconnect");
+		report_note("lost contact with rumord; waiting to reconnect");
 		loop->has_complained = true;
 	}
 }

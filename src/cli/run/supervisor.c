@@ -79,7 +79,7 @@ explain_wait(struct supervisor *supervisor)
 		supervisor->waiting_since_ms = loop_now();
 	} else if (!supervisor->has_explained &&
 		   loop_now() - supervisor->waiting_since_ms >= silence_ms) {
-		report(RUMOR_OK, "waiting until this node is %s: %s",
+		report_note("waiting until this node is %s: %s",
 			info.is_initialized ? "synced" : "initialized",
 			info.wait_reason);
 		supervisor->has_explained = true;
@@ -105,9 +105,9 @@ note_listing(struct supervisor *supervisor)
 	size_t withheld_count = supervisor_info(supervisor).withheld_count;
 
 	if (supervisor->is_refused)
-		report(RUMOR_OK, "changes arrive again");
+		report_note("changes arrive again");
 	if (withheld_count > 0 && !supervisor->is_withholding) {
-		report(RUMOR_OK,
+		report_note(
 			"this node has a new state that lacks earlier entries (%zu); "
 			"they are not reported as gone until it has synced from a "
 			"peer. If this is a new cluster, %s",
@@ -115,7 +115,7 @@ note_listing(struct supervisor *supervisor)
 			supervisor->hold_advice != NULL ? supervisor->hold_advice
 							: "restart this command");
 	} else if (withheld_count == 0 && supervisor->is_withholding) {
-		report(RUMOR_OK, "no entries are withheld any more");
+		report_note("no entries are withheld any more");
 	}
 	supervisor->is_refused = false;
 	supervisor->is_withholding = withheld_count > 0;
@@ -147,8 +147,8 @@ note_patterns(const struct rumor_watch *watch)
 		size_t len = strlen(prefix);
 
 		if (len > 0 && prefix[len - 1] == '*') {
-			report(RUMOR_OK, "%s is a prefix, not a pattern; omit the *",
-				prefix);
+			report_note(
+				"%s is a prefix, not a pattern; omit the *", prefix);
 		}
 	}
 }
@@ -245,7 +245,7 @@ inspect_handler(struct supervisor *supervisor)
 		supervisor->overdue_ms = loop_now() + HANDLER_SILENCE_S * SECOND_MS;
 	if (loop_now() < supervisor->overdue_ms)
 		return supervisor->overdue_ms;
-	report(RUMOR_OK,
+	report_note(
 		"warning: %s has not exited after %d s, and no change reaches it until "
 		"it does. If it is a server, start it separately, and put the command "
 		"that reloads it after --",

@@ -104,7 +104,7 @@ simplify(const char *text, const char *path, bool warns)
 		}
 		fprintf(stream, "%s\n", counts ? line : "#");
 		if (problem != NULL && warns)
-			report(RUMOR_OK, "warning: %s:%zu: %s", path, number, problem);
+			report_note("warning: %s:%zu: %s", path, number, problem);
 		free(line);
 	}
 	regfree(&no_principal);
@@ -335,7 +335,7 @@ warn_of_invalid(const char *lines, const char *path)
 
 	for (const char *at = run.log; (at = strstr(at, file.path)) != NULL; count++) {
 		at += strlen(file.path);
-		report(RUMOR_OK, "warning: %s%.*s; ignoring the line", path,
+		report_note("warning: %s%.*s; ignoring the line", path,
 			(int)strcspn(at, "\r\n"), at);
 	}
 	tool_run_fini(&run);
@@ -354,12 +354,11 @@ warn_of_lines(const char *text, const char *path)
 	for (const char *at = lines; *at != '\0'; at += strcspn(at, "\n") + 1)
 		count += *at != '#';
 	if (warn_of_invalid(lines, path) == count)
-		report(RUMOR_OK,
-			"warning: %s has no usable line; add one in the "
-			"format " LINE_FORMAT,
+		report_note("warning: %s has no usable line; add one in the "
+			    "format " LINE_FORMAT,
 			path);
 	if (error != NULL)
-		report(RUMOR_OK, "warning: %s", error);
+		report_note("warning: %s", error);
 	free(error);
 	free(lines);
 }

@@ -125,7 +125,7 @@ warn_if_meant_excluded(const struct scan *scan, const char *path, bool is_direct
 
 	if (strcmp(root, ".") != 0 &&
 		is_excluded(scan, typed + (typed[0] == '/'), is_directory))
-		report(RUMOR_OK,
+		report_note(
 			"warning: %s is included, because patterns are relative to %s; "
 			"use --exclude /%s",
 			typed, scan->root, path);
@@ -155,7 +155,7 @@ warn_of_lost_access(
 		 status->st_gid != root->st_gid && status->st_gid != getegid())
 		lost = "group";
 	if (lost != NULL)
-		report(RUMOR_OK,
+		report_note(
 			"warning: %s/%s: the release has its mode %04o, but not its "
 			"%s; set that on the hosts",
 			scan->root, path, status->st_mode & 0777, lost);

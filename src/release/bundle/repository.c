@@ -90,9 +90,8 @@ skip_quorum(struct repository *repository, enum rumor_result result)
 	if (result != RUMOR_TIMEOUT || !repository->may_skip_quorum ||
 		repository->is_unconfirmed)
 		return false;
-	report(RUMOR_OK,
-		"warning: continuing without a quorum; if the release is changed "
-		"elsewhere meanwhile, the later change wins");
+	report_note("warning: continuing without a quorum; if the release is changed "
+		    "elsewhere meanwhile, the later change wins");
 	repository->is_unconfirmed = true;
 	return true;
 }
@@ -251,7 +250,7 @@ repository_set_control(struct repository *repository, const struct control_value
 	enum rumor_result result = compare_and_set(repository, text);
 
 	if (is_transient(repository, result) && !repository->may_skip_quorum)
-		report(RUMOR_OK, "retrying the next step: %s", rumor_error_text(rumor));
+		report_note("retrying the next step: %s", rumor_error_text(rumor));
 	while (skip_quorum(repository, result) ||
 		(is_transient(repository, result) && daemon_pause(until_ms)))
 		result = set_again(repository, value, text);

@@ -182,9 +182,8 @@ check_own(
 			"cannot sign with %s: %s; use a valid key or certificate",
 			signer->key, error);
 	else if (error != NULL && warns)
-		report(RUMOR_OK,
-			"warning: %s is not in %s; followers with that file will "
-			"reject its signatures",
+		report_note("warning: %s is not in %s; followers with that file will "
+			    "reject its signatures",
 			signer->key, signer->allowed);
 	sshsig_fini(&sshsig);
 	free(error);

@@ -96,7 +96,7 @@ report_kept_files(const struct followers *followers)
 		const struct known_follower *follower = &followers->all[i];
 
 		if (follower->document != NULL && sha256_is_set(&follower->fact.digest))
-			report(RUMOR_OK, "the files stay in %s:%s", follower->node,
+			report_note("the files stay in %s:%s", follower->node,
 				follower->fact.directory);
 	}
 }

@@ -211,11 +211,11 @@ update_report(struct release_follower *follower)
 	json_decref(former);
 	/* The applier has reported the failures of programs and files. */
 	if (is_news && current.outcome == FOLLOWER_OK)
-		report(RUMOR_OK, "%s: running " SHA256_SHORT, presence->name,
+		report_note("%s: running " SHA256_SHORT, presence->name,
 			current.digest.hex);
 	else if (is_news && (current.outcome != FOLLOWER_FAILED ||
 				    strcmp(current.stage, "bundle") == 0))
-		report(RUMOR_OK, "%s: %s", presence->name, current.output);
+		report_note("%s: %s", presence->name, current.output);
 }
 
 /* --- the loop --- */

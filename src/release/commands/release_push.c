@@ -98,7 +98,7 @@ check_old_followers(const struct pusher *pusher, const struct bundle *bundle)
 			"%s/ there, or rumor forget --safe HOST if the host is gone",
 			hosts, pusher->repository.name);
 	else if (hosts != NULL && has_private_directory(bundle))
-		report(RUMOR_OK,
+		report_note(
 			"warning: the release has private directories, but the "
 			"followers on %s ignore their modes; upgrade and restart them",
 			hosts);
@@ -182,9 +182,8 @@ warn_if_withdrawn(const struct pusher *pusher, const struct bundle *bundle)
 			fate = mem_copy_string("rolled back");
 	}
 	if (fate != NULL)
-		report(RUMOR_OK,
-			"warning: these are the files of " SHA256_SHORT
-			", which was %s",
+		report_note("warning: these are the files of " SHA256_SHORT
+			    ", which was %s",
 			hash, fate);
 	free(fate);
 	json_decref(records);

@@ -96,7 +96,7 @@ installer_init(struct installer *installer, const struct repository *repository,
 			"signed release can be replayed to this host once",
 			state_path, error);
 	if (error != NULL)
-		report(RUMOR_OK, "warning: ignoring %s/" FOLLOWER_STATE_FILE ": %s",
+		report_note("warning: ignoring %s/" FOLLOWER_STATE_FILE ": %s",
 			state_path, error);
 	state->needs_reload |= state->is_applying || error != NULL;
 	child_export("RUMOR_RELEASE_NAME", repository->name);
@@ -374,9 +374,8 @@ remember_stable(struct installer *installer)
 		return;
 	}
 	if (!is_retry)
-		report(RUMOR_OK,
-			"warning: cannot save a copy of the release " SHA256_SHORT
-			": %s; retrying",
+		report_note("warning: cannot save a copy of the release " SHA256_SHORT
+			    ": %s; retrying",
 			stable->hex, strerror(errno));
 	installer->copy_ms = loop_now() + COPY_RETRY_MS;
 }
@@ -418,9 +417,8 @@ revert(struct installer *installer, bool may_retry)
 	if (!may_retry || loop_now() < installer->revert_ms)
 		return;
 	if (sha256_equal(&state->installed, &state->control.candidate))
-		report(RUMOR_OK,
-			"%s: no pusher has aborted " SHA256_SHORT
-			"; returning to the stable release",
+		report_note("%s: no pusher has aborted " SHA256_SHORT
+			    "; returning to the stable release",
 			installer->repository->name, state->installed.hex);
 	attempt(installer, false, false);
 }

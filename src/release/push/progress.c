@@ -125,8 +125,8 @@ report_warnings(const struct known_follower *follower)
 	for (const char *at = follower->fact.warning; *at != '\0';) {
 		struct bytes line = text_next_line(&at);
 
-		report(RUMOR_OK, "warning: %s: %.*s", follower->node, (int)line.len,
-			line.data);
+		report_note(
+			"warning: %s: %.*s", follower->node, (int)line.len, line.data);
 	}
 }
 
@@ -215,8 +215,7 @@ warn_if_unchecked(const struct progress *progress, size_t live_count)
 			json_object_get(progress->skipped, followers->all[i].node) ==
 				NULL)
 			return;
-	report(RUMOR_OK,
-		"warning: %s has no live followers%s, so no host has checked it",
+	report_note("warning: %s has no live followers%s, so no host has checked it",
 		followers->name, live_count > 0 ? " but the skipped ones" : "");
 }
 

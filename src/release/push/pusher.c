@@ -166,8 +166,7 @@ check_hosts(const struct pusher *pusher)
 	json_object_foreach(pusher->skipped, node, unused)
 	{
 		if (followers_find_host(&pusher->followers, node, false) == NULL)
-			report(RUMOR_OK,
-				"warning: --skip: %s is not a host that follows %s",
+			report_note("warning: --skip: %s is not a host that follows %s",
 				node, name);
 	}
 	json_object_foreach(pusher->canaries, node, unused)

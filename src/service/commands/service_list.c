@@ -132,7 +132,7 @@ note_idle_maintenance(const struct listing *listing)
 		if (registry_kind_of(item) == REGISTRY_MAINTENANCE &&
 			strstr(key, SERVICE_NODE_DISABLED) == NULL &&
 			!covers_instance(item, listing->items))
-			report(RUMOR_OK, "%s is disabled on %s%s%s",
+			report_note("%s is disabled on %s%s%s",
 				name != NULL ? name : "every service",
 				field_text(item, "node"), reason[0] != '\0' ? ": " : "",
 				reason);

@@ -168,7 +168,7 @@ await_removal(struct target *target)
 	json_object_foreach(target->items, key, item)
 	{
 		if (registry_kind_of(item) == REGISTRY_ENTRY)
-			report(RUMOR_OK, "%s is still listed", key);
+			report_note("%s is still listed", key);
 	}
 	return report(RUMOR_TIMEOUT,
 		"the maintenance is stored, but not in effect: %s is slow or cut off, "
@@ -206,7 +206,7 @@ store_maintenance(struct target *target)
 	if (target->name == NULL)
 		return write_copies(target, reason);
 	if (count_of(target, REGISTRY_ENTRY) + count_of(target, REGISTRY_STATUS) == 0)
-		report(RUMOR_OK,
+		report_note(
 			"warning: %s is not registered on %s; it will start disabled",
 			target->name, target->node);
 	return RUMOR_OK;
@@ -250,13 +250,12 @@ enable_node(struct target *target)
 	if (result != RUMOR_OK)
 		return result;
 	if (deleted == RUMOR_NEGATIVE)
-		report(RUMOR_OK, "%s was not disabled as a whole", target->node);
+		report_note("%s was not disabled as a whole", target->node);
 	json_object_foreach(target->items, key, item)
 	{
 		if (registry_kind_of(item) == REGISTRY_MAINTENANCE)
-			report(RUMOR_OK,
-				"%s stays disabled until: rumor service enable %s "
-				"--node %s",
+			report_note("%s stays disabled until: rumor service enable %s "
+				    "--node %s",
 				field_text(item, "name"), field_text(item, "name"),
 				target->node);
 	}
@@ -298,8 +297,7 @@ enable(struct target *target)
 		return RUMOR_OK;
 	result = check_node(target);
 	if (result == RUMOR_OK)
-		report(RUMOR_OK, "%s was not disabled on %s", target->name,
-			target->node);
+		report_note("%s was not disabled on %s", target->name, target->node);
 	return result;
 }
 

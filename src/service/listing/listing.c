@@ -178,7 +178,7 @@ listing_put(struct listing *listing, const char *key, struct bytes value)
 	json_t *item = registry_decode(key, value, &problem);
 
 	if (problem != NULL)
-		report(RUMOR_OK, "skipping %s: %s", key, problem);
+		report_note("skipping %s: %s", key, problem);
 	if (item != NULL && is_selected(listing, item))
 		json_object_set(listing->items, key, item);
 	else

@@ -147,7 +147,7 @@ write_file(struct keeper *keeper, char *text)
 
 	if (reason != NULL) {
 		if (!keeper->is_failing)
-			report(RUMOR_OK, "cannot write %s: %s%s", path, reason,
+			report_note("cannot write %s: %s%s", path, reason,
 				retries ? "; retrying" : "");
 		keeper->is_failing = true;
 		batch_fail(&keeper->writes, loop_now());
@@ -155,7 +155,7 @@ write_file(struct keeper *keeper, char *text)
 		return retries ? RUMOR_OK : RUMOR_INVALID;
 	}
 	if (keeper->is_failing)
-		report(RUMOR_OK, "%s is current again", path);
+		report_note("%s is current again", path);
 	keeper->is_failing = false;
 	free(keeper->text);
 	keeper->text = text;
@@ -233,7 +233,7 @@ on_program_exit(void *context, int status)
 
 	if (status == 0)
 		return;
-	report(RUMOR_OK, "%s failed with exit status %d; retrying",
+	report_note("%s failed with exit status %d; retrying",
 		keeper->invocation->command_line[0], status);
 	batch_fail(&keeper->runs, loop_now());
 }

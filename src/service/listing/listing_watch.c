@@ -152,6 +152,6 @@ listing_watch_update(struct listing_watch *watch)
 		&watch->isolation, watch->listing->member_states, loop_now());
 
 	if (message != NULL)
-		report(RUMOR_OK, "%s", message);
+		report_note("%s", message);
 	return RUMOR_OK;
 }

@@ -163,7 +163,7 @@ write_records(struct records *records, const char *domain, FILE *stream)
 		if (set_size <= ZONE_SET_SIZE_MAX)
 			fprintf(stream, "%s %s\n", record->name, record->data);
 		else
-			report(RUMOR_OK,
+			report_note(
 				"warning: omitting the records of %s that do not fit "
 				"into a DNS message",
 				record->name);

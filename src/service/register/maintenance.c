@@ -80,7 +80,7 @@ maintenance_watch(struct maintenance *maintenance)
 
 	if (result == RUMOR_DENIED) {
 		if (!maintenance->has_warned)
-			report(RUMOR_OK,
+			report_note(
 				"warning: rumor service disable will not affect this "
 				"instance: %s",
 				rumor_error_text(rumor));

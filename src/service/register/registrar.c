@@ -81,10 +81,10 @@ note_maintenance(struct registrar *registrar)
 	const char *name = registrar->registration.name;
 
 	if (reason != NULL && !registrar->is_disabled)
-		report(RUMOR_OK, "%s is disabled%s%s", name,
-			reason[0] != '\0' ? ": " : "", reason);
+		report_note("%s is disabled%s%s", name, reason[0] != '\0' ? ": " : "",
+			reason);
 	else if (reason == NULL && registrar->is_disabled)
-		report(RUMOR_OK, "%s is enabled", name);
+		report_note("%s is enabled", name);
 	registrar->is_disabled = reason != NULL;
 }
 
@@ -96,7 +96,7 @@ note_address(struct registrar *registrar)
 		registration->node != NULL && !registration_has_address(registration);
 
 	if (lacks_address && !registrar->lacks_address)
-		report(RUMOR_OK,
+		report_note(
 			"not listing %s while this node has only a loopback address; "
 			"see --address",
 			registration->name);
@@ -113,7 +113,7 @@ note_update(struct registrar *registrar, enum rumor_result result)
 		report_failure(registrar->invocation, result,
 			"cannot update the entry; retrying");
 	else if (result == RUMOR_OK && registrar->is_refused)
-		report(RUMOR_OK, "the entry is current again");
+		report_note("the entry is current again");
 	registrar->is_refused =
 		is_refused || (registrar->is_refused && result != RUMOR_OK);
 	registrar->is_outdated = result != RUMOR_OK;
@@ -223,7 +223,7 @@ begin_drain(struct registrar *registrar)
 		return;
 	}
 	registrar->drained_ms = until_ms;
-	report(RUMOR_OK, "draining %s for %s", registrar->registration.name,
+	report_note("draining %s for %s", registrar->registration.name,
 		units_round_duration(until_ms - now_ms, text));
 }
 
@@ -268,7 +268,7 @@ finish(struct registrar *registrar)
 	update_status(registrar);
 	if (registrar->is_stopping &&
 		status_key_delete(&registrar->status, rumor) != RUMOR_OK)
-		report(RUMOR_OK,
+		report_note(
 			"warning: the instance stays registered until %s is deleted or "
 			"expires: %s",
 			registrar->status.key, rumor_error_text(rumor));

@@ -186,7 +186,7 @@ create_entry(struct registration *registration)
 		result = write_entry(registration, NULL);
 	}
 	if (result == RUMOR_OK && strcmp(registration->key, registration->stem) != 0) {
-		report(RUMOR_OK, "another client has written %s; using %s",
+		report_note("another client has written %s; using %s",
 			registration->stem, registration->key);
 	}
 	return result;
