@@ -7,7 +7,7 @@
  * returns ERR_OK.
  */
 
-enum err {
+enum [[nodiscard]] err {
 	ERR_OK = 0,
 	ERR_NOT_FOUND,   /* no such key, member or method */
 	ERR_INVALID,     /* an argument is not valid */

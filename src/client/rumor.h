@@ -39,9 +39,16 @@
 extern "C" {
 #endif
 
+#if (defined(__STDC_VERSION__) && __STDC_VERSION__ >= 202311L) || \
+	(defined(__cplusplus) && __cplusplus >= 201703L)
+#define RUMOR_NODISCARD [[nodiscard]]
+#else
+#define RUMOR_NODISCARD
+#endif
+
 /* The values are the same as the error codes of the control protocol and the exit
  * statuses of rumor(1). */
-enum rumor_result {
+enum RUMOR_NODISCARD rumor_result {
 	RUMOR_OK = 0,
 	RUMOR_NEGATIVE = 1,    /* the key does not exist, or nothing matches */
 	RUMOR_INVALID = 2,     /* the request is not valid */
