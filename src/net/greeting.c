@@ -27,8 +27,7 @@ send_all(struct greeting *greeting, struct buffer *output)
 	buffer_fini(output);
 }
 
-/* A host that does not know the key or the format of the opener closes the connection.
- */
+/* A host that does not know the key of the opener closes the connection. */
 static void
 on_lost(struct greeting *greeting)
 {
@@ -64,18 +63,18 @@ on_readable(evutil_socket_t socket, short what, void *context)
 
 void
 greeting_begin(struct greeting *greeting, struct event_base *base, int socket,
-	const struct keyring *keyring, enum stream_role role)
+	const struct keyring *keyring, bool is_opener)
 {
 	struct buffer output;
 
 	greeting->socket = socket;
-	greeting->is_opener = stream_role_opens(role);
+	greeting->is_opener = is_opener;
 	greeting->readable =
 		event_new(base, socket, EV_READ | EV_PERSIST, on_readable, greeting);
 	assert(greeting->readable != NULL);
 	(void)event_add(greeting->readable, NULL);
 	buffer_init(&output, GREETING_SIZE_MAX);
-	greeting->stream = sealed_stream_new(keyring, role, &output);
+	greeting->stream = sealed_stream_new(keyring, is_opener, &output);
 	send_all(greeting, &output);
 	on_readable(socket, EV_READ, greeting);
 }

@@ -32,7 +32,7 @@ struct greeting {
 /* Begins to greet over a connected socket, which is borrowed, as is the keyring. What
  * the other side has said already is taken at once, so `done` may be called. */
 void greeting_begin(struct greeting *greeting, struct event_base *base, int socket,
-	const struct keyring *keyring, enum stream_role role);
+	const struct keyring *keyring, bool is_opener);
 
 /* Does nothing if the greeting has not begun, or has ended. */
 void greeting_end(struct greeting *greeting);

@@ -107,7 +107,7 @@ strangers_add(struct strangers *strangers, int socket, const struct address *fro
 	TAILQ_INSERT_TAIL(&strangers->all, stranger, link);
 	strangers->count++;
 	greeting_begin(&stranger->greeting, strangers->base, socket, strangers->keyring,
-		strangers->allows_legacy ? STREAM_ACCEPTS_BOTH : STREAM_ACCEPTS_NOISE);
+		false);
 }
 
 void

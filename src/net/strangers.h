@@ -23,7 +23,6 @@ struct stranger;
 struct strangers {
 	struct event_base *base;
 	const struct keyring *keyring;
-	bool allows_legacy;
 	uint64_t timeout_us; /* for the whole greeting */
 
 	/* Called from the event loop. Somebody has proved to have a key: takes

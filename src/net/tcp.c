@@ -152,7 +152,9 @@ on_stranger_failed(void *context, enum err err, const struct address *from)
 {
 	const struct tcp *tcp = context;
 
-	seal_drop(tcp->settings.drops, err, from);
+	/* An old handshake may come from 0.7, whose first attempt was counted. */
+	if (err != ERR_DENIED)
+		seal_drop(tcp->settings.drops, err, from);
 }
 
 /* --- life --- */
@@ -204,7 +206,6 @@ tcp_new(struct event_base *base, const struct tcp_settings *settings,
 	tcp->strangers = (struct strangers){
 		.base = base,
 		.keyring = settings->keyring,
-		.allows_legacy = settings->allows_legacy,
 		.timeout_us = settings->connect_timeout_us,
 		.known = on_known,
 		.failed = on_stranger_failed,

@@ -4,9 +4,9 @@
 #include "base/bytes.h"
 #include "base/endpoint.h"
 #include "base/err.h"
-#include "seal/sealed_stream.h"
 
 struct event_base;
+struct keyring;
 struct seal_drops;
 
 /*
@@ -62,10 +62,6 @@ struct tcp_handlers {
 	 */
 	void (*closed)(void *context, uint32_t stream);
 
-	/* Returns the formats for a stream to that address. May be NULL, for Noise
-	 * only. */
-	enum stream_offer (*offer)(void *context, const struct address *to);
-
 	/* Returns the monotonic time. May be called from anywhere. */
 	uint64_t (*now_us)(void *context);
 };
@@ -76,7 +72,6 @@ struct tcp_settings {
 	uint64_t idle_timeout_us;
 	size_t stream_count_max; /* in and out together, and those still closing */
 	const struct keyring *keyring; /* borrowed; NULL to seal nothing */
-	bool allows_legacy;            /* accepts the format of releases 0.2 and 0.3 */
 	struct seal_drops *drops; /* borrowed: counts streams that are closed before
 				     they begin, by `enum seal_drop` */
 };

@@ -349,29 +349,6 @@ establish(struct tcp_stream *stream, struct sealed_stream *seal)
 		tcp->handlers.connected(tcp->context, stream->number);
 }
 
-static void watch_socket(struct tcp_stream *stream);
-
-/* The peer may run another release than expected. */
-static void
-try_other_format(struct tcp_stream *stream)
-{
-	struct tcp *tcp = stream->tcp;
-
-	greeting_end(&stream->greeting);
-	event_free(stream->readable);
-	event_free(stream->writable);
-	close(stream->socket);
-	stream->is_second_try = true;
-	stream->socket = socket_connect(&tcp->settings.bind, &stream->peer,
-		tcp_segment_size(tcp, &stream->peer));
-	watch_socket(stream);
-	/* The timer keeps running. */
-	if (stream->socket >= 0)
-		(void)event_add(stream->writable, NULL);
-	else
-		end(stream);
-}
-
 static void
 on_greeted(void *context, enum err err)
 {
@@ -380,9 +357,6 @@ on_greeted(void *context, enum err err)
 	if (err == ERR_OK) {
 		refusals_reset(&stream->tcp->refusals, &stream->peer);
 		establish(stream, greeting_take(&stream->greeting));
-	} else if (err == ERR_FOREIGN && stream->offer != STREAM_NOISE_ONLY &&
-		   !stream->is_second_try) {
-		try_other_format(stream);
 	} else {
 		if (err == ERR_FOREIGN &&
 			!refusals_add(&stream->tcp->refusals, &stream->peer))
@@ -390,20 +364,6 @@ on_greeted(void *context, enum err err)
 		seal_drop(stream->tcp->settings.drops, err, &stream->peer);
 		end(stream);
 	}
-}
-
-static enum stream_role
-choose_role(struct tcp_stream *stream)
-{
-	const struct tcp *tcp = stream->tcp;
-
-	if (stream->is_second_try)
-		return stream->offer == STREAM_LEGACY_FIRST ? STREAM_OPENS_NOISE
-							    : STREAM_OPENS_LEGACY;
-	if (tcp->handlers.offer != NULL)
-		stream->offer = tcp->handlers.offer(tcp->context, &stream->peer);
-	return stream->offer == STREAM_LEGACY_FIRST ? STREAM_OPENS_LEGACY
-						    : STREAM_OPENS_NOISE;
 }
 
 /* A peer that has closed before it was offered a key has not refused that key. */
@@ -432,7 +392,7 @@ find_outcome(struct tcp_stream *stream)
 		event_del(stream->writable);
 		tell_moved(stream);
 		greeting_begin(&stream->greeting, tcp->base, stream->socket,
-			tcp->settings.keyring, choose_role(stream));
+			tcp->settings.keyring, true);
 	}
 }
 
@@ -467,7 +427,7 @@ is_greeted_in_vain(struct tcp_stream *stream, struct bytes bytes)
 	bool is_first = !stream->is_heard;
 
 	stream->is_heard = true;
-	return is_first && stream->seal == NULL && greeting_is_hello(bytes.data[0]);
+	return is_first && stream->seal == NULL && bytes.data[0] == GREETING_HELLO;
 }
 
 /* Tells the peer by the first byte of what is not sealed. */
@@ -563,19 +523,6 @@ take_number(struct tcp_stream *stream)
 	}
 }
 
-static void
-watch_socket(struct tcp_stream *stream)
-{
-	struct event_base *base = stream->tcp->base;
-
-	stream->readable = event_new(
-		base, stream->socket, EV_READ | EV_PERSIST, on_readable, stream);
-	stream->writable = event_new(
-		base, stream->socket, EV_WRITE | EV_PERSIST, on_writable, stream);
-	assert(stream->readable != NULL);
-	assert(stream->writable != NULL);
-}
-
 struct tcp_stream *
 tcp_stream_new(struct tcp *tcp, int socket, uint32_t number, const struct address *peer)
 {
@@ -588,8 +535,13 @@ tcp_stream_new(struct tcp *tcp, int socket, uint32_t number, const struct addres
 	stream->greeting.done = on_greeted;
 	stream->greeting.context = stream;
 	buffer_init(&stream->output, TCP_OUTPUT_SIZE_MAX);
-	watch_socket(stream);
+	stream->readable =
+		event_new(tcp->base, socket, EV_READ | EV_PERSIST, on_readable, stream);
+	stream->writable = event_new(
+		tcp->base, socket, EV_WRITE | EV_PERSIST, on_writable, stream);
 	stream->timer = event_new(tcp->base, -1, 0, on_timer, stream);
+	assert(stream->readable != NULL);
+	assert(stream->writable != NULL);
 	assert(stream->timer != NULL);
 	take_number(stream);
 	LIST_INSERT_HEAD(&tcp->all, stream, link);

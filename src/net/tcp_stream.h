@@ -27,7 +27,7 @@ struct evconnlistener;
  */
 #define TCP_PLAIN_SIZE_MAX (TCP_RECEIVE_SIZE + CHUNK_LEN_MAX)
 #define TCP_OUTPUT_SIZE_MAX \
-	(TCP_FILL_SIZE_MAX + TCP_FILL_SIZE_MAX / CHUNK_LEN_FIRST * CHUNK_OVERHEAD_MAX)
+	(TCP_FILL_SIZE_MAX + TCP_FILL_SIZE_MAX / CHUNK_LEN_FIRST * CHUNK_OVERHEAD)
 
 enum tcp_stream_state {
 	TCP_STREAM_CONNECTING, /* and greeting */
@@ -42,8 +42,6 @@ struct tcp_stream {
 	struct event *writable;
 	struct event *timer;
 	struct greeting greeting;
-	bool is_second_try; /* with the other format */
-	enum stream_offer offer;
 	struct sealed_stream *seal; /* NULL if nothing is sealed */
 	struct buffer output; /* what `fill` gave and the socket has not taken yet */
 	enum tcp_stream_state state;

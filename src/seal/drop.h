@@ -14,7 +14,7 @@ enum seal_drop {
 	SEAL_DROP_DAMAGED, /* it was changed on its way, or is nothing that is sealed */
 	SEAL_DROP_REPEATED, /* it has arrived before, or is very late */
 	SEAL_DROP_UNPROVED, /* its sender has not completed a handshake */
-	SEAL_DROP_LEGACY,   /* it has the format of 0.2 and 0.3, which is not allowed */
+	SEAL_DROP_LEGACY,   /* its sender seems to run a release without Noise */
 	SEAL_DROP_COUNT,
 };
 

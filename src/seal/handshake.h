@@ -5,6 +5,7 @@
 #include <stdint.h>
 
 #include "base/bytes.h"
+#include "base/now.h"
 #include "base/pack.h"
 #include "seal/keyring.h"
 #include "seal/noise.h"
@@ -20,6 +21,9 @@
  * The MAC only lets the receiver drop forged packets before they cost a key exchange.
  * The security of a session does not depend on it.
  */
+
+/* The longest round trip, queueing included, over which a handshake succeeds. */
+#define HANDSHAKE_US (8 * SECOND_US)
 
 /* The payloads: the sender's start, and for the responder its index. */
 #define FIRST_PAYLOAD_SIZE 8

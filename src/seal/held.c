@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "seal/questions.h"
+#include "seal/handshake.h"
 
 void
 held_init(struct held *held)

@@ -11,7 +11,6 @@
 #include "base/pack.h"
 #include "seal/keyring.h"
 #include "seal/noise.h"
-#include "seal/questions.h"
 
 /* An attempt outlives its queue, so that the rare pings to a dead member count as
  * retries and cost no new keys. */
@@ -79,7 +78,8 @@ attempt_queue(struct initiator *initiator, struct attempt *attempt, struct bytes
 	initiator->queued_size += size;
 }
 
-uint8_t
+/* A response echoes the tick, and so shows which of the repeated INITs has arrived. */
+static uint8_t
 attempt_tick(uint64_t now_us)
 {
 	return (uint8_t)(now_us / TICK_US);
@@ -178,7 +178,6 @@ initiator_get(struct initiator *initiator, const struct address *to, uint64_t no
 	attempt = mem_new(sizeof(*attempt));
 	attempt->to = *to;
 	attempt->since_us = now_us;
-	attempt->challenge = (uint32_t)sessions_draw(initiator->sessions);
 	attempt->session = session_new(initiator->sessions, 0);
 	attempt->session->owner = attempt;
 	buffer_init(&attempt->queue, QUEUE_SIZE_MAX);

@@ -35,11 +35,9 @@ struct attempt {
 	struct offer *offers[KEY_COUNT_MAX];
 	struct buffer queue; /* for each datagram: u64 time, u16 length, body */
 	uint64_t since_us;
-	uint64_t sent_us;   /* when the caller last sent for it; 0 = never */
-	uint64_t probed_us; /* when it last tried the old format on a guess */
-	uint64_t cookie;    /* 0 = none */
-	uint32_t challenge; /* a secret for compat_datagrams.h */
-	bool awaits_reply;  /* no unauthenticated reply was acted on since `sent_us` */
+	uint64_t sent_us;  /* when the caller last sent for it; 0 = never */
+	uint64_t cookie;   /* 0 = none */
+	bool awaits_reply; /* no unauthenticated reply was acted on since `sent_us` */
 };
 
 struct initiator {
@@ -68,10 +66,6 @@ struct attempt *initiator_get(
 	struct initiator *initiator, const struct address *to, uint64_t now_us);
 
 void attempt_end(struct initiator *initiator, struct attempt *attempt);
-
-/* Returns the tick of a time. A response echoes it, and so shows which of the repeated
- * packets has arrived. */
-uint8_t attempt_tick(uint64_t now_us);
 
 /* Writes the INIT under a key into `room`, and returns it. */
 struct bytes attempt_write_init(const struct initiator *initiator,

@@ -159,12 +159,6 @@ derive(const struct keyring *keyring, struct key *key)
 	(void)crypto_generichash(base, sizeof(base), keyring->cluster,
 		sizeof(keyring->cluster), key->secret, sizeof(key->secret));
 	(void)crypto_kdf_derive_from_key(name, sizeof(name), 1, context, base);
-	(void)crypto_kdf_derive_from_key(
-		key->packets.hash, sizeof(key->packets.hash), 2, context, base);
-	(void)crypto_kdf_derive_from_key(
-		key->packets.cipher, sizeof(key->packets.cipher), 3, context, base);
-	(void)crypto_kdf_derive_from_key(
-		key->streams, sizeof(key->streams), 4, context, base);
 	(void)crypto_kdf_derive_from_key(key->psk, sizeof(key->psk), 5, context, base);
 	(void)crypto_kdf_derive_from_key(
 		key->handshakes, sizeof(key->handshakes), 6, context, base);

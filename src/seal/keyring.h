@@ -8,7 +8,6 @@
 #include "base/bytes.h"
 #include "base/err.h"
 #include "seal/cipher.h"
-#include "seal/compat_siv.h"
 #include "seal/noise.h"
 
 /*
@@ -43,8 +42,6 @@ struct key {
 	/* Derived from the secret and the name of the cluster. */
 	uint8_t psk[NOISE_KEY_SIZE];
 	uint8_t handshakes[CIPHER_HASH_KEY_SIZE]; /* for their MACs */
-	struct siv_key packets; /* these two for releases 0.2 and 0.3 */
-	uint8_t streams[32];
 };
 
 /* It is in memory that is locked, left out of core dumps, and wiped when it is freed.

@@ -11,7 +11,6 @@
 #include "base/err.h"
 #include "base/now.h"
 #include "base/pack.h"
-#include "seal/compat_datagrams.h"
 #include "seal/keyring.h"
 #include "seal/negotiation.h"
 #include "seal/peers.h"
@@ -53,14 +52,13 @@ void
 peer_report_duplicate(
 	struct sealer *sealer, struct peer *peer, const struct address *to)
 {
-	uint8_t body[COMPAT_PADDED_SIZE] = {0};
+	uint8_t body[CONTROL_SIZE_MAX];
 	struct writer writer = writer_of(body, sizeof(body));
 
 	write_u8(&writer, CONTROL_REACHED);
 	write_varint(&writer, peer->window.reached);
 	if (may_tell(&peer->told_reached_us, sealer->now_us))
-		send_control(sealer, peer, to,
-			bytes_of(body, peer->is_legacy ? sizeof(body) : writer.len));
+		send_control(sealer, peer, to, writer_bytes(&writer));
 }
 
 /* The peer has received that packet of this start. Later ones count at once. */

@@ -8,15 +8,12 @@ struct peer;
 struct sealer;
 
 /*
- * The control packets between two verified peers, which are the same in both formats:
- * reports of duplicates, new cluster keys and notices. This module also implements the
- * functions for notices of sealer.h.
+ * The control packets between two verified peers: reports of duplicates, new cluster
+ * keys and notices. This module also implements the functions for notices of sealer.h.
  */
 
 /* The first byte in a control packet. An empty one only confirms a session. */
 enum control_type {
-	CONTROL_ASK = 1,      /* only in the old format, see compat_datagrams.h */
-	CONTROL_ANSWER = 2,   /* likewise */
 	CONTROL_REACHED = 3,  /* varint number of your last packet that has arrived */
 	CONTROL_KEY = 4,      /* u32 number, u64 name; the secret, or nothing */
 	CONTROL_NOTICE = 5,   /* u64 token, body */

@@ -79,7 +79,7 @@ forget(struct peers *peers, struct peer *peer)
 }
 
 struct peer *
-peers_add(struct peers *peers, uint64_t start, uint64_t first)
+peers_add(struct peers *peers, uint64_t start)
 {
 	struct peer *peer = mem_new(sizeof(*peer));
 
@@ -87,15 +87,13 @@ peers_add(struct peers *peers, uint64_t start, uint64_t first)
 	if (table_count(&peers->by_start) >= peers->count_max)
 		forget(peers, TAILQ_LAST(&peers->order, peer_list));
 	peer->start = start;
-	window_init(&peer->window, first);
 	table_put(&peers->by_start, start, peer);
 	TAILQ_INSERT_HEAD(&peers->order, peer, link);
 	return peer;
 }
 
 void
-peers_heard(struct peers *peers, struct peer *peer, const struct address *from,
-	uint64_t now_us)
+peers_heard(struct peers *peers, struct peer *peer, const struct address *from)
 {
 	size_t place = address_index(peer->addresses, PEER_ADDRESS_COUNT, from);
 
@@ -106,22 +104,22 @@ peers_heard(struct peers *peers, struct peer *peer, const struct address *from,
 	memmove(&peer->addresses[1], &peer->addresses[0],
 		place * sizeof(peer->addresses[0]));
 	peer->addresses[0] = *from;
-	peer->heard_us = now_us;
 	table_put(&peers->by_address, address_hash(from), peer);
 	TAILQ_REMOVE(&peers->order, peer, link);
 	TAILQ_INSERT_HEAD(&peers->order, peer, link);
 }
 
-void
-peers_verify(struct peers *peers, struct peer *peer, const struct address *address,
-	uint64_t now_us)
+/* If another peer was at the address, it has probably restarted, so its other addresses
+ * need a handshake too. */
+static void
+verify(struct peers *peers, struct peer *peer, const struct address *address)
 {
 	const struct peer *former = peers_find_at(peers, address);
 
 	if (former != NULL && former != peer)
 		for (size_t i = 0; i < PEER_ADDRESS_COUNT; i++)
 			leave_address(peers, former, &former->addresses[i]);
-	peers_heard(peers, peer, address, now_us);
+	peers_heard(peers, peer, address);
 }
 
 /* --- sessions --- */
@@ -131,7 +129,6 @@ peer_add_session(struct peers *peers, struct peer *peer, struct session *session
 {
 	session->state = SESSION_OPEN;
 	session->owner = peer;
-	peer->is_legacy = false;
 	for (size_t i = 0; i < PEER_SESSION_COUNT && session != NULL; i++) {
 		struct session *older = peer->sessions[i];
 
@@ -143,26 +140,15 @@ peer_add_session(struct peers *peers, struct peer *peer, struct session *session
 
 /* No packet can have been recorded in a new session, so any number may come first. */
 struct peer *
-peers_open(struct peers *peers, struct session *session, const struct address *verified,
-	uint64_t now_us)
+peers_open(struct peers *peers, struct session *session, const struct address *verified)
 {
 	struct peer *peer = peers_find(peers, session->start);
 
 	if (peer == NULL)
-		peer = peers_add(peers, session->start, 0);
+		peer = peers_add(peers, session->start);
 	peer_add_session(peers, peer, session);
-	peers_verify(peers, peer, verified, now_us);
+	verify(peers, peer, verified);
 	return peer;
-}
-
-void
-peer_make_legacy(struct peers *peers, struct peer *peer, uint64_t first)
-{
-	end_sessions(peers, peer);
-	peer->is_legacy = true;
-	peer->may_announce_noise = true;
-	if (first > peer->window.first)
-		peer->window.first = first;
 }
 
 struct session *

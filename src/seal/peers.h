@@ -30,11 +30,8 @@ struct peer {
 	uint64_t start;
 	struct address addresses[PEER_ADDRESS_COUNT]; /* that it was last heard from */
 	struct session *sessions[PEER_SESSION_COUNT]; /* the newest first; or NULL */
-	struct window window; /* of all its packets, in any session or format */
-	uint64_t heard_us;
-	bool has_sent;  /* this node has, since the last request for a handshake */
-	bool is_legacy; /* it has proved to lack Noise, and has no sessions */
-	bool may_announce_noise; /* nevertheless: its member record is out of date */
+	struct window window; /* of all its packets, in any session */
+	bool has_sent;     /* this node has, since the last request for a handshake */
 	uint64_t key;      /* the name of the best key that it is known to have, */
 	uint64_t uses;     /* and of the best that its packets to this node came with */
 	uint64_t response; /* the token of the last notice that it has responded to */
@@ -66,28 +63,19 @@ struct peer *peers_find_at(const struct peers *peers, const struct address *addr
 /* Returns whether the peer has proved to be at that address. */
 bool peer_is_at(const struct peer *peer, const struct address *address);
 
-/* Adds a start that is not there. Packets below `first` count as received. */
-struct peer *peers_add(struct peers *peers, uint64_t start, uint64_t first);
+/* Adds a start that is not there. */
+struct peer *peers_add(struct peers *peers, uint64_t start);
 
 /* The peer was heard from that address, where it has proved to be. */
-void peers_heard(struct peers *peers, struct peer *peer, const struct address *from,
-	uint64_t now_us);
-
-/* The same after a handshake. If another peer was at the address, it has probably
- * restarted, so its other addresses need a handshake too. */
-void peers_verify(struct peers *peers, struct peer *peer, const struct address *address,
-	uint64_t now_us);
+void peers_heard(struct peers *peers, struct peer *peer, const struct address *from);
 
 /* Takes a session whose handshake has verified that address. Returns its peer, which
  * may be new. */
-struct peer *peers_open(struct peers *peers, struct session *session,
-	const struct address *verified, uint64_t now_us);
+struct peer *peers_open(
+	struct peers *peers, struct session *session, const struct address *verified);
 
 /* Takes a session, which displaces the oldest one if there are too many. */
 void peer_add_session(struct peers *peers, struct peer *peer, struct session *session);
-
-/* Ends its sessions. Packets below `first` count as received. */
-void peer_make_legacy(struct peers *peers, struct peer *peer, uint64_t first);
 
 /* Returns the session to send on: the newest one with the best key, or NULL. */
 struct session *peer_session(

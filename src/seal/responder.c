@@ -7,10 +7,14 @@
 #include <sodium.h>
 
 #include "base/mem.h"
+#include "base/now.h"
 #include "base/pack.h"
 #include "seal/cipher.h"
 #include "seal/keyring.h"
 #include "seal/noise.h"
+
+/* How often the cookie of an address changes. */
+constexpr uint64_t COOKIE_PERIOD_US = 2 * SECOND_US;
 
 struct half_open {
 	TAILQ_ENTRY(half_open) link;
@@ -30,14 +34,14 @@ struct init {
 };
 
 void
-responder_init(struct responder *responder, struct sessions *sessions,
-	const struct questions *cookies, size_t count_max)
+responder_init(struct responder *responder, struct sessions *sessions, size_t count_max)
 {
 	*responder = (struct responder){
 		.sessions = sessions,
-		.cookies = cookies,
 		.count_max = HALF_OPEN_FREE_COUNT + count_max,
 	};
+	sessions->cipher->random(
+		responder->cookie_secret, sizeof(responder->cookie_secret));
 	table_init(&responder->by_init);
 	TAILQ_INIT(&responder->order);
 }
@@ -87,6 +91,35 @@ responder_confirm(struct responder *responder, struct session *session)
 	return from;
 }
 
+/* --- cookies ---
+ *
+ * A cookie is a keyed hash of address and time, so nothing is stored for an initiator
+ * that never returns it. */
+
+static uint64_t
+cookie_for(
+	const struct responder *responder, const struct address *from, uint64_t at_us)
+{
+	uint8_t data[sizeof(from->ip) + 2 + 8];
+	struct writer writer = writer_of(data, sizeof(data));
+
+	write_raw(&writer, bytes_of(from->ip, sizeof(from->ip)));
+	write_u16(&writer, from->port);
+	write_u64(&writer, at_us / COOKIE_PERIOD_US);
+	return cipher_hash(responder->cookie_secret, writer_bytes(&writer));
+}
+
+/* A cookie is valid for HANDSHAKE_US, and up to one period more. */
+static bool
+is_cookie_valid(const struct responder *responder, uint64_t cookie,
+	const struct address *from, uint64_t now_us)
+{
+	for (uint64_t age_us = 0; age_us <= HANDSHAKE_US; age_us += COOKIE_PERIOD_US)
+		if (cookie == cookie_for(responder, from, now_us - age_us))
+			return true;
+	return false;
+}
+
 /* --- INIT --- */
 
 static enum err
@@ -129,7 +162,7 @@ admit(struct responder *responder, const struct address *from, const struct init
 	}
 	if (table_count(&responder->by_init) < HALF_OPEN_FREE_COUNT)
 		return true;
-	if (!question_was(responder->cookies, init->cookie, 0, from, now_us))
+	if (!is_cookie_valid(responder, init->cookie, from, now_us))
 		return false;
 	if (table_count(&responder->by_init) >= responder->count_max)
 		half_open_free(responder, TAILQ_FIRST(&responder->order));
@@ -202,7 +235,7 @@ responder_take_init(struct responder *responder, const struct address *from,
 	if (half_open == NULL && !admit(responder, from, &init, now_us)) {
 		write_u8(&writer, PACKET_COOKIE);
 		write_index(&writer, init.index);
-		write_u64(&writer, question_for(responder->cookies, 0, from, now_us));
+		write_u64(&writer, cookie_for(responder, from, now_us));
 		ret_outcome->reply = writer_bytes(&writer);
 		return ERR_OK;
 	}

@@ -10,9 +10,9 @@
 #include "base/bytes.h"
 #include "base/err.h"
 #include "base/table.h"
+#include "seal/cipher.h"
 #include "seal/handshake.h"
 #include "seal/keyring.h"
-#include "seal/questions.h"
 #include "seal/session.h"
 
 /*
@@ -28,14 +28,14 @@ struct half_open;
 
 struct responder {
 	struct sessions *sessions;
-	const struct questions *cookies;
+	uint8_t cookie_secret[CIPHER_HASH_KEY_SIZE];
 	struct table by_init;
 	TAILQ_HEAD(half_open_list, half_open) order; /* the oldest first */
 	size_t count_max;                            /* of those with a cookie too */
 };
 
-void responder_init(struct responder *responder, struct sessions *sessions,
-	const struct questions *cookies, size_t count_max);
+void responder_init(
+	struct responder *responder, struct sessions *sessions, size_t count_max);
 void responder_fini(struct responder *responder);
 
 /* Frees the sessions that have ended. */

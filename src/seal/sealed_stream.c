@@ -8,11 +8,27 @@
 
 #include "base/mem.h"
 #include "base/pack.h"
-#include "seal/stream_format.h"
+#include "seal/handshake.h"
+#include "seal/keyring.h"
+#include "seal/noise.h"
 #include "wire/limits.h"
 
 /* Chunks grow by this part of what has been sent. */
 #define CHUNK_GROWTH_SHARE 8
+
+constexpr uint8_t GREETING_ANSWER = 0x8c;
+constexpr uint8_t LEGACY_HELLO = 0x83;
+
+/* The first Noise message has no payload, and the second has the number of the key. */
+constexpr size_t NUMBER_SIZE = 4;
+constexpr size_t FIRST_SIZE = NOISE_OVERHEAD;
+constexpr size_t SECOND_SIZE = NOISE_OVERHEAD + NUMBER_SIZE;
+
+static_assert(GREETING_HELLO_SIZE == 2 + 2 + FIRST_SIZE &&
+		      GREETING_ANSWER_SIZE == 1 + 2 + SECOND_SIZE,
+	"the simulator counts these sizes");
+static_assert(2 + KEY_COUNT_MAX * (2 + FIRST_SIZE) <= GREETING_SIZE_MAX,
+	"a greeting has room for all keys");
 
 /* What comes next from the other side. */
 enum phase {
@@ -26,33 +42,33 @@ struct sealed_stream {
 	const struct keyring *keyring;
 	uint64_t key;          /* the name of the one that both sides have agreed on */
 	uint64_t revocations;  /* of the keyring at that time */
-	uint32_t their_number; /* of that key; 0 if it is unknown */
+	uint32_t their_number; /* of that key; only the opener learns it */
 	enum phase phase;
-	enum stream_role role;
-	const struct stream_format *format; /* NULL until the first byte of a HELLO */
-	void *state;                        /* of the format */
-	struct buffer input;                /* the beginning of a message or chunk */
-	size_t sent_len; /* counted until the chunks have their full size */
+	struct noise_keys keys;
+	uint64_t sent_count; /* of chunks */
+	uint64_t received_count;
+	struct buffer input; /* the beginning of a message or chunk */
+	size_t sent_len;     /* counted until the chunks have their full size */
+
+	/* The opener begins a handshake under each of its keys. */
+	size_t offer_count;
+	uint64_t offer_keys[KEY_COUNT_MAX];
+	struct noise offers[KEY_COUNT_MAX];
 };
 
 /* --- chunks --- */
 
-static size_t
-chunk_overhead(const struct sealed_stream *stream)
-{
-	return 2 + stream->format->tag_size;
-}
-
 static void
 send_chunk(struct sealed_stream *stream, struct bytes bytes, struct buffer *output)
 {
-	size_t len = bytes.len + chunk_overhead(stream);
+	size_t len = bytes.len + CHUNK_OVERHEAD;
 	uint8_t *room = buffer_reserve(output, len);
 	struct writer writer = writer_of(room, 2);
 
 	assert(bytes.len <= CHUNK_LEN_MAX && room != NULL);
 	write_u16(&writer, (uint16_t)bytes.len);
-	stream->format->seal(stream->state, bytes, room + 2);
+	noise_encrypt(stream->keys.send, stream->sent_count++, bytes_of(NULL, 0), bytes,
+		room + 2);
 	buffer_commit(output, len);
 }
 
@@ -79,21 +95,20 @@ sealed_stream_send(
 /* Returns the size of the chunk that begins with these bytes, or how many of them tell
  * it. */
 static size_t
-chunk_size(const struct sealed_stream *stream, struct bytes beginning)
+chunk_size(struct bytes beginning)
 {
 	struct reader reader = reader_of(beginning);
 	size_t len = read_u16(&reader);
 
-	return reader.failed ? 2 : len + chunk_overhead(stream);
+	return reader.failed ? 2 : len + CHUNK_OVERHEAD;
 }
 
-/* Writes the content of a whole chunk to `room`. */
-static enum err
+/* Writes the content of a whole chunk to `room`. Returns false if it was changed. */
+static bool
 open_chunk(struct sealed_stream *stream, struct bytes chunk, uint8_t *room)
 {
-	return stream->format->open(stream->state, bytes_after(chunk, 2), room)
-		       ? ERR_OK
-		       : ERR_MALFORMED;
+	return noise_decrypt(stream->keys.receive, stream->received_count++,
+		bytes_of(NULL, 0), bytes_after(chunk, 2), room);
 }
 
 /* Keeps up to `len` bytes until the others of their message or chunk are here. Returns
@@ -113,8 +128,6 @@ enum err
 sealed_stream_receive(
 	struct sealed_stream *stream, struct bytes bytes, struct buffer *plain)
 {
-	size_t overhead = chunk_overhead(stream);
-
 	assert(stream->phase == PHASE_CHUNKS);
 	if (keyring_revocations(stream->keyring) != stream->revocations &&
 		keyring_find(stream->keyring, stream->key) == NULL)
@@ -122,18 +135,17 @@ sealed_stream_receive(
 	for (;;) {
 		struct bytes kept = buffer_bytes(&stream->input);
 		struct bytes chunk = kept.len > 0 ? kept : bytes;
-		size_t size = chunk_size(stream, chunk);
+		size_t size = chunk_size(chunk);
 
-		if (size > CHUNK_LEN_MAX + overhead)
+		if (size > CHUNK_LEN_MAX + CHUNK_OVERHEAD)
 			return ERR_MALFORMED;
 		if (chunk.len >= size) {
-			uint8_t *room = buffer_reserve(plain, size - overhead);
+			uint8_t *room = buffer_reserve(plain, size - CHUNK_OVERHEAD);
 
 			assert(room != NULL);
-			if (open_chunk(stream, bytes_of(chunk.data, size), room) !=
-				ERR_OK)
+			if (!open_chunk(stream, bytes_of(chunk.data, size), room))
 				return ERR_MALFORMED;
-			buffer_commit(plain, size - overhead);
+			buffer_commit(plain, size - CHUNK_OVERHEAD);
 			if (kept.len > 0)
 				buffer_clear(&stream->input);
 			else
@@ -147,13 +159,6 @@ sealed_stream_receive(
 }
 
 /* --- greeting --- */
-
-static void
-choose_format(struct sealed_stream *stream, const struct stream_format *format)
-{
-	stream->format = format;
-	stream->state = mem_new(format->state_size);
-}
 
 static void
 agree(struct sealed_stream *stream, const struct key *key)
@@ -171,82 +176,105 @@ write_out(struct buffer *output, const struct writer *writer)
 }
 
 static void
+write_offer(struct sealed_stream *stream, const struct key *key, struct writer *hello)
+{
+	uint8_t prologue[PROLOGUE_SIZE_MAX];
+	struct noise_setup setup = handshake_stream_setup(key, prologue);
+	uint8_t message[FIRST_SIZE];
+	size_t index = stream->offer_count++;
+
+	stream->offer_keys[index] = key->name;
+	noise_write_first(&stream->offers[index], &setup, bytes_of(NULL, 0), message);
+	write_u16(hello, key_id(key));
+	write_raw(hello, bytes_of(message, sizeof(message)));
+}
+
+static void
 send_hello(struct sealed_stream *stream, struct buffer *output)
 {
-	const struct stream_format *format = stream->format;
 	uint8_t data[GREETING_SIZE_MAX];
 	struct writer writer = writer_of(data, sizeof(data));
-	uint8_t count = 0;
 
-	write_u8(&writer, format->hello_type);
+	write_u8(&writer, GREETING_HELLO);
 	write_u8(&writer, 0);
-	if (format->write_prefix != NULL)
-		format->write_prefix(stream->state, &writer);
-	for (size_t i = 0; i < keyring_count(stream->keyring); i++) {
-		const struct key *key = keyring_at(stream->keyring, i);
-
-		if (!key_is_used(key))
-			continue;
-		write_u16(&writer, key_id(key));
-		format->write_offer(stream->state, key, &writer);
-		count++;
-	}
-	data[1] = count;
+	for (size_t i = 0; i < keyring_count(stream->keyring); i++)
+		if (key_is_used(keyring_at(stream->keyring, i)))
+			write_offer(stream, keyring_at(stream->keyring, i), &writer);
+	data[1] = (uint8_t)stream->offer_count;
 	write_out(output, &writer);
 }
 
-static enum err
-take_offer(struct sealed_stream *stream, struct bytes prefix, struct reader *reader,
-	struct buffer *output)
+/* Does the responder's half of the handshake. Returns false if the offer is not
+ * authentic. */
+static bool
+exchange_keys(struct sealed_stream *stream, const struct key *key, struct bytes offer,
+	uint8_t ret_message[SECOND_SIZE])
 {
-	const struct stream_format *format = stream->format;
-	const struct key *key = keyring_find_id(stream->keyring, read_u16(reader));
-	struct bytes offer = read_raw(reader, format->offer_size);
-	uint8_t data[GREETING_SIZE_MAX];
-	struct writer writer = writer_of(data, sizeof(data));
-	enum err err;
+	uint8_t prologue[PROLOGUE_SIZE_MAX];
+	struct noise_setup setup = handshake_stream_setup(key, prologue);
+	uint8_t number[NUMBER_SIZE];
+	struct writer payload = writer_of(number, sizeof(number));
+	struct noise noise;
+	uint8_t nothing;
+	bool is_valid;
 
-	if (key == NULL)
-		return ERR_FOREIGN;
-	write_u8(&writer, format->answer_type);
-	write_u16(&writer, key_id(key));
-	err = format->take_offer(stream->state, key, prefix, offer, &writer);
-	if (err != ERR_OK)
-		return err;
-	if (format != &noise_stream_format && stream->role == STREAM_ACCEPTS_NOISE)
-		return ERR_DENIED;
-	agree(stream, key);
-	write_out(output, &writer);
-	stream->phase = PHASE_CONFIRM;
-	return ERR_OK;
+	write_u32(&payload, key->number);
+	is_valid = noise_read_first(&noise, &setup, offer, &nothing) &&
+		   noise_write_second(
+			   &noise, writer_bytes(&payload), ret_message, &stream->keys);
+	sodium_memzero(&noise, sizeof(noise));
+	return is_valid;
 }
 
 /* Takes the best key that both sides have. The offers begin with the best one. */
 static enum err
 take_hello(struct sealed_stream *stream, struct reader *reader, struct buffer *output)
 {
-	enum err err = ERR_FOREIGN;
-	struct bytes prefix;
+	uint8_t data[GREETING_ANSWER_SIZE];
+	struct writer writer = writer_of(data, sizeof(data));
+	uint8_t message[SECOND_SIZE];
 
-	(void)read_u8(reader); /* how many offers there are */
-	prefix = read_raw(reader, stream->format->prefix_size);
-	while (err == ERR_FOREIGN && reader_left(reader) > 0)
-		err = take_offer(stream, prefix, reader, output);
-	return err;
+	for (uint8_t left = read_u8(reader); left > 0; left--) {
+		const struct key *key =
+			keyring_find_id(stream->keyring, read_u16(reader));
+		struct bytes offer = read_raw(reader, FIRST_SIZE);
+
+		if (key == nullptr || !exchange_keys(stream, key, offer, message))
+			continue;
+		agree(stream, key);
+		write_u8(&writer, GREETING_ANSWER);
+		write_u16(&writer, key_id(key));
+		write_raw(&writer, bytes_of(message, sizeof(message)));
+		write_out(output, &writer);
+		stream->phase = PHASE_CONFIRM;
+		return ERR_OK;
+	}
+	return ERR_FOREIGN;
+}
+
+static const struct noise *
+find_offer(const struct sealed_stream *stream, const struct key *key)
+{
+	for (size_t i = 0; i < stream->offer_count; i++)
+		if (stream->offer_keys[i] == key->name)
+			return &stream->offers[i];
+	return nullptr;
 }
 
 static enum err
 take_answer(struct sealed_stream *stream, struct reader *reader, struct buffer *output)
 {
 	const struct key *key = keyring_find_id(stream->keyring, read_u16(reader));
-	uint8_t header[GREETING_SIZE_MAX];
-	struct writer writer = writer_of(header, sizeof(header));
+	const struct noise *offer = key != nullptr ? find_offer(stream, key) : nullptr;
+	uint8_t number[NUMBER_SIZE];
+	struct reader payload = reader_of(bytes_of(number, sizeof(number)));
 
-	if (key == NULL || !stream->format->take_answer(stream->state, key, reader,
-				   &writer, &stream->their_number))
+	if (offer == nullptr || !noise_read_second(offer, read_raw(reader, SECOND_SIZE),
+					number, &stream->keys))
 		return ERR_FOREIGN;
+	sodium_memzero(stream->offers, sizeof(stream->offers));
+	stream->their_number = read_u32(&payload);
 	agree(stream, key);
-	write_out(output, &writer);
 	send_chunk(stream, bytes_of(NULL, 0), output);
 	stream->phase = PHASE_CHUNKS;
 	return ERR_OK;
@@ -254,17 +282,11 @@ take_answer(struct sealed_stream *stream, struct reader *reader, struct buffer *
 
 /* Only who has the key can have made the chunk, and only for this stream. */
 static enum err
-take_confirm(struct sealed_stream *stream, struct reader *reader)
+take_confirm(struct sealed_stream *stream, struct bytes chunk)
 {
-	const struct stream_format *format = stream->format;
-	struct bytes header = read_raw(reader, format->header_size);
-	struct bytes chunk = read_raw(reader, chunk_overhead(stream));
 	uint8_t nothing;
 
-	if (format->take_header != NULL)
-		format->take_header(stream->state, header);
-	if (chunk_size(stream, chunk) != chunk.len ||
-		open_chunk(stream, chunk, &nothing) != ERR_OK)
+	if (chunk_size(chunk) != chunk.len || !open_chunk(stream, chunk, &nothing))
 		return ERR_MALFORMED;
 	stream->phase = PHASE_CHUNKS;
 	return ERR_OK;
@@ -274,19 +296,17 @@ take_confirm(struct sealed_stream *stream, struct reader *reader)
 static size_t
 message_size(const struct sealed_stream *stream)
 {
-	const struct stream_format *format = stream->format;
 	struct bytes input = buffer_bytes(&stream->input);
 
 	switch (stream->phase) {
 	case PHASE_HELLO:
 		if (input.len < 2)
-			return COMPAT_HELLO_SIZE; /* the shortest */
-		return 2 + format->prefix_size +
-		       input.data[1] * (2 + format->offer_size);
+			return GREETING_HELLO_SIZE; /* the shortest */
+		return 2 + input.data[1] * (2 + FIRST_SIZE);
 	case PHASE_ANSWER:
-		return 1 + 2 + format->answer_size;
+		return GREETING_ANSWER_SIZE;
 	case PHASE_CONFIRM:
-		return format->header_size + chunk_overhead(stream);
+		return GREETING_CONFIRM_SIZE;
 	case PHASE_CHUNKS:
 		break;
 	}
@@ -301,10 +321,9 @@ sealed_stream_greeting_left(const struct sealed_stream *stream)
 		       : message_size(stream) - buffer_len(&stream->input);
 }
 
-/* Returns an error as soon as it is clear that this is no message of a greeting. The
- * first byte of a HELLO chooses the format. */
+/* Returns an error as soon as it is clear that this is no message of a greeting. */
 static enum err
-check_beginning(struct sealed_stream *stream, struct bytes input)
+check_beginning(const struct sealed_stream *stream, struct bytes input)
 {
 	uint8_t type = input.data[0];
 
@@ -313,14 +332,13 @@ check_beginning(struct sealed_stream *stream, struct bytes input)
 	if (type == WIRE_VERSION)
 		return ERR_VERSION;
 	if (stream->phase == PHASE_ANSWER)
-		return type == stream->format->answer_type ? ERR_OK : ERR_MALFORMED;
-	if (!greeting_is_hello(type) ||
+		return type == GREETING_ANSWER ? ERR_OK : ERR_MALFORMED;
+	if (type == LEGACY_HELLO)
+		return ERR_DENIED;
+	if (type != GREETING_HELLO ||
 		(input.len >= 2 &&
 			(input.data[1] == 0 || input.data[1] > KEY_COUNT_MAX)))
 		return ERR_MALFORMED;
-	if (stream->format == NULL)
-		choose_format(stream, type == GREETING_HELLO ? &noise_stream_format
-							     : &compat_stream_format);
 	return ERR_OK;
 }
 
@@ -330,7 +348,7 @@ take_message(struct sealed_stream *stream, struct bytes message, struct buffer *
 	struct reader reader = reader_of(message);
 
 	if (stream->phase == PHASE_CONFIRM)
-		return take_confirm(stream, &reader);
+		return take_confirm(stream, message);
 	(void)read_u8(&reader); /* its type */
 	return stream->phase == PHASE_ANSWER ? take_answer(stream, &reader, output)
 					     : take_hello(stream, &reader, output);
@@ -357,7 +375,7 @@ sealed_stream_greet(
 uint64_t
 sealed_stream_key(const struct sealed_stream *stream, uint32_t *ret_their_number)
 {
-	assert(stream_role_opens(stream->role) && stream->phase == PHASE_CHUNKS);
+	assert(stream->offer_count > 0 && stream->phase == PHASE_CHUNKS);
 	*ret_their_number = stream->their_number;
 	return stream->key;
 }
@@ -365,19 +383,14 @@ sealed_stream_key(const struct sealed_stream *stream, uint32_t *ret_their_number
 /* --- life --- */
 
 struct sealed_stream *
-sealed_stream_new(
-	const struct keyring *keyring, enum stream_role role, struct buffer *output)
+sealed_stream_new(const struct keyring *keyring, bool is_opener, struct buffer *output)
 {
 	struct sealed_stream *stream = mem_new(sizeof(*stream));
 
 	stream->keyring = keyring;
-	stream->role = role;
-	buffer_init(&stream->input, CHUNK_LEN_MAX + CHUNK_OVERHEAD_MAX);
-	if (stream_role_opens(role)) {
+	buffer_init(&stream->input, CHUNK_LEN_MAX + CHUNK_OVERHEAD);
+	if (is_opener) {
 		stream->phase = PHASE_ANSWER;
-		choose_format(stream, role == STREAM_OPENS_NOISE
-					      ? &noise_stream_format
-					      : &compat_stream_format);
 		send_hello(stream, output);
 	}
 	return stream;
@@ -389,8 +402,6 @@ sealed_stream_free(struct sealed_stream *stream)
 	if (stream == NULL)
 		return;
 	buffer_fini(&stream->input);
-	if (stream->format != NULL)
-		sodium_memzero(stream->state, stream->format->state_size);
-	free(stream->state);
+	sodium_memzero(stream, sizeof(*stream));
 	free(stream);
 }

@@ -13,9 +13,13 @@
 
 /*
  * Seals the bytes of one stream in both directions (docs/protocol.md, §15). The
- * greeting is a Noise handshake, or with releases 0.2 and 0.3 their own one. Then the
- * bytes are sent in chunks, under keys of this stream alone. So a recorded stream is of
- * no use.
+ * greeting is a Noise handshake, and the chunks are its transport messages, under keys
+ * of this stream alone. So a recorded stream is of no use.
+ *
+ *	HELLO    type, count; for each key its ID and a first Noise message
+ *	ANSWER   type, the ID of one of these keys, the second Noise message
+ *	CONFIRM  an empty chunk
+ *	chunks   each with the length of its content first
  *
  * The keys of a stream only protect what the node has in its memory anyway, so they are
  * wiped, but not in locked memory like those of the cluster.
@@ -25,7 +29,6 @@ struct sealed_stream;
 /* The most bytes in one chunk, and by how much sealing makes it longer. */
 #define CHUNK_LEN_MAX ((size_t)16 * 1024)
 #define CHUNK_OVERHEAD (2 + NOISE_TAG_SIZE)
-#define CHUNK_OVERHEAD_MAX (2 + 17) /* in the old format */
 
 /* A chunk can only be read whole, which takes seconds on a slow link. So a stream
  * begins with chunks of this size. */
@@ -33,48 +36,19 @@ struct sealed_stream;
 
 /* The first byte of a greeting. A host that seals nothing answers WIRE_VERSION. */
 #define GREETING_HELLO 0x8b
-#define COMPAT_HELLO 0x83
-
-static inline bool
-greeting_is_hello(uint8_t first)
-{
-	return first == GREETING_HELLO || first == COMPAT_HELLO;
-}
 
 /* The three messages of a greeting that offers one key. */
 #define GREETING_HELLO_SIZE 52
 #define GREETING_ANSWER_SIZE 55
 #define GREETING_CONFIRM_SIZE CHUNK_OVERHEAD
-#define COMPAT_HELLO_SIZE 44
 
 /* The longest message of a greeting. */
 #define GREETING_SIZE_MAX 512
 
-enum stream_role {
-	STREAM_OPENS_NOISE,
-	STREAM_OPENS_LEGACY,
-	STREAM_ACCEPTS_NOISE,
-	STREAM_ACCEPTS_BOTH,
-};
-
-static inline bool
-stream_role_opens(enum stream_role role)
-{
-	return role == STREAM_OPENS_NOISE || role == STREAM_OPENS_LEGACY;
-}
-
-/* The formats that an opener tries, each on a connection of its own. A host closes the
- * connection if it does not take the format. */
-enum stream_offer {
-	STREAM_NOISE_ONLY,
-	STREAM_NOISE_FIRST,
-	STREAM_LEGACY_FIRST,
-};
-
 /* The keyring is borrowed. If this side has opened the stream, the first message is
  * appended to `output`. */
 struct sealed_stream *sealed_stream_new(
-	const struct keyring *keyring, enum stream_role role, struct buffer *output);
+	const struct keyring *keyring, bool is_opener, struct buffer *output);
 void sealed_stream_free(struct sealed_stream *stream);
 
 /* Returns how many more bytes of the greeting are expected from the other side, as far
@@ -83,15 +57,13 @@ size_t sealed_stream_greeting_left(const struct sealed_stream *stream);
 
 /* Takes not more bytes than that, and appends the answer to `output`. After an error
  * the stream is of no use: ERR_VERSION if the other side seals nothing, ERR_FOREIGN if
- * it has no key of the keyring, ERR_MALFORMED if it is no rumord. If it opens in the
- * old format: ERR_BUSY if it has Noise too, and ERR_DENIED if the role excludes that.
- */
+ * it has no key of the keyring, ERR_MALFORMED if it is no rumord. ERR_DENIED means a
+ * handshake from before Noise, which is no fault: 0.7 tries it after any refusal. */
 MUST_CHECK enum err sealed_stream_greet(
 	struct sealed_stream *stream, struct bytes bytes, struct buffer *output);
 
 /* After the greeting, for the opener: returns the name of the agreed key, and the
- * number that the other side has for it. That is 0 for release 0.2, which does not send
- * it. */
+ * number that the other side has for it. */
 uint64_t sealed_stream_key(
 	const struct sealed_stream *stream, uint32_t *ret_their_number);
 

@@ -11,14 +11,11 @@
 #include "base/err.h"
 #include "base/mem.h"
 #include "base/now.h"
-#include "seal/compat_datagrams.h"
-#include "seal/compat_packet.h"
 #include "seal/held.h"
 #include "seal/initiator.h"
 #include "seal/negotiation.h"
 #include "seal/peer_control.h"
 #include "seal/peers.h"
-#include "seal/questions.h"
 #include "seal/responder.h"
 #include "seal/sealer_parts.h"
 #include "seal/session.h"
@@ -39,14 +36,11 @@ sealer_new(const struct sealer_settings *settings)
 	size_t count_max = settings->peer_count_max;
 
 	sealer->settings = *settings;
-	questions_init(&sealer->questions, keyring_cipher(settings->keyring));
 	sessions_init(&sealer->sessions, settings->keyring, settings->header.sender);
 	initiator_init(&sealer->initiator, &sealer->sessions, count_max);
-	responder_init(
-		&sealer->responder, &sealer->sessions, &sealer->questions, count_max);
+	responder_init(&sealer->responder, &sealer->sessions, count_max);
 	peers_init(&sealer->peers, &sealer->sessions, count_max);
 	held_init(&sealer->moved);
-	held_init(&sealer->compat.held);
 	return sealer;
 }
 
@@ -55,7 +49,6 @@ sealer_free(struct sealer *sealer)
 {
 	if (sealer == NULL)
 		return;
-	held_fini(&sealer->compat.held);
 	held_fini(&sealer->moved);
 	peers_fini(&sealer->peers);
 	responder_fini(&sealer->responder);
@@ -106,8 +99,6 @@ sealer_seal(
 	struct session *session = peer_session(&sealer->peers, peer, sealer->now_us);
 
 	peer->has_sent = true;
-	if (peer->is_legacy)
-		return compat_seal(sealer, peer, is_control, body);
 	return session != NULL ? seal_in(sealer, session, is_control, body)
 			       : bytes_of(NULL, 0);
 }
@@ -131,22 +122,88 @@ sealer_send(struct sealer *sealer, const struct address *to, struct bytes datagr
 	if (packet.len > 0)
 		sealer_emit(sealer, to, packet);
 	else
-		negotiation_connect(sealer, peer, to, body);
+		negotiation_connect(sealer, to, body);
+}
+
+/* --- authentic packets --- */
+
+/* Writes the header of a plain datagram before the body. */
+static struct bytes
+plain_datagram(
+	struct sealer *sealer, const struct peer *peer, const struct arrival *arrival)
+{
+	struct writer writer = writer_of(sealer->plain, WIRE_HEADER_SIZE);
+	struct header header = sealer->settings.header;
+
+	header.sender = peer->start;
+	header_write(&writer, &header);
+	assert(!writer.failed);
+	return bytes_of(sealer->plain, WIRE_HEADER_SIZE + arrival->body.len);
+}
+
+/* Handles a packet from an address at which its peer is verified. */
+static void
+take_verified(struct sealer *sealer, struct peer *peer, const struct arrival *arrival)
+{
+	const struct sealer_hooks *hooks = &sealer->settings.hooks;
+	struct keyring *keyring = sealer->settings.keyring;
+
+	if (!window_take(&peer->window, arrival->number)) {
+		seal_drop(sealer->settings.drops, ERR_DUPLICATE, arrival->from);
+		peer_report_duplicate(sealer, peer, arrival->from);
+		return;
+	}
+	peers_heard(&sealer->peers, peer, arrival->from);
+	key_note_better(keyring, &peer->key, arrival->key);
+	key_note_better(keyring, &peer->uses, arrival->key);
+	/* Somebody else uses the key already. */
+	sealer->has_new_key |= keyring_use(keyring, arrival->key->name);
+	/* A copy of this machine has the same start, and may have sent more. */
+	if (peer->start == sealer->settings.header.sender)
+		sealer->was_put_back |= arrival->number > sealer->number;
+	if (arrival->is_control) {
+		peer_control_take(sealer, peer, arrival);
+	} else {
+		peer_give_key(sealer, peer, arrival->from);
+		hooks->receive(hooks->context, arrival->from,
+			plain_datagram(sealer, peer, arrival));
+	}
+}
+
+/* --- new sessions --- */
+
+/* Gives a session to its peer, and delivers what has come from the address that its
+ * handshake has verified. */
+static struct peer *
+open_session(
+	struct sealer *sealer, struct session *session, const struct address *verified)
+{
+	const struct sealer_hooks *hooks = &sealer->settings.hooks;
+	struct peer *peer = peers_open(&sealer->peers, session, verified);
+	const struct held_datagram *datagram;
+
+	held_release(
+		&sealer->moved, peer->start, verified, &peer->window, sealer->now_us);
+	while ((datagram = held_next(&sealer->moved)) != nullptr)
+		hooks->receive(hooks->context, verified,
+			bytes_of(datagram->data, datagram->len));
+	return peer;
 }
 
 void
-sealer_flush(struct sealer *sealer, struct attempt *attempt, struct peer *peer,
-	uint8_t tick, struct session *session)
+sealer_complete(struct sealer *sealer, struct attempt *attempt, struct session *session,
+	uint8_t tick)
 {
+	const struct keyring *keyring = sealer->settings.keyring;
 	const struct address *to = &attempt->to;
-	bool is_confirmed = session == NULL;
+	struct peer *peer = open_session(sealer, session, to);
+	bool is_confirmed = false;
 	struct bytes body;
 
+	key_note_better(keyring, &peer->key, keyring_find(keyring, session->key));
 	while (attempt_dequeue(
 		&sealer->initiator, attempt, tick, sealer->now_us, &body)) {
-		sealer_emit(sealer, to,
-			session != NULL ? seal_in(sealer, session, false, body)
-					: sealer_seal(sealer, peer, false, body));
+		sealer_emit(sealer, to, seal_in(sealer, session, false, body));
 		is_confirmed = true;
 	}
 	/* The responder waits for a packet, even if there is no data. */
@@ -156,84 +213,7 @@ sealer_flush(struct sealer *sealer, struct attempt *attempt, struct peer *peer,
 	attempt_end(&sealer->initiator, attempt);
 }
 
-/* --- authentic packets --- */
-
-/* Writes the header of a plain datagram before the body. */
-static struct bytes
-plain_datagram(struct sealer *sealer, const struct arrival *arrival)
-{
-	struct writer writer = writer_of(sealer->plain, WIRE_HEADER_SIZE);
-	struct header header = sealer->settings.header;
-
-	header.sender = arrival->start;
-	header_write(&writer, &header);
-	assert(!writer.failed);
-	return bytes_of(sealer->plain, WIRE_HEADER_SIZE + arrival->body.len);
-}
-
-bool
-sealer_accept(struct sealer *sealer, struct peer *peer, const struct arrival *arrival)
-{
-	const struct sealer_hooks *hooks = &sealer->settings.hooks;
-	struct keyring *keyring = sealer->settings.keyring;
-
-	if (!window_take(&peer->window, arrival->number)) {
-		seal_drop(sealer->settings.drops, ERR_DUPLICATE, arrival->from);
-		peer_report_duplicate(sealer, peer, arrival->from);
-		return false;
-	}
-	peers_heard(&sealer->peers, peer, arrival->from, sealer->now_us);
-	key_note_better(keyring, &peer->key, arrival->key);
-	key_note_better(keyring, &peer->uses, arrival->key);
-	/* Somebody else uses the key already. */
-	sealer->has_new_key |= keyring_use(keyring, arrival->key->name);
-	/* A copy of this machine has the same start, and may have sent more. */
-	if (arrival->start == sealer->settings.header.sender)
-		sealer->was_put_back |= arrival->number > sealer->number;
-	if (arrival->is_control) {
-		peer_control_take(sealer, peer, arrival);
-	} else {
-		peer_give_key(sealer, peer, arrival->from);
-		hooks->receive(
-			hooks->context, arrival->from, plain_datagram(sealer, arrival));
-	}
-	return true;
-}
-
-void
-sealer_hold(struct sealer *sealer, struct held *held, const struct arrival *arrival)
-{
-	held_put(held, arrival->start, arrival->number, arrival->from,
-		plain_datagram(sealer, arrival), sealer->now_us);
-}
-
-void
-sealer_release(struct sealer *sealer, struct held *held, struct peer *peer,
-	const struct address *from)
-{
-	const struct sealer_hooks *hooks = &sealer->settings.hooks;
-	const struct held_datagram *datagram;
-
-	held_release(held, peer->start, from, &peer->window, sealer->now_us);
-	while ((datagram = held_next(held)) != NULL)
-		hooks->receive(
-			hooks->context, from, bytes_of(datagram->data, datagram->len));
-}
-
 /* --- receiving --- */
-
-void
-sealer_reject(const struct sealer *sealer, enum err err, const struct address *from,
-	uint16_t key_id)
-{
-	struct seal_drops *drops = sealer->settings.drops;
-
-	seal_drop(drops, err, from);
-	if (err == ERR_FOREIGN) {
-		drops[SEAL_DROP_FOREIGN].has_key_id = true;
-		drops[SEAL_DROP_FOREIGN].claimed_id = key_id;
-	}
-}
 
 static void
 take_authentic(
@@ -245,18 +225,18 @@ take_authentic(
 		struct address verified =
 			responder_confirm(&sealer->responder, session);
 
-		peer = peers_open(&sealer->peers, session, &verified, sealer->now_us);
-		sealer_release(sealer, &sealer->moved, peer, &verified);
+		peer = open_session(sealer, session, &verified);
 	}
 	if (peer_is_at(peer, arrival->from)) {
-		(void)sealer_accept(sealer, peer, arrival);
+		take_verified(sealer, peer, arrival);
 		return;
 	}
 	/* A NAT has chosen a new port, the peer was cloned, or this is a replay. */
 	if (!window_is_new(&peer->window, arrival->number))
 		seal_drop(sealer->settings.drops, ERR_DUPLICATE, arrival->from);
 	else if (!arrival->is_control)
-		sealer_hold(sealer, &sealer->moved, arrival);
+		held_put(&sealer->moved, peer->start, arrival->number, arrival->from,
+			plain_datagram(sealer, peer, arrival), sealer->now_us);
 	negotiation_request(sealer, arrival->from, session->index);
 }
 
@@ -292,7 +272,6 @@ take_transport(struct sealer *sealer, const struct address *from, struct bytes b
 		&(struct arrival){
 			.from = from,
 			.key = key,
-			.start = session->start,
 			.number = packet.number,
 			.is_control = packet.type == PACKET_CONTROL,
 			.body = packet.body,
@@ -310,13 +289,13 @@ sealer_receive(struct sealer *sealer, const struct address *from, struct bytes p
 		take_transport(sealer, from, packet);
 	else if (type >= PACKET_INIT && type <= PACKET_UNKNOWN)
 		negotiation_receive(sealer, from, packet);
-	else if (type == COMPAT_DATAGRAM || type == COMPAT_CONTROL)
-		compat_receive(sealer, from, packet);
-	else
+	else if (type == LEGACY_DATAGRAM)
+		seal_drop(sealer->settings.drops, ERR_DENIED, from);
+	else if (type != LEGACY_PROBE)
 		seal_drop(sealer->settings.drops,
 			type == WIRE_VERSION ? ERR_VERSION : ERR_MALFORMED, from);
 	/* There may have been a key in it. */
-	if (type == PACKET_CONTROL || type == COMPAT_CONTROL)
+	if (type == PACKET_CONTROL)
 		sodium_memzero(sealer->plain, sizeof(sealer->plain));
 }
 

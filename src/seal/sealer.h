@@ -7,15 +7,13 @@
 #include "base/pack.h"
 #include "seal/drop.h"
 #include "seal/keyring.h"
-#include "seal/sealed_stream.h"
 #include "wire/header.h"
 
 /*
  * Encrypts the datagrams of a node and decrypts those of others (docs/protocol.md,
  * §15). The node writes and reads plain datagrams and knows nothing of it.
  *
- * Datagrams travel in Noise sessions, and wait while a handshake is under way. Only a
- * peer that proves to run release 0.2 or 0.3 gets the format of these instead.
+ * Datagrams travel in Noise sessions, and wait while a handshake is under way.
  *
  * An address that no handshake has verified is sent no more bytes in reply than came
  * from it.
@@ -38,10 +36,6 @@ struct sealer_hooks {
 	 */
 	void (*sought)(void *context);
 
-	/* Returns the feature level of the member with that start or, for 0, of the one
-	 * at the address; 0 if it is unknown. */
-	unsigned (*level)(void *context, const struct address *address, uint64_t start);
-
 	void *context;
 };
 
@@ -50,7 +44,6 @@ struct sealer_settings {
 	struct seal_drops *drops; /* borrowed: SEAL_DROP_COUNT counters */
 	struct header header;     /* of the node's datagrams */
 	size_t peer_count_max;    /* how many other starts are remembered */
-	bool allows_legacy;       /* the format of 0.2 and 0.3 */
 	struct sealer_hooks hooks;
 };
 
@@ -68,9 +61,6 @@ void sealer_receive(struct sealer *sealer, const struct address *from,
 /* Wipes the sessions that have ended. Call it every few seconds or more often; it is
  * not needed for them to stop working. */
 void sealer_tick(struct sealer *sealer, uint64_t now_us);
-
-/* Returns which formats to try for a stream to that address. */
-enum stream_offer sealer_stream_offer(struct sealer *sealer, const struct address *to);
 
 /* Returns the name of the best key that packets of this start came with, or 0. It seals
  * with that key because it knows that this node has it. */

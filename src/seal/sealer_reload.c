@@ -18,7 +18,7 @@
  * byte come the peers, from the one that was heard longest ago. Handshakes that are
  * under way are lost.
  */
-#define SAVED_VERSION 1
+#define SAVED_VERSION 2
 
 #define PEER_SIZE_MAX 1024
 
@@ -54,10 +54,6 @@ write_peer(struct writer *writer, const struct peer *peer)
 	write_u64(writer, peer->start);
 	write_u64(writer, peer->key);
 	write_u64(writer, peer->uses);
-	write_u64(writer, peer->heard_us);
-	write_u8(writer, peer->is_legacy);
-	write_u8(writer, peer->may_announce_noise);
-	write_u64(writer, peer->window.first);
 	write_u64(writer, peer->window.reached);
 	for (size_t i = 0; i < WINDOW_WORD_COUNT; i++)
 		write_u64(writer, peer->window.words[i]);
@@ -129,14 +125,8 @@ read_sessions(struct sealer *sealer, struct reader *reader, struct peer *peer)
 static void
 read_peer(struct sealer *sealer, struct reader *reader, struct peer *peer)
 {
-	uint64_t heard_us;
-
 	peer->key = read_u64(reader);
 	peer->uses = read_u64(reader);
-	heard_us = read_u64(reader);
-	peer->is_legacy = read_u8(reader) != 0 && sealer->settings.allows_legacy;
-	peer->may_announce_noise = read_u8(reader) != 0;
-	peer->window.first = read_u64(reader);
 	peer->window.reached = read_u64(reader);
 	for (size_t i = 0; i < WINDOW_WORD_COUNT; i++)
 		peer->window.words[i] = read_u64(reader);
@@ -146,7 +136,7 @@ read_peer(struct sealer *sealer, struct reader *reader, struct peer *peer)
 		address.port = read_u16(reader);
 		read_into(reader, address.ip, sizeof(address.ip));
 		if (!reader->failed && !address_is_none(&address))
-			peers_heard(&sealer->peers, peer, &address, heard_us);
+			peers_heard(&sealer->peers, peer, &address);
 	}
 	read_sessions(sealer, reader, peer);
 }
@@ -161,5 +151,5 @@ sealer_restore(struct sealer *sealer, struct bytes saved)
 		return;
 	while ((start = read_u64(&reader)) != 0 &&
 		peers_find(&sealer->peers, start) == NULL)
-		read_peer(sealer, &reader, peers_add(&sealer->peers, start, 0));
+		read_peer(sealer, &reader, peers_add(&sealer->peers, start));
 }

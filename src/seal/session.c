@@ -44,12 +44,6 @@ hash_pair(const struct sessions *sessions, uint64_t first, uint64_t second)
 	return cipher_hash(sessions->secret, writer_bytes(&writer));
 }
 
-uint64_t
-sessions_draw(struct sessions *sessions)
-{
-	return hash_pair(sessions, sessions->start, sessions->drawn_count++);
-}
-
 struct session *
 sessions_find(const struct sessions *sessions, uint32_t index)
 {
@@ -62,7 +56,8 @@ session_new(struct sessions *sessions, uint32_t index)
 	struct session *session = mem_new(sizeof(*session));
 
 	while (index == 0 || sessions_find(sessions, index) != NULL)
-		index = sessions_draw(sessions) & INDEX_MASK;
+		index = hash_pair(sessions, sessions->start, sessions->drawn_count++) &
+			INDEX_MASK;
 	session->index = index;
 	table_put(&sessions->by_index, index, session);
 	return session;

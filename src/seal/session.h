@@ -20,6 +20,11 @@
  * other side puts into its packets. The keys are wiped when a session is freed.
  */
 
+/* A packet that begins with one of these is never decrypted. Only releases without
+ * Noise send the first. 0.7 adds the second when its INIT gets no quick response. */
+constexpr uint8_t LEGACY_DATAGRAM = 0x81;
+constexpr uint8_t LEGACY_PROBE = 0x82;
+
 /* The first byte of a packet. */
 enum packet_type {
 	PACKET_INIT = 0x85,
@@ -65,9 +70,6 @@ struct sessions {
 void sessions_init(
 	struct sessions *sessions, const struct keyring *keyring, uint64_t start);
 void sessions_fini(struct sessions *sessions);
-
-/* Returns a new unpredictable number. */
-uint64_t sessions_draw(struct sessions *sessions);
 
 /* Returns NULL if there is none. */
 struct session *sessions_find(const struct sessions *sessions, uint32_t index);

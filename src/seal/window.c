@@ -1,15 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "seal/window.h"
 
-#include <string.h>
-
 #define WORD_BITS 64
-
-void
-window_init(struct window *window, uint64_t first)
-{
-	*window = (struct window){.first = first, .reached = first};
-}
 
 /* Forgets the oldest packets to make room for newer ones. */
 static void
@@ -30,8 +22,6 @@ window_is_new(const struct window *window, uint64_t number)
 {
 	uint64_t word = window->words[number / WORD_BITS % WINDOW_WORD_COUNT];
 
-	if (number < window->first)
-		return false;
 	if (number > window->reached)
 		return true;
 	return window->reached / WORD_BITS - number / WORD_BITS < WINDOW_WORD_COUNT &&

@@ -12,13 +12,11 @@
 
 #define WINDOW_WORD_COUNT 16
 
+/* It starts as zeros. */
 struct window {
-	uint64_t first;   /* packets below this number count as arrived */
 	uint64_t reached; /* the highest number that has arrived */
 	uint64_t words[WINDOW_WORD_COUNT];
 };
-
-void window_init(struct window *window, uint64_t first);
 
 /* Returns what window_take() would. */
 bool window_is_new(const struct window *window, uint64_t number);

@@ -67,8 +67,7 @@ greet(struct exchange *exchange, const struct keyring *keyring)
 {
 	struct greeting greeting = {.done = on_greeted, .context = exchange};
 
-	greeting_begin(
-		&greeting, exchange->base, sockets[1], keyring, STREAM_ACCEPTS_BOTH);
+	greeting_begin(&greeting, exchange->base, sockets[1], keyring, false);
 	while (!exchange->is_greeted)
 		event_base_loop(exchange->base, EVLOOP_ONCE);
 	return greeting_take(&greeting);

@@ -10,7 +10,7 @@
 
 /*
  * A key file in any encoding. It is refused with a printable reason, or it is rewritten
- * with the same keys, in plain lines that version 0.2 reads.
+ * with the same keys, in plain lines.
  */
 
 static void

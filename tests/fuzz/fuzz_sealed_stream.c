@@ -58,11 +58,6 @@ add_keys(struct keyring *keyring, uint8_t own, unsigned flags)
 static void
 set_up(unsigned flags)
 {
-	static const enum stream_role roles[2][2] = {
-		{STREAM_OPENS_NOISE, STREAM_OPENS_LEGACY},
-		{STREAM_ACCEPTS_BOTH, STREAM_ACCEPTS_NOISE},
-	};
-
 	steady_random();
 	for (size_t i = 0; i < 2; i++) {
 		struct side *side = &sides[i];
@@ -72,8 +67,7 @@ set_up(unsigned flags)
 		buffer_init(&side->output, BUFFER_SIZE);
 		buffer_init(&side->written, BUFFER_SIZE);
 		buffer_init(&side->read, BUFFER_SIZE);
-		side->stream = sealed_stream_new(
-			side->keyring, roles[i][flags >> (4 + i) & 1], &side->output);
+		side->stream = sealed_stream_new(side->keyring, i == 0, &side->output);
 	}
 }
 

@@ -5,7 +5,6 @@
 #include "base/now.h"
 #include "base/pack.h"
 #include "fuzz.h"
-#include "seal/compat_packet.h"
 #include "seal/keyring.h"
 #include "seal/sealer.h"
 #include "seal/sealer_parts.h"
@@ -15,13 +14,12 @@
 /*
  * Two nodes send each other datagrams. An attacker loses, repeats, redirects and
  * changes their packets and sends any bytes. A compromised member sends any bytes under
- * the right key: in the old format, as a handshake with a valid MAC, or in a session.
- * The nodes get new keys, restart, reload, and are wrong about each other's feature
- * level.
+ * the right key: as a handshake with a valid MAC, or in a session. The nodes get new
+ * keys, restart and reload.
  *
  * Whatever happens, what a node hears from the other one was sent by it, and is heard
- * once; an unverified address gets no more bytes than it has sent; the two never send
- * data in the old format; and they can communicate once they are left alone.
+ * once; an unverified address gets no more bytes than it has sent; and the two can
+ * communicate once they are left alone.
  */
 
 enum step {
@@ -29,31 +27,21 @@ enum step {
 	STEP_DELIVER, /* which packet, to whom, from its sender or from elsewhere */
 	STEP_CHANGE,  /* the same; where, how */
 	STEP_RAW,     /* to whom; bytes */
-	STEP_SEALED,  /* to whom; bytes; flags, number */
 	STEP_WAIT,    /* 8^n ms */
 	STEP_ROTATE,  /* who */
 	STEP_RESTART, /* who */
-	STEP_RELOAD,  /* who, and whether it allows the old format */
-	STEP_LEVEL,   /* who, and what it takes the other's level for */
+	STEP_RELOAD,  /* who */
 	STEP_SIGNED,  /* to whom; bytes */
 	STEP_CONTROL, /* to whom; bytes */
 	STEP_SETTLE,  /* all packets are delivered in order */
 	STEP_COUNT,
 };
 
-/* What the compromised member does in the old format. */
-#define SEALED_ANSWER 0x01  /* it begins with the answer to the last challenge */
-#define SEALED_CONTROL 0x02 /* it is a control packet */
-#define SEALED_TO_ANYBODY 0x04
-
 #define TEXT_LEN_MAX 255
 #define WIRE_COUNT 64
 #define STEP_COUNT_MAX 1024
 #define FINAL_ROUND_COUNT 4
 #define SENT_COUNT_MAX (STEP_COUNT_MAX + 2 * FINAL_ROUND_COUNT)
-
-#define ASK 1
-#define ANSWER 2
 
 static const uint8_t secret[KEY_SECRET_SIZE] = {1, 2, 3};
 
@@ -70,7 +58,6 @@ struct side {
 	struct seal_drops drops[SEAL_DROP_COUNT];
 	struct header header;
 	struct address address;
-	unsigned level;
 	uint8_t heard_count[SENT_COUNT_MAX]; /* by this start */
 };
 
@@ -95,25 +82,11 @@ static size_t settled_count;
 static struct sent sent[SENT_COUNT_MAX];
 static size_t sent_count;
 static uint64_t starts;
-static uint64_t question;   /* that the compromised member was asked last */
 static bool has_liar;       /* the compromised member has said something */
 static size_t stranger_len; /* of what the stranger was sent for its last packet */
 static uint64_t now_us;
 
 /* --- what must hold --- */
-
-static void
-read_question(const struct keyring *keyring, struct bytes bytes)
-{
-	uint8_t room[SEALER_DATAGRAM_SIZE_MAX];
-	struct packet packet;
-	struct reader reader;
-
-	MUST(packet_open(keyring, bytes, room, sizeof(room), &packet) == ERR_OK);
-	reader = reader_of(packet.body);
-	if (read_u8(&reader) == ASK)
-		question = read_u64(&reader);
-}
 
 static void
 on_send(void *context, const struct address *to, struct bytes packet)
@@ -122,15 +95,12 @@ on_send(void *context, const struct address *to, struct bytes packet)
 	struct wired *place = &wire[wire_count++ % WIRE_COUNT];
 
 	MUST(packet.len <= sizeof(place->data));
-	MUST(packet.data[0] != COMPAT_DATAGRAM);
 	place->from = side->address;
 	place->to = *to;
 	place->len = packet.len;
 	memcpy(place->data, packet.data, packet.len);
 	if (address_equal(to, &stranger))
 		stranger_len += packet.len;
-	if (address_equal(to, &LIAR->address) && packet.data[0] == COMPAT_CONTROL)
-		read_question(side->keyring, packet);
 }
 
 static void
@@ -158,15 +128,6 @@ static void
 on_sought(void *context)
 {
 	(void)context;
-}
-
-static unsigned
-level(void *context, const struct address *address, uint64_t start)
-{
-	const struct side *side = context;
-
-	(void)address, (void)start;
-	return side->level;
 }
 
 /* By relaying a handshake, as a NAT does, the stranger verifies its address. That stays
@@ -210,7 +171,7 @@ deliver(struct side *side, const struct address *from, struct bytes packet)
 /* --- the nodes --- */
 
 static void
-renew(struct side *side, bool allows_legacy)
+renew(struct side *side)
 {
 	sealer_free(side->sealer);
 	side->sealer = sealer_new(&(struct sealer_settings){
@@ -218,8 +179,7 @@ renew(struct side *side, bool allows_legacy)
 		.drops = side->drops,
 		.header = side->header,
 		.peer_count_max = 3,
-		.allows_legacy = allows_legacy,
-		.hooks = {on_send, on_receive, on_sought, level, side},
+		.hooks = {on_send, on_receive, on_sought, side},
 	});
 }
 
@@ -227,18 +187,18 @@ static void
 start(struct side *side)
 {
 	side->header.sender = ++starts;
-	renew(side, true);
+	renew(side);
 	memset(side->heard_count, 0, sizeof(side->heard_count));
 }
 
 static void
-reload(struct side *side, bool allows_legacy)
+reload(struct side *side)
 {
 	uint64_t number = sealer_number(side->sealer);
 	struct buffer saved;
 
 	sealer_save(side->sealer, &saved);
-	renew(side, allows_legacy);
+	renew(side);
 	sealer_go_on(side->sealer, number);
 	sealer_restore(side->sealer, buffer_bytes(&saved));
 	buffer_fini(&saved);
@@ -250,7 +210,7 @@ set_up(void)
 	steady_random();
 	now_us = 1000 * SECOND_US;
 	wire_count = settled_count = sent_count = 0;
-	starts = question = 0;
+	starts = 0;
 	has_liar = false;
 	for (size_t i = 0; i < SIDE_COUNT; i++) {
 		struct side *side = &sides[i];
@@ -262,7 +222,6 @@ set_up(void)
 			.address = {.family = 4,
 				.ip = {192, 0, 2, (uint8_t)i},
 				.port = 7117},
-			.level = WIRE_FEATURES_NOISE,
 		};
 		MUST(keyring_add(side->keyring, 1, KEY_SHARED, secret) == ERR_OK);
 		keyring_keep(side->keyring);
@@ -354,34 +313,6 @@ pass_on(struct reader *input, bool changed)
 /* --- the compromised member --- */
 
 static void
-send_sealed(struct side *to, struct reader *input, struct bytes bytes)
-{
-	unsigned flags = read_u8(input);
-	uint8_t body[1 + 8 + TEXT_LEN_MAX];
-	uint8_t data[sizeof(body) + PACKET_OVERHEAD_MAX];
-	struct writer writer = writer_of(body, sizeof(body));
-	struct packet packet = {
-		.kind = (flags & SEALED_CONTROL) != 0 ? COMPAT_CONTROL
-						      : COMPAT_DATAGRAM,
-		.key = keyring_at(LIAR->keyring, 0),
-		.to = (flags & SEALED_TO_ANYBODY) != 0 ? TO_ANYBODY
-						       : packet_to(to->header.sender),
-		.start = LIAR->header.sender,
-		.number = read_u64(input),
-	};
-
-	packet.number >>= read_u8(input) % 64;
-	if ((flags & SEALED_ANSWER) != 0) {
-		write_u8(&writer, ANSWER);
-		write_u64(&writer, question);
-	}
-	write_raw(&writer, bytes);
-	packet.body = writer_bytes(&writer);
-	has_liar = true;
-	deliver(to, &LIAR->address, packet_seal(&packet, data, sizeof(data)));
-}
-
-static void
 send_signed(struct side *to, struct bytes bytes)
 {
 	uint8_t data[TEXT_LEN_MAX + HANDSHAKE_MAC_SIZE];
@@ -434,8 +365,6 @@ take_step(struct reader *input)
 		send(side, &sides[1 - who % 2], read_blob(input, TEXT_LEN_MAX));
 	else if (step == STEP_RAW)
 		deliver(side, &stranger, read_blob(input, SIZE_MAX));
-	else if (step == STEP_SEALED)
-		send_sealed(side, input, read_blob(input, TEXT_LEN_MAX));
 	else if (step == STEP_WAIT)
 		now_us += MS_US << 3 * (who % 10);
 	else if (step == STEP_ROTATE)
@@ -443,9 +372,7 @@ take_step(struct reader *input)
 	else if (step == STEP_RESTART)
 		start(side);
 	else if (step == STEP_RELOAD)
-		reload(side, (who & 2) == 0);
-	else if (step == STEP_LEVEL)
-		side->level = who / 2 % 4;
+		reload(side);
 	else if (step == STEP_SIGNED)
 		send_signed(side, read_blob(input, TEXT_LEN_MAX));
 	else if (step == STEP_CONTROL)

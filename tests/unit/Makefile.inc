@@ -63,9 +63,8 @@ UNIT_TESTS = \
 	%D%/gossip/test_outputs %D%/gossip/test_plain_peer %D%/gossip/test_refused \
 	%D%/gossip/test_request %D%/gossip/test_request_diff %D%/gossip/test_taken_over \
 	%D%/gossip/test_changelog %D%/gossip/test_touch \
-	%D%/seal/test_compat_datagrams %D%/seal/test_compat_packet %D%/seal/test_keyring \
+	%D%/seal/test_keyring \
 	%D%/seal/test_noise %D%/seal/test_sealed_stream %D%/seal/test_sealer \
-	%D%/seal/test_compat_stream \
 	%D%/seal/test_session \
 	%D%/rotation/test_key_forgotten %D%/rotation/test_key_grace \
 	%D%/net/test_host_addresses %D%/net/test_resolver %D%/net/test_sockaddr \
@@ -126,7 +125,6 @@ check_PROGRAMS += $(UNIT_TESTS)
 TESTS += $(UNIT_TESTS)
 
 UNIT_SEALERS = %D%/seal/sealers.c %D%/seal/sealers.h
-%C%_seal_test_compat_datagrams_SOURCES = %D%/seal/test_compat_datagrams.c $(UNIT_SEALERS)
 %C%_seal_test_sealer_SOURCES = %D%/seal/test_sealer.c $(UNIT_SEALERS)
 
 check_LIBRARIES = %D%/libsupport.a

@@ -17,8 +17,8 @@ struct verdict;
 	"decommissioned or stolen, stop or block it, and do not give it the current " \
 	"key: " KEY_ADVICE_MANUAL
 #define KEY_ADVICE_LEGACY                                                             \
-	"uses the encryption of releases 0.2 and 0.3, which security.legacy = false " \
-	"refuses; upgrade rumord there, or remove that setting"
+	"seems to run rumord 0.3 or older, whose traffic is dropped; upgrade rumord " \
+	"there"
 
 /* Reads all figures but `figures->verdict`. */
 void verdict_reach(struct verdict *verdict, const struct figures *figures);

@@ -126,7 +126,6 @@ attempt_inquire(struct attempt *attempt, const struct keys *keys,
 					    ? keys->keyring
 					    : NULL,
 			.own_start = status.start,
-			.allows_legacy = keys->conf->security.legacy,
 			.done = done,
 			.context = context,
 		});
@@ -374,12 +373,9 @@ on_inquired(void *context, enum err err)
 	} else if (attempt->rejected_count == REJECTED_ROUND_COUNT) {
 		explain(reason,
 			"%s, which is outdated or damaged; nothing was changed. Get a "
-			"new one with rumor invite%s",
-			why,
-			acceptor->keys->conf->security.legacy
-				? ""
-				: ". If that host runs 0.2 or 0.3, upgrade it first: "
-				  "security.legacy is false here");
+			"new one with rumor invite. If that host runs 0.3 or older, "
+			"upgrade rumord there first",
+			why);
 		fail(acceptor, ERR_INVALID, reason);
 	} else {
 		if (err != ERR_FOREIGN)

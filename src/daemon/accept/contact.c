@@ -43,7 +43,6 @@ struct contact {
 	int socket;
 	struct event *io;
 	struct event *timer;
-	enum stream_role role;
 	struct greeting greeting;
 	struct sealed_stream *stream;
 	struct buffer input;
@@ -82,7 +81,7 @@ send_plain(struct contact *contact, const struct writer *writer)
 	struct buffer output;
 	struct bytes bytes;
 
-	buffer_init(&output, writer->len + CHUNK_OVERHEAD_MAX);
+	buffer_init(&output, writer->len + CHUNK_OVERHEAD);
 	sealed_stream_send(contact->stream, writer_bytes(writer), &output);
 	bytes = buffer_bytes(&output);
 	(void)send(contact->socket, bytes.data, bytes.len, MSG_NOSIGNAL);
@@ -228,22 +227,11 @@ on_readable(evutil_socket_t socket, short what, void *context)
 
 /* --- connecting --- */
 
-static void connect_as(struct contact *contact, enum stream_role role);
-
 static void
 on_greeted(void *context, enum err err)
 {
 	struct contact *contact = context;
 
-	if (err == ERR_FOREIGN && contact->request.allows_legacy &&
-		contact->role == STREAM_OPENS_NOISE) {
-		greeting_end(&contact->greeting);
-		event_free(contact->io);
-		contact->io = NULL;
-		close(contact->socket);
-		connect_as(contact, STREAM_OPENS_LEGACY);
-		return;
-	}
 	contact->stream = greeting_take(&contact->greeting);
 	if (err == ERR_OK)
 		contact->view.key =
@@ -273,7 +261,7 @@ on_connected(evutil_socket_t socket, short what, void *context)
 	}
 	event_add(contact->timer, &connect_timeout);
 	greeting_begin(&contact->greeting, contact->base, socket,
-		contact->request.keyring, contact->role);
+		contact->request.keyring, true);
 }
 
 static void
@@ -291,11 +279,10 @@ on_timer(evutil_socket_t socket, short what, void *context)
 }
 
 static void
-connect_as(struct contact *contact, enum stream_role role)
+begin_connecting(struct contact *contact)
 {
 	const struct contact_request *request = &contact->request;
 
-	contact->role = role;
 	contact->socket = socket_connect(
 		request->bind, &request->address, SOCKET_NARROW_SEGMENT_SIZE);
 	if (contact->socket < 0) {
@@ -321,7 +308,7 @@ contact_new(struct event_base *base, const struct contact_request *request)
 		contact->cluster = header_cluster(request->cluster);
 	buffer_init(&contact->input, (size_t)2 * WIRE_BODY_LEN_MAX);
 	contact->timer = evtimer_new(base, on_timer, contact);
-	connect_as(contact, STREAM_OPENS_NOISE);
+	begin_connecting(contact);
 	return contact;
 }
 

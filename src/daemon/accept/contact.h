@@ -30,7 +30,7 @@ struct contact_member {
 struct contact_view {
 	struct address address;
 	uint64_t key;        /* the name of the key that it has accepted */
-	uint32_t key_number; /* its number for that key; 0 if it does not say */
+	uint32_t key_number; /* its number for that key */
 	uint64_t start;      /* its instance id */
 	bool is_synced;
 	bool has_keys; /* other than facts */
@@ -43,8 +43,7 @@ struct contact_request {
 	const struct endpoint *bind;
 	struct address address;
 	const struct keyring *keyring; /* borrowed until contact_free() */
-	bool allows_legacy;  /* tried on a second connection, if Noise is refused */
-	const char *cluster; /* NULL to stop after the authentication */
+	const char *cluster;           /* NULL to stop after the authentication */
 
 	/* Called once, from the event loop, and may free the contact. Errors are
 	 * ERR_FOREIGN if the keys were rejected, ERR_VERSION if the other side does not

@@ -66,7 +66,7 @@ check_number(struct inquiry *inquiry, const struct contact_view *view)
 	const struct key *key = keyring_find(inquiry->request.invited_keys, view->key);
 	char text[ADDRESS_TEXT_SIZE];
 
-	if (view->key_number == 0 || view->key_number == key->number)
+	if (view->key_number == key->number)
 		return true;
 	explain(inquiry->result.reason,
 		"key %" PRIu32 " of the invitation is key %" PRIu32 " on %s",
@@ -147,7 +147,6 @@ check_next(struct inquiry *inquiry)
 				       .bind = request->bind,
 				       .address = inquiry->result.target->address,
 				       .keyring = inquiry->checked,
-				       .allows_legacy = request->allows_legacy,
 				       .done = on_checked,
 				       .context = inquiry,
 			       });
@@ -215,7 +214,6 @@ on_timer(evutil_socket_t fd, short what, void *context)
 				.bind = request->bind,
 				.address = inquiry->addresses[next],
 				.keyring = request->invited_keys,
-				.allows_legacy = request->allows_legacy,
 				.cluster = request->invited->settings.cluster,
 				.done = on_contact,
 				.context = inquiry,

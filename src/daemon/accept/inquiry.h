@@ -27,7 +27,6 @@ struct inquiry_request {
 	const struct keyring *invited_keys;
 	const struct keyring *own_keys; /* NULL to leave them untested */
 	uint64_t own_start;
-	bool allows_legacy; /* security.legacy */
 
 	/* Called once, from the event loop, and may free the inquiry. Without contact,
 	 * `err` is ERR_DUPLICATE if all addresses lead to this daemon, ERR_FOREIGN if

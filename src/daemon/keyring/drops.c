@@ -16,7 +16,7 @@
 
 #define TELL_INTERVAL_US (3600 * SECOND_US)
 
-/* For so long after a host was refused, it is assumed to run the older release. */
+/* For so long after a legacy datagram, its host is assumed to be too old. */
 #define REFUSED_US (60 * SECOND_US)
 
 static_assert(DROP_LEGACY - DROP_OPEN == (int)SEAL_DROP_LEGACY,
@@ -85,7 +85,7 @@ note_foreign(struct drops *drops, const struct seal_drops *last,
 		drops->has_removed_key = true;
 }
 
-/* A host that security.legacy refuses closes Noise handshakes, whatever its key. */
+/* A host that is too old for Noise closes every handshake, whatever its key. */
 static bool
 is_foreign_refused(const struct drops *drops)
 {

@@ -9,8 +9,7 @@ struct keyring;
 /*
  * The comments of a key file, kept for when the daemon rewrites it. A comment beside or
  * above a key is removed with that key, except for the heading of the file. Those below
- * the last key join the heading. They are written on lines of their own, which version
- * 0.2 requires.
+ * the last key join the heading. They are written on lines of their own.
  */
 
 /* In bytes, with line ends. Comments beyond it are dropped, so that the file stays

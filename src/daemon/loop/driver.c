@@ -17,10 +17,9 @@
 #include "gossip/types.h"
 #include "os/clock.h"
 #include "os/log.h"
-#include "seal/compat_packet.h"
 #include "seal/drop.h"
-#include "seal/sealed_stream.h"
 #include "seal/sealer.h"
+#include "seal/session.h"
 #include "wire/header.h"
 #include "wire/limits.h"
 
@@ -233,21 +232,16 @@ on_sought(void *context)
 	node_note_sought(driver->node);
 }
 
-static unsigned
-announced_level(void *context, const struct address *address, uint64_t start)
-{
-	const struct driver *driver = context;
-
-	return node_peer_level(driver->node, address, start);
-}
-
 /* Whether a sealed packet has come, although nothing is sealed here. */
 static bool
 drop_sealed(struct driver *driver, const struct udp_datagram *packet)
 {
-	if (packet->bytes.len == 0 || packet->bytes.data[0] < COMPAT_DATAGRAM)
+	uint8_t type = packet->bytes.len > 0 ? packet->bytes.data[0] : 0;
+
+	if (type < LEGACY_DATAGRAM)
 		return false;
-	seal_drop(driver->drops, ERR_FOREIGN, &packet->peer);
+	if (type != LEGACY_PROBE)
+		seal_drop(driver->drops, ERR_FOREIGN, &packet->peer);
 	return true;
 }
 
@@ -302,14 +296,6 @@ on_received(void *context, uint32_t stream, struct bytes bytes)
 
 	driver->has_outputs = true;
 	return err == ERR_OK;
-}
-
-static enum stream_offer
-stream_offer(void *context, const struct address *to)
-{
-	struct driver *driver = context;
-
-	return sealer_stream_offer(driver->sealer, to);
 }
 
 static uint64_t
@@ -413,11 +399,9 @@ begin_to_seal(struct driver *driver, const struct settings *settings)
 			.cluster = header_cluster(settings->cluster),
 			.sender = settings->identity.start},
 		.peer_count_max = 2 * settings->member_count_max,
-		.allows_legacy = driver->conf->security.legacy,
 		.hooks = {.send = on_sealed,
 			.receive = on_opened,
 			.sought = on_sought,
-			.level = announced_level,
 			.context = driver},
 	});
 	sealer_go_on(driver->sealer, driver->packet_number);
@@ -433,7 +417,6 @@ open_sockets(struct driver *driver, const struct conf *conf)
 		.moved = on_moved,
 		.fill = on_fill,
 		.closed = on_closed,
-		.offer = stream_offer,
 		.now_us = stream_time_us,
 	};
 	struct tcp_settings settings = {
@@ -442,7 +425,6 @@ open_sockets(struct driver *driver, const struct conf *conf)
 		/* A stream that is still closing counts here, but not in the node. */
 		.stream_count_max = 2 * conf->settings.stream_count_max,
 		.keyring = driver->keyring,
-		.allows_legacy = conf->security.legacy,
 		.drops = driver->drops,
 	};
 	enum err err = udp_new(

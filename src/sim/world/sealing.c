@@ -6,7 +6,6 @@
 #include "base/address.h"
 #include "base/buffer.h"
 #include "base/err.h"
-#include "gossip/node.h"
 #include "gossip/node_parts.h"
 #include "seal/sealed_stream.h"
 #include "seal/sealer.h"
@@ -30,7 +29,9 @@ sealing_keyring_new(void)
 	return keyring;
 }
 
-/* --- what a sealer calls --- */
+/* --- what a sealer calls ---
+ *
+ * A node returns no error for these inputs. */
 
 static void
 on_sealed(void *context, const struct address *to, struct bytes packet)
@@ -45,7 +46,7 @@ on_opened(void *context, const struct address *from, struct bytes datagram)
 {
 	struct host *host = context;
 
-	host_give(host,
+	(void)host_give(host,
 		(struct input){
 			.kind = INPUT_DATAGRAM, .address = *from, .bytes = datagram});
 	traffic_show(host, host->sender, SIGHT_RECEIVED, datagram);
@@ -54,17 +55,7 @@ on_opened(void *context, const struct address *from, struct bytes datagram)
 static void
 on_sought(void *context)
 {
-	host_give(context, (struct input){.kind = INPUT_SOUGHT});
-}
-
-/* A host that plays an older release has Noise nevertheless. */
-static unsigned
-announced_level(void *context, const struct address *address, uint64_t start)
-{
-	const struct host *host = context;
-
-	return node_peer_level(host->node, address, start) != 0 ? WIRE_FEATURES_NOISE
-								: 0;
+	(void)host_give(context, (struct input){.kind = INPUT_SOUGHT});
 }
 
 /* --- hosts --- */
@@ -79,11 +70,9 @@ sealing_start(struct host *host)
 		.drops = host->drops,
 		.header = host->node->header,
 		.peer_count_max = 2 * host->settings.member_count_max,
-		.allows_legacy = true,
 		.hooks = {.send = on_sealed,
 			.receive = on_opened,
 			.sought = on_sought,
-			.level = announced_level,
 			.context = host},
 	});
 	if (host->is_reloading) {

@@ -237,13 +237,28 @@ START_TEST(silent_strangers_keep_out_no_member)
 }
 END_TEST
 
+static bool
+stranger_is_closed(void)
+{
+	return poll(&(struct pollfd){.fd = plain[0], .events = POLLIN}, 1, 0) == 1;
+}
+
+START_TEST(the_second_attempt_of_0_7_is_closed_without_being_counted)
+{
+	say(connect_stranger(), bytes_of_string("\x83\x01"));
+	ck_assert(loop_until(base, stranger_is_closed));
+	ck_assert_uint_eq(left.tcp->strangers.count, 0);
+	ck_assert_uint_eq(all_drop_count(&left), 0);
+}
+END_TEST
+
 START_TEST(a_greeting_that_takes_too_long_is_ended)
 {
 	struct tcp_settings settings = side_settings("127.0.0.1:0");
 
 	settings.connect_timeout_us = 20 * MS_US;
 	open_side(&left, LEFT, &settings);
-	say(connect_stranger(), bytes_of_string("\x83\x01"));
+	say(connect_stranger(), bytes_of_string("\x8b\x01"));
 	ck_assert(loop_until(base, left_dropped));
 	ck_assert_uint_eq(drop_count(&left, SEAL_DROP_UNPROVED), 1);
 	ck_assert_uint_eq(left.tcp->strangers.count, 0);
@@ -264,7 +279,7 @@ greet(struct buffer *said, size_t *ret_sent_len)
 	ssize_t len;
 
 	buffer_init(said, 10 * GREETING_SIZE_MAX);
-	stream = sealed_stream_new(settings.keyring, STREAM_OPENS_NOISE, said);
+	stream = sealed_stream_new(settings.keyring, true, said);
 	say(socket, buffer_bytes(said));
 	*ret_sent_len = buffer_len(said);
 	ck_assert(loop_until(base, was_answered));
@@ -325,6 +340,8 @@ main(void)
 	tcase_add_test(tcase, what_is_not_sealed_is_not_accepted);
 	tcase_add_test(tcase, silent_strangers_keep_out_no_member);
 	tcase_add_test(tcase, a_greeting_that_takes_too_long_is_ended);
+	tcase_add_test(
+		tcase, the_second_attempt_of_0_7_is_closed_without_being_counted);
 	tcase_add_test(tcase, who_has_shown_a_key_keeps_the_place);
 	tcase_add_test(tcase, a_recorded_stream_does_nothing);
 	return run_suite(suite);

@@ -60,15 +60,6 @@ on_sought(void *context)
 	end->sought_count++;
 }
 
-static unsigned
-level(void *context, const struct address *address, uint64_t start)
-{
-	const struct end *end = context;
-
-	(void)address;
-	return start == 0 || end->knows_starts ? end->level : 0;
-}
-
 static struct header
 header_of(const struct end *end)
 {
@@ -91,8 +82,7 @@ end_restart(size_t index, uint64_t start)
 		.drops = end->drops,
 		.header = header_of(end),
 		.peer_count_max = 8,
-		.allows_legacy = !end->refuses_legacy,
-		.hooks = {on_send, on_receive, on_sought, level, end},
+		.hooks = {on_send, on_receive, on_sought, end},
 	});
 }
 
@@ -135,8 +125,6 @@ ends_set_up(void)
 			.address = {.family = 4,
 				.ip = {192, 0, 2, (uint8_t)i},
 				.port = 7117},
-			.level = WIRE_FEATURES_NOISE,
-			.knows_starts = true,
 		};
 		(void)end_add_key(i, 1, KEY_SHARED);
 		end_restart(i, i + 1);

@@ -24,9 +24,6 @@ struct end {
 	size_t received_count;
 	size_t last_len;
 	uint8_t last[SEALER_DATAGRAM_SIZE_MAX]; /* that it has received */
-	unsigned level;      /* that the others announce, as far as it knows */
-	bool knows_starts;   /* else it knows that level only by address */
-	bool refuses_legacy; /* from its next start on */
 	struct address address;
 };
 

@@ -79,8 +79,8 @@ START_TEST(another_cluster_has_other_keys)
 	ck_assert_int_eq(add(keyring, 1, KEY_SHARED, 1), ERR_OK);
 	ck_assert_int_eq(add(other, 1, KEY_SHARED, 1), ERR_OK);
 	ck_assert_uint_ne(keyring_at(keyring, 0)->name, keyring_at(other, 0)->name);
-	ck_assert_mem_ne(keyring_at(keyring, 0)->streams, keyring_at(other, 0)->streams,
-		sizeof(keyring_at(other, 0)->streams));
+	ck_assert_mem_ne(keyring_at(keyring, 0)->psk, keyring_at(other, 0)->psk,
+		sizeof(keyring_at(other, 0)->psk));
 	keyring_free(other);
 }
 END_TEST

@@ -21,7 +21,6 @@ struct side {
 static const uint8_t secret[KEY_SECRET_SIZE] = {1, 2, 3};
 static const uint8_t other[KEY_SECRET_SIZE] = {3, 2, 1};
 static struct side sides[2];
-static enum stream_role roles[2] = {STREAM_OPENS_NOISE, STREAM_ACCEPTS_BOTH};
 
 static void
 add_key(size_t index, uint32_t number, const uint8_t bytes[KEY_SECRET_SIZE])
@@ -41,8 +40,7 @@ begin(void)
 		buffer_clear(&side->output);
 		buffer_clear(&side->plain);
 		side->taken_len = 0;
-		side->stream =
-			sealed_stream_new(side->keyring, roles[i], &side->output);
+		side->stream = sealed_stream_new(side->keyring, i == 0, &side->output);
 	}
 }
 
@@ -228,7 +226,7 @@ START_TEST(who_does_not_greet_is_known_by_the_first_byte)
 		ck_assert_int_eq(greet_with(i, "\2"), ERR_VERSION);
 		ck_assert_int_eq(greet_with(i, "G"), ERR_MALFORMED);
 	}
-	ck_assert_int_eq(greet_with(1, "\x83\x09"), ERR_MALFORMED);
+	ck_assert_int_eq(greet_with(1, "\x83"), ERR_DENIED);
 	ck_assert_int_eq(greet_with(1, "\x8b\x09"), ERR_MALFORMED);
 }
 END_TEST
@@ -240,18 +238,6 @@ START_TEST(all_keys_of_a_full_keyring_are_offered)
 	add_key(1, 1, (const uint8_t[KEY_SECRET_SIZE]){1});
 	begin();
 	greet(BUFFER_SIZE);
-}
-END_TEST
-
-/* Whoever resets its Noise connection makes an opener try the old format. */
-START_TEST(two_hosts_with_noise_refuse_the_old_format)
-{
-	add_same_keys();
-	roles[0] = STREAM_OPENS_LEGACY;
-	begin();
-	roles[0] = STREAM_OPENS_NOISE;
-	ck_assert_int_eq(carry(0, BUFFER_SIZE), ERR_BUSY);
-	ck_assert_uint_eq(buffer_len(&sides[1].output), 0);
 }
 END_TEST
 
@@ -357,7 +343,6 @@ sealed_stream_suite(void)
 	tcase_add_test(tests, another_key_is_foreign);
 	tcase_add_test(tests, who_does_not_greet_is_known_by_the_first_byte);
 	tcase_add_test(tests, all_keys_of_a_full_keyring_are_offered);
-	tcase_add_test(tests, two_hosts_with_noise_refuse_the_old_format);
 	tcase_add_test(tests, a_recorded_stream_says_nothing);
 	tcase_add_test(tests, a_repeated_chunk_ends_the_stream);
 	tcase_add_loop_test(tests, what_was_changed_ends_the_stream, 0, 4);

@@ -352,6 +352,19 @@ START_TEST(another_key_and_open_datagrams_are_told_apart)
 }
 END_TEST
 
+START_TEST(a_legacy_datagram_is_counted_and_a_probe_of_0_7_is_not)
+{
+	const uint8_t packet[40] = {_i == 0 ? 0x81 : 0x82};
+
+	sealer_receive(ends[1].sealer, &ends[0].address,
+		bytes_of(packet, sizeof(packet)), now_us);
+	for (enum seal_drop why = 0; why < SEAL_DROP_COUNT; why++)
+		ck_assert_uint_eq(
+			drop_count(1, why), _i == 0 && why == SEAL_DROP_LEGACY);
+	ck_assert_uint_eq(sent_count, 0);
+}
+END_TEST
+
 START_TEST(replayed_inits_cost_bounded_work_and_block_no_join)
 {
 	const size_t flood_count = 2 * (size_t)HALF_OPEN_FREE_COUNT;
@@ -894,6 +907,8 @@ main(void)
 	tcase_add_test(tests, nobody_gets_more_than_came_from_its_address);
 	tcase_add_loop_test(tests, any_change_is_noticed, 0, 3);
 	tcase_add_test(tests, another_key_and_open_datagrams_are_told_apart);
+	tcase_add_loop_test(
+		tests, a_legacy_datagram_is_counted_and_a_probe_of_0_7_is_not, 0, 2);
 	tcase_add_test(tests, replayed_inits_cost_bounded_work_and_block_no_join);
 	tcase_add_test(tests, forged_cookies_block_nothing_and_cause_one_packet);
 	tcase_add_test(tests, forged_requests_end_no_session_and_cause_one_handshake);
