@@ -21,9 +21,6 @@
 #include "seal/keyring.h"
 #include "seal/sealer.h"
 
-/* The feature level from which members respond to notices. */
-#define NOTICE_FEATURE_LEVEL 2
-
 /* How many members are sent a notice in one look. */
 #define NOTICE_COUNT_MAX 32
 
@@ -129,9 +126,8 @@ owes_response(const struct retirement *retirement, const struct member_view *vie
 {
 	uint64_t response = sealer_response_of(retirement->sealer, view->start);
 
-	return view->feature_level >= NOTICE_FEATURE_LEVEL &&
-	       response - key_of(retirement, view)->name >
-		       key_history_version(retirement->history) + 1;
+	return response - key_of(retirement, view)->name >
+	       key_history_version(retirement->history) + 1;
 }
 
 /* Returns whether a member was lost since this node started, without being heard. It
@@ -235,7 +231,7 @@ release_forgotten(
 	if (absentee->record_until_us <= now_us + SLACK_MS * MS_US)
 		return;
 	(void)graces_release(&history->graces, absentee->key, absentee->name);
-	/* The host on which the command ran may have stopped, or may run 0.2. */
+	/* The host on which the command ran may have stopped. */
 	if (!forgotten_has(&history->forgotten, absentee->name))
 		forgotten_add(&history->forgotten, absentee->name, retirement->now);
 }
@@ -402,7 +398,6 @@ is_recipient(const struct retirement *retirement, const struct member_view *view
 	const struct key *oldest)
 {
 	if (view->is_self || !member_view_is_live(view) ||
-		view->feature_level < NOTICE_FEATURE_LEVEL ||
 		key_of(retirement, view) == NULL)
 		return false;
 	return retirement->history->forgotten.count > 0 ||
