@@ -91,7 +91,7 @@ UNIT_TESTS = \
 	%D%/control/test_verdict \
 	%D%/daemon/test_accept_rule %D%/daemon/test_clock_row %D%/daemon/test_file_writer \
 	%D%/daemon/test_drops %D%/daemon/test_invitation %D%/daemon/test_key_file \
-	%D%/daemon/test_flush_order \
+	%D%/daemon/test_contact %D%/daemon/test_flush_order \
 	%D%/daemon/test_key_history %D%/daemon/test_keys_check \
 	%D%/daemon/test_peers_file %D%/daemon/test_quorum_log %D%/daemon/test_turns \
 	%D%/daemon/test_persistence \

@@ -370,6 +370,10 @@ on_inquired(void *context, enum err err)
 			"invite on that host",
 			why);
 		fail(acceptor, ERR_INVALID, reason);
+	} else if (err == ERR_DENIED) {
+		explain(reason, "%s; nothing was changed. Upgrade that cluster first",
+			why);
+		fail(acceptor, ERR_INVALID, reason);
 	} else if (attempt->rejected_count == REJECTED_ROUND_COUNT) {
 		explain(reason,
 			"%s, which is outdated or damaged; nothing was changed. Get a "

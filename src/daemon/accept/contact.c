@@ -96,7 +96,7 @@ send_empty_list(struct contact *contact)
 	uint64_t no_hash = 0;
 	struct header header = {
 		.version = WIRE_VERSION,
-		.features = WIRE_FEATURES_MIN,
+		.features = WIRE_FEATURES,
 		.cluster = contact->cluster,
 	};
 
@@ -156,6 +156,9 @@ take_message(struct contact *contact, const struct message *message)
 			return add_member(contact, record);
 		contact->is_past_members = true;
 		view->has_keys |= record->kind != RECORD_FACT;
+	} else if (message->type == MESSAGE_LARGE) {
+		contact->is_past_members = true;
+		view->has_keys = true;
 	} else if (message->type == MESSAGE_TOMBSTONES) {
 		contact->is_past_members = true;
 		view->has_tombstones = true;
@@ -179,6 +182,8 @@ take_input(struct contact *contact)
 		if (header_read(&reader, &header) != ERR_OK ||
 			header.cluster != contact->cluster || header.sender == 0)
 			return ERR_MALFORMED;
+		if (header.features < WIRE_FEATURES)
+			return ERR_DENIED;
 		contact->view.start = header.sender;
 	}
 	while (err == ERR_OK && !contact->is_complete) {

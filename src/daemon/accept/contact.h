@@ -47,7 +47,8 @@ struct contact_request {
 
 	/* Called once, from the event loop, and may free the contact. Errors are
 	 * ERR_FOREIGN if the keys were rejected, ERR_VERSION if the other side does not
-	 * encrypt, ERR_MALFORMED, ERR_UNREACHABLE and ERR_TIMEOUT. */
+	 * encrypt, ERR_DENIED if its release is too old, ERR_MALFORMED, ERR_UNREACHABLE
+	 * and ERR_TIMEOUT. */
 	void (*done)(void *context, struct contact *contact, enum err err);
 	void *context;
 };

@@ -184,7 +184,18 @@ on_contact(void *context, struct contact *contact, enum err err)
 {
 	struct inquiry *inquiry = context;
 	const struct contact_view *view = contact_view(contact);
+	char text[ADDRESS_TEXT_SIZE];
 
+	/* Another address would lead into the same cluster, which this host would
+	 * split. */
+	if (err == ERR_DENIED) {
+		explain(inquiry->result.reason,
+			"%s runs a release of rumord that is too old",
+			address_format(&view->address, text));
+		stop_searching(inquiry);
+		inquiry->request.done(inquiry->request.context, err);
+		return;
+	}
 	if (err == ERR_OK && view->start != inquiry->request.own_start) {
 		inquiry->target = contact;
 		inquiry->result.target = view;

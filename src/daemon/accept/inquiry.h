@@ -31,7 +31,8 @@ struct inquiry_request {
 	/* Called once, from the event loop, and may free the inquiry. Without contact,
 	 * `err` is ERR_DUPLICATE if all addresses lead to this daemon, ERR_FOREIGN if
 	 * all others reject the keys, and ERR_UNREACHABLE otherwise. It is ERR_INVALID
-	 * if the target has a key under another number. */
+	 * if the target has a key under another number, and ERR_DENIED if a
+	 * daemon that accepts the keys is too old. */
 	void (*done)(void *context, enum err err);
 	void *context;
 };
