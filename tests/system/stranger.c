@@ -14,8 +14,9 @@
  *	Sends each datagram of the file, and each stream, to each port once, with a
  *	pause after each.
  * stranger attack FILE DATAGRAMS DATAGRAMS_A_SECOND STREAMS PORT...
- *	Sends random bytes, and packets of the file: as they were, changed, and back to
- *	where they came from. Prints how many datagrams it has sent.
+ *	Sends random bytes, handshakes under unknown keys, and packets of the file: as
+ *	they were, changed, and back to where they came from. Prints how many datagrams
+ *	it has sent.
  */
 
 #include <arpa/inet.h>
@@ -39,6 +40,8 @@
 
 #include "base/mem.h"
 #include "base/prng.h"
+#include "seal/handshake.h"
+#include "seal/session.h"
 
 #include "measure.h"
 
@@ -264,6 +267,15 @@ make_random(uint8_t *data, size_t len_max)
 	return len;
 }
 
+static size_t
+make_foreign_init(uint8_t *data)
+{
+	data[0] = PACKET_INIT;
+	for (size_t i = 1; i < INIT_SIZE; i++)
+		data[i] = (uint8_t)prng_next(&prng);
+	return INIT_SIZE;
+}
+
 /* Copies what was recorded, with one byte changed and perhaps without its end. */
 static size_t
 make_changed(const struct recorded *chosen, uint8_t *data)
@@ -281,7 +293,7 @@ send_any_datagram(uint16_t port)
 	uint8_t data[PACKET_SIZE_MAX];
 	const struct recorded *chosen = choose(false);
 
-	switch (draw(5)) {
+	switch (draw(6)) {
 	case 0:
 		send_datagram((uint16_t)(1024 + draw(60000)), port, data,
 			make_random(data, DATAGRAM_SIZE_MAX));
@@ -294,6 +306,9 @@ send_any_datagram(uint16_t port)
 		break;
 	case 3: /* to somebody else */
 		send_datagram(chosen->from, port, chosen->data, chosen->len);
+		break;
+	case 4:
+		send_datagram(chosen->from, port, data, make_foreign_init(data));
 		break;
 	default:
 		send_datagram(chosen->from, port, data, make_changed(chosen, data));
