@@ -14,7 +14,7 @@
 #include "seal/noise.h"
 
 /* How often the cookie of an address changes. */
-constexpr uint64_t COOKIE_PERIOD_US = 2 * SECOND_US;
+static constexpr uint64_t COOKIE_PERIOD_US = 2 * SECOND_US;
 
 struct half_open {
 	TAILQ_ENTRY(half_open) link;

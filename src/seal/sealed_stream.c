@@ -16,13 +16,13 @@
 /* Chunks grow by this part of what has been sent. */
 #define CHUNK_GROWTH_SHARE 8
 
-constexpr uint8_t GREETING_ANSWER = 0x8c;
-constexpr uint8_t LEGACY_HELLO = 0x83;
+static constexpr uint8_t GREETING_ANSWER = 0x8c;
+static constexpr uint8_t LEGACY_HELLO = 0x83;
 
 /* The first Noise message has no payload, and the second has the number of the key. */
-constexpr size_t NUMBER_SIZE = 4;
-constexpr size_t FIRST_SIZE = NOISE_OVERHEAD;
-constexpr size_t SECOND_SIZE = NOISE_OVERHEAD + NUMBER_SIZE;
+static constexpr size_t NUMBER_SIZE = 4;
+static constexpr size_t FIRST_SIZE = NOISE_OVERHEAD;
+static constexpr size_t SECOND_SIZE = NOISE_OVERHEAD + NUMBER_SIZE;
 
 static_assert(GREETING_HELLO_SIZE == 2 + 2 + FIRST_SIZE &&
 		      GREETING_ANSWER_SIZE == 1 + 2 + SECOND_SIZE,

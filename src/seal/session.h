@@ -22,8 +22,8 @@
 
 /* A packet that begins with one of these is never decrypted. Only releases without
  * Noise send the first. 0.7 adds the second when its INIT gets no quick response. */
-constexpr uint8_t LEGACY_DATAGRAM = 0x81;
-constexpr uint8_t LEGACY_PROBE = 0x82;
+static constexpr uint8_t LEGACY_DATAGRAM = 0x81;
+static constexpr uint8_t LEGACY_PROBE = 0x82;
 
 /* The first byte of a packet. */
 enum packet_type {
