@@ -13,7 +13,6 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "base/text.h"
-#include "conf/compat.h"
 #include "conf/rule.h"
 #include "conf/value.h"
 
@@ -208,8 +207,7 @@ conf_assign(struct conf *conf, const struct conf_key *key, const char *text, boo
 	if (key == NULL)
 		return;
 	source = &conf->sources[key - conf_keys];
-	value = append(adds ? conf_text(conf, key) : "",
-		compat_value(conf, key, text, origin));
+	value = append(adds ? conf_text(conf, key) : "", text);
 	if ((adds && !conf_key_is_list(key)) ||
 		parse_pasted(key, value, conf, reason) != ERR_OK) {
 		conf_tell(conf, LOG_ERR, "%s: %s: %s", origin, key->name, reason);

@@ -60,7 +60,6 @@ const struct conf_key conf_keys[] = {
 	{"security.key_file", TEXT(security.key_file), "", "0", "1024"},
 	{"security.key_file_permissions", WORD(security.key_file_permissions, int), "strict", "strict, relaxed", NULL},
 	{"security.insecure", WORD(security.insecure, int), "false", "false, true", NULL},
-	{"security.legacy", WORD(security.legacy, int), "true", "false, true", NULL},
 
 	{"storage.path", TEXT(storage.path), RUMORD_STATE_DIR, "1", "1024"},
 	{"storage.sync", WORD(storage.sync, int), "interval", "always, interval, never", NULL},
@@ -116,12 +115,10 @@ const struct conf_key conf_keys[] = {
 static_assert(sizeof(conf_keys) / sizeof(conf_keys[0]) <= CONF_KEY_COUNT_MAX,
 	"a struct conf has room for the source of each key");
 
-/* Keys of earlier versions. */
+/* Settings that the guides of 0.7 recommend, and that no longer exist. As unknown ones
+ * they would fail the reload of an upgrade. */
 static const char *const removed_keys[] = {
-	"control.connections_per_user_max",
-	"limits.clock_drift_max",
-	"limits.ephemeral_life",
-	"storage.queue_size_max",
+	"security.legacy",
 };
 
 const struct conf_key *

@@ -13,7 +13,6 @@
 
 #include "base/err.h"
 #include "base/text.h"
-#include "conf/compat.h"
 #include "conf/keys.h"
 #include "os/text_file.h"
 
@@ -24,7 +23,7 @@ load_file(struct conf *conf, const char *path, bool must_exist)
 	enum err err = text_read_file(&text, path, CONF_FILE_SIZE_MAX);
 
 	if (err == ERR_OK)
-		compat_read(conf, path, text.data);
+		conf_read(conf, path, text.data);
 	else if (err != ERR_NOT_FOUND || must_exist)
 		conf_tell(conf, LOG_ERR, "%s%s", text.error,
 			access(path, R_OK) != 0 && errno == EACCES

@@ -22,7 +22,3 @@ void conf_load_accepted(struct conf *conf);
 /* Reads the text of one file, in the syntax of rumord.conf(5). Continues after an error
  * unless it hides where the next key begins. */
 void conf_read(struct conf *conf, const char *path, const char *text);
-
-/* The same as version 0.2 did it: only LF ends a comment, and no-break spaces and other
- * Unicode spaces are parts of words. */
-void conf_read_0_2(struct conf *conf, const char *path, const char *text);

@@ -35,10 +35,10 @@ struct reader {
 	const char *at; /* the text that is left; "" after fail() */
 	unsigned line;  /* of `at` */
 	bool is_broken; /* after fail() */
-	bool is_0_2;    /* see conf_read_0_2() */
 
 	char word[WORD_SIZE]; /* the last one that was read */
 	size_t word_len;
+	const char *word_end;     /* in the text */
 	unsigned word_line;       /* where it began */
 	char origin[ORIGIN_SIZE]; /* the same as "path:line" */
 };
@@ -77,8 +77,7 @@ static void
 skip(struct reader *reader, size_t len)
 {
 	for (; len > 0; len--, reader->at++)
-		reader->line += *reader->at == '\n' ||
-				(!reader->is_0_2 && text_line_end_len(reader->at) == 1);
+		reader->line += text_line_end_len(reader->at) == 1;
 }
 
 static size_t
@@ -86,13 +85,13 @@ blank_len(const struct reader *reader)
 {
 	size_t len = strspn(reader->at, " \t\r\n");
 
-	return len > 0 || reader->is_0_2 ? len : text_space_len(reader->at);
+	return len > 0 ? len : text_space_len(reader->at);
 }
 
 static size_t
 rest_of_line_len(const struct reader *reader)
 {
-	return strcspn(reader->at, reader->is_0_2 ? "\n" : "\r\n");
+	return strcspn(reader->at, "\r\n");
 }
 
 static bool
@@ -300,6 +299,7 @@ read_word(struct reader *reader)
 		return false;
 	}
 	skip(reader, quote != '\0');
+	reader->word_end = reader->at;
 	reader->word[reader->word_len] = '\0';
 	skip_blanks(reader);
 	return !reader->is_broken;
@@ -350,6 +350,24 @@ read_closing(struct reader *reader, unsigned line)
 		fail_here(reader);
 }
 
+/* A Unicode space beside an unquoted path may be a part of the name on disk. Without
+ * it, the daemon would start with an empty state or a new key. `start` is the last
+ * word. */
+static void
+check_path(struct reader *reader, const struct conf_key *key, const char *start)
+{
+	bool is_path = key == conf_key_find("storage.path") ||
+		       key == conf_key_find("security.key_file");
+
+	if (is_path && *start != '"' && *start != '\'' &&
+		(!isascii(start[-1]) || !isascii(*reader->word_end)))
+		conf_tell(reader->conf, LOG_ERR,
+			"%s: %s: there is a no-break space or an invisible character "
+			"beside `%.200s`; remove it, also from the name on disk if "
+			"that has it",
+			reader->origin, key->name, reader->word);
+}
+
 /* Reads what follows the name of a key: one word, or a list of items that are added.
  * Without a section it is skipped. */
 static void
@@ -369,7 +387,11 @@ read_value(struct reader *reader, const char *section)
 		snprintf(name, sizeof(name), "%s.%.60s", section, reader->word);
 		key = conf_find(reader->conf, name, reader->origin);
 	}
+
+	const char *start = reader->at;
+
 	if (read_word(reader)) {
+		check_path(reader, key, start);
 		conf_assign(reader->conf, key, reader->word, adds, reader->origin);
 		return;
 	}
@@ -463,11 +485,4 @@ void
 conf_read(struct conf *conf, const char *path, const char *text)
 {
 	read_file(&(struct reader){.conf = conf, .path = path, .at = text, .line = 1});
-}
-
-void
-conf_read_0_2(struct conf *conf, const char *path, const char *text)
-{
-	read_file(&(struct reader){
-		.conf = conf, .path = path, .at = text, .line = 1, .is_0_2 = true});
 }

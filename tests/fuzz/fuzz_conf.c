@@ -4,25 +4,18 @@
 #include "base/bytes.h"
 #include "base/printable.h"
 #include "base/text.h"
-#include "conf/compat.h"
 #include "conf/conf.h"
 #include "conf/load.h"
 #include "fuzz.h"
 
-/*
- * A configuration file in any encoding. Its messages are bounded and printable, and
- * what the rules of version 0.2 accept is accepted, unless its lines end with CR.
- */
+/* A configuration file in any encoding. Its messages are bounded and printable. */
 
 static void
 check_conf(const char *text)
 {
 	struct conf *conf = conf_new();
-	struct conf *old = conf_new();
 
-	compat_read(conf, "F", text);
-	conf_read_0_2(old, "F", text);
-	MUST(!conf->has_error || old->has_error || strchr(text, '\r') != NULL);
+	conf_read(conf, "F", text);
 	MUST(conf->message_count <= CONF_MESSAGE_COUNT_MAX + 2);
 	for (size_t i = 0; i < conf->message_count; i++) {
 		struct bytes message = bytes_of_string(conf->messages[i].text);
@@ -32,7 +25,6 @@ check_conf(const char *text)
 		MUST(bytes_equal(message, bytes_of_string(printable)));
 		free(printable);
 	}
-	conf_free(old);
 	conf_free(conf);
 }
 

@@ -75,7 +75,7 @@ UNIT_TESTS = \
 	%D%/storage/test_salvage %D%/storage/test_storage \
 	%D%/storage/test_storage_damage %D%/storage/test_storage_faults \
 	%D%/storage/test_storage_kill %D%/storage/test_storage_power \
-	%D%/conf/test_conf %D%/conf/test_conf_compat %D%/conf/test_conf_files \
+	%D%/conf/test_conf %D%/conf/test_conf_files \
 	%D%/conf/test_conf_text \
 	%D%/control/test_access %D%/control/test_audit %D%/control/test_control \
 	%D%/control/test_control_batch %D%/control/test_control_compat \

@@ -91,11 +91,9 @@ END_TEST
 
 START_TEST(a_key_of_an_earlier_version_does_no_harm)
 {
-	ck_assert(set("limits.clock_drift_max=1s"));
-	assert_message_list(
-		(const char *const[]){"command line: warning: limits.clock_drift_max "
-				      "is obsolete and has no effect",
-			NULL});
+	ck_assert(set("security.legacy=false"));
+	assert_messages(
+		"command line: warning: security.legacy is obsolete and has no effect");
 }
 END_TEST
 

@@ -161,25 +161,21 @@ END_TEST
 
 START_TEST(keys_of_earlier_versions_are_told_and_do_no_harm)
 {
-	ck_assert(parse("limits {\n"
-			"	ephemeral_life = 30s\n"
-			"	tombstone_life = 30d\n"
-			"	clock_drift_max = 500ms\n"
+	ck_assert(parse("security {\n"
+			"	legacy = false\n"
+			"	insecure = true\n"
 			"}\n"));
-	assert_messages(
-		"F:2: warning: limits.ephemeral_life is obsolete and has no effect",
-		"F:4: warning: limits.clock_drift_max is obsolete and has no effect");
-	ck_assert_uint_eq(conf->settings.tombstone_life_ms, 30 * 24 * 3600 * SECOND_MS);
+	assert_messages("F:2: warning: security.legacy is obsolete and has no effect");
+	ck_assert(conf->security.insecure);
 }
 END_TEST
 
 START_TEST(they_hide_no_mistake)
 {
-	ck_assert(!parse("limits { clock_drift_max = 1s\n"
-			 "clock_drift = 1s }\n"));
-	assert_messages(
-		"F:1: warning: limits.clock_drift_max is obsolete and has no effect",
-		"F:2: unknown setting `limits.clock_drift`");
+	ck_assert(!parse("security { legacy = false }\n"
+			 "limits { clock_drift_max = 1s }\n"));
+	assert_messages("F:1: warning: security.legacy is obsolete and has no effect",
+		"F:2: unknown setting `limits.clock_drift_max`");
 }
 END_TEST
 

@@ -57,8 +57,8 @@ static const char *const harmless[] = {
 	"\ufeff# c\nstorage { path = /voilà }",
 	"# c\rstorage { path = /voilà } // c\r",
 	"# c\r\nstorage { path = \"/voi\\\r\nlà\" }\r\n",
-	"# gr\xfc\xdf\n" NBSP "storage" NBSP "{ path" NBSP "=" NBSP "/voilà" NBSP "}",
-	"\n\ufeffstorage\xa0{ path = /voilà\u200b }",
+	"# gr\xfc\xdf\n" NBSP "storage" NBSP "{ path" NBSP "=" NBSP "'/voilà'" NBSP "}",
+	"\n\ufeffstorage\xa0{ path = /voilà \u200b}",
 	"\nstorage { path = '/a;“$B' path = \"${NO_SUCH:-}/voilà\" }",
 };
 
@@ -71,7 +71,7 @@ START_TEST(encodings_and_spaces_do_not_matter)
 }
 END_TEST
 
-/* Version 0.2 starts with these, and with this path. */
+/* The text, the path that it sets, and the warning. */
 static const char *const suspicious[][3] = {
 	{"\nstorage { path = /s; }", "/s;", "F:2: warning: the `;`"},
 	{"storage { path = “/s” }", "“/s”", "F:1: warning: curly quotes"},
@@ -81,13 +81,9 @@ static const char *const suspicious[][3] = {
 		"F:1: warning: `$NAME` is not expanded"},
 	{"storage { path = '/s" NBSP "' }", "/s" NBSP,
 		"F:1: warning: this value contains a no-break"},
-	{"storage { path = /a" NBSP "b }", "/a" NBSP "b",
-		"F:1: expected `=` after `b`"},
-	{"# a\rb\nstorage { path = /s }\n", "/s",
-		"F:2: expected `{` after `b`; warning"},
 };
 
-START_TEST(what_0_2_accepted_is_a_warning)
+START_TEST(a_probable_mistake_is_a_warning)
 {
 	load(suspicious[_i][0]);
 	ck_assert(!conf->has_error);
@@ -102,6 +98,14 @@ static const char *const wrong[][2] = {
 	{"node { }\n; a comment\n", "F:2: unexpected `;`"},
 	{"storage { path = “/a b” }", "F:1: warning: curly quotes"},
 	{"cluster { name = ${NO_SUCH} }", "F:1: warning: `${NO_SUCH}`"},
+	{"storage { path = /a" NBSP "b }", "F:1: storage.path: there is a no-break"},
+	{"storage { path = /s" NBSP "}", "F:1: storage.path: there is a no-break"},
+	{"storage { path =" NBSP "/s }", "F:1: storage.path: there is a no-break"},
+	{"\nsecurity { key_file = /k\u200b\n}",
+		"F:2: security.key_file: there is a no-break"},
+	{"# a\rb\nstorage { path = /s }\n", "F:2: expected `{` after `b`"},
+	{"storage { path = '/a\\'b' }", "F:1: expected `=` after `b`"},
+	{"control { connection_count_max = 7 }", "F:1: control.connection_count_max: "},
 	{"# c\rnode { nme = a }\r", "F:2: unknown setting"},
 	{"node {\nname =", "F:2: unexpected end of file: expected a value"},
 	{"\nASNFZ4mrze8BI0VniavN7wEjRWeJq83vASNFZ4mrze8=",
@@ -125,13 +129,29 @@ START_TEST(a_no_break_space_separates_the_items_of_a_quoted_list)
 }
 END_TEST
 
-START_TEST(a_state_directory_that_0_2_misnamed_stays_in_use)
+static const char *const literal[][2] = {
+	{"storage { path = '/a\\' } # it's", "/a\\"},
+	{"storage { path = '/a\\\\b' }", "/a\\\\b"},
+	{"storage { path = ${UNSET_NAME:-/a}//b }", "/a//b"},
+};
+
+START_TEST(backslashes_and_slashes_are_kept)
 {
-	ck_assert_int_eq(mkdir("s" NBSP, 0700), 0);
-	load("storage { path = s" NBSP "}");
-	ck_assert_int_eq(rmdir("s" NBSP), 0);
-	ck_assert_str_eq(conf->storage.path, "s" NBSP);
-	expect_first("F:1: warning: storage.path: using the existing path `s" NBSP "`");
+	load(literal[_i][0]);
+	ck_assert_uint_eq(conf->message_count, 0);
+	ck_assert_str_eq(conf->storage.path, literal[_i][1]);
+}
+END_TEST
+
+START_TEST(a_variable_can_have_a_long_default)
+{
+	char text[512];
+
+	snprintf(
+		text, sizeof(text), "storage { path = \"${UNSET_NAME:-/%0300d}\" }", 0);
+	load(text);
+	ck_assert_uint_eq(conf->message_count, 0);
+	ck_assert_uint_eq(strlen(conf->storage.path), 301);
 }
 END_TEST
 
@@ -162,10 +182,11 @@ main(void)
 	tcase_add_loop_test(
 		tcase, encodings_and_spaces_do_not_matter, 0, COUNT(harmless));
 	tcase_add_loop_test(
-		tcase, what_0_2_accepted_is_a_warning, 0, COUNT(suspicious));
+		tcase, a_probable_mistake_is_a_warning, 0, COUNT(suspicious));
 	tcase_add_loop_test(tcase, errors_name_their_cause, 0, COUNT(wrong));
 	tcase_add_test(tcase, a_no_break_space_separates_the_items_of_a_quoted_list);
-	tcase_add_test(tcase, a_state_directory_that_0_2_misnamed_stays_in_use);
+	tcase_add_loop_test(tcase, backslashes_and_slashes_are_kept, 0, COUNT(literal));
+	tcase_add_test(tcase, a_variable_can_have_a_long_default);
 	tcase_add_test(tcase, messages_are_limited_and_hide_no_error);
 	return run_suite(suite);
 }
