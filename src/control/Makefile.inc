@@ -11,12 +11,11 @@ libcontrol_la_SOURCES = \
 	%D%/clients/feed.c %D%/clients/feed.h %D%/clients/queue.c %D%/clients/queue.h \
 	%D%/clients/seats.c %D%/clients/seats.h %D%/clients/server.h \
 	%D%/clients/topics.c %D%/clients/topics.h \
-	%D%/health/compat.c %D%/health/compat.h \
 	%D%/health/figure_table.c %D%/health/figure_table.h \
 	%D%/health/figures.c %D%/health/figures.h %D%/health/readiness.c %D%/health/readiness.h \
 	%D%/health/quorum.c %D%/health/quorum.h \
 	%D%/health/reason.c %D%/health/reason.h %D%/health/verdict.c %D%/health/verdict.h \
-	%D%/methods/bootstrap.c %D%/methods/compat.c %D%/methods/compat.h %D%/methods/diff.c \
+	%D%/methods/bootstrap.c %D%/methods/diff.c \
 	%D%/methods/forget.c %D%/methods/history.c %D%/methods/history.h %D%/methods/revert.c \
 	%D%/methods/invitation.c %D%/methods/keys.c %D%/methods/kv.c %D%/methods/kv.h \
 	%D%/methods/member.c %D%/methods/methods.c %D%/methods/methods.h %D%/methods/reach.c \
@@ -24,7 +23,7 @@ libcontrol_la_SOURCES = \
 	%D%/methods/lock.c %D%/methods/settle.h %D%/methods/status.c %D%/methods/wait.c \
 	%D%/methods/watch.c %D%/methods/watch.h \
 	%D%/rpc/arena.c %D%/rpc/arena.h \
-	%D%/rpc/compat.c %D%/rpc/compat.h %D%/rpc/failure.c %D%/rpc/failure.h \
+	%D%/rpc/failure.c %D%/rpc/failure.h \
 	%D%/rpc/line.c %D%/rpc/line.h \
 	%D%/rpc/params.c %D%/rpc/params.h \
 	%D%/rpc/plain_json.c %D%/rpc/plain_json.h \

@@ -16,7 +16,6 @@
 #include "control/clients/ephemeral.h"
 #include "control/connection.h"
 #include "control/health/readiness.h"
-#include "control/methods/compat.h"
 #include "control/methods/methods.h"
 #include "control/methods/watch.h"
 #include "gossip/request.h"
@@ -158,7 +157,6 @@ await_return(struct control *control)
 	};
 	control->return_end = evtimer_new(control->base, on_return_end, control);
 	ephemeral_bind_rest(&control->returning, control->host.node);
-	compat_init(control);
 	if (control->returning.count > 0)
 		event_add(control->return_end, &return_time);
 }
@@ -213,7 +211,6 @@ control_free(struct control *control)
 	ephemeral_release(&control->returning, NULL, (struct now){0});
 	ephemeral_fini(&control->returning);
 	event_free(control->return_end);
-	compat_fini(control);
 	feed_fini(&control->feed);
 	free(control);
 }

@@ -78,8 +78,7 @@ UNIT_TESTS = \
 	%D%/conf/test_conf %D%/conf/test_conf_files \
 	%D%/conf/test_conf_text \
 	%D%/control/test_access %D%/control/test_audit %D%/control/test_control \
-	%D%/control/test_control_batch %D%/control/test_control_compat \
-	%D%/control/test_control_compat_facts %D%/control/test_control_diff \
+	%D%/control/test_control_batch %D%/control/test_control_diff \
 	%D%/control/test_control_ephemeral %D%/control/test_control_flow \
 	%D%/control/test_control_idle \
 	%D%/control/test_control_invitation %D%/control/test_control_keys \

@@ -103,9 +103,6 @@ struct control_host {
 	 * read; -1 for none. The daemon closes them. */
 	int listening[2];
 
-	/* The process began with a reload, so clients may return for their keys. */
-	bool is_reloaded;
-
 	/* The daemon could not start after the last reload, and runs as before it. */
 	bool reload_has_failed;
 

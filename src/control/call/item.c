@@ -5,7 +5,6 @@
 #include "base/bytes.h"
 #include "control/health/quorum.h"
 #include "control/health/reason.h"
-#include "control/rpc/compat.h"
 
 void
 item_write(const struct item *item, bool keys_only, struct now now, struct reply *reply)
@@ -17,7 +16,7 @@ item_write(const struct item *item, bool keys_only, struct now now, struct reply
 	if (!keys_only)
 		reply_value(reply, item->value);
 	reply_text(reply, "version", version_format(item->version, version));
-	if (item->is_ephemeral || compat_is_ephemeral_fact(item))
+	if (item->is_ephemeral)
 		reply_bool(reply, "ephemeral", true);
 	if (keys_only)
 		return;
@@ -85,6 +84,5 @@ member_write(const struct member_view *view, const struct quorum_view *quorum,
 		reply_uint(reply, "forget_ms", view->forget_ms);
 		reply_bool(reply, "replaced", view->is_replaced);
 	}
-	compat_write_member(view, reply);
 	reply_close(reply, '}');
 }

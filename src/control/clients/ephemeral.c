@@ -8,7 +8,6 @@
 
 #include "base/err.h"
 #include "base/mem.h"
-#include "control/rpc/compat.h"
 #include "control/rpc/reply.h"
 
 static struct bytes
@@ -53,7 +52,7 @@ ephemeral_holds(
 	       bound->version.hash == version.hash;
 }
 
-struct ephemeral_key *
+void
 ephemeral_bind(struct ephemeral_keys *keys, struct bytes key, struct version version)
 {
 	struct ephemeral_key *bound = mem_new(sizeof(*bound) + key.len);
@@ -67,7 +66,6 @@ ephemeral_bind(struct ephemeral_keys *keys, struct bytes key, struct version ver
 	tree_insert(keys->all, &bound->node);
 	LIST_INSERT_HEAD(&keys->bound, bound, entry);
 	keys->count++;
-	return bound;
 }
 
 static void
@@ -154,14 +152,11 @@ ephemeral_lose(struct tree *all, struct bytes key)
 void
 ephemeral_tell(struct ephemeral_keys *keys, struct reply *reply)
 {
-	uint8_t space[FULL_KEY_SIZE];
 	struct ephemeral_key *key;
 
 	while ((key = LIST_FIRST(&keys->lost)) != NULL) {
 		reply_begin_notification(reply, "kv.lost");
-		reply_string(reply, "key",
-			key->is_named_self ? compat_self_key(text_of(key), space)
-					   : text_of(key));
+		reply_string(reply, "key", text_of(key));
 		reply_end(reply);
 		LIST_REMOVE(key, entry);
 		free(key);

@@ -24,7 +24,6 @@ struct ephemeral_key {
 	struct ephemeral_keys *owner;
 	struct version version; /* that the connection wrote */
 	size_t len;
-	bool is_named_self; /* a fact that the client wrote as "@self/NAME" */
 	uint8_t key[];
 };
 
@@ -54,8 +53,8 @@ bool ephemeral_holds(
 	const struct ephemeral_keys *keys, struct bytes key, struct version version);
 
 /* Binds a key that the connection has just written at that version; there must be
- * room. Returns the binding, which `keys` owns. */
-struct ephemeral_key *ephemeral_bind(
+ * room. */
+void ephemeral_bind(
 	struct ephemeral_keys *keys, struct bytes key, struct version version);
 
 /* The connection `writer` has written or deleted the key, which is bound to none now.

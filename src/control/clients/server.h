@@ -59,7 +59,6 @@ struct control {
 	struct ephemeral_keys returning; /* from before a reload; their clients may
 					    connect again for them */
 	struct event *return_end;        /* when the time for that is over */
-	struct event *renewal; /* of ephemeral facts, see control/rpc/compat.h */
 	struct topics topics;
 	struct feed feed;            /* what has changed, for connections that watch */
 	LIST_HEAD(, watches) behind; /* those of them that have yet to read it */

@@ -10,7 +10,6 @@
 
 #include "base/address.h"
 #include "base/now.h"
-#include "control/health/compat.h"
 #include "control/health/figures.h"
 #include "control/health/reason.h"
 #include "control/rpc/reply.h"
@@ -205,7 +204,7 @@ static const struct figure table[] = {
 		"Copies of writes dropped because the send queue was full."},
 
 	{"drops", NULL, AT(status.drops[0]), NUMBER, DROPS, "rumord_drops_total",
-		"Rejected input and failed sends, by reason. The reasons clock, quota and conflict are deprecated and always 0."},
+		"Rejected input and failed sends, by reason."},
 
 	{"repair", "started", AT(status.exchanges_started), NUMBER, ONE, "rumord_repairs_started_total",
 		"Repair streams started by this node."},
@@ -351,7 +350,6 @@ figures_write_part(const struct figures *figures, const char *part, struct reply
 			write_value(figure, name_of(figure, i),
 				find(figure, figures, i), reply);
 	}
-	compat_write_part(figures, part, reply);
 	if (is_object)
 		reply_close(reply, '}');
 }
@@ -432,8 +430,5 @@ figures_write_metrics(const struct figures *figures, struct evbuffer *text)
 			is_counter(figure->metric) ? "counter" : "gauge");
 		for (size_t i = 0; i < count; i++)
 			put_sample(figure, figures, i, text);
-		if (figure->series == DROPS)
-			compat_write_drop_samples(figure->metric, text);
 	}
-	compat_write_metrics(figures, text);
 }

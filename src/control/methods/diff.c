@@ -6,7 +6,6 @@
 #include "base/now.h"
 #include "control/call/call.h"
 #include "control/methods/methods.h"
-#include "control/rpc/compat.h"
 #include "control/rpc/failure.h"
 #include "control/rpc/reply.h"
 #include "gossip/request.h"
@@ -66,7 +65,6 @@ write_item(struct call *call, const struct discrepancy *item)
 		reply_string(reply, "name", item->member);
 		reply_hex(reply, "id", item->key);
 		reply_close(reply, '}');
-		compat_write_diff_member(item->key, reply);
 	}
 	write_version(reply, "ours", item->ours);
 	write_version(reply, "theirs", item->theirs);

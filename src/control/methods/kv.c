@@ -13,11 +13,9 @@
 #include "control/clients/ephemeral.h"
 #include "control/clients/server.h"
 #include "control/health/readiness.h"
-#include "control/methods/compat.h"
 #include "control/methods/kv.h"
 #include "control/methods/methods.h"
 #include "control/methods/settle.h"
-#include "control/rpc/compat.h"
 #include "control/rpc/failure.h"
 #include "control/rpc/reply.h"
 #include "gossip/request.h"
@@ -267,26 +265,12 @@ is_durable(const struct call *call)
 	return call->args.durable || call->control->host.is_always_durable;
 }
 
-static bool
-is_fact(const struct call *call)
-{
-	return call->args.key.data[0] == '@';
-}
-
-static uint64_t
-ttl_of(const struct call *call)
-{
-	return is_fact(call) ? compat_fact_ttl_ms(call) : call->args.ttl_ms;
-}
-
 enum err
 kv_answer_write(struct call *call, struct version version)
 {
 	struct bytes key = call->args.key;
 
-	if (is_fact(call))
-		compat_bind_fact(call, version);
-	else if (call->args.ephemeral)
+	if (call->args.ephemeral)
 		ephemeral_bind(call->ephemeral, key, version);
 	else
 		ephemeral_unbind(call->ephemeral, key);
@@ -305,11 +289,11 @@ check_ephemeral(struct call *call)
 		return failure_set(&call->failure, ERR_INVALID,
 			"an ephemeral key lasts as long as its connection; omit "
 			"\"ttl_ms\"");
-	if (is_fact(call) && args->wait.data != NULL)
+	if (args->key.data[0] == '@')
 		return failure_set(&call->failure, ERR_INVALID,
-			"a fact cannot be a lock; use a key without \"@\"");
-	if (is_fact(call) ? !compat_has_room_for_fact(call)
-			  : !ephemeral_has_room(call->ephemeral, args->key))
+			"a fact cannot be ephemeral or a lock: it disappears with its "
+			"node; use a key without \"@\"");
+	if (!ephemeral_has_room(call->ephemeral, args->key))
 		return failure_set(&call->failure, ERR_QUOTA,
 			"a connection can hold at most %zu ephemeral keys "
 			"(control.ephemeral_count_max)",
@@ -349,10 +333,10 @@ kv_write_of(const struct call *call)
 	return (struct write){
 		.key = args->key,
 		.value = args->value_b64.data != NULL ? args->value_b64 : args->value,
-		.ttl_ms = ttl_of(call),
+		.ttl_ms = args->ttl_ms,
 		.if_version = args->if_version,
 		.if_absent = args->if_absent,
-		.is_ephemeral = args->ephemeral && !is_fact(call),
+		.is_ephemeral = args->ephemeral,
 	};
 }
 
@@ -374,7 +358,7 @@ touch(struct call *call, struct version *ret_version)
 {
 	struct touch touch = {
 		.key = call->args.key,
-		.ttl_ms = ttl_of(call),
+		.ttl_ms = call->args.ttl_ms,
 		.if_version = call->args.if_version,
 	};
 

@@ -5,7 +5,6 @@
 #include "control/call/item.h"
 #include "control/health/quorum.h"
 #include "control/methods/methods.h"
-#include "control/rpc/compat.h"
 #include "control/rpc/failure.h"
 #include "control/rpc/reply.h"
 #include "gossip/request.h"
@@ -89,10 +88,8 @@ member_join(struct call *call)
 
 		reply_open(reply, NULL, '{');
 		reply_text(reply, "address", json_string_value(address));
-		if (errors[i] != ERR_OK) {
+		if (errors[i] != ERR_OK)
 			reply_text(reply, "reason", err_name(errors[i]));
-			compat_write_join_error(errors[i], reply);
-		}
 		reply_close(reply, '}');
 	}
 	reply_close(reply, ']');

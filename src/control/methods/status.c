@@ -12,7 +12,6 @@
 #include "control/health/reason.h"
 #include "control/health/verdict.h"
 #include "control/methods/methods.h"
-#include "control/rpc/compat.h"
 #include "control/rpc/params.h"
 #include "control/rpc/reply.h"
 #include "gossip/request.h"
@@ -61,7 +60,6 @@ write_node(const struct figures *figures, struct reply *reply)
 	reply_text(reply, "version", host->software);
 	reply_uint(reply, "uptime_ms",
 		now_ms > host->started_ms ? now_ms - host->started_ms : 0);
-	compat_write_instance(status->start, reply);
 	reply_close(reply, '}');
 }
 

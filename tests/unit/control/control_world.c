@@ -194,7 +194,6 @@ world_start(struct world *world)
 		.invitations = world->invitations,
 		.reload = reload,
 		.listening = {world->listening[0], world->listening[1]},
-		.is_reloaded = world->is_reloaded,
 		.reload_report = reload_report,
 		.audit = audit,
 		.software = "0.0.1",

@@ -31,7 +31,6 @@ struct world {
 	struct reload_report reload;        /* its result, unless a test has another */
 	size_t reload_count;
 	int listening[2]; /* sockets from before a reload; -1 for none */
-	bool is_reloaded;
 	uint64_t turn_us;
 	char audited[4096];  /* the lines of control.audit */
 	size_t commit_count; /* asked for; the number of the last one */

@@ -186,10 +186,11 @@ END_TEST
 
 static const char *const refused[] = {
 	"{\"key\":\"c\",\"value\":\"v\",\"ephemeral\":true,\"ttl_ms\":5}",
+	"{\"key\":\"@self/c\",\"value\":\"v\",\"ephemeral\":true}",
 	"{\"key\":\"@self/c\",\"value\":\"v\",\"ephemeral\":true,\"wait\":\"all\"}",
 };
 
-START_TEST(a_ttl_and_a_lock_on_a_fact_are_refused)
+START_TEST(a_ttl_and_a_fact_are_refused)
 {
 	json_t *error = ask("kv.set", refused[_i], "error");
 
@@ -356,7 +357,7 @@ main(void)
 	tcase_add_test(tcase, what_the_connection_writes_for_good_stays);
 	tcase_add_test(tcase, what_was_refused_is_not_held);
 	tcase_add_test(tcase, a_connection_holds_so_many_and_no_more);
-	tcase_add_loop_test(tcase, a_ttl_and_a_lock_on_a_fact_are_refused, 0, 2);
+	tcase_add_loop_test(tcase, a_ttl_and_a_fact_are_refused, 0, 3);
 	tcase_add_test(tcase, what_another_node_writes_is_lost_and_told_at_once);
 	tcase_add_test(tcase, a_lock_that_the_node_gives_up_is_told_and_stays);
 	tcase_add_loop_test(tcase, so_is_what_another_connection_writes, 0, 3);
