@@ -306,11 +306,9 @@ access_check(struct call *call)
 
 	if (call->read_only &&
 		(access >= ACCESS_WRITE || is_about_history(call->method))) {
-		failure_set(&call->failure, ERR_DENIED,
+		return failure_set_as(&call->failure, ERR_DENIED, "read_only",
 			"%s is not allowed on the read-only socket",
 			call->method->name);
-		call->failure.reason = "read_only";
-		return ERR_DENIED;
 	}
 	if (call->caller->may_all || has_grant(call->caller, ACCESS_ADMIN))
 		return ERR_OK;

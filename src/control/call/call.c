@@ -233,7 +233,7 @@ run_step(struct call *call, struct reply *reply)
 	err = step(call);
 	node_set_user(host->node, (struct user){0});
 	if (err != ERR_OK && call->failure.code == 0)
-		failure_set(&call->failure, err, "%s", err_text(err));
+		err = failure_set(&call->failure, err, "%s", err_text(err));
 	if (err != ERR_OK && call->id != NULL)
 		refuse(call, reply);
 	if (call->next == NULL)
@@ -418,7 +418,7 @@ call_refuse_long(struct call *call, struct bytes line, struct reply *reply)
 	renew(call);
 	call->control->counters.lines_too_long++;
 	failure_set_limit(&call->failure, "line_bytes", size_max);
-	failure_set(&call->failure, ERR_TOO_LARGE,
+	(void)failure_set(&call->failure, ERR_TOO_LARGE,
 		"request or batch too large: the limit is %zu bytes per line "
 		"(control.line_size_max); nothing was executed",
 		size_max);
@@ -432,7 +432,7 @@ call_refuse_displaced(struct call *call, struct reply *reply)
 
 	renew(call);
 	failure_set_limit(&call->failure, "socket_bytes", size_max);
-	failure_set(&call->failure, ERR_BUSY,
+	(void)failure_set(&call->failure, ERR_BUSY,
 		"the clients of this socket exceed its buffer limit of %zu bytes (see "
 		"control.line_size_max); this request was not executed: reconnect and "
 		"retry",

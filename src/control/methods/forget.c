@@ -176,11 +176,9 @@ fail_unsafe(struct call *call)
 	quorum_report_take(&quorum, call_node(call));
 	if (quorum_awaits_repair(&quorum.view))
 		quorum_explain_loss(&quorum, cause);
-	failure_set(&call->failure, ERR_TIMEOUT,
+	return failure_set_as(&call->failure, ERR_TIMEOUT, "unsettled",
 		"%.*s was not forgotten, because this host has no quorum: %s",
 		(int)call->args.node.len, (const char *)call->args.node.data, cause);
-	call->failure.reason = "unsettled";
-	return ERR_TIMEOUT;
 }
 
 struct proof {

@@ -138,14 +138,13 @@ check_available(struct call *call, enum history_action action)
 	if (host->history.context != NULL)
 		return ERR_OK;
 	host->disk(host->context, &disk);
-	failure_set(&call->failure, ERR_BUSY, "this node has no history (%s)%s",
+	return failure_set_as(&call->failure, ERR_BUSY, "no_history",
+		"this node has no history (%s)%s",
 		disk.path == NULL ? "storage.path = none" : "history.enabled = false",
 		disk.path != NULL && action == HISTORY_PURGE
 			? ", but old values may remain in state.journal; to erase "
 			  "them, enable the history, reload and purge again"
 			: "");
-	call->failure.reason = "no_history";
-	return ERR_BUSY;
 }
 
 enum err

@@ -83,7 +83,7 @@ kv_fail(struct call *call, enum err err)
 	if (err == ERR_TOO_LARGE || err == ERR_QUOTA || err == ERR_RATE)
 		return fail_limit(call, err);
 	if (texts[err] != NULL)
-		failure_set(&call->failure, err, "%s", texts[err]);
+		err = failure_set(&call->failure, err, "%s", texts[err]);
 	call->failure.is_incomplete =
 		err == ERR_NOT_FOUND && !control_is_initialized(call->control);
 	return err;

@@ -84,11 +84,9 @@ await_release(struct call *call)
 		return ERR_OK;
 	}
 	if (lock.state == LOCK_LOST || call->now.mono_us >= until_us) {
-		failure_set(&call->failure, ERR_TIMEOUT,
+		return failure_set_as(&call->failure, ERR_TIMEOUT, "unknown",
 			"no quorum has confirmed the release; the next holder may miss "
 			"writes that were made under the lock");
-		call->failure.reason = "unknown";
-		return ERR_TIMEOUT;
 	}
 	call_wait(call, await_release, until_us);
 	return ERR_OK;

@@ -125,15 +125,13 @@ fail_gap(struct call *call, const struct gap *gap)
 		timestamp_format(gap->from_ms, from);
 	if (gap->until_ms != GAP_OPEN)
 		timestamp_format(gap->until_ms, until);
-	failure_set(&call->failure, ERR_BUSY,
+	return failure_set_as(&call->failure, ERR_BUSY, "gap",
 		"the history%s%.*s has a gap %s%s%suntil %s: %s",
 		gap->name.len > 0 ? " of " : "",
 		(int)(gap->name.len < 200 ? gap->name.len : 200),
 		gap->name.len > 0 ? (const char *)gap->name.data : "",
 		from[0] != '\0' ? "from " : "", from, from[0] != '\0' ? " " : "", until,
 		gap_reason_text(gap->reason));
-	call->failure.reason = "gap";
-	return ERR_BUSY;
 }
 
 /* --- steps --- */

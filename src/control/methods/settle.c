@@ -33,13 +33,11 @@ fail_held(struct call *call, const char *holder)
 {
 	if (holder[0] == '\0')
 		holder = "a former member";
-	failure_set(&call->failure, ERR_CONFLICT,
+	return failure_set_as(&call->failure, ERR_CONFLICT, "held",
 		"%s holds this lock; it expires at most 15 s after its last renewal, "
 		"unless "
 		"released",
 		holder);
-	call->failure.reason = "held";
-	return ERR_CONFLICT;
 }
 
 static enum err
@@ -90,7 +88,7 @@ replication_obstacle_of(const struct quorum_view *quorum)
 }
 
 static enum err
-fail_unsettled(struct call *call, const struct settled *settled)
+explain_unsettled(struct call *call, const struct settled *settled)
 {
 	const struct work *work = call->work;
 	const char *what = work->kind == SETTLE_KIND_GET ? "nothing was read"
@@ -116,34 +114,39 @@ fail_unsettled(struct call *call, const struct settled *settled)
 			    ? quorum.view.present_count
 			    : status.members[MEMBER_ALIVE];
 	if (!status.initialized || (!status.synced && !settled->counts_voters))
-		failure_set(&call->failure, ERR_TIMEOUT, "%s: %s", what,
+		return failure_set(&call->failure, ERR_TIMEOUT, "%s: %s", what,
 			readiness_explain(&status, why));
-	else if (reachable < settled->enough && !settled->counts_voters &&
-		 call->args.members != 0)
-		failure_set(&call->failure, ERR_TIMEOUT,
+	if (reachable < settled->enough && !settled->counts_voters &&
+		call->args.members != 0)
+		return failure_set(&call->failure, ERR_TIMEOUT,
 			"%s: no quorum (%zu members needed, %zu reachable) for a "
 			"member count of %" PRIu64,
 			what, settled->enough, reachable, call->args.members);
-	else if (reachable < settled->enough)
-		failure_set(&call->failure, ERR_TIMEOUT,
+	if (reachable < settled->enough)
+		return failure_set(&call->failure, ERR_TIMEOUT,
 			"%s: no quorum (%zu %s%s needed, %zu reachable); %s until they "
 			"return; see rumor status",
 			what, settled->enough, who, plural, reachable,
 			settled->counts_voters ? "absent voters count"
 					       : "dead members count");
-	else if (settled->counts_voters && quorum_awaits_repair(&quorum.view))
-		failure_set(
+	if (settled->counts_voters && quorum_awaits_repair(&quorum.view))
+		return failure_set(
 			&call->failure, ERR_TIMEOUT, "%s: no quorum: %s", what, loss);
-	else if (obstacle != NULL)
-		failure_set(&call->failure, ERR_TIMEOUT, "%s: %s", what, obstacle);
-	else
-		failure_set(&call->failure, ERR_TIMEOUT,
-			"%s: no quorum (%zu %s%s needed, %zu agreed within %" PRIu64
-			" ms)",
-			what, settled->enough, who, plural, settled->count,
-			work->timeout_ms);
+	if (obstacle != NULL)
+		return failure_set(
+			&call->failure, ERR_TIMEOUT, "%s: %s", what, obstacle);
+	return failure_set(&call->failure, ERR_TIMEOUT,
+		"%s: no quorum (%zu %s%s needed, %zu agreed within %" PRIu64 " ms)",
+		what, settled->enough, who, plural, settled->count, work->timeout_ms);
+}
+
+static enum err
+fail_unsettled(struct call *call, const struct settled *settled)
+{
+	enum err err = explain_unsettled(call, settled);
+
 	call->failure.reason = "unsettled";
-	return ERR_TIMEOUT;
+	return err;
 }
 
 /* It took too long, or cannot succeed any more. An ephemeral key is deleted then. */
@@ -154,13 +157,11 @@ fail_late(struct call *call, const struct settled *settled)
 
 	if (settled->version.stamp == 0 || call->args.ephemeral)
 		return fail_unsettled(call, settled);
-	failure_set(&call->failure, ERR_TIMEOUT,
+	return failure_set_as(&call->failure, ERR_TIMEOUT, "unknown",
 		"written as %s, but confirmed by only %zu of the %zu required %s: "
 		"read the key before you retry",
 		version_format(settled->version, version), settled->count,
 		settled->enough, settled->counts_voters ? "voters" : "members");
-	call->failure.reason = "unknown";
-	return ERR_TIMEOUT;
 }
 
 /* --- waiting for the members --- */

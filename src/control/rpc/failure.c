@@ -69,6 +69,18 @@ failure_set(struct failure *failure, enum err err, const char *format, ...)
 }
 
 enum err
+failure_set_as(struct failure *failure, enum err err, const char *reason,
+	const char *format, ...)
+{
+	va_list args;
+
+	va_start(args, format);
+	set(failure, code_of(err), reason, format, args);
+	va_end(args);
+	return err;
+}
+
+enum err
 failure_set_rpc(struct failure *failure, enum rpc_code code, const char *format, ...)
 {
 	va_list args;

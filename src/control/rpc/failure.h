@@ -31,6 +31,10 @@ struct failure {
 enum err failure_set(struct failure *failure, enum err err, const char *format, ...)
 	__attribute__((format(printf, 3, 4)));
 
+/* As failure_set(), with a more specific word, which must be a literal. */
+enum err failure_set_as(struct failure *failure, enum err err, const char *reason,
+	const char *format, ...) __attribute__((format(printf, 4, 5)));
+
 /* As failure_set(), with a code of JSON-RPC. Returns ERR_INVALID. */
 enum err failure_set_rpc(struct failure *failure, enum rpc_code code,
 	const char *format, ...) __attribute__((format(printf, 3, 4)));
