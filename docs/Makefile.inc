@@ -22,7 +22,6 @@ DOCUMENTS = README.md CONTRIBUTING.md SECURITY.md examples/README.md \
 	docs/architecture.md \
 	docs/backup.md \
 	docs/building.md \
-	docs/compatibility.md \
 	docs/configuration.md \
 	docs/consistency.md \
 	docs/containers.md \
@@ -30,7 +29,6 @@ DOCUMENTS = README.md CONTRIBUTING.md SECURITY.md examples/README.md \
 	docs/hosts.md \
 	docs/install.md \
 	docs/monitoring.md \
-	docs/older-releases.md \
 	docs/operations.md \
 	docs/performance.md \
 	docs/protocol.md \
@@ -41,6 +39,7 @@ DOCUMENTS = README.md CONTRIBUTING.md SECURITY.md examples/README.md \
 	docs/secrets.md \
 	docs/services.md \
 	docs/troubleshooting.md \
+	docs/upgrade.md \
 	docs/variants.md \
 	docs/walks.md \
 	docs/worn-cluster.md \
