@@ -634,7 +634,8 @@ daemon_main(int argc, char *argv[])
 		result = DAEMON_MISUSED;
 		break;
 	case OPTIONS_PRINTED:
-		/* A daemon of release 0.2 does not pass --check. */
+		/* A daemon of 0.2 omits --check, but its reload must fail too if it
+		 * would split the cluster. */
 		if (reload_is_checking())
 			result = state_check_start(conf);
 		break;

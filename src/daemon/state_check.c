@@ -12,6 +12,8 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include <sodium.h>
+
 #include "base/err.h"
 #include "base/mem.h"
 #include "daemon/accept/cluster_switch.h"
@@ -26,6 +28,8 @@
 #include "seal/keyring.h"
 #include "storage/folder.h"
 #include "storage/storage.h"
+#include "wire/member_info.h"
+#include "wire/record.h"
 
 static bool
 is_same_directory(const char *a, const char *b)
@@ -126,6 +130,48 @@ warn_of_missing_parent(const char *path)
 	free(copy);
 }
 
+/* Returns whether the row is that of another member which this release refuses. */
+static bool
+is_too_old(const struct persistence *persistence, const struct row *row,
+	struct member_info *ret_info)
+{
+	struct reader reader = reader_of(row->value);
+	struct record_view view;
+
+	return !bytes_equal(
+		       row->key, bytes_of(persistence->identity.id, NODE_ID_SIZE)) &&
+	       record_read(&reader, &view) == ERR_OK &&
+	       member_info_read(view.value, ret_info) == ERR_OK &&
+	       member_is_too_old(ret_info->features, ret_info->claim == CLAIM_LEFT);
+}
+
+/* A reload into this release would cut this host off from members that it refuses. A
+ * start must succeed, as after all daemons were stopped for the upgrade. */
+static enum err
+check_members(const struct persistence *persistence, char reason[STORAGE_REASON_SIZE])
+{
+	struct member_info info;
+	struct row row;
+
+	while (storage_next(persistence->storage, KEPT_MEMBER, &row)) {
+		char id[2 * NODE_ID_SIZE + 1];
+
+		if (row.key.len != NODE_ID_SIZE ||
+			!is_too_old(persistence, &row, &info))
+			continue;
+		explain(reason,
+			"the member %.*s (%s) runs rumord %.*s, which is too old "
+			"for " PACKAGE_VERSION
+			": first upgrade all hosts to 0.7 and forget those "
+			"that are off for good, or stop all daemons for the upgrade",
+			(int)info.name.len, (const char *)info.name.data,
+			sodium_bin2hex(id, sizeof(id), row.key.data, row.key.len),
+			(int)info.software.len, (const char *)info.software.data);
+		return ERR_VERSION;
+	}
+	return ERR_OK;
+}
+
 static enum err
 check_journals(const struct conf *conf, const struct daemon_user *user,
 	char reason[STORAGE_REASON_SIZE])
@@ -145,6 +191,8 @@ check_journals(const struct conf *conf, const struct daemon_user *user,
 		err = storage_check_access(persistence.storage, reason);
 	if (err == ERR_OK)
 		err = own_rows_read(&persistence, reason);
+	if (err == ERR_OK && reload_is_checking())
+		err = check_members(&persistence, reason);
 	storage_close(persistence.storage);
 	free(persistence.old_writers);
 	return err;
@@ -182,8 +230,7 @@ state_check_start(const struct conf *conf)
 		log_mistake(LOG_ERR, "%s", reason);
 	if (state_err == ERR_MALFORMED)
 		log_mistake(LOG_ERR, "if rumord is still running, `rumor reload` "
-				     "rewrites the journal from memory (with version "
-				     "0.2, move the file away first)");
+				     "rewrites the journal from memory");
 	key_err = keys_check(conf, path);
 	if (key_err == ERR_DENIED)
 		warn_denied("the key file");

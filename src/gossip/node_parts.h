@@ -104,8 +104,3 @@ struct node {
 
 /* Begins a turn: takes the time and what happened by itself since. */
 void node_turn(struct node *node, struct now now);
-
-/* Returns the feature level on which a cluster-wide switch may rely: the highest that
- * all remembered members support. A node that is not synced does not know its members
- * yet, and returns the lowest level. */
-unsigned node_feature_level(const struct node *node);

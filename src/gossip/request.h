@@ -7,6 +7,7 @@
 #include "base/now.h"
 #include "gossip/settings.h"
 #include "gossip/types.h"
+#include "wire/member_info.h"
 
 /*
  * What local programs may ask of a node. Answers are at once; whatever must travel is
@@ -229,6 +230,18 @@ member_view_is_live(const struct member_view *view)
 {
 	return view->state == MEMBER_ALIVE || view->state == MEMBER_SUSPECT;
 }
+
+static inline bool
+member_view_is_too_old(const struct member_view *view)
+{
+	return member_is_too_old(
+		view->feature_level, member_view_state(view) == MEMBER_LEFT);
+}
+
+/* Returns the feature level on which a cluster-wide switch may rely: the highest that
+ * all remembered members support. A node that is not synced does not know its members
+ * yet, and returns the lowest level. */
+unsigned node_feature_level(const struct node *node);
 
 /* Visits the members in order of name, this node among them: start with `*cursor` 0.
  * False at the end. The members must not change meanwhile. */

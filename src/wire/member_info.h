@@ -44,6 +44,14 @@ MUST_CHECK enum err member_info_read(struct bytes value, struct member_info *ret
 
 bool member_info_has_fault(const struct member_info *info, enum member_fault fault);
 
+/* Returns whether a listed member needs an upgrade. One that has left matters only if
+ * it knew no voters. */
+static inline bool
+member_is_too_old(unsigned features, bool has_left)
+{
+	return features < (has_left ? WIRE_FEATURES_VOTERS : WIRE_FEATURES);
+}
+
 /* Returns the short form of a node's id, its first eight bytes. It is never 0. */
 uint64_t short_id_of(const uint8_t id[WIRE_ID_SIZE]);
 

@@ -52,7 +52,7 @@ struct strain {
 	struct stray other_key;     /* who sent the last packet with another key */
 	bool other_key_was_removed; /* that key is one that this host has had */
 	struct stray open;          /* who sent the last one that was not sealed */
-	struct stray legacy; /* and the last one that security.legacy has refused */
+	struct stray legacy;        /* and the last one in the format of 0.3 or older */
 
 	/* The longest time that the event loop did not look at its sockets. */
 	uint64_t loop_longest_us; /* since the start */

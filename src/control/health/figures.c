@@ -27,19 +27,13 @@ forget_stray(struct stray *stray, const struct member_view *view)
 		stray->at_us = 0;
 }
 
-bool
-figures_is_legacy(const struct figures *figures, const struct member_view *view)
-{
-	return !figures->strain.is_insecure && !view->is_replaced && view->lacks_noise;
-}
-
 void
 figures_add_member(struct figures *figures, const struct member_view *view)
 {
 	struct group *groups = figures->groups;
 	bool is_live = member_view_is_live(view);
 	bool is_dead = member_view_state(view) == MEMBER_DEAD;
-	bool is_legacy = figures_is_legacy(figures, view);
+	bool is_too_old = member_view_is_too_old(view);
 
 	add_if(&groups[REASON_DEAD_MEMBERS], is_dead, view);
 	add_if(&groups[REASON_SUSPECTS],
@@ -56,14 +50,20 @@ figures_add_member(struct figures *figures, const struct member_view *view)
 	add_if(&groups[REASON_DISAGREEMENT],
 		is_live && view->differs_us >= VERDICT_DIFFERENT_US, view);
 	add_if(&groups[REASON_SAME_NAME], view->name_conflict, view);
-	add_if(&groups[REASON_LEGACY], is_legacy, view);
+	add_if(&groups[REASON_TOO_OLD], is_too_old, view);
 	if (is_live && !view->is_self)
 		figures->live_peer = view->name;
-	figures->dead_legacy_count += is_dead && is_legacy;
 	forget_stray(&figures->strain.other_key, view);
 	forget_stray(&figures->strain.open, view);
-	if (!view->lacks_noise)
+	/* It has been upgraded. */
+	if (!is_too_old) {
 		forget_stray(&figures->strain.legacy, view);
+		forget_stray(&figures->status.outdated, view);
+	}
+	/* Such a daemon closes a handshake whatever its key is. */
+	if (is_too_old && address_host(&view->address) ==
+				  address_host(&figures->strain.other_key.from))
+		figures->strain.other_key.at_us = 0;
 }
 
 /* A peer that counts towards the quorum is a dead member, also without a record. */

@@ -43,8 +43,7 @@ struct figures {
 	const char *invited_by; /* the seeds of a pending invitation, or NULL */
 	bool is_kept;           /* whether the state is on disk */
 	struct group groups[REASON_COUNT];
-	const char *live_peer;    /* the name of any, or NULL */
-	size_t dead_legacy_count; /* dead members that use the old encryption */
+	const char *live_peer; /* the name of any, or NULL */
 	struct remembered_peer lost[PEER_COUNT_MAX];
 	size_t lost_count;
 	struct verdict verdict;
@@ -56,10 +55,6 @@ void figures_take(struct figures *figures, const struct control *control);
 
 /* Counts a member in the groups that it belongs to; figures_take() does so for all. */
 void figures_add_member(struct figures *figures, const struct member_view *view);
-
-/* Returns whether a member uses the encryption of releases 0.2 and 0.3. An absent one
- * counts, since it may return. */
-bool figures_is_legacy(const struct figures *figures, const struct member_view *view);
 
 /* Parts of a Prometheus sample: one label, such as node="web1", and a time in seconds.
  */

@@ -66,6 +66,20 @@ quorum_awaits_repair(const struct quorum_view *view)
 	       count_usable(view) <= view->voter_count / 2;
 }
 
+static bool
+has_too_old(const struct node *node)
+{
+	struct member_view view;
+	size_t cursor = 0;
+
+	if (node_feature_level(node) == WIRE_FEATURES)
+		return false;
+	while (node_next_member(node, &cursor, &view))
+		if (member_view_is_too_old(&view))
+			return true;
+	return false;
+}
+
 void
 quorum_report_take(struct quorum_report *report, const struct node *node)
 {
@@ -76,9 +90,9 @@ quorum_report_take(struct quorum_report *report, const struct node *node)
 	report->is_available = view->has_quorum && !view->is_merging;
 	for (size_t i = 0; i < OPERATION_KIND_COUNT; i++)
 		report->is_stalled |= view->is_stalled[i];
-	report->is_weak = view->basis == BASIS_OLD_RELEASE ||
-			  view->basis == BASIS_ABSENT_MEMBER ||
-			  view->basis == BASIS_NO_STORAGE;
+	report->has_too_old = has_too_old(node);
+	report->is_weak =
+		view->basis == BASIS_ABSENT_MEMBER || view->basis == BASIS_NO_STORAGE;
 }
 
 bool
@@ -239,7 +253,9 @@ quorum_explain_loss(const struct quorum_report *report, char text[QUORUM_TEXT_SI
 	text[0] = '\0';
 	if (report->is_available)
 		return;
-	if (view->voter_count > 0 && count_usable(view) <= view->voter_count / 2)
+	if (report->has_too_old)
+		append(text, "members that are too old are refused: upgrade them");
+	else if (view->voter_count > 0 && count_usable(view) <= view->voter_count / 2)
 		explain_voters(text, report);
 	else if (view->is_merging)
 		append(text, "two clusters have met and are merging their voters, "
@@ -319,7 +335,7 @@ quorum_explain_absence(const struct quorum_report *report, char text[QUORUM_TEXT
 		append_voter(text, voter);
 		append(text, " (for %s)", units_round_duration(voter->absent_ms, time));
 	}
-	if (text[0] != '\0')
+	if (text[0] != '\0' && !report->has_too_old)
 		append(text, ": start it, add a host that can vote, or if it is gone "
 			     "permanently, run: rumor forget --safe NODE");
 }
@@ -359,21 +375,18 @@ quorum_explain_weakness(const struct quorum_report *report, char text[QUORUM_TEX
 	text[0] = '\0';
 	if (!report->is_weak)
 		return;
-	append(text, "locks and quorum writes have only the guarantees of version 0.2, "
-		     "and may not survive a partition or a crash, because ");
-	if (view->basis == BASIS_OLD_RELEASE)
-		append(text, "%s runs that version: upgrade it, or stop and forget it",
-			obstacle);
-	else if (view->basis == BASIS_ABSENT_MEMBER)
+	append(text, "locks and quorum writes rely on a majority of the members, and "
+		     "may not survive a partition or a crash, because ");
+	if (view->basis == BASIS_ABSENT_MEMBER)
 		append(text,
 			"all members must be up to choose the first voters, and %s is "
-			"not: start or forget it",
+			"not: start it",
 			obstacle);
 	else
 		append(text, "no voters could be chosen: that needs two members with a "
 			     "working storage.path and TCP between them, and one "
 			     "without node.voter = never");
-	if (view->obstacle[0] != '\0')
+	if (view->obstacle[0] != '\0' && !report->has_too_old)
 		append(text, "; only if it is gone permanently, run: rumor forget %s%s",
 			report->is_available ? "--safe " : "", view->obstacle);
 }

@@ -20,7 +20,8 @@ struct quorum_report {
 	struct quorum_view view;
 	bool is_available; /* quorum writes and locks can succeed */
 	bool is_stalled;   /* some of this node's time out, with or without a quorum */
-	bool is_weak;      /* several members have only the guarantees of release 0.2 */
+	bool is_weak;      /* there are several members, but no voters */
+	bool has_too_old;  /* a member is refused, and may only seem to be down */
 };
 
 /* Takes time in proportion to the number of members. */

@@ -4,6 +4,7 @@
 const struct reason_kind reasons[REASON_COUNT] = {
 	[REASON_LEAVING] = {"leaving", .is_problem = true},
 	[REASON_NO_ADDRESS] = {"no-address", .is_problem = true},
+	[REASON_TOO_OLD] = {"too-old", .is_problem = true},
 	[REASON_KEY] = {"key", .is_problem = true},
 	[REASON_ALONE] = {"alone", .is_problem = true, .follows_isolation = true},
 	[REASON_UNINITIALIZED] = {"uninitialized", .is_problem = true},
@@ -38,7 +39,6 @@ const struct reason_kind reasons[REASON_COUNT] = {
 	[REASON_NOT_SYNCED] = {"not-synced", .is_problem = false},
 	[REASON_STALE] = {"stale", .is_problem = false, .follows_isolation = true},
 	[REASON_INSECURE] = {"insecure", .is_problem = false},
-	[REASON_LEGACY] = {"legacy-encryption", .is_problem = false},
 	[REASON_OTHER_KEY] = {"other-key", .is_problem = false},
 	[REASON_OTHER_CLUSTER] = {"other-cluster", .is_problem = false},
 	[REASON_OTHER_VERSION] = {"other-version", .is_problem = false},

@@ -72,7 +72,7 @@ say_member(struct verdict *verdict, enum reason reason, const struct member_view
 			units_round_duration(view->differs_us / MS_US, time));
 	else if (reason == REASON_INDIRECT)
 		say(verdict, reason, " (via %s)", view->via);
-	else if (reason != REASON_SUSPECTS && reason != REASON_LEGACY)
+	else if (reason != REASON_SUSPECTS)
 		say(verdict, reason, " at %s", address_format(&view->address, address));
 }
 
@@ -173,13 +173,9 @@ judge_keys(struct verdict *verdict, const struct figures *figures, bool is_alone
 		snprintf(verdict->texts[is_alone ? REASON_KEY : REASON_OTHER_KEY],
 			REASON_TEXT_SIZE,
 			"%s does not encrypt its traffic and cannot communicate with "
-			"this host: remove security.insecure there, or install this "
-			"version of rumord",
+			"this host: remove security.insecure there, or upgrade it if "
+			"it runs rumord 0.1",
 			from);
-	else if (is_recent(figures, &strain->legacy))
-		say(verdict, is_alone ? REASON_KEY : REASON_OTHER_KEY,
-			"%s " KEY_ADVICE_LEGACY,
-			address_format_host(&strain->legacy.from, from));
 }
 
 /* A node without seeds that has never known others is alone by choice, and so is one
@@ -198,6 +194,42 @@ is_alone(const struct figures *figures)
 			       status->sync_state != SYNC_PASSIVE));
 }
 
+/* Returns the last traffic that was refused for its version, or NULL if it has ended.
+ */
+static const struct stray *
+find_refused(const struct figures *figures)
+{
+	if (is_recent(figures, &figures->strain.legacy))
+		return &figures->strain.legacy;
+	return is_recent(figures, &figures->status.outdated) ? &figures->status.outdated
+							     : NULL;
+}
+
+/* A refused daemon looks dead, but it may run, with a quorum of its own. Forgetting it
+ * would start a second cluster, so no other reason advises that beside this one. */
+static void
+judge_too_old(struct verdict *verdict, const struct figures *figures)
+{
+	const enum reason reason = REASON_TOO_OLD;
+	const struct stray *refused = find_refused(figures);
+	char from[ADDRESS_TEXT_SIZE];
+
+	if (figures->groups[reason].count == 0) {
+		if (refused != NULL)
+			say(verdict, is_alone(figures) ? reason : REASON_OTHER_VERSION,
+				"dropping packets from %s, whose rumord is too old or "
+				"has another protocol: upgrade the older host",
+				address_format(&refused->from, from));
+		return;
+	}
+	say_group(verdict, figures, reason, "rumord is too old on ",
+		", and is refused: upgrade it there");
+	if (refused == NULL)
+		say(verdict, reason,
+			"; only if that host is off for good, run: rumor forget %sNODE",
+			figures->quorum.is_available ? "--safe " : "");
+}
+
 static void
 judge_alone(struct verdict *verdict, const struct figures *figures)
 {
@@ -205,7 +237,8 @@ judge_alone(struct verdict *verdict, const struct figures *figures)
 	const struct strain *strain = &figures->strain;
 	size_t count = strain->seed_count;
 
-	if (!is_alone(figures) || verdict->texts[REASON_KEY][0] != '\0')
+	if (!is_alone(figures) || verdict->texts[REASON_KEY][0] != '\0' ||
+		verdict->texts[REASON_TOO_OLD][0] != '\0')
 		return;
 	say(verdict, REASON_ALONE, "no other node responds");
 	if (!address_is_none(&status->busy_seed)) {
@@ -304,6 +337,7 @@ judge_presence(struct verdict *verdict, const struct figures *figures)
 			"other nodes respond, but none sends requests to this one: "
 			"either they have reached their member limit (see their rumor "
 			"status), or a firewall blocks inbound traffic");
+	judge_too_old(verdict, figures);
 	judge_keys(verdict, figures, is_alone(figures));
 	judge_alone(verdict, figures);
 	judge_not_synced(verdict, figures);
@@ -336,27 +370,20 @@ advise_forget(struct verdict *verdict, const struct figures *figures)
 	return true;
 }
 
-/* Members that security.legacy refuses may be running, and must not be forgotten. */
 static void
 judge_dead(struct verdict *verdict, const struct figures *figures)
 {
 	const enum reason reason = REASON_DEAD_MEMBERS;
 	const struct group *dead = &figures->groups[reason];
-	size_t refused_count = is_recent(figures, &figures->strain.legacy)
-				       ? figures->dead_legacy_count
-				       : 0;
 
 	if (dead->count == 0)
 		return;
 	say_group(verdict, figures, reason, "no response from ", ": ");
-	if (refused_count > 0)
-		say(verdict, reason,
-			"security.legacy = false refuses members that run 0.2 or 0.3; "
-			"upgrade them, or remove that setting");
-	if (refused_count == dead->count)
+	if (verdict->texts[REASON_TOO_OLD][0] != '\0') {
+		say(verdict, reason, "first upgrade the hosts that are too old");
 		return;
-	say(verdict, reason, "%scheck that the host is up and rumord is running; ",
-		refused_count > 0 ? "; for any other member, " : "");
+	}
+	say(verdict, reason, "check that the host is up and rumord is running; ");
 	if (!advise_forget(verdict, figures))
 		return;
 	if (dead->count > GROUP_NAMED_MAX) {
@@ -364,8 +391,7 @@ judge_dead(struct verdict *verdict, const struct figures *figures)
 		return;
 	}
 	for (size_t i = 0; i < dead->count; i++)
-		if (refused_count == 0 || !figures_is_legacy(figures, &dead->named[i]))
-			say(verdict, reason, " %s", dead->named[i].name);
+		say(verdict, reason, " %s", dead->named[i].name);
 }
 
 /* Two hosts cannot tell which of them loses the packets. */
@@ -420,10 +446,6 @@ judge_members(struct verdict *verdict, const struct figures *figures)
 		"; a suspect is declared dead unless it responds within seconds");
 	say_group(verdict, figures, REASON_INDIRECT,
 		"reached only indirectly: ", "; rumor members shows the relays");
-	say_group(verdict, figures, REASON_LEGACY,
-		"the old encryption, without forward secrecy, is still used by ",
-		"; upgrade them, change the cluster key, and then set security.legacy "
-		"= false");
 }
 
 _Static_assert(QUORUM_TEXT_SIZE <= REASON_TEXT_SIZE, "a reason has room for the text");
@@ -460,11 +482,6 @@ judge_strays(struct verdict *verdict, const struct figures *figures)
 			"belongs to this one, set cluster.name = %s there",
 			address_format(&status->foreign.from, address),
 			status->cluster);
-	if (is_recent(figures, &status->outdated))
-		say(verdict, REASON_OTHER_VERSION,
-			"dropping packets from %s, which uses another protocol "
-			"version: install the same version of rumord on both hosts",
-			address_format(&status->outdated.from, address));
 }
 
 /* --- limits --- */
@@ -610,7 +627,7 @@ static const char *
 find_isolation(const struct verdict *verdict, const struct figures *figures)
 {
 	static const enum reason causes[] = {
-		REASON_NO_ADDRESS, REASON_KEY, REASON_ALONE};
+		REASON_NO_ADDRESS, REASON_TOO_OLD, REASON_KEY, REASON_ALONE};
 
 	for (size_t i = 0; is_alone(figures) && i < sizeof(causes) / sizeof(causes[0]);
 		i++)

@@ -174,7 +174,7 @@ fail_unsafe(struct call *call)
 	struct quorum_report quorum;
 
 	quorum_report_take(&quorum, call_node(call));
-	if (quorum_awaits_repair(&quorum.view))
+	if (quorum.has_too_old || quorum_awaits_repair(&quorum.view))
 		quorum_explain_loss(&quorum, cause);
 	return failure_set_as(&call->failure, ERR_TIMEOUT, "unsettled",
 		"%.*s was not forgotten, because this host has no quorum: %s",

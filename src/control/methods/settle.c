@@ -78,9 +78,6 @@ obstacle_of(const struct call *call, const struct settled *settled)
 static const char *
 replication_obstacle_of(const struct quorum_view *quorum)
 {
-	if (quorum->basis == BASIS_OLD_RELEASE)
-		return "a member runs release 0.2; upgrade it, or stop all writes and "
-		       "use rumor wait --converged";
 	if (quorum->voter_count == 0 || (quorum->voter_count == 1 && quorum->is_voter))
 		return "no other host is a voter; see rumor status";
 	return "too few voters have saved this node's data in time; check rumor status "
@@ -116,6 +113,9 @@ explain_unsettled(struct call *call, const struct settled *settled)
 	if (!status.initialized || (!status.synced && !settled->counts_voters))
 		return failure_set(&call->failure, ERR_TIMEOUT, "%s: %s", what,
 			readiness_explain(&status, why));
+	if (quorum.has_too_old && !quorum.is_available)
+		return failure_set(&call->failure, ERR_TIMEOUT,
+			"%s: no quorum: %s; see rumor status", what, loss);
 	if (reachable < settled->enough && !settled->counts_voters &&
 		call->args.members != 0)
 		return failure_set(&call->failure, ERR_TIMEOUT,

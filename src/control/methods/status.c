@@ -78,20 +78,6 @@ write_missed(const struct node *node, struct reply *reply)
 }
 
 static void
-write_legacy(
-	const struct figures *figures, const struct node *node, struct reply *reply)
-{
-	struct member_view view;
-	size_t cursor = 0;
-
-	reply_open(reply, "legacy_members", '[');
-	while (node_next_member(node, &cursor, &view))
-		if (figures_is_legacy(figures, &view))
-			reply_text(reply, NULL, view.name);
-	reply_close(reply, ']');
-}
-
-static void
 write_parts(
 	const struct figures *figures, const char *const *parts, struct reply *reply)
 {
@@ -114,7 +100,6 @@ cluster_status(struct call *call)
 	write_node(&figures, reply);
 	write_parts(&figures, first, reply);
 	write_missed(call_node(call), reply);
-	write_legacy(&figures, call_node(call), reply);
 	quorum_report_write(&figures.quorum, reply);
 	write_parts(&figures, rest, reply);
 	call_end(call);

@@ -204,8 +204,6 @@ START_TEST(members_are_told_by_name_and_id)
 	ck_assert_str_eq(text_at(json_object_get(ours, "member"), "name"), "web1");
 	ck_assert_str_eq(text_at(json_object_get(ours, "member"), "id"),
 		"abcd0000000000000000000000000000");
-	ck_assert_str_eq(
-		text_at(ours, "member_id"), "abcd0000000000000000000000000000");
 	ck_assert_str_eq(text_at(theirs, "newer"), "theirs");
 	ck_assert_str_eq(text_at(json_object_get(theirs, "member"), "name"), "n3");
 	expect_counts(result_at(lines, MEMBER_COUNT + 1), 1, 1);

@@ -154,11 +154,11 @@ START_TEST(the_status_has_all_its_parts)
 		json_real_value(json_object_get(status, "loop_delay_recent_ms")), 1.25);
 	check_all_integers(json_object_get(status, "traffic"), 9);
 	check_all_integers(json_object_get(status, "repair"), 4);
-	check_all_integers(drops, DROP_COUNT + 3);
+	check_all_integers(drops, DROP_COUNT);
 	ck_assert_int_eq(number_at(drops, "oversized"), 3);
 	ck_assert_int_eq(number_at(drops, "unsent"), 4);
-	check_all_integers(json_object_get(status, "limits"), 10);
-	check_all_integers(control, 9);
+	check_all_integers(json_object_get(status, "limits"), 8);
+	check_all_integers(control, 8);
 	ck_assert_int_eq(number_at(control, "connections"), 3);
 	ck_assert_int_eq(number_at(control, "connections_open"), 1);
 	ck_assert_int_eq(number_at(control, "requests"), 2);

@@ -108,22 +108,30 @@ START_TEST(a_change_in_progress_is_explained)
 }
 END_TEST
 
-START_TEST(a_mixed_cluster_needs_its_members_too)
+START_TEST(a_cluster_without_voters_needs_its_members)
 {
 	struct quorum_report report = report_of("ppp");
 	char text[QUORUM_TEXT_SIZE];
 
 	report.is_weak = true;
-	report.view.basis = BASIS_OLD_RELEASE;
+	report.view.basis = BASIS_ABSENT_MEMBER;
 	report.view.present_count = 3;
 	report.view.needed_count = 4;
 	snprintf(report.view.obstacle, sizeof(report.view.obstacle), "old");
 	expect_loss(&report, "3 members present, 4 needed");
 	quorum_explain_weakness(&report, text);
-	ck_assert_ptr_nonnull(strstr(text, "because old runs that version"));
-	report.view.basis = BASIS_ABSENT_MEMBER;
-	quorum_explain_weakness(&report, text);
-	ck_assert_ptr_nonnull(strstr(text, "and old is not: start or forget it"));
+	ck_assert_ptr_nonnull(strstr(text, "and old is not: start it; only if"));
+}
+END_TEST
+
+START_TEST(voters_that_are_too_old_are_not_to_be_overridden)
+{
+	struct quorum_report report = report_of("paa");
+	char text[QUORUM_TEXT_SIZE];
+
+	report.has_too_old = true;
+	quorum_explain_loss(&report, text);
+	ck_assert_str_eq(text, "members that are too old are refused: upgrade them");
 }
 END_TEST
 
@@ -353,7 +361,8 @@ main(void)
 	tcase_add_loop_test(advice, a_loss_names_what_restores_the_quorum, 0,
 		sizeof(losses) / sizeof(losses[0]));
 	tcase_add_test(advice, a_change_in_progress_is_explained);
-	tcase_add_test(advice, a_mixed_cluster_needs_its_members_too);
+	tcase_add_test(advice, a_cluster_without_voters_needs_its_members);
+	tcase_add_test(advice, voters_that_are_too_old_are_not_to_be_overridden);
 	tcase_add_test(advice, a_risk_names_the_impaired_voter);
 	tcase_add_test(advice, the_longest_names_leave_the_command_complete);
 	tcase_add_checked_fixture(methods, world_set_up, world_tear_down);

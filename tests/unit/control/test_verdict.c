@@ -39,6 +39,8 @@ add(const char *name, enum member_state state, struct member_view view)
 
 	view.name = name;
 	view.state = state;
+	if (view.feature_level == 0)
+		view.feature_level = WIRE_FEATURES;
 	view.address =
 		(struct address){.ip = {10, 0, 0, ++number}, .port = 7117, .family = 4};
 	figures_add_member(&figures, &view);
@@ -172,6 +174,7 @@ START_TEST(who_was_brought_in_has_no_other_key_any_more)
 		.name = "web1",
 		.address = {.ip = {10, 0, 0, 1}, .port = 7117, .family = 4},
 		.state = MEMBER_ALIVE,
+		.feature_level = WIRE_FEATURES,
 		.heard_us = 1,
 	};
 
@@ -196,7 +199,7 @@ START_TEST(who_seals_nothing_is_named)
 	};
 	expect(REASON_OTHER_KEY, "10.0.0.1 does not encrypt its traffic and cannot "
 				 "communicate with this host: remove security.insecure "
-				 "there, or install this version of rumord");
+				 "there, or upgrade it if it runs rumord 0.1");
 }
 END_TEST
 
@@ -326,7 +329,7 @@ START_TEST(a_safe_forget_is_not_advised_without_a_quorum)
 	const char *text = verdict.texts[REASON_DEAD_MEMBERS];
 
 	figures.quorum = (struct quorum_report){.is_weak = true};
-	figures.quorum.view.basis = _i == 0 ? BASIS_ABSENT_MEMBER : BASIS_OLD_RELEASE;
+	figures.quorum.view.basis = BASIS_ABSENT_MEMBER;
 	figures.quorum.view.needed_count = 2;
 	memcpy(figures.quorum.view.obstacle, "web3", sizeof("web3"));
 	add("web3", MEMBER_DEAD, (struct member_view){0});
@@ -343,36 +346,81 @@ START_TEST(a_safe_forget_is_not_advised_without_a_quorum)
 }
 END_TEST
 
-START_TEST(only_dead_members_that_are_not_refused_should_be_forgotten)
-{
-	const char *text = verdict.texts[REASON_DEAD_MEMBERS];
+static const struct stray refused = {.at_us = 7200 * SECOND_US,
+	.from = {.ip = {10, 0, 0, 1}, .port = 7117, .family = 4}};
 
-	figures.strain.legacy.at_us = figures.now.mono_us;
-	add("old", MEMBER_DEAD, (struct member_view){.lacks_noise = true});
-	verdict_reach(&verdict, &figures);
-	ck_assert_str_eq(text,
-		"no response from old (for 0ms): security.legacy = false refuses "
-		"members that run 0.2 or 0.3; upgrade them, or remove that setting");
+static bool
+any_text_has(const char *word)
+{
+	for (int i = 0; i < REASON_COUNT; i++)
+		if (strstr(verdict.texts[i], word) != NULL)
+			return true;
+	return false;
+}
+
+static void
+add_too_old(enum member_state state, unsigned level)
+{
+	figures.quorum.has_too_old = true;
+	add("old", state, (struct member_view){.feature_level = level});
+}
+
+START_TEST(while_refused_traffic_arrives_only_the_upgrade_is_advised)
+{
+	*(_i % 2 == 0 ? &figures.strain.legacy : &figures.status.outdated) = refused;
+	figures.strain.other_key = refused;
+	figures.status.members[MEMBER_ALIVE] = _i < 2 ? 1 : 2;
+	figures.quorum =
+		(struct quorum_report){.is_weak = true, .is_available = _i >= 2};
+	figures.quorum.view.basis = BASIS_ABSENT_MEMBER;
+	figures.quorum.view.needed_count = 2;
+	memcpy(figures.quorum.view.obstacle, "old", sizeof("old"));
+	add_too_old(MEMBER_DEAD, 3);
 	add("new", MEMBER_DEAD, (struct member_view){0});
 	verdict_reach(&verdict, &figures);
-	ck_assert_str_eq(text,
-		"no response from old (for 0ms) and new (for 0ms): security.legacy = "
-		"false refuses members that run 0.2 or 0.3; upgrade them, or remove "
-		"that setting; for any other member, check that the host is up and "
-		"rumord is running; if it is gone permanently, run: rumor forget "
-		"--safe new");
+	ck_assert(!verdict.is_ok);
+	ck_assert_str_eq(verdict.texts[REASON_TOO_OLD],
+		"rumord is too old on old at 10.0.0.1:7117, and is refused: upgrade it "
+		"there");
+	ck_assert(!any_text_has("forget"));
+	ck_assert(!any_text_has("cluster key"));
+	ck_assert_pstr_eq(verdict.isolation, _i < 2 ? "too-old" : NULL);
 }
 END_TEST
 
-START_TEST(a_refused_member_that_has_left_does_not_explain_a_death)
+START_TEST(a_silent_old_member_may_be_forgotten)
 {
-	figures.strain.legacy.at_us = figures.now.mono_us;
-	add("old", MEMBER_LEFT, (struct member_view){.lacks_noise = true});
-	add("new", MEMBER_DEAD, (struct member_view){0});
+	add_too_old(MEMBER_DEAD, 1);
 	verdict_reach(&verdict, &figures);
-	ck_assert_str_eq(verdict.texts[REASON_DEAD_MEMBERS],
-		"no response from new (for 0ms): check that the host is up and rumord "
-		"is running; if it is gone permanently, run: rumor forget --safe new");
+	ck_assert(any_text_has("off for good, run: rumor forget --safe NODE"));
+	figures.quorum.is_available = false;
+	verdict_reach(&verdict, &figures);
+	ck_assert(any_text_has("off for good, run: rumor forget NODE"));
+	ck_assert(!any_text_has("--safe"));
+}
+END_TEST
+
+START_TEST(an_old_member_that_has_left_matters_only_without_voters)
+{
+	add("left", MEMBER_LEFT, (struct member_view){.feature_level = 2});
+	expect_nothing();
+	add_too_old(MEMBER_LEFT, 1);
+	verdict_reach(&verdict, &figures);
+	ck_assert(any_text_has("too old on old at "));
+}
+END_TEST
+
+START_TEST(refused_seeds_are_a_problem_for_a_host_that_is_alone)
+{
+	figures.strain.legacy = refused;
+	expect(REASON_OTHER_VERSION,
+		"dropping packets from 10.0.0.1:7117, whose rumord is too old or has "
+		"another protocol: upgrade the older host");
+	figures.status.members[MEMBER_ALIVE] = 1;
+	unsync(SYNC_SEEKING);
+	verdict_reach(&verdict, &figures);
+	ck_assert_pstr_eq(verdict.isolation, "too-old");
+	ck_assert_str_eq(verdict.texts[REASON_ALONE], "");
 }
 END_TEST
 
@@ -664,8 +712,8 @@ START_TEST(strangers_are_told_while_they_come)
 	expect_nothing();
 	figures.status.outdated = stray;
 	expect(REASON_OTHER_VERSION,
-		"dropping packets from 192.0.2.1:7117, which uses another protocol "
-		"version: install the same version of rumord on both hosts");
+		"dropping packets from 192.0.2.1:7117, whose rumord is too old or has "
+		"another protocol: upgrade the older host");
 }
 END_TEST
 
@@ -741,11 +789,12 @@ main(void)
 	tcase_add_test(others, a_lost_quorum_is_a_problem_after_10_s);
 	tcase_add_test(others, a_quorum_without_a_margin_is_noted_if_it_matters);
 	tcase_add_test(others, the_dead_are_named_with_what_to_do);
-	tcase_add_loop_test(
-		others, a_safe_forget_is_not_advised_without_a_quorum, 0, 2);
-	tcase_add_test(
-		others, only_dead_members_that_are_not_refused_should_be_forgotten);
-	tcase_add_test(others, a_refused_member_that_has_left_does_not_explain_a_death);
+	tcase_add_test(others, a_safe_forget_is_not_advised_without_a_quorum);
+	tcase_add_loop_test(others,
+		while_refused_traffic_arrives_only_the_upgrade_is_advised, 0, 4);
+	tcase_add_test(others, a_silent_old_member_may_be_forgotten);
+	tcase_add_test(others, an_old_member_that_has_left_matters_only_without_voters);
+	tcase_add_test(others, refused_seeds_are_a_problem_for_a_host_that_is_alone);
 	tcase_add_test(others, who_was_replaced_is_no_loss);
 	tcase_add_test(others, what_is_closed_between_two_is_told_with_the_port);
 	tcase_add_test(others, a_difference_counts_when_it_lasts);
