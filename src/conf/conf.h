@@ -77,7 +77,6 @@ struct conf {
 		const char *key_file;     /* "" for the one beside the state */
 		int key_file_permissions; /* an enum key_file_permissions */
 		int insecure;             /* 1: nothing is sealed */
-		int legacy; /* 1: the encryption of releases 0.2 and 0.3 is allowed */
 	} security;
 
 	struct {

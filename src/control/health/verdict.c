@@ -142,9 +142,10 @@ judge_other_key(struct verdict *verdict, const struct figures *figures,
 		snprintf(text, REASON_TEXT_SIZE, "%s " KEY_ADVICE_FOREIGN, from);
 	else
 		snprintf(text, REASON_TEXT_SIZE,
-			"%s has a different cluster key or cluster.name; its address "
-			"is not authenticated; if this host is new, run this on a "
-			"verified member: rumor invite | ssh %s sudo rumor accept",
+			"%s has a different cluster key or cluster.name, or needs an "
+			"upgrade from 0.3 or older; its address is not authenticated; "
+			"if this host is new, run this on a verified member: rumor "
+			"invite | ssh %s sudo rumor accept",
 			from, figures->status.name);
 }
 
