@@ -21,9 +21,9 @@ libcli_la_SOURCES = \
 	%D%/apply/warnings.c %D%/apply/warnings.h \
 	%D%/args/advice.c %D%/args/advice.h \
 	%D%/args/command.c %D%/args/command.h \
-	%D%/args/compat.c %D%/args/compat.h \
 	%D%/args/escape.c %D%/args/escape.h \
 	%D%/args/invocation.c %D%/args/invocation.h \
+	%D%/args/literal.c %D%/args/literal.h \
 	%D%/args/moment.c %D%/args/moment.h \
 	%D%/args/report.c %D%/args/report.h \
 	%D%/args/words.c %D%/args/words.h \

@@ -30,29 +30,6 @@ option_find(const struct option_parser *parser, const char *word)
 	return find(parser, word[0], "", 0);
 }
 
-const struct option_entry *
-option_find_abbreviated(const struct option_parser *parser, const char *word)
-{
-	const struct option_entry *found = NULL;
-	size_t match_count = 0;
-
-	if (parser->abbreviable == NULL || strncmp(word, "--", 2) != 0)
-		return NULL;
-
-	size_t prefix_len = strcspn(word + 2, "=");
-
-	for (const char *name = parser->abbreviable; *name != '\0';) {
-		size_t len = strcspn(name, " ");
-
-		if (prefix_len <= len && strncmp(name, word + 2, prefix_len) == 0) {
-			found = find(parser, '\0', name, len);
-			match_count++;
-		}
-		name += len + (name[len] == ' ');
-	}
-	return match_count == 1 ? found : NULL;
-}
-
 size_t
 option_distance(const char *typed, const char *name)
 {
@@ -159,10 +136,6 @@ option_read(struct option_parser *parser)
 	if (word[1] != '-')
 		return read_letter(parser, word + 1);
 	parser->entry = option_find(parser, word);
-	if (parser->entry == NULL) {
-		parser->entry = option_find_abbreviated(parser, word);
-		parser->has_abbreviation = true;
-	}
 	snprintf(given, sizeof(given), "%.*s", (int)strcspn(word, "="), word);
 	return read_argument(parser, given, equals != NULL ? equals + 1 : NULL);
 }

@@ -10,8 +10,8 @@
 /*
  * The option parser of all programs. It reads --name, --name=value, --name value, -x,
  * -xvalue, -x value and groups such as -ab. Unlike getopt_long(3), it keeps no global
- * state, lets the caller decide which words are operands, and accepts abbreviations
- * only for a fixed list of names, so that a new option never makes one ambiguous.
+ * state, lets the caller decide which words are operands, and accepts no
+ * abbreviations, which a new option could make ambiguous.
  */
 
 enum option_kind {
@@ -48,7 +48,6 @@ struct option_entry {
 /* Set the first group of fields, and leave the others zero. */
 struct option_parser {
 	const struct option_entry *tables[2]; /* either may be NULL */
-	const char *abbreviable;              /* names separated by spaces, or NULL */
 	const char *const *words;
 	size_t count;
 
@@ -58,7 +57,6 @@ struct option_parser {
 
 	const struct option_entry *entry; /* the last option */
 	const char *argument;             /* "" if it takes none; NULL after an error */
-	bool has_abbreviation;            /* in any option so far */
 	char error[OPTION_TEXT_SIZE];     /* "" if there is none */
 	char advice[OPTION_TEXT_SIZE];    /* "; did you mean --name?" or "" */
 };
@@ -66,10 +64,6 @@ struct option_parser {
 /* Looks up "--name", "--name=value", or else the letter that `word` begins with.
  * Returns NULL if there is no such option. */
 const struct option_entry *option_find(
-	const struct option_parser *parser, const char *word);
-
-/* The same for a "--prefix" that abbreviates exactly one name in `abbreviable`. */
-const struct option_entry *option_find_abbreviated(
 	const struct option_parser *parser, const char *word);
 
 /* Returns the option whose name is nearest to that in "--name", "-name" or either with

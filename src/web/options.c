@@ -37,8 +37,6 @@ options_read(int argc, char *argv[], struct options *options)
 	const char **hosts = mem_new_array((size_t)argc, sizeof(*hosts));
 	struct option_parser parser = {
 		.tables = {table},
-		/* The options of release 0.2. This list must never change. */
-		.abbreviable = "listen socket host no-values help version",
 		.words = (const char *const *)argv,
 		.count = (size_t)argc,
 		.next = 1,

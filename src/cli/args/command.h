@@ -48,6 +48,10 @@ struct command {
 	const struct option_entry *options; /* NULL for none */
 	unsigned timeout_ms; /* the default of --timeout; 0 for that of librumor */
 
+	/* For a -- that may only end the options. Moves words from `command_line` to
+	 * the operands, before those are checked. NULL for none. */
+	void (*read_separator)(struct invocation *invocation);
+
 	/* For a command that only groups others; ends with NULL. Its one operand
 	 * selects one of them. Their names have both words: "release push". */
 	const struct command *const *subcommands;

@@ -16,8 +16,7 @@ struct invocation {
 	json_t *sequence; /* the repeatable ones in their order, as [name, argument] */
 	const struct option_entry *unfinished; /* the last option, if its argument is
 						  missing */
-	bool has_abbreviation; /* an option was abbreviated, see cli/args/compat.h */
-	json_t *params;        /* of the command's method, from operands and options */
+	json_t *params; /* of the command's method, from operands and options */
 	unsigned timeout_ms;
 	struct rumor *rumor; /* NULL until daemon_connect() */
 };

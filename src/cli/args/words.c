@@ -11,7 +11,7 @@
 #include "base/units.h"
 #include "cli/args/advice.h"
 #include "cli/args/command.h"
-#include "cli/args/compat.h"
+#include "cli/args/literal.h"
 #include "client/rumor.h"
 #include "os/option.h"
 
@@ -55,8 +55,6 @@ words_parser(const struct invocation *invocation)
 	return (struct option_parser){
 		.tables = {command != NULL ? command->options : NULL,
 			command != NULL ? shared_options : program_options},
-		.abbreviable = compat_abbreviable(command),
-		.has_abbreviation = invocation->has_abbreviation,
 	};
 }
 
@@ -164,7 +162,6 @@ read_word(struct invocation *invocation, struct option_parser *parser)
 	while ((err = option_read(parser)) == ERR_OK) {
 		enum rumor_result result = store_option(invocation, parser);
 
-		invocation->has_abbreviation = parser->has_abbreviation;
 		if (result != RUMOR_OK || parser->letters == NULL)
 			return result;
 	}
@@ -214,12 +211,14 @@ word_kind(const struct invocation *invocation, const struct option_parser *parse
 		return is_text && (has_separator || at[1] == NULL) ? WORD_OPERAND
 								   : WORD_SEPARATOR;
 	}
-	if (is_text && compat_is_value(invocation, parser, at))
+	if (has_separator)
 		return WORD_OPERAND;
-	if (has_separator || (is_text && !is_option(parser, word) &&
-				     !compat_is_option(invocation, parser, at)))
-		return WORD_OPERAND;
-	return WORD_OPTION;
+	if (!is_text || is_option(parser, word))
+		return WORD_OPTION;
+	return strcmp(invocation->command->name, "set") == 0 &&
+			       literal_would_discard_input(parser, word)
+		       ? WORD_OPTION
+		       : WORD_OPERAND;
 }
 
 /* A program that passes on a text which it was given could pass on an option. */
@@ -337,7 +336,6 @@ words_read_number(const struct invocation *invocation, const struct option_entry
 		*ret_number = OPTION_FOREVER_MS;
 		return RUMOR_OK;
 	}
-	argument = compat_number(entry, argument);
 	if ((entry->kind != OPTION_TTL || strcmp(argument, "none") != 0) &&
 		units_parse(&ranges[entry->kind], argument, &number, reason) != ERR_OK)
 		return report_usage(invocation, "--%s: %s", entry->name, reason);
@@ -468,7 +466,9 @@ read_operands(struct invocation *invocation)
 enum rumor_result
 words_interpret(struct invocation *invocation)
 {
-	compat_read_separator(invocation);
+	if (invocation->command_line != NULL &&
+		invocation->command->read_separator != NULL)
+		invocation->command->read_separator(invocation);
 
 	enum rumor_result result = read_operands(invocation);
 

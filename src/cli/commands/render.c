@@ -342,6 +342,20 @@ run(struct invocation *invocation)
 	return result;
 }
 
+/* Without a service, a prefix has to come before the program. */
+static void
+read_prefixes(struct invocation *invocation)
+{
+	char *const *rest = invocation->command_line;
+
+	if (invocation->operand_count > 1 || services_are_wanted(invocation))
+		return;
+	invocation->displaced = *rest;
+	while (*rest != NULL && strcmp(*rest, "--") != 0)
+		invocation->operands[invocation->operand_count++] = *rest++;
+	invocation->command_line = *rest != NULL ? rest + 1 : NULL;
+}
+
 static const struct option_entry options[] = {
 	{.name = "with",
 		.argument = "COMMAND",
@@ -369,5 +383,6 @@ const struct command command_render = {
 		"restored if the check fails. Otherwise PROGRAM runs, at startup and "
 		"after changes; it must exit. See rumor-render(1).",
 	.options = options,
+	.read_separator = read_prefixes,
 	.run = run,
 };

@@ -7,8 +7,8 @@
 #include "base/bytes.h"
 #include "base/text.h"
 #include "cli/args/command.h"
-#include "cli/args/compat.h"
 #include "cli/args/invocation.h"
+#include "cli/args/literal.h"
 #include "cli/args/report.h"
 #include "cli/commands/quorum.h"
 #include "cli/io/input.h"
@@ -268,7 +268,7 @@ read_value(struct invocation *invocation)
 				"use rumor load --format env",
 				key);
 		if (invocation->command_line == NULL)
-			compat_warn_of_literal(invocation->operands[1]);
+			literal_warn_of_source(invocation->operands[1]);
 		item_put_value(
 			invocation->params, bytes_of_string(invocation->operands[1]));
 		return RUMOR_OK;

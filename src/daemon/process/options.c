@@ -40,9 +40,6 @@ parser_of(int argc, char *argv[])
 {
 	return (struct option_parser){
 		.tables = {table},
-		/* The options of release 0.2. This list must never change. */
-		.abbreviable = "config name bind advertise join control state-dir set "
-			       "check print-config check-state help version",
 		.words = (const char *const *)argv,
 		.count = (size_t)argc,
 		.next = 1,

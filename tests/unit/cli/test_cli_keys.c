@@ -116,18 +116,11 @@ START_TEST(a_daemon_without_quorum_reads_is_reported)
 }
 END_TEST
 
-START_TEST(an_option_newer_than_0_2_can_be_a_value)
+START_TEST(an_option_with_an_argument_can_precede_the_value)
 {
-	struct run run = RUN_WITH(
-		ANSWERS(RESULT(1, "{}")), "set", "k", "--members=3", "--wait", "all");
+	struct run run = RUN_WITH(ANSWERS(RESULT(1, "{}")), "set", "k", "--members",
+		"3", "v", "--wait", "all");
 
-	ASSERT_RUN(run, 0, "",
-		"rumor: warning: storing the literal \"--members=3\"; to use the "
-		"option, "
-		"put it before the key; rumor revert restores the former value\n");
-	ASSERT_REQUEST(fake, 0, "\"value\":\"--members=3\"");
-	run = RUN_WITH(ANSWERS(RESULT(1, "{}")), "set", "k", "--members", "3", "v",
-		"--wait", "all");
 	ASSERT_RUN(run, 0, "", "");
 	ASSERT_REQUEST(fake, 0, "\"members\":3");
 }
@@ -406,7 +399,7 @@ add_key_tests(Suite *suite)
 	tcase_add_test(tcase, a_default_replaces_a_missing_key_but_not_a_quorum);
 	tcase_add_test(tcase, a_quorum_delete_takes_keys_but_no_prefix);
 	tcase_add_test(tcase, a_daemon_without_quorum_reads_is_reported);
-	tcase_add_test(tcase, an_option_newer_than_0_2_can_be_a_value);
+	tcase_add_test(tcase, an_option_with_an_argument_can_precede_the_value);
 	tcase_add_test(tcase, get_writes_the_exact_bytes);
 	tcase_add_test(tcase, get_ends_the_line_on_a_terminal);
 	tcase_add_test(tcase, an_absent_key_is_told);

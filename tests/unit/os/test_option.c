@@ -25,9 +25,8 @@ static const struct {
 	{{"-tq", "-qst"}, "settle= silent= silent= set=t "},
 	{{"-qs", "--settle"}, "silent= set=--settle "},
 	{{"--set", "--", "-q"}, "set=-- silent= "},
-	{{"--sett", "--sil"}, "settle= silent= "},
-	{{"--si"}, "silent= "},
-	{{"--side"}, "unknown option --side"},
+	{{"--sil"}, "unknown option --sil; did you mean --silent?"},
+	{{"--side=1"}, "unknown option --side; did you mean --sideways?"},
 	{{"--se=1"}, "unknown option --se"},
 	{{"--=1"}, "unknown option --"},
 	{{"-qx"}, "silent= unknown option -x"},
@@ -47,10 +46,9 @@ START_TEST(command_lines_are_read)
 {
 	struct option_parser parser = {
 		.tables = {NULL, table},
-		.abbreviable = "set settle silent",
 		.words = lines[_i].words,
 	};
-	char result[2 * OPTION_TEXT_SIZE];
+	char result[3 * OPTION_TEXT_SIZE];
 	size_t len = 0;
 
 	while (parser.words[parser.count] != NULL)
@@ -58,7 +56,8 @@ START_TEST(command_lines_are_read)
 	while (option_next(&parser))
 		len += (size_t)snprintf(result + len, sizeof(result) - len, "%s=%s ",
 			parser.entry->name, parser.argument);
-	snprintf(result + len, sizeof(result) - len, "%s", parser.error);
+	snprintf(result + len, sizeof(result) - len, "%s%s", parser.error,
+		parser.advice);
 	ck_assert_str_eq(result, lines[_i].result);
 }
 END_TEST

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/args/compat.h"
+#include "cli/args/literal.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -8,87 +8,13 @@
 #include <unistd.h>
 
 #include "base/mem.h"
-#include "cli/args/words.h"
+#include "cli/args/invocation.h"
 #include "cli/cli.h"
-#include "cli/commands/table.h"
 #include "program.h"
 #include "run.h"
 
 #define COUNT(array) ((int)(sizeof(array) / sizeof((array)[0])))
 #define WORD_COUNT_MAX 12
-
-/* --- abbreviations --- */
-
-/* The options of each command in 0.1. A "|" ends the shortest unique prefix. */
-static const struct {
-	const char *command;
-	const char *options[11];
-} released[] = {
-	{NULL, {"s|ocket", "t|imeout", "h|elp", "v|ersion"}},
-	{"get", {"s|ocket", "t|imeout", "h|elp", "d|efault", "m|eta", "a|ll", "j|son"}},
-	{"set", {"s|ocket", "ti|meout", "h|elp", "tt|l", "e|phemeral", "if-v|ersion",
-			"if-a|bsent", "d|urable", "j|son", "v|erbose"}},
-	{"touch", {"s|ocket", "ti|meout", "h|elp", "tt|l", "i|f-version", "d|urable",
-			  "v|erbose"}},
-	{"del", {"s|ocket", "t|imeout", "h|elp", "p|refix", "i|f-version", "d|urable",
-			"j|son"}},
-	{"list", {"s|ocket", "t|imeout", "h|elp", "k|eys", "v|alues", "n|ull", "a|ll",
-			 "j|son"}},
-	{"dump", {"s|ocket", "t|imeout", "h|elp", "o|utput"}},
-	{"load", {"s|ocket", "t|imeout", "h|elp", "d|ry-run", "o|verwrite", "j|son"}},
-	{"members", {"so|cket", "t|imeout", "h|elp", "st|ate", "j|son"}},
-	{"status", {"s|ocket", "t|imeout", "h|elp", "j|son"}},
-	{"wait", {"so|cket", "t|imeout", "h|elp", "sy|nced", "c|onverged", "m|embers",
-			 "k|ey", "v|alue", "j|son"}},
-	{"diff", {"s|ocket", "t|imeout", "h|elp", "j|son"}},
-	{"join", {"s|ocket", "t|imeout", "h|elp", "j|son"}},
-	{"leave", {"s|ocket", "t|imeout", "h|elp", "j|son"}},
-	{"metrics", {"s|ocket", "t|imeout", "h|elp"}},
-	{"call", {"s|ocket", "t|imeout", "h|elp", "j|son"}},
-	{"help", {"s|ocket", "t|imeout", "h|elp"}},
-	{"version", {"s|ocket", "t|imeout", "h|elp"}},
-};
-
-/* Whether the command reads this word as the option with that name. */
-static bool
-selects(const char *command, char *word, const char *name)
-{
-	char argument[] = "1";
-	char *words[] = {word, argument, NULL};
-	const char *operands[2];
-	struct invocation invocation = {
-		.command = command != NULL ? command_find(command) : NULL,
-		.operands = operands,
-		.options = json_object(),
-	};
-	bool is_selected = words_read(&invocation, words) != NULL &&
-			   json_object_get(invocation.options, name) != NULL;
-
-	json_decref(invocation.options);
-	return is_selected;
-}
-
-/* This also fails if a new option has one of these prefixes as its full name. */
-START_TEST(exactly_the_unique_prefixes_select_their_option)
-{
-	ck_assert_ptr_nonnull(freopen("/dev/null", "w", stderr));
-	for (const char *const *option = released[_i].options; *option != NULL;
-		option++) {
-		int shortest = (int)strcspn(*option, "|");
-		char name[16];
-		char word[20];
-
-		snprintf(name, sizeof(name), "%.*s%s", shortest, *option,
-			*option + shortest + 1);
-		for (int len = 1; len <= (int)strlen(name); len++) {
-			snprintf(word, sizeof(word), "--%.*s", len, name);
-			ck_assert_msg(selects(released[_i].command, word, name) ==
-					      (len >= shortest),
-				"%s for --%s", word, name);
-		}
-	}
-}
-END_TEST
 
 /* --- whole command lines --- */
 
@@ -131,49 +57,35 @@ static const struct {
 	const char *arguments[WORD_COUNT_MAX];
 	const char *wanted;
 } lines[] = {
-	/* Abbreviations where the value is expected. */
-	{{"set", "k", "--dur", "v"}, DURABLE " k v"},
-	{{"set", "k", "--dur", "-v", "v"}, DURABLE " k v"},
-	{{"set", "k", "--dur", "--", "-5"}, DURABLE " k | -5"},
-	{{"set", "k", "--tt", "5s", "v"}, "{\"ttl_ms\":5000} k v"},
-	{{"set", "k", "--tt=5s", "v"}, "{\"ttl_ms\":5000} k v"},
-	{{"set", "k", "--dur", "--tt", "5s", "v"},
-		"{\"durable\":true,\"ttl_ms\":5000} k v"},
-	{{"set", "--eph", "k", "--verb", "--", "v"}, EPHEMERAL " k v"},
-	{{"set", "k", "v", "--dur"}, DURABLE " k v"},
-	{{"set", "--dur", "k", "--verb"}, "invalid"},
-
-	/* These are valid without abbreviations. */
+	/* An abbreviation is not an option, so in place of the value it is the value.
+	 */
 	{{"set", "k", "--dur"}, "{} k --dur"},
 	{{"set", "k", "--tt=5s"}, "{} k --tt=5s"},
 	{{"set", "k", "--dur", "-v", "--ttl", "5s"}, "{\"ttl_ms\":5000} k --dur"},
 	{{"set", "--ephemeral", "k", "--dur", "--", "p"}, EPHEMERAL " k --dur | p"},
 	{{"set", "k", "--dur", "--ephemeral", "--", "p"}, EPHEMERAL " k --dur | p"},
-	{{"set", "--dur", "--", "k", "--verb"}, DURABLE " k --verb"},
+	{{"set", "--durable", "--", "k", "--verbose"}, DURABLE " k --verbose"},
+	{{"set", "k", "--dur", "v"}, "invalid"},
+	{{"set", "k", "v", "--dur"}, "invalid"},
+	{{"set", "--dur", "k", "v"}, "invalid"},
 
-	/* Later options and commands have no abbreviations. */
-	{{"list", "--allow"}, "invalid"},
-	{{"watch", "--js"}, "invalid"},
-	{{"set", "--durablee", "k", "v"}, "invalid"},
-	{{"set", "--dur=1", "k", "v"}, "invalid"},
+	/* An option is never the value. */
+	{{"set", "k", "--if-changed"}, "invalid"},
+	{{"set", "k", "--non-empty"}, "invalid"},
+	{{"set", "k", "--members=3"}, "invalid"},
 
 	/* The separator. */
-	{{"set", "k", "v", "--"}, "{} k v"},
-	{{"set", "--ephemeral", "k", "v", "--"}, EPHEMERAL " k v"},
-	{{"set", "--ephemeral", "k", "--", "-5"}, EPHEMERAL " k -5"},
-	{{"set", "--ephemeral", "k", "--", "--"}, EPHEMERAL " k --"},
+	{{"set", "k", "v", "--"}, "invalid"},
+	{{"set", "--ephemeral", "--", "k", "-5"}, EPHEMERAL " k -5"},
 	{{"set", "--ephemeral", "k", "v", "--", "p"}, EPHEMERAL " k v | p"},
 	{{"set", "k", "--"}, "{} k --"},
 	{{"lock", "k", "--"}, "invalid"},
+	{{"render", "--with=cat", "f", "--", "-a/", "--", "p"}, "{} f -a/ | p"},
 
 	/* Numbers. */
-	{{"wait", "--members", "  +3"}, "{\"members\":3}"},
-	{{"wait", "--members", "-3"}, "invalid"},
-	{{"--timeout", "2147483647ms", "status"}, "{}"},
-	{{"--timeout", "2147483648ms", "status"}, "invalid"},
-	{{"touch", "--ttl", "9007199254740991ms", "k"},
-		"{\"ttl_ms\":8640000000000000} k"},
-	{{"touch", "--ttl", "9007199254740992ms", "k"}, "invalid"},
+	{{"wait", "--members", "  +3"}, "invalid"},
+	{{"--timeout", "2147483647ms", "status"}, "invalid"},
+	{{"touch", "--ttl", "9007199254740991ms", "k"}, "invalid"},
 };
 
 START_TEST(command_lines_have_their_meaning)
@@ -185,6 +97,25 @@ START_TEST(command_lines_have_their_meaning)
 
 	ck_assert_str_eq(text, lines[_i].wanted);
 	free(text);
+}
+END_TEST
+
+START_TEST(an_abbreviation_gets_the_full_name)
+{
+	struct run run = RUN("get", "--def", "x", "k");
+
+	ASSERT_RUN(run, 2, "",
+		"rumor: get: unknown option --def; did you mean --default? (see rumor "
+		"help get)\n");
+}
+END_TEST
+
+START_TEST(an_ephemeral_value_must_precede_the_separator)
+{
+	struct run run = RUN("set", "--ephemeral", "k", "--", "v");
+
+	ASSERT_RUN(run, 2, "",
+		"rumor: set: expected VALUE before -- (see rumor help set)\n");
 }
 END_TEST
 
@@ -248,7 +179,7 @@ warns_with_input(int fd)
 	ck_assert_int_eq(pipe2(err, O_NONBLOCK), 0);
 	ck_assert_int_eq(dup2(fd, STDIN_FILENO), STDIN_FILENO);
 	ck_assert_int_eq(dup2(err[1], STDERR_FILENO), STDERR_FILENO);
-	compat_warn_of_literal("-");
+	literal_warn_of_source("-");
 
 	bool has_warned = read(err[0], &byte, 1) == 1;
 
@@ -274,12 +205,12 @@ END_TEST
 int
 main(void)
 {
-	Suite *suite = suite_create("cli_compat");
-	TCase *tcase = add_case(suite, "version 0.1");
+	Suite *suite = suite_create("cli_literal");
+	TCase *tcase = add_case(suite, "literal");
 
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
-	tcase_add_loop_test(tcase, exactly_the_unique_prefixes_select_their_option, 0,
-		COUNT(released));
+	tcase_add_test(tcase, an_abbreviation_gets_the_full_name);
+	tcase_add_test(tcase, an_ephemeral_value_must_precede_the_separator);
 	tcase_add_loop_test(tcase, command_lines_have_their_meaning, 0, COUNT(lines));
 	tcase_add_loop_test(
 		tcase, the_literal_is_stored_with_a_warning, 0, COUNT(literals));
