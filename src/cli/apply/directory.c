@@ -120,14 +120,8 @@ lock(const struct directory *directory, struct failure *failure)
 	errno = EAGAIN;
 	if (directory->file == NULL)
 		return fail(failure, "lock", directory->path);
-	if (other.l_len == 0)
-		failure_report(failure, errno,
-			"a mirror or follower from before release 0.6 has locked "
-			"all of %s; restart it",
-			directory->path);
-	else
-		failure_report(failure, errno, "another rumor render is using %s/%s",
-			directory->path, directory->file);
+	failure_report(failure, errno, "another rumor render is using %s/%s",
+		directory->path, directory->file);
 	return false;
 }
 

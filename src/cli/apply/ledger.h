@@ -22,9 +22,8 @@
  *   access ACCESS NAME  the last access that was seen, or "-" if it was the default
  *   modes FULL SET NAME the mode that a directory had, and what it was narrowed to
  *
- * Ownership goes by name. The inode is there for release 0.2, which skips the other
- * lines. Access outlives ownership, so that a file that returns is as private as
- * before.
+ * Ownership goes by name. The inode stays in the format, since 0.7 reads it. Access
+ * outlives ownership, so that a file that returns is as private as before.
  */
 #define LEDGER_NAME ".rumor-mirror"
 

@@ -13,7 +13,7 @@
 #include "cli/run/daemon.h"
 #include "cli/run/loop.h"
 
-/* The source of files of release 0.2 that the node knew nothing about. */
+/* The source of a missing key for which the ledger names none, as in those of 0.2. */
 #define SOURCE_LOST "lost"
 
 static char *
@@ -195,7 +195,7 @@ mirrored_keys_add_row(struct mirrored_keys *keys, const char *name, bool is_remo
 
 	if (invocation->command_line == NULL)
 		return;
-	/* Programs written for 0.2 expect no such rows in their first run. */
+	/* The first run of a running mirror lists only the keys that exist. */
 	if (is_removed && keys->batch->run_count == 0 &&
 		!invocation_has(invocation, "once") &&
 		!invocation_has(invocation, "if-changed"))

@@ -79,7 +79,7 @@ exists(int directory, const char *name)
 static bool
 move_all(const struct directory *directory, struct dirent *const *entries, int count)
 {
-	/* A process of release 0.3 locks only the ledger. */
+	/* Never move a ledger that another process has locked. */
 	struct state_file ledger = {
 		directory->fd, LEDGER_NAME, ".new", STATE_LOCK_OWN, .mode = 0644};
 

@@ -124,35 +124,11 @@ report_usage(const struct invocation *invocation, const char *format, ...)
 		reason, command->name);
 }
 
-/* Returns the name of the given option whose param the daemon lacks, or NULL. */
-static const char *
-find_unsupported(const struct invocation *invocation, const char *text)
-{
-	static const char lead[] = "has no parameter \"";
-	const struct option_entry *entry = invocation->command->options;
-	const char *param = strstr(text, lead);
-	size_t len;
-
-	if (param == NULL)
-		return NULL;
-	param += strlen(lead);
-	len = strcspn(param, "\"");
-	for (; entry != NULL && entry->name != NULL; entry++)
-		if (entry->param != NULL && strlen(entry->param) == len &&
-			strncmp(entry->param, param, len) == 0 &&
-			invocation_given(invocation, entry->name) != NULL)
-			return entry->name;
-	/* It implies further params. */
-	return invocation_given(invocation, "wait") != NULL ? "wait" : NULL;
-}
-
 enum rumor_result
 report_failure(const struct invocation *invocation, enum rumor_result result,
 	const char *about)
 {
 	const char *text = rumor_error_text(invocation->rumor);
-	const char *option =
-		result == RUMOR_INVALID ? find_unsupported(invocation, text) : NULL;
 	const char *advice = "";
 
 	if (strcmp(rumor_error_reason(invocation->rumor), "memory") == 0)
@@ -165,11 +141,6 @@ report_failure(const struct invocation *invocation, enum rumor_result result,
 		if (strcmp(rumor_error_reason(invocation->rumor), "read_only") == 0)
 			text = "this user has read-only access";
 		advice = " (requires root or the rumord group; try sudo)";
-	} else if (option != NULL) {
-		return report(result,
-			"this rumord is too old for --%s with this command; upgrade it "
-			"and run rumor reload",
-			option);
 	}
 	return report(result, "%s%s%s%s", about != NULL ? about : "",
 		about != NULL ? ": " : "", text, advice);

@@ -23,22 +23,6 @@
 
 /* --- reporting --- */
 
-/* Tells why the daemon has not joined, if it knows. */
-static void
-report_reason(struct invocation *invocation)
-{
-	const json_t *reason;
-	json_t *status;
-
-	if (daemon_ask(invocation, "cluster.status", NULL, &status) != RUMOR_OK)
-		return;
-	reason = json_array_get(
-		json_object_get(json_object_get(status, "verdict"), "reasons"), 0);
-	if (reason != NULL)
-		report(RUMOR_TIMEOUT, "%s", field_text(reason, "message"));
-	json_decref(status);
-}
-
 static enum rumor_result
 tell_joined(struct invocation *invocation, const json_t *summary)
 {
@@ -189,32 +173,6 @@ read_invitation(struct invocation *invocation)
 
 /* --- asking --- */
 
-/* A daemon of version 0.2 always merges, and responds before it has any contact. */
-static enum rumor_result
-accept_as_before(struct invocation *invocation, json_t *summary)
-{
-	enum rumor_result result;
-	json_t *answer;
-	json_t *joined;
-
-	if (invocation_has(invocation, "force"))
-		return report(RUMOR_INVALID, "the running rumord is too old for "
-					     "--force; run rumor reload first");
-	json_object_del(invocation->params, "timeout_ms");
-	json_object_del(invocation->params, "merge");
-	result = daemon_ask(invocation, "cluster.accept", invocation->params, &answer);
-	if (result != RUMOR_OK)
-		return result;
-	json_decref(answer);
-	json_object_set_new(summary, "action", json_string("merge"));
-	joined = json_pack("{s:b, s:i}", "synced", true, "members", 2);
-	result = wait_for(invocation, joined, NULL);
-	json_decref(joined);
-	if (result == RUMOR_TIMEOUT)
-		report_reason(invocation);
-	return result;
-}
-
 /* Repeats the request until the daemon has nothing left to change, which it reports
  * only when it has joined. `summary` collects the responses. */
 static enum rumor_result
@@ -228,10 +186,6 @@ accept_until_joined(struct invocation *invocation, json_t *summary)
 			"cluster.accept", invocation->params, until_ms, &answer);
 		bool has_joined;
 
-		if (result == RUMOR_INVALID && i == 0 &&
-			strcmp(rumor_error_reason(invocation->rumor),
-				"invalid_params") == 0)
-			return accept_as_before(invocation, summary);
 		if (result == RUMOR_DENIED)
 			return report_failure(invocation, result, NULL);
 		if (result != RUMOR_OK)

@@ -87,7 +87,7 @@ root_of(const char *key)
 
 /* Whether an event was sent after the start of this command. Its age is a duration that
  * hosts pass on, so their wall clocks need not agree. Returns `otherwise` if the age is
- * unknown: the key has no TTL, or the daemon runs 0.2. */
+ * unknown: the key has no TTL. */
 static bool
 is_after_start(const struct answerer *answerer, const json_t *event, bool otherwise)
 {

@@ -51,11 +51,8 @@ read_status(struct invocation *invocation, struct dump *dump)
 
 	enum rumor_result result =
 		daemon_ask(invocation, "cluster.status", NULL, &dump->status);
-	/* Release 0.2 reports only whether it is synced. */
-	bool is_reported = json_object_get(dump->status, "initialized") != NULL;
 
-	dump->is_initialized =
-		field_is_true(dump->status, is_reported ? "initialized" : "synced");
+	dump->is_initialized = field_is_true(dump->status, "initialized");
 	return result;
 }
 
@@ -88,8 +85,7 @@ write_header(struct invocation *invocation, const char *prefix, struct dump *dum
 		return result;
 
 	const json_t *node = json_object_get(dump->status, "node");
-	const char *id = field_text(
-		node, json_object_get(node, "state_id") != NULL ? "state_id" : "id");
+	const char *id = field_text(node, "state_id");
 	bool is_whole = prefix[0] == '\0';
 
 	dump->total = is_whole ? field_count(dump->status, "keys") : 0;

@@ -36,19 +36,13 @@ enum rumor_result
 history_call(struct invocation *invocation, const char *method, json_t **ret_result)
 {
 	enum rumor_result result = daemon_connect(invocation);
-	const char *reason;
 
 	if (result != RUMOR_OK)
 		return result;
 	result = rumor_call(invocation->rumor, method, invocation->params, ret_result);
 	if (result == RUMOR_OK)
 		return result;
-	reason = rumor_error_reason(invocation->rumor);
-	if (strcmp(reason, "method_not_found") == 0)
-		return report(result,
-			"this rumord is too old to have a history; upgrade "
-			"it and run rumor reload");
-	if (strcmp(reason, "gap") == 0)
+	if (strcmp(rumor_error_reason(invocation->rumor), "gap") == 0)
 		return report(result,
 			"%s; nothing was changed: choose another time or host, or "
 			"restore what is known with --force",

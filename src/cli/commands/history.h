@@ -11,8 +11,8 @@
 /* A query may have to wait for a compaction. */
 #define HISTORY_TIMEOUT_MS 30000
 
-/* Like daemon_ask(), but reports every failure, and explains one of an older daemon.
- * The params are those of the invocation. */
+/* Like daemon_ask(), but reports every failure. The params are those of the
+ * invocation. */
 enum rumor_result history_call(
 	struct invocation *invocation, const char *method, json_t **ret_result);
 

@@ -151,7 +151,7 @@ keys_warn_of_kept(uint64_t number)
 		number, number);
 }
 
-/* Says which old keys still admit hosts after a change. A daemon of 0.2 lists none. */
+/* Says which old keys still admit hosts after a change. */
 static void
 report_old_keys(const struct key_action *action, const json_t *keys)
 {
@@ -190,8 +190,8 @@ report_old_keys(const struct key_action *action, const json_t *keys)
 	}
 }
 
-/* Sends the bare entry, which a daemon of any version reads. Empty lines take the place
- * of those above it, so that the daemon reports the right line number. */
+/* Sends the bare entry. Empty lines take the place of those above it, so that the
+ * daemon reports the right line number. */
 static enum rumor_result
 put_key(struct invocation *invocation, const char *text)
 {

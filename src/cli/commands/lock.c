@@ -347,7 +347,8 @@ const struct command command_lock = {
 		"not 0. RUMOR_LOCK_TOKEN holds a fencing token, and RUMOR_LOCK_SLOT "
 		"the slot from 1 to N. See rumor-lock(1).",
 	.options = options,
-	/* Longer than the 15 s for which a restarted 0.2 daemon grants no lock. */
+	/* Longer than the 15 s for which a daemon that has lost its leases grants no
+	   lock. */
 	.timeout_ms = 20000,
 	.run = run,
 };

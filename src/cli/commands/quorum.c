@@ -58,8 +58,6 @@ write_voters(const json_t *voters)
 void
 quorum_show(const json_t *quorum)
 {
-	if (quorum == NULL)
-		return;
 	output_text("quorum      ");
 	if (!field_is_true(quorum, "available"))
 		output_styled(STYLE_RED, "no");
@@ -70,8 +68,7 @@ quorum_show(const json_t *quorum)
 	fields_write(quorum, strcmp(field_text(quorum, "basis"), "voters") == 0
 				     ? ", voters present {present}, needed {needed}"
 				     : ", members present {present}, needed {needed}");
-	if (json_object_get(quorum, "usable") != NULL &&
-		field_count(quorum, "usable") < field_count(quorum, "present"))
+	if (field_count(quorum, "usable") < field_count(quorum, "present"))
 		fields_write(quorum, "; only {usable} can vote");
 	if (field_is_true(quorum, "weak"))
 		fields_write(quorum, "; weak guarantees ({basis})");
@@ -81,8 +78,7 @@ quorum_show(const json_t *quorum)
 		fields_write(quorum, "; no new locks for {lock_wait_ms}");
 	output_text("\n");
 	write_voters(json_object_get(quorum, "voters"));
-	if (field_is_true(quorum, "available") && !field_is_true(quorum, "stalled") &&
-		json_object_get(quorum, "tolerated_failures") != NULL)
+	if (field_is_true(quorum, "available") && !field_is_true(quorum, "stalled"))
 		fields_write(quorum,
 			field_count(quorum, "tolerated_failures") == 1
 				? "tolerates   1 failure\n"

@@ -16,7 +16,7 @@ enum rumor_result quorum_read_options(struct invocation *invocation);
 /* Prints the `warning` of a result on standard error, if it has one. */
 void quorum_warn(const json_t *result);
 
-/* These take the field `quorum` of a result, which is NULL from a 0.2 daemon. */
+/* These take the field `quorum` of a result. */
 
 /* Writes the lines "quorum" and "voters" of rumor status. */
 void quorum_show(const json_t *quorum);

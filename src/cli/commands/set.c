@@ -20,9 +20,6 @@
 #include "format/field.h"
 #include "os/option.h"
 
-/* The longest value that is read if the daemon does not say what it accepts. */
-#define VALUE_LEN_MAX ((size_t)16 << 20)
-
 /* --- the value --- */
 
 /* Reads standard input, but not more than the daemon accepts. */
@@ -34,11 +31,9 @@ read_input(struct invocation *invocation, struct buffer *value)
 
 	if (result != RUMOR_OK)
 		return result;
-
-	uint64_t limit = field_count(json_object_get(info, "limits"), "value_bytes");
-
+	value->len_max =
+		(size_t)field_count(json_object_get(info, "limits"), "value_bytes");
 	json_decref(info);
-	value->len_max = limit > 0 ? (size_t)limit : VALUE_LEN_MAX;
 	if (isatty(STDIN_FILENO) == 1)
 		report_note(
 			"reading the value from the terminal; press Ctrl-D to finish");

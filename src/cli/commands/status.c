@@ -87,12 +87,9 @@ write_storage(const json_t *storage)
 	output_text("\n");
 }
 
-/* A daemon of an earlier release has no such object. */
 static void
 write_history(const json_t *history)
 {
-	if (history == NULL)
-		return;
 	if (!field_is_true(history, "enabled")) {
 		output_text("history     off\n");
 		return;

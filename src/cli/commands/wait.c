@@ -288,9 +288,6 @@ wait_for_replication(struct invocation *invocation, uint64_t until_ms, json_t **
 		invocation->rumor, "cluster.replicate", params, until_ms, answer);
 
 	json_decref(params);
-	if (result == RUMOR_INVALID)
-		return report(result, "this rumord is too old for --replicated; "
-				      "upgrade it and run rumor reload");
 	return result == RUMOR_OK ? result : report_failure(invocation, result, NULL);
 }
 

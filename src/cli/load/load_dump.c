@@ -31,8 +31,8 @@ static const char *const known_members[] = {"key", "value", "version", "origin",
 #define USE_BASE64 "use \"value_b64\" for base64"
 #define USE_DEL "load cannot delete a key; use rumor del"
 
-/* Members without which the key would be stored wrong. Only whole words match, because
- * earlier versions accepted annotations such as "lease_holder". */
+/* Members without which the key would be stored wrong. Only whole words match, so that
+ * annotations such as "lease_holder" are accepted. */
 static const struct misleading_member {
 	const char *names;
 	const char *values; /* NULL for any that is set */

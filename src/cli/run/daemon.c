@@ -275,13 +275,9 @@ enum rumor_result
 daemon_member_states(struct rumor *rumor, json_t *states)
 {
 	json_t *list = NULL;
-	json_t *params = json_pack("{sb}", "brief", true);
-	enum rumor_result result = rumor_call(rumor, "member.list", params, &list);
+	enum rumor_result result = daemon_try(
+		rumor, "member.list", json_pack("{sb}", "brief", true), &list);
 
-	json_decref(params);
-	/* Daemons before 0.5 refuse the parameter. */
-	if (result == RUMOR_INVALID)
-		result = rumor_call(rumor, "member.list", NULL, &list);
 	member_states_add(states, json_object_get(list, "items"));
 	json_decref(list);
 	return result;

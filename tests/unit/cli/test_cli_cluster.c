@@ -82,7 +82,7 @@ END_TEST
 #define VOTERS                                                                       \
 	"{\"items\":[{\"name\":\"a\",\"voter\":true},{\"name\":\"b\"}],\"quorum\":{" \
 	"\"available\":false,\"basis\":\"voters\",\"present\":1,\"needed\":2,"       \
-	"\"message\":\"start "                                                       \
+	"\"usable\":1,\"message\":\"start "                                          \
 	"c\",\"voters\":[{\"name\":\"a\",\"state\":\"present\"},{\"name\":\"\","     \
 	"\"id\":\"0c\",\"state\":\"absent\"}]}}"
 
@@ -454,25 +454,6 @@ START_TEST(a_wait_in_vain_tells_what_was_missing)
 }
 END_TEST
 
-START_TEST(a_daemon_that_lacks_an_option_is_to_be_upgraded)
-{
-	struct run run =
-		RUN_WITH(ANSWERS(ERROR(1, -32602, "invalid",
-				 "cluster.wait has no parameter \\\"min_version\\\"")),
-			"wait", "--key", "a", "--min-version", "1");
-
-	ASSERT_RUN(run, 2, "",
-		"rumor: this rumord is too old for --min-version with this command; "
-		"upgrade it and run rumor reload\n");
-	run = RUN_WITH(ANSWERS(RESULT(1, "{\"waited_ms\":3}"),
-			       ERROR(2, -32601, "invalid", "unknown method")),
-		"wait", "--synced", "--replicated");
-	ASSERT_RUN(run, 2, "",
-		"rumor: this rumord is too old for --replicated; "
-		"upgrade it and run rumor reload\n");
-}
-END_TEST
-
 START_TEST(a_wait_for_a_daemon_that_never_runs_ends_in_time)
 {
 	struct run run = RUN("--socket", "/nonexistent/socket", "wait", "--synced",
@@ -537,7 +518,6 @@ add_cluster_tests(Suite *suite)
 	tcase_add_test(tcase, call_tells_of_negative_answers_too);
 	tcase_add_test(tcase, a_wait_passes_on_what_it_waits_for);
 	tcase_add_test(tcase, a_wait_in_vain_tells_what_was_missing);
-	tcase_add_test(tcase, a_daemon_that_lacks_an_option_is_to_be_upgraded);
 	tcase_add_test(tcase, a_wait_for_a_daemon_that_never_runs_ends_in_time);
 	tcase_add_test(tcase, a_wait_for_nothing_is_a_mistake);
 }

@@ -15,7 +15,7 @@
 #define INFO RESULT(1, "{\"node\":\"web1\",\"limits\":{\"value_bytes\":1024}}")
 #define STATUS                                                                  \
 	RESULT(1, "{\"node\":{\"name\":\"web1\",\"cluster\":\"c\"},\"keys\":2," \
-		  "\"synced\":true}")
+		  "\"initialized\":true,\"synced\":true}")
 
 /* The answer to kv.get, with what is compared. */
 #define THERE(id, value, version) \

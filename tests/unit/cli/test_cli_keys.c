@@ -104,18 +104,6 @@ START_TEST(a_quorum_delete_takes_keys_but_no_prefix)
 }
 END_TEST
 
-START_TEST(a_daemon_without_quorum_reads_is_reported)
-{
-	struct run run = RUN_WITH(ANSWERS(ERROR(1, -32602, "invalid",
-					  "kv.get has no parameter \\\"wait\\\"")),
-		"get", "k", "--wait", "majority", "--default", "0");
-
-	ASSERT_RUN(run, 2, "",
-		"rumor: this rumord is too old for --wait with this command; upgrade "
-		"it and run rumor reload\n");
-}
-END_TEST
-
 START_TEST(an_option_with_an_argument_can_precede_the_value)
 {
 	struct run run = RUN_WITH(ANSWERS(RESULT(1, "{}")), "set", "k", "--members",
@@ -398,7 +386,6 @@ add_key_tests(Suite *suite)
 	tcase_add_loop_test(tcase, quorum_options_reach_the_daemon, 0, 3);
 	tcase_add_test(tcase, a_default_replaces_a_missing_key_but_not_a_quorum);
 	tcase_add_test(tcase, a_quorum_delete_takes_keys_but_no_prefix);
-	tcase_add_test(tcase, a_daemon_without_quorum_reads_is_reported);
 	tcase_add_test(tcase, an_option_with_an_argument_can_precede_the_value);
 	tcase_add_test(tcase, get_writes_the_exact_bytes);
 	tcase_add_test(tcase, get_ends_the_line_on_a_terminal);

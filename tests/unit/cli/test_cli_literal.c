@@ -162,7 +162,9 @@ START_TEST(a_literal_on_standard_input_causes_no_warning)
 	surroundings.input = "@/dev/null";
 
 	struct run run =
-		RUN_WITH(ANSWERS(RESULT(1, "{}"), RESULT(2, "{}")), "set", "k");
+		RUN_WITH(ANSWERS(RESULT(1, "{\"limits\":{\"value_bytes\":64}}"),
+				 RESULT(2, "{}")),
+			"set", "k");
 
 	ASSERT_RUN(run, 0, "", "");
 	ck_assert_ptr_nonnull(strstr(fake.requests[1], "\"value\":\"@/dev/null\""));

@@ -6,10 +6,7 @@
 
 /* The commands for the key of the cluster: invite, accept, keys. */
 
-#define STATUS                                                              \
-	"{\"node\":{\"cluster\":\"blue\"},\"members\":{\"alive\":2},"       \
-	"\"verdict\":{\"reasons\":[{\"reason\":\"key\",\"message\":\"web1 " \
-	"has another key\"}]}}"
+#define STATUS "{\"node\":{\"cluster\":\"blue\"},\"members\":{\"alive\":2}}"
 
 START_TEST(an_invitation_is_one_line)
 {
@@ -52,23 +49,6 @@ START_TEST(accept_gives_up_on_a_daemon_that_never_joins)
 		"accept");
 	ASSERT_RUN(run, 7, "",
 		"rumor: rumord keeps restarting without joining; see its log\n");
-}
-END_TEST
-
-START_TEST(a_timeout_with_an_earlier_daemon_is_explained)
-{
-	struct run run;
-
-	surroundings.input = "rumor-1 x\n";
-	run = RUN_WITH(ANSWERS(ERROR(1, -32602, "invalid_params", "no timeout_ms"),
-			       RESULT(2, "{}"),
-			       ERROR(3, 4, "timeout", "1 of 2 members are alive"),
-			       RESULT(4, STATUS)),
-		"accept", "--timeout", "1s");
-	ASSERT_RUN(run, 4, "",
-		"rumor: 1 of 2 members are alive\nrumor: web1 has another key\n");
-	ck_assert_ptr_nonnull(strstr(fake.requests[2], "\"synced\":true"));
-	ck_assert_ptr_nonnull(strstr(fake.requests[2], "\"members\":2"));
 }
 END_TEST
 
@@ -202,7 +182,6 @@ main(void)
 	tcase_add_test(tcase, a_damaged_invitation_is_reported_without_its_key);
 	tcase_add_test(tcase, a_pasted_key_is_sent_bare_on_its_line);
 	tcase_add_test(tcase, accept_gives_up_on_a_daemon_that_never_joins);
-	tcase_add_test(tcase, a_timeout_with_an_earlier_daemon_is_explained);
 	tcase_add_test(tcase, without_an_invitation_nothing_is_asked);
 	tcase_add_test(tcase, keys_are_listed_with_who_has_them);
 	tcase_add_test(tcase, keys_are_changed);
