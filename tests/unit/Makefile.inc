@@ -101,7 +101,7 @@ UNIT_TESTS = \
 	%D%/client/test_client_lease %D%/client/test_client_lock %D%/client/test_client_watch \
 	%D%/cli/test_child %D%/cli/test_cli %D%/cli/test_cli_cluster %D%/cli/test_cli_literal \
 	%D%/cli/test_cli_dump %D%/cli/test_cli_events %D%/cli/test_cli_keys %D%/cli/test_cli_lock \
-	%D%/cli/test_cli_flush_order \
+	%D%/cli/test_cli_failed_reads %D%/cli/test_cli_flush_order \
 	%D%/cli/test_cli_sealed %D%/cli/test_cli_watch %D%/cli/test_escape \
 	%D%/cli/test_event_queue %D%/cli/test_applier \
 	%D%/cli/test_document %D%/cli/test_load_parser %D%/cli/test_words \
@@ -226,6 +226,7 @@ UNIT_WEB = %D%/libsupport.a $(rumor_web_LDADD) $(CHECK_LIBS)
 %C%_cli_test_child_LDADD = $(UNIT_CLI)
 %C%_cli_test_cli_LDADD = $(UNIT_CLI_PROGRAM)
 %C%_cli_test_cli_cluster_LDADD = $(UNIT_CLI_PROGRAM)
+%C%_cli_test_cli_failed_reads_LDADD = $(UNIT_CLI_PROGRAM)
 %C%_cli_test_cli_literal_LDADD = $(UNIT_CLI_PROGRAM)
 %C%_cli_test_cli_dump_LDADD = $(UNIT_CLI_PROGRAM)
 %C%_cli_test_cli_events_LDADD = $(UNIT_CLI_PROGRAM)

@@ -155,7 +155,7 @@ advance(void *context)
 		batch_note_change(batch, loop_now());
 	}
 	if (batch_is_due(batch, loop_now())) {
-		update(updater);
+		(void)update(updater); /* reports a failure, and schedules the retry */
 	} else if (applier_repair(updater->applier) == APPLIER_CHANGED) {
 		updater->needs_reload = true;
 		reload(updater);

@@ -124,8 +124,8 @@ report_usage(const struct invocation *invocation, const char *format, ...)
 		reason, command->name);
 }
 
-enum rumor_result
-report_failure(const struct invocation *invocation, enum rumor_result result,
+void
+report_note_failure(const struct invocation *invocation, enum rumor_result result,
 	const char *about)
 {
 	const char *text = rumor_error_text(invocation->rumor);
@@ -142,6 +142,14 @@ report_failure(const struct invocation *invocation, enum rumor_result result,
 			text = "this user has read-only access";
 		advice = " (requires root or the rumord group; try sudo)";
 	}
-	return report(result, "%s%s%s%s", about != NULL ? about : "",
-		about != NULL ? ": " : "", text, advice);
+	report_note("%s%s%s%s", about != NULL ? about : "", about != NULL ? ": " : "",
+		text, advice);
+}
+
+enum rumor_result
+report_failure(const struct invocation *invocation, enum rumor_result result,
+	const char *about)
+{
+	report_note_failure(invocation, result, about);
+	return result;
 }

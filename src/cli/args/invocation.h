@@ -62,3 +62,7 @@ enum rumor_result report_nothing(const struct invocation *invocation,
  * printed before the reason unless it is NULL. Returns `result`. */
 enum rumor_result report_failure(const struct invocation *invocation,
 	enum rumor_result result, const char *about);
+
+/* The same where the failure does not decide the exit status. */
+void report_note_failure(const struct invocation *invocation, enum rumor_result result,
+	const char *about);

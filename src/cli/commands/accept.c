@@ -218,7 +218,7 @@ cancel(struct invocation *invocation)
 		return report_usage(invocation, "--cancel takes no invitation");
 	result = daemon_ask(invocation, "cluster.cancel_accept", NULL, &answer);
 	if (result == RUMOR_NEGATIVE)
-		report_failure(invocation, result, NULL);
+		report_note_failure(invocation, result, NULL);
 	if (result == RUMOR_OK)
 		json_decref(answer);
 	return result;

@@ -43,23 +43,29 @@ addons_show_metrics(struct invocation *invocation)
 	if (result == RUMOR_OK)
 		output_text(text);
 	else if (result != RUMOR_DENIED)
-		report_failure(invocation, result, "warning: omitting the services");
+		report_note_failure(
+			invocation, result, "warning: omitting the services");
 	free(text);
 }
 
 void
-addons_forget(struct rumor *rumor, json_t *nodes)
+addons_forget(const struct invocation *invocation, json_t *nodes)
 {
+	struct rumor *rumor = invocation->rumor;
 	json_t *remaining = json_object();
+	enum rumor_result result = daemon_member_states(rumor, remaining);
 	const char *name;
 	json_t *state;
 
-	if (daemon_member_states(rumor, remaining) == RUMOR_OK) {
+	if (result == RUMOR_OK) {
 		json_object_foreach(remaining, name, state)
 		{
 			json_object_del(nodes, name);
 		}
 		status_keys_delete_of(rumor, nodes);
+	} else {
+		report_note_failure(invocation, result,
+			"warning: the service keys of forgotten nodes remain");
 	}
 	json_decref(remaining);
 }

@@ -15,7 +15,7 @@ void addons_show_metrics(struct invocation *invocation);
 
 /* Deletes what forgotten nodes have left. Their names are the keys of `nodes`, which
  * loses those that are still in use. */
-void addons_forget(struct rumor *rumor, json_t *nodes);
+void addons_forget(const struct invocation *invocation, json_t *nodes);
 
 /* Removes the steps of a revert that would break a release, and reports their number.
  */

@@ -438,7 +438,7 @@ on_program_exit(void *context, int status)
 		result = write_answer(answerer, status, buffer_bytes(&output->tail));
 	}
 	if (result != RUMOR_OK)
-		report_failure(invocation, result, "cannot send the response");
+		report_note_failure(invocation, result, "cannot send the response");
 	capture_close(output);
 	free(answerer->id);
 	answerer->id = NULL;
@@ -462,7 +462,7 @@ on_signal(void *context)
 		poll(polls, 2, FINISH_MS);
 	child_stop(child);
 	if (child_runs(child) && child_wait(child) == 0)
-		save_progress(answerer, PROGRESS_DONE);
+		(void)save_progress(answerer, PROGRESS_DONE); /* reports a failure */
 	loop_end_by_signal(&answerer->supervisor.loop);
 }
 

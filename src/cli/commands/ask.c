@@ -305,7 +305,7 @@ check_members(struct invocation *invocation, const struct question *question)
 	json_t *missing = find_missing(question, states);
 
 	if (result != RUMOR_OK)
-		report_failure(invocation, result, NULL);
+		report_note_failure(invocation, result, NULL);
 	show_missing(invocation, question, missing);
 	if (result == RUMOR_OK)
 		result = check_contact(invocation);
@@ -333,7 +333,7 @@ conclude(struct invocation *invocation, const struct question *question)
 		if (!json_is_integer(status)) {
 			result = report(RUMOR_TIMEOUT, "%s did not respond", node);
 		} else if (json_integer_value(status) != 0) {
-			report(RUMOR_NEGATIVE, "%s failed with exit status %d", node,
+			report_note("%s failed with exit status %d", node,
 				(int)json_integer_value(status));
 			result = result == RUMOR_OK ? RUMOR_NEGATIVE : result;
 		}

@@ -88,7 +88,7 @@ run(struct invocation *invocation)
 		result = daemon_ask(
 			invocation, invocation->operands[0], params, &answer);
 		if (result == RUMOR_NEGATIVE)
-			report_failure(invocation, result, NULL);
+			report_note_failure(invocation, result, NULL);
 	}
 	if (result == RUMOR_OK) {
 		write_json(invocation, answer);

@@ -84,7 +84,8 @@ offer_keys(
 	/* The daemon takes "@web1" for that node alone, without web10. */
 	bool is_node = offer.start[0] == '@' && strchr(offer.start, '/') == NULL;
 
-	prefix_list_children(
+	/* Completion offers what it gets, and never prints an error. */
+	(void)prefix_list_children(
 		rumor, is_node ? "@" : offer.start, false, offer_child, &offer);
 }
 

@@ -124,8 +124,8 @@ delete_prefix(struct deletion *deletion, const char *prefix)
 		deletion->result = report_failure(deletion->invocation, result, prefix);
 	if (deletion->result != RUMOR_OK && deletion->count > 0 &&
 		!invocation_has(deletion->invocation, "dry-run"))
-		report(deletion->result, "stopped after deleting %zu key%s",
-			deletion->count, deletion->count == 1 ? "" : "s");
+		report_note("stopped after deleting %zu key%s", deletion->count,
+			deletion->count == 1 ? "" : "s");
 	return deletion->result == RUMOR_OK;
 }
 

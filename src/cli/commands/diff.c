@@ -56,7 +56,7 @@ run(struct invocation *invocation)
 	result = daemon_ask(invocation, "cluster.diff", invocation->params, &answer);
 	if (result == RUMOR_NEGATIVE) {
 		/* Exit status 1 means that something differs. */
-		report_failure(invocation, result, NULL);
+		report_note_failure(invocation, result, NULL);
 		result = RUMOR_INVALID;
 	}
 	/* After a failure the rows are not complete. */

@@ -207,7 +207,7 @@ static void
 refuse_key(struct dump *dump, const char *name, const char *reason)
 {
 	if (dump->refused_count++ < REFUSAL_COUNT_MAX)
-		report(RUMOR_REFUSED, "%s%s: %s", dump->prefix, name, reason);
+		report_note("%s%s: %s", dump->prefix, name, reason);
 }
 
 static void

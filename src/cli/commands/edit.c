@@ -48,11 +48,10 @@ is_in_conflict(const json_t *step, const json_t *item)
 	if (strcmp(field_text(step, "if_version"), field_text(item, "version")) == 0)
 		return false;
 	if (item == NULL)
-		report(RUMOR_CONFLICT, "%s was deleted or has expired during the edit",
-			key);
+		report_note("%s was deleted or has expired during the edit", key);
 	else
-		report(RUMOR_CONFLICT, "%s was written during the edit, at %s on %s",
-			key, field_text(item, "modified"), field_text(item, "origin"));
+		report_note("%s was written during the edit, at %s on %s", key,
+			field_text(item, "modified"), field_text(item, "origin"));
 	return true;
 }
 
@@ -85,9 +84,18 @@ warn_if_cut_off(const struct invocation *invocation)
 {
 	json_t *status = NULL;
 
-	if (!invocation_has(invocation, "wait") ||
-		invocation_has(invocation, "members"))
+	if (invocation_has(invocation, "wait") &&
+		!invocation_has(invocation, "members"))
+		return false;
+
+	enum rumor_result result =
 		daemon_try(invocation->rumor, "cluster.status", NULL, &status);
+
+	if (result != RUMOR_OK) {
+		report_note_failure(invocation, result,
+			"warning: cannot check whether this node is cut off");
+		return true;
+	}
 
 	bool is_cut_off = daemon_may_be_cut_off(status);
 

@@ -80,7 +80,8 @@ check_usable(const struct runner *runner, const struct environment *environment,
 	return RUMOR_OK;
 }
 
-/* Updates `wanted`, unless the keys are unusable. */
+/* Updates `wanted`, unless the keys are unusable. That is reported, and only fatal
+ * before the first start. */
 static enum rumor_result
 evaluate(struct runner *runner)
 {
@@ -134,7 +135,7 @@ advance(void *context)
 	uint64_t now_ms = loop_now();
 
 	if (batch_is_due(&runner->batch, now_ms))
-		evaluate(runner);
+		(void)evaluate(runner);
 	if (runner->phase == PHASE_STOPPING || runner->phase == PHASE_SHUTDOWN)
 		return runner->batch.due_ms;
 	if (json_equal(runner->wanted.variables, runner->running)) {
@@ -167,7 +168,7 @@ on_program_exit(void *context, int status)
 		return;
 	}
 	if (runner->batch.due_ms != 0)
-		evaluate(runner);
+		(void)evaluate(runner);
 	start_program(runner);
 }
 

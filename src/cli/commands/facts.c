@@ -170,7 +170,7 @@ report_others(struct invocation *invocation, const struct facts *facts)
 	char *names = field_join(others, ", ");
 
 	if (result != RUMOR_OK)
-		report_failure(invocation, result, NULL);
+		report_note_failure(invocation, result, NULL);
 	else if (names[0] != '\0')
 		report_note("live members without the fact %s: %s", facts->name, names);
 	free(names);

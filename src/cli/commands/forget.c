@@ -37,13 +37,16 @@ warn_of_keys(const json_t *numbers)
 
 /* Records of the dead are not synced, so a host that misses their delete keeps them. */
 static void
-warn_of_absent(struct rumor *rumor)
+warn_of_absent(const struct invocation *invocation)
 {
 	json_t *states = json_object();
+	enum rumor_result result = daemon_member_states(invocation->rumor, states);
 	const char *name;
 	json_t *state;
 
-	daemon_member_states(rumor, states);
+	if (result != RUMOR_OK)
+		report_note_failure(invocation, result,
+			"warning: cannot check for hosts that are down");
 	json_object_foreach(states, name, state)
 	{
 		if (member_state_is_live(field_text(states, name)))
@@ -71,7 +74,11 @@ run(struct invocation *invocation)
 	json_t *last = NULL;
 
 	/* An operand can be an ID. */
-	daemon_member_states(invocation->rumor, nodes);
+	result = daemon_member_states(invocation->rumor, nodes);
+	if (result != RUMOR_OK) {
+		json_decref(nodes);
+		return report_failure(invocation, result, NULL);
+	}
 	for (size_t i = 0; i < invocation->operand_count; i++) {
 		enum rumor_result one = invocation_put_operand(invocation, i);
 		json_t *answer = NULL;
@@ -87,15 +94,15 @@ run(struct invocation *invocation)
 			last = answer;
 		}
 		if (one == RUMOR_NEGATIVE)
-			report_failure(invocation, one, NULL);
+			report_note_failure(invocation, one, NULL);
 		if (result == RUMOR_OK)
 			result = one;
 	}
 	warn_of_keys(json_object_get(last, "kept_keys"));
 	quorum_warn_of_loss(json_object_get(last, "quorum"));
 	if (last != NULL) {
-		warn_of_absent(invocation->rumor);
-		addons_forget(invocation->rumor, nodes);
+		warn_of_absent(invocation);
+		addons_forget(invocation, nodes);
 	}
 	json_decref(nodes);
 	json_decref(last);

@@ -182,27 +182,24 @@ is_beginning(const json_t *gap)
 	return strcmp(reason, "joined") == 0 || strcmp(reason, "age") == 0;
 }
 
-static bool
-has_keys_below(struct rumor *rumor, const char *key)
+/* Whether there are keys below this one, or were. Returns as prefix_probe(). */
+static enum rumor_result
+probe_below(struct rumor *rumor, const char *key)
 {
 	char *prefix = mem_format("%s/", key);
-	bool has_keys = prefix_has_keys(rumor, prefix);
-
-	free(prefix);
-	return has_keys;
-}
-
-static bool
-has_history_below(struct rumor *rumor, const char *key)
-{
 	json_t *page = NULL;
-	bool has_history =
-		daemon_try(rumor, "history.list",
-			json_pack("{ss+}", "prefix", key, "/"), &page) == RUMOR_OK &&
-		json_array_size(json_object_get(page, "items")) > 0;
+	enum rumor_result result = prefix_probe(rumor, prefix);
 
+	if (result == RUMOR_NEGATIVE) {
+		result = probe_result(daemon_try(rumor, "history.list",
+			json_pack("{ss}", "prefix", prefix), &page));
+		if (result == RUMOR_OK &&
+			json_array_size(json_object_get(page, "items")) == 0)
+			result = RUMOR_NEGATIVE;
+	}
 	json_decref(page);
-	return has_history;
+	free(prefix);
+	return result;
 }
 
 enum rumor_result
@@ -211,16 +208,19 @@ history_check_not_prefix(struct invocation *invocation)
 	const char *key = invocation->operands[0];
 	bool is_prefix = invocation_has(invocation, "prefix");
 	bool has_slash = key[0] != '\0' && key[strlen(key) - 1] == '/';
+	enum rumor_result below = is_prefix   ? RUMOR_NEGATIVE
+				  : has_slash ? RUMOR_OK
+					      : probe_below(invocation->rumor, key);
 
-	if (is_prefix || !(has_slash || has_keys_below(invocation->rumor, key) ||
-				 has_history_below(invocation->rumor, key))) {
-		hint_warn_if_misspelled(
-			invocation, is_prefix ? HINT_PREFIX : HINT_KEY, key);
-		return RUMOR_OK;
-	}
-	return report(RUMOR_NEGATIVE,
-		"%s was taken as a single key; add --prefix for the keys below it",
-		key);
+	if (below == RUMOR_OK)
+		return report(RUMOR_NEGATIVE,
+			"%s was taken as a single key; add --prefix for the keys below "
+			"it",
+			key);
+	if (below != RUMOR_NEGATIVE)
+		return report_failure(invocation, below, NULL);
+	hint_warn_if_misspelled(invocation, is_prefix ? HINT_PREFIX : HINT_KEY, key);
+	return RUMOR_OK;
 }
 
 static bool
@@ -237,8 +237,9 @@ warn_of_overreach(const struct invocation *invocation)
 {
 	struct overreach overreach = {.prefix = invocation->operands[0]};
 
+	/* The purge has succeeded, and the advice holds for a partial listing too. */
 	if (prefix_is_open(overreach.prefix))
-		prefix_list_children(invocation->rumor, overreach.prefix, false,
+		(void)prefix_list_children(invocation->rumor, overreach.prefix, false,
 			note_child, &overreach);
 	overreach_finish(&overreach, false);
 }

@@ -22,7 +22,8 @@ enum rumor_result history_read_pages(struct invocation *invocation, const char *
 	void (*take)(void *context, json_t *page), void *context);
 
 /* For a command that has found nothing to do. If the operand looks like a prefix, but
- * --prefix is missing, reports that and returns RUMOR_NEGATIVE. */
+ * --prefix is missing, reports that and returns RUMOR_NEGATIVE. Also reports a failure
+ * to find out. */
 enum rumor_result history_check_not_prefix(struct invocation *invocation);
 
 /* Warns of a gap, an object of a result. */

@@ -54,21 +54,19 @@ await_answer(struct invocation *invocation)
 
 	json_decref(joined);
 	if (result == RUMOR_TIMEOUT)
-		report(result, INVITATION_ADVICE);
+		report_note(INVITATION_ADVICE);
 	return result;
 }
 
-/* Returns the addresses of the live members as a set, which is empty after a failure.
- */
-static json_t *
-list_live_addresses(struct rumor *rumor)
+/* Adds the addresses of the live members to a set. */
+static enum rumor_result
+list_live_addresses(struct invocation *invocation, json_t *addresses)
 {
-	json_t *addresses = json_object();
 	json_t *list = NULL;
 	json_t *member;
 	size_t i;
+	enum rumor_result result = daemon_ask(invocation, "member.list", NULL, &list);
 
-	daemon_try(rumor, "member.list", NULL, &list);
 	json_array_foreach(json_object_get(list, "items"), i, member)
 	{
 		if (strcmp(field_text(member, "state"), "alive") == 0)
@@ -76,7 +74,7 @@ list_live_addresses(struct rumor *rumor)
 				addresses, field_text(member, "address"), json_true());
 	}
 	json_decref(list);
-	return addresses;
+	return result;
 }
 
 static bool
@@ -157,14 +155,11 @@ run(struct invocation *invocation)
 				invocation, "%s is not valid UTF-8", address);
 	}
 
-	enum rumor_result result = daemon_connect(invocation);
+	json_t *known = json_object();
+	enum rumor_result result = list_live_addresses(invocation, known);
 
-	if (result != RUMOR_OK)
-		return result;
-
-	json_t *known = list_live_addresses(invocation->rumor);
-
-	result = daemon_call(invocation);
+	if (result == RUMOR_OK)
+		result = daemon_call(invocation);
 	if (result == RUMOR_OK)
 		result = await_answer(invocation);
 	if (result == RUMOR_OK && json_object_size(known) > 1)

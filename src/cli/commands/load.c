@@ -137,7 +137,7 @@ check_removal(void *context, const json_t *item)
 	load->is_denied = is_other(load, item) &&
 			  !load_rules_may_write(&load->rules, bytes_of_string(key));
 	if (load->is_denied)
-		report(RUMOR_DENIED, "%s: this user may not remove this key (%s)", key,
+		report_note("%s: this user may not remove this key (%s)", key,
 			advise(load));
 	return !load->is_denied;
 }
@@ -304,11 +304,11 @@ apply(struct load *load)
 	}
 	if (load->pass.is_dry_run && !load->skips_refused &&
 		load->tally.counts[FATE_REFUSED] > 0)
-		report(RUMOR_REFUSED, "nothing would be loaded without --skip-refused");
+		report_note("nothing would be loaded without --skip-refused");
 	/* The request that timed out may be a read with writes behind it. */
 	if (result == RUMOR_TIMEOUT && !load->pass.is_dry_run)
-		report(result, "the load is incomplete, and uncounted writes may still "
-			       "take effect; run it again");
+		report_note("the load is incomplete, and uncounted writes may still "
+			    "take effect; run it again");
 	return result;
 }
 

@@ -103,13 +103,12 @@ report_refusal(const struct invocation *invocation, const struct rumor_lock *loc
 
 	/* The key can be gone before the lock is free. */
 	if (rumor_get(rumor, lock->key, &holder, &holder_len, NULL) == RUMOR_OK) {
-		report(result,
-			is_held ? "%s is held by %s"
-				: "%s is not a lock (its value is %s)",
+		report_note(is_held ? "%s is held by %s"
+				    : "%s is not a lock (its value is %s)",
 			lock->key, (const char *)holder);
 		free(holder);
 	} else {
-		report(result, "%s: %s", lock->key, text);
+		report_note("%s: %s", lock->key, text);
 	}
 	free(text);
 	return result;
@@ -132,6 +131,7 @@ acquire(struct contender *contender, struct rumor_lock lock, unsigned *ret_id)
 
 	while ((result = rumor_lock(rumor, &lock, ret_id)) == RUMOR_OK &&
 		!is_still_healthy(contender)) {
+		/* If the release is not confirmed, the lease expires. */
 		(void)rumor_unlock(rumor, *ret_id);
 		if (lock.wait_ms > 0)
 			lock.wait_ms =
@@ -184,13 +184,11 @@ supervise(struct contender *contender, const char *key)
 		if (event == EVENT_SIGNAL) {
 			loop_pass_signal(loop);
 		} else if (event == EVENT_LOST) {
-			report(RUMOR_CONFLICT, "lost the lock %s; stopping %s", key,
-				program);
+			report_note("lost the lock %s; stopping %s", key, program);
 			is_stopped = true;
 		} else if (health->due_ms != 0 && !health->is_healthy) {
 			child_stop(&loop->child);
-			report(RUMOR_CONFLICT, "giving up the lock %s; stopping %s",
-				key, program);
+			report_note("giving up the lock %s; stopping %s", key, program);
 			is_stopped = true;
 		}
 		/* The check of a server that shuts down fails, and must not cut that
@@ -216,8 +214,7 @@ hold(struct contender *contender, unsigned id)
 	bool is_stopped = supervise(contender, key);
 
 	if (loop->child.is_lock_lost && !is_stopped)
-		report(RUMOR_CONFLICT, "lost the lock %s before %s exited", key,
-			program);
+		report_note("lost the lock %s before %s exited", key, program);
 	if (loop->child.is_lock_kept) {
 		report_note("%s stays locked until the background processes of %s exit",
 			key, program);

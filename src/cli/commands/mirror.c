@@ -39,13 +39,13 @@ check_prefix(const struct mirror *mirror)
 	char *meant = prefix_close(has_keys ? prefix : directory);
 
 	if (has_keys && prefix_is_open(prefix) && leaf[0] != '@' &&
-		prefix_has_keys(invocation->rumor, meant))
+		prefix_probe(invocation->rumor, meant) == RUMOR_OK)
 		report_note(
 			"warning: the prefix %s has no final slash, so its files go to "
 			"%s/%s/; did you mean %s?",
 			prefix, directory, leaf, meant);
 	else if (!has_keys && is_path && strchr("./", directory[0]) == NULL &&
-		 prefix_has_keys(invocation->rumor, meant))
+		 prefix_probe(invocation->rumor, meant) == RUMOR_OK)
 		report_note(
 			"warning: no key begins with %s, but some do with %s; put the "
 			"prefix before the directory",

@@ -225,7 +225,7 @@ warn_of_program(const struct invocation *invocation)
 		const char *operand = invocation->operands[i];
 
 		if (hint_names_program(operand) &&
-			!prefix_has_keys(invocation->rumor, operand))
+			prefix_probe(invocation->rumor, operand) == RUMOR_NEGATIVE)
 			report_note(
 				"warning: reading keys under %s; to run that program, "
 				"put -- before it",

@@ -139,7 +139,7 @@ show_conflict(struct revert *revert, const json_t *step, const char *message)
 			"conflict", "message", message));
 	}
 	output_flush();
-	report(RUMOR_CONFLICT, "%s: not reverted: %s", key, message);
+	report_note("%s: not reverted: %s", key, message);
 }
 
 static enum rumor_result

@@ -16,6 +16,7 @@
 #include "cli/run/daemon.h"
 #include "cli/run/hint.h"
 #include "cli/run/loop.h"
+#include "cli/run/prefix.h"
 #include "client/rumor.h"
 #include "format/field.h"
 #include "os/option.h"
@@ -49,22 +50,30 @@ has_empty_value(const json_t *item)
 	return text != NULL && text[strspn(text, "\r\n")] == '\0';
 }
 
-/* Returns the item whose content the input is about to erase, or NULL. For a misspelled
- * field of a document, jq prints null. */
-static json_t *
-read_emptied(const struct invocation *invocation)
+/* Reads the item whose content the input is about to erase, if there is one. For a
+ * misspelled field of a document, jq prints null. */
+static enum rumor_result
+read_emptied(const struct invocation *invocation, json_t **ret_item)
 {
 	bool is_null = strcmp(field_text(invocation->params, "value"), "null\n") == 0;
 	json_t *item = NULL;
 
-	if (is_null || has_empty_value(invocation->params))
-		daemon_try(invocation->rumor, "kv.get",
-			json_pack("{ss}", "key", invocation->operands[0]), &item);
+	if (!is_null && !has_empty_value(invocation->params))
+		return RUMOR_OK;
+
+	enum rumor_result result = probe_result(daemon_try(invocation->rumor, "kv.get",
+		json_pack("{ss}", "key", invocation->operands[0]), &item));
+
+	if (result != RUMOR_OK)
+		return result == RUMOR_NEGATIVE
+			       ? RUMOR_OK
+			       : report_failure(invocation, result, NULL);
 	if (is_null ? strspn(field_text(item, "value"), "{[") > 0
 		    : !has_empty_value(item))
-		return item;
-	json_decref(item);
-	return NULL;
+		*ret_item = item;
+	else
+		json_decref(item);
+	return RUMOR_OK;
 }
 
 static void
@@ -135,7 +144,7 @@ hold(struct invocation *invocation, const json_t *emptied)
 
 		event = loop_next(&loop, 0);
 		if (loop.is_lost && !was_lost) {
-			report(RUMOR_CONFLICT,
+			report_note(
 				"lost the key %s: another client wrote or deleted it, "
 				"or the daemon restarted and the write was conditional",
 				invocation->operands[0]);
@@ -306,8 +315,12 @@ run(struct invocation *invocation)
 			invocation->operands[0],
 			is_input ? "standard input" : "the value");
 
-	json_t *emptied = is_input ? read_emptied(invocation) : NULL;
+	json_t *emptied = NULL;
 
+	if (is_input)
+		result = read_emptied(invocation, &emptied);
+	if (result != RUMOR_OK)
+		return result;
 	if (is_empty && is_input && emptied == NULL &&
 		strchr(invocation->operands[0], ' ') != NULL)
 		report_note(

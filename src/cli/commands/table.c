@@ -98,14 +98,12 @@ command_find(const char *name)
 	const char *nearest = meant_by(name);
 
 	if (advice != NULL) {
-		report(RUMOR_INVALID, "unknown command %s; %s (see rumor help)", name,
-			advice);
+		report_note("unknown command %s; %s (see rumor help)", name, advice);
 	} else if (nearest != NULL) {
-		report(RUMOR_INVALID,
-			"unknown command %s; did you mean %s? (see rumor help)", name,
-			nearest);
+		report_note("unknown command %s; did you mean %s? (see rumor help)",
+			name, nearest);
 	} else {
-		report(RUMOR_INVALID, "unknown command %s (see rumor help)", name);
+		report_note("unknown command %s (see rumor help)", name);
 	}
 	return NULL;
 }

@@ -108,7 +108,7 @@ check_operands(const struct watcher *watcher)
 			((i > 0 && !is_last_key) || strchr(operand, '/') != NULL) &&
 			(hint_names_program(operand) ||
 				strncmp(operand, "./", 2) == 0) &&
-			!prefix_has_keys(invocation->rumor, operand)) {
+			prefix_probe(invocation->rumor, operand) == RUMOR_NEGATIVE) {
 			report_note(
 				"warning: watching keys named %s; to run that program, "
 				"put -- before it",

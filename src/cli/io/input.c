@@ -26,7 +26,7 @@ input_open(const char *path)
 	FILE *file = strcmp(path, "-") == 0 ? stdin : fopen(path, "re");
 
 	if (file == NULL)
-		report(RUMOR_INVALID, "cannot read %s: %s", path, strerror(errno));
+		report_note("cannot read %s: %s", path, strerror(errno));
 	return file;
 }
 

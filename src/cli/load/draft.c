@@ -123,11 +123,14 @@ read_key(struct draft *draft)
 	if (item == NULL) {
 		char *prefix = prefix_close(key);
 
-		if (prefix_has_keys(draft->invocation->rumor, prefix))
-			result = report_usage(draft->invocation,
-				"%s is a prefix of other keys; add --prefix", key);
+		result = prefix_probe(draft->invocation->rumor, prefix);
 		free(prefix);
-		return result;
+		if (result == RUMOR_OK)
+			return report_usage(draft->invocation,
+				"%s is a prefix of other keys; add --prefix", key);
+		return result == RUMOR_NEGATIVE
+			       ? RUMOR_OK
+			       : report_failure(draft->invocation, result, NULL);
 	}
 	json_object_set_new(draft->items, key, item);
 	if (field_is_true(item, "ephemeral"))

@@ -73,16 +73,15 @@ load_tally_add(struct load_tally *tally, const struct entry *entry)
 		/* A key that is refused can have a NUL, or any length. */
 		bool is_cut = strnlen(entry->key, 512) < entry->item.key.len;
 
-		report(RUMOR_REFUSED, "%s:%" PRIu64 ": %.512s%s: %s", tally->name,
+		report_note("%s:%" PRIu64 ": %.512s%s: %s", tally->name,
 			entry->item.line, entry->key, is_cut ? "..." : "",
 			entry->reason);
 	}
 	if (entry->fate == FATE_FOREIGN && tally->is_import &&
 		tally->counts[FATE_FOREIGN] <= REFUSED_TOLD_MAX)
-		report(RUMOR_REFUSED,
-			"%s:%" PRIu64
-			": %s: not imported, because a key that begins with "
-			"\"@\" is a fact of the node that it names; use --prefix",
+		report_note("%s:%" PRIu64
+			    ": %s: not imported, because a key that begins with "
+			    "\"@\" is a fact of the node that it names; use --prefix",
 			tally->name, entry->item.line, entry->key);
 	if (tally->is_dry_run)
 		write_row(tally, entry);
@@ -143,9 +142,8 @@ load_tally_conclude(const struct load_tally *tally)
 	/* Keeps the order if standard error is the same terminal. */
 	output_flush();
 	if (kept > 0) {
-		report(RUMOR_NEGATIVE,
-			"existing keys kept although they differ: %" PRIu64
-			" (--overwrite replaces them)",
+		report_note("existing keys kept although they differ: %" PRIu64
+			    " (--overwrite replaces them)",
 			kept);
 	}
 	if (foreign > 0 && !tally->is_import) {
@@ -155,8 +153,7 @@ load_tally_conclude(const struct load_tally *tally)
 	}
 	release_guard_report(tally->counts[FATE_PROTECTED]);
 	if (refused > REFUSED_TOLD_MAX) {
-		report(RUMOR_REFUSED,
-			"refused keys: %" PRIu64 " (the first %d are listed above)",
+		report_note("refused keys: %" PRIu64 " (the first %d are listed above)",
 			refused, REFUSED_TOLD_MAX);
 	}
 	if (refused > 0 || (foreign > 0 && tally->is_import))

@@ -193,6 +193,7 @@ daemon_pipeline(struct invocation *invocation, const json_t *requests,
 		else
 			pipeline.result = report_failure(invocation, result, NULL);
 	}
+	/* The handler also gets the failure of the connection. */
 	while (pipeline.response_count < sent_count && pipeline.result == RUMOR_OK)
 		if (poll(&ready, 1, INTERRUPTED_WAIT_MS) == 0 &&
 			signals_is_exit_pending())
@@ -200,7 +201,7 @@ daemon_pipeline(struct invocation *invocation, const json_t *requests,
 				"interrupted before rumord responded; unconfirmed "
 				"writes may have taken effect");
 		else
-			rumor_process(invocation->rumor);
+			(void)rumor_process(invocation->rumor);
 	for (size_t i = pipeline.response_count; i < sent_count; i++)
 		rumor_cancel(invocation->rumor, ids[i]);
 	free(ids);

@@ -122,7 +122,7 @@ descendant_report_survivor(pid_t pid, const char *consequence)
 {
 	struct process process = read_process(pid);
 
-	report(RUMOR_DENIED,
+	report_note(
 		"cannot stop process %ld (%s), which belongs to another user; %s (run "
 		"rumor itself with sudo, not its program)",
 		(long)pid, process.name, consequence);

@@ -87,8 +87,8 @@ create_files(struct editor *editor, const char *name, struct bytes text)
 	char *directory = mem_format("%s/rumor-edit.XXXXXX", parent);
 
 	if (mkdtemp(directory) == NULL) {
-		report(RUMOR_INVALID, "cannot create a directory in %s: %s; set TMPDIR",
-			parent, strerror(errno));
+		report_note("cannot create a directory in %s: %s; set TMPDIR", parent,
+			strerror(errno));
 		free(directory);
 		return RUMOR_INVALID;
 	}
@@ -100,7 +100,7 @@ create_files(struct editor *editor, const char *name, struct bytes text)
 	if (create_file(path, text) && create_file(copy, text)) {
 		editor->path = path;
 	} else {
-		report(RUMOR_INVALID, "cannot write %s: %s", path, strerror(errno));
+		report_note("cannot write %s: %s", path, strerror(errno));
 		free(path);
 	}
 	free(copy);

@@ -59,7 +59,7 @@ struct guard {
 void
 guard_fail(void)
 {
-	report(RUMOR_REFUSED, "cannot start a process: %s", strerror(errno));
+	report_note("cannot start a process: %s", strerror(errno));
 	_exit(CHILD_NOT_RUNNABLE);
 }
 
@@ -85,7 +85,7 @@ guard_execute(char *const *command_line, char *const *environment)
 
 	int error = errno;
 
-	report(RUMOR_INVALID, "cannot run %s: %s%s", command_line[0], strerror(error),
+	report_note("cannot run %s: %s%s", command_line[0], strerror(error),
 		strchr(command_line[0], ' ') != NULL &&
 				access(command_line[0], F_OK) != 0
 			? "; give each argument as its own word, or use sh -c"
@@ -106,7 +106,7 @@ become_program(const struct child_setup *setup, pid_t guard)
 	if ((setup->has_input && dup2(open_input(setup->input), STDIN_FILENO) < 0) ||
 		(setup->output > 0 && dup2(setup->output, STDOUT_FILENO) < 0) ||
 		(setup->merges_errors && dup2(setup->output, STDERR_FILENO) < 0)) {
-		report(RUMOR_INVALID, "cannot prepare the input or output of %s: %s",
+		report_note("cannot prepare the input or output of %s: %s",
 			command_line[0], strerror(errno));
 		_exit(CHILD_NOT_RUNNABLE);
 	}
@@ -216,7 +216,7 @@ release_lock(struct guard *guard)
 	if (result == RUMOR_CONFLICT || (result != RUMOR_OK && has_expired)) {
 		guard->notice.is_lock_lost = true;
 	} else if (result != RUMOR_OK) {
-		report(result,
+		report_note(
 			"warning: the release of the lock was not confirmed, so its "
 			"next "
 			"holder may have to wait or miss recent writes: %s",
@@ -311,8 +311,9 @@ step(struct guard *guard)
 		take_order(guard);
 	if (polls[1].revents != 0)
 		reap(guard);
+	/* The library reconnects, and notifies of a lock that it could not keep. */
 	if (polls[2].revents != 0 && guard->has_children)
-		rumor_process(guard->rumor);
+		(void)rumor_process(guard->rumor);
 }
 
 /* --- the guard --- */
@@ -381,7 +382,7 @@ guard_run(const struct child_setup *setup, int command_fd)
 	start(&guard, setup);
 	/* A connection belongs to the first process that uses it after a fork. */
 	if (guard.rumor != NULL)
-		rumor_process(guard.rumor);
+		(void)rumor_process(guard.rumor);
 	while (is_needed(&guard)) {
 		if (guard.program == 0 && guard.kill_ms == 0 &&
 			!guard.notice.is_lock_kept &&

@@ -20,26 +20,33 @@ static struct rumor *
 open_probe(const struct invocation *invocation)
 {
 	struct rumor *rumor = NULL;
+	const char *path = invocation_given(invocation, "socket");
 
-	rumor_open(invocation_given(invocation, "socket"), TIMEOUT_MS, &rumor);
-	return rumor;
+	return rumor_open(path, TIMEOUT_MS, &rumor) == RUMOR_OK ? rumor : NULL;
 }
 
-static bool
-matches(struct rumor *rumor, enum hint_kind kind, const char *text)
+/* Returns as prefix_probe(). */
+static enum rumor_result
+probe(struct rumor *rumor, enum hint_kind kind, const char *text)
 {
 	json_t *item = NULL;
 
 	if (rumor == NULL || strcmp(rumor_error_reason(rumor), "timeout") == 0)
-		return false;
+		return RUMOR_UNREACHABLE;
 	if (kind == HINT_PREFIX)
-		return prefix_has_keys(rumor, text);
+		return prefix_probe(rumor, text);
 
 	enum rumor_result result =
 		daemon_try(rumor, "kv.get", json_pack("{ss}", "key", text), &item);
 
 	json_decref(item);
-	return result == RUMOR_OK;
+	return probe_result(result);
+}
+
+static bool
+matches(struct rumor *rumor, enum hint_kind kind, const char *text)
+{
+	return probe(rumor, kind, text) == RUMOR_OK;
 }
 
 /* --- spellings --- */
@@ -155,8 +162,8 @@ hint_report_absent(
 
 	if (advice == NULL)
 		advice = advise_kind(invocation, rumor, kind, text);
-	report(RUMOR_NEGATIVE, "%s %s%s%s", absence_texts[kind], text,
-		advice != NULL ? "; " : "", advice != NULL ? advice : "");
+	report_note("%s %s%s%s", absence_texts[kind], text, advice != NULL ? "; " : "",
+		advice != NULL ? advice : "");
 	free(advice);
 	rumor_close(rumor);
 	return RUMOR_NEGATIVE;
@@ -180,7 +187,7 @@ hint_warn_if_misspelled(
 
 	if (advice == NULL && can_mean_other_kind(invocation, kind, text))
 		advice = advise_kind(invocation, rumor, kind, text);
-	if (advice != NULL && !matches(rumor, kind, text))
+	if (advice != NULL && probe(rumor, kind, text) == RUMOR_NEGATIVE)
 		report_note("warning: %s %s; %s", absence_texts[kind], text, advice);
 	free(advice);
 	rumor_close(rumor);
@@ -192,7 +199,8 @@ has_stray_root(struct rumor *rumor, const char *key)
 {
 	char *root = mem_format("%.*s", (int)strcspn(key + 1, "/") + 2, key);
 	enum hint_kind kind = ends_with(root, '/') ? HINT_PREFIX : HINT_KEY;
-	bool is_stray = !matches(rumor, kind, root) && matches(rumor, kind, root + 1);
+	bool is_stray = probe(rumor, kind, root) == RUMOR_NEGATIVE &&
+			matches(rumor, kind, root + 1);
 
 	free(root);
 	return is_stray;
@@ -206,7 +214,7 @@ hint_warn_of_new_key(const struct invocation *invocation, const char *key)
 		return;
 
 	struct rumor *rumor = open_probe(invocation);
-	bool is_new = rumor != NULL && !matches(rumor, HINT_KEY, key);
+	bool is_new = probe(rumor, HINT_KEY, key) == RUMOR_NEGATIVE;
 
 	if (is_new && hint_has_empty_part(key + (key[0] == '/')))
 		report_note("warning: the key %s has an empty part; check for an extra "

@@ -126,11 +126,19 @@ note_child(void *context, const char *child)
 	return false;
 }
 
-bool
-prefix_has_keys(struct rumor *rumor, const char *prefix)
+enum rumor_result
+prefix_probe(struct rumor *rumor, const char *prefix)
 {
 	bool has_keys = false;
+	enum rumor_result result =
+		prefix_list_children(rumor, prefix, false, note_child, &has_keys);
 
-	prefix_list_children(rumor, prefix, false, note_child, &has_keys);
-	return has_keys;
+	return probe_result(result == RUMOR_OK && !has_keys ? RUMOR_NEGATIVE : result);
+}
+
+enum rumor_result
+probe_result(enum rumor_result result)
+{
+	return result == RUMOR_DENIED || result == RUMOR_INVALID ? RUMOR_NEGATIVE
+								 : result;
 }

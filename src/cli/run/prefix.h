@@ -30,5 +30,10 @@ typedef bool (*prefix_child_handler)(void *context, const char *child);
 enum rumor_result prefix_list_children(struct rumor *rumor, const char *prefix,
 	bool is_all, prefix_child_handler handler, void *context);
 
-/* A failure, such as a denied prefix, counts as no. */
-bool prefix_has_keys(struct rumor *rumor, const char *prefix);
+/* Returns RUMOR_OK if a key has the prefix, RUMOR_NEGATIVE if this user can see none,
+ * or a failure, which it does not report. */
+enum rumor_result prefix_probe(struct rumor *rumor, const char *prefix);
+
+/* For a read that only asks whether something exists: turns the refusal of a name that
+ * is invalid, or hidden from this user, into RUMOR_NEGATIVE. */
+enum rumor_result probe_result(enum rumor_result result);

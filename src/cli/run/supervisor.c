@@ -94,7 +94,7 @@ note_refusal(struct supervisor *supervisor, enum rumor_result result)
 		supervisor_stop(supervisor,
 			report_failure(supervisor->invocation, result, NULL));
 	else if (!supervisor->is_refused)
-		report_failure(
+		report_note_failure(
 			supervisor->invocation, result, "no changes arrive; retrying");
 	supervisor->is_refused = true;
 }
