@@ -2,6 +2,7 @@
 #include "base/text.h"
 
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -17,7 +18,8 @@ text_char_len(const char *at)
 	return len == 0 && *at != '\0' ? 1 : len;
 }
 
-/* A byte that is not UTF-8 stands for itself, as in Latin-1. */
+/* A byte that is not UTF-8 stands for itself, since a stored key file may have the
+ * spaces and quotation marks of Windows-1252. */
 static uint32_t
 code_at(const char *at)
 {
@@ -60,7 +62,6 @@ size_t
 text_curly_quote_len(const char *at)
 {
 	uint32_t code = code_at(at);
-	/* 0x91 to 0x94 are the quotation marks of Windows-1252. */
 	bool is_quote = is_between(code, 0x2018, 0x201f) || code == 0xab ||
 			code == 0xbb || is_between(code, 0x91, 0x94);
 
@@ -120,134 +121,114 @@ text_simplify(char *text)
 
 /* --- decoding --- */
 
-/* Reports an error at the end of what has been decoded. */
-static enum err
-refuse(struct text *text, const char *name, const char *reason)
+struct bytes
+text_skip_bom(struct bytes raw)
 {
-	const char *at = text->data;
-	size_t line = 1;
+	const struct bytes bom = bytes_of_string("\xef\xbb\xbf");
 
-	while (*(at += strcspn(at, "\r\n")) != '\0') {
-		at += text_line_end_len(at);
-		line++;
-	}
-	text->error = mem_format("%s:%zu: %s", name, line, reason);
-	return ERR_MALFORMED;
-}
-
-static size_t
-put_utf8(char *to, uint32_t code)
-{
-	static const uint8_t leads[] = {0x00, 0xc0, 0xe0, 0xf0};
-	int rest = (code >= 0x80) + (code >= 0x800) + (code >= 0x10000);
-	size_t len = 0;
-
-	to[len++] = (char)(leads[rest] | code >> 6 * rest);
-	while (rest-- > 0)
-		to[len++] = (char)(0x80 | (code >> 6 * rest & 0x3f));
-	return len;
-}
-
-/* Returns 0 beyond the end. */
-static uint32_t
-utf16_unit(struct bytes raw, size_t offset, bool is_big_endian)
-{
-	if (offset + 2 > raw.len)
-		return 0;
-	return (uint32_t)raw.data[offset + !is_big_endian] << 8 |
-	       raw.data[offset + is_big_endian];
-}
-
-/* Without a byte order mark, UTF-16 shows in the NULs of two ASCII characters. */
-static bool
-is_utf16(struct bytes raw, bool is_big_endian)
-{
-	uint32_t first = utf16_unit(raw, 0, is_big_endian);
-	uint32_t second = utf16_unit(raw, 2, is_big_endian);
-
-	return first == 0xfeff ||
-	       (is_between(first, 1, 0x7f) && is_between(second, 1, 0x7f));
-}
-
-/* iconv(3) would need modules that small containers lack. */
-static size_t
-from_utf16(struct bytes *raw, bool is_big_endian, char *to)
-{
-	size_t len = 0;
-
-	for (;;) {
-		uint32_t code = utf16_unit(*raw, 0, is_big_endian);
-		uint32_t low = utf16_unit(*raw, 2, is_big_endian);
-		size_t size = 2;
-
-		if (is_between(code, 0xd800, 0xdbff) &&
-			is_between(low, 0xdc00, 0xdfff)) {
-			code = 0x10000 + ((code - 0xd800) << 10) + (low - 0xdc00);
-			size = 4;
-		} else if (code == 0 || is_between(code, 0xd800, 0xdfff)) {
-			return len;
-		}
-		len += put_utf8(to + len, code);
-		*raw = bytes_after(*raw, size);
-	}
-}
-
-enum text_encoding
-text_detect(struct bytes *raw)
-{
-	bool is_big_endian = is_utf16(*raw, true);
-
-	if (bytes_has_prefix(*raw, bytes_of("\xff\xfe\0\0", 4)) ||
-		bytes_has_prefix(*raw, bytes_of("\0\0\xfe\xff", 4)))
-		return TEXT_UTF32;
-	if (is_big_endian || is_utf16(*raw, false)) {
-		if (utf16_unit(*raw, 0, is_big_endian) == 0xfeff)
-			*raw = bytes_after(*raw, 2);
-		return is_big_endian ? TEXT_UTF16_BE : TEXT_UTF16_LE;
-	}
-	if (bytes_has_prefix(*raw, bytes_of_string("\xef\xbb\xbf")))
-		*raw = bytes_after(*raw, 3);
-	return TEXT_UTF8;
+	return bytes_has_prefix(raw, bom) ? bytes_after(raw, bom.len) : raw;
 }
 
 const char *
-text_failure(enum text_encoding encoding)
+text_wide_encoding(struct bytes raw)
 {
-	if (encoding == TEXT_UTF8)
-		return "not a text file (contains a NUL byte)";
-	return encoding == TEXT_UTF32
-		       ? "UTF-32 is not supported; save the file as UTF-8"
-		       : "invalid UTF-16; save the file as UTF-8";
+	const uint8_t *at = raw.data;
+
+	if (bytes_has_prefix(raw, bytes_of("\xff\xfe\0\0", 4)) ||
+		bytes_has_prefix(raw, bytes_of("\0\0\xfe\xff", 4)))
+		return "UTF-32";
+	if (bytes_has_prefix(raw, bytes_of_string("\xff\xfe")) ||
+		bytes_has_prefix(raw, bytes_of_string("\xfe\xff")))
+		return "UTF-16";
+	/* Without a byte order mark, it shows in the NULs of two ASCII characters. */
+	if (raw.len >= 4 && at[0] != 0 && at[1] == 0 && at[2] != 0 && at[3] == 0)
+		return "UTF-16LE";
+	if (raw.len >= 4 && at[0] == 0 && at[1] != 0 && at[2] == 0 && at[3] != 0)
+		return "UTF-16BE";
+	return nullptr;
 }
 
 size_t
-text_convert(struct bytes *raw, enum text_encoding encoding, char *to)
+text_valid_len(struct bytes raw)
 {
-	if (encoding == TEXT_UTF32 || raw->len == 0)
-		return 0;
-	if (encoding != TEXT_UTF8)
-		return from_utf16(raw, encoding == TEXT_UTF16_BE, to);
+	size_t len = 0;
 
-	size_t len = strnlen((const char *)raw->data, raw->len);
+	while (len < raw.len && raw.data[len] != 0) {
+		size_t char_len = utf8_len(bytes_after(raw, len));
 
-	memcpy(to, raw->data, len);
-	*raw = bytes_after(*raw, len);
+		if (char_len == 0)
+			break;
+		len += char_len;
+	}
 	return len;
+}
+
+const char *
+text_explain(struct bytes raw, char reason[TEXT_REASON_SIZE])
+{
+	const char *encoding = text_wide_encoding(raw);
+	size_t offset = text_valid_len(raw);
+	uint8_t byte = offset < raw.len ? raw.data[offset] : 0;
+	char cause[16] = "NUL byte";
+
+	if (byte != 0)
+		snprintf(cause, sizeof(cause), "byte 0x%02x", byte);
+	if (encoding == nullptr)
+		encoding = byte != 0 ? "WINDOWS-1252" : "UTF-16";
+	snprintf(reason, TEXT_REASON_SIZE,
+		"not UTF-8 text (%s); if it is %s, convert it with: iconv -f %s -t "
+		"UTF-8",
+		cause, encoding, encoding);
+	return reason;
+}
+
+/* Returns the offset of the first byte that is neither UTF-8 nor in a comment, or else
+ * the length of the string. */
+static size_t
+find_invalid(const char *text)
+{
+	const char *at = text;
+
+	while (*at != '\0' && utf8_len(bytes_of(at, text_char_len(at))) > 0) {
+		bool is_comment = *at == '#' &&
+				  (at == text || strchr(" \t\r\n", at[-1]) != nullptr);
+
+		at += is_comment ? strcspn(at, "\r\n") : text_char_len(at);
+	}
+	return (size_t)(at - text);
+}
+
+static size_t
+line_number(const char *text, size_t offset)
+{
+	size_t line = 1;
+
+	for (const char *at = text; (at += strcspn(at, "\r\n")) < text + offset; line++)
+		at += text_line_end_len(at);
+	return line;
 }
 
 enum err
 text_decode(struct text *text, struct bytes raw, const char *name)
 {
-	size_t raw_len = raw.len;
-	enum text_encoding encoding = text_detect(&raw);
+	struct bytes body = text_skip_bom(raw);
+	char reason[TEXT_REASON_SIZE];
 
-	/* Two bytes of UTF-16 become at most three. */
 	*text = (struct text){
-		.data = mem_new(raw.len + raw.len / 2 + 1),
-		.is_converted = encoding != TEXT_UTF8 || raw.len < raw_len,
-	};
-	text->len = text_convert(&raw, encoding, text->data);
-	return raw.len == 0 ? ERR_OK : refuse(text, name, text_failure(encoding));
+		.data = mem_new(body.len + 1), .has_bom = body.len < raw.len};
+	if (body.len > 0 && text_wide_encoding(raw) == nullptr) {
+		text->len = strnlen((const char *)body.data, body.len);
+		memcpy(text->data, body.data, text->len);
+	}
+
+	bool is_whole = text->len == body.len;
+	size_t offset = is_whole ? find_invalid(text->data) : text->len;
+
+	if (offset == body.len)
+		return ERR_OK;
+	text->error = mem_format("%s:%zu: %s", name, line_number(text->data, offset),
+		text_explain(bytes_after(body, offset), reason));
+	return is_whole ? ERR_INVALID : ERR_MALFORMED;
 }
 
 void

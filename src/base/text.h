@@ -13,42 +13,43 @@
 /*
  * Decodes small texts that people edit or paste: configuration, keys, invitations.
  *
- * A byte order mark is removed and UTF-16 is converted to UTF-8. Other bytes are kept,
- * valid UTF-8 or not, because a comment or a path may be in any encoding. Parsers
- * recognize line ends and white space with the functions at the end.
+ * Text is UTF-8, and its byte order mark is removed. Only a comment that begins with
+ * "#" may have other bytes, since no parser uses it. Parsers recognize line ends and
+ * white space with the functions at the end.
  */
 struct text {
-	char *data; /* a string; after an error, what precedes the error */
+	char *data; /* a string, also after an error; it ends at the first NUL */
 	size_t len;
-	bool is_converted; /* it had a byte order mark or was UTF-16 */
-	char *error;       /* NULL, or "name: reason" or "name:line: reason" */
+	bool has_bom;
+	char *error; /* NULL, or "name: reason" or "name:line: reason" */
 };
 
 /* Initializes `text`, also if it fails; call text_fini(). `name` is for the error
- * message. Returns ERR_MALFORMED for a NUL, damaged UTF-16, or UTF-32. */
+ * message. Returns ERR_MALFORMED for a NUL, UTF-16 or UTF-32. For other bytes that
+ * are not UTF-8 it returns ERR_INVALID, and `data` is whole, so that a reader of stored
+ * state can continue. */
 MUST_CHECK enum err text_decode(struct text *text, struct bytes raw, const char *name);
 
 /* Wipes the data, which may be secret. */
 void text_fini(struct text *text);
 
-enum text_encoding {
-	TEXT_UTF8, /* or any other in which ASCII is itself */
-	TEXT_UTF16_LE,
-	TEXT_UTF16_BE,
-	TEXT_UTF32,
-};
+/* --- for readers that do not use text_decode() --- */
 
-/* For a text that is read in parts: recognizes the encoding by its start, and removes a
- * byte order mark from that. */
-enum text_encoding text_detect(struct bytes *raw);
+/* Returns the text without its UTF-8 byte order mark, if it has one. */
+struct bytes text_skip_bom(struct bytes raw);
 
-/* Returns why a text in this encoding cannot be read on. */
-const char *text_failure(enum text_encoding encoding);
+/* Returns the name of the encoding if the text begins like UTF-16 or UTF-32, or NULL.
+ */
+const char *text_wide_encoding(struct bytes raw);
 
-/* Converts to UTF-8 up to the end, a NUL, or invalid or incomplete UTF-16, and removes
- * that much from `raw`. `to` has room for 1.5 times its length. Returns the length of
- * the UTF-8. */
-size_t text_convert(struct bytes *raw, enum text_encoding encoding, char *to);
+/* Returns the length of the initial part that is UTF-8 without a NUL. */
+size_t text_valid_len(struct bytes raw);
+
+#define TEXT_REASON_SIZE 128
+
+/* Names the first byte after that part, and the iconv command that converts the text.
+ * Returns `reason`. */
+const char *text_explain(struct bytes raw, char reason[TEXT_REASON_SIZE]);
 
 /* --- characters; `at` points to the start of one, in a string --- */
 

@@ -43,7 +43,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	char reason[STORAGE_REASON_SIZE];
 	struct text text;
 
-	if (text_decode(&text, bytes_of(data, size), "F") == ERR_OK) {
+	if (text_decode(&text, bytes_of(data, size), "F") != ERR_MALFORMED) {
 		if (key_file_parse(text.data, "F", keyring, reason) == ERR_OK)
 			check_rewritten(text.data, keyring);
 		else

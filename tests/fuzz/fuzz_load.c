@@ -47,7 +47,7 @@ has_non_ascii(const uint8_t *data, size_t size)
 	return false;
 }
 
-/* jansson knows neither UTF-16, nor Unicode's spaces, nor a NUL in a name. */
+/* jansson knows neither Unicode's spaces nor a NUL in a name. */
 static void
 check_is_json(const uint8_t *data, size_t size)
 {

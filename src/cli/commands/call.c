@@ -55,18 +55,16 @@ read_params(const char *source, json_t **ret_params)
 	if (result == RUMOR_OK) {
 		struct text decoded;
 
-		if (text_decode(&decoded, buffer_bytes(&text), source) == ERR_OK)
+		if (text_decode(&decoded, buffer_bytes(&text), "PARAMS") != ERR_OK)
+			result = report(RUMOR_INVALID, "%s", decoded.error);
+		else
 			*ret_params = json_loads(decoded.data,
 				JSON_REJECT_DUPLICATES | JSON_DECODE_ANY, &error);
-		else
-			*ret_params = NULL;
 		text_fini(&decoded);
-		if (!json_is_object(*ret_params)) {
-			result =
-				report(RUMOR_INVALID, "PARAMS is not a JSON object%s%s",
-					error.text[0] != '\0' ? ": " : "", error.text);
-		}
 	}
+	if (result == RUMOR_OK && !json_is_object(*ret_params))
+		result = report(RUMOR_INVALID, "PARAMS is not a JSON object%s%s",
+			error.text[0] != '\0' ? ": " : "", error.text);
 	buffer_fini(&text);
 	return result;
 }

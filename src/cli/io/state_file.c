@@ -95,10 +95,9 @@ state_file_close(struct state_file *file)
 static bool
 ends_in_torn_line(struct bytes raw)
 {
-	struct bytes rest = raw;
 	const uint8_t *zero = raw.len > 0 ? memchr(raw.data, '\0', raw.len) : NULL;
 
-	return text_detect(&rest) == TEXT_UTF8 && zero != NULL &&
+	return text_wide_encoding(raw) == NULL && zero != NULL &&
 	       memchr(zero, '\n', (size_t)(raw.data + raw.len - zero)) == NULL;
 }
 
@@ -134,14 +133,16 @@ state_file_read(struct state_file *file,
 		return false;
 	}
 
-	bool is_whole = text_decode(&text, buffer_bytes(&raw), file->name) == ERR_OK;
+	/* A ledger has paths, which need not be UTF-8. */
+	bool is_whole =
+		text_decode(&text, buffer_bytes(&raw), file->name) != ERR_MALFORMED;
 
 	if (!is_whole && !ends_in_torn_line(buffer_bytes(&raw)))
 		file->error = mem_copy_string(text.error);
 	buffer_fini(&raw);
 	/* A replacement needs free space, so an intact file is continued. */
-	file->is_intact = file->lock != STATE_UNLOCKED && is_whole &&
-			  !text.is_converted && strchr(text.data, '\r') == NULL &&
+	file->is_intact = file->lock != STATE_UNLOCKED && is_whole && !text.has_bom &&
+			  strchr(text.data, '\r') == NULL &&
 			  (text.len == 0 || text.data[text.len - 1] == '\n');
 	read_lines(text.data, reader, context);
 	text_fini(&text);

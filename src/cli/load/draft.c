@@ -302,15 +302,11 @@ has_several_lines(struct bytes text)
 static struct bytes
 strip_additions(struct bytes text, struct bytes before)
 {
-	struct bytes body = text;
-	struct bytes old_body = before;
-
-	/* In UTF-16, one byte is only half of a newline. */
-	if (text_detect(&body) != TEXT_UTF8 && body.len < text.len)
+	/* After the byte order mark of UTF-16, one byte is only half of a newline. */
+	if (text_wide_encoding(text) != NULL && text.data[0] >= 0xfe)
 		return text;
-	text_detect(&old_body);
-	if (old_body.len == before.len)
-		text = body;
+	if (text_skip_bom(before).len == before.len)
+		text = text_skip_bom(text);
 	if (ends_with(before, '\n') || !ends_with(text, '\n') ||
 		(has_several_lines(text) && !has_several_lines(before)))
 		return text;
@@ -346,6 +342,20 @@ warn_of_line_end(const struct draft *draft, struct bytes saved, struct bytes val
 			draft->name);
 }
 
+/* A value may be any bytes, but an editor must not turn a text into another encoding.
+ */
+static enum rumor_result
+check_encoding(const struct draft *draft, const char *path, struct bytes value)
+{
+	char reason[TEXT_REASON_SIZE];
+
+	if (text_valid_len(value) == value.len ||
+		text_valid_len(draft->text) < draft->text.len)
+		return RUMOR_OK;
+	return report(RUMOR_INVALID, "%s: %s; to store binary data, use rumor set",
+		path, text_explain(value, reason));
+}
+
 static enum rumor_result
 compare_value(struct draft *draft, const char *path)
 {
@@ -357,6 +367,8 @@ compare_value(struct draft *draft, const char *path)
 		input_read(path, "far above limits.value_size_max", &buffer);
 	struct bytes value = strip_additions(buffer_bytes(&buffer), draft->text);
 
+	if (result == RUMOR_OK)
+		result = check_encoding(draft, path, value);
 	if (result == RUMOR_OK && !bytes_equal(value, draft->text))
 		result = trim_line_ends(value).len == 0
 				 ? report_empty(path)

@@ -312,7 +312,7 @@ read_assignment(struct reader *reader, struct bytes *ret_name)
 		       : read_unquoted(reader, is_after_blank, is_exported);
 }
 
-static void
+static bool
 emit(const struct reader *reader, struct bytes name)
 {
 	struct bytes value = buffer_len(&reader->value) > 0
@@ -320,7 +320,7 @@ emit(const struct reader *reader, struct bytes name)
 				     : bytes_of_string("");
 
 	if (!bytes_is_utf8(value))
-		warn(reader, "the value is not UTF-8; its bytes are stored unchanged");
+		return load_source_fail_encoding(&reader->parser->source, value);
 	if (reader->variables != NULL) {
 		char *key = mem_format("%.*s", (int)name.len, (const char *)name.data);
 
@@ -331,6 +331,7 @@ emit(const struct reader *reader, struct bytes name)
 	load_parser_emit(reader->parser, &(struct load_item){.key = name,
 						 .value = value,
 						 .line = reader->parser->source.line});
+	return true;
 }
 
 /* Reads an assignment, a comment or an empty line. systemd's comments begin with ";".
@@ -354,8 +355,8 @@ read_entry(struct reader *reader)
 
 	if (reader->is_too_long || len > ENV_ENTRY_LEN_MAX)
 		return load_parser_fail_too_long(reader->parser, source->line);
-	if (name.len > 0)
-		emit(reader, name);
+	if (name.len > 0 && !emit(reader, name))
+		return false;
 	load_source_skip(source, len);
 	return true;
 }

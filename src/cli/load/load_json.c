@@ -39,6 +39,10 @@ fail_syntax(struct load_source *source, const json_error_t *error)
 	bool has_string = source->at[strcspn(source->at, "\"\r\n")] == '"';
 
 	load_source_skip(source, (size_t)error->position);
+	if (json_error_code(error) == json_error_invalid_utf8) {
+		load_source_fail_encoding(source, bytes_of(source->at, source->len));
+		return;
+	}
 	/* An object on one line that lacks its end is only noticed on the next line. */
 	if (has_string && source->line == line + 1 && source->column <= 1)
 		load_source_fail(source, line,

@@ -31,6 +31,14 @@ load_source_fail(struct load_source *source, uint64_t line, const char *format, 
 	return false;
 }
 
+bool
+load_source_fail_encoding(struct load_source *source, struct bytes text)
+{
+	char reason[TEXT_REASON_SIZE];
+
+	return load_source_fail(source, source->line, "%s", text_explain(text, reason));
+}
+
 void
 load_source_warn(struct load_source *source, uint64_t line, const char *text)
 {
@@ -68,35 +76,35 @@ advance(struct load_source *source, size_t len)
 static void
 read_chunk(struct load_source *source)
 {
-	size_t got = fread(source->raw + source->raw_len, 1,
-		sizeof(source->raw) - source->raw_len, source->file);
-	struct bytes raw = bytes_of(source->raw, source->raw_len + got);
+	char *room = (char *)buffer_reserve(&source->window, SOURCE_CHUNK_SIZE + 1);
+	struct bytes chunk =
+		bytes_of(room, fread(room, 1, SOURCE_CHUNK_SIZE, source->file));
+	bool is_first = source->size == 0;
 
+	source->at = room - source->len;
 	if (ferror(source->file)) {
 		source->read_errno = errno;
 		load_source_fail(source, 0, "%s", strerror(errno));
 		return;
 	}
-	if (source->size == 0)
-		source->encoding = text_detect(&raw);
-	source->size += got;
-
-	char *room = (char *)buffer_reserve(&source->window, 2 * SOURCE_CHUNK_SIZE);
-	size_t len = text_convert(&raw, source->encoding, room);
-
-	room[len] = '\0';
-	buffer_commit(&source->window, len);
-	source->at = room - source->len;
-	source->len += len;
-	/* A character of four bytes may continue in the next chunk. */
-	if (raw.len >= 4 || (raw.len > 0 && feof(source->file))) {
-		advance(source, source->len);
-		load_source_fail(
-			source, source->line, "%s", text_failure(source->encoding));
+	if (is_first && text_wide_encoding(chunk) != NULL) {
+		load_source_fail_encoding(source, chunk);
 		return;
 	}
-	memmove(source->raw, raw.data, raw.len);
-	source->raw_len = raw.len;
+	room[chunk.len] = '\0';
+
+	size_t len = strlen(room);
+
+	buffer_commit(&source->window, len);
+	source->len += len;
+	source->size += chunk.len;
+	if (len < chunk.len) {
+		advance(source, source->len);
+		load_source_fail_encoding(source, bytes_of("", 1));
+	} else if (is_first) {
+		advance(source, len - text_skip_bom(chunk).len);
+		source->column = 0;
+	}
 }
 
 void

@@ -9,9 +9,9 @@
 #include "base/text.h"
 
 /*
- * The text that `load` reads, as a window that slides over a file of any length. It is
- * decoded as by text_decode(), and always holds a whole entry, so parsers work on a
- * string.
+ * The text that `load` reads, as a window that slides over a file of any length. It
+ * always holds a whole entry, so parsers work on a string. It skips a byte order mark,
+ * and refuses a NUL, UTF-16 and UTF-32; parsers refuse other invalid UTF-8 in an entry.
  *
  * The source also collects the diagnostics about its text. It prints nothing itself,
  * and the texts may contain any bytes of the input.
@@ -48,10 +48,7 @@ struct load_source {
 
 	/* Private. */
 	FILE *file;
-	enum text_encoding encoding;
 	struct buffer window;
-	char raw[SOURCE_CHUNK_SIZE]; /* read, but not decoded yet */
-	size_t raw_len;
 };
 
 /* The file remains the caller's. */
@@ -64,6 +61,9 @@ void load_source_skip(struct load_source *source, size_t len);
 /* Records an error unless there already is one. Returns false. */
 bool load_source_fail(struct load_source *source, uint64_t line, const char *format,
 	...) __attribute__((format(printf, 3, 4)));
+
+/* The same for `text`, which is not UTF-8. */
+bool load_source_fail_encoding(struct load_source *source, struct bytes text);
 
 bool load_source_failed(const struct load_source *source);
 

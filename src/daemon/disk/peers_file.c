@@ -172,7 +172,8 @@ load(struct peers_file *file)
 	struct text text;
 	enum err err = text_read_file(&text, file->path, FILE_SIZE_MAX);
 
-	if (err == ERR_OK && text.len > 0)
+	/* Invalid UTF-8 only damages its line. */
+	if ((err == ERR_OK || err == ERR_INVALID) && text.len > 0)
 		take_lines(file, text.data);
 	else if (err == ERR_OK)
 		note_damage(file, "the file is empty");

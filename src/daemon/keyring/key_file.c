@@ -119,7 +119,7 @@ parse_as_0_2(const struct text *text, struct keyring *keyring)
 {
 	const char *why;
 
-	if (text->is_converted)
+	if (text->has_bom)
 		return false;
 	for (const char *at = text->data; *at != '\0';) {
 		struct bytes line = bytes_of(at, strcspn(at, "\n"));
@@ -165,6 +165,11 @@ read_open(int fd, const struct key_file *file, struct keyring *keyring, char *re
 	struct text text;
 	enum err err = text_read(&text, fd, file->path, FILE_SIZE_MAX);
 
+	/* Only the keys matter, and a rewritten file keeps comments in any encoding. */
+	if (err == ERR_INVALID) {
+		free(text.error);
+		text.error = NULL;
+	}
 	if (err == ERR_IO)
 		explain(reason, "cannot read the key file %s", text.error);
 	else

@@ -15,26 +15,32 @@
 #define COUNT(array) ((int)(sizeof(array) / sizeof((array)[0])))
 #define RAW(literal) literal, sizeof(literal) - 1
 
+#define ERROR(line, cause, encoding)                                  \
+	"F:" #line ": not UTF-8 text (" cause "); if it is " encoding \
+	", convert it with: iconv -f " encoding " -t UTF-8"
+
 static const struct {
 	const char *raw;
 	size_t len;
 	const char *data;
+	enum err err;
 	const char *error;
 } encodings[] = {
-	{RAW(""), "", NULL},
-	{RAW("a\r\nb"), "a\r\nb", NULL},
-	{RAW("\xef\xbb\xbfx"), "x", NULL},
-	{RAW("# gr\xfc\xdf"), "# gr\xfc\xdf", NULL},
-	{RAW("\xff\xfex\0\xfc\0\xac\x20\x3d\xd8\x00\xde"), "xü€😀", NULL},
-	{RAW("\xfe\xff\0x\0\xfc\x20\xac\xd8\x3d\xde\x00"), "xü€😀", NULL},
-	{RAW("x\0y\0"), "xy", NULL},
-	{RAW("\0x\0y"), "xy", NULL},
-	{RAW("\xff\xfex\0\n\0y"), "x\n", "F:2: invalid UTF-16; save the file as UTF-8"},
-	{RAW("\xff\xfe\x3d\xd8x\0"), "", "F:1: invalid UTF-16; save the file as UTF-8"},
-	{RAW("\xff\xfe\0\0x\0\0\0"), "",
-		"F:1: UTF-32 is not supported; save the file as UTF-8"},
-	{RAW("a\r\nb\rc\0d"), "a\r\nb\rc",
-		"F:3: not a text file (contains a NUL byte)"},
+	{RAW(""), "", ERR_OK, NULL},
+	{RAW("a\r\nb"), "a\r\nb", ERR_OK, NULL},
+	{RAW("\xef\xbb\xbfxü€😀"), "xü€😀", ERR_OK, NULL},
+	{RAW("# gr\xfc\xdf\nx # \xfc"), "# gr\xfc\xdf\nx # \xfc", ERR_OK, NULL},
+	{RAW("# \xfc\rx#\xe4\ny"), "# \xfc\rx#\xe4\ny", ERR_INVALID,
+		ERROR(2, "byte 0xe4", "WINDOWS-1252")},
+	{RAW("x\xc3"), "x\xc3", ERR_INVALID, ERROR(1, "byte 0xc3", "WINDOWS-1252")},
+	{RAW("\xff\xfex\0\n\0"), "", ERR_MALFORMED, ERROR(1, "byte 0xff", "UTF-16")},
+	{RAW("\xfe\xff\0x"), "", ERR_MALFORMED, ERROR(1, "byte 0xfe", "UTF-16")},
+	{RAW("x\0y\0"), "", ERR_MALFORMED, ERROR(1, "NUL byte", "UTF-16LE")},
+	{RAW("\0x\0y"), "", ERR_MALFORMED, ERROR(1, "NUL byte", "UTF-16BE")},
+	{RAW("\xff\xfe\0\0x\0\0\0"), "", ERR_MALFORMED,
+		ERROR(1, "byte 0xff", "UTF-32")},
+	{RAW("a\r\nb\rc\0d"), "a\r\nb\rc", ERR_MALFORMED,
+		ERROR(3, "NUL byte", "UTF-16")},
 };
 
 START_TEST(encodings_are_read_or_named)
@@ -43,7 +49,7 @@ START_TEST(encodings_are_read_or_named)
 	enum err err =
 		text_decode(&text, bytes_of(encodings[_i].raw, encodings[_i].len), "F");
 
-	ck_assert_int_eq(err, encodings[_i].error == NULL ? ERR_OK : ERR_MALFORMED);
+	ck_assert_int_eq(err, encodings[_i].err);
 	ck_assert_str_eq(text.data, encodings[_i].data);
 	ck_assert_uint_eq(text.len, strlen(text.data));
 	ck_assert_pstr_eq(text.error, encodings[_i].error);

@@ -409,7 +409,8 @@ START_TEST(a_file_that_is_one_endless_line_is_refused)
 
 	ck_assert_int_eq(run.status, 2);
 	ck_assert_str_eq(
-		run.err, "rumor: /dev/zero:1: not a text file (contains a NUL byte)\n");
+		run.err, "rumor: /dev/zero:1: not UTF-8 text (NUL byte); if it is "
+			 "UTF-16, convert it with: iconv -f UTF-16 -t UTF-8\n");
 }
 END_TEST
 

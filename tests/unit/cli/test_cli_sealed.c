@@ -76,7 +76,7 @@ expect_joined(struct run run)
 START_TEST(a_pasted_invitation_is_sent_as_a_plain_line)
 {
 	surroundings.input =
-		"\ufeffGr\xfc\xdf dich,\r\n> rumor-invitation-1 blue\r\n> 1:" SECRET
+		"\ufeffGrüß dich,\r\n> rumor-invitation-1 blue\r\n> 1:" SECRET
 		"\r\n> 10.0.0.1:7117\r\n";
 	expect_joined(RUN_WITH(JOINED, "accept"));
 	expect_joined(RUN_WITH(JOINED, "accept", "/dev/stdin"));

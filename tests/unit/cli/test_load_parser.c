@@ -382,10 +382,10 @@ START_TEST(an_unquoted_value_is_stored_as_it_is)
 }
 END_TEST
 
-START_TEST(a_value_in_another_encoding_keeps_its_last_byte)
+START_TEST(the_last_byte_of_another_encoding_is_not_trimmed)
 {
-	ck_assert(parse(FORMAT_ENV, bytes_of_string("A=\x82\xa0\n")));
-	ck_assert_pstr_eq(strstr(items, "1 A=\\x82\\xa0;"), items);
+	ck_assert(!parse(FORMAT_ENV, bytes_of_string("A=x\xa0\n")));
+	ck_assert_ptr_nonnull(strstr(parser->source.error, "byte 0xa0"));
 }
 END_TEST
 
@@ -487,21 +487,18 @@ START_TEST(invalid_input_gives_a_line_and_a_reason)
 }
 END_TEST
 
-START_TEST(utf_16_is_decoded)
+START_TEST(other_encodings_are_refused)
 {
-	static const uint8_t little[] = {
-		0xff, 0xfe, 'A', 0, '=', 0, 0xe4, 0, '\r', 0, '\n', 0};
-	static const uint8_t big[] = {
-		0xfe, 0xff, 0, 'A', 0, '=', 0xd8, 0x34, 0xdd, 0x1e};
-
-	ck_assert(parse(FORMAT_ENV, bytes_of(little, sizeof(little))));
-	ck_assert_str_eq(items, "1 A=\u00e4;");
-	ck_assert(parse(FORMAT_ENV, bytes_of(big, sizeof(big))));
-	ck_assert_str_eq(items, "1 A=\U0001d11e;");
-	ck_assert(!parse(FORMAT_ENV, bytes_of(big, sizeof(big) - 2)));
-	assert_error(1, "UTF-16");
-	ck_assert(parse(FORMAT_ENV, bytes_after(bytes_of(little, sizeof(little)), 2)));
-	ck_assert_str_eq(items, "1 A=\u00e4;");
+	ck_assert(!parse(FORMAT_ENV, bytes_of("\xff\xfeX\0=\0", 6)));
+	assert_error(1, "iconv -f UTF-16 -t UTF-8");
+	ck_assert(!parse(FORMAT_ENV, bytes_of("X\0=\0", 4)));
+	assert_error(1, "iconv -f UTF-16LE -t UTF-8");
+	ck_assert(!parse(FORMAT_ENV, bytes_of_string("# \xfc\nA=gr\xfcn\n")));
+	assert_error(2, "(byte 0xfc); if it is WINDOWS-1252");
+	ck_assert(!parse(FORMAT_JSON, bytes_of_string("{\n\"a\": \"\xe4pfel \xfc\"}")));
+	assert_error(2, "(byte 0xe4); if it is WINDOWS-1252");
+	ck_assert(!parse(FORMAT_DUMP, bytes_of_string("{\"key\":\"gr\xfcn\"}")));
+	assert_error(1, "(byte 0xfc); if it is WINDOWS-1252");
 	ck_assert(!parse(FORMAT_ENV, bytes_of("A=1\nB=\0\n", 8)));
 	assert_error(2, "NUL");
 }
@@ -562,12 +559,12 @@ main(void)
 	tcase_add_loop_test(tcase, a_chunk_can_end_anywhere, 0, COUNT(valid));
 	tcase_add_loop_test(
 		tcase, invalid_input_gives_a_line_and_a_reason, 0, COUNT(invalid));
-	tcase_add_test(tcase, utf_16_is_decoded);
+	tcase_add_test(tcase, other_encodings_are_refused);
 	tcase_add_loop_test(tcase, an_oversized_entry_is_refused, 0, COUNT(oversized));
 	tcase_add_test(tcase, the_largest_value_fits_with_every_byte_escaped);
 	tcase_add_loop_test(
 		tcase, an_unquoted_value_is_stored_as_it_is, 0, COUNT(literal_values));
-	tcase_add_test(tcase, a_value_in_another_encoding_keeps_its_last_byte);
+	tcase_add_test(tcase, the_last_byte_of_another_encoding_is_not_trimmed);
 	tcase_add_loop_test(
 		tcase, a_line_of_one_dialect_is_refused, 0, COUNT(dialect_lines));
 	tcase_add_loop_test(

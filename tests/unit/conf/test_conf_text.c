@@ -58,7 +58,7 @@ static const char *const harmless[] = {
 	"# c\rstorage { path = /voilà } // c\r",
 	"# c\r\nstorage { path = \"/voi\\\r\nlà\" }\r\n",
 	"# gr\xfc\xdf\n" NBSP "storage" NBSP "{ path" NBSP "=" NBSP "'/voilà'" NBSP "}",
-	"\n\ufeffstorage\xa0{ path = /voilà \u200b}",
+	"\n\ufeffstorage\u00a0{ path = /voilà \u200b}",
 	"\nstorage { path = '/a;“$B' path = \"${NO_SUCH:-}/voilà\" }",
 };
 

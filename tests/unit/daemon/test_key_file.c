@@ -195,8 +195,7 @@ END_TEST
 START_TEST(what_0_2_ignored_is_a_warning)
 {
 	static const char *const warnings[] = {"key:2: invalid cluster key",
-		"key:2: not a text file (contains a NUL byte)",
-		"key: larger than 64KiB"};
+		"key:2: not UTF-8 text (NUL byte)", "key: larger than 64KiB"};
 	static const off_t sizes[] = {0, 512, 1 << 20};
 
 	put(_i == 0 ? SECRET "\rmore\n" : SECRET "\n", 0600);
