@@ -18,7 +18,6 @@
 #include "cli/apply/transaction.h"
 #include "cli/args/report.h"
 #include "cli/io/state_file.h"
-#include "client/rumor.h"
 #include "os/file.h"
 
 void

@@ -8,7 +8,6 @@
 #include "base/bytes.h"
 #include "base/printable.h"
 #include "cli/args/report.h"
-#include "client/rumor.h"
 
 #define MESSAGE_SIZE 1024
 

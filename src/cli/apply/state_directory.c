@@ -18,7 +18,6 @@
 #include "cli/args/escape.h"
 #include "cli/args/report.h"
 #include "cli/io/state_file.h"
-#include "client/rumor.h"
 #include "os/file.h"
 
 /* Returns the canonical path with a final slash, on one line; free() it. */

@@ -9,7 +9,6 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "cli/args/report.h"
-#include "client/rumor.h"
 
 /* This leaves room for the count. */
 #define JOINED_LEN_MAX 4000

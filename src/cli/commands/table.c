@@ -6,7 +6,6 @@
 #include "cli/args/advice.h"
 #include "cli/args/command.h"
 #include "cli/args/report.h"
-#include "client/rumor.h"
 #include "os/option.h"
 
 /* Each command is `struct command command_NAME` in the file of its name. */

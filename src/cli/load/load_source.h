@@ -6,7 +6,7 @@
 #include <stdio.h>
 
 #include "base/buffer.h"
-#include "base/text.h"
+#include "base/bytes.h"
 
 /*
  * The text that `load` reads, as a window that slides over a file of any length. It

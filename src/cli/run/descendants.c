@@ -10,7 +10,6 @@
 #include <unistd.h>
 
 #include "cli/args/report.h"
-#include "client/rumor.h"
 
 struct process {
 	char name[16];

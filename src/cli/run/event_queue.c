@@ -6,7 +6,6 @@
 
 #include "base/mem.h"
 #include "cli/args/report.h"
-#include "client/rumor.h"
 #include "format/field.h"
 
 /* How long a record outlives its key, which can return later if a clock is stepped. */
