@@ -8,6 +8,7 @@
 #include "client/async.h"
 #include "client/connection.h"
 #include "client/lease.h"
+#include "client/lease_calls.h"
 #include "client/ownership.h"
 #include "client/session.h"
 #include "client/standing.h"
@@ -368,6 +369,55 @@ call_wait(struct rumor *rumor, json_int_t id, unsigned timeout_ms, bool is_write
 			"the connection to rumord was lost");
 	json_decref(waiter.answer);
 	return result;
+}
+
+/* --- calls --- */
+
+/* Whether a new connection would lose anything. The library restores its own watches,
+ * but a notification handler may serve one that it does not know of. */
+static bool
+needs_connection(const struct rumor *rumor)
+{
+	for (const struct standing *it = rumor->standing; it != NULL; it = it->next)
+		if (!it->is_ended && it->watch.handler == NULL)
+			return true;
+	for (const struct lease *it = rumor->leases; it != NULL; it = it->next)
+		if (it->state != LEASE_ENDED || it->deadline_ms > clock_boot_ms())
+			return true;
+	return rumor->async.calls != NULL || rumor->waiters != NULL ||
+	       rumor->handler != NULL;
+}
+
+enum rumor_result
+rumor_call(struct rumor *rumor, const char *method, json_t *params, json_t **ret_result)
+{
+	bool is_write = call_is_write(method);
+	bool is_unanswered = false;
+	struct standing *key = NULL;
+	struct lease_call call;
+	enum rumor_result result;
+
+	session_enter(rumor);
+	result = lease_call_begin(rumor, method, params, &call);
+	if (result == RUMOR_OK && call.acquired == NULL)
+		result = ephemeral_begin(rumor, method, params, &key);
+	if (result == RUMOR_OK)
+		result = call_queue_request(rumor, method, call.params, is_write);
+	if (result == RUMOR_OK) {
+		json_int_t id = rumor->id;
+
+		result = call_wait(rumor, id,
+			lease_call_timeout_ms(
+				rumor, method, params, call_timeout_ms(rumor, params)),
+			is_write, ret_result);
+		is_unanswered = rumor->answered_id < id;
+	}
+	ephemeral_end(rumor, method, params, key, result == RUMOR_OK);
+	lease_call_end(rumor, &call, result);
+	/* Only hanging up tells a stalled daemon not to execute the write later. */
+	if (is_write && is_unanswered && !needs_connection(rumor))
+		connection_close(rumor, ETIMEDOUT);
+	return session_leave(rumor, result);
 }
 
 void

@@ -80,8 +80,7 @@ add_descriptor(struct rumor *rumor, int fd)
 {
 	struct epoll_event event = {.events = EPOLLIN};
 
-	return rumor->epoll_fd < 0 ||
-	       epoll_ctl(rumor->epoll_fd, EPOLL_CTL_ADD, fd, &event) == 0;
+	return epoll_ctl(rumor->epoll_fd, EPOLL_CTL_ADD, fd, &event) == 0;
 }
 
 bool
@@ -116,7 +115,7 @@ connection_wake(struct rumor *rumor, uint64_t time_ms)
 		.events = awaits_room ? EPOLLIN | EPOLLOUT : EPOLLIN,
 	};
 
-	if (rumor->epoll_fd < 0 || !ownership_claim(&rumor->ownership))
+	if (!ownership_claim(&rumor->ownership))
 		return;
 	if (time_ms != rumor->wake_ms)
 		timerfd_settime(rumor->timer_fd, TFD_TIMER_ABSTIME, &timer, NULL);
@@ -168,7 +167,8 @@ result_of_errno(int error)
 	return error == EACCES || error == EPERM ? RUMOR_DENIED : RUMOR_UNREACHABLE;
 }
 
-enum rumor_result
+/* Sets errno if it fails. */
+static enum rumor_result
 connection_open_path(struct rumor *rumor, const char *path, uint64_t deadline_ms)
 {
 	int fd = socket(AF_UNIX,
@@ -217,8 +217,7 @@ connection_close(struct rumor *rumor, int error)
 	if (rumor->fd >= 0) {
 		/* If the program has forked, the other process has the socket, too.
 		 * Without this it would remain in there, and open. */
-		if (rumor->epoll_fd >= 0)
-			epoll_ctl(rumor->epoll_fd, EPOLL_CTL_DEL, rumor->fd, NULL);
+		epoll_ctl(rumor->epoll_fd, EPOLL_CTL_DEL, rumor->fd, NULL);
 		shutdown(rumor->fd, SHUT_RDWR);
 		close(rumor->fd);
 		rumor->error = error;

@@ -37,10 +37,6 @@ char *queue_reserve(struct queue *queue, size_t len);
 bool connection_init(struct rumor *rumor);
 void connection_fini(struct rumor *rumor);
 
-/* Connects to this socket only. Sets errno if it fails. */
-enum rumor_result connection_open_path(
-	struct rumor *rumor, const char *path, uint64_t deadline_ms);
-
 /* Connects to the control socket, or if this is denied, to the read-only one. Does not
  * wait if the deadline has passed. Sets `error` if it fails. */
 enum rumor_result connection_open(struct rumor *rumor, uint64_t deadline_ms);

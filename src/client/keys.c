@@ -1,5 +1,4 @@
 /* SPDX-License-Identifier: MIT */
-#include "client/keys.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -195,7 +194,7 @@ rumor_quorum_get(struct rumor *rumor, const char *key, enum rumor_settle wait,
 }
 
 enum rumor_result
-keys_set(struct rumor *rumor, const struct rumor_write *write, char **ret_version)
+rumor_set(struct rumor *rumor, const struct rumor_write *write, char **ret_version)
 {
 	json_error_t error;
 	json_t *answer;

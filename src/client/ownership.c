@@ -5,9 +5,6 @@
 #include <pthread.h>
 #include <sys/mman.h>
 
-/* The lowest bit of a count. */
-#define YIELDED 1UL
-
 static unsigned depth;
 static int registration_error;
 
@@ -56,39 +53,22 @@ ownership_fini(struct ownership *ownership)
 		munmap(ownership->shared, sizeof(*ownership->shared));
 }
 
-static bool
-can_claim(const struct ownership *ownership, unsigned long count)
-{
-	return count == ownership->count || (count & ownership->count & YIELDED) != 0;
-}
-
 bool
 ownership_claim(struct ownership *ownership)
 {
-	unsigned long count = atomic_load(ownership->shared);
-	unsigned long next = (count | YIELDED) + 1;
-
-	if (!can_claim(ownership, count) ||
-		!atomic_compare_exchange_strong(ownership->shared, &count, next))
-		return false;
-	ownership->count = next;
-	ownership->fork_depth = depth;
-	return true;
-}
-
-void
-ownership_yield(struct ownership *ownership)
-{
 	unsigned long count = ownership->count;
 
-	if (atomic_compare_exchange_strong(ownership->shared, &count, count | YIELDED))
-		ownership->count |= YIELDED;
+	if (!atomic_compare_exchange_strong(ownership->shared, &count, count + 1))
+		return false;
+	ownership->count++;
+	ownership->fork_depth = depth;
+	return true;
 }
 
 bool
 ownership_is_lost(const struct ownership *ownership)
 {
-	return !can_claim(ownership, atomic_load(ownership->shared));
+	return atomic_load(ownership->shared) != ownership->count;
 }
 
 bool

@@ -22,10 +22,6 @@ void ownership_fini(struct ownership *ownership);
 /* Must precede each use of a descriptor. False if another process is the owner. */
 bool ownership_claim(struct ownership *ownership);
 
-/* Lets another process claim a connection that has no state, such as an outstanding
- * request. Its copy must have been yielded, too. */
-void ownership_yield(struct ownership *ownership);
-
 /* Whether a claim would fail. */
 bool ownership_is_lost(const struct ownership *ownership);
 

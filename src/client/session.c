@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <poll.h>
 #include <stdlib.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include "base/backoff.h"
@@ -49,40 +50,108 @@ session_free(struct rumor *rumor)
 	free(rumor);
 }
 
-enum rumor_result
-session_open(const char *path, unsigned timeout_ms, session_opener open_connection,
-	struct rumor **ret_rumor)
+/* Frees a session that could not be opened, and sets errno. */
+static void
+session_discard(struct rumor *rumor, int error)
 {
-	struct rumor *rumor = calloc(1, sizeof(*rumor));
-	enum rumor_result result = RUMOR_UNREACHABLE;
-
-	if (rumor == NULL)
-		return result;
-	rumor_set_timeout(rumor, timeout_ms);
-	rumor->path = strdup(rumor_socket_path(path));
-	rumor->error = ENOMEM;
-	rumor->fd = rumor->timer_fd = rumor->epoll_fd = -1;
-	if (rumor->path != NULL && ownership_init(&rumor->ownership))
-		result = open_connection(rumor, clock_boot_ms() + rumor->timeout_ms);
-	if (result == RUMOR_OK) {
-		*ret_rumor = rumor;
-		return result;
-	}
-
-	int error = rumor->error;
-
 	session_free(rumor);
 	errno = error;
+}
+
+/* Returns a session without a connection, or nullptr with errno set. */
+static struct rumor *
+session_new(const char *path, unsigned timeout_ms)
+{
+	struct rumor *rumor = calloc(1, sizeof(*rumor));
+
+	if (rumor == nullptr)
+		return nullptr;
+	rumor_set_timeout(rumor, timeout_ms);
+	rumor->fd = rumor->timer_fd = rumor->epoll_fd = -1;
+	rumor->path = strdup(rumor_socket_path(path));
+	if (rumor->path != nullptr && ownership_init(&rumor->ownership) &&
+		connection_init(rumor))
+		return rumor;
+	session_discard(rumor, errno);
+	return nullptr;
+}
+
+enum rumor_result
+rumor_open(const char *path, unsigned timeout_ms, struct rumor **ret_rumor)
+{
+	struct rumor *rumor = session_new(path, timeout_ms);
+
+	if (rumor == nullptr)
+		return RUMOR_UNREACHABLE;
+
+	enum rumor_result result =
+		connection_open(rumor, clock_boot_ms() + rumor->timeout_ms);
+
+	if (result == RUMOR_OK)
+		*ret_rumor = rumor;
+	else
+		session_discard(rumor, rumor->error);
 	return result;
 }
 
-void
-session_close(struct rumor *rumor)
+enum rumor_result
+rumor_open_async(const char *path, unsigned timeout_ms, struct rumor **ret_rumor)
 {
+	struct rumor *rumor = session_new(path, timeout_ms);
+
+	if (rumor == nullptr)
+		return RUMOR_UNREACHABLE;
+	if (connection_open(rumor, 0) != RUMOR_OK)
+		connection_wake(rumor, WAKE_AT_ONCE);
+	*ret_rumor = rumor;
+	return RUMOR_OK;
+}
+
+/* Ends the connection, and waits for the daemon to end it too, which it does after it
+ * has deleted the ephemeral keys. */
+static void
+release_keys(struct rumor *rumor)
+{
+	struct pollfd end = {.fd = rumor->fd, .events = POLLIN};
+	uint64_t deadline_ms = clock_boot_ms() + rumor->timeout_ms;
+	int wait_ms;
+	char rest[4096];
+
+	shutdown(end.fd, SHUT_WR);
+	while ((wait_ms = poll_timeout_ms(deadline_ms)) > 0 &&
+		poll(&end, 1, wait_ms) >= 0 &&
+		recv(end.fd, rest, sizeof(rest), MSG_DONTWAIT) != 0) {
+	}
+}
+
+void
+rumor_close(struct rumor *rumor)
+{
+	bool has_keys = false;
+
+	if (rumor == NULL)
+		return;
+	if (rumor->fd >= 0 && (ownership_is_inherited(&rumor->ownership) ||
+				      !ownership_claim(&rumor->ownership)))
+		session_disown(rumor);
+	for (struct standing *it = rumor->standing; it != NULL; it = it->next) {
+		has_keys |= !it->is_ended && it->watch.handler == NULL;
+		it->is_ended = true; /* no handler is called any more */
+	}
+	for (const struct lease *it = rumor->leases; it != NULL; it = it->next)
+		has_keys |= it->state == LEASE_HELD && it->is_bound;
+	if (has_keys && rumor->fd >= 0)
+		release_keys(rumor);
 	session_enter(rumor);
 	connection_close(rumor, 0);
 	rumor->is_closed = true;
 	session_leave(rumor, RUMOR_OK);
+}
+
+int
+rumor_fd(const struct rumor *rumor)
+{
+	return rumor->epoll_fd;
 }
 
 void

@@ -29,7 +29,7 @@ struct rumor {
 	struct ownership ownership;
 	int fd;       /* -1 while there is none */
 	int timer_fd; /* wakes the program, at `wake_ms` */
-	int epoll_fd; /* contains the other two; -1 without connection_init() */
+	int epoll_fd; /* contains the other two */
 	bool is_read_only;
 	bool awaits_room; /* the program is also woken when the socket can be written */
 	int error;        /* errno of the last attempt to connect, or of the loss */
@@ -70,17 +70,6 @@ struct rumor {
 	char error_text[ERROR_TEXT_SIZE];
 	char error_reason[ERROR_REASON_SIZE];
 };
-
-/* Makes the first connection of a session. Sets `error` if it fails. */
-typedef enum rumor_result (*session_opener)(struct rumor *rumor, uint64_t deadline_ms);
-
-/* Allocates a session and connects it. The other parameters and the result are those of
- * rumor_open(). */
-enum rumor_result session_open(const char *path, unsigned timeout_ms,
-	session_opener open_connection, struct rumor **ret_rumor);
-
-/* Closes the connection, and frees the session once no call is in progress. */
-void session_close(struct rumor *rumor);
 
 /* Each function that may call handlers is between these two. After the outermost one
  * has left, what handlers have ended is freed, perhaps `rumor` itself. */
