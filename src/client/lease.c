@@ -29,14 +29,6 @@
 #define RESUME_MS_MIN 1000
 #define RESUME_MS_MAX 4000
 
-/* A 0.2 daemon that responds and has not sent kv.lost has this much of the lease left.
- * The grace period must be shorter, to leave time for a restart. */
-#define LEGACY_LEASE_MS 10000
-#define LEGACY_GRACE_MS 6000
-#define LEGACY_CHECK_MS 500
-
-#define METHOD_NOT_FOUND (-32601)
-
 /* --- the list --- */
 
 struct lease *
@@ -121,11 +113,9 @@ lease_find_held(const struct rumor *rumor, const json_t *key)
 uint64_t
 lease_loss_ms(const struct lease *lease)
 {
-	unsigned grace_ms = lease->is_legacy && lease->grace_ms > LEGACY_GRACE_MS
-				    ? LEGACY_GRACE_MS
-				    : lease->grace_ms;
-
-	return lease->deadline_ms > grace_ms ? lease->deadline_ms - grace_ms : 1;
+	return lease->deadline_ms > lease->grace_ms
+		       ? lease->deadline_ms - lease->grace_ms
+		       : 1;
 }
 
 /* The program may use its grace period, so a release has to wait for the deadline. */
@@ -181,11 +171,6 @@ queue(struct rumor *rumor, const char *method, json_t *params)
 enum rumor_result
 lease_queue_release(struct rumor *rumor, const struct lease *lease, unsigned timeout_ms)
 {
-	if (lease->is_legacy) {
-		return queue(rumor, "kv.delete",
-			json_pack("{sO ss}", "key", lease_key(lease), "if_version",
-				lease->version));
-	}
 	return queue(rumor, "lock.release",
 		json_pack("{sO sI}", "key", lease_key(lease), "timeout_ms",
 			(json_int_t)timeout_ms));
@@ -194,8 +179,6 @@ lease_queue_release(struct rumor *rumor, const struct lease *lease, unsigned tim
 static enum rumor_result
 queue_check(struct rumor *rumor, const struct lease *lease)
 {
-	if (lease->is_legacy)
-		return call_queue(rumor, "server.info", NULL);
 	return queue(rumor, "lock.check", json_pack("{sO}", "key", lease_key(lease)));
 }
 
@@ -206,42 +189,21 @@ queue_resume(struct rumor *rumor, const struct lease *lease, uint64_t now_ms)
 	uint64_t loss_ms = lease_loss_ms(lease);
 	uint64_t timeout_ms =
 		loss_ms > now_ms + RESUME_MS_MIN ? loss_ms - now_ms : RESUME_MS_MIN;
-	bool is_legacy = rumor->lacks_locks;
 	char token[24];
 
+	if (timeout_ms > RESUME_MS_MAX)
+		timeout_ms = RESUME_MS_MAX;
 	snprintf(token, sizeof(token), "%" PRIu64, lease->token);
-
-	json_t *params = json_pack("{sO sO* sO* ss sO* sO* sO* ss sI}", "key",
-		lease_key(lease), "value", json_object_get(first, "value"), "value_b64",
-		json_object_get(first, "value_b64"), "wait",
-		string_or(first, "wait", "majority"), "members",
-		json_object_get(first, "members"), "durable",
-		json_object_get(first, "durable"), "lease_ms",
-		json_object_get(first, "lease_ms"), "if_version", lease->version,
-		"timeout_ms",
-		(json_int_t)(timeout_ms < RESUME_MS_MAX ? timeout_ms : RESUME_MS_MAX));
-	json_t *more = is_legacy ? json_pack("{sb}", "ephemeral", 1)
-				 : json_pack("{ss sI}", "token", token, "grace_ms",
-					   (json_int_t)lease->grace_ms);
-	enum rumor_result result =
-		json_object_update(params, more) == 0
-			? call_queue(
-				  rumor, is_legacy ? "kv.set" : "lock.acquire", params)
-			: fail_memory(rumor);
-
-	json_decref(more);
-	json_decref(params);
-	return result;
-}
-
-/* A 0.2 daemon releases by a delete, which would break the lock of a later holder. One
- * that wakes from a hang may respond once before it notices that its lease has expired.
- */
-static bool
-can_release(const struct lease *lease)
-{
-	return lease->state == LEASE_ENDED &&
-	       (!lease->is_legacy || lease->late_check_count >= 2);
+	return queue(rumor, "lock.acquire",
+		json_pack("{sO sO* sO* ss sO* sO* sO* ss sI ss sI}", "key",
+			lease_key(lease), "value", json_object_get(first, "value"),
+			"value_b64", json_object_get(first, "value_b64"), "wait",
+			string_or(first, "wait", "majority"), "members",
+			json_object_get(first, "members"), "durable",
+			json_object_get(first, "durable"), "lease_ms",
+			json_object_get(first, "lease_ms"), "if_version",
+			lease->version, "timeout_ms", (json_int_t)timeout_ms, "token",
+			token, "grace_ms", (json_int_t)lease->grace_ms));
 }
 
 static bool
@@ -260,7 +222,7 @@ send_next(struct rumor *rumor, struct lease *lease, uint64_t now_ms)
 	lease->due_ms = now_ms + RETRY_MS;
 	if (!lease->is_bound && now_ms >= lease->deadline_ms) {
 		lose(lease);
-	} else if (can_release(lease)) {
+	} else if (lease->state == LEASE_ENDED) {
 		/* The daemon finishes it in the background. */
 		lease->is_bound = lease_queue_release(rumor, lease, 1) != RUMOR_OK;
 	} else if (rumor->fd >= 0 &&
@@ -291,8 +253,6 @@ next_check_ms(const struct lease *lease)
 {
 	uint64_t soonest_ms = lease->sent_ms + RETRY_MS;
 
-	if (lease->is_legacy)
-		return lease->sent_ms + LEGACY_CHECK_MS;
 	if (lease->deadline_ms + RENEWAL_MS + RETRY_MS < soonest_ms + lease->length_ms)
 		return soonest_ms;
 	return lease->deadline_ms + RENEWAL_MS + RETRY_MS - lease->length_ms;
@@ -301,32 +261,14 @@ next_check_ms(const struct lease *lease)
 static void
 extend(struct lease *lease, const json_t *result)
 {
-	json_int_t lease_ms =
-		lease->is_legacy
-			? LEGACY_LEASE_MS
-			: json_integer_value(json_object_get(result, "lease_ms"));
+	json_int_t lease_ms = json_integer_value(json_object_get(result, "lease_ms"));
 
 	if (lease_ms > 0 && lease->sent_ms + (uint64_t)lease_ms > lease->deadline_ms)
 		lease->deadline_ms = lease->sent_ms + (uint64_t)lease_ms;
 	lease->is_confirmed = true;
 	lease->due_ms = next_check_ms(lease);
-	if (lease->request == LEASE_CHECK && !lease->is_legacy &&
-		lease_ms <= (json_int_t)lease->grace_ms)
+	if (lease->request == LEASE_CHECK && lease_ms <= (json_int_t)lease->grace_ms)
 		lose(lease);
-}
-
-/* Under 0.2 the token is the timestamp with which a version begins. */
-static uint64_t
-read_token(const json_t *result)
-{
-	const char *token = string_or(result, "token", NULL);
-	char timestamp[17];
-
-	if (token != NULL)
-		return strtoull(token, NULL, 10);
-	snprintf(timestamp, sizeof(timestamp), "%.16s",
-		string_or(result, "version", ""));
-	return strtoull(timestamp, NULL, 16);
 }
 
 static void
@@ -338,12 +280,11 @@ take_grant(struct rumor *rumor, struct lease *lease, json_t *result)
 			json_equal(lease_key(it), lease_key(lease)))
 			lease_forget(it);
 	lease->is_bound = true;
-	lease->is_legacy = json_object_get(result, "lease_ms") == NULL;
 	snprintf(lease->version, sizeof(lease->version), "%s",
 		string_or(result, "version", ""));
 	if (lease->state == LEASE_PENDING) {
 		lease->state = LEASE_HELD;
-		lease->token = read_token(result);
+		lease->token = strtoull(string_or(result, "token", ""), NULL, 10);
 		lease->grant = json_incref(result);
 	} else if (clock_boot_ms() >= lease->deadline_ms) {
 		/* Another holder may have come and gone, with a higher token. */
@@ -354,20 +295,12 @@ take_grant(struct rumor *rumor, struct lease *lease, json_t *result)
 }
 
 static void
-take_error(struct rumor *rumor, struct lease *lease, const json_t *answer)
+take_error(struct lease *lease, enum rumor_result result)
 {
-	const json_t *code = json_object_get(json_object_get(answer, "error"), "code");
-	enum rumor_result result = answer_result(answer);
-
-	lease->due_ms = clock_boot_ms() + RETRY_MS;
-	if (json_integer_value(code) == METHOD_NOT_FOUND && !rumor->lacks_locks) {
-		rumor->lacks_locks = true;
-		lease->due_ms = 0;
-	} else if (result == RUMOR_NEGATIVE || result == RUMOR_CONFLICT) {
+	if (result == RUMOR_NEGATIVE || result == RUMOR_CONFLICT)
 		take_revocation(lease);
-	}
-	if (lease->state == LEASE_ENDED)
-		lease->due_ms = lease->deadline_ms;
+	lease->due_ms = lease->state == LEASE_ENDED ? lease->deadline_ms
+						    : clock_boot_ms() + RETRY_MS;
 }
 
 bool
@@ -382,13 +315,11 @@ leases_take_answer(struct rumor *rumor, json_int_t id, const json_t *answer)
 		return false;
 	lease->request_id = 0;
 	if (result == NULL)
-		take_error(rumor, lease, answer);
+		take_error(lease, answer_result(answer));
 	else if (lease->request != LEASE_CHECK)
 		take_grant(rumor, lease, result);
 	else if (lease->state == LEASE_HELD)
 		extend(lease, result);
-	else if (lease->sent_ms >= lease->deadline_ms)
-		lease->late_check_count++;
 	return true;
 }
 
@@ -419,7 +350,6 @@ leases_connect(struct rumor *rumor)
 void
 leases_disconnect(struct rumor *rumor, bool is_by_client)
 {
-	rumor->lacks_locks = false;
 	for (struct lease *it = rumor->leases; it != NULL; it = it->next) {
 		if (is_by_client && (it->is_bound || it->request_id != 0)) {
 			it->deadline_ms = 0;

@@ -42,7 +42,6 @@ struct lease {
 	enum lease_state state;
 	uint64_t deadline_ms;
 	bool is_bound;   /* the daemon holds the lock for this connection */
-	bool is_legacy;  /* that daemon is 0.2, which has no lock.* methods */
 	bool is_revoked; /* the daemon has said that the lock is lost */
 	bool is_silent;  /* no "kv.lost" is to be delivered, or it has been */
 
@@ -52,7 +51,6 @@ struct lease {
 	uint64_t due_ms;      /* when the next one is */
 	bool is_confirmed;    /* nothing was tried since the daemon last confirmed it */
 	uint64_t patience_ms; /* the daemon has at least until then to respond */
-	unsigned late_check_count; /* successful ones since it has ended */
 };
 
 /* --- one lease --- */

@@ -80,8 +80,7 @@ grace_ms(const struct rumor_lock *lock)
 				  : (unsigned)lease_default_grace_ms(lease_ms(lock));
 }
 
-/* Older daemons reject a parameter that they do not know, so it is only sent if needed.
- */
+/* Adds a parameter unless it has its default value. */
 static bool
 put_unless(json_t *params, const char *name, size_t value, size_t usual)
 {
@@ -90,24 +89,19 @@ put_unless(json_t *params, const char *name, size_t value, size_t usual)
 }
 
 static enum rumor_result
-request(const struct waiting *waiting, json_t *key, bool is_legacy)
+request(const struct waiting *waiting, json_t *key)
 {
 	const struct rumor_lock *lock = waiting->lock;
-	json_t *params =
-		is_legacy ? json_pack("{sO sb sb ss sI}", "key", key, "if_absent", 1,
-				    "ephemeral", 1, "wait", "majority", "timeout_ms",
-				    (json_int_t)attempt_ms(waiting))
-			  : json_pack("{sO sI sI}", "key", key, "grace_ms",
-				    (json_int_t)grace_ms(lock), "timeout_ms",
-				    (json_int_t)attempt_ms(waiting));
+	json_t *params = json_pack("{sO sI sI}", "key", key, "grace_ms",
+		(json_int_t)grace_ms(lock), "timeout_ms",
+		(json_int_t)attempt_ms(waiting));
 	json_t *grant = NULL;
 	enum rumor_result result;
 
 	if (rumor_value_put(params, lock->value, lock->value_len) &&
 		put_unless(params, "members", lock->members, 0) &&
 		put_unless(params, "lease_ms", lease_ms(lock), LOCK_LIFE_MS))
-		result = rumor_call(waiting->rumor,
-			is_legacy ? "kv.set" : "lock.acquire", params, &grant);
+		result = rumor_call(waiting->rumor, "lock.acquire", params, &grant);
 	else
 		result = fail_memory(waiting->rumor);
 	json_decref(grant);
@@ -115,13 +109,11 @@ request(const struct waiting *waiting, json_t *key, bool is_legacy)
 	return result;
 }
 
-/* The grant may be old: this process can have been suspended, and a 0.2 daemon does not
- * say how long it has taken. */
+/* The grant may be old, since this process can have been suspended. */
 static enum rumor_result
 accept_grant(struct waiting *waiting, struct lease *lease)
 {
 	if (lease != NULL) {
-		lease->grace_ms = grace_ms(waiting->lock);
 		while (lease->state == LEASE_HELD &&
 			clock_boot_ms() >= lease_loss_ms(lease))
 			session_step(waiting->rumor, clock_boot_ms() + PAUSE_ABSENT_MS);
@@ -139,14 +131,8 @@ static enum rumor_result
 attempt(struct waiting *waiting, json_t *key)
 {
 	struct rumor *rumor = waiting->rumor;
-	/* This finds out whether the daemon has been replaced. */
-	enum rumor_result result = call_begin(rumor);
-	bool is_legacy = rumor->lacks_locks;
+	enum rumor_result result = request(waiting, key);
 
-	if (result == RUMOR_OK)
-		result = request(waiting, key, is_legacy);
-	if (result != RUMOR_OK && !is_legacy && rumor->lacks_locks)
-		result = request(waiting, key, true);
 	if (result == RUMOR_OK)
 		result = accept_grant(waiting, lease_find_held(rumor, key));
 	memcpy(waiting->error_text, rumor->error_text, ERROR_TEXT_SIZE);

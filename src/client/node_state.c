@@ -10,11 +10,9 @@
 #define TRANSIENT_MARK "+"
 
 static bool
-flag_or(const json_t *status, const char *name, bool otherwise)
+flag_of(const json_t *object, const char *name)
 {
-	const json_t *flag = json_object_get(status, name);
-
-	return flag != NULL ? json_is_true(flag) : otherwise;
+	return json_is_true(json_object_get(object, name));
 }
 
 static json_int_t
@@ -42,22 +40,19 @@ void
 node_state_parse(struct node_state *state, const json_t *status)
 {
 	const json_t *node = json_object_get(status, "node");
-	bool is_synced = flag_or(status, "synced", false);
-	bool matches_peer = is_synced && count_of(status, "agree") > 0;
+	bool is_synced = flag_of(status, "synced");
 
-	/* The defaults are the closest that release 0.2 reports. */
 	*state = (struct node_state){
-		.is_initialized = flag_or(status, "initialized", is_synced),
+		.is_initialized = flag_of(status, "initialized"),
 		.is_synced = is_synced,
-		.is_from_peer = flag_or(status, "synced_from_peer", matches_peer),
+		.is_from_peer = flag_of(status, "synced_from_peer"),
 		.is_isolated =
-			flag_or(status, "stale", false) ||
+			flag_of(status, "stale") ||
 			count_of(json_object_get(status, "members"), "alive") <= 1,
-		.matches_peer = matches_peer,
+		.matches_peer = is_synced && count_of(status, "agree") > 0,
 		.has_tombstones = count_of(status, "tombstones") > 0,
 	};
-	snprintf(state->id, sizeof(state->id), "%s",
-		string_or(node, "state_id", string_or(node, "id", "")));
+	snprintf(state->id, sizeof(state->id), "%s", string_or(node, "state_id", ""));
 	snprintf(state->name, sizeof(state->name), "%s", string_or(node, "name", ""));
 	if (!is_synced) {
 		snprintf(state->reason, sizeof(state->reason), "%s",
@@ -85,8 +80,7 @@ node_state_fini(struct node_state *state)
 bool
 item_is_transient(const json_t *item)
 {
-	return json_object_get(item, "member") != NULL ||
-	       flag_or(item, "ephemeral", false) ||
+	return json_object_get(item, "member") != NULL || flag_of(item, "ephemeral") ||
 	       string_or(item, "key", "")[0] == '@';
 }
 

@@ -25,7 +25,7 @@ struct node_state {
 	char reason[512]; /* why it is not synced; empty if it is */
 };
 
-/* Reads the result of cluster.status, also that of release 0.2, without keeping it. */
+/* Reads the result of cluster.status, without keeping it. */
 void node_state_parse(struct node_state *state, const json_t *status);
 
 /* The same in place of an earlier state, and keeps a reference. */

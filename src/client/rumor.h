@@ -167,8 +167,7 @@ enum rumor_result rumor_delete(
 	struct rumor *rumor, const char *key, const char *if_version);
 
 /* Like rumor_get() and rumor_delete(), but with a quorum. The read sees every quorum
- * write that was acknowledged before it; the delete is a quorum write. A 0.2 daemon
- * rejects them with RUMOR_INVALID. */
+ * write that was acknowledged before it; the delete is a quorum write. */
 enum rumor_result rumor_quorum_get(struct rumor *rumor, const char *key,
 	enum rumor_settle wait, void **ret_value, size_t *ret_value_len,
 	char **ret_version);
@@ -202,7 +201,7 @@ struct rumor_lock {
 	unsigned grace_ms; /* the time to stop after "kv.lost"; 0 = the lease less 5000,
 			      and at least 2000 */
 	size_t members;    /* as in struct rumor_write */
-	/* These take the place of what earlier releases reserved. */
+	/* New members share the reserved space, so that the size stays the same. */
 	__extension__ union {
 		void *reserved[4];
 		struct {
@@ -225,8 +224,7 @@ struct rumor_lock {
  * handler with "kv.lost" and the `key`, even if the daemon hangs. The id is valid until
  * rumor_unlock(), also after a loss.
  *
- * With a `lease_ms`, the grace period must be from 2000 to the lease less 3000. Daemons
- * before 0.4 reject a lease below 15000 with RUMOR_INVALID. */
+ * With a `lease_ms`, the grace period must be from 2000 to the lease less 3000. */
 enum rumor_result rumor_lock(
 	struct rumor *rumor, const struct rumor_lock *lock, unsigned *ret_id);
 
@@ -280,7 +278,7 @@ struct rumor_watch {
 	bool all;         /* also keys that lists leave out, see kv.list */
 	rumor_change_handler handler;
 	void *context;
-	/* These take the place of what earlier releases reserved. */
+	/* New members share the reserved space, so that the size stays the same. */
 	__extension__ union {
 		void *reserved[4];
 		struct {
@@ -442,7 +440,7 @@ struct rumor_request {
 	rumor_response_handler handler;
 	rumor_notification_handler notification_handler; /* for streaming methods */
 	void *context;
-	/* This takes the place of what earlier releases reserved. */
+	/* New members share the reserved space, so that the size stays the same. */
 	__extension__ union {
 		void *reserved[4];
 		struct {

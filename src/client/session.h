@@ -57,7 +57,6 @@ struct rumor {
 	unsigned refusal_count; /* standing requests refused on this connection */
 	struct lease *leases;
 	unsigned lock_id; /* of the last lock */
-	bool lacks_locks; /* the daemon on this connection has no lock.* methods */
 
 	/* The program. */
 	bool has_more; /* rumor_process() has not read all that has arrived */

@@ -14,7 +14,7 @@
 #define READY RESULT(2, "{\"count\":1}")
 
 /* The answer to the question whether the daemon has all keys, which comes before. */
-#define SYNCED RESULT(1, "{\"synced\":true}")
+#define SYNCED RESULT(1, "{\"synced\":true,\"initialized\":true}")
 
 START_TEST(the_first_change_is_told_in_the_form_that_is_asked_for)
 {

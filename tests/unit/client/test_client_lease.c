@@ -6,8 +6,6 @@
 #include "run.h"
 #include "told.h"
 
-#define OLD_GRANT(id, version) RESULT(id, "{\"version\":\"" version "\"}")
-
 static unsigned id;
 
 static void
@@ -19,7 +17,7 @@ begin_locked(const char *const *answers)
 		rumor_lock(rumor, &(struct rumor_lock){.key = "k"}, &id), RUMOR_OK);
 }
 
-/* The way of release 0.2. */
+/* A quorum write of an ephemeral key takes a lock, too. */
 static enum rumor_result
 set_lock(void)
 {
@@ -267,49 +265,6 @@ START_TEST(a_read_cannot_block_through_the_grace_period)
 }
 END_TEST
 
-START_TEST(a_lock_on_an_old_daemon_is_polled_and_resumed)
-{
-	begin_locked(
-		ANSWERS(NO_METHOD(1), OLD_GRANT(2, "00000000000001000000000000000007"),
-			DONE(3), HANG_UP, NO_METHOD(5), OLD_GRANT(6, "2"), DONE(7)));
-	ck_assert_uint_eq(rumor_lock_token(rumor, id), 256);
-	skip(500);
-	process_until_answered(3);
-	ck_assert_uint_eq(rumor->leases->deadline_ms, rumor->leases->sent_ms + 10000);
-	skip(500);
-	process_until_answered(6);
-	ck_assert_uint_eq(rumor_lock_token(rumor, id), 256);
-	ck_assert_int_eq(rumor_unlock(rumor, id), RUMOR_OK);
-	end();
-	ASSERT_REQUEST(
-		fake, 1, "\"if_absent\":true,\"ephemeral\":true,\"wait\":\"majority\"");
-	ASSERT_REQUEST(fake, 2, "server.info");
-	ASSERT_REQUEST(fake, 4, "\"token\":\"256\"");
-	ASSERT_REQUEST(fake, 5, "\"if_version\":\"00000000000001000000000000000007\"");
-	ASSERT_REQUEST(fake, 5, "\"ephemeral\":true");
-	ASSERT_REQUEST(fake, 6,
-		"\"kv.delete\",\"params\":{\"key\":\"k\",\"if_version\":\"2\"}");
-}
-END_TEST
-
-START_TEST(an_old_daemon_that_wakes_is_not_asked_to_delete_an_expired_lock)
-{
-	begin_locked(ANSWERS(NO_METHOD(1), OLD_GRANT(2, "1"), SILENCE, DONE(3) DONE(4),
-		DONE(5), LOST("k") DONE(6)));
-	skip(500);
-	skip(3500);
-	ASSERT_TOLD("kv.lost:k ");
-	ck_assert_int_eq(call("x"), RUMOR_OK);
-	skip(20000);
-	process_until_answered(6);
-	skip(20000);
-	end();
-	ck_assert_uint_eq(fake.request_count, 6);
-	ASSERT_REQUEST(fake, 4, "server.info");
-	ASSERT_REQUEST(fake, 5, "server.info");
-}
-END_TEST
-
 int
 main(void)
 {
@@ -336,8 +291,5 @@ main(void)
 	tcase_add_test(tcase, a_lock_is_not_resumed_after_a_failed_delete);
 	tcase_add_test(tcase, a_grant_that_comes_after_the_timeout_is_released);
 	tcase_add_test(tcase, a_read_cannot_block_through_the_grace_period);
-	tcase_add_test(tcase, a_lock_on_an_old_daemon_is_polled_and_resumed);
-	tcase_add_test(
-		tcase, an_old_daemon_that_wakes_is_not_asked_to_delete_an_expired_lock);
 	return run_suite(suite);
 }

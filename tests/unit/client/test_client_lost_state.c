@@ -6,11 +6,6 @@
 #include "run.h"
 #include "told.h"
 
-/* A daemon of release 0.2, which has a node id and no `initialized`. */
-#define OLD(id, node, synced, agree)                                     \
-	RESULT(id, "{\"node\":{\"id\":\"" node "\"},\"synced\":" #synced \
-		   ",\"agree\":" #agree "}")
-
 #define A(id) SET(id, "a", "1", "7")
 #define B(id) SET(id, "b", "2", "8")
 
@@ -114,22 +109,6 @@ START_TEST(members_are_withheld_too)
 	ASSERT_TOLD("ready ");
 	process_until("ready ");
 	ASSERT_TOLD("-n1 ready ");
-	end();
-}
-END_TEST
-
-START_TEST(a_daemon_of_0_2_is_judged_by_its_sync_and_its_peers)
-{
-	begin_watch(ANSWERS(OLD(1, "x", false, 0), NOT_IN_TIME(2),
-		OLD(3, "x", false, 0), OLD(4, "x", true, 0), A(5) WATCHED(5), HANG_UP,
-		OLD(7, "y", true, 0), WATCHED(8), OLD(9, "y", true, 1), DONE(10),
-		WATCHED(11)));
-	ASSERT_TOLD("");
-	process_until("a=1 ready ");
-	restart();
-	ASSERT_TOLD("ready ");
-	process_until("ready ");
-	ASSERT_TOLD("-a ready ");
 	end();
 }
 END_TEST
@@ -258,7 +237,6 @@ main(void)
 	tcase_add_test(tcase, deletions_wait_for_a_sync_from_a_peer);
 	tcase_add_test(tcase, a_key_is_gone_if_the_state_that_had_it_lacks_it);
 	tcase_add_test(tcase, members_are_withheld_too);
-	tcase_add_test(tcase, a_daemon_of_0_2_is_judged_by_its_sync_and_its_peers);
 	tcase_add_test(tcase, a_read_says_whether_it_is_incomplete);
 	tcase_add_test(tcase, a_watch_is_described);
 	tcase_add_test(tcase, a_watch_with_no_hold_accepts_a_new_state);

@@ -24,10 +24,11 @@
 /* Results of cluster.status, of a node with the state `state`. */
 #define STATUS(id, state, flags) \
 	RESULT(id, "{\"node\":{\"state_id\":\"" state "\"}," flags "}")
+#define IS_SYNCED "\"synced\":true,\"initialized\":true"
 #define UNINITIALIZED(id) STATUS(id, "new", "\"synced\":false,\"initialized\":false")
 #define UNSYNCED(id) STATUS(id, "", "\"synced\":false,\"initialized\":true")
-#define ALONE(id, state) STATUS(id, state, "\"synced\":true,\"synced_from_peer\":false")
-#define JOINED(id, state) STATUS(id, state, "\"synced\":true,\"synced_from_peer\":true")
+#define ALONE(id, state) STATUS(id, state, IS_SYNCED ",\"synced_from_peer\":false")
+#define JOINED(id, state) STATUS(id, state, IS_SYNCED ",\"synced_from_peer\":true")
 #define SYNCED(id) ALONE(id, "")
 #define NOT_IN_TIME(id) ERROR(id, 4, "timeout", "not synced")
 

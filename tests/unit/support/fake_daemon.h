@@ -42,7 +42,6 @@ struct fake_daemon {
 #define LEASE(id, version, lease_ms)         \
 	RESULT(id, "{\"version\":\"" version \
 		   "\",\"token\":\"9007199254740993\",\"lease_ms\":" #lease_ms "}")
-#define NO_METHOD(id) ERROR(id, -32601, "unknown", "no such method")
 
 /* Asserts that a request contains this text. */
 #define ASSERT_REQUEST(fake, index, text)                                   \
