@@ -419,7 +419,8 @@ rumor_call_async(
 
 	if (result == RUMOR_OK && ret_id != NULL)
 		*ret_id = rumor->async.id;
-	return session_leave(rumor, result);
+	session_leave(rumor);
+	return result;
 }
 
 static struct async_call *
@@ -444,5 +445,5 @@ rumor_cancel(struct rumor *rumor, uint64_t id)
 	session_enter(rumor);
 	abandon(rumor, call, OUTCOME_CANCELED);
 	call->outcome = OUTCOME_CANCELED; /* even if it was complete already */
-	session_leave(rumor, RUMOR_OK);
+	session_leave(rumor);
 }

@@ -52,6 +52,12 @@ fail(struct rumor *rumor, enum rumor_result result, const char *reason,
 	return result;
 }
 
+void
+clear_error(struct rumor *rumor)
+{
+	rumor->error_reason[0] = rumor->error_text[0] = '\0';
+}
+
 enum rumor_result
 fail_memory(struct rumor *rumor)
 {
@@ -192,10 +198,10 @@ call_begin_until(struct rumor *rumor, uint64_t deadline_ms)
 	if (!ownership_claim(&rumor->ownership))
 		return fail_forked(rumor);
 	/* The daemon may have been restarted since the last call. While answers are
-	 * expected they tell whether it was. */
+	 * expected they tell whether it was. A failure closes the connection. */
 	if (rumor->fd >= 0 && rumor->answered_id == rumor->id)
-		connection_exchange(rumor, &is_idle);
-	fail(rumor, RUMOR_OK, "", "");
+		(void)connection_exchange(rumor, &is_idle);
+	clear_error(rumor);
 	return session_connect(rumor, deadline_ms);
 }
 
@@ -417,7 +423,8 @@ rumor_call(struct rumor *rumor, const char *method, json_t *params, json_t **ret
 	/* Only hanging up tells a stalled daemon not to execute the write later. */
 	if (is_write && is_unanswered && !needs_connection(rumor))
 		connection_close(rumor, ETIMEDOUT);
-	return session_leave(rumor, result);
+	session_leave(rumor);
+	return result;
 }
 
 void

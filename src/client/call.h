@@ -61,6 +61,8 @@ const char *string_or(const json_t *object, const char *name, const char *otherw
 enum rumor_result fail(struct rumor *rumor, enum rumor_result result,
 	const char *reason, const char *text);
 
+void clear_error(struct rumor *rumor);
+
 enum rumor_result fail_memory(struct rumor *rumor);
 enum rumor_result fail_forked(struct rumor *rumor);
 enum rumor_result fail_timeout(struct rumor *rumor, unsigned timeout_ms, bool is_write);

@@ -291,8 +291,9 @@ rumor_list_objects(struct rumor *rumor, json_t *params, rumor_object_handler han
 	json_decref(pages);
 	/* The handler may have used the connection and left an error. */
 	if (result == RUMOR_OK)
-		fail(rumor, RUMOR_OK, "", "");
-	return session_leave(rumor, result);
+		clear_error(rumor);
+	session_leave(rumor);
+	return result;
 }
 
 /* What visit_item() needs to pass on an item as bytes. */
@@ -345,5 +346,6 @@ rumor_list(struct rumor *rumor, const char *prefix, rumor_item_handler handler,
 		result = fail_memory(rumor);
 	else if (visit.error != 0)
 		result = fail_protocol(rumor, "invalid response: malformed list item");
-	return session_leave(rumor, result);
+	session_leave(rumor);
+	return result;
 }

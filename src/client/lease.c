@@ -388,8 +388,9 @@ wants_to_connect(const struct rumor *rumor)
 void
 leases_advance(struct rumor *rumor)
 {
+	/* After a failure, leases_send() schedules the next attempt. */
 	if (rumor->fd < 0 && !rumor->is_closed && wants_to_connect(rumor))
-		session_connect(rumor, 0);
+		(void)session_connect(rumor, 0);
 	leases_send(rumor);
 	/* The response may be among what has not been read yet. */
 	if (rumor->has_more)

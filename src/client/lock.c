@@ -345,7 +345,8 @@ rumor_lock(struct rumor *rumor, const struct rumor_lock *lock, unsigned *ret_id)
 	for (unsigned i = 0; waiting.slots != NULL && i < waiting.slot_count; i++)
 		json_decref(waiting.slots[i].key);
 	free(waiting.slots);
-	return session_leave(rumor, result);
+	session_leave(rumor);
+	return result;
 }
 
 static enum rumor_result
@@ -407,7 +408,8 @@ rumor_unlock(struct rumor *rumor, unsigned id)
 	lease_abandon(lease);
 	lease->id = 0;
 	leases_send(rumor);
-	return session_leave(rumor, result);
+	session_leave(rumor);
+	return result;
 }
 
 static const struct lease *

@@ -145,7 +145,7 @@ rumor_close(struct rumor *rumor)
 	session_enter(rumor);
 	connection_close(rumor, 0);
 	rumor->is_closed = true;
-	session_leave(rumor, RUMOR_OK);
+	session_leave(rumor);
 }
 
 int
@@ -193,7 +193,7 @@ rumor_reconnect(struct rumor *rumor)
 {
 	session_enter(rumor);
 	connection_close(rumor, ECONNABORTED);
-	session_leave(rumor, RUMOR_OK);
+	session_leave(rumor);
 }
 
 void
@@ -230,7 +230,7 @@ try_again(struct rumor *rumor)
 	if (rumor->fd >= 0)
 		standing_send(rumor);
 	else
-		session_connect(rumor, 0);
+		(void)session_connect(rumor, 0); /* see find_trouble() */
 }
 
 static uint64_t
@@ -262,23 +262,23 @@ session_enter(struct rumor *rumor)
 		rumor->is_incomplete = false;
 }
 
-enum rumor_result
-session_leave(struct rumor *rumor, enum rumor_result result)
+void
+session_leave(struct rumor *rumor)
 {
 	if (--rumor->depth > 0)
-		return result;
+		return;
 	if (rumor->is_closed) {
 		session_free(rumor);
-		return result;
+		return;
 	}
 	standing_sweep(rumor);
 	leases_sweep(rumor);
 	connection_send(rumor);
 	plan(rumor);
-	return result;
 }
 
-/* Reads what has arrived, but not for ever. */
+/* Reads what has arrived, but not for ever. After a failure the connection is closed or
+ * belongs to another process, which find_trouble() reports. */
 static void
 receive(struct rumor *rumor)
 {
@@ -287,9 +287,9 @@ receive(struct rumor *rumor)
 
 	for (size_t i = 0; i < LINE_COUNT_MAX && rumor->fd >= 0 && !is_idle; i++) {
 		if (connection_take_line(rumor, &line))
-			call_take_line(rumor, line);
+			(void)call_take_line(rumor, line);
 		else
-			connection_exchange(rumor, &is_idle);
+			(void)connection_exchange(rumor, &is_idle);
 		if (async_is_congested(&rumor->async))
 			break;
 	}
@@ -359,5 +359,9 @@ rumor_process(struct rumor *rumor)
 		connection_wake(rumor, 0);
 	advance(rumor);
 	session_tell(rumor);
-	return session_leave(rumor, find_trouble(rumor));
+
+	enum rumor_result result = find_trouble(rumor);
+
+	session_leave(rumor);
+	return result;
 }

@@ -73,7 +73,7 @@ struct rumor {
 /* Each function that may call handlers is between these two. After the outermost one
  * has left, what handlers have ended is freed, perhaps `rumor` itself. */
 void session_enter(struct rumor *rumor);
-enum rumor_result session_leave(struct rumor *rumor, enum rumor_result result);
+void session_leave(struct rumor *rumor);
 
 /* Connects unless there is a connection, and sends the standing requests. */
 enum rumor_result session_connect(struct rumor *rumor, uint64_t deadline_ms);

@@ -455,7 +455,8 @@ rumor_watch(struct rumor *rumor, const struct rumor_watch *watch, unsigned *ret_
 			rumor_unwatch(rumor, id);
 	}
 	json_decref(params);
-	return session_leave(rumor, result);
+	session_leave(rumor);
+	return result;
 }
 
 enum rumor_result
@@ -464,25 +465,30 @@ rumor_watch_async(
 {
 	if (!ownership_claim(&rumor->ownership))
 		return fail_forked(rumor);
-	session_enter(rumor);
 
 	json_t *params = NULL;
 	enum rumor_result result = make_params(rumor, watch, &params);
 
 	if (result != RUMOR_OK)
-		return session_leave(rumor, result);
+		return result;
+	session_enter(rumor);
 
 	struct standing *standing = add_watch(rumor, watch, params);
 
 	json_decref(params);
-	if (standing == NULL)
-		return session_leave(rumor, fail_memory(rumor));
-	standing->watch.patience_ms = watch->synced_only ? 0 : rumor->timeout_ms;
-	if (ret_id != NULL)
-		*ret_id = standing->watch.id;
-	if (rumor->fd >= 0)
-		standing_send(rumor);
-	return session_leave(rumor, fail(rumor, RUMOR_OK, "", ""));
+	if (standing != NULL) {
+		standing->watch.patience_ms =
+			watch->synced_only ? 0 : rumor->timeout_ms;
+		if (ret_id != NULL)
+			*ret_id = standing->watch.id;
+		if (rumor->fd >= 0)
+			standing_send(rumor);
+		clear_error(rumor);
+	} else {
+		result = fail_memory(rumor);
+	}
+	session_leave(rumor);
+	return result;
 }
 
 static struct standing *
@@ -555,7 +561,7 @@ rumor_watch_await_peer(struct rumor *rumor, unsigned id)
 	session_enter(rumor);
 	watch->awaits_peer = true;
 	session_retry_later(rumor, &rumor->refusal_count);
-	session_leave(rumor, RUMOR_OK);
+	session_leave(rumor);
 }
 
 void
@@ -570,5 +576,5 @@ rumor_unwatch(struct rumor *rumor, unsigned id)
 	/* Without memory the daemon goes on, and what it says is ignored. */
 	if (standing_is_sent(rumor, it) && call_queue_unwatch(rumor, it->request))
 		it->end_id = rumor->id;
-	session_leave(rumor, RUMOR_OK);
+	session_leave(rumor);
 }
