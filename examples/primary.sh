@@ -103,7 +103,7 @@ while :; do
 		next=$(query '.replicas += .joining | .joining = [] | .replicas |= map(select(listed))')
 	else
 		[ "$applied" = "$primary" ] || "$@" replica "$primary"
-		# Only the primary creates .joining, because the script of 0.4 confirms no replica.
+		# A record that the script of 0.4 wrote has no .joining until its primary adds it.
 		next=$(query '([$own | select(listed)] - (.replicas + .joining)) as $new |
 			if .joining then .joining += $new else .replicas += $new end')
 	fi

@@ -63,7 +63,7 @@ raise_once(struct rumor *rumor, const char *key)
 	if (result == RUMOR_OK)
 		puts(next);
 	else if (result != RUMOR_CONFLICT)
-		report(rumor, key, result);
+		result = report(rumor, key, result);
 	free(value);
 	free(version);
 	return result;

@@ -42,11 +42,16 @@ print_change(void *context, const struct rumor_change *change)
 static void
 on_readable(evutil_socket_t fd, short what, void *context)
 {
+	static enum rumor_result last = RUMOR_OK;
 	struct rumor *rumor = context;
+	enum rumor_result state = rumor_process(rumor);
 
 	(void)fd;
 	(void)what;
-	rumor_process(rumor);
+	/* An error is no reason to stop: the library keeps reconnecting. */
+	if (state != RUMOR_OK && state != last)
+		fprintf(stderr, "%s\n", rumor_error_text(rumor));
+	last = state;
 }
 
 int

@@ -57,11 +57,18 @@ main(int argc, char **argv)
 	}
 	struct pollfd ready = {.fd = rumor_fd(rumor), .events = POLLIN};
 	enum rumor_result result = rumor_watch(rumor, &watch, NULL);
+	enum rumor_result last = RUMOR_OK;
 
 	if (result != RUMOR_OK)
 		fprintf(stderr, "%s\n", rumor_error_text(rumor));
-	while (result == RUMOR_OK && poll(&ready, 1, -1) > 0)
-		rumor_process(rumor);
+	while (result == RUMOR_OK && poll(&ready, 1, -1) > 0) {
+		enum rumor_result state = rumor_process(rumor);
+
+		/* An error is no reason to stop: the library keeps reconnecting. */
+		if (state != RUMOR_OK && state != last)
+			fprintf(stderr, "%s\n", rumor_error_text(rumor));
+		last = state;
+	}
 	rumor_close(rumor);
 	return result;
 }

@@ -4,7 +4,7 @@
 # These need further packages, and only the flags of a build.
 LINT_TESTS = tests/tidy/clang-tidy.test tests/tidy/eslint.test tests/tidy/flake8.test \
 	tests/tidy/format.test tests/tidy/go.test tests/tidy/manuals.test tests/tidy/mypy.test \
-	tests/tidy/scripts.test
+	tests/tidy/public-header.test tests/tidy/scripts.test
 
 # These need further packages or namespaces, and a build.
 TOOL_TESTS = tests/tidy/bench.test tests/tidy/history.test tests/tidy/units.test
