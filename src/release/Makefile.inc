@@ -35,10 +35,7 @@ librelease_la_SOURCES = \
 	%D%/push/pusher.c %D%/push/pusher.h \
 	%D%/push/rollout.c %D%/push/rollout.h \
 	%D%/release_guard.c %D%/release_guard.h
-librelease_la_LIBADD = libreleaseformat.la
-if STATIC_PROGRAMS
-librelease_la_LIBADD += $(SODIUM_LIBS)
-endif
+librelease_la_LIBADD = libreleaseformat.la $(SODIUM_LIBS)
 
 pkglibexec_PROGRAMS = follow-release
 follow_release_SOURCES = %D%/launcher/follow_release.c

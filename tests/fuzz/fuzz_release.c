@@ -147,7 +147,6 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	struct bytes text = bytes_of(data, size);
 	json_t *document = layout_parse(text);
 
-	MUST(sha256_load_library() == RUMOR_OK);
 	check_bundle(text);
 	check_control(document);
 	check_report(document);

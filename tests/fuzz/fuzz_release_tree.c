@@ -14,7 +14,6 @@
 #include "cli/args/invocation.h"
 #include "os/file.h"
 #include "release/bundle/bundle.h"
-#include "release/bundle/hashing.h"
 #include "fuzz.h"
 #include "release/follow/unpack.h"
 #include "scratch.h"
@@ -217,7 +216,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	struct unpacker unpacker = {.invocation = &invocation, .state = &state};
 	int start = open(".", O_PATH | O_CLOEXEC);
 
-	MUST(sha256_load_library() == RUMOR_OK && fchdir(scratch_directory()) == 0);
+	MUST(fchdir(scratch_directory()) == 0);
 	if ((data[0] & 1) != 0)
 		json_object_set_new(
 			invocation.options, "outside-links", json_string(""));

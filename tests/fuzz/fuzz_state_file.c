@@ -6,7 +6,6 @@
 #include "cli/apply/ledger.h"
 #include "cli/io/file_access.h"
 #include "cli/run/event_log.h"
-#include "release/bundle/hashing.h"
 #include "release/follow/follower_state.h"
 #include "fuzz.h"
 #include "scratch.h"
@@ -82,7 +81,6 @@ check_responder(struct bytes content)
 int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	MUST(sha256_load_library() == RUMOR_OK);
 	check_mirror(bytes_of(data, size));
 	check_follower(bytes_of(data, size));
 	check_responder(bytes_of(data, size));

@@ -8,7 +8,6 @@
 #include "cli/args/report.h"
 #include "cli/run/daemon.h"
 #include "format/field.h"
-#include "release/bundle/hashing.h"
 #include "release/bundle/signature.h"
 #include "release/format/layout.h"
 
@@ -45,8 +44,6 @@ inspection_init(
 
 	*inspection = (struct inspection){
 		.repository = {.invocation = invocation, .name = name}};
-	if (result == RUMOR_OK)
-		result = sha256_load_library();
 	if (result == RUMOR_OK)
 		result = signer_init(&signer, NULL,
 			invocation_option(invocation, "allowed-signers"));

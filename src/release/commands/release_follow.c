@@ -18,7 +18,6 @@
 #include "os/clock.h"
 #include "os/option.h"
 #include "os/service.h"
-#include "release/bundle/hashing.h"
 #include "release/bundle/repository.h"
 #include "release/bundle/signature.h"
 #include "release/commands/release.h"
@@ -415,12 +414,12 @@ static enum rumor_result
 prepare(struct release_follower *follower)
 {
 	bool is_retried = getenv(TEMPFAIL_VARIABLE) != NULL;
-	enum rumor_result result = sha256_load_library();
 
 	unsetenv(TEMPFAIL_VARIABLE);
-	if (result == RUMOR_OK)
-		result = signer_init(&follower->signer, NULL,
-			invocation_option(follower->invocation, "allowed-signers"));
+
+	enum rumor_result result = signer_init(&follower->signer, NULL,
+		invocation_option(follower->invocation, "allowed-signers"));
+
 	if (result == RUMOR_OK)
 		result = installer_init(&follower->installer, &follower->repository,
 			&follower->supervisor);

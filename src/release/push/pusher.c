@@ -12,7 +12,6 @@
 #include "cli/run/daemon.h"
 #include "format/field.h"
 #include "os/clock.h"
-#include "release/bundle/hashing.h"
 #include "release/bundle/withdrawals.h"
 #include "release/format/follower_report.h"
 #include "release/format/layout.h"
@@ -229,8 +228,6 @@ pusher_init(struct pusher *pusher, struct invocation *invocation, enum pusher_ro
 	invocation->timeout_ms = RUMOR_TIMEOUT_MS;
 	if (result == RUMOR_OK && allowed != NULL && key == NULL)
 		result = report_usage(invocation, "--allowed-signers requires --sign");
-	if (result == RUMOR_OK)
-		result = sha256_load_library();
 	if (result == RUMOR_OK)
 		result = signer_init(&pusher->signer, key, allowed);
 	if (result == RUMOR_OK)

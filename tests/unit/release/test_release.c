@@ -22,12 +22,6 @@
 #include "release/push/pusher.h"
 #include "run.h"
 
-static void
-load_library(void)
-{
-	ck_assert_int_eq(sha256_load_library(), RUMOR_OK);
-}
-
 /* --- bundles --- */
 
 #define FILE_AT(path) "{\"path\":\"" path "\",\"mode\":\"0644\",\"value\":\"x\"}"
@@ -483,7 +477,6 @@ main(void)
 	TCase *tcase = add_case(suite, "release");
 
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
-	tcase_add_checked_fixture(tcase, load_library, NULL);
 	tcase_add_test(tcase, the_hash_is_sha_256);
 	tcase_add_test(tcase, unsafe_bundles_are_rejected);
 	tcase_add_test(tcase, paths_have_limits);
