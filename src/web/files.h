@@ -3,8 +3,7 @@
 
 #include <stddef.h>
 
-/* The files in src/web/page, which are part of the program. src/web/embed writes them
- * as C. */
+/* The files in src/web/page, which are part of the program. */
 struct file {
 	const char *path; /* in the URL */
 	const char *type;

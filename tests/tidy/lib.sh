@@ -38,7 +38,7 @@ text_files()
 		-o -exec test -e '{}/config.status' \; \) -prune -o \
 		-type f ! -path ./configure ! -path './configure~' ! -path ./aclocal.m4 \
 		! -path ./Makefile ! -path ./Makefile.in ! -path './config.[hls]*' \
-		! -path ./libtool ! -path ./stamp-h1 ! -path './m4/*.m4' ! -path ./web_files.c \
+		! -path ./libtool ! -path ./stamp-h1 ! -path './m4/*.m4' \
 		! -name '*.l[ao]' ! -name '*.o' ! -name '*.log' ! -name '*.trs' \
 		-printf '%P\n' | sort | nonempty "files"
 }
