@@ -174,8 +174,8 @@ bundle_occupies(const struct bundle *bundle, const char *path)
 	       has_file_as_parent(bundle, path);
 }
 
-bool
-bundle_has_links(const struct bundle *bundle)
+static bool
+has_links(const struct bundle *bundle)
 {
 	for (size_t i = 0; i < bundle->file_count; i++)
 		if (bundle->files[i].is_link)
@@ -297,8 +297,8 @@ char *
 bundle_encode(struct bundle *bundle, const char *name)
 {
 	json_t *document = json_pack("{si ss ss ss ss so so}", "format",
-		bundle_has_links(bundle) ? RELEASE_FORMAT_LINKS : RELEASE_FORMAT,
-		"name", name, "author", bundle->author, "time", bundle->time, "message",
+		has_links(bundle) ? RELEASE_FORMAT_LINKS : RELEASE_FORMAT, "name", name,
+		"author", bundle->author, "time", bundle->time, "message",
 		bundle->message, "files", encode_files(bundle), "directories",
 		encode_directories(bundle));
 	char *text = json_dumps(document, JSON_COMPACT);

@@ -68,8 +68,6 @@ const struct bundle_file *bundle_find(const struct bundle *bundle, const char *p
  */
 bool bundle_occupies(const struct bundle *bundle, const char *path);
 
-bool bundle_has_links(const struct bundle *bundle);
-
 /* Whether a link leads to a regular file of the bundle, whatever else the host has: its
  * target is relative, and has ".." only at its start. */
 bool bundle_contains_target(

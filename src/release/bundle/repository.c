@@ -105,11 +105,6 @@ get_control(struct repository *repository, unsigned quorum_ms, json_t **ret_docu
 	enum rumor_result result = call(repository, "kv.get",
 		params_for(repository, RELEASE_CONTROL), quorum_ms, &item);
 
-	/* A 0.2 daemon has no quorum reads. The compare-and-set detects a stale value.
-	 */
-	if (result == RUMOR_INVALID && quorum_ms != 0)
-		result = call(repository, "kv.get",
-			params_for(repository, RELEASE_CONTROL), 0, &item);
 	if (result == RUMOR_OK || result == RUMOR_NEGATIVE)
 		set_version(repository, item);
 	if (result == RUMOR_OK)

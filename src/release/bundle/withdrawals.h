@@ -8,9 +8,8 @@
 
 /*
  * The records of releases that have failed, or were aborted, replaced or rolled back.
- * They only inform people, so they are plain keys beside the control value: that stays
- * small, and pushers of release 0.3 do not drop them. rumor-release(1) has their
- * fields.
+ * They only inform people, so they are plain keys beside the control value, which
+ * thus stays small. rumor-release(1) has their fields.
  */
 #define WITHDRAWAL_COUNT_MAX 20
 

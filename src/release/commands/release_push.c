@@ -19,9 +19,7 @@
 #include "release/bundle/withdrawals.h"
 #include "release/commands/release.h"
 #include "release/format/control_value.h"
-#include "release/format/layout.h"
 #include "release/format/sha256.h"
-#include "release/push/progress.h"
 #include "release/push/pusher.h"
 #include "release/push/rollout.h"
 
@@ -59,51 +57,6 @@ check_stages(const struct invocation *invocation)
 		       ? report_usage(
 				 invocation, "--pause requires --batch or --canary")
 		       : RUMOR_OK;
-}
-
-static bool
-has_private_directory(const struct bundle *bundle)
-{
-	const char *name;
-	json_t *mode;
-
-	json_object_foreach(bundle->directories, name, mode)
-	{
-		if ((json_integer_value(mode) & 0055) != 0055)
-			return true;
-	}
-	return false;
-}
-
-/* Followers of release 0.3 cannot read links, and ignore the modes of directories. */
-static enum rumor_result
-check_old_followers(const struct pusher *pusher, const struct bundle *bundle)
-{
-	enum rumor_result result = RUMOR_OK;
-	char *hosts = NULL;
-
-	for (size_t i = 0; i < pusher->followers.count; i++) {
-		const struct known_follower *follower = &pusher->followers.all[i];
-
-		if (follower->document != NULL &&
-			follower->fact.format < RELEASE_FORMAT_LINKS)
-			progress_list_name(&hosts, follower->node);
-	}
-	if (hosts != NULL && bundle_has_links(bundle))
-		result = report(RUMOR_INVALID,
-			"the release has symbolic links, which the followers on %s "
-			"cannot install; upgrade and restart them, or omit the links "
-			"with --exclude; to retire a follower, stop it and "
-			"run rumor del --prefix @self/" RELEASE_ROOT
-			"%s/ there, or rumor forget --safe HOST if the host is gone",
-			hosts, pusher->repository.name);
-	else if (hosts != NULL && has_private_directory(bundle))
-		report_note(
-			"warning: the release has private directories, but the "
-			"followers on %s ignore their modes; upgrade and restart them",
-			hosts);
-	free(hosts);
-	return result;
 }
 
 static enum rumor_result
@@ -174,7 +127,7 @@ warn_if_withdrawn(const struct pusher *pusher, const struct bundle *bundle)
 			: NULL;
 	const char *hash = field_text(record, "hash");
 
-	/* The record may be gone, and a pusher of release 0.3 writes none. */
+	/* The record may be gone, or may never have been written. */
 	for (size_t i = 0; fate == NULL && i < control->previous_count; i++) {
 		hash = control->previous[i].digest.hex;
 		if (control->previous[i].is_rolled_back &&
@@ -242,12 +195,11 @@ push_bundle(struct pusher *pusher, const struct bundle *bundle, const char *text
 	if (has_files_of(pusher, &control->stable, bundle))
 		return rollout_confirm(pusher);
 
-	enum rumor_result result = check_old_followers(pusher, bundle);
-
-	if (result != RUMOR_OK)
-		return result;
 	warn_if_withdrawn(pusher, bundle);
-	result = repository_set_bundle(&pusher->repository, &bundle->digest, text);
+
+	enum rumor_result result =
+		repository_set_bundle(&pusher->repository, &bundle->digest, text);
+
 	if (result != RUMOR_OK)
 		return result;
 	result = start_rollout(pusher, &bundle->digest);
@@ -337,11 +289,7 @@ roll_back(struct pusher *pusher)
 	if (result != RUMOR_OK)
 		return report(result, "cannot use the bundle " SHA256_SHORT ": %s",
 			target.hex, error);
-	if (!invocation_has(invocation, "force"))
-		result = check_old_followers(pusher, &bundle);
 	bundle_fini(&bundle);
-	if (result != RUMOR_OK)
-		return result;
 	return is_staged(invocation) ? start_rollout(pusher, &target)
 				     : rollout_switch(pusher, target);
 }

@@ -134,7 +134,7 @@ static void
 write_log(const struct inspection *inspection, bool is_json)
 {
 	json_t *records = withdrawals_list(&inspection->repository);
-	/* Programs written for release 0.3 expect only the releases that are kept. */
+	/* By default, programs get only the releases whose bundles are kept. */
 	bool has_all =
 		!is_json || invocation_has(inspection->repository.invocation, "all");
 	json_t *entries = log_entries(inspection, records, has_all);
@@ -261,7 +261,7 @@ write_rollout(const json_t *status, size_t admitted_count)
 			"rollout", admitted_count);
 }
 
-/* A pusher of release 0.3 has no key, so its absence proves nothing. */
+/* The absence of a key proves nothing unless the pusher has had one. */
 static void
 add_rollout(json_t *status, const struct inspection *inspection)
 {

@@ -20,7 +20,6 @@
 #include "release/bundle/bundle.h"
 #include "release/follow/deviations.h"
 #include "release/follow/unpack.h"
-#include "release/format/layout.h"
 
 /* The delay doubles, so the last retry is about two minutes after the failure. */
 #define RETRY_FIRST_MS 1000
@@ -515,7 +514,6 @@ installer_report(const struct installer *installer)
 		.digest = state->installed,
 		.verifies = installer->verifies,
 		.warning = installer->warning,
-		.format = RELEASE_FORMAT_LINKS,
 		.accepted = state->control.document,
 	};
 

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "format/field.h"
+#include "release/format/layout.h"
 
 static const char *const names[] = {
 	[FOLLOWER_OK] = "ok",
@@ -24,12 +25,13 @@ follower_status_name(enum follower_status status)
 json_t *
 follower_report_encode(const struct follower_report *fact)
 {
-	json_t *document = json_pack("{ss ss sI so ss sb ss* ss* ss* sI}", "instance",
+	/* A pusher of 0.7 refuses links unless each follower reports their format. */
+	json_t *document = json_pack("{ss ss sI so ss sb ss* ss* ss* si}", "instance",
 		fact->instance, "directory", fact->directory, "serial",
 		(json_int_t)fact->serial, "hash", sha256_to_json(&fact->digest),
 		"outcome", names[fact->outcome], "verifies", fact->verifies, "stage",
 		fact->stage, "output", fact->output, "warning", fact->warning, "format",
-		(json_int_t)fact->format);
+		RELEASE_FORMAT_LINKS);
 
 	if (fact->outcome == FOLLOWER_REJECTED) {
 		json_object_set_new(
@@ -51,7 +53,6 @@ follower_report_parse(const json_t *document, struct follower_report *ret_fact)
 		.stage = field_text(document, "stage"),
 		.output = field_text(document, "output"),
 		.warning = field_text(document, "warning"),
-		.format = field_count(document, "format"),
 		.rejected = field_count(document, "rejected"),
 		.accepted = json_object_get(document, "accepted"),
 	};

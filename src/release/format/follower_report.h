@@ -35,7 +35,6 @@ struct follower_report {
 	const char *stage;
 	const char *output;
 	const char *warning; /* about the files in place */
-	uint64_t format; /* the highest of a bundle that it can install; 0 means 1 */
 
 	/* If rejected: the serial of that value, or 0, and the last accepted value,
 	 * from which the owner of the signing key can recover; may be NULL. */

@@ -172,7 +172,7 @@ await_removal(struct target *target)
 	}
 	return report(RUMOR_TIMEOUT,
 		"the maintenance is stored, but not in effect: %s is slow or cut off, "
-		"or these entries are not from rumor service register 0.4 or later",
+		"or these entries are not from rumor service register",
 		target->node);
 }
 

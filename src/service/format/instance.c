@@ -80,7 +80,7 @@ instance_has_tag(const json_t *instance, const json_t *tag)
 	return contains(json_object_get(instance, "tags"), tag);
 }
 
-/* Skips what is not a string: to 0.3, "labels" is an unknown field of any type. */
+/* Skips what is not a string, since a stored entry may have "labels" of any type. */
 static void
 add_strings(json_t *instance, const json_t *source, const char *field)
 {

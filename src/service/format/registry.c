@@ -46,7 +46,7 @@ decode_entry(
 	return item;
 }
 
-/* An invalid one is no problem: with 0.3, such keys were free for other uses. */
+/* An invalid one is no problem: a state from before 0.4 may have other such keys. */
 static json_t *
 decode_status(const char *name, const char *node, struct bytes text)
 {

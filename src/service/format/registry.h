@@ -17,8 +17,6 @@
  *   service/+disabled/NODE           maintenance of a node; sorts before all services
  *   service/NAME/NODE+node-disabled  its copy, for clients whose access rules cover
  *                                    only this service
- *
- * Release 0.3 ignores all but the first.
  */
 #define SERVICE_ROOT "service/"
 #define SERVICE_DISABLED "+disabled"

@@ -22,7 +22,7 @@ const FIGURES = [
 	['State size', status => size(status.state_bytes)],
 	['On disk', status => !status.storage.kept ? 'disabled'
 		: status.storage.failing ? 'failing' : size(status.storage.file_bytes)],
-	['Quorum', status => !status.quorum ? '–' : !status.quorum.available ? 'no'
+	['Quorum', status => !status.quorum.available ? 'no'
 		: status.quorum.stalled ? 'stalled' : status.quorum.weak ? 'weak' : 'yes'],
 	['Uptime', status => duration(status.node.uptime_ms)],
 ].map(([label, text]) => ({label, text}));

@@ -157,9 +157,8 @@ function marginText({available, stalled, tolerated_failures: failures}) {
 	return failures === undefined ? '' : `The quorum tolerates ${count(failures, 'failure')}.`;
 }
 
-// Daemons of 0.2 report no quorum.
 export function showVoters(quorum) {
-	setText(byId('members-voters'), !quorum?.voters.length ? ''
+	setText(byId('members-voters'), !quorum.voters.length ? ''
 		: `Voters: ${quorum.voters.map(voterText).join(', ')}. ${marginText(quorum)}`);
 }
 
