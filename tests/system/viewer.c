@@ -187,7 +187,8 @@ main(int argc, char **argv)
 		if (strcmp(line, "write\n") == 0)
 			write_keys(WRITE_COUNT);
 		printf("%s", states[rumor_view_status(view)]);
-		rumor_view_list(view, "v/app/", print_item, NULL);
+		(void)rumor_view_list(view, "v/app/", print_item,
+			NULL); /* the state says why it fails */
 		printf("\n");
 		require(fflush(stdout) == 0, "output");
 	}

@@ -53,7 +53,8 @@ main(int argc, char **argv)
 	do {
 		for (size_t i = 0; i < count; i++)
 			if (polls[i].revents != 0)
-				rumor_process(watchers[i]);
+				(void)rumor_process(
+					watchers[i]); /* the daemon may be away */
 		fflush(stdout);
 	} while (poll(polls, count, -1) > 0);
 	return RUMOR_OK;

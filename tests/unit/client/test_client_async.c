@@ -96,7 +96,7 @@ START_TEST(each_call_has_its_own_timeout)
 		VALUE(2, "slow") VALUE(3, "late") VALUE(4, "last")));
 	start_with("kv.watch", 20, note_response);
 	while (!connection_has_line(rumor))
-		connection_exchange(rumor, &(bool){false});
+		ck_assert_int_eq(connection_exchange(rumor, &(bool){false}), RUMOR_OK);
 	start("kv.get");
 	start_with("kv.get", 30, note_response);
 	process_until("timeout");
@@ -223,7 +223,7 @@ START_TEST(undelivered_notifications_are_bounded)
 		ck_assert(async_take_notification(rumor, message, 8 << 20));
 		json_decref(message);
 	}
-	rumor_process(rumor);
+	ck_assert_int_eq(rumor_process(rumor), RUMOR_OK);
 	ASSERT_TOLD("watch.ready big big overflow ");
 	end();
 }

@@ -46,7 +46,7 @@ skip(uint64_t span_ms)
 	go_back(&rumor->leases->sent_ms, span_ms);
 	go_back(&rumor->leases->due_ms, span_ms);
 	go_back(&rumor->leases->patience_ms, span_ms);
-	rumor_process(rumor);
+	(void)rumor_process(rumor); /* the daemon may be away */
 }
 
 static void
@@ -54,7 +54,7 @@ process_until_answered(json_int_t request)
 {
 	while (rumor->answered_id < request) {
 		ck_assert(is_readable(scaled(5000)));
-		rumor_process(rumor);
+		(void)rumor_process(rumor); /* the daemon may be away */
 	}
 }
 
@@ -186,7 +186,7 @@ START_TEST(a_resume_that_completes_after_the_deadline_does_not_count)
 	begin_locked(
 		ANSWERS(LEASE(1, "1", 15000), HANG_UP, LEASE(3, "2", 60000), DONE(4)));
 	ck_assert_int_eq(call("x"), RUMOR_UNREACHABLE);
-	rumor_process(rumor);
+	ck_assert_int_eq(rumor_process(rumor), RUMOR_OK);
 	ck_assert_int_eq(rumor->id, 3);
 	ck_assert(is_readable(scaled(5000)));
 	skip(15000);
@@ -202,7 +202,7 @@ START_TEST(closing_the_socket_loses_the_lock_at_once)
 	begin_locked(ANSWERS(LEASE(1, "1", 15000), "nonsense\n"));
 	ck_assert_int_eq(call("x"), RUMOR_UNREACHABLE);
 	ck_assert_uint_eq(rumor_lock_remaining_ms(rumor, id), 0);
-	rumor_process(rumor);
+	(void)rumor_process(rumor); /* it may or may not be time to reconnect */
 	ASSERT_TOLD("kv.lost:k ");
 	end();
 }

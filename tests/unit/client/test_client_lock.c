@@ -143,7 +143,7 @@ START_TEST(a_grant_that_has_run_out_is_not_returned)
 	begin(ANSWERS(LEASE(1, "1", 9000), ERROR(2, 1, "not_found", "not held")));
 	rumor_set_notification_handler(rumor, take_notification, NULL);
 	ck_assert_int_eq(LOCK(.key = "k"), RUMOR_TIMEOUT);
-	rumor_process(rumor);
+	ck_assert_int_eq(rumor_process(rumor), RUMOR_OK);
 	ASSERT_TOLD("");
 	end();
 }

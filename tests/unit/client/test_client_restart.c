@@ -63,7 +63,7 @@ START_TEST(half_an_answer_makes_nothing_gone)
 	told[0] = '\0';
 	while (!json_is_object(json_object_get(rumor->standing->watch.news, "a"))) {
 		ck_assert(is_readable(scaled(5000)));
-		rumor_process(rumor);
+		(void)rumor_process(rumor); /* the daemon may be away */
 	}
 	ASSERT_TOLD("");
 	ck_assert_int_eq(call("x"), RUMOR_UNREACHABLE);
@@ -199,10 +199,10 @@ START_TEST(a_key_with_a_condition_is_lost_with_the_connection)
 	ck_assert_int_eq(call("x"), RUMOR_UNREACHABLE);
 	ASSERT_TOLD("");
 	ck_assert(is_readable(0));
-	rumor_process(rumor);
+	(void)rumor_process(rumor); /* it may or may not be time to reconnect */
 	ASSERT_TOLD("kv.lost:a ");
 	ck_assert_int_eq(call("x"), RUMOR_OK);
-	rumor_process(rumor);
+	ck_assert_int_eq(rumor_process(rumor), RUMOR_OK);
 	ASSERT_TOLD("");
 	end();
 	ck_assert_uint_eq(fake.request_count, 3);
@@ -215,7 +215,7 @@ START_TEST(a_key_that_was_lost_is_not_written_again)
 	rumor_set_notification_handler(rumor, take_notification, NULL);
 	ck_assert_int_eq(hold("a", false), RUMOR_OK);
 	ck_assert_int_eq(call("x"), RUMOR_OK);
-	rumor_process(rumor);
+	ck_assert_int_eq(rumor_process(rumor), RUMOR_OK);
 	ASSERT_TOLD("kv.lost:a ");
 	ck_assert_int_eq(call("x"), RUMOR_UNREACHABLE);
 	ck_assert_int_eq(call("x"), RUMOR_OK);

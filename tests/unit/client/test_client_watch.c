@@ -87,7 +87,7 @@ START_TEST(only_what_is_different_is_told)
 	watch_as(NULL);
 	ASSERT_TOLD("a=1 ready ");
 	ck_assert_int_eq(call("x"), RUMOR_OK);
-	rumor_process(rumor);
+	ck_assert_int_eq(rumor_process(rumor), RUMOR_OK);
 	ASSERT_TOLD("b=3 ");
 	end();
 }
@@ -125,13 +125,13 @@ START_TEST(members_are_told_when_they_are_different)
 			DONE(3)));
 	ck_assert_int_eq(rumor_watch(rumor, &watch, NULL), RUMOR_OK);
 	ASSERT_TOLD("web1=alive ready ");
-	rumor_process(rumor);
+	ck_assert_int_eq(rumor_process(rumor), RUMOR_OK);
 	ASSERT_TOLD("");
-	call("x");
-	rumor_process(rumor);
+	ck_assert_int_eq(call("x"), RUMOR_OK);
+	ck_assert_int_eq(rumor_process(rumor), RUMOR_OK);
 	ASSERT_TOLD("web1=dead ");
-	call("x");
-	rumor_process(rumor);
+	ck_assert_int_eq(call("x"), RUMOR_OK);
+	ck_assert_int_eq(rumor_process(rumor), RUMOR_OK);
 	ASSERT_TOLD("-web1 ");
 	end();
 	ck_assert_ptr_nonnull(strstr(fake.requests[0], "\"member.watch\""));
@@ -161,12 +161,12 @@ START_TEST(after_its_end_a_watch_tells_nothing)
 	unsigned id = watch_as(NULL);
 
 	rumor_set_notification_handler(rumor, take_notification, NULL);
-	call("x");
+	ck_assert_int_eq(call("x"), RUMOR_OK);
 	rumor_unwatch(rumor, id);
 	rumor_unwatch(rumor, id);
 	rumor_unwatch(rumor, 0);
-	call("x");
-	rumor_process(rumor);
+	ck_assert_int_eq(call("x"), RUMOR_OK);
+	ck_assert_int_eq(rumor_process(rumor), RUMOR_OK);
 	ASSERT_TOLD("ready ");
 	end();
 	ck_assert_ptr_nonnull(
@@ -194,7 +194,7 @@ START_TEST(an_edge_triggered_event_loop_is_woken_for_all)
 	watch_as(NULL);
 	while (strstr(told, "a=4999") == NULL) {
 		ck_assert_int_eq(epoll_wait(loop, &event, 1, scaled(5000)), 1);
-		rumor_process(rumor);
+		ck_assert_int_eq(rumor_process(rumor), RUMOR_OK);
 	}
 	close(loop);
 	end();
@@ -267,7 +267,7 @@ START_TEST(a_handler_may_end_its_watch)
 	begin(ANSWERS(WATCHED(1) SET(1, "a", "1", "7") SET(1, "b", "1", "7"), DONE(2)));
 	watch_id = watch_as(NULL);
 	on_told = end_watch;
-	rumor_process(rumor);
+	ck_assert_int_eq(rumor_process(rumor), RUMOR_OK);
 	ck_assert_int_eq(rumor_process(rumor), RUMOR_OK);
 	ASSERT_TOLD("ready a=1 ");
 	end();
@@ -290,7 +290,7 @@ START_TEST(a_handler_may_close_the_connection)
 	begin(ANSWERS(WATCHED(1) SET(1, "a", "1", "7") SET(1, "b", "1", "7")));
 	watch_as(NULL);
 	on_told = close_connection;
-	rumor_process(rumor);
+	ck_assert_int_eq(rumor_process(rumor), RUMOR_OK);
 	ASSERT_TOLD("ready a=1 ");
 	ck_assert_ptr_null(rumor);
 	end();

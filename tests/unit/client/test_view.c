@@ -149,7 +149,7 @@ START_TEST(a_key_that_could_not_be_stored_is_reported_again)
 		SET(3, "a", "1", "1") SET(3, "b", "1", "1") WATCHED(3)));
 	watch_repeat(rumor, watch_find(rumor, watch_as(NULL)), "b");
 	ASSERT_TOLD("a=1 b=1 ready ");
-	rumor_process(rumor);
+	(void)rumor_process(rumor); /* it fails until the watch is sent again */
 	process_until("ready");
 	ASSERT_TOLD("b=1 ready ");
 	end();

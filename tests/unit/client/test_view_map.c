@@ -44,7 +44,8 @@ START_TEST(random_changes_match_a_model)
 		size_t len;
 
 		snprintf(key, sizeof(key), "%03u", index);
-		view_map_get(map, key, value, sizeof(value), &len);
+		ck_assert_int_eq(view_map_get(map, key, value, sizeof(value), &len),
+			model[index][0] != '\0' ? RUMOR_OK : RUMOR_NEGATIVE);
 		ck_assert_str_eq(value, model[index]);
 		if (i % 3 == 0) {
 			model[index][0] = '\0';

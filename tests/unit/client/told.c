@@ -70,7 +70,7 @@ process_until(const char *text)
 {
 	while (strstr(told, text) == NULL) {
 		ck_assert(is_readable(scaled(5000)));
-		rumor_process(rumor);
+		(void)rumor_process(rumor); /* the daemon may be away */
 	}
 }
 
