@@ -15,6 +15,7 @@ SHORT_SYSTEM_TESTS = \
 	tests/system/answer_state.test \
 	tests/system/audit.test \
 	tests/system/commands.test \
+	tests/system/failed-calls.test \
 	tests/system/help.test \
 	tests/system/quickstart.test \
 	tests/system/concurrent-writes.test \
@@ -259,7 +260,7 @@ BOOTED_TESTS = \
 EXTRA_DIST += $(SYSTEM_TESTS) tests/system/packages.test $(BOOTED_TESTS) \
 	tests/hosts/README.md tests/hosts/lib.sh tests/hosts/name-server tests/system/lib.sh \
 	tests/system/release.sh tests/system/consul.sh tests/system/consul-load \
-	tests/system/env-readers.py tests/system/live-config-forks \
+	tests/system/env-readers.py tests/system/faulty-socket tests/system/live-config-forks \
 	tests/hosts/dns.sh tests/hosts/http-load tests/hosts/newcomer.sh tests/hosts/releases.sh \
 	tests/systemd/lib.sh tests/systemd/README.md tests/systemd/hosts tests/systemd/tree \
 	tests/systemd/ansible.sh tests/systemd/backends.sh tests/systemd/installing.sh \

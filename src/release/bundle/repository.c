@@ -140,17 +140,17 @@ repository_get_latest_control(struct repository *repository, json_t **ret_docume
 		       : report_failure(repository->invocation, result, NULL);
 }
 
-bool
-repository_has_other_control(
+enum rumor_result
+repository_compare_control(
 	struct repository *repository, const struct control_value *value)
 {
-	json_t *document = NULL;
+	json_auto_t *document = nullptr;
 	enum rumor_result result = get_control(repository, 0, &document);
-	bool is_other = result == RUMOR_NEGATIVE ||
-			(result == RUMOR_OK && !json_equal(document, value->document));
 
-	json_decref(document);
-	return is_other;
+	if (result == RUMOR_NEGATIVE ||
+		(result == RUMOR_OK && !json_equal(document, value->document)))
+		return RUMOR_CONFLICT;
+	return result;
 }
 
 enum rumor_result
@@ -173,6 +173,22 @@ repository_get_bundle(const struct repository *repository, const struct sha256 *
 	free(text);
 	free(key);
 	return result;
+}
+
+enum rumor_result
+repository_find_bundle(const struct repository *repository, const struct sha256 *digest,
+	struct bundle *ret_bundle)
+{
+	const char *error;
+	enum rumor_result result =
+		repository_get_bundle(repository, digest, ret_bundle, &error);
+
+	if (result == RUMOR_OK)
+		return result;
+	return result == RUMOR_NEGATIVE || result == RUMOR_INVALID
+		       ? RUMOR_NEGATIVE
+		       : report_failure(repository->invocation, result,
+				 "cannot read a bundle");
 }
 
 /* --- writing --- */
@@ -289,47 +305,51 @@ add_bundle(void *context, const json_t *item)
 	return true;
 }
 
-json_t *
-repository_list_bundles(const struct repository *repository)
+enum rumor_result
+repository_list_bundles(const struct repository *repository, json_t *bundles)
 {
 	char *prefix = layout_key(repository->name, "");
-	json_t *bundles = json_object();
-
-	daemon_list(repository->invocation->rumor,
+	enum rumor_result result = daemon_list(repository->invocation->rumor,
 		json_pack("{ss sb}", "prefix", prefix, "keys_only", 1), add_bundle,
 		bundles);
+
 	free(prefix);
-	return bundles;
+	return result;
 }
 
-/* What cannot be deleted now is left to the next sweep. */
-static void
+/* Also succeeds if the bundle is gone, or another pusher has stored it again. */
+static enum rumor_result
 delete_bundle(const struct repository *repository, const struct sha256 *digest,
 	const char *version)
 {
 	char *key = layout_key(repository->name, digest->hex);
+	enum rumor_result result =
+		daemon_delete(repository->invocation->rumor, key, version);
 
-	daemon_delete(repository->invocation->rumor, key, version);
 	free(key);
+	return result == RUMOR_NEGATIVE || result == RUMOR_CONFLICT ? RUMOR_OK : result;
 }
 
-void
+enum rumor_result
 repository_sweep(const struct repository *repository, json_t *bundles,
 	const struct control_value *value)
 {
+	enum rumor_result result = RUMOR_OK;
 	struct sha256 digest;
 	const char *hex;
 	json_t *version;
 
 	/* The other side of a partition may need them. */
 	if (repository->is_unconfirmed)
-		return;
+		return RUMOR_OK;
 	json_object_foreach(bundles, hex, version)
 	{
-		if (sha256_parse(hex, &digest) &&
+		if (result == RUMOR_OK && sha256_parse(hex, &digest) &&
 			!control_value_refers_to(value, &digest))
-			delete_bundle(repository, &digest, json_string_value(version));
+			result = delete_bundle(
+				repository, &digest, json_string_value(version));
 	}
+	return result;
 }
 
 void
@@ -341,7 +361,7 @@ repository_discard_bundle(struct repository *repository, const struct sha256 *di
 	if (get_control(repository, CONTROL_MS, &document) == RUMOR_OK &&
 		control_value_parse(document, repository->name, &winner) == NULL &&
 		!control_value_refers_to(&winner, digest))
-		delete_bundle(repository, digest, NULL);
+		(void)delete_bundle(repository, digest, NULL);
 	control_value_fini(&winner);
 	json_decref(document);
 }
@@ -395,14 +415,20 @@ take_pusher(void *context, const json_t *item)
 	return true;
 }
 
-char *
-repository_find_pusher(const struct repository *repository)
+enum rumor_result
+repository_find_pusher(const struct repository *repository, char **ret_author)
 {
 	char *prefix = layout_key(repository->name, RELEASE_PUSHER);
-	char *author = NULL;
+	char *author = nullptr;
+	enum rumor_result result = daemon_list(repository->invocation->rumor,
+		json_pack("{ss}", "prefix", prefix), take_pusher, &author);
 
-	daemon_list(repository->invocation->rumor, json_pack("{ss}", "prefix", prefix),
-		take_pusher, &author);
 	free(prefix);
-	return author;
+	if (result != RUMOR_OK) {
+		free(author);
+		return report_failure(repository->invocation, result,
+			"cannot tell whether a rollout is running");
+	}
+	*ret_author = author;
+	return RUMOR_OK;
 }

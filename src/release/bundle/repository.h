@@ -36,19 +36,25 @@ enum rumor_result repository_check_name(
 enum rumor_result repository_get_control(
 	struct repository *repository, json_t **ret_document);
 
+/* Returns RUMOR_CONFLICT if this node has no control value, or another one than
+ * `value`, which was last written. */
+enum rumor_result repository_compare_control(
+	struct repository *repository, const struct control_value *value);
+
 /* Returns RUMOR_INVALID, with the reason, for a bundle that is not valid. */
 enum rumor_result repository_get_bundle(const struct repository *repository,
 	const struct sha256 *digest, struct bundle *ret_bundle, const char **ret_error);
 
-/* --- for pushers; failures are reported --- */
+/* --- for commands that do not keep running; failures are reported --- */
 
 /* Like repository_get_control(), with a quorum. RUMOR_NEGATIVE is not reported. */
 enum rumor_result repository_get_latest_control(
 	struct repository *repository, json_t **ret_document);
 
-/* Whether this node has another control value than `value`, which was last written. */
-bool repository_has_other_control(
-	struct repository *repository, const struct control_value *value);
+/* Returns RUMOR_NEGATIVE, which is not reported, if the bundle is missing or invalid.
+ */
+enum rumor_result repository_find_bundle(const struct repository *repository,
+	const struct sha256 *digest, struct bundle *ret_bundle);
 
 /* Replaces the control value that was last read or written, by a quorum compare-and-set
  * that is repeated until its result is known. RUMOR_CONFLICT is not reported. */
@@ -66,12 +72,15 @@ enum rumor_result repository_set_bundle(
  * succeeds.
  */
 
-/* Returns an object with the version of each bundle by its hash; empty on failure. */
-json_t *repository_list_bundles(const struct repository *repository);
-void repository_sweep(const struct repository *repository, json_t *bundles,
+/* Adds the version of each bundle to `bundles`, by its hash; deletes those to which
+ * `value` does not refer. Neither reports a failure. */
+enum rumor_result repository_list_bundles(
+	const struct repository *repository, json_t *bundles);
+enum rumor_result repository_sweep(const struct repository *repository, json_t *bundles,
 	const struct control_value *value);
 
-/* Removes a bundle of our own after a conflict, unless the winner refers to it. */
+/* Removes a bundle of our own after a conflict, unless the winner refers to it. After a
+ * failure it is left to the next sweep. */
 void repository_discard_bundle(
 	struct repository *repository, const struct sha256 *digest);
 
@@ -85,5 +94,6 @@ enum rumor_result repository_delete_control(struct repository *repository);
 bool repository_announce_pusher(
 	const struct repository *repository, const char *author);
 
-/* Returns the author of a running pusher, or NULL; free() it. */
-char *repository_find_pusher(const struct repository *repository);
+/* Finds the author of a running pusher, or nullptr; free() it. Reports a failure. */
+enum rumor_result repository_find_pusher(
+	const struct repository *repository, char **ret_author);

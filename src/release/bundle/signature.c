@@ -68,7 +68,7 @@ refuse_key(const struct signer *signer, const struct tool_run *run)
 
 	if (signer->is_copied)
 		message = tool_file_rename(&signer->copy, message, signer->key);
-	report(RUMOR_INVALID, "cannot sign with %s: %s", signer->key, message);
+	report_note("cannot sign with %s: %s", signer->key, message);
 	free(message);
 	return RUMOR_INVALID;
 }

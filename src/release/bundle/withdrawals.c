@@ -76,16 +76,15 @@ add_record(void *context, const json_t *item)
 	return true;
 }
 
-json_t *
-withdrawals_list(const struct repository *repository)
+enum rumor_result
+withdrawals_list(const struct repository *repository, json_t *records)
 {
 	char *prefix = key_of(repository, "");
-	json_t *records = json_array();
+	enum rumor_result result = daemon_list(repository->invocation->rumor,
+		json_pack("{ss}", "prefix", prefix), add_record, records);
 
-	daemon_list(repository->invocation->rumor, json_pack("{ss}", "prefix", prefix),
-		add_record, records);
 	free(prefix);
-	return records;
+	return result;
 }
 
 json_t *
@@ -97,24 +96,27 @@ withdrawals_find(const json_t *records, const char *field, const char *text)
 	return NULL;
 }
 
-void
+enum rumor_result
 withdrawals_remove(const struct repository *repository, const char *hash)
 {
 	char *key = key_of(repository, hash);
+	enum rumor_result result =
+		daemon_delete(repository->invocation->rumor, key, NULL);
 
-	daemon_delete(repository->invocation->rumor, key, NULL);
 	free(key);
+	return result == RUMOR_NEGATIVE ? RUMOR_OK : result;
 }
 
-static void
-remove_oldest(const struct repository *repository)
+enum rumor_result
+withdrawals_trim(const struct repository *repository, size_t count)
 {
-	json_t *records = withdrawals_list(repository);
+	json_auto_t *records = json_array();
+	enum rumor_result result = withdrawals_list(repository, records);
 
-	for (size_t i = WITHDRAWAL_COUNT_MAX; i < json_array_size(records); i++)
-		withdrawals_remove(
+	for (size_t i = count; result == RUMOR_OK && i < json_array_size(records); i++)
+		result = withdrawals_remove(
 			repository, field_text(json_array_get(records, i), "hash"));
-	json_decref(records);
+	return result;
 }
 
 /* The bundle will be removed, so the record has what the log shows of it. */
@@ -156,10 +158,11 @@ withdrawals_add(
 	enum rumor_result result =
 		rumor_set(repository->invocation->rumor, &write, NULL);
 
+	/* What is not removed now is left to the next record. */
 	if (result == RUMOR_OK)
-		remove_oldest(repository);
+		(void)withdrawals_trim(repository, WITHDRAWAL_COUNT_MAX);
 	else
-		report_failure(repository->invocation, result,
+		(void)report_failure(repository->invocation, result,
 			"warning: cannot add to the log");
 	free(text);
 	free(key);

@@ -3,6 +3,7 @@
 
 #include <jansson.h>
 
+#include "client/rumor.h"
 #include "release/bundle/repository.h"
 #include "release/format/sha256.h"
 
@@ -25,10 +26,13 @@ struct withdrawal {
 void withdrawals_add(
 	const struct repository *repository, const struct withdrawal *withdrawal);
 
-/* Returns an array of the valid records, the latest first. */
-json_t *withdrawals_list(const struct repository *repository);
-
-void withdrawals_remove(const struct repository *repository, const char *hash);
+/* Add the valid records to an array, the latest first; remove one; remove all but the
+ * latest `count`. None of these reports a failure. */
+enum rumor_result withdrawals_list(
+	const struct repository *repository, json_t *records);
+enum rumor_result withdrawals_remove(
+	const struct repository *repository, const char *hash);
+enum rumor_result withdrawals_trim(const struct repository *repository, size_t count);
 
 /* Returns the latest record that has this text in a field, or NULL. */
 json_t *withdrawals_find(const json_t *records, const char *field, const char *text);

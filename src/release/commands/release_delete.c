@@ -24,10 +24,12 @@
 static enum rumor_result
 check_unused(const struct repository *repository, const struct followers *followers)
 {
-	char *pusher = repository_find_pusher(repository);
-	enum rumor_result result = RUMOR_OK;
+	char *pusher = NULL;
 	char *hosts = NULL;
+	enum rumor_result result = repository_find_pusher(repository, &pusher);
 
+	if (result != RUMOR_OK)
+		return result;
 	for (size_t i = 0; i < followers->count; i++)
 		if (followers->all[i].instance != NULL)
 			progress_list_name(&hosts, followers->all[i].node);
@@ -45,12 +47,12 @@ check_unused(const struct repository *repository, const struct followers *follow
 	return result;
 }
 
-/* Only its own node can delete a report. Returns the other nodes that have one. */
-static json_t *
-delete_followers(const struct followers *followers)
+/* Only its own node can delete a report. Adds the other nodes that have one to
+ * `others`. The rules need not allow a pusher to delete the keys of hosts. */
+static enum rumor_result
+delete_followers(const struct followers *followers, json_t *others)
 {
 	struct rumor *rumor = followers->invocation->rumor;
-	json_t *others = json_array();
 	const char *last = "";
 
 	for (size_t i = 0; i < followers->count; i++) {
@@ -61,16 +63,19 @@ delete_followers(const struct followers *followers)
 				    : mem_format("@%s/" RELEASE_ROOT "%s/%s",
 					      follower->node, followers->name,
 					      follower->id);
+		enum rumor_result result = daemon_delete(rumor, key, NULL);
 
-		if (daemon_delete(rumor, key, NULL) != RUMOR_OK &&
-			follower->document != NULL &&
+		free(key);
+		if (is_host && result != RUMOR_OK && result != RUMOR_NEGATIVE &&
+			result != RUMOR_DENIED)
+			return result;
+		if (result != RUMOR_OK && follower->document != NULL &&
 			strcmp(follower->node, last) != 0) {
 			last = follower->node;
 			json_array_append_new(others, json_string(last));
 		}
-		free(key);
 	}
-	return others;
+	return RUMOR_OK;
 }
 
 static void
@@ -106,10 +111,16 @@ report_kept_files(const struct followers *followers)
 static enum rumor_result
 delete_release(struct repository *repository, const struct followers *followers)
 {
-	json_t *bundles = repository_list_bundles(repository);
-	json_t *records = withdrawals_list(repository);
-	enum rumor_result result = RUMOR_OK;
+	const struct invocation *invocation = repository->invocation;
+	json_auto_t *bundles = json_object();
+	json_auto_t *records = json_array();
+	json_auto_t *others = json_array();
+	enum rumor_result result = repository_list_bundles(repository, bundles);
 
+	if (result == RUMOR_OK)
+		result = withdrawals_list(repository, records);
+	if (result != RUMOR_OK)
+		return report_failure(invocation, result, NULL);
 	if (repository->version != NULL)
 		result = repository_delete_control(repository);
 	else if (json_object_size(bundles) + json_array_size(records) +
@@ -118,22 +129,20 @@ delete_release(struct repository *repository, const struct followers *followers)
 		result = report(RUMOR_NEGATIVE,
 			"no release named %s; list them with rumor release status",
 			repository->name);
-	if (result == RUMOR_OK) {
-		repository_sweep(repository, bundles, &(struct control_value){0});
-		for (size_t i = 0; i < json_array_size(records); i++)
-			withdrawals_remove(repository,
-				field_text(json_array_get(records, i), "hash"));
-
-		json_t *others = delete_followers(followers);
-
-		write_result(repository->invocation, repository->name, others);
-		if (!invocation_has(repository->invocation, "json"))
-			report_kept_files(followers);
-		json_decref(others);
-	}
-	json_decref(records);
-	json_decref(bundles);
-	return result;
+	if (result != RUMOR_OK)
+		return result;
+	result = repository_sweep(repository, bundles, &(struct control_value){});
+	if (result == RUMOR_OK)
+		result = withdrawals_trim(repository, 0);
+	if (result == RUMOR_OK)
+		result = delete_followers(followers, others);
+	if (result != RUMOR_OK)
+		return report_failure(invocation, result,
+			"some keys of the release remain; repeat this command");
+	write_result(invocation, repository->name, others);
+	if (!invocation_has(invocation, "json"))
+		report_kept_files(followers);
+	return RUMOR_OK;
 }
 
 static enum rumor_result

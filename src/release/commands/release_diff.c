@@ -145,7 +145,7 @@ diff_content(
 	char *text = run.status == 1 ? mem_copy_string(run.output) : NULL;
 
 	if (text == NULL)
-		report(RUMOR_INVALID, "cannot compare %s: %s", path, run.errors);
+		report_note("cannot compare %s: %s", path, run.errors);
 	tool_run_fini(&run);
 	tool_file_close(&file);
 	free(to_label);

@@ -11,6 +11,7 @@
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
 #include "cli/io/output.h"
+#include "cli/run/daemon.h"
 #include "cli/run/loop.h"
 #include "cli/run/supervisor.h"
 #include "client/rumor.h"
@@ -237,7 +238,7 @@ note_result(struct release_follower *follower, enum rumor_result result)
 	/* The loop says when the daemon is away. */
 	if (result == RUMOR_DENIED ||
 		(result != RUMOR_UNREACHABLE && !follower->has_complained))
-		report_failure(
+		(void)report_failure(
 			follower->invocation, result, "cannot report to the cluster");
 	follower->has_complained = result != RUMOR_UNREACHABLE;
 	return result == RUMOR_DENIED ? result : RUMOR_OK;
@@ -298,19 +299,23 @@ advance(void *context)
 	return due_ms;
 }
 
-/* A watch needs the node's name; it does not expand @self. */
-static char *
-reports_prefix(const struct release_follower *follower, const char *key)
+/* A watch needs the node's name; it does not expand @self. Reports a failure. */
+static enum rumor_result
+make_reports_prefix(
+	const struct invocation *invocation, const char *name, char **ret_prefix)
 {
-	json_t *info = NULL;
+	uint64_t until_ms = loop_now() + invocation->timeout_ms;
+	json_auto_t *info = nullptr;
+	enum rumor_result result;
 
-	rumor_call(follower->invocation->rumor, "server.info", NULL, &info);
-
-	char *prefix = mem_format(
-		"@%s/%s", info != NULL ? field_text(info, "node") : "self", key);
-
-	json_decref(info);
-	return prefix;
+	do
+		result = rumor_call(invocation->rumor, "server.info", nullptr, &info);
+	while (result == RUMOR_UNREACHABLE && daemon_pause(until_ms));
+	if (result != RUMOR_OK)
+		return report_failure(invocation, result, nullptr);
+	*ret_prefix =
+		mem_format("@%s/" RELEASE_ROOT "%s/", field_text(info, "node"), name);
+	return RUMOR_OK;
 }
 
 /* --- --once --- */
@@ -359,7 +364,7 @@ run_once(struct release_follower *follower)
 	while (result == RUMOR_TIMEOUT &&
 		supervisor_wait(supervisor, until_ms) != EVENT_TIME);
 	if (result == RUMOR_TIMEOUT && follower->installer.obstacle != NULL)
-		report(result, "%s: %s", follower->repository.name,
+		return report(result, "%s: %s", follower->repository.name,
 			follower->installer.obstacle);
 	return result;
 }
@@ -370,8 +375,16 @@ static enum rumor_result
 follow_release(struct release_follower *follower)
 {
 	bool is_once = invocation_has(follower->invocation, "once");
+	char *reports = nullptr;
+	enum rumor_result result =
+		is_once ? RUMOR_OK
+			: make_reports_prefix(follower->invocation,
+				  follower->repository.name, &reports);
+
+	if (result != RUMOR_OK)
+		return result;
+
 	char *key = layout_key(follower->repository.name, "");
-	char *reports = reports_prefix(follower, key);
 	const char *const prefixes[] = {key, reports};
 	const struct rumor_watch watch = {
 		.prefixes = prefixes,
@@ -382,9 +395,7 @@ follow_release(struct release_follower *follower)
 	};
 
 	loop_catch_signals(&follower->supervisor.loop);
-
-	enum rumor_result result = supervisor_watch(&follower->supervisor, watch);
-
+	result = supervisor_watch(&follower->supervisor, watch);
 	free(reports);
 	free(key);
 	if (result != RUMOR_OK)

@@ -98,48 +98,64 @@ make_bundle(const struct pusher *pusher, struct bundle *bundle, char **ret_text)
 					     : bundle_refuse_size(directory, size_max);
 }
 
-static bool
-has_files_of(const struct pusher *pusher, const struct sha256 *digest,
+/* Returns RUMOR_NEGATIVE unless that release has the files of the bundle. Reports a
+ * failure. */
+static enum rumor_result
+match_files(const struct pusher *pusher, const struct sha256 *digest,
 	const struct bundle *bundle)
 {
-	struct bundle other = {0};
-	const char *error;
-	bool is_same = sha256_is_set(digest) &&
-		       repository_get_bundle(&pusher->repository, digest, &other,
-			       &error) == RUMOR_OK &&
-		       bundle_has_same_files(&other, bundle);
+	struct bundle other = {};
+	enum rumor_result result =
+		sha256_is_set(digest)
+			? repository_find_bundle(&pusher->repository, digest, &other)
+			: RUMOR_NEGATIVE;
 
+	if (result == RUMOR_OK && !bundle_has_same_files(&other, bundle))
+		result = RUMOR_NEGATIVE;
 	bundle_fini(&other);
-	return is_same;
+	return result;
+}
+
+static void
+warn_of_fate(const char *hash, const char *fate)
+{
+	report_note("warning: these are the files of " SHA256_SHORT ", which was %s",
+		hash, fate);
 }
 
 /* A scheduled job would otherwise undo a rollback without a word. */
-static void
+static enum rumor_result
 warn_if_withdrawn(const struct pusher *pusher, const struct bundle *bundle)
 {
 	const struct control_value *control = &pusher->control;
 	struct sha256 files = bundle_hash_files(bundle);
-	json_t *records = withdrawals_list(&pusher->repository);
-	const json_t *record = withdrawals_find(records, "files_hash", files.hex);
-	char *fate =
-		record != NULL && strcmp(field_text(record, "state"), "replaced") != 0
-			? withdrawal_describe(record)
-			: NULL;
-	const char *hash = field_text(record, "hash");
+	json_auto_t *records = json_array();
+	enum rumor_result result = withdrawals_list(&pusher->repository, records);
 
-	/* The record may be gone, or may never have been written. */
-	for (size_t i = 0; fate == NULL && i < control->previous_count; i++) {
-		hash = control->previous[i].digest.hex;
-		if (control->previous[i].is_rolled_back &&
-			has_files_of(pusher, &control->previous[i].digest, bundle))
-			fate = mem_copy_string("rolled back");
+	if (result != RUMOR_OK)
+		return report_failure(
+			pusher->repository.invocation, result, "cannot read the log");
+
+	const json_t *record = withdrawals_find(records, "files_hash", files.hex);
+
+	if (record != NULL && strcmp(field_text(record, "state"), "replaced") != 0) {
+		char *fate = withdrawal_describe(record);
+
+		warn_of_fate(field_text(record, "hash"), fate);
+		free(fate);
+		return RUMOR_OK;
 	}
-	if (fate != NULL)
-		report_note("warning: these are the files of " SHA256_SHORT
-			    ", which was %s",
-			hash, fate);
-	free(fate);
-	json_decref(records);
+	/* The record may be gone, or may never have been written. */
+	for (size_t i = 0; i < control->previous_count; i++) {
+		if (!control->previous[i].is_rolled_back)
+			continue;
+		result = match_files(pusher, &control->previous[i].digest, bundle);
+		if (result == RUMOR_OK)
+			warn_of_fate(control->previous[i].digest.hex, "rolled back");
+		if (result != RUMOR_NEGATIVE)
+			return result;
+	}
+	return RUMOR_OK;
 }
 
 static enum rumor_result
@@ -152,7 +168,7 @@ resume_push(struct pusher *pusher)
 		pusher->is_recovered ? pusher_write(pusher) : RUMOR_OK;
 
 	if (result == RUMOR_CONFLICT)
-		report(result, "the release %s was changed by somebody else",
+		return report(result, "the release %s was changed by somebody else",
 			pusher->repository.name);
 	return result == RUMOR_OK ? rollout_run(pusher, true) : result;
 }
@@ -162,16 +178,18 @@ refuse_second_rollout(const struct pusher *pusher)
 {
 	const char *name = pusher->repository.name;
 	const char *hash = pusher->control.candidate.hex;
-	char *author = repository_find_pusher(&pusher->repository);
+	char *author = NULL;
+	enum rumor_result result = repository_find_pusher(&pusher->repository, &author);
 
+	if (result != RUMOR_OK)
+		return result;
 	if (author != NULL)
-		report(RUMOR_CONFLICT,
-			"the rollout of " SHA256_SHORT
-			" is unfinished, and %s is running it; wait for it, or "
-			"supersede it with --replace",
+		report_note("the rollout of " SHA256_SHORT
+			    " is unfinished, and %s is running it; wait for it, or "
+			    "supersede it with --replace",
 			hash, author);
 	else
-		report(RUMOR_CONFLICT,
+		report_note(
 			"the rollout of " SHA256_SHORT
 			" is unfinished; run rumor release resume %s or abort %s, or "
 			"supersede it with --replace",
@@ -185,21 +203,22 @@ push_bundle(struct pusher *pusher, const struct bundle *bundle, const char *text
 {
 	const struct invocation *invocation = pusher->repository.invocation;
 	const struct control_value *control = &pusher->control;
+	bool keeps_candidate = sha256_is_set(&control->candidate) &&
+			       !invocation_has(invocation, "replace") &&
+			       !invocation_has(invocation, "force");
+	enum rumor_result result = match_files(pusher,
+		keeps_candidate ? &control->candidate : &control->stable, bundle);
 
-	if (sha256_is_set(&control->candidate) &&
-		!invocation_has(invocation, "replace") &&
-		!invocation_has(invocation, "force"))
-		return has_files_of(pusher, &control->candidate, bundle)
-			       ? resume_push(pusher)
-			       : refuse_second_rollout(pusher);
-	if (has_files_of(pusher, &control->stable, bundle))
-		return rollout_confirm(pusher);
-
-	warn_if_withdrawn(pusher, bundle);
-
-	enum rumor_result result =
-		repository_set_bundle(&pusher->repository, &bundle->digest, text);
-
+	if (result == RUMOR_OK)
+		return keeps_candidate ? resume_push(pusher) : rollout_confirm(pusher);
+	if (result != RUMOR_NEGATIVE)
+		return result;
+	if (keeps_candidate)
+		return refuse_second_rollout(pusher);
+	result = warn_if_withdrawn(pusher, bundle);
+	if (result == RUMOR_OK)
+		result = repository_set_bundle(
+			&pusher->repository, &bundle->digest, text);
 	if (result != RUMOR_OK)
 		return result;
 	result = start_rollout(pusher, &bundle->digest);

@@ -40,26 +40,8 @@ first_line(const char *text)
 
 /* --- log --- */
 
-static json_t *
-log_entry(const struct inspection *inspection, const struct sha256 *digest,
-	const char *state)
-{
-	struct bundle bundle = {0};
-	const char *error;
-	bool is_available = repository_get_bundle(&inspection->repository, digest,
-				    &bundle, &error) == RUMOR_OK;
-	json_t *entry = json_pack("{ss ss sb ss? ss? ss? so}", "hash", digest->hex,
-		"state", state, "available", is_available, "time", bundle.time,
-		"author", bundle.author, "message", bundle.message, "files",
-		is_available ? json_integer((json_int_t)bundle.file_count)
-			     : json_null());
-
-	bundle_fini(&bundle);
-	return entry;
-}
-
 /* Adds what a record knows, and the entry lacks. The record may be NULL. */
-static json_t *
+static void
 add_withdrawal(json_t *entry, const json_t *record)
 {
 	static const char *const fields[] = {"time", "author", "message",
@@ -69,7 +51,34 @@ add_withdrawal(json_t *entry, const json_t *record)
 		if (field_string(entry, *field) == NULL &&
 			field_string(record, *field) != NULL)
 			json_object_set(entry, *field, json_object_get(record, *field));
-	return entry;
+}
+
+/* Appends the entry of a release, unless the digest is empty. Reports a failure. */
+static enum rumor_result
+add_entry(json_t *entries, const struct inspection *inspection,
+	const struct sha256 *digest, const char *state, const json_t *record)
+{
+	if (!sha256_is_set(digest))
+		return RUMOR_OK;
+
+	struct bundle bundle = {};
+	enum rumor_result result =
+		repository_find_bundle(&inspection->repository, digest, &bundle);
+	bool is_available = result == RUMOR_OK;
+
+	if (!is_available && result != RUMOR_NEGATIVE)
+		return result;
+
+	json_t *entry = json_pack("{ss ss sb ss? ss? ss? so}", "hash", digest->hex,
+		"state", state, "available", is_available, "time", bundle.time,
+		"author", bundle.author, "message", bundle.message, "files",
+		is_available ? json_integer((json_int_t)bundle.file_count)
+			     : json_null());
+
+	bundle_fini(&bundle);
+	add_withdrawal(entry, record);
+	json_array_append_new(entries, entry);
+	return RUMOR_OK;
 }
 
 static json_t *
@@ -90,54 +99,44 @@ summary_of(const json_t *entry, const json_t *record)
 	return summary;
 }
 
-/* Returns the releases that the control value lists and, if it `has_all`, then those
+/* Adds the releases that the control value lists and, if it `has_all`, then those
  * that only have a record. */
-static json_t *
-log_entries(const struct inspection *inspection, const json_t *records, bool has_all)
+static enum rumor_result
+add_entries(json_t *entries, const struct inspection *inspection, const json_t *records,
+	bool has_all)
 {
 	const struct control_value *control = &inspection->control;
-	json_t *entries = json_array();
+	enum rumor_result result = add_entry(
+		entries, inspection, &control->candidate, "candidate", nullptr);
 	struct sha256 digest;
 
-	if (sha256_is_set(&control->candidate))
-		json_array_append_new(entries,
-			log_entry(inspection, &control->candidate, "candidate"));
-	if (sha256_is_set(&control->stable))
-		json_array_append_new(
-			entries, log_entry(inspection, &control->stable, "stable"));
-	for (size_t i = 0; i < control->previous_count; i++) {
+	if (result == RUMOR_OK)
+		result = add_entry(
+			entries, inspection, &control->stable, "stable", nullptr);
+	for (size_t i = 0; result == RUMOR_OK && i < control->previous_count; i++) {
 		bool is_rolled_back = control->previous[i].is_rolled_back;
 
 		digest = control->previous[i].digest;
-		json_array_append_new(entries,
-			add_withdrawal(
-				log_entry(inspection, &digest,
-					is_rolled_back ? "rolled-back" : "previous"),
-				is_rolled_back
-					? withdrawals_find(records, "hash", digest.hex)
-					: NULL));
+		result = add_entry(entries, inspection, &digest,
+			is_rolled_back ? "rolled-back" : "previous",
+			is_rolled_back ? withdrawals_find(records, "hash", digest.hex)
+				       : nullptr);
 	}
-	for (size_t i = 0; has_all && i < json_array_size(records); i++) {
+	for (size_t i = 0;
+		result == RUMOR_OK && has_all && i < json_array_size(records); i++) {
 		const json_t *record = json_array_get(records, i);
 
 		if (sha256_parse(field_text(record, "hash"), &digest) &&
 			!control_value_refers_to(control, &digest))
-			json_array_append_new(entries,
-				add_withdrawal(log_entry(inspection, &digest,
-						       field_text(record, "state")),
-					record));
+			result = add_entry(entries, inspection, &digest,
+				field_text(record, "state"), record);
 	}
-	return entries;
+	return result;
 }
 
 static void
-write_log(const struct inspection *inspection, bool is_json)
+write_log(const json_t *entries, const json_t *records, bool is_json)
 {
-	json_t *records = withdrawals_list(&inspection->repository);
-	/* By default, programs get only the releases whose bundles are kept. */
-	bool has_all =
-		!is_json || invocation_has(inspection->repository.invocation, "all");
-	json_t *entries = log_entries(inspection, records, has_all);
 	json_t *rows = json_array();
 	json_t *entry;
 	size_t i;
@@ -165,8 +164,25 @@ write_log(const struct inspection *inspection, bool is_json)
 	output_table(json_pack("[ssssss]", STYLE_BOLD, "HASH", "STATE", "TIME",
 			     "AUTHOR", "MESSAGE"),
 		rows);
-	json_decref(entries);
-	json_decref(records);
+}
+
+static enum rumor_result
+show_log(const struct inspection *inspection)
+{
+	const struct invocation *invocation = inspection->repository.invocation;
+	bool is_json = invocation_has(invocation, "json");
+	json_auto_t *records = json_array();
+	json_auto_t *entries = json_array();
+	enum rumor_result result = withdrawals_list(&inspection->repository, records);
+
+	if (result != RUMOR_OK)
+		return report_failure(invocation, result, "cannot read the log");
+	/* By default, programs get only the releases whose bundles are kept. */
+	result = add_entries(entries, inspection, records,
+		!is_json || invocation_has(invocation, "all"));
+	if (result == RUMOR_OK)
+		write_log(entries, records, is_json);
+	return result;
 }
 
 static enum rumor_result
@@ -179,7 +195,7 @@ run_log(struct invocation *invocation)
 	if (result == RUMOR_OK)
 		result = inspection_require(&inspection);
 	if (result == RUMOR_OK)
-		write_log(&inspection, invocation_has(invocation, "json"));
+		result = show_log(&inspection);
 	inspection_fini(&inspection);
 	return result;
 }
@@ -199,20 +215,13 @@ state_of(const struct inspection *inspection)
 }
 
 static void
-write_release(const struct inspection *inspection, const struct sha256 *digest,
-	const char *state)
+write_release(const json_t *entry)
 {
-	if (!sha256_is_set(digest))
-		return;
+	json_auto_t *summary = summary_of(entry, NULL);
 
-	json_t *entry = log_entry(inspection, digest, state);
-	json_t *summary = summary_of(entry, NULL);
-
-	output_line("%-10s " SHA256_SHORT "  %s  %s  %s", state, digest->hex,
-		field_text(entry, "time"), field_text(entry, "author"),
-		json_string_value(summary));
-	json_decref(summary);
-	json_decref(entry);
+	output_line("%-10s " SHA256_SHORT "  %s  %s  %s", field_text(entry, "state"),
+		field_text(entry, "hash"), field_text(entry, "time"),
+		field_text(entry, "author"), json_string_value(summary));
 }
 
 static const char *
@@ -262,31 +271,46 @@ write_rollout(const json_t *status, size_t admitted_count)
 }
 
 /* The absence of a key proves nothing unless the pusher has had one. */
-static void
+static enum rumor_result
 add_rollout(json_t *status, const struct inspection *inspection)
 {
-	char *pusher = repository_find_pusher(&inspection->repository);
+	char *pusher = NULL;
+	enum rumor_result result =
+		repository_find_pusher(&inspection->repository, &pusher);
 	const char *state =
 		inspection->control.has_pusher_key ? "abandoned" : "unknown";
 
+	if (result != RUMOR_OK)
+		return result;
 	json_object_update_new(status,
 		json_pack("{ss ss* sO*}", "rollout", pusher != NULL ? "running" : state,
 			"pusher", pusher, "skipped",
 			json_object_get(inspection->control.document, "skipped")));
 	free(pusher);
+	return RUMOR_OK;
 }
 
-static void
+static enum rumor_result
 write_status(const struct inspection *inspection, const json_t *status)
 {
 	const struct control_value *control = &inspection->control;
 	const json_t *followers = json_object_get(status, "followers");
+	json_auto_t *entries = json_array();
+	enum rumor_result result =
+		add_entry(entries, inspection, &control->stable, "stable", nullptr);
+
+	if (result == RUMOR_OK)
+		result = add_entry(
+			entries, inspection, &control->candidate, "candidate", nullptr);
+	if (result != RUMOR_OK)
+		return result;
+
 	json_t *rows = json_array();
 
 	output_line("%-10s %s%s", "release", inspection->repository.name,
 		field_is_true(status, "signed") ? " (signed)" : "");
-	write_release(inspection, &control->stable, "stable");
-	write_release(inspection, &control->candidate, "candidate");
+	for (size_t i = 0; i < json_array_size(entries); i++)
+		write_release(json_array_get(entries, i));
 	if (sha256_is_set(&control->candidate))
 		write_rollout(status, json_object_size(control->admitted));
 	else if (!sha256_is_set(&control->stable))
@@ -306,6 +330,7 @@ write_status(const struct inspection *inspection, const json_t *status)
 		json_pack("[sssss]", STYLE_BOLD, "HOST", "STATE", "HASH", "DIRECTORY"),
 		rows);
 	write_outputs(followers);
+	return RUMOR_OK;
 }
 
 /* They come sorted by host; this sorts those of one host by directory. */
@@ -326,14 +351,13 @@ add_follower(json_t *items, json_t *item)
 }
 
 static enum rumor_result
-show(const struct inspection *inspection, struct followers *followers)
+show(const struct inspection *inspection, const struct followers *followers)
 {
 	const struct control_value *control = &inspection->control;
 	json_t *admitted = json_object_get(control->document, "admitted");
 	json_t *items = json_array();
 	bool has_failure = false;
 
-	followers_check_hosts(followers);
 	for (size_t i = 0; i < followers->count; i++) {
 		enum follower_status state =
 			known_follower_status(&followers->all[i], control);
@@ -344,23 +368,27 @@ show(const struct inspection *inspection, struct followers *followers)
 				known_follower_to_json(&followers->all[i], state));
 	}
 
-	json_t *status = json_pack("{ss ss sI so so so sb so}", "name", followers->name,
-		"state", state_of(inspection), "serial", (json_int_t)control->serial,
-		"stable", sha256_to_json(&control->stable), "candidate",
-		sha256_to_json(&control->candidate), "admitted",
+	json_auto_t *status = json_pack("{ss ss sI so so so sb so}", "name",
+		followers->name, "state", state_of(inspection), "serial",
+		(json_int_t)control->serial, "stable", sha256_to_json(&control->stable),
+		"candidate", sha256_to_json(&control->candidate), "admitted",
 		admitted != NULL ? json_incref(admitted) : json_array(), "signed",
 		control_value_signature(control) != NULL, "followers", items);
 
 	bool is_known =
 		inspection->repository.version != NULL || json_array_size(items) > 0;
+	enum rumor_result result = sha256_is_set(&control->candidate)
+					   ? add_rollout(status, inspection)
+					   : RUMOR_OK;
 
-	if (sha256_is_set(&control->candidate))
-		add_rollout(status, inspection);
+	if (result != RUMOR_OK)
+		return result;
 	if (is_known && invocation_has(followers->invocation, "json"))
 		output_json(status);
 	else if (is_known)
-		write_status(inspection, status);
-	json_decref(status);
+		result = write_status(inspection, status);
+	if (result != RUMOR_OK)
+		return result;
 	output_flush();
 	return inspection_require(inspection) != RUMOR_OK || has_failure
 		       ? RUMOR_NEGATIVE
@@ -398,7 +426,7 @@ run_status(struct invocation *invocation)
 
 	result = inspection_list_names(invocation->rumor, names);
 	if (result != RUMOR_OK)
-		report_failure(invocation, result, NULL);
+		result = report_failure(invocation, result, NULL);
 	else if (json_array_size(names) == 0)
 		result = report(RUMOR_NEGATIVE, "no releases");
 	for (size_t i = 0; i < json_array_size(names) && result <= RUMOR_NEGATIVE;

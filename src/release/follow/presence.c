@@ -79,47 +79,73 @@ write_key(const struct presence *presence, char *key, const char *value,
 	return result;
 }
 
+/* Whether a key may remain that another attempt could delete. */
+static bool
+needs_retry(enum rumor_result result)
+{
+	return result != RUMOR_OK && result != RUMOR_NEGATIVE &&
+	       result != RUMOR_CONFLICT && result != RUMOR_DENIED;
+}
+
 /* A report for the same directory under an earlier host name would be listed as a
  * stopped follower for ever. */
 static bool
 remove_predecessor(void *context, const char *key, const void *value, size_t len,
 	const char *version)
 {
-	const struct presence *presence = context;
+	struct presence *presence = context;
 	struct rumor *rumor = presence->invocation->rumor;
 	const char *id = strrchr(key, '/') + 1;
-	json_t *document = layout_parse(bytes_of(value, len));
+	json_auto_t *document = layout_parse(bytes_of(value, len));
+
+	if (strcmp(id, presence->id) == 0 ||
+		strcmp(field_text(document, "directory"), presence->directory) != 0)
+		return true;
+
 	char *other = presence_key(presence, id);
 	void *instance = NULL;
 	size_t instance_len;
+	enum rumor_result result =
+		rumor_get(rumor, other, &instance, &instance_len, NULL);
 
-	if (strcmp(id, presence->id) != 0 &&
-		strcmp(field_text(document, "directory"), presence->directory) == 0 &&
-		rumor_get(rumor, other, &instance, &instance_len, NULL) ==
-			RUMOR_NEGATIVE)
-		rumor_delete(rumor, key, version);
+	if (result == RUMOR_NEGATIVE)
+		result = rumor_delete(rumor, key, version);
+	presence->may_have_predecessor |= needs_retry(result);
 	free(instance);
 	free(other);
-	json_decref(document);
 	return true;
 }
 
 static void
+remove_predecessors(struct presence *presence)
+{
+	char *prefix =
+		mem_format("@%s/" RELEASE_ROOT "%s/", presence->node, presence->name);
+
+	presence->may_have_predecessor = false;
+	if (needs_retry(rumor_list(
+		    presence->invocation->rumor, prefix, remove_predecessor, presence)))
+		presence->may_have_predecessor = true;
+	free(prefix);
+}
+
+/* Pushers would wait for a presence key that stays under the node's former name. */
+static enum rumor_result
 set_node(struct presence *presence, const char *node)
 {
-	struct rumor *rumor = presence->invocation->rumor;
-	char *prefix = mem_format("@%s/" RELEASE_ROOT "%s/", node, presence->name);
-
 	if (presence->node != NULL) {
 		char *former = presence_key(presence, presence->id);
+		enum rumor_result result =
+			rumor_delete(presence->invocation->rumor, former, NULL);
 
-		rumor_delete(rumor, former, NULL);
 		free(former);
+		if (needs_retry(result))
+			return result;
 	}
 	free(presence->node);
 	presence->node = mem_copy_string(node);
-	rumor_list(rumor, prefix, remove_predecessor, presence);
-	free(prefix);
+	presence->may_have_predecessor = true;
+	return RUMOR_OK;
 }
 
 enum rumor_result
@@ -133,8 +159,12 @@ presence_announce(struct presence *presence)
 		return result;
 	if (presence->node == NULL ||
 		strcmp(presence->node, field_text(info, "node")) != 0)
-		set_node(presence, field_text(info, "node"));
+		result = set_node(presence, field_text(info, "node"));
 	json_decref(info);
+	if (result != RUMOR_OK)
+		return result;
+	if (presence->may_have_predecessor)
+		remove_predecessors(presence);
 	presence->publish_ms = presence->fact != NULL ? loop_now() : 0;
 	result = write_key(presence, presence_key(presence, presence->id),
 		presence->instance, (struct rumor_write){.ephemeral = true});

@@ -18,7 +18,8 @@ struct presence {
 	char *directory; /* absolute, and valid UTF-8 */
 	char id[SHA256_SHORT_LEN + 1];
 	char instance[17];
-	char *node; /* NULL until it is announced */
+	char *node;                /* NULL until it is announced */
+	bool may_have_predecessor; /* a report that the next announcement removes */
 
 	json_t *fact;        /* the latest; NULL before the first */
 	uint64_t publish_ms; /* when it is due, by loop_now(); 0 once it is published */

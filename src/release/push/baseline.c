@@ -99,8 +99,10 @@ await_evidence(struct baseline *baseline)
 
 	while (lacks_evidence(baseline) && loop_now() < until_ms) {
 		poll(&daemon, 1, EVIDENCE_POLL_MS);
-		rumor_process(rumor);
-		followers_update(baseline->followers);
+		/* The next round retries, and recover() is safe without the evidence.
+		 */
+		(void)rumor_process(rumor);
+		(void)followers_update(baseline->followers);
 	}
 }
 

@@ -38,8 +38,10 @@ entry_of(struct followers *followers, const char *node, const char *id)
 		sizeof(*followers->all));
 	memmove(&followers->all[low + 1], &followers->all[low],
 		(followers->count++ - low) * sizeof(*followers->all));
-	followers->all[low] = (struct known_follower){
-		.node = mem_copy_string(node), .id = mem_copy_string(id)};
+	/* A host that appears after the last check has just written a key. */
+	followers->all[low] = (struct known_follower){.node = mem_copy_string(node),
+		.id = mem_copy_string(id),
+		.is_host_alive = true};
 	return &followers->all[low];
 }
 
@@ -72,8 +74,8 @@ take_presence(struct known_follower *follower, const json_t *item)
 		is_running ? mem_copy_string(field_text(item, "value")) : NULL;
 }
 
-static enum rumor_result
-read_changes(struct followers *followers)
+enum rumor_result
+followers_update(struct followers *followers)
 {
 	enum rumor_result result = RUMOR_OK;
 	const char *key;
@@ -98,10 +100,17 @@ read_changes(struct followers *followers)
 	return RUMOR_OK;
 }
 
-bool
-followers_update(struct followers *followers)
+static enum rumor_result
+read_hosts(struct followers *followers)
 {
-	return read_changes(followers) == RUMOR_OK;
+	json_auto_t *states = json_object();
+	enum rumor_result result =
+		daemon_member_states(followers->invocation->rumor, states);
+
+	for (size_t i = 0; result == RUMOR_OK && i < followers->count; i++)
+		followers->all[i].is_host_alive = member_state_is_live(
+			field_text(states, followers->all[i].node));
+	return result;
 }
 
 static void
@@ -168,7 +177,9 @@ followers_init(struct followers *followers, struct invocation *invocation,
 	if (result == RUMOR_OK)
 		result = find_keys(followers, "@", watches);
 	if (result == RUMOR_OK)
-		result = read_changes(followers);
+		result = followers_update(followers);
+	if (result == RUMOR_OK)
+		result = read_hosts(followers);
 	/* The daemon's advice, to use another prefix, cannot be followed here. */
 	if (result == RUMOR_DENIED)
 		return report(result,
@@ -197,13 +208,10 @@ followers_fini(struct followers *followers)
 void
 followers_check_hosts(struct followers *followers)
 {
-	json_t *states = json_object();
-
-	daemon_member_states(followers->invocation->rumor, states);
-	for (size_t i = 0; i < followers->count; i++)
-		followers->all[i].is_host_alive = member_state_is_live(
-			field_text(states, followers->all[i].node));
-	json_decref(states);
+	if (read_hosts(followers) != RUMOR_OK)
+		report_note("warning: cannot tell which hosts are off, so their last "
+			    "known states are shown: %s",
+			rumor_error_text(followers->invocation->rumor));
 }
 
 static bool
@@ -214,7 +222,7 @@ exists(const struct known_follower *follower)
 }
 
 bool
-followers_lists(const struct followers *followers, size_t index)
+followers_is_distinct(const struct followers *followers, size_t index)
 {
 	const struct known_follower *follower = &followers->all[index];
 
@@ -225,7 +233,16 @@ followers_lists(const struct followers *followers, size_t index)
 		i++)
 		if (exists(&followers->all[i]))
 			return false;
-	return !follower->is_host_alive;
+	return true;
+}
+
+bool
+followers_lists(const struct followers *followers, size_t index)
+{
+	const struct known_follower *follower = &followers->all[index];
+
+	return followers_is_distinct(followers, index) &&
+	       (follower->id[0] != '\0' || !follower->is_host_alive);
 }
 
 const struct known_follower *

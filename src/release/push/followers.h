@@ -19,7 +19,7 @@ struct known_follower {
 	char *instance;   /* from its presence key; NULL unless it is running */
 	json_t *document; /* of its report; NULL if it has no valid one */
 	struct follower_report fact; /* borrows from `document` */
-	bool is_host_alive;          /* as of followers_check_hosts() */
+	bool is_host_alive;          /* when that was last known */
 
 	uint64_t vanished_ms; /* when it was seen to stop, by loop_now(); otherwise 0 */
 	char *shown;          /* for the caller; freed with the follower */
@@ -34,21 +34,25 @@ struct followers {
 	json_t *changed; /* the keys that have to be read, as those of an object */
 };
 
-/* Reads the followers on the connection of the invocation. If it `watches`,
- * rumor_process() notes changes for followers_update(), and the struct must stay in its
- * place. Reports a failure. In any case call followers_fini(). */
+/* Reads the followers and their hosts on the connection of the invocation. If it
+ * `watches`, rumor_process() notes changes for followers_update(), and the struct must
+ * stay in its place. Reports a failure. In any case call followers_fini(). */
 enum rumor_result followers_init(struct followers *followers,
 	struct invocation *invocation, const char *name, bool watches);
 void followers_fini(struct followers *followers);
 
-/* Reads what has changed. Returns false if the daemon did not respond. */
-bool followers_update(struct followers *followers);
+/* Reads what has changed. Does not report a failure; the next call reads the rest. */
+enum rumor_result followers_update(struct followers *followers);
 
-/* Finds out which of the followers that do not run are on live hosts. */
+/* Reads again which hosts are alive. After a failure it warns, and keeps what it knew.
+ */
 void followers_check_hosts(struct followers *followers);
 
-/* Whether the entry is worth listing: it is not left over from a retired follower, and
- * does not repeat a host that has other entries. */
+/* Whether the entry is neither an empty one of a follower, nor repeats a host that has
+ * other entries. */
+bool followers_is_distinct(const struct followers *followers, size_t index);
+
+/* Whether it is also worth listing: a live host without followers has retired them. */
 bool followers_lists(const struct followers *followers, size_t index);
 
 /* Returns the first follower of a host, or the first that is running; or NULL. */

@@ -89,25 +89,23 @@ has_stopped_follower(const struct followers *followers)
 
 /* Just after the daemon has started, its followers look stopped, and a release would
  * become stable unchecked. */
-static void
-await_reconnection(struct pusher *pusher)
+static enum rumor_result
+await_reconnection(struct pusher *pusher, struct invocation *invocation)
 {
-	json_t *status = NULL;
-
-	rumor_call(pusher->loop.rumor, "cluster.status", NULL, &status);
-
+	json_auto_t *status = nullptr;
+	enum rumor_result result =
+		daemon_ask(invocation, "cluster.status", nullptr, &status);
 	uint64_t uptime_ms = field_count(json_object_get(status, "node"), "uptime_ms");
 
-	json_decref(status);
-	if (uptime_ms >= RECONNECT_MS)
-		return;
-	followers_check_hosts(&pusher->followers);
+	if (result != RUMOR_OK || uptime_ms >= RECONNECT_MS)
+		return result;
 
 	uint64_t until_ms = loop_now() + RECONNECT_MS - uptime_ms;
 
-	while (has_stopped_follower(&pusher->followers) &&
+	while (result == RUMOR_OK && has_stopped_follower(&pusher->followers) &&
 		loop_next(&pusher->loop, until_ms) != EVENT_TIME)
-		followers_update(&pusher->followers);
+		result = followers_update(&pusher->followers);
+	return result == RUMOR_OK ? result : report_failure(invocation, result, NULL);
 }
 
 static char *
@@ -243,7 +241,7 @@ pusher_init(struct pusher *pusher, struct invocation *invocation, enum pusher_ro
 	if (result == RUMOR_OK)
 		result = watch_control(pusher, invocation);
 	if (result == RUMOR_OK)
-		await_reconnection(pusher);
+		result = await_reconnection(pusher, invocation);
 	if (result == RUMOR_OK)
 		result = check_hosts(pusher);
 	return result == RUMOR_OK ? load_control(pusher, is_forced) : result;
@@ -319,8 +317,11 @@ record_withdrawals(const struct pusher *pusher, const struct control_value *form
 						     reason, pusher->author});
 		free(reason);
 	}
-	if (control_value_is_rolled_back(former, &control->stable))
-		withdrawals_remove(&pusher->repository, control->stable.hex);
+	if (control_value_is_rolled_back(former, &control->stable) &&
+		withdrawals_remove(&pusher->repository, control->stable.hex) !=
+			RUMOR_OK)
+		report_note("warning: cannot update the log: %s",
+			rumor_error_text(pusher->loop.rumor));
 	/* A recovery also marks releases, but returns to none of them. */
 	if (!sha256_is_set(&control->stable) ||
 		!control_value_has_promoted(former, &control->stable))
@@ -343,9 +344,12 @@ pusher_write(struct pusher *pusher)
 	/* Without a stable release, followers go back to ones that it does not list. */
 	bool sweeps =
 		!sha256_is_set(&control->candidate) && sha256_is_set(&control->stable);
-	json_t *bundles = sweeps ? repository_list_bundles(&pusher->repository) : NULL;
+	json_t *bundles = json_object();
 	struct control_value former = {0};
 
+	/* A bundle that is not listed or not deleted is left to the next sweep. */
+	if (sweeps)
+		(void)repository_list_bundles(&pusher->repository, bundles);
 	control_value_parse(control->document, pusher->repository.name, &former);
 	control->serial = next_serial(pusher);
 	control_value_encode(control, pusher->repository.name);
@@ -357,7 +361,7 @@ pusher_write(struct pusher *pusher)
 	if (result == RUMOR_OK) {
 		pusher->has_written = true;
 		record_withdrawals(pusher, &former);
-		repository_sweep(&pusher->repository, bundles, control);
+		(void)repository_sweep(&pusher->repository, bundles, control);
 	}
 	control_value_fini(&former);
 	json_decref(bundles);
@@ -425,7 +429,7 @@ enum verdict
 pusher_assess(struct pusher *pusher, const struct expectation *expectation)
 {
 	char *hosts[VERDICT_SUPERSEDED] = {0};
-	bool is_current = followers_update(&pusher->followers);
+	bool is_current = followers_update(&pusher->followers) == RUMOR_OK;
 	enum verdict verdict = VERDICT_CONFIRMED;
 
 	for (size_t i = 0; i < pusher->followers.count; i++) {
@@ -481,12 +485,14 @@ pusher_await(struct pusher *pusher, const struct expectation *expectation)
 	uint64_t latest_ms = earliest_ms + pusher->timeout_ms;
 
 	for (;;) {
-		bool has_changed = pusher->has_control_changed;
+		if (pusher->has_control_changed) {
+			enum rumor_result result = repository_compare_control(
+				&pusher->repository, &pusher->control);
 
-		pusher->has_control_changed = false;
-		if (has_changed && repository_has_other_control(
-					   &pusher->repository, &pusher->control))
-			return VERDICT_SUPERSEDED;
+			if (result == RUMOR_CONFLICT)
+				return VERDICT_SUPERSEDED;
+			pusher->has_control_changed = result != RUMOR_OK;
+		}
 
 		enum verdict verdict = pusher_assess(pusher, expectation);
 		uint64_t now_ms = loop_now();
@@ -497,6 +503,8 @@ pusher_await(struct pusher *pusher, const struct expectation *expectation)
 				show_missing(pusher, expectation);
 			return verdict;
 		}
-		loop_next(&pusher->loop, is_early ? earliest_ms : now_ms + TICK_MS);
+		loop_next(&pusher->loop, is_early && !pusher->has_control_changed
+						 ? earliest_ms
+						 : now_ms + TICK_MS);
 	}
 }

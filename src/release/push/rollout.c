@@ -91,7 +91,7 @@ give_up(struct pusher *pusher, enum rumor_result result)
 		return report_verdict(
 			pusher, VERDICT_SUPERSEDED, &pusher->control.stable);
 	if (advice[0] != '\0' && (pusher->has_written || result == RUMOR_TIMEOUT))
-		report(result,
+		return report(result,
 			"the rollout of %s may be unfinished; see rumor release "
 			"status, "
 			"then resume or abort it",
@@ -294,7 +294,7 @@ note_lost_hosts(struct pusher *pusher)
 
 		if (control_value_admits(&pusher->control, follower->node) &&
 			followers_find_host(followers, follower->node, true) == NULL &&
-			followers_lists(followers, i))
+			followers_is_distinct(followers, i))
 			follower->vanished_ms = loop_now();
 	}
 }
@@ -324,7 +324,8 @@ rollout_run(struct pusher *pusher, bool is_resumed)
 			json_object_size(control->admitted) > 0 ? control->serial : 0,
 			"released");
 	result = report_verdict(pusher, verdict, &control->candidate);
+	/* A failed abort is reported, but the exit status is that of its cause. */
 	if (verdict != VERDICT_SUPERSEDED)
-		rollout_abort(pusher);
+		(void)rollout_abort(pusher);
 	return result;
 }

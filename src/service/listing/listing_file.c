@@ -206,10 +206,11 @@ advance(void *context)
 	struct loop *loop = &keeper->supervisor.loop;
 	const struct isolation *isolation = &keeper->watch.isolation;
 
+	/* After the first update, update_file() retries every failure by itself. */
 	if (batch_is_due(&keeper->writes, loop_now()) ||
 		(isolation->due_ms != 0 && isolation->due_ms <= loop_now()) ||
 		(keeper->writes.due_ms == 0 && is_missing(keeper)))
-		update_file(keeper);
+		(void)update_file(keeper);
 	if (!child_runs(&loop->child) && batch_is_due(&keeper->runs, loop_now())) {
 		batch_begin(&keeper->runs);
 		child_start(&loop->child,

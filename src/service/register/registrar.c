@@ -110,7 +110,7 @@ note_update(struct registrar *registrar, enum rumor_result result)
 			  result == RUMOR_INVALID || result == RUMOR_TIMEOUT;
 
 	if (is_refused && !registrar->is_refused)
-		report_failure(registrar->invocation, result,
+		(void)report_failure(registrar->invocation, result,
 			"cannot update the entry; retrying");
 	else if (result == RUMOR_OK && registrar->is_refused)
 		report_note("the entry is current again");
@@ -192,8 +192,10 @@ begin_stop(struct registrar *registrar)
 	registrar->is_stopping = true;
 	health_stop(&registrar->health);
 	update_entry(registrar);
+	/* After a failure, finish() tries again and warns. */
 	if (!registrar->is_refused)
-		status_key_delete(&registrar->status, registrar->invocation->rumor);
+		(void)status_key_delete(
+			&registrar->status, registrar->invocation->rumor);
 }
 
 static void

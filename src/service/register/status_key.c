@@ -7,6 +7,7 @@
 
 #include "base/bytes.h"
 #include "base/mem.h"
+#include "cli/args/report.h"
 #include "cli/run/daemon.h"
 #include "cli/run/loop.h"
 #include "format/field.h"
@@ -77,12 +78,17 @@ status_key_update(struct status_key *status, const struct registration *registra
 	const char *reason)
 {
 	char *key = status_key_name(registration);
+
+	/* The node has a new name. The former key would remain as a failing instance.
+	 */
+	if (status->key != NULL && strcmp(status->key, key) != 0 &&
+		status_key_delete(status, registration->rumor) != RUMOR_OK) {
+		status->due_ms = loop_now() + RETRY_MS;
+		free(key);
+		return;
+	}
+
 	char *text = encode(registration, reason);
-
-	/* The node has a new name. */
-	if (status->key != NULL && strcmp(status->key, key) != 0)
-		status_key_delete(status, registration->rumor);
-
 	bool is_due = status->key == NULL || strcmp(status->text, text) != 0 ||
 		      loop_now() >= status->due_ms;
 
@@ -121,23 +127,37 @@ struct sweep {
 	const json_t *nodes;
 };
 
+/* Returns whether to continue. */
+static bool
+check_deletion(const struct rumor *rumor, enum rumor_result result)
+{
+	if (result == RUMOR_OK || result == RUMOR_NEGATIVE ||
+		result == RUMOR_CONFLICT || result == RUMOR_DENIED)
+		return true;
+	report_note(
+		"warning: cannot delete the keys of forgotten nodes below " SERVICE_ROOT
+		": %s",
+		rumor_error_text(rumor));
+	return false;
+}
+
 static bool
 sweep_key(void *context, const char *key, const void *value, size_t value_len,
 	const char *version)
 {
 	const struct sweep *sweep = context;
 	const char *problem;
-	json_t *item = registry_decode(key, bytes_of(value, value_len), &problem);
+	json_auto_t *item = registry_decode(key, bytes_of(value, value_len), &problem);
 
-	if (item != NULL && registry_kind_of(item) != REGISTRY_ENTRY &&
-		json_object_get(sweep->nodes, field_text(item, "node")) != NULL)
-		daemon_delete(sweep->rumor, key, version);
-	json_decref(item);
-	return true;
+	if (item == NULL || registry_kind_of(item) == REGISTRY_ENTRY ||
+		json_object_get(sweep->nodes, field_text(item, "node")) == NULL)
+		return true;
+	return check_deletion(sweep->rumor, daemon_delete(sweep->rumor, key, version));
 }
 
 void
 status_keys_delete_of(struct rumor *rumor, const json_t *nodes)
 {
-	rumor_list(rumor, SERVICE_ROOT, sweep_key, &(struct sweep){rumor, nodes});
+	check_deletion(rumor, rumor_list(rumor, SERVICE_ROOT, sweep_key,
+				      &(struct sweep){rumor, nodes}));
 }

@@ -38,5 +38,5 @@ void status_key_hurry(struct status_key *status);
 enum rumor_result status_key_delete(struct status_key *status, struct rumor *rumor);
 
 /* Deletes the status and maintenance keys of nodes, as far as it may. Their names are
- * the keys of the object. */
+ * the keys of the object. Warns of any other failure. */
 void status_keys_delete_of(struct rumor *rumor, const json_t *nodes);

@@ -168,10 +168,10 @@ END_TEST
 
 START_TEST(each_node_is_forgotten)
 {
-	struct run run =
-		RUN_WITH(ANSWERS(NO_ITEMS(1), RESULT(2, "{\"count\":1}"),
-				 RESULT(3, "{\"count\":2}"), NO_ITEMS(4), NO_ITEMS(5)),
-			"forget", "web3", "web4");
+	struct run run = RUN_WITH(ANSWERS(NO_ITEMS(1), RESULT(2, "{\"count\":1}"),
+					  RESULT(3, "{\"count\":2}"), NO_ITEMS(4),
+					  NO_ITEMS(5), NO_ITEMS(6)),
+		"forget", "web3", "web4");
 
 	ASSERT_RUN(run, 0, "", "");
 	ck_assert_ptr_nonnull(strstr(fake.requests[1], "\"member.forget\""));
@@ -182,11 +182,11 @@ END_TEST
 
 START_TEST(who_cannot_be_forgotten_keeps_no_other_from_it)
 {
-	struct run run =
-		RUN_WITH(ANSWERS(NO_ITEMS(1), ERROR(2, 5, "conflict", "alive"),
-				 ERROR(3, 1, "not_found", "unknown"),
-				 RESULT(4, "{\"count\":1}"), NO_ITEMS(5), NO_ITEMS(6)),
-			"forget", "web1", "web2", "web3", "--json");
+	struct run run = RUN_WITH(
+		ANSWERS(NO_ITEMS(1), ERROR(2, 5, "conflict", "alive"),
+			ERROR(3, 1, "not_found", "unknown"), RESULT(4, "{\"count\":1}"),
+			NO_ITEMS(5), NO_ITEMS(6), NO_ITEMS(7)),
+		"forget", "web1", "web2", "web3", "--json");
 
 	ASSERT_RUN(run, 5, "{\"count\":1}\n", "rumor: alive\nrumor: unknown\n");
 }
