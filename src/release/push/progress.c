@@ -12,7 +12,6 @@
 #include "base/units.h"
 #include "cli/args/report.h"
 #include "cli/io/output.h"
-#include "client/rumor.h"
 
 #define LIST_LEN_MAX 1000
 

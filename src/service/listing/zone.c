@@ -13,7 +13,6 @@
 #include "base/mem.h"
 #include "base/now.h"
 #include "cli/args/report.h"
-#include "client/rumor.h"
 #include "format/field.h"
 #include "os/clock.h"
 #include "service/format/instance.h"
