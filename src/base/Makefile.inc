@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 noinst_LTLIBRARIES += libbase.la
 libbase_la_SOURCES = \
-	%D%/address.c %D%/address.h %D%/backoff.h %D%/base64.c %D%/base64.h \
+	%D%/address.c %D%/address.h %D%/backoff.h %D%/base64.h \
 	%D%/budget.c %D%/budget.h %D%/buffer.c %D%/buffer.h %D%/bytes.c %D%/bytes.h \
 	%D%/edit_distance.c %D%/edit_distance.h %D%/endpoint.c %D%/endpoint.h %D%/err.c %D%/err.h \
 	%D%/exponent.c %D%/exponent.h %D%/hash.c %D%/hash.h %D%/heap.c %D%/heap.h \
@@ -10,3 +10,4 @@ libbase_la_SOURCES = \
 	%D%/printable.c %D%/printable.h %D%/prng.c %D%/prng.h %D%/shares.c %D%/shares.h %D%/size.h \
 	%D%/table.c %D%/table.h %D%/text.c %D%/text.h %D%/timestamp.c %D%/timestamp.h \
 	%D%/tree.c %D%/tree.h %D%/units.c %D%/units.h
+libbase_la_LIBADD = $(SODIUM_LIBS)

@@ -26,7 +26,7 @@ write_key(struct bytes key, FILE *stream)
 static void
 write_value(struct bytes value, FILE *stream)
 {
-	char text[4096];
+	char text[4096 + 1];
 	const size_t part_len_max = sizeof(text) / 4 * 3;
 
 	if (value.len == 0) {

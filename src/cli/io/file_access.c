@@ -294,7 +294,6 @@ file_access_format(const struct file_access *access)
 		text = mem_resize(text, end + 1, 1);
 		text[at] = ':';
 		base64_encode(bytes_of(data, len), text + at + 1);
-		text[end] = '\0';
 	}
 	return text;
 }

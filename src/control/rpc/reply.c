@@ -316,7 +316,7 @@ reply_value(struct reply *reply, struct bytes value)
 	put_name(reply, "value_b64");
 	put(reply, "\"", 1);
 	if (reply->output != NULL) {
-		base64_encode(value, (char *)buffer_reserve(reply->output, len));
+		base64_encode(value, (char *)buffer_reserve(reply->output, len + 1));
 		buffer_commit(reply->output, len);
 	}
 	put(reply, "\"", 1);

@@ -48,7 +48,7 @@ END_TEST
 START_TEST(every_byte_survives_at_every_place)
 {
 	uint8_t before[258];
-	char text[344];
+	char text[345];
 	uint8_t after[258];
 
 	for (size_t i = 0; i < sizeof(before); i++)
