@@ -32,6 +32,8 @@ function read_header(line,    name, words)
 	} else if (line ~ /^struct [a-z_0-9]+;/) {
 		split(line, words, /[ ;]/)
 		promised["struct " words[2]] = promised["struct " words[2]] " " header
+	} else if (line ~ /^(static )?constexpr / && match(line, /[A-Za-z_0-9]+ =/)) {
+		declare(substr(line, RSTART, RLENGTH - 2))
 	} else if (is_enum && match(line, /^\t[A-Z][A-Z_0-9]*/)) {
 		declare(substr(line, 2, RLENGTH - 1))
 	} else if (line ~ /^[a-zA-Z_]/ && match(line, /[a-z_0-9]+\(/)) {
@@ -115,6 +117,8 @@ function finish(    one)
 	split($0, parts, ":")
 	file = parts[1]
 	line = substr($0, length(parts[1]) + length(parts[2]) + 3)
+	sub(/^enum (\[\[nodiscard\]\]|RUMOR_NODISCARD) /, "enum ", line)
+	sub(/^\[\[nodiscard\]\] /, "", line)
 	header = file
 	sub(/^src\//, "", header)
 	is_header = file ~ /\.h$/ && file ~ /^src\//
