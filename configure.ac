@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 AC_PREREQ([2.69])
-AC_INIT([rumord], [0.7.0], [], [rumord])
+AC_INIT([rumord], [0.8.0], [], [rumord])
 AC_CONFIG_SRCDIR([src/gossip/node.h])
 AC_CONFIG_AUX_DIR([build-aux])
 AC_CONFIG_MACRO_DIRS([m4])

@@ -4,7 +4,7 @@
 %global _lto_cflags %{nil}
 
 Name:           rumord
-Version:        0.7.0
+Version:        0.8.0
 Release:        1%{?dist}
 Summary:        Gossip daemon with an eventually consistent key-value store
 License:        MIT
@@ -206,6 +206,9 @@ fi
 %{_mandir}/man3/*
 
 %changelog
+* Fri Jan 08 2027 The rumord authors <maintainers@rumord.example> - 0.8.0-1
+- New upstream release; see NEWS, and docs/upgrade.md for the upgrade steps.
+
 * Fri Jan 08 2027 The rumord authors <maintainers@rumord.example> - 0.7.0-1
 - New upstream release; see NEWS, and docs/compatibility.md for the upgrade steps.
 
