@@ -10,7 +10,7 @@ AM_CFLAGS = $(OUR_CFLAGS)
 AM_LDFLAGS = $(OUR_LDFLAGS)
 
 EXTRA_DIST = bootstrap quickstart run-tests package LICENSE .clang-format .editorconfig \
-	debian packaging
+	debian packaging tools/find-compiler
 BUILT_SOURCES =
 CLEANFILES =
 bin_PROGRAMS =

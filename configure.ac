@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-AC_PREREQ([2.69])
+AC_PREREQ([2.71])
 AC_INIT([rumord], [0.8.0], [], [rumord])
 AC_CONFIG_SRCDIR([src/gossip/node.h])
 AC_CONFIG_AUX_DIR([build-aux])
@@ -8,6 +8,7 @@ AC_CONFIG_HEADERS([config.h])
 AM_INIT_AUTOMAKE([1.16 foreign subdir-objects no-dist-gzip dist-xz -Wall -Werror])
 AM_SILENT_RULES([yes])
 
+CC=$(CC=$CC "$srcdir/tools/find-compiler" "$ac_tool_prefix") || AC_MSG_ERROR([no suitable C compiler])
 AC_PROG_CC
 AC_USE_SYSTEM_EXTENSIONS
 # The size of time_t stays that of the system, because libevent takes struct timeval.
@@ -18,10 +19,6 @@ LT_INIT([disable-static])
 PKG_PROG_PKG_CONFIG([0.29])
 AC_REQUIRE_AUX_FILE([tap-driver.sh])
 AC_PROG_AWK
-
-# Autoconf 2.69 has no --runstatedir. The argument runstatedir=DIR works with every version.
-AS_IF([test -z "$runstatedir"], [runstatedir='${localstatedir}/run'])
-AC_SUBST([runstatedir])
 
 # --- options ------------------------------------------------------------
 
@@ -34,7 +31,7 @@ AC_ARG_ENABLE([coverage],
   [AS_HELP_STRING([--enable-coverage], [build for gcov or llvm-cov])])
 AC_ARG_ENABLE([fuzzers],
   [AS_HELP_STRING([--enable-fuzzers],
-    [build the fuzz targets with libFuzzer (needs CC=clang); without it they only replay their corpus])])
+    [build the fuzz targets with libFuzzer (needs CC=clang-22); without it they only replay their corpus])])
 AC_ARG_ENABLE([static-programs],
   [AS_HELP_STRING([--enable-static-programs],
     [link the programs statically (needs --disable-shared)])], [], [enable_static_programs=no])
@@ -73,7 +70,7 @@ PKG_CHECK_MODULES([LIBEVENT], [libevent_core >= 2.1.12])
 AM_COND_IF([HTTP],
   [PKG_CHECK_MODULES([EVHTTP], [libevent_extra >= 2.1.12], [],
      [AC_MSG_ERROR([libevent_extra 2.1.12 or later is missing; install it, or use --disable-web --disable-consul])])])
-PKG_CHECK_MODULES([JANSSON], [jansson >= 2.13])
+PKG_CHECK_MODULES([JANSSON], [jansson >= 2.14])
 AM_COND_IF([LMDB],
   [PKG_CHECK_MODULES([LMDB], [lmdb >= 0.9.22],
      [AC_DEFINE([HAVE_LMDB], [1], [Define to 1 to import the state of rumord 0.1.])],
@@ -134,22 +131,24 @@ AM_CONDITIONAL([INSTALL_SYSUSERS], [test "$sysusersdir" != no])
 
 # --- compiler flags: ours apart from the user's CFLAGS -------------------
 
-# The compilers of Debian 12 have a part of C23, under the name of its draft.
-AX_CHECK_COMPILE_FLAG([-std=c23], [C_STANDARD=-std=c23],
-  [AX_CHECK_COMPILE_FLAG([-std=c2x], [C_STANDARD=-std=c2x],
-     [AC_MSG_ERROR([$CC does not support C23; use GCC 16])])])
-AC_SUBST([C_STANDARD])
-AX_APPEND_FLAG([$C_STANDARD], [OUR_CFLAGS])
-AX_APPEND_COMPILE_FLAGS([-fno-common -Wall -Wextra -Wpedantic -Wconversion dnl
-  -Wsign-conversion -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wcast-qual dnl
-  -Wcast-align -Wpointer-arith -Wwrite-strings -Wundef -Wformat=2 -Wvla -Wswitch-enum dnl
-  -Wnull-dereference -Wimplicit-fallthrough -Wdouble-promotion],
-  [OUR_CFLAGS], [-Werror])
-# With this, sqrt() is an instruction on most processors, and the daemon loads no libm.
-AX_APPEND_COMPILE_FLAGS([-fno-math-errno], [OUR_CFLAGS], [-Werror])
-AX_APPEND_LINK_FLAGS([-Wl,--as-needed], [OUR_LDFLAGS])
-# Since gcc 15, an initializer clears only one member of a union, such as that of struct message.
-AX_APPEND_COMPILE_FLAGS([-fzero-init-padding-bits=unions], [OUR_CFLAGS], [-Werror])
+# RUMORD_IF_SUPPORTED(FLAG, THEN, ELSE): for a flag that depends on the processor or the linker
+AC_DEFUN([RUMORD_IF_SUPPORTED],
+  [AC_MSG_CHECKING([whether $CC supports $1])
+   saved_CFLAGS=$CFLAGS
+   CFLAGS="$CFLAGS -Werror $1"
+   AC_LINK_IFELSE([AC_LANG_PROGRAM], [is_supported=yes], [is_supported=no])
+   CFLAGS=$saved_CFLAGS
+   AC_MSG_RESULT([$is_supported])
+   AS_IF([test "$is_supported" = yes], [$2], [$3])])
+
+OUR_CPPFLAGS=
+OUR_CFLAGS="-std=c23 -Wall -Wextra -Wpedantic -Wconversion -Wsign-conversion -Wshadow \
+-Wstrict-prototypes -Wmissing-prototypes -Wcast-qual -Wcast-align -Wpointer-arith \
+-Wwrite-strings -Wundef -Wformat=2 -Wvla -Wswitch-enum -Wnull-dereference \
+-Wimplicit-fallthrough -Wdouble-promotion"
+OUR_LDFLAGS=-Wl,--as-needed
+# An initializer must clear all of a union, such as that of struct message. clang always does.
+AC_CHECK_DECL([__clang__], [], [AS_VAR_APPEND([OUR_CFLAGS], [" -fzero-init-padding-bits=unions"])])
 AS_IF([test "$enable_werror" = yes], [AS_VAR_APPEND([OUR_CFLAGS], [" -Werror"])])
 
 AS_CASE([$enable_sanitizers], [yes], [enable_sanitizers=address,undefined], [''], [enable_sanitizers=no])
@@ -158,12 +157,13 @@ AS_IF([test "$enable_sanitizers" != no],
      [" -fsanitize=$enable_sanitizers -fno-sanitize-recover=all -fno-omit-frame-pointer"])
    AS_VAR_APPEND([OUR_LDFLAGS], [" -fsanitize=$enable_sanitizers"])
    AC_DEFINE([SANITIZED], [1], [Define to 1 when built with sanitizers.])],
-  [AX_APPEND_COMPILE_FLAGS([-fstack-protector-strong -fstack-clash-protection -fcf-protection],
-     [OUR_CFLAGS], [-Werror])
-   AS_CASE([" $CFLAGS "], [*" -O0 "*], [],
-     [AX_APPEND_FLAG([-U_FORTIFY_SOURCE], [OUR_CPPFLAGS])
-      AX_APPEND_FLAG([-D_FORTIFY_SOURCE=2], [OUR_CPPFLAGS])])
-   AX_APPEND_LINK_FLAGS([-Wl,-z,relro -Wl,-z,now], [OUR_LDFLAGS])])
+  [AS_VAR_APPEND([OUR_CFLAGS], [" -fstack-protector-strong -ftrivial-auto-var-init=zero"])
+   for flag in -fstack-clash-protection -fcf-protection; do
+     RUMORD_IF_SUPPORTED([$flag], [AS_VAR_APPEND([OUR_CFLAGS], [" $flag"])])
+   done
+   AS_CASE([" $CPPFLAGS $CFLAGS "], [*" -O0 "* | *_FORTIFY_SOURCE*], [],
+     [OUR_CPPFLAGS="-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3"])
+   AS_VAR_APPEND([OUR_LDFLAGS], [" -Wl,-z,relro -Wl,-z,now"])])
 AS_IF([test "$enable_coverage" = yes],
   [AS_VAR_APPEND([OUR_CFLAGS], [" --coverage -O0"])
    AS_VAR_APPEND([OUR_LDFLAGS], [" --coverage"])])
@@ -206,13 +206,13 @@ AM_COND_IF([STATIC_PROGRAMS],
   [static_summary=no])
 AS_CASE([$enable_lto],
   [yes],
-    [AX_CHECK_LINK_FLAG([-flto=auto], [],
+    [RUMORD_IF_SUPPORTED([-flto=auto], [],
        [AC_MSG_ERROR([--enable-lto needs a compiler and linker that support -flto=auto])])],
   [no], [],
   [''],
     [enable_lto=no
      AS_CASE(["$enable_sanitizers $enable_coverage$enable_fuzzers: $CFLAGS "], [*yes*:*], [],
-       ["no "*" -O"[[23]]" "*], [AX_CHECK_LINK_FLAG([-flto=auto], [enable_lto=yes])])],
+       ["no "*" -O"[[23]]" "*], [RUMORD_IF_SUPPORTED([-flto=auto], [enable_lto=yes])])],
   [AC_MSG_ERROR([--enable-lto=$enable_lto: expected yes or no])])
 AM_CONDITIONAL([LTO], [test "$enable_lto" = yes])
 AC_SUBST([OUR_CPPFLAGS])

@@ -10,10 +10,10 @@ Summary:        Gossip daemon with an eventually consistent key-value store
 License:        MIT
 Source0:        %{name}-%{version}.tar.xz
 
-BuildRequires:  gcc
+BuildRequires:  gcc >= 16
 BuildRequires:  make
 BuildRequires:  pkgconfig(check) >= 0.15.2
-BuildRequires:  pkgconfig(jansson) >= 2.13
+BuildRequires:  pkgconfig(jansson) >= 2.14
 BuildRequires:  pkgconfig(libevent_core) >= 2.1.12
 BuildRequires:  pkgconfig(libevent_extra) >= 2.1.12
 BuildRequires:  pkgconfig(libsodium) >= 1.0.18
@@ -96,7 +96,7 @@ applications with librumor.
 
 %build
 %configure --with-systemdsystemunitdir=%{_unitdir} --with-sysusersdir=%{_sysusersdir} \
-    runstatedir=/run
+    --runstatedir=/run
 %make_build
 
 %install

@@ -104,7 +104,7 @@ unprivileged: bootstrap # all the above, in the tarball and as the user nobody
 # abidiff needs the types that only full debug information has. The daemon has link-time
 # optimization, so only its libraries get the optimizer's warnings.
 build-optimised: bootstrap
-	configure optimised CC=gcc CFLAGS='-O2 -g'
+	configure optimised CFLAGS='-O2 -g'
 	$(check_system) SYSTEM_TESTS=
 	$(make) check TESTS= check_PROGRAMS= check_LIBRARIES=
 
@@ -116,7 +116,7 @@ tools: build-optimised # the systemd units, and the scripts of benchmarks and mu
 
 # The simulations spend their time in the core. Elsewhere -O2 costs more than it saves.
 build-sanitized: bootstrap
-	configure sanitized --enable-sanitizers CC=gcc CFLAGS='-O1 -g1' $(gold)
+	configure sanitized --enable-sanitizers CFLAGS='-O1 -g1' $(gold)
 	$(make) CFLAGS='-O2 -g1 -fno-semantic-interposition' libcore.la
 	$(make) $(library_flags)
 	$(make) $(test_flags) check TESTS=
@@ -128,7 +128,7 @@ sanitized-daemons: build-sanitized # tests with real daemons, with those sanitiz
 	$(check_system) -C sanitized SYSTEM_TESTS='$$(SANITIZED_SYSTEM_TESTS)'
 
 # The linters need only the flags of a build.
-lint_build = configure linters --enable-sanitizers CC=gcc
+lint_build = configure linters --enable-sanitizers
 lint: bootstrap # formatters and linters, without the analyzer of clang-tidy
 	$(lint_build)
 	TIDY_ANALYZER=no TIDY_CACHE= $(check) TESTS='$$(LINT_TESTS)'
@@ -159,12 +159,11 @@ models: bootstrap # the Promela models of the quorum protocol
 	$(check) TESTS='$$(MODEL_TESTS)'
 
 build-threads: bootstrap
-	configure threads --enable-sanitizers=thread CC=gcc CFLAGS='-O1 -g1'
+	configure threads --enable-sanitizers=thread CFLAGS='-O1 -g1'
 	$(make)
 
-# GCC 12's ThreadSanitizer cannot start with the address randomization of some kernels.
 threads: build-threads # tests with real daemons and the thread sanitizer
-	setarch -R $(check_system) -C threads SYSTEM_TESTS='$$(THREAD_SYSTEM_TESTS)'
+	$(check_system) -C threads SYSTEM_TESTS='$$(THREAD_SYSTEM_TESTS)'
 
 consul: build-optimised # real Consul clients, and a comparison with Consul
 	$(check_system) -j 2 -C optimised SYSTEM_TESTS='$$(CONSUL_TESTS)'
@@ -177,7 +176,7 @@ chaos: build-optimised build-releases # fault injection on real daemons
 # fuzzer nowhere. The same goes for the containers, whose branches still guide it.
 build-fuzzers: bootstrap
 	export GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=16777216
-	configure clang --enable-fuzzers --enable-sanitizers CC=clang CFLAGS='-O1 -g1'
+	configure clang --enable-fuzzers --enable-sanitizers CC=clang-22 CFLAGS='-O1 -g1'
 	make CFLAGS='-O2 -g1 -fno-sanitize=fuzzer-no-link' src/base/hash.lo
 	make CFLAGS='-O2 -g1 -fno-sanitize-coverage=trace-cmp' \
 		src/base/{heap,prng,table,tree}.lo src/gossip/state/sketch.lo

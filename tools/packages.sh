@@ -3,18 +3,25 @@
 # The Debian packages that building and testing need, and their installation. Sourced.
 
 BUILD_PACKAGES=(
-	autoconf autoconf-archive automake gcc libc6-dev libevent-dev
-	libjansson-dev liblmdb-dev libsodium-dev libtool libxxhash-dev make pkg-config
+	autoconf automake libc6-dev libevent-dev libjansson-dev liblmdb-dev libsodium-dev
+	libtool libxxhash-dev make pkg-config
 )
+FIND_COMPILER=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)/find-compiler
+# The GCC of Debian 12 and 13 is too old. If CC is set, configure judges that compiler.
+COMPILER=${CC:-$("$FIND_COMPILER" 2>/dev/null)} || BUILD_PACKAGES+=(clang-22)
+
 # For ./run-tests, and in addition for its --ci and --full.
 TEST_PACKAGES=(binutils check curl jq openssh-client perl procps python3 socat)
 FULL_TEST_PACKAGES=(
 	abigail-tools acl bind9-dnsutils build-essential ca-certificates chromium
-	chromium-driver clang clang-format clang-tidy debhelper debootstrap dnsmasq-base
-	e2fsprogs fish flake8 gdb git iproute2 libclang-rt-dev libconfuse-dev lintian
-	mandoc musl-tools mypy nftables openssl rpm rpmlint shellcheck spin strace systemd
+	chromium-driver clang-22 clang-format-22 clang-tidy-22 debhelper debootstrap
+	dnsmasq-base e2fsprogs fish flake8 gdb git iproute2 libclang-rt-22-dev lintian
+	mandoc musl-dev mypy nftables openssl rpm rpmlint shellcheck spin strace systemd
 	systemd-container vde-switch vde-wirefilter vim xz-utils zsh
 )
+
+# For the builds of earlier releases.
+FULL_TEST_PACKAGES+=(autoconf-archive libconfuse-dev)
 
 # For tests/system/sudo.test.
 FULL_TEST_PACKAGES+=(sudo)
@@ -58,16 +65,15 @@ BENCH_UNPACKED_PACKAGES=(etcd-client etcd-server knot redis-server serf)
 # How to recognize the content of a package that did not come from apt.
 declare -A PACKAGE_PROBES=(
 	[autoconf]='command -v autoreconf'
-	[autoconf-archive]='has_macro ax_append_compile_flags'
 	[automake]='command -v automake'
 	[binutils]='command -v objdump'
 	[check]='pkg-config check'
+	[clang-22]='command -v clang-22'
 	[curl]='command -v curl'
 	[dpkg-dev]='command -v dpkg-buildpackage'
-	[gcc]='command -v cc'
 	[git]='command -v git'
 	[jq]='command -v jq'
-	[libc6-dev]='cc -E -include stdio.h -x c /dev/null'
+	[libc6-dev]="${COMPILER:-cc} -E -include stdio.h -x c /dev/null"
 	[libevent-dev]='pkg-config libevent_core libevent_extra'
 	[libjansson-dev]='pkg-config jansson'
 	[liblmdb-dev]='pkg-config lmdb'
@@ -82,17 +88,6 @@ declare -A PACKAGE_PROBES=(
 	[python3]='command -v python3'
 	[socat]='command -v socat'
 )
-
-# has_macro NAME: whether aclocal finds NAME.m4
-has_macro()
-{
-	local directory directories
-	IFS=: read -ra directories <<<"$(aclocal --print-ac-dir):/usr/share/aclocal:${ACLOCAL_PATH:-}"
-	for directory in "${directories[@]}"; do
-		[ ! -e "$directory/$1.m4" ] || return 0
-	done
-	return 1
-}
 
 # missing_packages PACKAGE...: those of them that are not installed, one a line
 missing_packages()
@@ -125,12 +120,19 @@ require_packages()
 	[ ${#assumed[@]} -eq 0 ] || echo "cannot check these without apt: ${assumed[*]}" >&2
 	[ ${#missing[@]} -gt 0 ] || return 0
 	echo "missing: ${missing[*]}" >&2
+	explain_compiler
 	if command -v apt-get >/dev/null; then
 		explain_root install "${missing[@]}"
 	else
 		echo "These are Debian's package names. Install what provides them on this system." >&2
 	fi
 	return 1
+}
+
+# explain_compiler: if there is none, says what was found and what would do
+explain_compiler()
+{
+	"$FIND_COMPILER" >/dev/null || true
 }
 
 # explain_root ARGUMENT...: of apt-get
@@ -169,9 +171,12 @@ install_build_dependencies()
 {
 	local log=$1 missing
 	install_packages "$log" dpkg-dev || return 1
+	[ -z "$COMPILER" ] ||
+		export DEB_BUILD_PROFILES="pkg.rumord.own-compiler ${DEB_BUILD_PROFILES:-}"
 	missing=$(dpkg-checkbuilddeps 2>&1) && return 0
 	if ! can_install; then
 		echo "missing: ${missing##*dependencies: }" >&2
+		explain_compiler
 		explain_root build-dep "$PWD"
 		return 1
 	fi
@@ -190,6 +195,7 @@ install_now()
 			>"$log" 2>&1 </dev/null ||
 		{
 			tail -n 20 "$log" >&2
+			explain_compiler
 			return 1
 		}
 }

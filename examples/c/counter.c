@@ -78,7 +78,7 @@ main(int argc, char **argv)
 
 	if (result != RUMOR_OK) {
 		perror(rumor_socket_path(NULL));
-		return result;
+		return (int)result;
 	}
 	/* After a conflict nothing was written, so this is safe to repeat. After a
 	 * timeout or a lost connection the write may still take effect, and a retry
@@ -87,5 +87,5 @@ main(int argc, char **argv)
 		result = raise_once(rumor, key);
 	while (result == RUMOR_CONFLICT);
 	rumor_close(rumor);
-	return result;
+	return (int)result;
 }

@@ -83,5 +83,5 @@ main(int argc, char **argv)
 	event_free(readable);
 	event_base_free(base);
 	rumor_close(rumor);
-	return result;
+	return (int)result;
 }

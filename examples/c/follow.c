@@ -70,5 +70,5 @@ main(int argc, char **argv)
 		last = state;
 	}
 	rumor_close(rumor);
-	return result;
+	return (int)result;
 }

@@ -62,12 +62,12 @@ main(int argc, char **argv)
 	result = rumor_open(NULL, 0, &rumor);
 	if (result != RUMOR_OK) {
 		perror(rumor_socket_path(NULL));
-		return result;
+		return (int)result;
 	}
 	result = argc == 2 ? print_setting(rumor, argv[1])
 			   : change_setting(rumor, argv[1], argv[2]);
 	if (result != RUMOR_OK)
 		fprintf(stderr, "%s: %s\n", argv[1], rumor_error_text(rumor));
 	rumor_close(rumor);
-	return result;
+	return (int)result;
 }

@@ -2,7 +2,7 @@
 # One target for each decoder, and one for nodes that talk.
 #
 # A target is tests/fuzz/fuzz_<name>.c with its inputs in tests/fuzz/corpus/<name>/, which
-# `make check` replays. With --enable-fuzzers --enable-sanitizers and CC=clang it is built
+# `make check` replays. With --enable-fuzzers --enable-sanitizers and CC=clang-22 it is built
 # with libFuzzer instead: `make check-fuzz` runs each briefly from a fixed seed, and `make fuzz`
 # for TIME seconds. An input that breaks one is left in the directory fuzz/; once the cause is
 # fixed it joins the corpus.

@@ -298,7 +298,7 @@ tests_system_watchers_LDADD = libclient.la libbase.la $(JANSSON_LIBS)
 # Preloaded, so it is neither linked to anything nor hardened.
 PRELOADED = tests/system/broken.so tests/system/fatal.so tests/system/skew.so
 $(PRELOADED): tests/system/%.so: tests/system/%.c
-	$(AM_V_CC)$(MKDIR_P) tests/system && $(CC) $(C_STANDARD) -D_GNU_SOURCE -O2 -fPIC \
+	$(AM_V_CC)$(MKDIR_P) tests/system && $(CC) -std=c23 -D_GNU_SOURCE -O2 -fPIC \
 		-shared -o $@ $<
 EXTRA_DIST += tests/system/history.sh tests/system/jobs.sh tests/system/keys.sh tests/system/messages.sh \
 	tests/system/viewer.c
