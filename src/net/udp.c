@@ -350,7 +350,8 @@ send_on_spare(struct udp *udp, const struct address *to, struct mmsghdr *header)
 void
 udp_flush(struct udp *udp)
 {
-	struct outbox outbox;
+	/* Clearing its 15 KiB would cost more than a datagram does. */
+	__attribute__((uninitialized)) struct outbox outbox;
 	unsigned done = 0;
 
 	fill_outbox(udp, &outbox);
