@@ -11,8 +11,8 @@ tidy_target = $(firstword $(foreach list,$(tidy_lists), \
 tidy_target_flags = $(if $1, \
 	$(or $($1_CPPFLAGS),$(AM_CPPFLAGS)) $(or $($1_CFLAGS),$(AM_CFLAGS)), \
 	$(AM_CPPFLAGS) -I$(top_srcdir)/src/client $(AM_CFLAGS))
-# The build may have flags that clang 14 does not know.
-tidy_for_clang = $(patsubst -std=c23,-std=c2x,$(filter-out -fzero-init-padding-bits=%,$1))
+# The build may have a flag that only GCC knows.
+tidy_for_clang = $(filter-out -fzero-init-padding-bits=%,$1)
 
 .PHONY: tidy-flags $(FILES:%=tidy-flags/%)
 tidy-flags: $(FILES:%=tidy-flags/%)

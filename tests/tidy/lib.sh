@@ -91,18 +91,18 @@ in_parallel()
 	nonempty "files for $1" | xargs -d '\n' -n "$count" -P "$jobs" "$@"
 }
 
-# require_llvm TOOL: sets $tool to version 14 of it, as results differ between versions.
+# require_llvm TOOL: sets $tool to version 22 of it, as results differ between versions.
 # Skips the test if that is not installed.
 require_llvm()
 {
 	local version
-	tool=$(command -v "$1-14" || command -v "$1") || skip_all "no $1"
+	tool=$(command -v "$1-22" || command -v "$1") || skip_all "no $1"
 	if ! version=$("$tool" --version 2>&1) || [[ $version != *"version "[0-9]* ]]; then
 		fail "$1 runs" "$version"
 		finish
 		exit
 	fi
-	[[ $version == *"version 14."* ]] || skip_all "$1 is not version 14"
+	[[ $version == *"version 22."* ]] || skip_all "$1 is not version 22"
 }
 
 # same_output WANTED GOT: runs the two functions, and prints the difference of their output
