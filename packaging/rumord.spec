@@ -71,15 +71,6 @@ rumord is a gossip daemon with an eventually consistent key-value store.
 This package contains the C library that applications use to read, write and
 watch keys through the local daemon.
 
-%package compat-libs
-Summary:        Client library for the rumord gossip daemon (0.1 ABI)
-
-%description compat-libs
-rumord is a gossip daemon with an eventually consistent key-value store.
-
-This package contains the deprecated library for programs linked against
-librumor 0.1. Programs built with rumord-devel use rumord-libs.
-
 %package devel
 Summary:        Client library for the rumord gossip daemon (development files)
 Requires:       %{name}-libs%{?_isa} = %{version}-%{release}
@@ -194,10 +185,6 @@ fi
 %license LICENSE
 %{_libdir}/librumor.so.1*
 
-%files compat-libs
-%license LICENSE
-%{_libdir}/librumor.so.0*
-
 %files devel
 %{_includedir}/rumor.h
 %{_libdir}/librumor.so
@@ -208,6 +195,7 @@ fi
 %changelog
 * Fri Jan 08 2027 The rumord authors <maintainers@rumord.example> - 0.8.0-1
 - New upstream release; see NEWS, and docs/upgrade.md for the upgrade steps.
+- Remove the package rumord-compat-libs.
 
 * Fri Jan 08 2027 The rumord authors <maintainers@rumord.example> - 0.7.0-1
 - New upstream release; see NEWS, and docs/compatibility.md for the upgrade steps.
