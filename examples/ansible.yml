@@ -16,7 +16,7 @@
 #
 # To change the key, run the playbook after each step of "Changing the key" in rumord(8). Members
 # outside the inventory, such as VMs of cloud-config.yaml, need those steps too. Before a change of
-# version, read docs/compatibility.md; rumor-web and rumor-consul are not upgraded here. For a cluster
+# version, read docs/upgrade.md; rumor-web and rumor-consul are not upgraded here. For a cluster
 # that is already running, see "Move an invited cluster to Ansible" in docs/install.md.
 #
 # Scripts are passed as stdin, so that a failure shows only their message, under "stderr".
