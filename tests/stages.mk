@@ -9,14 +9,14 @@
 PROGRAMS = unit heavy-unit sources
 DAEMONS = daemons heavy-daemons
 TESTING = unprivileged long tools sanitized-unit sanitized-daemons compat-last sanitized-heavy \
-	threads compat i386 portability minimal booted
+	threads i386 portability minimal booted
 BACKGROUND = build-optimised build-sanitized build-releases lint build-threads build-fuzzers \
 	fuzz build-i386 build-musl build-hosts packages distcheck analyzer models
 WAITING = compat-data sanitized-heavy consul chaos
 
 ci_stages = build-optimised build-sanitized build-releases unprivileged long tools \
 	sanitized-unit sanitized-daemons lint compat-data compat-last
-full_stages = $(filter-out compat-data compat-last,$(TESTING) $(BACKGROUND) $(WAITING))
+full_stages = $(TESTING) $(BACKGROUND) $(WAITING)
 ci: $(ci_stages)
 full: $(full_stages)
 
@@ -140,12 +140,9 @@ compat-data: build-optimised build-releases # the stored data of every release
 	$(check_system) -C optimised SYSTEM_TESTS='$$(COMPAT_DATA_TESTS)'
 
 compat-last: build-optimised # the programs of the last release
-	COMPAT_RELEASES=last $(check_system) -C optimised SYSTEM_TESTS='$$(COMPAT_PROGRAM_TESTS)'
+	$(check_system) -C optimised SYSTEM_TESTS='$$(COMPAT_PROGRAM_TESTS)'
 
 # --- only in --full ---
-
-compat: build-optimised build-releases # the data and the programs of every release
-	$(check_system) -C optimised SYSTEM_TESTS='$$(COMPAT_TESTS)'
 
 sanitized-heavy: build-sanitized # heavy-unit and the large simulations, with the sanitizers
 	$(check) -C sanitized TESTS='$$(HEAVY_TESTS) $$(LARGE_SIM_TESTS)'

@@ -30,7 +30,3 @@ src/client/rumor.pc: $(srcdir)/src/client/rumor.pc.in Makefile
 		-e 's|@includedir[@]|$(includedir)|g' \
 		-e 's|@libdir[@]|$(libdir)|g' \
 		$(srcdir)/src/client/rumor.pc.in >$@.tmp && mv $@.tmp $@
-
-# tests/compat/abi.test compiles these with the header of each release.
-EXTRA_DIST += tests/abi/both.c tests/abi/forked.c tests/abi/calls-0.1.c \
-	tests/abi/calls-0.2.c tests/abi/calls-0.3.c tests/abi/probe.h tests/abi/soname-0.c

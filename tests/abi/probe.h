@@ -3,8 +3,10 @@
 
 /*
  * Shared by the programs of tests/compat/abi.test. Each prints what it observes, and
- * the test compares that with its output under the library of a release.
+ * the test compares that with its output under the library of the last release. The
+ * daemon is at $RUMOR_SOCKET.
  */
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,6 +16,8 @@
 
 /* The test makes this the installed header of the version that it compiles with. */
 #include "client/rumor.h"
+
+#define TIMEOUT_MS 60000
 
 /* Exits if a step that is not under test fails. */
 static inline void
@@ -32,6 +36,43 @@ report(const char *step, const struct rumor *rumor, enum rumor_result result)
 	printf("%s: %d, reason '%s', %s\n", step, (int)result,
 		rumor_error_reason(rumor),
 		rumor_error_text(rumor)[0] != '\0' ? "text" : "no text");
+}
+
+static inline struct rumor *
+open_daemon(void)
+{
+	struct rumor *rumor = NULL;
+
+	require(rumor_open(NULL, TIMEOUT_MS, &rumor) == RUMOR_OK, "rumor_open");
+	return rumor;
+}
+
+static inline void
+set_text(struct rumor *rumor, const char *key, const char *value)
+{
+	const struct rumor_write write = {
+		.key = key, .value = value, .value_len = strlen(value)};
+
+	report("set", rumor, rumor_set(rumor, &write, NULL));
+}
+
+static inline void
+await_readable(int fd)
+{
+	require(poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, TIMEOUT_MS) == 1,
+		"poll");
+}
+
+/* Processes events until a handler sets the flag. */
+static inline void
+await_handler(struct rumor *rumor, bool *is_called)
+{
+	*is_called = false;
+	while (!*is_called) {
+		await_readable(rumor_fd(rumor));
+		/* Some calls have no daemon, and their handlers print that. */
+		(void)rumor_process(rumor);
+	}
 }
 
 /* Returns a non-blocking listener, through which a program plays the daemon. */

@@ -2,7 +2,13 @@
 # SPDX-License-Identifier: MIT
 # What a release says about its own interface, in its --help, rpc.describe and manual pages:
 # probes derived from that, and the parts of it that no written probe uses. Sourced.
-# shellcheck disable=SC2154 # $prefix and $work come from lib.sh
+# shellcheck disable=SC2154 # $compat, $prefix and $work come from lib.sh
+
+# is_removed KIND NAME: whether the file "removed" lists it
+is_removed()
+{
+	grep -qxF -e "$1 $2" "$compat/removed"
+}
 
 # commands RELEASE [COMMAND]: those that the help of rumor, or of that command, lists
 commands()
@@ -15,9 +21,7 @@ commands()
 invocations()
 {
 	local name
-	for name in rumord rumor-consul rumor-web rumor; do
-		! program "$1" "$name" >/dev/null || echo "$name"
-	done
+	printf '%s\n' rumord rumor-consul rumor-web rumor
 	commands "$1" | grep . | while read -r name; do
 		echo "rumor $name"
 		commands "$1" "$name" | sed "s/^/rumor $name /"
@@ -37,37 +41,16 @@ options()
 	fi | sed -nE 's/^ +((-.), )?(--[a-z-]+)( [A-Z]+)?.*/\3 -\2\4/p' | sed 's/ --/ -/'
 }
 
-# option_probes RELEASE PROGRAM [COMMAND...]: it accepts each option, in each spelling. If the
-# release takes abbreviations, those are all prefixes that are unique in the release. From 0.3 on,
-# only those of earlier releases are accepted.
+# option_probes RELEASE PROGRAM [COMMAND...]: it accepts each option, in each spelling
 option_probes()
 {
-	local abbreviates=0
-	is_at_least "$1" 0.3 || ! exits 0 "$(program "$1" "$2")" "${@:3}" --hel ||
-		abbreviates=1
 	echo "2 - ${*:2} --no-such-option --help"
-	options "$@" | awk -v command="${*:2}" -v abbreviates=$abbreviates '
-		{ long[NR] = $1; short[NR] = $2; argument[NR] = $3 == "" ? "" : " 1s" }
-		function step(option, i) { print "0 - " command " " option argument[i] " --help" }
-		function is_unique(start, i, j) {
-			for (j in long)
-				if (j != i && index(long[j], start) == 1)
-					return 0
-			return 1
-		}
-		END {
-			for (i = 1; i <= NR; i++) {
-				step(long[i], i)
-				if (short[i] != "-")
-					step(short[i], i)
-				if (argument[i] != "")
-					print "0 - " command " " long[i] "=1s --help"
-				for (n = 3; abbreviates && n < length(long[i]); n++)
-					if (is_unique(substr(long[i], 1, n), i))
-						step(substr(long[i], 1, n), i)
-			}
-			exit NR == 0
-		}'
+	options "$@" | awk -v command="${*:2}" '
+		function step(words) { print "0 - " command " " words " --help" }
+		{ argument = $3 == "" ? "" : " 1s"; step($1 argument) }
+		$2 != "-" { step($2 argument) }
+		$3 != "" { step($1 "=1s") }
+		END { exit NR == 0 }'
 }
 
 # settings RELEASE: KEY=VALUE for the default and both ends of the range of each key
@@ -87,13 +70,12 @@ settings()
 		END { if (key == "") exit 1 }' "${prefix[$1]}/share/man/man5/rumord.conf.5"
 }
 
-# setting_probes RELEASE: each of these is accepted and, if the release can print its
-# configuration, read as the same value
+# setting_probes RELEASE: each of these is accepted, and read as the same value
 setting_probes()
 {
-	local one arguments prints=
-	! exits 0 "$(program "$1" rumord)" --print-config --help || prints=yes
+	local one arguments
 	settings "$1" | while read -r one; do
+		! is_removed setting "${one%%=*}" || continue
 		# Other keys make room for the ends of these ranges.
 		case $one in
 		failure.probe_interval=*) arguments="failure.probe_timeout{,_min}=1ms" ;;
@@ -102,17 +84,10 @@ setting_probes()
 		failure.probe_timeout_min=*) arguments="failure.probe_{interval,timeout}=10min" ;;
 		control.line_size_max=4KiB) # plus the smallest value in base64
 			one=control.line_size_max=4184 arguments=limits.value_size_max=64 ;;
-		control.connection_count_max=*) arguments=control.connections_per_user_max=1 ;;
-		control.connections_per_user_max=*) arguments=control.connection_count_max=16384 ;;
-		limits.clock_drift_max=*) arguments=limits.ephemeral_life=1d ;;
 		*) arguments= ;;
 		esac
 		arguments="-c /dev/null ${arguments:+--set=$arguments }--set '$one'"
-		if [ -n "$prints" ]; then
-			echo "0 text setting ${one%%=*} $arguments"
-		else
-			echo "0 - rumord --check $arguments"
-		fi
+		echo "0 text setting ${one%%=*} $arguments"
 	done
 }
 
@@ -146,6 +121,7 @@ unused_options()
 			case $command:$long in
 			*:--help | ?*:--socket | ?*:--timeout) continue ;;
 			esac
+			! is_removed option "$name $long" || continue
 			[ "$short" != - ] || short=$long
 			grep -aqE -e " ($long|$short)( |=|$)" "$work/uses" ||
 				echo "$name $command $long"

@@ -20,6 +20,9 @@ declare -A prefix=()
 declare -A this=([rumor]=$RUMOR [rumord]=$RUMORD [rumor-sim]=$build/rumor-sim
 	[rumor-web]=$RUMOR_WEB [rumor-consul]=$RUMOR_CONSUL)
 all_releases=$("$compat/release" --list) || bail_out "cannot list the releases"
+# The only one whose programs run together with those of this build.
+# shellcheck disable=SC2034 # for the tests
+last_release=${all_releases##*$'\n'}
 
 # need VERSION...: builds those that are missing. That takes a while, so a test calls this before
 # it starts a daemon.
@@ -32,30 +35,16 @@ need()
 	done
 }
 
-# select_releases FIRST: sets $releases to those of $COMPAT_RELEASES from FIRST on, oldest first,
-# and builds them. Fails if there are none.
-select_releases()
+# need_since FIRST: sets $releases to that release and all later ones, oldest first, and builds them
+need_since()
 {
-	local version wanted=${COMPAT_RELEASES:-$all_releases}
-	wanted=${wanted//last/${all_releases##*$'\n'}}
-	for version in $wanted; do
-		grep -qxF -e "$version" <<<"$all_releases" ||
-			bail_out "COMPAT_RELEASES has $version: expected last or ${all_releases//$'\n'/ }"
-	done
+	local version
 	releases=
 	for version in $all_releases; do
 		is_at_least "$version" "$1" || continue
-		grep -qwF "$version" <<<"$wanted" || continue
 		need "$version"
 		releases+=${releases:+ }$version
 	done
-	[ -n "$releases" ]
-}
-
-# select_or_skip FIRST: the same, for a test that has nothing else to check
-select_or_skip()
-{
-	select_releases "$1" || skip_all "COMPAT_RELEASES has no release from $1 on"
 }
 
 # program VERSION NAME: prints its path; fails if that version has no such program
@@ -78,11 +67,10 @@ use()
 	bail_out "release $1 is not built: call need first"
 }
 
-# is_current VERSION: whether it has the wire protocol, the encryption and the state format
-# of this build, so that both can form a cluster and open each other's state
-is_current()
+# runs NAME VERSION: whether that daemon is the program of that version
+runs()
 {
-	[ "$1" != 0.1 ]
+	cmp -s "/proc/${pid[$1]}/exe" "$(program "$2" rumord)"
 }
 
 # is_at_least VERSION RELEASE

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: MIT
-# Prints the steps of probe files that apply to `release`, one a line, with these fields
-# separated by tabs: number, program, probe, exit status, comparison, command.
+# Prints the steps of probe files, one a line, with these fields separated by tabs: number,
+# program, probe, exit status, comparison, command.
 
 function flush() {
-	if (step != "" && applies)
+	if (step != "")
 		print ++count "\t" step
 	step = ""
 }
@@ -18,12 +18,10 @@ function flush() {
 
 { flush() }
 
-/^\[[^]]+\]( except( [0-9.]+)+)?$/ {
+/^\[[^]]+\]$/ {
 	program = FILENAME
 	gsub(/.*\/|\.probes$/, "", program)
-	split(substr($0, 2), header, "]")
-	probe = header[1]
-	applies = !index(header[2] " ", " " release " ")
+	probe = substr($0, 2, length($0) - 2)
 	next
 }
 

@@ -5,7 +5,6 @@ package main
 import (
 	"bufio"
 	"bytes"
-	"encoding/binary"
 	"encoding/hex"
 	"fmt"
 	"io"
@@ -13,7 +12,6 @@ import (
 	"strings"
 
 	"github.com/flynn/noise"
-	"golang.org/x/crypto/chacha20"
 )
 
 // A record is a datagram, or all that one side has sent on a stream.
@@ -88,14 +86,6 @@ func (e *eavesdropper) openExchange(request, reply record) {
 	}
 }
 
-func (e *eavesdropper) openOld(packet []byte) {
-	number, size := binary.Uvarint(packet[13:])
-	tag, body := packet[13+size:][:10], join(packet[23+size:])
-	nonce := join(tag, packet[5:13], le.AppendUint64(nil, number)[:6])
-	must(chacha20.NewUnauthenticatedCipher(e.keys[3], nonce)).XORKeyStream(body, body)
-	report("old", body)
-}
-
 // All that the cluster key gives is tried as a private key, and as the key of a session.
 func eavesdrop(keys subkeys, private []byte) {
 	known := [][]byte{keys[2], keys[3], keys[4], keys[5], make([]byte, 32)}
@@ -112,17 +102,12 @@ func eavesdrop(keys subkeys, private []byte) {
 		}
 	}
 	for _, packet := range records {
-		if packet.protocol != "udp" {
+		if kind := packet.data[0]; packet.protocol != "udp" || (kind != typeData && kind != typeData+1) {
 			continue
 		}
-		switch packet.data[0] {
-		case typeOldDatagram, typeOldControl:
-			e.openOld(packet.data)
-		case typeData, typeData + 1:
-			for _, key := range e.dataKeys {
-				if plain, err := openDatagram(key, packet.data); err == nil {
-					report("data", plain)
-				}
+		for _, key := range e.dataKeys {
+			if plain, err := openDatagram(key, packet.data); err == nil {
+				report("data", plain)
 			}
 		}
 	}

@@ -31,13 +31,11 @@ import (
 )
 
 const (
-	typeOldDatagram = 0x81
-	typeOldControl  = 0x82
-	typeInit        = 0x85
-	typeResponse    = 0x86
-	typeData        = 0x89
-	typeHello       = 0x8b
-	typeAnswer      = 0x8c
+	typeInit     = 0x85
+	typeResponse = 0x86
+	typeData     = 0x89
+	typeHello    = 0x8b
+	typeAnswer   = 0x8c
 )
 
 var le = binary.LittleEndian

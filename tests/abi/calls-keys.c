@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 
-/* Calls every function of release 0.1, with the daemon at $RUMOR_SOCKET. */
+/* Connections, plain reads and writes, lists and raw calls. */
 #include <errno.h>
 
 #include "probe.h"
@@ -181,7 +181,8 @@ main(void)
 	printf("no daemon: %d, ENOENT %d, untouched %d\n", (int)result, error == ENOENT,
 		rumor == NULL);
 	printf("timeout %d, socket %s\n", RUMOR_TIMEOUT_MS, rumor_socket_path("given"));
-	require(rumor_open(NULL, 60000, &rumor) == RUMOR_OK, rumor_socket_path(NULL));
+	require(rumor_open(NULL, TIMEOUT_MS, &rumor) == RUMOR_OK,
+		rumor_socket_path(NULL));
 	try_values(rumor);
 	try_conditions(rumor);
 	try_lists(rumor);

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 
-/* Uses what release 0.6 added: no function, but ephemeral keys and locks in a full
- * state. The daemon at $RUMOR_SOCKET has a limits.state_size_max of 1 MiB. */
+/* Ephemeral keys and locks in a full state. The daemon has a limits.state_size_max of
+ * 1 MiB. */
 #include "probe.h"
 
-#define TIMEOUT_MS 60000
 #define FILLER_SIZE_MAX ((size_t)256 << 10)
 #define FILLER_COUNT_MAX 100
 
@@ -54,9 +53,8 @@ try_lock(struct rumor *rumor)
 int
 main(void)
 {
-	struct rumor *rumor;
+	struct rumor *rumor = open_daemon();
 
-	require(rumor_open(NULL, TIMEOUT_MS, &rumor) == RUMOR_OK, "rumor_open");
 	fill(rumor);
 	try_ephemeral(rumor);
 	try_lock(rumor);
