@@ -2,8 +2,8 @@
 # Fault injection on real daemons; see README.md.
 
 # make check-system SYSTEM_TESTS='$(CHAOS_TESTS)'
-CHAOS_TESTS = tests/chaos/half-broken.test tests/chaos/rejects-0.2.test \
-	tests/chaos/seeded.test tests/chaos/truth.test tests/chaos/views.test
+CHAOS_TESTS = tests/chaos/half-broken.test tests/chaos/seeded.test tests/chaos/truth.test \
+	tests/chaos/views.test
 
 TESTS += tests/chaos/unit.test
 EXTRA_DIST += $(CHAOS_TESTS) \
@@ -36,7 +36,6 @@ EXTRA_DIST += $(CHAOS_TESTS) \
 	tests/chaos/schedule.py \
 	tests/chaos/service_client.py \
 	tests/chaos/slow-pair.schedule \
-	tests/chaos/stopped-majority.schedule \
 	tests/chaos/test_half_broken.py \
 	tests/chaos/test_listings.py \
 	tests/chaos/test_locks.py \
@@ -53,7 +52,7 @@ EXTRA_DIST += $(CHAOS_TESTS) \
 chaos: all
 	$(AM_V_at)$(MAKE) $(AM_MAKEFLAGS) tests/system/broken.so tests/system/skew.so
 	$(AM_V_at)$(top_srcdir)/tests/chaos/run --build . --time '$(TIME)' \
-		$${SEED:+--seed "$$SEED"} $${JOBS:+--jobs "$$JOBS"} $${OLD:+--old "$$OLD"} \
+		$${SEED:+--seed "$$SEED"} $${JOBS:+--jobs "$$JOBS"} \
 		$${RELEASE:+--release "$$RELEASE"} $${SCHEDULE:+--schedule "$$SCHEDULE"} \
 		$${EPISODE:+--episode "$$EPISODE"}
 .PHONY: chaos

@@ -33,7 +33,7 @@ class CanaryClient:
         """Each lock is new, so not even an earlier attempt can hold it."""
         experiment = self.experiment
         client = LockClient(self.host, experiment.programs.rumor, experiment.recorder, random,
-                            experiment.stopping, has_leases=False)
+                            experiment.stopping, varies_lease=False)
         key = f"{CANARY}lock/{self.host}/{next(self.serial_numbers)}"
         return client.hold(key, 1, TIMEOUT_SECONDS, 0, uses_data=False).status == 0
 

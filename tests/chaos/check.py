@@ -10,7 +10,7 @@ from check_locks import check_lock
 from check_registers import check_counter, check_register
 from check_verdicts import check_verdicts, summarize_verdicts
 from check_views import check_views, summarize_views
-from history import FEATURES, Event, Violation, group_by, select
+from history import Event, Violation, group_by, select
 from register_client import COUNTER, count_of
 
 # A run with fewer successes under faults shows nothing. Both are far below the usual rates.
@@ -53,13 +53,8 @@ def check_final(final, ops):
         yield from check_counter(ops, count_of(reads[0]))
 
 
-def features_of(events):
-    return [name for setup in select(events, "setup") for name in setup.features]
-
-
 def check(events):
     """Returns the violations."""
-    features = features_of(events)
     violations = [Violation(p.kind, p.text, []) for p in select(events, "problem")]
     if not select(events, "recovered"):
         # Writes that were still in flight are missing, and would look like phantoms.
@@ -70,12 +65,12 @@ def check(events):
         violations += check_activity(events)
     keys = group_by("key", select(events, "op"))
     for ops in keys.values():
-        violations += check_register(ops, "get --wait" in features)
+        violations += check_register(ops)
     for final in select(events, "final"):
         violations += check_final(final, keys.get(final.key, []))
     steps = select(events, "step")
     for holds in group_by("key", select(events, "hold")).values():
-        violations += check_lock(holds, steps, "token" in features)
+        violations += check_lock(holds, steps)
     violations += check_views(events)
     violations += check_half_broken(events)
     violations += check_verdicts(events)
@@ -106,6 +101,4 @@ def summarize(events):
     for part in summarize_views, summarize_verdicts, summarize_listings:
         text += "\n  " + part(events)
     text += "".join("\n  " + line for line in summarize_half_broken(events))
-    if missing := [name for name in FEATURES if name not in features_of(events)]:
-        text += "\n  not tested: " + ", ".join(missing)
     return text

@@ -7,7 +7,7 @@ from collections import Counter
 from half_broken import SHARED, TRIAL_KEY, TRIAL_LOCK
 from history import Violation, select
 from schedule import LEVELS, level_of
-from timeline import Faults, effective_steps
+from timeline import Faults
 
 # From the last step until the status must be true, and absent voters replaced.
 STEADY_SECONDS = 10
@@ -25,9 +25,6 @@ LINGER_SECONDS = 61
 
 # The default lease, and the second after it in which a lock becomes free.
 LEASE_SECONDS = 16
-
-# Their hosts neither announce their own faults, nor take over from a bad first voter.
-NAIVE_RELEASES = {"0.3", "0.4", "0.5"}
 
 
 def margin(voters, usable_hosts):
@@ -51,8 +48,6 @@ class Episode:
     def __init__(self, steps, faults, events):
         self.steps = steps[:-1]
         self.faults = faults  # before it
-        is_naive = select(events, "setup")[0].programs.get("old_release") in NAIVE_RELEASES
-        self.naive_hosts = faults.old_hosts if is_naive else set()
         (self.bad_host,), impairment, *level = steps[0].arguments
         level = level_of(impairment, *level)
         self.fault = f"{impairment} {level}" if level else impairment
@@ -120,8 +115,6 @@ class Episode:
             has_held = rival.first is not None or f"held by {rival.host} " in (hold.stderr or "")
             if rival.host == self.bad_host and has_held:
                 return "behind the bad holder"
-            if rival.host == self.bad_host and rival.host in self.naive_hosts:
-                return "reserved by a bad host of the old release"
         return None
 
     def check_write(self, op):
@@ -145,8 +138,6 @@ class Episode:
         self.checked["voter lists"] += 1
         if absent and healthy - set(report.voters) - self.faults.never_voters:
             excuse = self.majority_excuse(report.end, report.end)
-            if not healthy & set(report.voters) - self.naive_hosts:
-                excuse = excuse or "with only old healthy voters"
             self.judge("voter lists", excuse, "absent-voter",
                        f"no spare replaced {', '.join(sorted(absent))}", report)
 
@@ -173,12 +164,9 @@ class Episode:
         if reported < least:
             self.judge("statuses", self.lingering_excuse(report, reported),
                        "false-status", text % "low", report)
-        elif reported > most:
+        elif reported > most or (reported > justified
+                                 and report.end - self.begin > self.usable_seconds):
             self.fail("false-status", text % "high", report)
-        elif reported > justified and report.end - self.begin > self.usable_seconds:
-            is_old = self.bad_host in self.naive_hosts
-            self.judge("statuses", is_old and "that count a bad host of the old release",
-                       "false-status", text % "high", report)
 
     def check(self):
         for op in self.trials("op", TRIAL_KEY):
@@ -187,7 +175,7 @@ class Episode:
             self.check_lock(hold)
         for report in self.reports:
             steady_seconds = self.steady_seconds(report.end)
-            if steady_seconds >= STEADY_SECONDS and report.host not in self.faults.old_hosts:
+            if steady_seconds >= STEADY_SECONDS:
                 self.check_status(report)
             if steady_seconds >= REPLACEMENT_SECONDS:
                 self.check_replacement(report)
@@ -208,7 +196,7 @@ def episodes(events):
     if not select(events, "quorum"):
         return
     faults, before, steps = Faults(), None, []
-    for step in effective_steps(events):
+    for step in select(events, "step"):
         if step.action == "impair":
             before, steps = faults, []
         if step.action != "sleep":

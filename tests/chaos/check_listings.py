@@ -31,8 +31,7 @@ def overdue_listings(events):
     silent = [(member, silence) for member, time in sorted(first_listed.items())
               for silence in silences(events, timeline, member) if time <= silence.end]
     for host, own in group_by("host", listings).items():
-        healthy = timeline.spans(lambda faults: faults.is_healthy(host)
-                                 and host not in faults.old_hosts)
+        healthy = timeline.spans(lambda faults: faults.is_healthy(host))
         judged = [listing for listing in own
                   if covers(healthy, listing.begin - SILENCE_SECONDS, listing.end)]
         for member, silence in silent:

@@ -38,18 +38,13 @@ def check_tokens(holds):
         previous = hold
 
 
-def met_old_daemon(hold):
-    """Whether the host was downgraded while the command waited."""
-    return hold.status == 2 and "too old for --lease" in (hold.stderr or "")
-
-
 def check_status(holds):
     for hold in holds:
         if hold.status == 0 and hold.lost:
             yield Violation("lock-status", "a lost lock exited with 0", [hold])
         elif hold.status == 0 and hold.first is None:
             yield Violation("lock-status", "exit status 0 without the program", [hold])
-        elif hold.status not in EXIT_STATUSES and not met_old_daemon(hold):
+        elif hold.status not in EXIT_STATUSES:
             yield Violation("crash", f"rumor lock ended with status {hold.status}", [hold])
 
 
@@ -73,12 +68,12 @@ def check_handover(holds, crashes):
             writer = hold
 
 
-def check_lock(holds, steps, has_tokens):
+def check_lock(holds, steps):
     ran = sorted((hold for hold in holds if hold.last is not None), key=lambda h: h.first)
     crashes = [step for step in steps if step.action in ("kill", "wipe")]
     violations = list(check_status(holds))
     for slot in group_by("slot", ran).values():
         violations += check_overlap(slot)
-        violations += check_tokens(slot) if has_tokens else []
+        violations += check_tokens(slot)
         violations += check_handover(slot, crashes)
     return violations

@@ -30,9 +30,8 @@ class Latest:
 
 
 class Register:
-    def __init__(self, ops, has_quorum_reads):
+    def __init__(self, ops):
         self.ops = ops
-        self.has_quorum_reads = has_quorum_reads
         # The writes that may have written something.
         self.writes = sorted((op for op in ops if op.op in ("set", "delete")
                               and op.outcome in ("ok", "unknown")), key=lambda op: op.begin)
@@ -143,7 +142,7 @@ class Register:
     def check_reads(self):
         """Reads and rejected conditions see every write acknowledged before they began."""
         for op in self.ops:
-            if op.op == "peek" or (op.op != "read" and not self.has_quorum_reads):
+            if op.op == "peek":
                 continue
             floor_version, floor = self.latest_acknowledged.before(op.begin)
             evidence = [floor, op] if floor else [op]
@@ -163,9 +162,8 @@ class Register:
             not floor or any(write.version != op.if_version for write in visible))
 
 
-def check_register(ops, has_quorum_reads):
-    """Without quorum reads, as in 0.2, a conflict is decided locally and proves nothing."""
-    return list(Register(ops, has_quorum_reads).check())
+def check_register(ops):
+    return list(Register(ops).check())
 
 
 def check_counter(ops, count):

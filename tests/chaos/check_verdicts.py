@@ -1,14 +1,13 @@
 # SPDX-License-Identifier: MIT
 """Checks that a host whose quorum writes or locks keep timing out does not report ok.
 
-The check knows no causes: the steps only decide which hosts run the old release.
+The check knows no causes, so it ignores the steps.
 """
 
 from collections import Counter, namedtuple
 
 from canary_client import CANARY
 from history import Violation, group_by, select
-from timeline import covers, timeline_of
 
 OUTAGE_SECONDS = 10
 
@@ -60,13 +59,8 @@ def concludes_outage(status, timeouts, responses):
 
 def outages(events):
     """Yields the host, what timed out, those attempts, and the statuses that must not be ok."""
-    if not select(events, "status"):
-        return
-    timeline = timeline_of(events)
     for host, own in group_by("host", [event for event in events if event.host]).items():
-        judged = timeline.spans(lambda faults: host not in faults.old_hosts)
-        statuses = [status for status in select(own, "status")
-                    if covers(judged, status.begin, status.end)]
+        statuses = select(own, "status")
         for name, attempts in ("writes", write_attempts(own)), ("locks", lock_attempts(own)):
             responses = [attempt for attempt in attempts if not attempt.has_timed_out]
             for timeouts in series_of_timeouts(attempts):

@@ -5,7 +5,7 @@ import itertools
 import math
 
 from history import Violation, group_by, select
-from timeline import Span, after, covers, effective_steps, intersect, timeline_of
+from timeline import Span, after, covers, intersect, timeline_of
 
 ITEMS = {"member": "member", "fact": "the fact of", "ephemeral": "the ephemeral key of"}
 
@@ -31,7 +31,7 @@ def spans_of(changes):
 
 class Views:
     def __init__(self, events):
-        self.steps = effective_steps(events)
+        self.steps = select(events, "step")
         self.timeline = timeline_of(events)
         self.events = group_by("host", [e for e in events if e.type in ("watch", "view")])
         self.pairs = list(itertools.permutations(sorted(self.events), 2))
@@ -50,8 +50,7 @@ class Views:
     # --- what it should have seen ---
 
     def healthy(self, host, subject):
-        spans = self.timeline.spans(lambda faults: faults.is_healthy_pair(host, subject)
-                                    and not faults.runs_old_release())
+        spans = self.timeline.spans(lambda faults: faults.is_healthy_pair(host, subject))
         return intersect(spans, intersect(self.watched(host), self.watched(subject)))
 
     def dead(self, host, subject):
@@ -59,14 +58,14 @@ class Views:
             # Packet loss prolongs a suspicion.
             heard = faults.heard_by(host)
             return (subject in faults.states and subject not in heard
-                    and host not in faults.old_hosts and all(map(faults.is_healthy, heard)))
+                    and all(map(faults.is_healthy, heard)))
 
         return self.timeline.spans(is_detectable)
 
     def informed(self, host, subject):
         """The watches after a start on a sound network, when all others knew of the death."""
         down = self.timeline.spans(lambda faults: not (
-            faults.is_up(subject) or faults.cuts or faults.lossy_hosts or host in faults.old_hosts))
+            faults.is_up(subject) or faults.cuts or faults.lossy_hosts))
         for step in self.steps:
             if step.action in ("start", "join") and host in step.arguments[0]:
                 watches = [span for span in self.watched(host) if span.begin > step.begin][:1]

@@ -14,6 +14,9 @@ from network import address
 
 FATAL_LOG_LINE = re.compile(r"Sanitizer|runtime error:|[Aa]ssertion")
 
+# A new or wiped host that reaches nobody must not start a second cluster.
+NO_BOOTSTRAP = ["--set", "cluster.bootstrap=never"]
+
 
 def wait_until(condition, what):
     """Returns the first true result of the condition."""
@@ -41,30 +44,21 @@ class Cluster:
         self.hosts = []
         self.daemons = {}
         self.kinds = {}  # for the next start
-        self.old_hosts = set()  # that were last started with the old release
         os.mkdir("/run/chaos")
         with open(os.open("/run/chaos/key", os.O_WRONLY | os.O_CREAT, 0o600), "wb") as key:
             key.write(base64.b64encode(os.urandom(32)) + b"\n")
         with open("/run/chaos/rumord.conf", "w") as conf:
             conf.write('security { key_file = "/run/chaos/key" }\n')
         self.command = [programs.rumord, "--config", "/run/chaos/rumord.conf"]
-        # A new or wiped host that reaches nobody must not start a second cluster.
-        self.no_bootstrap = ["--set", "cluster.bootstrap=never"]
-        if subprocess.run(self.command + self.no_bootstrap + ["--check"],
-                          capture_output=True).returncode != 0:
-            self.no_bootstrap = []
 
     def launch(self, host, options):
         environment = dict(os.environ, LD_PRELOAD=f"{self.programs.skew} {self.programs.broken}",
                            SKEW_FILE=f"/run/chaos/{host}.skew",
                            BROKEN_FILE=f"/run/chaos/{host}.disk")
-        # A release that is tested on its own has neither.
-        kind = self.kinds.get(host, "auto") if self.programs.old_rumord else "auto"
+        kind = self.kinds.get(host, "auto")
         command = self.command
-        self.old_hosts.discard(host)
         if kind == "old":
             command = [self.programs.old_rumord, *command[1:]]
-            self.old_hosts.add(host)
         elif kind != "auto":
             command = [*command, "--set", f"node.voter={kind}"]
         with open(self.directory / f"{host}.log", "a") as log:
@@ -128,15 +122,9 @@ class Cluster:
     def configure(self, hosts, kind):
         self.kinds.update(dict.fromkeys(hosts, kind))
 
-    def has_new_features(self, host):
-        """Whether it has short leases and `forget --safe`, which came with 0.4."""
-        return bool(self.programs.old_rumord) and (
-            host not in self.old_hosts or self.programs.old_release != "0.3")
-
     def forget_dead(self, host):
-        if self.has_new_features(host):
-            for member in call(host, "member.list", state="dead").get("items", []):
-                call(host, "member.forget", node=member["id"], safe=True)
+        for member in call(host, "member.list", state="dead").get("items", []):
+            call(host, "member.forget", node=member["id"], safe=True)
 
     def join(self, hosts):
         self.hosts += hosts
@@ -145,7 +133,7 @@ class Cluster:
     def start(self, hosts):
         for host in hosts:
             seeds = [f"--join={address(seed)}:7117" for seed in self.hosts if seed != host]
-            self.launch(host, seeds + self.no_bootstrap)
+            self.launch(host, seeds + NO_BOOTSTRAP)
         self.await_responses(hosts)
 
     def stop(self, hosts):

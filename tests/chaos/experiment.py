@@ -16,9 +16,9 @@ from pathlib import Path
 import schedule
 from canary_client import CanaryClient
 from cluster import Cluster, wait_until
-from control import Hang, call
+from control import Hang
 from half_broken import HalfBrokenHost
-from history import FEATURES, Event, Recorder
+from history import Event, Recorder
 from lock_client import LockClient
 from network import Network
 from register_client import COUNTER, REGISTER, RegisterClient
@@ -35,19 +35,8 @@ SCHEDULED_LOCK_WAIT_SECONDS = 22
 
 PACKET_SAMPLE_SECONDS = 0.5
 
-
-def detect_features(rumor, host):
-    """Returns those of history.FEATURES that the programs have."""
-    params = {method["name"]: method["params"].get("properties", {})
-              for method in call(host, "rpc.describe").methods}
-    lock_help = subprocess.check_output([rumor, "lock", "--help"], text=True)
-    present = {"get --wait": "wait" in params["kv.get"],
-               "del --wait": "wait" in params["kv.delete"],
-               "lock --limit": "--limit" in lock_help,
-               "token": "RUMOR_LOCK_TOKEN" in lock_help,
-               "service": subprocess.run([rumor, "service", "--help"],
-                                         capture_output=True).returncode == 0}
-    return [feature for feature in FEATURES if present[feature]]
+# The limit of each.
+LOCKS = {"mutex": 1, "semaphore": 2}
 
 
 class Experiment:
@@ -55,8 +44,6 @@ class Experiment:
         self.schedule = schedule.parse((directory / "schedule").read_text())
         self.programs = programs
         self.recorder = Recorder(directory / "history")
-        self.features = []
-        self.locks = {"mutex": 1}
         self.network = Network(self.schedule.named_hosts())
         self.cluster = Cluster(programs, directory, self.recorder)
         self.stopping = threading.Event()
@@ -83,11 +70,11 @@ class Experiment:
             self.threads.pop().join()
 
     def register_client(self, host):
-        return RegisterClient(host, self.features, self.recorder, random.Random())
+        return RegisterClient(host, self.recorder, random.Random())
 
     def lock_client(self, host):
         return LockClient(host, self.programs.rumor, self.recorder, random.Random(),
-                          self.stopping, self.cluster.has_new_features(host))
+                          self.stopping, varies_lease=True)
 
     def repeat(self, probability, action):
         while not self.stopping.wait(TICK_SECONDS - time.monotonic() % TICK_SECONDS):
@@ -105,11 +92,10 @@ class Experiment:
                              daemon=True).start()
             self.spawn(self.repeat, 0.6, self.register_client(host).use_register)
             self.spawn(self.repeat, 0.6, self.register_client(host).increment)
-            for lock in self.locks.items():
+            for lock in LOCKS.items():
                 self.spawn(self.repeat, 0.15, lambda h=host, k=lock: self.use_lock(h, *k))
             CanaryClient(self, host).start()
-            if "service" in self.features:
-                ServiceClient(self, host).start()
+            ServiceClient(self, host).start()
 
     def count_packets(self):
         while not self.stopping.wait(PACKET_SAMPLE_SECONDS):
@@ -120,10 +106,7 @@ class Experiment:
 
     def create(self, hosts):
         self.cluster.create(hosts)
-        self.features = detect_features(self.programs.rumor, hosts[0])
-        self.recorder.record("setup", programs=self.programs, features=self.features)
-        if "lock --limit" in self.features:
-            self.locks["semaphore"] = 2
+        self.recorder.record("setup", programs=self.programs)
         self.settle()
         self.spawn(self.count_packets)
         self.start_clients(hosts)
@@ -201,7 +184,7 @@ class Experiment:
         self.stopping.set()
         for host in self.cluster.hosts:
             self.spawn(self.await_write, host, f"recovery/{host}")
-            for lock in self.locks.items():
+            for lock in LOCKS.items():
                 self.spawn(self.await_lock, host, *lock)
         self.join_threads()
         self.read_everywhere([REGISTER, COUNTER])

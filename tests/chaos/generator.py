@@ -31,7 +31,7 @@ class Generator:
         self.schedule = Schedule()
         self.operator = random.Random(-seed - 1000003)
         self.lock = None
-        # An old release suspends the check for false deaths, so even seeds have none.
+        # Even seeds run this build alone.
         self.kinds = [kind for kind in HOST_KINDS if kind != "old" or seed % 2]
 
     def add(self, action, *arguments):

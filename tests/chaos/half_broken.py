@@ -33,7 +33,7 @@ AWAKE_SECONDS = (0.2, 1.5)
 
 
 def quorum_of(host):
-    """Empty if the daemon is down, or runs 0.2."""
+    """Empty if the daemon is down."""
     return Event(call(host, "cluster.status").quorum or {})
 
 
@@ -61,7 +61,7 @@ class HalfBrokenHost:
     def lock(self, host):
         experiment = self.experiment
         client = LockClient(host, experiment.programs.rumor, experiment.recorder, random,
-                            self.repaired, has_leases=False)
+                            self.repaired, varies_lease=False)
         name = SHARED if host == self.bad_host else random.choice([host, SHARED])
         client.hold(TRIAL_LOCK + name, 1, TIMEOUT_SECONDS, 0)
 
@@ -129,7 +129,6 @@ class HalfBrokenHost:
         self.ranking = voters + [host for host in self.cluster.hosts if host not in voters]
         self.bad_host = self.ranking[rank - 1]
         self.repaired = threading.Event()
-        # An old release does not show who is lossy.
         lossy = {member["name"] for host in self.cluster.hosts
                  for member in call(host, "member.list").get("items", []) if member.get("lossy")}
         self.experiment.perform("impair", self.begin_fault, [self.bad_host], impairment,

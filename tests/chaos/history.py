@@ -6,9 +6,6 @@ import threading
 import time
 from collections import namedtuple
 
-# What 0.2 lacks. The clients and checks leave out those that the programs do not have.
-FEATURES = ["get --wait", "del --wait", "lock --limit", "token", "service"]
-
 # `events` are the evidence.
 Violation = namedtuple("Violation", "kind text events")
 

@@ -27,13 +27,13 @@ LEASE_OPTIONS = [[], ["--lease", "5s"], ["--lease", "5s"], ["--lease", "8s"]]
 
 
 class LockClient:
-    def __init__(self, host, rumor, recorder, random, stopping, has_leases):
+    def __init__(self, host, rumor, recorder, random, stopping, varies_lease):
         self.host = host
         self.rumor = rumor
         self.recorder = recorder
         self.random = random
         self.stopping = stopping
-        self.leases = LEASE_OPTIONS if has_leases else [[]]
+        self.leases = LEASE_OPTIONS if varies_lease else [[]]
 
     def hold(self, key, limit, wait_seconds, hold_seconds, uses_data=True):
         """Returns the recorded event, which has `first` if the program ran."""

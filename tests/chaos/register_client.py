@@ -29,9 +29,8 @@ serial_numbers = itertools.count(1)
 
 
 class RegisterClient:
-    def __init__(self, host, features, recorder, random):
+    def __init__(self, host, recorder, random):
         self.host = host
-        self.features = features
         self.recorder = recorder
         self.random = random
 
@@ -65,7 +64,7 @@ class RegisterClient:
 
     def read(self, key):
         """Local reads are the ones that offer unacknowledged versions to build on."""
-        if "get --wait" in self.features and self.random.random() < 0.6:
+        if self.random.random() < 0.6:
             return self.perform("read", "kv.get", key, **self.quorum())
         return self.peek(key)
 
@@ -85,7 +84,7 @@ class RegisterClient:
             return
         if choice < 0.35:
             self.set(REGISTER)
-        elif choice < 0.5 and "del --wait" in self.features:
+        elif choice < 0.5:
             condition = {"if_version": seen.version} if seen.version and choice < 0.43 else {}
             self.perform("delete", "kv.delete", REGISTER, **condition, **self.quorum())
         else:

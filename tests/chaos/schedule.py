@@ -19,7 +19,7 @@ TRANSITIONS = {
     "wipe": ({"up"}, "up"),
 }
 
-# The values of node.voter, and a host that runs the previous release.
+# The values of node.voter, and a host that runs the last release.
 HOST_KINDS = ["auto", "permanent", "never", "old"]
 
 # What can be wrong with a half-broken host, if the step gives no level.

@@ -29,13 +29,12 @@ def lock(time, host="n2", key="shared", status=4, **fields):
                  status=status, **fields)
 
 
-def judge(*events, fault="deaf", level=None, killed=(), release="0.5", **kinds):
+def judge(*events, fault="deaf", level=None, killed=(), **kinds):
     """n1 is impaired from 1 to 100 s, n6 is a spare, and the killed hosts die at 2 s.
 
     Returns the kinds of the violations, and the excuses.
     """
     episode, = episodes([
-        Event(type="setup", programs={"old_rumord": "rumord", "old_release": release}, end=0),
         *(step(0, "configure", hosts, kind) for kind, hosts in kinds.items()),
         step(0, "cluster", [*VOTERS, "n6"]), step(1, "impair", ["n1"], fault, level), report(1),
         *(step(2, "kill", [host]) for host in killed), *events, step(100, "repair", ["n1"])])
@@ -73,20 +72,13 @@ class Progress(unittest.TestCase):
         self.assertEqual(["locks behind a departed holder"],
                          judge(lock(1, "n3"), lock(10), killed=["n3"]))
 
-    def test_only_an_old_host_may_reserve_a_lock_that_it_does_not_get(self):
+    def test_a_bad_host_may_not_reserve_a_lock_that_it_does_not_get(self):
         self.assertEqual(["stalled-lock"], judge(lock(5, "n1"), lock(6)))
-        self.assertEqual(["locks reserved by a bad host of the old release"],
-                         judge(lock(5, "n1"), lock(6), old=["n1"]))
 
     def test_a_spare_replaces_an_absent_voter(self):
         self.assertEqual([], judge(report(21, 0), killed=["n3"]))
         self.assertEqual(["absent-voter"], judge(report(23, 0), killed=["n3"]))
         self.assertEqual([], judge(report(23, 0), killed=["n3"], never=["n6"]))
-
-    def test_one_new_voter_is_enough_to_replace(self):
-        self.assertEqual(["absent-voter"], judge(report(23), killed=["n3"], old=["n2", "n4"]))
-        self.assertEqual(["voter lists with only old healthy voters"],
-                         judge(report(23), killed=["n3"], old=["n2", "n4", "n5"]))
 
 
 class Truth(unittest.TestCase):
@@ -105,17 +97,14 @@ class Truth(unittest.TestCase):
         self.assertEqual([], judge(report(13, -1), killed=["n3", "n4"]))
         self.assertEqual(["false-status"], judge(report(13, 0), killed=["n3", "n4"]))
 
-    def test_only_steady_reports_of_healthy_new_hosts_count(self):
-        self.assertEqual([], judge(report(11.5, 2), report(15, 2, host="n1"),
-                                   report(15, 2, host="n4"), killed=["n3"], old=["n4"]))
+    def test_only_steady_reports_of_healthy_hosts_count(self):
+        self.assertEqual([], judge(report(11.5, 2), report(15, 2, host="n1"), killed=["n3"]))
 
     def test_some_bad_voters_may_count(self):
         self.assertEqual([], judge(report(30, 2), fault="loss-in"))
         self.assertEqual(["false-status"], judge(report(32, 2), fault="loss-in"))
         self.assertEqual([], judge(report(50, 2), fault="no-tcp"))
         self.assertEqual(["false-status"], judge(report(50, 3), fault="no-tcp"))
-        self.assertEqual(["statuses that count a bad host of the old release"],
-                         judge(report(12, 2), old=["n1"]))
 
     def test_a_lossy_voter_makes_a_quorum_only_if_it_is_marked(self):
         needed = {"fault": "loss-in", "killed": ["n3", "n4"], "never": ["n6"]}
@@ -134,8 +123,9 @@ class Truth(unittest.TestCase):
             self.assertEqual(["false-status"], judge(report(50, 0), **fault))
             self.assertEqual(["stalled-write"], judge(failed_write(5), **fault))
 
-    def test_a_host_of_0_6_has_no_excuse(self):
-        self.assertEqual(["false-status"], judge(report(12, 2), old=["n1"], release="0.6"))
-        self.assertEqual(["stalled-lock"], judge(lock(5, "n1"), lock(6), old=["n1"], release="0.6"))
+    def test_a_host_of_the_last_release_has_no_excuse(self):
+        self.assertEqual(["false-status"], judge(report(12, 2), old=["n1"]))
+        self.assertEqual(["stalled-lock"], judge(lock(5, "n1"), lock(6), old=["n1"]))
         self.assertEqual(["absent-voter"],
-                         judge(report(23), killed=["n3"], old=["n2", "n4", "n5"], release="0.6"))
+                         judge(report(23, 0), killed=["n3"], old=["n2", "n4", "n5"]))
+        self.assertEqual(["false-status"], judge(report(15, 2, host="n4"), old=["n4"]))

@@ -25,8 +25,7 @@ def history(*events, silent=range(11, 61), kind="auto"):
     samples = [Event(type="received", begin=time, end=time + 0.01,
                      packets={"n1": time, "n2": len(set(range(time + 1)) - set(silent))})
                for time in range(100)]
-    return [Event(type="setup", programs={"old_rumord": "rumord"}, features=[], end=0),
-            step(0, "configure", ["n1"], kind), step(0, "cluster", ["n1", "n2"]), listing(1),
+    return [step(0, "configure", ["n1"], kind), step(0, "cluster", ["n1", "n2"]), listing(1),
             *samples, *events, step(100, "heal")]
 
 
@@ -51,9 +50,9 @@ class Listings(unittest.TestCase):
     def test_silences_of_different_causes_add_up(self):
         self.assertEqual(1, count(stall(19, 40), listing(31), silent=range(11, 21)))
 
-    def test_only_other_healthy_hosts_of_this_build_are_judged(self):
+    def test_only_other_healthy_hosts_are_judged(self):
         self.assertEqual(0, count(listing(40, host="n2")))
-        self.assertEqual(0, count(listing(40), kind="old"))
+        self.assertEqual(1, count(listing(40), kind="old"))
         self.assertEqual(0, count(step(5, "loss", ["n1"], 50), listing(40)))
         self.assertEqual(1, count(step(5, "impair", ["n2"], "deaf"), listing(40)))
 

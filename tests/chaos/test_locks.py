@@ -13,8 +13,8 @@ def hold(first, last, **fields):
                   "status": 0, **fields})
 
 
-def kinds(*holds, steps=(), has_tokens=True):
-    return {violation.kind for violation in check_lock(holds, steps, has_tokens)}
+def kinds(*holds, steps=()):
+    return {violation.kind for violation in check_lock(holds, steps)}
 
 
 class Locks(unittest.TestCase):
@@ -37,7 +37,6 @@ class Locks(unittest.TestCase):
     def test_tokens_are_positive_64_bit_integers(self):
         for token in None, "0x1", "-1", str(2**63):
             self.assertEqual({"lock-token"}, kinds(hold(1, 2, token=token)))
-        self.assertFalse(kinds(hold(1, 2, token=None), has_tokens=False))
 
     def test_exit_status_0_means_held_to_the_end(self):
         self.assertEqual({"lock-status"}, kinds(hold(1, 2, lost=True)))
@@ -46,9 +45,6 @@ class Locks(unittest.TestCase):
 
     def test_the_command_must_not_crash(self):
         self.assertEqual({"crash"}, kinds(hold(1, 2, lost=True, status=-6)))
-
-    def test_only_a_downgraded_daemon_may_reject_an_option(self):
-        self.assertFalse(kinds(Event(status=2, stderr="this rumord is too old for --lease")))
         self.assertEqual({"crash"}, kinds(Event(status=2, stderr="unknown option")))
 
 

@@ -14,8 +14,8 @@ def op(name, begin, end, value=None, version=None, outcome="ok", **fields):
                  **fields)
 
 
-def kinds(*ops, has_quorum_reads=True):
-    return {violation.kind for violation in check_register(ops, has_quorum_reads)}
+def kinds(*ops):
+    return {violation.kind for violation in check_register(ops)}
 
 
 A = op("set", 0, 1, "a", "1")
@@ -107,7 +107,6 @@ class Reads(unittest.TestCase):
     def test_a_conflict_needs_another_write(self):
         ops = [A, op("set", 4, 5, "c", outcome="conflict", if_version="1")]
         self.assertEqual({"false-conflict"}, kinds(*ops))
-        self.assertFalse(kinds(*ops, has_quorum_reads=False))
         self.assertFalse(kinds(*ops, op("set", 2, 3, "b", outcome="unknown")))
         self.assertEqual({"false-conflict"},
                          kinds(op("set", 0, 1, "a", outcome="conflict", if_absent=True)))

@@ -15,7 +15,7 @@ def history(write_count=10, hold_count=1, final_counts=None):
     writes = [Event(type="op", op="set", key="counter", begin=n / 2, end=n / 2, outcome="ok",
                     value=f"{n}:x", version=f"{n:02}") for n in range(1, write_count + 1)]
     holds = [Event(type="hold", key="mutex", limit=1, slot=1, first=n, last=n, end=n,
-                   status=0) for n in range(hold_count)]
+                   token=str(n + 1), status=0) for n in range(hold_count)]
     reads = [{"outcome": "ok", "value": f"{n}:x"} for n in final_counts or [write_count] * 2]
     return [Event(type="step", action="cluster", end=0), *writes, *holds,
             Event(type="step", action="sleep", arguments=[10], end=10),
@@ -43,7 +43,7 @@ class Verdict(unittest.TestCase):
 
     def test_the_canaries_do_not_count_as_successes(self):
         canary = Event(type="hold", key="canary/lock/n1/1", limit=1, slot=1, first=1, last=1, end=1,
-                       status=0)
+                       token="1", status=0)
         self.assertEqual({"progress"}, kinds(history(hold_count=0) + [canary]))
 
     def test_a_recorded_problem_fails(self):
@@ -58,12 +58,11 @@ class Verdict(unittest.TestCase):
         lost = Event(type="hold", key="k", lost=True, status=0, end=1)
         self.assertEqual({"phantom-value", "lock-status"}, kinds(history() + [phantom, lost]))
 
-    def test_the_features_enable_their_checks(self):
-        setup = Event(type="setup", features=["get --wait", "token"], end=0)
+    def test_conditions_and_tokens_are_checked(self):
         conflict = Event(type="op", op="set", key="k", begin=1, end=2, outcome="conflict",
                          if_absent=True)
-        self.assertEqual(set(), kinds(history() + [conflict]))
-        self.assertEqual({"false-conflict", "lock-token"}, kinds(history() + [conflict, setup]))
+        hold = Event(type="hold", key="k", limit=1, slot=1, first=1, last=1, end=1, status=0)
+        self.assertEqual({"false-conflict", "lock-token"}, kinds(history() + [conflict, hold]))
 
 
 class Schedules(unittest.TestCase):

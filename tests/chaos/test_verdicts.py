@@ -26,8 +26,7 @@ def status(time, ok=True, host="n1", seconds=0.01):
 
 
 def history(*events, kind="auto"):
-    return [Event(type="setup", programs={"old_rumord": "rumord"}, features=[], end=0),
-            step(0, "configure", ["n1"], kind), step(0, "cluster", ["n1", "n2"]), *events,
+    return [step(0, "configure", ["n1"], kind), step(0, "cluster", ["n1", "n2"]), *events,
             step(100, "heal")]
 
 
@@ -74,9 +73,9 @@ class Verdicts(unittest.TestCase):
         self.assertEqual(0, count(*contended, status(20.3)))
         self.assertEqual(1, count(*contended, *LOCKS, status(20.3)))
 
-    def test_a_bad_host_is_judged_but_not_an_old_one(self):
+    def test_a_bad_host_and_one_of_the_last_release_are_judged(self):
         self.assertEqual(1, count(step(1, "impair", ["n1"], "deaf"), *WRITES, status(20.3)))
-        self.assertEqual(0, count(*WRITES, status(20.3), kind="old"))
+        self.assertEqual(1, count(*WRITES, status(20.3), kind="old"))
 
     def test_the_report_has_the_violation_and_the_extent_of_the_check(self):
         events = history(write(1, 2, None), *WRITES, status(5), status(20.3))

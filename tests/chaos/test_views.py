@@ -26,9 +26,9 @@ def flicker(time, items=("member",)):
     return view(time, "n1", "n2", False, items) + view(time + 0.01, "n1", "n2", True, items)
 
 
-def kinds(steps, *observations, host="n1", programs=("old_rumord",)):
+def kinds(steps, *observations, host="n1"):
     """The violations in the host's view of n2. All see all at 0, and the steps begin at 10."""
-    events = [Event(type="setup", end=0, programs=programs)]
+    events = []
     time = 0
     text = f"cluster {','.join(HOSTS)}; sleep 10; {steps}".replace(";", "\n")
     for action, arguments in schedule.parse(text).steps:
@@ -71,12 +71,9 @@ class HealthyPairs(unittest.TestCase):
     def test_a_new_watch_begins_empty(self):
         self.assertEqual({"late-return"}, kinds("reload n1; sleep 20", watch(10.1, "n1", [])))
 
-    def test_an_old_release_is_an_excuse_while_it_runs(self):
-        steps = "configure n5 old; sleep 5; join n5; sleep 5; stop n5; sleep 5"
-        self.assertFalse(kinds(steps, flicker(16)))
-        self.assertEqual({"false-death"}, kinds(steps, flicker(16), programs=()))
-        for time in 14, 24:
-            self.assertEqual({"false-death"}, kinds(steps, flicker(time)))
+    def test_the_last_release_is_no_excuse(self):
+        steps = "configure n5 old; sleep 5; join n5; sleep 5"
+        self.assertEqual({"false-death"}, kinds(steps, flicker(16)))
 
     def test_the_final_shutdown_is_not_checked(self):
         self.assertFalse(kinds("", flicker(11)))

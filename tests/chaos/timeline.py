@@ -38,12 +38,6 @@ def covers(spans, begin, end):
     return any(span.begin <= begin and end <= span.end for span in spans)
 
 
-def effective_steps(events):
-    """`configure` does nothing to a release that is tested on its own."""
-    is_mixed = any("old_rumord" in setup.programs for setup in select(events, "setup"))
-    return [step for step in select(events, "step") if is_mixed or step.action != "configure"]
-
-
 class Faults:
     """The hosts and the network at one moment."""
 
@@ -88,9 +82,6 @@ class Faults:
     def is_healthy_pair(self, a, b):
         return self.is_healthy(a) and self.is_healthy(b) and not self.cuts & {(a, b), (b, a)}
 
-    def runs_old_release(self):
-        return any(map(self.is_up, self.old_hosts))
-
     def heard_by(self, host):
         """The hosts whose packets can reach it, also through others."""
         heard = [host]
@@ -123,6 +114,6 @@ class Timeline:
 
 
 def timeline_of(events):
-    steps = effective_steps(events)
+    steps = select(events, "step")
     ends = [event.end for event in steps + select(events, "recovered")]
     return Timeline(steps, max(ends, default=0))
