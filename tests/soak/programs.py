@@ -6,7 +6,7 @@ import shutil
 import subprocess
 from pathlib import Path
 
-PREVIOUS_RELEASE = "0.6"
+RELEASE_SCRIPT = Path(__file__).parent.parent / "compat/release"
 
 
 class Programs:
@@ -24,7 +24,7 @@ class Programs:
                                 PATH=f"{directory}:{os.environ['PATH']}")
         self.first_rumord = self.rumord
         if needs_release:
+            last = subprocess.check_output([RELEASE_SCRIPT, "--list"], text=True).split()[-1]
             prefix = subprocess.check_output(
-                [Path(__file__).parent.parent / "compat/release", PREVIOUS_RELEASE],
-                env=dict(os.environ, builddir=str(build)), text=True)
+                [RELEASE_SCRIPT, last], env=dict(os.environ, builddir=str(build)), text=True)
             self.first_rumord = Path(prefix.strip(), "sbin/rumord")

@@ -7,7 +7,6 @@ from datetime import datetime, timezone
 
 from inspection import check_between_steps, check_ledger
 from processes import Failure, poll
-from programs import PREVIOUS_RELEASE
 from writers import write_durably
 
 REVERTED_KEY_COUNT = 100
@@ -19,10 +18,10 @@ def upgrade(fleet):
     for host in fleet.hosts():
         fleet.report.say(host.name)
         host.install(fleet.rumord)
-        with fleet.report.timing(f"upgrade a host from {PREVIOUS_RELEASE}"):
+        with fleet.report.timing("upgrade a host"):
             host.rumor("reload")
         if not os.path.samefile(f"/proc/{host.daemon.pid}/exe", fleet.rumord):
-            raise Failure(f"{host.name} still runs {PREVIOUS_RELEASE}")
+            raise Failure(f"{host.name} still runs the last release")
         fleet.await_voters()
         check_between_steps(fleet)
 

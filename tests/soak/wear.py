@@ -57,7 +57,7 @@ def visit(visitor, seed):
 
 
 def forget_dead(hosts):
-    """A visitor of 0.4 dies instead of leaving if it told only others that were leaving too."""
+    """A visitor dies instead of leaving if its last message reaches none of these hosts."""
     def is_quiet(host):
         members = host.status().members
         return members["alive"] == len(hosts) and not members["suspect"]
