@@ -218,8 +218,8 @@ packages: bootstrap # the packages and the static archive, made from the tarball
 build-hosts: build-releases
 	$(top)/tests/systemd/tree
 	for suite in bullseye bookworm trixie; do $(top)/tests/systemd/tree --small $$suite; done
-	for version in 0.2 0.3 0.4 0.5 0.6; do $(top)/tests/compat/release --packages $$version; done
-	$(top)/tests/compat/release --archive 0.6
+	for version in 0.6 0.7; do $(top)/tests/compat/release --packages $$version; done
+	$(top)/tests/compat/release --archive 0.7
 
 booted: build-optimised packages build-hosts # the packages on booted hosts
 	$(check_system) -C optimised SYSTEM_TESTS='$$(BOOTED_TESTS)'

@@ -232,11 +232,7 @@ BOOTED_TESTS = \
 	tests/systemd/ansible-upgrade.test \
 	tests/systemd/recipes-provisioned.test \
 	tests/systemd/recipes-invited.test \
-	tests/systemd/upgrade.test \
-	tests/systemd/round-trip-0.3.test \
-	tests/systemd/round-trip-0.4.test \
-	tests/systemd/round-trip-0.5.test \
-	tests/systemd/round-trip-0.6.test \
+	tests/systemd/round-trip-0.7.test \
 	tests/systemd/balancers.test \
 	tests/systemd/releases.test \
 	tests/systemd/render.test \
@@ -264,9 +260,9 @@ EXTRA_DIST += $(SYSTEM_TESTS) tests/system/packages.test $(BOOTED_TESTS) \
 	tests/hosts/dns.sh tests/hosts/http-load tests/hosts/newcomer.sh tests/hosts/releases.sh \
 	tests/systemd/lib.sh tests/systemd/README.md tests/systemd/hosts tests/systemd/tree \
 	tests/systemd/ansible.sh tests/systemd/backends.sh tests/systemd/installing.sh \
-	tests/systemd/guide.sh tests/systemd/recipes.sh tests/systemd/upgrading.sh \
+	tests/systemd/guide.sh tests/systemd/recipes.sh \
 	tests/accept.sh tests/blocks.sh tests/figures.sh tests/tap.sh tests/views.sh tests/bare/run \
-	tests/systemd/round-trip.sh tests/systemd/transcript.sh tests/systemd/admin.sh \
+	tests/systemd/transcript.sh tests/systemd/admin.sh \
 	tests/hosts/containers.sh \
 	tools/copy-sources tools/daemons.sh tools/packages.sh
 
