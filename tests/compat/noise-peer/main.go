@@ -224,8 +224,8 @@ func stream(keys subkeys, address string, private []byte) {
 		log.Fatalf("unexpected answer %x", answer)
 	}
 	number := le.Uint32(must(side.finish(answer[3:])))
-	// An empty chunk, and the golden header.
-	for _, plain := range [][]byte{nil, must(hex.DecodeString("020200dc6eb5379b120e0102030405060708"))} {
+	// An empty chunk, and a header with feature level 4.
+	for _, plain := range [][]byte{nil, must(hex.DecodeString("020400dc6eb5379b120e0102030405060708"))} {
 		length := le.AppendUint16(nil, uint16(len(plain)))
 		must(connection.Write(must(side.send.Encrypt(length, nil, plain))))
 	}
