@@ -14,9 +14,8 @@ libsim_la_SOURCES = \
 	%D%/checks/voter_check.c %D%/checks/voter_check.h \
 	%D%/checks/workload.c %D%/checks/workload.h \
 	%D%/runs/admin.c %D%/runs/admin.h %D%/runs/chaos.c %D%/runs/chaos.h \
-	%D%/runs/bad_host.c %D%/runs/bad_host.h \
-	%D%/runs/compat_plot.c %D%/runs/compat_plot.h \
-	%D%/runs/compat_rivals.c %D%/runs/compat_rivals.h %D%/runs/faults.c %D%/runs/faults.h \
+	%D%/runs/bad_host.c %D%/runs/bad_host.h %D%/runs/baselines.c %D%/runs/baselines.h \
+	%D%/runs/faults.c %D%/runs/faults.h \
 	%D%/runs/half_broken.c %D%/runs/half_broken.h \
 	%D%/runs/quorum_clients.c %D%/runs/quorum_clients.h \
 	%D%/runs/quorum_faults.c %D%/runs/quorum_faults.h \
@@ -26,7 +25,7 @@ libsim_la_SOURCES = \
 	%D%/runs/run_keys.c \
 	%D%/runs/run_reconcile.c %D%/runs/run_shock.c %D%/runs/scenario.c %D%/runs/scenario.h \
 	%D%/runs/spread.c %D%/runs/spread.h %D%/runs/sweep.c %D%/runs/sweep.h \
-	%D%/setup/cluster.c %D%/setup/cluster.h %D%/setup/compat.c %D%/setup/compat.h \
+	%D%/setup/cluster.c %D%/setup/cluster.h \
 	%D%/setup/memory.c %D%/setup/memory.h %D%/setup/options.c %D%/setup/options.h \
 	%D%/world/disk.c %D%/world/disk.h %D%/world/link.c %D%/world/link.h \
 	%D%/world/host_keys.c %D%/world/host_keys.h \

@@ -56,7 +56,7 @@ SMALL_SIM_TESTS = \
 	tests/sim/test_restart \
 	tests/sim/test_restart_with_absent \
 	tests/sim/test_rival_writers \
-	tests/sim/test_rivals \
+	tests/sim/test_baselines \
 	tests/sim/test_scalecube \
 	tests/sim/test_shock \
 	tests/sim/test_silent_voters \
@@ -127,7 +127,7 @@ tests_sim_test_reconcile_LDADD = $(SIM_LIBS)
 tests_sim_test_partial_mesh_LDADD = $(SIM_LIBS)
 tests_sim_test_restart_LDADD = $(SIM_LIBS)
 tests_sim_test_restart_with_absent_LDADD = $(SIM_LIBS)
-tests_sim_test_rivals_LDADD = $(SIM_LIBS)
+tests_sim_test_baselines_LDADD = $(SIM_LIBS)
 tests_sim_test_scalecube_LDADD = $(SIM_LIBS)
 tests_sim_test_shock_LDADD = $(SIM_LIBS)
 tests_sim_test_sim_options_LDADD = $(SIM_LIBS)
@@ -141,7 +141,7 @@ tests_sim_test_synced_LDADD = $(SIM_LIBS)
 tests_sim_test_world_LDADD = $(SIM_LIBS)
 endif HAVE_CHECK
 
-SHELL_SIM_TESTS = tests/sim/deprecated.test tests/sim/summary.test tests/sim/traffic.test
+SHELL_SIM_TESTS = tests/sim/summary.test tests/sim/traffic.test
 TESTS += $(SHELL_SIM_TESTS)
 EXTRA_DIST += $(SHELL_SIM_TESTS) tests/sim/README.md tests/sim/scene.h tests/sim/voting.h
 

@@ -16,7 +16,7 @@
 #include "gossip/node_parts.h"
 #include "gossip/state/sketch.h"
 #include "gossip/state/store.h"
-#include "sim/runs/compat_rivals.h"
+#include "sim/runs/baselines.h"
 #include "sim/runs/scenario.h"
 #include "sim/setup/cluster.h"
 #include "sim/world/link.h"
@@ -169,10 +169,9 @@ put(struct world *world, size_t host, const struct record_view *view)
 }
 
 /* Puts records directly into both stores: some on both hosts, the others on one of
- * them, by chance. Notes that host in `holders`, and returns the size of
- * these records as they travel. */
+ * them, by chance. Returns the size of these records as they travel. */
 static uint64_t
-diverge(struct trial *trial, uint8_t *holders)
+diverge(struct trial *trial)
 {
 	const struct options *options = trial->options;
 	struct world *world = trial->world;
@@ -195,12 +194,10 @@ diverge(struct trial *trial, uint8_t *holders)
 		view.key = bytes_of_string(key);
 		view.writer = hash_pair(i % options->writers, trial->seed, 0) | 1;
 		put(world, host, &view);
-		if (common) {
+		if (common)
 			put(world, 1, &view);
-		} else {
-			holders[i - options->records] = host;
+		else
 			bytes += record_len(&view);
-		}
 	}
 	free(value);
 	return bytes;
@@ -262,18 +259,15 @@ collect(struct trial *trial, const struct trace *trace, uint64_t value_bytes,
 static void
 run(struct trial *trial)
 {
-	uint8_t *holders = mem_new((size_t)trial->difference + 1);
-	uint64_t value_bytes = diverge(trial, holders);
+	uint64_t value_bytes = diverge(trial);
 	struct trace trace = {.observer = {.seen = on_seen}};
-	struct rivals rivals;
+	struct baselines baselines = baselines_measure(trial);
 
-	rivals = rivals_measure(trial, holders);
-	free(holders);
 	table_init(&trace.depths);
 	world_observe(trial->world, &trace.observer);
 	collect(trial, &trace, value_bytes,
 		cluster_wait(trial->world, world_agrees, trial->world->network.now_us));
-	rivals_report(trial, &rivals);
+	baselines_report(trial, &baselines);
 	world_unobserve(trial->world, &trace.observer);
 	table_fini(&trace.depths);
 }

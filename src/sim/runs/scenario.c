@@ -12,7 +12,6 @@
 
 #include "base/hash.h"
 #include "base/mem.h"
-#include "sim/runs/compat_plot.h"
 #include "sim/setup/cluster.h"
 
 /* --- columns --- */
@@ -68,15 +67,6 @@ trial_summary(struct trial *trial, const char *name)
 	return summarize(find_column(trial, name));
 }
 
-void
-trial_curve(struct trial *trial, const char *name, double points[CURVE_POINT_COUNT])
-{
-	struct sample *sample = &find_column(trial, name)->sample;
-
-	for (int i = 0; i < CURVE_POINT_COUNT; i++)
-		points[i] = sample_quantile(sample, (i + 0.5) / CURVE_POINT_COUNT);
-}
-
 /* --- the report --- */
 
 #define CELL_SIZE 32
@@ -92,15 +82,17 @@ write_cell(char text[CELL_SIZE], double value, int digits, const char *none)
 }
 
 static void
-print_curve(struct trial *row, const struct column *column)
+print_curve(struct column *column)
 {
-	double points[CURVE_POINT_COUNT];
 	char text[CELL_SIZE];
 
-	trial_curve(row, column->name, points);
-	for (int i = 0; i < CURVE_POINT_COUNT; i++)
+	for (int i = 0; i < CURVE_POINT_COUNT; i++) {
+		double point =
+			sample_quantile(&column->sample, (i + 0.5) / CURVE_POINT_COUNT);
+
 		printf("%c%s", i == 0 ? '[' : ',',
-			write_cell(text, points[i], column->digits, "null"));
+			write_cell(text, point, column->digits, "null"));
+	}
 	printf("]");
 }
 
@@ -114,7 +106,7 @@ print_json(struct trial *row)
 
 		printf(",\"%s\":", column->name);
 		if (column->summary == SUMMARY_CURVE)
-			print_curve(row, column);
+			print_curve(column);
 		else
 			printf("%s", write_cell(text, summarize(column), column->digits,
 					     "null"));
@@ -279,8 +271,6 @@ scenario_run(const struct scenario *scenario, const struct options *options)
 		status = 2;
 	if (has_prose)
 		print_cost(simulated_s);
-	if (options->svg != NULL && !compat_plot(rows, count))
-		status = 1;
 	for (size_t i = 0; i < count; i++) {
 		if (scenario->conclude != NULL && has_prose)
 			scenario->conclude(&rows[i]);

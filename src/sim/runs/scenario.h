@@ -52,10 +52,6 @@ void trial_add(struct trial *trial, const char *name, enum summary summary, int 
 /* The figure that a column shows. The column must exist. */
 double trial_summary(struct trial *trial, const char *name);
 
-/* The points of a SUMMARY_CURVE column, which must exist. */
-void trial_curve(
-	struct trial *trial, const char *name, double points[CURVE_POINT_COUNT]);
-
 struct scenario {
 	const char *name;
 	const char *help;

@@ -14,7 +14,6 @@
 #include "conf/value.h"
 #include "gossip/settings.h"
 #include "os/option.h"
-#include "sim/setup/compat.h"
 #include "wire/limits.h"
 
 #define ON(command) (1u << COMMAND_##command)
@@ -37,9 +36,7 @@ static bool
 read_number(const struct units_range *range, const char *text, uint64_t *ret_number)
 {
 	char reason[UNITS_REASON_SIZE];
-	char buffer[COMPAT_TEXT_SIZE];
 
-	text = compat_number(range->units, text, buffer);
 	if (units_parse(range, text, ret_number, reason) == ERR_OK)
 		return true;
 	fprintf(stderr, "rumor-sim: %s\n", reason);
@@ -67,7 +64,6 @@ delay_parse(const char *text, enum units units, struct delay *ret_delay)
 	const struct units_range range = {.units = units};
 	struct delay delay = {.kind = DELAY_UNIFORM};
 	const char *colon = strchr(text, ':');
-	char buffer[COMPAT_TEXT_SIZE];
 	char first[32];
 	enum err err;
 
@@ -80,12 +76,10 @@ delay_parse(const char *text, enum units units, struct delay *ret_delay)
 		return ERR_INVALID;
 	snprintf(first, sizeof(first), "%.*s",
 		(int)(colon == NULL ? strlen(text) : (size_t)(colon - text)), text);
-	err = units_parse(
-		&range, compat_number(units, first, buffer), &delay.a_us, NULL);
+	err = units_parse(&range, first, &delay.a_us, NULL);
 	delay.b_us = delay.a_us;
 	if (err == ERR_OK && colon != NULL)
-		err = units_parse(&range, compat_number(units, colon + 1, buffer),
-			&delay.b_us, NULL);
+		err = units_parse(&range, colon + 1, &delay.b_us, NULL);
 	if (err != ERR_OK || delay.b_us < delay.a_us)
 		return ERR_INVALID;
 	*ret_delay = delay;
@@ -127,21 +121,6 @@ read_views(const char *text, void *field)
 
 	*(enum views *)field = all ? VIEWS_ALL : VIEWS_FEW;
 	return all || strcmp(text, "few") == 0;
-}
-
-static bool
-read_few_views(const char *text, void *field)
-{
-	(void)text;
-	*(enum views *)field = VIEWS_FEW;
-	return true;
-}
-
-static bool
-read_text(const char *text, void *field)
-{
-	*(const char **)field = text;
-	return true;
 }
 
 static bool
@@ -265,9 +244,8 @@ static bool
 read_set(const char *text, void *field)
 {
 	struct options *options = field;
-	char buffer[COMPAT_TEXT_SIZE];
 
-	conf_set(options->conf, compat_setting(text, buffer));
+	conf_set(options->conf, text);
 	return true;
 }
 
@@ -373,8 +351,6 @@ static const struct option {
 	{"--no-operator", "", NULL, ON(SWEEP), {VALUE(read_flag, no_operator)}, "faults only: no operator actions or durable writes"},
 	{"--oldest-level", "N", NULL, ON(QUORUM), {POSITIVE(oldest_level)}, "lowest feature level of a host [1 to 4, depending on the seed]"},
 	{"--verbose", "", NULL, ON(QUORUM), {VALUE(read_flag, verbose)}, "print faults, voter lists and results as they occur"},
-	{"--few-views", "", NULL, ON(BROADCAST) | ON(IDLE), {VALUE(read_few_views, views)}, "deprecated alias for --views few"},
-	{"--svg", "FILE", NULL, ON(BROADCAST) | ON(RECONCILE), {VALUE(read_text, svg)}, "deprecated: plot the result as SVG"},
 	{"--json", "", NULL, ON_ALL, {VALUE(read_flag, json)}, "print one JSON object per row"},
 	{"--columns", "LIST", NULL, ON_NETWORK, {ALL(read_columns)}, "print only these columns of the table"},
 	{"--force", "", NULL, ON_ALL, {VALUE(read_flag, force)}, "run even if memory may be insufficient"},

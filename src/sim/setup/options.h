@@ -72,7 +72,6 @@ struct options {
 	bool json;
 	char columns[COLUMN_COUNT_MAX][COLUMN_NAME_SIZE];
 	size_t column_count; /* 0 for all */
-	const char *svg;     /* the file to draw into, NULL for none */
 	bool force;          /* begin even if there is too little memory */
 
 	/* of single commands */

@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: MIT */
-#include "sim/runs/compat_rivals.h"
+#include "sim/runs/baselines.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
-#include "base/pack.h"
 #include "base/table.h"
 #include "gossip/node_parts.h"
 #include "gossip/state/store.h"
@@ -13,7 +12,6 @@
 /* Sizes of the fields in the messages that are modelled, in bytes. */
 #define HASH_SIZE 8
 #define FINGERPRINT_SIZE 8
-#define WRITER_SIZE 8
 #define BITMAP_SIZE 2 /* which parts of a range follow */
 #define COUNT_SIZE 1  /* how many hashes follow */
 
@@ -70,7 +68,7 @@ take_below(struct hash_set *set, uint64_t end)
 /* --- all hashes --- */
 
 uint64_t
-rivals_full(struct hash_set sender, struct hash_set receiver)
+baselines_full(struct hash_set sender, struct hash_set receiver)
 {
 	return (uint64_t)HASH_SIZE * (sender.count + count_missing(sender, receiver));
 }
@@ -131,7 +129,8 @@ send_range(struct walk *walk, struct hash_set sender, struct hash_set receiver,
 }
 
 uint64_t
-rivals_ranges(struct hash_set sender, struct hash_set receiver, double *ret_round_trips)
+baselines_ranges(
+	struct hash_set sender, struct hash_set receiver, double *ret_round_trips)
 {
 	struct walk walk = {0};
 
@@ -139,40 +138,6 @@ rivals_ranges(struct hash_set sender, struct hash_set receiver, double *ret_roun
 		send_range(&walk, sender, receiver, 0, 64, 1);
 	*ret_round_trips = (double)walk.depth / 2;
 	return walk.bytes;
-}
-
-/* --- version vectors --- */
-
-static uint64_t
-interval_len(uint64_t first, uint64_t count)
-{
-	return count == 0 ? 0 : WRITER_SIZE + varint_len(first) + varint_len(count - 1);
-}
-
-uint64_t
-rivals_vector(
-	uint64_t writers, uint64_t common, const uint8_t *holders, uint64_t difference)
-{
-	uint64_t total = common + difference;
-	uint64_t len = 0;
-
-	for (uint64_t writer = 0; writer < writers && writer < total; writer++) {
-		uint64_t last = (total - 1 - writer) / writers + 1;
-		uint64_t shared =
-			writer < common ? (common - 1 - writer) / writers + 1 : 0;
-		uint64_t first[2] = {1, 1}; /* of the open interval of each host */
-
-		for (uint64_t number = shared + 1; number <= last; number++) {
-			uint64_t index = (number - 1) * writers + writer - common;
-			uint64_t *lacking = &first[holders[index] == 0];
-
-			len += interval_len(*lacking, number - *lacking);
-			*lacking = number + 1;
-		}
-		for (size_t host = 0; host < 2; host++)
-			len += interval_len(first[host], last + 1 - first[host]);
-	}
-	return len;
 }
 
 /* --- the columns --- */
@@ -204,8 +169,8 @@ held_by(const struct store *store, uint64_t **ret_hashes)
 	return (struct hash_set){hashes, count};
 }
 
-struct rivals
-rivals_measure(const struct trial *trial, const uint8_t *holders)
+struct baselines
+baselines_measure(const struct trial *trial)
 {
 	const struct store *first = &trial->world->hosts[0]->node->store;
 	const struct store *second = &trial->world->hosts[1]->node->store;
@@ -213,28 +178,22 @@ rivals_measure(const struct trial *trial, const uint8_t *holders)
 	uint64_t *their_hashes;
 	struct hash_set ours = held_by(first, &our_hashes);
 	struct hash_set theirs = held_by(second, &their_hashes);
-	struct rivals rivals = {.full_bytes = rivals_full(ours, theirs)};
+	struct baselines baselines = {.full_bytes = baselines_full(ours, theirs)};
 
-	rivals.ranges_bytes = rivals_ranges(ours, theirs, &rivals.ranges_round_trips);
-	rivals.vector_bytes = rivals_vector(trial->options->writers,
-		trial->options->records, holders, trial->difference);
-	/* Each member record has a writer of its own. */
-	rivals.vector_bytes +=
-		interval_len(1, 1) *
-		(first->live_count[SPACE_MEMBERS] + second->live_count[SPACE_MEMBERS]);
+	baselines.ranges_bytes =
+		baselines_ranges(ours, theirs, &baselines.ranges_round_trips);
 	free(our_hashes);
 	free(their_hashes);
-	return rivals;
+	return baselines;
 }
 
 void
-rivals_report(struct trial *trial, const struct rivals *rivals)
+baselines_report(struct trial *trial, const struct baselines *baselines)
 {
-	trial_add(trial, "full_bytes", SUMMARY_MEDIAN, 0, (double)rivals->full_bytes);
 	trial_add(
-		trial, "ranges_bytes", SUMMARY_MEDIAN, 0, (double)rivals->ranges_bytes);
+		trial, "full_bytes", SUMMARY_MEDIAN, 0, (double)baselines->full_bytes);
+	trial_add(trial, "ranges_bytes", SUMMARY_MEDIAN, 0,
+		(double)baselines->ranges_bytes);
 	trial_add(trial, "ranges_round_trips", SUMMARY_MEDIAN, 1,
-		rivals->ranges_round_trips);
-	trial_add(
-		trial, "vector_bytes", SUMMARY_MEDIAN, 0, (double)rivals->vector_bytes);
+		baselines->ranges_round_trips);
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "sim/runs/compat_rivals.h"
+#include "sim/runs/baselines.h"
 
 #include "run.h"
 
@@ -19,7 +19,7 @@ set_up(void)
 static uint64_t
 ranges(size_t our_count, size_t their_count, double *ret_round_trips)
 {
-	return rivals_ranges((struct hash_set){ours, our_count},
+	return baselines_ranges((struct hash_set){ours, our_count},
 		(struct hash_set){theirs, their_count}, ret_round_trips);
 }
 
@@ -28,9 +28,9 @@ START_TEST(all_hashes_cost_eight_bytes_each_and_as_many_to_ask)
 	struct hash_set all = {ours, MANY};
 	struct hash_set fewer = {theirs, MANY - 3};
 
-	ck_assert_uint_eq(rivals_full(all, all), 8 * MANY);
-	ck_assert_uint_eq(rivals_full(all, fewer), 8 * (MANY + 3));
-	ck_assert_uint_eq(rivals_full(fewer, all), 8 * (MANY - 3));
+	ck_assert_uint_eq(baselines_full(all, all), 8 * MANY);
+	ck_assert_uint_eq(baselines_full(all, fewer), 8 * (MANY + 3));
+	ck_assert_uint_eq(baselines_full(fewer, all), 8 * (MANY - 3));
 }
 END_TEST
 
@@ -78,25 +78,11 @@ START_TEST(a_hash_at_the_end_of_its_range_is_found)
 }
 END_TEST
 
-/* An interval with small numbers takes 8 + 1 + 1 bytes. */
-START_TEST(each_gap_in_a_version_vector_costs_an_interval)
-{
-	static const uint8_t holders[] = {0, 1, 0};
-
-	ck_assert_uint_eq(rivals_vector(1, 100, holders, 0), 20);
-	/* 1-101 and 103 on one host, 1-100 and 102 on the other. */
-	ck_assert_uint_eq(rivals_vector(1, 100, holders, 3), 40);
-	/* No gaps: the first writer's two records are on one host. */
-	ck_assert_uint_eq(rivals_vector(2, 0, holders, 3), 20);
-	ck_assert_uint_eq(rivals_vector(UINT64_MAX, 1, holders, 3), 50);
-}
-END_TEST
-
 int
 main(void)
 {
-	Suite *suite = suite_create("rivals");
-	TCase *tcase = add_case(suite, "rivals");
+	Suite *suite = suite_create("baselines");
+	TCase *tcase = add_case(suite, "baselines");
 
 	tcase_add_checked_fixture(tcase, set_up, NULL);
 	tcase_add_test(tcase, all_hashes_cost_eight_bytes_each_and_as_many_to_ask);
@@ -104,6 +90,5 @@ main(void)
 	tcase_add_test(tcase, few_hashes_are_listed_at_once);
 	tcase_add_test(tcase, each_level_is_sixteen_fingerprints);
 	tcase_add_test(tcase, a_hash_at_the_end_of_its_range_is_found);
-	tcase_add_test(tcase, each_gap_in_a_version_vector_costs_an_interval);
 	return run_suite(suite);
 }
