@@ -41,25 +41,6 @@ START_TEST(random_runs_violate_nothing)
 }
 END_TEST
 
-/* Seed 60 grants a lock under release 0.2 on a state that has older rows. */
-START_TEST(upgrades_and_downgrades_violate_nothing)
-{
-	struct options options;
-	uint64_t lock_count = 0;
-
-	options_init(&options, COMMAND_QUORUM);
-	options.oldest_level = 1;
-	for (uint64_t seed = 53; seed <= 60; seed++) {
-		struct sweep_result result;
-
-		quorum_run(&options, seed, &result);
-		ck_assert_str_eq(result.fault, "");
-		lock_count += result.counts[SWEEP_LOCKS];
-	}
-	ck_assert_uint_gt(lock_count, 0);
-}
-END_TEST
-
 START_TEST(the_same_seed_gives_the_same_run)
 {
 	ck_assert_uint_eq(run(5).trace, run(5).trace);
@@ -152,7 +133,6 @@ main(void)
 	TCase *core = add_case(suite, "core");
 
 	tcase_add_test(core, random_runs_violate_nothing);
-	tcase_add_test(core, upgrades_and_downgrades_violate_nothing);
 	tcase_add_test(core, the_same_seed_gives_the_same_run);
 	tcase_add_test(core, lost_writes_and_stale_reads_are_violations);
 	tcase_add_test(core, two_holders_low_tokens_and_missed_writes_are_violations);

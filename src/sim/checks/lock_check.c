@@ -26,12 +26,10 @@ last_token(const struct lock_check *check)
 
 /* Counts a case, and returns whether it is a violation. */
 static bool
-violates(struct lock_check *check, bool holds, bool is_weak)
+violates(struct lock_check *check, bool holds)
 {
 	return !run_log_check(check->log, RULE_LOCK, holds) &&
-	       !run_log_excuse(
-		       check->log, EXEMPT_LOCK_NO_VOTER_LIST, check->is_exempt) &&
-	       !run_log_excuse(check->log, EXEMPT_LOCK_RELEASE_0_2, is_weak);
+	       !run_log_excuse(check->log, EXEMPT_LOCK_NO_VOTER_LIST, check->is_exempt);
 }
 
 static void
@@ -46,7 +44,7 @@ static void
 check_data(struct lock_check *check, const struct lock_grant *grant, uint64_t data,
 	uint64_t flushed)
 {
-	if (violates(check, grant->data >= data, check->is_weak) &&
+	if (violates(check, grant->data >= data) &&
 		!run_log_excuse(
 			check->log, EXEMPT_LOCK_UNFLUSHED, grant->data >= flushed))
 		run_log_fail(check->log,
@@ -60,10 +58,9 @@ lock_check_grant(struct lock_check *check, uint64_t token, uint64_t data)
 {
 	const struct lock_grant grant = {token, data};
 
-	if (violates(check, check->until_us <= check->log->world->network.now_us,
-		    check->is_suspended))
+	if (violates(check, check->until_us <= check->log->world->network.now_us))
 		fail_with_two(check, token);
-	if (violates(check, token > last_token(check), check->is_weak))
+	if (violates(check, token > last_token(check)))
 		run_log_fail(check->log, "%s: token %" PRIx64 " follows %" PRIx64,
 			check->key, token, last_token(check));
 	check_data(check, &grant, check->handed_over, check->flushed);
@@ -75,19 +72,10 @@ lock_check_grant(struct lock_check *check, uint64_t token, uint64_t data)
 void
 lock_check_hold(struct lock_check *check, uint64_t token, uint64_t until_us)
 {
-	if (token == last_token(check)) {
+	if (token == last_token(check))
 		check->until_us = until_us;
-		check->is_suspended = false;
-	} else if (violates(check, until_us <= check->log->world->network.now_us,
-			   false)) {
+	else if (violates(check, until_us <= check->log->world->network.now_us))
 		fail_with_two(check, token);
-	}
-}
-
-void
-lock_check_suspend(struct lock_check *check, uint64_t token)
-{
-	check->is_suspended |= token == last_token(check);
 }
 
 void

@@ -14,9 +14,7 @@
 struct lock_check {
 	struct run_log *log;
 	const char *key;
-	bool is_weak;              /* tokens and data are not checked */
 	bool is_exempt;            /* nothing is guaranteed */
-	bool is_suspended;         /* see lock_check_suspend() */
 	struct lock_grant *grants; /* the last one is the holder */
 	size_t count;
 	size_t size;
@@ -32,9 +30,6 @@ void lock_check_grant(struct lock_check *check, uint64_t token, uint64_t data);
 
 /* A client holds the lock until then; 0 when it begins to release it. */
 void lock_check_hold(struct lock_check *check, uint64_t token, uint64_t until_us);
-
-/* A client resumes under the protocol of 0.2, whose record ends the old lease. */
-void lock_check_suspend(struct lock_check *check, uint64_t token);
 
 /* A release has completed. Its client had written that data. */
 void lock_check_hand_over(

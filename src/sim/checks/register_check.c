@@ -16,12 +16,11 @@ register_check_fini(struct register_check *check)
 
 /* Counts a case, and returns whether it is a violation. */
 static bool
-violates(struct register_check *check, bool holds, bool is_weak)
+violates(struct register_check *check, bool holds)
 {
 	return !run_log_check(check->log, RULE_REGISTER, holds) &&
 	       !run_log_excuse(
-		       check->log, EXEMPT_REGISTER_NO_VOTER_LIST, check->is_exempt) &&
-	       !run_log_excuse(check->log, EXEMPT_REGISTER_RELEASE_0_2, is_weak);
+		       check->log, EXEMPT_REGISTER_NO_VOTER_LIST, check->is_exempt);
 }
 
 static struct register_write *
@@ -52,10 +51,9 @@ check_chain(struct register_check *check, uint64_t acknowledged,
 	uint64_t stamp = later->version.stamp;
 
 	if (!later->is_conditional || stamp <= acknowledged ||
-		!violates(check,
-			later->base != 0 ? later->base >= acknowledged
-					 : has_delete(check, acknowledged, stamp),
-			check->is_weak))
+		!violates(check, later->base != 0
+					 ? later->base >= acknowledged
+					 : has_delete(check, acknowledged, stamp)))
 		return;
 	run_log_fail(check->log,
 		"%s: write %" PRIx64 " on %" PRIx64
@@ -72,7 +70,7 @@ register_check_write(struct register_check *check, const struct register_write *
 	for (size_t i = 0; i < check->count; i++) {
 		uint64_t other = check->writes[i].version.stamp;
 
-		if (violates(check, other != stamp, check->is_weak))
+		if (violates(check, other != stamp))
 			run_log_fail(check->log,
 				"%s: two writes have timestamp %" PRIx64, check->key,
 				stamp);
@@ -80,7 +78,7 @@ register_check_write(struct register_check *check, const struct register_write *
 			other > previous)
 			previous = other;
 	}
-	if (violates(check, stamp > write->floor, check->is_weak))
+	if (violates(check, stamp > write->floor))
 		run_log_fail(check->log,
 			"%s: write %" PRIx64 " is below %" PRIx64
 			", which was acknowledged before",
@@ -101,7 +99,7 @@ check_rivals(struct register_check *check, const struct register_write *write)
 		const struct register_write *other = &check->writes[i];
 
 		if (other->is_acknowledged && other->is_conditional &&
-			violates(check, other->base != write->base, false))
+			violates(check, other->base != write->base))
 			run_log_fail(check->log,
 				"%s: two writes on %" PRIx64 " are acknowledged",
 				check->key, write->base);
@@ -126,14 +124,12 @@ void
 register_check_read(
 	struct register_check *check, struct version version, uint64_t floor)
 {
-	if (version.stamp != 0 && violates(check, find(check, version) != NULL, false))
+	if (version.stamp != 0 && violates(check, find(check, version) != NULL))
 		run_log_fail(check->log, "%s: failed write %" PRIx64 " is visible",
 			check->key, version.stamp);
-	if (violates(check,
-		    version.stamp >= floor ||
-			    (version.stamp == 0 &&
-				    has_delete(check, floor, UINT64_MAX)),
-		    check->is_weak))
+	if (violates(check, version.stamp >= floor ||
+				    (version.stamp == 0 &&
+					    has_delete(check, floor, UINT64_MAX))))
 		run_log_fail(check->log,
 			"%s: a quorum read returns %" PRIx64
 			" after acknowledged write %" PRIx64,

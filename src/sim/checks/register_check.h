@@ -16,9 +16,6 @@
 struct register_check {
 	struct run_log *log;
 	const char *key;
-	/* Checks only that at most one write on each version is acknowledged, and that
-	 * no failed write is visible. */
-	bool is_weak;
 	bool is_exempt; /* nothing is guaranteed */
 	struct register_write *writes;
 	size_t count;

@@ -8,12 +8,9 @@
 #include "base/err.h"
 #include "base/now.h"
 #include "format/lease_terms.h"
-#include "gossip/node_parts.h"
-#include "gossip/settle/voters.h"
 #include "gossip/types.h"
 #include "sim/world/recording.h"
 #include "sim/world/traffic.h"
-#include "wire/limits.h"
 
 #define TIMEOUT_US (5 * SECOND_US)
 
@@ -139,15 +136,6 @@ clients_excuse(struct clients *clients, enum key_set_id id)
 		clients->key_sets[id].registers[i].is_exempt = true;
 	for (size_t i = 0; i < LOCK_COUNT; i++)
 		clients->key_sets[id].locks[i].is_exempt = true;
-}
-
-void
-clients_weaken(struct clients *clients, enum key_set_id id)
-{
-	for (size_t i = 0; i < REGISTER_COUNT; i++)
-		clients->key_sets[id].registers[i].is_weak = true;
-	for (size_t i = 0; i < LOCK_COUNT; i++)
-		clients->key_sets[id].locks[i].is_weak = true;
 }
 
 /* --- holding a lock --- */
@@ -304,10 +292,6 @@ look(struct clients *clients, struct client *client)
 {
 	struct settled settled = node_settled(client->host->node, client->settling);
 
-	if (client->state == CLIENT_RESUMING && settled.version.stamp != 0 &&
-		lock_of(client)->is_weak &&
-		voters_are_mixed(&client->host->node->quorum.voters))
-		lock_check_suspend(lock_of(client), client->lock.token);
 	if (!settled.is_done && settled.failure == ERR_OK)
 		return;
 	end_operation(client);
@@ -439,19 +423,13 @@ client_read(
 	begin(clients, client, (struct settle){.kind = SETTLE_KIND_GET});
 }
 
-static bool
-has_short_leases(const struct host *host)
-{
-	return host->settings.feature_level >= WIRE_FEATURES_LEASES;
-}
-
 void
 client_acquire(
 	struct clients *clients, struct client *client, enum key_set_id id, size_t key)
 {
 	choose(clients, client, CLIENT_ACQUIRING, id, key);
 	client->lease_ms = 0;
-	if (has_short_leases(client->host) && is_in(clients, 2))
+	if (is_in(clients, 2))
 		client->lease_ms =
 			is_in(clients, 2) ? LOCK_LIFE_MS_MIN : 2 * LOCK_LIFE_MS_MIN;
 	begin(clients, client,
@@ -505,8 +483,7 @@ start(struct clients *clients, struct client *client, enum key_set_id id)
 static void
 resume(struct clients *clients, struct client *client)
 {
-	if (now_us(client) >= client->lock.until_us ||
-		(client->lease_ms != 0 && !has_short_leases(client->host))) {
+	if (now_us(client) >= client->lock.until_us) {
 		client->state = CLIENT_IDLE;
 		return;
 	}

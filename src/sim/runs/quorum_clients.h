@@ -85,9 +85,6 @@ void clients_fini(struct clients *clients);
 /* Excuses every violation on these keys. */
 void clients_excuse(struct clients *clients, enum key_set_id id);
 
-/* Checks only what release 0.2 guarantees for these keys among fixed members. */
-void clients_weaken(struct clients *clients, enum key_set_id id);
-
 /* To be called after each turn of a node. */
 void clients_look(struct clients *clients, struct host *host);
 

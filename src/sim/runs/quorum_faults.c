@@ -6,7 +6,6 @@
 #include "base/bytes.h"
 #include "base/now.h"
 #include "base/prng.h"
-#include "format/kept.h"
 #include "gossip/node_parts.h"
 #include "gossip/request.h"
 #include "gossip/settings.h"
@@ -16,7 +15,6 @@
 #include "sim/world/disk.h"
 #include "sim/world/network.h"
 #include "sim/world/recording.h"
-#include "wire/limits.h"
 #include "wire/member_info.h"
 
 #define ZONE_COUNT 3
@@ -40,9 +38,6 @@ quorum_faults_leave(struct quorum_faults *run, struct host *host)
 static void
 leave(struct quorum_faults *run, struct host *host)
 {
-	/* A majority of the members does not count those that have left. */
-	if (run->began_mixed && !run->has_one_list)
-		return;
 	do {
 		if (is_running(host) && !run->is_leaving[host->index])
 			quorum_faults_leave(run, host);
@@ -58,60 +53,30 @@ on_noticed(
 		((struct quorum_faults *)observer)->has_left[host->index] = true;
 }
 
-/* --- upgrades and downgrades --- */
-
-static uint8_t
-draw_level(struct quorum_faults *run)
-{
-	if (run->oldest_level == WIRE_FEATURES)
-		return WIRE_FEATURES;
-	return (uint8_t)(run->oldest_level +
-			 faults_draw(
-				 &run->faults, WIRE_FEATURES - run->oldest_level + 1));
-}
+/* --- voter roles --- */
 
 /* The first host of each cluster can always vote. */
-static void
-draw_settings(struct quorum_faults *run, size_t index, struct settings *settings)
+static enum voter_role
+draw_role(struct quorum_faults *run, size_t index)
 {
-	settings->feature_level = draw_level(run);
-	settings->voter_role = VOTER_ROLE_AUTO;
-	if (run->has_roles && settings->feature_level > WIRE_FEATURES_VOTERS)
-		settings->voter_role = (enum voter_role)faults_draw(
-			&run->faults, index >= run->cluster_count ? VOTER_ROLE_NEVER + 1
-								  : VOTER_ROLE_NEVER);
+	if (!run->has_roles)
+		return VOTER_ROLE_AUTO;
+	return (enum voter_role)faults_draw(&run->faults,
+		index >= run->cluster_count ? VOTER_ROLE_NEVER + 1 : VOTER_ROLE_NEVER);
 }
 
-/* A host that is down has the new level when it starts. */
+/* A host that is down has the new role when it starts. */
 static void
-reinstall(struct quorum_faults *run, struct host *host)
+change_role(struct quorum_faults *run, struct host *host)
 {
 	bool was_running = host->node != NULL;
 
 	faults_stop(&run->faults, host, true);
-	draw_settings(run, host->index, &host->settings);
-	run_log_note(run->faults.log,
-		"fault: %s gets feature level %u and voter role %d", host->name,
-		host->settings.feature_level, (int)host->settings.voter_role);
-	/* Release 0.2 keeps the rows that it ignores until it compacts its journal. */
-	if (host->settings.feature_level < WIRE_FEATURES_VOTERS &&
-		faults_one_in(&run->faults, 2))
-		disk_drop_table(&host->disk, KEPT_OWN);
+	host->settings.voter_role = draw_role(run, host->index);
+	run_log_note(run->faults.log, "fault: %s gets voter role %d", host->name,
+		(int)host->settings.voter_role);
 	if (was_running)
 		faults_start(&run->faults, host);
-}
-
-void
-quorum_faults_end_level_1(struct quorum_faults *run)
-{
-	const struct world *world = run->faults.world;
-
-	if (run->oldest_level >= WIRE_FEATURES_VOTERS)
-		return;
-	run->oldest_level = WIRE_FEATURES_VOTERS;
-	for (size_t i = 0; i < world->count; i++)
-		if (world->hosts[i]->settings.feature_level < run->oldest_level)
-			reinstall(run, world->hosts[i]);
 }
 
 /* --- membership --- */
@@ -130,7 +95,7 @@ quorum_faults_add(struct quorum_faults *run, bool has_storage)
 	if (run->kinds >> 31 != 0)
 		world->settings.zone = name;
 	world->settings.keeps = has_storage;
-	draw_settings(run, world->count, &world->settings);
+	world->settings.voter_role = draw_role(run, world->count);
 	host = world_add(world);
 	world->settings.zone = zone;
 	faults_set_side(&run->faults, host, 0);
@@ -145,7 +110,7 @@ join(struct quorum_faults *run, struct host *host)
 	struct host *added;
 
 	if (world->count == VOTER_CHECK_HOST_COUNT_MAX ||
-		(!run->has_one_list && (world->count > 1 || run->began_mixed)))
+		(!run->has_one_list && world->count > 1))
 		return;
 	world->settings.bootstrap = BOOTSTRAP_NEVER;
 	world->settings.seed_count = world->count;
@@ -291,7 +256,7 @@ on_fault(void *context, enum fault_event event, struct host *host)
 
 void
 quorum_faults_init(struct quorum_faults *run, struct voter_check *voters,
-	struct world *world, unsigned oldest_level, uint64_t seed)
+	struct world *world, uint64_t seed)
 {
 	*run = (struct quorum_faults){
 		.observer = {.noticed = on_noticed},
@@ -303,8 +268,6 @@ quorum_faults_init(struct quorum_faults *run, struct voter_check *voters,
 			 */
 			.has_fixed_addresses = true},
 		.voters = voters,
-		.oldest_level = oldest_level,
-		.began_mixed = oldest_level < WIRE_FEATURES_VOTERS,
 	};
 	prng_init(&run->faults.prng, seed);
 	run->kinds = (unsigned)prng_next(&run->faults.prng);
@@ -338,9 +301,8 @@ quorum_faults_strike(struct quorum_faults *run)
 	if (faults_one_in(&run->faults, 6))
 		run->ambush = (enum change_stage)(
 			CHANGE_FREEZING + faults_draw(&run->faults, CHANGE_DECIDING));
-	if ((run->oldest_level < WIRE_FEATURES || run->has_roles) &&
-		faults_one_in(&run->faults, 6))
-		reinstall(run, faults_draw_host(&run->faults));
+	if (run->has_roles && faults_one_in(&run->faults, 6))
+		change_role(run, faults_draw_host(&run->faults));
 	else if (faults_one_in(&run->faults, 3))
 		repair(run);
 	else if ((run->kinds >> kind & 1) == 0)

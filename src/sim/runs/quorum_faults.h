@@ -15,12 +15,10 @@ struct quorum_faults {
 	struct observer observer; /* first, so that its callback finds the rest */
 	struct faults faults;
 	struct voter_check *voters;
-	unsigned kinds;        /* a bit for each kind that this run has */
-	bool has_one_list;     /* may be set: hosts may join, and lose their state */
-	unsigned oldest_level; /* the lowest feature level that a host may have */
-	size_t cluster_count;  /* to be set: with how many the run begins */
-	bool has_roles;        /* hosts have a random node.voter */
-	bool began_mixed; /* that was 1: the members are fixed until `has_one_list` */
+	unsigned kinds;           /* a bit for each kind that this run has */
+	bool has_one_list;        /* may be set: hosts may join, and lose their state */
+	size_t cluster_count;     /* to be set: with how many the run begins */
+	bool has_roles;           /* hosts have a random node.voter */
 	enum change_stage ambush; /* a fault waits for a change to get so far */
 	struct voter_knowledge saved[VOTER_CHECK_HOST_COUNT_MAX]; /* in backups */
 	bool is_leaving[VOTER_CHECK_HOST_COUNT_MAX];
@@ -28,14 +26,11 @@ struct quorum_faults {
 };
 
 void quorum_faults_init(struct quorum_faults *run, struct voter_check *voters,
-	struct world *world, unsigned oldest_level, uint64_t seed);
+	struct world *world, uint64_t seed);
 void quorum_faults_fini(struct quorum_faults *run);
 
-/* Adds a host of a random feature level, with a zone if the run has zones. */
+/* Adds a host, with a zone if the run has zones. */
 struct host *quorum_faults_add(struct quorum_faults *run, bool has_storage);
-
-/* Upgrades the hosts of feature level 1, and allows no further downgrade to it. */
-void quorum_faults_end_level_1(struct quorum_faults *run);
 
 /* Stops a running host cleanly; it is down once it has said goodbye. */
 void quorum_faults_leave(struct quorum_faults *run, struct host *host);

@@ -13,7 +13,6 @@
 #include "sim/checks/voter_check.h"
 #include "sim/runs/faults.h"
 #include "sim/world/recording.h"
-#include "wire/limits.h"
 #include "wire/member_info.h"
 #include "wire/message.h"
 
@@ -49,17 +48,10 @@ is_voter(const struct host *host, const struct voter_list *list)
 	return voter_list_find(list, short_id_of(host->disk.identity.id)) != NULL;
 }
 
-static bool
-is_older_release(const struct host *host)
-{
-	return host->settings.feature_level < WIRE_FEATURES;
-}
-
 /* The hosts, by the list of the user. */
 struct census {
 	size_t needed_count;
 	size_t healthy_count; /* of the voters */
-	size_t current_count; /* of those, how many run this release */
 	size_t down_count;
 	size_t spare_count; /* healthy, and able to vote */
 };
@@ -78,7 +70,6 @@ take_census(const struct quorum_progress *progress)
 			census.down_count += host->node == NULL && is_voter(host, list);
 		} else if (is_voter(host, list)) {
 			census.healthy_count++;
-			census.current_count += !is_older_release(host);
 		} else {
 			census.spare_count +=
 				voters_candidacy(&host->node->quorum.voters) ==
@@ -108,17 +99,12 @@ use_quorum(struct quorum_progress *progress, struct host *host)
 		client_acquire(clients, locker, KEYS_FIRST, 0);
 }
 
-/* Status says nothing about the rivals of a client, so its trial has none. An earlier
- * release asks for keys even if it cannot receive; only voters of this release refuse
- * it, once they have noticed. */
+/* Status says nothing about the rivals of a client, so its trial has none. */
 static bool
 may_compete(const struct quorum_progress *progress)
 {
 	struct census census = take_census(progress);
 
-	if (is_older_release(progress->bad.host))
-		return progress->round > 0 &&
-		       census.current_count >= census.needed_count;
 	return census.healthy_count >= census.needed_count;
 }
 
@@ -174,27 +160,20 @@ excuse_promise(struct quorum_progress *progress)
 	bool is_lossy =
 		bad->breakage == BREAKAGE_LOSS_IN || bad->breakage == BREAKAGE_LOSS_OUT;
 
-	return run_log_excuse(
-		       log, EXEMPT_TRUTH_OLDER_RELEASE, is_older_release(bad->host)) ||
-	       run_log_excuse(log, EXEMPT_TRUTH_RECENT_LOSS,
+	return run_log_excuse(log, EXEMPT_TRUTH_RECENT_LOSS,
 		       is_lossy && progress->began_us - bad->began_us < NAMING_US) ||
 	       run_log_excuse(log, EXEMPT_TRUTH_LOSSY_VOTER,
 		       is_lossy && !progress->promises_locks);
 }
 
-/* A failure is excused unless so many healthy voters run this release. */
 static void
-expect(struct quorum_progress *progress, bool is_met, size_t current_count_min,
-	const char *fault)
+expect(struct quorum_progress *progress, bool is_met, const char *fault)
 {
 	struct run_log *log = progress->clients->log;
 
 	if (run_log_check(log, RULE_PROGRESS, is_met))
 		return;
-	if (progress->was_able ? !run_log_excuse(log, EXEMPT_PROGRESS_OLDER_VOTERS,
-					 take_census(progress).current_count <
-						 current_count_min)
-			       : !excuse_promise(progress))
+	if (progress->was_able || !excuse_promise(progress))
 		run_log_fail(log, "%s: %s while a host %s",
 			progress->was_able ? "progress" : "truth", fault,
 			progress->bad.text);
@@ -214,13 +193,10 @@ check_progress(struct quorum_progress *progress)
 		progress->held_until_us = now_us(progress) + LOCK_LIFE_MS * MS_US;
 	}
 	progress->was_able = is_able;
-	/* One voter can take a turn. But older voters stay frozen for as long as an
-	 * older coordinator wants. */
 	expect(progress,
 		!is_late(progress, &progress->complete_us,
 			is_able && census.down_count > 0 && census.spare_count > 0,
 			REPLACEMENT_US),
-		is_older_release(progress->bad.host) ? census.needed_count : 1,
 		"no spare replaces an absent voter");
 	expect(progress,
 		!is_late(progress, &progress->locked_us,
@@ -228,11 +204,11 @@ check_progress(struct quorum_progress *progress)
 			run_log_excuse(progress->clients->log,
 				EXEMPT_PROGRESS_LOCK_HELD,
 				now_us(progress) < progress->held_until_us + limit_us),
-		census.needed_count, "no lock is granted");
+		"no lock is granted");
 	expect(progress,
 		!is_late(progress, &progress->written_us,
 			is_able || progress->promises_writes, limit_us),
-		census.needed_count, "no write succeeds");
+		"no write succeeds");
 }
 
 /* --- truth --- */

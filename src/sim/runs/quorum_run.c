@@ -22,7 +22,6 @@
 #include "sim/world/network.h"
 #include "sim/world/traffic.h"
 #include "sim/world/world.h"
-#include "wire/limits.h"
 #include "wire/voters.h"
 
 /* The time between two steps of clients, or two faults, is drawn below these. */
@@ -50,7 +49,6 @@ struct run {
 	struct list_id firsts[2]; /* their first lists */
 	bool may_change_cluster[VOTER_CHECK_HOST_COUNT_MAX];
 	uint64_t meeting_us;
-	uint64_t upgrade_us; /* when feature level 1 ends */
 };
 
 static uint64_t
@@ -120,25 +118,23 @@ add_hosts(struct run *run)
 {
 	struct world *world = run->world;
 	size_t count = (size_t)run->options->nodes;
-	bool is_mixed = run->chaos.began_mixed;
 	size_t cluster_count;
 
 	if (count == 0)
 		count = 1 + (size_t)prng_below(&run->prng, QUORUM_NODE_COUNT_MAX);
 	run->has_two_clusters = run->chaos.faults.are_apart =
-		count >= 4 && !is_mixed && is_in(run, 4);
+		count >= 4 && is_in(run, 4);
 	cluster_count = run->chaos.cluster_count = run->has_two_clusters ? 2 : 1;
-	if (!run->has_two_clusters && !is_mixed && is_in(run, 4))
+	if (!run->has_two_clusters && is_in(run, 4))
 		world->settings.forget_after_ms = 5 * SECOND_MS;
 	while (world->count < count) {
 		world->settings.seed_count =
 			world->count < cluster_count ? 0 : cluster_count;
 		quorum_faults_add(&run->chaos,
-			world->count < 2 * cluster_count || is_mixed || !is_in(run, 6));
+			world->count < 2 * cluster_count || !is_in(run, 6));
 	}
 	world->settings.seed_count = count;
 	run->meeting_us = prng_below(&run->prng, run->options->duration_us / 2 + 1);
-	run->upgrade_us = run->options->duration_us - run->meeting_us;
 }
 
 /* Whether the hosts of each cluster have lists of one lineage. */
@@ -156,20 +152,6 @@ have_lists(const struct world *world, const void *context)
 			return false;
 	}
 	return true;
-}
-
-/* Whether all nodes run, and none can use the protocol of release 0.2 any more. */
-static bool
-are_upgraded(const struct world *world, const void *context)
-{
-	const struct run *run = context;
-
-	for (size_t i = 0; run->chaos.began_mixed && i < world->count; i++)
-		if (world->hosts[i]->node == NULL ||
-			node_feature_level(world->hosts[i]->node) <
-				WIRE_FEATURES_VOTERS)
-			return false;
-	return run->chaos.oldest_level >= WIRE_FEATURES_VOTERS;
 }
 
 /* Whether one cluster has handed over to the other. A repair retires a list too, so the
@@ -222,12 +204,8 @@ static void
 update_guarantees(struct run *run)
 {
 	note_forgetful_hosts(run);
-	if (run->chaos.began_mixed)
-		clients_weaken(&run->clients, KEYS_EARLY);
-	else if (run->world->count > 1)
+	if (run->world->count > 1)
 		clients_excuse(&run->clients, KEYS_EARLY);
-	if (now_us(run) >= run->upgrade_us)
-		quorum_faults_end_level_1(&run->chaos);
 	if (run->chaos.faults.are_apart && now_us(run) >= run->meeting_us) {
 		run->chaos.faults.are_apart = false;
 		faults_repair_network(&run->chaos.faults);
@@ -235,8 +213,7 @@ update_guarantees(struct run *run)
 	if (!run->chaos.has_one_list)
 		run->chaos.has_one_list = run->has_two_clusters
 						  ? have_merged(run)
-						  : are_upgraded(run->world, run) &&
-							    have_lists(run->world, run);
+						  : have_lists(run->world, run);
 }
 
 static bool
@@ -363,7 +340,6 @@ check_healed(struct run *run)
 	enum key_set_id id = is_alone ? KEYS_EARLY : KEYS_FIRST;
 	uint64_t locks_us;
 
-	quorum_faults_end_level_1(&run->chaos);
 	quorum_faults_heal(&run->chaos);
 	stop_clients(run);
 	if (!check_quorum(run))
@@ -425,29 +401,13 @@ check_all(struct run *run)
 	add_hosts(run);
 	/* Otherwise the first list forms under faults. */
 	if (!pass_until(run, world_is_synced, "not all nodes are synced at startup") ||
-		(run->world->count > 1 && !run->chaos.began_mixed &&
-			(run->has_two_clusters || !is_in(run, 4)) &&
+		(run->world->count > 1 && (run->has_two_clusters || !is_in(run, 4)) &&
 			!pass_until(run, have_lists, "no first voter list forms")))
-		return false;
-	/* With release 0.2, a quorum is a majority of the members that a node knows. */
-	if (run->chaos.began_mixed &&
-		!pass_until(run, world_knows_all, "the members do not find each other"))
 		return false;
 	for (size_t i = 0; i < 2; i++)
 		run->firsts[i] = run->voters.hosts[i].list.id;
 	return go_through_faults(run) && check_healed(run) && check_half_broken(run) &&
 	       check_bad_host(run);
-}
-
-/* A quarter of the runs has hosts of release 0.2, and another quarter of 0.3. */
-static unsigned
-oldest_level(const struct options *options, uint64_t seed)
-{
-	static const unsigned levels[] = {
-		WIRE_FEATURES, WIRE_FEATURES_MIN, WIRE_FEATURES, WIRE_FEATURES_VOTERS};
-
-	return options->oldest_level != 0 ? (unsigned)options->oldest_level
-					  : levels[seed % 4];
 }
 
 void
@@ -469,8 +429,7 @@ quorum_run(
 	outcome_check_init(
 		&run.outcomes, run.world, VOTER_CHECK_HOST_COUNT_MAX, &run.log);
 	clients_init(&run.clients, &run.outcomes, prng_next(&run.prng));
-	quorum_faults_init(&run.chaos, &run.voters, run.world,
-		oldest_level(options, seed), prng_next(&run.prng));
+	quorum_faults_init(&run.chaos, &run.voters, run.world, prng_next(&run.prng));
 	if (check_all(&run))
 		world_check(run.world);
 	else

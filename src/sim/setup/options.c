@@ -349,7 +349,6 @@ static const struct option {
 	{"--ways", "", NULL, ON(BROADCAST) | ON(SHOCK), {VALUE(read_flag, ways)}, "print the path of each run's slowest write"},
 	{"--doubling", "", NULL, ON(BROADCAST), {VALUE(read_flag, doubling)}, "print when 2, 4, 8, ... nodes had the slowest write"},
 	{"--no-operator", "", NULL, ON(SWEEP), {VALUE(read_flag, no_operator)}, "faults only: no operator actions or durable writes"},
-	{"--oldest-level", "N", NULL, ON(QUORUM), {POSITIVE(oldest_level)}, "lowest feature level of a host [1 to 4, depending on the seed]"},
 	{"--verbose", "", NULL, ON(QUORUM), {VALUE(read_flag, verbose)}, "print faults, voter lists and results as they occur"},
 	{"--json", "", NULL, ON_ALL, {VALUE(read_flag, json)}, "print one JSON object per row"},
 	{"--columns", "LIST", NULL, ON_NETWORK, {ALL(read_columns)}, "print only these columns of the table"},
@@ -518,8 +517,6 @@ find_contradiction(const struct options *options)
 		return "quorum allows at most 9 nodes";
 	if (options->command == COMMAND_KEYS && !options->is_encrypted)
 		return "keys requires encryption; remove --insecure";
-	if (options->oldest_level > WIRE_FEATURES)
-		return "--oldest-level must be from 1 to 4";
 	if (options->through != 0 && options->through >= options->nodes)
 		return "--through must be less than --nodes";
 	return NULL;

@@ -105,7 +105,6 @@ struct options {
 	bool rotates;          /* once, in place of random faults */
 	uint64_t reload_count; /* of hosts that reload, likewise */
 	bool verbose;
-	uint64_t oldest_level; /* 0 if the seed decides */
 
 	/* as options_parse() got them */
 	const char *const *arguments;
