@@ -42,17 +42,16 @@ libcore_la_SOURCES += \
 	%D%/membership/suspicion.c %D%/membership/suspicion.h \
 	%D%/membership/zones.c %D%/membership/zones.h \
 	%D%/settle/acceptor.c %D%/settle/acceptor.h %D%/settle/change.c %D%/settle/change.h \
-	%D%/settle/compat_acceptor.c %D%/settle/compat_acceptor.h %D%/settle/compat_proposer.c \
 	%D%/settle/founder.c %D%/settle/freeze.c %D%/settle/freeze.h \
 	%D%/settle/handover.c %D%/settle/host.h \
 	%D%/settle/impairment.c %D%/settle/impairment.h \
-	%D%/settle/inquiry.c %D%/settle/inquiry.h %D%/settle/leader.c %D%/settle/leader.h \
+	%D%/settle/leader.c %D%/settle/leader.h \
 	%D%/settle/leader_parts.h \
 	%D%/settle/leases.c %D%/settle/leases.h %D%/settle/locks.c %D%/settle/locks.h \
 	%D%/settle/lock_sync.c %D%/settle/lock_sync.h %D%/settle/override.c \
 	%D%/settle/poll.c %D%/settle/poll.h %D%/settle/post.c %D%/settle/post.h \
-	%D%/settle/promises.c %D%/settle/promises.h %D%/settle/proposer.c \
-	%D%/settle/protocol.c %D%/settle/protocol.h %D%/settle/quorum.c %D%/settle/quorum.h \
+	%D%/settle/promises.c %D%/settle/promises.h \
+	%D%/settle/quorum.c %D%/settle/quorum.h \
 	%D%/settle/quorum_view.c %D%/settle/selection.c %D%/settle/selection.h \
 	%D%/settle/settling.c %D%/settle/settling.h %D%/settle/settling_parts.h \
 	%D%/settle/stalls.c %D%/settle/stalls.h \

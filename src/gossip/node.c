@@ -321,7 +321,7 @@ restore_self(struct node *node, const struct row *row)
 		member_info_read(view.value, &info) != ERR_OK)
 		return;
 	zones_restore(&node->zones, info.zone, node->now);
-	node->quorum.was_downgraded = info.features < WIRE_FEATURES_VOTERS;
+	node->quorum.lacks_leases = info.features < WIRE_FEATURES_VOTERS;
 }
 
 enum err

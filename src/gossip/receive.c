@@ -451,10 +451,8 @@ static void
 on_quorum(
 	struct node *node, const struct arrival *arrival, const struct message *message)
 {
-	bool has_key =
-		message->type == MESSAGE_SETTLE || message->type == MESSAGE_PROPOSE;
-
-	if (has_key && key_check(message->settle.key) != ERR_OK)
+	if (message->type == MESSAGE_PROPOSE &&
+		key_check(message->settle.key) != ERR_OK)
 		node->drops.counts[DROP_RECORD]++;
 	else
 		quorum_receive(&node->quorum, arrival->member, message);
@@ -556,8 +554,6 @@ static const struct {
 	[MESSAGE_GIVE] = {on_give, MEMBER, WIRE_FEATURES_MIN},
 	[MESSAGE_LARGE] = {on_large, MODEST_MEMBER, WIRE_FEATURES_MIN},
 	[MESSAGE_CALL] = {on_call, MEMBER, WIRE_FEATURES_MIN},
-	[MESSAGE_SETTLE] = {on_quorum, MEMBER, WIRE_FEATURES_MIN},
-	[MESSAGE_PROMISE] = {on_quorum, MEMBER, WIRE_FEATURES_MIN},
 	[MESSAGE_REACH] = {on_reach, MEMBER, WIRE_FEATURES_MIN},
 	[MESSAGE_REACHED] = {on_reached, MEMBER, WIRE_FEATURES_MIN},
 	[MESSAGE_PROPOSE] = {on_quorum, KNOWN_MEMBER, WIRE_FEATURES_VOTERS},

@@ -213,9 +213,9 @@ struct lock_view {
 /* Of what a quorum is a majority. */
 enum quorum_basis {
 	BASIS_VOTERS,
-	BASIS_ALONE, /* this node knows no other member, and decides by itself */
-	/* The rest: of the members that this node knows, as in release 0.2, because */
-	BASIS_OLD_RELEASE,   /* the `obstacle` runs that release */
+	BASIS_ALONE,       /* this node knows no other member, and decides by itself */
+	BASIS_OLD_RELEASE, /* there is no quorum: the `obstacle` runs 0.2 or older */
+	/* The rest: of the members that this node knows, because */
 	BASIS_ABSENT_MEMBER, /* the first voter list needs the `obstacle`'s consent */
 	BASIS_NO_STORAGE,    /* no list has formed; it takes two members with storage */
 	BASIS_PENDING,       /* the node is not synced, or a list is about to form */
@@ -284,7 +284,7 @@ struct quorum_view {
 	/* Which operations of this node do not get through; see settle/stalls.h. */
 	bool is_stalled[OPERATION_KIND_COUNT];
 
-	/* There may be voters for BASIS_OLD_RELEASE too; both majorities are needed. */
+	/* There may be voters for BASIS_OLD_RELEASE too. */
 	struct voter_view voters[VOTER_COUNT_MAX];
 	size_t voter_count;
 	uint64_t epoch;     /* counts the lists since the first one, or an override */

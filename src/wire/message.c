@@ -319,32 +319,7 @@ code_voter_list(const struct codec *codec, struct voter_list *list)
 		voter_list_read(codec->reader, list);
 }
 
-/* The fields that SETTLE and PROPOSE begin with. */
-static void
-code_request(const struct codec *codec, struct message *message, unsigned step_count)
-{
-	if (codec->writer == NULL)
-		memset(&message->settle, 0, sizeof(message->settle));
-	code_u64(codec, &message->settle.ballot);
-	code_u32(codec, &message->settle.round);
-	message->settle.step =
-		(enum settle_step)code_choice(codec, message->settle.step, step_count);
-	code_varint(codec, &message->settle.life_ms, WIRE_PROMISE_MAX_MS);
-	code_u64(codec, &message->settle.stamp);
-	code_u64(codec, &message->settle.hash);
-}
-
-static void
-code_settle(const struct codec *codec, struct message *message)
-{
-	code_request(codec, message, SETTLE_STEP_COUNT);
-	code_rest(codec, &message->settle.key);
-	if (codec->writer == NULL)
-		codec->reader->failed |= message->settle.key.len == 0 ||
-					 message->settle.key.len > WIRE_KEY_LEN_MAX;
-}
-
-/* Level 2 ignores whatever follows the key, so that is never a format error. */
+/* The field is optional, and whatever follows the key is never a format error. */
 static void
 code_lease_length(const struct codec *codec, uint64_t *lease_ms)
 {
@@ -362,7 +337,15 @@ code_lease_length(const struct codec *codec, uint64_t *lease_ms)
 static void
 code_propose(const struct codec *codec, struct message *message)
 {
-	code_request(codec, message, PROPOSE_STEP_COUNT);
+	if (codec->writer == NULL)
+		memset(&message->settle, 0, sizeof(message->settle));
+	code_u64(codec, &message->settle.ballot);
+	code_u32(codec, &message->settle.round);
+	message->settle.step = (enum settle_step)code_choice(
+		codec, message->settle.step, PROPOSE_STEP_COUNT);
+	code_varint(codec, &message->settle.life_ms, WIRE_PROMISE_MAX_MS);
+	code_u64(codec, &message->settle.stamp);
+	code_u64(codec, &message->settle.hash);
 	code_list_id(codec, &message->settle.list);
 	code_flag(codec, &message->settle.ignores_list);
 	code_flag(codec, &message->settle.is_blind);
@@ -379,30 +362,17 @@ code_propose(const struct codec *codec, struct message *message)
 	code_lease_length(codec, &message->settle.lease_ms);
 }
 
-/* The fields that PROMISE and VOTE begin with. */
 static void
-code_response(const struct codec *codec, struct message *message, unsigned answer_count)
+code_vote(const struct codec *codec, struct message *message)
 {
 	if (codec->writer == NULL)
 		memset(&message->promise, 0, sizeof(message->promise));
 	code_u64(codec, &message->promise.ballot);
 	code_u32(codec, &message->promise.round);
 	message->promise.answer = (enum promise_answer)code_choice(
-		codec, message->promise.answer, answer_count);
+		codec, message->promise.answer, VOTE_ANSWER_COUNT);
 	code_u64(codec, &message->promise.stamp);
 	code_u64(codec, &message->promise.holder);
-}
-
-static void
-code_promise(const struct codec *codec, struct message *message)
-{
-	code_response(codec, message, PROMISE_ANSWER_COUNT);
-}
-
-static void
-code_vote(const struct codec *codec, struct message *message)
-{
-	code_response(codec, message, VOTE_ANSWER_COUNT);
 	code_flag(codec, &message->promise.is_vote);
 	code_u64(codec, &message->promise.hash);
 	code_varint(codec, &message->promise.ticket, UINT64_MAX);
@@ -534,8 +504,6 @@ static void (*const message_bodies[MESSAGE_TYPE_COUNT])(
 	[MESSAGE_LOOK] = code_more,
 	[MESSAGE_HEAD] = code_head,
 	[MESSAGE_CALL] = code_answer,
-	[MESSAGE_SETTLE] = code_settle,
-	[MESSAGE_PROMISE] = code_promise,
 	[MESSAGE_REACH] = code_reach,
 	[MESSAGE_REACHED] = code_reached,
 	[MESSAGE_PROPOSE] = code_propose,
@@ -582,6 +550,13 @@ message_write(struct writer *writer, const struct message *message)
 	writer->len += body.len;
 }
 
+/* A daemon of 0.7 sends the retired types while it remembers a member of 0.2. */
+bool
+message_type_is_known(unsigned type)
+{
+	return type != 0 && type != 29 && type != 30 && type < MESSAGE_TYPE_COUNT;
+}
+
 enum message_result
 message_read(struct reader *reader, size_t body_len_max, struct message *ret_message)
 {
@@ -604,7 +579,7 @@ message_read(struct reader *reader, size_t body_len_max, struct message *ret_mes
 	struct reader body = reader_of(read_raw(&ahead, (size_t)body_len));
 
 	*reader = ahead;
-	if (type == 0 || type >= MESSAGE_TYPE_COUNT)
+	if (!message_type_is_known(type))
 		return MESSAGE_SKIPPED;
 	ret_message->type = (enum message_type)type;
 	if (message_bodies[type] != NULL)

@@ -58,16 +58,14 @@ enum message_type {
 
 	MESSAGE_CALL = 28, /* open a stream to me; on that stream: here it is */
 
-	/* Settled writes (gossip/settle/promises.h). */
-	MESSAGE_SETTLE = 29,  /* promise me this key, or confirm that you have it */
-	MESSAGE_PROMISE = 30, /* what I say to that */
+	/* 29 and 30 are retired; see message_type_is_known(). */
 
 	/* How a write spreads (gossip/broadcast/reach.h). */
 	MESSAGE_REACH = 31,   /* for how long have you had this record? */
 	MESSAGE_REACHED = 32, /* what I say to that */
 
 	/* Feature level 2: voters (gossip/settle/quorum.h). */
-	MESSAGE_PROPOSE = 33, /* SETTLE with a ballot and a voter list */
+	MESSAGE_PROPOSE = 33, /* promise me this key, or confirm that you have it */
 	MESSAGE_VOTE = 34,    /* the response to it */
 	MESSAGE_VOTERS = 35,  /* my voter list, and whether I can vote */
 	MESSAGE_CHANGE = 36,  /* a step towards the next voter list */
@@ -88,6 +86,9 @@ enum message_type {
 	MESSAGE_WHOLE = 44, /* stream: the sketches include all keys and tombstones */
 	MESSAGE_TYPE_COUNT,
 };
+
+/* Whether a number is an enum message_type. Readers skip all other messages. */
+bool message_type_is_known(unsigned type);
 
 /* Whether the state of a node is initialized and, if not, what the node waits for. */
 enum init_claim {
@@ -127,18 +128,15 @@ struct hash_list {
 	struct bytes bytes;
 };
 
-/* What a SETTLE is for, in this order. */
+/* What a PROPOSE is for, in this order. */
 enum settle_step {
 	SETTLE_ASK,     /* promise me the key if you have it at this version */
 	SETTLE_LOCK,    /* the same, for a lock */
 	SETTLE_CONFIRM, /* do you have my write, and was the promise kept until then? */
 	SETTLE_HOLD,    /* go on to keep the key for me: it is a lock */
 	SETTLE_RELEASE, /* I no longer need the promise; not answered */
-	SETTLE_STEP_COUNT,
-
-	/* Only in a PROPOSE. */
-	SETTLE_READ = SETTLE_STEP_COUNT, /* do you have a newer version? */
-	SETTLE_COMPARE,                  /* is this your fingerprint? */
+	SETTLE_READ,    /* do you have a newer version? */
+	SETTLE_COMPARE, /* is this your fingerprint? */
 	SETTLE_HAND_OVER, /* fetch and flush my state, before I release the lock */
 	PROPOSE_STEP_COUNT,
 };
@@ -149,12 +147,9 @@ enum promise_answer {
 	PROMISE_LOCKED, /* another member holds it as a lock */
 	PROMISE_NEWER,  /* I have a newer version, which I send you */
 	PROMISE_OLDER,  /* I do not have that version yet */
-	PROMISE_HAS, /* I have that version, but did not promise the key all the time */
-	PROMISE_REFUSED, /* I cannot promise anything yet */
-	PROMISE_ANSWER_COUNT,
-
-	/* Only in a VOTE. */
-	PROMISE_LOW = PROMISE_ANSWER_COUNT, /* I know a higher ballot */
+	/* 5 is retired. */
+	PROMISE_REFUSED = 6, /* I cannot promise anything yet */
+	PROMISE_LOW,         /* I know a higher ballot */
 	VOTE_ANSWER_COUNT,
 };
 
@@ -166,8 +161,6 @@ struct settle_request {
 	uint64_t stamp;   /* of the version; 0 for none */
 	uint64_t hash;    /* 0 when the key is not there */
 	struct bytes key;
-
-	/* Only in a PROPOSE. */
 	struct list_id list;
 	bool ignores_list;    /* the operator overrides the voters */
 	bool is_blind;        /* any version may be replaced */
@@ -271,19 +264,18 @@ struct message {
 			struct bytes bytes;
 		} part;
 		uint64_t receipt;             /* an offset, as in a FETCH */
-		struct settle_request settle; /* SETTLE and PROPOSE */
+		struct settle_request settle; /* PROPOSE */
 		struct {
 			uint64_t ballot;
 			uint32_t round;
 			enum promise_answer answer;
 			uint64_t stamp;  /* the highest known for the key */
 			uint64_t holder; /* LOCKED: short id of who has it; else 0 */
-			/* The rest is in a VOTE only. */
-			bool is_vote;  /* I am a voter of the list that you named */
-			uint64_t hash; /* of my version */
+			bool is_vote;    /* I am a voter of the list that you named */
+			uint64_t hash;   /* of my version */
 			uint64_t
 				ticket; /* when I first got this request, by my clock */
-		} promise;              /* PROMISE and VOTE */
+		} promise;              /* VOTE */
 		struct {
 			bool wants_reply;
 			bool has_quorum; /* I vote, and a majority of voters is live */

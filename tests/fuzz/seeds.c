@@ -21,9 +21,9 @@
 static const char *const golden_names[] = {"ping", "ack", "ack_agrees", "ping_req",
 	"nack", "suspect", "record_shared", "record_fact", "record_ephemeral",
 	"record_deleted", "record_member", "ihave", "prune", "fetch", "part", "sketch",
-	"more", "tombstones", "state", "head", "settle", "promise", "reach", "reached",
-	"propose", "vote", "voters", "change", "changed", "farthest", "relay",
-	"receipt", "header", "member_info", "session"};
+	"more", "tombstones", "state", "head", "reach", "reached", "propose", "vote",
+	"voters", "change", "changed", "farthest", "relay", "receipt", "header",
+	"member_info", "session"};
 
 #define GOLDEN_COUNT (sizeof(golden_names) / sizeof(golden_names[0]))
 #define GOLDEN_MESSAGE_COUNT (GOLDEN_COUNT - 3)

@@ -287,8 +287,6 @@ count_messages(struct observer *observer, const struct host *host,
 	ck_assert_int_eq(header_read(&reader, &header), ERR_OK);
 	while (message_read(&reader, WIRE_DATAGRAM_SIZE_MAX, &message) == MESSAGE_TAKEN)
 		((struct message_counter *)observer)->count +=
-			message.type == MESSAGE_SETTLE ||
-			message.type == MESSAGE_PROMISE ||
-			(message.type >= MESSAGE_PROPOSE &&
-				message.type <= MESSAGE_CHANGED);
+			message.type >= MESSAGE_PROPOSE &&
+			message.type <= MESSAGE_CHANGED;
 }

@@ -9,7 +9,6 @@
 #include "gossip/membership/loss.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/probe.h"
-#include "gossip/settings.h"
 #include "gossip/settle/host.h"
 #include "gossip/settle/impairment.h"
 #include "gossip/settle/leases.h"
@@ -19,7 +18,7 @@
 #include "gossip/state/readiness.h"
 #include "gossip/state/store.h"
 #include "gossip/sync/pull.h"
-#include "wire/limits.h"
+#include "gossip/types.h"
 #include "wire/voters.h"
 
 /* How often a proposer is probed at most. */
@@ -27,6 +26,272 @@
 
 /* On a healthy local network, an attempt is over by then. */
 #define OLD_RESERVATION_US (250 * MS_US)
+
+/* A request of a proposer, with what this node has under its key. The checks below
+ * return PROMISE_GIVEN, or the objection. */
+struct inquiry {
+	struct promises *promises;
+	const struct quorum_host *host;
+	const struct settle_request *request;
+	struct member *asker;
+	struct attempt attempt;
+	uint64_t key; /* from lease_key_of() */
+	struct version here;
+	struct version named;
+	struct promise *promise;  /* NULL when there is none */
+	struct response response; /* without its answer at first */
+};
+
+/* Ends the reservation and the leases that a write has superseded. The version in a
+ * request for a lock comes from a client, and may not exist. */
+static void
+drop_superseded(const struct inquiry *inquiry)
+{
+	uint64_t stamp = inquiry->here.stamp;
+	struct promise *promise = inquiry->promise;
+	struct lease *lease;
+
+	if ((inquiry->request->step != SETTLE_LOCK || inquiry->named.hash == 0) &&
+		inquiry->named.stamp > stamp)
+		stamp = inquiry->named.stamp;
+	if (promise != NULL && promise->stamp != 0 && promise->stamp < stamp)
+		promises_unreserve(inquiry->promises, promise);
+	while ((lease = leases_first(inquiry->promises->leases, inquiry->key)) !=
+			NULL &&
+		lease->id.stamp < stamp)
+		leases_remove(inquiry->promises->leases, lease);
+}
+
+/* Also ends the reservation and the leases that a write has superseded. */
+static void
+inquiry_init(struct inquiry *inquiry, struct promises *promises,
+	const struct settle_request *request, struct member *asker)
+{
+	const struct quorum_host *host = promises->voters->host;
+	struct version here = promises_look(host->store, request->key);
+
+	*inquiry = (struct inquiry){
+		.promises = promises,
+		.host = host,
+		.request = request,
+		.asker = asker,
+		.attempt = {asker->short_id, request->proposal, request->ballot},
+		.key = lease_key_of(request->key),
+		.here = here,
+		.named = {request->stamp, request->hash},
+		.response.message.type = MESSAGE_VOTE,
+		.response.message.promise = {.ballot = request->ballot,
+			.round = request->round,
+			.stamp = here.stamp,
+			.hash = here.hash},
+	};
+	inquiry->promise = promises_find(promises, inquiry->key);
+	leases_expire(promises->leases);
+	drop_superseded(inquiry);
+}
+
+static bool
+inquiry_has_reservation(const struct inquiry *inquiry)
+{
+	return promise_is_reserved_for(inquiry->promise, &inquiry->attempt);
+}
+
+/* --- leases --- */
+
+/* The record of a lock may be gone, as it ends with its node. */
+static bool
+names(const struct inquiry *inquiry, const struct lease *lease)
+{
+	/* A rival request may have had the same ballot. */
+	if (inquiry->request->step == SETTLE_HOLD &&
+		inquiry->named.stamp == lease->id.stamp)
+		return lease->holder == inquiry->asker->start || lease->holder == 0;
+	return (inquiry->named.hash != 0 && inquiry->named.stamp == lease->id.stamp) ||
+	       (inquiry->request->token != 0 &&
+		       inquiry->request->token == lease->token);
+}
+
+/* Whether the request names a lease of the key. Its sender is the holder then, or takes
+ * the lock over on purpose. */
+static bool
+inquiry_names_lease(const struct inquiry *inquiry)
+{
+	const struct lease *lease =
+		leases_first(inquiry->promises->leases, inquiry->key);
+
+	while (lease != NULL && !names(inquiry, lease))
+		lease = leases_next(lease);
+	return lease != NULL;
+}
+
+/* Returns a lease of somebody else, or NULL. */
+static const struct lease *
+find_rival(const struct inquiry *inquiry)
+{
+	const struct lease *lease =
+		leases_first(inquiry->promises->leases, inquiry->key);
+
+	while (lease != NULL &&
+		(names(inquiry, lease) ||
+			(lease->id.stamp == inquiry->request->proposal &&
+				lease->holder == inquiry->asker->start)))
+		lease = leases_next(lease);
+	return lease;
+}
+
+static uint64_t
+lease_ms_of(const struct settle_request *request)
+{
+	if (request->lease_ms < LOCK_LIFE_MS_MIN || request->lease_ms > LOCK_LIFE_MS)
+		return LOCK_LIFE_MS;
+	return request->lease_ms;
+}
+
+/* Grants or extends the lease with that timestamp. The response waits for its row. */
+static enum promise_answer
+inquiry_grant(struct inquiry *inquiry, uint64_t stamp)
+{
+	uint64_t lease_ms = lease_ms_of(inquiry->request);
+	const struct lease_view view = {
+		.id = {inquiry->key, stamp},
+		.token = inquiry->request->token != 0 ? inquiry->request->token : stamp,
+		.holder = inquiry->asker->start,
+		.left_ms = lease_ms,
+		.length_ms = lease_ms,
+	};
+	struct lease *lease =
+		stamp != 0 ? leases_put(inquiry->promises->leases, &view) : NULL;
+
+	if (lease == NULL)
+		return PROMISE_BUSY;
+	lease->is_contended = inquiry->request->step == SETTLE_LOCK;
+	if (lease->change > inquiry->response.change)
+		inquiry->response.change = lease->change;
+	return PROMISE_GIVEN;
+}
+
+/* A node that has not granted the lease accepts its renewal too. None does while it has
+ * a rival lease, whose request may still succeed in the previous voter list. */
+static enum promise_answer
+inquiry_renew(struct inquiry *inquiry)
+{
+	if (inquiry->here.stamp > inquiry->named.stamp)
+		return PROMISE_NEWER;
+	if (find_rival(inquiry) != NULL)
+		return PROMISE_BUSY;
+	if (inquiry_has_reservation(inquiry))
+		promises_unreserve(inquiry->promises, inquiry->promise);
+	return inquiry_grant(inquiry, inquiry->named.stamp);
+}
+
+/* --- versions --- */
+
+/* Checks that this node has exactly the named version. */
+static enum promise_answer
+inquiry_compare(const struct inquiry *inquiry)
+{
+	if (inquiry->here.hash == inquiry->named.hash)
+		return PROMISE_GIVEN;
+	return inquiry->here.stamp > inquiry->named.stamp ? PROMISE_NEWER
+							  : PROMISE_OLDER;
+}
+
+/* Checks that the named version may be replaced. Unless it is that of a lock, it may
+ * also be newer than the one of this node. */
+static enum promise_answer
+inquiry_check_base(const struct inquiry *inquiry)
+{
+	bool is_lock = inquiry->request->step == SETTLE_LOCK;
+	bool has_forgotten =
+		is_lock && leases_unknown_ms(inquiry->promises->leases) != 0;
+	enum promise_answer answer = inquiry_compare(inquiry);
+
+	if (inquiry->request->is_blind || inquiry_names_lease(inquiry))
+		return PROMISE_GIVEN;
+	if (has_forgotten && inquiry->named.hash == 0)
+		return PROMISE_REFUSED;
+	/* The record of a lock ends when its node starts again. */
+	if (has_forgotten && answer == PROMISE_OLDER && inquiry->here.hash == 0)
+		return PROMISE_GIVEN;
+	if (is_lock && inquiry->named.hash != 0)
+		return answer;
+	return version_is_newer(inquiry->here, inquiry->named) ? PROMISE_NEWER
+							       : PROMISE_GIVEN;
+}
+
+/* --- reservations --- */
+
+/* Whether the key is reserved for this very request. */
+static bool
+inquiry_is_repeated(const struct inquiry *inquiry)
+{
+	return inquiry_has_reservation(inquiry) &&
+	       inquiry->promise->attempt.request == inquiry->attempt.request;
+}
+
+/* Checks that nobody else has reserved or locked the key. */
+static enum promise_answer
+inquiry_check_free(struct inquiry *inquiry)
+{
+	const struct lease *rival = find_rival(inquiry);
+
+	if (inquiry->promise != NULL && inquiry->promise->is_reserved &&
+		!inquiry_is_repeated(inquiry))
+		return PROMISE_BUSY;
+	if (rival == NULL)
+		return PROMISE_GIVEN;
+	if (rival->is_contended || rival->is_ending)
+		return PROMISE_BUSY;
+	inquiry->response.message.promise.holder = rival->member;
+	return PROMISE_LOCKED;
+}
+
+/* Reserves a key that is free, for as long as the request says. */
+static enum promise_answer
+inquiry_reserve(struct inquiry *inquiry)
+{
+	struct promise *promise = promises_reserve(inquiry->promises, inquiry->key,
+		&inquiry->attempt, inquiry->request->life_ms);
+
+	if (promise == NULL)
+		return PROMISE_BUSY;
+	inquiry->promise = promise;
+	return PROMISE_GIVEN;
+}
+
+/* For a write that this node confirms: the response waits for the disk, and the
+ * reservation is extended. */
+static void
+inquiry_note_written(struct inquiry *inquiry)
+{
+	inquiry->response.change = post_last_change(inquiry->promises->voters->post);
+	if (inquiry_has_reservation(inquiry) &&
+		inquiry_reserve(inquiry) == PROMISE_GIVEN)
+		inquiry->promise->stamp = inquiry->named.stamp;
+}
+
+static void
+inquiry_release(struct inquiry *inquiry)
+{
+	uint64_t ballot = inquiry->request->proposal;
+	bool is_ballot = ballot != 0 && ballot < HLC_STAMP_MAX;
+	struct lease *lease = leases_find(
+		inquiry->promises->leases, (struct lease_id){inquiry->key, ballot});
+
+	if (lease != NULL && lease->holder == inquiry->asker->start)
+		leases_remove(inquiry->promises->leases, lease);
+	if (inquiry->promise == NULL && is_ballot)
+		(void)inquiry_reserve(inquiry);
+	if (inquiry_has_reservation(inquiry))
+		promises_unreserve(inquiry->promises, inquiry->promise);
+	/* The request may have been overtaken, and must not be granted any more. The
+	 * ballot of a rival that has the key stays valid. */
+	if (is_ballot && inquiry->promise != NULL && !inquiry->promise->is_reserved &&
+		ballot > inquiry->promise->floor)
+		inquiry->promise->floor = ballot;
+}
+
+/* --- steps --- */
 
 /* A node that is not synced may lack any write, unless it has voted for them. */
 static bool
@@ -63,7 +328,7 @@ may_be_deaf(const struct inquiry *inquiry)
 
 /* A lossy writer takes seconds for an attempt, and its release is mostly lost. So the
  * holder of an old reservation is probed, and loses it to a rival with a better link.
- * Only the protocol of release 0.2, which promises no ballot, needs it for safety. */
+ * Safety rests on the ballots alone. */
 static void
 contest_reservation(struct inquiry *inquiry)
 {
@@ -75,7 +340,6 @@ contest_reservation(struct inquiry *inquiry)
 
 	promise->has_rival = true;
 	if (!quorum_is_current_release(host) || holder == NULL ||
-		promise->floor != promise->attempt.name ||
 		now_us - promise->reserved_us < OLD_RESERVATION_US ||
 		member_has_bad_link(inquiry->asker, now_us))
 		return;
@@ -119,7 +383,7 @@ on_ask(struct inquiry *inquiry)
 {
 	struct promises *promises = inquiry->promises;
 	uint64_t ballot = inquiry->request->proposal;
-	enum promise_answer answer = inquiry_check_base(inquiry, false);
+	enum promise_answer answer = inquiry_check_base(inquiry);
 
 	if (inquiry->promise != NULL && inquiry->promise->is_reserved &&
 		!inquiry_has_reservation(inquiry))
@@ -256,17 +520,6 @@ answer_step(struct inquiry *inquiry)
 	return PROMISE_GIVEN;
 }
 
-static uint64_t
-lease_ms_of(const struct inquiry *inquiry)
-{
-	uint64_t lease_ms = inquiry->request->lease_ms;
-
-	if (inquiry->host->settings->feature_level < WIRE_FEATURES_LEASES ||
-		lease_ms < LOCK_LIFE_MS_MIN || lease_ms > LOCK_LIFE_MS)
-		return LOCK_LIFE_MS;
-	return lease_ms;
-}
-
 bool
 acceptor_answer(struct promises *promises, const struct settle_request *request,
 	struct member *asker, struct response *ret_response)
@@ -275,15 +528,13 @@ acceptor_answer(struct promises *promises, const struct settle_request *request,
 	struct inquiry inquiry;
 	struct message *vote = &inquiry.response.message;
 
-	inquiry_init(&inquiry, promises, request, asker, request->proposal);
+	inquiry_init(&inquiry, promises, request, asker);
 	if (request->step == SETTLE_RELEASE) {
 		inquiry_release(&inquiry);
 		/* Only the end of a lease is worth repeating. */
 		if (request->life_ms == 0)
 			return false;
 	}
-	inquiry.lease_ms = lease_ms_of(&inquiry);
-	vote->type = MESSAGE_VOTE;
 	vote->promise.is_vote = voters_has_vote(voters, &voters->list);
 	vote->promise.answer = answer_step(&inquiry);
 	*ret_response = inquiry.response;

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
-#include <stdbool.h>
+#include <stdint.h>
 
-#include "gossip/settle/inquiry.h"
 #include "gossip/settle/promises.h"
 #include "wire/message.h"
 
@@ -18,6 +17,11 @@ struct member;
  * confirms a write that it has flushed, unless it has promised a higher ballot. Gossip
  * stores writes regardless of promises, which is harmless: only confirmations count.
  */
+
+struct response {
+	struct message message; /* a VOTE */
+	uint64_t change;        /* it may be sent when this one is flushed */
+};
 
 /* Answers a PROPOSE of a member, which may be this node itself, with a VOTE. Returns
  * false if it needs no response. */

@@ -9,7 +9,6 @@
 #include "base/now.h"
 #include "gossip/settle/locks.h"
 #include "gossip/settle/poll.h"
-#include "gossip/settle/protocol.h"
 #include "gossip/settle/settling_parts.h"
 #include "gossip/settle/voters.h"
 #include "gossip/types.h"
@@ -30,7 +29,7 @@ lock_sync_begin(struct settling *settling)
 	poll_stop(poll);
 	poll->terms = settling->task.terms;
 	(void)poll_plan(poll);
-	if (!poll_can_hand_over(poll) || settling->task.token != 0) {
+	if (poll_counts_members(poll) || settling->task.token != 0) {
 		settling_finish(settling, ERR_OK);
 		return;
 	}
@@ -59,7 +58,7 @@ is_sync_overdue(const struct settling *settling)
 static void
 catch_up(struct settling *settling)
 {
-	settling->poll.protocol->withdraw(settling);
+	settling_withdraw(settling);
 	settling->result.version = (struct version){0};
 	settling->stage = STAGE_CATCHING_UP;
 	settling->catch_up_count++;
@@ -93,7 +92,6 @@ lock_sync_on_held(struct settling *settling)
 		settling_finish(settling, ERR_OK);
 	else if (poll_is_stale(poll))
 		lock_sync_begin(settling);
-	else if (is_sync_overdue(settling) &&
-		 protocol_choose(poll->polls->voters)->hands_over)
+	else if (is_sync_overdue(settling))
 		catch_up(settling);
 }

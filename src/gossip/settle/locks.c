@@ -13,7 +13,6 @@
 #include "gossip/outputs.h"
 #include "gossip/settle/host.h"
 #include "gossip/settle/promises.h"
-#include "gossip/settle/protocol.h"
 #include "gossip/settle/voters.h"
 #include "gossip/state/own_writes.h"
 #include "gossip/state/store.h"
@@ -305,10 +304,6 @@ release(struct lock *lock)
 	if (own != NULL && own->holder == host_of(locks)->members->self->start)
 		leases_remove(locks->leases, own);
 	delete_record(lock);
-	if (!protocol_choose(locks->polls->voters)->hands_over) {
-		end(lock);
-		return;
-	}
 	lock->stage = STAGE_RELEASING;
 	poll_stop(&lock->renewal);
 	heap_set(&locks->timers, &lock->timer, now_us(lock) + LOCK_LIFE_MS * MS_US);
@@ -321,7 +316,7 @@ hand_over(struct lock *lock)
 	struct poll *poll = &lock->ending;
 
 	(void)poll_plan(poll);
-	if (!poll_can_hand_over(poll)) {
+	if (poll_counts_members(poll)) {
 		release(lock);
 		return;
 	}
@@ -346,7 +341,7 @@ on_ending(struct poll *poll, bool is_timer)
 	}
 	if (has_quorum)
 		hide(lock);
-	if (!poll->protocol->hands_over || (has_quorum && poll_is_unanimous(poll)))
+	if (has_quorum && poll_is_unanimous(poll))
 		end(lock);
 	else if (poll_is_stale(poll))
 		begin_release(lock);

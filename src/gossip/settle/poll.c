@@ -100,7 +100,6 @@ poll_init(struct poll *poll, struct polls *polls, struct poll_terms terms,
 	*poll = (struct poll){
 		.polls = polls,
 		.terms = terms,
-		.protocol = protocol_choose(polls->voters),
 		.proceed = proceed,
 		.request = {.key = key},
 	};
@@ -118,13 +117,7 @@ poll_fini(struct poll *poll)
 bool
 poll_counts_members(const struct poll *poll)
 {
-	return poll->voters.needed == 0 || poll->protocol->counts_members;
-}
-
-bool
-poll_can_hand_over(const struct poll *poll)
-{
-	return poll->voters.needed != 0 && poll->protocol->hands_over;
+	return poll->voters.needed == 0;
 }
 
 /* Of the members, if `live_count` of them are live. */
@@ -151,13 +144,14 @@ poll_plan(struct poll *poll)
 	const struct quorum_host *host = voters->host;
 	size_t count = poll->terms.member_count;
 
-	poll->protocol = protocol_choose(voters);
 	poll->request.list = voters->list.id;
 	poll->request.ignores_list = count != 0 && count < voters->list.count;
 	poll->voters = poll->all = (struct tally){0};
 	if (voters->list.count != 0 && !poll->request.ignores_list)
 		poll->voters.needed = voter_list_majority(&voters->list);
 	poll->all.needed = members_needed(poll, host->members->live_count);
+	if (voters_are_mixed(voters))
+		return false;
 	if (poll->all.needed == 0)
 		return readiness_is_initialized(host->readiness);
 	/* A node that is not synced may not know how many members there are. */
@@ -298,7 +292,7 @@ ask(struct poll *poll, struct respondent *respondent)
 {
 	enum settle_step step = poll->request.step;
 	struct message message = {
-		.type = poll->protocol->request_type,
+		.type = MESSAGE_PROPOSE,
 		.settle = poll->request,
 	};
 
@@ -309,8 +303,6 @@ ask(struct poll *poll, struct respondent *respondent)
 	if ((step != SETTLE_LOCK && step != SETTLE_HOLD) ||
 		poll->request.lease_ms == LOCK_LIFE_MS)
 		message.settle.lease_ms = 0;
-	if (poll->protocol->translate_request != NULL)
-		poll->protocol->translate_request(&message.settle);
 	respondent->at_us = now_us(poll);
 	post_send(poll->polls->voters->post, respondent->member, &message);
 }
@@ -636,24 +628,20 @@ polls_receive(struct polls *polls, uint64_t member, const struct message *messag
 {
 	struct poll *poll = table_find(&polls->by_id, message->promise.ballot);
 	const struct respondent key = {.member = member};
-	struct message vote = *message;
 	struct respondent *respondent;
 	enum promise_answer answer;
 
 	if (poll == NULL || poll->all.asked == 0 ||
-		message->promise.round != poll->request.round ||
-		message->type != poll->protocol->response_type)
+		message->promise.round != poll->request.round)
 		return;
 	respondent = bsearch(&key, poll->respondents, poll->all.asked, sizeof(key),
 		compare_respondents);
 	/* An answer may have been overtaken by a later one. */
 	if (respondent == NULL || has_agreed(respondent))
 		return;
-	if (poll->protocol->translate_response != NULL)
-		poll->protocol->translate_response(poll->request.step, &vote);
-	answer = vote.promise.answer;
+	answer = message->promise.answer;
 	if (answer != PROMISE_REFUSED)
-		check_vote(poll, respondent, vote.promise.is_vote);
+		check_vote(poll, respondent, message->promise.is_vote);
 	set_answer(poll, respondent, answer);
 	if (answer == PROMISE_NEWER && respondent->version.stamp == 0)
 		respondent->version =
@@ -679,9 +667,8 @@ has_caught_up(const struct poll *poll, const struct respondent *respondent)
 		       pull_since(host->exchanges, member, poll->began_us, false) ==
 			       PULL_DONE;
 	return respondent->answer == PROMISE_NEWER &&
-	       poll->protocol->has_version(
-		       promises_look(host->store, poll->request.key),
-		       respondent->version);
+	       !version_is_newer(respondent->version,
+		       promises_look(host->store, poll->request.key));
 }
 
 void

@@ -8,7 +8,6 @@
 #include "base/bytes.h"
 #include "base/heap.h"
 #include "base/table.h"
-#include "gossip/settle/protocol.h"
 #include "gossip/settle/voters.h"
 #include "gossip/types.h"
 #include "wire/message.h"
@@ -20,7 +19,7 @@
  * responses to former rounds are ignored.
  *
  * A quorum is a majority of the voters. Without voters it is a majority of the members
- * that this node knows. Both are needed if the terms or the protocol ask for members.
+ * that this node knows. Both are needed if the terms ask for members.
  */
 struct polls {
 	struct voters *voters;
@@ -56,7 +55,6 @@ struct poll {
 
 	/* The current round. */
 	struct timer timer;
-	const struct protocol *protocol;
 	uint64_t began_us;
 	uint64_t reserved_us; /* when the reservations were last extended */
 	size_t repeat_count;
@@ -74,7 +72,7 @@ struct poll {
 void polls_init(struct polls *polls, struct voters *voters);
 void polls_fini(struct polls *polls);
 
-/* Handles a PROMISE or a VOTE of that member. */
+/* Handles a VOTE of that member. */
 void polls_receive(struct polls *polls, uint64_t member, const struct message *message);
 
 void polls_tick(struct polls *polls);
@@ -85,14 +83,14 @@ void poll_init(struct poll *poll, struct polls *polls, struct poll_terms terms,
 	struct bytes key, void (*proceed)(struct poll *poll, bool is_timer));
 void poll_fini(struct poll *poll);
 
-/* Sets the protocol and how many responses are needed. Returns false if this node does
- * not know enough live members, or cannot tell yet what a quorum is. */
+/* Sets how many responses are needed. Returns false if no operation may begin: this
+ * node does not know enough live members, cannot tell yet what a quorum is, or
+ * voters_are_mixed(). */
 bool poll_plan(struct poll *poll);
 
-/* For a poll that is planned: whether a quorum needs a majority of the known members,
- * and whether it has voters to which a lock can be handed over. */
+/* For a poll that is planned: whether a quorum needs a majority of the known members.
+ * It then has no voters to which a lock could be handed over. */
 bool poll_counts_members(const struct poll *poll);
-bool poll_can_hand_over(const struct poll *poll);
 
 /* Begins a round. `version` is as promises_look() gives it. */
 void poll_begin(struct poll *poll, enum settle_step step, struct version version,

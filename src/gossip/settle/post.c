@@ -82,8 +82,7 @@ pop(struct buffer *queue, uint64_t flushed, uint8_t space[WIRE_DATAGRAM_SIZE_MAX
 static bool
 is_request(const struct message *message)
 {
-	return message->type == MESSAGE_SETTLE || message->type == MESSAGE_PROPOSE ||
-	       message->type == MESSAGE_CHANGE;
+	return message->type == MESSAGE_PROPOSE || message->type == MESSAGE_CHANGE;
 }
 
 void

@@ -38,7 +38,6 @@ promises_init(struct promises *promises, struct voters *voters, struct leases *l
 	*promises = (struct promises){
 		.voters = voters,
 		.leases = leases,
-		.started_us = voters->host->now->mono_us,
 	};
 	table_init(&promises->by_key);
 	table_set_seed(&promises->by_key, voters->host->settings->identity.start);

@@ -46,7 +46,6 @@ struct promise {
 	bool is_reserved;
 	struct attempt attempt; /* for which it is */
 	uint64_t reserved_us;   /* since when */
-	uint64_t base;          /* timestamp of the version that this node had then */
 	uint64_t stamp;         /* of the write; 0 until this node had it */
 	bool has_rival; /* another attempt has asked since the reservation began */
 };
@@ -61,7 +60,6 @@ struct promises {
 	uint64_t forgotten;     /* the highest ballot of those that were */
 	uint64_t inherited;     /* the highest of earlier runs and earlier voters */
 	uint64_t highest;       /* of all */
-	uint64_t started_us;
 };
 
 void promises_init(

@@ -7,11 +7,10 @@
 #include "base/heap.h"
 #include "gossip/membership/members.h"
 #include "gossip/settings.h"
+#include "gossip/settle/acceptor.h"
 #include "gossip/settle/change.h"
 #include "gossip/settle/freeze.h"
 #include "gossip/settle/impairment.h"
-#include "gossip/settle/inquiry.h"
-#include "gossip/settle/protocol.h"
 #include "gossip/state/readiness.h"
 #include "wire/limits.h"
 
@@ -81,9 +80,8 @@ quorum_restored(struct quorum *quorum)
 		leases_end_unknown(&quorum->leases);
 		return;
 	}
-	/* Release 0.2 stored no leases. A voter that has lost some has lost its vote.
-	 */
-	if (quorum->was_downgraded ||
+	/* A voter that has lost some leases has lost its vote. */
+	if (quorum->lacks_leases ||
 		(voters->is_restored
 				? settings->has_lost_writes && voters->list.count == 0
 				: settings->up_ms != 0))
@@ -117,13 +115,11 @@ answer(struct quorum *quorum, struct member *member, const struct message *reque
 	struct response response;
 	const struct message *message = &response.message;
 
-	if (!protocol_of(request)->answer(
-		    &quorum->promises, &request->settle, member, &response))
+	if (!acceptor_answer(&quorum->promises, &request->settle, member, &response))
 		return;
 	if (message->promise.answer == PROMISE_NEWER)
 		post_record(post, member->short_id, request->settle.key);
-	if (request->type == MESSAGE_PROPOSE &&
-		!list_id_equal(request->settle.list, quorum->voters.list.id))
+	if (!list_id_equal(request->settle.list, quorum->voters.list.id))
 		voters_tell(&quorum->voters, member->short_id, false);
 	/* Only a vote has to be durable, so others get by without their disk. */
 	if (message->promise.answer != PROMISE_GIVEN ||
@@ -136,7 +132,7 @@ void
 quorum_receive(
 	struct quorum *quorum, struct member *member, const struct message *message)
 {
-	if (message->type == MESSAGE_SETTLE || message->type == MESSAGE_PROPOSE) {
+	if (message->type == MESSAGE_PROPOSE) {
 		answer(quorum, member, message);
 	} else if (message->type == MESSAGE_VOTERS) {
 		voters_receive(&quorum->voters, member->short_id, message);

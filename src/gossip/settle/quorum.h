@@ -27,12 +27,11 @@ struct member;
  * connects the modules of this directory to each other and to the node:
  *
  *	settling, locks   operations of this node, by requests to a quorum (poll)
- *	acceptor          how this node answers such requests (inquiry)
+ *	acceptor          how this node answers such requests
  *	promises, leases  what it has answered
- *	protocol          the choice between proposer and acceptor, and their compat_
- *files voters            who is asked leader, change    when and how this node replaces
- *the voters (survey, selection) freeze            what this node has answered to such a
- *change
+ *	voters            who is asked
+ *	leader, change    when and how this node replaces them (survey, selection)
+ *	freeze            what this node has answered to such a change
  */
 struct quorum {
 	struct quorum_host host;
@@ -46,8 +45,8 @@ struct quorum {
 	struct settlings settlings;
 	struct leader leader;
 	struct voter_list synced_list; /* received on a stream in this turn, or zero */
-	bool was_downgraded; /* release 0.2 ran last, so any rows are from before that
-			      */
+	/* The state was last written by 0.2 or older, which stored no leases. */
+	bool lacks_leases;
 };
 
 /* This node must be a member already. */
@@ -65,7 +64,7 @@ void quorum_note_rows(struct quorum *quorum);
 
 /* --- messages and time --- */
 
-/* Handles a SETTLE or PROMISE, or one of the datagram messages of feature level 2. */
+/* Handles a PROPOSE, VOTE, VOTERS, CHANGE or CHANGED. */
 void quorum_receive(
 	struct quorum *quorum, struct member *member, const struct message *message);
 

@@ -120,7 +120,8 @@ list_whom_to_forget(const struct survey *survey, struct quorum_view *view)
 		view->to_forget[view->to_forget_count++] = last;
 }
 
-/* Returns a member that runs an older release, or else one that is dead and counts. */
+/* Returns a member that runs a release without voters, or else one that is dead and
+ * counts. */
 static const char *
 find_obstacle(const struct members *members, bool is_mixed)
 {
@@ -189,7 +190,8 @@ quorum_describe(const struct quorum *quorum, struct quorum_view *ret_view)
 
 		view.present_count = view.usable_count = members->live_count;
 		view.needed_count = member_count / 2 + 1;
-		view.has_quorum &= readiness_is_synced(quorum->host.readiness) &&
+		view.has_quorum &= view.basis != BASIS_OLD_RELEASE &&
+				   readiness_is_synced(quorum->host.readiness) &&
 				   view.present_count >= view.needed_count;
 		if (margin < view.tolerated_count)
 			view.tolerated_count = margin;

@@ -20,7 +20,6 @@
 #include "gossip/settle/leases.h"
 #include "gossip/settle/lock_sync.h"
 #include "gossip/settle/promises.h"
-#include "gossip/settle/protocol.h"
 #include "gossip/settle/settling_parts.h"
 #include "gossip/settle/stalls.h"
 #include "gossip/settle/voters.h"
@@ -55,6 +54,23 @@
  * probes_on_request(). */
 #define SILENT_PROBE_COUNT 3
 
+/* On a long link a reservation has to last until the confirmation arrives. */
+#define PROMISE_RTT_COUNT 2
+
+/* A lease that took longer than this to grant is asked for again, since too little of
+ * it would be left. */
+#define LEASE_FRESH_US (2500 * MS_US)
+
+/* After an objection, how long a write waits for the other voters. The time doubles
+ * with each retry, and is the maximum while one of them may be flushing. */
+#define CONFIRM_PATIENCE_US (250 * MS_US)
+#define CONFIRM_PATIENCE_MAX_US (2 * SECOND_US)
+
+/* The answers that asking again does not change. */
+#define REFUSALS                                                 \
+	(ANSWER_BIT(PROMISE_BUSY) | ANSWER_BIT(PROMISE_LOCKED) | \
+		ANSWER_BIT(PROMISE_NEWER) | ANSWER_BIT(PROMISE_LOW))
+
 /* --- ends --- */
 
 static struct lock_task
@@ -76,7 +92,8 @@ lock_task_of(const struct settling *settling)
 	};
 }
 
-void
+/* Gives up the lease of a lock whose attempt has failed. */
+static void
 settling_drop_lease(struct settling *settling)
 {
 	struct locks *locks = settling->settlings->locks;
@@ -92,6 +109,17 @@ settling_drop_lease(struct settling *settling)
 	}
 }
 
+/* The promise for a lock comes with its lease. */
+void
+settling_withdraw(struct settling *settling)
+{
+	if (settling_is_lock(settling) &&
+		(settling_has_written(settling) || settling->stage == STAGE_ASKING))
+		settling_drop_lease(settling);
+	else
+		poll_release(&settling->poll);
+}
+
 void
 settling_finish(struct settling *settling, enum err err)
 {
@@ -102,14 +130,15 @@ settling_finish(struct settling *settling, enum err err)
 	if (err == ERR_OK)
 		poll_release(&settling->poll);
 	else
-		settling->poll.protocol->withdraw(settling);
+		settling_withdraw(settling);
 	settling->result.is_done = err == ERR_OK;
 	settling->result.failure = err;
 	settling->stage = STAGE_OVER;
 	heap_cancel(&settling->settlings->timers, &settling->timer);
 }
 
-void
+/* Plans the next attempt, after a random time. */
+static void
 settling_pause(struct settling *settling)
 {
 	uint64_t took_us =
@@ -142,7 +171,8 @@ keeps_turn(const struct settling *settling)
 	       !impairment_may_be_own(poll->polls->voters);
 }
 
-void
+/* Begins or plans the next attempt of a write whose confirmation has failed. */
+static void
 settling_retry(struct settling *settling)
 {
 	settling->retry_count++;
@@ -155,15 +185,25 @@ settling_retry(struct settling *settling)
 	}
 }
 
+/* Whether the key has changed since the promises were asked for. */
+static bool
+has_changed(const struct settling *settling)
+{
+	const struct settle_request *request = &settling->poll.request;
+	struct version here = settling_here(settling);
+
+	return here.stamp >= request->proposal ||
+	       (!request->is_blind && here.hash != settling->before.hash);
+}
+
 /* Another member is at the key, or has a newer version of it. */
 static void
 give_way(struct settling *settling)
 {
 	if (!keeps_turn(settling))
-		settling->poll.protocol->withdraw(settling);
+		settling_withdraw(settling);
 	settling->stage = STAGE_PAUSED;
-	if (settling->poll.protocol->has_changed(settling) ||
-		poll_is_stale(&settling->poll))
+	if (has_changed(settling) || poll_is_stale(&settling->poll))
 		settling_begin_attempt(settling);
 	else
 		settling_pause(settling);
@@ -233,7 +273,7 @@ begin_replication(struct settling *settling)
 	uint64_t self = settling_host(settling)->members->self->short_id;
 	bool is_only_voter = list->count == 1 && list->voters[0].member == self;
 
-	if (is_only_voter || !poll_can_hand_over(poll)) {
+	if (is_only_voter || poll_counts_members(poll)) {
 		settling_pause(settling);
 		return;
 	}
@@ -261,42 +301,57 @@ hold(struct settling *settling)
 	lock_sync_begin(settling);
 }
 
-void
-settling_confirm(struct settling *settling, uint64_t life_ms)
+static void
+confirm(struct settling *settling)
 {
 	/* If the release is lost, others wait until the promises end. */
-	if (life_ms == 0) {
-		life_ms = 4 * (settling_now_us(settling) - settling->began_us) / MS_US;
-		if (life_ms < PROMISE_LIFE_MIN_MS)
-			life_ms = PROMISE_LIFE_MIN_MS;
-		if (life_ms > PROMISE_LIFE_MS)
-			life_ms = PROMISE_LIFE_MS;
-	}
+	uint64_t life_ms = 4 * (settling_now_us(settling) - settling->began_us) / MS_US;
+
+	if (life_ms < PROMISE_LIFE_MIN_MS)
+		life_ms = PROMISE_LIFE_MIN_MS;
+	if (life_ms > PROMISE_LIFE_MS)
+		life_ms = PROMISE_LIFE_MS;
 	settling->stage = STAGE_CONFIRMING;
 	poll_begin(&settling->poll, SETTLE_CONFIRM, settling->after, life_ms);
 }
 
-static void
-confirm(struct settling *settling)
-{
-	protocol_choose(settling->settlings->polls->voters)->confirm(settling);
-}
-
-bool
-settling_take_confirmation(struct settling *settling, unsigned answers)
+/* Whether a retry is better than waiting for the voters that have not responded. */
+static bool
+is_stalled(const struct settling *settling)
 {
 	const struct poll *poll = &settling->poll;
-	bool has_quorum = poll_has_quorum(poll, answers);
+	uint64_t patience_us = CONFIRM_PATIENCE_MAX_US;
 
-	if (has_quorum && settling_is_lock(settling))
-		hold(settling);
-	else if (has_quorum)
-		settling_finish(settling, ERR_OK);
-	else if (poll_is_stale(poll))
+	if (poll_is_rest_silent(poll, settling->created_us))
+		patience_us = backoff_us(
+			CONFIRM_PATIENCE_US, patience_us, settling->retry_count);
+	return poll->all.counts[PROMISE_LOW] > 0 && !poll_is_awaited(poll, patience_us);
+}
+
+static void
+on_confirmed(struct settling *settling, bool is_timer)
+{
+	struct poll *poll = &settling->poll;
+
+	if (poll_has_quorum(poll, GIVEN)) {
+		if (settling_is_lock(settling))
+			hold(settling);
+		else
+			settling_finish(settling, ERR_OK);
+	} else if (poll_is_stale(poll)) {
 		confirm(settling);
-	else
-		return false;
-	return true;
+	} else if (settling_is_lock(settling)) {
+		if (!poll_can_succeed(poll, REFUSALS))
+			settling_finish(settling, ERR_TIMEOUT);
+	} else if (poll_can_succeed_soon(poll, REFUSALS) && !is_stalled(settling)) {
+		/* A rival that replaced the write now would leave its outcome unknown.
+		 */
+		if (is_timer)
+			poll_keep_reservations(poll);
+	} else if (poll->all.counts[PROMISE_LOW] > 0 ||
+		   !poll_can_succeed(poll, REFUSALS)) {
+		settling_retry(settling);
+	}
 }
 
 /* Members that are no voters are asked in the next tick, since the record is broadcast
@@ -309,7 +364,7 @@ write_key(struct settling *settling)
 	struct record_view view = settling->task.view;
 	uint64_t hash;
 
-	view.stamp = poll->protocol->issue_stamp(settling);
+	view.stamp = poll->request.proposal;
 	/* An unconfirmed write with a lower ballot may surface at any time. */
 	if (view.deleted || view.life_ms != 0)
 		view.tomb_ms = host->settings->tombstone_life_ms;
@@ -331,6 +386,14 @@ write_key(struct settling *settling)
 	} else {
 		confirm(settling);
 	}
+}
+
+/* Whether too little of the lease that comes with the promises would be left. */
+static bool
+is_too_late(const struct settling *settling)
+{
+	return settling_is_lock(settling) &&
+	       settling_now_us(settling) - settling->poll.began_us > LEASE_FRESH_US;
 }
 
 static void
@@ -356,10 +419,8 @@ on_promises(struct settling *settling, bool is_timer)
 			   ANSWER_BIT(PROMISE_OLDER) | ANSWER_BIT(PROMISE_NEWER))) {
 		/* They do not remember that lock. */
 		settling_finish(settling, ERR_CONFLICT);
-	} else if (is_over || poll->protocol->has_changed(settling) ||
-		   poll_is_stale(poll) ||
-		   ((has_quorum || !is_wary) &&
-			   poll->protocol->is_too_late(settling))) {
+	} else if (is_over || has_changed(settling) || poll_is_stale(poll) ||
+		   ((has_quorum || !is_wary) && is_too_late(settling))) {
 		give_way(settling);
 	} else if (has_quorum) {
 		write_key(settling);
@@ -408,22 +469,32 @@ check_condition(struct settling *settling)
 	return settling->takes_back || is_resumed(settling) ? ERR_OK : ERR_CONFLICT;
 }
 
-void
-settling_ask(struct settling *settling, uint64_t life_ms)
+/* Begins the round that asks for promises, which reserve the key. */
+static void
+prepare(struct settling *settling)
 {
 	const struct quorum_host *host = settling_host(settling);
 	const struct settling_task *task = &settling->task;
 	struct poll *poll = &settling->poll;
 	uint64_t above = poll->stamp > settling->before.stamp ? poll->stamp
 							      : settling->before.stamp;
+	uint64_t life_ms =
+		PROMISE_RTT_COUNT * voters_round_trip_us(poll->polls->voters) / MS_US;
 
+	if (settling->before.stamp >= HLC_STAMP_MAX) {
+		settling_finish(settling, ERR_CONFLICT);
+		return;
+	}
+	poll->request.is_blind = !task->has_condition && !task->view.deleted &&
+				 !settling_has_written(settling);
 	poll->request.proposal = hlc_issue(host->hlc, host->now->wall_ms,
 		above < HLC_STAMP_MAX ? above : settling->before.stamp);
 	poll->request.token = task->token;
 	poll->request.lease_ms = task->lease_ms;
 	settling->stage = STAGE_ASKING;
 	poll_begin(poll, settling_is_lock(settling) ? SETTLE_LOCK : SETTLE_ASK,
-		settling->takes_back ? task->version : settling->before, life_ms);
+		settling->takes_back ? task->version : settling->before,
+		life_ms > PROMISE_LIFE_MS ? life_ms : PROMISE_LIFE_MS);
 }
 
 static void
@@ -465,7 +536,7 @@ note_tally(struct settling *settling)
 					poll->all.needed));
 	if (!result->counts_voters)
 		tally = &poll->all;
-	result->count = tally->counts[PROMISE_GIVEN] + tally->counts[PROMISE_HAS];
+	result->count = tally->counts[PROMISE_GIVEN];
 	result->enough = tally->needed;
 	result->ignores_voters = poll->request.ignores_list;
 }
@@ -484,9 +555,8 @@ settling_begin_attempt(struct settling *settling)
 	settling->began_us = settling_now_us(settling);
 	note_tally(settling);
 	/* Without voters, this node's own version decides a conflict. */
-	if (err != ERR_OK &&
-		(settling_has_written(settling) || !poll->protocol->reads_conflicts ||
-			(is_ready && poll->voters.needed == 0))) {
+	if (err != ERR_OK && (settling_has_written(settling) ||
+				     (is_ready && poll->voters.needed == 0))) {
 		settling_finish(settling, err);
 	} else if (!is_ready) {
 		settling_pause(settling);
@@ -500,7 +570,7 @@ settling_begin_attempt(struct settling *settling)
 		settling->stage = STAGE_LISTENING;
 		poll_begin(poll, SETTLE_READ, settling_here(settling), 0);
 	} else {
-		poll->protocol->prepare(settling);
+		prepare(settling);
 	}
 }
 
@@ -531,7 +601,7 @@ proceed(struct poll *poll, bool is_timer)
 	else if (settling->stage == STAGE_ASKING)
 		on_promises(settling, is_timer);
 	else if (settling->stage == STAGE_CONFIRMING)
-		poll->protocol->on_confirmed(settling, is_timer);
+		on_confirmed(settling, is_timer);
 	else if (settling->stage == STAGE_SYNCING)
 		lock_sync_on_held(settling);
 	else if (settling->stage == STAGE_CATCHING_UP)

@@ -13,8 +13,7 @@
 #include "wire/record.h"
 
 /*
- * Quorum operations: the proposer of CASPaxos (see acceptor.h). The steps that differ
- * in a cluster with release 0.2 are behind protocol.h.
+ * Quorum operations: the proposer of CASPaxos (see acceptor.h).
  *
  * A write issues a timestamp, and asks a quorum to promise it for the version that this
  * node has. It then writes the key with that timestamp, and asks a quorum to confirm.

@@ -16,14 +16,9 @@
 #include "wire/message.h"
 #include "wire/record.h"
 
-/* An operation and its steps, for the two proposers (protocol.h) and lock_sync.h. */
+/* An operation and its steps, for lock_sync.h and stalls.h. */
 
 #define GIVEN ANSWER_BIT(PROMISE_GIVEN)
-
-/* The answers that asking again does not change. */
-#define REFUSALS                                                 \
-	(ANSWER_BIT(PROMISE_BUSY) | ANSWER_BIT(PROMISE_LOCKED) | \
-		ANSWER_BIT(PROMISE_NEWER) | ANSWER_BIT(PROMISE_LOW))
 
 enum stage {
 	STAGE_PAUSED,    /* until the next attempt */
@@ -94,25 +89,8 @@ settling_has_written(const struct settling *settling)
 /* Checks the condition, and begins the first round of an attempt. */
 void settling_begin_attempt(struct settling *settling);
 
-/* Begins the round that asks for promises, which reserve the key for `life_ms`. */
-void settling_ask(struct settling *settling, uint64_t life_ms);
-
-/* Begins the round that confirms the write. With a `life_ms` of 0, the reservations are
- * extended by what the attempt suggests. */
-void settling_confirm(struct settling *settling, uint64_t life_ms);
-
-/* Returns true if a quorum has given one of these answers, or the round was repeated in
- * a new voter list. The operation has moved on then. */
-bool settling_take_confirmation(struct settling *settling, unsigned answers);
-
-/* Gives up the lease of a lock whose attempt has failed. */
-void settling_drop_lease(struct settling *settling);
-
-/* Plans the next attempt, after a random time. */
-void settling_pause(struct settling *settling);
-
-/* Begins or plans the next attempt of a write whose confirmation has failed. */
-void settling_retry(struct settling *settling);
+/* Gives up the promises of an attempt that has failed, and the lease of a lock. */
+void settling_withdraw(struct settling *settling);
 
 /* Ends the operation with this result. */
 void settling_finish(struct settling *settling, enum err err);

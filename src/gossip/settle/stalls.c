@@ -84,6 +84,7 @@ is_explained(const struct settling *settling)
 	const struct poll *poll = &settling->poll;
 
 	return !readiness_is_synced(host->readiness) ||
+	       voters_are_mixed(poll->polls->voters) ||
 	       voters_usable_count(poll->polls->voters) < poll->voters.needed ||
 	       host->members->live_count < poll->all.needed ||
 	       (settling_is_lock(settling) &&

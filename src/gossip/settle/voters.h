@@ -103,7 +103,10 @@ enum candidacy voters_candidacy(const struct voters *voters);
 bool voters_is_frozen(const struct voters *voters);
 bool voters_is_sealed(const struct voters *voters);
 
-/* Whether a remembered member runs a release without voters. */
+/* Whether a remembered member has a feature level below WIRE_FEATURES_VOTERS. It grants
+ * locks by a majority of the members, which need not overlap with any quorum of this
+ * node. So no operation begins, and no first list forms, until it is upgraded or
+ * forgotten. */
 bool voters_are_mixed(struct voters *voters);
 
 bool voters_has_rival(const struct voters *voters);

@@ -18,8 +18,7 @@ static const uint8_t future[MEMBER_INFO_LEN_MAX] = "fields of a later feature le
 static size_t
 extension_len_max(const struct message *message)
 {
-	if (message->type == MESSAGE_PART || message->type == MESSAGE_SETTLE ||
-		message->type == MESSAGE_RELAY)
+	if (message->type == MESSAGE_PART || message->type == MESSAGE_RELAY)
 		return 0;
 	if (message->type == MESSAGE_IHAVE)
 		return 7;

@@ -86,7 +86,8 @@ is_for_streams(unsigned type)
 {
 	return type == MESSAGE_FETCH || type == MESSAGE_PART || type == MESSAGE_MORE ||
 	       type == MESSAGE_LIST ||
-	       (type >= MESSAGE_TOMBSTONES && type != MESSAGE_INTEREST);
+	       (type >= MESSAGE_TOMBSTONES && message_type_is_known(type) &&
+		       type != MESSAGE_INTEREST);
 }
 
 START_TEST(messages_of_streams_are_malformed_in_datagrams)

@@ -158,28 +158,6 @@ assert_same_transfer(const struct message *a, const struct message *b)
 }
 
 static void
-assert_same_settle(const struct message *a, const struct message *b)
-{
-	ck_assert_uint_eq(a->settle.ballot, b->settle.ballot);
-	ck_assert_uint_eq(a->settle.round, b->settle.round);
-	ck_assert_int_eq(a->settle.step, b->settle.step);
-	ck_assert_uint_eq(a->settle.life_ms, b->settle.life_ms);
-	ck_assert_uint_eq(a->settle.stamp, b->settle.stamp);
-	ck_assert_uint_eq(a->settle.hash, b->settle.hash);
-	assert_same_bytes(a->settle.key, b->settle.key);
-}
-
-static void
-assert_same_promise(const struct message *a, const struct message *b)
-{
-	ck_assert_uint_eq(a->promise.ballot, b->promise.ballot);
-	ck_assert_uint_eq(a->promise.round, b->promise.round);
-	ck_assert_int_eq(a->promise.answer, b->promise.answer);
-	ck_assert_uint_eq(a->promise.stamp, b->promise.stamp);
-	ck_assert_uint_eq(a->promise.holder, b->promise.holder);
-}
-
-static void
 assert_same_reach(const struct message *a, const struct message *b)
 {
 	if (a->type == MESSAGE_REACH) {
@@ -209,7 +187,13 @@ assert_same_list(const struct voter_list *a, const struct voter_list *b)
 static void
 assert_same_propose(const struct message *a, const struct message *b)
 {
-	assert_same_settle(a, b);
+	ck_assert_uint_eq(a->settle.ballot, b->settle.ballot);
+	ck_assert_uint_eq(a->settle.round, b->settle.round);
+	ck_assert_int_eq(a->settle.step, b->settle.step);
+	ck_assert_uint_eq(a->settle.life_ms, b->settle.life_ms);
+	ck_assert_uint_eq(a->settle.stamp, b->settle.stamp);
+	ck_assert_uint_eq(a->settle.hash, b->settle.hash);
+	assert_same_bytes(a->settle.key, b->settle.key);
 	assert_same_list_id(a->settle.list, b->settle.list);
 	ck_assert(a->settle.ignores_list == b->settle.ignores_list);
 	ck_assert(a->settle.is_blind == b->settle.is_blind);
@@ -222,7 +206,11 @@ assert_same_propose(const struct message *a, const struct message *b)
 static void
 assert_same_vote(const struct message *a, const struct message *b)
 {
-	assert_same_promise(a, b);
+	ck_assert_uint_eq(a->promise.ballot, b->promise.ballot);
+	ck_assert_uint_eq(a->promise.round, b->promise.round);
+	ck_assert_int_eq(a->promise.answer, b->promise.answer);
+	ck_assert_uint_eq(a->promise.stamp, b->promise.stamp);
+	ck_assert_uint_eq(a->promise.holder, b->promise.holder);
 	ck_assert(a->promise.is_vote == b->promise.is_vote);
 	ck_assert_uint_eq(a->promise.hash, b->promise.hash);
 	ck_assert_uint_eq(a->promise.ticket, b->promise.ticket);
@@ -268,11 +256,7 @@ assert_same_change(const struct message *a, const struct message *b)
 static void
 assert_same_quorum(const struct message *a, const struct message *b)
 {
-	if (a->type == MESSAGE_SETTLE)
-		assert_same_settle(a, b);
-	else if (a->type == MESSAGE_PROMISE)
-		assert_same_promise(a, b);
-	else if (a->type == MESSAGE_PROPOSE)
+	if (a->type == MESSAGE_PROPOSE)
 		assert_same_propose(a, b);
 	else if (a->type == MESSAGE_VOTE)
 		assert_same_vote(a, b);
@@ -365,8 +349,6 @@ assert_same_message(const struct message *a, const struct message *b)
 	case MESSAGE_REACHED:
 		assert_same_reach(a, b);
 		break;
-	case MESSAGE_SETTLE:
-	case MESSAGE_PROMISE:
 	case MESSAGE_PROPOSE:
 	case MESSAGE_VOTE:
 	case MESSAGE_VOTERS:

@@ -336,37 +336,6 @@ head(struct room *room)
 #define GOLDEN_BALLOT UINT64_C(0x5eed5eed0badcafe)
 
 static struct message
-settle(struct room *room)
-{
-	struct message record = record_shared(room);
-
-	return (struct message){
-		.type = MESSAGE_SETTLE,
-		.settle = {.ballot = GOLDEN_BALLOT,
-			.round = 1,
-			.step = SETTLE_ASK,
-			.life_ms = 2000,
-			.stamp = record.record.view.stamp,
-			.hash = hash_of(&record),
-			.key = record.record.view.key},
-	};
-}
-
-static struct message
-promise(struct room *room)
-{
-	struct message record = record_shared(room);
-
-	return (struct message){
-		.type = MESSAGE_PROMISE,
-		.promise = {.ballot = GOLDEN_BALLOT,
-			.round = 1,
-			.answer = PROMISE_GIVEN,
-			.stamp = record.record.view.stamp},
-	};
-}
-
-static struct message
 reach(struct room *room)
 {
 	struct message record = record_shared(room);
@@ -439,23 +408,36 @@ both_voters(uint64_t epoch)
 static struct message
 propose(struct room *room)
 {
-	struct message message = settle(room);
+	struct message record = record_shared(room);
 
-	message.type = MESSAGE_PROPOSE;
-	message.settle.list = both_voters(2).id;
-	message.settle.proposal = STAMP(3000, 0);
-	return message;
+	return (struct message){
+		.type = MESSAGE_PROPOSE,
+		.settle = {.ballot = GOLDEN_BALLOT,
+			.round = 1,
+			.step = SETTLE_ASK,
+			.life_ms = 2000,
+			.stamp = record.record.view.stamp,
+			.hash = hash_of(&record),
+			.key = record.record.view.key,
+			.list = both_voters(2).id,
+			.proposal = STAMP(3000, 0)},
+	};
 }
 
 static struct message
 vote(struct room *room)
 {
-	struct message message = promise(room);
+	struct message record = record_shared(room);
 
-	message.type = MESSAGE_VOTE;
-	message.promise.is_vote = true;
-	message.promise.hash = settle(room).settle.hash;
-	return message;
+	return (struct message){
+		.type = MESSAGE_VOTE,
+		.promise = {.ballot = GOLDEN_BALLOT,
+			.round = 1,
+			.answer = PROMISE_GIVEN,
+			.stamp = record.record.view.stamp,
+			.is_vote = true,
+			.hash = hash_of(&record)},
+	};
 }
 
 static struct message
@@ -532,8 +514,6 @@ const struct golden_message golden_messages[GOLDEN_MESSAGE_COUNT] = {
 	{"tombstones", tombstones},
 	{"state", state},
 	{"head", head},
-	{"settle", settle},
-	{"promise", promise},
 	{"reach", reach},
 	{"reached", reached},
 	{"farthest", farthest},

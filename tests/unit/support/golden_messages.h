@@ -30,5 +30,5 @@ struct golden_message {
 	struct message (*compose)(struct room *room);
 };
 
-#define GOLDEN_MESSAGE_COUNT 32
+#define GOLDEN_MESSAGE_COUNT 30
 extern const struct golden_message golden_messages[GOLDEN_MESSAGE_COUNT];

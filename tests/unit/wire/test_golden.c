@@ -44,6 +44,8 @@ START_TEST(every_type_has_a_body_like_a_golden_one)
 	for (size_t type = 1; type < MESSAGE_TYPE_COUNT; type++) {
 		bool is_shown = false;
 
+		if (!message_type_is_known((unsigned)type))
+			continue;
 		for (int i = 0; i < GOLDEN_MESSAGE_COUNT; i++) {
 			struct golden golden = golden_load(golden_messages[i].name);
 			uint8_t data[2 * GOLDEN_LEN_MAX];

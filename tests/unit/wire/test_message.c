@@ -346,7 +346,7 @@ START_TEST(unknown_types_are_passed_over)
 		struct reader reader = reader_of(bytes_of(data, sizeof(data)));
 		struct message back;
 
-		if (type != 0 && type < MESSAGE_TYPE_COUNT)
+		if (type != 0 && type != 29 && type != 30 && type < MESSAGE_TYPE_COUNT)
 			continue;
 		ck_assert_int_eq(message_read(&reader, 100, &back), MESSAGE_SKIPPED);
 		ck_assert_int_eq(message_read(&reader, 100, &back), MESSAGE_TAKEN);

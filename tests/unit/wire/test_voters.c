@@ -15,7 +15,7 @@
 #include "wire/limits.h"
 #include "wire/message.h"
 
-/* The quorum messages of feature level 2, and their voter lists and leases. */
+/* The quorum messages, and their voter lists and leases. */
 
 #define SAMPLE_COUNT 200
 
@@ -341,17 +341,16 @@ START_TEST(requests_have_limits)
 }
 END_TEST
 
-START_TEST(messages_of_level_1_lack_the_new_steps_and_results)
+START_TEST(the_answers_after_the_retired_one_keep_their_numbers)
 {
-	struct message request = largest(MESSAGE_PROPOSE);
-	struct message response = largest(MESSAGE_VOTE);
+	struct message vote = largest(MESSAGE_VOTE);
+	uint8_t data[WIRE_DATAGRAM_SIZE_MAX];
+	const size_t answer_at = 2 + 8 + 4;
 
-	request.type = MESSAGE_SETTLE;
-	request.settle.step = SETTLE_READ;
-	assert_rejected(&request);
-	response.type = MESSAGE_PROMISE;
-	response.promise.answer = PROMISE_LOW;
-	assert_rejected(&response);
+	vote.promise.answer = PROMISE_REFUSED;
+	ck_assert_uint_eq(encode_message(data, sizeof(data), &vote).data[answer_at], 6);
+	vote.promise.answer = PROMISE_LOW;
+	ck_assert_uint_eq(encode_message(data, sizeof(data), &vote).data[answer_at], 7);
 }
 END_TEST
 
@@ -428,7 +427,7 @@ main(void)
 	tcase_add_test(valid, the_largest_list_and_lease_have_their_stated_lengths);
 	tcase_add_loop_test(invalid, truncated_bodies_are_rejected, 0, TYPE_COUNT);
 	tcase_add_test(invalid, requests_have_limits);
-	tcase_add_test(invalid, messages_of_level_1_lack_the_new_steps_and_results);
+	tcase_add_test(invalid, the_answers_after_the_retired_one_keep_their_numbers);
 	tcase_add_test(invalid, flags_are_0_or_1);
 	tcase_add_test(invalid, counts_have_limits);
 	tcase_add_test(invalid, lineage_and_epoch_are_zero_together);

@@ -327,20 +327,6 @@ START_TEST(a_lossy_holder_keeps_its_lease)
 }
 END_TEST
 
-/* That protocol has no ballots, so only the reservation keeps a rival out. */
-START_TEST(a_lossy_writer_of_release_0_2_keeps_its_reservation)
-{
-	lone_tell(4, (struct message){.type = MESSAGE_SETTLE,
-			     .settle = {.ballot = 4,
-				     .step = SETTLE_ASK,
-				     .life_ms = PROMISE_LIFE_MS,
-				     .key = LONE_KEY}});
-	lone_member(4)->is_lossy = true;
-	lone.ms += 300;
-	ck_assert_int_eq(lone_ask(5, SETTLE_ASK, 20), PROMISE_BUSY);
-}
-END_TEST
-
 int
 main(void)
 {
@@ -371,7 +357,6 @@ main(void)
 	tcase_add_test(rules, a_proposer_that_responds_to_no_probe_reserves_nothing);
 	tcase_add_test(rules, only_a_lossy_writer_loses_its_reservation_to_a_rival);
 	tcase_add_test(rules, a_lossy_holder_keeps_its_lease);
-	tcase_add_test(rules, a_lossy_writer_of_release_0_2_keeps_its_reservation);
 	tcase_add_loop_test(
 		rules, a_lossy_voter_does_not_blame_a_writer_for_a_failed_probe, 0, 2);
 	tcase_add_test(rules, a_retry_does_not_yield_to_a_rival);

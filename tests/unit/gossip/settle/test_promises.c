@@ -5,7 +5,7 @@
 
 #include "five.h"
 #include "gossip/node_parts.h"
-#include "gossip/settle/compat_acceptor.h"
+#include "gossip/settle/acceptor.h"
 #include "run.h"
 #include "sample.h"
 
@@ -172,60 +172,26 @@ START_TEST(a_lock_that_is_not_settled_leaves_no_key)
 }
 END_TEST
 
-/* --- the protocol of 0.2 --- */
+/* --- members that do as they like --- */
 
 /* Returns what node 1 responds. */
 static enum promise_answer
-send_request(unsigned asker, const struct settle_request *request)
+ask_from(unsigned asker, const char *key)
 {
 	struct node *node = five.nodes[1];
+	const struct settle_request request = {
+		.ballot = 1,
+		.life_ms = 2000,
+		.key = bytes_of_string(key),
+		.list = node->quorum.voters.list.id,
+		.proposal = lan_now(&five, 1).wall_ms << 16,
+	};
 	struct response response;
 
 	node_turn(node, lan_now(&five, 1));
-	ck_assert(compat_acceptor_answer(&node->quorum.promises, request,
+	ck_assert(acceptor_answer(&node->quorum.promises, &request,
 		members_find(&node->members, sample_short_id(asker)), &response));
 	return response.message.promise.answer;
-}
-
-/* Asks node 1 about the version that it has of the key. */
-static enum promise_answer
-answer_to(unsigned asker, enum settle_step step)
-{
-	const struct settle_request request = {.ballot = asker,
-		.step = step,
-		.life_ms = PROMISE_LIFE_MS,
-		.stamp = five_version(1).stamp,
-		.hash = five_version(1).hash,
-		.key = bytes_of_string("key")};
-
-	return send_request(asker, &request);
-}
-
-START_TEST(a_late_confirm_cancels_no_reservation_on_its_own_version)
-{
-	lan_set(&five, 2, "key", "first");
-	lan_run_ms(&five, 100);
-	ck_assert_int_eq(answer_to(3, SETTLE_ASK), PROMISE_GIVEN);
-	ck_assert_int_eq(answer_to(2, SETTLE_CONFIRM), PROMISE_HAS);
-	ck_assert_int_eq(answer_to(4, SETTLE_ASK), PROMISE_BUSY);
-
-	/* It does cancel one on the version that the write has replaced. */
-	lan_set(&five, 2, "key", "second");
-	lan_run_ms(&five, 100);
-	ck_assert_int_eq(answer_to(2, SETTLE_CONFIRM), PROMISE_HAS);
-	ck_assert_int_eq(answer_to(4, SETTLE_ASK), PROMISE_GIVEN);
-}
-END_TEST
-
-/* --- members that do as they like --- */
-
-static enum promise_answer
-ask_from(unsigned asker, const char *key)
-{
-	struct settle_request request = {
-		.ballot = 1, .life_ms = 2000, .key = bytes_of_string(key)};
-
-	return send_request(asker, &request);
 }
 
 /* Asks for one key after another until there is no promise; how many there were. */
@@ -258,21 +224,24 @@ draw_message(struct prng *prng)
 {
 	static const char *const keys[] = {"key", "other", "@n2/fact", "\n"};
 	struct message message = {
-		.type = MESSAGE_SETTLE,
+		.type = MESSAGE_PROPOSE,
 		.settle = {.ballot = prng_below(prng, 4),
-			.step = (enum settle_step)prng_below(prng, SETTLE_STEP_COUNT),
+			.step = (enum settle_step)prng_below(prng, PROPOSE_STEP_COUNT),
 			.life_ms = prng_below(prng, WIRE_PROMISE_MAX_MS),
 			.stamp = prng_below(prng, 2) == 0 ? 0 : prng_next(prng),
 			.hash = prng_below(prng, 2),
+			.list = five.nodes[1]->quorum.voters.list.id,
+			.proposal = (lan_now(&five, 1).wall_ms << 16) +
+				    prng_below(prng, 1000),
 			.key = bytes_of_string(keys[prng_below(prng, 4)])},
 	};
 
 	if (prng_below(prng, 2) == 0)
 		message = (struct message){
-			.type = MESSAGE_PROMISE,
+			.type = MESSAGE_VOTE,
 			.promise = {.ballot = prng_below(prng, 4),
 				.answer = (enum promise_answer)prng_below(
-					prng, PROMISE_ANSWER_COUNT),
+					prng, VOTE_ANSWER_COUNT),
 				.stamp = prng_next(prng)},
 		};
 	return message;
@@ -317,8 +286,6 @@ main(void)
 	tcase_add_test(locks, a_lock_that_is_not_settled_leaves_no_key);
 
 	tcase_add_checked_fixture(hostile, five_set_up, five_tear_down);
-	tcase_add_test(
-		hostile, a_late_confirm_cancels_no_reservation_on_its_own_version);
 	tcase_add_test(hostile, no_member_can_have_all_promises);
 	tcase_add_test(hostile, nothing_that_a_member_says_does_harm);
 	return run_suite(suite);
