@@ -51,8 +51,6 @@ copy_settings(struct node *node, const struct settings *settings)
 	assert(settings->name[0] != '\0' &&
 		strlen(settings->name) <= NODE_NAME_LEN_MAX);
 	node->settings = *settings;
-	if (settings->feature_level == 0)
-		node->settings.feature_level = WIRE_FEATURES;
 	for (size_t i = 0; i < NODE_TEXT_COUNT; i++) {
 		node->texts[i] = mem_copy_string(*texts[i]);
 		*texts[i] = node->texts[i];
@@ -67,7 +65,7 @@ init_state(struct node *node)
 	prng_init(&node->prng, settings->seed);
 	node->header = (struct header){
 		.version = WIRE_VERSION,
-		.features = settings->feature_level,
+		.features = WIRE_FEATURES,
 		.cluster = header_cluster(settings->cluster),
 		.sender = settings->identity.start,
 	};
@@ -388,18 +386,11 @@ node_next_row(struct node *node, struct row *ret_row)
 	return true;
 }
 
-/* Finding the cluster's level may take a look at every member, so a healthy node does
- * not. */
 static void
 report_faults(struct node *node)
 {
-	bool has_failing_disk = node->quorum.post.is_failing;
-	bool is_lossy = loss_is_high(&node->loss, node->now.mono_us);
-
-	self_set_faults(&node->self, has_failing_disk, is_lossy,
-		has_failing_disk || is_lossy ? node_feature_level(node)
-					     : WIRE_FEATURES_MIN,
-		node->now);
+	self_set_faults(&node->self, node->quorum.post.is_failing,
+		loss_is_high(&node->loss, node->now.mono_us), node->now);
 }
 
 void
@@ -663,7 +654,6 @@ node_tick(struct node *node, struct now now)
 	if (node->probes.round_at_us != round_at_us) {
 		bool is_mass_join = mass_join_is_on(&node->members, now.mono_us);
 
-		report_faults(node);
 		if (!is_mass_join) {
 			measure_neighbours(node);
 			measure_inflated(node);

@@ -106,7 +106,7 @@ on_ping(struct node *node, const struct arrival *arrival, const struct message *
 	if (message->ping.state.record_count > 1)
 		roster_admit(&node->roster, arrival->member);
 	on_state(node, arrival, &message->ping.state, NULL);
-	if (probes_show_other_list(&node->probes, arrival->member, message->ping.probe))
+	if (probes_show_other_list(&node->probes, message->ping.probe))
 		voters_compare(&node->quorum.voters, arrival->member);
 }
 
@@ -534,36 +534,35 @@ static const struct {
 	void (*take)(struct node *node, const struct arrival *arrival,
 		const struct message *message);
 	enum sender from;
-	uint8_t level; /* the feature level that has introduced it */
 } handlers[MESSAGE_TYPE_COUNT] = {
-	[MESSAGE_PING] = {on_ping, ANYBODY, WIRE_FEATURES_MIN},
-	[MESSAGE_ACK] = {on_ack, ANYBODY, WIRE_FEATURES_MIN},
-	[MESSAGE_PING_REQ] = {on_ping_req, KNOWN_MEMBER, WIRE_FEATURES_MIN},
-	[MESSAGE_NACK] = {on_answer, MEMBER, WIRE_FEATURES_MIN},
-	[MESSAGE_RELAYED_ACK] = {on_answer, MEMBER, WIRE_FEATURES_MIN},
-	[MESSAGE_SUSPECT] = {on_suspect, MODEST_MEMBER, WIRE_FEATURES_MIN},
-	[MESSAGE_RECORD] = {on_record, ANYBODY, WIRE_FEATURES_MIN},
-	[MESSAGE_IHAVE] = {on_ihave, MODEST_MEMBER, WIRE_FEATURES_MIN},
-	[MESSAGE_GRAFT] = {on_graft, MODEST_MEMBER, WIRE_FEATURES_MIN},
-	[MESSAGE_PRUNE] = {on_prune, MEMBER, WIRE_FEATURES_MIN},
-	[MESSAGE_RELIEVE] = {on_relieve, MEMBER, WIRE_FEATURES_MIN},
-	[MESSAGE_PULL] = {on_pull, MODEST_MEMBER, WIRE_FEATURES_MIN},
-	[MESSAGE_SKETCH] = {on_sketch, MODEST_MEMBER, WIRE_FEATURES_MIN},
-	[MESSAGE_WANT] = {on_want, MODEST_MEMBER, WIRE_FEATURES_MIN},
-	[MESSAGE_OFFER] = {on_offer, MODEST_MEMBER, WIRE_FEATURES_MIN},
-	[MESSAGE_GIVE] = {on_give, MEMBER, WIRE_FEATURES_MIN},
-	[MESSAGE_LARGE] = {on_large, MODEST_MEMBER, WIRE_FEATURES_MIN},
-	[MESSAGE_CALL] = {on_call, MEMBER, WIRE_FEATURES_MIN},
-	[MESSAGE_REACH] = {on_reach, MEMBER, WIRE_FEATURES_MIN},
-	[MESSAGE_REACHED] = {on_reached, MEMBER, WIRE_FEATURES_MIN},
-	[MESSAGE_PROPOSE] = {on_quorum, KNOWN_MEMBER, WIRE_FEATURES_VOTERS},
-	[MESSAGE_VOTE] = {on_quorum, KNOWN_MEMBER, WIRE_FEATURES_VOTERS},
-	[MESSAGE_VOTERS] = {on_quorum, KNOWN_MEMBER, WIRE_FEATURES_VOTERS},
-	[MESSAGE_CHANGE] = {on_quorum, KNOWN_MEMBER, WIRE_FEATURES_VOTERS},
-	[MESSAGE_CHANGED] = {on_quorum, KNOWN_MEMBER, WIRE_FEATURES_VOTERS},
-	[MESSAGE_FARTHEST] = {on_farthest, MEMBER, WIRE_FEATURES_PATHS},
-	[MESSAGE_RELAY] = {on_relay, MEMBER, WIRE_FEATURES_PATHS},
-	[MESSAGE_INTEREST] = {on_interest, MODEST_MEMBER, WIRE_FEATURES_QUEUES},
+	[MESSAGE_PING] = {on_ping, ANYBODY},
+	[MESSAGE_ACK] = {on_ack, ANYBODY},
+	[MESSAGE_PING_REQ] = {on_ping_req, KNOWN_MEMBER},
+	[MESSAGE_NACK] = {on_answer, MEMBER},
+	[MESSAGE_RELAYED_ACK] = {on_answer, MEMBER},
+	[MESSAGE_SUSPECT] = {on_suspect, MODEST_MEMBER},
+	[MESSAGE_RECORD] = {on_record, ANYBODY},
+	[MESSAGE_IHAVE] = {on_ihave, MODEST_MEMBER},
+	[MESSAGE_GRAFT] = {on_graft, MODEST_MEMBER},
+	[MESSAGE_PRUNE] = {on_prune, MEMBER},
+	[MESSAGE_RELIEVE] = {on_relieve, MEMBER},
+	[MESSAGE_PULL] = {on_pull, MODEST_MEMBER},
+	[MESSAGE_SKETCH] = {on_sketch, MODEST_MEMBER},
+	[MESSAGE_WANT] = {on_want, MODEST_MEMBER},
+	[MESSAGE_OFFER] = {on_offer, MODEST_MEMBER},
+	[MESSAGE_GIVE] = {on_give, MEMBER},
+	[MESSAGE_LARGE] = {on_large, MODEST_MEMBER},
+	[MESSAGE_CALL] = {on_call, MEMBER},
+	[MESSAGE_REACH] = {on_reach, MEMBER},
+	[MESSAGE_REACHED] = {on_reached, MEMBER},
+	[MESSAGE_PROPOSE] = {on_quorum, KNOWN_MEMBER},
+	[MESSAGE_VOTE] = {on_quorum, KNOWN_MEMBER},
+	[MESSAGE_VOTERS] = {on_quorum, KNOWN_MEMBER},
+	[MESSAGE_CHANGE] = {on_quorum, KNOWN_MEMBER},
+	[MESSAGE_CHANGED] = {on_quorum, KNOWN_MEMBER},
+	[MESSAGE_FARTHEST] = {on_farthest, MEMBER},
+	[MESSAGE_RELAY] = {on_relay, MEMBER},
+	[MESSAGE_INTEREST] = {on_interest, MODEST_MEMBER},
 };
 
 static void
@@ -575,8 +574,7 @@ handle(struct node *node, const struct arrival *arrival, const struct message *m
 	bool is_member = is_known && member_is_live(member);
 
 	assert(member == NULL || member->short_id == arrival->sender);
-	if ((member == NULL && is_relayed(arrival)) ||
-		handlers[message->type].level > node->settings.feature_level)
+	if (member == NULL && is_relayed(arrival))
 		return;
 	if (from == ANYBODY || (is_known && from == KNOWN_MEMBER) ||
 		(is_member && (from == MEMBER || may_ask(node, arrival))))

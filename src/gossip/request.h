@@ -378,7 +378,7 @@ struct status {
 	uint64_t records_applied; /* from other nodes */
 	uint64_t records_duplicate;
 	uint64_t write_rate_max; /* 0 = any number */
-	unsigned feature_level;  /* that all remembered members are known to support */
+	unsigned feature_level;  /* the lowest of any remembered member */
 	uint64_t last_stamp_ms;  /* wall clock of the newest timestamp seen */
 	uint64_t stamp_lead_ms;  /* how far that is ahead of the members' clocks */
 	int64_t clock_offset_ms; /* median estimate of the others' clocks minus ours */

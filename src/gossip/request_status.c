@@ -16,7 +16,6 @@
 #include "gossip/sync/anti_entropy.h"
 #include "gossip/sync/busy_seed.h"
 #include "gossip/sync/first_sync.h"
-#include "wire/limits.h"
 #include "wire/member_info.h"
 
 const char *
@@ -45,14 +44,6 @@ drop_name(enum drop drop)
 
 	assert(drop < DROP_COUNT);
 	return names[drop];
-}
-
-unsigned
-node_feature_level(const struct node *node)
-{
-	return readiness_is_synced(&node->readiness)
-		       ? roster_feature_level(&node->roster)
-		       : WIRE_FEATURES_MIN;
 }
 
 /* Without any peer's clock, this host's may be the one that is behind. With only one,
@@ -119,7 +110,7 @@ node_status(const struct node *node, struct status *ret_status)
 		.clock_offset_ms = clock_skew_offset_ms(&node->clock_skew, node->now),
 		.clock_is_off = node->clock_skew.is_off,
 		.write_rate_max = node->settings.write_rate_max,
-		.feature_level = node_feature_level(node),
+		.feature_level = roster_feature_level(&node->roster),
 	};
 	if (busy_seed != NULL)
 		ret_status->busy_seed = *busy_seed;

@@ -57,9 +57,6 @@ struct settings {
 	const char *zone; /* node.zone */
 	enum voter_role voter_role;
 	const char *software;
-	/* Lets the simulator run a node as an older release would; 0 for WIRE_FEATURES.
-	 */
-	uint8_t feature_level;
 	struct address address; /* where other nodes reach this one, as far as known */
 	bool is_advertised;     /* that is node.advertise, and stays */
 	const char *cluster;    /* cluster.name */

@@ -9,15 +9,9 @@
 
 #define WIRE_VERSION 2
 #define WIRE_FEATURES 4        /* the highest feature level that this build supports */
-#define WIRE_FEATURES_MIN 1    /* the level that every node of this version supports */
-#define WIRE_FEATURES_VOTERS 2 /* the level that voters need */
-#define WIRE_FEATURES_PATHS 2  /* the level of FARTHEST and RELAY */
-#define WIRE_FEATURES_FAULTS 2 /* the level that accepts faults in member records */
-#define WIRE_FEATURES_QUEUES 3 /* the level of BUSY, RECEIPT and INTEREST */
-#define WIRE_FEATURES_LEASES 3 /* the level that reads the length of a lease */
+#define WIRE_FEATURES_MIN 4    /* the lowest whose traffic it accepts */
+#define WIRE_FEATURES_VOTERS 2 /* members below it know no voters */
 #define WIRE_FEATURES_NOISE 3  /* the level that encrypts with Noise */
-#define WIRE_FEATURES_PARITY 3 /* the level whose pings reflect the voter list */
-#define WIRE_FEATURES_WHOLE 4  /* the level of WHOLE */
 
 /* A record up to this size is transferred at once, without BUSY or RECEIPT. */
 #define WIRE_UNQUEUED_SIZE_MAX 8192

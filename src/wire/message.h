@@ -64,7 +64,7 @@ enum message_type {
 	MESSAGE_REACH = 31,   /* for how long have you had this record? */
 	MESSAGE_REACHED = 32, /* what I say to that */
 
-	/* Feature level 2: voters (gossip/settle/quorum.h). */
+	/* Voters (gossip/settle/quorum.h). */
 	MESSAGE_PROPOSE = 33, /* promise me this key, or confirm that you have it */
 	MESSAGE_VOTE = 34,    /* the response to it */
 	MESSAGE_VOTERS = 35,  /* my voter list, and whether I can vote */
@@ -72,13 +72,13 @@ enum message_type {
 	MESSAGE_CHANGED = 37, /* the response to it */
 	MESSAGE_EXACT = 38,   /* stream: also send the keys that change meanwhile */
 
-	/* Feature level 2: slow links (gossip/membership/distance.h). */
+	/* Slow links (gossip/membership/distance.h). */
 	MESSAGE_FARTHEST = 39, /* the longest round trip in the cluster */
 
-	/* Feature level 2: partial meshes (gossip/membership/relays.h). */
+	/* Partial meshes (gossip/membership/relays.h). */
 	MESSAGE_RELAY = 40, /* pass these messages, or this stream, on to that member */
 
-	/* Feature level 3: queues for large records (gossip/sync/uploads.h). */
+	/* Queues for large records (gossip/sync/uploads.h). */
 	MESSAGE_BUSY = 41,     /* stream: your FETCH waits behind others */
 	MESSAGE_RECEIPT = 42,  /* stream: I have the record up to this offset */
 	MESSAGE_INTEREST = 43, /* announce these again if you could send them now */

@@ -4,8 +4,7 @@
  * second. A healthy host acts within the tick in which it may; the bad one at any time.
  *
  * With CHANGE, one of five voters is absent. The bad one may freeze the others whenever they
- * are free, except just after its last attempt, and never completes a change. It may run an
- * earlier release, and so may OLD_VOTERS of the three healthy ones.
+ * are free, except just after its last attempt, and never completes a change.
  *
  * With RETRY, a majority of five voters has promised to a writer, whose record is out. The bad
  * voter may be among them, confirms nothing, and drops its reservation at any time.
@@ -17,7 +16,7 @@
  * These rules only choose who acts when. The other models show that any choice is safe.
  */
 #define OPTIONS(X) \
-	X(CHANGE) X(RETRY) X(OLD_VOTERS) X(LOSSY) X(NOTICED) X(OLD_PROPOSER) \
+	X(CHANGE) X(RETRY) X(LOSSY) X(NOTICED) X(OLD_PROPOSER) \
 	X(WITHOUT_TURNS) X(WITHOUT_TURN_AFTER_FAILURE) X(WITHOUT_FREEZE_LIMIT) \
 	X(WITHOUT_FIRST_PLACE) X(WITHOUT_READ_FIRST) X(WITHOUT_SILENCE_LIMIT) \
 	X(WITHOUT_DEAF_REFUSAL) X(WITHOUT_PRECEDENCE) X(WITHOUT_KEPT_TURN)
@@ -32,7 +31,7 @@
 #define TURN 3
 #define FREEZE_LIMIT 2
 
-byte bad, absent, old;
+byte bad, absent;
 byte ticks, frozen_ticks, stalled_ticks;
 bool frozen, has_failed, is_pausing;
 
@@ -41,16 +40,12 @@ bool frozen, has_failed, is_pausing;
 #define RANK(v) COUNT(LIVE & (BIT(v) - 1))
 
 #define HAS_TURN(v) \
-	(!HAS(old, v) && ((has_failed && !WITHOUT_TURN_AFTER_FAILURE) || \
-		(ticks >= TURN * RANK(v) && !WITHOUT_TURNS)))
+	((has_failed && !WITHOUT_TURN_AFTER_FAILURE) || (ticks >= TURN * RANK(v) && !WITHOUT_TURNS))
 #define CAN_LEAD(v) \
 	(HAS(HEALTHY, v) && !frozen && (RANK(v) == 0 -> ticks >= REPLACE_AFTER : HAS_TURN(v)))
 #define ANY_CAN_LEAD (CAN_LEAD(0) || CAN_LEAD(1) || CAN_LEAD(2) || CAN_LEAD(3) || CAN_LEAD(4))
 
-/* The attempt fails once the coordinator and the older voters are no majority of sources. */
-#define MUST_THAW \
-	(frozen && frozen_ticks == FREEZE_LIMIT && !WITHOUT_FREEZE_LIMIT && \
-	!MAJORITY(old | BIT(bad), VOTERS))
+#define MUST_THAW (frozen && frozen_ticks == FREEZE_LIMIT && !WITHOUT_FREEZE_LIMIT)
 
 #define NEXT_LEADER(v) (WITHOUT_FIRST_PLACE -> (absent == 0 -> 1 : 0) : (v))
 #define LEAD(v) \
@@ -63,8 +58,7 @@ proctype change()
 {
 	select(bad : 0 .. 4);
 	select(absent : 0 .. 4);
-	select(old : 0 .. 31);
-	bad != absent && (old & ~HEALTHY) == 0 && COUNT(old) <= OLD_VOTERS;
+	bad != absent;
 	do
 	LEAD(0)
 	LEAD(1)

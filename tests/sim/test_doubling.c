@@ -166,18 +166,6 @@ START_TEST(a_host_that_fails_delays_the_others_briefly)
 }
 END_TEST
 
-/* They are served at once, and so take a share of each holder's link. Without any
- * queue, the writer would send 15 copies. */
-START_TEST(older_hosts_take_and_give_it)
-{
-	begin_world(16, 1 + (uint64_t)_i);
-	for (size_t i = 0; i < world->count; i += 4)
-		world->hosts[i]->node->header.features = WIRE_FEATURES_QUEUES - 1;
-	spread_write(&spread, WRITER, SIZE);
-	expect_on_all_by(12 * COPY_US);
-}
-END_TEST
-
 int
 main(void)
 {
@@ -192,6 +180,5 @@ main(void)
 	tcase_add_loop_test(tcase, a_slow_writer_sends_it_about_once, 0, 4);
 	tcase_add_loop_test(tcase, slow_holders_are_left, 0, SEED_COUNT);
 	tcase_add_loop_test(tcase, a_host_that_fails_delays_the_others_briefly, 0, 4);
-	tcase_add_loop_test(tcase, older_hosts_take_and_give_it, 0, SEED_COUNT);
 	return run_suite(suite);
 }

@@ -45,17 +45,6 @@ run_for(uint64_t span_us)
 	}
 }
 
-/* Release 0.5 behaves as the simulator's hosts of any earlier feature level do. */
-static void
-downgrade(struct host *host)
-{
-	host_stop(host);
-	host->settings.feature_level = WIRE_FEATURES - 1;
-	host_restart(host);
-	world_run(world, 3 * SECOND_US);
-	await_voters(world);
-}
-
 static bool
 is_listed(const struct host *host, const char *name)
 {
@@ -104,15 +93,13 @@ write_for(struct host *host, uint64_t span_us)
 
 /* Returns for how long writes stall. */
 static uint64_t
-crash_two_voters(enum breakage breakage, bool is_older, uint64_t seed)
+crash_two_voters(enum breakage breakage, uint64_t seed)
 {
 	struct host *victims[2];
 	struct host *writer;
 	uint64_t stalled_us = 0;
 
 	world = voting_world(8, seed);
-	if (is_older)
-		downgrade(find_voter(world, 0));
 	victims[0] = find_voter(world, 2);
 	victims[1] = find_voter(world, 3);
 	writer = find_voter(world, 4);
@@ -129,11 +116,10 @@ crash_two_voters(enum breakage breakage, bool is_older, uint64_t seed)
 	return stalled_us;
 }
 
-/* The second half of the cases has a first voter of an earlier release. The outcome of
- * packet loss depends most on chance. */
+/* The outcome of packet loss depends most on chance. */
 START_TEST(two_crashes_beside_a_bad_first_voter_stall_writes_for_under_5_s)
 {
-	enum breakage breakage = (enum breakage)(_i % BREAKAGE_COUNT);
+	enum breakage breakage = (enum breakage)_i;
 	uint64_t seed_count = breakage <= BREAKAGE_LOSS_OUT ? 40 : 2;
 	uint64_t longest_us = 0;
 
@@ -142,7 +128,7 @@ START_TEST(two_crashes_beside_a_bad_first_voter_stall_writes_for_under_5_s)
 
 		if (seed > 1)
 			tear_down();
-		stalled_us = crash_two_voters(breakage, _i >= BREAKAGE_COUNT, seed);
+		stalled_us = crash_two_voters(breakage, seed);
 		if (stalled_us > longest_us)
 			longest_us = stalled_us;
 	}
@@ -222,7 +208,6 @@ START_TEST(the_other_voters_tell_the_list_for_a_lossy_leader)
 }
 END_TEST
 
-/* Neither the other voters nor the spares, of release 0.3, would spread it. */
 START_TEST(a_lossy_leader_tells_all_members_its_list)
 {
 	struct host *leader;
@@ -230,10 +215,6 @@ START_TEST(a_lossy_leader_tells_all_members_its_list)
 
 	world = voting_world(16, (uint64_t)_i);
 	leader = find_voter(world, 0);
-	for (size_t i = 0; i < world->count; i++)
-		if (world->hosts[i] != leader)
-			world->hosts[i]->node->settings.feature_level =
-				WIRE_FEATURES_VOTERS;
 	break_host(leader, BREAKAGE_LOSS_OUT);
 	run_for(30 * SECOND_US);
 	epoch = view_of(leader).epoch;
@@ -303,16 +284,12 @@ END_TEST
 
 /* --- a host that cannot receive --- */
 
-/* Either the voters or the bad host run an earlier release. */
 START_TEST(a_deaf_host_that_waits_for_a_lock_blocks_nobody)
 {
 	struct settling *waiting;
 	struct host *user;
 
 	world = voting_world(6, 1);
-	for (size_t i = 0; i < world->count; i++)
-		if (view_of(world->hosts[i]).is_voter == (_i == 0))
-			downgrade(world->hosts[i]);
 	user = find_voter(world, 2);
 	break_host(find_spare(world), BREAKAGE_DEAF);
 	run_for(8 * SECOND_US);
@@ -546,7 +523,7 @@ main(void)
 	tcase_add_checked_fixture(core, NULL, tear_down);
 	tcase_add_loop_test(core,
 		two_crashes_beside_a_bad_first_voter_stall_writes_for_under_5_s, 0,
-		2 * BREAKAGE_COUNT);
+		BREAKAGE_COUNT);
 	tcase_add_test(core, the_next_voter_acts_for_a_leader_that_does_nothing);
 	tcase_add_test(core, a_list_grows_although_its_leader_has_no_tcp);
 	tcase_add_test(
@@ -555,8 +532,7 @@ main(void)
 	tcase_add_loop_test(core, a_lossy_leader_tells_all_members_its_list, 1, 5);
 	tcase_add_test(core, a_lossy_voter_defers_each_time_that_it_leads);
 	tcase_add_test(core, a_spare_that_does_not_respond_is_not_made_a_voter);
-	tcase_add_loop_test(
-		core, a_deaf_host_that_waits_for_a_lock_blocks_nobody, 0, 2);
+	tcase_add_test(core, a_deaf_host_that_waits_for_a_lock_blocks_nobody);
 	tcase_add_loop_test(
 		core, a_voter_that_gives_no_votes_is_not_counted, 0, TOTAL_FAULT_COUNT);
 	tcase_add_test(core, voters_with_slow_disks_are_not_taken_for_silent);

@@ -78,21 +78,6 @@ START_TEST(a_short_lease_is_free_within_6_s)
 }
 END_TEST
 
-START_TEST(voters_of_release_0_3_keep_a_short_lease_for_15_s)
-{
-	world = voting_world(3, 1);
-	for (size_t i = 1; i < 3; i++) {
-		host_stop(world->hosts[i]);
-		world->hosts[i]->settings.feature_level = 2;
-		host_restart(world->hosts[i]);
-	}
-	world_run(world, 5 * SECOND_US);
-	lock_briefly(world->hosts[0]);
-	host_crash(world->hosts[0]);
-	ck_assert_uint_gt(await_lock(world->hosts[1], "lock"), 14 * SECOND_US);
-}
-END_TEST
-
 START_TEST(a_lock_cannot_be_resumed_with_a_shorter_lease)
 {
 	struct settle settle = lock_of("lock");
@@ -336,7 +321,6 @@ main(void)
 	tcase_add_checked_fixture(core, NULL, tear_down);
 	tcase_add_loop_test(core, a_dead_holders_lock_is_free_within_16_s, 0, 6);
 	tcase_add_loop_test(core, a_short_lease_is_free_within_6_s, 0, 8);
-	tcase_add_test(core, voters_of_release_0_3_keep_a_short_lease_for_15_s);
 	tcase_add_test(core, a_lock_cannot_be_resumed_with_a_shorter_lease);
 	tcase_add_loop_test(core, a_lock_survives_scaling_down_from_7_to_3, 0, 20);
 	tcase_add_loop_test(core, a_merge_keeps_the_locks_of_both_clusters, 0, 4);

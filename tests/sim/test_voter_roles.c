@@ -156,7 +156,7 @@ static const char *const firsts[][2] = {
 	{"ann", "v--"},
 	{"npn", "-v-"},
 	{"pw", "v-"},
-	{"aw", "--"}, /* as in release 0.3 */
+	{"aw", "--"},
 	{"nn", "--"},
 };
 

@@ -136,8 +136,7 @@ expire_grafts(struct overlay *overlay, uint64_t now_us)
 	for (size_t i = 0; i < overlay->count; i++) {
 		struct neighbour *neighbour = &overlay->neighbours[i];
 
-		if (neighbour->eager && overlay_is_in_tree(neighbour->member) &&
-			now_us - neighbour->grafted_us >= GRAFTED_US)
+		if (neighbour->eager && now_us - neighbour->grafted_us >= GRAFTED_US)
 			make_lazy(neighbour);
 	}
 }
@@ -464,12 +463,10 @@ asked_lately(const struct neighbour *neighbour, uint64_t now_us)
 static void
 on_delivery(struct neighbour *neighbour, uint64_t now_us)
 {
-	/* A push that has crossed our PRUNE does not make the link eager again: the
+	/* A push that has crossed our PRUNE does not show that the link delivers: the
 	 * sender will stop. */
 	if (neighbour == NULL || asked_lately(neighbour, now_us))
 		return;
-	if (!overlay_is_in_tree(neighbour->member))
-		neighbour->eager = true;
 	neighbour->pushes = true;
 }
 

@@ -20,8 +20,7 @@ struct source;
  * hashes over lazy links a little later. A node that hears of a record and does not get
  * it in time asks for it (GRAFT), which makes that link eager for a few seconds. A node
  * that gets a record twice asks the second sender to stop (PRUNE), which makes that
- * link lazy; branches are never pruned. Links to members of release 0.2, which compute
- * no tree, stay eager until they are pruned.
+ * link lazy; branches are never pruned.
  *
  * While all members are neighbours the origin pushes to everybody, and nobody forwards.
  *

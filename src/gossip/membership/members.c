@@ -436,9 +436,7 @@ members_put(struct members *members, const uint8_t id[NODE_ID_SIZE],
 	set_start(members, member, info->start, info->claim == CLAIM_ALIVE);
 	member->told[0] = info->address;
 	member->told[1] = info->other;
-	member->features = member->announced_features = info->features;
-	if (members->self != NULL && members->self->features < info->features)
-		member->features = members->self->features;
+	member->announced_features = info->features;
 	member->stamp = stamp;
 	member->unrefuted_count = 0;
 	member->told_dead = info->claim == CLAIM_DEAD;
@@ -545,8 +543,7 @@ member_set_via(struct members *members, struct member *member, uint64_t via)
 bool
 member_can_relay(const struct member *member)
 {
-	return member_is_live(member) && member->via == 0 &&
-	       member->features >= WIRE_FEATURES_PATHS;
+	return member_is_live(member) && member->via == 0;
 }
 
 struct member *
@@ -555,8 +552,7 @@ members_relay(const struct members *members, const struct member *member)
 	struct member *relay =
 		member->via == 0 ? NULL : members_find(members, member->via);
 
-	return relay != NULL && relay != members->self && member_can_relay(relay) &&
-			       member->features >= WIRE_FEATURES_PATHS
+	return relay != NULL && relay != members->self && member_can_relay(relay)
 		       ? relay
 		       : NULL;
 }

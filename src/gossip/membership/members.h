@@ -39,7 +39,6 @@ struct member {
 	bool other_answers;
 	uint64_t compared_us;       /* when the two were last; 0 = never */
 	uint8_t announced_features; /* the highest level that it speaks */
-	uint8_t features;           /* and the highest that this node does too */
 	uint64_t start;             /* names its present life: the sender in headers */
 	uint64_t stamp;             /* of the member record that this is from */
 	enum member_state state;

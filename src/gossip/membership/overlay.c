@@ -5,7 +5,6 @@
 
 #include "base/hash.h"
 #include "gossip/types.h"
-#include "wire/limits.h"
 
 void
 overlay_init(struct overlay *overlay, const struct members *members, size_t ring_count,
@@ -86,12 +85,6 @@ nearest(const struct overlay *overlay, size_t index, bool suspects_count)
 
 /* --- the tree --- */
 
-bool
-overlay_is_in_tree(const struct member *member)
-{
-	return member->features >= WIRE_FEATURES_VOTERS;
-}
-
 size_t
 overlay_digit(const struct member *member, size_t depth)
 {
@@ -106,7 +99,6 @@ static bool
 is_other_in_tree(const struct overlay *overlay, const struct member *member)
 {
 	return member != overlay->members->self && member_is_live(member) &&
-	       overlay_is_in_tree(member) &&
 	       borders_is_inside(&overlay->borders, member);
 }
 
@@ -219,8 +211,7 @@ keep(struct overlay *overlay, struct member *member, struct overlay *before)
 		return neighbour;
 	assert(overlay->count < NEIGHBOUR_COUNT_MAX);
 	neighbour = &overlay->neighbours[overlay->count++];
-	*neighbour = (struct neighbour){
-		.member = member, .eager = !overlay_is_in_tree(member)};
+	*neighbour = (struct neighbour){.member = member};
 	if (known != NULL)
 		*neighbour = *known;
 	neighbour->link = LINK_INSIDE;

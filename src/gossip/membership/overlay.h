@@ -21,13 +21,11 @@
  * the member with the oldest record is the root, and the others are divided among its
  * subtrees by the next digit of a hash. So a newcomer is a leaf, a departure moves only
  * the members on one path, and a node needs to know only its ancestors and children.
- * Local opinions, such as suspicion, must not affect the tree. Members of release 0.2
- * are not in it.
+ * Local opinions, such as suspicion, must not affect the tree.
  *
  * Records are always pushed over branches. Any other link in the zone is eager or lazy
- * (Plumtree §3), and begins lazy unless one of its ends is not in the tree. Links to
- * other zones are neither: the main one always carries writes, the spare one never
- * does.
+ * (Plumtree §3), and begins lazy. Links to other zones are neither: the main one always
+ * carries writes, the spare one never does.
  */
 enum neighbour_link {
 	LINK_INSIDE = 0,                    /* in the zone of this node */
@@ -99,9 +97,6 @@ void overlay_move_self(struct overlay *overlay);
 
 /* Moves this node in the tree if its member record has changed. */
 void overlay_refresh(struct overlay *overlay);
-
-/* Whether the member computes the tree, and so has a place in it. */
-bool overlay_is_in_tree(const struct member *member);
 
 /* The subtree that a member belongs to, below its ancestor at that depth. */
 size_t overlay_digit(const struct member *member, size_t depth);

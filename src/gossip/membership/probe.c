@@ -15,7 +15,6 @@
 #include "gossip/membership/schedule.h"
 #include "gossip/outbox.h"
 #include "gossip/types.h"
-#include "wire/limits.h"
 #include "wire/message.h"
 
 /* Probes on the way at the same time; those for others are refused beyond it. */
@@ -100,12 +99,9 @@ with_parity(const struct probes *probes, uint32_t number)
 }
 
 bool
-probes_show_other_list(
-	const struct probes *probes, const struct member *sender, uint32_t number)
+probes_show_other_list(const struct probes *probes, uint32_t number)
 {
-	return probes->settings->feature_level >= WIRE_FEATURES_PARITY &&
-	       sender->features >= WIRE_FEATURES_PARITY &&
-	       with_parity(probes, number) != number;
+	return with_parity(probes, number) != number;
 }
 
 static void
@@ -114,8 +110,7 @@ tell_farthest(struct probes *probes, const struct member *member,
 {
 	struct message message;
 
-	if (member != NULL && member->features >= WIRE_FEATURES_PATHS &&
-		members_tell_farthest(probes->members, now_us, &message))
+	if (member != NULL && members_tell_farthest(probes->members, now_us, &message))
 		outbox_put_via(probes->outbox, route, &message);
 }
 

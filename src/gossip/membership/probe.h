@@ -161,8 +161,7 @@ struct state_summary probes_summary(const struct probes *probes);
 
 /* Returns whether the number of a ping shows that its sender has another voter list.
  * Half of the pings of such a member do. */
-bool probes_show_other_list(
-	const struct probes *probes, const struct member *sender, uint32_t number);
+bool probes_show_other_list(const struct probes *probes, uint32_t number);
 
 /* Pings a member outside the round. */
 void probes_start(struct probes *probes, enum probe_kind kind,

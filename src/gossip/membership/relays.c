@@ -132,8 +132,7 @@ search(struct relays *relays, bool only_broken, uint64_t now_us)
 static bool
 can_relay(const struct member *relay, const struct member *member)
 {
-	return relay != member && member_can_relay(relay) &&
-	       member->features >= WIRE_FEATURES_PATHS;
+	return relay != member && member_can_relay(relay);
 }
 
 void
@@ -253,7 +252,7 @@ forward(struct relays *relays, const struct member *sender,
 	next = members_relay(relays->members, target);
 	if (next == NULL || next == sender)
 		next = target;
-	if (next == sender || next->features < WIRE_FEATURES_PATHS)
+	if (next == sender)
 		return;
 
 	struct route route = route_direct(&next->address);

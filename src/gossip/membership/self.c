@@ -175,7 +175,7 @@ self_start(struct self *self, struct now now)
 		.start = settings->identity.start,
 		.claim = CLAIM_ALIVE,
 		.address = settings->address,
-		.features = settings->feature_level,
+		.features = WIRE_FEATURES,
 		.name = bytes_of_string(settings->name),
 		.zone = bytes_of_string(settings->zone),
 		.software = bytes_of_string(settings->software),
@@ -217,11 +217,11 @@ self_set_zone(struct self *self, struct bytes zone, struct now now)
 }
 
 void
-self_set_faults(struct self *self, bool has_failing_disk, bool is_lossy,
-	unsigned cluster_level, struct now now)
+self_set_faults(struct self *self, bool has_failing_disk, bool is_lossy, struct now now)
 {
 	struct member *member = self->members->self;
-	uint8_t faults = 0;
+	uint8_t faults =
+		(has_failing_disk ? FAULT_DISK : 0) | (is_lossy ? FAULT_LOSS : 0);
 
 	if (self->is_leaving)
 		return;
@@ -230,9 +230,6 @@ self_set_faults(struct self *self, bool has_failing_disk, bool is_lossy,
 		members_note(self->members, member);
 	member->has_failing_disk = has_failing_disk;
 	member->is_lossy = is_lossy;
-	if (cluster_level >= WIRE_FEATURES_FAULTS)
-		faults = (has_failing_disk ? FAULT_DISK : 0) |
-			 (is_lossy ? FAULT_LOSS : 0);
 	if (faults == self->faults)
 		return;
 	self->faults = faults;

@@ -69,10 +69,9 @@ void self_move(struct self *self, const struct address addresses[2], struct now 
 /* This node is in that zone. */
 void self_set_zone(struct self *self, struct bytes zone, struct now now);
 
-/* Sets this node's faults. They are announced only while `cluster_level` allows it, so
- * call this again when that may have changed. A node that leaves has none. */
-void self_set_faults(struct self *self, bool has_failing_disk, bool is_lossy,
-	unsigned cluster_level, struct now now);
+/* Sets and announces this node's faults. A node that leaves has none. */
+void self_set_faults(
+	struct self *self, bool has_failing_disk, bool is_lossy, struct now now);
 
 /* This node leaves. NOTICE_LEAVE_DONE follows. */
 void self_leave(struct self *self, struct now now);

@@ -318,8 +318,7 @@ may_be_deaf(const struct inquiry *inquiry)
 	const struct quorum_host *host = inquiry->host;
 
 	if (!inquiry->asker->is_unanswered ||
-		loss_is_possible(host->loss, host->now->mono_us) ||
-		!quorum_is_current_release(host))
+		loss_is_possible(host->loss, host->now->mono_us))
 		return false;
 	(void)probes_find(
 		host->probes, inquiry->asker, PROBE_INTERVAL_US, host->now->mono_us);
@@ -339,8 +338,7 @@ contest_reservation(struct inquiry *inquiry)
 	uint64_t now_us = host->now->mono_us;
 
 	promise->has_rival = true;
-	if (!quorum_is_current_release(host) || holder == NULL ||
-		now_us - promise->reserved_us < OLD_RESERVATION_US ||
+	if (holder == NULL || now_us - promise->reserved_us < OLD_RESERVATION_US ||
 		member_has_bad_link(inquiry->asker, now_us))
 		return;
 	if (holder->is_lossy ||

@@ -7,7 +7,6 @@
 #include "base/backoff.h"
 #include "base/heap.h"
 #include "gossip/membership/members.h"
-#include "gossip/settle/host.h"
 #include "gossip/settle/impairment.h"
 #include "gossip/settle/leases.h"
 #include "gossip/settle/post.h"
@@ -58,8 +57,7 @@ attempt_end_us(const struct promises *promises, const struct member *coordinator
 				    : ATTEMPT_US;
 
 	/* A voter that leaves has no time for a second attempt, and is soon gone. */
-	if (!quorum_is_current_release(voters->host) ||
-		coordinator->state == MEMBER_LEFT)
+	if (coordinator->state == MEMBER_LEFT)
 		return DEADLINE_NONE;
 	first_us += (ATTEMPT_RTT_COUNT + 2 * page_count) * voters_round_trip_us(voters);
 	return voters->host->now->mono_us +
@@ -96,8 +94,7 @@ is_taken(const struct voters *voters, const struct member *coordinator)
 	if (now_us >= voters->frozen_until_us ||
 		voters->frozen_by == coordinator->start)
 		return false;
-	return !quorum_is_current_release(voters->host) || holder == NULL ||
-	       !member_has_bad_link(holder, now_us) ||
+	return holder == NULL || !member_has_bad_link(holder, now_us) ||
 	       member_has_bad_link(coordinator, now_us);
 }
 

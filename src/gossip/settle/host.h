@@ -5,7 +5,6 @@
 #include "base/prng.h"
 #include "gossip/settings.h"
 #include "gossip/state/readiness.h"
-#include "wire/limits.h"
 
 /* The parts of this node that the modules in this directory use. */
 struct quorum_host {
@@ -27,13 +26,4 @@ struct quorum_host {
 
 	/* Set by quorum_init(). */
 	struct prng *prng;
-	bool has_rows; /* votes and leases are stored; never at feature level 1 */
 };
-
-/* False if the simulator plays an earlier release, which did nothing about half-broken
- * hosts. */
-static inline bool
-quorum_is_current_release(const struct quorum_host *host)
-{
-	return host->settings->feature_level == WIRE_FEATURES;
-}

@@ -65,15 +65,13 @@ impairment_may_be_own(const struct voters *voters)
 {
 	const struct quorum_host *host = voters->host;
 
-	return quorum_is_current_release(host) &&
-	       loss_is_possible(host->loss, host->now->mono_us);
+	return loss_is_possible(host->loss, host->now->mono_us);
 }
 
 bool
 impairment_blames_link(const struct voters *voters, const struct member *member)
 {
-	return quorum_is_current_release(voters->host) &&
-	       !impairment_may_be_own(voters) &&
+	return !impairment_may_be_own(voters) &&
 	       member_has_bad_link(member, voters->host->now->mono_us);
 }
 

@@ -22,7 +22,6 @@
 #include "gossip/settle/voters.h"
 #include "gossip/state/readiness.h"
 #include "gossip/types.h"
-#include "wire/limits.h"
 
 /* How long a voter may be absent, as for a restart; and how long zones must be stable.
  */
@@ -183,8 +182,7 @@ find_leader(const struct leader *leader)
 			leader_host(leader)->members, list->voters[i].member);
 
 		if (member != NULL && member_is_live(member) &&
-			!leader->voters->is_foreign[i] &&
-			member->features >= WIRE_FEATURES_VOTERS)
+			!leader->voters->is_foreign[i])
 			return member;
 	}
 	return NULL;

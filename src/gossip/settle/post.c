@@ -138,7 +138,7 @@ post_record(struct post *post, uint64_t member, struct bytes key)
 uint64_t
 post_note_row(struct post *post, struct bytes name)
 {
-	if (post->host->has_rows)
+	if (post->host->settings->keeps)
 		dirty_note(post->host->dirty, KEPT_OWN, name);
 	return post_last_change(post);
 }

@@ -19,8 +19,6 @@ quorum_init(struct quorum *quorum, const struct quorum_host *host)
 {
 	quorum->host = *host;
 	quorum->host.prng = &quorum->prng;
-	quorum->host.has_rows = host->settings->keeps &&
-				host->settings->feature_level >= WIRE_FEATURES_VOTERS;
 	prng_init(
 		&quorum->prng, ~host->settings->seed ^ host->settings->identity.start);
 	post_init(&quorum->post, &quorum->host);
@@ -58,7 +56,7 @@ is_lease_row(const struct row *row)
 enum err
 quorum_restore(struct quorum *quorum, const struct row *row)
 {
-	if (!quorum->host.has_rows)
+	if (!quorum->host.settings->keeps)
 		return ERR_OK;
 	if (bytes_equal(row->key, bytes_of_string(VOTERS_ROW_KEY)))
 		return voters_restore(&quorum->voters, row);

@@ -128,7 +128,7 @@ find_obstacle(const struct members *members, bool is_mixed)
 	for (size_t i = 0; i < members->count; i++) {
 		const struct member *member = members->sorted[i];
 
-		if (is_mixed ? member->features < WIRE_FEATURES_VOTERS
+		if (is_mixed ? member->announced_features < WIRE_FEATURES_VOTERS
 			     : member->state == MEMBER_DEAD &&
 					members_find_namesake(members, member) == NULL)
 			return member->name;

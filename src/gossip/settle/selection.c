@@ -10,7 +10,6 @@
 #include "gossip/settle/impairment.h"
 #include "gossip/settle/voters.h"
 #include "gossip/types.h"
-#include "wire/limits.h"
 #include "wire/message.h"
 
 static const struct members *
@@ -115,8 +114,7 @@ sort_out(const struct survey *survey, struct voter_list *present,
 		} else if (candidate_declines(candidate)) {
 			declining->voters[declining->count++] =
 				entry_of(survey, member);
-		} else if (candidate.is_known ||
-			   member->features < WIRE_FEATURES_VOTERS) {
+		} else if (candidate.is_known) {
 			absent->voters[absent->count++] = *voter;
 		} else {
 			present->voters[present->count++] = *voter;

@@ -167,7 +167,6 @@ keeps_turn(const struct settling *settling)
 
 	return settling_has_written(settling) && !settling_is_lock(settling) &&
 	       poll->all.counts[PROMISE_NEWER] == 0 && !poll_counts_members(poll) &&
-	       quorum_is_current_release(settling_host(settling)) &&
 	       !impairment_may_be_own(poll->polls->voters);
 }
 
@@ -246,8 +245,7 @@ is_hopeless(const struct settling *settling, bool is_timer)
 static bool
 is_out_of_contact(const struct settling *settling, uint64_t since_us)
 {
-	return quorum_is_current_release(settling_host(settling)) &&
-	       !poll_counts_members(&settling->poll) &&
+	return !poll_counts_members(&settling->poll) &&
 	       !poll_hears_voters(&settling->poll, since_us);
 }
 

@@ -11,7 +11,6 @@
 #include "gossip/settings.h"
 #include "gossip/settle/impairment.h"
 #include "gossip/sync/pull.h"
-#include "wire/limits.h"
 
 #define AGAIN_FIRST_US (10 * MS_US)
 #define AGAIN_LAST_US (30 * SECOND_US)
@@ -171,7 +170,7 @@ survey_run(struct survey *survey)
 		struct standing *standing;
 		uint64_t at_us;
 
-		if (member == members->self || member->features < WIRE_FEATURES_VOTERS)
+		if (member == members->self)
 			continue;
 		standing = provide(survey, member);
 		survey->open_count += !standing->candidate.is_known;

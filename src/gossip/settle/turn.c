@@ -82,8 +82,7 @@ turn_act(struct leader *leader, const struct member *first)
 		has_seen_failure(leader) ? SELECTION_SPREAD : SELECTION_REPLACE;
 	struct voter_list next;
 
-	if (!quorum_is_current_release(host) ||
-		!voters_has_vote(voters, &voters->list) || voters_has_rival(voters) ||
+	if (!voters_has_vote(voters, &voters->list) || voters_has_rival(voters) ||
 		voters_usable_count(voters) < voter_list_majority(&voters->list) ||
 		!readiness_is_synced(host->readiness))
 		return false;

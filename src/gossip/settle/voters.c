@@ -60,7 +60,8 @@ static void
 draw_vote(struct voters *voters)
 {
 	voters->owner = self_id(voters);
-	voters->vote = voters->host->has_rows ? prng_next(voters->host->prng) | 1 : 0;
+	voters->vote =
+		voters->host->settings->keeps ? prng_next(voters->host->prng) | 1 : 0;
 	voters->frozen_until_us = 0;
 	voters->version++;
 }

@@ -269,8 +269,7 @@ say_voters(struct exchange *exchange)
 	const struct voter_list *list = exchange->peer.host->voters;
 	struct message message = {.type = MESSAGE_VOTERS};
 
-	if (exchange->stream_sync == NULL ||
-		exchange->peer.features < WIRE_FEATURES_VOTERS || list == NULL ||
+	if (exchange->stream_sync == NULL || !exchange->header_seen || list == NULL ||
 		list->id.epoch == 0)
 		return;
 	message.voters.list = *list;
@@ -381,13 +380,15 @@ exchange_fill(struct exchange *exchange, uint8_t *data, size_t size)
 
 /* --- taking --- */
 
+/* See `is_invitee` in peer.h. */
+constexpr uint8_t INVITEE_FEATURES = 1;
+
 void
 exchange_go_inside(
 	struct exchange *exchange, const struct address *address, uint64_t member)
 {
 	exchange->tunnel.is_inside = true;
 	exchange->header_seen = false;
-	exchange->peer.features = 0;
 	exchange->peer.source.start = 0;
 	exchange->peer.source.address = *address;
 	exchange->peer.source.member = member;
@@ -429,8 +430,7 @@ take_header(struct exchange *exchange)
 	}
 	exchange->header_seen = true;
 	exchange->peer.source.start = header.sender;
-	exchange->peer.features =
-		header.features < own->features ? header.features : own->features;
+	exchange->peer.is_invitee = header.features == INVITEE_FEATURES;
 	say_voters(exchange);
 	if (!exchange->begun)
 		exchange_begin(exchange);
@@ -493,7 +493,7 @@ take_message(struct exchange *exchange, const struct message *message)
 		return ERR_OK;
 	}
 	if (message->type == MESSAGE_WHOLE) {
-		exchange->is_whole = exchange->peer.features >= WIRE_FEATURES_WHOLE;
+		exchange->is_whole = true;
 		return ERR_OK;
 	}
 	if (message->type == MESSAGE_CALL && exchange->stream_sync == NULL &&

@@ -284,15 +284,10 @@ conclude(const struct fetches *fetches, struct fetch *fetch, struct now now)
 			  !store_knows(fetches->store, fetch->hash);
 
 	if (is_running && now.mono_us < stalls_at_us(fetches, fetch)) {
-		size_t next = fetch->turn;
-
 		if (now.mono_us >= holders_look_at_us(fetches->members, fetch))
-			next = holders_look(fetches->members, fetch,
+			holders_look(fetches->members, fetch,
 				fetches->exchanges->host.outbox, now.mono_us);
-		if (next == fetch->turn)
-			return false;
-		leave_for(fetches, fetch, next, now.mono_us);
-		return true;
+		return false;
 	}
 	fetch->stalled_count += is_running && fetch->queued_us == 0;
 	if (!is_running && fetch->queued_us != 0)

@@ -7,7 +7,6 @@
 #include "base/backoff.h"
 #include "base/heap.h"
 #include "base/now.h"
-#include "wire/limits.h"
 #include "wire/message.h"
 
 /* A fetch is fast or slow if it takes less or more than these times, plus the round
@@ -196,20 +195,13 @@ holders_look_at_us(const struct members *members, const struct fetch *fetch)
 	       (fetch->looked_us - fetch->queued_us) / LOOK_DIVISOR;
 }
 
-size_t
+void
 holders_look(const struct members *members, struct fetch *fetch, struct outbox *outbox,
 	uint64_t now_us)
 {
 	fetch->looked_us = now_us;
-	for (size_t i = fetch->holder_count; i-- > 0;) {
-		const struct member *member = find_live(members, fetch, i);
-
-		if (!holders_is_better(members, fetch, i, now_us))
-			continue;
-		if (member->features < WIRE_FEATURES_QUEUES)
-			return i;
-		outbox_put_hash(
-			outbox, &member->address, MESSAGE_INTEREST, fetch->hash);
-	}
-	return fetch->turn;
+	for (size_t i = fetch->holder_count; i-- > 0;)
+		if (holders_is_better(members, fetch, i, now_us))
+			outbox_put_hash(outbox, &find_live(members, fetch, i)->address,
+				MESSAGE_INTEREST, fetch->hash);
 }

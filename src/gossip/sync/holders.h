@@ -40,7 +40,6 @@ bool holders_is_better(const struct members *members, const struct fetch *fetch,
 /* Returns when holders_look() is due for a running attempt, or DEADLINE_NONE. */
 uint64_t holders_look_at_us(const struct members *members, const struct fetch *fetch);
 
-/* Sends INTEREST to the better holders. A holder of an earlier release serves everybody
- * at once; returns the index of such a one, or else that of the present holder. */
-size_t holders_look(const struct members *members, struct fetch *fetch,
+/* Sends INTEREST to the better holders. */
+void holders_look(const struct members *members, struct fetch *fetch,
 	struct outbox *outbox, uint64_t now_us);

@@ -14,7 +14,6 @@
 #include "gossip/sync/sync_member.h"
 #include "gossip/sync/tunnel.h"
 #include "gossip/types.h"
-#include "wire/limits.h"
 
 /* The first sketch is enough for the writes that are on their way in a busy cluster. */
 #define SYMBOL_COUNT 64
@@ -50,24 +49,21 @@ is_broken(const struct exchange *exchange, const struct member *member)
 }
 
 static struct task
-task_for(const struct store *store, const struct member *member, bool wants_tombstones)
+task_for(const struct store *store, bool wants_tombstones)
 {
 	struct task task = {.symbol_count = SYMBOL_COUNT, .is_exact = true};
 	size_t more = (store->live_count[SPACE_KEYS] + store->tombstones.count) / 2;
 
-	task.is_whole = wants_tombstones && member->features >= WIRE_FEATURES_WHOLE;
+	task.is_whole = wants_tombstones;
 	if (task.is_whole)
 		task.symbol_count += more < MORE_SYMBOLS_MAX ? more : MORE_SYMBOLS_MAX;
-	else if (wants_tombstones)
-		task.symbol_count = EXCHANGE_TELL;
 	return task;
 }
 
 static void
 start(struct exchanges *exchanges, struct member *member, bool wants_tombstones)
 {
-	const struct task task =
-		task_for(exchanges->host.store, member, wants_tombstones);
+	const struct task task = task_for(exchanges->host.store, wants_tombstones);
 	uint64_t now_us = exchanges->host.now->mono_us;
 	const struct member *relay =
 		tunnel_relay(exchanges->host.members, member, now_us);
@@ -119,9 +115,6 @@ pull_on_exchange(struct member *member, const struct exchange *exchange)
 		exchange->peer.host->merge->rejected_keys != exchange->rejected_before)
 		return;
 	sync->pulled_us = exchange->opened_us;
-	/* The member's record may be from before a downgrade. */
-	if (exchange->stream_sync->lists ||
-		(exchange->task.is_whole &&
-			exchange->peer.features >= WIRE_FEATURES_WHOLE))
+	if (exchange->stream_sync->lists || exchange->task.is_whole)
 		sync->pulled_all_us = exchange->opened_us;
 }

@@ -23,7 +23,7 @@ enum pull_state {
 
 /* Returns the state of a pull from the member that began after `since_us`, and starts
  * one if necessary. With `wants_tombstones` it also brings the deletes of keys that
- * this node lacks. A member below WIRE_FEATURES_WHOLE sends all that it has. */
+ * this node lacks. */
 enum pull_state pull_since(struct exchanges *exchanges, struct member *member,
 	uint64_t since_us, bool wants_tombstones);
 

@@ -361,7 +361,7 @@ has_to_queue(const struct stream_sync *stream_sync, const struct record *record)
 {
 	const struct peer *peer = stream_sync->peer;
 
-	return peer->host->uploads->is_full && peer->features >= WIRE_FEATURES_QUEUES &&
+	return peer->host->uploads->is_full && !peer->is_invitee &&
 	       !is_small(record, WIRE_UNQUEUED_SIZE_MAX) && !stream_sync->heads_only &&
 	       !stream_sync->is_exact && !stream_sync->is_tapping;
 }

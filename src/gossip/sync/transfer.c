@@ -57,13 +57,6 @@ transfer_is_done(const struct transfer *transfer)
 			       upload->size);
 }
 
-static bool
-uses_queue(const struct transfer *transfer, size_t size)
-{
-	return transfer->peer->features >= WIRE_FEATURES_QUEUES &&
-	       size > WIRE_UNQUEUED_SIZE_MAX;
-}
-
 /* --- saying --- */
 
 static bool
@@ -210,7 +203,7 @@ on_fetch(struct transfer *transfer, const struct message *message)
 	/* An offset beyond the end cannot be of this record, so send all of it. */
 	if (message->fetch.offset < upload->size)
 		upload->sent = (size_t)message->fetch.offset;
-	if (!uses_queue(transfer, upload->size))
+	if (upload->size <= WIRE_UNQUEUED_SIZE_MAX)
 		return ERR_OK;
 	upload->host = address_host(&transfer->peer->source.address);
 	transfer->is_queued = uploads_add(
@@ -319,7 +312,7 @@ on_part(struct transfer *transfer, const struct message *message)
 	fetch->len += message->part.bytes.len;
 	fetch->gained_len += message->part.bytes.len;
 	transfer->answered = true;
-	if (uses_queue(transfer, fetch->size))
+	if (fetch->size > WIRE_UNQUEUED_SIZE_MAX)
 		transfer->receipt = fetch->len;
 	if (fetch->len < fetch->size)
 		return ERR_OK;

@@ -13,9 +13,9 @@
  * the number of bytes that it has already; the giver sends the rest. The hash is that
  * of all the bytes, so another giver can continue where the first one stopped.
  *
- * Between nodes of feature level 3, a record of several parts waits in the giver's
- * queue (uploads.h), and the taker acknowledges the parts. The giver closes the stream,
- * so that TCP's TIME_WAIT does not use up the taker's ports.
+ * A record of several parts waits in the giver's queue (uploads.h), and the taker
+ * acknowledges the parts. The giver closes the stream, so that TCP's TIME_WAIT does not
+ * use up the taker's ports.
  */
 
 struct transfer {

@@ -54,8 +54,6 @@ tunnel_on_blocked(struct exchanges *exchanges, struct member *member, uint64_t n
 				      : members_find(members, members->first_synced);
 
 	sync->has_direct_streams = false;
-	if (member->features < WIRE_FEATURES_PATHS)
-		return false;
 	while (!can_relay(relay, member))
 		if ((relay = member_walk_next(&walk)) == NULL)
 			return false;
@@ -149,7 +147,7 @@ open_next_leg(
 
 	if (next == NULL || next == sender)
 		next = target;
-	if (next == sender || next->features < WIRE_FEATURES_PATHS)
+	if (next == sender)
 		return false;
 	onward = exchanges_start_through(exchanges, next, NULL, &(struct task){0});
 	if (onward == NULL)

@@ -7,7 +7,7 @@
 #include "seal/sealer.h"
 
 /* The rules of "Versions" in docs/protocol.md: what later releases may add is
- * tolerated, and a cluster-wide switch waits for every member of an earlier release. */
+ * tolerated, and the level of the cluster is that of its oldest member. */
 
 #define PACKET_SIZE_MIN 512
 
@@ -84,7 +84,8 @@ END_TEST
 
 /* --- extended member records --- */
 
-/* The member announces itself with a later timestamp than all before. */
+/* The member announces itself with a later timestamp than all before. The record of one
+ * that is too old comes from member 6. */
 static void
 announce(unsigned number, uint8_t level, struct bytes extension)
 {
@@ -96,7 +97,7 @@ announce(unsigned number, uint8_t level, struct bytes extension)
 	info.features = level;
 	info.extension = extension;
 	view = sample_member(stamp_at_ms(bench.time_us / MS_US), number, &info, &space);
-	bench_tell_record(&bench, number, &view);
+	bench_tell_record(&bench, level < WIRE_FEATURES_MIN ? 6 : number, &view);
 }
 
 START_TEST(a_member_with_an_extended_record_is_visible)
@@ -161,7 +162,7 @@ END_TEST
 static unsigned
 level(void)
 {
-	return node_feature_level(bench.node);
+	return roster_feature_level(roster);
 }
 
 /* Member 2 is of release 0.2, and has that claim. */
@@ -181,7 +182,7 @@ add_old_member(enum member_claim claim)
 START_TEST(an_old_member_holds_the_level_until_it_is_upgraded)
 {
 	add_old_member((enum member_claim)_i);
-	announce(2, WIRE_FEATURES, bytes_of(NULL, 0));
+	hear_restart(2);
 	ck_assert_uint_eq(level(), WIRE_FEATURES);
 }
 END_TEST
@@ -226,30 +227,12 @@ START_TEST(later_members_do_not_raise_the_level)
 }
 END_TEST
 
-START_TEST(a_node_that_is_not_synced_assumes_the_lowest_level)
-{
-	struct settings settings = sample_settings(1);
-
-	settings.seed_count = 1;
-	bench_init(&bench, &settings);
-	ck_assert_uint_eq(level(), WIRE_FEATURES_MIN);
-	bench_fini(&bench);
-}
-END_TEST
-
 /* --- faults in member records --- */
 
 static void
 set_disk(bool is_failing)
 {
 	node_flushed(bench.node, 0, is_failing, bench_now(&bench));
-}
-
-static void
-begin_round(void)
-{
-	bench.node->probes.round_at_us = bench_now(&bench).mono_us;
-	bench_pass_us(&bench, MS_US);
 }
 
 static struct member_view
@@ -287,23 +270,8 @@ START_TEST(an_unchanged_fault_is_not_announced_again)
 
 	set_disk(true);
 	stamp = held_record(1)->stamp;
-	begin_round();
+	self_set_faults(&bench.node->self, true, false, bench_now(&bench));
 	ck_assert_uint_eq(held_record(1)->stamp, stamp);
-}
-END_TEST
-
-START_TEST(faults_are_announced_only_while_no_member_is_of_level_1)
-{
-	add_old_member(CLAIM_DEAD);
-	set_disk(true);
-	ck_assert_uint_eq(held(1).extension.len, 0);
-	ck_assert(view_of(1).has_failing_disk);
-	announce(2, 2, bytes_of(NULL, 0));
-	begin_round();
-	assert_same_bytes(held(1).extension, bytes_of(disk_fault, 1));
-	announce(9, 1, bytes_of(NULL, 0));
-	begin_round();
-	ck_assert_uint_eq(held(1).extension.len, 0);
 }
 END_TEST
 
@@ -311,7 +279,7 @@ START_TEST(a_leave_has_no_faults)
 {
 	set_disk(true);
 	node_leave(bench.node, bench_now(&bench));
-	begin_round();
+	self_set_faults(&bench.node->self, true, true, bench_now(&bench));
 	ck_assert_int_eq(held(1).claim, CLAIM_LEFT);
 	ck_assert_uint_eq(held(1).extension.len, 0);
 	ck_assert(!view_of(1).has_failing_disk);
@@ -371,7 +339,6 @@ main(void)
 	tcase_add_loop_test(
 		alone, an_extension_does_not_change_a_message, 0, GOLDEN_MESSAGE_COUNT);
 	tcase_add_test(alone, the_longest_member_record_fits_in_the_smallest_datagram);
-	tcase_add_test(alone, a_node_that_is_not_synced_assumes_the_lowest_level);
 	tcase_add_checked_fixture(cluster, set_up, tear_down);
 	tcase_add_test(cluster, a_node_answers_extended_pings);
 	tcase_add_test(cluster, a_member_with_an_extended_record_is_visible);
@@ -388,8 +355,6 @@ main(void)
 	tcase_add_test(cluster, later_members_do_not_raise_the_level);
 	tcase_add_test(cluster, a_failing_disk_is_announced_and_withdrawn_at_once);
 	tcase_add_test(cluster, an_unchanged_fault_is_not_announced_again);
-	tcase_add_test(
-		cluster, faults_are_announced_only_while_no_member_is_of_level_1);
 	tcase_add_test(cluster, a_leave_has_no_faults);
 	tcase_add_test(cluster, a_fault_from_before_a_reload_is_withdrawn);
 	tcase_add_loop_test(cluster, the_faults_of_a_member_follow_its_record, 0, 4);

@@ -27,15 +27,23 @@ init_with(size_t direct_count_max)
 }
 
 void
+graft_all(void)
+{
+	struct overlay *overlay = &bench.node->overlay;
+
+	for (size_t i = 0; i < overlay->count; i++) {
+		overlay->neighbours[i].is_branch = false;
+		overlay->neighbours[i].eager = true;
+		overlay->neighbours[i].grafted_us = bench_now(&bench).mono_us;
+	}
+}
+
+void
 set_up(void)
 {
 	init_with(1);
 	ck_assert(!bench.node->overlay.direct);
-	for (unsigned i = 2; i <= 4; i++) {
-		bench_member(&bench, i)->features = WIRE_FEATURES_MIN;
-		overlay_add(&bench.node->overlay, bench_member(&bench, i));
-		link_to(i)->eager = true;
-	}
+	graft_all();
 }
 
 void
@@ -53,12 +61,33 @@ wait_until_quiet(void)
 	while (lazy_push_deadline(lazy_push) != DEADLINE_NONE)
 		bench_pass_us(&bench, SECOND_US);
 	bench_pass_us(&bench, 10 * LOSSY_US);
+	for (size_t i = 0; i < bench.node->overlay.count; i++)
+		bench.node->overlay.neighbours[i].grafted_us =
+			bench_now(&bench).mono_us;
 	ck_assert(!lazy_push_is_lossy(lazy_push, bench_now(&bench).mono_us));
+}
+
+/* The node's invariants need the branches that graft_all() has taken away. */
+static void
+restore_branches(struct overlay *overlay)
+{
+	const struct tree_place *tree = &overlay->tree;
+
+	for (size_t i = 0; i < overlay->count; i++) {
+		struct neighbour *link = &overlay->neighbours[i];
+
+		link->is_branch |=
+			link->member == tree->children[overlay_digit(
+						link->member, tree->depth)] ||
+			(tree->depth > 0 &&
+				link->member == tree->ancestors[tree->depth - 1]);
+	}
 }
 
 void
 tear_down(void)
 {
+	restore_branches(&bench.node->overlay);
 	bench_fini(&bench);
 }
 

@@ -23,16 +23,20 @@ extern struct bench bench;
 extern struct sent *sent;
 extern struct plumtree *plumtree;
 
-/* There are others than the neighbours, as far as this node knows. The neighbours run
- * release 0.2, so no link is a branch; all are eager. A datagram was just lost. */
+/* There are others than the neighbours, as far as this node knows. The links are as
+ * after graft_all(). A datagram was just lost. */
 void set_up(void);
 
 /* The neighbours are all there are; all links are as they began. A datagram was just
  * lost. */
 void set_up_few(void);
 
-/* Lets time pass until nothing waits to be announced and losses are forgotten. */
+/* Lets time pass until nothing waits to be announced and losses are forgotten. Eager
+ * links stay so, as if they were grafted again. */
 void wait_until_quiet(void);
+
+/* Makes every link one outside the tree that a GRAFT has just made eager. */
+void graft_all(void);
 
 void tear_down(void);
 

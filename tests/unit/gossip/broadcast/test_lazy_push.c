@@ -37,13 +37,9 @@ static void
 set_up_rings(void)
 {
 	set_up();
-	for (unsigned i = 5; i <= NODE_COUNT; i++) {
+	for (unsigned i = 5; i <= NODE_COUNT; i++)
 		sample_join(bench.node, i, bench_now(&bench));
-		bench_member(&bench, i)->features = WIRE_FEATURES_MIN;
-		overlay_add(&bench.node->overlay, bench_member(&bench, i));
-	}
-	for (size_t i = 0; i < bench.node->overlay.count; i++)
-		bench.node->overlay.neighbours[i].eager = true;
+	graft_all();
 	ck_assert_uint_eq(bench.node->overlay.ring_count, 3);
 	for (size_t ring = 0; ring < 3; ring++)
 		next[ring] = number_at(2 * ring);

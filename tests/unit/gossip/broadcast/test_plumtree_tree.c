@@ -126,13 +126,14 @@ START_TEST(a_prune_makes_the_link_lazy)
 }
 END_TEST
 
-START_TEST(news_over_a_lazy_link_makes_it_eager)
+START_TEST(news_over_a_lazy_link_leaves_it_lazy)
 {
 	struct record_view view = write_of_2(2);
 
 	make_lazy(3);
 	bench_tell_record(&bench, 3, &view);
-	ck_assert(link_to(3)->eager);
+	ck_assert(!link_to(3)->eager);
+	ck_assert(link_to(3)->pushes);
 }
 END_TEST
 
@@ -147,10 +148,10 @@ START_TEST(a_push_that_crosses_a_prune_does_not_bring_the_link_back)
 	ck_assert_uint_eq(sent_count(sent, MESSAGE_PRUNE, 3), 1);
 	bench_pass_us(&bench, PRUNE_INTERVAL_US - 1);
 	bench_tell_record(&bench, 3, &second);
-	ck_assert(!link_to(3)->eager);
+	ck_assert(!link_to(3)->pushes);
 	bench_pass_us(&bench, 1);
 	bench_tell_record(&bench, 3, &third);
-	ck_assert(link_to(3)->eager);
+	ck_assert(link_to(3)->pushes);
 }
 END_TEST
 
@@ -251,13 +252,6 @@ START_TEST(a_grafted_link_becomes_lazy_again)
 	ck_assert_uint_eq(copies_of_a_write(other), 1);
 	bench_pass_us(&bench, 1);
 	ck_assert_uint_eq(copies_of_a_write(other), 0);
-}
-END_TEST
-
-START_TEST(a_link_to_an_older_release_stays_eager)
-{
-	bench_pass_us(&bench, 2 * GRAFTED_US);
-	ck_assert_uint_eq(copies_of_a_write(3), 1);
 }
 END_TEST
 
@@ -515,10 +509,9 @@ add_links(Suite *suite)
 	tcase_add_test(tcase, who_is_no_neighbour_is_asked_to_leave_us_out);
 	tcase_add_test(tcase, what_came_by_a_stream_says_nothing_about_a_link);
 	tcase_add_test(tcase, a_prune_makes_the_link_lazy);
-	tcase_add_test(tcase, news_over_a_lazy_link_makes_it_eager);
+	tcase_add_test(tcase, news_over_a_lazy_link_leaves_it_lazy);
 	tcase_add_test(tcase, a_push_that_crosses_a_prune_does_not_bring_the_link_back);
 	tcase_add_test(tcase, a_refused_record_says_nothing_about_the_link);
-	tcase_add_test(tcase, a_link_to_an_older_release_stays_eager);
 	tcase = add_case(suite, "branches");
 	tcase_add_checked_fixture(tcase, set_up_tree, tear_down);
 	tcase_add_test(tcase, the_first_write_is_pushed_over_the_branches_only);

@@ -281,7 +281,7 @@ START_TEST(an_attempt_ends_when_the_voters_fall_silent)
 }
 END_TEST
 
-/* The disk of n4 hangs, which an earlier release does not announce. */
+/* The disk of n4 hangs, which it has not announced. */
 START_TEST(a_write_is_retried_if_only_a_voter_with_a_bad_disk_could_confirm_it)
 {
 	lone_member(4)->has_failing_disk = _i == 0;

@@ -31,6 +31,21 @@ START_TEST(a_voter_has_2_s_to_restart_before_it_is_replaced)
 }
 END_TEST
 
+START_TEST(a_lossy_leader_repeats_its_list_more_often)
+{
+	size_t count = 0;
+
+	lone.node->loss.lossy_until_us = _i == 0 ? 0 : UINT64_MAX;
+	lone_set_voters("123");
+	for (int i = 0; i < 100; i++) {
+		lone.reports[4].type = 0;
+		lone_run_ms(100);
+		count += lone.reports[4].type == MESSAGE_VOTERS;
+	}
+	ck_assert_int_eq(count > 30, _i != 0);
+}
+END_TEST
+
 /* It may have missed the decision that made it the leader. */
 START_TEST(a_silent_leader_is_sent_the_list)
 {
@@ -134,6 +149,7 @@ main(void)
 
 	tcase_add_checked_fixture(tcase, lone_set_up, lone_tear_down);
 	tcase_add_test(tcase, a_voter_has_2_s_to_restart_before_it_is_replaced);
+	tcase_add_loop_test(tcase, a_lossy_leader_repeats_its_list_more_often, 0, 2);
 	tcase_add_test(tcase, a_silent_leader_is_sent_the_list);
 	tcase_add_test(
 		tcase, the_coordinator_of_a_replaced_list_is_sent_the_current_one);

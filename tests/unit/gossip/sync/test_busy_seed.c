@@ -64,7 +64,7 @@ accept_stream(uint32_t stream)
 		ERR_OK);
 }
 
-/* Its claim keeps other hosts from a bootstrap too, also those of earlier releases. */
+/* Its claim keeps other hosts from a bootstrap too. */
 START_TEST(a_seed_that_has_accepted_a_connection_stays_busy_while_it_is_listed)
 {
 	uint32_t stream = await_stream();
@@ -92,16 +92,13 @@ START_TEST(a_seed_that_has_accepted_a_connection_stays_busy_while_it_is_listed)
 }
 END_TEST
 
-/* The transport then connects again, to offer the handshake of an earlier release. */
 START_TEST(a_seed_is_busy_behind_a_proxy_that_closes_idle_connections)
 {
 	uint32_t stream = await_stream();
 
-	for (int i = 0; i < 2; i++) {
-		accept_stream(stream);
-		bench_pass_us(&bench, 3 * SECOND_US);
-		ck_assert_int_eq(claim(), INIT_CLAIM_SEEKING);
-	}
+	accept_stream(stream);
+	bench_pass_us(&bench, 3 * SECOND_US);
+	ck_assert_int_eq(claim(), INIT_CLAIM_SEEKING);
 	node_stream_closed(bench.node, stream, bench_now(&bench));
 	bench_pass_us(&bench, SECOND_US);
 	ck_assert_int_eq(claim(), INIT_CLAIM_SEEKING);

@@ -699,16 +699,6 @@ START_TEST(who_announces_and_then_fails_cannot_keep_a_fetch_from_its_turn)
 }
 END_TEST
 
-START_TEST(an_older_holder_is_taken_to_be_free)
-{
-	bench_member(&bench, 3)->features = WIRE_FEATURES_QUEUES - 1;
-	(void)wait_at_two();
-	bench_pass_us(&bench, 50 * MS_US);
-	ck_assert_uint_eq(sent_count(sent, MESSAGE_INTEREST, 3), 0);
-	assert_opened_to(3);
-}
-END_TEST
-
 START_TEST(a_record_that_is_being_fetched_is_not_requested)
 {
 	uint32_t number = begin_fetch(2);
@@ -837,7 +827,6 @@ add_busy(Suite *suite)
 	tcase_add_test(busy, a_queued_fetch_moves_to_a_holder_with_a_free_slot);
 	tcase_add_test(
 		busy, who_announces_and_then_fails_cannot_keep_a_fetch_from_its_turn);
-	tcase_add_test(busy, an_older_holder_is_taken_to_be_free);
 	tcase_add_loop_test(
 		busy, a_record_that_is_being_fetched_is_not_requested, 0, 2);
 	tcase_add_test(

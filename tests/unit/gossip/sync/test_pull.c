@@ -297,9 +297,6 @@ START_TEST(nothing_is_older_than_at_the_start)
 
 	prng_init(&prng, (uint64_t)_i);
 	wants_tombstones = _i % 3 != 0;
-	if (_i % 3 == 2)
-		members_find(&lan.nodes[PULLER]->members, sample_short_id(PEER))
-			->features = WIRE_FEATURES_WHOLE - 1;
 	for (size_t key = 0; key < KEY_COUNT; key++) {
 		if (prng_below(&prng, 4) != 0)
 			set_on_both(key);
@@ -463,19 +460,24 @@ START_TEST(a_deleted_value_that_comes_from_elsewhere_meanwhile_is_removed)
 }
 END_TEST
 
-/* An older peer gets a list, which omits it. */
+/* If the symbols run out, the peer gets a list, which omits it. */
 START_TEST(a_deleted_value_that_is_about_to_expire_is_removed)
 {
 	struct record_view view = sample_shared(PEER, ++last_stamp, name_of(0), "v");
 
 	wants_tombstones = true;
-	if (_i != 0)
-		members_find(&lan.nodes[PULLER]->members, sample_short_id(PEER))
-			->features = WIRE_FEATURES_WHOLE - 1;
 	view.life_ms = LONG_MS;
 	view.left_ms = 3 * SECOND_MS;
 	apply(PULLER, &view);
 	delete_key(PEER, 0);
+	if (_i != 0)
+		ck_assert_ptr_nonnull(
+			exchanges_start_through(&lan.nodes[PULLER]->exchanges,
+				members_find(&lan.nodes[PULLER]->members,
+					sample_short_id(PEER)),
+				NULL,
+				&(struct task){.symbol_count = EXCHANGE_TELL,
+					.is_exact = true}));
 	begin();
 	finish();
 	ck_assert(!has_key(PULLER, 0));
@@ -496,22 +498,6 @@ START_TEST(a_tombstone_that_both_have_is_applied_too)
 	apply(PULLER, &late);
 	finish();
 	ck_assert(!has_key(PULLER, 0));
-}
-END_TEST
-
-START_TEST(a_downgraded_peer_has_to_send_all_tombstones)
-{
-	delete_key(PEER, 0);
-	lan.nodes[PEER]->header.features = WIRE_FEATURES_WHOLE - 1;
-	begin_unanswered();
-	for (int i = 0; i < 10; i++)
-		carry(4096);
-	ck_assert_uint_eq(stamp_of(PULLER, 0), 0);
-	members_find(&lan.nodes[PULLER]->members, sample_short_id(PEER))->features =
-		WIRE_FEATURES_WHOLE - 1;
-	begin();
-	finish();
-	ck_assert_uint_eq(stamp_of(PULLER, 0), last_stamp);
 }
 END_TEST
 
@@ -632,7 +618,6 @@ main(void)
 	tcase_add_loop_test(
 		tests, a_deleted_value_that_is_about_to_expire_is_removed, 0, 2);
 	tcase_add_test(tests, a_tombstone_that_both_have_is_applied_too);
-	tcase_add_test(tests, a_downgraded_peer_has_to_send_all_tombstones);
 	tcase_add_test(tests, callers_share_a_pull_that_began_late_enough);
 	tcase_add_test(tests, a_pull_that_began_too_early_does_not_count);
 	tcase_add_test(tests, a_node_has_its_own_state);

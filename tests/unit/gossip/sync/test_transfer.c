@@ -219,15 +219,11 @@ START_TEST(a_record_that_is_replaced_while_the_taker_waits_is_not_sent)
 }
 END_TEST
 
-START_TEST(older_peers_and_records_of_one_part_do_not_wait)
+START_TEST(records_of_one_part_do_not_wait)
 {
 	struct upload other;
 
-	if (_i == 0)
-		write_large(WIRE_UNQUEUED_SIZE_MAX - 100);
-	else
-		one.node->header.features = two.node->header.features =
-			WIRE_FEATURES_QUEUES - 1;
+	write_large(WIRE_UNQUEUED_SIZE_MAX - 100);
 	open_to_two();
 	occupy(&other, 1);
 	carry_to_the_end();
@@ -504,8 +500,7 @@ add_well(Suite *suite)
 	tcase_add_test(tcase, a_full_queue_closes_the_stream_after_busy);
 	tcase_add_test(
 		tcase, a_record_that_is_replaced_while_the_taker_waits_is_not_sent);
-	tcase_add_loop_test(
-		tcase, older_peers_and_records_of_one_part_do_not_wait, 0, 2);
+	tcase_add_test(tcase, records_of_one_part_do_not_wait);
 	tcase_add_test(tcase, so_does_the_largest);
 	tcase_add_test(tcase, what_a_stream_began_another_one_ends);
 	tcase_add_test(tcase, the_last_byte_may_be_all_that_is_left);
