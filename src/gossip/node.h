@@ -52,7 +52,8 @@ void node_listening(struct node *node, struct now now);
 
 /* --- datagrams and time --- */
 
-/* A datagram came in. What is malformed, foreign or too new is dropped and counted. */
+/* A datagram came in. What is malformed, foreign, too old or too new is dropped and
+ * counted. */
 void node_receive(struct node *node, const struct address *from, struct bytes datagram,
 	struct now now);
 

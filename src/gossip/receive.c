@@ -483,6 +483,14 @@ on_farthest(
 		message->farthest.age_ms * MS_US, node->now.mono_us);
 }
 
+/* Drops a datagram of this cluster from a release that is too old. */
+static void
+refuse_old(struct node *node, const struct address *from)
+{
+	drop_count_stray(&node->drops, DROP_VERSION, from, node->now);
+	completion_note_cluster(&node->exchanges);
+}
+
 static void receive_messages(
 	struct node *node, struct arrival arrival, struct reader *reader);
 
@@ -505,6 +513,10 @@ on_relay(
 
 	struct address from = origin->address;
 
+	if (origin->announced_features < WIRE_FEATURES_MIN) {
+		refuse_old(node, &from);
+		return;
+	}
 	roster_on_heard(&node->roster, origin, node->now);
 	receive_messages(node,
 		(struct arrival){.from = &from,
@@ -622,6 +634,16 @@ receive_datagram(struct node *node, const struct address *from, uint64_t start,
 		.back = route_direct(from),
 	};
 
+	/* An encrypted datagram states no level, so the member record decides. But a
+	 * reload upgrades a member under the same instance ID. Only a stream shows
+	 * that, and brings the new record. */
+	if (arrival.member != NULL &&
+		arrival.member->announced_features < WIRE_FEATURES_MIN) {
+		refuse_old(node, from);
+		if (routes_is_proved(arrival.member, from))
+			seeds_try(&node->join.seeds, from, SEED_PEER);
+		return;
+	}
 	if (arrival.member != NULL) {
 		arrival.sender = arrival.member->short_id;
 		/* Who has the key can speak for anybody, but not from everywhere. */
@@ -663,6 +685,8 @@ node_receive(struct node *node, const struct address *from, struct bytes datagra
 		node->drops.counts[DROP_MALFORMED]++;
 	else if (header.cluster != node->header.cluster)
 		drop_count_stray(&node->drops, DROP_FOREIGN, from, node->now);
+	else if (header.features < WIRE_FEATURES_MIN)
+		refuse_old(node, from);
 	else if (header.sender == node->header.sender)
 		on_reflected(node, &reader);
 	else

@@ -369,7 +369,7 @@ struct status {
 	uint64_t up_us;  /* for how long the node runs */
 	uint64_t drops[DROP_COUNT];
 	struct stray foreign;  /* of another cluster */
-	struct stray outdated; /* of another version of the protocol */
+	struct stray outdated; /* the last one counted as DROP_VERSION */
 	uint64_t stream_bytes_in;
 	uint64_t stream_bytes_out;
 	uint64_t border_bytes_out;  /* to members of other zones, see crossings.h */

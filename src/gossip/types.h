@@ -131,7 +131,7 @@ enum sync_state {
 /* Why something that came in was not taken. */
 enum drop {
 	DROP_MALFORMED,    /* datagram that breaks the format */
-	DROP_VERSION,      /* datagram of a wire version not spoken here */
+	DROP_VERSION,      /* of another wire version, or below WIRE_FEATURES_MIN */
 	DROP_FOREIGN,      /* datagram or stream of another cluster */
 	DROP_REFLECTED,    /* our own datagram came back */
 	DROP_STREAM,       /* stream that breaks the format, ended */

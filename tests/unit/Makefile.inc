@@ -59,6 +59,7 @@ UNIT_TESTS = \
 	%D%/gossip/settle/test_voter_upkeep \
 	%D%/gossip/test_data_mix %D%/gossip/test_data_model %D%/gossip/test_data_rules \
 	%D%/gossip/test_ephemeral %D%/gossip/test_feature_levels %D%/gossip/test_hostile \
+	%D%/gossip/test_old_members \
 	%D%/gossip/test_invented %D%/gossip/test_node %D%/gossip/test_outbox \
 	%D%/gossip/test_outputs %D%/gossip/test_plain_peer %D%/gossip/test_refused \
 	%D%/gossip/test_request %D%/gossip/test_request_diff %D%/gossip/test_taken_over \
@@ -211,6 +212,7 @@ UNIT_WEB = %D%/libsupport.a $(rumor_web_LDADD) $(CHECK_LIBS)
 %C%_gossip_sync_test_transfer_LDADD = $(EXCHANGE_BENCH)
 %C%_gossip_sync_test_tunnel_LDADD = $(STREAM_BENCH)
 %C%_gossip_test_feature_levels_LDADD = $(ROSTER_BENCH)
+%C%_gossip_test_old_members_LDADD = $(STREAM_BENCH)
 %C%_client_test_client_LDADD = $(UNIT_CLIENT)
 %C%_client_test_client_async_LDADD = $(UNIT_CLIENT)
 %C%_client_test_client_fork_LDADD = $(UNIT_CLIENT)

@@ -396,6 +396,7 @@ begin_to_seal(struct driver *driver, const struct settings *settings)
 		.keyring = driver->keyring,
 		.drops = driver->drops,
 		.header = {.version = WIRE_VERSION,
+			.features = WIRE_FEATURES,
 			.cluster = header_cluster(settings->cluster),
 			.sender = settings->identity.start},
 		.peer_count_max = 2 * settings->member_count_max,

@@ -76,8 +76,9 @@ static const struct {
 		"dropping packets of another cluster from %a; if that host belongs to "
 		"this cluster, set the same cluster.name on both"},
 	[NOTICE_OTHER_VERSION] = {LOG_WARNING,
-		"dropping packets with a different protocol version from %a; install "
-		"the same version of rumord on both hosts"},
+		"dropping packets with an unsupported protocol version from %a; "
+		"upgrade "
+		"rumord on the host with the older release"},
 	[NOTICE_CLOCK_OFF] = {LOG_WARNING,
 		"this host's clock differs from most other hosts by %t, so the wrong "
 		"one of two concurrent writes may win; synchronize it, for example "

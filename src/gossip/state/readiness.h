@@ -33,7 +33,8 @@ struct readiness {
 	enum init_state origin; /* see readiness_origin() */
 	bool is_provisional;
 	bool may_bootstrap; /* cluster.bootstrap allows it */
-	bool knows_cluster; /* it remembers peers, or has heard an initialized node */
+	bool knows_cluster; /* it remembers peers, or has heard a node that is
+			       initialized or too old to join */
 	bool has_busy_seed; /* which may have a cluster; see sync/busy_seed.h */
 	bool is_held;       /* local programs are told that it is uninitialized */
 };

@@ -380,8 +380,8 @@ exchange_fill(struct exchange *exchange, uint8_t *data, size_t size)
 
 /* --- taking --- */
 
-/* See `is_invitee` in peer.h. */
-constexpr uint8_t INVITEE_FEATURES = 1;
+/* The level that `rumor accept` of 0.7 announces. */
+static constexpr uint8_t INVITEE_FEATURES = 1;
 
 void
 exchange_go_inside(
@@ -404,6 +404,13 @@ expects_relay(const struct exchange *exchange)
 }
 
 static enum err
+refuse_old(struct exchange *exchange)
+{
+	exchange->is_too_old = true;
+	return ERR_VERSION;
+}
+
+static enum err
 take_header(struct exchange *exchange)
 {
 	const struct header *own = exchange->peer.host->header;
@@ -423,6 +430,10 @@ take_header(struct exchange *exchange)
 		return ERR_FOREIGN;
 	if (header.sender == own->sender)
 		return ERR_DUPLICATE;
+	exchange->is_invitee =
+		header.features == INVITEE_FEATURES && !exchange->outgoing;
+	if (header.features < WIRE_FEATURES_MIN && !exchange->is_invitee)
+		return refuse_old(exchange);
 	buffer_consume(&exchange->in, WIRE_HEADER_SIZE);
 	if (expects_relay(exchange)) {
 		exchange->tunnel.is_inside = true;
@@ -430,7 +441,6 @@ take_header(struct exchange *exchange)
 	}
 	exchange->header_seen = true;
 	exchange->peer.source.start = header.sender;
-	exchange->peer.is_invitee = header.features == INVITEE_FEATURES;
 	say_voters(exchange);
 	if (!exchange->begun)
 		exchange_begin(exchange);
@@ -470,12 +480,22 @@ take_for_transfer(struct exchange *exchange, const struct message *message)
 	return err;
 }
 
+/* A daemon of 0.2 announces the same level as an invitee, but sends other messages. */
+static bool
+may_come_from_invitee(const struct message *message)
+{
+	return (message->type == MESSAGE_LIST && message->hashes.count == 0) ||
+	       message->type == MESSAGE_READY || message->type == MESSAGE_DONE;
+}
+
 static enum err
 take_message(struct exchange *exchange, const struct message *message)
 {
 	const struct member *peer = exchange_peer(exchange);
 
 	assert(exchange->begun && exchange->header_seen);
+	if (exchange->is_invitee && !may_come_from_invitee(message))
+		return refuse_old(exchange);
 	exchange->peer.source.member = peer == NULL ? 0 : peer->short_id;
 	if (message->type == MESSAGE_STATE) {
 		hlc_observe(exchange->peer.host->hlc, message->state.stamp);

@@ -36,9 +36,6 @@ struct exchange_host {
 struct peer {
 	const struct exchange_host *host;
 	struct source source; /* the peer, as the source of the records that it sends */
-	/* It is `rumor accept` of 0.7, which announces feature level 1. It only reads
-	 * the state, and would overlook a record that is announced with LARGE. */
-	bool is_invitee;
 	struct buffer buffer;
 	bool awaits; /* a large record is being fetched over another stream */
 };

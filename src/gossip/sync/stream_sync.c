@@ -359,9 +359,7 @@ say_gives(struct stream_sync *stream_sync)
 static bool
 has_to_queue(const struct stream_sync *stream_sync, const struct record *record)
 {
-	const struct peer *peer = stream_sync->peer;
-
-	return peer->host->uploads->is_full && !peer->is_invitee &&
+	return stream_sync->peer->host->uploads->is_full &&
 	       !is_small(record, WIRE_UNQUEUED_SIZE_MAX) && !stream_sync->heads_only &&
 	       !stream_sync->is_exact && !stream_sync->is_tapping;
 }

@@ -257,7 +257,8 @@ START_TEST(no_cut_or_wrong_bit_in_a_datagram_does_harm)
 		victim_drain();
 		node_check(victim.node);
 	}
-	ck_assert_uint_eq(victim_dropped(DROP_VERSION), 8);
+	/* Any bit of the version, and the one of level 4. */
+	ck_assert_uint_eq(victim_dropped(DROP_VERSION), 8 + 1);
 	ck_assert_uint_eq(victim_dropped(DROP_FOREIGN), 64);
 }
 END_TEST
@@ -279,7 +280,8 @@ START_TEST(no_cut_or_wrong_bit_in_a_stream_does_harm)
 		victim_drain();
 		node_check(victim.node);
 	}
-	ck_assert_uint_eq(victim_dropped(DROP_VERSION), 8);
+	/* Any bit of the version, and the one of level 4. */
+	ck_assert_uint_eq(victim_dropped(DROP_VERSION), 8 + 1);
 	ck_assert_uint_eq(victim_dropped(DROP_FOREIGN), 64);
 	ck_assert_uint_gt(victim_dropped(DROP_STREAM), 0);
 }

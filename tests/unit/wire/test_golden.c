@@ -73,7 +73,7 @@ START_TEST(the_golden_header_is_sent_and_understood)
 	ck_assert_int_eq(header_read(&reader, &header), ERR_OK);
 	ck_assert_uint_eq(reader_left(&reader), 0);
 	ck_assert_uint_eq(header.version, WIRE_VERSION);
-	ck_assert_uint_eq(header.features, WIRE_FEATURES_VOTERS);
+	ck_assert_uint_eq(header.features, WIRE_FEATURES);
 	ck_assert_uint_eq(header.cluster, header_cluster("default"));
 	ck_assert_uint_eq(header.sender, WEB1_START);
 	header_write(&writer, &header);
