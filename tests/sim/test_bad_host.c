@@ -201,6 +201,7 @@ END_TEST
 
 START_TEST(forgetting_on_an_isolated_host_hides_no_healthy_host)
 {
+	size_t forgotten_count = 0;
 	struct host *host;
 
 	begin(_i, false);
@@ -208,9 +209,14 @@ START_TEST(forgetting_on_an_isolated_host_hides_no_healthy_host)
 	host = faults_draw_host(&faults);
 	split();
 	run(20 * SECOND_US);
+	/* It refuses the names of those that it takes for live. */
 	for (size_t i = 0; i < world->count; i++)
-		host_ask(host, (struct input){.kind = INPUT_FORGET,
-				       .key = bytes_of_string(world->hosts[i]->name)});
+		forgotten_count +=
+			host_ask(host, (struct input){.kind = INPUT_FORGET,
+					       .key = bytes_of_string(
+						       world->hosts[i]->name)}) ==
+			ERR_OK;
+	ck_assert_uint_gt(forgotten_count, 0);
 	heal();
 	end();
 }

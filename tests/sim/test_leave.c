@@ -107,7 +107,9 @@ START_TEST(hosts_that_leave_together_are_not_taken_for_dead)
 
 	world_observe(world, &exits.observer);
 	for (size_t i = STAYER_COUNT; i < GROUP_COUNT; i++)
-		host_ask(world->hosts[i], (struct input){.kind = INPUT_LEAVE});
+		ck_assert_int_eq(
+			host_ask(world->hosts[i], (struct input){.kind = INPUT_LEAVE}),
+			ERR_OK);
 	for (int step = 0; step < 20000; step++) {
 		world_run(world, 100);
 		for (size_t i = 0; i < GROUP_COUNT; i++) {
@@ -136,7 +138,7 @@ START_TEST(a_node_that_is_paused_while_it_leaves_keeps_its_facts)
 	scene_fill(world, 2);
 	host = world->hosts[1];
 	scene_write(world, 1, "@n1/role", "web", 0);
-	host_ask(host, (struct input){.kind = INPUT_LEAVE});
+	ck_assert_int_eq(host_ask(host, (struct input){.kind = INPUT_LEAVE}), ERR_OK);
 	host_stall(host);
 	world_run(world, 10 * SECOND_US);
 	host_resume(host);

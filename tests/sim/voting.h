@@ -118,7 +118,9 @@ stop_cleanly(struct world *world, size_t first, size_t count)
 
 	world_observe(world, &departures.observer);
 	for (size_t i = first; i < first + count; i++)
-		host_ask(world->hosts[i], (struct input){.kind = INPUT_LEAVE});
+		ck_assert_int_eq(
+			host_ask(world->hosts[i], (struct input){.kind = INPUT_LEAVE}),
+			ERR_OK);
 	for (unsigned ms = 0; running_count(world) > running; ms++) {
 		ck_assert_uint_le(ms, 3100);
 		world_run(world, MS_US);

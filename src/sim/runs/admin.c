@@ -81,7 +81,7 @@ begin_outage(struct admin *admin, struct host *host, enum wipe wipe, uint64_t of
 		.wipe = wipe,
 		.off_us = off_us,
 	};
-	host_ask(host, (struct input){.kind = INPUT_LEAVE});
+	(void)host_ask(host, (struct input){.kind = INPUT_LEAVE});
 }
 
 static void
@@ -174,7 +174,7 @@ forget_members(struct admin *admin, struct host *host, unsigned one_in)
 
 		/* The node refuses if it knows only live members of that name. */
 		if (draw(admin, one_in) == 0)
-			host_ask(host,
+			(void)host_ask(host,
 				(struct input){.kind = INPUT_FORGET, .key = name});
 	}
 }

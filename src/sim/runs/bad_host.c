@@ -96,9 +96,10 @@ bad_host_init(
 		(enum breakage)faults_draw(faults, BREAKAGE_COUNT));
 	half_broken_vary(
 		&run->bad, faults_one_in(faults, 4) ? 1 : prng_unit(&faults->prng));
-	host_ask(user, (struct input){.kind = INPUT_SET,
-			       .key = bytes_of_string("large"),
-			       .bytes = bytes_of(large, sizeof(large))});
+	/* It only makes the states differ, and the checks hold without it. */
+	(void)host_ask(user, (struct input){.kind = INPUT_SET,
+				     .key = bytes_of_string("large"),
+				     .bytes = bytes_of(large, sizeof(large))});
 }
 
 bool
@@ -111,7 +112,7 @@ bad_host_step(struct bad_host_run *run)
 		step_client(run, &run->clients[i]);
 	if (run->leaver != NULL && now_us >= run->leave_us) {
 		faults_note(run->bad.faults, run->leaver, "leaves");
-		host_ask(run->leaver, (struct input){.kind = INPUT_LEAVE});
+		(void)host_ask(run->leaver, (struct input){.kind = INPUT_LEAVE});
 		run->leave_us = DEADLINE_NONE;
 	}
 	if (run->leaver != NULL && now_us >= run->stop_us)

@@ -115,8 +115,9 @@ half_broken_step(struct half_broken *bad)
 		return;
 	bad->next_us = DEADLINE_NONE;
 	if (host->cannot_flush) {
-		host_ask(host, (struct input){.kind = INPUT_DISK_FAILS,
-				       .number = host->node->quorum.post.flushed});
+		(void)host_ask(
+			host, (struct input){.kind = INPUT_DISK_FAILS,
+				      .number = host->node->quorum.post.flushed});
 	} else if (host->stalled) {
 		host_resume(host);
 		bad->next_us = now_us + faults_draw(bad->faults, RUN_MAX_US);

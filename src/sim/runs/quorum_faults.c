@@ -32,7 +32,7 @@ quorum_faults_leave(struct quorum_faults *run, struct host *host)
 {
 	faults_note(&run->faults, host, "leaves");
 	run->is_leaving[host->index] = true;
-	host_ask(host, (struct input){.kind = INPUT_LEAVE});
+	(void)host_ask(host, (struct input){.kind = INPUT_LEAVE});
 }
 
 static void
@@ -180,10 +180,12 @@ static void
 forget_dead(struct quorum_faults *run, struct host *host)
 {
 	faults_note(&run->faults, host, "forgets the dead");
+	/* The node refuses the names of live members. */
 	for (size_t i = 0; i < run->faults.world->count; i++)
-		host_ask(host, (struct input){.kind = INPUT_FORGET,
-				       .key = bytes_of_string(
-					       run->faults.world->hosts[i]->name)});
+		(void)host_ask(
+			host, (struct input){.kind = INPUT_FORGET,
+				      .key = bytes_of_string(
+					      run->faults.world->hosts[i]->name)});
 }
 
 static void

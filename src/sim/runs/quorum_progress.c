@@ -108,7 +108,8 @@ may_compete(const struct quorum_progress *progress)
 	return census.healthy_count >= census.needed_count;
 }
 
-/* States differ then, so that locks and voter changes need TCP. */
+/* States differ then, so that locks and voter changes need TCP. No check relies
+ * on the success of a write. */
 static void
 write_plain(struct quorum_progress *progress)
 {
@@ -117,7 +118,7 @@ write_plain(struct quorum_progress *progress)
 	size_t size = faults_one_in(faults, 100) ? LARGE_SIZE : 1;
 
 	if (faults_one_in(faults, 4))
-		host_ask(progress->user,
+		(void)host_ask(progress->user,
 			(struct input){.kind = INPUT_SET,
 				.key = bytes_of_string(size == 1 ? "small" : "large"),
 				.bytes = bytes_of(value, size)});

@@ -67,8 +67,8 @@ join_groups(struct world *world)
 		struct host *host = hosts[i];
 
 		i += gather_group(hosts + i, world->count - i);
-		host_ask(host, (struct input){.kind = INPUT_SEED,
-				       .address = hosts[0]->address});
+		(void)host_ask(host, (struct input){.kind = INPUT_SEED,
+					     .address = hosts[0]->address});
 	}
 	free(hosts);
 	return first_count < world->count;
@@ -96,7 +96,8 @@ rescue_world(struct world *world)
 		return RESCUE_JOIN;
 	if (!needs_bootstrap(world))
 		return RESCUE_NONE;
-	host_ask(world->hosts[world->count - 1],
+	/* After a refusal, the wait for the recovery fails the run. */
+	(void)host_ask(world->hosts[world->count - 1],
 		(struct input){.kind = INPUT_BOOTSTRAP});
 	return RESCUE_BOOTSTRAP;
 }
@@ -108,9 +109,11 @@ rescue_forget_voter(struct host *host, const struct voter_view *voter)
 
 	for (size_t i = 0; i < sizeof(voter->id); i++)
 		snprintf(id + 2 * i, 3, "%02x", voter->id[i]);
-	host_ask(host, (struct input){.kind = INPUT_FORGET,
-			       .key = bytes_of_string(
-				       voter->name[0] != '\0' ? voter->name : id)});
+	/* The node refuses if the voter has returned meanwhile. */
+	(void)host_ask(
+		host, (struct input){.kind = INPUT_FORGET,
+			      .key = bytes_of_string(
+				      voter->name[0] != '\0' ? voter->name : id)});
 }
 
 void

@@ -285,7 +285,8 @@ static void
 end_stream(struct host *host, uint32_t stream)
 {
 	free(table_remove(&host->peers, stream));
-	host_give(host, (struct input){.kind = INPUT_STREAM_CLOSED, .stream = stream});
+	(void)host_give(
+		host, (struct input){.kind = INPUT_STREAM_CLOSED, .stream = stream});
 }
 
 static void
@@ -313,8 +314,8 @@ streams_deliver(struct host *host, const struct event *event)
 	case EVENT_CONNECTED:
 		/* The end of a stream can overtake this. */
 		if (end != NULL)
-			host_give(host, (struct input){.kind = INPUT_CONNECTED,
-						.stream = event->stream});
+			(void)host_give(host, (struct input){.kind = INPUT_CONNECTED,
+						      .stream = event->stream});
 		break;
 	case EVENT_STREAM_BYTES:
 		receive(host, end, event);
@@ -381,8 +382,9 @@ tell_seeds(struct host *host)
 	const struct world *world = host->world;
 
 	for (size_t i = 0; i < world->settings.seed_count; i++)
-		host_give(host, (struct input){.kind = INPUT_SEED,
-					.address = host_seed_address(world->hosts[i])});
+		(void)host_give(
+			host, (struct input){.kind = INPUT_SEED,
+				      .address = host_seed_address(world->hosts[i])});
 }
 
 static void
@@ -499,8 +501,8 @@ flush(struct host *host)
 		return;
 	keep_rows(host);
 	disk_commit(&host->disk);
-	host_give(host, (struct input){.kind = INPUT_FLUSHED,
-				.number = node_changes(host->node).told});
+	(void)host_give(host, (struct input){.kind = INPUT_FLUSHED,
+				      .number = node_changes(host->node).told});
 }
 
 static bool
@@ -519,7 +521,7 @@ deliver(struct host *host, struct event *event)
 	} else if (reaches(host, event)) {
 		traffic_show(host, NULL, SIGHT_BEGUN, nothing);
 		if (event->kind == EVENT_TICK)
-			host_give(host, (struct input){.kind = INPUT_TICK});
+			(void)host_give(host, (struct input){.kind = INPUT_TICK});
 		else if (event->kind == EVENT_FLUSHED)
 			flush(host);
 		else if (event->kind == EVENT_WRITTEN)

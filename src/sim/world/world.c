@@ -251,10 +251,10 @@ restore(struct host *host)
 		(void)err;
 	}
 	for (size_t i = 0; i < host->disk.peer_count; i++)
-		host_give(host, (struct input){.kind = INPUT_RESTORE_PEER,
-					.bytes = bytes_of(&host->disk.peers[i],
-						sizeof(host->disk.peers[i]))});
-	host_give(host, (struct input){.kind = INPUT_RESTORED});
+		(void)host_give(host, (struct input){.kind = INPUT_RESTORE_PEER,
+					      .bytes = bytes_of(&host->disk.peers[i],
+						      sizeof(host->disk.peers[i]))});
+	(void)host_give(host, (struct input){.kind = INPUT_RESTORED});
 }
 
 void
@@ -495,8 +495,8 @@ close_streams(struct host *host)
 	size_t cursor = 0;
 
 	while ((exchange = table_next(streams, &cursor)) != NULL) {
-		host_give(host, (struct input){.kind = INPUT_STREAM_CLOSED,
-					.stream = exchange->stream});
+		(void)host_give(host, (struct input){.kind = INPUT_STREAM_CLOSED,
+					      .stream = exchange->stream});
 		cursor = 0;
 	}
 }

@@ -184,7 +184,8 @@ struct disk_clocks host_clocks(const struct host *host);
 void host_save_peers(struct host *host);
 
 /* Gives a node an input, at the time by its clocks, and records it. Returns what
- * input_give() does. */
+ * input_give() does: ERR_OK, except for a row, a new stream, the bytes of one, a write,
+ * a bootstrap or a forget that the node refuses. */
 enum err host_give(struct host *host, struct input input);
 
 /* Gives a node a request of a local program and handles the outputs. */

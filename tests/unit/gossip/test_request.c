@@ -256,9 +256,9 @@ START_TEST(writing_again_replaces_and_makes_a_later_version)
 {
 	struct version before;
 
-	set("k", "old");
+	ck_assert_int_eq(set("k", "old"), ERR_OK);
 	before = version_of("k");
-	set("k", "new");
+	ck_assert_int_eq(set("k", "new"), ERR_OK);
 	ck_assert(has("k", "new"));
 	ck_assert_uint_gt(version_of("k").stamp, before.stamp);
 }
@@ -267,7 +267,7 @@ END_TEST
 START_TEST(a_deleted_key_is_gone)
 {
 	ck_assert_int_eq(erase("k"), ERR_NOT_FOUND);
-	set("k", "v");
+	ck_assert_int_eq(set("k", "v"), ERR_OK);
 	ck_assert_int_eq(erase("k"), ERR_OK);
 	ck_assert_int_eq(get("k"), ERR_NOT_FOUND);
 	ck_assert_int_eq(erase("k"), ERR_NOT_FOUND);
@@ -278,7 +278,8 @@ END_TEST
 
 START_TEST(a_key_with_a_time_to_live_expires)
 {
-	write_with((struct write){.ttl_ms = 1000}, "k", "v", NULL);
+	ck_assert_int_eq(
+		write_with((struct write){.ttl_ms = 1000}, "k", "v", NULL), ERR_OK);
 	ck_assert_int_eq(get("k"), ERR_OK);
 	ck_assert_uint_eq(item.expires_ms, SAMPLE_WALL_MS + 1000);
 	bench_pass_us(&bench, SECOND_US - MS_US);
@@ -291,8 +292,9 @@ END_TEST
 
 START_TEST(writing_without_a_time_to_live_keeps_the_key)
 {
-	write_with((struct write){.ttl_ms = 1000}, "k", "v", NULL);
-	set("k", "for ever");
+	ck_assert_int_eq(
+		write_with((struct write){.ttl_ms = 1000}, "k", "v", NULL), ERR_OK);
+	ck_assert_int_eq(set("k", "for ever"), ERR_OK);
 	bench_pass_us(&bench, 10 * SECOND_US);
 	ck_assert(has("k", "for ever"));
 }
@@ -300,7 +302,9 @@ END_TEST
 
 START_TEST(the_longest_time_to_live_does_not_wrap_round)
 {
-	write_with((struct write){.ttl_ms = UINT64_MAX}, "k", "v", NULL);
+	ck_assert_int_eq(
+		write_with((struct write){.ttl_ms = UINT64_MAX}, "k", "v", NULL),
+		ERR_OK);
 	bench_pass_us(&bench, SECOND_US);
 	ck_assert(has("k", "v"));
 }
@@ -327,7 +331,7 @@ START_TEST(a_write_may_depend_on_the_version)
 	struct version first;
 	struct write write = {0};
 
-	set("k", "1");
+	ck_assert_int_eq(set("k", "1"), ERR_OK);
 	first = version_of("k");
 	write.if_version = first;
 	ck_assert_int_eq(write_with(write, "k", "2", NULL), ERR_OK);
@@ -346,7 +350,7 @@ START_TEST(a_write_may_depend_on_absence)
 
 	ck_assert_int_eq(write_with(write, "k", "1", NULL), ERR_OK);
 	ck_assert_int_eq(write_with(write, "k", "2", NULL), ERR_CONFLICT);
-	erase("k");
+	ck_assert_int_eq(erase("k"), ERR_OK);
 	ck_assert_int_eq(write_with(write, "k", "3", NULL), ERR_OK);
 	write.ttl_ms = 1000;
 	ck_assert_int_eq(write_with(write, "ttl", "1", NULL), ERR_OK);
@@ -377,9 +381,9 @@ START_TEST(a_delete_may_depend_on_the_version)
 {
 	struct version first;
 
-	set("k", "1");
+	ck_assert_int_eq(set("k", "1"), ERR_OK);
 	first = version_of("k");
-	set("k", "2");
+	ck_assert_int_eq(set("k", "2"), ERR_OK);
 	ck_assert_int_eq(delete_if("k", first), ERR_CONFLICT);
 	ck_assert(has("k", "2"));
 	ck_assert_int_eq(delete_if("k", version_of("k")), ERR_OK);
@@ -525,7 +529,7 @@ START_TEST(keys_are_listed_in_order_under_their_prefix)
 	static const char *const keys[] = {"b", "app/2", "app", "app/1", "app0", "ap"};
 
 	for (size_t i = 0; i < 6; i++)
-		set(keys[i], "v");
+		ck_assert_int_eq(set(keys[i], "v"), ERR_OK);
 	ck_assert_str_eq(list("", ""), "ap,app,app/1,app/2,app0,b,");
 	ck_assert_str_eq(list("app/", ""), "app/1,app/2,");
 	ck_assert_str_eq(list("app", ""), "app,app/1,app/2,app0,");
@@ -535,10 +539,10 @@ END_TEST
 
 START_TEST(a_list_goes_on_after_a_key)
 {
-	set("a/1", "v");
-	set("a/2", "v");
-	set("a/3", "v");
-	set("b", "v");
+	ck_assert_int_eq(set("a/1", "v"), ERR_OK);
+	ck_assert_int_eq(set("a/2", "v"), ERR_OK);
+	ck_assert_int_eq(set("a/3", "v"), ERR_OK);
+	ck_assert_int_eq(set("b", "v"), ERR_OK);
 	ck_assert_str_eq(list("a/", "a/1"), "a/2,a/3,");
 	ck_assert_str_eq(list("a/", "a/15"), "a/2,a/3,");
 	ck_assert_str_eq(list("a/", "a/3"), "");
@@ -551,11 +555,12 @@ END_TEST
 
 START_TEST(what_is_gone_is_not_listed)
 {
-	set("a", "v");
-	set("b", "v");
-	write_with((struct write){.ttl_ms = 1000}, "c", "v", NULL);
-	set("d", "v");
-	erase("b");
+	ck_assert_int_eq(set("a", "v"), ERR_OK);
+	ck_assert_int_eq(set("b", "v"), ERR_OK);
+	ck_assert_int_eq(
+		write_with((struct write){.ttl_ms = 1000}, "c", "v", NULL), ERR_OK);
+	ck_assert_int_eq(set("d", "v"), ERR_OK);
+	ck_assert_int_eq(erase("b"), ERR_OK);
 	ck_assert_str_eq(list("", ""), "a,c,d,");
 	bench_pass_us(&bench, SECOND_US);
 	ck_assert_str_eq(list("", ""), "a,d,");
@@ -564,9 +569,9 @@ END_TEST
 
 START_TEST(own_facts_are_listed_under_self)
 {
-	set("@self/b", "v");
-	set("@self/a", "v");
-	set("other", "v");
+	ck_assert_int_eq(set("@self/b", "v"), ERR_OK);
+	ck_assert_int_eq(set("@self/a", "v"), ERR_OK);
+	ck_assert_int_eq(set("other", "v"), ERR_OK);
 	ck_assert_str_eq(list("@self/", ""), "@web1/a,@web1/b,");
 	ck_assert_str_eq(list("@self/", "@web1/a"), "@web1/b,");
 	ck_assert_str_eq(list("@", ""), "@web1/a,@web1/b,");
