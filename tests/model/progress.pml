@@ -10,16 +10,15 @@
  * voter may be among them, confirms nothing, and drops its reservation at any time.
  *
  * Otherwise the bad host and a healthy one want the same key. The bad one is LOSSY, and then
- * takes any time for an attempt. Or it stops receiving at some point; with NOTICED it has done
- * so before it asks, and a probe of it has failed. With OLD_PROPOSER it runs an earlier release.
+ * takes any time for an attempt. Or it stops receiving at some point.
  *
  * These rules only choose who acts when. The other models show that any choice is safe.
  */
 #define OPTIONS(X) \
-	X(CHANGE) X(RETRY) X(LOSSY) X(NOTICED) X(OLD_PROPOSER) \
+	X(CHANGE) X(RETRY) X(LOSSY) \
 	X(WITHOUT_TURNS) X(WITHOUT_TURN_AFTER_FAILURE) X(WITHOUT_FREEZE_LIMIT) \
 	X(WITHOUT_FIRST_PLACE) X(WITHOUT_READ_FIRST) X(WITHOUT_SILENCE_LIMIT) \
-	X(WITHOUT_DEAF_REFUSAL) X(WITHOUT_PRECEDENCE) X(WITHOUT_KEPT_TURN)
+	X(WITHOUT_PRECEDENCE) X(WITHOUT_KEPT_TURN)
 #define PROPERTIES(X) \
 	X(replaced_in_time) X(short_stall) X(healthy_leader) X(key_in_time) X(outcome_known)
 #include "common.pml"
@@ -87,17 +86,14 @@ bool is_deaf, has_heard = true; /* the voters, in the last tick */
 bool reserved;
 byte reserved_ticks, waited_ticks;
 
-#define CAN_RESERVE \
-	(!reserved && (has_heard || OLD_PROPOSER || WITHOUT_READ_FIRST) && \
-	(!NOTICED || WITHOUT_DEAF_REFUSAL))
+#define CAN_RESERVE (!reserved && (has_heard || WITHOUT_READ_FIRST))
 #define MUST_RELEASE \
 	(reserved && !LOSSY && (!is_deaf || \
-		(reserved_ticks == SILENCE_LIMIT && !OLD_PROPOSER && !WITHOUT_SILENCE_LIMIT)))
+		(reserved_ticks == SILENCE_LIMIT && !WITHOUT_SILENCE_LIMIT)))
 #define HEALTHY_WINS (!reserved || (LOSSY && reserved_ticks > 0 && !WITHOUT_PRECEDENCE))
 
 proctype key()
 {
-	is_deaf = NOTICED;
 	do
 	:: d_step { !LOSSY -> is_deaf = true }
 	:: d_step { CAN_RESERVE -> reserved = true; reserved_ticks = 0 }
