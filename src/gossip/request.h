@@ -46,7 +46,6 @@ struct touch {
 	struct bytes key;
 	uint64_t ttl_ms;           /* from now on, 0 = for ever */
 	struct version if_version; /* the version the key must have, stamp 0 = any */
-	bool is_renewal; /* by the daemon itself, so exempt from `write_rate_max` */
 };
 
 struct write {

@@ -134,25 +134,17 @@ node_set_user(struct node *node, struct user user)
 }
 
 static enum err
-write_unmetered(
-	struct node *node, struct record_view *view, struct version *ret_version)
-{
-	uint64_t hash;
-	enum err err;
-
-	assert(!node->self.is_leaving);
-	err = own_write(&node->own_writes, view, node->now, &hash);
-	if (err == ERR_OK && ret_version != NULL)
-		*ret_version = (struct version){view->stamp, hash};
-	return err;
-}
-
-static enum err
 write_key(struct node *node, struct record_view *view, struct version *ret_version)
 {
 	enum err err = own_writes_admit(&node->own_writes, node->now.mono_us);
+	uint64_t hash;
 
-	return err == ERR_OK ? write_unmetered(node, view, ret_version) : err;
+	assert(!node->self.is_leaving);
+	if (err == ERR_OK)
+		err = own_write(&node->own_writes, view, node->now, &hash);
+	if (err == ERR_OK && ret_version != NULL)
+		*ret_version = (struct version){view->stamp, hash};
+	return err;
 }
 
 /* An uninitialized node cannot check a condition. Such a write is accepted, but must
@@ -242,8 +234,7 @@ node_touch(struct node *node, const struct touch *touch, struct now now,
 	/* The stamp is only just above, so that a write of another node meanwhile
 	 * counts more. */
 	view.stamp = touched->stamp + (touched->stamp != UINT64_MAX);
-	return touch->is_renewal ? write_unmetered(node, &view, ret_version)
-				 : write_key(node, &view, ret_version);
+	return write_key(node, &view, ret_version);
 }
 
 void
