@@ -14,8 +14,10 @@
 
 #include <sodium.h>
 
+#include "base/bytes.h"
 #include "base/err.h"
 #include "base/mem.h"
+#include "base/pack.h"
 #include "daemon/accept/cluster_switch.h"
 #include "daemon/disk/own_rows.h"
 #include "daemon/disk/persistence.h"
@@ -24,6 +26,7 @@
 #include "daemon/process/options.h"
 #include "daemon/process/reload.h"
 #include "format/kept.h"
+#include "gossip/settings.h"
 #include "os/log.h"
 #include "seal/keyring.h"
 #include "storage/folder.h"
@@ -191,7 +194,7 @@ check_journals(const struct conf *conf, const struct daemon_user *user,
 		err = storage_check_access(persistence.storage, reason);
 	if (err == ERR_OK)
 		err = own_rows_read(&persistence, reason);
-	if (err == ERR_OK && reload_is_checking())
+	if (err == ERR_OK && reload_is_from_laxer_release())
 		err = check_members(&persistence, reason);
 	storage_close(persistence.storage);
 	free(persistence.old_writers);

@@ -404,21 +404,6 @@ node_flushed(struct node *node, uint64_t number, bool is_failing, struct now now
 	report_faults(node);
 }
 
-unsigned
-node_peer_level(const struct node *node, const struct address *address, uint64_t start)
-{
-	const struct member *member =
-		start != 0 ? members_find_start(&node->members, start)
-			   : members_find_any_at(&node->members, address);
-
-	if (member == NULL)
-		return 0;
-	if (!member_is_live(member) &&
-		member->announced_features >= WIRE_FEATURES_NOISE)
-		return 0;
-	return member->announced_features;
-}
-
 void
 node_note_sought(struct node *node)
 {

@@ -61,12 +61,6 @@ void node_receive(struct node *node, const struct address *from, struct bytes da
  * node waits longer before it bootstraps. */
 void node_note_sought(struct node *node);
 
-/* Returns the feature level of the member with that start or, for 0, of the one at the
- * address, which takes longer. Returns 0 if there is none, or if an absent member has
- * had Noise: it may return with an older release. */
-unsigned node_peer_level(
-	const struct node *node, const struct address *address, uint64_t start);
-
 /* Does what is due by now, if anything is. */
 void node_tick(struct node *node, struct now now);
 

@@ -187,7 +187,6 @@ struct member_view {
 	const char *zone;
 	const char *software; /* version of the daemon */
 	unsigned feature_level;
-	bool lacks_noise; /* by that level */
 	struct address address;
 	enum member_state state;
 	uint64_t start; /* random, new at each start of the member */
@@ -239,7 +238,7 @@ member_view_is_too_old(const struct member_view *view)
 
 /* Returns the feature level on which a cluster-wide switch may rely: the highest that
  * all remembered members support. A node that is not synced does not know its members
- * yet, and returns the lowest level. */
+ * yet, and returns 1. */
 unsigned node_feature_level(const struct node *node);
 
 /* Visits the members in order of name, this node among them: start with `*cursor` 0.

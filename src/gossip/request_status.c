@@ -46,6 +46,14 @@ drop_name(enum drop drop)
 	return names[drop];
 }
 
+unsigned
+node_feature_level(const struct node *node)
+{
+	return readiness_is_synced(&node->readiness)
+		       ? roster_feature_level(&node->roster)
+		       : 1;
+}
+
 /* Without any peer's clock, this host's may be the one that is behind. With only one,
  * either may be, so the later clock counts. */
 static uint64_t
@@ -110,7 +118,7 @@ node_status(const struct node *node, struct status *ret_status)
 		.clock_offset_ms = clock_skew_offset_ms(&node->clock_skew, node->now),
 		.clock_is_off = node->clock_skew.is_off,
 		.write_rate_max = node->settings.write_rate_max,
-		.feature_level = roster_feature_level(&node->roster),
+		.feature_level = node_feature_level(node),
 	};
 	if (busy_seed != NULL)
 		ret_status->busy_seed = *busy_seed;

@@ -11,7 +11,6 @@
 #define WIRE_FEATURES 4        /* the highest feature level that this build supports */
 #define WIRE_FEATURES_MIN 4    /* the lowest whose traffic it accepts */
 #define WIRE_FEATURES_VOTERS 2 /* members below it know no voters */
-#define WIRE_FEATURES_NOISE 3  /* the level that encrypts with Noise */
 
 /* A record up to this size is transferred at once, without BUSY or RECEIPT. */
 #define WIRE_UNQUEUED_SIZE_MAX 8192

@@ -49,7 +49,7 @@ bool member_info_has_fault(const struct member_info *info, enum member_fault fau
 static inline bool
 member_is_too_old(unsigned features, bool has_left)
 {
-	return features < (has_left ? WIRE_FEATURES_VOTERS : WIRE_FEATURES);
+	return features < (has_left ? WIRE_FEATURES_VOTERS : WIRE_FEATURES_MIN);
 }
 
 /* Returns the short form of a node's id, its first eight bytes. It is never 0. */

@@ -9,6 +9,7 @@ COMPAT_DATA_TESTS = \
 	tests/compat/data.test \
 	tests/compat/import.test \
 	tests/compat/stop-all.test \
+	tests/compat/too-old.test \
 	tests/compat/voters.test
 
 # The programs of the last release, and the encryption of flynn/noise.

@@ -11,6 +11,7 @@
 #include "control/rpc/reply.h"
 #include "gossip/request.h"
 #include "gossip/settings.h"
+#include "wire/limits.h"
 
 /* A reboot takes less. */
 #define ABSENCE_MS (60 * SECOND_MS)
@@ -72,7 +73,7 @@ has_too_old(const struct node *node)
 	struct member_view view;
 	size_t cursor = 0;
 
-	if (node_feature_level(node) == WIRE_FEATURES)
+	if (node_feature_level(node) >= WIRE_FEATURES_MIN)
 		return false;
 	while (node_next_member(node, &cursor, &view))
 		if (member_view_is_too_old(&view))

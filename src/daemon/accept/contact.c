@@ -182,7 +182,7 @@ take_input(struct contact *contact)
 		if (header_read(&reader, &header) != ERR_OK ||
 			header.cluster != contact->cluster || header.sender == 0)
 			return ERR_MALFORMED;
-		if (header.features < WIRE_FEATURES)
+		if (header.features < WIRE_FEATURES_MIN)
 			return ERR_DENIED;
 		contact->view.start = header.sender;
 	}

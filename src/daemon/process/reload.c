@@ -48,6 +48,9 @@ static const struct timeval check_time = {.tv_sec = 10};
 /* Of the file in memory that gets the output of the check, in every release. */
 #define OUTPUT_NAME "configuration"
 
+/* Tells the check that the daemon which reloads refuses feature levels below 4. */
+#define STRICT_VARIABLE "RUMORD_REQUIRES_LEVEL_4"
+
 /* --- the report --- */
 
 static void
@@ -294,6 +297,22 @@ on_ended(evutil_socket_t signal, short what, void *context)
 	reload->done(reload->context);
 }
 
+/* Returns the environment of the check; free() it. */
+static char **
+copy_environment(void)
+{
+	static char strict[] = STRICT_VARIABLE "=yes";
+	size_t count = 0;
+	char **copy;
+
+	while (environ[count] != nullptr)
+		count++;
+	copy = mem_new_array(count + 2, sizeof(*copy));
+	memcpy(copy, environ, count * sizeof(*copy));
+	copy[count] = strict;
+	return copy;
+}
+
 /* Runs the program with the daemon's own arguments and those for a check. Returns an
  * error number. */
 static int
@@ -304,6 +323,7 @@ spawn(struct reload *reload)
 	size_t count = 0;
 	sigset_t none;
 	sigset_t all;
+	char **environment = copy_environment();
 	char **argv;
 	int error;
 
@@ -325,12 +345,13 @@ spawn(struct reload *reload)
 	posix_spawn_file_actions_adddup2(&actions, reload->output, STDOUT_FILENO);
 	posix_spawn_file_actions_adddup2(&actions, reload->mistakes, STDERR_FILENO);
 	error = posix_spawnp(
-		&reload->child, argv[0], &actions, &attributes, argv, environ);
+		&reload->child, argv[0], &actions, &attributes, argv, environment);
 	if (error != 0)
 		error = posix_spawn(&reload->child, SAME_PROGRAM, &actions, &attributes,
-			argv, environ);
+			argv, environment);
 	posix_spawn_file_actions_destroy(&actions);
 	posix_spawnattr_destroy(&attributes);
+	free(environment);
 	free(argv);
 	return error;
 }
@@ -405,6 +426,12 @@ reload_is_checking(void)
 	ssize_t len = readlink("/proc/self/fd/1", path, sizeof(path));
 
 	return len == (ssize_t)strlen(name) && memcmp(path, name, strlen(name)) == 0;
+}
+
+bool
+reload_is_from_laxer_release(void)
+{
+	return reload_is_checking() && getenv(STRICT_VARIABLE) == nullptr;
 }
 
 void

@@ -54,6 +54,9 @@ void reload_fini(struct reload *reload);
 /* Whether this process is the check of a daemon that reloads into this program. */
 bool reload_is_checking(void);
 
+/* Whether that daemon accepts members which are too old for this program. */
+bool reload_is_from_laxer_release(void);
+
 /* Starts the program again; returns only if that fails. An update may have replaced or
  * removed its file meanwhile. */
 void reload_program(char *argv[]);
