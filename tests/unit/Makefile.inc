@@ -6,7 +6,6 @@ UNIT_TESTS = \
 	%D%/base/test_address %D%/base/test_base64 %D%/base/test_budget %D%/base/test_buffer \
 	%D%/base/test_bytes %D%/base/test_edit_distance %D%/base/test_endpoint %D%/base/test_err \
 	%D%/base/test_hash %D%/base/test_heap %D%/base/test_host_port \
-	%D%/base/test_exponent \
 	%D%/base/test_mem %D%/base/test_pack \
 	%D%/base/test_printable %D%/base/test_prng %D%/base/test_shares %D%/base/test_table \
 	%D%/base/test_text %D%/base/test_timestamp %D%/base/test_tree %D%/base/test_units \

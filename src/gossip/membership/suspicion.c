@@ -2,9 +2,9 @@
 #include "gossip/membership/suspicion.h"
 
 #include <assert.h>
+#include <math.h>
 #include <stdlib.h>
 
-#include "base/exponent.h"
 #include "base/mem.h"
 
 void
@@ -24,9 +24,7 @@ suspicions_fini(struct suspicions *suspicions)
 static uint64_t
 timeout_us(const struct suspicions *suspicions, size_t accuser_count, size_t live_count)
 {
-	double scale = live_count < 10
-			       ? 1
-			       : exponent_log((double)live_count) / exponent_log(10);
+	double scale = live_count < 10 ? 1 : log10((double)live_count);
 	double min = (double)suspicions->settings->suspicion_min_us;
 	double max = min * scale * (double)suspicions->settings->suspicion_max_factor;
 
@@ -37,8 +35,8 @@ timeout_us(const struct suspicions *suspicions, size_t accuser_count, size_t liv
 
 	if (accuser_count > wanted)
 		return (uint64_t)min;
-	return (uint64_t)(max - (max - min) * exponent_log((double)accuser_count) /
-					exponent_log((double)wanted + 1));
+	return (uint64_t)(max - (max - min) * log((double)accuser_count) /
+					log((double)wanted + 1));
 }
 
 static bool

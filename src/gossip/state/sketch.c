@@ -2,9 +2,9 @@
 #include "gossip/state/sketch.h"
 
 #include <assert.h>
+#include <math.h>
 #include <stdlib.h>
 
-#include "base/exponent.h"
 #include "base/hash.h"
 #include "base/mem.h"
 
@@ -221,8 +221,7 @@ likelihood(const struct level *levels, const bool *different, size_t count,
 	double product = 1;
 
 	for (size_t i = 0; i < count; i++) {
-		double differs =
-			chance * (1 - exponent_decay(difference * levels[i].weight));
+		double differs = chance * (1 - exp(-difference * levels[i].weight));
 
 		product *= different[i] ? differs : 1 - differs;
 	}

@@ -2,9 +2,9 @@
 #include "gossip/state/sketch_decoder.h"
 
 #include <assert.h>
+#include <math.h>
 #include <stdlib.h>
 
-#include "base/exponent.h"
 #include "base/mem.h"
 
 void
@@ -143,7 +143,7 @@ expected_equal(size_t count, double difference)
 	double equal = 0;
 
 	for (int i = 0; i < SUM_STEPS; i++)
-		equal += exponent_decay(difference * 2 / (2 + (i + 0.5) * step));
+		equal += exp(-difference * 2 / (2 + (i + 0.5) * step));
 	return equal * step;
 }
 
