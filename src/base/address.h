@@ -47,5 +47,5 @@ const char *address_format_host(
 
 /* Reads the form of address_format(). Without a port, `default_port` is used. A host
  * name is ERR_INVALID, since no names are resolved here. */
-MUST_CHECK enum err address_parse(
+enum err address_parse(
 	const char *text, uint16_t default_port, struct address *ret_address);

@@ -29,7 +29,7 @@ size_t buffer_len(const struct buffer *buffer);
 struct bytes buffer_bytes(const struct buffer *buffer);
 
 /* Appends nothing and returns ERR_TOO_LARGE if the bytes exceed the maximum. */
-MUST_CHECK enum err buffer_append(struct buffer *buffer, struct bytes bytes);
+enum err buffer_append(struct buffer *buffer, struct bytes bytes);
 
 /* Returns room for `len` more bytes at the back, or NULL if they exceed the maximum.
  * The bytes only become part of the content with buffer_commit(). */

@@ -24,5 +24,5 @@ const char *endpoint_format(
 /* Reads the form of endpoint_format(). Without a port, `default_port` is used. The name
  * of an interface begins with a letter; the interface does not have to exist. Returns
  * ERR_INVALID for any other text. */
-MUST_CHECK enum err endpoint_parse(
+enum err endpoint_parse(
 	const char *text, uint16_t default_port, struct endpoint *ret_endpoint);

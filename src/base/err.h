@@ -29,8 +29,6 @@ enum [[nodiscard]] err {
 	ERR_COUNT,     /* not a code */
 };
 
-#define MUST_CHECK __attribute__((warn_unused_result))
-
 /* Returns the name of the code in `data.reason` of the control protocol. It never
  * changes. */
 const char *err_name(enum err err);

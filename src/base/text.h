@@ -28,7 +28,7 @@ struct text {
  * message. Returns ERR_MALFORMED for a NUL, UTF-16 or UTF-32. For other bytes that
  * are not UTF-8 it returns ERR_INVALID, and `data` is whole, so that a reader of stored
  * state can continue. */
-MUST_CHECK enum err text_decode(struct text *text, struct bytes raw, const char *name);
+enum err text_decode(struct text *text, struct bytes raw, const char *name);
 
 /* Wipes the data, which may be secret. */
 void text_fini(struct text *text);

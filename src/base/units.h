@@ -34,7 +34,7 @@ struct units_range {
  * ERR_INVALID, it writes the reason, such as "`5x` is not a whole number", unless
  * `reason` is NULL. The reason contains a part of the text, so escape it before it is
  * printed on a terminal. */
-MUST_CHECK enum err units_parse(const struct units_range *range, const char *text,
+enum err units_parse(const struct units_range *range, const char *text,
 	uint64_t *ret_number, char *reason);
 
 /* The size of the longest text of the functions below, with its NUL. */

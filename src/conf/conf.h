@@ -140,7 +140,7 @@ void conf_tell(struct conf *conf, int level, const char *format, ...)
  * rule that was dropped or has an unknown subject. An advertised address without a port
  * gets the port of node.bind. Returns ERR_INVALID if any message is an error, also an
  * earlier one. */
-MUST_CHECK enum err conf_check(struct conf *conf);
+enum err conf_check(struct conf *conf);
 
 /* --- looking at it --- */
 

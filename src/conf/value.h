@@ -11,5 +11,5 @@
  * settings if the field is there. A field of type CONF_TEXT or CONF_NAME points to
  * `text` afterwards. Returns ERR_INVALID and writes the reason if the text is not
  * valid. */
-MUST_CHECK enum err value_parse(const struct conf_key *key, const char *text,
-	void *conf, char reason[CONF_REASON_SIZE]);
+enum err value_parse(const struct conf_key *key, const char *text, void *conf,
+	char reason[CONF_REASON_SIZE]);

@@ -53,5 +53,5 @@ struct daemon {
 
 /* Listens for local clients. `leave` and `reload` are called with the daemon when a
  * client requests that. Logs the reason of an error. */
-MUST_CHECK enum err host_start(struct daemon *daemon, void (*leave)(void *daemon),
+enum err host_start(struct daemon *daemon, void (*leave)(void *daemon),
 	void (*reload)(void *daemon));

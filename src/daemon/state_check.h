@@ -21,4 +21,4 @@ enum daemon_exit state_check_rows(const struct conf *conf);
  * the caller is not the daemon's user and cannot read the files.
  *
  * Root takes the effective ids of the state directory's owner during the call. */
-MUST_CHECK enum err keys_check(const struct conf *conf, const char *state_dir);
+enum err keys_check(const struct conf *conf, const char *state_dir);

@@ -25,5 +25,4 @@ struct invitation_text {
 /* Returns ERR_NOT_FOUND if the text has no invitation in this format, and ERR_INVALID
  * if one is incomplete or two differ. The words themselves may still be invalid. The
  * caller wipes `found`. */
-MUST_CHECK enum err invitation_text_find(
-	const char *text, struct invitation_text *found);
+enum err invitation_text_find(const char *text, struct invitation_text *found);

@@ -31,8 +31,7 @@ void node_free(struct node *node);
  * node_next_row() tells to remove their rows. Rows of KEPT_OWN that are not the node's
  * are ignored. Rows of KEPT_TOMBSTONE may update or remove earlier ones. ERR_MALFORMED
  * for anything else. */
-MUST_CHECK enum err node_restore(
-	struct node *node, const struct row *row, struct now now);
+enum err node_restore(struct node *node, const struct row *row, struct now now);
 
 /* Provides the value of the row OLD_WRITERS_KEY, which the node borrows for as long as
  * it answers requests. */
@@ -71,7 +70,7 @@ uint64_t node_deadline(const struct node *node);
 /* --- streams: reliable, ordered, numbered by the node --- */
 
 /* Somebody opened a stream to this node. ERR_BUSY: refuse it. */
-MUST_CHECK enum err node_stream_accept(struct node *node, const struct address *from,
+enum err node_stream_accept(struct node *node, const struct address *from,
 	struct now now, uint32_t *ret_stream);
 
 /* A stream asked for by OUTPUT_STREAM_OPEN is established. */
@@ -79,7 +78,7 @@ void node_stream_connected(struct node *node, uint32_t stream, struct now now);
 
 /* Bytes came in, in any portions. Anything but ERR_OK: the peer broke the format; the
  * driver closes the stream, the node has forgotten it. */
-MUST_CHECK enum err node_stream_receive(
+enum err node_stream_receive(
 	struct node *node, uint32_t stream, struct bytes bytes, struct now now);
 
 /* Takes up to `size` bytes to send, as soon as the stream can carry them; 0 for none

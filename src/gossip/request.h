@@ -24,7 +24,7 @@ struct node;
 const char *version_format(struct version version, char text[VERSION_TEXT_SIZE]);
 
 /* ERR_INVALID for another shape, and for a stamp of 0, which stands for no version. */
-MUST_CHECK enum err version_parse(const char *text, struct version *ret_version);
+enum err version_parse(const char *text, struct version *ret_version);
 
 struct record;
 
@@ -72,7 +72,7 @@ struct version node_resolve_version(
 
 /* ERR_NOT_FOUND when absent, expired, deleted, or a fact of a node that is not alive
  * and `all` is not set. ERR_INVALID for a key that breaks the rules. */
-MUST_CHECK enum err node_get(
+enum err node_get(
 	const struct node *node, struct bytes key, bool all, struct item *ret_item);
 
 /* Returns whether the node has a tombstone for the shared key. */
@@ -91,17 +91,17 @@ void node_set_user(struct node *node, struct user user);
 /* ERR_INVALID, ERR_TOO_LARGE, ERR_QUOTA, ERR_NOT_OWNER, ERR_CONFLICT, ERR_LEFT,
  * ERR_DUPLICATE for a fact of a node whose name another live node has too, or ERR_RATE
  * beyond `write_rate_max`. `ret_version` may be NULL. */
-MUST_CHECK enum err node_set(struct node *node, const struct write *write,
-	struct now now, struct version *ret_version);
+enum err node_set(struct node *node, const struct write *write, struct now now,
+	struct version *ret_version);
 
 /* As node_set(), and ERR_NOT_FOUND when there is nothing to delete. */
-MUST_CHECK enum err node_delete(struct node *node, struct bytes key,
-	struct version if_version, struct now now, struct version *ret_version);
+enum err node_delete(struct node *node, struct bytes key, struct version if_version,
+	struct now now, struct version *ret_version);
 
 /* Writes the value that is there again, with another time to live. As node_delete();
  * ERR_QUOTA for an ephemeral key in a full state. */
-MUST_CHECK enum err node_touch(struct node *node, const struct touch *touch,
-	struct now now, struct version *ret_version);
+enum err node_touch(struct node *node, const struct touch *touch, struct now now,
+	struct version *ret_version);
 
 /* Deletes an ephemeral key whose program has gone, if it is still at that version. A
  * lock is handed over first, so its key is deleted in a later turn. */
@@ -139,8 +139,8 @@ struct settling;
  * calls node_end_settle() after all. A lock that is granted is renewed until it is
  * released, or somebody else writes it. When the renewals fail for long, OUTPUT_LOST
  * tells that the lock is lost; its key is deleted when the lease expires. */
-MUST_CHECK enum err node_settle(struct node *node, const struct settle *settle,
-	struct now now, struct settling **ret_settling);
+enum err node_settle(struct node *node, const struct settle *settle, struct now now,
+	struct settling **ret_settling);
 
 /* It fails with ERR_CONFLICT when another node was first or holds a lock, ERR_TIMEOUT
  * when the key was written, but too few members can confirm that any more,
@@ -260,14 +260,14 @@ bool node_next_peer(
 
 /* Initializes the state as it is, which starts a new cluster; does nothing if it is
  * initialized. ERR_CONFLICT when an initialized member answers. */
-MUST_CHECK enum err node_bootstrap(struct node *node, struct now now);
+enum err node_bootstrap(struct node *node, struct now now);
 
 /* Has all nodes forget the members of that name, or the one with that id in hexadecimal
  * digits, with their facts; live ones of that name stay. ERR_NOT_FOUND when there is
  * none, ERR_CONFLICT when all that there are may be alive. Forgetting voters without a
  * quorum overrides the voter list if the others are enough; see node_quorum().
  * Otherwise a voter that this node has never known gets ERR_UNREACHABLE. */
-MUST_CHECK enum err node_forget(
+enum err node_forget(
 	struct node *node, struct bytes member, struct now now, size_t *ret_count);
 
 /* Tells the others that this node goes; NOTICE_LEAVE_DONE follows when enough of them
@@ -283,7 +283,7 @@ void node_stop(struct node *node, struct now now);
 /* Begins to find out which members have the key as this node has it now. The caller
  * looks after each turn of the node, and calls node_end_reach() after all. As
  * node_get(); ERR_BUSY while another one is looked for. */
-MUST_CHECK enum err node_reach(
+enum err node_reach(
 	struct node *node, struct bytes key, struct now now, struct item *ret_item);
 
 /* False when the key was written again or deleted, so that nobody will say more. */
@@ -318,7 +318,7 @@ bool node_next_change(struct node *node, struct change *ret_change);
  * The diff then fails with ERR_UNREACHABLE when there was no stream or it broke,
  * ERR_TIMEOUT, ERR_TOO_LARGE when more differs than can be told apart, or what was
  * wrong with what the member said. */
-MUST_CHECK enum err node_diff(struct node *node, struct bytes member, struct now now,
+enum err node_diff(struct node *node, struct bytes member, struct now now,
 	struct state_diff **ret_diff);
 
 /* Forgets a diff, and gives it up when it is running. */

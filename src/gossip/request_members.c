@@ -197,7 +197,7 @@ forget_peers(struct node *node, struct bytes text)
 			continue;
 		/* A node without the state cannot tell whether the peer is alive. */
 		if (readiness_is_synced(&node->readiness))
-			(void)!own_write(&node->own_writes, &view, node->now, NULL);
+			(void)own_write(&node->own_writes, &view, node->now, NULL);
 		remembered_forget(&node->members, short_id_of(peer.id));
 		count++;
 	}

@@ -39,8 +39,8 @@ typedef void (*resolver_handler)(void *context, const char *name,
 	const struct address *addresses, size_t count, const char *why);
 
 /* ERR_IO with errno set when the system refuses. */
-MUST_CHECK enum err resolver_new(struct event_base *base, resolver_handler handler,
-	void *context, struct resolver **ret_resolver);
+enum err resolver_new(struct event_base *base, resolver_handler handler, void *context,
+	struct resolver **ret_resolver);
 
 /* Answers not yet given are dropped. Never waits: threads that are stuck in the
  * system's resolver are left to end by themselves. */
@@ -51,5 +51,5 @@ void resolver_free(struct resolver *resolver);
  * text of another shape, ERR_BUSY when too many questions wait. An accepted question
  * gets exactly one answer, never during this call. Text that still waits for its answer
  * is the same question: asking it again succeeds and adds no answer. */
-MUST_CHECK enum err resolver_ask(
+enum err resolver_ask(
 	struct resolver *resolver, const char *name, uint16_t default_port);

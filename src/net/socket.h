@@ -9,12 +9,12 @@
  * becomes the IPv4 wildcard. An address that the host does not have is bound all the
  * same, and serves as soon as it has it. `ret_address` is what was bound, with its
  * port. ERR_IO with errno set. */
-MUST_CHECK enum err socket_bind(const struct endpoint *bind, int type, int *ret_socket,
+enum err socket_bind(const struct endpoint *bind, int type, int *ret_socket,
 	struct address *ret_address);
 
 /* Binds the caller's socket in the same way, but only to exactly this address.
  * `interface` may be empty. */
-MUST_CHECK bool socket_bind_existing(
+[[nodiscard]] bool socket_bind_existing(
 	int socket, const struct address *address, const char *interface);
 
 /* Every IPv4 and IPv6 path carries segments of this size (RFC 9293). */
@@ -24,7 +24,7 @@ MUST_CHECK bool socket_bind_existing(
  * leaves by the interface of `from`, and from its host unless that is a wildcard or of
  * the other family. `segment_size` limits both directions, unless it is 0. Returns -1
  * when it fails at once. */
-MUST_CHECK int socket_connect(
+[[nodiscard]] int socket_connect(
 	const struct endpoint *from, const struct address *to, int segment_size);
 
 /* What the system knows about a stream socket; 0 where it does not tell. */

@@ -79,9 +79,8 @@ struct tcp_settings {
 /* Binds and listens, as socket_bind() says (net/socket.h); when the interface is not
  * there, as soon as it is, and until then connecting fails. ERR_IO with errno set when
  * the address cannot be bound. Port 0 takes any free port. */
-MUST_CHECK enum err tcp_new(struct event_base *base,
-	const struct tcp_settings *settings, const struct tcp_handlers *handlers,
-	void *context, struct tcp **ret_tcp);
+enum err tcp_new(struct event_base *base, const struct tcp_settings *settings,
+	const struct tcp_handlers *handlers, void *context, struct tcp **ret_tcp);
 
 /* Breaks off every stream without calling handlers. */
 void tcp_free(struct tcp *tcp);

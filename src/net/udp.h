@@ -54,7 +54,7 @@ struct udp_counters {
 /* Binds and starts receiving, as socket_bind() says (net/socket.h); when the interface
  * is not there, as soon as it is, and until then nothing leaves. ERR_IO with errno set
  * when the address cannot be bound. Port 0 takes any free port, see udp_address(). */
-MUST_CHECK enum err udp_new(struct event_base *base, const struct endpoint *bind,
+enum err udp_new(struct event_base *base, const struct endpoint *bind,
 	udp_receive_handler handler, void *context, struct udp **ret_udp);
 
 /* What is still queued is lost; see udp_flush(). */

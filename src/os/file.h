@@ -11,25 +11,26 @@
 /* Durable writes. The functions that return bool set errno when they fail. */
 
 /* Retries short and interrupted writes. */
-MUST_CHECK bool file_write_all(int fd, struct bytes content);
+[[nodiscard]] bool file_write_all(int fd, struct bytes content);
 
 /* Appends a whole regular file to `content`; EFBIG if it does not fit. */
-MUST_CHECK bool file_read_all(int fd, struct buffer *content);
+[[nodiscard]] bool file_read_all(int fd, struct buffer *content);
 
 /* The same for a path. Follows a symbolic link, and waits for no FIFO. */
-MUST_CHECK bool file_read(const char *path, struct buffer *content);
+[[nodiscard]] bool file_read(const char *path, struct buffer *content);
 
 /* The same for a name in a directory, but follows no symbolic link. */
-MUST_CHECK bool file_read_at(int directory, const char *name, struct buffer *content);
+[[nodiscard]] bool file_read_at(
+	int directory, const char *name, struct buffer *content);
 
 /* Returns the target of a symbolic link, or NULL; free() it. */
 char *link_read_at(int directory, const char *name);
 
 /* Makes the entries of an open directory durable. */
-MUST_CHECK bool directory_flush(int fd);
+[[nodiscard]] bool directory_flush(int fd);
 
 /* The same for the directory that contains the path. */
-MUST_CHECK bool directory_flush_parent(const char *path);
+[[nodiscard]] bool directory_flush_parent(const char *path);
 
 /* A file that is written under a temporary name, and gets its final name only when it
  * is complete and on disk. Call atomic_file_close() after either open function, also if
@@ -43,18 +44,19 @@ struct atomic_file {
 
 /* Creates `temporary`, with `mode` less the umask. Waits for another process that uses
  * that name, and replaces a file that a killed one has left. */
-MUST_CHECK bool atomic_file_open(
+[[nodiscard]] bool atomic_file_open(
 	struct atomic_file *file, int directory, const char *temporary, mode_t mode);
 
 /* Creates a file with mode 0600 and an unused name that begins with `prefix`. */
-MUST_CHECK bool atomic_file_open_unique(struct atomic_file *file, const char *prefix);
+[[nodiscard]] bool atomic_file_open_unique(
+	struct atomic_file *file, const char *prefix);
 
 /* For a caller that needs the content on disk before the commit. Write nothing more. */
-MUST_CHECK bool atomic_file_flush(struct atomic_file *file);
+[[nodiscard]] bool atomic_file_flush(struct atomic_file *file);
 
 /* Flushes the file and gives it its final name. Unless it `replaces`, an existing file
  * is EEXIST. The name is durable once the caller has flushed the directory. */
-MUST_CHECK bool atomic_file_commit(
+[[nodiscard]] bool atomic_file_commit(
 	struct atomic_file *file, int directory, const char *path, bool replaces);
 
 /* Removes the temporary name, if it is still there. Preserves errno. */

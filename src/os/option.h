@@ -78,7 +78,7 @@ size_t option_distance(const char *typed, const char *name);
 /* Reads the next option of a group, or else of the next word, which must begin with a
  * hyphen and be neither "-" nor "--". Returns ERR_NOT_FOUND for an unknown option,
  * ERR_MALFORMED for a missing argument and ERR_INVALID for an unexpected one. */
-MUST_CHECK enum err option_read(struct option_parser *parser);
+enum err option_read(struct option_parser *parser);
 
 /* Reads the next option of a program that takes no operands. Returns false at the end
  * and after an error. An operand is reported last, so that a later --help works. */

@@ -20,8 +20,7 @@ struct socket_file {
 /* ERR_DUPLICATE when a process listens at the path; ERR_IO with errno, which is EEXIST
  * when the path is no socket. The caller closes the descriptor, before or after
  * socket_file_fini(). */
-MUST_CHECK enum err socket_file_init(
-	struct socket_file *file, const char *path, mode_t mode);
+enum err socket_file_init(struct socket_file *file, const char *path, mode_t mode);
 
 /* Lets the socket outlast this process image, with its file: whoever connects meanwhile
  * waits. Returns a descriptor that execve(2) leaves open. */

@@ -11,10 +11,8 @@
 
 /* Reads to the end of the file, but at most one byte more than `size_max`. Returns
  * ERR_TOO_LARGE, ERR_IO, or an error of text_decode(). */
-MUST_CHECK enum err text_read(
-	struct text *text, int fd, const char *name, size_t size_max);
+enum err text_read(struct text *text, int fd, const char *name, size_t size_max);
 
 /* As text_read(). Also returns ERR_NOT_FOUND, ERR_DENIED, and ERR_TIMEOUT for a FIFO
  * that no process opens for writing within a few seconds. */
-MUST_CHECK enum err text_read_file(
-	struct text *text, const char *path, size_t size_max);
+enum err text_read_file(struct text *text, const char *path, size_t size_max);

@@ -54,5 +54,5 @@ void forgotten_merge(
 void forgotten_write(const struct forgotten *list, size_t size, struct writer *writer);
 
 /* Returns ERR_MALFORMED unless the reader is at a result of forgotten_write(). */
-MUST_CHECK enum err forgotten_read(
+enum err forgotten_read(
 	struct reader *reader, struct now now, struct forgotten *ret_list);

@@ -85,4 +85,4 @@ void graces_merge(struct graces *graces, const struct graces *other, uint64_t ke
 void graces_write(const struct graces *graces, struct writer *writer);
 
 /* Returns ERR_MALFORMED unless the reader is at a result of graces_write(). */
-MUST_CHECK enum err graces_read(struct reader *reader, struct graces *ret_graces);
+enum err graces_read(struct reader *reader, struct graces *ret_graces);

@@ -17,5 +17,5 @@ struct key_request {
 #define KEY_REQUEST_REASON_SIZE 512
 
 /* On an error the keyring is to be discarded, and `reason` says what to do. */
-MUST_CHECK enum err key_request_apply(const struct key_request *request,
-	struct keyring *keyring, char reason[KEY_REQUEST_REASON_SIZE]);
+enum err key_request_apply(const struct key_request *request, struct keyring *keyring,
+	char reason[KEY_REQUEST_REASON_SIZE]);

@@ -57,8 +57,8 @@ bool rotation_take_notice(struct rotation *rotation, const struct key *over,
 
 /* Begins a change, which ends with rotation_keys_written() and is not retried. Must not
  * be called while there is a `next`. On an error `reason` says what to do. */
-MUST_CHECK enum err rotation_change(struct rotation *rotation,
-	const struct key_request *request, char reason[KEY_REQUEST_REASON_SIZE]);
+enum err rotation_change(struct rotation *rotation, const struct key_request *request,
+	char reason[KEY_REQUEST_REASON_SIZE]);
 
 /* See retirement_forget(). It has no outputs. */
 bool rotation_forget(struct rotation *rotation, struct bytes member, struct now now);

@@ -85,21 +85,21 @@ bool key_is_better(const struct key *key, const struct key *other);
 
 /* Adds a key. Returns ERR_DUPLICATE if it is there already, also under another number,
  * and ERR_TOO_LARGE if there are KEY_COUNT_MAX others. */
-MUST_CHECK enum err keyring_add(struct keyring *keyring, uint32_t number,
-	enum key_kind kind, const uint8_t secret[KEY_SECRET_SIZE]);
+enum err keyring_add(struct keyring *keyring, uint32_t number, enum key_kind kind,
+	const uint8_t secret[KEY_SECRET_SIZE]);
 
 /* Adds a key that another member has sent in a packet sealed with `over`. Returns
  * ERR_DENIED if a better key came by hand, as `over` may have been stolen, ERR_BUSY
  * until the last key that was received is on disk, ERR_INVALID if the number is so high
  * that soon no higher one would be left, or an error of keyring_add(). */
-MUST_CHECK enum err keyring_receive(struct keyring *keyring, const struct key *over,
+enum err keyring_receive(struct keyring *keyring, const struct key *over,
 	uint32_t number, const uint8_t secret[KEY_SECRET_SIZE]);
 
 /* Adds a new random key that is better than all others. */
-MUST_CHECK enum err keyring_make(struct keyring *keyring);
+enum err keyring_make(struct keyring *keyring);
 
 /* The same with the caller's random bytes. */
-MUST_CHECK enum err keyring_make_from(
+enum err keyring_make_from(
 	struct keyring *keyring, const uint8_t random[KEY_SECRET_SIZE]);
 
 /* All keys are on disk now, or there is no disk to keep them on. */
@@ -123,5 +123,4 @@ void key_format(const struct key *key, char text[KEY_TEXT_SIZE]);
 
 /* Reads a line of a key file and adds the key. The number may be missing, then it is 1.
  * Returns ERR_INVALID, and why, if the line is no key. */
-MUST_CHECK enum err keyring_read(
-	struct keyring *keyring, struct bytes line, const char **ret_why);
+enum err keyring_read(struct keyring *keyring, struct bytes line, const char **ret_why);

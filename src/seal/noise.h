@@ -51,18 +51,18 @@ struct noise_keys {
 
 void noise_write_first(struct noise *noise, const struct noise_setup *setup,
 	struct bytes payload, uint8_t *ret_message);
-MUST_CHECK bool noise_read_first(struct noise *noise, const struct noise_setup *setup,
-	struct bytes message, uint8_t *ret_payload);
+[[nodiscard]] bool noise_read_first(struct noise *noise,
+	const struct noise_setup *setup, struct bytes message, uint8_t *ret_payload);
 
 /* These leave the state unchanged, so a forged message does not end a handshake. */
-MUST_CHECK bool noise_write_second(const struct noise *noise, struct bytes payload,
+[[nodiscard]] bool noise_write_second(const struct noise *noise, struct bytes payload,
 	uint8_t *ret_message, struct noise_keys *ret_keys);
-MUST_CHECK bool noise_read_second(const struct noise *noise, struct bytes message,
+[[nodiscard]] bool noise_read_second(const struct noise *noise, struct bytes message,
 	uint8_t *ret_payload, struct noise_keys *ret_keys);
 
 /* ENCRYPT() and DECRYPT() of §4.2. A transport message has no associated data, and `n`
  * counts the messages of its direction from 0. */
 void noise_encrypt(const uint8_t k[NOISE_KEY_SIZE], uint64_t n, struct bytes ad,
 	struct bytes plaintext, uint8_t *ret_ciphertext);
-MUST_CHECK bool noise_decrypt(const uint8_t k[NOISE_KEY_SIZE], uint64_t n,
+[[nodiscard]] bool noise_decrypt(const uint8_t k[NOISE_KEY_SIZE], uint64_t n,
 	struct bytes ad, struct bytes ciphertext, uint8_t *ret_plaintext);

@@ -49,9 +49,8 @@ struct init_outcome {
 
 /* Reads an INIT. Returns ERR_FOREIGN if the keyring lacks its key, and ERR_MALFORMED if
  * it is not authentic. */
-MUST_CHECK enum err responder_take_init(struct responder *responder,
-	const struct address *from, struct bytes packet, uint64_t now_us,
-	struct init_outcome *ret_outcome);
+enum err responder_take_init(struct responder *responder, const struct address *from,
+	struct bytes packet, uint64_t now_us, struct init_outcome *ret_outcome);
 
 /* An authentic packet has arrived in a half-open session, which the caller now owns.
  * Returns the address at which the handshake has shown the initiator to be. */

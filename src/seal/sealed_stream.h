@@ -59,7 +59,7 @@ size_t sealed_stream_greeting_left(const struct sealed_stream *stream);
  * the stream is of no use: ERR_VERSION if the other side seals nothing, ERR_FOREIGN if
  * it has no key of the keyring, ERR_MALFORMED if it is no rumord. ERR_DENIED means a
  * handshake from before Noise, which is no fault: 0.7 tries it after any refusal. */
-MUST_CHECK enum err sealed_stream_greet(
+enum err sealed_stream_greet(
 	struct sealed_stream *stream, struct bytes bytes, struct buffer *output);
 
 /* After the greeting, for the opener: returns the name of the agreed key, and the
@@ -74,5 +74,5 @@ void sealed_stream_send(
 /* After the greeting: takes bytes from the other side and appends what they contain to
  * `plain`. Returns ERR_MALFORMED if they were changed, or ERR_FOREIGN if its key was
  * revoked; the stream is then of no use. */
-MUST_CHECK enum err sealed_stream_receive(
+enum err sealed_stream_receive(
 	struct sealed_stream *stream, struct bytes bytes, struct buffer *plain);

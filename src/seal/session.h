@@ -109,6 +109,6 @@ struct bytes session_seal(const struct sessions *sessions,
 
 /* Decrypts a packet for this session; `room` gets its body. Returns false if it was
  * changed or is too long. Does not detect replays. */
-MUST_CHECK bool session_open(const struct sessions *sessions,
+[[nodiscard]] bool session_open(const struct sessions *sessions,
 	const struct session *session, struct bytes bytes, uint8_t *room, size_t size,
 	struct session_packet *ret_packet);

@@ -15,12 +15,11 @@ struct folder {
  * as before a mount. The other errors are ERR_BUSY, ERR_DENIED, ERR_INVALID if it
  * cannot exist at that path, and ERR_IO if the disk fails, which may pass; each with a
  * reason. */
-MUST_CHECK enum err folder_open(
+enum err folder_open(
 	struct folder *folder, bool makes, char reason[STORAGE_REASON_SIZE]);
 
 /* Opens an existing folder that a daemon may be using. */
-MUST_CHECK enum err folder_open_unlocked(
-	struct folder *folder, char reason[STORAGE_REASON_SIZE]);
+enum err folder_open_unlocked(struct folder *folder, char reason[STORAGE_REASON_SIZE]);
 
 /* Returns how many bytes its file system has room for, or UINT64_MAX if it tells no
  * limit. */
@@ -34,8 +33,7 @@ char *folder_file(const struct folder *folder, const char *name);
 
 /* Returns ERR_DENIED if the open file belongs to another user and this process is root:
  * what root writes there its owner could not use. */
-MUST_CHECK enum err folder_check_owner(
-	int fd, const char *path, char reason[STORAGE_REASON_SIZE]);
+enum err folder_check_owner(int fd, const char *path, char reason[STORAGE_REASON_SIZE]);
 
 /* Writes "cannot `what` `path`" and errno into the reason. If permissions are the cause
  * it also names the owner of the path and the user of this process. Returns ERR_DENIED,

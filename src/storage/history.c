@@ -181,7 +181,7 @@ flush(struct history *history)
 
 	history->flush_us = 0;
 	if (!file->is_flushed && !file->needs_rewrite)
-		(void)!history_file_flush(file);
+		(void)history_file_flush(file);
 }
 
 static uint64_t

@@ -41,7 +41,7 @@ struct history_settings {
 
 /* Copies the settings and their texts. Returns ERR_IO, with errno, if the system allows
  * no thread. */
-MUST_CHECK enum err history_open(
+enum err history_open(
 	const struct history_settings *settings, struct history **ret_history);
 
 /* A descriptor that is readable after a job or a change of `is_failing`, until the next

@@ -24,5 +24,4 @@ struct compaction {
 };
 
 /* Returns ERR_IO, with a message in the file's statistics. */
-MUST_CHECK enum err history_compact(
-	struct history_file *file, struct compaction *compaction);
+enum err history_compact(struct history_file *file, struct compaction *compaction);

@@ -66,10 +66,10 @@ uint64_t history_file_capacity(const struct history_file *file);
 
 /* Appends a queue of entries. After an error the caller retries, or drops the queue,
  * which replaces its revisions by gaps. */
-MUST_CHECK enum err history_file_append(struct history_file *file, struct bytes queue);
+enum err history_file_append(struct history_file *file, struct bytes queue);
 void history_file_drop(struct history_file *file, struct bytes queue);
 
-MUST_CHECK enum err history_file_flush(struct history_file *file);
+enum err history_file_flush(struct history_file *file);
 
 /* Sets `is_failing`, and a message with errno. Returns ERR_IO. */
 enum err history_file_fail(

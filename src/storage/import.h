@@ -19,8 +19,8 @@
  * that. The `path` of the journal is NULL. Returns ERR_NOT_FOUND if there is no
  * database, ERR_MALFORMED if it is damaged, ERR_VERSION in a build without LMDB
  * (import_omitted.c), ERR_DENIED or ERR_IO, each with a reason. */
-MUST_CHECK enum err import_load(struct journal_reader *reader,
-	const struct folder *folder, char reason[STORAGE_REASON_SIZE]);
+enum err import_load(struct journal_reader *reader, const struct folder *folder,
+	char reason[STORAGE_REASON_SIZE]);
 
 /*
  * Converts the rows of version 0.1 to those of gossip/state/disk_rows.h. The new
@@ -40,4 +40,4 @@ struct renewal {
 
 /* Replaces an old row by the new one, which is valid until the next call. The rows of
  * KEPT_OWN come first. Returns ERR_MALFORMED if it is not such a row. */
-MUST_CHECK enum err import_renew(struct renewal *renewal, struct row *row);
+enum err import_renew(struct renewal *renewal, struct row *row);

@@ -32,8 +32,7 @@ enum import_status import_status(
 	const struct folder *folder, bool has_journal, uint64_t *ret_fingerprint);
 
 /* Writes and flushes the temporary receipt. Returns ERR_IO, with errno set. */
-MUST_CHECK enum err import_receipt_prepare(
-	const struct folder *folder, uint64_t fingerprint);
+enum err import_receipt_prepare(const struct folder *folder, uint64_t fingerprint);
 
 /* Gives a temporary receipt its name, once the journal exists. After a failure the next
  * start tries again. */

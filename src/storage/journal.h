@@ -46,7 +46,7 @@ struct journal {
 /* Errors are ERR_IO with errno. Unless `is_broken` is set, the call can be repeated. */
 
 /* Creates an empty file, or empties one. The journal must be closed. */
-MUST_CHECK enum err journal_create(struct journal *journal, const char *path);
+enum err journal_create(struct journal *journal, const char *path);
 
 /* The rows of one commit, as the batches that they become. */
 struct batches {
@@ -61,14 +61,13 @@ void batches_put(struct batches *batches, const struct row *row);
 
 /* Appends the rows as one commit, and flushes the file if `flushes`. Returns
  * ERR_NOT_FOUND if somebody has removed the file or replaced it. */
-MUST_CHECK enum err journal_append(
-	struct journal *journal, struct batches *batches, bool flushes);
+enum err journal_append(struct journal *journal, struct batches *batches, bool flushes);
 
 /* Flushes the head, which otherwise reaches the disk with the next commit. */
-MUST_CHECK enum err journal_flush(struct journal *journal);
+enum err journal_flush(struct journal *journal);
 
 /* Records durably that the file has a whole state. All rows must have been flushed. */
-MUST_CHECK enum err journal_complete(struct journal *journal);
+enum err journal_complete(struct journal *journal);
 
 /* Whether the file has grown so much since its rewrite that the next one is due. */
 bool journal_is_long(const struct journal *journal);

@@ -56,11 +56,11 @@ struct journal_reader {
  * newer format, ERR_FOREIGN if it has the other byte order, ERR_MALFORMED if flushed
  * data is damaged or the disk cannot read it, or ERR_IO with errno if it cannot be
  * opened. After ERR_MALFORMED, `journal.end` is the offset of the damage. */
-MUST_CHECK enum err journal_load(struct journal_reader *reader, const char *path);
+enum err journal_load(struct journal_reader *reader, const char *path);
 
 /* Like journal_load(), but finds every valid batch of a damaged file. Returns
  * ERR_MALFORMED only if it is no regular file. */
-MUST_CHECK enum err journal_salvage(struct journal_reader *reader, const char *path);
+enum err journal_salvage(struct journal_reader *reader, const char *path);
 
 /* Evicts the file from the page cache, so that a check reads what the disk holds. */
 void journal_uncache(const char *path);

@@ -71,19 +71,18 @@ void journals_fini(struct journals *journals);
 /* Loads the readers, and changes nothing. The directory must be open. Warnings about a
  * commit that is not complete are left out if a daemon `may_be_running`. Returns the
  * errors of journal_load() and import_load(), with a reason. */
-MUST_CHECK enum err journals_load(struct journals *journals, bool may_be_running,
+enum err journals_load(struct journals *journals, bool may_be_running,
 	char reason[STORAGE_REASON_SIZE]);
 
 /* See storage_check_access(). */
-MUST_CHECK enum err journals_check_access(
+enum err journals_check_access(
 	const struct journals *journals, char reason[STORAGE_REASON_SIZE]);
 
 /* Locks the directory, loads the readers and sets the stage; see storage_open(). */
-MUST_CHECK enum err journals_open(
-	struct journals *journals, char reason[STORAGE_REASON_SIZE]);
+enum err journals_open(struct journals *journals, char reason[STORAGE_REASON_SIZE]);
 
 /* Returns ERR_MALFORMED, with a reason, if rows could not be read after the check. */
-MUST_CHECK enum err journals_check_reading(
+enum err journals_check_reading(
 	const struct journals *journals, char reason[STORAGE_REASON_SIZE]);
 
 /* To be called with each row that is read. Returns true if it describes a file, and is
@@ -103,16 +102,15 @@ void journals_end_reading(struct journals *journals);
 
 /* Begins a rebuild or a compaction, unless one is under way. Once a rebuild has filled
  * the disk, this returns ERR_QUOTA until there is room for `size` bytes of rows. */
-MUST_CHECK enum err journals_begin_rewrite(
+enum err journals_begin_rewrite(
 	struct journals *journals, uint64_t size, char reason[STORAGE_REASON_SIZE]);
 
-MUST_CHECK enum err journals_commit(struct journals *journals, struct batches *batches,
+enum err journals_commit(struct journals *journals, struct batches *batches,
 	const struct commit *commit, char reason[STORAGE_REASON_SIZE]);
 
 /* Flushes the journal and verifies its checksums, between rewrites. Returns
  * ERR_MALFORMED, and the stage becomes JOURNALS_LOST, if it is damaged. */
-MUST_CHECK enum err journals_scrub(
-	struct journals *journals, char reason[STORAGE_REASON_SIZE]);
+enum err journals_scrub(struct journals *journals, char reason[STORAGE_REASON_SIZE]);
 
 /* Whether all commits so far would survive a power cut. */
 bool journals_are_durable(const struct journals *journals);

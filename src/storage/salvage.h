@@ -48,6 +48,6 @@ struct salvage_result {
  * gets the owner of the old one. Returns ERR_DUPLICATE if nothing is damaged,
  * ERR_MALFORMED if no batch is valid, and the errors of storage_inspect(); each with a
  * reason, and with the state unchanged. */
-MUST_CHECK enum err salvage(const char *folder, const struct row *if_lossy,
+enum err salvage(const char *folder, const struct row *if_lossy,
 	const struct salvage_listener *listener, char reason[STORAGE_REASON_SIZE],
 	struct salvage_result *ret_result);

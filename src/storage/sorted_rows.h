@@ -23,5 +23,5 @@ void sorted_rows_free(struct sorted_rows *sorted);
 bool sorted_rows_next(struct sorted_rows *sorted, struct row *ret_row);
 
 /* Skips the sorting; see storage_replay(). */
-MUST_CHECK enum err rows_replay(enum kept table, struct journal_reader journals[2],
+enum err rows_replay(enum kept table, struct journal_reader journals[2],
 	enum err (*take)(void *context, const struct row *row), void *context);

@@ -31,13 +31,13 @@ struct storage;
  * if its parent is missing, ERR_DENIED if the permissions are wrong, ERR_IO if the
  * state cannot be read. A disk that is full or read-only is not an error;
  * storage_state() tells it later. */
-MUST_CHECK enum err storage_open(const char *folder, char reason[STORAGE_REASON_SIZE],
+enum err storage_open(const char *folder, char reason[STORAGE_REASON_SIZE],
 	struct storage **ret_storage);
 
 /* Opens the state for reading only, and changes nothing. Unless a daemon
  * `may_be_running`, the folder is locked. Returns the errors of storage_open(), and
  * ERR_NOT_FOUND if there is no state. */
-MUST_CHECK enum err storage_inspect(const char *folder, bool may_be_running,
+enum err storage_inspect(const char *folder, bool may_be_running,
 	char reason[STORAGE_REASON_SIZE], struct storage **ret_storage);
 
 /* Makes the next storage_inspect() read the disk instead of the page cache. */
@@ -45,7 +45,7 @@ void storage_uncache(const char *folder);
 
 /* Returns ERR_DENIED, with a reason, if this user could not write the inspected state.
  */
-MUST_CHECK enum err storage_check_access(
+enum err storage_check_access(
 	const struct storage *storage, char reason[STORAGE_REASON_SIZE]);
 
 /* Returns what the operator should know about files or parts of them that were not
@@ -67,7 +67,7 @@ bool storage_next(struct storage *storage, enum kept table, struct row *ret_row)
 /* Passes all rows of a table to `take` in the order of writing, including removals and
  * rows that were replaced later, and returns its first error. That is faster for keys
  * without an order. Read errors are as above. Not for KEPT_OWN. */
-MUST_CHECK enum err storage_replay(struct storage *storage, enum kept table,
+enum err storage_replay(struct storage *storage, enum kept table,
 	enum err (*take)(void *context, const struct row *row), void *context);
 
 /* Returns why the state may lack commits that were flushed, as the end of a sentence
@@ -77,15 +77,14 @@ const char *storage_lost_writes(const struct storage *storage);
 
 /* Reads all rows and counts them. Returns ERR_MALFORMED, with a reason, after a read
  * error. */
-MUST_CHECK enum err storage_count(struct storage *storage,
-	char reason[STORAGE_REASON_SIZE], size_t ret_rows[KEPT_COUNT]);
+enum err storage_count(struct storage *storage, char reason[STORAGE_REASON_SIZE],
+	size_t ret_rows[KEPT_COUNT]);
 
 /* --- writing: after storage_start() --- */
 
 /* Ends the reading and starts the thread. Returns ERR_IO, with a reason, if the system
  * allows no thread. */
-MUST_CHECK enum err storage_start(
-	struct storage *storage, char reason[STORAGE_REASON_SIZE]);
+enum err storage_start(struct storage *storage, char reason[STORAGE_REASON_SIZE]);
 
 /* A descriptor that is readable after the thread has finished an attempt to write,
  * until the next call of storage_state(). */

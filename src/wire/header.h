@@ -24,4 +24,4 @@ void header_write(struct writer *writer, const struct header *header);
 
 /* Returns ERR_MALFORMED if the header is cut short, and ERR_VERSION for a version that
  * this node does not support. */
-MUST_CHECK enum err header_read(struct reader *reader, struct header *ret_header);
+enum err header_read(struct reader *reader, struct header *ret_header);

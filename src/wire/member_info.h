@@ -40,7 +40,7 @@ void member_info_write(struct writer *writer, const struct member_info *info);
 
 /* Returns ERR_MALFORMED if the value is cut short or too long, has no name, contains
  * control characters, or exceeds a limit. */
-MUST_CHECK enum err member_info_read(struct bytes value, struct member_info *ret_info);
+enum err member_info_read(struct bytes value, struct member_info *ret_info);
 
 bool member_info_has_fault(const struct member_info *info, enum member_fault fault);
 

@@ -51,7 +51,7 @@ void record_write(struct writer *writer, const struct record_view *record);
 /* Returns ERR_MALFORMED if the record is cut short, of an unknown kind, without a key
  * or a stamp, or exceeds a limit. The record borrows the bytes of the reader. Its ages
  * are set to 0. */
-MUST_CHECK enum err record_read(struct reader *reader, struct record_view *ret_record);
+enum err record_read(struct reader *reader, struct record_view *ret_record);
 
 /* The most bytes that record_ages_write() writes. */
 #define RECORD_AGES_LEN_MAX 20

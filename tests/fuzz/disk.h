@@ -32,5 +32,4 @@ void disk_put(struct disk *disk, const struct row *row);
 void disk_flush(struct disk *disk, struct node *node, struct now now);
 
 /* Gives the rows to a new node. After an error, the node must be freed. */
-MUST_CHECK enum err disk_restore(
-	const struct disk *disk, struct node *node, struct now now);
+enum err disk_restore(const struct disk *disk, struct node *node, struct now now);

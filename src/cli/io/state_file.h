@@ -48,25 +48,25 @@ struct state_line {
 
 /* Opens the file, but not through a symbolic link. If it is to be locked, also creates
  * it; EAGAIN means that another process has the lock. */
-MUST_CHECK bool state_file_open(struct state_file *file);
+[[nodiscard]] bool state_file_open(struct state_file *file);
 
 /* Can be repeated. Preserves errno. */
 void state_file_close(struct state_file *file);
 
 /* Calls the reader for each line that is not blank, until it returns false. EILSEQ
  * means that the file is not text beyond the lines that were read. */
-MUST_CHECK bool state_file_read(struct state_file *file,
+[[nodiscard]] bool state_file_read(struct state_file *file,
 	bool (*reader)(void *context, const struct state_line *line), void *context);
 
 /* Whether the open file still has its name and its size. */
 bool state_file_is_in_place(const struct state_file *file);
 
 /* If this fails, replace the file. Lines that are `durable` survive a power loss. */
-MUST_CHECK bool state_file_append(
+[[nodiscard]] bool state_file_append(
 	struct state_file *file, struct bytes lines, bool is_durable);
 
 /* The new file has the lock and the access of the old one; see file_access_keep(). */
-MUST_CHECK bool state_file_replace(
+[[nodiscard]] bool state_file_replace(
 	struct state_file *file, struct bytes lines, bool is_durable);
 
 /* For files with a JSON object on each line. Returns NULL if the line is none. */

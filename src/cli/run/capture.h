@@ -18,7 +18,7 @@ struct capture {
 };
 
 /* Keeps up to `size` bytes. Sets errno if it fails. */
-MUST_CHECK bool capture_open(struct capture *capture, size_t size, bool echoes);
+[[nodiscard]] bool capture_open(struct capture *capture, size_t size, bool echoes);
 
 /* Can be repeated. */
 void capture_close(struct capture *capture);

@@ -134,9 +134,9 @@ struct control_host {
  * ERR_DUPLICATE (another daemon runs). ERR_IO with errno set otherwise. In either case
  * `*ret_path` is the path in the settings that it is about. Copies the settings. The
  * process has to ignore SIGPIPE. */
-MUST_CHECK enum err control_new(struct event_base *base,
-	const struct control_settings *settings, const struct control_host *host,
-	struct control **ret_control, const char **ret_path);
+enum err control_new(struct event_base *base, const struct control_settings *settings,
+	const struct control_host *host, struct control **ret_control,
+	const char **ret_path);
 
 /* Sends what can be sent at once, closes every connection, removes the socket files. */
 void control_free(struct control *control);

@@ -26,7 +26,7 @@ enum access access_required(
 
 /* To be called when the params are read, before the method runs. ERR_DENIED with a text
  * that says which rule is missing. */
-MUST_CHECK enum err access_check(struct call *call);
+enum err access_check(struct call *call);
 
 /* Writes what the caller may do as the members "access" and "denied". */
 void access_write(const struct call *call, struct reply *reply);

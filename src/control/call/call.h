@@ -91,7 +91,7 @@ void call_end(struct call *call);
  * call_end() ends it. A method that does so asks call_allow_notifications() first: in a
  * batch, whose answers are one line, that is an error. */
 struct reply *call_notify(struct call *call, const char *method);
-MUST_CHECK enum err call_allow_notifications(struct call *call);
+enum err call_allow_notifications(struct call *call);
 
 struct node *call_node(const struct call *call);
 
@@ -110,7 +110,7 @@ void call_subscribe(struct call *call, enum topic_kind kind, struct bytes text);
 
 /* To be called before the connection gets a watch, or its first ephemeral key.
  * ERR_QUOTA when its user has too many, see control/clients/seats.h. */
-MUST_CHECK enum err call_bind(struct call *call);
+enum err call_bind(struct call *call);
 
 /* --- for the connection --- */
 

@@ -24,7 +24,7 @@ struct bytes prefix_complete(
 
 /* Reads the params `prefix`, `fact` and `all` of the request; without them all keys are
  * selected. free() the selection. On an error the failure of the call is set. */
-MUST_CHECK enum err selection_read(struct call *call, struct selection **ret_selection);
+enum err selection_read(struct call *call, struct selection **ret_selection);
 
 bool selection_has(const struct selection *selection, struct bytes key);
 

@@ -26,7 +26,7 @@ struct caller {
 };
 
 /* `fd` is the connection. ERR_IO when the program has gone. */
-MUST_CHECK enum err caller_init(
+enum err caller_init(
 	struct caller *caller, int fd, const struct control_settings *settings);
 
 void caller_fini(struct caller *caller);

@@ -21,7 +21,7 @@ typedef enum err (*history_answer)(struct call *call,
 
 /* Completes the request with the params `key`, `prefix` and `after`, and has `answer`
  * respond once the page is there. */
-MUST_CHECK enum err history_ask(
+enum err history_ask(
 	struct call *call, struct history_request request, history_answer answer);
 
 /* Remove the first entry from the lists of a page; false at the end. */

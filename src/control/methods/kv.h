@@ -14,7 +14,7 @@ enum err kv_fail(struct call *call, enum err err);
 
 /* Fails when the disk refuses and the client wants the write there, or when there can
  * be no such ephemeral key. */
-MUST_CHECK enum err kv_check_write(struct call *call);
+enum err kv_check_write(struct call *call);
 
 /* What kv.set is asked to write. */
 struct write kv_write_of(const struct call *call);

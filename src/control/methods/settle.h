@@ -10,7 +10,7 @@ struct reply;
 /* What the methods with the param `wait` have in common. */
 
 /* Fails if params of quorum operations are given without `wait`. */
-MUST_CHECK enum err settle_check_unused(struct call *call);
+enum err settle_check_unused(struct call *call);
 
 /* Runs a quorum operation, and responds as the method does without a quorum. */
 enum err settle_run(struct call *call, enum settle_kind kind);

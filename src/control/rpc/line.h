@@ -18,8 +18,7 @@
 /* Returns a new reference. As in JSON Schema, a number such as 1500.0 or 1.5e3 is an
  * integer; it is converted if its magnitude is below 2^53. So a real in the result is
  * never valid where an integer is expected, even if it was rounded to one. */
-MUST_CHECK enum err line_parse(
-	struct bytes line, json_t **ret_json, struct failure *failure);
+enum err line_parse(struct bytes line, json_t **ret_json, struct failure *failure);
 
 /* For a line that cannot be parsed, or only its beginning. The first returns a new
  * reference to the "id" of the outermost object, or NULL if that cannot be read. The

@@ -104,7 +104,7 @@ struct param {
 
 /* Checks the params of a request against such a list and reads them. On an error
  * `failure` names the param, and there is nothing to free. */
-MUST_CHECK enum err params_read(const struct param *params, const json_t *request,
+enum err params_read(const struct param *params, const json_t *request,
 	struct args *ret_args, struct failure *failure);
 
 void args_fini(struct args *args);

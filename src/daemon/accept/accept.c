@@ -342,7 +342,7 @@ on_contact(struct acceptor *acceptor)
 	if (!attempt->is_awaited)
 		set_attempt(acceptor, NULL);
 	else if (!case_is_connected(acceptor->driver->node, target))
-		(void)!resolver_ask(acceptor->driver->resolver,
+		(void)resolver_ask(acceptor->driver->resolver,
 			address_format(&target->address, address), WIRE_PORT);
 }
 

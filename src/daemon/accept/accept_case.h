@@ -27,7 +27,7 @@ bool case_has_peers(const struct node *node, char name[NODE_NAME_LEN_MAX + 1]);
 
 /* Returns ERR_INVALID, with a reason, if the configuration of this host rules out the
  * invitation whatever its target says. */
-MUST_CHECK enum err case_check_host(const struct keys *keys, const struct conf *invited,
+enum err case_check_host(const struct keys *keys, const struct conf *invited,
 	const struct keyring *invited_keys, char reason[STORAGE_REASON_SIZE]);
 
 /* Returns whether the decision depends on whether the target accepts the keys of this

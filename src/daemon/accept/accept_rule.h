@@ -48,8 +48,8 @@ struct accept_case {
 
 /* Returns ERR_INVALID if the invitation must be refused, and ERR_BUSY if the target has
  * to be asked again later, each with a reason. */
-MUST_CHECK enum err accept_rule(const struct accept_case *facts,
-	enum accept_action *ret_action, char reason[STORAGE_REASON_SIZE]);
+enum err accept_rule(const struct accept_case *facts, enum accept_action *ret_action,
+	char reason[STORAGE_REASON_SIZE]);
 
 /* Returns the word for the action in the control protocol. */
 const char *accept_action_name(enum accept_action action);

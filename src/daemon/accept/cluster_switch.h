@@ -40,17 +40,17 @@ struct cluster_switch {
  * event loop, so that no write can miss the dump; the daemon has to restart after a
  * success. Adds the paths of the saved files to `result`. After an error, which has a
  * reason, nothing has changed. */
-MUST_CHECK enum err switch_commit(const struct cluster_switch *change, json_t *result,
+enum err switch_commit(const struct cluster_switch *change, json_t *result,
 	char reason[STORAGE_REASON_SIZE]);
 
 /* Installs a committed switch, or discards one that is not. The state must be closed.
  * Returns ERR_NOT_FOUND if there was nothing to install. After any other error, which
  * is logged, the state must not be opened. */
-MUST_CHECK enum err switch_finish(const char *directory);
+enum err switch_finish(const char *directory);
 
 /* Predicts switch_finish() without changing anything. If that would replace the key
  * file, `ret_key_path` gets the path of the replacement; free() it. */
-MUST_CHECK enum err switch_check(
+enum err switch_check(
 	const char *directory, char **ret_key_path, char reason[STORAGE_REASON_SIZE]);
 
 /* Returns `join` of the last installed switch as a new reference, or NULL. */

@@ -28,5 +28,5 @@ void invitation_write(const char *cluster, const struct keyring *keyring,
 /* Reads the line, as format/invitation_text.h finds it in the text. Sets cluster.name
  * and cluster.join of `conf`, and returns the keys. Returns ERR_INVALID, and why, if it
  * is no invitation. */
-MUST_CHECK enum err invitation_read(const char *text, struct conf *conf,
+enum err invitation_read(const char *text, struct conf *conf,
 	struct keyring **ret_keyring, const char **ret_why);

@@ -8,9 +8,8 @@ struct keys;
 
 /* Writes an invitation to the cluster of this host. Returns ERR_INVALID if traffic is
  * not encrypted, and ERR_IO if the key is not on disk yet, each with a reason. */
-MUST_CHECK enum err invite_write(const struct keys *keys, char text[INVITATION_SIZE],
+enum err invite_write(const struct keys *keys, char text[INVITATION_SIZE],
 	char reason[KEY_REASON_SIZE]);
 
 /* Returns ERR_INVALID, with a reason, if this host has no cluster key. */
-MUST_CHECK enum err invite_check_encrypted(
-	const struct keys *keys, char reason[KEY_REASON_SIZE]);
+enum err invite_check_encrypted(const struct keys *keys, char reason[KEY_REASON_SIZE]);

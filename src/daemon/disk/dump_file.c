@@ -28,7 +28,7 @@ static void
 end_line(struct reply *line)
 {
 	reply_close(line, '}');
-	(void)!buffer_append(line->output, bytes_of_string("\n"));
+	(void)buffer_append(line->output, bytes_of_string("\n"));
 }
 
 static void

@@ -23,8 +23,7 @@ struct file {
 /* Waits for the disk. Returns ERR_DUPLICATE if a new file is there already. On an error
  * `reason` gets a sentence for operators. If only its directory could not be flushed,
  * the file is in place but may not survive a power cut. */
-MUST_CHECK enum err file_write(
-	const struct file *file, char reason[STORAGE_REASON_SIZE]);
+enum err file_write(const struct file *file, char reason[STORAGE_REASON_SIZE]);
 
 /* Removes what a process has left that was killed while it wrote this file. */
 void file_clean(const char *path);

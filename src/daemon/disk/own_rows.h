@@ -20,7 +20,7 @@ struct persistence;
 
 /* Reads them into `persistence`. Returns ERR_MALFORMED, or ERR_INVALID if the state has
  * keys of another cluster, each with a reason. */
-MUST_CHECK enum err own_rows_read(
+enum err own_rows_read(
 	struct persistence *persistence, char reason[STORAGE_REASON_SIZE]);
 
 /* Explains that the state has rows that cannot be read, and returns ERR_MALFORMED. */

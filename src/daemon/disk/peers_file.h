@@ -37,8 +37,7 @@ struct peers_file {
 };
 
 /* Parses the line of one peer. Returns ERR_MALFORMED if it is not one. */
-MUST_CHECK enum err peers_file_parse(
-	const char *line, struct remembered_peer *ret_peer);
+enum err peers_file_parse(const char *line, struct remembered_peer *ret_peer);
 
 /* Gives the node the peers in the file, before node_restored(). The file of another
  * cluster is ignored. Damage is logged, and keeps the node from bootstrapping. */

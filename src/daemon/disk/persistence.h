@@ -90,7 +90,7 @@ bool persistence_is_kept(const struct conf *conf);
 /* Opens the storage and reads the identity of this node. Borrows from `conf`. Returns
  * the errors of storage_open(), and ERR_INVALID if the state has keys of another
  * cluster, each with a message in the log. */
-MUST_CHECK enum err persistence_open(
+enum err persistence_open(
 	struct persistence *persistence, const struct conf *conf, struct now now);
 
 /* Sets the name of the node, before persistence_start(). If the state was saved under
@@ -102,8 +102,8 @@ void persistence_name(struct persistence *persistence, const char *name);
  * when a commit has ended or failed, or when the next one is due. It has to lead to a
  * call of persistence_turn(). Returns ERR_MALFORMED, or an error of storage_start(),
  * with a message in the log. */
-MUST_CHECK enum err persistence_start(struct persistence *persistence,
-	struct event_base *base, struct node *node, struct now now);
+enum err persistence_start(struct persistence *persistence, struct event_base *base,
+	struct node *node, struct now now);
 
 /* Continues to write. To be called at the end of each turn of the event loop. */
 void persistence_turn(struct persistence *persistence, struct now now);

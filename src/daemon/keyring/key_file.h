@@ -32,13 +32,13 @@ struct key_file {
 /* Adds the keys in the file to the keyring. Returns ERR_NOT_FOUND if there is no file,
  * ERR_INVALID if it has no keys or the wrong owner or mode, ERR_IO or ERR_DENIED if it
  * cannot be read. With ERR_OK, `reason` is empty or a warning. */
-MUST_CHECK enum err key_file_read(const struct key_file *file, struct keyring *keyring,
+enum err key_file_read(const struct key_file *file, struct keyring *keyring,
 	char reason[STORAGE_REASON_SIZE]);
 
 /* Adds the keys in the text of such a file, which `path` names for messages. Returns
  * ERR_INVALID if there are none, or something else. */
-MUST_CHECK enum err key_file_parse(const char *text, const char *path,
-	struct keyring *keyring, char reason[STORAGE_REASON_SIZE]);
+enum err key_file_parse(const char *text, const char *path, struct keyring *keyring,
+	char reason[STORAGE_REASON_SIZE]);
 
 /* Returns the text of a file with these keys, to be freed with sodium_free().
  * `comments` may be NULL. */

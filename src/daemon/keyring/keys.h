@@ -48,14 +48,13 @@ struct keys {
  * state, or NULL. Returns ERR_INVALID if the file is wrong, or another error if it
  * cannot be read, with a message in the log. `fallback` is NULL, or the text of a key
  * file to use in these cases and for a missing file. */
-MUST_CHECK enum err keys_open(struct keys *keys, const struct conf *conf,
-	const char *folder, const char *fallback);
+enum err keys_open(struct keys *keys, const struct conf *conf, const char *folder,
+	const char *fallback);
 
 /* The steps that those two share. The first sets `path` and `is_given`; the second is
  * key_file_read() for a daemon that runs as `uid`. */
 void keys_find_file(struct keys *keys);
-MUST_CHECK enum err keys_read_file(
-	struct keys *keys, uid_t uid, char reason[STORAGE_REASON_SIZE]);
+enum err keys_read_file(struct keys *keys, uid_t uid, char reason[STORAGE_REASON_SIZE]);
 
 /* From now on keys can change. The driver has started. */
 void keys_start(struct keys *keys, struct driver *driver);

@@ -55,7 +55,7 @@ struct driver {
 };
 
 /* Opens the sockets. ERR_IO, with the reason logged, when that fails. */
-MUST_CHECK enum err driver_open(
+enum err driver_open(
 	struct driver *driver, struct event_base *base, const struct conf *conf);
 
 /* The address where others probably reach this host. It may turn out wrong once they
@@ -67,8 +67,7 @@ size_t driver_seed_count(const struct driver *driver);
 
 /* Starts a node with these settings, on the open sockets, from the state on disk, which
  * is open as well. */
-MUST_CHECK enum err driver_start(
-	struct driver *driver, const struct settings *settings);
+enum err driver_start(struct driver *driver, const struct settings *settings);
 
 /* Returns whether others know more of this start than itself: the machine was put back
  * with its memory, or copied with it. */

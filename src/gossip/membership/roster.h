@@ -112,5 +112,4 @@ unsigned roster_feature_level(const struct roster *roster);
 
 /* Has all nodes forget a member that is gone, which frees it. ERR_CONFLICT when another
  * record about it counts more. */
-MUST_CHECK enum err roster_forget(
-	struct roster *roster, struct member *member, struct now now);
+enum err roster_forget(struct roster *roster, struct member *member, struct now now);

@@ -164,7 +164,7 @@ void
 self_announce(struct self *self, struct now now)
 {
 	/* A record that counts more all the same comes again, and is answered then. */
-	(void)!self_write_member(self, self->members->self, own_claim(self), now);
+	(void)self_write_member(self, self->members->self, own_claim(self), now);
 }
 
 void

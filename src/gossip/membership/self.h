@@ -98,15 +98,15 @@ bool self_take(struct self *self, const struct record_view *view,
  * member: so all who find it write the same record, and whatever the member has written
  * since counts more. ERR_CONFLICT when another record counts more.
  */
-MUST_CHECK enum err self_write_member(const struct self *self, struct member *member,
+enum err self_write_member(const struct self *self, struct member *member,
 	enum member_claim claim, struct now now);
 
 /* The same for a death. Unless it `is_certain`, its receivers check it (hearsay.h). */
-MUST_CHECK enum err self_write_death(const struct self *self, struct member *member,
+enum err self_write_death(const struct self *self, struct member *member,
 	bool is_certain, struct now now);
 
 /* Writes that the member is forgotten. ERR_CONFLICT as above. */
-MUST_CHECK enum err self_remove_member(
+enum err self_remove_member(
 	const struct self *self, const struct member *member, struct now now);
 
 /* Sends the record about a member to one address; nothing when none is held. */

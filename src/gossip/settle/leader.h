@@ -77,7 +77,7 @@ void leader_leave(struct leader *leader);
  * If there is no quorum and a majority of the remaining voters is live, they form a new
  * list. Returns ERR_NOT_FOUND unless it is an absent voter, and ERR_UNREACHABLE if this
  * node has never known that one and no override begins. */
-MUST_CHECK enum err leader_forget(struct leader *leader, struct bytes text);
+enum err leader_forget(struct leader *leader, struct bytes text);
 
 bool leader_is_overriding(const struct leader *leader);
 

@@ -95,7 +95,7 @@ void leases_write(struct leases *leases, const struct lease_page *page);
 
 /* --- rows; see node_restore(), node_next_row() and node_tell_all() --- */
 
-MUST_CHECK enum err leases_restore(struct leases *leases, const struct row *row);
+enum err leases_restore(struct leases *leases, const struct row *row);
 void leases_fill_row(struct leases *leases, struct row *row);
 void leases_note_rows(struct leases *leases);
 

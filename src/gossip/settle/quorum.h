@@ -55,7 +55,7 @@ void quorum_fini(struct quorum *quorum);
 
 /* --- rows of KEPT_OWN; see the functions in gossip/node.h --- */
 
-MUST_CHECK enum err quorum_restore(struct quorum *quorum, const struct row *row);
+enum err quorum_restore(struct quorum *quorum, const struct row *row);
 void quorum_restored(struct quorum *quorum);
 
 /* Provides the value of a row that was noted, unless it is removed. */

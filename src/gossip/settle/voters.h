@@ -156,5 +156,5 @@ void voters_compare(struct voters *voters, const struct member *member);
 
 /* --- the row; see node_restore() and node_next_row() --- */
 
-MUST_CHECK enum err voters_restore(struct voters *voters, const struct row *row);
+enum err voters_restore(struct voters *voters, const struct row *row);
 void voters_fill_row(struct voters *voters, struct row *row);

@@ -55,7 +55,7 @@ void disk_rows_tell_all(struct disk_rows *disk_rows);
 /* Puts a saved row back into the store. Returns ERR_MALFORMED if it is not such a row.
  * The caller has to show the stamp to the hybrid logical clock, and to call
  * tombstones_end_restoring() after the last row. */
-MUST_CHECK enum err disk_rows_restore(
+enum err disk_rows_restore(
 	struct disk_rows *disk_rows, const struct row *row, uint64_t *ret_stamp);
 
 /* See node_rows_size(). */

@@ -11,7 +11,7 @@
  */
 
 /* ERR_TOO_LARGE when the key is too long, ERR_INVALID when it breaks another rule. */
-MUST_CHECK enum err key_check(struct bytes key);
+enum err key_check(struct bytes key);
 
 bool key_is_owned(struct bytes key);
 

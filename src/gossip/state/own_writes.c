@@ -120,7 +120,7 @@ own_write_again(struct own_writes *own_writes, struct record_view *view, struct 
 	if (view->life_ms != 0 && view->left_ms == 0)
 		return;
 	view->life_ms = view->left_ms;
-	(void)!own_write(own_writes, view, now, NULL);
+	(void)own_write(own_writes, view, now, NULL);
 }
 
 void
@@ -134,5 +134,5 @@ own_delete(struct own_writes *own_writes, struct bytes key, struct now now)
 	uint64_t stamp = store_stamp(own_writes->store, &view);
 
 	view.stamp = stamp + (stamp != UINT64_MAX);
-	(void)!own_write(own_writes, &view, now, NULL);
+	(void)own_write(own_writes, &view, now, NULL);
 }

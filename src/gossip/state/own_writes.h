@@ -34,7 +34,7 @@ struct own_writes {
 };
 
 /* Counts a write of a program against the limit. ERR_RATE when the limit is reached. */
-MUST_CHECK enum err own_writes_admit(struct own_writes *own_writes, uint64_t now_us);
+enum err own_writes_admit(struct own_writes *own_writes, uint64_t now_us);
 
 /* Writes a record that is held again, with what is left of its life. Does nothing when
  * it ends in this turn, or when another record counts more. */
@@ -49,12 +49,12 @@ void own_writes_on_contact(struct own_writes *own_writes, uint64_t self);
 /* Applies a record of this node and has it spread. A view without a stamp is given a
  * new one. `ret_hash` may be NULL. ERR_CONFLICT when the record that the key holds has
  * the largest stamp there is, so that nothing can replace it. */
-MUST_CHECK enum err own_write(struct own_writes *own_writes, struct record_view *view,
+enum err own_write(struct own_writes *own_writes, struct record_view *view,
 	struct now now, uint64_t *ret_hash);
 
 /* Like own_write(), for a new write whose stamp the caller has already issued. */
-MUST_CHECK enum err own_write_issued(struct own_writes *own_writes,
-	struct record_view *view, struct user user, uint64_t *ret_hash);
+enum err own_write_issued(struct own_writes *own_writes, struct record_view *view,
+	struct user user, uint64_t *ret_hash);
 
 /* Deletes a key with a stamp that is only just above, so that whatever another node has
  * written meanwhile counts more. */

@@ -88,7 +88,7 @@ void exchange_say_first(struct exchange *exchange);
  * ERR_VERSION, ERR_FOREIGN, ERR_DUPLICATE if the peer is this node itself, or
  * ERR_TOO_LARGE if there are too many differences for `rumor diff`, or bytes to relay.
  */
-MUST_CHECK enum err exchange_receive(struct exchange *exchange, struct bytes bytes);
+enum err exchange_receive(struct exchange *exchange, struct bytes bytes);
 
 /* Writes up to `size` bytes to send to `data`. Returns 0 if there is nothing to send
  * now. */

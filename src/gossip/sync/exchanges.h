@@ -104,7 +104,7 @@ uint64_t exchanges_moving_until_us(const struct exchanges *exchanges);
 bool exchanges_are_opening(const struct exchanges *exchanges);
 
 /* Accepts a stream that a peer has opened. Returns ERR_BUSY if there are too many. */
-MUST_CHECK enum err exchanges_accept(
+enum err exchanges_accept(
 	struct exchanges *exchanges, const struct address *from, uint32_t *ret_stream);
 
 void exchanges_connected(struct exchanges *exchanges, uint32_t stream);
@@ -112,7 +112,7 @@ void exchanges_connected(struct exchanges *exchanges, uint32_t stream);
 /* Like node_stream_receive(). Errors are counted as drops. Empty bytes report progress
  * that only the transport can see: TCP has connected and the handshake follows, or a
  * segment has been acknowledged or has arrived as part of an encrypted chunk. */
-MUST_CHECK enum err exchanges_receive(
+enum err exchanges_receive(
 	struct exchanges *exchanges, uint32_t stream, struct bytes bytes);
 
 size_t exchanges_fill(

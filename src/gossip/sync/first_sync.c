@@ -312,7 +312,7 @@ sync_with(struct first_sync *first, const struct member *member)
 {
 	if (now_us(first) >= first->exchanges->completion.retry_at_us &&
 		now_us(first) >= exchanges_moving_until_us(first->exchanges))
-		(void)!exchanges_open(first->exchanges, &member->address,
+		(void)exchanges_open(first->exchanges, &member->address,
 			seeds_symbol_count(first->seeds));
 }
 

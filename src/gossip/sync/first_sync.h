@@ -55,7 +55,7 @@ void first_sync_begin(struct first_sync *first);
 /* Initializes the state as it is, on the operator's request. One that is initialized
  * only stops being provisional. Returns ERR_CONFLICT if an initialized member answers.
  */
-MUST_CHECK enum err first_sync_bootstrap(struct first_sync *first);
+enum err first_sync_bootstrap(struct first_sync *first);
 
 /* Handles the state summary of a member. */
 void first_sync_on_state(struct first_sync *first, const struct member *member);

@@ -101,7 +101,7 @@ find_rival(struct race *race, struct exchanges *exchanges, size_t symbol_count,
 	}
 	race->count++;
 	race->next_us = now_us + pause_us;
-	(void)!exchanges_open(exchanges, &best->address, symbol_count);
+	(void)exchanges_open(exchanges, &best->address, symbol_count);
 }
 
 void

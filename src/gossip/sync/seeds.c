@@ -447,7 +447,7 @@ seeds_redial(struct seeds *seeds)
 			prng_below(seeds->prng, ++count) == 0)
 			chosen = &seeds->items[i];
 	if (chosen != NULL)
-		(void)!exchanges_open(seeds->exchanges, &chosen->address,
+		(void)exchanges_open(seeds->exchanges, &chosen->address,
 			readiness_is_synced(seeds->exchanges->host.readiness)
 				? REDIAL_SYMBOL_COUNT
 				: seeds_symbol_count(seeds));

@@ -45,8 +45,7 @@ void sketch_ranges_ask_for_items(struct sketch_ranges *ranges);
 
 /* Handles a request of the peer for symbols. They have to follow those that were sent;
  * otherwise returns ERR_MALFORMED. */
-MUST_CHECK enum err sketch_ranges_ask(
-	struct sketch_ranges *ranges, const struct symbol_row *row);
+enum err sketch_ranges_ask(struct sketch_ranges *ranges, const struct symbol_row *row);
 
 /* Returns the next symbols to send or ask for, at most `count`, or WIRE_RANGE_ITEMS.
  * Returns false if there are none. */
@@ -60,8 +59,8 @@ const struct symbol *sketch_ranges_own(struct sketch_ranges *ranges, size_t numb
  * that only one side has in `*ret_items`, which are valid until the range is released.
  * If it is not and the peer sends no more by itself, asks for more. Returns
  * ERR_MALFORMED if the symbols do not follow the previous ones. */
-MUST_CHECK enum err sketch_ranges_take(struct sketch_ranges *ranges,
-	const struct message *sketch, const uint64_t **ret_items, size_t *ret_count);
+enum err sketch_ranges_take(struct sketch_ranges *ranges, const struct message *sketch,
+	const uint64_t **ret_items, size_t *ret_count);
 
 /* Frees the symbols of a range that is solved. */
 void sketch_ranges_release(struct sketch_ranges *ranges, size_t number);

@@ -504,7 +504,7 @@ ask_for(struct stream_sync *stream_sync, uint64_t hash)
 		table_find(&peer->host->fetches->by_hash, hash) != NULL)
 		peer->awaits = true;
 	else
-		(void)!buffer_push(&stream_sync->wants, hash);
+		(void)buffer_push(&stream_sync->wants, hash);
 }
 
 /* Handles the hashes that only one node has: this one, or else the peer. */
@@ -684,7 +684,7 @@ answer_loser(struct stream_sync *stream_sync, const struct record_view *loser)
 	}
 	record = store_find_hash(store, store_hash(store, &winner));
 	if (record != NULL && !record->compared)
-		(void)!buffer_push(&stream_sync->sends, record->hash);
+		(void)buffer_push(&stream_sync->sends, record->hash);
 }
 
 static bool

@@ -102,7 +102,7 @@ bool stream_sync_say(struct stream_sync *stream_sync);
 
 /* Handles a message of the peer. Returns ERR_MALFORMED if it is not allowed at this
  * point, and ERR_TOO_LARGE if there are too many differences for `rumor diff`. */
-MUST_CHECK enum err stream_sync_take(
+enum err stream_sync_take(
 	struct stream_sync *stream_sync, const struct message *message);
 
 /* Returns how many bytes of memory it takes. */

@@ -48,8 +48,7 @@ bool transfer_say(struct transfer *transfer);
 
 /* Handles a message of the peer. Returns ERR_MALFORMED if it is not allowed here, or if
  * the parts do not have the hash of the record. */
-MUST_CHECK enum err transfer_take(
-	struct transfer *transfer, const struct message *message);
+enum err transfer_take(struct transfer *transfer, const struct message *message);
 
 /* Returns whether this side closes the stream now. */
 bool transfer_is_done(const struct transfer *transfer);

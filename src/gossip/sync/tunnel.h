@@ -51,7 +51,7 @@ bool tunnel_accept(struct exchanges *exchanges, struct exchange *exchange);
 
 /* Passes what a leg has received to its partner. Returns ERR_TOO_LARGE if the partner
  * is too far behind; it still sends what it has. */
-MUST_CHECK enum err tunnel_forward(struct exchange *leg);
+enum err tunnel_forward(struct exchange *leg);
 
 /* Adds queued bytes to what a leg sends. Returns false if there are none. */
 bool tunnel_say(struct exchange *leg);

@@ -40,14 +40,14 @@ struct displaced {
 
 /* Reads the file. Sets errno on failure; EBADMSG if it is damaged. In any case call
  * displaced_fini(). */
-MUST_CHECK bool displaced_init(struct displaced *displaced, struct applier *applier,
+[[nodiscard]] bool displaced_init(struct displaced *displaced, struct applier *applier,
 	const struct follower_state *state);
 
 /* Forgets the files that the host has again. */
 void displaced_fini(struct displaced *displaced);
 
 /* Adds what applying `bundle` would take over, durably. Sets errno on failure. */
-MUST_CHECK bool displaced_save(
+[[nodiscard]] bool displaced_save(
 	struct displaced *displaced, const struct bundle *bundle);
 
 /* Whether this link is the host's own, or was before a takeover. */

@@ -50,13 +50,13 @@ const char *follower_state_load(
 
 /* Saves the state atomically. If it is `durable`, it also survives a power loss. Sets
  * errno on failure. */
-MUST_CHECK bool follower_state_save(
+[[nodiscard]] bool follower_state_save(
 	struct follower_state *state, int directory, const char *name, bool is_durable);
 
 /* A copy of the fallback's bundle, since any member can delete its key during a
  * rollout. Its hash is checked when it is loaded, so it need not be durable. */
-MUST_CHECK bool follower_state_save_bundle(int directory, struct bytes text);
-MUST_CHECK bool follower_state_load_bundle(int directory, const char *name,
+[[nodiscard]] bool follower_state_save_bundle(int directory, struct bytes text);
+[[nodiscard]] bool follower_state_load_bundle(int directory, const char *name,
 	const struct sha256 *digest, struct bundle *ret_bundle);
 
 /* --- for these and other private files --- */
@@ -64,5 +64,5 @@ MUST_CHECK bool follower_state_load_bundle(int directory, const char *name,
 #define FOLLOWER_FILE_SIZE_MAX ((size_t)256 << 20)
 
 /* Sets errno on failure. */
-MUST_CHECK bool follower_file_write(
+[[nodiscard]] bool follower_file_write(
 	int directory, const char *name, struct bytes content, bool is_durable);

@@ -51,5 +51,5 @@ enum follower_status follower_report_status(const struct follower_report *fact,
 	const struct control_value *control, const char *node);
 
 /* The result borrows from `document`, which may be NULL. Missing strings are empty. */
-MUST_CHECK bool follower_report_parse(
+[[nodiscard]] bool follower_report_parse(
 	const json_t *document, struct follower_report *ret_fact);

@@ -18,10 +18,10 @@ struct sha256 {
 	char hex[SHA256_LEN + 1]; /* in lowercase; empty for no release */
 };
 
-MUST_CHECK bool sha256_parse(const char *text, struct sha256 *ret_digest);
+[[nodiscard]] bool sha256_parse(const char *text, struct sha256 *ret_digest);
 
 /* Reads a string, or null for no release. */
-MUST_CHECK bool sha256_from_json(const json_t *value, struct sha256 *ret_digest);
+[[nodiscard]] bool sha256_from_json(const json_t *value, struct sha256 *ret_digest);
 json_t *sha256_to_json(const struct sha256 *digest);
 
 bool sha256_is_set(const struct sha256 *digest);

@@ -28,7 +28,7 @@ bool instance_is_tag(const char *text);
 bool instance_is_node(const char *text);
 
 /* Converts an IP address without a port to its canonical form. Rejects the wildcard. */
-MUST_CHECK bool instance_parse_address(
+[[nodiscard]] bool instance_parse_address(
 	const char *text, char ret_address[ADDRESS_TEXT_SIZE]);
 
 /* Returns a new instance, or NULL. `*ret_problem` is then a static text that says what

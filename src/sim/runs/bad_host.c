@@ -30,7 +30,7 @@ begin(struct bad_host_client *client)
 		client->is_lock ? "lock" : "key", host->name);
 	client->began_us = host->world->network.now_us;
 	/* A host whose state is full refuses at once. */
-	(void)!node_settle(host->node,
+	(void)node_settle(host->node,
 		&(struct settle){.write = {.key = bytes_of_string(client->key),
 					 .value = bytes_of_string("value"),
 					 .is_ephemeral = client->is_lock}},

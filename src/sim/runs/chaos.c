@@ -226,7 +226,7 @@ chaos_world(const struct options *options, uint64_t seed)
 		world->has_fixed_seeds = pick(seed ^ 0xf1ed, fixed, 2);
 	}
 	world->records = has_snapshots(seed);
-	(void)!strategy_set(
+	(void)strategy_set(
 		&world->settings, options->strategies[seed % options->strategy_count]);
 	prng_init(&prng, seed);
 	if (count == 0)

@@ -258,7 +258,7 @@ cluster_empty(const struct options *options, const char *strategy, uint64_t seed
 	struct world *world = world_new(&options->path, seed);
 
 	world->settings = options->settings;
-	(void)!strategy_set(&world->settings, strategy);
+	(void)strategy_set(&world->settings, strategy);
 	world->paths.region_rtt_us = options->region_rtt_us;
 	world->paths.region_count = options->region_count;
 	world->paths.hub_count = (size_t)options->hubs;

@@ -128,12 +128,11 @@ void options_print(
 
 /* Makes the settings use the broadcast strategy of that name. ERR_INVALID when there is
  * none. */
-MUST_CHECK enum err strategy_set(struct settings *settings, const char *name);
+enum err strategy_set(struct settings *settings, const char *name);
 
 /* Prints the options of that command. */
 void options_help(enum command_id command);
 
 /* "0.3:1" is uniform between the two, "2" constant, "exp:2" exponential with that mean.
  * Numbers without a unit are in `units`, which is UNITS_MS or UNITS_SECONDS. */
-MUST_CHECK enum err delay_parse(
-	const char *text, enum units units, struct delay *ret_delay);
+enum err delay_parse(const char *text, enum units units, struct delay *ret_delay);
