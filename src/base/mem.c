@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <poll.h>
 #include <stdarg.h>
+#include <stdckdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -37,7 +38,7 @@ array_size(size_t count, size_t size)
 {
 	size_t product;
 
-	if (__builtin_mul_overflow(count, size, &product))
+	if (ckd_mul(&product, count, size))
 		abort();
 	/* malloc(0) and realloc(p, 0) do different things on different systems. */
 	return product > 0 ? product : 1;

@@ -4,6 +4,7 @@
 #include <assert.h>
 #include <inttypes.h>
 #include <stdbool.h>
+#include <stdckdint.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -65,9 +66,9 @@ scan_digits(const char **text, uint64_t *digits, uint64_t *scale)
 	for (; (*at >= '0' && *at <= '9') || (*at == '.' && !has_point); at++)
 		if (*at == '.')
 			has_point = true;
-		else if (__builtin_mul_overflow(*digits, 10, digits) ||
-			 __builtin_add_overflow(*digits, *at - '0', digits) ||
-			 (has_point && __builtin_mul_overflow(*scale, 10, scale)))
+		else if (ckd_mul(digits, *digits, 10) ||
+			 ckd_add(digits, *digits, *at - '0') ||
+			 (has_point && ckd_mul(scale, *scale, 10)))
 			return ERR_TOO_LARGE;
 	if (at == *text || **text == '.' || at[-1] == '.')
 		return ERR_INVALID;
@@ -108,8 +109,7 @@ scan_part(enum units units, const char **text, uint64_t *last_factor, uint64_t *
 	/* "1m30m" is more likely a typing error than 31 minutes. */
 	if (factor == 0 || (*last_factor != 0 && factor >= *last_factor))
 		return ERR_INVALID;
-	if (__builtin_mul_overflow(number, factor, &number) ||
-		__builtin_add_overflow(*sum, number / scale, sum))
+	if (ckd_mul(&number, number, factor) || ckd_add(sum, *sum, number / scale))
 		return ERR_TOO_LARGE;
 	*last_factor = factor;
 	*text = name + len;

@@ -4,6 +4,7 @@
 #include <float.h>
 #include <inttypes.h>
 #include <math.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -74,7 +75,7 @@ add_integer(struct facts *facts, const char *text, bool is_first)
 	errno = 0;
 	integer = strtoll(text, &end, 10);
 	if (errno != 0 || end[strspn(end, " \t\r\n")] != '\0' ||
-		__builtin_add_overflow(integers[SUM], integer, &integers[SUM]))
+		ckd_add(&integers[SUM], integers[SUM], integer))
 		facts->is_inexact = true;
 	if (is_first || integer < integers[MIN])
 		integers[MIN] = integer;
