@@ -2,6 +2,7 @@
 #include "base/printable.h"
 
 #include <stdbool.h>
+#include <stdcountof.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
@@ -25,7 +26,7 @@ static const struct {
 static bool
 is_safe(uint32_t code)
 {
-	for (size_t i = 0; i < sizeof(unsafe_ranges) / sizeof(unsafe_ranges[0]); i++)
+	for (size_t i = 0; i < countof(unsafe_ranges); i++)
 		if (code <= unsafe_ranges[i].last)
 			return code < unsafe_ranges[i].first;
 	return true;

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <limits.h>
+#include <stdcountof.h>
 #include <stdio.h>
 
 #include "client/async.h"
@@ -122,8 +123,7 @@ call_is_write(const char *method)
 		"cluster.cancel_accept", "keys.rotate", "keys.add", "keys.use",
 		"keys.remove", "server.reload"};
 
-	for (size_t i = 0; method != NULL && i < sizeof(writes) / sizeof(writes[0]);
-		i++)
+	for (size_t i = 0; method != NULL && i < countof(writes); i++)
 		if (strcmp(method, writes[i]) == 0)
 			return true;
 	return false;

@@ -2,6 +2,7 @@
 #include "conf/keys.h"
 
 #include <assert.h>
+#include <stdcountof.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
@@ -112,7 +113,7 @@ const struct conf_key conf_keys[] = {
 
 /* clang-format on */
 
-static_assert(sizeof(conf_keys) / sizeof(conf_keys[0]) <= CONF_KEY_COUNT_MAX,
+static_assert(countof(conf_keys) <= CONF_KEY_COUNT_MAX,
 	"a struct conf has room for the source of each key");
 
 /* Settings that the guides of 0.7 recommend, and that no longer exist. As unknown ones
@@ -140,7 +141,7 @@ conf_key_is_list(const struct conf_key *key)
 bool
 conf_key_was_removed(const char *name)
 {
-	for (size_t i = 0; i < sizeof(removed_keys) / sizeof(removed_keys[0]); i++)
+	for (size_t i = 0; i < countof(removed_keys); i++)
 		if (strcmp(removed_keys[i], name) == 0)
 			return true;
 	return false;

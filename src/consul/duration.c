@@ -2,6 +2,7 @@
 #include "consul/duration.h"
 
 #include <ctype.h>
+#include <stdcountof.h>
 #include <stddef.h>
 #include <string.h>
 
@@ -38,7 +39,7 @@ add_term(const char *at, double *sum_us)
 			number += weight * (*at - '0');
 		}
 	}
-	for (size_t i = 0; has_digit && i < sizeof(units) / sizeof(units[0]); i++) {
+	for (size_t i = 0; has_digit && i < countof(units); i++) {
 		size_t len = strlen(units[i].name);
 
 		if (strncmp(at, units[i].name, len) == 0) {

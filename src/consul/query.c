@@ -2,6 +2,7 @@
 #include "consul/query.h"
 
 #include <errno.h>
+#include <stdcountof.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -183,7 +184,7 @@ read_path(struct query *query, const char *path, const char **ret_name)
 	/* Clients and proxies would resolve these, and so reach another key. */
 	if (has_dot_segment(path))
 		return fail(query, 400, "invalid path: it has a . or .. segment");
-	for (size_t i = 0; i < sizeof(routes) / sizeof(routes[0]); i++) {
+	for (size_t i = 0; i < countof(routes); i++) {
 		if (!starts_with(path, routes[i].path))
 			continue;
 		query->endpoint = routes[i].endpoint;
@@ -192,7 +193,7 @@ read_path(struct query *query, const char *path, const char **ret_name)
 		if (routes[i].name != NULL || query->name[0] == '\0')
 			return true;
 	}
-	for (size_t i = 0; i < sizeof(refusals) / sizeof(refusals[0]); i++)
+	for (size_t i = 0; i < countof(refusals); i++)
 		if (starts_with(path, refusals[i][0]))
 			return fail(query, 501, refusals[i][1]);
 	return fail_owned(query, 501,
@@ -204,7 +205,7 @@ read_path(struct query *query, const char *path, const char **ret_name)
 static bool
 check_final_slash(struct query *query, const char *path, const char *parameters)
 {
-	for (size_t i = 0; i < sizeof(routes) / sizeof(routes[0]); i++)
+	for (size_t i = 0; i < countof(routes); i++)
 		if (starts_with(routes[i].path, path) &&
 			strcmp(routes[i].path + strlen(path), "/") == 0)
 			return fail_owned(query, 301,

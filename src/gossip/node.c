@@ -2,6 +2,7 @@
 #include "gossip/node_parts.h"
 
 #include <assert.h>
+#include <stdcountof.h>
 #include <stdlib.h>
 
 #include "base/budget.h"
@@ -708,7 +709,7 @@ node_deadline(const struct node *node)
 	};
 	uint64_t earliest = DEADLINE_NONE;
 
-	for (size_t i = 0; i < sizeof(deadlines) / sizeof(deadlines[0]); i++)
+	for (size_t i = 0; i < countof(deadlines); i++)
 		if (deadlines[i] < earliest)
 			earliest = deadlines[i];
 	return earliest;

@@ -3,6 +3,7 @@
 
 #include <fcntl.h>
 #include <stdbool.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -30,7 +31,7 @@ static const struct layout {
 		{"\ntotal_inactive_file ", "\ntotal_active_file "}},
 };
 
-#define LAYOUT_COUNT (sizeof(layouts) / sizeof(layouts[0]))
+#define LAYOUT_COUNT countof(layouts)
 
 /* The text of a small file, "" when there is none. */
 static void

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <signal.h>
+#include <stdcountof.h>
 #include <stddef.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -23,7 +24,7 @@ pid1_init(void)
 
 	if (getpid() != 1)
 		return;
-	for (size_t i = 0; i < sizeof(fatal) / sizeof(fatal[0]); i++) {
+	for (size_t i = 0; i < countof(fatal); i++) {
 		struct sigaction inherited;
 
 		if (sigaction(fatal[i], NULL, &inherited) == 0 &&

@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdarg.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -269,7 +270,7 @@ restrict_modes(struct journals *journals)
 	const struct folder *folder = &journals->folder;
 	struct stat status;
 
-	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+	for (size_t i = 0; i < countof(names); i++)
 		if (fstatat(folder->fd, names[i], &status, 0) == 0 &&
 			S_ISREG(status.st_mode) && (status.st_mode & 077) != 0 &&
 			fchmodat(folder->fd, names[i], JOURNAL_MODE, 0) != 0 &&

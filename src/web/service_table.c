@@ -2,6 +2,7 @@
 #include "web/service_table.h"
 
 #include <stdbool.h>
+#include <stdcountof.h>
 #include <stddef.h>
 #include <string.h>
 
@@ -108,9 +109,7 @@ service_table_summary(const struct service_table *table, const json_t *member_st
 	{
 		bool is_passing = strcmp(field_text(instance, "state"), "passing") == 0;
 
-		for (size_t j = 0;
-			!table->has_values && j < sizeof(hidden) / sizeof(hidden[0]);
-			j++)
+		for (size_t j = 0; !table->has_values && j < countof(hidden); j++)
 			json_object_del(instance, hidden[j]);
 		if (is_passing) {
 			json_object_del(instance, "state");

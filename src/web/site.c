@@ -2,6 +2,7 @@
 #include "web/site.h"
 
 #include <inttypes.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -371,7 +372,7 @@ show(struct site *site, struct evhttp_request *request, const char *path)
 			http_respond_line(request, 400, TARGET_ERROR);
 		return;
 	}
-	for (size_t i = 0; i < sizeof(routes) / sizeof(routes[0]); i++) {
+	for (size_t i = 0; i < countof(routes); i++) {
 		if (strcmp(routes[i].path, path) == 0) {
 			http_set_header(request, "Cache-Control", "no-store");
 			routes[i].show(site, request);
@@ -394,7 +395,7 @@ site_answer(struct evhttp_request *request, void *context)
 	const struct evhttp_uri *uri = evhttp_request_get_evhttp_uri(request);
 	const char *path = evhttp_uri_get_path(uri);
 
-	for (size_t i = 0; i < sizeof(headers) / sizeof(headers[0]); i++)
+	for (size_t i = 0; i < countof(headers); i++)
 		http_set_header(request, headers[i][0], headers[i][1]);
 	if (request_host_is_allowed(request, evhttp_uri_get_host(uri),
 		    site->settings->hosts, site->settings->host_count))

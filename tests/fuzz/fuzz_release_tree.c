@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <fcntl.h>
 #include <ftw.h>
+#include <stdcountof.h>
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
@@ -28,7 +29,6 @@
  * that even a faulty build stays within the scratch directory.
  */
 
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define INPUT_SIZE_MAX 80
 
 static const char *const names[] = {"a", "d", "d/a", "d/e", "d/e/a", "d/secret", "own",
@@ -103,9 +103,9 @@ make_host(void)
 	static const char *const files[] = {
 		"top/a", "top/in/own", "top/in/host/file", "top/out/secret"};
 
-	for (size_t i = 0; i < COUNT(directories); i++)
+	for (size_t i = 0; i < countof(directories); i++)
 		MUST(mkdir(directories[i], 0755) == 0);
-	for (size_t i = 0; i < COUNT(files); i++)
+	for (size_t i = 0; i < countof(files); i++)
 		scratch_write(files[i], bytes_of_string("host"));
 	MUST(symlink("../out", "top/in/exit") == 0);
 }
@@ -115,7 +115,7 @@ make_host(void)
 static void
 add_item(json_t *files, uint8_t name, uint8_t kind)
 {
-	const char *path = names[name % COUNT(names)];
+	const char *path = names[name % countof(names)];
 
 	if (kind % 2 == 0)
 		json_array_append_new(
@@ -124,7 +124,7 @@ add_item(json_t *files, uint8_t name, uint8_t kind)
 	else
 		json_array_append_new(
 			files, json_pack("{ss ss}", "path", path, "link",
-				       targets[kind / 2 % COUNT(targets)]));
+				       targets[kind / 2 % countof(targets)]));
 }
 
 static void

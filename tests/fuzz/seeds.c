@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -25,7 +26,7 @@ static const char *const golden_names[] = {"ping", "ack", "ack_agrees", "ping_re
 	"voters", "change", "changed", "farthest", "relay", "receipt", "header",
 	"member_info", "session"};
 
-#define GOLDEN_COUNT (sizeof(golden_names) / sizeof(golden_names[0]))
+#define GOLDEN_COUNT countof(golden_names)
 #define GOLDEN_MESSAGE_COUNT (GOLDEN_COUNT - 3)
 
 /* Types whose bodies are like that of a golden packet, in datagrams. */
@@ -113,7 +114,7 @@ save_golden(void)
 		if (i < GOLDEN_MESSAGE_COUNT && !cast_is_for_streams(golden.data[0]))
 			save_golden_datagram(golden_names[i], &golden);
 	}
-	for (size_t i = 0; i < sizeof(alike) / sizeof(alike[0]); i++) {
+	for (size_t i = 0; i < countof(alike); i++) {
 		struct golden golden = golden_load(alike[i].golden);
 
 		golden.data[0] = (uint8_t)alike[i].type;
@@ -286,7 +287,7 @@ save_look(void)
 	};
 
 	hash_list_add(&said[1].hashes, hash_of_own("app/primary"));
-	save_said("look", said, sizeof(said) / sizeof(said[0]));
+	save_said("look", said, countof(said));
 }
 
 /* A taker that queues for a record, and acknowledges it. */
@@ -439,7 +440,7 @@ save_exact(void)
 				.tomb_ms = 1000}},
 	};
 
-	save_said("exact", said, sizeof(said) / sizeof(said[0]));
+	save_said("exact", said, countof(said));
 }
 
 /* A pull of the whole state by a peer that has nothing. */
@@ -452,7 +453,7 @@ save_whole(void)
 		{.type = MESSAGE_SKETCH, .sketch = {.row.count = 32, .last = true}},
 	};
 
-	save_said("whole", said, sizeof(said) / sizeof(said[0]));
+	save_said("whole", said, countof(said));
 }
 
 /* --- what a node hears --- */

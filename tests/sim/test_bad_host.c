@@ -6,6 +6,7 @@
  */
 #include "scene.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -15,7 +16,6 @@
 
 #include "run.h"
 
-#define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 #define KEY_SIZE 32
 #define LOOK_US (250 * MS_US)
 
@@ -83,7 +83,7 @@ begin(int seed, bool records)
 	world->is_encrypted = true;
 	world->records = records;
 	world->settings.keeps = true;
-	for (size_t i = sizes[faults_draw(&faults, COUNT_OF(sizes))]; i > 0; i--) {
+	for (size_t i = sizes[faults_draw(&faults, countof(sizes))]; i > 0; i--) {
 		world_add(world);
 		world->settings.seed_count = 1;
 	}
@@ -323,7 +323,7 @@ static const fault_function kinds[] = {fault_clocks, fault_pause, fault_crash,
 
 START_TEST(no_fault_hides_a_healthy_host)
 {
-	fault_function strike = kinds[(size_t)_i % COUNT_OF(kinds)];
+	fault_function strike = kinds[(size_t)_i % countof(kinds)];
 
 	begin(_i, strike == fault_snapshot);
 	for (int i = 0; i < 6; i++) {
@@ -357,7 +357,7 @@ main(void)
 	tcase_add_loop_test(add_case(suite, "forget"),
 		forgetting_on_an_isolated_host_hides_no_healthy_host, 0, count);
 	tcase_add_loop_test(add_case(suite, "faults"), no_fault_hides_a_healthy_host, 0,
-		seeds != NULL ? count : 3 * (int)COUNT_OF(kinds));
+		seeds != NULL ? count : 3 * (int)countof(kinds));
 	tcase_add_loop_test(add_case(suite, "start"),
 		a_host_that_starts_is_not_synced_with_the_keys_of_a_dead_one, 0, count);
 	tcase_add_test(reports, the_check_notices_a_death_that_is_detected_late);

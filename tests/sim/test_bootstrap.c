@@ -3,6 +3,8 @@
  * When a node may call itself the cluster, and what it has to receive before it is
  * synced. The hosts are on a local network and keep their state.
  */
+#include <stdcountof.h>
+
 #include "gossip/node.h"
 #include "gossip/request.h"
 #include "scene.h"
@@ -414,7 +416,7 @@ main(void)
 	TCase *tcase = add_case(suite, "bootstrap");
 
 	tcase_add_checked_fixture(tcase, NULL, tear_down);
-	for (size_t i = 0; i < sizeof(tests) / sizeof(tests[0]); i++)
+	for (size_t i = 0; i < countof(tests); i++)
 		tcase_add_loop_test(tcase, tests[i], 0, SEED_COUNT);
 	return run_suite(suite);
 }

@@ -6,6 +6,7 @@
  */
 #include "gossip/changelog.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 
 #include "base/buffer.h"
@@ -156,7 +157,7 @@ static const struct outage {
 	{5, 1, 60000, 60000, false, false},
 };
 
-#define OUTAGE_COUNT ((int)(sizeof(outages) / sizeof(outages[0])))
+#define OUTAGE_COUNT ((int)countof(outages))
 
 START_TEST(a_value_that_an_outage_has_hidden_leaves_a_gap)
 {

@@ -6,13 +6,15 @@
  */
 #include "scene.h"
 
+#include <stdcountof.h>
+
 #include "run.h"
 
 #define HOST_COUNT 4
 #define YEAR_MS INT64_C(31556952000)
 
 static const int64_t years[] = {-57, -28, -1, 1, 14, 900, 2400};
-#define YEAR_COUNT ((int)(sizeof(years) / sizeof(years[0])))
+#define YEAR_COUNT ((int)countof(years))
 
 static struct world *world;
 

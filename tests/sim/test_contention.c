@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Physics: three or seven hosts with disks, with the round trip and the flush time of
  * each case. Nine clients increment one counter by conditional quorum writes. */
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -99,8 +100,7 @@ advance(struct client *client, bool reads_each_time)
 
 START_TEST(no_outcome_is_unknown_and_every_client_makes_progress)
 {
-	const struct setting *setting =
-		&settings[(size_t)_i % (sizeof(settings) / sizeof(*settings))];
+	const struct setting *setting = &settings[(size_t)_i % countof(settings)];
 	struct client clients[CLIENT_COUNT] = {0};
 	unsigned long total = 0;
 

@@ -3,10 +3,11 @@
  * since a client there waits for a lock, and another host keeps writing. */
 #include "voting.h"
 
+#include <stdcountof.h>
+
 #include "run.h"
 
 #define STEP_US (100 * MS_US)
-#define COUNT_OF(array) ((int)(sizeof(array) / sizeof((array)[0])))
 
 /* Counts the deaths that the other hosts see. */
 struct deaths {
@@ -78,7 +79,7 @@ static const size_t counts[] = {2, 3, 5, 7, 10, 16, 60};
 
 START_TEST(a_deaf_host_dies_once_within_15_s_and_returns_at_once)
 {
-	size_t count = counts[_i % COUNT_OF(counts)];
+	size_t count = counts[_i % countof(counts)];
 
 	start(count, (uint64_t)_i, (struct path){.cut = true});
 	run_for(15 * SECOND_US);
@@ -204,7 +205,7 @@ main(void)
 
 	tcase_add_checked_fixture(core, NULL, tear_down);
 	tcase_add_loop_test(core, a_deaf_host_dies_once_within_15_s_and_returns_at_once,
-		0, 2 * COUNT_OF(counts));
+		0, 2 * countof(counts));
 	tcase_add_loop_test(core, a_lossy_host_that_goes_deaf_dies_within_15_s, 0, 36);
 	tcase_add_loop_test(core, a_host_that_sends_may_be_deaf_for_4_s, 1, 3);
 	tcase_add_loop_test(core, a_host_that_receives_only_tcp_stays_alive, 0, 6);

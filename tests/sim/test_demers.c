@@ -15,6 +15,7 @@
 #include "scene.h"
 
 #include <math.h>
+#include <stdcountof.h>
 
 #include "gossip/node_parts.h"
 #include "sim/runs/spread.h"
@@ -117,7 +118,7 @@ main(void)
 	TCase *tcase = add_case(suite, "demers");
 
 	tcase_add_unchecked_fixture(tcase, set_up, tear_down);
-	tcase_add_loop_test(tcase, push_with_feedback_spreads_as_in_the_paper, 0,
-		sizeof(rows) / sizeof(rows[0]));
+	tcase_add_loop_test(
+		tcase, push_with_feedback_spreads_as_in_the_paper, 0, countof(rows));
 	return run_suite(suite);
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Physics: a local network, on which one host has one of the lasting faults of
  * sim/runs/half_broken.h. */
+#include <stdcountof.h>
 #include <stdio.h>
 
 #include "gossip/sync/pull.h"
@@ -333,7 +334,7 @@ static const struct {
 	{BREAKAGE_NO_UDP, IMPAIRMENT_UNRESPONSIVE},
 };
 
-#define TOTAL_FAULT_COUNT ((int)(sizeof(total_faults) / sizeof(total_faults[0])))
+#define TOTAL_FAULT_COUNT ((int)countof(total_faults))
 
 START_TEST(a_voter_that_gives_no_votes_is_not_counted)
 {

@@ -3,11 +3,13 @@
  */
 #include "scene.h"
 
+#include <stdcountof.h>
+
 #include "run.h"
 
 static const uint64_t round_trips_ms[] = {300, 800, 2000};
 
-#define CASE_COUNT ((int)(sizeof(round_trips_ms) / sizeof(round_trips_ms[0])))
+#define CASE_COUNT ((int)countof(round_trips_ms))
 
 static struct delay
 delay_of(uint64_t rtt_ms)

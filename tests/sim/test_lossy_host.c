@@ -6,11 +6,12 @@
  */
 #include "scene.h"
 
+#include <stdcountof.h>
+
 #include "gossip/node_parts.h"
 #include "run.h"
 
 #define STEP_US (250 * MS_US)
-#define COUNT_OF(array) ((int)(sizeof(array) / sizeof((array)[0])))
 
 static uint64_t seed_count = 2;
 
@@ -398,7 +399,7 @@ main(void)
 		seed_count = strtoull(seeds, NULL, 10);
 	tcase_set_timeout(tcase, 60 * (double)seed_count);
 	tcase_add_loop_test(
-		tcase, a_lossy_host_is_named_until_it_recovers, 0, COUNT_OF(faults));
+		tcase, a_lossy_host_is_named_until_it_recovers, 0, countof(faults));
 	tcase_add_loop_test(tcase, loss_is_not_taken_for_a_closed_port, 0, 4);
 	tcase_add_test(tcase, a_third_host_clears_the_healthy_one_of_a_lossy_pair);
 	tcase_add_test(tcase, a_lossy_host_stays_named_except_while_it_is_dead);
@@ -406,6 +407,6 @@ main(void)
 	tcase_add_loop_test(tcase, moderate_loss_is_not_reported_in_an_hour, 2, 6);
 	tcase_add_test(tcase, loss_near_the_threshold_does_not_flap);
 	tcase_add_test(tcase, no_flag_flaps_when_all_lose_a_quarter);
-	tcase_add_loop_test(tcase, healthy_hosts_are_not_blamed, 0, COUNT_OF(others));
+	tcase_add_loop_test(tcase, healthy_hosts_are_not_blamed, 0, countof(others));
 	return run_suite(suite);
 }

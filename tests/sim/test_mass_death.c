@@ -6,6 +6,7 @@
  */
 #include "scene.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 
 #include "run.h"
@@ -127,7 +128,7 @@ static const struct disaster disasters[] = {
 	{4, 1, 0, 0, 5100 * MS_US, 10 * SECOND_US},
 };
 
-#define DISASTER_COUNT ((int)(sizeof(disasters) / sizeof(disasters[0])))
+#define DISASTER_COUNT ((int)countof(disasters))
 #define SEED_COUNT 4
 
 START_TEST(survivors_work_on)

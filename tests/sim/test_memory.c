@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include <fcntl.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <sys/resource.h>
 #include <unistd.h>
@@ -152,7 +153,7 @@ main(void)
 
 	tcase_set_timeout(tcase, 120);
 	tcase_add_loop_test(tcase, the_estimate_is_within_a_third_of_what_is_taken, 0,
-		sizeof(rows) / sizeof(rows[0]));
+		countof(rows));
 	tcase_add_test(
 		tcase, large_clusters_are_given_few_views_where_that_changes_nothing);
 	tcase_add_test(tcase, what_does_not_fit_is_refused_unless_forced);

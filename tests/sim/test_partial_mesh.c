@@ -2,6 +2,7 @@
 /* Networks in which some pairs of hosts have no direct path. */
 #include "voting.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -113,7 +114,7 @@ static const struct {
 	{is_two_sites, 61},
 };
 
-#define MESH_COUNT ((int)(sizeof(meshes) / sizeof(meshes[0])))
+#define MESH_COUNT ((int)countof(meshes))
 
 START_TEST(writes_reach_all_hosts_at_once)
 {

@@ -3,9 +3,9 @@
  * long been gone. */
 #include "voting.h"
 
-#include "run.h"
+#include <stdcountof.h>
 
-#define COUNT_OF(array) ((int)(sizeof(array) / sizeof((array)[0])))
+#include "run.h"
 
 static struct world *world;
 
@@ -183,12 +183,12 @@ main(void)
 
 	tcase_add_checked_fixture(core, NULL, tear_down);
 	tcase_add_loop_test(
-		core, a_majority_is_synced_after_a_second, 0, COUNT_OF(clusters));
+		core, a_majority_is_synced_after_a_second, 0, countof(clusters));
 	tcase_add_loop_test(core, a_minority_waits_as_long_as_ever, 0, 2);
 	tcase_add_test(core, a_majority_waits_for_a_host_that_was_alive);
 	tcase_add_loop_test(core,
 		nobody_is_synced_without_the_writes_of_a_dead_host_that_has_returned, 0,
-		COUNT_OF(clusters));
+		countof(clusters));
 	tcase_add_loop_test(
 		core, a_majority_waits_for_a_dead_host_that_is_far_away, 1, 9);
 	return run_suite(suite);

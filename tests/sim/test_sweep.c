@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "sim/runs/sweep.h"
 
+#include <stdcountof.h>
+
 #include "run.h"
 #include "scene.h"
 
@@ -87,12 +89,12 @@ main(void)
 	TCase *tcase = add_case(suite, "sweep");
 
 	tcase_add_loop_test(tcase, a_random_run_heals, 1, SEED_COUNT + 1);
-	tcase_add_loop_test(tcase, a_run_that_has_found_a_fault_heals, 0,
-		sizeof(known_seeds) / sizeof(known_seeds[0]));
+	tcase_add_loop_test(
+		tcase, a_run_that_has_found_a_fault_heals, 0, countof(known_seeds));
 	tcase_add_loop_test(
 		tcase, a_random_run_with_an_operator_heals, 1, SEED_COUNT + 1);
 	tcase_add_loop_test(tcase, a_run_that_has_raised_a_false_alarm_heals, 0,
-		sizeof(sound_seeds) / sizeof(sound_seeds[0]));
+		countof(sound_seeds));
 	tcase_add_test(tcase, the_same_seed_gives_the_same_random_run);
 	return run_suite(suite);
 }

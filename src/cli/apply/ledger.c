@@ -4,6 +4,7 @@
 #include <assert.h>
 #include <errno.h>
 #include <inttypes.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -122,7 +123,7 @@ add_line(struct ledger *ledger, const char *start, const char *middle, const cha
 {
 	const char *const parts[] = {start, middle, " ", end, "\n"};
 
-	for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++)
+	for (size_t i = 0; i < countof(parts); i++)
 		if (buffer_append(&ledger->unwritten, bytes_of_string(parts[i])) !=
 			ERR_OK)
 			abort();

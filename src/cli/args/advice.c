@@ -2,6 +2,7 @@
 #include "cli/args/advice.h"
 
 #include <stdbool.h>
+#include <stdcountof.h>
 #include <string.h>
 #include <strings.h>
 
@@ -116,7 +117,7 @@ has_word(const char *words, const char *word)
 const char *
 advice_find(const char *command, const char *word)
 {
-	for (size_t i = 0; i < sizeof(entries) / sizeof(entries[0]); i++)
+	for (size_t i = 0; i < countof(entries); i++)
 		if (strcmp(entries[i].command, command) == 0 &&
 			has_word(entries[i].words, word))
 			return entries[i].advice;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/args/moment.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
@@ -20,7 +21,7 @@ parse_local(const char *text, uint64_t *ret_ms)
 		"%Y-%m-%dT%H:%M",
 	};
 
-	for (size_t i = 0; i < sizeof(formats) / sizeof(formats[0]); i++) {
+	for (size_t i = 0; i < countof(formats); i++) {
 		struct tm typed = {.tm_isdst = -1};
 		const char *end = strptime(text, formats[i], &typed);
 		struct tm normal = typed;

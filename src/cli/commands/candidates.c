@@ -2,6 +2,7 @@
 #include "cli/commands/candidates.h"
 
 #include <inttypes.h>
+#include <stdcountof.h>
 #include <jansson.h>
 #include <limits.h>
 #include <stdio.h>
@@ -224,7 +225,7 @@ candidates_write(const struct typed *typed, const char *placeholder, const char 
 		offer_keys(rumor, typed, prefix, false);
 		rumor_close(rumor);
 	}
-	for (size_t i = 0; i < sizeof(sources) / sizeof(sources[0]); i++) {
+	for (size_t i = 0; i < countof(sources); i++) {
 		if (strcmp(sources[i].placeholder, placeholder) == 0 &&
 			rumor_open(socket, TIMEOUT_MS, &rumor) == RUMOR_OK) {
 			sources[i].offer(rumor, typed);

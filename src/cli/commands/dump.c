@@ -2,6 +2,7 @@
 #include "cli/load/dump.h"
 
 #include <inttypes.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -116,7 +117,7 @@ write_item(void *context, const json_t *item)
 	line = json_object();
 	/* A member that the item does not have is NULL, which json_object_set()
 	 * ignores. */
-	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+	for (size_t i = 0; i < countof(names); i++)
 		json_object_set(line, names[i], json_object_get(item, names[i]));
 	output_json_new(line);
 	dump->count++;

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include <stdcountof.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -199,7 +200,7 @@ read_current(struct invocation *invocation, json_t **ret_item)
 	if (result != RUMOR_OK)
 		return result;
 	params = json_object();
-	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+	for (size_t i = 0; i < countof(names); i++)
 		json_object_set(params, names[i],
 			json_object_get(invocation->params, names[i]));
 	*ret_item = NULL;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/commands/wait.h"
 
+#include <stdcountof.h>
 #include <string.h>
 
 #include "base/bytes.h"
@@ -95,7 +96,7 @@ is_subject(const char *option)
 static const struct qualifier *
 find_qualifier(const char *option)
 {
-	for (size_t i = 0; i < sizeof(qualifiers) / sizeof(qualifiers[0]); i++)
+	for (size_t i = 0; i < countof(qualifiers); i++)
 		if (strcmp(qualifiers[i].option, option) == 0)
 			return &qualifiers[i];
 	return NULL;

@@ -2,6 +2,7 @@
 #include "cli/exec/protected.h"
 
 #include <fnmatch.h>
+#include <stdcountof.h>
 #include <stddef.h>
 
 /* clang-format off */
@@ -42,7 +43,7 @@ static const char *const patterns[] = {
 bool
 variable_is_protected(const char *name)
 {
-	for (size_t i = 0; i < sizeof(patterns) / sizeof(patterns[0]); i++)
+	for (size_t i = 0; i < countof(patterns); i++)
 		if (fnmatch(patterns[i], name, FNM_CASEFOLD) == 0)
 			return true;
 	return false;

@@ -3,6 +3,7 @@
 
 #include <ctype.h>
 #include <fnmatch.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -164,7 +165,7 @@ find_marker(const struct document *document)
 {
 	static const char *const markers[] = {"key", "Key", "dump", "header/raft_term"};
 
-	for (size_t i = 0; i < sizeof(markers) / sizeof(markers[0]); i++)
+	for (size_t i = 0; i < countof(markers); i++)
 		if (json_object_get(document->names, markers[i]) != NULL)
 			return markers[i];
 	return "kvs";
@@ -187,7 +188,7 @@ is_evaluated(const char *name)
 		"LINENO", "MAILCHECK", "MAILPATH", "OPTIND", "PPID", "PROMPT_COMMAND",
 		"PS[0-4]", "RANDOM", "SECONDS", "SRANDOM", "TMOUT", "UID"};
 
-	for (size_t i = 0; i < sizeof(patterns) / sizeof(patterns[0]); i++)
+	for (size_t i = 0; i < countof(patterns); i++)
 		if (fnmatch(patterns[i], name, 0) == 0)
 			return true;
 	return false;

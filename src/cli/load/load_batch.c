@@ -2,6 +2,7 @@
 #include "cli/load/load_batch.h"
 
 #include <poll.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -110,7 +111,7 @@ take_failure(
 			response->error_text);
 		return RUMOR_OK;
 	}
-	for (size_t i = 0; i < sizeof(reasons) / sizeof(reasons[0]); i++) {
+	for (size_t i = 0; i < countof(reasons); i++) {
 		if (strcmp(reason, reasons[i]) == 0) {
 			entry_refuse(task->entry, response->error_text);
 			task->step = STEP_DONE;

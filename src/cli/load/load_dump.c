@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <ctype.h>
 #include <inttypes.h>
+#include <stdcountof.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -17,8 +18,6 @@
 
 /* As in kv.set. */
 #define TTL_MS_MAX 9007199254740991.0
-
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 /* --- members that are not read --- */
 
@@ -85,13 +84,13 @@ check_member(struct load_source *source, uint64_t line, const json_t *object,
 {
 	char warning[128];
 
-	for (size_t i = 0; i < COUNT(known_members); i++)
+	for (size_t i = 0; i < countof(known_members); i++)
 		if (strcmp(name, known_members[i]) == 0)
 			return true;
 	if (strcmp(name, "cut") == 0 && load_json_is_set(json_object_get(object, name)))
 		return load_source_fail(
 			source, line, "the value is truncated (\"cut\")");
-	for (size_t i = 0; i < COUNT(misleading_members); i++) {
+	for (size_t i = 0; i < countof(misleading_members); i++) {
 		if (misleads(&misleading_members[i], object, name)) {
 			return load_source_fail(source, line,
 				"the field \"%.64s\" is not supported; %s", name,

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include <stdcountof.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -55,7 +56,7 @@ is_needed(const char *name)
 	static const char *const names[] = {
 		"key", "value", "lease", "more", "count", "dump", "origin"};
 
-	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+	for (size_t i = 0; i < countof(names); i++)
 		if (strcmp(name, names[i]) == 0)
 			return true;
 	return false;

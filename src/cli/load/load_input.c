@@ -2,6 +2,7 @@
 #include "cli/load/load_input.h"
 
 #include <inttypes.h>
+#include <stdcountof.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -243,7 +244,7 @@ warn_of_own_prefixes(const struct load_input *input)
 	static const char *const roots[] = {ANSWERING_ROOT, QUESTION_ROOT, EVENT_ROOT,
 		FOLLOWING_ROOT, RELEASE_ROOT, SERVICE_ROOT};
 
-	for (size_t i = 0; i < sizeof(roots) / sizeof(roots[0]); i++) {
+	for (size_t i = 0; i < countof(roots); i++) {
 		const struct entry *entry;
 
 		TAILQ_FOREACH(entry, &input->entries.list, link)

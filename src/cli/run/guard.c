@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
+#include <stdcountof.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -306,7 +307,7 @@ step(struct guard *guard)
 		else if (guard->kill_ms - now_ms < TICK_MS)
 			timeout_ms = (int)(guard->kill_ms - now_ms);
 	}
-	poll(polls, sizeof(polls) / sizeof(polls[0]), timeout_ms);
+	poll(polls, countof(polls), timeout_ms);
 	if (polls[0].revents != 0)
 		take_order(guard);
 	if (polls[1].revents != 0)

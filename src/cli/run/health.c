@@ -3,6 +3,7 @@
 
 #include <ctype.h>
 #include <errno.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -30,7 +31,7 @@ health_read_options(const struct invocation *invocation, const char *service,
 
 	if (invocation_has_blank(invocation, "check"))
 		return report_usage(invocation, "--check: the command is empty");
-	for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++)
+	for (size_t i = 0; i < countof(options); i++)
 		if (checks == NULL && invocation_has(invocation, options[i].name))
 			report_note("warning: --%s has no effect without --check",
 				options[i].name);

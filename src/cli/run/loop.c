@@ -4,6 +4,7 @@
 #include <limits.h>
 #include <poll.h>
 #include <signal.h>
+#include <stdcountof.h>
 #include <string.h>
 #include <sys/random.h>
 #include <sys/signalfd.h>
@@ -79,7 +80,7 @@ on_early_signal(int number)
 void
 loop_exit_at_signals(void)
 {
-	for (size_t i = 0; i < sizeof(caught) / sizeof(caught[0]); i++)
+	for (size_t i = 0; i < countof(caught); i++)
 		if (!signals_is_disabled(caught[i]))
 			signal(caught[i], on_early_signal);
 }
@@ -90,7 +91,7 @@ catch_signals(struct loop *loop, bool includes_disabled)
 	sigset_t signals;
 
 	sigemptyset(&signals);
-	for (size_t i = 0; i < sizeof(caught) / sizeof(caught[0]); i++)
+	for (size_t i = 0; i < countof(caught); i++)
 		if (includes_disabled || !signals_is_disabled(caught[i]))
 			sigaddset(&signals, caught[i]);
 	sigprocmask(SIG_BLOCK, &signals, NULL);
@@ -166,7 +167,7 @@ loop_next(struct loop *loop, uint64_t until_ms)
 			.events = POLLIN},
 	};
 
-	while (poll(polls, sizeof(polls) / sizeof(polls[0]), left_ms(until_ms)) < 0) {
+	while (poll(polls, countof(polls), left_ms(until_ms)) < 0) {
 	}
 	if (polls[0].revents != 0) {
 		take_signal(loop);

@@ -2,13 +2,14 @@
 #include "cli/run/signals.h"
 
 #include <signal.h>
+#include <stdcountof.h>
 #include <stddef.h>
 
 /* The real-time signals follow; the command leaves their dispositions alone. */
 #define STANDARD_SIGNAL_MAX 31
 
 static const int exit_signals[] = {SIGHUP, SIGINT, SIGTERM};
-#define EXIT_SIGNAL_COUNT (sizeof(exit_signals) / sizeof(exit_signals[0]))
+#define EXIT_SIGNAL_COUNT countof(exit_signals)
 
 static sigset_t ignored;
 static sigset_t blocked;

@@ -3,6 +3,7 @@
 
 #include <assert.h>
 #include <inttypes.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -234,7 +235,7 @@ static const struct figure table[] = {
 };
 /* clang-format on */
 
-#define TABLE_END (table + sizeof(table) / sizeof(table[0]))
+#define TABLE_END (table + countof(table))
 
 /* --- reading the table --- */
 

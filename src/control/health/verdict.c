@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 #include <stdarg.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -630,8 +631,7 @@ find_isolation(const struct verdict *verdict, const struct figures *figures)
 	static const enum reason causes[] = {
 		REASON_NO_ADDRESS, REASON_TOO_OLD, REASON_KEY, REASON_ALONE};
 
-	for (size_t i = 0; is_alone(figures) && i < sizeof(causes) / sizeof(causes[0]);
-		i++)
+	for (size_t i = 0; is_alone(figures) && i < countof(causes); i++)
 		if (verdict->texts[causes[i]][0] != '\0')
 			return reasons[causes[i]].word;
 	return NULL;

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -286,7 +287,7 @@ switch_commit(const struct cluster_switch *change, json_t *result,
 static enum err
 discard_state(const struct folder *folder, char *reason)
 {
-	for (size_t i = 0; i < sizeof(state_files) / sizeof(state_files[0]); i++)
+	for (size_t i = 0; i < countof(state_files); i++)
 		if (unlinkat(folder->fd, state_files[i], 0) != 0 && errno != ENOENT)
 			return explain_errno(
 				reason, "remove the state in", folder->path);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "daemon/disk/dump_import.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -39,7 +40,7 @@ import_report_new(void)
 	static const char *const outcomes[] = {"added", "kept", "deleted", "failed"};
 	json_t *report = json_object();
 
-	for (size_t i = 0; i < sizeof(outcomes) / sizeof(outcomes[0]); i++)
+	for (size_t i = 0; i < countof(outcomes); i++)
 		json_object_set_new(
 			report, outcomes[i], json_pack("{si s[]}", "count", 0, "keys"));
 	return report;

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -99,7 +100,7 @@ set_closing(const struct handover *handover, bool is_closing)
 	const int files[] = {handover->program, handover->conf, handover->listening[0],
 		handover->listening[1]};
 
-	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
+	for (size_t i = 0; i < countof(files); i++)
 		if (files[i] >= 0)
 			(void)fcntl(files[i], F_SETFD, is_closing ? FD_CLOEXEC : 0);
 }
@@ -213,7 +214,7 @@ handover_end(struct handover *handover)
 	int *files[] = {&handover->program, &handover->conf, &handover->listening[0],
 		&handover->listening[1]};
 
-	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++) {
+	for (size_t i = 0; i < countof(files); i++) {
 		if (*files[i] >= 0)
 			close(*files[i]);
 		*files[i] = -1;

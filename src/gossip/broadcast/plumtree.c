@@ -2,6 +2,7 @@
 #include "gossip/broadcast/plumtree.h"
 
 #include <assert.h>
+#include <stdcountof.h>
 
 #include "base/heap.h"
 #include "base/now.h"
@@ -621,7 +622,7 @@ plumtree_deadline(const struct plumtree *plumtree)
 	};
 	uint64_t earliest = DEADLINE_NONE;
 
-	for (size_t i = 0; i < sizeof(deadlines) / sizeof(deadlines[0]); i++)
+	for (size_t i = 0; i < countof(deadlines); i++)
 		if (deadlines[i] < earliest)
 			earliest = deadlines[i];
 	return earliest;

@@ -2,6 +2,7 @@
 #include "gossip/membership/probe_rules.h"
 
 #include <assert.h>
+#include <stdcountof.h>
 
 /* clang-format off */
 static const struct probe_rules rules[] = {
@@ -43,6 +44,6 @@ static const struct probe_rules rules[] = {
 const struct probe_rules *
 probe_rules(enum probe_kind kind)
 {
-	assert(kind < sizeof(rules) / sizeof(rules[0]));
+	assert(kind < countof(rules));
 	return &rules[kind];
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "gossip/settle/quorum.h"
 
+#include <stdcountof.h>
 #include <stddef.h>
 
 #include "base/bytes.h"
@@ -185,7 +186,7 @@ quorum_deadline(const struct quorum *quorum)
 	};
 	uint64_t earliest = DEADLINE_NONE;
 
-	for (size_t i = 0; i < sizeof(deadlines) / sizeof(deadlines[0]); i++)
+	for (size_t i = 0; i < countof(deadlines); i++)
 		if (deadlines[i] < earliest)
 			earliest = deadlines[i];
 	return earliest;

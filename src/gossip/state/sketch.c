@@ -3,6 +3,7 @@
 
 #include <assert.h>
 #include <math.h>
+#include <stdcountof.h>
 #include <stdlib.h>
 
 #include "base/hash.h"
@@ -156,7 +157,7 @@ struct level {
 static const uint8_t levels_each[] = {8, 8, 8, 8, 10, 14, 18, 20, 20, 20, 18, 16, 12};
 
 #define LEVEL_INDEX_MIN 8
-#define DOUBLING_COUNT (sizeof(levels_each) / sizeof(levels_each[0]))
+#define DOUBLING_COUNT countof(levels_each)
 
 /* Lists the levels that the sketch has symbols for, in order of index. Returns how many
  * they are: always whole bytes of them. */

@@ -2,6 +2,7 @@
 #include "release/bundle/allowed_signers.h"
 
 #include <regex.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -214,7 +215,7 @@ run_keygen(const char *allowed, const struct sshsig *sshsig, const char *princip
 
 	if (sshsig->time == 0)
 		return tool_run(arguments, NULL, input);
-	arguments[sizeof(arguments) / sizeof(arguments[0]) - 2] = option;
+	arguments[countof(arguments) - 2] = option;
 	(void)strftime(option, sizeof(option), "-Overify-time=%Y%m%d%H%M%SZ",
 		gmtime_r(&sshsig->time, &fields));
 

@@ -2,6 +2,7 @@
 #include "release/bundle/withdrawals.h"
 
 #include <stdbool.h>
+#include <stdcountof.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -30,7 +31,7 @@ static const struct {
 static const char *
 phrase_of(const json_t *record)
 {
-	for (size_t i = 0; i < sizeof(states) / sizeof(states[0]); i++)
+	for (size_t i = 0; i < countof(states); i++)
 		if (strcmp(field_text(record, "state"), states[i].state) == 0)
 			return states[i].phrase;
 	return NULL;

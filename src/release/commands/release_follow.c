@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include <inttypes.h>
+#include <stdcountof.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sysexits.h>
@@ -294,7 +295,7 @@ advance(void *context)
 
 	if (result != RUMOR_OK)
 		supervisor_stop(&follower->supervisor, result);
-	for (size_t i = 0; i < sizeof(times) / sizeof(times[0]); i++)
+	for (size_t i = 0; i < countof(times); i++)
 		due_ms = earlier_ms(due_ms, times[i]);
 	return due_ms;
 }

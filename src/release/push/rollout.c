@@ -2,6 +2,7 @@
 #include "release/push/rollout.h"
 
 #include <signal.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -44,7 +45,7 @@ advise_on_signal(const char *name)
 		"rumor "
 		"release abort %s\n",
 		name, name, name);
-	for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++)
+	for (size_t i = 0; i < countof(numbers); i++)
 		if (!signals_is_disabled(numbers[i]))
 			sigaction(numbers[i], &action, NULL);
 }

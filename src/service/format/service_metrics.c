@@ -2,6 +2,7 @@
 #include "service/format/service_metrics.h"
 
 #include <stdbool.h>
+#include <stdcountof.h>
 #include <string.h>
 
 #include "base/bytes.h"
@@ -57,8 +58,7 @@ write_service(struct service_metrics *metrics)
 			"# HELP " METRIC
 			" Registered instances of a service, by state.\n"
 			"# TYPE " METRIC " gauge\n");
-	for (size_t i = 0; is_registered && i < sizeof(states) / sizeof(states[0]);
-		i++) {
+	for (size_t i = 0; is_registered && i < countof(states); i++) {
 		size_t count = count_state(instances, states[i]);
 
 		if (count > 0 || i == 0)

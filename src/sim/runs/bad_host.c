@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "sim/runs/bad_host.h"
 
+#include <stdcountof.h>
 #include <stddef.h>
 #include <stdio.h>
 
@@ -108,7 +109,7 @@ bad_host_step(struct bad_host_run *run)
 	uint64_t now_us = run->bad.host->world->network.now_us;
 
 	half_broken_step(&run->bad);
-	for (size_t i = 0; i < sizeof(run->clients) / sizeof(run->clients[0]); i++)
+	for (size_t i = 0; i < countof(run->clients); i++)
 		step_client(run, &run->clients[i]);
 	if (run->leaver != NULL && now_us >= run->leave_us) {
 		faults_note(run->bad.faults, run->leaver, "leaves");

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "sim/runs/chaos.h"
 
+#include <stdcountof.h>
+
 #include "base/now.h"
 #include "base/prng.h"
 #include "conf/conf.h"
@@ -34,7 +36,7 @@ static const struct kind {
 	{fault_bandwidth, false, true},
 };
 
-#define KIND_COUNT (sizeof(kinds) / sizeof(kinds[0]))
+#define KIND_COUNT countof(kinds)
 
 /* --- a run --- */
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "sim/runs/quorum_faults.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 
 #include "base/bytes.h"
@@ -236,8 +237,8 @@ static const fault_function kinds[] = {fault_isolate, fault_partition, fault_bri
 static void (*const actions[])(struct quorum_faults *run, struct host *host) = {
 	leave, leave, join, wipe, lose_writes, lose_writes, forget};
 
-#define FAULT_COUNT (sizeof(kinds) / sizeof(kinds[0]))
-#define KIND_COUNT (FAULT_COUNT + sizeof(actions) / sizeof(actions[0]))
+#define FAULT_COUNT countof(kinds)
+#define KIND_COUNT (FAULT_COUNT + countof(actions))
 
 static void
 on_fault(void *context, enum fault_event event, struct host *host)
@@ -330,8 +331,7 @@ quorum_faults_look(struct quorum_faults *run, struct host *host)
 			host->name, (int)host->node->quorum.leader.change.stage);
 		run->ambush = CHANGE_IDLE;
 		run->faults.target = faults_one_in(&run->faults, 2) ? host : NULL;
-		ambushes[faults_draw(&run->faults,
-			sizeof(ambushes) / sizeof(ambushes[0]))](&run->faults);
+		ambushes[faults_draw(&run->faults, countof(ambushes))](&run->faults);
 		run->faults.target = NULL;
 	}
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <inttypes.h>
 #include <math.h>
+#include <stdcountof.h>
 #include <stdio.h>
 
 #include "base/now.h"
@@ -243,7 +244,7 @@ static const struct step {
 	{"days pass", wait_long},
 };
 
-#define STEP_COUNT (sizeof(steps) / sizeof(steps[0]))
+#define STEP_COUNT countof(steps)
 
 /* Each run has rotations, and about half of the other kinds of steps. */
 static void

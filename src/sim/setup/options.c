@@ -2,6 +2,7 @@
 #include "sim/setup/options.h"
 
 #include <inttypes.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -132,7 +133,7 @@ read_shock(const char *text, void *field)
 		[SHOCK_RELAY] = "relay",
 	};
 
-	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+	for (size_t i = 0; i < countof(names); i++) {
 		if (strcmp(text, names[i]) != 0)
 			continue;
 		*(enum shock *)field = (enum shock)i;
@@ -361,7 +362,7 @@ static const struct option {
 
 /* clang-format on */
 
-#define TABLE_COUNT (sizeof(table) / sizeof(table[0]))
+#define TABLE_COUNT countof(table)
 
 static bool
 is_taken(const struct option *option, enum command_id command)

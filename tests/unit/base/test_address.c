@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/address.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 
 #include "base/prng.h"
@@ -274,8 +275,6 @@ START_TEST(mangled_addresses_do_no_harm)
 }
 END_TEST
 
-#define COUNT(array) ((int)(sizeof(array) / sizeof((array)[0])))
-
 int
 main(void)
 {
@@ -284,10 +283,10 @@ main(void)
 	TCase *value = add_case(suite, "value");
 
 	tcase_add_loop_test(
-		text, addresses_are_read_and_written_in_one_form, 0, COUNT(readable));
+		text, addresses_are_read_and_written_in_one_form, 0, countof(readable));
 	tcase_add_loop_test(text,
 		what_is_not_an_address_is_refused_and_nothing_is_touched, 0,
-		COUNT(unreadable));
+		countof(unreadable));
 	tcase_add_test(text, random_addresses_come_back_as_written);
 	tcase_add_test(text, mangled_addresses_do_no_harm);
 	tcase_add_test(value, an_ipv4_address_is_kept_in_the_first_four_bytes);

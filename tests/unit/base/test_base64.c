@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/base64.h"
 
+#include <stdcountof.h>
+
 #include "run.h"
 
 /* Examples of RFC 4648, section 10, and every value of six bits. */
@@ -18,7 +20,7 @@ static const struct {
 	{"\x14\xfb\x9c\x03\xd9\x7e", "FPucA9l+"},
 	{"\xff\xff\xff", "////"},
 };
-#define EXAMPLE_COUNT ((int)(sizeof(examples) / sizeof(examples[0])))
+#define EXAMPLE_COUNT ((int)countof(examples))
 
 START_TEST(bytes_become_the_text_of_the_standard)
 {
@@ -86,7 +88,7 @@ static const char *const wrong[] = {
 	"Zm9_",
 	"Zm\x80v",
 };
-#define WRONG_COUNT ((int)(sizeof(wrong) / sizeof(wrong[0])))
+#define WRONG_COUNT ((int)countof(wrong))
 
 START_TEST(what_the_encoder_would_not_write_is_refused)
 {

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/bytes.h"
 
+#include <stdcountof.h>
+
 #include "run.h"
 
 /* The bytes of a literal, which may hold NULs: as an initializer and as a value. */
@@ -169,8 +171,6 @@ START_TEST(control_characters_are_found)
 }
 END_TEST
 
-#define COUNT(array) ((int)(sizeof(array) / sizeof((array)[0])))
-
 int
 main(void)
 {
@@ -184,10 +184,11 @@ main(void)
 	tcase_add_test(compare, equality_looks_at_every_byte);
 	tcase_add_test(compare, a_string_ends_before_its_nul);
 	tcase_add_test(compare, prefixes_are_found_at_the_start_only);
-	tcase_add_loop_test(utf8, well_formed_utf8_is_accepted, 0, COUNT(well_formed));
-	tcase_add_loop_test(utf8, malformed_utf8_is_refused, 0, COUNT(malformed));
+	tcase_add_loop_test(
+		utf8, well_formed_utf8_is_accepted, 0, countof(well_formed));
+	tcase_add_loop_test(utf8, malformed_utf8_is_refused, 0, countof(malformed));
 	tcase_add_loop_test(utf8, malformed_utf8_is_refused_wherever_it_stands, 0,
-		COUNT(malformed));
+		countof(malformed));
 	tcase_add_test(utf8, a_character_cut_anywhere_is_malformed);
 	tcase_add_test(utf8, control_characters_are_found);
 	return run_suite(suite);

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/endpoint.h"
 
+#include <stdcountof.h>
+
 #include "run.h"
 
 /* What is read, and what is written of it. */
@@ -58,8 +60,8 @@ main(void)
 	Suite *suite = suite_create("endpoint");
 	TCase *tcase = add_case(suite, "endpoints");
 
-	tcase_add_loop_test(tcase, endpoints_are_read_and_written, 0,
-		(int)(sizeof(endpoints) / sizeof(endpoints[0])));
+	tcase_add_loop_test(
+		tcase, endpoints_are_read_and_written, 0, (int)countof(endpoints));
 	tcase_add_test(tcase, an_interface_stands_for_all_its_addresses);
 	return run_suite(suite);
 }

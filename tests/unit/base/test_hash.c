@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/hash.h"
 
+#include <stdcountof.h>
+
 #include "base/pack.h"
 #include "base/prng.h"
 #include "run.h"
@@ -102,8 +104,7 @@ main(void)
 	Suite *suite = suite_create("hash");
 	TCase *tcase = add_case(suite, "hash");
 
-	tcase_add_loop_test(tcase, hashes_are_those_of_xxh3, 0,
-		(int)(sizeof(golden) / sizeof(golden[0])));
+	tcase_add_loop_test(tcase, hashes_are_those_of_xxh3, 0, (int)countof(golden));
 	tcase_add_test(tcase, long_inputs_hash_as_xxh3_too);
 	tcase_add_test(tcase, no_bytes_hash_the_same_wherever_they_are);
 	tcase_add_test(tcase, pairs_have_golden_hashes);

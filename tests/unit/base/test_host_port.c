@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/host_port.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 
 #include "run.h"
-
-#define COUNT(array) ((int)(sizeof(array) / sizeof((array)[0])))
 
 static const char *const names[] = {
 	"db1",
@@ -123,11 +122,11 @@ main(void)
 	TCase *tcase = add_case(suite, "host_port");
 
 	tcase_add_loop_test(
-		tcase, a_name_without_a_port_gets_the_default, 0, COUNT(names));
-	tcase_add_loop_test(tcase, a_name_may_have_a_port, 0, COUNT(names));
+		tcase, a_name_without_a_port_gets_the_default, 0, countof(names));
+	tcase_add_loop_test(tcase, a_name_may_have_a_port, 0, countof(names));
 	tcase_add_test(tcase, the_smallest_port_is_one);
 	tcase_add_loop_test(tcase, other_text_is_invalid_and_leaves_the_result_alone, 0,
-		COUNT(nonsense));
+		countof(nonsense));
 	tcase_add_test(tcase, a_name_has_at_most_253_characters);
 	return run_suite(suite);
 }

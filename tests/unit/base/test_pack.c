@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/pack.h"
 
+#include <stdcountof.h>
+
 #include "base/prng.h"
 #include "run.h"
 
@@ -39,7 +41,7 @@ last_end(size_t size)
 {
 	size_t last = 0;
 
-	for (size_t i = 0; i < sizeof(golden_ends) / sizeof(golden_ends[0]); i++)
+	for (size_t i = 0; i < countof(golden_ends); i++)
 		last = golden_ends[i] <= size ? golden_ends[i] : last;
 	return last;
 }
@@ -346,8 +348,6 @@ START_TEST(random_bytes_parse_only_in_canonical_form)
 }
 END_TEST
 
-#define COUNT(array) ((int)(sizeof(array) / sizeof((array)[0])))
-
 int
 main(void)
 {
@@ -367,14 +367,14 @@ main(void)
 	tcase_add_test(fields, lengths_near_the_largest_do_not_wrap);
 	tcase_add_test(fields, a_blob_longer_than_allowed_fails);
 	tcase_add_test(fields, a_blob_longer_than_what_is_left_fails);
-	tcase_add_loop_test(varint, varints_have_golden_forms, 0, COUNT(varints));
-	tcase_add_loop_test(varint, varints_cut_anywhere_fail, 0, COUNT(varints));
+	tcase_add_loop_test(varint, varints_have_golden_forms, 0, countof(varints));
+	tcase_add_loop_test(varint, varints_cut_anywhere_fail, 0, countof(varints));
 	tcase_add_loop_test(
-		varint, varints_above_their_maximum_fail, 0, COUNT(varints));
+		varint, varints_above_their_maximum_fail, 0, countof(varints));
 	tcase_add_test(varint, varints_at_each_power_of_two_come_back);
 	tcase_add_loop_test(varint,
 		varints_not_in_their_shortest_form_or_too_large_fail, 0,
-		COUNT(bad_varints));
+		countof(bad_varints));
 	tcase_add_test(varint, random_bytes_parse_only_in_canonical_form);
 	return run_suite(suite);
 }

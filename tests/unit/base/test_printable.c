@@ -2,6 +2,7 @@
 #include "base/printable.h"
 
 #include <jansson.h>
+#include <stdcountof.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -35,7 +36,7 @@ START_TEST(a_copy_is_cut_between_characters)
 {
 	static const size_t lens[] = {0, 1, 1, 1, 4, 4, 4, 4, 8, 9, 9};
 
-	for (size_t size = 0; size < sizeof(lens) / sizeof(lens[0]); size++) {
+	for (size_t size = 0; size < countof(lens); size++) {
 		char copy[16] = "";
 
 		ck_assert_uint_eq(
@@ -71,8 +72,8 @@ main(void)
 	Suite *suite = suite_create("printable");
 	TCase *tcase = add_case(suite, "printable");
 
-	tcase_add_loop_test(tcase, controls_and_invalid_bytes_are_escaped, 0,
-		sizeof(cases) / sizeof(cases[0]));
+	tcase_add_loop_test(
+		tcase, controls_and_invalid_bytes_are_escaped, 0, countof(cases));
 	tcase_add_test(tcase, a_copy_is_cut_between_characters);
 	tcase_add_test(tcase, json_keeps_its_meaning);
 	return run_suite(suite);

@@ -2,6 +2,7 @@
 #include "base/prng.h"
 
 #include <signal.h>
+#include <stdcountof.h>
 
 #include "run.h"
 
@@ -12,7 +13,7 @@ START_TEST(the_sequence_is_that_of_the_reference)
 		8476171486693032832, 10595114339597558777U, 2904607092377533576};
 	struct prng prng = {{1, 2, 3, 4}};
 
-	for (size_t i = 0; i < sizeof(expected) / sizeof(expected[0]); i++)
+	for (size_t i = 0; i < countof(expected); i++)
 		ck_assert_uint_eq(prng_next(&prng), expected[i]);
 }
 END_TEST
@@ -48,7 +49,7 @@ START_TEST(numbers_below_a_bound_have_golden_values)
 	struct prng prng;
 
 	prng_init(&prng, 7);
-	for (size_t i = 0; i < sizeof(expected) / sizeof(expected[0]); i++)
+	for (size_t i = 0; i < countof(expected); i++)
 		ck_assert_uint_eq(prng_below(&prng, 1000), expected[i]);
 }
 END_TEST
@@ -60,7 +61,7 @@ START_TEST(numbers_stay_below_any_bound)
 	struct prng prng;
 
 	prng_init(&prng, 1);
-	for (size_t i = 0; i < sizeof(bounds) / sizeof(bounds[0]); i++)
+	for (size_t i = 0; i < countof(bounds); i++)
 		for (size_t j = 0; j < 1000; j++)
 			ck_assert_uint_lt(prng_below(&prng, bounds[i]), bounds[i]);
 }

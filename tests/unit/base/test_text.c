@@ -2,6 +2,7 @@
 #include "base/text.h"
 
 #include <fcntl.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -12,7 +13,6 @@
 
 #include "os/text_file.h"
 
-#define COUNT(array) ((int)(sizeof(array) / sizeof((array)[0])))
 #define RAW(literal) literal, sizeof(literal) - 1
 
 #define ERROR(line, cause, encoding)                                  \
@@ -62,7 +62,7 @@ START_TEST(lines_end_with_lf_crlf_or_cr)
 	static const char *const lines[] = {"a", "b", "c", "", "d", "e"};
 	const char *at = "a\nb\r\nc\r\rd\r\r\ne";
 
-	for (int i = 0; i < COUNT(lines); i++)
+	for (int i = 0; i < countof(lines); i++)
 		ck_assert(bytes_equal(text_next_line(&at), bytes_of_string(lines[i])));
 	ck_assert_str_eq(at, "");
 }
@@ -142,7 +142,7 @@ main(void)
 	TCase *tcase = add_case(suite, "text");
 
 	tcase_set_timeout(tcase, 30);
-	tcase_add_loop_test(tcase, encodings_are_read_or_named, 0, COUNT(encodings));
+	tcase_add_loop_test(tcase, encodings_are_read_or_named, 0, countof(encodings));
 	tcase_add_test(tcase, lines_end_with_lf_crlf_or_cr);
 	tcase_add_test(tcase, spaces_and_quotes_are_recognized);
 	tcase_add_test(tcase, spaces_are_handled_by_characters);

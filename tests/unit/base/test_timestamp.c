@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/timestamp.h"
 
+#include <stdcountof.h>
 #include <stddef.h>
 #include <string.h>
 #include <time.h>
@@ -134,13 +135,13 @@ main(void)
 	Suite *suite = suite_create("timestamp");
 	TCase *tcase = add_case(suite, "timestamp");
 
-	tcase_add_loop_test(tcase, a_time_is_written_and_read_alike, 0,
-		(int)(sizeof(cases) / sizeof(cases[0])));
+	tcase_add_loop_test(
+		tcase, a_time_is_written_and_read_alike, 0, (int)countof(cases));
 	tcase_add_test(tcase, every_day_of_500_years_is_that_of_the_c_library);
 	tcase_add_test(tcase, decimals_may_be_fewer_or_missing);
-	tcase_add_loop_test(tcase, any_rfc_3339_time_is_read, 0,
-		(int)(sizeof(other_forms) / sizeof(other_forms[0])));
-	tcase_add_loop_test(tcase, what_is_no_such_time_is_refused, 0,
-		(int)(sizeof(bad) / sizeof(bad[0])));
+	tcase_add_loop_test(
+		tcase, any_rfc_3339_time_is_read, 0, (int)countof(other_forms));
+	tcase_add_loop_test(
+		tcase, what_is_no_such_time_is_refused, 0, (int)countof(bad));
 	return run_suite(suite);
 }

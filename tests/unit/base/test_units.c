@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/units.h"
 
+#include <stdcountof.h>
+
 #include "run.h"
 
 #include "base/now.h"
@@ -152,10 +154,8 @@ main(void)
 	Suite *suite = suite_create("units");
 	TCase *tcase = add_case(suite, "units");
 
-	tcase_add_loop_test(tcase, a_text_means_the_same_everywhere, 0,
-		sizeof(right) / sizeof(right[0]));
-	tcase_add_loop_test(tcase, what_is_refused_is_told_why, 0,
-		sizeof(wrong) / sizeof(wrong[0]));
+	tcase_add_loop_test(tcase, a_text_means_the_same_everywhere, 0, countof(right));
+	tcase_add_loop_test(tcase, what_is_refused_is_told_why, 0, countof(wrong));
 	tcase_add_test(tcase, every_printed_duration_is_read);
 	tcase_add_test(tcase, people_are_told_two_units_at_most);
 	return run_suite(suite);

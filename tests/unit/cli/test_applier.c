@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <ftw.h>
+#include <stdcountof.h>
 #include <jansson.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -351,12 +352,11 @@ START_TEST(nothing_outside_is_touched)
 	write_file("out/file", "outside");
 	ck_assert_int_eq(symlink("../out", "in/link"), 0);
 	ck_assert_int_eq(symlink("../out/file", "in/file-link"), 0);
-	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+	for (size_t i = 0; i < countof(names); i++)
 		set(names[i], "bad");
 	set(memset(long_name, 'n', sizeof(long_name) - 1), "bad");
 	ck_assert_int_eq(applier_apply(applier), APPLIER_UNCHANGED);
-	ck_assert_uint_eq(
-		applier_skipped_count(applier), sizeof(names) / sizeof(names[0]) + 1);
+	ck_assert_uint_eq(applier_skipped_count(applier), countof(names) + 1);
 	apply("");
 	ck_assert_str_eq(listing(), "file-link=outside link/file=outside ");
 	ck_assert_int_ne(access("x", F_OK), 0);
@@ -733,7 +733,7 @@ END_TEST
 /* --- random changes from inside and outside --- */
 
 static const char *const names[] = {"a", "a/b", "a/b/c", "a/d", "e", "f/g", "f/h"};
-#define NAME_COUNT (sizeof(names) / sizeof(names[0]))
+#define NAME_COUNT countof(names)
 
 static void
 interfere(struct prng *prng, const char *name)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/args/command.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -83,7 +84,7 @@ static const struct {
 
 START_TEST(wrong_usage_is_told_in_one_line)
 {
-	for (size_t i = 0; i < sizeof(usage_errors) / sizeof(usage_errors[0]); i++) {
+	for (size_t i = 0; i < countof(usage_errors); i++) {
 		struct run run = run_alone(usage_errors[i].arguments);
 		char err[256];
 
@@ -152,7 +153,7 @@ is_classified(const struct option_entry *entry)
 		entry->is_single || strcmp(entry->argument, "TIME") == 0)
 		return true;
 	snprintf(text, sizeof(text), "%s %s", entry->name, entry->argument);
-	for (size_t i = 0; i < sizeof(settings) / sizeof(settings[0]); i++)
+	for (size_t i = 0; i < countof(settings); i++)
 		if (strcmp(settings[i], text) == 0)
 			return true;
 	return false;
@@ -299,7 +300,7 @@ START_TEST(errors_of_the_daemon_are_exit_statuses)
 		{ERROR(1, -32603, "r", "why"), 7},
 	};
 
-	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+	for (size_t i = 0; i < countof(cases); i++) {
 		struct run run = RUN_WITH(ANSWERS(cases[i].answer), "set", "k", "v");
 
 		ASSERT_RUN(run, cases[i].status, "", "rumor: why\n");
@@ -373,7 +374,7 @@ add_program_tests(Suite *suite)
 	tcase_add_test(tcase, wrong_usage_is_told_in_one_line);
 	tcase_add_test(tcase, only_a_setting_is_replaced_when_it_is_repeated);
 	tcase_add_loop_test(tcase, an_unknown_option_gets_only_advice_that_can_help, 0,
-		(int)(sizeof(guesses) / sizeof(guesses[0])));
+		(int)countof(guesses));
 	tcase_add_test(tcase, help_lists_every_command_and_explains_each);
 	tcase_add_test(tcase, help_has_a_heading_before_each_group);
 	tcase_add_test(tcase, help_fits_a_terminal);

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include <stdcountof.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -508,8 +509,8 @@ add_cluster_tests(Suite *suite)
 	tcase_add_test(tcase, diff_writes_a_row_for_what_differs);
 	tcase_add_test(tcase, diff_has_a_header_on_a_terminal_when_something_differs);
 	tcase_add_test(tcase, diff_as_json_has_an_object_a_line);
-	tcase_add_loop_test(tcase, diff_tells_why_it_could_not, 0,
-		(int)(sizeof(diff_errors) / sizeof(diff_errors[0])));
+	tcase_add_loop_test(
+		tcase, diff_tells_why_it_could_not, 0, (int)countof(diff_errors));
 	tcase_add_test(tcase, diff_waits_for_as_long_as_it_is_told);
 	tcase_add_test(tcase, diff_takes_one_node);
 	tcase_add_test(tcase, call_writes_the_result_on_one_line);

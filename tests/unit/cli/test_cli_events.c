@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/run/events.h"
 
+#include <stdcountof.h>
 #include <string.h>
 
 #include "format/event_key.h"
@@ -59,7 +60,7 @@ START_TEST(only_numbers_are_computed_with)
 		{TWO_FACTS("1", "1e9999"), NULL},
 	};
 
-	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+	for (size_t i = 0; i < countof(cases); i++) {
 		struct run run = RUN_WITH(
 			ANSWERS(cases[i].answer), "facts", "-q", "--sum", "load");
 
@@ -135,7 +136,7 @@ START_TEST(a_command_line_can_go_on)
 		{{"set", "a", "tou"}, ""},
 	};
 
-	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+	for (size_t i = 0; i < countof(cases); i++) {
 		const char *arguments[9] = {"complete", "--"};
 
 		memcpy(arguments + 2, cases[i].words, sizeof(cases[i].words));

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include <stdcountof.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -209,7 +210,7 @@ START_TEST(a_value_is_taken_as_it_is)
 	static const char *const values[] = {"--", "@/nowhere/file", "-5", "",
 		"-----BEGIN CERTIFICATE-----", "a=b", "$(id)"};
 
-	for (size_t i = 0; i < sizeof(values) / sizeof(values[0]); i++) {
+	for (size_t i = 0; i < countof(values); i++) {
 		struct run run =
 			RUN_WITH(ANSWERS(RESULT(1, "{}")), "set", "k", values[i]);
 		char wanted[64];
@@ -251,7 +252,7 @@ START_TEST(set_says_what_would_have_been_right)
 			"unexpected argument c; put -- before the program"},
 	};
 
-	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+	for (size_t i = 0; i < countof(cases); i++) {
 		struct run run = run_alone(cases[i].arguments);
 		char err[256];
 

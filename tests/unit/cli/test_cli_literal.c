@@ -2,6 +2,7 @@
 #include "cli/args/literal.h"
 
 #include <fcntl.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,7 +14,6 @@
 #include "program.h"
 #include "run.h"
 
-#define COUNT(array) ((int)(sizeof(array) / sizeof((array)[0])))
 #define WORD_COUNT_MAX 12
 
 /* --- whole command lines --- */
@@ -213,9 +213,9 @@ main(void)
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
 	tcase_add_test(tcase, an_abbreviation_gets_the_full_name);
 	tcase_add_test(tcase, an_ephemeral_value_must_precede_the_separator);
-	tcase_add_loop_test(tcase, command_lines_have_their_meaning, 0, COUNT(lines));
+	tcase_add_loop_test(tcase, command_lines_have_their_meaning, 0, countof(lines));
 	tcase_add_loop_test(
-		tcase, the_literal_is_stored_with_a_warning, 0, COUNT(literals));
+		tcase, the_literal_is_stored_with_a_warning, 0, countof(literals));
 	tcase_add_test(tcase, a_literal_on_standard_input_causes_no_warning);
 	tcase_add_test(tcase, a_pipe_causes_the_warning_and_a_device_does_not);
 	return run_suite(suite);

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include <stdcountof.h>
 #include <string.h>
 
 #include "program.h"
@@ -160,7 +161,7 @@ START_TEST(a_wrong_action_is_a_mistake)
 		{"keys"},
 	};
 
-	for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
+	for (size_t i = 0; i < countof(wrong); i++) {
 		struct run run = run_alone(wrong[i]);
 
 		ck_assert_int_eq(run.status, 2);

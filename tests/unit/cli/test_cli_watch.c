@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include <stdcountof.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -35,7 +36,7 @@ START_TEST(the_first_change_is_told_in_the_form_that_is_asked_for)
 			"set\tb\\\\\tx\\ty\n"},
 	};
 
-	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+	for (size_t i = 0; i < countof(cases); i++) {
 		struct run run =
 			run_with(ANSWERS(SYNCED, cases[i].answer), cases[i].arguments);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/load/document.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,7 +15,6 @@
 #include "cli/load/load_parser.h"
 #include "run.h"
 
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define SEED_COUNT 1000
 #define KEY_COUNT 12
 #define TEXT_SIZE 128
@@ -116,13 +116,13 @@ check_seed(uint64_t seed, enum load_format format, bool has_only_strings)
 	prng_init(&prng, seed);
 	for (size_t i = 0; i < KEY_COUNT; i++)
 		if (format == FORMAT_JSON)
-			draw(&prng, path_parts, COUNT(path_parts), names[i]);
+			draw(&prng, path_parts, countof(path_parts), names[i]);
 		else
-			draw(&prng, variable_parts, COUNT(variable_parts), names[i]);
+			draw(&prng, variable_parts, countof(variable_parts), names[i]);
 	qsort(names, KEY_COUNT, TEXT_SIZE, compare_names);
 	for (size_t i = 0; i < KEY_COUNT; i++) {
 		char text[TEXT_SIZE];
-		size_t len = draw(&prng, value_parts, COUNT(value_parts), text);
+		size_t len = draw(&prng, value_parts, countof(value_parts), text);
 
 		if (json_object_get(keys, names[i]) != NULL)
 			continue;

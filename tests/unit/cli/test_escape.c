@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/args/escape.h"
 
+#include <stdcountof.h>
 #include <stdlib.h>
 
 #include "run.h"
@@ -23,7 +24,7 @@ START_TEST(text_that_a_terminal_may_obey_is_escaped)
 		{"\xf0\x9f\x98\x80", "\xf0\x9f\x98\x80"},
 	};
 
-	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+	for (size_t i = 0; i < countof(cases); i++) {
 		char *escaped = escape_string(bytes_of_string(cases[i].text));
 
 		ck_assert_str_eq(escaped, cases[i].escaped);

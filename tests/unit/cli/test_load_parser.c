@@ -2,6 +2,7 @@
 #include "cli/load/load_parser.h"
 
 #include <inttypes.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,8 +12,6 @@
 #include "cli/args/escape.h"
 #include "cli/load/load_source.h"
 #include "run.h"
-
-#define COUNT(array) ((int)(sizeof(array) / sizeof((array)[0])))
 
 /* The results of the last parse(). */
 static struct load_parser *parser;
@@ -555,20 +554,21 @@ main(void)
 	TCase *tcase = add_case(suite, "load_parser");
 
 	tcase_add_checked_fixture(tcase, NULL, tear_down);
-	tcase_add_loop_test(tcase, valid_input_gives_its_items, 0, COUNT(valid));
-	tcase_add_loop_test(tcase, a_chunk_can_end_anywhere, 0, COUNT(valid));
+	tcase_add_loop_test(tcase, valid_input_gives_its_items, 0, countof(valid));
+	tcase_add_loop_test(tcase, a_chunk_can_end_anywhere, 0, countof(valid));
 	tcase_add_loop_test(
-		tcase, invalid_input_gives_a_line_and_a_reason, 0, COUNT(invalid));
+		tcase, invalid_input_gives_a_line_and_a_reason, 0, countof(invalid));
 	tcase_add_test(tcase, other_encodings_are_refused);
-	tcase_add_loop_test(tcase, an_oversized_entry_is_refused, 0, COUNT(oversized));
-	tcase_add_test(tcase, the_largest_value_fits_with_every_byte_escaped);
 	tcase_add_loop_test(
-		tcase, an_unquoted_value_is_stored_as_it_is, 0, COUNT(literal_values));
+		tcase, an_oversized_entry_is_refused, 0, countof(oversized));
+	tcase_add_test(tcase, the_largest_value_fits_with_every_byte_escaped);
+	tcase_add_loop_test(tcase, an_unquoted_value_is_stored_as_it_is, 0,
+		countof(literal_values));
 	tcase_add_test(tcase, the_last_byte_of_another_encoding_is_not_trimmed);
 	tcase_add_loop_test(
-		tcase, a_line_of_one_dialect_is_refused, 0, COUNT(dialect_lines));
+		tcase, a_line_of_one_dialect_is_refused, 0, countof(dialect_lines));
 	tcase_add_loop_test(
-		tcase, references_are_expanded_on_request, 0, COUNT(references));
+		tcase, references_are_expanded_on_request, 0, countof(references));
 	tcase_add_test(tcase, references_cannot_grow_without_bound);
 	tcase_add_test(tcase, the_window_slides_over_a_long_input);
 	return run_suite(suite);

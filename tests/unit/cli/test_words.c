@@ -3,6 +3,7 @@
 
 #include <check.h>
 #include <jansson.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -111,7 +112,7 @@ START_TEST(a_text_can_be_any)
 	char line[64];
 	char wanted[64];
 
-	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
+	for (size_t i = 0; i < countof(texts); i++) {
 		snprintf(line, sizeof(line), "k %s", texts[i]);
 		snprintf(wanted, sizeof(wanted), "/ k %s", texts[i]);
 		ck_assert_str_eq(read_as(&store, line), wanted);

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -161,7 +162,7 @@ START_TEST(codes_are_results)
 		{ERROR(1, -32603, "r", "m"), RUMOR_REFUSED},
 	};
 
-	for (size_t i = 0; i < sizeof(codes) / sizeof(codes[0]); i++) {
+	for (size_t i = 0; i < countof(codes); i++) {
 		begin(ANSWERS(codes[i].answer));
 		ck_assert_int_eq(call("x"), codes[i].result);
 		ck_assert_str_eq(rumor_error_text(rumor), "m");

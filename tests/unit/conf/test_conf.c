@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "run.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <syslog.h>
@@ -184,12 +185,12 @@ START_TEST(seeds_are_addresses_or_names_with_or_without_port)
 		"192.0.2.1:0", "[::1", "7117", "no/de", "node1:000080", "10.0x1"};
 	char assignment[64];
 
-	for (size_t i = 0; i < sizeof(right) / sizeof(right[0]); i++) {
+	for (size_t i = 0; i < countof(right); i++) {
 		snprintf(assignment, sizeof(assignment), "cluster.join=%s", right[i]);
 		ck_assert(set(assignment));
 		assert_join(right[i]);
 	}
-	for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
+	for (size_t i = 0; i < countof(wrong); i++) {
 		snprintf(assignment, sizeof(assignment), "cluster.join=a,%s", wrong[i]);
 		ck_assert_msg(!set(assignment), "%s", wrong[i]);
 	}
@@ -204,7 +205,7 @@ START_TEST(an_unknown_key_is_told_with_the_nearest_one)
 		"gossip.probe_interval=1s", "gosip.ihave_interval=1s",
 		"probe_interval=1s", "colour=red", "no assignment"};
 
-	for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++)
+	for (size_t i = 0; i < countof(wrong); i++)
 		ck_assert(!set(wrong[i]));
 	assert_messages("command line: unknown setting `failure.prob_interval`; did "
 			"you mean `failure.probe_interval`?",
@@ -370,7 +371,7 @@ main(void)
 	tcase_add_test(tcase, durations_are_kept_in_the_unit_of_their_field);
 	tcase_add_test(tcase, sizes_are_bytes_or_have_binary_units);
 	tcase_add_loop_test(tcase, a_refused_value_changes_nothing_and_says_why, 0,
-		sizeof(refused) / sizeof(refused[0]));
+		countof(refused));
 	tcase_add_test(tcase, seeds_are_addresses_or_names_with_or_without_port);
 	tcase_add_test(tcase, an_unknown_key_is_told_with_the_nearest_one);
 	tcase_add_test(tcase, a_key_of_an_earlier_version_does_no_harm);
@@ -380,8 +381,8 @@ main(void)
 	tcase_add_test(tcase, users_and_groups_are_found_by_name);
 	tcase_add_test(tcase, a_rule_for_nobody_is_told);
 	tcase_add_test(tcase, a_rule_for_nobody_is_reported_with_its_own_line);
-	tcase_add_loop_test(tcase, a_dropped_rule_is_a_warning, 0,
-		sizeof(later_rules) / sizeof(later_rules[0]));
+	tcase_add_loop_test(
+		tcase, a_dropped_rule_is_a_warning, 0, countof(later_rules));
 	tcase_add_test(tcase, an_audit_needs_its_level);
 	tcase_add_test(tcase, nothing_is_freed_safely);
 	return run_suite(suite);

@@ -2,6 +2,7 @@
 #include "run.h"
 
 #include <ftw.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -463,8 +464,8 @@ add_file_tests(Suite *suite)
 	tcase_add_test(tcase, every_error_is_told_in_the_order_of_the_lines);
 	tcase_add_test(tcase, keys_of_earlier_versions_are_told_and_do_no_harm);
 	tcase_add_test(tcase, they_hide_no_mistake);
-	tcase_add_loop_test(tcase, broken_syntax_is_told_with_its_line, 0,
-		sizeof(broken) / sizeof(broken[0]));
+	tcase_add_loop_test(
+		tcase, broken_syntax_is_told_with_its_line, 0, countof(broken));
 	tcase_add_test(tcase, what_is_cut_off_or_garbled_does_no_harm);
 	tcase_add_test(
 		tcase, keys_that_contradict_each_other_are_told_with_their_origin);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "run.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,7 +14,6 @@
 
 /* Configuration files as editors save them and as people paste them. */
 
-#define COUNT(array) ((int)(sizeof(array) / sizeof((array)[0])))
 #define NBSP "\u00a0"
 
 static char directory[] = "/tmp/test_conf_text.XXXXXX";
@@ -180,12 +180,13 @@ main(void)
 
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
 	tcase_add_loop_test(
-		tcase, encodings_and_spaces_do_not_matter, 0, COUNT(harmless));
+		tcase, encodings_and_spaces_do_not_matter, 0, countof(harmless));
 	tcase_add_loop_test(
-		tcase, a_probable_mistake_is_a_warning, 0, COUNT(suspicious));
-	tcase_add_loop_test(tcase, errors_name_their_cause, 0, COUNT(wrong));
+		tcase, a_probable_mistake_is_a_warning, 0, countof(suspicious));
+	tcase_add_loop_test(tcase, errors_name_their_cause, 0, countof(wrong));
 	tcase_add_test(tcase, a_no_break_space_separates_the_items_of_a_quoted_list);
-	tcase_add_loop_test(tcase, backslashes_and_slashes_are_kept, 0, COUNT(literal));
+	tcase_add_loop_test(
+		tcase, backslashes_and_slashes_are_kept, 0, countof(literal));
 	tcase_add_test(tcase, a_variable_can_have_a_long_default);
 	tcase_add_test(tcase, messages_are_limited_and_hide_no_error);
 	return run_suite(suite);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "consul/catalog.h"
 
+#include <stdcountof.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -11,7 +12,6 @@
 
 #define INSTANCE "{\"address\": \"10.0.0.2\", \"port\": 80}"
 #define KEEP_MS 60000
-#define COUNT(table) ((int)(sizeof(table) / sizeof((table)[0])))
 
 static struct catalog catalog;
 static uint64_t now_ms;
@@ -398,10 +398,10 @@ main(void)
 	tcase_add_test(tcase, labels_with_a_key_are_metadata);
 	tcase_add_test(tcase, the_checks_of_a_service_or_node_have_their_own_index);
 	tcase_add_loop_test(tcase, a_response_ignores_changes_outside_its_selection, 0,
-		COUNT(selections));
+		countof(selections));
 	tcase_add_test(tcase, the_checks_in_one_state_ignore_the_others);
 	tcase_add_loop_test(
-		tcase, the_catalog_ignores_health, 0, COUNT(catalog_targets));
+		tcase, the_catalog_ignores_health, 0, countof(catalog_targets));
 	tcase_add_test(tcase, each_object_has_the_index_of_its_last_change);
 	return run_suite(suite);
 }

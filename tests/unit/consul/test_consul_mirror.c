@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "consul/mirror.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -162,7 +163,7 @@ START_TEST(other_hosts_boots_and_clocks_count_elsewhere)
 		index_first("a", NOW_US, 2 * SECOND_US),
 	};
 
-	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
+	for (size_t i = 0; i < countof(others); i++)
 		ck_assert_uint_gt(
 			others[i] > first ? others[i] - first : first - others[i],
 			1000000000);
@@ -252,8 +253,8 @@ main(void)
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
 	tcase_add_test(tcase, a_delete_changes_the_index_of_its_prefixes_only);
 	tcase_add_test(tcase, a_late_write_gets_a_new_index);
-	tcase_add_loop_test(tcase, only_the_write_of_a_renewal_keeps_the_index, 0,
-		sizeof(races) / sizeof(races[0]));
+	tcase_add_loop_test(
+		tcase, only_the_write_of_a_renewal_keeps_the_index, 0, countof(races));
 	tcase_add_test(tcase, an_index_stands_for_its_version_until_the_renewal_ends);
 	tcase_add_test(tcase, indexes_fit_in_14_digits_with_any_clock);
 	tcase_add_test(tcase, a_restart_continues_above_a_burst);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "consul/query.h"
 
+#include <stdcountof.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/queue.h>
@@ -13,8 +14,6 @@
 #include "consul/token.h"
 #include "http/persistence.h"
 #include "run.h"
-
-#define COUNT(table) ((int)(sizeof(table) / sizeof((table)[0])))
 
 static const struct {
 	enum query_method method;
@@ -223,13 +222,13 @@ main(void)
 	TCase *tcase = add_case(suite, "request");
 
 	tcase_add_loop_test(
-		tcase, a_request_is_understood_or_refused, 0, COUNT(requests));
+		tcase, a_request_is_understood_or_refused, 0, countof(requests));
 	tcase_add_test(tcase, parameters_are_decoded_and_the_first_applies);
 	tcase_add_test(tcase, the_number_of_tags_is_limited);
 	tcase_add_loop_test(
-		tcase, durations_are_read_as_go_writes_them, 0, COUNT(durations));
+		tcase, durations_are_read_as_go_writes_them, 0, countof(durations));
 	tcase_add_loop_test(
-		tcase, headers_give_the_framing_and_the_token, 0, COUNT(header_sets));
-	tcase_add_loop_test(tcase, a_token_is_one_word, 0, COUNT(token_files));
+		tcase, headers_give_the_framing_and_the_token, 0, countof(header_sets));
+	tcase_add_loop_test(tcase, a_token_is_one_word, 0, countof(token_files));
 	return run_suite(suite);
 }

@@ -2,6 +2,7 @@
 #include "control/call/access.h"
 
 #include <errno.h>
+#include <stdcountof.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -477,20 +478,20 @@ main(void)
 	TCase *tcase = add_case(suite, "access");
 
 	tcase_add_checked_fixture(tcase, set_up, NULL);
-	tcase_add_loop_test(tcase, a_method_needs_a_rule_for_its_keys, 0,
-		sizeof(cases) / sizeof(cases[0]));
+	tcase_add_loop_test(
+		tcase, a_method_needs_a_rule_for_its_keys, 0, countof(cases));
 	tcase_add_test(tcase, a_supplementary_group_counts);
 	tcase_add_test(tcase, root_and_the_user_of_the_daemon_may_do_all);
 	tcase_add_test(tcase, no_method_answers_who_has_no_right);
 	tcase_add_test(tcase, the_read_only_socket_obeys_too);
 	tcase_add_test(tcase, the_read_only_socket_has_no_history);
-	tcase_add_loop_test(tcase, the_history_can_require_write_access, 0,
-		sizeof(history_cases) / sizeof(history_cases[0]));
+	tcase_add_loop_test(
+		tcase, the_history_can_require_write_access, 0, countof(history_cases));
 	tcase_add_test(tcase, a_writer_gets_no_more_history_than_its_prefix_has);
 	tcase_add_test(tcase, each_request_of_a_batch_is_checked);
 	tcase_add_test(tcase, a_notification_is_checked);
-	tcase_add_loop_test(tcase, who_is_denied_learns_what_to_write, 0,
-		sizeof(texts) / sizeof(texts[0]));
+	tcase_add_loop_test(
+		tcase, who_is_denied_learns_what_to_write, 0, countof(texts));
 	tcase_add_test(tcase, callers_are_told_what_they_may_do);
 	return run_suite(suite);
 }

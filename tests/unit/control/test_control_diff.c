@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "control/methods/methods.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/socket.h>
@@ -534,8 +535,8 @@ main(void)
 	tcase_add_test(tcase, two_clients_have_a_diff_each);
 	tcase_add_test(tcase, a_connection_can_ask_again);
 	tcase_add_test(tcase, a_server_can_end_while_diffs_run);
-	tcase_add_loop_test(tcase, who_cannot_be_asked_is_refused_at_once, 0,
-		(int)(sizeof(bad) / sizeof(bad[0])));
+	tcase_add_loop_test(
+		tcase, who_cannot_be_asked_is_refused_at_once, 0, (int)countof(bad));
 	tcase_add_test(tcase, a_member_without_tcp_is_unreachable);
 	tcase_add_test(tcase, a_member_has_ten_seconds);
 	tcase_add_test(tcase, a_member_has_the_time_that_was_asked_for);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "control/clients/topics.h"
 
+#include <stdcountof.h>
 #include <stdlib.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -13,8 +14,6 @@
 #include "sample.h"
 
 /* Clients get a turn for all that concerns them, and for nothing else. */
-
-#define COUNT(table) ((int)(sizeof(table) / sizeof((table)[0])))
 
 #define REQUEST(method, params)                                                       \
 	"{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"" method "\",\"params\":{" params \
@@ -270,9 +269,9 @@ main(void)
 
 	tcase_add_checked_fixture(tcase, set_up, world_tear_down);
 	tcase_add_loop_test(tcase, other_keys_and_commits_cost_no_turn_and_no_memory, 0,
-		COUNT(idle_requests));
+		countof(idle_requests));
 	tcase_add_loop_test(tcase, a_change_wakes_all_who_remain_subscribed, 0,
-		COUNT(concerned_requests));
+		countof(concerned_requests));
 	tcase_add_test(tcase, a_reload_awaits_the_turn_of_a_request_that_was_woken);
 	tcase_add_test(tcase, a_wait_for_a_fact_ends_when_the_member_without_it_dies);
 	tcase_add_test(

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "control/api/keys.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -171,7 +172,7 @@ START_TEST(nobody_reads_keys_on_the_read_only_socket)
 		{"keys.remove", ",\"params\":{\"key\":\"1\"}"},
 	};
 
-	for (size_t i = 0; i < sizeof(methods) / sizeof(methods[0]); i++) {
+	for (size_t i = 0; i < countof(methods); i++) {
 		char request[128];
 		json_t *answers;
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "control/methods/methods.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -294,7 +295,7 @@ START_TEST(a_node_in_the_prefix_is_a_whole_name)
 	};
 
 	world_do(&world, "kv.set", "{\"key\":\"@self/role\",\"value\":\"db\"}");
-	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+	for (size_t i = 0; i < countof(cases); i++) {
 		json_t *list = world_result(&world, "kv.list", cases[i].params);
 
 		ck_assert_uint_eq(json_array_size(json_object_get(list, "items")),
@@ -540,7 +541,7 @@ START_TEST(what_is_done_often_does_not_go_through_all_members)
 }
 END_TEST
 
-#define LEN(array) ((int)(sizeof(array) / sizeof((array)[0])))
+#define LEN(array) ((int)countof(array))
 
 static void
 add_keys(Suite *suite)

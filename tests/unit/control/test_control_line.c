@@ -2,6 +2,7 @@
 #include "control/rpc/line.h"
 
 #include <pthread.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -13,8 +14,6 @@
 #include "control/rpc/plain_json.h"
 #include "one_world.h"
 #include "run.h"
-
-#define COUNT(table) ((int)(sizeof(table) / sizeof((table)[0])))
 
 /* --- numbers --- */
 
@@ -464,14 +463,14 @@ main(void)
 	tcase_add_test(memory, a_small_request_is_in_its_arena_and_is_wiped);
 	tcase_add_loop_test(memory, a_line_of_any_size_is_parsed_and_freed, 0, 2);
 	tcase_add_test(memory, other_threads_do_not_use_the_arena);
-	tcase_add_loop_test(alone, a_whole_real_is_an_integer, 0, COUNT(integers));
-	tcase_add_loop_test(alone, nothing_is_rounded, 0, COUNT(reals));
+	tcase_add_loop_test(alone, a_whole_real_is_an_integer, 0, countof(integers));
+	tcase_add_loop_test(alone, nothing_is_rounded, 0, countof(reals));
 	tcase_add_test(alone, each_real_is_judged_by_its_own_digits);
 	tcase_add_test(alone, this_holds_for_every_integer_parameter);
 	tcase_add_test(alone, a_small_limit_for_requests_does_not_cut_responses);
-	tcase_add_loop_test(alone, ordinary_requests_are_plain, 0, COUNT(texts));
+	tcase_add_loop_test(alone, ordinary_requests_are_plain, 0, countof(texts));
 	tcase_add_loop_test(alone, texts_are_read_alike_after_any_cut_or_changed_byte,
-		0, COUNT(texts));
+		0, countof(texts));
 	tcase_add_test(
 		alone, so_are_any_number_of_strings_with_any_amount_of_other_text);
 	tcase_add_checked_fixture(served, world_set_up, world_tear_down);

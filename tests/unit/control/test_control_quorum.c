@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "control/health/quorum.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -358,8 +359,8 @@ main(void)
 	TCase *advice = add_case(suite, "advice");
 	TCase *methods = add_case(suite, "methods");
 
-	tcase_add_loop_test(advice, a_loss_names_what_restores_the_quorum, 0,
-		sizeof(losses) / sizeof(losses[0]));
+	tcase_add_loop_test(
+		advice, a_loss_names_what_restores_the_quorum, 0, countof(losses));
 	tcase_add_test(advice, a_change_in_progress_is_explained);
 	tcase_add_test(advice, a_cluster_without_voters_needs_its_members);
 	tcase_add_test(advice, voters_that_are_too_old_are_not_to_be_overridden);

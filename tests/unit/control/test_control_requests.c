@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "control/methods/methods.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -399,7 +400,7 @@ START_TEST(a_long_name_is_cut_between_characters)
 }
 END_TEST
 
-#define LEN(array) ((int)(sizeof(array) / sizeof((array)[0])))
+#define LEN(array) ((int)countof(array))
 
 static void
 add_requests(Suite *suite)

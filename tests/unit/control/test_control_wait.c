@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "control/methods/methods.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -449,7 +450,7 @@ START_TEST(what_cannot_be_waited_for_is_refused)
 		{"{\"key\":\"a\",\"timeout_ms\":86400001}", -32602},
 	};
 
-	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+	for (size_t i = 0; i < countof(cases); i++) {
 		ck_assert_msg(world_code(&world, "cluster.wait", cases[i].params) ==
 				      cases[i].code,
 			"%s", cases[i].params);

@@ -3,6 +3,7 @@
 
 #include <ctype.h>
 #include <errno.h>
+#include <stdcountof.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -240,7 +241,7 @@ START_TEST(the_samples_tell_what_the_status_tells)
 
 	char *text = metrics();
 
-	for (size_t i = 0; i < sizeof(lines) / sizeof(lines[0]); i++)
+	for (size_t i = 0; i < countof(lines); i++)
 		check_line(text, lines[i]);
 	free(text);
 }
@@ -275,7 +276,7 @@ START_TEST(the_disk_is_told_of_with_its_troubles)
 
 	char *text = metrics();
 
-	for (size_t i = 0; i < sizeof(lines) / sizeof(lines[0]); i++)
+	for (size_t i = 0; i < countof(lines); i++)
 		check_line(text, lines[i]);
 	free(text);
 }
@@ -311,7 +312,7 @@ START_TEST(the_verdict_has_a_sample_for_each_reason)
 
 	char *text = metrics();
 
-	for (size_t i = 0; i < sizeof(lines) / sizeof(lines[0]); i++)
+	for (size_t i = 0; i < countof(lines); i++)
 		check_line(text, lines[i]);
 	free(text);
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "control/rpc/reply.h"
 
+#include <stdcountof.h>
 #include <stdlib.h>
 
 #include "base/base64.h"
@@ -232,8 +233,8 @@ main(void)
 	tcase_add_test(tcase, commas_stand_between_and_nowhere_else);
 	tcase_add_test(tcase, numbers_are_written_in_full);
 	tcase_add_test(tcase, bytes_are_written_as_hexadecimal);
-	tcase_add_loop_test(tcase, times_are_utc_with_milliseconds, 0,
-		(int)(sizeof(times) / sizeof(times[0])));
+	tcase_add_loop_test(
+		tcase, times_are_utc_with_milliseconds, 0, (int)countof(times));
 	tcase_add_test(tcase, every_character_is_escaped_where_it_must_be);
 	tcase_add_test(tcase, a_string_of_any_length_is_whole);
 	tcase_add_test(tcase, values_of_every_length_are_encoded);

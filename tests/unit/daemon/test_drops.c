@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "daemon/keyring/drops.h"
 
+#include <stdcountof.h>
+
 #include "bench.h"
 #include "daemon/loop/driver.h"
 #include "loop.h"
@@ -53,7 +55,6 @@ main(void)
 	Suite *suite = suite_create("drops");
 
 	tcase_add_loop_test(add_case(suite, "legacy"),
-		the_key_of_a_refused_older_host_is_not_blamed, 0,
-		sizeof(closed) / sizeof(closed[0]));
+		the_key_of_a_refused_older_host_is_not_blamed, 0, countof(closed));
 	return run_suite(suite);
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "daemon/accept/invitation.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -97,7 +98,7 @@ START_TEST(anything_else_is_refused_with_a_reason)
 	};
 	struct keyring *keyring = NULL;
 
-	for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
+	for (size_t i = 0; i < countof(wrong); i++) {
 		ck_assert_int_eq(invitation_read(wrong[i][0], conf, &keyring, &why),
 			ERR_INVALID);
 		ck_assert_msg(strstr(why, wrong[i][1]) != NULL, "%s", why);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "daemon/keyring/key_file.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -98,7 +99,7 @@ START_TEST(a_file_that_others_can_open_is_refused)
 {
 	static const mode_t modes[] = {0601, 0602, 0604, 0620, 0660, 0644, 0666};
 
-	for (size_t i = 0; i < sizeof(modes) / sizeof(modes[0]); i++) {
+	for (size_t i = 0; i < countof(modes); i++) {
 		put(SECRET, modes[i]);
 		expect_refused("chmod 600");
 	}
@@ -113,7 +114,7 @@ START_TEST(relaxed_permissions_accept_the_modes_of_a_secret)
 	put(SECRET, 0644);
 	expect_refused("security.key_file_permissions = relaxed");
 	permissions = KEY_FILE_RELAXED;
-	for (size_t i = 0; i < sizeof(modes) / sizeof(modes[0]); i++) {
+	for (size_t i = 0; i < countof(modes); i++) {
 		struct keyring *read = keyring_new("test");
 
 		ck_assert_int_eq(chmod(path, modes[i]), 0);
@@ -143,7 +144,7 @@ START_TEST(a_file_without_a_key_is_refused)
 		{"1 " SECRET " spare\n", "all keys in"},
 	};
 
-	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
+	for (size_t i = 0; i < countof(texts); i++) {
 		put(texts[i][0], 0600);
 		expect_refused(texts[i][1]);
 		ck_assert_ptr_null(strstr(reason, "ASNF"));
@@ -254,8 +255,8 @@ main(void)
 	tcase_add_test(tcase, relaxed_permissions_accept_the_modes_of_a_secret);
 	tcase_add_test(tcase, a_file_without_a_key_is_refused);
 	tcase_add_test(tcase, what_is_no_file_is_refused);
-	tcase_add_loop_test(tcase, edited_and_pasted_files_are_read, 0,
-		sizeof(edited) / sizeof(edited[0]));
+	tcase_add_loop_test(
+		tcase, edited_and_pasted_files_are_read, 0, countof(edited));
 	tcase_add_loop_test(tcase, what_0_2_ignored_is_a_warning, 0, 3);
 	tcase_add_test(tcase, comments_stay_with_their_keys);
 	return run_suite(suite);

@@ -2,6 +2,7 @@
 #include "daemon/disk/peers_file.h"
 
 #include <event2/event.h>
+#include <stdcountof.h>
 #include <unistd.h>
 
 #include "base/address.h"
@@ -102,8 +103,7 @@ main(void)
 	TCase *tcase = add_case(suite, "lines");
 
 	tcase_add_test(tcase, a_line_is_parsed);
-	tcase_add_loop_test(tcase, a_malformed_line_is_refused, 0,
-		sizeof(malformed) / sizeof(malformed[0]));
+	tcase_add_loop_test(tcase, a_malformed_line_is_refused, 0, countof(malformed));
 	tcase_add_loop_test(
 		add_case(suite, "writing"), a_long_list_is_written_less_often, 0, 2);
 	return run_suite(suite);

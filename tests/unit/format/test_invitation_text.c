@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 #include "format/invitation_text.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "run.h"
-
-#define COUNT(array) ((int)(sizeof(array) / sizeof((array)[0])))
 
 #define SECRET "ASNFZ4mrze8BI0VniavN7wEjRWeJq83vASNFZ4mrze8="
 #define OTHER "/////////////////////////////////////////w8="
@@ -54,7 +53,7 @@ START_TEST(the_line_may_be_wrapped_at_any_column)
 		"\n", "\r", " \r\n> ", "\n    ", "\\\n", "\n# "};
 
 	for (int width = 3; width < (int)sizeof(LINE); width++) {
-		for (int i = 0; i < COUNT(breaks); i++) {
+		for (int i = 0; i < countof(breaks); i++) {
 			char text[1024];
 			size_t len = 0;
 
@@ -115,10 +114,11 @@ main(void)
 	TCase *tcase = add_case(suite, "invitation_text");
 
 	tcase_add_loop_test(
-		tcase, what_surrounds_the_line_is_ignored, 0, COUNT(pastes));
+		tcase, what_surrounds_the_line_is_ignored, 0, countof(pastes));
 	tcase_add_test(tcase, the_line_may_be_wrapped_at_any_column);
 	tcase_add_test(tcase, names_and_bare_keys_are_kept);
-	tcase_add_loop_test(tcase, damage_is_reported_with_its_line, 0, COUNT(damaged));
+	tcase_add_loop_test(
+		tcase, damage_is_reported_with_its_line, 0, countof(damaged));
 	tcase_add_test(tcase, another_format_is_not_found);
 	return run_suite(suite);
 }

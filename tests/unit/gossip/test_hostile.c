@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "gossip/node.h"
 
+#include <stdcountof.h>
+
 #include "golden.h"
 #include "gossip/node_parts.h"
 #include "run.h"
@@ -49,7 +51,7 @@ START_TEST(absurd_clocks_do_no_harm)
 	static const uint64_t offsets_ms[] = {
 		INT64_MAX, UINT64_C(1) << 63, UINT64_MAX, INT64_MAX - 1};
 
-	for (size_t i = 0; i < sizeof(offsets_ms) / sizeof(offsets_ms[0]); i++) {
+	for (size_t i = 0; i < countof(offsets_ms); i++) {
 		struct now now;
 		uint32_t probe = wait_for_ping(&now);
 		struct message ack = {.type = MESSAGE_ACK,

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "gossip/request.h"
 
+#include <stdcountof.h>
+
 #include "bench.h"
 #include "run.h"
 
@@ -101,7 +103,7 @@ START_TEST(anything_else_is_no_version)
 		"0123456789abcdeg-000000000000002a",
 		"0000000000000000-000000000000002a"};
 
-	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
+	for (size_t i = 0; i < countof(texts); i++) {
 		struct version version = {7, 8};
 
 		ck_assert_int_eq(version_parse(texts[i], &version), ERR_INVALID);
@@ -148,7 +150,7 @@ START_TEST(a_key_against_the_rules_is_invalid)
 {
 	static const char *const keys[] = {"", "a\nb", "\xff", "@web1", "@/x"};
 
-	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
+	for (size_t i = 0; i < countof(keys); i++) {
 		ck_assert_int_eq(get(keys[i]), ERR_INVALID);
 		ck_assert_int_eq(set(keys[i], "v"), ERR_INVALID);
 		ck_assert_int_eq(erase(keys[i]), ERR_INVALID);

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include <stdcountof.h>
 #include <stdio.h>
 
 #include "gossip/node_parts.h"
@@ -563,8 +564,8 @@ main(void)
 	tcase_add_test(tcase, a_diff_changes_nothing);
 	tcase_add_test(tcase, a_record_that_came_meanwhile_is_not_gone);
 	tcase_add_test(tcase, a_member_is_found_by_its_id);
-	tcase_add_loop_test(tcase, only_other_live_members_are_found, 0,
-		(int)(sizeof(nobody) / sizeof(nobody[0])));
+	tcase_add_loop_test(
+		tcase, only_other_live_members_are_found, 0, (int)countof(nobody));
 	tcase_add_test(tcase, a_dead_member_is_not_asked);
 	tcase_add_test(tcase, too_many_streams_leave_no_room);
 	tcase_add_test(tcase, a_member_that_cannot_be_reached_is_told);

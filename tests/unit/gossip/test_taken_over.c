@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include <stdcountof.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -410,8 +411,8 @@ add_questions(Suite *suite)
 	TCase *tcase = add_case(suite, "questions");
 
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
-	tcase_add_loop_test(tcase, no_question_makes_a_node_send_without_end, 0,
-		sizeof(floods) / sizeof(floods[0]));
+	tcase_add_loop_test(
+		tcase, no_question_makes_a_node_send_without_end, 0, countof(floods));
 	tcase_add_test(tcase, many_liars_get_no_more_than_all_may);
 }
 

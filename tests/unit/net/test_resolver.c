@@ -6,6 +6,7 @@
 #include <netdb.h>
 #include <pthread.h>
 #include <signal.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/socket.h>
@@ -277,7 +278,7 @@ START_TEST(nonsense_is_refused_and_not_asked)
 		"host:65536", "192.0.2.1:0", "192.0.2.256", "7117", "[::1", "::1]",
 		"[::1]80", "[host]:80", "[192.0.2.1]:80", "[fe80::1%lo]", "a b", "a,b"};
 
-	for (size_t i = 0; i < sizeof(nonsense) / sizeof(nonsense[0]); i++) {
+	for (size_t i = 0; i < countof(nonsense); i++) {
 		ck_assert_msg(resolver_ask(resolver, nonsense[i], 7117) == ERR_INVALID,
 			"\"%s\"", nonsense[i]);
 	}

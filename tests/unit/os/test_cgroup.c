@@ -2,6 +2,7 @@
 #include "os/cgroup.h"
 
 #include <errno.h>
+#include <stdcountof.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <unistd.h>
@@ -102,7 +103,6 @@ main(void)
 	Suite *suite = suite_create("cgroup");
 
 	tcase_add_loop_test(add_case(suite, "limits"),
-		the_limit_that_is_reached_first_is_reported, 0,
-		sizeof(scenes) / sizeof(scenes[0]));
+		the_limit_that_is_reached_first_is_reported, 0, countof(scenes));
 	return run_suite(suite);
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "os/option.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -77,8 +78,7 @@ main(void)
 	Suite *suite = suite_create("option");
 	TCase *tcase = add_case(suite, "option");
 
-	tcase_add_loop_test(
-		tcase, command_lines_are_read, 0, sizeof(lines) / sizeof(lines[0]));
+	tcase_add_loop_test(tcase, command_lines_are_read, 0, countof(lines));
 	tcase_add_test(tcase, long_names_are_aligned_in_the_help);
 	return run_suite(suite);
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include <fcntl.h>
+#include <stdcountof.h>
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
@@ -79,7 +80,7 @@ START_TEST(unsafe_bundles_are_rejected)
 	};
 
 	ck_assert_str_eq(verdict_on(FILE_AT("a..b/.c") "," FILE_AT("a")), "");
-	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
+	for (size_t i = 0; i < countof(cases); i++)
 		ck_assert_msg(strstr(verdict_on(cases[i][0]), cases[i][1]) != NULL,
 			"%s: \"%s\"", cases[i][0], verdict_on(cases[i][0]));
 }
@@ -257,7 +258,7 @@ START_TEST(malformed_control_values_are_rejected)
 	control_value_encode(&good, "app");
 	ck_assert_ptr_null(control_value_parse(good.document, "app", &value));
 	control_value_fini(&value);
-	for (size_t i = 0; i < sizeof(changes) / sizeof(changes[0]); i++) {
+	for (size_t i = 0; i < countof(changes); i++) {
 		json_t *document = json_copy(good.document);
 
 		ck_assert_int_eq(json_object_update_new(

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "service/format/registry.h"
 
+#include <stdcountof.h>
 #include <stdlib.h>
 
 #include <check.h>
@@ -11,8 +12,6 @@
 #include "format/field.h"
 #include "service/format/service_metrics.h"
 #include "run.h"
-
-#define COUNT(table) ((int)(sizeof(table) / sizeof((table)[0])))
 
 #define VALUE(more) "{\"address\":\"192.0.2.1\",\"port\":80" more "}"
 #define ENTRY "service/web/a/80", VALUE("")
@@ -147,7 +146,8 @@ main(void)
 	Suite *suite = suite_create("registry");
 	TCase *tcase = add_case(suite, "states");
 
-	tcase_add_loop_test(tcase, keys_and_the_node_decide_the_state, 0, COUNT(cases));
+	tcase_add_loop_test(
+		tcase, keys_and_the_node_decide_the_state, 0, countof(cases));
 	tcase_add_test(tcase, only_entries_add_tags_and_labels_to_a_passing_instance);
 	tcase_add_test(tcase, metrics_count_each_registered_service);
 	return run_suite(suite);

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -22,7 +23,7 @@
 static const char *const names[] = {"state.journal", "state.journal.new",
 	"state.journal.tmp", "state.journal.damaged", "state.journal.new.damaged"};
 
-#define NAME_COUNT (sizeof(names) / sizeof(names[0]))
+#define NAME_COUNT countof(names)
 
 enum fate {
 	OLD,

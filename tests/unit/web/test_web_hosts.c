@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "http/hosts.h"
 
+#include <stdcountof.h>
+
 #include <event2/event.h>
 
 #include "base/address.h"
@@ -96,7 +98,7 @@ main(void)
 	TCase *tcase = add_case(suite, "hosts");
 
 	tcase_add_loop_test(tcase, only_names_that_nobody_else_controls_are_allowed, 0,
-		sizeof(hosts) / sizeof(hosts[0]));
+		countof(hosts));
 	tcase_add_test(tcase, no_name_is_allowed_that_was_not_given);
 	tcase_add_test(tcase, the_site_refuses_an_unknown_host);
 	tcase_add_test(tcase, a_place_is_an_address_or_a_socket);

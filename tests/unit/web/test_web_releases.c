@@ -2,6 +2,7 @@
 #include "web/release_table.h"
 
 #include <stdbool.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,8 +12,6 @@
 
 #include "base/mem.h"
 #include "run.h"
-
-#define COUNT(table) ((int)(sizeof(table) / sizeof((table)[0])))
 
 #define ID "0123456789ab"
 #define INSTANCE "0123456789abcdef"
@@ -317,16 +316,16 @@ main(void)
 	TCase *tcase = add_case(suite, "releases");
 
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
-	tcase_add_loop_test(tcase, other_keys_are_ignored, 0, COUNT(other_keys));
+	tcase_add_loop_test(tcase, other_keys_are_ignored, 0, countof(other_keys));
 	tcase_add_loop_test(tcase, the_control_value_decides_the_state_of_a_release, 0,
-		COUNT(controls));
+		countof(controls));
 	tcase_add_loop_test(tcase, a_report_counts_only_for_its_instance_and_serial, 0,
-		COUNT(followers));
+		countof(followers));
 	tcase_add_test(tcase, a_release_goes_with_its_control_key_and_last_follower);
 	tcase_add_test(tcase, outputs_are_limited_in_size_and_count);
 	tcase_add_test(tcase, followers_and_releases_have_separate_limits);
 	tcase_add_loop_test(tcase, the_start_of_a_bundle_yields_its_complete_fields, 0,
-		COUNT(bundles));
+		countof(bundles));
 	tcase_add_test(tcase, a_message_is_limited_in_size);
 	tcase_add_test(tcase, too_many_bundles_do_not_truncate_the_table);
 	tcase_add_test(

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "http/target.h"
 
+#include <stdcountof.h>
 #include <stdlib.h>
 #include <sys/queue.h>
 
@@ -9,8 +10,6 @@
 
 #include "run.h"
 #include "web/etag.h"
-
-#define COUNT(table) ((int)(sizeof(table) / sizeof((table)[0])))
 
 static const struct {
 	const char *text;
@@ -119,8 +118,9 @@ main(void)
 	Suite *suite = suite_create("web_request");
 	TCase *tcase = add_case(suite, "request");
 
-	tcase_add_loop_test(tcase, a_target_must_decode_to_text, 0, COUNT(targets));
-	tcase_add_loop_test(tcase, a_parameter_has_one_value, 0, COUNT(queries));
-	tcase_add_loop_test(tcase, conditions_decide_the_status, 0, COUNT(conditions));
+	tcase_add_loop_test(tcase, a_target_must_decode_to_text, 0, countof(targets));
+	tcase_add_loop_test(tcase, a_parameter_has_one_value, 0, countof(queries));
+	tcase_add_loop_test(
+		tcase, conditions_decide_the_status, 0, countof(conditions));
 	return run_suite(suite);
 }

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "wire/member_info.h"
 
+#include <stdcountof.h>
+
 #include "codec.h"
 #include "run.h"
 #include "wire/limits.h"
@@ -227,7 +229,7 @@ START_TEST(control_characters_are_refused)
 	static const char *const texts[] = {
 		"a\nb", "\x1b[2J", "tab\t", "\x7f", "\x01", "end\r"};
 
-	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
+	for (size_t i = 0; i < countof(texts); i++) {
 		struct bytes text = bytes_of_string(texts[i]);
 		struct member_info info = sample();
 
@@ -256,7 +258,7 @@ START_TEST(texts_that_are_not_utf8_are_refused)
 {
 	static const char *const texts[] = {"\xff", "\xc3", "\xc0\xaf", "\xed\xa0\x80"};
 
-	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
+	for (size_t i = 0; i < countof(texts); i++) {
 		struct member_info info = sample();
 
 		info.name = bytes_of_string(texts[i]);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "wire/message.h"
 
+#include <stdcountof.h>
 #include <stdlib.h>
 
 #include "base/mem.h"
@@ -15,7 +16,7 @@
 static const uint64_t extremes[] = {
 	0, 1, 127, 128, 16383, 16384, UINT32_MAX, UINT64_C(1) << 63, UINT64_MAX};
 
-#define EXTREME_COUNT ((int)(sizeof(extremes) / sizeof(extremes[0])))
+#define EXTREME_COUNT ((int)countof(extremes))
 
 static const struct address ipv4 = {.family = 4, .ip = {192, 0, 2, 1}, .port = 7117};
 static const struct address ipv6 = {
@@ -142,7 +143,7 @@ START_TEST(lists_of_hashes_survive)
 		MESSAGE_LARGE, MESSAGE_LIST, MESSAGE_WANT, MESSAGE_OFFER};
 	uint64_t room[WIRE_HASH_BATCH_COUNT];
 
-	for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++) {
+	for (size_t i = 0; i < countof(types); i++) {
 		struct message message = {
 			.type = types[i], .hashes = hash_list_of(room)};
 
@@ -245,7 +246,7 @@ START_TEST(counts_of_items_survive)
 	static const uint64_t counts[] = {0, 1, 127, 128, INT32_MAX, INT64_MAX};
 	struct message message = {.type = MESSAGE_SKETCH, .sketch.row.count = 2};
 
-	for (size_t i = 0; i < sizeof(counts) / sizeof(counts[0]); i++) {
+	for (size_t i = 0; i < countof(counts); i++) {
 		message.sketch.item_count = counts[i];
 		assert_survives(&message);
 	}
@@ -257,7 +258,7 @@ START_TEST(requests_for_symbols_survive)
 	static const struct symbol_row rows[] = {{0, 0, 0}, {0, 0, 4096}, {16, 4095, 1},
 		{1, 4096, 0}, {7, 127, 128}, {WIRE_RANGE_ITEMS, 0, 0}};
 
-	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+	for (size_t i = 0; i < countof(rows); i++) {
 		assert_survives(
 			&(struct message){.type = MESSAGE_MORE, .more = rows[i]});
 		assert_survives(
@@ -298,7 +299,7 @@ START_TEST(bodies_of_every_length_survive)
 	};
 
 	memset(value, 'v', WIRE_VALUE_LEN_MAX);
-	for (size_t i = 0; i < sizeof(value_lens) / sizeof(value_lens[0]); i++) {
+	for (size_t i = 0; i < countof(value_lens); i++) {
 		struct message back;
 		struct bytes written;
 		size_t body_len;
@@ -397,7 +398,7 @@ START_TEST(absurd_lengths_are_refused_before_the_body_comes)
 	static const uint64_t lengths[] = {WIRE_BODY_LEN_MAX + 1, 1000000000,
 		UINT32_MAX, UINT64_C(1) << 32, UINT64_C(1) << 63, UINT64_MAX};
 
-	for (size_t i = 0; i < sizeof(lengths) / sizeof(lengths[0]); i++) {
+	for (size_t i = 0; i < countof(lengths); i++) {
 		uint8_t data[16];
 		struct writer writer = writer_of(data, sizeof(data));
 		struct message back;

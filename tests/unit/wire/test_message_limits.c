@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "wire/message.h"
 
+#include <stdcountof.h>
 #include <stdlib.h>
 
 #include "base/mem.h"
@@ -100,7 +101,7 @@ END_TEST
 static const enum message_type lists[] = {MESSAGE_IHAVE, MESSAGE_GRAFT, MESSAGE_LARGE,
 	MESSAGE_LIST, MESSAGE_WANT, MESSAGE_OFFER};
 
-#define LIST_TYPE_COUNT ((int)(sizeof(lists) / sizeof(lists[0])))
+#define LIST_TYPE_COUNT ((int)countof(lists))
 
 START_TEST(lists_of_hashes_have_a_limit)
 {
@@ -157,7 +158,7 @@ START_TEST(tombstones_have_a_stamp_and_a_life_within_the_limit)
 		{{.stamp = 0, .left_ms = 1}, MESSAGE_BAD},
 	};
 
-	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+	for (size_t i = 0; i < countof(cases); i++) {
 		uint8_t body[TOMBSTONE_LEN_MAX];
 		struct writer writer = writer_of(body, sizeof(body));
 
@@ -222,7 +223,7 @@ START_TEST(sketches_are_not_shorter_than_they_say)
 	static const uint64_t counts[] = {3, 112, 127, 1000000000, UINT64_MAX};
 
 	ck_assert_int_eq(read_symbols(2, 2), MESSAGE_TAKEN);
-	for (size_t i = 0; i < sizeof(counts) / sizeof(counts[0]); i++)
+	for (size_t i = 0; i < countof(counts); i++)
 		ck_assert_int_eq(read_symbols(counts[i], 2), MESSAGE_BAD);
 }
 END_TEST
@@ -252,7 +253,7 @@ START_TEST(no_symbols_come_after_the_last)
 		{UINT64_MAX, 1, MESSAGE_BAD},
 	};
 
-	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++)
+	for (size_t i = 0; i < countof(rows); i++)
 		ck_assert_int_eq(
 			read_sketch((struct sketch_body){.first = rows[i].first,
 				.count_said = rows[i].count,

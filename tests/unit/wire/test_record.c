@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "wire/record.h"
 
+#include <stdcountof.h>
 #include <stdlib.h>
 
 #include "base/mem.h"
@@ -137,7 +138,7 @@ START_TEST(extreme_numbers_survive)
 	static const uint64_t extremes[] = {1, 127, 128, 16383, 16384, UINT32_MAX,
 		(UINT64_C(1) << 63) - 1, UINT64_C(1) << 63, UINT64_MAX};
 
-	for (size_t i = 0; i < sizeof(extremes) / sizeof(extremes[0]); i++) {
+	for (size_t i = 0; i < countof(extremes); i++) {
 		struct record_view record = fact();
 
 		record.stamp = extremes[i];
@@ -375,7 +376,7 @@ START_TEST(absurd_lengths_are_refused)
 		UINT64_C(1) << 32 | 4, UINT64_C(1) << 63, UINT64_MAX - 3, UINT64_MAX};
 
 	ck_assert_int_eq(read_with_value_len(4, (const uint8_t *)"abcd", 4), ERR_OK);
-	for (size_t i = 0; i < sizeof(lengths) / sizeof(lengths[0]); i++)
+	for (size_t i = 0; i < countof(lengths); i++)
 		ck_assert_int_eq(
 			read_with_value_len(lengths[i], (const uint8_t *)"abcd", 4),
 			ERR_MALFORMED);

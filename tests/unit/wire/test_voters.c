@@ -3,6 +3,7 @@
 
 #include <check.h>
 #include <stdbool.h>
+#include <stdcountof.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>
@@ -25,7 +26,7 @@
 static const enum message_type types[] = {
 	MESSAGE_PROPOSE, MESSAGE_VOTE, MESSAGE_VOTERS, MESSAGE_CHANGE, MESSAGE_CHANGED};
 
-#define TYPE_COUNT ((int)(sizeof(types) / sizeof(types[0])))
+#define TYPE_COUNT ((int)countof(types))
 
 static const uint8_t long_key[WIRE_KEY_LEN_MAX + 1];
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "gossip/broadcast/merge.h"
 
+#include <stdcountof.h>
+
 #include "gossip/request.h"
 #include "gossip/state/store.h"
 #include "bench.h"
@@ -223,7 +225,7 @@ START_TEST(a_key_against_the_rules_is_refused)
 {
 	static const char *const keys[] = {"", "a\nb", "\xff", "@web", "@/x"};
 
-	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
+	for (size_t i = 0; i < countof(keys); i++) {
 		struct record_view view = bench_write(&bench, 2, keys[i], "v");
 
 		expect_refusal(&view);
@@ -274,7 +276,7 @@ START_TEST(no_stamp_is_refused)
 {
 	static const uint64_t stamps[] = {1, UINT64_C(1800000000000) << 17, UINT64_MAX};
 
-	for (size_t i = 0; i < sizeof(stamps) / sizeof(stamps[0]); i++) {
+	for (size_t i = 0; i < countof(stamps); i++) {
 		struct record_view view = bench_write(&bench, 2, "k", "v");
 
 		view.stamp = stamps[i];

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: MIT */
+#include <stdcountof.h>
+
 #include "lan.h"
 #include "roster_bench.h"
 
@@ -662,7 +664,7 @@ add_verdicts(Suite *suite)
 	tcase_add_test(tcase, without_refutation_the_suspect_is_dead);
 	tcase_add_loop_test(tcase,
 		packets_extend_an_unconfirmed_suspicion_up_to_a_limit, 0,
-		(int)(sizeof(unconfirmed) / sizeof(*unconfirmed)));
+		(int)countof(unconfirmed));
 	tcase_add_test(tcase, all_who_declare_a_member_dead_write_the_same_record);
 	tcase_add_test(tcase, a_node_that_did_not_run_gives_no_verdict_at_once);
 	tcase_add_test(tcase, a_stop_puts_verdicts_off_by_as_long);

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "gossip/membership/suspicion.h"
 
+#include <stdcountof.h>
+
 #include "base/now.h"
 #include "conf/conf.h"
 #include "run.h"
@@ -248,7 +250,7 @@ main(void)
 	tcase_add_test(tcase, the_same_accuser_confirms_nothing);
 	tcase_add_test(tcase, enough_confirmations_are_enough);
 	tcase_add_loop_test(tcase, confirmations_shorten_the_suspicion_logarithmically,
-		0, sizeof(timeouts) / sizeof(timeouts[0]));
+		0, countof(timeouts));
 	tcase_add_test(tcase, the_time_counts_from_the_first_accusation);
 	tcase_add_test(tcase, a_late_confirmation_decides_at_once);
 	tcase_add_test(tcase, a_late_confirmation_is_due_when_it_comes);

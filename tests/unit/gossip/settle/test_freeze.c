@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* The part of an old or a new voter in a voter change. */
+#include <stdcountof.h>
+
 #include <check.h>
 
 #include "gossip/settle/freeze.h"
@@ -336,8 +338,8 @@ main(void)
 	TCase *rules = add_case(suite, "rules");
 
 	tcase_add_checked_fixture(rules, set_up, lone_tear_down);
-	tcase_add_loop_test(rules, a_frozen_voter_does_not_vote_until_it_thaws, 0,
-		sizeof(votes) / sizeof(votes[0]));
+	tcase_add_loop_test(
+		rules, a_frozen_voter_does_not_vote_until_it_thaws, 0, countof(votes));
 	tcase_add_test(rules, renewals_end_when_the_leases_are_read);
 	tcase_add_loop_test(
 		rules, reads_and_pulls_end_when_the_next_list_is_accepted, 0, 2);

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "gossip/state/sketch.h"
 
+#include <stdcountof.h>
+
 #include "base/hash.h"
 #include "base/prng.h"
 #include "run.h"
@@ -128,13 +130,13 @@ START_TEST(the_places_of_an_item_are_known)
 	for (size_t i = 0; i < 72; i++) {
 		if (is_empty(&sketch.symbols[i]))
 			continue;
-		ck_assert_uint_lt(count, sizeof(places) / sizeof(places[0]));
+		ck_assert_uint_lt(count, countof(places));
 		ck_assert_uint_eq(i, places[count++]);
 		ck_assert_uint_eq(sketch.symbols[i].sum, 1);
 		ck_assert_uint_eq(
 			sketch.symbols[i].check, (uint32_t)hash_pair(1, 0, SEED));
 	}
-	ck_assert_uint_eq(count, sizeof(places) / sizeof(places[0]));
+	ck_assert_uint_eq(count, countof(places));
 }
 END_TEST
 
@@ -285,7 +287,7 @@ static const struct {
 	{179, 12, 3925},
 };
 
-#define KNOWN_LEVEL_COUNT ((int)(sizeof(known_levels) / sizeof(known_levels[0])))
+#define KNOWN_LEVEL_COUNT ((int)countof(known_levels))
 
 /* Each is the lowest two bits of the check of a symbol. */
 START_TEST(the_levels_are_of_known_symbols)
@@ -359,7 +361,7 @@ static const struct {
 	{3000, 100, 125},
 };
 
-#define ESTIMATE_COUNT ((int)(sizeof(estimates) / sizeof(estimates[0])))
+#define ESTIMATE_COUNT ((int)countof(estimates))
 
 START_TEST(the_estimate_is_near)
 {

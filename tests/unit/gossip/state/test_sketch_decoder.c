@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "gossip/state/sketch_decoder.h"
 
+#include <stdcountof.h>
 #include <stdlib.h>
 
 #include "base/hash.h"
@@ -152,7 +153,7 @@ static const struct {
 	{10, 10, 490},
 };
 
-#define DIFFERENCE_COUNT ((int)(sizeof(differences) / sizeof(differences[0])))
+#define DIFFERENCE_COUNT ((int)countof(differences))
 
 START_TEST(differences_in_both_directions_are_found_exactly)
 {
@@ -203,7 +204,7 @@ static const struct {
 	{2500, 10, 1.32, 1.42},
 };
 
-#define PRICE_COUNT ((int)(sizeof(prices) / sizeof(prices[0])))
+#define PRICE_COUNT ((int)countof(prices))
 
 START_TEST(so_many_symbols_do_for_each_difference)
 {

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "gossip/sync/anti_entropy.h"
 
+#include <stdcountof.h>
+
 #include "gossip/node.h"
 #include "gossip/state/sketch.h"
 #include "gossip/sync/exchange.h"
@@ -97,7 +99,7 @@ START_TEST(so_does_any_other_number)
 	static const uint64_t counts[] = {
 		0, 100, 1000000, UINT64_C(1) << 31, UINT64_C(1) << 62, UINT64_MAX >> 1};
 
-	for (size_t i = 0; i < sizeof(counts) / sizeof(counts[0]); i++) {
+	for (size_t i = 0; i < countof(counts); i++) {
 		struct state_summary state = other_state();
 
 		state.record_count = counts[i];

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "gossip/sync/datagram_sync.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 
 #include "pair.h"
@@ -135,7 +136,7 @@ outdated_gift(void)
 static struct message (*const messages[])(void) = {
 	empty_sketch, question_for_held, offer_of_lacked, outdated_gift};
 
-#define MESSAGE_COUNT ((int)(sizeof(messages) / sizeof(messages[0])))
+#define MESSAGE_COUNT ((int)countof(messages))
 
 /* Whether a message from that sender, at the address of that member, has an answer or
  * an effect. */

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "gossip/sync/exchange.h"
 
+#include <stdcountof.h>
+
 #include "exchange_bench.h"
 
 /* How two nodes come to what they do on a stream, message by message. */
@@ -124,7 +126,7 @@ START_TEST(nothing_else_comes_first)
 		MESSAGE_DONE, MESSAGE_PULL, MESSAGE_WANT, MESSAGE_OFFER, MESSAGE_GRAFT,
 		MESSAGE_TOMBSTONES, MESSAGE_PING};
 
-	for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++) {
+	for (size_t i = 0; i < countof(types); i++) {
 		begin(false, 0);
 		say_type(types[i]);
 		ck_assert_int_eq(hear(), ERR_MALFORMED);
@@ -166,7 +168,7 @@ START_TEST(messages_of_datagrams_have_no_place)
 		MESSAGE_IHAVE, MESSAGE_PING, MESSAGE_NACK, MESSAGE_SUSPECT,
 		MESSAGE_GRAFT, MESSAGE_INTEREST};
 
-	for (size_t i = 0; i < 2 * sizeof(types) / sizeof(types[0]); i++) {
+	for (size_t i = 0; i < 2 * countof(types); i++) {
 		begin(true, i % 2 == 0 ? EXCHANGE_TELL : 16);
 		say_type(types[i / 2]);
 		ck_assert_int_eq(hear(), ERR_MALFORMED);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "gossip/sync/state_diff.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 
 #include "store_bench.h"
@@ -168,7 +169,7 @@ START_TEST(keys_are_in_byte_order_whoever_holds_them)
 	hold(1, "a/b");
 	hear(2, "a");
 	state_diff_end(diff, ERR_OK);
-	ck_assert_uint_eq(diff->count, sizeof(keys) / sizeof(keys[0]));
+	ck_assert_uint_eq(diff->count, countof(keys));
 	for (size_t i = 0; i < diff->count; i++)
 		expect_key(&diff->items[i], keys[i]);
 }
@@ -252,8 +253,8 @@ main(void)
 	tcase_add_test(tcase, nothing_differs_when_nothing_was_added);
 	tcase_add_test(tcase, what_only_we_hold_is_ours);
 	tcase_add_test(tcase, what_only_they_hold_is_theirs);
-	tcase_add_loop_test(tcase, two_versions_of_a_key_are_one_item, 0,
-		(int)(sizeof(stamps) / sizeof(stamps[0])));
+	tcase_add_loop_test(
+		tcase, two_versions_of_a_key_are_one_item, 0, (int)countof(stamps));
 	tcase_add_test(tcase, what_was_deleted_counts_by_its_stamp);
 	tcase_add_test(tcase, of_two_versions_of_one_side_the_later_is_told);
 	tcase_add_test(tcase, keys_are_in_byte_order_whoever_holds_them);

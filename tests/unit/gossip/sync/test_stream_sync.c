@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "gossip/sync/stream_sync.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 
 #include "exchange_bench.h"
@@ -236,7 +237,7 @@ static const struct {
 	{6000, 6000, 1000000, true},
 };
 
-#define SIZE_COUNT ((int)(sizeof(sizes) / sizeof(sizes[0])))
+#define SIZE_COUNT ((int)countof(sizes))
 
 START_TEST(as_many_symbols_are_told_as_it_takes)
 {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "gossip/sync/stream_sync.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 
 #include "gossip/node_parts.h"
@@ -72,7 +73,7 @@ meet(void)
 {
 	static const size_t ways[] = {EXCHANGE_TELL, EXCHANGE_ASK, 1, 16, 100, 5000};
 
-	connect_with(ways[draw(sizeof(ways) / sizeof(ways[0]))]);
+	connect_with(ways[draw(countof(ways))]);
 	carry_all(1 + draw(4096));
 }
 

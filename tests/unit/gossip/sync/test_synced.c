@@ -3,6 +3,7 @@
 
 #include "gossip/sync/sync_member.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 
 #include "lan.h"
@@ -277,7 +278,7 @@ main(void)
 
 	tcase_add_checked_fixture(beside, set_up, tear_down);
 	tcase_add_loop_test(beside, two_newcomers_take_what_the_full_host_has, 0,
-		(int)(sizeof(seeds) / sizeof(seeds[0])));
+		(int)countof(seeds));
 	tcase_add_test(beside, a_host_without_seeds_is_synced_at_once);
 	tcase_add_checked_fixture(together, set_up, tear_down);
 	tcase_add_test(

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "gossip/sync/transfer.h"
 
+#include <stdcountof.h>
 #include <stdlib.h>
 
 #include "exchange_bench.h"
@@ -401,7 +402,7 @@ static const struct {
 	{UINT64_MAX, 0, 5},
 };
 
-#define WRONG_PART_COUNT ((int)(sizeof(wrong_parts) / sizeof(wrong_parts[0])))
+#define WRONG_PART_COUNT ((int)countof(wrong_parts))
 
 START_TEST(the_first_part_begins_a_record_of_some_size)
 {

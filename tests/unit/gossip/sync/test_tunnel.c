@@ -2,6 +2,7 @@
 /* Node 1 as the relay or the target of streams that member 2 opens. */
 #include "gossip/sync/tunnel.h"
 
+#include <stdcountof.h>
 #include <string.h>
 
 #include "gossip/sync/exchange.h"
@@ -259,7 +260,7 @@ main(void)
 	tcase_add_test(
 		tcase, a_sender_that_is_too_far_ahead_is_cut_off_but_loses_nothing);
 	tcase_add_loop_test(tcase, a_request_that_cannot_be_served_opens_nothing, 0,
-		(int)(sizeof(refused) / sizeof(refused[0])));
+		(int)countof(refused));
 	tcase_add_test(tcase, the_target_has_an_exchange_with_the_origin);
 	return run_suite(suite);
 }
