@@ -412,6 +412,13 @@ node_note_sought(struct node *node)
 }
 
 void
+node_note_refused(struct node *node)
+{
+	if (!readiness_is_initialized(&node->readiness))
+		completion_note_cluster(&node->exchanges);
+}
+
+void
 node_abstain(struct node *node, struct now now)
 {
 	struct prng *prng = &node->quorum.prng;

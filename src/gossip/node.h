@@ -60,6 +60,10 @@ void node_receive(struct node *node, const struct address *from, struct bytes da
  * node waits longer before it bootstraps. */
 void node_note_sought(struct node *node);
 
+/* A packet of a release that is too old was dropped before it reached the node. An
+ * uninitialized node then does not bootstrap, since that may be its cluster. */
+void node_note_refused(struct node *node);
+
 /* Does what is due by now, if anything is. */
 void node_tick(struct node *node, struct now now);
 

@@ -207,6 +207,15 @@ find_refused(const struct figures *figures)
 							     : NULL;
 }
 
+static bool
+misses_someone(const struct figures *figures)
+{
+	const struct quorum_view *view = &figures->quorum.view;
+
+	return is_alone(figures) || figures->groups[REASON_DEAD_MEMBERS].count > 0 ||
+	       view->present_count < view->voter_count;
+}
+
 /* A refused daemon looks dead, but it may run, with a quorum of its own. Forgetting it
  * would start a second cluster, so no other reason advises that beside this one. */
 static void
@@ -216,9 +225,11 @@ judge_too_old(struct verdict *verdict, const struct figures *figures)
 	const struct stray *refused = find_refused(figures);
 	char from[ADDRESS_TEXT_SIZE];
 
+	/* An absent voter or member may be the sender, although no record says so. */
 	if (figures->groups[reason].count == 0) {
 		if (refused != NULL)
-			say(verdict, is_alone(figures) ? reason : REASON_OTHER_VERSION,
+			say(verdict,
+				misses_someone(figures) ? reason : REASON_OTHER_VERSION,
 				"dropping packets from %s, whose rumord is too old or "
 				"has another protocol: upgrade the older host",
 				address_format(&refused->from, from));
@@ -456,11 +467,13 @@ static void
 judge_quorum(struct verdict *verdict, const struct figures *figures)
 {
 	const struct status *status = &figures->status;
-	const struct quorum_report *quorum = &figures->quorum;
+	struct quorum_report report = figures->quorum;
+	const struct quorum_report *quorum = &report;
 	enum reason loss = quorum->view.lost_ms >= QUORUM_LOST_MS || quorum->is_stalled
 				   ? REASON_LOST_QUORUM
 				   : REASON_NO_QUORUM;
 
+	report.has_too_old = verdict->texts[REASON_TOO_OLD][0] != '\0';
 	/* A lost quorum is the better explanation. */
 	if (quorum->is_available || !status->synced)
 		quorum_explain_stall(quorum, verdict->texts[REASON_QUORUM_STALLED]);

@@ -250,6 +250,7 @@ on_datagrams(void *context, const struct udp_datagram *datagrams, size_t count)
 {
 	struct driver *driver = context;
 	struct now now = driver_update_time(driver);
+	uint64_t legacy_count = driver->drops[SEAL_DROP_LEGACY].count;
 
 	persistence_defer(&driver->persistence, now);
 	for (size_t i = 0; i < count; i++) {
@@ -262,6 +263,8 @@ on_datagrams(void *context, const struct udp_datagram *datagrams, size_t count)
 			node_receive(
 				driver->node, &datagram->peer, datagram->bytes, now);
 	}
+	if (driver->drops[SEAL_DROP_LEGACY].count != legacy_count)
+		node_note_refused(driver->node);
 	abstain_if_put_back(driver);
 	driver_flush(driver);
 }

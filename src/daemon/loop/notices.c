@@ -77,8 +77,7 @@ static const struct {
 		"this cluster, set the same cluster.name on both"},
 	[NOTICE_OTHER_VERSION] = {LOG_WARNING,
 		"dropping packets with an unsupported protocol version from %a; "
-		"upgrade "
-		"rumord on the host with the older release"},
+		"upgrade rumord on the host with the older release"},
 	[NOTICE_CLOCK_OFF] = {LOG_WARNING,
 		"this host's clock differs from most other hosts by %t, so the wrong "
 		"one of two concurrent writes may win; synchronize it, for example "

@@ -361,7 +361,6 @@ any_text_has(const char *word)
 static void
 add_too_old(enum member_state state, unsigned level)
 {
-	figures.quorum.has_too_old = true;
 	add("old", state, (struct member_view){.feature_level = level});
 }
 
@@ -385,6 +384,18 @@ START_TEST(while_refused_traffic_arrives_only_the_upgrade_is_advised)
 	ck_assert(!any_text_has("forget"));
 	ck_assert(!any_text_has("cluster key"));
 	ck_assert_pstr_eq(verdict.isolation, _i < 2 ? "too-old" : NULL);
+}
+END_TEST
+
+START_TEST(a_voter_without_a_record_may_be_the_one_that_is_refused)
+{
+	figures.status.outdated = refused;
+	set_voters(_i == 0 ? 1 : 2);
+	figures.quorum.view.present_count = _i == 0 ? 1 : 2;
+	figures.quorum.view.voters[2].absent_ms = 60000;
+	verdict_reach(&verdict, &figures);
+	ck_assert_str_ne(verdict.texts[REASON_TOO_OLD], "");
+	ck_assert(!any_text_has("forget"));
 }
 END_TEST
 
@@ -792,6 +803,8 @@ main(void)
 	tcase_add_test(others, a_safe_forget_is_not_advised_without_a_quorum);
 	tcase_add_loop_test(others,
 		while_refused_traffic_arrives_only_the_upgrade_is_advised, 0, 4);
+	tcase_add_loop_test(
+		others, a_voter_without_a_record_may_be_the_one_that_is_refused, 0, 2);
 	tcase_add_test(others, a_silent_old_member_may_be_forgotten);
 	tcase_add_test(others, an_old_member_that_has_left_matters_only_without_voters);
 	tcase_add_test(others, refused_seeds_are_a_problem_for_a_host_that_is_alone);
