@@ -33,7 +33,6 @@ held_fini(struct held *held)
 {
 	while (held->count > 0)
 		lose(held, TAILQ_FIRST(&held->order));
-	free(held->taken);
 }
 
 static void
@@ -63,39 +62,19 @@ held_put(struct held *held, uint64_t start, uint64_t number, const struct addres
 	held->count++;
 }
 
-void
-held_release(struct held *held, uint64_t start, const struct address *from,
-	struct window *window, uint64_t now_us)
+struct held_datagram *
+held_take(
+	struct held *held, uint64_t start, const struct address *from, uint64_t now_us)
 {
 	struct held_datagram *datagram;
 
 	expire(held, HELD_COUNT_MAX, now_us);
-	datagram = TAILQ_FIRST(&held->order);
-	while (datagram != NULL) {
-		struct held_datagram *next = TAILQ_NEXT(datagram, link);
-
-		if (datagram->start == start && !datagram->is_ready &&
-			address_equal(&datagram->from, from)) {
-			datagram->is_ready = window_take(window, datagram->number);
-			if (!datagram->is_ready)
-				lose(held, datagram);
-		}
-		datagram = next;
-	}
-}
-
-const struct held_datagram *
-held_next(struct held *held)
-{
-	free(held->taken);
-	held->taken = NULL;
-	for (struct held_datagram *datagram = TAILQ_FIRST(&held->order);
-		datagram != NULL; datagram = TAILQ_NEXT(datagram, link)) {
-		if (datagram->is_ready) {
+	for (datagram = TAILQ_FIRST(&held->order); datagram != nullptr;
+		datagram = TAILQ_NEXT(datagram, link)) {
+		if (datagram->start == start && address_equal(&datagram->from, from)) {
 			take_out(held, datagram);
-			held->taken = datagram;
-			return datagram;
+			break;
 		}
 	}
-	return NULL;
+	return datagram;
 }

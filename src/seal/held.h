@@ -5,10 +5,9 @@
 
 #include "base/address.h"
 #include "base/bytes.h"
-#include "seal/window.h"
 
 /*
- * Datagrams whose senders have not yet proved to be alive. Each is kept for
+ * Authentic datagrams from addresses that are not verified yet. Each is kept for
  * HANDSHAKE_US at most, and only so many at a time.
  */
 
@@ -20,7 +19,6 @@ struct held_datagram {
 	uint64_t number; /* of the packet */
 	uint64_t since_us;
 	struct address from;
-	bool is_ready;
 	size_t len;
 	uint8_t data[];
 };
@@ -28,7 +26,6 @@ struct held_datagram {
 struct held {
 	TAILQ_HEAD(held_list, held_datagram) order; /* the oldest first */
 	size_t count;
-	struct held_datagram *taken; /* by held_next() */
 };
 
 void held_init(struct held *held);
@@ -38,10 +35,7 @@ void held_fini(struct held *held);
 void held_put(struct held *held, uint64_t start, uint64_t number,
 	const struct address *from, struct bytes datagram, uint64_t now_us);
 
-/* That start is alive at that address: what came from there is ready, unless it
- * repeats. */
-void held_release(struct held *held, uint64_t start, const struct address *from,
-	struct window *window, uint64_t now_us);
-
-/* Returns the next one that is ready, valid until the next call, or NULL. */
-const struct held_datagram *held_next(struct held *held);
+/* Removes the oldest datagram of that start from that address, and returns it for
+ * free(); or NULL. */
+struct held_datagram *held_take(
+	struct held *held, uint64_t start, const struct address *from, uint64_t now_us);

@@ -180,13 +180,15 @@ open_session(
 {
 	const struct sealer_hooks *hooks = &sealer->settings.hooks;
 	struct peer *peer = peers_open(&sealer->peers, session, verified);
-	const struct held_datagram *datagram;
+	struct held_datagram *datagram;
 
-	held_release(
-		&sealer->moved, peer->start, verified, &peer->window, sealer->now_us);
-	while ((datagram = held_next(&sealer->moved)) != nullptr)
-		hooks->receive(hooks->context, verified,
-			bytes_of(datagram->data, datagram->len));
+	while ((datagram = held_take(&sealer->moved, peer->start, verified,
+			sealer->now_us)) != nullptr) {
+		if (window_take(&peer->window, datagram->number))
+			hooks->receive(hooks->context, verified,
+				bytes_of(datagram->data, datagram->len));
+		free(datagram);
+	}
 	return peer;
 }
 

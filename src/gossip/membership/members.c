@@ -74,17 +74,6 @@ members_find_at(const struct members *members, const struct address *address)
 	return NULL;
 }
 
-struct member *
-members_find_any_at(const struct members *members, const struct address *address)
-{
-	struct member *member = members_find_at(members, address);
-
-	for (size_t i = 0; member == NULL && i < members->count; i++)
-		if (address_equal(&members->sorted[i]->address, address))
-			member = members->sorted[i];
-	return member;
-}
-
 /* --- the order by name, and by zone and name --- */
 
 static int

@@ -154,10 +154,6 @@ struct member *members_find_start(const struct members *members, uint64_t start)
 struct member *members_find_at(
 	const struct members *members, const struct address *address);
 
-/* The same, or else a member that was at that address and is not live. */
-struct member *members_find_any_at(
-	const struct members *members, const struct address *address);
-
 /* Another live member with the name of this one; NULL when there is none. */
 struct member *members_find_namesake(
 	const struct members *members, const struct member *member);

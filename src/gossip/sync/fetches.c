@@ -265,17 +265,6 @@ account(const struct fetches *fetches, struct fetch *fetch, uint64_t now_us)
 		fetch->asked_count--;
 }
 
-/* Prepares the running attempt to give way to the holder with that index. */
-static void
-leave_for(const struct fetches *fetches, struct fetch *fetch, size_t index,
-	uint64_t now_us)
-{
-	account(fetches, fetch, now_us);
-	fetch->left_count += fetch->queued_us == 0;
-	fetch->turn = index;
-	fetch->begin_at_us = now_us;
-}
-
 /* Returns whether the attempt is over, and then prepares the next one. */
 static bool
 conclude(const struct fetches *fetches, struct fetch *fetch, struct now now)
@@ -534,7 +523,10 @@ consider(struct fetches *fetches, struct fetch *fetch, size_t index, uint64_t no
 		if (fetch->stream == 0 ||
 			!holders_is_better(fetches->members, fetch, index, now_us))
 			return;
-		leave_for(fetches, fetch, index, now_us);
+		account(fetches, fetch, now_us);
+		fetch->left_count += fetch->queued_us == 0;
+		fetch->turn = index;
+		fetch->begin_at_us = now_us;
 		end(fetches, fetch);
 	} else {
 		if (index == fetch->turn ||

@@ -131,17 +131,6 @@ disk_crash(struct disk *disk)
 	disk->commit_at_us = DEADLINE_NONE;
 }
 
-void
-disk_drop_table(struct disk *disk, enum kept table)
-{
-	for (struct tree_node *node = tree_first(&disk->rows); node != NULL;
-		node = tree_next(node)) {
-		struct disk_row *row = tree_element(node, struct disk_row, node);
-
-		row->removed |= row->bytes[0] == table;
-	}
-}
-
 /* --- taking back --- */
 
 const struct disk_row *

@@ -56,9 +56,6 @@ void disk_commit(struct disk *disk);
 /* Drops the changes that are not committed. */
 void disk_crash(struct disk *disk);
 
-/* Removes the committed rows of a table. */
-void disk_drop_table(struct disk *disk, enum kept table);
-
 /* The committed row after that one, or the first after NULL, in the order in which a
  * node takes them back; NULL at the end. `ret_row` is valid while the disk is as it is.
  */

@@ -137,7 +137,6 @@ link_count_segments(struct network *network, size_t len)
 	size_t count = len == 0 ? 1 : (len + SEGMENT_SIZE - 1) / SEGMENT_SIZE;
 	size_t size = len + count * SEGMENT_OVERHEAD;
 
-	network->segments_sent += count;
 	network->bytes_sent += (double)size;
 	return size;
 }

@@ -42,7 +42,6 @@ struct network {
 	uint64_t trace; /* hash of every event so far */
 	uint64_t datagrams_sent;
 	uint64_t handshake_datagrams_sent; /* of these */
-	uint64_t segments_sent;            /* of TCP, empty ones too */
 	uint64_t datagrams_lost; /* by chance, by a full queue, or on a cut path */
 	double bytes_sent;       /* with the headers of IP, UDP and TCP */
 };
