@@ -10,8 +10,7 @@
 
 /*
  * Reads the state file of earlier versions of rumord, which is an LMDB database. Only
- * this module needs LMDB, and only it knows what was in the rows of version 0.1. It can
- * be deleted when nobody upgrades from those versions any more.
+ * this module needs LMDB, and only it knows what was in the rows of version 0.1.
  */
 #define IMPORT_FILE "state.mdb"
 

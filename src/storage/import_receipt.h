@@ -9,8 +9,8 @@
 #include "storage/import.h"
 
 /*
- * The database of version 0.1 stays in place after its import, so that a downgrade
- * finds it. The receipt is a file beside it that holds its fingerprint. It prevents a
+ * The database of version 0.1 stays in place after its import, as a backup.
+ * The receipt is a file beside it that holds its fingerprint. It prevents a
  * second import of outdated keys when the journal is lost, and it shows whether 0.1 has
  * written to the database since.
  *

@@ -13,9 +13,6 @@
  *
  *   | head | batch | batch | ... | batch | zeros | shadow | shadow |
  *   0      FIRST_BATCH                           ^ a multiple of JOURNAL_BLOCK
- *
- * Version 0.2 ignores BATCH_CONTINUES and everything behind the last batch, so it reads
- * these files too.
  */
 
 /* A power cut can destroy the whole of each block that is being written. */

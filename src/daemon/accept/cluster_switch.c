@@ -296,8 +296,8 @@ discard_state(const struct folder *folder, char *reason)
 	return move_in(folder->path, IMPORT_FILE, IMPORT_FILE ".before-accept", reason);
 }
 
-/* The state goes before the key comes, so that even an earlier version of rumord, which
- * ignores the record, cannot start with the new key and the old state. */
+/* The state goes before the key comes, so that no start finds the new key beside
+ * the old state. */
 static enum err
 install(const struct folder *folder, const json_t *record, char *reason)
 {

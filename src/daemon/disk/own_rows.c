@@ -138,8 +138,7 @@ read_identity(struct persistence *persistence, struct bytes row)
 		memcpy(persistence->name, name.data, name.len);
 	else
 		log_message(LOG_NOTICE,
-			"importing the 0.1 state in %s; state.mdb is kept for a "
-			"downgrade",
+			"importing the 0.1 state in %s; state.mdb is kept as a backup",
 			persistence->path);
 	return ERR_OK;
 }
