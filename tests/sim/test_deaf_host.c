@@ -79,7 +79,7 @@ static const size_t counts[] = {2, 3, 5, 7, 10, 16, 60};
 
 START_TEST(a_deaf_host_dies_once_within_15_s_and_returns_at_once)
 {
-	size_t count = counts[_i % countof(counts)];
+	size_t count = counts[_i % (int)countof(counts)];
 
 	start(count, (uint64_t)_i, (struct path){.cut = true});
 	run_for(15 * SECOND_US);

@@ -62,7 +62,7 @@ START_TEST(lines_end_with_lf_crlf_or_cr)
 	static const char *const lines[] = {"a", "b", "c", "", "d", "e"};
 	const char *at = "a\nb\r\nc\r\rd\r\r\ne";
 
-	for (int i = 0; i < countof(lines); i++)
+	for (size_t i = 0; i < countof(lines); i++)
 		ck_assert(bytes_equal(text_next_line(&at), bytes_of_string(lines[i])));
 	ck_assert_str_eq(at, "");
 }

@@ -53,7 +53,7 @@ START_TEST(the_line_may_be_wrapped_at_any_column)
 		"\n", "\r", " \r\n> ", "\n    ", "\\\n", "\n# "};
 
 	for (int width = 3; width < (int)sizeof(LINE); width++) {
-		for (int i = 0; i < countof(breaks); i++) {
+		for (size_t i = 0; i < countof(breaks); i++) {
 			char text[1024];
 			size_t len = 0;
 
