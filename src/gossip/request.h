@@ -236,10 +236,8 @@ member_view_is_too_old(const struct member_view *view)
 		view->feature_level, member_view_state(view) == MEMBER_LEFT);
 }
 
-/* Returns the feature level on which a cluster-wide switch may rely: the highest that
- * all remembered members support. A node that is not synced does not know its members
- * yet, and returns 1. */
-unsigned node_feature_level(const struct node *node);
+/* Whether member_view_is_too_old() holds for any member. */
+bool node_has_too_old(const struct node *node);
 
 /* Visits the members in order of name, this node among them: start with `*cursor` 0.
  * False at the end. The members must not change meanwhile. */

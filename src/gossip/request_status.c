@@ -16,6 +16,7 @@
 #include "gossip/sync/anti_entropy.h"
 #include "gossip/sync/busy_seed.h"
 #include "gossip/sync/first_sync.h"
+#include "wire/limits.h"
 #include "wire/member_info.h"
 
 const char *
@@ -46,12 +47,18 @@ drop_name(enum drop drop)
 	return names[drop];
 }
 
-unsigned
-node_feature_level(const struct node *node)
+bool
+node_has_too_old(const struct node *node)
 {
-	return readiness_is_synced(&node->readiness)
-		       ? roster_feature_level(&node->roster)
-		       : 1;
+	struct member_view view;
+	size_t cursor = 0;
+
+	if (roster_feature_level(&node->roster) >= WIRE_FEATURES_MIN)
+		return false;
+	while (node_next_member(node, &cursor, &view))
+		if (member_view_is_too_old(&view))
+			return true;
+	return false;
 }
 
 /* Without any peer's clock, this host's may be the one that is behind. With only one,
@@ -118,7 +125,10 @@ node_status(const struct node *node, struct status *ret_status)
 		.clock_offset_ms = clock_skew_offset_ms(&node->clock_skew, node->now),
 		.clock_is_off = node->clock_skew.is_off,
 		.write_rate_max = node->settings.write_rate_max,
-		.feature_level = node_feature_level(node),
+		/* A node that is not synced does not know its members yet. */
+		.feature_level = readiness_is_synced(&node->readiness)
+					 ? roster_feature_level(&node->roster)
+					 : 1,
 	};
 	if (busy_seed != NULL)
 		ret_status->busy_seed = *busy_seed;

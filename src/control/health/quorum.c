@@ -11,7 +11,6 @@
 #include "control/rpc/reply.h"
 #include "gossip/request.h"
 #include "gossip/settings.h"
-#include "wire/limits.h"
 
 /* A reboot takes less. */
 #define ABSENCE_MS (60 * SECOND_MS)
@@ -67,20 +66,6 @@ quorum_awaits_repair(const struct quorum_view *view)
 	       count_usable(view) <= view->voter_count / 2;
 }
 
-static bool
-has_too_old(const struct node *node)
-{
-	struct member_view view;
-	size_t cursor = 0;
-
-	if (node_feature_level(node) >= WIRE_FEATURES_MIN)
-		return false;
-	while (node_next_member(node, &cursor, &view))
-		if (member_view_is_too_old(&view))
-			return true;
-	return false;
-}
-
 void
 quorum_report_take(struct quorum_report *report, const struct node *node)
 {
@@ -91,7 +76,7 @@ quorum_report_take(struct quorum_report *report, const struct node *node)
 	report->is_available = view->has_quorum && !view->is_merging;
 	for (size_t i = 0; i < OPERATION_KIND_COUNT; i++)
 		report->is_stalled |= view->is_stalled[i];
-	report->has_too_old = has_too_old(node);
+	report->has_too_old = node_has_too_old(node);
 	report->is_weak =
 		view->basis == BASIS_ABSENT_MEMBER || view->basis == BASIS_NO_STORAGE;
 }
