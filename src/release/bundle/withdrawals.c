@@ -121,31 +121,32 @@ withdrawals_trim(const struct repository *repository, size_t count)
 }
 
 /* The bundle will be removed, so the record has what the log shows of it. */
-static char *
-encode(const struct repository *repository, const struct withdrawal *withdrawal)
+static enum rumor_result
+encode(const struct repository *repository, const struct withdrawal *withdrawal,
+	char **ret_text)
 {
 	char time[TIMESTAMP_TEXT_SIZE];
-	json_t *record = json_pack("{ss ss* ss ss}", "state", withdrawal->state,
+	json_auto_t *record = json_pack("{ss ss* ss ss}", "state", withdrawal->state,
 		"reason", withdrawal->reason, "withdrawn_by", withdrawal->author,
 		"withdrawn_time", timestamp_format(clock_wall_ms(), time));
-	struct bundle bundle = {0};
+	struct bundle bundle;
 	const char *error;
+	enum rumor_result result =
+		repository_get_bundle(repository, &withdrawal->digest, &bundle, &error);
 
-	if (repository_get_bundle(repository, &withdrawal->digest, &bundle, &error) ==
-		RUMOR_OK) {
+	if (result == RUMOR_OK) {
 		struct sha256 files = bundle_hash_files(&bundle);
 
 		json_object_update_new(
 			record, json_pack("{ss ss ss ss}", "time", bundle.time,
 					"author", bundle.author, "message",
 					bundle.message, "files_hash", files.hex));
+		bundle_fini(&bundle);
+	} else if (result != RUMOR_NEGATIVE && result != RUMOR_INVALID) {
+		return result;
 	}
-
-	char *text = json_dumps(record, JSON_COMPACT);
-
-	bundle_fini(&bundle);
-	json_decref(record);
-	return text;
+	*ret_text = json_dumps(record, JSON_COMPACT);
+	return RUMOR_OK;
 }
 
 void
@@ -153,17 +154,20 @@ withdrawals_add(
 	const struct repository *repository, const struct withdrawal *withdrawal)
 {
 	char *key = key_of(repository, withdrawal->digest.hex);
-	char *text = encode(repository, withdrawal);
-	const struct rumor_write write = {
-		.key = key, .value = text, .value_len = strlen(text)};
-	enum rumor_result result =
-		rumor_set(repository->invocation->rumor, &write, NULL);
+	char *text = nullptr;
+	enum rumor_result result = encode(repository, withdrawal, &text);
 
+	if (result == RUMOR_OK) {
+		const struct rumor_write write = {
+			.key = key, .value = text, .value_len = strlen(text)};
+
+		result = rumor_set(repository->invocation->rumor, &write, NULL);
+	}
 	/* What is not removed now is left to the next record. */
 	if (result == RUMOR_OK)
 		(void)withdrawals_trim(repository, WITHDRAWAL_COUNT_MAX);
 	else
-		(void)report_failure(repository->invocation, result,
+		report_note_failure(repository->invocation, result,
 			"warning: cannot add to the log");
 	free(text);
 	free(key);

@@ -64,24 +64,28 @@ check_access(const struct deviation_search *search, const char *name, mode_t sou
 
 /* --- dropped files --- */
 
-/* Returns a new reference to the paths of a release; NULL if its bundle is missing. */
-static json_t *
-paths_of(const struct deviation_search *search, const struct sha256 *digest)
+/* Gets a new reference to the paths of a release; NULL if its bundle is missing or
+ * invalid. Returns false if the call failed. */
+static bool
+read_paths(const struct deviation_search *search, const struct sha256 *digest,
+	json_t **ret_paths)
 {
-	json_t *paths = json_object_get(search->cache, digest->hex);
+	*ret_paths = json_incref(json_object_get(search->cache, digest->hex));
+	if (*ret_paths != NULL)
+		return true;
+
 	struct bundle bundle;
 	const char *error;
+	enum rumor_result result =
+		repository_get_bundle(search->repository, digest, &bundle, &error);
 
-	if (paths != NULL)
-		return json_incref(paths);
-	if (repository_get_bundle(search->repository, digest, &bundle, &error) !=
-		RUMOR_OK)
-		return NULL;
-	paths = json_array();
+	if (result != RUMOR_OK)
+		return result == RUMOR_NEGATIVE || result == RUMOR_INVALID;
+	*ret_paths = json_array();
 	for (size_t i = 0; i < bundle.file_count; i++)
-		json_array_append_new(paths, json_string(bundle.files[i].path));
+		json_array_append_new(*ret_paths, json_string(bundle.files[i].path));
 	bundle_fini(&bundle);
-	return paths;
+	return true;
 }
 
 static void
@@ -102,11 +106,12 @@ check_dropped(
 }
 
 /* A rollback returns files to the host on purpose, so those releases do not count. */
-static void
+static bool
 check_history(const struct deviation_search *search, json_t *warnings)
 {
 	const struct control_value *control = search->control;
 	json_t *used = json_object();
+	bool is_complete = true;
 
 	for (size_t i = 0; i <= control->previous_count; i++) {
 		const struct sha256 *digest = i < control->previous_count
@@ -119,20 +124,21 @@ check_history(const struct deviation_search *search, json_t *warnings)
 				control, digest, &search->bundle->digest))
 			continue;
 
-		json_t *paths = paths_of(search, digest);
+		json_t *paths;
 
+		is_complete &= read_paths(search, digest, &paths);
 		check_dropped(search, paths, warnings);
 		json_object_set_new(used, digest->hex, paths);
 	}
 	json_object_clear(search->cache);
 	json_object_update_new(search->cache, used);
+	return is_complete;
 }
 
-json_t *
-deviations_find(const struct deviation_search *search)
+bool
+deviations_find(const struct deviation_search *search, json_t *warnings)
 {
 	const struct bundle *bundle = search->bundle;
-	json_t *warnings = json_object();
 	const char *name;
 	json_t *mode;
 
@@ -146,6 +152,5 @@ deviations_find(const struct deviation_search *search)
 		if (!bundle->files[i].is_link)
 			check_access(search, bundle->files[i].path,
 				bundle->files[i].mode, warnings);
-	check_history(search, warnings);
-	return warnings;
+	return check_history(search, warnings);
 }

@@ -22,5 +22,7 @@ struct deviation_search {
 	json_t *cache;
 };
 
-/* Returns a new set of warnings; see cli/apply/warnings.h. */
-json_t *deviations_find(const struct deviation_search *search);
+/* Adds to a set of warnings; see cli/apply/warnings.h. Returns false if a call failed,
+ * so that some may be missing. */
+[[nodiscard]] bool deviations_find(
+	const struct deviation_search *search, json_t *warnings);

@@ -435,13 +435,16 @@ review(struct installer *installer)
 	};
 	bool is_in_place = sha256_is_set(&search.bundle->digest) &&
 			   is_installed(installer, &search.bundle->digest);
-	json_t *found = is_in_place ? deviations_find(&search) : json_object();
+	json_t *found = json_object();
+	bool is_complete = !is_in_place || deviations_find(&search, found);
 	json_t *all = json_copy(installer->effects);
 
 	warnings_print(found, installer->deviations, search.path);
 	json_decref(installer->deviations);
 	installer->deviations = found;
-	installer->review_ms = loop_now() + REVIEW_MS;
+	installer->review_ms = is_complete && json_object_size(found) == 0
+				       ? 0
+				       : loop_now() + REVIEW_MS;
 	json_object_update(all, found);
 	free(installer->warning);
 	installer->warning = warnings_join(all);
@@ -493,8 +496,7 @@ installer_repair(struct installer *installer)
 		save(installer);
 	}
 	if (outcome == APPLIER_UNCHANGED)
-		return json_object_size(installer->deviations) > 0 &&
-		       loop_now() >= installer->review_ms;
+		return installer->review_ms != 0 && loop_now() >= installer->review_ms;
 	if (outcome == APPLIER_CHANGED) {
 		note_change(installer);
 		installer->is_retry_due = true;

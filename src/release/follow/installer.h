@@ -48,7 +48,7 @@ struct installer {
 	json_t *effects;    /* of installing and repairing it */
 	json_t *deviations; /* from its source */
 	json_t *deviation_cache;
-	uint64_t review_ms; /* when to see whether they have been corrected */
+	uint64_t review_ms; /* when to search for them again, or 0 */
 	char *warning;      /* all of them, or NULL */
 
 	uint64_t revert_ms; /* when to leave a failed candidate; 0 if there is none */

@@ -262,18 +262,22 @@ enable_node(struct target *target)
 	return RUMOR_OK;
 }
 
-static bool
-exists(const struct target *target, const char *name, const char *suffix)
+/* Returns RUMOR_NEGATIVE if the key is absent. Reports any other failure. */
+static enum rumor_result
+find_key(const struct target *target, const char *name, const char *suffix)
 {
 	char *key = make_key(target, name, suffix);
 	void *value = NULL;
 	size_t len;
-	bool is_found = rumor_get(target->invocation->rumor, key, &value, &len, NULL) ==
-			RUMOR_OK;
+	enum rumor_result result =
+		rumor_get(target->invocation->rumor, key, &value, &len, NULL);
 
 	free(value);
 	free(key);
-	return is_found;
+	return result == RUMOR_OK || result == RUMOR_NEGATIVE
+		       ? result
+		       : report_failure(target->invocation, result,
+				 "cannot tell whether the node is disabled");
 }
 
 static enum rumor_result
@@ -287,8 +291,14 @@ enable(struct target *target)
 
 	if (result != RUMOR_OK && result != RUMOR_NEGATIVE)
 		return result;
-	if (exists(target, target->name, SERVICE_NODE_DISABLED) ||
-		exists(target, NULL, SERVICE_DISABLED))
+
+	enum rumor_result found = find_key(target, target->name, SERVICE_NODE_DISABLED);
+
+	if (found == RUMOR_NEGATIVE)
+		found = find_key(target, NULL, SERVICE_DISABLED);
+	if (found != RUMOR_OK && found != RUMOR_NEGATIVE)
+		return found;
+	if (found == RUMOR_OK)
 		return report(RUMOR_CONFLICT,
 			"%s stays disabled with its node until: rumor service enable "
 			"--all --node %s",
