@@ -6,11 +6,11 @@ libreleaseformat_la_SOURCES = \
 	%D%/format/follower_report.c %D%/format/follower_report.h \
 	%D%/format/layout.c %D%/format/layout.h \
 	%D%/format/sha256.c %D%/format/sha256.h
+libreleaseformat_la_LIBADD = $(SODIUM_LIBS)
 librelease_la_SOURCES = \
 	%D%/bundle/allowed_signers.c %D%/bundle/allowed_signers.h \
 	%D%/bundle/bundle.c %D%/bundle/bundle.h \
 	%D%/bundle/bundle_scan.c %D%/bundle/bundle_scan.h \
-	%D%/bundle/hashing.c %D%/bundle/hashing.h \
 	%D%/bundle/inspection.c %D%/bundle/inspection.h \
 	%D%/bundle/repository.c %D%/bundle/repository.h \
 	%D%/bundle/signature.c %D%/bundle/signature.h \

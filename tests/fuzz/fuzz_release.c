@@ -6,7 +6,6 @@
 #include "base/bytes.h"
 #include "base/mem.h"
 #include "release/bundle/bundle.h"
-#include "release/bundle/hashing.h"
 #include "release/format/control_value.h"
 #include "release/format/follower_report.h"
 #include "release/format/layout.h"

@@ -11,7 +11,6 @@
 #include "cli/apply/file_name.h"
 #include "cli/run/daemon.h"
 #include "format/field.h"
-#include "release/bundle/hashing.h"
 #include "release/format/layout.h"
 
 void

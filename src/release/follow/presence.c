@@ -14,7 +14,6 @@
 #include "cli/run/events.h"
 #include "cli/run/loop.h"
 #include "format/field.h"
-#include "release/bundle/hashing.h"
 #include "release/format/layout.h"
 
 #define LAZY_MS 1000

@@ -5,6 +5,7 @@
 
 #include <jansson.h>
 
+#include "base/bytes.h"
 #include "base/err.h"
 
 /* The SHA-256 of a bundle, which identifies a release. */
@@ -17,6 +18,8 @@
 struct sha256 {
 	char hex[SHA256_LEN + 1]; /* in lowercase; empty for no release */
 };
+
+struct sha256 sha256_compute(struct bytes bytes);
 
 [[nodiscard]] bool sha256_parse(const char *text, struct sha256 *ret_digest);
 

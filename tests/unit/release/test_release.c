@@ -13,7 +13,6 @@
 #include "cli/args/invocation.h"
 #include "client/rumor.h"
 #include "release/bundle/bundle.h"
-#include "release/bundle/hashing.h"
 #include "release/bundle/repository.h"
 #include "release/follow/follower_state.h"
 #include "release/format/control_value.h"
