@@ -80,11 +80,11 @@ grace_ms(const struct rumor_lock *lock)
 				  : (unsigned)lease_default_grace_ms(lease_ms(lock));
 }
 
-/* Adds a parameter unless it has its default value. */
+/* Adds a parameter unless it is 0, which leaves the choice to the daemon. */
 static bool
-put_unless(json_t *params, const char *name, size_t value, size_t usual)
+put_optional(json_t *params, const char *name, size_t value)
 {
-	return value == usual ||
+	return value == 0 ||
 	       json_object_set_new(params, name, json_integer((json_int_t)value)) == 0;
 }
 
@@ -92,21 +92,17 @@ static enum rumor_result
 request(const struct waiting *waiting, json_t *key)
 {
 	const struct rumor_lock *lock = waiting->lock;
-	json_t *params = json_pack("{sO sI sI}", "key", key, "grace_ms",
+	json_auto_t *params = json_pack("{sO sI sI}", "key", key, "grace_ms",
 		(json_int_t)grace_ms(lock), "timeout_ms",
 		(json_int_t)attempt_ms(waiting));
-	json_t *grant = NULL;
-	enum rumor_result result;
+	json_auto_t *grant = nullptr;
 
-	if (rumor_value_put(params, lock->value, lock->value_len) &&
-		put_unless(params, "members", lock->members, 0) &&
-		put_unless(params, "lease_ms", lease_ms(lock), LOCK_LIFE_MS))
-		result = rumor_call(waiting->rumor, "lock.acquire", params, &grant);
-	else
-		result = fail_memory(waiting->rumor);
-	json_decref(grant);
-	json_decref(params);
-	return result;
+	/* Only without "lease_ms" may the grace period be below LOCK_GRACE_MS_MIN. */
+	if (!rumor_value_put(params, lock->value, lock->value_len) ||
+		!put_optional(params, "members", lock->members) ||
+		!put_optional(params, "lease_ms", lock->lease_ms))
+		return fail_memory(waiting->rumor);
+	return rumor_call(waiting->rumor, "lock.acquire", params, &grant);
 }
 
 /* The grant may be old, since this process can have been suspended. */

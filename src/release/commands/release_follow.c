@@ -239,7 +239,7 @@ note_result(struct release_follower *follower, enum rumor_result result)
 	/* The loop says when the daemon is away. */
 	if (result == RUMOR_DENIED ||
 		(result != RUMOR_UNREACHABLE && !follower->has_complained))
-		(void)report_failure(
+		report_note_failure(
 			follower->invocation, result, "cannot report to the cluster");
 	follower->has_complained = result != RUMOR_UNREACHABLE;
 	return result == RUMOR_DENIED ? result : RUMOR_OK;

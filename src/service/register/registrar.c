@@ -110,7 +110,7 @@ note_update(struct registrar *registrar, enum rumor_result result)
 			  result == RUMOR_INVALID || result == RUMOR_TIMEOUT;
 
 	if (is_refused && !registrar->is_refused)
-		(void)report_failure(registrar->invocation, result,
+		report_note_failure(registrar->invocation, result,
 			"cannot update the entry; retrying");
 	else if (result == RUMOR_OK && registrar->is_refused)
 		report_note("the entry is current again");
