@@ -264,7 +264,7 @@ deliver_completion(struct rumor *rumor, const struct async_call *call)
 {
 	char text[ERROR_TEXT_SIZE];
 	char reason[ERROR_REASON_SIZE];
-	json_t *object = NULL;
+	json_auto_t *object = NULL;
 	struct rumor_response response = {
 		.id = call->id,
 		.error = json_object_get(call->completion.message, "error"),
@@ -278,7 +278,6 @@ deliver_completion(struct rumor *rumor, const struct async_call *call)
 	response.error_text = memcpy(text, rumor->error_text, sizeof(text));
 	response.error_reason = memcpy(reason, rumor->error_reason, sizeof(reason));
 	call->handler(call->context, &response);
-	json_decref(object);
 }
 
 static void

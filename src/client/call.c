@@ -142,7 +142,7 @@ call_queue_request(
 	struct queue *output = &rumor->output;
 	size_t queued = output->end - output->start;
 	json_error_t error;
-	json_t *request = json_pack_ex(&error, 0, "{ss sI so* ss sO*}", "jsonrpc",
+	json_auto_t *request = json_pack_ex(&error, 0, "{ss sI so* ss sO*}", "jsonrpc",
 		"2.0", "id", rumor->id + 1, "awaited", is_awaited ? json_true() : NULL,
 		"method", method, "params", params);
 
@@ -153,7 +153,6 @@ call_queue_request(
 		json_dump_callback(request, append, output, JSON_COMPACT) == 0 &&
 		append("\n", 1, output) == 0;
 
-	json_decref(request);
 	if (!is_queued) {
 		output->end = output->start + queued;
 		return fail_memory(rumor);
@@ -165,12 +164,9 @@ call_queue_request(
 bool
 call_queue_unwatch(struct rumor *rumor, json_int_t id)
 {
-	json_t *params = json_pack("{sI}", "id", id);
-	bool is_queued =
-		params != NULL && call_queue(rumor, "kv.unwatch", params) == RUMOR_OK;
+	json_auto_t *params = json_pack("{sI}", "id", id);
 
-	json_decref(params);
-	return is_queued;
+	return params != NULL && call_queue(rumor, "kv.unwatch", params) == RUMOR_OK;
 }
 
 unsigned
@@ -322,22 +318,20 @@ call_take_line(struct rumor *rumor, struct bytes line)
 		return fail_memory(rumor);
 	}
 
-	enum rumor_result result = RUMOR_OK;
-	json_t *message = json_loadb((const char *)line.data, line.len, 0, NULL);
+	json_auto_t *message = json_loadb((const char *)line.data, line.len, 0, NULL);
 	const char *method = string_or(message, "method", NULL);
 	json_t *params = json_object_get(message, "params");
 
 	if (!json_is_object(message))
-		result = fail_protocol(
+		return fail_protocol(
 			rumor, "the response is not from rumord: not a JSON object");
-	else if (method == NULL)
+	if (method == NULL)
 		take_answer(rumor, message, line.len);
 	else if (!standing_take_news(rumor, method, params) &&
 		 !async_take_notification(rumor, message, line.len) &&
 		 rumor->handler != NULL)
 		rumor->handler(rumor->handler_context, method, params);
-	json_decref(message);
-	return result;
+	return RUMOR_OK;
 }
 
 enum rumor_result

@@ -126,17 +126,13 @@ call_key(struct rumor *rumor, const char *method, const char *key,
 				      ? rumor->timeout_ms
 				      : CALL_TIMEOUT_MS_MAX;
 	json_error_t error;
-	json_t *params = json_pack_ex(&error, 0, "{ss ss* ss* so*}", "key", key,
+	json_auto_t *params = json_pack_ex(&error, 0, "{ss ss* ss* so*}", "key", key,
 		"if_version", if_version, "wait", settle_name(wait), "timeout_ms",
 		number_or_none(wait != RUMOR_AT_ONCE ? timeout_ms : 0));
 
 	if (params == NULL)
 		return fail_pack(rumor, &error);
-
-	enum rumor_result result = rumor_call(rumor, method, params, ret_answer);
-
-	json_decref(params);
-	return result;
+	return rumor_call(rumor, method, params, ret_answer);
 }
 
 /* Copies the version of an answer unless `ret_version` is NULL, and releases the
@@ -202,9 +198,9 @@ rumor_set(struct rumor *rumor, const struct rumor_write *write, char **ret_versi
 	if (write->ttl_ms > TTL_MS_MAX)
 		return fail(rumor, RUMOR_INVALID, "invalid", "the TTL is too long");
 
-	json_t *params = json_pack_ex(&error, 0, "{ss ss* so* so* so* ss* so* so*}",
-		"key", write->key, "if_version", write->if_version, "ttl_ms",
-		number_or_none(write->ttl_ms), "if_absent",
+	json_auto_t *params = json_pack_ex(&error, 0,
+		"{ss ss* so* so* so* ss* so* so*}", "key", write->key, "if_version",
+		write->if_version, "ttl_ms", number_or_none(write->ttl_ms), "if_absent",
 		write->if_absent ? json_true() : NULL, "ephemeral",
 		write->ephemeral ? json_true() : NULL, "wait", settle_name(write->wait),
 		"members", number_or_none(write->members), "timeout_ms",
@@ -218,7 +214,6 @@ rumor_set(struct rumor *rumor, const struct rumor_write *write, char **ret_versi
 			? rumor_call(rumor, "kv.set", params, &answer)
 			: fail_memory(rumor);
 
-	json_decref(params);
 	return result == RUMOR_OK ? take_version(rumor, answer, ret_version) : result;
 }
 

@@ -293,11 +293,10 @@ ephemeral_begin(struct rumor *rumor, const char *method, json_t *params,
 		!json_is_true(json_object_get(params, "ephemeral")))
 		return RUMOR_OK;
 
-	json_t *copy = json_copy(params);
+	json_auto_t *copy = json_copy(params);
 	struct standing *key =
 		copy != NULL ? standing_add(rumor, "kv.set", copy) : NULL;
 
-	json_decref(copy);
 	if (key == NULL)
 		return fail_memory(rumor);
 	key->request = rumor->id + 1;

@@ -157,11 +157,10 @@ watch_take(struct watch *watch, json_t *params)
 					  : string_or(params, "key", READY);
 	bool is_gone = json_is_true(json_object_get(params, "gone"));
 	const json_t *told = json_object_get(watch->told, name);
-	json_t *version = is_gone ? NULL : version_of(params);
+	json_auto_t *version = is_gone ? NULL : version_of(params);
 	bool is_told = is_gone ? told == NULL : json_equal(told, version);
 	bool is_valid = name[0] != '\0' && (is_gone || version != NULL);
 
-	json_decref(version);
 	if (!is_valid)
 		return false;
 	if (!is_wanted(watch, name))
@@ -360,12 +359,11 @@ add_watch(struct rumor *rumor, const struct rumor_watch *watch, json_t *params)
 static enum rumor_result
 read_status(struct rumor *rumor)
 {
-	json_t *status = NULL;
+	json_auto_t *status = NULL;
 	enum rumor_result result = rumor_call(rumor, "cluster.status", NULL, &status);
 
 	if (result == RUMOR_OK)
 		node_state_read(&rumor->node, status);
-	json_decref(status);
 	return result;
 }
 
@@ -373,15 +371,13 @@ read_status(struct rumor *rumor)
 static enum rumor_result
 await_sync(struct rumor *rumor, unsigned timeout_ms)
 {
-	json_t *params =
+	json_auto_t *params =
 		json_pack("{sb sI}", "synced", 1, "timeout_ms", (json_int_t)timeout_ms);
-	json_t *answer = NULL;
+	json_auto_t *answer = NULL;
 	enum rumor_result result =
 		params != NULL ? rumor_call(rumor, "cluster.wait", params, &answer)
 			       : fail_memory(rumor);
 
-	json_decref(params);
-	json_decref(answer);
 	return result == RUMOR_UNREACHABLE ? result : read_status(rumor);
 }
 

@@ -149,14 +149,10 @@ list_nodes(const json_t *members)
 static json_t *
 list_instances(const struct catalog *catalog, const json_t *member_states)
 {
-	json_t *items = json_copy(catalog->items);
+	json_auto_t *items = json_copy(catalog->items);
 
 	isolation_add_kept(items, catalog->isolation.kept, catalog->items);
-
-	json_t *instances = registry_instances(items, member_states);
-
-	json_decref(items);
-	return instances;
+	return registry_instances(items, member_states);
 }
 
 static bool
@@ -301,22 +297,19 @@ const char *
 catalog_publish(struct catalog *catalog, uint64_t mono_ms)
 {
 	uint64_t index = catalog->index + 1;
-	json_t *members = sort_members(catalog->members);
-	json_t *states = json_object();
+	json_auto_t *members = sort_members(catalog->members);
+	json_auto_t *states = json_object();
 
 	member_states_add(states, members);
 
 	const char *message = isolation_update(&catalog->isolation, states, mono_ms);
-	json_t *instances = list_instances(catalog, states);
+	json_auto_t *instances = list_instances(catalog, states);
 
 	replace_nodes(catalog, list_nodes(members), index);
 	replace_instances(catalog, instances, index);
 	if (replace_groups(&catalog->services, group_by(instances, "name"), index))
 		catalog->index = index;
 	replace_groups(&catalog->by_node, group_by(instances, "node"), index);
-	json_decref(instances);
-	json_decref(states);
-	json_decref(members);
 	return message;
 }
 

@@ -138,8 +138,8 @@ catalog_service_of(const struct writer *writer, const json_t *instance)
 {
 	json_t *object =
 		describe_node(writer, json_object_get(instance, "member"), "NodeMeta");
-	json_t *fields = json_pack("{ss so ss so ss s{si si} so sO sb}", "ServiceKind",
-		"", "ServiceID", id_of(instance, ""), "ServiceName",
+	json_auto_t *fields = json_pack("{ss so ss so ss s{si si} so sO sb}",
+		"ServiceKind", "", "ServiceID", id_of(instance, ""), "ServiceName",
 		field_text(instance, "name"), "ServiceTags", tags_of(instance),
 		"ServiceAddress", field_text(instance, "address"), "ServiceWeights",
 		"Passing", 1, "Warning", 1, "ServiceMeta", metadata_of(instance),
@@ -147,7 +147,6 @@ catalog_service_of(const struct writer *writer, const json_t *instance)
 		"ServiceEnableTagOverride", false);
 
 	json_object_update(object, fields);
-	json_decref(fields);
 	return with_indexes(object, field_count(instance, "index"));
 }
 
@@ -314,11 +313,11 @@ write_node_checks(struct writer *writer)
 static json_t *
 collect_tags(const json_t *instances)
 {
-	json_t *seen = json_object();
+	json_auto_t *seen = json_object();
 	json_t *all = json_array();
 
 	for (size_t i = 0; i < json_array_size(instances); i++) {
-		json_t *tags = tags_of(json_array_get(instances, i));
+		json_auto_t *tags = tags_of(json_array_get(instances, i));
 
 		for (size_t j = 0; j < json_array_size(tags); j++) {
 			json_t *tag = json_array_get(tags, j);
@@ -327,9 +326,7 @@ collect_tags(const json_t *instances)
 				json_array_append(all, tag);
 			json_object_set(seen, json_string_value(tag), json_true());
 		}
-		json_decref(tags);
 	}
-	json_decref(seen);
 	return all;
 }
 

@@ -19,25 +19,22 @@
 static uint64_t
 serial_of(struct bytes text, const char *name)
 {
-	json_t *document = layout_parse(text);
+	json_auto_t *document = layout_parse(text);
 	struct control_value value = {0};
 	uint64_t serial =
 		control_value_parse(document, name, &value) == NULL ? value.serial : 0;
 
 	control_value_fini(&value);
-	json_decref(document);
 	return serial;
 }
 
 static bool
 is_report(struct bytes text)
 {
-	json_t *document = layout_parse(text);
+	json_auto_t *document = layout_parse(text);
 	struct follower_report fact;
-	bool is_valid = follower_report_parse(document, &fact);
 
-	json_decref(document);
-	return is_valid;
+	return follower_report_parse(document, &fact);
 }
 
 bool
@@ -80,14 +77,13 @@ release_guard_plan(struct release_guard *guard, const char *key, struct bytes va
 	if (parsed.kind != RELEASE_KEY_CONTROL)
 		return;
 
-	json_t *item = read_control(guard, parsed.name);
+	json_auto_t *item = read_control(guard, parsed.name);
 	bool is_kept = release_guard_keeps_value(
 		key, bytes_of_string(field_text(item, "value")), value);
 	json_t *plan = is_kept ? json_true() : layout_parse(value);
 
 	json_object_set_new(
 		guard->plans, parsed.name, plan != NULL ? plan : json_null());
-	json_decref(item);
 }
 
 /* Whether the control value will refer to the bundle after the planned writes. */
@@ -98,10 +94,9 @@ needs_bundle(struct release_guard *guard, const char *name, const struct sha256 
 	struct control_value value = {0};
 
 	if (document == NULL) {
-		json_t *item = read_control(guard, name);
+		json_auto_t *item = read_control(guard, name);
 
 		document = layout_parse(bytes_of_string(field_text(item, "value")));
-		json_decref(item);
 	}
 
 	bool is_needed = control_value_parse(document, name, &value) == NULL &&

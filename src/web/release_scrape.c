@@ -70,7 +70,7 @@ write_releases(FILE *stream, const json_t *releases, const json_t *member_states
 static char *
 format_metrics(const struct release_scrape *scrape)
 {
-	json_t *releases = release_table_summary(&scrape->table);
+	json_auto_t *releases = release_table_summary(&scrape->table);
 	size_t count = json_array_size(releases);
 	bool is_incomplete = scrape->is_incomplete || scrape->table.is_truncated ||
 			     count > RELEASE_COUNT_MAX;
@@ -86,7 +86,6 @@ format_metrics(const struct release_scrape *scrape)
 	if (!is_incomplete && count > 0)
 		write_releases(stream, releases, scrape->member_states);
 	(void)fclose(stream);
-	json_decref(releases);
 	return text;
 }
 

@@ -93,19 +93,17 @@ find_stage(const char *text)
 static json_t *
 shorten_report(const char *text)
 {
-	json_t *all = layout_parse(bytes_of_string(text));
-	json_t *shortened = NULL;
+	json_auto_t *all = layout_parse(bytes_of_string(text));
 	struct follower_report fact;
 
-	if (follower_report_parse(all, &fact) && is_hex(fact.instance, INSTANCE_LEN))
-		shortened = json_pack("{ss ss sI so ss* so* so*}", "outcome",
-			follower_status_name(fact.outcome), "instance", fact.instance,
-			"serial", (json_int_t)fact.serial, "hash",
-			sha256_to_json(&fact.digest), "stage", find_stage(fact.stage),
-			"directory", cut_text(all, "directory", DIRECTORY_SIZE_MAX),
-			"output", cut_text(all, "output", RELEASE_OUTPUT_SIZE_MAX));
-	json_decref(all);
-	return shortened;
+	if (!follower_report_parse(all, &fact) || !is_hex(fact.instance, INSTANCE_LEN))
+		return NULL;
+	return json_pack("{ss ss sI so ss* so* so*}", "outcome",
+		follower_status_name(fact.outcome), "instance", fact.instance, "serial",
+		(json_int_t)fact.serial, "hash", sha256_to_json(&fact.digest), "stage",
+		find_stage(fact.stage), "directory",
+		cut_text(all, "directory", DIRECTORY_SIZE_MAX), "output",
+		cut_text(all, "output", RELEASE_OUTPUT_SIZE_MAX));
 }
 
 /* Reads a separator and the JSON value after it. Returns NULL if either is missing. */
@@ -128,8 +126,7 @@ take_json(const char **at, char separator)
 static json_t *
 shorten_bundle(const char *text, const char *name)
 {
-	json_t *all = json_object();
-	json_t *shortened = NULL;
+	json_auto_t *all = json_object();
 	json_t *field;
 
 	for (char separator = '{'; (field = take_json(&text, separator)) != NULL;
@@ -138,13 +135,12 @@ shorten_bundle(const char *text, const char *name)
 			all, json_string_value(field), take_json(&text, ':'));
 		json_decref(field);
 	}
-	if (layout_check(all, name, RELEASE_FORMAT_LINKS) == NULL)
-		shortened = json_pack("{so* so* so*}", "author",
-			cut_text(all, "author", AUTHOR_SIZE_MAX), "time",
-			cut_text(all, "time", TIME_SIZE_MAX), "message",
-			cut_text(all, "message", RELEASE_MESSAGE_SIZE_MAX));
-	json_decref(all);
-	return shortened;
+	if (layout_check(all, name, RELEASE_FORMAT_LINKS) != NULL)
+		return NULL;
+	return json_pack("{so* so* so*}", "author",
+		cut_text(all, "author", AUTHOR_SIZE_MAX), "time",
+		cut_text(all, "time", TIME_SIZE_MAX), "message",
+		cut_text(all, "message", RELEASE_MESSAGE_SIZE_MAX));
 }
 
 /* --- the table --- */
@@ -356,7 +352,8 @@ describe_release(const struct release_table *table, const char *name,
 	if (json_is_null(value) || (value == NULL && followers == NULL))
 		return json_pack("{ss}", "name", name);
 
-	json_t *document = layout_parse(bytes_of_string(field_text(group, "control")));
+	json_auto_t *document =
+		layout_parse(bytes_of_string(field_text(group, "control")));
 	json_t *list = json_array();
 
 	control_value_parse(document, name, &control);
@@ -378,14 +375,13 @@ describe_release(const struct release_table *table, const char *name,
 		json_object_set_new(item, "abandoned",
 			json_boolean(!field_is_true(group, "has_pusher")));
 	control_value_fini(&control);
-	json_decref(document);
 	return item;
 }
 
 json_t *
 release_table_summary(const struct release_table *table)
 {
-	json_t *groups = group_by_release(table);
+	json_auto_t *groups = group_by_release(table);
 	json_t *items = json_array();
 	size_t output_count = 0;
 	const char *name;
@@ -397,6 +393,5 @@ release_table_summary(const struct release_table *table)
 			json_array_append_new(items,
 				describe_release(table, name, group, &output_count));
 	}
-	json_decref(groups);
 	return items;
 }

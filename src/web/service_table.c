@@ -78,7 +78,7 @@ service_table_apply(struct service_table *table, const json_t *change)
 		table->has_values ? field_text(change, "value") : HIDDEN_VALUE;
 	bool was_known = json_object_get(table->items, key) != NULL;
 	const char *problem;
-	json_t *item = registry_decode(key, bytes_of_string(value), &problem);
+	json_auto_t *item = registry_decode(key, bytes_of_string(value), &problem);
 
 	if (item == NULL && problem == NULL && !was_known)
 		return false;
@@ -91,7 +91,6 @@ service_table_apply(struct service_table *table, const json_t *change)
 		else if (problem != NULL)
 			add_entry(table, table->invalid, key, json_true());
 	}
-	json_decref(item);
 	return true;
 }
 
@@ -99,7 +98,7 @@ json_t *
 service_table_summary(const struct service_table *table, const json_t *member_states)
 {
 	static const char *const hidden[] = {"address", "port", "tags", "reason"};
-	json_t *instances = registry_instances(table->items, member_states);
+	json_auto_t *instances = registry_instances(table->items, member_states);
 	json_t *passing = json_array();
 	json_t *inactive = NULL;
 	size_t i;
@@ -121,7 +120,6 @@ service_table_summary(const struct service_table *table, const json_t *member_st
 			json_array_append(inactive, instance);
 		}
 	}
-	json_decref(instances);
 	return json_pack("{so so* sI sb}", "items", passing, "inactive", inactive,
 		"invalid", (json_int_t)json_object_size(table->invalid), "truncated",
 		table->is_truncated);

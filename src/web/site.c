@@ -240,12 +240,11 @@ show_health(struct site *site, struct evhttp_request *request)
 static void
 refuse_keys(struct evhttp_request *request, int code, const char *why)
 {
-	json_t *error = json_pack("{ss}", "error", why);
+	json_auto_t *error = json_pack("{ss}", "error", why);
 	char *text = json_dumps(error, JSON_COMPACT);
 
 	http_respond(request, code, HTTP_JSON, bytes_of_string(text));
 	free(text);
-	json_decref(error);
 }
 
 static void

@@ -283,19 +283,18 @@ encode_directories(const struct bundle *bundle)
 struct sha256
 bundle_hash_files(const struct bundle *bundle)
 {
-	json_t *files = encode_files(bundle);
+	json_auto_t *files = encode_files(bundle);
 	char *text = json_dumps(files, JSON_COMPACT);
 	struct sha256 digest = sha256_compute(bytes_of_string(text));
 
 	free(text);
-	json_decref(files);
 	return digest;
 }
 
 char *
 bundle_encode(struct bundle *bundle, const char *name)
 {
-	json_t *document = json_pack("{si ss ss ss ss so so}", "format",
+	json_auto_t *document = json_pack("{si ss ss ss ss so so}", "format",
 		has_links(bundle) ? RELEASE_FORMAT_LINKS : RELEASE_FORMAT, "name", name,
 		"author", bundle->author, "time", bundle->time, "message",
 		bundle->message, "files", encode_files(bundle), "directories",
@@ -303,7 +302,6 @@ bundle_encode(struct bundle *bundle, const char *name)
 	char *text = json_dumps(document, JSON_COMPACT);
 
 	assert(text != NULL);
-	json_decref(document);
 	bundle->digest = sha256_compute(bytes_of_string(text));
 	return text;
 }
@@ -392,7 +390,7 @@ bundle_parse(struct bytes text, const char *name, const struct sha256 *digest,
 	if (digest != NULL && !sha256_equal(&bundle.digest, digest))
 		return "its content does not match its hash";
 
-	json_t *document = layout_parse(text);
+	json_auto_t *document = layout_parse(text);
 	const char *error = layout_check(document, name, RELEASE_FORMAT_LINKS);
 
 	if (error == NULL)
@@ -400,16 +398,15 @@ bundle_parse(struct bytes text, const char *name, const struct sha256 *digest,
 			&bundle, json_object_get(document, "directories"));
 	if (error == NULL)
 		error = read_files(&bundle, document);
-	if (error == NULL) {
-		bundle.author = mem_copy_string(field_text(document, "author"));
-		bundle.time = mem_copy_string(field_text(document, "time"));
-		bundle.message = mem_copy_string(field_text(document, "message"));
-		bundle.text = mem_copy(text.data, text.len);
-		bundle.text_len = text.len;
-		*ret_bundle = bundle;
-	} else {
+	if (error != NULL) {
 		bundle_fini(&bundle);
+		return error;
 	}
-	json_decref(document);
-	return error;
+	bundle.author = mem_copy_string(field_text(document, "author"));
+	bundle.time = mem_copy_string(field_text(document, "time"));
+	bundle.message = mem_copy_string(field_text(document, "message"));
+	bundle.text = mem_copy(text.data, text.len);
+	bundle.text_len = text.len;
+	*ret_bundle = bundle;
+	return NULL;
 }

@@ -15,7 +15,7 @@ static enum rumor_result
 read_control(struct inspection *inspection, const struct signer *signer)
 {
 	struct repository *repository = &inspection->repository;
-	json_t *document = NULL;
+	json_auto_t *document = NULL;
 	enum rumor_result result = repository_get_control(repository, &document);
 
 	if (result == RUMOR_NEGATIVE)
@@ -31,7 +31,6 @@ read_control(struct inspection *inspection, const struct signer *signer)
 				      : signer_verify(signer, &inspection->control);
 	if (inspection->problem != NULL)
 		control_value_fini(&inspection->control);
-	json_decref(document);
 	return RUMOR_OK;
 }
 

@@ -101,7 +101,7 @@ skip_quorum(struct repository *repository, enum rumor_result result)
 static enum rumor_result
 get_control(struct repository *repository, unsigned quorum_ms, json_t **ret_document)
 {
-	json_t *item = NULL;
+	json_auto_t *item = NULL;
 	enum rumor_result result = call(repository, "kv.get",
 		params_for(repository, RELEASE_CONTROL), quorum_ms, &item);
 
@@ -110,7 +110,6 @@ get_control(struct repository *repository, unsigned quorum_ms, json_t **ret_docu
 	if (result == RUMOR_OK)
 		*ret_document =
 			layout_parse(bytes_of_string(field_text(item, "value")));
-	json_decref(item);
 	return result;
 }
 
@@ -207,7 +206,7 @@ static enum rumor_result
 compare_and_set(struct repository *repository, const char *text)
 {
 	json_t *params = params_for(repository, RELEASE_CONTROL);
-	json_t *answer = NULL;
+	json_auto_t *answer = NULL;
 
 	json_object_set_new(params, "value", json_string(text));
 	if (repository->version != NULL)
@@ -221,7 +220,6 @@ compare_and_set(struct repository *repository, const char *text)
 
 	if (result == RUMOR_OK)
 		set_version(repository, answer);
-	json_decref(answer);
 	return result;
 }
 
@@ -234,7 +232,7 @@ set_again(struct repository *repository, const struct control_value *value,
 {
 	struct repository latest = *repository;
 	enum rumor_result result = compare_and_set(repository, text);
-	json_t *document = NULL;
+	json_auto_t *document = NULL;
 
 	if (result != RUMOR_CONFLICT)
 		return result;
@@ -247,7 +245,6 @@ set_again(struct repository *repository, const struct control_value *value,
 	} else if (result == RUMOR_OK || result == RUMOR_NEGATIVE) {
 		result = RUMOR_CONFLICT;
 	}
-	json_decref(document);
 	repository_fini(&latest);
 	return result;
 }
@@ -277,7 +274,7 @@ repository_set_bundle(
 	struct repository *repository, const struct sha256 *digest, const char *text)
 {
 	uint64_t until_ms = loop_now() + repository->timeout_ms;
-	json_t *answer = NULL;
+	json_auto_t *answer = NULL;
 	enum rumor_result result;
 
 	do {
@@ -287,7 +284,6 @@ repository_set_bundle(
 		result = call(repository, "kv.set", params, BUNDLE_MS, &answer);
 	} while ((result == RUMOR_CONFLICT || is_transient(repository, result)) &&
 		 daemon_pause(until_ms));
-	json_decref(answer);
 	return result == RUMOR_OK ? result
 				  : report_failure(repository->invocation, result,
 					    "cannot store the bundle");
@@ -356,28 +352,26 @@ void
 repository_discard_bundle(struct repository *repository, const struct sha256 *digest)
 {
 	struct control_value winner = {0};
-	json_t *document = NULL;
+	json_auto_t *document = NULL;
 
 	if (get_control(repository, CONTROL_MS, &document) == RUMOR_OK &&
 		control_value_parse(document, repository->name, &winner) == NULL &&
 		!control_value_refers_to(&winner, digest))
 		(void)delete_bundle(repository, digest, NULL);
 	control_value_fini(&winner);
-	json_decref(document);
 }
 
 enum rumor_result
 repository_delete_control(struct repository *repository)
 {
 	json_t *params = params_for(repository, RELEASE_CONTROL);
-	json_t *answer = NULL;
+	json_auto_t *answer = NULL;
 
 	json_object_set_new(params, "if_version", json_string(repository->version));
 
 	enum rumor_result result =
 		call(repository, "kv.delete", params, CONTROL_MS, &answer);
 
-	json_decref(answer);
 	return result == RUMOR_OK ? result
 				  : report_failure(repository->invocation, result,
 					    "cannot delete the control value");

@@ -59,7 +59,7 @@ static bool
 add_record(void *context, const json_t *item)
 {
 	json_t *records = context;
-	json_t *record = layout_parse(bytes_of_string(field_text(item, "value")));
+	json_auto_t *record = layout_parse(bytes_of_string(field_text(item, "value")));
 	const char *time = field_text(record, "withdrawn_time");
 	const char *hash = strrchr(field_text(item, "key"), '/') + 1;
 	struct sha256 digest;
@@ -73,7 +73,6 @@ add_record(void *context, const json_t *item)
 		json_object_set_new(record, "hash", json_string(hash));
 		json_array_insert(records, i, record);
 	}
-	json_decref(record);
 	return true;
 }
 

@@ -152,7 +152,7 @@ run(struct invocation *invocation)
 	struct repository repository = {
 		invocation, name, .timeout_ms = invocation->timeout_ms};
 	struct followers followers = {0};
-	json_t *document = NULL;
+	json_auto_t *document = NULL;
 	enum rumor_result result = repository_check_name(invocation, name);
 
 	if (result == RUMOR_OK)
@@ -170,7 +170,6 @@ run(struct invocation *invocation)
 		result = check_unused(&repository, &followers);
 	if (result == RUMOR_OK)
 		result = delete_release(&repository, &followers);
-	json_decref(document);
 	followers_fini(&followers);
 	repository_fini(&repository);
 	return result;

@@ -47,16 +47,13 @@ load_release(const struct inspection *inspection, const struct sha256 *digest,
 static enum rumor_result
 load_directory(struct invocation *invocation, const char *path, struct bundle *bundle)
 {
-	json_t *info = NULL;
+	json_auto_t *info = NULL;
 	enum rumor_result result = daemon_ask(invocation, "server.info", NULL, &info);
 
-	if (result == RUMOR_OK)
-		result = bundle_scan(bundle, path,
-			invocation_arguments(invocation, "exclude"),
-			(size_t)field_count(
-				json_object_get(info, "limits"), "value_bytes"));
-	json_decref(info);
-	return result;
+	if (result != RUMOR_OK)
+		return result;
+	return bundle_scan(bundle, path, invocation_arguments(invocation, "exclude"),
+		(size_t)field_count(json_object_get(info, "limits"), "value_bytes"));
 }
 
 static enum rumor_result

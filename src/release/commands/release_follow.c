@@ -131,7 +131,7 @@ consider(struct release_follower *follower, json_t *document)
 static enum rumor_result
 read_control(struct release_follower *follower)
 {
-	json_t *document = NULL;
+	json_auto_t *document = NULL;
 	enum rumor_result result =
 		repository_get_control(&follower->repository, &document);
 	char *error = NULL;
@@ -152,7 +152,6 @@ read_control(struct release_follower *follower)
 		error != NULL ? mem_format("ignoring the control value: %s", error)
 			      : NULL;
 	free(error);
-	json_decref(document);
 	return RUMOR_OK;
 }
 
@@ -188,7 +187,7 @@ update_report(struct release_follower *follower)
 	bool can_wait = current.outcome == FOLLOWER_OK && presence->node != NULL &&
 			!control_value_admits(
 				&follower->installer.state.control, presence->node);
-	json_t *former = json_incref(presence->fact);
+	json_auto_t *former = json_incref(presence->fact);
 
 	if (follower->rejection != NULL) {
 		current.outcome = FOLLOWER_REJECTED;
@@ -209,7 +208,6 @@ update_report(struct release_follower *follower)
 		*field != NULL; field++)
 		is_news |= strcmp(field_text(former, *field),
 				   field_text(presence->fact, *field)) != 0;
-	json_decref(former);
 	/* The applier has reported the failures of programs and files. */
 	if (is_news && current.outcome == FOLLOWER_OK)
 		report_note("%s: running " SHA256_SHORT, presence->name,

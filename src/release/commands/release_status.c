@@ -422,7 +422,7 @@ run_status(struct invocation *invocation)
 	if (result != RUMOR_OK)
 		return result;
 
-	json_t *names = json_array();
+	json_auto_t *names = json_array();
 
 	result = inspection_list_names(invocation->rumor, names);
 	if (result != RUMOR_OK)
@@ -440,7 +440,6 @@ run_status(struct invocation *invocation)
 		if (one != RUMOR_OK)
 			result = one;
 	}
-	json_decref(names);
 	return result;
 }
 

@@ -437,7 +437,7 @@ review(struct installer *installer)
 			   is_installed(installer, &search.bundle->digest);
 	json_t *found = json_object();
 	bool is_complete = !is_in_place || deviations_find(&search, found);
-	json_t *all = json_copy(installer->effects);
+	json_auto_t *all = json_copy(installer->effects);
 
 	warnings_print(found, installer->deviations, search.path);
 	json_decref(installer->deviations);
@@ -448,7 +448,6 @@ review(struct installer *installer)
 	json_object_update(all, found);
 	free(installer->warning);
 	installer->warning = warnings_join(all);
-	json_decref(all);
 }
 
 void

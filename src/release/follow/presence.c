@@ -150,7 +150,7 @@ set_node(struct presence *presence, const char *node)
 enum rumor_result
 presence_announce(struct presence *presence)
 {
-	json_t *info = NULL;
+	json_auto_t *info = NULL;
 	enum rumor_result result =
 		rumor_call(presence->invocation->rumor, "server.info", NULL, &info);
 
@@ -159,7 +159,6 @@ presence_announce(struct presence *presence)
 	if (presence->node == NULL ||
 		strcmp(presence->node, field_text(info, "node")) != 0)
 		result = set_node(presence, field_text(info, "node"));
-	json_decref(info);
 	if (result != RUMOR_OK)
 		return result;
 	if (presence->may_have_predecessor)

@@ -184,14 +184,13 @@ control_value_encode(struct control_value *value, const char *name)
 char *
 control_value_signed_text(const struct control_value *value)
 {
-	json_t *copy = json_copy(value->document);
+	json_auto_t *copy = json_copy(value->document);
 
 	json_object_del(copy, "signature");
 
 	char *text = json_dumps(copy, JSON_COMPACT | JSON_SORT_KEYS);
 
 	assert(text != NULL);
-	json_decref(copy);
 	return text;
 }
 

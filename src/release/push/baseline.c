@@ -234,7 +234,7 @@ baseline_load(struct baseline *baseline)
 {
 	/* Before the read, or another pusher's step would look like a replay. */
 	uint64_t serial_witnessed = highest_serial(baseline, true);
-	json_t *document = NULL;
+	json_auto_t *document = NULL;
 	enum rumor_result result =
 		repository_get_latest_control(baseline->repository, &document);
 	bool is_missing = result == RUMOR_NEGATIVE;
@@ -248,7 +248,6 @@ baseline_load(struct baseline *baseline)
 				 : judge(baseline, document, serial_witnessed,
 					   &is_other_signer);
 
-	json_decref(document);
 	/* Also without --force, since the advice depends on what can be recovered. */
 	if (is_missing || error != NULL)
 		recover(baseline);

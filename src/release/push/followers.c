@@ -86,7 +86,7 @@ followers_update(struct followers *followers)
 	{
 		struct release_key parts = layout_parse_key(key);
 		bool is_fact = parts.kind == RELEASE_KEY_REPORT;
-		json_t *item = NULL;
+		json_auto_t *item = NULL;
 
 		result = daemon_try(followers->invocation->rumor, "kv.get",
 			json_pack("{ss sb}", "key", key, "all", is_fact), &item);
@@ -94,7 +94,6 @@ followers_update(struct followers *followers)
 			return result;
 		(is_fact ? take_report : take_presence)(
 			entry_of(followers, parts.node, parts.id), item);
-		json_decref(item);
 		json_object_del(followers->changed, key);
 	}
 	return RUMOR_OK;

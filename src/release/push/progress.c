@@ -223,9 +223,9 @@ progress_done(const struct progress *progress, const char *result)
 {
 	const struct control_value *control = progress->control;
 	struct followers *followers = progress->followers;
-	json_t *off = json_array();
-	json_t *stopped = json_array();
-	json_t *skipped = json_array();
+	json_auto_t *off = json_array();
+	json_auto_t *stopped = json_array();
+	json_auto_t *skipped = json_array();
 	size_t confirmed = 0;
 	size_t live = 0;
 
@@ -267,7 +267,4 @@ progress_done(const struct progress *progress, const char *result)
 	}
 	output_flush();
 	warn_if_unchecked(progress, live);
-	json_decref(off);
-	json_decref(stopped);
-	json_decref(skipped);
 }

@@ -44,14 +44,13 @@ on_control(void *context, const struct rumor_change *change)
 static enum rumor_result
 await_sync(struct pusher *pusher, struct invocation *invocation)
 {
-	json_t *answer = NULL;
+	json_auto_t *answer = NULL;
 	enum rumor_result result = daemon_try(invocation->rumor, "cluster.wait",
 		json_pack("{sb si}", "synced", 1, "timeout_ms",
 			pusher->timeout_ms < SYNC_MS ? (int)pusher->timeout_ms
 						     : SYNC_MS),
 		&answer);
 
-	json_decref(answer);
 	/* The text says what the node is waiting for. */
 	return result == RUMOR_OK
 		       ? result
@@ -128,13 +127,12 @@ author_of(const char *node)
 static enum rumor_result
 read_info(struct pusher *pusher, struct invocation *invocation)
 {
-	json_t *info = NULL;
+	json_auto_t *info = NULL;
 	enum rumor_result result = daemon_ask(invocation, "server.info", NULL, &info);
 
 	pusher->author = author_of(field_text(info, "node"));
 	pusher->value_size_max =
 		(size_t)field_count(json_object_get(info, "limits"), "value_bytes");
-	json_decref(info);
 	return result;
 }
 
@@ -344,7 +342,7 @@ pusher_write(struct pusher *pusher)
 	/* Without a stable release, followers go back to ones that it does not list. */
 	bool sweeps =
 		!sha256_is_set(&control->candidate) && sha256_is_set(&control->stable);
-	json_t *bundles = json_object();
+	json_auto_t *bundles = json_object();
 	struct control_value former = {0};
 
 	/* A bundle that is not listed or not deleted is left to the next sweep. */
@@ -364,7 +362,6 @@ pusher_write(struct pusher *pusher)
 		(void)repository_sweep(&pusher->repository, bundles, control);
 	}
 	control_value_fini(&former);
-	json_decref(bundles);
 	return result;
 }
 

@@ -167,24 +167,19 @@ rollout_abort(struct pusher *pusher)
 {
 	struct control_value *control = &pusher->control;
 	struct sha256 candidate = control->candidate;
-	json_t *admitted = json_object();
+	json_auto_t *admitted = json_object();
 
 	json_object_update(admitted, control->admitted);
 	control_value_drop_candidate(control);
 
 	enum rumor_result result = pusher_write(pusher);
 
-	if (result == RUMOR_OK) {
-		progress_abort(&pusher->progress, &candidate);
-		if (!sha256_is_set(&control->stable) &&
-			!pusher->repository.is_unconfirmed)
-			repository_discard_bundle(&pusher->repository, &candidate);
-		result = finish(pusher, admitted, 0, "aborted");
-	} else {
-		result = give_up(pusher, result);
-	}
-	json_decref(admitted);
-	return result;
+	if (result != RUMOR_OK)
+		return give_up(pusher, result);
+	progress_abort(&pusher->progress, &candidate);
+	if (!sha256_is_set(&control->stable) && !pusher->repository.is_unconfirmed)
+		repository_discard_bundle(&pusher->repository, &candidate);
+	return finish(pusher, admitted, 0, "aborted");
 }
 
 /* --- batches --- */
@@ -225,11 +220,9 @@ next_batch(const struct pusher *pusher)
 static bool
 has_next_batch(const struct pusher *pusher)
 {
-	json_t *hosts = next_batch(pusher);
-	bool has_next = json_array_size(hosts) > 0;
+	json_auto_t *hosts = next_batch(pusher);
 
-	json_decref(hosts);
-	return has_next;
+	return json_array_size(hosts) > 0;
 }
 
 static bool
@@ -244,7 +237,7 @@ has_name(const json_t *names, const char *name)
 static enum rumor_result
 admit_batch(struct pusher *pusher)
 {
-	json_t *hosts = next_batch(pusher);
+	json_auto_t *hosts = next_batch(pusher);
 
 	/* The candidate is not to blame for a follower that stopped before it came. */
 	for (size_t i = 0; i < pusher->followers.count; i++) {
@@ -261,7 +254,6 @@ admit_batch(struct pusher *pusher)
 
 	if (result == RUMOR_OK)
 		progress_batch(&pusher->progress, hosts);
-	json_decref(hosts);
 	return result;
 }
 

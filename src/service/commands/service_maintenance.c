@@ -32,13 +32,12 @@ take_item(void *context, const char *key, const void *value, size_t value_len,
 {
 	struct target *target = context;
 	const char *problem;
-	json_t *item = registry_decode(key, bytes_of(value, value_len), &problem);
+	json_auto_t *item = registry_decode(key, bytes_of(value, value_len), &problem);
 
 	(void)version;
 	if (field_string(item, "name") != NULL &&
 		strcmp(field_text(item, "node"), target->node) == 0)
 		json_object_set(target->items, key, item);
-	json_decref(item);
 	return true;
 }
 
@@ -89,14 +88,12 @@ write_key(const struct target *target, const char *name, const char *suffix,
 	const char *reason)
 {
 	char *key = make_key(target, name, suffix);
-	json_t *params =
+	json_auto_t *params =
 		json_pack("{ss ss* sb}", "key", key, "value", reason, "durable", 1);
-	json_t *answer = NULL;
+	json_auto_t *answer = NULL;
 	enum rumor_result result = daemon_ask(target->invocation,
 		reason != NULL ? "kv.set" : "kv.delete", params, &answer);
 
-	json_decref(answer);
-	json_decref(params);
 	free(key);
 	return result;
 }
@@ -138,14 +135,13 @@ read_members(const struct target *target, json_t *states)
 static enum rumor_result
 check_node(const struct target *target)
 {
-	json_t *states = json_object();
+	json_auto_t *states = json_object();
 	enum rumor_result result = read_members(target, states);
 
 	if (result == RUMOR_OK && json_object_get(states, target->node) == NULL &&
 		json_object_size(target->items) == 0)
 		result = report(RUMOR_NEGATIVE,
 			"no member is named %s; see rumor members", target->node);
-	json_decref(states);
 	return result;
 }
 
@@ -215,7 +211,7 @@ store_maintenance(struct target *target)
 static enum rumor_result
 disable(struct target *target)
 {
-	json_t *states = json_object();
+	json_auto_t *states = json_object();
 	enum rumor_result result = check_node(target);
 
 	if (result == RUMOR_OK)
@@ -227,7 +223,6 @@ disable(struct target *target)
 		result = read_members(target, states);
 	if (result == RUMOR_OK && strcmp(field_text(states, target->node), "dead") == 0)
 		result = judge_dead_node(target, states);
-	json_decref(states);
 	return result;
 }
 
@@ -331,7 +326,7 @@ run(struct invocation *invocation)
 {
 	const char *node = invocation_option(invocation, "node");
 	enum rumor_result result = check_arguments(invocation);
-	json_t *info = NULL;
+	json_auto_t *info = NULL;
 
 	if (result == RUMOR_OK)
 		result = wait_for_sync(invocation);
@@ -353,7 +348,6 @@ run(struct invocation *invocation)
 				 ? disable(&target)
 				 : enable(&target);
 	json_decref(target.items);
-	json_decref(info);
 	return result;
 }
 

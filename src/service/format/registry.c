@@ -39,25 +39,22 @@ static json_t *
 decode_entry(
 	const char *name, const char *node, struct bytes text, const char **ret_problem)
 {
-	json_t *value = parse(text, INSTANCE_VALUE_LEN_MAX);
-	json_t *item = instance_from_value(name, node, value, ret_problem);
+	json_auto_t *value = parse(text, INSTANCE_VALUE_LEN_MAX);
 
-	json_decref(value);
-	return item;
+	return instance_from_value(name, node, value, ret_problem);
 }
 
 /* An invalid one is no problem: a state from before 0.4 may have other such keys. */
 static json_t *
 decode_status(const char *name, const char *node, struct bytes text)
 {
-	json_t *value = parse(text, STATUS_VALUE_LEN_MAX);
+	json_auto_t *value = parse(text, STATUS_VALUE_LEN_MAX);
 	const char *problem;
 	json_t *item = instance_from_value(name, node, value, &problem);
 
 	if (item != NULL)
 		json_object_set_new(item, "reason",
 			registry_reason(bytes_of_string(field_text(value, "reason"))));
-	json_decref(value);
 	return item;
 }
 
@@ -185,7 +182,7 @@ derive_state(json_t *instance, const json_t *items, const json_t *member_states)
 json_t *
 registry_instances(json_t *items, const json_t *member_states)
 {
-	json_t *registered = json_object();
+	json_auto_t *registered = json_object();
 	const char *key;
 	json_t *item;
 	size_t i;
@@ -204,6 +201,5 @@ registry_instances(json_t *items, const json_t *member_states)
 		json_array_set_new(
 			instances, i, derive_state(item, items, member_states));
 	}
-	json_decref(registered);
 	return instances;
 }

@@ -49,7 +49,8 @@ write_service(struct service_metrics *metrics)
 {
 	json_object_update(metrics->items, metrics->nodes);
 
-	json_t *instances = registry_instances(metrics->items, metrics->member_states);
+	json_auto_t *instances =
+		registry_instances(metrics->items, metrics->member_states);
 	bool is_registered = json_array_size(instances) > 0;
 
 	(void)fflush(metrics->stream);
@@ -66,7 +67,6 @@ write_service(struct service_metrics *metrics)
 				METRIC "{service=\"%s\",state=\"%s\"} %zu\n",
 				current_service(metrics), states[i], count);
 	}
-	json_decref(instances);
 	json_object_clear(metrics->items);
 }
 

@@ -77,7 +77,7 @@ write_once(json_t *written, char *line, FILE *stream)
 static void
 write_hosts(const json_t *instances, const char *domain, FILE *stream)
 {
-	json_t *written = json_object();
+	json_auto_t *written = json_object();
 
 	for (size_t i = 0; i < json_array_size(instances); i++) {
 		const json_t *instance = json_array_get(instances, i);
@@ -97,7 +97,6 @@ write_hosts(const json_t *instances, const char *domain, FILE *stream)
 					stream);
 		}
 	}
-	json_decref(written);
 }
 
 /* Tags and the state are meta labels, so that a change does not start new time series.
@@ -161,21 +160,20 @@ is_selected(const struct listing *listing, const json_t *item)
 void
 listing_add_prefixes(struct listing *listing, struct rumor *rumor)
 {
-	json_t *answer = NULL;
+	json_auto_t *answer = NULL;
 
 	if (listing->has_all && strcmp(listing->prefixes[0], SERVICE_ROOT) != 0 &&
 		daemon_try(rumor, "kv.list",
 			json_pack("{ss si}", "prefix", DISABLED_NODES_ROOT, "limit", 1),
 			&answer) != RUMOR_DENIED)
 		listing->prefixes[listing->prefix_count++] = DISABLED_NODES_ROOT;
-	json_decref(answer);
 }
 
 void
 listing_put(struct listing *listing, const char *key, struct bytes value)
 {
 	const char *problem;
-	json_t *item = registry_decode(key, value, &problem);
+	json_auto_t *item = registry_decode(key, value, &problem);
 
 	if (problem != NULL)
 		report_note("skipping %s: %s", key, problem);
@@ -183,7 +181,6 @@ listing_put(struct listing *listing, const char *key, struct bytes value)
 		json_object_set(listing->items, key, item);
 	else
 		listing_remove(listing, key);
-	json_decref(item);
 }
 
 void
@@ -214,25 +211,22 @@ select_instances(const struct listing *listing)
 	if (listing->has_all)
 		return registry_instances(listing->items, listing->member_states);
 
-	json_t *entries = listing_entries(listing);
-	json_t *instances = instances_sort(entries);
+	json_auto_t *entries = listing_entries(listing);
 
-	json_decref(entries);
-	return instances;
+	return instances_sort(entries);
 }
 
 char *
 listing_render(struct listing *listing, const char *former)
 {
 	const struct listing_format *format = listing->format;
-	json_t *instances = select_instances(listing);
+	json_auto_t *instances = select_instances(listing);
 	char *written = NULL;
 	size_t len = 0;
 	FILE *stream = mem_open_stream(&written, &len);
 
 	listing->count = json_array_size(instances);
 	format->write(instances, listing->domain, stream);
-	json_decref(instances);
 	(void)fclose(stream);
 	if (format->complete == NULL)
 		return written;

@@ -106,13 +106,12 @@ listing_watch_follow_members(struct listing_watch *watch)
 static enum rumor_result
 read_status(struct listing_watch *watch)
 {
-	json_t *status = NULL;
+	json_auto_t *status = NULL;
 	enum rumor_result result = rumor_call(
 		watch->supervisor->invocation->rumor, "cluster.status", NULL, &status);
 
 	if (result == RUMOR_OK)
 		isolation_note_status(&watch->isolation, status);
-	json_decref(status);
 	return result;
 }
 

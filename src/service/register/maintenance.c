@@ -101,10 +101,8 @@ const char *
 maintenance_reason(const struct maintenance *maintenance)
 {
 	const struct registration *registration = maintenance->registration;
-	json_t *instance = json_pack(
+	json_auto_t *instance = json_pack(
 		"{ss ss*}", "name", registration->name, "node", registration->node);
-	const char *reason = registry_find_maintenance(maintenance->items, instance);
 
-	json_decref(instance);
-	return reason;
+	return registry_find_maintenance(maintenance->items, instance);
 }

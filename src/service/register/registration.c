@@ -93,7 +93,7 @@ registration_has_address(const struct registration *registration)
 enum rumor_result
 registration_check_access(const struct registration *registration)
 {
-	json_t *info = NULL;
+	json_auto_t *info = NULL;
 	enum rumor_result result =
 		rumor_call(registration->rumor, "server.info", NULL, &info);
 
@@ -107,7 +107,6 @@ registration_check_access(const struct registration *registration)
 	result = rumor_delete(registration->rumor, absent, NULL);
 	free(absent);
 	free(stem);
-	json_decref(info);
 	return result == RUMOR_NEGATIVE || result == RUMOR_REFUSED ? RUMOR_OK : result;
 }
 
@@ -127,11 +126,10 @@ find_entry(const struct registration *registration, char **ret_version)
 	if (result != RUMOR_OK)
 		return result;
 
-	json_t *value = json_loadb(text, len, 0, NULL);
+	json_auto_t *value = json_loadb(text, len, 0, NULL);
 	bool is_own = json_equal(json_object_get(value, "owner"),
 		json_object_get(registration->value, "owner"));
 
-	json_decref(value);
 	free(text);
 	if (is_own)
 		*ret_version = version;

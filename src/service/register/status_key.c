@@ -44,17 +44,13 @@ status_key_name(const struct registration *registration)
 static char *
 encode(const struct registration *registration, const char *reason)
 {
-	json_t *value = json_copy(registration->value);
+	json_auto_t *value = json_copy(registration->value);
 
 	json_object_del(value, "owner");
 	if (reason[0] != '\0')
 		json_object_set_new(
 			value, "reason", registry_reason(bytes_of_string(reason)));
-
-	char *text = json_dumps(value, JSON_COMPACT);
-
-	json_decref(value);
-	return text;
+	return json_dumps(value, JSON_COMPACT);
 }
 
 static void
