@@ -712,7 +712,7 @@ static bool
 plan_applied(struct plan *plan)
 {
 	const struct plan_request *request = plan->request;
-	json_t *names = json_object();
+	json_auto_t *names = json_object();
 	bool is_done = true;
 	const char *name;
 	json_t *value;
@@ -731,7 +731,6 @@ plan_applied(struct plan *plan)
 	{
 		is_done = is_done && visit(plan, file_set_find(request->applied, name));
 	}
-	json_decref(names);
 	return is_done;
 }
 

@@ -26,7 +26,7 @@
 static enum rumor_result
 tell_joined(struct invocation *invocation, const json_t *summary)
 {
-	json_t *status;
+	json_auto_t *status = nullptr;
 	enum rumor_result result;
 
 	if (invocation_has(invocation, "json")) {
@@ -39,7 +39,6 @@ tell_joined(struct invocation *invocation, const json_t *summary)
 	output_line("joined %s: %" PRIu64 " members",
 		field_text(json_object_get(status, "node"), "cluster"),
 		field_count(json_object_get(status, "members"), "alive"));
-	json_decref(status);
 	return RUMOR_OK;
 }
 
@@ -181,10 +180,9 @@ accept_until_joined(struct invocation *invocation, json_t *summary)
 	uint64_t until_ms = loop_now() + wait_timeout_ms(invocation);
 
 	for (int i = 0; i <= RESTART_COUNT_MAX; i++) {
-		json_t *answer;
+		json_auto_t *answer = nullptr;
 		enum rumor_result result = daemon_wait(invocation->rumor,
 			"cluster.accept", invocation->params, until_ms, &answer);
-		bool has_joined;
 
 		if (result == RUMOR_DENIED)
 			return report_failure(invocation, result, NULL);
@@ -192,14 +190,11 @@ accept_until_joined(struct invocation *invocation, json_t *summary)
 			return report(
 				result, "%s", rumor_error_text(invocation->rumor));
 		report_saved(answer);
-		has_joined = strcmp(field_text(answer, "action"), "none") == 0;
-		if (has_joined)
+		if (strcmp(field_text(answer, "action"), "none") == 0) {
 			json_object_update_missing(summary, answer);
-		else
-			json_object_update(summary, answer);
-		json_decref(answer);
-		if (has_joined)
 			return RUMOR_OK;
+		}
+		json_object_update(summary, answer);
 	}
 	return report(
 		RUMOR_REFUSED, "rumord keeps restarting without joining; see its log");
@@ -208,7 +203,7 @@ accept_until_joined(struct invocation *invocation, json_t *summary)
 static enum rumor_result
 cancel(struct invocation *invocation)
 {
-	json_t *answer;
+	json_auto_t *answer = nullptr;
 	enum rumor_result result;
 
 	if (json_object_size(invocation->params) > 0)
@@ -219,8 +214,6 @@ cancel(struct invocation *invocation)
 	result = daemon_ask(invocation, "cluster.cancel_accept", NULL, &answer);
 	if (result == RUMOR_NEGATIVE)
 		report_note_failure(invocation, result, NULL);
-	if (result == RUMOR_OK)
-		json_decref(answer);
 	return result;
 }
 
@@ -228,7 +221,7 @@ static enum rumor_result
 run(struct invocation *invocation)
 {
 	enum rumor_result result;
-	json_t *summary;
+	json_auto_t *summary = json_object();
 
 	if (invocation_has(invocation, "cancel"))
 		return cancel(invocation);
@@ -237,12 +230,10 @@ run(struct invocation *invocation)
 		result = daemon_connect(invocation);
 	if (result != RUMOR_OK)
 		return result;
-	summary = json_object();
 	result = accept_until_joined(invocation, summary);
-	if (result == RUMOR_OK)
-		result = tell_result(invocation, summary);
-	json_decref(summary);
-	return result;
+	if (result != RUMOR_OK)
+		return result;
+	return tell_result(invocation, summary);
 }
 
 static const struct option_entry options[] = {

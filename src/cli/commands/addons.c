@@ -52,29 +52,28 @@ void
 addons_forget(const struct invocation *invocation, json_t *nodes)
 {
 	struct rumor *rumor = invocation->rumor;
-	json_t *remaining = json_object();
+	json_auto_t *remaining = json_object();
 	enum rumor_result result = daemon_member_states(rumor, remaining);
 	const char *name;
 	json_t *state;
 
-	if (result == RUMOR_OK) {
-		json_object_foreach(remaining, name, state)
-		{
-			json_object_del(nodes, name);
-		}
-		status_keys_delete_of(rumor, nodes);
-	} else {
+	if (result != RUMOR_OK) {
 		report_note_failure(invocation, result,
 			"warning: the service keys of forgotten nodes remain");
+		return;
 	}
-	json_decref(remaining);
+	json_object_foreach(remaining, name, state)
+	{
+		json_object_del(nodes, name);
+	}
+	status_keys_delete_of(rumor, nodes);
 }
 
 enum rumor_result
 addons_guard_revert(struct invocation *invocation, json_t *steps)
 {
 	struct release_guard guard = {invocation, .plans = json_object()};
-	json_t *all = json_copy(steps);
+	json_auto_t *all = json_copy(steps);
 	json_t *step;
 	size_t i;
 
@@ -92,7 +91,6 @@ addons_guard_revert(struct invocation *invocation, json_t *steps)
 			json_array_append(steps, step);
 	}
 	release_guard_report(json_array_size(all) - json_array_size(steps));
-	json_decref(all);
 	json_decref(guard.plans);
 	return guard.result;
 }

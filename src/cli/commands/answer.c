@@ -210,7 +210,7 @@ open_state(struct answerer *answerer)
 	struct invocation *invocation = answerer->invocation;
 	const char *path = invocation_option(invocation, "state");
 	uint64_t until_ms = loop_now() + invocation->timeout_ms;
-	json_t *info = NULL;
+	json_auto_t *info = nullptr;
 	enum rumor_result result;
 
 	if (path == NULL)
@@ -222,7 +222,6 @@ open_state(struct answerer *answerer)
 		return report_failure(invocation, result, NULL);
 	result = event_log_open(&answerer->log, path, answerer->name,
 		field_text(info, "node"), invocation->timeout_ms);
-	json_decref(info);
 	if (result == RUMOR_OK && !answerer->log.is_resumed)
 		report_note(
 			"the state file %s is new; earlier events do not run", path);
@@ -350,7 +349,7 @@ run_next(struct answerer *answerer)
 		is_catching_up(answerer))
 		return RUMOR_OK;
 
-	json_t *event = event_queue_pop(&answerer->queue, clock_boot_ms());
+	json_auto_t *event = event_queue_pop(&answerer->queue, clock_boot_ms());
 	const char *key = field_text(event, "key");
 
 	if (event == NULL)
@@ -365,7 +364,6 @@ run_next(struct answerer *answerer)
 
 	if (result == RUMOR_OK)
 		start_program(answerer, event);
-	json_decref(event);
 	return result;
 }
 

@@ -277,32 +277,35 @@ show_missing(const struct invocation *invocation, const struct question *questio
 static enum rumor_result
 check_contact(struct invocation *invocation)
 {
-	json_t *status = NULL;
+	json_auto_t *status = nullptr;
 	enum rumor_result result =
 		daemon_ask(invocation, "cluster.status", NULL, &status);
+
+	if (result != RUMOR_OK)
+		return result;
+
 	const json_t *counts = json_object_get(status, "members");
 	bool is_cut_off =
 		field_is_true(status, "stale") ||
 		(field_count(counts, "alive") == 1 && field_count(counts, "dead") > 0);
 
 	if (is_cut_off)
-		result = report(RUMOR_TIMEOUT,
+		return report(RUMOR_TIMEOUT,
 			"this node reaches no other member, so it may "
 			"be cut off itself (see rumor status)");
-	else if (result == RUMOR_OK && !field_is_true(status, "synced"))
-		result = report(RUMOR_TIMEOUT, "this node is not synced, so it may not "
-					       "know all members (see rumor status)");
-	json_decref(status);
-	return result;
+	if (!field_is_true(status, "synced"))
+		return report(RUMOR_TIMEOUT, "this node is not synced, so it may not "
+					     "know all members (see rumor status)");
+	return RUMOR_OK;
 }
 
 /* Names the members without an answer. Returns RUMOR_OK if there are certainly none. */
 static enum rumor_result
 check_members(struct invocation *invocation, const struct question *question)
 {
-	json_t *states = json_object();
+	json_auto_t *states = json_object();
 	enum rumor_result result = daemon_member_states(invocation->rumor, states);
-	json_t *missing = find_missing(question, states);
+	json_auto_t *missing = find_missing(question, states);
 
 	if (result != RUMOR_OK)
 		report_note_failure(invocation, result, NULL);
@@ -311,8 +314,6 @@ check_members(struct invocation *invocation, const struct question *question)
 		result = check_contact(invocation);
 	if (result == RUMOR_OK && json_object_size(missing) > 0)
 		result = RUMOR_TIMEOUT;
-	json_decref(missing);
-	json_decref(states);
 	return result;
 }
 

@@ -72,27 +72,23 @@ read_params(const char *source, json_t **ret_params)
 static enum rumor_result
 run(struct invocation *invocation)
 {
-	json_t *params = NULL;
-	json_t *answer;
+	json_auto_t *params = nullptr;
+	json_auto_t *answer = nullptr;
 	enum rumor_result result = RUMOR_OK;
 
 	if (invocation->operand_count > 1)
 		result = read_params(invocation->operands[1], &params);
 	if (result == RUMOR_OK)
 		result = daemon_connect(invocation);
-	if (result == RUMOR_OK) {
-		rumor_set_notification_handler(
-			invocation->rumor, write_notification, invocation);
-		result = daemon_ask(
-			invocation, invocation->operands[0], params, &answer);
-		if (result == RUMOR_NEGATIVE)
-			report_note_failure(invocation, result, NULL);
-	}
-	if (result == RUMOR_OK) {
+	if (result != RUMOR_OK)
+		return result;
+	rumor_set_notification_handler(
+		invocation->rumor, write_notification, invocation);
+	result = daemon_ask(invocation, invocation->operands[0], params, &answer);
+	if (result == RUMOR_NEGATIVE)
+		report_note_failure(invocation, result, NULL);
+	if (result == RUMOR_OK)
 		write_json(invocation, answer);
-		json_decref(answer);
-	}
-	json_decref(params);
 	return result;
 }
 

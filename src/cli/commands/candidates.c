@@ -94,14 +94,13 @@ offer_keys(
 static void
 offer_facts(struct rumor *rumor, const struct typed *typed)
 {
-	json_t *info;
+	json_auto_t *info = nullptr;
 	char root[KEY_SIZE];
 
 	if (rumor_call(rumor, "server.info", NULL, &info) != RUMOR_OK)
 		return;
 	snprintf(root, sizeof(root), "@%s/", field_text(info, "node"));
 	offer_keys(rumor, typed, root, true);
-	json_decref(info);
 }
 
 static void
@@ -128,7 +127,7 @@ offer_any_key(struct rumor *rumor, const struct typed *typed)
 static void
 offer_members(struct rumor *rumor, const struct typed *typed)
 {
-	json_t *answer;
+	json_auto_t *answer = nullptr;
 	size_t i;
 	json_t *member;
 
@@ -139,14 +138,13 @@ offer_members(struct rumor *rumor, const struct typed *typed)
 		candidate_offer(
 			typed, field_text(member, "name"), field_text(member, "state"));
 	}
-	json_decref(answer);
 }
 
 /* Offers the keys that seal the traffic. */
 static void
 offer_numbers(struct rumor *rumor, const struct typed *typed)
 {
-	json_t *answer;
+	json_auto_t *answer = nullptr;
 	size_t i;
 	json_t *key;
 
@@ -160,13 +158,12 @@ offer_numbers(struct rumor *rumor, const struct typed *typed)
 			number, sizeof(number), "%" PRIu64, field_count(key, "number"));
 		candidate_offer(typed, number, field_text(key, "kind"));
 	}
-	json_decref(answer);
 }
 
 static void
 offer_methods(struct rumor *rumor, const struct typed *typed)
 {
-	json_t *info;
+	json_auto_t *info = nullptr;
 	size_t i;
 	json_t *method;
 
@@ -176,7 +173,6 @@ offer_methods(struct rumor *rumor, const struct typed *typed)
 	{
 		candidate_offer(typed, json_string_value(method), NULL);
 	}
-	json_decref(info);
 }
 
 /* --- by placeholder --- */

@@ -39,7 +39,7 @@ delete_key(struct deletion *deletion, const char *key)
 	struct invocation *invocation = deletion->invocation;
 	uint64_t until_ms = loop_now() + invocation->timeout_ms;
 	enum rumor_result result;
-	json_t *answer;
+	json_auto_t *answer = nullptr;
 
 	json_object_set_new(invocation->params, "key", json_string(key));
 	do {
@@ -52,7 +52,6 @@ delete_key(struct deletion *deletion, const char *key)
 			quorum_warn(answer);
 		if (invocation_has(invocation, "json"))
 			output_json(answer);
-		json_decref(answer);
 		deletion->count++;
 	} else if (result != RUMOR_NEGATIVE) {
 		deletion->result = report_failure(invocation, result, key);
@@ -79,8 +78,8 @@ show_key(struct deletion *deletion, const char *key)
 {
 	struct invocation *invocation = deletion->invocation;
 	const char *version = invocation_option(invocation, "if-version");
-	json_t *params = json_pack("{ss}", "key", key);
-	json_t *item = NULL;
+	json_auto_t *params = json_pack("{ss}", "key", key);
+	json_auto_t *item = nullptr;
 	enum rumor_result result = daemon_ask(invocation, "kv.get", params, &item);
 
 	if (result != RUMOR_OK) {
@@ -92,8 +91,6 @@ show_key(struct deletion *deletion, const char *key)
 	} else {
 		show_item(deletion, item);
 	}
-	json_decref(item);
-	json_decref(params);
 	return deletion->result == RUMOR_OK;
 }
 

@@ -39,7 +39,7 @@ take_difference(void *context, const char *method, const json_t *params)
 static enum rumor_result
 run(struct invocation *invocation)
 {
-	json_t *answer = NULL;
+	json_auto_t *answer = nullptr;
 	enum rumor_result result = daemon_connect(invocation);
 
 	if (result != RUMOR_OK)
@@ -67,7 +67,6 @@ run(struct invocation *invocation)
 		differences.rows);
 	if (field_count(answer, "count") > 0)
 		result = RUMOR_NEGATIVE;
-	json_decref(answer);
 	return result;
 }
 

@@ -60,21 +60,22 @@ static enum rumor_result
 check_conflicts(struct edit *edit)
 {
 	const json_t *steps = edit->draft.steps;
-	enum rumor_result result = RUMOR_OK;
 	bool has_conflict = false;
 
-	for (size_t i = 0; i < json_array_size(steps) && result == RUMOR_OK; i++) {
+	for (size_t i = 0; i < json_array_size(steps); i++) {
 		const json_t *step = json_array_get(steps, i);
-		json_t *item = NULL;
+		json_auto_t *item = nullptr;
+		enum rumor_result result =
+			draft_get(&edit->draft, field_text(step, "key"), &item);
 
-		result = draft_get(&edit->draft, field_text(step, "key"), &item);
-		if (result == RUMOR_OK) {
-			has_conflict |= is_in_conflict(step, item);
-			result = editor_check_signals(&edit->editor, 0);
-		}
-		json_decref(item);
+		if (result != RUMOR_OK)
+			return result;
+		has_conflict |= is_in_conflict(step, item);
+		result = editor_check_signals(&edit->editor, 0);
+		if (result != RUMOR_OK)
+			return result;
 	}
-	return result == RUMOR_OK && has_conflict ? RUMOR_CONFLICT : result;
+	return has_conflict ? RUMOR_CONFLICT : RUMOR_OK;
 }
 
 /* Returns whether it has warned. A quorum finds every conflict, unless --members
@@ -82,7 +83,7 @@ check_conflicts(struct edit *edit)
 static bool
 warn_if_cut_off(const struct invocation *invocation)
 {
-	json_t *status = NULL;
+	json_auto_t *status = nullptr;
 
 	if (invocation_has(invocation, "wait") &&
 		!invocation_has(invocation, "members"))
@@ -99,7 +100,6 @@ warn_if_cut_off(const struct invocation *invocation)
 
 	bool is_cut_off = daemon_may_be_cut_off(status);
 
-	json_decref(status);
 	if (is_cut_off)
 		report_note(
 			"warning: this node may be cut off (see rumor status), so this "
@@ -149,14 +149,13 @@ write_steps(struct edit *edit)
 	edit->is_writing = true;
 	for (size_t i = 0; i < json_array_size(steps) && result == RUMOR_OK; i++) {
 		json_t *step = json_array_get(steps, i);
-		json_t *single = json_pack("[O]", step);
+		json_auto_t *single = json_pack("[O]", step);
 
 		convert_expiry(step);
 		result = editor_check_signals(&edit->editor, 0);
 		if (result == RUMOR_OK)
 			result = writer_run(
 				edit->invocation, single, take_response, edit);
-		json_decref(single);
 	}
 	return result;
 }
@@ -239,7 +238,7 @@ static enum rumor_result
 run(struct invocation *invocation)
 {
 	struct edit edit = {.invocation = invocation};
-	json_t *info = NULL;
+	json_auto_t *info = nullptr;
 	enum rumor_result result = check_options(invocation);
 
 	if (result == RUMOR_OK)
@@ -258,7 +257,6 @@ run(struct invocation *invocation)
 		result = edit_and_save(&edit);
 	}
 	draft_fini(&edit.draft);
-	json_decref(info);
 	return result;
 }
 

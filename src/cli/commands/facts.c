@@ -155,8 +155,8 @@ write_aggregate(const struct facts *facts)
 static void
 report_others(struct invocation *invocation, const struct facts *facts)
 {
-	json_t *states = json_object();
-	json_t *others = json_array();
+	json_auto_t *states = json_object();
+	json_auto_t *others = json_array();
 	enum rumor_result result = daemon_member_states(invocation->rumor, states);
 	const char *node;
 	json_t *state;
@@ -175,8 +175,6 @@ report_others(struct invocation *invocation, const struct facts *facts)
 	else if (names[0] != '\0')
 		report_note("live members without the fact %s: %s", facts->name, names);
 	free(names);
-	json_decref(others);
-	json_decref(states);
 }
 
 static enum rumor_result

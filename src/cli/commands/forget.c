@@ -39,7 +39,7 @@ warn_of_keys(const json_t *numbers)
 static void
 warn_of_absent(const struct invocation *invocation)
 {
-	json_t *states = json_object();
+	json_auto_t *states = json_object();
 	enum rumor_result result = daemon_member_states(invocation->rumor, states);
 	const char *name;
 	json_t *state;
@@ -58,7 +58,6 @@ warn_of_absent(const struct invocation *invocation)
 			name);
 		break;
 	}
-	json_decref(states);
 }
 
 /* Tries to forget every node, also after a failure, and returns the first failure. */
@@ -70,15 +69,13 @@ run(struct invocation *invocation)
 	if (result != RUMOR_OK)
 		return result;
 
-	json_t *nodes = json_object();
+	json_auto_t *nodes = json_object();
 	json_t *last = NULL;
 
 	/* An operand can be an ID. */
 	result = daemon_member_states(invocation->rumor, nodes);
-	if (result != RUMOR_OK) {
-		json_decref(nodes);
+	if (result != RUMOR_OK)
 		return report_failure(invocation, result, NULL);
-	}
 	for (size_t i = 0; i < invocation->operand_count; i++) {
 		enum rumor_result one = invocation_put_operand(invocation, i);
 		json_t *answer = NULL;
@@ -104,7 +101,6 @@ run(struct invocation *invocation)
 		warn_of_absent(invocation);
 		addons_forget(invocation, nodes);
 	}
-	json_decref(nodes);
 	json_decref(last);
 	return result;
 }

@@ -63,7 +63,7 @@ show(struct invocation *invocation, const json_t *item)
 static enum rumor_result
 get_version(struct invocation *invocation)
 {
-	json_t *item = NULL;
+	json_auto_t *item = nullptr;
 	enum rumor_result result;
 
 	if (json_object_size(invocation->params) > 2 ||
@@ -72,10 +72,9 @@ get_version(struct invocation *invocation)
 			"--version cannot be combined with --default, "
 			"--wait, --members or --all");
 	result = history_call(invocation, "history.get", &item);
-	if (result == RUMOR_OK)
-		result = show(invocation, item);
-	json_decref(item);
-	return result;
+	if (result != RUMOR_OK)
+		return result;
+	return show(invocation, item);
 }
 
 static enum rumor_result
@@ -95,12 +94,10 @@ run(struct invocation *invocation)
 			invocation, HINT_KEY, invocation->operands[0]);
 	hint_warn_if_misspelled(invocation, HINT_KEY, invocation->operands[0]);
 
-	json_t *item = json_pack("{ss}", "key", invocation->operands[0]);
+	json_auto_t *item = json_pack("{ss}", "key", invocation->operands[0]);
 
 	item_put_value(item, bytes_of_string(otherwise));
-	result = show(invocation, item);
-	json_decref(item);
-	return result;
+	return show(invocation, item);
 }
 
 static const struct option_entry options[] = {

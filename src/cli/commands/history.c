@@ -70,7 +70,7 @@ history_read_pages(struct invocation *invocation, const char *method,
 
 	put_prefix(invocation);
 	while (has_more && !output_failed()) {
-		json_t *page = NULL;
+		json_auto_t *page = nullptr;
 		enum rumor_result result = history_call(invocation, method, &page);
 
 		if (result != RUMOR_OK)
@@ -78,7 +78,6 @@ history_read_pages(struct invocation *invocation, const char *method,
 		take(context, page);
 		has_more = json_object_set(invocation->params, "after",
 				   json_object_get(page, "next")) == 0;
-		json_decref(page);
 	}
 	return RUMOR_OK;
 }
@@ -187,7 +186,7 @@ static enum rumor_result
 probe_below(struct rumor *rumor, const char *key)
 {
 	char *prefix = mem_format("%s/", key);
-	json_t *page = NULL;
+	json_auto_t *page = nullptr;
 	enum rumor_result result = prefix_probe(rumor, prefix);
 
 	if (result == RUMOR_NEGATIVE) {
@@ -197,7 +196,6 @@ probe_below(struct rumor *rumor, const char *key)
 			json_array_size(json_object_get(page, "items")) == 0)
 			result = RUMOR_NEGATIVE;
 	}
-	json_decref(page);
 	free(prefix);
 	return result;
 }
@@ -247,7 +245,7 @@ warn_of_overreach(const struct invocation *invocation)
 static enum rumor_result
 purge(struct invocation *invocation)
 {
-	json_t *answer = NULL;
+	json_auto_t *answer = nullptr;
 	enum rumor_result result;
 
 	put_prefix(invocation);
@@ -262,7 +260,6 @@ purge(struct invocation *invocation)
 		result = history_check_not_prefix(invocation);
 	else if (invocation_has(invocation, "prefix"))
 		warn_of_overreach(invocation);
-	json_decref(answer);
 	return result;
 }
 

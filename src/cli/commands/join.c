@@ -49,10 +49,9 @@ show(struct invocation *invocation, const json_t *answer)
 static enum rumor_result
 await_answer(struct invocation *invocation)
 {
-	json_t *joined = json_pack("{s:i}", "members", 2);
+	json_auto_t *joined = json_pack("{s:i}", "members", 2);
 	enum rumor_result result = wait_for(invocation, joined, NULL);
 
-	json_decref(joined);
 	if (result == RUMOR_TIMEOUT)
 		report_note(INVITATION_ADVICE);
 	return result;
@@ -62,7 +61,7 @@ await_answer(struct invocation *invocation)
 static enum rumor_result
 list_live_addresses(struct invocation *invocation, json_t *addresses)
 {
-	json_t *list = NULL;
+	json_auto_t *list = nullptr;
 	json_t *member;
 	size_t i;
 	enum rumor_result result = daemon_ask(invocation, "member.list", NULL, &list);
@@ -73,7 +72,6 @@ list_live_addresses(struct invocation *invocation, json_t *addresses)
 			json_object_set_new(
 				addresses, field_text(member, "address"), json_true());
 	}
-	json_decref(list);
 	return result;
 }
 
@@ -115,7 +113,7 @@ await_new_member(const struct invocation *invocation, const json_t *known)
 				   ? invocation->timeout_ms
 				   : RUMOR_TIMEOUT_MS;
 	uint64_t until_ms = loop_now() + wait_ms;
-	json_t *answer = NULL;
+	json_auto_t *answer = nullptr;
 	size_t known_count = 0;
 
 	while (known_count < invocation->operand_count &&
@@ -124,14 +122,12 @@ await_new_member(const struct invocation *invocation, const json_t *known)
 	if (known_count == invocation->operand_count)
 		return;
 
-	json_t *params =
+	json_auto_t *params =
 		json_pack("{sI}", "members", (json_int_t)json_object_size(known) + 1);
 
 	if (daemon_wait(invocation->rumor, "cluster.wait", params, until_ms, &answer) ==
 		RUMOR_TIMEOUT)
 		report_note("warning: no new member has joined; " INVITATION_ADVICE);
-	json_decref(answer);
-	json_decref(params);
 }
 
 static enum rumor_result
@@ -155,7 +151,7 @@ run(struct invocation *invocation)
 				invocation, "%s is not valid UTF-8", address);
 	}
 
-	json_t *known = json_object();
+	json_auto_t *known = json_object();
 	enum rumor_result result = list_live_addresses(invocation, known);
 
 	if (result == RUMOR_OK)
@@ -164,7 +160,6 @@ run(struct invocation *invocation)
 		result = await_answer(invocation);
 	if (result == RUMOR_OK && json_object_size(known) > 1)
 		await_new_member(invocation, known);
-	json_decref(known);
 	return result;
 }
 

@@ -25,15 +25,12 @@
 static char *
 absent_names(const json_t *grace, const char *separator)
 {
-	json_t *absent = json_array();
-	char *names;
+	json_auto_t *absent = json_array();
 
 	json_array_extend(absent, json_object_get(grace, "absent"));
 	if (field_is_true(grace, "more"))
 		json_array_append_new(absent, json_string("(others)"));
-	names = field_join(absent, separator);
-	json_decref(absent);
-	return names;
+	return field_join(absent, separator);
 }
 
 static json_t *
@@ -80,7 +77,7 @@ list(struct invocation *invocation)
 {
 	uint64_t all = 0;
 	bool shows_grace = false;
-	json_t *answer;
+	json_auto_t *answer = nullptr;
 	json_t *rows;
 	const json_t *keys;
 	enum rumor_result result = daemon_ask(invocation, "keys.list", NULL, &answer);
@@ -106,12 +103,10 @@ list(struct invocation *invocation)
 			json_array_append_new(rows, row_of(key, all, shows_grace));
 	}
 	output_table(header_of(shows_grace), rows);
-	result = json_array_size(keys) > 0
-			 ? RUMOR_OK
-			 : report(RUMOR_NEGATIVE,
-				   "no cluster keys: encryption is disabled");
-	json_decref(answer);
-	return result;
+	if (json_array_size(keys) == 0)
+		return report(
+			RUMOR_NEGATIVE, "no cluster keys: encryption is disabled");
+	return RUMOR_OK;
 }
 
 /* --- changes --- */
@@ -251,7 +246,7 @@ run(struct invocation *invocation)
 {
 	const struct key_action *action = find_action(invocation->operands[0]);
 	enum rumor_result result = RUMOR_OK;
-	json_t *answer;
+	json_auto_t *answer = nullptr;
 
 	if (action->name == NULL)
 		return report_usage(invocation,
@@ -279,7 +274,6 @@ run(struct invocation *invocation)
 	if (result != RUMOR_OK)
 		return result;
 	report_old_keys(action, json_object_get(answer, "items"));
-	json_decref(answer);
 	return RUMOR_OK;
 }
 

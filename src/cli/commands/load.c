@@ -214,7 +214,7 @@ check(struct load *load)
 	struct estimate estimate = {0};
 	enum rumor_result result = RUMOR_OK;
 	const struct entry *entry;
-	json_t *status = NULL;
+	json_auto_t *status = nullptr;
 
 	TAILQ_FOREACH(entry, &load->input.entries.list, link)
 	{
@@ -234,7 +234,6 @@ check(struct load *load)
 
 	uint64_t state_size = field_count(status, "state_bytes");
 
-	json_decref(status);
 	/* Reading each key doubles the time, and is not needed if all would fit as new.
 	 */
 	if (result != RUMOR_OK ||
@@ -445,7 +444,7 @@ load_init(struct load *load, struct invocation *invocation, const json_t *info)
 static enum rumor_result
 run(struct invocation *invocation)
 {
-	json_t *info = NULL;
+	json_auto_t *info = nullptr;
 	enum rumor_result result = check_options(invocation);
 
 	if (result == RUMOR_OK)
@@ -456,14 +455,12 @@ run(struct invocation *invocation)
 	FILE *file = input_open(invocation->operands[0]);
 	struct load load;
 
-	result = RUMOR_INVALID;
-	if (file != NULL) {
-		load_init(&load, invocation, info);
-		result = load_file(&load, file, info);
-		load_input_fini(&load.input);
-		fclose(file);
-	}
-	json_decref(info);
+	if (file == NULL)
+		return RUMOR_INVALID;
+	load_init(&load, invocation, info);
+	result = load_file(&load, file, info);
+	load_input_fini(&load.input);
+	fclose(file);
 	return result;
 }
 

@@ -249,7 +249,7 @@ name_holder(struct invocation *invocation, char holder[HOLDER_SIZE])
 		field_count(invocation->params, "wait") == OPTION_FOREVER_MS;
 	enum rumor_result result = daemon_await(
 		invocation, waits_forever ? UINT_MAX : invocation->timeout_ms);
-	json_t *info;
+	json_auto_t *info = nullptr;
 
 	if (result != RUMOR_OK)
 		return result;
@@ -262,7 +262,6 @@ name_holder(struct invocation *invocation, char holder[HOLDER_SIZE])
 		return report_failure(invocation, result, NULL);
 	snprintf(holder, HOLDER_SIZE, "%s pid %ld", field_text(info, "node"),
 		(long)getpid());
-	json_decref(info);
 	return RUMOR_OK;
 }
 

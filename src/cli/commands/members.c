@@ -174,17 +174,15 @@ static enum rumor_result
 run(struct invocation *invocation)
 {
 	unsigned wanted;
-	json_t *answer;
+	json_auto_t *answer = nullptr;
 	enum rumor_result result = read_states(invocation, &wanted);
 
 	if (result == RUMOR_OK)
 		result = daemon_ask(invocation, "member.list", NULL, &answer);
-	if (result == RUMOR_OK) {
-		result = write_members(
-			invocation, json_object_get(answer, "items"), wanted);
-		write_quorum(invocation, json_object_get(answer, "quorum"));
-		json_decref(answer);
-	}
+	if (result != RUMOR_OK)
+		return result;
+	result = write_members(invocation, json_object_get(answer, "items"), wanted);
+	write_quorum(invocation, json_object_get(answer, "quorum"));
 	return result;
 }
 

@@ -37,7 +37,7 @@ print(const json_t *answer)
 static enum rumor_result
 run(struct invocation *invocation)
 {
-	json_t *answer = NULL;
+	json_auto_t *answer = nullptr;
 	enum rumor_result result;
 
 	daemon_set_timeout(invocation);
@@ -52,9 +52,8 @@ run(struct invocation *invocation)
 	else
 		print(answer);
 	if (field_count(answer, "have") < field_count(answer, "members"))
-		result = RUMOR_NEGATIVE;
-	json_decref(answer);
-	return result;
+		return RUMOR_NEGATIVE;
+	return RUMOR_OK;
 }
 
 const struct command command_reach = {

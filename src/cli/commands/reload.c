@@ -129,47 +129,40 @@ static enum rumor_result
 show(struct invocation *invocation, const json_t *before, const json_t *answer)
 {
 	const json_t *changes = json_object_get(answer, "changes");
-	json_t *after = NULL;
-
+	json_auto_t *after = nullptr;
 	enum rumor_result result = await_start(invocation, before, changes, &after);
 
-	if (result == RUMOR_OK && field_is_true(after, "reload_failed"))
-		result = report(RUMOR_INVALID,
+	if (result != RUMOR_OK)
+		return result;
+	if (field_is_true(after, "reload_failed"))
+		return report(RUMOR_INVALID,
 			"reload failed; rumord reverted to its previous "
 			"binary and configuration (see its log)");
-	if (result != RUMOR_OK) {
-		json_decref(after);
-		return result;
-	}
 	if (invocation_has(invocation, "json"))
 		output_json(answer);
 	else
 		write_changes(changes, field_text(before, "version"),
 			field_text(after, "version"));
-	json_decref(after);
 	return RUMOR_OK;
 }
 
 static enum rumor_result
 run(struct invocation *invocation)
 {
-	json_t *before = NULL;
-	json_t *answer = NULL;
+	json_auto_t *before = nullptr;
+	json_auto_t *answer = nullptr;
 	enum rumor_result result = daemon_ask(invocation, "server.info", NULL, &before);
 
 	if (result == RUMOR_OK)
 		result = credential_check(before);
 	if (result == RUMOR_OK)
 		result = daemon_ask(invocation, "server.reload", NULL, &answer);
-	if (result == RUMOR_OK) {
-		write_messages(json_object_get(answer, "messages"));
-		result = field_is_true(answer, "taken")
-				 ? show(invocation, before, answer)
-				 : RUMOR_INVALID;
-	}
-	json_decref(answer);
-	json_decref(before);
-	return result;
+	if (result != RUMOR_OK)
+		return result;
+	write_messages(json_object_get(answer, "messages"));
+	if (!field_is_true(answer, "taken"))
+		return RUMOR_INVALID;
+	return show(invocation, before, answer);
 }
 
 const struct command command_reload = {

@@ -28,14 +28,13 @@
 static enum rumor_result
 read_input(struct invocation *invocation, struct buffer *value)
 {
-	json_t *info;
+	json_auto_t *info = nullptr;
 	enum rumor_result result = daemon_ask(invocation, "server.info", NULL, &info);
 
 	if (result != RUMOR_OK)
 		return result;
 	value->len_max =
 		(size_t)field_count(json_object_get(info, "limits"), "value_bytes");
-	json_decref(info);
 	if (isatty(STDIN_FILENO) == 1)
 		report_note(
 			"reading the value from the terminal; press Ctrl-D to finish");
@@ -192,44 +191,42 @@ static enum rumor_result
 read_current(struct invocation *invocation, json_t **ret_item)
 {
 	static const char *const names[] = {"key", "wait", "members", "timeout_ms"};
-	json_t *params;
-	json_t *status;
+	json_auto_t *params = json_object();
+	json_auto_t *status = nullptr;
 	enum rumor_result result =
 		daemon_ask(invocation, "cluster.status", NULL, &status);
 
 	if (result != RUMOR_OK)
 		return result;
-	params = json_object();
 	for (size_t i = 0; i < countof(names); i++)
 		json_object_set(params, names[i],
 			json_object_get(invocation->params, names[i]));
 	*ret_item = NULL;
 	if (field_is_true(status, "synced") && !field_is_true(status, "stale"))
 		result = daemon_ask(invocation, "kv.get", params, ret_item);
-	json_decref(status);
-	json_decref(params);
 	return result == RUMOR_NEGATIVE ? RUMOR_OK : result;
 }
 
 static enum rumor_result
 set_if_changed(struct invocation *invocation)
 {
-	json_t *item = NULL;
-	json_t *answer = NULL;
+	json_auto_t *item = nullptr;
+	json_auto_t *answer = nullptr;
 	enum rumor_result result = read_current(invocation, &item);
+
+	if (result != RUMOR_OK)
+		return result;
+
 	bool is_changed = item == NULL || !is_same(invocation, item);
 
-	if (result == RUMOR_OK && is_changed)
+	if (is_changed)
 		result = daemon_ask(invocation, "kv.set", invocation->params, &answer);
-	else if (result == RUMOR_OK)
+	else
 		answer = json_pack("{ss}", "version", field_text(item, "version"));
-	if (result == RUMOR_OK) {
-		json_object_set_new(answer, "changed", json_boolean(is_changed));
-		result = invocation->command->show(invocation, answer);
-	}
-	json_decref(item);
-	json_decref(answer);
-	return result;
+	if (result != RUMOR_OK)
+		return result;
+	json_object_set_new(answer, "changed", json_boolean(is_changed));
+	return invocation->command->show(invocation, answer);
 }
 
 /* --- the command --- */
@@ -316,7 +313,7 @@ run(struct invocation *invocation)
 			invocation->operands[0],
 			is_input ? "standard input" : "the value");
 
-	json_t *emptied = NULL;
+	json_auto_t *emptied = nullptr;
 
 	if (is_input)
 		result = read_emptied(invocation, &emptied);
@@ -330,16 +327,12 @@ run(struct invocation *invocation)
 			invocation->operands[0]);
 
 	hint_warn_of_new_key(invocation, invocation->operands[0]);
-	if (invocation_has(invocation, "ephemeral")) {
-		result = hold(invocation, emptied);
-	} else {
-		result = invocation_has(invocation, "if-changed")
-				 ? set_if_changed(invocation)
-				 : daemon_call(invocation);
-		if (result == RUMOR_OK)
-			warn_of_emptied(invocation, emptied);
-	}
-	json_decref(emptied);
+	if (invocation_has(invocation, "ephemeral"))
+		return hold(invocation, emptied);
+	result = invocation_has(invocation, "if-changed") ? set_if_changed(invocation)
+							  : daemon_call(invocation);
+	if (result == RUMOR_OK)
+		warn_of_emptied(invocation, emptied);
 	return result;
 }
 

@@ -66,11 +66,9 @@ wait_for(struct invocation *invocation, json_t *params, json_t **ret_answer)
 enum rumor_result
 wait_for_sync(struct invocation *invocation)
 {
-	json_t *params = json_pack("{sb}", "synced", 1);
-	enum rumor_result result = wait_for(invocation, params, NULL);
+	json_auto_t *params = json_pack("{sb}", "synced", 1);
 
-	json_decref(params);
-	return result;
+	return wait_for(invocation, params, NULL);
 }
 
 /* --- from options to requests --- */
@@ -220,8 +218,8 @@ fits_one_request(const struct invocation *invocation)
 static enum rumor_result
 read_requests(const struct invocation *invocation, json_t *requests)
 {
-	json_t *subjects = json_array();
-	json_t *cluster = json_object();
+	json_auto_t *subjects = json_array();
+	json_auto_t *cluster = json_object();
 	json_t *request = NULL;
 	enum rumor_result result = read_subjects(invocation, subjects);
 
@@ -244,8 +242,6 @@ read_requests(const struct invocation *invocation, json_t *requests)
 	}
 	if (request == NULL && json_object_size(cluster) > 0)
 		json_array_append(requests, cluster);
-	json_decref(cluster);
-	json_decref(subjects);
 	return result;
 }
 
@@ -280,7 +276,7 @@ wait_for_requests(struct invocation *invocation, const json_t *requests,
 static enum rumor_result
 wait_for_replication(struct invocation *invocation, uint64_t until_ms, json_t **answer)
 {
-	json_t *params = json_object();
+	json_auto_t *params = json_object();
 
 	json_decref(*answer);
 	*answer = NULL;
@@ -288,7 +284,6 @@ wait_for_replication(struct invocation *invocation, uint64_t until_ms, json_t **
 	enum rumor_result result = daemon_wait(
 		invocation->rumor, "cluster.replicate", params, until_ms, answer);
 
-	json_decref(params);
 	return result == RUMOR_OK ? result : report_failure(invocation, result, NULL);
 }
 
@@ -298,7 +293,7 @@ run(struct invocation *invocation)
 	bool replicates = invocation_has(invocation, "replicated");
 	unsigned timeout_ms = wait_timeout_ms(invocation);
 	uint64_t began_ms = loop_now();
-	json_t *requests = json_array();
+	json_auto_t *requests = json_array();
 	json_t *answer = NULL; /* the last one */
 	enum rumor_result result = read_requests(invocation, requests);
 
@@ -321,7 +316,6 @@ run(struct invocation *invocation)
 	if (result == RUMOR_OK && invocation_has(invocation, "json"))
 		output_json(answer);
 	json_decref(answer);
-	json_decref(requests);
 	return result;
 }
 

@@ -45,7 +45,7 @@ struct watcher {
 static void
 write_object(const struct rumor_change *change, FILE *row)
 {
-	json_t *object =
+	json_auto_t *object =
 		change->object != NULL ? json_deep_copy(change->object) : json_object();
 
 	if (change->kind != RUMOR_SET) {
@@ -54,7 +54,6 @@ write_object(const struct rumor_change *change, FILE *row)
 	}
 	json_dump_callback(object, line_separator_write, row, JSON_COMPACT);
 	fputc('\n', row);
-	json_decref(object);
 }
 
 static void

@@ -110,7 +110,7 @@ void
 environment_init(struct environment *environment, const struct environment_rules *rules,
 	const struct layer_key *keys)
 {
-	json_t *owners = json_object();
+	json_auto_t *owners = json_object();
 
 	*environment = (struct environment){
 		.variables = json_object(),
@@ -126,7 +126,6 @@ environment_init(struct environment *environment, const struct environment_rules
 	}
 	for (size_t i = 0; keys[i].key != NULL; i++)
 		add_key(environment, rules, keys, i, owners);
-	json_decref(owners);
 }
 
 void

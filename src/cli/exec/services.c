@@ -77,11 +77,10 @@ recall_entries(struct services *services)
 	json_object_foreach(services->entries.stored, key, value)
 	{
 		const char *problem;
-		json_t *instance = instance_from_value(field_text(value, "name"),
+		json_auto_t *instance = instance_from_value(field_text(value, "name"),
 			field_text(value, "node"), value, &problem);
 
 		isolation_note_removal(isolation, key, instance);
-		json_decref(instance);
 	}
 	isolation_note_state_loss(isolation);
 }
@@ -195,14 +194,12 @@ char *
 services_format(struct services *services)
 {
 	json_t *entries = listing_entries(&services->listing);
-	json_t *instances = instances_sort(entries);
-	json_t *groups =
+	json_auto_t *instances = instances_sort(entries);
+	json_auto_t *groups =
 		group_by_service(services->watch.supervisor->invocation, instances);
 	char *text = json_dumps(groups, JSON_INDENT(2));
 
 	warn_of_absent(services, groups);
 	saved_object_note(&services->entries, entries);
-	json_decref(groups);
-	json_decref(instances);
 	return text;
 }

@@ -39,7 +39,7 @@ enum rumor_result
 template_input_check_required(
 	const struct template_input *input, const struct layer_key *keys)
 {
-	json_t *present = json_object();
+	json_auto_t *present = json_object();
 
 	for (const struct layer_key *at = keys; at->key != NULL; at++) {
 		if (is_hidden(input, at->name))
@@ -56,12 +56,7 @@ template_input_check_required(
 		}
 		free(name);
 	}
-
-	enum rumor_result result =
-		layers_require(input->layers, present, input->effect);
-
-	json_decref(present);
-	return result;
+	return layers_require(input->layers, present, input->effect);
 }
 
 /* --- types --- */
@@ -79,11 +74,10 @@ is_integer(const char *text)
 static bool
 is_array(const char *text)
 {
-	json_t *array = text[0] == '[' ? json_loads(text, LOAD_JSON_FLAGS, NULL) : NULL;
-	bool is_valid = array != NULL;
+	json_auto_t *array =
+		text[0] == '[' ? json_loads(text, LOAD_JSON_FLAGS, NULL) : NULL;
 
-	json_decref(array);
-	return is_valid;
+	return array != NULL;
 }
 
 /* Other numbers stay strings, or a template would print the version 1.10 as 1.1. */

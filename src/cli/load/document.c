@@ -65,11 +65,10 @@ document_free(struct document *document)
 static void
 write_string(struct bytes text, FILE *stream)
 {
-	json_t *string =
+	json_auto_t *string =
 		json_stringn(text.len > 0 ? (const char *)text.data : "", text.len);
 
 	json_dump_callback(string, line_separator_write, stream, JSON_ENCODE_ANY);
-	json_decref(string);
 }
 
 static void

@@ -201,11 +201,10 @@ check_prefix(const struct draft *draft)
 		first != NULL ? mem_copy_string(first) : mem_format("%sx", draft->name);
 	enum rumor_result result = check_write(
 		draft, draft->name, &(struct load_item){.key = bytes_of_string(key)});
-	json_t *item = NULL;
+	json_auto_t *item = nullptr;
 
 	if (result == RUMOR_OK && invocation_has(draft->invocation, "wait"))
 		result = draft_get(draft, key, &item);
-	json_decref(item);
 	free(key);
 	return result;
 }

@@ -248,10 +248,9 @@ run_batch(struct batch *batch)
 	unsigned waited_ms = 0;
 
 	while (result == RUMOR_OK && batch->count > 0) {
-		json_t *requests = begin_round(batch);
+		json_auto_t *requests = begin_round(batch);
 
 		result = daemon_pipeline(invocation, requests, take_response, batch);
-		json_decref(requests);
 		if (batch->busy_count < batch->count)
 			waited_ms = 0;
 		if (result != RUMOR_OK || batch->busy_count == 0)

@@ -73,7 +73,7 @@ read_member(struct load_parser *parser, const char *name, json_t *kept)
 		return load_json_each_in_array(parser, read_kv);
 	}
 
-	json_t *value = load_json_value(parser);
+	json_auto_t *value = load_json_value(parser);
 
 	if (value == NULL)
 		return false;
@@ -87,7 +87,6 @@ read_member(struct load_parser *parser, const char *name, json_t *kept)
 		json_object_set(kept, name,
 			json_is_array(value) || json_is_object(value) ? json_true()
 								      : value);
-	json_decref(value);
 	return true;
 }
 
@@ -114,26 +113,21 @@ static bool
 read_object(struct load_parser *parser)
 {
 	uint64_t line = parser->source.line;
-	json_t *kept = json_object();
+	json_auto_t *kept = json_object();
 	bool is_first = true;
-	bool is_ok = true;
 
-	while (is_ok && load_json_next(&parser->source, '}', &is_first)) {
-		json_t *name = load_json_name(parser);
+	while (load_json_next(&parser->source, '}', &is_first)) {
+		json_auto_t *name = load_json_name(parser);
 
-		is_ok = name != NULL &&
-			read_member(parser, json_string_value(name), kept);
-		json_decref(name);
+		if (name == NULL || !read_member(parser, json_string_value(name), kept))
+			return false;
 	}
-	if (!is_ok || load_source_failed(&parser->source))
-		is_ok = false;
-	else if (json_object_get(kept, "header") != NULL ||
-		 json_object_get(kept, "kvs") != NULL)
-		is_ok = take_response(parser, line, kept);
-	else
-		is_ok = take_kv(parser, line, kept);
-	json_decref(kept);
-	return is_ok;
+	if (load_source_failed(&parser->source))
+		return false;
+	if (json_object_get(kept, "header") != NULL ||
+		json_object_get(kept, "kvs") != NULL)
+		return take_response(parser, line, kept);
+	return take_kv(parser, line, kept);
 }
 
 bool

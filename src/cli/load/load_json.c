@@ -124,11 +124,9 @@ load_json_take(struct load_parser *parser,
 	bool (*take)(struct load_parser *, uint64_t line, json_t *))
 {
 	uint64_t line = parser->source.line;
-	json_t *value = load_json_value(parser);
-	bool is_ok = value != NULL && take(parser, line, value);
+	json_auto_t *value = load_json_value(parser);
 
-	json_decref(value);
-	return is_ok;
+	return value != NULL && take(parser, line, value);
 }
 
 /* --- arrays and objects --- */

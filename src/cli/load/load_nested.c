@@ -138,7 +138,7 @@ check_round_trip(struct load_parser *parser, const struct path *path,
 {
 	char *name =
 		mem_format("%.*s", (int)item->key.len, (const char *)item->key.data);
-	json_t *root = dump_item(name, item->value);
+	json_auto_t *root = dump_item(name, item->value);
 	const json_t *dumped = find_member(root, path, item->key);
 
 	if (!load_nested_claim(parser->names, name))
@@ -147,7 +147,6 @@ check_round_trip(struct load_parser *parser, const struct path *path,
 		warn_of_altered(parser, item, "nest this value under other names");
 	else if (!json_equal(dumped, value))
 		warn_of_altered(parser, item, "give this value another type");
-	json_decref(root);
 	free(name);
 }
 
@@ -157,7 +156,7 @@ static bool
 read_leaf(struct load_parser *parser, const struct path *path, struct load_item item)
 {
 	size_t len;
-	json_t *value = load_json_parse(parser, &len);
+	json_auto_t *value = load_json_parse(parser, &len);
 
 	if (value == NULL)
 		return false;
@@ -179,7 +178,6 @@ read_leaf(struct load_parser *parser, const struct path *path, struct load_item 
 			check_round_trip(parser, path, &item, value);
 		free(text);
 	}
-	json_decref(value);
 	load_source_skip(&parser->source, len);
 	return true;
 }

@@ -143,7 +143,7 @@ format_of_start(const char *text)
 	if (!is_array && text[0] != '{')
 		return looks_like_env(text) ? FORMAT_ENV : FORMAT_UNKNOWN;
 
-	json_t *first = json_loads(text + is_array,
+	json_auto_t *first = json_loads(text + is_array,
 		JSON_DISABLE_EOF_CHECK | JSON_DECODE_INT_AS_REAL, NULL);
 	enum load_format format = load_format_of(first);
 
@@ -158,7 +158,6 @@ format_of_start(const char *text)
 	if (first == NULL && strncmp(text, "{\"key\":\"", strlen("{\"key\":\"")) == 0 &&
 		strstr(text, "\"value") != NULL)
 		format = FORMAT_DUMP;
-	json_decref(first);
 	return is_array && format == FORMAT_JSON ? FORMAT_UNKNOWN : format;
 }
 

@@ -212,7 +212,7 @@ enum rumor_result
 daemon_call(struct invocation *invocation)
 {
 	const struct command *command = invocation->command;
-	json_t *answer;
+	json_auto_t *answer = nullptr;
 	enum rumor_result result =
 		daemon_ask(invocation, command->method, invocation->params, &answer);
 
@@ -222,7 +222,6 @@ daemon_call(struct invocation *invocation)
 		result = command->show(invocation, answer);
 	else if (invocation_has(invocation, "json"))
 		output_json(answer);
-	json_decref(answer);
 	return result;
 }
 
@@ -275,12 +274,11 @@ daemon_set_timeout(struct invocation *invocation)
 enum rumor_result
 daemon_member_states(struct rumor *rumor, json_t *states)
 {
-	json_t *list = NULL;
+	json_auto_t *list = nullptr;
 	enum rumor_result result = daemon_try(
 		rumor, "member.list", json_pack("{sb}", "brief", true), &list);
 
 	member_states_add(states, json_object_get(list, "items"));
-	json_decref(list);
 	return result;
 }
 

@@ -128,7 +128,7 @@ take_line(void *context, const struct state_line *line)
 {
 	struct reading *reading = context;
 	struct event_log *log = reading->log;
-	json_t *object = state_line_parse(line);
+	json_auto_t *object = state_line_parse(line);
 	const char *key = field_text(object, "key");
 
 	if (!log->is_resumed) {
@@ -142,7 +142,6 @@ take_line(void *context, const struct state_line *line)
 		reading->result = report(RUMOR_INVALID,
 			"%s:%zu: damaged record; " ADVICE, log->path, line->number);
 	}
-	json_decref(object);
 	return reading->result == RUMOR_OK;
 }
 

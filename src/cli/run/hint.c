@@ -29,18 +29,15 @@ open_probe(const struct invocation *invocation)
 static enum rumor_result
 probe(struct rumor *rumor, enum hint_kind kind, const char *text)
 {
-	json_t *item = NULL;
+	json_auto_t *item = nullptr;
 
 	if (rumor == NULL || strcmp(rumor_error_reason(rumor), "timeout") == 0)
 		return RUMOR_UNREACHABLE;
 	if (kind == HINT_PREFIX)
 		return prefix_probe(rumor, text);
 
-	enum rumor_result result =
-		daemon_try(rumor, "kv.get", json_pack("{ss}", "key", text), &item);
-
-	json_decref(item);
-	return probe_result(result);
+	return probe_result(
+		daemon_try(rumor, "kv.get", json_pack("{ss}", "key", text), &item));
 }
 
 static bool

@@ -103,7 +103,7 @@ prefix_list_children(struct rumor *rumor, const char *prefix, bool is_all,
 	char *after = NULL;
 
 	do {
-		json_t *page = NULL;
+		json_auto_t *page = nullptr;
 		json_t *params =
 			json_pack("{ss ss* si sb sb}", "prefix", prefix, "after", after,
 				"limit", PAGE_COUNT, "keys_only", true, "all", is_all);
@@ -112,7 +112,6 @@ prefix_list_children(struct rumor *rumor, const char *prefix, bool is_all,
 					: RUMOR_INVALID;
 		free(after);
 		after = result == RUMOR_OK ? visit_page(&walk, page) : NULL;
-		json_decref(page);
 	} while (after != NULL);
 	free(walk.child);
 	return result;

@@ -56,7 +56,7 @@ take_response(void *context, size_t index, const struct rumor_response *response
 static enum rumor_result
 exchange(struct writer *writer)
 {
-	json_t *requests = json_array();
+	json_auto_t *requests = json_array();
 	sigset_t before;
 
 	signals_block_exit(&before);
@@ -67,7 +67,6 @@ exchange(struct writer *writer)
 	enum rumor_result result =
 		daemon_pipeline(writer->invocation, requests, take_response, writer);
 
-	json_decref(requests);
 	output_flush();
 	sigprocmask(SIG_SETMASK, &before, NULL);
 	return result;
