@@ -118,11 +118,8 @@ environment_init(struct environment *environment, const struct environment_rules
 		.provided = json_object(),
 	};
 	for (char *const *at = rules->inherited; *at != NULL; at++) {
-		char *name = mem_format("%.*s", (int)strcspn(*at, "="), *at);
-
-		json_object_set_new_nocheck(
-			environment->variables, name, json_string_nocheck(*at));
-		free(name);
+		json_object_setn_new_nocheck(environment->variables, *at,
+			strcspn(*at, "="), json_string_nocheck(*at));
 	}
 	for (size_t i = 0; keys[i].key != NULL; i++)
 		add_key(environment, rules, keys, i, owners);

@@ -44,17 +44,13 @@ template_input_check_required(
 	for (const struct layer_key *at = keys; at->key != NULL; at++) {
 		if (is_hidden(input, at->name))
 			continue;
-
-		char *name = mem_copy_string(at->name);
-
 		json_object_set_new(present, at->key, json_true());
-		json_object_set_new(present, name, json_true());
+		json_object_set_new(present, at->name, json_true());
 		/* The objects of the input count too. */
-		for (char *slash; (slash = strrchr(name, '/')) != NULL;) {
-			*slash = '\0';
-			json_object_set_new(present, name, json_true());
-		}
-		free(name);
+		for (const char *end = at->name; (end = strchr(end, '/')) != NULL;
+			end++)
+			json_object_setn_new(present, at->name,
+				(size_t)(end - at->name), json_true());
 	}
 	return layers_require(input->layers, present, input->effect);
 }

@@ -80,15 +80,11 @@ close_object(struct document *document)
 static bool
 is_below_value(const struct document *document, const char *name)
 {
-	char *parent = mem_copy_string(name);
-	bool is_below = false;
-
-	for (char *slash; !is_below && (slash = strrchr(parent, '/')) != NULL;) {
-		*slash = '\0';
-		is_below = json_object_get(document->names, parent) != NULL;
-	}
-	free(parent);
-	return is_below;
+	for (const char *at = name; (at = strchr(at, '/')) != NULL; at++)
+		if (json_object_getn(document->names, name, (size_t)(at - name)) !=
+			NULL)
+			return true;
+	return false;
 }
 
 /* Closes and opens objects on the way from the last value to this one. In byte order,

@@ -118,12 +118,10 @@ expand_reference(struct reader *reader)
 	const char *name = reader->at + 1 + has_braces;
 	size_t name_len = strspn(name, ENV_VARIABLE_CHARACTERS);
 	const char *end = name + name_len;
-	char *key = mem_format("%.*s", (int)name_len, name);
-	const json_t *variable = json_object_get(reader->variables, key);
+	const json_t *variable = json_object_getn(reader->variables, name, name_len);
 	struct bytes value = load_json_bytes(variable);
 	bool has_default = has_braces && end[*end == ':'] == '-';
 
-	free(key);
 	if (has_default) {
 		const char *text = end + 1 + (*end == ':');
 		size_t len = strcspn(text, "}$\\\"'`\r\n");
@@ -322,11 +320,9 @@ emit(const struct reader *reader, struct bytes name)
 	if (!bytes_is_utf8(value))
 		return load_source_fail_encoding(&reader->parser->source, value);
 	if (reader->variables != NULL) {
-		char *key = mem_format("%.*s", (int)name.len, (const char *)name.data);
-
-		json_object_set_new_nocheck(reader->variables, key,
+		json_object_setn_new_nocheck(reader->variables, (const char *)name.data,
+			name.len,
 			json_stringn_nocheck((const char *)value.data, value.len));
-		free(key);
 	}
 	load_parser_emit(reader->parser, &(struct load_item){.key = name,
 						 .value = value,
