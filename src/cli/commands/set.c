@@ -234,7 +234,7 @@ set_if_changed(struct invocation *invocation)
 /* Moves what follows -- to the operands if it is the value, as in `set KEY -- -5`,
  * which it is unless there is a program to run. */
 static enum rumor_result
-read_separator(struct invocation *invocation)
+move_value_to_operands(struct invocation *invocation)
 {
 	char *const *program = invocation->command_line;
 	bool is_ephemeral = invocation_has(invocation, "ephemeral");
@@ -294,7 +294,7 @@ read_value(struct invocation *invocation)
 static enum rumor_result
 run(struct invocation *invocation)
 {
-	enum rumor_result result = read_separator(invocation);
+	enum rumor_result result = move_value_to_operands(invocation);
 
 	if (result == RUMOR_OK)
 		result = quorum_read_options(invocation);
