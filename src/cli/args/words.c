@@ -215,7 +215,7 @@ word_kind(const struct invocation *invocation, const struct option_parser *parse
 		return WORD_OPERAND;
 	if (!is_text || is_option(parser, word))
 		return WORD_OPTION;
-	return strcmp(invocation->command->name, "set") == 0 &&
+	return invocation->command->text_defaults_to_input &&
 			       literal_would_discard_input(parser, word)
 		       ? WORD_OPTION
 		       : WORD_OPERAND;

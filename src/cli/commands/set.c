@@ -369,6 +369,7 @@ const struct command command_set = {
 	.operands = "KEY [VALUE] [-- PROGRAM...]",
 	.operand_param = "key",
 	.text_operand = 1,
+	.text_defaults_to_input = true,
 	.summary = "set a key",
 	.examples = "rumor set app/db db1\n"
 		    "rumor set --ttl 60s session/7 active\n"
