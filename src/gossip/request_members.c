@@ -24,7 +24,6 @@
 #include "gossip/sync/state_diff.h"
 #include "gossip/sync/sync_member.h"
 #include "gossip/sync/tunnel.h"
-#include "wire/limits.h"
 #include "wire/member_info.h"
 #include "wire/record.h"
 

@@ -6,7 +6,6 @@
 
 #include "base/buffer.h"
 #include "base/bytes.h"
-#include "base/err.h"
 
 /* Durable writes. The functions that return bool set errno when they fail. */
 

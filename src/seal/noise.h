@@ -5,7 +5,6 @@
 #include <stdint.h>
 
 #include "base/bytes.h"
-#include "base/err.h"
 
 /*
  * Noise_NNpsk0_25519_ChaChaPoly_BLAKE2b, as in The Noise Protocol Framework, revision

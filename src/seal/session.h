@@ -6,7 +6,6 @@
 #include <stdint.h>
 
 #include "base/bytes.h"
-#include "base/err.h"
 #include "base/now.h"
 #include "base/pack.h"
 #include "base/table.h"

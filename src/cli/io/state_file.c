@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/buffer.h"
+#include "base/err.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "cli/io/file_access.h"

@@ -8,7 +8,6 @@
 #include <jansson.h>
 
 #include "base/bytes.h"
-#include "base/err.h"
 
 /*
  * A file in which a command keeps its state as a log of lines. New lines are appended,

@@ -5,7 +5,6 @@
 #include <stddef.h>
 
 #include "base/buffer.h"
-#include "base/err.h"
 
 /* A pipe for the output of programs, and the end of what they have written to it. All
  * zero is a closed one. */

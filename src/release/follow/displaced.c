@@ -11,6 +11,7 @@
 
 #include "base/buffer.h"
 #include "base/bytes.h"
+#include "base/err.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "cli/apply/file_name.h"

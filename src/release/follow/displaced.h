@@ -4,7 +4,6 @@
 #include <jansson.h>
 #include <stdbool.h>
 
-#include "base/err.h"
 #include "cli/apply/applier.h"
 #include "release/bundle/bundle.h"
 #include "release/follow/follower_state.h"

@@ -5,7 +5,6 @@
 #include <stddef.h>
 
 #include "base/bytes.h"
-#include "base/err.h"
 #include "cli/io/state_file.h"
 #include "release/bundle/bundle.h"
 #include "release/format/control_value.h"

@@ -5,7 +5,6 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "base/err.h"
 #include "release/format/control_value.h"
 #include "release/format/sha256.h"
 

@@ -6,7 +6,6 @@
 #include <jansson.h>
 
 #include "base/bytes.h"
-#include "base/err.h"
 
 /* The SHA-256 of a bundle, which identifies a release. */
 #define SHA256_LEN 64

@@ -5,7 +5,6 @@
 #include <stdbool.h>
 
 #include "base/address.h"
-#include "base/err.h"
 
 /*
  * The instances of services; see rumor-service(1), and registry.h for their keys. Any

@@ -60,7 +60,7 @@ START_TEST(every_byte_survives_at_every_place)
 		size_t text_len = base64_encoded_len(bytes.len);
 		size_t len;
 
-		ck_assert_uint_eq(text_len, sizeof(text));
+		ck_assert_uint_eq(text_len + 1, sizeof(text));
 		base64_encode(bytes, text);
 		ck_assert_int_eq(
 			base64_decode(bytes_of(text, text_len), after, &len), ERR_OK);

@@ -408,9 +408,9 @@ START_TEST(a_file_that_is_one_endless_line_is_refused)
 	struct run run = RUN_WITH(ANSWERS(INFO), "load", "/dev/zero");
 
 	ck_assert_int_eq(run.status, 2);
-	ck_assert_str_eq(
-		run.err, "rumor: /dev/zero:1: not UTF-8 text (NUL byte); if it is "
-			 "UTF-16, convert it with: iconv -f UTF-16 -t UTF-8\n");
+	ck_assert_str_eq(run.err,
+		"rumor: /dev/zero:1: not UTF-8 text (NUL byte); if it is "
+		"UTF-16, convert it with: iconv -f UTF-16 -t UTF-8\n");
 }
 END_TEST
 

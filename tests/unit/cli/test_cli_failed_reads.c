@@ -11,8 +11,9 @@
 #define DENIED(id) ERROR(id, 6, "denied", "no access")
 #define ABSENT(id) ERROR(id, 1, "not_found", "no such key")
 #define EMPTY(id) RESULT(id, "{\"items\":[]}")
-#define INFO(id) \
-	RESULT(id, "{\"node\":\"a\",\"limits\":{\"key_bytes\":512,\"value_bytes\":64}}")
+#define INFO(id)                                                                       \
+	RESULT(id, "{\"node\":\"a\",\"limits\":{\"key_bytes\":512,\"value_bytes\":64}" \
+		   "}")
 
 START_TEST(empty_input_does_not_replace_an_unknown_value)
 {
@@ -38,7 +39,8 @@ END_TEST
 
 START_TEST(join_needs_the_members_to_recognize_a_new_one)
 {
-	struct run run = RUN_WITH(ANSWERS(FAILED(1), EMPTY(2), EMPTY(3)), "join", "127.0.0.1");
+	struct run run =
+		RUN_WITH(ANSWERS(FAILED(1), EMPTY(2), EMPTY(3)), "join", "127.0.0.1");
 
 	ASSERT_RUN(run, 7, "", "rumor: try later\n");
 }
@@ -46,7 +48,9 @@ END_TEST
 
 START_TEST(forget_needs_the_names_of_the_members)
 {
-	struct run run = RUN_WITH(ANSWERS(FAILED(1), EMPTY(2), EMPTY(3), EMPTY(4), EMPTY(5)), "forget", "0c");
+	struct run run =
+		RUN_WITH(ANSWERS(FAILED(1), EMPTY(2), EMPTY(3), EMPTY(4), EMPTY(5)),
+			"forget", "0c");
 
 	ASSERT_RUN(run, 7, "", "rumor: try later\n");
 	ck_assert_uint_eq(fake.request_count, 1);
@@ -55,21 +59,25 @@ END_TEST
 
 START_TEST(forget_reports_what_it_could_not_clean_up)
 {
-	struct run run = RUN_WITH(ANSWERS(EMPTY(1), EMPTY(2), FAILED(3), FAILED(4)), "forget", "b");
+	struct run run = RUN_WITH(
+		ANSWERS(EMPTY(1), EMPTY(2), FAILED(3), FAILED(4)), "forget", "b");
 
 	ASSERT_RUN(run, 0, "",
 		"rumor: warning: cannot check for hosts that are down: try later\n"
-		"rumor: warning: the service keys of forgotten nodes remain: try later\n");
+		"rumor: warning: the service keys of forgotten nodes remain: try "
+		"later\n");
 }
 END_TEST
 
 START_TEST(a_purge_of_nothing_fails_if_the_key_may_be_a_prefix)
 {
-	struct run run = RUN_WITH(ANSWERS(EMPTY(1), FAILED(2), EMPTY(3)), "history", "--purge", "app");
+	struct run run = RUN_WITH(
+		ANSWERS(EMPTY(1), FAILED(2), EMPTY(3)), "history", "--purge", "app");
 
 	ck_assert_str_eq(run.err, "rumor: try later\n");
 	ck_assert_int_eq(run.status, 7);
-	run = RUN_WITH(ANSWERS(EMPTY(1), EMPTY(2), FAILED(3)), "history", "--purge", "app");
+	run = RUN_WITH(
+		ANSWERS(EMPTY(1), EMPTY(2), FAILED(3)), "history", "--purge", "app");
 	ck_assert_str_eq(run.err, "rumor: try later\n");
 	ck_assert_int_eq(run.status, 7);
 }
@@ -79,7 +87,9 @@ START_TEST(edit_does_not_create_a_key_that_may_be_a_prefix)
 {
 	ck_assert_int_eq(setenv("VISUAL", "true", 1), 0);
 
-	struct run run = RUN_WITH(ANSWERS(EMPTY(1), INFO(2), ABSENT(3), FAILED(4), EMPTY(5)), "edit", "app");
+	struct run run =
+		RUN_WITH(ANSWERS(EMPTY(1), INFO(2), ABSENT(3), FAILED(4), EMPTY(5)),
+			"edit", "app");
 
 	ASSERT_RUN(run, 7, "", "rumor: try later\n");
 }
@@ -89,7 +99,9 @@ START_TEST(edit_warns_if_the_node_may_be_cut_off_unnoticed)
 {
 	ck_assert_int_eq(setenv("VISUAL", "true", 1), 0);
 
-	struct run run = RUN_WITH(ANSWERS(EMPTY(1), INFO(2), ABSENT(3), EMPTY(4), FAILED(5)), "edit", "app");
+	struct run run =
+		RUN_WITH(ANSWERS(EMPTY(1), INFO(2), ABSENT(3), EMPTY(4), FAILED(5)),
+			"edit", "app");
 
 	ASSERT_RUN(run, 0, "",
 		"rumor: warning: cannot check whether this node is cut off: try later\n"

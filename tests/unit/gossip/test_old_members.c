@@ -368,8 +368,8 @@ start_with(unsigned number, uint8_t level)
 START_TEST(a_start_keeps_the_old_members_of_its_state)
 {
 	start_with(OLD, (uint8_t)_i);
-	ck_assert_ptr_nonnull(bench_member(&bench, OLD));
-	ck_assert_uint_eq(status().feature_level, (unsigned)_i);
+	ck_assert_uint_eq(bench_member(&bench, OLD)->announced_features, (unsigned)_i);
+	ck_assert(node_has_too_old(bench.node));
 	ck_assert_uint_eq(quorum().needed_count, 2);
 	ck_assert(!quorum().has_quorum);
 }
