@@ -147,8 +147,10 @@ OUR_CFLAGS="-std=c23 -Wall -Wextra -Wpedantic -Wconversion -Wsign-conversion -Ws
 -Wwrite-strings -Wundef -Wformat=2 -Wvla -Wswitch-enum -Wnull-dereference \
 -Wimplicit-fallthrough -Wdouble-promotion"
 OUR_LDFLAGS=-Wl,--as-needed
-# An initializer must clear all of a union, such as that of struct message. clang always does.
-AC_CHECK_DECL([__clang__], [], [AS_VAR_APPEND([OUR_CFLAGS], [" -fzero-init-padding-bits=unions"])])
+# clang warns even of the countof of its own header. An initializer must clear all of a union,
+# such as that of struct message, which only GCC has to be told.
+AC_CHECK_DECL([__clang__], [AS_VAR_APPEND([OUR_CFLAGS], [" -Wno-c2y-extensions"])],
+  [AS_VAR_APPEND([OUR_CFLAGS], [" -fzero-init-padding-bits=unions"])])
 AS_IF([test "$enable_werror" = yes], [AS_VAR_APPEND([OUR_CFLAGS], [" -Werror"])])
 
 AS_CASE([$enable_sanitizers], [yes], [enable_sanitizers=address,undefined], [''], [enable_sanitizers=no])
