@@ -12,7 +12,7 @@
 atomic_uint *
 epoch_enter(struct epoch *epoch)
 {
-	/* A thread-local variable would allocate on its first use after dlopen(3). */
+	/* A thread-local variable would allocate if the library is loaded late. */
 	uint64_t hash = (uintptr_t)pthread_self() * HASH_FACTOR;
 	struct epoch_stripe *stripe = &epoch->stripes[hash >> (64 - EPOCH_STRIPE_BITS)];
 	atomic_uint *section = &stripe->reader_counts[atomic_load(&epoch->phase)];
