@@ -62,9 +62,11 @@ duration_parse(const char *text, uint64_t max_us, uint64_t *ret_us)
 		while (at != NULL && *at != '\0');
 	if (at == NULL)
 		return false;
+	/* Rounds up from half a nanosecond, which no rounding error reaches. */
 	if (text[0] == '-')
 		*ret_us = 0;
 	else
-		*ret_us = sum_us < (double)max_us ? (uint64_t)(sum_us + 0.999) : max_us;
+		*ret_us =
+			sum_us < (double)max_us ? (uint64_t)(sum_us + 0.9995) : max_us;
 	return true;
 }
