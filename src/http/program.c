@@ -33,12 +33,21 @@ http_program_init(void)
 	(void)signal(SIGPIPE, SIG_IGN);
 }
 
+/* Returns the length of a path up to its last component. */
+static size_t
+directory_len(const char *path)
+{
+	const char *slash = strrchr(path, '/');
+
+	return slash != nullptr ? (size_t)(slash + 1 - path) : 0;
+}
+
 static bool
 is_in_same_directory(const char *a, const char *b)
 {
-	size_t len = (size_t)(basename(a) - a);
+	size_t len = directory_len(a);
 
-	return basename(b) == b + len && strncmp(a, b, len) == 0;
+	return directory_len(b) == len && strncmp(a, b, len) == 0;
 }
 
 void
