@@ -46,7 +46,8 @@ const uint8_t *file_window_move(struct file_window *window, uint64_t at, size_t 
 static inline const uint8_t *
 file_window_read(struct file_window *window, uint64_t at, size_t len)
 {
-	if (at >= window->at && at + len <= window->at + window->len)
-		return window->data + (size_t)(at - window->at);
-	return file_window_move(window, at, len);
+	if (at < window->at || at + len > window->at + window->len)
+		return file_window_move(window, at, len);
+	// NOLINTNEXTLINE(clang-analyzer-core.NullPointerArithm): it is not empty
+	return window->data + (size_t)(at - window->at);
 }

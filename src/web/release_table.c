@@ -225,9 +225,11 @@ release_table_take(struct release_table *table, const json_t *result)
 bool
 release_table_remove(struct release_table *table, const char *key)
 {
-	if (json_object_del(table->values, key) != 0)
+	enum release_entry_kind kind = release_entry_kind(key);
+
+	if (kind == RELEASE_ENTRY_NONE || json_object_del(table->values, key) != 0)
 		return false;
-	table->counts[release_entry_kind(key)]--;
+	table->counts[kind]--;
 	return true;
 }
 

@@ -16,7 +16,7 @@ static void
 remove_directory(void)
 {
 	for (const struct dirent *entry; (entry = readdir(directory)) != NULL;)
-		unlinkat(dirfd(directory), entry->d_name, 0);
+		unlinkat(scratch_directory(), entry->d_name, 0);
 	closedir(directory);
 	rmdir(path);
 }
@@ -34,7 +34,11 @@ scratch_directory(void)
 		MUST(directory != NULL);
 		MUST(atexit(remove_directory) == 0);
 	}
-	return dirfd(directory);
+
+	int fd = dirfd(directory);
+
+	MUST(fd >= 0);
+	return fd;
 }
 
 const char *

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/load/load_parser.h"
 
+#include <assert.h>
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
@@ -233,6 +234,7 @@ load_parser_run(struct load_parser *parser, enum load_format format)
 {
 	struct load_source *source = &parser->source;
 
+	assert(format < FORMAT_UNKNOWN);
 	if (load_json_peek(source) == EOF)
 		return load_source_fail(source, 0, "is empty");
 

@@ -150,6 +150,7 @@ await_exit(struct loop *loop)
 static enum rumor_result
 report_signal(int number)
 {
+	// NOLINTNEXTLINE(clang-analyzer-optin.core.EnumCastOutOfRange): an exit status
 	return report((enum rumor_result)(128 + number), "stopped by a signal: %s",
 		strsignal(number));
 }

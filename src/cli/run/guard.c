@@ -66,16 +66,15 @@ guard_fail(void)
 
 /* --- the program --- */
 
-/* Returns a file with these bytes, from which they are read. A program that does not
- * read does not hold up the command, as it would with a pipe. */
-static int
-open_input(struct bytes input)
+/* Makes a file with these bytes the standard input. A program that does not read does
+ * not hold up the command, as it would with a pipe. */
+static bool
+redirect_input(struct bytes input)
 {
 	int fd = memfd_create("input", MFD_CLOEXEC);
-	bool is_complete =
-		fd >= 0 && file_write_all(fd, input) && lseek(fd, 0, SEEK_SET) == 0;
 
-	return is_complete ? fd : -1;
+	return fd >= 0 && file_write_all(fd, input) && lseek(fd, 0, SEEK_SET) == 0 &&
+	       dup2(fd, STDIN_FILENO) >= 0;
 }
 
 void
@@ -104,7 +103,7 @@ become_program(const struct child_setup *setup, pid_t guard)
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
 	if (getppid() != guard)
 		_exit(CHILD_NOT_RUNNABLE);
-	if ((setup->has_input && dup2(open_input(setup->input), STDIN_FILENO) < 0) ||
+	if ((setup->has_input && !redirect_input(setup->input)) ||
 		(setup->output > 0 && dup2(setup->output, STDOUT_FILENO) < 0) ||
 		(setup->merges_errors && dup2(setup->output, STDERR_FILENO) < 0)) {
 		report_note("cannot prepare the input or output of %s: %s",
@@ -201,7 +200,7 @@ keep_lock(struct guard *guard)
 {
 	int null_fd = open("/dev/null", O_RDWR | O_CLOEXEC);
 
-	for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++)
+	for (int fd = STDIN_FILENO; null_fd >= 0 && fd <= STDERR_FILENO; fd++)
 		dup2(null_fd, fd);
 	guard->notice.has_ended = guard->notice.is_lock_kept = true;
 	notify(guard);
@@ -276,6 +275,7 @@ take_order(struct guard *guard)
 {
 	struct guard_order order;
 
+	// NOLINTNEXTLINE(clang-analyzer-unix.StdCLibraryFunctions): poll() ignores -1
 	if (recv(guard->command_fd, &order, sizeof(order), 0) != sizeof(order)) {
 		guard->command_fd = -1;
 		stop(guard);

@@ -133,10 +133,11 @@ advise_kind(const struct invocation *invocation, struct rumor *rumor,
 
 /* --- messages --- */
 
-static const char *const absence_texts[] = {
-	[HINT_KEY] = "no such key:",
-	[HINT_PREFIX] = "no key begins with",
-};
+static const char *
+absence_text(enum hint_kind kind)
+{
+	return kind == HINT_KEY ? "no such key:" : "no key begins with";
+}
 
 enum rumor_result
 hint_report_absent(
@@ -159,7 +160,7 @@ hint_report_absent(
 
 	if (advice == NULL)
 		advice = advise_kind(invocation, rumor, kind, text);
-	report_note("%s %s%s%s", absence_texts[kind], text, advice != NULL ? "; " : "",
+	report_note("%s %s%s%s", absence_text(kind), text, advice != NULL ? "; " : "",
 		advice != NULL ? advice : "");
 	free(advice);
 	rumor_close(rumor);
@@ -185,7 +186,7 @@ hint_warn_if_misspelled(
 	if (advice == NULL && can_mean_other_kind(invocation, kind, text))
 		advice = advise_kind(invocation, rumor, kind, text);
 	if (advice != NULL && probe(rumor, kind, text) == RUMOR_NEGATIVE)
-		report_note("warning: %s %s; %s", absence_texts[kind], text, advice);
+		report_note("warning: %s %s; %s", absence_text(kind), text, advice);
 	free(advice);
 	rumor_close(rumor);
 }

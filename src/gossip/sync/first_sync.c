@@ -462,6 +462,8 @@ elect(struct first_sync *first, const struct survey *survey)
 	uint64_t limit_us =
 		LEADER_TIME_US + LEADER_TIME_EACH_US * first->members->live_count;
 
+	/* A passive node only gets here once it has heard a willing one. */
+	assert(claim != INIT_CLAIM_PASSIVE || leader != NULL);
 	if (claim == INIT_CLAIM_PASSIVE ||
 		(leader != NULL && leader->short_id < first->members->self->short_id &&
 			now_us(first) - since_us < limit_us)) {

@@ -58,7 +58,7 @@ tool_file_rename(const struct tool_file *file, char *message, const char *name)
 static char *
 take_text(int fd)
 {
-	off_t size = lseek(fd, 0, SEEK_END);
+	off_t size = fd >= 0 ? lseek(fd, 0, SEEK_END) : 0;
 	char *text = mem_new(size > 0 ? (size_t)size + 1 : 1);
 
 	if (size > 0 && pread(fd, text, (size_t)size, 0) < 0)

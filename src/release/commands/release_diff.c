@@ -246,7 +246,7 @@ compare(const struct invocation *invocation, const struct bundle *from,
 	while (result != RUMOR_INVALID &&
 		(i < from->file_count || j < to->file_count)) {
 		bool is_from_first =
-			j == to->file_count ||
+			j >= to->file_count ||
 			(i < from->file_count &&
 				strcmp(from->files[i].path, to->files[j].path) < 0);
 		const char *path =

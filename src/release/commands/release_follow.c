@@ -433,8 +433,10 @@ prepare(struct release_follower *follower)
 	if (result == RUMOR_OK)
 		result = installer_init(&follower->installer, &follower->repository,
 			&follower->supervisor);
-	return result == RUMOR_INVALID && is_retried ? (enum rumor_result)EX_TEMPFAIL
-						     : result;
+	if (result != RUMOR_INVALID || !is_retried)
+		return result;
+	// NOLINTNEXTLINE(clang-analyzer-optin.core.EnumCastOutOfRange): an exit status
+	return (enum rumor_result)EX_TEMPFAIL;
 }
 
 static enum rumor_result

@@ -195,6 +195,7 @@ START_TEST(a_pipe_causes_the_warning_and_a_device_does_not)
 	int ends[2];
 	int device = open("/dev/null", O_RDONLY);
 
+	ck_assert_int_ge(device, 0);
 	ck_assert_int_eq(pipe(ends), 0);
 	ck_assert(warns_with_input(ends[0]));
 	ck_assert(!warns_with_input(device));

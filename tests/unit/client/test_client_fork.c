@@ -110,6 +110,7 @@ START_TEST(after_one_process_has_used_it_the_other_gets_errors)
 	int owner = dup(rumor->fd);
 	char unread[256];
 
+	ck_assert_int_ge(owner, 0);
 	close_connection();
 	ck_assert_int_eq(drain(), -1);
 	ck_assert_int_gt(recv(owner, unread, sizeof(unread), MSG_DONTWAIT), 0);

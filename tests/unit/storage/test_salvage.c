@@ -73,6 +73,9 @@ static void
 read_file(size_t index)
 {
 	int fd = open(storage_path(&bench, names[index]), O_RDONLY | O_CLOEXEC);
+
+	ck_assert_int_ge(fd, 0);
+
 	size_t size = (size_t)lseek(fd, 0, SEEK_END);
 
 	data[index] = mem_new(size);
@@ -226,6 +229,7 @@ expect_kept(size_t index, const char *name)
 	int fd = open(storage_path(&bench, name), O_RDONLY | O_CLOEXEC);
 	struct stat status;
 
+	ck_assert_int_ge(fd, 0);
 	ck_assert_int_eq(
 		read(fd, kept, files[index].len + 1), (ssize_t)files[index].len);
 	ck_assert(memcmp(kept, data[index], files[index].len) == 0);

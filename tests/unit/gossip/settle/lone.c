@@ -73,7 +73,7 @@ lone_flush(void)
 static void
 end_turn(void)
 {
-	lone.response = (struct message){0};
+	lone.response = (struct message){};
 	while (take_outputs() && lone.response.type == 0 && !lone.is_disk_stuck)
 		lone_flush();
 }

@@ -417,7 +417,7 @@ START_TEST(a_lossy_coordinator_pauses_after_a_failure)
 		refusal.change.result = CHANGE_REJECTED;
 		lone_tell(from, refusal);
 	}
-	lone.changes[2][CHANGE_FREEZE].type = 0;
+	lone.changes[2][CHANGE_FREEZE] = (struct message){};
 	lone_run_ms(900);
 	ck_assert(is_asked(2, CHANGE_FREEZE) == (_i == 0));
 	lone_run_ms(200);

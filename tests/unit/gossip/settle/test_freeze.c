@@ -199,7 +199,7 @@ START_TEST(a_target_with_another_vote_id_tells_the_coordinator)
 	struct message copy = lone_change_request(CHANGE_FETCH, BALLOT);
 
 	copy.change.next.voters[0].vote++;
-	lone.reports[2] = (struct message){0};
+	lone.reports[2] = (struct message){};
 	lone_send_change(2, copy);
 	ck_assert_uint_eq(lone.reports[2].voters.vote, lone.node->quorum.voters.vote);
 }

@@ -275,7 +275,7 @@ START_TEST(an_attempt_ends_when_the_voters_fall_silent)
 	ck_assert_int_eq(lone.proposals[2][SETTLE_RELEASE].type, 0);
 	lone_run_ms(SECOND_MS);
 	ck_assert_int_eq(lone.proposals[2][SETTLE_RELEASE].type, MESSAGE_PROPOSE);
-	lone.proposals[2][SETTLE_ASK].type = 0;
+	lone.proposals[2][SETTLE_ASK] = (struct message){};
 	lone_run_ms(3 * SECOND_MS);
 	ck_assert_int_eq(lone.proposals[2][SETTLE_ASK].type, 0);
 }
@@ -328,7 +328,7 @@ static void
 fail_confirmation(void)
 {
 	lone_agree("23", SETTLE_ASK);
-	lone.proposals[2][SETTLE_ASK].type = 0;
+	lone.proposals[2][SETTLE_ASK] = (struct message){};
 	respond(3, SETTLE_CONFIRM, PROMISE_LOW);
 	respond(4, SETTLE_CONFIRM, PROMISE_LOW);
 }
@@ -352,7 +352,7 @@ START_TEST(an_unconfirmed_write_keeps_its_reservations_while_it_pauses)
 {
 	lone_begin(set);
 	fail_confirmation();
-	lone.proposals[2][SETTLE_RELEASE].type = 0;
+	lone.proposals[2][SETTLE_RELEASE] = (struct message){};
 	lone_agree("2", SETTLE_ASK);
 	respond(3, SETTLE_ASK, PROMISE_BUSY);
 	respond(4, SETTLE_ASK, PROMISE_BUSY);
@@ -370,7 +370,7 @@ START_TEST(a_lossy_node_repeats_its_requests_sooner)
 	lone_begin(get);
 	lone_run_ms(SECOND_MS);
 	for (unsigned ms = 0; ms < SECOND_MS; ms++) {
-		lone.proposals[2][SETTLE_READ].type = 0;
+		lone.proposals[2][SETTLE_READ] = (struct message){};
 		lone_run_ms(1);
 		count += lone.proposals[2][SETTLE_READ].type != 0;
 	}

@@ -38,7 +38,7 @@ START_TEST(a_lossy_leader_repeats_its_list_more_often)
 	lone.node->loss.lossy_until_us = _i == 0 ? 0 : UINT64_MAX;
 	lone_set_voters("123");
 	for (int i = 0; i < 100; i++) {
-		lone.reports[4].type = 0;
+		lone.reports[4] = (struct message){};
 		lone_run_ms(100);
 		count += lone.reports[4].type == MESSAGE_VOTERS;
 	}
