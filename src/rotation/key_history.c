@@ -24,6 +24,10 @@ key_history_write(
 		write_u64(writer, history->names[i]);
 	graces_write(&history->graces, writer);
 	forgotten_write(&history->forgotten, FORGOTTEN_SIZE_MAX, writer);
+	for (size_t i = 0; i < history->arrival_count; i++) {
+		write_u64(writer, history->arrivals[i].name);
+		write_u64(writer, now.mono_us / MS_US - history->arrivals[i].mono_ms);
+	}
 }
 
 bool
@@ -31,11 +35,13 @@ key_history_read(struct key_history *history, struct bytes bytes, struct now now
 {
 	struct reader reader = reader_of(bytes);
 	uint64_t saved_ms;
+	uint64_t downtime_ms;
 	size_t count;
 
 	if (read_u8(&reader) != FORMAT)
 		return false;
 	saved_ms = read_u64(&reader);
+	downtime_ms = now.wall_ms > saved_ms ? now.wall_ms - saved_ms : 0;
 	count = read_u8(&reader);
 	if (count > KEY_HISTORY_COUNT_MAX)
 		return false;
@@ -47,8 +53,16 @@ key_history_read(struct key_history *history, struct bytes bytes, struct now now
 	history->name_count = count;
 	for (size_t i = 0; i < history->graces.count; i++)
 		history->graces.items[i].is_restored = true;
-	if (history->graces.count > 0 && now.wall_ms > saved_ms)
-		history->downtime_ms = now.wall_ms - saved_ms;
+	if (history->graces.count > 0)
+		history->downtime_ms = downtime_ms;
+	while (history->arrival_count < KEY_COUNT_MAX && reader_left(&reader) >= 16) {
+		struct key_arrival *arrival =
+			&history->arrivals[history->arrival_count++];
+
+		arrival->name = read_u64(&reader);
+		arrival->mono_ms =
+			now.mono_us / MS_US - downtime_ms - read_u64(&reader);
+	}
 	return true;
 }
 
@@ -123,11 +137,40 @@ add_name(struct key_history *history, const struct keyring *keyring, uint64_t na
 	history->is_dirty = true;
 }
 
+uint64_t
+key_history_age_ms(const struct key_history *history, uint64_t name, struct now now)
+{
+	for (size_t i = 0; i < history->arrival_count; i++)
+		if (history->arrivals[i].name == name)
+			return now.mono_us / MS_US - history->arrivals[i].mono_ms;
+	return 0;
+}
+
+static void
+note_arrivals(
+	struct key_history *history, const struct keyring *keyring, struct now now)
+{
+	struct key_arrival arrivals[KEY_COUNT_MAX] = {};
+
+	for (size_t i = 0; i < keyring_count(keyring); i++) {
+		uint64_t name = keyring_at(keyring, i)->name;
+
+		arrivals[i] = (struct key_arrival){.name = name,
+			.mono_ms = now.mono_us / MS_US -
+				   key_history_age_ms(history, name, now)};
+	}
+	history->is_dirty |= memcmp(history->arrivals, arrivals, sizeof(arrivals)) != 0;
+	memcpy(history->arrivals, arrivals, sizeof(arrivals));
+	history->arrival_count = keyring_count(keyring);
+}
+
 void
-key_history_note(struct key_history *history, const struct keyring *keyring)
+key_history_note(
+	struct key_history *history, const struct keyring *keyring, struct now now)
 {
 	struct graces *graces = &history->graces;
 
+	note_arrivals(history, keyring, now);
 	for (size_t i = keyring_count(keyring); i-- > 0;)
 		if (key_is_used(keyring_at(keyring, i)))
 			add_name(history, keyring, keyring_at(keyring, i)->name);

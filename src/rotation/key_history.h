@@ -14,9 +14,9 @@
 
 /*
  * What this host knows about cluster keys apart from the keys themselves: their grace
- * periods, the forgotten members, and which keys it has had. It holds no secrets, and
- * is saved in the state directory, because the key file may be read-only or managed by
- * another tool.
+ * periods, the forgotten members, which keys it has had, and since when. It holds no
+ * secrets, and is saved in the state directory, because the key file may be read-only
+ * or managed by another tool.
  *
  * Losing the file is harmless: the other members send the grace periods again.
  */
@@ -24,8 +24,14 @@
 #define KEY_HISTORY_COUNT_MAX 64
 
 /* The longest result of key_history_write(). */
-#define KEY_HISTORY_SIZE_MAX \
-	(10 + 8 * KEY_HISTORY_COUNT_MAX + GRACES_SIZE_MAX + FORGOTTEN_SIZE_MAX)
+#define KEY_HISTORY_SIZE_MAX                                                     \
+	(10 + 8 * KEY_HISTORY_COUNT_MAX + GRACES_SIZE_MAX + FORGOTTEN_SIZE_MAX + \
+		16 * KEY_COUNT_MAX)
+
+struct key_arrival {
+	uint64_t name;
+	uint64_t mono_ms; /* wraps around if it precedes the boot */
+};
 
 struct key_history {
 	struct graces graces;
@@ -39,6 +45,10 @@ struct key_history {
 	uint64_t names[KEY_HISTORY_COUNT_MAX];
 	size_t name_count;
 
+	/* When this host got each of the present keys. */
+	struct key_arrival arrivals[KEY_COUNT_MAX];
+	size_t arrival_count;
+
 	bool is_saving;
 	bool is_dirty;
 	bool has_failed;        /* the last write */
@@ -47,7 +57,8 @@ struct key_history {
 };
 
 /* Writes u8 format, u64 wall clock, u8 count and that many u64 names, the grace periods
- * and the forgotten members. */
+ * and the forgotten members. The rest is a u64 name and u64 age in ms for each present
+ * key; one without an entry counts as new. */
 void key_history_write(
 	const struct key_history *history, struct now now, struct writer *writer);
 
@@ -55,7 +66,12 @@ void key_history_write(
 bool key_history_read(struct key_history *history, struct bytes bytes, struct now now);
 
 /* Notes the present keys, and ends the grace periods of all others. */
-void key_history_note(struct key_history *history, const struct keyring *keyring);
+void key_history_note(
+	struct key_history *history, const struct keyring *keyring, struct now now);
+
+/* Returns for how long this host has had a key, or 0 if it was not noted. */
+uint64_t key_history_age_ms(
+	const struct key_history *history, uint64_t name, struct now now);
 
 /* Returns whether this host has had a key with this id, see key_id(). */
 bool key_history_has(const struct key_history *history, uint16_t id);

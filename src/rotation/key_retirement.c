@@ -130,19 +130,16 @@ owes_response(const struct retirement *retirement, const struct member_view *vie
 	       key_history_version(retirement->history) + 1;
 }
 
-/* Returns whether a member was lost since this node started, without being heard. It
- * may have any key that the node started with, and may have removed the older ones. */
+/* Returns whether an absent member may need the key, if it is unknown which one that
+ * has. It may have any key that this host had at its loss, and may have removed the
+ * older ones. */
 static bool
-may_have_unheard(const struct retirement *retirement, const struct member_view *view,
-	const struct key *key)
+unheard_may_need(const struct retirement *retirement, const struct key *key,
+	const char *name, uint64_t absent_ms)
 {
-	const struct key *first =
-		keyring_find(retirement->keyring, retirement->first_best);
-
-	return key_of(retirement, view) == NULL && first != NULL &&
-	       !key_is_better(key, first) &&
-	       view->gone_ms <
-		       (retirement->now.mono_us - retirement->started_us) / MS_US;
+	return key_history_age_ms(retirement->history, key->name, retirement->now) >
+		       absent_ms ||
+	       !has_older(retirement, key, name, absent_ms);
 }
 
 /* Returns whether the key has to stay for this member. */
@@ -158,8 +155,9 @@ may_need(const struct retirement *retirement, const struct member_view *view,
 	if (has_better(retirement, view, key))
 		return deserves_grace(retirement->keyring, key) &&
 		       owes_response(retirement, view);
+	if (key_of(retirement, view) == NULL)
+		return unheard_may_need(retirement, key, view->name, view->gone_ms);
 	return key_of(retirement, view) == key ||
-	       may_have_unheard(retirement, view, key) ||
 	       !has_older(retirement, key, view->name, view->gone_ms);
 }
 
@@ -206,7 +204,7 @@ collect_peers(struct retirement *retirement, const struct key *key)
 
 	while (node_next_peer(node, &cursor, &peer))
 		if (peer.state != PEER_LIVE && !node_get_member(node, peer.id, &view) &&
-			!has_older(retirement, key, peer.name, peer.lost_ms))
+			unheard_may_need(retirement, key, peer.name, peer.lost_ms))
 			add_absentee(retirement, key, peer.name, peer.lost_ms);
 }
 

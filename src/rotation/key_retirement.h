@@ -32,8 +32,6 @@ struct retirement {
 	const struct keyring *keyring;
 	struct key_history *history;
 	struct key_outputs *outputs;
-	uint64_t started_us;
-	uint64_t first_best; /* the best key at the start */
 
 	struct now now;         /* of the present input */
 	uint64_t collected_for; /* the best key when absentees were last collected */

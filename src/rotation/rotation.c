@@ -25,15 +25,13 @@ rotation_start(struct rotation *rotation, struct node *node, struct sealer *seal
 {
 	rotation->keyring = keyring;
 	rotation->history.saved_us = now.mono_us;
-	key_history_note(&rotation->history, keyring);
+	key_history_note(&rotation->history, keyring, now);
 	rotation->retirement = (struct retirement){
 		.node = node,
 		.sealer = sealer,
 		.keyring = keyring,
 		.history = &rotation->history,
 		.outputs = &rotation->outputs,
-		.started_us = now.mono_us,
-		.first_best = keyring_best(keyring)->name,
 		.aged_us = now.mono_us,
 	};
 }
@@ -84,7 +82,7 @@ write_keys(struct rotation *rotation, struct keyring *next)
 
 /* The keys of `next` count from now on. */
 static void
-take_next(struct rotation *rotation)
+take_next(struct rotation *rotation, struct now now)
 {
 	const struct key *old = keyring_best(rotation->keyring);
 	uint64_t old_name = old->name;
@@ -97,7 +95,7 @@ take_next(struct rotation *rotation)
 	if (best->name != old_name)
 		key_outputs_log(&rotation->outputs, KEY_OUTPUT_NOTICE,
 			"encrypting with key %" PRIu32, best->number);
-	key_history_note(&rotation->history, rotation->keyring);
+	key_history_note(&rotation->history, rotation->keyring, now);
 	/* The response to a rotation names the absent members. */
 	if (rotation->change_is_open)
 		retirement_collect(&rotation->retirement);
@@ -119,7 +117,7 @@ rotation_keys_written(
 {
 	retirement_set_time(&rotation->retirement, now);
 	if (result == ERR_OK) {
-		take_next(rotation);
+		take_next(rotation, now);
 	} else if (!rotation->change_is_open) {
 		rotation_note_unsaved(rotation, reason);
 		rotation->write_us = now.mono_us + RETRY_INTERVAL_US;

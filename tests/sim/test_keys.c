@@ -78,6 +78,15 @@ start(struct host *host)
 	world_run(world, SETTLE_US);
 }
 
+static void
+suspend(struct host *host, uint64_t duration_us)
+{
+	host_stall(host);
+	world_run(world, duration_us);
+	host_resume(host);
+	world_run(world, 4 * SETTLE_US);
+}
+
 static size_t
 key_count(const struct host *host)
 {
@@ -130,10 +139,7 @@ START_TEST(an_old_key_is_kept_for_30_days)
 	rotate(hosts[0]);
 	for (int days = 1; days <= 30; days++) {
 		ck_assert_uint_eq(key_count(hosts[0]), 2);
-		host_stall(hosts[0]);
-		world_run(world, DAY_US);
-		host_resume(hosts[0]);
-		world_run(world, 4 * SETTLE_US);
+		suspend(hosts[0], DAY_US);
 	}
 	ck_assert_uint_eq(key_count(hosts[0]), 1);
 }
@@ -153,8 +159,13 @@ START_TEST(a_returning_member_brings_no_removed_key_back)
 }
 END_TEST
 
+/* Before the next rotation, the host may restart again, and the records of the others
+ * may expire. */
 START_TEST(a_restarted_host_keeps_the_key_that_the_others_have_moved_to)
 {
+	bool restarts_again = (_i & 1) != 0;
+	bool do_records_expire = (_i & 2) != 0;
+
 	begin_rotation(hosts[0]);
 	world_run(world, 10 * MS_US);
 	hosts[0]->keys->writes_fail = true;
@@ -165,8 +176,28 @@ START_TEST(a_restarted_host_keeps_the_key_that_the_others_have_moved_to)
 		host_crash(hosts[i]);
 	hosts[0]->keys->writes_fail = false;
 	start(hosts[0]);
+	if (restarts_again) {
+		stop(hosts[0]);
+		start(hosts[0]);
+	}
+	if (do_records_expire)
+		suspend(hosts[0], 5 * DAY_US);
 	rotate(hosts[0]);
 	ck_assert(keyring_reaches(hosts[1]->keys->file, hosts[0]->keys->file));
+}
+END_TEST
+
+START_TEST(restarts_between_rotations_do_not_fill_the_keyring)
+{
+	for (size_t i = 1; i < world->count; i++)
+		stop(hosts[i]);
+	for (int i = 0; i < KEY_COUNT_MAX; i++) {
+		rotate(hosts[0]);
+		suspend(hosts[0], DAY_US);
+		stop(hosts[0]);
+		start(hosts[0]);
+	}
+	ck_assert_uint_eq(key_count(hosts[0]), 2);
 }
 END_TEST
 
@@ -284,8 +315,9 @@ main(void)
 	tcase_add_test(tcase, a_reload_keeps_the_start_and_is_not_taken_for_a_replay);
 	tcase_add_test(tcase, an_old_key_is_kept_for_30_days);
 	tcase_add_test(tcase, a_returning_member_brings_no_removed_key_back);
-	tcase_add_test(
-		tcase, a_restarted_host_keeps_the_key_that_the_others_have_moved_to);
+	tcase_add_loop_test(tcase,
+		a_restarted_host_keeps_the_key_that_the_others_have_moved_to, 0, 4);
+	tcase_add_test(tcase, restarts_between_rotations_do_not_fill_the_keyring);
 	tcase_add_test(
 		tcase, a_downtime_shortens_only_the_periods_that_began_before_it);
 	tcase_add_test(

@@ -31,9 +31,10 @@ set_up(void)
 	ck_assert_int_eq(keyring_make(keyring), ERR_OK);
 	keyring_keep(keyring);
 	old = keyring_at(keyring, 1)->name;
-	key_history_note(&history, keyring);
+	key_history_note(&history, keyring, (struct now){0});
 	graces_add(&history.graces, old, "away");
-	key_history_write(&history, (struct now){.wall_ms = 5000}, &writer);
+	key_history_write(&history,
+		(struct now){.mono_us = 3 * SECOND_US, .wall_ms = 5000}, &writer);
 	file = key_history_file(path, writer_bytes(&writer));
 	ck_assert_int_eq(file_write(&file, reason), ERR_OK);
 	file_fini(&file);
@@ -60,11 +61,38 @@ START_TEST(the_wall_clock_only_suggests_a_downtime)
 }
 END_TEST
 
+START_TEST(the_age_of_a_key_includes_the_downtime)
+{
+	struct now now = {.mono_us = SECOND_US, .wall_ms = 9000};
+
+	key_history_load(&history, path, now);
+	key_history_note(&history, keyring, now);
+	now.mono_us += SECOND_US;
+	ck_assert_uint_eq(key_history_age_ms(&history, old, now), 3000 + 4000 + 1000);
+}
+END_TEST
+
+START_TEST(a_key_without_an_age_counts_as_new)
+{
+	uint8_t data[KEY_HISTORY_SIZE_MAX];
+	struct writer writer = writer_of(data, sizeof(data));
+	struct now now = {.mono_us = 9 * SECOND_US, .wall_ms = 9000};
+	struct key_history ageless = {};
+
+	graces_add(&ageless.graces, old, "away");
+	key_history_write(&ageless, (struct now){0}, &writer);
+	ck_assert(key_history_read(&history, writer_bytes(&writer), now));
+	key_history_note(&history, keyring, now);
+	ck_assert(graces_await(&history.graces, old, "away"));
+	ck_assert_uint_eq(key_history_age_ms(&history, old, now), 0);
+}
+END_TEST
+
 START_TEST(a_key_that_left_the_key_file_is_remembered_without_grace)
 {
 	keyring_remove(keyring, old);
 	key_history_load(&history, path, (struct now){0});
-	key_history_note(&history, keyring);
+	key_history_note(&history, keyring, (struct now){0});
 	ck_assert(key_history_has(&history, (uint16_t)old));
 	ck_assert(!graces_hold(&history.graces, old));
 }
@@ -77,7 +105,7 @@ START_TEST(present_keys_outlast_any_number_of_rotations)
 		ck_assert_int_eq(keyring_make(keyring), ERR_OK);
 		keyring_keep(keyring);
 		keyring_remove(keyring, keyring_at(keyring, 1)->name);
-		key_history_note(&history, keyring);
+		key_history_note(&history, keyring, (struct now){0});
 	}
 	ck_assert_uint_eq(history.name_count, KEY_HISTORY_COUNT_MAX);
 	ck_assert_uint_eq(history.names[0], old);
@@ -117,6 +145,8 @@ main(void)
 
 	tcase_add_checked_fixture(tcase, set_up, tear_down);
 	tcase_add_loop_test(tcase, the_wall_clock_only_suggests_a_downtime, 0, 2);
+	tcase_add_test(tcase, the_age_of_a_key_includes_the_downtime);
+	tcase_add_test(tcase, a_key_without_an_age_counts_as_new);
 	tcase_add_test(tcase, a_key_that_left_the_key_file_is_remembered_without_grace);
 	tcase_add_test(tcase, present_keys_outlast_any_number_of_rotations);
 	tcase_add_loop_test(tcase, a_damaged_file_is_ignored, 0, 5);
