@@ -4,13 +4,9 @@
 #include <stdint.h>
 #include <string.h>
 
-#define SIZE (EDIT_DISTANCE_LEN_MAX + 1)
+#include "base/min_max.h"
 
-static size_t
-min(size_t a, size_t b)
-{
-	return a < b ? a : b;
-}
+#define SIZE (EDIT_DISTANCE_LEN_MAX + 1)
 
 size_t
 edit_distance(const char *a, const char *b)

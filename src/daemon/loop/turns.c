@@ -1,15 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 #include "daemon/loop/turns.h"
 
+#include "base/min_max.h"
 #include "base/now.h"
 
 #define MINUTE_US (60 * SECOND_US)
-
-static uint64_t
-larger(uint64_t a, uint64_t b)
-{
-	return a > b ? a : b;
-}
 
 void
 turns_begin(struct turns *turns, uint64_t now_us)
@@ -39,8 +34,8 @@ turns_end(struct turns *turns, uint64_t now_us)
 	took_us = now_us - turns->began_us;
 	turns->began_us = 0;
 	enter_minute(turns, now_us / MINUTE_US);
-	turns->longest_us = larger(turns->longest_us, took_us);
-	turns->longest_this_minute_us = larger(turns->longest_this_minute_us, took_us);
+	turns->longest_us = max(turns->longest_us, took_us);
+	turns->longest_this_minute_us = max(turns->longest_this_minute_us, took_us);
 }
 
 uint64_t
@@ -49,5 +44,5 @@ turns_longest_lately_us(const struct turns *turns, uint64_t now_us)
 	struct turns now = *turns;
 
 	enter_minute(&now, now_us / MINUTE_US);
-	return larger(now.longest_this_minute_us, now.longest_last_minute_us);
+	return max(now.longest_this_minute_us, now.longest_last_minute_us);
 }

@@ -4,6 +4,7 @@
 #include <assert.h>
 
 #include "base/heap.h"
+#include "base/min_max.h"
 #include "base/now.h"
 #include "wire/message.h"
 #include "wire/record.h"
@@ -86,12 +87,6 @@ lazy_push_is_lossy(const struct lazy_push *lazy_push, uint64_t now_us)
 	return now_us < lazy_push->lossy_until_us;
 }
 
-static uint64_t
-larger(uint64_t a, uint64_t b)
-{
-	return a > b ? a : b;
-}
-
 /* How long a record waits for a round after the one before. */
 static uint64_t
 wait_us(const struct lazy_push *lazy_push, size_t round, bool is_urgent)
@@ -101,9 +96,9 @@ wait_us(const struct lazy_push *lazy_push, size_t round, bool is_urgent)
 
 	assert(round < ANNOUNCE_ROUND_COUNT);
 	if (is_urgent)
-		return round == 0 ? us : larger(us, ANNOUNCE_AGAIN_US);
-	return round == 0 ? larger(us, quiet_wait_us[0])
-			  : larger(2 * us, quiet_wait_us[round]);
+		return round == 0 ? us : max(us, ANNOUNCE_AGAIN_US);
+	return round == 0 ? max(us, quiet_wait_us[0])
+			  : max(2 * us, quiet_wait_us[round]);
 }
 
 static bool

@@ -3,6 +3,7 @@
 
 #include <assert.h>
 
+#include "base/min_max.h"
 #include "gossip/membership/distance.h"
 #include "gossip/membership/health.h"
 #include "gossip/membership/mass_failure.h"
@@ -28,12 +29,6 @@ stretch(const struct probes *probes, enum probe_timeout timeout, uint64_t span_u
 				     : health_stretch(&probes->health, span_us);
 }
 
-static uint64_t
-longer(uint64_t a_us, uint64_t b_us)
-{
-	return a_us > b_us ? a_us : b_us;
-}
-
 uint64_t
 probe_answer_timeout_us(const struct probes *probes, const struct probe *probe)
 {
@@ -43,12 +38,11 @@ probe_answer_timeout_us(const struct probes *probes, const struct probe *probe)
 							     settings->probe_attempts;
 
 	assert(settings->probe_timeout_min_us <= settings->probe_timeout_us);
-	timeout = longer(timeout, settings->probe_timeout_min_us);
+	timeout = max(timeout, settings->probe_timeout_min_us);
 	/* The members that are asked to help need time as well. */
 	if (timeout > settings->probe_timeout_us / 2)
 		timeout = settings->probe_timeout_us / 2;
-	return longer(
-		stretch(probes, probe->rules->timeout, timeout), probe->response_us);
+	return max(stretch(probes, probe->rules->timeout, timeout), probe->response_us);
 }
 
 /* A probe lasts for the first ping and at least one retry. */
@@ -63,7 +57,7 @@ duration_us(
 		       (mass_failure_is_shared(probes)
 				       ? check_us
 				       : stretch(probes, timeout, check_us));
-	return longer(stretch(probes, timeout, probes->settings->probe_timeout_us),
+	return max(stretch(probes, timeout, probes->settings->probe_timeout_us),
 		2 * response_us);
 }
 
@@ -84,7 +78,7 @@ probes_verify_time_us(
 uint64_t
 probe_nack_time_us(const struct probes *probes, const struct probe *probe)
 {
-	return longer(
+	return max(
 		NACK_TIME_US(probes->settings->probe_timeout_us), probe->response_us);
 }
 
@@ -115,6 +109,6 @@ probe_check_response_us(const struct probes *probes, const struct probe *probe,
 {
 	uint64_t timeout_us = probes->settings->probe_timeout_us;
 
-	return longer(probe->response_us < timeout_us ? probe->response_us : timeout_us,
+	return max(probe->response_us < timeout_us ? probe->response_us : timeout_us,
 		member->rtt_us != 0 ? 2 * member->rtt_low_us : 3 * sender->rtt_low_us);
 }

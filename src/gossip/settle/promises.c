@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
+#include "base/min_max.h"
 #include "base/now.h"
 #include "base/shares.h"
 #include "gossip/settings.h"
@@ -24,12 +25,6 @@ static uint64_t
 now_us(const struct promises *promises)
 {
 	return promises->voters->host->now->mono_us;
-}
-
-static uint64_t
-max_of(uint64_t a, uint64_t b)
-{
-	return a > b ? a : b;
 }
 
 void
@@ -93,7 +88,7 @@ note_ballot(struct promises *promises, uint64_t ballot)
 {
 	struct voters *voters = promises->voters;
 
-	promises->highest = max_of(promises->highest, ballot);
+	promises->highest = max(promises->highest, ballot);
 	if (ballot <= voters->ceiling)
 		return;
 	voters->ceiling = ballot + CEILING_STEP;
@@ -105,7 +100,7 @@ promises_inherit(struct promises *promises, uint64_t ballot)
 {
 	if (ballot >= HLC_STAMP_MAX)
 		return;
-	promises->inherited = max_of(promises->inherited, ballot);
+	promises->inherited = max(promises->inherited, ballot);
 	note_ballot(promises, ballot);
 }
 
@@ -137,7 +132,7 @@ expire(struct promises *promises)
 	while ((promise = pop_due(spent, spent->count > PROMISE_COUNT_MAX
 						 ? DEADLINE_NONE
 						 : now_us(promises))) != NULL) {
-		promises->forgotten = max_of(promises->forgotten, promise->floor);
+		promises->forgotten = max(promises->forgotten, promise->floor);
 		table_remove(&promises->by_key, promise->key);
 		free(promise);
 	}
@@ -153,7 +148,7 @@ promises_find(struct promises *promises, uint64_t key)
 uint64_t
 promises_floor(const struct promises *promises, const struct promise *promise)
 {
-	return max_of(promises->inherited,
+	return max(promises->inherited,
 		promise != NULL ? promise->floor : promises->forgotten);
 }
 

@@ -4,6 +4,7 @@
 #include <assert.h>
 
 #include "base/heap.h"
+#include "base/min_max.h"
 #include "gossip/membership/distance.h"
 #include "gossip/outputs.h"
 #include "gossip/types.h"
@@ -49,18 +50,6 @@
 /* Shorter than the silence after which either end suspects the path. */
 #define BUSY_INTERVAL_US (800 * MS_US)
 
-static size_t
-smaller(size_t a, size_t b)
-{
-	return a < b ? a : b;
-}
-
-static uint64_t
-larger(uint64_t a, uint64_t b)
-{
-	return a > b ? a : b;
-}
-
 void
 uploads_init(struct uploads *uploads, const struct now *now, struct outputs *outputs)
 {
@@ -73,7 +62,7 @@ uploads_init(struct uploads *uploads, const struct now *now, struct outputs *out
 static uint64_t
 round_trip_us(const struct uploads *uploads)
 {
-	uint64_t us = larger(uploads->sample_us, uploads->farthest_us);
+	uint64_t us = max(uploads->sample_us, uploads->farthest_us);
 
 	return us < RESPONSE_TIME_MAX_US ? us : RESPONSE_TIME_MAX_US;
 }
@@ -106,14 +95,14 @@ rate_so_far(const struct uploads *uploads)
 	uint64_t elapsed_us = uploads->now->mono_us - uploads->period_us;
 
 	return uploads->received_len * SECOND_US /
-	       larger(elapsed_us, horizon_us(uploads) / GROWTH_FACTOR);
+	       max(elapsed_us, horizon_us(uploads) / GROWTH_FACTOR);
 }
 
 static size_t
 window_size(const struct uploads *uploads)
 {
-	uint64_t rate = larger(rate_so_far(uploads), uploads->rate);
-	uint64_t size = larger(rate * horizon_us(uploads) / SECOND_US, WINDOW_SIZE_MIN);
+	uint64_t rate = max(rate_so_far(uploads), uploads->rate);
+	uint64_t size = max(rate * horizon_us(uploads) / SECOND_US, WINDOW_SIZE_MIN);
 
 	return size < WINDOW_SIZE_MAX ? (size_t)size : WINDOW_SIZE_MAX;
 }
@@ -142,7 +131,7 @@ schedule(struct uploads *uploads)
 	uploads->waiting_count = 0;
 	TAILQ_FOREACH(upload, &uploads->queue, entry)
 	{
-		size_t share = smaller(window, upload->size - upload->received);
+		size_t share = min(window, upload->size - upload->received);
 		size_t limit = upload->received + (share < room ? share : (size_t)room);
 
 		uploads->waiting_count += room == 0;
@@ -173,7 +162,7 @@ has_gained(const struct uploads *uploads, uint64_t rate, size_t added, size_t be
 static void
 begin_trial(struct uploads *uploads)
 {
-	uploads->trial_count = smaller(uploads->slot_count, uploads->waiting_count);
+	uploads->trial_count = min(uploads->slot_count, uploads->waiting_count);
 	uploads->slot_count += uploads->trial_count;
 }
 
@@ -212,7 +201,7 @@ adjust_slots(struct uploads *uploads, uint64_t rate)
 	else if (uploads->now->mono_us >= uploads->hold_until_us &&
 		 !has_gained(uploads, rate, 1, 1))
 		begin_trial(uploads);
-	uploads->best_rate = larger(uploads->best_rate, rate);
+	uploads->best_rate = max(uploads->best_rate, rate);
 }
 
 static void
@@ -325,7 +314,7 @@ has_bytes_in_flight(const struct uploads *uploads)
 size_t
 uploads_next_part(struct uploads *uploads, struct upload *upload, size_t len_max)
 {
-	size_t len = smaller(len_max, window_size(uploads) / WINDOW_PART_COUNT);
+	size_t len = min(len_max, window_size(uploads) / WINDOW_PART_COUNT);
 	uint64_t now_us = uploads->now->mono_us;
 	bool samples = now_us >= uploads->sample_at_us;
 
@@ -336,13 +325,13 @@ uploads_next_part(struct uploads *uploads, struct upload *upload, size_t len_max
 		(samples || len > upload->limit - upload->sent))
 		return 0;
 	if (samples) {
-		len = smaller(len, SAMPLE_LEN);
+		len = min(len, SAMPLE_LEN);
 		upload->sampled_us = now_us;
 		upload->is_sampled_alone = !has_bytes_in_flight(uploads);
 		plan_sample(uploads);
 	}
 	upload->busy_at_us = now_us;
-	return smaller(len, upload->limit - upload->sent);
+	return min(len, upload->limit - upload->sent);
 }
 
 bool
@@ -395,7 +384,7 @@ uploads_on_receipt(struct uploads *uploads, struct upload *upload, uint64_t offs
 static uint64_t
 timeout_us(const struct uploads *uploads)
 {
-	uint64_t rate = larger(uploads->best_rate, PERIOD_RATE_MIN);
+	uint64_t rate = max(uploads->best_rate, PERIOD_RATE_MIN);
 	uint64_t needed_us =
 		uploads->best_rate == 0 ? 0 : PERIOD_LEN_MIN * SECOND_US / rate;
 
