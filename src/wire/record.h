@@ -13,7 +13,7 @@
  * no harm to receive a record twice, late, or from a copy of another node's disk.
  */
 
-enum record_kind {
+enum record_kind : uint8_t {
 	RECORD_SHARED = 1, /* a key that any node can write */
 	RECORD_FACT = 2,   /* a key that only its node can write, and that is forgotten
 			      with the node */

@@ -76,7 +76,7 @@ record_view(const struct store *store, const struct record *record)
 {
 	const struct terms *terms = record->terms;
 	struct record_view view = {
-		.kind = (enum record_kind)record->kind,
+		.kind = record->kind,
 		.deleted = record->deleted,
 		.stamp = record->stamp,
 		.writer = record->writer,
@@ -162,8 +162,7 @@ node_key(const struct tree_node *node)
 {
 	const struct record *record = tree_element(node, struct record, node);
 
-	return store_place(
-		space_of((enum record_kind)record->kind), record_key(record));
+	return store_place(space_of(record->kind), record_key(record));
 }
 
 /* --- making --- */
@@ -432,7 +431,7 @@ bool
 store_find_late_delete(const struct store *store, const struct record *record,
 	struct record_view *ret_delete)
 {
-	enum record_kind kind = (enum record_kind)record->kind;
+	enum record_kind kind = record->kind;
 	struct digest digest = store_digest(space_of(kind), record_key(record));
 	struct tomb tomb;
 
@@ -670,7 +669,7 @@ record_new(const struct record_view *view, uint64_t hash)
 		.writer = view->writer,
 		.key_len = (uint16_t)view->key.len,
 		.value_len = (uint32_t)value_len,
-		.kind = (uint8_t)view->kind,
+		.kind = view->kind,
 		.deleted = view->deleted,
 	};
 	memcpy(record->bytes, view->key.data, view->key.len);
@@ -728,7 +727,7 @@ set_terms(struct store *store, struct record *record, const struct record_view *
 static struct tree *
 space_with(struct store *store, const struct record *record)
 {
-	return &store->spaces[space_of((enum record_kind)record->kind)];
+	return &store->spaces[space_of(record->kind)];
 }
 
 /* Notes for programs that they may see this key otherwise. */
@@ -778,7 +777,7 @@ leave(struct store *store, struct record *record)
 	store->ephemeral_size -= ephemeral_size_of(record);
 	store->key_size -= record->key_len;
 	store->key_sum -= record->kind != RECORD_MEMBER ? record->hash : 0;
-	store->live_count[space_of((enum record_kind)record->kind)]--;
+	store->live_count[space_of(record->kind)]--;
 	assert(is_counted(store));
 	if (record->terms != NULL) {
 		heap_cancel(&store->ends, &record->terms->timer);
@@ -827,7 +826,7 @@ put_in_place(struct store *store, struct record *record, struct record *current)
 	store->ephemeral_size += ephemeral_size_of(record);
 	store->key_size += record->key_len;
 	store->key_sum += record->kind != RECORD_MEMBER ? record->hash : 0;
-	store->live_count[space_of((enum record_kind)record->kind)]++;
+	store->live_count[space_of(record->kind)]++;
 	assert(is_counted(store));
 	count_in(store, record, is_to_be_compared(store, record));
 	note_key(store, record);
@@ -891,8 +890,8 @@ end_record(struct store *store, struct record *record)
 	if (record->kind != RECORD_MEMBER &&
 		record->terms->tomb_until_ms > store->now_ms)
 		note_tapped(store, record_key(record), false);
-	store_bury(store, (enum record_kind)record->kind, record_key(record),
-		record->stamp, record->terms->tomb_until_ms);
+	store_bury(store, record->kind, record_key(record), record->stamp,
+		record->terms->tomb_until_ms);
 	drop(store, record);
 }
 

@@ -45,7 +45,7 @@ struct record {
 	struct terms *terms; /* NULL when it has neither end nor owner */
 	uint32_t value_len;
 	uint16_t key_len;
-	uint8_t kind;
+	enum record_kind kind;
 	bool deleted : 1;
 	bool compared : 1;
 	bool noted : 1;  /* its key is in `dirty` */
