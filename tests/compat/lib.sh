@@ -67,6 +67,19 @@ use()
 	bail_out "release $1 is not built: call need first"
 }
 
+# start_linked NAME VERSION [OPTION...]: starts a daemon from a link, which reload_into replaces
+start_linked()
+{
+	ln -sf "$(program "$2" rumord)" "$work/$1.rumord"
+	RUMORD=$work/$1.rumord start "$1" "${@:3}"
+}
+
+# reload_into NAME VERSION: with the output in reload.out
+reload_into()
+{
+	ln -sf "$(program "$2" rumord)" "$work/$1.rumord" && on "$1" reload >"$work/reload.out" 2>&1
+}
+
 # runs NAME VERSION: whether that daemon is the program of that version
 runs()
 {
