@@ -473,6 +473,7 @@ judge_quorum(struct verdict *verdict, const struct figures *figures)
 				   ? REASON_LOST_QUORUM
 				   : REASON_NO_QUORUM;
 
+	/* Refused traffic can reveal an old daemon that has no member record. */
 	report.has_too_old = verdict->texts[REASON_TOO_OLD][0] != '\0';
 	/* A lost quorum is the better explanation. */
 	if (quorum->is_available || !status->synced)
