@@ -144,18 +144,13 @@ on_notice(
 /* --- who is healthy --- */
 
 static bool
-is_running(const struct host *host)
-{
-	return host->node != NULL && !host->stalled;
-}
-
-static bool
 is_healthy(const struct host *host)
 {
 	const struct world *world = host->world;
 
-	if (!is_running(host) || !host_is_synced(host) || host->node->self.is_leaving ||
-		host->loss > 0 || host->bytes_per_s != 0 || host->degraded)
+	if (!host_is_running(host) || !host_is_synced(host) ||
+		host->node->self.is_leaving || host->loss > 0 ||
+		host->bytes_per_s != 0 || host->degraded)
 		return false;
 	for (size_t i = 0; i < world->count; i++)
 		if (i != host->index &&
@@ -189,7 +184,7 @@ is_in_minority(const struct host *host)
 	int balance = 0;
 
 	for (size_t i = 0; i < world->count; i++)
-		if (is_running(world->hosts[i]))
+		if (host_is_running(world->hosts[i]))
 			balance += are_connected(host, world->hosts[i]) ? 1 : -1;
 	return balance < 0;
 }
@@ -202,7 +197,7 @@ is_outvoted(const struct view_check *check, const struct host *viewer, size_t su
 
 	for (size_t i = 0;
 		check->hosts[subject].is_in_minority && i < check->world->count; i++)
-		if (is_running(hosts[i]) && link_is_open(hosts[i], viewer) &&
+		if (host_is_running(hosts[i]) && link_is_open(hosts[i], viewer) &&
 			!are_connected(hosts[i], hosts[subject]))
 			return true;
 	return false;

@@ -53,7 +53,7 @@ is_leaving(const struct host *host)
 static bool
 takes_commands(const struct host *host)
 {
-	return host->node != NULL && !host->stalled && !is_leaving(host);
+	return host_is_running(host) && !is_leaving(host);
 }
 
 /* Returns a host that takes commands, NULL if there is none. The first host is the

@@ -333,7 +333,7 @@ connect_to(struct client *client, struct host *host)
 					? CLIENT_DETACHED
 					: CLIENT_IDLE;
 	}
-	return host->node != NULL && !host->stalled;
+	return host_is_running(host);
 }
 
 void

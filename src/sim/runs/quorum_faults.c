@@ -20,12 +20,6 @@
 
 #define ZONE_COUNT 3
 
-static bool
-is_running(const struct host *host)
-{
-	return host->node != NULL && !host->stalled;
-}
-
 /* --- leaving --- */
 
 void
@@ -40,7 +34,7 @@ static void
 leave(struct quorum_faults *run, struct host *host)
 {
 	do {
-		if (is_running(host) && !run->is_leaving[host->index])
+		if (host_is_running(host) && !run->is_leaving[host->index])
 			quorum_faults_leave(run, host);
 		host = faults_draw_host(&run->faults);
 	} while (faults_one_in(&run->faults, 2));
@@ -138,7 +132,7 @@ wipe(struct quorum_faults *run, struct host *host)
 static void
 back_up(struct quorum_faults *run, struct host *host)
 {
-	if (!run->has_one_list || !is_running(host))
+	if (!run->has_one_list || !host_is_running(host))
 		return;
 	disk_commit(&host->disk);
 	host_save(host);
@@ -194,7 +188,7 @@ forget(struct quorum_faults *run, struct host *host)
 {
 	struct quorum_view view;
 
-	if (!run->has_one_list || !is_running(host))
+	if (!run->has_one_list || !host_is_running(host))
 		return;
 	node_quorum(host->node, &view);
 	if (view.basis == BASIS_VOTERS && view.has_quorum)

@@ -103,7 +103,7 @@ write_somewhere(struct run *run)
 		run->world
 			->hosts[prng_below(&run->chaos.faults.prng, run->world->count)];
 
-	if (host->node != NULL && !host->stalled)
+	if (host_is_running(host))
 		history_write(&run->history, host, &run->chaos.faults.prng);
 }
 

@@ -135,7 +135,7 @@ host_set_clock_rate(struct host *host, double rate)
 {
 	set_mono(host, host_now(host).mono_us);
 	host->clock.rate = rate;
-	if (host->node != NULL && !host->stalled)
+	if (host_is_running(host))
 		traffic_settle(host);
 }
 

@@ -240,6 +240,12 @@ void host_put_back(struct host *host);
 void host_stall(struct host *host);
 void host_resume(struct host *host);
 
+static inline bool
+host_is_running(const struct host *host)
+{
+	return host->node != NULL && !host->stalled;
+}
+
 /* Sets the wall clock to the right time plus an offset. */
 void host_set_clock(struct host *host, int64_t offset_ms);
 
