@@ -109,6 +109,6 @@ probe_check_response_us(const struct probes *probes, const struct probe *probe,
 {
 	uint64_t timeout_us = probes->settings->probe_timeout_us;
 
-	return max(probe->response_us < timeout_us ? probe->response_us : timeout_us,
+	return max(min(probe->response_us, timeout_us),
 		member->rtt_us != 0 ? 2 * member->rtt_low_us : 3 * sender->rtt_low_us);
 }

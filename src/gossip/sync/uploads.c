@@ -64,7 +64,7 @@ round_trip_us(const struct uploads *uploads)
 {
 	uint64_t us = max(uploads->sample_us, uploads->farthest_us);
 
-	return us < RESPONSE_TIME_MAX_US ? us : RESPONSE_TIME_MAX_US;
+	return min(us, RESPONSE_TIME_MAX_US);
 }
 
 static uint64_t
@@ -73,7 +73,7 @@ horizon_us(const struct uploads *uploads)
 	uint64_t us = round_trip_us(uploads);
 	uint64_t growth_us = uploads->farthest_us + QUEUE_GROWTH_US;
 
-	return RECEIPT_DELAY_US + us + (us < growth_us ? us : growth_us);
+	return RECEIPT_DELAY_US + us + min(us, growth_us);
 }
 
 static uint64_t
@@ -351,7 +351,7 @@ take_sample(struct uploads *uploads, uint64_t sample_us)
 {
 	uint64_t most_us = 2 * round_trip_us(uploads) + SAMPLE_STEP_US;
 
-	uploads->sample_us = sample_us < most_us ? sample_us : most_us;
+	uploads->sample_us = min(sample_us, most_us);
 	if (sample_us > most_us)
 		uploads->sample_at_us = 0;
 }
