@@ -534,12 +534,18 @@ fill_room(struct roster *roster, struct now now)
 
 /* --- forgetting --- */
 
+/* The end of an expired death record looks like a `rumor forget`, and arrives when a
+ * long partition heals. A live member refutes it, unless it is cut off just then. So
+ * one that this node has heard stays a remembered peer. */
 static void
 forget(struct roster *roster, struct member *member)
 {
+	bool may_be_running = member_is_live(member) && member->is_proved;
+
 	if (member_is_live(member))
 		set_gone(roster, member, MEMBER_DEAD);
-	remembered_forget(roster->members, member->short_id);
+	if (!may_be_running)
+		remembered_forget(roster->members, member->short_id);
 	members_remove(roster->members, member);
 }
 

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "bench.h"
+#include "gossip/membership/roster.h"
 #include "gossip/request.h"
 #include "run.h"
 
@@ -133,6 +134,33 @@ START_TEST(a_reinstalled_host_replaces_its_namesake)
 }
 END_TEST
 
+START_TEST(a_deleted_record_removes_the_peer_unless_it_may_be_running)
+{
+	static const struct {
+		bool is_live;
+		bool was_heard;
+		size_t missing_count;
+	} cases[] = {{true, true, 1}, {true, false, 0}, {false, true, 0}};
+
+	bench_join_up_to(&bench, 3);
+
+	struct member *member = bench_member(&bench, 3);
+	struct member before = *member;
+
+	member->is_proved = cases[_i].was_heard;
+	if (!cases[_i].is_live)
+		bench_bury(&bench, 3, MEMBER_DEAD);
+	roster_take(&bench.node->roster,
+		&(struct record_view){.kind = RECORD_MEMBER,
+			.deleted = true,
+			.key = bytes_of(before.id, NODE_ID_SIZE)},
+		false, bench_now(&bench));
+	ck_assert_ptr_null(bench_member(&bench, 3));
+	ck_assert_uint_eq(count(PEER_LIVE), 1);
+	ck_assert_uint_eq(count(PEER_MISSING), cases[_i].missing_count);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -147,5 +175,7 @@ main(void)
 	tcase_add_test(tcase, a_node_that_is_alone_keeps_its_expired_peers);
 	tcase_add_test(tcase, peers_do_not_age_while_the_node_waits_for_them);
 	tcase_add_test(tcase, a_reinstalled_host_replaces_its_namesake);
+	tcase_add_loop_test(tcase,
+		a_deleted_record_removes_the_peer_unless_it_may_be_running, 0, 3);
 	return run_suite(suite);
 }
