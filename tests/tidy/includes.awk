@@ -25,7 +25,9 @@ function read_header(line,    name, words)
 		name = substr(line, RSTART, RLENGTH)
 		sub(/^.*[ \t]/, "", name)
 		declare(name)
-	} else if (match(line, /^(struct|enum|union) [a-z_0-9]+ \{/)) {
+		if (substr(line, RSTART + RLENGTH, 1) == "(")
+			takes_arguments[name] = 1
+	} else if (match(line, /^(struct|enum|union) [a-z_0-9]+( : [a-z_0-9]+)? \{/)) {
 		split(line, words, " ")
 		declare(words[1] " " words[2])
 		is_enum = words[1] == "enum"
@@ -73,7 +75,8 @@ function use(name,    one)
 }
 
 # The names in a line. Whoever only has a pointer to a struct does not use it, and a field
-# that is followed is taken for a struct of that name.
+# that is followed is taken for a struct of that name. A macro with arguments is only used
+# where it is called.
 function read_use(line,    word, rest, count, list, i)
 {
 	while (match(line, /[A-Za-z_][A-Za-z_0-9]*/)) {
@@ -92,7 +95,8 @@ function read_use(line,    word, rest, count, list, i)
 		} else if (line ~ /^->/) {
 			mentioned[home_of("struct " word)] = 1
 		}
-		use(word)
+		if (!(word in takes_arguments) || line ~ /^\(/)
+			use(word)
 	}
 }
 
