@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "sim/runs/rescue.h"
 
+#include <stdio.h>
 #include <stdlib.h>
-
-#include <sodium.h>
 
 #include "base/address.h"
 #include "base/bytes.h"
@@ -108,7 +107,8 @@ rescue_forget_voter(struct host *host, const struct voter_view *voter)
 {
 	char id[2 * sizeof(voter->id) + 1];
 
-	sodium_bin2hex(id, sizeof(id), voter->id, sizeof(voter->id));
+	for (size_t i = 0; i < sizeof(voter->id); i++)
+		snprintf(id + 2 * i, 3, "%02x", voter->id[i]);
 	/* The node refuses if the voter has returned meanwhile. */
 	(void)host_ask(
 		host, (struct input){.kind = INPUT_FORGET,
