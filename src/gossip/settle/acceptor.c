@@ -6,6 +6,7 @@
 
 #include "base/now.h"
 #include "format/lease_terms.h"
+#include "gossip/membership/loss.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/probe.h"
 #include "gossip/settle/host.h"
@@ -309,6 +310,22 @@ abstains(const struct inquiry *inquiry)
 						!inquiry_names_lease(inquiry));
 }
 
+/* A proposer that loses most inbound packets hears the voters often enough to ask, and
+ * would keep the key from all others. A healthy one responds to the probe, and asks
+ * again. */
+static bool
+may_be_deaf(const struct inquiry *inquiry)
+{
+	const struct quorum_host *host = inquiry->host;
+
+	if (!inquiry->asker->is_unanswered ||
+		loss_is_possible(host->loss, host->now->mono_us))
+		return false;
+	(void)probes_find(
+		host->probes, inquiry->asker, PROBE_INTERVAL_US, host->now->mono_us);
+	return true;
+}
+
 /* A lossy writer takes seconds for an attempt, and its release is mostly lost. So the
  * holder of an old reservation is probed, and loses it to a rival with a better link.
  * Safety rests on the ballots alone. */
@@ -372,7 +389,7 @@ on_ask(struct inquiry *inquiry)
 		contest_reservation(inquiry);
 	if (answer != PROMISE_GIVEN)
 		return answer;
-	if (abstains(inquiry) || ballot >= HLC_STAMP_MAX)
+	if (abstains(inquiry) || ballot >= HLC_STAMP_MAX || may_be_deaf(inquiry))
 		return PROMISE_REFUSED;
 	answer = has_to_yield(inquiry) ? PROMISE_BUSY : inquiry_check_free(inquiry);
 	if (answer != PROMISE_GIVEN)

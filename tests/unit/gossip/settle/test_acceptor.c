@@ -251,6 +251,15 @@ END_TEST
 
 /* --- half-broken proposers --- */
 
+START_TEST(a_proposer_that_responds_to_no_probe_reserves_nothing)
+{
+	lone_member(4)->is_unanswered = true;
+	ck_assert_int_eq(lone_ask(4, SETTLE_LOCK, 10), PROMISE_REFUSED);
+	lone_member(4)->is_unanswered = false;
+	ck_assert_int_eq(lone_ask(4, SETTLE_LOCK, 10), PROMISE_GIVEN);
+}
+END_TEST
+
 START_TEST(only_a_lossy_writer_loses_its_reservation_to_a_rival)
 {
 	ck_assert_int_eq(lone_ask(4, SETTLE_ASK, 10), PROMISE_GIVEN);
@@ -345,6 +354,7 @@ main(void)
 	tcase_add_test(rules, a_voter_never_returns_to_an_earlier_list);
 	tcase_add_test(rules, a_voter_promises_nothing_while_a_rival_list_has_a_quorum);
 	tcase_add_test(rules, a_voter_that_has_lost_writes_has_no_vote);
+	tcase_add_test(rules, a_proposer_that_responds_to_no_probe_reserves_nothing);
 	tcase_add_test(rules, only_a_lossy_writer_loses_its_reservation_to_a_rival);
 	tcase_add_test(rules, a_lossy_holder_keeps_its_lease);
 	tcase_add_loop_test(
