@@ -237,6 +237,9 @@ note(struct history *history, const struct host *host, const struct entry *entry
 		&history->entry_size, sizeof(*history->entries));
 	history->entries[history->entry_count] = *entry;
 	history->last[entry->key] = history->entry_count;
+	run_log_note(history->log, "%s %s %s: write %zu", host->name,
+		entry->deletes ? "deletes" : "sets", history->names[entry->key],
+		history->entry_count);
 }
 
 static enum err
@@ -583,6 +586,9 @@ follow_key(struct history *history, const struct host *host, unsigned key)
 	number = history_find(history, key, shown->item.version);
 	if (number == 0)
 		return true;
+	if (number != held->entry)
+		run_log_note(history->log, "%s shows %s: write %zu", host->name,
+			history->names[key], number);
 	if (is_late(history, host, &history->entries[number]))
 		return history_fail(history, host, key, "is visible after expiry");
 	if (held->entry != 0 && !may_follow(history, host, &history->entries[number]))

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "sim/checks/view_check.h"
 
+#include <stdcountof.h>
 #include <stdlib.h>
 
 #include "base/bytes.h"
@@ -136,9 +137,20 @@ static void
 on_notice(
 	struct observer *observer, const struct host *host, const struct notice *notice)
 {
+	static const char *const states[] = {
+		[NOTICE_MEMBER_JOINED] = "alive",
+		[NOTICE_MEMBER_SUSPECT] = "suspect",
+		[NOTICE_MEMBER_REFUTED] = "alive again",
+		[NOTICE_MEMBER_DEAD] = "dead",
+		[NOTICE_MEMBER_LEFT] = "left",
+	};
+	struct view_check *check = (struct view_check *)observer;
+
+	if (notice->kind < countof(states) && states[notice->kind] != NULL)
+		run_log_note(check->log, "%s sees %s as %s", host->name, notice->member,
+			states[notice->kind]);
 	if (notice->kind == NOTICE_SYNCED && notice->member[0] != '\0')
-		check_synced((struct view_check *)observer, host,
-			world_index(notice->member));
+		check_synced(check, host, world_index(notice->member));
 }
 
 /* --- who is healthy --- */

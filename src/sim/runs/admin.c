@@ -173,9 +173,11 @@ forget_members(struct admin *admin, struct host *host, unsigned one_in)
 		struct bytes name = bytes_of_string(admin->world->hosts[i]->name);
 
 		/* The node refuses if it knows only live members of that name. */
-		if (draw(admin, one_in) == 0)
-			(void)host_ask(host,
-				(struct input){.kind = INPUT_FORGET, .key = name});
+		if (draw(admin, one_in) == 0 &&
+			host_ask(host, (struct input){.kind = INPUT_FORGET,
+					       .key = name}) == ERR_OK)
+			run_log_note(admin->chaos->faults.log, "%s forgets %s",
+				host->name, admin->world->hosts[i]->name);
 	}
 }
 

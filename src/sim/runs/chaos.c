@@ -92,6 +92,7 @@ chaos_init(struct chaos *chaos, struct history *history, uint64_t seed)
 {
 	*chaos = (struct chaos){
 		.faults = {.world = history->world,
+			.log = history->log,
 			.notify = on_fault,
 			.context = history},
 		.history = history,
@@ -251,6 +252,7 @@ chaos_heal(struct chaos *chaos)
 {
 	struct world *world = chaos->faults.world;
 
+	run_log_note(chaos->faults.log, "the faults end");
 	paths_clear(&world->paths);
 	world->paths.usual.loss = 0;
 	for (size_t i = 0; i < world->count; i++) {

@@ -221,6 +221,7 @@ fault_power_cut(struct faults *faults)
 void
 faults_replace_disk(struct faults *faults, struct host *host, struct disk *disk)
 {
+	faults_note(faults, host, disk == NULL ? "is wiped" : "gets a copy of a disk");
 	notify(faults, FAULT_IMMINENT, host);
 	host_replace_disk(host, disk);
 	notify(faults, FAULT_REPLACED, host);
@@ -230,6 +231,7 @@ faults_replace_disk(struct faults *faults, struct host *host, struct disk *disk)
 void
 faults_lose_journal(struct faults *faults, struct host *host)
 {
+	faults_note(faults, host, "loses its journal");
 	notify(faults, FAULT_IMMINENT, host);
 	host_lose_journal(host);
 	notify(faults, FAULT_REPLACED, host);
@@ -301,6 +303,7 @@ put_back(struct faults *faults, struct host *host)
 {
 	uint64_t id = short_id_of(host->disk.identity.id);
 
+	faults_note(faults, host, "returns to its snapshot");
 	notify(faults, FAULT_IMMINENT, host);
 	host_put_back(host);
 	if (short_id_of(host->disk.identity.id) != id)
@@ -398,14 +401,20 @@ fault_block_streams(struct faults *faults)
 }
 
 static struct path *
-draw_path(struct faults *faults)
+draw_path(struct faults *faults, const char *what)
 {
 	/* One by one: arguments may be evaluated in any order. */
 	const struct host *to = faults_draw_host(faults);
 	const struct host *from = draw_any_host(faults);
 
-	if (!faults_is_bad(faults, from->index) && faults_one_in(faults, 2))
-		return paths_own(&faults->world->paths, to->index, from->index);
+	if (!faults_is_bad(faults, from->index) && faults_one_in(faults, 2)) {
+		const struct host *bad = to;
+
+		to = from;
+		from = bad;
+	}
+	run_log_note(faults->log, "fault: the path from %s to %s %s", from->name,
+		to->name, what);
 	return paths_own(&faults->world->paths, from->index, to->index);
 }
 
@@ -419,7 +428,7 @@ set_cut(const struct faults *faults, size_t a, size_t b, bool cut)
 void
 fault_one_way_path(struct faults *faults)
 {
-	struct path *path = draw_path(faults);
+	struct path *path = draw_path(faults, "is cut or restored");
 
 	path->cut = !path->cut;
 }
@@ -432,6 +441,8 @@ fault_partial_partition(struct faults *faults)
 	size_t middle = draw_any_host(faults)->index;
 	bool cut = faults_draw(faults, 2) == 0;
 
+	faults_note(faults, faults->world->hosts[middle],
+		cut ? "is between two sides" : "is no longer between two sides");
 	for (size_t a = 0; a < middle; a++)
 		for (size_t b = middle + 1; b < faults->world->count; b++)
 			set_cut(faults, a, b, cut);
@@ -469,7 +480,7 @@ fault_bridge(struct faults *faults)
 void
 fault_clog(struct faults *faults)
 {
-	struct path *path = draw_path(faults);
+	struct path *path = draw_path(faults, "is clogged");
 
 	path->clogged_until_us =
 		faults->world->network.now_us + faults_draw(faults, 3 * SECOND_US);
@@ -491,8 +502,10 @@ fault_bandwidth(struct faults *faults)
 {
 	static const uint64_t bandwidths[] = {0, 0, 20000, 200000};
 	uint64_t bandwidth = bandwidths[faults_draw(faults, 4)];
+	struct host *host = faults_draw_host(faults);
 
-	faults_draw_host(faults)->bytes_per_s = bandwidth;
+	faults_note(faults, host, bandwidth > 0 ? "is throttled" : "is not throttled");
+	host->bytes_per_s = bandwidth;
 }
 
 void

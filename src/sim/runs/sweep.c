@@ -400,7 +400,7 @@ sweep_run(const struct options *options, uint64_t seed, struct sweep_result *ret
 		.world = chaos_world(options, seed),
 	};
 
-	run.log.world = run.world;
+	run.log = (struct run_log){.world = run.world, .is_verbose = options->verbose};
 	history_init(&run.history, run.world, &run.log);
 	run.history.forgets = run.world->settings.forget_after_ms * MS_US <
 			      options->duration_us + HEAL_TIME_US;

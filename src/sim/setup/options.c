@@ -350,6 +350,7 @@ static const struct option {
 	{"--ways", "", NULL, ON(BROADCAST) | ON(SHOCK), {VALUE(read_flag, ways)}, "print the path of each run's slowest write"},
 	{"--doubling", "", NULL, ON(BROADCAST), {VALUE(read_flag, doubling)}, "print when 2, 4, 8, ... nodes had the slowest write"},
 	{"--no-operator", "", NULL, ON(SWEEP), {VALUE(read_flag, no_operator)}, "faults only: no operator actions or durable writes"},
+	{"--verbose", "", NULL, ON(SWEEP), {VALUE(read_flag, verbose)}, "print faults, writes and member states as they occur"},
 	{"--verbose", "", NULL, ON(QUORUM), {VALUE(read_flag, verbose)}, "print faults, voter lists and results as they occur"},
 	{"--json", "", NULL, ON_ALL, {VALUE(read_flag, json)}, "print one JSON object per row"},
 	{"--columns", "LIST", NULL, ON_NETWORK, {ALL(read_columns)}, "print only these columns of the table"},
