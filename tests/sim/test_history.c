@@ -217,9 +217,17 @@ set_fact(struct prng *prng)
 		 entry->deletes || entry->life_us != 0);
 }
 
+/* The history looks at a host before each of its inputs. */
+static void
+give_all_an_input(void)
+{
+	scene_write(world, 4, "other", "", 0);
+	world_run(world, 10 * MS_US);
+}
+
 /* The second host is taken to have held a newer fact than it shows. In the second case
- * it does not know the writer of that. */
-START_TEST(a_fact_may_go_back_only_where_its_writer_is_forgotten)
+ * it does not know the first writer of that, but still knows the writer of its copy. */
+START_TEST(a_fact_must_not_go_back_while_its_writer_is_known)
 {
 	struct prng prng;
 
@@ -231,15 +239,60 @@ START_TEST(a_fact_may_go_back_only_where_its_writer_is_forgotten)
 	set_fact(&prng);
 	history.held[1][HISTORY_SHARED_COUNT].entry = history.entry_count;
 	history.entries[history.entry_count].writer += (uint64_t)_i;
-	/* Gives it an input before it can declare the first host dead. */
-	scene_write(world, 2, "other", "", 0);
-	world_run(world, 10 * MS_US);
-	if (_i == 0)
-		expect_fault(history_check(&history), "on n1 reverted");
-	else
-		ck_assert_msg(history_check(&history), "%s", run_log.fault);
-	ck_assert_uint_eq(
-		run_log.cases.counts[EXEMPT_REVERT_OWNER_FORGOTTEN], (uint64_t)_i);
+	give_all_an_input();
+	expect_fault(history_check(&history), "on n1 reverted");
+}
+END_TEST
+
+static void
+apply(struct store *store, struct record_view view)
+{
+	ck_assert_int_eq(
+		store_apply(store, &view, store_hash(store, &view)), STORE_APPLIED);
+}
+
+static struct record_view
+fact_on(const struct host *host)
+{
+	const struct store *store = &host->node->store;
+
+	return record_view(
+		store, store_find(store, SPACE_KEYS,
+			       bytes_of_string(history.names[HISTORY_SHARED_COUNT])));
+}
+
+/* The third host adopts a fact, and the second one forgets it. The fourth has an older
+ * value, whose writer is still known. */
+START_TEST(a_fact_may_go_back_once_the_node_that_adopted_it_is_forgotten)
+{
+	const struct member *adopter = world->hosts[2]->node->members.self;
+	struct store *store = &world->hosts[1]->node->store;
+	struct record_view adopted;
+	struct prng prng;
+
+	prng_init(&prng, 1);
+	history.forgets = true;
+	set_fact(&prng);
+	world_run(world, SECOND_US);
+	world->hosts[3]->side = 1;
+	set_fact(&prng);
+	world_run(world, SECOND_US / 4);
+	ck_assert(history_check(&history));
+	adopted = fact_on(world->hosts[0]);
+	adopted.writer = adopter->short_id;
+	adopted.stamp++;
+	apply(store, adopted);
+	give_all_an_input();
+	apply(store, (struct record_view){.kind = RECORD_MEMBER,
+			     .deleted = true,
+			     .stamp = adopter->stamp + 1,
+			     .key = bytes_of(adopter->id, NODE_ID_SIZE)});
+	/* The first input drops the fact, and the history sees that at the second. */
+	give_all_an_input();
+	give_all_an_input();
+	apply(store, fact_on(world->hosts[3]));
+	ck_assert_msg(history_check(&history), "%s", run_log.fault);
+	ck_assert_uint_eq(run_log.cases.counts[EXEMPT_REVERT_OWNER_FORGOTTEN], 1);
 }
 END_TEST
 
@@ -270,10 +323,8 @@ static void
 bring_back_older(struct host *host, struct entry newer)
 {
 	struct store *store = &host->node->store;
-	struct record_view view = add_older(store, newer);
 
-	ck_assert_int_eq(
-		store_apply(store, &view, store_hash(store, &view)), STORE_APPLIED);
+	apply(store, add_older(store, newer));
 }
 
 static void
@@ -386,7 +437,9 @@ main(void)
 	tcase_add_test(tcase, what_a_host_loses_before_anybody_has_it_is_excused);
 	tcase_add_test(tcase, a_fact_that_is_lost_after_it_got_a_new_stamp_is_excused);
 	tcase_add_loop_test(
-		tcase, a_fact_may_go_back_only_where_its_writer_is_forgotten, 0, 2);
+		tcase, a_fact_must_not_go_back_while_its_writer_is_known, 0, 2);
+	tcase_add_test(
+		tcase, a_fact_may_go_back_once_the_node_that_adopted_it_is_forgotten);
 	tcase = add_case(suite, "disks");
 	tcase_add_checked_fixture(tcase, setup_with_disks, teardown);
 	tcase_add_loop_test(

@@ -68,6 +68,22 @@ on_noticed(
 		history_replace(history, host);
 }
 
+/* A fact ends with the node that wrote this copy of it, which may have adopted it. */
+static void
+follow_writer(struct history *history, const struct host *host, unsigned key)
+{
+	const struct store *store = &host->node->store;
+	struct holding *held = &history->held[host->index][key];
+	const struct record *copy =
+		store_find(store, SPACE_KEYS, bytes_of_string(history->names[key]));
+
+	if (copy != NULL)
+		held->writer = copy->writer;
+	else if (held->writer == 0)
+		held->writer = history->entries[held->entry].writer;
+	held->is_dropped |= owners_find(&store->owners, held->writer) == NULL;
+}
+
 /* A forgotten member may be known again after the next input. */
 static void
 on_seen(struct observer *observer, const struct host *host, const struct host *peer,
@@ -79,15 +95,10 @@ on_seen(struct observer *observer, const struct host *host, const struct host *p
 	(void)bytes;
 	if (sight != SIGHT_BEGUN)
 		return;
-	for (unsigned key = HISTORY_SHARED_COUNT; key < HISTORY_KEY_COUNT; key++) {
-		struct holding *held = &history->held[host->index][key];
-
-		if (held->entry != 0 &&
+	for (unsigned key = HISTORY_SHARED_COUNT; key < HISTORY_KEY_COUNT; key++)
+		if (history->held[host->index][key].entry != 0 &&
 			(history->forgets || history->has_forgotten_owner[key]))
-			held->is_dropped |=
-				owners_find(&host->node->store.owners,
-					history->entries[held->entry].writer) == NULL;
-	}
+			follow_writer(history, host, key);
 }
 
 void

@@ -67,6 +67,7 @@ struct holding {
 	size_t entry;     /* its number, 0 = none that is known */
 	bool stands;      /* false when the host only has a tombstone for it */
 	bool is_dropped;  /* the host has since forgotten the writer of this fact */
+	uint64_t writer;  /* of the host's last copy of this fact; 0 if not known yet */
 	uint64_t ends_us; /* when the host expires it; 0 for never or unknown */
 };
 
