@@ -112,18 +112,21 @@ is_outlived_leave(
 }
 
 /* This node need not have heard a restored instance. But only a host that was away
- * meanwhile still has the old record. One that was paused even forwards it as news. */
+ * meanwhile still has the old record. One that was paused even forwards it as news. If
+ * this node has forgotten that host, it is unknown at first, and then new. */
 static bool
 is_credible_leave(const struct hearsay *hearsay, const struct member *subject,
 	const struct member *sender, uint64_t now_us)
 {
-	bool was_away = sender != NULL && (sender->state == MEMBER_DEAD ||
-						  has_just_returned(sender, now_us));
-
-	return is_leave(hearsay) &&
-	       (sender == subject ||
-		       (hearsay->is_broadcast ? !was_away
-					      : has_stayed_alive(sender, now_us)));
+	if (!is_leave(hearsay) || sender == NULL)
+		return false;
+	if (sender == subject)
+		return true;
+	if (hearsay->is_broadcast)
+		return sender->state != MEMBER_DEAD &&
+		       !has_just_returned(sender, now_us);
+	return has_stayed_alive(sender, now_us) &&
+	       now_us - sender->added_us >= RETURNING_US;
 }
 
 bool

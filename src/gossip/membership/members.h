@@ -51,6 +51,7 @@ struct member {
 	unsigned unrefuted_count; /* deaths that it was sent since its last record */
 	unsigned challenges; /* a bit for each kind of probes_challenge() that runs */
 	uint64_t credible_until_us; /* a death that it had sent has just proved true */
+	uint64_t added_us;          /* when this node learned of it */
 	uint64_t returned_us; /* when it was last dead and became alive; 0 = never */
 	uint64_t refutes_until_us; /* see hearsay_doubt_return() */
 

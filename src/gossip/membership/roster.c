@@ -645,7 +645,9 @@ take_other(struct roster *roster, const struct record_view *view,
 	assert(member != roster->members->self);
 	if (has_started)
 		mass_join_note(roster->members, now.mono_us);
-	if (known != NULL && !is_live && info->claim == CLAIM_ALIVE)
+	if (known == NULL)
+		member->added_us = now.mono_us;
+	else if (!is_live && info->claim == CLAIM_ALIVE)
 		member->returned_us = now.mono_us;
 	/* Two processes with one id have to hear of each other, and others reach only
 	 * one of them. */

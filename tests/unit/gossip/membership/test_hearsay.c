@@ -71,6 +71,7 @@ END_TEST
 
 START_TEST(a_recent_leave_is_doubted_only_from_a_returning_sender)
 {
+	pass_ms(5000);
 	hear((struct word){.about = 4, .claim = CLAIM_LEFT, .is_read = true});
 	ck_assert_int_eq(state_of(4), MEMBER_LEFT);
 	bench_bury(&bench, 6, MEMBER_DEAD);
@@ -86,10 +87,30 @@ START_TEST(a_recent_leave_is_doubted_only_from_a_returning_sender)
 }
 END_TEST
 
+/* A sender that was away for long has been forgotten, and returns as a new member. */
+START_TEST(a_leave_is_doubted_from_a_sender_that_was_forgotten)
+{
+	pass_ms(5000);
+	bench_bury(&bench, 6, MEMBER_DEAD);
+	ck_assert_int_eq(
+		roster_forget(roster, bench_member(&bench, 6), bench_now(&bench)),
+		ERR_OK);
+	hear_alive(6);
+	pass_ms(4900);
+	hear((struct word){.about = 3, .claim = CLAIM_LEFT, .is_read = true});
+	ck_assert_int_eq(state_of(3), MEMBER_ALIVE);
+	ck_assert_int_eq(told(3).claim, CLAIM_LEFT);
+	pass_ms(100);
+	hear((struct word){.about = 4, .claim = CLAIM_LEFT, .is_read = true});
+	ck_assert_int_eq(state_of(4), MEMBER_LEFT);
+}
+END_TEST
+
 START_TEST(a_leave_is_doubted_if_the_instance_was_heard_long_after_it)
 {
 	struct word leave = {.about = 2, .claim = CLAIM_LEFT, .is_read = _i != 0};
 
+	pass_ms(5000);
 	bench_tell(&bench, 2, &(struct message){.type = MESSAGE_PRUNE});
 	leave.age_ms = 5100;
 	hear(leave);
@@ -345,6 +366,7 @@ main(void)
 	tcase_add_test(tcase, a_doubtful_death_that_is_true_is_stored_in_the_end);
 	tcase_add_test(tcase, a_sender_is_doubted_for_five_seconds_after_its_return);
 	tcase_add_test(tcase, a_recent_leave_is_doubted_only_from_a_returning_sender);
+	tcase_add_test(tcase, a_leave_is_doubted_from_a_sender_that_was_forgotten);
 	tcase_add_test(tcase, a_recent_return_is_believed);
 	tcase_add_test(tcase, an_old_return_is_a_death_for_its_subject_and_sender);
 	tcase_add_test(tcase, a_refutation_that_looks_old_is_believed);
