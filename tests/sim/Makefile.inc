@@ -51,6 +51,7 @@ SMALL_SIM_TESTS = \
 	tests/sim/test_old_returns \
 	tests/sim/test_one_way \
 	tests/sim/test_order \
+	tests/sim/test_outcome_check \
 	tests/sim/test_partial_mesh \
 	tests/sim/test_replication \
 	tests/sim/test_restart \
@@ -123,6 +124,7 @@ tests_sim_test_memory_LDADD = $(SIM_LIBS)
 tests_sim_test_old_returns_LDADD = $(SIM_LIBS)
 tests_sim_test_one_way_LDADD = $(SIM_LIBS)
 tests_sim_test_order_LDADD = $(SIM_LIBS)
+tests_sim_test_outcome_check_LDADD = $(SIM_LIBS)
 tests_sim_test_reconcile_LDADD = $(SIM_LIBS)
 tests_sim_test_partial_mesh_LDADD = $(SIM_LIBS)
 tests_sim_test_restart_LDADD = $(SIM_LIBS)

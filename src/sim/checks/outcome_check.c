@@ -31,15 +31,54 @@ follow(struct outcome_check *check, const struct host *host)
 	return state;
 }
 
+static uint64_t *
+unknown_us_of(const struct outcome_check *check, const struct host *host,
+	const struct host *subject)
+{
+	return &check->unknown_us[host->index * check->host_count_max + subject->index];
+}
+
+/* NULL unless the host has a member record of the subject's last instance. */
+static const struct owner *
+find_instance(const struct host *host, const struct host *subject)
+{
+	if (host->node == NULL)
+		return NULL;
+	return owners_find(&host->node->store.owners, subject->settings.identity.start);
+}
+
+/* A host can forget a member and hear of it again between two looks. */
+static void
+note_forgotten(struct outcome_check *check, const struct host *host)
+{
+	const struct world *world = host->world;
+	struct outcome_host *state = &check->hosts[host->index];
+
+	if (host->node == NULL ||
+		state->freed_count == host->node->store.freed_member_count)
+		return;
+	state->freed_count = host->node->store.freed_member_count;
+	for (size_t i = 0; i < world->count; i++) {
+		const struct owner *owner = find_instance(host, world->hosts[i]);
+
+		if (owner == NULL || owner->is_over)
+			*unknown_us_of(check, host, world->hosts[i]) =
+				world->network.now_us;
+	}
+}
+
 static void
 on_sight(struct observer *observer, const struct host *host, const struct host *peer,
 	enum sight sight, struct bytes bytes)
 {
+	struct outcome_check *check = (struct outcome_check *)observer;
+
 	(void)peer;
 	(void)bytes;
 	if (sight == SIGHT_RECEIVED || sight == SIGHT_HEARD)
-		follow((struct outcome_check *)observer, host)->received_us =
-			host->world->network.now_us;
+		follow(check, host)->received_us = host->world->network.now_us;
+	if (sight == SIGHT_ENDED)
+		note_forgotten(check, host);
 }
 
 void
@@ -114,21 +153,17 @@ static void
 check_hidden(struct outcome_check *check, const struct host *host,
 	const struct host *subject, uint64_t since_us)
 {
-	uint64_t *unknown_us = &check->unknown_us[host->index * check->host_count_max +
-						  subject->index];
+	uint64_t *unknown_us = unknown_us_of(check, host, subject);
+	const struct owner *owner = find_instance(host, subject);
 	uint64_t now_us = host->world->network.now_us;
-	uint64_t start = subject->settings.identity.start;
-	const struct owner *owner;
 
-	if (host->node == NULL ||
-		members_find_start(&host->node->members, start) == NULL)
+	if (owner == NULL)
 		*unknown_us = now_us;
-	if (now_us - since_us < DEAF_US || now_us - *unknown_us < DEAF_US ||
+	if (owner == NULL || now_us - since_us < DEAF_US ||
+		now_us - *unknown_us < DEAF_US ||
 		now_us - check->hosts[host->index].unhealthy_us < DEAF_US)
 		return;
-	owner = owners_find(&host->node->store.owners, start);
-	if (!run_log_check(
-		    check->log, RULE_DEAF_HIDDEN, owner == NULL || !owner->is_live))
+	if (!run_log_check(check->log, RULE_DEAF_HIDDEN, !owner->is_live))
 		run_log_fail(check->log,
 			"%s shows the keys of %s, which receives nothing", host->name,
 			subject->name);

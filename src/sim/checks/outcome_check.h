@@ -23,6 +23,7 @@ struct outcome_host {
 	uint64_t id;           /* its last short ID */
 	uint64_t received_us;  /* or when it started */
 	uint64_t unhealthy_us; /* when it last was */
+	uint64_t freed_count;  /* of member records, when they were last checked */
 
 	/* For its quorum writes and its locks. */
 	uint64_t result_us[2];  /* of the last one that did not time out */
