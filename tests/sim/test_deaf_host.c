@@ -114,6 +114,18 @@ START_TEST(a_lossy_host_that_goes_deaf_dies_within_15_s)
 }
 END_TEST
 
+/* Stalls or packet loss have made it patient, and nothing can reassure it now. */
+START_TEST(a_deaf_host_with_poor_health_hides_the_others_within_20_s)
+{
+	size_t count = counts[_i % (int)countof(counts)];
+
+	start(count, (uint64_t)_i, (struct path){.cut = true});
+	health_worsen(&bad->node->probes.health, bad->settings.health_max);
+	run_for(20 * SECOND_US);
+	ck_assert_uint_eq(members_other_live_count(&bad->node->members), 0);
+}
+END_TEST
+
 /* Earlier failures must not add up, so this happens again and again. */
 START_TEST(a_host_that_sends_may_be_deaf_for_4_s)
 {
@@ -207,6 +219,9 @@ main(void)
 	tcase_add_loop_test(core, a_deaf_host_dies_once_within_15_s_and_returns_at_once,
 		0, 2 * countof(counts));
 	tcase_add_loop_test(core, a_lossy_host_that_goes_deaf_dies_within_15_s, 0, 36);
+	tcase_add_loop_test(core,
+		a_deaf_host_with_poor_health_hides_the_others_within_20_s, 0,
+		2 * countof(counts));
 	tcase_add_loop_test(core, a_host_that_sends_may_be_deaf_for_4_s, 1, 3);
 	tcase_add_loop_test(core, a_host_that_receives_only_tcp_stays_alive, 0, 6);
 	tcase_add_loop_test(core,

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "gossip/membership/mass_failure.h"
 
+#include "base/min_max.h"
 #include "gossip/membership/health.h"
 #include "gossip/membership/mass_join.h"
 #include "gossip/membership/members.h"
@@ -14,6 +15,9 @@
 
 /* So many members must be gone for a failure to be large. */
 #define LARGE_COUNT 8
+
+/* Even a node that loses most of its packets hears somebody within this time. */
+#define ALONE_US (5 * SECOND_US)
 
 static size_t
 suspect_count(const struct probes *probes)
@@ -105,6 +109,19 @@ mass_failure_may_follow(const struct probes *probes, const struct probe *probe)
 	return count < health_share(&probes->health, SILENT_COUNT_MAX);
 }
 
+/* Only responses improve the local health, so a node that is cut off would search at
+ * its slowest pace for minutes. */
+static void
+reset_health_if_alone(struct probes *probes, uint64_t now_us)
+{
+	uint64_t since_us = max(probes->members->heard_us, probes->stalled_us);
+
+	if (probes->health.score == 0 || now_us - since_us < ALONE_US)
+		return;
+	probes->health.score = 0;
+	probes->round_at_us = now_us;
+}
+
 /* A random search finds the last members late. Each has neighbours on the rings, which
  * have also measured it. Further rings wait, as they would repeat most of the work. */
 void
@@ -112,6 +129,7 @@ mass_failure_tick(struct probes *probes, const struct overlay *overlay, uint64_t
 {
 	size_t ring_count = suspect_count(probes) == 0 ? overlay->ring_count : 1;
 
+	reset_health_if_alone(probes, now_us);
 	if (!mass_failure_is_searching(probes, now_us) ||
 		probes->live_count_before < probes->members->live_count)
 		probes->live_count_before = probes->members->live_count;

@@ -42,6 +42,7 @@ void mass_failure_on_retry(
 void mass_failure_on_failed(
 	struct probes *probes, const struct probe *probe, uint64_t now_us);
 
-/* Probes the silent ring neighbours during a search. */
+/* Probes the silent ring neighbours during a search, and restores the pace of a node
+ * that hears nobody. */
 void mass_failure_tick(
 	struct probes *probes, const struct overlay *overlay, uint64_t now_us);
