@@ -55,7 +55,8 @@ key_history_read(struct key_history *history, struct bytes bytes, struct now now
 		history->graces.items[i].is_restored = true;
 	if (history->graces.count > 0)
 		history->downtime_ms = downtime_ms;
-	while (history->arrival_count < KEY_COUNT_MAX && reader_left(&reader) >= 16) {
+	while (history->arrival_count < KEY_COUNT_MAX &&
+		reader_left(&reader) >= KEY_ARRIVAL_SIZE) {
 		struct key_arrival *arrival =
 			&history->arrivals[history->arrival_count++];
 

@@ -23,10 +23,13 @@
 
 #define KEY_HISTORY_COUNT_MAX 64
 
+/* The encoded name and age of a key. */
+#define KEY_ARRIVAL_SIZE (2 * sizeof(uint64_t))
+
 /* The longest result of key_history_write(). */
 #define KEY_HISTORY_SIZE_MAX                                                     \
 	(10 + 8 * KEY_HISTORY_COUNT_MAX + GRACES_SIZE_MAX + FORGOTTEN_SIZE_MAX + \
-		16 * KEY_COUNT_MAX)
+		KEY_ARRIVAL_SIZE * KEY_COUNT_MAX)
 
 struct key_arrival {
 	uint64_t name;
