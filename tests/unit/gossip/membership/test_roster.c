@@ -49,6 +49,8 @@ END_TEST
 
 START_TEST(a_goodbye_that_is_read_is_believed)
 {
+	/* The sender must not be new to this node; see test_hearsay.c. */
+	bench_pass_us(&bench, 5 * SECOND_US);
 	hear((struct word){.about = 2, .claim = CLAIM_LEFT, .is_read = true});
 	ck_assert_int_eq(state_of(2), MEMBER_LEFT);
 }
