@@ -6,7 +6,6 @@
 #include "base/bytes.h"
 #include "base/mem.h"
 #include "base/now.h"
-#include "gossip/membership/members.h"
 #include "gossip/node_parts.h"
 #include "gossip/request.h"
 #include "gossip/state/owners.h"

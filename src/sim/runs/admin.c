@@ -4,11 +4,13 @@
 #include <stdlib.h>
 
 #include "base/bytes.h"
+#include "base/err.h"
 #include "base/heap.h"
 #include "base/mem.h"
 #include "base/now.h"
 #include "gossip/node_parts.h"
 #include "sim/checks/history.h"
+#include "sim/checks/run_log.h"
 #include "sim/runs/faults.h"
 #include "sim/setup/cluster.h"
 #include "sim/world/recording.h"

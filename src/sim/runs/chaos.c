@@ -7,6 +7,7 @@
 #include "base/prng.h"
 #include "conf/conf.h"
 #include "gossip/settings.h"
+#include "sim/checks/run_log.h"
 #include "sim/world/network.h"
 #include "sim/world/world.h"
 
