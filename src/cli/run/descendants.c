@@ -15,9 +15,22 @@ struct process {
 	char name[16];
 	pid_t parent; /* 0 if the process has gone */
 	pid_t session;
+	unsigned long long start; /* in clock ticks since the boot */
 	bool is_zombie;
 	bool is_guard;
 };
+
+/* Returns the number in a field of /proc/PID/stat, counted as in proc_pid_stat(5).
+ * `name_end` is the last character of the second field. */
+static unsigned long long
+read_field(const char *name_end, unsigned number)
+{
+	const char *space = name_end;
+
+	for (unsigned i = 2; i < number && space != NULL; i++)
+		space = strchr(space + 1, ' ');
+	return space != NULL ? strtoull(space, NULL, 10) : 0;
+}
 
 static struct process
 read_process(pid_t pid)
@@ -37,7 +50,7 @@ read_process(pid_t pid)
 
 	/* "PID (NAME) STATE PARENT GROUP SESSION ...": NAME can contain any character.
 	 */
-	char *field = strrchr(line, ')');
+	const char *field = strrchr(line, ')');
 
 	if (field == NULL || strlen(field) <= 4)
 		return process;
@@ -47,33 +60,42 @@ read_process(pid_t pid)
 	snprintf(process.name, sizeof(process.name), "%.*s", (int)(field - name), name);
 	process.is_zombie = field[2] == 'Z';
 	process.is_guard = strstr(line, " (" GUARD_NAME ") ") != NULL;
-	process.parent = (pid_t)strtol(field + 4, &field, 10);
-	field += 1 + strcspn(field + 1, " ");
-	process.session = (pid_t)strtol(field, NULL, 10);
+	process.parent = (pid_t)read_field(field, 4);
+	process.session = (pid_t)read_field(field, 6);
+	process.start = read_field(field, 22);
 	return process;
 }
 
+/* No descendant is older than this process, which began at `start`. Following every
+ * process up to init would take so long on a busy host that checks time out. */
 static bool
-is_descendant(pid_t pid)
+is_descendant(pid_t pid, unsigned long long start)
 {
 	pid_t self = getpid();
-	pid_t parent = read_process(pid).parent;
+	struct process process = read_process(pid);
 
-	while (parent > 1 && parent != self)
-		parent = read_process(parent).parent;
-	return parent == self;
+	while (process.parent > 1 && process.parent != self && process.start >= start)
+		process = read_process(process.parent);
+	return process.parent == self;
+}
+
+static unsigned long long
+own_start(void)
+{
+	return read_process(getpid()).start;
 }
 
 /* Returns 0 after the last one, and if `processes` is NULL. */
 static pid_t
 next_descendant(DIR *processes)
 {
+	unsigned long long start = own_start();
 	const struct dirent *entry;
 
 	while (processes != NULL && (entry = readdir(processes)) != NULL) {
 		pid_t pid = (pid_t)strtoul(entry->d_name, NULL, 10);
 
-		if (pid > 0 && is_descendant(pid))
+		if (pid > 0 && is_descendant(pid, start))
 			return pid;
 	}
 	return 0;
@@ -138,7 +160,7 @@ runs_in(pid_t pid, pid_t session)
 pid_t
 descendants_find(pid_t session, pid_t hint)
 {
-	if (hint != 0 && runs_in(hint, session) && is_descendant(hint))
+	if (hint != 0 && runs_in(hint, session) && is_descendant(hint, own_start()))
 		return hint;
 
 	DIR *processes = opendir("/proc");
