@@ -251,7 +251,7 @@ node_new(const struct settings *settings, struct now now)
 	assert(settings->address.port != 0);
 	assert(settings->identity.start != 0);
 	node->now = now;
-	node->asked_us = node->round_us = now.mono_us;
+	node->asked_us = now.mono_us;
 	copy_settings(node, settings);
 	init_state(node);
 	init_dissemination(node);
@@ -298,6 +298,8 @@ void
 node_turn(struct node *node, struct now now)
 {
 	assert(now.mono_us >= node->now.mono_us);
+	remembered_age(&node->members, now.mono_us / MS_US - node->now.mono_us / MS_US,
+		readiness_is_synced(&node->readiness));
 	node->now = now;
 	node->plumtree.recent.now_us = now.mono_us;
 	if (!readiness_is_synced(&node->readiness))
@@ -655,8 +657,7 @@ node_tick(struct node *node, struct now now)
 		compare_with_successor(node);
 		relays_on_round(&node->relays, now.mono_us);
 		anti_entropy_on_round(&node->anti_entropy, now);
-		join_on_round(&node->join, now.mono_us - node->round_us);
-		node->round_us = now.mono_us;
+		join_on_round(&node->join);
 		if (!is_mass_join)
 			zones_on_round(&node->zones, now.mono_us - round_at_us, now);
 	}

@@ -96,7 +96,6 @@ struct node {
 
 	struct bytes old_writers; /* see compat.h */
 	size_t inflated_cursor;   /* see members_find_inflated() */
-	uint64_t round_us;        /* when the last round of probes began */
 	uint64_t asked_us; /* when a member last pinged this node, or there was none */
 	bool is_unasked;   /* for long, though others answer */
 	struct output output; /* the last datagram handed out */

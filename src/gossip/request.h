@@ -383,6 +383,9 @@ struct status {
 
 void node_status(const struct node *node, struct status *ret_status);
 
+/* Returns the time of the node's last input, to which all ages and lifetimes refer. */
+struct now node_now(const struct node *node);
+
 /* While this is set, node_status() reports the node as uninitialized and not synced,
  * because the daemon has yet to add keys. Other nodes are not affected. */
 void node_hold_synced(struct node *node, bool holds);

@@ -162,7 +162,7 @@ node_next_peer(
 {
 	if (*cursor >= node->members.remembered.count)
 		return false;
-	*ret_peer = node->members.remembered.peers[(*cursor)++];
+	*ret_peer = remembered_at(&node->members, (*cursor)++);
 	return true;
 }
 

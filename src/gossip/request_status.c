@@ -76,6 +76,12 @@ stamp_lead_ms(const struct node *node)
 	return lead_ms > 0 ? (uint64_t)lead_ms : 0;
 }
 
+struct now
+node_now(const struct node *node)
+{
+	return node->now;
+}
+
 void
 node_status(const struct node *node, struct status *ret_status)
 {

@@ -137,9 +137,19 @@ static bool
 unheard_may_need(const struct retirement *retirement, const struct key *key,
 	const char *name, uint64_t absent_ms)
 {
+	uint64_t lag_ms = retirement->now.mono_us / MS_US -
+			  node_now(retirement->node).mono_us / MS_US;
+
 	return key_history_age_ms(retirement->history, key->name, retirement->now) >
-		       absent_ms ||
+		       absent_ms + lag_ms ||
 	       !has_older(retirement, key, name, absent_ms);
+}
+
+/* Such a member is about to be removed, and only its remembered peer still ages. */
+static bool
+has_expired(const struct member_view *view)
+{
+	return !member_view_is_live(view) && view->forget_ms == 0;
 }
 
 /* Returns whether the key has to stay for this member. */
@@ -156,7 +166,8 @@ may_need(const struct retirement *retirement, const struct member_view *view,
 		return deserves_grace(retirement->keyring, key) &&
 		       owes_response(retirement, view);
 	if (key_of(retirement, view) == NULL)
-		return unheard_may_need(retirement, key, view->name, view->gone_ms);
+		return !has_expired(view) &&
+		       unheard_may_need(retirement, key, view->name, view->gone_ms);
 	return key_of(retirement, view) == key ||
 	       !has_older(retirement, key, view->name, view->gone_ms);
 }
@@ -203,7 +214,9 @@ collect_peers(struct retirement *retirement, const struct key *key)
 	size_t cursor = 0;
 
 	while (node_next_peer(node, &cursor, &peer))
-		if (peer.state != PEER_LIVE && !node_get_member(node, peer.id, &view) &&
+		if (peer.state != PEER_LIVE &&
+			(!node_get_member(node, peer.id, &view) ||
+				has_expired(&view)) &&
 			unheard_may_need(retirement, key, peer.name, peer.lost_ms))
 			add_absentee(retirement, key, peer.name, peer.lost_ms);
 }

@@ -201,6 +201,38 @@ START_TEST(restarts_between_rotations_do_not_fill_the_keyring)
 }
 END_TEST
 
+static bool
+is_lost_for_all(const struct world *of, const void *host)
+{
+	(void)of;
+	return scene_live_count(host) == 0;
+}
+
+/* The loop shifts the loss against the rounds of probes, and their interval shifts
+ * those against the looks. Host 0 never hears the member, so it does not know its key.
+ */
+START_TEST(a_key_that_comes_just_after_a_loss_is_not_kept_for_that_member)
+{
+	paths_set_cut(&world->paths, 0, 3, true);
+	for (size_t i = 0; i < world->count; i++) {
+		hosts[i]->settings.forget_after_ms = SECOND_MS;
+		hosts[i]->settings.probe_interval_us = 1300 * MS_US;
+		host_stop(hosts[i]);
+		start(hosts[i]);
+	}
+	world_run(world, (uint64_t)_i * 125 * MS_US);
+	node_leave(hosts[3]->node, host_now(hosts[3]));
+	traffic_settle(hosts[3]);
+	ck_assert(world_run_until(world, is_lost_for_all, hosts[3], SETTLE_US));
+	host_stop(hosts[3]);
+	world_run(world, 20 * MS_US);
+	begin_rotation(hosts[0]);
+	world_run(world, 500 * MS_US);
+	rotate(hosts[0]);
+	ck_assert_uint_eq(key_count(hosts[0]), 2);
+}
+END_TEST
+
 static uint64_t
 left_days(const struct host *host, size_t place)
 {
@@ -318,6 +350,8 @@ main(void)
 	tcase_add_loop_test(tcase,
 		a_restarted_host_keeps_the_key_that_the_others_have_moved_to, 0, 4);
 	tcase_add_test(tcase, restarts_between_rotations_do_not_fill_the_keyring);
+	tcase_add_loop_test(tcase,
+		a_key_that_comes_just_after_a_loss_is_not_kept_for_that_member, 0, 8);
 	tcase_add_test(
 		tcase, a_downtime_shortens_only_the_periods_that_began_before_it);
 	tcase_add_test(

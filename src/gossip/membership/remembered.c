@@ -88,6 +88,34 @@ trim(struct remembered *list)
 }
 
 void
+remembered_age(struct members *members, uint64_t elapsed_ms, bool is_synced)
+{
+	/* A node that waits for its cluster does not give up by itself. */
+	if (members->remembered.is_active && is_synced)
+		members->remembered.unaged_ms += elapsed_ms;
+}
+
+struct remembered_peer
+remembered_at(const struct members *members, size_t index)
+{
+	struct remembered_peer peer = members->remembered.peers[index];
+
+	if (peer.state != PEER_LIVE)
+		peer.lost_ms += members->remembered.unaged_ms;
+	return peer;
+}
+
+static void
+update_ages(struct members *members)
+{
+	struct remembered *list = &members->remembered;
+
+	for (size_t i = 0; i < list->count; i++)
+		list->peers[i] = remembered_at(members, i);
+	list->unaged_ms = 0;
+}
+
+void
 remembered_restore(struct members *members, const struct remembered_peer *peer)
 {
 	struct remembered *list = &members->remembered;
@@ -137,6 +165,7 @@ note_lost(struct members *members, const struct member *member)
 		remembered_forget(members, member->short_id);
 		return;
 	}
+	update_ages(members);
 	if (peer == NULL)
 		peer = add_peer(list, member, state);
 	list->version += peer->state != state;
@@ -270,19 +299,17 @@ update_lost(struct members *members, struct remembered_peer *peer, bool is_synce
 }
 
 void
-remembered_tick(struct members *members, uint64_t elapsed_ms, bool is_synced)
+remembered_tick(struct members *members, bool is_synced)
 {
 	struct remembered *list = &members->remembered;
 
 	if (!list->is_active)
 		return;
+	update_ages(members);
 	for (size_t i = list->count; i-- > 0;) {
 		struct remembered_peer *peer = &list->peers[i];
 		bool is_live = peer->state == PEER_LIVE;
 
-		/* A node that waits for its cluster does not give up by itself. */
-		if (!is_live && is_synced)
-			peer->lost_ms += elapsed_ms;
 		if (is_live ? !update_live(members, peer)
 			    : !update_lost(members, peer, is_synced))
 			remove_peer(list, peer);

@@ -27,9 +27,10 @@ struct remembered {
 	/* One more, for an entry that is added before another one is evicted. */
 	struct remembered_peer peers[PEER_COUNT_MAX + 1];
 	size_t count;
-	bool is_active;   /* false until this node knows of an initialized state */
-	uint64_t life_ms; /* of a lost peer */
-	uint64_t version; /* changes with the list, except for the ages */
+	bool is_active;     /* false until this node knows of an initialized state */
+	uint64_t life_ms;   /* of a lost peer */
+	uint64_t version;   /* changes with the list, except for the ages */
+	uint64_t unaged_ms; /* not yet added to the ages of the lost peers */
 };
 
 /* Adds a stored peer. One that was live is missing until it is a live member again. */
@@ -47,9 +48,15 @@ void remembered_forget(struct members *members, uint64_t short_id);
 /* Stops counting lost peers towards the quorum. They are still contacted. */
 void remembered_release(struct members *members);
 
-/* Ages the lost peers, and updates the others. `is_synced` says whether the members are
+/* Ages the lost peers, in constant time. */
+void remembered_age(struct members *members, uint64_t elapsed_ms, bool is_synced);
+
+/* Returns a copy of an entry, with its present age. */
+struct remembered_peer remembered_at(const struct members *members, size_t index);
+
+/* Expires lost peers, and updates the others. `is_synced` says whether the members are
  * known well enough to tell that a majority is present. */
-void remembered_tick(struct members *members, uint64_t elapsed_ms, bool is_synced);
+void remembered_tick(struct members *members, bool is_synced);
 
 /* Returns whether the peer is lost and has not expired. */
 bool remembered_is_sought(

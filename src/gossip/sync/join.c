@@ -220,14 +220,13 @@ helps_seekers(struct join *join)
 }
 
 void
-join_on_round(struct join *join, uint64_t elapsed_us)
+join_on_round(struct join *join)
 {
 	struct members *members = join->members;
 	bool is_cut_off =
 		members->live_count == 1 && remembered_cluster_size(members) > 1;
 
-	remembered_tick(
-		members, elapsed_us / MS_US, readiness_is_synced(join->readiness));
+	remembered_tick(members, readiness_is_synced(join->readiness));
 	try_dead(join);
 	if (!readiness_is_synced(join->readiness)) {
 		if (members->live_count == 1 ||

@@ -45,7 +45,7 @@ void join_restore(struct join *join);
 
 /* Looks for dead members, lost peers and missing seeds. To be called once in each
  * interval of probes. */
-void join_on_round(struct join *join, uint64_t elapsed_us);
+void join_on_round(struct join *join);
 
 void join_tick(struct join *join, struct now now);
 uint64_t join_deadline(const struct join *join);

@@ -41,6 +41,13 @@ count(enum peer_state state)
 	return result;
 }
 
+static void
+tick(uint64_t elapsed_ms, bool is_synced)
+{
+	remembered_age(members, elapsed_ms, is_synced);
+	remembered_tick(members, is_synced);
+}
+
 /* These members die or leave, and their records expire. */
 static void
 lose(unsigned first, unsigned last, enum member_state state)
@@ -57,7 +64,7 @@ START_TEST(sixteen_live_and_sixteen_lost_peers_are_kept)
 	bench_join_up_to(&bench, 100);
 	ck_assert_uint_eq(count(PEER_LIVE), 16);
 	lose(2, 41, MEMBER_LEFT);
-	remembered_tick(members, 1, true);
+	tick(1, true);
 	ck_assert_uint_eq(count(PEER_LIVE), 16);
 	ck_assert_uint_eq(count(PEER_LEFT), 16);
 }
@@ -67,7 +74,7 @@ START_TEST(departures_do_not_evict_peers_that_count)
 {
 	bench_join_up_to(&bench, 50);
 	lose(2, 4, MEMBER_DEAD);
-	remembered_tick(members, SECOND_MS, false);
+	tick(SECOND_MS, false);
 	lose(5, 50, MEMBER_LEFT);
 	ck_assert_uint_eq(count(PEER_MISSING), 3);
 	ck_assert_uint_eq(remembered_cluster_size(members), 4);
@@ -78,8 +85,8 @@ START_TEST(expiry_does_not_give_a_minority_the_majority)
 {
 	bench_join_up_to(&bench, 4);
 	lose(3, 4, MEMBER_DEAD);
-	remembered_tick(members, 2 * LIFE_MS, true);
-	remembered_tick(members, 2 * LIFE_MS, true);
+	tick(2 * LIFE_MS, true);
+	tick(2 * LIFE_MS, true);
 	ck_assert_uint_eq(remembered_cluster_size(members), 4);
 	ck_assert_uint_eq(remembered_sought_count(members), 0);
 }
@@ -89,12 +96,12 @@ START_TEST(a_majority_stops_counting_expired_members)
 {
 	bench_join_up_to(&bench, 5);
 	lose(4, 5, MEMBER_DEAD);
-	remembered_tick(members, 1, false);
+	tick(1, false);
 	ck_assert_uint_eq(remembered_cluster_size(members), 5);
-	remembered_tick(members, 1, true);
+	tick(1, true);
 	ck_assert_uint_eq(remembered_cluster_size(members), 3);
 	ck_assert_uint_eq(remembered_sought_count(members), 2);
-	remembered_tick(members, LIFE_MS, true);
+	tick(LIFE_MS, true);
 	ck_assert_uint_eq(members->remembered.count, 2);
 }
 END_TEST
@@ -105,7 +112,7 @@ START_TEST(a_node_that_is_alone_keeps_its_expired_peers)
 
 	bench_join_up_to(&bench, 2);
 	lose(2, 2, MEMBER_LEFT);
-	remembered_tick(members, 2 * LIFE_MS, true);
+	tick(2 * LIFE_MS, true);
 	ck_assert_uint_eq(remembered_sought_count(members), 0);
 	node_status(bench.node, &status);
 	ck_assert(status.stale);
@@ -116,8 +123,25 @@ START_TEST(peers_do_not_age_while_the_node_waits_for_them)
 {
 	bench_join_up_to(&bench, 2);
 	lose(2, 2, MEMBER_DEAD);
-	remembered_tick(members, 2 * LIFE_MS, false);
+	tick(2 * LIFE_MS, false);
 	ck_assert_uint_eq(remembered_sought_count(members), 1);
+}
+END_TEST
+
+START_TEST(a_peer_ages_from_its_loss_and_between_rounds)
+{
+	struct remembered_peer peer;
+	size_t cursor = 0;
+
+	bench_join_up_to(&bench, 2);
+	remembered_age(members, 700, true);
+	lose(2, 2, MEMBER_LEFT);
+	for (int i = 0; i < 1000; i++) {
+		bench.time_us += 1500;
+		node_turn(bench.node, bench_now(&bench));
+	}
+	ck_assert(node_next_peer(bench.node, &cursor, &peer));
+	ck_assert_uint_eq(peer.lost_ms, 1500);
 }
 END_TEST
 
@@ -174,6 +198,7 @@ main(void)
 	tcase_add_test(tcase, a_majority_stops_counting_expired_members);
 	tcase_add_test(tcase, a_node_that_is_alone_keeps_its_expired_peers);
 	tcase_add_test(tcase, peers_do_not_age_while_the_node_waits_for_them);
+	tcase_add_test(tcase, a_peer_ages_from_its_loss_and_between_rounds);
 	tcase_add_test(tcase, a_reinstalled_host_replaces_its_namesake);
 	tcase_add_loop_test(tcase,
 		a_deleted_record_removes_the_peer_unless_it_may_be_running, 0, 3);

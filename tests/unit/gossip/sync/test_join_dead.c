@@ -33,7 +33,7 @@ pass_interval(void)
 {
 	bench.time_us += PROBE_INTERVAL_US;
 	node_turn(bench.node, bench_now(&bench));
-	join_on_round(&bench.node->join, SECOND_US);
+	join_on_round(&bench.node->join);
 	bench_take(&bench);
 }
 
