@@ -643,7 +643,8 @@ node_tick(struct node *node, struct now now)
 	node_turn(node, now);
 	late_us = probes_tick(&node->probes, now);
 	if (late_us != 0) {
-		suspicions_delay(&node->suspicions, &node->members, late_us);
+		suspicions_delay(
+			&node->suspicions, &node->members, late_us, now.mono_us);
 		node->asked_us = now.mono_us;
 	}
 	if (node->probes.round_at_us != round_at_us) {

@@ -6,6 +6,7 @@
 
 #include "base/hash.h"
 #include "base/mem.h"
+#include "base/min_max.h"
 #include "gossip/membership/distance.h"
 #include "gossip/membership/indirect.h"
 #include "gossip/membership/mass_failure.h"
@@ -758,19 +759,22 @@ probe_due(struct probes *probes, struct probe *probe, uint64_t now_us)
 		probe_end(probes, probe);
 }
 
-/* A node that did not run for a while cannot tell who answered meanwhile. */
+/* A node that did not run for a while cannot tell who answered meanwhile. Probes that
+ * queued packets have started since then have lost no time. */
 static void
-begin_anew(struct probes *probes, uint64_t late_us)
+begin_anew(struct probes *probes, uint64_t late_us, uint64_t now_us)
 {
 	size_t cursor = 0;
 	struct probe *probe;
 
 	assert(late_us > 0);
 	while ((probe = table_next(&probes->by_number, &cursor)) != NULL) {
-		probe->end_us += late_us;
+		uint64_t lost_us = min(late_us, now_us - probe->sent_us);
+
+		probe->end_us += lost_us;
 		if (probe->nack_at_us != DEADLINE_NONE)
-			probe->nack_at_us += late_us;
-		heap_set(&probes->timers, &probe->timer, probe->timer.at + late_us);
+			probe->nack_at_us += lost_us;
+		heap_set(&probes->timers, &probe->timer, probe->timer.at + lost_us);
 	}
 	health_worsen(&probes->health, 1);
 }
@@ -803,7 +807,7 @@ probes_tick(struct probes *probes, struct now now)
 
 	if (late_us != 0) {
 		probes->stalled_us = now.mono_us;
-		begin_anew(probes, late_us);
+		begin_anew(probes, late_us, now.mono_us);
 	}
 	while ((timer = heap_pop_due(&probes->timers, now.mono_us)) != NULL)
 		probe_due(

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
+#include "base/min_max.h"
 
 void
 suspicions_init(struct suspicions *suspicions, const struct settings *settings)
@@ -113,8 +114,8 @@ suspicions_next_due(struct suspicions *suspicions, uint64_t now_us)
 }
 
 void
-suspicions_delay(
-	struct suspicions *suspicions, const struct members *members, uint64_t us)
+suspicions_delay(struct suspicions *suspicions, const struct members *members,
+	uint64_t us, uint64_t now_us)
 {
 	assert(us > 0);
 	for (size_t i = 0; i < members->live_count; i++) {
@@ -122,8 +123,13 @@ suspicions_delay(
 
 		if (suspicion == NULL)
 			continue;
-		suspicion->start_us += us;
+
+		uint64_t latest_us =
+			now_us + timeout_us(suspicions, suspicion->accuser_count,
+					 members->live_count);
+
+		suspicion->start_us = min(suspicion->start_us + us, now_us);
 		heap_set(&suspicions->timers, &suspicion->timer,
-			suspicion->timer.at + us);
+			min(suspicion->timer.at + us, latest_us));
 	}
 }

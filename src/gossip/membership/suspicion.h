@@ -57,6 +57,7 @@ void suspicions_clear(struct suspicions *suspicions, struct member *member);
 struct member *suspicions_next_due(struct suspicions *suspicions, uint64_t now_us);
 
 /* Gives all suspects so much more time, since this node did not run and has heard
- * nothing meanwhile. */
-void suspicions_delay(
-	struct suspicions *suspicions, const struct members *members, uint64_t us);
+ * nothing meanwhile. None gets more than its whole timeout, because queued packets may
+ * have begun or confirmed a suspicion since. */
+void suspicions_delay(struct suspicions *suspicions, const struct members *members,
+	uint64_t us, uint64_t now_us);

@@ -462,6 +462,19 @@ START_TEST(its_probes_go_on_where_they_were)
 }
 END_TEST
 
+/* The packets that have queued up are read before the overdue tick. */
+START_TEST(a_probe_that_begins_after_a_stall_is_not_postponed)
+{
+	bench_join_up_to(&bench, 6);
+	bench.time_us += 3600 * SECOND_US;
+	ck_assert(probes_challenge(probes, PROBE_CHECK, bench_member(&bench, 2),
+		bench_member(&bench, 3), bench_now(&bench).mono_us));
+	tick_at(bench.time_us);
+	pass_us(TIMEOUT_US);
+	expect_failed(PROBE_CHECK, 2);
+}
+END_TEST
+
 START_TEST(a_node_that_did_not_run_is_not_well)
 {
 	bench_join_up_to(&bench, 6);
@@ -582,6 +595,7 @@ add_timeouts(Suite *suite)
 	tcase_add_test(tcase, the_deadline_is_what_comes_first);
 	tcase_add_test(tcase, a_node_that_did_not_run_fails_nobody);
 	tcase_add_test(tcase, its_probes_go_on_where_they_were);
+	tcase_add_test(tcase, a_probe_that_begins_after_a_stall_is_not_postponed);
 	tcase_add_test(tcase, a_node_that_did_not_run_is_not_well);
 	tcase_add_loop_test(tcase, a_response_that_spans_a_stall_is_no_sample, 0, 2);
 	tcase_add_test(tcase, a_late_response_that_spans_a_stall_extends_nothing);

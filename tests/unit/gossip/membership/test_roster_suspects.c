@@ -421,6 +421,32 @@ START_TEST(a_stop_puts_verdicts_off_by_as_long)
 }
 END_TEST
 
+/* A queued packet begins or confirms it, before the overdue tick. */
+START_TEST(a_stall_extends_no_suspicion_beyond_its_timeout)
+{
+	const struct settings *settings = &bench.node->settings;
+	bool began_before = _i == 1;
+
+	/* An overdue probe is what shows the stall. */
+	probes_start(&bench.node->probes, PROBE_MEASURE, bench_member(&bench, 3),
+		bench_now(&bench).mono_us);
+	if (began_before)
+		suspect(2);
+	bench.time_us += 3600 * SECOND_US;
+	suspicions_accuse(&bench.node->suspicions, bench_member(&bench, 2),
+		sample_short_id(3), bench.node->members.live_count,
+		bench_now(&bench).mono_us);
+	member_set_state(&bench.node->members, bench_member(&bench, 2), MEMBER_SUSPECT);
+	overlay_remove(&bench.node->overlay, bench_member(&bench, 2));
+	bench_pass_us(&bench, 0);
+	ck_assert_uint_ge(time_left_us(), settings->suspicion_min_us / 2);
+	ck_assert_uint_le(time_left_us(),
+		settings->suspicion_min_us * settings->suspicion_max_factor);
+	ck_assert_uint_le(bench_member(&bench, 2)->suspicion->start_us,
+		bench_now(&bench).mono_us);
+}
+END_TEST
+
 START_TEST(a_verdict_that_knows_nothing_of_a_refutation_is_void)
 {
 	uint64_t before = held_record(2)->stamp;
@@ -668,6 +694,8 @@ add_verdicts(Suite *suite)
 	tcase_add_test(tcase, all_who_declare_a_member_dead_write_the_same_record);
 	tcase_add_test(tcase, a_node_that_did_not_run_gives_no_verdict_at_once);
 	tcase_add_test(tcase, a_stop_puts_verdicts_off_by_as_long);
+	tcase_add_loop_test(
+		tcase, a_stall_extends_no_suspicion_beyond_its_timeout, 0, 2);
 	tcase_add_test(tcase, a_verdict_that_knows_nothing_of_a_refutation_is_void);
 	tcase_add_test(tcase, a_verdict_may_come_after_the_last_stamp_there_is);
 	tcase_add_test(tcase, a_death_that_is_read_is_only_a_suspicion);
