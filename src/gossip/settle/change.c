@@ -475,7 +475,9 @@ on_frozen(struct change_run *change, struct party *party, const struct message *
 	if (party->done != CHANGE_IDLE || change->stage > CHANGE_PULLING)
 		return;
 	if (change->kind == CHANGE_KIND_NORMAL && !message->change.is_vote) {
-		voters_note_vote(voters_of(change), party->member, false);
+		/* A later list may have the voter's new vote. */
+		if (list_id_equal(change->old, voters_of(change)->list.id))
+			voters_note_vote(voters_of(change), party->member, false);
 		party->has_failed = true;
 		return;
 	}

@@ -186,6 +186,24 @@ START_TEST(a_void_voter_is_not_a_source)
 }
 END_TEST
 
+/* Another coordinator has admitted the voter again meanwhile. */
+START_TEST(a_late_response_does_not_void_a_vote_of_the_next_list)
+{
+	struct voter_list next = lone_list(LONE_LINEAGE, 2, "234");
+	struct message response;
+	struct quorum_view view;
+
+	begin_234_to_567();
+	response = response_of(2, CHANGE_FREEZE);
+	response.change.is_vote = false;
+	voters_learn(&lone.node->quorum.voters, &next);
+	lone_tell(2, response);
+	node_quorum(lone.node, &view);
+	ck_assert_uint_eq(lone_list_id().epoch, 2);
+	ck_assert_int_eq(view.voters[0].state, VOTER_PRESENT);
+}
+END_TEST
+
 START_TEST(the_promise_and_the_leases_of_a_source_are_passed_on)
 {
 	const struct message *passed = &lone.changes[5][CHANGE_WRITE];
@@ -440,6 +458,7 @@ main(void)
 	tcase_add_test(rules, a_repeated_response_does_not_count_for_a_later_step);
 	tcase_add_test(rules, a_target_that_has_not_fetched_gets_no_leases);
 	tcase_add_test(rules, a_void_voter_is_not_a_source);
+	tcase_add_test(rules, a_late_response_does_not_void_a_vote_of_the_next_list);
 	tcase_add_test(rules, the_promise_and_the_leases_of_a_source_are_passed_on);
 	tcase_add_test(rules, a_copy_may_take_long_while_it_makes_progress);
 	tcase_add_loop_test(rules, the_highest_accepted_list_is_proposed_again, 0, 2);
