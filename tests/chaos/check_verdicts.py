@@ -25,8 +25,10 @@ Attempt = namedtuple("Attempt", "begin end has_timed_out event")
 
 
 def write_attempts(events):
+    """The delete of an absent key writes nothing, so it returns even if no write can."""
     return [Attempt(op.begin, op.end, op.error in WRITE_TIMEOUTS, op)
-            for op in select(events, "op") if op.wait and op.op != "read"]
+            for op in select(events, "op")
+            if op.wait and op.op != "read" and op.error != "not_found"]
 
 
 def lock_attempts(events):

@@ -68,6 +68,9 @@ class Verdicts(unittest.TestCase):
                                   write(12, 13, None, wait=None), status(20.3)))
         self.assertEqual(1, count(*LOCKS, lock(5, 18, 0, "mutex", first=6), status(20.3)))
 
+    def test_the_delete_of_an_absent_key_does_not_end_it(self):
+        self.assertEqual(1, count(*WRITES, write(12, 13, "not_found", key="k"), status(20.3)))
+
     def test_attempts_with_rivals_neither_prove_nor_end_it(self):
         contended = [lock(10, 15, key="mutex"), lock(15.2, 20.2, key="mutex")]
         self.assertEqual(0, count(*contended, status(20.3)))
