@@ -8,6 +8,7 @@
 #include "gossip/node_parts.h"
 #include "scene.h"
 #include "sim/checks/history.h"
+#include "sim/world/traffic.h"
 
 #include "run.h"
 
@@ -261,6 +262,29 @@ fact_on(const struct host *host)
 			       bytes_of_string(history.names[HISTORY_SHARED_COUNT])));
 }
 
+/* The host may drop that copy at its start, before the history sees it in memory. */
+START_TEST(a_fact_on_a_disk_has_the_writer_of_that_copy)
+{
+	struct host *host = world->hosts[1];
+	uint64_t adopter = world->hosts[2]->node->members.self->short_id;
+	struct record_view adopted;
+	struct prng prng;
+
+	prng_init(&prng, 1);
+	set_fact(&prng);
+	world_run(world, SECOND_US);
+	world->hosts[1]->side = 1;
+	adopted = fact_on(world->hosts[0]);
+	adopted.writer = adopter;
+	adopted.stamp++;
+	apply(&host->node->store, adopted);
+	traffic_settle(host);
+	host_stop(host);
+	history_look(&history);
+	ck_assert_uint_eq(history.held[1][HISTORY_SHARED_COUNT].writer, adopter);
+}
+END_TEST
+
 /* The third host adopts a fact, and the second one forgets it. The fourth has an older
  * value, whose writer is still known. */
 START_TEST(a_fact_may_go_back_once_the_node_that_adopted_it_is_forgotten)
@@ -442,6 +466,7 @@ main(void)
 		tcase, a_fact_may_go_back_once_the_node_that_adopted_it_is_forgotten);
 	tcase = add_case(suite, "disks");
 	tcase_add_checked_fixture(tcase, setup_with_disks, teardown);
+	tcase_add_test(tcase, a_fact_on_a_disk_has_the_writer_of_that_copy);
 	tcase_add_loop_test(
 		tcase, only_a_wrong_clock_excuses_a_value_that_expires_early, 0, 3);
 	tcase_add_loop_test(

@@ -330,7 +330,8 @@ look_at(const struct history *history, const struct host *host, unsigned key)
 			&host->node->store, &(struct record_view){.key = name});
 	}
 	now = (struct holding){.entry = find_value(history, key, version, view.value),
-		.stands = version.hash != 0};
+		.stands = version.hash != 0,
+		.writer = view.deleted ? 0 : view.writer};
 	/* A value that ends too early in memory does so on the disk, too. */
 	if (now.stands && now.entry == before->entry)
 		now.ends_us = before->ends_us;
