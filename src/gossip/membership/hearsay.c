@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "gossip/membership/hearsay.h"
 
+#include "base/min_max.h"
 #include "base/now.h"
 #include "gossip/membership/mass_failure.h"
 #include "gossip/membership/members.h"
@@ -100,15 +101,16 @@ is_leave(const struct hearsay *hearsay)
 	return !hearsay->view->deleted && hearsay->info->claim == CLAIM_LEFT;
 }
 
-/* An instance that has left can run again from a snapshot of its memory. */
+/* An instance that has left can run again from a snapshot of its memory. Then this node
+ * hears it, or of it, long after the leave. */
 static bool
 is_outlived_leave(
 	const struct hearsay *hearsay, const struct member *subject, uint64_t now_us)
 {
 	uint64_t age_ms = hearsay->view->life_ms - hearsay->view->left_ms;
+	uint64_t alive_us = max(subject->heard_us, subject->added_us);
 
-	return is_leave(hearsay) && subject->heard_us != 0 &&
-	       age_ms > (now_us - subject->heard_us) / MS_US + LINGERING_MS;
+	return is_leave(hearsay) && age_ms > (now_us - alive_us) / MS_US + LINGERING_MS;
 }
 
 /* This node need not have heard a restored instance. But only a host that was away

@@ -122,6 +122,23 @@ START_TEST(a_leave_is_doubted_if_the_instance_was_heard_long_after_it)
 }
 END_TEST
 
+/* Two sides of a partition meet, and only this one still has the leave. */
+START_TEST(a_leave_is_doubted_if_the_member_became_known_long_after_it)
+{
+	struct word leave = {.about = 7, .claim = CLAIM_LEFT, .is_read = true};
+
+	pass_ms(5000);
+	hear_alive(7);
+	leave.age_ms = 5100;
+	hear(leave);
+	ck_assert_int_eq(state_of(7), MEMBER_ALIVE);
+	ck_assert_int_eq(told(7).claim, CLAIM_LEFT);
+	leave.age_ms = 4900;
+	hear(leave);
+	ck_assert_int_eq(state_of(7), MEMBER_LEFT);
+}
+END_TEST
+
 /* Returns a refutation that the dead member 2 wrote this long ago. */
 static struct word
 return_of_age_ms(unsigned ms)
@@ -367,6 +384,8 @@ main(void)
 	tcase_add_test(tcase, a_sender_is_doubted_for_five_seconds_after_its_return);
 	tcase_add_test(tcase, a_recent_leave_is_doubted_only_from_a_returning_sender);
 	tcase_add_test(tcase, a_leave_is_doubted_from_a_sender_that_was_forgotten);
+	tcase_add_test(
+		tcase, a_leave_is_doubted_if_the_member_became_known_long_after_it);
 	tcase_add_test(tcase, a_recent_return_is_believed);
 	tcase_add_test(tcase, an_old_return_is_a_death_for_its_subject_and_sender);
 	tcase_add_test(tcase, a_refutation_that_looks_old_is_believed);
