@@ -43,6 +43,24 @@ is_unplaced(const struct survey *survey, const struct voter_list *list,
 	return false;
 }
 
+/* A list whose majority needs a lossy voter is less available than a shorter one. Such
+ * a member can still take an existing seat, or one in the first list. */
+static bool
+has_room_for_lossy(const struct survey *survey, const struct voter_list *list)
+{
+	size_t seat_count = survey->voters->list.count;
+	size_t steady_count = 0;
+
+	if (seat_count == 0 || list->count < seat_count)
+		return true;
+	for (size_t i = 0; i < list->count; i++)
+		steady_count +=
+			!members_find(members_of(survey), list->voters[i].member)
+				 ->is_lossy;
+	return steady_count < voter_list_majority(list) ||
+	       2 * steady_count > list->count + 1;
+}
+
 /* Returns the best member that is not in the list, or NULL: one from the zone with the
  * fewest voters, and then the nearest. */
 static const struct member *
@@ -52,6 +70,7 @@ find_spare(const struct survey *survey, const struct voter_list *list, bool is_f
 	const struct member *best = NULL;
 	size_t best_count = SIZE_MAX;
 	uint64_t best_us = UINT64_MAX;
+	bool allows_lossy = !is_for_zone && has_room_for_lossy(survey, list);
 
 	for (size_t i = 0; i < members->live_count; i++) {
 		const struct member *member = members->live[i];
@@ -64,8 +83,8 @@ find_spare(const struct survey *survey, const struct voter_list *list, bool is_f
 		if (member->state != MEMBER_ALIVE || member->by_streams ||
 			member->no_streams ||
 			impairment_silences(survey->voters, member) ||
-			(is_for_zone && (member->is_lossy ||
-						is_unplaced(survey, list, member))) ||
+			(member->is_lossy && !allows_lossy) ||
+			(is_for_zone && is_unplaced(survey, list, member)) ||
 			voter_list_find(list, member->short_id) != NULL ||
 			survey_look(survey, member).candidacy != CANDIDACY_READY)
 			continue;

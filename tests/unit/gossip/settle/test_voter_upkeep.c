@@ -2,7 +2,9 @@
 /* When a voter is replaced, who is told the list, and what the status names. */
 #include <check.h>
 #include <stdio.h>
+#include <string.h>
 
+#include "gossip/settle/selection.h"
 #include "lone.h"
 #include "run.h"
 #include "sample.h"
@@ -28,6 +30,29 @@ START_TEST(a_voter_has_2_s_to_restart_before_it_is_replaced)
 	ck_assert_int_eq(lone.changes[2][CHANGE_FREEZE].type, 0);
 	lone_run_ms(200);
 	ck_assert_int_eq(lone.changes[2][CHANGE_FREEZE].type, MESSAGE_CHANGE);
+}
+END_TEST
+
+START_TEST(a_list_does_not_grow_until_it_needs_a_lossy_voter)
+{
+	static const struct {
+		const char *voters;
+		size_t next_count; /* 0 if the list stays */
+	} cases[] = {{"1", 0}, {"12", 3}, {"123", 5}};
+	size_t sound_count = strlen(cases[_i].voters);
+	struct voter_list next;
+
+	for (unsigned i = 2; i <= LONE_MEMBER_COUNT; i++)
+		lone_member(i)->is_lossy = i > sound_count;
+	lone_set_voters(cases[_i].voters);
+	lone_run_ms(10);
+	for (unsigned from = 2; from <= LONE_MEMBER_COUNT; from++)
+		lone_report(from, lone.node->quorum.voters.list);
+	ck_assert_uint_eq(selection_propose(&lone.node->quorum.leader.survey,
+				  SELECTION_FILL, &next)
+				  ? next.count
+				  : 0,
+		cases[_i].next_count);
 }
 END_TEST
 
@@ -149,6 +174,8 @@ main(void)
 
 	tcase_add_checked_fixture(tcase, lone_set_up, lone_tear_down);
 	tcase_add_test(tcase, a_voter_has_2_s_to_restart_before_it_is_replaced);
+	tcase_add_loop_test(
+		tcase, a_list_does_not_grow_until_it_needs_a_lossy_voter, 0, 3);
 	tcase_add_loop_test(tcase, a_lossy_leader_repeats_its_list_more_often, 0, 2);
 	tcase_add_test(tcase, a_silent_leader_is_sent_the_list);
 	tcase_add_test(
