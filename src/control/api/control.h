@@ -29,7 +29,7 @@ struct disk {
 	bool failing;          /* the disk refuses */
 	const char *reason;    /* why it does; "" when it does not */
 	uint64_t committed;    /* changes up to that commit are on disk, flushed */
-	bool is_initialized;   /* the state on disk is, and not provisionally */
+	bool is_initialized;   /* the state on disk is */
 	uint64_t commit_count;
 	uint64_t failure_count;
 	uint64_t commit_last_us; /* how long one took */

@@ -38,28 +38,18 @@ put_own(struct persistence *persistence, const char *key, struct bytes value)
 	storage_put(persistence->storage, &row);
 }
 
-/* Releases before 0.6 keep this row while they gain peers. So it repeats the time of
- * its commit, and is void after a commit without it. */
+/* The node has taken the row into account in its initialization state. */
 static void
-put_provisional(struct persistence *persistence)
+remove_provisional(struct persistence *persistence)
 {
-	bool is_provisional = node_is_provisional(persistence->node);
-	uint8_t data[sizeof(uint64_t)];
-	struct writer writer = writer_of(data, sizeof(data));
-
-	if (is_provisional)
-		write_u64(&writer, persistence->now.wall_ms);
-
 	const struct row row = {
 		.table = KEPT_OWN,
-		.removed = !is_provisional,
+		.removed = true,
 		.key = bytes_of_string(PROVISIONAL_KEY),
-		.value = writer_bytes(&writer),
 	};
 
-	if (is_provisional || persistence->has_provisional_row)
-		storage_put(persistence->storage, &row);
-	persistence->has_provisional_row = is_provisional;
+	storage_put(persistence->storage, &row);
+	persistence->has_provisional_row = false;
 }
 
 void
@@ -85,7 +75,8 @@ own_rows_put(struct persistence *persistence)
 	put_own(persistence, STATE_ID_KEY,
 		bytes_of(persistence->state_id, NODE_ID_SIZE));
 	put_own(persistence, INIT_KEY, bytes_of(&init, sizeof(init)));
-	put_provisional(persistence);
+	if (persistence->has_provisional_row)
+		remove_provisional(persistence);
 	if (persistence->is_rolled_back)
 		put_own(persistence, ROLLED_BACK_KEY, bytes_of(NULL, 0));
 	persistence->init_given = init;
@@ -160,7 +151,8 @@ read_clock(struct persistence *persistence, struct bytes row)
 	return ERR_OK;
 }
 
-/* Returns the time of the commit that wrote the row. */
+/* Returns the time of the commit that wrote the row. Releases before 0.6 keep the row
+ * while they gain peers, so it is void after a later commit. */
 static uint64_t
 read_provisional(struct persistence *persistence, struct bytes row)
 {

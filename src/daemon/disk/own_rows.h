@@ -14,8 +14,8 @@ struct persistence;
 /*
  * The rows that the daemon adds to those of the node: the id and name of the node, the
  * name of its cluster, the clocks of the state, and how it was initialized. An imported
- * state has OLD_WRITERS_KEY too. A provisional state, and one from a VM snapshot, each
- * have a row that says so. Rows with other keys are ignored.
+ * state has OLD_WRITERS_KEY too. A provisional state of 0.7, and one from a VM
+ * snapshot, each have a row that says so. Rows with other keys are ignored.
  */
 
 /* Reads them into `persistence`. Returns ERR_MALFORMED, or ERR_INVALID if the state has

@@ -175,8 +175,7 @@ take_state(struct persistence *persistence)
 
 	storage_state(persistence->storage, &persistence->state);
 	if (!state->busy && !state->failing && !state->is_lost && !state->is_rebuilding)
-		persistence->is_init_saved = persistence->init_given > INIT_NONE &&
-					     !persistence->has_provisional_row;
+		persistence->is_init_saved = persistence->init_given > INIT_NONE;
 	persistence->is_compacting &= state->busy || persistence->is_rewriting;
 	persistence->peers.is_due |=
 		state->is_lost && !before.is_lost && !state->failing;
@@ -193,9 +192,7 @@ take_state(struct persistence *persistence)
 static bool
 has_new_init(const struct persistence *persistence)
 {
-	return persistence->init_given != node_init_state(persistence->node) ||
-	       persistence->has_provisional_row !=
-		       node_is_provisional(persistence->node);
+	return persistence->init_given != node_init_state(persistence->node);
 }
 
 static bool

@@ -55,8 +55,8 @@ struct persistence {
 	struct node *node;
 	struct peers_file peers;
 	enum init_state init_given; /* to the storage */
-	bool has_provisional_row;   /* likewise */
-	bool is_init_saved;         /* it is initialized on disk, and not provisional */
+	bool has_provisional_row;   /* on disk */
+	bool is_init_saved;         /* it is initialized on disk */
 	struct event *wake;         /* the storage or a timer; NULL before the start */
 	uint64_t wake_us;           /* when the timer ends */
 	struct now now;             /* of the current turn */
