@@ -36,8 +36,6 @@
 #define VALUE PARAM(value, TEXT, ONE_OF, 0, 0, "the value, as text")
 #define VALUE_B64 PARAM(value_b64, BASE64, ONE_OF, 0, 0, "the value, as base64")
 #define WAIT(summary) PARAM(wait, EXTENT, OPTIONAL, 0, 0, summary)
-#define MEMBERS PARAM(members, INTEGER, OPTIONAL, 1, INTEGER_MAX, \
-	"cluster size to assume for the quorum")
 #define QUORUM_TIMEOUT PARAM(timeout_ms, INTEGER, OPTIONAL, 1, SETTLE_TIMEOUT_MS_MAX, \
 	"time to wait for the quorum (default 5000)")
 
@@ -47,7 +45,6 @@ static const struct param get_params[] = {
 	KEY,
 	ALL,
 	WAIT("make a quorum read, from a majority or from all members"),
-	MEMBERS,
 	QUORUM_TIMEOUT,
 	{0}
 };
@@ -63,7 +60,6 @@ static const struct param set_params[] = {
 	PARAM(ephemeral, BOOLEAN, OPTIONAL, 0, 0, "delete the key when this connection closes"),
 	DURABLE,
 	WAIT("make a quorum write, confirmed by a majority or by all members"),
-	MEMBERS,
 	QUORUM_TIMEOUT,
 	{0}
 };
@@ -82,7 +78,6 @@ static const struct param delete_params[] = {
 	IF_VERSION,
 	DURABLE,
 	WAIT("make a quorum write, confirmed by a majority or by all members"),
-	MEMBERS,
 	QUORUM_TIMEOUT,
 	{0}
 };
@@ -100,7 +95,6 @@ static const struct param acquire_params[] = {
 	PARAM(token, TOKEN, OPTIONAL, 0, 0, "resume the lock with this fencing token"),
 	DURABLE,
 	WAIT("whose consent is needed (default: majority)"),
-	MEMBERS,
 	QUORUM_TIMEOUT,
 	{0}
 };
@@ -193,7 +187,10 @@ static const struct param join_params[] = {
 static const struct param forget_params[] = {
 	PARAM(node, TEXT, REQUIRED, 1, NODE_NAME_LEN_MAX,
 		"name or ID of a member that is dead or has left"),
-	PARAM(safe, BOOLEAN, OPTIONAL, 0, 0, "change nothing unless a quorum responds"),
+	PARAM(safe, BOOLEAN, OPTIONAL, 0, 0,
+		"change nothing unless a quorum responds (the default)"),
+	PARAM(force, BOOLEAN, OPTIONAL, 0, 0,
+		"override the voters if there is no quorum; a lock may get two holders"),
 	{0}
 };
 

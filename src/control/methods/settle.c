@@ -9,7 +9,6 @@
 #include "base/err.h"
 #include "base/mem.h"
 #include "base/now.h"
-#include "base/size.h"
 #include "control/call/call.h"
 #include "control/health/quorum.h"
 #include "control/health/readiness.h"
@@ -107,21 +106,14 @@ explain_unsettled(struct call *call, const struct settled *settled)
 		if (obstacle == NULL)
 			obstacle = replication_obstacle_of(&quorum.view);
 	}
-	reachable = settled->counts_voters && quorum.view.basis == BASIS_VOTERS
-			    ? quorum.view.present_count
-			    : status.members[MEMBER_ALIVE];
+	reachable = settled->counts_voters ? quorum.view.present_count
+					   : status.members[MEMBER_ALIVE];
 	if (!status.initialized || (!status.synced && !settled->counts_voters))
 		return failure_set(&call->failure, ERR_TIMEOUT, "%s: %s", what,
 			readiness_explain(&status, why));
 	if (quorum.has_too_old && !quorum.is_available)
 		return failure_set(&call->failure, ERR_TIMEOUT,
 			"%s: no quorum: %s; see rumor status", what, loss);
-	if (reachable < settled->enough && !settled->counts_voters &&
-		call->args.members != 0)
-		return failure_set(&call->failure, ERR_TIMEOUT,
-			"%s: no quorum (%zu members needed, %zu reachable) for a "
-			"member count of %" PRIu64,
-			what, settled->enough, reachable, call->args.members);
 	if (reachable < settled->enough)
 		return failure_set(&call->failure, ERR_TIMEOUT,
 			"%s: no quorum (%zu %s%s needed, %zu reachable); %s until they "
@@ -236,7 +228,6 @@ settle_run(struct call *call, enum settle_kind kind)
 	struct settle settle = {
 		.kind = kind,
 		.asks_all = bytes_equal(args->wait, bytes_of_string("all")),
-		.member_count = size_clamp(args->members),
 		.token = args->token,
 		.lease_ms = args->lease_ms,
 		.grace_ms = args->grace_ms,
@@ -277,11 +268,11 @@ cluster_replicate(struct call *call)
 enum err
 settle_check_unused(struct call *call)
 {
-	if (call->args.members == 0 && call->args.timeout_ms == 0)
+	if (call->args.timeout_ms == 0)
 		return ERR_OK;
 	return failure_set(&call->failure, ERR_INVALID,
-		"\"members\" and \"timeout_ms\" apply only to quorum writes and "
-		"reads, and require \"wait\"");
+		"\"timeout_ms\" applies only to quorum writes and reads, and requires "
+		"\"wait\"");
 }
 
 /* --- results --- */
@@ -303,24 +294,10 @@ settle_describe_lock(
 void
 settle_describe(const struct call *call, struct reply *reply)
 {
-	struct quorum_view quorum;
 	struct lock_view lock;
-	char text[128];
 
-	if (call->args.wait.data == NULL)
+	if (call->args.wait.data == NULL || !call->args.ephemeral)
 		return;
-	if (call->args.ephemeral) {
-		lock = node_lock(call_node(call), call->args.key);
-		settle_describe_lock(call, &lock, reply);
-	}
-	if (call->args.members == 0)
-		return;
-	node_quorum(call_node(call), &quorum);
-	if (call->args.members >= quorum.voter_count)
-		return;
-	snprintf(text, sizeof(text),
-		"a member count of %" PRIu64 " overrides the %zu voters: another "
-		"quorum may exist at the same time",
-		call->args.members, quorum.voter_count);
-	reply_text(reply, "warning", text);
+	lock = node_lock(call_node(call), call->args.key);
+	settle_describe_lock(call, &lock, reply);
 }

@@ -159,6 +159,18 @@ fail_type(const struct param *param, struct failure *failure)
 		param->name, expected);
 }
 
+static enum err
+fail_unknown(const json_t *request, const char *name, struct failure *failure)
+{
+	failure->param = bytes_of_string(name);
+	if (strcmp(name, "members") == 0)
+		return failure_set(failure, ERR_INVALID,
+			"the voters decide on a quorum; remove \"members\"");
+	return failure_set_rpc(failure, RPC_INVALID_PARAMS,
+		"%s has no parameter \"%s\"; see rpc.describe",
+		json_string_value(json_object_get(request, "method")), name);
+}
+
 /* Stands for the parameter in a set of them. */
 static uint64_t
 bit_of(const struct param *params, const struct param *param)
@@ -208,13 +220,8 @@ read_given(const struct param *params, const json_t *request, json_t *given,
 
 		while (param->name != NULL && strcmp(param->name, name) != 0)
 			param++;
-		if (param->name == NULL) {
-			failure->param = bytes_of_string(name);
-			return failure_set_rpc(failure, RPC_INVALID_PARAMS,
-				"%s has no parameter \"%s\"; see rpc.describe",
-				json_string_value(json_object_get(request, "method")),
-				name);
-		}
+		if (param->name == NULL)
+			return fail_unknown(request, name, failure);
 		if (!read_param(param, json_object_iter_value(at), args))
 			return fail_type(param, failure);
 		found |= bit_of(params, param);

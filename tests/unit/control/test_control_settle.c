@@ -161,14 +161,11 @@ START_TEST(a_client_that_leaves_ends_what_it_began)
 }
 END_TEST
 
-START_TEST(a_member_count_beyond_32_bits_is_no_quorum_of_one)
+START_TEST(a_member_count_is_refused)
 {
-	int fd = world_begin(&world, SETTLE(",\"members\":4294967297"));
+	int fd = world_begin(&world, SETTLE(",\"members\":1"));
 
-	tick();
-	pass_ms(6000);
-	tick();
-	expect_error(fd, 4, "unsettled", "nothing was written");
+	expect_error(fd, 2, "invalid", "remove \"members\"");
 	ck_assert(!is_there());
 }
 END_TEST
@@ -335,7 +332,7 @@ main(void)
 	tcase_add_test(core, a_lock_that_is_not_confirmed_is_deleted);
 	tcase_add_test(core, a_client_that_leaves_ends_what_it_began);
 	tcase_add_test(core, how_to_wait_needs_a_wait);
-	tcase_add_test(core, a_member_count_beyond_32_bits_is_no_quorum_of_one);
+	tcase_add_test(core, a_member_count_is_refused);
 	tcase_add_test(core, a_quorum_reads_and_deletes);
 	tcase_add_loop_test(core, without_a_quorum_nothing_is_read_or_deleted, 0, 2);
 	tcase_add_test(core, only_the_holder_checks_and_releases_a_lock);
