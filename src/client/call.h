@@ -13,6 +13,9 @@
 /* The longest `timeout_ms` of a quorum operation. */
 #define CALL_TIMEOUT_MS_MAX 60000
 
+/* For the field of that name, which remains only for the ABI. */
+#define MEMBERS_REFUSAL "`members` must be 0, since the voters decide what a quorum is"
+
 /* A call that waits for its answer. A handler can begin another one meanwhile. */
 struct waiter {
 	struct waiter *next;

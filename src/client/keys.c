@@ -197,13 +197,15 @@ rumor_set(struct rumor *rumor, const struct rumor_write *write, char **ret_versi
 
 	if (write->ttl_ms > TTL_MS_MAX)
 		return fail(rumor, RUMOR_INVALID, "invalid", "the TTL is too long");
+	if (write->members != 0)
+		return fail(rumor, RUMOR_INVALID, "invalid", MEMBERS_REFUSAL);
 
-	json_auto_t *params = json_pack_ex(&error, 0,
-		"{ss ss* so* so* so* ss* so* so*}", "key", write->key, "if_version",
-		write->if_version, "ttl_ms", number_or_none(write->ttl_ms), "if_absent",
+	json_auto_t *params = json_pack_ex(&error, 0, "{ss ss* so* so* so* ss* so*}",
+		"key", write->key, "if_version", write->if_version, "ttl_ms",
+		number_or_none(write->ttl_ms), "if_absent",
 		write->if_absent ? json_true() : NULL, "ephemeral",
 		write->ephemeral ? json_true() : NULL, "wait", settle_name(write->wait),
-		"members", number_or_none(write->members), "timeout_ms",
+		"timeout_ms",
 		number_or_none(write->wait != RUMOR_AT_ONCE ? rumor->timeout_ms : 0));
 
 	if (params == NULL)

@@ -195,11 +195,10 @@ queue_resume(struct rumor *rumor, const struct lease *lease, uint64_t now_ms)
 		timeout_ms = RESUME_MS_MAX;
 	snprintf(token, sizeof(token), "%" PRIu64, lease->token);
 	return queue(rumor, "lock.acquire",
-		json_pack("{sO sO* sO* ss sO* sO* sO* ss sI ss sI}", "key",
+		json_pack("{sO sO* sO* ss sO* sO* ss sI ss sI}", "key",
 			lease_key(lease), "value", json_object_get(first, "value"),
 			"value_b64", json_object_get(first, "value_b64"), "wait",
-			string_or(first, "wait", "majority"), "members",
-			json_object_get(first, "members"), "durable",
+			string_or(first, "wait", "majority"), "durable",
 			json_object_get(first, "durable"), "lease_ms",
 			json_object_get(first, "lease_ms"), "if_version",
 			lease->version, "timeout_ms", (json_int_t)timeout_ms, "token",

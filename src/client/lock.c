@@ -99,7 +99,6 @@ request(const struct waiting *waiting, json_t *key)
 
 	/* Only without "lease_ms" may the grace period be below LOCK_GRACE_MS_MIN. */
 	if (!rumor_value_put(params, lock->value, lock->value_len) ||
-		!put_optional(params, "members", lock->members) ||
 		!put_optional(params, "lease_ms", lock->lease_ms))
 		return fail_memory(waiting->rumor);
 	return rumor_call(waiting->rumor, "lock.acquire", params, &grant);
@@ -303,6 +302,8 @@ find_error(const struct rumor_lock *lock)
 {
 	if (lock->key == NULL)
 		return "a lock requires a key";
+	if (lock->members != 0)
+		return MEMBERS_REFUSAL;
 	if (lock->limit > RUMOR_LOCK_LIMIT_MAX)
 		return "the limit exceeds 1000";
 	if (lock->grace_ms > RUMOR_LOCK_GRACE_MS_MAX)

@@ -142,7 +142,7 @@ struct rumor_write {
 	bool if_absent;         /* only if the key does not exist */
 	bool ephemeral;         /* the key is deleted when this connection ends */
 	enum rumor_settle wait; /* ask these members first */
-	size_t members;         /* count as if the cluster had so many; 0 = all known */
+	size_t members;         /* must be 0 */
 	void *reserved[4];
 };
 
@@ -200,7 +200,7 @@ struct rumor_lock {
 	unsigned limit;   /* how many may hold it at a time; 0 = 1 */
 	unsigned grace_ms; /* the time to stop after "kv.lost"; 0 = the lease less 5000,
 			      and at least 2000 */
-	size_t members;    /* as in struct rumor_write */
+	size_t members;    /* must be 0 */
 	/* New members share the reserved space, so that the size stays the same. */
 	__extension__ union {
 		void *reserved[4];

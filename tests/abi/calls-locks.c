@@ -44,8 +44,7 @@ try_locks(struct rumor *rumor, struct rumor *other)
 		.value = "me",
 		.value_len = 2,
 		.wait_ms = TIMEOUT_MS,
-		.grace_ms = 2000,
-		.members = 1};
+		.grace_ms = 2000};
 	unsigned first = 0;
 	unsigned second = 0;
 

@@ -75,11 +75,6 @@ try_writes(struct rumor *other)
 	report("ephemeral", rumor, rumor_set(rumor, &write, NULL));
 	report("held", other, call(other, "kv.get", "{\"key\":\"e/held\"}"));
 
-	write = (struct rumor_write){
-		.key = "few", .wait = RUMOR_MAJORITY, .members = 3};
-	rumor_set_timeout(rumor, 200);
-	printf("no quorum: %d\n", (int)rumor_set(rumor, &write, NULL));
-	rumor_set_timeout(rumor, TIMEOUT_MS);
 	rumor_close(rumor);
 	report("released", other, call(other, "kv.get", "{\"key\":\"e/held\"}"));
 }

@@ -115,6 +115,17 @@ has_word(const char *words, const char *word)
 }
 
 const char *
+advice_for_removed_option(const char *command, const char *word)
+{
+	size_t len = strcspn(word, "=");
+
+	if (len == strlen("--members") && strncmp(word, "--members", len) == 0 &&
+		has_word("del edit get lock set", command))
+		return "remove it, since the voters decide what a quorum is";
+	return nullptr;
+}
+
+const char *
 advice_find(const char *command, const char *word)
 {
 	for (size_t i = 0; i < countof(entries); i++)

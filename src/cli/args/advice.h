@@ -13,3 +13,6 @@
 
 /* Returns a constant, or NULL. `command` is "" if `word` is in its place. */
 const char *advice_find(const char *command, const char *word);
+
+/* The same for an option that earlier releases had, with or without "=ARGUMENT". */
+const char *advice_for_removed_option(const char *command, const char *word);

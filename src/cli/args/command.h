@@ -27,9 +27,6 @@ struct invocation;
 		.is_single = true}
 #define OPTION_JSON \
 	{.name = "json", .summary = "print JSON, one object per line"}
-#define OPTION_MEMBERS \
-	{"members", "N", "compute the quorum from a cluster size of N", .param = "members", \
-		.kind = OPTION_COUNT}
 #define OPTION_VERBOSE \
 	{.name = "verbose", .letter = 'v', .summary = "print the new version"}
 /* clang-format on */

@@ -112,8 +112,11 @@ advise_on_option(const struct invocation *invocation,
 	const struct command *command = invocation->command;
 	const struct syntax syntax =
 		words_syntax(command != NULL ? command->operands : "");
-	const char *advice = advice_find(command != NULL ? command->name : "", name);
+	const char *command_name = command != NULL ? command->name : "";
+	const char *advice = advice_for_removed_option(command_name, name);
 
+	if (advice == NULL)
+		advice = advice_find(command_name, name);
 	if (advice != NULL)
 		return advice;
 	if (syntax.takes_program && invocation->operand_count > syntax.known) {
@@ -213,7 +216,8 @@ word_kind(const struct invocation *invocation, const struct option_parser *parse
 	}
 	if (has_separator)
 		return WORD_OPERAND;
-	if (!is_text || is_option(parser, word))
+	if (!is_text || is_option(parser, word) ||
+		advice_for_removed_option(invocation->command->name, word) != NULL)
 		return WORD_OPTION;
 	return invocation->command->text_defaults_to_input &&
 			       literal_would_discard_input(parser, word)

@@ -48,8 +48,6 @@ delete_key(struct deletion *deletion, const char *key)
 	} while (result != RUMOR_OK && should_retry(invocation) &&
 		 daemon_pause(until_ms));
 	if (result == RUMOR_OK) {
-		if (deletion->count == 0)
-			quorum_warn(answer);
 		if (invocation_has(invocation, "json"))
 			output_json(answer);
 		deletion->count++;
@@ -187,7 +185,6 @@ static const struct option_entry options[] = {
 	/* The keys with a prefix come from a local list, which may lack some. */
 	{"wait", "QUORUM", "quorum delete; QUORUM is majority or all", .param = "wait",
 		.excludes = "prefix"},
-	OPTION_MEMBERS,
 	OPTION_DURABLE,
 	OPTION_ALLOW_EMPTY,
 	OPTION_JSON,

@@ -78,15 +78,13 @@ check_conflicts(struct edit *edit)
 	return has_conflict ? RUMOR_CONFLICT : RUMOR_OK;
 }
 
-/* Returns whether it has warned. A quorum finds every conflict, unless --members
- * overrides the voters. */
+/* Returns whether it has warned. A quorum finds every conflict. */
 static bool
 warn_if_cut_off(const struct invocation *invocation)
 {
 	json_auto_t *status = nullptr;
 
-	if (invocation_has(invocation, "wait") &&
-		!invocation_has(invocation, "members"))
+	if (invocation_has(invocation, "wait"))
 		return false;
 
 	enum rumor_result result =
@@ -119,8 +117,7 @@ take_response(void *context, const json_t *step, const struct rumor_response *re
 		return report_failure(edit->invocation,
 			result == RUMOR_NEGATIVE ? RUMOR_CONFLICT : result,
 			field_text(step, "key"));
-	if (edit->written_count++ == 0)
-		quorum_warn(response->object);
+	edit->written_count++;
 	fields_write(step, "{action}\t{key}\n");
 	return RUMOR_OK;
 }
@@ -263,7 +260,6 @@ run(struct invocation *invocation)
 static const struct option_entry options[] = {
 	{.name = "prefix", .summary = "edit the keys below KEY as a JSON object"},
 	{"wait", "QUORUM", "quorum writes; QUORUM is majority or all", .param = "wait"},
-	OPTION_MEMBERS,
 	{0},
 };
 

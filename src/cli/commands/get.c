@@ -43,7 +43,6 @@ show(struct invocation *invocation, const json_t *item)
 	void *value;
 	size_t value_len;
 
-	quorum_warn(item);
 	if (invocation_has(invocation, "json")) {
 		output_json(item);
 		return RUMOR_OK;
@@ -70,7 +69,7 @@ get_version(struct invocation *invocation)
 		invocation_has(invocation, "default"))
 		return report_usage(invocation,
 			"--version cannot be combined with --default, "
-			"--wait, --members or --all");
+			"--wait or --all");
 	result = history_call(invocation, "history.get", &item);
 	if (result != RUMOR_OK)
 		return result;
@@ -110,7 +109,6 @@ static const struct option_entry options[] = {
 	{"version", "VERSION", "print this version, from the history",
 		.param = "version"},
 	{"wait", "QUORUM", "quorum read; QUORUM is majority or all", .param = "wait"},
-	OPTION_MEMBERS,
 	OPTION_ALL,
 	OPTION_JSON,
 	{0},

@@ -9,11 +9,9 @@
 
 #include "base/mem.h"
 #include "base/now.h"
-#include "base/size.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
-#include "cli/commands/quorum.h"
 #include "cli/run/child.h"
 #include "cli/run/daemon.h"
 #include "cli/run/health.h"
@@ -208,7 +206,6 @@ hold(struct contender *contender, unsigned id)
 	const char *key = rumor_lock_key(invocation->rumor, id);
 	struct loop *loop = &contender->loop;
 
-	quorum_warn(rumor_lock_object(invocation->rumor, id));
 	start_program(loop, invocation, id);
 
 	bool is_stopped = supervise(contender, key);
@@ -290,7 +287,6 @@ run(struct invocation *invocation)
 		.wait_ms = field_count(invocation->params, "wait"),
 		.limit = (unsigned)field_count(invocation->params, "limit"),
 		.grace_ms = GRACE_MS(lease_ms),
-		.members = size_clamp(field_count(invocation->params, "members")),
 		.is_eligible = settings.checks != NULL ? is_eligible : NULL,
 		.context = &contender,
 		.lease_ms = lease_ms,
@@ -322,7 +318,6 @@ static const struct option_entry options[] = {
 	OPTIONS_OF_CHECK,
 	{"kill-timeout", "TIME", "send SIGKILL this long after SIGTERM (5s)",
 		.param = "kill_ms", .kind = OPTION_TIME},
-	OPTION_MEMBERS,
 	{0},
 };
 

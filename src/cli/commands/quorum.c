@@ -14,8 +14,6 @@ quorum_read_options(struct invocation *invocation)
 {
 	const char *wait = invocation_option(invocation, "wait");
 
-	if (wait == NULL && invocation_has(invocation, "members"))
-		return report_usage(invocation, "--members requires --wait");
 	if (wait == NULL)
 		return RUMOR_OK;
 	if (strcmp(wait, "majority") != 0 && strcmp(wait, "all") != 0)
@@ -65,13 +63,10 @@ quorum_show(const json_t *quorum)
 		output_styled(STYLE_RED, "stalled");
 	else
 		output_text("yes");
-	fields_write(quorum, strcmp(field_text(quorum, "basis"), "voters") == 0
-				     ? ", voters present {present}, needed {needed}"
-				     : ", members present {present}, needed {needed}");
+	if (strcmp(field_text(quorum, "basis"), "voters") == 0)
+		fields_write(quorum, ", voters present {present}, needed {needed}");
 	if (field_count(quorum, "usable") < field_count(quorum, "present"))
 		fields_write(quorum, "; only {usable} can vote");
-	if (field_is_true(quorum, "weak"))
-		fields_write(quorum, "; weak guarantees ({basis})");
 	if (field_is_true(quorum, "changing"))
 		output_text("; the voters are changing");
 	if (field_count(quorum, "lock_wait_ms") > 0)

@@ -9,7 +9,7 @@ struct invocation;
 
 /* What the commands that use or show the quorum have in common. */
 
-/* Checks --wait and --members of get, set and del, and passes --timeout on to a quorum
+/* Checks --wait of get, set and del, and passes --timeout on to a quorum
  * operation. Reports a usage error. */
 enum rumor_result quorum_read_options(struct invocation *invocation);
 

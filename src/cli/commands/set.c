@@ -190,7 +190,7 @@ is_same(const struct invocation *invocation, const json_t *item)
 static enum rumor_result
 read_current(struct invocation *invocation, json_t **ret_item)
 {
-	static const char *const names[] = {"key", "wait", "members", "timeout_ms"};
+	static const char *const names[] = {"key", "wait", "timeout_ms"};
 	json_auto_t *params = json_object();
 	json_auto_t *status = nullptr;
 	enum rumor_result result =
@@ -336,13 +336,6 @@ run(struct invocation *invocation)
 	return result;
 }
 
-static enum rumor_result
-show(struct invocation *invocation, const json_t *result)
-{
-	quorum_warn(result);
-	return daemon_show_version(invocation, result);
-}
-
 static const struct option_entry options[] = {
 	{"ttl", "TIME", "expire the key after TIME", .param = "ttl_ms",
 		.kind = OPTION_TTL, .excludes = "ephemeral"},
@@ -357,7 +350,6 @@ static const struct option_entry options[] = {
 	{.name = "non-empty", .summary = "refuse an empty value; put this before KEY"},
 	{"wait", "QUORUM", "quorum write; QUORUM is majority or all", .param = "wait",
 		.excludes = "ephemeral"},
-	OPTION_MEMBERS,
 	OPTION_DURABLE,
 	OPTION_VERBOSE,
 	OPTION_JSON,
@@ -386,5 +378,5 @@ const struct command command_set = {
 	.options = options,
 	.run = run,
 	.method = "kv.set",
-	.show = show,
+	.show = daemon_show_version,
 };

@@ -23,7 +23,7 @@ const FIGURES = [
 	['On disk', status => !status.storage.kept ? 'disabled'
 		: status.storage.failing ? 'failing' : size(status.storage.file_bytes)],
 	['Quorum', status => !status.quorum.available ? 'no'
-		: status.quorum.stalled ? 'stalled' : status.quorum.weak ? 'weak' : 'yes'],
+		: status.quorum.stalled ? 'stalled' : 'yes'],
 	['Uptime', status => duration(status.node.uptime_ms)],
 ].map(([label, text]) => ({label, text}));
 

@@ -57,24 +57,38 @@ END_TEST
 
 /* --- quorum operations --- */
 
-#define WARNED(id) RESULT(id, "{\"value\":\"v\",\"warning\":\"too few\"}")
+#define SETTLED(id) RESULT(id, "{\"value\":\"v\"}")
 
 START_TEST(quorum_options_reach_the_daemon)
 {
 	static const char *const commands[][2] = {
 		{"get", "--all"}, {"set", "v"}, {"del", "--durable"}};
-	struct run run = RUN_WITH(ANSWERS(WARNED(1)), commands[_i][0], "k",
-		commands[_i][1], "--wait", "all", "--members", "2", "--timeout", "7s");
+	struct run run = RUN_WITH(ANSWERS(SETTLED(1)), commands[_i][0], "k",
+		commands[_i][1], "--wait", "all", "--timeout", "7s");
 
-	ASSERT_RUN(run, 0, _i == 0 ? "v" : "", "rumor: warning: too few\n");
-	ASSERT_REQUEST(fake, 0, "\"wait\":\"all\",\"members\":2");
+	ASSERT_RUN(run, 0, _i == 0 ? "v" : "", "");
+	ASSERT_REQUEST(fake, 0, "\"wait\":\"all\"");
 	ASSERT_REQUEST(fake, 0, "\"timeout_ms\":7000");
 	run = RUN(commands[_i][0], "k", commands[_i][1], "--wait", "most");
 	ck_assert_int_eq(run.status, 2);
 	ck_assert_ptr_nonnull(strstr(run.err, "--wait must be majority or all"));
-	run = RUN(commands[_i][0], "k", commands[_i][1], "--members", "2");
-	ck_assert_int_eq(run.status, 2);
-	ck_assert_ptr_nonnull(strstr(run.err, "--members requires --wait"));
+}
+END_TEST
+
+START_TEST(a_cluster_size_is_a_usage_error)
+{
+	static const char *const commands[] = {"get", "set", "del", "edit", "lock"};
+
+	for (size_t i = 0; i < countof(commands); i++) {
+		struct run run = RUN(commands[i], "--members", "3", "k");
+
+		ck_assert_int_eq(run.status, 2);
+		ck_assert_ptr_nonnull(strstr(run.err, "remove it, since the voters"));
+		/* `set` must not store it as the value. */
+		run = RUN(commands[i], "k", "--members=3");
+		ck_assert_int_eq(run.status, 2);
+		ck_assert_ptr_nonnull(strstr(run.err, "remove it, since the voters"));
+	}
 }
 END_TEST
 
@@ -93,10 +107,10 @@ END_TEST
 START_TEST(a_quorum_delete_takes_keys_but_no_prefix)
 {
 	struct run run = RUN_WITH(
-		ANSWERS(WARNED(1), WARNED(2), ERROR(3, 4, "unsettled", "no quorum")),
+		ANSWERS(SETTLED(1), SETTLED(2), ERROR(3, 4, "unsettled", "no quorum")),
 		"del", "--wait", "majority", "a", "b", "c", "d");
 
-	ASSERT_RUN(run, 4, "", "rumor: warning: too few\nrumor: c: no quorum\n");
+	ASSERT_RUN(run, 4, "", "rumor: c: no quorum\n");
 	ASSERT_REQUEST(fake, 1, "\"key\":\"b\",\"wait\":\"majority\"");
 	run = RUN("del", "--wait", "majority", "--prefix", "a");
 	ASSERT_RUN(run, 2, "",
@@ -107,11 +121,11 @@ END_TEST
 
 START_TEST(an_option_with_an_argument_can_precede_the_value)
 {
-	struct run run = RUN_WITH(ANSWERS(RESULT(1, "{}")), "set", "k", "--members",
-		"3", "v", "--wait", "all");
+	struct run run = RUN_WITH(ANSWERS(RESULT(1, "{}")), "set", "k", "--ttl", "3s",
+		"v", "--wait", "all");
 
 	ASSERT_RUN(run, 0, "", "");
-	ASSERT_REQUEST(fake, 0, "\"members\":3");
+	ASSERT_REQUEST(fake, 0, "\"ttl_ms\":3000");
 }
 END_TEST
 
@@ -385,6 +399,7 @@ add_key_tests(Suite *suite)
 	tcase_add_test(tcase, an_ephemeral_key_has_no_other_time_to_live);
 	tcase_add_test(tcase, an_ephemeral_key_that_cannot_be_set_ends_the_command);
 	tcase_add_loop_test(tcase, quorum_options_reach_the_daemon, 0, 3);
+	tcase_add_test(tcase, a_cluster_size_is_a_usage_error);
 	tcase_add_test(tcase, a_default_replaces_a_missing_key_but_not_a_quorum);
 	tcase_add_test(tcase, a_quorum_delete_takes_keys_but_no_prefix);
 	tcase_add_test(tcase, an_option_with_an_argument_can_precede_the_value);

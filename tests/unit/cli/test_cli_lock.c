@@ -13,14 +13,13 @@
 START_TEST(a_lock_is_asked_for_before_its_program_runs)
 {
 	struct run run = RUN_WITH(ANSWERS(INFO, LEASE(2, "1", 60000), RESULT(3, "{}")),
-		"lock", "k", "--members", "5", "--", "sh", "-c",
+		"lock", "k", "--", "sh", "-c",
 		"echo $RUMOR_LOCK_TOKEN $RUMOR_LOCK_SLOT; exit 42");
 
 	ASSERT_RUN(run, 42, "9007199254740993 1\n", "");
 	ASSERT_REQUEST(fake, 1,
 		"\"lock.acquire\",\"params\":{\"key\":\"k\",\"grace_ms\":6000");
 	ASSERT_REQUEST(fake, 1, "\"value\":\"web1 pid ");
-	ASSERT_REQUEST(fake, 1, "\"members\":5");
 	ASSERT_REQUEST(fake, 2,
 		"\"lock.release\",\"params\":{\"key\":\"k\",\"timeout_ms\":5000}");
 }
@@ -30,12 +29,11 @@ START_TEST(warnings_keep_the_status_of_the_program)
 {
 	struct run run = RUN_WITH(ANSWERS(INFO,
 					  RESULT(2, "{\"version\":\"1\",\"lease_ms\":"
-						    "60000,\"warning\":\"too few\"}"),
+						    "60000}"),
 					  ERROR(3, 4, "timeout", "no quorum")),
 		"lock", "k", "--", "true");
 
 	ASSERT_RUN(run, 0, "",
-		"rumor: warning: too few\n"
 		"rumor: warning: the release of the lock was not confirmed, so its "
 		"next holder may have to wait or miss recent writes: no quorum\n");
 }

@@ -15,7 +15,7 @@ START_TEST(a_lock_takes_one_request_and_so_does_its_release)
 {
 	begin(ANSWERS(LEASE(1, "1", 60000), DONE(2)));
 	ck_assert_int_eq(LOCK(.key = "k", .value = "v", .value_len = 1,
-				 .grace_ms = 6000, .members = 3, .wait_ms = UINT64_MAX),
+				 .grace_ms = 6000, .wait_ms = UINT64_MAX),
 		RUMOR_OK);
 	ck_assert_uint_eq(rumor_lock_token(rumor, id), 9007199254740993);
 	ck_assert_uint_eq(rumor_lock_slot(rumor, id), 1);
@@ -32,9 +32,23 @@ START_TEST(a_lock_takes_one_request_and_so_does_its_release)
 	ck_assert_uint_eq(fake.request_count, 2);
 	ASSERT_REQUEST(fake, 0,
 		"\"lock.acquire\",\"params\":{\"key\":\"k\",\"grace_ms\":6000,"
-		"\"timeout_ms\":5000,\"value\":\"v\",\"members\":3}");
+		"\"timeout_ms\":5000,\"value\":\"v\"}");
 	ASSERT_REQUEST(fake, 1,
 		"\"lock.release\",\"params\":{\"key\":\"k\",\"timeout_ms\":5000}");
+}
+END_TEST
+
+START_TEST(a_cluster_size_is_refused)
+{
+	const struct rumor_write write = {
+		.key = "k", .wait = RUMOR_MAJORITY, .members = 3};
+
+	begin(ANSWERS(DONE(1)));
+	ck_assert_int_eq(LOCK(.key = "k", .members = 3), RUMOR_INVALID);
+	ck_assert_int_eq(rumor_set(rumor, &write, nullptr), RUMOR_INVALID);
+	ck_assert_ptr_nonnull(strstr(rumor_error_text(rumor), "the voters decide"));
+	end();
+	ck_assert_uint_eq(fake.request_count, 0);
 }
 END_TEST
 
@@ -190,6 +204,7 @@ main(void)
 	tcase_add_checked_fixture(tcase, set_up_watches, tear_down);
 	tcase_set_timeout(tcase, 20);
 	tcase_add_test(tcase, a_lock_takes_one_request_and_so_does_its_release);
+	tcase_add_test(tcase, a_cluster_size_is_refused);
 	tcase_add_test(tcase, invalid_locks_are_rejected);
 	tcase_add_test(tcase, a_client_contends_only_while_it_is_eligible);
 	tcase_add_test(tcase, a_semaphore_takes_the_first_free_slot);
