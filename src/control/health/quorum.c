@@ -66,6 +66,23 @@ quorum_awaits_repair(const struct quorum_view *view)
 	       count_usable(view) <= view->voter_count / 2;
 }
 
+/* Members that were restored from disk count as present before they have responded. */
+static enum cluster_reach
+reach_of(const struct quorum_view *view, const struct node *node)
+{
+	struct status status;
+
+	node_status(node, &status);
+	if (!status.synced ||
+		(status.stale && (view->needed_count != 1 || !view->is_voter)))
+		return CLUSTER_REACH_NONE;
+	if (view->needed_count > 0 && view->present_count >= view->needed_count)
+		return CLUSTER_REACH_MAJORITY;
+	return status.members[MEMBER_ALIVE] + status.members[MEMBER_SUSPECT] > 1
+		       ? CLUSTER_REACH_MINORITY
+		       : CLUSTER_REACH_NONE;
+}
+
 void
 quorum_report_take(struct quorum_report *report, const struct node *node)
 {
@@ -73,6 +90,7 @@ quorum_report_take(struct quorum_report *report, const struct node *node)
 
 	*report = (struct quorum_report){0};
 	node_quorum(node, &report->view);
+	report->reach = reach_of(view, node);
 	report->is_available = view->has_quorum && !view->is_merging;
 	for (size_t i = 0; i < OPERATION_KIND_COUNT; i++)
 		report->is_stalled |= view->is_stalled[i];
@@ -420,9 +438,15 @@ quorum_report_write(const struct quorum_report *report, struct reply *reply)
 		[BASIS_NO_STORAGE] = "no-storage",
 		[BASIS_PENDING] = "pending",
 	};
+	static const char *const reaches[] = {
+		[CLUSTER_REACH_NONE] = "none",
+		[CLUSTER_REACH_MINORITY] = "minority",
+		[CLUSTER_REACH_MAJORITY] = "majority",
+	};
 	const struct quorum_view *view = &report->view;
 	char text[QUORUM_TEXT_SIZE];
 
+	reply_text(reply, "reach", reaches[report->reach]);
 	reply_open(reply, "quorum", '{');
 	reply_bool(reply, "available", report->is_available);
 	reply_text(reply, "basis", bases[view->basis]);

@@ -16,8 +16,17 @@ struct reply;
 
 #define QUORUM_TEXT_SIZE 1024
 
+/* How much of its cluster a node reaches. The voters stand for the cluster, since dead
+ * members pile up where hosts are replaced often. */
+enum cluster_reach {
+	CLUSTER_REACH_NONE, /* no other member, or the node is not synced yet */
+	CLUSTER_REACH_MINORITY,
+	CLUSTER_REACH_MAJORITY, /* of the voters, which may be this node alone */
+};
+
 struct quorum_report {
 	struct quorum_view view;
+	enum cluster_reach reach;
 	bool is_available; /* quorum writes and locks can succeed */
 	bool is_stalled;   /* some of this node's time out, with or without a quorum */
 	bool is_weak;      /* there are several members, but no voters */
@@ -61,5 +70,5 @@ void quorum_explain_risk(
 void quorum_explain_weakness(
 	const struct quorum_report *report, char text[QUORUM_TEXT_SIZE]);
 
-/* Writes the field `quorum` into the object that is open. */
+/* Writes the fields `reach` and `quorum` into the object that is open. */
 void quorum_report_write(const struct quorum_report *report, struct reply *reply);
