@@ -71,7 +71,7 @@ const struct conf_key conf_keys[] = {
 	{"history.age_max", LONG_DURATION(history.age_max), "30d", "1s", "3650d"},
 	{"history.size_max", LARGE_SIZE(history.size_max), "64MiB", "2MiB", "1GiB"},
 	{"history.exclude", PREFIXES(history.exclude), "", NULL, NULL},
-	{"history.access", WORD(control.history_needs_write, int), "read", "read, write", NULL},
+	{"history.access", WORD(control.history_needs_write, int), "write", "read, write", NULL},
 
 	{"log.level", WORD(log.level, int), "info", "error, warning, notice, info, debug", NULL},
 
