@@ -102,7 +102,8 @@ struct conf {
 	size_t rule_source_count;
 	struct conf_message *messages;
 	size_t message_count;
-	bool has_error; /* among the messages */
+	bool has_error;     /* among the messages */
+	bool is_for_reload; /* a running daemon can keep its previous configuration */
 };
 
 /* Returns the defaults. */

@@ -29,6 +29,7 @@ struct control_rule {
 	uint32_t id;        /* of the user or group; RULE_ID_NONE when there is none */
 	enum access access; /* at least ACCESS_READ */
 	bool denies;        /* that access and all above it, except ACCESS_ADMIN */
+	bool is_builtin;    /* see rules_add_builtin() in conf/rule.h */
 	const char *prefix; /* of the keys that it is about; "" for all */
 };
 
