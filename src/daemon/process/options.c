@@ -191,6 +191,7 @@ options_read(int argc, char *argv[], struct conf *conf)
 	/* The check before a reload already runs as the daemon's user. */
 	if (result == OPTIONS_CHECK && !conf->has_error && !reload_is_checking())
 		check_readable(conf, wish.path);
+	conf->is_for_reload = reload_is_checking();
 	if (conf_check(conf) != ERR_OK)
 		result = OPTIONS_BAD;
 	for (size_t i = 0; i < conf->message_count; i++)
