@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * Physics: three hosts, 0.3 to 1 ms one way. The first two are apart; the third is now
- * with the one and now with the other. Tombstones live for two minutes, in which they
- * meet again, or for longer than which they do not.
+ * with the one and now with the other. Tombstones that expire live for two minutes.
  */
 #include "gossip/node_parts.h"
 #include "scene.h"
@@ -175,9 +174,7 @@ START_TEST(what_is_written_anew_meanwhile_lives)
 }
 END_TEST
 
-/* Whoever was away for longer than deletes are remembered brings back what was deleted,
- * and everybody has it. */
-START_TEST(a_delete_is_forgotten_in_the_end)
+START_TEST(a_delete_outlasts_the_tombstones_that_expire)
 {
 	set_up_with((uint64_t)_i);
 	set(C, "x", "v");
@@ -189,7 +186,7 @@ START_TEST(a_delete_is_forgotten_in_the_end)
 	be_on_sides(0, 0, 0);
 	world_run(world, 60 * SECOND_US);
 	for (size_t i = 0; i < HOST_COUNT; i++)
-		ck_assert(has(i, "x", "v") && has(i, "y", "w"));
+		ck_assert(lacks(i, "x") && has(i, "y", "w"));
 	ck_assert(world_agrees(world, NULL));
 }
 END_TEST
@@ -206,6 +203,7 @@ main(void)
 	tcase_add_loop_test(
 		tcase, a_delete_holds_against_who_gets_the_key_after_it, 0, SEED_COUNT);
 	tcase_add_loop_test(tcase, what_is_written_anew_meanwhile_lives, 0, SEED_COUNT);
-	tcase_add_loop_test(tcase, a_delete_is_forgotten_in_the_end, 0, SEED_COUNT);
+	tcase_add_loop_test(
+		tcase, a_delete_outlasts_the_tombstones_that_expire, 0, SEED_COUNT);
 	return run_suite(suite);
 }

@@ -19,9 +19,9 @@ struct members;
  * A peer that has died counts towards the quorum until its record has expired and a
  * majority is present. Expiry therefore never turns a minority into a majority.
  *
- * A lost peer expires when nodes have run without it for as long as tombstones live,
- * because a merge could undo deletes after that. It is no longer contacted then, but
- * stays in the list while this node is alone or has no majority.
+ * A lost peer expires when nodes have run without it for `life_ms`, as its address is
+ * probably somebody else's by then. It is no longer contacted, but stays in the list
+ * while this node is alone or has no majority.
  */
 struct remembered {
 	/* One more, for an entry that is added before another one is evicted. */

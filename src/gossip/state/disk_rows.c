@@ -4,17 +4,22 @@
 #include <assert.h>
 
 #include "base/bytes.h"
+#include "base/min_max.h"
 #include "base/pack.h"
+#include "wire/limits.h"
 #include "wire/member_info.h"
 #include "wire/record.h"
 
 #define TOMBSTONE_VALUE_SIZE (8 + 10)
 
+/* Marks the end of a tombstone that expires; see disk_rows.h. */
+#define END_EXPIRES (UINT64_C(1) << 48)
+
 /* Typical sizes on disk: of a time of up to a year, and of a row besides its key and
  * the key, value and times of its record. A record that expires has three times. */
 #define TIME_SIZE 5
 #define RECORD_ROW_OVERHEAD 30
-#define TOMBSTONE_ROW_SIZE (8 + DIGEST_SIZE + 8 + TIME_SIZE)
+#define TOMBSTONE_ROW_SIZE (8 + DIGEST_SIZE + 8 + 7)
 
 /* Memory for larger values is freed when there are no more rows. */
 #define VALUE_SIZE_KEPT ((size_t)64 * 1024)
@@ -75,7 +80,7 @@ with_times(const struct disk_rows *disk_rows, const struct record *record)
 	uint64_t up_ms = disk_rows_up_ms(disk_rows);
 
 	view.left_ms += up_ms + disk_rows->off_ms;
-	view.tomb_ms += up_ms;
+	view.tomb_ms = min(view.tomb_ms + up_ms, WIRE_LIFE_MAX_MS);
 	return view;
 }
 
@@ -110,11 +115,14 @@ static void
 tombstone_row(struct disk_rows *disk_rows, const struct tomb *tomb, struct row *ret_row)
 {
 	struct writer value = value_room(disk_rows, TOMBSTONE_VALUE_SIZE);
-	uint64_t until_ms = tomb->until_s * SECOND_MS + disk_rows->up_ms;
+	uint64_t until_ms = tomb_until_ms(tomb);
+	uint64_t end = WIRE_LIFE_MAX_MS;
 
+	if (until_ms != TOMBSTONE_PERMANENT)
+		end = END_EXPIRES | tombstone_left_ms(until_ms + disk_rows->up_ms,
+					    disk_rows->start_ms);
 	write_u64(&value, tomb->stamp);
-	write_varint(&value,
-		until_ms > disk_rows->start_ms ? until_ms - disk_rows->start_ms : 0);
+	write_varint(&value, end);
 	assert(!value.failed);
 	disk_rows->digest = tomb->key;
 	*ret_row = (struct row){
@@ -222,7 +230,8 @@ restore_tombstone(
 {
 	struct reader value = reader_of(row->value);
 	uint64_t stamp = read_u64(&value);
-	uint64_t left_ms = left_of(disk_rows, read_varint(&value), false);
+	uint64_t end = read_varint(&value);
+	uint64_t until_ms = TOMBSTONE_PERMANENT;
 	struct digest key;
 
 	if (row->key.len != DIGEST_SIZE)
@@ -230,15 +239,16 @@ restore_tombstone(
 	if (!row->removed && (value.failed || reader_left(&value) != 0 || stamp == 0))
 		return ERR_MALFORMED;
 	memcpy(key.bytes, row->key.data, DIGEST_SIZE);
-	if (left_ms > disk_rows->store->tombstone_life_ms)
-		left_ms = disk_rows->store->tombstone_life_ms;
+	if ((end & END_EXPIRES) != 0)
+		until_ms =
+			tombstone_end_ms(left_of(disk_rows, end & ~END_EXPIRES, false),
+				disk_rows->store->now_ms);
 	disk_rows->store->tombstones.is_restoring = true;
 	disk_rows->store->tombstones.dirty = NULL;
 	if (row->removed)
 		tombstones_remove(&disk_rows->store->tombstones, &key);
 	else
-		tombstones_put(&disk_rows->store->tombstones, &key, stamp,
-			disk_rows->store->now_ms + left_ms);
+		tombstones_put(&disk_rows->store->tombstones, &key, stamp, until_ms);
 	disk_rows->store->tombstones.dirty = disk_rows->store->dirty;
 	*ret_stamp = stamp;
 	return ERR_OK;
@@ -285,7 +295,7 @@ restore_record(struct disk_rows *disk_rows, const struct row *row, uint64_t *ret
 	 * come back. */
 	if (result == STORE_REFUSED)
 		store_bury(disk_rows->store, view.kind, view.key, view.stamp,
-			disk_rows->store->now_ms + view.tomb_ms);
+			tombstone_end_ms(view.tomb_ms, disk_rows->store->now_ms));
 	if (has_ended || result != STORE_APPLIED)
 		dirty_note(&disk_rows->dirty, row->table, view.key);
 	*ret_stamp = view.stamp;

@@ -26,6 +26,10 @@
  * runs. The clock for tombstones runs only while a node uses the state. So neither a
  * wrong wall clock nor a long absence makes the node forget what was deleted.
  *
+ * The end of a tombstone counts only if its bit 48 is set. Any other is permanent. That
+ * includes all that releases up to 0.7 have written, since these do not show which ones
+ * stand for permanent keys.
+ *
  * A record that changes several times before the disk is ready for it is written once.
  */
 struct disk_rows {

@@ -8,6 +8,7 @@
 #include "base/err.h"
 #include "base/hash.h"
 #include "base/mem.h"
+#include "base/min_max.h"
 #include "base/now.h"
 #include "base/size.h"
 #include "format/kept.h"
@@ -87,7 +88,7 @@ record_view(const struct store *store, const struct record *record)
 	if (terms == NULL)
 		return view;
 	view.life_ms = terms->life_ms;
-	view.tomb_ms = left_until(store, terms->tomb_until_ms);
+	view.tomb_ms = tombstone_left_ms(terms->tomb_until_ms, store->now_ms);
 	if (terms->life_ms != 0)
 		view.left_ms = left_until(store, terms->end_ms);
 	return view;
@@ -407,7 +408,7 @@ delete_of(const struct store *store, enum record_kind kind, struct bytes key,
 		.deleted = true,
 		.stamp = tomb->stamp,
 		.key = key,
-		.tomb_ms = left_until(store, tomb->until_s * SECOND_MS),
+		.tomb_ms = tombstone_left_ms(tomb_until_ms(tomb), store->now_ms),
 	};
 }
 
@@ -678,31 +679,40 @@ record_new(const struct record_view *view, uint64_t hash)
 	return record;
 }
 
+/* Until when a copy of the record may be left on some node, in monotonic ms. Ephemeral
+ * keys and members come and go all the time, and an old copy of them ends with the
+ * process that it stands for. */
+static uint64_t
+copy_until(const struct store *store, const struct record *record)
+{
+	if (record->terms != NULL && record->terms->end_ms != 0)
+		return record->terms->end_ms;
+	if (record->kind == RECORD_EPHEMERAL || record->kind == RECORD_MEMBER)
+		return store->now_ms + store->tombstone_life_ms;
+	return TOMBSTONE_PERMANENT;
+}
+
 /* Until when a tombstone has to outdo the records that this one replaces, in monotonic
  * ms. */
 static uint64_t
 tomb_until(const struct store *store, const struct record_view *view,
 	const struct lookup *place)
 {
-	const struct terms *terms =
-		place->current == NULL ? NULL : place->current->terms;
-	uint64_t latest_ms = store->now_ms + store->tombstone_life_ms;
-	uint64_t until_ms = store->now_ms + view->tomb_ms;
+	const struct record *current = place->current;
+	uint64_t until_ms = tombstone_end_ms(view->tomb_ms, store->now_ms);
 
-	if (place->current != NULL && (terms == NULL || terms->end_ms == 0))
-		return latest_ms;
-	if (place->is_buried && place->tomb.until_s * SECOND_MS > until_ms)
-		until_ms = place->tomb.until_s * SECOND_MS;
-	if (terms != NULL && terms->end_ms > until_ms)
-		until_ms = terms->end_ms;
-	if (terms != NULL && terms->tomb_until_ms > until_ms)
-		until_ms = terms->tomb_until_ms;
-	return until_ms < latest_ms ? until_ms : latest_ms;
+	if (place->is_buried)
+		until_ms = max(until_ms, tomb_until_ms(&place->tomb));
+	if (current != NULL)
+		until_ms = max(until_ms, copy_until(store, current));
+	if (current != NULL && current->terms != NULL)
+		until_ms = max(until_ms, current->terms->tomb_until_ms);
+	return until_ms;
 }
 
 static void
 set_terms(struct store *store, struct record *record, const struct record_view *view,
-	uint64_t tomb_until_ms)
+	uint64_t until_ms)
 {
 	struct terms *terms;
 
@@ -714,7 +724,7 @@ set_terms(struct store *store, struct record *record, const struct record_view *
 	terms->record = record;
 	terms->life_ms = view->life_ms;
 	terms->tomb_until_ms =
-		view->kind == RECORD_FACT && view->life_ms == 0 ? 0 : tomb_until_ms;
+		view->kind == RECORD_FACT && view->life_ms == 0 ? 0 : until_ms;
 	if (record_has_owner(view->kind))
 		owner_add(owners_find(&store->owners, view->writer), terms);
 	if (view->life_ms == 0)
@@ -851,7 +861,7 @@ forget_delete(struct store *store, struct record *record)
 /* Holds the delete with its key, which a tombstone does not have, for those who ask. */
 static void
 keep_delete(struct store *store, const struct record_view *view, uint64_t hash,
-	uint64_t tomb_until_ms)
+	uint64_t until_ms)
 {
 	struct record *record = store_find_hash(store, hash);
 
@@ -861,7 +871,7 @@ keep_delete(struct store *store, const struct record_view *view, uint64_t hash,
 	record->terms = mem_new(sizeof(*record->terms));
 	record->terms->record = record;
 	record->terms->end_ms = store->now_ms + DELETE_TOLD_MS;
-	record->terms->tomb_until_ms = tomb_until_ms;
+	record->terms->tomb_until_ms = until_ms;
 	if (store->delete_count == DELETE_COUNT_MAX)
 		forget_delete(store, TAILQ_FIRST(&store->deletes));
 	TAILQ_INSERT_TAIL(&store->deletes, record, deleted_entry);

@@ -127,7 +127,8 @@ struct store {
 };
 
 /* `seed` keys the hashes and must be the same on all nodes of a cluster. `size_max` is
- * the limit for all keys and values, in bytes; tombstones may take a tenth of it. */
+ * the limit for all keys and values, in bytes; tombstones may take a tenth of it.
+ * `tombstone_life_ms` is for the tombstones of ephemeral keys and members. */
 void store_init(struct store *store, uint64_t seed, uint64_t size_max,
 	uint64_t tombstone_life_ms);
 void store_fini(struct store *store);

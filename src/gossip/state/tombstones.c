@@ -7,8 +7,10 @@
 #include "base/bytes.h"
 #include "base/hash.h"
 #include "base/mem.h"
+#include "base/min_max.h"
 #include "base/now.h"
 #include "format/kept.h"
+#include "wire/limits.h"
 #include "wire/message.h"
 
 #define PART_SIZE_MIN 8
@@ -19,6 +21,12 @@
 
 /* A full part evicts one of the entries in so many places. */
 #define SAMPLE_COUNT 64
+
+/* Beyond its limit, a part has room for this share of it in entries that expire. */
+#define RESERVE_SHARE 8
+
+/* The `until_s` of a permanent entry. */
+#define PERMANENT_S UINT32_MAX
 
 /* So many bytes of a digest decide where its entry belongs, and are part of its item.
  */
@@ -47,6 +55,33 @@ tombstones_fini(struct tombstones *tombstones)
 	for (size_t i = 0; i < TOMBSTONE_PART_COUNT; i++)
 		free(tombstones->parts[i].places);
 	sketch_fini(&tombstones->sketch);
+}
+
+/* --- lifetimes --- */
+
+static bool
+is_permanent(const struct tomb *tomb)
+{
+	return tomb->until_s == PERMANENT_S;
+}
+
+uint64_t
+tomb_until_ms(const struct tomb *tomb)
+{
+	return is_permanent(tomb) ? TOMBSTONE_PERMANENT : tomb->until_s * SECOND_MS;
+}
+
+uint64_t
+tombstone_left_ms(uint64_t until_ms, uint64_t now_ms)
+{
+	return until_ms > now_ms ? min(until_ms - now_ms, WIRE_LIFE_MAX_MS) : 0;
+}
+
+/* A transfer deducts its duration from every lifetime. */
+uint64_t
+tombstone_end_ms(uint64_t left_ms, uint64_t now_ms)
+{
+	return left_ms > WIRE_LIFE_MAX_MS / 2 ? TOMBSTONE_PERMANENT : now_ms + left_ms;
 }
 
 /* --- places --- */
@@ -170,6 +205,7 @@ take_out(struct tombstones *tombstones, struct tomb_part *part, size_t place)
 	assert(!is_free(&part->places[place]));
 	assert(part->count != 0 && part->count <= tombstones->count);
 	count_out(tombstones, &part->places[place]);
+	part->permanent_count -= is_permanent(&part->places[place]);
 	note(tombstones, &gone);
 	for (;;) {
 		struct digest key;
@@ -200,38 +236,48 @@ expires_before(const struct tomb *tomb, const struct tomb *other)
 					       : tomb->stamp < other->stamp;
 }
 
-/* Evicts the entry that expires first, of those near the place of that key and the one
- * that was added last. So a flood of short-lived entries takes a single place. */
+/* Evicts the entry of that kind which expires first, of those near the place of the key
+ * and the one that was added before it. So a flood of short-lived entries takes a
+ * single place. The key's own entry stays. */
 static void
-evict(struct tombstones *tombstones, struct tomb_part *part, const struct digest *key)
+evict(struct tombstones *tombstones, struct tomb_part *part, const struct digest *key,
+	bool wants_permanent)
 {
-	const struct tomb *places = part->places;
-	size_t place = home_of(key, part->size);
-	size_t first = place_of(part, &part->newest);
+	const struct tomb *first = NULL;
+	size_t home = home_of(key, part->size);
 
-	assert(part->count > 0);
-	for (size_t i = 0; i < SAMPLE_COUNT || is_free(&places[first]); i++) {
-		if (!is_free(&places[place]) &&
-			(is_free(&places[first]) ||
-				expires_before(&places[place], &places[first])))
-			first = place;
-		place = place + 1 == part->size ? 0 : place + 1;
+	for (size_t i = 0; i <= SAMPLE_COUNT || first == NULL; i++) {
+		size_t place = i == 0 ? place_of(part, &part->newest)
+				      : (home + i - 1) % part->size;
+		const struct tomb *tomb = &part->places[place];
+
+		assert(i <= SAMPLE_COUNT + part->size);
+		if (!is_free(tomb) && is_permanent(tomb) == wants_permanent &&
+			(first == NULL || expires_before(tomb, first)) &&
+			memcmp(&tomb->key, key, sizeof(*key)) != 0)
+			first = tomb;
 	}
-	tombstones->left_out += places[first].until_s * SECOND_MS > tombstones->now_ms;
-	take_out(tombstones, part, first);
+	tombstones->left_out += tomb_until_ms(first) > tombstones->now_ms;
+	take_out(tombstones, part, (size_t)(first - part->places));
 }
 
-/* Makes sure that the key has a place, or can be given one. */
-static void
-make_room(
+/* Evicts an entry near that key if the part exceeds a limit, and returns whether it
+ * did.
+ */
+static bool
+evict_excess(
 	struct tombstones *tombstones, struct tomb_part *part, const struct digest *key)
 {
-	if (part->count >= tombstones->part_count_max && !tombstones->is_restoring) {
-		if (is_free(&part->places[place_of(part, key)]))
-			evict(tombstones, part, key);
-	} else if (part->count >= LOAD_MAX(part->size)) {
-		grow(tombstones, part);
-	}
+	size_t count_max = tombstones->part_count_max;
+	size_t expiring_count = part->count - part->permanent_count;
+	bool has_excess_permanent = part->permanent_count > count_max;
+
+	if (!has_excess_permanent &&
+		(part->count <= count_max ||
+			expiring_count <= count_max / RESERVE_SHARE))
+		return false;
+	evict(tombstones, part, key, has_excess_permanent);
+	return true;
 }
 
 /* --- entries --- */
@@ -257,21 +303,19 @@ tombstones_put(struct tombstones *tombstones, const struct digest *key, uint64_t
 	uint64_t until_ms)
 {
 	struct tomb_part *part = part_of(tombstones, key);
-	uint64_t until_s = until_ms / SECOND_MS + 1;
+	uint32_t until_s =
+		(uint32_t)min(until_ms / SECOND_MS + 1, (uint64_t)PERMANENT_S);
 	struct tomb *tomb;
 
 	assert(stamp != 0);
-	make_room(tombstones, part, key);
+	if (part->count >= LOAD_MAX(part->size))
+		grow(tombstones, part);
 	tomb = &part->places[place_of(part, key)];
 	if (is_free(tomb)) {
-		part->newest = *key;
 		part->count++;
 		tombstones->count++;
 	}
 	assert(part->count <= tombstones->count);
-	assert(tombstones->is_restoring || part->count <= tombstones->part_count_max);
-	if (until_s > UINT32_MAX)
-		until_s = UINT32_MAX;
 	if (stamp > tomb->stamp) {
 		if (!is_free(tomb))
 			count_out(tombstones, tomb);
@@ -279,9 +323,14 @@ tombstones_put(struct tombstones *tombstones, const struct digest *key, uint64_t
 		tomb->stamp = stamp;
 		count_in(tombstones, tomb);
 	}
-	if (until_s > tomb->until_s)
-		tomb->until_s = (uint32_t)until_s;
+	if (until_s > tomb->until_s) {
+		tomb->until_s = until_s;
+		part->permanent_count += is_permanent(tomb);
+	}
 	note(tombstones, key);
+	if (!tombstones->is_restoring)
+		(void)evict_excess(tombstones, part, key);
+	part->newest = *key;
 }
 
 void
@@ -304,13 +353,12 @@ tombstones_end_restoring(struct tombstones *tombstones)
 	tombstones->is_restoring = false;
 	for (size_t i = 0; i < TOMBSTONE_PART_COUNT; i++) {
 		struct tomb_part *part = &tombstones->parts[i];
+		struct digest anywhere = {0};
 
-		while (part->count > tombstones->part_count_max) {
-			struct digest anywhere = {
-				{0, (uint8_t)part->count, (uint8_t)(part->count >> 8)}};
-
-			evict(tombstones, part, &anywhere);
-		}
+		do {
+			anywhere.bytes[1] = (uint8_t)part->count;
+			anywhere.bytes[2] = (uint8_t)(part->count >> 8);
+		} while (evict_excess(tombstones, part, &anywhere));
 	}
 }
 
@@ -324,7 +372,7 @@ tombstones_sweep(struct tombstones *tombstones, uint64_t now_ms)
 	tombstones->sweep_next = (tombstones->sweep_next + 1) % TOMBSTONE_PART_COUNT;
 	while (part->count != 0 && i < part->size)
 		if (is_free(&part->places[i]) ||
-			part->places[i].until_s * SECOND_MS > now_ms)
+			tomb_until_ms(&part->places[i]) > now_ms)
 			i++;
 		else
 			take_out(tombstones, part, i);
@@ -441,12 +489,15 @@ tombstones_check(const struct tombstones *tombstones)
 	struct tomb tomb;
 	size_t count = 0;
 	size_t part_counts = 0;
+	size_t permanent_count = 0;
 	uint64_t checksum = 0;
 	struct symbol all;
 
 	sketch_read(&tombstones->sketch, SKETCH_RANGE_ALL, 0, 1, &all);
-	for (size_t i = 0; i < TOMBSTONE_PART_COUNT; i++)
+	for (size_t i = 0; i < TOMBSTONE_PART_COUNT; i++) {
 		part_counts += tombstones->parts[i].count;
+		permanent_count += tombstones->parts[i].permanent_count;
+	}
 	assert(part_counts == tombstones->count);
 	while (tombstones_next(tombstones, &cursor, &tomb)) {
 		struct digest key = tomb.key;
@@ -457,9 +508,11 @@ tombstones_check(const struct tombstones *tombstones)
 		(void)is_found;
 		checksum += hash_of(&tomb);
 		all.sum ^= is_sketched(tombstones, &tomb) ? item_of(&tomb) : 0;
+		permanent_count -= is_permanent(&tomb);
 		count++;
 	}
 	assert(count == tombstones->count);
+	assert(permanent_count == 0);
 	assert(checksum == tombstones->checksum);
 	assert(all.sum == 0);
 }

@@ -11,9 +11,13 @@
  * has 28 bytes. It names its key by a digest (digest.h), so nobody can make a key that
  * is taken for another one.
  *
+ * The tombstone of a permanent key is permanent too. Others expire when nothing that
+ * they replaced can be left.
+ *
  * A node may forget a tombstone at any time: an older record may then come back, and
- * nothing worse happens. So the tombstones have a limit, at which the one of a sample
- * that expires first is evicted. A new one is always admitted.
+ * nothing worse happens. So the tombstones have a limit, at which the oldest one of a
+ * sample is evicted. A new one is always admitted. Only a permanent one evicts a
+ * permanent one: the others use the room that is left, or else a reserve beyond it.
  *
  * The entries are divided into parts by the first byte of the digest. Each part is a
  * hash table (linear probing), small enough to be rebuilt within a turn.
@@ -25,17 +29,21 @@
  */
 #define TOMBSTONE_PART_COUNT 256
 
+/* The end of a permanent tombstone, in place of a time in ms. */
+#define TOMBSTONE_PERMANENT UINT64_MAX
+
 struct tomb {
 	struct digest key;
 	uint64_t stamp;   /* 0 for a free place */
-	uint32_t until_s; /* monotonic, in seconds; then it is forgotten */
+	uint32_t until_s; /* monotonic, in seconds; see tomb_until_ms() */
 } __attribute__((packed, aligned(4)));
 
 struct tomb_part {
 	struct tomb *places;
 	size_t size;
 	size_t count;
-	struct digest newest; /* the key that was added last; it may be gone */
+	size_t permanent_count;
+	struct digest newest; /* the key that was put last; it may be gone */
 };
 
 struct tombstones {
@@ -44,7 +52,7 @@ struct tombstones {
 	uint64_t checksum; /* the sum of hashes of their keys and stamps */
 	struct sketch sketch;
 	size_t sketched_count; /* how many of the first parts it covers */
-	size_t part_count_max; /* entries that a part may have */
+	size_t part_count_max; /* entries of a part, without the reserve */
 	size_t sweep_next;     /* the part that tombstones_sweep() looks at next */
 	uint64_t now_ms;       /* of its last call */
 	uint64_t swept_all_s;  /* of the last tombstones_sweep_all() */
@@ -54,7 +62,17 @@ struct tombstones {
 	bool is_visited; /* entries that move are noted too, as a visit may miss them */
 };
 
-/* They may take about `size_max` bytes. `seed` is that of the sketch. */
+/* Returns when the entry expires, in monotonic ms, or TOMBSTONE_PERMANENT. */
+uint64_t tomb_until_ms(const struct tomb *tomb);
+
+/* Convert between such an end and the lifetime that is left at `now_ms`, as messages
+ * have it. That of a permanent tombstone is WIRE_LIFE_MAX_MS, which 0.7 shortens to its
+ * own maximum. */
+uint64_t tombstone_left_ms(uint64_t until_ms, uint64_t now_ms);
+uint64_t tombstone_end_ms(uint64_t left_ms, uint64_t now_ms);
+
+/* They may take about `size_max` bytes, and an eighth more for the reserve. `seed` is
+ * that of the sketch. */
 void tombstones_init(struct tombstones *tombstones, size_t size_max, uint64_t seed);
 void tombstones_fini(struct tombstones *tombstones);
 

@@ -52,10 +52,9 @@ send_batch(struct peer *peer, const struct tomb *tombs, size_t count)
 		return false;
 	for (size_t i = 0; i < count; i++) {
 		struct tombstone told = {.stamp = tombs[i].stamp};
-		uint64_t until_ms = tombs[i].until_s * SECOND_MS;
 
 		memcpy(told.key, tombs[i].key.bytes, sizeof(told.key));
-		told.left_ms = until_ms > now_ms ? until_ms - now_ms : 0;
+		told.left_ms = tombstone_left_ms(tomb_until_ms(&tombs[i]), now_ms);
 		tombstone_write(&writer, &told);
 	}
 	assert(!writer.failed);
@@ -114,7 +113,7 @@ has_tombstone(const struct store *store, const struct digest *key,
 
 	return tombstones_find(&store->tombstones, key, &held) &&
 	       held.stamp >= told->stamp &&
-	       held.until_s * SECOND_MS >= store->now_ms + left_ms;
+	       tomb_until_ms(&held) >= tombstone_end_ms(left_ms, store->now_ms);
 }
 
 void
@@ -128,11 +127,9 @@ tombstone_sync_take(struct tombstone_sync *sync, struct bytes entries)
 		struct digest key;
 
 		memcpy(key.bytes, told.key, sizeof(key.bytes));
-		if (told.left_ms > store->tombstone_life_ms)
-			told.left_ms = store->tombstone_life_ms;
 		if (!has_tombstone(store, &key, &told))
 			tombstones_put(&store->tombstones, &key, told.stamp,
-				store->now_ms + told.left_ms);
+				tombstone_end_ms(told.left_ms, store->now_ms));
 	}
 }
 

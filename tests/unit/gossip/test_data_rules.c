@@ -116,8 +116,7 @@ START_TEST(the_lonely_side_may_be_the_one_that_deletes)
 }
 END_TEST
 
-/* In doubt data stays. */
-START_TEST(who_was_apart_for_longer_than_tombstones_last_brings_deleted_keys_back)
+START_TEST(a_delete_holds_after_a_partition_of_any_length)
 {
 	lan_set(&lan, 1, "k", "v");
 	lan_settle(&lan);
@@ -126,7 +125,7 @@ START_TEST(who_was_apart_for_longer_than_tombstones_last_brings_deleted_keys_bac
 	lan_run_ms(&lan, 10 * TOMBSTONE_LIFE_MS);
 	lan_expect(&lan, 3, "k", "v");
 	meet();
-	expect_all("k", "v");
+	expect_all("k", NULL);
 }
 END_TEST
 
@@ -182,7 +181,7 @@ START_TEST(a_delete_after_a_write_elsewhere_holds)
 }
 END_TEST
 
-START_TEST(a_write_while_apart_outlives_the_tombstone_of_a_later_delete)
+START_TEST(a_write_while_apart_loses_to_a_later_delete_of_any_age)
 {
 	lan_set(&lan, 1, "k", "v");
 	lan_settle(&lan);
@@ -192,7 +191,7 @@ START_TEST(a_write_while_apart_outlives_the_tombstone_of_a_later_delete)
 	lan_delete(&lan, 1, "k");
 	lan_run_ms(&lan, 10 * TOMBSTONE_LIFE_MS);
 	meet();
-	expect_all("k", "unseen");
+	expect_all("k", NULL);
 }
 END_TEST
 
@@ -458,14 +457,12 @@ add_partitions(Suite *suite)
 	tcase_add_test(tcase, a_write_is_everywhere_at_once);
 	tcase_add_test(tcase, a_delete_while_apart_holds);
 	tcase_add_test(tcase, the_lonely_side_may_be_the_one_that_deletes);
-	tcase_add_test(tcase,
-		who_was_apart_for_longer_than_tombstones_last_brings_deleted_keys_back);
+	tcase_add_test(tcase, a_delete_holds_after_a_partition_of_any_length);
 	tcase_add_test(tcase, an_overwrite_while_apart_holds);
 	tcase_add_test(tcase, of_two_writes_while_apart_the_later_holds);
 	tcase_add_test(tcase, a_write_after_a_delete_elsewhere_holds);
 	tcase_add_test(tcase, a_delete_after_a_write_elsewhere_holds);
-	tcase_add_test(
-		tcase, a_write_while_apart_outlives_the_tombstone_of_a_later_delete);
+	tcase_add_test(tcase, a_write_while_apart_loses_to_a_later_delete_of_any_age);
 	tcase_add_test(tcase, everything_written_while_apart_is_kept);
 }
 

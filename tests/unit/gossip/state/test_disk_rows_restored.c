@@ -61,6 +61,28 @@ START_TEST(what_has_ended_meanwhile_is_removed_and_outdoes_older_records)
 }
 END_TEST
 
+START_TEST(only_permanent_tombstones_are_restored_as_such)
+{
+	struct record_view deleted = sample_shared(1, 9, "deleted", "v");
+	struct record_view replaced = sample_shared(1, 9, "replaced", "v");
+
+	apply(&store, &deleted);
+	apply(&store, &replaced);
+	put_for(9, "brief", 50 * SECOND);
+	put_for(10, "replaced", 50 * SECOND);
+	erase(10, "deleted");
+	erase(10, "brief");
+	store_tick(&store, NOW_MS + 10 * SECOND);
+	start_again(0);
+	store_tick(&again, WIRE_LIFE_MAX_MS);
+	tombstones_sweep_all(&again.tombstones, again.now_ms);
+	ck_assert_uint_eq(again.tombstones.count, 2);
+	ck_assert_int_eq(apply(&again, &deleted), STORE_OBSOLETE);
+	ck_assert_int_eq(apply(&again, &replaced), STORE_OBSOLETE);
+	end_again();
+}
+END_TEST
+
 START_TEST(a_later_row_removes_a_tombstone)
 {
 	struct digest key = digest_of(bytes_of_string("m"));
@@ -221,8 +243,10 @@ START_TEST(the_stamp_of_a_row_is_to_be_observed)
 }
 END_TEST
 
-START_TEST(a_tombstone_is_kept_no_longer_than_is_set)
+/* Its end has passed in the first run, and is absurd in the last. */
+START_TEST(a_tombstone_of_an_earlier_release_is_permanent)
 {
+	static const uint64_t ends[] = {0, 80 * 24 * 3600 * SECOND, UINT64_MAX};
 	uint8_t value[18];
 	struct writer writer = writer_of(value, sizeof(value));
 	struct digest digest = digest_of(bytes_of_string("k"));
@@ -233,12 +257,12 @@ START_TEST(a_tombstone_is_kept_no_longer_than_is_set)
 	struct tomb tomb;
 
 	write_u64(&writer, 10);
-	write_varint(&writer, UINT64_MAX);
+	write_varint(&writer, ends[_i]);
 	row.value = writer_bytes(&writer);
 	rows_put(&disk, &row);
 	ck_assert_int_eq(restore(&row), ERR_OK);
 	ck_assert(tombstones_find(&store.tombstones, &digest, &tomb));
-	ck_assert_uint_eq(tomb.until_s, (NOW_MS + TOMBSTONE_LIFE_MS + SECOND) / SECOND);
+	ck_assert_uint_eq(tomb_until_ms(&tomb), TOMBSTONE_PERMANENT);
 	ck_assert_int_eq(put(9, "k", "old"), STORE_OBSOLETE);
 }
 END_TEST
@@ -286,7 +310,9 @@ add_taking_back(Suite *suite)
 	tcase_add_test(tcase, what_belongs_to_nobody_who_is_known_is_removed);
 	tcase_add_test(tcase, what_went_with_its_start_outdoes_older_records);
 	tcase_add_test(tcase, the_stamp_of_a_row_is_to_be_observed);
-	tcase_add_test(tcase, a_tombstone_is_kept_no_longer_than_is_set);
+	tcase_add_loop_test(
+		tcase, a_tombstone_of_an_earlier_release_is_permanent, 0, 3);
+	tcase_add_test(tcase, only_permanent_tombstones_are_restored_as_such);
 	tcase_add_test(tcase, what_is_no_row_is_malformed);
 }
 

@@ -5,6 +5,7 @@
 
 #define SECOND UINT64_C(1000)
 #define DAY_MS (24 * 3600 * SECOND)
+#define CENTURY_MS (100 * 365 * DAY_MS)
 
 /* For so long a delete is told with its key. */
 #define TOLD_MS (30 * SECOND)
@@ -112,18 +113,17 @@ START_TEST(a_write_newer_than_the_delete_brings_the_key_back)
 }
 END_TEST
 
-START_TEST(a_lasting_value_is_remembered_as_deleted_as_long_as_can_be)
+START_TEST(the_tombstone_of_a_permanent_key_does_not_expire)
 {
 	struct record_view view = sample_deleted(12, "k");
 
 	view.tomb_ms = 0;
 	put(11, "k", "v");
 	apply(&store, &view);
-	sweep_from(TOMBSTONE_LIFE_MS - SWEEP_TURNS * SECOND);
+	sweep_from(CENTURY_MS);
 	ck_assert_int_eq(put(11, "k", "v"), STORE_OBSOLETE);
-	sweep_from(TOMBSTONE_LIFE_MS + SECOND);
-	ck_assert_uint_eq(store.tombstones.count, 0);
-	ck_assert_int_eq(put(11, "k", "v"), STORE_APPLIED);
+	ck_assert(store_find_winner(&store, &view, &view));
+	ck_assert_uint_eq(view.tomb_ms, WIRE_LIFE_MAX_MS);
 }
 END_TEST
 
@@ -149,11 +149,12 @@ START_TEST(who_deletes_says_how_long_to_remember_it)
 	apply(&store, &view);
 	tick_at(999 * SECOND);
 	ck_assert_int_eq(put(11, "k", "v"), STORE_OBSOLETE);
-	view = sample_deleted(13, "for too long");
-	view.tomb_ms = 100 * DAY_MS;
+	view = sample_deleted(13, "permanent");
+	view.tomb_ms = WIRE_LIFE_MAX_MS - DAY_MS;
 	apply(&store, &view);
-	sweep_from(999 * SECOND + TOMBSTONE_LIFE_MS + SECOND);
-	ck_assert_uint_eq(store.tombstones.count, 0);
+	sweep_from(WIRE_LIFE_MAX_MS);
+	ck_assert_uint_eq(store.tombstones.count, 1);
+	ck_assert_int_eq(put(11, "permanent", "v"), STORE_OBSOLETE);
 }
 END_TEST
 
@@ -233,7 +234,7 @@ START_TEST(what_has_ended_does_not_uncover_what_it_replaced)
 	tick_at(10 * SECOND);
 	ck_assert_ptr_null(find("k"));
 	ck_assert_int_eq(put(1, "k", "for ever"), STORE_OBSOLETE);
-	sweep_from(TOMBSTONE_LIFE_MS - SWEEP_TURNS * SECOND);
+	sweep_from(CENTURY_MS);
 	ck_assert_int_eq(put(1, "k", "for ever"), STORE_OBSOLETE);
 }
 END_TEST
@@ -407,6 +408,25 @@ START_TEST(an_ephemeral_key_goes_with_the_start_that_wrote_it)
 }
 END_TEST
 
+START_TEST(the_tombstones_of_ephemeral_keys_and_members_expire)
+{
+	struct record_view fact = sample_deleted(11, "@n2/a");
+
+	fact.kind = RECORD_FACT;
+	tell_member(1, CLAIM_ALIVE, 0);
+	put_fact(10, "@n2/a");
+	put_ephemeral(10, "e", 0);
+	apply(&store, &fact);
+	erase(11, "e");
+	tell_member(2, CLAIM_LEFT, 0);
+	sweep_from(TOMBSTONE_LIFE_MS / 2);
+	ck_assert_uint_eq(store.tombstones.count, 3);
+	sweep_from(CENTURY_MS);
+	ck_assert_uint_eq(store.tombstones.count, 1);
+	ck_assert_uint_eq(store_stamp(&store, &fact), 11);
+}
+END_TEST
+
 /* After a disk was copied, the records of both IDs may arrive in any order. */
 START_TEST(a_former_id_does_not_end_the_keys_of_its_instance)
 {
@@ -470,8 +490,7 @@ add_deletes(Suite *suite)
 	tcase_add_test(tcase, a_delete_that_comes_twice_is_known);
 	tcase_add_test(tcase, a_write_older_than_the_delete_stays_deleted);
 	tcase_add_test(tcase, a_write_newer_than_the_delete_brings_the_key_back);
-	tcase_add_test(
-		tcase, a_lasting_value_is_remembered_as_deleted_as_long_as_can_be);
+	tcase_add_test(tcase, the_tombstone_of_a_permanent_key_does_not_expire);
 	tcase_add_test(tcase,
 		a_deleted_value_is_remembered_no_longer_than_it_would_have_lasted);
 	tcase_add_test(tcase, who_deletes_says_how_long_to_remember_it);
@@ -508,6 +527,7 @@ add_owners(Suite *suite)
 		tcase, what_belongs_to_nobody_who_is_known_ends_what_it_replaced);
 	tcase_add_test(tcase, what_belongs_to_the_dead_is_hidden_until_they_return);
 	tcase_add_test(tcase, an_ephemeral_key_goes_with_the_start_that_wrote_it);
+	tcase_add_test(tcase, the_tombstones_of_ephemeral_keys_and_members_expire);
 	tcase_add_loop_test(
 		tcase, a_former_id_does_not_end_the_keys_of_its_instance, 0, 3);
 	tcase_add_test(tcase, an_ephemeral_key_does_not_uncover_what_it_replaced);

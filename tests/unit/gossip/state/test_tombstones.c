@@ -267,6 +267,24 @@ START_TEST(short_lived_entries_displace_each_other)
 }
 END_TEST
 
+/* The permanent ones come first, and then last. Both exceed the limit. */
+START_TEST(expiring_entries_never_evict_a_permanent_one)
+{
+	size_t count_max = 16 * TOMBSTONE_PART_COUNT;
+	size_t permanent_count = 0;
+
+	tombstones_fini(&tombstones);
+	tombstones_init(&tombstones, count_max * sizeof(struct tomb), 1);
+	for (uint64_t i = 1; i <= 40000; i++)
+		put(i, i, (i <= 20000) == (_i == 0) ? TOMBSTONE_PERMANENT : LONG_MS);
+	for (size_t i = 0; i < TOMBSTONE_PART_COUNT; i++)
+		permanent_count += tombstones.parts[i].permanent_count;
+	ck_assert_uint_eq(permanent_count, count_max);
+	ck_assert_uint_eq(tombstones.count, count_max + count_max / 8);
+	ck_assert_uint_eq(stamp_of(40000), 40000);
+}
+END_TEST
+
 /* In the first run, the journal removes the excess again. */
 START_TEST(the_limit_applies_to_what_a_journal_leaves)
 {
@@ -414,6 +432,7 @@ main(void)
 	tcase_add_test(limits, there_is_room_among_the_highest_stamps);
 	tcase_add_loop_test(limits, short_lived_entries_displace_each_other, 0, 2);
 	tcase_add_loop_test(limits, the_limit_applies_to_what_a_journal_leaves, 0, 2);
+	tcase_add_loop_test(limits, expiring_entries_never_evict_a_permanent_one, 0, 2);
 	tcase_add_test(limits, an_update_evicts_nothing);
 	tcase_add_test(limits, an_expired_entry_is_not_reported_as_discarded_early);
 	tcase_add_test(limits, a_copy_in_progress_does_not_crowd_its_entries);

@@ -360,7 +360,7 @@ END_TEST
 
 /* --- tombstones --- */
 
-START_TEST(no_tombstone_stays_longer_than_the_own_limit)
+START_TEST(a_permanent_tombstone_arrives_as_such)
 {
 	uint8_t bytes[TOMBSTONE_LEN_MAX];
 	struct writer tombstones = writer_of(bytes, sizeof(bytes));
@@ -377,8 +377,7 @@ START_TEST(no_tombstone_stays_longer_than_the_own_limit)
 	});
 	ck_assert_int_eq(hear(), ERR_OK);
 	ck_assert(tombstones_find(&one.node->store.tombstones, &key, &tomb));
-	ck_assert_uint_le(
-		tomb.until_s, (SAMPLE_MONO_US / MS_US + TOMBSTONE_LIFE_MS) / 1000 + 1);
+	ck_assert_uint_eq(tomb_until_ms(&tomb), TOMBSTONE_PERMANENT);
 }
 END_TEST
 
@@ -478,7 +477,7 @@ add_lists(Suite *suite)
 	tcase_add_test(tcase, what_is_being_fetched_is_not_asked_for_again);
 	tcase_add_test(tcase, a_list_ends_once);
 	tcase_add_test(tcase, only_who_has_told_its_list_is_told_tombstones);
-	tcase_add_test(tcase, no_tombstone_stays_longer_than_the_own_limit);
+	tcase_add_test(tcase, a_permanent_tombstone_arrives_as_such);
 	tcase_add_test(tcase, a_tombstone_does_not_end_what_is_held);
 	tcase_add_test(tcase, the_end_comes_in_two_steps);
 	tcase_add_test(tcase, who_tells_is_not_ready_before_the_other);
