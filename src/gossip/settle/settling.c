@@ -536,7 +536,6 @@ note_tally(struct settling *settling)
 		tally = &poll->all;
 	result->count = tally->counts[PROMISE_GIVEN];
 	result->enough = tally->needed;
-	result->ignores_voters = poll->request.ignores_list;
 }
 
 void

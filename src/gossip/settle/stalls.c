@@ -46,7 +46,7 @@ kind_of(const struct settling *settling)
 static bool
 counts(const struct settling *settling)
 {
-	return !settling->task.is_replication && !settling->poll.request.ignores_list;
+	return !settling->task.is_replication;
 }
 
 static bool
@@ -68,9 +68,7 @@ has_objection(const struct poll *poll)
 static uint64_t
 waiting_since_us(const struct settling *settling)
 {
-	const struct poll_terms *terms = &settling->task.terms;
-
-	if (!terms->asks_all && terms->member_count == 0)
+	if (!settling->task.terms.asks_all)
 		return settling->created_us;
 	return awaits_voters(&settling->poll) ? settling->poll.began_us
 					      : settling_now_us(settling);
