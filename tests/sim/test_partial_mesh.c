@@ -264,6 +264,31 @@ START_TEST(packet_loss_leaves_no_relays_behind)
 }
 END_TEST
 
+/* Each first connects to the addresses that it has stored. The pause between two starts
+ * grows from run to run. */
+START_TEST(hosts_that_restart_at_new_addresses_need_no_relays)
+{
+	struct path path = scene_local();
+	struct world *world = world_new(&path, (uint64_t)_i);
+
+	world->is_encrypted = true;
+	grow(world, 6);
+	for (size_t i = 0; i < world->count; i++)
+		host_crash(world->hosts[i]);
+	for (size_t i = 0; i < world->count; i++) {
+		world->hosts[i]->address.port++;
+		host_restart(world->hosts[i]);
+		world_run(world, (uint64_t)_i * 25 * MS_US);
+	}
+	world_run(world, 15 * SECOND_US);
+	ck_assert(world_knows_all(world, NULL));
+	for (size_t a = 0; a < world->count; a++)
+		for (size_t b = 0; b < world->count; b++)
+			ck_assert_str_eq(via(world, a, b), "");
+	world_free(world);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -281,5 +306,7 @@ main(void)
 		tcase, paths_that_fail_later_are_replaced_and_a_lock_is_kept, 0, 3);
 	tcase_add_test(tcase, a_path_that_rarely_works_does_not_replace_the_relay);
 	tcase_add_test(tcase, packet_loss_leaves_no_relays_behind);
+	tcase_add_loop_test(
+		tcase, hosts_that_restart_at_new_addresses_need_no_relays, 0, 40);
 	return run_suite(suite);
 }

@@ -143,16 +143,25 @@ calls_take(struct exchanges *exchanges, struct exchange *exchange)
 	return true;
 }
 
+/* Returns whether the stream may have gone to an address that the member has left. */
+static bool
+may_have_moved(const struct exchange *exchange, const struct member *peer)
+{
+	return !address_equal(&exchange->peer.source.address, &peer->address) ||
+	       peer->compared_us >= exchange->opened_us;
+}
+
 /* Returns whether the failure shows that streams are blocked. It does not if the member
- * may be dead, was silent or has started again, or if the link may only be congested:
- * then datagrams are late too, or some stream gets through. */
+ * may be dead, was silent, has started again or has moved, or if the link may only be
+ * congested: then datagrams are late too, or some stream gets through. */
 static bool
 is_blocked(const struct exchange *exchange, const struct member *peer)
 {
 	const struct exchange_host *host = exchange->peer.host;
 	const struct sync_member *sync = sync_member_of(peer);
 
-	if (mass_join_is_on(host->members, host->now->mono_us))
+	if (mass_join_is_on(host->members, host->now->mono_us) ||
+		may_have_moved(exchange, peer))
 		return false;
 	return peer->state == MEMBER_ALIVE && peer->back_us < exchange->opened_us &&
 	       peer->start == exchange->opened_to &&
