@@ -20,6 +20,7 @@ libcore_la_SOURCES += \
 	%D%/membership/borders.c %D%/membership/borders.h \
 	%D%/membership/clock_skew.c %D%/membership/clock_skew.h \
 	%D%/membership/crossings.c %D%/membership/crossings.h \
+	%D%/membership/death_review.c %D%/membership/death_review.h \
 	%D%/membership/distance.c %D%/membership/distance.h \
 	%D%/membership/facts.c %D%/membership/facts.h %D%/membership/health.h \
 	%D%/membership/hearsay.c %D%/membership/hearsay.h \

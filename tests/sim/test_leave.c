@@ -3,6 +3,8 @@
  * Physics: 300 hosts on a local network, 0.3 to 1 ms one way, nothing lost. One of them
  * says goodbye and stops as soon as enough others have confirmed it.
  */
+#include <stdcountof.h>
+
 #include "scene.h"
 #include "sim/world/traffic.h"
 
@@ -156,6 +158,88 @@ START_TEST(a_node_that_is_paused_while_it_leaves_keeps_its_facts)
 }
 END_TEST
 
+/* --- a host that is cut off meanwhile --- */
+
+static struct world *
+world_apart(size_t count, size_t apart_count, uint64_t seed)
+{
+	struct path path = scene_local();
+	struct world *world = scene_new(&path, count, seed);
+
+	for (size_t i = 0; i < apart_count; i++)
+		world->hosts[i]->side = 1;
+	world_run(world, 60 * SECOND_US);
+	ck_assert_uint_eq(
+		scene_status(world, 0).members[MEMBER_DEAD], count - apart_count);
+	return world;
+}
+
+static bool
+has_no_dead(const struct world *world, const void *context)
+{
+	(void)context;
+	for (size_t i = 0; i < world->count; i++)
+		if (world->hosts[i]->node != NULL &&
+			scene_status(world, i).members[MEMBER_DEAD] != 0)
+			return false;
+	return true;
+}
+
+static void
+reunite(struct world *world)
+{
+	for (size_t i = 0; i < world->count; i++)
+		world->hosts[i]->side = 0;
+}
+
+static const struct {
+	size_t count;
+	size_t apart_count;
+	size_t leaver;
+	uint64_t later_us; /* a leave is remembered for an hour */
+} missed_leaves[] = {
+	{4, 1, 3, 5 * SECOND_US},
+	{4, 1, 3, 4000 * SECOND_US},
+	{4, 2, 1, 5 * SECOND_US},
+	{30, 2, 1, 5 * SECOND_US},
+	{30, 12, 20, 5 * SECOND_US},
+};
+
+START_TEST(a_leave_reaches_the_other_side_of_a_partition_that_heals)
+{
+	struct world *world =
+		world_apart(missed_leaves[_i].count, missed_leaves[_i].apart_count, 1);
+	struct host *leaver = world->hosts[missed_leaves[_i].leaver];
+
+	ck_assert_int_eq(host_ask(leaver, (struct input){.kind = INPUT_LEAVE}), ERR_OK);
+	world_run(world, 2 * SECOND_US);
+	host_stop(leaver);
+	world_run(world, missed_leaves[_i].later_us);
+	reunite(world);
+	ck_assert(world_run_until(world, has_no_dead, NULL, 30 * SECOND_US));
+	world_check(world);
+	world_free(world);
+}
+END_TEST
+
+START_TEST(a_host_that_was_cut_off_learns_that_another_is_forgotten)
+{
+	struct world *world = world_apart(4, 1, 1);
+
+	host_crash(world->hosts[3]);
+	world_run(world, 20 * SECOND_US);
+	ck_assert_int_eq(
+		host_ask(world->hosts[1], (struct input){.kind = INPUT_FORGET,
+						  .key = bytes_of_string("n3")}),
+		ERR_OK);
+	world_run(world, 60 * SECOND_US);
+	reunite(world);
+	ck_assert(world_run_until(world, has_no_dead, NULL, 30 * SECOND_US));
+	world_check(world);
+	world_free(world);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -167,5 +251,9 @@ main(void)
 	tcase_add_test(tcase, a_node_that_is_paused_while_it_leaves_keeps_its_facts);
 	tcase_add_loop_test(
 		tcase, hosts_that_leave_together_are_not_taken_for_dead, 1, 6);
+	tcase_add_loop_test(tcase,
+		a_leave_reaches_the_other_side_of_a_partition_that_heals, 0,
+		countof(missed_leaves));
+	tcase_add_test(tcase, a_host_that_was_cut_off_learns_that_another_is_forgotten);
 	return run_suite(suite);
 }

@@ -588,6 +588,7 @@ roster_tick(struct roster *roster, struct now now)
 		forget_ended(roster);
 		fill_room(roster, now);
 		admit_overdue(roster, now.mono_us);
+		death_review_step(&roster->review, roster->probes, now.mono_us);
 		if (roster->doubt_count != 0)
 			look_at_doubtful(roster, now);
 	}
@@ -645,10 +646,12 @@ take_other(struct roster *roster, const struct record_view *view,
 	assert(member != roster->members->self);
 	if (has_started)
 		mass_join_note(roster->members, now.mono_us);
-	if (known == NULL)
+	if (known == NULL) {
 		member->added_us = now.mono_us;
-	else if (!is_live && info->claim == CLAIM_ALIVE)
+	} else if (!is_live && info->claim == CLAIM_ALIVE) {
 		member->returned_us = now.mono_us;
+		death_review_on_return(&roster->review, now.mono_us);
+	}
 	/* Two processes with one id have to hear of each other, and others reach only
 	 * one of them. */
 	if (contradicts && !address_equal(&before, &member->address))

@@ -6,6 +6,7 @@
 #include "base/address.h"
 #include "base/err.h"
 #include "base/now.h"
+#include "gossip/membership/death_review.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/probe.h"
 #include "gossip/settings.h"
@@ -49,6 +50,7 @@ struct roster {
 	struct probes *probes;
 	struct self *self;
 	struct outputs *outputs;
+	struct death_review review;
 	uint64_t changes_seen; /* of members and their records, at the last look */
 	uint64_t look_at_us;   /* when to look next for whom to forget and to take */
 	bool leaves_out; /* somebody is left out, and NOTICE_MEMBERS_FULL was given */
