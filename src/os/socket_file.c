@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,7 +14,9 @@
 
 #include "base/mem.h"
 
-#define BACKLOG 128
+/* All clients reconnect at once during a reload, and a full backlog refuses those that
+ * do not block. The kernel lowers this to net.core.somaxconn. */
+#define BACKLOG INT_MAX
 
 static enum err
 address_of(const char *path, struct sockaddr_un *ret_address)
@@ -164,7 +167,7 @@ socket_file_adopt(struct socket_file *file, int fd, const char *path, mode_t mod
 	/* It was bound before its file got its name. */
 	address = temporary_address(&address);
 	return strncmp(bound.sun_path, address.sun_path, sizeof(bound.sun_path)) == 0 &&
-	       chmod(path, mode) == 0 &&
+	       chmod(path, mode) == 0 && listen(fd, BACKLOG) == 0 &&
 	       remember(file, fcntl(fd, F_DUPFD_CLOEXEC, 0), path) == ERR_OK;
 }
 

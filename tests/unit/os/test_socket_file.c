@@ -6,7 +6,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/un.h>
 #include <unistd.h>
 
 #include "run.h"
@@ -186,6 +188,25 @@ START_TEST(a_start_that_was_cut_short_is_no_hindrance)
 }
 END_TEST
 
+START_TEST(hundreds_of_clients_can_wait_without_blocking)
+{
+	struct sockaddr_un address = {.sun_family = AF_UNIX};
+	struct socket_file file;
+
+	open_file(&file, 0600);
+	strcpy(address.sun_path, path);
+	for (int i = 0; i < 300; i++) {
+		int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0);
+
+		ck_assert_int_eq(
+			connect(fd, (const struct sockaddr *)&address, sizeof(address)),
+			0);
+		close(fd);
+	}
+	close_file(&file);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -202,5 +223,6 @@ main(void)
 	tcase_add_test(tcase, a_path_too_long_is_told);
 	tcase_add_test(tcase, a_path_as_long_as_an_address_takes_is_fine);
 	tcase_add_test(tcase, a_start_that_was_cut_short_is_no_hindrance);
+	tcase_add_test(tcase, hundreds_of_clients_can_wait_without_blocking);
 	return run_suite(suite);
 }
