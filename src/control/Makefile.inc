@@ -6,9 +6,10 @@ libcontrol_la_SOURCES = \
 	%D%/api/history.h \
 	%D%/call/access.c %D%/call/access.h %D%/call/audit.c %D%/call/audit.h \
 	%D%/call/call.c %D%/call/call.h %D%/call/item.c %D%/call/item.h \
-	%D%/call/selection.c %D%/call/selection.h \
+	%D%/call/gate.c %D%/call/gate.h %D%/call/selection.c %D%/call/selection.h \
 	%D%/clients/caller.c %D%/clients/caller.h %D%/clients/ephemeral.c %D%/clients/ephemeral.h \
 	%D%/clients/feed.c %D%/clients/feed.h %D%/clients/queue.c %D%/clients/queue.h \
+	%D%/clients/holds.c %D%/clients/holds.h \
 	%D%/clients/seats.c %D%/clients/seats.h %D%/clients/server.h \
 	%D%/clients/topics.c %D%/clients/topics.h \
 	%D%/health/figure_table.c %D%/health/figure_table.h \
@@ -20,7 +21,8 @@ libcontrol_la_SOURCES = \
 	%D%/methods/invitation.c %D%/methods/keys.c %D%/methods/kv.c %D%/methods/kv.h \
 	%D%/methods/member.c %D%/methods/methods.c %D%/methods/methods.h %D%/methods/reach.c \
 	%D%/methods/reload.c %D%/methods/settle.c \
-	%D%/methods/lock.c %D%/methods/settle.h %D%/methods/status.c %D%/methods/wait.c \
+	%D%/methods/lock.c %D%/methods/lock.h \
+	%D%/methods/settle.h %D%/methods/status.c %D%/methods/wait.c \
 	%D%/methods/watch.c %D%/methods/watch.h \
 	%D%/rpc/arena.c %D%/rpc/arena.h \
 	%D%/rpc/failure.c %D%/rpc/failure.h \

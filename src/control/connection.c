@@ -17,6 +17,7 @@
 #include "control/call/call.h"
 #include "control/clients/caller.h"
 #include "control/clients/ephemeral.h"
+#include "control/clients/holds.h"
 #include "control/clients/queue.h"
 #include "control/clients/seats.h"
 #include "control/clients/topics.h"
@@ -30,8 +31,13 @@
 /* Larger memory is not kept for the next connection. */
 #define SPARE_SIZE_MAX (2 * READ_SIZE)
 
+/* A pipeline of writes may have this much output, so that thousands share a flush. */
+#define HELD_SIZE_MAX ((size_t)256 * 1024)
+
 struct connection {
 	LIST_ENTRY(connection) entry;
+	LIST_ENTRY(connection) holding_entry;
+	bool is_holding; /* it is in `control->holding` */
 	struct control *control;
 	struct listener *listener;
 	int fd;
@@ -40,6 +46,7 @@ struct connection {
 	bool has_asked;       /* something has come from the client */
 	struct buffer input;  /* received and not read yet */
 	struct buffer output; /* not sent yet */
+	struct holds holds;   /* on that output */
 	struct call call;     /* the current request, if it is open */
 	struct ephemeral_keys ephemeral;
 	struct watches watches;
@@ -64,25 +71,51 @@ stop_answering(struct connection *connection)
 {
 	connection->call.is_unheard = true;
 	shutdown(connection->fd, SHUT_RDWR);
-	buffer_consume(&connection->output, buffer_len(&connection->output));
+	holds_discard(&connection->holds);
 }
 
 static void
 send_output(struct connection *connection)
 {
-	struct buffer *output = &connection->output;
+	struct bytes bytes;
 
-	while (buffer_len(output) > 0) {
-		struct bytes bytes = buffer_bytes(output);
+	while ((bytes = holds_sendable(&connection->holds)).len > 0) {
 		ssize_t len = send(connection->fd, bytes.data, bytes.len, MSG_NOSIGNAL);
 
 		if (len >= 0)
-			buffer_consume(output, (size_t)len);
+			holds_consume(&connection->holds, (size_t)len);
 		else if (is_temporary(errno))
 			return;
 		else
 			stop_answering(connection);
 	}
+}
+
+static void
+release_holds(struct connection *connection)
+{
+	struct control *control = connection->control;
+	const struct control_host *host = &control->host;
+	struct disk disk;
+
+	if (holds_are_empty(&connection->holds))
+		return;
+	host->disk(host->context, &disk);
+	control->counters.requests_failed += holds_release(
+		&connection->holds, &disk, host->now(host->context).mono_us);
+}
+
+static void
+update_holding(struct connection *connection)
+{
+	bool is_holding = !holds_are_empty(&connection->holds);
+
+	if (is_holding && !connection->is_holding)
+		LIST_INSERT_HEAD(
+			&connection->control->holding, connection, holding_entry);
+	else if (!is_holding && connection->is_holding)
+		LIST_REMOVE(connection, holding_entry);
+	connection->is_holding = is_holding;
 }
 
 /* Deletes the ephemeral keys, unless the client can connect again for them. */
@@ -101,7 +134,10 @@ release(struct connection *connection)
 void
 connection_free(struct connection *connection)
 {
+	release_holds(connection);
 	send_output(connection);
+	holds_discard(&connection->holds);
+	update_holding(connection);
 	LIST_REMOVE(connection, entry);
 	seat_leave(&connection->seat);
 	connection->control->connection_count--;
@@ -210,6 +246,42 @@ has_time(const struct control *control, size_t count)
 	       (count < control->settings.pending_count_max && !is_long_turn(control));
 }
 
+/* Whether there are notifications that can be written now. */
+static bool
+has_news(const struct connection *connection)
+{
+	return connection->call.batch == NULL &&
+	       (connection->watches.is_behind ||
+		       !LIST_EMPTY(&connection->ephemeral.lost));
+}
+
+/* Whether no further request is answered until some output is sent. Only writes that
+ * wait for the disk may exceed the usual limit. */
+static bool
+is_full(const struct connection *connection)
+{
+	const struct holds *holds = &connection->holds;
+	size_t len = buffer_len(&connection->output);
+
+	if (len <= CALL_OUTPUT_SIZE_MAX)
+		return false;
+	return len > HELD_SIZE_MAX || !holds_end_output(holds) ||
+	       connection->call.next != NULL || has_news(connection);
+}
+
+static void
+tell_lost(struct connection *connection)
+{
+	struct buffer lines;
+
+	if (LIST_EMPTY(&connection->ephemeral.lost))
+		return;
+	buffer_init(&lines, SIZE_MAX / 2);
+	ephemeral_tell(&connection->ephemeral, &(struct reply){.output = &lines});
+	holds_overtake(&connection->holds, buffer_bytes(&lines));
+	buffer_fini(&lines);
+}
+
 /* Answers at most `pending_count_max` requests. True when requests are left, or the
  * current one waits. */
 static bool
@@ -226,11 +298,12 @@ answer(struct connection *connection)
 	borrow(&connection->output, &control->spare_output);
 	/* The answer to a batch is one line, which nothing may interrupt. */
 	if (call->batch == NULL && !call->is_unheard) {
-		ephemeral_tell(&connection->ephemeral, &reply);
-		is_told = watches_tell(&connection->watches, &reply);
+		tell_lost(connection);
+		is_told = !connection->watches.is_behind ||
+			  watches_tell(&connection->watches, &reply);
 	}
 	call->waits = false;
-	while (has_more && !call->waits && reply_len(&reply) <= CALL_OUTPUT_SIZE_MAX &&
+	while (has_more && !call->waits && !is_full(connection) &&
 		has_time(control, count)) {
 		if (!call_is_open(call))
 			has_more = answer_line(connection, &reply);
@@ -271,28 +344,24 @@ is_asleep(const struct connection *connection)
 	       !connection->ended && buffer_len(&connection->input) == 0;
 }
 
-/* Whether there are notifications that can be written now. */
-static bool
-has_news(const struct connection *connection)
-{
-	return connection->call.batch == NULL &&
-	       (connection->watches.is_behind ||
-		       !LIST_EMPTY(&connection->ephemeral.lost));
-}
-
-/* Sets the timers of a request that waits. */
+/* Sets the timers of a request that waits, and of the held responses. */
 static void
-plan_look(struct connection *connection)
+plan_look(struct connection *connection, bool waits)
 {
 	const struct control *control = connection->control;
-	uint64_t now_us = control->host.now(control->host.context).mono_us;
-	uint64_t until_us = connection->call.until_us;
-	struct timeval wait = timeval_of(until_us > now_us ? until_us - now_us : 0);
+	uint64_t until_us = waits ? connection->call.until_us : DEADLINE_NONE;
 	struct timeval look = timeval_of(control->look_ms * MS_US);
 
-	if (until_us != DEADLINE_NONE)
+	if (connection->is_holding && holds_deadline(&connection->holds) < until_us)
+		until_us = holds_deadline(&connection->holds);
+	if (until_us != DEADLINE_NONE) {
+		uint64_t now_us = control->host.now(control->host.context).mono_us;
+		struct timeval wait =
+			timeval_of(until_us > now_us ? until_us - now_us : 0);
+
 		event_add(connection->again, &wait);
-	if (!evtimer_pending(control->looking, NULL))
+	}
+	if (waits && !evtimer_pending(control->looking, NULL))
 		event_add(control->looking, &look);
 }
 
@@ -347,26 +416,29 @@ serve(struct connection *connection)
 
 	if (connection->place.is_fresh)
 		receive(connection);
+	release_holds(connection);
 	has_more = answer(connection);
 	send_output(connection);
 	if (connection->call.waits && call_has_lost_client(&connection->call))
 		stop_answering(connection);
 	if (connection->call.is_unheard)
 		call_cancel(&connection->call);
+	update_holding(connection);
 	owed = buffer_len(&connection->output);
 	if (connection->ended && !has_more && owed == 0) {
 		connection_free(connection);
 		return;
 	}
 
-	bool is_paused = owed > CALL_OUTPUT_SIZE_MAX;
+	bool is_paused = is_full(connection);
 	bool is_idle = !has_more || is_asleep(connection);
+	bool waits = connection->call.waits && !is_paused && !has_news(connection);
 
-	watch(connection->writable, owed > 0, connection->control->stall_ms);
+	watch(connection->writable, holds_sendable(&connection->holds).len > 0,
+		connection->control->stall_ms);
 	watch(connection->readable, !connection->ended && is_idle && !is_paused, 0);
-	if (connection->call.waits && !is_paused && !has_news(connection))
-		plan_look(connection);
-	else if (has_more && !is_paused)
+	plan_look(connection, waits);
+	if (has_more && !is_paused && !waits)
 		await_turn(connection, false);
 	/* There may be many idle connections, so they keep no memory. */
 	if (is_idle && buffer_len(&connection->input) == 0)
@@ -403,7 +475,7 @@ on_writable(evutil_socket_t fd, short what, void *context)
 		return;
 	}
 	send_output(connection);
-	if (buffer_len(&connection->output) <= CALL_OUTPUT_SIZE_MAX / 2)
+	if (holds_sendable(&connection->holds).len <= CALL_OUTPUT_SIZE_MAX / 2)
 		await_turn(connection, false);
 	else
 		update_seat(connection);
@@ -462,6 +534,21 @@ on_looking(evutil_socket_t fd, short what, void *context)
 		event_del(control->looking);
 }
 
+/* Begins one commit for the writes of all connections. */
+static void
+commit(struct control *control)
+{
+	uint64_t number = control->host.commit(control->host.context);
+	struct connection *connection;
+
+	LIST_FOREACH(connection, &control->holding, holding_entry)
+	{
+		holds_set_commit(&connection->holds, number);
+	}
+	/* A write may have changed nothing that is not on disk. */
+	connections_check_disk(control);
+}
+
 /* Gives turns to the connections that wait now. Once the turn of the loop is long only
  * one to each socket gets a turn: the node has to hear its peers, and readers must not
  * hold up writers. */
@@ -491,7 +578,9 @@ on_serving(evutil_socket_t fd, short what, void *context)
 	} while (counts[0] + counts[1] > 0 && !is_long_turn(control));
 	if (control->is_changed)
 		control->host.flush(control->host.context);
-	control->is_changed = false;
+	if (control->wants_commit)
+		commit(control);
+	control->is_changed = control->wants_commit = false;
 	control->is_serving = false;
 	if (listeners[0].queue.count + listeners[1].queue.count > 0)
 		event_add(control->serving, &at_once);
@@ -536,6 +625,7 @@ connection_new(struct listener *listener, int fd, struct caller caller)
 	seat_take(&connection->seat, &listener->seats, caller.uid, connection);
 	buffer_init(&connection->input, SIZE_MAX / 2);
 	buffer_init(&connection->output, SIZE_MAX / 2);
+	holds_init(&connection->holds, &connection->output);
 	connection->readable =
 		event_new(base, fd, EV_READ | EV_PERSIST, on_readable, connection);
 	connection->writable =
@@ -556,6 +646,7 @@ connection_new(struct listener *listener, int fd, struct caller caller)
 		.fd = fd,
 		.ephemeral = &connection->ephemeral,
 		.watches = &connection->watches,
+		.holds = &connection->holds,
 		.subscriber = &connection->subscriber,
 		.seat = &connection->seat,
 		.caller = &connection->caller,
@@ -566,6 +657,44 @@ connection_new(struct listener *listener, int fd, struct caller caller)
 	control->connection_count++;
 }
 
+void
+connections_check_disk(struct control *control)
+{
+	const struct control_host *host = &control->host;
+	struct connection *connection;
+	struct disk disk;
+	uint64_t now_us;
+
+	if (!control_awaits_commit(control))
+		return;
+	host->disk(host->context, &disk);
+	now_us = host->now(host->context).mono_us;
+	LIST_FOREACH(connection, &control->holding, holding_entry)
+	{
+		if (holds_are_due(&connection->holds, &disk, now_us))
+			await_turn(connection, false);
+	}
+}
+
+bool
+control_awaits_commit(const struct control *control)
+{
+	return !LIST_EMPTY(&control->holding);
+}
+
+/* The outcome of a quorum write that is cut off would be unknown. */
+static bool
+is_pending(const struct connection *connection)
+{
+	const struct call *call = &connection->call;
+
+	if (!call->waits)
+		return buffer_len(&connection->input) > 0;
+	return connection->place.queue != NULL ||
+	       (call->method->access == ACCESS_WRITE &&
+		       call->args.wait >= WAIT_MAJORITY);
+}
+
 bool
 control_expects_requests(struct control *control)
 {
@@ -573,15 +702,11 @@ control_expects_requests(struct control *control)
 	bool was_asked = control->was_asked;
 
 	control->was_asked = false;
-	if (was_asked)
+	if (was_asked || control_awaits_commit(control))
 		return true;
 	LIST_FOREACH(connection, &control->connections, entry)
 	{
-		bool is_pending = connection->call.waits
-					  ? connection->place.queue != NULL
-					  : buffer_len(&connection->input) > 0;
-
-		if (!connection->has_asked || is_pending)
+		if (!connection->has_asked || is_pending(connection))
 			return true;
 	}
 	return false;

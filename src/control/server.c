@@ -96,7 +96,7 @@ static enum err
 listen_at(struct control *control, bool read_only, const char *path)
 {
 	struct listener *listener = &control->listeners[read_only];
-	/* With rules they decide, not the mode of the file. */
+	/* The rules decide, not the mode of the file. Only a private daemon has none. */
 	bool is_for_all = read_only || control->settings.rules.count > 0;
 	mode_t mode = is_for_all ? 0666 : 0660;
 	int kept = control->host.listening[read_only];
@@ -182,7 +182,7 @@ control_new(struct event_base *base, const struct control_settings *settings,
 	await_return(control);
 	feed_init(&control->feed);
 	node_watch(host->node);
-	control_is_initialized(control);
+	control->is_synced = control_is_initialized(control) && host->was_synced;
 	*ret_path = settings->path;
 	err = listen_at(control, false, settings->path);
 	if (err == ERR_OK && settings->read_only_path[0] != '\0') {
@@ -222,6 +222,19 @@ control_wake(struct control *control)
 {
 	topics_publish(&control->topics, TOPIC_ANY, TOPIC_NO_TEXT);
 	waits_publish_status(control);
+	connections_check_disk(control);
+}
+
+bool
+control_is_synced(struct control *control)
+{
+	struct status status;
+
+	if (!control->is_synced) {
+		node_status(control->host.node, &status);
+		control->is_synced = status.synced;
+	}
+	return control->is_synced;
 }
 
 void

@@ -455,10 +455,15 @@ start(struct daemon *daemon)
 static bool
 stop(struct daemon *daemon)
 {
+	struct control *control = daemon->driver.control;
 	struct handover *next = &daemon->next;
 	bool complete;
 
-	control_free(daemon->driver.control);
+	if (control != NULL && control_awaits_commit(control))
+		persistence_flush(&daemon->driver.persistence);
+	next->is_unsynced =
+		control == NULL || daemon->is_switching || !control_is_synced(control);
+	control_free(control);
 	accept_free(daemon->acceptor);
 	if (daemon->hands_over && !daemon->is_new_node) {
 		next->start = daemon->driver.persistence.identity.start;

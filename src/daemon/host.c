@@ -196,6 +196,8 @@ host_start(struct daemon *daemon, void (*leave)(void *daemon),
 		.listening = {daemon->handover.listening[0],
 			daemon->handover.listening[1]},
 		.reload_has_failed = daemon->handover.is_return,
+		.was_synced =
+			daemon->handover.start != 0 && !daemon->handover.is_unsynced,
 		.keys = key_changes_host(&daemon->keys),
 		.invitations = accept_host(daemon->acceptor),
 		.history = recorder_host(daemon->driver.recorder),

@@ -53,6 +53,7 @@ struct write {
 	struct bytes value;
 	uint64_t ttl_ms;           /* 0 = for ever */
 	struct version if_version; /* the version the key must have, stamp 0 = any */
+	struct version restores;   /* see node_set(); stamp 0 = none */
 	bool if_absent;
 	bool is_ephemeral; /* the key ends when this node does; not for facts */
 };
@@ -90,7 +91,10 @@ void node_set_user(struct node *node, struct user user);
 
 /* ERR_INVALID, ERR_TOO_LARGE, ERR_QUOTA, ERR_NOT_OWNER, ERR_CONFLICT, ERR_LEFT,
  * ERR_DUPLICATE for a fact of a node whose name another live node has too, or ERR_RATE
- * beyond `write_rate_max`. `ret_version` may be NULL. */
+ * beyond `write_rate_max`. `ret_version` may be NULL.
+ *
+ * An ephemeral key that `restores` a version gets a timestamp just above the delete of
+ * that version, so that any later write wins. ERR_CONFLICT if one is known. */
 enum err node_set(struct node *node, const struct write *write, struct now now,
 	struct version *ret_version);
 

@@ -12,6 +12,7 @@
 #include "gossip/settle/locks.h"
 #include "gossip/settle/quorum.h"
 #include "gossip/settle/settling.h"
+#include "gossip/state/hlc.h"
 #include "gossip/state/key.h"
 #include "gossip/state/own_writes.h"
 #include "gossip/state/owners.h"
@@ -20,6 +21,10 @@
 #include "wire/limits.h"
 #include "wire/message.h"
 #include "wire/record.h"
+
+/* A restore and its delete each raise the timestamp by one, and a client may have
+ * missed the responses to several restores. */
+#define RESTORE_RAISE_MAX 16
 
 /* --- what may be written --- */
 
@@ -158,6 +163,37 @@ is_unfounded(const struct node *node, const struct write *write,
 	       (write->if_absent || write->if_version.stamp != 0);
 }
 
+/* Whether the key has been written since the version that `view` restores. */
+static bool
+is_superseded(const struct node *node, const struct record_view *view,
+	struct version restored)
+{
+	const struct record *record = store_find(&node->store, SPACE_KEYS, view->key);
+	uint64_t known = store_stamp(&node->store, view);
+
+	if (known < restored.stamp || (record != NULL && record->hash == restored.hash))
+		return false;
+	if (known - restored.stamp > RESTORE_RAISE_MAX)
+		return true;
+	return record != NULL &&
+	       (record->kind != RECORD_EPHEMERAL ||
+		       !bytes_equal(record_value(record), view->value));
+}
+
+/* Returns the timestamp for a restore, or 0 for an ordinary one. A version from the
+ * future gets that, or a client could make a key that nobody can replace. */
+static uint64_t
+restored_stamp(const struct node *node, const struct record_view *view, uint64_t stamp)
+{
+	uint64_t known = store_stamp(&node->store, view);
+	uint64_t deleted = stamp + 1;
+
+	if (hlc_stamp_ms(stamp) > node->now.wall_ms &&
+		hlc_stamp_ms(stamp) > hlc_stamp_ms(node->own_writes.hlc->last))
+		return 0;
+	return (known > deleted ? known : deleted) + 1;
+}
+
 enum err
 node_set(struct node *node, const struct write *write, struct now now,
 	struct version *ret_version)
@@ -170,7 +206,12 @@ node_set(struct node *node, const struct write *write, struct now now,
 	err = read_write(node, write, space, &view);
 	if (err != ERR_OK)
 		return err;
-	if (is_unfounded(node, write, &view)) {
+	if (write->restores.stamp != 0) {
+		assert(write->is_ephemeral);
+		if (is_superseded(node, &view, write->restores))
+			return ERR_CONFLICT;
+		view.stamp = restored_stamp(node, &view, write->restores.stamp);
+	} else if (is_unfounded(node, write, &view)) {
 		view.stamp = store_stamp(&node->store, &view);
 		view.stamp += view.stamp != UINT64_MAX;
 	}

@@ -106,6 +106,10 @@ struct control_host {
 	/* The daemon could not start after the last reload, and runs as before it. */
 	bool reload_has_failed;
 
+	/* The node was synced before the reload, so requests need not wait for a sync.
+	 */
+	bool was_synced;
+
 	/* Called for each durable write, so it must be cheap. */
 	void (*disk)(void *context, struct disk *ret_disk);
 
@@ -124,7 +128,7 @@ struct control_host {
 	struct invitation_host invitations;
 	struct history_host history;
 
-	bool is_always_durable;  /* no write is answered before it is on disk */
+	bool is_always_durable;  /* writes are durable by default */
 	const char *software;    /* version */
 	const char *credentials; /* the directory that systemd has filled, or NULL */
 	uint64_t started_ms;     /* wall clock */
@@ -149,8 +153,16 @@ void control_hand_over(
 	struct control *control, bool keeps_sockets, int ret_listening[2]);
 
 /* Returns whether a client has asked since the last call, which may ask more, has
- * connected and not asked yet, is sending a request, or is about to be answered. */
+ * connected and not asked yet, is sending a request, or is about to be answered, as
+ * after a flush or by a quorum. */
 bool control_expects_requests(struct control *control);
+
+/* Returns whether responses wait for a commit. Those whose commit is not done by
+ * control_free() are lost. */
+bool control_awaits_commit(const struct control *control);
+
+/* Returns whether requests no longer wait for the first sync. */
+bool control_is_synced(struct control *control);
 
 /* To be called before the node leaves: clients are told of no more changes and lost
  * keys. What a node takes with it is back after a restart, so it is no news on this

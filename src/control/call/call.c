@@ -10,7 +10,6 @@
 #include "control/clients/caller.h"
 #include "control/clients/seats.h"
 #include "control/clients/server.h"
-#include "control/health/readiness.h"
 #include "control/rpc/arena.h"
 #include "control/rpc/line.h"
 #include "control/rpc/reply.h"
@@ -68,8 +67,8 @@ call_is_full(const struct call *call)
 void
 call_follow_node(struct call *call)
 {
+	call->control->wait_count += !call->follows_node;
 	call->follows_node = true;
-	call->control->wait_count++;
 }
 
 void
@@ -87,6 +86,26 @@ call_wait(struct call *call, call_step next, uint64_t until_us)
 	call->next = next;
 	call->waits = true;
 	call->until_us = until_us;
+}
+
+uint64_t
+call_timeout_ms(const struct call *call, uint64_t default_ms)
+{
+	json_int_t sent_ms =
+		json_integer_value(json_object_get(call->request, "timeout_ms"));
+
+	if (call->args.timeout_ms != 0)
+		return call->args.timeout_ms;
+	if (sent_ms <= 0)
+		return default_ms;
+	return sent_ms < CALL_TIMEOUT_MS_MAX ? (uint64_t)sent_ms : CALL_TIMEOUT_MS_MAX;
+}
+
+const char *
+call_no_effect_text(const struct call *call)
+{
+	return call->method->access < ACCESS_WRITE ? "nothing was read"
+						   : "nothing was written";
 }
 
 enum err
@@ -168,6 +187,7 @@ renew(struct call *call)
 		.fd = call->fd,
 		.ephemeral = call->ephemeral,
 		.watches = call->watches,
+		.holds = call->holds,
 		.subscriber = call->subscriber,
 		.seat = call->seat,
 		.caller = call->caller,
@@ -179,6 +199,7 @@ renew(struct call *call)
 		.batch = call->batch,
 		.batch_pos = call->batch_pos,
 		.batch_has_answer = call->batch_has_answer,
+		.line_began_us = call->line_began_us,
 	};
 }
 
@@ -199,13 +220,6 @@ end(struct call *call)
 	call->next = NULL;
 }
 
-void
-call_mark_incomplete(struct call *call)
-{
-	if (!control_is_initialized(call->control))
-		reply_bool(call->reply, "incomplete", true);
-}
-
 static void
 refuse(struct call *call, struct reply *reply)
 {
@@ -224,6 +238,8 @@ run_step(struct call *call, struct reply *reply)
 	call->now = host->now(host->context);
 	if (call->began_us == 0)
 		call->began_us = call->now.mono_us;
+	if (call->line_began_us == 0)
+		call->line_began_us = call->now.mono_us;
 	call->reply = call->id != NULL ? reply : &silent;
 	call->next = NULL;
 	call->waits = false;
@@ -256,6 +272,16 @@ is_abandoned(const struct call *call)
 	return call->method->access >= ACCESS_WRITE &&
 	       json_is_true(json_object_get(call->request, "awaited")) &&
 	       call_has_lost_client(call);
+}
+
+enum err
+call_resume(struct call *call, call_step step)
+{
+	call->is_dropped = is_abandoned(call);
+	if (call->is_dropped)
+		return ERR_OK;
+	call->control->is_changed |= call->method->access >= ACCESS_WRITE;
+	return step(call);
 }
 
 /* Checks `call->request` and runs the first step of its method. */
@@ -306,6 +332,7 @@ end_line(struct call *call)
 	call->arena = NULL;
 	call->batch = NULL;
 	call->size = 0;
+	call->line_began_us = 0;
 }
 
 /* Goes on with the requests of an array. Their answers are the elements of another. */

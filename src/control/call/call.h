@@ -14,6 +14,7 @@ struct arena;
 struct call;
 struct caller;
 struct ephemeral_keys;
+struct holds;
 struct watches;
 struct seat;
 
@@ -43,6 +44,7 @@ struct call {
 	int fd;
 	struct ephemeral_keys *ephemeral;
 	struct watches *watches;
+	struct holds *holds;
 	struct subscriber *subscriber; /* wakes the request that waits */
 	struct seat *seat;
 	const struct caller *caller;
@@ -56,6 +58,7 @@ struct call {
 	json_t *batch;       /* the requests when it has an array of them, else NULL */
 	size_t batch_pos;    /* which of them follows */
 	bool batch_has_answer;
+	uint64_t line_began_us; /* monotonic */
 
 	const struct method *method;
 	json_t *request;  /* `id` and the texts in `args` are parts of it */
@@ -100,13 +103,27 @@ struct node *call_node(const struct call *call);
 bool call_is_full(const struct call *call);
 
 /* Has `next` run when the node or the disk has changed, or at `until_us` on the
- * monotonic clock. Changes of the node wake it only after one call_follow_node(). */
+ * monotonic clock. Changes of the node wake it only after call_follow_node(). */
 void call_wait(struct call *call, call_step next, uint64_t until_us);
 void call_follow_node(struct call *call);
 
 /* Narrows this step's call_wait(), which must follow: only its time and the subscribed
  * topics wake the request. */
 void call_subscribe(struct call *call, enum topic_kind kind, struct bytes text);
+
+/* Returns the timeout of the request: its param, else the one beside its ID, which a
+ * client library can send to any daemon, else `default_ms`. */
+uint64_t call_timeout_ms(const struct call *call, uint64_t default_ms);
+
+/* The limit of those that wait for a sync, a quorum or the disk. */
+#define CALL_TIMEOUT_MS_MAX 60000
+
+/* Runs the first real step of a request that had to wait, unless its client has given
+ * it up meanwhile. */
+enum err call_resume(struct call *call, call_step step);
+
+/* Returns how an error says that the request has had no effect. */
+const char *call_no_effect_text(const struct call *call);
 
 /* To be called before the connection gets a watch, or its first ephemeral key.
  * ERR_QUOTA when its user has too many, see control/clients/seats.h. */
@@ -143,7 +160,3 @@ void call_refuse_long(struct call *call, struct bytes line, struct reply *reply)
 
 /* Answers an unread request whose connection is about to be closed to free memory. */
 void call_refuse_displaced(struct call *call, struct reply *reply);
-
-/* Adds `incomplete` to the result that is being written if the node is not
- * initialized, and so may lack keys and members. */
-void call_mark_incomplete(struct call *call);

@@ -46,12 +46,15 @@ struct control {
 	struct listener listeners[2];
 	LIST_HEAD(, connection) connections;
 	size_t connection_count;
+	LIST_HEAD(, connection)
+	holding;                   /* those with responses that wait for the disk */
 	struct buffer spare_input; /* memory for the next connection that has a turn */
 	struct buffer spare_output;
 	struct arena *spare_arena;
 	struct event *serving; /* fires while a connection waits for its turn */
 	bool is_serving;       /* that is going on now */
 	bool is_changed;       /* requests may have changed the node meanwhile */
+	bool wants_commit;     /* and some of them have to be flushed */
 	size_t wait_count;     /* requests that wait for the node to change */
 	struct event *looking; /* fires every `look_ms` while any request waits */
 	uint64_t asked_us;     /* when a wait last asked for fingerprints */
@@ -66,6 +69,7 @@ struct control {
 	bool is_handing_over;        /* ephemeral keys outlast their connections */
 	bool is_ending;              /* nobody is told of changes any more */
 	bool is_initialized;         /* see control_is_initialized() */
+	bool is_synced;              /* see control_is_synced() */
 
 	/* A connection is closed when its client has not read for so long, with output
 	 * waiting. */

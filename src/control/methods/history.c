@@ -13,6 +13,7 @@
 #include "control/api/control.h"
 #include "control/api/history.h"
 #include "control/call/call.h"
+#include "control/call/gate.h"
 #include "control/call/item.h"
 #include "control/methods/history.h"
 #include "control/methods/kv.h"
@@ -293,13 +294,19 @@ answer_list(struct call *call, const struct history_request *request,
 	return ERR_OK;
 }
 
-enum err
-history_list(struct call *call)
+static enum err
+list(struct call *call)
 {
 	return history_ask(call,
 		(struct history_request){
 			.action = HISTORY_LIST, .has_values = call->args.values},
 		answer_list);
+}
+
+enum err
+history_list(struct call *call)
+{
+	return gate_pass(call, GATE_SYNCED, list);
 }
 
 /* --- history.get --- */
@@ -331,8 +338,8 @@ answer_get(struct call *call, const struct history_request *request,
 	return ERR_OK;
 }
 
-enum err
-history_get(struct call *call)
+static enum err
+get(struct call *call)
 {
 	struct version version = call->args.version;
 	struct item item;
@@ -345,6 +352,12 @@ history_get(struct call *call)
 		(struct history_request){.action = HISTORY_GET,
 			.version = {.stamp = version.stamp, .hash = version.hash}},
 		answer_get);
+}
+
+enum err
+history_get(struct call *call)
+{
+	return gate_pass(call, gate_of_read(call), get);
 }
 
 /* --- history.purge --- */

@@ -1,5 +1,4 @@
 /* SPDX-License-Identifier: MIT */
-#include <assert.h>
 #include <inttypes.h>
 
 #include "base/bytes.h"
@@ -8,12 +7,14 @@
 #include "base/now.h"
 #include "control/api/control.h"
 #include "control/call/call.h"
+#include "control/call/gate.h"
 #include "control/call/item.h"
 #include "control/call/selection.h"
 #include "control/clients/ephemeral.h"
+#include "control/clients/holds.h"
 #include "control/clients/server.h"
-#include "control/health/readiness.h"
 #include "control/methods/kv.h"
+#include "control/methods/lock.h"
 #include "control/methods/methods.h"
 #include "control/methods/settle.h"
 #include "control/rpc/failure.h"
@@ -84,8 +85,6 @@ kv_fail(struct call *call, enum err err)
 		return fail_limit(call, err);
 	if (texts[err] != NULL)
 		err = failure_set(&call->failure, err, "%s", texts[err]);
-	call->failure.is_incomplete =
-		err == ERR_NOT_FOUND && !control_is_initialized(call->control);
 	return err;
 }
 
@@ -101,7 +100,6 @@ kv_answer_read(struct call *call)
 		return kv_fail(call, err);
 	call_begin(call);
 	item_write(&item, call->args.keys_only, call->now, call->reply);
-	settle_describe(call, call->reply);
 	call_end(call);
 	return ERR_OK;
 }
@@ -109,9 +107,9 @@ kv_answer_read(struct call *call)
 enum err
 kv_get(struct call *call)
 {
-	if (call->args.wait.data != NULL)
-		return settle_run(call, SETTLE_KIND_GET);
-	return settle_check_unused(call) == ERR_OK ? kv_answer_read(call) : ERR_INVALID;
+	if (call->args.wait >= WAIT_MAJORITY)
+		return settle_read(call, kv_answer_read);
+	return gate_pass(call, gate_of_read(call), kv_answer_read);
 }
 
 /* Answers with one page of items. */
@@ -127,7 +125,6 @@ list_page(struct call *call)
 	reply_close(reply, ']');
 	if (has_more)
 		reply_string(reply, "next", walk_last(walk));
-	call_mark_incomplete(call);
 	call_end(call);
 	return ERR_OK;
 }
@@ -145,7 +142,6 @@ list_on(struct call *call)
 		return ERR_OK;
 	}
 	reply_uint(call_begin(call), "count", walk->count);
-	call_mark_incomplete(call);
 	call_end(call);
 	return ERR_OK;
 }
@@ -158,8 +154,8 @@ end_list(struct call *call)
 	free(walk->selection);
 }
 
-enum err
-kv_list(struct call *call)
+static enum err
+list(struct call *call)
 {
 	const struct args *args = &call->args;
 	uint64_t count_max = args->stream ? UINT64_MAX : LIST_LIMIT_DEFAULT;
@@ -179,14 +175,79 @@ kv_list(struct call *call)
 	return args->stream ? list_on(call) : list_page(call);
 }
 
-/* --- writes that are answered when they are on disk --- */
+enum err
+kv_list(struct call *call)
+{
+	return gate_pass(call, GATE_SYNCED, list);
+}
 
-struct commit {
-	struct version version; /* of what was written */
-	uint64_t number;        /* of the commit to wait for */
-};
+/* --- responding to a write --- */
 
-/* Fails while the disk refuses, before anything is written. */
+static void
+write_version(struct call *call, struct version version)
+{
+	char text[VERSION_TEXT_SIZE];
+
+	reply_text(call_begin(call), "version", version_format(version, text));
+	settle_describe(call, call->reply);
+	call_end(call);
+}
+
+static void
+write_held_version(struct call *call, struct version version)
+{
+	uint64_t timeout_ms = call_timeout_ms(call, 0);
+	size_t start = reply_len(call->reply);
+	struct held_write write = {
+		.id = call->id,
+		.version = version,
+		.until_us = timeout_ms != 0
+				    ? call->began_us + timeout_ms * MS_US
+				    : call->now.mono_us + DURABLE_TIMEOUT_MS * MS_US,
+		.is_element = call->batch != NULL,
+		.follows_element = call->batch != NULL && call->batch_has_answer,
+	};
+
+	write_version(call, version);
+	holds_add(call->holds, start, &write);
+}
+
+enum err
+kv_answer_write(struct call *call, struct version version)
+{
+	const struct args *args = &call->args;
+
+	if (args->ephemeral)
+		ephemeral_bind(call->ephemeral, args->key, version);
+	else
+		ephemeral_unbind(call->ephemeral, args->key);
+	/* Another node may have written it before this answer. */
+	ephemeral_compare(call->ephemeral->all, args->key, call_node(call));
+	call->control->wants_commit |= args->durable;
+	if (args->durable && call->id != NULL)
+		write_held_version(call, version);
+	else
+		write_version(call, version);
+	call->holds->has_binding |= args->ephemeral && !holds_are_empty(call->holds);
+	return ERR_OK;
+}
+
+/* --- writing --- */
+
+static bool
+is_fact(const struct call *call)
+{
+	return call->args.key.data[0] == '@';
+}
+
+static bool
+has_condition(const struct call *call)
+{
+	return call->args.if_absent || call->args.if_version.stamp != 0;
+}
+
+/* Fails while the disk refuses, before anything is written. A fact is written anyway,
+ * since it may be how this host reports its full disk. */
 static enum err
 check_disk(struct call *call)
 {
@@ -197,87 +258,10 @@ check_disk(struct call *call)
 	if (disk.path == NULL)
 		return failure_set(&call->failure, ERR_INVALID,
 			"this node has no disk storage (storage.path = none)");
-	if (disk.failing)
+	if (disk.failing && !is_fact(call))
 		return failure_set(&call->failure, ERR_IO,
 			"write rejected: disk error: %s", disk.reason);
 	return ERR_OK;
-}
-
-static enum err
-answer_version(struct call *call, struct version version)
-{
-	char text[VERSION_TEXT_SIZE];
-
-	reply_text(call_begin(call), "version", version_format(version, text));
-	settle_describe(call, call->reply);
-	if (call->args.if_absent)
-		call_mark_incomplete(call);
-	call_end(call);
-	return ERR_OK;
-}
-
-/* The write itself has succeeded and is on its way to other nodes, so an error says
- * that. */
-static enum err
-await_commit(struct call *call)
-{
-	const struct commit *commit = call->work;
-	uint64_t end_us = call->began_us + DURABLE_TIMEOUT_MS * MS_US;
-	char version[VERSION_TEXT_SIZE];
-	const struct control_host *host = &call->control->host;
-	struct disk disk;
-
-	host->disk(host->context, &disk);
-	version_format(commit->version, version);
-	if (disk.committed >= commit->number)
-		return answer_version(call, commit->version);
-	if (disk.failing)
-		return failure_set(&call->failure, ERR_IO,
-			"written as %s and broadcast, but not committed to disk: %s",
-			version, disk.reason);
-	if (call->now.mono_us >= end_us)
-		return failure_set(&call->failure, ERR_TIMEOUT,
-			"written as %s and broadcast, but not committed to disk within "
-			"%d ms",
-			version, DURABLE_TIMEOUT_MS);
-	call_wait(call, await_commit, end_us);
-	return ERR_OK;
-}
-
-/* A notification is not answered, so it need not wait for the disk. */
-static enum err
-answer_from_disk(struct call *call, struct version version)
-{
-	const struct control_host *host = &call->control->host;
-	struct commit commit = {version, host->commit(host->context)};
-
-	if (call->id == NULL)
-		return ERR_OK;
-	call->work = mem_copy(&commit, sizeof(commit));
-	return await_commit(call);
-}
-
-/* --- writing --- */
-
-static bool
-is_durable(const struct call *call)
-{
-	return call->args.durable || call->control->host.is_always_durable;
-}
-
-enum err
-kv_answer_write(struct call *call, struct version version)
-{
-	struct bytes key = call->args.key;
-
-	if (call->args.ephemeral)
-		ephemeral_bind(call->ephemeral, key, version);
-	else
-		ephemeral_unbind(call->ephemeral, key);
-	/* Another node may have written it before this answer. */
-	ephemeral_compare(call->ephemeral->all, key, call_node(call));
-	return is_durable(call) ? answer_from_disk(call, version)
-				: answer_version(call, version);
 }
 
 static enum err
@@ -289,7 +273,7 @@ check_ephemeral(struct call *call)
 		return failure_set(&call->failure, ERR_INVALID,
 			"an ephemeral key lasts as long as its connection; omit "
 			"\"ttl_ms\"");
-	if (args->key.data[0] == '@')
+	if (is_fact(call))
 		return failure_set(&call->failure, ERR_INVALID,
 			"a fact cannot be ephemeral or a lock: it disappears with its "
 			"node; use a key without \"@\"");
@@ -304,7 +288,7 @@ check_ephemeral(struct call *call)
 enum err
 kv_check_write(struct call *call)
 {
-	enum err err = is_durable(call) ? check_disk(call) : ERR_OK;
+	enum err err = call->args.durable ? check_disk(call) : ERR_OK;
 
 	return err == ERR_OK && call->args.ephemeral ? check_ephemeral(call) : err;
 }
@@ -314,11 +298,9 @@ typedef enum err (*writer)(struct call *call, struct version *ret_version);
 static enum err
 run_write(struct call *call, writer write)
 {
-	enum err err = settle_check_unused(call);
+	enum err err = kv_check_write(call);
 	struct version version;
 
-	if (err == ERR_OK)
-		err = kv_check_write(call);
 	if (err != ERR_OK)
 		return err;
 	err = write(call, &version);
@@ -335,6 +317,7 @@ kv_write_of(const struct call *call)
 		.value = args->value_b64.data != NULL ? args->value_b64 : args->value,
 		.ttl_ms = args->ttl_ms,
 		.if_version = args->if_version,
+		.restores = args->restores,
 		.if_absent = args->if_absent,
 		.is_ephemeral = args->ephemeral,
 	};
@@ -346,7 +329,7 @@ set(struct call *call, struct version *ret_version)
 	struct write write = kv_write_of(call);
 
 	/* Others need not hear of a client that connects again. */
-	if (write.is_ephemeral && !write.if_absent && write.if_version.stamp == 0 &&
+	if (write.is_ephemeral && !has_condition(call) &&
 		ephemeral_returns(&call->control->returning, call_node(call), &write,
 			ret_version))
 		return ERR_OK;
@@ -372,24 +355,119 @@ erase(struct call *call, struct version *ret_version)
 		call->now, ret_version);
 }
 
+/* Fills in what the request leaves open, and returns whether a quorum decides it. Only
+ * a quorum gives a condition one winner, and its voters flush the write. An ephemeral
+ * key does not outlast the daemon, so it needs no flush. */
+static bool
+apply_defaults(struct call *call, bool is_ephemeral)
+{
+	struct args *args = &call->args;
+
+	if (args->wait == WAIT_DEFAULT && has_condition(call) && !is_ephemeral &&
+		!is_fact(call))
+		args->wait = WAIT_MAJORITY;
+	if (args->wait >= WAIT_MAJORITY)
+		return true;
+	args->durable |= call->control->host.is_always_durable && !is_ephemeral;
+	return false;
+}
+
+/* Facts and ephemeral keys follow their node into a cluster, so they need not wait for
+ * one. A write whose outcome depends on the current value is also a read. */
+static enum gate
+gate_of_write(const struct call *call, bool reads)
+{
+	if (is_fact(call) || gate_of_read(call) == GATE_NONE)
+		return GATE_NONE;
+	if (reads)
+		return GATE_SYNCED;
+	return call->args.ephemeral ? GATE_NONE : GATE_INITIALIZED;
+}
+
+static enum err
+set_locally(struct call *call)
+{
+	return run_write(call, set);
+}
+
 enum err
 kv_set(struct call *call)
 {
-	if (call->args.wait.data != NULL)
+	const struct args *args = &call->args;
+
+	if (args->restores.stamp != 0 && (!args->ephemeral || has_condition(call) ||
+						 args->wait >= WAIT_MAJORITY))
+		return failure_set(&call->failure, ERR_INVALID,
+			"\"restores\" requires \"ephemeral\", and excludes conditions "
+			"and "
+			"a quorum");
+	if (apply_defaults(call, args->ephemeral))
 		return settle_run(call, SETTLE_KIND_SET);
-	return run_write(call, set);
+	return gate_pass(call, gate_of_write(call, has_condition(call)), set_locally);
+}
+
+static enum err
+touch_locally(struct call *call)
+{
+	return run_write(call, touch);
+}
+
+static bool
+meets_condition(const struct call *call, const struct item *item)
+{
+	struct version wanted =
+		node_resolve_version(call_node(call), item->key, call->args.if_version);
+
+	return wanted.stamp == 0 || (wanted.stamp == item->version.stamp &&
+					    wanted.hash == item->version.hash);
+}
+
+/* Writes the value again that a quorum read has found. */
+static enum err
+touch_by_quorum(struct call *call)
+{
+	struct args *args = &call->args;
+	struct item item;
+	enum err err = node_get(call_node(call), args->key, false, &item);
+
+	if (err == ERR_OK && !meets_condition(call, &item))
+		err = ERR_CONFLICT;
+	if (err != ERR_OK)
+		return kv_fail(call, err);
+	args->decoded = mem_copy(item.value.data, item.value.len);
+	args->value = bytes_of(args->decoded, item.value.len);
+	return settle_run(call, SETTLE_KIND_SET);
 }
 
 enum err
 kv_touch(struct call *call)
 {
-	return run_write(call, touch);
+	if (apply_defaults(call, false))
+		return settle_read(call, touch_by_quorum);
+	return gate_pass(call, gate_of_write(call, true), touch_locally);
+}
+
+static enum err
+delete_locally(struct call *call)
+{
+	return run_write(call, erase);
 }
 
 enum err
 kv_delete(struct call *call)
 {
-	if (call->args.wait.data != NULL)
+	struct item item;
+	bool exists = node_get(call_node(call), call->args.key, false, &item) == ERR_OK;
+	bool is_ephemeral = exists && item.is_ephemeral;
+
+	if (is_ephemeral && lock_is_held(call))
+		return meets_condition(call, &item) ? lock_delete(call)
+						    : kv_fail(call, ERR_CONFLICT);
+	if (apply_defaults(call, is_ephemeral))
 		return settle_run(call, SETTLE_KIND_DELETE);
-	return run_write(call, erase);
+	/* A connection can always take back what it has set. */
+	if (is_ephemeral && ephemeral_holds(call->ephemeral, item.key, item.version))
+		return delete_locally(call);
+	return gate_pass(call, gate_of_write(call, has_condition(call) || !exists),
+		delete_locally);
 }

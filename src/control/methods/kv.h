@@ -19,8 +19,8 @@ enum err kv_check_write(struct call *call);
 /* What kv.set is asked to write. */
 struct write kv_write_of(const struct call *call);
 
-/* The key was written. Answers with its version, when that is on disk if the client
- * wants it so, and binds an ephemeral key to the connection. */
+/* The key was written. Answers with its version, which for a durable write is held
+ * until the flush, and binds an ephemeral key to the connection. */
 enum err kv_answer_write(struct call *call, struct version version);
 
 /* Answers kv.get from the state of this node. */

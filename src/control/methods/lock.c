@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: MIT */
+#include "control/methods/lock.h"
+
 #include <inttypes.h>
 #include <stdint.h>
 
@@ -33,9 +35,18 @@ lock_acquire(struct call *call)
 			"with this lease, \"grace_ms\" must be from %d to %" PRIu64,
 			LOCK_GRACE_MS_MIN, LOCK_GRACE_MS_MAX(args->lease_ms));
 	args->ephemeral = true;
-	if (args->wait.data == NULL)
-		args->wait = bytes_of_string("majority");
+	if (args->wait == WAIT_DEFAULT)
+		args->wait = WAIT_MAJORITY;
 	return settle_run(call, SETTLE_KIND_SET);
+}
+
+bool
+lock_is_held(const struct call *call)
+{
+	struct lock_view lock = node_lock(call_node(call), call->args.key);
+
+	return lock.state == LOCK_HELD &&
+	       ephemeral_holds(call->ephemeral, call->args.key, lock.version);
 }
 
 static enum err
@@ -45,8 +56,7 @@ find_held(struct call *call, struct lock_view *ret_lock)
 	/* The key ends with this node, but the lease can be resumed. */
 	if (call->control->is_ending)
 		return kv_fail(call, ERR_LEFT);
-	if (ret_lock->state == LOCK_HELD &&
-		ephemeral_holds(call->ephemeral, call->args.key, ret_lock->version))
+	if (lock_is_held(call))
 		return ERR_OK;
 	return failure_set(&call->failure, ERR_NOT_FOUND,
 		"this connection does not hold the lock");
@@ -69,18 +79,35 @@ lock_check(struct call *call)
 	return ERR_OK;
 }
 
+struct release {
+	struct version version; /* of the lock */
+	bool is_delete;
+};
+
+static void
+answer_release(struct call *call)
+{
+	const struct release *release = call->work;
+	struct reply *reply = call_begin(call);
+	/* The timestamp of the tombstone; see own_delete(). */
+	struct version deleted = {.stamp = release->version.stamp + 1};
+	char text[VERSION_TEXT_SIZE];
+
+	if (release->is_delete)
+		reply_text(reply, "version", version_format(deleted, text));
+	call_end(call);
+}
+
 static enum err
 await_release(struct call *call)
 {
-	const struct version *version = call->work;
+	const struct release *release = call->work;
 	struct lock_view lock = node_lock(call_node(call), call->args.key);
-	uint64_t timeout_ms =
-		call->args.timeout_ms != 0 ? call->args.timeout_ms : SETTLE_TIMEOUT_MS;
+	uint64_t timeout_ms = call_timeout_ms(call, SETTLE_TIMEOUT_MS);
 	uint64_t until_us = call->began_us + timeout_ms * MS_US;
 
-	if (lock.state == LOCK_NONE || lock.version.hash != version->hash) {
-		call_begin(call);
-		call_end(call);
+	if (lock.state == LOCK_NONE || lock.version.hash != release->version.hash) {
+		answer_release(call);
 		return ERR_OK;
 	}
 	if (lock.state == LOCK_LOST || call->now.mono_us >= until_us) {
@@ -92,8 +119,8 @@ await_release(struct call *call)
 	return ERR_OK;
 }
 
-enum err
-lock_release(struct call *call)
+static enum err
+begin_release(struct call *call, bool is_delete)
 {
 	struct lock_view lock;
 	enum err err = find_held(call, &lock);
@@ -103,7 +130,20 @@ lock_release(struct call *call)
 	ephemeral_unbind(call->ephemeral, call->args.key);
 	node_release(call_node(call), call->args.key, lock.version, call->now);
 	call->control->is_changed = true;
-	call->work = mem_copy(&lock.version, sizeof(lock.version));
+	call->work = mem_copy(
+		&(struct release){lock.version, is_delete}, sizeof(struct release));
 	call_follow_node(call);
 	return await_release(call);
+}
+
+enum err
+lock_release(struct call *call)
+{
+	return begin_release(call, false);
+}
+
+enum err
+lock_delete(struct call *call)
+{
+	return begin_release(call, true);
 }

@@ -48,7 +48,6 @@ member_list(struct call *call)
 	}
 	reply_close(reply, ']');
 	quorum_report_write(&quorum, reply);
-	call_mark_incomplete(call);
 	call_end(call);
 	return ERR_OK;
 }

@@ -35,7 +35,12 @@
 
 #define VALUE PARAM(value, TEXT, ONE_OF, 0, 0, "the value, as text")
 #define VALUE_B64 PARAM(value_b64, BASE64, ONE_OF, 0, 0, "the value, as base64")
-#define WAIT(summary) PARAM(wait, EXTENT, OPTIONAL, 0, 0, summary)
+#define WAIT PARAM(wait, WAIT_MODE, OPTIONAL, WAIT_LOCAL, WAIT_ALL, \
+	"who decides: this node as it is, a majority of the voters, or all members")
+#define LOCAL PARAM(wait, WAIT_MODE, OPTIONAL, WAIT_LOCAL, WAIT_LOCAL, \
+	"use this node as it is, even if it is not synced")
+#define TIMEOUT PARAM(timeout_ms, INTEGER, OPTIONAL, 1, SETTLE_TIMEOUT_MS_MAX, \
+	"time to wait for the node's first sync, a quorum or the disk")
 #define QUORUM_TIMEOUT PARAM(timeout_ms, INTEGER, OPTIONAL, 1, SETTLE_TIMEOUT_MS_MAX, \
 	"time to wait for the quorum (default 5000)")
 
@@ -44,8 +49,8 @@ static const struct param none[] = {{0}};
 static const struct param get_params[] = {
 	KEY,
 	ALL,
-	WAIT("make a quorum read, from a majority or from all members"),
-	QUORUM_TIMEOUT,
+	WAIT,
+	TIMEOUT,
 	{0}
 };
 
@@ -58,9 +63,11 @@ static const struct param set_params[] = {
 	IF_VERSION,
 	PARAM(if_absent, BOOLEAN, OPTIONAL, 0, 0, "only if the key does not exist"),
 	PARAM(ephemeral, BOOLEAN, OPTIONAL, 0, 0, "delete the key when this connection closes"),
+	PARAM(restores, VERSION, OPTIONAL, 0, 0,
+		"restore the ephemeral key that had this version, unless it was written since"),
 	DURABLE,
-	WAIT("make a quorum write, confirmed by a majority or by all members"),
-	QUORUM_TIMEOUT,
+	WAIT,
+	TIMEOUT,
 	{0}
 };
 
@@ -70,6 +77,8 @@ static const struct param touch_params[] = {
 		"new time to live; 0 for no expiry"),
 	IF_VERSION,
 	DURABLE,
+	LOCAL,
+	TIMEOUT,
 	{0}
 };
 
@@ -77,8 +86,8 @@ static const struct param delete_params[] = {
 	KEY,
 	IF_VERSION,
 	DURABLE,
-	WAIT("make a quorum write, confirmed by a majority or by all members"),
-	QUORUM_TIMEOUT,
+	WAIT,
+	TIMEOUT,
 	{0}
 };
 
@@ -94,7 +103,8 @@ static const struct param acquire_params[] = {
 	PARAM(if_version, VERSION, OPTIONAL, 0, 0, "replace the lock with this version"),
 	PARAM(token, TOKEN, OPTIONAL, 0, 0, "resume the lock with this fencing token"),
 	DURABLE,
-	WAIT("whose consent is needed (default: majority)"),
+	PARAM(wait, WAIT_MODE, OPTIONAL, WAIT_MAJORITY, WAIT_ALL,
+		"whose consent is needed (default: majority)"),
 	QUORUM_TIMEOUT,
 	{0}
 };
@@ -107,6 +117,7 @@ static const struct param reach_params[] = {
 	KEY,
 	PARAM(timeout_ms, INTEGER, OPTIONAL, 1, REACH_TIMEOUT_MS_MAX,
 		"time to wait for all members to have the key (default 2000)"),
+	LOCAL,
 	{0}
 };
 
@@ -123,6 +134,8 @@ static const struct param list_params[] = {
 	KEYS_ONLY,
 	PARAM(value_max, INTEGER, OPTIONAL, 1, INTEGER_MAX,
 		"truncate longer values to this many bytes and set `cut`"),
+	LOCAL,
+	TIMEOUT,
 	{0}
 };
 
@@ -133,6 +146,8 @@ static const struct param watch_params[] = {
 	KEYS_ONLY,
 	PARAM(changes_only, BOOLEAN, OPTIONAL, 0, 0,
 		"omit the initial snapshot of existing keys"),
+	LOCAL,
+	TIMEOUT,
 	{0}
 };
 
@@ -151,12 +166,16 @@ static const struct param history_list_params[] = {
 	HISTORY_PREFIX,
 	HISTORY_AFTER,
 	PARAM(values, BOOLEAN, OPTIONAL, 0, 0, "add the value that each change wrote"),
+	LOCAL,
+	TIMEOUT,
 	{0}
 };
 
 static const struct param history_get_params[] = {
 	KEY,
 	PARAM(version, VERSION, REQUIRED, 0, 0, "a current or earlier version of the key"),
+	LOCAL,
+	TIMEOUT,
 	{0}
 };
 
@@ -220,6 +239,7 @@ static const struct param wait_params[] = {
 		"the key or fact must also have this value, as base64"),
 	PARAM(timeout_ms, INTEGER, OPTIONAL, 1, WAIT_TIMEOUT_MS_MAX,
 		"timeout (default 30000)"),
+	LOCAL,
 	{0}
 };
 

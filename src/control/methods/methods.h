@@ -67,17 +67,17 @@ enum err rpc_describe(struct call *call);
 #define WAIT_TIMEOUT_MS 30000
 
 /* The same of quorum operations. */
-#define SETTLE_TIMEOUT_MS_MAX 60000
+#define SETTLE_TIMEOUT_MS_MAX CALL_TIMEOUT_MS_MAX
 #define SETTLE_TIMEOUT_MS 5000
 
 /* The same of kv.reach. */
 #define REACH_TIMEOUT_MS_MAX 60000
 #define REACH_TIMEOUT_MS 2000
 
-/* How long a durable write may take. It has to be less than the 5 s that clients wait
- * for an answer. */
+/* How long the flush of a write may take by default. It has to be less than the 5 s
+ * that clients wait for an answer. */
 #define DURABLE_TIMEOUT_MS 4000
 
-/* Wakes the requests of cluster_wait() that lack a sync or convergence, if the node has
- * it now. One look at the node serves them all. */
+/* Wakes the requests that wait for initialization, a sync or convergence, if the node
+ * has it now. One look at the node serves them all. */
 void waits_publish_status(const struct control *control);

@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "base/now.h"
 #include "control/call/call.h"
+#include "control/call/gate.h"
 #include "control/methods/methods.h"
 #include "control/methods/kv.h"
 #include "control/rpc/failure.h"
@@ -90,8 +91,8 @@ end(struct call *call)
 	call->control->is_changed = true;
 }
 
-enum err
-kv_reach(struct call *call)
+static enum err
+reach(struct call *call)
 {
 	uint64_t timeout_ms =
 		call->args.timeout_ms != 0 ? call->args.timeout_ms : REACH_TIMEOUT_MS;
@@ -101,4 +102,10 @@ kv_reach(struct call *call)
 	call->end = end;
 	call_follow_node(call);
 	return ask(call);
+}
+
+enum err
+kv_reach(struct call *call)
+{
+	return gate_pass(call, gate_of_read(call), reach);
 }

@@ -23,6 +23,7 @@ struct work {
 	struct settling *settling;
 	enum settle_kind kind;
 	uint64_t timeout_ms;
+	call_step after_read;
 };
 
 /* --- errors --- */
@@ -87,8 +88,7 @@ static enum err
 explain_unsettled(struct call *call, const struct settled *settled)
 {
 	const struct work *work = call->work;
-	const char *what = work->kind == SETTLE_KIND_GET ? "nothing was read"
-							 : "nothing was written";
+	const char *what = call_no_effect_text(call);
 	const char *who = settled->counts_voters ? "voter" : "member";
 	const char *plural = settled->enough == 1 ? "" : "s";
 	const char *obstacle = obstacle_of(call, settled);
@@ -187,6 +187,7 @@ answer(struct call *call, struct version version)
 {
 	const struct work *work = call->work;
 	enum settle_kind kind = work->kind;
+	call_step after_read = work->after_read;
 
 	end(call);
 	free(call->work);
@@ -198,7 +199,7 @@ answer(struct call *call, struct version version)
 		call_end(call);
 		return ERR_OK;
 	}
-	return kind == SETTLE_KIND_GET ? kv_answer_read(call)
+	return kind == SETTLE_KIND_GET ? after_read(call)
 				       : kv_answer_write(call, version);
 }
 
@@ -221,29 +222,28 @@ await_members(struct call *call)
 	return ERR_OK;
 }
 
-enum err
-settle_run(struct call *call, enum settle_kind kind)
+static enum err
+begin(struct call *call, enum settle_kind kind, call_step after_read)
 {
 	const struct args *args = &call->args;
 	struct settle settle = {
 		.kind = kind,
-		.asks_all = bytes_equal(args->wait, bytes_of_string("all")),
+		.asks_all = args->wait == WAIT_ALL,
 		.token = args->token,
 		.lease_ms = args->lease_ms,
 		.grace_ms = args->grace_ms,
 	};
 	struct work work = {
 		.kind = kind,
-		.timeout_ms =
-			args->timeout_ms != 0 ? args->timeout_ms : SETTLE_TIMEOUT_MS,
+		.timeout_ms = call_timeout_ms(call, SETTLE_TIMEOUT_MS),
+		.after_read = after_read,
 	};
 	bool is_write = kind == SETTLE_KIND_SET || kind == SETTLE_KIND_DELETE;
 	enum err err = is_write ? kv_check_write(call) : ERR_OK;
 
 	if (err != ERR_OK)
 		return err;
-	if (kind != SETTLE_KIND_REPLICATE)
-		settle.write = kv_write_of(call);
+	settle.write = is_write ? kv_write_of(call) : (struct write){.key = args->key};
 	err = node_settle(call_node(call), &settle, call->now, &work.settling);
 	if (err == ERR_INVALID && args->token != 0 && args->lease_ms != 0)
 		return failure_set(&call->failure, err,
@@ -260,19 +260,21 @@ settle_run(struct call *call, enum settle_kind kind)
 }
 
 enum err
-cluster_replicate(struct call *call)
+settle_run(struct call *call, enum settle_kind kind)
 {
-	return settle_run(call, SETTLE_KIND_REPLICATE);
+	return begin(call, kind, NULL);
 }
 
 enum err
-settle_check_unused(struct call *call)
+settle_read(struct call *call, call_step step)
 {
-	if (call->args.timeout_ms == 0)
-		return ERR_OK;
-	return failure_set(&call->failure, ERR_INVALID,
-		"\"timeout_ms\" applies only to quorum writes and reads, and requires "
-		"\"wait\"");
+	return begin(call, SETTLE_KIND_GET, step);
+}
+
+enum err
+cluster_replicate(struct call *call)
+{
+	return settle_run(call, SETTLE_KIND_REPLICATE);
 }
 
 /* --- results --- */
@@ -296,7 +298,7 @@ settle_describe(const struct call *call, struct reply *reply)
 {
 	struct lock_view lock;
 
-	if (call->args.wait.data == NULL || !call->args.ephemeral)
+	if (call->args.wait < WAIT_MAJORITY || !call->args.ephemeral)
 		return;
 	lock = node_lock(call_node(call), call->args.key);
 	settle_describe_lock(call, &lock, reply);

@@ -2,18 +2,19 @@
 #pragma once
 
 #include "base/err.h"
+#include "control/call/call.h"
 #include "gossip/request.h"
 
-struct call;
 struct reply;
 
 /* What the methods with the param `wait` have in common. */
 
-/* Fails if params of quorum operations are given without `wait`. */
-enum err settle_check_unused(struct call *call);
-
-/* Runs a quorum operation, and responds as the method does without a quorum. */
+/* Runs a quorum write or a replication, and responds as the method does without a
+ * quorum. */
 enum err settle_run(struct call *call, enum settle_kind kind);
+
+/* Runs `step` once this node has nothing older of the key than a quorum. */
+enum err settle_read(struct call *call, call_step step);
 
 /* Adds to the result what only a quorum operation has, if the call is one. */
 void settle_describe(const struct call *call, struct reply *reply);

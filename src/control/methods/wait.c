@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "base/now.h"
 #include "control/call/call.h"
+#include "control/call/gate.h"
 #include "control/clients/topics.h"
 #include "control/methods/methods.h"
 #include "control/health/readiness.h"
@@ -59,9 +60,13 @@ waits_publish_status(const struct control *control)
 	const struct topics *topics = &control->topics;
 	struct status status;
 
-	if (topics->counts[TOPIC_SYNCED] + topics->counts[TOPIC_CONVERGED] == 0)
+	if (topics->counts[TOPIC_INITIALIZED] == 0 &&
+		topics->counts[TOPIC_SYNCED] == 0 &&
+		topics->counts[TOPIC_CONVERGED] == 0)
 		return;
 	node_status(control->host.node, &status);
+	if (status.initialized)
+		topics_publish(topics, TOPIC_INITIALIZED, TOPIC_NO_TEXT);
 	if (status.synced)
 		topics_publish(topics, TOPIC_SYNCED, TOPIC_NO_TEXT);
 	if (is_converged(&status))
@@ -202,8 +207,9 @@ static void
 look_at_status(struct call *call, char missing[FAILURE_TEXT_SIZE])
 {
 	const struct args *args = &call->args;
-	bool needs_sync =
-		args->synced || args->gone.data != NULL || args->fact.data != NULL;
+	bool reads = args->gone.data != NULL || args->fact.data != NULL ||
+		     (args->key.data != NULL && gate_of_read(call) != GATE_NONE);
+	bool needs_sync = args->synced || (reads && !gate_is_open(call, GATE_SYNCED));
 	struct status status;
 	char why[READINESS_TEXT_SIZE];
 

@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "base/now.h"
 #include "control/call/call.h"
+#include "control/call/gate.h"
 #include "control/call/item.h"
 #include "control/methods/methods.h"
 #include "control/call/selection.h"
@@ -280,13 +281,12 @@ tell_on(struct call *call)
 	}
 	telling->watch->walk = NULL;
 	reply_uint(call_begin(call), "count", walk->count);
-	call_mark_incomplete(call);
 	call_end(call);
 	return ERR_OK;
 }
 
-enum err
-kv_watch(struct call *call)
+static enum err
+watch_keys(struct call *call)
 {
 	struct selection *selection;
 	struct telling *telling;
@@ -307,6 +307,13 @@ kv_watch(struct call *call)
 	selection_subscribe(selection, &telling->watch->subscriber);
 	call->work = telling;
 	return tell_on(call);
+}
+
+enum err
+kv_watch(struct call *call)
+{
+	return gate_pass(
+		call, call->args.changes_only ? GATE_NONE : GATE_SYNCED, watch_keys);
 }
 
 enum err
@@ -332,7 +339,6 @@ member_watch(struct call *call)
 		call_end(call);
 	}
 	reply_uint(call_begin(call), "count", cursor);
-	call_mark_incomplete(call);
 	call_end(call);
 	return ERR_OK;
 }

@@ -112,8 +112,6 @@ failure_reply(const struct failure *failure, const json_t *id, struct reply *rep
 		reply_text(reply, "limit", failure->limit);
 		reply_uint(reply, "max", failure->max);
 	}
-	if (failure->is_incomplete)
-		reply_bool(reply, "incomplete", true);
 	reply_close(reply, '}');
 	reply_end(reply);
 }

@@ -21,7 +21,6 @@ struct failure {
 	int code;
 	const char *reason; /* a literal; clients compare it, so it never changes */
 	struct bytes param; /* the parameter at fault, empty for none; borrowed */
-	bool is_incomplete; /* a key was not found, but may be in the cluster */
 	const char *limit;  /* the limit that was exceeded, a literal; or NULL */
 	size_t max;         /* its value */
 	char text[FAILURE_TEXT_SIZE]; /* tells people what to do about it */

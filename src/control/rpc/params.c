@@ -10,6 +10,12 @@
 #include "base/mem.h"
 #include "gossip/request.h"
 
+static const char *const wait_mode_names[] = {
+	[WAIT_LOCAL] = "local",
+	[WAIT_MAJORITY] = "majority",
+	[WAIT_ALL] = "all",
+};
+
 /* --- reading --- */
 
 static bool
@@ -45,10 +51,15 @@ is_text(const json_t *value, size_t len_max)
 }
 
 static bool
-is_extent(struct bytes text)
+read_wait_mode(const struct param *param, struct bytes text, enum wait_mode *ret_mode)
 {
-	return bytes_equal(text, bytes_of_string("majority")) ||
-	       bytes_equal(text, bytes_of_string("all"));
+	for (uint64_t i = param->min; i <= param->max; i++) {
+		if (bytes_equal(text, bytes_of_string(wait_mode_names[i]))) {
+			*ret_mode = (enum wait_mode)i;
+			return true;
+		}
+	}
+	return false;
 }
 
 static bool
@@ -96,9 +107,8 @@ read_param(const struct param *param, const json_t *value, struct args *args)
 	case PARAM_STATE:
 		*(struct bytes *)place = text;
 		return is_string && is_member_state(text);
-	case PARAM_EXTENT:
-		*(struct bytes *)place = text;
-		return is_string && is_extent(text);
+	case PARAM_WAIT_MODE:
+		return is_string && read_wait_mode(param, text, place);
 	case PARAM_LIST:
 		*(const json_t **)place = value;
 		return is_list(param, value, PARAM_LIST_TEXT_LEN_MAX);
@@ -118,6 +128,19 @@ read_param(const struct param *param, const json_t *value, struct args *args)
 
 /* --- telling what is wrong --- */
 
+static void
+list_wait_modes(const struct param *param, char *text, size_t size)
+{
+	size_t len = 0;
+
+	for (uint64_t i = param->min; i <= param->max; i++) {
+		const char *separator = i == param->max ? " or " : ", ";
+
+		len += (size_t)snprintf(text + len, size - len, "%s\"%s\"",
+			i == param->min ? "" : separator, wait_mode_names[i]);
+	}
+}
+
 static enum err
 fail_type(const struct param *param, struct failure *failure)
 {
@@ -130,7 +153,6 @@ fail_type(const struct param *param, struct failure *failure)
 		[PARAM_STATE] = "\"alive\", \"suspect\", \"dead\" or \"left\"",
 		[PARAM_ONE_PREFIX] = "a string of at most 512 bytes",
 		[PARAM_ID] = "a request ID: a string, an integer or null",
-		[PARAM_EXTENT] = "\"majority\" or \"all\"",
 	};
 	char expected[128];
 
@@ -148,6 +170,8 @@ fail_type(const struct param *param, struct failure *failure)
 			"a string of at most %d bytes, or an array of %" PRIu64
 			" to %" PRIu64 " such strings",
 			PARAM_PREFIX_LEN_MAX, param->min, param->max);
+	else if (param->type == PARAM_WAIT_MODE)
+		list_wait_modes(param, expected, sizeof(expected));
 	else if (param->type == PARAM_TEXT && param->max != 0)
 		snprintf(expected, sizeof(expected),
 			"a string of %" PRIu64 " to %" PRIu64 " bytes", param->min,
@@ -263,6 +287,16 @@ args_fini(struct args *args)
 /* --- the schema --- */
 
 static json_t *
+wait_mode_schema(const struct param *param)
+{
+	json_t *names = json_array();
+
+	for (uint64_t i = param->min; i <= param->max; i++)
+		json_array_append_new(names, json_string(wait_mode_names[i]));
+	return json_pack("{s:o}", "enum", names);
+}
+
+static json_t *
 type_schema(const struct param *param)
 {
 	json_int_t min = (json_int_t)param->min;
@@ -292,8 +326,8 @@ type_schema(const struct param *param)
 	case PARAM_STATE:
 		return json_pack(
 			"{s:[s, s, s, s]}", "enum", "alive", "suspect", "dead", "left");
-	case PARAM_EXTENT:
-		return json_pack("{s:[s, s]}", "enum", "majority", "all");
+	case PARAM_WAIT_MODE:
+		return wait_mode_schema(param);
 	case PARAM_LIST:
 		return json_pack("{s:s, s:I, s:I, s:{s:s, s:i}}", "type", "array",
 			"minItems", min, "maxItems", max, "items", "type", "string",

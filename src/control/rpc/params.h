@@ -7,6 +7,14 @@
 #include "gossip/settings.h"
 #include "gossip/types.h"
 
+/* The values of `wait`: who decides a request. */
+enum wait_mode {
+	WAIT_DEFAULT,
+	WAIT_LOCAL, /* this node, in whatever state it is */
+	WAIT_MAJORITY,
+	WAIT_ALL,
+};
+
 /*
  * The params of one request. A name means the same in all methods. A param that was not
  * given is zero; texts and lists are borrowed from the JSON.
@@ -17,10 +25,11 @@ struct args {
 	struct bytes value_b64; /* decoded */
 	uint64_t ttl_ms;
 	struct version if_version;
+	struct version restores;
 	bool if_absent;
 	bool ephemeral;
 	bool durable;
-	struct bytes wait;
+	enum wait_mode wait;
 	uint64_t token;
 	uint64_t lease_ms;
 	uint64_t grace_ms;
@@ -72,7 +81,7 @@ enum param_type {
 	PARAM_VERSION,    /* string -> struct version */
 	PARAM_TOKEN,      /* string of decimal digits -> uint64_t, not 0 */
 	PARAM_STATE,      /* name of a member_state -> struct bytes */
-	PARAM_EXTENT,     /* "majority" or "all" -> struct bytes */
+	PARAM_WAIT_MODE,  /* name of one from `min` to `max` -> enum wait_mode */
 	PARAM_LIST,       /* array of `min` to `max` strings -> json_t * */
 	PARAM_PREFIX,     /* string, or array of `min` to `max` strings -> json_t * */
 	PARAM_ONE_PREFIX, /* string -> json_t * */

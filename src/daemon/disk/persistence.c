@@ -247,8 +247,6 @@ due_us(const struct persistence *persistence)
 		return can_compact(persistence)
 			       ? persistence->shrink_from_us
 			       : persistence->given_us + CLOCK_INTERVAL_US;
-	if (conf->storage.sync == STORAGE_SYNC_ALWAYS)
-		return 0;
 	return next_us > persistence->deferred_us ? next_us : persistence->deferred_us;
 }
 
@@ -496,6 +494,13 @@ write_all(struct persistence *persistence)
 	}
 	take_state(persistence);
 	return false;
+}
+
+void
+persistence_flush(struct persistence *persistence)
+{
+	persistence_hurry(persistence);
+	(void)write_all(persistence);
 }
 
 /* The memory may be the only intact copy of the state, and is about to go. */

@@ -111,6 +111,9 @@ void persistence_turn(struct persistence *persistence, struct now now);
 /* Has the next turn commit and flush all changes. */
 void persistence_hurry(struct persistence *persistence);
 
+/* Blocks until all changes are flushed, or the disk fails or times out. */
+void persistence_flush(struct persistence *persistence);
+
 /* To be called before input from peers. If no change is waiting yet, the next commit
  * waits a moment, within storage.interval, so that it does not compete with the
  * broadcast. A commit that somebody waits for is not deferred. */

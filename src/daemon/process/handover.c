@@ -34,10 +34,10 @@ put(const struct handover *handover)
 	char text[160];
 
 	/* The process id tells it from what a child process inherits. */
-	snprintf(text, sizeof(text), "%d %" PRIu64 " %" PRIu64 " %d %d %d %d %d %d",
+	snprintf(text, sizeof(text), "%d %" PRIu64 " %" PRIu64 " %d %d %d %d %d %d %d",
 		getpid(), handover->start, handover->packet_number, handover->program,
 		handover->conf, handover->listening[0], handover->listening[1],
-		handover->is_return, handover->is_rolled_back);
+		handover->is_return, handover->is_rolled_back, handover->is_unsynced);
 	setenv(VARIABLE, text, 1);
 }
 
@@ -110,10 +110,10 @@ handover_take(void)
 {
 	struct handover handover = {.program = -1, .conf = -1, .listening = {-1, -1}};
 	const char *text = getenv(VARIABLE);
-	uint64_t numbers[9] = {0};
+	uint64_t numbers[10] = {0};
 	char *end = NULL;
 
-	for (size_t i = 0; text != NULL && i < 9; i++, text = end)
+	for (size_t i = 0; text != NULL && i < countof(numbers); i++, text = end)
 		numbers[i] = strtoull(text, &end, 10);
 	unsetenv(VARIABLE);
 	if (numbers[0] != (uint64_t)getpid())
@@ -126,6 +126,7 @@ handover_take(void)
 		.listening = {(int)numbers[5], (int)numbers[6]},
 		.is_return = numbers[7] != 0,
 		.is_rolled_back = numbers[8] != 0,
+		.is_unsynced = numbers[9] != 0,
 	};
 	set_closing(&handover, true);
 	return handover;

@@ -24,6 +24,7 @@ struct handover {
 	int listening[2];    /* for local programs; -1 for none */
 	bool is_return;      /* the new program could not start */
 	bool is_rolled_back; /* the program before ran from a VM snapshot */
+	bool is_unsynced;    /* its requests still waited for the first sync */
 };
 
 /* To be called before the program is started again. Adds the program that runs now and

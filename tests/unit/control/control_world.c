@@ -189,6 +189,7 @@ world_start(struct world *world)
 		.strain = strain,
 		.disk = disk,
 		.is_always_durable = world->is_always_durable,
+		.was_synced = world->was_synced,
 		.commit = commit,
 		.keys = world->keys,
 		.invitations = world->invitations,

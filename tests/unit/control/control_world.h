@@ -24,6 +24,7 @@ struct world {
 
 	uint32_t stream; /* opened last by the node, 0 for none */
 	bool is_always_durable;
+	bool was_synced;
 	struct disk disk; /* what the host says of its disk */
 	struct strain strain;
 	struct key_host keys;               /* none, unless a test sets it */

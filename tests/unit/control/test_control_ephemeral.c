@@ -342,6 +342,117 @@ START_TEST(another_value_is_written_after_a_reload)
 }
 END_TEST
 
+/* --- restoring --- */
+
+/* Holds the key "k" on a connection that ends, and returns its version. */
+static struct version
+hold_and_hang_up(void)
+{
+	struct item item;
+
+	hold("k");
+	ck_assert_int_eq(
+		node_get(world.node, bytes_of_string("k"), false, &item), ERR_OK);
+	hang_up();
+	holder = world_connect(&world);
+	pass_ms(1000);
+	return item.version;
+}
+
+/* Returns the code of the error, or 0. */
+static int
+restore(struct version version, const char *more)
+{
+	char text[VERSION_TEXT_SIZE];
+	char request[256];
+	int len = snprintf(request, sizeof(request),
+		"{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"kv.set\",\"params\":"
+		"{\"key\":\"k\",\"value\":\"v\",\"restores\":\"%s\"%s}}\n",
+		version_format(version, text), more);
+
+	world_send(&world, holder, request, (size_t)len);
+
+	json_t *answer = world_hear(&world, holder);
+	json_int_t code = json_integer_value(
+		json_object_get(json_object_get(answer, "error"), "code"));
+
+	json_decref(answer);
+	return (int)code;
+}
+
+#define EPHEMERAL ",\"ephemeral\":true"
+
+START_TEST(a_restored_key_keeps_its_timestamp)
+{
+	struct version old = hold_and_hang_up();
+
+	ck_assert_int_eq(restore(old, EPHEMERAL), 0);
+	ck_assert(has("k", "v"));
+	ck_assert_uint_eq(
+		node_key_stamp(world.node, bytes_of_string("k")), old.stamp + 2);
+	hang_up();
+	ck_assert(!has("k", "v"));
+}
+END_TEST
+
+START_TEST(a_restore_whose_response_was_lost_can_be_repeated)
+{
+	struct version old = hold_and_hang_up();
+
+	ck_assert_int_eq(restore(old, EPHEMERAL), 0);
+	ck_assert_int_eq(restore(old, EPHEMERAL), 0);
+	hang_up();
+	holder = world_connect(&world);
+	ck_assert_int_eq(restore(old, EPHEMERAL), 0);
+	ck_assert(has("k", "v"));
+}
+END_TEST
+
+START_TEST(a_restore_does_not_undo_a_later_write_or_delete)
+{
+	struct version old = hold_and_hang_up();
+
+	world_put(&world, "k", "later");
+	ck_assert_int_eq(restore(old, EPHEMERAL), 5);
+	ck_assert(has("k", "later"));
+	world_do(&world, "kv.delete", "{\"key\":\"k\"}");
+	ck_assert_int_eq(restore(old, EPHEMERAL), 5);
+	ck_assert(!has("k", "v"));
+}
+END_TEST
+
+START_TEST(nor_a_write_of_the_same_millisecond)
+{
+	struct item item;
+
+	hold("k");
+	ck_assert_int_eq(
+		node_get(world.node, bytes_of_string("k"), false, &item), ERR_OK);
+	hang_up();
+	holder = world_connect(&world);
+	world_put(&world, "k", "later");
+	ck_assert_int_eq(restore(item.version, EPHEMERAL), 5);
+}
+END_TEST
+
+START_TEST(a_restore_cannot_choose_a_future_timestamp)
+{
+	ck_assert_int_eq(restore((struct version){UINT64_MAX - 2, 1}, EPHEMERAL), 0);
+	world_put(&world, "k", "later");
+	ck_assert(has("k", "later"));
+}
+END_TEST
+
+START_TEST(only_a_plain_ephemeral_write_restores)
+{
+	struct version old = hold_and_hang_up();
+
+	ck_assert_int_eq(restore(old, ""), 2);
+	ck_assert_int_eq(restore(old, EPHEMERAL ",\"if_absent\":true"), 2);
+	ck_assert_int_eq(restore(old, EPHEMERAL ",\"wait\":\"majority\""), 2);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -366,5 +477,11 @@ main(void)
 		tcase, a_loss_that_was_not_told_is_forgotten_with_the_connection);
 	tcase_add_test(tcase, it_waits_for_its_client_after_a_reload);
 	tcase_add_test(tcase, another_value_is_written_after_a_reload);
+	tcase_add_test(tcase, a_restored_key_keeps_its_timestamp);
+	tcase_add_test(tcase, a_restore_whose_response_was_lost_can_be_repeated);
+	tcase_add_test(tcase, a_restore_does_not_undo_a_later_write_or_delete);
+	tcase_add_test(tcase, nor_a_write_of_the_same_millisecond);
+	tcase_add_test(tcase, a_restore_cannot_choose_a_future_timestamp);
+	tcase_add_test(tcase, only_a_plain_ephemeral_write_restores);
 	return run_suite(suite);
 }

@@ -109,7 +109,9 @@ set_if_version(const char *version)
 	char params[128];
 
 	snprintf(params, sizeof(params),
-		"{\"key\":\"a\",\"value\":\"y\",\"if_version\":\"%s\"}", version);
+		"{\"key\":\"a\",\"value\":\"y\",\"wait\":\"local\",\"if_version\":\"%"
+		"s\"}",
+		version);
 	return world_call(&world, "kv.set", params);
 }
 
@@ -129,7 +131,8 @@ END_TEST
 
 START_TEST(if_absent_writes_only_once)
 {
-	const char *params = "{\"key\":\"a\",\"value\":\"x\",\"if_absent\":true}";
+	const char *params =
+		"{\"key\":\"a\",\"value\":\"x\",\"if_absent\":true,\"wait\":\"local\"}";
 
 	ck_assert_int_eq(world_code(&world, "kv.set", params), 0);
 	ck_assert_int_eq(world_code(&world, "kv.set", params), 5);
@@ -526,6 +529,8 @@ __wrap_node_next_member(
 START_TEST(what_is_done_often_does_not_go_through_all_members)
 {
 	world.disk.committed = SIZE_MAX;
+	/* The first request finds out that the node is synced. */
+	world_do(&world, "kv.list", "{}");
 	costly_count = 0;
 	world_do(&world, "kv.set", "{\"key\":\"a\",\"value\":\"x\"}");
 	world_do(&world, "kv.set", "{\"key\":\"a\",\"value\":\"x\",\"durable\":true}");

@@ -2,6 +2,7 @@
 #include "control/methods/kv.h"
 
 #include <poll.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -170,14 +171,16 @@ START_TEST(a_member_count_is_refused)
 }
 END_TEST
 
-START_TEST(how_to_wait_needs_a_wait)
+START_TEST(each_method_has_its_wait_modes)
 {
-	ck_assert_int_eq(world_code(&world, "kv.set",
-				 "{\"key\":\"a\",\"value\":\"1\",\"members\":3}"),
-		2);
 	ck_assert_int_eq(world_code(&world, "kv.set",
 				 "{\"key\":\"a\",\"value\":\"1\",\"wait\":\"some\"}"),
 		-32602);
+	ck_assert_int_eq(world_code(&world, "lock.acquire",
+				 "{\"key\":\"a\",\"value\":\"1\",\"wait\":\"local\"}"),
+		-32602);
+	ck_assert_int_eq(
+		world_code(&world, "kv.list", "{\"wait\":\"majority\"}"), -32602);
 }
 END_TEST
 
@@ -195,6 +198,8 @@ call_on(int fd, const char *method, const char *params)
 
 	world_send(&world, fd, line, (size_t)len);
 	world_turn(&world);
+	/* A conditional touch is two quorum operations. */
+	tick();
 	tick();
 	return world_hear(&world, fd);
 }
@@ -234,8 +239,6 @@ START_TEST(a_quorum_reads_and_deletes)
 	item = result_on(fd, "kv.get", WAIT);
 	ck_assert_str_eq(text_at(item, "value"), "1");
 	json_decref(item);
-	expect_error_on(fd, "kv.get", ",\"members\":3", 2, "invalid");
-	expect_error_on(fd, "kv.delete", ",\"timeout_ms\":3", 2, "invalid");
 	json_decref(result_on(fd, "kv.delete", WAIT));
 	ck_assert(!is_there());
 	close(fd);
@@ -316,6 +319,138 @@ START_TEST(a_resumed_lock_keeps_its_token)
 }
 END_TEST
 
+/* --- conditions --- */
+
+static const char *
+condition_of(const char *key, char text[static 80])
+{
+	char version[VERSION_TEXT_SIZE];
+	struct item item;
+
+	ck_assert_int_eq(
+		node_get(world.node, bytes_of_string(key), false, &item), ERR_OK);
+	snprintf(text, 80, ",\"if_version\":\"%s\"",
+		version_format(item.version, version));
+	return text;
+}
+
+/* Sends a write whose condition holds on this node, which is cut off. */
+static int
+begin_conditional(const char *method, const char *key, const char *params)
+{
+	char condition[80];
+	char line[320];
+	bool is_absent = strstr(params, "if_absent") != NULL;
+
+	if (!is_absent)
+		world_put(&world, key, "0");
+	snprintf(line, sizeof(line),
+		"{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"%s\","
+		"\"params\":{\"key\":\"%s\"%s%s}}\n",
+		method, key, params, is_absent ? "" : condition_of(key, condition));
+	sample_join(world.node, 2, world.now);
+	return world_begin(&world, line);
+}
+
+static const char *const conditional_writes[][2] = {
+	{"kv.set", VALUE ",\"if_absent\":true"},
+	{"kv.set", VALUE},
+	{"kv.delete", ""},
+	{"kv.touch", ",\"ttl_ms\":9000"},
+};
+
+START_TEST(a_condition_needs_a_quorum)
+{
+	int fd = begin_conditional(
+		conditional_writes[_i][0], "a", conditional_writes[_i][1]);
+
+	tick();
+	pass_ms(5000);
+	expect_error(fd, 4, "unsettled", "nothing was written");
+}
+END_TEST
+
+static void
+expect_result(int fd)
+{
+	json_t *answer = world_hear(&world, fd);
+
+	check_result(answer);
+	json_decref(answer);
+	close(fd);
+}
+
+START_TEST(a_condition_is_local_on_request)
+{
+	char params[80];
+
+	snprintf(params, sizeof(params), "%s,\"wait\":\"local\"",
+		conditional_writes[_i][1]);
+	expect_result(begin_conditional(conditional_writes[_i][0], "a", params));
+}
+END_TEST
+
+START_TEST(a_condition_on_a_fact_is_local)
+{
+	expect_result(begin_conditional(
+		conditional_writes[_i][0], "@self/a", conditional_writes[_i][1]));
+}
+END_TEST
+
+START_TEST(a_condition_on_an_ephemeral_key_is_local)
+{
+	int fd = world_connect(&world);
+	char condition[80];
+
+	sample_join(world.node, 2, world.now);
+	json_decref(result_on(
+		fd, "kv.set", VALUE ",\"ephemeral\":true,\"if_absent\":true"));
+	expect_error_on(fd, "lock.check", "", 1, "not_found");
+	json_decref(result_on(fd, "kv.delete", condition_of("a", condition)));
+	close(fd);
+}
+END_TEST
+
+START_TEST(a_conditional_touch_keeps_the_value)
+{
+	int fd = world_connect(&world);
+	char condition[80];
+	char params[128];
+	struct item item;
+
+	world_put(&world, "a", "kept");
+	snprintf(params, sizeof(params), ",\"ttl_ms\":9000%s",
+		condition_of("a", condition));
+	json_decref(result_on(fd, "kv.touch", params));
+	ck_assert_int_eq(
+		node_get(world.node, bytes_of_string("a"), false, &item), ERR_OK);
+	ck_assert(bytes_equal(item.value, bytes_of_string("kept")));
+	ck_assert_uint_eq(item.life_ms, 9000);
+	expect_error_on(fd, "kv.touch", params, 5, "conflict");
+	close(fd);
+}
+END_TEST
+
+START_TEST(a_delete_by_the_holder_is_a_release)
+{
+	int holder = world_connect(&world);
+	int other = world_connect(&world);
+	json_t *deleted;
+
+	json_decref(result_on(holder, "lock.acquire", VALUE));
+	expect_error_on(holder, "kv.delete",
+		",\"if_version\":\"0000000000000001-0000000000000001\"", 5, "conflict");
+	json_decref(result_on(holder, "lock.check", ""));
+	deleted = result_on(holder, "kv.delete", "");
+	ck_assert_ptr_nonnull(text_at(deleted, "version"));
+	ck_assert(!is_there());
+	json_decref(result_on(other, "lock.acquire", VALUE));
+	json_decref(deleted);
+	close(holder);
+	close(other);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -331,11 +466,20 @@ main(void)
 	tcase_add_test(core, what_is_written_and_not_confirmed_is_unknown);
 	tcase_add_test(core, a_lock_that_is_not_confirmed_is_deleted);
 	tcase_add_test(core, a_client_that_leaves_ends_what_it_began);
-	tcase_add_test(core, how_to_wait_needs_a_wait);
+	tcase_add_test(core, each_method_has_its_wait_modes);
 	tcase_add_test(core, a_member_count_is_refused);
 	tcase_add_test(core, a_quorum_reads_and_deletes);
 	tcase_add_loop_test(core, without_a_quorum_nothing_is_read_or_deleted, 0, 2);
 	tcase_add_test(core, only_the_holder_checks_and_releases_a_lock);
 	tcase_add_test(core, a_resumed_lock_keeps_its_token);
+	tcase_add_loop_test(
+		core, a_condition_needs_a_quorum, 0, (int)countof(conditional_writes));
+	tcase_add_loop_test(core, a_condition_is_local_on_request, 0,
+		(int)countof(conditional_writes));
+	tcase_add_loop_test(core, a_condition_on_a_fact_is_local, 0,
+		(int)countof(conditional_writes));
+	tcase_add_test(core, a_condition_on_an_ephemeral_key_is_local);
+	tcase_add_test(core, a_conditional_touch_keeps_the_value);
+	tcase_add_test(core, a_delete_by_the_holder_is_a_release);
 	return run_suite(suite);
 }

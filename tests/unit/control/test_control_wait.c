@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "control/call/gate.h"
 #include "control/clients/server.h"
 #include "gossip/node_parts.h"
 #include "one_world.h"
@@ -458,6 +459,189 @@ START_TEST(what_cannot_be_waited_for_is_refused)
 }
 END_TEST
 
+/* --- requests that wait until the node is ready --- */
+
+#define REQUEST(method, params)                                                       \
+	"{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"" method "\",\"params\":{" params \
+	"}}\n"
+#define KEY "\"key\":\"a\""
+#define NEW_VALUE ",\"value\":\"new\""
+#define LOCAL ",\"wait\":\"local\""
+
+/* Starts the server anew, on a node in that state which has the key "a". */
+static void
+restart_as(enum readiness_state state)
+{
+	write_key("a", "old");
+	control_free(world.control);
+	world.node->readiness.state = state;
+	world_start(&world);
+}
+
+static void
+become(enum readiness_state state)
+{
+	world.node->readiness.state = state;
+	end_turn();
+	world_turn(&world);
+}
+
+static void
+expect_not_ready(int fd, const char *part)
+{
+	json_t *answer = world_hear(&world, fd);
+	const char *message = text_at(json_object_get(answer, "error"), "message");
+
+	check_error(answer, 4, "not_ready");
+	ck_assert_msg(strstr(message, part) != NULL, "%s", message);
+	json_decref(answer);
+	close(fd);
+}
+
+static bool
+has_old_value(void)
+{
+	struct item item;
+
+	return node_get(world.node, bytes_of_string("a"), false, &item) == ERR_OK &&
+	       bytes_equal(item.value, bytes_of_string("old"));
+}
+
+static const struct {
+	const char *request;
+	enum readiness_state needs;
+} gated[] = {
+	{REQUEST("kv.get", KEY), READINESS_SYNCED},
+	{REQUEST("kv.get", "\"key\":\"absent\""), READINESS_SYNCED},
+	{REQUEST("kv.get", "\"key\":\"@web2/a\""), READINESS_SYNCED},
+	{REQUEST("kv.list", ""), READINESS_SYNCED},
+	{REQUEST("kv.watch", ""), READINESS_SYNCED},
+	{REQUEST("kv.reach", KEY), READINESS_SYNCED},
+	{REQUEST("history.list", KEY), READINESS_SYNCED},
+	{REQUEST("cluster.wait", KEY), READINESS_SYNCED},
+	{REQUEST("kv.touch", KEY ",\"ttl_ms\":9"), READINESS_SYNCED},
+	{REQUEST("kv.delete", "\"key\":\"absent\""), READINESS_SYNCED},
+	{REQUEST("kv.set", KEY NEW_VALUE ",\"ephemeral\":true,\"if_absent\":true"),
+		READINESS_SYNCED},
+	{REQUEST("kv.set", KEY NEW_VALUE), READINESS_INITIALIZED},
+	{REQUEST("kv.delete", KEY), READINESS_INITIALIZED},
+	{REQUEST("kv.get", KEY LOCAL), READINESS_UNINITIALIZED},
+	{REQUEST("kv.list", "\"limit\":1" LOCAL), READINESS_UNINITIALIZED},
+	{REQUEST("kv.set", KEY NEW_VALUE LOCAL), READINESS_UNINITIALIZED},
+	{REQUEST("cluster.wait", KEY LOCAL), READINESS_UNINITIALIZED},
+	{REQUEST("kv.get", "\"key\":\"@web1/a\""), READINESS_UNINITIALIZED},
+	{REQUEST("kv.get", "\"key\":\"invalid\\n\""), READINESS_UNINITIALIZED},
+	{REQUEST("kv.set", "\"key\":\"@self/a\"" NEW_VALUE), READINESS_UNINITIALIZED},
+	{REQUEST("kv.set", KEY NEW_VALUE ",\"ephemeral\":true"),
+		READINESS_UNINITIALIZED},
+	{REQUEST("kv.watch", "\"changes_only\":true"), READINESS_UNINITIALIZED},
+	{REQUEST("member.list", ""), READINESS_UNINITIALIZED},
+};
+
+START_TEST(a_request_waits_for_the_state_that_it_needs)
+{
+	enum readiness_state state = READINESS_UNINITIALIZED;
+	int fd;
+
+	restart_as(state);
+	fd = world_begin(&world, gated[_i].request);
+	while (state < gated[_i].needs) {
+		ck_assert(!world_has_answer(&world, fd));
+		ck_assert(has_old_value());
+		become(++state);
+	}
+	ck_assert(world_has_answer(&world, fd));
+	close(fd);
+	world_turn(&world);
+	ck_assert_uint_eq(world.control->wait_count, 0);
+}
+END_TEST
+
+START_TEST(an_uninitialized_node_tells_the_reason_within_5_s)
+{
+	int fd;
+
+	restart_as(READINESS_UNINITIALIZED);
+	fd = world_begin(&world, REQUEST("kv.set", KEY NEW_VALUE));
+	pass_ms(4500);
+	expect_not_ready(fd, "nothing was written: this ");
+	ck_assert(has_old_value());
+}
+END_TEST
+
+START_TEST(a_read_outlasts_the_wait_of_a_lone_survivor)
+{
+	int fd;
+
+	restart_as(READINESS_INITIALIZED);
+	fd = world_begin(&world, REQUEST("kv.get", KEY));
+	pass_ms(7000);
+	ck_assert(!world_has_answer(&world, fd));
+	pass_ms(GATE_UNSYNCED_TIMEOUT_MS - 7000);
+	expect_not_ready(fd, "nothing was read: this ");
+}
+END_TEST
+
+START_TEST(a_request_chooses_its_timeout)
+{
+	static const char *const requests[] = {
+		REQUEST("kv.list", "\"timeout_ms\":300"),
+		"{\"jsonrpc\":\"2.0\",\"id\":1,\"timeout_ms\":300,\"method\":\"kv."
+		"list\"}\n",
+	};
+	int fd;
+
+	restart_as(READINESS_INITIALIZED);
+	fd = world_begin(&world, requests[_i]);
+	pass_ms(299);
+	ck_assert(!world_has_answer(&world, fd));
+	pass_ms(1);
+	expect_not_ready(fd, "nothing was read");
+}
+END_TEST
+
+START_TEST(a_batch_waits_only_once)
+{
+	int fd;
+
+	restart_as(READINESS_UNINITIALIZED);
+	fd = world_begin(&world, "[" GET("1", "a") "," GET("2", "a") "]\n");
+	pass_ms(GATE_UNINITIALIZED_TIMEOUT_MS);
+
+	json_t *answers = world_hear(&world, fd);
+
+	check_error(answer_at(answers, 1), 4, "not_ready");
+	json_decref(answers);
+	close(fd);
+}
+END_TEST
+
+START_TEST(a_write_that_was_given_up_does_not_run_later)
+{
+	int fd;
+
+	restart_as(READINESS_UNINITIALIZED);
+	fd = world_begin(&world,
+		"{\"jsonrpc\":\"2.0\",\"id\":1,\"awaited\":true,\"method\":\"kv.set\","
+		"\"params\":{" KEY NEW_VALUE "}}\n");
+	close(fd);
+	become(READINESS_SYNCED);
+	ck_assert(has_old_value());
+}
+END_TEST
+
+START_TEST(a_reload_causes_no_wait)
+{
+	int fd;
+
+	world.was_synced = true;
+	restart_as(READINESS_INITIALIZED);
+	fd = world_begin(&world, REQUEST("kv.get", KEY));
+	ck_assert(world_has_answer(&world, fd));
+	close(fd);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -486,5 +670,13 @@ main(void)
 	tcase_add_test(tcase, nothing_looks_when_nobody_waits);
 	tcase_add_test(tcase, others_are_answered_while_one_waits);
 	tcase_add_test(tcase, what_cannot_be_waited_for_is_refused);
+	tcase_add_loop_test(tcase, a_request_waits_for_the_state_that_it_needs, 0,
+		(int)countof(gated));
+	tcase_add_test(tcase, an_uninitialized_node_tells_the_reason_within_5_s);
+	tcase_add_test(tcase, a_read_outlasts_the_wait_of_a_lone_survivor);
+	tcase_add_loop_test(tcase, a_request_chooses_its_timeout, 0, 2);
+	tcase_add_test(tcase, a_batch_waits_only_once);
+	tcase_add_test(tcase, a_write_that_was_given_up_does_not_run_later);
+	tcase_add_test(tcase, a_reload_causes_no_wait);
 	return run_suite(suite);
 }

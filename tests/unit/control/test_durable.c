@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "control/methods/methods.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -178,6 +179,197 @@ START_TEST(a_notification_is_taken_to_the_disk_and_not_answered)
 }
 END_TEST
 
+/* --- by default --- */
+
+#define EPHEMERAL_SET(id, key)                                    \
+	"{\"jsonrpc\":\"2.0\",\"id\":" id                         \
+	",\"method\":\"kv.set\",\"params\":{\"key\":\"" key "\"," \
+	"\"value\":\"v\",\"ephemeral\":true}}\n"
+
+static void
+set_up_always(void)
+{
+	world_init(&world);
+	world.is_always_durable = true;
+	world_start(&world);
+}
+
+static bool
+has(const char *key)
+{
+	struct item item;
+
+	return node_get(world.node, bytes_of_string(key), false, &item) == ERR_OK;
+}
+
+static void
+fail_disk(void)
+{
+	world.disk.failing = true;
+	world.disk.reason = "Input/output error";
+	control_wake(world.control);
+}
+
+static json_t *
+hear_lines(int fd, size_t count)
+{
+	char *text = world_read_lines(&world, fd, count);
+	json_t *lines = parse_lines(text);
+
+	free(text);
+	return lines;
+}
+
+START_TEST(a_pipeline_shares_one_flush)
+{
+	enum {
+		COUNT = 2000
+	};
+	int fd = world_connect(&world);
+	char line[128];
+
+	for (int i = 0; i < COUNT; i++) {
+		int len =
+			snprintf(line, sizeof(line), SET("%d", "k%d", "v") "\n", i, i);
+
+		world_send(&world, fd, line, (size_t)len);
+	}
+	ck_assert(has("k1999"));
+	ck_assert(!world_has_answer(&world, fd));
+	reach_disk(world.commit_count);
+
+	json_t *lines = hear_lines(fd, COUNT);
+
+	check_ids_in_order(lines, COUNT);
+	json_decref(lines);
+	close(fd);
+}
+END_TEST
+
+START_TEST(the_held_output_has_a_limit)
+{
+	int fd = world_connect(&world);
+	char line[128];
+
+	for (int i = 0; i < 3100; i++) {
+		int len =
+			snprintf(line, sizeof(line), SET("%d", "k%d", "v") "\n", i, i);
+
+		world_send(&world, fd, line, (size_t)len);
+	}
+	ck_assert(!has("k3099"));
+	reach_disk(world.commit_count);
+	free(world_read_lines(&world, fd, 3000));
+	world_turn(&world);
+	ck_assert(has("k3099"));
+	close(fd);
+}
+END_TEST
+
+START_TEST(a_failed_flush_fails_only_its_writes)
+{
+	static const char later[] =
+		SET("1", "b", "v") "\n" GET("2", "b") "\n" SET("3", "c", "v") "\n";
+	int fd = world_begin(&world, SET("0", "a", "v") "\n");
+
+	world_send(&world, fd, later, strlen(later));
+	world.disk.committed = 1;
+	fail_disk();
+
+	json_t *lines = hear_lines(fd, 4);
+	const json_t *error = json_object_get(answer_at(lines, 3), "error");
+
+	check_ids_in_order(lines, 4);
+	check_result(answer_at(lines, 0));
+	check_error(answer_at(lines, 1), 7, "io");
+	check_result(answer_at(lines, 2));
+	check_error(answer_at(lines, 3), 7, "io");
+	ck_assert_ptr_nonnull(
+		strstr(text_at(error, "message"), "other hosts may have"));
+	json_decref(lines);
+	close(fd);
+}
+END_TEST
+
+START_TEST(a_batch_stays_one_array_when_its_flush_fails)
+{
+	int fd = world_begin(&world,
+		"[" SET("0", "a", "v") "," GET("1", "a") "," SET("2", "b", "v") "]\n");
+
+	fail_disk();
+
+	json_t *answers = world_hear(&world, fd);
+
+	check_ids_in_order(answers, 3);
+	check_error(answer_at(answers, 0), 7, "io");
+	check_result(answer_at(answers, 1));
+	check_error(answer_at(answers, 2), 7, "io");
+	json_decref(answers);
+	close(fd);
+}
+END_TEST
+
+START_TEST(a_failing_disk_stops_no_ephemeral_key_and_no_fact)
+{
+	int fd;
+
+	fail_disk();
+	fd = world_begin(&world, EPHEMERAL_SET("1", "e"));
+	check_version_told(world_hear(&world, fd));
+	world_do(&world, "kv.delete", "{\"key\":\"e\"}");
+	ck_assert_int_eq(
+		world_code(&world, "kv.set", "{\"key\":\"@self/f\",\"value\":\"v\"}"),
+		7);
+	ck_assert(has("@self/f"));
+	close(fd);
+}
+END_TEST
+
+START_TEST(the_loss_of_a_key_does_not_wait_for_the_disk)
+{
+	int fd = world_begin(&world, EPHEMERAL_SET("1", "e") SET("2", "a", "v") "\n");
+	json_t *line;
+
+	check_version_told(world_hear(&world, fd));
+	control_lost(world.control, bytes_of_string("e"));
+	line = world_hear(&world, fd);
+	ck_assert_str_eq(text_at(line, "method"), "kv.lost");
+	reach_disk(world.commit_count);
+	check_version_told(world_hear(&world, fd));
+	json_decref(line);
+	close(fd);
+}
+END_TEST
+
+START_TEST(the_loss_of_a_key_follows_its_grant)
+{
+	int fd = world_begin(&world, SET("1", "a", "v") "\n" EPHEMERAL_SET("2", "e"));
+
+	control_lost(world.control, bytes_of_string("e"));
+	ck_assert(!world_has_answer(&world, fd));
+	reach_disk(world.commit_count);
+
+	json_t *lines = hear_lines(fd, 3);
+
+	ck_assert_str_eq(text_at(answer_at(lines, 2), "method"), "kv.lost");
+	json_decref(lines);
+	close(fd);
+}
+END_TEST
+
+START_TEST(a_reload_waits_for_held_responses)
+{
+	int fd = world_begin(&world, SET("1", "a", "v") "\n");
+
+	(void)control_expects_requests(world.control);
+	ck_assert(control_expects_requests(world.control));
+	reach_disk(world.commit_count);
+	check_version_told(world_hear(&world, fd));
+	ck_assert(!control_expects_requests(world.control));
+	close(fd);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -195,5 +387,16 @@ main(void)
 	tcase_add_test(tcase, a_disk_that_hangs_is_not_waited_for_for_ever);
 	tcase_add_test(tcase, a_node_that_keeps_nothing_refuses);
 	tcase_add_test(tcase, a_notification_is_taken_to_the_disk_and_not_answered);
+
+	tcase = add_case(suite, "durable by default");
+	tcase_add_checked_fixture(tcase, set_up_always, world_tear_down);
+	tcase_add_test(tcase, a_pipeline_shares_one_flush);
+	tcase_add_test(tcase, the_held_output_has_a_limit);
+	tcase_add_test(tcase, a_failed_flush_fails_only_its_writes);
+	tcase_add_test(tcase, a_batch_stays_one_array_when_its_flush_fails);
+	tcase_add_test(tcase, a_failing_disk_stops_no_ephemeral_key_and_no_fact);
+	tcase_add_test(tcase, the_loss_of_a_key_does_not_wait_for_the_disk);
+	tcase_add_test(tcase, the_loss_of_a_key_follows_its_grant);
+	tcase_add_test(tcase, a_reload_waits_for_held_responses);
 	return run_suite(suite);
 }

@@ -1,0 +1,100 @@
+/* SPDX-License-Identifier: MIT */
+#include "control/call/gate.h"
+
+#include <stdlib.h>
+
+#include "base/bytes.h"
+#include "base/mem.h"
+#include "base/now.h"
+#include "control/api/control.h"
+#include "control/clients/topics.h"
+#include "control/health/readiness.h"
+#include "control/rpc/failure.h"
+#include "control/rpc/params.h"
+#include "gossip/request.h"
+
+struct passage {
+	enum gate gate;
+	call_step step;
+};
+
+bool
+gate_is_open(const struct call *call, enum gate gate)
+{
+	if (gate == GATE_NONE || call->args.wait == WAIT_LOCAL)
+		return true;
+	return gate == GATE_SYNCED ? control_is_synced(call->control)
+				   : control_is_initialized(call->control);
+}
+
+/* The requests of a batch share their time, since none is answered before the last. */
+static uint64_t
+deadline_of(const struct call *call)
+{
+	uint64_t default_ms = control_is_initialized(call->control)
+				      ? GATE_UNSYNCED_TIMEOUT_MS
+				      : GATE_UNINITIALIZED_TIMEOUT_MS;
+
+	return call->line_began_us + call_timeout_ms(call, default_ms) * MS_US;
+}
+
+static enum err
+fail_not_ready(struct call *call)
+{
+	char why[READINESS_TEXT_SIZE];
+	struct status status;
+
+	node_status(call_node(call), &status);
+	return failure_set_as(&call->failure, ERR_TIMEOUT, "not_ready", "%s: %s",
+		call_no_effect_text(call), readiness_explain(&status, why));
+}
+
+static enum err
+await_node(struct call *call)
+{
+	struct passage passage = *(const struct passage *)call->work;
+	uint64_t until_us = deadline_of(call);
+
+	if (gate_is_open(call, passage.gate)) {
+		free(call->work);
+		call->work = NULL;
+		return call_resume(call, passage.step);
+	}
+	if (call->now.mono_us >= until_us)
+		return fail_not_ready(call);
+	call_subscribe(call,
+		passage.gate == GATE_SYNCED ? TOPIC_SYNCED : TOPIC_INITIALIZED,
+		TOPIC_NO_TEXT);
+	call_wait(call, await_node, until_us);
+	return ERR_OK;
+}
+
+enum err
+gate_pass(struct call *call, enum gate gate, call_step step)
+{
+	struct passage passage = {gate, step};
+
+	if (gate_is_open(call, gate))
+		return step(call);
+	call->work = mem_copy(&passage, sizeof(passage));
+	call_follow_node(call);
+	return await_node(call);
+}
+
+enum gate
+gate_of_read(const struct call *call)
+{
+	const struct node *node = call_node(call);
+	uint8_t key_space[FULL_KEY_SIZE];
+	uint8_t own_space[FULL_KEY_SIZE];
+	struct item item;
+
+	if (gate_is_open(call, GATE_SYNCED))
+		return GATE_NONE;
+	/* No peer knows more about this node's facts, or about an invalid key. */
+	if (bytes_has_prefix(node_full_key(node, call->args.key, key_space),
+		    node_full_key(node, bytes_of_string("@self/"), own_space)) ||
+		node_get(node, call->args.key, false, &item) == ERR_INVALID)
+		return GATE_NONE;
+	return GATE_SYNCED;
+}

@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: MIT */
+#pragma once
+
+#include <stdint.h>
+#include <sys/queue.h>
+
+#include <jansson.h>
+
+#include "base/buffer.h"
+#include "base/bytes.h"
+#include "gossip/types.h"
+
+struct disk;
+
+/*
+ * The responses in a connection's output that report writes which are not on disk yet.
+ * Nothing is sent from the first of them on, but the connection keeps executing
+ * requests, so a pipeline shares one flush (group commit). If the flush fails, an error
+ * replaces the response.
+ */
+struct holds {
+	struct buffer *output; /* borrowed */
+	TAILQ_HEAD(hold_list, hold) all;
+	uint64_t base;    /* the position of the first byte of `output` */
+	bool has_binding; /* a response that waits has bound an ephemeral key */
+};
+
+/* The write that a response reports. */
+struct held_write {
+	const json_t *id; /* of the request */
+	struct version version;
+	uint64_t until_us;    /* monotonic; when the flush has taken too long */
+	bool is_element;      /* the response is part of a batch */
+	bool follows_element; /* and not the first one */
+};
+
+void holds_init(struct holds *holds, struct buffer *output);
+
+/* Forgets all holds, and discards the output. */
+void holds_discard(struct holds *holds);
+
+/* Holds the response from offset `start` to the end of the output. */
+void holds_add(struct holds *holds, size_t start, const struct held_write *write);
+
+/* Names the commit that covers the writes added since the last call. */
+void holds_set_commit(struct holds *holds, uint64_t commit);
+
+bool holds_are_empty(const struct holds *holds);
+
+/* Returns whether the output ends with a held response. */
+bool holds_end_output(const struct holds *holds);
+
+/* Returns when the first hold times out. There must be one. */
+uint64_t holds_deadline(const struct holds *holds);
+
+/* Returns whether holds_release() would release any. */
+bool holds_are_due(const struct holds *holds, const struct disk *disk, uint64_t now_us);
+
+/* Releases the first responses, as far as their outcome is known. Returns how many of
+ * them have become errors. */
+size_t holds_release(struct holds *holds, const struct disk *disk, uint64_t now_us);
+
+/* Returns the part of the output that may be sent, and removes what was sent. */
+struct bytes holds_sendable(const struct holds *holds);
+void holds_consume(struct holds *holds, size_t len);
+
+/* Adds whole lines of kv.lost to the output, if possible before the held responses: the
+ * holder of a lock must not learn of its loss late because a disk hangs. */
+void holds_overtake(struct holds *holds, struct bytes lines);
