@@ -63,7 +63,7 @@ const struct conf_key conf_keys[] = {
 	{"security.insecure", WORD(security.insecure, int), "false", "false, true", NULL},
 
 	{"storage.path", TEXT(storage.path), RUMORD_STATE_DIR, "1", "1024"},
-	{"storage.sync", WORD(storage.sync, int), "interval", "always, interval, never", NULL},
+	{"storage.sync", WORD(storage.sync, int), "always", "always, interval, never", NULL},
 	{"storage.interval", DURATION(storage.interval), "1s", "10ms", "1min"},
 
 	{"history.enabled", WORD(history.enabled, int), "true", "false, true", NULL},
