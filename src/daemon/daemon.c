@@ -274,7 +274,6 @@ start_node(struct daemon *daemon)
 	settings.identity = persistence->identity;
 	settings.init = persistence->init;
 	settings.is_provisional = persistence->was_provisional;
-	settings.has_new_key = daemon->keys.is_new;
 	settings.stamp_last = persistence->clock.stamp;
 	settings.up_ms = persistence->clock.up_ms;
 	settings.off_ms = persistence->clock.off_ms;

@@ -125,14 +125,13 @@ enum settle_kind {
 
 struct settle {
 	enum settle_kind kind;
-	struct write write;  /* ephemeral: a lock, for which the key must be absent, or
-				be the lock with that version */
-	bool asks_all;       /* all live members, not only more than half of all */
-	size_t member_count; /* count as if there were so many; 0 for those known */
-	uint64_t token;      /* of a lock that is resumed; needs `if_version` */
-	uint64_t lease_ms;   /* of a lock; 0 for LOCK_LIFE_MS */
-	uint64_t grace_ms;   /* a lock is lost with so much of its lease left; 0 for
-				lease_default_grace_ms() */
+	struct write write; /* ephemeral: a lock, for which the key must be absent, or
+			       be the lock with that version */
+	bool asks_all;      /* all live members, not only more than half of all */
+	uint64_t token;     /* of a lock that is resumed; needs `if_version` */
+	uint64_t lease_ms;  /* of a lock; 0 for LOCK_LIFE_MS */
+	uint64_t grace_ms;  /* a lock is lost with so much of its lease left; 0 for
+			       lease_default_grace_ms() */
 };
 
 struct settling;
@@ -260,8 +259,16 @@ bool node_get_member(const struct node *node, const uint8_t id[NODE_ID_SIZE],
 bool node_next_peer(
 	const struct node *node, size_t *cursor, struct remembered_peer *ret_peer);
 
-/* Initializes the state as it is, which starts a new cluster; does nothing if it is
- * initialized. ERR_CONFLICT when an initialized member answers. */
+/* Asks the seeds and the remembered peers now, as node_bootstrap() should not rely on
+ * old responses. The second function returns whether a response is still outstanding.
+ */
+void node_look_for_cluster(struct node *node, struct now now);
+bool node_is_looking(const struct node *node);
+
+/* Starts a cluster: initializes the state as it is, with this node as the only voter.
+ * On a member of a cluster without voters it does only the latter, and on any other
+ * member nothing. Returns ERR_CONFLICT if the node is uninitialized and an initialized
+ * member responds, and ERR_BUSY if it needs a voter list but is not synced yet. */
 enum err node_bootstrap(struct node *node, struct now now);
 
 /* Has all nodes forget the members of that name, or the one with that id in hexadecimal

@@ -40,7 +40,7 @@ struct peers_file {
 enum err peers_file_parse(const char *line, struct remembered_peer *ret_peer);
 
 /* Gives the node the peers in the file, before node_restored(). The file of another
- * cluster is ignored. Damage is logged, and keeps the node from bootstrapping. */
+ * cluster is ignored. Damage is logged. */
 void peers_file_start(struct peers_file *file, const char *directory,
 	const char *cluster, struct event_base *base, struct node *node);
 

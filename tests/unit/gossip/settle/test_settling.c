@@ -139,26 +139,6 @@ START_TEST(half_of_all_settles_nothing)
 }
 END_TEST
 
-START_TEST(members_can_be_counted_by_the_asker)
-{
-	struct settle settle = {.write = {.key = bytes_of_string("key")}};
-	struct settling *settling;
-
-	for (unsigned i = 3; i <= FIVE; i++)
-		lan_kill(&five, i);
-	lan_run_ms(&five, FIVE_DEAD_MS);
-	settle.member_count = 3;
-	ck_assert_int_eq(five_try_settle(1, &settle, &settling), ERR_OK);
-	lan_run_ms(&five, 100);
-	ck_assert(five_end(1, settling).is_done);
-
-	settle.member_count = 4;
-	ck_assert_int_eq(five_try_settle(1, &settle, &settling), ERR_OK);
-	lan_run_ms(&five, 100);
-	ck_assert(!five_end(1, settling).is_done);
-}
-END_TEST
-
 START_TEST(all_means_all_that_are_not_known_to_be_dead)
 {
 	struct settle settle = {
@@ -222,7 +202,6 @@ main(void)
 	tcase_add_test(writes, who_lacks_a_write_gets_it_with_the_conflict);
 	tcase_add_test(writes, a_member_that_lacks_a_write_gets_it_with_the_question);
 	tcase_add_test(writes, half_of_all_settles_nothing);
-	tcase_add_test(writes, members_can_be_counted_by_the_asker);
 	tcase_add_test(writes, all_means_all_that_are_not_known_to_be_dead);
 	tcase_add_test(writes, who_gives_up_leaves_no_promise);
 	tcase_add_test(writes, a_wrong_clock_changes_nothing);
