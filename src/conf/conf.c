@@ -25,6 +25,9 @@
 /* The most bytes of a request without its value. */
 #define REQUEST_OVERHEAD 4096
 
+/* See `tombstone_life_ms` in gossip/settings.h. */
+#define TOMBSTONE_LIFE_DEFAULT_MS (UINT64_C(90) * 24 * 3600 * 1000)
+
 /* Sets the fields in the first `size` bytes of a struct conf, which begins with its
  * settings. */
 static void
@@ -34,6 +37,7 @@ set_defaults(struct settings *settings, size_t size)
 
 	static_assert(offsetof(struct conf, settings) == 0, "keys find their fields");
 	settings->software = "";
+	settings->tombstone_life_ms = TOMBSTONE_LIFE_DEFAULT_MS;
 	for (const struct conf_key *key = conf_keys; key->name != NULL; key++) {
 		enum err err = key->offset < size
 				       ? value_parse(key, key->value, settings, reason)
