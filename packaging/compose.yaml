@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 # Three nodes on one machine. docs/containers.md says how to build the image and create the key.
+# The nodes wait until you start the cluster, once: docker compose exec node1 rumor bootstrap
 
 x-node: &node
   image: rumord
@@ -38,6 +39,7 @@ volumes:
   node2:
   node3:
   # An application's container reaches a node by mounting one of these at /run/rumord.
+  # It needs the group 7119 (rumord-read) to read, or 7118 (rumord-write) to write.
   node1-sockets:
   node2-sockets:
   node3-sockets:

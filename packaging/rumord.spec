@@ -37,6 +37,9 @@ are up, and running a command when any of these change.
 This package contains the daemon, the rumor command-line client and the
 rumor-sim cluster simulator. Signed releases need openssh-clients.
 
+A new daemon waits for "rumor bootstrap" on the first host of a cluster, and
+for "rumor accept" on the others.
+
 %package -n rumor-web
 Summary:        Web interface and metrics exporter for the rumord gossip daemon
 Requires:       %{name}%{?_isa} = %{version}-%{release}
@@ -195,6 +198,7 @@ fi
 %changelog
 * Fri Jan 08 2027 The rumord authors <maintainers@rumord.example> - 0.8.0-1
 - New upstream release; see NEWS, and docs/upgrade.md for the upgrade steps.
+- Create the groups rumord-read and rumord-write. Other users can no longer read values.
 - Remove the package rumord-compat-libs.
 
 * Fri Jan 08 2027 The rumord authors <maintainers@rumord.example> - 0.7.0-1
