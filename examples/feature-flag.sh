@@ -4,9 +4,6 @@
 # removes old files, unless the flag was cleared with `rumor set feature/cleanup off`.
 set -euo pipefail
 
-# Until the node has synced, a flag that is set would seem to be absent.
-rumor wait --synced
-
 # With an assignment, a failure exits the script. `if [ "$(rumor get ...)" = on ]` would
 # ignore it, and treat an unreachable daemon as "off".
 cleanup=$(rumor get --default on feature/cleanup)

@@ -8,28 +8,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Until the node has synced, an existing key may appear to be absent. */
-static enum rumor_result
-wait_for_sync(struct rumor *rumor)
-{
-	json_t *params = json_pack("{sb si}", "synced", 1, "timeout_ms", 10000);
-	json_t *response = NULL;
-	enum rumor_result result = rumor_call(rumor, "cluster.wait", params, &response);
-
-	json_decref(params);
-	json_decref(response);
-	return result;
-}
-
 static enum rumor_result
 print_setting(struct rumor *rumor, const char *key)
 {
 	void *value;
 	size_t value_len;
-	enum rumor_result result = wait_for_sync(rumor);
+	enum rumor_result result = rumor_get(rumor, key, &value, &value_len, NULL);
 
-	if (result == RUMOR_OK)
-		result = rumor_get(rumor, key, &value, &value_len, NULL);
 	if (result == RUMOR_OK) {
 		puts(value);
 		free(value);

@@ -112,7 +112,6 @@ cli_main(int argc, char **argv)
 				 ? invocation.command->run(&invocation)
 				 : daemon_call(&invocation);
 	}
-	daemon_warn_if_incomplete(&invocation);
 	invocation_fini(&invocation);
 	return (int)output_finish(result);
 }

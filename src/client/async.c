@@ -270,10 +270,8 @@ deliver_completion(struct rumor *rumor, const struct async_call *call)
 		.error = json_object_get(call->completion.message, "error"),
 	};
 
-	rumor->is_incomplete = false;
 	response.result = read_outcome(rumor, call, &object);
 	response.object = object;
-	response.is_incomplete = rumor->is_incomplete;
 	/* The handler's own calls overwrite those of the connection. */
 	response.error_text = memcpy(text, rumor->error_text, sizeof(text));
 	response.error_reason = memcpy(reason, rumor->error_reason, sizeof(reason));
@@ -371,9 +369,7 @@ submit(struct rumor *rumor, const struct rumor_request *request)
 		return fail_memory(rumor);
 
 	enum rumor_result result =
-		is_connected ? call_queue_request(rumor, request->method,
-				       request->params, request->is_awaited)
-			     : RUMOR_OK;
+		is_connected ? call_queue_request(rumor, request) : RUMOR_OK;
 
 	if (result != RUMOR_OK) {
 		free(call);
@@ -386,7 +382,8 @@ submit(struct rumor *rumor, const struct rumor_request *request)
 		.final_id = is_watch(request->method) ? 0 : rumor->id,
 		.timeout_ms = request->timeout_ms > 0
 				      ? request->timeout_ms
-				      : call_timeout_ms(rumor, request->params),
+				      : call_timeout_ms(rumor, request->method,
+						request->params),
 		.is_write = call_is_write(request->method),
 		.is_idle_timeout = request->timeout_ms == 0,
 		.handler = request->handler,

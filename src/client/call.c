@@ -18,6 +18,9 @@
 /* What jansson allocates for an empty object, or for a member with its value. */
 #define NODE_SIZE_MAX 256
 
+/* The most that the daemon's wait is shortened for its response to arrive in time. */
+#define RESPONSE_MS_MAX 500
+
 /* --- errors --- */
 
 const char *
@@ -114,6 +117,15 @@ append(const char *text, size_t len, void *context)
 	return 0;
 }
 
+static bool
+is_among(const char *method, const char *const *methods, size_t count)
+{
+	for (size_t i = 0; method != NULL && i < count; i++)
+		if (strcmp(method, methods[i]) == 0)
+			return true;
+	return false;
+}
+
 bool
 call_is_write(const char *method)
 {
@@ -123,34 +135,61 @@ call_is_write(const char *method)
 		"cluster.cancel_accept", "keys.rotate", "keys.add", "keys.use",
 		"keys.remove", "server.reload"};
 
-	for (size_t i = 0; method != NULL && i < countof(writes); i++)
-		if (strcmp(method, writes[i]) == 0)
-			return true;
-	return false;
+	return is_among(method, writes, countof(writes));
+}
+
+/* Whether the daemon may hold the request until the node is ready for it, for a time
+ * that the params leave open. */
+static bool
+may_wait(const char *method, const json_t *params)
+{
+	static const char *const methods[] = {"kv.get", "kv.list", "kv.set", "kv.touch",
+		"kv.delete", "kv.watch", "kv.reach", "history.list", "history.get"};
+
+	return is_among(method, methods, countof(methods)) &&
+	       json_object_get(params, "timeout_ms") == NULL;
+}
+
+/* Returns how long the daemon may wait, or NULL for its default. It has to give up
+ * first, since only it can say what it has waited for. */
+static json_t *
+daemon_timeout(const struct rumor *rumor, const struct rumor_request *request)
+{
+	unsigned timeout_ms =
+		request->timeout_ms > 0 ? request->timeout_ms : rumor->timeout_ms;
+	unsigned response_ms =
+		timeout_ms / 4 < RESPONSE_MS_MAX ? timeout_ms / 4 : RESPONSE_MS_MAX;
+
+	if ((request->timeout_ms == 0 && !rumor->has_timeout) ||
+		!may_wait(request->method, request->params))
+		return NULL;
+	return json_integer(timeout_ms - response_ms);
 }
 
 enum rumor_result
 call_queue(struct rumor *rumor, const char *method, json_t *params)
 {
-	return call_queue_request(rumor, method, params, false);
+	return call_queue_request(
+		rumor, &(struct rumor_request){.method = method, .params = params});
 }
 
 enum rumor_result
-call_queue_request(
-	struct rumor *rumor, const char *method, json_t *params, bool is_awaited)
+call_queue_request(struct rumor *rumor, const struct rumor_request *request)
 {
 	struct queue *output = &rumor->output;
 	size_t queued = output->end - output->start;
 	json_error_t error;
-	json_auto_t *request = json_pack_ex(&error, 0, "{ss sI so* ss sO*}", "jsonrpc",
-		"2.0", "id", rumor->id + 1, "awaited", is_awaited ? json_true() : NULL,
-		"method", method, "params", params);
+	json_auto_t *message = json_pack_ex(&error, 0, "{ss sI so* so* ss sO*}",
+		"jsonrpc", "2.0", "id", rumor->id + 1, "awaited",
+		request->is_awaited ? json_true() : NULL, "timeout_ms",
+		daemon_timeout(rumor, request), "method", request->method, "params",
+		request->params);
 
-	if (request == NULL)
+	if (message == NULL)
 		return fail_pack(rumor, &error);
 
 	bool is_queued =
-		json_dump_callback(request, append, output, JSON_COMPACT) == 0 &&
+		json_dump_callback(message, append, output, JSON_COMPACT) == 0 &&
 		append("\n", 1, output) == 0;
 
 	if (!is_queued) {
@@ -170,10 +209,12 @@ call_queue_unwatch(struct rumor *rumor, json_int_t id)
 }
 
 unsigned
-call_timeout_ms(const struct rumor *rumor, const json_t *params)
+call_timeout_ms(const struct rumor *rumor, const char *method, const json_t *params)
 {
 	json_int_t asked_ms = json_integer_value(json_object_get(params, "timeout_ms"));
 
+	if (!rumor->has_timeout && may_wait(method, params))
+		asked_ms = RUMOR_SYNC_TIMEOUT_MS;
 	return asked_ms > 0 && asked_ms < INT_MAX - CALL_MARGIN_MS &&
 			       asked_ms + CALL_MARGIN_MS > rumor->timeout_ms
 		       ? (unsigned)asked_ms + CALL_MARGIN_MS
@@ -243,10 +284,7 @@ answer_read(struct rumor *rumor, const json_t *answer, json_t **ret_result)
 {
 	const json_t *error = json_object_get(answer, "error");
 	json_t *result = json_object_get(answer, "result");
-	const json_t *body = result != NULL ? result : json_object_get(error, "data");
 
-	if (json_is_true(json_object_get(body, "incomplete")))
-		rumor->is_incomplete = rumor->was_incomplete = true;
 	if (json_is_object(error)) {
 		return fail(rumor, answer_result(answer),
 			string_or(json_object_get(error, "data"), "reason", "unknown"),
@@ -402,17 +440,21 @@ rumor_call(struct rumor *rumor, const char *method, json_t *params, json_t **ret
 	if (result == RUMOR_OK && call.acquired == NULL)
 		result = ephemeral_begin(rumor, method, params, &key);
 	if (result == RUMOR_OK)
-		result = call_queue_request(rumor, method, call.params, is_write);
+		result = call_queue_request(
+			rumor, &(struct rumor_request){.method = method,
+				       .params = call.params,
+				       .is_awaited = is_write});
 	if (result == RUMOR_OK) {
 		json_int_t id = rumor->id;
 
 		result = call_wait(rumor, id,
-			lease_call_timeout_ms(
-				rumor, method, params, call_timeout_ms(rumor, params)),
+			lease_call_timeout_ms(rumor, method, params,
+				call_timeout_ms(rumor, method, params)),
 			is_write, ret_result);
 		is_unanswered = rumor->answered_id < id;
 	}
-	ephemeral_end(rumor, method, params, key, result == RUMOR_OK);
+	ephemeral_end(
+		rumor, method, params, key, result == RUMOR_OK ? *ret_result : NULL);
 	lease_call_end(rumor, &call, result);
 	/* Only hanging up tells a stalled daemon not to execute the write later. */
 	if (is_write && is_unanswered && !needs_connection(rumor))

@@ -36,10 +36,9 @@ enum rumor_result call_wait(struct rumor *rumor, json_int_t id, unsigned timeout
 /* Whether the method changes something. */
 bool call_is_write(const char *method);
 
-/* Like call_queue(). The daemon skips a write that `is_awaited` if the connection is
- * closed before its turn. */
+/* Like call_queue(), with the request's `is_awaited` and `timeout_ms`. */
 enum rumor_result call_queue_request(
-	struct rumor *rumor, const char *method, json_t *params, bool is_awaited);
+	struct rumor *rumor, const struct rumor_request *request);
 
 /* Like call_begin(), but waits for a connection only until the deadline. */
 enum rumor_result call_begin_until(struct rumor *rumor, uint64_t deadline_ms);
@@ -47,8 +46,9 @@ enum rumor_result call_begin_until(struct rumor *rumor, uint64_t deadline_ms);
 /* Queues the request that ends the watch of request `id`. False if memory is short. */
 bool call_queue_unwatch(struct rumor *rumor, json_int_t id);
 
-/* Returns how long to wait for the response to a request with these params. */
-unsigned call_timeout_ms(const struct rumor *rumor, const json_t *params);
+/* Returns how long to wait for the response to this request. */
+unsigned call_timeout_ms(
+	const struct rumor *rumor, const char *method, const json_t *params);
 
 /* Returns the result code of an answer. */
 enum rumor_result answer_result(const json_t *answer);

@@ -105,6 +105,8 @@ settle_name(enum rumor_settle wait)
 		return "majority";
 	case RUMOR_ALL:
 		return "all";
+	case RUMOR_LOCAL:
+		return "local";
 	case RUMOR_AT_ONCE:
 	default:
 		return NULL;
@@ -118,17 +120,25 @@ number_or_none(uint64_t number)
 	return number > 0 ? json_integer((json_int_t)number) : NULL;
 }
 
+/* Returns the param `timeout_ms`, which only a quorum needs. */
+static json_t *
+quorum_timeout(const struct rumor *rumor, enum rumor_settle wait)
+{
+	if (wait != RUMOR_MAJORITY && wait != RUMOR_ALL)
+		return NULL;
+	return json_integer(rumor->timeout_ms < CALL_TIMEOUT_MS_MAX
+				    ? rumor->timeout_ms
+				    : CALL_TIMEOUT_MS_MAX);
+}
+
 static enum rumor_result
 call_key(struct rumor *rumor, const char *method, const char *key,
 	const char *if_version, enum rumor_settle wait, json_t **ret_answer)
 {
-	unsigned timeout_ms = rumor->timeout_ms < CALL_TIMEOUT_MS_MAX
-				      ? rumor->timeout_ms
-				      : CALL_TIMEOUT_MS_MAX;
 	json_error_t error;
 	json_auto_t *params = json_pack_ex(&error, 0, "{ss ss* ss* so*}", "key", key,
 		"if_version", if_version, "wait", settle_name(wait), "timeout_ms",
-		number_or_none(wait != RUMOR_AT_ONCE ? timeout_ms : 0));
+		quorum_timeout(rumor, wait));
 
 	if (params == NULL)
 		return fail_pack(rumor, &error);
@@ -205,8 +215,7 @@ rumor_set(struct rumor *rumor, const struct rumor_write *write, char **ret_versi
 		number_or_none(write->ttl_ms), "if_absent",
 		write->if_absent ? json_true() : NULL, "ephemeral",
 		write->ephemeral ? json_true() : NULL, "wait", settle_name(write->wait),
-		"timeout_ms",
-		number_or_none(write->wait != RUMOR_AT_ONCE ? rumor->timeout_ms : 0));
+		"timeout_ms", quorum_timeout(rumor, write->wait));
 
 	if (params == NULL)
 		return fail_pack(rumor, &error);

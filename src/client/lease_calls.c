@@ -10,13 +10,19 @@
 #include "os/clock.h"
 
 static bool
+asks_for_quorum(const json_t *params)
+{
+	return strcmp(string_or(params, "wait", "local"), "local") != 0;
+}
+
+static bool
 is_acquisition(const char *method, const json_t *params)
 {
 	if (strcmp(method, "lock.acquire") == 0)
 		return json_is_object(params);
 	return strcmp(method, "kv.set") == 0 &&
 	       json_is_true(json_object_get(params, "ephemeral")) &&
-	       json_object_get(params, "wait") != NULL;
+	       asks_for_quorum(params);
 }
 
 static enum rumor_result
@@ -91,7 +97,7 @@ lease_call_end(struct rumor *rumor, struct lease_call *call, enum rumor_result r
 static bool
 is_immediate(const char *method, const json_t *params)
 {
-	return json_object_get(params, "wait") == NULL &&
+	return !asks_for_quorum(params) &&
 	       (strcmp(method, "kv.get") == 0 || strcmp(method, "kv.list") == 0 ||
 		       strcmp(method, "kv.set") == 0 ||
 		       strcmp(method, "kv.delete") == 0);

@@ -197,7 +197,6 @@ start_watch(struct waiting *waiting)
 		.handler = on_change,
 		.context = waiting,
 		.block_ms = 1,
-		.synced_only = true,
 		.no_hold = true,
 	};
 

@@ -62,6 +62,11 @@ enum RUMOR_NODISCARD rumor_result {
 /* The timeout that 0 stands for. */
 #define RUMOR_TIMEOUT_MS 5000
 
+/* Reads of keys wait until the node has synced, and writes until it is initialized;
+ * then they return RUMOR_TIMEOUT with the reason "not_ready". With a timeout of 0 they
+ * wait up to this long, and another second for the response. */
+#define RUMOR_SYNC_TIMEOUT_MS 10000
+
 struct rumor;
 
 /* --- the connection --- */
@@ -109,12 +114,9 @@ enum rumor_result rumor_process(struct rumor *rumor);
 const char *rumor_error_text(const struct rumor *rumor);
 const char *rumor_error_reason(const struct rumor *rumor);
 
-/* Returns whether the last call was answered by a node that is not initialized, and
- * found no key, listed keys or members, or wrote with `if_absent`. The cluster may then
- * have keys and members that the result lacks. */
+/* Always false, since no call is answered from an incomplete state unless it asks for
+ * that with RUMOR_LOCAL. */
 bool rumor_is_incomplete(const struct rumor *rumor);
-
-/* The same for any call since rumor_open(). */
 bool rumor_was_incomplete(const struct rumor *rumor);
 
 /* --- keys --- */
@@ -127,9 +129,10 @@ enum rumor_result rumor_get(struct rumor *rumor, const char *key, void **ret_val
 
 /* Which members have to agree to a write before it is made. */
 enum rumor_settle {
-	RUMOR_AT_ONCE = 0, /* none: the others learn of it afterwards */
+	RUMOR_AT_ONCE = 0, /* none, but a majority for a condition on a shared key */
 	RUMOR_MAJORITY,
 	RUMOR_ALL,
+	RUMOR_LOCAL, /* none, even for a condition; nor does it wait for a sync */
 };
 
 /* What to write. Optional members are left zero. */
@@ -149,14 +152,14 @@ struct rumor_write {
 /* Sets a key. Returns RUMOR_CONFLICT if the key is not as `if_version` or `if_absent`
  * requires. `ret_version` may be NULL; otherwise free() the new version.
  *
- * With `wait`, RUMOR_CONFLICT means that nothing was written anywhere, and so does
+ * With a quorum, RUMOR_CONFLICT means that nothing was written anywhere, and so does
  * RUMOR_TIMEOUT if rumor_error_reason() is "unsettled"; if it is "unknown" the key was
  * written, but too few members have confirmed it.
  *
  * An ephemeral key is written again after a restart of the daemon, unless the write had
- * a condition. With `wait` it is a lock, as from rumor_lock() with the default grace
- * period. The notification handler gets "kv.lost" with the `key` when this connection
- * no longer holds it. */
+ * a condition or the key was written meanwhile. With a quorum it is a lock, as from
+ * rumor_lock() with the default grace period. The notification handler gets "kv.lost"
+ * with the `key` when this connection no longer holds it. */
 enum rumor_result rumor_set(
 	struct rumor *rumor, const struct rumor_write *write, char **ret_version);
 
@@ -283,7 +286,8 @@ struct rumor_watch {
 		void *reserved[4];
 		struct {
 			unsigned block_ms; /* the wait for a sync; 0 = the timeout */
-			bool synced_only;  /* never list before the node has synced */
+			bool synced_only;  /* has no effect: every watch waits for that
+					    */
 			bool no_hold;      /* never withhold deletions */
 			union {
 				char unused[4 * sizeof(void *) - sizeof(unsigned) -
@@ -301,7 +305,7 @@ struct rumor_watch {
 
 /* Calls the handler for all that is there, then once with RUMOR_READY, and returns. If
  * the daemon has just started, waits for it to receive what the cluster holds, but not
- * longer than the timeout. If the node is not initialized by then, returns RUMOR_OK
+ * longer than the timeout. If the node is not synced by then, returns RUMOR_OK
  * without having called the handler: rumor_process() does that once it is.
  *
  * After that rumor_process() calls it for each change; other calls keep changes for
@@ -426,7 +430,7 @@ struct rumor_response {
 	const json_t *error;      /* the daemon's error object; NULL if it sent none */
 	const char *error_text;   /* as from rumor_error_text() */
 	const char *error_reason; /* as from rumor_error_reason() */
-	bool is_incomplete;       /* as from rumor_is_incomplete() */
+	bool is_incomplete;       /* always false */
 };
 
 typedef void (*rumor_response_handler)(
@@ -497,7 +501,7 @@ enum rumor_result rumor_view_open(
 /* Does not wait for the daemon. Does nothing for NULL, or in a forked child. */
 void rumor_view_close(struct rumor_view *view);
 
-/* Waits until the view can be read; 0 = RUMOR_TIMEOUT_MS. After an error, which
+/* Waits until the view can be read; 0 = RUMOR_SYNC_TIMEOUT_MS. After an error, which
  * rumor_view_status_text() explains, the view keeps trying. */
 enum rumor_result rumor_view_wait(struct rumor_view *view, unsigned timeout_ms);
 

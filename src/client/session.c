@@ -166,6 +166,7 @@ void
 rumor_set_timeout(struct rumor *rumor, unsigned timeout_ms)
 {
 	rumor->timeout_ms = timeout_ms > 0 ? timeout_ms : RUMOR_TIMEOUT_MS;
+	rumor->has_timeout = timeout_ms > 0;
 }
 
 bool
@@ -175,15 +176,15 @@ rumor_is_read_only(const struct rumor *rumor)
 }
 
 bool
-rumor_is_incomplete(const struct rumor *rumor)
+rumor_is_incomplete(const struct rumor *)
 {
-	return rumor->is_incomplete;
+	return false;
 }
 
 bool
-rumor_was_incomplete(const struct rumor *rumor)
+rumor_was_incomplete(const struct rumor *)
 {
-	return rumor->was_incomplete;
+	return false;
 }
 
 /* --- connecting again --- */
@@ -258,8 +259,7 @@ plan(struct rumor *rumor)
 void
 session_enter(struct rumor *rumor)
 {
-	if (rumor->depth++ == 0)
-		rumor->is_incomplete = false;
+	rumor->depth++;
 }
 
 void

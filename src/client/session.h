@@ -40,6 +40,7 @@ struct rumor {
 
 	/* Requests and their answers. */
 	unsigned timeout_ms;
+	bool has_timeout;       /* the program has chosen it */
 	json_int_t id;          /* of the last request */
 	json_int_t first_id;    /* of the first request on this connection */
 	json_int_t answered_id; /* of the last request that was answered or lost */
@@ -64,8 +65,6 @@ struct rumor {
 	void *handler_context;
 	unsigned depth; /* calls in progress: more than one if a handler makes calls */
 	bool is_closed; /* will be freed when no call is in progress */
-	bool is_incomplete;  /* a response to the last call was marked so */
-	bool was_incomplete; /* any response so far */
 	char error_text[ERROR_TEXT_SIZE];
 	char error_reason[ERROR_REASON_SIZE];
 };

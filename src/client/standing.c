@@ -114,7 +114,7 @@ advance_watch(struct rumor *rumor, struct standing *standing)
 		standing->former_request = standing->request;
 		standing->request = 0;
 	}
-	if (!watch_can_begin(&standing->watch, &rumor->node))
+	if (!rumor->node.is_synced)
 		return false;
 	send_request(rumor, standing);
 	return true;
@@ -129,7 +129,7 @@ advance(struct rumor *rumor)
 	json_decref(rumor->refusal);
 	rumor->refusal = NULL;
 	for (struct standing *it = rumor->standing; it != NULL; it = it->next) {
-		if (it->is_ended || it->has_condition)
+		if (it->is_ended || it->has_condition || it->is_lost)
 			continue;
 		if (is_watch(it))
 			is_done &= advance_watch(rumor, it);
@@ -180,6 +180,33 @@ take_status(struct rumor *rumor, json_t *answer)
 	session_retry_later(rumor, &step);
 }
 
+/* The next connection restores the key as this version, so that it cannot replace a
+ * later write. Without the version the key is better given up. */
+static void
+note_version(struct standing *key, const json_t *written)
+{
+	key->is_lost |= json_object_set(key->params, "restores",
+				json_object_get(written, "version")) != 0;
+}
+
+static void
+take_restoration(struct rumor *rumor, struct standing *key, json_t *answer)
+{
+	enum rumor_result result = answer_result(answer);
+
+	if (result == RUMOR_OK) {
+		note_version(key, json_object_get(answer, "result"));
+	} else if (result == RUMOR_CONFLICT) {
+		key->is_lost = true;
+	} else {
+		/* After a downgrade to 0.7, the daemon does not know this param. */
+		if (result == RUMOR_INVALID)
+			json_object_del(key->params, "restores");
+		key->request = 0;
+		take_refusal(rumor, answer);
+	}
+}
+
 void
 standing_take_answer(struct rumor *rumor, json_int_t id, json_t *answer)
 {
@@ -189,10 +216,12 @@ standing_take_answer(struct rumor *rumor, json_int_t id, json_t *answer)
 		take_status(rumor, answer);
 	} else if (standing == NULL || standing->is_ended) {
 		return;
+	} else if (!is_watch(standing)) {
+		take_restoration(rumor, standing, answer);
 	} else if (answer_result(answer) != RUMOR_OK) {
 		standing->request = 0;
 		take_refusal(rumor, answer);
-	} else if (is_watch(standing) && !watch_complete(&standing->watch)) {
+	} else if (!watch_complete(&standing->watch)) {
 		connection_close(rumor, ENOMEM);
 	} else if (watch_needs_peer(&standing->watch)) {
 		session_retry_later(rumor, &rumor->refusal_count);
@@ -308,13 +337,15 @@ ephemeral_begin(struct rumor *rumor, const char *method, json_t *params,
 
 void
 ephemeral_end(struct rumor *rumor, const char *method, const json_t *params,
-	struct standing *key, bool is_written)
+	struct standing *key, const json_t *written)
 {
 	const json_t *name = json_object_get(params, "key");
 
-	if (key != NULL)
-		key->is_ended |= !is_written;
-	if (!is_written ||
+	if (key != NULL && written != NULL)
+		note_version(key, written);
+	else if (key != NULL)
+		key->is_ended = true;
+	if (written == NULL ||
 		(strcmp(method, "kv.set") != 0 && strcmp(method, "kv.delete") != 0))
 		return;
 	for (struct standing *it = rumor->standing; it != NULL; it = it->next)

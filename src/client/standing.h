@@ -53,8 +53,8 @@ bool ephemeral_is_held(const struct rumor *rumor, const json_t *key);
 
 /* For calls that may write a key. The first is called before the request is sent: if
  * that makes a key ephemeral it adds it as `*ret_key`. The second is called after the
- * answer, with this key or NULL. */
+ * answer, with this key or NULL, and with the result, or NULL after a failure. */
 enum rumor_result ephemeral_begin(struct rumor *rumor, const char *method,
 	json_t *params, struct standing **ret_key);
 void ephemeral_end(struct rumor *rumor, const char *method, const json_t *params,
-	struct standing *key, bool is_written);
+	struct standing *key, const json_t *written);

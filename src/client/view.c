@@ -191,7 +191,7 @@ rumor_view_wait(struct rumor_view *view, unsigned timeout_ms)
 {
 	uint64_t until_us =
 		clock_us(CLOCK_MONOTONIC) +
-		(uint64_t)(timeout_ms > 0 ? timeout_ms : RUMOR_TIMEOUT_MS) * MS_US;
+		(uint64_t)(timeout_ms > 0 ? timeout_ms : RUMOR_SYNC_TIMEOUT_MS) * MS_US;
 	enum rumor_result result;
 	int error = 0;
 

@@ -17,9 +17,6 @@
 #define PROBE_INTERVAL_MS 1000
 #define SILENCE_MS 3000
 
-/* How long the first listing waits for an initialized node to sync. */
-#define SYNC_PATIENCE_MS 1500
-
 /* Updates pause while suspended readers hold back this much. The daemon coalesces the
  * changes meanwhile. */
 #define GARBAGE_SIZE_MAX ((size_t)64 << 20)
@@ -172,7 +169,7 @@ view_feed_init(struct view_feed *feed, struct view_map *map, const char *path,
 	};
 
 	*feed = (struct view_feed){.map = map};
-	if (rumor_open_async(path, SYNC_PATIENCE_MS, &feed->rumor) != RUMOR_OK)
+	if (rumor_open_async(path, 0, &feed->rumor) != RUMOR_OK)
 		return RUMOR_REFUSED;
 
 	enum rumor_result result =

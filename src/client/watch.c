@@ -9,7 +9,6 @@
 #include "client/ownership.h"
 #include "client/session.h"
 #include "client/standing.h"
-#include "os/clock.h"
 
 /* The name that stands for RUMOR_READY among the news. No key is called that. */
 #define READY ""
@@ -27,20 +26,9 @@ watch_fini(struct watch *watch)
 	node_state_fini(&watch->node);
 }
 
-bool
-watch_can_begin(const struct watch *watch, const struct node_state *node)
-{
-	return node->is_synced || (node->is_initialized && watch->stale_after_ms != 0 &&
-					  clock_boot_ms() >= watch->stale_after_ms);
-}
-
 void
 watch_note_status(struct watch *watch, const struct node_state *node)
 {
-	/* A node that initializes later is in the middle of joining. */
-	if (watch->patience_ms > 0 && node->is_initialized)
-		watch->stale_after_ms = clock_boot_ms() + watch->patience_ms;
-	watch->patience_ms = 0;
 	watch->has_waited |= watch->node.status == NULL && !node->is_synced;
 }
 
@@ -178,8 +166,6 @@ bool
 watch_complete(struct watch *watch)
 {
 	watch->is_held = false;
-	watch->stale_after_ms = 0;
-	watch->patience_ms = 0;
 	return json_object_set_new_nocheck(watch->news, READY, json_true()) == 0;
 }
 
@@ -389,7 +375,7 @@ start(struct rumor *rumor, struct standing *standing)
 	json_t *answer;
 	enum rumor_result result;
 
-	if (!watch_can_begin(watch, &rumor->node)) {
+	if (!rumor->node.is_synced) {
 		session_retry_later(rumor, &rumor->refusal_count);
 		return fail(rumor, RUMOR_OK, "", "");
 	}
@@ -415,10 +401,11 @@ start(struct rumor *rumor, struct standing *standing)
 enum rumor_result
 rumor_watch(struct rumor *rumor, const struct rumor_watch *watch, unsigned *ret_id)
 {
-	unsigned stale_ms = rumor->timeout_ms;
-	unsigned block_ms = watch->block_ms > 0 && watch->block_ms < stale_ms
+	unsigned timeout_ms =
+		rumor->has_timeout ? rumor->timeout_ms : RUMOR_SYNC_TIMEOUT_MS;
+	unsigned block_ms = watch->block_ms > 0 && watch->block_ms < timeout_ms
 				    ? watch->block_ms
-				    : stale_ms;
+				    : timeout_ms;
 	enum rumor_result result;
 	bool has_waited;
 	json_t *params = NULL;
@@ -439,13 +426,8 @@ rumor_watch(struct rumor *rumor, const struct rumor_watch *watch, unsigned *ret_
 
 		if (ret_id != NULL)
 			*ret_id = id;
-		if (standing != NULL && has_waited) {
-			standing->watch.has_waited = true;
-			/* A node that initializes later is in the middle of joining. */
-			if (!watch->synced_only && rumor->node.is_initialized)
-				standing->watch.stale_after_ms =
-					clock_boot_ms() - block_ms + stale_ms;
-		}
+		if (standing != NULL)
+			standing->watch.has_waited = has_waited;
 		result = standing != NULL ? start(rumor, standing) : fail_memory(rumor);
 		if (result != RUMOR_OK)
 			rumor_unwatch(rumor, id);
@@ -473,8 +455,6 @@ rumor_watch_async(
 
 	json_decref(params);
 	if (standing != NULL) {
-		standing->watch.patience_ms =
-			watch->synced_only ? 0 : rumor->timeout_ms;
 		if (ret_id != NULL)
 			*ret_id = standing->watch.id;
 		if (rumor->fd >= 0)

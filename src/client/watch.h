@@ -37,11 +37,7 @@ struct watch {
 	bool never_withholds;
 	bool awaits_peer; /* see rumor_watch_await_peer() */
 
-	/* For the first listing. */
-	bool has_waited;         /* the daemon was not synced at first */
-	unsigned patience_ms;    /* sets `stale_after_ms` at the first status */
-	uint64_t stale_after_ms; /* from then on it need only be initialized; 0 = never
-				  */
+	bool has_waited; /* the daemon was not synced at first */
 };
 
 void watch_fini(struct watch *watch);
@@ -51,9 +47,6 @@ struct watch *watch_find(const struct rumor *rumor, unsigned id);
 
 /* Called with each status that arrives in the background. */
 void watch_note_status(struct watch *watch, const struct node_state *node);
-
-/* Whether the request can be sent to a daemon in this state. */
-bool watch_can_begin(const struct watch *watch, const struct node_state *node);
 
 /* Has to be called before the request is sent: what was told is considered as gone, or
  * is withheld, until the daemon tells it again. False if memory is short. */

@@ -55,6 +55,8 @@ on_key(void *context, const struct rumor_change *change)
 			mirror_set(&feed->mirror, key,
 				bytes_of(change->value, change->value_len),
 				change->version);
+		mirror_set_ephemeral(
+			&feed->mirror, key, field_is_true(change->object, "ephemeral"));
 	}
 	feed->listener.on_key(feed->listener.context, key);
 }

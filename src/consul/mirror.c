@@ -112,6 +112,15 @@ mirror_set(
 		put(mirror, key, value, version);
 }
 
+void
+mirror_set_ephemeral(struct mirror *mirror, const char *key, bool is_ephemeral)
+{
+	struct mirror_entry *entry = find_any(mirror, key);
+
+	if (entry != NULL)
+		entry->is_ephemeral = is_ephemeral;
+}
+
 bool
 mirror_begin_renewal(struct mirror *mirror, const char *key, struct bytes value,
 	const char *version, struct mirror_renewal *renewal)

@@ -49,6 +49,7 @@ struct mirror_entry {
 	uint32_t value_len;
 	char version[MIRROR_VERSION_SIZE]; /* of a tombstone: the last one seen */
 	bool is_deleted;
+	bool is_ephemeral;
 	char key[]; /* a string, followed by the value */
 };
 
@@ -58,6 +59,7 @@ void mirror_fini(struct mirror *mirror);
 
 void mirror_set(struct mirror *mirror, const char *key, struct bytes value,
 	const char *version);
+void mirror_set_ephemeral(struct mirror *mirror, const char *key, bool is_ephemeral);
 void mirror_delete(struct mirror *mirror, const char *key);
 
 /* Returns false unless the key has this value and version, and no other renewal. The

@@ -353,6 +353,10 @@ params_of(
 		json_object_set_new(params, "wait", json_string("majority"));
 		json_object_set_new(params, "timeout_ms",
 			json_integer((json_int_t)(TIMEOUT_US / MS_US)));
+	} else {
+		/* Also for the condition of a renewal. The mirror shows that the node
+		 * has synced. */
+		json_object_set_new(params, "wait", json_string("local"));
 	}
 	return params;
 }

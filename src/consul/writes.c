@@ -91,6 +91,9 @@ delete_more(struct pending_write *write)
 
 	for (; entry != NULL && write->running_count < DELETES_RUNNING_MAX;
 		entry = mirror_next(entry, write->prefix)) {
+		/* It belongs to a running program, and may be a lock. */
+		if (entry->is_ephemeral)
+			continue;
 		start_operation(
 			write, (struct operation_request){
 				       .kind = OPERATION_DELETE, .key = entry->key});

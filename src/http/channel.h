@@ -17,6 +17,10 @@ struct event_base;
  */
 struct channel;
 
+/* The `timeout_ms` of a read that fails at once if the node has not synced, instead of
+ * holding up the later calls of its channel. */
+#define CHANNEL_NO_WAIT_MS 1
+
 /* The daemon is absent, has disconnected, or has not responded for RUMOR_TIMEOUT_MS.
  * The channel is already closed. `why` is a sentence without a full stop. */
 typedef void (*channel_loss_handler)(void *context, const char *why);

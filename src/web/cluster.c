@@ -52,6 +52,7 @@ struct cluster {
 	struct reach reach;
 	struct releases *releases;
 	struct services *services;
+	bool has_listings; /* those two are started */
 
 	/* The changes in this second. */
 	struct event *second;
@@ -183,6 +184,12 @@ take_status(void *context, const struct rumor_response *response)
 			json_deep_copy(response->object));
 	else
 		tell_down(cluster, response->error_text);
+	/* Until then these watches would wait, and hold up the status behind them. */
+	if (field_is_true(response->object, "synced") && !cluster->has_listings) {
+		cluster->has_listings = true;
+		releases_start(cluster->releases, cluster->channel);
+		services_start(cluster->services, cluster->channel);
+	}
 }
 
 static void
@@ -203,6 +210,7 @@ stop_watching(struct cluster *cluster)
 	channel_close(cluster->channel);
 	releases_stop(cluster->releases);
 	services_stop(cluster->services);
+	cluster->has_listings = false;
 	event_del(cluster->members);
 }
 
@@ -255,8 +263,6 @@ start_watching(struct cluster *cluster)
 			.handler = take_refusal,
 			.notification_handler = take_change,
 			.context = cluster});
-	releases_start(cluster->releases, cluster->channel);
-	services_start(cluster->services, cluster->channel);
 }
 
 static void

@@ -128,8 +128,7 @@ note_gaps(void *context, const struct rumor_response *response)
 {
 	struct release_scrape *scrape = context;
 
-	if (response->result != RUMOR_OK ||
-		field_is_true(response->object, "incomplete"))
+	if (response->result != RUMOR_OK)
 		scrape->is_incomplete = true;
 }
 
@@ -177,8 +176,9 @@ list_keys(struct release_scrape *scrape, const char *prefix,
 	rumor_response_handler handler)
 {
 	call(scrape, "kv.list",
-		json_pack("{ss sb sb sb}", "prefix", prefix, "keys_only", 1, "stream",
-			1, "all", prefix[0] == '@'),
+		json_pack("{ss sb sb sb si}", "prefix", prefix, "keys_only", 1,
+			"stream", 1, "all", prefix[0] == '@', "timeout_ms",
+			CHANNEL_NO_WAIT_MS),
 		handler);
 }
 

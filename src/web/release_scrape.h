@@ -15,7 +15,7 @@ struct release_scrape {
 	struct channel *channel; /* NULL unless it runs */
 	struct release_table table;
 	json_t *member_states;
-	bool is_incomplete; /* the daemon has refused a request, or may lack keys */
+	bool is_incomplete; /* the daemon has refused a request */
 	char *text;         /* of the last scrape, or NULL */
 };
 

@@ -61,10 +61,11 @@ service_scrape_start(struct service_scrape *scrape, struct channel *channel)
 	channel_call(channel, (struct rumor_request){.method = "member.list",
 				      .handler = on_members,
 				      .context = scrape});
-	channel_call(channel, (struct rumor_request){.method = "kv.list",
-				      .params = json_pack("{ss sb}", "prefix",
-					      SERVICE_ROOT, "stream", 1),
-				      .handler = on_listed,
-				      .notification_handler = on_item,
-				      .context = scrape});
+	channel_call(channel,
+		(struct rumor_request){.method = "kv.list",
+			.params = json_pack("{ss sb si}", "prefix", SERVICE_ROOT,
+				"stream", 1, "timeout_ms", CHANNEL_NO_WAIT_MS),
+			.handler = on_listed,
+			.notification_handler = on_item,
+			.context = scrape});
 }

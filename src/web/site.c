@@ -258,9 +258,11 @@ tell_keys(const struct site *site, struct evhttp_request *request,
 	(void)site;
 	if (response->result != RUMOR_OK) {
 		refuse_keys(request,
-			response->result == RUMOR_DENIED        ? 403
-			: response->result == RUMOR_UNREACHABLE ? 503
-								: 400,
+			response->result == RUMOR_DENIED ? 403
+			: response->result == RUMOR_UNREACHABLE ||
+					response->result == RUMOR_TIMEOUT
+				? 503
+				: 400,
 			response->error_text);
 		return;
 	}
@@ -284,8 +286,8 @@ read_query(const char *query)
 
 	if (target_find_parameter(query, "prefix", &prefix) &&
 		target_find_parameter(query, "after", &after))
-		params = json_pack("{ss* ss* si}", "prefix", prefix, "after", after,
-			"limit", KEY_COUNT_MAX);
+		params = json_pack("{ss* ss* si si}", "prefix", prefix, "after", after,
+			"limit", KEY_COUNT_MAX, "timeout_ms", CHANNEL_NO_WAIT_MS);
 	free(prefix);
 	free(after);
 	return params;

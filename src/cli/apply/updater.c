@@ -9,6 +9,7 @@
 #include "cli/apply/programs.h"
 #include "cli/args/report.h"
 #include "cli/run/child.h"
+#include "cli/run/daemon.h"
 #include "cli/run/loop.h"
 
 /* When to try again after somebody else has changed the directory during a run. */
@@ -196,7 +197,7 @@ run_connected(struct updater *updater)
 	loop_catch_signals(&updater->supervisor.loop);
 
 	enum rumor_result result = updater->hooks->start(updater->setup.context,
-		is_once ? loop_now() + invocation->timeout_ms : 0);
+		is_once ? loop_now() + daemon_sync_timeout_ms(invocation) : 0);
 
 	batch_hurry(&updater->batch);
 	/* A log that nobody reads must not stop the updates. */

@@ -9,7 +9,7 @@
 #define SHARED_OPTIONS \
 	{.name = "socket", .argument = "PATH", .summary = "path of the daemon's control socket"}, \
 	{.name = "timeout", .argument = "TIME", .kind = OPTION_TIME, \
-		.summary = "response timeout (5s for most commands)"}, \
+		.summary = "response timeout (5s for most; 10s for a sync)"}, \
 	{.name = "help", .letter = 'h', .summary = "show this help and exit"}
 /* clang-format on */
 

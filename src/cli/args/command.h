@@ -29,6 +29,11 @@ struct invocation;
 	{.name = "json", .summary = "print JSON, one object per line"}
 #define OPTION_VERBOSE \
 	{.name = "verbose", .letter = 'v', .summary = "print the new version"}
+#define OPTION_WAIT_MODE \
+	{"wait", "MODE", "majority or all: by quorum; local: no quorum or sync", \
+		.param = "wait"}
+#define OPTION_WAIT_LOCAL \
+	{"wait", "MODE", "local: do not wait until this node has synced", .param = "wait"}
 /* clang-format on */
 
 struct command {

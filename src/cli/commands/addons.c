@@ -28,7 +28,14 @@ void
 addons_show_metrics(struct invocation *invocation)
 {
 	struct service_metrics metrics;
+	json_auto_t *status = nullptr;
 
+	/* Monitoring must not wait for a sync. The other metrics show that it is
+	 * missing. */
+	if (rumor_call(invocation->rumor, "cluster.status", NULL, &status) ==
+			RUMOR_OK &&
+		!field_is_true(status, "synced"))
+		return;
 	service_metrics_init(&metrics);
 
 	enum rumor_result result =

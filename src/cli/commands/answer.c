@@ -192,7 +192,6 @@ start(struct answerer *answerer)
 		.prefixes = (const char *const *)prefixes,
 		.prefix_count = 2,
 		.handler = on_event,
-		.synced_only = true,
 		.no_hold = true,
 	};
 	enum rumor_result result = supervisor_watch(&answerer->supervisor, watch);

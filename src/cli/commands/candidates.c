@@ -87,7 +87,7 @@ offer_keys(
 
 	/* Completion offers what it gets, and never prints an error. */
 	(void)prefix_list_children(
-		rumor, is_node ? "@" : offer.start, false, offer_child, &offer);
+		rumor, is_node ? "@" : offer.start, NULL, offer_child, &offer);
 }
 
 /* Offers names of facts that this node has. */

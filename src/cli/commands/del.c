@@ -9,6 +9,7 @@
 #include "cli/run/daemon.h"
 #include "cli/run/hint.h"
 #include "cli/run/loop.h"
+#include "cli/run/writer.h"
 #include "format/field.h"
 #include "os/option.h"
 
@@ -16,6 +17,8 @@
 struct deletion {
 	struct invocation *invocation;
 	struct overreach overreach; /* of the current prefix */
+	json_t *keys;               /* those that it deletes */
+	size_t ephemeral_count;     /* those that it skips */
 	size_t count;
 	enum rumor_result result; /* the first failure, which ends the deletion */
 };
@@ -27,8 +30,7 @@ should_retry(const struct invocation *invocation)
 {
 	const char *reason = rumor_error_reason(invocation->rumor);
 
-	return (invocation_has(invocation, "prefix") ||
-		       invocation->operand_count > 1) &&
+	return invocation->operand_count > 1 &&
 	       (strcmp(reason, "rate") == 0 || strcmp(reason, "busy") == 0);
 }
 
@@ -76,7 +78,8 @@ show_key(struct deletion *deletion, const char *key)
 {
 	struct invocation *invocation = deletion->invocation;
 	const char *version = invocation_option(invocation, "if-version");
-	json_auto_t *params = json_pack("{ss}", "key", key);
+	json_auto_t *params = json_pack("{ss ss*}", "key", key, "wait",
+		quorum_is_waived(invocation) ? "local" : NULL);
 	json_auto_t *item = nullptr;
 	enum rumor_result result = daemon_ask(invocation, "kv.get", params, &item);
 
@@ -92,31 +95,95 @@ show_key(struct deletion *deletion, const char *key)
 	return deletion->result == RUMOR_OK;
 }
 
+/* An ephemeral key belongs to a running program, and may be a lock. */
 static bool
-delete_item(void *context, const json_t *item)
+take_item(void *context, const json_t *item)
 {
 	struct deletion *deletion = context;
 
+	if (field_is_true(item, "ephemeral")) {
+		deletion->ephemeral_count++;
+		return true;
+	}
 	overreach_note(&deletion->overreach, field_text(item, "key"));
-	return invocation_has(deletion->invocation, "dry-run")
-		       ? show_item(deletion, item)
-		       : delete_key(deletion, field_text(item, "key"));
+	if (invocation_has(deletion->invocation, "dry-run"))
+		return show_item(deletion, item);
+	json_array_append(deletion->keys, json_object_get(item, "key"));
+	return true;
+}
+
+/* After a refusal, the deletes that are already sent still have to be counted. */
+static enum rumor_result
+take_response(void *context, const json_t *step, const struct rumor_response *response)
+{
+	struct deletion *deletion = context;
+	enum rumor_result result = response->result;
+
+	if (result == RUMOR_OK) {
+		if (invocation_has(deletion->invocation, "json"))
+			output_json(response->object);
+		deletion->count++;
+	} else if (result != RUMOR_NEGATIVE && deletion->result == RUMOR_OK) {
+		deletion->result = report_failure(
+			deletion->invocation, result, field_text(step, "key"));
+	}
+	return result == RUMOR_TIMEOUT || result == RUMOR_UNREACHABLE ? result
+								      : RUMOR_OK;
+}
+
+/* Deletes the listed keys, one window at a time, so that a refusal stops the rest. */
+static void
+delete_listed(struct deletion *deletion)
+{
+	struct invocation *invocation = deletion->invocation;
+	size_t next = 0;
+
+	while (deletion->result == RUMOR_OK && next < json_array_size(deletion->keys)) {
+		json_auto_t *steps = json_array();
+
+		while (next < json_array_size(deletion->keys) &&
+			json_array_size(steps) < WRITER_WINDOW_COUNT) {
+			json_t *step = json_copy(invocation->params);
+
+			json_object_set_new(step, "action", json_string("delete"));
+			json_object_set(
+				step, "key", json_array_get(deletion->keys, next++));
+			json_array_append_new(steps, step);
+		}
+
+		enum rumor_result result =
+			writer_run(invocation, steps, take_response, deletion);
+
+		if (deletion->result == RUMOR_OK)
+			deletion->result = result;
+	}
 }
 
 static bool
 delete_prefix(struct deletion *deletion, const char *prefix)
 {
+	struct invocation *invocation = deletion->invocation;
+	json_auto_t *keys = json_array();
+
 	deletion->overreach = (struct overreach){.prefix = prefix};
+	deletion->keys = keys;
+	deletion->ephemeral_count = 0;
 
-	struct rumor *rumor = deletion->invocation->rumor;
-	enum rumor_result result = daemon_list(rumor,
-		json_pack("{sssb}", "prefix", prefix, "keys_only", true), delete_item,
-		deletion);
+	enum rumor_result result = daemon_list(invocation->rumor,
+		json_pack("{ss sb ss*}", "prefix", prefix, "keys_only", true, "wait",
+			invocation_option(invocation, "wait")),
+		take_item, deletion);
 
-	overreach_finish(
-		&deletion->overreach, !invocation_has(deletion->invocation, "dry-run"));
-	if (deletion->result == RUMOR_OK && result != RUMOR_OK)
-		deletion->result = report_failure(deletion->invocation, result, prefix);
+	if (result == RUMOR_OK)
+		delete_listed(deletion);
+	else
+		deletion->result = report_failure(invocation, result, prefix);
+	overreach_finish(&deletion->overreach, !invocation_has(invocation, "dry-run"));
+	if (deletion->ephemeral_count > 0)
+		report_note("skipped %zu ephemeral key%s with the prefix %s; to evict "
+			    "a holder, delete its key by name",
+			deletion->ephemeral_count,
+			deletion->ephemeral_count == 1 ? "" : "s", prefix);
 	if (deletion->result != RUMOR_OK && deletion->count > 0 &&
 		!invocation_has(deletion->invocation, "dry-run"))
 		report_note("stopped after deleting %zu key%s", deletion->count,
@@ -132,6 +199,12 @@ check(struct invocation *invocation)
 
 	if (result != RUMOR_OK)
 		return result;
+	/* The keys with a prefix come from a local list, which may lack some. */
+	if (invocation_has(invocation, "prefix") &&
+		invocation_has(invocation, "wait") && !quorum_is_waived(invocation))
+		return report_usage(invocation,
+			"--prefix and --wait %s are mutually exclusive",
+			invocation_option(invocation, "wait"));
 	if (invocation_has(invocation, "if-version") && invocation->operand_count > 1)
 		return report_usage(invocation, "--if-version requires a single KEY");
 	for (size_t i = 0; i < invocation->operand_count && result == RUMOR_OK; i++) {
@@ -164,7 +237,11 @@ run(struct invocation *invocation)
 
 		if (!delete(&deletion, invocation->operands[i]))
 			return deletion.result;
-		if (deletion.count == count) {
+		if (deletion.count == count && deletion.ephemeral_count > 0) {
+			result = invocation_has(invocation, "allow-empty")
+					 ? RUMOR_OK
+					 : RUMOR_NEGATIVE;
+		} else if (deletion.count == count) {
 			result = hint_report_absent(invocation,
 				invocation_has(invocation, "prefix") ? HINT_PREFIX
 								     : HINT_KEY,
@@ -182,9 +259,7 @@ static const struct option_entry options[] = {
 		.letter = 'n',
 		.summary = "only list the keys that would be deleted"},
 	OPTION_IF_VERSION,
-	/* The keys with a prefix come from a local list, which may lack some. */
-	{"wait", "QUORUM", "quorum delete; QUORUM is majority or all", .param = "wait",
-		.excludes = "prefix"},
+	OPTION_WAIT_MODE,
 	OPTION_DURABLE,
 	OPTION_ALLOW_EMPTY,
 	OPTION_JSON,
@@ -199,8 +274,10 @@ const struct command command_del = {
 	.examples = "rumor del app/db\n"
 		    "rumor del --prefix session/",
 	.text = "The exit status is 1 if none of the keys existed, unless "
-		"--allow-empty is given. With --wait, each key is a separate quorum "
-		"write, as for set. At the write rate limit, the deletion of several "
+		"--allow-empty is given. With --if-version or a quorum, each key is a "
+		"separate quorum "
+		"write, as for set. --prefix skips ephemeral keys and locks. At the "
+		"write rate limit, the deletion of several "
 		"keys slows down.",
 	.options = options,
 	.run = run,

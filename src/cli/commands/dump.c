@@ -31,8 +31,7 @@
 struct dump {
 	const char *path; /* NULL for standard output */
 	enum load_format format;
-	json_t *status; /* of the node */
-	bool is_initialized;
+	json_t *status;      /* of the node */
 	bool has_shared_key; /* one that is not a fact */
 	bool has_ephemeral_key;
 	uint64_t count;
@@ -44,36 +43,43 @@ struct dump {
 	uint64_t refused_count;
 };
 
-static enum rumor_result
-read_status(struct invocation *invocation, struct dump *dump)
-{
-	json_decref(dump->status);
-	dump->status = NULL;
-
-	enum rumor_result result =
-		daemon_ask(invocation, "cluster.status", NULL, &dump->status);
-
-	dump->is_initialized = field_is_true(dump->status, "initialized");
-	return result;
-}
-
-/* A file may be the only backup, so for that the node has to be initialized. So it
- * has for the formats that cannot say that they are incomplete. */
+/* The status of a node that has yet to sync does not describe what it will list. */
 static enum rumor_result
 await_node(struct invocation *invocation, struct dump *dump)
 {
-	enum rumor_result result = read_status(invocation, dump);
+	enum rumor_result result =
+		daemon_ask(invocation, "cluster.status", NULL, &dump->status);
 
-	if (result != RUMOR_OK || dump->is_initialized ||
-		(dump->path == NULL && dump->format == FORMAT_DUMP))
+	if (result != RUMOR_OK || field_is_true(dump->status, "synced"))
 		return result;
 	result = wait_for_sync(invocation);
-	if (result != RUMOR_OK) {
-		return report(result,
-			"%s was not written: this node is not initialized",
+	if (result != RUMOR_OK)
+		return report(result, "%s was not written",
 			dump->path != NULL ? dump->path : "the dump");
-	}
-	return read_status(invocation, dump);
+	json_decref(dump->status);
+	dump->status = NULL;
+	return daemon_ask(invocation, "cluster.status", NULL, &dump->status);
+}
+
+static const char *
+state_id_of(const json_t *status)
+{
+	return field_text(json_object_get(status, "node"), "state_id");
+}
+
+/* The daemon can restart between two pages of a listing. */
+static enum rumor_result
+check_state(struct invocation *invocation, const struct dump *dump)
+{
+	json_auto_t *status = nullptr;
+	enum rumor_result result =
+		daemon_ask(invocation, "cluster.status", NULL, &status);
+
+	if (result == RUMOR_OK &&
+		strcmp(state_id_of(status), state_id_of(dump->status)) != 0)
+		return report(
+			RUMOR_UNREACHABLE, "rumord lost its state during the dump");
+	return result;
 }
 
 static enum rumor_result
@@ -86,18 +92,17 @@ write_header(struct invocation *invocation, const char *prefix, struct dump *dum
 		return result;
 
 	const json_t *node = json_object_get(dump->status, "node");
-	const char *id = field_text(node, "state_id");
+	const char *id = state_id_of(dump->status);
 	bool is_whole = prefix[0] == '\0';
 
 	dump->total = is_whole ? field_count(dump->status, "keys") : 0;
-	output_json_new(json_pack("{ss si ss ss ss ss* so* ss* so*}", "dump", "begin",
+	output_json_new(json_pack("{ss si ss ss ss ss* so* ss*}", "dump", "begin",
 		"format", DUMP_FORMAT, "cluster", field_text(node, "cluster"), "node",
 		field_text(node, "name"), "time",
 		timestamp_format(clock_wall_ms(), time), "prefix",
 		is_whole ? NULL : prefix, "count",
 		is_whole ? json_integer((json_int_t)dump->total) : NULL, "state_id",
-		id[0] != '\0' ? id : NULL, "incomplete",
-		dump->is_initialized ? NULL : json_true()));
+		id[0] != '\0' ? id : NULL));
 	return RUMOR_OK;
 }
 
@@ -185,10 +190,9 @@ write_dump(struct invocation *invocation, struct dump *dump)
 	report_progress_end();
 	if (result != RUMOR_OK)
 		return report_failure(invocation, result, NULL);
-	if (rumor_is_incomplete(invocation->rumor) &&
-		(dump->is_initialized || dump->path != NULL))
-		return report(
-			RUMOR_UNREACHABLE, "rumord lost its state during the dump");
+	result = check_state(invocation, dump);
+	if (result != RUMOR_OK)
+		return result;
 	output_json_new(
 		json_pack("{ss sI}", "dump", "end", "count", (json_int_t)dump->count));
 	if (dump->count == 0 && prefix[0] != '\0')
@@ -266,9 +270,9 @@ write_document(struct invocation *invocation, struct dump *dump)
 		dump);
 	if (result != RUMOR_OK)
 		return report_failure(invocation, result, NULL);
-	if (rumor_is_incomplete(invocation->rumor))
-		return report(
-			RUMOR_UNREACHABLE, "rumord lost its state during the dump");
+	result = check_state(invocation, dump);
+	if (result != RUMOR_OK)
+		return result;
 	/* After state loss a node has only facts, which must not replace a file. */
 	if (dump->count == 0 || (dump->prefix[0] == '\0' && !dump->has_shared_key))
 		return report_empty(invocation, dump, dump->prefix);
@@ -317,10 +321,8 @@ run(struct invocation *invocation)
 		dump.document = document_new(dump.format, has_only_strings);
 		result = write_document(invocation, &dump);
 	}
-	if (result == RUMOR_OK && dump.is_initialized &&
-		(daemon_may_be_cut_off(dump.status) ||
-			!field_is_true(dump.status, "synced")))
-		report_note("warning: this node is not synced or may be cut off "
+	if (result == RUMOR_OK && daemon_may_be_cut_off(dump.status))
+		report_note("warning: this node may be cut off "
 			    "(see rumor status), so the dump may be outdated");
 	document_free(dump.document);
 	free(dump.prefix);

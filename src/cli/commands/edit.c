@@ -84,7 +84,7 @@ warn_if_cut_off(const struct invocation *invocation)
 {
 	json_auto_t *status = nullptr;
 
-	if (invocation_has(invocation, "wait"))
+	if (!quorum_is_waived(invocation))
 		return false;
 
 	enum rumor_result result =
@@ -228,6 +228,7 @@ check_options(struct invocation *invocation)
 
 	if (name[0] == '\0' || !bytes_is_utf8(bytes_of_string(name)))
 		return report_usage(invocation, "KEY must be UTF-8, and not empty");
+	quorum_use_by_default(invocation);
 	return quorum_read_options(invocation);
 }
 
@@ -259,7 +260,8 @@ run(struct invocation *invocation)
 
 static const struct option_entry options[] = {
 	{.name = "prefix", .summary = "edit the keys below KEY as a JSON object"},
-	{"wait", "QUORUM", "quorum writes; QUORUM is majority or all", .param = "wait"},
+	{"wait", "MODE", "majority (default), all, or local for no quorum",
+		.param = "wait"},
 	{0},
 };
 

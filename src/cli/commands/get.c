@@ -108,7 +108,7 @@ static const struct option_entry options[] = {
 		.excludes = "default"},
 	{"version", "VERSION", "print this version, from the history",
 		.param = "version"},
-	{"wait", "QUORUM", "quorum read; QUORUM is majority or all", .param = "wait"},
+	OPTION_WAIT_MODE,
 	OPTION_ALL,
 	OPTION_JSON,
 	{0},
@@ -123,8 +123,11 @@ const struct command command_get = {
 		    "rumor get --default 8080 app/port",
 	.text = "Prints the value byte for byte. On a terminal, control characters are "
 		"escaped and a missing final newline is added. If the key does not "
-		"exist, the exit status is 1 and standard output is empty. With "
-		"--wait, the result includes every acknowledged quorum write, and the "
+		"exist, the exit status is 1 and standard output is empty. A node that "
+		"has not "
+		"synced in time exits with 4, unless --wait is local. With "
+		"a quorum, the result includes every acknowledged quorum write, and "
+		"the "
 		"exit status is 4 if there is no quorum, even with --default.",
 	.options = options,
 	.run = run,

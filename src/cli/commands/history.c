@@ -237,7 +237,7 @@ warn_of_overreach(const struct invocation *invocation)
 
 	/* The purge has succeeded, and the advice holds for a partial listing too. */
 	if (prefix_is_open(overreach.prefix))
-		(void)prefix_list_children(invocation->rumor, overreach.prefix, false,
+		(void)prefix_list_children(invocation->rumor, overreach.prefix, NULL,
 			note_child, &overreach);
 	overreach_finish(&overreach, false);
 }

@@ -6,6 +6,7 @@
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
+#include "cli/commands/quorum.h"
 #include "cli/io/output.h"
 #include "cli/run/daemon.h"
 #include "cli/run/hint.h"
@@ -91,7 +92,7 @@ list(struct invocation *invocation, struct listing *listing)
 	if (invocation_has(invocation, "children")) {
 		prefix = listing->parent = prefix_close(prefix);
 		result = prefix_list_children(invocation->rumor, prefix,
-			invocation_has(invocation, "all"), write_child, listing);
+			invocation->params, write_child, listing);
 	} else {
 		result = rumor_list_objects(
 			invocation->rumor, invocation->params, write_item, listing);
@@ -115,8 +116,10 @@ run(struct invocation *invocation)
 		.has_values = invocation_has(invocation, "values"),
 		.has_null = invocation_has(invocation, "null"),
 	};
-	enum rumor_result result = daemon_connect(invocation);
+	enum rumor_result result = quorum_read_local_option(invocation);
 
+	if (result == RUMOR_OK)
+		result = daemon_connect(invocation);
 	if (result == RUMOR_OK)
 		result = list(invocation, &listing);
 	free(listing.parent);
@@ -132,6 +135,7 @@ static const struct option_entry options[] = {
 	{.name = "null",
 		.letter = '0',
 		.summary = "terminate rows with NUL instead of newline"},
+	OPTION_WAIT_LOCAL,
 	OPTION_ALL,
 	OPTION_ALLOW_EMPTY,
 	OPTION_JSON,

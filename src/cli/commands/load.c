@@ -7,6 +7,7 @@
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
+#include "cli/commands/quorum.h"
 #include "cli/commands/wait.h"
 #include "cli/io/input.h"
 #include "cli/load/load_batch.h"
@@ -94,9 +95,10 @@ list_keys(struct load *load, rumor_object_handler handler)
 		!load->tally.has_extra &&
 		(overlaps(prefix, EVENT_ROOT) || overlaps(prefix, QUESTION_ROOT));
 	enum rumor_result result = daemon_list(load->invocation->rumor,
-		json_pack("{ss sb so*}", "prefix", prefix, "keys_only",
+		json_pack("{ss sb so* ss*}", "prefix", prefix, "keys_only",
 			!may_remove_events, "all",
-			load->tally.has_extra ? json_true() : NULL),
+			load->tally.has_extra ? json_true() : NULL, "wait",
+			invocation_option(load->invocation, "wait")),
 		handler, load);
 
 	return result == RUMOR_OK ? result
@@ -311,26 +313,22 @@ apply(struct load *load)
 	return result;
 }
 
-/* A node that is not initialized does not know which keys to keep or to remove. Without
- * --mirror this consists of plain writes, which remain available. */
+/* The writes leave their conditions to this node, which also waives its wait. */
 static enum rumor_result
 await_keys(struct invocation *invocation, const json_t *info)
 {
-	bool is_mirror = invocation_has(invocation, "mirror");
-	enum rumor_result result;
+	bool is_early = json_is_false(json_object_get(info, "initialized")) ||
+			json_is_false(json_object_get(info, "synced"));
+	enum rumor_result result = is_early && !quorum_is_waived(invocation)
+					   ? wait_for_sync(invocation)
+					   : RUMOR_OK;
 
-	if (!json_is_false(json_object_get(info, "initialized")) ||
-		invocation_has(invocation, "dry-run") ||
-		(invocation_has(invocation, "overwrite") && !is_mirror))
-		return RUMOR_OK;
-	result = wait_for_sync(invocation);
 	if (result != RUMOR_TIMEOUT)
 		return result;
-	if (is_mirror)
-		return report(
-			result, "nothing was loaded: this node is not initialized");
-	return report(RUMOR_OK, "warning: loading anyway; any values that the cluster "
-				"already has will win");
+	if (field_is_true(info, "initialized") || invocation_has(invocation, "mirror"))
+		return report(result, "nothing was loaded");
+	return report(result, "nothing was loaded; to restore a lost cluster, load "
+			      "with --wait local, and then run rumor bootstrap");
 }
 
 static enum rumor_result
@@ -399,7 +397,7 @@ check_options(const struct invocation *invocation)
 	if (invocation_has(invocation, "extra") &&
 		!invocation_has(invocation, "dry-run"))
 		return report_usage(invocation, "--extra requires --dry-run");
-	return RUMOR_OK;
+	return quorum_read_local_option(invocation);
 }
 
 static void
@@ -426,8 +424,10 @@ load_init(struct load *load, struct invocation *invocation, const json_t *info)
 		.pass.invocation = invocation,
 		.pass.rules = &load->rules,
 		.pass.overwrites = overwrites,
+		.pass.local_wait = daemon_local_wait(info),
+		.pass.skips_sync = quorum_is_waived(invocation),
 		.pass.is_uninitialized =
-			mirror == NULL &&
+			quorum_is_waived(invocation) &&
 			json_is_false(json_object_get(info, "initialized")),
 		.pass.is_dry_run = is_dry_run,
 		.tally.name = name,
@@ -460,6 +460,7 @@ run(struct invocation *invocation)
 	load_init(&load, invocation, info);
 	result = load_file(&load, file, info);
 	load_input_fini(&load.input);
+	json_decref(load.pass.local_wait);
 	fclose(file);
 	return result;
 }
@@ -481,6 +482,10 @@ static const struct option_entry options[] = {
 		.argument = "PREFIX",
 		.summary = "make the keys under PREFIX match FILE",
 		.is_single = true},
+	{.name = "wait",
+		.argument = "MODE",
+		.summary = "local: do not wait until this node has synced",
+		.excludes = "mirror"},
 	{.name = "skip-refused", .summary = "skip invalid keys and load the rest"},
 	{.name = "dry-run",
 		.letter = 'n',

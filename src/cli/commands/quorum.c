@@ -14,12 +14,38 @@ quorum_read_options(struct invocation *invocation)
 {
 	const char *wait = invocation_option(invocation, "wait");
 
-	if (wait == NULL)
+	if (wait == NULL || quorum_is_waived(invocation))
 		return RUMOR_OK;
 	if (strcmp(wait, "majority") != 0 && strcmp(wait, "all") != 0)
-		return report_usage(invocation, "--wait must be majority or all");
+		return report_usage(
+			invocation, "--wait must be local, majority or all");
 	daemon_set_timeout(invocation);
 	return RUMOR_OK;
+}
+
+enum rumor_result
+quorum_read_local_option(const struct invocation *invocation)
+{
+	return invocation_has(invocation, "wait") && !quorum_is_waived(invocation)
+		       ? report_usage(invocation, "--wait must be local")
+		       : RUMOR_OK;
+}
+
+bool
+quorum_is_waived(const struct invocation *invocation)
+{
+	const char *wait = invocation_option(invocation, "wait");
+
+	return wait != NULL && strcmp(wait, "local") == 0;
+}
+
+void
+quorum_use_by_default(struct invocation *invocation)
+{
+	if (invocation_has(invocation, "wait") || invocation->operands[0][0] == '@')
+		return;
+	json_object_set_new(invocation->params, "wait", json_string("majority"));
+	daemon_set_timeout(invocation);
 }
 
 void

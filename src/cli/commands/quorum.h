@@ -13,6 +13,16 @@ struct invocation;
  * operation. Reports a usage error. */
 enum rumor_result quorum_read_options(struct invocation *invocation);
 
+/* The same for a command that takes no other --wait than "local". */
+enum rumor_result quorum_read_local_option(const struct invocation *invocation);
+
+/* Whether --wait local is given. */
+bool quorum_is_waived(const struct invocation *invocation);
+
+/* For a command whose reads decide a condition, as the daemon would: makes majority the
+ * default of --wait, unless the first operand is a fact. */
+void quorum_use_by_default(struct invocation *invocation);
+
 /* Prints the `warning` of a result on standard error, if it has one. */
 void quorum_warn(const json_t *result);
 

@@ -183,6 +183,23 @@ check_plan(struct revert *revert)
 	return RUMOR_OK;
 }
 
+/* The conditions only confirm that this node is still as planned. A quorum for each
+ * would be slow, and stop a revert in the very outage that it is to end. */
+static enum rumor_result
+write_steps(struct revert *revert, json_t *steps)
+{
+	json_auto_t *info = nullptr;
+	enum rumor_result result =
+		daemon_ask(revert->invocation, "server.info", NULL, &info);
+	json_auto_t *wait = daemon_local_wait(info);
+
+	if (result != RUMOR_OK)
+		return result;
+	for (size_t i = 0; i < json_array_size(steps); i++)
+		json_object_set(json_array_get(steps, i), "wait", wait);
+	return writer_run(revert->invocation, steps, take_response, revert);
+}
+
 static enum rumor_result
 carry_out(struct revert *revert)
 {
@@ -197,7 +214,7 @@ carry_out(struct revert *revert)
 		for (size_t i = 0; i < count; i++)
 			show_step(revert, json_array_get(steps, i), NULL);
 	else
-		result = writer_run(revert->invocation, steps, take_response, revert);
+		result = write_steps(revert, steps);
 	output_flush();
 	if (result != RUMOR_OK && to != NULL)
 		return report(result,

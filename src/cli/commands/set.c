@@ -62,7 +62,9 @@ read_emptied(const struct invocation *invocation, json_t **ret_item)
 		return RUMOR_OK;
 
 	enum rumor_result result = probe_result(daemon_try(invocation->rumor, "kv.get",
-		json_pack("{ss}", "key", invocation->operands[0]), &item));
+		json_pack("{ss ss*}", "key", invocation->operands[0], "wait",
+			quorum_is_waived(invocation) ? "local" : NULL),
+		&item));
 
 	if (result != RUMOR_OK)
 		return result == RUMOR_NEGATIVE
@@ -212,6 +214,11 @@ set_if_changed(struct invocation *invocation)
 {
 	json_auto_t *item = nullptr;
 	json_auto_t *answer = nullptr;
+
+	/* If nothing is written, the read alone decides the condition. */
+	if (invocation_has(invocation, "if-version"))
+		quorum_use_by_default(invocation);
+
 	enum rumor_result result = read_current(invocation, &item);
 
 	if (result != RUMOR_OK)
@@ -292,12 +299,27 @@ read_value(struct invocation *invocation)
 }
 
 static enum rumor_result
+check_options(struct invocation *invocation)
+{
+	if (!invocation_has(invocation, "ephemeral"))
+		return quorum_read_options(invocation);
+	if (invocation_has(invocation, "if-absent"))
+		return report_usage(
+			invocation, "several hosts can win --ephemeral --if-absent at "
+				    "once; use rumor lock KEY -- PROGRAM");
+	if (invocation_has(invocation, "wait"))
+		return report_usage(
+			invocation, "--ephemeral and --wait are mutually exclusive");
+	return RUMOR_OK;
+}
+
+static enum rumor_result
 run(struct invocation *invocation)
 {
 	enum rumor_result result = move_value_to_operands(invocation);
 
 	if (result == RUMOR_OK)
-		result = quorum_read_options(invocation);
+		result = check_options(invocation);
 	if (result == RUMOR_OK)
 		result = read_value(invocation);
 	if (result != RUMOR_OK)
@@ -348,8 +370,7 @@ static const struct option_entry options[] = {
 		.summary = "do not write if the key already has this value",
 		.excludes = "ephemeral"},
 	{.name = "non-empty", .summary = "refuse an empty value; put this before KEY"},
-	{"wait", "QUORUM", "quorum write; QUORUM is majority or all", .param = "wait",
-		.excludes = "ephemeral"},
+	OPTION_WAIT_MODE,
 	OPTION_DURABLE,
 	OPTION_VERBOSE,
 	OPTION_JSON,
@@ -368,9 +389,12 @@ const struct command command_set = {
 		    "rumor set app/logo <logo.png",
 	.text = "VALUE is taken literally; without it, the value is read from standard "
 		"input. The exit status is 5 if --if-version or --if-absent is not "
-		"satisfied. Of several concurrent conditional writes with --wait, at "
-		"most one succeeds. With --wait, exit status 5 means that nothing was "
-		"written; after status 4 the key may have been written, and the "
+		"satisfied. A majority of the voters decides that, so at most one of "
+		"several "
+		"concurrent conditional writes succeeds; with --wait local, this node "
+		"decides alone. "
+		"Exit status 5 means that nothing was written; after status 4 the key "
+		"may have been written, and the "
 		"message says whether it was. With --ephemeral, the key exists while "
 		"PROGRAM runs, and PROGRAM's exit status is returned; without PROGRAM, "
 		"it exists until this command receives a signal. The key also "

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/args/command.h"
+#include "cli/commands/quorum.h"
 #include "cli/run/daemon.h"
 #include "cli/run/hint.h"
 #include "client/rumor.h"
@@ -8,8 +9,10 @@
 static enum rumor_result
 run(struct invocation *invocation)
 {
-	enum rumor_result result = daemon_call(invocation);
+	enum rumor_result result = quorum_read_local_option(invocation);
 
+	if (result == RUMOR_OK)
+		result = daemon_call(invocation);
 	return result != RUMOR_NEGATIVE ? result
 					: hint_report_absent(invocation, HINT_KEY,
 						  invocation->operands[0]);
@@ -20,6 +23,8 @@ static const struct option_entry options[] = {
 		.kind = OPTION_TTL,
 		.needed = "expected --ttl TIME, or --ttl none for no expiry"},
 	OPTION_IF_VERSION,
+	{"wait", "MODE", "local: no quorum for --if-version, and no sync",
+		.param = "wait"},
 	OPTION_DURABLE,
 	OPTION_VERBOSE,
 	OPTION_JSON,

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/bytes.h"
+#include "base/now.h"
 #include "cli/args/command.h"
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
@@ -67,8 +68,13 @@ enum rumor_result
 wait_for_sync(struct invocation *invocation)
 {
 	json_auto_t *params = json_pack("{sb}", "synced", 1);
+	uint64_t until_ms = loop_now() +
+			    earlier_ms(daemon_sync_timeout_ms(invocation), WAIT_MS_MAX);
+	enum rumor_result result =
+		daemon_await(invocation, wait_timeout_ms(invocation));
 
-	return wait_for(invocation, params, NULL);
+	return result == RUMOR_OK ? wait_until(invocation, params, until_ms, NULL, NULL)
+				  : result;
 }
 
 /* --- from options to requests --- */

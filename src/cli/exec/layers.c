@@ -106,7 +106,6 @@ layers_start(struct layers *layers, uint64_t until_ms, const char *untouched)
 		.prefix_count = count,
 		.handler = on_change,
 		.context = layers,
-		.synced_only = true,
 		.no_hold = layers->never_withholds,
 	};
 	enum rumor_result result = supervisor_watch(layers->supervisor, watch);

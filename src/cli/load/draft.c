@@ -203,7 +203,8 @@ check_prefix(const struct draft *draft)
 		draft, draft->name, &(struct load_item){.key = bytes_of_string(key)});
 	json_auto_t *item = nullptr;
 
-	if (result == RUMOR_OK && invocation_has(draft->invocation, "wait"))
+	if (result == RUMOR_OK &&
+		json_object_get(draft->invocation->params, "wait") != NULL)
 		result = draft_get(draft, key, &item);
 	free(key);
 	return result;

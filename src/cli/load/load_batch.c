@@ -17,8 +17,9 @@
 #include "os/clock.h"
 #include "release/release_guard.h"
 
-/* A batch has at most this many items, and is full with this many bytes of values. */
-#define BATCH_COUNT 256
+/* A batch has at most this many items, and is full with this many bytes of values.
+ * Its writes share a flush. */
+#define BATCH_COUNT 1024
 #define BATCH_SIZE ((size_t)1 << 20)
 
 /* Two times of expiry with a smaller difference are considered equal. The daemon is
@@ -71,10 +72,11 @@ make_write(const struct load_pass *pass, const struct task *task, uint64_t now_m
 		!(pass->overwrites && pass->is_uninitialized) ||
 		(task->version == NULL && release_guard_keeps_value(task->entry->key,
 						  item->value, bytes_of_string("")));
-	json_t *params = json_pack("{ss so* sO* so*}", "key", task->entry->key,
+	json_t *params = json_pack("{ss so* sO* so* sO*}", "key", task->entry->key,
 		"ttl_ms", ttl_ms != 0 ? json_integer((json_int_t)ttl_ms) : NULL,
 		"if_version", has_condition ? task->version : NULL, "if_absent",
-		has_condition && task->version == NULL ? json_true() : NULL);
+		has_condition && task->version == NULL ? json_true() : NULL, "wait",
+		pass->local_wait);
 
 	item_put_value(params, item->value);
 	return json_pack("[s o]", "kv.set", params);
@@ -86,7 +88,8 @@ make_request(const struct load_pass *pass, const struct task *task, uint64_t now
 	const char *key = task->entry->key;
 
 	if (task->step == STEP_READ)
-		return json_pack("[s {ss sb}]", "kv.get", "key", key, "all", true);
+		return json_pack("[s {ss sb sO*}]", "kv.get", "key", key, "all", true,
+			"wait", pass->skips_sync ? pass->local_wait : NULL);
 	if (task->step == STEP_DELETE)
 		return json_pack("[s {ss}]", "kv.delete", "key", key);
 	return make_write(pass, task, now_ms);

@@ -15,10 +15,13 @@
  * absent, and only the keys that turn out to exist are read. With `overwrites` each key
  * is read first, and written under the condition that it still has the version that was
  * read. So a value that somebody else writes in the meantime is never replaced.
+ * This node decides those conditions, since a quorum for each key would take too long.
  */
 struct load_pass {
 	struct invocation *invocation;
 	const struct load_rules *rules;
+	json_t *local_wait; /* from daemon_local_wait() */
+	bool skips_sync;    /* --wait local */
 	bool overwrites;
 	bool is_uninitialized; /* the node is, so it cannot check a condition */
 	bool is_dry_run;       /* only finds out the fates */

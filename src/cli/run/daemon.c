@@ -28,6 +28,24 @@
 /* Longer than the name of every member that is written. */
 #define NAME_SIZE 64
 
+/* With its default, librumor gives a node that has just started time to sync. */
+static unsigned
+chosen_timeout_ms(const struct invocation *invocation)
+{
+	bool is_chosen = invocation_given(invocation, "timeout") != NULL ||
+			 invocation->command->timeout_ms != 0;
+
+	return is_chosen ? invocation->timeout_ms : 0;
+}
+
+unsigned
+daemon_sync_timeout_ms(const struct invocation *invocation)
+{
+	unsigned timeout_ms = chosen_timeout_ms(invocation);
+
+	return timeout_ms != 0 ? timeout_ms : RUMOR_SYNC_TIMEOUT_MS;
+}
+
 enum rumor_result
 daemon_connect(struct invocation *invocation)
 {
@@ -38,7 +56,7 @@ daemon_connect(struct invocation *invocation)
 		return RUMOR_OK;
 
 	enum rumor_result result =
-		rumor_open(path, invocation->timeout_ms, &invocation->rumor);
+		rumor_open(path, chosen_timeout_ms(invocation), &invocation->rumor);
 	int error = errno;
 	struct stat file;
 
@@ -75,7 +93,7 @@ daemon_await(struct invocation *invocation, unsigned timeout_ms)
 	const char *path = invocation_option(invocation, "socket");
 
 	while (invocation->rumor == NULL &&
-		rumor_open(path, invocation->timeout_ms, &invocation->rumor) ==
+		rumor_open(path, chosen_timeout_ms(invocation), &invocation->rumor) ==
 			RUMOR_UNREACHABLE &&
 		(errno == ENOENT || errno == ECONNREFUSED) && daemon_pause(until_ms)) {
 	}
@@ -238,15 +256,12 @@ daemon_may_be_cut_off(const json_t *status)
 	       field_count(quorum, "present") < field_count(quorum, "needed");
 }
 
-void
-daemon_warn_if_incomplete(const struct invocation *invocation)
+json_t *
+daemon_local_wait(const json_t *info)
 {
-	if (invocation->rumor == NULL || !rumor_was_incomplete(invocation->rumor))
-		return;
-	/* Keeps the order if standard error is the same terminal. */
-	output_flush();
-	report_note("warning: this node is not initialized, so it may lack keys "
-		    "and members of its cluster (see rumor status)");
+	bool is_old = strncmp(field_text(info, "version"), "0.7.", strlen("0.7.")) == 0;
+
+	return is_old ? nullptr : json_string("local");
 }
 
 enum rumor_result

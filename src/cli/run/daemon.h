@@ -10,6 +10,10 @@
 /* The longest timeout that methods accept, except cluster.wait. */
 #define METHOD_MS_MAX 60000
 
+/* Returns how long a command waits for the node to sync. The default outlasts the 5 s
+ * that a node takes if it reaches nobody. */
+unsigned daemon_sync_timeout_ms(const struct invocation *invocation);
+
 /* Connects to the daemon unless this has been done. Reports a failure. */
 enum rumor_result daemon_connect(struct invocation *invocation);
 
@@ -59,9 +63,10 @@ enum rumor_result daemon_call(struct invocation *invocation);
 /* Whether this result of cluster.status shows a node that reaches no majority. */
 bool daemon_may_be_cut_off(const json_t *status);
 
-/* Warns if a result that the command has received may lack keys or members, because the
- * node is not initialized. */
-void daemon_warn_if_incomplete(const struct invocation *invocation);
+/* Returns the param `wait` that leaves a condition to this node, for the daemon with
+ * this result of server.info. NULL for 0.7, which does so anyway and refuses the param.
+ */
+json_t *daemon_local_wait(const json_t *info);
 
 /* The `show` of commands that write a key: with --verbose prints the new version. */
 enum rumor_result daemon_show_version(

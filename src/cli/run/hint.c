@@ -31,7 +31,8 @@ probe(struct rumor *rumor, enum hint_kind kind, const char *text)
 {
 	json_auto_t *item = nullptr;
 
-	if (rumor == NULL || strcmp(rumor_error_reason(rumor), "timeout") == 0)
+	if (rumor == NULL || strcmp(rumor_error_reason(rumor), "timeout") == 0 ||
+		strcmp(rumor_error_reason(rumor), "not_ready") == 0)
 		return RUMOR_UNREACHABLE;
 	if (kind == HINT_PREFIX)
 		return prefix_probe(rumor, text);

@@ -95,7 +95,7 @@ visit_page(struct walk *walk, const json_t *page)
 }
 
 enum rumor_result
-prefix_list_children(struct rumor *rumor, const char *prefix, bool is_all,
+prefix_list_children(struct rumor *rumor, const char *prefix, const json_t *options,
 	prefix_child_handler handler, void *context)
 {
 	struct walk walk = {.prefix = prefix, .handler = handler, .context = context};
@@ -104,9 +104,10 @@ prefix_list_children(struct rumor *rumor, const char *prefix, bool is_all,
 
 	do {
 		json_auto_t *page = nullptr;
-		json_t *params =
-			json_pack("{ss ss* si sb sb}", "prefix", prefix, "after", after,
-				"limit", PAGE_COUNT, "keys_only", true, "all", is_all);
+		json_t *params = json_pack("{ss ss* si sb sO* sO*}", "prefix", prefix,
+			"after", after, "limit", PAGE_COUNT, "keys_only", true, "all",
+			json_object_get(options, "all"), "wait",
+			json_object_get(options, "wait"));
 
 		result = params != NULL ? daemon_try(rumor, "kv.list", params, &page)
 					: RUMOR_INVALID;
@@ -130,7 +131,7 @@ prefix_probe(struct rumor *rumor, const char *prefix)
 {
 	bool has_keys = false;
 	enum rumor_result result =
-		prefix_list_children(rumor, prefix, false, note_child, &has_keys);
+		prefix_list_children(rumor, prefix, NULL, note_child, &has_keys);
 
 	return probe_result(result == RUMOR_OK && !has_keys ? RUMOR_NEGATIVE : result);
 }

@@ -25,10 +25,10 @@ const char *prefix_strip(const char *prefix, const char *key);
 typedef bool (*prefix_child_handler)(void *context, const char *child);
 
 /* Lists the keys with a prefix up to their next slash, in order and once each. The time
- * does not depend on the size of the subtrees. `is_all` is the param `all` of kv.list.
- * Does not report a failure. */
+ * does not depend on the size of the subtrees. `options` may be NULL, or have the
+ * params `all` and `wait` of kv.list. Does not report a failure. */
 enum rumor_result prefix_list_children(struct rumor *rumor, const char *prefix,
-	bool is_all, prefix_child_handler handler, void *context);
+	const json_t *options, prefix_child_handler handler, void *context);
 
 /* Returns RUMOR_OK if a key has the prefix, RUMOR_NEGATIVE if this user can see none,
  * or a failure, which it does not report. */

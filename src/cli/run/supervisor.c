@@ -218,18 +218,18 @@ supervisor_await_listing(
 	while (!supervisor->has_listed && !supervisor->is_stopped) {
 		if (supervisor_wait(supervisor, until_ms) != EVENT_TIME)
 			continue;
-		if (untouched != NULL) {
-			return report(RUMOR_TIMEOUT,
-				"this node has not synced within --timeout; %s is "
-				"unchanged",
-				untouched);
-		}
 
 		const char *reason = supervisor_info(supervisor).wait_reason;
 
+		if (reason[0] == '\0')
+			reason = "no response from rumord";
+		if (untouched != NULL)
+			return report(RUMOR_TIMEOUT,
+				"this node has not synced within --timeout; %s is "
+				"unchanged: %s",
+				untouched, reason);
 		return report(RUMOR_TIMEOUT,
-			"timed out waiting for this node to sync: %s",
-			reason[0] != '\0' ? reason : "no response from rumord");
+			"timed out waiting for this node to sync: %s", reason);
 	}
 	return supervisor->result;
 }

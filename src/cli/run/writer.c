@@ -11,15 +11,16 @@
 #include "cli/run/signals.h"
 #include "format/field.h"
 
-/* How many writes are sent before their responses are read. */
-#define WINDOW_COUNT 64
+/* A window is also full with this many bytes of values. */
+#define WINDOW_SIZE ((size_t)1 << 20)
 
 struct writer {
 	struct invocation *invocation;
 	writer_handler handler;
 	void *context;
-	json_t *window;  /* the steps that are being written */
-	json_t *retries; /* those of them that came too fast */
+	json_t *window;    /* the steps that are being written */
+	json_t *retries;   /* those of them that came too fast */
+	uint64_t until_ms; /* when to give up, unless a write gets through */
 };
 
 static json_t *
@@ -46,11 +47,16 @@ take_response(void *context, size_t index, const struct rumor_response *response
 {
 	struct writer *writer = context;
 	json_t *step = json_array_get(writer->window, index);
+	bool is_too_fast = strcmp(response->error_reason, "rate") == 0 ||
+			   strcmp(response->error_reason, "busy") == 0;
 
-	if (response->result == RUMOR_OK || strcmp(response->error_reason, "rate") != 0)
-		return writer->handler(writer->context, step, response);
-	json_array_append(writer->retries, step);
-	return RUMOR_OK;
+	if (is_too_fast && loop_now() < writer->until_ms) {
+		json_array_append(writer->retries, step);
+		return RUMOR_OK;
+	}
+	if (!is_too_fast)
+		writer->until_ms = loop_now() + writer->invocation->timeout_ms;
+	return writer->handler(writer->context, step, response);
 }
 
 static enum rumor_result
@@ -72,12 +78,30 @@ exchange(struct writer *writer)
 	return result;
 }
 
+/* Returns the index of the first step that is left. */
+static size_t
+fill_window(json_t *window, const json_t *steps, size_t next)
+{
+	size_t size = 0;
+
+	while (next < json_array_size(steps) && size < WINDOW_SIZE &&
+		json_array_size(window) < WRITER_WINDOW_COUNT) {
+		json_t *step = json_array_get(steps, next++);
+
+		json_array_append(window, step);
+		size += json_string_length(json_object_get(step, "value")) +
+			json_string_length(json_object_get(step, "value_b64"));
+	}
+	return next;
+}
+
 /* A window of steps is sent until none is refused for its rate. */
 enum rumor_result
 writer_run(struct invocation *invocation, const json_t *steps, writer_handler handler,
 	void *context)
 {
-	struct writer writer = {invocation, handler, context, .retries = json_array()};
+	struct writer writer = {invocation, handler, context, .retries = json_array(),
+		.until_ms = loop_now() + invocation->timeout_ms};
 	enum rumor_result result = RUMOR_OK;
 	size_t next = 0;
 
@@ -88,10 +112,7 @@ writer_run(struct invocation *invocation, const json_t *steps, writer_handler ha
 		if (json_array_size(writer.window) > 0)
 			daemon_pause(loop_now() + invocation->timeout_ms);
 		else
-			while (next < json_array_size(steps) &&
-				json_array_size(writer.window) < WINDOW_COUNT)
-				json_array_append(
-					writer.window, json_array_get(steps, next++));
+			next = fill_window(writer.window, steps, next);
 		result = exchange(&writer);
 		json_decref(writer.window);
 	}

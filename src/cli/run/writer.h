@@ -12,6 +12,9 @@
  * or "delete".
  */
 
+/* How many writes are sent before their responses are read. They share a flush. */
+#define WRITER_WINDOW_COUNT 1024
+
 /* Gets the response to a step, which report_failure() describes. A failure that it
  * returns ends the series, but later steps may already have been sent. */
 typedef enum rumor_result (*writer_handler)(

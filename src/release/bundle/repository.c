@@ -205,19 +205,28 @@ is_transient(const struct repository *repository, enum rumor_result result)
 static enum rumor_result
 compare_and_set(struct repository *repository, const char *text)
 {
-	json_t *params = params_for(repository, RELEASE_CONTROL);
+	json_auto_t *info = nullptr;
 	json_auto_t *answer = NULL;
+	enum rumor_result result = repository->is_unconfirmed
+					   ? rumor_call(repository->invocation->rumor,
+						     "server.info", NULL, &info)
+					   : RUMOR_OK;
 
+	if (result != RUMOR_OK)
+		return result;
+
+	json_t *params = params_for(repository, RELEASE_CONTROL);
+
+	if (repository->is_unconfirmed)
+		json_object_set_new(params, "wait", daemon_local_wait(info));
 	json_object_set_new(params, "value", json_string(text));
 	if (repository->version != NULL)
 		json_object_set_new(
 			params, "if_version", json_string(repository->version));
 	else
 		json_object_set_new(params, "if_absent", json_true());
-
-	enum rumor_result result = call(
+	result = call(
 		repository, "kv.set", params, control_quorum_ms(repository), &answer);
-
 	if (result == RUMOR_OK)
 		set_version(repository, answer);
 	return result;

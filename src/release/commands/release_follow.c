@@ -352,7 +352,7 @@ static enum rumor_result
 run_once(struct release_follower *follower)
 {
 	struct supervisor *supervisor = &follower->supervisor;
-	uint64_t until_ms = loop_now() + follower->invocation->timeout_ms;
+	uint64_t until_ms = loop_now() + daemon_sync_timeout_ms(follower->invocation);
 	enum rumor_result result = supervisor_await_listing(
 		supervisor, until_ms, follower->invocation->operands[1]);
 

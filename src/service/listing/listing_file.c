@@ -17,6 +17,7 @@
 #include "cli/io/file_access.h"
 #include "cli/run/batch.h"
 #include "cli/run/child.h"
+#include "cli/run/daemon.h"
 #include "cli/run/loop.h"
 #include "cli/run/supervisor.h"
 #include "client/rumor.h"
@@ -255,10 +256,10 @@ listing_file_run(struct listing *listing, struct invocation *invocation)
 		.prefixes = listing->prefixes,
 		.handler = listing_watch_take,
 		.context = &keeper.watch,
-		.synced_only = true,
 		.no_hold = invocation_has(invocation, "no-hold"),
 	};
-	uint64_t until_ms = is_watching ? 0 : loop_now() + invocation->timeout_ms;
+	uint64_t until_ms =
+		is_watching ? 0 : loop_now() + daemon_sync_timeout_ms(invocation);
 	enum rumor_result result = supervisor_connect(
 		&keeper.supervisor, is_watching ? invocation->timeout_ms : 0);
 

@@ -49,7 +49,6 @@ start_watch(struct maintenance *maintenance)
 		.handler = on_change,
 		.context = maintenance,
 		.block_ms = BLOCK_MS,
-		.synced_only = true,
 	};
 	enum rumor_result result =
 		rumor_watch(registration->rumor, &watch, &maintenance->watch_id);

@@ -333,10 +333,8 @@ start(struct registrar *registrar, const struct health_settings *settings)
 {
 	struct invocation *invocation = registrar->invocation;
 	/* Until it has synced, a node may only guess its address. */
-	const struct rumor_watch watch = {.members = true,
-		.handler = on_member,
-		.synced_only = true,
-		.no_hold = true};
+	const struct rumor_watch watch = {
+		.members = true, .handler = on_member, .no_hold = true};
 	uint64_t until_ms = loop_now() + invocation->timeout_ms;
 	enum rumor_result result =
 		health_init(&registrar->health, &registrar->supervisor.loop, settings);

@@ -9,6 +9,7 @@
 #include "base/err.h"
 #include "base/mem.h"
 #include "cli/args/report.h"
+#include "cli/run/daemon.h"
 #include "cli/run/events.h"
 #include "format/field.h"
 #include "service/format/registry.h"
@@ -103,8 +104,12 @@ registration_check_access(const struct registration *registration)
 	char *stem = make_stem(registration, field_text(info, "node"));
 	char *absent =
 		mem_format("%s.%s", stem, field_text(registration->value, "owner"));
+	json_auto_t *answer = nullptr;
 
-	result = rumor_delete(registration->rumor, absent, NULL);
+	/* The node need not have synced. */
+	result = daemon_try(registration->rumor, "kv.delete",
+		json_pack("{ss so*}", "key", absent, "wait", daemon_local_wait(info)),
+		&answer);
 	free(absent);
 	free(stem);
 	return result == RUMOR_NEGATIVE || result == RUMOR_REFUSED ? RUMOR_OK : result;

@@ -139,7 +139,7 @@ check_deletion(const struct rumor *rumor, enum rumor_result result)
 
 static bool
 sweep_key(void *context, const char *key, const void *value, size_t value_len,
-	const char *version)
+	const char *)
 {
 	const struct sweep *sweep = context;
 	const char *problem;
@@ -148,7 +148,9 @@ sweep_key(void *context, const char *key, const void *value, size_t value_len,
 	if (item == NULL || registry_kind_of(item) == REGISTRY_ENTRY ||
 		json_object_get(sweep->nodes, field_text(item, "node")) == NULL)
 		return true;
-	return check_deletion(sweep->rumor, daemon_delete(sweep->rumor, key, version));
+	/* A condition would need a quorum, which may be what the forget is to restore.
+	 */
+	return check_deletion(sweep->rumor, daemon_delete(sweep->rumor, key, NULL));
 }
 
 void

@@ -173,18 +173,18 @@ async function ask(after, signal) {
 	return result;
 }
 
-// Returns the rows, whether there are more, and whether the node may lack keys. What has
-// begun to fill a row and goes on after an answer is passed over.
+// Returns the rows, and whether there are more. What has begun to fill a row and goes on
+// after an answer is passed over.
 async function readRows(signal) {
 	const rows = [];
 	let after = '';
 
 	for (let i = 0; i < steps * REQUEST_COUNT && unfolded(rows).length < steps * ROW_COUNT; i++) {
-		const {items, next, incomplete} = await ask(after, signal);
+		const {items, next} = await ask(after, signal);
 
 		items.forEach(item => addItem(rows, item));
 		if (next === undefined)
-			return [rows, false, incomplete];
+			return [rows, false];
 		after = next;
 		if (rows.at(-1)?.folder) {
 			rows.at(-1).isCut = true;
@@ -214,14 +214,13 @@ async function read() {
 	const {signal} = startReading();
 
 	try {
-		const [rows, hasMore, isIncomplete] = await readRows(signal);
+		const [rows, hasMore] = await readRows(signal);
 
 		showRows(unfolded(rows));
 		showInternalRows(rows.filter(isFolded));
 		byId('keys-internal').hidden = !rows.some(isFolded);
 		more.hidden = !hasMore;
-		say(isIncomplete ? 'This node is not initialized, so keys may be missing.'
-			: rows.length === 0 && prefix === '' ? 'There are no keys yet.'
+		say(rows.length === 0 && prefix === '' ? 'There are no keys yet.'
 			: rows.length === 0 ? `No key begins with ${prefix}`
 			: hasValues ? '' : 'Values are hidden (rumor-web --no-values).');
 	} catch (error) {

@@ -142,7 +142,7 @@ static const char *const settings[] = {"address IP", "batch N", "default VALUE",
 	"limit N", "members N", "message TEXT", "mode MODE", "output FILE",
 	"owner USER[:GROUP]", "port N", "prefix PREFIX", "rise N", "sign SSH_KEY",
 	"socket PATH", "state FILE", "state-dir DIRECTORY", "strip PREFIX",
-	"ttl TIME|none", "version VERSION", "wait QUORUM", "with COMMAND"};
+	"ttl TIME|none", "version VERSION", "wait MODE", "with COMMAND"};
 
 static bool
 is_classified(const struct option_entry *entry)

@@ -13,9 +13,12 @@
 	"\"time\":\"2026-11-23T18:42:07.123Z\",\"count\":2}\n"
 #define END(count) "{\"dump\":\"end\",\"count\":" #count "}\n"
 #define INFO RESULT(1, "{\"node\":\"web1\",\"limits\":{\"value_bytes\":1024}}")
-#define STATUS                                                                  \
-	RESULT(1, "{\"node\":{\"name\":\"web1\",\"cluster\":\"c\"},\"keys\":2," \
-		  "\"initialized\":true,\"synced\":true}")
+#define STATUS_OF(id, state)                                                           \
+	RESULT(id,                                                                     \
+		"{\"node\":{\"name\":\"web1\",\"cluster\":\"c\",\"state_id\":\"" state \
+		"\"},"                                                                 \
+		"\"keys\":2,\"initialized\":true,\"synced\":true}")
+#define STATUS STATUS_OF(1, "")
 
 /* The answer to kv.get, with what is compared. */
 #define THERE(id, value, version) \
@@ -47,7 +50,8 @@ START_TEST(a_dump_has_a_beginning_all_items_and_an_end)
 					   "\"ttl_ms\":5,"
 					   "\"expires\":\"e\"}],\"next\":\"a\"}"),
 				 RESULT(3, "{\"items\":[{\"key\":\"b\",\"value_b64\":"
-					   "\"/w==\"}]}")),
+					   "\"/w==\"}]}"),
+				 STATUS_OF(4, "")),
 			"dump");
 
 	ck_assert_int_eq(run.status, 0);
@@ -69,7 +73,8 @@ START_TEST(what_a_program_holds_is_not_dumped)
 		ANSWERS(STATUS,
 			RESULT(2, "{\"items\":[{\"key\":\"a\",\"value\":\"1\"},"
 				  "{\"key\":\"e\",\"value\":\"1\",\"ephemeral\":true}"
-				  "]}")),
+				  "]}"),
+			STATUS_OF(3, "")),
 		"dump");
 
 	ck_assert_int_eq(run.status, 0);
@@ -95,6 +100,19 @@ START_TEST(a_dump_that_breaks_off_has_no_end)
 }
 END_TEST
 
+START_TEST(a_dump_of_two_states_has_no_end)
+{
+	struct run run =
+		RUN_WITH(ANSWERS(STATUS_OF(1, "old"), RESULT(2, "{\"items\":[]}"),
+				 STATUS_OF(3, "new")),
+			"dump");
+
+	ck_assert_int_eq(run.status, 3);
+	ck_assert_str_eq(run.err, "rumor: rumord lost its state during the dump\n");
+	ck_assert_str_eq(after_first_line(run.out), "");
+}
+END_TEST
+
 START_TEST(a_file_takes_the_place_of_the_old_one_when_it_is_whole)
 {
 	char folder[] = "/tmp/test_cli_dump.XXXXXX";
@@ -105,8 +123,9 @@ START_TEST(a_file_takes_the_place_of_the_old_one_when_it_is_whole)
 	ck_assert_ptr_nonnull(mkdtemp(folder));
 	snprintf(path, sizeof(path), "%s/d", folder);
 
-	struct run run = RUN_WITH(
-		ANSWERS(STATUS, RESULT(2, "{\"items\":[]}")), "dump", "-o", path);
+	struct run run =
+		RUN_WITH(ANSWERS(STATUS, RESULT(2, "{\"items\":[]}"), STATUS_OF(3, "")),
+			"dump", "-o", path);
 
 	ASSERT_RUN(run, 0, "", "");
 	ck_assert_int_eq(stat(path, &file), 0);
@@ -144,8 +163,39 @@ START_TEST(what_is_absent_is_added_only_while_it_is)
 		"\"foreign\":0,\"refused\":0,\"newer_here\":0}\n",
 		"");
 	ck_assert_uint_eq(fake.request_count, 3);
-	ck_assert_ptr_nonnull(strstr(fake.requests[1],
-		"{\"key\":\"a\",\"if_absent\":true,\"value\":\"1\"}"));
+	ck_assert_ptr_nonnull(
+		strstr(fake.requests[1], "{\"key\":\"a\",\"if_absent\":true,\"wait\":"
+					 "\"local\",\"value\":\"1\"}"));
+}
+END_TEST
+
+#define EARLY_INFO                                                               \
+	RESULT(1, "{\"initialized\":false,\"synced\":false,\"limits\":{\"value_" \
+		  "bytes\":1024}}")
+
+START_TEST(a_load_waits_for_the_sync_but_for_no_quorum)
+{
+	struct run run = LOAD(ANSWERS(EARLY_INFO, RESULT(2, "{}"), RESULT(3, "{}")),
+		ITEM("a", "1"), NULL);
+
+	ck_assert_int_eq(run.status, 0);
+	ASSERT_REQUEST(fake, 1, "\"cluster.wait\"");
+	ASSERT_REQUEST(fake, 2, "\"if_absent\":true,\"wait\":\"local\"");
+}
+END_TEST
+
+START_TEST(a_load_without_a_cluster_needs_wait_local)
+{
+	struct run run = LOAD(ANSWERS(EARLY_INFO, ERROR(2, 4, "timeout", "no cluster")),
+		ITEM("a", "1"), NULL);
+
+	ck_assert_int_eq(run.status, 4);
+	ck_assert_ptr_nonnull(strstr(run.err, "no cluster\nrumor: nothing was loaded"));
+	ck_assert_ptr_nonnull(strstr(run.err, "--wait local"));
+	run = LOAD(ANSWERS(EARLY_INFO, RESULT(2, "{}")), ITEM("a", "1"), "--wait",
+		"local");
+	ck_assert_int_eq(run.status, 0);
+	ASSERT_REQUEST(fake, 1, "\"kv.set\"");
 }
 END_TEST
 
@@ -207,8 +257,9 @@ START_TEST(what_is_otherwise_is_replaced_only_where_that_is_asked_for)
 		"added 0, changed 1, same 0, kept 0, expired 0, facts of others 0, "
 		"refused 0\n",
 		"");
-	ck_assert_ptr_nonnull(strstr(fake.requests[2],
-		"{\"key\":\"a\",\"if_version\":\"6\",\"value\":\"1\"}"));
+	ck_assert_ptr_nonnull(
+		strstr(fake.requests[2], "{\"key\":\"a\",\"if_version\":\"6\",\"wait\":"
+					 "\"local\",\"value\":\"1\"}"));
 }
 END_TEST
 
@@ -462,7 +513,8 @@ START_TEST(a_key_that_the_user_may_not_write_stops_all)
 	ck_assert_int_eq(run.status, 6);
 	ck_assert_str_eq(run.err,
 		"rumor: standard input:3: p/b: this user may not write "
-		"this key (see control.rules)\n");
+		"this key (use sudo, join the group rumord-write, or see "
+		"control.rules)\n");
 	ck_assert_uint_eq(fake.request_count, 1);
 
 	run = LOAD(ANSWERS(INFO_WITH_ACCESS), ITEM("p/a", "1") ITEM("@web2/a", "1"),
@@ -540,8 +592,11 @@ main(void)
 	tcase_add_test(tcase, a_dump_has_a_beginning_all_items_and_an_end);
 	tcase_add_test(tcase, what_a_program_holds_is_not_dumped);
 	tcase_add_test(tcase, a_dump_that_breaks_off_has_no_end);
+	tcase_add_test(tcase, a_dump_of_two_states_has_no_end);
 	tcase_add_test(tcase, a_file_takes_the_place_of_the_old_one_when_it_is_whole);
 	tcase_add_test(tcase, what_is_absent_is_added_only_while_it_is);
+	tcase_add_test(tcase, a_load_waits_for_the_sync_but_for_no_quorum);
+	tcase_add_test(tcase, a_load_without_a_cluster_needs_wait_local);
 	tcase_add_test(tcase, only_what_is_there_is_looked_at);
 	tcase_add_test(tcase, what_goes_while_it_is_looked_at_is_added);
 	tcase_add_test(tcase, what_may_be_replaced_is_looked_at_first);

@@ -101,7 +101,7 @@ START_TEST(edit_warns_if_the_node_may_be_cut_off_unnoticed)
 
 	struct run run =
 		RUN_WITH(ANSWERS(EMPTY(1), INFO(2), ABSENT(3), EMPTY(4), FAILED(5)),
-			"edit", "app");
+			"edit", "--wait", "local", "app");
 
 	ASSERT_RUN(run, 0, "",
 		"rumor: warning: cannot check whether this node is cut off: try later\n"

@@ -71,7 +71,7 @@ START_TEST(quorum_options_reach_the_daemon)
 	ASSERT_REQUEST(fake, 0, "\"timeout_ms\":7000");
 	run = RUN(commands[_i][0], "k", commands[_i][1], "--wait", "most");
 	ck_assert_int_eq(run.status, 2);
-	ck_assert_ptr_nonnull(strstr(run.err, "--wait must be majority or all"));
+	ck_assert_ptr_nonnull(strstr(run.err, "--wait must be local, majority or all"));
 }
 END_TEST
 
@@ -114,7 +114,8 @@ START_TEST(a_quorum_delete_takes_keys_but_no_prefix)
 	ASSERT_REQUEST(fake, 1, "\"key\":\"b\",\"wait\":\"majority\"");
 	run = RUN("del", "--wait", "majority", "--prefix", "a");
 	ASSERT_RUN(run, 2, "",
-		"rumor: del: --prefix and --wait are mutually exclusive (see rumor "
+		"rumor: del: --prefix and --wait majority are mutually exclusive (see "
+		"rumor "
 		"help del)\n");
 }
 END_TEST
@@ -336,6 +337,59 @@ START_TEST(del_by_prefix_deletes_what_is_listed)
 }
 END_TEST
 
+START_TEST(del_by_prefix_skips_ephemeral_keys)
+{
+	struct run run = RUN_WITH(
+		ANSWERS(RESULT(1, "{\"items\":[{\"key\":\"p1\",\"ephemeral\":true},"
+				  "{\"key\":\"p2\"}]}"),
+			RESULT(2, "{}")),
+		"del", "--prefix", "p");
+
+	ck_assert_int_eq(run.status, 0);
+	ck_assert_ptr_nonnull(strstr(run.err, "skipped 1 ephemeral key "));
+	ASSERT_REQUEST(fake, 1, "{\"key\":\"p2\"}");
+}
+END_TEST
+
+/* The daemon responds only once it has both deletes. */
+START_TEST(del_by_prefix_counts_the_deletes_behind_a_refusal)
+{
+	struct run run = RUN_WITH(
+		ANSWERS(RESULT(1, "{\"items\":[{\"key\":\"p1\"},{\"key\":\"p2\"}]}"),
+			"", ERROR(2, 6, "denied", "no") RESULT(3, "{}")),
+		"del", "--prefix", "p");
+
+	ASSERT_RUN(run, 6, "", "rumor: p1: no\nrumor: stopped after deleting 1 key\n");
+}
+END_TEST
+
+START_TEST(a_quorum_confirms_the_version_of_an_unchanged_key)
+{
+	struct run run = RUN_WITH(ANSWERS(RESULT(1, "{\"reach\":\"minority\"}"),
+					  ERROR(2, 4, "unsettled", "no quorum")),
+		"set", "--if-changed", "--if-version", "1", "k", "v");
+
+	ASSERT_RUN(run, 4, "", "rumor: no quorum\n");
+	ASSERT_REQUEST(
+		fake, 1, "\"kv.get\",\"params\":{\"key\":\"k\",\"wait\":\"majority\"");
+}
+END_TEST
+
+START_TEST(the_daemon_gives_up_before_the_timeout_and_says_why)
+{
+	struct run run = RUN_WITH(ANSWERS(ERROR(1, 4, "not_ready", "no cluster")),
+		"get", "--default", "x", "--timeout", "8s", "k");
+
+	ASSERT_RUN(run, 4, "", "rumor: no cluster\n");
+	ASSERT_REQUEST(fake, 0, "\"timeout_ms\":7500,\"method\"");
+	run = RUN_WITH(
+		ANSWERS(RESULT(1, VALUE("k", "v"))), "get", "--wait", "local", "k");
+	ASSERT_RUN(run, 0, "v", "");
+	ASSERT_REQUEST(fake, 0, "\"wait\":\"local\"");
+	ck_assert_ptr_null(strstr(fake.requests[0], "timeout_ms"));
+}
+END_TEST
+
 /* --- list --- */
 
 #define PAGE_A "{\"items\":[" VALUE("a", "1") "],\"next\":\"a\"}"
@@ -417,6 +471,10 @@ add_key_tests(Suite *suite)
 	tcase_add_test(tcase, del_is_done_when_any_key_was_there);
 	tcase_add_test(tcase, del_stops_at_the_first_key_it_may_not_delete);
 	tcase_add_test(tcase, del_by_prefix_deletes_what_is_listed);
+	tcase_add_test(tcase, del_by_prefix_skips_ephemeral_keys);
+	tcase_add_test(tcase, del_by_prefix_counts_the_deletes_behind_a_refusal);
+	tcase_add_test(tcase, a_quorum_confirms_the_version_of_an_unchanged_key);
+	tcase_add_test(tcase, the_daemon_gives_up_before_the_timeout_and_says_why);
 	tcase_add_test(tcase, a_row_is_one_line_whatever_is_in_it);
 	tcase_add_test(tcase, keys_and_values_alone_are_as_they_are);
 	tcase_add_test(tcase, rows_of_json_are_the_objects_of_the_protocol);

@@ -158,8 +158,11 @@ START_TEST(an_ephemeral_key_is_there_before_its_program)
 	ASSERT_RUN(run, 3, "run\n", "");
 	ck_assert_ptr_nonnull(strstr(fake.requests[0], "\"value\":\"-\""));
 	run = RUN_WITH(ANSWERS(ERROR(1, 5, "conflict", "the key exists")), "set",
-		"--ephemeral", "--if-absent", "k", "v", "--", "echo", "run");
+		"--ephemeral", "--if-version", "1", "k", "v", "--", "echo", "run");
 	ASSERT_RUN(run, 5, "", "rumor: the key exists\n");
+	run = RUN("set", "--ephemeral", "--if-absent", "k", "v", "--", "echo", "run");
+	ck_assert_int_eq(run.status, 2);
+	ck_assert_ptr_nonnull(strstr(run.err, "use rumor lock KEY"));
 }
 END_TEST
 

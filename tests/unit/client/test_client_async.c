@@ -13,8 +13,7 @@ note_response(void *context, const struct rumor_response *response)
 
 	(void)context;
 	ck_assert((response->result == RUMOR_OK) == (response->object != NULL));
-	tell(response->error_reason, value != NULL ? value : "",
-		response->is_incomplete ? "?" : "", "");
+	tell(response->error_reason, value != NULL ? value : "", "", "");
 }
 
 static void
@@ -61,14 +60,14 @@ try_request(const char *method, json_t *params)
 
 START_TEST(responses_wait_for_rumor_process_and_keep_their_order)
 {
-	begin(ANSWERS(RESULT(1, "{\"incomplete\":true}"),
-		ERROR(2, 1, "not_found", "no such key"), VALUE(3, "c"), DONE(4)));
+	begin(ANSWERS(VALUE(1, "a"), ERROR(2, 1, "not_found", "no such key"),
+		VALUE(3, "c"), DONE(4)));
 	for (int i = 0; i < 3; i++)
 		start("kv.get");
 	ck_assert_int_eq(call("server.info"), RUMOR_OK);
 	ASSERT_TOLD("");
 	process_until("c");
-	ASSERT_TOLD("? not_found c ");
+	ASSERT_TOLD("a not_found c ");
 	ck_assert(!is_readable(0));
 	end();
 }

@@ -113,37 +113,6 @@ START_TEST(members_are_withheld_too)
 }
 END_TEST
 
-static bool
-ignore_item(void *context, const json_t *item)
-{
-	(void)context;
-	(void)item;
-	return true;
-}
-
-START_TEST(a_read_says_whether_it_is_incomplete)
-{
-	void *value;
-	size_t value_len;
-
-	begin(ANSWERS(
-		"{\"id\":1,\"error\":{\"code\":1,\"data\":{\"incomplete\":true}}}\n",
-		ERROR(2, 1, "not_found", "no such key"),
-		RESULT(3, "{\"items\":[],\"next\":\"a\",\"incomplete\":true}"),
-		RESULT(4, "{\"items\":[]}")));
-	ck_assert_int_eq(
-		rumor_get(rumor, "a", &value, &value_len, NULL), RUMOR_NEGATIVE);
-	ck_assert(rumor_is_incomplete(rumor));
-	ck_assert_int_eq(
-		rumor_get(rumor, "a", &value, &value_len, NULL), RUMOR_NEGATIVE);
-	ck_assert(!rumor_is_incomplete(rumor));
-	ck_assert(rumor_was_incomplete(rumor));
-	ck_assert_int_eq(rumor_list_objects(rumor, NULL, ignore_item, NULL), RUMOR_OK);
-	ck_assert(rumor_is_incomplete(rumor));
-	end();
-}
-END_TEST
-
 START_TEST(a_watch_is_described)
 {
 	unsigned id = begin_watch(ANSWERS(ALONE(1, "old"), A(2) B(2) WATCHED(2),
@@ -181,10 +150,9 @@ START_TEST(a_watch_with_no_hold_accepts_a_new_state)
 }
 END_TEST
 
-START_TEST(a_watch_can_insist_on_a_sync)
+START_TEST(a_watch_waits_until_the_node_is_synced)
 {
-	const struct rumor_watch watch = {
-		.handler = take_change, .block_ms = 20, .synced_only = true};
+	const struct rumor_watch watch = {.handler = take_change, .block_ms = 20};
 	unsigned id;
 
 	begin(ANSWERS(UNSYNCED(1), NOT_IN_TIME(2), UNSYNCED(3), UNSYNCED(4), SYNCED(5),
@@ -237,10 +205,9 @@ main(void)
 	tcase_add_test(tcase, deletions_wait_for_a_sync_from_a_peer);
 	tcase_add_test(tcase, a_key_is_gone_if_the_state_that_had_it_lacks_it);
 	tcase_add_test(tcase, members_are_withheld_too);
-	tcase_add_test(tcase, a_read_says_whether_it_is_incomplete);
 	tcase_add_test(tcase, a_watch_is_described);
 	tcase_add_test(tcase, a_watch_with_no_hold_accepts_a_new_state);
-	tcase_add_test(tcase, a_watch_can_insist_on_a_sync);
+	tcase_add_test(tcase, a_watch_waits_until_the_node_is_synced);
 	tcase_add_test(tcase, a_watch_lists_again_after_a_sync_on_request);
 	tcase_add_test(tcase, a_dropped_connection_is_restored_with_its_watch);
 	return run_suite(suite);

@@ -170,12 +170,14 @@ hold(const char *key, bool if_absent)
 	return rumor_set(rumor, &write, NULL);
 }
 
+#define WRITTEN(id, version) RESULT(id, "{\"version\":\"" version "\"}")
+
 START_TEST(ephemeral_keys_are_written_again)
 {
 	struct rumor_write plain = {.key = "b", .value = "v", .value_len = 1};
 
-	begin(ANSWERS(DONE(1), DONE(2), DONE(3), DONE(4), DONE(5), HANG_UP, DONE(7),
-		DONE(8)));
+	begin(ANSWERS(WRITTEN(1, "1"), WRITTEN(2, "2"), WRITTEN(3, "3"), DONE(4),
+		DONE(5), HANG_UP, WRITTEN(7, "4"), DONE(8)));
 	ck_assert_int_eq(hold("a", false), RUMOR_OK);
 	ck_assert_int_eq(hold("b", false), RUMOR_OK);
 	ck_assert_int_eq(hold("c", false), RUMOR_OK);
@@ -187,7 +189,39 @@ START_TEST(ephemeral_keys_are_written_again)
 	ck_assert_uint_eq(fake.request_count, 8);
 	ck_assert_str_eq(fake.requests[6],
 		"{\"jsonrpc\":\"2.0\",\"id\":7,\"method\":\"kv.set\",\"params\":{"
-		"\"key\":\"a\",\"ephemeral\":true,\"value\":\"v\"}}\n");
+		"\"key\":\"a\",\"ephemeral\":true,\"value\":\"v\",\"restores\":\"1\"}}"
+		"\n");
+}
+END_TEST
+
+START_TEST(an_ephemeral_key_is_lost_to_a_write_during_a_restart)
+{
+	begin(ANSWERS(WRITTEN(1, "1"), HANG_UP, WRITTEN(3, "2"), HANG_UP,
+		ERROR(5, 5, "conflict", "later write"), DONE(6)));
+	rumor_set_notification_handler(rumor, take_notification, nullptr);
+	ck_assert_int_eq(hold("a", false), RUMOR_OK);
+	ck_assert_int_eq(call("x"), RUMOR_UNREACHABLE);
+	ck_assert_int_eq(call("x"), RUMOR_UNREACHABLE);
+	ck_assert_int_eq(call("x"), RUMOR_OK);
+	process_until("kv.lost");
+	end();
+	ASSERT_REQUEST(fake, 4, "\"restores\":\"2\"");
+	ck_assert_uint_eq(fake.request_count, 6);
+}
+END_TEST
+
+START_TEST(an_ephemeral_key_survives_a_downgrade)
+{
+	begin(ANSWERS(WRITTEN(1, "1"), HANG_UP,
+		ERROR(3, -32602, "invalid_params", "unknown"), DONE(4),
+		LOST("a") WRITTEN(5, "2")));
+	rumor_set_notification_handler(rumor, take_notification, nullptr);
+	ck_assert_int_eq(hold("a", false), RUMOR_OK);
+	ck_assert_int_eq(call("x"), RUMOR_UNREACHABLE);
+	ck_assert_int_eq(call("x"), RUMOR_OK);
+	process_until("kv.lost");
+	end();
+	ASSERT_REQUEST(fake, 4, "\"ephemeral\":true,\"value\":\"v\"}}");
 }
 END_TEST
 
@@ -238,6 +272,8 @@ main(void)
 	tcase_add_test(tcase, a_call_connects_again);
 	tcase_add_test(tcase, short_memory_is_an_error);
 	tcase_add_test(tcase, ephemeral_keys_are_written_again);
+	tcase_add_test(tcase, an_ephemeral_key_is_lost_to_a_write_during_a_restart);
+	tcase_add_test(tcase, an_ephemeral_key_survives_a_downgrade);
 	tcase_add_test(tcase, a_key_with_a_condition_is_lost_with_the_connection);
 	tcase_add_test(tcase, a_key_that_was_lost_is_not_written_again);
 	return run_suite(suite);

@@ -35,17 +35,17 @@ END_TEST
 
 START_TEST(a_daemon_that_has_just_started_is_given_time)
 {
-	begin(ANSWERS(UNSYNCED(1), NOT_IN_TIME(2), UNSYNCED(3),
-		SET(4, "a", "1", "7") WATCHED(4), SYNCED(5), WATCHED(6), WATCHED(7)));
+	begin(ANSWERS(UNSYNCED(1), DONE(2), SYNCED(3), SET(4, "a", "1", "7") WATCHED(4),
+		WATCHED(5)));
 	rumor->node.is_synced = false;
+	rumor_set_timeout(rumor, 0);
 	watch_as(NULL);
 	watch_as(NULL);
-	watch_as(NULL);
-	ASSERT_TOLD("a=1 ready ready ready ");
+	ASSERT_TOLD("a=1 ready ready ");
 	end();
-	ck_assert_ptr_nonnull(strstr(fake.requests[1],
-		"\"cluster.wait\",\"params\":{\"synced\":true,\"timeout_ms\":5000}"));
-	ck_assert_uint_eq(fake.request_count, 7);
+	ASSERT_REQUEST(fake, 1,
+		"\"cluster.wait\",\"params\":{\"synced\":true,\"timeout_ms\":10000}");
+	ck_assert_uint_eq(fake.request_count, 5);
 }
 END_TEST
 
