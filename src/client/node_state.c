@@ -46,9 +46,8 @@ node_state_parse(struct node_state *state, const json_t *status)
 		.is_initialized = flag_of(status, "initialized"),
 		.is_synced = is_synced,
 		.is_from_peer = flag_of(status, "synced_from_peer"),
-		.is_isolated =
-			flag_of(status, "stale") ||
-			count_of(json_object_get(status, "members"), "alive") <= 1,
+		.is_cut_off = strcmp(string_or(status, "reach", ""), "none") == 0,
+		.is_alone = count_of(json_object_get(status, "members"), "alive") <= 1,
 		.matches_peer = is_synced && count_of(status, "agree") > 0,
 		.has_tombstones = count_of(status, "tombstones") > 0,
 	};

@@ -19,7 +19,8 @@ struct node_state {
 	bool is_initialized; /* it has bootstrapped a cluster or synced with one */
 	bool is_synced;      /* it has caught up since the daemon started */
 	bool is_from_peer;   /* it has had a complete sync from a peer */
-	bool is_isolated;    /* it is stale, or the only live member */
+	bool is_cut_off;     /* it reaches nobody of its cluster */
+	bool is_alone;       /* it is the only live member, and may yet join others */
 	bool matches_peer;   /* it is synced, and has the same data as a peer */
 	bool has_tombstones;
 	char reason[512]; /* why it is not synced; empty if it is */

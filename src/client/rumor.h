@@ -338,7 +338,7 @@ struct rumor_watch_info {
 	const json_t *status; /* the result of cluster.status */
 	const char *node;
 	const char *state_id;
-	bool was_isolated; /* it was stale, or the only live member */
+	bool was_isolated; /* it was cut off, or the only live member */
 
 	bool has_waited; /* the node was not synced when the watch was created */
 	bool is_listing; /* RUMOR_READY has yet to end that listing */

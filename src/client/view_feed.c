@@ -49,7 +49,6 @@ on_status(void *context, const struct rumor_response *response)
 	if (response->result != RUMOR_OK)
 		return;
 	node_state_parse(&feed->node, response->object);
-	feed->is_cut_off = json_is_true(json_object_get(response->object, "stale"));
 	feed->confirmed_ms = feed->probe_ms;
 }
 
@@ -122,7 +121,7 @@ view_feed_step(struct view_feed *feed, struct view_report *ret_report)
 	} else if (watch == RUMOR_WATCH_HOLDING) {
 		state = RUMOR_VIEW_HOLDING;
 		text = "rumord has lost its state and has not synced from a peer";
-	} else if (feed->is_cut_off || !feed->node.is_synced) {
+	} else if (feed->node.is_cut_off) {
 		state = RUMOR_VIEW_STALE;
 		text = feed->node.is_synced ? "rumord cannot reach any peer"
 					    : feed->node.reason;

@@ -14,10 +14,9 @@ struct view_feed {
 	unsigned watch_id;
 	json_t *refusal;        /* why the daemon rejects the watch, or NULL */
 	struct node_state node; /* from the last status */
-	bool is_cut_off;
-	uint64_t confirmed_ms; /* when that was requested; 0 after a listing */
-	uint64_t probe_ms;     /* when the last status request was sent */
-	bool is_probing;       /* that request is outstanding */
+	uint64_t confirmed_ms;  /* when that was requested; 0 after a listing */
+	uint64_t probe_ms;      /* when the last status request was sent */
+	bool is_probing;        /* that request is outstanding */
 	bool is_loaded;
 	bool is_paused; /* until readers let go of replaced entries */
 	bool has_changed;

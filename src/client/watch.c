@@ -509,7 +509,7 @@ rumor_watch_describe(const struct rumor *rumor, unsigned id)
 		.status = watch->node.status,
 		.node = watch->node.name,
 		.state_id = watch->node.id,
-		.was_isolated = watch->node.is_isolated,
+		.was_isolated = watch->node.is_cut_off || watch->node.is_alone,
 		.has_waited = watch->has_waited,
 		.is_listing = !watch->is_ready,
 		.withheld_count = json_object_size(watch->withheld),

@@ -72,14 +72,10 @@ feed_end_renewal(struct feed *feed, const char *key,
 /* --- the catalog --- */
 
 static void
-on_publish(evutil_socket_t fd, short what, void *context)
+publish(struct feed *feed)
 {
-	struct feed *feed = context;
 	uint64_t now_ms = clock_boot_ms();
 
-	(void)fd;
-	(void)what;
-	feed->is_publish_due = false;
 	if (!subscription_is_listed(&feed->services))
 		return;
 
@@ -93,6 +89,30 @@ on_publish(evutil_socket_t fd, short what, void *context)
 			feed->publish, due_ms > now_ms ? (due_ms - now_ms) * MS_US : 0);
 	feed->has_catalog = true;
 	feed->listener.on_catalog(feed->listener.context);
+}
+
+static void
+on_reach(void *context, const struct rumor_response *response)
+{
+	struct feed *feed = context;
+
+	if (response->result == RUMOR_OK)
+		isolation_note_status(&feed->catalog.isolation, response->object);
+	publish(feed);
+}
+
+/* Keeping an instance depends on a status that is newer than its removal. */
+static void
+on_publish(evutil_socket_t, short, void *context)
+{
+	struct feed *feed = context;
+	const struct rumor_request request = {
+		.method = "cluster.status", .handler = on_reach, .context = feed};
+
+	feed->is_publish_due = false;
+	if (feed->catalog.isolation.keep_ms == 0 ||
+		rumor_call_async(feed->services.rumor, &request, NULL) != RUMOR_OK)
+		publish(feed);
 }
 
 static void
@@ -194,7 +214,6 @@ on_status(void *context, const struct rumor_response *response)
 		feed->contact_us = clock_us(CLOCK_MONOTONIC);
 	if (response->result != RUMOR_OK)
 		return;
-	isolation_note_status(&feed->catalog.isolation, response->object);
 	json_decref(feed->node);
 	feed->node = json_incref(json_object_get(response->object, "node"));
 	if (is_first)

@@ -283,19 +283,13 @@ check_contact(struct invocation *invocation)
 
 	if (result != RUMOR_OK)
 		return result;
-
-	const json_t *counts = json_object_get(status, "members");
-	bool is_cut_off =
-		field_is_true(status, "stale") ||
-		(field_count(counts, "alive") == 1 && field_count(counts, "dead") > 0);
-
-	if (is_cut_off)
-		return report(RUMOR_TIMEOUT,
-			"this node reaches no other member, so it may "
-			"be cut off itself (see rumor status)");
 	if (!field_is_true(status, "synced"))
 		return report(RUMOR_TIMEOUT, "this node is not synced, so it may not "
 					     "know all members (see rumor status)");
+	if (daemon_reaches_nobody(status))
+		return report(RUMOR_TIMEOUT,
+			"this node reaches no other member, so it may "
+			"be cut off itself (see rumor status)");
 	return RUMOR_OK;
 }
 

@@ -188,7 +188,7 @@ is_same(const struct invocation *invocation, const json_t *item)
 }
 
 /* Reads the key, with the quorum of the write. `*ret_item` is NULL if it is absent, or
- * if this node has not caught up, so that the cluster may have another value. */
+ * if this node reaches nobody, so that the cluster may have another value. */
 static enum rumor_result
 read_current(struct invocation *invocation, json_t **ret_item)
 {
@@ -204,7 +204,7 @@ read_current(struct invocation *invocation, json_t **ret_item)
 		json_object_set(params, names[i],
 			json_object_get(invocation->params, names[i]));
 	*ret_item = NULL;
-	if (field_is_true(status, "synced") && !field_is_true(status, "stale"))
+	if (!daemon_reaches_nobody(status))
 		result = daemon_ask(invocation, "kv.get", params, ret_item);
 	return result == RUMOR_NEGATIVE ? RUMOR_OK : result;
 }
@@ -304,9 +304,9 @@ check_options(struct invocation *invocation)
 	if (!invocation_has(invocation, "ephemeral"))
 		return quorum_read_options(invocation);
 	if (invocation_has(invocation, "if-absent"))
-		return report_usage(
-			invocation, "several hosts can win --ephemeral --if-absent at "
-				    "once; use rumor lock KEY -- PROGRAM");
+		return report_usage(invocation,
+			"several hosts can win --ephemeral --if-absent at "
+			"once; use rumor lock KEY -- PROGRAM");
 	if (invocation_has(invocation, "wait"))
 		return report_usage(
 			invocation, "--ephemeral and --wait are mutually exclusive");

@@ -82,7 +82,7 @@ recall_entries(struct services *services)
 
 		isolation_note_removal(isolation, key, instance);
 	}
-	isolation_note_state_loss(isolation);
+	isolation_note_restart(isolation);
 }
 
 bool

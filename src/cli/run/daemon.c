@@ -244,16 +244,16 @@ daemon_call(struct invocation *invocation)
 }
 
 bool
+daemon_reaches_nobody(const json_t *status)
+{
+	return strcmp(field_text(status, "reach"), "none") == 0;
+}
+
+bool
 daemon_may_be_cut_off(const json_t *status)
 {
-	const json_t *counts = json_object_get(status, "members");
-	const json_t *quorum = json_object_get(status, "quorum");
-	uint64_t absent = field_count(counts, "suspect") + field_count(counts, "dead");
-
-	/* A node forgets absent members, but not voters. */
-	return field_is_true(status, "stale") ||
-	       (absent > 0 && absent >= field_count(counts, "alive")) ||
-	       field_count(quorum, "present") < field_count(quorum, "needed");
+	return daemon_reaches_nobody(status) ||
+	       strcmp(field_text(status, "reach"), "minority") == 0;
 }
 
 json_t *

@@ -60,7 +60,9 @@ enum rumor_result daemon_pipeline(struct invocation *invocation, const json_t *r
  * described at `struct command`. Errors are those of daemon_ask(). */
 enum rumor_result daemon_call(struct invocation *invocation);
 
-/* Whether this result of cluster.status shows a node that reaches no majority. */
+/* Whether this result of cluster.status shows a node that reaches none of its cluster,
+ * or no majority. One that has yet to sync reaches nobody. */
+bool daemon_reaches_nobody(const json_t *status);
 bool daemon_may_be_cut_off(const json_t *status);
 
 /* Returns the param `wait` that leaves a condition to this node, for the daemon with

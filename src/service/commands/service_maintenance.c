@@ -175,11 +175,15 @@ await_removal(struct target *target)
 /* The entries of a dead node are hidden, but it may serve the other side of a
  * partition. */
 static enum rumor_result
-judge_dead_node(const struct target *target, json_t *states)
+judge_dead_node(const struct target *target)
 {
-	size_t count = json_object_size(states) - member_states_count(states, "left");
+	json_auto_t *status = nullptr;
+	enum rumor_result result =
+		daemon_ask(target->invocation, "cluster.status", NULL, &status);
 
-	if (2 * member_states_count(states, "alive") >= count)
+	if (result != RUMOR_OK)
+		return result;
+	if (!daemon_may_be_cut_off(status))
 		return report(RUMOR_OK,
 			"warning: %s is dead; it will learn of the maintenance when it "
 			"returns",
@@ -222,7 +226,7 @@ disable(struct target *target)
 	if (result == RUMOR_OK)
 		result = read_members(target, states);
 	if (result == RUMOR_OK && strcmp(field_text(states, target->node), "dead") == 0)
-		result = judge_dead_node(target, states);
+		result = judge_dead_node(target);
 	return result;
 }
 

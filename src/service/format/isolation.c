@@ -16,8 +16,8 @@
 /* They also return one after another. */
 #define RETURN_MS 3000
 
-/* No watch reports the end of a sync. */
-#define SYNC_POLL_MS 1000
+/* No watch reports a change of the reach. */
+#define REACH_POLL_MS 1000
 
 void
 isolation_init(struct isolation *isolation, uint64_t keep_ms)
@@ -26,7 +26,6 @@ isolation_init(struct isolation *isolation, uint64_t keep_ms)
 		.keep_ms = keep_ms,
 		.kept = json_object(),
 		.removed = json_object(),
-		.missed = json_object(),
 	};
 }
 
@@ -35,7 +34,7 @@ isolation_fini(struct isolation *isolation)
 {
 	json_decref(isolation->kept);
 	json_decref(isolation->removed);
-	json_decref(isolation->missed);
+	json_decref(isolation->status);
 }
 
 void
@@ -48,7 +47,7 @@ isolation_note_removal(struct isolation *isolation, const char *key, json_t *ite
 }
 
 void
-isolation_note_state_loss(struct isolation *isolation)
+isolation_note_restart(struct isolation *isolation)
 {
 	const char *key;
 	json_t *removal;
@@ -62,15 +61,8 @@ isolation_note_state_loss(struct isolation *isolation)
 void
 isolation_note_status(struct isolation *isolation, const json_t *status)
 {
-	size_t i;
-	json_t *name;
-
-	json_object_clear(isolation->missed);
-	json_array_foreach(json_object_get(status, "missed"), i, name)
-	{
-		json_object_set_new(
-			isolation->missed, json_string_value(name), json_true());
-	}
+	json_decref(isolation->status);
+	isolation->status = json_deep_copy(status);
 }
 
 /* The registrars of kept entries cannot learn of maintenance. */
@@ -101,18 +93,16 @@ track_period(struct isolation *isolation, bool is_isolated, uint64_t now_ms)
 	}
 }
 
-static size_t
-count_unsynced(const struct isolation *isolation, const json_t *member_states)
+static bool
+reaches_nobody(const struct isolation *isolation)
 {
-	size_t count = 0;
-	const char *name;
-	json_t *value;
+	return strcmp(field_text(isolation->status, "reach"), "none") == 0;
+}
 
-	json_object_foreach(isolation->missed, name, value)
-	{
-		count += strcmp(field_text(member_states, name), "alive") == 0;
-	}
-	return count;
+static const char *
+node_of(const json_t *removal)
+{
+	return field_text(json_object_get(removal, "instance"), "node");
 }
 
 /* Whether only the isolation may explain that the entry is absent. */
@@ -120,16 +110,19 @@ static bool
 is_in_doubt(const struct isolation *isolation, const json_t *removal,
 	const json_t *member_states)
 {
-	const char *node = field_text(json_object_get(removal, "instance"), "node");
+	const char *node = node_of(removal);
 	const char *state = field_text(member_states, node);
 
 	if (state[0] == '\0')
 		return field_is_true(removal, "is_lost");
 	if (!member_state_is_live(state))
 		return strcmp(state, "dead") == 0;
-	return isolation->start_ms != 0 &&
-	       (field_is_true(removal, "is_kept") ||
-		       json_object_get(isolation->missed, node) != NULL);
+	/* After a restart, the members of the last run count as alive at first. */
+	if (reaches_nobody(isolation))
+		return strcmp(node,
+			       field_text(json_object_get(isolation->status, "node"),
+				       "name")) != 0;
+	return isolation->start_ms != 0 && field_is_true(removal, "is_kept");
 }
 
 /* Forgets the removals that cannot matter any more, and keeps the others if asked to.
@@ -150,6 +143,8 @@ select_entries(
 		if (json_object_get(removal, "at_ms") == NULL)
 			json_object_set_new(
 				removal, "at_ms", json_integer((json_int_t)now_ms));
+		if (json_object_get(member_states, node_of(removal)) != NULL)
+			json_object_del(removal, "is_lost");
 		if (is_over || !is_in_doubt(isolation, removal, member_states) ||
 			field_count(removal, "at_ms") + LOOKBACK_MS < start_ms) {
 			json_object_del(isolation->removed, key);
@@ -165,11 +160,11 @@ const char *
 isolation_update(struct isolation *isolation, json_t *member_states, uint64_t now_ms)
 {
 	bool was_keeping = json_object_size(isolation->kept) > 0;
-	size_t unsynced_count = count_unsynced(isolation, member_states);
 	char text[UNITS_TEXT_SIZE];
 
+	/* A cluster of one host may have been bootstrapped beside the real one. */
 	track_period(isolation,
-		member_states_count(member_states, "alive") - unsynced_count <= 1,
+		reaches_nobody(isolation) || json_object_size(member_states) == 1,
 		now_ms);
 	select_entries(isolation, member_states, now_ms);
 
@@ -180,9 +175,9 @@ isolation_update(struct isolation *isolation, json_t *member_states, uint64_t no
 	if (is_keeping && isolation->end_ms == 0)
 		isolation->end_ms = now_ms + isolation->keep_ms;
 	isolation->due_ms = is_keeping ? earlier_ms(isolation->end_ms, returned_ms) : 0;
-	if (is_keeping && unsynced_count > 0)
+	if (is_keeping && isolation->return_ms == 0)
 		isolation->due_ms =
-			earlier_ms(isolation->due_ms, now_ms + SYNC_POLL_MS);
+			earlier_ms(isolation->due_ms, now_ms + REACH_POLL_MS);
 	if (is_keeping == was_keeping)
 		return NULL;
 	if (!is_keeping)

@@ -21,7 +21,7 @@ struct isolation {
 	uint64_t due_ms; /* of the next update; 0 if only a change needs one */
 
 	json_t *removed;    /* {"instance", "at_ms", "is_kept", "is_lost"} by key */
-	json_t *missed;     /* the set of members that this node has yet to sync with */
+	json_t *status;     /* of the node; NULL until it is known */
 	uint64_t start_ms;  /* of the isolation; 0 if there is none */
 	uint64_t end_ms;    /* of keeping; 0 until an entry is kept */
 	uint64_t return_ms; /* when a member was reached again; 0 before that */
@@ -36,18 +36,18 @@ void isolation_fini(struct isolation *isolation);
  * slow program can delay. */
 void isolation_note_removal(struct isolation *isolation, const char *key, json_t *item);
 
-/* The node may have lost its state, and the members with it. For the removals so far, a
- * node that is unknown then counts as dead, and not as forgotten. */
-void isolation_note_state_loss(struct isolation *isolation);
+/* The daemon may have restarted, and lost the members with its state. For the removals
+ * so far, a node that is unknown from now on counts as dead, and not as forgotten. */
+void isolation_note_restart(struct isolation *isolation);
 
-/* Takes the result of cluster.status. A daemon that has restarted alone has no entries
- * of other nodes until it has synced, so these count as dead until then. */
+/* Takes the result of cluster.status. */
 void isolation_note_status(struct isolation *isolation, const json_t *status);
 
 /* Adds those of `kept`, which may be NULL, that the registry's items do not disable. */
 void isolation_add_kept(json_t *entries, json_t *kept, const json_t *items);
 
 /* Updates `kept`. Returns a message for the log when keeping begins or ends, and
- * otherwise NULL. `member_states` must have been read after the last removal. */
+ * otherwise NULL. The status and `member_states` must have been read after the last
+ * removal. */
 const char *isolation_update(
 	struct isolation *isolation, json_t *member_states, uint64_t now_ms);

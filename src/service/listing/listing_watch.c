@@ -1,13 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include "service/listing/listing_watch.h"
 
-#include <stdlib.h>
-#include <string.h>
-
 #include <jansson.h>
 
 #include "base/bytes.h"
-#include "base/mem.h"
 #include "cli/args/invocation.h"
 #include "cli/args/report.h"
 #include "cli/run/daemon.h"
@@ -30,7 +26,6 @@ void
 listing_watch_fini(struct listing_watch *watch)
 {
 	isolation_fini(&watch->isolation);
-	free(watch->state_id);
 }
 
 /* --- the keys --- */
@@ -46,15 +41,11 @@ remove_item(struct listing_watch *watch, const char *key)
 static void
 note_listing(struct listing_watch *watch)
 {
-	const char *state_id = supervisor_info(watch->supervisor).state_id;
-
-	if (watch->state_id != NULL) {
+	if (watch->has_listed) {
 		watch->batch->hold_ms = loop_now() + RETURN_MS;
-		if (strcmp(watch->state_id, state_id) != 0)
-			isolation_note_state_loss(&watch->isolation);
+		isolation_note_restart(&watch->isolation);
 	}
-	free(watch->state_id);
-	watch->state_id = mem_copy_string(state_id);
+	watch->has_listed = true;
 }
 
 void

@@ -23,7 +23,7 @@ struct listing_watch {
 
 	/* At its `due_ms`, the listing needs an update although nothing has changed. */
 	struct isolation isolation;
-	char *state_id; /* of the node, at the last listing; NULL before the first */
+	bool has_listed;
 };
 
 /* clang-format off */

@@ -111,7 +111,7 @@ END_TEST
 
 START_TEST(a_node_that_is_cut_off_is_reported)
 {
-	open_view(ANSWERS(LOADED, STATUS(4, "", IS_SYNCED ",\"stale\":true")));
+	open_view(ANSWERS(LOADED, STATUS(4, "", IS_SYNCED ",\"reach\":\"none\"")));
 	await_state(RUMOR_VIEW_STALE);
 	ck_assert_uint_ge(rumor_view_generation(view), 1);
 	ck_assert_int_eq(get("v/a"), RUMOR_OK);

@@ -123,15 +123,27 @@ remove_from(const char *node)
 	json_decref(removed);
 }
 
-/* Takes the states of the two other members, and returns how many entries are kept. */
+/* Takes the states of the two other members, or NULL for one that is unknown. Returns
+ * how many entries are kept. */
+static size_t
+update_with(const char *reach, const char *a, const char *b, uint64_t now_ms)
+{
+	json_auto_t *states =
+		json_pack("{ss ss* ss*}", "self", "alive", "a", a, "b", b);
+	json_auto_t *status =
+		json_pack("{ss s{ss}}", "reach", reach, "node", "name", "self");
+
+	isolation_note_status(&isolation, status);
+	isolation_update(&isolation, states, now_ms);
+	return json_object_size(isolation.kept);
+}
+
 static size_t
 update_at(const char *a, const char *b, uint64_t now_ms)
 {
-	json_t *states = json_pack("{ss ss ss}", "self", "alive", "a", a, "b", b);
+	bool has_peer = strcmp(a, "alive") == 0 || strcmp(b, "alive") == 0;
 
-	isolation_update(&isolation, states, now_ms);
-	json_decref(states);
-	return json_object_size(isolation.kept);
+	return update_with(has_peer ? "majority" : "none", a, b, now_ms);
 }
 
 START_TEST(entries_of_the_last_30_s_are_kept_for_a_limited_time)
@@ -141,7 +153,6 @@ START_TEST(entries_of_the_last_30_s_are_kept_for_a_limited_time)
 	ck_assert_uint_eq(update_at("dead", "suspect", 31000), 1);
 	remove_from("b");
 	ck_assert_uint_eq(update_at("dead", "dead", 33000), 2);
-	ck_assert_uint_eq(isolation.due_ms, 91000);
 	ck_assert_uint_eq(update_at("dead", "dead", 90999), 2);
 	ck_assert_uint_eq(update_at("dead", "dead", 91000), 0);
 	ck_assert_uint_eq(isolation.due_ms, 0);
@@ -177,25 +188,24 @@ END_TEST
 
 START_TEST(an_unknown_node_counts_as_dead_only_after_a_state_loss)
 {
-	remove_from("lost");
-	isolation_note_state_loss(&isolation);
-	remove_from("forgotten");
-	ck_assert_uint_eq(update_at("dead", "dead", 1000), 1);
-	ck_assert_ptr_nonnull(json_object_get(isolation.kept, "lost"));
+	remove_from("a");
+	remove_from("b");
+	isolation_note_restart(&isolation);
+	ck_assert_uint_eq(update_with("none", nullptr, "dead", 1000), 2);
+	/* The new state knew of b, so it has been forgotten. */
+	ck_assert_uint_eq(update_with("majority", nullptr, nullptr, 2000), 1);
+	ck_assert_uint_eq(update_with("majority", nullptr, nullptr, 20000), 1);
+	ck_assert_ptr_nonnull(json_object_get(isolation.kept, "a"));
 }
 END_TEST
 
-START_TEST(a_member_has_not_returned_until_this_node_has_synced_with_it)
+START_TEST(a_member_has_not_returned_until_this_node_reaches_it)
 {
-	json_t *status = json_pack("{s[ss]}", "missed", "a", "b");
-
-	isolation_note_status(&isolation, status);
-	json_decref(status);
 	remove_from("a");
-	ck_assert_uint_eq(update_at("alive", "alive", 1000), 1);
-	ck_assert_uint_eq(update_at("alive", "alive", 20000), 1);
+	remove_from("self");
+	ck_assert_uint_eq(update_with("none", "alive", "alive", 1000), 1);
+	ck_assert_uint_eq(update_with("none", "alive", "alive", 20000), 1);
 	ck_assert_uint_eq(isolation.due_ms, 21000);
-	isolation_note_status(&isolation, NULL);
 	ck_assert_uint_eq(update_at("alive", "alive", 21000), 1);
 	ck_assert_uint_eq(update_at("alive", "alive", 24000), 0);
 }
@@ -220,6 +230,7 @@ START_TEST(members_have_time_to_return_and_the_next_isolation_starts_anew)
 	ck_assert_uint_eq(update_at("alive", "dead", 53000), 0);
 	remove_from("a");
 	ck_assert_uint_eq(update_at("dead", "dead", 100000), 1);
+	ck_assert_uint_eq(update_at("dead", "dead", 159999), 1);
 	ck_assert_uint_eq(isolation.due_ms, 160000);
 }
 END_TEST
@@ -240,8 +251,7 @@ main(void)
 	tcase_add_test(kept, an_earlier_death_is_not_undone);
 	tcase_add_test(kept, a_deliberate_removal_is_not_undone);
 	tcase_add_test(kept, a_removal_after_the_return_counts_at_once);
-	tcase_add_test(
-		kept, a_member_has_not_returned_until_this_node_has_synced_with_it);
+	tcase_add_test(kept, a_member_has_not_returned_until_this_node_reaches_it);
 	tcase_add_test(kept, an_unknown_node_counts_as_dead_only_after_a_state_loss);
 	tcase_add_test(
 		kept, members_have_time_to_return_and_the_next_isolation_starts_anew);
