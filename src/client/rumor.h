@@ -360,7 +360,8 @@ struct rumor_watch_info rumor_watch_describe(const struct rumor *rumor, unsigned
  * refreshes that at each RUMOR_READY.
  */
 
-/* Returns the source of a key that the watch has reported; valid like the above. */
+/* Returns the source of a key that the watch has reported; valid like the above. For
+ * NULL, returns one that serves for all of them while none is withheld. */
 const char *rumor_watch_source(const struct rumor *rumor, unsigned id, const char *key);
 
 /* Whether a key that was last seen in `source`, and that a node with this result of

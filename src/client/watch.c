@@ -524,7 +524,13 @@ rumor_watch_source(const struct rumor *rumor, unsigned id, const char *key)
 {
 	const struct watch *watch = watch_find(rumor, id);
 
-	return watch != NULL ? source_of(watch, key) : "";
+	if (watch == NULL)
+		return "";
+	if (key != NULL)
+		return source_of(watch, key);
+	return json_object_size(watch->transient) == json_object_size(watch->told)
+		       ? watch->transient_source
+		       : watch->node.id;
 }
 
 void

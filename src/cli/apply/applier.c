@@ -296,8 +296,7 @@ add_leftovers(struct applier *applier, struct file_set *changes)
 		entry != NULL; entry = ledger_next(entry))
 		if (entry->inode != 0 && !file_name_is_directory(entry->name) &&
 			find_latest(applier, entry->name) == NULL &&
-			(setup->keeps == NULL ||
-				!setup->keeps(setup->context, entry->name)))
+			(setup->keeps == NULL || !setup->keeps(setup->context)))
 			file_set_put(changes, file_new_removal(entry->name));
 }
 
@@ -322,8 +321,6 @@ accept_changes(struct applier *applier, struct file_set *changes)
 		if (old != NULL)
 			free(file_set_take(&applier->applied, old));
 		ledger_set_inode(ledger, file->name, 0);
-		if (!applier_has(applier, file->name))
-			ledger_set_source(ledger, file->name, NULL);
 		free(file);
 	}
 }

@@ -57,9 +57,10 @@ struct applier_setup {
 	 * instead of being skipped. Also captures the output of programs. */
 	bool is_strict;
 
-	/* Optional. Whether to keep a file from an earlier run that is not in the set.
+	/* Optional. Whether to keep the files of an earlier run that are not in the
+	 * set.
 	 */
-	bool (*keeps)(void *context, const char *name);
+	bool (*keeps)(void *context);
 	/* Optional. Called for each file that was written or unset, after the check. */
 	void (*on_change)(void *context, const char *name, bool is_removed);
 	/* Optional. Called before the check runs on files that were restored. */
@@ -176,5 +177,5 @@ const char *applier_former_prefix(const struct applier *applier);
 int applier_directory(const struct applier *applier);
 int applier_state_directory(const struct applier *applier);
 
-/* Gives access to the sources of files. Changes are written with the next apply. */
+/* Gives access to the source of the files. Changes are written with the next apply. */
 struct ledger *applier_ledger(struct applier *applier);

@@ -75,21 +75,8 @@ remove_entry(struct ledger *ledger, struct ledger_entry *entry)
 static void
 remove_if_empty(struct ledger *ledger, struct ledger_entry *entry)
 {
-	if (entry->inode == 0 && entry->source == NULL && entry->access == NULL)
+	if (entry->inode == 0 && entry->access == NULL)
 		remove_entry(ledger, entry);
-}
-
-/* Equal sources have one address. */
-static const char *
-intern(struct ledger *ledger, const char *source)
-{
-	if (source == NULL || source[0] == '\0')
-		return NULL;
-	if (json_object_get(ledger->sources, source) == NULL) {
-		json_object_set_new_nocheck(
-			ledger->sources, source, json_string_nocheck(source));
-	}
-	return json_string_value(json_object_get(ledger->sources, source));
 }
 
 bool
@@ -98,14 +85,6 @@ ledger_owns(const struct ledger *ledger, const char *name)
 	const struct ledger_entry *entry = ledger_find(ledger, name);
 
 	return entry != NULL && entry->inode != 0;
-}
-
-const char *
-ledger_source_of(const struct ledger *ledger, const char *name)
-{
-	const struct ledger_entry *entry = ledger_find(ledger, name);
-
-	return entry != NULL && entry->source != NULL ? entry->source : "";
 }
 
 const char *
@@ -135,11 +114,6 @@ add_owner_line(struct ledger *ledger, const struct ledger_entry *entry)
 {
 	char inode[24];
 
-	if (entry->inode != 0 && entry->source != ledger->last_source) {
-		add_line(ledger, "state", "",
-			entry->source != NULL ? entry->source : "");
-		ledger->last_source = entry->source;
-	}
 	snprintf(inode, sizeof(inode), "%" PRIu64, entry->inode);
 	add_line(ledger, inode, "", entry->name);
 }
@@ -176,6 +150,15 @@ ledger_set_place(struct ledger *ledger, const char *place)
 }
 
 void
+ledger_set_source(struct ledger *ledger, const char *source)
+{
+	/* A second line would mean that the files have different sources. */
+	ledger->needs_rewrite |=
+		ledger->source != NULL && strcmp(ledger->source, source) != 0;
+	set_text(ledger, "state", &ledger->source, source);
+}
+
+void
 ledger_set_needs_reload(struct ledger *ledger, bool needs_reload)
 {
 	if (ledger->needs_reload != needs_reload)
@@ -206,18 +189,6 @@ ledger_set_inode(struct ledger *ledger, const char *name, uint64_t inode)
 }
 
 void
-ledger_set_source(struct ledger *ledger, const char *name, const char *source)
-{
-	struct ledger_entry *entry = find_or_add(ledger, name);
-	const char *last = entry->source;
-
-	entry->source = intern(ledger, source);
-	if (entry->source != last && entry->inode != 0)
-		add_owner_line(ledger, entry);
-	remove_if_empty(ledger, entry);
-}
-
-void
 ledger_disown_all(struct ledger *ledger)
 {
 	struct ledger_entry *next;
@@ -225,7 +196,6 @@ ledger_disown_all(struct ledger *ledger)
 	for (struct ledger_entry *entry = ledger_first(ledger); entry != NULL;
 		entry = next) {
 		next = ledger_next(entry);
-		entry->source = NULL;
 		ledger_set_inode(ledger, entry->name, 0);
 	}
 }
@@ -269,19 +239,19 @@ add_all_lines(struct ledger *ledger)
 	struct ledger_entry *next;
 
 	buffer_clear(&ledger->unwritten);
-	ledger->last_source = NULL;
 	ledger->line_count = 0;
 	if (ledger->user != NULL)
 		add_line(ledger, "for", "", ledger->user);
 	if (ledger->place != NULL)
 		add_line(ledger, "in", "", ledger->place);
+	if (ledger->source != NULL)
+		add_line(ledger, "state", "", ledger->source);
 	if (ledger->needs_reload)
 		add_line(ledger, "reload", "", "1");
 	for (struct ledger_entry *entry = ledger_first(ledger); entry != NULL;
 		entry = next) {
 		next = ledger_next(entry);
-		if (entry->inode == 0 && entry->source == NULL &&
-			++removed_count > LEDGER_REMOVED_MAX) {
+		if (entry->inode == 0 && ++removed_count > LEDGER_REMOVED_MAX) {
 			remove_entry(ledger, entry);
 			continue;
 		}
@@ -298,6 +268,7 @@ static bool
 save(struct ledger *ledger, bool is_durable)
 {
 	bool is_done =
+		!ledger->needs_rewrite &&
 		ledger->line_count <= 3 * ledger->entries.count + STALE_LINE_COUNT &&
 		state_file_append(
 			&ledger->file, buffer_bytes(&ledger->unwritten), is_durable);
@@ -307,6 +278,7 @@ save(struct ledger *ledger, bool is_durable)
 		is_done = state_file_replace(
 			&ledger->file, buffer_bytes(&ledger->unwritten), true);
 	}
+	ledger->needs_rewrite &= !is_done;
 	buffer_clear(&ledger->unwritten);
 	return is_done;
 }
@@ -323,10 +295,19 @@ ledger_write(struct ledger *ledger)
 	return save(ledger, false);
 }
 
-struct reading {
-	struct ledger *ledger;
-	const char *source; /* of the last "state" line */
-};
+/* Up to 0.7, each file had its own source, or none. That of a transient key extends the
+ * one of the permanent keys, which is then the stricter. */
+static void
+read_source(struct ledger *ledger, const char *source)
+{
+	const char *known = ledger->source;
+
+	if (source[0] == '\0' || (known != NULL && strstr(source, known) == source))
+		return;
+	ledger_set_source(ledger, known == NULL || strstr(known, source) == known
+					  ? source
+					  : LEDGER_SOURCE_UNKNOWN);
+}
 
 static void
 read_modes(struct ledger *ledger, char *text)
@@ -342,8 +323,7 @@ read_modes(struct ledger *ledger, char *text)
 static bool
 read_line(void *context, const struct state_line *state_line)
 {
-	struct reading *reading = context;
-	struct ledger *ledger = reading->ledger;
+	struct ledger *ledger = context;
 	char *line = state_line->text;
 	char *rest = strchr(line, ' ');
 	char *name;
@@ -361,13 +341,12 @@ read_line(void *context, const struct state_line *state_line)
 	} else if (strcmp(line, "modes") == 0) {
 		read_modes(ledger, rest);
 	} else if (strcmp(line, "state") == 0) {
-		reading->source = intern(ledger, rest);
+		read_source(ledger, rest);
 	} else if (strcmp(line, "access") == 0 && (name = strchr(rest, ' ')) != NULL) {
 		*name++ = '\0';
 		if (file_name_is_valid_entry(name))
 			ledger_set_access(ledger, name, rest[0] == '-' ? NULL : rest);
 	} else if (name == rest - 1 && file_name_is_valid_entry(rest)) {
-		ledger_set_source(ledger, rest, inode != 0 ? reading->source : NULL);
 		ledger_set_inode(ledger, rest, inode);
 	}
 	return true;
@@ -381,12 +360,12 @@ merge(struct ledger *ledger, const struct ledger *known)
 		ledger_set_user(ledger, known->user);
 	if (known->place != NULL)
 		ledger_set_place(ledger, known->place);
+	if (known->source != NULL)
+		ledger_set_source(ledger, known->source);
 	if (known->needs_reload)
 		ledger_set_needs_reload(ledger, true);
 	for (const struct ledger_entry *entry = ledger_first(known); entry != NULL;
 		entry = ledger_next(entry)) {
-		if (entry->source != NULL)
-			ledger_set_source(ledger, entry->name, entry->source);
 		if (entry->inode != 0)
 			ledger_set_inode(ledger, entry->name, entry->inode);
 		if (entry->access != NULL)
@@ -401,7 +380,6 @@ bool
 ledger_open(struct ledger *ledger, int directory)
 {
 	struct ledger opened;
-	struct reading reading = {.ledger = &opened};
 
 	/* Closing it later would release the new lock if it is the same file. */
 	state_file_close(&ledger->file);
@@ -409,7 +387,7 @@ ledger_open(struct ledger *ledger, int directory)
 	opened.file.directory = directory;
 	/* Like an incomplete line, damage only disowns files. */
 	if (!state_file_open(&opened.file) ||
-		(!state_file_read(&opened.file, read_line, &reading) &&
+		(!state_file_read(&opened.file, read_line, &opened) &&
 			errno != EILSEQ)) {
 		int error = errno;
 
@@ -417,7 +395,6 @@ ledger_open(struct ledger *ledger, int directory)
 		errno = error;
 		return false;
 	}
-	opened.last_source = reading.source;
 	buffer_clear(&opened.unwritten);
 	merge(&opened, ledger);
 	ledger_fini(ledger);
@@ -429,7 +406,6 @@ void
 ledger_init(struct ledger *ledger)
 {
 	*ledger = (struct ledger){
-		.sources = json_object(),
 		.file = {-1, LEDGER_NAME, ".new", STATE_LOCK_OWN, .mode = 0644},
 	};
 	tree_init(&ledger->entries, key_of);
@@ -441,7 +417,7 @@ ledger_fini(struct ledger *ledger)
 {
 	while (ledger->entries.root != NULL)
 		remove_entry(ledger, ledger_first(ledger));
-	json_decref(ledger->sources);
+	free(ledger->source);
 	free(ledger->user);
 	free(ledger->place);
 	buffer_fini(&ledger->unwritten);

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #pragma once
 
-#include <jansson.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
@@ -17,7 +16,7 @@
  *   for USER            what the files are for, such as "mirror app/"
  *   in PATH             their directory, if that is not the one of this file
  *   reload 0|1          whether files have changed since the last reload
- *   state SOURCE        the source of the names that follow
+ *   state SOURCE        the state in which the keys were last seen
  *   INODE NAME          the name is owned, or with inode 0 no longer
  *   access ACCESS NAME  the last access that was seen, or "-" if it was the default
  *   modes FULL SET NAME the mode that a directory had, and what it was narrowed to
@@ -27,28 +26,30 @@
  */
 #define LEDGER_NAME ".rumor-mirror"
 
+/* A source that only a state from a peer succeeds. */
+#define LEDGER_SOURCE_UNKNOWN "lost"
+
 /* For how many removed names the access is kept. */
 #define LEDGER_REMOVED_MAX 100000
 
 struct ledger_entry {
 	struct tree_node node;
-	uint64_t inode;     /* 0 unless the name is owned */
-	const char *source; /* where its key was last seen; NULL if nowhere */
-	char *access;       /* as from file_access_format(); NULL for the default */
-	mode_t full_mode;   /* of a directory, before it was narrowed */
-	mode_t set_mode;    /* afterwards; 0 if it has not been narrowed */
+	uint64_t inode;   /* 0 unless the name is owned */
+	char *access;     /* as from file_access_format(); NULL for the default */
+	mode_t full_mode; /* of a directory, before it was narrowed */
+	mode_t set_mode;  /* afterwards; 0 if it has not been narrowed */
 	char name[];
 };
 
 struct ledger {
 	struct tree entries;
-	json_t *sources; /* holds their strings */
-	char *user;      /* NULL if it is not recorded */
-	char *place;     /* likewise */
+	char *user;   /* NULL if it is not recorded */
+	char *place;  /* likewise */
+	char *source; /* likewise; see rumor_watch_source() */
 	bool needs_reload;
 	struct state_file file;
 	struct buffer unwritten;
-	const char *last_source; /* in the file and `unwritten` */
+	bool needs_rewrite;
 	size_t line_count;
 };
 
@@ -74,12 +75,12 @@ struct ledger_entry *ledger_next(const struct ledger_entry *entry);
 
 bool ledger_owns(const struct ledger *ledger, const char *name);
 
-/* Return "" and NULL if there is none. */
-const char *ledger_source_of(const struct ledger *ledger, const char *name);
+/* Returns NULL if there is none. */
 const char *ledger_access_of(const struct ledger *ledger, const char *name);
 
 void ledger_set_user(struct ledger *ledger, const char *user);
 void ledger_set_place(struct ledger *ledger, const char *place);
+void ledger_set_source(struct ledger *ledger, const char *source);
 void ledger_set_needs_reload(struct ledger *ledger, bool needs_reload);
 
 /* Whether any name is owned. */
@@ -88,10 +89,8 @@ bool ledger_has_files(const struct ledger *ledger);
 /* Gives up all names. */
 void ledger_disown_all(struct ledger *ledger);
 
-/* Each of these frees an entry that has nothing left; pass 0 or NULL to unset. A source
- * is stored only while the name is owned. */
+/* Each of these frees an entry that has nothing left; pass 0 or NULL to unset. */
 void ledger_set_inode(struct ledger *ledger, const char *name, uint64_t inode);
-void ledger_set_source(struct ledger *ledger, const char *name, const char *source);
 void ledger_set_access(struct ledger *ledger, const char *name, const char *access);
 
 /* Does nothing unless the name has an entry. Equal modes unset both. */

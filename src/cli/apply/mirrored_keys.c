@@ -13,8 +13,7 @@
 #include "cli/run/daemon.h"
 #include "cli/run/loop.h"
 
-/* The source of a missing key for which the ledger names none, as in those of 0.2. */
-#define SOURCE_LOST "lost"
+#define HOLD_ADVICE "run with --no-hold"
 
 static char *
 key_of(const struct mirrored_keys *keys, const char *name)
@@ -37,13 +36,6 @@ name_of(const struct mirrored_keys *keys, const char *key)
 	return key;
 }
 
-static const char *
-source_of(const struct mirrored_keys *keys, const char *key)
-{
-	return rumor_watch_source(
-		keys->supervisor->loop.rumor, keys->supervisor->watch_id, key);
-}
-
 static void
 note_change(struct mirrored_keys *keys)
 {
@@ -51,64 +43,65 @@ note_change(struct mirrored_keys *keys)
 		batch_note_change(keys->batch, loop_now());
 }
 
-/* --- keys that the node lacks --- */
+/* --- the files of an earlier run --- */
 
-static bool
-is_deleted(const struct mirrored_keys *keys, const char *name)
+static void
+find_missing(struct mirrored_keys *keys)
 {
-	const char *source = ledger_source_of(applier_ledger(keys->applier), name);
-
-	return keys->never_withholds ||
-	       rumor_state_succeeds(supervisor_info(keys->supervisor).status, source) ||
-	       (source[0] == '\0' && keys->knows_old_files);
+	for (const struct ledger_entry *entry =
+			ledger_first(applier_ledger(keys->applier));
+		entry != NULL; entry = ledger_next(entry))
+		if (entry->inode != 0 && !file_name_is_directory(entry->name) &&
+			!applier_has(keys->applier, entry->name))
+			json_object_set_new_nocheck(
+				keys->missing, entry->name, json_true());
 }
 
-/* Removes the file, or notes it as missing. */
 static void
-take_absence(struct mirrored_keys *keys, const char *name)
+remove_missing(struct mirrored_keys *keys)
 {
-	if (!is_deleted(keys, name)) {
-		json_object_set_new_nocheck(keys->missing, name, json_true());
-		return;
+	const char *name;
+	json_t *value;
+
+	json_object_foreach(keys->missing, name, value)
+	{
+		applier_unset(keys->applier, name);
+		note_change(keys);
 	}
-	applier_unset(keys->applier, name);
-	json_object_del(keys->missing, name);
-	note_change(keys);
+	json_object_clear(keys->missing);
 }
 
-bool
-mirrored_keys_keeps(const struct mirrored_keys *keys, const char *name)
-{
-	return json_object_get(keys->missing, name) != NULL || !is_deleted(keys, name);
-}
-
-/* Decides on each file that has no key, and records that the node has the other keys.
- */
 static void
-review_files(struct mirrored_keys *keys)
+keep_missing(struct mirrored_keys *keys)
 {
+	const struct invocation *invocation = keys->supervisor->invocation;
 	struct ledger *ledger = applier_ledger(keys->applier);
 
-	for (const struct ledger_entry *entry = ledger_first(ledger); entry != NULL;
-		entry = ledger_next(entry)) {
-		const char *name = entry->name;
-		const char *last = entry->source != NULL ? entry->source : "";
+	/* Files of 0.2 have none, so any tombstone would release them. */
+	if (ledger->source == NULL)
+		ledger_set_source(ledger, LEDGER_SOURCE_UNKNOWN);
+	rumor_watch_await_peer(invocation->rumor, keys->supervisor->watch_id);
+	if (!keys->is_ready)
+		report_note(
+			"this node has a new state that lacks the keys for files in %s "
+			"(%zu, such as %s); keeping them until it has synced from a "
+			"peer. "
+			"If this is a new cluster, " HOLD_ADVICE,
+			invocation->operands[1], json_object_size(keys->missing),
+			json_object_iter_key(json_object_iter(keys->missing)));
+}
 
-		if (file_name_is_directory(name))
-			continue;
-		if (json_object_get(keys->missing, name) != NULL ||
-			(entry->inode != 0 && !applier_has(keys->applier, name)))
-			take_absence(keys, name);
-		if (json_object_get(keys->missing, name) != NULL) {
-			ledger_set_source(
-				ledger, name, last[0] != '\0' ? last : SOURCE_LOST);
-		} else if (applier_has(keys->applier, name)) {
-			char *key = key_of(keys, name);
+void
+mirrored_keys_note_source(struct mirrored_keys *keys)
+{
+	const struct supervisor *supervisor = keys->supervisor;
+	struct rumor_watch_info info = supervisor_info(supervisor);
 
-			ledger_set_source(ledger, name, source_of(keys, key));
-			free(key);
-		}
-	}
+	if (json_object_size(keys->missing) == 0 && info.withheld_count == 0 &&
+		!info.is_listing)
+		ledger_set_source(applier_ledger(keys->applier),
+			rumor_watch_source(
+				supervisor->loop.rumor, supervisor->watch_id, NULL));
 }
 
 /* --- the watch --- */
@@ -118,30 +111,20 @@ review_files(struct mirrored_keys *keys)
 static void
 take_ready(struct mirrored_keys *keys)
 {
-	const struct invocation *invocation = keys->supervisor->invocation;
-	const char *id = supervisor_info(keys->supervisor).state_id;
+	struct ledger *ledger = applier_ledger(keys->applier);
 
-	review_files(keys);
-	if (json_object_size(keys->missing) > 0) {
-		rumor_watch_await_peer(invocation->rumor, keys->supervisor->watch_id);
-		if (keys->ready_id == NULL || strcmp(keys->ready_id, id) != 0) {
-			report_note(
-				"this node has a new state that lacks the keys for "
-				"files in %s "
-				"(%zu, such as %s); keeping them until it has synced "
-				"from a peer. "
-				"If this is a "
-				"new cluster, run with --no-hold",
-				invocation->operands[1],
-				json_object_size(keys->missing),
-				json_object_iter_key(json_object_iter(keys->missing)));
-		}
-	}
-	free(keys->ready_id);
-	keys->ready_id = mem_copy_string(id);
+	if (!keys->is_ready)
+		find_missing(keys);
+	if (keys->never_withholds ||
+		rumor_state_succeeds(supervisor_info(keys->supervisor).status,
+			ledger->source != NULL ? ledger->source : ""))
+		remove_missing(keys);
+	if (json_object_size(keys->missing) > 0)
+		keep_missing(keys);
+	mirrored_keys_note_source(keys);
 	if (keys->is_ready) {
-		/* The sources must be on disk before this state can be lost in turn. */
-		ledger_flush(applier_ledger(keys->applier));
+		/* The source must be on disk before this state can be lost in turn. */
+		ledger_flush(ledger);
 		batch_note_reconnection(keys->batch);
 	}
 	keys->is_ready = true;
@@ -151,12 +134,7 @@ static void
 take_key(
 	struct mirrored_keys *keys, const struct rumor_change *change, const char *name)
 {
-	struct ledger *ledger = applier_ledger(keys->applier);
-
 	keys->has_seen_key = true;
-	keys->knows_old_files |=
-		ledger_owns(ledger, name) && ledger_source_of(ledger, name)[0] == '\0';
-	ledger_set_source(ledger, name, source_of(keys, change->key));
 	json_object_del(keys->missing, name);
 	applier_set(keys->applier, name, bytes_of(change->value, change->value_len),
 		APPLIER_ANY_MODE);
@@ -178,7 +156,8 @@ on_change(void *context, const struct rumor_change *change)
 	if (file_name_is_valid(name) && change->kind == RUMOR_SET) {
 		take_key(keys, change, name);
 	} else if (file_name_is_valid(name)) {
-		take_absence(keys, name);
+		applier_unset(keys->applier, name);
+		note_change(keys);
 	} else if (change->kind == RUMOR_SET) {
 		keys->has_invalid_name = true;
 		report_note("the key %s is not a valid file name in %s", change->key,
@@ -224,6 +203,7 @@ mirrored_keys_start(struct mirrored_keys *keys, struct updater *updater)
 		.never_withholds = invocation_has(invocation, "no-hold"),
 		.missing = json_object(),
 	};
+	supervisor->hold_advice = HOLD_ADVICE;
 	if (invocation->command_line == NULL && !invocation_has(invocation, "check"))
 		keys->batch->window_ms = 0;
 	return supervisor_watch(supervisor, (struct rumor_watch){
@@ -231,7 +211,7 @@ mirrored_keys_start(struct mirrored_keys *keys, struct updater *updater)
 						    .prefix_count = 1,
 						    .handler = on_change,
 						    .context = keys,
-						    .no_hold = true,
+						    .no_hold = keys->never_withholds,
 					    });
 }
 
@@ -239,5 +219,4 @@ void
 mirrored_keys_fini(struct mirrored_keys *keys)
 {
 	json_decref(keys->missing);
-	free(keys->ready_id);
 }

@@ -15,9 +15,9 @@
  * Watches a prefix for `rumor mirror`, turns its keys into the applier's set of files,
  * and collects the rows for the program.
  *
- * A key that the node lacks has been deleted only if the node's state succeeds the one
- * in which the key was last seen. This is decided here instead of in the watch, since
- * files outlive the process; the ledger stores that state as each file's source.
+ * After a state loss the watch withholds deletions. For the files of an earlier run,
+ * the ledger has one source: unless the node's state succeeds it, those without a key
+ * stay.
  */
 struct mirrored_keys {
 	struct applier *applier;
@@ -30,9 +30,7 @@ struct mirrored_keys {
 	bool never_withholds;
 	bool has_seen_key;
 	bool has_invalid_name;
-	bool knows_old_files; /* the node has the key of a file without a source */
-	json_t *missing; /* names whose keys the node lacks, but may never have had */
-	char *ready_id;  /* of the state at the last RUMOR_READY */
+	json_t *missing; /* the names of the files that stay */
 };
 
 /* Begins the watch. Reports a failure. Call mirrored_keys_fini() in any case. */
@@ -40,7 +38,10 @@ enum rumor_result mirrored_keys_start(
 	struct mirrored_keys *keys, struct updater *updater);
 void mirrored_keys_fini(struct mirrored_keys *keys);
 
-/* For the callbacks `keeps` and `on_change` of struct applier_setup. */
-bool mirrored_keys_keeps(const struct mirrored_keys *keys, const char *name);
+/* Makes the node's state the source of the files, unless some are kept. Call it before
+ * they are written. */
+void mirrored_keys_note_source(struct mirrored_keys *keys);
+
+/* For the callback `on_change` of struct applier_setup. */
 void mirrored_keys_add_row(
 	struct mirrored_keys *keys, const char *name, bool is_removed);

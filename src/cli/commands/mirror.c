@@ -56,11 +56,11 @@ check_prefix(const struct mirror *mirror)
 }
 
 static bool
-keeps(void *context, const char *name)
+keeps(void *context)
 {
 	const struct mirror *mirror = context;
 
-	return mirrored_keys_keeps(&mirror->keys, name);
+	return json_object_size(mirror->keys.missing) > 0;
 }
 
 static void
@@ -92,6 +92,7 @@ prepare(void *context)
 	if (!mirror->has_checked_prefix)
 		check_prefix(mirror);
 	mirror->has_checked_prefix = true;
+	mirrored_keys_note_source(&mirror->keys);
 	if (former == NULL || mirror->keys.has_seen_key || mirror->keys.never_withholds)
 		return RUMOR_OK;
 	supervisor_stop(&mirror->updater.supervisor, RUMOR_CONFLICT);

@@ -134,6 +134,21 @@ START_TEST(a_watch_is_described)
 }
 END_TEST
 
+START_TEST(one_source_serves_for_all_keys_of_a_watch)
+{
+	unsigned id = begin_watch(ANSWERS(
+		ALONE(1, "old"), SET(2, "@n/f", "1", "7") WATCHED(2), A(2) DONE(3)));
+
+	ck_assert_str_eq(rumor_watch_source(rumor, id, nullptr),
+		rumor_watch_source(rumor, id, "@n/f"));
+	ck_assert_str_ne(rumor_watch_source(rumor, id, nullptr), "old");
+	ck_assert_int_eq(call("x"), RUMOR_OK);
+	process_until("a=1 ");
+	ck_assert_str_eq(rumor_watch_source(rumor, id, nullptr), "old");
+	end();
+}
+END_TEST
+
 START_TEST(a_watch_with_no_hold_accepts_a_new_state)
 {
 	begin(ANSWERS(ALONE(1, "old"), A(2) WATCHED(2), HANG_UP, ALONE(4, "new"),
@@ -206,6 +221,7 @@ main(void)
 	tcase_add_test(tcase, a_key_is_gone_if_the_state_that_had_it_lacks_it);
 	tcase_add_test(tcase, members_are_withheld_too);
 	tcase_add_test(tcase, a_watch_is_described);
+	tcase_add_test(tcase, one_source_serves_for_all_keys_of_a_watch);
 	tcase_add_test(tcase, a_watch_with_no_hold_accepts_a_new_state);
 	tcase_add_test(tcase, a_watch_waits_until_the_node_is_synced);
 	tcase_add_test(tcase, a_watch_lists_again_after_a_sync_on_request);
