@@ -22,20 +22,6 @@ member_states_add(json_t *states, const json_t *members)
 	}
 }
 
-size_t
-member_states_count(json_t *states, const char *state)
-{
-	size_t count = 0;
-	const char *name;
-	json_t *value;
-
-	json_object_foreach(states, name, value)
-	{
-		count += strcmp(json_string_value(value), state) == 0;
-	}
-	return count;
-}
-
 bool
 member_state_is_live(const char *state)
 {

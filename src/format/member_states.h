@@ -2,14 +2,11 @@
 #pragma once
 
 #include <stdbool.h>
-#include <stddef.h>
 
 #include <jansson.h>
 
 /* Adds the state of each item of member.list to the object `states`, by name. Of
  * several members with one name, a live one counts. */
 void member_states_add(json_t *states, const json_t *members);
-
-size_t member_states_count(json_t *states, const char *state);
 
 bool member_state_is_live(const char *state);

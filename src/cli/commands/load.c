@@ -115,11 +115,13 @@ struct estimate {
 };
 
 static const char *
-advise(const struct load *load)
+advise(const struct load *load, bool is_read)
 {
+	if (is_read)
+		return "use sudo, join the group rumord-read, or see control.rules";
 	return rumor_is_read_only(load->invocation->rumor)
 		       ? "requires root or the rumord group; try sudo"
-		       : "see control.rules";
+		       : "use sudo, join the group rumord-write, or see control.rules";
 }
 
 static enum rumor_result
@@ -127,7 +129,8 @@ deny(const struct load *load, const struct entry *entry, const char *verb)
 {
 	return report(RUMOR_DENIED,
 		"%s:%" PRIu64 ": %s: this user may not %s this key (%s)",
-		load->input.name, entry->item.line, entry->key, verb, advise(load));
+		load->input.name, entry->item.line, entry->key, verb,
+		advise(load, strcmp(verb, "read") == 0));
 }
 
 static bool
@@ -140,7 +143,7 @@ check_removal(void *context, const json_t *item)
 			  !load_rules_may_write(&load->rules, bytes_of_string(key));
 	if (load->is_denied)
 		report_note("%s: this user may not remove this key (%s)", key,
-			advise(load));
+			advise(load, false));
 	return !load->is_denied;
 }
 

@@ -89,8 +89,8 @@ find_denial(const struct draft *draft, struct bytes key)
 	return rumor_is_read_only(draft->invocation->rumor)
 		       ? "this user has read-only access (requires root or the rumord "
 			 "group; try sudo)"
-		       : "this user may not write it on this socket (see "
-			 "control.rules)";
+		       : "this user may not write it (use sudo, join the group "
+			 "rumord-write, or see control.rules)";
 }
 
 /* Messages call the key `name`. */

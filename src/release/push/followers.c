@@ -182,8 +182,9 @@ followers_init(struct followers *followers, struct invocation *invocation,
 	/* The daemon's advice, to use another prefix, cannot be followed here. */
 	if (result == RUMOR_DENIED)
 		return report(result,
-			"cannot see the followers of %s; control.rules must let this "
-			"user read " FOLLOWING_ROOT "%s/ and @",
+			"cannot see the followers of %s; join the group rumord-read, "
+			"or let control.rules allow reading " FOLLOWING_ROOT
+			"%s/ and @",
 			name, name);
 	return result == RUMOR_OK ? result : report_failure(invocation, result, NULL);
 }

@@ -187,11 +187,13 @@ function updateRelease(node, release) {
 }
 
 function show() {
-	const note = !hasValues ? 'Hashes and followers are hidden (rumor-web --no-values).'
+	const note = event.refused && event.items.length === 0
+		? `Releases cannot be shown: ${event.refused}`
+		: !hasValues ? 'Hashes and followers are hidden (rumor-web --no-values).'
 		: event.refused ? `Followers cannot be shown: ${event.refused}`
 		: event.truncated ? 'There are too many to show all; use rumor release status.' : '';
 
-	byId('releases').hidden = event.items.length === 0;
+	byId('releases').hidden = event.items.length === 0 && !event.refused;
 	setText(byId('releases-note'), note);
 	showItems(event.items.map(release => ({...release, id: release.name}))
 		.sort((a, b) => byName(a.name, b.name)));
