@@ -46,6 +46,7 @@ libcore_la_SOURCES += \
 	%D%/settle/founder.c %D%/settle/freeze.c %D%/settle/freeze.h \
 	%D%/settle/handover.c %D%/settle/host.h \
 	%D%/settle/impairment.c %D%/settle/impairment.h \
+	%D%/settle/key_queue.c %D%/settle/key_queue.h \
 	%D%/settle/leader.c %D%/settle/leader.h \
 	%D%/settle/leader_parts.h \
 	%D%/settle/leases.c %D%/settle/leases.h %D%/settle/locks.c %D%/settle/locks.h \

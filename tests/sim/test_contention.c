@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-/* Physics: three or seven hosts with disks, with the round trip and the flush time of
- * each case. Nine clients increment one counter by conditional quorum writes. */
+/* Physics: three to thirty hosts with disks, with the round trip and the flush time of
+ * each case. Nine clients increment one counter by conditional quorum writes, or
+ * hundreds overwrite one key. */
 #include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "voting.h"
 
@@ -134,6 +136,101 @@ START_TEST(no_outcome_is_unknown_and_every_client_makes_progress)
 }
 END_TEST
 
+/* --- a crowd that writes one key without conditions --- */
+
+#define CROWD_COUNT 300
+
+struct crowd {
+	size_t host_count;
+	uint64_t rtt_us;
+	uint64_t flush_us;
+	uint64_t timeout_us;
+};
+
+/* By host. */
+static size_t done_counts[CROWD_COUNT];
+static size_t timeout_counts[CROWD_COUNT];
+
+static void
+write_again(struct client *client, uint64_t timeout_us)
+{
+	struct host *host = client->host;
+
+	if (client->settling != NULL) {
+		if (!node_settled(host->node, client->settling).is_done &&
+			world->network.now_us - client->began_us < timeout_us)
+			return;
+		if (finish(host, client->settling, 0) == ERR_OK)
+			done_counts[host->index]++;
+		else
+			timeout_counts[host->index]++;
+	}
+	client->began_us = world->network.now_us;
+	client->settling = begin(host, write_of("key", "x"));
+}
+
+static size_t
+sum_of(const size_t *counts)
+{
+	size_t sum = 0;
+
+	for (size_t i = 0; i < world->count; i++)
+		sum += counts[i];
+	return sum;
+}
+
+static void
+run_crowd(const struct crowd *crowd)
+{
+	struct client clients[CROWD_COUNT] = {0};
+
+	memset(done_counts, 0, sizeof(done_counts));
+	memset(timeout_counts, 0, sizeof(timeout_counts));
+	world = voting_world(crowd->host_count, 1);
+	world->paths.usual.delay =
+		delay_uniform(crowd->rtt_us / 3, 2 * crowd->rtt_us / 3);
+	world->flush_us = crowd->flush_us;
+	world_run(world, 20 * SECOND_US);
+	for (size_t i = 0; i < CROWD_COUNT; i++)
+		clients[i].host = world->hosts[i % world->count];
+	for (uint64_t us = 0; us < 15 * SECOND_US; us += MS_US) {
+		for (size_t i = 0; i < CROWD_COUNT; i++)
+			write_again(&clients[i], crowd->timeout_us);
+		world_run(world, MS_US);
+	}
+	fprintf(stderr, "# %zu hosts: %zu writes, %zu timeouts\n", world->count,
+		sum_of(done_counts), sum_of(timeout_counts));
+}
+
+static const struct crowd crowds[] = {
+	{3, 300, MS_US, 2 * SECOND_US},
+	{7, MS_US, 2 * MS_US, 5 * SECOND_US},
+	{30, MS_US, MS_US, 5 * SECOND_US},
+	{3, 2 * MS_US, 4 * MS_US, 5 * SECOND_US},
+};
+
+START_TEST(a_crowd_takes_turns)
+{
+	run_crowd(&crowds[_i]);
+	ck_assert_uint_le(sum_of(timeout_counts), sum_of(done_counts) / 100);
+	for (size_t i = 0; i < world->count; i++) {
+		ck_assert_uint_ge(
+			done_counts[i], sum_of(done_counts) / world->count / 2);
+		ck_assert(!view_of(world->hosts[i]).is_stalled[OPERATION_WRITE]);
+	}
+}
+END_TEST
+
+/* A write takes 25 ms, so no order can serve 300 within the timeout. */
+START_TEST(a_crowd_that_is_too_large_makes_progress_and_is_reported)
+{
+	run_crowd(&(struct crowd){3, 10 * MS_US, 5 * MS_US, 2 * SECOND_US});
+	ck_assert_uint_ge(sum_of(done_counts), 300);
+	for (size_t i = 0; i < world->count; i++)
+		ck_assert(view_of(world->hosts[i]).is_stalled[OPERATION_WRITE]);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -143,5 +240,7 @@ main(void)
 	tcase_add_checked_fixture(core, NULL, tear_down);
 	tcase_add_loop_test(
 		core, no_outcome_is_unknown_and_every_client_makes_progress, 0, 16);
+	tcase_add_loop_test(core, a_crowd_takes_turns, 0, countof(crowds));
+	tcase_add_test(core, a_crowd_that_is_too_large_makes_progress_and_is_reported);
 	return run_suite(suite);
 }

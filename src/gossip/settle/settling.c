@@ -8,6 +8,7 @@
 #include "base/bytes.h"
 #include "base/err.h"
 #include "base/mem.h"
+#include "base/min_max.h"
 #include "base/now.h"
 #include "base/prng.h"
 #include "format/lease_terms.h"
@@ -17,6 +18,7 @@
 #include "gossip/settings.h"
 #include "gossip/settle/host.h"
 #include "gossip/settle/impairment.h"
+#include "gossip/settle/key_queue.h"
 #include "gossip/settle/leases.h"
 #include "gossip/settle/lock_sync.h"
 #include "gossip/settle/promises.h"
@@ -37,6 +39,9 @@
 #define ATTEMPT_DOUBLED_MAX 5
 #define PAUSE_MAX_US (500 * MS_US)
 #define PAUSE_RTT_COUNT 3 /* if that is longer */
+
+/* A queue that is so many times as long halves the longest pause. */
+#define HALVING_FACTOR 4
 
 /* After a refusal, how long the disks of the others may take to outvote it. This also
  * doubles with each attempt. */
@@ -70,6 +75,38 @@
 #define REFUSALS                                                 \
 	(ANSWER_BIT(PROMISE_BUSY) | ANSWER_BIT(PROMISE_LOCKED) | \
 		ANSWER_BIT(PROMISE_NEWER) | ANSWER_BIT(PROMISE_LOW))
+
+/* --- turns --- */
+
+/* Of the writes that name a version, one wins and the others end at once. In a queue,
+ * the same client would win each time: it knows the next version first. */
+static bool
+takes_turns(const struct settling *settling)
+{
+	return !settling_is_lock(settling) && settling->task.version.stamp == 0;
+}
+
+static void
+note_start(struct settling *settling)
+{
+	settling->started_us = settling_now_us(settling);
+	if (settling->started_us > CONTACT_US)
+		settling->contact_us = settling->started_us - CONTACT_US;
+}
+
+/* The next write begins in the next tick, or a long queue would be a deep recursion. */
+static void
+pass_turn(struct settling *settling, bool has_timed_out)
+{
+	struct settling *next = key_queue_leave(settling, has_timed_out);
+
+	if (next == NULL)
+		return;
+	assert(next->stage == STAGE_QUEUED);
+	note_start(next);
+	next->stage = STAGE_PAUSED;
+	heap_set(&next->settlings->timers, &next->timer, next->started_us);
+}
 
 /* --- ends --- */
 
@@ -135,6 +172,24 @@ settling_finish(struct settling *settling, enum err err)
 	settling->result.failure = err;
 	settling->stage = STAGE_OVER;
 	heap_cancel(&settling->settlings->timers, &settling->timer);
+	pass_turn(settling, err == ERR_TIMEOUT);
+}
+
+/* The node that has written last has the shortest pauses, and would keep the key for
+ * seconds. So while rivals make progress, a write with many behind it backs off less.
+ */
+static void
+count_attempt(struct settling *settling)
+{
+	uint64_t stamp = settling_here(settling).stamp;
+	size_t waiting =
+		stamp != settling->paused_stamp ? key_queue_length(settling) : 0;
+	size_t count_max = ATTEMPT_DOUBLED_MAX;
+
+	for (; waiting >= HALVING_FACTOR && count_max > 1; waiting /= HALVING_FACTOR)
+		count_max--;
+	settling->attempt_count = min(settling->attempt_count + 1, count_max);
+	settling->paused_stamp = stamp;
 }
 
 /* Plans the next attempt, after a random time. */
@@ -151,8 +206,7 @@ settling_pause(struct settling *settling)
 
 	stalls_on_waiting(settling);
 	settling->stage = STAGE_PAUSED;
-	if (settling->attempt_count < ATTEMPT_DOUBLED_MAX)
-		settling->attempt_count++;
+	count_attempt(settling);
 	heap_set(&settling->settlings->timers, &settling->timer,
 		settling_now_us(settling) + 1 +
 			prng_below(settling_host(settling)->prng, pause_us));
@@ -226,7 +280,7 @@ is_hopeless(const struct settling *settling, bool is_timer)
 	if (!is_timer || !is_refused)
 		return false;
 	is_silent = counts[PROMISE_LOCKED] == 0 &&
-		    poll_is_rest_silent(poll, settling->created_us);
+		    poll_is_rest_silent(poll, settling->started_us);
 	/* In a tie, rivals that wait for a silent voter would block each other. And one
 	 * that only has a slow disk has been heard by now. */
 	if (counts[PROMISE_LOCKED] > 0)
@@ -320,7 +374,7 @@ is_stalled(const struct settling *settling)
 	const struct poll *poll = &settling->poll;
 	uint64_t patience_us = CONFIRM_PATIENCE_MAX_US;
 
-	if (poll_is_rest_silent(poll, settling->created_us))
+	if (poll_is_rest_silent(poll, settling->started_us))
 		patience_us = backoff_us(
 			CONFIRM_PATIENCE_US, patience_us, settling->retry_count);
 	return poll->all.counts[PROMISE_LOW] > 0 && !poll_is_awaited(poll, patience_us);
@@ -560,9 +614,12 @@ settling_begin_attempt(struct settling *settling)
 	} else if (settling->task.is_replication) {
 		begin_replication(settling);
 	} else if (is_read || err != ERR_OK) {
+		pass_turn(settling, false);
 		settling->stage = STAGE_READING;
 		poll_begin(poll, SETTLE_READ, settling_here(settling),
 			settling_is_lock(settling) ? LOCK_LIFE_MS : 0);
+	} else if (takes_turns(settling) && !key_queue_enter(settling)) {
+		settling->stage = STAGE_QUEUED;
 	} else if (is_out_of_contact(settling, settling->contact_us)) {
 		settling->stage = STAGE_LISTENING;
 		poll_begin(poll, SETTLE_READ, settling_here(settling), 0);
@@ -613,6 +670,7 @@ void
 settlings_init(struct settlings *settlings, struct polls *polls, struct locks *locks)
 {
 	*settlings = (struct settlings){.polls = polls, .locks = locks};
+	table_init(&settlings->queues);
 	heap_init(&settlings->timers);
 }
 
@@ -633,6 +691,7 @@ settlings_fini(struct settlings *settlings)
 		next = LIST_NEXT(it, entry);
 		settling_free(it);
 	}
+	table_fini_values(&settlings->queues);
 	heap_fini(&settlings->timers);
 }
 
@@ -648,8 +707,7 @@ settling_new(struct settlings *settlings, const struct settling_task *task)
 		memcpy(settling->bytes + key.len, value.data, value.len);
 	settling->settlings = settlings;
 	settling->created_us = settling_now_us(settling);
-	if (settling->created_us > CONTACT_US)
-		settling->contact_us = settling->created_us - CONTACT_US;
+	note_start(settling);
 	settling->task = *task;
 	settling->task.view.key = bytes_of(settling->bytes, key.len);
 	settling->task.view.value = bytes_of(settling->bytes + key.len, value.len);

@@ -6,6 +6,7 @@
 #include <sys/queue.h>
 
 #include "base/heap.h"
+#include "base/table.h"
 #include "gossip/settle/locks.h"
 #include "gossip/settle/poll.h"
 #include "gossip/settle/stalls.h"
@@ -37,6 +38,7 @@ struct settlings {
 	struct polls *polls;
 	struct locks *locks;
 	LIST_HEAD(, settling) all;
+	struct table queues; /* see key_queue.h */
 	struct heap timers;
 	struct stalls stalls;
 };

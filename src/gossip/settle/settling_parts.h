@@ -16,12 +16,13 @@
 #include "wire/message.h"
 #include "wire/record.h"
 
-/* An operation and its steps, for lock_sync.h and stalls.h. */
+/* An operation and its steps, for key_queue.h, lock_sync.h and stalls.h. */
 
 #define GIVEN ANSWER_BIT(PROMISE_GIVEN)
 
 enum stage {
 	STAGE_PAUSED,    /* until the next attempt */
+	STAGE_QUEUED,    /* behind other writes of the key; see key_queue.h */
 	STAGE_LISTENING, /* a read that only shows whether the voters can be heard */
 	STAGE_READING,   /* whether this node lacks a version */
 	STAGE_ASKING,    /* for promises */
@@ -35,6 +36,8 @@ enum stage {
 
 struct settling {
 	LIST_ENTRY(settling) entry;
+	struct key_queue *queue; /* NULL if it is in none */
+	TAILQ_ENTRY(settling) queue_entry;
 	struct timer timer;
 	struct settlings *settlings;
 	enum stage stage;
@@ -45,10 +48,12 @@ struct settling {
 	struct version after;  /* what this node had after its last write */
 	struct settled result;
 	uint64_t created_us;
+	uint64_t started_us;   /* the same, or when its turn has begun */
 	uint64_t explained_us; /* when the status last had a reason for its waiting */
 	uint64_t contact_us;   /* it asks only voters that it has heard since */
 	uint64_t began_us;     /* the attempt */
 	uint64_t asked_us;     /* for the promises with which it has written */
+	uint64_t paused_stamp; /* of the key here, at the last pause */
 	size_t attempt_count;
 	size_t retry_count; /* of the confirmations that have failed */
 	size_t catch_up_count;

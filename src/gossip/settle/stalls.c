@@ -28,6 +28,11 @@
 #define REPORT_US (60 * SECOND_US)
 #define BRIEF_REPORT_US (5 * SECOND_US)
 
+/* Timeouts for so long are a stall even if other operations succeed. A series ends when
+ * no operation that begins within the gap after its last timeout times out too. */
+#define SERIES_US (10 * SECOND_US)
+#define SERIES_GAP_US (2 * SECOND_US)
+
 /* A voter is not blamed for a round that has only just begun. */
 #define ROUND_MIN_US (250 * MS_US)
 
@@ -69,7 +74,7 @@ static uint64_t
 waiting_since_us(const struct settling *settling)
 {
 	if (!settling->task.terms.asks_all)
-		return settling->created_us;
+		return settling->started_us;
 	return awaits_voters(&settling->poll) ? settling->poll.began_us
 					      : settling_now_us(settling);
 }
@@ -158,6 +163,30 @@ note_timely(const struct settling *settling)
 			stalls[i].until_us = stalls[i].late_us + BRIEF_REPORT_US;
 }
 
+/* The wait for its turn counts here, as it does for the client. */
+static void
+note_timeout(const struct settling *settling)
+{
+	struct timeouts *series =
+		&settling->settlings->stalls.timeouts[kind_of(settling)];
+	uint64_t now_us = settling_now_us(settling);
+
+	if (now_us - settling->created_us < TIMEOUT_MIN_US ||
+		settling->task.terms.asks_all || is_explained(settling))
+		return;
+	if (series->since_us == 0 ||
+		settling->created_us > series->last_us + SERIES_GAP_US)
+		series->since_us = now_us;
+	series->last_us = now_us;
+}
+
+static bool
+keeps_timing_out(const struct timeouts *series, uint64_t now_us)
+{
+	return series->last_us - series->since_us >= SERIES_US &&
+	       now_us - series->last_us < SERIES_US;
+}
+
 void
 stalls_on_result(struct settling *settling, enum err err)
 {
@@ -165,6 +194,8 @@ stalls_on_result(struct settling *settling, enum err err)
 
 	if (!counts(settling))
 		return;
+	if (err == ERR_TIMEOUT)
+		note_timeout(settling);
 	if (err == ERR_TIMEOUT &&
 		settling_now_us(settling) - since_us >= TIMEOUT_MIN_US)
 		note_late(settling);
@@ -178,11 +209,15 @@ void
 stalls_describe(const struct stalls *stalls, const struct voters *voters,
 	struct quorum_view *view)
 {
+	uint64_t now_us = voters->host->now->mono_us;
+
 	for (size_t kind = 0; kind < OPERATION_KIND_COUNT; kind++) {
 		const struct stall *stall = &stalls->by_kind[kind];
 
-		view->is_stalled[kind] = voters->host->now->mono_us < stall->until_us &&
-					 stall->late_us - stall->since_us >= STALL_US;
+		view->is_stalled[kind] =
+			(now_us < stall->until_us &&
+				stall->late_us - stall->since_us >= STALL_US) ||
+			keeps_timing_out(&stalls->timeouts[kind], now_us);
 		if (!view->is_stalled[kind] || view->is_stranded ||
 			!list_id_equal(stall->list, voters->list.id))
 			continue;

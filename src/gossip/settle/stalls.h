@@ -17,7 +17,8 @@ struct voters;
  *
  * An operation is *late* when it has run for 2.5 s and some round trips, or when it
  * times out after more than half a second. Reads, writes and locks each *stall* when
- * they have been late for about 5 s, with no timely success in between. Waiting for
+ * they have been late for about 5 s, with no timely success in between, or when they
+ * keep timing out for 10 s, whatever else succeeds. Waiting for
  * members beyond a majority of the voters does not count, and a conflict is a result.
  */
 struct stall {
@@ -33,9 +34,16 @@ struct stall {
 	enum voter_delay delays[VOTER_COUNT_MAX]; /* by position in that list */
 };
 
+/* The first and the last of a series. */
+struct timeouts {
+	uint64_t since_us;
+	uint64_t last_us;
+};
+
 /* Begins zeroed. */
 struct stalls {
 	struct stall by_kind[OPERATION_KIND_COUNT];
+	struct timeouts timeouts[OPERATION_KIND_COUNT];
 };
 
 /* To be called a few times a second while an operation runs, and before it ends with
