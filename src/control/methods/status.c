@@ -138,6 +138,7 @@ server_info(struct call *call)
 	reply_uint(reply, "protocol", PROTOCOL);
 	reply_text(reply, "node", figures.status.name);
 	reply_bool(reply, "initialized", figures.status.initialized);
+	reply_bool(reply, "synced", control_is_synced(call->control));
 	reply_time(reply, "started", host->started_ms);
 	reply_bool(reply, "reload_failed", host->reload_has_failed);
 	if (host->credentials != NULL)
