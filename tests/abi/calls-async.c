@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 
-/* Asynchronous calls and watches, and incomplete results. */
+/* Asynchronous calls and watches. */
 #include <stddef.h>
 
 #include "probe.h"
@@ -95,27 +95,6 @@ try_awaited(struct rumor *rumor)
 		sizeof(struct rumor_request));
 }
 
-static void
-try_incomplete(void)
-{
-	const char *responses[] = {
-		"{\"jsonrpc\":\"2.0\",\"id\":1,\"result\":{}}\n",
-		"{\"jsonrpc\":\"2.0\",\"id\":2,\"result\":{\"incomplete\":true}}\n",
-		"{\"jsonrpc\":\"2.0\",\"id\":3,\"result\":{}}\n",
-	};
-	struct rumor *rumor;
-	int fd = open_scripted("", &rumor);
-
-	for (size_t i = 0; i < sizeof(responses) / sizeof(responses[0]); i++) {
-		require(write(fd, responses[i], strlen(responses[i])) > 0, "write");
-		report("list", rumor, call(rumor, "kv.list", "{}"));
-		printf("incomplete: is %d, was %d\n", rumor_is_incomplete(rumor),
-			rumor_was_incomplete(rumor));
-	}
-	rumor_close(rumor);
-	close(fd);
-}
-
 int
 main(void)
 {
@@ -123,7 +102,6 @@ main(void)
 
 	try_async(rumor);
 	try_awaited(rumor);
-	try_incomplete();
 	rumor_close(rumor);
 	return 0;
 }

@@ -24,7 +24,8 @@ try_quorum(struct rumor *rumor)
 	free(version);
 	report("absent", rumor,
 		rumor_quorum_get(rumor, "q", RUMOR_ALL, &value, &len, NULL));
-	printf("incomplete: %d\n", rumor_is_incomplete(rumor));
+	printf("incomplete: is %d, was %d\n", rumor_is_incomplete(rumor),
+		rumor_was_incomplete(rumor));
 }
 
 static void

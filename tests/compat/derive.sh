@@ -45,7 +45,9 @@ options()
 option_probes()
 {
 	echo "2 - ${*:2} --no-such-option --help"
-	options "$@" | awk -v command="${*:2}" '
+	options "$@" | while read -r long rest; do
+		is_removed option "${*:2} $long" || echo "$long $rest"
+	done | awk -v command="${*:2}" '
 		function step(words) { print "0 - " command " " words " --help" }
 		{ argument = $3 == "" ? "" : " 1s"; step($1 argument) }
 		$2 != "-" { step($2 argument) }
@@ -122,6 +124,7 @@ unused_options()
 			*:--help | ?*:--socket | ?*:--timeout) continue ;;
 			esac
 			! is_removed option "$name $long" || continue
+			! is_removed option "$name $command $long" || continue
 			[ "$short" != - ] || short=$long
 			grep -aqE -e " ($long|$short)( |=|$)" "$work/uses" ||
 				echo "$name $command $long"
@@ -134,7 +137,9 @@ unused_params()
 {
 	jq -nr --slurpfile description "$1" '
 		[$description[0].methods[] | .name, "\(.name) \(.params.properties | keys[])"] -
-		[inputs | .method, "\(.method) \(.params // {} | keys[])"] | .[]' "$2"
+		[inputs | .method, "\(.method) \(.params // {} | keys[])"] | .[]' "$2" | while read -r name; do
+		is_removed param "$name" || echo "$name"
+	done
 }
 
 # unseen_errors RELEASE DIRECTORY: the error reasons of rumor-control(7) that no probe has

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 # Prints what the result of rpc.describe in the input refuses although that in $old allows it.
+# $removed is the text of the file "removed".
 
 def types: [.type // empty] | flatten;
 
@@ -30,6 +31,7 @@ INDEX(.methods[]; .name) as $methods
 		(($new.params.required - .params.required)[] | "\(.) is required"),
 		(.params.properties | to_entries[] | . as {$key, $value}
 			| $new.params.properties[$key]
-			| if . == null then "\($key) is gone"
+			| if . == null then select($removed | contains("\nparam \($new.name) \($key)\n") | not)
+				| "\($key) is gone"
 			else narrowed($value) | "\($key) was \($value), is \(.)" end)
 	end)

@@ -372,6 +372,27 @@ START_TEST(nothing_outside_is_touched)
 }
 END_TEST
 
+START_TEST(a_ledger_of_0_7_gets_the_strictest_of_its_sources)
+{
+	static const char *const cases[][2] = {
+		{"state \n1 d/\nstate aa\n2 d/f\n", "aa"},
+		{"state aa+\n1 e\nstate aa\n2 f\nstate aa+\n3 g\n", "aa"},
+		{"state aa\n1 kept\nstate bb\n2 new\nstate bb\n",
+			LEDGER_SOURCE_UNKNOWN},
+	};
+
+	for (size_t i = 0; i < countof(cases); i++) {
+		write_file("in/" LEDGER_NAME, cases[i][0]);
+		reopen();
+		ck_assert_str_eq(applier_ledger(applier)->source, cases[i][1]);
+		ledger_set_source(applier_ledger(applier), "cc");
+		ck_assert(ledger_flush(applier_ledger(applier)));
+		reopen();
+		ck_assert_str_eq(applier_ledger(applier)->source, "cc");
+	}
+}
+END_TEST
+
 START_TEST(what_others_have_made_stays_unless_it_is_equal)
 {
 	write_file("in/equal", "1");
@@ -837,6 +858,7 @@ main(void)
 	tcase_add_test(tcase, files_are_created_replaced_and_removed);
 	tcase_add_test(tcase, a_directory_wins_over_a_file_of_its_name);
 	tcase_add_test(tcase, nothing_outside_is_touched);
+	tcase_add_test(tcase, a_ledger_of_0_7_gets_the_strictest_of_its_sources);
 	tcase_add_test(tcase, what_others_have_made_stays_unless_it_is_equal);
 	tcase_add_test(tcase, a_strict_applier_writes_all_files_or_none);
 	tcase_add_test(tcase, repairs_back_off_if_the_files_never_stay);
