@@ -584,15 +584,16 @@ judge_rules(struct verdict *verdict, const struct figures *figures, enum reason 
 		const struct control_rule *rule = &rules->items[i];
 
 		count += rule->denies == denies && rule->whom != RULE_FOR_ALL &&
-			 rule->id == RULE_ID_NONE;
+			 rule->id == RULE_ID_NONE && !rule->is_builtin;
 	}
 	if (count == 0)
 		return;
 	say(verdict, reason,
-		"control.rules has %zu %s%s without effect, for a user or group that "
+		"control.rules has %zu %s%s %s, for a user or group that "
 		"was unknown when the rules were loaded: create it or correct the name "
 		"(see the log), then %s",
 		count, denies ? "denial" : "grant", count > 1 ? "s" : "",
+		denies ? "applied to all users" : "without effect",
 		figures->disk.path != NULL ? "run rumor reload" : "restart rumord");
 }
 

@@ -671,8 +671,8 @@ START_TEST(timestamps_that_lead_are_a_note_with_its_end)
 }
 END_TEST
 
-#define UNKNOWN_NAME                                                                 \
-	" without effect, for a user or group that was unknown when the rules were " \
+#define UNKNOWN_NAME                                                  \
+	", for a user or group that was unknown when the rules were " \
 	"loaded: create it or correct the name (see the log), then "
 
 START_TEST(a_denial_for_an_unknown_name_is_a_problem)
@@ -689,7 +689,8 @@ START_TEST(a_denial_for_an_unknown_name_is_a_problem)
 	expect_nothing();
 	figures.control.settings.rules.count = 4;
 	expect(REASON_IGNORED_DENIAL,
-		"control.rules has 2 denials" UNKNOWN_NAME "run rumor reload");
+		"control.rules has 2 denials applied to all users" UNKNOWN_NAME
+		"run rumor reload");
 	ck_assert(!verdict.is_ok);
 }
 END_TEST
@@ -703,7 +704,8 @@ START_TEST(a_grant_for_an_unknown_name_is_a_note)
 	/* A daemon without storage cannot reload. */
 	figures.disk.path = NULL;
 	expect(REASON_IGNORED_GRANT,
-		"control.rules has 1 grant" UNKNOWN_NAME "restart rumord");
+		"control.rules has 1 grant without effect" UNKNOWN_NAME
+		"restart rumord");
 	ck_assert(verdict.is_ok);
 }
 END_TEST
