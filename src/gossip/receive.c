@@ -433,6 +433,8 @@ on_give(struct node *node, const struct arrival *arrival, const struct message *
 	const struct record_view *view = &message->record.view;
 	struct source source = source_of(arrival, message);
 
+	if (death_review_ignores(&node->store, view))
+		return;
 	source.streamed = true;
 	if (merge_record(&node->merge, view, store_hash(&node->store, view), &source,
 		    node->now) == STORE_OBSOLETE &&
