@@ -13,6 +13,7 @@
 #include "gossip/broadcast/missing.h"
 #include "gossip/broadcast/source.h"
 #include "gossip/broadcast/stripes.h"
+#include "gossip/membership/death_review.h"
 #include "gossip/membership/distance.h"
 #include "gossip/membership/loss.h"
 #include "gossip/membership/mass_join.h"
