@@ -204,7 +204,7 @@ conf_assign(struct conf *conf, const struct conf_key *key, const char *text, boo
 	const char *origin)
 {
 	char reason[CONF_REASON_SIZE] = "cannot append with `+=`: not a list";
-	size_t rule_count = conf->control.rules.count;
+	size_t rule_count = rules_count_configured(&conf->control.rules);
 	struct conf_source *source;
 	char *value;
 
@@ -307,7 +307,28 @@ check_advertise(struct conf *conf)
 }
 
 /* The daemon can start without them: other hosts may have them, and they can be created
- * later. */
+ * later. A reload need not impose such a denial on all users. */
+static void
+report_unknown_subject(
+	struct conf *conf, const struct control_rule *rule, const char *origin)
+{
+	const char *kind = rule->whom == RULE_FOR_USER ? "user" : "group";
+
+	if (rule->denies && conf->is_for_reload)
+		conf_tell(conf, LOG_ERR,
+			"%s: control.rules: `%.80s`: no such %s on this host; create "
+			"it, or correct the rule",
+			origin, rule->text, kind);
+	else
+		conf_tell(conf, LOG_WARNING,
+			"%s: warning: control.rules: `%.80s` %s: no such %s on this "
+			"host",
+			origin, rule->text,
+			rule->denies ? "applies to all users, and fails a reload"
+				     : "has no effect",
+			kind);
+}
+
 static void
 find_users_and_groups(struct conf *conf)
 {
@@ -316,13 +337,23 @@ find_users_and_groups(struct conf *conf)
 
 	for (size_t i = 0; i < rules->count; i++)
 		if (rule_resolve(&rules->items[i]) != ERR_OK)
-			conf_tell(conf, LOG_WARNING,
-				"%s: warning: control.rules: `%.80s` has no effect: no "
-				"such %s on this host",
-				conf->rule_sources[first + i].origin,
-				rules->items[i].text,
-				rules->items[i].whom == RULE_FOR_USER ? "user"
-								      : "group");
+			report_unknown_subject(conf, &rules->items[i],
+				conf->rule_sources[first + i].origin);
+}
+
+static void
+find_displaced_rules(struct conf *conf)
+{
+	size_t cursor = 0;
+	const char *text;
+
+	while ((text = rules_next_displaced(&conf->control, &cursor)) != nullptr)
+		conf_tell(conf, LOG_WARNING,
+			"%s: warning: control.rules replaces the default rule `%s`; "
+			"add "
+			"it, or another rule for `%.*s`",
+			conf_origin(conf, conf_key_find("control.rules")), text,
+			(int)strcspn(text, " "), text);
 }
 
 static void
@@ -348,8 +379,13 @@ conf_check(struct conf *conf)
 	if (!conf->has_error) {
 		find_contradictions(conf);
 		check_advertise(conf);
+		/* An earlier check has added the built-in rules. */
+		conf->control.rules.count =
+			rules_count_configured(&conf->control.rules);
 		find_dropped_rules(conf);
 		find_users_and_groups(conf);
+		find_displaced_rules(conf);
+		rules_add_builtin(&conf->control);
 	}
 	return conf->has_error ? ERR_INVALID : ERR_OK;
 }

@@ -1,13 +1,17 @@
 /* SPDX-License-Identifier: MIT */
 #include "conf/rule.h"
 
+#include <assert.h>
 #include <grp.h>
 #include <pwd.h>
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/bytes.h"
+#include "base/mem.h"
 #include "conf/value.h"
 #include "gossip/settings.h"
 
@@ -15,6 +19,18 @@
 #define NAME_SIZE 256
 
 #define FORM "WHO RIGHT [PREFIX], such as `user:alice write app/`"
+
+#define DAEMON_USER "rumord"
+
+static const char *const permanent_rules[] = {
+	"group:rumord-read read",
+	"group:rumord-write write",
+};
+
+static const char *const default_rules[] = {
+	"group:rumord admin",
+	"all read service/",
+};
 
 /* Reads the word at `*at`, and moves that to what follows it. */
 static struct bytes
@@ -132,6 +148,103 @@ rule_resolve(struct control_rule *rule)
 		rule->id = group != NULL ? group->gr_gid : RULE_ID_NONE;
 	}
 	return rule->id != RULE_ID_NONE ? ERR_OK : ERR_NOT_FOUND;
+}
+
+/* --- built-in rules --- */
+
+static bool
+is_private(const struct control_settings *settings)
+{
+	const struct passwd *user;
+
+	if (settings->read_only_path[0] != '\0' || geteuid() == 0)
+		return false;
+	user = getpwnam(DAEMON_USER);
+	return user == nullptr || user->pw_uid != geteuid();
+}
+
+static struct control_rule
+builtin_rule(const char *text)
+{
+	char reason[CONF_REASON_SIZE];
+	struct control_rule rule;
+	enum err err = rule_parse(text, &rule, reason);
+
+	assert(err == ERR_OK);
+	/* A container may lack the groups. */
+	(void)rule_resolve(&rule);
+	rule.is_builtin = true;
+	return rule;
+}
+
+/* A daemon without the socket for all users is not meant for them. */
+static bool
+is_offered(const struct control_settings *settings, const struct control_rule *rule)
+{
+	return rule->whom != RULE_FOR_ALL || settings->read_only_path[0] != '\0';
+}
+
+static void
+append(struct control_rules *rules, struct control_rule rule)
+{
+	rules->items = mem_resize(rules->items, rules->count + 1, sizeof(rule));
+	rules->items[rules->count++] = rule;
+}
+
+void
+rules_add_builtin(struct control_settings *settings)
+{
+	struct control_rules *rules = &settings->rules;
+	bool has_defaults = rules->count == 0;
+
+	if (is_private(settings))
+		return;
+	for (size_t i = 0; i < countof(permanent_rules); i++)
+		append(rules, builtin_rule(permanent_rules[i]));
+	for (size_t i = 0; i < countof(default_rules) && has_defaults; i++) {
+		struct control_rule rule = builtin_rule(default_rules[i]);
+
+		if (is_offered(settings, &rule))
+			append(rules, rule);
+	}
+}
+
+static bool
+names_subject(const struct control_rules *rules, const struct control_rule *rule)
+{
+	for (size_t i = 0; i < rules->count; i++)
+		if (rules->items[i].whom == rule->whom &&
+			rules->items[i].id == rule->id)
+			return true;
+	return false;
+}
+
+const char *
+rules_next_displaced(const struct control_settings *settings, size_t *cursor)
+{
+	if (settings->rules.count == 0 || is_private(settings))
+		return nullptr;
+	while (*cursor < countof(default_rules)) {
+		struct control_rule rule = builtin_rule(default_rules[(*cursor)++]);
+		bool has_subject = rule.whom == RULE_FOR_ALL || rule.id != RULE_ID_NONE;
+
+		if (has_subject && is_offered(settings, &rule) &&
+			!names_subject(&settings->rules, &rule))
+			return rule.text;
+	}
+	return nullptr;
+}
+
+/* --- lists --- */
+
+size_t
+rules_count_configured(const struct control_rules *rules)
+{
+	size_t count = rules->count;
+
+	while (count > 0 && rules->items[count - 1].is_builtin)
+		count--;
+	return count;
 }
 
 static bool

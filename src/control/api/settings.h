@@ -22,7 +22,8 @@ enum rule_for {
 
 #define RULE_ID_NONE UINT32_MAX
 
-/* One rule of control.rules. Unless it denies, it allows ACCESS_STATUS as well. */
+/* One access rule. Unless it denies, it allows ACCESS_STATUS as well. For an unknown
+ * user or group, a grant applies to nobody, and a denial to all. */
 struct control_rule {
 	const char *text; /* as it was written */
 	enum rule_for whom;
@@ -34,7 +35,7 @@ struct control_rule {
 };
 
 /* A caller may do what a rule allows and none denies; see control/call/access.h.
- * Without rules, whoever can open a socket may use all of its methods. */
+ * Root and the daemon's user may do everything. The built-in rules come last. */
 struct control_rules {
 	struct control_rule *items;
 	size_t count;

@@ -44,14 +44,16 @@ suggested_prefix(struct bytes keys)
 #define RULES_LEN_MAX 96
 #define RULES_SIZE (RULES_LEN_MAX + 32)
 
-/* Writes the rules that are about the caller, as many as fit in whole. */
+/* Writes the configured rules that are about the caller, as many as fit in whole. */
 static void
 list_rules(const struct caller *caller, char text[RULES_SIZE])
 {
-	size_t count = caller->rule_count;
+	size_t count = 0;
 	size_t len = 0;
 	size_t i = 0;
 
+	while (count < caller->rule_count && !caller->rules[count]->is_builtin)
+		count++;
 	for (; i < count; i++) {
 		size_t added = (size_t)snprintf(text + len, RULES_SIZE - len,
 			"%s\"%s\"", i == 0 ? "only " : ", ", caller->rules[i]->text);
@@ -69,21 +71,66 @@ list_rules(const struct caller *caller, char text[RULES_SIZE])
 		snprintf(text + len, RULES_SIZE - len, " and %zu more", count - i);
 }
 
+/* Returns the built-in rule of the least group that has the access, or NULL. */
+static const struct control_rule *
+find_group_rule(const struct control_rules *rules, enum access access)
+{
+	const struct control_rule *least = nullptr;
+
+	for (size_t i = 0; i < rules->count; i++) {
+		const struct control_rule *rule = &rules->items[i];
+
+		if (rule->is_builtin && rule->whom == RULE_FOR_GROUP &&
+			rule->access >= access &&
+			(least == nullptr || rule->access < least->access))
+			least = rule;
+	}
+	return least;
+}
+
+#define ADVICE_SIZE 128
+
+/* Writes how to get the access to all keys without a new rule. */
+static void
+advise(const struct call *call, enum access access, char text[ADVICE_SIZE])
+{
+	const struct control_rule *rule =
+		find_group_rule(&call->control->settings.rules, access);
+	const char *name;
+
+	if (rule == nullptr) {
+		snprintf(text, ADVICE_SIZE, "use sudo");
+		return;
+	}
+	name = strchr(rule->text, ':') + 1;
+	snprintf(text, ADVICE_SIZE, "use sudo, or join the group %.*s%s",
+		(int)strcspn(name, " "), name,
+		rule->id == RULE_ID_NONE ? " (create it, then run rumor reload)" : "");
+}
+
+/* A rule is suggested only where there are some, since the first one would displace the
+ * defaults. */
 static enum err
 deny(struct call *call, enum access access, struct bytes keys)
 {
-	const struct caller *caller = call->caller;
+	const struct control_rules *all = &call->control->settings.rules;
+	uintmax_t uid = call->caller->uid;
 	struct bytes prefix = suggested_prefix(keys);
+	char advice[ADVICE_SIZE];
 	char rules[RULES_SIZE];
 
-	list_rules(caller, rules);
+	advise(call, access, advice);
+	if (all->count > 0 && all->items[0].is_builtin)
+		return failure_set(&call->failure, ERR_DENIED,
+			"%s is denied to user %ju; %s", call->method->name, uid,
+			advice);
+	list_rules(call->caller, rules);
 	return failure_set(&call->failure, ERR_DENIED,
 		"%s requires a rule like \"user:%ju %s%s%.*s\" in control.rules, which "
-		"has %s for user %ju",
-		call->method->name, (uintmax_t)caller->uid, access_name(access),
-		prefix.len > 0 ? " " : "", (int)(prefix.len < 60 ? prefix.len : 60),
-		prefix.len > 0 ? (const char *)prefix.data : "", rules,
-		(uintmax_t)caller->uid);
+		"has %s for user %ju; otherwise %s",
+		call->method->name, uid, access_name(access), prefix.len > 0 ? " " : "",
+		(int)(prefix.len < 60 ? prefix.len : 60),
+		prefix.len > 0 ? (const char *)prefix.data : "", rules, uid, advice);
 }
 
 /* Whether the caller can ask for fewer keys. */
@@ -98,12 +145,15 @@ takes_prefix(const struct method *method)
 
 /* The caller may have some of the keys, but not all that were asked for. */
 static enum err
-deny_rest(struct call *call, const struct control_rule *rule)
+deny_rest(struct call *call, enum access access, const struct control_rule *rule)
 {
+	char advice[ADVICE_SIZE];
+
+	advise(call, access, advice);
 	return failure_set(&call->failure, ERR_DENIED,
 		"the rule \"%.80s\" does not cover all of these keys; use the prefix "
-		"\"%.80s\"",
-		rule->text, rule->prefix);
+		"\"%.80s\"; otherwise %s",
+		rule->text, rule->prefix, advice);
 }
 
 /* --- checking --- */
@@ -156,8 +206,11 @@ check_denial(struct call *call, enum access access, const struct control_rule *d
 			return ERR_OK;
 	}
 	return failure_set(&call->failure, ERR_DENIED,
-		"%s is denied to user %ju by the rule \"%.120s\" in control.rules%s",
+		"%s is denied to user %ju by the rule \"%.120s\" in control.rules%s%s",
 		call->method->name, (uintmax_t)caller->uid, denial->text,
+		denial->whom != RULE_FOR_ALL && denial->id == RULE_ID_NONE
+			? ", which applies to all because its name is unknown"
+			: "",
 		call->args.key.data == NULL && takes_prefix(call->method)
 			? "; use a prefix that does not include these keys"
 			: "");
@@ -226,11 +279,12 @@ check_keys(struct call *call, enum access access, struct bytes keys, enum extent
 			continue;
 		if (bytes_has_prefix(keys, prefix))
 			return check_denials(call, access, keys, extent);
-		if (narrower == NULL && takes_prefix(call->method) &&
-			bytes_has_prefix(prefix, keys))
+		if (narrower == NULL && !rule->is_builtin &&
+			takes_prefix(call->method) && bytes_has_prefix(prefix, keys))
 			narrower = rule;
 	}
-	return narrower != NULL ? deny_rest(call, narrower) : deny(call, access, keys);
+	return narrower != NULL ? deny_rest(call, access, narrower)
+				: deny(call, access, keys);
 }
 
 static enum err

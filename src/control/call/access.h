@@ -25,7 +25,7 @@ enum access access_required(
 	const struct control_settings *settings, const struct method *method);
 
 /* To be called when the params are read, before the method runs. ERR_DENIED with a text
- * that says which rule is missing. */
+ * that says which group or rule is missing. */
 enum err access_check(struct call *call);
 
 /* Writes what the caller may do as the members "access" and "denied". */

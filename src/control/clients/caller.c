@@ -42,8 +42,9 @@ concerns(const struct control_rule *rule, const struct ucred *peer,
 {
 	if (rule->whom == RULE_FOR_ALL)
 		return true;
+	/* The caller may be the one whose name was misspelled or not found. */
 	if (rule->id == RULE_ID_NONE)
-		return false;
+		return rule->denies;
 	if (rule->whom == RULE_FOR_USER)
 		return rule->id == peer->uid;
 	for (size_t i = 0; i < groups->count; i++)
@@ -98,8 +99,7 @@ caller_init(struct caller *caller, int fd, const struct control_settings *settin
 	*caller = (struct caller){
 		.uid = peer.uid,
 		.pid = peer.pid,
-		.may_all = peer.uid == 0 || peer.uid == geteuid() ||
-			   settings->rules.count == 0,
+		.may_all = peer.uid == 0 || peer.uid == geteuid(),
 	};
 	if (settings->audits)
 		read_program(caller);

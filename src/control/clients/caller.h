@@ -19,7 +19,7 @@ struct caller {
 	uid_t uid;
 	pid_t pid;
 	char program[CALLER_PROGRAM_SIZE]; /* "" when it is not known */
-	bool may_all; /* root, the user of the daemon, and everybody without rules */
+	bool may_all;                      /* root, and the user of the daemon */
 	size_t rule_count;
 	const struct control_rule *
 		*rules; /* of the settings, which outlive the caller */

@@ -3,6 +3,7 @@
 
 #include <check.h>
 #include <stdio.h>
+#include <string.h>
 #include <syslog.h>
 
 struct conf *conf;
@@ -41,13 +42,16 @@ set(const char *assignment)
 void
 assert_message_list(const char *const *wanted)
 {
-	size_t count = 0;
+	for (size_t i = 0; i < conf->message_count; i++) {
+		const char *text = conf->messages[i].text;
 
-	for (; wanted[count] != NULL; count++) {
-		ck_assert_uint_gt(conf->message_count, count);
-		ck_assert_str_eq(conf->messages[count].text, wanted[count]);
+		/* Only a host that has this group gives the warning. */
+		if (strstr(text, "default rule `group:rumord admin`") != nullptr)
+			continue;
+		ck_assert_pstr_eq(text, *wanted);
+		wanted++;
 	}
-	ck_assert_uint_eq(conf->message_count, count);
+	ck_assert_pstr_eq(*wanted, nullptr);
 }
 
 void

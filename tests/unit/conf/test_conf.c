@@ -8,6 +8,7 @@
 
 #include "base/now.h"
 #include "conf/load.h"
+#include "conf/rule.h"
 #include "conf_fixture.h"
 
 #define DAY_MS (24 * 3600 * SECOND_MS)
@@ -72,10 +73,10 @@ START_TEST(durations_are_kept_in_the_unit_of_their_field)
 	ck_assert_uint_eq(conf->settings.probe_interval_us, 20 * MS_US);
 	ck_assert(set("failure.probe_interval=10min"));
 	ck_assert_uint_eq(conf->settings.probe_interval_us, 600 * SECOND_US);
-	ck_assert(set("limits.tombstone_life=2d"));
-	ck_assert_uint_eq(conf->settings.tombstone_life_ms, 2 * DAY_MS);
-	ck_assert(set("limits.tombstone_life=90s"));
-	ck_assert_uint_eq(conf->settings.tombstone_life_ms, 90 * SECOND_MS);
+	ck_assert(set("failure.forget_after=2d"));
+	ck_assert_uint_eq(conf->settings.forget_after_ms, 2 * DAY_MS);
+	ck_assert(set("failure.forget_after=90s"));
+	ck_assert_uint_eq(conf->settings.forget_after_ms, 90 * SECOND_MS);
 }
 END_TEST
 
@@ -252,8 +253,8 @@ START_TEST(rules_have_someone_a_right_and_perhaps_a_prefix)
 	const struct control_rules *rules = &conf->control.rules;
 
 	ck_assert(set("control.rules=user:0 write app/, group:7 admin ,all  read  ab"));
-	ck_assert_int_eq(conf_check(conf), ERR_OK);
 	ck_assert_uint_eq(rules->count, 3);
+	ck_assert_int_eq(conf_check(conf), ERR_OK);
 	ck_assert_int_eq(rules->items[0].whom, RULE_FOR_USER);
 	ck_assert_uint_eq(rules->items[0].id, 0);
 	ck_assert_int_eq(rules->items[0].access, ACCESS_WRITE);
@@ -270,7 +271,7 @@ END_TEST
 
 START_TEST(users_and_groups_are_found_by_name)
 {
-	ck_assert(set("control.rules=user:root read, group:root read"));
+	ck_assert(set("control.rules=user:root read, group:root read, all deny"));
 	ck_assert_int_eq(conf_check(conf), ERR_OK);
 	ck_assert_uint_eq(conf->control.rules.items[0].id, 0);
 	ck_assert_uint_eq(conf->control.rules.items[1].id, 0);
@@ -280,8 +281,8 @@ END_TEST
 
 START_TEST(a_rule_for_nobody_is_told)
 {
-	ck_assert(
-		set("control.rules=user:no-such-user read, group:no-such-group read"));
+	ck_assert(set("control.rules=user:no-such-user read, group:no-such-group read, "
+		      "all deny"));
 	ck_assert_int_eq(conf_check(conf), ERR_OK);
 	ck_assert_uint_eq(conf->control.rules.items[0].id, RULE_ID_NONE);
 	assert_messages("command line: warning: control.rules: `user:no-such-user "
@@ -296,8 +297,43 @@ START_TEST(a_rule_for_nobody_is_reported_with_its_own_line)
 	conf_read(conf, "a",
 		"control {\nrules += 'user:no-such-user deny'\nrules += 'all read' }");
 	ck_assert_int_eq(conf_check(conf), ERR_OK);
-	assert_messages("a:2: warning: control.rules: `user:no-such-user deny` has no "
-			"effect: no such user on this host");
+	assert_messages("a:2: warning: control.rules: `user:no-such-user deny` applies "
+			"to all users, and fails a reload: no such user on this host");
+}
+END_TEST
+
+START_TEST(a_denial_for_an_unknown_name_fails_a_reload)
+{
+	conf->is_for_reload = true;
+	ck_assert(set("control.rules=all read, group:no-such-group deny a/"));
+	ck_assert_int_eq(conf_check(conf), ERR_INVALID);
+	assert_messages("command line: control.rules: `group:no-such-group deny a/`: "
+			"no such group on this host; create it, or correct the rule");
+}
+END_TEST
+
+START_TEST(a_grant_for_an_unknown_name_does_not)
+{
+	conf->is_for_reload = true;
+	ck_assert(set("control.rules=group:no-such-group read"));
+	ck_assert_int_eq(conf_check(conf), ERR_OK);
+}
+END_TEST
+
+START_TEST(a_displaced_default_rule_is_a_warning)
+{
+	ck_assert(set("control.rules=user:0 read"));
+	ck_assert_int_eq(conf_check(conf), ERR_OK);
+	assert_messages("command line: warning: control.rules replaces the default "
+			"rule `all read service/`; add it, or another rule for `all`");
+}
+END_TEST
+
+START_TEST(nothing_is_open_to_all_without_a_read_only_socket)
+{
+	ck_assert(set("control.read_only_socket="));
+	ck_assert_int_eq(conf_check(conf), ERR_OK);
+	ck_assert(!rules_contain(&conf->control.rules, "all read service/"));
 }
 END_TEST
 
@@ -381,6 +417,10 @@ main(void)
 	tcase_add_test(tcase, users_and_groups_are_found_by_name);
 	tcase_add_test(tcase, a_rule_for_nobody_is_told);
 	tcase_add_test(tcase, a_rule_for_nobody_is_reported_with_its_own_line);
+	tcase_add_test(tcase, a_denial_for_an_unknown_name_fails_a_reload);
+	tcase_add_test(tcase, a_grant_for_an_unknown_name_does_not);
+	tcase_add_test(tcase, a_displaced_default_rule_is_a_warning);
+	tcase_add_test(tcase, nothing_is_open_to_all_without_a_read_only_socket);
 	tcase_add_loop_test(
 		tcase, a_dropped_rule_is_a_warning, 0, countof(later_rules));
 	tcase_add_test(tcase, an_audit_needs_its_level);

@@ -17,6 +17,11 @@
 #define STAFF 2000
 #define OPS 3000
 
+/* The built-in groups. */
+#define READERS (4000 + ACCESS_READ)
+#define WRITERS (4000 + ACCESS_WRITE)
+#define ADMINS (4000 + ACCESS_ADMIN)
+
 /* --- who calls --- */
 
 /* What the kernel says of the other end of each connection. */
@@ -74,6 +79,12 @@ open_world(const char *rules)
 	conf_assign(
 		conf, conf_key_find("history.access"), history_access, false, "test");
 	ck_assert_int_eq(conf_check(conf), ERR_OK);
+	for (size_t i = 0; i < conf->control.rules.count; i++) {
+		struct control_rule *rule = &conf->control.rules.items[i];
+
+		if (rule->is_builtin && rule->whom == RULE_FOR_GROUP)
+			rule->id = 4000 + (uint32_t)rule->access;
+	}
 	world_init(&world);
 	world.settings.rules = conf->control.rules;
 	world.settings.history_needs_write = conf->control.history_needs_write;
@@ -106,9 +117,29 @@ static const struct {
 	const char *params;
 	int code;
 } cases[] = {
-	/* Without rules the files of the sockets decide. */
-	{"", "kv.set", "{\"key\":\"x\",\"value\":\"\"}", 0},
-	{"", "member.leave", "{}", 0},
+	/* By default, only the members, the status and the services are open. */
+	{"", "member.list", "{}", 0},
+	{"", "cluster.status", "{}", 0},
+	{"", "kv.list", "{\"prefix\":\"service/\"}", 0},
+	{"", "kv.list", "{\"prefix\":\"service\"}", 6},
+	{"", "kv.list", "{\"prefix\":[\"service/\",\"app/\"]}", 6},
+	{"", "kv.list", "{\"keys_only\":true}", 6},
+	{"", "kv.list", "{\"fact\":\"load\"}", 6},
+	{"", "kv.get", "{\"key\":\"app/a\"}", 6},
+	{"", "kv.reach", "{\"key\":\"app/a\"}", 6},
+	{"", "kv.watch", "{\"changes_only\":true}", 6},
+	{"", "cluster.wait", "{\"key\":\"app/a\",\"value\":\"1\"}", 6},
+	{"", "cluster.wait", "{\"key\":\"service/a\",\"gone\":\"app/a\"}", 6},
+	{"", "cluster.diff", "{\"node\":\"web2\"}", 6},
+	{"", "kv.set", "{\"key\":\"service/a\",\"value\":\"\"}", 6},
+	{"", "member.leave", "{}", 6},
+
+	/* A denial for an unknown name applies to all, and keeps its rank. */
+	{"all read, user:no-such-user deny db/", "kv.get", "{\"key\":\"db/a\"}", 6},
+	{"all read, user:no-such-user deny db/", "kv.get", "{\"key\":\"app/a\"}", 0},
+	{"all read, group:no-such-group deny db/", "kv.get", "{\"key\":\"db/a\"}", 6},
+	{"group:2000 read db/, user:no-such-user deny db/", "kv.get",
+		"{\"key\":\"db/a\"}", 6},
 
 	/* A key has to begin with the prefix. */
 	{"user:1001 read app/", "kv.get", "{\"key\":\"app/a\"}", 0},
@@ -234,6 +265,46 @@ START_TEST(a_method_needs_a_rule_for_its_keys)
 }
 END_TEST
 
+static const struct {
+	const char *rules;
+	gid_t group;
+	int level; /* how many of status, read, write and admin it has */
+} group_cases[] = {
+	{"", STAFF, 1},
+	{"", READERS, 2},
+	{"", WRITERS, 3},
+	{"", ADMINS, 4},
+
+	/* Configured rules displace the defaults, but not the other two groups. */
+	{"user:1002 read", STAFF, 0},
+	{"user:1002 read", ADMINS, 0},
+	{"user:1002 read", READERS, 2},
+	{"user:1002 read", WRITERS, 3},
+	{"all deny", WRITERS, 3},
+
+	/* Denials apply to those too. */
+	{"all deny app/", WRITERS, 1},
+	{"user:1001 deny-write", WRITERS, 2},
+};
+
+START_TEST(the_groups_have_their_access)
+{
+	static const char *const calls[][2] = {
+		{"member.list", "{}"},
+		{"kv.get", "{\"key\":\"app/a\"}"},
+		{"kv.delete", "{\"key\":\"app/a\"}"},
+		{"cluster.invite", "{}"},
+	};
+
+	peer.gid = group_cases[_i].group;
+	open_world(group_cases[_i].rules);
+	for (int i = 0; i < (int)countof(calls); i++)
+		ck_assert_int_eq(world_code(&world, calls[i][0], calls[i][1]),
+			i < group_cases[_i].level ? 0 : 6);
+	close_world();
+}
+END_TEST
+
 START_TEST(a_supplementary_group_counts)
 {
 	group_count = 2;
@@ -303,7 +374,6 @@ static const struct {
 	bool is_allowed;
 } history_cases[] = {
 	{"read", "all read", true},
-	{"write", "", true},
 	{"write", "all read", false},
 	{"write", "all read, user:1001 write db/", false},
 	{"write", "all read, user:1001 write app/", true},
@@ -383,48 +453,66 @@ END_TEST
 
 /* --- what is said --- */
 
+#define OR_ADMIN "; otherwise use sudo"
+#define OR_WRITE OR_ADMIN ", or join the group rumord-write"
+#define OR_READ OR_ADMIN ", or join the group rumord-read"
+
 static const struct {
 	const char *rules;
 	const char *method;
 	const char *params;
 	const char *text;
 } texts[] = {
+	{"", "kv.list", "{}",
+		"kv.list is denied to user 1001; use sudo, or join the group "
+		"rumord-read"},
+	{"", "kv.delete", "{\"key\":\"a\"}",
+		"kv.delete is denied to user 1001; use sudo, or join the group "
+		"rumord-write"},
+	{"", "member.leave", "{}",
+		"member.leave is denied to user 1001; use sudo, or join the group "
+		"rumord"},
+	{"all read, user:no-such-user deny", "kv.get", "{\"key\":\"a\"}",
+		"kv.get is denied to user 1001 by the rule \"user:no-such-user deny\" "
+		"in control.rules, which applies to all because its name is unknown"},
 	{"user:1002 read", "kv.get", "{\"key\":\"app/a/b\"}",
 		"kv.get requires a rule like \"user:1001 read app/\" in control.rules, "
-		"which has none for user 1001"},
+		"which has none for user 1001" OR_READ},
 	{"user:1001 read app/", "kv.set", "{\"key\":\"app/a\",\"value\":\"\"}",
 		"kv.set requires a rule like \"user:1001 write app/\" in "
-		"control.rules, which has only \"user:1001 read app/\" for user 1001"},
+		"control.rules, which has only \"user:1001 read app/\" for user "
+		"1001" OR_WRITE},
 	{"all write", "member.leave", "{}",
 		"member.leave requires a rule like \"user:1001 admin\" in "
-		"control.rules, which has only \"all write\" for user 1001"},
+		"control.rules, which has only \"all write\" for user 1001" OR_ADMIN},
 	{"all write", "keys.add", "{\"key\":\"2 secret\"}",
 		"keys.add requires a rule like \"user:1001 admin\" in control.rules, "
-		"which has only \"all write\" for user 1001"},
+		"which has only \"all write\" for user 1001" OR_ADMIN},
 	{"all read app/, group:2000 read db/", "kv.get", "{\"key\":\"x\"}",
 		"kv.get requires a rule like \"user:1001 read x\" in control.rules, "
 		"which has only \"all read app/\", \"group:2000 read db/\" for user "
-		"1001"},
+		"1001" OR_READ},
 	{"all read applications/production/, all read applications/staging/, "
 	 "all read applications/testing/, all read db/",
 		"kv.get", "{\"key\":\"x\"}",
 		"kv.get requires a rule like \"user:1001 read x\" in control.rules, "
 		"which has only \"all read applications/production/\", "
-		"\"all read applications/staging/\" and 2 more for user 1001"},
+		"\"all read applications/staging/\" and 2 more for user 1001" OR_READ},
 	{"all read applications/production/europe/frankfurt/payments/"
 	 "database/replicas/credentials/read-only/",
 		"kv.get", "{\"key\":\"x\"}",
 		"kv.get requires a rule like \"user:1001 read x\" in control.rules, "
-		"which has 1 other rule for user 1001"},
+		"which has 1 other rule for user 1001" OR_READ},
 	{"all read app/", "kv.list", "{}",
 		"the rule \"all read app/\" does not cover all of these keys; use the "
-		"prefix \"app/\""},
+		"prefix \"app/\"" OR_READ},
 	{"all read app/", "cluster.diff", "{\"node\":\"web2\"}",
 		"cluster.diff requires a rule like \"user:1001 read\" in "
-		"control.rules, which has only \"all read app/\" for user 1001"},
+		"control.rules, which has only \"all read app/\" for user "
+		"1001" OR_READ},
 	{"user:1002 read", "kv.get", "{\"key\":\"\\u001b[2J\"}",
 		"kv.get requires a rule like \"user:1001 read\" in control.rules, "
-		"which has none for user 1001"},
+		"which has none for user 1001" OR_READ},
 };
 
 START_TEST(who_is_denied_learns_what_to_write)
@@ -463,8 +551,11 @@ expect_access(const char *rules, bool is_read_only, const char *wanted)
 
 START_TEST(callers_are_told_what_they_may_do)
 {
-	expect_access("", false, "[{\"access\":\"admin\",\"prefix\":\"\"}]");
-	expect_access("", true, "[{\"access\":\"read\",\"prefix\":\"\"}]");
+	expect_access("", false, "[{\"access\":\"read\",\"prefix\":\"service/\"}]");
+	expect_access(
+		"user:1001 admin", false, "[{\"access\":\"admin\",\"prefix\":\"\"}]");
+	expect_access(
+		"user:1001 admin", true, "[{\"access\":\"read\",\"prefix\":\"\"}]");
 	expect_access("all read, user:1002 admin, user:1001 write app/", false,
 		"[{\"access\":\"read\",\"prefix\":\"\"},"
 		"{\"access\":\"write\",\"prefix\":\"app/\"}]");
@@ -480,6 +571,8 @@ main(void)
 	tcase_add_checked_fixture(tcase, set_up, NULL);
 	tcase_add_loop_test(
 		tcase, a_method_needs_a_rule_for_its_keys, 0, countof(cases));
+	tcase_add_loop_test(
+		tcase, the_groups_have_their_access, 0, countof(group_cases));
 	tcase_add_test(tcase, a_supplementary_group_counts);
 	tcase_add_test(tcase, root_and_the_user_of_the_daemon_may_do_all);
 	tcase_add_test(tcase, no_method_answers_who_has_no_right);
