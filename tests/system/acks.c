@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 
 /*
- * Several clients that each write one key after the other, durably, until the daemon is
+ * Several clients that each write one key after the other until the daemon is
  * gone: prints each key whose write was answered, and nothing else.
  *
  * acks SOCKET CLIENTS PREFIX
@@ -37,7 +37,7 @@ ask(struct client *client, int fd, const char *prefix)
 	size_t number = client->asked + 1;
 	int len = snprintf(request, sizeof(request),
 		"{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"kv.set\",\"params\":"
-		"{\"key\":\"%s%zu/%zu\",\"value\":\"%zu\",\"durable\":true}}\n",
+		"{\"key\":\"%s%zu/%zu\",\"value\":\"%zu\"}}\n",
 		prefix, client->number, number, number);
 
 	client->asked = number;

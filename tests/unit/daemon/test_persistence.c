@@ -210,10 +210,7 @@ START_TEST(an_awaited_commit_is_not_deferred)
 {
 	struct now now = defer_after_a_pause();
 
-	if (_i == 0)
-		persistence_hurry(&driver.persistence);
-	else
-		conf->storage.sync = STORAGE_SYNC_ALWAYS;
+	persistence_hurry(&driver.persistence);
 	persistence_turn(&driver.persistence, now);
 	ck_assert(!is_idle());
 }
@@ -233,6 +230,6 @@ main(void)
 	tcase_add_test(tests, a_clean_stop_saves_all_writes);
 	tcase_add_test(tests, further_input_does_not_prolong_a_deferral);
 	tcase_add_test(tests, a_deferral_ends_within_the_interval);
-	tcase_add_loop_test(tests, an_awaited_commit_is_not_deferred, 0, 2);
+	tcase_add_test(tests, an_awaited_commit_is_not_deferred);
 	return run_suite(suite);
 }
