@@ -335,12 +335,14 @@ watch(struct event *event, bool on, uint64_t timeout_ms)
 		event_del(event);
 }
 
-/* Whether the request waits for its topics, and no other has come. Such a connection
- * is read like an idle one, which shows at once when its client has gone. */
+/* Whether the request waits for its topics or its result, and no other has come. Such a
+ * connection is read like an idle one, which shows at once when its client has gone. */
 static bool
 is_asleep(const struct connection *connection)
 {
-	return connection->call.waits && connection->call.has_topics &&
+	const struct call *call = &connection->call;
+
+	return call->waits && (call->has_topics || call->is_ready != NULL) &&
 	       !connection->ended && buffer_len(&connection->input) == 0;
 }
 
@@ -499,7 +501,9 @@ on_watched(struct connection *connection)
 static void
 on_awaited(struct connection *connection)
 {
-	if (connection->call.waits)
+	const struct call *call = &connection->call;
+
+	if (call->waits && (call->is_ready == NULL || call->is_ready(call)))
 		await_turn(connection, false);
 }
 

@@ -211,6 +211,7 @@ end(struct call *call)
 		call->end(call);
 	call->control->wait_count -= call->follows_node;
 	call->follows_node = false;
+	call->is_ready = NULL;
 	subscriber_clear(call->subscriber);
 	free(call->work);
 	args_fini(&call->args);

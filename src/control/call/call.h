@@ -74,7 +74,9 @@ struct call {
 	bool is_dropped; /* the client has gone before the answer was complete */
 
 	/* For the step that follows. */
-	call_step next;    /* NULL: the answer to this request is complete */
+	call_step next; /* NULL: the answer to this request is complete */
+	/* Unless it is NULL, a change wakes the request only if this returns true. */
+	bool (*is_ready)(const struct call *call);
 	bool follows_node; /* it is counted in `control->wait_count` */
 	bool has_topics;   /* see call_subscribe() */
 	bool waits; /* for control_wake(), control_node_turned(), or this time: */

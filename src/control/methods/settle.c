@@ -164,6 +164,7 @@ end(struct call *call)
 	const struct work *work = call->work;
 
 	node_end_settle(call_node(call), work->settling, call->now);
+	call->is_ready = NULL;
 	call->control->is_changed = true;
 }
 
@@ -201,6 +202,16 @@ answer(struct call *call, struct version version)
 	}
 	return kind == SETTLE_KIND_GET ? after_read(call)
 				       : kv_answer_write(call, version);
+}
+
+/* Hundreds may wait for their turn at one key, and each packet would wake them all. */
+static bool
+has_result(const struct call *call)
+{
+	const struct work *work = call->work;
+	struct settled settled = node_settled(call_node(call), work->settling);
+
+	return settled.is_done || settled.failure != ERR_OK;
 }
 
 static enum err
@@ -254,6 +265,7 @@ begin(struct call *call, enum settle_kind kind, call_step after_read)
 		return kv_fail(call, err);
 	call->work = mem_copy(&work, sizeof(work));
 	call->end = abandon;
+	call->is_ready = has_result;
 	call->control->is_changed = true;
 	call_follow_node(call);
 	return await_members(call);
