@@ -64,6 +64,9 @@ struct strain {
 	char absent[ENDPOINT_TEXT_SIZE]; /* node.bind, while the host does not have it;
 					    else "" */
 
+	const char
+		*missing_file; /* why a file that a restart needs is missing, or NULL */
+
 	/* The values of cluster.join, and which of these names have no address now. */
 	const char *const *seeds;
 	const bool *seeds_unknown;
