@@ -24,7 +24,8 @@ pass_ms(uint64_t time_ms)
 {
 	world.now.mono_us += time_ms * MS_US;
 	world.now.wall_ms += time_ms;
-	control_node_turned(world.control);
+	/* The timers of the loop do not follow this clock. */
+	event_active(world.control->looking, EV_TIMEOUT, 0);
 	world_turn(&world);
 }
 
