@@ -31,7 +31,7 @@
 /* Timeouts for so long are a stall even if other operations succeed. A series ends when
  * no operation that begins within the gap after its last timeout times out too. */
 #define SERIES_US (10 * SECOND_US)
-#define SERIES_GAP_US (2 * SECOND_US)
+#define SERIES_GAP_US (5 * SECOND_US)
 
 /* A voter is not blamed for a round that has only just begun. */
 #define ROUND_MIN_US (250 * MS_US)
