@@ -20,6 +20,7 @@ libdaemon_la_SOURCES = \
 	%D%/keyring/key_file.c %D%/keyring/key_file.h \
 	%D%/keyring/key_history_file.c %D%/keyring/key_history_file.h \
 	%D%/keyring/keys.c %D%/keyring/keys.h \
+	%D%/keyring/rejoin_files.c %D%/keyring/rejoin_files.h \
 	%D%/loop/driver.c %D%/loop/driver.h %D%/loop/notices.c %D%/loop/notices.h \
 	%D%/loop/quorum_log.c %D%/loop/quorum_log.h %D%/loop/turns.c %D%/loop/turns.h \
 	%D%/process/daemon_user.c %D%/process/daemon_user.h \

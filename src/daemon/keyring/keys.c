@@ -211,6 +211,7 @@ write_keys(struct keys *keys)
 		end_write(keys, ERR_OK, "");
 		return;
 	}
+	rejoin_files_wait(keys);
 	files[0].path = mem_copy_string(keys->path);
 	files[0].text = key_file_text(keys->rotation.next, keys->comments);
 	file_writer_start(keys->writer, files);
@@ -291,6 +292,7 @@ keys_turn(struct keys *keys, struct now now)
 		return;
 	rotation_turn(&keys->rotation, now);
 	keys_flush(keys);
+	rejoin_files_turn(keys, now.mono_us);
 }
 
 /* --- start and end --- */
@@ -314,6 +316,7 @@ keys_start(struct keys *keys, struct driver *driver)
 	rotation_start(
 		rotation, driver->node, driver->sealer, keys->keyring, driver->now);
 	sealer_on_notice(driver->sealer, on_notice, keys);
+	rejoin_files_start(keys);
 }
 
 /* Waits for the disk. */
@@ -342,6 +345,9 @@ keys_close(struct keys *keys)
 		key_history_is_due_at_stop(&keys->rotation.history))
 		save_last_history(keys);
 	file_writer_free(keys->writer);
+	keys->writer = NULL;
+	rejoin_files_restore(keys);
+	rejoin_files_fini(&keys->rejoin);
 	rotation_fini(&keys->rotation);
 	keyring_free(keys->keyring);
 	key_comments_free(keys->comments);

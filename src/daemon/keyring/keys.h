@@ -8,6 +8,7 @@
 #include "base/now.h"
 #include "conf/conf.h"
 #include "daemon/disk/file_writer.h"
+#include "daemon/keyring/rejoin_files.h"
 #include "rotation/rotation.h"
 #include "storage/storage.h"
 
@@ -37,6 +38,7 @@ struct keys {
 	struct rotation rotation;
 	char *history_path; /* NULL if the history is not saved */
 	struct file_writer *history_writer;
+	struct rejoin_files rejoin;
 
 	/* The last change that a program has asked for. */
 	uint64_t change_number;
@@ -59,6 +61,7 @@ enum err keys_read_file(struct keys *keys, uid_t uid, char reason[STORAGE_REASON
 /* From now on keys can change. The driver has started. */
 void keys_start(struct keys *keys, struct driver *driver);
 
+/* Also restores the files of rejoin_files.h. */
 void keys_close(struct keys *keys);
 
 /* Writes keys that other members have given, and removes those that nobody needs any
