@@ -44,7 +44,6 @@ const struct conf_key conf_keys[] = {
 
 	{"cluster.name", NAME(cluster), "default", "1", "64"},
 	{"cluster.join", SEEDS(cluster.join), "", NULL, NULL},
-	{"cluster.bootstrap", WORD(settings.bootstrap, enum bootstrap), "auto", "auto, never", NULL},
 	{"cluster.join_interval", DURATION(settings.join_interval), "2s", "100ms", "1h"},
 	{"cluster.rejoin_interval", DURATION(settings.rejoin_interval), "30s", "100ms", "1d"},
 
@@ -119,6 +118,7 @@ static_assert(countof(conf_keys) <= CONF_KEY_COUNT_MAX,
 /* Settings that the guides of 0.7 recommend, and that no longer exist. As unknown ones
  * they would fail the reload of an upgrade. */
 static const char *const removed_keys[] = {
+	"cluster.bootstrap",
 	"security.legacy",
 };
 

@@ -43,7 +43,7 @@ libcore_la_SOURCES += \
 	%D%/membership/suspicion.c %D%/membership/suspicion.h \
 	%D%/membership/zones.c %D%/membership/zones.h \
 	%D%/settle/acceptor.c %D%/settle/acceptor.h %D%/settle/change.c %D%/settle/change.h \
-	%D%/settle/founder.c %D%/settle/freeze.c %D%/settle/freeze.h \
+	%D%/settle/freeze.c %D%/settle/freeze.h \
 	%D%/settle/handover.c %D%/settle/host.h \
 	%D%/settle/impairment.c %D%/settle/impairment.h \
 	%D%/settle/key_queue.c %D%/settle/key_queue.h \

@@ -71,7 +71,6 @@ init_state(struct node *node)
 		.sender = settings->identity.start,
 	};
 	hlc_observe(&node->hlc, settings->stamp_last);
-	node->readiness.may_bootstrap = settings->bootstrap == BOOTSTRAP_AUTO;
 	store_init(&node->store, node->header.cluster, settings->state_size_max,
 		settings->tombstone_life_ms);
 	store_tick(&node->store, node->now.mono_us / MS_US);
@@ -408,19 +407,6 @@ node_flushed(struct node *node, uint64_t number, bool is_failing, struct now now
 }
 
 void
-node_note_sought(struct node *node)
-{
-	node->first_sync.is_sought = true;
-}
-
-void
-node_note_refused(struct node *node)
-{
-	if (!readiness_is_initialized(&node->readiness))
-		completion_note_cluster(&node->exchanges);
-}
-
-void
 node_abstain(struct node *node, struct now now)
 {
 	struct prng *prng = &node->quorum.prng;
@@ -466,12 +452,6 @@ enum init_state
 node_init_state(const struct node *node)
 {
 	return readiness_origin(&node->readiness);
-}
-
-bool
-node_is_provisional(const struct node *node)
-{
-	return node->readiness.is_provisional;
 }
 
 uint64_t

@@ -38,7 +38,7 @@ enum err node_restore(struct node *node, const struct row *row, struct now now);
 void node_set_old_writers(struct node *node, struct bytes old_writers);
 
 /* Takes back a peer that node_next_peer() once gave. NULL stands for peers that could
- * not be read, and only keeps the node from bootstrapping. */
+ * not be read, and only tells the node that it has been in a cluster. */
 void node_restore_peer(struct node *node, const struct remembered_peer *peer);
 
 /* All rows and peers were taken back. Members that were alive then count as alive until
@@ -55,14 +55,6 @@ void node_listening(struct node *node, struct now now);
  * counted. */
 void node_receive(struct node *node, const struct address *from, struct bytes datagram,
 	struct now now);
-
-/* A packet seems to be meant for a former start. So a cluster probably exists, and the
- * node waits longer before it bootstraps. */
-void node_note_sought(struct node *node);
-
-/* A packet of a release that is too old was dropped before it reached the node. An
- * uninitialized node then does not bootstrap, since that may be its cluster. */
-void node_note_refused(struct node *node);
 
 /* Does what is due by now, if anything is. */
 void node_tick(struct node *node, struct now now);
@@ -136,7 +128,6 @@ uint64_t node_up_ms(const struct node *node);
 
 /* To be kept as well, but never before all rows that have changed until now. */
 enum init_state node_init_state(const struct node *node);
-bool node_is_provisional(const struct node *node);
 
 /* Changes when the peers that node_next_peer() gives have to be kept again. */
 uint64_t node_peers_version(const struct node *node);

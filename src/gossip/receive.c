@@ -486,14 +486,6 @@ on_farthest(
 		message->farthest.age_ms * MS_US, node->now.mono_us);
 }
 
-/* Drops a datagram of this cluster from a release that is too old. */
-static void
-refuse_old(struct node *node, const struct address *from)
-{
-	drop_count_stray(&node->drops, DROP_VERSION, from, node->now);
-	completion_note_cluster(&node->exchanges);
-}
-
 static void receive_messages(
 	struct node *node, struct arrival arrival, struct reader *reader);
 
@@ -517,7 +509,7 @@ on_relay(
 	struct address from = origin->address;
 
 	if (origin->announced_features < WIRE_FEATURES_MIN) {
-		refuse_old(node, &from);
+		drop_count_stray(&node->drops, DROP_VERSION, &from, node->now);
 		return;
 	}
 	roster_on_heard(&node->roster, origin, node->now);
@@ -642,7 +634,7 @@ receive_datagram(struct node *node, const struct address *from, uint64_t start,
 	 * that, and brings the new record. */
 	if (arrival.member != NULL &&
 		arrival.member->announced_features < WIRE_FEATURES_MIN) {
-		refuse_old(node, from);
+		drop_count_stray(&node->drops, DROP_VERSION, from, node->now);
 		if (routes_is_proved(arrival.member, from))
 			seeds_try(&node->join.seeds, from, SEED_PEER);
 		return;
@@ -689,7 +681,7 @@ node_receive(struct node *node, const struct address *from, struct bytes datagra
 	else if (header.cluster != node->header.cluster)
 		drop_count_stray(&node->drops, DROP_FOREIGN, from, node->now);
 	else if (header.features < WIRE_FEATURES_MIN)
-		refuse_old(node, from);
+		drop_count_stray(&node->drops, DROP_VERSION, from, node->now);
 	else if (header.sender == node->header.sender)
 		on_reflected(node, &reader);
 	else

@@ -166,11 +166,43 @@ node_next_peer(
 	return true;
 }
 
+void
+node_look_for_cluster(struct node *node, struct now now)
+{
+	node_turn(node, now);
+	if (!readiness_is_initialized(&node->readiness))
+		join_look_now(&node->join);
+}
+
+bool
+node_is_looking(const struct node *node)
+{
+	bool is_member = readiness_is_initialized(&node->readiness) &&
+			 node->quorum.voters.list.count != 0;
+
+	return !is_member && first_sync_is_looking(&node->first_sync);
+}
+
 enum err
 node_bootstrap(struct node *node, struct now now)
 {
+	struct quorum *quorum = &node->quorum;
+
 	node_turn(node, now);
-	return first_sync_bootstrap(&node->first_sync);
+	if (!readiness_is_initialized(&node->readiness)) {
+		if (first_sync_bootstrap(&node->first_sync) != ERR_OK)
+			return ERR_CONFLICT;
+		quorum_found(quorum);
+		return ERR_OK;
+	}
+	if (quorum->voters.list.count != 0)
+		return ERR_DUPLICATE;
+	if (!readiness_is_synced(&node->readiness))
+		return ERR_BUSY;
+	quorum_found(quorum);
+	/* Members of 0.7 have granted locks without voters. */
+	leases_assume_unknown(&quorum->leases);
+	return ERR_OK;
 }
 
 /* Forgets remembered peers whose records have expired, and returns how many. The delete

@@ -22,12 +22,6 @@ enum strategy {
 	STRATEGY_PULL,      /* asked for from one by chance */
 };
 
-/* When a node may start a new cluster: cluster.bootstrap. */
-enum bootstrap {
-	BOOTSTRAP_AUTO,
-	BOOTSTRAP_NEVER,
-};
-
 /* Whether a node votes, and what becomes of its vote when it stops: node.voter. */
 enum voter_role {
 	VOTER_ROLE_AUTO,      /* it hands the vote over if the quorum depends on it */
@@ -63,13 +57,11 @@ struct settings {
 	size_t seed_count;      /* names and addresses in cluster.join */
 	uint64_t join_interval_us;
 	uint64_t rejoin_interval_us;
-	enum bootstrap bootstrap;
-	bool has_new_key; /* the key of the cluster was generated at this start */
 
 	enum init_state init; /* as it was kept */
-	bool is_provisional;  /* likewise; see state/readiness.h */
-	bool keeps;           /* whether node_next_row() is to tell */
-	uint64_t stamp_last;  /* the largest stamp known when the state was kept */
+	bool is_provisional; /* 0.7 has bootstrapped it by itself, and it had no peer */
+	bool keeps;          /* whether node_next_row() is to tell */
+	uint64_t stamp_last; /* the largest stamp known when the state was kept */
 	uint64_t up_ms;   /* for how long nodes ran on the state before this start, */
 	uint64_t off_ms;  /* and for how long none did, */
 	uint64_t away_ms; /* the last time */

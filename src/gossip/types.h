@@ -99,7 +99,7 @@ enum member_state {
 
 enum peer_state {
 	PEER_LIVE,
-	PEER_MISSING, /* it has died, and counts towards the quorum */
+	PEER_MISSING, /* it has died, and still counts as a member */
 	PEER_DEAD,    /* it no longer counts */
 	PEER_LEFT,
 	PEER_STATE_COUNT, /* not a state */
@@ -117,13 +117,13 @@ struct remembered_peer {
 
 enum sync_state {
 	SYNC_DONE,
-	SYNC_FETCHING,      /* a member answers from which it can sync */
-	SYNC_REJECTING,     /* the keys of that member exceed the limits of this node */
-	SYNC_COLLECTING,    /* it is initialized, and no synced member answers */
-	SYNC_BOOTSTRAPPING, /* it, or a member, is about to start a new cluster */
-	SYNC_NO_SEED,       /* uninitialized, as below; its seeds do not answer */
-	SYNC_SEEKING,       /* it or a member knows of a cluster that does not answer */
-	SYNC_PASSIVE,       /* cluster.bootstrap forbids it to start one */
+	SYNC_FETCHING,   /* a member answers from which it can sync */
+	SYNC_REJECTING,  /* the keys of that member exceed the limits of this node */
+	SYNC_COLLECTING, /* it is initialized, and no synced member answers */
+	/* The rest is for a node that is uninitialized. */
+	SYNC_NO_CLUSTER, /* it knows of none, and has no seeds or only empty ones */
+	SYNC_NO_SEED,    /* its seeds do not answer */
+	SYNC_SEEKING,    /* it knows of a cluster that does not answer */
 };
 
 /* --- what came in and was not taken --- */
@@ -184,7 +184,6 @@ struct settled {
 	size_t count;           /* members that have agreed, this node too */
 	size_t enough;          /* how many of them it takes */
 	bool counts_voters;     /* these two are numbers of voters */
-	bool ignores_voters;    /* the member count of the request overrides them */
 	bool is_syncing; /* a lock was granted, and waits for its predecessor's writes
 			  */
 	uint64_t holder_id; /* short id of who holds the key as a lock, 0 for nobody */
@@ -209,17 +208,6 @@ struct lock_view {
 /* --- voters --- */
 
 #define VOTER_COUNT_MAX 5
-
-/* Of what a quorum is a majority. */
-enum quorum_basis {
-	BASIS_VOTERS,
-	BASIS_ALONE,       /* this node knows no other member, and decides by itself */
-	BASIS_OLD_RELEASE, /* there is no quorum: the `obstacle` runs 0.2 or older */
-	/* The rest: of the members that this node knows, because */
-	BASIS_ABSENT_MEMBER, /* the first voter list needs the `obstacle`'s consent */
-	BASIS_NO_STORAGE,    /* no list has formed; it takes two members with storage */
-	BASIS_PENDING,       /* the node is not synced, or a list is about to form */
-};
 
 enum voter_state {
 	VOTER_PRESENT,
@@ -271,10 +259,8 @@ struct voter_view {
 
 /* See node_quorum(). */
 struct quorum_view {
-	enum quorum_basis basis;
-	char obstacle[NODE_NAME_LEN_MAX + 1];
 	bool has_quorum;      /* `usable_count` is enough */
-	size_t present_count; /* of the voters for BASIS_VOTERS, else of the members */
+	size_t present_count; /* of the voters */
 	size_t usable_count;  /* of those, how many give votes */
 	size_t needed_count;
 	size_t tolerated_count; /* further failures that leave a quorum without any
@@ -284,9 +270,8 @@ struct quorum_view {
 	/* Which operations of this node do not get through; see settle/stalls.h. */
 	bool is_stalled[OPERATION_KIND_COUNT];
 
-	/* There may be voters for BASIS_OLD_RELEASE too. */
 	struct voter_view voters[VOTER_COUNT_MAX];
-	size_t voter_count;
+	size_t voter_count; /* 0 without a list */
 	uint64_t epoch;     /* counts the lists since the first one, or an override */
 	bool is_voter;      /* this node */
 	bool is_changing;   /* this node takes part in a change of the list */

@@ -259,7 +259,6 @@ take_transport(struct sealer *sealer, const struct address *from, struct bytes b
 		key = session_key(&sealer->sessions, session, sealer->now_us);
 	if (key == NULL) {
 		seal_drop(sealer->settings.drops, ERR_TIMEOUT, from);
-		sealer->settings.hooks.sought(sealer->settings.hooks.context);
 		negotiation_request(sealer, from, index);
 		return;
 	}

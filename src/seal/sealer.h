@@ -32,10 +32,6 @@ struct sealer_hooks {
 	void (*receive)(
 		void *context, const struct address *from, struct bytes datagram);
 
-	/* A packet seems to be meant for a former start. It may be a replay or forged.
-	 */
-	void (*sought)(void *context);
-
 	void *context;
 };
 

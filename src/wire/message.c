@@ -60,18 +60,20 @@ code_rest(const struct codec *codec, struct bytes *field)
 		*field = read_raw(codec->reader, reader_left(codec->reader));
 }
 
-/* An uninitialized node sends this minus its claim as the time. Every release ignores
- * such times, which are after the year 4000. */
-#define TIME_END (UINT64_C(1) << 48)
+/* An uninitialized node sends one of the last three times, which every release ignores
+ * as being after the year 4000. The last one tells an empty node of 0.7 that a cluster
+ * exists, so that it does not start one by itself. */
+#define TIME_LAST ((UINT64_C(1) << 48) - 1)
+#define TIME_UNINITIALIZED_MIN (TIME_LAST - 2)
 
 static void
 code_summary(const struct codec *codec, struct state_summary *state)
 {
 	code_u64(codec, &state->fingerprint);
 	if (codec->writer != NULL) {
-		uint64_t time = state->init == INIT_CLAIM_DONE
-					? state->stamp >> STAMP_COUNTER_BITS
-					: TIME_END - state->init;
+		uint64_t time = state->is_uninitialized
+					? TIME_LAST
+					: state->stamp >> STAMP_COUNTER_BITS;
 
 		write_varint(codec->writer, state->record_count << 1 | state->synced);
 		write_u32(codec->writer, (uint32_t)time);
@@ -83,11 +85,8 @@ code_summary(const struct codec *codec, struct state_summary *state)
 		time |= (uint64_t)read_u16(codec->reader) << 32;
 		state->record_count = count >> 1;
 		state->synced = (count & 1) != 0;
-		state->init = TIME_END - time < INIT_CLAIM_COUNT
-				      ? (enum init_claim)(TIME_END - time)
-				      : INIT_CLAIM_DONE;
-		state->stamp =
-			state->init == INIT_CLAIM_DONE ? time << STAMP_COUNTER_BITS : 0;
+		state->is_uninitialized = time >= TIME_UNINITIALIZED_MIN;
+		state->stamp = state->is_uninitialized ? 0 : time << STAMP_COUNTER_BITS;
 	}
 }
 

@@ -90,23 +90,13 @@ enum message_type {
 /* Whether a number is an enum message_type. Readers skip all other messages. */
 bool message_type_is_known(unsigned type);
 
-/* Whether the state of a node is initialized and, if not, what the node waits for. */
-enum init_claim {
-	INIT_CLAIM_DONE,
-	INIT_CLAIM_SEEKING, /* for a cluster of which it knows that it exists */
-	INIT_CLAIM_PASSIVE, /* for another node or the operator to bootstrap */
-	INIT_CLAIM_WILLING, /* it may bootstrap */
-	INIT_CLAIM_COUNT,   /* not a claim */
-};
-
 /* A summary of a node's state, which is part of each PING and ACK. */
 struct state_summary {
 	uint64_t fingerprint;
 	uint64_t record_count;
-	uint64_t stamp; /* the largest one seen, rounded up to a millisecond */
-	bool synced;    /* it has all that the cluster held when it started */
-	enum init_claim
-		init; /* any but INIT_CLAIM_DONE is sent in place of the stamp */
+	uint64_t stamp;        /* the largest one seen, rounded up to a millisecond */
+	bool synced;           /* it has all that the cluster held when it started */
+	bool is_uninitialized; /* which is sent in place of the stamp */
 };
 
 /* A symbol of a sketch. It covers some hashes of the set. */
@@ -162,7 +152,7 @@ struct settle_request {
 	uint64_t hash;    /* 0 when the key is not there */
 	struct bytes key;
 	struct list_id list;
-	bool ignores_list;    /* the operator overrides the voters */
+	bool ignores_list;    /* from --members of 0.7; it is refused */
 	bool is_blind;        /* any version may be replaced */
 	uint64_t proposal;    /* the Paxos ballot, which becomes the write's stamp */
 	uint64_t token;       /* of a lock that is resumed or renewed */

@@ -7,6 +7,7 @@
 #include "control/clients/caller.h"
 #include "control/connection.h"
 
+#include <stdlib.h>
 #include <stdio.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -178,7 +179,11 @@ new_node(void)
 		(struct address){.ip = {127, 0, 0, 1}, .port = 7117, .family = 4};
 	settings.value_size_max = 4096;
 	settings.state_size_max = 64 * 1024;
-	return node_new(&settings, start);
+	struct node *node = node_new(&settings, start);
+
+	if (node_bootstrap(node, start) != ERR_OK)
+		abort();
+	return node;
 }
 
 static void

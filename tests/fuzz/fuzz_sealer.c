@@ -124,12 +124,6 @@ on_receive(void *context, const struct address *from, struct bytes datagram)
 	MUST(side->heard_count[place]++ == 0);
 }
 
-static void
-on_sought(void *context)
-{
-	(void)context;
-}
-
 /* By relaying a handshake, as a NAT does, the stranger verifies its address. That stays
  * so when the node's own datagrams no longer go to that peer. */
 static bool
@@ -179,7 +173,7 @@ renew(struct side *side)
 		.drops = side->drops,
 		.header = side->header,
 		.peer_count_max = 3,
-		.hooks = {on_send, on_receive, on_sought, side},
+		.hooks = {on_send, on_receive, side},
 	});
 }
 

@@ -188,17 +188,20 @@ launch()
 	pid[$name]=$!
 }
 
-# boot NAMES [OPTION...]: all at once, each with the first three as its seeds
+# boot NAMES [OPTION...]: all at once, each with the first three as its seeds. If all are new,
+# the first one starts a cluster.
 boot()
 {
-	local name names=$1 seeds=()
+	local name names=$1 seeds=() first=${1%% *}
 	shift
 	for name in $names; do
+		[ ! -e "$work/$name.log" ] || first=
 		[ ${#seeds[@]} -eq 6 ] || seeds+=(--join "$(address "$name")")
 	done
 	for name in $names; do
 		launch "$name" "${seeds[@]}" "$@"
 	done
+	[ -z "$first" ] || bootstrap "$first"
 }
 
 # power_off NAMES: no word from them any more, nor from their cables

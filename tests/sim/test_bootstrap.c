@@ -8,6 +8,8 @@
 #include "gossip/node.h"
 #include "gossip/request.h"
 #include "scene.h"
+#include "sim/checks/voter_check.h"
+#include "sim/world/traffic.h"
 
 #include "run.h"
 
@@ -104,25 +106,99 @@ await_key(size_t host, uint64_t span_us)
 
 /* --- new clusters --- */
 
-START_TEST(its_own_seed_bootstraps_after_five_seconds)
+/* Without seeds, with itself as the seed, or beside other empty hosts. */
+START_TEST(empty_hosts_wait_for_the_operator)
 {
+	begin(_i, _i > 0);
+	world->is_unattended = true;
+	while (world->count < (_i < 2 ? 1 : 3))
+		world_add(world);
+	world_run(world, 600 * SECOND_US);
+	for (size_t i = 0; i < world->count; i++)
+		ck_assert_int_eq(scene_status(world, i).sync_state, SYNC_NO_CLUSTER);
+	ck_assert_int_eq(bootstrap((size_t)_i % world->count), ERR_OK);
+	await_cluster(SECOND_US);
+	ck_assert(world_run_until(world, world_has_stable_voters, NULL, SECOND_US));
+	ck_assert_int_eq(bootstrap(0), ERR_DUPLICATE);
+}
+END_TEST
+
+START_TEST(the_host_that_bootstraps_is_the_first_voter)
+{
+	struct quorum_view view;
+
+	begin(_i, 0);
+	world->settings.keeps = _i % 2 == 0;
+	node_quorum(world_add(world)->node, &view);
+	ck_assert(view.has_quorum && view.is_voter);
+	ck_assert_uint_eq(view.voter_count, 1);
+	ck_assert_uint_eq(view.lock_wait_ms, 0);
+}
+END_TEST
+
+/* It has dropped its list, like any image that starts under another name. */
+START_TEST(only_a_single_host_lists_itself_after_a_rename)
+{
+	struct quorum_view view;
+
 	begin(_i, 1);
-	world_add(world);
-	world_run(world, 4900 * MS_US);
-	ck_assert(!scene_status(world, 0).initialized);
-	ck_assert_int_eq(scene_status(world, 0).sync_state, SYNC_BOOTSTRAPPING);
-	world_run(world, 300 * MS_US);
-	ck_assert(scene_status(world, 0).synced && !scene_status(world, 0).stale);
-	host_crash(world->hosts[0]);
-	host_restart(world->hosts[0]);
-	ck_assert(scene_status(world, 0).initialized);
-	ck_assert(world_run_until(world, world_is_synced, NULL, SECOND_US));
+	while (world->count < 1 + (size_t)_i % 2)
+		world_add(world);
+	await_cluster(5 * SECOND_US);
+	world->hosts[0]->side = 1;
+	for (int i = 0; i <= _i / 2; i++) {
+		host_stop(world->hosts[0]);
+		host_rename(world->hosts[0]);
+		host_restart(world->hosts[0]);
+		world_run(world, 10 * SECOND_US);
+	}
+	node_quorum(world->hosts[0]->node, &view);
+	ck_assert_int_eq(view.has_quorum, world->count == 1);
+}
+END_TEST
+
+/* As after an upgrade of a cluster that had chosen none. */
+START_TEST(a_cluster_without_voters_gets_them_from_a_bootstrap)
+{
+	struct quorum_view view;
+
+	begin(_i, 0);
+	world->is_unattended = true;
+	scene_fill(world, 3);
+	world_run(world, 60 * SECOND_US);
+	node_quorum(world->hosts[1]->node, &view);
+	ck_assert(!view.has_quorum);
+	ck_assert_int_eq(bootstrap((size_t)_i % 3), ERR_OK);
+	world_run(world, SECOND_US);
+	node_quorum(world->hosts[1]->node, &view);
+	ck_assert(view.has_quorum);
+	ck_assert_uint_eq(view.voter_count, 3);
+	ck_assert_uint_gt(view.lock_wait_ms, 13 * SECOND_MS);
+}
+END_TEST
+
+START_TEST(a_bootstrap_finds_a_seed_that_has_just_returned)
+{
+	struct host *host;
+
+	form_cluster(_i, false);
+	world->hosts[0]->side = world->hosts[1]->side = world->hosts[2]->side = 1;
+	host = world_add(world);
+	world_run(world, (60 + (uint64_t)_i) * SECOND_US);
+	host->side = 1;
+	node_look_for_cluster(host->node, host_now(host));
+	traffic_settle(host);
+	while (node_is_looking(host->node))
+		world_run(world, MS_US);
+	ck_assert_int_ne(bootstrap(3), ERR_OK);
+	await_key(3, SECOND_US);
 }
 END_TEST
 
 START_TEST(a_crash_before_the_bootstrap_is_detected_as_quickly_as_later)
 {
 	begin(_i, 3);
+	world->is_unattended = true;
 	for (int i = 0; i < 3; i++)
 		world_add(world);
 	world_run(world, 2 * SECOND_US);
@@ -130,15 +206,6 @@ START_TEST(a_crash_before_the_bootstrap_is_detected_as_quickly_as_later)
 	ck_assert(!scene_status(world, 0).initialized);
 	host_crash(world->hosts[2]);
 	ck_assert(world_run_until(world, world_knows_all, NULL, 3 * SECOND_US));
-}
-END_TEST
-
-START_TEST(with_a_new_key_it_does_not_wait)
-{
-	begin(_i, 1);
-	world->settings.has_new_key = true;
-	world_add(world);
-	ck_assert(world_run_until(world, world_is_synced, NULL, 700 * MS_US));
 }
 END_TEST
 
@@ -152,46 +219,6 @@ START_TEST(silent_seeds_may_be_the_cluster)
 	world->hosts[1]->side = 0;
 	await_key(1, 5 * SECOND_US);
 	ck_assert(scene_status(world, 1).synced_from_peer);
-}
-END_TEST
-
-START_TEST(hosts_that_never_bootstrap_follow_the_operator)
-{
-	begin(_i, 1);
-	world->settings.bootstrap = BOOTSTRAP_NEVER;
-	while (world->count < 3)
-		world_add(world);
-	world_run(world, 100 * SECOND_US);
-	for (size_t i = 0; i < 3; i++)
-		ck_assert_int_eq(scene_status(world, i).sync_state, SYNC_PASSIVE);
-	ck_assert_int_eq(bootstrap((size_t)_i % 3), ERR_OK);
-	await_cluster(5 * SECOND_US);
-}
-END_TEST
-
-/* Whichever has the smallest id. */
-START_TEST(or_the_one_host_that_may)
-{
-	begin(_i, 1);
-	for (int i = 0; i < 3; i++) {
-		world->settings.bootstrap = i == 1 ? BOOTSTRAP_AUTO : BOOTSTRAP_NEVER;
-		world_add(world);
-	}
-	await_cluster(7 * SECOND_US);
-}
-END_TEST
-
-START_TEST(new_hosts_that_restart_still_bootstrap)
-{
-	begin(_i, 1);
-	world_add(world);
-	world_add(world);
-	world_run(world, 3 * SECOND_US);
-	for (size_t i = 0; i < 2; i++) {
-		host_stop(world->hosts[i]);
-		host_restart(world->hosts[i]);
-	}
-	await_cluster(7 * SECOND_US);
 }
 END_TEST
 
@@ -227,24 +254,8 @@ START_TEST(the_first_host_finds_its_peers_without_a_journal)
 	ck_assert_int_eq(scene_status(world, 0).sync_state, SYNC_SEEKING);
 	first->side = 0;
 	await_key(0, 5 * SECOND_US);
-	ck_assert_int_eq(bootstrap(0), ERR_OK);
+	ck_assert_int_eq(bootstrap(0), ERR_DUPLICATE);
 	ck_assert_uint_eq(scene_status(world, 0).key_count, 1);
-}
-END_TEST
-
-START_TEST(a_new_host_does_not_bootstrap_for_one_that_seeks_its_cluster)
-{
-	form_cluster(_i, false);
-	host_crash(world->hosts[0]);
-	host_lose_journal(world->hosts[0]);
-	world->hosts[1]->side = world->hosts[2]->side = 1;
-	host_restart(world->hosts[0]);
-	world_add(world);
-	world_run(world, 100 * SECOND_US);
-	ck_assert_uint_eq(scene_status(world, 3).members[MEMBER_ALIVE], 2);
-	ck_assert_int_eq(scene_status(world, 3).sync_state, SYNC_SEEKING);
-	world->hosts[1]->side = world->hosts[2]->side = 0;
-	await_key(3, 5 * SECOND_US);
 }
 END_TEST
 
@@ -266,7 +277,7 @@ START_TEST(wiped_hosts_that_meet_first_still_wait_for_their_cluster)
 END_TEST
 
 /* The others have forgotten its old address, and find the new one by a lookup. */
-START_TEST(a_recreated_seed_is_found_before_it_bootstraps)
+START_TEST(a_recreated_seed_is_found)
 {
 	form_cluster(_i, true);
 	host_stop(world->hosts[0]);
@@ -274,25 +285,6 @@ START_TEST(a_recreated_seed_is_found_before_it_bootstraps)
 	host_replace_disk(world->hosts[0], NULL);
 	world->hosts[0]->address.port++;
 	host_restart(world->hosts[0]);
-	await_key(0, 5 * SECOND_US);
-}
-END_TEST
-
-/* The seed can read none of these pings, so one lost handshake could hide the cluster.
- */
-START_TEST(a_seed_that_is_pinged_for_its_former_start_waits_for_its_cluster)
-{
-	begin(_i, 1);
-	world->is_encrypted = true;
-	world_add(world);
-	world_add(world);
-	await_cluster(10 * SECOND_US);
-	scene_write(world, 0, "key", "value", 0);
-	world_run(world, 3 * SECOND_US);
-	replace(0);
-	paths_own(&world->paths, 0, 1)->cut = true;
-	world_run(world, 8 * SECOND_US);
-	paths_own(&world->paths, 0, 1)->cut = false;
 	await_key(0, 5 * SECOND_US);
 }
 END_TEST
@@ -325,6 +317,7 @@ START_TEST(an_empty_cluster_does_not_vouch_for_missing_keys)
 	}
 	for (size_t i = 0; i < 3; i++) {
 		host_restart(world->hosts[i]);
+		host_bootstrap(world->hosts[0]);
 		world_run(world, 10 * SECOND_US);
 	}
 	scene_write(world, 0, "@self/role", "web", 0);
@@ -393,19 +386,17 @@ int
 main(void)
 {
 	const TTest *const tests[] = {
-		its_own_seed_bootstraps_after_five_seconds,
+		empty_hosts_wait_for_the_operator,
+		the_host_that_bootstraps_is_the_first_voter,
+		only_a_single_host_lists_itself_after_a_rename,
+		a_cluster_without_voters_gets_them_from_a_bootstrap,
+		a_bootstrap_finds_a_seed_that_has_just_returned,
 		a_crash_before_the_bootstrap_is_detected_as_quickly_as_later,
-		with_a_new_key_it_does_not_wait,
 		silent_seeds_may_be_the_cluster,
-		hosts_that_never_bootstrap_follow_the_operator,
-		or_the_one_host_that_may,
-		new_hosts_that_restart_still_bootstrap,
 		the_first_host_fetches_nothing_from_a_newcomer,
 		the_first_host_finds_its_peers_without_a_journal,
-		a_new_host_does_not_bootstrap_for_one_that_seeks_its_cluster,
 		wiped_hosts_that_meet_first_still_wait_for_their_cluster,
-		a_recreated_seed_is_found_before_it_bootstraps,
-		a_seed_that_is_pinged_for_its_former_start_waits_for_its_cluster,
+		a_recreated_seed_is_found,
 		replacing_all_hosts_keeps_the_tombstones,
 		an_empty_cluster_does_not_vouch_for_missing_keys,
 		the_last_survivor_boots,

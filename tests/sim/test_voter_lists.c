@@ -149,7 +149,7 @@ idle_bytes(size_t count, bool keeps)
 	world->settings.keeps = keeps;
 	scene_fill(world, count);
 	world_run(world, 60 * SECOND_US);
-	ck_assert_int_eq(view_of(world->hosts[0]).basis == BASIS_VOTERS, keeps);
+	ck_assert_int_eq(view_of(world->hosts[0]).voter_count > 1, keeps);
 	bytes = world->network.bytes_sent;
 	world_observe(world, &counter.observer);
 	world_run(world, 300 * SECOND_US);

@@ -156,16 +156,14 @@ static const char *const firsts[][2] = {
 	{"ann", "v--"},
 	{"npn", "-v-"},
 	{"pw", "v-"},
-	{"aw", "--"},
-	{"nn", "--"},
+	{"wa", "-v"},
+	{"nn", "v-"},
 };
 
-START_TEST(a_sole_eligible_member_founds_a_list_of_one)
+START_TEST(the_first_host_votes_until_an_eligible_member_does)
 {
 	start(firsts[_i][0], (uint64_t)_i);
 	expect_voters(firsts[_i][1]);
-	ck_assert_int_eq(view_of(world->hosts[1]).basis,
-		_i < 3 ? BASIS_VOTERS : BASIS_NO_STORAGE);
 	ck_assert_int_eq(try_lock(world->hosts[1], "lock"), ERR_OK);
 }
 END_TEST
@@ -187,6 +185,7 @@ main(void)
 		a_voter_that_declines_keeps_its_seat_until_there_is_a_spare, 0, 3);
 	tcase_add_test(core, a_voter_that_declines_takes_over_from_the_last_other_one);
 	tcase_add_test(core, a_voter_that_declines_gets_its_lost_vote_back);
-	tcase_add_loop_test(core, a_sole_eligible_member_founds_a_list_of_one, 0, 5);
+	tcase_add_loop_test(
+		core, the_first_host_votes_until_an_eligible_member_does, 0, 5);
 	return run_suite(suite);
 }

@@ -100,11 +100,33 @@ launch()
 	pid[$name]=$!
 }
 
-# start NAME [OPTION...]: as launch, and waits until it answers
-start()
+# start_as_is NAME [OPTION...]: as launch, and waits until it answers
+start_as_is()
 {
 	launch "$@"
 	wait_until 20 answers "$1" || diag "$1 does not answer: $(tail -n 5 "$work/$1.log")"
+}
+
+# start NAME [OPTION...]: the same, and a daemon without state and seeds starts a cluster
+start()
+{
+	local is_first=
+	has_state "$1" || grep -qs join "$work/rumord.conf" - <<<"${*:2}" || is_first=yes
+	start_as_is "$@"
+	[ -z "$is_first" ] || ! running "$1" || bootstrap "$1"
+}
+
+# has_state NAME: whether its state directory has more than a cluster key
+has_state()
+{
+	[ -n "$(find "$work/$1" -type f ! -name key 2>/dev/null)" ]
+}
+
+# bootstrap NAME: starts a cluster there
+bootstrap()
+{
+	local said
+	said=$(on "$1" bootstrap 2>&1) || fail "$1 starts a cluster" "$said"
 }
 
 # start_cluster NAMES: all of them, joined to the first

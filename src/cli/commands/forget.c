@@ -106,9 +106,12 @@ run(struct invocation *invocation)
 }
 
 static const struct option_entry options[] = {
+	{.name = "force",
+		.summary = "without a quorum, override the voters",
+		.param = "force"},
 	{.name = "safe",
-		.summary = "change nothing unless there is a quorum",
-		.param = "safe"},
+		.summary = "change nothing without a quorum; the default",
+		.excludes = "force"},
 	OPTION_JSON,
 	{0},
 };
@@ -118,13 +121,13 @@ const struct command command_forget = {
 	.operands = "NODE...",
 	.operand_param = "node",
 	.summary = "remove nodes that will not return",
-	.examples = "rumor forget --safe web3",
+	.examples = "rumor forget web3",
 	.text = "Removes each NODE, given by name or ID, and its facts from all nodes. "
 		"It must be dead or have left, and it rejoins if it restarts with a "
 		"valid cluster key. The exit status is 1 if NODE is unknown, 5 if it "
-		"may still be alive, and 4 if --safe finds no quorum. Without --safe, "
-		"forgetting voters while there is no quorum overrides them: if they "
-		"are only cut off, a lock can then have two holders.",
+		"may still be alive, and 4 if there is no quorum. --force then "
+		"overrides the voters: if they are only cut off, a lock can have two "
+		"holders.",
 	.options = options,
 	.run = run,
 };

@@ -98,8 +98,6 @@ static const struct figure table[] = {
 
 	{NULL, NULL, AT(quorum.is_available), NUMBER, ONE, "rumord_quorum",
 		"1 if there is a quorum for locks and quorum writes."},
-	{NULL, NULL, AT(quorum.is_weak), NUMBER, ONE, "rumord_quorum_weak",
-		"1 if locks and quorum writes rely on a majority of the members, for lack of voters."},
 	{NULL, NULL, AT(quorum.view.present_count), NUMBER, ONE, "rumord_quorum_present",
 		"Voters that are present, or live members if the quorum is one of members."},
 	{NULL, NULL, AT(quorum.view.needed_count), NUMBER, ONE, "rumord_quorum_needed",

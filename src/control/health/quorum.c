@@ -47,56 +47,44 @@ count_voters(const struct quorum_view *view, enum voter_state state)
 	return count;
 }
 
-/* Unlike `usable_count`, this is about the voters for any basis. */
-static size_t
-count_usable(const struct quorum_view *view)
-{
-	size_t count = 0;
-
-	for (size_t i = 0; i < view->voter_count; i++)
-		count += view->voters[i].state == VOTER_PRESENT &&
-			 !impairment_is_total(view->voters[i].impairment);
-	return count;
-}
-
 bool
 quorum_awaits_repair(const struct quorum_view *view)
 {
 	return count_voters(view, VOTER_PRESENT) > view->voter_count / 2 &&
-	       count_usable(view) <= view->voter_count / 2;
+	       view->usable_count <= view->voter_count / 2;
 }
 
-/* Members that were restored from disk count as present before they have responded. */
+/* Members that were restored from disk count as present before they have responded, and
+ * so do suspects. */
 static enum cluster_reach
-reach_of(const struct quorum_view *view, const struct node *node)
+reach_of(const struct quorum_view *view, const struct status *status)
 {
-	struct status status;
+	bool is_alone = status->members[MEMBER_ALIVE] <= 1;
 
-	node_status(node, &status);
-	if (!status.synced ||
-		(status.stale && (view->needed_count != 1 || !view->is_voter)))
+	if (!status->synced || (is_alone && status->members[MEMBER_SUSPECT] > 0) ||
+		(status->stale && (view->voter_count != 1 || !view->is_voter)))
 		return CLUSTER_REACH_NONE;
-	if (view->needed_count > 0 && view->present_count >= view->needed_count)
+	if (view->present_count >= view->needed_count)
 		return CLUSTER_REACH_MAJORITY;
-	return status.members[MEMBER_ALIVE] + status.members[MEMBER_SUSPECT] > 1
-		       ? CLUSTER_REACH_MINORITY
-		       : CLUSTER_REACH_NONE;
+	return is_alone ? CLUSTER_REACH_NONE : CLUSTER_REACH_MINORITY;
 }
 
 void
 quorum_report_take(struct quorum_report *report, const struct node *node)
 {
 	const struct quorum_view *view = &report->view;
+	struct status status;
 
 	*report = (struct quorum_report){0};
 	node_quorum(node, &report->view);
-	report->reach = reach_of(view, node);
+	node_status(node, &status);
+	report->reach = reach_of(view, &status);
 	report->is_available = view->has_quorum && !view->is_merging;
 	for (size_t i = 0; i < OPERATION_KIND_COUNT; i++)
 		report->is_stalled |= view->is_stalled[i];
+	report->is_synced = status.synced;
+	report->is_single = view->voter_count == 1 && status.members[MEMBER_ALIVE] == 1;
 	report->has_too_old = node_has_too_old(node);
-	report->is_weak =
-		view->basis == BASIS_ABSENT_MEMBER || view->basis == BASIS_NO_STORAGE;
 }
 
 bool
@@ -186,7 +174,7 @@ append_return(char text[QUORUM_TEXT_SIZE], const struct quorum_report *report)
 {
 	const struct quorum_view *view = &report->view;
 	size_t absent_count = count_voters(view, VOTER_ABSENT);
-	size_t missing_count = view->voter_count / 2 + 1 - count_usable(view);
+	size_t missing_count = view->voter_count / 2 + 1 - view->usable_count;
 
 	if (missing_count < absent_count)
 		append(text, "%zu of ", missing_count);
@@ -204,7 +192,7 @@ append_override(char text[QUORUM_TEXT_SIZE], const struct quorum_view *view)
 {
 	append(text, "; only if the absent voters are permanently gone, override them, "
 		     "at the risk of lost quorum writes and two holders of a lock: "
-		     "rumor forget");
+		     "rumor forget --force");
 	for (size_t i = 0; i < view->to_forget_count; i++) {
 		append(text, " ");
 		append_voter(text, &view->to_forget[i]);
@@ -231,8 +219,8 @@ explain_voters(char text[QUORUM_TEXT_SIZE], const struct quorum_report *report)
 		append(text, "; the remaining members are forming a new list");
 	} else if (quorum_awaits_repair(view)) {
 		append(text, "; only %zu can vote: repair the impaired voters",
-			count_usable(view));
-		if (count_usable(view) + count_voters(view, VOTER_ABSENT) >
+			view->usable_count);
+		if (view->usable_count + count_voters(view, VOTER_ABSENT) >
 			view->voter_count / 2) {
 			append(text, ", or ");
 			append_return(text, report);
@@ -259,18 +247,14 @@ quorum_explain_loss(const struct quorum_report *report, char text[QUORUM_TEXT_SI
 		return;
 	if (report->has_too_old)
 		append(text, "members that are too old are refused: upgrade them");
-	else if (view->voter_count > 0 && count_usable(view) <= view->voter_count / 2)
+	else if (view->voter_count > 0 && view->usable_count <= view->voter_count / 2)
 		explain_voters(text, report);
 	else if (view->is_merging)
 		append(text, "two clusters have met and are merging their voters, "
 			     "which needs a majority of each");
-	else if (view->basis != BASIS_PENDING &&
-		 view->present_count < view->needed_count)
-		append(text,
-			"%zu members present, %zu needed; start the dead members or, "
-			"only if they are permanently gone, remove them with rumor "
-			"forget",
-			view->present_count, view->needed_count);
+	else if (report->is_synced)
+		append(text, "this node knows no voters; if rumor status says so on "
+			     "every host, run rumor bootstrap on one of them");
 	else
 		append(text, "this node has not finished its initial sync");
 }
@@ -314,8 +298,8 @@ quorum_explain_stall(const struct quorum_report *report, char text[QUORUM_TEXT_S
 		append(text,
 			": check the network, and the load and disks of the voters");
 	else if (view->lock_wait_ms != 0)
-		append(text, ": no locks are granted for 15 s after an upgrade or an "
-			     "override");
+		append(text, ": no locks are granted for 15 s after an override, or "
+			     "a bootstrap on a member");
 	else
 		append(text,
 			": many clients may compete for one key; also see their error "
@@ -341,7 +325,7 @@ quorum_explain_absence(const struct quorum_report *report, char text[QUORUM_TEXT
 	}
 	if (text[0] != '\0' && !report->has_too_old)
 		append(text, ": start it, add a host that can vote, or if it is gone "
-			     "permanently, run: rumor forget --safe NODE");
+			     "permanently, run: rumor forget NODE");
 }
 
 void
@@ -352,11 +336,10 @@ quorum_explain_risk(const struct quorum_report *report, char text[QUORUM_TEXT_SI
 			   !has_impaired(view);
 
 	text[0] = '\0';
-	if (!report->is_available || view->tolerated_count > 0 ||
-		view->basis == BASIS_ALONE || (is_complete && !view->has_leases))
+	if (!report->is_available || view->tolerated_count > 0 || report->is_single ||
+		(is_complete && !view->has_leases))
 		return;
-	append(text, "the next crash of a %s would lose the quorum%s: ",
-		view->basis == BASIS_VOTERS ? "voter" : "member",
+	append(text, "the next crash of a voter would lose the quorum%s: ",
 		view->has_leases ? ", and with it the locks that are held" : "");
 	append_voters(text, report, VOTER_ABSENT);
 	if (count_voters(view, VOTER_ABSENT) > 0) {
@@ -368,31 +351,6 @@ quorum_explain_risk(const struct quorum_report *report, char text[QUORUM_TEXT_SI
 	} else {
 		append(text, "it takes three hosts with a vote to tolerate a failure");
 	}
-}
-
-void
-quorum_explain_weakness(const struct quorum_report *report, char text[QUORUM_TEXT_SIZE])
-{
-	const struct quorum_view *view = &report->view;
-	const char *obstacle = view->obstacle[0] != '\0' ? view->obstacle : "a member";
-
-	text[0] = '\0';
-	if (!report->is_weak)
-		return;
-	append(text, "locks and quorum writes rely on a majority of the members, and "
-		     "may not survive a partition or a crash, because ");
-	if (view->basis == BASIS_ABSENT_MEMBER)
-		append(text,
-			"all members must be up to choose the first voters, and %s is "
-			"not: start it",
-			obstacle);
-	else
-		append(text, "no voters could be chosen: that needs two members with a "
-			     "working storage.path and TCP between them, and one "
-			     "without node.voter = never");
-	if (view->obstacle[0] != '\0' && !report->has_too_old)
-		append(text, "; only if it is gone permanently, run: rumor forget %s%s",
-			report->is_available ? "--safe " : "", view->obstacle);
 }
 
 /* --- JSON --- */
@@ -430,14 +388,6 @@ write_voters(const struct quorum_view *view, struct reply *reply)
 void
 quorum_report_write(const struct quorum_report *report, struct reply *reply)
 {
-	static const char *const bases[] = {
-		[BASIS_VOTERS] = "voters",
-		[BASIS_ALONE] = "alone",
-		[BASIS_OLD_RELEASE] = "old-release",
-		[BASIS_ABSENT_MEMBER] = "absent-member",
-		[BASIS_NO_STORAGE] = "no-storage",
-		[BASIS_PENDING] = "pending",
-	};
 	static const char *const reaches[] = {
 		[CLUSTER_REACH_NONE] = "none",
 		[CLUSTER_REACH_MINORITY] = "minority",
@@ -449,8 +399,7 @@ quorum_report_write(const struct quorum_report *report, struct reply *reply)
 	reply_text(reply, "reach", reaches[report->reach]);
 	reply_open(reply, "quorum", '{');
 	reply_bool(reply, "available", report->is_available);
-	reply_text(reply, "basis", bases[view->basis]);
-	reply_bool(reply, "weak", report->is_weak);
+	reply_text(reply, "basis", view->voter_count > 0 ? "voters" : "none");
 	reply_uint(reply, "present", view->present_count);
 	reply_uint(reply, "needed", view->needed_count);
 	write_voters(view, reply);

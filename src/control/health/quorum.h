@@ -29,8 +29,9 @@ struct quorum_report {
 	enum cluster_reach reach;
 	bool is_available; /* quorum writes and locks can succeed */
 	bool is_stalled;   /* some of this node's time out, with or without a quorum */
-	bool is_weak;      /* there are several members, but no voters */
-	bool has_too_old;  /* a member is refused, and may only seem to be down */
+	bool is_synced;
+	bool is_single;   /* this node is the only member and voter */
+	bool has_too_old; /* a member is refused, and may only seem to be down */
 };
 
 /* Takes time in proportion to the number of members. */
@@ -64,10 +65,6 @@ void quorum_explain_absence(
 /* That one more failure would end the quorum, if a voter is away or impaired, or a lock
  * is held. */
 void quorum_explain_risk(
-	const struct quorum_report *report, char text[QUORUM_TEXT_SIZE]);
-
-/* Why the guarantees are weak, and what ends that. */
-void quorum_explain_weakness(
 	const struct quorum_report *report, char text[QUORUM_TEXT_SIZE]);
 
 /* Writes the fields `reach` and `quorum` into the object that is open. */

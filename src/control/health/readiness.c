@@ -4,27 +4,11 @@
 #include <assert.h>
 #include <stdio.h>
 
-#include "base/address.h"
 #include "control/clients/server.h"
 #include "gossip/request.h"
 #include "gossip/types.h"
 
 #define UNINITIALIZED "this node is uninitialized"
-
-static const char *
-explain_busy_seed(const struct address *seed, char text[READINESS_TEXT_SIZE])
-{
-	char address[ADDRESS_TEXT_SIZE];
-
-	snprintf(text, READINESS_TEXT_SIZE,
-		UNINITIALIZED
-		", and waits for the seed %s, which accepted a "
-		"connection but has not responded: it may have the "
-		"cluster's data, and be overloaded, stopped or down; only "
-		"if there is no cluster yet, run rumor bootstrap on one host",
-		address_format(seed, address));
-	return text;
-}
 
 const char *
 readiness_explain(const struct status *status, char text[READINESS_TEXT_SIZE])
@@ -40,12 +24,15 @@ readiness_explain(const struct status *status, char text[READINESS_TEXT_SIZE])
 	case SYNC_COLLECTING:
 		return "this node has just started and is looking for peers with newer "
 		       "data";
-	case SYNC_BOOTSTRAPPING:
-		return UNINITIALIZED " and looks for an existing cluster for 5 s "
-				     "before it bootstraps a new one";
+	case SYNC_NO_CLUSTER:
+		snprintf(text, READINESS_TEXT_SIZE,
+			UNINITIALIZED
+			", and in no cluster: to join one, run on a member: sudo "
+			"rumor invite | ssh %s sudo rumor accept; to start a new "
+			"one, run sudo rumor bootstrap on one host",
+			status->name);
+		return text;
 	case SYNC_NO_SEED:
-		if (!address_is_none(&status->busy_seed))
-			return explain_busy_seed(&status->busy_seed, text);
 		return UNINITIALIZED
 			", and no seed responds: start or reconnect a member; only if "
 			"there is no cluster yet, run rumor bootstrap on one host";
@@ -54,11 +41,6 @@ readiness_explain(const struct status *status, char text[READINESS_TEXT_SIZE])
 			", and no member with the cluster's data responds: start or "
 			"reconnect one; only if the data is lost on every host, run "
 			"rumor bootstrap on one of them";
-	case SYNC_PASSIVE:
-		return UNINITIALIZED
-			", has found no cluster, and has cluster.bootstrap = "
-			"never: start or reconnect a member; only if there is "
-			"no cluster yet, run rumor bootstrap on one host";
 	case SYNC_DONE:
 		break;
 	}
@@ -69,8 +51,7 @@ readiness_explain(const struct status *status, char text[READINESS_TEXT_SIZE])
 bool
 readiness_is_blocked(const struct status *status)
 {
-	return !status->initialized && status->sync_state != SYNC_FETCHING &&
-	       status->sync_state != SYNC_BOOTSTRAPPING;
+	return !status->initialized && status->sync_state != SYNC_FETCHING;
 }
 
 bool

@@ -31,8 +31,6 @@ const struct reason_kind reasons[REASON_COUNT] = {
 		.follows_isolation = true},
 	[REASON_QUORUM_AT_RISK] = {"quorum-at-risk", .is_problem = false,
 		.follows_isolation = true},
-	[REASON_WEAK_QUORUM] = {"weak-quorum", .is_problem = false,
-		.follows_isolation = true},
 	[REASON_SUSPECTS] = {"suspects", .is_problem = false,
 		.follows_isolation = true},
 	[REASON_INDIRECT] = {"indirect", .is_problem = false},

@@ -192,8 +192,7 @@ is_alone(const struct figures *figures)
 	return is_without_others(status) && status->up_us >= YOUNG_US &&
 	       !status->leaving &&
 	       (figures->groups[REASON_DEAD_MEMBERS].count > 0 || has_never_joined ||
-		       (!status->synced && status->sync_state != SYNC_BOOTSTRAPPING &&
-			       status->sync_state != SYNC_PASSIVE));
+		       (!status->synced && status->sync_state != SYNC_NO_CLUSTER));
 }
 
 /* Returns the last traffic that was refused for its version, or NULL if it has ended.
@@ -240,7 +239,7 @@ judge_too_old(struct verdict *verdict, const struct figures *figures)
 	if (refused == NULL)
 		say(verdict, reason,
 			"; only if that host is off for good, run: rumor forget %sNODE",
-			figures->quorum.is_available ? "--safe " : "");
+			figures->quorum.is_available ? "" : "--force ");
 }
 
 static void
@@ -310,12 +309,13 @@ judge_not_synced(struct verdict *verdict, const struct figures *figures)
 
 	if (status->synced)
 		return;
-	if (readiness_is_blocked(status) && status->up_us >= YOUNG_US) {
+	if (readiness_is_blocked(status) &&
+		(status->up_us >= YOUNG_US || status->sync_state == SYNC_NO_CLUSTER)) {
 		say(verdict, REASON_UNINITIALIZED, "%s",
 			readiness_explain(status, why));
 		say_lost_peers(verdict, figures, REASON_UNINITIALIZED);
 		say(verdict, REASON_NOT_SYNCED,
-			"watches, locks and quorum writes wait for the first sync");
+			"reads, writes, watches and locks wait for the first sync");
 		return;
 	}
 	say(verdict, REASON_NOT_SYNCED, "%s", readiness_explain(status, why));
@@ -359,7 +359,7 @@ judge_presence(struct verdict *verdict, const struct figures *figures)
 
 /* --- the others --- */
 
-/* --safe refuses without a quorum. The plain command is risky, so it is advised only if
+/* The command refuses without a quorum. --force is risky, so it is advised only if
  * hosts are what the quorum lacks. Returns whether there is a command. */
 static bool
 advise_forget(struct verdict *verdict, const struct figures *figures)
@@ -368,18 +368,18 @@ advise_forget(struct verdict *verdict, const struct figures *figures)
 	const struct quorum_view *view = &figures->quorum.view;
 
 	if (figures->quorum.is_available) {
-		say(verdict, reason,
-			"if it is gone permanently, run: rumor forget --safe");
+		say(verdict, reason, "if it is gone permanently, run: rumor forget");
 		return true;
 	}
-	if (!figures->status.synced || view->present_count >= view->needed_count) {
+	if (!figures->status.synced || view->voter_count == 0 ||
+		view->present_count >= view->needed_count) {
 		say(verdict, reason,
 			"if it is gone permanently, first restore the quorum");
 		return false;
 	}
 	say(verdict, reason,
 		"there is no quorum, so a lock can get two holders unless the host "
-		"is off for good; only then run: rumor forget");
+		"is off for good; only then run: rumor forget --force");
 	return true;
 }
 
@@ -469,7 +469,9 @@ judge_quorum(struct verdict *verdict, const struct figures *figures)
 	const struct status *status = &figures->status;
 	struct quorum_report report = figures->quorum;
 	const struct quorum_report *quorum = &report;
-	enum reason loss = quorum->view.lost_ms >= QUORUM_LOST_MS || quorum->is_stalled
+	enum reason loss = quorum->view.lost_ms >= QUORUM_LOST_MS ||
+					   quorum->is_stalled ||
+					   quorum->view.voter_count == 0
 				   ? REASON_LOST_QUORUM
 				   : REASON_NO_QUORUM;
 
@@ -483,7 +485,6 @@ judge_quorum(struct verdict *verdict, const struct figures *figures)
 	quorum_explain_loss(quorum, verdict->texts[loss]);
 	quorum_explain_absence(quorum, verdict->texts[REASON_ABSENT_VOTER]);
 	quorum_explain_risk(quorum, verdict->texts[REASON_QUORUM_AT_RISK]);
-	quorum_explain_weakness(quorum, verdict->texts[REASON_WEAK_QUORUM]);
 }
 
 static void

@@ -21,7 +21,8 @@
 /* Less than the default timeout of clients. */
 #define NEW_LIST_TIMEOUT_MS 4000
 
-/* For "safe": how long a quorum may take to respond, and which key it is asked for. */
+/* Without "force": how long a quorum may take to respond, and which key it is asked
+ * for. */
 #define PROOF_TIMEOUT_MS 2000
 #define PROOF_KEY "quorum"
 
@@ -35,7 +36,7 @@ struct work {
 static bool
 is_dropping(const struct quorum_report *quorum)
 {
-	if (quorum->view.basis != BASIS_VOTERS || !quorum->is_available)
+	if (!quorum->is_available)
 		return false;
 	for (size_t i = 0; i < quorum->view.voter_count; i++)
 		if (quorum->view.voters[i].is_forgotten)
@@ -163,18 +164,19 @@ forget(struct call *call)
 	return await_list(call);
 }
 
-/* --- "safe" --- */
+/* --- without "force" --- */
 
 static enum err
 fail_unsafe(struct call *call)
 {
 	char cause[QUORUM_TEXT_SIZE] =
 		"it may be cut off; only if the absent hosts are switched off for "
-		"good, repeat the command without --safe";
+		"good, repeat the command with --force";
 	struct quorum_report quorum;
 
 	quorum_report_take(&quorum, call_node(call));
-	if (quorum.has_too_old || quorum_awaits_repair(&quorum.view))
+	if (quorum.has_too_old || quorum.view.voter_count == 0 ||
+		quorum_awaits_repair(&quorum.view))
 		quorum_explain_loss(&quorum, cause);
 	return failure_set_as(&call->failure, ERR_TIMEOUT, "unsettled",
 		"%.*s was not forgotten, because this host has no quorum: %s",
@@ -235,5 +237,6 @@ forget_safely(struct call *call)
 enum err
 member_forget(struct call *call)
 {
-	return call->args.safe ? forget_safely(call) : forget(call);
+	return call->args.force && !call->args.safe ? forget(call)
+						    : forget_safely(call);
 }

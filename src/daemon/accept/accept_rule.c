@@ -39,7 +39,8 @@ may_move(const struct accept_case *facts, char *reason)
 			"this host is a member of another cluster (with %s) that has "
 			"the same cluster key, so moving it would merge the two. Give "
 			"one of them a new key first. If the former peers are "
-			"permanently gone, remove them with rumor forget; to merge the "
+			"permanently gone, remove them with rumor forget --force; to "
+			"merge the "
 			"clusters, use rumor join",
 			facts->peer);
 	else if (!facts->wants_force && facts->is_uninitialized)

@@ -61,9 +61,17 @@ invite_write(const struct keys *keys, char text[INVITATION_SIZE],
 	char reason[KEY_REASON_SIZE])
 {
 	struct address seeds[INVITED_SEED_COUNT_MAX];
+	struct status status;
 
 	if (invite_check_encrypted(keys, reason) != ERR_OK)
 		return ERR_INVALID;
+	node_status(keys->driver->node, &status);
+	if (!status.initialized) {
+		explain(reason,
+			"this host is in no cluster: run rumor invite on a "
+			"member; to start a new cluster, run rumor bootstrap first");
+		return ERR_INVALID;
+	}
 	/* After a restart this node would have another key than its invitees. */
 	if (keys->is_refused) {
 		explain(reason, "the cluster key cannot be saved; see the log");

@@ -224,14 +224,6 @@ on_opened(void *context, const struct address *from, struct bytes datagram)
 	node_receive(driver->node, from, datagram, driver->now);
 }
 
-static void
-on_sought(void *context)
-{
-	struct driver *driver = context;
-
-	node_note_sought(driver->node);
-}
-
 /* Whether a sealed packet has come, although nothing is sealed here. */
 static bool
 drop_sealed(struct driver *driver, const struct udp_datagram *packet)
@@ -250,7 +242,6 @@ on_datagrams(void *context, const struct udp_datagram *datagrams, size_t count)
 {
 	struct driver *driver = context;
 	struct now now = driver_update_time(driver);
-	uint64_t legacy_count = driver->drops[SEAL_DROP_LEGACY].count;
 
 	persistence_defer(&driver->persistence, now);
 	for (size_t i = 0; i < count; i++) {
@@ -263,8 +254,6 @@ on_datagrams(void *context, const struct udp_datagram *datagrams, size_t count)
 			node_receive(
 				driver->node, &datagram->peer, datagram->bytes, now);
 	}
-	if (driver->drops[SEAL_DROP_LEGACY].count != legacy_count)
-		node_note_refused(driver->node);
 	abstain_if_put_back(driver);
 	driver_flush(driver);
 }
@@ -403,10 +392,7 @@ begin_to_seal(struct driver *driver, const struct settings *settings)
 			.cluster = header_cluster(settings->cluster),
 			.sender = settings->identity.start},
 		.peer_count_max = 2 * settings->member_count_max,
-		.hooks = {.send = on_sealed,
-			.receive = on_opened,
-			.sought = on_sought,
-			.context = driver},
+		.hooks = {.send = on_sealed, .receive = on_opened, .context = driver},
 	});
 	sealer_go_on(driver->sealer, driver->packet_number);
 }
@@ -531,7 +517,7 @@ void
 driver_close(struct driver *driver)
 {
 	/* This takes long with many keys. With its port closed, a seed that reloads
-	 * would look absent, and new hosts would bootstrap. */
+	 * would look absent. */
 	node_free(driver->node);
 	resolver_free(driver->resolver);
 	free(driver->seeds_unknown);

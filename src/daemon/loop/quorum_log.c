@@ -28,20 +28,19 @@ take_budget(struct quorum_log *log, uint64_t now_us)
 	return true;
 }
 
-/* Returns whether to log that the condition has lasted, or has ended. */
+/* Returns whether to log that the loss of the quorum has lasted, or has ended. */
 static bool
-has_news(struct quorum_log *log, struct quorum_condition *condition, bool holds,
-	uint64_t delay_ms, uint64_t now_us)
+has_news(struct quorum_log *log, bool is_lost, uint64_t now_us)
 {
-	if (!holds)
-		condition->since_us = 0;
-	else if (condition->since_us == 0)
-		condition->since_us = now_us;
-	if (holds == condition->is_logged ||
-		(holds && now_us - condition->since_us < delay_ms * MS_US) ||
+	if (!is_lost)
+		log->lost_us = 0;
+	else if (log->lost_us == 0)
+		log->lost_us = now_us;
+	if (is_lost == log->is_loss_logged ||
+		(is_lost && now_us - log->lost_us < QUORUM_LOG_LOSS_MS * MS_US) ||
 		!take_budget(log, now_us))
 		return false;
-	condition->is_logged = holds;
+	log->is_loss_logged = is_lost;
 	return true;
 }
 
@@ -51,26 +50,17 @@ quorum_log_report(
 {
 	const struct quorum_view *view = &report->view;
 	/* A node that waits for its first sync has not lost anything. */
-	bool is_lost = !report->is_available &&
-		       (view->basis != BASIS_PENDING || log->loss.is_logged);
+	bool is_lost =
+		!report->is_available && (report->is_synced || log->is_loss_logged);
 	char text[QUORUM_TEXT_SIZE];
 
-	if (has_news(log, &log->loss, is_lost, QUORUM_LOG_LOSS_MS, now_us)) {
+	if (has_news(log, is_lost, now_us)) {
 		quorum_explain_loss(report, text);
 		if (is_lost)
 			log_message(LOG_WARNING,
 				"no quorum for locks and quorum writes: %s", text);
 		else
 			log_message(LOG_NOTICE, "the quorum is restored");
-	}
-	if (has_news(
-		    log, &log->weakness, report->is_weak, QUORUM_LOG_WEAK_MS, now_us)) {
-		quorum_explain_weakness(report, text);
-		if (report->is_weak)
-			log_message(LOG_WARNING, "%s", text);
-		else
-			log_message(LOG_NOTICE,
-				"locks and quorum writes have their full guarantees");
 	}
 	quorum_format_voters(report, text);
 	if (view->voter_count == 0 || view->is_stranded ||

@@ -10,27 +10,20 @@
 struct node;
 
 /*
- * Logs each new list of voters, the loss and the return of the quorum, and weak
- * guarantees. It samples the node at most once a second, and ignores conditions that
- * pass quickly. After a burst it logs one message a minute, always of the current
- * state.
+ * Logs each new list of voters, and the loss and the return of the quorum. It samples
+ * the node at most once a second, and ignores a loss that passes quickly. After a burst
+ * it logs one message a minute, always of the current state.
  */
 #define QUORUM_LOG_LOSS_MS 5000
-#define QUORUM_LOG_WEAK_MS 60000
 #define QUORUM_LOG_BURST 30
-
-struct quorum_condition {
-	uint64_t since_us; /* 0 while it does not hold */
-	bool is_logged;
-};
 
 struct quorum_log {
 	uint64_t look_at_us;
 	struct budget budget;
 	char voters[QUORUM_TEXT_SIZE]; /* as last logged, */
 	uint64_t epoch;                /* with this epoch */
-	struct quorum_condition loss;
-	struct quorum_condition weakness;
+	uint64_t lost_us; /* since when there is no quorum; 0 if there is one */
+	bool is_loss_logged;
 };
 
 void quorum_log_init(struct quorum_log *log);

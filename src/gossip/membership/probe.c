@@ -86,7 +86,7 @@ probes_summary(const struct probes *probes)
 				 ? hlc_told(probes->hlc)
 				 : 0,
 		.synced = readiness_is_synced(probes->readiness),
-		.init = readiness_claim(probes->readiness),
+		.is_uninitialized = !readiness_is_initialized(probes->readiness),
 	};
 }
 
@@ -208,7 +208,8 @@ static bool
 is_same_state(const struct state_summary *a, const struct state_summary *b)
 {
 	return a->fingerprint == b->fingerprint && a->record_count == b->record_count &&
-	       a->stamp == b->stamp && a->synced == b->synced && a->init == b->init;
+	       a->stamp == b->stamp && a->synced == b->synced &&
+	       a->is_uninitialized == b->is_uninitialized;
 }
 
 void

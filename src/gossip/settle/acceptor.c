@@ -306,7 +306,6 @@ static bool
 abstains(const struct inquiry *inquiry)
 {
 	return !is_informed(inquiry) || (voters_has_rival(inquiry->promises->voters) &&
-						!inquiry->request->ignores_list &&
 						!inquiry_names_lease(inquiry));
 }
 
@@ -483,9 +482,8 @@ may_answer(const struct voters *voters, const struct inquiry *inquiry)
 {
 	enum settle_step step = inquiry->request->step;
 
-	if (inquiry->request->ignores_list)
-		return true;
-	if (!list_id_equal(inquiry->request->list, voters->list.id))
+	if (voters->list.count == 0 || inquiry->request->ignores_list ||
+		!list_id_equal(inquiry->request->list, voters->list.id))
 		return false;
 	if (step == SETTLE_READ || step == SETTLE_COMPARE)
 		return voters->accepted_ballot == 0;

@@ -8,7 +8,6 @@
 #include "base/heap.h"
 #include "base/mem.h"
 #include "base/now.h"
-#include "base/prng.h"
 #include "gossip/membership/members.h"
 #include "gossip/settle/freeze.h"
 #include "gossip/settle/host.h"
@@ -41,10 +40,6 @@
 #define RTT_MAX_US (1 * SECOND_US)
 
 #define PULL_COUNT_MAX 4
-
-/* Lineages are timestamps, so that the older one wins a merge. These bits are random.
- */
-#define LINEAGE_RANDOM_MASK ((UINT64_C(1) << 24) - 1)
 
 struct party {
 	uint64_t member;        /* short id */
@@ -238,8 +233,8 @@ pull(struct change_run *change)
 		if (!is_due(change, party))
 			continue;
 		if (member != NULL)
-			state = pull_since(host->exchanges, member, party->ticket,
-				change->kind != CHANGE_KIND_FIRST);
+			state = pull_since(
+				host->exchanges, member, party->ticket, true);
 		if (state == PULL_DONE)
 			complete(change, party, CHANGE_PULLING);
 		else if (state == PULL_FAILED)
@@ -299,29 +294,13 @@ end(struct change_run *change, bool is_decided)
 	voters_of(change)->version++;
 }
 
-/* Whether a list that a source has accepted may have been decided. */
-static bool
-must_honour(struct change_run *change)
-{
-	const struct voter_list *accepted = &change->accepted;
-	size_t count = 0;
-
-	if (change->accepted_ballot <= change->void_ballot)
-		return false;
-	if (change->kind != CHANGE_KIND_FIRST)
-		return true;
-	/* Otherwise the operator has forgotten its voters. */
-	for (size_t i = 0; i < accepted->count; i++)
-		count += find(&change->sources, accepted->voters[i].member) != NULL;
-	return count >= voter_list_majority(accepted);
-}
-
 static void
 choose_proposal(struct change_run *change)
 {
 	const struct voters *voters = voters_of(change);
 
-	if (must_honour(change)) {
+	/* A list that a source has accepted may have been decided. */
+	if (change->accepted_ballot > change->void_ballot) {
 		change->next = change->accepted;
 		/* What was accepted in a merge is the other lineage, as it is now. */
 		if (voters_rival_succeeds(voters, change->next.id))
@@ -340,15 +319,10 @@ static void
 prepare(struct change_run *change)
 {
 	struct voters *voters = voters_of(change);
-	bool is_forced = change->kind == CHANGE_KIND_REPAIR ||
-			 change->kind == CHANGE_KIND_OVERRIDE;
+	bool is_forced = change->kind != CHANGE_KIND_NORMAL;
 
 	if (change->stage == CHANGE_PULLING) {
 		choose_proposal(change);
-	} else if (change->stage == CHANGE_FETCHING &&
-		   change->kind == CHANGE_KIND_FIRST) {
-		for (size_t i = 0; i < change->sources.count; i++)
-			change->sources.items[i].done = CHANGE_PULLING;
 	} else if (change->stage == CHANGE_WRITING && is_forced) {
 		leases_assume_unknown(change->promises->leases);
 		promises_inherit(change->promises, change->ballot);
@@ -358,20 +332,12 @@ prepare(struct change_run *change)
 	}
 }
 
-/* A majority of the members has every write from before the first list. */
-static size_t
-needed_count(struct change_run *change)
-{
-	if (change->stage == CHANGE_PULLING && change->kind == CHANGE_KIND_FIRST)
-		return change->sources.count / 2 + 1;
-	return parties_of(change)->needed;
-}
-
 /* Goes on as far as the responses allow. */
 static void
 advance(struct change_run *change)
 {
-	while (count_done(parties_of(change), change->stage) >= needed_count(change)) {
+	while (count_done(parties_of(change), change->stage) >=
+		parties_of(change)->needed) {
 		if (change->stage == CHANGE_DECIDING) {
 			end(change, true);
 			return;
@@ -387,7 +353,7 @@ advance(struct change_run *change)
 	if (count_done(parties_of(change), change->stage <= CHANGE_PULLING
 						   ? CHANGE_IDLE
 						   : stages[change->stage].after) <
-			needed_count(change) ||
+			parties_of(change)->needed ||
 		count_done(&change->sources, CHANGE_IDLE) < change->sources.needed ||
 		count_done(&change->targets, CHANGE_IDLE) < change->targets.needed)
 		end(change, false);
@@ -396,17 +362,10 @@ advance(struct change_run *change)
 static void
 list_sources(struct change_run *change, size_t source_count)
 {
-	const struct members *members = host_of(change)->members;
 	const struct voter_list *list = &voters_of(change)->list;
 	struct parties *sources = &change->sources;
 
 	sources->count = 0;
-	if (change->kind == CHANGE_KIND_FIRST) {
-		for (size_t i = 0; i < members->live_count; i++)
-			add(change, sources, members->live[i]->short_id);
-		sources->needed = members->live_count;
-		return;
-	}
 	for (size_t i = 0; i < list->count; i++)
 		add(change, sources, list->voters[i].member);
 	sources->needed = change->kind == CHANGE_KIND_NORMAL ? voter_list_majority(list)
@@ -435,10 +394,7 @@ change_begin(struct change_run *change, enum change_kind kind,
 		change->old.epoch != UINT64_MAX)
 		*id = (struct list_id){change->old.lineage, change->old.epoch + 1};
 	else if (id->epoch == 0)
-		*id = (struct list_id){
-			(change->ballot | LINEAGE_RANDOM_MASK) -
-				prng_below(host->prng, LINEAGE_RANDOM_MASK),
-			1};
+		*id = voters_new_lineage(voters, change->ballot);
 	change->accepted_ballot = 0;
 	change->void_ballot = void_ballot;
 	change->rtt_us = 0;
@@ -470,7 +426,7 @@ static void
 on_frozen(struct change_run *change, struct party *party, const struct message *message)
 {
 	bool has_same_state =
-		message->change.fingerprint == freeze_fingerprint(voters_of(change));
+		message->change.fingerprint == store_checksum(host_of(change)->store);
 
 	if (party->done != CHANGE_IDLE || change->stage > CHANGE_PULLING)
 		return;

@@ -24,7 +24,6 @@
  */
 enum change_kind {
 	CHANGE_KIND_NORMAL, /* also a merge, whose proposal is the rival list */
-	CHANGE_KIND_FIRST,  /* all live members are the sources */
 	/* These start a new lineage, which waits for the leases that it cannot know. */
 	CHANGE_KIND_REPAIR,   /* too many votes are lost: all live voters are sources */
 	CHANGE_KIND_OVERRIDE, /* a majority of the voters that are not forgotten */

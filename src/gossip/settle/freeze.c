@@ -24,14 +24,6 @@
 /* The same for a coordinator with a bad link, which would probably fail anyway. */
 #define BAD_LINK_ATTEMPT_US (ATTEMPT_US / 4)
 
-uint64_t
-freeze_fingerprint(const struct voters *voters)
-{
-	const struct store *store = voters->host->store;
-
-	return voters->list.count == 0 ? store->fingerprint : store_checksum(store);
-}
-
 /* --- old voters --- */
 
 /* Whether this node has been frozen by the coordinator since its first request. */
@@ -137,7 +129,7 @@ answer_as_source(struct promises *promises, const struct member *coordinator,
 	if (step == CHANGE_FREEZE) {
 		response->change.stamp = voters->accepted_ballot;
 		response->change.next = voters->accepted;
-		response->change.fingerprint = freeze_fingerprint(voters);
+		response->change.fingerprint = store_checksum(voters->host->store);
 	} else if (step == CHANGE_READ) {
 		voters->is_sealed = true;
 		response->change.stamp = promises->highest;
@@ -170,7 +162,7 @@ may_take_copy(const struct voters *voters, const struct message *request)
 	if (!voters_has_vote(voters, next) || voters_is_retired(voters, next->id) ||
 		(voters_is_retired(voters, old) && !replaces_own))
 		return false;
-	/* So would one for the first list, which retires none. */
+	/* So would one for a first list of 0.7, which retires none. */
 	if (own.lineage == next->id.lineage && own.lineage != old.lineage)
 		return old.epoch != 0 && own.epoch == next->id.epoch &&
 		       !voters_is_frozen(voters);

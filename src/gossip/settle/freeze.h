@@ -18,10 +18,6 @@ struct member;
  */
 #define FREEZE_US (2 * SECOND_US)
 
-/* A coordinator with the same value as a source need not pull from it. Before the first
- * list it leaves out tombstones, which members that never voted need not have. */
-uint64_t freeze_fingerprint(const struct voters *voters);
-
 /* Handles a CHANGE of a member, which may be this node itself, and responds. */
 void freeze_answer(struct promises *promises, struct member *coordinator,
 	const struct message *request);

@@ -398,9 +398,6 @@ leader_receive(struct leader *leader, const struct member *member,
 {
 	const struct member *first = find_leader(leader);
 
-	if (message->voters.wants_reply && message->voters.list.count == 0 &&
-		member->short_id < leader_host(leader)->members->self->short_id)
-		leader->founder = member->start;
 	if (first != NULL && member == first) {
 		leader->led_by = member->start;
 		leader->led_list = message->voters.list.id;
@@ -426,8 +423,8 @@ leader_expects_voters(const struct leader *leader)
 	const struct members *members = leader_host(leader)->members;
 	size_t count = voters_present_count(voters, &voters->list);
 
-	return voters->vote != 0 && !voters->is_mixed && members->live_count > 1 &&
-	       count < members->live_count &&
+	return voters->host->settings->keeps && voters->list.count != 0 &&
+	       members->live_count > 1 && count < members->live_count &&
 	       voters->list.count < WIRE_VOTER_COUNT_MAX &&
 	       (have_members_changed(leader) ||
 		       leader_now_us(leader) <
@@ -447,8 +444,7 @@ act(struct leader *leader)
 		return host->self->is_detained;
 	}
 	if (leader->voters->list.count == 0)
-		return founder_act(leader);
-	leader->whole_us = 0;
+		return false;
 	if (override_act(leader))
 		return true;
 	if (leader->voters->accepted_ballot != 0 &&
@@ -471,9 +467,6 @@ look_due_us(const struct leader *leader)
 	const struct voters *voters = leader->voters;
 	uint64_t soon_us = leader->looked_us + LOOK_INTERVAL_US;
 
-	/* A node without storage only ever coordinates an override. */
-	if (voters->vote == 0 && voters->list.count == 0)
-		return DEADLINE_NONE;
 	if (soon_us < leader->at_us &&
 		(leader->is_changed || leader->voters_version != voters->version ||
 			leader_host(leader)->self->has_clone ||

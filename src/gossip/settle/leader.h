@@ -18,10 +18,9 @@ struct member;
  * roles need no election and may overlap.
  *
  * The first live voter of a list leads it: it surveys the members, keeps the list as
- * selection.h wants it, and merges it into an older rival. Without a list, the member
- * with storage and the lowest id founds one, as soon as all that count towards a
- * majority are live. Others act if they have accepted a list and hear no decision, if
- * they leave and would take the quorum along, or if the operator overrides the list.
+ * selection.h wants it, and merges it into an older rival. Others act if they have
+ * accepted a list and hear no decision, if they leave and would take the quorum along,
+ * or if the operator overrides the list.
  *
  * The leader may be half broken. So the other voters lead too, in the order of the
  * list, when a voter stays absent or an attempt has failed.
@@ -39,9 +38,7 @@ struct leader {
 	bool is_synced;
 	bool is_changed; /* something else has changed since */
 
-	uint64_t whole_us;   /* since when a first list could form; 0 if it cannot */
-	uint64_t founder;    /* the start of a member with a lower id that does */
-	uint64_t yielded_us; /* when another member last coordinated a change */
+	uint64_t yielded_us;      /* when another member last coordinated a change */
 	uint64_t followed_ballot; /* of a failed attempt that has left nothing to do */
 	uint64_t imperfect_us; /* since when a better list is possible; 0 if none is */
 	uint64_t retry_jitter; /* random, for the pause after a failed change */

@@ -66,9 +66,6 @@ void leader_begin(struct leader *leader, enum change_kind kind,
 
 /* --- the roles besides leading a list --- */
 
-/* Returns whether this node acts as the founder. */
-bool founder_act(struct leader *leader);
-
 /* Makes the ordinary change that the leader, which may be NULL, has failed to make.
  * Returns whether this node has that role. */
 bool turn_act(struct leader *leader, const struct member *first);

@@ -27,9 +27,7 @@ lock_sync_begin(struct settling *settling)
 	struct poll *poll = &settling->poll;
 
 	poll_stop(poll);
-	poll->terms = settling->task.terms;
-	(void)poll_plan(poll);
-	if (poll_counts_members(poll) || settling->task.token != 0) {
+	if (settling->task.token != 0) {
 		settling_finish(settling, ERR_OK);
 		return;
 	}

@@ -315,11 +315,6 @@ hand_over(struct lock *lock)
 {
 	struct poll *poll = &lock->ending;
 
-	(void)poll_plan(poll);
-	if (poll_counts_members(poll)) {
-		release(lock);
-		return;
-	}
 	lock->stage = STAGE_HANDING_OVER;
 	poll->terms = (struct poll_terms){0};
 	poll_begin(poll, SETTLE_HAND_OVER, lock->task.version, 0);

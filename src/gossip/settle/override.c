@@ -102,6 +102,10 @@ override_act(struct leader *leader)
 	}
 	if (leader_has_surveyed(leader) && leader_may_change(leader, true)) {
 		(void)selection_propose(&leader->survey, SELECTION_SHRINK, &next);
+		/* As after a bootstrap, a node that cannot vote does so until one can.
+		 */
+		if (next.count == 0)
+			next = voters_list_of_self(leader->voters);
 		leader_begin(leader, CHANGE_KIND_OVERRIDE, &next, count);
 	}
 	return true;

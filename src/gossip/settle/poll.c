@@ -11,7 +11,6 @@
 #include "format/lease_terms.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/probe.h"
-#include "gossip/membership/remembered.h"
 #include "gossip/settings.h"
 #include "gossip/settle/host.h"
 #include "gossip/settle/impairment.h"
@@ -120,44 +119,20 @@ poll_counts_members(const struct poll *poll)
 	return poll->voters.needed == 0;
 }
 
-/* Of the members, if `live_count` of them are live. */
-static size_t
-members_needed(const struct poll *poll, size_t live_count)
-{
-	const struct members *members = host_of(poll)->members;
-	size_t count = poll->terms.member_count;
-	size_t needed = 0;
-
-	if (count != 0)
-		needed = (count > members->live_count ? count : members->live_count) /
-				 2 +
-			 1;
-	else if (poll_counts_members(poll))
-		needed = remembered_cluster_size(members) / 2 + 1;
-	return poll->terms.asks_all && live_count > needed ? live_count : needed;
-}
-
 bool
 poll_plan(struct poll *poll)
 {
 	struct voters *voters = poll->polls->voters;
 	const struct quorum_host *host = voters->host;
-	size_t count = poll->terms.member_count;
 
 	poll->request.list = voters->list.id;
-	poll->request.ignores_list = count != 0 && count < voters->list.count;
-	poll->voters = poll->all = (struct tally){0};
-	if (voters->list.count != 0 && !poll->request.ignores_list)
-		poll->voters.needed = voter_list_majority(&voters->list);
-	poll->all.needed = members_needed(poll, host->members->live_count);
-	if (voters_are_mixed(voters))
+	poll->voters = (struct tally){.needed = voter_list_majority(&voters->list)};
+	poll->all = (struct tally){
+		.needed = poll->terms.asks_all ? host->members->live_count : 0};
+	if (voters->list.count == 0 || voters_are_mixed(voters))
 		return false;
-	if (poll->all.needed == 0)
-		return readiness_is_initialized(host->readiness);
-	/* A node that is not synced may not know how many members there are. */
-	return readiness_is_synced(host->readiness) &&
-	       host->members->live_count >= poll->all.needed &&
-	       (voters->list.count != 0 || now_us(poll) >= voters->founding_until_us);
+	return poll->terms.asks_all ? readiness_is_synced(host->readiness)
+				    : readiness_is_initialized(host->readiness);
 }
 
 /* Members that die are not waited for. */
@@ -171,7 +146,7 @@ plan_again(struct poll *poll)
 	for (size_t i = 0; i < poll->all.asked; i++)
 		count += has_agreed(&poll->respondents[i]) ||
 			 is_live(poll, &poll->respondents[i]);
-	poll->all.needed = members_needed(poll, count);
+	poll->all.needed = count;
 }
 
 static size_t
@@ -262,7 +237,7 @@ add_voters(struct poll *poll)
 	const struct voter_list *list = &poll->polls->voters->list;
 	size_t count = poll->all.asked;
 
-	for (size_t i = 0; poll->voters.needed != 0 && i < list->count; i++) {
+	for (size_t i = 0; i < list->count; i++) {
 		const struct member *member =
 			members_find(host_of(poll)->members, list->voters[i].member);
 
@@ -277,12 +252,10 @@ list_respondents(struct poll *poll)
 {
 	const struct members *members = host_of(poll)->members;
 	const struct voter_list *list = &poll->polls->voters->list;
-	bool has_voters = poll->voters.needed != 0;
 
 	(void)add_voters(poll);
 	for (size_t i = 0; poll->all.needed != 0 && i < members->live_count; i++)
-		if (!has_voters ||
-			voter_list_find(list, members->live[i]->short_id) == NULL)
+		if (voter_list_find(list, members->live[i]->short_id) == NULL)
 			add(poll, members->live[i], false);
 	sort_respondents(poll);
 }

@@ -18,8 +18,7 @@
  * Datagrams get lost, so the request is repeated. Each request is a new round, and
  * responses to former rounds are ignored.
  *
- * A quorum is a majority of the voters. Without voters it is a majority of the members
- * that this node knows. Both are needed if the terms ask for members.
+ * A quorum is a majority of the voters. The terms may ask for all live members too.
  */
 struct polls {
 	struct voters *voters;
@@ -31,9 +30,7 @@ struct polls {
 
 /* Which acknowledgements a client wants beside those of the voters. */
 struct poll_terms {
-	bool asks_all;       /* of all live members */
-	size_t member_count; /* of a majority of so many; fewer than there are voters
-				replace those */
+	bool asks_all; /* of all live members */
 };
 
 /* The responses of the voters, or of all who were asked. */
@@ -84,8 +81,8 @@ void poll_init(struct poll *poll, struct polls *polls, struct poll_terms terms,
 void poll_fini(struct poll *poll);
 
 /* Sets how many responses are needed. Returns false if no operation may begin: this
- * node does not know enough live members, cannot tell yet what a quorum is, or
- * voters_are_mixed(). */
+ * node has no voter list, cannot tell yet who the members are, or voters_are_mixed().
+ */
 bool poll_plan(struct poll *poll);
 
 /* For a poll that is planned: whether a quorum needs a majority of the known members.

@@ -12,6 +12,7 @@
 #include "gossip/settle/change.h"
 #include "gossip/settle/freeze.h"
 #include "gossip/settle/impairment.h"
+#include "gossip/state/hlc.h"
 #include "gossip/state/readiness.h"
 #include "wire/limits.h"
 
@@ -30,8 +31,6 @@ quorum_init(struct quorum *quorum, const struct quorum_host *host)
 	locks_init(&quorum->locks, &quorum->polls, &quorum->leases);
 	settlings_init(&quorum->settlings, &quorum->polls, &quorum->locks);
 	leader_init(&quorum->leader, &quorum->promises);
-	if (!host->settings->keeps)
-		quorum_restored(quorum);
 }
 
 void
@@ -64,18 +63,42 @@ quorum_restore(struct quorum *quorum, const struct row *row)
 	return is_lease_row(row) ? leases_restore(&quorum->leases, row) : ERR_OK;
 }
 
+/* Whether this node has never known another one, except itself under a former name. */
+static bool
+is_whole_cluster(const struct quorum_host *host)
+{
+	const struct members *members = host->members;
+	uint64_t former = host->settings->identity.former;
+
+	for (size_t i = 0; i < members->count; i++)
+		if (members->sorted[i] != members->self &&
+			members->sorted[i]->short_id != former)
+			return false;
+	for (size_t i = 0; i < members->remembered.count; i++)
+		if (short_id_of(members->remembered.peers[i].id) != former)
+			return false;
+	return true;
+}
+
+void
+quorum_found(struct quorum *quorum)
+{
+	const struct quorum_host *host = &quorum->host;
+
+	voters_found(&quorum->voters, hlc_issue(host->hlc, host->now->wall_ms, 0));
+}
+
 void
 quorum_restored(struct quorum *quorum)
 {
 	const struct voters *voters = &quorum->voters;
 	const struct settings *settings = quorum->host.settings;
+	bool is_initialized = readiness_is_initialized(quorum->host.readiness);
 
 	promises_inherit(&quorum->promises, voters->ceiling);
-	/* A state whose bootstrap is revoked is as new to its cluster. As a voter, it
-	 * would pause everybody's locks for the sake of leases that it has granted only
-	 * itself. */
-	if (settings->is_provisional &&
-		!readiness_is_initialized(quorum->host.readiness)) {
+	/* Such a state is new to its cluster. As a voter, it would pause everybody's
+	 * locks for the sake of leases that it has granted only itself. */
+	if (settings->is_provisional && !is_initialized) {
 		leases_end_unknown(&quorum->leases);
 		return;
 	}
@@ -85,6 +108,10 @@ quorum_restored(struct quorum *quorum)
 				? settings->has_lost_writes && voters->list.count == 0
 				: settings->up_ms != 0))
 		leases_assume_unknown(&quorum->leases);
+	/* A single host had no list in 0.7, and a renamed one has dropped it. */
+	if (is_initialized && voters->list.count == 0 &&
+		is_whole_cluster(&quorum->host))
+		quorum_found(quorum);
 }
 
 void

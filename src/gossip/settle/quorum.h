@@ -53,6 +53,9 @@ struct quorum {
 void quorum_init(struct quorum *quorum, const struct quorum_host *host);
 void quorum_fini(struct quorum *quorum);
 
+/* Makes this node the only voter of a new lineage. */
+void quorum_found(struct quorum *quorum);
+
 /* --- rows of KEPT_OWN; see the functions in gossip/node.h --- */
 
 enum err quorum_restore(struct quorum *quorum, const struct row *row);

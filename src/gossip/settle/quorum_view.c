@@ -9,7 +9,6 @@
 #include "base/now.h"
 #include "base/pack.h"
 #include "gossip/membership/members.h"
-#include "gossip/membership/remembered.h"
 #include "gossip/membership/roster.h"
 #include "gossip/settle/change.h"
 #include "gossip/settle/impairment.h"
@@ -90,11 +89,13 @@ describe_voters(const struct survey *survey, struct quorum_view *view)
 		view->usable_count += !impairment_is_total(voter.impairment);
 		sound_count += voter.impairment == IMPAIRMENT_NONE;
 	}
-	view->needed_count = list->count == 0 ? 0 : voter_list_majority(list);
-	view->has_quorum = view->usable_count >= view->needed_count;
-	view->tolerated_count = list->count == 0
-					? SIZE_MAX
-					: margin_of(sound_count, view->needed_count);
+	view->needed_count = voter_list_majority(list);
+	view->has_quorum =
+		view->usable_count >= view->needed_count &&
+		readiness_is_initialized(voters->host->readiness) &&
+		roster_feature_level(voters->host->roster) >= WIRE_FEATURES_VOTERS;
+	if (view->has_quorum)
+		view->tolerated_count = margin_of(sound_count, view->needed_count);
 }
 
 /* An override counts the current list, also if the next one is what lacks a majority.
@@ -120,54 +121,11 @@ list_whom_to_forget(const struct survey *survey, struct quorum_view *view)
 		view->to_forget[view->to_forget_count++] = last;
 }
 
-/* Returns a member that runs a release without voters, or else one that is dead and
- * counts. */
-static const char *
-find_obstacle(const struct members *members, bool is_mixed)
-{
-	for (size_t i = 0; i < members->count; i++) {
-		const struct member *member = members->sorted[i];
-
-		if (is_mixed ? member->announced_features < WIRE_FEATURES_VOTERS
-			     : member->state == MEMBER_DEAD &&
-					members_find_namesake(members, member) == NULL)
-			return member->name;
-	}
-	for (size_t i = 0; !is_mixed && i < members->remembered.count; i++)
-		if (members->remembered.peers[i].state == PEER_MISSING)
-			return members->remembered.peers[i].name;
-	return "";
-}
-
-static enum quorum_basis
-basis_of(const struct quorum *quorum, size_t member_count)
-{
-	const struct quorum_host *host = &quorum->host;
-
-	if (roster_feature_level(host->roster) < WIRE_FEATURES_VOTERS)
-		return BASIS_OLD_RELEASE;
-	if (quorum->voters.list.count > 0)
-		return BASIS_VOTERS;
-	if (!readiness_is_synced(host->readiness))
-		return BASIS_PENDING;
-	if (member_count <= 1)
-		return BASIS_ALONE;
-	if (host->members->live_count < member_count)
-		return BASIS_ABSENT_MEMBER;
-	return host->now->mono_us < quorum->voters.founding_until_us ||
-			       voters_is_frozen(&quorum->voters)
-		       ? BASIS_PENDING
-		       : BASIS_NO_STORAGE;
-}
-
 void
 quorum_describe(const struct quorum *quorum, struct quorum_view *ret_view)
 {
 	const struct voters *voters = &quorum->voters;
-	const struct members *members = quorum->host.members;
-	size_t member_count = remembered_cluster_size(members);
 	struct quorum_view view = {
-		.basis = basis_of(quorum, member_count),
 		.epoch = voters->list.id.epoch,
 		.is_voter = voters_has_vote(voters, &voters->list),
 		.is_changing = voters_is_frozen(voters) ||
@@ -185,21 +143,5 @@ quorum_describe(const struct quorum *quorum, struct quorum_view *ret_view)
 	describe_voters(&quorum->leader.survey, &view);
 	stalls_describe(&quorum->settlings.stalls, voters, &view);
 	list_whom_to_forget(&quorum->leader.survey, &view);
-	if (view.basis != BASIS_VOTERS) {
-		size_t margin = margin_of(members->live_count, member_count / 2 + 1);
-
-		view.present_count = view.usable_count = members->live_count;
-		view.needed_count = member_count / 2 + 1;
-		view.has_quorum &= view.basis != BASIS_OLD_RELEASE &&
-				   readiness_is_synced(quorum->host.readiness) &&
-				   view.present_count >= view.needed_count;
-		if (margin < view.tolerated_count)
-			view.tolerated_count = margin;
-		if (!view.has_quorum)
-			view.tolerated_count = 0;
-	}
-	if (view.basis == BASIS_OLD_RELEASE || view.basis == BASIS_ABSENT_MEMBER)
-		snprintf(view.obstacle, sizeof(view.obstacle), "%s",
-			find_obstacle(members, view.basis == BASIS_OLD_RELEASE));
 	*ret_view = view;
 }

@@ -44,14 +44,13 @@ is_unplaced(const struct survey *survey, const struct voter_list *list,
 }
 
 /* A list whose majority needs a lossy voter is less available than a shorter one. Such
- * a member can still take an existing seat, or one in the first list. */
+ * a member can still take an existing seat. */
 static bool
 has_room_for_lossy(const struct survey *survey, const struct voter_list *list)
 {
-	size_t seat_count = survey->voters->list.count;
 	size_t steady_count = 0;
 
-	if (seat_count == 0 || list->count < seat_count)
+	if (list->count < survey->voters->list.count)
 		return true;
 	for (size_t i = 0; i < list->count; i++)
 		steady_count +=
@@ -130,7 +129,8 @@ sort_out(const struct survey *survey, struct voter_list *present,
 				absent->voters[absent->count++] = *voter;
 		} else if (candidate.candidacy == CANDIDACY_READY) {
 			present->voters[present->count++] = entry_of(survey, member);
-		} else if (candidate_declines(candidate)) {
+		} else if (candidate.is_known &&
+			   candidate.candidacy == CANDIDACY_NEVER) {
 			declining->voters[declining->count++] =
 				entry_of(survey, member);
 		} else if (candidate.is_known) {

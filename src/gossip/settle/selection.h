@@ -10,7 +10,7 @@
  * Who should vote. Up to WIRE_VOTER_COUNT_MAX members do, from as many zones as
  * possible. A spare replaces an absent voter. Without a spare, that one stays in the
  * list until it is forgotten: a partition must not make the quorum smaller. So does a
- * voter with node.voter = never.
+ * voter with node.voter = never, or without storage.
  */
 
 /* Changes that are not urgent are only proposed at a higher level. */

@@ -164,7 +164,7 @@ survey_run(struct survey *survey)
 		survey_stop(survey);
 	if (survey->began_us == 0)
 		survey->began_us = now_us;
-	survey->open_count = survey->later_count = 0;
+	survey->open_count = 0;
 	for (size_t i = 0; i < members->live_count; i++) {
 		const struct member *member = members->live[i];
 		struct standing *standing;
@@ -174,7 +174,6 @@ survey_run(struct survey *survey)
 			continue;
 		standing = provide(survey, member);
 		survey->open_count += !standing->candidate.is_known;
-		survey->later_count += standing->candidate.candidacy == CANDIDACY_LATER;
 		if (due_us(survey, member, standing) <= now_us && left > 0) {
 			left--;
 			voters_tell(survey->voters, member->short_id, true);

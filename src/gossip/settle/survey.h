@@ -21,8 +21,7 @@ struct member;
 struct survey {
 	struct voters *voters;
 	struct table by_member;
-	size_t open_count;  /* live members that have not replied, as of the last run */
-	size_t later_count; /* and those that have, but are not ready yet */
+	size_t open_count; /* live members that have not replied, as of the last run */
 	uint64_t connect_at_us; /* when to try a member that took no stream */
 	uint64_t began_us;      /* 0 while there is no survey */
 };
@@ -33,13 +32,6 @@ struct candidate {
 	enum candidacy candidacy;
 	uint64_t vote;
 };
-
-/* Whether it could vote, but has node.voter = never. */
-static inline bool
-candidate_declines(struct candidate candidate)
-{
-	return candidate.candidacy == CANDIDACY_NEVER && candidate.vote != 0;
-}
 
 void survey_init(struct survey *survey, struct voters *voters);
 void survey_fini(struct survey *survey);

@@ -26,6 +26,10 @@
 /* Two lists may coexist for days, if one of them lacks a majority. */
 #define COMPARE_INTERVAL_US (20 * SECOND_US)
 
+/* Lineages are timestamps, so that the older one wins a merge. These bits are random.
+ */
+#define LINEAGE_RANDOM_MASK ((UINT64_C(1) << 24) - 1)
+
 static uint64_t
 now_us(const struct voters *voters)
 {
@@ -60,8 +64,7 @@ static void
 draw_vote(struct voters *voters)
 {
 	voters->owner = self_id(voters);
-	voters->vote =
-		voters->host->settings->keeps ? prng_next(voters->host->prng) | 1 : 0;
+	voters->vote = prng_next(voters->host->prng) | 1;
 	voters->frozen_until_us = 0;
 	voters->version++;
 }
@@ -119,7 +122,7 @@ voters_candidacy(const struct voters *voters)
 {
 	const struct quorum_host *host = voters->host;
 
-	if (voters->vote == 0 || host->settings->voter_role == VOTER_ROLE_NEVER)
+	if (!host->settings->keeps || host->settings->voter_role == VOTER_ROLE_NEVER)
 		return CANDIDACY_NEVER;
 	return readiness_is_synced(host->readiness) && !host->self->is_leaving &&
 			       !voters->post->is_failing
@@ -287,6 +290,31 @@ adopt(struct voters *voters, const struct voter_list *list)
 	thaw(voters);
 	update_seats(voters);
 	voters_save(voters);
+}
+
+struct list_id
+voters_new_lineage(const struct voters *voters, uint64_t ballot)
+{
+	return (struct list_id){
+		(ballot | LINEAGE_RANDOM_MASK) -
+			prng_below(voters->host->prng, LINEAGE_RANDOM_MASK),
+		1};
+}
+
+struct voter_list
+voters_list_of_self(const struct voters *voters)
+{
+	return (struct voter_list){
+		.count = 1, .voters = {{self_id(voters), voters->vote}}};
+}
+
+void
+voters_found(struct voters *voters, uint64_t ballot)
+{
+	struct voter_list list = voters_list_of_self(voters);
+
+	list.id = voters_new_lineage(voters, ballot);
+	adopt(voters, &list);
 }
 
 static void

@@ -34,8 +34,8 @@ struct voter_seat {
 };
 
 /*
- * The voter list as this node knows it, and its own vote. Every node stores the list,
- * so that it never falls back to counting members.
+ * The voter list as this node knows it, and its own vote. The first list has only the
+ * node that bootstrapped the cluster. A node without a list grants nothing.
  *
  * A list is replaced by a later epoch of its lineage. A lineage ends when it merges
  * into another one or is overridden; it is then *retired* up to its last epoch, and
@@ -55,7 +55,7 @@ struct voters {
 	struct list_id retired[WIRE_RETIRED_COUNT_MAX]; /* the latest last */
 	size_t retired_count;
 	uint64_t owner;             /* the short id that the vote belongs to */
-	uint64_t vote;              /* 0 without storage */
+	uint64_t vote;              /* without storage, it ends with the process */
 	uint64_t ceiling;           /* no promise for any key has exceeded it */
 	uint64_t promised;          /* the highest ballot for replacing the list */
 	uint64_t accepted_ballot;   /* 0 if no next list was accepted */
@@ -77,11 +77,10 @@ struct voters {
 	bool is_foreign[WIRE_VOTER_COUNT_MAX];
 	struct voter_list rival; /* the last one that had a quorum */
 	uint64_t rival_until_us;
-	uint64_t founding_until_us; /* requests wait for the first list until then */
-	uint64_t compare_at_us;     /* see voters_compare() */
-	uint64_t version;           /* changes with all that leader.h acts on */
-	bool is_mixed;              /* see voters_are_mixed(); as of */
-	uint64_t mixed_version;     /* this version of the members */
+	uint64_t compare_at_us; /* see voters_compare() */
+	uint64_t version;       /* changes with all that leader.h acts on */
+	bool is_mixed;          /* see voters_are_mixed(); as of */
+	uint64_t mixed_version; /* this version of the members */
 };
 
 void voters_init(
@@ -105,8 +104,7 @@ bool voters_is_sealed(const struct voters *voters);
 
 /* Whether a remembered member has a feature level below WIRE_FEATURES_VOTERS. It grants
  * locks by a majority of the members, which need not overlap with any quorum of this
- * node. So no operation begins, and no first list forms, until it is upgraded or
- * forgotten. */
+ * node. So no operation begins until it is upgraded or forgotten. */
 bool voters_are_mixed(struct voters *voters);
 
 bool voters_has_rival(const struct voters *voters);
@@ -136,6 +134,15 @@ uint64_t voters_round_trip_us(const struct voters *voters);
 
 /* Notes whether a member has the vote that the list names. */
 void voters_note_vote(struct voters *voters, uint64_t member, bool is_valid);
+
+/* Returns the id of the first list of a lineage that begins with this ballot. */
+struct list_id voters_new_lineage(const struct voters *voters, uint64_t ballot);
+
+/* Returns a list of only this node, without an id. */
+struct voter_list voters_list_of_self(const struct voters *voters);
+
+/* Begins a new lineage with that list, whatever list this node had. */
+void voters_found(struct voters *voters, uint64_t ballot);
 
 /* Takes a list of another node, if it replaces this one. */
 void voters_learn(struct voters *voters, const struct voter_list *list);

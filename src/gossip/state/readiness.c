@@ -7,12 +7,8 @@ void
 readiness_begin(struct readiness *readiness, enum init_state stored, bool is_single)
 {
 	readiness->state = READINESS_UNINITIALIZED;
-	readiness->is_provisional = stored == INIT_NONE && is_single &&
-				    readiness_claim(readiness) == INIT_CLAIM_WILLING;
 	if (stored != INIT_NONE)
 		readiness_initialize(readiness, stored);
-	else if (readiness->is_provisional)
-		readiness_initialize(readiness, INIT_LOCAL);
 	if (is_single && readiness_is_initialized(readiness))
 		readiness_become_synced(readiness);
 }
@@ -38,14 +34,4 @@ enum init_state
 readiness_origin(const struct readiness *readiness)
 {
 	return readiness_is_initialized(readiness) ? readiness->origin : INIT_NONE;
-}
-
-enum init_claim
-readiness_claim(const struct readiness *readiness)
-{
-	if (readiness_is_initialized(readiness))
-		return INIT_CLAIM_DONE;
-	if (readiness->knows_cluster || readiness->has_busy_seed)
-		return INIT_CLAIM_SEEKING;
-	return readiness->may_bootstrap ? INIT_CLAIM_WILLING : INIT_CLAIM_PASSIVE;
 }

@@ -4,23 +4,19 @@
 #include <stdbool.h>
 
 #include "gossip/settings.h"
-#include "wire/message.h"
 
 /*
  * How far the state of this node can be trusted. Only this module stores that:
  *
  *	UNINITIALIZED --> INITIALIZED --> SYNCED
  *
- * A state is initialized once, by a bootstrap or by a complete sync from an initialized
- * peer, and that is stored with it. A node is synced once in each start, when it has
- * received everything that a synced member has, or has found that there is none.
- *
- * A state that has bootstrapped by itself, for want of seeds, is provisional until its
- * first peer or `rumor bootstrap`. It may stem from an image, or from a package that
- * started before it was configured, so a later start can revoke that bootstrap.
+ * A state is initialized once, by `rumor bootstrap` or by a complete sync from an
+ * initialized peer, and that is stored with it. A node is synced once in each start,
+ * when it has received everything that a synced member has, or has found that there is
+ * none.
  *
  * sync/completion.h decides when a sync is complete, and sync/first_sync.h with whom to
- * sync and when to bootstrap.
+ * sync.
  */
 enum readiness_state {
 	READINESS_UNINITIALIZED,
@@ -31,11 +27,7 @@ enum readiness_state {
 struct readiness {
 	enum readiness_state state;
 	enum init_state origin; /* see readiness_origin() */
-	bool is_provisional;
-	bool may_bootstrap; /* cluster.bootstrap allows it */
-	bool knows_cluster; /* it remembers peers, or has heard a node that is
-			       initialized or too old to join */
-	bool has_busy_seed; /* which may have a cluster; see sync/busy_seed.h */
+	bool knows_cluster; /* it remembers peers, or has heard an initialized node */
 	bool is_held;       /* local programs are told that it is uninitialized */
 };
 
@@ -53,9 +45,6 @@ void readiness_become_synced(struct readiness *readiness);
 
 /* Returns how the state was initialized; INIT_NONE if it is not. */
 enum init_state readiness_origin(const struct readiness *readiness);
-
-/* Returns what the peers are told. */
-enum init_claim readiness_claim(const struct readiness *readiness);
 
 static inline bool
 readiness_is_initialized(const struct readiness *readiness)

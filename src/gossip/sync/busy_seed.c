@@ -6,7 +6,6 @@
 #include "base/mem.h"
 #include "base/table.h"
 #include "gossip/membership/members.h"
-#include "gossip/state/readiness.h"
 #include "gossip/sync/exchange.h"
 #include "gossip/sync/exchanges.h"
 
@@ -16,8 +15,7 @@
 /* Retries would only add to the load of a seed that has a connection queued. */
 #define PAUSE_US (5 * SECOND_US)
 
-/* A busy seed is forgotten after this time. An uninitialized node counts from its last
- * attempt, and so waits for as long as the address is a seed. */
+/* A busy seed is forgotten after this time. */
 #define REMEMBERED_US (120 * SECOND_US)
 
 void
@@ -54,8 +52,7 @@ is_overdue(const struct exchange *exchange, uint64_t now_us)
 	       now_us >= due_us(exchange) + BUSY_SEED_QUEUED_US;
 }
 
-/* Such a seed has responded, if only to another node, which then knows whether it has a
- * cluster. */
+/* Such a seed has responded, if only to another node. */
 static bool
 is_member(const struct exchanges *exchanges, const struct address *address)
 {
@@ -69,24 +66,18 @@ is_awaited(const struct exchanges *exchanges, const struct busy_seed *seed)
 	       !is_member(exchanges, &seed->address);
 }
 
-/* Removes this seed, and all that are no longer awaited. Returns whether it was. */
-static bool
+/* Removes this seed, and all that are no longer awaited. */
+static void
 take_out(struct exchanges *exchanges, const struct address *address)
 {
 	struct busy_seeds *seeds = &exchanges->busy_seeds;
 	size_t kept_count = 0;
-	bool was_awaited = false;
 
-	for (size_t i = 0; i < seeds->count; i++) {
-		if (!is_awaited(exchanges, &seeds->items[i]))
-			continue;
-		if (address_equal(address, &seeds->items[i].address))
-			was_awaited = true;
-		else
+	for (size_t i = 0; i < seeds->count; i++)
+		if (is_awaited(exchanges, &seeds->items[i]) &&
+			!address_equal(address, &seeds->items[i].address))
 			seeds->items[kept_count++] = seeds->items[i];
-	}
 	seeds->count = kept_count;
-	return was_awaited;
 }
 
 void
@@ -98,9 +89,7 @@ busy_seed_on_end(struct exchanges *exchanges, const struct exchange *exchange)
 	bool is_busy = is_overdue(exchange, now_us);
 
 	if (is_busy || exchange->header_seen)
-		(void)take_out(exchanges, address);
-	else if (!readiness_is_initialized(exchanges->host.readiness))
-		is_busy = take_out(exchanges, address);
+		take_out(exchanges, address);
 	if (!is_busy)
 		return;
 	seeds->items = mem_grow(

@@ -15,8 +15,8 @@ struct exchanges;
  * Tells a busy seed from an absent one.
  *
  * The kernel accepts and queues connections for a daemon that is overloaded or stopped.
- * Such a seed may have the cluster's data, so a node waits for it, and neither
- * bootstraps nor reports closed ports.
+ * A node does not add to the load of such a seed by retries, and does not report closed
+ * ports.
  *
  * Only a response clears it. Later connections may be lost, find its queue full, or
  * meet its restart.

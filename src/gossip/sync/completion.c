@@ -34,14 +34,14 @@ completion_on_state(struct exchanges *exchanges, struct member *member,
 {
 	struct sync_member *sync;
 
-	if (state->init == INIT_CLAIM_DONE && !exchanges->host.readiness->knows_cluster)
+	if (!state->is_uninitialized && !exchanges->host.readiness->knows_cluster)
 		completion_note_cluster(exchanges);
 	if (member == NULL)
 		return;
 	sync = sync_member_edit(member);
 	sync->is_synced = state->synced;
-	sync->init = state->init;
-	sync->was_uninitialized |= state->init != INIT_CLAIM_DONE;
+	sync->is_uninitialized = state->is_uninitialized;
+	sync->was_uninitialized |= state->is_uninitialized;
 }
 
 void
@@ -76,7 +76,7 @@ has_history(const struct store *store)
 
 /* Notes that this node has everything that the member had when it sent that summary. */
 static void
-note_complete(struct exchanges *exchanges, struct member *member, enum init_claim claim,
+note_complete(struct exchanges *exchanges, struct member *member, bool is_uninitialized,
 	bool is_synced)
 {
 	struct sync_member *sync = sync_member_edit(member);
@@ -87,8 +87,7 @@ note_complete(struct exchanges *exchanges, struct member *member, enum init_clai
 	assert(member != exchanges->host.members->self);
 	sync->is_taken = true;
 	completion->is_rejecting = false;
-	readiness->is_provisional = false;
-	if (claim != INIT_CLAIM_DONE)
+	if (is_uninitialized)
 		return;
 	if (init == INIT_NONE && completion->has_tombstones)
 		init = INIT_LOCAL;
@@ -115,10 +114,10 @@ completion_on_exchange(struct exchanges *exchanges, struct member *member,
 	struct completion *completion = &exchanges->completion;
 
 	/* A datagram may have brought a later summary, and initialization is final. */
-	if (!sync->agreement_known || state->init == INIT_CLAIM_DONE)
-		sync->init = state->init;
-	sync->was_uninitialized |= state->init != INIT_CLAIM_DONE;
-	if (exchange->stream_sync->lists && state->init == INIT_CLAIM_DONE)
+	if (!sync->agreement_known || !state->is_uninitialized)
+		sync->is_uninitialized = state->is_uninitialized;
+	sync->was_uninitialized |= state->is_uninitialized;
+	if (exchange->stream_sync->lists && !state->is_uninitialized)
 		sync->has_sent_tombstones = completion->has_tombstones = true;
 	if (exchanges->host.merge->rejected_keys != exchange->rejected_before) {
 		completion->is_rejecting = true;
@@ -129,7 +128,8 @@ completion_on_exchange(struct exchanges *exchanges, struct member *member,
 			completion->retry_at_us =
 				2 * exchanges->host.now->mono_us - exchange->opened_us;
 	} else {
-		note_complete(exchanges, member, state->init, state->synced);
+		note_complete(
+			exchanges, member, state->is_uninitialized, state->synced);
 		completion_note_agreed(exchanges, member, exchange->opened_us);
 	}
 }
@@ -139,5 +139,5 @@ completion_on_agreement(struct exchanges *exchanges, struct member *member)
 {
 	const struct sync_member *sync = sync_member_of(member);
 
-	note_complete(exchanges, member, sync->init, sync->is_synced);
+	note_complete(exchanges, member, sync->is_uninitialized, sync->is_synced);
 }

@@ -26,7 +26,7 @@ struct completion {
 	uint64_t agreed_id; /* the short id of that member */
 };
 
-/* Notes that an initialized state exists somewhere, so this node must not bootstrap. */
+/* Notes that an initialized state exists somewhere, so peers are worth remembering. */
 void completion_note_cluster(struct exchanges *exchanges);
 
 /* Handles the state summary of a member, or of an unknown node for NULL. */

@@ -404,13 +404,6 @@ expects_relay(const struct exchange *exchange)
 }
 
 static enum err
-refuse_old(struct exchange *exchange)
-{
-	exchange->is_too_old = true;
-	return ERR_VERSION;
-}
-
-static enum err
 take_header(struct exchange *exchange)
 {
 	const struct header *own = exchange->peer.host->header;
@@ -433,7 +426,7 @@ take_header(struct exchange *exchange)
 	exchange->is_invitee =
 		header.features == INVITEE_FEATURES && !exchange->outgoing;
 	if (header.features < WIRE_FEATURES_MIN && !exchange->is_invitee)
-		return refuse_old(exchange);
+		return ERR_VERSION;
 	buffer_consume(&exchange->in, WIRE_HEADER_SIZE);
 	if (expects_relay(exchange)) {
 		exchange->tunnel.is_inside = true;
@@ -495,7 +488,7 @@ take_message(struct exchange *exchange, const struct message *message)
 
 	assert(exchange->begun && exchange->header_seen);
 	if (exchange->is_invitee && !may_come_from_invitee(message))
-		return refuse_old(exchange);
+		return ERR_VERSION;
 	exchange->peer.source.member = peer == NULL ? 0 : peer->short_id;
 	if (message->type == MESSAGE_STATE) {
 		hlc_observe(exchange->peer.host->hlc, message->state.stamp);

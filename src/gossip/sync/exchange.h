@@ -49,8 +49,6 @@ struct exchange {
 	bool begun;
 	bool header_seen;
 	bool is_invitee;  /* the peer may be `rumor accept` of 0.7, and may only read */
-	bool is_too_old;  /* the peer is of this cluster, but was refused for its level
-			   */
 	bool has_state;   /* the peer has sent `state` */
 	bool is_exact;    /* the peer has asked for an exact exchange */
 	bool is_whole;    /* and for sketches of the whole state */

@@ -613,8 +613,6 @@ take(struct exchanges *exchanges, struct exchange *exchange, struct bytes bytes)
 		finish(exchanges, exchange);
 	if (err != ERR_OK) {
 		count_drop(exchanges, exchange, err);
-		if (exchange->is_too_old)
-			completion_note_cluster(exchanges);
 		if (exchange->task.diff != NULL)
 			state_diff_end(exchange->task.diff, err);
 		end(exchanges, exchange);

@@ -4,6 +4,7 @@
 #include <assert.h>
 
 #include "base/heap.h"
+#include "base/min_max.h"
 #include "gossip/membership/mass_join.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/probe.h"
@@ -13,7 +14,6 @@
 #include "gossip/outputs.h"
 #include "gossip/settings.h"
 #include "gossip/state/store.h"
-#include "gossip/sync/busy_seed.h"
 #include "gossip/sync/completion.h"
 #include "gossip/sync/stream_sync.h"
 #include "gossip/sync/sync_member.h"
@@ -24,10 +24,6 @@
  * become synced without one. */
 #define SYNC_INTERVAL_US (100 * MS_US)
 #define SYNC_FIRST_US (5 * SECOND_US)
-
-/* The same for an uninitialized node that a cluster seems to seek, or that has yet to
- * try a seed. It is limited, because datagrams may be forged, and seeds may be many. */
-#define SOUGHT_US (20 * SECOND_US)
 
 /* How long a majority waits for members that were gone before the start. */
 #define GONE_US (1 * SECOND_US)
@@ -47,7 +43,10 @@
  * It is passed over when it has been a suspect for as long, and for another probe. */
 #define SILENCE_US (1 * SECOND_US)
 
-/* How often a load balancer is dialled until then. */
+/* How many waiting members a node tells that it is synced. These tell the others. */
+#define WAKE_COUNT_MAX 16
+
+/* How often a load balancer is dialled in the first seconds. */
 #define REDIAL_INTERVAL_US (200 * MS_US)
 
 static uint64_t
@@ -66,40 +65,31 @@ had_peers(const struct first_sync *first)
 
 /* --- the start --- */
 
-/* A state of an earlier release counts as initialized if it holds anything. */
+/* A state of 0.1 or 0.2 counts as initialized if it holds anything. One that 0.7 has
+ * bootstrapped by itself does not if it has been given seeds since, and has no keys. */
 static enum init_state
 stored_init(const struct first_sync *first)
 {
+	const struct settings *settings = first->settings;
 	const struct store *store = first->exchanges->host.store;
 
-	if (first->settings->init != INIT_UNRECORDED)
-		return first->settings->init;
+	if (settings->is_provisional && settings->seed_count != 0 &&
+		!store_has_shared_keys(store))
+		return INIT_NONE;
+	if (settings->init != INIT_UNRECORDED)
+		return settings->init;
 	if (first->seeds->is_restored)
 		return INIT_JOINED;
 	return store->live_count[SPACE_KEYS] + store->tombstones.count != 0 ? INIT_LOCAL
 									    : INIT_NONE;
 }
 
-/* Whether the settings now say that the cluster is elsewhere. Shared keys make a state
- * a cluster of its own, which may be about to get its second host. */
-static bool
-revokes_bootstrap(const struct first_sync *first)
-{
-	return first->settings->is_provisional &&
-	       (first->settings->seed_count != 0 || !first->readiness->may_bootstrap) &&
-	       !store_has_shared_keys(first->exchanges->host.store);
-}
-
 void
 first_sync_begin(struct first_sync *first)
 {
-	bool revokes = revokes_bootstrap(first);
-
 	first->members_version = first->members->version;
-	readiness_begin(first->readiness, revokes ? INIT_NONE : stored_init(first),
+	readiness_begin(first->readiness, stored_init(first),
 		first->settings->seed_count == 0 && !had_peers(first));
-	if (first->settings->is_provisional && !revokes)
-		first->readiness->is_provisional = true;
 	if (readiness_is_initialized(first->readiness))
 		remembered_activate(first->members);
 }
@@ -127,15 +117,16 @@ first_sync_init(struct first_sync *first, const struct settings *settings,
 /* The members that answer. */
 struct survey {
 	size_t count;
-	size_t claimless_count; /* only while this node is uninitialized */
+	size_t waiting_count; /* that are uninitialized */
+	size_t unknown_count; /* that have not said so; only while this node is */
 	/* Any that is, if possible one to which streams work; NULL for none, as below.
 	 */
 	const struct member *synced;
 	const struct member *untaken; /* any whose state this node may lack */
 	/* Of those that are alive but were never heard, the smallest id. */
 	const struct member *unheard;
-	/* For each claim, the one with the smallest id. */
-	const struct member *first[INIT_CLAIM_COUNT];
+	/* Of those that are initialized, the smallest id. */
+	const struct member *initialized;
 };
 
 /* Whether a suspect has ignored another probe. If no other member knows it, as after a
@@ -152,7 +143,7 @@ has_gone_silent(const struct first_sync *first, const struct member *member)
 
 /* One that has only forwarded records has not said whether it is initialized. */
 static bool
-has_claim(const struct member *member)
+has_reported(const struct member *member)
 {
 	return sync_member_of(member)->agreement_known ||
 	       sync_member_of(member)->is_taken;
@@ -169,7 +160,6 @@ take_survey(const struct first_sync *first)
 		i++) {
 		const struct member *member = members->live[i];
 		const struct sync_member *sync = sync_member_of(member);
-		const struct member **least = &survey.first[sync->init];
 
 		if (member != members->self && member->state == MEMBER_ALIVE &&
 			member->heard_us == 0 &&
@@ -185,19 +175,23 @@ take_survey(const struct first_sync *first)
 			survey.synced = member;
 		if (!sync->is_taken && survey.untaken == NULL)
 			survey.untaken = member;
-		if (!has_claim(member) && !readiness_is_initialized(first->readiness))
-			survey.claimless_count++;
-		else if (*least == NULL || member->short_id < (*least)->short_id)
-			*least = member;
+		if (!has_reported(member) &&
+			!readiness_is_initialized(first->readiness))
+			survey.unknown_count++;
+		else if (sync->is_uninitialized)
+			survey.waiting_count++;
+		else if (survey.initialized == NULL ||
+			 member->short_id < survey.initialized->short_id)
+			survey.initialized = member;
 	}
 	return survey;
 }
 
-/* In a large cluster, some claim is always outstanding. */
+/* In a large cluster, some report is always outstanding. */
 static bool
-lacks_claims(const struct first_sync *first, const struct survey *survey)
+lacks_reports(const struct first_sync *first, const struct survey *survey)
 {
-	return survey->claimless_count >
+	return survey->unknown_count >
 	       (first->members->live_count > MASS_JOIN_SMALL_COUNT ? survey->count / 4
 								   : 0);
 }
@@ -205,24 +199,17 @@ lacks_claims(const struct first_sync *first, const struct survey *survey)
 static enum sync_state
 judge(const struct first_sync *first, const struct survey *survey)
 {
-	const struct readiness *readiness = first->readiness;
-
 	if (first->exchanges->completion.is_rejecting)
 		return SYNC_REJECTING;
 	if (survey->synced != NULL)
 		return SYNC_FETCHING;
 	if (readiness_is_initialized(first->readiness))
 		return SYNC_COLLECTING;
-	if (survey->first[INIT_CLAIM_DONE] != NULL || lacks_claims(first, survey))
+	if (survey->initialized != NULL || lacks_reports(first, survey))
 		return SYNC_FETCHING;
-	if (busy_seed_find(first->exchanges) != NULL)
-		return SYNC_NO_SEED;
-	if (readiness->knows_cluster || survey->first[INIT_CLAIM_SEEKING] != NULL)
+	if (first->readiness->knows_cluster)
 		return SYNC_SEEKING;
-	if (!readiness->may_bootstrap)
-		return survey->first[INIT_CLAIM_WILLING] != NULL ? SYNC_BOOTSTRAPPING
-								 : SYNC_PASSIVE;
-	return survey->count != 0 || seeds_are_self(first->seeds) ? SYNC_BOOTSTRAPPING
+	return survey->count != 0 || seeds_are_self(first->seeds) ? SYNC_NO_CLUSTER
 								  : SYNC_NO_SEED;
 }
 
@@ -270,24 +257,22 @@ note_missed(struct first_sync *first, bool collects)
 	}
 }
 
-/* Becomes synced without a synced member: this node has collected all that the members
- * that answer have. */
+/* Becomes synced without a synced member. */
 static void
 become_first(struct first_sync *first)
 {
-	bool bootstraps = !readiness_is_initialized(first->readiness);
-
-	assert(!readiness_is_synced(first->readiness));
 	note_missed(first, true);
-	if (bootstraps)
-		readiness_initialize(first->readiness, INIT_LOCAL);
 	readiness_become_synced(first->readiness);
-	remembered_activate(first->members);
-	outputs_notice(first->exchanges->outputs,
-		bootstraps                   ? NOTICE_BOOTSTRAPPED
-		: first_sync_is_stale(first) ? NOTICE_STALE
-					     : NOTICE_SYNCED,
-		"", NULL);
+}
+
+bool
+first_sync_is_looking(const struct first_sync *first)
+{
+	struct survey survey = take_survey(first);
+
+	return !readiness_is_synced(first->readiness) &&
+	       (readiness_is_initialized(first->readiness) ||
+		       !seeds_are_tried(first->seeds) || lacks_reports(first, &survey));
 }
 
 enum err
@@ -295,14 +280,14 @@ first_sync_bootstrap(struct first_sync *first)
 {
 	struct survey survey = take_survey(first);
 
-	first->readiness->is_provisional = false;
-	if (readiness_is_initialized(first->readiness))
-		return ERR_OK;
-	if (survey.synced != NULL || survey.first[INIT_CLAIM_DONE] != NULL ||
-		lacks_claims(first, &survey))
+	if (survey.synced != NULL || survey.initialized != NULL ||
+		lacks_reports(first, &survey))
 		return ERR_CONFLICT;
 	remembered_release(first->members);
+	readiness_initialize(first->readiness, INIT_LOCAL);
+	remembered_activate(first->members);
 	become_first(first);
+	outputs_notice(first->exchanges->outputs, NOTICE_BOOTSTRAPPED, "", NULL);
 	return ERR_OK;
 }
 
@@ -316,25 +301,18 @@ sync_with(struct first_sync *first, const struct member *member)
 			seeds_symbol_count(first->seeds));
 }
 
-/* Nobody else is to be expected by a host that has always been the only one, and nobody
- * else has a key that was generated at this start. */
+/* Nobody else is to be expected by a host that has always been the only one. */
 static bool
 has_waited(const struct first_sync *first)
 {
-	uint64_t wait_us = SYNC_FIRST_ROUND_TRIP_COUNT * first->seeds->round_trip_us;
+	uint64_t wait_us =
+		max(SYNC_FIRST_ROUND_TRIP_COUNT * first->seeds->round_trip_us,
+			SYNC_FIRST_US) +
+		MASS_JOIN_WAIT_COUNT *
+			mass_join_delay_us(first->members, now_us(first));
 
-	if ((first->is_sought || seeds_are_untried(first->seeds)) &&
-		!readiness_is_initialized(first->readiness) && wait_us < SOUGHT_US)
-		wait_us = SOUGHT_US;
-	if (wait_us < SYNC_FIRST_US)
-		wait_us = SYNC_FIRST_US;
-	if (readiness_is_initialized(first->readiness))
-		wait_us += MASS_JOIN_WAIT_COUNT *
-			   mass_join_delay_us(first->members, now_us(first));
 	return now_us(first) - first->start_us >= wait_us ||
-	       (!had_peers(first) && seeds_are_self(first->seeds) &&
-		       (readiness_is_initialized(first->readiness) ||
-			       first->settings->has_new_key));
+	       (!had_peers(first) && seeds_are_self(first->seeds));
 }
 
 /* Whether the peer still counts, although its member record has expired. */
@@ -382,7 +360,7 @@ has_met_all(struct first_sync *first, const struct survey *survey)
 	const struct members *members = first->members;
 	size_t known_count = members->count;
 
-	if (!readiness_is_initialized(first->readiness) || survey->count == 0)
+	if (survey->count == 0)
 		return false;
 	for (size_t i = 0; i < members->remembered.count; i++)
 		known_count += is_unlisted(members, &members->remembered.peers[i]);
@@ -412,62 +390,32 @@ probe_if_silent(struct first_sync *first, const struct member *member)
 	probes_start(first->exchanges->host.probes, PROBE_ROUND, member, now_us(first));
 }
 
-static void
-watch_leader(struct first_sync *first, const struct member *leader)
-{
-	probes_start(
-		first->exchanges->host.probes, PROBE_MEASURE, leader, now_us(first));
-	probe_if_silent(first, leader);
-}
-
 /* In a large cluster a node hears few members, so many have the smallest id among
- * those. Probes one with a smaller id, and returns whether to wait for the outcome.
- * Stored members may all be down, so only a bootstrap waits. */
-static bool
-awaits_unheard(struct first_sync *first, const struct member *unheard)
+ * those. This looks for a smaller one. Stored members may all be down, so the node does
+ * not wait for the outcome. */
+static void
+probe_unheard(struct first_sync *first, const struct member *unheard)
 {
-	if (unheard == NULL || unheard->short_id > first->members->self->short_id ||
-		first->members->live_count <= first->settings->direct_count_max)
-		return false;
-	if (readiness_is_initialized(first->readiness)) {
+	if (unheard != NULL && unheard->short_id < first->members->self->short_id &&
+		first->members->live_count > first->settings->direct_count_max)
 		probes_start(first->exchanges->host.probes, PROBE_MEASURE, unheard,
 			now_us(first));
-		return false;
-	}
-	probe_if_silent(first, unheard);
-	return true;
-}
-
-/* Whether this node still lacks a state that it has to collect. Many uninitialized
- * nodes would take too long; each brings its few keys when it syncs. */
-static bool
-has_to_collect(const struct first_sync *first, const struct survey *survey)
-{
-	return survey->untaken != NULL &&
-	       (readiness_is_initialized(first->readiness) ||
-		       first->members->live_count <= MASS_JOIN_SMALL_COUNT);
 }
 
 /* Leaves it to the node with the smallest id to collect the states, or does so. */
 static void
 elect(struct first_sync *first, const struct survey *survey)
 {
-	enum init_claim claim = readiness_claim(first->readiness);
-	const struct member *leader =
-		survey->first[readiness_is_initialized(first->readiness)
-				      ? claim
-				      : INIT_CLAIM_WILLING];
-	uint64_t since_us = first->blocked_us > first->start_us ? first->blocked_us
-								: first->start_us;
+	const struct member *leader = survey->initialized;
 	uint64_t limit_us =
 		LEADER_TIME_US + LEADER_TIME_EACH_US * first->members->live_count;
 
-	/* A passive node only gets here once it has heard a willing one. */
-	assert(claim != INIT_CLAIM_PASSIVE || leader != NULL);
-	if (claim == INIT_CLAIM_PASSIVE ||
-		(leader != NULL && leader->short_id < first->members->self->short_id &&
-			now_us(first) - since_us < limit_us)) {
-		watch_leader(first, leader);
+	if (leader != NULL && leader->short_id < first->members->self->short_id &&
+		now_us(first) - max(first->start_us, first->uninitialized_us) <
+			limit_us) {
+		probes_start(first->exchanges->host.probes, PROBE_MEASURE, leader,
+			now_us(first));
+		probe_if_silent(first, leader);
 		/* The leader would take minutes to fetch so many states in turn. */
 		if (mass_join_is_assumed(first->members) &&
 			!sync_member_of(leader)->is_taken)
@@ -475,50 +423,37 @@ elect(struct first_sync *first, const struct survey *survey)
 		note_missed(first, false);
 		return;
 	}
-	if (awaits_unheard(first, survey->unheard) ||
-		(!has_waited(first) && !has_met_all(first, survey)))
+	probe_unheard(first, survey->unheard);
+	if (!has_waited(first) && !has_met_all(first, survey))
 		return;
-	first->is_collecting = has_to_collect(first, survey);
+	first->is_collecting = survey->untaken != NULL;
 	if (first->is_collecting) {
 		sync_with(first, survey->untaken);
 		probe_if_silent(first, survey->untaken);
-	} else {
-		become_first(first);
+		return;
 	}
+	become_first(first);
+	outputs_notice(first->exchanges->outputs,
+		first_sync_is_stale(first) ? NOTICE_STALE : NOTICE_SYNCED, "", NULL);
 }
 
-/* In a large cluster, only the node that would bootstrap asks all for their claims. The
- * others watch that node. Returns whether this is one of them. */
-static bool
-leaves_claims_to_leader(struct first_sync *first, const struct survey *survey)
-{
-	const struct member *leader = survey->first[INIT_CLAIM_WILLING];
-
-	if (first->members->live_count <= MASS_JOIN_SMALL_COUNT ||
-		readiness_claim(first->readiness) != INIT_CLAIM_WILLING)
-		return false;
-	if (leader == NULL || leader->short_id > first->members->self->short_id)
-		return awaits_unheard(first, survey->unheard);
-	watch_leader(first, leader);
-	return true;
-}
-
-/* A member that seeks because of a busy seed may have stopped since. */
+/* Fetches the state of any initialized member, or finds out whether there is one. */
 static void
-ask_for_claims(struct first_sync *first)
+seek_cluster(struct first_sync *first, const struct survey *survey)
 {
-	bool doubts_seekers = readiness_claim(first->readiness) == INIT_CLAIM_WILLING &&
-			      now_us(first) >= first->probe_at_us;
-
-	if (doubts_seekers)
-		first->probe_at_us = now_us(first) + SILENCE_US;
-	for (size_t i = 0; i < first->members->live_count; i++) {
+	first->uninitialized_us = now_us(first);
+	if (survey->initialized != NULL) {
+		sync_with(first, survey->initialized);
+		return;
+	}
+	if (survey->waiting_count != 0)
+		mass_join_note_waiting(first->members, now_us(first));
+	for (size_t i = 0;
+		lacks_reports(first, survey) && i < first->members->live_count; i++) {
 		const struct member *member = first->members->live[i];
 
 		if (sync_member_answers(first->members, member) &&
-			(!has_claim(member) ||
-				(doubts_seekers && sync_member_of(member)->init ==
-							   INIT_CLAIM_SEEKING)))
+			!has_reported(member))
 			probes_start(first->exchanges->host.probes, PROBE_MEASURE,
 				member, now_us(first));
 	}
@@ -528,36 +463,45 @@ static void
 seek_sync(struct first_sync *first)
 {
 	struct survey survey = take_survey(first);
-	enum sync_state state = judge(first, &survey);
 	bool is_early = now_us(first) - first->start_us < SYNC_FIRST_US;
-	const struct member *source = survey.synced;
 
 	first->looked_us = now_us(first);
 	first->is_collecting = false;
 	race_advance(&first->race, first->exchanges, seeds_symbol_count(first->seeds));
-	if (source == NULL && !readiness_is_initialized(first->readiness))
-		source = survey.first[INIT_CLAIM_DONE];
-	if (source != NULL) {
-		sync_with(first, source);
+	if (survey.synced != NULL) {
+		sync_with(first, survey.synced);
 		return;
 	}
-	if (!readiness_is_initialized(first->readiness) &&
-		(survey.first[INIT_CLAIM_WILLING] != NULL ||
-			survey.first[INIT_CLAIM_SEEKING] != NULL))
-		mass_join_note_waiting(first->members, now_us(first));
-	if ((state == SYNC_FETCHING || state == SYNC_SEEKING) &&
-		!leaves_claims_to_leader(first, &survey))
-		ask_for_claims(first);
-	if (state == SYNC_NO_SEED || state == SYNC_SEEKING)
-		first->blocked_us = now_us(first);
 	if (now_us(first) >= first->redial_at_us) {
 		first->redial_at_us =
 			now_us(first) + (is_early ? REDIAL_INTERVAL_US
 						  : first->settings->join_interval_us);
 		seeds_redial(first->seeds);
 	}
-	if (readiness_is_initialized(first->readiness) || state == SYNC_BOOTSTRAPPING)
+	if (readiness_is_initialized(first->readiness))
 		elect(first, &survey);
+	else
+		seek_cluster(first, &survey);
+}
+
+/* A ping says that this node is synced. Members that wait for a cluster would otherwise
+ * only learn that in a later probe round. */
+static void
+wake_waiting(struct first_sync *first)
+{
+	const struct members *members = first->members;
+	size_t count = 0;
+
+	first->has_woken = true;
+	for (size_t i = 1; i < members->live_count && count < WAKE_COUNT_MAX; i++) {
+		const struct member *member = members_after_self(members, i);
+
+		if (!sync_member_of(member)->is_uninitialized)
+			continue;
+		probes_start(first->exchanges->host.probes, PROBE_MEASURE, member,
+			now_us(first));
+		count++;
+	}
 }
 
 /* A state that began on this node lacks the tombstones of the cluster that it meets. An
@@ -568,7 +512,7 @@ first_sync_on_state(struct first_sync *first, const struct member *member)
 	const struct sync_member *sync = sync_member_of(member);
 
 	if (readiness_origin(first->readiness) == INIT_LOCAL &&
-		sync->init == INIT_CLAIM_DONE && !sync->was_uninitialized &&
+		!sync->is_uninitialized && !sync->was_uninitialized &&
 		!sync->has_sent_tombstones && member_is_live(member) &&
 		now_us(first) >= first->exchanges->completion.retry_at_us &&
 		!exchanges_are_open_with(first->exchanges, member) &&
@@ -584,8 +528,7 @@ look_interval_us(const struct first_sync *first)
 	uint64_t interval_us =
 		first->is_collecting ? 0 : mass_join_response_us(first->members);
 	bool may_decide = first->looked_us < first->start_us + SYNC_FIRST_US &&
-			  (readiness_is_initialized(first->readiness) ||
-				  seeds_are_self(first->seeds));
+			  readiness_is_initialized(first->readiness);
 
 	if (first->members->live_count <= 1 && !may_decide)
 		return SECOND_US;
@@ -595,14 +538,18 @@ look_interval_us(const struct first_sync *first)
 uint64_t
 first_sync_deadline(const struct first_sync *first)
 {
-	return readiness_is_synced(first->readiness)
-		       ? DEADLINE_NONE
-		       : first->looked_us + look_interval_us(first);
+	if (readiness_is_synced(first->readiness))
+		return first->has_woken ? DEADLINE_NONE : now_us(first);
+	return first->looked_us + look_interval_us(first);
 }
 
 void
 first_sync_tick(struct first_sync *first, struct now now)
 {
-	if (now.mono_us >= first_sync_deadline(first))
+	if (now.mono_us < first_sync_deadline(first))
+		return;
+	if (readiness_is_synced(first->readiness))
+		wake_waiting(first);
+	else
 		seek_sync(first);
 }

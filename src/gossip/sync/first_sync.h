@@ -15,11 +15,9 @@
 /*
  * Brings a node from its start to READINESS_SYNCED, with the members that join.h finds.
  *
- * An uninitialized node syncs from any initialized member. It bootstraps a cluster only
- * if nothing suggests that one exists: at once without seeds, and after some seconds if
- * it reaches only itself or other uninitialized nodes, and no seed is busy. A
- * provisional state without shared keys is uninitialized again if it starts with seeds,
- * or may not bootstrap.
+ * An uninitialized node syncs from any initialized member, and waits until there is
+ * one. It never starts a cluster by itself: a new host looks like one that has lost its
+ * disk.
  *
  * An initialized node syncs from a synced member. If there is none, as after a power
  * cut, the node with the smallest id collects the states of all members that answer,
@@ -36,14 +34,14 @@ struct first_sync {
 	struct seeds *seeds;
 	struct race race;
 	uint64_t start_us;
-	uint64_t looked_us;       /* when a synced member was last sought */
-	uint64_t blocked_us;      /* when no node could bootstrap for the last time */
-	uint64_t redial_at_us;    /* seeds_redial() is not called before */
-	uint64_t probe_at_us;     /* a silent member is not probed before */
-	uint64_t members_version; /* as they were restored from disk */
+	uint64_t looked_us;        /* when a synced member was last sought */
+	uint64_t uninitialized_us; /* the last look in that state, or 0 */
+	uint64_t redial_at_us;     /* seeds_redial() is not called before */
+	uint64_t probe_at_us;      /* a silent member is not probed before */
+	uint64_t members_version;  /* as they were restored from disk */
 	uint64_t tried_gone_us; /* when those that were gone were contacted; 0 if not */
 	bool is_collecting;     /* at the last look */
-	bool is_sought;         /* see node_note_sought() */
+	bool has_woken;         /* it has told waiting members that it is synced */
 };
 
 void first_sync_init(struct first_sync *first, const struct settings *settings,
@@ -52,9 +50,11 @@ void first_sync_init(struct first_sync *first, const struct settings *settings,
 /* Enters the first state of readiness again, after the state was restored from disk. */
 void first_sync_begin(struct first_sync *first);
 
-/* Initializes the state as it is, on the operator's request. One that is initialized
- * only stops being provisional. Returns ERR_CONFLICT if an initialized member answers.
- */
+/* Returns whether this node is not synced, but may be soon without the operator. */
+bool first_sync_is_looking(const struct first_sync *first);
+
+/* Initializes the state as it is, which must not be initialized yet. Returns
+ * ERR_CONFLICT if a member responds that is initialized, or may be. */
 enum err first_sync_bootstrap(struct first_sync *first);
 
 /* Handles the state summary of a member. */

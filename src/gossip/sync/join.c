@@ -299,6 +299,14 @@ look_up_seeds(struct join *join)
 }
 
 void
+join_look_now(struct join *join)
+{
+	if (join->settings->seed_count != 0)
+		look_up_seeds(join);
+	try_lost(join, PEER_COUNT_MAX, SEED_PEER);
+}
+
+void
 join_tick(struct join *join, struct now now)
 {
 	if (now.mono_us >= join->seeds_at_us && join->members->live_count == 1) {

@@ -47,5 +47,8 @@ void join_restore(struct join *join);
  * interval of probes. */
 void join_on_round(struct join *join);
 
+/* Tries all seeds and lost peers without waiting for their turn. */
+void join_look_now(struct join *join);
+
 void join_tick(struct join *join, struct now now);
 uint64_t join_deadline(const struct join *join);

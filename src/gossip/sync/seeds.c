@@ -311,20 +311,11 @@ seeds_are_missing(const struct seeds *seeds)
 }
 
 bool
-seeds_are_untried(const struct seeds *seeds)
+seeds_are_tried(const struct seeds *seeds)
 {
-	for (size_t i = 0; i < seeds->count; i++) {
-		const struct seed *seed = &seeds->items[i];
-
-		if (!is_current(seeds, seed) || seed->start != 0)
-			continue;
-		if (seed->contacted_us == 0 ||
-			now_us(seeds) - seed->contacted_us < 2 * BUSY_SEED_QUEUED_US ||
-			exchanges_are_queued(seeds->exchanges, &seed->address))
-			return true;
-	}
-	return !seeds->is_resolved &&
-	       seeds->lookup.done_count < seeds->settings->seed_count;
+	return seeds->lookup.done_count >= seeds->settings->seed_count &&
+	       seeds->state_count[SEED_TRIED] == seeds->count &&
+	       !exchanges_are_opening(seeds->exchanges);
 }
 
 /* --- other addresses --- */
@@ -375,10 +366,10 @@ needs_stranger(const struct seeds *seeds)
 	const struct readiness *readiness = seeds->exchanges->host.readiness;
 
 	return members_of(seeds)->count == 1 ||
-	       (members_of(seeds)->live_count == 1 &&
-		       !readiness_is_initialized(readiness)) ||
-	       (readiness_claim(readiness) == INIT_CLAIM_SEEKING &&
-		       !exchanges_are_opening(seeds->exchanges));
+	       (!readiness_is_initialized(readiness) &&
+		       (members_of(seeds)->live_count == 1 ||
+			       (readiness->knows_cluster &&
+				       !exchanges_are_opening(seeds->exchanges))));
 }
 
 /* A newcomer can ping before its member record arrives here. So it is only contacted
@@ -526,8 +517,6 @@ contact(struct seeds *seeds)
 				now_us(seeds) < next_contact_us(seeds)))
 			return;
 		silent_left -= seed->state == SEED_SILENT;
-		if (seed->contacted_us == 0)
-			seed->contacted_us = now_us(seeds);
 		if (!is_known(seeds, seed)) {
 			seeds->tried_us = now_us(seeds);
 			seeds->round_trip_us = seed->round_trip_us;
@@ -557,10 +546,6 @@ seeds_deadline(const struct seeds *seeds)
 void
 seeds_tick(struct seeds *seeds)
 {
-	struct readiness *readiness = seeds->exchanges->host.readiness;
-
-	readiness->has_busy_seed = !readiness_is_initialized(readiness) &&
-				   busy_seed_find(seeds->exchanges) != NULL;
 	if (now_us(seeds) < seeds_deadline(seeds))
 		return;
 	ask(seeds);

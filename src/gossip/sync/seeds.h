@@ -51,7 +51,6 @@ struct seed {
 	uint64_t lookup; /* the number of the last one that returned it */
 	uint64_t asked_us;      /* when it was pinged, */
 	uint64_t round_trip_us; /* and how long the answer took; 0 for none */
-	uint64_t contacted_us;  /* when it was first its turn for a stream, or 0 */
 	bool is_quick;          /* this time it gets fewer pings, and no stream */
 };
 
@@ -111,9 +110,9 @@ bool seeds_are_pending(const struct seeds *seeds, uint64_t now_us);
 /* Returns whether a seed may come back without finding the cluster by itself. */
 bool seeds_are_missing(const struct seeds *seeds);
 
-/* Returns whether a silent or unresolved seed may yet turn out to be busy; see
- * busy_seed.h. */
-bool seeds_are_untried(const struct seeds *seeds);
+/* Returns whether the last lookup has ended, and each address has responded or failed.
+ */
+bool seeds_are_tried(const struct seeds *seeds);
 
 /* Opens a stream to one of the addresses that may belong to a load balancer. */
 void seeds_redial(struct seeds *seeds);

@@ -34,7 +34,7 @@ struct sync_member {
 	enum link_speed speed;        /* of the last fetch from it */
 	uint64_t fetch_rate;          /* of the last slow one, in bytes per second, */
 	uint64_t fetch_rate_until_us; /* and until when that is believed */
-	enum init_claim init;         /* as reported with its fingerprint */
+	bool is_uninitialized;        /* as reported with its fingerprint */
 	bool is_synced;               /* likewise */
 	bool agreement_known;         /* it has reported a fingerprint */
 	bool was_uninitialized;       /* so its state may have come from this node */
@@ -65,7 +65,7 @@ sync_member_reset(struct member *member)
 	sync->agreement_known = false;
 	sync->gap = 0;
 	sync->is_synced = false;
-	sync->init = INIT_CLAIM_DONE;
+	sync->is_uninitialized = false;
 	sync->is_taken = false;
 	sync->repair_at_us = 0;
 	sync->repair_count = 0;

@@ -68,10 +68,10 @@ is_isolated(const struct host *host)
 	return !host->stalled;
 }
 
-/* For a host that has not joined: returns whether a healthy cluster has it as a seed
- * or, with `both_ways`, has a member that is a seed of the host. */
+/* For a host that has not joined: returns whether a healthy cluster has it as a seed,
+ * or has a member that is a seed of the host. */
 static bool
-misses_cluster(struct init_check *check, const struct host *host, bool both_ways)
+misses_cluster(struct init_check *check, const struct host *host)
 {
 	uint64_t start_us = check->hosts[host->index].start_us;
 	bool has_new_cluster = false;
@@ -79,8 +79,8 @@ misses_cluster(struct init_check *check, const struct host *host, bool both_ways
 	for (size_t i = 0; i < check->world->count && check->healthy_us <= start_us;
 		i++) {
 		const struct host *other = check->world->hosts[i];
-		bool is_linked = host_has_seed(other, host) ||
-				 (both_ways && host_has_seed(host, other));
+		bool is_linked =
+			host_has_seed(other, host) || host_has_seed(host, other);
 
 		if (other == host || !is_linked || check->hosts[i].synced_us > start_us)
 			continue;
@@ -94,33 +94,7 @@ misses_cluster(struct init_check *check, const struct host *host, bool both_ways
 	return false;
 }
 
-static bool
-remembers_peers(const struct host *host)
-{
-	struct remembered_peer peer;
-	size_t cursor = 0;
-
-	while (node_next_peer(host->node, &cursor, &peer))
-		if (peer.lost_ms < host->settings.tombstone_life_ms)
-			return true;
-	return false;
-}
-
 /* --- at each input --- */
-
-static void
-check_bootstrap(struct init_check *check, const struct host *host, bool had_peers)
-{
-	if (had_peers)
-		run_log_fail(check->log,
-			"%s has bootstrapped although it remembers peers", host->name);
-	if (!run_log_check(
-		    check->log, RULE_JOIN, !misses_cluster(check, host, false)) &&
-		!run_log_excuse(check->log, EXEMPT_JOIN_NO_SEEDS,
-			host->settings.seed_count == 0))
-		run_log_fail(check->log,
-			"%s has bootstrapped despite a healthy cluster", host->name);
-}
 
 static void
 check_levels(struct init_check *check, const struct host *host)
@@ -145,7 +119,6 @@ on_seen(struct observer *observer, const struct host *host, const struct host *p
 		own->is_in_input = true;
 		if (!host_is_initialized(host))
 			own->uninitialized_us = check->world->network.now_us;
-		own->had_peers = !host_is_initialized(host) && remembers_peers(host);
 	} else if (sight == SIGHT_ENDED) {
 		own->is_in_input = false;
 		check_levels(check, host);
@@ -160,7 +133,7 @@ on_notice(
 	const struct init_host *own = &check->hosts[host->index];
 
 	if (notice->kind == NOTICE_BOOTSTRAPPED && own->is_in_input)
-		check_bootstrap(check, host, own->had_peers);
+		run_log_fail(check->log, "%s has bootstrapped by itself", host->name);
 	if (notice->kind == NOTICE_ID_CHANGED)
 		check->cloned_us = check->world->network.now_us;
 }
@@ -190,9 +163,6 @@ begin_life(struct init_check *check, const struct host *host)
 		.alone_us = DEADLINE_NONE,
 		.is_new = has_just_started(host) && stored == INIT_UNRECORDED,
 	};
-	if (has_just_started(host) && host_is_initialized(host) &&
-		(stored == INIT_UNRECORDED || stored == INIT_NONE))
-		check_bootstrap(check, host, remembers_peers(host));
 }
 
 static void
@@ -224,7 +194,7 @@ check_progress(struct init_check *check, const struct host *host)
 			"%s is initialized, but does not become synced", host->name);
 	if (own->is_new && had_time &&
 		!run_log_check(check->log, RULE_JOIN,
-			has_joined || !misses_cluster(check, host, true)) &&
+			has_joined || !misses_cluster(check, host)) &&
 		!run_log_excuse(check->log, EXEMPT_JOIN_SHARED_ID,
 			was_cloned && host_is_synced(host)))
 		run_log_fail(check->log, "%s does not sync from a healthy cluster",

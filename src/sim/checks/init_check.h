@@ -8,8 +8,7 @@
 /*
  * Checks when nodes become initialized and synced.
  *
- * - It never bootstraps by itself while it remembers a peer that has not expired.
- * - If it has seeds, it does not bootstrap while a healthy cluster has it as a seed.
+ * - A node never bootstraps by itself.
  * - A new state syncs from a peer within INIT_CHECK_SYNC_US if a healthy
  *   cluster has it as a seed, or it has a member of that cluster as one. If two hosts
  *   shared an ID meanwhile, it may record that state as its own instead of as joined.
@@ -37,7 +36,6 @@ struct init_host {
 	uint64_t alone_us;    /* and without a live member that has answered */
 	bool is_new;          /* it started on an empty state */
 	bool is_in_input;     /* so a bootstrap is not the operator's */
-	bool had_peers;       /* before this input */
 };
 
 struct init_check {

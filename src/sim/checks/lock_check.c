@@ -28,8 +28,7 @@ last_token(const struct lock_check *check)
 static bool
 violates(struct lock_check *check, bool holds)
 {
-	return !run_log_check(check->log, RULE_LOCK, holds) &&
-	       !run_log_excuse(check->log, EXEMPT_LOCK_NO_VOTER_LIST, check->is_exempt);
+	return !run_log_check(check->log, RULE_LOCK, holds);
 }
 
 static void

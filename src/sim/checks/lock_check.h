@@ -14,7 +14,6 @@
 struct lock_check {
 	struct run_log *log;
 	const char *key;
-	bool is_exempt;            /* nothing is guaranteed */
 	struct lock_grant *grants; /* the last one is the holder */
 	size_t count;
 	size_t size;

@@ -18,9 +18,7 @@ register_check_fini(struct register_check *check)
 static bool
 violates(struct register_check *check, bool holds)
 {
-	return !run_log_check(check->log, RULE_REGISTER, holds) &&
-	       !run_log_excuse(
-		       check->log, EXEMPT_REGISTER_NO_VOTER_LIST, check->is_exempt);
+	return !run_log_check(check->log, RULE_REGISTER, holds);
 }
 
 static struct register_write *

@@ -16,7 +16,6 @@
 struct register_check {
 	struct run_log *log;
 	const char *key;
-	bool is_exempt; /* nothing is guaranteed */
 	struct register_write *writes;
 	size_t count;
 	size_t size;

@@ -67,12 +67,6 @@ lock_of(const struct client *client)
 	return &client->keys->locks[client->key];
 }
 
-static bool
-is_checked(const struct client *client)
-{
-	return !client->keys->locks[0].is_exempt;
-}
-
 static void
 note(const struct clients *clients, const struct client *client, const char *what,
 	uint64_t stamp)
@@ -98,6 +92,7 @@ clients_init(struct clients *clients, struct outcome_check *outcomes, uint64_t s
 
 	*clients = (struct clients){.log = log, .outcomes = outcomes};
 	prng_init(&clients->prng, seed);
+	clients->evicts = is_in(clients, 2);
 	for (unsigned id = 0; id < KEY_SET_COUNT; id++) {
 		struct key_set *keys = &clients->key_sets[id];
 
@@ -127,15 +122,6 @@ clients_fini(struct clients *clients)
 		for (size_t i = 0; i < LOCK_COUNT; i++)
 			lock_check_fini(&clients->key_sets[id].locks[i]);
 	}
-}
-
-void
-clients_excuse(struct clients *clients, enum key_set_id id)
-{
-	for (size_t i = 0; i < REGISTER_COUNT; i++)
-		clients->key_sets[id].registers[i].is_exempt = true;
-	for (size_t i = 0; i < LOCK_COUNT; i++)
-		clients->key_sets[id].locks[i].is_exempt = true;
 }
 
 /* --- holding a lock --- */
@@ -174,7 +160,7 @@ on_granted(struct clients *clients, struct client *client, struct version versio
 		lock_check_grant(lock_of(client), lock.token,
 			version_of(client, data_key_of(client)).stamp);
 		hold(client, &lock);
-		clients->lock_count += is_checked(client);
+		clients->lock_count++;
 		client->data = 0;
 		client->release_us =
 			now_us(client) +
@@ -186,7 +172,7 @@ on_granted(struct clients *clients, struct client *client, struct version versio
 	} else if (now_us(client) < client->lock.until_us) {
 		note(clients, client, "resumes", version.stamp);
 		hold(client, &lock);
-		clients->resume_count += is_checked(client);
+		clients->resume_count++;
 	} else {
 		client->lock.version = version;
 		client->data = 0;
@@ -210,10 +196,8 @@ poll_lock(struct clients *clients, struct client *client)
 		client->lock.until_us = host_when(client->host, lock.until_us);
 	} else {
 		note(clients, client, "has released", client->lock.token);
-		/* Without voters, plain writes are not flushed for a release. */
 		lock_check_hand_over(lock_of(client), client->lock.token, client->data,
-			now_us(client) < client->lock.until_us &&
-				host_voters(client->host)->count > 0);
+			now_us(client) < client->lock.until_us);
 		client->state = CLIENT_IDLE;
 	}
 }
@@ -307,7 +291,7 @@ look(struct clients *clients, struct client *client)
 	} else if (client->state == CLIENT_WRITING) {
 		note(clients, client, "is acknowledged", settled.version.stamp);
 		register_check_acknowledge(register_of(client), settled.version);
-		clients->write_count += is_checked(client);
+		clients->write_count++;
 		client->acknowledged_us = now_us(client);
 		client->state = CLIENT_IDLE;
 	} else {
@@ -315,7 +299,7 @@ look(struct clients *clients, struct client *client)
 
 		note(clients, client, "reads", version.stamp);
 		register_check_read(register_of(client), version, client->write.floor);
-		clients->read_count += is_checked(client);
+		clients->read_count++;
 		client->state = CLIENT_IDLE;
 	}
 }
@@ -458,12 +442,33 @@ replace(struct clients *clients, struct client *client, enum key_set_id id, size
 	begin(clients, client, settle);
 }
 
+/* A plain write evicts the holder of a lock, but must not let another one in early. */
+static void
+evict(struct clients *clients, struct client *client, enum key_set_id id, size_t key)
+{
+	const char *name = clients->key_sets[id].locks[key].key;
+	struct input input = {.kind = INPUT_DELETE, .key = bytes_of_string(name)};
+
+	if (is_in(clients, 2)) {
+		input.kind = INPUT_SET;
+		input.bytes = bytes_of_string("evicted");
+		input.number = 100;
+	}
+	if (host_ask(client->host, input) == ERR_OK)
+		run_log_note(clients->log, "%s %s: evicts the holder",
+			client->host->name, name);
+}
+
 static void
 start(struct clients *clients, struct client *client, enum key_set_id id)
 {
 	uint64_t choice = prng_below(&clients->prng, 12);
 	size_t key = (size_t)prng_below(&clients->prng, REGISTER_COUNT);
 
+	if (clients->evicts && is_in(clients, 40)) {
+		evict(clients, client, id, key);
+		return;
+	}
 	if (choice < 4)
 		client_acquire(clients, client, id, key);
 	else if (choice < 6)

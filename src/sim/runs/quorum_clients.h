@@ -19,10 +19,9 @@
 #define REGISTER_COUNT 2
 #define LOCK_COUNT REGISTER_COUNT
 
-/* Keys that share the guarantees of one voter list. Two clusters each have their own,
- * and so has the time before the first list. */
+/* Keys that share the guarantees of one voter list. Two clusters each have their own.
+ */
 enum key_set_id {
-	KEYS_EARLY,
 	KEYS_FIRST,
 	KEYS_SECOND,
 	KEY_SET_COUNT
@@ -69,10 +68,11 @@ struct clients {
 	struct run_log *log;
 	struct outcome_check *outcomes;
 	struct prng prng;
+	bool evicts; /* they also write the keys of locks without a quorum */
 	struct key_set key_sets[KEY_SET_COUNT];
 	struct client all[VOTER_CHECK_HOST_COUNT_MAX][CLIENTS_PER_HOST];
 	uint64_t value_count;
-	uint64_t write_count; /* that were acknowledged and checked, */
+	uint64_t write_count; /* that were acknowledged */
 	uint64_t read_count;
 	uint64_t lock_count;
 	uint64_t resume_count;
@@ -81,9 +81,6 @@ struct clients {
 void clients_init(
 	struct clients *clients, struct outcome_check *outcomes, uint64_t seed);
 void clients_fini(struct clients *clients);
-
-/* Excuses every violation on these keys. */
-void clients_excuse(struct clients *clients, enum key_set_id id);
 
 /* To be called after each turn of a node. */
 void clients_look(struct clients *clients, struct host *host);

@@ -13,6 +13,7 @@
 #include "gossip/types.h"
 #include "sim/checks/run_log.h"
 #include "sim/runs/rescue.h"
+#include "sim/setup/cluster.h"
 #include "sim/world/disk.h"
 #include "sim/world/network.h"
 #include "sim/world/recording.h"
@@ -97,22 +98,23 @@ quorum_faults_add(struct quorum_faults *run, bool has_storage)
 	return host;
 }
 
-/* The new host is on the side of that one, which may be a minority. */
+/* The new host is on the side of that one, which may be a minority. One that is not
+ * invited has no seeds until it restarts. */
 static void
 join(struct quorum_faults *run, struct host *host)
 {
 	struct world *world = run->faults.world;
+	bool is_invited = !faults_one_in(&run->faults, 3);
 	struct host *added;
 
-	if (world->count == VOTER_CHECK_HOST_COUNT_MAX ||
-		(!run->has_one_list && world->count > 1))
+	if (world->count == VOTER_CHECK_HOST_COUNT_MAX || !run->has_one_list)
 		return;
-	world->settings.bootstrap = BOOTSTRAP_NEVER;
-	world->settings.seed_count = world->count;
+	world->settings.seed_count = is_invited ? world->count : 0;
 	added = quorum_faults_add(
 		run, world->count == 1 || !faults_one_in(&run->faults, 6));
 	added->side = host->side;
-	faults_note(&run->faults, added, "joins");
+	world->settings.seed_count = world->count;
+	faults_note(&run->faults, added, is_invited ? "joins" : "is not invited");
 }
 
 static void
@@ -191,7 +193,7 @@ forget(struct quorum_faults *run, struct host *host)
 	if (!run->has_one_list || !host_is_running(host))
 		return;
 	node_quorum(host->node, &view);
-	if (view.basis == BASIS_VOTERS && view.has_quorum)
+	if (view.has_quorum)
 		forget_dead(run, host);
 }
 
@@ -244,11 +246,12 @@ on_fault(void *context, enum fault_event event, struct host *host)
 		run->is_leaving[host->index] = run->has_left[host->index] = false;
 	if (event == FAULT_STARTED)
 		voter_check_look(run->voters, host);
-	/* A host without its state must not found a cluster of its own. */
-	if (event == FAULT_IMMINENT && host->node == NULL && world->count > 1) {
-		host->settings.seed_count = world->settings.seed_count;
-		host->settings.bootstrap = BOOTSTRAP_NEVER;
-	}
+	/* A host that has lost its state may have lost its seeds too. */
+	if (event == FAULT_IMMINENT && host->node == NULL && world->count > 1)
+		host->settings.seed_count =
+			run->has_healed || !faults_one_in(&run->faults, 3)
+				? world->settings.seed_count
+				: 0;
 }
 
 void
@@ -336,13 +339,17 @@ quorum_faults_heal(struct quorum_faults *run)
 	struct world *world = run->faults.world;
 
 	run->faults.are_apart = false;
+	run->has_healed = true;
 	run->ambush = CHANGE_IDLE;
 	faults_repair_network(&run->faults);
 	world->paths.usual = (struct path){.delay = delay_uniform(300, 1000)};
 	world->flush_us = MS_US;
 	for (size_t i = 0; i < world->count; i++) {
-		if (run->is_leaving[i])
-			faults_stop(&run->faults, world->hosts[i], true);
-		faults_start(&run->faults, world->hosts[i]);
+		struct host *host = world->hosts[i];
+
+		if (run->is_leaving[i] ||
+			(!host_is_initialized(host) && host->settings.seed_count == 0))
+			faults_stop(&run->faults, host, true);
+		faults_start(&run->faults, host);
 	}
 }

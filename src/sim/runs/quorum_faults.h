@@ -15,9 +15,10 @@ struct quorum_faults {
 	struct observer observer; /* first, so that its callback finds the rest */
 	struct faults faults;
 	struct voter_check *voters;
-	unsigned kinds;           /* a bit for each kind that this run has */
-	bool has_one_list;        /* may be set: hosts may join, and lose their state */
-	size_t cluster_count;     /* to be set: with how many the run begins */
+	unsigned kinds;       /* a bit for each kind that this run has */
+	bool has_one_list;    /* may be set: hosts may join, and lose their state */
+	size_t cluster_count; /* to be set: with how many the run begins */
+	bool has_healed;
 	bool has_roles;           /* hosts have a random node.voter */
 	enum change_stage ambush; /* a fault waits for a change to get so far */
 	struct voter_knowledge saved[VOTER_CHECK_HOST_COUNT_MAX]; /* in backups */

@@ -130,9 +130,16 @@ add_hosts(struct run *run)
 	while (world->count < count) {
 		world->settings.seed_count =
 			world->count < cluster_count ? 0 : cluster_count;
-		quorum_faults_add(&run->chaos,
+		struct host *host = quorum_faults_add(&run->chaos,
 			world->count < 2 * cluster_count || !is_in(run, 6));
+
+		if (host->index < cluster_count) {
+			host_bootstrap(host);
+			run->firsts[host->index] = host_voters(host)->id;
+		}
+		voter_check_look(&run->voters, host);
 	}
+	run->chaos.has_one_list = !run->has_two_clusters;
 	world->settings.seed_count = count;
 	run->meeting_us = prng_below(&run->prng, run->options->duration_us / 2 + 1);
 }
@@ -173,16 +180,21 @@ have_merged(const struct run *run)
 
 /* --- under faults --- */
 
-/* Returns keys for which the host has the guarantees of a list, if it has any. */
+/* Whether it is known in which cluster the host is. */
+static bool
+has_keys(const struct run *run, const struct host *host)
+{
+	return run->chaos.has_one_list || !run->may_change_cluster[host->index];
+}
+
+/* Returns keys of the host's cluster. */
 static enum key_set_id
 choose_keys(struct run *run, const struct host *host)
 {
 	if (!run->has_two_clusters)
-		return run->chaos.has_one_list ? KEYS_FIRST : KEYS_EARLY;
+		return KEYS_FIRST;
 	if (run->chaos.has_one_list)
 		return is_in(run, 2) ? KEYS_FIRST : KEYS_SECOND;
-	if (run->may_change_cluster[host->index])
-		return KEYS_EARLY;
 	return host->index % 2 == 0 ? KEYS_FIRST : KEYS_SECOND;
 }
 
@@ -204,16 +216,12 @@ static void
 update_guarantees(struct run *run)
 {
 	note_forgetful_hosts(run);
-	if (run->world->count > 1)
-		clients_excuse(&run->clients, KEYS_EARLY);
 	if (run->chaos.faults.are_apart && now_us(run) >= run->meeting_us) {
 		run->chaos.faults.are_apart = false;
 		faults_repair_network(&run->chaos.faults);
 	}
 	if (!run->chaos.has_one_list)
-		run->chaos.has_one_list = run->has_two_clusters
-						  ? have_merged(run)
-						  : have_lists(run->world, run);
+		run->chaos.has_one_list = have_merged(run);
 }
 
 static bool
@@ -231,7 +239,8 @@ go_through_faults(struct run *run)
 			fault_us += 1 + prng_below(&run->prng, FAULT_INTERVAL_US);
 		}
 		update_guarantees(run);
-		clients_act(&run->clients, host, choose_keys(run, host));
+		if (has_keys(run, host))
+			clients_act(&run->clients, host, choose_keys(run, host));
 		/* Steps come in bursts, so that they compete. */
 		if (!pass(run, prng_below(&run->prng,
 				       is_in(run, 2) ? MS_US : 2 * STEP_INTERVAL_US)))
@@ -270,12 +279,14 @@ check_quorum(struct run *run)
 						       QUORUM_TIME_US) ||
 				       run_log_excuse(&run->log,
 					       EXEMPT_QUORUM_CHANGE_PENDING, true);
-			if (client->state == CLIENT_IDLE)
+			if (client->state == CLIENT_IDLE && has_keys(run, client->host))
 				client_write(&run->clients, client,
 					choose_keys(run, client->host), 0);
 		}
 		if (!pass(run, POLL_US))
 			return false;
+		if (!run->chaos.has_one_list && have_merged(run))
+			run->chaos.has_one_list = true;
 		if (limit_us < quorum_time_us(run))
 			limit_us = quorum_time_us(run);
 		if (now_us(run) - began_us > QUORUM_TIME_US)
@@ -335,9 +346,6 @@ check_locks(struct run *run, enum key_set_id id, uint64_t until_us)
 static bool
 check_healed(struct run *run)
 {
-	struct world *world = run->world;
-	bool is_alone = world->count == 1;
-	enum key_set_id id = is_alone ? KEYS_EARLY : KEYS_FIRST;
 	uint64_t locks_us;
 
 	quorum_faults_heal(&run->chaos);
@@ -347,11 +355,11 @@ check_healed(struct run *run)
 	stop_clients(run);
 	if (!pass_until(run, world_knows_all, "the members do not find each other") ||
 		!pass_until(run, world_is_synced, "not all nodes are synced") ||
-		(!is_alone && !pass_until(run, world_has_stable_voters,
-				      "the nodes do not settle on one voter list")))
+		!pass_until(run, world_has_stable_voters,
+			"the nodes do not settle on one voter list"))
 		return false;
 	locks_us = now_us(run) + LOCK_TIME_US;
-	return check_reads(run, id) && check_locks(run, id, locks_us) &&
+	return check_reads(run, KEYS_FIRST) && check_locks(run, KEYS_FIRST, locks_us) &&
 	       (!run->has_two_clusters ||
 		       (check_reads(run, KEYS_SECOND) &&
 			       check_locks(run, KEYS_SECOND, locks_us)));
@@ -399,13 +407,13 @@ static bool
 check_all(struct run *run)
 {
 	add_hosts(run);
-	/* Otherwise the first list forms under faults. */
-	if (!pass_until(run, world_is_synced, "not all nodes are synced at startup") ||
-		(run->world->count > 1 && (run->has_two_clusters || !is_in(run, 4)) &&
-			!pass_until(run, have_lists, "no first voter list forms")))
+	/* Otherwise the faults begin before any host has joined. */
+	if ((run->has_two_clusters || !is_in(run, 3)) &&
+		(!pass_until(
+			 run, world_is_synced, "not all nodes are synced at startup") ||
+			!pass_until(
+				run, have_lists, "not all nodes get the voter list")))
 		return false;
-	for (size_t i = 0; i < 2; i++)
-		run->firsts[i] = run->voters.hosts[i].list.id;
 	return go_through_faults(run) && check_healed(run) && check_half_broken(run) &&
 	       check_bad_host(run);
 }
@@ -421,6 +429,7 @@ quorum_run(
 	path = draw_path(&run);
 	run.world = world_new(&path, seed);
 	run.world->settings = options->settings;
+	run.world->is_unattended = true;
 	run.world->is_encrypted = options->is_encrypted;
 	if (strategy_set(&run.world->settings,
 		    options->strategies[seed % options->strategy_count]) != ERR_OK)

@@ -77,16 +77,10 @@ join_groups(struct world *world)
 static bool
 needs_bootstrap(const struct world *world)
 {
-	const struct host *first = world->hosts[0];
-	bool is_blocked = world->count == 1 && first->settings.seed_count != 0 &&
-			  !host_has_seed(first, first);
-
-	for (size_t i = 0; i < world->count; i++) {
+	for (size_t i = 0; i < world->count; i++)
 		if (host_is_initialized(world->hosts[i]))
 			return false;
-		is_blocked |= world->hosts[i]->node->readiness.knows_cluster;
-	}
-	return is_blocked;
+	return true;
 }
 
 enum rescue
@@ -97,8 +91,7 @@ rescue_world(struct world *world)
 	if (!needs_bootstrap(world))
 		return RESCUE_NONE;
 	/* After a refusal, the wait for the recovery fails the run. */
-	(void)host_ask(world->hosts[world->count - 1],
-		(struct input){.kind = INPUT_BOOTSTRAP});
+	host_bootstrap(world->hosts[world->count - 1]);
 	return RESCUE_BOOTSTRAP;
 }
 
@@ -120,14 +113,18 @@ void
 rescue_quorum(struct world *world)
 {
 	bool has_acted = false;
+	bool has_voters = false;
 
 	for (size_t i = 0; i < world->count && !has_acted; i++) {
 		struct quorum_view view;
 
 		node_quorum(world->hosts[i]->node, &view);
+		has_voters |= view.voter_count > 0;
 		for (size_t j = 0; !view.has_quorum && j < view.to_forget_count; j++) {
 			rescue_forget_voter(world->hosts[i], &view.to_forget[j]);
 			has_acted = true;
 		}
 	}
+	if (!has_voters)
+		host_bootstrap(world->hosts[0]);
 }

@@ -16,14 +16,12 @@ enum rescue {
  * - `rumor join`, if the hosts form groups and no host knows the current address of one
  *   in another group: as a seed, as a live or dead member, or as a remembered peer that
  *   has not expired. Members that have left do not count, since nobody looks for them.
- * - Otherwise `rumor bootstrap`, if no state is initialized and some node knows that
- *   there was a cluster, which keeps all of them from bootstrapping; or if the only
- * host waits for its seed at an address that it has left itself.
+ * - Otherwise `rumor bootstrap`, if no state is initialized.
  */
 enum rescue rescue_world(struct world *world);
 
 /* Forgets the absent voters on the first host that lacks a quorum because of them, as
- * `rumor status` advises. */
+ * `rumor status` advises, or bootstraps if no host has a voter list. */
 void rescue_quorum(struct world *world);
 
 /* Forgets a voter by its name, or by its ID if it has none. */

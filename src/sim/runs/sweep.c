@@ -315,17 +315,14 @@ check_healed(struct run *run)
 static bool
 has_quorum(const struct world *world, const void *context)
 {
-	bool has_voters = false;
-
 	for (size_t i = 0; i < world->count; i++) {
 		struct quorum_view view;
 
 		node_quorum(world->hosts[i]->node, &view);
 		if (!view.has_quorum || view.is_changing || view.is_merging)
 			return false;
-		has_voters |= view.voter_count > 0;
 	}
-	return !has_voters || world_has_stable_voters(world, context);
+	return world_has_stable_voters(world, context);
 }
 
 /* The faults may have destroyed any number of votes. */

@@ -21,6 +21,7 @@
 #include "gossip/membership/mass_join.h"
 #include "gossip/membership/overlay.h"
 #include "gossip/node.h"
+#include "gossip/membership/remembered.h"
 #include "gossip/node_parts.h"
 #include "gossip/request.h"
 #include "gossip/settings.h"
@@ -222,6 +223,14 @@ join_all(struct card *cards, size_t count)
 				introduce(cards[i].host, &cards[j]);
 }
 
+static void
+complete_sync(struct node *node)
+{
+	readiness_initialize(&node->readiness, INIT_JOINED);
+	readiness_become_synced(&node->readiness);
+	remembered_activate(&node->members);
+}
+
 void
 cluster_introduce(struct world *world, enum views views)
 {
@@ -246,8 +255,10 @@ cluster_introduce(struct world *world, enum views views)
 	else
 		join_all(cards, world->count);
 	free(cards);
-	for (size_t i = 0; i < world->count; i++)
+	for (size_t i = 0; i < world->count; i++) {
+		complete_sync(world->hosts[i]->node);
 		traffic_settle(world->hosts[i]);
+	}
 }
 
 /* --- clusters --- */
@@ -342,8 +353,6 @@ cluster_new(const struct options *options, const char *strategy, uint64_t seed)
 {
 	struct world *world = cluster_empty(options, strategy, seed);
 
-	/* The hosts are introduced, so none has to fetch tombstones. */
-	world->settings.init = INIT_JOINED;
 	if (options->views == VIEWS_FEW) {
 		struct settings *settings = &world->settings;
 

@@ -29,7 +29,7 @@ double cluster_wait(struct world *world, world_condition condition, uint64_t beg
 
 /* Puts member records directly into the nodes, as a join would, before time starts:
  * each host knows all others, or with VIEWS_FEW only its neighbours in the overlay that
- * all of them form. What is sent over the overlay is the same. */
+ * all of them form. What is sent over the overlay is the same. All are synced then. */
 void cluster_introduce(struct world *world, enum views views);
 
 /* The size of the member record of a host, as it travels. */

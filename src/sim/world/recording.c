@@ -137,9 +137,6 @@ input_give(struct node *node, const struct input *input)
 	case INPUT_DATAGRAM:
 		node_receive(node, &input->address, input->bytes, input->now);
 		break;
-	case INPUT_SOUGHT:
-		node_note_sought(node);
-		break;
 	case INPUT_TICK:
 		node_tick(node, input->now);
 		break;

@@ -15,7 +15,6 @@ enum input_kind {
 	INPUT_RESTORE_PEER, /* `bytes` are a struct remembered_peer */
 	INPUT_RESTORED,
 	INPUT_DATAGRAM, /* `bytes` from `address` */
-	INPUT_SOUGHT,
 	INPUT_TICK,
 	INPUT_ACCEPT, /* of a stream from `address` */
 	INPUT_CONNECTED,

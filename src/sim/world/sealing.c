@@ -52,12 +52,6 @@ on_opened(void *context, const struct address *from, struct bytes datagram)
 	traffic_show(host, host->sender, SIGHT_RECEIVED, datagram);
 }
 
-static void
-on_sought(void *context)
-{
-	(void)host_give(context, (struct input){.kind = INPUT_SOUGHT});
-}
-
 /* --- hosts --- */
 
 void
@@ -70,10 +64,7 @@ sealing_start(struct host *host)
 		.drops = host->drops,
 		.header = host->node->header,
 		.peer_count_max = 2 * host->settings.member_count_max,
-		.hooks = {.send = on_sealed,
-			.receive = on_opened,
-			.sought = on_sought,
-			.context = host},
+		.hooks = {.send = on_sealed, .receive = on_opened, .context = host},
 	});
 	if (host->is_reloading) {
 		sealer_go_on(host->sealer, host->handed_number);

@@ -314,7 +314,15 @@ world_add(struct world *world)
 	if (world->rotates)
 		host->keys = host_keys_new(world->keyring);
 	host_restart(host);
+	if (host->index == 0 && !world->is_unattended)
+		host_bootstrap(host);
 	return host;
+}
+
+void
+host_bootstrap(struct host *host)
+{
+	(void)host_ask(host, (struct input){.kind = INPUT_BOOTSTRAP});
 }
 
 void

@@ -37,6 +37,7 @@ struct world {
 	bool has_fixed_seeds; /* may be changed: seeds are the first addresses of their
 				 hosts, not names that follow a host that moves */
 	uint64_t flush_us;    /* may be changed: how long a disk takes to flush */
+	bool is_unattended;   /* may be set before hosts are added; see world_add() */
 	bool is_encrypted;    /* may be set before hosts are added; see sealing.h */
 	bool rotates;         /* likewise, if it is encrypted; see host_keys.h */
 	struct keyring *keyring; /* of all hosts, or their first one */
@@ -161,8 +162,12 @@ struct host {
 struct world *world_new(const struct path *path, uint64_t seed);
 void world_free(struct world *world);
 
-/* Adds a running host, named "n0", "n1" and so on. */
+/* Adds a running host, named "n0", "n1" and so on. The first one is bootstrapped,
+ * unless the world `is_unattended`. */
 struct host *world_add(struct world *world);
+
+/* Runs `rumor bootstrap` on a host, which may refuse. */
+void host_bootstrap(struct host *host);
 
 /* The index in a name that world_add() gave. */
 size_t world_index(const char *name);

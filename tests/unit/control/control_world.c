@@ -122,7 +122,11 @@ new_node(struct now start)
 	settings.cluster = "test";
 	settings.address =
 		(struct address){.ip = {127, 0, 0, 1}, .port = 7117, .family = 4};
-	return node_new(&settings, start);
+	struct node *node = node_new(&settings, start);
+
+	if (node_bootstrap(node, start) != ERR_OK)
+		abort();
+	return node;
 }
 
 static void

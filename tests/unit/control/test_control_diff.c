@@ -37,6 +37,7 @@ set_up(void)
 
 	world_open(&world);
 	settings.cluster = "test";
+	settings.init = INIT_JOINED;
 	peer = node_new(&settings, world.now);
 	sample_join(world.node, 2, world.now);
 	world_settle(&world);

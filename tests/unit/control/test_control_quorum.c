@@ -109,19 +109,11 @@ START_TEST(a_change_in_progress_is_explained)
 }
 END_TEST
 
-START_TEST(a_cluster_without_voters_needs_its_members)
+START_TEST(a_cluster_without_voters_needs_a_bootstrap)
 {
-	struct quorum_report report = report_of("ppp");
-	char text[QUORUM_TEXT_SIZE];
+	struct quorum_report report = {.is_synced = true};
 
-	report.is_weak = true;
-	report.view.basis = BASIS_ABSENT_MEMBER;
-	report.view.present_count = 3;
-	report.view.needed_count = 4;
-	snprintf(report.view.obstacle, sizeof(report.view.obstacle), "old");
-	expect_loss(&report, "3 members present, 4 needed");
-	quorum_explain_weakness(&report, text);
-	ck_assert_ptr_nonnull(strstr(text, "and old is not: start it; only if"));
+	expect_loss(&report, "on every host, run rumor bootstrap on one of them");
 }
 END_TEST
 
@@ -362,7 +354,7 @@ main(void)
 	tcase_add_loop_test(
 		advice, a_loss_names_what_restores_the_quorum, 0, countof(losses));
 	tcase_add_test(advice, a_change_in_progress_is_explained);
-	tcase_add_test(advice, a_cluster_without_voters_needs_its_members);
+	tcase_add_test(advice, a_cluster_without_voters_needs_a_bootstrap);
 	tcase_add_test(advice, voters_that_are_too_old_are_not_to_be_overridden);
 	tcase_add_test(advice, a_risk_names_the_impaired_voter);
 	tcase_add_test(advice, the_longest_names_leave_the_command_complete);

@@ -297,7 +297,7 @@ START_TEST(a_quorum_without_a_margin_is_noted_if_it_matters)
 	view->voters[2].absent_ms = 60000;
 	expect(REASON_ABSENT_VOTER, "no vote from c (for 1m0s): start it, add a host "
 				    "that can vote, or if it is "
-				    "gone permanently, run: rumor forget --safe NODE");
+				    "gone permanently, run: rumor forget NODE");
 }
 END_TEST
 
@@ -307,42 +307,38 @@ START_TEST(the_dead_are_named_with_what_to_do)
 	expect(REASON_DEAD_MEMBERS,
 		"no response from web3 (for 5m12s): check that the host is up and "
 		"rumord is running; if it is gone permanently, run: rumor forget "
-		"--safe web3");
+		"web3");
 	add("web4", MEMBER_DEAD, (struct member_view){.gone_ms = 1000});
 	expect(REASON_DEAD_MEMBERS,
 		"no response from web3 (for 5m12s) and web4 (for 1s): check that the "
 		"host is up and rumord is running; if it is gone permanently, run: "
-		"rumor forget --safe web3 web4");
+		"rumor forget web3 web4");
 	add("web5", MEMBER_DEAD, (struct member_view){0});
 	add("web6", MEMBER_DEAD, (struct member_view){0});
 	expect(REASON_DEAD_MEMBERS,
 		"no response from web3 (for 5m12s), web4 (for 1s), web5 (for 0ms) and "
 		"1 more: check that the host is up and rumord is running; if it is "
-		"gone permanently, run: rumor forget --safe NODE...; rumor members "
+		"gone permanently, run: rumor forget NODE...; rumor members "
 		"--state "
 		"dead lists them");
 }
 END_TEST
 
-START_TEST(a_safe_forget_is_not_advised_without_a_quorum)
+START_TEST(only_without_a_quorum_is_force_advised)
 {
 	const char *text = verdict.texts[REASON_DEAD_MEMBERS];
 
-	figures.quorum = (struct quorum_report){.is_weak = true};
-	figures.quorum.view.basis = BASIS_ABSENT_MEMBER;
-	figures.quorum.view.needed_count = 2;
-	memcpy(figures.quorum.view.obstacle, "web3", sizeof("web3"));
+	figures.quorum =
+		(struct quorum_report){.view = {.voter_count = 3, .needed_count = 2}};
 	add("web3", MEMBER_DEAD, (struct member_view){0});
 	verdict_reach(&verdict, &figures);
-	ck_assert_ptr_nonnull(strstr(text, "only then run: rumor forget web3"));
-	for (int i = 0; i < REASON_COUNT; i++)
-		ck_assert_ptr_null(strstr(verdict.texts[i], "--safe"));
+	ck_assert_ptr_nonnull(strstr(text, "only then run: rumor forget --force web3"));
 	figures.quorum.view.present_count = 2;
 	verdict_reach(&verdict, &figures);
 	ck_assert_ptr_nonnull(strstr(text, "first restore the quorum"));
 	figures.quorum.is_available = true;
 	verdict_reach(&verdict, &figures);
-	ck_assert_ptr_nonnull(strstr(verdict.texts[REASON_WEAK_QUORUM], "--safe web3"));
+	ck_assert_ptr_nonnull(strstr(text, "permanently, run: rumor forget web3"));
 }
 END_TEST
 
@@ -369,11 +365,8 @@ START_TEST(while_refused_traffic_arrives_only_the_upgrade_is_advised)
 	*(_i % 2 == 0 ? &figures.strain.legacy : &figures.status.outdated) = refused;
 	figures.strain.other_key = refused;
 	figures.status.members[MEMBER_ALIVE] = _i < 2 ? 1 : 2;
-	figures.quorum =
-		(struct quorum_report){.is_weak = true, .is_available = _i >= 2};
-	figures.quorum.view.basis = BASIS_ABSENT_MEMBER;
+	figures.quorum = (struct quorum_report){.is_available = _i >= 2};
 	figures.quorum.view.needed_count = 2;
-	memcpy(figures.quorum.view.obstacle, "old", sizeof("old"));
 	add_too_old(MEMBER_DEAD, 3);
 	add("new", MEMBER_DEAD, (struct member_view){0});
 	verdict_reach(&verdict, &figures);
@@ -403,11 +396,10 @@ START_TEST(a_silent_old_member_may_be_forgotten)
 {
 	add_too_old(MEMBER_DEAD, 1);
 	verdict_reach(&verdict, &figures);
-	ck_assert(any_text_has("off for good, run: rumor forget --safe NODE"));
+	ck_assert(any_text_has("off for good, run: rumor forget NODE"));
 	figures.quorum.is_available = false;
 	verdict_reach(&verdict, &figures);
-	ck_assert(any_text_has("off for good, run: rumor forget NODE"));
-	ck_assert(!any_text_has("--safe"));
+	ck_assert(any_text_has("off for good, run: rumor forget --force NODE"));
 }
 END_TEST
 
@@ -802,7 +794,7 @@ main(void)
 	tcase_add_test(others, a_lost_quorum_is_a_problem_after_10_s);
 	tcase_add_test(others, a_quorum_without_a_margin_is_noted_if_it_matters);
 	tcase_add_test(others, the_dead_are_named_with_what_to_do);
-	tcase_add_test(others, a_safe_forget_is_not_advised_without_a_quorum);
+	tcase_add_test(others, only_without_a_quorum_is_force_advised);
 	tcase_add_loop_test(others,
 		while_refused_traffic_arrives_only_the_upgrade_is_advised, 0, 4);
 	tcase_add_loop_test(

@@ -35,8 +35,7 @@ static void
 set_up(void)
 {
 	quorum_log_init(&quorum_log);
-	report =
-		(struct quorum_report){.is_available = true, .view.basis = BASIS_ALONE};
+	report = (struct quorum_report){.is_available = true};
 }
 
 /* Returns the number of lines that so many seconds bring. */
@@ -54,9 +53,8 @@ pass(unsigned seconds)
 START_TEST(only_a_lasting_loss_is_logged)
 {
 	report.is_available = false;
-	report.view.basis = BASIS_PENDING;
 	ck_assert_uint_eq(pass(100), 0);
-	report.view.basis = BASIS_VOTERS;
+	report.is_synced = true;
 	ck_assert_uint_eq(pass(5), 0);
 	report.is_available = true;
 	ck_assert_uint_eq(pass(1), 0);
@@ -67,18 +65,6 @@ START_TEST(only_a_lasting_loss_is_logged)
 	report.is_available = true;
 	ck_assert_uint_eq(pass(100), 1);
 	ck_assert_str_eq(last, "the quorum is restored");
-}
-END_TEST
-
-START_TEST(weak_guarantees_are_logged_after_a_minute)
-{
-	report.is_weak = true;
-	report.view.basis = BASIS_NO_STORAGE;
-	ck_assert_uint_eq(pass(60), 0);
-	ck_assert_uint_eq(pass(100), 1);
-	ck_assert_ptr_nonnull(strstr(last, "storage.path"));
-	report.is_weak = false;
-	ck_assert_uint_eq(pass(100), 1);
 }
 END_TEST
 
@@ -105,7 +91,6 @@ main(void)
 
 	tcase_add_checked_fixture(tcase, set_up, NULL);
 	tcase_add_test(tcase, only_a_lasting_loss_is_logged);
-	tcase_add_test(tcase, weak_guarantees_are_logged_after_a_minute);
 	tcase_add_test(tcase, a_flood_of_lists_ends_with_the_current_one);
 	return run_suite(suite);
 }

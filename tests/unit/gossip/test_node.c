@@ -310,7 +310,7 @@ START_TEST(a_node_keeps_what_it_was_told_at_its_start)
 
 	settings.name = name;
 	settings.cluster = cluster;
-	node = node_new(&settings, at_us(0));
+	node = sample_node(&settings, at_us(0));
 	memset(name, 'x', sizeof(name) - 1);
 	memset(cluster, 'x', sizeof(cluster) - 1);
 	node_status(node, &status);
@@ -334,7 +334,7 @@ START_TEST(a_node_that_abstains_has_no_vote)
 	struct node *node;
 
 	settings.keeps = true;
-	node = node_new(&settings, at_ms(0));
+	node = sample_node(&settings, at_ms(0));
 	for (unsigned i = 0; i < list.count; i++)
 		list.voters[i] = (struct voter){
 			sample_short_id(i + 1), node->quorum.voters.vote};

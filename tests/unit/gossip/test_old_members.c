@@ -252,6 +252,17 @@ quorum(void)
 	return view;
 }
 
+/* The members 2 and 3. */
+static void
+set_voters(void)
+{
+	const struct voter_list list = {.id = {1, 1},
+		.count = 2,
+		.voters = {{sample_short_id(2), 2}, {sample_short_id(3), 3}}};
+
+	voters_learn(&bench.node->quorum.voters, &list);
+}
+
 static void
 forget_old_member(void)
 {
@@ -286,13 +297,11 @@ begin(struct settle settle)
 	return settling;
 }
 
-START_TEST(an_old_member_counts_for_the_majority)
+START_TEST(an_old_member_is_part_of_the_state)
 {
 	uint64_t fingerprint = status().fingerprint;
 
-	ck_assert_uint_eq(quorum().needed_count, 2);
 	add_old_member((uint8_t)_i);
-	ck_assert_uint_eq(quorum().needed_count, 3);
 	ck_assert_uint_ne(status().fingerprint, fingerprint);
 	ck_assert_uint_eq(status().feature_level, (unsigned)_i);
 }
@@ -306,6 +315,7 @@ static const struct settle operations[] = {
 
 START_TEST(no_operation_begins_until_a_member_of_level_1_is_forgotten)
 {
+	set_voters();
 	add_old_member(1);
 	bench_bury(&bench, OLD, MEMBER_DEAD);
 	begin(operations[_i]);
@@ -315,20 +325,18 @@ START_TEST(no_operation_begins_until_a_member_of_level_1_is_forgotten)
 }
 END_TEST
 
-START_TEST(a_member_of_level_1_is_reported_as_the_obstacle)
+START_TEST(beside_a_member_of_level_1_no_quorum_is_reported)
 {
-	struct quorum_view view;
-
+	set_voters();
+	ck_assert(quorum().has_quorum);
 	add_old_member((uint8_t)_i);
-	view = quorum();
-	ck_assert_int_eq(view.basis, BASIS_OLD_RELEASE);
-	ck_assert_str_eq(view.obstacle, sample_name(OLD));
-	ck_assert(!view.has_quorum);
+	ck_assert(!quorum().has_quorum);
 }
 END_TEST
 
 START_TEST(a_member_of_level_2_or_3_blocks_no_operation)
 {
+	set_voters();
 	add_old_member((uint8_t)_i);
 	begin(operations[0]);
 	ck_assert_uint_gt(count_sent(MESSAGE_PROPOSE), 0);
@@ -370,7 +378,6 @@ START_TEST(a_start_keeps_the_old_members_of_its_state)
 	start_with(OLD, (uint8_t)_i);
 	ck_assert_uint_eq(bench_member(&bench, OLD)->announced_features, (unsigned)_i);
 	ck_assert(node_has_too_old(bench.node));
-	ck_assert_uint_eq(quorum().needed_count, 2);
 	ck_assert(!quorum().has_quorum);
 }
 END_TEST
@@ -380,44 +387,6 @@ START_TEST(a_state_that_0_2_wrote_last_may_lack_leases)
 	start_with(1, (uint8_t)_i);
 	ck_assert_uint_eq(quorum().lock_wait_ms, _i == 1 ? LOCK_LIFE_MS : 0);
 	ck_assert_uint_eq(status().feature_level, WIRE_FEATURES);
-}
-END_TEST
-
-/* The founder begins by asking the members whether they can vote. */
-START_TEST(no_first_voters_are_chosen_beside_a_member_of_level_1)
-{
-	start_with(1, WIRE_FEATURES);
-	bench.node->probes.round_at_us = UINT64_MAX;
-	bench_join_up_to(&bench, 3);
-	add_old_member((uint8_t)_i);
-	ck_assert_int_eq(count_sent(MESSAGE_VOTERS) > 0, _i > 1);
-}
-END_TEST
-
-/* The empty node 1 knows only the empty node 2, which may bootstrap too. An old seed
- * responds by datagram, by stream, or not at all. */
-START_TEST(empty_nodes_do_not_bootstrap_beside_an_old_seed)
-{
-	struct settings settings = sample_settings(1);
-	const struct message ping_of_2 = {
-		.type = MESSAGE_PING, .ping.state.init = INIT_CLAIM_WILLING};
-	uint32_t stream;
-
-	settings.seed_count = 2;
-	stream_bench_init(&settings);
-	bench_join_up_to(&bench, 2);
-	if (_i == 0)
-		ping(OLD, 3);
-	if (_i == 1) {
-		stream = open_to(OLD);
-		say_level(OLD, 3);
-		ck_assert_int_eq(hear(stream), ERR_VERSION);
-	}
-	bench_tell(&bench, 2, &ping_of_2);
-	ck_assert_int_eq(first_sync_state(&bench.node->first_sync),
-		_i < 2 ? SYNC_SEEKING : SYNC_BOOTSTRAPPING);
-	ck_assert_int_eq(readiness_claim(&bench.node->readiness),
-		_i < 2 ? INIT_CLAIM_SEEKING : INIT_CLAIM_WILLING);
 }
 END_TEST
 
@@ -439,21 +408,17 @@ main(void)
 	tcase_add_test(running, a_daemon_of_level_1_cannot_sync);
 	tcase_add_test(running, rumor_accept_of_0_7_reads_the_whole_state);
 	tcase_add_test(running, a_member_that_a_reload_has_upgraded_is_heard_again);
-	tcase_add_loop_test(running, an_old_member_counts_for_the_majority, 0, 4);
+	tcase_add_loop_test(running, an_old_member_is_part_of_the_state, 0, 4);
 	tcase_add_loop_test(running,
 		no_operation_begins_until_a_member_of_level_1_is_forgotten, 0,
 		countof(operations));
 	tcase_add_loop_test(
-		running, a_member_of_level_1_is_reported_as_the_obstacle, 0, 2);
+		running, beside_a_member_of_level_1_no_quorum_is_reported, 0, 2);
 	tcase_add_loop_test(
 		running, a_member_of_level_2_or_3_blocks_no_operation, 2, 4);
 
 	tcase_add_checked_fixture(starts, nullptr, tear_down);
 	tcase_add_loop_test(starts, a_start_keeps_the_old_members_of_its_state, 0, 4);
 	tcase_add_loop_test(starts, a_state_that_0_2_wrote_last_may_lack_leases, 1, 5);
-	tcase_add_loop_test(
-		starts, no_first_voters_are_chosen_beside_a_member_of_level_1, 1, 3);
-	tcase_add_loop_test(
-		starts, empty_nodes_do_not_bootstrap_beside_an_old_seed, 0, 3);
 	return run_suite(suite);
 }

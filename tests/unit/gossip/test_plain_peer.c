@@ -282,6 +282,7 @@ set_up(void)
 		(struct address){.family = 4, .ip = {192, 0, 2, 2}, .port = 7117};
 	settings.seed = 1;
 	cluster = header_cluster(settings.cluster);
+	settings.init = INIT_LOCAL;
 	node = node_new(&settings, now);
 	write_key("app/a", "1");
 	write_key("app/b", "2");

@@ -25,7 +25,7 @@ set_up(void)
 	settings.member_count_max = 3;
 	settings.state_size_max = 1000;
 	settings.value_size_max = 500;
-	victim.node = node_new(&settings, at_ms(0));
+	victim.node = sample_node(&settings, at_ms(0));
 	sample_join(victim.node, 2, at_ms(0));
 	victim_drain();
 }

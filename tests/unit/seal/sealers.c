@@ -52,14 +52,6 @@ on_receive(void *context, const struct address *from, struct bytes datagram)
 	end->last_len = datagram.len;
 }
 
-static void
-on_sought(void *context)
-{
-	struct end *end = context;
-
-	end->sought_count++;
-}
-
 static struct header
 header_of(const struct end *end)
 {
@@ -82,7 +74,7 @@ end_restart(size_t index, uint64_t start)
 		.drops = end->drops,
 		.header = header_of(end),
 		.peer_count_max = 8,
-		.hooks = {on_send, on_receive, on_sought, end},
+		.hooks = {on_send, on_receive, end},
 	});
 }
 

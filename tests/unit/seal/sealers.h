@@ -20,7 +20,6 @@ struct end {
 	struct sealer *sealer;
 	struct seal_drops drops[SEAL_DROP_COUNT];
 	uint64_t start;
-	size_t sought_count;
 	size_t received_count;
 	size_t last_len;
 	uint8_t last[SEALER_DATAGRAM_SIZE_MAX]; /* that it has received */

@@ -15,7 +15,8 @@ bench_init(struct bench *bench, const struct settings *settings)
 	struct settings usual = sample_settings(1);
 
 	bench->time_us = 0;
-	bench->node = node_new(settings == NULL ? &usual : settings, bench_now(bench));
+	bench->node =
+		sample_node(settings == NULL ? &usual : settings, bench_now(bench));
 	bench_take(bench);
 }
 

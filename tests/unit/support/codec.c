@@ -62,7 +62,7 @@ assert_same_state(const struct state_summary *a, const struct state_summary *b)
 	ck_assert_uint_eq(a->record_count, b->record_count);
 	ck_assert_uint_eq(a->stamp, b->stamp);
 	ck_assert(a->synced == b->synced);
-	ck_assert_int_eq(a->init, b->init);
+	ck_assert_int_eq(a->is_uninitialized, b->is_uninitialized);
 }
 
 static void

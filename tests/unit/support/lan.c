@@ -43,7 +43,7 @@ void
 lan_start(struct lan *lan, unsigned number, const struct settings *settings)
 {
 	lan_kill(lan, number);
-	lan->nodes[number] = node_new(settings, lan_now(lan, number));
+	lan->nodes[number] = sample_node(settings, lan_now(lan, number));
 }
 
 void

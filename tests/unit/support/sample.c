@@ -215,3 +215,13 @@ sample_tell_record(struct node *node, unsigned from, const struct record_view *v
 
 	sample_tell(node, from, &message, now);
 }
+
+struct node *
+sample_node(const struct settings *settings, struct now now)
+{
+	struct settings own = *settings;
+
+	if (own.seed_count == 0 && own.init == INIT_UNRECORDED)
+		own.init = INIT_LOCAL;
+	return node_new(&own, now);
+}

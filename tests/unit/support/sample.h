@@ -35,6 +35,9 @@ uint64_t sample_start(unsigned number);
 /* The defaults for that member, with its identity. */
 struct settings sample_settings(unsigned number);
 
+/* As node_new(), but a new node without seeds is initialized. It has no voter list. */
+struct node *sample_node(const struct settings *settings, struct now now);
+
 /* A shared key, written by the member with that number. */
 struct record_view sample_shared(
 	unsigned writer, uint64_t stamp, const char *key, const char *value);

@@ -38,11 +38,11 @@ assert_survives(const struct message *message)
 
 /* --- what must survive: each runs with every extreme number --- */
 
-/* The highest times stand for the claims of an uninitialized node. */
+/* The highest times stand for an uninitialized node. */
 static uint64_t
 state_stamp(uint64_t extreme)
 {
-	uint64_t time_max = (UINT64_C(1) << 48) - INIT_CLAIM_COUNT;
+	uint64_t time_max = (UINT64_C(1) << 48) - 4;
 
 	return (extreme >> 16 < time_max ? extreme >> 16 : time_max) << 16;
 }
@@ -184,8 +184,7 @@ START_TEST(states_survive)
 	});
 	assert_survives(&(struct message){
 		.type = MESSAGE_STATE,
-		.state = {.fingerprint = extreme,
-			.init = (enum init_claim)(_i % INIT_CLAIM_COUNT)},
+		.state = {.fingerprint = extreme, .is_uninitialized = _i % 2 == 0},
 	});
 }
 END_TEST

@@ -121,7 +121,7 @@ start_again(const char *name)
 		settings.identity.start++;
 	}
 	node_free(bench.node);
-	bench.node = node_new(&settings, bench_now(&bench));
+	bench.node = sample_node(&settings, bench_now(&bench));
 	for (int table = 0; table < KEPT_COUNT; table++)
 		for (size_t i = 0; i < disk.count; i++)
 			if ((int)disk.rows[i].table == table)

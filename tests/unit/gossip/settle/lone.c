@@ -110,6 +110,8 @@ start(void)
 					node_restore(lone.node, &disk.rows[i], now()),
 					ERR_OK);
 	node_restored(lone.node, now());
+	readiness_begin(&lone.node->readiness, INIT_LOCAL, true);
+	remembered_activate(&lone.node->members);
 	node_tick(lone.node, now());
 	for (unsigned i = 2; i <= LONE_MEMBER_COUNT; i++)
 		sample_join(lone.node, i, now());

@@ -42,7 +42,7 @@ response_of(unsigned from, enum change_step step)
 		.change = {.step = step,
 			.ballot = lone.changes[from][step].change.ballot,
 			.is_vote = true,
-			.fingerprint = freeze_fingerprint(&lone.node->quorum.voters)},
+			.fingerprint = store_checksum(&lone.node->store)},
 	};
 }
 
@@ -332,22 +332,6 @@ START_TEST(a_leader_that_declines_to_vote_repairs_once_it_is_synced)
 }
 END_TEST
 
-START_TEST(a_first_list_needs_all_members)
-{
-	begin(CHANGE_KIND_FIRST, lone_list(0, 0, "567"));
-	complete("234567", CHANGE_FREEZE);
-	complete("56", CHANGE_FETCH);
-	complete("23456", CHANGE_READ);
-	ck_assert(!is_asked(5, CHANGE_WRITE));
-	complete("7", CHANGE_READ);
-	complete("56", CHANGE_WRITE);
-	complete("23456", CHANGE_ACCEPT);
-	ck_assert_uint_eq(lone_list_id().epoch, 0);
-	complete("7", CHANGE_ACCEPT);
-	ck_assert_uint_eq(lone_list_id().epoch, 1);
-}
-END_TEST
-
 START_TEST(a_list_is_dropped_once_its_majority_has_another)
 {
 	lone_set_voters("213");
@@ -467,7 +451,6 @@ main(void)
 	tcase_add_test(rules, a_forced_list_rejects_earlier_ballots);
 	tcase_add_test(rules, a_repair_waits_for_the_host_of_every_voter);
 	tcase_add_test(rules, a_leader_that_declines_to_vote_repairs_once_it_is_synced);
-	tcase_add_test(rules, a_first_list_needs_all_members);
 	tcase_add_test(rules, a_list_is_dropped_once_its_majority_has_another);
 	tcase_add_test(rules, the_younger_list_hands_over_to_a_majority_of_the_older);
 	tcase_add_test(rules, the_older_list_does_not_hand_over);

@@ -141,31 +141,6 @@ START_TEST(forgotten_members_do_not_accumulate_in_the_survey)
 }
 END_TEST
 
-START_TEST(a_founder_that_has_left_does_not_block_the_first_list)
-{
-	lone.node->quorum.leader.founder = sample_start(7);
-	lone_run_ms(1000);
-	lone_depart(7, CLAIM_LEFT);
-	lone_run_ms(1000);
-	for (unsigned from = 2; from < 7; from++)
-		lone_report(from, lone_list(0, 0, ""));
-	ck_assert_int_eq(lone.changes[2][CHANGE_FREEZE].type, 0);
-	lone_run_ms(2000);
-	ck_assert_int_eq(lone.changes[2][CHANGE_FREEZE].type, MESSAGE_CHANGE);
-}
-END_TEST
-
-START_TEST(the_status_names_the_dead_member_that_blocks_the_first_list)
-{
-	struct quorum_view view;
-
-	lone_depart(8, CLAIM_DEAD);
-	node_quorum(lone.node, &view);
-	ck_assert_int_eq(view.basis, BASIS_ABSENT_MEMBER);
-	ck_assert_str_eq(view.obstacle, "n8");
-}
-END_TEST
-
 int
 main(void)
 {
@@ -184,8 +159,5 @@ main(void)
 		tcase, a_voter_stays_absent_since_the_same_time_in_the_next_list);
 	tcase_add_test(tcase, a_node_that_has_lost_its_vote_is_not_present);
 	tcase_add_test(tcase, forgotten_members_do_not_accumulate_in_the_survey);
-	tcase_add_test(tcase, a_founder_that_has_left_does_not_block_the_first_list);
-	tcase_add_test(
-		tcase, the_status_names_the_dead_member_that_blocks_the_first_list);
 	return run_suite(suite);
 }

@@ -17,7 +17,7 @@ start(struct end *end, unsigned number)
 	struct settings settings = sample_settings(number);
 
 	settings.tombstone_life_ms = TOMBSTONE_LIFE_MS;
-	*end = (struct end){.node = node_new(&settings, at_us(time_us))};
+	*end = (struct end){.node = sample_node(&settings, at_us(time_us))};
 }
 
 void

@@ -49,10 +49,10 @@ await_stream(void)
 	ck_abort_msg("no stream is opened");
 }
 
-static enum init_claim
-claim(void)
+static bool
+is_busy(void)
 {
-	return readiness_claim(&bench.node->readiness);
+	return busy_seed_find(&bench.node->exchanges) != NULL;
 }
 
 /* The host at the other end accepts the connection. */
@@ -64,31 +64,19 @@ accept_stream(uint32_t stream)
 		ERR_OK);
 }
 
-/* Its claim keeps other hosts from a bootstrap too. */
-START_TEST(a_seed_that_has_accepted_a_connection_stays_busy_while_it_is_listed)
+START_TEST(a_busy_seed_is_not_called_again_soon_and_is_forgotten_in_the_end)
 {
 	uint32_t stream = await_stream();
 	uint64_t accepted_us = bench.time_us;
 
-	ck_assert_int_eq(claim(), INIT_CLAIM_WILLING);
+	ck_assert(!is_busy());
 	accept_stream(stream);
 	(void)await_stream();
 	ck_assert_uint_ge(bench.time_us - accepted_us, 15 * SECOND_US);
-	/* Its queue of connections is full, or it is being restarted. */
-	for (int i = 0; bench.time_us - accepted_us < 400 * SECOND_US; i++) {
-		ck_assert_int_eq(claim(), INIT_CLAIM_SEEKING);
-		stream = await_stream();
-		if (i % 2 == 0)
-			node_stream_closed(bench.node, stream, bench_now(&bench));
-	}
-	/* Its name no longer resolves. */
-	for (int i = 0; i < 150; i++) {
-		ck_assert(i > 100 || claim() == INIT_CLAIM_SEEKING);
-		bench_pass_us(&bench, SECOND_US);
-		if (sent_output_count(sent, OUTPUT_RESOLVE) != 0)
-			node_seed(bench.node, NULL, 0, bench_now(&bench));
-	}
-	ck_assert_int_eq(claim(), INIT_CLAIM_WILLING);
+	ck_assert(is_busy());
+	while (bench.time_us - accepted_us < 150 * SECOND_US)
+		node_stream_closed(bench.node, await_stream(), bench_now(&bench));
+	ck_assert(!is_busy());
 }
 END_TEST
 
@@ -98,25 +86,10 @@ START_TEST(a_seed_is_busy_behind_a_proxy_that_closes_idle_connections)
 
 	accept_stream(stream);
 	bench_pass_us(&bench, 3 * SECOND_US);
-	ck_assert_int_eq(claim(), INIT_CLAIM_SEEKING);
+	ck_assert(is_busy());
 	node_stream_closed(bench.node, stream, bench_now(&bench));
 	bench_pass_us(&bench, SECOND_US);
-	ck_assert_int_eq(claim(), INIT_CLAIM_SEEKING);
-}
-END_TEST
-
-START_TEST(a_seed_that_accepts_late_is_untried_until_it_is_busy)
-{
-	uint32_t stream = await_stream();
-
-	resolve_seed();
-	bench_pass_us(&bench, 2 * SECOND_US);
-	resolve_seed();
-	ck_assert(!seeds_are_untried(&bench.node->join.seeds));
-	accept_stream(stream);
-	ck_assert(seeds_are_untried(&bench.node->join.seeds));
-	bench_pass_us(&bench, 5 * SECOND_US);
-	ck_assert_int_eq(claim(), INIT_CLAIM_SEEKING);
+	ck_assert(is_busy());
 }
 END_TEST
 
@@ -158,10 +131,9 @@ main(void)
 
 	tcase_add_checked_fixture(seeds, set_up, tear_down);
 	tcase_add_test(seeds,
-		a_seed_that_has_accepted_a_connection_stays_busy_while_it_is_listed);
+		a_busy_seed_is_not_called_again_soon_and_is_forgotten_in_the_end);
 	tcase_add_test(
 		seeds, a_seed_is_busy_behind_a_proxy_that_closes_idle_connections);
-	tcase_add_test(seeds, a_seed_that_accepts_late_is_untried_until_it_is_busy);
 	tcase_add_loop_test(seeds, each_busy_seed_has_to_respond, 0, 2);
 	return run_suite(suite);
 }

@@ -168,7 +168,6 @@ break_first_sync(void)
 	lan_delete(&lan, 1, "deleted");
 	lan_run_ms(&lan, 40000);
 	settings.init = INIT_NONE;
-	settings.bootstrap = BOOTSTRAP_NEVER;
 	lan_start(&lan, 3, &settings);
 	ck_assert(exchanges_open(
 		&lan.nodes[3]->exchanges, &member_at(1, 1)->address, 32));

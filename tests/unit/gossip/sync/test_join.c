@@ -178,9 +178,9 @@ END_TEST
 START_TEST(a_seed_is_untried_until_its_lookup_has_ended)
 {
 	pass_us(0);
-	ck_assert(seeds_are_untried(&join->seeds));
+	ck_assert(!seeds_are_tried(&join->seeds));
 	node_seed(bench.node, NULL, 0, bench_now(&bench));
-	ck_assert(!seeds_are_untried(&join->seeds));
+	ck_assert(seeds_are_tried(&join->seeds));
 }
 END_TEST
 

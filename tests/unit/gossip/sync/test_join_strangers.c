@@ -75,7 +75,7 @@ START_TEST(an_uninitialized_node_whose_members_are_dead_joins_a_stranger)
 	bench_bury(&bench, 2, MEMBER_DEAD);
 	bench_tell(&bench, 3,
 		&(struct message){
-			.type = MESSAGE_PING, .ping.state.init = INIT_CLAIM_WILLING});
+			.type = MESSAGE_PING, .ping.state.is_uninitialized = true});
 	pass_us(0);
 	ck_assert_uint_eq(sent_count(sent, MESSAGE_PING, 3), 1);
 }
