@@ -18,8 +18,8 @@
 #define LINGER_US (5 * SECOND_US)
 #define SPREAD_COUNT 8
 
-/* After a bootstrap, one node asks every member before it chooses the voters. That
- * keeps it busy for so many response times. */
+/* After a bootstrap, the first voter asks every member before it chooses the others.
+ * That keeps it busy for so many response times. */
 #define FOUNDING_COUNT 8
 
 uint64_t

@@ -58,8 +58,8 @@ add_peer(struct remembered *list, const struct member *member, enum peer_state s
 	return peer;
 }
 
-/* Evicts the peer that has been lost longest, and one that counts towards the quorum
- * only if there is no other. */
+/* Evicts the peer that has been lost longest, and one that counts towards the
+ * cluster's size only if there is no other. */
 static void
 evict(struct remembered *list)
 {
@@ -245,7 +245,7 @@ remembered_sought_count(const struct members *members)
 	return count;
 }
 
-/* Returns whether the peer counts towards the quorum although it has no record. */
+/* Returns whether the peer counts towards the size although it has no record. */
 static bool
 is_only_remembered(const struct members *members, const struct remembered_peer *peer)
 {

@@ -16,8 +16,8 @@ struct members;
  * knows that it belongs to a cluster after it has lost its journal, and after the
  * records of its peers have expired.
  *
- * A peer that has died counts towards the quorum until its record has expired and a
- * majority is present. Expiry therefore never turns a minority into a majority.
+ * A peer that has died counts towards the cluster's size until its record has expired
+ * and a majority is present. Expiry therefore never turns a minority into a majority.
  *
  * A lost peer expires when nodes have run without it for `life_ms`, as its address is
  * probably somebody else's by then. It is no longer contacted, but stays in the list
@@ -45,7 +45,7 @@ void remembered_note(struct members *members, const struct member *member);
 /* Removes the peer with this short id, if there is one. */
 void remembered_forget(struct members *members, uint64_t short_id);
 
-/* Stops counting lost peers towards the quorum. They are still contacted. */
+/* Stops counting lost peers towards the size. They are still contacted. */
 void remembered_release(struct members *members);
 
 /* Ages the lost peers, in constant time. */
@@ -65,6 +65,6 @@ bool remembered_is_sought(
 /* Returns how many peers remembered_is_sought() holds for. */
 size_t remembered_sought_count(const struct members *members);
 
-/* Returns the number of members of which a quorum is a majority: the live ones, and the
+/* Returns the size of the cluster: the live members, and the
  * dead ones that no live member with the same name has replaced. */
 size_t remembered_cluster_size(const struct members *members);

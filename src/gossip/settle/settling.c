@@ -220,7 +220,7 @@ keeps_turn(const struct settling *settling)
 	const struct poll *poll = &settling->poll;
 
 	return settling_has_written(settling) && !settling_is_lock(settling) &&
-	       poll->all.counts[PROMISE_NEWER] == 0 && !poll_counts_members(poll) &&
+	       poll->all.counts[PROMISE_NEWER] == 0 &&
 	       !impairment_may_be_own(poll->polls->voters);
 }
 
@@ -299,8 +299,7 @@ is_hopeless(const struct settling *settling, bool is_timer)
 static bool
 is_out_of_contact(const struct settling *settling, uint64_t since_us)
 {
-	return !poll_counts_members(&settling->poll) &&
-	       !poll_hears_voters(&settling->poll, since_us);
+	return !poll_hears_voters(&settling->poll, since_us);
 }
 
 static bool
@@ -325,7 +324,7 @@ begin_replication(struct settling *settling)
 	uint64_t self = settling_host(settling)->members->self->short_id;
 	bool is_only_voter = list->count == 1 && list->voters[0].member == self;
 
-	if (is_only_voter || poll_counts_members(poll)) {
+	if (is_only_voter) {
 		settling_pause(settling);
 		return;
 	}
@@ -453,16 +452,12 @@ on_promises(struct settling *settling, bool is_timer)
 {
 	const struct poll *poll = &settling->poll;
 	const size_t *counts = poll->all.counts;
-	/* Majorities of members need not overlap, so every objection is heeded. */
-	bool is_wary = poll_counts_members(poll);
 	bool has_quorum = poll_has_quorum(poll, GIVEN);
-	bool is_over =
-		(is_wary && counts[PROMISE_LOCKED] + counts[PROMISE_NEWER] > 0) ||
-		(!has_quorum && is_hopeless(settling, is_timer));
+	bool is_over = !has_quorum && is_hopeless(settling, is_timer);
 
 	hlc_observe(settling_host(settling)->hlc, poll->stamp);
 	if (is_over && counts[PROMISE_LOCKED] > 0 &&
-		(is_wary || counts[PROMISE_BUSY] + counts[PROMISE_LOW] == 0 ||
+		(counts[PROMISE_BUSY] + counts[PROMISE_LOW] == 0 ||
 			!poll_can_succeed(poll, ANSWER_BIT(PROMISE_LOCKED)))) {
 		settling->result.holder_id = poll->holder;
 		settling_finish(settling, ERR_CONFLICT);
@@ -472,7 +467,7 @@ on_promises(struct settling *settling, bool is_timer)
 		/* They do not remember that lock. */
 		settling_finish(settling, ERR_CONFLICT);
 	} else if (is_over || has_changed(settling) || poll_is_stale(poll) ||
-		   ((has_quorum || !is_wary) && is_too_late(settling))) {
+		   is_too_late(settling)) {
 		give_way(settling);
 	} else if (has_quorum) {
 		write_key(settling);
@@ -605,9 +600,7 @@ settling_begin_attempt(struct settling *settling)
 	settling->stage = STAGE_PAUSED;
 	settling->began_us = settling_now_us(settling);
 	note_tally(settling);
-	/* Without voters, this node's own version decides a conflict. */
-	if (err != ERR_OK && (settling_has_written(settling) ||
-				     (is_ready && poll->voters.needed == 0))) {
+	if (err != ERR_OK && settling_has_written(settling)) {
 		settling_finish(settling, err);
 	} else if (!is_ready) {
 		settling_pause(settling);
