@@ -181,8 +181,10 @@ on_checked(void *context)
 	bool is_wanted = daemon->reload_is_wanted;
 	enum accept_restart restart;
 
-	if (is_wanted)
+	if (is_wanted) {
+		rejoin_files_restore(&daemon->keys);
 		reload_require_key_file(&daemon->reload, &daemon->keys);
+	}
 	restart = accept_on_checked(daemon->acceptor);
 	daemon->reload_is_wanted = false;
 	daemon->is_switching = restart != ACCEPT_RESTART_NONE;

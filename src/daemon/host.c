@@ -91,6 +91,7 @@ host_strain(void *context, struct strain *ret_strain)
 		.loop_longest_us = driver->turns.longest_us,
 		.loop_recent_us =
 			turns_longest_lately_us(&driver->turns, driver->now.mono_us),
+		.missing_file = daemon->keys.rejoin.problem,
 		.log_dropped = log_dropped_count(),
 		.memory_used = memory.used,
 		.memory_max = memory.limit,
