@@ -240,6 +240,31 @@ START_TEST(a_host_that_was_cut_off_learns_that_another_is_forgotten)
 }
 END_TEST
 
+/* The first host is stopped for most of the time for which a death is remembered, and
+ * declares it only then. */
+START_TEST(a_late_death_does_not_return_to_hosts_on_which_it_has_expired)
+{
+	struct path path = scene_local();
+	struct world *world = world_new(&path, 1);
+
+	world->settings.keeps = true;
+	world->settings.forget_after_ms = 600 * SECOND_MS;
+	scene_fill(world, 4);
+	host_stop(world->hosts[0]);
+	host_crash(world->hosts[3]);
+	world_run(world, 500 * SECOND_US);
+	world->hosts[0]->side = 1;
+	host_restart(world->hosts[0]);
+	world_run(world, 150 * SECOND_US);
+	reunite(world);
+	world_run(world, 200 * SECOND_US);
+	ck_assert_uint_eq(scene_status(world, 0).members[MEMBER_ALIVE], 3);
+	for (size_t i = 1; i <= 2; i++)
+		ck_assert_uint_eq(scene_status(world, i).members[MEMBER_DEAD], 0);
+	world_free(world);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -255,5 +280,7 @@ main(void)
 		a_leave_reaches_the_other_side_of_a_partition_that_heals, 0,
 		countof(missed_leaves));
 	tcase_add_test(tcase, a_host_that_was_cut_off_learns_that_another_is_forgotten);
+	tcase_add_test(
+		tcase, a_late_death_does_not_return_to_hosts_on_which_it_has_expired);
 	return run_suite(suite);
 }
