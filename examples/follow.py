@@ -85,7 +85,7 @@ while True:
         with socket.socket(socket.AF_UNIX) as connection:
             try:
                 connection.connect(path)
-            except PermissionError:  # this user is not in the group rumord
+            except PermissionError:  # 0.7 requires the group rumord
                 connection.connect(os.path.join(os.path.dirname(path), "ro.sock"))
             transient = (ConnectionError, FileNotFoundError)
             follow(connection, sys.argv[1])

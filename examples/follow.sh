@@ -3,7 +3,7 @@
 # Prints the keys that begin with PREFIX, and then every change, across daemon restarts, using
 # only socat and jq: follow.sh PREFIX. If rumor is installed, use `rumor watch PREFIX` instead.
 socket=${RUMOR_SOCKET:-/run/rumord/control.sock}
-# A user who is not in the group rumord can only open the read-only socket.
+# With 0.7, a user who is not in the group rumord can only open the read-only socket.
 read_only=$(dirname "$socket")/ro.sock
 [ -S "$socket" ] && [ ! -w "$socket" ] && [ -S "$read_only" ] && socket=$read_only
 # Until the node has synced it may lack keys, so the watch counts only if the wait succeeds.

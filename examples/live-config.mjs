@@ -65,7 +65,7 @@ export class LiveConfig extends Map {
 			try {
 				await this.#connect(this.#path).catch(error => {
 					if (error.code !== 'EACCES' || this.#isClosed) throw error;
-					// This user is not in the group rumord.
+					// 0.7 requires the group rumord.
 					return this.#connect(join(dirname(this.#path), 'ro.sock'));
 				});
 				await this.#follow(prefix);

@@ -106,7 +106,7 @@ class LiveConfig(Mapping[str, Value]):
                     self._socket = daemon
                     try:
                         daemon.connect(self._path)
-                    except PermissionError:  # this user is not in the group rumord
+                    except PermissionError:  # 0.7 requires the group rumord
                         daemon.connect(os.path.join(os.path.dirname(self._path), "ro.sock"))
                     self._follow(daemon)
             except (OSError, ValueError) as error:
