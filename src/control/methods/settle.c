@@ -78,7 +78,7 @@ obstacle_of(const struct call *call, const struct settled *settled)
 static const char *
 replication_obstacle_of(const struct quorum_view *quorum)
 {
-	if (quorum->voter_count == 0 || (quorum->voter_count == 1 && quorum->is_voter))
+	if (quorum->voter_count == 1 && quorum->is_voter)
 		return "no other host is a voter; see rumor status";
 	return "too few voters have saved this node's data in time; check rumor status "
 	       "on them, and that they reach this host by TCP";
@@ -111,7 +111,8 @@ explain_unsettled(struct call *call, const struct settled *settled)
 	if (!status.initialized || (!status.synced && !settled->counts_voters))
 		return failure_set(&call->failure, ERR_TIMEOUT, "%s: %s", what,
 			readiness_explain(&status, why));
-	if (quorum.has_too_old && !quorum.is_available)
+	if (quorum.view.voter_count == 0 ||
+		(quorum.has_too_old && !quorum.is_available))
 		return failure_set(&call->failure, ERR_TIMEOUT,
 			"%s: no quorum: %s; see rumor status", what, loss);
 	if (reachable < settled->enough)

@@ -97,7 +97,7 @@ START_TEST(an_answer_that_nobody_waited_for_is_dropped)
 {
 	int fd = world_begin(&world, "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"kv."
 				     "set\",\"params\":{\"key\":"
-				     "\"a\",\"value\":\"1\",\"wait\":\"majority\"}}\n");
+				     "\"a\",\"value\":\"1\",\"wait\":\"all\"}}\n");
 
 	ck_assert_str_eq(world.audited, "");
 	close(fd);

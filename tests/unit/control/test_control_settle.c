@@ -8,15 +8,16 @@
 #include <unistd.h>
 
 #include "control/clients/server.h"
+#include "gossip/node_parts.h"
 #include "one_world.h"
 #include "run.h"
 #include "sample.h"
 
-/* What clients are answered who have other members asked. The node is alone and settles
- * in its next tick, or has another member that says nothing. */
+/* What clients are answered who have other members asked. The node is alone, and has
+ * all members confirm in its next tick; or it has another voter that says nothing. */
 #define SETTLE(params)                                                     \
 	"{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"kv.set\",\"params\":{" \
-	"\"key\":\"a\",\"value\":\"1\",\"wait\":\"majority\"" params "}}\n"
+	"\"key\":\"a\",\"value\":\"1\",\"wait\":\"all\"" params "}}\n"
 #define LOCK SETTLE(",\"ephemeral\":true")
 
 static void
@@ -35,6 +36,18 @@ tick(void)
 	node_tick(world.node, world.now);
 	world_settle(&world);
 	world_turn(&world);
+}
+
+static void
+add_silent_voter(void)
+{
+	struct voters *voters = &world.node->quorum.voters;
+	struct voter_list list = voters->list;
+
+	sample_join(world.node, 2, world.now);
+	list.id.epoch++;
+	list.voters[list.count++] = (struct voter){sample_short_id(2), 1};
+	voters_learn(voters, &list);
 }
 
 static void
@@ -119,7 +132,7 @@ START_TEST(without_other_members_nothing_is_written)
 {
 	int fd;
 
-	sample_join(world.node, 2, world.now);
+	add_silent_voter();
 	fd = world_begin(&world, SETTLE(",\"timeout_ms\":300"));
 	tick();
 	pass_ms(299);
@@ -127,6 +140,17 @@ START_TEST(without_other_members_nothing_is_written)
 	pass_ms(1);
 	expect_error(fd, 4, "unsettled", "needed, 1 agreed within 300 ms)");
 	ck_assert(!is_there());
+}
+END_TEST
+
+START_TEST(without_voters_the_error_names_the_remedy)
+{
+	int fd;
+
+	world.node->quorum.voters.list = (struct voter_list){0};
+	fd = world_begin(&world, SETTLE(""));
+	pass_ms(5000);
+	expect_error(fd, 4, "unsettled", "rumor bootstrap");
 }
 END_TEST
 
@@ -259,7 +283,7 @@ START_TEST(without_a_quorum_nothing_is_read_or_deleted)
 	int fd;
 
 	world_put(&world, "a", "1");
-	sample_join(world.node, 2, world.now);
+	add_silent_voter();
 	fd = world_begin(&world, requests[_i][0]);
 	tick();
 	pass_ms(5000);
@@ -349,7 +373,7 @@ begin_conditional(const char *method, const char *key, const char *params)
 		"{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"%s\","
 		"\"params\":{\"key\":\"%s\"%s%s}}\n",
 		method, key, params, is_absent ? "" : condition_of(key, condition));
-	sample_join(world.node, 2, world.now);
+	add_silent_voter();
 	return world_begin(&world, line);
 }
 
@@ -403,7 +427,7 @@ START_TEST(a_condition_on_an_ephemeral_key_is_local)
 	int fd = world_connect(&world);
 	char condition[80];
 
-	sample_join(world.node, 2, world.now);
+	add_silent_voter();
 	json_decref(result_on(
 		fd, "kv.set", VALUE ",\"ephemeral\":true,\"if_absent\":true"));
 	expect_error_on(fd, "lock.check", "", 1, "not_found");
@@ -464,6 +488,7 @@ main(void)
 	tcase_add_test(core, a_lock_is_held_by_one);
 	tcase_add_test(core, the_holder_is_told_that_its_lock_is_lost);
 	tcase_add_test(core, without_other_members_nothing_is_written);
+	tcase_add_test(core, without_voters_the_error_names_the_remedy);
 	tcase_add_test(core, what_is_written_and_not_confirmed_is_unknown);
 	tcase_add_test(core, a_lock_that_is_not_confirmed_is_deleted);
 	tcase_add_test(core, a_client_that_leaves_ends_what_it_began);
