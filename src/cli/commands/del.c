@@ -112,26 +112,23 @@ take_item(void *context, const json_t *item)
 	return true;
 }
 
-/* After a refusal, the deletes that are already sent still have to be counted. */
 static enum rumor_result
 take_response(void *context, const json_t *step, const struct rumor_response *response)
 {
 	struct deletion *deletion = context;
-	enum rumor_result result = response->result;
 
-	if (result == RUMOR_OK) {
-		if (invocation_has(deletion->invocation, "json"))
-			output_json(response->object);
-		deletion->count++;
-	} else if (result != RUMOR_NEGATIVE && deletion->result == RUMOR_OK) {
-		deletion->result = report_failure(
-			deletion->invocation, result, field_text(step, "key"));
-	}
-	return result == RUMOR_TIMEOUT || result == RUMOR_UNREACHABLE ? result
-								      : RUMOR_OK;
+	if (response->result == RUMOR_NEGATIVE)
+		return RUMOR_OK;
+	if (response->result != RUMOR_OK)
+		return report_failure(deletion->invocation, response->result,
+			field_text(step, "key"));
+	if (invocation_has(deletion->invocation, "json"))
+		output_json(response->object);
+	deletion->count++;
+	return RUMOR_OK;
 }
 
-/* Deletes the listed keys, one window at a time, so that a refusal stops the rest. */
+/* One window at a time, since a step takes far more memory than its key. */
 static void
 delete_listed(struct deletion *deletion)
 {
@@ -150,12 +147,8 @@ delete_listed(struct deletion *deletion)
 				step, "key", json_array_get(deletion->keys, next++));
 			json_array_append_new(steps, step);
 		}
-
-		enum rumor_result result =
+		deletion->result =
 			writer_run(invocation, steps, take_response, deletion);
-
-		if (deletion->result == RUMOR_OK)
-			deletion->result = result;
 	}
 }
 

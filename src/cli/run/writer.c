@@ -18,9 +18,10 @@ struct writer {
 	struct invocation *invocation;
 	writer_handler handler;
 	void *context;
-	json_t *window;    /* the steps that are being written */
-	json_t *retries;   /* those of them that came too fast */
-	uint64_t until_ms; /* when to give up, unless a write gets through */
+	json_t *window;           /* the steps that are being written */
+	json_t *retries;          /* those of them that came too fast */
+	enum rumor_result result; /* the handler's first failure */
+	uint64_t until_ms;        /* when to give up, unless a write gets through */
 };
 
 static json_t *
@@ -56,7 +57,12 @@ take_response(void *context, size_t index, const struct rumor_response *response
 	}
 	if (!is_too_fast)
 		writer->until_ms = loop_now() + writer->invocation->timeout_ms;
-	return writer->handler(writer->context, step, response);
+	if (writer->result == RUMOR_OK)
+		writer->result = writer->handler(writer->context, step, response);
+	else if (response->result == RUMOR_OK)
+		(void)writer->handler(writer->context, step, response);
+	/* Each further step could take as long to fail. */
+	return response->result == RUMOR_TIMEOUT ? writer->result : RUMOR_OK;
 }
 
 static enum rumor_result
@@ -75,7 +81,7 @@ exchange(struct writer *writer)
 
 	output_flush();
 	sigprocmask(SIG_SETMASK, &before, NULL);
-	return result;
+	return writer->result != RUMOR_OK ? writer->result : result;
 }
 
 /* Returns the index of the first step that is left. */

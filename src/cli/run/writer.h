@@ -16,7 +16,8 @@
 #define WRITER_WINDOW_COUNT 1024
 
 /* Gets the response to a step, which report_failure() describes. A failure that it
- * returns ends the series, but later steps may already have been sent. */
+ * returns ends the series. Of the later steps that are already sent, it still gets
+ * those that succeed, except after a timeout. */
 typedef enum rumor_result (*writer_handler)(
 	void *context, const json_t *step, const struct rumor_response *response);
 
