@@ -147,6 +147,10 @@ START_TEST(only_a_single_host_lists_itself_after_a_rename)
 	await_cluster(5 * SECOND_US);
 	world->hosts[0]->side = 1;
 	for (int i = 0; i <= _i / 2; i++) {
+		ck_assert_int_eq(
+			host_ask(world->hosts[0], (struct input){.kind = INPUT_LEAVE}),
+			ERR_OK);
+		world_run(world, 5 * SECOND_US);
 		host_stop(world->hosts[0]);
 		host_rename(world->hosts[0]);
 		host_restart(world->hosts[0]);
@@ -170,7 +174,7 @@ START_TEST(a_cluster_without_voters_gets_them_from_a_bootstrap)
 	ck_assert(!view.has_quorum);
 	ck_assert_int_eq(bootstrap((size_t)_i % 3), ERR_OK);
 	world_run(world, SECOND_US);
-	node_quorum(world->hosts[1]->node, &view);
+	node_quorum(world->hosts[_i % 3]->node, &view);
 	ck_assert(view.has_quorum);
 	ck_assert_uint_eq(view.voter_count, 3);
 	ck_assert_uint_gt(view.lock_wait_ms, 13 * SECOND_MS);

@@ -358,6 +358,7 @@ START_TEST(a_key_that_arrives_during_a_join_is_doubtful_at_once)
 	world->settings.seed_count = 0;
 	for (size_t i = 0; i < 2; i++)
 		recording = world_add(world);
+	host_bootstrap(recording);
 	run_ms(1000);
 	start_changelog();
 	world_observe(world, &observer);

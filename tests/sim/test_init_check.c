@@ -83,27 +83,17 @@ recreate_first(void)
 
 /* --- the check --- */
 
-START_TEST(a_bootstrap_with_remembered_peers_is_reported)
+START_TEST(a_bootstrap_without_the_operator_is_reported)
 {
 	stop_all();
-	host_lose_journal(first);
+	host_replace_disk(first, NULL);
 	host_restart(first);
 	expect_no_fault();
 	world_run(world, WAIT_US);
 	expect_no_fault();
-	first->node->readiness.knows_cluster = false;
+	ck_assert_int_eq(node_bootstrap(first->node, host_now(first)), ERR_OK);
 	world_run(world, WAIT_US);
-	expect_fault("n0 has bootstrapped although it remembers peers");
-}
-END_TEST
-
-START_TEST(a_bootstrap_at_the_start_with_remembered_peers_is_reported)
-{
-	stop_all();
-	host_lose_journal(first);
-	host_restart(first);
-	readiness_initialize(&first->node->readiness, INIT_LOCAL);
-	expect_fault("n0 has bootstrapped although it remembers peers");
+	expect_fault("n0 has bootstrapped by itself");
 }
 END_TEST
 
@@ -117,23 +107,6 @@ START_TEST(a_recreated_seed_joins_a_healthy_cluster)
 }
 END_TEST
 
-/* In the second case the check learns of the partition. */
-START_TEST(only_a_partition_excuses_the_bootstrap_of_a_recreated_seed)
-{
-	recreate_first();
-	expect_no_fault();
-	first->side = 1;
-	if (_i == 1)
-		expect_no_fault();
-	world_run(world, INIT_CHECK_ALONE_US);
-	ck_assert(host_is_initialized(first));
-	if (_i == 1)
-		expect_no_fault();
-	else
-		expect_fault("n0 has bootstrapped despite a healthy cluster");
-}
-END_TEST
-
 /* In the second case the others were initialized one microsecond earlier. */
 START_TEST(hosts_that_are_initialized_in_the_same_instant_are_no_cluster_yet)
 {
@@ -142,11 +115,12 @@ START_TEST(hosts_that_are_initialized_in_the_same_instant_are_no_cluster_yet)
 	recreate_first();
 	expect_no_fault();
 	first->side = 1;
-	world_run(world, INIT_CHECK_ALONE_US);
+	world_run(world, INIT_CHECK_SYNC_US);
+	first->side = 0;
 	if (_i == 0)
 		expect_no_fault();
 	else
-		expect_fault("n0 has bootstrapped despite a healthy cluster");
+		expect_fault("n0 does not sync from a healthy cluster");
 }
 END_TEST
 
@@ -214,7 +188,7 @@ END_TEST
 /* --- when the operator has to step in --- */
 
 /* All hosts lose their journals, then all but one, then their whole directories. */
-START_TEST(only_a_cluster_that_is_lost_but_remembered_gets_a_bootstrap)
+START_TEST(only_a_cluster_that_is_lost_gets_a_bootstrap)
 {
 	stop_all();
 	for (size_t i = 0; i < HOST_COUNT; i++) {
@@ -225,9 +199,9 @@ START_TEST(only_a_cluster_that_is_lost_but_remembered_gets_a_bootstrap)
 		host_restart(world->hosts[i]);
 	}
 	expect_no_fault();
-	if (_i == 0)
+	if (_i != 1)
 		ck_assert(!world_run_until(world, world_is_synced, NULL, WAIT_US));
-	ck_assert_int_eq(rescue_world(world), _i == 0 ? RESCUE_BOOTSTRAP : RESCUE_NONE);
+	ck_assert_int_eq(rescue_world(world), _i != 1 ? RESCUE_BOOTSTRAP : RESCUE_NONE);
 	converge();
 	expect_no_fault();
 }
@@ -253,12 +227,8 @@ main(void)
 	TCase *tcase = add_case(suite, "check");
 
 	tcase_add_checked_fixture(tcase, setup, teardown);
-	tcase_add_test(tcase, a_bootstrap_with_remembered_peers_is_reported);
-	tcase_add_test(
-		tcase, a_bootstrap_at_the_start_with_remembered_peers_is_reported);
+	tcase_add_test(tcase, a_bootstrap_without_the_operator_is_reported);
 	tcase_add_test(tcase, a_recreated_seed_joins_a_healthy_cluster);
-	tcase_add_loop_test(tcase,
-		only_a_partition_excuses_the_bootstrap_of_a_recreated_seed, 0, 2);
 	tcase_add_loop_test(tcase,
 		hosts_that_are_initialized_in_the_same_instant_are_no_cluster_yet, 0,
 		2);
@@ -270,8 +240,7 @@ main(void)
 		tcase, the_wait_for_a_seed_does_not_count_towards_the_time_to_sync);
 	tcase = add_case(suite, "rescue");
 	tcase_add_checked_fixture(tcase, setup, teardown);
-	tcase_add_loop_test(tcase,
-		only_a_cluster_that_is_lost_but_remembered_gets_a_bootstrap, 0, 3);
+	tcase_add_loop_test(tcase, only_a_cluster_that_is_lost_gets_a_bootstrap, 0, 3);
 	tcase_add_loop_test(
 		tcase, only_a_host_whose_address_nobody_can_know_gets_a_join, 0, 2);
 	return run_suite(suite);

@@ -29,7 +29,6 @@ set_up(void)
 	world->is_encrypted = true;
 	world->rotates = true;
 	world->settings.keeps = true;
-	world->settings.init = INIT_JOINED;
 	scene_fill(world, 4);
 	hosts = world->hosts;
 	run_log = (struct run_log){.world = world};

@@ -146,6 +146,8 @@ START_TEST(a_merge_keeps_the_locks_of_both_clusters)
 		world->settings.seed_count = world->count < 2 ? 0 : 2;
 		host = world_add(world);
 		host->side = (unsigned)host->index % 2;
+		if (host->index == 1)
+			host_bootstrap(host);
 	}
 	world_run(world, 20 * SECOND_US);
 	ck_assert_uint_ne(host_voters(world->hosts[0])->id.lineage,

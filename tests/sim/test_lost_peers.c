@@ -64,6 +64,7 @@ START_TEST(an_uninitialized_node_remembers_no_uninitialized_peer)
 	struct host *host;
 
 	world->settings.seed_count = 1;
+	world->is_unattended = true;
 	host = world_add(world);
 	world_add(world);
 	ck_assert(world_run_until(world, world_knows_all, NULL, SECOND_US));

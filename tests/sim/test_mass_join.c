@@ -50,17 +50,25 @@ count_anew(void)
 }
 
 static void
-begin(uint64_t seed)
+begin_unattended(uint64_t seed)
 {
 	struct path path = scene_local();
 
 	world = world_new(&path, seed);
 	world->settings.keeps = true;
 	world->settings.seed_count = 3;
+	world->is_unattended = true;
 	while (world->count < 3)
 		world_add(world);
 	world_observe(world, &counts.observer);
 	count_anew();
+}
+
+static void
+begin(uint64_t seed)
+{
+	begin_unattended(seed);
+	host_bootstrap(world->hosts[0]);
 }
 
 static void
@@ -109,30 +117,11 @@ START_TEST(newcomers_cost_a_member_less_than_a_datagram_each)
 }
 END_TEST
 
-/* Each has heard only its neighbours when its 5 s are over. */
-START_TEST(one_host_bootstraps)
+/* On any host, also one that is no seed. */
+START_TEST(hosts_wait_quietly_for_a_bootstrap)
 {
-	begin((uint64_t)_i);
-	world->paths.usual.delay = delay_uniform(2 * MS_US, 3 * MS_US);
+	begin_unattended((uint64_t)_i);
 	grow(0);
-	expect_formed();
-	ck_assert_uint_eq(counts.notices[NOTICE_BOOTSTRAPPED], 1);
-}
-END_TEST
-
-/* Every third host claims to seek a cluster, as it does while its seed is busy. */
-static void
-set_seeking(bool is_seeking)
-{
-	for (size_t i = 0; i < HOST_COUNT; i += 3)
-		world->hosts[i]->node->readiness.knows_cluster = is_seeking;
-}
-
-START_TEST(hosts_that_may_not_bootstrap_yet_wait_quietly)
-{
-	begin(1);
-	grow(0);
-	set_seeking(true);
 	world_run(world, 15 * SECOND_US);
 	count_anew();
 	world_run(world, 10 * SECOND_US);
@@ -141,7 +130,7 @@ START_TEST(hosts_that_may_not_bootstrap_yet_wait_quietly)
 		ck_assert(!scene_status(world, i).initialized);
 		ck_assert(scene_status(world, i).is_mass_join);
 	}
-	set_seeking(false);
+	host_bootstrap(world->hosts[_i * HOST_COUNT / 2]);
 	expect_formed();
 	ck_assert_uint_eq(counts.notices[NOTICE_BOOTSTRAPPED], 1);
 }
@@ -234,8 +223,7 @@ main(void)
 	tcase_set_timeout(tcase, 120);
 	tcase_add_checked_fixture(tcase, NULL, tear_down);
 	tcase_add_test(tcase, newcomers_cost_a_member_less_than_a_datagram_each);
-	tcase_add_loop_test(tcase, one_host_bootstraps, 1, 3);
-	tcase_add_test(tcase, hosts_that_may_not_bootstrap_yet_wait_quietly);
+	tcase_add_loop_test(tcase, hosts_wait_quietly_for_a_bootstrap, 0, 2);
 	tcase_add_test(
 		tcase, after_a_power_failure_hosts_that_boot_later_are_not_sought);
 	tcase_add_test(tcase, endless_starts_delay_no_write_and_hide_no_crash);

@@ -36,8 +36,8 @@ START_TEST(a_leader_that_missed_its_list_is_told)
 }
 END_TEST
 
-/* Stops five voters. The first `count` of them return with backups from before the
- * first list, and choose another one. */
+/* Stops five voters. The first `count` of them return with backups from before they
+ * joined, and the operator bootstraps one of these. */
 static void
 refound(uint64_t seed, size_t count, struct host *ret_voters[5])
 {
@@ -45,6 +45,7 @@ refound(uint64_t seed, size_t count, struct host *ret_voters[5])
 
 	world = world_new(&path, seed);
 	world->settings.keeps = true;
+	world->is_unattended = true;
 	while (world->count < 5) {
 		struct host *host = world_add(world);
 
@@ -56,6 +57,7 @@ refound(uint64_t seed, size_t count, struct host *ret_voters[5])
 		host_save(world->hosts[i]);
 		world->hosts[i]->side = 0;
 	}
+	host_bootstrap(world->hosts[0]);
 	await_voters(world);
 	world_run(world, 3 * SECOND_US);
 	for (size_t i = 0; i < 5; i++)
@@ -67,6 +69,7 @@ refound(uint64_t seed, size_t count, struct host *ret_voters[5])
 		ret_voters[i]->settings.has_lost_writes = true;
 		host_restart(ret_voters[i]);
 	}
+	host_bootstrap(ret_voters[0]);
 	await_voters(world);
 }
 
@@ -127,7 +130,7 @@ START_TEST(a_list_of_unknown_voters_gives_way_only_to_known_ones)
 
 	world = scene_new(&path, 2, 1);
 	voters = &world->hosts[0]->node->quorum.voters;
-	voters_learn(voters, &list);
+	voters->list = list;
 	list.id.lineage = 2;
 	voters_learn(voters, &list);
 	ck_assert_uint_eq(voters->list.id.lineage, 1);
@@ -180,6 +183,7 @@ START_TEST(a_list_without_a_majority_rarely_contacts_its_rival)
 	world->settings.seed_count = 6;
 	for (unsigned i = 0; i < 6; i++)
 		world_add(world)->side = i % 2;
+	host_bootstrap(world->hosts[1]);
 	world_run(world, 20 * SECOND_US);
 	host_crash(world->hosts[0]);
 	host_crash(world->hosts[2]);
@@ -233,6 +237,7 @@ START_TEST(a_merge_tells_members_that_the_leader_has_told_before)
 	world->settings.seed_count = 9;
 	for (unsigned i = 0; i < 9; i++)
 		world_add(world)->side = i >= 7;
+	host_bootstrap(world->hosts[7]);
 	world_run(world, 20 * SECOND_US);
 	rival = world->hosts[8];
 	ck_assert_uint_eq(host_voters(rival)->count, 2);
@@ -249,23 +254,14 @@ END_TEST
 START_TEST(a_host_that_is_restored_to_before_the_first_list_asks_for_it)
 {
 	struct path path = scene_local();
-	struct host *founder = NULL;
-	struct host *restored;
+	struct host *restored = NULL;
 
 	world = world_new(&path, (uint64_t)_i);
 	world->records = true;
 	world->settings.keeps = true;
 	world->settings.seed_count = 5;
 	while (world->count < 5)
-		world_add(world);
-	while (founder == NULL) {
-		world_run(world, MS_US / 10);
-		for (size_t i = 0; i < world->count; i++)
-			if (world->hosts[i]->node->quorum.leader.change.stage !=
-				CHANGE_IDLE)
-				founder = world->hosts[i];
-	}
-	restored = world->hosts[(founder->index + 1) % world->count];
+		restored = world_add(world);
 	host_remember(restored);
 	await_voters(world);
 	world_run(world, 10 * SECOND_US);

@@ -63,20 +63,29 @@ quorum_restore(struct quorum *quorum, const struct row *row)
 	return is_lease_row(row) ? leases_restore(&quorum->leases, row) : ERR_OK;
 }
 
-/* Whether this node has never known another one, except itself under a former name. */
+/* Whether this node has never known another one, except itself under former names. */
 static bool
-is_whole_cluster(const struct quorum_host *host)
+is_whole_cluster(const struct quorum *quorum)
 {
-	const struct members *members = host->members;
-	uint64_t former = host->settings->identity.former;
+	const struct members *members = quorum->host.members;
+	uint64_t former = quorum->host.settings->identity.former;
+	/* Any that has left may be one of those, and has not voted. */
+	bool ignores_left = quorum->voters.was_single;
 
-	for (size_t i = 0; i < members->count; i++)
-		if (members->sorted[i] != members->self &&
-			members->sorted[i]->short_id != former)
+	for (size_t i = 0; i < members->count; i++) {
+		const struct member *member = members->sorted[i];
+
+		if (member != members->self && member->short_id != former &&
+			!(ignores_left && member->state == MEMBER_LEFT))
 			return false;
-	for (size_t i = 0; i < members->remembered.count; i++)
-		if (short_id_of(members->remembered.peers[i].id) != former)
+	}
+	for (size_t i = 0; i < members->remembered.count; i++) {
+		const struct remembered_peer *peer = &members->remembered.peers[i];
+
+		if (short_id_of(peer->id) != former &&
+			!(ignores_left && peer->state == PEER_LEFT))
 			return false;
+	}
 	return true;
 }
 
@@ -109,8 +118,7 @@ quorum_restored(struct quorum *quorum)
 				: settings->up_ms != 0))
 		leases_assume_unknown(&quorum->leases);
 	/* A single host had no list in 0.7, and a renamed one has dropped it. */
-	if (is_initialized && voters->list.count == 0 &&
-		is_whole_cluster(&quorum->host))
+	if (is_initialized && voters->list.count == 0 && is_whole_cluster(quorum))
 		quorum_found(quorum);
 }
 

@@ -504,16 +504,24 @@ voters_restore(struct voters *voters, const struct row *row)
 
 	voters->is_restored = true;
 	voters->ceiling = read_u64(&reader);
-	/* An image may be started in another cluster. Its first sync brings the list.
-	 */
-	if (owner != voters->owner)
-		return reader.failed ? ERR_MALFORMED : ERR_OK;
-	if (vote != 0 && !voters->host->settings->has_lost_writes)
-		voters->vote = vote;
 	voters->promised = read_u64(&reader);
 	voters->accepted_ballot = read_u64(&reader);
 	voter_list_read(&reader, &voters->accepted);
 	voter_list_read(&reader, &voters->list);
+	/* An image may be started in another cluster. Its first sync brings the list.
+	 */
+	if (owner != voters->owner) {
+		voters->was_single = voters->list.id.epoch == 1 &&
+				     voters->list.count == 1 &&
+				     voters->list.voters[0].member == owner &&
+				     voters->accepted_ballot == 0;
+		voters->list = (struct voter_list){};
+		voters->promised = 0;
+		thaw(voters);
+		return reader.failed ? ERR_MALFORMED : ERR_OK;
+	}
+	if (vote != 0 && !voters->host->settings->has_lost_writes)
+		voters->vote = vote;
 	for (size_t i = 0; i < voters->list.count; i++) {
 		struct bytes name = read_blob(&reader, NODE_NAME_LEN_MAX);
 

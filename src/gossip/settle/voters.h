@@ -72,6 +72,7 @@ struct voters {
 	uint64_t thawed_ballot; /* of the last attempt that was given up */
 
 	bool is_restored; /* there was a row */
+	bool was_single;  /* of a former id, whose list never had another voter */
 	/* The voter has reported a rival list, or for `is_void` another vote ID. */
 	bool is_void[WIRE_VOTER_COUNT_MAX];
 	bool is_foreign[WIRE_VOTER_COUNT_MAX];

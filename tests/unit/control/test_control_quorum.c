@@ -16,7 +16,7 @@
 
 #define OVERRIDE                                                                   \
 	"; only if the absent voters are permanently gone, override them, at the " \
-	"risk of lost quorum writes and two holders of a lock: rumor forget "
+	"risk of lost quorum writes and two holders of a lock: rumor forget --force "
 
 /* One letter for each of the voters a, b, c...: present, void, absent, forgotten,
  * replaced by a namesake, or present with a failing disk or with packet loss. */
@@ -35,6 +35,7 @@ report_of(const char *states)
 						   : states[i] == 'l' ? IMPAIRMENT_LOSS
 								      : IMPAIRMENT_NONE;
 		report.view.voters[i].is_replaced = states[i] == 'r';
+		report.view.usable_count += states[i] == 'p' || states[i] == 'l';
 		if (states[i] == 'a' || states[i] == 'r')
 			report.view.to_forget[report.view.to_forget_count++] =
 				report.view.voters[i];
@@ -95,7 +96,7 @@ START_TEST(a_change_in_progress_is_explained)
 
 	report.view.to_forget[0] =
 		(struct voter_view){.id = {0xab, 1}, .state = VOTER_ABSENT};
-	expect_loss(&report, "rumor forget ab01000000000000");
+	expect_loss(&report, "rumor forget --force ab01000000000000");
 	report.view.is_stranded = true;
 	expect_loss(&report, "interrupted; the new list has 1 of 2");
 	report.view.is_overriding = true;
@@ -165,7 +166,8 @@ END_TEST
 static void
 set_voters(uint64_t epoch, size_t count)
 {
-	struct voter_list list = {.id = {1, epoch}, .count = count};
+	uint64_t lineage = world.node->quorum.voters.list.id.lineage;
+	struct voter_list list = {.id = {lineage, 1 + epoch}, .count = count};
 
 	for (unsigned i = 0; i < count; i++)
 		list.voters[i] = (struct voter){sample_short_id(i + 2), 1};
@@ -192,15 +194,17 @@ expect_text(const char *method, const char *part)
 	json_decref(result);
 }
 
-START_TEST(weak_guarantees_are_a_note)
+START_TEST(the_reach_follows_the_voters)
 {
 	pass_ms(1000);
-	expect_text("cluster.status",
-		"\"available\":true,\"basis\":\"alone\",\"weak\":false");
+	expect_text("cluster.status", "\"reach\":\"majority\"");
+	set_voters(1, 3);
+	expect_text("cluster.status", "\"reach\":\"none\"");
 	sample_join(world.node, 2, world.now);
-	expect_text("cluster.status", "\"basis\":\"no-storage\",\"weak\":true");
-	expect_text("cluster.status", "\"reason\":\"weak-quorum\",\"problem\":false");
-	expect_text("server.metrics", "\\nrumord_quorum_weak 1\\n");
+	sample_tell(world.node, 2, &(struct message){.type = MESSAGE_PING}, world.now);
+	expect_text("cluster.status", "\"reach\":\"minority\"");
+	sample_join(world.node, 3, world.now);
+	expect_text("cluster.status", "\"reach\":\"majority\"");
 }
 END_TEST
 
@@ -238,7 +242,7 @@ send_forget(bool is_safe)
 		"{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"member.forget\",\"params\":"
 		"{\"node\":\"%s\"%s}}\n",
 		text_at(json_array_get(voters, 2), "id"),
-		is_safe ? ",\"safe\":true" : "");
+		is_safe ? "" : ",\"force\":true");
 	json_decref(status);
 	return world_begin(&world, line);
 }
@@ -359,7 +363,7 @@ main(void)
 	tcase_add_test(advice, a_risk_names_the_impaired_voter);
 	tcase_add_test(advice, the_longest_names_leave_the_command_complete);
 	tcase_add_checked_fixture(methods, world_set_up, world_tear_down);
-	tcase_add_test(methods, weak_guarantees_are_a_note);
+	tcase_add_test(methods, the_reach_follows_the_voters);
 	tcase_add_test(methods, voters_are_in_the_status_the_members_and_the_metrics);
 	tcase_add_test(methods, an_override_succeeds_with_its_new_list);
 	tcase_add_test(methods, an_override_without_a_new_list_times_out);

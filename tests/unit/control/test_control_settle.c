@@ -38,6 +38,19 @@ tick(void)
 	world_turn(&world);
 }
 
+/* The member 2 becomes the second voter. */
+static void
+add_silent_voter(void)
+{
+	struct voters *voters = &world.node->quorum.voters;
+	struct voter_list list = voters->list;
+
+	sample_join(world.node, 2, world.now);
+	list.id.epoch++;
+	list.voters[list.count++] = (struct voter){sample_short_id(2), 1};
+	voters_learn(voters, &list);
+}
+
 static void
 add_silent_voter(void)
 {

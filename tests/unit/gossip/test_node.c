@@ -451,6 +451,7 @@ START_TEST(the_longest_life_plans_no_early_turn)
 
 	view.life_ms = view.left_ms = WIRE_LIFE_MAX_MS;
 	bench_tell_record(&bench, 2, &view);
+	bench_pass_us(&bench, 0);
 	bench.node->facts.look_at_us = UINT64_MAX;
 	ck_assert_uint_gt(node_deadline(bench.node),
 		bench_now(&bench).mono_us + 3600 * SECOND_US);

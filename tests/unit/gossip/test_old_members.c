@@ -361,7 +361,7 @@ start_with(unsigned number, uint8_t level)
 	view = record_of(number, level, &space);
 	record_write(&value, &view);
 	bench_fini(&bench);
-	bench.node = node_new(&settings, bench_now(&bench));
+	bench.node = sample_node(&settings, bench_now(&bench));
 	exchanges = &bench.node->exchanges;
 	ck_assert_int_eq(node_restore(bench.node,
 				 &(struct row){.table = KEPT_MEMBER,

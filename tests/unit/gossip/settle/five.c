@@ -14,7 +14,11 @@ five_start(unsigned number)
 
 	settings.identity.start += five.elapsed_us;
 	settings.up_ms = five.elapsed_us / MS_US;
+	settings.init = INIT_NONE;
+	settings.keeps = true;
 	lan_start(&five, number, &settings);
+	node_restored(five.nodes[number], lan_now(&five, number));
+	node_flushed(five.nodes[number], UINT64_MAX, false, lan_now(&five, number));
 }
 
 void
@@ -23,7 +27,11 @@ five_set_up(void)
 	lan_init(&five);
 	for (unsigned i = 1; i <= FIVE; i++) {
 		five_start(i);
-		if (i > 1)
+		if (i == 1)
+			ck_assert_int_eq(
+				node_bootstrap(five.nodes[1], lan_now(&five, 1)),
+				ERR_OK);
+		else
 			lan_join(&five, i, 1);
 	}
 	lan_run_ms(&five, 5000);

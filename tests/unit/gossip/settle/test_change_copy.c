@@ -30,8 +30,10 @@ set_up(void)
 		struct settings settings = sample_settings(i);
 
 		settings.keeps = true;
-		if (i != SOURCE)
+		if (i != SOURCE) {
 			settings.voter_role = VOTER_ROLE_NEVER;
+			settings.init = INIT_NONE;
+		}
 		lan_start(&lan, i, &settings);
 		node_restored(lan.nodes[i], lan_now(&lan, i));
 		if (i != SOURCE)

@@ -158,8 +158,11 @@ END_TEST
 
 START_TEST(a_lock_that_is_not_settled_leaves_no_key)
 {
-	struct settling *settling = five_begin(1, lock);
+	const struct settle settle = {.asks_all = true,
+		.write = {.key = bytes_of_string("key"), .is_ephemeral = true}};
+	struct settling *settling;
 
+	ck_assert_int_eq(five_try_settle(1, &settle, &settling), ERR_OK);
 	/* Written, and cut off before anybody has confirmed it. */
 	five_isolate(1, true);
 	lan_run_ms(&five, 100);

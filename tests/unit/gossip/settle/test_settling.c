@@ -23,8 +23,7 @@ START_TEST(a_node_without_others_settles_at_once)
 	for (unsigned i = 1; i <= FIVE; i++)
 		lan_kill(&five, i);
 	five_start(1);
-	lan_join(&five, 1, 1);
-	lan_run_ms(&five, 5000);
+	ck_assert_int_eq(node_bootstrap(five.nodes[1], lan_now(&five, 1)), ERR_OK);
 
 	struct settling *settling = five_begin(1, if_absent);
 

@@ -75,7 +75,7 @@ START_TEST(a_busy_seed_is_not_called_again_soon_and_is_forgotten_in_the_end)
 	ck_assert_uint_ge(bench.time_us - accepted_us, 15 * SECOND_US);
 	ck_assert(is_busy());
 	while (bench.time_us - accepted_us < 150 * SECOND_US)
-		node_stream_closed(bench.node, await_stream(), bench_now(&bench));
+		bench_pass_us(&bench, SECOND_US);
 	ck_assert(!is_busy());
 }
 END_TEST

@@ -194,7 +194,7 @@ START_TEST(whoever_is_the_only_seed_is_alone_by_choice)
 			reflect();
 		}
 	}
-	ck_assert(readiness_is_synced(&bench.node->readiness));
+	ck_assert_int_eq(first_sync_state(&bench.node->first_sync), SYNC_NO_CLUSTER);
 }
 END_TEST
 

@@ -252,23 +252,6 @@ START_TEST(who_did_not_answer_after_a_power_cut_is_named_until_it_is_there)
 }
 END_TEST
 
-START_TEST(hosts_that_are_new_together_are_synced_in_time)
-{
-	for (int i = 0; i < 10; i++) {
-		tear_down();
-		set_up();
-		for (unsigned number = 1; number <= 3; number++)
-			begin(number, number % 3 + 1);
-		lan_run_ms(&lan, FIRST_MS - 200);
-		for (unsigned number = 1; number <= 3; number++)
-			ck_assert(!is_synced(number));
-		lan_run_ms(&lan, ALL_MS - FIRST_MS + 200);
-		for (unsigned number = 1; number <= 3; number++)
-			ck_assert(is_synced(number));
-	}
-}
-END_TEST
-
 int
 main(void)
 {
@@ -285,6 +268,5 @@ main(void)
 		together, after_a_power_cut_all_are_synced_with_what_any_of_them_has);
 	tcase_add_test(together,
 		who_did_not_answer_after_a_power_cut_is_named_until_it_is_there);
-	tcase_add_test(together, hosts_that_are_new_together_are_synced_in_time);
 	return run_suite(suite);
 }
