@@ -33,6 +33,8 @@ sealer_go_on(struct sealer *sealer, uint64_t number)
 {
 	assert(sealer->number == 0);
 	sealer->number = number;
+	/* Peers may still use the indexes of half-open sessions, which are lost. */
+	sealer->sessions.drawn_count = number << 20;
 }
 
 /* --- saving --- */
