@@ -42,27 +42,39 @@ struct inquiry {
 	struct response response; /* without its answer at first */
 };
 
-/* Ends the reservation and the leases that a write has superseded. The version in a
- * request for a lock comes from a client, and may not exist. */
+/* Ends the reservation that a write has superseded. The version in a request for a lock
+ * comes from a client, and may not exist. */
 static void
 drop_superseded(const struct inquiry *inquiry)
 {
 	uint64_t stamp = inquiry->here.stamp;
 	struct promise *promise = inquiry->promise;
-	struct lease *lease;
 
 	if ((inquiry->request->step != SETTLE_LOCK || inquiry->named.hash == 0) &&
 		inquiry->named.stamp > stamp)
 		stamp = inquiry->named.stamp;
 	if (promise != NULL && promise->stamp != 0 && promise->stamp < stamp)
 		promises_unreserve(inquiry->promises, promise);
-	while ((lease = leases_first(inquiry->promises->leases, inquiry->key)) !=
-			NULL &&
-		lease->id.stamp < stamp)
-		leases_remove(inquiry->promises->leases, lease);
 }
 
-/* Also ends the reservation and the leases that a write has superseded. */
+/* A write to the key ends no lease, since the evicted holder may still be at work. Only
+ * a later lock that a quorum has granted proves that earlier leases are over. */
+static void
+drop_former_leases(const struct inquiry *inquiry)
+{
+	const struct settle_request *request = inquiry->request;
+	struct leases *leases = inquiry->promises->leases;
+	struct lease *lease;
+	bool is_granted =
+		request->step == SETTLE_HOLD ||
+		(request->step == SETTLE_RELEASE && inquiry->named.stamp != 0);
+
+	while (is_granted && (lease = leases_first(leases, inquiry->key)) != NULL &&
+		lease->id.stamp < request->proposal)
+		leases_remove(leases, lease);
+}
+
+/* Also ends the reservation and the leases that are over. */
 static void
 inquiry_init(struct inquiry *inquiry, struct promises *promises,
 	const struct settle_request *request, struct member *asker)
@@ -88,6 +100,7 @@ inquiry_init(struct inquiry *inquiry, struct promises *promises,
 	inquiry->promise = promises_find(promises, inquiry->key);
 	leases_expire(promises->leases);
 	drop_superseded(inquiry);
+	drop_former_leases(inquiry);
 }
 
 static bool

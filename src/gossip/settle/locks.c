@@ -42,7 +42,7 @@ struct lock {
 	struct lock_task task;
 	struct poll renewal;
 	struct poll ending;
-	uint64_t ending_us; /* when the handover began */
+	uint64_t ending_us; /* when the handover began; 0 before that */
 	uint8_t key[];
 };
 
@@ -65,6 +65,14 @@ has_record(const struct lock *lock)
 		store_find(host_of(lock->locks)->store, SPACE_KEYS, lock->task.key);
 
 	return record != NULL && record->hash == lock->task.version.hash;
+}
+
+/* A write evicts the holder. One that is releasing the lock still hands over. */
+static bool
+is_evicted(const struct lock *lock)
+{
+	return lock->stage != STAGE_RELEASING && lock->ending_us == 0 &&
+	       !has_record(lock);
 }
 
 static void
@@ -370,7 +378,7 @@ locks_look(const struct locks *locks, struct bytes key)
 	const struct lock *lock = find(locks, key);
 	struct lock_view view = {.state = LOCK_NONE};
 
-	if (lock == NULL || (lock->stage != STAGE_RELEASING && !has_record(lock)))
+	if (lock == NULL || is_evicted(lock))
 		return view;
 	if (lock->stage != STAGE_RELEASING &&
 		(lock->stage == STAGE_LOST || now_us(lock) >= lost_at_us(lock)))
@@ -388,7 +396,7 @@ on_timer(struct lock *lock)
 {
 	if (lock->stage == STAGE_LOST)
 		delete_record(lock);
-	if (lock->stage >= STAGE_RELEASING || !has_record(lock)) {
+	if (lock->stage >= STAGE_RELEASING || is_evicted(lock)) {
 		end(lock);
 	} else if (now_us(lock) < lost_at_us(lock)) {
 		renew(lock);

@@ -20,6 +20,8 @@
  * When only the holder's grace time is left the lock is lost: the holder is told, and
  * the key is deleted when the lease ends.
  *
+ * A write to the key evicts the holder, but the next one has to wait for the lease.
+ *
  * Before a release, a majority of the voters fetches the state of this node. So the
  * next holder finds the plain writes that were made under the lock.
  */

@@ -13,7 +13,6 @@ five_start(unsigned number)
 	struct settings settings = sample_settings(number);
 
 	settings.identity.start += five.elapsed_us;
-	settings.up_ms = five.elapsed_us / MS_US;
 	settings.init = INIT_NONE;
 	settings.keeps = true;
 	lan_start(&five, number, &settings);

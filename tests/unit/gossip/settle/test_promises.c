@@ -145,13 +145,18 @@ START_TEST(members_that_forget_their_promises_give_them_again)
 }
 END_TEST
 
-START_TEST(any_write_ends_a_lock)
+START_TEST(a_write_evicts_the_holder_but_ends_no_lease)
 {
 	ck_assert_int_eq(try_lock(1), ERR_OK);
 	lan_set(&five, 2, "key", "plain");
 	lan_run_ms(&five, 100);
 	lan_delete(&five, 3, "key");
 	lan_run_ms(&five, 100);
+	ck_assert_int_eq(
+		node_lock(five.nodes[1], bytes_of_string("key")).state, LOCK_NONE);
+	ck_assert_int_eq(try_lock(4), ERR_CONFLICT);
+	ck_assert_int_eq(try_lock(1), ERR_CONFLICT);
+	lan_run_ms(&five, FIVE_LOCK_MS - 2000);
 	ck_assert_int_eq(try_lock(4), ERR_OK);
 }
 END_TEST
@@ -285,7 +290,7 @@ main(void)
 	tcase_add_test(locks, a_holder_takes_its_lock_back_after_a_new_start);
 	tcase_add_test(locks, who_is_cut_off_gives_its_lock_up_before_others_get_it);
 	tcase_add_test(locks, members_that_forget_their_promises_give_them_again);
-	tcase_add_test(locks, any_write_ends_a_lock);
+	tcase_add_test(locks, a_write_evicts_the_holder_but_ends_no_lease);
 	tcase_add_test(locks, a_lock_that_is_not_settled_leaves_no_key);
 
 	tcase_add_checked_fixture(hostile, five_set_up, five_tear_down);
