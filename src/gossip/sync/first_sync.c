@@ -396,8 +396,7 @@ probe_if_silent(struct first_sync *first, const struct member *member)
 static void
 probe_unheard(struct first_sync *first, const struct member *unheard)
 {
-	if (unheard != NULL && unheard->short_id < first->members->self->short_id &&
-		first->members->live_count > first->settings->direct_count_max)
+	if (unheard != NULL && unheard->short_id < first->members->self->short_id)
 		probes_start(first->exchanges->host.probes, PROBE_MEASURE, unheard,
 			now_us(first));
 }

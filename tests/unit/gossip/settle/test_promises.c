@@ -239,7 +239,7 @@ draw_message(struct prng *prng)
 			.stamp = prng_below(prng, 2) == 0 ? 0 : prng_next(prng),
 			.hash = prng_below(prng, 2),
 			.list = five.nodes[1]->quorum.voters.list.id,
-			.proposal = (lan_now(&five, 1).wall_ms << 16) +
+			.proposal = ((lan_now(&five, 1).wall_ms + 2000) << 16) +
 				    prng_below(prng, 1000),
 			.key = bytes_of_string(keys[prng_below(prng, 4)])},
 	};
