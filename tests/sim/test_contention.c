@@ -194,7 +194,10 @@ run_crowd(const struct crowd *crowd)
 	for (size_t i = 0; i < CROWD_COUNT; i++)
 		clients[i].host = world->hosts[i % world->count];
 	for (uint64_t us = 0; us < 15 * SECOND_US; us += MS_US) {
-		for (size_t i = 0; i < CROWD_COUNT; i++)
+		/* Clients that begin together would also time out together. */
+		for (size_t i = 0;
+			i < CROWD_COUNT && i * crowd->timeout_us <= us * CROWD_COUNT;
+			i++)
 			write_again(&clients[i], crowd->timeout_us);
 		world_run(world, MS_US);
 	}

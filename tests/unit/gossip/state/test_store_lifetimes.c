@@ -150,7 +150,7 @@ START_TEST(who_deletes_says_how_long_to_remember_it)
 	tick_at(999 * SECOND);
 	ck_assert_int_eq(put(11, "k", "v"), STORE_OBSOLETE);
 	view = sample_deleted(13, "permanent");
-	view.tomb_ms = WIRE_LIFE_MAX_MS - DAY_MS;
+	view.tomb_ms = WIRE_LIFE_MAX_MS - CENTURY_MS / 10;
 	apply(&store, &view);
 	sweep_from(WIRE_LIFE_MAX_MS);
 	ck_assert_uint_eq(store.tombstones.count, 1);
