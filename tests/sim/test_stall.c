@@ -3,6 +3,7 @@
  * Physics: 50 hosts on a local network, 0.3 to 1 ms one way. Every second one of ten
  * hosts stands still for 1 to 5 s and then takes all that has waited for it.
  */
+#include "gossip/node_parts.h"
 #include "scene.h"
 
 #include "run.h"
@@ -56,6 +57,31 @@ START_TEST(hosts_that_stand_still_take_nobody_else_for_dead)
 }
 END_TEST
 
+/* Waits at the start are multiples of that round trip. */
+START_TEST(a_stall_at_the_start_does_not_count_as_a_round_trip)
+{
+	struct path path = scene_local();
+	struct world *world = world_new(&path, (uint64_t)_i);
+
+	world->settings.keeps = true;
+	scene_join(world, 2);
+	world_run(world, 3 * SECOND_US);
+	host_stop(world->hosts[1]);
+	host_restart(world->hosts[1]);
+	world_run(world, 200);
+	host_stall(world->hosts[1]);
+	world_run(world, 2 * SECOND_US);
+	host_resume(world->hosts[1]);
+	world_run(world, SECOND_US);
+
+	const struct seeds *seeds = &world->hosts[1]->node->join.seeds;
+
+	ck_assert_uint_ge(seeds->round_trip_us, 2 * SECOND_US);
+	ck_assert_uint_lt(seeds_round_trip_us(seeds), 10 * MS_US);
+	world_free(world);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -65,5 +91,7 @@ main(void)
 	tcase_add_loop_test(
 		tcase, stalls_do_not_delay_the_detection_of_a_later_crash, 0, 6);
 	tcase_add_test(tcase, hosts_that_stand_still_take_nobody_else_for_dead);
+	tcase_add_loop_test(
+		tcase, a_stall_at_the_start_does_not_count_as_a_round_trip, 0, 3);
 	return run_suite(suite);
 }

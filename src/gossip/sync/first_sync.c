@@ -306,7 +306,7 @@ static bool
 has_waited(const struct first_sync *first)
 {
 	uint64_t wait_us =
-		max(SYNC_FIRST_ROUND_TRIP_COUNT * first->seeds->round_trip_us,
+		max(SYNC_FIRST_ROUND_TRIP_COUNT * seeds_round_trip_us(first->seeds),
 			SYNC_FIRST_US) +
 		MASS_JOIN_WAIT_COUNT *
 			mass_join_delay_us(first->members, now_us(first));
@@ -391,14 +391,28 @@ probe_if_silent(struct first_sync *first, const struct member *member)
 }
 
 /* In a large cluster a node hears few members, so many have the smallest id among
- * those. This looks for a smaller one. Stored members may all be down, so the node does
- * not wait for the outcome. */
+ * those. They look for a smaller one, and the node that has none asks everybody. Stored
+ * members may all be down, so nobody waits for the outcome. */
 static void
-probe_unheard(struct first_sync *first, const struct member *unheard)
+probe_unheard(struct first_sync *first, const struct member *smallest)
 {
-	if (unheard != NULL && unheard->short_id < first->members->self->short_id)
-		probes_start(first->exchanges->host.probes, PROBE_MEASURE, unheard,
-			now_us(first));
+	const struct members *members = first->members;
+	struct probes *probes = first->exchanges->host.probes;
+
+	if (smallest == NULL)
+		return;
+	if (smallest->short_id < members->self->short_id) {
+		probes_start(probes, PROBE_MEASURE, smallest, now_us(first));
+		return;
+	}
+	if (now_us(first) < first->ask_at_us)
+		return;
+	first->ask_at_us = now_us(first) + SILENCE_US;
+	for (size_t i = 0; i < members->live_count; i++)
+		if (members->live[i] != members->self &&
+			members->live[i]->heard_us == 0)
+			probes_start(
+				probes, PROBE_MEASURE, members->live[i], now_us(first));
 }
 
 /* Leaves it to the node with the smallest id to collect the states, or does so. */

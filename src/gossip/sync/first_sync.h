@@ -38,6 +38,7 @@ struct first_sync {
 	uint64_t uninitialized_us; /* the last look in that state, or 0 */
 	uint64_t redial_at_us;     /* seeds_redial() is not called before */
 	uint64_t probe_at_us;      /* a silent member is not probed before */
+	uint64_t ask_at_us;        /* nor are all that were never heard */
 	uint64_t members_version;  /* as they were restored from disk */
 	uint64_t tried_gone_us; /* when those that were gone were contacted; 0 if not */
 	bool is_collecting;     /* at the last look */

@@ -8,6 +8,7 @@
 #include "base/bytes.h"
 #include "base/heap.h"
 #include "base/mem.h"
+#include "base/min_max.h"
 #include "base/now.h"
 #include "base/shares.h"
 #include "gossip/membership/mass_join.h"
@@ -273,6 +274,17 @@ seeds_are_self(const struct seeds *seeds)
 	return seeds->settings->seed_count == 0 || seeds->is_resolved;
 }
 
+uint64_t
+seeds_round_trip_us(const struct seeds *seeds)
+{
+	const struct member *member =
+		members_find_start(members_of(seeds), seeds->tried_start);
+
+	return member != NULL && member->rtt_us != 0
+		       ? min(seeds->round_trip_us, member->rtt_us)
+		       : seeds->round_trip_us;
+}
+
 bool
 seeds_are_pending(const struct seeds *seeds, uint64_t now_us)
 {
@@ -285,7 +297,8 @@ seeds_are_pending(const struct seeds *seeds, uint64_t now_us)
 		members_find_start(members_of(seeds), seeds->late_start) == NULL)
 		return true;
 	return (seeds->settings->seed_count != 0 && !seeds->is_resolved) ||
-	       now_us - seeds->tried_us < CONTACT_RTT_COUNT * seeds->round_trip_us;
+	       now_us - seeds->tried_us <
+		       CONTACT_RTT_COUNT * seeds_round_trip_us(seeds);
 }
 
 /* While no peer is lost, an address without an answer is usually one that this host
@@ -490,7 +503,7 @@ next_contact_us(const struct seeds *seeds)
 {
 	uint64_t moving_us = exchanges_moving_until_us(seeds->exchanges);
 	uint64_t answer_us = seeds->tried_us + ANSWER_US +
-			     ANSWER_ROUND_TRIP_COUNT * seeds->round_trip_us;
+			     ANSWER_ROUND_TRIP_COUNT * seeds_round_trip_us(seeds);
 
 	if (!exchanges_are_opening(seeds->exchanges))
 		return 0;
@@ -519,6 +532,7 @@ contact(struct seeds *seeds)
 		silent_left -= seed->state == SEED_SILENT;
 		if (!is_known(seeds, seed)) {
 			seeds->tried_us = now_us(seeds);
+			seeds->tried_start = seed->start;
 			seeds->round_trip_us = seed->round_trip_us;
 			exchanges_open_to_seed(seeds->exchanges, &seed->address,
 				seeds_symbol_count(seeds), seed->asked_us,

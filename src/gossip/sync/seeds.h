@@ -64,7 +64,8 @@ struct seeds {
 	size_t state_count[SEED_STATE_COUNT];
 	bool is_restored;       /* members were known from before the start */
 	uint64_t tried_us;      /* when the last one was contacted, */
-	uint64_t round_trip_us; /* and how long its ping had taken */
+	uint64_t tried_start;   /* who responded to its ping, or 0, */
+	uint64_t round_trip_us; /* and how long that had taken */
 	uint64_t late_start; /* of a node that answered after it was given up, or 0 */
 	struct {
 		uint64_t number;
@@ -103,6 +104,10 @@ void seeds_on_answer(
 
 /* Returns whether there is no seed other than this node. */
 bool seeds_are_self(const struct seeds *seeds);
+
+/* Returns the round trip to the seed that was contacted last. A later measurement
+ * corrects a first one that included a stall. */
+uint64_t seeds_round_trip_us(const struct seeds *seeds);
 
 /* Returns whether a seed may yet lead to a node that is no member. */
 bool seeds_are_pending(const struct seeds *seeds, uint64_t now_us);
