@@ -71,6 +71,7 @@ init_state(struct node *node)
 		.sender = settings->identity.start,
 	};
 	hlc_observe(&node->hlc, settings->stamp_last);
+	hlc_advance(&node->hlc, node->now.wall_ms, 0, settings->away_ms);
 	store_init(&node->store, node->header.cluster, settings->state_size_max,
 		settings->tombstone_life_ms);
 	store_tick(&node->store, node->now.mono_us / MS_US);
@@ -299,6 +300,8 @@ node_turn(struct node *node, struct now now)
 	assert(now.mono_us >= node->now.mono_us);
 	remembered_age(&node->members, now.mono_us / MS_US - node->now.mono_us / MS_US,
 		readiness_is_synced(&node->readiness));
+	hlc_advance(&node->hlc, now.wall_ms, node->now.mono_us / MS_US,
+		now.mono_us / MS_US);
 	node->now = now;
 	node->plumtree.recent.now_us = now.mono_us;
 	if (!readiness_is_synced(&node->readiness))

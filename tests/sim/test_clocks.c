@@ -120,9 +120,9 @@ START_TEST(timestamps_lead_until_the_clocks_have_caught_up)
 	world_run(world, 20 * SECOND_US);
 	for (size_t i = 0; i < HOST_COUNT; i++)
 		ck_assert_int_le(
-			llabs((int64_t)scene_status(world, i).stamp_lead_ms - 40000),
+			llabs((int64_t)scene_status(world, i).stamp_lead_ms - 50000),
 			1000);
-	world_run(world, 41 * SECOND_US);
+	world_run(world, 102 * SECOND_US);
 	for (size_t i = 0; i < HOST_COUNT; i++)
 		ck_assert_uint_eq(scene_status(world, i).stamp_lead_ms, 0);
 }
@@ -148,6 +148,31 @@ START_TEST(neither_a_slow_clock_nor_restarts_make_timestamps_lead)
 }
 END_TEST
 
+/* The earlier writer has also made many more writes. In the second case the later one
+ * was switched off in between. */
+START_TEST(after_a_wrong_clock_the_later_write_still_wins)
+{
+	host_set_clock(world->hosts[3], YEAR_MS);
+	set(3, "ahead", 0);
+	world_run(world, 3 * SECOND_US);
+	host_set_clock(world->hosts[3], 0);
+	world->hosts[1]->side = 1;
+	if (_i == 1)
+		host_stop(world->hosts[1]);
+	for (int i = 0; i < 20; i++) {
+		world_run(world, SECOND_US);
+		set(0, "earlier", 0);
+	}
+	world_run(world, 3 * SECOND_US);
+	if (_i == 1)
+		host_restart(world->hosts[1]);
+	set(1, "later", 0);
+	world->hosts[1]->side = 0;
+	world_run(world, 60 * SECOND_US);
+	ck_assert_uint_eq(count_with("later"), HOST_COUNT);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -163,5 +188,7 @@ main(void)
 		0, YEAR_COUNT);
 	tcase_add_test(tcase, timestamps_lead_until_the_clocks_have_caught_up);
 	tcase_add_test(tcase, neither_a_slow_clock_nor_restarts_make_timestamps_lead);
+	tcase_add_loop_test(
+		tcase, after_a_wrong_clock_the_later_write_still_wins, 0, 2);
 	return run_suite(suite);
 }

@@ -634,11 +634,11 @@ judge_timestamps(struct verdict *verdict, const struct status *status)
 	if (status->stamp_lead_ms > STAMP_LEAD_MS)
 		say(verdict, REASON_TIMESTAMPS,
 			"timestamps are %s ahead because a member's clock is or was "
-			"wrong, so until %s the earlier of two concurrent writes to "
-			"a key may win: correct that clock, and use quorum writes "
-			"where the order matters",
+			"wrong: correct that clock; they advance at half speed "
+			"until %s",
 			units_round_duration(status->stamp_lead_ms, lead),
-			timestamp_format(status->last_stamp_ms, end));
+			timestamp_format(
+				status->last_stamp_ms + status->stamp_lead_ms, end));
 }
 
 static const char *

@@ -12,6 +12,9 @@
 #define MADE_MS UINT64_C(1797206400000)
 #define SPAN_MS (UINT64_C(15) * 365 * 24 * 3600 * 1000)
 
+/* Clocks that are set differ by less, and a voter's restart adds at most this. */
+#define LEAD_MS 1000
+
 static bool
 shows_time(uint64_t wall_ms)
 {
@@ -38,6 +41,14 @@ hlc_observe(struct hlc *hlc, uint64_t stamp)
 {
 	if (stamp > hlc->last && stamp < HLC_STAMP_MAX)
 		hlc->last = stamp;
+}
+
+void
+hlc_advance(struct hlc *hlc, uint64_t wall_ms, uint64_t from_ms, uint64_t to_ms)
+{
+	if (hlc_stamp_ms(hlc->last) > wall_ms + LEAD_MS)
+		hlc_observe(hlc,
+			hlc->last + ((to_ms / 2 - from_ms / 2) << HLC_COUNTER_BITS));
 }
 
 uint64_t

@@ -26,6 +26,11 @@ uint64_t hlc_issue(struct hlc *hlc, uint64_t wall_ms, uint64_t above);
  * that a clock that is off by millennia does not carry all others along. */
 void hlc_observe(struct hlc *hlc, uint64_t stamp);
 
+/* Lets time pass. While the stamps are ahead of the wall clock, they advance at half
+ * speed: time then still orders writes, and the wall clock catches up. `from_ms` and
+ * `to_ms` are of any monotonic clock. */
+void hlc_advance(struct hlc *hlc, uint64_t wall_ms, uint64_t from_ms, uint64_t to_ms);
+
 /* The last stamp, rounded up to a whole millisecond, as pings tell it to others. */
 uint64_t hlc_told(const struct hlc *hlc);
 

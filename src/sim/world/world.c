@@ -227,6 +227,7 @@ set_clocks(struct host *host, struct now now)
 	host->settings.up_ms = then->up_ms;
 	host->settings.init = then->init;
 	host->settings.off_ms = then->off_ms + off_ms;
+	host->settings.away_ms = off_ms;
 	host->aged_ms = 0;
 	if (then->boot != 0)
 		host->aged_ms =

@@ -655,10 +655,9 @@ START_TEST(timestamps_that_lead_are_a_note_with_its_end)
 	figures.status.stamp_lead_ms = 7200000;
 	figures.status.last_stamp_ms = figures.now.wall_ms + 7200000;
 	expect(REASON_TIMESTAMPS,
-		"timestamps are 2h0m ahead because a member's clock is or was wrong, "
-		"so until 2027-01-15T10:00:00.000Z the earlier of two concurrent "
-		"writes to a key may win: correct that clock, and use quorum writes "
-		"where the order matters");
+		"timestamps are 2h0m ahead because a member's clock is or was wrong: "
+		"correct that clock; they advance at half speed until "
+		"2027-01-15T12:00:00.000Z");
 	ck_assert(verdict.is_ok);
 }
 END_TEST
