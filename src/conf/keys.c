@@ -106,7 +106,6 @@ const struct conf_key conf_keys[] = {
 	{"limits.write_rate_max", COUNT(settings.write_rate_max), "0", "0", "10000000"},
 	{"limits.stream_count_max", COUNT(settings.stream_count_max), "64", "2", "4096"},
 	{"limits.fetch_count_max", COUNT(settings.fetch_count_max), "4", "1", "64"},
-	{"limits.tombstone_life", LONG_DURATION(settings.tombstone_life), "90d", "1s", "90d"},
 	{0},
 };
 
@@ -119,6 +118,7 @@ static_assert(countof(conf_keys) <= CONF_KEY_COUNT_MAX,
  * they would fail the reload of an upgrade. */
 static const char *const removed_keys[] = {
 	"cluster.bootstrap",
+	"limits.tombstone_life",
 	"security.legacy",
 };
 

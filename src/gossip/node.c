@@ -359,7 +359,6 @@ node_restore_peer(struct node *node, const struct remembered_peer *peer)
 void
 node_restored(struct node *node, struct now now)
 {
-	const struct settings *settings = &node->settings;
 	struct item item = {0};
 
 	assert(node->members.count == 1);
@@ -370,8 +369,6 @@ node_restored(struct node *node, struct now now)
 	quorum_restored(&node->quorum);
 	while (node_next_own_ephemeral(node, &item))
 		locks_restore(&node->quorum.locks, item.key, item.version);
-	if (settings->away_ms > settings->tombstone_life_ms)
-		node->exchanges.away_ms = settings->away_ms;
 }
 
 void

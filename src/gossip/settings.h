@@ -101,6 +101,8 @@ struct settings {
 	size_t stream_count_max;
 	size_t fetch_count_max; /* large records on their way in at a time */
 	size_t write_rate_max;  /* of programs here, per second; 0 = any number */
+	/* Of the tombstones of ephemeral keys, members and quorum writes with a TTL,
+	 * and of lost peers. Only tests and the simulator change it. */
 	uint64_t tombstone_life_ms;
 	uint64_t forget_after_ms; /* how long the dead are remembered */
 };

@@ -55,8 +55,6 @@ enum notice_kind {
 	NOTICE_SYNCED,        /* this node holds what the cluster held at its start */
 	NOTICE_STALE,         /* it counts as synced, although no other node answers */
 	NOTICE_BOOTSTRAPPED,  /* it has started a new cluster */
-	NOTICE_BROUGHT_BACK,  /* after a long absence `count` records of this node were
-				 new  to `member`: some of them may have been deleted */
 	NOTICE_LEAVE_DONE,    /* enough members know that this node leaves; stop now */
 };
 
@@ -184,6 +182,7 @@ struct settled {
 	size_t count;           /* members that have agreed, this node too */
 	size_t enough;          /* how many of them it takes */
 	bool counts_voters;     /* these two are numbers of voters */
+	bool is_queued;         /* it waits for this node's earlier writes of the key */
 	bool is_syncing; /* a lock was granted, and waits for its predecessor's writes
 			  */
 	uint64_t holder_id; /* short id of who holds the key as a lock, 0 for nobody */

@@ -147,7 +147,6 @@ START_TEST(a_write_that_all_hosts_drop_is_reported)
 }
 END_TEST
 
-/* In the second case the tombstone has reached the end of its life. */
 START_TEST(an_undone_delete_is_reported)
 {
 	delete_behind_last();
@@ -156,13 +155,8 @@ START_TEST(an_undone_delete_is_reported)
 	world_run(world, WAIT_US);
 	host_restart(world->hosts[2]);
 	converge();
-	if (_i == 0) {
-		expect_fault(ledger_check_end(&ledger),
-			"the delete of durable/00 is undone on n0");
-	} else {
-		world->settings.tombstone_life_ms = WAIT_US / MS_US;
-		ck_assert(ledger_check_end(&ledger));
-	}
+	expect_fault(
+		ledger_check_end(&ledger), "the delete of durable/00 is undone on n0");
 }
 END_TEST
 
@@ -203,7 +197,7 @@ main(void)
 	tcase_add_test(tcase, a_first_sync_without_a_tombstone_is_reported);
 	tcase_add_test(tcase, a_first_sync_owes_only_what_all_sources_hold);
 	tcase_add_test(tcase, a_write_that_all_hosts_drop_is_reported);
-	tcase_add_loop_test(tcase, an_undone_delete_is_reported, 0, 2);
+	tcase_add_test(tcase, an_undone_delete_is_reported);
 	tcase_add_test(tcase, a_missing_value_is_reported);
 	tcase_add_test(tcase, only_the_loss_of_the_last_disk_excuses_a_write);
 	return run_suite(suite);

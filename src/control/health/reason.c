@@ -10,6 +10,7 @@ const struct reason_kind reasons[REASON_COUNT] = {
 	[REASON_UNINITIALIZED] = {"uninitialized", .is_problem = true},
 	[REASON_MEMORY] = {"memory", .is_problem = true},
 	[REASON_DISK] = {"disk", .is_problem = true},
+	[REASON_MISSING_FILE] = {"missing-file", .is_problem = true},
 	[REASON_STATE_FULL] = {"state-full", .is_problem = true},
 	[REASON_MEMBERS_FULL] = {"members-full", .is_problem = true},
 	[REASON_UNASKED] = {"unasked", .is_problem = true, .follows_isolation = true},

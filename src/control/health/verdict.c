@@ -555,6 +555,8 @@ judge_resources(struct verdict *verdict, const struct figures *figures)
 			"cannot write to disk, so changes are kept only in memory and "
 			"this host loses them on restart: %s",
 			figures->disk.reason);
+	if (strain->missing_file != NULL)
+		say(verdict, REASON_MISSING_FILE, "%s", strain->missing_file);
 	if (figures->history.is_failing)
 		say(verdict, REASON_HISTORY,
 			"changes are not being recorded, so this host cannot revert "

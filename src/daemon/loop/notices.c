@@ -88,9 +88,6 @@ static const struct {
 	[NOTICE_STALE] = {LOG_WARNING,
 		"no other node responds; serving the stored data, which may be stale"},
 	[NOTICE_BOOTSTRAPPED] = {LOG_NOTICE, "bootstrapped a new cluster"},
-	[NOTICE_BROUGHT_BACK] = {LOG_WARNING,
-		"after a long absence, this node had %n keys that %m did not have; "
-		"some may be resurrected keys that need to be deleted again"},
 };
 
 /* The value for a letter, written to `text` if it needs room. */

@@ -114,12 +114,6 @@ poll_fini(struct poll *poll)
 /* --- how many are enough --- */
 
 bool
-poll_counts_members(const struct poll *poll)
-{
-	return poll->voters.needed == 0;
-}
-
-bool
 poll_plan(struct poll *poll)
 {
 	struct voters *voters = poll->polls->voters;

@@ -85,10 +85,6 @@ void poll_fini(struct poll *poll);
  */
 bool poll_plan(struct poll *poll);
 
-/* For a poll that is planned: whether a quorum needs a majority of the known members.
- * It then has no voters to which a lock could be handed over. */
-bool poll_counts_members(const struct poll *poll);
-
 /* Begins a round. `version` is as promises_look() gives it. */
 void poll_begin(struct poll *poll, enum settle_step step, struct version version,
 	uint64_t life_ms);

@@ -436,23 +436,6 @@ exchanges_connected(struct exchanges *exchanges, uint32_t stream)
 	wake(exchanges, exchange);
 }
 
-/* After a long absence, reports how many records only this node had. They may have been
- * deleted in the meantime, and the tombstones forgotten. */
-static void
-tell_brought_back(
-	struct exchanges *exchanges, const struct exchange *exchange, const char *name)
-{
-	uint64_t count = exchange->stream_sync->given_count +
-			 exchange->stream_sync->wanted_count;
-
-	if (exchanges->away_ms == 0)
-		return;
-	exchanges->away_ms = 0;
-	if (count > 1)
-		outputs_notice_count(exchanges->outputs, NOTICE_BROUGHT_BACK, name,
-			&exchange->peer.source.address, count);
-}
-
 /* Handles the end of a repair, when the peer has sent everything. A member that this
  * node could connect to is ready to receive records. */
 static void
@@ -482,7 +465,6 @@ finish(struct exchanges *exchanges, const struct exchange *exchange)
 		*exchanges->host.now);
 	completion_on_exchange(exchanges, peer, exchange);
 	pull_on_exchange(peer, exchange);
-	tell_brought_back(exchanges, exchange, peer->name);
 }
 
 static void

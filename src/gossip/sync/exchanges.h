@@ -39,8 +39,6 @@ struct exchanges {
 	uint64_t gather_from_us; /* when the first newcomer of a group arrived */
 	uint64_t gathered_at_us; /* when the group is complete, or DEADLINE_NONE */
 	struct completion completion;
-	uint64_t away_ms; /* how long this node was away, if longer than tombstones are
-			     kept; 0 otherwise, and once reported */
 	uint64_t busy_us; /* when a stream that takes long last made progress */
 	struct busy_seeds busy_seeds;
 	uint64_t opened;

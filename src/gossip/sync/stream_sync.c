@@ -342,7 +342,6 @@ say_gives(struct stream_sync *stream_sync)
 			break;
 		if (record == NULL)
 			continue;
-		stream_sync->given_count++;
 		if (is_small(record, GIVE_SIZE_MAX) || stream_sync->heads_only) {
 			say_record(stream_sync, record);
 			break;
@@ -413,7 +412,6 @@ say_unlisted(struct stream_sync *stream_sync)
 		   (is_small(record, LISTED_GIVE_SIZE_MAX) &&
 			   !has_to_queue(stream_sync, record)) ||
 		   !buffer_push(&stream_sync->gives, record->hash)) {
-		stream_sync->given_count++;
 		say_record(stream_sync, record);
 	}
 	return true;

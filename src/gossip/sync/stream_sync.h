@@ -74,9 +74,8 @@ struct stream_sync {
 	bool done_said;
 	bool peer_ready;
 	bool peer_done;
-	uint64_t given_count; /* how many records were probably new to the peer */
-	uint64_t gained_len;  /* the size of the records that were new to this node */
-	uint64_t known_len;   /* and of those that it had already */
+	uint64_t gained_len; /* the size of the records that were new to this node */
+	uint64_t known_len;  /* and of those that it had already */
 };
 
 /* In place of a number of symbols: the node that opens the stream sends the hashes of

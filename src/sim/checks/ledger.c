@@ -87,28 +87,13 @@ held_of(const struct ledger *ledger, const struct host *host, uint64_t keys)
 	return keys;
 }
 
-static bool
-has_expired(const struct ledger *ledger, const struct ledger_key *key)
-{
-	const struct world *world = ledger->world;
-	uint64_t life_us = world->settings.tombstone_life_ms * MS_US;
-
-	return key->is_deleted &&
-	       world->network.now_us + HISTORY_MARGIN_US >= key->written_us + life_us;
-}
-
 /* Returns whether the last write of the key is present, or need not be. */
 static bool
 check_write(struct ledger *ledger, size_t key, bool is_present)
 {
-	if (run_log_check(ledger->log, RULE_DURABLE_WRITE, is_present))
-		return true;
-	if (!run_log_excuse(ledger->log, EXEMPT_DURABLE_TOMBSTONE_EXPIRED,
-		    has_expired(ledger, &ledger->keys[key])))
-		return run_log_excuse(ledger->log, EXEMPT_DURABLE_LOST,
-			(ledger->required & bit_of(key)) == 0);
-	ledger->required &= ~bit_of(key);
-	return true;
+	return run_log_check(ledger->log, RULE_DURABLE_WRITE, is_present) ||
+	       run_log_excuse(ledger->log, EXEMPT_DURABLE_LOST,
+		       (ledger->required & bit_of(key)) == 0);
 }
 
 /* --- the first sync of a state --- */

@@ -18,8 +18,7 @@
  * - After healing every host shows the value, or none if the key was deleted.
  *
  * A write is excused only when a fault or the operator destroys its last copy, on disk
- * or in memory. Backups and snapshots do not count as copies. A delete is also excused
- * after limits.tombstone_life.
+ * or in memory. Backups and snapshots do not count as copies.
  */
 
 /* A set of keys is a uint64_t with a bit for each. */

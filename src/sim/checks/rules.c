@@ -34,7 +34,6 @@ static const struct label {
 	[EXEMPT_ADOPTED_STALLED] = {.name = "stalled"},
 	[EXEMPT_ADOPTED_RENAMED] = {.name = "renamed"},
 	[RULE_DURABLE_WRITE] = {.name = "durable_write", .is_rule = true},
-	[EXEMPT_DURABLE_TOMBSTONE_EXPIRED] = {.name = "tombstone_expired"},
 	[EXEMPT_DURABLE_LOST] = {.name = "lost"},
 	[EXEMPT_DURABLE_SOURCE_LACKED] = {.name = "source_lacked"},
 	[RULE_HEALTHY_SHOWN] = {.name = "healthy_shown", .is_rule = true},

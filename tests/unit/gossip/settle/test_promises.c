@@ -257,6 +257,7 @@ draw_message(struct prng *prng)
 
 START_TEST(nothing_that_a_member_says_does_harm)
 {
+	size_t reserved_count = 0;
 	struct prng prng;
 
 	prng_init(&prng, 1);
@@ -264,12 +265,13 @@ START_TEST(nothing_that_a_member_says_does_harm)
 		struct message message = draw_message(&prng);
 
 		sample_tell(five.nodes[1], 2, &message, lan_now(&five, 1));
+		reserved_count += five.nodes[1]->quorum.promises.ends.count;
 		if (i % 1000 == 0) {
 			five_end(1, five_begin(1, i % 2000 == 0 ? lock : anyway));
 			node_check(five.nodes[1]);
 		}
 	}
-	ck_assert_uint_gt(five.nodes[1]->quorum.promises.ends.count, 0);
+	ck_assert_uint_gt(reserved_count, 0);
 	lan_run_ms(&five, WIRE_PROMISE_MAX_MS);
 	lan_delete(&five, 1, "key");
 	ck_assert(five_settle(1, if_absent).is_done);

@@ -257,34 +257,6 @@ START_TEST(who_joins_is_synced_by_the_state_of_one_that_is)
 }
 END_TEST
 
-/* Some of it may have been deleted while tombstones were forgotten. */
-START_TEST(what_is_brought_back_after_a_long_absence_is_told_once)
-{
-	bench_join_up_to(&bench, 2);
-	exchanges->away_ms = 91 * UINT64_C(24) * 3600 * SECOND_MS;
-	for (size_t i = 0; i < 2; i++) {
-		uint8_t hashes[3 * sizeof(uint64_t)];
-		struct message message = {
-			.type = MESSAGE_WANT, .hashes = hash_list_of(hashes)};
-		uint32_t stream = bench_accept(&bench, 2);
-
-		for (uint64_t hash = 1; hash <= 3; hash++)
-			hash_list_add(&message.hashes, hash);
-		say_header(2);
-		say_question();
-		message_write(&writer, &message);
-		say(MESSAGE_READY);
-		say(MESSAGE_DONE);
-		ck_assert_int_eq(hear(stream), ERR_OK);
-		ck_assert_uint_eq(sent_notice_count(sent, NOTICE_BROUGHT_BACK, "n2"),
-			i == 0 ? 1 : 0);
-		ck_assert(
-			i != 0 || sent_output(sent, OUTPUT_NOTICE)->notice.count == 3);
-		fill(stream);
-	}
-}
-END_TEST
-
 START_TEST(who_has_nobody_to_join_is_synced_from_the_start)
 {
 	ck_assert(readiness_is_synced(exchanges->host.readiness));
@@ -505,7 +477,6 @@ add_opening_and_ending(Suite *suite)
 	tcase_add_test(tcase, bytes_are_counted);
 	tcase_add_test(tcase, a_stream_that_breaks_is_not_done);
 	tcase_add_test(tcase, who_joins_is_synced_by_the_state_of_one_that_is);
-	tcase_add_test(tcase, what_is_brought_back_after_a_long_absence_is_told_once);
 	tcase_add_test(tcase, who_has_nobody_to_join_is_synced_from_the_start);
 	tcase_add_test(tcase, what_a_newcomer_brings_is_passed_on);
 	tcase_add_test(tcase, what_a_newcomer_learns_is_no_news);
