@@ -70,7 +70,7 @@ text_of(const struct keys *keys, enum rejoin_kind kind)
 	text = sodium_malloc(strlen(conf_text) + 1);
 	if (text == NULL)
 		abort();
-	return strcpy(text, conf_text);
+	return memcpy(text, conf_text, strlen(conf_text) + 1);
 }
 
 /* A file is written only by the check after the one that has missed it. That leaves
