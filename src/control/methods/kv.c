@@ -246,8 +246,9 @@ has_condition(const struct call *call)
 	return call->args.if_absent || call->args.if_version.stamp != 0;
 }
 
-/* Fails while the disk refuses, before anything is written. A fact is written anyway,
- * since it may be how this host reports its full disk. */
+/* Fails while the disk refuses, before anything is written. Facts and deletes are
+ * written anyway: a fact may be how this host reports its full disk, and deletes make
+ * room. */
 static enum err
 check_disk(struct call *call)
 {
@@ -258,7 +259,7 @@ check_disk(struct call *call)
 	if (disk.path == NULL)
 		return failure_set(&call->failure, ERR_INVALID,
 			"this node has no disk storage (storage.path = none)");
-	if (disk.failing && !is_fact(call))
+	if (disk.failing && !is_fact(call) && call->method->handler != kv_delete)
 		return failure_set(&call->failure, ERR_IO,
 			"write rejected: disk error: %s", disk.reason);
 	return ERR_OK;

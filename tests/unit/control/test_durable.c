@@ -309,7 +309,7 @@ START_TEST(a_batch_stays_one_array_when_its_flush_fails)
 }
 END_TEST
 
-START_TEST(a_failing_disk_stops_no_ephemeral_key_and_no_fact)
+START_TEST(a_failing_disk_stops_no_ephemeral_key_fact_or_delete)
 {
 	int fd;
 
@@ -321,6 +321,9 @@ START_TEST(a_failing_disk_stops_no_ephemeral_key_and_no_fact)
 		world_code(&world, "kv.set", "{\"key\":\"@self/f\",\"value\":\"v\"}"),
 		7);
 	ck_assert(has("@self/f"));
+	world_put(&world, "large", "v");
+	ck_assert_int_eq(world_code(&world, "kv.delete", "{\"key\":\"large\"}"), 7);
+	ck_assert(!has("large"));
 	close(fd);
 }
 END_TEST
@@ -394,7 +397,7 @@ main(void)
 	tcase_add_test(tcase, the_held_output_has_a_limit);
 	tcase_add_test(tcase, a_failed_flush_fails_only_its_writes);
 	tcase_add_test(tcase, a_batch_stays_one_array_when_its_flush_fails);
-	tcase_add_test(tcase, a_failing_disk_stops_no_ephemeral_key_and_no_fact);
+	tcase_add_test(tcase, a_failing_disk_stops_no_ephemeral_key_fact_or_delete);
 	tcase_add_test(tcase, the_loss_of_a_key_does_not_wait_for_the_disk);
 	tcase_add_test(tcase, the_loss_of_a_key_follows_its_grant);
 	tcase_add_test(tcase, a_reload_waits_for_held_responses);
