@@ -12,10 +12,13 @@ printf 'failure {\n%s\n%s\n%s\n}\n' "forget_after = 1s" "probe_interval = 250ms"
 # boot NAME [SEED]: starts it, at first with the original key
 boot()
 {
+	local is_first=
+	[ -n "${2-}" ] || has_state "$1" || is_first=yes
 	[ -e "$work/$1" ] || install -D -m 600 "$work/key" "$work/$1/key"
 	LD_PRELOAD=$build/tests/system/skew.so SKEW_FILE=$work/$1.skew \
 		launch "$1" ${2:+--join "$(address "$2")"}
 	wait_until 20 answers "$1" || abort "$1 starts"
+	[ -z "$is_first" ] || bootstrap "$1"
 }
 
 # boot_cluster NAMES
