@@ -3,16 +3,19 @@
 # Copy this file to a directory with the package, as rumord.deb, and with the rumord.key and
 # rumord.conf of "Provision many hosts" in docs/install.md. Open port 7117 between the hosts, and run:
 #
-#     ansible-playbook -i inventory ansible.yml
+#     ansible-playbook -i inventory ansible.yml -e rumord_bootstrap=true    # once, for a new cluster
+#     ansible-playbook -i inventory ansible.yml                             # from then on
 #
-# Hosts without a peer start first, and together, because a new cluster needs its seeds. The
-# members follow one at a time. The run stops at the first failure: fix the cause and repeat it.
-# Once the cluster runs, set cluster.bootstrap to never. If a host needs over two minutes to sync,
-# add `-e rumord_retries=100`.
+# Only that option starts a cluster, since hosts that have lost their disks look like new ones. It is
+# refused with --limit, and if a host is unreachable or in a cluster already.
+#
+# Hosts without a peer start first, and together. The members follow one at a time. The run stops at
+# the first failure: fix the cause and repeat it. If a host needs over two minutes to sync, add
+# `-e rumord_retries=100`.
 #
 # A run succeeds only if all hosts of the group are live members of one cluster, and reach each other.
 # That holds with --limit too.
-# If a host is lost, run `rumor forget --safe`, and rebuild it or remove it from the inventory.
+# If a host is lost, run `rumor forget`, and rebuild it or remove it from the inventory.
 #
 # To change the key, run the playbook after each step of "Changing the key" in rumord(8). Members
 # outside the inventory, such as VMs of cloud-config.yaml, need those steps too. Before a change of
@@ -26,6 +29,9 @@
   become: true
   gather_facts: false
   any_errors_fatal: true
+  vars:
+    # This overrides the inventory, where the option would outlast the first run.
+    rumord_bootstrap: false
   tasks:
     - name: Check each host before anything changes
       ansible.builtin.command:
@@ -49,7 +55,10 @@
           member=false status=null
           if systemctl --quiet is-active rumord; then
             status=$(rumor call cluster.status) || exit
-            [ "$(rumor members --state alive,suspect --names | wc -l)" -lt 2 ] || member=true
+            # Hosts that wait for a cluster list each other too.
+            if rumor call server.info | grep -q '"initialized":true'; then
+              [ "$(rumor members --state alive,suspect --names | wc -l)" -lt 2 ] || member=true
+            fi
           fi
           # A member must keep its cluster name and one of its keys.
           if $member; then
@@ -69,7 +78,7 @@
             *dropped*kept)
               ! lacking=$(rumor keys list --json | grep -oP '"lacking":\[\K[^]]+' | tr -d '"' | grep .) ||
                 stop "rumord.key would cut off $lacking; keep the old key until all have the new one." \
-                  "If a member is gone or was rebuilt, run here: sudo rumor forget --safe NAME" ;;
+                  "If a member is gone or was rebuilt, run here: sudo rumor forget NAME" ;;
             *kept*) ;;
             *) stop "rumord.key would cut this host off its cluster; keep the keys of $key in it" ;;
             esac
@@ -108,7 +117,7 @@
           ansible.builtin.file: {path: "{{ item.path }}", mode: "{{ item.mode }}", state: directory}
           loop:
             - {path: /etc/credstore, mode: "700"}
-            # If this exists, the package does not start the daemon as a cluster of one.
+            # If this exists, the package does not start the daemon before it has its files.
             - {path: /run/rumord, mode: "755"}
 
         - name: Copy the package
@@ -200,6 +209,27 @@
           register: started
           changed_when: false
 
+    - when: rumord_bootstrap | bool and not ansible_check_mode
+      block:
+        - name: Note whether the host waits for a cluster
+          ansible.builtin.set_fact:
+            waits: "{{ not found[inventory_hostname].member and not (started.stdout | from_json).initialized }}"
+
+        - name: Check that all hosts wait for a cluster
+          ansible.builtin.fail:
+            msg: >-
+              {% if missing %}a bootstrap needs all hosts, but this run lacks {{ missing | join(', ') }}
+              {%- else %}a host is in a cluster already; repeat the run without rumord_bootstrap{% endif %}
+          vars:
+            missing: "{{ groups.rumord | difference(ansible_play_hosts) }}"
+          when: missing or false in groups.rumord | map('extract', hostvars, 'waits')
+
+        - name: Bootstrap the cluster on the first host
+          ansible.builtin.command: rumor bootstrap
+          when: inventory_hostname == groups.rumord[0]
+
+    - when: not found[inventory_hostname].member
+      block:
         - &wait
           name: Wait until the host is synced, and all hosts and voters are present
           ansible.builtin.command:
@@ -228,7 +258,9 @@
                   # A comparison needs TCP, which the daemon may not have missed yet.
                   elif not problems and subprocess.call(["rumor", "diff", node_id], stdout=subprocess.DEVNULL) == 3:
                       problems.append(f"{host} cannot be reached by TCP")
-              if not quorum["available"]:
+              if not status["initialized"]:
+                  problems.append("only if the cluster is new, repeat the run with -e rumord_bootstrap=true")
+              elif not quorum["available"]:
                   problems.append("no quorum: " + quorum.get("message", "see rumor status"))
               for voter in quorum["voters"]:
                   if voter["state"] != "present":
@@ -254,3 +286,4 @@
   tasks:
     - *wait
     - block: *deploy
+    - *wait

@@ -1,6 +1,7 @@
 #cloud-config
 # SPDX-License-Identifier: MIT
 # Joins a new Debian VM to a running cluster; see "Provision many hosts" in docs/install.md.
+# It never starts a cluster, since it runs again on each VM that is recreated.
 # Fill in the key, the cluster's name and seeds, and, unless the image has rumord, the package's URL.
 # Open port 7117 for UDP and TCP, and pass the file as user data. On the VM, this fails unless it has
 # joined under a name of its own:
@@ -22,7 +23,7 @@ write_files:
   - path: /etc/rumord/rumord.conf
     permissions: "0644"
     content: |
-      cluster { name = prod join = { web1, web2, web3 } bootstrap = never }
+      cluster { name = prod join = { web1, web2, web3 } }
       # For VMs that come and go; see "Voters" in docs/hosts.md.
       node { voter = never }
 
