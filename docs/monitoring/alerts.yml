@@ -20,7 +20,7 @@ groups:
       # Without those that only follow from a host being cut off.
       - record: rumord:cause
         expr: >-
-          rumord:reason unless (rumord:reason{reason=~"dead-members|no-quorum|stale|unasked|weak-quorum"}
+          rumord:reason unless (rumord:reason{reason=~"dead-members|no-quorum|stale|unasked"}
           and on (job, instance) rumord:reason{reason=~"alone|key|no-address"})
 
       - alert: RumordProblem
