@@ -370,6 +370,7 @@ cluster()
 	hosts "$1"
 	bring "$1" "$packages"/rumord_*.deb
 	at_once "$1" apt install './rumord_*.deb' || diag "not all are installed"
+	on "$first" bootstrap >/dev/null || diag "$first starts no cluster"
 	for name in ${1#"$first"}; do
 		invite "$first" "$name" || diag "$name was not brought in"
 	done

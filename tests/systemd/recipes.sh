@@ -9,6 +9,7 @@
 #   form NAMES          makes a cluster of these new hosts
 #   add NAME MEMBER     adds a new host
 #   rejoin NAME MEMBER  brings back a host that has lost its state directory
+#   follow_restore      brings web4 and web5 to the restored web1
 #   set_seeds SEEDS NAME NAME NAME
 #                       changes the seeds of these three hosts
 
@@ -24,6 +25,12 @@ secret='value-that-only-members-may-have'
 has_data()
 {
 	[ "$(on "$1" list app/ 2>&1)" = "$data" ]
+}
+
+# is_empty NAME: it waits for a cluster, and has none of the data
+is_empty()
+{
+	is "$1" '.initialized == false' && exits 1 on "$1" list --wait local app/
 }
 
 # is_cluster NAME NAMES: status is ok, and just these are the members, all alive
@@ -80,11 +87,10 @@ start_mirror()
 	wait_until 10 test -s "$(root_of "$1")/srv/counts" || fail "the mirror on $1 starts"
 }
 
-# mirror_holds NAME: whether it has seen a node that waits for `rumor bootstrap`, or one that has
-# formed an empty cluster by itself
+# mirror_holds NAME: whether it has seen a node that waits for `rumor bootstrap`
 mirror_holds()
 {
-	grep -qE 'rumor bootstrap|--no-hold' "$(root_of "$1")/root/mirror.log"
+	grep -q 'rumor bootstrap' "$(root_of "$1")/root/mirror.log"
 }
 
 mirrors()
@@ -175,7 +181,7 @@ replace_failed_host()
 	check "recipe: forgetting it is refused, since web3 is stopped too" \
 		exits 1 recipe forget web1=web2 web3=web1
 	check "for lack of a quorum" grep -q 'web1 was not forgotten.*no quorum' <<<"$recipe_output"
-	check "the quorum is overridden" on web2 forget web1 web3
+	check "the quorum is overridden" on web2 forget --force web1 web3
 	each 60 web1 is_up || diag "web1 has not booted"
 	check "recipe: add it again, reinstalled" add web1 web2
 	check "it has the data when the recipe ends" has_data web1
@@ -202,8 +208,8 @@ replace_running_host()
 	check "web2 is started by mistake" in_host web2 systemctl start rumord
 	on web1 join web2 >/dev/null
 	check "and cannot decrypt what the others send" wait_until 20 refuses_a_key web2
-	check "it is its own cluster" names_are web2 web2
-	check "without the data" absent web2 app/password
+	check "it has no peer" names_are web2 web2
+	check "and no data" is_empty web2
 	check_cluster "web1 web3 web4"
 	power_off web2
 }
@@ -235,10 +241,10 @@ lose_all_state()
 		fi
 	done
 	at_once "$names" in_host systemctl start rumord
-	check "all hosts have lost their state" each 10 "$names" absent app/password
+	check "all hosts have lost their state" each 10 "$names" is_empty
 	check "and their mirrors hold the files" each 30 "$names" mirror_holds
-	check "recipe: restore the first host" recipe restore-first web2=web4 web3=web5
-	check "recipe: restore the others" recipe "restore-$kind" web2=web4 web3=web5
+	check "recipe: restore the first host" recipe restore-first
+	follow_restore
 	check_cluster "$names"
 	check_mirrors "$names"
 }
@@ -249,8 +255,8 @@ renew_timestamps()
 	local before names="web1 web4 web5"
 	before=$(on web1 get --json app/password | jq -r .version)
 	check "recipe: erase the state" recipe erase-state web2=web4 web3=web5
-	check "recipe: restore the first host again" recipe restore-first web2=web4 web3=web5
-	check "recipe: and the others" recipe "restore-$kind" web2=web4 web3=web5
+	check "recipe: restore the first host again" recipe restore-first
+	follow_restore
 	check_cluster "$names"
 	check "the keys have new versions" on web5 wait --key app/password --newer "$before"
 }
