@@ -52,18 +52,6 @@ add_silent_voter(void)
 }
 
 static void
-add_silent_voter(void)
-{
-	struct voters *voters = &world.node->quorum.voters;
-	struct voter_list list = voters->list;
-
-	sample_join(world.node, 2, world.now);
-	list.id.epoch++;
-	list.voters[list.count++] = (struct voter){sample_short_id(2), 1};
-	voters_learn(voters, &list);
-}
-
-static void
 expect_error(int fd, int code, const char *reason, const char *part)
 {
 	json_t *answer = world_hear(&world, fd);

@@ -540,12 +540,13 @@ static const struct {
 
 START_TEST(a_request_waits_for_the_state_that_it_needs)
 {
-	enum readiness_state state = READINESS_UNINITIALIZED;
+	enum readiness_state state =
+		_i % 2 == 0 ? READINESS_UNINITIALIZED : READINESS_INITIALIZED;
 	int fd;
 
 	restart_as(state);
-	fd = world_begin(&world, gated[_i].request);
-	while (state < gated[_i].needs) {
+	fd = world_begin(&world, gated[_i / 2].request);
+	while (state < gated[_i / 2].needs) {
 		ck_assert(!world_has_answer(&world, fd));
 		ck_assert(has_old_value());
 		become(++state);
@@ -671,7 +672,7 @@ main(void)
 	tcase_add_test(tcase, others_are_answered_while_one_waits);
 	tcase_add_test(tcase, what_cannot_be_waited_for_is_refused);
 	tcase_add_loop_test(tcase, a_request_waits_for_the_state_that_it_needs, 0,
-		(int)countof(gated));
+		2 * (int)countof(gated));
 	tcase_add_test(tcase, an_uninitialized_node_tells_the_reason_within_5_s);
 	tcase_add_test(tcase, a_read_outlasts_the_wait_of_a_lone_survivor);
 	tcase_add_loop_test(tcase, a_request_chooses_its_timeout, 0, 2);
