@@ -714,7 +714,10 @@ settling_new(struct settlings *settlings, const struct settling_task *task)
 struct settled
 settling_look(const struct settling *settling)
 {
-	return settling->result;
+	struct settled result = settling->result;
+
+	result.is_queued = settling->stage == STAGE_QUEUED;
+	return result;
 }
 
 void
