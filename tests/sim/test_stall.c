@@ -66,9 +66,14 @@ START_TEST(a_stall_at_the_start_does_not_count_as_a_round_trip)
 	world->settings.keeps = true;
 	scene_join(world, 2);
 	world_run(world, 3 * SECOND_US);
-	host_stop(world->hosts[1]);
+	for (size_t i = 0; i < 2; i++)
+		host_stop(world->hosts[i]);
+	host_restart(world->hosts[0]);
+	world_run(world, 20 * MS_US);
+	host_stall(world->hosts[0]);
 	host_restart(world->hosts[1]);
-	world_run(world, 200);
+	world_run(world, 20 * MS_US);
+	host_resume(world->hosts[0]);
 	host_stall(world->hosts[1]);
 	world_run(world, 2 * SECOND_US);
 	host_resume(world->hosts[1]);

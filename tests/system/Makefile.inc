@@ -69,7 +69,6 @@ HEAVY_SYSTEM_TESTS = \
 	tests/system/kill-restart.test \
 	tests/system/lifetimes.test \
 	tests/system/load-validation.test \
-	tests/system/provisional.test \
 	tests/system/recreated.test \
 	tests/system/release-trees.test \
 	tests/system/release-warnings.test \

@@ -72,6 +72,9 @@ run(struct invocation *invocation)
 	json_auto_t *nodes = json_object();
 	json_t *last = NULL;
 
+	/* A daemon that has yet to be reloaded after an upgrade has another default. */
+	if (!invocation_has(invocation, "force"))
+		json_object_set_new(invocation->params, "safe", json_true());
 	/* An operand can be an ID. */
 	result = daemon_member_states(invocation->rumor, nodes);
 	if (result != RUMOR_OK)

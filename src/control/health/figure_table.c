@@ -99,7 +99,7 @@ static const struct figure table[] = {
 	{NULL, NULL, AT(quorum.is_available), NUMBER, ONE, "rumord_quorum",
 		"1 if there is a quorum for locks and quorum writes."},
 	{NULL, NULL, AT(quorum.view.present_count), NUMBER, ONE, "rumord_quorum_present",
-		"Voters that are present, or live members if the quorum is one of members."},
+		"Voters that are present."},
 	{NULL, NULL, AT(quorum.view.needed_count), NUMBER, ONE, "rumord_quorum_needed",
 		"How many of them a quorum needs."},
 	{NULL, NULL, AT(quorum.view.usable_count), NUMBER, ONE, "rumord_quorum_usable",

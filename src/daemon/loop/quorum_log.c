@@ -6,6 +6,8 @@
 #include <syslog.h>
 
 #include "base/now.h"
+#include "control/health/readiness.h"
+#include "gossip/request.h"
 #include "gossip/types.h"
 #include "os/log.h"
 
@@ -73,6 +75,20 @@ quorum_log_report(
 	log->epoch = view->epoch;
 }
 
+/* A node with seeds logs that they do not respond. */
+static void
+log_waiting(struct quorum_log *log, const struct node *node)
+{
+	char why[READINESS_TEXT_SIZE];
+	struct status status;
+
+	node_status(node, &status);
+	if (log->is_waiting_logged || status.sync_state != SYNC_NO_CLUSTER)
+		return;
+	log->is_waiting_logged = true;
+	log_message(LOG_NOTICE, "%s", readiness_explain(&status, why));
+}
+
 void
 quorum_log_turn(struct quorum_log *log, const struct node *node, uint64_t now_us)
 {
@@ -88,5 +104,7 @@ quorum_log_turn(struct quorum_log *log, const struct node *node, uint64_t now_us
 		log->epoch = report.view.epoch;
 	}
 	log->look_at_us = now_us + SECOND_US;
+	if (!report.is_synced)
+		log_waiting(log, node);
 	quorum_log_report(log, &report, now_us);
 }

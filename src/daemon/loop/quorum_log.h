@@ -10,9 +10,10 @@
 struct node;
 
 /*
- * Logs each new list of voters, and the loss and the return of the quorum. It samples
- * the node at most once a second, and ignores a loss that passes quickly. After a burst
- * it logs one message a minute, always of the current state.
+ * Logs that the node is in no cluster, each new list of voters, and the loss and the
+ * return of the quorum. It samples the node at most once a second, and ignores a loss
+ * that passes quickly. After a burst it logs one message a minute, always of the
+ * current state.
  */
 #define QUORUM_LOG_LOSS_MS 5000
 #define QUORUM_LOG_BURST 30
@@ -24,6 +25,7 @@ struct quorum_log {
 	uint64_t epoch;                /* with this epoch */
 	uint64_t lost_us; /* since when there is no quorum; 0 if there is one */
 	bool is_loss_logged;
+	bool is_waiting_logged;
 };
 
 void quorum_log_init(struct quorum_log *log);
