@@ -20,6 +20,7 @@ struct deletion {
 	json_t *keys;               /* those that it deletes */
 	size_t ephemeral_count;     /* those that it skips */
 	size_t count;
+	bool is_unsaved;          /* a delete has not reached the disk */
 	enum rumor_result result; /* the first failure, which ends the deletion */
 };
 
@@ -119,11 +120,18 @@ take_response(void *context, const json_t *step, const struct rumor_response *re
 
 	if (response->result == RUMOR_NEGATIVE)
 		return RUMOR_OK;
-	if (response->result != RUMOR_OK)
+	/* The delete has run all the same, and is the cure for a full disk. */
+	if (strcmp(response->error_reason, "io") == 0) {
+		if (!deletion->is_unsaved)
+			report_note_failure(deletion->invocation, response->result,
+				field_text(step, "key"));
+		deletion->is_unsaved = true;
+	} else if (response->result != RUMOR_OK) {
 		return report_failure(deletion->invocation, response->result,
 			field_text(step, "key"));
-	if (invocation_has(deletion->invocation, "json"))
+	} else if (invocation_has(deletion->invocation, "json")) {
 		output_json(response->object);
+	}
 	deletion->count++;
 	return RUMOR_OK;
 }
@@ -241,6 +249,8 @@ run(struct invocation *invocation)
 				invocation->operands[i]);
 		}
 	}
+	if (deletion.is_unsaved)
+		return RUMOR_REFUSED;
 	return deletion.count > 0 ? RUMOR_OK : result;
 }
 

@@ -351,6 +351,19 @@ START_TEST(del_by_prefix_skips_ephemeral_keys)
 }
 END_TEST
 
+START_TEST(del_by_prefix_continues_on_a_failing_disk)
+{
+	struct run run = RUN_WITH(ANSWERS(RESULT(1, "{\"items\":[{\"key\":\"p\"}]}"),
+					  ERROR(2, 7, "io", "disk full"),
+					  RESULT(3, "{\"items\":[{\"key\":\"q\"}]}"),
+					  ERROR(4, 7, "io", "disk full")),
+		"del", "--prefix", "p", "q");
+
+	ASSERT_RUN(run, 7, "", "rumor: p: disk full\n");
+	ASSERT_REQUEST(fake, 3, "{\"key\":\"q\"}");
+}
+END_TEST
+
 /* The daemon responds only once it has both deletes. */
 START_TEST(del_by_prefix_counts_the_deletes_behind_a_refusal)
 {
@@ -472,6 +485,7 @@ add_key_tests(Suite *suite)
 	tcase_add_test(tcase, del_stops_at_the_first_key_it_may_not_delete);
 	tcase_add_test(tcase, del_by_prefix_deletes_what_is_listed);
 	tcase_add_test(tcase, del_by_prefix_skips_ephemeral_keys);
+	tcase_add_test(tcase, del_by_prefix_continues_on_a_failing_disk);
 	tcase_add_test(tcase, del_by_prefix_counts_the_deletes_behind_a_refusal);
 	tcase_add_test(tcase, a_quorum_confirms_the_version_of_an_unchanged_key);
 	tcase_add_test(tcase, the_daemon_gives_up_before_the_timeout_and_says_why);
