@@ -104,10 +104,7 @@ make_first(struct keys *keys, char *reason)
 	}
 	keys->is_new = true;
 	if (err == ERR_OK)
-		log_message(LOG_NOTICE,
-			"generated a key for a new cluster in %s; to add a host, run: "
-			"rumor invite | ssh HOST sudo rumor accept",
-			keys->path);
+		log_message(LOG_NOTICE, "generated a cluster key in %s", keys->path);
 	/* A full disk keeps nobody from running. But who has named the file
 	 * wants the key that belongs there, and no other. */
 	if (err == ERR_IO && keys->conf->security.key_file[0] == '\0') {
