@@ -247,6 +247,27 @@ START_TEST(a_long_link_is_no_stall)
 }
 END_TEST
 
+/* One lock times out before the bootstrap, and another waits for it. */
+START_TEST(waiting_for_a_cluster_is_no_stall)
+{
+	struct path path = scene_local();
+	struct settling *waiting;
+
+	world_free(world);
+	world = world_new(&path, 1);
+	world->is_unattended = true;
+	world->settings.keeps = true;
+	user = world_add(world);
+	waiting = begin(user, lock_of("patient"));
+	for (int i = 0; i < 4; i++)
+		ck_assert_int_eq(try_lock(user, "job"), ERR_TIMEOUT);
+	expect_stalled("");
+	host_bootstrap(user);
+	ck_assert_int_eq(finish(user, waiting, TIMEOUT_US), ERR_OK);
+	expect_stalled("");
+}
+END_TEST
+
 int
 main(void)
 {
@@ -266,5 +287,6 @@ main(void)
 	tcase_add_test(core, waiting_for_all_members_stalls_only_without_a_majority);
 	tcase_add_test(core, waiting_behind_a_holder_is_no_stall);
 	tcase_add_test(core, a_long_link_is_no_stall);
+	tcase_add_test(core, waiting_for_a_cluster_is_no_stall);
 	return run_suite(suite);
 }

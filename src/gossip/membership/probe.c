@@ -415,8 +415,9 @@ probes_ask(struct probes *probes, const struct address *address, bool is_brief,
 	/* A stream should not wait for a mass join that is only assumed. */
 	if (mass_join_is_assumed(probes->members))
 		probe->response_us = 0;
-	/* A seed that has lost its state waits only seconds before it bootstraps,
-	 * whatever the round trips in the cluster were. A later response still counts.
+	/* A seed of 0.7 that has lost its state waits only seconds before it
+	 * bootstraps, whatever the round trips in the cluster were. A later response
+	 * still counts.
 	 */
 	if (is_brief && probe->response_us > probes->settings->probe_timeout_us)
 		probe->response_us = probes->settings->probe_timeout_us;

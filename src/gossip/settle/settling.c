@@ -595,6 +595,8 @@ settling_begin_attempt(struct settling *settling)
 	enum err err = is_read ? ERR_OK : check_condition(settling);
 	bool is_ready;
 
+	if (!settling_has_voters(settling))
+		note_start(settling);
 	poll_restart(poll);
 	is_ready = poll_plan(poll);
 	settling->stage = STAGE_PAUSED;

@@ -12,6 +12,7 @@
 #include "gossip/settle/poll.h"
 #include "gossip/settle/promises.h"
 #include "gossip/settle/settling.h"
+#include "gossip/state/readiness.h"
 #include "gossip/types.h"
 #include "wire/message.h"
 #include "wire/record.h"
@@ -48,7 +49,7 @@ struct settling {
 	struct version after;  /* what this node had after its last write */
 	struct settled result;
 	uint64_t created_us;
-	uint64_t started_us;   /* the same, or when its turn has begun */
+	uint64_t started_us;   /* the same, or when it got its turn or voters */
 	uint64_t explained_us; /* when the status last had a reason for its waiting */
 	uint64_t contact_us;   /* it asks only voters that it has heard since */
 	uint64_t began_us;     /* the attempt */
@@ -77,6 +78,14 @@ static inline struct version
 settling_here(const struct settling *settling)
 {
 	return promises_look(settling_host(settling)->store, settling->task.view.key);
+}
+
+/* False while this node waits for a cluster, or for its first voter list. */
+static inline bool
+settling_has_voters(const struct settling *settling)
+{
+	return readiness_is_initialized(settling_host(settling)->readiness) &&
+	       settling->settlings->polls->voters->list.count != 0;
 }
 
 static inline bool

@@ -51,7 +51,7 @@ kind_of(const struct settling *settling)
 static bool
 counts(const struct settling *settling)
 {
-	return !settling->task.is_replication;
+	return !settling->task.is_replication && settling_has_voters(settling);
 }
 
 static bool
