@@ -16,6 +16,7 @@ COMPAT_DATA_TESTS = \
 COMPAT_PROGRAM_TESTS = \
 	tests/compat/abi.test \
 	tests/compat/clients.test \
+	tests/compat/first-voter.test \
 	tests/compat/mixed.test \
 	tests/compat/noise.test \
 	tests/compat/programs.test \

@@ -67,6 +67,14 @@ use()
 	bail_out "release $1 is not built: call need first"
 }
 
+# bootstrap NAME: replaces that of tests/system/lib.sh, since a release starts a cluster by itself
+bootstrap()
+{
+	local said
+	cmp -s "$(command -v "$RUMORD")" "${this[rumord]}" || return 0
+	said=$(RUMOR=${this[rumor]} on "$1" bootstrap 2>&1) || fail "$1 starts a cluster" "$said"
+}
+
 # start_linked NAME VERSION [OPTION...]: starts a daemon from a link, which reload_into replaces
 start_linked()
 {
