@@ -7,7 +7,6 @@ EXTRA_DIST += $(MODEL_TESTS) \
 	tests/model/README.md \
 	tests/model/change.pml \
 	tests/model/common.pml \
-	tests/model/first.pml \
 	tests/model/handover.pml \
 	tests/model/leases.pml \
 	tests/model/merge.pml \

@@ -5,9 +5,10 @@
  * Client c (0 to CLIENTS - 1) tries once to get the lock, at any time, with ballot
  * 2c + 2; with TIE all have ballot 2. The first RENEWERS clients renew any number of
  * times, and with RESUME client 0 may resume once. A lease lasts TICKS ticks, and timers
- * count down. With RELEASES, clients give up, release and delete their record. With
- * STALE, requests still arrive after their round has ended. With SLOW, a client learns of
- * its majority at any later time; otherwise at once, which lets it hold the longest.
+ * count down. With RELEASES, clients give up and release. With PLAIN, someone writes or
+ * deletes the key with timestamp 3, which evicts client 0. With STALE, requests still
+ * arrive after their round has ended. With SLOW, a client learns of its majority at any
+ * later time; otherwise at once, which lets it hold the longest.
  *
  * The clients in the set SHORT have a lease of one tick, which the voters in the set
  * UNAWARE ignore. A voter's restart gives it its own length again.
@@ -15,11 +16,11 @@
 #define OPTIONS(X) \
 	CHANGE_OPTIONS(X) X(CLIENTS) X(RENEWERS) X(TICKS) X(TIE) X(RESUME) X(RELEASES) \
 	X(RESTARTS) X(STALE) X(SLOW) X(SHORT) X(UNAWARE) X(WITHOUT_FIXED_LENGTH) \
-	X(WITHOUT_LONGEST_WAIT) \
+	X(WITHOUT_LONGEST_WAIT) X(PLAIN) X(WITHOUT_LASTING_LEASE) \
 	X(WITHOUT_LEASE_CHECK) X(WITHOUT_BALLOT_CHECK) X(WITHOUT_CEILING) X(WITHOUT_OWNER) \
 	X(WITHOUT_SEND_TIME) X(WITHOUT_STORED_LEASE) X(WITHOUT_STORED_RENEWAL) X(WITHOUT_REARM) \
 	X(WITHOUT_CONTINUITY) X(WITHOUT_RESUME_CONTINUITY) X(WITHOUT_RAISED_TIMESTAMP) \
-	X(WITHOUT_KEPT_LEASE) X(WITHOUT_DELETE_TIMESTAMP) X(WITHOUT_SOLE_LEASE) \
+	X(WITHOUT_KEPT_LEASE) X(WITHOUT_GRANT_PROOF) X(WITHOUT_SOLE_LEASE) \
 	X(WITHOUT_COPIED_LEASES) X(WITHOUT_ALL_LEASES) X(WITHOUT_COPIED_PROMISE) \
 	X(WITHOUT_FROZEN_RENEWALS) X(WITHOUT_WAIT) X(WITHOUT_TIMELY_RECORD)
 #define PROPERTIES(X) X(one_holder) X(tokens_increase)
@@ -49,14 +50,14 @@ byte state[3], list[3], votes[3];
 byte valid[3];   /* how long it may still act as the holder */
 byte pending[3]; /* what the request in flight would make of that */
 byte resumed;    /* the ballot of the resume */
-byte written[3]; /* the timestamp of its record */
 #define BALLOT(c) ((c) == 0 && resumed -> resumed : TOKEN(c))
 
 #define IS_SHORT(c) (HAS(SHORT, c) || (WITHOUT_FIXED_LENGTH && (c) == 0 && resumed))
 #define LENGTH(c) (IS_SHORT(c) -> 1 : TICKS)
 #define GRANTED(v, c) (HAS(UNAWARE, v) -> TICKS : LENGTH(c))
 
-byte newest; /* the highest timestamp of any record or delete */
+byte granted; /* the highest ballot of a lock with a record; its requests prove the grant */
+byte plain;   /* the timestamp of the plain write */
 byte last_token;
 
 inline drop(v, c)
@@ -104,8 +105,7 @@ inline end_round(c, next)
 
 inline write_record(c)
 {
-	written[c] = BALLOT(c);
-	newest = MAX(newest, written[c])
+	granted = MAX(granted, BALLOT(c))
 }
 
 #define IS_CONTINUOUS(c) \
@@ -123,6 +123,7 @@ inline hold(c)
 	require(tokens_increase, FORCED || TOKEN(c) >= last_token + (state[c] == LOCKING));
 	reached_if(state[c] == LOCKING && last_token, second_holder);
 	reached_if(state[c] == LOCKING && last_token && list[c] == NEW, second_holder_in_new_list);
+	reached_if(state[c] == LOCKING && last_token && plain, second_holder_after_write);
 	reached_if(state[c] == RENEWING, renewal);
 	reached_if(state[c] == RENEWING && list[c] == NEW, renewal_in_new_list);
 	reached_if(state[c] == RESUMING, resume);
@@ -191,8 +192,9 @@ inline restart(v)
 	} \
 	:: d_step { state[c] == RENEWING && IS_ASKED(v, c) && CAN_RENEW(v, c) -> on_renew(v, c) } \
 	:: d_step { STALE && state[c] != IDLE && CAN_RENEW(v, c) -> LEASE(v, c) = GRANTED(v, c) } \
-	:: d_step { /* RELEASE, or a newer record */ \
-		LEASE(v, c) && (TIMESTAMP(v, c) < newest || state[c] == RELEASED || \
+	:: d_step { /* RELEASE, or a request of a later holder */ \
+		LEASE(v, c) && (TIMESTAMP(v, c) < granted || state[c] == RELEASED || \
+			(TIMESTAMP(v, c) < plain && WITHOUT_LASTING_LEASE) || \
 			(state[c] == ORPHANED && WITHOUT_KEPT_LEASE)) -> drop(v, c) \
 	}
 
@@ -207,15 +209,12 @@ proctype voter(byte v)
 	od
 }
 
-/* It stops acting as the holder first. The fast clock of the switch is just below the
- * last ballot. */
+/* It stops acting as the holder first. */
 inline release(c)
 {
 	reached_if(valid[c], release);
 	valid[c] = 0;
-	when(written[c], newest = MAX(newest,
-		(WITHOUT_DELETE_TIMESTAMP -> 2 * CLIENTS - 1 : written[c] + 1)));
-	written[c] = 0;
+	when(WITHOUT_GRANT_PROOF, write_record(c));
 	list[c] = OLD;
 	end_round(c, RELEASED)
 }
@@ -243,6 +242,12 @@ proctype client(byte c)
 		end_round(c, ORPHANED)
 	}
 	:: d_step { WITHOUT_TIMELY_RECORD && state[c] == LOCKING && HAS_MAJORITY(c) -> write_record(c) }
+	:: d_step { PLAIN && c == 0 && !plain -> plain = 3 }
+	:: d_step { /* its program may run until the deadline */
+		BALLOT(c) < plain && (state[c] == HOLDING || state[c] == RENEWING) ->
+		reached_if(valid[c], eviction);
+		end_round(c, ORPHANED)
+	}
 	:: d_step { RELEASES && state[c] != IDLE && state[c] != RELEASED -> release(c) }
 	:: d_step { /* it learns the new list, and repeats its request there */
 		state[c] < ORPHANED && list[c] < CURRENT -> list[c] = NEW; votes[c] = 0

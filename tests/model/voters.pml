@@ -4,6 +4,7 @@
  *
  * A write and a change are one step each here, taken by any set of nodes that can reach
  * each other; the other models justify that. Scenarios:
+ *   FIRST      node 0 has just bootstrapped, and is the only one with a list
  *   STOPS      nodes stop cleanly and return
  *   PERMANENT  the set of nodes that then keep their vote
  *   FORGETS    the operator forgets the nodes that one node cannot reach
@@ -14,7 +15,8 @@
 #define OPTIONS(X) \
 	X(NODES) X(CHANGES) X(STOPS) X(EXPIRY) X(SPARES) X(LOSSES) X(WITHOUT_STOP_CHANGE) \
 	X(WITHOUT_EXPIRY_CHANGE) X(WITHOUT_VOTE_ID) X(WITHOUT_ALL_HOSTS) X(WITHOUT_CURRENT_LIST) \
-	X(PERMANENT) X(FORGETS) X(WITHOUT_SAFE_FORGET)
+	X(PERMANENT) X(FORGETS) X(WITHOUT_SAFE_FORGET) X(FIRST) X(WITHOUT_BOOTSTRAP) \
+	X(WITHOUT_VOTER_LIST)
 #define PROPERTIES(X) X(one_quorum) X(write_survives)
 #include "common.pml"
 
@@ -28,6 +30,7 @@ byte latest;
 
 hidden byte next;
 byte running, losses;
+byte unlisted;      /* have no list: new, uninvited or wiped; only with FIRST */
 byte has_write = 3; /* the last acknowledged one */
 byte uncounted[4];  /* whom each node has dropped on its own; used only by the switches */
 
@@ -48,6 +51,7 @@ inline write(set, e)
 		when(!WITHOUT_CURRENT_LIST, retired[j - 1] = retired[j - 1] | (has_write & voters[j - 1]))
 	}
 	reached_if(STOPS && COUNT(running) == 1, write_on_last_host);
+	reached_if(FIRST && COUNT(voters[e]) > 2, write_in_grown_list);
 	reached_if(lost[0] && e > 0, write_after_loss)
 }
 
@@ -71,6 +75,7 @@ inline change(set, e, new_voters)
 inline lose_state(v)
 {
 	has_write = has_write & ~BIT(v);
+	when(FIRST, unlisted = unlisted | BIT(v));
 	for (j : 0 .. latest) {
 		retired[j] = retired[j] & ~BIT(v);
 		when(!WITHOUT_VOTE_ID, lost[j] = lost[j] | (BIT(v) & voters[j]))
@@ -137,6 +142,20 @@ inline act()
 	fi
 }
 
+/* Node v has no list. It learns one, or waits. With the switches it starts a cluster by
+ * itself, or asks a majority of the members. */
+inline seek()
+{
+	if
+	:: d_step { set & ~unlisted -> unlisted = unlisted & ~BIT(v) }
+	:: d_step { WITHOUT_BOOTSTRAP && set == BIT(v) -> require(write_survives, set & has_write) }
+	:: d_step {
+		WITHOUT_VOTER_LIST && MAJORITY(set, ALL) -> require(write_survives, set & has_write)
+	}
+	:: skip
+	fi
+}
+
 proctype node(byte v)
 {
 	byte set, e;
@@ -147,7 +166,8 @@ proctype node(byte v)
 		select(set : 1 .. ALL);
 		select(e : 0 .. latest);
 		if
-		:: HAS(set, v) && !(set & ~running) -> act()
+		:: HAS(set & ~unlisted, v) && !(set & ~running) -> act()
+		:: HAS(set & unlisted, v) && !(set & ~running) -> seek()
 		:: else
 		fi;
 		set = 0;
@@ -162,6 +182,7 @@ init {
 	atomic {
 		read_options();
 		running = ALL;
+		when(FIRST, voters[0] = BIT(0); has_write = BIT(0); unlisted = ALL & ~BIT(0));
 		for (j : 0 .. NODES - 1) { run node(j) }
 	}
 }
