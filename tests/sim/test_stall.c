@@ -57,32 +57,28 @@ START_TEST(hosts_that_stand_still_take_nobody_else_for_dead)
 }
 END_TEST
 
-/* Waits at the start are multiples of that round trip. */
+/* The third host stays down, so the others wait ten round trips for it, or 5 s. */
 START_TEST(a_stall_at_the_start_does_not_count_as_a_round_trip)
 {
 	struct path path = scene_local();
 	struct world *world = world_new(&path, (uint64_t)_i);
 
 	world->settings.keeps = true;
-	scene_join(world, 2);
+	scene_join(world, 3);
 	world_run(world, 3 * SECOND_US);
-	for (size_t i = 0; i < 2; i++)
+	for (size_t i = 0; i < 3; i++)
 		host_stop(world->hosts[i]);
-	host_restart(world->hosts[0]);
-	world_run(world, 20 * MS_US);
-	host_stall(world->hosts[0]);
-	host_restart(world->hosts[1]);
-	world_run(world, 20 * MS_US);
-	host_resume(world->hosts[0]);
-	host_stall(world->hosts[1]);
+	for (size_t i = 0; i < 2; i++)
+		host_restart(world->hosts[i]);
 	world_run(world, 2 * SECOND_US);
-	host_resume(world->hosts[1]);
-	world_run(world, SECOND_US);
+	for (size_t i = 0; i < 2; i++) {
+		struct seeds *seeds = &world->hosts[i]->node->join.seeds;
 
-	const struct seeds *seeds = &world->hosts[1]->node->join.seeds;
-
-	ck_assert_uint_ge(seeds->round_trip_us, 2 * SECOND_US);
-	ck_assert_uint_lt(seeds_round_trip_us(seeds), 10 * MS_US);
+		ck_assert(!host_is_synced(world->hosts[i]));
+		seeds->tried_start = world->hosts[1 - i]->settings.identity.start;
+		seeds->round_trip_us = 2 * SECOND_US;
+	}
+	ck_assert(world_run_until(world, world_is_synced, NULL, 4 * SECOND_US));
 	world_free(world);
 }
 END_TEST
