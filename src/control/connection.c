@@ -14,6 +14,7 @@
 #include "base/mem.h"
 #include "base/now.h"
 #include "control/api/control.h"
+#include "control/api/settings.h"
 #include "control/call/call.h"
 #include "control/clients/caller.h"
 #include "control/clients/ephemeral.h"
@@ -23,6 +24,7 @@
 #include "control/clients/topics.h"
 #include "control/methods/watch.h"
 #include "control/rpc/arena.h"
+#include "control/rpc/params.h"
 #include "control/rpc/reply.h"
 #include "os/clock.h"
 

@@ -27,6 +27,7 @@
 #include "daemon/host.h"
 #include "daemon/keyring/drops.h"
 #include "daemon/keyring/keys.h"
+#include "daemon/keyring/rejoin_files.h"
 #include "daemon/loop/driver.h"
 #include "daemon/process/daemon_user.h"
 #include "daemon/process/handover.h"

@@ -18,6 +18,7 @@
 #include "control/methods/methods.h"
 #include "control/methods/settle.h"
 #include "control/rpc/failure.h"
+#include "control/rpc/params.h"
 #include "control/rpc/reply.h"
 #include "gossip/request.h"
 #include "gossip/types.h"

@@ -4,7 +4,6 @@
 #include <inttypes.h>
 #include <stdint.h>
 
-#include "base/bytes.h"
 #include "base/err.h"
 #include "base/mem.h"
 #include "base/now.h"
@@ -15,6 +14,7 @@
 #include "control/methods/methods.h"
 #include "control/methods/settle.h"
 #include "control/rpc/failure.h"
+#include "control/rpc/params.h"
 #include "control/rpc/reply.h"
 #include "format/lease_terms.h"
 #include "gossip/request.h"

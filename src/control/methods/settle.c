@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "base/bytes.h"
 #include "base/err.h"
 #include "base/mem.h"
 #include "base/now.h"
@@ -15,6 +14,7 @@
 #include "control/methods/kv.h"
 #include "control/methods/methods.h"
 #include "control/rpc/failure.h"
+#include "control/rpc/params.h"
 #include "control/rpc/reply.h"
 #include "gossip/request.h"
 #include "gossip/types.h"
@@ -71,6 +71,9 @@ obstacle_of(const struct call *call, const struct settled *settled)
 		return "a change of the voters is not complete; see rumor status";
 	if (call->args.ephemeral && quorum.lock_wait_ms != 0)
 		return "no locks are granted for 15 s after an upgrade or an override";
+	if (settled->is_queued)
+		return "earlier writes of the key on this host have not finished; too "
+		       "many clients may compete for it";
 	return NULL;
 }
 

@@ -4,6 +4,7 @@
 #include "base/address.h"
 #include "base/bytes.h"
 #include "base/err.h"
+#include "control/api/control.h"
 #include "control/call/access.h"
 #include "control/call/call.h"
 #include "control/health/figure_table.h"

@@ -194,7 +194,7 @@ START_TEST(hundreds_of_clients_can_wait_without_blocking)
 	struct socket_file file;
 
 	open_file(&file, 0600);
-	strcpy(address.sun_path, path);
+	snprintf(address.sun_path, sizeof(address.sun_path), "%s", path);
 	for (int i = 0; i < 300; i++) {
 		int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0);
 
