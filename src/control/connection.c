@@ -47,6 +47,7 @@ struct connection {
 	bool ended;           /* the client sends no more */
 	bool has_asked;       /* something has come from the client */
 	struct buffer input;  /* received and not read yet */
+	uint64_t received_us; /* when the last of that came */
 	struct buffer output; /* not sent yet */
 	struct holds holds;   /* on that output */
 	struct call call;     /* the current request, if it is open */
@@ -187,6 +188,7 @@ give_back(struct buffer *buffer, struct buffer *spare)
 static void
 receive(struct connection *connection)
 {
+	const struct control_host *host = &connection->control->host;
 	uint8_t *room;
 	ssize_t len;
 
@@ -196,6 +198,7 @@ receive(struct connection *connection)
 	if (len < 0 && is_temporary(errno))
 		return;
 	connection->has_asked = connection->control->was_asked = true;
+	connection->received_us = host->now(host->context).mono_us;
 	/* What the client sent last counts as a line even without a newline. */
 	if (len <= 0) {
 		connection->ended = true;
@@ -225,7 +228,7 @@ answer_line(struct connection *connection, struct reply *reply)
 		call_refuse_long(&connection->call, line, reply);
 	else if (end != NULL && !was_skipping &&
 		 strspn((const char *)line.data, " \t\r") < line.len)
-		call_start(&connection->call, line, reply);
+		call_start(&connection->call, line, connection->received_us, reply);
 	connection->input.is_secret |= connection->output.is_secret;
 	if (end != NULL)
 		buffer_consume(&connection->input, line.len + 1);

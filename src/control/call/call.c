@@ -199,7 +199,7 @@ renew(struct call *call)
 		.batch = call->batch,
 		.batch_pos = call->batch_pos,
 		.batch_has_answer = call->batch_has_answer,
-		.line_began_us = call->line_began_us,
+		.received_us = call->received_us,
 	};
 }
 
@@ -239,8 +239,6 @@ run_step(struct call *call, struct reply *reply)
 	call->now = host->now(host->context);
 	if (call->began_us == 0)
 		call->began_us = call->now.mono_us;
-	if (call->line_began_us == 0)
-		call->line_began_us = call->now.mono_us;
 	call->reply = call->id != NULL ? reply : &silent;
 	call->next = NULL;
 	call->waits = false;
@@ -333,7 +331,6 @@ end_line(struct call *call)
 	call->arena = NULL;
 	call->batch = NULL;
 	call->size = 0;
-	call->line_began_us = 0;
 }
 
 /* Goes on with the requests of an array. Their answers are the elements of another. */
@@ -372,12 +369,14 @@ refuse_line(struct call *call, struct bytes line, bool is_cut, struct reply *rep
 }
 
 void
-call_start(struct call *call, struct bytes line, struct reply *reply)
+call_start(
+	struct call *call, struct bytes line, uint64_t received_us, struct reply *reply)
 {
 	enum err err;
 
 	renew(call);
 	call->size = line.len;
+	call->received_us = received_us;
 	call->arena = arena_begin(&call->control->spare_arena);
 	err = line_parse(line, &call->request, &call->failure);
 	arena_end(call->arena, call->request);

@@ -58,7 +58,7 @@ struct call {
 	json_t *batch;       /* the requests when it has an array of them, else NULL */
 	size_t batch_pos;    /* which of them follows */
 	bool batch_has_answer;
-	uint64_t line_began_us; /* monotonic */
+	uint64_t received_us; /* monotonic */
 
 	const struct method *method;
 	json_t *request;  /* `id` and the texts in `args` are parts of it */
@@ -138,7 +138,8 @@ enum err call_bind(struct call *call);
 
 /* Reads a request, or an array of them, from a line, and runs the first step of its
  * method. Whatever is wrong is answered with an error. */
-void call_start(struct call *call, struct bytes line, struct reply *reply);
+void call_start(struct call *call, struct bytes line, uint64_t received_us,
+	struct reply *reply);
 
 /* Whether more has to be written before something else can be. */
 bool call_is_open(const struct call *call);

@@ -27,7 +27,7 @@ gate_is_open(const struct call *call, enum gate gate)
 				   : control_is_initialized(call->control);
 }
 
-/* The requests of a batch share their time, since none is answered before the last. */
+/* The time counts from the arrival, or the waits of a pipeline would add up. */
 static uint64_t
 deadline_of(const struct call *call)
 {
@@ -35,7 +35,7 @@ deadline_of(const struct call *call)
 				      ? GATE_UNSYNCED_TIMEOUT_MS
 				      : GATE_UNINITIALIZED_TIMEOUT_MS;
 
-	return call->line_began_us + call_timeout_ms(call, default_ms) * MS_US;
+	return call->received_us + call_timeout_ms(call, default_ms) * MS_US;
 }
 
 static enum err

@@ -601,18 +601,21 @@ START_TEST(a_request_chooses_its_timeout)
 }
 END_TEST
 
-START_TEST(a_batch_waits_only_once)
+START_TEST(requests_that_arrive_together_wait_only_once)
 {
 	int fd;
 
 	restart_as(READINESS_UNINITIALIZED);
-	fd = world_begin(&world, "[" GET("1", "a") "," GET("2", "a") "]\n");
+	fd = world_begin(
+		&world, GET("0", "a") "\n[" GET("1", "a") "," GET("2", "a") "]\n");
 	pass_ms(GATE_UNINITIALIZED_TIMEOUT_MS);
 
-	json_t *answers = world_hear(&world, fd);
+	char *text = world_read_lines(&world, fd, 2);
+	json_t *lines = parse_lines(text);
 
-	check_error(answer_at(answers, 1), 4, "not_ready");
-	json_decref(answers);
+	check_error(answer_at(answer_at(lines, 1), 1), 4, "not_ready");
+	json_decref(lines);
+	free(text);
 	close(fd);
 }
 END_TEST
@@ -676,7 +679,7 @@ main(void)
 	tcase_add_test(tcase, an_uninitialized_node_tells_the_reason_within_5_s);
 	tcase_add_test(tcase, a_read_outlasts_the_wait_of_a_lone_survivor);
 	tcase_add_loop_test(tcase, a_request_chooses_its_timeout, 0, 2);
-	tcase_add_test(tcase, a_batch_waits_only_once);
+	tcase_add_test(tcase, requests_that_arrive_together_wait_only_once);
 	tcase_add_test(tcase, a_write_that_was_given_up_does_not_run_later);
 	tcase_add_test(tcase, a_reload_causes_no_wait);
 	return run_suite(suite);
