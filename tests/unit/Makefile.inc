@@ -55,6 +55,7 @@ UNIT_TESTS = \
 	%D%/gossip/settle/test_acceptor %D%/gossip/settle/test_change \
 	%D%/gossip/settle/test_change_copy %D%/gossip/settle/test_freeze \
 	%D%/gossip/settle/test_leases %D%/gossip/settle/test_locks %D%/gossip/settle/test_proposer \
+	%D%/gossip/settle/test_first_voter \
 	%D%/gossip/settle/test_voter_upkeep \
 	%D%/gossip/test_data_mix %D%/gossip/test_data_model %D%/gossip/test_data_rules \
 	%D%/gossip/test_ephemeral %D%/gossip/test_feature_levels %D%/gossip/test_hostile \

@@ -111,6 +111,12 @@ outcome_check_timeout(struct outcome_check *check, const struct host *host,
 	uint64_t result_us = state->result_us[is_lock];
 	struct quorum_view view;
 
+	/* The status says that the host has no cluster or no voters. */
+	if (!readiness_is_initialized(&host->node->readiness) ||
+		host->node->quorum.voters.list.count == 0) {
+		outcome_check_result(check, host, is_lock);
+		return;
+	}
 	/* A host that has not tried for as long begins anew. */
 	if (*failing_us == 0 || began_us > state->timeout_us[is_lock] + FAILING_US)
 		*failing_us = began_us > result_us ? began_us : result_us;
