@@ -30,6 +30,7 @@ EXTRA_DIST += $(CHAOS_TESTS) \
 	tests/chaos/lossy-pair.schedule \
 	tests/chaos/missed-death.schedule \
 	tests/chaos/network.py \
+	tests/chaos/one-holder.schedule \
 	tests/chaos/register_client.py \
 	tests/chaos/returning-hosts.schedule \
 	tests/chaos/run \

@@ -7,7 +7,7 @@ Each slot of a semaphore must behave as a lock of its own.
 import re
 import signal
 
-from history import Violation, group_by
+from history import Event, Violation, group_by
 
 TOKEN_MAX = 2**63 - 1
 
@@ -48,32 +48,41 @@ def check_status(holds):
             yield Violation("crash", f"rumor lock ended with status {hold.status}", [hold])
 
 
-def check_handover(holds, crashes):
+def is_struck(hold, steps):
+    return any(hold.host in step.arguments[0] and step.begin <= hold.end and hold.begin <= step.end
+               for step in steps)
+
+
+def check_handover(holds, crashes, losses):
     """A holder sees the plain writes of those that released the lock cleanly before it.
 
-    A daemon that crashes under a holder may lose what it was given, and a release that
-    prints a warning has not completed.
+    A daemon that crashes under a holder may lose what it has fetched for it. Only the crashes
+    in `losses` can also lose the holder's own write. A release that prints a warning has not
+    completed.
     """
     writer = None
     for hold in holds:
-        if any(hold.host in crash.arguments[0] and crash.begin <= hold.end
-               and hold.begin <= crash.end for crash in crashes):
-            continue
         if writer and hold.saw is not None and writer.last < hold.first \
-                and hold.saw < writer.wrote:
+                and hold.saw < writer.wrote and not is_struck(hold, crashes):
             yield Violation("handover", "a holder missed its predecessor's write",
                             [writer, hold])
         if hold.wrote and hold.status == 0 and not hold.lost and not hold.stderr \
-                and (not writer or hold.wrote > writer.wrote):
+                and not is_struck(hold, losses) and (not writer or hold.wrote > writer.wrote):
             writer = hold
 
 
 def check_lock(holds, steps):
     ran = sorted((hold for hold in holds if hold.last is not None), key=lambda h: h.first)
     crashes = [step for step in steps if step.action in ("kill", "wipe")]
+    old_hosts = {host for step in steps if step.action == "configure"
+                 and step.arguments[1] == "old" for host in step.arguments[0]}
+    # 0.7 acknowledges a write before its flush.
+    losses = [Event(step, arguments=[[host for host in step.arguments[0]
+                                      if step.action == "wipe" or host in old_hosts]])
+              for step in crashes]
     violations = list(check_status(holds))
     for slot in group_by("slot", ran).values():
         violations += check_overlap(slot)
         violations += check_tokens(slot)
-        violations += check_handover(slot, crashes)
+        violations += check_handover(slot, crashes, losses)
     return violations

@@ -2,6 +2,7 @@
 """The daemons of a run, and the faults that strike them."""
 
 import base64
+import contextlib
 import os
 import re
 import shutil
@@ -14,7 +15,7 @@ from network import address
 
 FATAL_LOG_LINE = re.compile(r"Sanitizer|runtime error:|[Aa]ssertion")
 
-# A new or wiped host that reaches nobody must not start a second cluster.
+# Without this, a new or wiped host of 0.7 that reaches nobody starts a second cluster.
 NO_BOOTSTRAP = ["--set", "cluster.bootstrap=never"]
 
 
@@ -44,12 +45,18 @@ class Cluster:
         self.hosts = []
         self.daemons = {}
         self.kinds = {}  # for the next start
+        self.old_hosts = set()
+        self.paused_hosts = set()
         os.mkdir("/run/chaos")
         with open(os.open("/run/chaos/key", os.O_WRONLY | os.O_CREAT, 0o600), "wb") as key:
             key.write(base64.b64encode(os.urandom(32)) + b"\n")
         with open("/run/chaos/rumord.conf", "w") as conf:
             conf.write('security { key_file = "/run/chaos/key" }\n')
         self.command = [programs.rumord, "--config", "/run/chaos/rumord.conf"]
+
+    def is_old(self, host):
+        """Whether its next start is one of a release."""
+        return self.kinds.get(host) == "old" or self.programs.rumord == self.programs.old_rumord
 
     def launch(self, host, options):
         environment = dict(os.environ, LD_PRELOAD=f"{self.programs.skew} {self.programs.broken}",
@@ -61,6 +68,10 @@ class Cluster:
             command = [self.programs.old_rumord, *command[1:]]
         elif kind != "auto":
             command = [*command, "--set", f"node.voter={kind}"]
+        self.old_hosts.discard(host)
+        if self.is_old(host):
+            self.old_hosts.add(host)
+            options = options + NO_BOOTSTRAP
         with open(self.directory / f"{host}.log", "a") as log:
             print(f"--- started at {self.recorder.now():.3f}", file=log, flush=True)
             self.daemons[host] = subprocess.Popen(
@@ -113,11 +124,33 @@ class Cluster:
 
     # --- actions of a schedule ---
 
-    def create(self, hosts):
+    def install(self, hosts):
+        """Starts the first daemons, which wait for a cluster."""
         self.hosts.append(hosts[0])
         self.launch(hosts[0], [])
         self.await_responses(hosts[:1])
         self.join(hosts[1:])
+
+    def bootstrap(self):
+        result = call(self.hosts[0], "cluster.bootstrap")
+        if not result.bootstrapped:
+            self.recorder.problem("error", f"{self.hosts[0]} did not bootstrap: {result}")
+
+    @contextlib.contextmanager
+    def uninvited(self, name):
+        """Runs a daemon with a cluster key of its own and no seeds, on the router's loopback."""
+        with open(self.directory / f"{name}.log", "a") as log:
+            daemon = subprocess.Popen(
+                [self.programs.rumord, "--config", "/dev/null", "--name", name,
+                 "--bind", f"127.0.0.1:{7117 + int(name[1:])}", "--control", socket_path(name),
+                 "--state-dir", f"/run/chaos/{name}"],
+                stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+        with daemon:
+            try:
+                wait_until(lambda: not call(name, "server.info").error, f"{name} responds")
+                yield
+            finally:
+                daemon.terminate()
 
     def configure(self, hosts, kind):
         self.kinds.update(dict.fromkeys(hosts, kind))
@@ -133,7 +166,7 @@ class Cluster:
     def start(self, hosts):
         for host in hosts:
             seeds = [f"--join={address(seed)}:7117" for seed in self.hosts if seed != host]
-            self.launch(host, seeds + NO_BOOTSTRAP)
+            self.launch(host, seeds)
         self.await_responses(hosts)
 
     def stop(self, hosts):
@@ -143,14 +176,17 @@ class Cluster:
 
     def kill(self, hosts):
         self.send(hosts, signal.SIGKILL)
+        self.paused_hosts -= set(hosts)
         for host in hosts:
             self.reap(host, -signal.SIGKILL)
 
     def pause(self, hosts):
         self.send(hosts, signal.SIGSTOP)
+        self.paused_hosts |= set(hosts)
 
     def resume(self, hosts):
         self.send(hosts, signal.SIGCONT)
+        self.paused_hosts -= set(hosts)
 
     def reload(self, hosts):
         for host in hosts:
@@ -163,7 +199,12 @@ class Cluster:
         self.kill(hosts)
         for host in hosts:
             shutil.rmtree(self.directory / host)
-        self.start(hosts)
+        if hosts == self.hosts[:1]:
+            # As after its installation, it has no seeds.
+            self.launch(hosts[0], [])
+            self.await_responses(hosts)
+        else:
+            self.start(hosts)
 
     def clock(self, hosts, offset_seconds):
         for host in hosts:

@@ -4,6 +4,7 @@
 It runs as a program in new network, mount and PID namespaces, which end with it.
 """
 
+import itertools
 import json
 import random
 import subprocess
@@ -14,9 +15,9 @@ import traceback
 from pathlib import Path
 
 import schedule
-from canary_client import CanaryClient
+from canary_client import CANARY, CanaryClient
 from cluster import Cluster, wait_until
-from control import Hang
+from control import Hang, call
 from half_broken import HalfBrokenHost
 from history import Event, Recorder
 from lock_client import LockClient
@@ -33,6 +34,12 @@ SETTLE_SECONDS = 4
 
 SCHEDULED_LOCK_WAIT_SECONDS = 22
 
+# Longer than 0.7 looks for a cluster before it starts one.
+UNINVITED_WAIT_SECONDS = 7
+
+# An uninitialized host must not delay its crash for long.
+LAST_WRITE_TIMEOUT_MS = 500
+
 PACKET_SAMPLE_SECONDS = 0.5
 
 # The limit of each.
@@ -48,6 +55,8 @@ class Experiment:
         self.cluster = Cluster(programs, directory, self.recorder)
         self.stopping = threading.Event()
         self.threads = []
+        self.last_writes = []
+        self.uninvited_numbers = itertools.count(1)
         self.half_broken = HalfBrokenHost(self)
 
     # --- clients ---
@@ -105,11 +114,40 @@ class Experiment:
     # --- actions of a schedule ---
 
     def create(self, hosts):
-        self.cluster.create(hosts)
+        self.cluster.install(hosts)
+        self.cluster.bootstrap()
         self.recorder.record("setup", programs=self.programs)
         self.settle()
         self.spawn(self.count_packets)
         self.start_clients(hosts)
+
+    def bootstrap(self, hosts):
+        """The clients are there before the cluster, and faults may follow at once."""
+        self.cluster.install(hosts)
+        self.recorder.record("setup", programs=self.programs)
+        self.spawn(self.count_packets)
+        self.start_clients(hosts)
+        self.cluster.bootstrap()
+
+    def kill(self, hosts):
+        """A plain write directly precedes each crash. recover() looks for it on all hosts."""
+        for host in set(hosts) - self.cluster.paused_hosts - self.cluster.old_hosts:
+            self.last_writes.append(f"{CANARY}last-write/{len(self.last_writes)}")
+            self.register_client(host).perform("set", "kv.set", self.last_writes[-1], host,
+                                               timeout_ms=LAST_WRITE_TIMEOUT_MS)
+        self.cluster.kill(hosts)
+
+    def evict(self, hosts, key):
+        for host in hosts:
+            self.spawn(lambda h=host: call(h, "kv.delete", key=key))
+
+    def try_uninvited(self, name, key):
+        with self.cluster.uninvited(name):
+            if self.lock_client(name).hold(key, 1, UNINVITED_WAIT_SECONDS, 1).first:
+                self.recorder.problem("lock-overlap", f"the uninvited host {name} granted {key}")
+
+    def uninvited(self, key):
+        self.spawn(self.try_uninvited, f"u{next(self.uninvited_numbers)}", key)
 
     def join(self, hosts):
         self.cluster.join(hosts)
@@ -145,10 +183,11 @@ class Experiment:
     def execute(self, step):
         network, cluster = self.network, self.cluster
         actions = {
-            "cluster": self.create, "join": self.join, "hold": self.hold,
+            "cluster": self.create, "bootstrap": self.bootstrap, "join": self.join,
+            "hold": self.hold, "evict": self.evict, "uninvited": self.uninvited,
             "settle": self.settle, "sleep": time.sleep,
             "configure": cluster.configure, "forget": self.forget,
-            "start": cluster.start, "stop": cluster.stop, "kill": cluster.kill,
+            "start": cluster.start, "stop": cluster.stop, "kill": self.kill,
             "pause": cluster.pause, "resume": cluster.resume, "reload": cluster.reload,
             "wipe": cluster.wipe, "clock": cluster.clock,
             "partition": network.partition, "one-way": network.one_way, "loss": network.loss,
@@ -187,7 +226,7 @@ class Experiment:
             for lock in LOCKS.items():
                 self.spawn(self.await_lock, host, *lock)
         self.join_threads()
-        self.read_everywhere([REGISTER, COUNTER])
+        self.read_everywhere([REGISTER, COUNTER, *self.last_writes])
         for host in self.cluster.hosts:
             self.await_write(host, REGISTER)
         self.recorder.record("recovered")

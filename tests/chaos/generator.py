@@ -36,7 +36,7 @@ class Generator:
 
     def add(self, action, *arguments):
         """Adds a step, with what an operator or a clean-up job might do around it."""
-        if action in ("cluster", "join", "start"):
+        if action in ("cluster", "bootstrap", "join", "start"):
             for host in arguments[0]:
                 self.configure(host)
         self.schedule.add(action, *arguments)
@@ -54,7 +54,13 @@ class Generator:
     def generate(self):
         is_pair = Generator.degraded_host in self.episodes and self.chance(PAIR_SHARE)
         host_count = self.random.choice([3, 3, 4, 5, 5, 7])
-        self.add("cluster", self.new_hosts(2 if is_pair else host_count))
+        hosts = self.new_hosts(2 if is_pair else host_count)
+        if "old" in self.kinds:
+            self.add("cluster", hosts)
+        else:
+            self.add("bootstrap", hosts)
+            self.first_moment()
+            self.schedule.restore()
         self.sleep(1, 2)
         if is_pair and self.episodes != [Generator.degraded_host]:
             # The other episodes need three hosts.
@@ -155,6 +161,30 @@ class Generator:
             self.add(action, hosts)
 
     # --- episodes ---
+
+    def first_moment(self):
+        """Hosts crash or are cut off while the voter list grows from the first one."""
+        first, *others = self.schedule.hosts()
+        self.lock = "first"
+        self.add("hold", [first], self.lock, 4.0)
+        self.sleep(0, 0.3)
+        victims = [first] if self.chance(0.6) else self.some(others)
+        if self.chance(0.5):
+            self.add("kill", victims)
+        self.add("partition", [first], others)
+        self.contend(others, self.fault_seconds(0))
+
+    def evicted_holder(self):
+        """The key of a held lock is deleted, perhaps where the holder cannot hear of it."""
+        host, *others = self.up()
+        self.hold(host, 6)
+        if self.chance(0.5):
+            self.add("partition", [host], others)
+        if "old" not in self.kinds:
+            self.add("evict", self.some(others), self.lock)
+            self.add("evict", others[:1], "mutex")
+        self.add("uninvited", self.lock)
+        self.contend(others, self.fault_seconds())
 
     def partition(self):
         small, large = self.split()
@@ -278,11 +308,18 @@ class Generator:
             self.sleep(0.2, 1.5)
 
     def wiped_disk(self):
+        """The host may be the first one, which has no seeds, and may reach nobody."""
+        wiped = self.schedule.hosts()[:1] if self.chance(0.4) else self.up()[:1]
+        others = [host for host in self.up() if host not in wiped]
+        seconds = self.fault_seconds()
         self.add("settle")
-        self.add("wipe", self.up()[:1])
-        if self.chance(0.6):
+        self.add("hold", others[:1], self.lock, round(seconds + 2, 1))
+        if is_alone := self.chance(0.5):
+            self.add("partition", wiped, others)
+        self.add("wipe", wiped)
+        if not is_alone and self.chance(0.6):
             self.cut()
-        self.sleep(*SHORT_SECONDS)
+        self.contend(wiped, seconds)
 
     def half_broken_host(self):
         """One host works only in part, while up to two voters stop or crash."""
@@ -329,6 +366,7 @@ EPISODES = [
     Generator.witness_changes_sides, Generator.stranded_write, Generator.paused_holder,
     Generator.restarts, Generator.wiped_disk, Generator.mixture,
     Generator.hosts_return, Generator.hosts_return, Generator.missed_death,
+    Generator.evicted_holder,
 ]
 
 # A run that is shorter than this has no room for these.

@@ -41,6 +41,7 @@ def feed(command, lines):
 class Network:
     def __init__(self, hosts):
         Path("/proc/sys/net/ipv4/ip_forward").write_text("1")
+        feed(["ip", "-batch", "-"], ["link set lo up"])
         for host in hosts:
             router = f"10.117.{host[1:]}.1"
             feed(["ip", "-batch", "-"], [

@@ -14,6 +14,7 @@ OUTCOMES = {
     "conflict": "conflict",
     "not_found": "absent",
     "unsettled": "failed",
+    "not_ready": "failed",
     "down": "failed",
     "unknown": "unknown",
     "timeout": "unknown",

@@ -9,6 +9,7 @@ Step = namedtuple("Step", "action arguments")
 # The state that each action needs its hosts to be in, and the state that it leaves them in.
 TRANSITIONS = {
     "cluster": ({"new"}, "up"),
+    "bootstrap": ({"new"}, "up"),
     "join": ({"new"}, "up"),
     "start": ({"down"}, "up"),
     "stop": ({"up"}, "down"),
@@ -42,6 +43,9 @@ LEVELS = {
     "stalls": Levels(100, 60000, 4000),
     "slow-disk": Levels(5, 10000, None),
 }
+
+# The only actions between `settle` and `wipe`, so that a majority of the voters keeps its disks.
+BEFORE_WIPE = {"hold", "partition"}
 
 # The only actions between `impair` and `repair`, so that no other fault is active.
 WHILE_IMPAIRED = {"stop-rank", "kill-rank", "sleep", "repair"}
@@ -105,6 +109,8 @@ ARGUMENT_TYPES = {
     "heal": [],
     "clock": [host_list, int],
     "hold": [host_list, str, seconds],
+    "evict": [host_list, str],
+    "uninvited": [str],
     "configure": [host_list, one_of(HOST_KINDS)],
     "forget": [host_list],
     "impair": [rank, one_of(sorted({*IMPAIRMENTS, *LEVELS})), int],
@@ -115,6 +121,7 @@ ARGUMENT_TYPES = {
     "sleep": [seconds],
 }
 LAST_ARGUMENT_OPTIONAL = {"impair"}
+FIRST_ACTIONS = {"cluster", "bootstrap"}
 NETWORK_FAULTS = {"partition", "one-way", "loss", "drop-large"}
 
 
@@ -138,6 +145,16 @@ class Schedule:
     def duration(self):
         return sum(step.arguments[0] for step in self.steps if step.action == "sleep")
 
+    def is_settled(self):
+        return [step.action for step in self.steps if step.action not in BEFORE_WIPE][-1] == "settle"
+
+    def has_old_hosts(self):
+        return any(step.action == "configure" and step.arguments[1] == "old" for step in self.steps)
+
+    def needs_new_hosts(self):
+        """A lock of 0.7 can have two holders after these steps."""
+        return any(step.action in ("bootstrap", "evict") for step in self.steps)
+
     def track_ranks(self, action, arguments):
         if self.struck_ranks and action not in WHILE_IMPAIRED:
             raise ValueError(f"cannot {action} between impair and repair")
@@ -154,13 +171,13 @@ class Schedule:
 
     def add(self, action, *arguments):
         """Raises ValueError if the step is impossible or unsafe."""
-        if action != "configure" and (action == "cluster") != (not self.states):
-            raise ValueError("cluster must be the first step, and only the first")
+        if action != "configure" and (action in FIRST_ACTIONS) != (not self.states):
+            raise ValueError("cluster or bootstrap must be the first step, and only the first")
         if action == "settle" and (self.has_network_fault or self.hosts("down", "paused")):
             raise ValueError("settle needs a healed network and all hosts up")
-        if action == "wipe" and (self.steps[-1].action != "settle" or len(arguments[0]) > 1
+        if action == "wipe" and (not self.is_settled() or len(arguments[0]) > 1
                                  or len(self.states) < 3):
-            raise ValueError("wipe takes one of three or more hosts, directly after settle")
+            raise ValueError("wipe takes one of three or more hosts, after settle")
         if action == "impair":
             level_of(*arguments[1:])
         self.track_ranks(action, arguments)
@@ -174,6 +191,9 @@ class Schedule:
         if action in NETWORK_FAULTS or action == "heal":
             self.has_network_fault = action != "heal"
         self.steps.append(Step(action, arguments))
+        if action in ("configure", "bootstrap", "evict") and self.has_old_hosts() \
+                and self.needs_new_hosts():
+            raise ValueError("bootstrap and evict exclude hosts of the last release")
 
     def restore(self):
         """Adds the steps that end all faults, except for wrong clocks."""

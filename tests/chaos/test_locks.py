@@ -63,8 +63,13 @@ class Handover(unittest.TestCase):
 
     def test_only_a_crash_under_a_holder_excuses_it(self):
         for action, host, time, wanted in [
-                ("kill", "n1", 2, set()), ("kill", "n2", 5, set()),
+                ("wipe", "n1", 2, set()), ("kill", "n2", 5, set()), ("kill", "n1", 2, {"handover"}),
                 ("kill", "n1", 3, {"handover"}), ("kill", "n3", 2, {"handover"}),
                 ("stop", "n1", 2, {"handover"})]:
             step = Event(action=action, arguments=[[host]], begin=time, end=time)
             self.assertEqual(wanted, kinds(hold(1, 2, wrote="2"), self.stale, steps=[step]))
+
+    def test_the_last_release_can_lose_a_write_in_a_crash(self):
+        steps = [Event(action="configure", arguments=[["n1"], "old"]),
+                 Event(action="kill", arguments=[["n1"]], begin=2, end=2)]
+        self.assertFalse(kinds(hold(1, 2, wrote="2"), self.stale, steps=steps))

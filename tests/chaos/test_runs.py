@@ -78,11 +78,11 @@ class Schedules(unittest.TestCase):
 
     def test_a_long_schedule_has_every_action(self):
         self.assertEqual(set(schedule.ARGUMENT_TYPES),
-                         {step.action for step in generate(1, 600).steps})
+                         {step.action for seed in (1, 2) for step in generate(seed, 600).steps})
 
     def test_one_host_several_and_half_are_cut_off_briefly_and_for_long(self):
         found = set()
-        for seed in range(0, 40, 2):
+        for seed in range(0, 80, 2):
             steps = generate(seed, 300).steps
             for cut, sleep, heal in zip(steps, steps[1:], steps[2:]):
                 if (cut.action, sleep.action, heal.action) == ("partition", "sleep", "heal"):
@@ -110,7 +110,8 @@ class Schedules(unittest.TestCase):
     def test_clusters_of_two_hosts_upward_are_degraded(self):
         for episode in None, "degraded-host":
             sizes = {len(step.arguments[0]) for seed in range(40)
-                     for step in generate(seed, 120, episode).steps if step.action == "cluster"}
+                     for step in generate(seed, 120, episode).steps
+                     if step.action in schedule.FIRST_ACTIONS}
             self.assertEqual({2, 3, 4, 5, 7}, sizes)
 
     def test_only_odd_seeds_have_an_old_release(self):
@@ -124,6 +125,8 @@ class Schedules(unittest.TestCase):
     def test_impossible_and_unsafe_steps_are_rejected(self):
         for text, message in [
                 ("wipe n1", "line 2: wipe takes"), ("settle\nwipe n1,n2", "line 3: wipe takes"),
+                ("settle\nkill n2\nwipe n1", "line 4: wipe takes"),
+                ("configure n1 old\nevict n2 mutex", "exclude hosts of the last release"),
                 ("kill n1\nsettle", "settle needs"), ("loss n1 5\nsettle", "settle needs"),
                 ("start n1", "n1, which is up"), ("kill n4", "n4, which is new"),
                 ("cluster n4", "first step"), ("kill a", "not a list of hosts"),

@@ -10,7 +10,7 @@ from schedule import TRANSITIONS
 
 Span = namedtuple("Span", "begin end")
 
-STARTS = {"cluster", "join", "start", "wipe"}
+STARTS = {"cluster", "bootstrap", "join", "start", "wipe"}
 
 
 def intersect(first, second):

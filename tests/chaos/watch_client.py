@@ -12,7 +12,7 @@ EPHEMERAL_PREFIX = "presence/"
 RETRY_SECONDS = 0.05
 
 # A wiped host has a duplicate name until its former identity is dead.
-TRANSIENT_ERRORS = {"timeout", "busy", "left", "duplicate"}
+TRANSIENT_ERRORS = {"timeout", "not_ready", "busy", "left", "duplicate"}
 
 
 class WatchClient:
