@@ -332,6 +332,16 @@ release_lock(struct conversation *conversation, const struct side *side)
 		node_release(side->node, key, lock.version, conversation->now);
 }
 
+/* As an operator does once neither node has a cluster. */
+static void
+bootstrap_if_needed(struct conversation *conversation, struct side *side)
+{
+	for (int i = 0; i < 2; i++)
+		if (readiness_is_initialized(&conversation->sides[i].node->readiness))
+			return;
+	MUST(node_bootstrap(side->node, conversation->now) == ERR_OK);
+}
+
 /* The node ends without a word, and starts again with nothing but its quorum rows. */
 static void
 restart(struct conversation *conversation, struct side *side)
@@ -351,6 +361,7 @@ restart(struct conversation *conversation, struct side *side)
 		MUST(disk_restore(&side->disk, side->node, conversation->now) ==
 			ERR_OK);
 	node_free(former);
+	bootstrap_if_needed(conversation, side);
 }
 
 /* Another process says that it is one of the nodes, or a third one. */
@@ -452,6 +463,7 @@ begin(struct conversation *conversation, struct bytes input)
 		unsigned choice = choose(conversation, 16);
 
 		settings.strategy = (enum strategy)(choice % 4);
+		settings.init = INIT_NONE;
 		settings.keeps = choice < 12;
 		settings.value_size_max = VALUE_SIZE_MAX;
 		settings.state_size_max = 1024 * 1024;
@@ -464,6 +476,7 @@ begin(struct conversation *conversation, struct bytes input)
 		side->address = settings.address;
 		write_keys(conversation, side);
 	}
+	bootstrap_if_needed(conversation, &conversation->sides[0]);
 }
 
 static bool
@@ -490,8 +503,8 @@ wait_for_voters(struct conversation *conversation)
 		return;
 	alterer->choices = reader_of(bytes_of(NULL, 0));
 	alterer->unaltered_count = UINT64_MAX;
-	while (sides[0].node->quorum.voters.list.count == 0 ||
-		sides[1].node->quorum.voters.list.count == 0) {
+	while (sides[0].node->quorum.voters.list.count < 2 ||
+		sides[1].node->quorum.voters.list.count < 2) {
 		MUST(conversation->now.mono_us < end_us);
 		pass_us(conversation,
 			is_talking(conversation) ? 5 * MS_US : 100 * MS_US);
