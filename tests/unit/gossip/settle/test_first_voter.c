@@ -35,15 +35,15 @@ END_TEST
 START_TEST(a_bootstrap_is_refused_beside_a_member_with_data)
 {
 	struct settings settings = sample_settings(1);
-	const struct message state = {.type = MESSAGE_STATE,
-		.state = {.is_uninitialized = _i == 0, .synced = _i == 2}};
+	const struct message ping = {.type = MESSAGE_PING,
+		.ping = {.state = {.is_uninitialized = _i == 0, .synced = _i == 2}}};
 	struct node *node;
 
 	settings.init = INIT_NONE;
 	node = node_new(&settings, at_ms(0));
 	node_restored(node, at_ms(0));
 	sample_join(node, 2, at_ms(0));
-	sample_tell(node, 2, &state, at_ms(1));
+	sample_tell(node, 2, &ping, at_ms(1));
 	ck_assert_int_eq(
 		node_bootstrap(node, at_ms(2)), _i == 0 ? ERR_OK : ERR_CONFLICT);
 	node_free(node);
