@@ -14,12 +14,16 @@ from processes import Failure, poll
 Size = namedtuple("Size", "keys tombstones departed idle_clients busy_keys")
 FULL_SIZE = Size(keys=100_000, tombstones=500_000, departed=1000, idle_clients=200, busy_keys=2000)
 
-NO_BOOTSTRAP = ["--set", "cluster.bootstrap=never"]
 VALUE = "v" * 100
 FIRST_DEPARTED_NUMBER = 10_000
 CONCURRENT_VISITORS = 12
 BATCH_SIZE = 10_000
 STATUS_KEY_TTL_MS = 4 * 86_400_000
+
+# What a host needs until its cluster is bootstrapped. 0.7 would do that by itself.
+Waiting = namedtuple("Waiting", "options params forget_options")
+WAITING = Waiting([], {"wait": "local"}, ["--force"])
+WAITING_0_7 = Waiting(["--set", "cluster.bootstrap=never"], {}, [])
 
 
 def scaled(factor):
@@ -41,22 +45,24 @@ def add_data(host, size):
         connection.repeat(size.busy_keys, "kv.set", key="busy/#", value=VALUE)
 
 
-def visit(visitor, seed):
+def visit(visitor, seed, waiting):
     """The daemon leaves before its registrar, so the instance stays known as unreachable."""
     visitor.start("--join", f"{seed.ip}:7117", "--set", f"security.key_file={seed.state}/key",
-                  *NO_BOOTSTRAP, "--set", "node.voter=never", has_disk=False)
+                  *waiting.options, "--set", "node.voter=never", has_disk=False)
     instance = json.dumps({"address": visitor.ip, "port": 80})
     key = f"service/web/{visitor.name}"
     with visitor.connect() as connection:
         connection.call("cluster.wait", members=2)
         set_facts(visitor)
         connection.call("kv.set", key=f"{key}/80", value=instance, ephemeral=True)
-        connection.call("kv.set", key=f"{key}:80", value=instance, ttl_ms=STATUS_KEY_TTL_MS)
-        seed.call("cluster.wait", key=f"{key}:80")
+        connection.call("kv.set", key=f"{key}:80", value=instance, ttl_ms=STATUS_KEY_TTL_MS,
+                        **waiting.params)
+        poll(lambda: seed.call("kv.list", prefix=f"{key}:80", **waiting.params)["items"],
+             f"{seed.name} has the instance of {visitor.name}")
         visitor.stop()
 
 
-def forget_dead(hosts):
+def forget_dead(hosts, waiting):
     """A visitor dies instead of leaving if its last message reaches none of these hosts."""
     def is_quiet(host):
         members = host.status().members
@@ -66,18 +72,18 @@ def forget_dead(hosts):
     for host in hosts:
         for member in host.call("member.list", state="dead")["items"]:
             print(f"{host.name} saw {member['name']} die instead of leave, and forgets it")
-            host.rumor("forget", member["id"], statuses=(0, 1))
+            host.rumor("forget", *waiting.forget_options, member["id"], statuses=(0, 1))
 
 
-def add_departed(hosts, count, programs):
+def add_departed(hosts, count, programs, waiting):
     directory = hosts[0].directory.parent / "gone"
     numbers = itertools.count(FIRST_DEPARTED_NUMBER)
     while (lacking := count - min(host.status().members["left"] for host in hosts)) > 0:
         visitors = [Host(next(numbers), directory, programs, programs.first_rumord)
                     for _ in range(lacking)]
         with ThreadPoolExecutor(CONCURRENT_VISITORS) as pool:
-            list(pool.map(visit, visitors, itertools.cycle(hosts)))
-        forget_dead(hosts)
+            list(pool.map(visit, visitors, itertools.cycle(hosts), itertools.repeat(waiting)))
+        forget_dead(hosts, waiting)
         shutil.rmtree(directory)
 
 
@@ -88,8 +94,9 @@ def found_cluster(hosts, size, programs):
     Only a host's first sync copies the tombstones, so the cluster is bootstrapped last.
     """
     first, *others = hosts
-    join = ["--join", f"{first.ip}:7117", *NO_BOOTSTRAP]
-    first.start(*NO_BOOTSTRAP)
+    waiting = WAITING if programs.first_rumord == programs.rumord else WAITING_0_7
+    join = ["--join", f"{first.ip}:7117", *waiting.options]
+    first.start(*waiting.options)
     for host in others:
         host.state.mkdir(mode=0o700)
         shutil.copy(first.state / "key", host.state)
@@ -97,7 +104,7 @@ def found_cluster(hosts, size, programs):
     for host in hosts:
         host.rumor("wait", "--members", len(hosts))
         set_facts(host)
-    add_departed(hosts, size.departed, programs)
+    add_departed(hosts, size.departed, programs, waiting)
     for host in others:
         host.stop()
     first.rumor("bootstrap")
