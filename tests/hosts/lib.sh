@@ -195,7 +195,8 @@ boot()
 	local name names=$1 seeds=() first=${1%% *}
 	shift
 	for name in $names; do
-		[ ! -e "$work/$name.log" ] || first=
+		! has_state "$name" || first=
+		[[ ${#pid[@]} -eq 0 || ! -f $work/$name.log ]] || first=
 		[ ${#seeds[@]} -eq 6 ] || seeds+=(--join "$(address "$name")")
 	done
 	for name in $names; do

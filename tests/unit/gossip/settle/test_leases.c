@@ -187,6 +187,9 @@ START_TEST(the_record_of_a_missed_resume_does_not_end_the_lease)
 	grant(4, 10);
 	ck_assert_int_eq(lone_propose(4, renewal), PROMISE_GIVEN);
 	lone_store(20, "resumed");
+	/* A renewal ends earlier leases even if it is refused. */
+	lone_store(25, "evicted");
+	ck_assert_int_eq(lone_propose(4, renewal), PROMISE_NEWER);
 	ck_assert_int_eq(lone_ask(5, SETTLE_ASK, 30), PROMISE_LOCKED);
 }
 END_TEST
