@@ -96,7 +96,8 @@ static enum err
 listen_at(struct control *control, bool read_only, const char *path)
 {
 	struct listener *listener = &control->listeners[read_only];
-	/* The rules decide, not the mode of the file. Only a private daemon has none. */
+	/* The rules decide, not the mode of the file. Only a private daemon has none.
+	 */
 	bool is_for_all = read_only || control->settings.rules.count > 0;
 	mode_t mode = is_for_all ? 0666 : 0660;
 	int kept = control->host.listening[read_only];

@@ -26,6 +26,9 @@
 #include "gossip/sync/tunnel.h"
 #include "wire/member_info.h"
 #include "wire/record.h"
+#include "gossip/settle/leases.h"
+#include "gossip/settle/quorum.h"
+#include "gossip/sync/join.h"
 
 /* --- members --- */
 

@@ -21,7 +21,7 @@
 #include "os/log.h"
 #include "os/text_file.h"
 #include "os/thread.h"
-#include "storage/folder.h"
+#include "base/err.h"
 
 #define CHECK_INTERVAL_US (2 * SECOND_US)
 
@@ -62,15 +62,15 @@ check_all(void *context)
 static char *
 text_of(const struct keys *keys, enum rejoin_kind kind)
 {
-	const char *conf_text = keys->rejoin.conf_text;
+	const char *saved_conf = keys->rejoin.saved_conf;
 	char *text;
 
 	if (kind == REJOIN_KEYS)
 		return key_file_text(keys->keyring, keys->comments);
-	text = sodium_malloc(strlen(conf_text) + 1);
+	text = sodium_malloc(strlen(saved_conf) + 1);
 	if (text == NULL)
 		abort();
-	return memcpy(text, conf_text, strlen(conf_text) + 1);
+	return memcpy(text, saved_conf, strlen(saved_conf) + 1);
 }
 
 /* A file is written only by the check after the one that has missed it. That leaves
@@ -154,7 +154,7 @@ rejoin_files_start(struct keys *keys)
 		return;
 	path = mem_format("%s/" CONF_ACCEPTED_FILE, keys->folder);
 	if (text_read_file(&text, path, CONF_SIZE_MAX) == ERR_OK) {
-		rejoin->conf_text = mem_copy_string(text.data);
+		rejoin->saved_conf = mem_copy_string(text.data);
 		rejoin->files[REJOIN_CONF].file =
 			(struct file){.path = mem_copy_string(path), .is_new = true};
 	}
@@ -168,7 +168,7 @@ rejoin_files_fini(struct rejoin_files *rejoin)
 	assert(!rejoin->has_thread);
 	for (size_t i = 0; i < REJOIN_KIND_COUNT; i++)
 		file_fini(&rejoin->files[i].file);
-	free(rejoin->conf_text);
+	free(rejoin->saved_conf);
 	free(rejoin->problem);
 }
 

@@ -37,8 +37,8 @@ struct rejoin_files {
 	pthread_t thread;
 	bool has_thread;
 	uint64_t check_at_us;
-	char *conf_text; /* as it was at the start */
-	char *problem;   /* a sentence about a file that cannot be restored, or NULL */
+	char *saved_conf; /* as it was at the start */
+	char *problem;    /* a sentence about a file that cannot be restored, or NULL */
 };
 
 void rejoin_files_start(struct keys *keys);

@@ -12,6 +12,9 @@
 #include "gossip/state/readiness.h"
 #include "gossip/state/store.h"
 #include "wire/message.h"
+#include "gossip/types.h"
+#include "gossip/settings.h"
+#include "wire/record.h"
 
 /* By then, a true death has been broadcast, and a false one refuted. */
 #define PAUSE_FIRST_US (5 * SECOND_US)

@@ -15,6 +15,7 @@
 #include "gossip/state/hlc.h"
 #include "gossip/state/readiness.h"
 #include "wire/limits.h"
+#include "wire/member_info.h"
 
 void
 quorum_init(struct quorum *quorum, const struct quorum_host *host)

@@ -115,7 +115,7 @@ static void
 tombstone_row(struct disk_rows *disk_rows, const struct tomb *tomb, struct row *ret_row)
 {
 	struct writer value = value_room(disk_rows, TOMBSTONE_VALUE_SIZE);
-	uint64_t until_ms = tomb_until_ms(tomb);
+	uint64_t until_ms = tomb_end_ms(tomb);
 	uint64_t end = WIRE_LIFE_MAX_MS;
 
 	if (until_ms != TOMBSTONE_PERMANENT)

@@ -408,7 +408,7 @@ delete_of(const struct store *store, enum record_kind kind, struct bytes key,
 		.deleted = true,
 		.stamp = tomb->stamp,
 		.key = key,
-		.tomb_ms = tombstone_left_ms(tomb_until_ms(tomb), store->now_ms),
+		.tomb_ms = tombstone_left_ms(tomb_end_ms(tomb), store->now_ms),
 	};
 }
 
@@ -702,7 +702,7 @@ tomb_until(const struct store *store, const struct record_view *view,
 	uint64_t until_ms = tombstone_end_ms(view->tomb_ms, store->now_ms);
 
 	if (place->is_buried)
-		until_ms = max(until_ms, tomb_until_ms(&place->tomb));
+		until_ms = max(until_ms, tomb_end_ms(&place->tomb));
 	if (current != NULL)
 		until_ms = max(until_ms, copy_until(store, current));
 	if (current != NULL && current->terms != NULL)

@@ -66,7 +66,7 @@ is_permanent(const struct tomb *tomb)
 }
 
 uint64_t
-tomb_until_ms(const struct tomb *tomb)
+tomb_end_ms(const struct tomb *tomb)
 {
 	return is_permanent(tomb) ? TOMBSTONE_PERMANENT : tomb->until_s * SECOND_MS;
 }
@@ -257,7 +257,7 @@ evict(struct tombstones *tombstones, struct tomb_part *part, const struct digest
 			memcmp(&tomb->key, key, sizeof(*key)) != 0)
 			first = tomb;
 	}
-	tombstones->left_out += tomb_until_ms(first) > tombstones->now_ms;
+	tombstones->left_out += tomb_end_ms(first) > tombstones->now_ms;
 	take_out(tombstones, part, (size_t)(first - part->places));
 }
 
@@ -371,8 +371,7 @@ tombstones_sweep(struct tombstones *tombstones, uint64_t now_ms)
 	tombstones->now_ms = now_ms;
 	tombstones->sweep_next = (tombstones->sweep_next + 1) % TOMBSTONE_PART_COUNT;
 	while (part->count != 0 && i < part->size)
-		if (is_free(&part->places[i]) ||
-			tomb_until_ms(&part->places[i]) > now_ms)
+		if (is_free(&part->places[i]) || tomb_end_ms(&part->places[i]) > now_ms)
 			i++;
 		else
 			take_out(tombstones, part, i);

@@ -35,7 +35,7 @@
 struct tomb {
 	struct digest key;
 	uint64_t stamp;   /* 0 for a free place */
-	uint32_t until_s; /* monotonic, in seconds; see tomb_until_ms() */
+	uint32_t until_s; /* monotonic, in seconds; see tomb_end_ms() */
 } __attribute__((packed, aligned(4)));
 
 struct tomb_part {
@@ -63,7 +63,7 @@ struct tombstones {
 };
 
 /* Returns when the entry expires, in monotonic ms, or TOMBSTONE_PERMANENT. */
-uint64_t tomb_until_ms(const struct tomb *tomb);
+uint64_t tomb_end_ms(const struct tomb *tomb);
 
 /* Convert between such an end and the lifetime that is left at `now_ms`, as messages
  * have it. That of a permanent tombstone is WIRE_LIFE_MAX_MS, which 0.7 shortens to its

@@ -16,6 +16,7 @@
 #include "gossip/sync/tunnel.h"
 #include "gossip/types.h"
 #include "wire/message.h"
+#include "base/address.h"
 
 /* How long a connection may take before the peer is called, and how long the peer then
  * has to connect. It has less time if the connection was refused. Round trips are added

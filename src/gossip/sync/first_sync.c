@@ -18,7 +18,6 @@
 #include "gossip/sync/stream_sync.h"
 #include "gossip/sync/sync_member.h"
 #include "wire/member_info.h"
-#include "wire/message.h"
 
 /* How often to look for a synced member, and how long after the start this node can
  * become synced without one. */

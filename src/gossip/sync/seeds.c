@@ -21,7 +21,6 @@
 #include "gossip/sync/busy_seed.h"
 #include "gossip/sync/stream_sync.h"
 #include "gossip/types.h"
-#include "wire/message.h"
 
 /* A seed that is contacted becomes a member within so many round trips. */
 #define CONTACT_RTT_COUNT 5

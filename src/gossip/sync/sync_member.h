@@ -3,7 +3,6 @@
 
 #include "gossip/broadcast/broadcast_member.h"
 #include "gossip/membership/members.h"
-#include "wire/message.h"
 
 /* Whether the bandwidth limits transfers; see fetches.h. */
 enum link_speed {

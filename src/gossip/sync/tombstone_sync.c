@@ -5,7 +5,6 @@
 #include <stddef.h>
 #include <string.h>
 
-#include "base/now.h"
 #include "base/pack.h"
 #include "format/kept.h"
 #include "gossip/broadcast/merge.h"
@@ -54,7 +53,7 @@ send_batch(struct peer *peer, const struct tomb *tombs, size_t count)
 		struct tombstone told = {.stamp = tombs[i].stamp};
 
 		memcpy(told.key, tombs[i].key.bytes, sizeof(told.key));
-		told.left_ms = tombstone_left_ms(tomb_until_ms(&tombs[i]), now_ms);
+		told.left_ms = tombstone_left_ms(tomb_end_ms(&tombs[i]), now_ms);
 		tombstone_write(&writer, &told);
 	}
 	assert(!writer.failed);
@@ -113,7 +112,7 @@ has_tombstone(const struct store *store, const struct digest *key,
 
 	return tombstones_find(&store->tombstones, key, &held) &&
 	       held.stamp >= told->stamp &&
-	       tomb_until_ms(&held) >= tombstone_end_ms(left_ms, store->now_ms);
+	       tomb_end_ms(&held) >= tombstone_end_ms(left_ms, store->now_ms);
 }
 
 void

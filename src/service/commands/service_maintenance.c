@@ -12,7 +12,6 @@
 #include "cli/run/loop.h"
 #include "client/rumor.h"
 #include "format/field.h"
-#include "format/member_states.h"
 #include "os/option.h"
 #include "service/commands/service.h"
 #include "service/format/instance.h"

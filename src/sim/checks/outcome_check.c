@@ -12,6 +12,7 @@
 #include "gossip/types.h"
 #include "sim/checks/rules.h"
 #include "sim/setup/cluster.h"
+#include "gossip/state/readiness.h"
 
 #define FAILING_US (10 * SECOND_US)
 #define DEAF_US (20 * SECOND_US)

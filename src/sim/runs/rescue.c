@@ -7,7 +7,6 @@
 #include "base/address.h"
 #include "base/bytes.h"
 #include "base/mem.h"
-#include "gossip/node_parts.h"
 #include "gossip/request.h"
 #include "gossip/types.h"
 #include "sim/setup/cluster.h"

@@ -262,7 +262,7 @@ START_TEST(a_tombstone_of_an_earlier_release_is_permanent)
 	rows_put(&disk, &row);
 	ck_assert_int_eq(restore(&row), ERR_OK);
 	ck_assert(tombstones_find(&store.tombstones, &digest, &tomb));
-	ck_assert_uint_eq(tomb_until_ms(&tomb), TOMBSTONE_PERMANENT);
+	ck_assert_uint_eq(tomb_end_ms(&tomb), TOMBSTONE_PERMANENT);
 	ck_assert_int_eq(put(9, "k", "old"), STORE_OBSOLETE);
 }
 END_TEST

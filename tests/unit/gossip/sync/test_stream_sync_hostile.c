@@ -377,7 +377,7 @@ START_TEST(a_permanent_tombstone_arrives_as_such)
 	});
 	ck_assert_int_eq(hear(), ERR_OK);
 	ck_assert(tombstones_find(&one.node->store.tombstones, &key, &tomb));
-	ck_assert_uint_eq(tomb_until_ms(&tomb), TOMBSTONE_PERMANENT);
+	ck_assert_uint_eq(tomb_end_ms(&tomb), TOMBSTONE_PERMANENT);
 }
 END_TEST
 
