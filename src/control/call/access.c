@@ -353,6 +353,22 @@ access_required(const struct control_settings *settings, const struct method *me
 	return method->access;
 }
 
+static bool
+is_admin(const struct caller *caller)
+{
+	return caller->may_all || has_grant(caller, ACCESS_ADMIN);
+}
+
+bool
+access_may_read_all(const struct call *call)
+{
+	struct call trial = *call; /* takes the text of a denial */
+
+	return is_admin(call->caller) ||
+	       check_keys(&trial, ACCESS_READ, (struct bytes){0}, EXTENT_PREFIX) ==
+		       ERR_OK;
+}
+
 enum err
 access_check(struct call *call)
 {
@@ -364,7 +380,7 @@ access_check(struct call *call)
 			"%s is not allowed on the read-only socket",
 			call->method->name);
 	}
-	if (call->caller->may_all || has_grant(call->caller, ACCESS_ADMIN))
+	if (is_admin(call->caller))
 		return ERR_OK;
 	if (names_keys(&call->args) && access < ACCESS_ADMIN)
 		return check_named(call, access > ACCESS_READ ? access : ACCESS_READ);

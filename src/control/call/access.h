@@ -28,6 +28,8 @@ enum access access_required(
  * that says which group or rule is missing. */
 enum err access_check(struct call *call);
 
+bool access_may_read_all(const struct call *call);
+
 /* Writes what the caller may do as the members "access" and "denied". */
 void access_write(const struct call *call, struct reply *reply);
 

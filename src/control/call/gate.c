@@ -13,18 +13,11 @@
 #include "control/rpc/params.h"
 #include "gossip/request.h"
 
-struct passage {
-	enum gate gate;
-	call_step step;
-};
-
 bool
 gate_is_open(const struct call *call, enum gate gate)
 {
-	if (gate == GATE_NONE || call->args.wait == WAIT_LOCAL)
-		return true;
-	return gate == GATE_SYNCED ? control_is_synced(call->control)
-				   : control_is_initialized(call->control);
+	return gate == GATE_NONE || call->args.wait == WAIT_LOCAL ||
+	       control_is_synced(call->control);
 }
 
 /* The time counts from the arrival, or the waits of a pipeline would add up. */
@@ -52,19 +45,17 @@ fail_not_ready(struct call *call)
 static enum err
 await_node(struct call *call)
 {
-	struct passage passage = *(const struct passage *)call->work;
+	call_step step = *(const call_step *)call->work;
 	uint64_t until_us = deadline_of(call);
 
-	if (gate_is_open(call, passage.gate)) {
+	if (gate_is_open(call, GATE_SYNCED)) {
 		free(call->work);
 		call->work = NULL;
-		return call_resume(call, passage.step);
+		return call_resume(call, step);
 	}
 	if (call->now.mono_us >= until_us)
 		return fail_not_ready(call);
-	call_subscribe(call,
-		passage.gate == GATE_SYNCED ? TOPIC_SYNCED : TOPIC_INITIALIZED,
-		TOPIC_NO_TEXT);
+	call_subscribe(call, TOPIC_SYNCED, TOPIC_NO_TEXT);
 	call_wait(call, await_node, until_us);
 	return ERR_OK;
 }
@@ -72,11 +63,9 @@ await_node(struct call *call)
 enum err
 gate_pass(struct call *call, enum gate gate, call_step step)
 {
-	struct passage passage = {gate, step};
-
 	if (gate_is_open(call, gate))
 		return step(call);
-	call->work = mem_copy(&passage, sizeof(passage));
+	call->work = mem_copy(&step, sizeof(step));
 	call_follow_node(call);
 	return await_node(call);
 }

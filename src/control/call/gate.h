@@ -6,12 +6,11 @@
 
 /*
  * Delays a request until the node is ready for it. A node that is not synced has
- * outdated keys and lacks others, and a write to an uninitialized one may be discarded
- * when it joins a cluster. `wait: "local"` passes every gate.
+ * outdated keys and lacks others. Its writes can lose to earlier ones, whose timestamps
+ * it has not seen. `wait: "local"` passes the gate.
  */
 enum gate {
 	GATE_NONE,
-	GATE_INITIALIZED,
 	GATE_SYNCED,
 };
 

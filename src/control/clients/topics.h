@@ -17,14 +17,13 @@ struct connection;
  * notified needlessly, and has to check what has happened.
  */
 enum topic_kind {
-	TOPIC_KEY,         /* this key has changed */
-	TOPIC_PREFIX,      /* a key with this prefix has */
-	TOPIC_FACT,        /* the fact with this name has, of any node */
-	TOPIC_MEMBERS,     /* any member has */
-	TOPIC_INITIALIZED, /* the node is initialized */
-	TOPIC_SYNCED,      /* the node is synced */
-	TOPIC_CONVERGED,   /* all live members have reported its state */
-	TOPIC_ANY,         /* each control_wake() */
+	TOPIC_KEY,       /* this key has changed */
+	TOPIC_PREFIX,    /* a key with this prefix has */
+	TOPIC_FACT,      /* the fact with this name has, of any node */
+	TOPIC_MEMBERS,   /* any member has */
+	TOPIC_SYNCED,    /* the node is synced */
+	TOPIC_CONVERGED, /* all live members have reported its state */
+	TOPIC_ANY,       /* each control_wake() */
 	TOPIC_KIND_COUNT,
 };
 

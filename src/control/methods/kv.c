@@ -375,15 +375,13 @@ apply_defaults(struct call *call, bool is_ephemeral)
 }
 
 /* Facts and ephemeral keys follow their node into a cluster, so they need not wait for
- * one. A write whose outcome depends on the current value is also a read. */
+ * one, unless a condition depends on the current value. */
 static enum gate
-gate_of_write(const struct call *call, bool reads)
+gate_of_write(const struct call *call)
 {
-	if (is_fact(call) || gate_of_read(call) == GATE_NONE)
+	if (is_fact(call) || (call->args.ephemeral && !has_condition(call)))
 		return GATE_NONE;
-	if (reads)
-		return GATE_SYNCED;
-	return call->args.ephemeral ? GATE_NONE : GATE_INITIALIZED;
+	return gate_of_read(call);
 }
 
 static enum err
@@ -405,7 +403,7 @@ kv_set(struct call *call)
 			"a quorum");
 	if (apply_defaults(call, args->ephemeral))
 		return settle_run(call, SETTLE_KIND_SET);
-	return gate_pass(call, gate_of_write(call, has_condition(call)), set_locally);
+	return gate_pass(call, gate_of_write(call), set_locally);
 }
 
 static enum err
@@ -446,7 +444,7 @@ kv_touch(struct call *call)
 {
 	if (apply_defaults(call, false))
 		return settle_read(call, touch_by_quorum);
-	return gate_pass(call, gate_of_write(call, true), touch_locally);
+	return gate_pass(call, gate_of_write(call), touch_locally);
 }
 
 static enum err
@@ -470,6 +468,5 @@ kv_delete(struct call *call)
 	/* A connection can always take back what it has set. */
 	if (is_ephemeral && ephemeral_holds(call->ephemeral, item.key, item.version))
 		return delete_locally(call);
-	return gate_pass(call, gate_of_write(call, has_condition(call) || !exists),
-		delete_locally);
+	return gate_pass(call, gate_of_write(call), delete_locally);
 }

@@ -60,13 +60,9 @@ waits_publish_status(const struct control *control)
 	const struct topics *topics = &control->topics;
 	struct status status;
 
-	if (topics->counts[TOPIC_INITIALIZED] == 0 &&
-		topics->counts[TOPIC_SYNCED] == 0 &&
-		topics->counts[TOPIC_CONVERGED] == 0)
+	if (topics->counts[TOPIC_SYNCED] == 0 && topics->counts[TOPIC_CONVERGED] == 0)
 		return;
 	node_status(control->host.node, &status);
-	if (status.initialized)
-		topics_publish(topics, TOPIC_INITIALIZED, TOPIC_NO_TEXT);
 	if (status.synced)
 		topics_publish(topics, TOPIC_SYNCED, TOPIC_NO_TEXT);
 	if (is_converged(&status))

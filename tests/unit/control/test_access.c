@@ -2,7 +2,9 @@
 #include "control/call/access.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <stdcountof.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -305,6 +307,34 @@ START_TEST(the_groups_have_their_access)
 }
 END_TEST
 
+static const struct {
+	const char *rules;
+	bool is_shown;
+} fingerprint_cases[] = {
+	{"", false},
+	{"all read app/", false},
+	{"all read, all deny db/", false},
+	{"all read", true},
+	{"user:1001 admin", true},
+};
+
+START_TEST(only_a_reader_of_all_keys_sees_the_sum_of_their_hashes)
+{
+	char sum[17];
+
+	open_world(fingerprint_cases[_i].rules);
+
+	json_t *answer = world_call(&world, "cluster.status", "{}");
+	const char *shown = text_at(json_object_get(answer, "result"), "fingerprint");
+
+	snprintf(sum, sizeof(sum), "%016" PRIx64, world.node->store.fingerprint);
+	ck_assert_uint_eq(strlen(shown), 16);
+	ck_assert_int_eq(strcmp(shown, sum) == 0, fingerprint_cases[_i].is_shown);
+	json_decref(answer);
+	close_world();
+}
+END_TEST
+
 START_TEST(a_supplementary_group_counts)
 {
 	group_count = 2;
@@ -573,6 +603,9 @@ main(void)
 		tcase, a_method_needs_a_rule_for_its_keys, 0, countof(cases));
 	tcase_add_loop_test(
 		tcase, the_groups_have_their_access, 0, countof(group_cases));
+	tcase_add_loop_test(tcase,
+		only_a_reader_of_all_keys_sees_the_sum_of_their_hashes, 0,
+		countof(fingerprint_cases));
 	tcase_add_test(tcase, a_supplementary_group_counts);
 	tcase_add_test(tcase, root_and_the_user_of_the_daemon_may_do_all);
 	tcase_add_test(tcase, no_method_answers_who_has_no_right);
