@@ -135,7 +135,7 @@ class Experiment:
             self.last_writes.append(f"{CANARY}last-write/{len(self.last_writes)}")
             self.register_client(host).perform("set", "kv.set", self.last_writes[-1], host,
                                                timeout_ms=LAST_WRITE_TIMEOUT_MS)
-        self.cluster.kill(hosts)
+        self.perform("kill", self.cluster.kill, hosts)
 
     def evict(self, hosts, key):
         for host in hosts:
@@ -187,17 +187,18 @@ class Experiment:
             "hold": self.hold, "evict": self.evict, "uninvited": self.uninvited,
             "settle": self.settle, "sleep": time.sleep,
             "configure": cluster.configure, "forget": self.forget,
-            "start": cluster.start, "stop": cluster.stop, "kill": self.kill,
+            "start": cluster.start, "stop": cluster.stop,
             "pause": cluster.pause, "resume": cluster.resume, "reload": cluster.reload,
             "wipe": cluster.wipe, "clock": cluster.clock,
             "partition": network.partition, "one-way": network.one_way, "loss": network.loss,
             "drop-large": network.drop_large, "heal": network.heal,
         }
         # These record their steps themselves, with hosts instead of ranks.
-        by_rank = {"impair": self.half_broken.impair, "repair": self.half_broken.repair,
-                   "stop-rank": self.half_broken.stop, "kill-rank": self.half_broken.kill}
-        if step.action in by_rank:
-            by_rank[step.action](*step.arguments)
+        recording = {"impair": self.half_broken.impair, "repair": self.half_broken.repair,
+                     "stop-rank": self.half_broken.stop, "kill-rank": self.half_broken.kill,
+                     "kill": self.kill}
+        if step.action in recording:
+            recording[step.action](*step.arguments)
         else:
             self.perform(step.action, actions[step.action], *step.arguments)
 

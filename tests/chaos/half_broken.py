@@ -140,7 +140,7 @@ class HalfBrokenHost:
         self.experiment.perform("stop", self.cluster.stop, [self.ranking[rank - 1]])
 
     def kill(self, rank):
-        self.experiment.perform("kill", self.experiment.kill, [self.ranking[rank - 1]])
+        self.experiment.kill([self.ranking[rank - 1]])
 
     def repair(self):
         self.experiment.perform("repair", self.end_fault, [self.bad_host])
