@@ -146,7 +146,8 @@ class Schedule:
         return sum(step.arguments[0] for step in self.steps if step.action == "sleep")
 
     def is_settled(self):
-        return [step.action for step in self.steps if step.action not in BEFORE_WIPE][-1] == "settle"
+        actions = [step.action for step in self.steps if step.action not in BEFORE_WIPE]
+        return actions[-1] == "settle"
 
     def has_old_hosts(self):
         return any(step.action == "configure" and step.arguments[1] == "old" for step in self.steps)
