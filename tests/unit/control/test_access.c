@@ -12,6 +12,7 @@
 
 #include "conf/conf.h"
 #include "control/methods/methods.h"
+#include "gossip/node_parts.h"
 #include "one_world.h"
 #include "run.h"
 
