@@ -2,11 +2,9 @@
 #include "control/clients/holds.h"
 
 #include <assert.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/err.h"
-#include "base/mem.h"
 #include "control/api/control.h"
 #include "control/rpc/failure.h"
 #include "control/rpc/reply.h"
@@ -15,7 +13,6 @@
 #define COMMIT_UNKNOWN UINT64_MAX
 
 struct hold {
-	TAILQ_ENTRY(hold) entry;
 	uint64_t position; /* see `base` */
 	size_t len;
 	uint64_t commit;
@@ -27,55 +24,72 @@ void
 holds_init(struct holds *holds, struct buffer *output)
 {
 	*holds = (struct holds){.output = output};
-	TAILQ_INIT(&holds->all);
+	buffer_init(&holds->queue, SIZE_MAX / 2);
+}
+
+static size_t
+count_holds(const struct holds *holds)
+{
+	return buffer_len(&holds->queue) / sizeof(struct hold);
+}
+
+/* Returns the array of all holds, or NULL if there is none. */
+static struct hold *
+first_hold(const struct holds *holds)
+{
+	const struct buffer *queue = &holds->queue;
+
+	return holds_are_empty(holds) ? nullptr : (void *)(queue->data + queue->start);
 }
 
 static void
-hold_free(struct holds *holds, struct hold *hold)
+drop_first(struct holds *holds)
 {
-	TAILQ_REMOVE(&holds->all, hold, entry);
-	holds->has_binding &= !holds_are_empty(holds);
-	json_decref(hold->id);
-	free(hold);
+	json_decref(first_hold(holds)->id);
+	buffer_consume(&holds->queue, sizeof(struct hold));
+	if (holds_are_empty(holds)) {
+		buffer_fini(&holds->queue);
+		holds->has_binding = false;
+	}
 }
 
 void
 holds_discard(struct holds *holds)
 {
 	while (!holds_are_empty(holds))
-		hold_free(holds, TAILQ_FIRST(&holds->all));
+		drop_first(holds);
 	holds_consume(holds, buffer_len(holds->output));
 }
 
 void
 holds_add(struct holds *holds, size_t start, const struct held_write *write)
 {
-	struct hold *hold = mem_new(sizeof(*hold));
-
-	*hold = (struct hold){
+	struct hold hold = {
 		.position = holds->base + start,
 		.len = buffer_len(holds->output) - start,
 		.commit = COMMIT_UNKNOWN,
 		.id = json_deep_copy(write->id),
 		.write = *write,
 	};
-	hold->write.id = hold->id;
-	TAILQ_INSERT_TAIL(&holds->all, hold, entry);
+
+	hold.write.id = hold.id;
+	(void)buffer_append(&holds->queue, bytes_of(&hold, sizeof(hold)));
 }
 
 void
 holds_set_commit(struct holds *holds, uint64_t commit)
 {
-	for (struct hold *hold = TAILQ_LAST(&holds->all, hold_list);
-		hold != NULL && hold->commit == COMMIT_UNKNOWN;
-		hold = TAILQ_PREV(hold, hold_list, entry))
-		hold->commit = commit;
+	struct hold *all = first_hold(holds);
+
+	for (size_t i = count_holds(holds);
+		i > 0 && all[i - 1].commit == COMMIT_UNKNOWN; i--)
+		all[i - 1].commit = commit;
 }
 
 bool
 holds_are_empty(const struct holds *holds)
 {
-	return TAILQ_EMPTY(&holds->all);
+	return buffer_len(&holds->queue) == 0;
 }
 
 static size_t
@@ -87,23 +101,25 @@ offset_of(const struct holds *holds, const struct hold *hold)
 bool
 holds_end_output(const struct holds *holds)
 {
-	const struct hold *last = TAILQ_LAST(&holds->all, hold_list);
+	if (holds_are_empty(holds))
+		return false;
 
-	return last != NULL &&
-	       offset_of(holds, last) + last->len == buffer_len(holds->output);
+	const struct hold *last = &first_hold(holds)[count_holds(holds) - 1];
+
+	return offset_of(holds, last) + last->len == buffer_len(holds->output);
 }
 
 uint64_t
 holds_deadline(const struct holds *holds)
 {
 	assert(!holds_are_empty(holds));
-	return TAILQ_FIRST(&holds->all)->write.until_us;
+	return first_hold(holds)->write.until_us;
 }
 
 bool
 holds_are_due(const struct holds *holds, const struct disk *disk, uint64_t now_us)
 {
-	const struct hold *first = TAILQ_FIRST(&holds->all);
+	const struct hold *first = first_hold(holds);
 
 	return first != NULL && (disk->committed >= first->commit || disk->failing ||
 					now_us >= first->write.until_us);
@@ -129,7 +145,7 @@ splice_output(struct holds *holds, size_t len, struct bytes text)
 static void
 fail_first(struct holds *holds, const struct disk *disk)
 {
-	const struct hold *hold = TAILQ_FIRST(&holds->all);
+	const struct hold *hold = first_hold(holds);
 	bool has_element = hold->write.follows_element;
 	char version[VERSION_TEXT_SIZE];
 	struct failure failure = {0};
@@ -156,13 +172,11 @@ holds_release(struct holds *holds, const struct disk *disk, uint64_t now_us)
 	size_t failed_count = 0;
 
 	while (holds_are_due(holds, disk, now_us)) {
-		struct hold *first = TAILQ_FIRST(&holds->all);
-
-		if (disk->committed < first->commit) {
+		if (disk->committed < first_hold(holds)->commit) {
 			fail_first(holds, disk);
 			failed_count++;
 		}
-		hold_free(holds, first);
+		drop_first(holds);
 	}
 	return failed_count;
 }
@@ -173,7 +187,7 @@ holds_sendable(const struct holds *holds)
 	struct bytes bytes = buffer_bytes(holds->output);
 
 	if (!holds_are_empty(holds))
-		bytes.len = offset_of(holds, TAILQ_FIRST(&holds->all));
+		bytes.len = offset_of(holds, first_hold(holds));
 	return bytes;
 }
 
@@ -188,7 +202,7 @@ holds_consume(struct holds *holds, size_t len)
 void
 holds_overtake(struct holds *holds, struct bytes lines)
 {
-	const struct hold *first = TAILQ_FIRST(&holds->all);
+	const struct hold *first = first_hold(holds);
 
 	/* A batch is one line, and the loss of a key must follow its grant. */
 	if (first == NULL || first->write.follows_element || holds->has_binding)

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <stdint.h>
-#include <sys/queue.h>
 
 #include <jansson.h>
 
@@ -20,7 +19,9 @@ struct disk;
  */
 struct holds {
 	struct buffer *output; /* borrowed */
-	TAILQ_HEAD(hold_list, hold) all;
+	/* Of struct hold. Separate blocks would leave gaps between the stored records.
+	 */
+	struct buffer queue;
 	uint64_t base;    /* the position of the first byte of `output` */
 	bool has_binding; /* a response that waits has bound an ephemeral key */
 };
