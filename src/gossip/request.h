@@ -394,6 +394,10 @@ struct status {
 
 void node_status(const struct node *node, struct status *ret_status);
 
+/* Returns a digest of the fingerprint. The fingerprint itself is a sum of unkeyed
+ * hashes, so its change at a write would let anybody test guesses of the value. */
+uint64_t node_blinded_fingerprint(const struct node *node);
+
 /* Returns the time of the node's last input, to which all ages and lifetimes refer. */
 struct now node_now(const struct node *node);
 

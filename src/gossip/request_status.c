@@ -3,13 +3,17 @@
 #include "gossip/request.h"
 
 #include <assert.h>
+#include <endian.h>
+#include <string.h>
 
+#include "base/bytes.h"
 #include "gossip/membership/clock_skew.h"
 #include "gossip/membership/mass_join.h"
 #include "gossip/membership/members.h"
 #include "gossip/membership/probe.h"
 #include "gossip/membership/roster.h"
 #include "gossip/node_parts.h"
+#include "gossip/state/digest.h"
 #include "gossip/state/hlc.h"
 #include "gossip/state/readiness.h"
 #include "gossip/state/store.h"
@@ -173,4 +177,14 @@ node_ping(struct node *node, const uint8_t id[NODE_ID_SIZE], struct now now)
 	member = members_find(&node->members, short_id_of(id));
 	if (member != NULL && member != node->members.self)
 		probes_start(&node->probes, PROBE_MEASURE, member, now.mono_us);
+}
+
+uint64_t
+node_blinded_fingerprint(const struct node *node)
+{
+	uint64_t word = htole64(node->store.fingerprint);
+	struct digest digest = digest_of(bytes_of(&word, sizeof(word)));
+
+	memcpy(&word, digest.bytes, sizeof(word));
+	return le64toh(word);
 }

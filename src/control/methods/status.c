@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include <endian.h>
 #include <event2/buffer.h>
-#include <string.h>
 
 #include "base/address.h"
 #include "base/bytes.h"
@@ -18,7 +16,6 @@
 #include "control/rpc/params.h"
 #include "control/rpc/reply.h"
 #include "gossip/request.h"
-#include "gossip/state/digest.h"
 
 #define PROTOCOL 1
 
@@ -89,19 +86,6 @@ write_parts(
 		figures_write_part(figures, *parts, reply);
 }
 
-/* The fingerprint is a sum of unkeyed hashes, so its change at a write would let a
- * caller test guesses of the value. A digest of it still tells whether two states are
- * equal. */
-static uint64_t
-blind(uint64_t fingerprint)
-{
-	uint64_t word = htole64(fingerprint);
-	struct digest digest = digest_of(bytes_of(&word, sizeof(word)));
-
-	memcpy(&word, digest.bytes, sizeof(word));
-	return le64toh(word);
-}
-
 enum err
 cluster_status(struct call *call)
 {
@@ -114,7 +98,7 @@ cluster_status(struct call *call)
 
 	verdict_assess(&figures, call->control);
 	if (!access_may_read_all(call))
-		figures.status.fingerprint = blind(figures.status.fingerprint);
+		figures.status.fingerprint = node_blinded_fingerprint(call_node(call));
 	write_verdict(&figures.verdict, reply);
 	write_node(&figures, reply);
 	write_parts(&figures, first, reply);
