@@ -54,15 +54,34 @@ quorum_awaits_repair(const struct quorum_view *view)
 	       view->usable_count <= view->voter_count / 2;
 }
 
+/* Whether other members are alive, but the state of each is missing since the start, as
+ * when a firewall passes only UDP. */
+static bool
+has_missed_all(const struct node *node)
+{
+	struct member_view member;
+	size_t cursor = 0;
+	size_t missed_count = 0;
+	size_t known_count = 0; /* with this node */
+
+	while (known_count < 2 && node_next_live_member(node, &cursor, &member)) {
+		missed_count += member.is_missed;
+		known_count += !member.is_missed;
+	}
+	return missed_count > 0 && known_count < 2;
+}
+
 /* Members that were restored from disk count as present before they have responded, and
  * so do suspects. */
 static enum cluster_reach
-reach_of(const struct quorum_view *view, const struct status *status)
+reach_of(const struct node *node, const struct quorum_view *view,
+	const struct status *status)
 {
 	bool is_alone = status->members[MEMBER_ALIVE] <= 1;
+	bool is_stale = status->stale || has_missed_all(node);
 
 	if (!status->synced || (is_alone && status->members[MEMBER_SUSPECT] > 0) ||
-		(status->stale && (view->voter_count != 1 || !view->is_voter)))
+		(is_stale && (view->voter_count != 1 || !view->is_voter)))
 		return CLUSTER_REACH_NONE;
 	if (view->present_count >= view->needed_count)
 		return CLUSTER_REACH_MAJORITY;
@@ -78,7 +97,7 @@ quorum_report_take(struct quorum_report *report, const struct node *node)
 	*report = (struct quorum_report){0};
 	node_quorum(node, &report->view);
 	node_status(node, &status);
-	report->reach = reach_of(view, &status);
+	report->reach = reach_of(node, view, &status);
 	report->is_available = view->has_quorum && !view->is_merging;
 	for (size_t i = 0; i < OPERATION_KIND_COUNT; i++)
 		report->is_stalled |= view->is_stalled[i];
