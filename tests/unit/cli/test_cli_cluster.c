@@ -177,9 +177,9 @@ START_TEST(each_node_is_forgotten)
 	ASSERT_RUN(run, 0, "", "");
 	ck_assert_ptr_nonnull(strstr(fake.requests[1], "\"member.forget\""));
 	ck_assert_ptr_nonnull(
-		strstr(fake.requests[1], "{\"safe\":true,\"node\":\"web3\"}"));
+		strstr(fake.requests[1], "{\"node\":\"web3\",\"safe\":true}"));
 	ck_assert_ptr_nonnull(
-		strstr(fake.requests[2], "{\"safe\":true,\"node\":\"web4\"}"));
+		strstr(fake.requests[2], "{\"node\":\"web4\",\"safe\":true}"));
 }
 END_TEST
 
