@@ -3,10 +3,9 @@
 #include "gossip/request.h"
 
 #include <assert.h>
-#include <endian.h>
-#include <string.h>
 
 #include "base/bytes.h"
+#include "base/pack.h"
 #include "gossip/membership/clock_skew.h"
 #include "gossip/membership/mass_join.h"
 #include "gossip/membership/members.h"
@@ -182,9 +181,13 @@ node_ping(struct node *node, const uint8_t id[NODE_ID_SIZE], struct now now)
 uint64_t
 node_blinded_fingerprint(const struct node *node)
 {
-	uint64_t word = htole64(node->store.fingerprint);
-	struct digest digest = digest_of(bytes_of(&word, sizeof(word)));
+	uint8_t space[sizeof(uint64_t)];
+	struct writer writer = writer_of(space, sizeof(space));
 
-	memcpy(&word, digest.bytes, sizeof(word));
-	return le64toh(word);
+	write_u64(&writer, node->store.fingerprint);
+
+	struct digest digest = digest_of(writer_bytes(&writer));
+	struct reader reader = reader_of(bytes_of(digest.bytes, sizeof(digest.bytes)));
+
+	return read_u64(&reader);
 }
