@@ -33,13 +33,14 @@ count_holds(const struct holds *holds)
 	return buffer_len(&holds->queue) / sizeof(struct hold);
 }
 
-/* Returns the array of all holds, or NULL if there is none. */
+/* Returns the array of all holds. There must be one. */
 static struct hold *
 first_hold(const struct holds *holds)
 {
 	const struct buffer *queue = &holds->queue;
 
-	return holds_are_empty(holds) ? nullptr : (void *)(queue->data + queue->start);
+	assert(!holds_are_empty(holds));
+	return (void *)(queue->data + queue->start);
 }
 
 static void
@@ -79,11 +80,9 @@ holds_add(struct holds *holds, size_t start, const struct held_write *write)
 void
 holds_set_commit(struct holds *holds, uint64_t commit)
 {
-	struct hold *all = first_hold(holds);
-
 	for (size_t i = count_holds(holds);
-		i > 0 && all[i - 1].commit == COMMIT_UNKNOWN; i--)
-		all[i - 1].commit = commit;
+		i > 0 && first_hold(holds)[i - 1].commit == COMMIT_UNKNOWN; i--)
+		first_hold(holds)[i - 1].commit = commit;
 }
 
 bool
@@ -112,17 +111,19 @@ holds_end_output(const struct holds *holds)
 uint64_t
 holds_deadline(const struct holds *holds)
 {
-	assert(!holds_are_empty(holds));
 	return first_hold(holds)->write.until_us;
 }
 
 bool
 holds_are_due(const struct holds *holds, const struct disk *disk, uint64_t now_us)
 {
+	if (holds_are_empty(holds))
+		return false;
+
 	const struct hold *first = first_hold(holds);
 
-	return first != NULL && (disk->committed >= first->commit || disk->failing ||
-					now_us >= first->write.until_us);
+	return disk->committed >= first->commit || disk->failing ||
+	       now_us >= first->write.until_us;
 }
 
 /* Replaces `len` bytes where the held output begins. What follows keeps its position.
@@ -202,10 +203,9 @@ holds_consume(struct holds *holds, size_t len)
 void
 holds_overtake(struct holds *holds, struct bytes lines)
 {
-	const struct hold *first = first_hold(holds);
-
 	/* A batch is one line, and the loss of a key must follow its grant. */
-	if (first == NULL || first->write.follows_element || holds->has_binding)
+	if (holds_are_empty(holds) || first_hold(holds)->write.follows_element ||
+		holds->has_binding)
 		(void)buffer_append(holds->output, lines);
 	else
 		splice_output(holds, 0, lines);
