@@ -184,7 +184,9 @@ rejoin_files_turn(struct keys *keys, uint64_t now_us)
 		if (take_results(rejoin))
 			save_other_files(keys);
 	}
-	if (now_us < rejoin->check_at_us || file_writer_is_busy(keys->writer))
+	/* A first key that the disk has refused is retried by the rotation. */
+	if (now_us < rejoin->check_at_us || keys->is_refused ||
+		file_writer_is_busy(keys->writer))
 		return;
 	rejoin->check_at_us = now_us + CHECK_INTERVAL_US;
 	provide_texts(keys);
