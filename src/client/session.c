@@ -182,9 +182,9 @@ rumor_is_incomplete(const struct rumor *)
 }
 
 bool
-rumor_was_incomplete(const struct rumor *)
+rumor_was_incomplete(const struct rumor *rumor)
 {
-	return false;
+	return rumor_is_incomplete(rumor);
 }
 
 /* --- connecting again --- */
