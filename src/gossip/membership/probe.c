@@ -204,12 +204,14 @@ send_answer(struct probes *probes, enum message_type type, const struct probe *p
 	outbox_put(probes->outbox, &probe->asker, &message);
 }
 
+/* An uninitialized node always sends its state. A node of 0.7 has three such states,
+ * and would take a short ACK to mean that the sender is as willing to bootstrap. */
 static bool
 is_same_state(const struct state_summary *a, const struct state_summary *b)
 {
 	return a->fingerprint == b->fingerprint && a->record_count == b->record_count &&
-	       a->stamp == b->stamp && a->synced == b->synced &&
-	       a->is_uninitialized == b->is_uninitialized;
+	       a->stamp == b->stamp && a->synced == b->synced && !a->is_uninitialized &&
+	       !b->is_uninitialized;
 }
 
 void

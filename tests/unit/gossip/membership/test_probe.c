@@ -328,6 +328,27 @@ START_TEST(an_ack_leaves_out_what_the_ping_has_said)
 }
 END_TEST
 
+START_TEST(an_uninitialized_node_always_sends_its_state)
+{
+	struct member *member;
+	struct message ping = {.type = MESSAGE_PING, .ping = {.probe = 77}};
+
+	bench_join_up_to(&bench, 2);
+	member = members_find(&bench.node->members, sample_short_id(2));
+	readiness_begin(&bench.node->readiness, INIT_NONE, false);
+	ping.ping.state = probes_summary(probes);
+
+	probes_answer(probes, &(struct route){.next = member->address}, member, &ping,
+		bench_now(&bench));
+	bench_take(&bench);
+
+	struct message message = sent_message(&bench.sent, MESSAGE_ACK, 2);
+
+	ck_assert(!message.ping.agrees);
+	ck_assert(message.ping.state.is_uninitialized);
+}
+END_TEST
+
 /* The first host of a cluster has asked nobody yet when it tells its address. */
 START_TEST(an_ack_tells_who_has_it_wrong_where_it_is)
 {
@@ -577,6 +598,7 @@ add_round(Suite *suite)
 	tcase_add_test(tcase, a_member_that_is_far_away_can_be_measured);
 	tcase_add_test(tcase, an_ack_tells_the_state_and_the_time);
 	tcase_add_test(tcase, an_ack_leaves_out_what_the_ping_has_said);
+	tcase_add_test(tcase, an_uninitialized_node_always_sends_its_state);
 	tcase_add_test(tcase, an_ack_tells_who_has_it_wrong_where_it_is);
 	tcase_add_test(tcase, a_ping_tells_the_state);
 }
