@@ -224,6 +224,16 @@ hold(struct contender *contender, unsigned id)
 
 /* --- the command --- */
 
+static bool
+switches_user(const char *program)
+{
+	const char *slash = strrchr(program, '/');
+	const char *name = slash != nullptr ? slash + 1 : program;
+
+	return strcmp(name, "sudo") == 0 || strcmp(name, "su") == 0 ||
+	       strcmp(name, "doas") == 0 || strcmp(name, "pkexec") == 0;
+}
+
 static enum rumor_result
 check_arguments(const struct invocation *invocation)
 {
@@ -235,6 +245,11 @@ check_arguments(const struct invocation *invocation)
 			RUMOR_LOCK_LIMIT_MAX);
 	if (lease_ms < RUMOR_LOCK_LEASE_MS_MIN || lease_ms > RUMOR_LOCK_LEASE_MS_MAX)
 		return report_usage(invocation, "--lease must be from 5s to 15s");
+	if (geteuid() != 0 && switches_user(invocation->command_line[0]))
+		return report_usage(invocation,
+			"only root can stop what %s starts if the lock is lost; "
+			"run sudo rumor lock KEY -- PROGRAM instead",
+			invocation->command_line[0]);
 	return RUMOR_OK;
 }
 
