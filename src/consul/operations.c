@@ -174,6 +174,8 @@ on_response(void *context, const struct rumor_response *response)
 	} else if (response->result != RUMOR_OK && !is_missing) {
 		finish(slot, (struct operation_result){status_of(response),
 				     .error = response->error_text});
+	} else if (operation->kind == OPERATION_FLUSH) {
+		finish(slot, (struct operation_result){.status = 200});
 	} else {
 		operation->is_answered = true;
 		operation->is_absent =
@@ -197,7 +199,8 @@ call_daemon(struct slot *slot)
 {
 	static const char *const methods[] = {[OPERATION_GET] = "kv.get",
 		[OPERATION_SET] = "kv.set",
-		[OPERATION_DELETE] = "kv.delete"};
+		[OPERATION_DELETE] = "kv.delete",
+		[OPERATION_FLUSH] = "kv.flush"};
 
 	channel_call(
 		slot->channel, (struct rumor_request){
@@ -342,6 +345,9 @@ static json_t *
 params_of(
 	const struct consul_settings *settings, const struct operation_request *request)
 {
+	if (request->kind == OPERATION_FLUSH)
+		return json_object();
+
 	json_t *params = json_pack("{ss+ ss* so*}", "key", settings->root, request->key,
 		"if_version", request->if_version, "if_absent",
 		request->if_absent ? json_true() : NULL);

@@ -29,6 +29,7 @@ enum operation_kind {
 	OPERATION_GET,
 	OPERATION_SET,
 	OPERATION_DELETE,
+	OPERATION_FLUSH, /* ignores its key */
 };
 
 struct operation_result {

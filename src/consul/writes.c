@@ -38,6 +38,7 @@ struct pending_write {
 	/* Of a recursive delete. */
 	char *prefix;
 	char *last_key; /* NULL before the first */
+	bool is_flushed;
 };
 
 static void
@@ -99,6 +100,13 @@ delete_more(struct pending_write *write)
 				       .kind = OPERATION_DELETE, .key = entry->key});
 		free(write->last_key);
 		write->last_key = mem_copy_string(entry->key);
+	}
+	/* The deletes of the keys that were already gone may not be on disk yet. */
+	if (write->running_count == 0 && !write->is_flushed) {
+		write->is_flushed = true;
+		start_operation(
+			write, (struct operation_request){.kind = OPERATION_FLUSH,
+				       .key = OPERATION_PROBE_KEY});
 	}
 }
 

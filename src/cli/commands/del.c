@@ -143,6 +143,10 @@ delete_listed(struct deletion *deletion)
 	struct invocation *invocation = deletion->invocation;
 	size_t next = 0;
 
+	/* Otherwise the flush of the deletes covers the keys that were already gone. */
+	if (json_array_size(deletion->keys) == 0 &&
+		!invocation_has(invocation, "dry-run"))
+		deletion->result = daemon_flush(invocation);
 	while (deletion->result == RUMOR_OK && next < json_array_size(deletion->keys)) {
 		json_auto_t *steps = json_array();
 

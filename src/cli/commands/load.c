@@ -301,6 +301,8 @@ apply(struct load *load)
 		warn_of_overreach(load);
 		result = load_pass_run(&load->pass, &load->input.entries);
 	}
+	if (result == RUMOR_OK && !load->pass.is_dry_run)
+		result = daemon_flush(load->invocation);
 	TAILQ_FOREACH(entry, &load->input.entries.list, link)
 	{
 		if (entry->fate != FATE_NONE)

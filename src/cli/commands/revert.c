@@ -188,6 +188,9 @@ check_plan(struct revert *revert)
 static enum rumor_result
 write_steps(struct revert *revert, json_t *steps)
 {
+	if (json_array_size(steps) == 0)
+		return daemon_flush(revert->invocation);
+
 	json_auto_t *info = nullptr;
 	enum rumor_result result =
 		daemon_ask(revert->invocation, "server.info", NULL, &info);

@@ -226,10 +226,15 @@ set_if_changed(struct invocation *invocation)
 
 	bool is_changed = item == NULL || !is_same(invocation, item);
 
-	if (is_changed)
+	if (is_changed) {
 		result = daemon_ask(invocation, "kv.set", invocation->params, &answer);
-	else
+	} else {
+		/* What a quorum has read is on its disks. */
+		if (json_object_get(invocation->params, "wait") == NULL ||
+			quorum_is_waived(invocation))
+			result = daemon_flush(invocation);
 		answer = json_pack("{ss}", "version", field_text(item, "version"));
+	}
 	if (result != RUMOR_OK)
 		return result;
 	json_object_set_new(answer, "changed", json_boolean(is_changed));

@@ -115,6 +115,22 @@ daemon_ask(struct invocation *invocation, const char *method, json_t *params,
 }
 
 enum rumor_result
+daemon_flush(struct invocation *invocation)
+{
+	json_auto_t *answer = nullptr;
+	enum rumor_result result = daemon_try(invocation->rumor, "kv.flush",
+		json_pack("{sO*}", "durable",
+			json_object_get(invocation->params, "durable")),
+		&answer);
+
+	/* A daemon of 0.7 runs until the upgrade has reloaded it. */
+	if (result == RUMOR_OK ||
+		strcmp(rumor_error_reason(invocation->rumor), "method_not_found") == 0)
+		return RUMOR_OK;
+	return report_failure(invocation, result, NULL);
+}
+
+enum rumor_result
 daemon_try(struct rumor *rumor, const char *method, json_t *params, json_t **ret_result)
 {
 	enum rumor_result result = rumor_call(rumor, method, params, ret_result);

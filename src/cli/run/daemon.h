@@ -36,6 +36,10 @@ enum rumor_result daemon_try(
 enum rumor_result daemon_list(struct rumor *rumor, json_t *params,
 	rumor_object_handler handler, void *context);
 
+/* For a command that skips writes because of what it has read: waits until that is as
+ * durable as the writes would be. Reports a failure. */
+enum rumor_result daemon_flush(struct invocation *invocation);
+
 /* Like rumor_delete(), for one of many keys: it waits for the write rate limit, up to
  * librumor's default timeout. */
 enum rumor_result daemon_delete(

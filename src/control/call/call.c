@@ -8,6 +8,7 @@
 #include "control/call/access.h"
 #include "control/call/audit.h"
 #include "control/clients/caller.h"
+#include "control/clients/holds.h"
 #include "control/clients/seats.h"
 #include "control/clients/server.h"
 #include "control/rpc/arena.h"
@@ -99,6 +100,14 @@ call_timeout_ms(const struct call *call, uint64_t default_ms)
 	if (sent_ms <= 0)
 		return default_ms;
 	return sent_ms < CALL_TIMEOUT_MS_MAX ? (uint64_t)sent_ms : CALL_TIMEOUT_MS_MAX;
+}
+
+void
+call_hold(struct call *call, struct version written)
+{
+	call->control->wants_commit |= call->args.durable;
+	call->is_held = call->args.durable && call->id != NULL;
+	call->written = written;
 }
 
 const char *
@@ -228,12 +237,32 @@ refuse(struct call *call, struct reply *reply)
 	failure_reply(&call->failure, call->id, reply);
 }
 
+/* Holds the response that begins at offset `start` of the output. */
+static void
+add_hold(struct call *call, size_t start, bool follows_element)
+{
+	uint64_t timeout_ms = call_timeout_ms(call, 0);
+	struct held_write write = {
+		.id = call->id,
+		.version = call->written,
+		.until_us = timeout_ms != 0
+				    ? call->began_us + timeout_ms * MS_US
+				    : call->now.mono_us + DURABLE_TIMEOUT_MS * MS_US,
+		.is_element = call->batch != NULL,
+		.follows_element = follows_element,
+	};
+
+	holds_add(call->holds, start, &write);
+}
+
 static void
 run_step(struct call *call, struct reply *reply)
 {
 	struct control_host *host = &call->control->host;
 	struct reply silent = {0};
 	call_step step = call->next;
+	size_t start = reply_len(reply);
+	bool follows_element = call->batch != NULL && call->batch_has_answer;
 	enum err err;
 
 	call->now = host->now(host->context);
@@ -251,6 +280,8 @@ run_step(struct call *call, struct reply *reply)
 		err = failure_set(&call->failure, err, "%s", err_text(err));
 	if (err != ERR_OK && call->id != NULL)
 		refuse(call, reply);
+	if (call->is_held)
+		add_hold(call, start, follows_element);
 	if (call->next == NULL)
 		end(call);
 }

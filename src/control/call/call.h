@@ -9,6 +9,7 @@
 #include "control/clients/topics.h"
 #include "control/rpc/failure.h"
 #include "control/rpc/params.h"
+#include "gossip/types.h"
 
 struct arena;
 struct call;
@@ -70,6 +71,8 @@ struct call {
 	struct now now;
 	struct reply *reply;
 	struct failure failure;
+	bool is_held; /* see call_hold() */
+	struct version written;
 
 	bool is_dropped; /* the client has gone before the answer was complete */
 
@@ -123,6 +126,15 @@ uint64_t call_timeout_ms(const struct call *call, uint64_t default_ms);
 /* Runs the first real step of a request that had to wait, unless its client has given
  * it up meanwhile. */
 enum err call_resume(struct call *call, call_step step);
+
+/* If the request is durable, holds this step's response, also an error, until all
+ * changes so far are on disk. `written` is zero if the request has made none of them.
+ */
+void call_hold(struct call *call, struct version written);
+
+/* How long that may take by default. It has to be less than the 5 s that clients wait.
+ */
+#define DURABLE_TIMEOUT_MS 4000
 
 /* Returns how an error says that the request has had no effect. */
 const char *call_no_effect_text(const struct call *call);

@@ -148,6 +148,8 @@ fail_first(struct holds *holds, const struct disk *disk)
 {
 	const struct hold *hold = first_hold(holds);
 	bool has_element = hold->write.follows_element;
+	enum err err = disk->failing ? ERR_IO : ERR_TIMEOUT;
+	const char *why = disk->failing ? disk->reason : "the flush timed out";
 	char version[VERSION_TEXT_SIZE];
 	struct failure failure = {0};
 	struct buffer text;
@@ -156,11 +158,17 @@ fail_first(struct holds *holds, const struct disk *disk)
 		.has_element = hold->write.is_element ? &has_element : NULL,
 	};
 
-	(void)failure_set(&failure, disk->failing ? ERR_IO : ERR_TIMEOUT,
-		"written as %s, so other hosts may have the write, but not committed "
-		"to disk: %s",
-		version_format(hold->write.version, version),
-		disk->failing ? disk->reason : "the flush timed out");
+	if (hold->write.version.stamp == 0)
+		(void)failure_set(&failure, err,
+			"nothing to write, but earlier changes are not committed to "
+			"disk: %s",
+			why);
+	else
+		(void)failure_set(&failure, err,
+			"written as %s, so other hosts may have the write, but not "
+			"committed "
+			"to disk: %s",
+			version_format(hold->write.version, version), why);
 	buffer_init(&text, SIZE_MAX / 2);
 	failure_reply(&failure, hold->id, &reply);
 	splice_output(holds, hold->len, buffer_bytes(&text));

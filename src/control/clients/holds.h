@@ -28,11 +28,11 @@ struct holds {
 
 /* The write that a response reports. */
 struct held_write {
-	const json_t *id; /* of the request */
-	struct version version;
-	uint64_t until_us;    /* monotonic; when the flush has taken too long */
-	bool is_element;      /* the response is part of a batch */
-	bool follows_element; /* and not the first one */
+	const json_t *id;       /* of the request */
+	struct version version; /* zero if it only rests on earlier writes */
+	uint64_t until_us;      /* monotonic; when the flush has taken too long */
+	bool is_element;        /* the response is part of a batch */
+	bool follows_element;   /* and not the first one */
 };
 
 void holds_init(struct holds *holds, struct buffer *output);

@@ -4,7 +4,6 @@
 #include "base/bytes.h"
 #include "base/err.h"
 #include "base/mem.h"
-#include "base/now.h"
 #include "control/api/control.h"
 #include "control/call/call.h"
 #include "control/call/gate.h"
@@ -184,39 +183,11 @@ kv_list(struct call *call)
 
 /* --- responding to a write --- */
 
-static void
-write_version(struct call *call, struct version version)
-{
-	char text[VERSION_TEXT_SIZE];
-
-	reply_text(call_begin(call), "version", version_format(version, text));
-	settle_describe(call, call->reply);
-	call_end(call);
-}
-
-static void
-write_held_version(struct call *call, struct version version)
-{
-	uint64_t timeout_ms = call_timeout_ms(call, 0);
-	size_t start = reply_len(call->reply);
-	struct held_write write = {
-		.id = call->id,
-		.version = version,
-		.until_us = timeout_ms != 0
-				    ? call->began_us + timeout_ms * MS_US
-				    : call->now.mono_us + DURABLE_TIMEOUT_MS * MS_US,
-		.is_element = call->batch != NULL,
-		.follows_element = call->batch != NULL && call->batch_has_answer,
-	};
-
-	write_version(call, version);
-	holds_add(call->holds, start, &write);
-}
-
 enum err
 kv_answer_write(struct call *call, struct version version)
 {
 	const struct args *args = &call->args;
+	char text[VERSION_TEXT_SIZE];
 
 	if (args->ephemeral)
 		ephemeral_bind(call->ephemeral, args->key, version);
@@ -224,12 +195,12 @@ kv_answer_write(struct call *call, struct version version)
 		ephemeral_unbind(call->ephemeral, args->key);
 	/* Another node may have written it before this answer. */
 	ephemeral_compare(call->ephemeral->all, args->key, call_node(call));
-	call->control->wants_commit |= args->durable;
-	if (args->durable && call->id != NULL)
-		write_held_version(call, version);
-	else
-		write_version(call, version);
-	call->holds->has_binding |= args->ephemeral && !holds_are_empty(call->holds);
+	call_hold(call, version);
+	call->holds->has_binding |=
+		args->ephemeral && (call->is_held || !holds_are_empty(call->holds));
+	reply_text(call_begin(call), "version", version_format(version, text));
+	settle_describe(call, call->reply);
+	call_end(call);
 	return ERR_OK;
 }
 
@@ -260,7 +231,8 @@ check_disk(struct call *call)
 	if (disk.path == NULL)
 		return failure_set(&call->failure, ERR_INVALID,
 			"this node has no disk storage (storage.path = none)");
-	if (disk.failing && !is_fact(call) && call->method->handler != kv_delete)
+	if (disk.failing && call->method->handler != kv_flush &&
+		call->method->handler != kv_delete && !is_fact(call))
 		return failure_set(&call->failure, ERR_IO,
 			"write rejected: disk error: %s", disk.reason);
 	return ERR_OK;
@@ -306,6 +278,9 @@ run_write(struct call *call, writer write)
 	if (err != ERR_OK)
 		return err;
 	err = write(call, &version);
+	/* The client relies on the write that has made its own unnecessary. */
+	if (err == ERR_NOT_FOUND || err == ERR_CONFLICT)
+		call_hold(call, (struct version){0});
 	return err == ERR_OK ? kv_answer_write(call, version) : kv_fail(call, err);
 }
 
@@ -469,4 +444,19 @@ kv_delete(struct call *call)
 	if (is_ephemeral && ephemeral_holds(call->ephemeral, item.key, item.version))
 		return delete_locally(call);
 	return gate_pass(call, gate_of_write(call), delete_locally);
+}
+
+enum err
+kv_flush(struct call *call)
+{
+	call->args.durable |= call->control->host.is_always_durable;
+
+	enum err err = kv_check_write(call);
+
+	if (err != ERR_OK)
+		return err;
+	call_hold(call, (struct version){0});
+	call_begin(call);
+	call_end(call);
+	return ERR_OK;
 }

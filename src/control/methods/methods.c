@@ -91,6 +91,8 @@ static const struct param delete_params[] = {
 	{0}
 };
 
+static const struct param flush_params[] = {DURABLE, {0}};
+
 static const struct param acquire_params[] = {
 	KEY,
 	VALUE,
@@ -284,6 +286,8 @@ const struct method method_table[] = {
 	{"kv.touch", ACCESS_WRITE, kv_touch, touch_params,
 		"change a key's time to live, keeping its value"},
 	{"kv.delete", ACCESS_WRITE, kv_delete, delete_params, "delete a key"},
+	{"kv.flush", ACCESS_STATUS, kv_flush, flush_params,
+		"wait until the current keys are as durable as a write would be"},
 	{"kv.reach", ACCESS_READ, kv_reach, reach_params,
 		"report which members have a key, and its propagation time"},
 	{"kv.list", ACCESS_READ, kv_list, list_params,

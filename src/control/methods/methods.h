@@ -14,6 +14,7 @@ enum err kv_get(struct call *call);
 enum err kv_set(struct call *call);
 enum err kv_touch(struct call *call);
 enum err kv_delete(struct call *call);
+enum err kv_flush(struct call *call);
 enum err kv_reach(struct call *call);
 enum err kv_list(struct call *call);
 enum err kv_watch(struct call *call);
@@ -73,10 +74,6 @@ enum err rpc_describe(struct call *call);
 /* The same of kv.reach. */
 #define REACH_TIMEOUT_MS_MAX 60000
 #define REACH_TIMEOUT_MS 2000
-
-/* How long the flush of a write may take by default. It has to be less than the 5 s
- * that clients wait for an answer. */
-#define DURABLE_TIMEOUT_MS 4000
 
 /* Wakes the requests that wait for initialization, a sync or convergence, if the node
  * has it now. One look at the node serves them all. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "control/methods/methods.h"
 
+#include <stdcountof.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -291,6 +292,48 @@ START_TEST(a_failed_flush_fails_only_its_writes)
 }
 END_TEST
 
+/* Their responses rest on the writes of another client. */
+static const char *const no_ops[] = {
+	"{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"kv.flush\"}\n",
+	"{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"kv.delete\",\"params\":"
+	"{\"key\":\"absent\"}}\n",
+	"{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"kv.set\",\"params\":"
+	"{\"key\":\"k\",\"value\":\"v\",\"if_absent\":true,\"wait\":\"local\"}}\n",
+};
+
+START_TEST(a_write_that_changes_nothing_waits_too)
+{
+	static const int codes[] = {0, 1, 5};
+	int writer = world_begin(&world, SET("1", "k", "v") "\n");
+	int fd = world_begin(&world, no_ops[_i]);
+
+	ck_assert(!world_has_answer(&world, fd));
+	reach_disk(world.commit_count);
+
+	json_auto_t *answer = world_hear(&world, fd);
+	const json_t *error = json_object_get(answer, "error");
+
+	ck_assert_int_eq(json_integer_value(json_object_get(error, "code")), codes[_i]);
+	close(fd);
+	close(writer);
+}
+END_TEST
+
+START_TEST(a_write_that_changes_nothing_fails_with_the_flush)
+{
+	int writer = world_begin(&world, SET("1", "k", "v") "\n");
+	int fd = world_begin(&world, no_ops[_i]);
+
+	fail_disk();
+
+	json_auto_t *answer = world_hear(&world, fd);
+
+	check_error(answer, 7, "io");
+	close(fd);
+	close(writer);
+}
+END_TEST
+
 START_TEST(a_batch_stays_one_array_when_its_flush_fails)
 {
 	int fd = world_begin(&world,
@@ -396,6 +439,10 @@ main(void)
 	tcase_add_test(tcase, a_pipeline_shares_one_flush);
 	tcase_add_test(tcase, the_held_output_has_a_limit);
 	tcase_add_test(tcase, a_failed_flush_fails_only_its_writes);
+	tcase_add_loop_test(
+		tcase, a_write_that_changes_nothing_waits_too, 0, countof(no_ops));
+	tcase_add_loop_test(tcase, a_write_that_changes_nothing_fails_with_the_flush, 0,
+		countof(no_ops));
 	tcase_add_test(tcase, a_batch_stays_one_array_when_its_flush_fails);
 	tcase_add_test(tcase, a_failing_disk_stops_no_ephemeral_key_fact_or_delete);
 	tcase_add_test(tcase, the_loss_of_a_key_does_not_wait_for_the_disk);
