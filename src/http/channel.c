@@ -35,15 +35,30 @@ struct channel {
 	LIST_HEAD(, call) calls;
 };
 
+/* Returns a new text. The daemon advises a denied user to use sudo or to join a group,
+ * but an HTTP client can do neither: it is this program's user who is denied. */
+static char *
+reword_denial(const char *text)
+{
+	static const char group_advice[] = "use sudo, or join the group";
+	const char *advice = strstr(text, group_advice);
+
+	if (advice != NULL)
+		return mem_format("%.*sadd this server's user to the group%s",
+			(int)(advice - text), text, advice + strlen(group_advice));
+	advice = strstr(text, "; otherwise use sudo");
+	return advice != NULL ? mem_format("%.*s", (int)(advice - text), text)
+			      : mem_copy_string(text);
+}
+
 char *
 channel_describe_error(const struct rumor *rumor)
 {
-	bool is_unreachable = strcmp(rumor_error_reason(rumor), "unreachable") == 0;
-
-	return mem_format("%s%s", rumor_error_text(rumor),
-		is_unreachable ? "; check that rumord is running, and that --socket "
-				 "names its socket"
-			       : "");
+	if (strcmp(rumor_error_reason(rumor), "unreachable") != 0)
+		return reword_denial(rumor_error_text(rumor));
+	return mem_format(
+		"%s; check that rumord is running, and that --socket names its socket",
+		rumor_error_text(rumor));
 }
 
 /* `reason` is NULL if the library's own text names the socket. */
@@ -81,6 +96,17 @@ on_ready(evutil_socket_t fd, short what, void *context)
 }
 
 static void
+deliver(const struct call *call, struct rumor_response response)
+{
+	char *denial = NULL;
+
+	if (response.result == RUMOR_DENIED)
+		response.error_text = denial = reword_denial(response.error_text);
+	call->handler(call->context, &response);
+	free(denial);
+}
+
+static void
 on_response(void *context, const struct rumor_response *response)
 {
 	struct call *call = context;
@@ -88,7 +114,7 @@ on_response(void *context, const struct rumor_response *response)
 	LIST_REMOVE(call, entry);
 	if (response->result == RUMOR_OK || response->error != NULL) {
 		if (call->handler != NULL)
-			call->handler(call->context, response);
+			deliver(call, *response);
 	} else if (strcmp(response->error_reason, "unreachable") == 0) {
 		fail_later(call->channel, NULL);
 	} else {

@@ -44,5 +44,5 @@ void channel_close(struct channel *channel);
 bool channel_is_open(const struct channel *channel);
 
 /* Returns a new message for the last error of a connection, with the next step if the
- * daemon cannot be reached. */
+ * daemon cannot be reached or denies access. */
 char *channel_describe_error(const struct rumor *rumor);
