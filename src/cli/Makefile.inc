@@ -9,7 +9,6 @@ libcli_la_SOURCES = \
 	%D%/apply/failure.c %D%/apply/failure.h \
 	%D%/apply/file_name.c %D%/apply/file_name.h \
 	%D%/apply/file_set.c %D%/apply/file_set.h \
-	%D%/apply/key_sources.c %D%/apply/key_sources.h \
 	%D%/apply/ledger.c %D%/apply/ledger.h \
 	%D%/apply/mirrored_keys.c %D%/apply/mirrored_keys.h \
 	%D%/apply/plan.c %D%/apply/plan.h \

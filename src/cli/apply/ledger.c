@@ -158,6 +158,20 @@ ledger_set_source(struct ledger *ledger, const char *source)
 	set_text(ledger, "state", &ledger->source, source);
 }
 
+/* The source of a transient key extends that of the permanent keys, which is then the
+ * stricter. */
+void
+ledger_add_source(struct ledger *ledger, const char *source)
+{
+	const char *known = ledger->source;
+
+	if (source[0] == '\0' || (known != NULL && strstr(source, known) == source))
+		return;
+	ledger_set_source(ledger, known == NULL || strstr(known, source) == known
+					  ? source
+					  : LEDGER_SOURCE_UNKNOWN);
+}
+
 void
 ledger_set_needs_reload(struct ledger *ledger, bool needs_reload)
 {
@@ -295,20 +309,6 @@ ledger_write(struct ledger *ledger)
 	return save(ledger, false);
 }
 
-/* Up to 0.7, each file had its own source, or none. That of a transient key extends the
- * one of the permanent keys, which is then the stricter. */
-static void
-read_source(struct ledger *ledger, const char *source)
-{
-	const char *known = ledger->source;
-
-	if (source[0] == '\0' || (known != NULL && strstr(source, known) == source))
-		return;
-	ledger_set_source(ledger, known == NULL || strstr(known, source) == known
-					  ? source
-					  : LEDGER_SOURCE_UNKNOWN);
-}
-
 static void
 read_modes(struct ledger *ledger, char *text)
 {
@@ -341,7 +341,7 @@ read_line(void *context, const struct state_line *state_line)
 	} else if (strcmp(line, "modes") == 0) {
 		read_modes(ledger, rest);
 	} else if (strcmp(line, "state") == 0) {
-		read_source(ledger, rest);
+		ledger_add_source(ledger, rest);
 	} else if (strcmp(line, "access") == 0 && (name = strchr(rest, ' ')) != NULL) {
 		*name++ = '\0';
 		if (file_name_is_valid_entry(name))

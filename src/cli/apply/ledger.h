@@ -83,6 +83,9 @@ void ledger_set_place(struct ledger *ledger, const char *place);
 void ledger_set_source(struct ledger *ledger, const char *source);
 void ledger_set_needs_reload(struct ledger *ledger, bool needs_reload);
 
+/* Keeps the stricter source. Up to 0.7, each file or key had its own, or "". */
+void ledger_add_source(struct ledger *ledger, const char *source);
+
 /* Whether any name is owned. */
 bool ledger_has_files(const struct ledger *ledger);
 

@@ -72,36 +72,14 @@ remove_missing(struct mirrored_keys *keys)
 }
 
 static void
-keep_missing(struct mirrored_keys *keys)
+report_missing(const struct mirrored_keys *keys)
 {
-	const struct invocation *invocation = keys->supervisor->invocation;
-	struct ledger *ledger = applier_ledger(keys->applier);
-
-	/* Files of 0.2 have none, so any tombstone would release them. */
-	if (ledger->source == NULL)
-		ledger_set_source(ledger, LEDGER_SOURCE_UNKNOWN);
-	rumor_watch_await_peer(invocation->rumor, keys->supervisor->watch_id);
-	if (!keys->is_ready)
-		report_note(
-			"this node has a new state that lacks the keys for files in %s "
-			"(%zu, such as %s); keeping them until it has synced from a "
-			"peer. "
-			"If this is a new cluster, " HOLD_ADVICE,
-			invocation->operands[1], json_object_size(keys->missing),
-			json_object_iter_key(json_object_iter(keys->missing)));
-}
-
-void
-mirrored_keys_note_source(struct mirrored_keys *keys)
-{
-	const struct supervisor *supervisor = keys->supervisor;
-	struct rumor_watch_info info = supervisor_info(supervisor);
-
-	if (json_object_size(keys->missing) == 0 && info.withheld_count == 0 &&
-		!info.is_listing)
-		ledger_set_source(applier_ledger(keys->applier),
-			rumor_watch_source(
-				supervisor->loop.rumor, supervisor->watch_id, NULL));
+	report_note("this node has a new state that lacks the keys for files in %s "
+		    "(%zu, such as %s); keeping them until it has synced from a "
+		    "peer. If this is a new cluster, " HOLD_ADVICE,
+		keys->supervisor->invocation->operands[1],
+		json_object_size(keys->missing),
+		json_object_iter_key(json_object_iter(keys->missing)));
 }
 
 /* --- the watch --- */
@@ -111,20 +89,15 @@ mirrored_keys_note_source(struct mirrored_keys *keys)
 static void
 take_ready(struct mirrored_keys *keys)
 {
-	struct ledger *ledger = applier_ledger(keys->applier);
-
 	if (!keys->is_ready)
 		find_missing(keys);
-	if (keys->never_withholds ||
-		rumor_state_succeeds(supervisor_info(keys->supervisor).status,
-			ledger->source != NULL ? ledger->source : ""))
+	if (!updater_must_hold(keys->updater, json_object_size(keys->missing) > 0))
 		remove_missing(keys);
-	if (json_object_size(keys->missing) > 0)
-		keep_missing(keys);
-	mirrored_keys_note_source(keys);
+	else if (!keys->is_ready)
+		report_missing(keys);
 	if (keys->is_ready) {
 		/* The source must be on disk before this state can be lost in turn. */
-		ledger_flush(ledger);
+		ledger_flush(applier_ledger(keys->applier));
 		batch_note_reconnection(keys->batch);
 	}
 	keys->is_ready = true;
@@ -195,6 +168,7 @@ mirrored_keys_start(struct mirrored_keys *keys, struct updater *updater)
 	const char *slash = strrchr(prefix, '/');
 
 	*keys = (struct mirrored_keys){
+		.updater = updater,
 		.applier = updater->applier,
 		.supervisor = supervisor,
 		.batch = &updater->batch,

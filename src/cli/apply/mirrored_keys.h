@@ -15,11 +15,11 @@
  * Watches a prefix for `rumor mirror`, turns its keys into the applier's set of files,
  * and collects the rows for the program.
  *
- * After a state loss the watch withholds deletions. For the files of an earlier run,
- * the ledger has one source: unless the node's state succeeds it, those without a key
- * stay.
+ * After a state loss the watch withholds deletions, and files of an earlier run that
+ * have no key stay; see updater_must_hold().
  */
 struct mirrored_keys {
+	struct updater *updater;
 	struct applier *applier;
 	struct supervisor *supervisor;
 	struct batch *batch;
@@ -37,10 +37,6 @@ struct mirrored_keys {
 enum rumor_result mirrored_keys_start(
 	struct mirrored_keys *keys, struct updater *updater);
 void mirrored_keys_fini(struct mirrored_keys *keys);
-
-/* Makes the node's state the source of the files, unless some are kept. Call it before
- * they are written. */
-void mirrored_keys_note_source(struct mirrored_keys *keys);
 
 /* For the callback `on_change` of struct applier_setup. */
 void mirrored_keys_add_row(

@@ -6,6 +6,7 @@
 #include <jansson.h>
 
 #include "base/now.h"
+#include "cli/apply/ledger.h"
 #include "cli/apply/programs.h"
 #include "cli/args/report.h"
 #include "cli/run/child.h"
@@ -24,6 +25,31 @@ keeps_running(const struct updater *updater)
 {
 	return !invocation_has(updater->supervisor.invocation, "once") &&
 	       !updater->supervisor.is_stopped;
+}
+
+/* --- after a state loss --- */
+
+bool
+updater_must_hold(struct updater *updater, bool lacks_keys)
+{
+	const struct supervisor *supervisor = &updater->supervisor;
+	struct rumor *rumor = supervisor->loop.rumor;
+	struct rumor_watch_info info = supervisor_info(supervisor);
+	struct ledger *ledger = applier_ledger(updater->applier);
+	bool must_hold = lacks_keys &&
+			 !invocation_has(supervisor->invocation, "no-hold") &&
+			 !rumor_state_succeeds(info.status,
+				 ledger->source != NULL ? ledger->source : "");
+
+	if (must_hold)
+		rumor_watch_await_peer(rumor, supervisor->watch_id);
+	if (!must_hold && info.withheld_count == 0 && !info.is_listing)
+		ledger_set_source(
+			ledger, rumor_watch_source(rumor, supervisor->watch_id, NULL));
+	/* Without a source, as in files of 0.2, any tombstone would end the hold. */
+	if (ledger->source == NULL)
+		ledger_set_source(ledger, LEDGER_SOURCE_UNKNOWN);
+	return must_hold;
 }
 
 /* --- the reload program --- */

@@ -59,5 +59,16 @@ struct updater {
 	uint64_t busy_ms;  /* until then, files do not change while it runs */
 };
 
+/*
+ * A watch withholds deletions after a state loss only while its process runs. For the
+ * files of an earlier run, the ledger records the state that their keys came from.
+ *
+ * `lacks_keys` says that the watch has not listed some of those keys. Returns true if
+ * the node may never have had them; the watch then lists again after a sync from a
+ * peer. Otherwise they were deleted, and the node's state becomes the recorded one. So
+ * call this before the files are written, too.
+ */
+bool updater_must_hold(struct updater *updater, bool lacks_keys);
+
 /* Runs the command, and returns its exit status. */
 enum rumor_result updater_run(struct updater *updater, struct invocation *invocation);

@@ -92,7 +92,8 @@ prepare(void *context)
 	if (!mirror->has_checked_prefix)
 		check_prefix(mirror);
 	mirror->has_checked_prefix = true;
-	mirrored_keys_note_source(&mirror->keys);
+	/* This records the source of the files that are about to be written. */
+	(void)updater_must_hold(&mirror->updater, keeps(mirror));
 	if (former == NULL || mirror->keys.has_seen_key || mirror->keys.never_withholds)
 		return RUMOR_OK;
 	supervisor_stop(&mirror->updater.supervisor, RUMOR_CONFLICT);

@@ -11,7 +11,7 @@
 #include "cli/apply/applier.h"
 #include "cli/apply/failure.h"
 #include "cli/apply/file_name.h"
-#include "cli/apply/key_sources.h"
+#include "cli/apply/ledger.h"
 #include "cli/apply/programs.h"
 #include "cli/apply/saved_object.h"
 #include "cli/apply/updater.h"
@@ -27,6 +27,7 @@
 #include "cli/run/prefix.h"
 #include "cli/run/supervisor.h"
 #include "client/rumor.h"
+#include "format/field.h"
 #include "os/option.h"
 #include "service/listing/listing_watch.h"
 
@@ -41,6 +42,9 @@
 
 #define HOLD_ADVICE "stop this command, and run it once with --no-hold"
 
+/* The keys that the file was made of, as an object that maps them to their source. */
+#define SOURCES_FILE FILE_NAME_RESERVED "-sources"
+
 struct render {
 	struct invocation *invocation;
 	struct updater updater;
@@ -48,6 +52,7 @@ struct render {
 	struct services services;
 	struct template_input builder;
 	struct saved_object sources;
+	json_t *missing;       /* keys of an earlier run that this one has not seen */
 	char *unchanged;       /* ends the message for each failure */
 	char *input;           /* of the last run of the command */
 	uint64_t offered_hash; /* of output that is not yet applied, or 0 */
@@ -58,28 +63,63 @@ struct render {
 
 /* --- after a state loss --- */
 
+static bool
+load_sources(struct render *render, int directory)
+{
+	const char *key;
+	json_t *source;
+
+	if (!saved_object_load(&render->sources, directory, SOURCES_FILE))
+		return false;
+	render->missing = json_copy(render->sources.stored);
+	json_object_foreach(render->missing, key, source)
+	{
+		ledger_add_source(applier_ledger(render->updater.applier),
+			field_text(render->missing, key));
+	}
+	return true;
+}
+
+static void
+note_sources(struct render *render)
+{
+	json_auto_t *source =
+		json_string(applier_ledger(render->updater.applier)->source);
+	json_t *sources = json_object();
+	const char *key;
+	json_t *value;
+
+	json_object_foreach(render->layers.keys, key, value)
+	{
+		json_object_set(sources, key, source);
+	}
+	saved_object_note(&render->sources, sources);
+}
+
 /* The values of lost keys are unknown to a new process, so it can render nothing. */
 static enum rumor_result
 check_state(struct render *render)
 {
-	const struct supervisor *supervisor = &render->updater.supervisor;
-	const char *lost = render->layers.never_withholds
-				   ? NULL
-				   : key_sources_find_lost(render->sources.stored,
-					     supervisor, render->layers.keys);
+	bool was_holding = render->is_holding;
+	const char *key;
+	json_t *value;
 
-	if (lost != NULL && !render->is_holding)
+	json_object_foreach(render->layers.keys, key, value)
+	{
+		json_object_del(render->missing, key);
+	}
+	render->is_holding = updater_must_hold(
+		&render->updater, json_object_size(render->missing) > 0);
+	if (render->is_holding && !was_holding)
 		report_note("this node has a new state that lacks keys such as %s; %s "
 			    "until the node has synced from a peer. If this is a new "
 			    "cluster, " HOLD_ADVICE,
-			lost, render->unchanged);
-	render->is_holding = lost != NULL;
-	if (render->is_holding) {
-		rumor_watch_await_peer(supervisor->loop.rumor, supervisor->watch_id);
+			json_object_iter_key(json_object_iter(render->missing)),
+			render->unchanged);
+	if (render->is_holding)
 		return RUMOR_CONFLICT;
-	}
-	saved_object_note(
-		&render->sources, key_sources_of(supervisor, render->layers.keys));
+	json_object_clear(render->missing);
+	note_sources(render);
 	return RUMOR_OK;
 }
 
@@ -242,7 +282,7 @@ start(void *context, uint64_t until_ms)
 	const char *path = updater->subject;
 	int directory = applier_state_directory(updater->applier);
 
-	if (!saved_object_load(&render->sources, directory, KEY_SOURCES_FILE) ||
+	if (!load_sources(render, directory) ||
 		(services != NULL && !services_init(services, &updater->supervisor,
 					     &updater->batch, directory)))
 		return report(RUMOR_INVALID, "cannot read the state of %s: %s", path,
@@ -336,6 +376,7 @@ run(struct invocation *invocation)
 	layers_fini(&render.layers);
 	services_fini(&render.services);
 	saved_object_fini(&render.sources);
+	json_decref(render.missing);
 	free(render.input);
 	free(render.unchanged);
 	free(directory);
