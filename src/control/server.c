@@ -15,7 +15,6 @@
 #include "control/clients/caller.h"
 #include "control/clients/ephemeral.h"
 #include "control/connection.h"
-#include "control/health/readiness.h"
 #include "control/methods/methods.h"
 #include "control/methods/watch.h"
 #include "gossip/request.h"
@@ -168,6 +167,7 @@ control_new(struct event_base *base, const struct control_settings *settings,
 	const char **ret_path)
 {
 	struct control *control = mem_new(sizeof(*control));
+	struct status status;
 	enum err err;
 
 	*control = (struct control){
@@ -183,7 +183,8 @@ control_new(struct event_base *base, const struct control_settings *settings,
 	await_return(control);
 	feed_init(&control->feed);
 	node_watch(host->node);
-	control->is_synced = control_is_initialized(control) && host->was_synced;
+	node_status(host->node, &status);
+	control->is_synced = status.initialized && host->was_synced;
 	*ret_path = settings->path;
 	err = listen_at(control, false, settings->path);
 	if (err == ERR_OK && settings->read_only_path[0] != '\0') {

@@ -156,6 +156,20 @@ deny_rest(struct call *call, enum access access, const struct control_rule *rule
 		rule->text, rule->prefix, advice);
 }
 
+static enum err
+deny_by_rule(struct call *call, const struct control_rule *denial)
+{
+	return failure_set(&call->failure, ERR_DENIED,
+		"%s is denied to user %ju by the rule \"%.120s\" in control.rules%s%s",
+		call->method->name, (uintmax_t)call->caller->uid, denial->text,
+		denial->whom != RULE_FOR_ALL && denial->id == RULE_ID_NONE
+			? ", which applies to all because its name is unknown"
+			: "",
+		call->args.key.data == NULL && takes_prefix(call->method)
+			? "; use a prefix that does not include these keys"
+			: "");
+}
+
 /* --- checking --- */
 
 static struct bytes
@@ -190,10 +204,10 @@ is_exception(const struct call *call, const struct control_rule *rule,
 	       (rank > 0 || allowed.len > denied.len);
 }
 
-/* Fails unless an exception covers `keys`, a key or prefix within the denied one. */
-static enum err
-check_denial(struct call *call, enum access access, const struct control_rule *denial,
-	struct bytes keys)
+/* Whether an exception covers `keys`, a key or prefix within the denied one. */
+static bool
+is_excepted(const struct call *call, enum access access,
+	const struct control_rule *denial, struct bytes keys)
 {
 	const struct caller *caller = call->caller;
 	uint8_t space[PREFIX_SIZE];
@@ -203,17 +217,9 @@ check_denial(struct call *call, enum access access, const struct control_rule *d
 
 		if (rule->access >= access && is_exception(call, rule, denial) &&
 			bytes_has_prefix(keys, prefix_of(call, rule, space)))
-			return ERR_OK;
+			return true;
 	}
-	return failure_set(&call->failure, ERR_DENIED,
-		"%s is denied to user %ju by the rule \"%.120s\" in control.rules%s%s",
-		call->method->name, (uintmax_t)caller->uid, denial->text,
-		denial->whom != RULE_FOR_ALL && denial->id == RULE_ID_NONE
-			? ", which applies to all because its name is unknown"
-			: "",
-		call->args.key.data == NULL && takes_prefix(call->method)
-			? "; use a prefix that does not include these keys"
-			: "");
+	return false;
 }
 
 /* Which keys a request is about. */
@@ -241,14 +247,14 @@ reaches_into(const struct call *call, struct bytes keys, enum extent extent,
 			       (size_t)(denied.data + denied.len - slash) - 1));
 }
 
-static enum err
-check_denials(
-	struct call *call, enum access access, struct bytes keys, enum extent extent)
+/* Returns the first rule that denies the access to any of the keys, or NULL. */
+static const struct control_rule *
+find_denial(const struct call *call, enum access access, struct bytes keys,
+	enum extent extent)
 {
 	const struct caller *caller = call->caller;
-	enum err err = ERR_OK;
 
-	for (size_t i = 0; i < caller->rule_count && err == ERR_OK; i++) {
+	for (size_t i = 0; i < caller->rule_count; i++) {
 		const struct control_rule *rule = caller->rules[i];
 		uint8_t space[PREFIX_SIZE];
 		struct bytes denied;
@@ -256,20 +262,24 @@ check_denials(
 		if (!rule->denies || rule->access > access)
 			continue;
 		denied = prefix_of(call, rule, space);
-		if (bytes_has_prefix(keys, denied))
-			err = check_denial(call, access, rule, keys);
-		else if (reaches_into(call, keys, extent, denied))
-			err = check_denial(call, access, rule, denied);
+		if (bytes_has_prefix(keys, denied)
+				? !is_excepted(call, access, rule, keys)
+				: reaches_into(call, keys, extent, denied) &&
+					  !is_excepted(call, access, rule, denied))
+			return rule;
 	}
-	return err;
+	return nullptr;
 }
 
-static enum err
-check_keys(struct call *call, enum access access, struct bytes keys, enum extent extent)
+/* Whether one rule allows the access to all of the keys. If not, `*ret_narrower` is a
+ * configured one that allows it to some, or NULL. */
+static bool
+is_granted(const struct call *call, enum access access, struct bytes keys,
+	const struct control_rule **ret_narrower)
 {
 	const struct caller *caller = call->caller;
-	const struct control_rule *narrower = NULL;
 
+	*ret_narrower = nullptr;
 	for (size_t i = 0; i < caller->rule_count; i++) {
 		const struct control_rule *rule = caller->rules[i];
 		uint8_t space[PREFIX_SIZE];
@@ -278,13 +288,25 @@ check_keys(struct call *call, enum access access, struct bytes keys, enum extent
 		if (rule->denies || rule->access < access)
 			continue;
 		if (bytes_has_prefix(keys, prefix))
-			return check_denials(call, access, keys, extent);
-		if (narrower == NULL && !rule->is_builtin &&
-			takes_prefix(call->method) && bytes_has_prefix(prefix, keys))
-			narrower = rule;
+			return true;
+		if (*ret_narrower == NULL && !rule->is_builtin &&
+			bytes_has_prefix(prefix, keys))
+			*ret_narrower = rule;
 	}
-	return narrower != NULL ? deny_rest(call, access, narrower)
-				: deny(call, access, keys);
+	return false;
+}
+
+static enum err
+check_keys(struct call *call, enum access access, struct bytes keys, enum extent extent)
+{
+	const struct control_rule *rule;
+
+	if (!is_granted(call, access, keys, &rule))
+		return rule != NULL && takes_prefix(call->method)
+			       ? deny_rest(call, access, rule)
+			       : deny(call, access, keys);
+	rule = find_denial(call, access, keys, extent);
+	return rule != NULL ? deny_by_rule(call, rule) : ERR_OK;
 }
 
 static enum err
@@ -362,11 +384,12 @@ is_admin(const struct caller *caller)
 bool
 access_may_read_all(const struct call *call)
 {
-	struct call trial = *call; /* takes the text of a denial */
+	const struct bytes all = {0};
+	const struct control_rule *narrower;
 
 	return is_admin(call->caller) ||
-	       check_keys(&trial, ACCESS_READ, (struct bytes){0}, EXTENT_PREFIX) ==
-		       ERR_OK;
+	       (is_granted(call, ACCESS_READ, all, &narrower) &&
+		       find_denial(call, ACCESS_READ, all, EXTENT_PREFIX) == NULL);
 }
 
 enum err

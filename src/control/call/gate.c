@@ -22,39 +22,33 @@ gate_is_open(const struct call *call, enum gate gate)
 
 /* The time counts from the arrival, or the waits of a pipeline would add up. */
 static uint64_t
-deadline_of(const struct call *call)
+deadline_of(const struct call *call, const struct status *status)
 {
-	uint64_t default_ms = control_is_initialized(call->control)
-				      ? GATE_UNSYNCED_TIMEOUT_MS
-				      : GATE_UNINITIALIZED_TIMEOUT_MS;
+	uint64_t default_ms = status->initialized ? GATE_UNSYNCED_TIMEOUT_MS
+						  : GATE_UNINITIALIZED_TIMEOUT_MS;
 
 	return call->received_us + call_timeout_ms(call, default_ms) * MS_US;
-}
-
-static enum err
-fail_not_ready(struct call *call)
-{
-	char why[READINESS_TEXT_SIZE];
-	struct status status;
-
-	node_status(call_node(call), &status);
-	return failure_set_as(&call->failure, ERR_TIMEOUT, "not_ready", "%s: %s",
-		call_no_effect_text(call), readiness_explain(&status, why));
 }
 
 static enum err
 await_node(struct call *call)
 {
 	call_step step = *(const call_step *)call->work;
-	uint64_t until_us = deadline_of(call);
+	char why[READINESS_TEXT_SIZE];
+	struct status status;
+	uint64_t until_us;
 
 	if (gate_is_open(call, GATE_SYNCED)) {
 		free(call->work);
 		call->work = NULL;
 		return call_resume(call, step);
 	}
+	node_status(call_node(call), &status);
+	until_us = deadline_of(call, &status);
 	if (call->now.mono_us >= until_us)
-		return fail_not_ready(call);
+		return failure_set_as(&call->failure, ERR_TIMEOUT, "not_ready",
+			"%s: %s", call_no_effect_text(call),
+			readiness_explain(&status, why));
 	call_subscribe(call, TOPIC_SYNCED, TOPIC_NO_TEXT);
 	call_wait(call, await_node, until_us);
 	return ERR_OK;

@@ -68,7 +68,6 @@ struct control {
 	bool was_asked;              /* since the last control_expects_requests() */
 	bool is_handing_over;        /* ephemeral keys outlast their connections */
 	bool is_ending;              /* nobody is told of changes any more */
-	bool is_initialized;         /* see control_is_initialized() */
 	bool is_synced;              /* see control_is_synced() */
 
 	/* A connection is closed when its client has not read for so long, with output

@@ -50,8 +50,8 @@ count_voters(const struct quorum_view *view, enum voter_state state)
 bool
 quorum_awaits_repair(const struct quorum_view *view)
 {
-	return count_voters(view, VOTER_PRESENT) > view->voter_count / 2 &&
-	       view->usable_count <= view->voter_count / 2;
+	return count_voters(view, VOTER_PRESENT) >= view->needed_count &&
+	       view->usable_count < view->needed_count;
 }
 
 /* Whether other members are alive, but the state of each is missing since the start, as
@@ -193,7 +193,7 @@ append_return(char text[QUORUM_TEXT_SIZE], const struct quorum_report *report)
 {
 	const struct quorum_view *view = &report->view;
 	size_t absent_count = count_voters(view, VOTER_ABSENT);
-	size_t missing_count = view->voter_count / 2 + 1 - view->usable_count;
+	size_t missing_count = view->needed_count - view->usable_count;
 
 	if (missing_count < absent_count)
 		append(text, "%zu of ", missing_count);
@@ -228,7 +228,7 @@ explain_voters(char text[QUORUM_TEXT_SIZE], const struct quorum_report *report)
 			? "a change of the voters was interrupted; the new list has "
 			: "",
 		count_voters(view, VOTER_PRESENT), view->voter_count,
-		view->voter_count / 2 + 1);
+		view->needed_count);
 	if (count_voters(view, VOTER_VOID) > 0) {
 		append(text, "; void after a loss of state: ");
 		append_voters(text, report, VOTER_VOID);
@@ -239,8 +239,8 @@ explain_voters(char text[QUORUM_TEXT_SIZE], const struct quorum_report *report)
 	} else if (quorum_awaits_repair(view)) {
 		append(text, "; only %zu can vote: repair the impaired voters",
 			view->usable_count);
-		if (view->usable_count + count_voters(view, VOTER_ABSENT) >
-			view->voter_count / 2) {
+		if (view->usable_count + count_voters(view, VOTER_ABSENT) >=
+			view->needed_count) {
 			append(text, ", or ");
 			append_return(text, report);
 		}
@@ -266,7 +266,7 @@ quorum_explain_loss(const struct quorum_report *report, char text[QUORUM_TEXT_SI
 		return;
 	if (report->has_too_old)
 		append(text, "members that are too old are refused: upgrade them");
-	else if (view->voter_count > 0 && view->usable_count <= view->voter_count / 2)
+	else if (view->voter_count > 0 && view->usable_count < view->needed_count)
 		explain_voters(text, report);
 	else if (view->is_merging)
 		append(text, "two clusters have met and are merging their voters, "

@@ -4,7 +4,6 @@
 #include <assert.h>
 #include <stdio.h>
 
-#include "control/clients/server.h"
 #include "gossip/request.h"
 #include "gossip/types.h"
 
@@ -52,16 +51,4 @@ bool
 readiness_is_blocked(const struct status *status)
 {
 	return !status->initialized && status->sync_state != SYNC_FETCHING;
-}
-
-bool
-control_is_initialized(struct control *control)
-{
-	struct status status;
-
-	if (!control->is_initialized) {
-		node_status(control->host.node, &status);
-		control->is_initialized = status.initialized;
-	}
-	return control->is_initialized;
 }

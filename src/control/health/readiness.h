@@ -3,7 +3,6 @@
 
 #include <stdbool.h>
 
-struct control;
 struct status;
 
 /*
@@ -21,7 +20,3 @@ const char *readiness_explain(
 /* Returns whether the node is uninitialized, and stays so until another host or the
  * operator acts. */
 bool readiness_is_blocked(const struct status *status);
-
-/* Whether the node is initialized. That never reverts, so once it is true this takes
- * constant time, unlike node_status(). */
-bool control_is_initialized(struct control *control);

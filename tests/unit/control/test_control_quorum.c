@@ -23,7 +23,8 @@
 static struct quorum_report
 report_of(const char *states)
 {
-	struct quorum_report report = {.view.voter_count = strlen(states)};
+	struct quorum_report report = {.view = {.voter_count = strlen(states),
+					       .needed_count = strlen(states) / 2 + 1}};
 
 	for (size_t i = 0; states[i] != '\0'; i++) {
 		report.view.voters[i].name[0] = (char)('a' + i);

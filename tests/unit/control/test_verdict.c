@@ -248,8 +248,9 @@ set_voters(size_t present_count)
 {
 	struct quorum_view *view = &figures.quorum.view;
 
-	*view = (struct quorum_view){
-		.voter_count = 3, .tolerated_count = present_count == 3};
+	*view = (struct quorum_view){.voter_count = 3,
+		.needed_count = 2,
+		.tolerated_count = present_count == 3};
 	for (size_t i = 0; i < 3; i++) {
 		view->voters[i].name[0] = (char)('a' + i);
 		view->voters[i].state =
