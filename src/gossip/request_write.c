@@ -334,7 +334,7 @@ node_settle(struct node *node, const struct settle *settle, struct now now,
 		/* Nobody takes a lock from its holder, unless he names it. */
 		.has_condition = write->is_ephemeral || write->if_absent ||
 				 write->if_version.stamp != 0,
-		.terms = {.asks_all = settle->asks_all},
+		.asks_all = settle->asks_all,
 		.token = settle->token,
 		.lease_ms = lease_ms,
 		.grace_ms = settle->grace_ms != 0 ? settle->grace_ms

@@ -19,7 +19,7 @@ struct key_queue {
 static uint64_t
 queue_id_of(const struct settling *settling)
 {
-	return lease_key_of(settling->task.view.key) ^ settling->task.terms.asks_all;
+	return lease_key_of(settling->task.view.key) ^ settling->task.asks_all;
 }
 
 bool

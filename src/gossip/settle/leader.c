@@ -44,7 +44,8 @@
 #define REPORT_INTERVAL_US (5 * SECOND_US)
 #define QUESTION_INTERVAL_US (1 * SECOND_US)
 
-uint64_t
+/* Returns how long the farthest member may take to respond; 0 on a local network. */
+static uint64_t
 leader_response_us(const struct leader *leader)
 {
 	return members_response_time_us(

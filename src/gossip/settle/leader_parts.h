@@ -35,9 +35,6 @@ leader_now_us(const struct leader *leader)
 	return leader_host(leader)->now->mono_us;
 }
 
-/* Returns how long the farthest member may take to respond; 0 on a local network. */
-uint64_t leader_response_us(const struct leader *leader);
-
 /* Whether there is a list, and it or the accepted one lacks a majority. */
 bool leader_lacks_quorum(const struct leader *leader);
 

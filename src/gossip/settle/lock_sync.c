@@ -31,7 +31,7 @@ lock_sync_begin(struct settling *settling)
 		settling_finish(settling, ERR_OK);
 		return;
 	}
-	poll->terms = (struct poll_terms){0};
+	poll->asks_all = false;
 	settling->stage = STAGE_SYNCING;
 	settling->result.is_syncing = true;
 	poll_begin(poll, SETTLE_COMPARE, settling->after, 0);
@@ -71,7 +71,7 @@ lock_sync_on_released(struct settling *settling)
 	poll_catch_up(poll);
 	if (!poll_has_quorum(poll, GIVEN) && !poll_is_stale(poll))
 		return;
-	poll->terms = settling->task.terms;
+	poll->asks_all = settling->task.asks_all;
 	settling->result.is_syncing = false;
 	settling_begin_attempt(settling);
 }

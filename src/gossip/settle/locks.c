@@ -133,9 +133,10 @@ provide(struct locks *locks, const struct lock_task *task)
 	lock->locks = locks;
 	lock->task = *task;
 	lock->task.key = bytes_of(lock->key, task->key.len);
+	poll_init(&lock->renewal, locks->polls, task->asks_all, lock->task.key,
+		on_renewal);
 	poll_init(
-		&lock->renewal, locks->polls, task->terms, lock->task.key, on_renewal);
-	poll_init(&lock->ending, locks->polls, task->terms, lock->task.key, on_ending);
+		&lock->ending, locks->polls, task->asks_all, lock->task.key, on_ending);
 	lock->renewal.request.proposal = task->version.stamp;
 	lock->renewal.request.token = task->token;
 	lock->renewal.request.lease_ms = task->lease_ms;
@@ -299,7 +300,7 @@ begin_release(struct lock *lock)
 
 	if (lock->task.version.hash != 0)
 		version = promises_look(host_of(lock->locks)->store, lock->task.key);
-	lock->ending.terms = lock->task.terms;
+	lock->ending.asks_all = lock->task.asks_all;
 	poll_begin(&lock->ending, SETTLE_RELEASE, version, LOCK_LIFE_MS);
 }
 
@@ -324,7 +325,7 @@ hand_over(struct lock *lock)
 	struct poll *poll = &lock->ending;
 
 	lock->stage = STAGE_HANDING_OVER;
-	poll->terms = (struct poll_terms){0};
+	poll->asks_all = false;
 	poll_begin(poll, SETTLE_HAND_OVER, lock->task.version, 0);
 }
 

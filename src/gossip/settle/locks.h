@@ -37,7 +37,7 @@ struct lock_task {
 	struct bytes key; /* is copied */
 	struct version version;
 	uint64_t token;
-	struct poll_terms terms;
+	bool asks_all;
 	uint64_t lease_ms; /* the same for all versions of a token */
 	uint64_t grace_ms;
 	uint64_t asked_us; /* when the request was sent that a quorum has granted */

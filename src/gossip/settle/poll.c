@@ -93,12 +93,12 @@ polls_fini(struct polls *polls)
 }
 
 void
-poll_init(struct poll *poll, struct polls *polls, struct poll_terms terms,
-	struct bytes key, void (*proceed)(struct poll *poll, bool is_timer))
+poll_init(struct poll *poll, struct polls *polls, bool asks_all, struct bytes key,
+	void (*proceed)(struct poll *poll, bool is_timer))
 {
 	*poll = (struct poll){
 		.polls = polls,
-		.terms = terms,
+		.asks_all = asks_all,
 		.proceed = proceed,
 		.request = {.key = key},
 	};
@@ -122,11 +122,11 @@ poll_plan(struct poll *poll)
 	poll->request.list = voters->list.id;
 	poll->voters = (struct tally){.needed = voter_list_majority(&voters->list)};
 	poll->all = (struct tally){
-		.needed = poll->terms.asks_all ? host->members->live_count : 0};
+		.needed = poll->asks_all ? host->members->live_count : 0};
 	if (voters->list.count == 0 || voters_are_mixed(voters))
 		return false;
-	return poll->terms.asks_all ? readiness_is_synced(host->readiness)
-				    : readiness_is_initialized(host->readiness);
+	return poll->asks_all ? readiness_is_synced(host->readiness)
+			      : readiness_is_initialized(host->readiness);
 }
 
 /* Members that die are not waited for. */

@@ -18,7 +18,7 @@
  * Datagrams get lost, so the request is repeated. Each request is a new round, and
  * responses to former rounds are ignored.
  *
- * A quorum is a majority of the voters. The terms may ask for all live members too.
+ * A quorum is a majority of the voters. A client may ask for all live members too.
  */
 struct polls {
 	struct voters *voters;
@@ -26,11 +26,6 @@ struct polls {
 	struct heap timers;
 	struct list_id list;    /* when the polls were last woken for a new one */
 	uint64_t contact_at_us; /* dead voters are not pinged again before */
-};
-
-/* Which acknowledgements a client wants beside those of the voters. */
-struct poll_terms {
-	bool asks_all; /* of all live members */
 };
 
 /* The responses of the voters, or of all who were asked. */
@@ -44,7 +39,7 @@ struct respondent;
 
 struct poll {
 	struct polls *polls;
-	struct poll_terms terms;
+	bool asks_all; /* it needs all live members, beside the voters */
 	/* Called after each response that changes something, and when the request is
 	 * repeated. It may end or free the poll. */
 	void (*proceed)(struct poll *poll, bool is_timer);
@@ -76,8 +71,8 @@ void polls_tick(struct polls *polls);
 uint64_t polls_deadline(const struct polls *polls);
 
 /* The key is borrowed. Free the poll with poll_fini(). */
-void poll_init(struct poll *poll, struct polls *polls, struct poll_terms terms,
-	struct bytes key, void (*proceed)(struct poll *poll, bool is_timer));
+void poll_init(struct poll *poll, struct polls *polls, bool asks_all, struct bytes key,
+	void (*proceed)(struct poll *poll, bool is_timer));
 void poll_fini(struct poll *poll);
 
 /* Sets how many responses are needed. Returns false if no operation may begin: this

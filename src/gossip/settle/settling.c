@@ -122,7 +122,7 @@ lock_task_of(const struct settling *settling)
 		.key = task->view.key,
 		.version = version,
 		.token = task->token != 0 ? task->token : version.stamp,
-		.terms = task->terms,
+		.asks_all = task->asks_all,
 		.lease_ms = task->lease_ms,
 		.grace_ms = task->grace_ms,
 		.asked_us = settling->asked_us,
@@ -707,7 +707,7 @@ settling_new(struct settlings *settlings, const struct settling_task *task)
 	settling->task.view.key = bytes_of(settling->bytes, key.len);
 	settling->task.view.value = bytes_of(settling->bytes + key.len, value.len);
 	LIST_INSERT_HEAD(&settlings->all, settling, entry);
-	poll_init(&settling->poll, settlings->polls, task->terms,
+	poll_init(&settling->poll, settlings->polls, task->asks_all,
 		settling->task.view.key, proceed);
 	settling_begin_attempt(settling);
 	return settling;

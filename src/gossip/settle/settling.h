@@ -50,7 +50,7 @@ struct settling_task {
 	bool is_replication;     /* nothing is written or read */
 	bool has_condition;      /* the key must have this version: */
 	struct version version;  /* stamp 0 when there must be none */
-	struct poll_terms terms;
+	bool asks_all;
 	uint64_t token; /* of a lock that is resumed, else 0 */
 	uint64_t lease_ms;
 	uint64_t grace_ms;

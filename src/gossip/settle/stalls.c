@@ -73,7 +73,7 @@ has_objection(const struct poll *poll)
 static uint64_t
 waiting_since_us(const struct settling *settling)
 {
-	if (!settling->task.terms.asks_all)
+	if (!settling->task.asks_all)
 		return settling->started_us;
 	return awaits_voters(&settling->poll) ? settling->poll.began_us
 					      : settling_now_us(settling);
@@ -171,8 +171,8 @@ note_timeout(const struct settling *settling)
 		&settling->settlings->stalls.timeouts[kind_of(settling)];
 	uint64_t now_us = settling_now_us(settling);
 
-	if (now_us - settling->created_us < TIMEOUT_MIN_US ||
-		settling->task.terms.asks_all || is_explained(settling))
+	if (now_us - settling->created_us < TIMEOUT_MIN_US || settling->task.asks_all ||
+		is_explained(settling))
 		return;
 	if (series->since_us == 0 ||
 		settling->created_us > series->last_us + SERIES_GAP_US)
