@@ -350,8 +350,7 @@ find_displaced_rules(struct conf *conf)
 	while ((text = rules_next_displaced(&conf->control, &cursor)) != nullptr)
 		conf_tell(conf, LOG_WARNING,
 			"%s: warning: control.rules replaces the default rule `%s`; "
-			"add "
-			"it, or another rule for `%.*s`",
+			"add it, or another rule for `%.*s`",
 			conf_origin(conf, conf_key_find("control.rules")), text,
 			(int)strcspn(text, " "), text);
 }

@@ -140,8 +140,8 @@ void conf_tell(struct conf *conf, int level, const char *format, ...)
 /* Adds an error for each two keys that contradict each other, and a warning for each
  * rule that was dropped or has an unknown subject; for a reload, such a denial is an
  * error. An advertised address without a port gets the port of node.bind, and the
- * built-in rules are added. Returns ERR_INVALID
- * if any message is an error, also an earlier one. */
+ * built-in rules are added. Returns ERR_INVALID if any message is an error, also an
+ * earlier one. */
 enum err conf_check(struct conf *conf);
 
 /* --- looking at it --- */

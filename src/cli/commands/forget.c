@@ -24,7 +24,8 @@ show(const struct invocation *invocation, const json_t *result)
 			"is currently down or partitioned; check on every host: rumor "
 			"keys list",
 			field_text(invocation->params, "node"));
-	quorum_warn(result);
+	if (json_object_get(result, "warning") != NULL)
+		report_note("warning: %s", field_text(result, "warning"));
 }
 
 static void

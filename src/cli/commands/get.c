@@ -124,10 +124,8 @@ const struct command command_get = {
 	.text = "Prints the value byte for byte. On a terminal, control characters are "
 		"escaped and a missing final newline is added. If the key does not "
 		"exist, the exit status is 1 and standard output is empty. A node that "
-		"has not "
-		"synced in time exits with 4, unless --wait is local. With "
-		"a quorum, the result includes every acknowledged quorum write, and "
-		"the "
+		"has not synced in time exits with 4, unless --wait is local. With a "
+		"quorum, the result includes every acknowledged quorum write, and the "
 		"exit status is 4 if there is no quorum, even with --default.",
 	.options = options,
 	.run = run,

@@ -48,15 +48,6 @@ quorum_use_by_default(struct invocation *invocation)
 	daemon_set_timeout(invocation);
 }
 
-void
-quorum_warn(const json_t *result)
-{
-	const char *warning = field_text(result, "warning");
-
-	if (warning[0] != '\0')
-		report_note("warning: %s", warning);
-}
-
 static void
 write_voters(const json_t *voters)
 {

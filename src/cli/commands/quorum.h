@@ -23,9 +23,6 @@ bool quorum_is_waived(const struct invocation *invocation);
  * default of --wait, unless the first operand is a fact. */
 void quorum_use_by_default(struct invocation *invocation);
 
-/* Prints the `warning` of a result on standard error, if it has one. */
-void quorum_warn(const json_t *result);
-
 /* These take the field `quorum` of a result. */
 
 /* Writes the lines "quorum" and "voters" of rumor status. */

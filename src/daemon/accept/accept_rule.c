@@ -40,8 +40,7 @@ may_move(const struct accept_case *facts, char *reason)
 			"the same cluster key, so moving it would merge the two. Give "
 			"one of them a new key first. If the former peers are "
 			"permanently gone, remove them with rumor forget --force; to "
-			"merge the "
-			"clusters, use rumor join",
+			"merge the clusters, use rumor join",
 			facts->peer);
 	else if (!facts->wants_force && facts->is_uninitialized)
 		explain(reason,

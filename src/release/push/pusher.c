@@ -21,10 +21,6 @@
 /* A restart of a follower or of its daemon takes less. */
 #define RETURN_MS 10000
 
-/* How long a daemon that has just started may take to sync. One that reaches nobody
- * takes 5 s. */
-#define SYNC_MS 10000
-
 /* A follower reconnects to a restarted daemon within this time. */
 #define RECONNECT_MS 3000
 
@@ -47,8 +43,9 @@ await_sync(struct pusher *pusher, struct invocation *invocation)
 	json_auto_t *answer = NULL;
 	enum rumor_result result = daemon_try(invocation->rumor, "cluster.wait",
 		json_pack("{sb si}", "synced", 1, "timeout_ms",
-			pusher->timeout_ms < SYNC_MS ? (int)pusher->timeout_ms
-						     : SYNC_MS),
+			pusher->timeout_ms < RUMOR_SYNC_TIMEOUT_MS
+				? (int)pusher->timeout_ms
+				: RUMOR_SYNC_TIMEOUT_MS),
 		&answer);
 
 	/* The text says what the node is waiting for. */
