@@ -108,6 +108,9 @@ count_failure(struct health *health, const char *what)
 		output.len > 0 ? ": " : "", (int)output.len,
 		output.len > 0 ? (const char *)output.data : "");
 	report_note("%s is unhealthy: %s", health->settings.service, health->failure);
+	/* Every user of every host can read a published failure. */
+	if (!health->settings.publishes_output)
+		snprintf(health->failure, sizeof(health->failure), "%s %s", name, what);
 }
 
 static void

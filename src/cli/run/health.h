@@ -27,12 +27,13 @@
 #define HEALTH_FAILURE_SIZE 320
 
 struct health_settings {
-	const char *service;  /* for messages */
-	const json_t *checks; /* for sh -c; NULL if the service is always healthy */
-	uint64_t interval_ms; /* from the end of one run to the start of the next */
-	uint64_t timeout_ms;  /* of each command */
-	uint64_t rise_count;  /* consecutive passes that make the service healthy */
-	uint64_t fall_count;  /* consecutive failures that make it unhealthy */
+	const char *service;   /* for messages */
+	const json_t *checks;  /* for sh -c; NULL if the service is always healthy */
+	uint64_t interval_ms;  /* from the end of one run to the start of the next */
+	uint64_t timeout_ms;   /* of each command */
+	uint64_t rise_count;   /* consecutive passes that make the service healthy */
+	uint64_t fall_count;   /* consecutive failures that make it unhealthy */
+	bool publishes_output; /* `failure` ends with the check's output */
 };
 
 /*

@@ -86,6 +86,8 @@ static const struct option_entry options[] = {
 		.summary = "list it only while this command succeeds",
 		.is_repeatable = true},
 	OPTIONS_OF_CHECK,
+	{.name = "publish-output",
+		.summary = "show a failing check's output to all users"},
 	{"drain", "TIME", "when stopped, wait TIME after removing the entry",
 		.param = "drain_ms", .kind = OPTION_PAUSE},
 	OPTION_KILL_TIMEOUT,

@@ -366,6 +366,7 @@ registrar_run(struct invocation *invocation, const char *address)
 	enum rumor_result result =
 		health_read_options(invocation, invocation->operands[0], &settings);
 
+	settings.publishes_output = invocation_has(invocation, "publish-output");
 	if (result == RUMOR_OK)
 		result = supervisor_connect(
 			&registrar.supervisor, invocation->timeout_ms);
