@@ -14,10 +14,24 @@
 #include "gossip/request.h"
 
 bool
-gate_is_open(const struct call *call, enum gate gate)
+gate_is_open(const struct call *call)
 {
-	return gate == GATE_NONE || call->args.wait == WAIT_LOCAL ||
-	       control_is_synced(call->control);
+	return call->args.wait == WAIT_LOCAL || control_is_synced(call->control);
+}
+
+/* No peer knows more about this node's facts, or about an invalid key. */
+bool
+gate_is_open_for_key(const struct call *call)
+{
+	const struct node *node = call_node(call);
+	uint8_t key_space[FULL_KEY_SIZE];
+	uint8_t own_space[FULL_KEY_SIZE];
+	struct item item;
+
+	return gate_is_open(call) ||
+	       bytes_has_prefix(node_full_key(node, call->args.key, key_space),
+		       node_full_key(node, bytes_of_string("@self/"), own_space)) ||
+	       node_get(node, call->args.key, false, &item) == ERR_INVALID;
 }
 
 /* The time counts from the arrival, or the waits of a pipeline would add up. */
@@ -38,7 +52,7 @@ await_node(struct call *call)
 	struct status status;
 	uint64_t until_us;
 
-	if (gate_is_open(call, GATE_SYNCED)) {
+	if (gate_is_open(call)) {
 		free(call->work);
 		call->work = NULL;
 		return call_resume(call, step);
@@ -55,29 +69,17 @@ await_node(struct call *call)
 }
 
 enum err
-gate_pass(struct call *call, enum gate gate, call_step step)
+gate_pass(struct call *call, call_step step)
 {
-	if (gate_is_open(call, gate))
+	if (gate_is_open(call))
 		return step(call);
 	call->work = mem_copy(&step, sizeof(step));
 	call_follow_node(call);
 	return await_node(call);
 }
 
-enum gate
-gate_of_read(const struct call *call)
+enum err
+gate_pass_for_key(struct call *call, call_step step)
 {
-	const struct node *node = call_node(call);
-	uint8_t key_space[FULL_KEY_SIZE];
-	uint8_t own_space[FULL_KEY_SIZE];
-	struct item item;
-
-	if (gate_is_open(call, GATE_SYNCED))
-		return GATE_NONE;
-	/* No peer knows more about this node's facts, or about an invalid key. */
-	if (bytes_has_prefix(node_full_key(node, call->args.key, key_space),
-		    node_full_key(node, bytes_of_string("@self/"), own_space)) ||
-		node_get(node, call->args.key, false, &item) == ERR_INVALID)
-		return GATE_NONE;
-	return GATE_SYNCED;
+	return gate_is_open_for_key(call) ? step(call) : gate_pass(call, step);
 }

@@ -9,10 +9,6 @@
  * outdated keys and lacks others. Its writes can lose to earlier ones, whose timestamps
  * it has not seen. `wait: "local"` passes the gate.
  */
-enum gate {
-	GATE_NONE,
-	GATE_SYNCED,
-};
 
 /* The default timeouts. An uninitialized node may wait for its operator, so the reason
  * must reach clients that give up after 5 s. An initialized one syncs by itself, at the
@@ -20,11 +16,12 @@ enum gate {
 #define GATE_UNINITIALIZED_TIMEOUT_MS 4000
 #define GATE_UNSYNCED_TIMEOUT_MS 10000
 
-/* Returns whether the node is ready. That never reverts. */
-bool gate_is_open(const struct call *call, enum gate gate);
+/* Returns whether the request need not wait. That never reverts. */
+bool gate_is_open(const struct call *call);
 
-/* Runs `step` once the node is ready, or fails with ERR_TIMEOUT and the reason. */
-enum err gate_pass(struct call *call, enum gate gate, call_step step);
+/* The same for a request that reads only its key. */
+bool gate_is_open_for_key(const struct call *call);
 
-/* Returns the gate for reading the key of the request. */
-enum gate gate_of_read(const struct call *call);
+/* Run `step` once the gate is open, or fail with ERR_TIMEOUT and the reason. */
+enum err gate_pass(struct call *call, call_step step);
+enum err gate_pass_for_key(struct call *call, call_step step);

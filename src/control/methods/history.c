@@ -306,7 +306,7 @@ list(struct call *call)
 enum err
 history_list(struct call *call)
 {
-	return gate_pass(call, GATE_SYNCED, list);
+	return gate_pass(call, list);
 }
 
 /* --- history.get --- */
@@ -357,7 +357,7 @@ get(struct call *call)
 enum err
 history_get(struct call *call)
 {
-	return gate_pass(call, gate_of_read(call), get);
+	return gate_pass_for_key(call, get);
 }
 
 /* --- history.purge --- */

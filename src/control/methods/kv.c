@@ -109,7 +109,7 @@ kv_get(struct call *call)
 {
 	if (call->args.wait >= WAIT_MAJORITY)
 		return settle_read(call, kv_answer_read);
-	return gate_pass(call, gate_of_read(call), kv_answer_read);
+	return gate_pass_for_key(call, kv_answer_read);
 }
 
 /* Answers with one page of items. */
@@ -178,7 +178,7 @@ list(struct call *call)
 enum err
 kv_list(struct call *call)
 {
-	return gate_pass(call, GATE_SYNCED, list);
+	return gate_pass(call, list);
 }
 
 /* --- responding to a write --- */
@@ -351,12 +351,12 @@ apply_defaults(struct call *call, bool is_ephemeral)
 
 /* Facts and ephemeral keys follow their node into a cluster, so they need not wait for
  * one, unless a condition depends on the current value. */
-static enum gate
-gate_of_write(const struct call *call)
+static enum err
+write_when_ready(struct call *call, call_step step)
 {
 	if (is_fact(call) || (call->args.ephemeral && !has_condition(call)))
-		return GATE_NONE;
-	return gate_of_read(call);
+		return step(call);
+	return gate_pass_for_key(call, step);
 }
 
 static enum err
@@ -374,11 +374,10 @@ kv_set(struct call *call)
 						 args->wait >= WAIT_MAJORITY))
 		return failure_set(&call->failure, ERR_INVALID,
 			"\"restores\" requires \"ephemeral\", and excludes conditions "
-			"and "
-			"a quorum");
+			"and a quorum");
 	if (apply_defaults(call, args->ephemeral))
 		return settle_run(call, SETTLE_KIND_SET);
-	return gate_pass(call, gate_of_write(call), set_locally);
+	return write_when_ready(call, set_locally);
 }
 
 static enum err
@@ -419,7 +418,7 @@ kv_touch(struct call *call)
 {
 	if (apply_defaults(call, false))
 		return settle_read(call, touch_by_quorum);
-	return gate_pass(call, gate_of_write(call), touch_locally);
+	return write_when_ready(call, touch_locally);
 }
 
 static enum err
@@ -443,7 +442,7 @@ kv_delete(struct call *call)
 	/* A connection can always take back what it has set. */
 	if (is_ephemeral && ephemeral_holds(call->ephemeral, item.key, item.version))
 		return delete_locally(call);
-	return gate_pass(call, gate_of_write(call), delete_locally);
+	return write_when_ready(call, delete_locally);
 }
 
 enum err

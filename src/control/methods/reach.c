@@ -107,5 +107,5 @@ reach(struct call *call)
 enum err
 kv_reach(struct call *call)
 {
-	return gate_pass(call, gate_of_read(call), reach);
+	return gate_pass_for_key(call, reach);
 }

@@ -204,8 +204,8 @@ look_at_status(struct call *call, char missing[FAILURE_TEXT_SIZE])
 {
 	const struct args *args = &call->args;
 	bool reads = args->gone.data != NULL || args->fact.data != NULL ||
-		     (args->key.data != NULL && gate_of_read(call) != GATE_NONE);
-	bool needs_sync = args->synced || (reads && !gate_is_open(call, GATE_SYNCED));
+		     (args->key.data != NULL && !gate_is_open_for_key(call));
+	bool needs_sync = args->synced || (reads && !gate_is_open(call));
 	struct status status;
 	char why[READINESS_TEXT_SIZE];
 

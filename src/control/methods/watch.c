@@ -312,8 +312,7 @@ watch_keys(struct call *call)
 enum err
 kv_watch(struct call *call)
 {
-	return gate_pass(
-		call, call->args.changes_only ? GATE_NONE : GATE_SYNCED, watch_keys);
+	return call->args.changes_only ? watch_keys(call) : gate_pass(call, watch_keys);
 }
 
 enum err
