@@ -38,8 +38,6 @@
 
 struct connection {
 	LIST_ENTRY(connection) entry;
-	LIST_ENTRY(connection) holding_entry;
-	bool is_holding; /* it is in `control->holding` */
 	struct control *control;
 	struct listener *listener;
 	int fd;
@@ -94,33 +92,6 @@ send_output(struct connection *connection)
 	}
 }
 
-static void
-release_holds(struct connection *connection)
-{
-	struct control *control = connection->control;
-	const struct control_host *host = &control->host;
-	struct disk disk;
-
-	if (holds_are_empty(&connection->holds))
-		return;
-	host->disk(host->context, &disk);
-	control->counters.requests_failed += holds_release(
-		&connection->holds, &disk, host->now(host->context).mono_us);
-}
-
-static void
-update_holding(struct connection *connection)
-{
-	bool is_holding = !holds_are_empty(&connection->holds);
-
-	if (is_holding && !connection->is_holding)
-		LIST_INSERT_HEAD(
-			&connection->control->holding, connection, holding_entry);
-	else if (!is_holding && connection->is_holding)
-		LIST_REMOVE(connection, holding_entry);
-	connection->is_holding = is_holding;
-}
-
 /* Deletes the ephemeral keys, unless the client can connect again for them. */
 static void
 release(struct connection *connection)
@@ -137,10 +108,9 @@ release(struct connection *connection)
 void
 connection_free(struct connection *connection)
 {
-	release_holds(connection);
+	holds_release(&connection->holds);
 	send_output(connection);
 	holds_discard(&connection->holds);
-	update_holding(connection);
 	LIST_REMOVE(connection, entry);
 	seat_leave(&connection->seat);
 	connection->control->connection_count--;
@@ -359,7 +329,8 @@ plan_look(struct connection *connection, bool waits)
 	uint64_t until_us = waits ? connection->call.until_us : DEADLINE_NONE;
 	struct timeval look = timeval_of(control->look_ms * MS_US);
 
-	if (connection->is_holding && holds_deadline(&connection->holds) < until_us)
+	if (!holds_are_empty(&connection->holds) &&
+		holds_deadline(&connection->holds) < until_us)
 		until_us = holds_deadline(&connection->holds);
 	if (until_us != DEADLINE_NONE) {
 		uint64_t now_us = control->host.now(control->host.context).mono_us;
@@ -423,14 +394,13 @@ serve(struct connection *connection)
 
 	if (connection->place.is_fresh)
 		receive(connection);
-	release_holds(connection);
+	holds_release(&connection->holds);
 	has_more = answer(connection);
 	send_output(connection);
 	if (connection->call.waits && call_has_lost_client(&connection->call))
 		stop_answering(connection);
 	if (connection->call.is_unheard)
 		call_cancel(&connection->call);
-	update_holding(connection);
 	owed = buffer_len(&connection->output);
 	if (connection->ended && !has_more && owed == 0) {
 		connection_free(connection);
@@ -504,6 +474,12 @@ on_watched(struct connection *connection)
 }
 
 static void
+on_committed(struct connection *connection)
+{
+	await_turn(connection, false);
+}
+
+static void
 on_awaited(struct connection *connection)
 {
 	const struct call *call = &connection->call;
@@ -543,21 +519,6 @@ on_looking(evutil_socket_t fd, short what, void *context)
 		event_del(control->looking);
 }
 
-/* Begins one commit for the writes of all connections. */
-static void
-commit(struct control *control)
-{
-	uint64_t number = control->host.commit(control->host.context);
-	struct connection *connection;
-
-	LIST_FOREACH(connection, &control->holding, holding_entry)
-	{
-		holds_set_commit(&connection->holds, number);
-	}
-	/* A write may have changed nothing that is not on disk. */
-	connections_check_disk(control);
-}
-
 /* Gives turns to the connections that wait now. Once the turn of the loop is long only
  * one to each socket gets a turn: the node has to hear its peers, and readers must not
  * hold up writers. */
@@ -588,7 +549,7 @@ on_serving(evutil_socket_t fd, short what, void *context)
 	if (control->is_changed)
 		control->host.flush(control->host.context);
 	if (control->wants_commit)
-		commit(control);
+		holds_commit_all(control);
 	control->is_changed = control->wants_commit = false;
 	control->is_serving = false;
 	if (listeners[0].queue.count + listeners[1].queue.count > 0)
@@ -634,7 +595,12 @@ connection_new(struct listener *listener, int fd, struct caller caller)
 	seat_take(&connection->seat, &listener->seats, caller.uid, connection);
 	buffer_init(&connection->input, SIZE_MAX / 2);
 	buffer_init(&connection->output, SIZE_MAX / 2);
-	holds_init(&connection->holds, &connection->output);
+	connection->holds = (struct holds){
+		.control = control,
+		.output = &connection->output,
+		.wake = on_committed,
+		.connection = connection,
+	};
 	connection->readable =
 		event_new(base, fd, EV_READ | EV_PERSIST, on_readable, connection);
 	connection->writable =
@@ -664,31 +630,6 @@ connection_new(struct listener *listener, int fd, struct caller caller)
 	event_add(connection->readable, NULL);
 	LIST_INSERT_HEAD(&control->connections, connection, entry);
 	control->connection_count++;
-}
-
-void
-connections_check_disk(struct control *control)
-{
-	const struct control_host *host = &control->host;
-	struct connection *connection;
-	struct disk disk;
-	uint64_t now_us;
-
-	if (!control_awaits_commit(control))
-		return;
-	host->disk(host->context, &disk);
-	now_us = host->now(host->context).mono_us;
-	LIST_FOREACH(connection, &control->holding, holding_entry)
-	{
-		if (holds_are_due(&connection->holds, &disk, now_us))
-			await_turn(connection, false);
-	}
-}
-
-bool
-control_awaits_commit(const struct control *control)
-{
-	return !LIST_EMPTY(&control->holding);
 }
 
 /* The outcome of a quorum write that is cut off would be unknown. */

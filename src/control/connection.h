@@ -24,8 +24,5 @@ void connection_new(struct listener *listener, int fd, struct caller caller);
 /* Sends what can be sent at once, and closes the connection. */
 void connection_free(struct connection *connection);
 
-/* Has the connections served whose held responses can be released. */
-void connections_check_disk(struct control *control);
-
 /* Closes all connections, when no other can come any more. */
 void connections_close(struct control *control);

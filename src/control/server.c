@@ -14,6 +14,7 @@
 #include "base/mem.h"
 #include "control/clients/caller.h"
 #include "control/clients/ephemeral.h"
+#include "control/clients/holds.h"
 #include "control/connection.h"
 #include "control/methods/methods.h"
 #include "control/methods/watch.h"
@@ -224,7 +225,7 @@ control_wake(struct control *control)
 {
 	topics_publish(&control->topics, TOPIC_ANY, TOPIC_NO_TEXT);
 	waits_publish_status(control);
-	connections_check_disk(control);
+	holds_wake_due(control);
 }
 
 bool

@@ -6,6 +6,7 @@
 
 #include "base/err.h"
 #include "control/api/control.h"
+#include "control/clients/server.h"
 #include "control/rpc/failure.h"
 #include "control/rpc/reply.h"
 #include "gossip/request.h"
@@ -19,13 +20,6 @@ struct hold {
 	json_t *id; /* owns `write.id` */
 	struct held_write write;
 };
-
-void
-holds_init(struct holds *holds, struct buffer *output)
-{
-	*holds = (struct holds){.output = output};
-	buffer_init(&holds->queue, SIZE_MAX / 2);
-}
 
 static size_t
 count_holds(const struct holds *holds)
@@ -49,6 +43,7 @@ drop_first(struct holds *holds)
 	json_decref(first_hold(holds)->id);
 	buffer_consume(&holds->queue, sizeof(struct hold));
 	if (holds_are_empty(holds)) {
+		LIST_REMOVE(holds, entry);
 		buffer_fini(&holds->queue);
 		holds->has_binding = false;
 	}
@@ -74,15 +69,11 @@ holds_add(struct holds *holds, size_t start, const struct held_write *write)
 	};
 
 	hold.write.id = hold.id;
+	if (holds_are_empty(holds)) {
+		buffer_init(&holds->queue, SIZE_MAX / 2);
+		LIST_INSERT_HEAD(&holds->control->holding, holds, entry);
+	}
 	(void)buffer_append(&holds->queue, bytes_of(&hold, sizeof(hold)));
-}
-
-void
-holds_set_commit(struct holds *holds, uint64_t commit)
-{
-	for (size_t i = count_holds(holds);
-		i > 0 && first_hold(holds)[i - 1].commit == COMMIT_UNKNOWN; i--)
-		first_hold(holds)[i - 1].commit = commit;
 }
 
 bool
@@ -114,8 +105,8 @@ holds_deadline(const struct holds *holds)
 	return first_hold(holds)->write.until_us;
 }
 
-bool
-holds_are_due(const struct holds *holds, const struct disk *disk, uint64_t now_us)
+static bool
+is_due(const struct holds *holds, const struct disk *disk, uint64_t now_us)
 {
 	if (holds_are_empty(holds))
 		return false;
@@ -166,28 +157,31 @@ fail_first(struct holds *holds, const struct disk *disk)
 	else
 		(void)failure_set(&failure, err,
 			"written as %s, so other hosts may have the write, but not "
-			"committed "
-			"to disk: %s",
+			"committed to disk: %s",
 			version_format(hold->write.version, version), why);
 	buffer_init(&text, SIZE_MAX / 2);
 	failure_reply(&failure, hold->id, &reply);
 	splice_output(holds, hold->len, buffer_bytes(&text));
 	buffer_fini(&text);
+	holds->control->counters.requests_failed++;
 }
 
-size_t
-holds_release(struct holds *holds, const struct disk *disk, uint64_t now_us)
+void
+holds_release(struct holds *holds)
 {
-	size_t failed_count = 0;
+	const struct control_host *host = &holds->control->host;
+	struct disk disk;
+	uint64_t now_us;
 
-	while (holds_are_due(holds, disk, now_us)) {
-		if (disk->committed < first_hold(holds)->commit) {
-			fail_first(holds, disk);
-			failed_count++;
-		}
+	if (holds_are_empty(holds))
+		return;
+	host->disk(host->context, &disk);
+	now_us = host->now(host->context).mono_us;
+	while (is_due(holds, &disk, now_us)) {
+		if (disk.committed < first_hold(holds)->commit)
+			fail_first(holds, &disk);
 		drop_first(holds);
 	}
-	return failed_count;
 }
 
 struct bytes
@@ -217,4 +211,47 @@ holds_overtake(struct holds *holds, struct bytes lines)
 		(void)buffer_append(holds->output, lines);
 	else
 		splice_output(holds, 0, lines);
+}
+
+/* --- all connections --- */
+
+void
+holds_commit_all(struct control *control)
+{
+	uint64_t commit = control->host.commit(control->host.context);
+	struct holds *holds;
+
+	LIST_FOREACH(holds, &control->holding, entry)
+	{
+		for (size_t i = count_holds(holds);
+			i > 0 && first_hold(holds)[i - 1].commit == COMMIT_UNKNOWN; i--)
+			first_hold(holds)[i - 1].commit = commit;
+	}
+	/* A write may have changed nothing that is not on disk. */
+	holds_wake_due(control);
+}
+
+void
+holds_wake_due(struct control *control)
+{
+	const struct control_host *host = &control->host;
+	struct holds *holds;
+	struct disk disk;
+	uint64_t now_us;
+
+	if (!control_awaits_commit(control))
+		return;
+	host->disk(host->context, &disk);
+	now_us = host->now(host->context).mono_us;
+	LIST_FOREACH(holds, &control->holding, entry)
+	{
+		if (is_due(holds, &disk, now_us))
+			holds->wake(holds->connection);
+	}
+}
+
+bool
+control_awaits_commit(const struct control *control)
+{
+	return !LIST_EMPTY(&control->holding);
 }

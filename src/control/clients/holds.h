@@ -2,6 +2,7 @@
 #pragma once
 
 #include <stdint.h>
+#include <sys/queue.h>
 
 #include <jansson.h>
 
@@ -9,7 +10,8 @@
 #include "base/bytes.h"
 #include "gossip/types.h"
 
-struct disk;
+struct connection;
+struct control;
 
 /*
  * The responses in a connection's output that report writes which are not on disk yet.
@@ -18,7 +20,13 @@ struct disk;
  * replaces the response.
  */
 struct holds {
-	struct buffer *output; /* borrowed */
+	/* The connection sets these, and leaves the rest zero. */
+	struct control *control;
+	struct buffer *output;
+	void (*wake)(struct connection *connection); /* holds_release() is due */
+	struct connection *connection;
+
+	LIST_ENTRY(holds) entry; /* in `control->holding`, unless it is empty */
 	/* Of struct hold. Separate blocks would leave gaps between the stored records.
 	 */
 	struct buffer queue;
@@ -35,16 +43,11 @@ struct held_write {
 	bool follows_element;   /* and not the first one */
 };
 
-void holds_init(struct holds *holds, struct buffer *output);
-
 /* Forgets all holds, and discards the output. */
 void holds_discard(struct holds *holds);
 
 /* Holds the response from offset `start` to the end of the output. */
 void holds_add(struct holds *holds, size_t start, const struct held_write *write);
-
-/* Names the commit that covers the writes added since the last call. */
-void holds_set_commit(struct holds *holds, uint64_t commit);
 
 bool holds_are_empty(const struct holds *holds);
 
@@ -54,12 +57,8 @@ bool holds_end_output(const struct holds *holds);
 /* Returns when the first hold times out. There must be one. */
 uint64_t holds_deadline(const struct holds *holds);
 
-/* Returns whether holds_release() would release any. */
-bool holds_are_due(const struct holds *holds, const struct disk *disk, uint64_t now_us);
-
-/* Releases the first responses, as far as their outcome is known. Returns how many of
- * them have become errors. */
-size_t holds_release(struct holds *holds, const struct disk *disk, uint64_t now_us);
+/* Releases the first responses, as far as their outcome is known. */
+void holds_release(struct holds *holds);
 
 /* Returns the part of the output that may be sent, and removes what was sent. */
 struct bytes holds_sendable(const struct holds *holds);
@@ -68,3 +67,9 @@ void holds_consume(struct holds *holds, size_t len);
 /* Adds whole lines of kv.lost to the output, if possible before the held responses: the
  * holder of a lock must not learn of its loss late because a disk hangs. */
 void holds_overtake(struct holds *holds, struct bytes lines);
+
+/* Begins one commit for the writes that all connections have added since the last. */
+void holds_commit_all(struct control *control);
+
+/* Wakes the connections that have responses to release. */
+void holds_wake_due(struct control *control);

@@ -46,9 +46,8 @@ struct control {
 	struct listener listeners[2];
 	LIST_HEAD(, connection) connections;
 	size_t connection_count;
-	LIST_HEAD(, connection)
-	holding;                   /* those with responses that wait for the disk */
-	struct buffer spare_input; /* memory for the next connection that has a turn */
+	LIST_HEAD(, holds) holding; /* the responses that wait for the disk */
+	struct buffer spare_input;  /* memory for the next connection that has a turn */
 	struct buffer spare_output;
 	struct arena *spare_arena;
 	struct event *serving; /* fires while a connection waits for its turn */
