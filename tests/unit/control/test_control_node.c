@@ -177,7 +177,7 @@ START_TEST(the_server_tells_what_it_is)
 	ck_assert_int_eq(number_at(info, "protocol"), 1);
 	ck_assert_str_eq(text_at(info, "node"), "web1");
 	ck_assert_str_eq(text_at(info, "started"), "2027-01-15T07:59:55.123Z");
-	ck_assert_uint_eq(json_array_size(json_object_get(info, "methods")), 37);
+	ck_assert_uint_eq(json_array_size(json_object_get(info, "methods")), 38);
 	ck_assert_int_eq(number_at(limits, "key_bytes"), 512);
 	ck_assert_int_eq(number_at(limits, "line_bytes"), 2 * 1024 * 1024);
 	ck_assert_int_eq(number_at(limits, "connections"), 16);
