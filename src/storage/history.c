@@ -16,6 +16,7 @@
 #include "base/bytes.h"
 #include "base/err.h"
 #include "base/mem.h"
+#include "base/min_max.h"
 #include "base/now.h"
 #include "base/units.h"
 #include "format/history_query.h"
@@ -56,6 +57,10 @@ struct history {
 	uint64_t reserved;
 	uint64_t flush_us; /* when the file is to be flushed; 0 if it is */
 	uint64_t retry_us; /* no compaction before, after one has failed */
+	/* The lowest offset of the wall clock from the boot clock, in the previous and
+	 * the current period of `age_max_ms`; see read_clock(). */
+	int64_t offsets_ms[2];
+	uint64_t period_end_ms; /* on the boot clock */
 
 	pthread_mutex_t mutex;
 	pthread_cond_t changed;
@@ -73,6 +78,36 @@ struct history {
 
 /* --- the work of the thread --- */
 
+/* Returns the wall clock, and sets how much of it does not count as age. A step forward
+ * counts only when it has lasted for a whole period, after which the revisions from
+ * before it have expired anyway. */
+static uint64_t
+read_clock(struct history *history)
+{
+	uint64_t wall_ms = clock_wall_ms();
+	uint64_t boot_ms = clock_boot_ms();
+	int64_t offset_ms = (int64_t)wall_ms - (int64_t)boot_ms;
+	int64_t *lowest_ms = history->offsets_ms;
+
+	lowest_ms[1] = min(lowest_ms[1], offset_ms);
+	if (boot_ms >= history->period_end_ms) {
+		lowest_ms[0] = lowest_ms[1];
+		lowest_ms[1] = offset_ms;
+		history->period_end_ms = boot_ms + history->settings.age_max_ms;
+	}
+	history->file.step_ms = (uint64_t)(offset_ms - min(lowest_ms[0], lowest_ms[1]));
+	return wall_ms;
+}
+
+/* The downtime cannot be told from a wrong clock, so it is treated as a step. */
+static void
+start_clock(struct history *history)
+{
+	uint64_t wall_ms = earlier_ms(history->settings.saved_ms, clock_wall_ms());
+
+	history->offsets_ms[1] = (int64_t)wall_ms - (int64_t)clock_boot_ms();
+}
+
 static enum err
 compact(struct history *history, struct compaction *compaction)
 {
@@ -80,7 +115,7 @@ compact(struct history *history, struct compaction *compaction)
 	enum err err;
 
 	history_index_clear(&history->index);
-	compaction->now_ms = clock_wall_ms();
+	compaction->now_ms = read_clock(history);
 	err = history_compact(&history->file, compaction);
 	if (err != ERR_OK) {
 		uint64_t now_us = clock_us(CLOCK_MONOTONIC);
@@ -188,19 +223,18 @@ static uint64_t
 expiry_ms(const struct history *history)
 {
 	uint64_t age_ms = history->settings.age_max_ms;
+	uint64_t delay_ms = history->file.step_ms + age_ms / AGE_SLACK_SHARE + 1;
 	uint64_t oldest_ms = history->file.oldest_ms;
 
-	return oldest_ms == UINT64_MAX
-		       ? UINT64_MAX
-		       : oldest_ms + age_ms + age_ms / AGE_SLACK_SHARE + 1;
+	return oldest_ms == UINT64_MAX ? UINT64_MAX : oldest_ms + age_ms + delay_ms;
 }
 
 static bool
-needs_compaction(const struct history *history)
+needs_compaction(const struct history *history, uint64_t now_ms)
 {
 	const struct history_file *file = &history->file;
 
-	return file->has_excluded || clock_wall_ms() >= expiry_ms(history) ||
+	return file->has_excluded || now_ms >= expiry_ms(history) ||
 	       file->reader.journal.end > history->settings.size_max;
 }
 
@@ -209,24 +243,24 @@ static uint64_t
 maintain(struct history *history)
 {
 	struct history_file *file = &history->file;
-	uint64_t sleep_us = SLEEP_MAX_US;
+	uint64_t sleep_us = min(SLEEP_MAX_US, history->settings.age_max_ms * MS_US);
 	uint64_t now_ms;
 	uint64_t now_us;
 
-	if (needs_compaction(history))
+	if (needs_compaction(history, read_clock(history)))
 		(void)try_compact(history);
 	if (file->needs_rewrite || file->needs_summary || file->stats.is_failing)
 		append_part(history, (struct bytes){0});
 	if (history->flush_us != 0 && clock_us(CLOCK_MONOTONIC) >= history->flush_us)
 		flush(history);
-	now_ms = clock_wall_ms();
+	now_ms = read_clock(history);
 	now_us = clock_us(CLOCK_MONOTONIC);
 	if (now_us >= history->index_us)
 		history_index_clear(&history->index);
-	if (file->stats.is_failing || needs_compaction(history) ||
+	if (file->stats.is_failing || needs_compaction(history, now_ms) ||
 		history->index.count > 0)
 		sleep_us = RETRY_DELAY_US;
-	else if (expiry_ms(history) - now_ms < SLEEP_MAX_US / MS_US)
+	else if (expiry_ms(history) - now_ms < sleep_us / MS_US)
 		sleep_us = (expiry_ms(history) - now_ms) * MS_US;
 	return history->flush_us != 0 && history->flush_us < now_us + sleep_us
 		       ? history->flush_us
@@ -241,7 +275,7 @@ answer(struct history *history, const struct history_request *request)
 
 	if (request->action != HISTORY_PURGE) {
 		history_search(&history->file, &history->index, request,
-			clock_wall_ms(), page);
+			read_clock(history), page);
 		if (page->next_len > 0)
 			history->index_us = clock_us(CLOCK_MONOTONIC) + INDEX_IDLE_US;
 		return;
@@ -302,6 +336,7 @@ run(void *context)
 	bool is_closing = false;
 
 	history_file_open(&history->file, &history->settings);
+	start_clock(history);
 	while (!is_closing) {
 		uint64_t until_us = maintain(history);
 		bool has_job;

@@ -36,6 +36,7 @@ struct history_settings {
 	uint64_t node_id;
 	bool is_new_state;
 	struct checkpoint state; /* as it was restored */
+	uint64_t saved_ms;       /* the wall clock when it was saved; 0 if unknown */
 	uint64_t start_ms;
 };
 

@@ -113,7 +113,7 @@ slot_of(struct work *work, const struct revision *revision)
 		history_matches(compaction->purge, revision->key)) {
 		compaction->purged_count++;
 		extend_gap(&work->purged_ms, revision);
-	} else if (history_is_expired(settings, revision, compaction->now_ms)) {
+	} else if (history_is_expired(work->file, revision, compaction->now_ms)) {
 		extend_gap(&work->expired_ms, revision);
 	} else if (!history_is_excluded(settings, revision->key)) {
 		return (struct slot){

@@ -43,11 +43,12 @@ history_is_excluded(const struct history_settings *settings, struct bytes key)
 }
 
 bool
-history_is_expired(const struct history_settings *settings,
-	const struct revision *revision, uint64_t now_ms)
+history_is_expired(const struct history_file *file, const struct revision *revision,
+	uint64_t now_ms)
 {
-	return now_ms > settings->age_max_ms &&
-	       revision->seen_ms < now_ms - settings->age_max_ms;
+	uint64_t age_ms = file->settings->age_max_ms + file->step_ms;
+
+	return now_ms > age_ms && revision->seen_ms < now_ms - age_ms;
 }
 
 size_t

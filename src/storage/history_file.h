@@ -46,6 +46,8 @@ struct history_file {
 	struct checkpoint checkpoint;
 	struct history_session session;
 	uint64_t oldest_ms; /* the lowest `seen_ms`; UINT64_MAX without revisions */
+	uint64_t
+		step_ms; /* recent steps of the wall clock, which do not count as age */
 	struct history_stats stats;
 };
 
@@ -83,7 +85,7 @@ void history_put_queue(struct batches *batches, struct bytes queue);
 void history_put_summary(const struct history_file *file, struct batches *batches);
 
 /* Whether the settings forbid keeping a revision. */
-bool history_is_expired(const struct history_settings *settings,
+bool history_is_expired(const struct history_file *file,
 	const struct revision *revision, uint64_t now_ms);
 bool history_is_excluded(const struct history_settings *settings, struct bytes key);
 

@@ -66,7 +66,7 @@ history_index_build(struct history_index *index, const struct history_file *file
 	while (history_scan_next(&scan, &revision, &data)) {
 		if (!history_matches(request, revision.key))
 			continue;
-		if (history_is_expired(file->settings, &revision, now_ms)) {
+		if (history_is_expired(file, &revision, now_ms)) {
 			if (revision.time_ms > index->expired_ms)
 				index->expired_ms = revision.time_ms;
 			continue;

@@ -277,6 +277,7 @@ recorder_start(struct recorder *recorder, struct event_base *base)
 		.state_id = id_in_cluster(conf, persistence->state_id),
 		.node_id = id_in_cluster(conf, persistence->identity.id),
 		.is_new_state = persistence->is_new,
+		.saved_ms = persistence->stale_since_ms,
 		.start_ms = persistence->now.wall_ms,
 	};
 	if (recorder->changelog != NULL)
