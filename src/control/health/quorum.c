@@ -218,6 +218,40 @@ append_override(char text[QUORUM_TEXT_SIZE], const struct quorum_view *view)
 	}
 }
 
+static bool
+is_silent(const struct voter_view *voter)
+{
+	return voter->state == VOTER_ABSENT ||
+	       voter->impairment == IMPAIRMENT_UNRESPONSIVE;
+}
+
+/* A node that is cut off counts the voters as present until it declares them dead. */
+static bool
+seems_cut_off(const struct quorum_view *view)
+{
+	size_t heard_count = 0;
+
+	for (size_t i = 0; i < view->voter_count; i++)
+		heard_count += !is_silent(&view->voters[i]);
+	return quorum_awaits_repair(view) && heard_count < view->needed_count;
+}
+
+static void
+explain_silence(char text[QUORUM_TEXT_SIZE], const struct quorum_view *view)
+{
+	const char *separator = "; no response from ";
+
+	append(text, "this node reaches no majority of the voters");
+	for (size_t i = 0; i < view->voter_count; i++) {
+		if (!is_silent(&view->voters[i]))
+			continue;
+		append(text, "%s", separator);
+		append_voter(text, &view->voters[i]);
+		separator = ", ";
+	}
+	append(text, ": check the network, and that they run with their UDP port open");
+}
+
 static void
 explain_voters(char text[QUORUM_TEXT_SIZE], const struct quorum_report *report)
 {
@@ -266,6 +300,8 @@ quorum_explain_loss(const struct quorum_report *report, char text[QUORUM_TEXT_SI
 		return;
 	if (report->has_too_old)
 		append(text, "members that are too old are refused: upgrade them");
+	else if (seems_cut_off(view))
+		explain_silence(text, view);
 	else if (view->voter_count > 0 && view->usable_count < view->needed_count)
 		explain_voters(text, report);
 	else if (view->is_merging)

@@ -18,8 +18,13 @@
 	"; only if the absent voters are permanently gone, override them, at the " \
 	"risk of lost quorum writes and two holders of a lock: rumor forget --force "
 
+#define SILENCE                                                                      \
+	"this node reaches no majority of the voters; no response from b, c: check " \
+	"the network, and that they run with their UDP port open"
+
 /* One letter for each of the voters a, b, c...: present, void, absent, forgotten,
- * replaced by a namesake, or present with a failing disk or with packet loss. */
+ * replaced by a namesake, or present with a failing disk, with packet loss or
+ * unresponsive. */
 static struct quorum_report
 report_of(const char *states)
 {
@@ -28,13 +33,15 @@ report_of(const char *states)
 
 	for (size_t i = 0; states[i] != '\0'; i++) {
 		report.view.voters[i].name[0] = (char)('a' + i);
-		report.view.voters[i].state = strchr("pdl", states[i]) != NULL
+		report.view.voters[i].state = strchr("pdlu", states[i]) != NULL
 						      ? VOTER_PRESENT
 					      : states[i] == 'v' ? VOTER_VOID
 								 : VOTER_ABSENT;
 		report.view.voters[i].impairment = states[i] == 'd'   ? IMPAIRMENT_DISK
 						   : states[i] == 'l' ? IMPAIRMENT_LOSS
-								      : IMPAIRMENT_NONE;
+						   : states[i] == 'u'
+							   ? IMPAIRMENT_UNRESPONSIVE
+							   : IMPAIRMENT_NONE;
 		report.view.voters[i].is_replaced = states[i] == 'r';
 		report.view.usable_count += states[i] == 'p' || states[i] == 'l';
 		if (states[i] == 'a' || states[i] == 'r')
@@ -62,6 +69,10 @@ static const char *const losses[][2] = {
 	{"pad", "2 of 3 voters present, 2 needed; impaired: c (failing-disk); only 1 "
 		"can vote: repair the impaired voters, or b must return"},
 	{"pdd", "3 of 3 voters present, 2 needed; impaired: b (failing-disk), c "
+		"(failing-disk); only 1 can vote: repair the impaired voters"},
+	{"puu", SILENCE},
+	{"pua", SILENCE},
+	{"pud", "3 of 3 voters present, 2 needed; impaired: b (unresponsive), c "
 		"(failing-disk); only 1 can vote: repair the impaired voters"},
 	{"pldaa", "3 of 5 voters present, 3 needed; impaired: b (packet-loss), c "
 		  "(failing-disk); only 2 can vote: repair the impaired voters, or 1 "
