@@ -111,6 +111,76 @@ START_TEST(a_lifetime_is_right_after_a_start_with_a_wrong_clock)
 }
 END_TEST
 
+/* Without an RTC, a host boots with the time of its shutdown. */
+static void
+restart_with_stopped_clock(struct host *host, int64_t away_ms)
+{
+	world_run(world, (uint64_t)away_ms * MS_US);
+	host_boot(host);
+	host_set_clock(host, -away_ms);
+	host_restart(host);
+	world_run(world, 5 * SECOND_US);
+}
+
+/* The key expires, is deleted before the crash is noticed, or is renewed and expires.
+ */
+START_TEST(a_stopped_clock_brings_no_key_back)
+{
+	set(0, "old", 60 * SECOND_MS);
+	world_run(world, 3 * SECOND_US);
+	host_crash(world->hosts[1]);
+	if (_i == 1)
+		set(0, NULL, 0);
+	world_run(world, 30 * SECOND_US);
+	if (_i == 2)
+		set(0, "renewed", 60 * SECOND_MS);
+	restart_with_stopped_clock(world->hosts[1], 1000 * SECOND_MS);
+	ck_assert_uint_eq(count_with(NULL), 0);
+}
+END_TEST
+
+START_TEST(a_stopped_clock_prolongs_no_lifetime)
+{
+	set(0, "value", 200 * SECOND_MS);
+	world_run(world, 3 * SECOND_US);
+	host_stop(world->hosts[1]);
+	restart_with_stopped_clock(world->hosts[1], 100 * SECOND_MS);
+	ck_assert_uint_eq(count_with("value"), HOST_COUNT);
+	world_run(world, 100 * SECOND_US);
+	ck_assert_uint_eq(count_with(NULL), 0);
+}
+END_TEST
+
+/* To its peers, this record looks exactly like one that has expired long ago. */
+START_TEST(a_write_with_a_stopped_clock_is_kept)
+{
+	host_stop(world->hosts[1]);
+	world->hosts[1]->side = 1;
+	restart_with_stopped_clock(world->hosts[1], 1000 * SECOND_MS);
+	set(1, "new", 200 * SECOND_MS);
+	world->hosts[1]->side = 0;
+	world_run(world, 100 * SECOND_US);
+	ck_assert_uint_eq(count_with("new"), HOST_COUNT);
+}
+END_TEST
+
+/* The key expires early on that host, after it has heard of an absent member. */
+START_TEST(a_clock_that_jumps_ahead_in_a_reboot_shortens_no_lifetime)
+{
+	set(0, "value", 300 * SECOND_MS);
+	world_run(world, 3 * SECOND_US);
+	host_stop(world->hosts[1]);
+	host_boot(world->hosts[1]);
+	host_set_clock(world->hosts[1], 250 * SECOND_MS);
+	host_restart(world->hosts[1]);
+	host_stop(world->hosts[2]);
+	world_run(world, 30 * SECOND_US);
+	host_restart(world->hosts[2]);
+	world_run(world, 200 * SECOND_US);
+	ck_assert_uint_eq(count_with("value"), HOST_COUNT);
+}
+END_TEST
+
 /* The status is that of the last turn of a node, which may be a second ago. */
 START_TEST(timestamps_lead_until_the_clocks_have_caught_up)
 {
@@ -186,6 +256,11 @@ main(void)
 		tcase, a_lifetime_is_right_when_clocks_are_set, 0, YEAR_COUNT);
 	tcase_add_loop_test(tcase, a_lifetime_is_right_after_a_start_with_a_wrong_clock,
 		0, YEAR_COUNT);
+	tcase_add_loop_test(tcase, a_stopped_clock_brings_no_key_back, 0, 3);
+	tcase_add_test(tcase, a_stopped_clock_prolongs_no_lifetime);
+	tcase_add_test(tcase, a_write_with_a_stopped_clock_is_kept);
+	tcase_add_test(
+		tcase, a_clock_that_jumps_ahead_in_a_reboot_shortens_no_lifetime);
 	tcase_add_test(tcase, timestamps_lead_until_the_clocks_have_caught_up);
 	tcase_add_test(tcase, neither_a_slow_clock_nor_restarts_make_timestamps_lead);
 	tcase_add_loop_test(

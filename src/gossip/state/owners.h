@@ -27,6 +27,7 @@ struct terms {
 	uint64_t defended_below; /* of a fact of this node; see own_writes.h */
 	struct owner *owner;     /* NULL when it has none */
 	LIST_ENTRY(terms) entry;
+	bool is_end_certain; /* all of its life runs on this node's monotonic clock */
 };
 
 struct owner {

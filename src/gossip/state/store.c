@@ -679,14 +679,29 @@ record_new(const struct record_view *view, uint64_t hash)
 	return record;
 }
 
+/* Whether a member has gone since the key was written. If that host has no RTC, it
+ * returns with the TTL that was left then. */
+static bool
+may_outlive_ttl(const struct store *store, const struct terms *terms)
+{
+	return terms->end_ms <= store->absence_ms + terms->life_ms;
+}
+
 /* Until when a copy of the record may be left on some node, in monotonic ms. Ephemeral
  * keys and members come and go all the time, and an old copy of them ends with the
- * process that it stands for. */
+ * process that it stands for. A delete also allows for a crash that nobody has noticed
+ * yet. */
 static uint64_t
-copy_until(const struct store *store, const struct record *record)
+copy_until(const struct store *store, const struct record *record, bool is_deleted)
 {
-	if (record->terms != NULL && record->terms->end_ms != 0)
-		return record->terms->end_ms;
+	const struct terms *terms = record->terms;
+
+	if (terms != NULL && terms->end_ms != 0) {
+		bool needs_margin = record->kind != RECORD_MEMBER &&
+				    (is_deleted || may_outlive_ttl(store, terms));
+
+		return terms->end_ms + (needs_margin ? store->tombstone_life_ms : 0);
+	}
 	if (record->kind == RECORD_EPHEMERAL || record->kind == RECORD_MEMBER)
 		return store->now_ms + store->tombstone_life_ms;
 	return TOMBSTONE_PERMANENT;
@@ -704,7 +719,7 @@ tomb_until(const struct store *store, const struct record_view *view,
 	if (place->is_buried)
 		until_ms = max(until_ms, tomb_end_ms(&place->tomb));
 	if (current != NULL)
-		until_ms = max(until_ms, copy_until(store, current));
+		until_ms = max(until_ms, copy_until(store, current, view->deleted));
 	if (current != NULL && current->terms != NULL)
 		until_ms = max(until_ms, current->terms->tomb_until_ms);
 	return until_ms;
@@ -731,7 +746,10 @@ set_terms(struct store *store, struct record *record, const struct record_view *
 		return;
 	assert(view->left_ms <= view->life_ms);
 	terms->end_ms = store->now_ms + view->left_ms;
+	terms->is_end_certain = view->life_ms - view->left_ms <= FADE_MIN_MS;
 	heap_set(&store->ends, &terms->timer, fade_ms(terms));
+	if (view->kind == RECORD_MEMBER)
+		store->absence_ms = store->now_ms;
 }
 
 static struct tree *
@@ -893,15 +911,24 @@ store_bury(struct store *store, enum record_kind kind, struct bytes key, uint64_
 	tombstones_put(&store->tombstones, &digest, stamp, until_ms);
 }
 
-/* The record has ended by itself, or with its owner. */
+/* The record has ended by itself, or with its owner. A tombstone with its own stamp
+ * lets it come back, in case this node's clock has ended it early. One just above it
+ * stops the copy of an absent member, and loses to any later write. */
 static void
 end_record(struct store *store, struct record *record)
 {
-	if (record->kind != RECORD_MEMBER &&
-		record->terms->tomb_until_ms > store->now_ms)
+	const struct terms *terms = record->terms;
+	uint64_t until_ms = terms->tomb_until_ms;
+	uint64_t stamp = record->stamp;
+
+	if (record->kind != RECORD_MEMBER && terms->is_end_certain &&
+		terms->end_ms <= store->now_ms && may_outlive_ttl(store, terms)) {
+		until_ms = max(until_ms, copy_until(store, record, true));
+		stamp += stamp != UINT64_MAX;
+	}
+	if (record->kind != RECORD_MEMBER && until_ms > store->now_ms)
 		note_tapped(store, record_key(record), false);
-	store_bury(store, record->kind, record_key(record), record->stamp,
-		record->terms->tomb_until_ms);
+	store_bury(store, record->kind, record_key(record), stamp, until_ms);
 	drop(store, record);
 }
 

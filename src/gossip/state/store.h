@@ -116,6 +116,7 @@ struct store {
 	size_t ephemeral_size;       /* of the ephemeral keys and their values */
 	uint64_t size_max;
 	uint64_t tombstone_life_ms;
+	uint64_t absence_ms; /* when a member was last found dead or departed */
 	uint64_t sweep_at_ms;
 	struct dirty *dirty; /* told of what changes, for the disk; NULL for nobody */
 	struct dirty
@@ -128,7 +129,7 @@ struct store {
 
 /* `seed` keys the hashes and must be the same on all nodes of a cluster. `size_max` is
  * the limit for all keys and values, in bytes; tombstones may take a tenth of it.
- * `tombstone_life_ms` is for the tombstones of ephemeral keys and members. */
+ * `tombstone_life_ms` is for the tombstones that expire. */
 void store_init(struct store *store, uint64_t seed, uint64_t size_max,
 	uint64_t tombstone_life_ms);
 void store_fini(struct store *store);

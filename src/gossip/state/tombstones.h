@@ -12,7 +12,7 @@
  * is taken for another one.
  *
  * The tombstone of a permanent key is permanent too. Others expire when nothing that
- * they replaced can be left.
+ * they replaced can be left, even on a host whose clock stops while it is off.
  *
  * A node may forget a tombstone at any time: an older record may then come back, and
  * nothing worse happens. So the tombstones have a limit, at which the oldest one of a

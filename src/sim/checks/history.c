@@ -168,7 +168,7 @@ entry_may_be_gone(const struct history *history, const struct entry *entry)
 }
 
 /* The number of the write to a key that has that version; 0 when nobody made it. A
- * tombstone has its stamp alone. */
+ * tombstone has its stamp alone, or the next one after an expiry. */
 static size_t
 history_find(const struct history *history, unsigned key, struct version version)
 {
@@ -181,6 +181,9 @@ history_find(const struct history *history, unsigned key, struct version version
 			(entry->version.hash == version.hash ||
 				(version.hash == 0 &&
 					entry_may_be_gone(history, entry))))
+			break;
+		if (entry->version.stamp + 1 == version.stamp && version.hash == 0 &&
+			!entry->deletes && entry_may_be_gone(history, entry))
 			break;
 	}
 	return number;
@@ -519,7 +522,8 @@ is_late(struct history *history, const struct host *host, const struct entry *en
 	       !run_log_excuse(history->log, EXEMPT_EXPIRY_STALLED, host->stalled);
 }
 
-/* The highest version of a key for which that holds. */
+/* The highest version of a key for which that holds. An expiry may also end the
+ * concurrent writes that have the same stamp. */
 static struct version
 highest_version(const struct history *history, unsigned key,
 	bool (*holds)(const struct history *, const struct entry *))
@@ -528,10 +532,12 @@ highest_version(const struct history *history, unsigned key,
 
 	for (size_t i = history->last[key]; i != 0; i = history->entries[i].before) {
 		const struct entry *entry = &history->entries[i];
+		struct version version = entry->version;
 
-		if (holds(history, entry) &&
-			history_compare(entry->version, highest) > 0)
-			highest = entry->version;
+		if (entry->life_us != 0)
+			version.hash = UINT64_MAX;
+		if (holds(history, entry) && history_compare(version, highest) > 0)
+			highest = version;
 	}
 	return highest;
 }

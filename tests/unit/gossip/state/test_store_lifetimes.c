@@ -127,16 +127,17 @@ START_TEST(the_tombstone_of_a_permanent_key_does_not_expire)
 }
 END_TEST
 
-START_TEST(a_deleted_value_is_remembered_no_longer_than_it_would_have_lasted)
+START_TEST(the_tombstone_of_a_deleted_value_outlasts_its_ttl_and_expires)
 {
 	struct record_view view = sample_deleted(12, "k");
 
 	view.tomb_ms = 0;
 	put_for(11, "k", 100 * SECOND);
 	apply(&store, &view);
-	tick_at(99 * SECOND);
+	tombstones_sweep_all(
+		&store.tombstones, NOW_MS + 99 * SECOND + store.tombstone_life_ms);
 	ck_assert_int_eq(put(11, "k", "v"), STORE_OBSOLETE);
-	sweep_from(102 * SECOND);
+	sweep_from(102 * SECOND + store.tombstone_life_ms);
 	ck_assert_uint_eq(store.tombstones.count, 0);
 }
 END_TEST
@@ -491,8 +492,8 @@ add_deletes(Suite *suite)
 	tcase_add_test(tcase, a_write_older_than_the_delete_stays_deleted);
 	tcase_add_test(tcase, a_write_newer_than_the_delete_brings_the_key_back);
 	tcase_add_test(tcase, the_tombstone_of_a_permanent_key_does_not_expire);
-	tcase_add_test(tcase,
-		a_deleted_value_is_remembered_no_longer_than_it_would_have_lasted);
+	tcase_add_test(
+		tcase, the_tombstone_of_a_deleted_value_outlasts_its_ttl_and_expires);
 	tcase_add_test(tcase, who_deletes_says_how_long_to_remember_it);
 }
 
