@@ -282,10 +282,9 @@ const struct command command_del = {
 		    "rumor del --prefix session/",
 	.text = "The exit status is 1 if none of the keys existed, unless "
 		"--allow-empty is given. With --if-version or a quorum, each key is a "
-		"separate quorum "
-		"write, as for set. --prefix skips ephemeral keys and locks. At the "
-		"write rate limit, the deletion of several "
-		"keys slows down.",
+		"separate quorum write, as for set. --prefix skips ephemeral keys and "
+		"locks. At the write rate limit, the deletion of several keys slows "
+		"down.",
 	.options = options,
 	.run = run,
 };
