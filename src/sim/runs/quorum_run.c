@@ -161,19 +161,21 @@ have_lists(const struct world *world, const void *context)
 	return true;
 }
 
-/* Whether one cluster has handed over to the other. A repair retires a list too, so the
- * node must also have the other cluster's lineage. */
+/* Whether one cluster has handed over to the other. A repair retires a list too, and
+ * the other cluster hears of that. So a host must have left its own lineage for theirs.
+ */
 static bool
 have_merged(const struct run *run)
 {
 	for (size_t i = 0; i < run->world->count; i++) {
 		const struct node *node = run->world->hosts[i]->node;
+		size_t own = i % 2;
 
-		for (size_t j = 0; node != NULL && j < 2; j++)
-			if (voters_is_retired(&node->quorum.voters, run->firsts[j]) &&
-				node->quorum.voters.list.id.lineage ==
-					run->firsts[1 - j].lineage)
-				return true;
+		if (node != NULL &&
+			voters_is_retired(&node->quorum.voters, run->firsts[own]) &&
+			node->quorum.voters.list.id.lineage ==
+				run->firsts[1 - own].lineage)
+			return true;
 	}
 	return false;
 }
