@@ -164,7 +164,7 @@ START_TEST(a_write_with_a_stopped_clock_is_kept)
 }
 END_TEST
 
-/* The key expires early on that host, after it has heard of an absent member. */
+/* The key expires early on that host. */
 START_TEST(a_clock_that_jumps_ahead_in_a_reboot_shortens_no_lifetime)
 {
 	set(0, "value", 300 * SECOND_MS);
@@ -173,11 +173,25 @@ START_TEST(a_clock_that_jumps_ahead_in_a_reboot_shortens_no_lifetime)
 	host_boot(world->hosts[1]);
 	host_set_clock(world->hosts[1], 250 * SECOND_MS);
 	host_restart(world->hosts[1]);
-	host_stop(world->hosts[2]);
-	world_run(world, 30 * SECOND_US);
-	host_restart(world->hosts[2]);
-	world_run(world, 200 * SECOND_US);
+	world_run(world, 230 * SECOND_US);
 	ck_assert_uint_eq(count_with("value"), HOST_COUNT);
+}
+END_TEST
+
+/* The later write is a short one, or a short one that is deleted. */
+START_TEST(an_ended_key_wins_over_an_earlier_write_in_a_partition)
+{
+	world->hosts[1]->side = 1;
+	set(1, "earlier", 0);
+	world_run(world, 30 * SECOND_US);
+	set(0, "later", 2 * SECOND_MS);
+	if (_i == 1)
+		set(0, NULL, 0);
+	world_run(world, 1000 * SECOND_US);
+	world->hosts[1]->side = 0;
+	world_run(world, 100 * SECOND_US);
+	ck_assert(world_agrees(world, NULL));
+	ck_assert_uint_eq(count_with(NULL), 0);
 }
 END_TEST
 
@@ -261,6 +275,8 @@ main(void)
 	tcase_add_test(tcase, a_write_with_a_stopped_clock_is_kept);
 	tcase_add_test(
 		tcase, a_clock_that_jumps_ahead_in_a_reboot_shortens_no_lifetime);
+	tcase_add_loop_test(
+		tcase, an_ended_key_wins_over_an_earlier_write_in_a_partition, 0, 2);
 	tcase_add_test(tcase, timestamps_lead_until_the_clocks_have_caught_up);
 	tcase_add_test(tcase, neither_a_slow_clock_nor_restarts_make_timestamps_lead);
 	tcase_add_loop_test(

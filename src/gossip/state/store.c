@@ -679,29 +679,16 @@ record_new(const struct record_view *view, uint64_t hash)
 	return record;
 }
 
-/* Whether a member has gone since the key was written. If that host has no RTC, it
- * returns with the TTL that was left then. */
-static bool
-may_outlive_ttl(const struct store *store, const struct terms *terms)
-{
-	return terms->end_ms <= store->absence_ms + terms->life_ms;
-}
-
 /* Until when a copy of the record may be left on some node, in monotonic ms. Ephemeral
  * keys and members come and go all the time, and an old copy of them ends with the
- * process that it stands for. A delete also allows for a crash that nobody has noticed
- * yet. */
+ * process that it stands for. A TTL is no sure bound: a host that is cut off may extend
+ * it, and one without an RTC does not count its downtime. */
 static uint64_t
-copy_until(const struct store *store, const struct record *record, bool is_deleted)
+copy_until(const struct store *store, const struct record *record)
 {
-	const struct terms *terms = record->terms;
-
-	if (terms != NULL && terms->end_ms != 0) {
-		bool needs_margin = record->kind != RECORD_MEMBER &&
-				    (is_deleted || may_outlive_ttl(store, terms));
-
-		return terms->end_ms + (needs_margin ? store->tombstone_life_ms : 0);
-	}
+	if (record->terms != NULL && record->terms->end_ms != 0)
+		return record->terms->end_ms +
+		       (record->kind == RECORD_MEMBER ? 0 : store->tombstone_life_ms);
 	if (record->kind == RECORD_EPHEMERAL || record->kind == RECORD_MEMBER)
 		return store->now_ms + store->tombstone_life_ms;
 	return TOMBSTONE_PERMANENT;
@@ -719,7 +706,7 @@ tomb_until(const struct store *store, const struct record_view *view,
 	if (place->is_buried)
 		until_ms = max(until_ms, tomb_end_ms(&place->tomb));
 	if (current != NULL)
-		until_ms = max(until_ms, copy_until(store, current, view->deleted));
+		until_ms = max(until_ms, copy_until(store, current));
 	if (current != NULL && current->terms != NULL)
 		until_ms = max(until_ms, current->terms->tomb_until_ms);
 	return until_ms;
@@ -748,8 +735,6 @@ set_terms(struct store *store, struct record *record, const struct record_view *
 	terms->end_ms = store->now_ms + view->left_ms;
 	terms->is_end_certain = view->life_ms - view->left_ms <= FADE_MIN_MS;
 	heap_set(&store->ends, &terms->timer, fade_ms(terms));
-	if (view->kind == RECORD_MEMBER)
-		store->absence_ms = store->now_ms;
 }
 
 static struct tree *
@@ -921,10 +906,10 @@ end_record(struct store *store, struct record *record)
 	uint64_t until_ms = terms->tomb_until_ms;
 	uint64_t stamp = record->stamp;
 
-	if (record->kind != RECORD_MEMBER && terms->is_end_certain &&
-		terms->end_ms <= store->now_ms && may_outlive_ttl(store, terms)) {
-		until_ms = max(until_ms, copy_until(store, record, true));
-		stamp += stamp != UINT64_MAX;
+	if (record->kind != RECORD_MEMBER && terms->end_ms != 0 &&
+		terms->end_ms <= store->now_ms) {
+		until_ms = max(until_ms, copy_until(store, record));
+		stamp += terms->is_end_certain && stamp != UINT64_MAX;
 	}
 	if (record->kind != RECORD_MEMBER && until_ms > store->now_ms)
 		note_tapped(store, record_key(record), false);

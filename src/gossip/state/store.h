@@ -116,7 +116,6 @@ struct store {
 	size_t ephemeral_size;       /* of the ephemeral keys and their values */
 	uint64_t size_max;
 	uint64_t tombstone_life_ms;
-	uint64_t absence_ms; /* when a member was last found dead or departed */
 	uint64_t sweep_at_ms;
 	struct dirty *dirty; /* told of what changes, for the disk; NULL for nobody */
 	struct dirty

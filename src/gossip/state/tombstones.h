@@ -11,8 +11,8 @@
  * has 28 bytes. It names its key by a digest (digest.h), so nobody can make a key that
  * is taken for another one.
  *
- * The tombstone of a permanent key is permanent too. Others expire when nothing that
- * they replaced can be left, even on a host whose clock stops while it is off.
+ * The tombstone of a permanent key is permanent too. Others expire, long after
+ * the record would have ended.
  *
  * A node may forget a tombstone at any time: an older record may then come back, and
  * nothing worse happens. So the tombstones have a limit, at which the oldest one of a

@@ -126,6 +126,18 @@ START_TEST(only_what_is_there_can_be_touched)
 }
 END_TEST
 
+START_TEST(a_touch_ranks_just_above_the_value_that_it_keeps)
+{
+	ck_assert_int_eq(set("k", "v"), ERR_OK);
+
+	struct version first = version_of("k");
+
+	bench_pass_us(&bench, 10 * MS_US);
+	ck_assert_int_eq(touch("k", 500, (struct version){0}), ERR_OK);
+	ck_assert_uint_eq(version_of("k").stamp, first.stamp + 1);
+}
+END_TEST
+
 START_TEST(a_touch_may_ask_for_a_version)
 {
 	struct version first;
@@ -245,6 +257,7 @@ main(void)
 	tcase_add_test(tcase, touching_gives_the_same_value_another_time_to_live);
 	tcase_add_test(tcase, touching_sets_and_removes_a_time_to_live);
 	tcase_add_test(tcase, only_what_is_there_can_be_touched);
+	tcase_add_test(tcase, a_touch_ranks_just_above_the_value_that_it_keeps);
 	tcase_add_test(tcase, a_touch_may_ask_for_a_version);
 	tcase_add_test(tcase, a_key_is_released_at_its_version_alone);
 	tcase_add_test(tcase, writes_are_taken_up_to_the_rate);

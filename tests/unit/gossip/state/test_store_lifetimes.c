@@ -240,10 +240,12 @@ START_TEST(what_has_ended_does_not_uncover_what_it_replaced)
 }
 END_TEST
 
-START_TEST(what_replaced_nothing_leaves_nothing)
+START_TEST(an_expired_key_leaves_a_tombstone_that_expires_too)
 {
 	put_for(2, "k", 10 * SECOND);
 	tick_at(10 * SECOND);
+	ck_assert_int_eq(put(1, "k", "earlier"), STORE_OBSOLETE);
+	sweep_from(12 * SECOND + store.tombstone_life_ms);
 	ck_assert_uint_eq(store.tombstones.count, 0);
 }
 END_TEST
@@ -509,7 +511,7 @@ add_lifetimes(Suite *suite)
 	tcase_add_test(tcase, records_end_in_the_order_of_their_times);
 	tcase_add_test(tcase, an_overwritten_record_takes_its_time_along);
 	tcase_add_test(tcase, what_has_ended_does_not_uncover_what_it_replaced);
-	tcase_add_test(tcase, what_replaced_nothing_leaves_nothing);
+	tcase_add_test(tcase, an_expired_key_leaves_a_tombstone_that_expires_too);
 	tcase_add_test(
 		tcase, a_record_that_comes_after_its_end_still_outdoes_older_ones);
 	tcase_add_test(tcase, who_ended_a_record_too_early_gets_it_back);

@@ -435,7 +435,7 @@ START_TEST(a_key_that_expires_meanwhile_leaves_its_tombstone)
 	ck_assert(!has_key(PEER, 0));
 	carry(4096);
 	finish();
-	ck_assert_uint_eq(stamp_of(PULLER, 0), last_stamp);
+	ck_assert_uint_eq(stamp_of(PULLER, 0), last_stamp + 1);
 }
 END_TEST
 
