@@ -121,6 +121,7 @@ enum settle_kind {
 	SETTLE_KIND_DELETE,
 	SETTLE_KIND_GET, /* once it is done, node_get() is as recent as the quorum */
 	SETTLE_KIND_REPLICATE, /* the voters flush this node's state; takes no key */
+	SETTLE_KIND_FETCH,     /* this node gets the state of a quorum; takes no key */
 };
 
 struct settle {

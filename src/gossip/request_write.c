@@ -291,6 +291,13 @@ node_release(
 
 /* --- quorum operations --- */
 
+static bool
+is_about_state(const struct settle *settle)
+{
+	return settle->kind == SETTLE_KIND_REPLICATE ||
+	       settle->kind == SETTLE_KIND_FETCH;
+}
+
 /* Checks an operation apart from its condition, which is for the quorum to judge. */
 static enum err
 read_settle(struct node *node, const struct settle *settle,
@@ -299,7 +306,7 @@ read_settle(struct node *node, const struct settle *settle,
 	struct write write = settle->write;
 	enum err err;
 
-	if (settle->kind == SETTLE_KIND_REPLICATE) {
+	if (is_about_state(settle)) {
 		/* A request must name a key, although this one does not affect it. */
 		ret_view->key = bytes_of_string("quorum");
 		return ERR_OK;
@@ -329,8 +336,9 @@ node_settle(struct node *node, const struct settle *settle, struct now now,
 	uint8_t space[FULL_KEY_SIZE];
 	uint64_t lease_ms = settle->lease_ms != 0 ? settle->lease_ms : LOCK_LIFE_MS;
 	struct settling_task task = {
-		.is_read = settle->kind == SETTLE_KIND_GET,
-		.is_replication = settle->kind == SETTLE_KIND_REPLICATE,
+		.is_read = settle->kind == SETTLE_KIND_GET ||
+			   settle->kind == SETTLE_KIND_FETCH,
+		.is_replication = is_about_state(settle),
 		/* Nobody takes a lock from its holder, unless he names it. */
 		.has_condition = write->is_ephemeral || write->if_absent ||
 				 write->if_version.stamp != 0,

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 /* Physics: up to seven hosts with disks on a local network, unless a test says more.
- * What `rumor wait --replicated` confirms, and when it must not. */
+ * What `rumor wait --replicated` confirms, and when it must not; and the opposite
+ * direction, for a quorum listing. */
 #include "voting.h"
 
 #include "run.h"
 
 static const struct settle replication = {.kind = SETTLE_KIND_REPLICATE};
+static const struct settle fetch = {.kind = SETTLE_KIND_FETCH};
 
 static struct world *world;
 
@@ -155,6 +157,31 @@ START_TEST(it_continues_with_the_next_voters)
 }
 END_TEST
 
+START_TEST(a_fetch_brings_what_the_host_has_missed)
+{
+	struct host *host;
+
+	world = voting_world((size_t)_i, 1);
+	host = _i > VOTER_COUNT_MAX ? find_spare(world) : world->hosts[1];
+	host->side = 1;
+	scene_write(world, (host->index + 1) % world->count, "missed", "value", 0);
+	ck_assert_int_eq(finish(host, begin(host, fetch), 500 * MS_US), ERR_TIMEOUT);
+	host->side = 0;
+	ck_assert_int_eq(finish(host, begin(host, fetch), 10 * SECOND_US), ERR_OK);
+	ck_assert_uint_ne(version_at(host, "missed").hash, 0);
+}
+END_TEST
+
+START_TEST(the_only_voter_has_nothing_to_fetch)
+{
+	world = voting_world(2, 1);
+	stop_cleanly(world, 1, 1);
+	ck_assert_int_eq(
+		finish(world->hosts[0], begin(world->hosts[0], fetch), QUORUM_US),
+		ERR_OK);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -169,5 +196,7 @@ main(void)
 	tcase_add_test(core, the_only_voter_is_not_enough);
 	tcase_add_loop_test(core, members_without_disks_are_not_enough, 1, 4);
 	tcase_add_test(core, it_continues_with_the_next_voters);
+	tcase_add_loop_test(core, a_fetch_brings_what_the_host_has_missed, 2, 8);
+	tcase_add_test(core, the_only_voter_has_nothing_to_fetch);
 	return run_suite(suite);
 }

@@ -59,6 +59,7 @@ SHORT_SYSTEM_TESTS = \
 HEAVY_SYSTEM_TESTS = \
 	tests/system/busy-seed.test \
 	tests/system/edit-partition.test \
+	tests/system/load-partition.test \
 	tests/system/failover.test \
 	tests/system/release-signers.test \
 	tests/system/answer_clocks.test \

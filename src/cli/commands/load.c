@@ -29,7 +29,8 @@
  * One run of `load`. It has three phases, and only the last writes:
  *
  * 1. load_input_read() parses the whole input.
- * 2. check() finds what the daemon would refuse.
+ * 2. check() finds what the daemon would refuse, and load_pass_prepare() updates
+ *    the node.
  * 3. load_pass_run() sends the entries to the daemon, and then the keys to remove.
  *
  * All functions report their failures.
@@ -351,6 +352,8 @@ load_file(struct load *load, FILE *file, const json_t *info)
 			load->invocation, HINT_PREFIX, load->input.prefix);
 	if (result == RUMOR_OK && !load->pass.is_dry_run)
 		result = check(load);
+	if (result == RUMOR_OK && !load->pass.is_dry_run)
+		result = load_pass_prepare(&load->pass, &load->input.entries);
 	if (result == RUMOR_OK)
 		result = apply(load);
 
@@ -489,7 +492,7 @@ static const struct option_entry options[] = {
 		.is_single = true},
 	{.name = "wait",
 		.argument = "MODE",
-		.summary = "local: do not wait until this node has synced",
+		.summary = "local: do not wait for a sync or a quorum",
 		.excludes = "mirror"},
 	{.name = "skip-refused", .summary = "skip invalid keys and load the rest"},
 	{.name = "dry-run",
@@ -514,7 +517,8 @@ const struct command command_load = {
 		"-w json`, a .env file, or a nested JSON object. All input is "
 		"validated before the first write. The last occurrence of a duplicate "
 		"key wins. Existing keys with a different value are kept unless "
-		"--overwrite is given. Expired keys, ephemeral keys, events and other "
+		"--overwrite is given, so adding keys needs a quorum. Expired keys, "
+		"ephemeral keys, events and other "
 		"nodes' facts are skipped. --mirror overwrites and deletes only keys "
 		"under PREFIX, and rejects input that may be truncated, such as JSON "
 		"lines without a final {\"dump\":\"end\"}. The exit status is 1 if "

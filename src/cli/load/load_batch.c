@@ -49,6 +49,7 @@ struct batch {
 	size_t count;
 	size_t busy_count; /* of the last round's requests that have to be repeated */
 	char busy_text[REPORT_TEXT_SIZE / 2];
+	const char *new_key; /* the first shared key that a read has found absent */
 };
 
 static void
@@ -200,6 +201,9 @@ take_response(void *context, size_t index, const struct rumor_response *response
 
 	if (task->step == STEP_READ && is_answered) {
 		take_read(batch->pass, task, response->object);
+		if (result == RUMOR_NEGATIVE && batch->new_key == NULL &&
+			task->entry->key[0] != '@')
+			batch->new_key = task->entry->key;
 	} else if (task->step == STEP_DELETE && is_answered) {
 		finish(task, result == RUMOR_OK ? FATE_REMOVE : FATE_NONE);
 	} else if (result == RUMOR_OK) {
@@ -287,28 +291,80 @@ add_task(struct batch *batch, struct entry *entry)
 	batch->tasks[batch->count++] = task;
 }
 
-enum rumor_result
-load_pass_run(const struct load_pass *pass, struct load_entries *entries)
+/* With `stops_at_new_key`, it ends after the batch that sets `new_key`. */
+static enum rumor_result
+run_batches(struct batch *batch, struct load_entries *entries, bool stops_at_new_key)
 {
 	struct entry *entry = TAILQ_FIRST(&entries->list);
-	struct batch batch = {.pass = pass};
 	enum rumor_result result = RUMOR_OK;
 	uint64_t count = 0;
 
-	while (result == RUMOR_OK && entry != NULL) {
+	while (result == RUMOR_OK && entry != NULL &&
+		!(stops_at_new_key && batch->new_key != NULL)) {
 		size_t size = 0;
 
-		for (; entry != NULL && batch.count < BATCH_COUNT && size < BATCH_SIZE;
+		for (; entry != NULL && batch->count < BATCH_COUNT && size < BATCH_SIZE;
 			entry = TAILQ_NEXT(entry, link), count++) {
 			if (entry->fate == FATE_NONE)
-				add_task(&batch, entry);
+				add_task(batch, entry);
 			size += entry->item.value.len;
 		}
-		result = run_batch(&batch);
+		result = run_batch(batch);
 		if (entry != NULL)
-			report_progress(pass->is_dry_run ? "checked" : "loaded", count,
-				count, entries->tree.count);
+			report_progress(batch->pass->is_dry_run ? "checked" : "loaded",
+				count, count, entries->tree.count);
 	}
 	report_progress_end();
 	return result;
+}
+
+enum rumor_result
+load_pass_run(const struct load_pass *pass, struct load_entries *entries)
+{
+	return run_batches(&(struct batch){.pass = pass}, entries, false);
+}
+
+/* A quorum listing brings the whole replica up to date, whatever it lists. */
+static enum rumor_result
+catch_up(struct invocation *invocation, const char *key)
+{
+	json_auto_t *page = nullptr;
+	enum rumor_result result = daemon_try(invocation->rumor, "kv.list",
+		json_pack("{ss si sb ss}", "prefix", key, "limit", 1, "keys_only", true,
+			"wait", "majority"),
+		&page);
+
+	if (result == RUMOR_OK)
+		return result;
+	result = report_failure(invocation, result, key);
+	return report(result,
+		"nothing was loaded; --wait local adds keys without a "
+		"quorum, but may replace values that this node has missed");
+}
+
+enum rumor_result
+load_pass_prepare(const struct load_pass *pass, struct load_entries *entries)
+{
+	/* A daemon of 0.7 has no quorum listing. */
+	if (pass->overwrites || pass->skips_sync || pass->local_wait == NULL)
+		return RUMOR_OK;
+
+	struct load_pass dry_run = *pass;
+	struct batch batch = {.pass = &dry_run};
+	struct entry *entry;
+
+	dry_run.is_dry_run = true;
+
+	enum rumor_result result = run_batches(&batch, entries, true);
+
+	TAILQ_FOREACH(entry, &entries->list, link)
+	{
+		bool exists = entry->fate == FATE_SAME || entry->fate == FATE_KEEP;
+
+		if (entry->fate == FATE_ADD || (exists && batch.new_key != NULL))
+			entry->fate = FATE_NONE;
+	}
+	return result == RUMOR_OK && batch.new_key != NULL
+		       ? catch_up(pass->invocation, batch.new_key)
+		       : result;
 }

@@ -27,6 +27,12 @@ struct load_pass {
 	bool is_dry_run;       /* only finds out the fates */
 };
 
+/* A write of a key that this node has missed would replace the cluster's value. So if a
+ * pass that keeps existing keys would add a shared one, this first has the node catch
+ * up with a majority. Writes nothing, but may set fates. Reports a failure. */
+enum rumor_result load_pass_prepare(
+	const struct load_pass *pass, struct load_entries *entries);
+
 /* Handles the entries with FATE_NONE, of which those that are listed are removed.
  * Repeats the writes that the daemon is too busy for, and gives up if it accepts none
  * for as long as --timeout. Reports a failure. */

@@ -108,7 +108,7 @@ enum err
 kv_get(struct call *call)
 {
 	if (call->args.wait >= WAIT_MAJORITY)
-		return settle_read(call, kv_answer_read);
+		return settle_read(call, SETTLE_KIND_GET, kv_answer_read);
 	return gate_pass_for_key(call, kv_answer_read);
 }
 
@@ -178,6 +178,8 @@ list(struct call *call)
 enum err
 kv_list(struct call *call)
 {
+	if (call->args.wait == WAIT_MAJORITY)
+		return settle_read(call, SETTLE_KIND_FETCH, list);
 	return gate_pass(call, list);
 }
 
@@ -417,7 +419,7 @@ enum err
 kv_touch(struct call *call)
 {
 	if (apply_defaults(call, false))
-		return settle_read(call, touch_by_quorum);
+		return settle_read(call, SETTLE_KIND_GET, touch_by_quorum);
 	return write_when_ready(call, touch_locally);
 }
 

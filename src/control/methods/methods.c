@@ -136,7 +136,8 @@ static const struct param list_params[] = {
 	KEYS_ONLY,
 	PARAM(value_max, INTEGER, OPTIONAL, 1, INTEGER_MAX,
 		"truncate longer values to this many bytes and set `cut`"),
-	LOCAL,
+	PARAM(wait, WAIT_MODE, OPTIONAL, WAIT_LOCAL, WAIT_MAJORITY,
+		"use this node as it is, or first catch up with a majority of the voters"),
 	TIMEOUT,
 	{0}
 };

@@ -204,8 +204,7 @@ answer(struct call *call, struct version version)
 		call_end(call);
 		return ERR_OK;
 	}
-	return kind == SETTLE_KIND_GET ? after_read(call)
-				       : kv_answer_write(call, version);
+	return after_read != NULL ? after_read(call) : kv_answer_write(call, version);
 }
 
 /* Hundreds may wait for their turn at one key, and each packet would wake them all. */
@@ -282,9 +281,9 @@ settle_run(struct call *call, enum settle_kind kind)
 }
 
 enum err
-settle_read(struct call *call, call_step step)
+settle_read(struct call *call, enum settle_kind kind, call_step step)
 {
-	return begin(call, SETTLE_KIND_GET, step);
+	return begin(call, kind, step);
 }
 
 enum err

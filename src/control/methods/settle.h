@@ -13,8 +13,9 @@ struct reply;
  * quorum. */
 enum err settle_run(struct call *call, enum settle_kind kind);
 
-/* Runs `step` once this node has nothing older of the key than a quorum. */
-enum err settle_read(struct call *call, call_step step);
+/* Runs `step` once this node has nothing older than a quorum: of the key, or with
+ * SETTLE_KIND_FETCH of any key. */
+enum err settle_read(struct call *call, enum settle_kind kind, call_step step);
 
 /* Adds to the result what only a quorum operation has, if the call is one. */
 void settle_describe(const struct call *call, struct reply *reply);

@@ -323,18 +323,25 @@ begin_replication(struct settling *settling)
 	const struct voter_list *list = &poll->polls->voters->list;
 	uint64_t self = settling_host(settling)->members->self->short_id;
 	bool is_only_voter = list->count == 1 && list->voters[0].member == self;
+	bool is_fetch = settling->task.is_read;
 
-	if (is_only_voter) {
+	if (is_only_voter && !is_fetch) {
 		settling_pause(settling);
 		return;
 	}
 	settling->stage = STAGE_REPLICATING;
-	poll_begin(poll, SETTLE_HAND_OVER, (struct version){0}, 0);
+	poll_begin(poll, is_fetch ? SETTLE_COMPARE : SETTLE_HAND_OVER,
+		(struct version){0}, 0);
 }
 
 static void
 on_replicated(struct settling *settling)
 {
+	if (settling->task.is_read) {
+		poll_catch_up(&settling->poll);
+		settling->result.is_syncing =
+			settling->poll.all.counts[PROMISE_OLDER] > 0;
+	}
 	if (poll_is_stale(&settling->poll))
 		settling_begin_attempt(settling);
 	else if (poll_has_quorum(&settling->poll, GIVEN))

@@ -47,7 +47,7 @@ struct settlings {
 struct settling_task {
 	struct record_view view; /* as own_write() takes it; key and value are copied */
 	bool is_read;            /* nothing is written */
-	bool is_replication;     /* nothing is written or read */
+	bool is_replication;     /* of the whole state; with `is_read`, to this node */
 	bool has_condition;      /* the key must have this version: */
 	struct version version;  /* stamp 0 when there must be none */
 	bool asks_all;

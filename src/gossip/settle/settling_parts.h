@@ -31,7 +31,7 @@ enum stage {
 	STAGE_CONFIRMING,
 	STAGE_SYNCING,     /* a lock is held, and the state of the voters is fetched */
 	STAGE_CATCHING_UP, /* the same without the lock, as it has taken too long */
-	STAGE_REPLICATING, /* the voters fetch the state of this node */
+	STAGE_REPLICATING, /* the voters fetch the state of this node, or the reverse */
 	STAGE_OVER,
 };
 

@@ -205,8 +205,7 @@ START_TEST(each_method_has_its_wait_modes)
 	ck_assert_int_eq(world_code(&world, "lock.acquire",
 				 "{\"key\":\"a\",\"value\":\"1\",\"wait\":\"local\"}"),
 		-32602);
-	ck_assert_int_eq(
-		world_code(&world, "kv.list", "{\"wait\":\"majority\"}"), -32602);
+	ck_assert_int_eq(world_code(&world, "kv.list", "{\"wait\":\"all\"}"), -32602);
 }
 END_TEST
 
