@@ -361,6 +361,14 @@ reboot_with_clock(struct host *host, int64_t ahead_ms)
 	host_restart(host);
 }
 
+static void
+evict_tombstone(struct host *host, unsigned key)
+{
+	struct digest digest = digest_of(bytes_of_string(history.names[key]));
+
+	tombstones_remove(&host->node->store.tombstones, &digest);
+}
+
 /* A host reboots with a clock that is almost a day ahead, so a value with a TTL of a
  * day expires there seconds later. In the second case the history does not learn of the
  * wrong clock, and in the third the value had replaced one that must not come back yet.
@@ -377,6 +385,7 @@ START_TEST(only_a_wrong_clock_excuses_a_value_that_expires_early)
 		history_age(&history, host);
 	ck_assert_msg(history_check(&history), "%s", run_log.fault);
 	world_run(world, 6 * SECOND_US);
+	evict_tombstone(host, entry->key);
 	bring_back_older(host, *entry);
 	if (_i == 0)
 		ck_assert_msg(history_check(&history), "%s", run_log.fault);
