@@ -243,7 +243,6 @@ add_hold(struct call *call, size_t start, bool follows_element)
 {
 	uint64_t timeout_ms = call_timeout_ms(call, 0);
 	struct held_write write = {
-		.id = call->id,
 		.version = call->written,
 		.until_us = timeout_ms != 0
 				    ? call->began_us + timeout_ms * MS_US
@@ -252,7 +251,7 @@ add_hold(struct call *call, size_t start, bool follows_element)
 		.follows_element = follows_element,
 	};
 
-	holds_add(call->holds, start, &write);
+	holds_add(call->holds, call->id, start, &write);
 }
 
 static void

@@ -17,7 +17,7 @@ struct hold {
 	uint64_t position; /* see `base` */
 	size_t len;
 	uint64_t commit;
-	json_t *id; /* owns `write.id` */
+	json_t *id; /* of the request */
 	struct held_write write;
 };
 
@@ -58,17 +58,17 @@ holds_discard(struct holds *holds)
 }
 
 void
-holds_add(struct holds *holds, size_t start, const struct held_write *write)
+holds_add(struct holds *holds, const json_t *id, size_t start,
+	const struct held_write *write)
 {
 	struct hold hold = {
 		.position = holds->base + start,
 		.len = buffer_len(holds->output) - start,
 		.commit = COMMIT_UNKNOWN,
-		.id = json_deep_copy(write->id),
+		.id = json_deep_copy(id),
 		.write = *write,
 	};
 
-	hold.write.id = hold.id;
 	if (holds_are_empty(holds)) {
 		buffer_init(&holds->queue, SIZE_MAX / 2);
 		LIST_INSERT_HEAD(&holds->control->holding, holds, entry);

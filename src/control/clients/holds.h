@@ -36,7 +36,6 @@ struct holds {
 
 /* The write that a response reports. */
 struct held_write {
-	const json_t *id;       /* of the request */
 	struct version version; /* zero if it only rests on earlier writes */
 	uint64_t until_us;      /* monotonic; when the flush has taken too long */
 	bool is_element;        /* the response is part of a batch */
@@ -46,8 +45,9 @@ struct held_write {
 /* Forgets all holds, and discards the output. */
 void holds_discard(struct holds *holds);
 
-/* Holds the response from offset `start` to the end of the output. */
-void holds_add(struct holds *holds, size_t start, const struct held_write *write);
+/* Holds the response to request `id`, from offset `start` to the end of the output. */
+void holds_add(struct holds *holds, const json_t *id, size_t start,
+	const struct held_write *write);
 
 bool holds_are_empty(const struct holds *holds);
 
