@@ -40,6 +40,23 @@ next_answer(struct fake_daemon *fake, char *line)
 	return strcmp(answer, HANG_UP) == 0 ? NULL : answer;
 }
 
+/* Returns whether the line is a kv.flush after the script, and was answered. */
+static bool
+confirm_flush(const struct fake_daemon *fake, int fd, const char *line)
+{
+	const char *id = strstr(line, "\"id\":");
+	char answer[64];
+
+	if (fake->answers == NULL || *fake->answers != NULL || id == NULL ||
+		strstr(line, "\"method\":\"kv.flush\"") == NULL)
+		return false;
+	snprintf(answer, sizeof(answer),
+		"{\"jsonrpc\":\"2.0\",\"id\":%ld,\"result\":{}}\n",
+		strtol(id + strlen("\"id\":"), NULL, 10));
+	say(fake, fd, answer);
+	return true;
+}
+
 static void
 serve_client(struct fake_daemon *fake, int fd)
 {
@@ -49,6 +66,9 @@ serve_client(struct fake_daemon *fake, int fd)
 
 	say(fake, fd, fake->greeting != NULL ? fake->greeting : "");
 	while (!fake->hangs_up && getline(&line, &line_size, lines) > 0) {
+		if (confirm_flush(fake, fd, line))
+			continue;
+
 		const char *answer = next_answer(fake, line);
 
 		line = NULL;

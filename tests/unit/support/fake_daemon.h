@@ -10,7 +10,7 @@
 /*
  * A daemon that says what it is told to: for each line that a client sends, the next
  * answer of a script. Listens in a folder of its own, serves one client after the other
- * on its own thread.
+ * on its own thread. A kv.flush after the end of the script succeeds, and is not kept.
  */
 #define FAKE_REQUEST_COUNT_MAX 16
 
