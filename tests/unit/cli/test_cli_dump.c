@@ -150,12 +150,16 @@ END_TEST
 	(surroundings.input = (content), \
 		run_with(answers, ANSWERS("load", "-", __VA_ARGS__)))
 
+/* Without the reads that decide whether the node has to catch up with a majority. */
+#define LOAD_LOCALLY(answers, content, ...) \
+	LOAD(answers, content, "--wait", "local", __VA_ARGS__)
+
 #define ITEM(key, value) \
 	"{\"key\":\"" key "\",\"value\":\"" value "\",\"version\":\"5\"}\n"
 
 START_TEST(what_is_absent_is_added_only_while_it_is)
 {
-	struct run run = LOAD(ANSWERS(INFO, RESULT(2, "{}"), RESULT(3, "{}")),
+	struct run run = LOAD_LOCALLY(ANSWERS(INFO, RESULT(2, "{}"), RESULT(3, "{}")),
 		BEGIN ITEM("a", "1") ITEM("b", "2") END(2), "--json");
 
 	ASSERT_RUN(run, 0,
@@ -173,14 +177,16 @@ END_TEST
 	RESULT(1, "{\"initialized\":false,\"synced\":false,\"limits\":{\"value_" \
 		  "bytes\":1024}}")
 
-START_TEST(a_load_waits_for_the_sync_but_for_no_quorum)
+START_TEST(a_load_waits_for_the_sync_and_one_quorum)
 {
-	struct run run = LOAD(ANSWERS(EARLY_INFO, RESULT(2, "{}"), RESULT(3, "{}")),
+	struct run run = LOAD(ANSWERS(EARLY_INFO, RESULT(2, "{}"), ABSENT(3),
+				      RESULT(4, "{}"), RESULT(5, "{}")),
 		ITEM("a", "1"), NULL);
 
 	ck_assert_int_eq(run.status, 0);
 	ASSERT_REQUEST(fake, 1, "\"cluster.wait\"");
-	ASSERT_REQUEST(fake, 2, "\"if_absent\":true,\"wait\":\"local\"");
+	ASSERT_REQUEST(fake, 3, "\"wait\":\"majority\"");
+	ASSERT_REQUEST(fake, 4, "\"if_absent\":true,\"wait\":\"local\"");
 }
 END_TEST
 
@@ -201,7 +207,7 @@ END_TEST
 
 START_TEST(only_what_is_there_is_looked_at)
 {
-	struct run run = LOAD(
+	struct run run = LOAD_LOCALLY(
 		ANSWERS(INFO, THERE_NOT_ABSENT(2), RESULT(3, "{}"), THERE_NOT_ABSENT(4),
 			THERE(5, "1", "6"), THERE(6, "old", "4")),
 		BEGIN ITEM("a", "1") ITEM("b", "1") ITEM("c", "1") END(3), "--json");
@@ -219,9 +225,9 @@ END_TEST
 
 START_TEST(what_goes_while_it_is_looked_at_is_added)
 {
-	struct run run =
-		LOAD(ANSWERS(INFO, THERE_NOT_ABSENT(2), ABSENT(3), RESULT(4, "{}")),
-			BEGIN ITEM("a", "1") END(1), "--json");
+	struct run run = LOAD_LOCALLY(
+		ANSWERS(INFO, THERE_NOT_ABSENT(2), ABSENT(3), RESULT(4, "{}")),
+		BEGIN ITEM("a", "1") END(1), "--json");
 
 	ck_assert_int_eq(run.status, 0);
 	ck_assert_ptr_nonnull(strstr(run.out, "\"add\":1"));
@@ -282,8 +288,8 @@ END_TEST
 
 START_TEST(what_somebody_writes_meanwhile_stays)
 {
-	struct run run = LOAD(ANSWERS(INFO, THERE_NOT_ABSENT(2), ABSENT(3),
-				      ERROR(4, 5, "conflict", "somebody")),
+	struct run run = LOAD_LOCALLY(ANSWERS(INFO, THERE_NOT_ABSENT(2), ABSENT(3),
+					      ERROR(4, 5, "conflict", "somebody")),
 		BEGIN ITEM("a", "1") END(1), "--json");
 
 	ck_assert_int_eq(run.status, 1);
@@ -294,10 +300,10 @@ END_TEST
 
 START_TEST(what_is_refused_for_now_is_tried_again)
 {
-	struct run run =
-		LOAD(ANSWERS(INFO, RESULT(2, "{}"), ERROR(3, 7, "rate", "slower"),
-			     ERROR(4, 7, "busy", "later"), RESULT(5, "{}")),
-			BEGIN ITEM("a", "1") ITEM("b", "1") END(2), "--json");
+	struct run run = LOAD_LOCALLY(
+		ANSWERS(INFO, RESULT(2, "{}"), ERROR(3, 7, "rate", "slower"),
+			ERROR(4, 7, "busy", "later"), RESULT(5, "{}")),
+		BEGIN ITEM("a", "1") ITEM("b", "1") END(2), "--json");
 
 	ck_assert_int_eq(run.status, 0);
 	ck_assert_ptr_nonnull(strstr(run.out, "\"add\":2"));
@@ -321,10 +327,10 @@ END_TEST
 
 START_TEST(pauses_do_not_add_up_while_it_goes_on)
 {
-	struct run run =
-		LOAD(ANSWERS(INFO, ERROR(2, 7, "rate", "slower"), THERE_NOT_ABSENT(3),
-			     ABSENT(4), ERROR(5, 7, "rate", "slower"), RESULT(6, "{}")),
-			BEGIN ITEM("a", "1") END(1), "--json", "--timeout", "90ms");
+	struct run run = LOAD_LOCALLY(
+		ANSWERS(INFO, ERROR(2, 7, "rate", "slower"), THERE_NOT_ABSENT(3),
+			ABSENT(4), ERROR(5, 7, "rate", "slower"), RESULT(6, "{}")),
+		BEGIN ITEM("a", "1") END(1), "--json", "--timeout", "90ms");
 
 	ck_assert_int_eq(run.status, 0);
 	ck_assert_ptr_nonnull(strstr(run.out, "\"add\":1"));
@@ -333,9 +339,9 @@ END_TEST
 
 START_TEST(one_key_that_is_refused_does_not_stop_the_others)
 {
-	struct run run =
-		LOAD(ANSWERS(INFO, ERROR(2, 7, "quota", "full"), RESULT(3, "{}")),
-			BEGIN ITEM("a", "1") ITEM("b", "1") END(2), "--json");
+	struct run run = LOAD_LOCALLY(
+		ANSWERS(INFO, ERROR(2, 7, "quota", "full"), RESULT(3, "{}")),
+		BEGIN ITEM("a", "1") ITEM("b", "1") END(2), "--json");
 
 	ck_assert_int_eq(run.status, 7);
 	ck_assert_ptr_nonnull(strstr(run.out, "\"add\":1"));
@@ -358,7 +364,7 @@ END_TEST
 
 START_TEST(what_has_expired_is_left_out_and_what_will_is_written_so)
 {
-	struct run run = LOAD(ANSWERS(INFO, RESULT(2, "{}")),
+	struct run run = LOAD_LOCALLY(ANSWERS(INFO, RESULT(2, "{}")),
 		BEGIN
 		"{\"key\":\"a\",\"value\":\"1\",\"expires\":\"2001-01-01T00:00:00Z\"}\n"
 		"{\"key\":\"b\",\"value_b64\":\"/w==\",\"expires\":"
@@ -376,7 +382,7 @@ END_TEST
 
 START_TEST(facts_of_this_node_are_its_own_to_write)
 {
-	struct run run = LOAD(
+	struct run run = LOAD_LOCALLY(
 		ANSWERS(INFO, RESULT(2, "{}"), ABSENT(3), ABSENT(4), RESULT(5, "{}")),
 		BEGIN ITEM("@web1/a", "1") ITEM("@web12/a", "1") ITEM("@web/a", "1")
 			ITEM("@self/b", "1") END(4),
@@ -401,7 +407,7 @@ END_TEST
 
 START_TEST(lines_of_json_need_no_beginning_and_no_end)
 {
-	struct run run = LOAD(ANSWERS(INFO, RESULT(2, "{}"), RESULT(3, "{}")),
+	struct run run = LOAD_LOCALLY(ANSWERS(INFO, RESULT(2, "{}"), RESULT(3, "{}")),
 		"{\"key\":\"a\",\"value\":\"1\"}\n" ITEM("b", "2"), "--json");
 
 	ck_assert_int_eq(run.status, 0);
@@ -480,7 +486,7 @@ END_TEST
 
 START_TEST(the_last_line_needs_no_newline)
 {
-	struct run run = LOAD(ANSWERS(INFO, RESULT(2, "{}")),
+	struct run run = LOAD_LOCALLY(ANSWERS(INFO, RESULT(2, "{}")),
 		BEGIN ITEM("a", "1") "{\"dump\":\"end\",\"count\":1}", "--json");
 
 	ck_assert_str_eq(run.err, "");
@@ -595,7 +601,7 @@ main(void)
 	tcase_add_test(tcase, a_dump_of_two_states_has_no_end);
 	tcase_add_test(tcase, a_file_takes_the_place_of_the_old_one_when_it_is_whole);
 	tcase_add_test(tcase, what_is_absent_is_added_only_while_it_is);
-	tcase_add_test(tcase, a_load_waits_for_the_sync_but_for_no_quorum);
+	tcase_add_test(tcase, a_load_waits_for_the_sync_and_one_quorum);
 	tcase_add_test(tcase, a_load_without_a_cluster_needs_wait_local);
 	tcase_add_test(tcase, only_what_is_there_is_looked_at);
 	tcase_add_test(tcase, what_goes_while_it_is_looked_at_is_added);
