@@ -62,9 +62,9 @@ enum RUMOR_NODISCARD rumor_result {
 /* The timeout that 0 stands for. */
 #define RUMOR_TIMEOUT_MS 5000
 
-/* Reads of keys wait until the node has synced, and writes until it is initialized;
- * then they return RUMOR_TIMEOUT with the reason "not_ready". With a timeout of 0 they
- * wait up to this long, and another second for the response. */
+/* Reads and writes of keys wait until the node has synced; otherwise they return
+ * RUMOR_TIMEOUT with the reason "not_ready". With a timeout of 0 they wait up to this
+ * long, and another second for the response. */
 #define RUMOR_SYNC_TIMEOUT_MS 10000
 
 struct rumor;
