@@ -163,7 +163,9 @@ is_unfounded(const struct node *node, const struct write *write,
 	       (write->if_absent || write->if_version.stamp != 0);
 }
 
-/* Whether the key has been written since the version that `view` restores. */
+/* Whether the key has been written since the version that `view` restores. An older
+ * permanent value counts too: this state never had that version, so it may be that of
+ * another cluster, and the key's end would delete the value. */
 static bool
 is_superseded(const struct node *node, const struct record_view *view,
 	struct version restored)
@@ -171,7 +173,9 @@ is_superseded(const struct node *node, const struct record_view *view,
 	const struct record *record = store_find(&node->store, SPACE_KEYS, view->key);
 	uint64_t known = store_stamp(&node->store, view);
 
-	if (known < restored.stamp || (record != NULL && record->hash == restored.hash))
+	if (known < restored.stamp)
+		return record != NULL && record->kind != RECORD_EPHEMERAL;
+	if (record != NULL && record->hash == restored.hash)
 		return false;
 	if (known - restored.stamp > RESTORE_RAISE_MAX)
 		return true;

@@ -435,6 +435,18 @@ START_TEST(nor_a_write_of_the_same_millisecond)
 }
 END_TEST
 
+/* As after `rumor accept --force`. */
+START_TEST(nor_an_older_value_of_another_cluster)
+{
+	world_put(&world, "k", "theirs");
+
+	uint64_t stamp = node_key_stamp(world.node, bytes_of_string("k"));
+
+	ck_assert_int_eq(restore((struct version){stamp + 100, 1}, EPHEMERAL), 5);
+	ck_assert(has("k", "theirs"));
+}
+END_TEST
+
 START_TEST(a_restore_cannot_choose_a_future_timestamp)
 {
 	ck_assert_int_eq(restore((struct version){UINT64_MAX - 2, 1}, EPHEMERAL), 0);
@@ -481,6 +493,7 @@ main(void)
 	tcase_add_test(tcase, a_restore_whose_response_was_lost_can_be_repeated);
 	tcase_add_test(tcase, a_restore_does_not_undo_a_later_write_or_delete);
 	tcase_add_test(tcase, nor_a_write_of_the_same_millisecond);
+	tcase_add_test(tcase, nor_an_older_value_of_another_cluster);
 	tcase_add_test(tcase, a_restore_cannot_choose_a_future_timestamp);
 	tcase_add_test(tcase, only_a_plain_ephemeral_write_restores);
 	return run_suite(suite);
