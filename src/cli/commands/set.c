@@ -188,7 +188,7 @@ is_same(const struct invocation *invocation, const json_t *item)
 }
 
 /* Reads the key, with the quorum of the write. `*ret_item` is NULL if it is absent, or
- * if this node reaches nobody, so that the cluster may have another value. */
+ * if this node may be cut off, so that the cluster may have another value. */
 static enum rumor_result
 read_current(struct invocation *invocation, json_t **ret_item)
 {
@@ -204,7 +204,7 @@ read_current(struct invocation *invocation, json_t **ret_item)
 		json_object_set(params, names[i],
 			json_object_get(invocation->params, names[i]));
 	*ret_item = NULL;
-	if (!daemon_reaches_nobody(status))
+	if (!daemon_may_be_cut_off(status))
 		result = daemon_ask(invocation, "kv.get", params, ret_item);
 	return result == RUMOR_NEGATIVE ? RUMOR_OK : result;
 }

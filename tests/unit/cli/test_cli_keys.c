@@ -378,13 +378,24 @@ END_TEST
 
 START_TEST(a_quorum_confirms_the_version_of_an_unchanged_key)
 {
-	struct run run = RUN_WITH(ANSWERS(RESULT(1, "{\"reach\":\"minority\"}"),
+	struct run run = RUN_WITH(ANSWERS(RESULT(1, "{\"reach\":\"majority\"}"),
 					  ERROR(2, 4, "unsettled", "no quorum")),
 		"set", "--if-changed", "--if-version", "1", "k", "v");
 
 	ASSERT_RUN(run, 4, "", "rumor: no quorum\n");
 	ASSERT_REQUEST(
 		fake, 1, "\"kv.get\",\"params\":{\"key\":\"k\",\"wait\":\"majority\"");
+}
+END_TEST
+
+START_TEST(a_minority_cannot_tell_that_a_value_is_unchanged)
+{
+	struct run run = RUN_WITH(ANSWERS(RESULT(1, "{\"reach\":\"minority\"}"),
+					  RESULT(2, "{\"version\":\"1\"}")),
+		"set", "--if-changed", "k", "v");
+
+	ASSERT_REQUEST(fake, 1, "\"kv.set\"");
+	ASSERT_RUN(run, 0, "", "");
 }
 END_TEST
 
@@ -488,6 +499,7 @@ add_key_tests(Suite *suite)
 	tcase_add_test(tcase, del_by_prefix_continues_on_a_failing_disk);
 	tcase_add_test(tcase, del_by_prefix_counts_the_deletes_behind_a_refusal);
 	tcase_add_test(tcase, a_quorum_confirms_the_version_of_an_unchanged_key);
+	tcase_add_test(tcase, a_minority_cannot_tell_that_a_value_is_unchanged);
 	tcase_add_test(tcase, the_daemon_gives_up_before_the_timeout_and_says_why);
 	tcase_add_test(tcase, a_row_is_one_line_whatever_is_in_it);
 	tcase_add_test(tcase, keys_and_values_alone_are_as_they_are);
