@@ -98,13 +98,18 @@ report_refusal(const struct invocation *invocation, const struct rumor_lock *loc
 			result, "all %u slots of %s are taken", lock->limit, lock->key);
 
 	char *text = mem_copy_string(rumor_error_text(rumor));
+	enum rumor_result found =
+		rumor_get(rumor, lock->key, &holder, &holder_len, NULL);
 
 	/* The key can be gone before the lock is free. */
-	if (rumor_get(rumor, lock->key, &holder, &holder_len, NULL) == RUMOR_OK) {
+	if (found == RUMOR_OK) {
 		report_note(is_held ? "%s is held by %s"
 				    : "%s is not a lock (its value is %s)",
 			lock->key, (const char *)holder);
 		free(holder);
+	} else if (found == RUMOR_NEGATIVE && !is_held) {
+		report_note("%s is not free until its last holder's lease expires",
+			lock->key);
 	} else {
 		report_note("%s: %s", lock->key, text);
 	}

@@ -103,6 +103,11 @@ START_TEST(who_has_the_lock_is_told)
 			       ERROR(3, 1, "not_found", "no such key")),
 		"lock", "k", "--", "echo", "run");
 	ASSERT_RUN(run, 5, "", "rumor: k: db1 held it until now\n");
+	run = RUN_WITH(ANSWERS(INFO, ERROR(2, 5, "conflict", "the key does not exist"),
+			       ERROR(3, 1, "not_found", "no such key")),
+		"lock", "k", "--", "echo", "run");
+	ASSERT_RUN(run, 5, "",
+		"rumor: k is not free until its last holder's lease expires\n");
 	run = RUN_WITH(
 		ANSWERS(INFO, ERROR(2, 5, "conflict", "k has version 7-1"),
 			RESULT(3, "{\"key\":\"k\",\"value\":\"blue\",\"version\":"
