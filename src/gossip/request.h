@@ -391,6 +391,7 @@ struct status {
 	uint64_t stamp_lead_ms;  /* how far that is ahead of the members' clocks */
 	int64_t clock_offset_ms; /* median estimate of the others' clocks minus ours */
 	bool clock_is_off;       /* and that is too far to be well */
+	int64_t clock_error_ms;  /* see clock_skew_error_ms() */
 };
 
 void node_status(const struct node *node, struct status *ret_status);

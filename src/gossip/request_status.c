@@ -132,6 +132,7 @@ node_status(const struct node *node, struct status *ret_status)
 		.last_stamp_ms = hlc_stamp_ms(node->hlc.last),
 		.stamp_lead_ms = stamp_lead_ms(node),
 		.clock_offset_ms = clock_skew_offset_ms(&node->clock_skew, node->now),
+		.clock_error_ms = clock_skew_error_ms(&node->clock_skew, node->now),
 		.clock_is_off = node->clock_skew.is_off,
 		.write_rate_max = node->settings.write_rate_max,
 		/* A node that is not synced does not know its members yet. */

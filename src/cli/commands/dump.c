@@ -82,10 +82,20 @@ check_state(struct invocation *invocation, const struct dump *dump)
 	return result;
 }
 
+/* A dump has the cluster's time, so that a wrong clock on this host changes no TTL. */
+static json_t *
+cluster_time(const struct dump *dump, uint64_t wall_ms)
+{
+	json_int_t error_ms =
+		json_integer_value(json_object_get(dump->status, "clock_error_ms"));
+	char text[TIMESTAMP_TEXT_SIZE];
+
+	return json_string(timestamp_format(wall_ms + (uint64_t)error_ms, text));
+}
+
 static enum rumor_result
 write_header(struct invocation *invocation, const char *prefix, struct dump *dump)
 {
-	char time[TIMESTAMP_TEXT_SIZE];
 	enum rumor_result result = await_node(invocation, dump);
 
 	if (result != RUMOR_OK)
@@ -96,11 +106,10 @@ write_header(struct invocation *invocation, const char *prefix, struct dump *dum
 	bool is_whole = prefix[0] == '\0';
 
 	dump->total = is_whole ? field_count(dump->status, "keys") : 0;
-	output_json_new(json_pack("{ss si ss ss ss ss* so* ss*}", "dump", "begin",
+	output_json_new(json_pack("{ss si ss ss so ss* so* ss*}", "dump", "begin",
 		"format", DUMP_FORMAT, "cluster", field_text(node, "cluster"), "node",
-		field_text(node, "name"), "time",
-		timestamp_format(clock_wall_ms(), time), "prefix",
-		is_whole ? NULL : prefix, "count",
+		field_text(node, "name"), "time", cluster_time(dump, clock_wall_ms()),
+		"prefix", is_whole ? NULL : prefix, "count",
 		is_whole ? json_integer((json_int_t)dump->total) : NULL, "state_id",
 		id[0] != '\0' ? id : NULL));
 	return RUMOR_OK;
@@ -109,9 +118,10 @@ write_header(struct invocation *invocation, const char *prefix, struct dump *dum
 static bool
 write_item(void *context, const json_t *item)
 {
-	static const char *const names[] = {"key", "value", "value_b64", "version",
-		"origin", "modified", "expires"};
+	static const char *const names[] = {
+		"key", "value", "value_b64", "version", "origin", "modified"};
 	struct dump *dump = context;
+	uint64_t expires_ms;
 	json_t *line;
 
 	/* Only the program that holds the key can say that it exists. */
@@ -124,6 +134,8 @@ write_item(void *context, const json_t *item)
 	 * ignores. */
 	for (size_t i = 0; i < countof(names); i++)
 		json_object_set(line, names[i], json_object_get(item, names[i]));
+	if (timestamp_parse(field_text(item, "expires"), &expires_ms))
+		json_object_set_new(line, "expires", cluster_time(dump, expires_ms));
 	output_json_new(line);
 	dump->count++;
 	dump->has_shared_key |= field_text(item, "key")[0] != '@';

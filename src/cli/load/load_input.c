@@ -9,6 +9,7 @@
 
 #include "base/bytes.h"
 #include "base/mem.h"
+#include "base/min_max.h"
 #include "cli/args/report.h"
 #include "cli/load/load_source.h"
 #include "cli/run/events.h"
@@ -126,6 +127,10 @@ take_item(void *context, const struct load_item *read)
 	const struct load_parser *parser = reading->parser;
 	struct load_item item = *read;
 
+	/* A dump has the cluster's time, and the rest of the load this host's. */
+	if (item.expires_ms != 0)
+		item.expires_ms = (uint64_t)max(INT64_C(1),
+			(int64_t)item.expires_ms - input->rules->clock_error_ms);
 	if (parser->item_count % PROGRESS_INTERVAL == 0)
 		report_progress("read", parser->item_count, parser->source.size,
 			reading->file_size);

@@ -22,6 +22,8 @@ load_rules_of(const json_t *info)
 		.node = field_text(info, "node"),
 		.access = json_object_get(info, "access"),
 		.denied = json_object_get(info, "denied"),
+		.clock_error_ms =
+			json_integer_value(json_object_get(info, "clock_error_ms")),
 		.key_len_max = field_count(limits, "key_bytes"),
 		.value_len_max = field_count(limits, "value_bytes"),
 		.state_size_max = field_count(limits, "state_bytes"),

@@ -16,6 +16,7 @@ struct load_rules {
 	const json_t *denied; /* what rules take away from them */
 
 	/* These are 0 if unknown. */
+	int64_t clock_error_ms; /* the cluster's time minus this host's */
 	uint64_t key_len_max;
 	uint64_t value_len_max;
 	uint64_t state_size_max;

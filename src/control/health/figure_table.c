@@ -132,6 +132,7 @@ static const struct figure table[] = {
 
 	{".clock", "clock_offset_ms", AT(status.clock_offset_ms), MS, ONE, "rumord_clock_offset_seconds",
 		"Median offset of other nodes' clocks; positive if they are ahead."},
+	{".clock", "clock_error_ms", AT(status.clock_error_ms), MS, ONE, NULL, NULL},
 	{".clock", "clock_off", AT(status.clock_is_off), NUMBER, ONE, "rumord_clock_off",
 		"1 if the clock offset is too large; set this host's clock."},
 

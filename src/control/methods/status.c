@@ -143,6 +143,7 @@ server_info(struct call *call)
 	reply_bool(reply, "initialized", figures.status.initialized);
 	reply_bool(reply, "synced", control_is_synced(call->control));
 	reply_time(reply, "started", host->started_ms);
+	reply_int(reply, "clock_error_ms", figures.status.clock_error_ms);
 	reply_bool(reply, "reload_failed", host->reload_has_failed);
 	if (host->credentials != NULL)
 		reply_text(reply, "credentials", host->credentials);

@@ -63,6 +63,14 @@ clock_skew_offset_ms(const struct clock_skew *clock_skew, struct now now)
 	return offsets[count / 2];
 }
 
+int64_t
+clock_skew_error_ms(const struct clock_skew *clock_skew, struct now now)
+{
+	return clock_skew->is_off && clock_skew->count > 1
+		       ? clock_skew_offset_ms(clock_skew, now)
+		       : 0;
+}
+
 bool
 clock_skew_judge(struct clock_skew *clock_skew, struct now now)
 {

@@ -31,5 +31,9 @@ void clock_skew_hear(struct clock_skew *clock_skew, uint64_t member, uint64_t wa
  * the own one is counted in, so that one wrong clock of three does not make two. */
 int64_t clock_skew_offset_ms(const struct clock_skew *clock_skew, struct now now);
 
+/* That offset if the own clock is off, otherwise 0. Also 0 with only one other clock,
+ * since either may be the wrong one. */
+int64_t clock_skew_error_ms(const struct clock_skew *clock_skew, struct now now);
+
 /* Judges the own clock anew; true when `is_off` has changed. */
 bool clock_skew_judge(struct clock_skew *clock_skew, struct now now);

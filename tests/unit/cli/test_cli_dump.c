@@ -48,7 +48,8 @@ START_TEST(a_dump_has_a_beginning_all_items_and_an_end)
 					   "\"version\":"
 					   "\"v\",\"origin\":\"o\",\"modified\":\"m\","
 					   "\"ttl_ms\":5,"
-					   "\"expires\":\"e\"}],\"next\":\"a\"}"),
+					   "\"expires\":\"2027-01-01T00:00:00.000Z\"}],"
+					   "\"next\":\"a\"}"),
 				 RESULT(3, "{\"items\":[{\"key\":\"b\",\"value_b64\":"
 					   "\"/w==\"}]}"),
 				 STATUS_OF(4, "")),
@@ -61,7 +62,7 @@ START_TEST(a_dump_has_a_beginning_all_items_and_an_end)
 	ck_assert_ptr_nonnull(strstr(run.out, "Z\",\"count\":2}\n"));
 	ck_assert_str_eq(after_first_line(run.out),
 		"{\"key\":\"a\",\"value\":\"1\",\"version\":\"v\",\"origin\":\"o\","
-		"\"modified\":\"m\",\"expires\":\"e\"}\n"
+		"\"modified\":\"m\",\"expires\":\"2027-01-01T00:00:00.000Z\"}\n"
 		"{\"key\":\"b\",\"value_b64\":\"/w==\"}\n" END(2));
 	ck_assert_ptr_nonnull(strstr(fake.requests[1], "\"all\":true"));
 }
