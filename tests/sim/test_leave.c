@@ -13,6 +13,9 @@
 #define HOST_COUNT 300
 #define LEAVER 150
 
+/* As in the sweep. */
+#define IDLE_BYTES_PER_S 500
+
 /* What is said of the one that leaves. */
 struct talk {
 	struct observer observer;
@@ -265,6 +268,30 @@ START_TEST(a_late_death_does_not_return_to_hosts_on_which_it_has_expired)
 }
 END_TEST
 
+/* The return of a member makes every host review the dead again. */
+START_TEST(many_dead_members_cause_little_idle_traffic)
+{
+	constexpr size_t live_count = 8;
+	struct path path = scene_local();
+	struct world *world = world_new(&path, 1);
+
+	scene_fill(world, 100);
+	for (size_t i = live_count; i < world->count; i++)
+		host_crash(world->hosts[i]);
+	world->hosts[0]->side = 1;
+	world_run(world, 120 * SECOND_US);
+	reunite(world);
+	world_run(world, 30 * SECOND_US);
+
+	double bytes = world->network.bytes_sent;
+
+	world_run(world, 60 * SECOND_US);
+	ck_assert_double_lt((world->network.bytes_sent - bytes) / 60 / live_count,
+		IDLE_BYTES_PER_S);
+	world_free(world);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -282,5 +309,6 @@ main(void)
 	tcase_add_test(tcase, a_host_that_was_cut_off_learns_that_another_is_forgotten);
 	tcase_add_test(
 		tcase, a_late_death_does_not_return_to_hosts_on_which_it_has_expired);
+	tcase_add_test(tcase, many_dead_members_cause_little_idle_traffic);
 	return run_suite(suite);
 }

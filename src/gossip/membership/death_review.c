@@ -27,6 +27,8 @@ void
 death_review_on_return(struct death_review *review, uint64_t now_us)
 {
 	review->at_us = min(review->at_us, now_us + PAUSE_FIRST_US);
+	if (review->pass_count > 0)
+		review->next_member = 0;
 	review->pass_count = 0;
 }
 
@@ -64,11 +66,13 @@ death_review_step(struct death_review *review, struct probes *probes, uint64_t n
 	to = members_after_self(members, 1 + review->pass_count % others);
 	while (count < BATCH_COUNT && review->next_member < members->count)
 		count += give_death(probes, members->sorted[review->next_member++], to);
-	if (review->next_member < members->count)
-		return;
-	review->next_member = 0;
-	review->at_us =
-		now_us + backoff_us(PAUSE_FIRST_US, PAUSE_MAX_US, review->pass_count++);
+	if (review->next_member >= members->count) {
+		review->next_member = 0;
+		review->pass_count++;
+	}
+	if (review->pass_count > 0)
+		review->at_us = now_us + backoff_us(PAUSE_FIRST_US, PAUSE_MAX_US,
+						 review->pass_count - 1);
 }
 
 bool

@@ -15,13 +15,15 @@ struct store;
  *
  * In a pass, this node gives its records of the dead to a live member, which responds
  * to each that loses with the one that wins. That is broadcast from here. Each pass
- * goes to the next member on the ring, after twice the pause. The pauses begin anew
- * when a member returns, as it may have been on the other side of a partition.
+ * goes to the next member on the ring, after twice the pause. All but the first also
+ * pause between their packets, so that idle traffic does not grow with the number of
+ * the dead. The passes begin anew when a member returns, as it may have been on the
+ * other side of a partition.
  *
  * Begins zeroed.
  */
 struct death_review {
-	uint64_t at_us;     /* when the next pass begins, or the current one has */
+	uint64_t at_us;     /* when the next packet is due */
 	size_t pass_count;  /* since a member has last returned */
 	size_t next_member; /* the position of the pass in `members->sorted` */
 };
