@@ -27,14 +27,18 @@ on_notice(struct observer *by, const struct host *host, const struct notice *not
 			strcmp(notice->member, subject->name) == 0;
 }
 
+/* `lead_ms` is by how much a clock was once ahead, which the timestamps then keep. */
 static void
-restart_apart(int seed)
+restart_apart(int seed, int64_t lead_ms)
 {
 	struct path path = scene_local();
 
 	world = world_new(&path, (uint64_t)seed);
 	world->settings.keeps = true;
 	scene_join(world, HOST_COUNT);
+	host_set_clock(world->hosts[0], lead_ms);
+	scene_write(world, 0, "key", "value", 0);
+	host_set_clock(world->hosts[0], 0);
 	world_run(world, 3 * SECOND_US);
 	subject = world->hosts[4];
 	witness = world->hosts[3];
@@ -56,7 +60,7 @@ tear_down(void)
 
 START_TEST(a_paused_host_does_not_bring_back_a_dead_member)
 {
-	restart_apart(_i);
+	restart_apart(_i / 2, _i % 2 == 0 ? 0 : HOUR_MS);
 	ck_assert_uint_eq(scene_live_count(subject), 1);
 	host_stall(witness);
 	host_crash(subject);
@@ -72,7 +76,7 @@ END_TEST
 /* With the wrong clocks, even its refutation looks old to the others. */
 START_TEST(a_live_member_returns_although_only_the_witness_reaches_it)
 {
-	restart_apart(_i / 2);
+	restart_apart(_i / 2, 0);
 	world_run(world, 20 * SECOND_US);
 	subject->side = witness->side = 0;
 	for (size_t i = 0; i < witness->index; i++) {
@@ -93,8 +97,8 @@ main(void)
 	TCase *core = add_case(suite, "core");
 
 	tcase_add_checked_fixture(core, NULL, tear_down);
-	tcase_add_loop_test(
-		core, a_paused_host_does_not_bring_back_a_dead_member, 0, SEED_COUNT);
+	tcase_add_loop_test(core, a_paused_host_does_not_bring_back_a_dead_member, 0,
+		2 * SEED_COUNT);
 	tcase_add_loop_test(core,
 		a_live_member_returns_although_only_the_witness_reaches_it, 0,
 		2 * SEED_COUNT);

@@ -178,7 +178,7 @@ hearsay_doubt_return(
 		return false;
 	if (!readiness_is_synced(probes->readiness) ||
 		hearsay->info->start == hearsay->sender_start ||
-		hlc_stamp_ms(view->stamp) + RECENT_MS > now.wall_ms ||
+		hlc_age_ms(probes->hlc, view->stamp, now.wall_ms) < RECENT_MS ||
 		now.mono_us < subject->refutes_until_us)
 		return false;
 	subject->refutes_until_us = now.mono_us + REFUTATION_US;

@@ -637,8 +637,9 @@ take_other(struct roster *roster, const struct record_view *view,
 	bool is_live = known != NULL && member_is_live(known);
 	bool starts = known == NULL || (!is_live && known->start != info->start);
 	bool contradicts = is_live && known->start != info->start;
-	bool has_started = (starts || contradicts) && info->claim == CLAIM_ALIVE &&
-			   hlc_stamp_ms(view->stamp) + STARTED_MS > now.wall_ms;
+	bool has_started =
+		(starts || contradicts) && info->claim == CLAIM_ALIVE &&
+		hlc_age_ms(roster->probes->hlc, view->stamp, now.wall_ms) < STARTED_MS;
 	struct address before = known == NULL ? (struct address){0} : known->told[0];
 	struct member *member =
 		members_put(roster->members, view->key.data, info, view->stamp);

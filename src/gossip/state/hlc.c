@@ -4,6 +4,8 @@
 #include <assert.h>
 #include <stdbool.h>
 
+#include "base/min_max.h"
+
 #define COUNTER_MASK ((UINT64_C(1) << HLC_COUNTER_BITS) - 1)
 
 /* A wall clock that shows a time before this version was made, or more than 15 years
@@ -62,4 +64,12 @@ uint64_t
 hlc_stamp_ms(uint64_t stamp)
 {
 	return stamp >> HLC_COUNTER_BITS;
+}
+
+uint64_t
+hlc_age_ms(const struct hlc *hlc, uint64_t stamp, uint64_t wall_ms)
+{
+	uint64_t now_ms = max(wall_ms, hlc_stamp_ms(hlc->last));
+
+	return now_ms - min(now_ms, hlc_stamp_ms(stamp));
 }

@@ -36,3 +36,7 @@ uint64_t hlc_told(const struct hlc *hlc);
 
 /* The wall milliseconds of a stamp. */
 uint64_t hlc_stamp_ms(uint64_t stamp);
+
+/* How old a stamp is; 0 if it lies in the future. While the stamps are ahead of the
+ * wall clock, that may be as little as half of the true age. */
+uint64_t hlc_age_ms(const struct hlc *hlc, uint64_t stamp, uint64_t wall_ms);
