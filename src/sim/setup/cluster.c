@@ -361,10 +361,14 @@ cluster_new(const struct options *options, const char *strategy, uint64_t seed)
 		settings->repair_interval_us = UINT64_C(1) << 50;
 		settings->direct_count_max = 1;
 	}
+	/* All hosts measure the first voter at once, which would swamp a slow one. */
+	world->is_unattended = true;
 	/* Nodes that start at the same instant would act in step. */
 	for (uint64_t i = 0; i < options->nodes; i++) {
 		world_run_to(world, i * START_US / options->nodes);
 		cluster_add(world, options);
+		if (i == options->slow)
+			host_bootstrap(world->hosts[i]);
 	}
 	cluster_introduce(world, options->views);
 	outlast_mass_join(world);
