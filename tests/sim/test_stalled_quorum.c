@@ -268,6 +268,28 @@ START_TEST(waiting_for_a_cluster_is_no_stall)
 }
 END_TEST
 
+START_TEST(a_timeout_counts_although_the_voters_came_just_before_it)
+{
+	struct settling *waiting;
+
+	host_crash(world->hosts[1]);
+	host_crash(world->hosts[2]);
+	world->settings.seed_count = 1;
+	user = world_add(world);
+	user->side = 1;
+	waiting = begin(user, lock_of("job"));
+	world_run(world, 3 * SECOND_US);
+	user->side = 0;
+	while (view_of(user).voter_count == 0)
+		world_run(world, 10 * MS_US);
+	ck_assert_int_eq(finish(user, waiting, 500 * MS_US), ERR_TIMEOUT);
+	world_run(world, 4 * SECOND_US);
+	ck_assert_int_eq(
+		finish(user, begin(user, lock_of("job")), SECOND_US), ERR_TIMEOUT);
+	expect_stalled("l");
+}
+END_TEST
+
 int
 main(void)
 {
@@ -288,5 +310,6 @@ main(void)
 	tcase_add_test(core, waiting_behind_a_holder_is_no_stall);
 	tcase_add_test(core, a_long_link_is_no_stall);
 	tcase_add_test(core, waiting_for_a_cluster_is_no_stall);
+	tcase_add_test(core, a_timeout_counts_although_the_voters_came_just_before_it);
 	return run_suite(suite);
 }

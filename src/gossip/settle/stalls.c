@@ -191,13 +191,15 @@ void
 stalls_on_result(struct settling *settling, enum err err)
 {
 	uint64_t since_us = waiting_since_us(settling);
+	/* The client has also waited for its turn, or for the node to get voters. */
+	uint64_t asked_us = settling->task.asks_all ? since_us : settling->created_us;
 
 	if (!counts(settling))
 		return;
 	if (err == ERR_TIMEOUT)
 		note_timeout(settling);
 	if (err == ERR_TIMEOUT &&
-		settling_now_us(settling) - since_us >= TIMEOUT_MIN_US)
+		settling_now_us(settling) - asked_us >= TIMEOUT_MIN_US)
 		note_late(settling);
 	if (since_us < settling->explained_us)
 		since_us = settling->explained_us;
