@@ -162,6 +162,15 @@ member_needs_measuring(const struct member *member)
 	return member->rtt_count < EARLY_COUNT && !member_is_near(member);
 }
 
+static bool
+may_have_stalled(const struct member *member)
+{
+	if (member->late_us != 0)
+		return true;
+	return member->rtt_us != 0 && ((member->near_bits & RECENT_BITS) != 0 ||
+					      member_needs_measuring(member));
+}
+
 const struct member *
 members_find_inflated(const struct members *members, size_t *cursor, uint64_t now_us)
 {
@@ -169,9 +178,7 @@ members_find_inflated(const struct members *members, size_t *cursor, uint64_t no
 		const struct member *member =
 			members->live[(*cursor)++ % members->live_count];
 
-		if ((member->rtt_us != 0 || member->late_us != 0) &&
-			((member->near_bits & RECENT_BITS) != 0 ||
-				member_needs_measuring(member)) &&
+		if (may_have_stalled(member) &&
 			members_response_time_us(members, member, now_us) > INFLATED_US)
 			return member;
 	}

@@ -54,8 +54,8 @@ bool members_tell_farthest(
 bool member_needs_measuring(const struct member *member);
 
 /* Returns the next live member whose long response time may be due to a stall, because
- * it is near or has few samples; NULL if there is none. `*cursor` may begin anywhere.
- */
+ * it is near, has few samples, or has not responded since a late response; NULL if
+ * there is none. `*cursor` may begin anywhere. */
 const struct member *members_find_inflated(
 	const struct members *members, size_t *cursor, uint64_t now_us);
 

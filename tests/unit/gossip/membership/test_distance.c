@@ -67,6 +67,19 @@ START_TEST(only_a_near_sample_restarts_an_inflated_estimate)
 }
 END_TEST
 
+START_TEST(a_far_member_is_measured_again_after_a_late_response)
+{
+	struct member member = measured(10, 40 * MS_US, 0);
+	struct members members = {.live = &(struct member *){&member}, .live_count = 1};
+	size_t cursor = 0;
+
+	member.late_us = 4 * SECOND_US;
+	ck_assert_ptr_eq(members_find_inflated(&members, &cursor, 0), &member);
+	member_measured(&member, 2 * SECOND_US);
+	ck_assert_ptr_null(members_find_inflated(&members, &cursor, 0));
+}
+END_TEST
+
 START_TEST(a_long_round_trip_is_gossiped_for_as_long_as_it_was_observed)
 {
 	struct member member = measured(2, SECOND_US, 0);
@@ -161,6 +174,7 @@ main(void)
 	tcase_add_test(rtt, only_a_near_sample_restarts_an_inflated_estimate);
 	tcase_add_test(
 		rtt, a_long_round_trip_is_gossiped_for_as_long_as_it_was_observed);
+	tcase_add_test(rtt, a_far_member_is_measured_again_after_a_late_response);
 	tcase_add_test(rtt, a_measured_member_is_never_unknown);
 	tcase_add_test(tcase, one_short_round_trip_shows_that_a_member_is_near);
 	tcase_add_test(
