@@ -183,6 +183,25 @@ START_TEST(a_cluster_of_fifty_killed_at_once_is_back_as_it_was)
 }
 END_TEST
 
+/* Each holds the others to be dead, and does not know their new instances. */
+START_TEST(hosts_that_restarted_while_isolated_sync_as_soon_as_they_meet)
+{
+	for (size_t i = 0; i < world->count; i++)
+		world->hosts[i]->side = (unsigned)i;
+	set(0, "key", "value", 0);
+	world_run(world, 30 * SECOND_US);
+	for (size_t i = 0; i < world->count; i++) {
+		host_crash(world->hosts[i]);
+		host_restart(world->hosts[i]);
+	}
+	world_run(world, 2 * SECOND_US);
+	for (size_t i = 0; i < world->count; i++)
+		world->hosts[i]->side = 0;
+	world_run(world, 2 * SECOND_US);
+	ck_assert(all_have("key", "value"));
+}
+END_TEST
+
 START_TEST(what_one_host_alone_had_committed_is_not_lost)
 {
 	set(1, "k", "v", 0);
@@ -367,6 +386,8 @@ main(void)
 
 	tcase_add_checked_fixture(all, set_up, tear_down);
 	tcase_add_test(all, a_cluster_killed_at_once_is_back_as_it_was);
+	tcase_add_test(
+		all, hosts_that_restarted_while_isolated_sync_as_soon_as_they_meet);
 	tcase_add_test(all, what_one_host_alone_had_committed_is_not_lost);
 	tcase_add_checked_fixture(one, set_up, tear_down);
 	tcase_add_test(one, a_host_serves_what_it_had_before_it_meets_anybody);

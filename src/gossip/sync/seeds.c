@@ -377,11 +377,9 @@ needs_stranger(const struct seeds *seeds)
 {
 	const struct readiness *readiness = seeds->exchanges->host.readiness;
 
-	return members_of(seeds)->count == 1 ||
-	       (!readiness_is_initialized(readiness) &&
-		       (members_of(seeds)->live_count == 1 ||
-			       (readiness->knows_cluster &&
-				       !exchanges_are_opening(seeds->exchanges))));
+	return members_of(seeds)->live_count == 1 ||
+	       (!readiness_is_initialized(readiness) && readiness->knows_cluster &&
+		       !exchanges_are_opening(seeds->exchanges));
 }
 
 /* A newcomer can ping before its member record arrives here. So it is only contacted
