@@ -14,6 +14,23 @@ tear_down(void)
 	world_free(world);
 }
 
+/* A copy of the voter's disk has responded in its name, and has since taken a new ID.
+ */
+START_TEST(an_idle_member_learns_that_a_vote_is_valid_after_all)
+{
+	struct host *spare;
+
+	world = voting_world(7, 1);
+	world_run(world, 10 * SECOND_US);
+	spare = find_spare(world);
+	voters_note_vote(&spare->node->quorum.voters,
+		host_voters(spare)->voters[4].member, false);
+	ck_assert_uint_eq(view_of(spare).present_count, 4);
+	world_run(world, 25 * SECOND_US);
+	ck_assert_uint_eq(view_of(spare).present_count, 5);
+}
+END_TEST
+
 /* The old leader has stepped down, and its successor has missed the decision. */
 START_TEST(a_leader_that_missed_its_list_is_told)
 {
@@ -393,5 +410,6 @@ main(void)
 	tcase_add_loop_test(
 		core, a_restored_host_that_has_missed_only_the_list_learns_it, 0, 10);
 	tcase_add_loop_test(core, lineages_that_a_snapshot_has_separated_merge, 0, 5);
+	tcase_add_test(core, an_idle_member_learns_that_a_vote_is_valid_after_all);
 	return run_suite(suite);
 }

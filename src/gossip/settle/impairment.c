@@ -20,6 +20,7 @@
 #define SLOW_FACTOR 10
 
 #define CONNECT_INTERVAL_US (5 * SECOND_US)
+#define ASK_INTERVAL_US (20 * SECOND_US)
 
 static const struct voter_seat *
 find_seat(const struct voters *voters, uint64_t member)
@@ -134,6 +135,20 @@ connect_again(struct voters *voters, struct voter_seat *seat, struct member *mem
 	(void)pull_since(voters->host->exchanges, member, now_us - 1, false);
 }
 
+/* Nor that a vote is valid after all, because a clone of the voter had responded. */
+static void
+ask_again(struct voters *voters, struct voter_seat *seat, const struct member *member)
+{
+	uint64_t now_us = voters->host->now->mono_us;
+
+	if (now_us < seat->ask_at_us)
+		return;
+	/* The leader normally replaces the voter before the first interval is over. */
+	if (seat->ask_at_us != 0)
+		voters_tell(voters, member->short_id, true);
+	seat->ask_at_us = now_us + ASK_INTERVAL_US;
+}
+
 /* A voter that has died without responding may return over TCP, even after its member
  * has expired. It is unresponsive then until it responds. */
 static void
@@ -165,6 +180,8 @@ impairment_tick(struct voters *voters)
 
 		if (member != NULL && member_is_live(member) && member->no_streams)
 			connect_again(voters, &voters->seats[i], member);
+		if (member != NULL && member_is_live(member) && voters->is_void[i])
+			ask_again(voters, &voters->seats[i], member);
 		watch(voters, &voters->seats[i], member);
 	}
 }

@@ -38,6 +38,6 @@ size_t voters_usable_count(const struct voters *voters);
 /* Whether the voter is present, and not impaired at all. It may be of any list. */
 bool voters_is_sound(const struct voters *voters, const struct voter *voter);
 
-/* Probes the voters that have not responded. */
+/* Probes the voters that have not responded, and asks those whose votes seem void. */
 void impairment_tick(struct voters *voters);
 uint64_t impairment_deadline(const struct voters *voters);

@@ -31,6 +31,7 @@ struct voter_seat {
 	unsigned check_count;
 	bool has_expired;
 	uint64_t connect_at_us;
+	uint64_t ask_at_us; /* while its vote seems void */
 };
 
 /*
