@@ -272,6 +272,7 @@ struct quorum_view {
 	struct voter_view voters[VOTER_COUNT_MAX];
 	size_t voter_count; /* 0 without a list */
 	uint64_t epoch;     /* counts the lists since the first one, or an override */
+	bool has_changed;   /* the list is not the one of the bootstrap */
 	bool is_voter;      /* this node */
 	bool is_changing;   /* this node takes part in a change of the list */
 	bool is_growing;    /* members that have just joined are about to vote */

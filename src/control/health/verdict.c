@@ -186,8 +186,11 @@ static bool
 is_alone(const struct figures *figures)
 {
 	const struct status *status = &figures->status;
-	bool has_never_joined =
-		status->stale && !status->has_joined && figures->lost_count == 0;
+	/* A host that was there at the bootstrap has joined nothing, but has seen
+	 * others vote. */
+	bool has_never_joined = status->stale && !status->has_joined &&
+				!figures->quorum.view.has_changed &&
+				figures->lost_count == 0;
 
 	return is_without_others(status) && status->up_us >= YOUNG_US &&
 	       !status->leaving &&

@@ -127,6 +127,7 @@ quorum_describe(const struct quorum *quorum, struct quorum_view *ret_view)
 	const struct voters *voters = &quorum->voters;
 	struct quorum_view view = {
 		.epoch = voters->list.id.epoch,
+		.has_changed = voters->list.id.epoch > 1 || voters->retired_count > 0,
 		.is_voter = voters_has_vote(voters, &voters->list),
 		.is_changing = voters_is_frozen(voters) ||
 			       quorum->leader.change.stage != CHANGE_IDLE,
