@@ -454,8 +454,6 @@ static void
 on_quorum(
 	struct node *node, const struct arrival *arrival, const struct message *message)
 {
-	if (message->type == MESSAGE_VOTE || message->type == MESSAGE_CHANGED)
-		probes_on_response(arrival->member);
 	if (message->type == MESSAGE_PROPOSE &&
 		key_check(message->settle.key) != ERR_OK)
 		node->drops.counts[DROP_RECORD]++;
@@ -476,7 +474,6 @@ on_reached(
 	struct node *node, const struct arrival *arrival, const struct message *message)
 {
 	assert(arrival->member != NULL);
-	probes_on_response(arrival->member);
 	reach_take(&node->reach, arrival->member, message, node->now.mono_us);
 }
 

@@ -376,18 +376,14 @@ probes_on_request(struct probes *probes, const struct member *member, uint64_t n
 	struct member *asked = members_find(probes->members, member->short_id);
 	uint64_t verify_us = probes_verify_time_us(probes, member, now_us);
 
-	if (asked->request_count == 0)
+	if (asked->heard_us >= asked->requested_us) {
 		asked->requested_us = now_us;
+		asked->request_count = 0;
+	}
 	if (++asked->request_count >= UNANSWERED_COUNT &&
 		asked->state == MEMBER_ALIVE &&
 		now_us - asked->requested_us >= verify_us / 2)
 		(void)probes_find(probes, member, 2 * verify_us, now_us);
-}
-
-void
-probes_on_response(struct member *member)
-{
-	member->request_count = 0;
 }
 
 void
@@ -444,7 +440,6 @@ note_answered(struct probes *probes, const struct probe *probe)
 		return;
 	member->is_unanswered = false;
 	member->deaf_us = 0;
-	probes_on_response(member);
 }
 
 static void

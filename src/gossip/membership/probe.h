@@ -183,9 +183,6 @@ bool probes_find(struct probes *probes, const struct member *member,
 void probes_on_request(
 	struct probes *probes, const struct member *member, uint64_t now_us);
 
-/* The member has responded to one. Its other packets do not show that it receives. */
-void probes_on_response(struct member *member);
-
 /* Starts a PROBE_DIRECT, unless one is running. `relay` may be NULL. */
 void probes_try_direct(struct probes *probes, struct member *member,
 	const struct member *relay, uint64_t now_us);
